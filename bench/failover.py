@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """The time that a cluster of five has no leader: jsl beside ZooKeeper and etcd.
 
-    failover.py [-n ROUNDS] [-s SEED] [SYSTEM...]
+    failover.py [-n ROUNDS] [-s SEED] [-k] [SYSTEM...]
 
 Run by make bench-failover (10 rounds, all systems: jsl, jsl-journal, zookeeper, etcd); one
 that is not installed is skipped with a line. jsl-journal is jsl while each of its nodes
@@ -26,6 +26,8 @@ For the last, and once more for kill -9, each node is a host of its own (hosts.p
 network namespace, with a router between them); where that is not allowed these two are
 skipped with a line. Elsewhere all are on one loopback, where jsl may trust a refused
 connection (R13): that is why kill -9 is in the table twice.
+
+-k measures only kill -9 on one host. Its few milliseconds need many rounds.
 
 Figures, in ms; p50 and p99 are nearest ranks, so p99 of 10 rounds is the worst:
 
@@ -121,7 +123,7 @@ def play(system, how, figures, lag):
     return True
 
 
-def measure(make, rounds, results, cold):
+def measure(make, faults, rounds, results, cold):
     """Adds to results, the name of a fault -> Figures, and to the cold starts."""
     for i in range(max(1, min(5, rounds))):
         system = make()
@@ -131,7 +133,7 @@ def measure(make, rounds, results, cold):
             cold.append(system.quorum - begin_us)
         if i + 1 < max(1, min(5, rounds)):
             system.close()
-    for name, how in FAULTS.items():
+    for name, how in faults.items():
         play_all(system, name, how, rounds, results)
     system.close()
 
@@ -177,7 +179,9 @@ def show(name, results, cold):
 def goals(ours, theirs, journal):
     """What is asked of jsl, and whether this run has it; theirs: ZooKeeper's, or None;
     journal: its own with a journal, or None."""
-    rows = [("clean stop, p50 <= 30 ms", ours["clean stop"], 50, 30e3)]
+    rows = []
+    if "clean stop" in ours:
+        rows += [("clean stop, p50 <= 30 ms", ours["clean stop"], 50, 30e3)]
     for fault in "pause", *ON_HOSTS:
         if fault in ours:
             rows += [(f"{fault}, p50 <= 600 ms", ours[fault], 50, 600e3),
@@ -197,9 +201,10 @@ def goals(ours, theirs, journal):
 
 
 def main():
-    args = argparse.ArgumentParser(usage="failover.py [-n ROUNDS] [-s SEED] [SYSTEM...]")
+    args = argparse.ArgumentParser(usage="failover.py [-n ROUNDS] [-s SEED] [-k] [SYSTEM...]")
     args.add_argument("-n", type=int, default=10)
     args.add_argument("-s", type=int, default=1)
+    args.add_argument("-k", action="store_true")
     args.add_argument("systems", nargs="*", default=list(SYSTEMS))
     args = args.parse_args()
     unknown = set(args.systems) - set(SYSTEMS)
@@ -212,6 +217,7 @@ def main():
     no_hosts = hosts.missing() if own else "no network of its own"
     if no_hosts:
         print(f"{'; '.join(ON_HOSTS)}: skipped: {no_hosts}")
+    faults = {"kill -9": signal.SIGKILL} if args.k else FAULTS
     all_results = {}
     for key in args.systems:
         make = SYSTEMS[key]
@@ -221,8 +227,8 @@ def main():
         random.seed(args.s)
         all_results[key], cold = {}, []
         try:
-            measure(make, args.n, all_results[key], cold)
-            if not no_hosts:
+            measure(make, faults, args.n, all_results[key], cold)
+            if not no_hosts and not args.k:
                 measure_hosts(make, args.n, all_results[key])
         finally:  # what there is, when a cluster does not come up
             show(make.name, all_results[key], cold)
