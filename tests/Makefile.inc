@@ -49,7 +49,7 @@ CLEANFILES += tests/results* tests/*/*.log tests/*/*.end tests/*/*.times example
 # Outside the condition: automake wants .PHONY to be there always or never.
 model:
 	JSL_SRC=$(abs_top_srcdir) CC='$(CC)' $(srcdir)/tests/model/model.sh
-mutants:
+mutants: all
 	JSL_SRC=$(abs_top_srcdir) JSL_BUILD=$(abs_top_builddir) CC='$(CC)' \
 		$(srcdir)/tests/sim/mutants.sh
 netns-long: all tests/integration/netns_hub$(EXEEXT)

@@ -109,6 +109,18 @@
 #ifndef JSL_WITHOUT_L10
 #define JSL_WITHOUT_L10 0 /* the election waits until its record is durable */
 #endif
+#ifndef JSL_WITHOUT_L11
+#define JSL_WITHOUT_L11 0 /* a failed write is final */
+#endif
+#ifndef JSL_WITHOUT_L12_DAMAGE
+#define JSL_WITHOUT_L12_DAMAGE 0 /* a bad batch before a good one is damage */
+#endif
+#ifndef JSL_WITHOUT_L12_AGAIN
+#define JSL_WITHOUT_L12_AGAIN 0 /* a start writes the entries again */
+#endif
+#ifndef JSL_WITHOUT_L13_GONE
+#define JSL_WITHOUT_L13_GONE 0 /* a used journal without files is damage */
+#endif
 #ifndef JSL_WITHOUT_L13
 #define JSL_WITHOUT_L13 0 /* a voter that lost entries does not count */
 #endif
@@ -128,6 +140,9 @@
 #endif
 #ifndef JSL_WITHOUT_L16_KEPT
 #define JSL_WITHOUT_L16_KEPT 0 /* a log with the last entry of a snapshot stays */
+#endif
+#ifndef JSL_WITHOUT_L16_HASH
+#define JSL_WITHOUT_L16_HASH 0 /* a snapshot is checked before it is used */
 #endif
 #ifndef JSL_WITHOUT_L18_OPEN
 #define JSL_WITHOUT_L18_OPEN 0 /* reads need an open journal */

@@ -17,6 +17,7 @@
 #include <jsl/err.h>
 
 #include "base/cleanup.h"
+#include "base/rule.h"
 #include "io/clock.h"
 #include "io/journal_disk.h"
 #include "io/lock.h"
@@ -303,7 +304,7 @@ int jsl_io_journal_begin(struct jsl_io_journal *j, const struct jsl_io_journal_f
 
 	j->batch = f->recovery.batch;
 	j->next = jsl_journal__last(&f->recovery.log).index + 1;
-	if (j->n_files == 0)
+	if (j->n_files == 0 || !JSL_RULE(L12_AGAIN))
 		return 0; /* it was never used */
 	j->file.number = newest;
 	r = begin_file(j, f->recovery.log.base);

@@ -184,7 +184,7 @@ static int dispatch(struct jsl_journal *j, const struct jsl_journal_event *ev)
 	case JSL_JOURNAL_EV_WRITTEN: jsl_journal__written(j); break;
 	case JSL_JOURNAL_EV_STORED: jsl_journal__stored(j); break;
 	case JSL_JOURNAL_EV_SAVED: jsl_journal__saved(j, ev->number, ev->data); break;
-	case JSL_JOURNAL_EV_FAILED: j->failed = true; break;
+	case JSL_JOURNAL_EV_FAILED: j->failed = JSL_RULE(L11); break;
 	case JSL_JOURNAL_EV_VOTERS: jsl_journal__set_voters(j, ev->voters); break;
 	case JSL_JOURNAL_EV_LEARN: jsl_journal__set_learner(j, ev->id); break;
 	case JSL_JOURNAL_EV_CHANGE: return jsl_journal__change(j, ev->voters);

@@ -7,6 +7,7 @@
 
 #include <jsl/err.h>
 
+#include "base/rule.h"
 #include "base/siphash.h"
 #include "journal/journal_files.h"
 
@@ -263,7 +264,7 @@ int jsl_journal_snapshot_decode(const uint8_t *data, size_t len,
 	if (s.n_marks > JSL_ELECTION_VOTERS_MAX ||
 	    jsl_voter_list_decode(&s.voters, voters) < 0 ||
 	    size != len - JSL_JOURNAL_SNAPSHOT_HEAD - JSL_JOURNAL_SNAPSHOT_CHECK ||
-	    get(&check) != check_of(key, from, (size_t)size))
+	    (get(&check) != check_of(key, from, (size_t)size) && JSL_RULE(L16_HASH)))
 		return JSL_E_CORRUPT;
 	s.data = jsl_blob_new(from, (size_t)size);
 	if (s.data == NULL)

@@ -10,6 +10,7 @@
 
 #include <jsl/err.h>
 
+#include "base/rule.h"
 #include "journal/journal_files.h"
 
 static void damage(struct jsl_journal_recovery *r, const char *what)
@@ -100,7 +101,7 @@ static int take_batches(struct jsl_journal_recovery *r, const struct jsl_journal
 		if (err < 0)
 			return err;
 	}
-	if (has_later(f, data + at, len - at))
+	if (has_later(f, data + at, len - at) && JSL_RULE(L12_DAMAGE))
 		damage(r, "a batch is damaged");
 	return 0;
 }
@@ -144,7 +145,7 @@ void jsl_journal_recovery_end(struct jsl_journal_recovery *r, bool used)
 {
 	struct jsl_journal_position at = r->snapshot;
 
-	if (r->n_files == 0 && (used || at.index > 0))
+	if (r->n_files == 0 && (used || at.index > 0) && JSL_RULE(L13_GONE))
 		damage(r, "the journal is missing");
 	if (at.index == 0)
 		return;

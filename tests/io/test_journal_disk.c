@@ -155,6 +155,24 @@ START_TEST(entries_are_there_after_a_restart)
 }
 END_TEST
 
+/* L12: a start may read from the page cache what a power cut then takes away. */
+START_TEST(a_start_makes_durable_what_it_has_read)
+{
+	char path[128];
+	int fd;
+
+	begin();
+	write_entries(0, 1, 1, 10);
+	snprintf(path, sizeof(path), "%s/journal-1", t.dir);
+	fd = open(path, O_RDWR | O_CLOEXEC);
+	expect(1, 10);
+	ck_assert_int_eq(ftruncate(fd, JSL_JOURNAL_FILE_HEAD), 0);
+	close(fd);
+	expect(1, 10);
+	end();
+}
+END_TEST
+
 START_TEST(a_snapshot_takes_the_place_of_entries)
 {
 	begin();
@@ -217,5 +235,6 @@ START_TEST(the_program_sees_no_child)
 END_TEST
 
 SUITE_MAIN("journal on a disk", nothing_is_made_before_the_first_write,
-	   entries_are_there_after_a_restart, a_snapshot_takes_the_place_of_entries,
-	   damage_is_told_once, a_missing_writer_is_an_error, the_program_sees_no_child)
+	   a_start_makes_durable_what_it_has_read, entries_are_there_after_a_restart,
+	   a_snapshot_takes_the_place_of_entries, damage_is_told_once,
+	   a_missing_writer_is_an_error, the_program_sees_no_child)

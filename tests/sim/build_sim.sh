@@ -13,6 +13,12 @@ sources() {
 	voters) sources election | sed 's/test_sim_election/test_sim_voters/' && return ;;
 	queue) echo "$src"/lib/queue/*.c "$src"/tests/sim/sim_queue*.c ;;
 	journal) echo "$src"/lib/journal/*.c "$src"/tests/sim/{journal_*,options}.c ;;
+	files) echo "$src"/lib/{base,journal}/*.c "$src"/tests/unit/test_journal_files.c && return ;;
+	disk)
+		echo "$src"/lib/{base,journal}/*.c "$src"/tests/io/test_journal_disk.c
+		echo "$src"/lib/io/{clock,journal_disk,lock,random,writer}.c
+		return
+		;;
 	gossip) echo "$src"/lib/gossip/*.c "$src"/tests/sim/gossip_*.c ;;
 	cluster)
 		echo "$src"/lib/{cluster,election,gossip,journal,queue}/*.c
@@ -28,6 +34,7 @@ build_sim() {
 	local sim=$1 out=$2
 	shift 2
 	# shellcheck disable=SC2046
-	$CC -std=gnu11 -w "$@" -I"$src/include" -I"$src/lib" \
-		-I"${JSL_BUILD:-.}" -o "$out" $(sources "$sim") -lm
+	$CC -std=gnu11 -D_GNU_SOURCE -w "$@" -I"$src/include" -I"$src/lib" \
+		-I"${JSL_BUILD:-.}" -o "$out" $(sources "$sim") -lm \
+		$(pkg-config --cflags --libs check libevent_core)
 }

@@ -86,6 +86,27 @@ void jw_read(struct jw *w, size_t node)
 			w->answered);
 }
 
+static bool is_on_disk(const struct jw_disk *d, struct jsl_journal_position at)
+{
+	return at.index <= d->snapshot.at.index ||
+	       (at.index >= d->first && at.index < d->first + d->n &&
+		d->entries[at.index - d->first].epoch == at.epoch);
+}
+
+/* J3 rests on what voters tell their leader: a power cut may follow each message. */
+void jw_sent(struct jw *w, size_t node, const struct jsl_journal_message *m)
+{
+	const struct jw_node *n = &w->nodes[node];
+
+	if (m->kind == JSL_JOURNAL_STATE && m->n_runs > 0 &&
+	    !is_on_disk(&n->disk, m->runs[0]))
+		jw_fail(w, "L2: a state names an entry that is not durable", node,
+			m->runs[0].index);
+	if (m->kind == JSL_JOURNAL_ACK && m->to == m->leader.id &&
+	    !is_on_disk(&n->disk, jsl_journal_position(n->j, m->last)))
+		jw_fail(w, "L7: an acknowledged entry is not durable", node, m->last);
+}
+
 /* J5: what a log may have in memory. */
 static uint64_t most_bytes(const struct jw *w)
 {

@@ -259,6 +259,72 @@ static bool entries_after_another_one_are_refused(struct jw *w)
 	return demand(w, jw_step(w, 0, ev) == -EINVAL, "they are refused");
 }
 
+/* L6: the copy ends before an entry that node 0 has acknowledged. */
+static bool a_late_copy_shortens_no_log(struct jw *w)
+{
+	struct jsl_journal_message m = {.kind = JSL_JOURNAL_ENTRIES, .from = 3, .to = 1};
+	struct jsl_journal_event ev = {.type = JSL_JOURNAL_EV_MESSAGE, .message = &m};
+
+	if (!begin(w, 2) || !append(w, 0))
+		return false;
+	cut(w, 1, true);
+	w->nodes[2].stall_until = w->now + 500 * JW_MS; /* nothing is committed */
+	jw_append(w, 2, 10);
+	jw_append(w, 2, 10);
+	if (!wait_ms(w, 50))
+		return false;
+	m.leader = (struct jsl_election_leader){.epoch = w->nodes[2].led, .id = 3};
+	m.before = (struct jsl_journal_position){w->nodes[2].led, w->top + 1};
+	return demand(w, jw_step(w, 0, ev) == 0, "the copy is taken") &&
+	       demand(w, jsl_journal_last(w->nodes[0].j).index == w->top + 2,
+		      "L6: acknowledged entries stay");
+}
+
+/* Stops right after the event that gives the log of @node an entry of the newest epoch.
+ */
+static bool wait_for_open(struct jw *w, size_t node)
+{
+	uint64_t until = w->now + 1000 * JW_MS;
+
+	while (jsl_journal_last(w->nodes[node].j).epoch < w->epoch)
+		if (!demand(w, w->now < until, "OPEN arrives") || !jw_run(w, w->now + 1))
+			return false;
+	return true;
+}
+
+/*
+ * L5: in epoch 3, an entry of epoch 1 reaches a majority. Node 1 still replaces it,
+ * because its log ends with epoch 2. Source: figure 8 of the paper on Raft.
+ */
+static bool an_old_entry_at_a_majority_is_not_committed(struct jw *w)
+{
+	if (!begin(w, 2) || !append(w, 2))
+		return false;
+	cut(w, 2, true);
+	jw_append(w, 2, (size_t)w->limits.window * 2); /* it travels alone */
+	if (!jw_elect(w, 1) || !wait_for_open(w, 1))
+		return false;
+	cut(w, 1, true);
+	if (!wait_ms(w, 200))
+		return false;
+	w->cut[0][2] = w->cut[2][0] = false;
+	w->weather.sync_us = 0;
+	if (!jw_elect(w, 2) || !wait_for_open(w, 2))
+		return false;
+	while (w->nodes[0].disk.n < 3)
+		if (!jw_run(w, w->now + 1))
+			return false;
+	w->nodes[0].stall_until = w->now + 500 * JW_MS;
+	if (!wait_ms(w, 50))
+		return false;
+	jw_crash(w, 2);
+	jw_crash(w, 0);
+	jw_disk_cut(&w->nodes[0].disk, 3); /* the write of OPEN is torn */
+	jw_start(w, 0);
+	cut(w, 1, false);
+	return jw_elect(w, 1) && wait_ms(w, 300) && append(w, 1);
+}
+
 static const struct {
 	const char *name;
 	bool (*tell)(struct jw *w);
@@ -280,6 +346,8 @@ static const struct {
 	STORY(an_unused_journal_lacks_nothing),
 	STORY(new_disks_are_no_new_journal),
 	STORY(entries_after_another_one_are_refused),
+	STORY(a_late_copy_shortens_no_log),
+	STORY(an_old_entry_at_a_majority_is_not_committed),
 };
 
 static bool tell(size_t i, bool trace)

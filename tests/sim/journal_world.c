@@ -122,6 +122,7 @@ static void send(struct jw *w, size_t from, const struct jsl_journal_message *m)
 
 	if (w->trace)
 		trace_message(w, m);
+	jw_sent(w, from, m);
 	if (ev.link == 0 || ev.link != w->links[from][to])
 		return; /* lost */
 	w->n_fetches += m->kind == JSL_JOURNAL_FETCH;
@@ -184,6 +185,13 @@ static void disk_write(struct jw_node *n)
 	n->n_write = 0;
 }
 
+static void drop_write(struct jw_node *n)
+{
+	free_entries(n->write, n->n_write);
+	n->write = NULL;
+	n->n_write = 0;
+}
+
 static void disk_store(struct jw_node *n)
 {
 	struct jw_disk *d = &n->disk;
@@ -213,9 +221,11 @@ static void end_disk(struct jw *w, size_t node, enum jsl_journal_event_type type
 {
 	struct jw_node *n = &w->nodes[node];
 
-	if (n->disk_failed)
+	if (n->disk_failed && type != JSL_JOURNAL_EV_WRITTEN)
 		return;
-	if (type == JSL_JOURNAL_EV_WRITTEN)
+	if (n->disk_failed) /* as on Linux, a second sync succeeds without the data */
+		drop_write(n);
+	else if (type == JSL_JOURNAL_EV_WRITTEN)
 		disk_write(n);
 	else if (type == JSL_JOURNAL_EV_STORED)
 		disk_store(n);
@@ -237,9 +247,7 @@ void jw_crash(struct jw *w, size_t node)
 		printf("%10" PRIu64 " %zu crashes\n", w->now, node + 1);
 	if (n->write != NULL && jw_chance(w, 1, 2))
 		disk_write(n);
-	free_entries(n->write, n->n_write);
-	n->write = NULL;
-	n->n_write = 0;
+	drop_write(n);
 	if (n->store.data != NULL && n->write == NULL && jw_chance(w, 1, 2))
 		disk_store(n);
 	jsl_blob_unref(n->store.data);

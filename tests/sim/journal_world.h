@@ -183,6 +183,7 @@ void jw_applied(struct jw *w, size_t node, const struct jsl_journal_entry *e);
 void jw_loaded(struct jw *w, size_t node);
 void jw_answered(struct jw *w, size_t node, uint64_t number);
 void jw_read(struct jw *w, size_t node);
+void jw_sent(struct jw *w, size_t node, const struct jsl_journal_message *m);
 void jw_check(struct jw *w, size_t node);
 
 /* journal_stories.c */

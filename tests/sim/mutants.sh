@@ -15,6 +15,7 @@ JOBS=$(nproc)
 # action, and a lease ends for the voters that granted it. R13 is two conditions; the
 # one that is not R13_TRUST, that a refusal is of this leader and newer than its
 # heartbeat, is not missed alone while refusals are true.
+# "files" and "disk" are the suites that tear and damage the journal's files; they have no seeds.
 rows() {
 	cat <<'ROWS'
 none|election|1000|nothing
@@ -23,6 +24,8 @@ none|gossip|30|nothing
 none|cluster|1000|nothing
 none|journal|1000|nothing
 none|voters|3000|nothing
+none|files|0|nothing
+none|disk|0|nothing
 R1|election|10000|an epoch is promised once
 R2|election|10000|a quorum of promises
 R3_SENT|election|10000|the lease counts from the send time
@@ -55,18 +58,27 @@ KEYS|cluster|100|jobs of one key are one run
 R11|cluster|2000|fencing by epoch
 L10|cluster|2000|the record first, then messages
 L1|journal|1000|acknowledged for this leader
+L2|journal|1000|a state is durable
 L3_MAJORITY|journal|1000|states of a majority
 L3_EPOCH|journal|1000|the best log by epoch
 L3_FETCH|journal|1000|a leader fetches
+L5|journal|1000|only the own epoch counts
+L6_LATE|journal|1000|a late copy shortens no log
 L6_BEFORE|journal|1000|the entry before is the same
 L7_DURABLE|journal|1000|durable, then acknowledged
+L7_REPLACED|journal|1000|a replaced entry is not durable
 L8|journal|1000|applied is the leader's
+L11|journal|1000|no second sync
+L12_DAMAGE|files|0|damage is no torn write
+L12_AGAIN|disk|0|a start writes the entries again
+L13_GONE|files|0|missing files are damage
 L13|journal|1000|the lacking do not count
 L13_WHOLE|journal|1000|until they have all again
 L13_LOST|journal|1000|a leader notices a loss
 L13_NEW|journal|1000|a new record may replace a lost one
 L14|journal|1000|unused is what all voters say
 L16_KEPT|journal|10000|a log with the entry stays
+L16_HASH|files|0|a snapshot is checked
 L18_OPEN|journal|1000|reads need an open journal
 L18_LEASE|journal|1000|reads need a lease
 L21_ADOPTED|voters|10000|the list before is over
@@ -76,6 +88,17 @@ L25|journal|1000|an append is applied once
 G1|gossip|100|a failed incarnation is final
 G2|gossip|100|the dead are looked for
 ROWS
+}
+
+# first_crash SIMULATOR SEEDS: prints the seed, which a simulator that crashes does not name
+first_crash() {
+	local seed
+	for ((seed = 1; seed <= $2; seed++)); do
+		"$1" --seed $seed >/dev/null || {
+			echo $seed
+			return
+		}
+	done
 }
 
 # run_row RULE SIMULATOR SEEDS TEXT: one line of the table; the rule "none" is none
@@ -89,7 +112,9 @@ run_row() {
 	caught=-
 	timeout 600 "$exe" --seeds "$3" >"$log" 2>&1 || rc=$?
 	if [ $rc -gt 128 ]; then
-		caught=crash what="an entry is where none should be"
+		caught=$(first_crash "$exe" "$3" 2>/dev/null) what="the simulator ends with signal $((rc - 128))"
+	elif [ $rc != 0 ] && [ "$3" = 0 ]; then
+		caught=suite what=$(sed -nE 's/^.*:[FE]:([a-z_]+):.*/\1/p' "$log" | head -1)
 	elif [ $rc != 0 ]; then
 		caught=$(sed -nE 's/.*\bseed ([0-9]+).*/\1/p' "$log" | head -1)
 		# The line that names the seed says what failed, after the first colon.
