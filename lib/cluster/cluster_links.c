@@ -17,7 +17,8 @@
  * this node connects to the leader's port. If the connection is refused, the process has
  * ended. An accepted connection proves nothing, because the kernel accepts connections
  * for a dying process until it closes the port. So the check is repeated a few times,
- * some milliseconds apart.
+ * some milliseconds apart. The connection stays open meanwhile: closing the port resets
+ * it, and the next connect follows at once.
  */
 
 /* Connects in one check, and the pause after the first; the pause doubles. */
@@ -91,33 +92,21 @@ static void report_refusal(struct jsl_cluster *c, struct jsl_election_leader of,
 	jsl_cluster__step_gossip(c, &refused);
 }
 
-/* The connection was accepted, or lost: that proves nothing. */
-static void retry_check(struct jsl_cluster *c)
-{
-	struct jsl_cluster_check *check = &c->check;
-
-	check->link = 0;
-	check->again_us = c->now_us + check->pause_us;
-	check->pause_us *= 2;
-	if (check->tries == 0)
-		stop_check(c);
-}
-
 static void check_connected(struct jsl_cluster *c)
 {
-	c->io->close(c->arg, c->check.link, false);
-	retry_check(c);
+	c->check.again_us = c->now_us + c->check.pause_us;
+	c->check.pause_us *= 2;
 }
 
 static void check_closed(struct jsl_cluster *c, enum jsl_cluster_close close)
 {
 	struct jsl_cluster_check check = c->check;
 
+	c->check.link = 0;
 	if (close != JSL_CLUSTER_CLOSE_REFUSED) {
-		retry_check(c);
+		try_leader(c);
 		return;
 	}
-	c->check.link = 0;
 	stop_check(c);
 	report_refusal(c, check.of, check.begun_us);
 }

@@ -179,42 +179,40 @@ static void check_ended(void)
 	end();
 }
 
-/* Each connect ends by @how. The number of connects and the pauses are always the same.
- */
-static void retries(void (*how)(size_t i))
+static void check_given_up(void)
 {
-	uint64_t pause_us = PAUSE_US;
-
-	suspect(JSL_NODE_TRUST_YES, "127.0.0.1:3");
-	for (size_t i = 1; i <= TRIES; i++) {
-		ck_assert_uint_eq(made.n, i + 1);
-		how(i);
-		ck_assert(made.links[i].ended);
-		pass(pause_us - 1);
-		ck_assert_uint_eq(made.n, i + 1);
-		pass(1);
-		pause_us *= 2;
-	}
 	pass(LEASE_US / 4);
 	ck_assert_uint_eq(made.n, 1 + TRIES);
 	ck_assert_int_eq(one.role, JSL_ELECTION_FOLLOWING);
 	check_ended();
 }
 
-static void lose(size_t i)
-{
-	hang_up(i, JSL_CLUSTER_CLOSE_LOST);
-}
-
 START_TEST(r13_an_accepted_connect_is_repeated_a_few_times)
 {
-	retries(take);
+	uint64_t pause_us = PAUSE_US;
+
+	suspect(JSL_NODE_TRUST_YES, "127.0.0.1:3");
+	for (size_t i = 1; i <= TRIES; i++, pause_us *= 2) {
+		take(i);
+		pass(pause_us - 1);
+		ck_assert_uint_eq(made.n, i + 1);
+		ck_assert(!made.links[i].ended);
+		pass(1);
+	}
+	check_given_up();
 }
 END_TEST
 
-START_TEST(r13_a_lost_connect_is_repeated_a_few_times)
+/* A dying process resets what the kernel has accepted for it. */
+START_TEST(r13_a_lost_connect_is_repeated_at_once)
 {
-	retries(lose);
+	suspect(JSL_NODE_TRUST_YES, "127.0.0.1:3");
+	take(1);
+	for (size_t i = 1; i <= TRIES; i++) {
+		ck_assert_uint_eq(made.n, i + 1);
+		hang_up(i, JSL_CLUSTER_CLOSE_LOST);
+	}
+	check_given_up();
 }
 END_TEST
 
@@ -337,8 +335,8 @@ START_TEST(r13_goes_on_when_the_leader_raises_its_epoch)
 END_TEST
 
 SUITE_MAIN("cluster_evidence", r13_an_accepted_connect_is_repeated_a_few_times,
-	   r13_a_lost_connect_is_repeated_a_few_times,
-	   r13_a_refused_connect_frees_the_lease, r13_a_refusal_is_trusted_as_configured,
-	   r13_a_connect_that_hangs_is_ended, r13_stops_when_the_leader_changes,
+	   r13_a_lost_connect_is_repeated_at_once, r13_a_refused_connect_frees_the_lease,
+	   r13_a_refusal_is_trusted_as_configured, r13_a_connect_that_hangs_is_ended,
+	   r13_stops_when_the_leader_changes,
 	   r13_a_refusal_by_an_earlier_leader_is_ignored, r13_checks_the_current_leader,
 	   r13_goes_on_when_the_leader_raises_its_epoch)
