@@ -39,6 +39,9 @@ struct jsl_node_entry {
 	uint64_t index;	       /**< Its place in the journal; grows, with gaps. */
 	uint64_t origin;       /**< The id of the voter that appended it. */
 	struct jsl_blob *data; /**< Borrowed: take a reference to keep it. */
+	/** The epoch of the leader that put it into the journal. An append may wait for a
+	 * later leader than the one at the time of its call. */
+	uint64_t epoch;
 };
 
 /** How a node keeps a state. Start from JSL_NODE_JOURNAL_INIT and set the callbacks. */
@@ -64,6 +67,13 @@ struct jsl_node_journal {
 	 * start. The next epoch is then at least the time in seconds.
 	 */
 	bool accept_loss;
+	/**
+	 * For a state that is too large to be written at once; may be NULL. Then save()
+	 * only returns a blob of the final size. This is called in each pass of the loop
+	 * to write a part of it, and returns true after the last one. Entries are applied
+	 * meanwhile, and must not show in the blob. Another save() ends the calls for it.
+	 */
+	bool (*fill)(void *arg, struct jsl_blob *state);
 };
 
 /** Default options. Set apply, save and load as well. */

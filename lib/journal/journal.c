@@ -277,12 +277,11 @@ uint64_t jsl_journal_behind(const struct jsl_journal *j, uint64_t id)
 	return jsl_journal__end(&j->log, last) - jsl_journal__end(&j->log, p->heard);
 }
 
-/* L18: an open journal has applied all that was committed before. */
-bool jsl_journal_may_read(const struct jsl_journal *j, uint64_t now_us)
+bool jsl_journal_may_read(const struct jsl_journal *j, uint64_t now_us,
+			  uint64_t lease_end_us)
 {
-	return (j->phase == JSL_JOURNAL__OPENED || !JSL_RULE(L18_OPEN)) &&
-	       jsl_journal__leads(j) &&
-	       (now_us < j->act_until_us || !JSL_RULE(L18_LEASE));
+	return jsl_journal_current_epoch(j) != 0 &&
+	       (now_us < lease_end_us || !JSL_RULE(L18_LEASE));
 }
 
 /* The invariants of one node. */

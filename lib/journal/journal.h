@@ -266,7 +266,11 @@ uint64_t jsl_journal_behind(const struct jsl_journal *j, uint64_t id);
  * that reason; otherwise 0. */
 size_t jsl_journal_lacking(const struct jsl_journal *j);
 
+/** The epoch that this node leads, if it has applied all of the earlier ones; else 0. */
+uint64_t jsl_journal_current_epoch(const struct jsl_journal *j);
+
 /** L18: true if this node may answer reads from its state at @now_us. */
-bool jsl_journal_may_read(const struct jsl_journal *j, uint64_t now_us);
+bool jsl_journal_may_read(const struct jsl_journal *j, uint64_t now_us,
+			  uint64_t lease_end_us);
 
 #endif

@@ -124,11 +124,22 @@ static bool is_enough(const struct jsl_journal *j)
 		n++;
 		n_lacking += is_lacking(j, i) && JSL_RULE(L13);
 	}
-	if (is_first_use(j) && !is_wanted(j))
-		return false;
 	return n - n_lacking > j->n_voters / 2 ||
 	       (n == j->n_voters && n_lacking <= n / 2) ||
 	       (n > 0 && !JSL_RULE(L3_MAJORITY));
+}
+
+/* L18: an open journal has applied all that was committed before. If a majority has never
+ * stored an entry, nothing was committed. */
+uint64_t jsl_journal_current_epoch(const struct jsl_journal *j)
+{
+	if (!jsl_journal__leads(j))
+		return 0;
+	if (j->phase == JSL_JOURNAL__OPENED || !JSL_RULE(L18_OPEN))
+		return j->epoch;
+	return j->phase == JSL_JOURNAL__COLLECT && is_first_use(j) && is_enough(j)
+		       ? j->epoch
+		       : 0;
 }
 
 size_t jsl_journal_lacking(const struct jsl_journal *j)
@@ -208,7 +219,7 @@ static void collect(struct jsl_journal *j)
 	size_t best;
 
 	clear_lacking(j);
-	if (!is_enough(j))
+	if (!is_enough(j) || (is_first_use(j) && !is_wanted(j)))
 		return;
 	best = find_best(j);
 	if (best == j->self)

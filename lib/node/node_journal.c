@@ -43,6 +43,10 @@ struct jsl_node_state {
 	uint64_t waiting; /* entries that the program has not applied yet */
 	uint64_t number;  /* of the last append */
 	struct append *appends, **appends_end;
+	/* the snapshot that the program fills; NULL: none */
+	struct jsl_blob *snapshot;
+	uint64_t snapshot_index;
+	struct event *fill_event;
 };
 
 _Static_assert(JSL_NODE_ENTRY_MAX == JSL_JOURNAL_ENTRY_MAX, "an entry fits");
@@ -122,16 +126,12 @@ static void save_record(struct jsl_node *n, struct jsl_journal_record r)
 		say(n, JSL_JOURNAL_EV_RECORDED);
 }
 
-static void notify(struct jsl_node *n, enum jsl_node_notice_type type, uint64_t index,
-		   uint64_t origin, struct jsl_blob *data)
+static void notify(struct jsl_node *n, enum jsl_node_notice_type type,
+		   struct jsl_node_entry entry)
 {
-	struct jsl_node_notice what = {.type = type};
-
-	what.entry.index = index;
-	what.entry.origin = origin;
-	what.entry.data = jsl_blob_ref(data);
+	jsl_blob_ref(entry.data);
 	n->state->waiting++;
-	jsl_node__notify(n, what);
+	jsl_node__notify(n, (struct jsl_node_notice){.type = type, .entry = entry});
 }
 
 static void notify_entries(struct jsl_node *n, const struct jsl_journal_update *up)
@@ -142,10 +142,12 @@ static void notify_entries(struct jsl_node *n, const struct jsl_journal_update *
 		const struct jsl_journal_entry *e = jsl_journal_entry(j, i);
 
 		if (e->kind == JSL_JOURNAL_DATA && !e->again && jsl_blob_len(e->data) > 0)
-			notify(n, JSL_NODE_NOTICE_APPLY, i, e->origin, e->data);
+			notify(n, JSL_NODE_NOTICE_APPLY,
+			       (struct jsl_node_entry){i, e->origin, e->data, e->epoch});
 	}
 	if (up->apply_from != 0 || up->load != NULL)
-		notify(n, JSL_NODE_NOTICE_APPENDED, jsl_journal_appended(j), 0, NULL);
+		notify(n, JSL_NODE_NOTICE_APPENDED,
+		       (struct jsl_node_entry){.index = jsl_journal_appended(j)});
 }
 
 void jsl_node__journal_update(void *arg, const struct jsl_journal_update *up)
@@ -158,7 +160,8 @@ void jsl_node__journal_update(void *arg, const struct jsl_journal_update *up)
 				"the journal of this voter differs from that of the "
 				"others: stop it and delete its directory");
 	if (up->load != NULL)
-		notify(n, JSL_NODE_NOTICE_LOAD, 0, 0, up->load);
+		notify(n, JSL_NODE_NOTICE_LOAD,
+		       (struct jsl_node_entry){.data = up->load});
 	notify_entries(n, up);
 	if (up->record)
 		save_record(n, up->to_record);
@@ -169,19 +172,42 @@ void jsl_node__journal_update(void *arg, const struct jsl_journal_update *up)
 	if (up->store != NULL)
 		jsl_io_journal_store(n->disk, up->store, up->restart);
 	if (up->save != 0)
-		notify(n, JSL_NODE_NOTICE_SAVE, up->save, 0, NULL);
+		notify(n, JSL_NODE_NOTICE_SAVE,
+		       (struct jsl_node_entry){.index = up->save});
 }
 
 /* ---- to the program ---- */
 
-static void notify_save(struct jsl_node *n, uint64_t index)
+/* A timer of no time lets the loop look at its sockets between two parts. */
+static void fill(evutil_socket_t fd, short what, void *arg)
 {
-	struct jsl_journal_event ev = {.type = JSL_JOURNAL_EV_SAVED, .number = index};
+	struct jsl_node *n = arg;
+	struct jsl_node_state *s = n->state;
+	struct jsl_journal_event ev = {.type = JSL_JOURNAL_EV_SAVED,
+				       .number = s->snapshot_index,
+				       .data = s->snapshot};
 	struct jsl_cluster_event step = {.type = JSL_CLUSTER_EV_JOURNAL, .journal = &ev};
 
-	ev.data = n->state->opts.save(n->state->opts.arg);
+	(void)fd;
+	(void)what;
+	while (ev.data != NULL && s->opts.fill != NULL &&
+	       !s->opts.fill(s->opts.arg, ev.data))
+		if (event_add(s->fill_event, &(struct timeval){0}) == 0)
+			return;
+	s->snapshot = NULL;
 	(void)jsl_node__step(n, &step);
 	jsl_blob_unref(ev.data);
+}
+
+static void notify_save(struct jsl_node *n, uint64_t index)
+{
+	struct jsl_node_state *s = n->state;
+
+	(void)event_del(s->fill_event);
+	jsl_blob_unref(s->snapshot);
+	s->snapshot = s->opts.save(s->opts.arg);
+	s->snapshot_index = index;
+	fill(-1, 0, n);
 }
 
 static void notify_appended(struct jsl_node *n, uint64_t number)
@@ -250,7 +276,8 @@ int jsl_node_append(struct jsl_node *n, struct jsl_blob *data, void (*done)(void
 bool jsl_node_is_current(const struct jsl_node *n)
 {
 	return n->state != NULL && n->state->waiting == 0 &&
-	       jsl_journal_may_read(jsl_cluster_journal(n->cluster), jsl_io_now_us());
+	       jsl_journal_may_read(jsl_cluster_journal(n->cluster), jsl_io_now_us(),
+				    jsl_cluster_lease_end(n->cluster));
 }
 
 /* ---- the start ---- */
@@ -293,7 +320,8 @@ static int restore(struct jsl_node *n, struct jsl_journal *j,
 
 	if (f->snapshot.data != NULL) {
 		jsl_journal_restore_snapshot(j, &f->snapshot);
-		notify(n, JSL_NODE_NOTICE_LOAD, 0, 0, f->snapshot.data);
+		notify(n, JSL_NODE_NOTICE_LOAD,
+		       (struct jsl_node_entry){.data = f->snapshot.data});
 	}
 	for (uint64_t i = log->base.index + 1;
 	     r == 0 && i <= jsl_journal__last(log).index; i++)
@@ -371,7 +399,10 @@ int jsl_node__journal_init(struct jsl_node *n, const struct jsl_node_opts *opts,
 		return -ENOMEM;
 	n->state->appends_end = &n->state->appends;
 	n->state->event = event_new(n->base, -1, 0, pass_on, n);
-	r = n->state->event == NULL ? -ENOMEM : jsl_node__record_init(n);
+	n->state->fill_event = evtimer_new(n->base, fill, n);
+	if (n->state->event == NULL || n->state->fill_event == NULL)
+		return -ENOMEM;
+	r = jsl_node__record_init(n);
 	if (r == 0)
 		r = take_opts(n, opts->journal, to);
 	if (r < 0)
@@ -409,5 +440,8 @@ void jsl_node__journal_deinit(struct jsl_node *n)
 	}
 	if (s->event != NULL)
 		event_free(s->event);
+	if (s->fill_event != NULL)
+		event_free(s->fill_event);
+	jsl_blob_unref(s->snapshot);
 	free(s);
 }

@@ -78,7 +78,8 @@ void jw_read(struct jw *w, size_t node)
 {
 	const struct jw_node *n = &w->nodes[node];
 
-	if (n->j == NULL || !w->clocks || !jsl_journal_may_read(n->j, w->now))
+	if (n->j == NULL || !w->clocks ||
+	    !jsl_journal_may_read(n->j, w->now, n->lease_end))
 		return;
 	w->n_reads++;
 	if (n->state.index < w->answered)
