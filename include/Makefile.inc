@@ -13,6 +13,7 @@ jslinclude_HEADERS = \
 	%D%/jsl/peer.h \
 	%D%/jsl/queue.h \
 	%D%/jsl/runner.h \
+	%D%/jsl/service.h \
 	%D%/jsl/voters.h
 
 # Names that programs may still include. Each gives the header whose name it begins with:

@@ -13,6 +13,7 @@ header_mans = \
 	%D%/jsl_peer.3 \
 	%D%/jsl_queue.3 \
 	%D%/jsl_runner.3 \
+	%D%/jsl_service.3 \
 	%D%/jsl_voters.3
 man_examples = \
 	%D%/examples/jsl_blob.c \

@@ -41,6 +41,7 @@ extern "C" {
 
 struct event_base;
 struct jsl_node_journal;
+struct jsl_service_event;
 
 /**
  * @defgroup jsl_node_opts Options and callbacks
@@ -244,6 +245,9 @@ struct jsl_node_opts {
 	/** The state that this voter keeps with the others (copied); see jsl/journal.h.
 	 * All voters have one, or none. */
 	const struct jsl_node_journal *journal;
+	/** Takes the events of a service, borrowed for the call; see jsl/service.h. */
+	void (*on_service)(void *arg, const struct jsl_service_event *event);
+	void *service_arg; /**< For on_service; borrowed, must outlive the node. */
 };
 
 /** Default options. Set base, cluster and id, and addr or peers as well. */

@@ -167,7 +167,7 @@ struct jsl_queue_message {
 	struct jsl_election_leader leader;
 	/** SUBMIT: the epoch in which the job was first submitted; 0: it is new. */
 	uint64_t first_epoch;
-	uint64_t epoch;	       /**< RESULT: the epoch in which the run was assigned. */
+	uint64_t epoch;	       /**< STARTED, RESULT: the epoch of the assignment. */
 	uint64_t remaining_ms; /**< SUBMIT: start it within this time; 0: any (Q8). */
 	uint64_t limit_ms;     /**< SUBMIT: the time that a run may take; 0: any (Q13). */
 	uint64_t queued_us;    /**< RESULT: the time from submission to the run. */

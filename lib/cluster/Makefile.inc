@@ -9,5 +9,6 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/cluster_links.c \
 	%D%/cluster_peers.c \
 	%D%/cluster_queue.c \
+	%D%/cluster_service.c \
 	%D%/cluster_voters.c \
 	%D%/meta.c %D%/meta.h

@@ -110,6 +110,7 @@ int jsl_cluster_new(struct jsl_cluster **ret_c, const struct jsl_cluster_opts *o
 	c->arg = opts->arg;
 	c->self = opts->self;
 	c->addr = opts->addr;
+	c->service = opts->service;
 	c->slots = c->slots_now = opts->slots;
 	c->drain_us = opts->drain_us;
 	c->trust = opts->trust_refused;
@@ -427,6 +428,11 @@ static int dispatch(struct jsl_cluster *c, const struct jsl_cluster_event *ev)
 	case JSL_CLUSTER_EV_LINK_ASK: jsl_cluster__link_ask(c, ev->link, ev->ask); break;
 	case JSL_CLUSTER_EV_ASK: return jsl_cluster__ask(c, ev->ask);
 	case JSL_CLUSTER_EV_RECORD: jsl_cluster__record_saved(c, ev->err); break;
+	case JSL_CLUSTER_EV_LINK_SERVICE:
+	case JSL_CLUSTER_EV_SERVICE_ASK:
+	case JSL_CLUSTER_EV_SERVICE_TELL:
+	case JSL_CLUSTER_EV_SERVICE_CLAIM:
+	case JSL_CLUSTER_EV_SERVICE_QUEUE: return jsl_cluster__service_step(c, ev);
 	}
 	return 0;
 }
@@ -443,6 +449,7 @@ static void finish_step(struct jsl_cluster *c)
 	jsl_cluster__local_deliver(c);
 	continue_leaving(c);
 	jsl_cluster__local_deliver(c);
+	jsl_cluster__service_advance(c);
 	jsl_cluster__publish_changes(c);
 }
 
@@ -459,6 +466,8 @@ int jsl_cluster_step(struct jsl_cluster *c, const struct jsl_cluster_event *ev)
 		   ev->type == JSL_CLUSTER_EV_TRANSFER ||
 		   ev->type == JSL_CLUSTER_EV_JOURNAL || ev->type == JSL_CLUSTER_EV_ASK) {
 		r = -ESHUTDOWN;
+	} else if (ev->type >= JSL_CLUSTER_EV_SERVICE_ASK) {
+		r = jsl_cluster__service_step(c, ev); /* it has no session and no link */
 	}
 	if (c->left)
 		say_goodbye(c);

@@ -20,6 +20,7 @@
 #include <jsl/log.h>
 #include <jsl/node.h>
 #include <jsl/queue.h>
+#include <jsl/service.h>
 
 #include "base/ask.h"
 #include "base/voter_list.h"
@@ -37,6 +38,7 @@ struct jsl_cluster_hello {
 	/* the sender has a journal; from the side that connected: the link is for it only
 	 */
 	bool journal;
+	bool service; /* the sender takes messages of a service */
 };
 
 enum jsl_cluster_close {
@@ -93,6 +95,10 @@ struct jsl_cluster_io {
 	void (*send_ask)(void *arg, uint64_t link, const struct jsl_ask *ask);
 	/* This node has asked, and this is the answer. */
 	void (*answer)(void *arg, const struct jsl_ask *ask);
+	/* With a service only. Pass its events on after the step, in their order with the
+	 * entries of the journal. */
+	void (*send_service)(void *arg, uint64_t link, struct jsl_blob *data);
+	void (*service)(void *arg, const struct jsl_service_event *ev);
 };
 
 enum jsl_cluster_event_type {
@@ -116,7 +122,13 @@ enum jsl_cluster_event_type {
 	JSL_CLUSTER_EV_JOURNAL,	     /* journal */
 	JSL_CLUSTER_EV_LINK_ASK,     /* link, ask */
 	JSL_CLUSTER_EV_ASK,	     /* ask: by this node */
-	JSL_CLUSTER_EV_RECORD	     /* err: the record is durable, or cannot be saved */
+	JSL_CLUSTER_EV_RECORD,	     /* err: the record is durable, or cannot be saved */
+	JSL_CLUSTER_EV_LINK_SERVICE, /* link, payload */
+	/* The calls of jsl/service.h, with their results; link is the session. */
+	JSL_CLUSTER_EV_SERVICE_ASK,   /* payload */
+	JSL_CLUSTER_EV_SERVICE_TELL,  /* link, id, payload */
+	JSL_CLUSTER_EV_SERVICE_CLAIM, /* link, share; returns 1 for true */
+	JSL_CLUSTER_EV_SERVICE_QUEUE  /* link, queue */
 };
 
 struct jsl_cluster_event {
@@ -139,6 +151,7 @@ struct jsl_cluster_event {
 	struct jsl_journal_message *journal_message; /* its from and to are set here */
 	const struct jsl_ask *ask;
 	int err;
+	uint32_t share;
 };
 
 struct jsl_cluster_opts {
@@ -167,6 +180,7 @@ struct jsl_cluster_opts {
 	/* The journal, with what was on the disk: taken by jsl_cluster_new(), also if
 	 * that fails. NULL: none. */
 	struct jsl_journal *journal;
+	bool service; /* this node takes part in one (jsl/service.h) */
 };
 
 /** Returns 0; -EINVAL; -ENOMEM; or the error of a core's constructor. */

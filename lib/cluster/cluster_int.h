@@ -45,6 +45,8 @@ struct jsl_cluster_link {
 	uint64_t id;
 	bool up;      /* the queue's leader or the journal uses it */
 	bool journal; /* it is for the journal */
+	bool service; /* it is for the queue, and its node has a service */
+	bool worker;
 	struct jsl_queue_node peer;
 };
 
@@ -57,6 +59,7 @@ struct jsl_cluster_uplink {
 	uint64_t deadline_us; /* end of the time limit, or of the pause before a retry */
 	uint64_t retry_us;    /* the next pause */
 	bool journal;	      /* the leader has a journal */
+	bool service;	      /* and a service */
 };
 
 /* A check whether the leader's process has ended (R13). */
@@ -96,6 +99,13 @@ struct jsl_cluster_change {
 struct jsl_cluster_waiting {
 	struct jsl_election_event event;
 	struct jsl_election_message message;
+};
+
+/* Of the service, at the leader. */
+struct jsl_cluster_session {
+	uint64_t link; /* 0: none is open */
+	uint64_t epoch;
+	bool recovered, offered; /* the service knows of that, and of a free slot */
 };
 
 struct jsl_cluster_local {
@@ -156,6 +166,8 @@ struct jsl_cluster {
 	struct jsl_cluster_change change;
 	struct jsl_cluster_check check;
 	uint64_t next_link;
+	bool service;
+	struct jsl_cluster_session session;
 
 	struct jsl_cluster_local *local; /* a queue: [local_head, local_len) */
 	size_t local_head, local_len, local_size;
@@ -221,6 +233,10 @@ void jsl_cluster__name_leaders(struct jsl_cluster *c);
 void jsl_cluster__publish_changes(struct jsl_cluster *c);
 
 /* cluster_peers.c */
+struct jsl_cluster_link *jsl_cluster__find_link(const struct jsl_cluster *c,
+						uint64_t link);
+struct jsl_cluster_link *jsl_cluster__find_link_of(const struct jsl_cluster *c,
+						   uint64_t id, bool journal);
 bool jsl_cluster__is_configured(const struct jsl_cluster *c, uint64_t id);
 bool jsl_cluster__is_voter(const struct jsl_cluster *c, uint64_t id);
 bool jsl_cluster__find_addr(const struct jsl_cluster *c, uint64_t id,
@@ -257,6 +273,15 @@ void jsl_cluster__journal_closed(struct jsl_cluster *c);
 void jsl_cluster__journal_disconnect(struct jsl_cluster *c);
 uint64_t jsl_cluster__journal_deadline(const struct jsl_cluster *c);
 
+/* cluster_service.c */
+int jsl_cluster__service_step(struct jsl_cluster *c, const struct jsl_cluster_event *ev);
+void jsl_cluster__service_link(struct jsl_cluster *c, const struct jsl_cluster_link *l,
+			       bool up);
+/* The link to the leader is down. */
+void jsl_cluster__service_lost(struct jsl_cluster *c);
+/* Opens and closes sessions, and offers slots. */
+void jsl_cluster__service_advance(struct jsl_cluster *c);
+
 /* cluster_voters.c */
 void jsl_cluster__set_voters(struct jsl_cluster *c, const struct jsl_voter_list *l);
 /* L20: adopts the list that was committed. */
@@ -273,8 +298,6 @@ uint64_t jsl_cluster__ask_deadline(const struct jsl_cluster *c);
 /* cluster_links.c */
 struct jsl_cluster_hello jsl_cluster__make_hello(const struct jsl_cluster *c,
 						 bool leading);
-struct jsl_cluster_link *jsl_cluster__find_link(const struct jsl_cluster *c,
-						uint64_t link);
 /* Starts to check whether the leader's process has ended (R13). */
 void jsl_cluster__check_leader(struct jsl_cluster *c);
 void jsl_cluster__connect_leader(struct jsl_cluster *c);

@@ -133,6 +133,7 @@ struct jsl_cluster_hello jsl_cluster__make_hello(const struct jsl_cluster *c,
 		.leading = leading,
 		.leader = jsl_election_leader(c->election, c->now_us),
 		.journal = c->journal != NULL,
+		.service = c->service,
 	};
 }
 
@@ -153,6 +154,8 @@ static int uplink_event(struct jsl_cluster *c, bool up, bool clean)
 	};
 
 	c->uplink.up = up;
+	if (!up)
+		jsl_cluster__service_lost(c);
 	if (c->worker != NULL)
 		r = jsl_cluster__step_worker(c, &ev);
 	if (r == 0 || !up)
@@ -238,6 +241,7 @@ static void uplink_hello(struct jsl_cluster *c, const struct jsl_cluster_hello *
 	c->uplink.retry_us = JSL_CLUSTER_RETRY_MIN_US;
 	c->uplink.deadline_us = UINT64_MAX;
 	c->uplink.journal = hello->journal;
+	c->uplink.service = hello->service;
 }
 
 static void uplink_closed(struct jsl_cluster *c, enum jsl_cluster_close close)
@@ -252,14 +256,6 @@ static void uplink_closed(struct jsl_cluster *c, enum jsl_cluster_close close)
 }
 
 /* ---- incoming: links of other nodes, while this node leads ---- */
-
-struct jsl_cluster_link *jsl_cluster__find_link(const struct jsl_cluster *c,
-						uint64_t link)
-{
-	struct jsl_map_node *n = jsl_map_get(&c->links, jsl_key_u64(link));
-
-	return n != NULL ? jsl_container_of(n, struct jsl_cluster_link, node) : NULL;
-}
 
 static int incoming_event(struct jsl_cluster *c, const struct jsl_cluster_link *l,
 			  bool up, const struct jsl_cluster_hello *hello, bool clean)
@@ -279,24 +275,12 @@ static int incoming_event(struct jsl_cluster *c, const struct jsl_cluster_link *
 static void remove_link(struct jsl_cluster *c, struct jsl_cluster_link *l, bool clean)
 {
 	jsl_map_remove(&c->links, &l->node);
+	jsl_cluster__service_link(c, l, false);
 	if (l->up && l->journal)
 		jsl_cluster__journal_peer(c, l->peer.id, false);
 	else if (l->up)
 		(void)incoming_event(c, l, false, NULL, clean);
 	free(l);
-}
-
-static struct jsl_cluster_link *find_link_of(const struct jsl_cluster *c, uint64_t id,
-					     bool journal)
-{
-	jsl_map_foreach (it, &c->links) {
-		struct jsl_cluster_link *l =
-			jsl_container_of(it, struct jsl_cluster_link, node);
-
-		if (l->peer.id == id && l->journal == journal)
-			return l;
-	}
-	return NULL;
 }
 
 /* A node has one link of each kind: a new link replaces the old one. */
@@ -313,8 +297,8 @@ static void close_older(struct jsl_cluster *c, struct jsl_cluster_link *older)
 static struct jsl_cluster_link *add_link(struct jsl_cluster *c, uint64_t link,
 					 const struct jsl_cluster_hello *hello)
 {
-	struct jsl_cluster_link *older =
-		find_link_of(c, hello->node.id, hello->journal && c->journal != NULL);
+	struct jsl_cluster_link *older = jsl_cluster__find_link_of(
+		c, hello->node.id, hello->journal && c->journal != NULL);
 	struct jsl_cluster_link *l;
 
 	if (!c->leading || !jsl_election_is_leader(c->election, c->now_us, NULL) ||
@@ -349,6 +333,9 @@ static void incoming_hello(struct jsl_cluster *c, uint64_t link,
 	}
 	if (l != NULL && incoming_event(c, l, true, hello, false) == 0) {
 		l->up = true;
+		l->service = hello->service;
+		l->worker = hello->worker;
+		jsl_cluster__service_link(c, l, true);
 		return;
 	}
 	/* The queue does not use the link. Left open, it would drop all messages. */
@@ -427,7 +414,7 @@ void jsl_cluster__link_hello(struct jsl_cluster *c, uint64_t link,
 			     const struct jsl_cluster_hello *hello)
 {
 	if (hello->node.id == 0 || hello->node.boot == 0 ||
-	    hello->node.id == c->self.id) {
+	    hello->node.id == c->self.id || hello->node.id == JSL_SERVICE_ID) {
 		drop_link(c, link);
 	} else if (link == c->uplink.id) {
 		uplink_hello(c, hello);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* The address of another node, and whether it has a vote. */
 
+#include "base/list.h"
 #include "cluster/cluster_int.h"
 
 static const struct jsl_node_peer *find_peer(const struct jsl_cluster *c, uint64_t id)
@@ -39,4 +40,25 @@ bool jsl_cluster__find_addr(const struct jsl_cluster *c, uint64_t id,
 		return false;
 	*ret_addr = entry != NULL ? entry->addr : c->voters.of[voter].addr;
 	return true;
+}
+
+struct jsl_cluster_link *jsl_cluster__find_link(const struct jsl_cluster *c,
+						uint64_t link)
+{
+	struct jsl_map_node *n = jsl_map_get(&c->links, jsl_key_u64(link));
+
+	return n != NULL ? jsl_container_of(n, struct jsl_cluster_link, node) : NULL;
+}
+
+struct jsl_cluster_link *jsl_cluster__find_link_of(const struct jsl_cluster *c,
+						   uint64_t id, bool journal)
+{
+	jsl_map_foreach (it, &c->links) {
+		struct jsl_cluster_link *l =
+			jsl_container_of(it, struct jsl_cluster_link, node);
+
+		if (l->peer.id == id && l->journal == journal)
+			return l;
+	}
+	return NULL;
 }

@@ -16,6 +16,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/node_log.c \
 	%D%/node_notices.c \
 	%D%/node_record.c \
+	%D%/node_service.c \
 	%D%/node_step.c \
 	%D%/node_voters.c \
 	%D%/peer.c \

@@ -95,6 +95,7 @@ static void send_hello(void *arg, uint64_t link, const struct jsl_cluster_hello 
 	frame.hello.submitter = hello->submitter;
 	frame.hello.leading = hello->leading;
 	frame.hello.journal = hello->journal;
+	frame.hello.service = hello->service;
 	frame.hello.leader = hello->leader;
 	jsl_node__send(n, link, &frame);
 }
@@ -127,6 +128,13 @@ static void send_ask(void *arg, uint64_t link, const struct jsl_ask *ask)
 	jsl_node__send(arg, link, &frame);
 }
 
+static void send_service(void *arg, uint64_t link, struct jsl_blob *data)
+{
+	struct jsl_wire_frame frame = {.type = JSL_WIRE_SERVICE, .service = data};
+
+	jsl_node__send(arg, link, &frame);
+}
+
 static void set_voters(void *arg, const struct jsl_voter_list *l)
 {
 	struct jsl_node *n = arg;
@@ -151,6 +159,17 @@ static void notify_message(struct jsl_node *n, enum jsl_node_notice_type type,
 
 	jsl_blob_ref(what.message.payload);
 	jsl_node__notify(n, what);
+}
+
+static void service(void *arg, const struct jsl_service_event *ev)
+{
+	struct jsl_node_notice what = {.type = JSL_NODE_NOTICE_SERVICE, .service = *ev};
+
+	jsl_blob_ref(ev->data);
+	if (ev->type == JSL_SERVICE_QUEUE)
+		notify_message(arg, JSL_NODE_NOTICE_SERVICE_QUEUE, ev->message);
+	else
+		jsl_node__notify(arg, what);
 }
 
 static void start(void *arg, const struct jsl_queue_message *job)
@@ -352,4 +371,6 @@ const struct jsl_cluster_io jsl_node__cluster_io = {
 	.voters = set_voters,
 	.send_ask = send_ask,
 	.answer = jsl_node__answer,
+	.send_service = send_service,
+	.service = service,
 };

@@ -89,6 +89,7 @@ static int new_cluster(struct jsl_node *n, const struct jsl_node_opts *opts,
 		.app_meta = opts->app_meta,
 		.app_meta_len = opts->app_meta_len,
 		.slots = opts->slots,
+		.service = opts->on_service != NULL,
 		.trust_refused = opts->trust_refused,
 		.election = JSL_ELECTION_OPTS_INIT,
 		.gossip = JSL_GOSSIP_OPTS_INIT,
@@ -261,6 +262,8 @@ int jsl_node_new(struct jsl_node **ret_n, const struct jsl_node_opts *given, cha
 	n->log = opts->log;
 	n->callbacks = opts->callbacks;
 	n->on_start = opts->on_start;
+	n->on_service = opts->on_service;
+	n->service_arg = opts->service_arg;
 	n->id = opts->id;
 	jsl_map_init(&n->links, 0);
 	jsl_map_init(&n->jobs, 0);

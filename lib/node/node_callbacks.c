@@ -104,6 +104,12 @@ static void notify_owner(struct jsl_node *n, const struct jsl_node_notice *it)
 		cb->wanted(cb->work_arg, it->wanted);
 	else if (it->type == JSL_NODE_NOTICE_LEFT && cb->left != NULL)
 		cb->left(cb->arg);
+	else if (it->type == JSL_NODE_NOTICE_SERVICE)
+		n->on_service(n->service_arg, &it->service);
+	else if (it->type == JSL_NODE_NOTICE_SERVICE_QUEUE)
+		n->on_service(n->service_arg,
+			      &(struct jsl_service_event){.type = JSL_SERVICE_QUEUE,
+							  .message = &it->message});
 	else if (it->type == JSL_NODE_NOTICE_ANSWER)
 		jsl_node__answered(n, &it->ask);
 	else if (it->type >= JSL_NODE_NOTICE_LOAD)

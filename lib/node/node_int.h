@@ -20,6 +20,7 @@
  *	resolve.c         looks up names
  *	node_record.c     saves the record
  *	node_jobs.c       jobs that the owner submits and runs
+ *	node_service.c    calls of a service
  *	node_call.c       calls from other threads
  *	node_step.c       steps the cluster, then sets the timer
  *	check_opts.c      checks the options of the program
@@ -79,6 +80,8 @@ enum jsl_node_notice_type {
 	JSL_NODE_NOTICE_RESULT,
 	JSL_NODE_NOTICE_PROGRESS,
 	JSL_NODE_NOTICE_LEFT,
+	JSL_NODE_NOTICE_SERVICE,
+	JSL_NODE_NOTICE_SERVICE_QUEUE, /* message */
 	/* of the journal, with entry */
 	JSL_NODE_NOTICE_LOAD,
 	JSL_NODE_NOTICE_APPLY,
@@ -101,6 +104,7 @@ struct jsl_node_notice {
 		bool wanted;
 		struct jsl_node_entry entry; /* owns its data */
 		struct jsl_ask ask;
+		struct jsl_service_event service; /* owns its data */
 	};
 };
 
@@ -147,6 +151,8 @@ struct jsl_node {
 	struct jsl_log log;
 	struct jsl_node_callbacks callbacks;
 	void (*on_start)(void *arg, const struct jsl_node_job_start *start);
+	void (*on_service)(void *arg, const struct jsl_service_event *event);
+	void *service_arg;
 	uint64_t id;
 	struct jsl_addr addr;
 	uint8_t tag[JSL_WIRE_CLUSTER_LEN];

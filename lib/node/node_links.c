@@ -119,6 +119,7 @@ static void receive_hello(struct jsl_node_link *l, const struct jsl_wire_hello *
 		.submitter = hello->submitter,
 		.leading = hello->leading,
 		.journal = hello->journal,
+		.service = hello->service,
 		.leader = hello->leader,
 	};
 	struct jsl_cluster_event ev = {
@@ -176,6 +177,14 @@ static void receive_ask(struct jsl_node_link *l, const struct jsl_ask *ask)
 	(void)jsl_node__step(l->owner, &ev);
 }
 
+static void receive_service(struct jsl_node_link *l, struct jsl_blob *data)
+{
+	struct jsl_cluster_event ev = {
+		.type = JSL_CLUSTER_EV_LINK_SERVICE, .link = l->id, .payload = data};
+
+	(void)jsl_node__step(l->owner, &ev);
+}
+
 /* A frame of unknown type may come from a later version: the connection stays open. */
 static void reject_frame(struct jsl_node_link *l, int why)
 {
@@ -211,6 +220,7 @@ static void on_frame(void *arg, struct jsl_io_link *link, const void *head, size
 	case JSL_WIRE_QUEUE: receive_queue(l, &frame.queue); break;
 	case JSL_WIRE_JOURNAL: receive_journal(l, &frame.journal); break;
 	case JSL_WIRE_ASK: receive_ask(l, &frame.ask); break;
+	case JSL_WIRE_SERVICE: receive_service(l, frame.service); break;
 	}
 	jsl_wire_frame_deinit(&frame);
 }

@@ -4,6 +4,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/leader_int.h \
 	%D%/leader_job.c \
 	%D%/leader_schedule.c \
+	%D%/leader_service.c \
 	%D%/leader_state.c \
 	%D%/leader_submitter.c \
 	%D%/leader_worker.c \

@@ -273,7 +273,7 @@ uint64_t jsl_queue_leader_deadline(const struct jsl_queue_leader *l)
 		t = jsl_queue__min(t, due[i]);
 	if (l->acting)
 		t = jsl_queue__min(t, l->watch_us);
-	if (l->n_state[JSL_QUEUE_JOB_RECOVERING] > 0 && l->acting)
+	if (jsl_queue__is_recovering(l) && l->acting)
 		t = jsl_queue__min(t, l->probe_us);
 	return t;
 }
@@ -520,6 +520,7 @@ static int step(struct jsl_queue_leader *l, const struct jsl_queue_event *ev,
 
 	if (ev->now_us < l->now_us)
 		return -EINVAL;
+	jsl_queue__service_charge(l, ev->now_us - l->now_us);
 	l->now_us = ev->now_us;
 	l->acting = (l->leading || ev->type == JSL_QUEUE_EV_LEAD) &&
 		    ev->now_us < ev->act_until_us;

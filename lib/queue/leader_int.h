@@ -17,6 +17,8 @@
  * then called abandoned.
  */
 
+#include <jsl/service.h>
+
 #include "base/list.h"
 #include "queue/queue_int.h"
 
@@ -78,6 +80,7 @@ struct jsl_queue_entry {
 	bool alone;	      /* RUNNING: its worker gets no other job (Q6) */
 	bool done_noted;      /* JSL_QUEUE_NOTE_DONE is reported once */
 	uint64_t listed_link; /* serial of the last link whose inventory had it */
+	uint64_t epoch;	      /* RUNNING: in which it was assigned */
 	uint64_t accepted_us;
 	uint64_t orphan_us; /* ORPHANED since */
 	uint64_t queued_us; /* time from its submission to its assignment */
@@ -143,6 +146,11 @@ struct jsl_queue_peer {
 	uint64_t submitter_away_us;	     /* since */
 };
 
+static inline bool jsl_queue__is_service(const struct jsl_queue_peer *p)
+{
+	return p->node.id == JSL_SERVICE_ID;
+}
+
 struct jsl_queue_leader {
 	struct jsl_queue_leader_opts opts;
 	bool leading;
@@ -172,16 +180,29 @@ struct jsl_queue_leader {
 	uint64_t bytes;	   /* of payloads */
 	uint64_t n_links;  /* so far */
 	struct jsl_queue_entry *reserving; /* the suspect that has a worker reserved */
+	struct {
+		uint32_t share; /* that it claims; 0: it has no job to start */
+		size_t running;
+		double credit;
+		bool recovering; /* inventories are missing since it was linked */
+	} service;		 /* Q14 */
 	/* drain rate (Q8) */
 	uint64_t window_us, window_done, rate_millihz;
 	struct jsl_queue_out out;
 };
+
+/** A job or the service waits for the inventory of a worker (Q2). */
+static inline bool jsl_queue__is_recovering(const struct jsl_queue_leader *l)
+{
+	return l->n_state[JSL_QUEUE_JOB_RECOVERING] > 0 || l->service.recovering;
+}
 
 /*
  * Functions that the files of the leader share. A file calls only files above it:
  *
  *	leader_state.c	   the tables of nodes, jobs and keys; the states of a job
  *	leader_job.c	   joining, requeuing, quarantine and end of a job; messages
+ *	leader_service.c   the share of the service
  *	leader_schedule.c  which worker runs what next
  *	leader_submitter.c submissions, and the delivery of results
  *	leader_worker.c	   inventories and messages of workers; their deaths
@@ -322,6 +343,12 @@ void jsl_queue__entry_requeue(struct jsl_queue_leader *l, struct jsl_queue_entry
 void jsl_queue__entry_lose_result(struct jsl_queue_leader *l, struct jsl_queue_entry *e);
 /** The submitter does not wait for @e any more. Ends its run unless others joined it. */
 void jsl_queue__entry_discard(struct jsl_queue_leader *l, struct jsl_queue_entry *e);
+
+/* ---- leader_service.c ---- */
+
+void jsl_queue__service_charge(struct jsl_queue_leader *l, uint64_t passed_us);
+/** True if the next free slot is held for the service. */
+bool jsl_queue__service_has_turn(const struct jsl_queue_leader *l);
 
 /* ---- leader_schedule.c ---- */
 

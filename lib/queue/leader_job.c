@@ -54,6 +54,7 @@ void jsl_queue__send_started(struct jsl_queue_leader *l, struct jsl_queue_entry 
 	if (m == NULL)
 		return;
 	m->node = run->worker->node;
+	m->epoch = run->epoch;
 	m->attempt = run->attempt;
 	m->deaths = run->deaths;
 }
@@ -396,6 +397,7 @@ void jsl_queue__release_recovering(struct jsl_queue_leader *l)
 	l->recheck = false;
 	if (l->n_awaited > 0)
 		return;
+	l->service.recovering = false;
 	jsl_list_foreach_safe (it, &l->recovering_jobs) {
 		struct jsl_queue_entry *e =
 			jsl_container_of(it, struct jsl_queue_entry, queue);

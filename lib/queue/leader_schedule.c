@@ -71,6 +71,7 @@ static void give(struct jsl_queue_leader *l, struct jsl_queue_entry *e,
 	assert(w->ready && w->used < w->slots && e->payload != NULL);
 	e->attempt += e->attempt < UINT32_MAX;
 	e->queued_us = l->now_us - e->accepted_us;
+	e->epoch = l->leader.epoch;
 	jsl_queue__entry_attach(l, e, w, false);
 	jsl_list_remove(
 		&w->free_node); /* refresh puts it at the end if it is still free */
@@ -188,7 +189,7 @@ static void assign_fresh(struct jsl_queue_leader *l)
 	while ((e = first(&l->new_jobs)) != NULL) {
 		if (drop_expired(l, e))
 			continue;
-		if (jsl_list_empty(&l->free_workers) ||
+		if (jsl_list_empty(&l->free_workers) || jsl_queue__service_has_turn(l) ||
 		    !jsl_queue__out_room_for(&l->out, e->n_joined))
 			return;
 		give(l, e, next_free(l, e, false));

@@ -97,7 +97,7 @@ void jsl_queue__peer_unblock(struct jsl_queue_leader *l, struct jsl_queue_peer *
 void jsl_queue__peer_away(struct jsl_queue_leader *l, struct jsl_queue_peer *p)
 {
 	if (p->submitter_link != NULL || p->submitter_expired ||
-	    !jsl_list_empty(&p->submitter_away_node))
+	    jsl_queue__is_service(p) || !jsl_list_empty(&p->submitter_away_node))
 		return;
 	p->submitter_away_us = l->now_us;
 	jsl_list_push_back(&l->submitters_away, &p->submitter_away_node);
@@ -338,6 +338,7 @@ void jsl_queue__entry_detach(struct jsl_queue_leader *l, struct jsl_queue_entry 
 	if (e->state == JSL_QUEUE_JOB_RUNNING) {
 		assert(w->used > 0);
 		w->used--;
+		l->service.running -= jsl_queue__is_service(e->owner);
 		w->n_alone -= e->alone;
 		e->alone = false;
 	}
@@ -373,7 +374,8 @@ void jsl_queue__entry_hold(struct jsl_queue_leader *l, struct jsl_queue_entry *e
 void jsl_queue__entry_enqueue(struct jsl_queue_leader *l, struct jsl_queue_entry *e,
 			      bool front)
 {
-	bool is_retry = e->inherited || e->attempt > 0;
+	/* A job of the service has had its turn (Q14). */
+	bool is_retry = e->inherited || e->attempt > 0 || jsl_queue__is_service(e->owner);
 	struct jsl_list *list = e->deaths > 0 ? &l->suspects
 				: is_retry    ? &l->retries
 					      : &l->new_jobs;
@@ -399,6 +401,7 @@ void jsl_queue__entry_attach(struct jsl_queue_leader *l, struct jsl_queue_entry 
 	jsl_queue__entry_add_try(e, w->node)->lost = false;
 	if (!finished) {
 		w->used++;
+		l->service.running += jsl_queue__is_service(e->owner);
 		e->alone = e->deaths > 0;
 		w->n_alone += e->alone;
 		e->heard_us = l->now_us;

@@ -182,7 +182,7 @@ static void accept(struct jsl_queue_leader *l, struct jsl_queue_entry *e,
 		take_history(l, e, m);
 		jsl_queue__recover(l, e);
 	} else {
-		jsl_queue__entry_enqueue(l, e, false);
+		jsl_queue__entry_enqueue(l, e, jsl_queue__is_service(e->owner));
 	}
 }
 
@@ -200,7 +200,7 @@ static int submit_new(struct jsl_queue_leader *l, struct jsl_queue_peer *p,
 		refuse(l, p, m, JSL_QUEUE_CONFLICT);
 		return 0;
 	}
-	if (m->first_epoch == 0 && is_full(l, m)) {
+	if (m->first_epoch == 0 && !jsl_queue__is_service(p) && is_full(l, m)) {
 		refuse(l, p, m, JSL_QUEUE_FULL);
 		return 0;
 	}
@@ -391,6 +391,21 @@ void jsl_queue__unlink_submitter(struct jsl_queue_peer *p)
 			jsl_container_of(it, struct jsl_queue_entry, owner_node));
 }
 
+/* Q14: the service does not know which of its jobs an earlier leader has assigned. */
+static void service_up(struct jsl_queue_leader *l, const struct jsl_queue_peer *p)
+{
+	if (!jsl_queue__is_recovering(l))
+		l->probe_us = jsl_queue__after(l->now_us, l->opts.inventory_wait_us);
+	l->service.recovering = l->n_awaited > 0;
+	jsl_list_foreach (it, &p->submitted) {
+		struct jsl_queue_entry *e =
+			jsl_container_of(it, struct jsl_queue_entry, owner_node);
+
+		if (e->state == JSL_QUEUE_JOB_RUNNING)
+			jsl_queue__send_started(l, e);
+	}
+}
+
 void jsl_queue__submitter_up(struct jsl_queue_leader *l, struct jsl_queue_link *k)
 {
 	struct jsl_queue_peer *p = k->peer;
@@ -411,6 +426,8 @@ void jsl_queue__submitter_up(struct jsl_queue_leader *l, struct jsl_queue_link *
 		else
 			jsl_queue__delivery_start(l, e);
 	}
+	if (jsl_queue__is_service(p))
+		service_up(l, p);
 }
 
 void jsl_queue__submitter_gone(struct jsl_queue_leader *l, struct jsl_queue_peer *p,

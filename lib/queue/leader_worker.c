@@ -27,6 +27,7 @@ static void take_over(struct jsl_queue_leader *l, struct jsl_queue_peer *w,
 		      struct jsl_queue_entry *e, const struct jsl_queue_item *it)
 {
 	jsl_queue__entry_attach(l, e, w, it->finished);
+	e->epoch = it->epoch;
 	e->attempt = max_u32(e->attempt, max_u32(it->attempt, 1));
 	jsl_queue__entry_note(l, JSL_QUEUE_NOTE_ADOPTED, e, w->node);
 	if (!it->finished)
@@ -275,7 +276,7 @@ static void probe_last_workers(struct jsl_queue_leader *l,
 
 void jsl_queue__probe(struct jsl_queue_leader *l)
 {
-	if (l->n_state[JSL_QUEUE_JOB_RECOVERING] == 0 || l->now_us < l->probe_us)
+	if (!jsl_queue__is_recovering(l) || l->now_us < l->probe_us)
 		return;
 	l->probe_us = jsl_queue__after(l->now_us, l->opts.inventory_wait_us);
 	jsl_map_foreach (n, &l->peers) {

@@ -131,6 +131,12 @@ void jsl_queue_worker__take_boot(struct jsl_queue_worker *w, uint64_t boot);
  * this worker has seen. */
 void jsl_queue_worker__set_voter(struct jsl_queue_worker *w, bool voter);
 
+/* For jsl_service_claim(), JSL_SERVICE_SLOT and JSL_SERVICE_RECOVERED. Step after a
+ * claim. */
+void jsl_queue_leader__claim(struct jsl_queue_leader *l, uint32_t share);
+bool jsl_queue_leader__holds_slot(const struct jsl_queue_leader *l);
+bool jsl_queue_leader__has_recovered(const struct jsl_queue_leader *l);
+
 /* Check the invariants by assert(), in linear time. Simulators and debug builds call
  * these after each step. */
 void jsl_queue_submitter__check(const struct jsl_queue_submitter *s);

@@ -197,6 +197,7 @@ static void hello_fill(Jsl__Pb__Hello *pb, const struct jsl_wire_hello *h)
 	pb->leader_id = h->leader.id;
 	pb->leading = h->leading;
 	pb->journal = h->journal;
+	pb->service = h->service;
 	pb->config_hash = jsl_wire__fixed(h->config_hash, sizeof(h->config_hash));
 }
 
@@ -222,6 +223,7 @@ static void hello_read(const Jsl__Pb__Hello *pb, struct jsl_wire_hello *h)
 		.submitter = pb->submitter,
 		.leading = pb->leading,
 		.journal = pb->journal,
+		.service = pb->service,
 		.leader = {.epoch = pb->leader_epoch, .id = pb->leader_id},
 	};
 	jsl_wire__fixed_read(pb->cluster, h->cluster, sizeof(h->cluster));
@@ -340,6 +342,7 @@ int jsl_wire_frame_encode(const struct jsl_wire_frame *f, struct jsl_wire_head *
 {
 	Jsl__Pb__Goodbye goodbye = JSL__PB__GOODBYE__INIT;
 	Jsl__Pb__Keepalive keepalive = JSL__PB__KEEPALIVE__INIT;
+	Jsl__Pb__Service service = JSL__PB__SERVICE__INIT;
 	Jsl__Pb__Link pb = JSL__PB__LINK__INIT;
 	Jsl__Pb__Hello hello;
 	Jsl__Pb__Ask ask;
@@ -362,6 +365,10 @@ int jsl_wire_frame_encode(const struct jsl_wire_frame *f, struct jsl_wire_head *
 		ask_fill(&ask, &f->ask);
 		pb.body_case = JSL__PB__LINK__BODY_ASK;
 		pb.ask = &ask;
+		break;
+	case JSL_WIRE_SERVICE:
+		pb.body_case = JSL__PB__LINK__BODY_SERVICE;
+		pb.service = &service;
 		break;
 	case JSL_WIRE_QUEUE: return encode_queue(&f->queue, ret_head);
 	case JSL_WIRE_JOURNAL: return encode_journal(&f->journal, ret_head);
@@ -413,6 +420,11 @@ static int decode_body(const Jsl__Pb__Link *pb, struct jsl_blob *payload,
 		if (r < 0)
 			jsl_wire_frame_deinit(ret_f);
 		return r;
+	}
+	if (pb->body_case == JSL__PB__LINK__BODY_SERVICE) {
+		*ret_f = (struct jsl_wire_frame){.type = JSL_WIRE_SERVICE,
+						 .service = payload};
+		return 0;
 	}
 	if (jsl_blob_len(payload) > 0)
 		return JSL_E_MALFORMED;

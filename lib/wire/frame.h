@@ -29,7 +29,8 @@ enum jsl_wire_frame_type {
 	JSL_WIRE_KEEPALIVE,
 	JSL_WIRE_QUEUE,
 	JSL_WIRE_JOURNAL,
-	JSL_WIRE_ASK
+	JSL_WIRE_ASK,
+	JSL_WIRE_SERVICE
 };
 
 /** The node at the other end. */
@@ -44,6 +45,7 @@ struct jsl_wire_hello {
 	struct jsl_election_leader leader; /* as the sender knows it; epoch 0: none */
 	uint8_t config_hash[32];	   /* all zero: none */
 	bool journal; /* has a journal; or: the link is for the journal only */
+	bool service; /* takes messages of a service */
 };
 
 /** One frame. */
@@ -54,6 +56,7 @@ struct jsl_wire_frame {
 		struct jsl_queue_message queue;
 		struct jsl_journal_message journal;
 		struct jsl_ask ask;
+		struct jsl_blob *service; /* borrowed */
 	};
 	/* after decoding: owned; queue.items points to it */
 	struct jsl_queue_item *items;

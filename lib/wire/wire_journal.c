@@ -131,6 +131,8 @@ int jsl_wire_frame_payload(const struct jsl_wire_frame *f, struct jsl_blob **ret
 	*ret_payload = NULL;
 	if (f->type == JSL_WIRE_QUEUE)
 		*ret_payload = jsl_blob_ref(f->queue.payload);
+	if (f->type == JSL_WIRE_SERVICE)
+		*ret_payload = jsl_blob_ref(f->service);
 	if (f->type != JSL_WIRE_JOURNAL)
 		return 0;
 	if (f->journal.kind != JSL_JOURNAL_SNAPSHOT)

@@ -1,0 +1,122 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_SERVICE_H
+#define JSL_SERVICE_H
+
+/**
+ * @file
+ * A service that lives at the leader. It keeps its state in the journal (jsl/journal.h),
+ * answers the other nodes, and has jobs that outlive every node. The stored jobs of
+ * jsl-peer are such a service.
+ *
+ * Each node that takes part sets the option on_service. The leader serves in sessions. A
+ * session opens when the leader has applied all that was committed, and closes at the
+ * latest with its lease or its epoch. The leader's calls name the session and fail once
+ * it is closed, so no answer comes from an outdated state.
+ *
+ * Messages between a node and the leader arrive once and in order, until their link is
+ * down. A node repeats its requests when the next session greets it.
+ *
+ * In the work queue the service is a submitter that never fails. Workers go on with its
+ * jobs and keep their results until some session takes them.
+ */
+
+#include <jsl/node.h>
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+/** The id of the service as a submitter; its boot is 1. */
+#define JSL_SERVICE_ID UINT64_MAX
+
+/** The share of the jobs of jsl_node_submit(), beside that of jsl_service_claim(). */
+#define JSL_SERVICE_OTHERS_SHARE 10
+
+/** The types of events, with their fields. All but the first two come at the leader. */
+enum jsl_service_event_type {
+	JSL_SERVICE_FROM_LEADER = 1, /**< data has come from the leader. */
+	JSL_SERVICE_LEADER_LOST,     /**< The link to the leader is down. */
+	JSL_SERVICE_OPEN,	     /**< session begins, in epoch. */
+	JSL_SERVICE_CLOSE,	     /**< The session is over, with all its links. */
+	JSL_SERVICE_NODE_UP, /**< node has a link; also the leader itself. Uses worker. */
+	JSL_SERVICE_NODE_DOWN, /**< The link of node is down. */
+	JSL_SERVICE_FROM_NODE, /**< data has come from node. */
+	/**
+	 * message has come from the work queue: STARTED, RESULT, PROGRESS or REFUSED.
+	 * STARTED has the epoch of the assignment. Jobs of earlier sessions are reported,
+	 * too: submit those that still run again within 10 s, or they are cancelled.
+	 */
+	JSL_SERVICE_QUEUE,
+	/** All workers have reported: no other job of an earlier session runs (Q2). */
+	JSL_SERVICE_RECOVERED,
+	JSL_SERVICE_SLOT /**< A slot is held for the service: call jsl_service_claim(). */
+};
+
+/** An event. Fields that its type does not use are zero, and pointers are borrowed. */
+struct jsl_service_event {
+	enum jsl_service_event_type type;	 /**< The type. */
+	uint64_t session;			 /**< The number of the session; not 0. */
+	uint64_t epoch;				 /**< The epoch of the session. */
+	struct jsl_queue_node node;		 /**< The node at the other end. */
+	bool worker;				 /**< True if that node runs jobs. */
+	struct jsl_blob *data;			 /**< The message; NULL if it is empty. */
+	const struct jsl_queue_message *message; /**< The message of the work queue. */
+};
+
+/**
+ * Sends a message to the service at the leader. Outside a session the leader drops it.
+ *
+ * @param n    the node, which may be the leader itself
+ * @param data borrowed: the node takes its own reference
+ * @return 0, or an error:
+ *  - -ENOTCONN: there is no link to a leader with a service;
+ *  - -EMSGSIZE: it has more than JSL_NODE_PAYLOAD_MAX bytes
+ */
+JSL_API int jsl_service_ask(struct jsl_node *n, struct jsl_blob *data);
+
+/**
+ * Sends a message from the service to a node.
+ *
+ * @param n       the leader
+ * @param session from JSL_SERVICE_OPEN
+ * @param to      the id of the node, which may be the leader itself
+ * @param data    borrowed: the node takes its own reference
+ * @return 0, or an error:
+ *  - -ESTALE: the session is closed;
+ *  - -ENOTCONN: that node has no link, or no service;
+ *  - -EMSGSIZE: it has more than JSL_NODE_PAYLOAD_MAX bytes
+ */
+JSL_API int jsl_service_tell(struct jsl_node *n, uint64_t session, uint64_t to,
+			     struct jsl_blob *data);
+
+/**
+ * Asks for a free slot. The service keeps its waiting jobs itself, and chooses one when
+ * it gets a slot. While other jobs wait too, both kinds get the time of the slots in
+ * proportion to their shares. The claim lasts until the next call.
+ *
+ * @param n       the leader
+ * @param session from JSL_SERVICE_OPEN
+ * @param share   the share of the service; 0: it has no job to start
+ * @return true: submit one job, and call this again. False: JSL_SERVICE_SLOT follows when
+ * there is a slot, unless @p share is 0 or the session is closed
+ */
+JSL_API bool jsl_service_claim(struct jsl_node *n, uint64_t session, uint32_t share);
+
+/**
+ * Sends a message to the work queue, as a submitter does (jsl/queue.h). The bounds of the
+ * queue do not apply. Send DELIVERED only when the journal has the result.
+ *
+ * @param n       the leader
+ * @param session from JSL_SERVICE_OPEN
+ * @param message SUBMIT, CANCEL or DELIVERED; borrowed for the call
+ * @return 0; -ESTALE: the session is closed; -EMSGSIZE: the payload is too large; or an
+ * error of jsl_queue_leader_step(), which closes the session
+ */
+JSL_API int jsl_service_queue(struct jsl_node *n, uint64_t session,
+			      const struct jsl_queue_message *message);
+
+#ifdef __cplusplus
+}
+#endif
+
+#endif
