@@ -17,6 +17,7 @@ include $(srcdir)/lib/runner/Makefile.inc
 include $(srcdir)/lib/node/Makefile.inc
 # Not in libjsl: linked into the programs beside it, with the few objects of lib/base
 # that libjsl.so hides (lib/base/libjsl-base.la).
+include $(srcdir)/lib/store/Makefile.inc
 include $(srcdir)/lib/service/Makefile.inc
 include $(srcdir)/lib/gateway/Makefile.inc
 

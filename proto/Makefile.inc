@@ -1,4 +1,4 @@
-# One .pb-c.c and .pb-c.h from each .proto; only lib/wire includes them.
+# One .pb-c.c and .pb-c.h from each .proto; lib/wire includes them.
 proto_files = \
 	%D%/datagram.proto \
 	%D%/election.proto \
@@ -23,3 +23,11 @@ nodist_%C%_libjsl_proto_la_SOURCES = $(proto_generated)
 
 BUILT_SOURCES += $(proto_headers)
 CLEANFILES += $(proto_generated)
+
+# The messages of lib/store, which is no part of libjsl.
+noinst_LTLIBRARIES += %D%/libjsl-store-proto.la
+nodist_%C%_libjsl_store_proto_la_SOURCES = %D%/store.pb-c.c %D%/store.pb-c.h
+%C%_libjsl_store_proto_la_CFLAGS = $(%C%_libjsl_proto_la_CFLAGS)
+BUILT_SOURCES += %D%/store.pb-c.h
+CLEANFILES += %D%/store.pb-c.c %D%/store.pb-c.h
+EXTRA_DIST += %D%/store.proto

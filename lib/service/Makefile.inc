@@ -9,7 +9,7 @@ lib_base_libjsl_base_la_SOURCES = \
 	lib/base/map.c lib/base/map.h
 
 %C%_libjsl_service_la_CFLAGS = $(AM_CFLAGS) $(EVHTTP_CFLAGS) $(EVENT_CFLAGS) $(CRYPTO_CFLAGS)
-%C%_libjsl_service_la_LIBADD = lib/base/libjsl-base.la \
+%C%_libjsl_service_la_LIBADD = lib/base/libjsl-base.la lib/store/libjsl-store.la \
 	$(EVHTTP_LIBS) $(EVENT_LIBS) $(CRYPTO_LIBS)
 %C%_libjsl_service_la_SOURCES = \
 	%D%/common.c %D%/common.h \

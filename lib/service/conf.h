@@ -96,6 +96,9 @@ struct jsl_conf {
 		uint32_t size_mb;
 		bool invalidate_on_leader_change;
 	} cache;
+	struct {
+		uint32_t journal_mb, keep_ms;
+	} jobs;
 };
 
 /**

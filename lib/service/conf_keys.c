@@ -177,6 +177,11 @@ static const struct jsl_conf__key log_keys[] = {
 	U32("keep", log.keep, 1, 1000, 4),
 	END,
 };
+static const struct jsl_conf__key jobs_keys[] = {
+	U32("journal-mb", jobs.journal_mb, 1, 1000, 256),
+	U32("keep-ms", jobs.keep_ms, 0, 604800000, 86400000),
+	END,
+};
 static const struct jsl_conf__key cache_keys[] = {
 	U32("size-mb", cache.size_mb, 1, 1048576, 64),
 	BOOL("invalidate-on-leader-change", cache.invalidate_on_leader_change, 1),
@@ -185,17 +190,12 @@ static const struct jsl_conf__key cache_keys[] = {
 #undef OBJ
 
 const struct jsl_conf__section jsl_conf__sections[] = {
-	{"cluster", false, cluster_keys},
-	{"peer", true, peer_keys},
-	{"gateway", true, gateway_keys},
-	{"election", false, election_keys},
-	{"gossip", false, gossip_keys},
-	{"queue", false, queue_keys},
-	{"runner", false, runner_keys},
-	{"gateway-limits", false, limits_keys},
-	{"log", false, log_keys},
-	{"cache", false, cache_keys},
-	{0},
+	{"cluster", false, cluster_keys}, {"peer", true, peer_keys},
+	{"gateway", true, gateway_keys},  {"election", false, election_keys},
+	{"gossip", false, gossip_keys},	  {"queue", false, queue_keys},
+	{"runner", false, runner_keys},	  {"gateway-limits", false, limits_keys},
+	{"log", false, log_keys},	  {"cache", false, cache_keys},
+	{"jobs", false, jobs_keys},	  {0},
 };
 
 const struct jsl_conf__section jsl_conf__jdk = {"jdk", true, jdk_keys};

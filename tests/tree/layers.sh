@@ -21,9 +21,10 @@ lib/io         | base journal                                 | libc event opens
 lib/runner/box | base                                         | libc seccomp
 lib/runner     | base io runner                               | libc event
 lib/node       | base election gossip journal queue cluster wire io runner | libc event openssl
-lib/service    | base                                         | libc event openssl
-lib/gateway    | base service                                 | libc event jansson openssl
-bin            | base service gateway                         | libc event jansson curl
+lib/store      | base                                         | pure protobuf
+lib/service    | base store                                   | libc event openssl
+lib/gateway    | base service store                           | libc event jansson openssl
+bin            | base service store gateway                   | libc event jansson curl
 examples       |                                              | libc event
 TABLE
 
@@ -113,7 +114,7 @@ FILENAME ~ /\/files$/ { known[$0] = 1; next }
 # Functions that a core must not call, although it may include their headers.
 # shellcheck disable=SC2046
 awk '/^[ \t]*(\/\*|\*)/ { next }
-FILENAME ~ /^lib\/(election|gossip|queue|cluster)\// &&
+FILENAME ~ /^lib\/(election|gossip|queue|journal|cluster|store)\// &&
 /(^|[^_a-zA-Z0-9>.])(rand|random|srand|drand48|getenv|system|time|clock|printf)\(/ {
 	print FILENAME ":" FNR ": a core may not call this:" $0
 }' $(cat "$tmp/files") >>"$tmp/bad"

@@ -1,0 +1,75 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_STORE_CODEC_H
+#define JSL_STORE_CODEC_H
+
+/*
+ * The messages of proto/store.proto: their limits, their statuses, and their way into
+ * blobs. The store and the gateway use the generated structs as they are.
+ */
+
+#include <stdbool.h>
+
+#include <jsl/blob.h>
+#include <jsl/job.h>
+#include <jsl/queue.h>
+
+#include "store.pb-c.h"
+
+#define JSL_STORE_ID_LEN   16
+#define JSL_STORE_HASH_LEN 32
+/* Bytes of a packed Request. The rest of a journal's entry is for the job around it. */
+#define JSL_STORE_REQUEST_MAX  ((8u << 20) - (512u << 10))
+#define JSL_STORE_CASES_MAX    1000
+#define JSL_STORE_TEXT_MAX     400 /* bytes of a label or a name */
+#define JSL_STORE_PRIORITY_MAX 9
+#define JSL_STORE_SHARE_MAX    1000
+#define JSL_STORE_LIST_MAX     1000 /* jobs of one answer */
+#define JSL_STORE_VERSIONS_MAX 10   /* of one function */
+
+/** The statuses of jobs and cases beside enum jsl_status. They are stored. */
+enum jsl_store_status {
+	JSL_STORE_WAITING = 100,
+	JSL_STORE_RUNNING,
+	JSL_STORE_WRONG_ANSWER,
+	JSL_STORE_SKIPPED
+};
+
+/** The name of a status of either enum, as HTTP shows it. */
+const char *jsl_store_status_str(uint32_t status);
+
+/** Returns the packed message (given), or NULL without memory. */
+struct jsl_blob *jsl_store_pack(const ProtobufCMessage *message);
+
+/** Returns a message of @type (given), or NULL: @bytes are none, or memory is short. */
+void *jsl_store_unpack(const ProtobufCMessageDescriptor *type, ProtobufCBinaryData bytes);
+
+/** Frees an unpacked message. NULL is fine. */
+void jsl_store_release(void *message);
+
+static inline void jsl_store__releasep(void *p)
+{
+	jsl_store_release(*(void **)p);
+}
+
+static inline void jsl_store__unrefp(struct jsl_blob **p)
+{
+	jsl_blob_unref(*p);
+}
+
+/* For local variables, like jsl_autofree. */
+#define jsl_autorelease __attribute__((cleanup(jsl_store__releasep)))
+#define jsl_autounref	__attribute__((cleanup(jsl_store__unrefp)))
+
+/** Sets an optional field that is no pointer. */
+#define JSL_STORE_SET(message, field, value) \
+	((message)->has_##field = true, (message)->field = (value))
+
+/** The bytes of @blob (borrowed), which may be NULL. */
+static inline ProtobufCBinaryData jsl_store_bytes(const struct jsl_blob *blob)
+{
+	return (ProtobufCBinaryData){jsl_blob_len(blob), (uint8_t *)jsl_blob_data(blob)};
+}
+
+bool jsl_store_same(ProtobufCBinaryData a, ProtobufCBinaryData b);
+
+#endif
