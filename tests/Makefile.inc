@@ -19,6 +19,9 @@ include $(srcdir)/tests/sim/Makefile.inc
 include $(srcdir)/tests/io/Makefile.inc
 include $(srcdir)/tests/fuzz/Makefile.inc
 include $(srcdir)/tests/integration/Makefile.inc
+include $(srcdir)/tests/api/Makefile.inc
+include $(srcdir)/tests/client/Makefile.inc
+include $(srcdir)/tests/store/Makefile.inc
 include $(srcdir)/tests/model/Makefile.inc
 include $(srcdir)/tests/tree/Makefile.inc
 check_PROGRAMS += $(unit_tests) $(sim_tests) $(io_tests)

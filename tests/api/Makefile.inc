@@ -1,0 +1,1 @@
+# Tests of the HTTP API for jobs, functions and keys.

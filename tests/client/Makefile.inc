@@ -1,0 +1,1 @@
+# Tests of jsl-client's commands for jobs, functions and keys.

@@ -1,0 +1,1 @@
+# Tests of lib/store and of the service that it runs on.
