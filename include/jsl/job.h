@@ -18,13 +18,15 @@
 extern "C" {
 #endif
 
-#define JSL_SPEC_FILES_MAX   64		 /**< Most source files of a spec. */
+#define JSL_SPEC_FILES_MAX   64		 /**< Most sources, and most files, of a spec. */
 #define JSL_SPEC_ARGS_MAX    256	 /**< Most arguments of a spec. */
 #define JSL_SPEC_BYTES_MAX   (64u << 20) /**< Most bytes of an encoded spec. */
 #define JSL_RESULT_BYTES_MAX (64u << 20) /**< Most bytes of an encoded result. */
 #define JSL_RESULT_DIAGS_MAX 100	 /**< Most compiler messages of a result. */
 /** Most isolation layers, and most denied system calls, of a result. */
 #define JSL_RESULT_NAMES_MAX 32
+/** Most bytes of the name of a struct jsl_file. */
+#define JSL_FILE_NAME_MAX 255
 
 /** Borrowed bytes, without a final NUL. */
 struct jsl_bytes {
@@ -49,6 +51,16 @@ struct jsl_limits {
 	uint32_t inodes;	    /**< Number of the run's temporary files. */
 };
 
+/** A file that a program finds in its working directory. All pointers are borrowed. */
+struct jsl_file {
+	/**
+	 * A relative path in UTF-8, of at most JSL_FILE_NAME_MAX bytes. It may have
+	 * directories. No part of it is empty, "." or "..".
+	 */
+	const char *name;
+	struct jsl_bytes data; /**< Its content. */
+};
+
 /** One Java program. All pointers are borrowed. */
 struct jsl_spec {
 	const struct jsl_bytes *sources; /**< The source files, in order; at least one. */
@@ -63,6 +75,16 @@ struct jsl_spec {
 	 * own limit: see jsl_runner_opts.stack_mb.
 	 */
 	uint64_t stack_mb;
+	/**
+	 * The class to start, as `java` names it: one of the sources or of the class
+	 * path. NULL or "": the runner looks for one in the sources.
+	 */
+	const char *main;
+	/** Files for the working directory. They count for disk_mb and inodes. */
+	const struct jsl_file *files;
+	size_t n_files; /**< At most JSL_SPEC_FILES_MAX. */
+	/** Not 0: compile and run nothing. JSL_STATUS_OK then means that it compiles. */
+	uint64_t compile_only;
 };
 
 /** The ways in which a job can end. */

@@ -67,6 +67,41 @@ JSL_API struct jsl_node *jsl_peer_node(struct jsl_peer *p);
  */
 JSL_API struct jsl_runner *jsl_peer_runner(struct jsl_peer *p);
 
+/** The progress of a job on this peer. Later versions may add fields at the end. */
+struct jsl_peer_output {
+	uint64_t epoch;		       /**< Of this run: see struct jsl_node_job_start. */
+	uint32_t attempt;	       /**< See epoch. */
+	bool compiled;		       /**< True once the sources have compiled. */
+	struct jsl_bytes output;       /**< All of stdout so far. */
+	struct jsl_bytes error_output; /**< All of stderr so far. */
+};
+
+/**
+ * Returns what a job has printed so far, as jsl_runner_output() does. After the next
+ * change, on_output of jsl_peer_observe() is called once, unless the job ends first.
+ *
+ * @param p   the peer
+ * @param job the id of the job
+ * @return the output, or NULL if the job does not run on this peer. Borrowed until the
+ * next call, or until the program returns to the loop
+ */
+JSL_API const struct jsl_peer_output *jsl_peer_output(struct jsl_peer *p,
+						      struct jsl_queue_id job);
+
+/**
+ * Sets the callbacks that follow the work of a peer. They are called from the loop, and
+ * may call any function of the peer.
+ *
+ * @param p         the peer
+ * @param on_output a job has compiled or printed since jsl_peer_output(); may be NULL
+ * @param on_fit    the runner has become unfit for the reason why (borrowed for the
+ *                  call), or is fit again and why is ""; may be NULL
+ * @param arg       passed to both; borrowed until the next call or the end of the peer
+ */
+JSL_API void jsl_peer_observe(struct jsl_peer *p,
+			      void (*on_output)(void *arg, struct jsl_queue_id job),
+			      void (*on_fit)(void *arg, const char *why), void *arg);
+
 #ifdef __cplusplus
 }
 #endif

@@ -232,6 +232,7 @@ struct jsl_runner_job;
  *                     or the job is cancelled; not NULL
  * @return 0, or an error, and then @p done is not called:
  *  - #JSL_E_LIMIT: there is no source file, or there is more than a spec may have;
+ *  - -EINVAL: the name of a file is too long, or has a part that is empty, "." or "..";
  *  - #JSL_E_NO_JDK: this runner has no JDK of that name;
  *  - #JSL_E_HEADERS: the spec has a field that this library does not know;
  *  - -ENOMEM
@@ -247,6 +248,36 @@ JSL_API int jsl_runner_run(struct jsl_runner *r, const struct jsl_spec *spec,
  * @param job the job, whose callback was not called yet
  */
 JSL_API void jsl_runner_cancel(struct jsl_runner *r, struct jsl_runner_job *job);
+
+/** The progress of a job. Later versions may add fields at the end. */
+struct jsl_runner_output {
+	bool compiled;		       /**< True once the sources have compiled. */
+	struct jsl_bytes output;       /**< All of stdout so far. */
+	struct jsl_bytes error_output; /**< All of stderr so far. */
+};
+
+/**
+ * Learns that a job has compiled or printed. It is called from the loop, and may call any
+ * function of the runner, jsl_runner_free() included.
+ *
+ * @param arg from jsl_runner_run()
+ */
+typedef void (*jsl_runner_output_fn)(void *arg);
+
+/**
+ * Returns what a program has printed so far. Later calls and the result of the job begin
+ * with the same bytes. The output may end inside a character.
+ *
+ * @param r       the runner
+ * @param job     the job, whose result has not arrived yet
+ * @param changed called once after the next change, unless the job ends first. It
+ *                replaces the function of an earlier call; may be NULL
+ * @return the output, never NULL. Borrowed until the next call for this job, or until
+ * the program returns to the loop
+ */
+JSL_API const struct jsl_runner_output *jsl_runner_output(struct jsl_runner *r,
+							  struct jsl_runner_job *job,
+							  jsl_runner_output_fn changed);
 
 /**
  * Returns how many jobs a runner can run at the same time.

@@ -192,6 +192,7 @@ KEEPS(jsl_election_leader, 24);
 KEEPS(jsl_election_message, 432);
 KEEPS(jsl_election_record, 480);
 KEEPS(jsl_election_vote, 24);
+KEEPS(jsl_file, 24);
 KEEPS(jsl_gossip_change, 616);
 KEEPS(jsl_gossip_entry, 584);
 KEEPS(jsl_gossip_message, 392);

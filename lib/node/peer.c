@@ -22,12 +22,18 @@ struct jsl_peer {
 	struct jsl_node *node;
 	struct jsl_runner *runner;
 	struct jsl_map running;
+	struct jsl_peer_output output; /* the last answer of jsl_peer_output() */
+	void (*on_output)(void *arg, struct jsl_queue_id job);
+	void (*on_fit)(void *arg, const char *why);
+	void *observer;
 };
 
 struct running {
 	struct jsl_map_node node;
 	struct jsl_peer *peer;
 	struct jsl_queue_id id;
+	uint64_t epoch;
+	uint32_t attempt;
 	struct jsl_runner_job *job;
 };
 
@@ -61,6 +67,8 @@ static void reject_job(struct jsl_peer *p, struct jsl_queue_id id, int err)
 		.exit_code = -1,
 	};
 
+	if (err == -EINVAL)
+		result.message = "The name of a file is not allowed";
 	finish(p, id, &result);
 }
 
@@ -80,7 +88,8 @@ static void done(void *arg, const struct jsl_result *result)
 	finish(p, id, result);
 }
 
-static int run(struct jsl_peer *p, struct jsl_queue_id id, const struct jsl_spec *spec)
+static int run(struct jsl_peer *p, const struct jsl_node_job_start *order,
+	       const struct jsl_spec *spec)
 {
 	struct running *it = calloc(1, sizeof(*it));
 	int r;
@@ -88,8 +97,10 @@ static int run(struct jsl_peer *p, struct jsl_queue_id id, const struct jsl_spec
 	if (it == NULL)
 		return -ENOMEM;
 	it->peer = p;
-	it->id = id;
-	r = jsl_map_put(&p->running, jsl_key_bytes(id.bytes), &it->node);
+	it->id = order->job;
+	it->epoch = order->epoch;
+	it->attempt = order->attempt;
+	r = jsl_map_put(&p->running, jsl_key_bytes(it->id.bytes), &it->node);
 	if (r < 0) {
 		free(it);
 		return r;
@@ -100,29 +111,35 @@ static int run(struct jsl_peer *p, struct jsl_queue_id id, const struct jsl_spec
 	return r;
 }
 
-static void start(void *arg, struct jsl_queue_id id, struct jsl_blob *payload)
+static void start(void *arg, const struct jsl_node_job_start *order)
 {
 	struct jsl_peer *p = arg;
 	struct jsl_spec *spec;
-	int r = jsl_spec_decode(&spec, jsl_blob_data(payload), jsl_blob_len(payload));
+	int r = jsl_spec_decode(&spec, jsl_blob_data(order->payload),
+				jsl_blob_len(order->payload));
 
 	if (r == 0) {
-		r = run(p, id, spec);
+		r = run(p, order, spec);
 		jsl_spec_free(spec);
 	}
 	if (r < 0)
-		reject_job(p, id, r);
+		reject_job(p, order->job, r);
+}
+
+static struct running *find_job(struct jsl_peer *p, struct jsl_queue_id id)
+{
+	struct jsl_map_node *found = jsl_map_get(&p->running, jsl_key_bytes(id.bytes));
+
+	return found != NULL ? jsl_container_of(found, struct running, node) : NULL;
 }
 
 static void stop(void *arg, struct jsl_queue_id id)
 {
 	struct jsl_peer *p = arg;
-	struct jsl_map_node *found = jsl_map_get(&p->running, jsl_key_bytes(id.bytes));
-	struct running *it;
+	struct running *it = find_job(p, id);
 
-	if (found == NULL)
+	if (it == NULL)
 		return;
-	it = jsl_container_of(found, struct running, node);
 	jsl_runner_cancel(p->runner, it->job);
 	remove_job(it);
 }
@@ -139,8 +156,9 @@ static void set_fit(void *arg, bool fit, const char *why)
 {
 	struct jsl_peer *p = arg;
 
-	(void)why;
 	(void)jsl_node_set_fit(p->node, fit);
+	if (p->on_fit != NULL)
+		p->on_fit(p->observer, why);
 }
 
 static int set_errmsg(char *errmsg, size_t size, int err, const char *text)
@@ -218,7 +236,7 @@ int jsl_peer_new(struct jsl_peer **ret_p, const struct jsl_node_opts *node,
 	node_opts.app_meta = jsl_runner_jdks(p->runner);
 	node_opts.app_meta_len = strlen(jsl_runner_jdks(p->runner));
 	node_opts.callbacks.work_arg = p;
-	node_opts.callbacks.start = start;
+	node_opts.on_start = start;
 	node_opts.callbacks.stop = stop;
 	node_opts.callbacks.wanted = wanted;
 	r = jsl_node_new(&p->node, &node_opts, errmsg, errmsg_size);
@@ -255,4 +273,39 @@ struct jsl_node *jsl_peer_node(struct jsl_peer *p)
 struct jsl_runner *jsl_peer_runner(struct jsl_peer *p)
 {
 	return p->runner;
+}
+
+static void output_changed(void *arg)
+{
+	const struct running *it = arg;
+
+	if (it->peer->on_output != NULL)
+		it->peer->on_output(it->peer->observer, it->id);
+}
+
+const struct jsl_peer_output *jsl_peer_output(struct jsl_peer *p, struct jsl_queue_id job)
+{
+	const struct running *it = find_job(p, job);
+	const struct jsl_runner_output *now;
+
+	if (it == NULL)
+		return NULL;
+	now = jsl_runner_output(p->runner, it->job, output_changed);
+	p->output = (struct jsl_peer_output){
+		.epoch = it->epoch,
+		.attempt = it->attempt,
+		.compiled = now->compiled,
+		.output = now->output,
+		.error_output = now->error_output,
+	};
+	return &p->output;
+}
+
+void jsl_peer_observe(struct jsl_peer *p,
+		      void (*on_output)(void *arg, struct jsl_queue_id job),
+		      void (*on_fit)(void *arg, const char *why), void *arg)
+{
+	p->on_output = on_output;
+	p->on_fit = on_fit;
+	p->observer = arg;
 }

@@ -12,6 +12,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/jdk.c %D%/jdk.h \
 	%D%/jdk_paths.c \
 	%D%/job.c \
+	%D%/live.c %D%/live.h \
 	%D%/runner.c %D%/runner_int.h \
 	%D%/runner_check.c \
 	%D%/schedule.c \
@@ -33,7 +34,8 @@ pkglibexec_PROGRAMS += %D%/jsl-box
 runner_java = \
 	%D%/agent/Archiver.java %D%/agent/CallerClass.java %D%/agent/ClassPath.java \
 	%D%/agent/Compiler.java %D%/agent/Diagnostics.java %D%/agent/Entry.java \
-	%D%/agent/Frame.java %D%/agent/Hidden.java %D%/agent/JobLoader.java \
+	%D%/agent/Frame.java %D%/agent/Hidden.java %D%/agent/JobFiles.java \
+	%D%/agent/JobLoader.java \
 	%D%/agent/Launch.java %D%/agent/Main.java %D%/agent/MainMethods.java \
 	%D%/agent/MainThread.java %D%/agent/MemoryFiles.java %D%/agent/Outcome.java \
 	%D%/agent/ProgramGroup.java %D%/agent/Rehearsal.java %D%/agent/Runner.java \

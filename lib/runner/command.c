@@ -222,7 +222,7 @@ static void add_box(struct jsl_runner__command *c, const struct jsl_runner__host
 {
 	if (host->isolation == JSL_ISOLATION_NONE) {
 		add(c, "%s", host->box);
-		add(c, "none");
+		add(c, "%s", p->own_dir ? "directory" : "none");
 	} else {
 		add_bwrap(c, host, p);
 		add(c, "sandbox");
@@ -360,7 +360,8 @@ bool jsl_runner__profile_is_same(const struct jsl_runner__profile *a,
 {
 	return a->kind == b->kind && a->jdk == b->jdk && a->memory_mb == b->memory_mb &&
 	       a->processes == b->processes && a->disk_mb == b->disk_mb &&
-	       a->inodes == b->inodes && a->stack_mb == b->stack_mb;
+	       a->inodes == b->inodes && a->stack_mb == b->stack_mb &&
+	       a->own_dir == b->own_dir;
 }
 
 const char *jsl_runner__command_mode(enum jsl_runner__kind kind)

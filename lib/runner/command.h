@@ -39,7 +39,8 @@ struct jsl_runner__profile {
 	uint32_t processes;
 	uint32_t disk_mb;
 	uint32_t inodes;
-	uint32_t stack_mb;   /* of each thread of a program */
+	uint32_t stack_mb; /* of each thread of a program */
+	bool own_dir; /* without a sandbox: it works in a new directory, not in /tmp */
 	const char *archive; /* classes to map; NULL: none; does not count when profiles
 				are compared */
 };

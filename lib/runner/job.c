@@ -8,6 +8,7 @@
 #include "config.h"
 
 #include <assert.h>
+#include <endian.h>
 #include <errno.h>
 #include <event2/buffer.h>
 #include <stdlib.h>
@@ -48,40 +49,99 @@ void jsl_runner__job_profile(const struct jsl_runner_job *job, enum jsl_runner__
 			     struct jsl_runner__profile *ret_profile)
 {
 	jsl_runner__profile_make(kind, job->jdk, &job->limits, ret_profile);
-	if (kind == JSL_VM_RUN)
-		ret_profile->stack_mb = job->stack_mb;
+	if (kind != JSL_VM_RUN)
+		return;
+	ret_profile->stack_mb = job->stack_mb;
+	ret_profile->own_dir =
+		job->has_files && job->r->host.isolation == JSL_ISOLATION_NONE;
+}
+
+/** Rule 8: the name of a file must stay inside the working directory. */
+static bool is_file_name(const char *name)
+{
+	if (name == NULL || strlen(name) > JSL_FILE_NAME_MAX)
+		return false;
+	for (;;) {
+		size_t len = strcspn(name, "/");
+
+		if (len <= 2 && strspn(name, ".") == len)
+			return false;
+		if (name[len] == '\0')
+			return true;
+		name += len + 1;
+	}
+}
+
+/** Take @len bytes from @room. Returns false if they do not fit. */
+static bool take_room(size_t *room, size_t len)
+{
+	if (len > *room)
+		return false;
+	*room -= len;
+	return true;
 }
 
 static int check_spec(const struct jsl_spec *spec)
 {
-	size_t total = spec->input.len;
+	size_t room = JSL_SPEC_BYTES_MAX;
+	bool fits = spec->n_sources > 0 && spec->n_sources <= JSL_SPEC_FILES_MAX &&
+		    spec->n_args <= JSL_SPEC_ARGS_MAX &&
+		    spec->n_files <= JSL_SPEC_FILES_MAX &&
+		    take_room(&room, spec->input.len) &&
+		    (spec->main == NULL || take_room(&room, strlen(spec->main)));
 
-	if (spec->n_sources == 0 || spec->n_sources > JSL_SPEC_FILES_MAX ||
-	    spec->n_args > JSL_SPEC_ARGS_MAX || total > JSL_SPEC_BYTES_MAX)
-		return JSL_E_LIMIT;
-	for (size_t i = 0; i < spec->n_sources + spec->n_args; i++) {
-		size_t len = i < spec->n_sources ? spec->sources[i].len
-						 : spec->args[i - spec->n_sources].len;
-
-		if (len > JSL_SPEC_BYTES_MAX - total)
-			return JSL_E_LIMIT;
-		total += len;
+	for (size_t i = 0; fits && i < spec->n_sources; i++)
+		fits = take_room(&room, spec->sources[i].len);
+	for (size_t i = 0; fits && i < spec->n_args; i++)
+		fits = take_room(&room, spec->args[i].len);
+	for (size_t i = 0; fits && i < spec->n_files; i++) {
+		if (!is_file_name(spec->files[i].name))
+			return -EINVAL;
+		fits = take_room(&room, spec->files[i].data.len);
 	}
-	return 0;
+	return fits ? 0 : JSL_E_LIMIT;
+}
+
+static void add_input(struct jsl_runner_job *job, struct jsl_bytes bytes)
+{
+	if (bytes.len > 0)
+		memcpy(job->input + job->input_len, bytes.data, bytes.len);
+	job->input_len += bytes.len;
+}
+
+static int add_file(struct jsl_runner_job *job, const struct jsl_file *file)
+{
+	uint32_t size = htobe32((uint32_t)file->data.len);
+	char field[sizeof(size) + JSL_FILE_NAME_MAX + 1];
+	size_t len = strlen(file->name);
+
+	memcpy(field, &size, sizeof(size));
+	memcpy(field + sizeof(size), file->name, len + 1);
+	add_input(job, file->data);
+	return jsl_runner__frame_put(job->program, JSL_TAG_FILE, field,
+				     sizeof(size) + len);
 }
 
 static int copy_spec(struct jsl_runner_job *job, const struct jsl_spec *spec)
 {
 	int err = 0;
 
+	job->compile_only = spec->compile_only != 0;
+	job->has_files = spec->n_files > 0;
+	for (size_t i = 0; i < spec->n_files; i++)
+		job->files_len += spec->files[i].data.len;
 	job->sources = evbuffer_new();
 	job->program = evbuffer_new();
-	job->input = malloc(spec->input.len > 0 ? spec->input.len : 1);
+	job->input = malloc(job->files_len + spec->input.len + 1);
 	if (job->sources == NULL || job->program == NULL || job->input == NULL)
 		return -ENOMEM;
-	if (spec->input.len > 0)
-		memcpy(job->input, spec->input.data, spec->input.len);
-	job->input_len = spec->input.len;
+	/* Only the run JVM learns the main class, so cached classes suit every choice. */
+	if (spec->main != NULL && spec->main[0] != '\0')
+		err = jsl_runner__frame_put(job->program, JSL_TAG_MAIN, spec->main,
+					    strlen(spec->main));
+	for (size_t i = 0; err == 0 && i < spec->n_files; i++)
+		err = add_file(job, &spec->files[i]);
+	add_input(job, spec->input);
 	for (size_t i = 0; err == 0 && i < spec->n_sources; i++)
 		err = jsl_runner__frame_put(job->sources, JSL_TAG_SOURCE,
 					    spec->sources[i].data, spec->sources[i].len);
@@ -138,6 +198,7 @@ void jsl_runner__job_free(struct jsl_runner_job *job)
 	if (job->program != NULL)
 		evbuffer_free(job->program);
 	free(job->input);
+	jsl_runner__live_deinit(&job->live);
 	jsl_runner__verdict_deinit(&job->verdict);
 	free(job);
 }
@@ -151,6 +212,7 @@ void jsl_runner__job_finish(struct jsl_runner_job *job, enum jsl_status status)
 		job->vm->job = NULL;
 	job->vm = NULL;
 	job->verdict.result.status = status;
+	jsl_runner__live_settle(job);
 	if (job->state != JSL_JOB_WAITING)
 		r->n_active--;
 	job->state = JSL_JOB_DONE;
@@ -252,8 +314,53 @@ static void is_compiled(struct jsl_runner_job *job)
 {
 	free(job->verdict.trace); /* only warnings */
 	job->verdict.trace = NULL;
-	job->state = JSL_JOB_TO_RUN;
-	jsl_runner__kick(job->r);
+	job->compiled = true;
+	if (job->compile_only) {
+		jsl_runner__job_finish(job, JSL_STATUS_OK);
+	} else if (job->files_len > (uint64_t)job->limits.disk_mb << 20) {
+		finish(job, jsl_runner__verdict_disk_full(&job->verdict, &job->limits));
+	} else {
+		job->state = JSL_JOB_TO_RUN;
+		jsl_runner__live_note(job);
+		jsl_runner__kick(job->r);
+	}
+}
+
+static bool is_twin(const struct jsl_runner_job *a, const struct jsl_runner_job *b)
+{
+	return memcmp(&a->key, &b->key, sizeof(a->key)) == 0;
+}
+
+/** True if an earlier job will put the classes of @job into the cache. */
+static bool can_follow(const struct jsl_runner_job *job)
+{
+	if (job->followed || job->r->classes.max_bytes == 0)
+		return false;
+	jsl_list_foreach (it, &job->r->active) {
+		const struct jsl_runner_job *other =
+			jsl_container_of(it, struct jsl_runner_job, link);
+
+		if (other == job)
+			break;
+		if (other->state <= JSL_JOB_COMPILING && is_twin(job, other))
+			return true;
+	}
+	return false;
+}
+
+/**
+ * The compilation of @job has ended. If it left no classes, its followers compile side by
+ * side: in a row, they could take the compiler's time limit many times.
+ */
+static void release_followers(const struct jsl_runner_job *job)
+{
+	jsl_list_foreach (it, &job->r->active) {
+		struct jsl_runner_job *other =
+			jsl_container_of(it, struct jsl_runner_job, link);
+
+		if (is_twin(job, other))
+			other->followed = true;
+	}
 }
 
 void jsl_runner__job_recall(struct jsl_runner_job *job)
@@ -263,8 +370,10 @@ void jsl_runner__job_recall(struct jsl_runner_job *job)
 	int err;
 
 	assert(job->state == JSL_JOB_TO_COMPILE && job->vm == NULL);
-	if (!jsl_runner__classes_get(&job->r->classes, &job->key, &compiled))
+	if (!jsl_runner__classes_get(&job->r->classes, &job->key, &compiled)) {
+		job->follows = can_follow(job);
 		return;
+	}
 	job->r->stats.class_hits++;
 	err = take_compiled(job,
 			    (struct jsl_runner__reader){compiled.data,
@@ -286,6 +395,7 @@ static void on_compiled(struct jsl_runner_job *job, struct jsl_runner__reader fi
 	uint8_t outcome = JSL_COMPILE_FAILED;
 	int err = take_compiled(job, fields, &outcome);
 
+	release_followers(job);
 	jsl_runner__vm_rest(vm);
 	job->vm = NULL;
 	job->verdict.result.compile_us = took;
@@ -318,7 +428,7 @@ static void on_run_frame(struct jsl_runner_job *job, uint8_t type,
 			facts->entered = true;
 			facts->entry = (enum jsl_entry)f.data[0];
 		} else if (f.tag == JSL_TAG_OUTCOME && f.len == 1 &&
-			   f.data[0] <= JSL_RUN_DISK_FULL) {
+			   f.data[0] <= JSL_RUN_NO_FILE) {
 			facts->outcome = (enum jsl_runner__run_outcome)f.data[0];
 		} else if (f.tag == JSL_TAG_TEXT && v->trace == NULL) {
 			v->trace = text_of(&f);
@@ -393,6 +503,7 @@ void jsl_runner__job_vm_ended(struct jsl_runner_job *job, struct jsl_runner__vm 
 
 	job->vm = NULL;
 	if (job->state == JSL_JOB_COMPILING) {
+		release_followers(job);
 		v->result.compile_us = vm->facts.wall_us;
 		rc = jsl_runner__verdict_compiler_ended(v, &vm->facts, &job->limits);
 	} else {

@@ -27,6 +27,7 @@
 #include "runner/command.h"
 #include "runner/vm_frame.h"
 #include "runner/jdk.h"
+#include "runner/live.h"
 #include "runner/verdict.h"
 
 /* Time for a JVM to become ready: if a job waits for it, and if none does. */
@@ -125,8 +126,14 @@ struct jsl_runner_job {
 	struct evbuffer *sources;  /* fields of the compile frame */
 	struct evbuffer *program;  /* fields of the run frame */
 	struct jsl_runner__classes_key key; /* of its classes */
-	void *input;
+	bool compile_only, compiled;
+	bool follows;  /* it waits for another job that compiles the same sources */
+	bool followed; /* such a compilation has ended; it waits for no other */
+	bool has_files;
+	size_t files_len;
+	char *input; /* the contents of the files, then the standard input */
 	size_t input_len;
+	struct jsl_runner__live live;
 	struct jsl_runner__verdict verdict;
 };
 
@@ -217,7 +224,10 @@ void jsl_runner__job_free(struct jsl_runner_job *job);
 /** Make the profile of the JVM of @kind that the job needs. */
 void jsl_runner__job_profile(const struct jsl_runner_job *job, enum jsl_runner__kind kind,
 			     struct jsl_runner__profile *ret_profile);
-/** If the sources were compiled before, use the classes in the cache. */
+/**
+ * If the sources were compiled before, use the classes in the cache. If another job is
+ * about to put them there, set job->follows.
+ */
 void jsl_runner__job_recall(struct jsl_runner_job *job);
 int jsl_runner__job_compile(struct jsl_runner_job *job, struct jsl_runner__vm *vm);
 int jsl_runner__job_run(struct jsl_runner_job *job, struct jsl_runner__vm *vm);

@@ -113,7 +113,7 @@ static void hand_over(struct jsl_runner *r)
 		struct jsl_runner__vm *vm;
 		int err;
 
-		if (!run && job->state != JSL_JOB_TO_COMPILE)
+		if (!run && (job->state != JSL_JOB_TO_COMPILE || job->follows))
 			continue;
 		jsl_runner__job_profile(job, run ? JSL_VM_RUN : JSL_VM_COMPILER, &want);
 		vm = find_ready(r, &want);
@@ -130,6 +130,14 @@ static void hand_over(struct jsl_runner *r)
 	}
 }
 
+/** True if the job has a compiler or will need one; or if it will need a run JVM. */
+static bool needs(const struct jsl_runner_job *job, enum jsl_runner__kind kind)
+{
+	if (kind == JSL_VM_COMPILER)
+		return job->state <= JSL_JOB_COMPILING && !job->follows;
+	return job->state <= JSL_JOB_TO_RUN && !job->compile_only;
+}
+
 /** Count the active jobs, up to and including @last, that need a JVM of profile @p. */
 static uint32_t demand(const struct jsl_runner *r, const struct jsl_runner__profile *p,
 		       const struct jsl_runner_job *last)
@@ -143,8 +151,7 @@ static uint32_t demand(const struct jsl_runner *r, const struct jsl_runner__prof
 
 		jsl_runner__job_profile(job, p->kind, &want);
 		if (jsl_runner__profile_is_same(&want, p))
-			n += p->kind == JSL_VM_COMPILER ? job->state <= JSL_JOB_COMPILING
-							: job->state <= JSL_JOB_TO_RUN;
+			n += needs(job, p->kind);
 		if (job == last)
 			break;
 	}
@@ -178,6 +185,8 @@ static void boost_starting(struct jsl_runner *r, const struct jsl_runner__profil
 static bool is_due(const struct jsl_runner *r, const struct jsl_runner_job *job,
 		   enum jsl_runner__kind kind)
 {
+	if (!needs(job, kind))
+		return false;
 	if (kind == JSL_VM_COMPILER)
 		return job->state <= JSL_JOB_TO_COMPILE;
 	return job->state == JSL_JOB_TO_RUN ||
@@ -359,6 +368,6 @@ void jsl_runner__work(evutil_socket_t fd, short what, void *arg)
 	start_wanted(r);
 	let_go(r);
 	/* Fitness comes before the results, because a result brings the next job. */
-	if (jsl_runner__fit_tell(r) && deliver(r))
+	if (jsl_runner__fit_tell(r) && jsl_runner__live_tell(r) && deliver(r))
 		refill(r);
 }

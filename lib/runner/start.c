@@ -141,9 +141,9 @@ static void blame(struct jsl_runner *r, const struct jsl_runner__vm *vm)
 
 		if (job->state != JSL_JOB_TO_COMPILE && job->state != JSL_JOB_TO_RUN)
 			continue;
-		jsl_runner__profile_make(job->state == JSL_JOB_TO_RUN ? JSL_VM_RUN
-								      : JSL_VM_COMPILER,
-					 job->jdk, &job->limits, &want);
+		jsl_runner__job_profile(
+			job, job->state == JSL_JOB_TO_RUN ? JSL_VM_RUN : JSL_VM_COMPILER,
+			&want);
 		if (!jsl_runner__profile_is_same(&want, &vm->profile))
 			continue;
 		if (++job->failed_starts >= JSL_RUNNER__STARTS_MAX)

@@ -147,6 +147,13 @@ int jsl_runner__verdict_compiler_ended(struct jsl_runner__verdict *v,
 	return err != 0 ? err : set_reached(v, f);
 }
 
+int jsl_runner__verdict_disk_full(struct jsl_runner__verdict *v,
+				  const struct jsl_limits *limits)
+{
+	return jsl_runner__verdict_set(v, JSL_STATUS_DISK_LIMIT,
+				       "Disk limit exceeded: %u MB", limits->disk_mb);
+}
+
 /** /tmp is full, either of bytes or of files. */
 static int set_disk_full(struct jsl_runner__verdict *v, const struct jsl_runner__facts *f,
 			 const struct jsl_limits *limits)
@@ -155,8 +162,14 @@ static int set_disk_full(struct jsl_runner__verdict *v, const struct jsl_runner_
 		return jsl_runner__verdict_set(v, JSL_STATUS_DISK_LIMIT,
 					       "Disk limit exceeded: %u inodes",
 					       limits->inodes);
-	return jsl_runner__verdict_set(v, JSL_STATUS_DISK_LIMIT,
-				       "Disk limit exceeded: %u MB", limits->disk_mb);
+	return jsl_runner__verdict_disk_full(v, limits);
+}
+
+/** The program was not started, because of the class or file that the agent names. */
+static int set_not_started(struct jsl_runner__verdict *v, const char *why)
+{
+	return jsl_runner__verdict_set(v, JSL_STATUS_EXCEPTION, "%s: %s", why,
+				       v->type_name != NULL ? v->type_name : "?");
 }
 
 static int set_exception(struct jsl_runner__verdict *v, const struct jsl_runner__facts *f)
@@ -206,6 +219,8 @@ static int ended_by_itself(struct jsl_runner__verdict *v,
 		break;
 	case JSL_RUN_DISK_FULL: err = set_disk_full(v, f, limits); break;
 	case JSL_RUN_NOT_PERMITTED: err = set_not_permitted(v, f); break;
+	case JSL_RUN_NO_CLASS: err = set_not_started(v, "Main class not found"); break;
+	case JSL_RUN_NO_FILE: err = set_not_started(v, "Could not create file"); break;
 	case JSL_RUN_THREW:
 	case JSL_RUN_NO_ENTRY:
 	default: err = set_exception(v, f); break;

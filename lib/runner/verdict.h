@@ -42,7 +42,7 @@ struct jsl_runner__facts {
 struct jsl_runner__verdict {
 	struct jsl_result result;
 	char *trace;	 /* from the agent; NULL: none */
-	char *type_name; /* the return type of run(), for an error; NULL: none */
+	char *type_name; /* the type or file that an error is about; NULL: none */
 	struct jsl_diagnostic *diagnostics;
 	char *message, *detail;
 	char **denied; /* JSL_BOX_DENIED_MAX, NULL for none */
@@ -61,6 +61,10 @@ int jsl_runner__verdict_add_diagnostic(struct jsl_runner__verdict *v,
 /** The compiler answered without classes. Returns 0 or -ENOMEM. */
 int jsl_runner__verdict_compiled(struct jsl_runner__verdict *v,
 				 enum jsl_runner__compile_outcome outcome);
+
+/** The files of the job, or those of its program, are too large. Returns 0 or -ENOMEM. */
+int jsl_runner__verdict_disk_full(struct jsl_runner__verdict *v,
+				  const struct jsl_limits *limits);
 
 /** The compiler ended. Returns 0; -ENOMEM; 1: it was lost, try again. */
 int jsl_runner__verdict_compiler_ended(struct jsl_runner__verdict *v,

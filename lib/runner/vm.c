@@ -217,8 +217,10 @@ static void bound_output(struct jsl_runner__vm *vm, struct jsl_runner__stream *s
 		evbuffer_get_length(vm->out.buf) + evbuffer_get_length(vm->err.buf);
 	size_t max = LOG_KEEP;
 
-	if (vm->profile.kind == JSL_VM_RUN && vm->job != NULL)
+	if (vm->profile.kind == JSL_VM_RUN && vm->job != NULL) {
 		max = (size_t)vm->job->limits.output_kb << 10;
+		jsl_runner__live_note(vm->job);
+	}
 	if (total <= max)
 		return;
 	cut_tail(s->buf, total - max);

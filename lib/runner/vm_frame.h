@@ -44,7 +44,9 @@ enum jsl_runner__tag {
 	JSL_TAG_RETURN_MAX = 10,
 	JSL_TAG_NAME = 11,
 	JSL_TAG_WORN = 12,
-	JSL_TAG_PART = 13
+	JSL_TAG_PART = 13,
+	JSL_TAG_MAIN = 14,
+	JSL_TAG_FILE = 15
 };
 
 enum jsl_runner__compile_outcome {
@@ -63,7 +65,9 @@ enum jsl_runner__run_outcome {
 	JSL_RUN_BAD_TYPE,
 	JSL_RUN_TOO_LONG,
 	JSL_RUN_NOT_PERMITTED,
-	JSL_RUN_DISK_FULL
+	JSL_RUN_DISK_FULL,
+	JSL_RUN_NO_CLASS,
+	JSL_RUN_NO_FILE
 };
 
 struct jsl_runner__field {

@@ -29,6 +29,16 @@ static ProtobufCBinaryData bytes_fill(struct jsl_bytes b)
 	return (ProtobufCBinaryData){.len = b.len, .data = (uint8_t *)b.data};
 }
 
+static char *text_fill(const char *text)
+{
+	return (char *)(text != NULL ? text : "");
+}
+
+static struct jsl_bytes bytes_read(ProtobufCBinaryData b)
+{
+	return (struct jsl_bytes){.data = b.data, .len = b.len};
+}
+
 static void limits_fill(Jsl__Pb__Limits *pb, const struct jsl_limits *l)
 {
 	jsl__pb__limits__init(pb);
@@ -60,6 +70,32 @@ static struct jsl_limits limits_read(const Jsl__Pb__Limits *pb)
 	};
 }
 
+struct files {
+	Jsl__Pb__File of[JSL_SPEC_FILES_MAX];
+	Jsl__Pb__File *ptrs[JSL_SPEC_FILES_MAX];
+};
+
+/* Adds the fields that no worker may ignore: see guarded_sources in job.proto. */
+static void guarded_fill(Jsl__Pb__Spec *pb, struct files *files,
+			 const struct jsl_spec *spec)
+{
+	pb->main = text_fill(spec->main);
+	pb->compile_only = spec->compile_only != 0;
+	if (pb->main[0] == '\0' && spec->n_files == 0 && !pb->compile_only)
+		return;
+	for (size_t i = 0; i < spec->n_files; i++) {
+		files->ptrs[i] = &files->of[i];
+		jsl__pb__file__init(&files->of[i]);
+		files->of[i].name = text_fill(spec->files[i].name);
+		files->of[i].data = bytes_fill(spec->files[i].data);
+	}
+	pb->files = files->ptrs;
+	pb->n_files = spec->n_files;
+	pb->guarded_sources = pb->sources;
+	pb->n_guarded_sources = pb->n_sources;
+	pb->n_sources = 0;
+}
+
 int jsl_spec_encode_sized(struct jsl_blob **ret_payload, const struct jsl_spec *given,
 			  size_t size)
 {
@@ -67,12 +103,13 @@ int jsl_spec_encode_sized(struct jsl_blob **ret_payload, const struct jsl_spec *
 	Jsl__Pb__Spec pb = JSL__PB__SPEC__INIT;
 	struct jsl_spec own, *spec = &own;
 	Jsl__Pb__Limits limits;
+	struct files files;
 	int r = jsl_sized_in(spec, given, size, jsl_spec);
 
 	if (r < 0)
 		return r;
 	if (spec->n_sources == 0 || spec->n_sources > JSL_SPEC_FILES_MAX ||
-	    spec->n_args > JSL_SPEC_ARGS_MAX)
+	    spec->n_args > JSL_SPEC_ARGS_MAX || spec->n_files > JSL_SPEC_FILES_MAX)
 		return JSL_E_LIMIT;
 	for (size_t i = 0; i < spec->n_sources; i++)
 		sources[i] = bytes_fill(spec->sources[i]);
@@ -88,6 +125,7 @@ int jsl_spec_encode_sized(struct jsl_blob **ret_payload, const struct jsl_spec *
 	if (spec->jdk != NULL)
 		pb.jdk = (char *)spec->jdk;
 	pb.stack_mb = spec->stack_mb;
+	guarded_fill(&pb, &files, spec);
 	return jsl_wire__pack_blob(&pb.base, JSL_SPEC_BYTES_MAX, ret_payload);
 }
 
@@ -102,23 +140,47 @@ static struct jsl_bytes *list_read(struct jsl_wire__arena *a,
 	return bytes;
 }
 
+/* Returns NULL when the arena is full. */
+static struct jsl_file *files_read(struct jsl_wire__arena *a, const Jsl__Pb__Spec *pb)
+{
+	struct jsl_file *files = jsl_wire__arena_alloc(a, pb->n_files * sizeof(*files));
+
+	for (size_t i = 0; files != NULL && i < pb->n_files; i++)
+		files[i] = (struct jsl_file){pb->files[i]->name,
+					     bytes_read(pb->files[i]->data)};
+	return files;
+}
+
 static int spec_read(struct spec_box *box, const Jsl__Pb__Spec *pb)
 {
-	if (pb->n_sources == 0)
+	bool guarded = pb->n_guarded_sources > 0;
+	size_t n_sources = guarded ? pb->n_guarded_sources : pb->n_sources;
+
+	if (n_sources == 0 || (guarded && pb->n_sources > 0))
 		return JSL_E_MALFORMED;
-	if (pb->n_sources > JSL_SPEC_FILES_MAX || pb->n_args > JSL_SPEC_ARGS_MAX)
+	if (n_sources > JSL_SPEC_FILES_MAX || pb->n_files > JSL_SPEC_FILES_MAX ||
+	    pb->n_args > JSL_SPEC_ARGS_MAX)
 		return JSL_E_LIMIT;
 	box->spec = (struct jsl_spec){
-		.sources = list_read(&box->arena, pb->sources, pb->n_sources),
-		.n_sources = pb->n_sources,
+		.sources =
+			list_read(&box->arena,
+				  guarded ? pb->guarded_sources : pb->sources, n_sources),
+		.n_sources = n_sources,
 		.args = list_read(&box->arena, pb->args, pb->n_args),
 		.n_args = pb->n_args,
 		.input = {.data = pb->input.data, .len = pb->input.len},
 		.limits = limits_read(pb->limits),
 		.jdk = pb->jdk,
 		.stack_mb = pb->stack_mb,
+		.main = pb->main,
+		.files = files_read(&box->arena, pb),
+		.n_files = pb->n_files,
+		.compile_only = pb->compile_only,
 	};
-	return box->spec.sources == NULL || box->spec.args == NULL ? JSL_E_LIMIT : 0;
+	if (box->spec.sources == NULL || box->spec.args == NULL ||
+	    box->spec.files == NULL)
+		return JSL_E_LIMIT;
+	return 0;
 }
 
 int jsl_spec_decode(struct jsl_spec **ret_spec, const void *data, size_t len)
@@ -156,16 +218,6 @@ struct result_box {
 	struct jsl_wire__arena arena;
 	max_align_t mem[];
 };
-
-static char *text_fill(const char *text)
-{
-	return (char *)(text != NULL ? text : "");
-}
-
-static struct jsl_bytes bytes_read(ProtobufCBinaryData b)
-{
-	return (struct jsl_bytes){.data = b.data, .len = b.len};
-}
 
 static void diagnostic_fill(Jsl__Pb__Diagnostic *pb, const struct jsl_diagnostic *d)
 {

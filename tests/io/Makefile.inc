@@ -113,3 +113,7 @@ io_tests += %D%/test_runner_home
 %C%_test_runner_home_SOURCES = %D%/test_runner_home.c $(runner_fixture)
 %C%_test_runner_preview_SOURCES = %D%/test_runner_preview.c $(runner_fixture)
 %C%_test_runner_stacks_SOURCES = %D%/test_runner_stacks.c $(runner_fixture)
+# The main class, files, compiling alone, and live output.
+io_tests += %D%/test_runner_live %D%/test_runner_spec
+%C%_test_runner_live_SOURCES = %D%/test_runner_live.c $(runner_processes)
+%C%_test_runner_spec_SOURCES = %D%/test_runner_spec.c $(runner_processes)

@@ -170,7 +170,11 @@ struct jsl_runner_job *submit(struct fixture *f, const char *source, size_t len)
 				.n_args = 1,
 				.limits = f->limits,
 				.jdk = f->jdk,
-				.stack_mb = f->stack_mb};
+				.stack_mb = f->stack_mb,
+				.main = f->main,
+				.files = f->files,
+				.n_files = f->n_files,
+				.compile_only = f->compile_only};
 	struct jsl_runner_job *job = NULL;
 
 	if (f->input != NULL)

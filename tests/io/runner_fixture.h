@@ -17,8 +17,10 @@ struct fixture {
 	struct event_base *base;
 	struct jsl_runner *runner;
 	struct jsl_limits limits; /* of the next job */
-	const char *input, *jdk;
-	uint64_t stack_mb;
+	const char *input, *jdk, *main;
+	uint64_t stack_mb, compile_only;
+	const struct jsl_file *files;
+	size_t n_files;
 	int n_done;
 	enum jsl_status status;
 	enum jsl_entry entry;

@@ -102,6 +102,62 @@ START_TEST(spec_of_megabytes_comes_out_as_it_went_in)
 }
 END_TEST
 
+static const struct jsl_bytes letter = {"S", 1};
+static const struct jsl_file files[JSL_SPEC_FILES_MAX + 1] = {{"f", {"\0", 1}}};
+
+static void expect_bytes(struct jsl_spec spec, const char *bytes, size_t len)
+{
+	struct jsl_blob *payload;
+	struct jsl_spec *out;
+
+	spec.sources = &letter;
+	spec.n_sources = 1;
+	ck_assert_int_eq(jsl_spec_encode(&payload, &spec), 0);
+	same_bytes((struct jsl_bytes){jsl_blob_data(payload), jsl_blob_len(payload)},
+		   (struct jsl_bytes){bytes, len});
+	jsl_blob_unref(payload);
+	ck_assert_int_eq(jsl_spec_decode(&out, bytes, len), 0);
+	same_bytes(out->sources[0], letter);
+	ck_assert_str_eq(out->main, spec.main != NULL ? spec.main : "");
+	SAME(out, &spec, compile_only);
+	SAME(out, &spec, n_files);
+	for (size_t i = 0; i < spec.n_files; i++) {
+		ck_assert_str_eq(out->files[i].name, spec.files[i].name);
+		same_bytes(out->files[i].data, spec.files[i].data);
+	}
+	jsl_spec_free(out);
+}
+
+/* Older workers refuse a spec without field 1, which begins with 0x0a. */
+START_TEST(older_workers_cannot_ignore_main_files_or_compile_only)
+{
+	struct jsl_spec *out;
+
+	expect_bytes((struct jsl_spec){.main = ""}, "\x0a\1S\x22\0", 5);
+	expect_bytes((struct jsl_spec){.main = "M"}, "\x22\0\x3a\1S\x42\1M", 8);
+	expect_bytes((struct jsl_spec){.compile_only = 1}, "\x22\0\x3a\1S\x50\1", 7);
+	expect_bytes((struct jsl_spec){.files = files, .n_files = 1},
+		     "\x22\0\x3a\1S\x4a\6\x0a\1f\x12\1\0", 13);
+	ck_assert_int_eq(jsl_spec_decode(&out, "\x0a\1S\x3a\1S", 6), JSL_E_MALFORMED);
+}
+END_TEST
+
+START_TEST(files_of_a_spec_are_limited)
+{
+	struct jsl_spec spec = {.sources = &letter, .n_sources = 1, .files = files}, *out;
+	char bytes[3 + 2 * (JSL_SPEC_FILES_MAX + 1)] = "\x3a\1S";
+	struct jsl_blob *payload;
+
+	spec.n_files = JSL_SPEC_FILES_MAX + 1;
+	ck_assert_int_eq(jsl_spec_encode(&payload, &spec), JSL_E_LIMIT);
+	for (size_t i = 3; i < sizeof(bytes); i += 2)
+		bytes[i] = 0x4a;
+	ck_assert_int_eq(jsl_spec_decode(&out, bytes, sizeof(bytes)), JSL_E_LIMIT);
+	ck_assert_int_eq(jsl_spec_decode(&out, bytes, sizeof(bytes) - 2), 0);
+	jsl_spec_free(out);
+}
+END_TEST
+
 START_TEST(spec_limits_hold_when_encoding)
 {
 	static struct jsl_bytes many[JSL_SPEC_ARGS_MAX + 1];
@@ -330,6 +386,8 @@ END_TEST
 
 SUITE_MAIN("wire job", spec_comes_out_as_it_went_in,
 	   spec_of_megabytes_comes_out_as_it_went_in, spec_limits_hold_when_encoding,
-	   spec_limits_hold_when_decoding, result_comes_out_as_it_went_in,
-	   largest_result_within_its_limits_is_decoded, result_that_is_none_is_refused,
-	   truncated_anywhere_does_no_harm, every_status_has_its_name)
+	   older_workers_cannot_ignore_main_files_or_compile_only,
+	   files_of_a_spec_are_limited, spec_limits_hold_when_decoding,
+	   result_comes_out_as_it_went_in, largest_result_within_its_limits_is_decoded,
+	   result_that_is_none_is_refused, truncated_anywhere_does_no_harm,
+	   every_status_has_its_name)

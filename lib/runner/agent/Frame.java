@@ -42,6 +42,8 @@ final class Frame {
 	static final int NAME = 11; /* a type, or the version of the JDK */
 	static final int WORN = 12; /* empty: replace this compiler */
 	static final int PART = 13; /* the next bytes of the archive */
+	static final int MAIN = 14; /* the binary name of the class to start */
+	static final int FILE = 15; /* u32 size, name; the content follows the frame */
 
 	/* outcomes of COMPILED */
 	static final int COMPILE_OK = 0;
@@ -58,6 +60,8 @@ final class Frame {
 	static final int RUN_TOO_LONG = 6; /* run() returned more than RETURN_MAX */
 	static final int RUN_NOT_PERMITTED = 7; /* threw because a system call was denied */
 	static final int RUN_DISK_FULL = 8; /* … because /tmp is full */
+	static final int RUN_NO_CLASS = 9; /* the class of MAIN does not exist */
+	static final int RUN_NO_FILE = 10; /* a FILE could not be created */
 
 	private final ByteArrayOutputStream bytes = new ByteArrayOutputStream(512);
 	private final DataOutputStream out = new DataOutputStream(bytes);

@@ -51,8 +51,8 @@ final class Launch {
 			lookup = (MethodHandles.Lookup)loader.define(CallerClass.lookup(entry.type))
 				.getMethod("get").invoke(null);
 			return (Thread)Hidden.define(lookup, CallerClass.thread(entry)).newInstance(this);
-		} catch (ReflectiveOperationException | LinkageError e) {
-			return new Reflecting(this); /* an older Java */
+		} catch (ReflectiveOperationException | LinkageError | SecurityException e) {
+			return new Reflecting(this); /* an older Java, or a class in a signed jar */
 		}
 	}
 

@@ -29,6 +29,8 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 	private final List<String> publicTypes = new ArrayList<>();
 	private final List<String> types = new ArrayList<>();
 	private final List<String> args = new ArrayList<>();
+	private final List<byte[]> files = new ArrayList<>();
+	private String mainClass; /* null: look for one */
 	private int returnMax;
 	private boolean isMain; /* the program has a main() */
 
@@ -53,6 +55,7 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 			return;
 		Thread.currentThread().setName("jsl");
 		Threads.countFromHere();
+		runner.writeFiles(in);
 		runner.run();
 	}
 
@@ -109,6 +112,12 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 		case Frame.ARG:
 			args.add(new String(value, StandardCharsets.UTF_8));
 			break;
+		case Frame.MAIN:
+			mainClass = new String(value, StandardCharsets.UTF_8);
+			break;
+		case Frame.FILE:
+			files.add(value);
+			break;
 		case Frame.RETURN_MAX:
 			returnMax = (value[0] & 255) << 24 | (value[1] & 255) << 16 |
 				(value[2] & 255) << 8 | value[3] & 255;
@@ -120,6 +129,30 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 
 	private Class<?> load(String name) throws ClassNotFoundException {
 		return Class.forName(name, false, loader);
+	}
+
+	private void writeFiles(InputStream in) throws IOException {
+		Frame failure = files.isEmpty() ? null : JobFiles.write(files, in);
+
+		if (failure != null)
+			end(failure);
+	}
+
+	/** True if the sources or the jars have this class. The JDK and the agent do not count. */
+	private boolean has(String name) {
+		try {
+			return load(name).getClassLoader() == loader;
+		} catch (ClassNotFoundException e) {
+			return false;
+		}
+	}
+
+	/** The types that may be started, the best first. Empty if the main class is missing. */
+	private List<String> candidates() {
+		publicTypes.addAll(types);
+		if (mainClass == null)
+			return publicTypes;
+		return has(mainClass) ? List.of(mainClass) : List.of();
 	}
 
 	private void run() throws Throwable {
@@ -145,16 +178,16 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 	}
 
 	/**
-	 * Find the entry point among the top-level types. Public types come first, then the
+	 * Find the entry point among the candidates. Public types come first, then the
 	 * order in the sources counts. A main() in any type comes before every run(). The types
 	 * that were loaded on the way are in @loaded.
 	 */
 	private Entry find(List<Class<?>> loaded) throws ClassNotFoundException {
+		List<String> names = candidates();
 		Entry entry = null;
 
-		publicTypes.addAll(types);
-		for (int i = 0; entry == null && i < publicTypes.size(); i++) {
-			loaded.add(load(publicTypes.get(i)));
+		for (int i = 0; entry == null && i < names.size(); i++) {
+			loaded.add(load(names.get(i)));
 			entry = Entry.main(loaded.get(i));
 		}
 		for (int i = 0; relaxed && entry == null && i < loaded.size(); i++)
@@ -169,6 +202,12 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 	 * a main() comes first.
 	 */
 	private void refuse(List<Class<?>> candidates) throws IOException {
+		if (mainClass != null && candidates.isEmpty()) {
+			end(new Frame(Frame.ENDED).put(Frame.OUTCOME, Frame.RUN_NO_CLASS)
+				.put(Frame.NAME, mainClass)
+				.put(Frame.TEXT, "The sources declare " + String.join(", ", publicTypes) + "\n"));
+			return;
+		}
 		for (Class<?> type : candidates) {
 			ReflectiveOperationException why = MainMethods.nearMiss(type, relaxed);
 

@@ -16,6 +16,7 @@
 
 struct box_opts {
 	bool sandbox;	     /* false: isolation "none" */
+	bool own_dir;	     /* without a sandbox: work in a new directory below /tmp */
 	uint64_t disk_bytes; /* of /tmp */
 	uint64_t inodes;
 	uint64_t processes; /* includes the threads of the JVM itself */
@@ -67,5 +68,8 @@ bool box_measure(const struct box_opts *o, pid_t java, struct jsl_box_usage *ret
 
 /** Kill all processes that java left behind. The caller reaps them. */
 void box_kill_rest(const struct box_opts *o);
+
+/** Remove the directory of box_opts.own_dir, if there is one. */
+void box_remove_dir(void);
 
 #endif

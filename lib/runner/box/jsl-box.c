@@ -8,8 +8,9 @@
  * No process in the box can touch jsl-box: it is non-dumpable, and signals from inside
  * its pid namespace do not reach it.
  *
- *	jsl-box sandbox|none DISK-BYTES INODES PROCESSES DATA-BYTES RSS-BYTES -- JAVA
- *ARG...
+ *	jsl-box MODE DISK-BYTES INODES PROCESSES DATA-BYTES RSS-BYTES -- JAVA ARG...
+ *
+ * MODE is "sandbox", "none", or "directory": no sandbox, but a new working directory.
  */
 
 #include "config.h"
@@ -66,7 +67,8 @@ static void parse(struct box_opts *o, int argc, char **argv)
 {
 	if (argc < 9 || strcmp(argv[7], "--") != 0)
 		box_die("arguments", EINVAL);
-	o->sandbox = strcmp(argv[1], "none") != 0;
+	o->own_dir = strcmp(argv[1], "directory") == 0;
+	o->sandbox = !o->own_dir && strcmp(argv[1], "none") != 0;
 	o->disk_bytes = parse_number(argv[2]);
 	o->inodes = parse_number(argv[3]);
 	o->processes = parse_number(argv[4]);
@@ -345,6 +347,7 @@ int main(int argc, char **argv)
 		box_kill_rest(&b.opts);
 	} while (reap(&b,
 		      0)); /* all processes have ended, so all output is in the pipes */
+	box_remove_dir();
 	report(&b);
 	return 0;
 }

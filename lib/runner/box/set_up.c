@@ -14,6 +14,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <ftw.h>
 #include <linux/capability.h>
 #include <net/if.h>
 #include <netinet/in.h>
@@ -125,6 +126,36 @@ void box_follow_priority(void)
 	close(fd);
 }
 
+static const char *own_dir; /* NULL: none was made */
+
+static void enter_dir(const struct box_opts *o)
+{
+	static char name[] = "/tmp/jsl-job-XXXXXX";
+	const char *dir = "/tmp";
+
+	if (o->own_dir)
+		dir = own_dir = mkdtemp(name);
+	if (dir == NULL || chdir(dir) < 0)
+		box_die("working directory", errno);
+}
+
+static int remove_entry(const char *path, const struct stat *st, int type, struct FTW *at)
+{
+	(void)st;
+	(void)type;
+	(void)at;
+	(void)remove(path);
+	return 0;
+}
+
+/* This follows no link, and has only the rights of the program itself (rule 1). */
+void box_remove_dir(void)
+{
+	if (own_dir != NULL)
+		(void)nftw(own_dir, remove_entry, NOFILE / 2,
+			   FTW_DEPTH | FTW_PHYS | FTW_MOUNT);
+}
+
 void box_set_up(const struct box_opts *o)
 {
 	/* Without a sandbox jsl-box lives on, to end what java started. */
@@ -141,8 +172,7 @@ void box_set_up(const struct box_opts *o)
 	drop_capabilities(o->sandbox);
 	set_limits(o);
 	umask(0022);
-	if (chdir("/tmp") < 0)
-		box_die("working directory", errno);
+	enter_dir(o);
 	prctl(PR_SET_DUMPABLE, 0);
 }
 
@@ -229,8 +259,10 @@ pid_t box_start(const struct box_opts *o, int *ret_listener)
 		box_die("fork", errno);
 	if (pid == 0)
 		exec_java(o, h);
-	if (h->failed != NULL)
+	if (h->failed != NULL) {
+		box_remove_dir();
 		box_die(h->failed, h->err);
+	}
 	*ret_listener = h->listener;
 	munmap(h, sizeof(*h));
 	return (pid_t)pid;

@@ -1,0 +1,65 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+package jsl.agent;
+
+import java.io.EOFException;
+import java.io.File;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.util.List;
+
+/**
+ * Writes the files of a job into the working directory, which is empty, before any code of
+ * the program runs. Their contents follow the run frame, so that they need no room in the
+ * program's heap. The runner has checked that no name leaves the directory.
+ */
+final class JobFiles {
+	private JobFiles() {
+	}
+
+	/** Write the files of these FILE fields. Returns null, or the frame that ends the job. */
+	static Frame write(List<byte[]> fields, InputStream in) throws IOException {
+		byte[] buffer = new byte[1 << 16];
+
+		for (byte[] field : fields) {
+			try {
+				writeOne(ByteBuffer.wrap(field), in, buffer);
+			} catch (IOException | RuntimeException e) {
+				boolean full = Outcome.of(e) == Frame.RUN_DISK_FULL;
+
+				return new Frame(Frame.ENDED)
+					.put(Frame.OUTCOME, full ? Frame.RUN_DISK_FULL : Frame.RUN_NO_FILE)
+					.put(Frame.NAME, new String(field, 4, field.length - 4, StandardCharsets.UTF_8))
+					.put(Frame.TEXT, e + "\n");
+			}
+		}
+		return null;
+	}
+
+	private static void writeOne(ByteBuffer field, InputStream in, byte[] buffer)
+			throws IOException {
+		int left = field.getInt();
+		/* Unlike new String(), a decoder refuses bytes that are not UTF-8. */
+		File file = new File(StandardCharsets.UTF_8.newDecoder().decode(field).toString());
+
+		if (file.getParent() != null)
+			Files.createDirectories(file.getParentFile().toPath());
+		if (!file.createNewFile())
+			throw new FileAlreadyExistsException(file.getPath());
+		try (OutputStream out = new FileOutputStream(file)) {
+			while (left > 0) {
+				int n = in.read(buffer, 0, Math.min(left, buffer.length));
+
+				if (n < 0)
+					throw new EOFException();
+				out.write(buffer, 0, n);
+				left -= n;
+			}
+		}
+	}
+}
