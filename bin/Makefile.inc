@@ -33,7 +33,8 @@ dist_man_MANS += \
 daemon_sources = \
 	%D%/daemon.c %D%/daemon.h \
 	%D%/java.c %D%/java.h \
-	%D%/options.c %D%/options.h
+	%D%/options.c %D%/options.h \
+	%D%/peer_store.c %D%/peer_store.h
 
 bin_PROGRAMS += %D%/jsl-peer
 %C%_jsl_peer_CFLAGS = $(AM_CFLAGS) $(EVENT_CFLAGS)
@@ -41,8 +42,7 @@ bin_PROGRAMS += %D%/jsl-peer
 %C%_jsl_peer_SOURCES = $(daemon_sources) \
 	%D%/join.c %D%/join.h \
 	%D%/jsl-peer.c \
-	%D%/peer_daemon.c %D%/peer_daemon.h \
-	%D%/peer_journal.c %D%/peer_journal.h
+	%D%/peer_daemon.c %D%/peer_daemon.h
 
 bin_PROGRAMS += %D%/jsl-gateway
 %C%_jsl_gateway_CFLAGS = $(AM_CFLAGS) $(EVENT_CFLAGS)

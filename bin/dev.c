@@ -15,6 +15,7 @@
 #include "dev_dir.h"
 #include "gateway_node.h"
 #include "java.h"
+#include "peer_store.h"
 
 #define PEER_ID	     1
 #define GATEWAY_ID   2
@@ -24,6 +25,7 @@ struct dev {
 	struct daemon daemon;
 	struct daemon_node peer_node, gateway_owner;
 	struct jsl_peer *peer;
+	struct peer_store store;
 	struct gateway_node gateway;
 	struct jsl_conf *conf;
 	struct dev_dir dir;
@@ -55,7 +57,7 @@ static int start_peer(struct dev *v, struct jsl_node_peer *ret_peer)
 {
 	struct jsl_conf_node self = {.id = PEER_ID, .vote = true};
 	struct jsl_node_peer table = {.id = PEER_ID, .vote = true};
-	char errmsg[JSL_CONF_ERRMSG_MAX];
+	char errmsg[JSL_CONF_ERRMSG_MAX] = "out of memory";
 	struct jsl_runner_opts runner;
 	struct java_parts parts;
 	struct jsl_node_opts node;
@@ -67,8 +69,10 @@ static int start_peer(struct dev *v, struct jsl_node_peer *ret_peer)
 	node.data_dir = v->dir.path;
 	node.peers = &table;
 	node.n_peers = 1;
-	if (jsl_peer_new(&v->peer, &node, &runner, errmsg, sizeof(errmsg)) < 0)
+	if (peer_store_init(&v->store, &v->peer_node, v->conf, &node) < 0 ||
+	    jsl_peer_new(&v->peer, &node, &runner, errmsg, sizeof(errmsg)) < 0)
 		return daemon_fail(v->daemon.program, "%s", errmsg);
+	peer_store_attach(&v->store, v->peer);
 	table.addr = jsl_node_addr(jsl_peer_node(v->peer));
 	*ret_peer = table;
 	return 0;
@@ -115,6 +119,7 @@ static int serve(struct dev *v, const struct options *o, const struct jsl_addr *
 		r = daemon_run(&v->daemon);
 	gateway_node_deinit(&v->gateway);
 	jsl_peer_free(v->peer);
+	peer_store_deinit(&v->store);
 	daemon_node_deinit(&v->gateway_owner);
 	daemon_node_deinit(&v->peer_node);
 	daemon_deinit(&v->daemon);

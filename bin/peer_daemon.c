@@ -11,7 +11,7 @@
 #include "daemon.h"
 #include "java.h"
 #include "peer_daemon.h"
-#include "peer_journal.h"
+#include "peer_store.h"
 #include "service/common.h"
 #include "service/http.h"
 #include "service/metrics.h"
@@ -20,6 +20,7 @@ struct status {
 	struct daemon_node *node;
 	struct jsl_peer *peer;
 	struct jsl_common common;
+	const struct jsl_store *store;
 	struct jsl_http *http;
 };
 
@@ -45,6 +46,7 @@ static void metrics(void *arg, struct evbuffer *out)
 			     jsl_node_ready(node));
 	jsl_metrics_node(out, &node_stats);
 	jsl_metrics_runner(out, &runner_stats);
+	jsl_metrics_store(out, s->store);
 	jsl_metrics_http(out, &http_stats);
 }
 
@@ -86,16 +88,18 @@ static void status_free(struct status *s)
 	free(s);
 }
 
-static int status_new(struct status **ret_s, struct daemon_node *n, struct jsl_peer *peer,
-		      const struct jsl_conf *conf, const struct jsl_conf_node *self)
+static int status_new(struct status **ret_s, struct daemon_node *n,
+		      const struct peer_store *store, const struct jsl_conf *conf,
+		      const struct jsl_conf_node *self)
 {
 	struct status *s = calloc(1, sizeof(*s));
 
 	if (s == NULL)
 		return daemon_fail(n->daemon->program, "out of memory");
 	s->node = n;
-	s->peer = peer;
-	n->node = jsl_peer_node(peer);
+	s->peer = store->peer;
+	s->store = store->store;
+	n->node = jsl_peer_node(s->peer);
 	n->arg = s;
 	n->on_reload = reload;
 	s->common = (struct jsl_common){
@@ -111,6 +115,7 @@ static int status_new(struct status **ret_s, struct daemon_node *n, struct jsl_p
 struct peer_daemon {
 	struct daemon daemon;
 	struct daemon_node node;
+	struct peer_store store;
 	struct jsl_peer *peer;
 };
 
@@ -119,43 +124,51 @@ static void leave(struct daemon *d)
 	jsl_node_leave(jsl_peer_node(((struct peer_daemon *)d)->peer));
 }
 
+static int start_peer(struct peer_daemon *p, const struct options *o,
+		      const struct jsl_conf *conf, struct jsl_node_opts *node)
+{
+	char errmsg[JSL_CONF_ERRMSG_MAX] = "out of memory";
+	int r = peer_store_init(&p->store, &p->node, conf, node);
+	struct jsl_runner_opts runner;
+	struct java_parts parts;
+
+	p->store.journal.accept_loss = o->accept_loss;
+	node->new_voters = o->new_voters;
+	java_opts(conf, &parts, node->data_dir, &runner);
+	if (r < 0 || node->peers == NULL ||
+	    jsl_peer_new(&p->peer, node, &runner, errmsg, sizeof(errmsg)) < 0)
+		return daemon_fail(p->daemon.program, "%s", errmsg);
+	peer_store_attach(&p->store, p->peer);
+	return 0;
+}
+
 static int serve(struct peer_daemon *p, const struct options *o,
 		 const struct jsl_conf *conf, const struct jsl_conf_node *self,
 		 const struct join *join)
 {
-	const char *program = p->daemon.program;
-	char name[32], errmsg[JSL_CONF_ERRMSG_MAX] = "out of memory";
-	struct jsl_runner_opts runner;
-	struct peer_journal journal;
-	struct java_parts parts;
 	struct jsl_node_opts node;
 	struct daemon_paths paths;
 	struct status *status = NULL;
+	char name[32];
 	int r = 1;
 
 	snprintf(name, sizeof(name), "peer-%llu", (unsigned long long)self->id);
-	if (daemon_paths(&paths, program, o) != 0 ||
+	if (daemon_paths(&paths, p->daemon.program, o) != 0 ||
 	    daemon_node_init(&p->node, &p->daemon, name, self->id, paths.log, conf,
 			     o->verbose) != 0)
 		return 1;
-	java_opts(conf, &parts, paths.data, &runner);
 	daemon_node_opts(&p->node, conf, self, &node);
-	peer_journal_init(&journal);
-	journal.opts.accept_loss = o->accept_loss;
-	node.journal = &journal.opts;
 	node.data_dir = paths.data;
-	node.new_voters = o->new_voters;
 	node.join = join->addrs;
 	node.n_join = join->n_addrs;
 	node.join_names = join->names;
 	node.peers = daemon_peers(conf, &node.n_peers);
-	if (node.peers == NULL ||
-	    jsl_peer_new(&p->peer, &node, &runner, errmsg, sizeof(errmsg)) < 0)
-		(void)daemon_fail(program, "%s", errmsg);
-	else if (status_new(&status, &p->node, p->peer, conf, self) == 0)
+	if (start_peer(p, o, conf, &node) == 0 &&
+	    status_new(&status, &p->node, &p->store, conf, self) == 0)
 		r = daemon_run(&p->daemon);
 	status_free(status);
 	jsl_peer_free(p->peer);
+	peer_store_deinit(&p->store);
 	free((void *)node.peers);
 	daemon_node_deinit(&p->node);
 	return r;

@@ -9,6 +9,7 @@
 #include <event2/buffer.h>
 
 #include "service/metrics.h"
+#include "store/store.h"
 
 struct row {
 	const char *name;
@@ -262,4 +263,30 @@ void jsl_metrics_log(struct evbuffer *out, const struct jsl_logfile *lf)
 {
 	jsl_metrics_counter(out, "log_lines_lost_total",
 			    "Lines that could not be written", jsl_logfile_lost(lf));
+}
+
+void jsl_metrics_store(struct evbuffer *out, const struct jsl_store *store)
+{
+	struct jsl_store_stats s = jsl_store_stats(store);
+
+	jsl_metrics_gauge(out, "store_jobs", "Stored jobs.", s.jobs);
+	jsl_metrics_gauge(out, "store_unfinished", "Stored jobs that have not ended.",
+			  s.unfinished);
+	jsl_metrics_gauge(out, "store_functions", "Stored versions of functions.",
+			  s.functions);
+	jsl_metrics_gauge(out, "store_keys", "Stored keys.", s.keys);
+	jsl_metrics_gauge(out, "store_bytes", "Size of the store.", s.bytes);
+	jsl_metrics_gauge(out, "store_max_bytes", "Its limit, journal-mb.", s.max_bytes);
+	jsl_metrics_counter(out, "store_accepted_total", "Jobs accepted as the leader.",
+			    s.accepted);
+	jsl_metrics_counter(out, "store_ended_total",
+			    "Stored jobs that ended under this leader.", s.ended);
+	jsl_metrics_counter(out, "store_calls_total", "Calls taken as the leader.",
+			    s.calls);
+	jsl_metrics_counter(out, "store_evicted_total", "Jobs deleted early, for room.",
+			    s.evicted);
+	jsl_metrics_counter(out, "store_refused_quota_total", "Requests over a quota.",
+			    s.refused_quota);
+	jsl_metrics_counter(out, "store_refused_full_total", "Requests without room.",
+			    s.refused_full);
 }

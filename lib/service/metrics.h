@@ -17,6 +17,7 @@
 #include "service/logfile.h"
 
 struct evbuffer;
+struct jsl_store;
 
 #define JSL_METRICS_TYPE "text/plain; version=0.0.4; charset=utf-8"
 
@@ -48,6 +49,7 @@ void jsl_metrics_node(struct evbuffer *out, const struct jsl_node_stats *stats);
 void jsl_metrics_election(struct evbuffer *out, enum jsl_election_role role,
 			  struct jsl_election_leader leader, bool ready);
 void jsl_metrics_runner(struct evbuffer *out, const struct jsl_runner_stats *stats);
+void jsl_metrics_store(struct evbuffer *out, const struct jsl_store *store);
 void jsl_metrics_http(struct evbuffer *out, const struct jsl_http_stats *stats);
 void jsl_metrics_log(struct evbuffer *out, const struct jsl_logfile *lf);
 

@@ -30,6 +30,7 @@ TABLE
 
 # Exceptions: a folder, a header of libc outside the pure list that it needs, and the reason.
 cat >"$tmp/exceptions" <<'EXCEPTIONS'
+lib/store stdio.h snprintf() for messages
 EXCEPTIONS
 
 c_files | grep -E '^(include|lib|bin|examples)/' >"$tmp/files"
