@@ -17,6 +17,14 @@ static void changed(struct daemon_node *owner)
 		jsl_gateway_changed(n->gateway);
 }
 
+static void on_service(void *arg, const struct jsl_service_event *event)
+{
+	struct gateway_node *n = arg;
+
+	if (n->gateway != NULL)
+		jsl_gateway_service(n->gateway, event);
+}
+
 /* Tokens or a certificate that cannot be used leave the old ones in their place. */
 static void reload(struct daemon_node *owner)
 {
@@ -65,6 +73,8 @@ int gateway_node_init(struct gateway_node *n, struct daemon_node *owner,
 	opts.peers = peers;
 	opts.n_peers = n_peers;
 	opts.data_dir = data_dir;
+	opts.on_service = on_service;
+	opts.service_arg = n;
 	if (jsl_node_new(&n->node, &opts, errmsg, sizeof(errmsg)) < 0)
 		return fail(n, errmsg);
 	owner->node = n->node;
@@ -76,6 +86,7 @@ void gateway_node_deinit(struct gateway_node *n)
 	if (n->overdue != NULL)
 		event_free(n->overdue);
 	jsl_gateway_free(n->gateway);
+	n->gateway = NULL;
 	jsl_node_free(n->node);
 }
 

@@ -9,6 +9,9 @@
  *
  * When several requests wait for one job, the first gets Cached-Response: false and the
  * others get true.
+ *
+ * The job of a client with a key is a CALL to the store, which applies the key's quotas,
+ * share and limits. Such a client shares answers and flights with no other key.
  */
 
 #include "config.h"
@@ -22,11 +25,14 @@
 #include "base/log.h"
 #include "gateway/answer.h"
 #include "gateway/gateway_int.h"
+#include "gateway/job_body.h"
 #include "gateway/program.h"
 #include "gateway/request.h"
 #include "gateway/worker_jdks.h"
 
 #define RETRY_FULL "1" /* seconds */
+
+static_assert(JSL_STORE_REQUEST_MAX == 7680u << 10, "a text below names this limit");
 
 /* A job that has not ended, with the requests that wait for it. */
 struct flight {
@@ -36,12 +42,14 @@ struct flight {
 	struct jsl_list waiters; /* of struct waiter, the first request first */
 	struct jsl_list keys;	 /* of struct jsl_idempotency_key, without an answer */
 	struct jsl_queue_id job;
-	uint64_t generation; /* of the cache when the job was submitted */
+	struct jsl_asker_question *call; /* instead of the job, for a key */
+	uint64_t generation;		 /* of the cache when the job was submitted */
 	char *why; /* the encoding of a source is wrong; see struct jsl_program */
 };
 
 /* The program of a request, with its keys. */
 struct wanted {
+	const struct jsl_http_req *req;
 	struct jsl_spec spec;
 	struct jsl_cache_key key;	      /* the same for identical requests */
 	struct jsl_cache_key idempotency_key; /* its hash, if there is one */
@@ -98,7 +106,10 @@ static void on_gone(void *arg)
 	if (!jsl_list_empty(&f->waiters))
 		return;
 	land(f, NULL);
-	f->gateway->cluster.cancel(f->gateway->cluster.arg, f->job);
+	if (f->call != NULL)
+		jsl_asker_forget(f->gateway->asker, f->call);
+	else
+		f->gateway->cluster.cancel(f->gateway->cluster.arg, f->job);
 	flight_free(f);
 }
 
@@ -164,6 +175,71 @@ static void on_end(void *arg, const struct jsl_queue_message *end)
 	flight_free(f);
 }
 
+static void refuse_all(struct flight *f, const Store__Answer *answer)
+{
+	f->gateway->full += answer->code == STORE__CODE__FULL;
+	land(f, NULL);
+	for (struct jsl_list *it; (it = jsl_list_pop_front(&f->waiters)) != NULL;) {
+		struct waiter *w = jsl_container_of(it, struct waiter, node);
+
+		jsl_http_set(w->req, "Cached-Response", "false");
+		jsl_http_reply_text(w->req, jsl_gateway__refusal(w->req, answer),
+				    answer->detail);
+		free(w);
+	}
+	flight_free(f);
+}
+
+static void on_called(void *arg, const Store__Answer *answer)
+{
+	struct jsl_queue_message end = {0};
+	struct flight *f = arg;
+	const Store__Run *run;
+
+	if (answer->code != STORE__CODE__OK) {
+		refuse_all(f, answer);
+		return;
+	}
+	run = answer->jobs[0]->whole;
+	memcpy(f->job.bytes, answer->jobs[0]->job->id.data, sizeof(f->job.bytes));
+	end.outcome =
+		run->status == JSL_STATUS_EXPIRED ? JSL_QUEUE_EXPIRED : JSL_QUEUE_DONE;
+	end.payload = jsl_blob_new(run->result.data, run->result.len);
+	end.node.id = run->start->worker;
+	end.epoch = run->start->epoch;
+	end.attempt = run->start->attempt;
+	end.queued_us = run->queued_ms * 1000;
+	on_end(f, &end);
+	jsl_blob_unref(end.payload);
+}
+
+static int call(struct flight *f, const struct wanted *wanted)
+{
+	const struct jsl_spec *spec = &wanted->spec;
+	Store__Limits limits =
+		jsl_gateway__limits(&spec->limits, (uint32_t)spec->stack_mb);
+	ProtobufCBinaryData input = {spec->input.len, (uint8_t *)spec->input.data};
+	Store__Request request = STORE__REQUEST__INIT;
+	Store__Question q = STORE__QUESTION__INIT;
+	jsl_autounref struct jsl_blob *packed = NULL;
+	struct jsl_reader r = {0};
+
+	request.sources = jsl_reader_files(&r, spec->sources, spec->n_sources);
+	request.args = jsl_reader_args(&r, spec->args, spec->n_args);
+	request.limits = &limits;
+	request.jdk = (char *)spec->jdk;
+	if (input.len > 0)
+		JSL_STORE_SET(&request, input, input);
+	packed = jsl_job_body_pack(&r, &request);
+	jsl_reader_deinit(&r);
+	if (r.status != 0)
+		return r.status == 413 ? -E2BIG : -ENOMEM;
+	q.kind = STORE__QUESTION__KIND__CALL;
+	JSL_STORE_SET(&q, request, jsl_store_bytes(packed));
+	f->call = jsl_gateway__ask(f->gateway, wanted->req, &q, 0, on_called, f);
+	return f->call != NULL ? 0 : -ENOBUFS;
+}
+
 /* The longest time that the job may take by its own limits (Q13). */
 static uint64_t run_limit_ms(const struct jsl_gateway *g, const struct jsl_spec *spec)
 {
@@ -211,7 +287,8 @@ static struct flight *start(struct jsl_gateway *g, const struct wanted *wanted,
 		flight_free(f);
 		return NULL;
 	}
-	*ret_r = submit(f, &wanted->spec);
+	*ret_r = jsl_http_key(wanted->req) != NULL ? call(f, wanted)
+						   : submit(f, &wanted->spec);
 	if (*ret_r < 0) {
 		land(f, NULL);
 		flight_free(f);
@@ -311,17 +388,25 @@ static void serve_by_flight(struct jsl_gateway *g, struct jsl_http_req *req,
 		return;
 	}
 	g->full += r == -ENOBUFS;
-	refuse(req, 503, r == -ENOBUFS ? "The queue is full" : "Out of memory");
+	if (r == -E2BIG)
+		refuse(req, 413, "With a key, a request may have 7.5 MiB at most");
+	else
+		refuse(req, 503, r == -ENOBUFS ? "The queue is full" : "Out of memory");
 }
 
 static int hash(struct jsl_gateway *g, struct wanted *wanted, const char *idempotency_key)
 {
+	const Store__Key *client = jsl_gateway__key(g, wanted->req);
 	int r = jsl_request_key(g->hash, &wanted->spec, &wanted->key);
 
 	wanted->has_idempotency_key = idempotency_key != NULL;
 	if (r == 0 && idempotency_key != NULL)
 		r = jsl_request_idempotency_key(g->hash, idempotency_key,
 						&wanted->idempotency_key);
+	if (r == 0 && client != NULL)
+		r = jsl_request_bind(g->hash, client, &wanted->key);
+	if (r == 0 && client != NULL && idempotency_key != NULL)
+		r = jsl_request_bind(g->hash, client, &wanted->idempotency_key);
 	return r;
 }
 
@@ -329,6 +414,12 @@ static int hash(struct jsl_gateway *g, struct wanted *wanted, const char *idempo
 static void serve(struct jsl_gateway *g, struct jsl_http_req *req, struct wanted *wanted,
 		  const char *idempotency_key)
 {
+	if (jsl_http_key(req) != NULL && jsl_gateway__key(g, req) == NULL) {
+		/* The key was deleted while the body arrived. */
+		jsl_http_set(req, "WWW-Authenticate", "Bearer");
+		refuse(req, 401, "Unauthorized");
+		return;
+	}
 	if (hash(g, wanted, idempotency_key) < 0)
 		refuse(req, 503, "Out of memory");
 	else if (!serve_replay(g, req, wanted) && !serve_cached(g, req, wanted))
@@ -338,7 +429,7 @@ static void serve(struct jsl_gateway *g, struct jsl_http_req *req, struct wanted
 static void serve_program(struct jsl_gateway *g, struct jsl_http_req *req,
 			  const struct jsl_request *request, struct jsl_bytes body)
 {
-	struct wanted wanted = {.spec = request->spec};
+	struct wanted wanted = {.req = req, .spec = request->spec};
 	struct jsl_program program;
 	int code = jsl_program_read(&program, request, body);
 
@@ -361,15 +452,9 @@ static void serve_program(struct jsl_gateway *g, struct jsl_http_req *req,
 /* Returns whether the workers have the JDK @name. If not, refuses the request. */
 static bool check_jdk(struct jsl_gateway *g, struct jsl_http_req *req, const char *name)
 {
-	char text[JSL_WORKER_JDKS_TEXT_MAX] = "Out of memory";
-	size_t n = g->cluster.infos(g->cluster.arg, NULL, 0);
-	jsl_autofree struct jsl_node_info *infos = calloc(n + 1, sizeof(*infos));
-	int code = 503;
+	char text[JSL_WORKER_JDKS_TEXT_MAX];
+	int code = jsl_gateway__check_jdk(g, name, text);
 
-	if (infos != NULL) {
-		n = g->cluster.infos(g->cluster.arg, infos, n);
-		code = jsl_worker_jdks_check(infos, n, name, text);
-	}
 	if (code != 0)
 		refuse(req, code, text);
 	return code == 0;

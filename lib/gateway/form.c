@@ -23,8 +23,7 @@ static bool is(struct jsl_bytes b, const char *text)
 	return b.len == strlen(text) && memcmp(b.data, text, b.len) == 0;
 }
 
-/* Whether @name is a path that stays in its folder, on every system. */
-static bool is_relative(struct jsl_bytes name)
+bool jsl_form_is_path(struct jsl_bytes name)
 {
 	const char *at = name.data, *end = at + name.len;
 
@@ -106,7 +105,7 @@ static const char *add_source(struct jsl_form *form, const struct jsl_part *part
 					     .len = (size_t)len};
 		name = &decoded;
 	}
-	if (name->data != NULL && !is_relative(*name))
+	if (name->data != NULL && !jsl_form_is_path(*name))
 		return IN "a filename is 1 to 255 bytes of UTF-8: a name, or a relative "
 			  "path with / and without . and ..";
 	for (size_t i = 0; name->data != NULL && i < form->n_sources; i++)
@@ -119,7 +118,7 @@ static const char *add_source(struct jsl_form *form, const struct jsl_part *part
 	return NULL;
 }
 
-static const char *add(struct jsl_form *form, const struct jsl_part *part)
+static const char *add(struct jsl_form *form, const struct jsl_part *part, bool of_job)
 {
 	if (is(part->name, "source"))
 		return add_source(form, part);
@@ -130,6 +129,10 @@ static const char *add(struct jsl_form *form, const struct jsl_part *part)
 		form->args[form->n_args++] = part->content;
 		return NULL;
 	}
+	if (of_job && (is(part->name, "stdin") || is(part->name, "expected")))
+		return NULL;
+	if (of_job)
+		return IN "a part is not called source, stdin, expected or arg";
 	if (!is(part->name, "stdin"))
 		return IN "a part is not called source, stdin or arg";
 	if (form->input.data != NULL)
@@ -138,7 +141,8 @@ static const char *add(struct jsl_form *form, const struct jsl_part *part)
 	return NULL;
 }
 
-const char *jsl_form_read(struct jsl_form *form, const char *type, struct jsl_bytes body)
+static const char *read_parts(struct jsl_form *form, const char *type,
+			      struct jsl_bytes body, bool of_job)
 {
 	struct jsl_multipart m;
 	struct jsl_part part;
@@ -147,7 +151,20 @@ const char *jsl_form_read(struct jsl_form *form, const char *type, struct jsl_by
 	form->n_sources = form->n_args = 0;
 	form->input = (struct jsl_bytes){0};
 	while (refusal == NULL && jsl_multipart_next(&m, &part, &refusal) > 0)
-		refusal = add(form, &part);
+		refusal = add(form, &part, of_job);
+	return refusal;
+}
+
+const char *jsl_form_read_job(struct jsl_form *form, const char *type,
+			      struct jsl_bytes body)
+{
+	return read_parts(form, type, body, true);
+}
+
+const char *jsl_form_read(struct jsl_form *form, const char *type, struct jsl_bytes body)
+{
+	const char *refusal = read_parts(form, type, body, false);
+
 	if (refusal == NULL && form->n_sources == 0)
 		refusal = IN "no part source";
 	return refusal;

@@ -27,11 +27,18 @@ struct jsl_form {
 	struct jsl_bytes input; /* data is NULL without a part stdin */
 };
 
+/** Whether @name is a path of UTF-8 that stays in its folder, on every system. */
+bool jsl_form_is_path(struct jsl_bytes name);
+
 /**
  * Read @body with the Content-Type @type (multipart/form-data) into *@form.
  *
  * Returns NULL, or the text of a 400 (static); then *@form is not usable.
  */
 const char *jsl_form_read(struct jsl_form *form, const char *type, struct jsl_bytes body);
+
+/** Likewise for a job: the caller reads `stdin` and `expected`; `source` is optional. */
+const char *jsl_form_read_job(struct jsl_form *form, const char *type,
+			      struct jsl_bytes body);
 
 #endif

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The gateway: options, routes, start and end, and the events that empty its cache.
+ * The gateway: options, start and end, and the events that empty its cache.
  */
 
 #include "config.h"
@@ -8,10 +8,14 @@
 #include <assert.h>
 #include <errno.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "base/cleanup.h"
 #include "base/log.h"
+#include "gateway/exchange.h"
 #include "gateway/gateway_int.h"
+#include "gateway/render_json.h"
+#include "gateway/worker_jdks.h"
 #include "service/metrics.h"
 
 /* Idempotency-Keys may take this part of the cache's size, in addition to it. */
@@ -26,6 +30,8 @@ void jsl_gateway_opts_conf(struct jsl_gateway_opts *opts, const struct jsl_conf 
 	opts->tls_cert = self->tls_cert;
 	opts->tls_key = self->tls_key;
 	opts->limits = conf->runner.limits;
+	opts->stack_mb = conf->runner.stack_mb;
+	opts->classpath = conf->runner.classpath;
 	opts->body_max = (uint64_t)conf->gateway.body_kb << 10;
 	opts->queue_wait_ms = conf->gateway.queue_wait_ms;
 	opts->request_ms = conf->gateway.request_ms;
@@ -33,21 +39,6 @@ void jsl_gateway_opts_conf(struct jsl_gateway_opts *opts, const struct jsl_conf 
 	opts->cache_bytes = (uint64_t)conf->cache.size_mb << 20;
 	opts->invalidate_on_leader_change = conf->cache.invalidate_on_leader_change;
 }
-
-/* The routes that peers do not have. The argument of each handler is the gateway. */
-static const struct jsl_http_route own_routes[] = {
-	{.method = JSL_HTTP_POST,
-	 .path = "/compileandrun",
-	 .fn = jsl_gateway__on_compile,
-	 .refused = "Cached-Response: false\r\n"},
-	{.method = JSL_HTTP_GET, .path = "/cluster-info", .fn = jsl_gateway__on_info},
-	{.method = JSL_HTTP_GET_POST, .path = "/voters", .fn = jsl_gateway__on_voters},
-};
-
-#define N_OWN	 (sizeof(own_routes) / sizeof(own_routes[0]))
-#define N_ROUTES (N_OWN + JSL_COMMON_ROUTES)
-
-_Static_assert(N_ROUTES <= JSL_HTTP_ROUTES_MAX, "the HTTP server takes so many routes");
 
 static bool ready(void *arg)
 {
@@ -60,24 +51,21 @@ static int start_http(struct jsl_gateway *g, const struct jsl_gateway_opts *opts
 		      char *errmsg, size_t errmsg_size)
 {
 	struct jsl_http_opts http = JSL_HTTP_OPTS_INIT;
-	struct jsl_http_route routes[N_ROUTES];
+	struct jsl_http_route routes[JSL_HTTP_ROUTES_MAX];
 
-	for (size_t i = 0; i < N_OWN; i++) {
-		routes[i] = own_routes[i];
-		routes[i].arg = g;
-	}
 	g->common = (struct jsl_common){
 		.logfile = opts->logfile,
 		.arg = g,
 		.ready = ready,
 		.metrics = jsl_gateway__metrics,
 	};
-	jsl_common_routes(&g->common, routes + N_OWN);
 	http.base = opts->base;
 	http.log = opts->log;
 	http.addr = opts->http;
 	http.routes = routes;
-	http.n_routes = N_ROUTES;
+	http.n_routes = jsl_routes_bind(g, routes);
+	http.judge_key = jsl_gateway__judge_key;
+	http.key_arg = g;
 	http.token_file = opts->token_file;
 	http.tls_cert = opts->tls_cert;
 	http.tls_key = opts->tls_key;
@@ -85,6 +73,20 @@ static int start_http(struct jsl_gateway *g, const struct jsl_gateway_opts *opts
 	http.request_ms = opts->request_ms;
 	http.connections = opts->connections;
 	return jsl_http_new(&g->http, &http, errmsg, errmsg_size);
+}
+
+/* Clients need not know the folders of the workers. */
+static json_t *file_names(const struct jsl_conf_list *paths)
+{
+	json_t *names = json_array();
+
+	for (size_t i = 0; i < paths->n; i++) {
+		const char *slash = strrchr(paths->items[i], '/');
+
+		jsl_json_append(&names, jsl_json_text(slash != NULL ? slash + 1
+								    : paths->items[i]));
+	}
+	return names;
 }
 
 int jsl_gateway_new(struct jsl_gateway **ret_g, const struct jsl_gateway_opts *opts,
@@ -100,13 +102,17 @@ int jsl_gateway_new(struct jsl_gateway **ret_g, const struct jsl_gateway_opts *o
 	g->cluster = opts->cluster;
 	g->change_voters = opts->change_voters;
 	g->limits = opts->limits;
+	g->stack_mb = opts->stack_mb;
+	g->body_max = opts->body_max;
+	g->jars = file_names(&opts->classpath);
 	g->queue_wait_ms = opts->queue_wait_ms;
 	g->invalidate_on_leader_change = opts->invalidate_on_leader_change;
+	jsl_list_init(&g->exchanges);
 	jsl_map_init(&g->flights, 0);
 	jsl_cache_init(&g->cache, opts->cache_bytes);
 	jsl_idempotency_init(&g->idempotency, opts->cache_bytes / IDEMPOTENCY_SHARE);
 	g->hash = EVP_MD_CTX_new();
-	if (g->hash != NULL)
+	if (g->hash != NULL && g->jars != NULL && jsl_gateway__asker_init(g) == 0)
 		r = start_http(g, opts, errmsg, errmsg_size);
 	if (r < 0) {
 		jsl_gateway_free(g);
@@ -122,7 +128,10 @@ void jsl_gateway_free(struct jsl_gateway *g)
 	if (g == NULL)
 		return;
 	jsl_http_free(g->http); /* this ends all requests and with them all flights */
-	assert(g->flights.count == 0);
+	assert(g->flights.count == 0 && jsl_list_empty(&g->exchanges));
+	jsl_gateway__asker_deinit(g);
+	jsl_blob_unref(g->openapi);
+	json_decref(g->jars);
 	jsl_map_deinit(&g->flights);
 	jsl_idempotency_deinit(&g->idempotency);
 	jsl_cache_deinit(&g->cache);
@@ -132,6 +141,7 @@ void jsl_gateway_free(struct jsl_gateway *g)
 
 void jsl_gateway_drain(struct jsl_gateway *g, void (*fn)(void *arg), void *arg)
 {
+	jsl_exchange_drain(g);
 	jsl_http_drain(g->http, fn, arg);
 }
 
@@ -145,15 +155,32 @@ struct jsl_addr jsl_gateway_addr(const struct jsl_gateway *g)
 	return jsl_http_addr(g->http);
 }
 
+struct jsl_node_info *jsl_gateway__infos(struct jsl_gateway *g, size_t *ret_n)
+{
+	size_t n = g->cluster.infos(g->cluster.arg, NULL, 0);
+	struct jsl_node_info *infos = calloc(n + 1, sizeof(*infos));
+
+	*ret_n = infos != NULL ? g->cluster.infos(g->cluster.arg, infos, n) : 0;
+	return infos;
+}
+
+int jsl_gateway__check_jdk(struct jsl_gateway *g, const char *name, char *ret_text)
+{
+	size_t n;
+	jsl_autofree struct jsl_node_info *infos = jsl_gateway__infos(g, &n);
+
+	if (infos != NULL)
+		return jsl_worker_jdks_check(infos, n, name, ret_text);
+	strcpy(ret_text, "Out of memory");
+	return 503;
+}
+
 /* While there is no worker, the set of JDKs is unknown and the cache stays valid. */
 static bool has_workers(struct jsl_gateway *g)
 {
-	size_t n = g->cluster.infos(g->cluster.arg, NULL, 0);
-	jsl_autofree struct jsl_node_info *infos = calloc(n + 1, sizeof(*infos));
+	size_t n;
+	jsl_autofree struct jsl_node_info *infos = jsl_gateway__infos(g, &n);
 
-	if (infos == NULL)
-		return false;
-	n = g->cluster.infos(g->cluster.arg, infos, n);
 	for (size_t i = 0; i < n; i++)
 		if (infos[i].slots > 0)
 			return true;
@@ -228,6 +255,12 @@ static int node_change(void *arg, enum jsl_node_change change, uint64_t id,
 	return jsl_node_change(arg, change, id, addr, done, done_arg);
 }
 
+/* Without a link, the asker repeats the question to the next leader. */
+static void node_ask(void *arg, struct jsl_blob *data)
+{
+	(void)jsl_service_ask(arg, data);
+}
+
 static void node_metrics(void *arg, struct evbuffer *out)
 {
 	struct jsl_node_stats stats;
@@ -251,5 +284,6 @@ struct jsl_gateway_cluster jsl_gateway_cluster_node(struct jsl_node *node)
 		.metrics = node_metrics,
 		.voters = node_voters,
 		.change = node_change,
+		.ask = node_ask,
 	};
 }

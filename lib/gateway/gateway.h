@@ -5,7 +5,8 @@
 /*
  * The gateway: an HTTP server that runs programs in a cluster. POST /compileandrun
  * becomes a job. Identical requests in flight share one job, and outcomes of programs are
- * cached. GET /cluster-info shows the cluster. The gateway uses the cluster only through
+ * cached. GET /cluster-info shows the cluster. Stored jobs, functions and keys
+ * live at the leader, which the gateway asks. The gateway uses the cluster only through
  * struct jsl_gateway_cluster, so that tests can replace it.
  */
 
@@ -15,6 +16,7 @@
 #include <jsl/job.h>
 #include <jsl/log.h>
 #include <jsl/node.h>
+#include <jsl/service.h>
 #include <jsl/voters.h>
 
 #include "service/conf.h"
@@ -40,6 +42,7 @@ struct jsl_gateway_cluster {
 		      const char *addr,
 		      void (*done)(void *arg, enum jsl_node_change_end end),
 		      void *done_arg);
+	void (*ask)(void *arg, struct jsl_blob *data); /* jsl_service_ask() */
 };
 
 /** The cluster of @node, which is borrowed while the result is used. */
@@ -56,6 +59,8 @@ struct jsl_gateway_opts {
 	bool change_voters;		/* clients may do so */
 	const char *tls_cert, *tls_key; /* paths (copied) for HTTPS; NULL: HTTP */
 	struct jsl_limits limits;	/* upper bounds for the limits of a request */
+	uint32_t stack_mb;		/* likewise */
+	struct jsl_conf_list classpath; /* copied; for GET /about */
 	uint64_t body_max;
 	uint64_t queue_wait_ms;
 	uint64_t request_ms;
@@ -68,7 +73,7 @@ struct jsl_gateway_opts {
 	{                                                                           \
 		.size = sizeof(struct jsl_gateway_opts), .limits = JSL_LIMITS_INIT, \
 		.body_max = 4u << 20, .queue_wait_ms = 60000, .request_ms = 30000,  \
-		.connections = 1000, .cache_bytes = 64u << 20,                      \
+		.connections = 1000, .stack_mb = 1, .cache_bytes = 64u << 20,       \
 		.invalidate_on_leader_change = true,                                \
 	}
 
@@ -105,5 +110,8 @@ struct jsl_addr jsl_gateway_addr(const struct jsl_gateway *g);
  * node's callbacks for the leader and for members.
  */
 void jsl_gateway_changed(struct jsl_gateway *g);
+
+/** Takes an event of the node's option on_service. */
+void jsl_gateway_service(struct jsl_gateway *g, const struct jsl_service_event *event);
 
 #endif

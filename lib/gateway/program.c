@@ -83,7 +83,9 @@ int jsl_program_read(struct jsl_program *p, const struct jsl_request *request,
 			 request->compression);
 		return 415;
 	}
-	if (request->is_form) {
+	if (request->is_form && request->is_job) {
+		refusal = jsl_form_read_job(&p->form, request->type, body);
+	} else if (request->is_form) {
 		refusal = jsl_form_read(&p->form, request->type, body);
 	} else {
 		p->form.n_sources = 1;

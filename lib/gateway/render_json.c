@@ -15,9 +15,10 @@
 #include "base/cleanup.h"
 #include "base/run_numbers.h"
 #include "gateway/render.h"
+#include "gateway/render_json.h"
 #include "gateway/utf8.h"
 
-static json_t *integer(uint64_t n)
+json_t *jsl_json_integer(uint64_t n)
 {
 	char text[24];
 
@@ -49,32 +50,44 @@ static void set_numbers(json_t *o, json_t *timing, const struct jsl_result *r)
 			json_object_set_new(timing, rows[i].key,
 					    milliseconds(rows[i].value));
 		else
-			json_object_set_new(o, rows[i].key, integer(rows[i].value));
+			json_object_set_new(o, rows[i].key,
+					    jsl_json_integer(rows[i].value));
 }
 
-static json_t *text_or_empty(const char *text)
+json_t *jsl_json_bytes(struct jsl_bytes b)
 {
-	struct jsl_bytes b = {.data = text != NULL ? text : "",
-			      .len = text != NULL ? strlen(text) : 0};
 	jsl_autofree char *clean = NULL;
 	size_t len;
 
+	if (b.len == 0)
+		return json_string("");
 	if (jsl_utf8_clean(&b, &clean, &len) < 0)
 		return NULL;
-	return json_stringn(clean != NULL ? clean : b.data, clean != NULL ? len : b.len);
+	return json_stringn(clean != NULL ? clean : b.data, len);
+}
+
+json_t *jsl_json_text(const char *text)
+{
+	return jsl_json_bytes((struct jsl_bytes){text, text != NULL ? strlen(text) : 0});
+}
+
+json_t *jsl_json_base64(struct jsl_bytes bytes)
+{
+	jsl_autofree char *text = malloc(bytes.len / 3 * 4 + 5);
+	int n;
+
+	if (text == NULL)
+		return NULL;
+	n = EVP_EncodeBlock((unsigned char *)text, bytes.data, (int)bytes.len);
+	return json_stringn(text, (size_t)n);
 }
 
 static int set_base64(json_t *o, const char *key, struct jsl_bytes bytes)
 {
-	jsl_autofree char *text = malloc(bytes.len / 3 * 4 + 5);
 	char name[32];
-	int n;
 
-	if (text == NULL)
-		return -1;
-	n = EVP_EncodeBlock((unsigned char *)text, bytes.data, (int)bytes.len);
 	snprintf(name, sizeof(name), "%s_base64", key);
-	return json_object_set_new(o, name, json_stringn(text, (size_t)n));
+	return json_object_set_new(o, name, jsl_json_base64(bytes));
 }
 
 static int set_bytes(json_t *o, const char *key, struct jsl_bytes bytes)
@@ -97,7 +110,7 @@ static json_t *names(const char *const *list, size_t n)
 	json_t *array = json_array();
 
 	for (size_t i = 0; array != NULL && i < n; i++)
-		json_array_append_new(array, text_or_empty(list[i]));
+		json_array_append_new(array, jsl_json_text(list[i]));
 	return array;
 }
 
@@ -112,7 +125,7 @@ static json_t *diagnostics(const struct jsl_result *r)
 				      json_pack("{s:i,s:i,s:s,s:o}", "line", (int)d->line,
 						"column", (int)d->column, "severity",
 						d->warning ? "warning" : "error",
-						"message", text_or_empty(d->message)));
+						"message", jsl_json_text(d->message)));
 	}
 	return array;
 }
@@ -124,13 +137,13 @@ static json_t *message(const struct jsl_result *r)
 	bool more = r->detail != NULL && r->detail[0] != '\0';
 
 	if (!more)
-		return text_or_empty(r->message);
+		return jsl_json_text(r->message);
 	if (asprintf(&text, "%s\n%s", r->message != NULL ? r->message : "", r->detail) <
 	    0) {
 		text = NULL;
 		return NULL;
 	}
-	return text_or_empty(text);
+	return jsl_json_text(text);
 }
 
 static int set_run(json_t *o, const struct jsl_answer *a, const struct jsl_result *r,
@@ -147,8 +160,9 @@ static int set_run(json_t *o, const struct jsl_answer *a, const struct jsl_resul
 	json_object_set_new(o, "diagnostics", diagnostics(r));
 	json_object_set_new(o, "cached", json_boolean(cached));
 	json_object_set_new(o, "worker",
-			    a->worker != 0 ? integer(a->worker) : json_null());
-	json_object_set_new(o, "epoch", a->epoch != 0 ? integer(a->epoch) : json_null());
+			    a->worker != 0 ? jsl_json_integer(a->worker) : json_null());
+	json_object_set_new(o, "epoch",
+			    a->epoch != 0 ? jsl_json_integer(a->epoch) : json_null());
 	json_object_set_new(o, "attempts", json_integer(a->attempts));
 	json_object_set_new(o, "timing", timing);
 	json_object_set_new(timing, "queue_ms", milliseconds(a->queued_us));
@@ -158,8 +172,8 @@ static int set_run(json_t *o, const struct jsl_answer *a, const struct jsl_resul
 	return json_object_set_new(o, "denied", names(r->denied, r->n_denied));
 }
 
-static int set_all(json_t *o, const struct jsl_answer *a, const struct jsl_result *r,
-		   bool cached)
+int jsl_json_result(json_t *o, const struct jsl_answer *a, const struct jsl_result *r,
+		    bool cached)
 {
 	int n = 0;
 
@@ -179,11 +193,11 @@ static int set_all(json_t *o, const struct jsl_answer *a, const struct jsl_resul
 struct jsl_blob *jsl_render_json(const struct jsl_answer *a,
 				 const struct jsl_result *result, bool cached)
 {
-	size_t flags = JSON_COMPACT | JSON_REAL_PRECISION(12);
+	size_t flags = JSL_JSON_FLAGS;
 	struct jsl_blob *blob = NULL;
 	json_t *o = json_object();
 
-	if (o != NULL && set_all(o, a, result, cached) == 0) {
+	if (o != NULL && jsl_json_result(o, a, result, cached) == 0) {
 		size_t len = json_dumpb(o, NULL, 0, flags);
 
 		blob = jsl_blob_new(NULL, len + 1);

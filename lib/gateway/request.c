@@ -15,17 +15,22 @@
 #include "gateway/request.h"
 
 #define SPEC_LABEL	  "jsl spec 1"
+#define CLIENT_LABEL	  "jsl client 1"
 #define IDEMPOTENCY_LABEL "jsl idempotency 1"
 
-bool jsl_request_is_java(const char *type)
+bool jsl_request_type_is(const char *type, const char *name)
 {
-	static const char java[] = "text/x-java-source";
-	size_t n = sizeof(java) - 1;
+	size_t n = strlen(name);
 
-	if (type == NULL || strncasecmp(type, java, n) != 0)
+	if (type == NULL || strncasecmp(type, name, n) != 0)
 		return false;
 	type += n + strspn(type + n, " \t");
 	return *type == '\0' || *type == ';';
+}
+
+bool jsl_request_is_java(const char *type)
+{
+	return jsl_request_type_is(type, "text/x-java-source");
 }
 
 int jsl_request_limit(const char *text, uint32_t max, uint32_t *ret_limit)
@@ -76,6 +81,14 @@ static const struct {
 	LIMIT("JSL-Output-Kb", output_kb),
 	LIMIT("JSL-Processes", processes),
 };
+
+bool jsl_request_knows(const char *name)
+{
+	for (size_t i = 0; i < sizeof(limits) / sizeof(limits[0]); i++)
+		if (strcmp(name, limits[i].name) == 0)
+			return true;
+	return strcmp(name, "JSL-JDK") == 0 || strcmp(name, "JSL-Stack-Mb") == 0;
+}
 
 struct reading {
 	const struct jsl_limits *max;
@@ -187,6 +200,24 @@ const char *jsl_request_read(const struct jsl_http_req *req, const struct jsl_li
 	return r.refusal;
 }
 
+static void read_job_header(void *arg, const char *name, const char *value)
+{
+	if (strncasecmp(name, "JSL-", 4) != 0)
+		read_header(arg, name, value);
+}
+
+const char *jsl_request_read_job(const struct jsl_http_req *req,
+				 struct jsl_request *ret_request)
+{
+	struct reading r = {.request = ret_request};
+
+	*ret_request = (struct jsl_request){.is_job = true};
+	jsl_http_headers(req, read_job_header, &r);
+	ret_request->type = r.type != NULL ? r.type : "";
+	ret_request->is_form = jsl_multipart_is(ret_request->type);
+	return r.refusal;
+}
+
 static int add_number(EVP_MD_CTX *ctx, uint64_t n)
 {
 	uint8_t le[8];
@@ -239,6 +270,21 @@ int jsl_request_key(EVP_MD_CTX *ctx, const struct jsl_spec *spec,
 	    add_limits(ctx, &spec->limits) && add_bytes(ctx, selector) &&
 	    add_number(ctx, spec->stack_mb) &&
 	    EVP_DigestFinal_ex(ctx, ret_key->bytes, NULL))
+		return 0;
+	return -ENOMEM;
+}
+
+int jsl_request_bind(EVP_MD_CTX *ctx, const Store__Key *client,
+		     struct jsl_cache_key *hash)
+{
+	static const Store__Limits none = STORE__LIMITS__INIT;
+	jsl_autounref struct jsl_blob *own = jsl_store_pack(
+		client->limits != NULL ? &client->limits->base : &none.base);
+
+	if (own != NULL && begin(ctx, CLIENT_LABEL) && add_number(ctx, client->number) &&
+	    EVP_DigestUpdate(ctx, hash->bytes, sizeof(hash->bytes)) &&
+	    EVP_DigestUpdate(ctx, jsl_blob_data(own), jsl_blob_len(own)) &&
+	    EVP_DigestFinal_ex(ctx, hash->bytes, NULL))
 		return 0;
 	return -ENOMEM;
 }

@@ -15,6 +15,7 @@
 
 #include "gateway/cache.h"
 #include "service/http.h"
+#include "store/codec.h"
 
 #define JSL_REQUEST_KEY_MAX 255 /* bytes of an Idempotency-Key */
 
@@ -24,6 +25,7 @@ struct jsl_request {
 	const char *idempotency_key; /* or NULL */
 	const char *type;	     /* the Content-Type */
 	bool is_form;		     /* of the body, which is source otherwise */
+	bool is_job;		     /* see jsl_form_read_job() */
 	const char *compression;     /* a Content-Encoding that compresses, or NULL */
 };
 
@@ -35,6 +37,16 @@ struct jsl_request {
  */
 const char *jsl_request_read(const struct jsl_http_req *req, const struct jsl_limits *max,
 			     struct jsl_request *ret_request);
+
+/** Likewise for a job: this skips the JSL- headers and takes every type, "" for none. */
+const char *jsl_request_read_job(const struct jsl_http_req *req,
+				 struct jsl_request *ret_request);
+
+/** Whether jsl_request_read() reads the JSL- header @name. */
+bool jsl_request_knows(const char *name);
+
+/** Whether @type is @name, in any case and with any parameters. */
+bool jsl_request_type_is(const char *type, const char *name);
 
 /** Whether @type is text/x-java-source, in any case and with any parameters. */
 bool jsl_request_is_java(const char *type);
@@ -57,5 +69,9 @@ int jsl_request_key(EVP_MD_CTX *ctx, const struct jsl_spec *spec,
 /** Hash the value of an Idempotency-Key header. Returns 0 or -ENOMEM. */
 int jsl_request_idempotency_key(EVP_MD_CTX *ctx, const char *value,
 				struct jsl_cache_key *ret_key);
+
+/** Make *@hash that of the client with the key @client. Returns 0 or -ENOMEM. */
+int jsl_request_bind(EVP_MD_CTX *ctx, const Store__Key *client,
+		     struct jsl_cache_key *hash);
 
 #endif

@@ -102,6 +102,21 @@ size_t jsl_utf8_valid(struct jsl_bytes bytes)
 	return i;
 }
 
+size_t jsl_utf8_whole(struct jsl_bytes bytes)
+{
+	static const unsigned char needs_more[] = {0xc2, 0xe0, 0xf0};
+	const unsigned char *in = bytes.data;
+
+	for (size_t n = 1; n <= sizeof(needs_more) && n <= bytes.len; n++) {
+		unsigned char c = in[bytes.len - n];
+
+		if (!is_tail(&c, 1))
+			return c >= needs_more[n - 1] && c <= 0xf4 ? bytes.len - n
+								   : bytes.len;
+	}
+	return bytes.len;
+}
+
 bool jsl_utf8_is_valid(struct jsl_bytes bytes)
 {
 	return jsl_utf8_valid(bytes) == bytes.len;

@@ -22,4 +22,7 @@ size_t jsl_utf8_valid(struct jsl_bytes bytes);
 /** Whether all of @bytes is valid UTF-8. */
 bool jsl_utf8_is_valid(struct jsl_bytes bytes);
 
+/** The length of @bytes without an incomplete character, of up to 3 bytes, at the end. */
+size_t jsl_utf8_whole(struct jsl_bytes bytes);
+
 #endif

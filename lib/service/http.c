@@ -191,6 +191,8 @@ static int set_options(struct jsl_http *h, const struct jsl_http_opts *opts)
 		.body_max = opts->body_max,
 		.routes = h->routes,
 		.n_routes = opts->n_routes,
+		.judge_key = opts->judge_key,
+		.key_arg = opts->key_arg,
 	};
 	return 0;
 }
@@ -302,6 +304,11 @@ int jsl_http_reload(struct jsl_http *h, char *errmsg, size_t errmsg_size)
 struct jsl_addr jsl_http_addr(const struct jsl_http *h)
 {
 	return h->addr;
+}
+
+bool jsl_http_is_congested(const struct jsl_http *h)
+{
+	return h->unsent > JSL_HTTP_UNSENT_MAX;
 }
 
 void jsl_http_stats(const struct jsl_http *h, struct jsl_http_stats *ret_stats)

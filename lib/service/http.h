@@ -27,6 +27,8 @@ struct jsl_http_req;
 
 #define JSL_HTTP_HEAD_MAX   16384 /* bytes of a request's head */
 #define JSL_HTTP_ROUTES_MAX 64
+#define JSL_HTTP_KEY_LEN    32		 /* bytes of a key's hash */
+#define JSL_HTTP_UNSENT_MAX (128u << 20) /* see jsl_http_is_congested() */
 
 /**
  * @req: borrowed until it is answered or gone, whichever comes first
@@ -37,15 +39,34 @@ typedef void (*jsl_http_gone_fn)(void *arg);
 enum jsl_http_method {
 	JSL_HTTP_GET, /* and HEAD */
 	JSL_HTTP_POST,
-	JSL_HTTP_GET_POST /* all three: see jsl_http_is_post() */
+	JSL_HTTP_PUT,
+	JSL_HTTP_DELETE
 };
 
+/** The clients that may use a route. */
+enum jsl_http_access {
+	JSL_HTTP_ADMINS, /* those with a token; without tokens, all that send no key */
+	JSL_HTTP_KEYS,	 /* also those with a key */
+	JSL_HTTP_PUBLIC
+};
+
+/**
+ * Judges a bearer that is no token. Returns 0 if it does not have the form of a key; 200
+ * with @ret_hash for a valid key; 401; 503 while the keys are unknown.
+ */
+typedef int (*jsl_http_key_fn)(void *arg, struct jsl_bytes bearer,
+			       uint8_t ret_hash[JSL_HTTP_KEY_LEN]);
+
+/** A path has one route for each of its methods. */
 struct jsl_http_route {
 	enum jsl_http_method method;
-	const char *path; /* matched exactly, without the query; a constant */
+	const char *path; /* a constant; one "{word}" in it matches any segment */
 	jsl_http_fn fn;
 	void *arg;
 	const char *refused; /* header line for our own refusals ("X: y\r\n") or NULL */
+	enum jsl_http_access access;
+	bool problems;	   /* refusals are problem documents (RFC 9457) */
+	uint64_t body_max; /* applies if it is below the server's; 0: none */
 };
 
 struct jsl_http_opts {
@@ -61,7 +82,9 @@ struct jsl_http_opts {
 	uint64_t body_max;	/* bytes */
 	uint64_t request_ms; /* for a request to arrive in full, and for an answer to make
 				progress */
-	uint32_t connections; /* at once; more get 503 */
+	uint32_t connections;	   /* at once; more get 503 */
+	jsl_http_key_fn judge_key; /* NULL: there are no keys */
+	void *key_arg;
 };
 
 #define JSL_HTTP_OPTS_INIT                                                  \
@@ -126,11 +149,32 @@ struct jsl_bytes jsl_http_body(struct jsl_http_req *req);
 /** Free the body before the answer. */
 void jsl_http_drop_body(struct jsl_http_req *req);
 
-/** True for a POST, of a route that takes other methods, too. */
+/** True for a POST, in a handler of several routes. */
 bool jsl_http_is_post(const struct jsl_http_req *req);
+
+/** The hash of the client's key (borrowed), or NULL for an administrator. */
+const uint8_t *jsl_http_key(const struct jsl_http_req *req);
+
+/**
+ * The decoded segment that matches the "{word}" of the route (given). It is "" if the
+ * route has none or the segment has a null byte, and NULL without memory.
+ */
+char *jsl_http_segment(const struct jsl_http_req *req);
+
+/** The query as the client sent it (borrowed), or "". */
+const char *jsl_http_query(const struct jsl_http_req *req);
 
 /** True if the Accept header asks for application/json. */
 bool jsl_http_wants_json(const struct jsl_http_req *req);
+
+/** True if it asks for text/event-stream, and the method is not HEAD. */
+bool jsl_http_wants_events(const struct jsl_http_req *req);
+
+/** True while clients have yet to take more than JSL_HTTP_UNSENT_MAX bytes of answers. */
+bool jsl_http_is_congested(const struct jsl_http *h);
+
+/** The phrase of an error status, like "Not Found". */
+const char *jsl_http_phrase(int status);
 
 /** Call @fn if the client leaves before the answer. Set it once per request at most. */
 void jsl_http_on_gone(struct jsl_http_req *req, jsl_http_gone_fn fn, void *arg);
@@ -157,7 +201,23 @@ void jsl_http_reply_buffer(struct jsl_http_req *req, int code, const char *type,
 void jsl_http_reply_file(struct jsl_http_req *req, const char *type, int fd,
 			 uint64_t len);
 
-#define JSL_HTTP_TEXT "text/plain; charset=utf-8"
-#define JSL_HTTP_JSON "application/json"
+/**
+ * Begin an answer 200 of unknown length. It may be idle for any time, and a drain does
+ * not wait for it. The gone callback, which must be set, also reports a client that takes
+ * nothing for request_ms. @taken gets its argument when all that was sent is written.
+ */
+void jsl_http_stream_begin(struct jsl_http_req *req, const char *type,
+			   void (*taken)(void *arg));
+
+/** Send the content of @buf, which must have some and is empty afterwards. */
+void jsl_http_stream_send(struct jsl_http_req *req, struct evbuffer *buf);
+
+/** Close the connection after the last byte. This ends @req. */
+void jsl_http_stream_end(struct jsl_http_req *req);
+
+#define JSL_HTTP_EVENTS	 "text/event-stream"
+#define JSL_HTTP_PROBLEM "application/problem+json"
+#define JSL_HTTP_TEXT	 "text/plain; charset=utf-8"
+#define JSL_HTTP_JSON	 "application/json"
 
 #endif

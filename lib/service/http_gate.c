@@ -144,22 +144,38 @@ static void refuse_later(struct jsl_http__conn *c, int status)
 	event_active(c->hook, EV_TIMEOUT, 0);
 }
 
+/* evhttp refuses a long chunked body in HTML. For a problem document the gate counts. */
+static void count_chunks(struct jsl_http__conn *c, size_t bytes)
+{
+	if (!c->close_after || !c->verdict.problems)
+		return;
+	evhttp_connection_set_max_body_size(c->evcon, -1);
+	c->received += bytes;
+	if (c->received > c->verdict.body_max) {
+		struct jsl_http__head head = {.chunked = true, .length = c->received};
+
+		jsl_http__explain(c, &head, 413);
+		refuse_later(c, 413);
+	}
+}
+
 static void judge(struct jsl_http__conn *c, const char *data, size_t len)
 {
 	struct jsl_http__head head;
 	int status;
 
-	c->route = NULL;
+	c->verdict.route = NULL;
 	c->is_head = c->is_post = false;
 	status = jsl_http__head_parse(&head, data, len);
 	if (status == 0) {
 		c->is_head = head.method == JSL_HTTP__HEAD;
 		c->is_post = head.method == JSL_HTTP__POST;
-		status = jsl_http__judge(&c->http->rules, &head, &c->route);
-		jsl_http__explain(&c->http->rules, &head, status, c->why);
+		status = jsl_http__judge(&c->http->rules, &head, &c->verdict);
+		if (status == 0 && c->http->draining)
+			status = 503;
+		if (status != 0)
+			jsl_http__explain(c, &head, status);
 	}
-	if (status == 0 && c->http->draining)
-		status = 503;
 	if (status != 0) {
 		refuse_later(c, status);
 		return;
@@ -167,6 +183,7 @@ static void judge(struct jsl_http__conn *c, const char *data, size_t len)
 	c->close_after = head.chunked;
 	c->phase = JSL_HTTP__BODY;
 	release(c);
+	count_chunks(c, evbuffer_get_length(bufferevent_get_input(c->bev)) - len);
 }
 
 /*
@@ -220,6 +237,8 @@ static void on_input(struct evbuffer *in, const struct evbuffer_cb_info *info, v
 	(void)in;
 	if (info->n_added > 0 && c->phase == JSL_HTTP__READING)
 		check_head(c);
+	else if (info->n_added > 0 && c->phase == JSL_HTTP__BODY)
+		count_chunks(c, info->n_added);
 }
 
 /* All earlier answers have been written, so this one fits into the buffer of the socket.
@@ -251,6 +270,9 @@ static void on_close(struct evhttp_connection *evcon, void *arg)
 		linger(c->http, bufferevent_getfd(c->bev));
 	if (pending)
 		c->http->stats.gone++;
+	/* After a failed write, evhttp leaves an unfinished request to its user. */
+	if (pending && evhttp_request_get_connection(req.ev) == NULL)
+		evhttp_request_free(req.ev);
 	jsl_http__conn_free(c);
 	if (pending && req.gone != NULL)
 		req.gone(req.gone_arg);
@@ -341,10 +363,13 @@ void jsl_http__check_drain(struct jsl_http *h)
 {
 	if (!h->draining || h->drained == NULL)
 		return;
-	jsl_list_foreach (it, &h->conns)
-		if (jsl_container_of(it, struct jsl_http__conn, node)->phase >=
-		    JSL_HTTP__BODY)
+	jsl_list_foreach (it, &h->conns) {
+		const struct jsl_http__conn *c =
+			jsl_container_of(it, struct jsl_http__conn, node);
+
+		if (c->phase >= JSL_HTTP__BODY && !c->streams)
 			return;
+	}
 	event_active(h->idle, EV_TIMEOUT, 0);
 }
 
@@ -357,6 +382,7 @@ void jsl_http__conn_free(struct jsl_http__conn *c)
 		h->stats.connections--;
 	}
 	jsl_list_remove(&c->node);
+	jsl_http__set_unsent(c, 0);
 	if (c->hook != NULL)
 		event_free(c->hook);
 	if (c->timer != NULL)
@@ -384,13 +410,13 @@ void jsl_http__on_request(struct evhttp_request *ev, void *arg)
 		return;
 	}
 	c = jsl_container_of(n, struct jsl_http__conn, by_evcon);
-	assert(c->phase == JSL_HTTP__BODY && c->route != NULL);
+	assert(c->phase == JSL_HTTP__BODY && c->verdict.route != NULL);
 	event_del(c->timer);
 	c->phase = JSL_HTTP__PENDING;
 	c->req.ev = ev;
 	evhttp_request_set_on_complete_cb(ev, jsl_http__on_complete, c);
 	h->stats.requests++;
-	c->route->fn(c->route->arg, &c->req);
+	c->verdict.route->fn(c->verdict.route->arg, &c->req);
 }
 
 void jsl_http__on_complete(struct evhttp_request *ev, void *arg)
@@ -403,6 +429,8 @@ void jsl_http__on_complete(struct evhttp_request *ev, void *arg)
 	c->held = c->skipped = false;
 	c->scanned = 0;
 	c->req.ev = NULL;
+	c->verdict.problems = false;
+	jsl_http__set_unsent(c, 0);
 	c->linger = c->close_after || more;
 	event_add(c->timer, &c->http->request_tv);
 	if (more)

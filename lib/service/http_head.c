@@ -134,6 +134,10 @@ static enum jsl_http__method method_of(const char *p, size_t len)
 		return JSL_HTTP__HEAD;
 	if (len == 4 && memcmp(p, "POST", 4) == 0)
 		return JSL_HTTP__POST;
+	if (len == 3 && memcmp(p, "PUT", 3) == 0)
+		return JSL_HTTP__PUT;
+	if (len == 6 && memcmp(p, "DELETE", 6) == 0)
+		return JSL_HTTP__DELETE;
 	return JSL_HTTP__OTHER;
 }
 
@@ -287,16 +291,57 @@ static bool same_origin(struct jsl_http__str origin, struct jsl_http__str host)
 	return false;
 }
 
-static const struct jsl_http_route *find_route(const struct jsl_http__rules *rules,
-					       struct jsl_http__str path)
+static bool matches(const char *pattern, struct jsl_http__str path)
+{
+	size_t i = 0;
+
+	for (; *pattern != '\0' && i < path.len; pattern++) {
+		if (*pattern == '{' && path.p[i] != '/') {
+			while (i < path.len && path.p[i] != '/')
+				i++;
+			pattern += strcspn(pattern, "}");
+		} else if (*pattern != path.p[i++]) {
+			return false;
+		}
+	}
+	return *pattern == '\0' && i == path.len;
+}
+
+static bool is_below(const char *parent, struct jsl_http__str path)
+{
+	size_t n = strlen(parent);
+
+	return path.len > n && path.p[n] == '/' && memcmp(parent, path.p, n) == 0;
+}
+
+static bool takes(const struct jsl_http_route *route, enum jsl_http__method method)
+{
+	switch (route->method) {
+	case JSL_HTTP_POST: return method == JSL_HTTP__POST;
+	case JSL_HTTP_PUT: return method == JSL_HTTP__PUT;
+	case JSL_HTTP_DELETE: return method == JSL_HTTP__DELETE;
+	default: return method == JSL_HTTP__GET || method == JSL_HTTP__HEAD;
+	}
+}
+
+/* If no route of the path takes the method, v->route is one of the others. */
+static void find_route(const struct jsl_http__rules *rules,
+		       const struct jsl_http__head *head, struct jsl_http__verdict *v)
 {
 	for (size_t i = 0; i < rules->n_routes; i++) {
-		const char *known = rules->routes[i].path;
+		const struct jsl_http_route *route = &rules->routes[i];
 
-		if (strlen(known) == path.len && memcmp(known, path.p, path.len) == 0)
-			return &rules->routes[i];
+		if (!matches(route->path, head->path)) {
+			v->problems |=
+				route->problems && is_below(route->path, head->path);
+			continue;
+		}
+		v->route = route;
+		v->problems = route->problems;
+		v->allowed |= 1u << route->method;
+		if (takes(route, head->method))
+			return;
 	}
-	return NULL;
 }
 
 /* The time does not depend on the position of the first difference. */
@@ -312,21 +357,30 @@ static bool is_same(struct jsl_http__str given, struct jsl_bytes token)
 	return diff == 0;
 }
 
-static bool token_ok(const struct jsl_conf_secrets *tokens,
-		     const struct jsl_http__head *head)
+/* Returns 0 for an administrator or a valid key, or the status of the refusal. */
+static int identify(const struct jsl_http__rules *rules,
+		    const struct jsl_http__head *head, struct jsl_http__verdict *v)
 {
 	static const char scheme[] = "Bearer ";
 	size_t n = sizeof(scheme) - 1;
 	struct jsl_http__str given = head->auth;
+	int stranger = rules->tokens->n > 0 ? 401 : 0;
 	bool ok = false;
 
 	if (head->n_auth != 1 || given.len <= n || strncasecmp(given.p, scheme, n) != 0)
-		return false;
+		return stranger;
 	given.p += n;
 	given.len -= n;
-	for (size_t i = 0; i < tokens->n; i++)
-		ok |= is_same(given, tokens->items[i]);
-	return ok;
+	for (size_t i = 0; i < rules->tokens->n; i++)
+		ok |= is_same(given, rules->tokens->items[i]);
+	if (ok)
+		return 0;
+	if (rules->judge_key != NULL)
+		v->key_status = rules->judge_key(
+			rules->key_arg, (struct jsl_bytes){given.p, given.len}, v->key);
+	if (v->key_status == 0)
+		return stranger;
+	return v->key_status == 200 ? 0 : v->key_status;
 }
 
 bool jsl_http__host_ok(const struct jsl_http__rules *rules,
@@ -335,33 +389,29 @@ bool jsl_http__host_ok(const struct jsl_http__rules *rules,
 	return !rules->loopback || head->n_host == 0 || is_loopback_host(head->host);
 }
 
-static bool takes(const struct jsl_http_route *route, enum jsl_http__method method)
-{
-	if (method == JSL_HTTP__POST)
-		return route->method != JSL_HTTP_GET;
-	return (method == JSL_HTTP__GET || method == JSL_HTTP__HEAD) &&
-	       route->method != JSL_HTTP_POST;
-}
-
 int jsl_http__judge(const struct jsl_http__rules *rules,
-		    const struct jsl_http__head *head,
-		    const struct jsl_http_route **ret_route)
+		    const struct jsl_http__head *head, struct jsl_http__verdict *v)
 {
-	const struct jsl_http_route *route = NULL;
+	int status = 0;
 
-	if (head->path.len > 0)
-		route = find_route(rules, head->path);
-	*ret_route = route;
+	*v = (struct jsl_http__verdict){.body_max = rules->body_max};
+	find_route(rules, head, v);
 	if (!jsl_http__host_ok(rules, head))
 		return 403;
 	if (head->n_origin > 1 ||
 	    (head->n_origin == 1 && !same_origin(head->origin, head->host)))
 		return 403;
-	if (rules->tokens->n > 0 && !token_ok(rules->tokens, head))
-		return 401;
-	if (route == NULL)
+	if (v->route == NULL || v->route->access != JSL_HTTP_PUBLIC)
+		status = identify(rules, head, v);
+	if (status != 0)
+		return status;
+	if (v->route == NULL)
 		return 404;
-	if (!takes(route, head->method))
+	if (!takes(v->route, head->method))
 		return 405;
-	return head->has_length && head->length > rules->body_max ? 413 : 0;
+	if (v->key_status != 0 && v->route->access == JSL_HTTP_ADMINS)
+		return 403;
+	if (v->route->body_max > 0 && v->route->body_max < v->body_max)
+		v->body_max = v->route->body_max;
+	return head->has_length && head->length > v->body_max ? 413 : 0;
 }

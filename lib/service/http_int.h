@@ -36,6 +36,8 @@ enum jsl_http__method {
 	JSL_HTTP__GET = 1,
 	JSL_HTTP__HEAD,
 	JSL_HTTP__POST,
+	JSL_HTTP__PUT,
+	JSL_HTTP__DELETE,
 	JSL_HTTP__OTHER
 };
 
@@ -71,24 +73,27 @@ struct jsl_http__rules {
 	uint64_t body_max;
 	const struct jsl_http_route *routes;
 	size_t n_routes;
+	jsl_http_key_fn judge_key;
+	void *key_arg;
 };
 
-/**
- * Judge a head. Returns 0 with *@ret_route, or the status of the refusal, with
- * *@ret_route where the path is known and NULL otherwise.
- */
+/** The facts that the rules give about a head. */
+struct jsl_http__verdict {
+	const struct jsl_http_route *route; /* NULL: the path is unknown */
+	unsigned int allowed; /* a bit for each enum jsl_http_method of the path */
+	bool problems;	      /* a refusal is a problem document */
+	uint64_t body_max;
+	int key_status; /* from judge_key */
+	uint8_t key[JSL_HTTP_KEY_LEN];
+};
+
+/** Judge a head and fill *@v. Returns 0, or the status of the refusal. */
 int jsl_http__judge(const struct jsl_http__rules *rules,
-		    const struct jsl_http__head *head,
-		    const struct jsl_http_route **ret_route);
+		    const struct jsl_http__head *head, struct jsl_http__verdict *v);
 
 /** True unless the server is on loopback and the host is another name. */
 bool jsl_http__host_ok(const struct jsl_http__rules *rules,
 		       const struct jsl_http__head *head);
-
-/** Write into @why what a refusal with @status says after its phrase, or "". */
-void jsl_http__explain(const struct jsl_http__rules *rules,
-		       const struct jsl_http__head *head, int status,
-		       char why[JSL_HTTP__WHY_MAX]);
 
 /** The time now, as the header Date has it (RFC 9110, 6.6.1). */
 void jsl_http__date(char text[JSL_HTTP__DATE_MAX]);
@@ -121,6 +126,7 @@ struct jsl_http {
 	struct jsl_map by_evcon; /* those that evhttp knows */
 	struct jsl_list lingers;
 	uint32_t n_lingers;
+	uint64_t unsent; /* the sum over the connections */
 	struct jsl_http_stats stats;
 };
 
@@ -130,6 +136,7 @@ struct jsl_http_req {
 	struct event *closed; /* notices a client that leaves */
 	jsl_http_gone_fn gone;
 	void *gone_arg;
+	void (*taken)(void *arg);
 };
 
 enum jsl_http__phase {
@@ -159,9 +166,22 @@ struct jsl_http__conn {
 	bool is_head, is_post;
 	bool close_after; /* no second request: the body was chunked */
 	bool linger;
-	const struct jsl_http_route *route;
+	bool streams;	   /* the answer is a stream */
+	uint64_t received; /* bytes of a chunked body, with their framing */
+	uint64_t unsent;   /* bytes of the answer, until all of them are written */
+	struct jsl_http__verdict verdict;
 	struct jsl_http_req req;
 };
+
+static inline void jsl_http__set_unsent(struct jsl_http__conn *c, uint64_t bytes)
+{
+	c->http->unsent = c->http->unsent - c->unsent + bytes;
+	c->unsent = bytes;
+}
+
+/** Write into c->why what a refusal with @status says after its phrase, or "". */
+void jsl_http__explain(struct jsl_http__conn *c, const struct jsl_http__head *head,
+		       int status);
 
 /** Write the answer of the refusal c->status into @buf. Returns its length. */
 size_t jsl_http__refusal(const struct jsl_http__conn *c, char *buf, size_t size);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The functions for handlers: reading a request and answering it. Every answer has a
- * length, a type and nosniff. A value with control characters never becomes a header.
+ * The functions for handlers: reading a request and answering it. Every body has a
+ * type and nosniff. A value with control characters never becomes a header.
  */
 
 #include "config.h"
@@ -17,6 +17,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "base/cleanup.h"
 #include "service/http_int.h"
 
 #define LOOK_MS 200
@@ -58,21 +59,58 @@ bool jsl_http_is_post(const struct jsl_http_req *req)
 	return req->conn->is_post;
 }
 
-bool jsl_http_wants_json(const struct jsl_http_req *req)
+const uint8_t *jsl_http_key(const struct jsl_http_req *req)
 {
-	static const char json[] = JSL_HTTP_JSON;
+	return req->conn->verdict.key_status != 0 ? req->conn->verdict.key : NULL;
+}
+
+char *jsl_http_segment(const struct jsl_http_req *req)
+{
+	const char *path = evhttp_uri_get_path(evhttp_request_get_evhttp_uri(req->ev));
+	size_t at = strcspn(req->conn->verdict.route->path, "{"), len = 0;
+	jsl_autofree char *raw = NULL;
+	char *text;
+
+	if (path == NULL || strlen(path) <= at)
+		return strdup("");
+	raw = strndup(path + at, strcspn(path + at, "/"));
+	text = raw != NULL ? evhttp_uridecode(raw, 0, &len) : NULL;
+	if (text != NULL && strlen(text) != len)
+		text[0] = '\0';
+	return text;
+}
+
+const char *jsl_http_query(const struct jsl_http_req *req)
+{
+	const char *query = evhttp_uri_get_query(evhttp_request_get_evhttp_uri(req->ev));
+
+	return query != NULL ? query : "";
+}
+
+static bool accepts(const struct jsl_http_req *req, const char *type)
+{
 	const char *p = jsl_http_header(req, "Accept");
 
 	for (; p != NULL && *p != '\0'; p = strchr(p, ',')) {
-		size_t n = sizeof(json) - 1;
+		size_t n = strlen(type);
 
 		p += strspn(p, ", \t");
-		if (strncasecmp(p, json, n) == 0 && strspn(p + n, ";, \t") > 0)
+		if (strncasecmp(p, type, n) == 0 && strspn(p + n, ";, \t") > 0)
 			return true;
-		if (strcasecmp(p, json) == 0)
+		if (strcasecmp(p, type) == 0)
 			return true;
 	}
 	return false;
+}
+
+bool jsl_http_wants_json(const struct jsl_http_req *req)
+{
+	return accepts(req, JSL_HTTP_JSON);
+}
+
+bool jsl_http_wants_events(const struct jsl_http_req *req)
+{
+	return !req->conn->is_head && accepts(req, JSL_HTTP_EVENTS);
 }
 
 static bool is_dead(int fd)
@@ -130,30 +168,91 @@ void jsl_http_set(struct jsl_http_req *req, const char *name, const char *value)
 	evhttp_add_header(evhttp_request_get_output_headers(req->ev), name, value);
 }
 
+/* @type and @length may be NULL. */
+static void set_common(struct jsl_http_req *req, const char *type, const char *length)
+{
+	char date[JSL_HTTP__DATE_MAX];
+
+	jsl_http__date(date); /* evhttp adds it for HTTP/1.1 only */
+	jsl_http_set(req, "Date", date);
+	if (type != NULL)
+		jsl_http_set(req, "Content-Type", type);
+	if (length != NULL)
+		jsl_http_set(req, "Content-Length", length);
+	jsl_http_set(req, "X-Content-Type-Options", "nosniff");
+	if (req->conn->close_after)
+		jsl_http_set(req, "Connection", "close");
+}
+
+/* The handler has finished: none of its callbacks follows. */
+static void leave_handler(struct jsl_http_req *req)
+{
+	assert(req->conn->phase == JSL_HTTP__PENDING);
+	if (req->closed != NULL)
+		event_free(req->closed);
+	*req = (struct jsl_http_req){.conn = req->conn, .ev = req->ev};
+	req->conn->phase = JSL_HTTP__ANSWER;
+}
+
 /* Send an answer. @len is the length of the body, which the answer to a HEAD leaves out.
  */
 static void answer(struct jsl_http_req *req, int code, const char *type,
 		   struct evbuffer *body, uint64_t len)
 {
 	struct jsl_http__conn *c = req->conn;
-	struct evhttp_request *ev = req->ev;
-	char text[24], date[JSL_HTTP__DATE_MAX];
+	bool is_problem = c->verdict.problems && code >= 400;
+	char text[24];
 
-	assert(c->phase == JSL_HTTP__PENDING);
-	if (req->closed != NULL)
-		event_free(req->closed);
-	*req = (struct jsl_http_req){.conn = c, .ev = ev};
+	leave_handler(req);
 	snprintf(text, sizeof(text), "%llu", (unsigned long long)len);
-	jsl_http__date(date); /* evhttp adds it for HTTP/1.1 only */
-	jsl_http_set(req, "Date", date);
-	jsl_http_set(req, "Content-Type", type);
-	jsl_http_set(req, "Content-Length", text);
-	jsl_http_set(req, "X-Content-Type-Options", "nosniff");
-	if (c->close_after)
-		jsl_http_set(req, "Connection", "close");
-	c->phase = JSL_HTTP__ANSWER;
-	c->http->stats.bytes_out += c->is_head ? 0 : len;
-	evhttp_send_reply(ev, code, NULL, c->is_head ? NULL : body);
+	set_common(req, type, code != 204 ? text : NULL);
+	jsl_http__set_unsent(c, c->is_head ? 0 : len);
+	c->http->stats.bytes_out += c->unsent;
+	evhttp_send_reply(req->ev, code, is_problem ? jsl_http_phrase(code) : NULL,
+			  c->is_head ? NULL : body);
+}
+
+void jsl_http_stream_begin(struct jsl_http_req *req, const char *type,
+			   void (*taken)(void *arg))
+{
+	struct jsl_http__conn *c = req->conn;
+
+	assert(req->gone != NULL);
+	req->taken = taken;
+	c->streams = c->close_after = true;
+	/* For keep-alive in HTTP/1.0, evhttp would announce a length of 0. */
+	evhttp_remove_header(evhttp_request_get_input_headers(req->ev), "Connection");
+	set_common(req, type, NULL);
+	evhttp_send_reply_start(req->ev, 200, NULL);
+	jsl_http__check_drain(c->http);
+}
+
+static void on_written(struct evhttp_connection *evcon, void *arg)
+{
+	struct jsl_http__conn *c = arg;
+
+	(void)evcon;
+	/* With TLS the call is deferred, and may be that of an earlier write. */
+	if (c->unsent == 0 || evbuffer_get_length(bufferevent_get_output(c->bev)) > 0)
+		return;
+	jsl_http__set_unsent(c, 0);
+	if (c->req.taken != NULL)
+		c->req.taken(c->req.gone_arg);
+}
+
+void jsl_http_stream_send(struct jsl_http_req *req, struct evbuffer *buf)
+{
+	struct jsl_http__conn *c = req->conn;
+
+	c->http->stats.bytes_out += evbuffer_get_length(buf);
+	jsl_http__set_unsent(c, c->unsent + evbuffer_get_length(buf));
+	evhttp_send_reply_chunk_with_cb(req->ev, buf, on_written, c);
+}
+
+void jsl_http_stream_end(struct jsl_http_req *req)
+{
+	leave_handler(req);
+	evhttp_send_reply_end(req->ev);
 }
 
 /* Close the connection because there is no memory for an answer. */
