@@ -8,10 +8,12 @@
  * terminal in a visible form.
  */
 
+#include <jansson.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
+#include <time.h>
 
 /* Exit codes in addition to those of the programs that run. */
 #define CLIENT_EXIT_USAGE   2
@@ -23,15 +25,21 @@
 #define CLIENT_BODY_MAX	  (256u << 20) /* bytes of an answer in memory */
 #define CLIENT_TOKEN_MAX  4096	       /* bytes of a token */
 #define CLIENT_TIMEOUT_S  600	       /* for one answer */
+#define CLIENT_SILENCE_S  90	       /* after which a stream counts as lost */
+#define CLIENT_HEADER_MAX 255	       /* bytes of the value of a header */
 #define CLIENT_ERROR_MAX  256	       /* bytes of an error text */
+
+#define CLIENT_N(list) (sizeof(list) / sizeof((list)[0]))
 
 /** Options for all commands. The strings are borrowed from main(). */
 struct client {
 	const char *gateway; /* URL without a path */
 	const char *token;   /* NULL for none */
 	const char *ca_file; /* trusted authorities; NULL: those of the system */
-	const char *jdk;     /* for run; NULL: the default one */
+	const char *jdk;     /* NULL: the default one */
 	bool raw;	     /* pass control characters to a terminal */
+	bool json;	     /* print answers as JSON */
+	unsigned retry_s;    /* how long a failed request is repeated */
 };
 
 /* ---- client_print.c ---- */
@@ -53,6 +61,21 @@ int client_out_finish(struct client_out *out);
 
 /** "jsl-client: …" on stderr, one line, control characters shown. */
 __attribute__((format(printf, 1, 2))) void client_complain(const char *fmt, ...);
+
+/** Write @text to stdout as a part of a line: all control characters are shown. */
+void client_print_inline(const char *text, size_t len);
+
+/** Write @value to stdout as one line. */
+void client_print_json(const struct client *c, const json_t *value);
+
+/** Flush stdout. Returns 0, or CLIENT_EXIT_CLUSTER after an error message. */
+int client_flush(void);
+
+/** Like malloc(), but a failure ends the program. All JSON values come from here. */
+void *client_alloc(size_t size);
+
+/** Like asprintf(), but a failure ends the program. The string is given. */
+__attribute__((format(printf, 1, 2))) char *client_format(const char *fmt, ...);
 
 /* ---- client_file.c ---- */
 
@@ -86,13 +109,14 @@ struct client_part {
 
 struct client_header {
 	const char *name; /* with ": " behind it */
-	char value[16];
+	char value[CLIENT_HEADER_MAX + 1];
 };
 
 struct client_request {
+	const char *method; /* NULL: POST with a body, else GET */
 	const char *path;
 	const char *accept;	  /* NULL: anything */
-	const char *content_type; /* NULL: GET, unless there are parts */
+	const char *content_type; /* NULL: no body, unless there are parts */
 	const void *body;
 	size_t body_len;
 	const struct client_part *parts; /* POST a form of these; NULL: none */
@@ -101,12 +125,15 @@ struct client_request {
 	size_t n_headers;
 	client_sink_fn sink; /* gets the body of a 200; NULL: it goes into the reply */
 	void *arg;
+	bool stream; /* CLIENT_SILENCE_S applies instead of CLIENT_TIMEOUT_S */
 };
 
 struct client_reply {
 	long status; /* 0: there was no answer, see error */
 	char *data;  /* the body, with a NUL behind it; never NULL */
 	size_t len;
+	bool sent;	    /* the gateway may have got the request */
+	long retry_after_s; /* 0: the answer names no time */
 	char error[CLIENT_ERROR_MAX];
 };
 
@@ -115,38 +142,86 @@ int client_fetch(const struct client *c, const struct client_request *req,
 		 struct client_reply *ret_reply);
 void client_reply_free(struct client_reply *reply);
 
+#define client_autoreply __attribute__((cleanup(client_reply_free)))
+
+/** Seconds on a monotonic clock. */
+time_t client_now_s(void);
+
 /** Print why @reply is no result. Returns CLIENT_EXIT_CLUSTER. */
 int client_reply_complain(const struct client *c, const struct client_reply *reply);
 
-/* ---- client_command.c ---- */
+/* ---- client_options.c ---- */
 
-/** The command line without its options; the strings are borrowed from main(). */
+/** Groups of options. A command accepts all options of a group or none. */
+enum client_group {
+	CLIENT_COMMON = 1 << 0,
+	CLIENT_JDK = 1 << 1,
+	CLIENT_VERBOSE = 1 << 2,
+	CLIENT_FOLLOW = 1 << 3,
+	CLIENT_JSON = 1 << 4,
+	CLIENT_RETRY = 1 << 5,
+	CLIENT_LIMITS = 1 << 6,
+	CLIENT_PROGRAM = 1 << 7,
+	CLIENT_CASES = 1 << 8,
+	CLIENT_QUEUE = 1 << 9,
+	CLIENT_NAMES = 1 << 10,
+	CLIENT_LIST = 1 << 11,
+	CLIENT_QUOTA = 1 << 12,
+};
+
+/** The command line. The words are borrowed from main(). */
 struct client_line {
-	char **words; /* before "--"; the first one is the command */
+	char **words; /* before "--", without options; the first one is the command */
 	size_t n_words;
 	char **args; /* after "--" */
 	size_t n_args;
-	bool verbose, follow;
+	json_t *options; /* the values of the given options, by their long names */
 };
 
-/** Explain an option that getopt_long() refused with @opt, '?' or ':'. Its position is in
- * optind and optopt. Returns CLIENT_EXIT_USAGE. */
-int client_wrong_option(char **argv, int opt);
+/** Returns 0, or CLIENT_EXIT_USAGE after a message. Deinitialise @line in both cases. */
+int client_line_parse(struct client_line *line, int argc, char **argv);
+void client_line_deinit(struct client_line *line);
+
+/** The value of the option with this long name (borrowed); NULL if it is not given. */
+json_t *client_option(const struct client_line *line, const char *name);
+
+/** The name of a given option that is in none of @groups; NULL if there is none. */
+const char *client_option_outside(const struct client_line *line, unsigned groups);
+
+/** The given options that are fields of a request or a key, as an object (given). */
+json_t *client_option_fields(const struct client_line *line);
+
+#define CLIENT_LIMITS_MAX 7
+
+/** Write the given limits to @headers. Returns their number. */
+size_t client_option_headers(const struct client_line *line,
+			     struct client_header headers[CLIENT_LIMITS_MAX]);
+
+/** Print the help for the options of @groups. */
+void client_options_help(unsigned groups);
+
+/* ---- client_command.c ---- */
+
+/** Print the help of the command, or the general one. Returns the exit code. */
+int client_help(const struct client_line *line);
 
 /** Run the command. Returns the exit code. */
 int client_command(const struct client *c, const struct client_line *line);
 
 /* ---- the commands: each returns the exit code ---- */
 
-/** The program for `run`. The strings are borrowed from main(). */
-struct client_job {
-	char **files; /* at least one */
-	size_t n_files;
-	char **args; /* of the program */
-	size_t n_args;
-};
-
-int client_run(const struct client *c, const struct client_job *job);
+int client_run(const struct client *c, const struct client_line *line);
+int client_submit(const struct client *c, const struct client_line *line);
+int client_test(const struct client *c, const struct client_line *line);
+int client_show(const struct client *c, const struct client_line *line);
+int client_jobs(const struct client *c, const struct client_line *line);
+int client_cancel(const struct client *c, const struct client_line *line);
+int client_deploy(const struct client *c, const struct client_line *line);
+int client_call(const struct client *c, const struct client_line *line);
+int client_functions(const struct client *c, const struct client_line *line);
+int client_key(const struct client *c, const struct client_line *line);
+int client_keys(const struct client *c, const struct client_line *line);
+int client_revoke(const struct client *c, const struct client_line *line);
 /** Send the hostile programs in @dir (NULL: the installed ones) and print the result of
  * each. Returns 0 if all results are as expected, 1 if not, or another exit code.
  */
@@ -158,15 +233,13 @@ int client_voters(const struct client *c, char **words, size_t n_words);
 
 /* ---- client_status.c ---- */
 
-struct json_t;
-
 /** The answer to /cluster-info (given), with its array "nodes". NULL after an error. */
-struct json_t *client_cluster_info(const struct client *c);
+json_t *client_cluster_info(const struct client *c);
 
 #define CLIENT_ID_MAX 24
 
 /** An id in that answer, which is a string if it has more than 63 bits. May use @text. */
-const char *client_id_text(const struct json_t *id, char text[CLIENT_ID_MAX]);
+const char *client_id_text(const json_t *id, char text[CLIENT_ID_MAX]);
 
 /* ---- client_result.c ---- */
 
@@ -176,7 +249,20 @@ const char *client_id_text(const struct json_t *id, char text[CLIENT_ID_MAX]);
 int client_result_print(const struct client *c, const struct client_reply *reply,
 			const char *path);
 
+/** Likewise for a parsed result, without the bytes of its outputs that are printed. */
+int client_result_print_rest(const struct client *c, const json_t *verdict,
+			     const char *path, size_t out_printed, size_t err_printed);
+
+/** The exit code for @verdict. */
+int client_result_code(const json_t *verdict);
+
+/** The string @key of @object (borrowed), or @other. */
+const char *client_string(const json_t *object, const char *key, const char *other);
+
 /* ---- client_base64.c ---- */
+
+/** Encode @data (of @len). The string is given. */
+char *client_base64_encode(const void *data, size_t len);
 
 /**
  * Decode @text (of @len) into *@ret_data (given).

@@ -64,7 +64,7 @@ static size_t set_headers(struct client_header *headers, const struct jsl_limits
 /* Returns the result, a string if the answer has none, or NULL without an answer. */
 static json_t *send_case(struct attack *a, const struct hostile_case *it)
 {
-	__attribute__((cleanup(client_reply_free))) struct client_reply reply = {0};
+	client_autoreply struct client_reply reply = {0};
 	struct client_header headers[HEADERS_MAX];
 	uint64_t unique[2] = {0};
 	char nonce[40];

@@ -54,3 +54,22 @@ int client_base64_decode(const char *text, size_t len, char **ret_data, size_t *
 	*ret_data = jsl_steal(&data);
 	return 0;
 }
+
+char *client_base64_encode(const void *data, size_t len)
+{
+	static const char digits[] =
+		"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+	const unsigned char *bytes = data;
+	char *text = client_alloc(len / 3 * 4 + 5), *at = text;
+
+	for (size_t i = 0; i < len; i += 3) {
+		uint32_t group = 0;
+
+		for (size_t j = i; j < i + 3; j++)
+			group = group << 8 | (j < len ? bytes[j] : 0);
+		for (size_t j = 0; j < 4; j++)
+			*at++ = i + j <= len ? digits[group >> (18 - 6 * j) & 63] : '=';
+	}
+	*at = '\0';
+	return text;
+}

@@ -10,6 +10,7 @@
 #include <curl/curl.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #include "base/cleanup.h"
 #include "client.h"
@@ -20,6 +21,7 @@ struct transfer {
 	struct client_reply *reply;
 	curl_mime *form;
 	size_t size;	/* allocated for reply->data */
+	time_t heard_s; /* when the last piece of the body was handled */
 	bool too_large; /* replaces the vague error text of libcurl */
 };
 
@@ -61,6 +63,24 @@ static int keep(struct transfer *t, const char *data, size_t len)
 	return 0;
 }
 
+time_t client_now_s(void)
+{
+	struct timespec now;
+
+	clock_gettime(CLOCK_MONOTONIC, &now);
+	return now.tv_sec;
+}
+
+/* Ends a silent stream. The lowest speed limit of libcurl would also end an idle one. */
+static int on_progress(void *arg, curl_off_t to_get, curl_off_t got, curl_off_t to_send,
+		       curl_off_t sent)
+{
+	const struct transfer *t = arg;
+
+	(void)to_get, (void)got, (void)to_send, (void)sent;
+	return client_now_s() - t->heard_s > CLIENT_SILENCE_S;
+}
+
 static size_t on_body(char *data, size_t size, size_t n, void *arg)
 {
 	struct transfer *t = arg;
@@ -73,6 +93,7 @@ static size_t on_body(char *data, size_t size, size_t n, void *arg)
 		err = t->req->sink(t->req->arg, data, len);
 	else
 		err = keep(t, data, len);
+	t->heard_s = client_now_s();
 	return err == 0 ? len : 0;
 }
 
@@ -166,7 +187,15 @@ static void set_options(struct transfer *t, const struct client *c)
 	curl_easy_setopt(curl, CURLOPT_DEFAULT_PROTOCOL, "http");
 	curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
 	curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT, 10L);
-	curl_easy_setopt(curl, CURLOPT_TIMEOUT, (long)CLIENT_TIMEOUT_S);
+	curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, t->req->method);
+	if (t->req->stream) {
+		t->heard_s = client_now_s();
+		curl_easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, on_progress);
+		curl_easy_setopt(curl, CURLOPT_XFERINFODATA, t);
+		curl_easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
+	} else {
+		curl_easy_setopt(curl, CURLOPT_TIMEOUT, (long)CLIENT_TIMEOUT_S);
+	}
 	curl_easy_setopt(curl, CURLOPT_USERAGENT, "jsl-client/" PACKAGE_VERSION);
 	curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, on_body);
 	curl_easy_setopt(curl, CURLOPT_WRITEDATA, t);
@@ -178,6 +207,17 @@ static void set_options(struct transfer *t, const struct client *c)
 static void set_error(struct client_reply *reply, const char *text, const char *hint)
 {
 	snprintf(reply->error, sizeof(reply->error), "%s%s", text, hint);
+}
+
+static void note_for_retry(CURL *curl, struct client_reply *reply)
+{
+	curl_off_t after_s = 0;
+	long bytes = 0;
+
+	curl_easy_getinfo(curl, CURLINFO_REQUEST_SIZE, &bytes);
+	curl_easy_getinfo(curl, CURLINFO_RETRY_AFTER, &after_s);
+	reply->sent = bytes > 0;
+	reply->retry_after_s = (long)after_s;
 }
 
 int client_fetch(const struct client *c, const struct client_request *req,
@@ -199,12 +239,15 @@ int client_fetch(const struct client *c, const struct client_request *req,
 	set_options(&t, c);
 	curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, text);
 	code = curl_easy_perform(curl);
+	note_for_retry(curl, ret_reply);
 	if (code == CURLE_OK) {
 		curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &ret_reply->status);
 		return 0;
 	}
 	if (t.too_large)
 		set_error(ret_reply, "the answer is too large", "");
+	else if (code == CURLE_ABORTED_BY_CALLBACK)
+		set_error(ret_reply, "the gateway has gone silent", "");
 	else
 		set_error(ret_reply, *text != '\0' ? text : curl_easy_strerror(code),
 			  code == CURLE_COULDNT_CONNECT

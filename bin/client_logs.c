@@ -84,7 +84,7 @@ static void end_transfer(struct tail *t)
 /* Returns 0 or an exit code. Prints an error unless @quiet. */
 static int fetch(const struct client *c, struct tail *t, bool verbose, bool quiet)
 {
-	__attribute__((cleanup(client_reply_free))) struct client_reply reply = {0};
+	client_autoreply struct client_reply reply = {0};
 	const struct client_request req = {
 		.path = verbose ? "/logs/verbose" : "/logs/summary",
 		.sink = on_data,

@@ -9,8 +9,11 @@
 
 #include <errno.h>
 #include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
+#include "base/cleanup.h"
 #include "client.h"
 
 void client_out_init(struct client_out *out, FILE *file, const struct client *c)
@@ -114,4 +117,63 @@ void client_complain(const char *fmt, ...)
 	client_out_write(&out, text, (size_t)n);
 	fputs("\n", stderr);
 	(void)client_out_finish(&out);
+}
+
+void client_print_inline(const char *text, size_t len)
+{
+	struct client_out out = {.file = stdout, .visible = true};
+
+	for (size_t i = 0; i < len; i++)
+		if (text[i] == '\n' || text[i] == '\t')
+			client_out_write(&out, text[i] == '\n' ? "^J" : "^I", 2);
+		else
+			client_out_write(&out, text + i, 1);
+}
+
+static void *or_exit(void *memory)
+{
+	if (memory == NULL) {
+		client_complain("out of memory");
+		exit(CLIENT_EXIT_CLUSTER);
+	}
+	return memory;
+}
+
+void client_print_json(const struct client *c, const json_t *value)
+{
+	jsl_autofree char *text = or_exit(json_dumps(
+		value, JSON_COMPACT | JSON_ENCODE_ANY | JSON_REAL_PRECISION(12)));
+	struct client_out out;
+
+	client_out_init(&out, stdout, c);
+	client_out_write(&out, text, strlen(text));
+	client_out_write(&out, "\n", 1);
+}
+
+int client_flush(void)
+{
+	struct client_out out = {.file = stdout};
+	int err = client_out_finish(&out);
+
+	if (err == 0)
+		return 0;
+	client_complain("stdout: %s", strerror(-err));
+	return CLIENT_EXIT_CLUSTER;
+}
+
+void *client_alloc(size_t size)
+{
+	return or_exit(malloc(size));
+}
+
+char *client_format(const char *fmt, ...)
+{
+	char *text;
+	va_list ap;
+	int n;
+
+	va_start(ap, fmt);
+	n = vasprintf(&text, fmt, ap);
+	va_end(ap);
+	return or_exit(n < 0 ? NULL : text);
 }

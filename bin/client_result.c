@@ -26,8 +26,9 @@ static const struct {
 	{"internal", CLIENT_EXIT_CLUSTER},
 };
 
-static int exit_code(const json_t *verdict, const char *status)
+int client_result_code(const json_t *verdict)
 {
+	const char *status = client_string(verdict, "status", "");
 	json_int_t code = json_integer_value(json_object_get(verdict, "exit_code"));
 	json_int_t signal = json_integer_value(json_object_get(verdict, "signal"));
 
@@ -43,9 +44,15 @@ static int exit_code(const json_t *verdict, const char *status)
 	return EXIT_FAILURE;
 }
 
+static void print_from(struct client_out *out, const char *data, size_t len, size_t from)
+{
+	if (from < len)
+		client_out_write(out, data + from, len - from);
+}
+
 /* Print the string @key. If it was not valid UTF-8, use the bytes in @key_base64. */
 static void print_bytes(struct client_out *out, const json_t *verdict, const char *key,
-			const char *key_base64)
+			const char *key_base64, size_t from)
 {
 	const json_t *text = json_object_get(verdict, key);
 	const json_t *base64 = json_object_get(verdict, key_base64);
@@ -55,12 +62,12 @@ static void print_bytes(struct client_out *out, const json_t *verdict, const cha
 	if (json_is_string(base64) &&
 	    client_base64_decode(json_string_value(base64), json_string_length(base64),
 				 &data, &len) == 0)
-		client_out_write(out, data, len);
+		print_from(out, data, len, from);
 	else if (json_is_string(text))
-		client_out_write(out, json_string_value(text), json_string_length(text));
+		print_from(out, json_string_value(text), json_string_length(text), from);
 }
 
-static const char *string_or(const json_t *object, const char *key, const char *other)
+const char *client_string(const json_t *object, const char *key, const char *other)
 {
 	const char *value = json_string_value(json_object_get(object, key));
 
@@ -75,13 +82,13 @@ static void print_diagnostics(struct client_out *err, const json_t *verdict,
 
 	for (size_t i = 0; i < json_array_size(diagnostics); i++) {
 		const json_t *d = json_array_get(diagnostics, i);
-		const char *message = string_or(d, "message", "");
+		const char *message = client_string(d, "message", "");
 		char where[64];
 
 		snprintf(where, sizeof(where), ":%lld:%lld: %s: ",
 			 (long long)json_integer_value(json_object_get(d, "line")),
 			 (long long)json_integer_value(json_object_get(d, "column")),
-			 string_or(d, "severity", "error"));
+			 client_string(d, "severity", "error"));
 		client_out_write(err, path, strlen(path));
 		client_out_write(err, where, strlen(where));
 		client_out_write(err, message, strlen(message));
@@ -100,23 +107,24 @@ static bool speaks_for_itself(const json_t *verdict, const char *status,
 		return true;
 	if (strcmp(status, "exception") == 0)
 		return strchr(message, '\n') == NULL &&
-		       *string_or(verdict, "stderr", "") != '\0';
+		       *client_string(verdict, "stderr", "") != '\0';
 	return strcmp(status, "compile_error") == 0 && path != NULL &&
 	       json_array_size(json_object_get(verdict, "diagnostics")) > 0;
 }
 
-static int print(const struct client *c, const json_t *verdict, const char *status,
-		 const char *path)
+static int print(const struct client *c, const json_t *verdict, const char *path,
+		 size_t out_printed, size_t err_printed)
 {
+	const char *status = client_string(verdict, "status", "");
 	struct client_out out, err;
-	const char *message = string_or(verdict, "message", status);
+	const char *message = client_string(verdict, "message", status);
 	int failed;
 
 	client_out_init(&out, stdout, c);
 	client_out_init(&err, stderr, c);
-	print_bytes(&out, verdict, "stdout", "stdout_base64");
-	print_bytes(&out, verdict, "result", "result_base64");
-	print_bytes(&err, verdict, "stderr", "stderr_base64");
+	print_bytes(&out, verdict, "stdout", "stdout_base64", out_printed);
+	print_bytes(&out, verdict, "result", "result_base64", 0);
+	print_bytes(&err, verdict, "stderr", "stderr_base64", err_printed);
 	if (path !=
 	    NULL) /* with several files, only the message names the file of each error */
 		print_diagnostics(&err, verdict, path);
@@ -135,7 +143,16 @@ static int print(const struct client *c, const json_t *verdict, const char *stat
 		client_complain("stdout: %s", strerror(-failed));
 		return CLIENT_EXIT_CLUSTER;
 	}
-	return exit_code(verdict, status);
+	return client_result_code(verdict);
+}
+
+int client_result_print_rest(const struct client *c, const json_t *verdict,
+			     const char *path, size_t out_printed, size_t err_printed)
+{
+	if (!c->json)
+		return print(c, verdict, path, out_printed, err_printed);
+	client_print_json(c, verdict);
+	return client_flush() != 0 ? CLIENT_EXIT_CLUSTER : client_result_code(verdict);
 }
 
 int client_result_print(const struct client *c, const struct client_reply *reply,
@@ -147,7 +164,7 @@ int client_result_print(const struct client *c, const struct client_reply *reply
 	int code;
 
 	if (status != NULL)
-		code = print(c, verdict, status, path);
+		code = client_result_print_rest(c, verdict, path, 0, 0);
 	else
 		code = client_reply_complain(c, reply);
 	json_decref(verdict);

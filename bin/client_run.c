@@ -93,32 +93,38 @@ static int add_file(struct form *f, const char *name, const char *path, const ch
 	return 0;
 }
 
-static int fill(struct form *f, const struct client_job *job)
+static int fill(struct form *f, const struct client_line *line)
 {
+	char **files = line->words + 1;
+	size_t n_files = line->n_words - 1;
 	int r = 0;
 
-	f->parts = calloc(job->n_files + job->n_args + 1, sizeof(*f->parts));
-	f->owned = calloc(job->n_files + 1, sizeof(*f->owned));
+	f->parts = calloc(n_files + line->n_args + 1, sizeof(*f->parts));
+	f->owned = calloc(n_files + 1, sizeof(*f->owned));
 	if (f->parts == NULL || f->owned == NULL)
 		return fail("run", -ENOMEM);
-	for (size_t i = 0; r == 0 && i < job->n_files; i++)
-		r = add_file(f, "source", job->files[i], job->files[0]);
-	for (size_t i = 0; r == 0 && i < job->n_args; i++)
-		f->parts[f->n++] = (struct client_part){
-			.name = "arg", .data = job->args[i], .len = strlen(job->args[i])};
+	for (size_t i = 0; r == 0 && i < n_files; i++)
+		r = add_file(f, "source", files[i], files[0]);
+	for (size_t i = 0; r == 0 && i < line->n_args; i++)
+		f->parts[f->n++] = (struct client_part){.name = "arg",
+							.data = line->args[i],
+							.len = strlen(line->args[i])};
 	/* Do not wait for input from a terminal: most programs read none. */
 	if (r == 0 && !isatty(STDIN_FILENO))
 		r = add_file(f, "stdin", NULL, NULL);
 	return r;
 }
 
-int client_run(const struct client *c, const struct client_job *job)
+int client_run(const struct client *c, const struct client_line *line)
 {
-	__attribute__((cleanup(client_reply_free))) struct client_reply reply = {0};
+	client_autoreply struct client_reply reply = {0};
 	__attribute__((cleanup(form_deinit))) struct form form = {0};
+	struct client_header limits[CLIENT_LIMITS_MAX];
 	struct client_request req = {.path = "/compileandrun",
-				     .accept = "application/json"};
-	int r = fill(&form, job);
+				     .accept = "application/json",
+				     .headers = limits,
+				     .n_headers = client_option_headers(line, limits)};
+	int r = fill(&form, line);
 
 	if (r != 0)
 		return r;
@@ -132,5 +138,5 @@ int client_run(const struct client *c, const struct client_job *job)
 	}
 	if (client_fetch(c, &req, &reply) != 0)
 		return client_reply_complain(c, &reply);
-	return client_result_print(c, &reply, job->n_files == 1 ? job->files[0] : NULL);
+	return client_result_print(c, &reply, line->n_words == 2 ? line->words[1] : NULL);
 }

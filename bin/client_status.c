@@ -60,7 +60,7 @@ static int print_table(const struct client *c, const json_t *info)
 
 json_t *client_cluster_info(const struct client *c)
 {
-	__attribute__((cleanup(client_reply_free))) struct client_reply reply = {0};
+	client_autoreply struct client_reply reply = {0};
 	const struct client_request req = {
 		.path = "/cluster-info",
 		.accept = "application/json",

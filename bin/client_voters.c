@@ -29,7 +29,7 @@ static bool join(char **words, size_t n_words, char line[LINE_BYTES])
 
 int client_voters(const struct client *c, char **words, size_t n_words)
 {
-	__attribute__((cleanup(client_reply_free))) struct client_reply reply = {0};
+	client_autoreply struct client_reply reply = {0};
 	struct client_request req = {.path = "/voters"};
 	struct client_out out;
 	char line[LINE_BYTES];

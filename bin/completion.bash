@@ -4,33 +4,97 @@
 # behind those that take one, and the commands of jsl-client. It needs nothing else;
 # bash-completion loads it by the name of the program.
 
+_jsl_words() {
+	mapfile -t COMPREPLY < <(compgen -W "$*" -- "$cur")
+}
+
 # What may follow @prev, an option of any of the three; 1 if that is not for us to say.
 _jsl_argument() {
 	case $prev in
-	--config | --secret-file | --token-file | --cacert)
+	--config | --secret-file | --token-file | --cacert | --file)
 		mapfile -t COMPREPLY < <(compgen -f -- "$cur")
 		;;
-	--data-dir | --log-dir)
+	--data-dir | --log-dir | --cases)
 		mapfile -t COMPREPLY < <(compgen -d -- "$cur")
 		;;
 	--id | --join | --listen | --http | --cluster | --gateway | -g | --jdk) ;;
+	--*-ms | --*-[km]b | --processes | --label | --function | --limit | --priority) ;;
+	--delay | --keep | --idempotency-key | --main | --tolerance | --retry) ;;
+	--share | --running | --waiting | --per-minute) ;;
+	--compare) _jsl_words lines words exact ;;
+	--status)
+		_jsl_words waiting running ok failed wrong_answer compile_error compile_limit \
+			exception nonzero_exit signal time_limit memory_limit output_limit \
+			process_limit disk_limit security quarantined expired cancelled internal
+		;;
 	*) return 1 ;;
 	esac
 }
 
-# Java sources and the directories that they may be in; with attack, any directory.
-_jsl_sources() {
-	case " ${COMP_WORDS[*]:0:COMP_CWORD} " in
-	*' run '*)
+# The options of @command of jsl-client.
+_jsl_client_options() {
+	local limits='--wall-ms --cpu-ms --memory-mb --stack-mb --output-kb --processes
+		--compile-wall-ms'
+	local program="$limits --json --retry --jdk --main --file --compare --tolerance --stop
+		--binary"
+	local job="$program --label --function --priority --delay --keep --idempotency-key
+		--queue-wait-ms"
+	local own=
+
+	case $command in
+	run) own="$limits --jdk --json" ;;
+	submit) own="$job --cases --follow" ;;
+	test) own=$job ;;
+	deploy) own="$program --cases" ;;
+	show | cancel | functions | keys) own='--json --retry' ;;
+	jobs) own='--json --retry --follow --label --function --status --limit' ;;
+	key) own="$limits --json --share --running --waiting --per-minute" ;;
+	logs) own='--verbose --follow' ;;
+	attack) own=--jdk ;;
+	'') own='--jdk --verbose --follow' ;;
+	esac
+	_jsl_words --gateway --token-file --cacert --raw --help --version "$own"
+}
+
+# Sets @command, and @words to the number of words behind it that are no options.
+_jsl_client_command() {
+	local prev='' word
+
+	for word in "${COMP_WORDS[@]:1:COMP_CWORD-1}"; do
+		[ "$word" != = ] || continue
+		if ! _jsl_argument && [ "${word#-}" = "$word" ]; then
+			if [ -n "$command" ]; then
+				words=$((words + 1))
+			elif [[ " $commands " = *" $word "* ]]; then
+				command=$word
+			fi
+		fi
+		prev=$word
+	done
+	COMPREPLY=()
+}
+
+_jsl_client() {
+	local commands='run submit test show jobs cancel deploy call functions key keys revoke'
+	local command='' words=0
+
+	commands+=' status logs attack voters lead'
+	_jsl_client_command
+	[[ " ${COMP_WORDS[*]:0:COMP_CWORD} " != *' -- '* ]] || words=args
+	case $command,$words,$cur in
+	test,args,*) mapfile -t COMPREPLY < <(compgen -d -- "$cur") ;;
+	*,args,*) mapfile -t COMPREPLY < <(compgen -f -- "$cur") ;;
+	*,*,-*) _jsl_client_options ;;
+	deploy,0,*) ;;
+	run,* | submit,* | test,* | deploy,*)
 		mapfile -t COMPREPLY < <(
 			compgen -f -X '!*.java' -- "$cur"
 			compgen -d -- "$cur"
 		)
 		;;
-	*' attack '*) mapfile -t COMPREPLY < <(compgen -d -- "$cur") ;;
-	*' status '* | *' logs '* | *' lead '*) ;;
-	*' voters '*) mapfile -t COMPREPLY < <(compgen -W 'add remove' -- "$cur") ;;
-	*) mapfile -t COMPREPLY < <(compgen -W 'run status logs attack voters lead' -- "$cur") ;;
+	attack,*) mapfile -t COMPREPLY < <(compgen -d -- "$cur") ;;
+	voters,0,*) _jsl_words add remove ;;
+	,*) _jsl_words "$commands" ;;
 	esac
 }
 
@@ -55,22 +119,11 @@ _jsl() {
 			--version --help'
 		;;
 	jsl-client)
-		# behind "--" are the program's own arguments: files, if anything
-		case " ${COMP_WORDS[*]:0:COMP_CWORD} " in
-		*' -- '*)
-			mapfile -t COMPREPLY < <(compgen -f -- "$cur")
-			return
-			;;
-		esac
-		options='--gateway --token-file --cacert --jdk --raw --verbose --follow
-			--help --version'
-		if [ "${cur#-}" = "$cur" ]; then
-			_jsl_sources
-			return
-		fi
+		_jsl_client
+		return
 		;;
 	esac
-	mapfile -t COMPREPLY < <(compgen -W "$options" -- "$cur")
+	_jsl_words "$options"
 }
 
 complete -o filenames -F _jsl jsl-peer jsl-gateway jsl-client

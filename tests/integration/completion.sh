@@ -25,7 +25,7 @@ same() {
 	rc=1
 }
 
-for program in jsl-peer jsl-gateway jsl-client; do
+for program in jsl-peer jsl-gateway; do
 	# A long option begins a line of --help, or follows a short option or another long one.
 	long=$("$JSL_BIN/$program" --help |
 		sed -n 's/^ \{2,\}\(\(-[a-z]\|--[a-z-]*\), \)\?\(--[a-z-]\+\).*/\1\n\3/p' |
@@ -33,6 +33,21 @@ for program in jsl-peer jsl-gateway jsl-client; do
 	[ "$(printf '%s\n' "$long" | wc -l)" -gt 5 ] || same "--help of $program" "options" "$long"
 	same "$program --" "$long" "$(completed "$program" --)"
 	same "$program --verb" --verbose "$(completed "/usr/bin/$program" --verb)"
+done
+
+# Each command of jsl-client has a help of its own, and the manual page has all their options.
+client=$JSL_BIN/jsl-client
+commands=$("$client" --help | grep -oE '(^  |\| )[a-z]+' | tr -d ' |' | LC_ALL=C sort)
+same "commands" "$commands" "$(completed jsl-client '')"
+same "jsl-client --verb" --verbose "$(completed /usr/bin/jsl-client --verb)"
+for command in $commands; do
+	long=$({ "$client" --help && "$client" "$command" --help; } | grep -E '^( +-|Limits:)' |
+		grep -oE -- '--[a-z-]+' | LC_ALL=C sort -u)
+	same "$command --" "$long" "$(completed jsl-client "$command" --)"
+	for option in $long; do
+		grep -qE -- " ${option#-}( |$)" "$JSL_SRC/bin/jsl-client.1" ||
+			same "the manual page" "$option" ""
+	done
 done
 
 touch a.conf Hello.java notes.txt
@@ -43,9 +58,13 @@ same "--config=" "$all" "$(completed jsl-peer --config =)"
 same "--config=a" a.conf "$(completed jsl-gateway --config = a)"
 same "--data-dir" src "$(completed jsl-peer --id 1 --data-dir '')"
 same "--id" "" "$(completed jsl-peer --id '')"
-same "commands" "$(printf '%s\n' attack lead logs run status voters)" "$(completed jsl-client '')"
+same "test" src "$(completed jsl-client test Hello.java -- '')"
+same "deploy" "" "$(completed jsl-client deploy --jdk 21 '')"
+same "deploy NAME" Hello.java "$(completed jsl-client -g http : //host deploy run H)"
+same "a label like a command" "" "$(completed jsl-client --label = run jobs '')"
+same "--status" wrong_answer "$(completed jsl-client jobs --status wr)"
 same "run" "$(printf '%s\n' Hello.java src)" "$(completed jsl-client run '')"
-same "run's --jdk" --jdk "$(completed jsl-client run Hello.java --j)"
+same "run's --jdk" --jdk "$(completed jsl-client run Hello.java --jd)"
 same "arguments" notes.txt "$(completed jsl-client run Hello.java -- n)"
 same "voters" "$(printf '%s\n' add remove)" "$(completed jsl-client voters '')"
 same "attack" src "$(completed jsl-client attack '')"

@@ -1,0 +1,300 @@
+# SPDX-License-Identifier: BSD-2-Clause
+"""The requests, output and exit codes of jsl-client's commands for jobs, functions and keys."""
+
+import base64
+import json
+import os
+import socket
+import tempfile
+import unittest
+from pathlib import Path
+from typing import Any
+
+from scripted import LOST, answer, client, problem, stream
+
+SOURCE = "class A { int größe; }\n"
+CREATED = answer({"id": "j1", "status": "waiting", "cases": [{}]}, 202)
+NO_LEADER = problem(503, "no_leader", "there is no leader")
+RUNNING = ("job", {"status": "running", "started": "first"})
+DIAGNOSTICS = [{"line": 3, "column": 9, "severity": "error", "message": "bad"}]
+MARKED = ["utf-8", "utf-16-le", "utf-16-be", "utf-32-le", "utf-32-be"]
+
+
+def end(status: str = "ok", started: str = "first", **fields: object) -> tuple[str, object]:
+    return "end", dict(fields, status=status, started=started)
+
+
+def page(ids: str, following: int | None) -> bytes:
+    return answer({"jobs": [{"id": i, "status": "ok"} for i in ids], "next": following})
+
+
+def field_bytes(parent: Any, name: str) -> bytes:
+    if name in parent:
+        return str(parent[name]).encode()
+    return base64.b64decode(parent[name + "_base64"], validate=True)
+
+
+class InFolder(unittest.TestCase):
+    def setUp(self) -> None:
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.addCleanup(os.chdir, os.getcwd())
+        os.chdir(folder.name)
+        os.mkdir("t")
+        Path("A.java").write_bytes(SOURCE.encode())
+
+
+class Submit(InFolder):
+    def test_options_become_fields(self) -> None:
+        Path("t/A.java").write_bytes(b"class B {}")
+        Path("t/data").write_bytes(b"\xff")
+        run = client("submit A.java t/A.java --label ä --priority 0 --delay 1.001 --keep 2h "
+                     "--main B --file t/data --cpu-ms 5 --queue-wait-ms 6 --jdk 21 -- -x y",
+                     CREATED, stdin=b"a\r\n")
+        self.assertEqual((run.out, run.requests[0].line), (b"j1\n", "POST /jobs"))
+        self.assertEqual(run.requests[0].headers["JSL-JDK"], "21")
+        self.assertEqual(run.requests[0].json(), {
+            "sources": [{"name": "A.java", "text": SOURCE}, {"text": "class B {}"}],
+            "label": "ä", "priority": 0, "delay_ms": 1001, "keep_ms": 7200000, "main": "B",
+            "files": [{"name": "data", "text_base64": "/w=="}], "args": ["-x", "y"],
+            "limits": {"cpu_ms": 5, "queue_wait_ms": 6}, "stdin": "a\r\n"})
+
+    def test_a_function_supplies_the_other_fields(self) -> None:
+        run = client("submit --function f@2", CREATED, terminal=True)
+        self.assertEqual(run.requests[0].json(), {"function": "f@2"})
+
+    def test_sources_become_utf8(self) -> None:
+        for data in [("\ufeff" + SOURCE).encode(e) for e in MARKED] + [SOURCE.encode("utf-16-le")]:
+            Path("A.java").write_bytes(data)
+            body = client("submit A.java", CREATED).requests[0].json()
+            self.assertEqual(body["sources"][0]["text"], SOURCE)
+        Path("A.java").write_bytes(b"\n" + SOURCE.encode("latin-1"))
+        self.assertIn("A.java:2: byte 0xf6", client("submit A.java", code=2).err)
+
+    def test_retries_have_one_key_and_commands_differ(self) -> None:
+        run = client("submit A.java", LOST, NO_LEADER, CREATED)
+        sent = {(r.headers["Idempotency-Key"], r.body) for r in run.requests}
+        self.assertEqual((len(sent), run.out), (1, b"j1\n"))
+        run = client("submit A.java --retry 0", LOST, code=125)
+        key = run.requests[0].headers["Idempotency-Key"]
+        self.assertNotEqual(key, sent.pop()[0])
+        self.assertIn(f"--idempotency-key {key}", run.err)
+        run = client(f"submit A.java --idempotency-key {key}", CREATED)
+        self.assertEqual(run.requests[0].headers["Idempotency-Key"], key)
+
+    def test_refusals_are_explained_and_final(self) -> None:
+        for refusal, text in [(problem(429, "quota", "try later"), "submit: try later (quota)\n"),
+                              (problem(401, "no_key", "no key"), "--token-file"),
+                              (answer(b"Not Found", 404), "too old"),
+                              (answer(b"<html>"), "not a jsl gateway")]:
+            self.assertIn(text, client("submit A.java", refusal, code=125).err)
+
+    def test_a_wrong_address_is_final(self) -> None:
+        with socket.socket() as closed:
+            closed.bind(("127.0.0.1", 0))
+            run = client(f"submit A.java -g 127.0.0.1:{closed.getsockname()[1]}", code=125)
+        self.assertRegex(run.err, r"\A.*is the gateway running.*\n\Z")
+
+
+class Show(unittest.TestCase):
+    def test_resumes_after_the_last_complete_event(self) -> None:
+        run = client("show j1", stream(RUNNING, ("stdout", "a\0"), ("stdout", "b"))[:-1], NO_LEADER,
+                     stream(RUNNING, ("new", 1), ("stdout", "b"), ("stderr", "E"), first_id=2),
+                     stream(RUNNING, end(stdout="a\0bc", stderr="EF", result="d")))
+        self.assertEqual([r.headers["Last-Event-ID"] for r in run.requests], [None, "2", "2", "5"])
+        self.assertEqual(run.out, b"a\0bcd")
+        self.assertRegex(run.err, r"\Ajsl.*trying again\nEjsl.*trying again\nF\Z")
+
+    def test_says_when_the_output_starts_again(self) -> None:
+        again = [("job", {"started": None}), ("job", {"started": "second"}), ("stdout", "n")]
+        for middle in again, again[:0]:
+            run = client("show j1", stream(RUNNING, ("stdout", "old "), *middle,
+                                           end(started="second", stdout="new")))
+            self.assertEqual((run.out, run.err.count("from the beginning")), (b"old new", 1))
+
+    def test_binary_output_is_exact(self) -> None:
+        run = client("show j1", stream(RUNNING, ("stdout", "a\ufffd"), ("stdout", "b"),
+                                       end(stdout="a\ufffdb", stdout_base64="Yf9i")))
+        self.assertEqual(run.out, b"a\xffb")
+
+    def test_exits_like_run(self) -> None:
+        for code, last in [(7, end("nonzero_exit", exit_code=7)), (124, end("time_limit")),
+                           (125, end("cancelled")), (126, end("compile_error")), (1, end("new"))]:
+            client("show j1", stream(last), code=code)
+            run = client("show j1 --json", stream(RUNNING, ("stdout", "a"), last), code=code)
+            self.assertEqual(json.loads(run.out), last[1])
+
+    def test_a_stream_without_an_end_is_an_error(self) -> None:
+        run = client("show j1 --retry 0", stream(RUNNING, ("stdout", "a")), code=125)
+        self.assertEqual(run.out, b"a")
+        self.assertIn("show j1", run.err)
+        client("show j1", answer(b"<html>\n\n"), code=125)
+        client("show j1", stream(RUNNING) + b"event: stdout\ndata: {\n\n", code=125)
+
+
+class Jobs(unittest.TestCase):
+    def test_reads_pages_up_to_the_limit(self) -> None:
+        run = client("jobs --limit 3 --label a&+ä", page("ab", 9), page("", 5), page("c", 2))
+        self.assertEqual(run.column(0), ["ID", *"abc"])
+        self.assertEqual(run.requests[2].line, "GET /jobs?limit=1&label=a%26%2B%C3%A4&before=5")
+        self.assertIn("--limit 0", client("jobs", page("a" * 50, 9)).err)
+        run = client("jobs --limit 0 --json", page("a" * 1000, 9), page("b", None))
+        self.assertEqual(len([json.loads(line) for line in run.out.splitlines()]), 1001)
+
+    def test_follow_prints_each_job_once(self) -> None:
+        run = client("jobs -f --limit 3", page("a", 4), page("b", 6)[:-3], NO_LEADER, page("b", 6),
+                     page("", 7), page("c", 8))
+        self.assertEqual(run.column(0), ["ID", *"abc"])
+        self.assertEqual([r.line.split("since=")[1] for r in run.requests], list("044467"))
+        self.assertEqual(run.requests[-1].headers["Prefer"], "wait=60")
+
+    def test_cancel_goes_on_after_an_error(self) -> None:
+        run = client("cancel a/b c d", problem(404, "not_found", "no such job"),
+                     answer({"status": "ok"}), answer({"status": "cancelled"}), code=125)
+        self.assertEqual(run.requests[0].line, "POST /jobs/a%2Fb/cancel")
+        self.assertEqual(run.err, "jsl-client: a/b: no such job (not_found)\n"
+                                  "jsl-client: c has already ended: ok\n")
+
+
+class Cases(InFolder):
+    def sent(self, data: bytes, options: str = "") -> tuple[bytes, str]:
+        Path("t/1.in").write_bytes(data)
+        Path("t/1.out").write_bytes(data)
+        run = client(f"test A.java {options}-- t", CREATED, stream(end()))
+        case = run.requests[0].json()["cases"][0]
+        self.assertEqual(field_bytes(case, "stdin"), field_bytes(case, "expected"))
+        return field_bytes(case, "stdin"), run.err
+
+    def test_files_pair_up_in_natural_order(self) -> None:
+        for name in "10.in 10.ans 2.IN 2.OUT 1.in 1.1.in 1.1.out 3.out ._2.in notes".split():
+            Path("t", name).write_text(name)
+        run = client("test A.java --tolerance 1e-6 --stop -- t/", CREATED, stream(end()))
+        body = run.requests[0].json()
+        self.assertEqual([(c["name"], c["stdin"], c.get("expected")) for c in body["cases"]], [
+            ("1", "1.in", None), ("1.1", "1.1.in", "1.1.out"), ("2", "2.IN", "2.OUT"),
+            ("10", "10.in", "10.ans")])
+        self.assertEqual((body["compare"], body["tolerance"], body["stop"]), ("words", 1e-6, True))
+        self.assertRegex(run.err, "t/1.in has no .out.*\n.*t/3.out has no .in")
+
+    def test_text_is_the_same_from_every_editor(self) -> None:
+        for data in [*("\ufeff1 ä\r\n\r\n".encode(e) for e in MARKED),
+                     *(f"1 ä{eol}{eol}".encode() for eol in ["\n", "\r\n", "\r", "\r\r\n"])]:
+            self.assertEqual(self.sent(data), ("1 ä\n\n".encode(), ""))
+        self.assertEqual(self.sent(b"\xff\xfe"), (b"", ""))
+
+    def test_other_data_stays_as_it_is(self) -> None:
+        for data in [b"", b"a\rb\n", b"\0\0\r\n\0", bytes(range(256)), b"\xff\xfe\1\0\r\n"]:
+            self.assertEqual(self.sent(data), (data, ""))
+        self.assertEqual(self.sent(b"\xef\xbb\xbf\r\n", "--binary "), (b"\xef\xbb\xbf\r\n", ""))
+
+    def test_doubtful_encodings_get_a_warning(self) -> None:
+        for data in [b"1\0\n\0", b"gr\xf6\xdfe\n"]:
+            got, err = self.sent(data)
+            self.assertEqual(got, data)
+            self.assertRegex(err, "t/1.in .* save it as UTF-8")
+
+    def test_the_table_has_each_case_once_in_order(self) -> None:
+        cases = [{"index": 0, "name": "a", "status": "ok", "stderr": "noise"},
+                 {"index": 1, "name": "b", "status": "time_limit", "stderr": "trace"},
+                 {"index": 2, "name": None, "status": "skipped"}]
+        live = stream(("case", cases[1]), ("case", cases[0]))
+        self.assertEqual(client("show j1 --retry 0", live, code=125).column(0), ["CASE", "a", "b"])
+        run = client("test --function f", CREATED, live,
+                     stream(end("time_limit", cases=cases, message="1 of 3")), code=1)
+        self.assertEqual(run.column(0), ["CASE", "a", "b", "#3", "1"])
+        self.assertIn("case b:\ntrace\n", run.err)
+
+    def test_only_the_compiler_and_the_cluster_give_other_codes(self) -> None:
+        case = {"index": 0, "status": "compile_error"}
+        run = client("test A.java --function f", CREATED, stream(
+            ("case", case), end("compile_error", cases=[case], diagnostics=DIAGNOSTICS)), code=126)
+        self.assertEqual((run.out, run.err), (b"", "A.java:3:9: error: bad\n"))
+        client("show j1", stream(end("cancelled", cases=[{}])), code=125)
+        client("show j1", stream(end("nonzero_exit", exit_code=126, cases=[{}])), code=1)
+
+    def test_number_and_size_are_bounded(self) -> None:
+        self.assertIn("no cases", client("test A.java -- t", code=2).err)
+        self.assertIn("no cases", client("test --function f", answer({"id": "j"}), code=2).err)
+        for n in range(1000):
+            Path(f"t/{n}.in").touch()
+        client("submit A.java --cases t", CREATED)
+        Path("t/1000.in").touch()
+        self.assertIn("at most 1000 cases", client("test A.java -- t", code=2).err)
+        os.truncate("t/0.in", 1 << 10)
+        os.truncate("t/1.in", (8 << 20) - 100)
+        self.assertRegex(client("test A.java -- t", code=2).err, "t/1.in: too large.* 8 MiB")
+
+
+class FunctionsAndKeys(InFolder):
+    def test_deploy(self) -> None:
+        run = client("deploy f A.java", LOST, answer({"name": "f", "version": 2}), stdin=b"x")
+        self.assertEqual((run.requests[1].line, run.out), ("PUT /functions/f", b"f@2\n"))
+        self.assertEqual(list(run.requests[1].json()), ["sources"])
+        refusal = problem(422, "does_not_compile", "no", diagnostics=DIAGNOSTICS)
+        self.assertIn("A.java:3:9: error: bad", client("deploy f A.java", refusal, code=126).err)
+
+    def test_call(self) -> None:
+        run = client("call f@2", answer(b"\0\xff"), stdin=b"\xfe\0\r\n")
+        self.assertEqual((run.requests[0].line, run.requests[0].body, run.out),
+                         ("POST /functions/f@2", b"\xfe\0\r\n", b"\0\xff"))
+        job = {"status": "nonzero_exit", "exit_code": 3, "stdout": "o", "stderr": "e"}
+        run = client("call f", problem(502, "failed", "failed", job=job), code=3)
+        self.assertEqual((run.out, run.err), (b"o", "e"))
+        client("call f", LOST, code=125)
+
+    def test_key_prints_only_the_secret(self) -> None:
+        run = client("key k --per-minute 2 --wall-ms 3", answer({"name": "k", "secret": "s"}, 201))
+        self.assertEqual((run.requests[0].line, run.out), ("PUT /keys/k", b"s\n"))
+        self.assertEqual(run.requests[0].json(), {"per_minute": 2, "limits": {"wall_ms": 3}})
+        self.assertEqual(client("key k", answer({"name": "k"})).out, b"")
+        self.assertIn("revoke it", client("key k", LOST, code=125).err)
+        self.assertEqual(client("revoke k", answer(b"", 204)).requests[0].line, "DELETE /keys/k")
+
+
+class AllCommands(InFolder):
+    def test_no_control_character_reaches_a_terminal(self) -> None:
+        text = "<\x1b\x9b\x7f\x07>"
+        row = dict.fromkeys("id name status label key function message secret version created "
+                            "stderr".split(), text)
+        lists = answer({name: [row] for name in ["jobs", "functions", "versions", "keys"]})
+        runs = [(words, lists, 0) for words in
+                ["jobs", "jobs --json", "jobs --raw", "functions", "functions f", "keys"]]
+        runs += [(words, answer(row), 0) for words in
+                 ["submit A.java", "cancel j", "deploy f A.java", "key k"]]
+        runs += [("call f", answer(text.encode()), 0), ("revoke k", problem(403, text, text), 125),
+                 ("show j", stream(RUNNING, ("stdout", text), ("stderr", text), ("end", row)), 1),
+                 ("show j", stream(("end", {"message": text, "cases": [row]})), 1)]
+        for words, given, code in runs:
+            screen = client(words, given, code=code, terminal=True).out.decode()
+            self.assertIn("\\x9b^?", screen, words)
+            self.assertNotRegex(screen, "[\x1b\x9b\x7f\x07]", words)
+
+    def test_a_row_is_one_line(self) -> None:
+        run = client("jobs", answer({"jobs": [{"label": "a\nb\tc"}]}))
+        self.assertEqual(run.column(6), ["LABEL", "a^Jb^Ic"])
+
+    def test_wrong_usage_is_one_line(self) -> None:
+        for words in ["submit", "submit A.java 12", "submit A.java --delay 5x", "show", "show ..",
+                      "submit A.java --delay -1", "submit A.java --priority 1.5", "show ", "cancel",
+                      "submit A.java --idempotency-key a\nb", "submit A.java -- \udcff", "jobs x",
+                      "test A.java t", "test A.java -- t t", "test A.java -- missing", "call f x",
+                      "test A.java --tolerance 0,1 -- t", "deploy A.java", "deploy A.java A.java",
+                      "key", "key k --share 4294967296", "keys --share 1", "run A.java --label a"]:
+            run = client(words, code=2)
+            self.assertEqual((run.out, run.err.count("\n")), (b"", 1), words)
+
+    def test_each_help_fits_a_screen(self) -> None:
+        for command in ["", "run", "submit", "test", "jobs", "deploy", "key"]:
+            lines = client(f"{command} --help").out.splitlines()
+            self.assertLessEqual(len(lines), 24, command)
+            self.assertLessEqual(max(map(len, lines)), 80, command)
+
+    def test_run_has_limits_and_abbreviations(self) -> None:
+        Path("token").write_text("secret\n")
+        run = client("run A.java --wall-ms 5 --j 21 --to token --r", answer({"status": "ok"}))
+        sent = [run.requests[0].headers[n] for n in ["JSL-Wall-Ms", "JSL-JDK", "Authorization"]]
+        self.assertEqual(sent, ["5", "21", "Bearer secret"])
+
+
+if __name__ == "__main__":
+    unittest.main()

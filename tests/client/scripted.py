@@ -1,0 +1,94 @@
+# SPDX-License-Identifier: BSD-2-Clause
+"""Runs jsl-client against a gateway that gives a fixed list of answers, one per connection."""
+
+import contextlib
+import http.client
+import json
+import os
+import pty
+import socket
+import subprocess
+import threading
+from dataclasses import dataclass
+from typing import Any, Sequence
+
+CLIENT = os.path.abspath(os.path.join(os.environ["JSL_BIN"], "jsl-client"))
+WAIT_S = 120
+LOST = b""  # the gateway reads the request and closes the connection
+
+
+def answer(body: object, status: int = 200) -> bytes:
+    data = body if isinstance(body, bytes) else json.dumps(body).encode()
+    return b"HTTP/1.1 %d X\r\nContent-Length: %d\r\n\r\n%s" % (status, len(data), data)
+
+
+def problem(status: int, code: str, detail: str, **more: object) -> bytes:
+    return answer({"status": status, "code": code, "detail": detail, **more}, status)
+
+
+def stream(*events: tuple[str, object], first_id: int = 1) -> bytes:
+    text = "".join(f"id: {n}\nevent: {name}\ndata: {json.dumps(data)}\n\n"
+                   for n, (name, data) in enumerate(events, first_id))
+    return b"HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\n\r\n" + text.encode()
+
+
+@dataclass
+class Request:
+    line: str
+    headers: http.client.HTTPMessage
+    body: bytes
+
+    def json(self) -> Any:
+        return json.loads(self.body)
+
+
+@dataclass
+class Run:
+    out: bytes
+    err: str
+    requests: list[Request]
+
+    def column(self, n: int) -> list[str]:
+        return [line.split()[n] for line in self.out.decode().splitlines()]
+
+
+def serve(listener: socket.socket, answers: Sequence[bytes], requests: list[Request]) -> None:
+    with contextlib.suppress(OSError):  # the listener is shut down
+        for data in [*answers, problem(400, "test", "one request too many")]:
+            with listener.accept()[0] as connection, connection.makefile("rb") as file:
+                line = file.readline().decode().removesuffix(" HTTP/1.1\r\n")
+                headers = http.client.parse_headers(file)
+                body = file.read(int(headers.get("Content-Length", 0)))
+                requests.append(Request(line, headers, body))
+                connection.sendall(data)
+
+
+def execute(argv: list[str], stdin: bytes, terminal: bool) -> subprocess.CompletedProcess[bytes]:
+    env = {**os.environ, "JSL_TOKEN_FILE": "", "no_proxy": "*"}
+    if not terminal:
+        return subprocess.run(argv, input=stdin, capture_output=True, env=env, timeout=WAIT_S)
+    screen, tty = pty.openpty()
+    done = subprocess.run(argv, stdin=tty, stdout=tty, stderr=tty, env=env, timeout=WAIT_S)
+    os.close(tty)
+    done.stdout = done.stderr = b""
+    with contextlib.suppress(OSError):  # the end of a terminal's output
+        while data := os.read(screen, 4096):
+            done.stdout += data
+    os.close(screen)
+    return done
+
+
+def client(words: str, *answers: bytes, code: int = 0, stdin: bytes = b"",
+           terminal: bool = False) -> Run:
+    """Checks the exit code, and that the client sends one request for each answer."""
+    requests: list[Request] = []
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        thread = threading.Thread(target=serve, args=(listener, answers, requests), daemon=True)
+        thread.start()
+        url = f"http://127.0.0.1:{listener.getsockname()[1]}"
+        done = execute([CLIENT, "-g", url, *words.split(" ")], stdin, terminal)
+        listener.shutdown(socket.SHUT_RDWR)
+        thread.join()
+    assert b"Sanitizer" not in done.stdout + done.stderr, done
+    assert (done.returncode, len(requests)) == (code, len(answers)), (done, requests)
+    return Run(done.stdout, done.stderr.decode(errors="replace"), requests)
