@@ -55,6 +55,8 @@ model:
 mutants: all
 	JSL_SRC=$(abs_top_srcdir) JSL_BUILD=$(abs_top_builddir) CC='$(CC)' \
 		$(srcdir)/tests/sim/mutants.sh
+	$(MAKE) tests/store/test_sim_store tests/store/test_store tests/store/test_store_parts
+	$(test_env) $(srcdir)/tests/store/mutants.sh
 netns-long: all tests/integration/netns_hub$(EXEEXT)
 	for t in netns_faults netns_partition; do \
 		JSL_SRC=$(abs_top_srcdir) JSL_BUILD=$(abs_top_builddir) \

@@ -1,0 +1,138 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Questions as a gateway makes them; see sim.h. */
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim.h"
+
+#define ALL(array) ((ProtobufCBinaryData){sizeof(array), array})
+
+ProtobufCBinaryData sim_text(const char *text)
+{
+	return (ProtobufCBinaryData){strlen(text), (uint8_t *)text};
+}
+
+struct sim_draft *sim_draft(Store__Question__Kind kind, const char *key)
+{
+	static struct sim_draft d;
+
+	d = (struct sim_draft){.question = STORE__QUESTION__INIT,
+			       .request = STORE__REQUEST__INIT,
+			       .ceiling = STORE__LIMITS__INIT,
+			       .limits = STORE__LIMITS__INIT,
+			       .source = STORE__FILE__INIT,
+			       .sources = STORE__FILES__INIT,
+			       .cases = STORE__CASES__INIT,
+			       .key = STORE__KEY__INIT,
+			       .cursor = STORE__CURSOR__INIT};
+	for (size_t i = 0; i < sizeof(d.id) - 2; i++)
+		d.id[i] = (uint8_t)sim_between(0, 255);
+	d.question.kind = kind;
+	JSL_STORE_SET(&d.question, id, ALL(d.id));
+	d.ceiling.wall_ms = 60000;
+	d.ceiling.output_kb = 1024;
+	d.question.ceiling = &d.ceiling;
+	d.question.cursor = &d.cursor;
+	d.request.limits = &d.limits;
+	if (key != NULL) {
+		snprintf((char *)d.hash, sizeof(d.hash), "%s", key);
+		JSL_STORE_SET(&d.question, key_hash, ALL(d.hash));
+	}
+	return &d;
+}
+
+struct sim_draft *sim_draft_job(const char *key, const char *source, const char *input)
+{
+	struct sim_draft *d = sim_draft(KIND(SUBMIT), key);
+
+	if (input != NULL)
+		JSL_STORE_SET(&d->request, input, sim_text(input));
+	if (source == NULL)
+		return d;
+	d->source.name = (char *)"";
+	d->source.text = sim_text(source);
+	d->source_list = &d->source;
+	d->sources.of = &d->source_list;
+	d->sources.n_of = 1;
+	d->request.sources = &d->sources;
+	return d;
+}
+
+struct sim_draft *sim_draft_key(const char *name)
+{
+	struct sim_draft *d = sim_draft(KIND(PUT_KEY), NULL);
+
+	snprintf((char *)d->secret, sizeof(d->secret), "%s", name);
+	d->key.name = (char *)name;
+	JSL_STORE_SET(&d->key, hash, ALL(d->secret));
+	d->question.key = &d->key;
+	return d;
+}
+
+void sim_add_case(struct sim_draft *d, const char *input, const char *expected)
+{
+	Store__Case *c = &d->each[d->cases.n_of];
+
+	store__case__init(c);
+	JSL_STORE_SET(c, input, sim_text(input));
+	if (expected != NULL)
+		JSL_STORE_SET(c, expected, sim_text(expected));
+	d->case_list[d->cases.n_of++] = c;
+	d->cases.of = d->case_list;
+	d->request.cases = &d->cases;
+}
+
+void sim_set_idempotency(struct sim_draft *d, uint64_t number)
+{
+	memcpy(d->secret, &number, sizeof(number));
+	JSL_STORE_SET(&d->question, idempotency, ALL(d->secret));
+}
+
+struct jsl_asker_question *sim_ask(struct sim_node *gateway, struct sim_draft *d,
+				   uint64_t wait_us, jsl_asker_fn fn, void *arg)
+{
+	jsl_autounref struct jsl_blob *request = jsl_store_pack(&d->request.base);
+	struct jsl_asker_question *q;
+
+	JSL_STORE_SET(&d->question, request, jsl_store_bytes(request));
+	q = jsl_asker_ask(gateway->asker, sim_time(gateway).now_us, &d->question, wait_us,
+			  fn, arg);
+	sim_arm(gateway);
+	return q;
+}
+
+static void keep(void *arg, const Store__Answer *answer)
+{
+	jsl_autounref struct jsl_blob *packed = jsl_store_pack(&answer->base);
+
+	*(void **)arg =
+		jsl_store_unpack(&store__answer__descriptor, jsl_store_bytes(packed));
+}
+
+const Store__Answer *sim_await(struct sim_draft *d, uint64_t wait_us)
+{
+	static void *answer;
+
+	sim_ask(&sim.nodes[PEERS], d, wait_us, keep, &answer);
+	jsl_store_release(answer);
+	answer = NULL;
+	for (uint64_t until = sim.now + wait_us + MS(600000); answer == NULL;) {
+		if (sim.now > until || !sim_run_for(MS(1))) {
+			printf("a question has no answer: %s\n", sim.failure);
+			exit(EXIT_FAILURE);
+		}
+	}
+	return answer;
+}
+
+const struct jsl_result *sim_result(const Store__Run *run)
+{
+	static struct jsl_result *result;
+
+	jsl_result_free(result);
+	if (jsl_result_decode(&result, run->result.data, run->result.len) < 0)
+		abort();
+	return result;
+}

@@ -1,0 +1,133 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Programs that print lines for a while; see sim.h. */
+
+#include <assert.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim.h"
+
+#define STEPS 8 /* the first one compiles */
+
+/* The last execution of @id, at @n unless that is NULL. */
+static struct sim_run *find(const struct sim_node *n, struct jsl_queue_id id)
+{
+	for (size_t i = sim.n_runs; i-- > 0;)
+		if (memcmp(&sim.runs[i].id, &id, sizeof(id)) == 0 &&
+		    (n == NULL || (sim.runs[i].node == n && sim.runs[i].life == n->life)))
+			return &sim.runs[i];
+	return NULL;
+}
+
+static void finish(struct sim_run *run)
+{
+	struct jsl_cluster_event ev = {.type = JSL_CLUSTER_EV_FINISHED, .job = run->id};
+	struct jsl_result result = {.status = run->broken ? JSL_STATUS_COMPILE_ERROR
+							  : JSL_STATUS_OK,
+				    .output = {run->output, run->len},
+				    .run_us = sim.now - run->began};
+
+	run->over = true;
+	if (jsl_result_encode(&ev.payload, &result) == 0)
+		(void)sim_step(run->node, ev);
+	jsl_blob_unref(ev.payload);
+}
+
+static void go_on(struct sim_node *n, const struct sim_event *ev)
+{
+	struct sim_run *run = &sim.runs[ev->a];
+
+	if (run->over)
+		return;
+	run->len = run->broken ? 0 : run->all * ev->b / STEPS;
+	if (run->broken || ev->b == STEPS) {
+		finish(run);
+		return;
+	}
+	sim_later(n,
+		  (struct sim_event){
+			  .at = run->step_us, .fn = go_on, .a = ev->a, .b = ev->b + 1});
+	if (run->watched)
+		jsl_store_output_changed(n->store, run->id);
+	run->watched = false;
+}
+
+static void interpret(struct sim_run *run, const struct jsl_spec *spec)
+{
+	char input[64], line[80], *at;
+	char kind = *(const char *)spec->sources[0].data;
+	size_t lines, len;
+
+	snprintf(input, sizeof(input), "%.*s", (int)spec->input.len,
+		 (const char *)spec->input.data);
+	run->step_us = MS(strtoul(input, &at, 10)) / STEPS;
+	lines = strtoul(at, &at, 10);
+	snprintf(run->text, sizeof(run->text), "%s", at + 1);
+	if (kind == 's')
+		snprintf(line, sizeof(line), "%s %zu\n", run->text, sim.n_runs);
+	else
+		snprintf(line, sizeof(line), "%s\n", run->text);
+	len = strlen(line);
+	run->broken = kind == 'b';
+	run->limits = spec->limits;
+	run->all = lines * len;
+	run->output = malloc(run->all + 1);
+	for (size_t i = 0; i < lines; i++)
+		memcpy(run->output + i * len, line, len);
+}
+
+static void start(void *arg, const struct jsl_queue_message *m)
+{
+	const struct sim_run *before = find(NULL, m->job);
+	struct sim_run *run = &sim.runs[sim.n_runs];
+	struct sim_node *n = arg;
+	struct jsl_spec *spec;
+
+	assert(sim.n_runs < RUNS_MAX);
+	if (jsl_spec_decode(&spec, jsl_blob_data(m->payload), jsl_blob_len(m->payload)) <
+	    0)
+		abort();
+	*run = (struct sim_run){.id = m->job,
+				.node = n,
+				.life = n->life,
+				.began = sim.now,
+				.epoch = m->leader.epoch,
+				.attempt = m->attempt};
+	interpret(run, spec);
+	jsl_spec_free(spec);
+	sim_note("%" PRIu64 " runs %s, attempt %" PRIu32, n->id, run->text, m->attempt);
+	if (before != NULL && !sim.silent_faults && before->node->cluster != NULL &&
+	    before->node->life == before->life)
+		sim_fail("T3: %s runs again, though its worker lives", run->text);
+	sim_later(n, (struct sim_event){
+			     .at = run->step_us, .fn = go_on, .a = sim.n_runs++, .b = 1});
+}
+
+static void stop(void *arg, struct jsl_queue_id id)
+{
+	struct sim_run *run = find(arg, id);
+
+	if (run != NULL)
+		run->over = true;
+}
+
+static void output(void *arg, struct jsl_queue_id id, Store__Output *o)
+{
+	struct sim_run *run = find(arg, id);
+
+	if (run == NULL || run->over)
+		return;
+	run->watched = true;
+	o->epoch = run->epoch;
+	o->attempt = run->attempt;
+	o->compiled = !run->broken && sim.now >= run->began + run->step_us;
+	o->output = (ProtobufCBinaryData){run->len, (uint8_t *)run->output};
+}
+
+void sim_programs_io(struct jsl_cluster_io *io, struct jsl_store_io *store_io)
+{
+	io->start = start;
+	io->stop = stop;
+	store_io->output = output;
+}
