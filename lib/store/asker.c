@@ -32,6 +32,7 @@ struct jsl_asker {
 	uint64_t timer_us; /* no question has an earlier deadline */
 	uint64_t number;   /* of the last question */
 	uint64_t bytes;
+	uint64_t taken; /* bytes of answers that the leader has not been told of */
 	struct jsl_map by_number, by_hash;
 	struct jsl_list questions, keys;
 };
@@ -93,17 +94,33 @@ const Store__Key *jsl_asker_key(const struct jsl_asker *a,
 
 /* ---- questions ---- */
 
+static bool send_message(struct jsl_asker *a, const Store__Message *m)
+{
+	jsl_autounref struct jsl_blob *data = jsl_store_pack(&m->base);
+
+	if (data != NULL)
+		a->opts.send(a->opts.arg, data);
+	return data != NULL;
+}
+
+static void acknowledge(struct jsl_asker *a, size_t bytes)
+{
+	Store__Message m = STORE__MESSAGE__INIT;
+
+	a->taken += bytes;
+	JSL_STORE_SET(&m, taken, a->taken);
+	if (a->taken >= JSL_STORE_WINDOW / 4 && send_message(a, &m))
+		a->taken = 0;
+}
+
 static void send(struct jsl_asker *a, Store__Question *question)
 {
 	Store__Message m = STORE__MESSAGE__INIT;
-	jsl_autounref struct jsl_blob *data = NULL;
 
 	if (!a->served)
 		return;
 	m.question = question;
-	data = jsl_store_pack(&m.base);
-	if (data != NULL)
-		a->opts.send(a->opts.arg, data);
+	(void)send_message(a, &m);
 	JSL_STORE_SET(question, repeated, true);
 }
 
@@ -237,9 +254,10 @@ void jsl_asker_event(struct jsl_asker *a, uint64_t now_us,
 		a->served = false;
 		a->lost_us = a->timer_us = now_us;
 	}
-	if (ev->type == JSL_SERVICE_FROM_LEADER)
-		m = jsl_store_unpack(&store__message__descriptor,
-				     jsl_store_bytes(ev->data));
+	if (ev->type != JSL_SERVICE_FROM_LEADER)
+		return;
+	acknowledge(a, jsl_blob_len(ev->data));
+	m = jsl_store_unpack(&store__message__descriptor, jsl_store_bytes(ev->data));
 	if (m == NULL)
 		return;
 	if (m->welcome != NULL)
@@ -266,7 +284,8 @@ static void give_up(struct jsl_asker *a, struct jsl_asker_question *q)
 				   "their disks may be full or slow"
 				 : "no leader with an open journal was there within 10 "
 				   "s; "
-				   "a majority of the voters must run");
+				   "a majority of the voters must run, in a new cluster "
+				   "all");
 	JSL_STORE_SET(&answer, retry_after_s, 1);
 	jsl_asker_forget(a, q);
 	was.fn(was.arg, &answer);

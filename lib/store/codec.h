@@ -25,6 +25,9 @@
 #define JSL_STORE_SHARE_MAX    1000
 #define JSL_STORE_LIST_MAX     1000 /* jobs of one answer */
 #define JSL_STORE_VERSIONS_MAX 10   /* of one function */
+/* Bytes of answers on their way to one gateway. Many readers of a large job would
+ * otherwise keep the leader copying for longer than its lease (S12). */
+#define JSL_STORE_WINDOW (4u << 20)
 
 /** The statuses of jobs and cases beside enum jsl_status. They are stored. */
 enum jsl_store_status {

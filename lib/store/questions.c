@@ -120,6 +120,8 @@ void jsl_store__try_woken(struct jsl_store *s)
 
 		if (w->answered)
 			drop(s, w, true);
+		else if (w->from->untaken > JSL_STORE_WINDOW)
+			jsl_store__park(w, &w->from->held);
 		else
 			try_waiter(s, w);
 	}
@@ -149,6 +151,7 @@ void jsl_store__take_question(struct jsl_store *s, struct jsl_store_node *from,
 		return;
 	}
 	w->question = question;
+	w->from = from;
 	w->serial = s->session.serial++;
 	jsl_list_push_back(&from->waiters, &w->list);
 	jsl_list_push_back(&s->session.woken, &w->place);

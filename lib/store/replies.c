@@ -52,7 +52,8 @@ void jsl_store__answer(struct jsl_store *s, struct jsl_store_waiter *w, Store__A
 
 	a->number = w->question->number;
 	m.answer = a;
-	jsl_store__tell(s, w->by_number.key.hi, &m);
+	w->from->untaken += store__message__get_packed_size(&m);
+	jsl_store__tell(s, w->from->node.id, &m);
 	w->answered = true;
 	jsl_store__park(w, &s->session.woken);
 }

@@ -63,6 +63,7 @@ static void add_node(struct jsl_store *s, const struct jsl_service_event *ev)
 	n->node = ev->node;
 	n->worker = ev->worker;
 	jsl_list_init(&n->waiters);
+	jsl_list_init(&n->held);
 	welcome(s, n);
 	look_at_runs_of(s, ev->node.id);
 }
@@ -92,6 +93,9 @@ static void from_node(struct jsl_store *s, const struct jsl_service_event *ev)
 		jsl_store__take_question(s, n, jsl_steal(&m->question));
 	} else if (m->output != NULL) {
 		jsl_store__take_output(s, n->node, m->output);
+	} else if (m->has_taken) {
+		n->untaken -= jsl_store__min(n->untaken, m->taken);
+		jsl_store__wake(s, &n->held);
 	} else if (m->unfit != NULL) {
 		jsl_store_release(n->unfit);
 		n->unfit = jsl_steal(&m->unfit);

@@ -84,6 +84,7 @@ struct jsl_store_waiter {
 	struct jsl_list list;	       /* of its node */
 	struct jsl_list place;	       /* where it waits, or in `woken` */
 	Store__Question *question;
+	struct jsl_store_node *from;
 	struct jsl_state_client *client; /* while it is tried */
 	struct jsl_store_task *call;
 	uint64_t serial; /* the number of its Reads */
@@ -95,6 +96,8 @@ struct jsl_store_node {
 	bool worker;
 	Store__Unfit *unfit; /* NULL: it has said nothing */
 	struct jsl_list waiters;
+	uint64_t untaken;     /* bytes of answers on their way */
+	struct jsl_list held; /* waiters that are tried when there are fewer */
 };
 
 struct jsl_store_session {

@@ -415,6 +415,33 @@ START_TEST(s12_without_a_majority_a_question_ends_after_10_s)
 }
 END_TEST
 
+static void count(void *arg, const Store__Answer *a)
+{
+	*(size_t *)arg += a->n_jobs;
+}
+
+START_TEST(s12_large_answers_wait_until_the_gateway_reads)
+{
+	size_t answers = 0, on_their_way = 0;
+	struct jsl_queue_id id;
+
+	begin();
+	ended(id = run(NULL, "1 250000 x"));
+	for (int i = 0; i < 40; i++)
+		sim_ask(&sim.nodes[PEERS], about(KIND(JOB), NULL, id), 0, count,
+			&answers);
+	sim.nodes[PEERS].paused_until = sim.now + MS(200);
+	PASS(100);
+	for (size_t i = 0; i < sim.n_heap; i++)
+		if (sim.heap[i].node == &sim.nodes[PEERS])
+			on_their_way += jsl_blob_len(sim.heap[i].blob);
+	ck_assert_uint_lt(on_their_way, JSL_STORE_WINDOW + 600000);
+	PASS(500);
+	ck_assert_uint_eq(answers, 40);
+	sim_deinit();
+}
+END_TEST
+
 START_TEST(s13_lists_have_pages_and_filters)
 {
 	const Store__Answer *a;
@@ -548,6 +575,7 @@ SUITE_MAIN("store", l14_reads_and_calls_write_nothing,
 	   t8_shares_hold_for_long_and_short_programs,
 	   s10_the_first_case_goes_alone_until_it_has_compiled,
 	   s12_without_a_majority_a_question_ends_after_10_s,
+	   s12_large_answers_wait_until_the_gateway_reads,
 	   s13_lists_have_pages_and_filters, s14_a_key_sees_only_its_own_jobs,
 	   s14_quotas_and_limits_of_a_key_hold,
 	   s15_the_largest_client_loses_its_oldest_jobs,
