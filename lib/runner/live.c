@@ -89,37 +89,6 @@ void jsl_runner__live_note(struct jsl_runner_job *job)
 	jsl_runner__kick(job->r);
 }
 
-static struct jsl_runner_job *find_news(struct jsl_runner *r)
-{
-	jsl_list_foreach (it, &r->active) {
-		struct jsl_runner_job *job =
-			jsl_container_of(it, struct jsl_runner_job, link);
-
-		if (job->live.news && job->live.changed != NULL)
-			return job;
-	}
-	return NULL;
-}
-
-/* A callback may cancel any job, so each search starts at the first one. */
-bool jsl_runner__live_tell(struct jsl_runner *r)
-{
-	struct jsl_runner_job *job;
-	bool gone = false;
-
-	while (!gone && (job = find_news(r)) != NULL) {
-		jsl_runner_output_fn changed = job->live.changed;
-
-		job->live.changed = NULL;
-		job->live.news = false;
-		r->gone = &gone;
-		changed(job->arg);
-		if (!gone)
-			r->gone = NULL;
-	}
-	return !gone;
-}
-
 void jsl_runner__live_settle(struct jsl_runner_job *job)
 {
 	const struct jsl_runner__live *live = &job->live;

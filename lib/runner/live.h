@@ -29,9 +29,6 @@ void jsl_runner__live_deinit(struct jsl_runner__live *live);
 /** The job was compiled, or its program has printed. */
 void jsl_runner__live_note(struct jsl_runner_job *job);
 
-/** Call back for jobs with news. Returns false if a callback freed the runner. */
-bool jsl_runner__live_tell(struct jsl_runner *r);
-
 /** The job has its verdict. Replace it if it contradicts the output that was seen. */
 void jsl_runner__live_settle(struct jsl_runner_job *job);
 

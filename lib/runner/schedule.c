@@ -333,6 +333,40 @@ static void let_go(struct jsl_runner *r)
 	}
 }
 
+static struct jsl_runner_job *find_news(struct jsl_runner *r)
+{
+	jsl_list_foreach (it, &r->active) {
+		struct jsl_runner_job *job =
+			jsl_container_of(it, struct jsl_runner_job, link);
+
+		if (job->live.news && job->live.changed != NULL)
+			return job;
+	}
+	return NULL;
+}
+
+/**
+ * Call back for watched jobs that changed. A callback may cancel any job, so each search
+ * starts at the first one. Returns false if a callback freed the runner.
+ */
+static bool tell_news(struct jsl_runner *r)
+{
+	struct jsl_runner_job *job;
+	bool gone = false;
+
+	while (!gone && (job = find_news(r)) != NULL) {
+		jsl_runner_output_fn changed = job->live.changed;
+
+		job->live.changed = NULL;
+		job->live.news = false;
+		r->gone = &gone;
+		changed(job->arg);
+		if (!gone)
+			r->gone = NULL;
+	}
+	return !gone;
+}
+
 /** Call back for the finished jobs. Returns false if a callback freed the runner. */
 static bool deliver(struct jsl_runner *r)
 {
@@ -368,6 +402,6 @@ void jsl_runner__work(evutil_socket_t fd, short what, void *arg)
 	start_wanted(r);
 	let_go(r);
 	/* Fitness comes before the results, because a result brings the next job. */
-	if (jsl_runner__fit_tell(r) && jsl_runner__live_tell(r) && deliver(r))
+	if (jsl_runner__fit_tell(r) && tell_news(r) && deliver(r))
 		refill(r);
 }
