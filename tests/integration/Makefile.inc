@@ -40,13 +40,14 @@ cluster_tests = \
 	%D%/worker_killed.sh
 integration_tests += $(cluster_tests)
 cluster_long = %D%/cgroup_v2.sh %D%/compiled.sh %D%/java_beside.sh %D%/jdks.sh \
+	%D%/jobs_kills.sh %D%/jobs_live.sh \
 	%D%/journal_soak.sh %D%/many.sh %D%/pods.sh %D%/soak.sh %D%/upgrade.sh \
 	%D%/worker_unfit.sh
 long_tests += $(cluster_long)
 # Not in make check: make growth.
 EXTRA_DIST += %D%/growth.sh
 EXTRA_DIST += $(cluster_tests) $(cluster_long) %D%/cluster.sh %D%/needs.sh %D%/rows.sh \
-	%D%/compiled.c
+	%D%/compiled.c %D%/jobs_client.py %D%/jobs_cluster.sh
 
 # In network namespaces, as root; `make netns-long` holds the faults for longer.
 check_PROGRAMS += %D%/netns_hub
