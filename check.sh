@@ -17,7 +17,7 @@ usage: ./check.sh                      build with gcc, run make check: ten minut
 On Debian it installs the packages that are missing. The parts:
   lint       cppcheck, clang-tidy, shellcheck, Doxygen, the format, Python
   sanitize   make check, built by clang with ASan and UBSan
-  long       models, upgrade, load with faults, control groups of version 2
+  long       models, upgrade, load with faults, control groups of version 2, OpenAPI
   abi        the library's interface beside that of the previous version
   dist       two tarballs have the same bytes
   valgrind   unit tests and simulators under memcheck
@@ -28,9 +28,9 @@ END
 # packages PART: prints the packages that only this part needs.
 packages() {
 	case $1 in
-	lint) echo clang-format clang-tidy cppcheck doxygen flake8 libgearman-dev libzookeeper-mt-dev mypy shellcheck ;;
+	lint) echo clang-format clang-tidy cppcheck doxygen flake8 libgearman-dev librabbitmq-dev libzookeeper-mt-dev mypy shellcheck ;;
 	sanitize) echo clang libclang-rt-dev ;;
-	long) echo git iproute2 libconfuse-dev spin user-mode-linux ;;
+	long) echo git iproute2 libconfuse-dev spin user-mode-linux "$(command -v npm >/dev/null || echo npm)" ;;
 	abi) echo abigail-tools git libconfuse-dev ;;
 	valgrind) echo valgrind ;;
 	coverage) echo lcov ;;

@@ -83,11 +83,10 @@ void jsl_api_put_function(struct jsl_exchange *x, struct jsl_reader *r)
 	q.kind = STORE__QUESTION__KIND__CALL;
 	JSL_STORE_SET(&q, compile_only, true);
 	JSL_STORE_SET(&q, request, jsl_store_bytes(x->request));
-	if (request.function != NULL)
-		jsl_reader_refuse(r, 400, "a function cannot have the field function");
-	else if (request.sources != NULL)
+	/* The source of another function has been compiled, but only by its own JDK. */
+	if (request.sources != NULL || (request.function != NULL && request.jdk != NULL))
 		jsl_exchange_ask(x, &q, 0, on_compiled);
-	else if (request.cases != NULL)
+	else if (request.cases != NULL || request.function != NULL)
 		store(x);
 	else
 		jsl_reader_refuse(r, 400, "a function needs source, sources or cases");

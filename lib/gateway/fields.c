@@ -263,9 +263,10 @@ static struct jsl_bytes bytes_of(const ProtobufCBinaryData *b)
 static bool can_hold(const struct jsl_field *f, const void *at)
 {
 	if (f->kind == JSL_FIELD_SOURCE) {
+		static const struct jsl_field name = {.name = "name"};
 		const Store__Files *files = *(void *const *)at;
 
-		return files->n_of == 1 && files->of[0]->name[0] == '\0';
+		return files->n_of == 1 && !jsl_field_is_set(&name, &files->of[0]->base);
 	}
 	if (f->kind == JSL_FIELD_COMPARE)
 		return *(const uint32_t *)at <= STORE__COMPARE__WORDS;

@@ -193,7 +193,7 @@ int jsl_json_result(json_t *o, const struct jsl_answer *a, const struct jsl_resu
 struct jsl_blob *jsl_render_json(const struct jsl_answer *a,
 				 const struct jsl_result *result, bool cached)
 {
-	size_t flags = JSL_JSON_FLAGS;
+	size_t flags = JSON_COMPACT | JSON_REAL_PRECISION(12);
 	struct jsl_blob *blob = NULL;
 	json_t *o = json_object();
 

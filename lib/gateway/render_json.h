@@ -11,7 +11,7 @@
 
 #include "gateway/answer.h"
 
-#define JSL_JSON_FLAGS (JSON_COMPACT | JSON_REAL_PRECISION(12))
+#define JSL_JSON_FLAGS (JSON_COMPACT | JSON_REAL_PRECISION(15))
 
 /** An integer; above 2^63 - 1, a string. */
 json_t *jsl_json_integer(uint64_t n);

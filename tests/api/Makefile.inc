@@ -1,1 +1,12 @@
 # Tests of the HTTP API for jobs, functions and keys.
+unit_tests += %D%/test_job_body
+io_tests += %D%/test_exchange
+integration_tests += %D%/routes.sh
+# Its validator comes from npm, so it needs the network.
+long_tests += %D%/openapi_valid.sh
+EXTRA_DIST += %D%/api_client.py %D%/openapi_valid.sh %D%/routes.py %D%/routes.sh \
+	%D%/scripted_leader.h %D%/validator
+%C%_test_job_body_CFLAGS = $(AM_CFLAGS) $(JANSSON_CFLAGS) $(CRYPTO_CFLAGS)
+%C%_test_job_body_LDADD = lib/gateway/libjsl-gateway.la $(LDADD)
+%C%_test_exchange_CFLAGS = $(AM_CFLAGS) $(EVHTTP_CFLAGS) $(CRYPTO_CFLAGS)
+%C%_test_exchange_LDADD = lib/gateway/libjsl-gateway.la $(LDADD)

@@ -6,6 +6,7 @@ fuzz_targets = \
 	%D%/fuzz_datagram \
 	%D%/fuzz_form \
 	%D%/fuzz_frame \
+	%D%/fuzz_job_request \
 	%D%/fuzz_queue \
 	%D%/fuzz_record \
 	%D%/fuzz_result \
@@ -39,6 +40,10 @@ endif
 %C%_fuzz_frame_SOURCES = %D%/fuzz_frame.c $(fuzz_replay)
 %C%_fuzz_frame_CPPFLAGS = $(AM_CPPFLAGS) -DFUZZ_TARGET='"fuzz_frame"'
 %C%_fuzz_frame_LDFLAGS = $(AM_LDFLAGS) $(fuzz_ldflags)
+%C%_fuzz_job_request_SOURCES = %D%/fuzz_job_request.c $(fuzz_replay)
+%C%_fuzz_job_request_CPPFLAGS = $(AM_CPPFLAGS) -DFUZZ_TARGET='"fuzz_job_request"'
+%C%_fuzz_job_request_LDFLAGS = $(AM_LDFLAGS) $(fuzz_ldflags)
+%C%_fuzz_job_request_LDADD = lib/gateway/libjsl-gateway.la $(LDADD)
 %C%_fuzz_queue_SOURCES = %D%/fuzz_queue.c $(fuzz_replay)
 %C%_fuzz_queue_CPPFLAGS = $(AM_CPPFLAGS) -DFUZZ_TARGET='"fuzz_queue"'
 %C%_fuzz_queue_LDFLAGS = $(AM_LDFLAGS) $(fuzz_ldflags)

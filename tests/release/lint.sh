@@ -41,13 +41,14 @@ if has cppcheck; then
 		-Iinclude -Ilib -Ibin -I. --file-list="$JSL_BUILD/lint.files" || rc=1
 	echo "cppcheck: $(wc -l <"$JSL_BUILD/lint.files") files"
 fi
-# tidied: the sources whose headers are there. Those of two libraries, which only bench/ uses, may be
+# tidied: the sources whose headers are there. Those of libraries that only bench/ uses may be
 # missing.
 tidied() {
 	sources | while read -r file; do
 		case $file in
 		bench/append_zookeeper.c) header=zookeeper/zookeeper.h package=libzookeeper-mt-dev ;;
 		bench/dispatch_gearman.c) header=libgearman/gearman.h package=libgearman-dev ;;
+		bench/jobs_rabbitmq.c) header=amqp.h package=librabbitmq-dev ;;
 		*) header=stdio.h ;;
 		esac
 		if [ $header = stdio.h ] || echo "#include <$header>" | cc -E - >/dev/null 2>&1; then

@@ -1,0 +1,84 @@
+# SPDX-License-Identifier: BSD-2-Clause
+"""A client that checks every answer against the gateway's /openapi.json."""
+
+import http.client
+import json
+import re
+from dataclasses import dataclass
+from typing import Any, Iterator
+
+from jsonschema import Draft202012Validator  # type: ignore
+
+JSON = "application/json"
+FORM = "multipart/form-data; boundary=b"
+
+
+@dataclass
+class Answer:
+    status: int
+    headers: http.client.HTTPMessage
+    body: Any  # parsed JSON, or bytes
+
+
+def form(parts: list[tuple[str, str]]) -> str:
+    return "".join(f'--b\r\nContent-Disposition: form-data; name="{name}"\r\n\r\n{text}\r\n'
+                   for name, text in parts) + "--b--"
+
+
+class Client:
+    def __init__(self, address: str) -> None:
+        self.address = address
+        with self.open("GET", "/openapi.json", None, {}) as response:
+            self.document = json.load(response)
+        for schema in self.document["components"]["schemas"].values():
+            Draft202012Validator.check_schema(schema)
+            schema["additionalProperties"] = False  # so that an undocumented field fails
+
+    def open(self, method: str, path: str, body: Any,
+             headers: dict[str, str]) -> http.client.HTTPResponse:
+        connection = http.client.HTTPConnection(self.address, timeout=200)
+        connection.request(method, path, json.dumps(body) if isinstance(body, dict) else body,
+                           {"Connection": "close", **headers})
+        return connection.getresponse()
+
+    def check(self, value: Any, schema: Any) -> None:
+        if isinstance(schema, str):
+            schema = {"$ref": "#/components/schemas/" + schema}
+        Draft202012Validator({**schema, "components": self.document["components"]}).validate(value)
+
+    def send(self, method: str, path: str, body: Any = None, **headers: str) -> Answer:
+        """In the names of headers, _ stands for -."""
+        headers = {name.replace("_", "-"): value for name, value in headers.items()}
+        with self.open(method, path, body, headers) as response:
+            answer = Answer(response.status, response.headers, response.read())
+        responses, = (item[method.lower()]["responses"]
+                      for pattern, item in self.document["paths"].items()
+                      if re.fullmatch(re.sub("{.*}", "[^/]+", pattern), path.split("?")[0]))
+        promised = responses[str(answer.status) if answer.status < 400 else "default"]
+        if answer.status != 204:
+            media = answer.headers.get_content_type()
+            schema = promised["content"][media]["schema"]
+            if media.endswith("json"):
+                answer.body = json.loads(answer.body)
+                self.check(answer.body, schema)
+        return answer
+
+    def expect(self, status: int, method: str, path: str, body: Any = None, **headers: str) -> Any:
+        answer = self.send(method, path, body, **headers)
+        assert answer.status == status, (method, path, answer)
+        return answer.body
+
+    def events(self, method: str, path: str, body: Any = None,
+               last: str = "") -> Iterator[tuple[str, str, Any]]:
+        """Yields the name, the id and the data of each event."""
+        headers = {"Accept": "text/event-stream", "Last-Event-ID": last}
+        event = {}
+        with self.open(method, path, body, headers) as response:
+            assert response.status == 200, response.read()
+            for line in response:
+                field, _, value = line.decode().rstrip("\n").partition(": ")
+                event[field] = value
+                if field == "data":
+                    name, data = event.pop("event"), json.loads(value)
+                    self.check(data, {"job": "JobSummary", "end": "Job"}.get(name, {}))
+                    yield name, event.pop("id"), data

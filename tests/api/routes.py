@@ -1,0 +1,197 @@
+# SPDX-License-Identifier: BSD-2-Clause
+"""usage: routes.py HOST:PORT [TEST...]
+
+Sends every example of /openapi.json to a real gateway, and uses its jobs, functions and keys.
+"""
+
+import re
+import sys
+import unittest
+from typing import Any
+
+from api_client import FORM, JSON, Client, form
+
+api = Client(sys.argv.pop(1))
+BODIES = api.document["paths"]["/jobs"]["post"]["requestBody"]["content"]
+JAVA = "text/x-java-source"
+ECHO = BODIES[JAVA]["example"]
+LATER = {"source": ECHO, "delay_ms": 3600000}  # a job that needs no JVM
+
+
+def new_key(name: str, **fields: Any) -> str:
+    return f"Bearer {api.expect(201, 'PUT', '/keys/' + name, fields)['secret']}"
+
+
+class Examples(unittest.TestCase):
+    job = ""  # an example cannot know the id of a job
+
+    def send(self, method: str, path: str, operation: Any) -> None:
+        headers = {"Accept": JSON}
+        for parameter in (p for p in operation["parameters"] if "example" in p):
+            name, example = parameter["name"], parameter["example"]
+            api.check(example, parameter["schema"])
+            if parameter["in"] == "path":
+                path = path.replace("{%s}" % name, self.job if name == "id" else example)
+            else:
+                headers[name] = example
+        for media, content in operation.get("requestBody", {}).get("content", {"": {}}).items():
+            body = content["example"] if media else None
+            api.check(body, content.get("schema", {}))
+            if media == "multipart/form-data":
+                media = FORM
+                body = form([(k, t) for k, texts in content["example"].items() for t in texts])
+            answer = api.send(method, path, body, Content_Type=media, **headers)
+            if (method, path) == ("POST", "/voters"):
+                self.assertIn(b"change-voters", answer.body)  # which --dev does not allow
+            else:
+                self.assertLess(answer.status, 300, (method, path, answer))
+            if (method, path) == ("POST", "/jobs"):
+                self.assertEqual(answer.body["status"], "ok")
+                self.job = answer.body["id"]
+
+    def test_every_example_works(self) -> None:
+        for path, item in api.document["paths"].items():
+            self.assertLessEqual(set(item), {"put", "post", "get", "delete"}, path)
+        for method in "put", "post", "get", "delete":
+            for path, item in api.document["paths"].items():
+                if method in item:
+                    self.send(method.upper(), path, item[method])
+
+
+class Jobs(unittest.TestCase):
+    def test_life_of_a_job(self) -> None:
+        label = '<b>"ü"&'
+        head = {"JSL_Label": label.encode().decode("latin-1"), "Idempotency_Key": "life"}
+        first = api.send("POST", "/jobs", LATER, **head)
+        path = first.headers["Location"]
+        self.assertEqual((first.status, path), (202, "/jobs/" + first.body["id"]))
+        self.assertEqual(api.send("POST", "/jobs", LATER, **head).headers["Location"], path)
+        self.assertEqual(api.expect(422, "POST", "/jobs", ECHO, **head)["code"], "key_reused")
+        self.assertEqual(api.expect(200, "GET", path + "/request"), {**LATER, "label": label})
+        waited = api.send("GET", path, Prefer="respond-async, wait=1")
+        self.assertEqual(waited.headers["Preference-Applied"], "wait=1")
+        self.assertEqual((waited.body["status"], waited.body["expires"]), ("waiting", None))
+        self.assertEqual(api.expect(409, "DELETE", path)["code"], "not_ended")
+        job = api.expect(200, "POST", path + "/cancel")
+        self.assertEqual((job["status"], job["exit_code"]), ("cancelled", None))
+        self.assertRegex(job["ended"], r"^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$")
+        self.assertGreater(job["expires"], job["ended"])
+        query = "/jobs?status=failed&label=%3Cb%3E%22%C3%BC%22%26&since="
+        page = api.expect(200, "GET", query + "0")
+        self.assertEqual([j["label"] for j in page["jobs"]], [label])
+        self.assertEqual(api.expect(200, "GET", f"{query}{page['next']}")["jobs"], [])
+        api.expect(204, "DELETE", path)
+        api.expect(404, "GET", path)
+
+    def test_live_output_continues_after_any_event(self) -> None:
+        source = ECHO.replace("out);", "out); System.out.flush(); Thread.sleep(600000);")
+        text = "€\n\0😀" * 20000
+        seen = []
+        for event in api.events("POST", "/jobs", {"source": source, "stdin": text}):
+            seen.append(event)
+            path = "/jobs/" + seen[0][2]["id"]
+            if "".join(e[2] for e in seen if e[0] == "stdout") == text:
+                break
+        self.assertEqual(api.expect(200, "GET", path)["status"], "running")
+        rest = "".join(e[2] for e in seen[5:])
+        for name, _, data in api.events("GET", path, last=seen[4][1]):
+            if name == "stdout":
+                self.assertTrue(rest.startswith(data))
+                rest = rest[len(data):]
+                if not rest:
+                    api.expect(200, "POST", path + "/cancel")
+        self.assertEqual((rest, name, data["status"]), ("", "end", "cancelled"))
+        api.expect(204, "GET", path, Accept="text/event-stream", Last_Event_ID="end")
+
+    def test_a_judge_stores_cases_and_sends_programs(self) -> None:
+        tests = form([("stdin", "1"), ("expected", "1"), ("stdin", "2"), ("expected", "3")])
+        api.expect(201, "PUT", "/functions/task", tests, Content_Type=FORM)
+        events = list(api.events("POST", "/jobs", {"function": "task", "source": ECHO}))
+        self.assertEqual(sorted((e[2]["index"], e[2]["status"]) for e in events if e[0] == "case"),
+                         [(0, "ok"), (1, "wrong_answer")])
+        self.assertEqual(events[-1][2]["function"], "task@1")
+        api.expect(400, "POST", "/functions/task")
+
+    def test_bad_input_is_named(self) -> None:
+        rows: list[tuple[int, str, Any, dict[str, str], str]] = [
+            (400, "POST /jobs", "", {}, "needs source"),
+            (400, "POST /jobs", ECHO, {"JSL_Wall_Ms": "60001"}, "wall_ms is 60001.* 60000"),
+            (400, "POST /jobs", ECHO, {"JSL_Stack_Mb": "2000"}, "stack_mb is 2000"),
+            (400, "POST /jobs", ECHO, {"JSL_JDK": "0"}, "jdk: No worker"),
+            (400, "POST /jobs", ECHO, {"JSL_Lable": "x"}, "JSL-Lable is unknown"),
+            (400, "POST /jobs", LATER, {"JSL_Delay_Ms": "1"}, "once.*delay_ms"),
+            (415, "POST /jobs", ECHO, {"Content_Type": "image/png"}, "Content-Type"),
+            (415, "POST /jobs", ECHO, {"Content_Encoding": "gzip"}, "uncompressed"),
+            (413, "POST /jobs", None, {"Content_Length": "1000000000"}, "limit is 4194304"),
+            (403, "GET /jobs", None, {"Origin": 'http://"\\'}, "Origin"),
+            (400, "GET /jobs?limit=1001", None, {}, "limit .* 1 to 1000"),
+            (400, "GET /jobs?status=good", None, {}, "status"),
+            (400, "GET /jobs?since=1&before=1", None, {}, "since"),
+            (404, "GET /jobs/17", None, {}, "32 hex"),
+            (400, "GET /keys/a%00b", None, {}, "1 to 64"),
+            (400, "PUT /keys/k", {"share": 0}, {}, "share .* 1 to 1000"),
+            (400, "PUT /functions/f@1", ECHO, {}, "no @VERSION"),
+        ]
+        for status, line, body, headers, detail in rows:
+            method, path = line.split()
+            with self.subTest(detail):
+                problem = api.expect(status, method, path, body, **headers)
+                self.assertRegex(problem["detail"], detail)
+
+
+class Functions(unittest.TestCase):
+    def test_versions_and_failures(self) -> None:
+        path = "/functions/f"
+        problem = api.expect(422, "PUT", path, "class A {\n int }")
+        self.assertEqual(problem["diagnostics"][0]["line"], 2)
+        api.expect(404, "GET", path)
+        api.expect(201, "PUT", path, ECHO)
+        api.expect(200, "PUT", path, ECHO)
+        api.expect(201, "PUT", path, re.sub("System.*;", "System.exit(3);", ECHO))
+        self.assertEqual(api.expect(502, "POST", path)["job"]["exit_code"], 3)
+        self.assertEqual(api.expect(200, "POST", path + "%401", b"\0\xff"), b"\0\xff")
+        old = api.expect(200, "GET", path + "@1")
+        self.assertEqual((old["version"], old["request"]), (1, {"source": ECHO}))
+        api.expect(201, "PUT", "/functions/copy", {"function": "f@1"})
+        self.assertEqual(api.expect(200, "GET", "/functions/copy")["request"]["source"], ECHO)
+        key = new_key("caller")
+        self.assertNotIn("request", api.expect(200, "GET", path, Authorization=key))
+        api.expect(403, "DELETE", path, Authorization=key)
+
+
+class Keys(unittest.TestCase):
+    def test_a_key_sees_only_its_own(self) -> None:
+        ann, bob = new_key("ann", limits={"cpu_ms": 5}), new_key("bob")
+        self.assertRegex(ann, r"^Bearer jsl_[\w-]{43}$")
+        self.assertNotIn("secret", api.expect(200, "PUT", "/keys/ann", {"share": 3}))
+        about = api.expect(200, "GET", "/about", Authorization=ann)
+        self.assertEqual((about["key"]["share"], about["limits"]["cpu_ms"]), (3, 5))
+        api.expect(400, "POST", "/jobs", LATER, JSL_Cpu_Ms="6", Authorization=ann)
+        path = "/jobs/" + api.expect(202, "POST", "/jobs", LATER, Authorization=ann)["id"]
+        for method, end in ("GET", ""), ("GET", "/request"), ("POST", "/cancel"), ("DELETE", ""):
+            for accept in JSON, "text/event-stream":
+                api.expect(404, method, path + end, Authorization=bob, Accept=accept)
+        self.assertEqual(api.expect(200, "GET", "/jobs", Authorization=bob)["jobs"], [])
+        for closed in "/keys", "/keys/bob", "/metrics", "/logs/summary", "/logs/verbose":
+            api.expect(403, "GET", closed, Authorization=bob)
+        self.assertIn(b"administrators", api.expect(403, "POST", "/voters", Authorization=bob))
+        api.expect(204, "DELETE", "/keys/ann")
+        self.assertEqual(api.expect(401, "GET", path, Authorization=ann)["code"], "no_key")
+
+    def test_quotas_hold_on_every_route(self) -> None:
+        key = new_key("hasty", per_minute=2)
+        body = form([("source", ECHO), ("stdin", "hi")])
+        self.assertEqual(api.expect(200, "POST", "/compileandrun", body, Authorization=key,
+                                    Content_Type=FORM), b"hi")
+        for path in "/jobs", "/compileandrun":
+            for attempt in range(10):  # a new election resets the count
+                api.send("POST", "/jobs", {**LATER, "cases": [{}] * 20}, Authorization=key)
+                answer = api.send("POST", path, str(attempt), Authorization=key, Content_Type=JAVA)
+                if answer.status == 429:
+                    break
+            self.assertEqual(answer.status, 429)
+            self.assertEqual(answer.headers["RateLimit"],
+                             '"minute";r=0;t=' + answer.headers["Retry-After"])
+
+
+unittest.main()

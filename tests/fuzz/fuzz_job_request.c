@@ -1,0 +1,96 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The parsers of the routes for jobs. The first line of the input is a Content-Type, and
+ * also a query, a header and the id of an event. The rest is the body of a job, and of a
+ * key. An accepted request must survive the way to JSON and back, and jansson must accept
+ * all JSON that the reader accepts.
+ */
+
+#include "config.h"
+
+#include <string.h>
+
+#include "base/cleanup.h"
+#include "fuzz.h"
+#include "gateway/exchange.h"
+#include "gateway/job_body.h"
+#include "gateway/multipart.h"
+
+static void check_round_trip(struct jsl_reader *r, const Store__Request *request)
+{
+	const struct jsl_request head = {.type = JSL_HTTP_JSON, .is_job = true};
+	json_auto_t *json = jsl_fields_json(jsl_fields_request, &request->base);
+	jsl_autounref struct jsl_blob *before = jsl_store_pack(&request->base);
+	jsl_autounref struct jsl_blob *after = NULL;
+	jsl_autofree char *text = json_dumps(json, 0);
+	Store__Request again = STORE__REQUEST__INIT;
+
+	MUST(text != NULL);
+	MUST(jsl_job_body_read(r, &head, (struct jsl_bytes){text, strlen(text)}, &again));
+	after = jsl_store_pack(&again.base);
+	MUST(jsl_store_same(jsl_store_bytes(before), jsl_store_bytes(after)));
+}
+
+static void finish(struct jsl_reader *r, bool ok)
+{
+	MUST(ok == (r->status == 0) && ok == (r->why[0] == '\0'));
+	jsl_reader_deinit(r);
+	*r = (struct jsl_reader){0};
+}
+
+static void check_body(const char *type, struct jsl_bytes body)
+{
+	struct jsl_request head = {
+		.type = type, .is_job = true, .is_form = jsl_multipart_is(type)};
+	Store__Request request = STORE__REQUEST__INIT;
+	Store__Key key = STORE__KEY__INIT;
+	struct jsl_reader r = {0};
+	bool ok = jsl_job_body_read(&r, &head, body, &request);
+
+	if (ok && r.start != NULL) {
+		json_t *json = json_loadb(r.start, (size_t)(r.end - r.start),
+					  JSON_ALLOW_NUL | JSON_REJECT_DUPLICATES, NULL);
+
+		MUST(json != NULL);
+		json_decref(json);
+	}
+	if (ok)
+		check_round_trip(&r, &request);
+	finish(&r, ok);
+	finish(&r, jsl_reader_json(&r, jsl_fields_key, &key.base, body));
+}
+
+static void check_line(char *line)
+{
+	Store__Request request = STORE__REQUEST__INIT;
+	Store__Question q = STORE__QUESTION__INIT;
+	struct jsl_events events = {0};
+	struct jsl_reader r = {0};
+	const char *name;
+	bool ok;
+
+	MUST(!jsl_events_resume(&events, line) || events.cases <= JSL_STORE_CASES_MAX);
+	finish(&r, jsl_reader_query(&r, jsl_fields_query, &q.base, line));
+	MUST(q.limit > 0 && q.limit <= JSL_STORE_LIST_MAX);
+	name = strsep(&line, ":");
+	ok = jsl_reader_header(&r, jsl_fields_request, &request.base, name,
+			       line != NULL ? line : "");
+	if (ok)
+		check_round_trip(&r, &request);
+	finish(&r, ok);
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+	const uint8_t *eol = size > 0 ? memchr(data, '\n', size) : NULL;
+	char line[512] = "";
+	size_t len;
+
+	if (eol == NULL || (size_t)(eol - data) >= sizeof(line))
+		return 0;
+	len = (size_t)(eol - data);
+	memcpy(line, data, len);
+	check_body(line, (struct jsl_bytes){eol + 1, size - len - 1});
+	check_line(line);
+	return 0;
+}
