@@ -9,11 +9,11 @@ noinst_LTLIBRARIES += %D%/libjsl-store.la
 	%D%/asker.c %D%/asker.h \
 	%D%/codec.c %D%/codec.h \
 	%D%/compare.c %D%/compare.h \
-	%D%/live.c \
 	%D%/order.c %D%/order.h \
 	%D%/outbox.c \
 	%D%/plan.c %D%/plan.h \
 	%D%/questions.c \
+	%D%/reads.c \
 	%D%/replies.c \
 	%D%/results.c %D%/results.h \
 	%D%/room.c \

@@ -38,6 +38,14 @@ struct jsl_blob *jsl_results_plain(uint32_t status)
 	return jsl_results_fit(jsl_results_verdict(status), SIZE_MAX);
 }
 
+/* @len, or up to three bytes less if it would end inside a character of UTF-8. */
+static size_t whole_characters(const uint8_t *text, size_t len)
+{
+	for (int i = 0; i < 3 && len > 0 && (text[len] & 0xc0) == 0x80; i++)
+		len--;
+	return len;
+}
+
 size_t jsl_results_cut(struct jsl_result *r, size_t max)
 {
 	struct jsl_bytes *outputs[] = {&r->returned, &r->output, &r->error_output};
@@ -45,7 +53,7 @@ size_t jsl_results_cut(struct jsl_result *r, size_t max)
 
 	for (size_t i = 0; i < sizeof(outputs) / sizeof(outputs[0]); i++) {
 		if (outputs[i]->len > max - kept) {
-			outputs[i]->len = max - kept;
+			outputs[i]->len = whole_characters(outputs[i]->data, max - kept);
 			r->truncated = true;
 		}
 		kept += outputs[i]->len;

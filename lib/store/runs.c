@@ -233,9 +233,10 @@ static void record(struct jsl_store *s, const struct jsl_store_run *run, Store__
 			.room = len - jsl_store__min(len, JSL_STATE_RESULT_MIN)});
 }
 
-/* Cuts @result to what its job may still keep, and to the room in the store (S3). */
+/* Cuts @result to what its job may still keep, and to the room in the store (S3). Outputs
+ * that are @as_expected leave half of it to those that somebody will want to read. */
 static struct jsl_blob *fit(struct jsl_store *s, struct jsl_store_task *t,
-			    struct jsl_result result, Store__Command *c)
+			    struct jsl_result result, bool as_expected, Store__Command *c)
 {
 	bool is_case =
 		t->record->with_cases && !jsl_results_is_compile_failure(result.status);
@@ -244,6 +245,8 @@ static struct jsl_blob *fit(struct jsl_store *s, struct jsl_store_task *t,
 
 	if (is_case && t->record->limits->output_kb != 0)
 		most = jsl_store__min(most, (uint64_t)t->record->limits->output_kb << 10);
+	if (as_expected)
+		most /= 2;
 	JSL_STORE_SET(
 		c, output_bytes,
 		jsl_results_cut(&result, most - jsl_store__min(most, t->output_bytes)));
@@ -260,13 +263,20 @@ static struct jsl_blob *fit(struct jsl_store *s, struct jsl_store_task *t,
 	return jsl_results_fit(result, room);
 }
 
+static bool is_judged(const struct jsl_plan *plan, uint32_t index, uint32_t status)
+{
+	const Store__Case *c = jsl_plan_case(plan, index);
+
+	return status == JSL_STATUS_OK && c != NULL && c->has_expected;
+}
+
 /* The first line that differs from what the case expects; 0: none does. */
 static size_t judge(const struct jsl_plan *plan, uint32_t index,
 		    const struct jsl_result *r)
 {
 	const Store__Case *c = jsl_plan_case(plan, index);
 
-	if (r->status != JSL_STATUS_OK || c == NULL || !c->has_expected)
+	if (!is_judged(plan, index, r->status))
 		return 0;
 	return jsl_compare(plan->request.compare, plan->request.tolerance,
 			   r->has_returned ? r->returned : r->output,
@@ -300,7 +310,8 @@ void jsl_store__end_run(struct jsl_store *s, struct jsl_store_run *run,
 	if (jsl_results_is_compile_failure(status) || status == JSL_STATUS_QUARANTINED ||
 	    (plan.request.stop && status != JSL_STATUS_OK))
 		JSL_STORE_SET(&c, rest, JSL_STORE_SKIPPED);
-	kept = jsl_store__need(s, fit(s, t, result, &c));
+	kept = jsl_store__need(
+		s, fit(s, t, result, is_judged(&plan, run->index, status), &c));
 	record(s, run, c, status, kept);
 	t->compiled = true;
 	close_task(s, t, c.has_rest || t->record->n_runs == 1 ? run->index : t->end);

@@ -10,7 +10,7 @@
  *	questions.c      who may ask what; tries a question again when there is news
  *	serve_jobs.c     questions about jobs
  *	serve_catalog.c  questions about functions, keys and the cluster
- *	live.c           output of runs that have not ended, and cancelling them
+ *	reads.c          output of runs that have not ended, and cancelling them
  *	views.c          jobs as clients see them
  *	runs.c           runs in the work queue, and their results
  *	tasks.c          unfinished jobs and calls: which of them may start
@@ -274,7 +274,7 @@ void jsl_store__answer_news(struct jsl_store *s, struct jsl_store_waiter *w,
 			    const struct jsl_state_job *job, Store__Output *output);
 void jsl_store__serve_list(struct jsl_store *s, struct jsl_store_waiter *w);
 
-/* ---- live.c ---- */
+/* ---- reads.c ---- */
 
 void jsl_store__watch(struct jsl_store *s, struct jsl_store_waiter *w,
 		      struct jsl_store_task *t);

@@ -145,7 +145,7 @@ static void scan(const struct jsl_state_jobs *jobs, const Store__Question *q,
 	size_t left = q->has_before ? jsl_order_rank(o, q->before) : o->n;
 
 	if (q->has_since)
-		left = o->n - jsl_order_rank(o, jsl_store__min(q->since, INT64_MAX) + 1);
+		left = o->n - jsl_order_rank(o, q->since + 1);
 	p->n = 0;
 	p->last = q->since;
 	for (size_t seen = 0; left > 0 && p->n < limit && seen < SCAN_MAX;
@@ -168,6 +168,12 @@ void jsl_store__serve_list(struct jsl_store *s, struct jsl_store_waiter *w)
 	Store__Question *q = w->question;
 	struct page p;
 
+	if (q->since > s->state.mark) { /* it would miss jobs without a word */
+		jsl_store__refuse(
+			s, w, STORE__CODE__BAD_REQUEST,
+			"since: this cluster has not given that mark; start with 0");
+		return;
+	}
 	scan(w->client->key->number == 0 ? &s->state.jobs : &w->client->jobs, q, &p);
 	if (q->has_since && q->wait && p.n == 0 && !p.more) {
 		q->since = p.last;

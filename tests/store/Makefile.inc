@@ -18,4 +18,5 @@ unit_tests += %D%/test_store %D%/test_store_parts
 %C%_test_store_parts_LDADD = $(store_ldadd)
 
 io_tests += %D%/test_node_service
-EXTRA_DIST += %D%/mutants.sh
+long_tests += %D%/full_disk.sh
+EXTRA_DIST += %D%/full_disk.sh %D%/mutants.sh

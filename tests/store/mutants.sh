@@ -24,7 +24,7 @@ S7@old runs as new ones@sim_store@store/runs.c@s/old ? s->outbox.epoch : 0/0/
 S7@old jobs do not wait for inventories@sim_store@store/tasks.c@s/t->old && !s->session.recovered/false/
 S7@a new leader forgets deaths@store@store/runs.c@s/= start->deaths/= 0/
 S9@shares are equal@store@store/accounts.c@s| \* a->n_running / a->share| * a->n_running|
-S11@output before STARTED@sim_store@store/live.c@s/runs && jsl_store__run_is_recorded(run)/runs/
+S11@output before STARTED@sim_store@store/reads.c@s/runs && jsl_store__run_is_recorded(run)/runs/
 S12@answers have no window@store@store/replies.c@s/untaken += /untaken = /
 S13@marks by SUBMIT@sim_store@store/apply.c@s/r->mark = ++st->mark/r->mark = r->number, st->mark = st->number/
 S14@a key sees all jobs@store@store/serve_jobs.c@s/job->owner != w->client/false/

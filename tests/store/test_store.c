@@ -205,6 +205,7 @@ START_TEST(s3_cases_share_the_output_and_are_compared_whole)
 	for (size_t i = 0; i < v->n_cases; i++)
 		kept += sim_result(v->cases[i])->output.len;
 	ck_assert_uint_eq(kept, 1024);
+	ck_assert_uint_eq(sim_result(v->cases[3])->output.len, 512);
 	sim_deinit();
 }
 END_TEST
@@ -460,6 +461,8 @@ START_TEST(s13_lists_have_pages_and_filters)
 	JSL_STORE_SET(&d->question, before, a->next);
 	a = sim_await(d, 0);
 	ck_assert(a->n_jobs == 1 && !a->has_next && a->jobs[0]->job->mark == 2);
+	JSL_STORE_SET(&d->question, since, 7);
+	EXPECT(d, BAD_REQUEST);
 	sim_deinit();
 }
 END_TEST

@@ -100,6 +100,8 @@ START_TEST(s15_a_result_fits_any_room)
 			  (back->output.len + back->error_output.len < 4000));
 		jsl_result_free(back);
 	}
+	r = (struct jsl_result){.output = text("€€")};
+	ck_assert_uint_eq(jsl_results_cut(&r, 5), 3);
 }
 END_TEST
 
