@@ -90,6 +90,22 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: A program made several workers fail. It will not run again.
+      - alert: JslStoreFull
+        expr: increase(jsl_store_refused_full_total[5m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: The store refuses new jobs, functions or keys.
+      - alert: JslJobsEvicted
+        expr: increase(jsl_store_evicted_total[1h]) > 0
+        labels: {severity: info}
+        annotations:
+          summary: Ended jobs are deleted before their keep_ms.
+      - alert: JslStoreBacklog
+        expr: max(jsl_store_unfinished) > 200 * max(jsl_queue_slots)
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: Many stored jobs wait for a slot.
       - alert: JslStrangers
         expr: >-
           sum by (cause) (increase(jsl_datagrams_refused_total{cause=~"secret|clear|sealed|cluster|config|forged|replayed|impostor|duplicate"}[10m])) > 0

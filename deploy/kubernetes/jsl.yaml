@@ -106,8 +106,8 @@ spec:
             seccompProfile: {type: Unconfined}
             appArmorProfile: {type: Unconfined}
           resources:
-            requests: {cpu: "4", memory: 6Gi}
-            limits: {memory: 6Gi}
+            requests: {cpu: "4", memory: 7Gi}
+            limits: {memory: 7Gi}
           startupProbe:
             exec: {command: [jsl-node.sh, probe, /healthz]}
             timeoutSeconds: 6
@@ -141,7 +141,7 @@ spec:
       spec:
         accessModes: [ReadWriteOnce]
         resources:
-          requests: {storage: 1Gi}
+          requests: {storage: 2Gi}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
