@@ -41,6 +41,32 @@ static int print_secret(const struct client *c, const json_t *key, const char *n
 	return client_flush();
 }
 
+/*
+ * The gateway replaces the limits of a key as a whole, so add the stored ones to @limits.
+ * A limit of 0 is removed. Returns 0, or an exit code after an error message.
+ */
+static int merge_limits(const struct client *c, const char *path, const char *name,
+			json_t *limits)
+{
+	client_autoreply struct client_reply reply = {0};
+	json_auto_t *key = NULL;
+	const char *limit;
+	json_t *value;
+	void *next;
+
+	client_send(c, (struct client_request){.path = path}, NULL, NULL, &reply);
+	if (reply.status != 200 && reply.status != 404)
+		return client_problem(c, &reply, name);
+	key = client_reply_json(&reply);
+	json_object_update_missing(limits, json_object_get(key, "limits"));
+	json_object_foreach_safe(limits, next, limit, value)
+	{
+		if (json_integer_value(value) == 0)
+			json_object_del(limits, limit);
+	}
+	return 0;
+}
+
 int client_key(const struct client *c, const struct client_line *line)
 {
 	client_autoreply struct client_reply reply = {0};
@@ -48,10 +74,13 @@ int client_key(const struct client *c, const struct client_line *line)
 	jsl_autofree char *path = client_path("/keys/", name, "");
 	struct client_request req = {.method = "PUT", .path = path};
 	json_auto_t *body = client_option_fields(line);
+	json_t *limits = json_object_get(body, "limits");
 	json_auto_t *key = NULL;
 
 	if (path == NULL)
 		return CLIENT_EXIT_USAGE;
+	if (limits != NULL && merge_limits(c, path, name, limits) != 0)
+		return CLIENT_EXIT_CLUSTER;
 	client_send(c, req, body, NULL, &reply);
 	key = client_answer(c, &reply, name, "name");
 	if (key != NULL)

@@ -16,8 +16,9 @@
 #include "client_show.h"
 #include "client_table.h"
 
-#define REPLACEMENT "\xef\xbf\xbd" /* U+FFFD */
-#define FINISHED    1		   /* stops the parser: the exit code is set */
+#define REPLACEMENT   "\xef\xbf\xbd" /* U+FFFD */
+#define EXCERPT_LINES 20
+#define FINISHED      1 /* stops the parser: the exit code is set */
 
 /* Standard output or standard error of the current execution. */
 struct output {
@@ -122,23 +123,40 @@ static int on_case(struct show *s, json_t *one)
 	return r;
 }
 
-/* The error output of the first failed case usually has the stack trace. */
+/* Print the first lines of a field of the case @one to stderr. */
+static void print_excerpt(const struct show *s, const json_t *one, const char *field)
+{
+	const char *text = client_string(one, field, "");
+	struct client_out err;
+
+	if (*text == '\0')
+		return;
+	client_complain("%s of case %s:", field,
+			client_string(one, "name", "without a name"));
+	client_out_init(&err, stderr, s->c);
+	for (int i = 0; i < EXCERPT_LINES && *text != '\0'; i++) {
+		size_t len = strcspn(text, "\n");
+
+		client_out_write(&err, text, len);
+		client_out_write(&err, "\n", 1);
+		text += len + (text[len] == '\n');
+	}
+	if (*text != '\0')
+		client_complain("for the rest, use: show --json %s", s->id);
+}
+
 static void print_first_failure(const struct show *s, const json_t *cases)
 {
 	for (size_t i = 0; i < json_array_size(cases); i++) {
 		const json_t *one = json_array_get(cases, i);
-		const char *text = client_string(one, "stderr", "");
-		jsl_autofree char *number = client_format("#%zu", i + 1);
-		size_t len = strlen(text);
-		struct client_out err;
 
-		if (client_result_code(one) == 0 || len == 0)
+		if (client_result_code(one) == 0)
 			continue;
-		client_complain("the error output of case %s:",
-				client_string(one, "name", number));
-		client_out_init(&err, stderr, s->c);
-		client_out_write(&err, text, len - (text[len - 1] == '\n'));
-		client_out_write(&err, "\n", 1);
+		print_excerpt(s, one, "stdout");
+		print_excerpt(s, one, "result");
+		print_excerpt(s, one, "stderr");
+		if (strchr(client_string(one, "message", ""), '\n') != NULL)
+			print_excerpt(s, one, "message"); /* the table has one line */
 		return;
 	}
 }

@@ -195,7 +195,8 @@ class Cases(InFolder):
 
     def test_the_table_has_each_case_once_in_order(self) -> None:
         cases = [{"index": 0, "name": "a", "status": "ok", "stderr": "noise"},
-                 {"index": 1, "name": "b", "status": "time_limit", "stderr": "trace"},
+                 {"index": 1, "name": "b", "status": "time_limit", "stderr": "trace",
+                  "stdout": "x\n" * 21},
                  {"index": 2, "name": None, "status": "skipped"}]
         live = stream(("case", cases[1]), ("case", cases[0]))
         self.assertEqual(client("show j1 --retry 0", live, code=125).column(0), ["CASE", "a", "b"])
@@ -203,6 +204,7 @@ class Cases(InFolder):
                      stream(end("time_limit", cases=cases, message="1 of 3")), code=1)
         self.assertEqual(run.column(0), ["CASE", "a", "b", "#3", "1"])
         self.assertIn("case b:\ntrace\n", run.err)
+        self.assertRegex(run.err, "stdout of case b:\n(x\n){20}.*show --json j1")
 
     def test_only_the_compiler_and_the_cluster_give_other_codes(self) -> None:
         case = {"index": 0, "status": "compile_error"}
@@ -243,12 +245,19 @@ class FunctionsAndKeys(InFolder):
         client("call f", LOST, code=125)
 
     def test_key_prints_only_the_secret(self) -> None:
-        run = client("key k --per-minute 2 --wall-ms 3", answer({"name": "k", "secret": "s"}, 201))
+        run = client("key k --per-minute 2", answer({"name": "k", "secret": "s"}, 201))
         self.assertEqual((run.requests[0].line, run.out), ("PUT /keys/k", b"s\n"))
-        self.assertEqual(run.requests[0].json(), {"per_minute": 2, "limits": {"wall_ms": 3}})
+        self.assertEqual(run.requests[0].json(), {"per_minute": 2})
         self.assertEqual(client("key k", answer({"name": "k"})).out, b"")
         self.assertIn("revoke it", client("key k", LOST, code=125).err)
         self.assertEqual(client("revoke k", answer(b"", 204)).requests[0].line, "DELETE /keys/k")
+
+    def test_key_changes_only_the_given_limits(self) -> None:
+        stored = answer({"name": "k", "limits": {"wall_ms": 1, "cpu_ms": 2, "processes": 3}})
+        run = client("key k --wall-ms 9 --processes 0", stored, stored)
+        self.assertEqual(run.requests[1].json(), {"limits": {"wall_ms": 9, "cpu_ms": 2}})
+        client("key k --wall-ms 9", problem(404, "not_found", "no such key"), stored)
+        client("key k --wall-ms 9", LOST, code=125)
 
 
 class AllCommands(InFolder):
