@@ -1,0 +1,46 @@
+# SPDX-License-Identifier: BSD-2-Clause
+"""guide.py PAGE: runs the console blocks of a page in one shell, and compares their output.
+
+The Java block becomes Main.java. In an expected output, an ellipsis matches any part of a line, or
+any lines if it stands alone. The width of columns does not count.
+"""
+
+import re
+import subprocess
+import sys
+from pathlib import Path
+
+LIMIT_S = 900
+
+
+def blocks(page: str, language: str) -> str:
+    return "".join(re.findall(rf"^```{language}\n(.*?)^```$", page, re.M | re.S))
+
+
+def matches(expected: str, got: str) -> bool:
+    expected, got = (re.sub(" +", " ", text.rstrip("\n")) + "\n" for text in (expected, got))
+    pattern = "".join("(?:.*\n)*" if line == "…\n" else re.escape(line).replace("…", ".*")
+                      for line in expected.splitlines(keepends=True))
+    return re.fullmatch(pattern, got) is not None
+
+
+def main() -> int:
+    page = Path(sys.argv[1]).read_text(encoding="utf-8")
+    Path("Main.java").write_text(blocks(page, "java"), encoding="utf-8")
+    steps = re.findall(r"^\$ ((?:.*\\\n)*.*\n)((?:(?!\$ ).*\n)*)", blocks(page, "console"), re.M)
+    assert len(steps) == page.count("\n$ ") > 0, "a command stands outside of a console block"
+    script = "".join(f"{command}printf '\\0%d\\0' $?\n" for command, _ in steps)
+    parts = subprocess.check_output(
+        ["bash", "-o", "pipefail", "-c", script], stdin=subprocess.DEVNULL,
+        stderr=subprocess.STDOUT, encoding="utf-8", timeout=LIMIT_S).split("\0")
+    failed = 0
+    for (command, expected), got, code in zip(steps, parts[:-1:2], parts[1::2], strict=True):
+        print(f"$ {command}{got}", end="")
+        if code != "0" or not matches(expected, got):
+            print(f"FAILED: {command}exit code {code}; the page expects:\n{expected}")
+            failed = 1
+    return failed
+
+
+if __name__ == "__main__":
+    sys.exit(main())
