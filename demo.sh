@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: BSD-2-Clause
 # Shows how a cluster survives failures, with real processes on this machine: seven peers and a
 # gateway. Nine programs run. Then a follower is killed, and then the leader, while nine more
-# programs are sent. The output goes to the screen and to output.log. The exit status is 0 only if
-# every answer was right. The script waits for events, each with a time limit, and never for a fixed
-# time.
+# programs are sent. At last a stored job survives its gateway and the next leader. The output goes
+# to the screen and to output.log. The exit status is 0 only if every answer was right. The script
+# waits for events, each with a time limit, and never for a fixed time.
 #
 # If ports are taken, set JSL_DEMO_BASE (8000) or JSL_DEMO_HTTP (8888). Peer N uses port
 # JSL_DEMO_BASE + 10 N, and the gateway answers HTTP at port JSL_DEMO_HTTP.
@@ -152,6 +152,10 @@ send() {
 		true
 }
 
+client() {
+	JSL_TOKEN_FILE='' timeout 60 "$bin/jsl-client" -g "$url" "$@" </dev/null
+}
+
 header() {
 	tr -d '\r' <"$dir/headers.$1" | sed -n "s/^$2: //p"
 }
@@ -244,7 +248,23 @@ say "9. One more"
 send 20
 show 20
 
-say "10. The gossip logs, and shut down"
+wait_for 20 "a leader" has_other_leader "$old"
+old=$leader
+say "10. Store a job, then kill its gateway and the leader, $old, with kill -9"
+write_program 21
+job=$(client submit --delay 2 "$dir/Sum21.java") || die "the job was refused"
+client jobs
+kill -9 "$(cat "$dir/$gateway.pid")" "$(cat "$dir/$old.pid")"
+forget $gateway
+forget "$old"
+start $gateway jsl-gateway
+wait_for 20 "a new gateway and a new leader" has_other_leader "$old"
+echo "the gateway is back, and the leader is $leader"
+client show "$job" >"$dir/answer.21" || die "job $job has no result"
+echo "job $job: $(cat "$dir/answer.21")"
+cmp -s "$dir/want.21" "$dir/answer.21" || die "job $job: not $(cat "$dir/want.21")"
+
+say "11. The gossip logs, and shut down"
 for id in $peers $gateway; do
 	ls "$logs"/*-"$id".verbose.log
 done
