@@ -231,7 +231,10 @@ static void take_answer(struct jsl_asker *a, const Store__Answer *answer)
 	if (!is_complete(q->question, answer))
 		return;
 	was = *q;
-	drop(a, q);
+	if (q->question->kind == STORE__QUESTION__KIND__CALL)
+		jsl_asker_forget(a, q); /* its worker may drop the result now */
+	else
+		drop(a, q);
 	was.fn(was.arg, answer);
 }
 

@@ -118,12 +118,12 @@ void jsl_store__try_woken(struct jsl_store *s)
 		struct jsl_store_waiter *w =
 			jsl_container_of(it, struct jsl_store_waiter, place);
 
-		if (w->answered)
-			drop(s, w, true);
-		else if (w->from->untaken > JSL_STORE_WINDOW)
+		if (!w->answered && w->from->untaken > JSL_STORE_WINDOW)
 			jsl_store__park(w, &w->from->held);
-		else
+		else if (!w->answered)
 			try_waiter(s, w);
+		else if (w->call == NULL) /* a call stays until FORGET (Q3) */
+			drop(s, w, true);
 	}
 }
 

@@ -356,6 +356,8 @@ static void take_result(struct jsl_store *s, struct jsl_store_run *run)
 	jsl_store__end_run(s, run,
 			   result != NULL ? *result : jsl_results_verdict(otherwise));
 	jsl_result_free(result);
+	if (run->task->job == NULL)
+		return; /* the gateway may lose the answer, and repeat the call */
 	jsl_blob_unref(payload);
 	run->last.payload = NULL;
 }

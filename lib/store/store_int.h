@@ -179,7 +179,7 @@ static inline uint64_t jsl_store__min(uint64_t a, uint64_t b)
 void jsl_store__tell(struct jsl_store *s, uint64_t to, const Store__Message *m);
 void jsl_store__tell_gateways(struct jsl_store *s, const Store__Message *m);
 void jsl_store__tell_leader(struct jsl_store *s, const Store__Message *m);
-/** The waiter is freed at the end of the step. */
+/** A waiter without a call is freed at the end of the step. */
 void jsl_store__answer(struct jsl_store *s, struct jsl_store_waiter *w, Store__Answer *a);
 __attribute__((format(printf, 4, 5))) void jsl_store__refuse(struct jsl_store *s,
 							     struct jsl_store_waiter *w,

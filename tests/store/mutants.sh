@@ -19,6 +19,7 @@ S3@half a command is skipped@store_parts@store/store.c@s/(s, JSL_E_CORRUPT)/(s, 
 S4@a job loses its function@store@store/state.c@s/ || v->n_jobs > 0//
 S5@wall time decides@sim_store@store/store.c@s/1000 - s->state.now_at/1000 - s->time.wall_ms/
 S6@adopted runs are cancelled@sim_store@store/runs.c@s/if (is_over(s, t, m->job))/if (adopted || is_over(s, t, m->job))/
+S6@a call is over with its answer@store@store/questions.c@s/else if (w->call == NULL)/else/
 S7@DELIVERED before the commit (L24)@sim_store@store/runs.c@s/^\trun->last.payload = NULL;/& send(s, JSL_QUEUE_DELIVERED, run->last.job);/
 S7@old runs as new ones@sim_store@store/runs.c@s/old ? s->outbox.epoch : 0/0/
 S7@old jobs do not wait for inventories@sim_store@store/tasks.c@s/t->old && !s->session.recovered/false/

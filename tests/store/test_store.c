@@ -443,6 +443,24 @@ START_TEST(s12_large_answers_wait_until_the_gateway_reads)
 }
 END_TEST
 
+START_TEST(s6_a_call_whose_answer_is_lost_runs_once)
+{
+	struct sim_draft *d;
+	size_t answers = 0;
+
+	begin();
+	d = sim_draft_job(NULL, "plain", "10 1 x");
+	d->question.kind = KIND(CALL);
+	sim_ask(&sim.nodes[PEERS], d, 0, count, &answers);
+	sim.nodes[PEERS].paused_until = sim.now + MS(200);
+	PASS(100);
+	sim_disconnect(&sim.nodes[PEERS], 0);
+	PASS(1000);
+	ck_assert(answers == 1 && sim.n_runs == 1);
+	sim_deinit();
+}
+END_TEST
+
 START_TEST(s13_lists_have_pages_and_filters)
 {
 	const Store__Answer *a;
@@ -579,7 +597,7 @@ SUITE_MAIN("store", l14_reads_and_calls_write_nothing,
 	   s10_the_first_case_goes_alone_until_it_has_compiled,
 	   s12_without_a_majority_a_question_ends_after_10_s,
 	   s12_large_answers_wait_until_the_gateway_reads,
-	   s13_lists_have_pages_and_filters, s14_a_key_sees_only_its_own_jobs,
-	   s14_quotas_and_limits_of_a_key_hold,
+	   s6_a_call_whose_answer_is_lost_runs_once, s13_lists_have_pages_and_filters,
+	   s14_a_key_sees_only_its_own_jobs, s14_quotas_and_limits_of_a_key_hold,
 	   s15_the_largest_client_loses_its_oldest_jobs,
 	   about_tells_why_a_worker_is_unfit)
