@@ -7,6 +7,7 @@ bench_node = %D%/node
 bench_dispatch = %D%/dispatch_jsl %D%/dispatch_beanstalk
 bench_append = %D%/append_jsl
 bench_http = %D%/hello
+bench_jobs = %D%/jobs_jsl
 bench_peers = \
 	%D%/append.py \
 	%D%/append_etcd.go \
@@ -20,14 +21,18 @@ bench_peers = \
 	%D%/hosts.py \
 	%D%/idle.py \
 	%D%/java.py \
+	%D%/jobs.py \
+	%D%/jobs_rabbitmq.c \
+	%D%/jobs_systems.py \
 	%D%/lab.py \
 	%D%/memberlist.go \
 	%D%/members.py \
 	%D%/members_systems.py \
 	%D%/served.py
-EXTRA_PROGRAMS = $(bench_programs) $(bench_node) $(bench_append) $(bench_dispatch) $(bench_http)
+EXTRA_PROGRAMS = $(bench_programs) $(bench_node) $(bench_append) $(bench_dispatch) $(bench_http) \
+	$(bench_jobs)
 CLEANFILES += $(bench_programs) $(bench_node) $(bench_append) $(bench_dispatch) $(bench_http) \
-	%D%/append_etcd %D%/append_zookeeper %D%/dispatch_gearman
+	$(bench_jobs) %D%/append_etcd %D%/append_zookeeper %D%/dispatch_gearman %D%/jobs_rabbitmq
 EXTRA_DIST += $(bench_peers)
 
 # As a program of somebody else would: with the shared library.
@@ -38,6 +43,7 @@ EXTRA_DIST += $(bench_peers)
 %C%_dispatch_jsl_CFLAGS = $(AM_CFLAGS) $(EVENT_CFLAGS)
 %C%_dispatch_jsl_LDADD = lib/libjsl.la $(EVENT_LIBS)
 %C%_dispatch_beanstalk_LDADD =
+%C%_jobs_jsl_LDADD =
 %C%_hello_CFLAGS = $(AM_CFLAGS) $(EVHTTP_CFLAGS)
 %C%_hello_LDADD = $(EVHTTP_LIBS)
 
@@ -51,11 +57,13 @@ bench-failover bench-idle bench-members: all $(bench_node)
 bench-append: all $(bench_append)
 bench-dispatch: all $(bench_dispatch)
 bench-java: all
+bench-jobs: all $(bench_jobs)
 bench-http: all $(bench_http)
 # Not http.py, which would hide python's own module.
 bench-http: BENCH_SCRIPT = cached
 BENCH_SCRIPT = $(@:bench-%=%)
-bench-append bench-dispatch bench-failover bench-http bench-idle bench-java bench-members:
+bench-append bench-dispatch bench-failover bench-http bench-idle bench-java bench-jobs \
+bench-members:
 	@$(AM_TESTS_ENVIRONMENT) \
 	command -v python3 >/dev/null || { echo "skipped: no python3"; exit 0; }; \
 	PYTHONDONTWRITEBYTECODE=1 python3 $(srcdir)/bench/$(BENCH_SCRIPT).py $(BENCH_ARGS)
@@ -65,4 +73,4 @@ clean-bench:
 	rm -rf %D%/go-cache %D%/memberlist
 
 .PHONY: bench bench-append bench-dispatch bench-failover bench-http bench-idle bench-java \
-	bench-members clean-bench
+	bench-jobs bench-members clean-bench

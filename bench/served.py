@@ -17,7 +17,7 @@ class Served:
     def __init__(self) -> None:
         self.lab = lab.Lab(self.on_line)
         self.running: list[lab.Process] = []
-        self.before = self.cost = 0.0
+        self.before = self.cost = self.client = 0.0
         self.end: list[int] = []
         self.prepare()
         for argv in self.servers():
@@ -51,13 +51,14 @@ class Served:
 
     def on_line(self, key: str, words: list[str], _us: int) -> None:
         if key == "submitter" and words[0] == "begin":
-            self.before = self.cpu_s()
+            self.before, self.client = self.cpu_s(), self.running[-1].cpu_s()
         elif key == "submitter" and words[0] == "end":
             self.cost = self.cpu_s() - self.before
+            self.client = self.running[-1].cpu_s() - self.client
             self.end = [int(w) for w in words[1:]]
 
     def submit(self, size: int, window: int, count: int, seconds: int) -> dict[str, float]:
-        """jobs/s; p50, p99 and the longest in us; CPU in us per job"""
+        """jobs/s; p50, p99 and the longest in us; CPU in us per job; the submitter's % of a core"""
         self.end = []
         argv = self.submitter() + [str(n) for n in (size, window, count, seconds)]
         p = self.lab.start("submitter", argv)
@@ -70,7 +71,8 @@ class Served:
         p.end(signal.SIGTERM)
         jobs, ns, p50, p99, longest = self.end
         return {"rate": jobs / ns * 1e9, "p50": p50 / 1e3, "p99": p99 / 1e3,
-                "longest": longest / 1e3, "cpu": self.cost / jobs * 1e6}
+                "longest": longest / 1e3, "cpu": self.cost / jobs * 1e6,
+                "client": self.client / ns * 1e11}
 
     def rss_kb(self) -> int:
         """Of the first server."""
