@@ -105,8 +105,13 @@ static void show(struct jsl_exchange *x, const Store__Answer *answer)
 	const Store__About *about = answer->about;
 	size_t n;
 	jsl_autofree struct jsl_node_info *infos = jsl_gateway__infos(g, &n);
-	json_t *o = infos != NULL ? json_object() : NULL;
+	json_t *o;
 
+	if (infos == NULL) {
+		jsl_exchange_reply(x, 503, NULL);
+		return;
+	}
+	o = json_object();
 	jsl_json_set(&o, "version", json_string(PACKAGE_VERSION));
 	jsl_json_set(&o, "jdks", jdks(infos, n));
 	jsl_json_set(&o, "jars", json_incref(g->jars));

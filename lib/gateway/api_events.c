@@ -30,7 +30,7 @@ struct batch {
 
 bool jsl_events_resume(struct jsl_events *e, const char *id)
 {
-	uint64_t cases;
+	uint64_t cases = 0;
 	uint64_t *parts[] = {&e->started, &e->outputs[0].sent, &e->outputs[1].sent,
 			     &cases};
 	char text[ID_MAX], *rest = text;

@@ -6,7 +6,7 @@
 
 #include "config.h"
 
-#include <string.h>
+#include <strings.h>
 
 #include "base/cleanup.h"
 #include "gateway/exchange.h"
@@ -113,6 +113,17 @@ static void on_called(struct jsl_exchange *x, const Store__Answer *answer)
 	jsl_exchange_free(x);
 }
 
+/* A caller must not believe that it has set a limit. */
+static void refuse_header(void *arg, const char *name, const char *value)
+{
+	(void)value;
+	if (strncasecmp(name, "JSL-", 4) == 0)
+		jsl_reader_refuse(arg, 400,
+				  "a call takes no header %.64s: use POST /jobs with the "
+				  "field function",
+				  name);
+}
+
 void jsl_api_call(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	Store__Request request = STORE__REQUEST__INIT;
@@ -121,7 +132,9 @@ void jsl_api_call(struct jsl_exchange *x, struct jsl_reader *r)
 	struct jsl_request head;
 	struct jsl_bytes body;
 
-	if (!read_name(x, r, true) || !jsl_exchange_body(x, r, &head, &body))
+	jsl_http_headers(x->req, refuse_header, r);
+	if (r->status != 0 || !read_name(x, r, true) ||
+	    !jsl_exchange_body(x, r, &head, &body))
 		return;
 	request.function = x->name;
 	JSL_STORE_SET(&request, version, x->version);

@@ -131,6 +131,7 @@ class Jobs(unittest.TestCase):
             (400, "GET /keys/a%00b", None, {}, "1 to 64"),
             (400, "PUT /keys/k", {"share": 0}, {}, "share .* 1 to 1000"),
             (400, "PUT /functions/f@1", ECHO, {}, "no @VERSION"),
+            (400, "POST /functions/f", "", {"JSL_Wall_Ms": "1"}, "no header JSL-Wall-Ms"),
         ]
         for status, line, body, headers, detail in rows:
             method, path = line.split()
