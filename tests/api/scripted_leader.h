@@ -35,10 +35,15 @@ static Store__JobView view = STORE__JOB_VIEW__INIT;
 
 static inline void on_ask(void *arg, struct jsl_blob *data)
 {
+	Store__Message *m =
+		jsl_store_unpack(&store__message__descriptor, jsl_store_bytes(data));
+
 	(void)arg;
 	ck_assert_uint_lt(n_questions, QUESTIONS_MAX);
-	questions[n_questions++] =
-		jsl_store_unpack(&store__message__descriptor, jsl_store_bytes(data));
+	if (m->question != NULL)
+		questions[n_questions++] = m;
+	else
+		jsl_store_release(m);
 }
 
 static inline void tell(const Store__Message *m)
@@ -149,6 +154,8 @@ static inline void answer_with(const Store__Question *q, Store__Code code,
 	a.n_jobs = 1;
 	m.answer = &a;
 	tell(&m);
+	if (q->kind == STORE__QUESTION__KIND__CALL)
+		ASKED(FORGET);
 }
 
 static inline void answer(const Store__Question *q, const char *text)
