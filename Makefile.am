@@ -23,7 +23,7 @@ EXTRA_DIST = README COPYING NEWS .clang-format bootstrap check.sh demo.sh \
 	deploy/prometheus-rules.yml doc/architecture.dot doc/architecture.md \
 	doc/architecture.svg doc/contributing.md doc/embedding.md doc/interface.md \
 	doc/operating.md doc/performance.md doc/proofs.md doc/protocols.md doc/runner.md \
-	doc/jobs-api.md doc/security.md
+	doc/jobs.md doc/jobs-api.md doc/security.md
 
 # make dist gives the same bytes each time: files in one order, of one owner and
 # mode, and of the time of the commit, or of the tarball that they came from (which may

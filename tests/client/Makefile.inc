@@ -5,4 +5,3 @@ unit_tests += %D%/test_events
 %C%_test_events_LDADD = $(CHECK_LIBS)
 integration_tests += %D%/commands.sh %D%/guide.sh
 EXTRA_DIST += %D%/commands.py %D%/commands.sh %D%/guide.py %D%/guide.sh %D%/scripted.py
-EXTRA_DIST += doc/jobs.md doc/jobs-api.md debian/jsl-client.docs

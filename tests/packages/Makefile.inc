@@ -4,6 +4,7 @@ debian_files = \
 	debian/changelog \
 	debian/control \
 	debian/copyright \
+	debian/jsl-client.docs \
 	debian/jsl-client.install \
 	debian/jsl-common.README.Debian \
 	debian/jsl-common.docs \
