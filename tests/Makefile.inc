@@ -21,6 +21,7 @@ include $(srcdir)/tests/fuzz/Makefile.inc
 include $(srcdir)/tests/integration/Makefile.inc
 include $(srcdir)/tests/api/Makefile.inc
 include $(srcdir)/tests/client/Makefile.inc
+include $(srcdir)/tests/page/Makefile.inc
 include $(srcdir)/tests/store/Makefile.inc
 include $(srcdir)/tests/model/Makefile.inc
 include $(srcdir)/tests/tree/Makefile.inc
