@@ -12,6 +12,7 @@ style_tests =
 tree_tests =
 io_tests =
 integration_tests =
+EXTRA_DIST += tests/lib/npm.sh
 
 if ENABLE_TESTS
 include $(srcdir)/tests/unit/Makefile.inc

@@ -3,11 +3,9 @@
 # /openapi.json is valid OpenAPI 3.1. Debian 12 has no schema for that version, so the validator
 # comes from npm, into a temporary directory. validator/package-lock.json pins it.
 . "$(dirname "$0")/../integration/cluster.sh"
+. "$(dirname "$0")/../lib/npm.sh"
 
-command -v npm >/dev/null || skip "npm is not installed"
-cp "$(dirname "$0")"/validator/package*.json "$dir"
-(cd "$dir" && npm ci --ignore-scripts --no-audit --no-fund --cache "$dir/npm") ||
-	skip "npm cannot install the validator"
+npm_install "$(dirname "$0")/validator"
 cluster_init 1
 gateway_start
 wait_for "the document" curl -sf -m 5 -o "$dir/openapi.json" "$url/openapi.json"
