@@ -17,7 +17,7 @@
 #define SAVED_US  UINT64_C(600000000)
 #define MINUTE_MS 60000
 
-/* What a client has used above its quota counts in the next minutes. */
+/* Use above the quota counts in the next minutes. */
 static void pass_minutes(struct jsl_store_account *a, uint64_t now_at,
 			 uint32_t per_minute)
 {

@@ -9,7 +9,7 @@
 
 #include "store/store_int.h"
 
-/* What a kind of question must have. */
+/* The parts that a kind of question needs. */
 enum {
 	ID = 1,
 	NEW_ID = 2,

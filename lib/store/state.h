@@ -73,7 +73,7 @@ struct jsl_state {
 	uint64_t seed;
 };
 
-/* What a command has done. Pointers are borrowed until the next one. */
+/* The effect of a command. Pointers are borrowed until the next one. */
 struct jsl_state_effect {
 	Store__Code code;
 	bool created;

@@ -35,7 +35,7 @@
  */
 #define JSL_STORE_BACKLOG_MAX (32u << 20)
 
-/* What a client uses in this session. */
+/* A client's use of slots and quotas in this session. */
 struct jsl_store_account {
 	uint64_t client;
 	uint32_t share, max_running;
@@ -269,7 +269,7 @@ void jsl_store__runs_deinit(struct jsl_store *s);
 void jsl_store__answer_job(struct jsl_store *s, struct jsl_store_waiter *w,
 			   const struct jsl_state_job *job);
 void jsl_store__answer_call(struct jsl_store *s, struct jsl_store_waiter *w);
-/** Answers with what follows the cursor of @w. @output may be NULL. */
+/** Answers with the news after the cursor of @w. @output may be NULL. */
 void jsl_store__answer_news(struct jsl_store *s, struct jsl_store_waiter *w,
 			    const struct jsl_state_job *job, Store__Output *output);
 void jsl_store__serve_list(struct jsl_store *s, struct jsl_store_waiter *w);
@@ -292,7 +292,7 @@ void jsl_store__serve_read(struct jsl_store *s, const Store__Read *read);
 void jsl_store__serve_new(struct jsl_store *s, struct jsl_store_waiter *w);
 void jsl_store__serve_job(struct jsl_store *s, struct jsl_store_waiter *w);
 void jsl_store__serve_catalog(struct jsl_store *s, struct jsl_store_waiter *w);
-/** Answers with what the command of @w has done. */
+/** Answers with the effect of the command of @w. */
 void jsl_store__answer_effect(struct jsl_store *s, struct jsl_store_waiter *w,
 			      const struct jsl_state_effect *e);
 /** Completes @own by its function. If that fails, answers @w and returns false. */
