@@ -81,7 +81,7 @@ static int start_peer(struct dev *v, struct jsl_node_peer *ret_peer)
 static int start_gateway(struct dev *v, const struct jsl_node_peer *peer,
 			 const struct jsl_addr *http)
 {
-	struct jsl_conf_node self = {.id = GATEWAY_ID, .http = *http};
+	struct jsl_conf_node self = {.id = GATEWAY_ID, .http = *http, .page = true};
 	int r;
 
 	(void)loopback("127.0.0.1:0", &self.addr);
@@ -93,6 +93,7 @@ static int start_gateway(struct dev *v, const struct jsl_node_peer *peer,
 		struct jsl_addr bound = jsl_gateway_addr(v->gateway.gateway);
 
 		printf("serving on http://%s\n", jsl_addr_str(&bound, addr));
+		printf("the web page is at http://%s/\n", addr);
 	}
 	return r;
 }

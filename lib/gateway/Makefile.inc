@@ -27,6 +27,7 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/job_body.c %D%/job_body.h \
 	%D%/multipart.c %D%/multipart.h \
 	%D%/openapi.c \
+	%D%/page.c %D%/page.h \
 	%D%/program.c %D%/program.h \
 	%D%/render.h \
 	%D%/render_json.c %D%/render_json.h \
@@ -39,3 +40,14 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/utf8.c %D%/utf8.h \
 	%D%/voters.c \
 	%D%/worker_jdks.c %D%/worker_jdks.h
+
+# The web page. The folder is a prerequisite too, so that make notices a deleted file.
+page_folder = $(srcdir)/%D%/page
+page_files = $(sort $(wildcard $(addprefix $(page_folder)/*.,html css js svg)))
+nodist_%C%_libjsl_gateway_la_SOURCES = %D%/page_files.c
+CLEANFILES += %D%/page_files.c
+EXTRA_DIST += %D%/embed.sh $(page_files)
+
+%D%/page_files.c: %D%/embed.sh $(page_files) $(wildcard $(page_folder)/.)
+	$(AM_V_GEN)$(MKDIR_P) $(@D) && \
+		$(SHELL) $(srcdir)/%D%/embed.sh $(page_files) >$@.tmp && mv $@.tmp $@

@@ -27,6 +27,8 @@ void jsl_gateway_opts_conf(struct jsl_gateway_opts *opts, const struct jsl_conf 
 	opts->http = self->http;
 	opts->token_file = self->token_file;
 	opts->change_voters = self->change_voters;
+	opts->page = self->page;
+	opts->origins = self->origins;
 	opts->tls_cert = self->tls_cert;
 	opts->tls_key = self->tls_key;
 	opts->limits = conf->runner.limits;
@@ -67,6 +69,8 @@ static int start_http(struct jsl_gateway *g, const struct jsl_gateway_opts *opts
 	http.judge_key = jsl_gateway__judge_key;
 	http.key_arg = g;
 	http.token_file = opts->token_file;
+	http.origins = opts->origins.items;
+	http.n_origins = opts->origins.n;
 	http.tls_cert = opts->tls_cert;
 	http.tls_key = opts->tls_key;
 	http.body_max = opts->body_max;
@@ -101,6 +105,7 @@ int jsl_gateway_new(struct jsl_gateway **ret_g, const struct jsl_gateway_opts *o
 	g->log = opts->log;
 	g->cluster = opts->cluster;
 	g->change_voters = opts->change_voters;
+	g->page = opts->page;
 	g->limits = opts->limits;
 	g->stack_mb = opts->stack_mb;
 	g->body_max = opts->body_max;

@@ -49,6 +49,7 @@ struct jsl_gateway {
 	struct jsl_http *http;
 	struct jsl_common common;
 	bool change_voters; /* allowed */
+	bool page;	    /* is served */
 	struct jsl_limits limits;
 	uint64_t queue_wait_ms;
 	bool invalidate_on_leader_change;

@@ -184,8 +184,11 @@ static json_t *paths(void)
 
 	for (size_t i = 0; i < jsl_routes_count; i++) {
 		const struct jsl_route *route = &jsl_routes[i];
-		json_t *item = json_incref(json_object_get(o, route->path));
+		json_t *item;
 
+		if (route->id == NULL)
+			continue;
+		item = json_incref(json_object_get(o, route->path));
 		if (item == NULL)
 			item = json_object();
 		jsl_json_set(&item, methods[route->method], operation(route));

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "gateway/exchange.h"
+#include "gateway/page.h"
 
 #define PUBLIC_BODY_MAX 1024 /* bytes, so that strangers cannot fill the memory */
 
@@ -116,6 +117,10 @@ const struct jsl_route jsl_routes[] = {
 	{JSL_HTTP_GET, "/readyz", JSL_HTTP_KEYS, .id = "getReadiness",
 	 .summary = "Check the cluster", .gives_text = true,
 	 .answers = {{200, "There is a leader with a worker"}}},
+	{JSL_HTTP_GET, "/", JSL_HTTP_PUBLIC, .fn = jsl_page_serve},
+	{JSL_HTTP_GET, "/ui.css", JSL_HTTP_PUBLIC, .fn = jsl_page_serve},
+	{JSL_HTTP_GET, "/ui.js", JSL_HTTP_PUBLIC, .fn = jsl_page_serve},
+	{JSL_HTTP_GET, "/ui/{name}", JSL_HTTP_PUBLIC, .fn = jsl_page_serve},
 };
 
 #define COUNT (sizeof(jsl_routes) / sizeof(jsl_routes[0]))
@@ -138,10 +143,15 @@ static void bind_common(struct jsl_gateway *g, struct jsl_http_route *to)
 
 size_t jsl_routes_bind(struct jsl_gateway *g, struct jsl_http_route *ret_routes)
 {
+	size_t n = 0;
+
 	for (size_t i = 0; i < COUNT; i++) {
 		const struct jsl_route *route = &jsl_routes[i];
-		struct jsl_http_route *to = &ret_routes[i];
+		struct jsl_http_route *to = &ret_routes[n];
 
+		if (route->fn == jsl_page_serve && !g->page)
+			continue;
+		n++;
 		*to = (struct jsl_http_route){
 			.method = route->method,
 			.path = route->path,
@@ -155,12 +165,12 @@ size_t jsl_routes_bind(struct jsl_gateway *g, struct jsl_http_route *ret_routes)
 			to->fn = jsl_exchange_begin;
 			to->arg = &g->bindings[i];
 			to->problems = true;
-			to->body_max = route->access == JSL_HTTP_PUBLIC
-					       ? PUBLIC_BODY_MAX
-					       : JSL_EXCHANGE_BODY_MAX;
+			to->body_max = JSL_EXCHANGE_BODY_MAX;
 		} else if (route->fn == NULL) {
 			bind_common(g, to);
 		}
+		if (route->access == JSL_HTTP_PUBLIC)
+			to->body_max = PUBLIC_BODY_MAX;
 	}
-	return COUNT;
+	return n;
 }

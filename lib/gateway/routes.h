@@ -39,7 +39,7 @@ struct jsl_route {
 	jsl_http_fn fn;	     /* its argument is the gateway */
 	const char *refused; /* see struct jsl_http_route */
 
-	const char *id, *summary;
+	const char *id, *summary; /* NULL: the route is no part of the API */
 	unsigned int takes;
 	const char *segment, *body; /* examples for the path, and for JSON or text */
 	const char *gives;	    /* the type of a JSON answer, as in schemas.h */

@@ -18,8 +18,10 @@ lib_base_libjsl_base_la_SOURCES = \
 	%D%/conf_keys.c \
 	%D%/conf_parse.c \
 	%D%/http.c %D%/http.h %D%/http_int.h \
+	%D%/http_cors.c \
 	%D%/http_gate.c \
 	%D%/http_head.c \
+	%D%/http_range.c \
 	%D%/http_refusal.c \
 	%D%/http_reply.c \
 	%D%/http_tls.c \

@@ -6,9 +6,23 @@
 #include "config.h"
 
 #include <event2/buffer.h>
+#include <stdio.h>
+#include <sys/stat.h>
 
 #include "service/common.h"
 #include "service/metrics.h"
+
+/* A client that follows a log must notice a rotation, even if the new file is longer. */
+static void name_file(struct jsl_http_req *req, int fd)
+{
+	struct stat st;
+	char text[24];
+
+	if (jsl_http_header(req, "Range") == NULL || fstat(fd, &st) < 0)
+		return;
+	snprintf(text, sizeof(text), "%llu", (unsigned long long)st.st_ino);
+	jsl_http_set(req, "JSL-Log-File", text);
+}
 
 static void serve_log(struct jsl_common *common, struct jsl_http_req *req,
 		      enum jsl_logfile_kind kind)
@@ -18,10 +32,12 @@ static void serve_log(struct jsl_common *common, struct jsl_http_req *req,
 
 	if (common->logfile != NULL)
 		fd = jsl_logfile_open(common->logfile, kind, &size);
-	if (fd < 0)
+	if (fd < 0) {
 		jsl_http_reply_text(req, 404, "Not Found");
-	else
-		jsl_http_reply_file(req, JSL_HTTP_TEXT, fd, size);
+		return;
+	}
+	name_file(req, fd);
+	jsl_http_reply_file(req, JSL_HTTP_TEXT, fd, size);
 }
 
 static void on_summary(void *arg, struct jsl_http_req *req)

@@ -22,30 +22,32 @@
 #define JSL_CONF_SECRET_MIN 32 /* characters of a secret */
 #define JSL_CONF_ERRMSG_MAX 512
 
+/** Texts in one allocation: free items. */
+struct jsl_conf_list {
+	char **items;
+	size_t n;
+};
+
 struct jsl_conf_node {
 	uint64_t id;
 	struct jsl_addr addr;	/* UDP and TCP; of a name, only the port */
 	char *name;		/* the address as "NAME:PORT"; NULL: addr holds */
 	struct jsl_addr listen; /* port 0: at the address */
 	struct jsl_addr http;
-	bool vote;		  /* peers; false in a gateway */
-	bool open;		  /* allows HTTP without a token beyond loopback */
-	bool change_voters;	  /* a gateway's clients may do so */
-	char *token_file;	  /* NULL: none */
-	char *tls_cert, *tls_key; /* of a gateway: both, or NULL */
-	unsigned int line;	  /* of its section */
+	bool vote;		      /* peers; false in a gateway */
+	bool open;		      /* allows HTTP without a token beyond loopback */
+	bool change_voters;	      /* a gateway's clients may do so */
+	char *token_file;	      /* NULL: none */
+	char *tls_cert, *tls_key;     /* of a gateway: both, or NULL */
+	bool page;		      /* a gateway serves the web page */
+	struct jsl_conf_list origins; /* sites whose pages may use a gateway */
+	unsigned int line;	      /* of its section */
 };
 
 struct jsl_conf_jdk {
 	char *name;
 	char *home;
 	bool preview;
-};
-
-/** Texts in one allocation: free items. */
-struct jsl_conf_list {
-	char **items;
-	size_t n;
 };
 
 enum jsl_conf_trust { JSL_CONF_TRUST_AUTO, JSL_CONF_TRUST_YES, JSL_CONF_TRUST_NO };

@@ -13,6 +13,7 @@
 #include <string.h>
 
 #include "service/conf_int.h"
+#include "service/http.h"
 
 #define DAY_MS UINT64_C(86400000)
 
@@ -29,10 +30,10 @@
 		.name = name_, .kind = JSL_CONF__STR, .offset = offsetof(OBJ, field), \
 		.min = 1, .max = hi, .text = def                                      \
 	}
-#define LIST(name_, field, hi)                                                         \
+#define LIST(name_, field, hi, check_)                                                 \
 	{                                                                              \
 		.name = name_, .kind = JSL_CONF__LIST, .offset = offsetof(OBJ, field), \
-		.max = hi                                                              \
+		.max = hi, .check = check_                                             \
 	}
 #define WORD(name_, field, list, def)                                                  \
 	{                                                                              \
@@ -96,6 +97,8 @@ static const struct jsl_conf__key gateway_keys[] = {
 	BOOL("change-voters", change_voters, 0),
 	STR("tls-cert", tls_cert, PATH_BYTES, NULL),
 	STR("tls-key", tls_key, PATH_BYTES, NULL),
+	BOOL("page", page, 1),
+	LIST("origins", origins, JSL_HTTP_ORIGINS_MAX, jsl_http_check_origin),
 	END,
 };
 #undef OBJ
@@ -158,7 +161,7 @@ static const struct jsl_conf__key runner_keys[] = {
 	U32("disk-mb", runner.limits.disk_mb, 1, 1048576, 16),
 	U32("inodes", runner.limits.inodes, 1, 100000000, 1000),
 	U32("stack-mb", runner.stack_mb, 1, JSL_RUNNER_STACK_MB_MAX, 1),
-	LIST("classpath", runner.classpath, JSL_RUNNER_CLASSPATH_MAX),
+	LIST("classpath", runner.classpath, JSL_RUNNER_CLASSPATH_MAX, NULL),
 	STR("user", runner.user, 255, "nobody"),
 	WORD("isolation", runner.isolation, isolation_words, JSL_ISOLATION_SANDBOX),
 	WORD("cgroup", runner.cgroup, cgroup_words, JSL_CGROUP_AUTO),
@@ -368,8 +371,15 @@ static int set_list(const struct jsl_conf__key *key, void *object,
 		return jsl_conf__fail(err, item->line,
 				      "%s has %zu values: at most %llu are allowed",
 				      key->name, n, (unsigned long long)key->max);
-	for (size_t i = 0; i < n; i++)
-		bytes += strlen(item->text + bytes) + 1;
+	for (size_t i = 0; i < n; i++) {
+		const char *value = item->text + bytes;
+		const char *remedy = key->check != NULL ? key->check(value) : NULL;
+
+		if (remedy != NULL)
+			return jsl_conf__fail(err, item->line, "%s has \"%.80s\": %s",
+					      key->name, value, remedy);
+		bytes += strlen(value) + 1;
+	}
 	items = malloc(n * sizeof(*items) + bytes + 1);
 	if (items == NULL)
 		return -ENOMEM;

@@ -166,6 +166,18 @@ static int copy(char **ret_copy, const char *text)
 	return text != NULL && *ret_copy == NULL ? -ENOMEM : 0;
 }
 
+static int set_origins(struct jsl_http__rules *rules, const struct jsl_http_opts *opts)
+{
+	for (size_t i = 0; i < opts->n_origins; i++) {
+		if (i == JSL_HTTP_ORIGINS_MAX ||
+		    jsl_http_check_origin(opts->origins[i]) != NULL)
+			return -EINVAL;
+		if (copy(&rules->origins[rules->n_origins++], opts->origins[i]) < 0)
+			return -ENOMEM;
+	}
+	return 0;
+}
+
 static int set_options(struct jsl_http *h, const struct jsl_http_opts *opts)
 {
 	if (opts->n_routes > JSL_HTTP_ROUTES_MAX || opts->request_ms == 0 ||
@@ -194,7 +206,7 @@ static int set_options(struct jsl_http *h, const struct jsl_http_opts *opts)
 		.judge_key = opts->judge_key,
 		.key_arg = opts->key_arg,
 	};
-	return 0;
+	return set_origins(&h->rules, opts);
 }
 
 static int start_evhttp(struct jsl_http *h)
@@ -286,6 +298,8 @@ void jsl_http_free(struct jsl_http *h)
 		event_free(h->idle);
 	jsl_map_deinit(&h->by_evcon);
 	jsl_http__tls_drop(h);
+	for (size_t i = 0; i < h->rules.n_origins; i++)
+		free(h->rules.origins[i]);
 	free(h->tls_cert);
 	free(h->tls_key);
 	free(h->token_file);

@@ -25,10 +25,11 @@ struct evbuffer;
 struct jsl_http;
 struct jsl_http_req;
 
-#define JSL_HTTP_HEAD_MAX   16384 /* bytes of a request's head */
-#define JSL_HTTP_ROUTES_MAX 64
-#define JSL_HTTP_KEY_LEN    32		 /* bytes of a key's hash */
-#define JSL_HTTP_UNSENT_MAX (128u << 20) /* see jsl_http_is_congested() */
+#define JSL_HTTP_HEAD_MAX    16384 /* bytes of a request's head */
+#define JSL_HTTP_ROUTES_MAX  64
+#define JSL_HTTP_ORIGINS_MAX 64
+#define JSL_HTTP_KEY_LEN     32		  /* bytes of a key's hash */
+#define JSL_HTTP_UNSENT_MAX  (128u << 20) /* see jsl_http_is_congested() */
 
 /**
  * @req: borrowed until it is answered or gone, whichever comes first
@@ -67,6 +68,8 @@ struct jsl_http_route {
 	enum jsl_http_access access;
 	bool problems;	   /* refusals are problem documents (RFC 9457) */
 	uint64_t body_max; /* applies if it is below the server's; 0: none */
+	/* As Piston: a final "/" and "Bearer" are optional; a problem is {"message"}. */
+	bool piston;
 };
 
 struct jsl_http_opts {
@@ -85,6 +88,8 @@ struct jsl_http_opts {
 	uint32_t connections;	   /* at once; more get 503 */
 	jsl_http_key_fn judge_key; /* NULL: there are no keys */
 	void *key_arg;
+	char *const *origins; /* copied: other sites whose pages may send requests */
+	size_t n_origins;
 };
 
 #define JSL_HTTP_OPTS_INIT                                                  \
@@ -92,6 +97,9 @@ struct jsl_http_opts {
 		.size = sizeof(struct jsl_http_opts), .body_max = 4u << 20, \
 		.request_ms = 30000, .connections = 1000,                   \
 	}
+
+/** Returns NULL if @text is an origin as browsers send it, or else the remedy. */
+const char *jsl_http_check_origin(const char *text);
 
 /**
  * Make a server (given) and listen.
@@ -161,6 +169,9 @@ const uint8_t *jsl_http_key(const struct jsl_http_req *req);
  */
 char *jsl_http_segment(const struct jsl_http_req *req);
 
+/** The path as the client sent it (borrowed). */
+const char *jsl_http_path(const struct jsl_http_req *req);
+
 /** The query as the client sent it (borrowed), or "". */
 const char *jsl_http_query(const struct jsl_http_req *req);
 
@@ -197,7 +208,10 @@ void jsl_http_reply_blob(struct jsl_http_req *req, int code, const char *type,
 void jsl_http_reply_buffer(struct jsl_http_req *req, int code, const char *type,
 			   struct evbuffer *buf);
 
-/** Answer with the first @len bytes of the file @fd (taken), without loading it whole. */
+/**
+ * Answer with the first @len bytes of the file @fd (taken), without loading it whole. The
+ * header Range selects a part of them.
+ */
 void jsl_http_reply_file(struct jsl_http_req *req, const char *type, int fd,
 			 uint64_t len);
 

@@ -430,6 +430,7 @@ void jsl_http__on_complete(struct evhttp_request *ev, void *arg)
 	c->scanned = 0;
 	c->req.ev = NULL;
 	c->verdict.problems = false;
+	c->verdict.origin = NULL;
 	jsl_http__set_unsent(c, 0);
 	c->linger = c->close_after || more;
 	event_add(c->timer, &c->http->request_tv);

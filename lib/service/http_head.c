@@ -138,6 +138,8 @@ static enum jsl_http__method method_of(const char *p, size_t len)
 		return JSL_HTTP__PUT;
 	if (len == 6 && memcmp(p, "DELETE", 6) == 0)
 		return JSL_HTTP__DELETE;
+	if (len == 7 && memcmp(p, "OPTIONS", 7) == 0)
+		return JSL_HTTP__OPTIONS;
 	return JSL_HTTP__OTHER;
 }
 
@@ -193,6 +195,10 @@ static int take_header(struct jsl_http__head *head, struct jsl_http__str name,
 	} else if (str_is(name, "Authorization")) {
 		head->n_auth++;
 		head->auth = value;
+	} else if (str_is(name, "Sec-Fetch-Site")) {
+		head->own_page = str_is(value, "same-origin");
+	} else if (str_is(name, "Access-Control-Request-Method")) {
+		head->asks_method = true;
 	}
 	return 0;
 }
@@ -291,10 +297,13 @@ static bool same_origin(struct jsl_http__str origin, struct jsl_http__str host)
 	return false;
 }
 
-static bool matches(const char *pattern, struct jsl_http__str path)
+static bool matches(const struct jsl_http_route *route, struct jsl_http__str path)
 {
+	const char *pattern = route->path;
 	size_t i = 0;
 
+	if (route->piston && path.len > 0 && path.p[path.len - 1] == '/')
+		path.len--;
 	for (; *pattern != '\0' && i < path.len; pattern++) {
 		if (*pattern == '{' && path.p[i] != '/') {
 			while (i < path.len && path.p[i] != '/')
@@ -331,7 +340,7 @@ static void find_route(const struct jsl_http__rules *rules,
 	for (size_t i = 0; i < rules->n_routes; i++) {
 		const struct jsl_http_route *route = &rules->routes[i];
 
-		if (!matches(route->path, head->path)) {
+		if (!matches(route, head->path)) {
 			v->problems |=
 				route->problems && is_below(route->path, head->path);
 			continue;
@@ -367,10 +376,12 @@ static int identify(const struct jsl_http__rules *rules,
 	int stranger = rules->tokens->n > 0 ? 401 : 0;
 	bool ok = false;
 
-	if (head->n_auth != 1 || given.len <= n || strncasecmp(given.p, scheme, n) != 0)
+	if (head->n_auth != 1)
 		return stranger;
-	given.p += n;
-	given.len -= n;
+	if (given.len > n && strncasecmp(given.p, scheme, n) == 0)
+		given = (struct jsl_http__str){given.p + n, given.len - n};
+	else if (v->route == NULL || !v->route->piston)
+		return stranger;
 	for (size_t i = 0; i < rules->tokens->n; i++)
 		ok |= is_same(given, rules->tokens->items[i]);
 	if (ok)
@@ -386,7 +397,40 @@ static int identify(const struct jsl_http__rules *rules,
 bool jsl_http__host_ok(const struct jsl_http__rules *rules,
 		       const struct jsl_http__head *head)
 {
-	return !rules->loopback || head->n_host == 0 || is_loopback_host(head->host);
+	if (!rules->loopback || head->n_host == 0 || is_loopback_host(head->host))
+		return true;
+	/* A proxy may pass on its own name. */
+	for (size_t i = 0; i < rules->n_origins; i++) {
+		struct jsl_http__str origin = {rules->origins[i],
+					       strlen(rules->origins[i])};
+
+		if (same_origin(origin, head->host))
+			return true;
+	}
+	return false;
+}
+
+/*
+ * The Origin of our own page differs from the Host behind a proxy that rewrites the Host,
+ * and it may be "null" without a referrer. Then Sec-Fetch-Site decides. No script can set
+ * it, and browsers send it only to HTTPS and localhost, where DNS rebinding fails.
+ */
+static bool origin_ok(const struct jsl_http__rules *rules,
+		      const struct jsl_http__head *head, struct jsl_http__verdict *v)
+{
+	if (head->n_origin != 1)
+		return head->n_origin == 0;
+	for (size_t i = 0; i < rules->n_origins; i++)
+		if (str_is(head->origin, rules->origins[i]))
+			v->origin = rules->origins[i];
+	return v->origin != NULL || head->own_page ||
+	       same_origin(head->origin, head->host);
+}
+
+static bool is_preflight(const struct jsl_http__head *head)
+{
+	return head->method == JSL_HTTP__OPTIONS && head->asks_method && !head->chunked &&
+	       head->length == 0;
 }
 
 int jsl_http__judge(const struct jsl_http__rules *rules,
@@ -396,11 +440,12 @@ int jsl_http__judge(const struct jsl_http__rules *rules,
 
 	*v = (struct jsl_http__verdict){.body_max = rules->body_max};
 	find_route(rules, head, v);
-	if (!jsl_http__host_ok(rules, head))
+	if (!origin_ok(rules, head, v) || !jsl_http__host_ok(rules, head))
 		return 403;
-	if (head->n_origin > 1 ||
-	    (head->n_origin == 1 && !same_origin(head->origin, head->host)))
-		return 403;
+	if (v->origin != NULL && is_preflight(head)) {
+		v->route = &jsl_http__preflight;
+		return 0;
+	}
 	if (v->route == NULL || v->route->access != JSL_HTTP_PUBLIC)
 		status = identify(rules, head, v);
 	if (status != 0)

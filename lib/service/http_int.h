@@ -8,6 +8,8 @@
  *	http_head.c    reads and judges a head: no I/O
  *	http_gate.c    a connection: holds evhttp back until the head is judged
  *	http_refusal.c the answers of the gate
+ *	http_cors.c    requests from pages of other sites
+ *	http_range.c   reads the header Range
  *	http_tls.c     HTTPS
  *	http_reply.c   requests and answers, for handlers
  *	http.c         the server with its options and socket
@@ -24,8 +26,11 @@
 
 #define JSL_HTTP__HEADERS_MAX 100
 #define JSL_HTTP__WHY_MAX     384  /* bytes that explain a refusal */
-#define JSL_HTTP__REPLY_MAX   1024 /* bytes of a refusal */
+#define JSL_HTTP__CORS_MAX    768  /* bytes of its headers for CORS */
+#define JSL_HTTP__REPLY_MAX   2048 /* bytes of a refusal */
 #define JSL_HTTP__DATE_MAX    32
+
+struct jsl_http__conn;
 
 struct jsl_http__str {
 	const char *p;
@@ -38,6 +43,7 @@ enum jsl_http__method {
 	JSL_HTTP__POST,
 	JSL_HTTP__PUT,
 	JSL_HTTP__DELETE,
+	JSL_HTTP__OPTIONS,
 	JSL_HTTP__OTHER
 };
 
@@ -52,6 +58,8 @@ struct jsl_http__head {
 	unsigned int n_host, n_origin, n_auth;
 	struct jsl_http__str host; /* of the target if that has one, else the header */
 	struct jsl_http__str origin, auth;
+	bool own_page;	  /* Sec-Fetch-Site is same-origin */
+	bool asks_method; /* it has Access-Control-Request-Method */
 };
 
 /**
@@ -75,6 +83,8 @@ struct jsl_http__rules {
 	size_t n_routes;
 	jsl_http_key_fn judge_key;
 	void *key_arg;
+	char *origins[JSL_HTTP_ORIGINS_MAX]; /* owned */
+	size_t n_origins;
 };
 
 /** The facts that the rules give about a head. */
@@ -83,7 +93,8 @@ struct jsl_http__verdict {
 	unsigned int allowed; /* a bit for each enum jsl_http_method of the path */
 	bool problems;	      /* a refusal is a problem document */
 	uint64_t body_max;
-	int key_status; /* from judge_key */
+	const char *origin; /* the one of the rules that the request has, or NULL */
+	int key_status;	    /* from judge_key */
 	uint8_t key[JSL_HTTP_KEY_LEN];
 };
 
@@ -91,9 +102,27 @@ struct jsl_http__verdict {
 int jsl_http__judge(const struct jsl_http__rules *rules,
 		    const struct jsl_http__head *head, struct jsl_http__verdict *v);
 
-/** True unless the server is on loopback and the host is another name. */
+/** True unless the server is on loopback and the host is a name outside the origins. */
 bool jsl_http__host_ok(const struct jsl_http__rules *rules,
 		       const struct jsl_http__head *head);
+
+/** The route of a preflight from an allowed origin, whatever its path. */
+extern const struct jsl_http_route jsl_http__preflight;
+
+/** Add the headers for CORS to an answer. */
+void jsl_http__cors_set(struct jsl_http_req *req);
+
+/** The same headers as lines, for a refusal. The result may point to @lines. */
+const char *jsl_http__cors_lines(const struct jsl_http__conn *c,
+				 char lines[JSL_HTTP__CORS_MAX]);
+
+struct jsl_http__range {
+	int status; /* 200: the whole file; 206; 416 */
+	uint64_t first, len;
+};
+
+/** The part of @size bytes that the header Range selects. @value may be NULL. */
+struct jsl_http__range jsl_http__range(const char *value, uint64_t size);
 
 /** The time now, as the header Date has it (RFC 9110, 6.6.1). */
 void jsl_http__date(char text[JSL_HTTP__DATE_MAX]);

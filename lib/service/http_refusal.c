@@ -153,6 +153,18 @@ static const char *problem_code(const struct jsl_http__conn *c)
 	}
 }
 
+static bool is_piston(const struct jsl_http__verdict *v)
+{
+	return v->route != NULL && v->route->piston;
+}
+
+static const char *type_of(const struct jsl_http__verdict *v)
+{
+	if (!v->problems)
+		return JSL_HTTP_TEXT;
+	return is_piston(v) ? JSL_HTTP_JSON : JSL_HTTP_PROBLEM;
+}
+
 /* c->why is printable ASCII, so JSON minds only two of its characters. */
 static void write_problem(const struct jsl_http__conn *c, char body[BODY_MAX])
 {
@@ -161,6 +173,10 @@ static void write_problem(const struct jsl_http__conn *c, char body[BODY_MAX])
 	snprintf(detail, sizeof(detail), "%s", c->why + strspn(c->why, ": "));
 	for (char *at = detail; (at = strpbrk(at, "\"\\")) != NULL;)
 		*at = '?';
+	if (is_piston(&c->verdict)) {
+		snprintf(body, BODY_MAX, "{\"message\":\"%s\"}\n", detail);
+		return;
+	}
 	snprintf(body, BODY_MAX,
 		 "{\"status\":%d,\"title\":\"%s\",\"code\":\"%s\",\"detail\":\"%s\"}\n",
 		 c->status, jsl_http_phrase(c->status), problem_code(c), detail);
@@ -171,6 +187,7 @@ size_t jsl_http__refusal(const struct jsl_http__conn *c, char *buf, size_t size)
 	const struct jsl_http_route *route = c->verdict.route;
 	const char *text = jsl_http_phrase(c->status);
 	char date[JSL_HTTP__DATE_MAX], line[ALLOW_MAX], body[BODY_MAX];
+	char cors[JSL_HTTP__CORS_MAX];
 	int n;
 
 	jsl_http__date(date);
@@ -180,12 +197,12 @@ size_t jsl_http__refusal(const struct jsl_http__conn *c, char *buf, size_t size)
 		snprintf(body, sizeof(body), "%s%s\n", text, c->why);
 	n = snprintf(
 		buf, size,
-		"HTTP/1.1 %d %s\r\nDate: %s\r\n%s%sX-Content-Type-Options: nosniff\r\n"
+		"HTTP/1.1 %d %s\r\nDate: %s\r\n%s%s%sX-Content-Type-Options: nosniff\r\n"
 		"Content-Type: %s\r\nContent-Length: %zu\r\n"
 		"Connection: close\r\n\r\n%s",
 		c->status, text, date, extra_header(c, line),
 		route != NULL && route->refused != NULL ? route->refused : "",
-		c->verdict.problems ? JSL_HTTP_PROBLEM : JSL_HTTP_TEXT, strlen(body),
+		jsl_http__cors_lines(c, cors), type_of(&c->verdict), strlen(body),
 		c->is_head ? "" : body);
 	assert(n > 0 && (size_t)n < size);
 	return (size_t)n;

@@ -10,6 +10,7 @@
 #include <errno.h>
 #include <event2/buffer.h>
 #include <event2/keyvalq_struct.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
@@ -64,14 +65,21 @@ const uint8_t *jsl_http_key(const struct jsl_http_req *req)
 	return req->conn->verdict.key_status != 0 ? req->conn->verdict.key : NULL;
 }
 
-char *jsl_http_segment(const struct jsl_http_req *req)
+const char *jsl_http_path(const struct jsl_http_req *req)
 {
 	const char *path = evhttp_uri_get_path(evhttp_request_get_evhttp_uri(req->ev));
+
+	return path != NULL ? path : "";
+}
+
+char *jsl_http_segment(const struct jsl_http_req *req)
+{
+	const char *path = jsl_http_path(req);
 	size_t at = strcspn(req->conn->verdict.route->path, "{"), len = 0;
 	jsl_autofree char *raw = NULL;
 	char *text;
 
-	if (path == NULL || strlen(path) <= at)
+	if (strlen(path) <= at)
 		return strdup("");
 	raw = strndup(path + at, strcspn(path + at, "/"));
 	text = raw != NULL ? evhttp_uridecode(raw, 0, &len) : NULL;
@@ -180,6 +188,7 @@ static void set_common(struct jsl_http_req *req, const char *type, const char *l
 	if (length != NULL)
 		jsl_http_set(req, "Content-Length", length);
 	jsl_http_set(req, "X-Content-Type-Options", "nosniff");
+	jsl_http__cors_set(req);
 	if (req->conn->close_after)
 		jsl_http_set(req, "Connection", "close");
 }
@@ -205,7 +214,7 @@ static void answer(struct jsl_http_req *req, int code, const char *type,
 
 	leave_handler(req);
 	snprintf(text, sizeof(text), "%llu", (unsigned long long)len);
-	set_common(req, type, code != 204 ? text : NULL);
+	set_common(req, type, code != 204 && code != 304 ? text : NULL);
 	jsl_http__set_unsent(c, c->is_head ? 0 : len);
 	c->http->stats.bytes_out += c->unsent;
 	evhttp_send_reply(req->ev, code, is_problem ? jsl_http_phrase(code) : NULL,
@@ -321,14 +330,34 @@ void jsl_http_reply_blob(struct jsl_http_req *req, int code, const char *type,
 		evbuffer_free(buf);
 }
 
+/* Our files have no validator, so no If-Range matches. HEAD has no ranges. */
+static struct jsl_http__range select_range(struct jsl_http_req *req, uint64_t size)
+{
+	bool whole = req->conn->is_head || jsl_http_header(req, "If-Range") != NULL;
+	struct jsl_http__range part =
+		jsl_http__range(whole ? NULL : jsl_http_header(req, "Range"), size);
+	char text[72];
+
+	if (part.status == 200)
+		return part;
+	if (part.status == 206)
+		snprintf(text, sizeof(text), "bytes %" PRIu64 "-%" PRIu64 "/%" PRIu64,
+			 part.first, part.first + part.len - 1, size);
+	else
+		snprintf(text, sizeof(text), "bytes */%" PRIu64, size);
+	jsl_http_set(req, "Content-Range", text);
+	return part;
+}
+
 void jsl_http_reply_file(struct jsl_http_req *req, const char *type, int fd, uint64_t len)
 {
+	struct jsl_http__range part = select_range(req, len);
 	struct evbuffer *buf = evbuffer_new();
 	int r = buf == NULL ? -1 : 0;
 
-	if (r == 0 && len > 0 && !req->conn->is_head) {
-		r = evbuffer_add_file(buf, fd, 0,
-				      (ev_off_t)len); /* takes fd on success */
+	if (r == 0 && part.len > 0 && !req->conn->is_head) {
+		/* This takes fd on success. */
+		r = evbuffer_add_file(buf, fd, (ev_off_t)part.first, (ev_off_t)part.len);
 		if (r == 0)
 			fd = -1;
 	}
@@ -337,7 +366,7 @@ void jsl_http_reply_file(struct jsl_http_req *req, const char *type, int fd, uin
 	if (r < 0)
 		drop(req);
 	else
-		answer(req, 200, type, buf, len);
+		answer(req, part.status, type, buf, part.len);
 	if (buf != NULL)
 		evbuffer_free(buf);
 }

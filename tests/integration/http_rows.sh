@@ -99,7 +99,7 @@ raw 200 'Content-Length~[1-9][0-9]*' '=' "HEAD /cluster-info HTTP/1.1\r\nHost: $
 raw 200 'Content-Length: 3' '=' "HEAD /healthz HTTP/1.1\r\nHost: $big\r\nConnection: close\r\n\r\n"
 raw 405 'Allow: POST|Content-Length: 19' '=' "HEAD /compileandrun HTTP/1.1\r\nHost: $big\r\n\r\n"
 raw 404 'Content-Length: 10' '=' "HEAD /nothing HTTP/1.1\r\nHost: $big\r\n\r\n"
-for path in / /nothing /compileandrun/ /Compileandrun /cluster-info/ /cluster%2dinfo /logs /logs/ //healthz '/compileandrun%00'; do
+for path in /ui /ui/none.js /nothing /compileandrun/ /Compileandrun /cluster-info/ /cluster%2dinfo /logs /logs/ //healthz '/compileandrun%00'; do
 	row 404 "$TEXT" '=Not Found' $path
 done
 row 404 "$TEXT" '=Not Found' -X POST -d x /nothing
