@@ -17,6 +17,10 @@ bin_PROGRAMS += %D%/jsl-client
 	%D%/client_jobs.c \
 	%D%/client_keys.c \
 	%D%/client_logs.c \
+	%D%/client_mcp.c %D%/client_mcp.h \
+	%D%/client_mcp_rpc.c \
+	%D%/client_mcp_run.c \
+	%D%/client_mcp_tool.c \
 	%D%/client_options.c \
 	%D%/client_print.c \
 	%D%/client_result.c \

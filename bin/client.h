@@ -9,6 +9,7 @@
  */
 
 #include <jansson.h>
+#include <signal.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -61,6 +62,9 @@ int client_out_finish(struct client_out *out);
 
 /** "jsl-client: …" on stderr, one line, control characters shown. */
 __attribute__((format(printf, 1, 2))) void client_complain(const char *fmt, ...);
+
+/** The text of the latest client_complain(), valid until the next one. */
+const char *client_last_complaint(void);
 
 /** Write @text to stdout as a part of a line: all control characters are shown. */
 void client_print_inline(const char *text, size_t len);
@@ -126,6 +130,8 @@ struct client_request {
 	client_sink_fn sink; /* gets the body of a 200; NULL: it goes into the reply */
 	void *arg;
 	bool stream; /* CLIENT_SILENCE_S applies instead of CLIENT_TIMEOUT_S */
+	/* A signal handler sets this to end a stream and its retries; may be NULL. */
+	const volatile sig_atomic_t *stop;
 };
 
 struct client_reply {
@@ -167,6 +173,7 @@ enum client_group {
 	CLIENT_NAMES = 1 << 10,
 	CLIENT_LIST = 1 << 11,
 	CLIENT_QUOTA = 1 << 12,
+	CLIENT_WAIT = 1 << 13,
 };
 
 /** The command line. The words are borrowed from main(). */
@@ -222,6 +229,7 @@ int client_functions(const struct client *c, const struct client_line *line);
 int client_key(const struct client *c, const struct client_line *line);
 int client_keys(const struct client *c, const struct client_line *line);
 int client_revoke(const struct client *c, const struct client_line *line);
+int client_mcp(const struct client *c, const struct client_line *line);
 /** Send the hostile programs in @dir (NULL: the installed ones) and print the result of
  * each. Returns 0 if all results are as expected, 1 if not, or another exit code.
  */

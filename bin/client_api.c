@@ -7,9 +7,12 @@
 #include "config.h"
 
 #include <ctype.h>
+#include <errno.h>
+#include <inttypes.h>
 #include <poll.h>
 #include <string.h>
 #include <sys/param.h>
+#include <sys/random.h>
 
 #include "base/cleanup.h"
 #include "client_api.h"
@@ -67,6 +70,19 @@ bool client_retry(const struct client *c, struct client_retry *retry,
 	return true;
 }
 
+int client_random_key(struct client_header *header)
+{
+	uint64_t bits[2];
+
+	if (getentropy(bits, sizeof(bits)) != 0) {
+		client_complain("no random numbers: %s", strerror(errno));
+		return CLIENT_EXIT_CLUSTER;
+	}
+	snprintf(header->value, sizeof(header->value), "%016" PRIx64 "%016" PRIx64,
+		 bits[0], bits[1]);
+	return 0;
+}
+
 void client_send(const struct client *c, struct client_request req, const json_t *body,
 		 struct client_retry *retry, struct client_reply *ret_reply)
 {
@@ -80,6 +96,8 @@ void client_send(const struct client *c, struct client_request req, const json_t
 	}
 	for (;;) {
 		(void)client_fetch(c, &req, ret_reply);
+		if (req.stop != NULL && *req.stop)
+			return;
 		if (retry == NULL || !client_retry(c, retry, ret_reply))
 			return;
 		client_reply_free(ret_reply);

@@ -25,6 +25,9 @@ bool client_in_doubt(const struct client_reply *reply);
 bool client_retry(const struct client *c, struct client_retry *retry,
 		  const struct client_reply *reply);
 
+/** Make a value for Idempotency-Key. Returns 0, or an exit code after a message. */
+int client_random_key(struct client_header *header);
+
 /**
  * Send @req with @body (NULL: that of @req). With @retry, repeat it after failures that
  * may pass. Free the reply in any case.

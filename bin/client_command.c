@@ -13,7 +13,7 @@
 #define ANY	SIZE_MAX
 #define READS	(CLIENT_JSON | CLIENT_RETRY)
 #define PROGRAM (READS | CLIENT_JDK | CLIENT_LIMITS | CLIENT_PROGRAM)
-#define JOB	(PROGRAM | CLIENT_NAMES | CLIENT_QUEUE)
+#define JOB	(PROGRAM | CLIENT_NAMES | CLIENT_QUEUE | CLIENT_WAIT)
 
 static const char overview[] =
 	"Usage: jsl-client [OPTION...] COMMAND\n"
@@ -29,7 +29,7 @@ static const char overview[] =
 	"  key NAME | keys | revoke NAME     create or change, list, or delete keys\n"
 	"  status | logs [--verbose] [-f]    print the nodes, or the gateway's log\n"
 	"  voters [...] | lead ID            list or change the voters, or the leader\n"
-	"  attack [DIR]                      test the sandboxes\n"
+	"  mcp | attack [DIR]                serve an AI agent, or test the sandboxes\n"
 	"\n";
 
 static const char exit_codes[] =
@@ -129,6 +129,11 @@ static const struct command {
 	{"revoke", client_revoke, 1, 1, 0, 0,
 	 " NAME", "revoke takes the name of one key",
 	 "Delete a key, and cancel its unfinished jobs."},
+	{"mcp", client_mcp, 0, 0, 0,
+	 CLIENT_JDK | CLIENT_LIMITS | CLIENT_WAIT | CLIENT_RETRY,
+	 "", "mcp takes no arguments",
+	 "Serve the Model Context Protocol on standard input and output. An agent that\n"
+	 "starts this command gets the tool run_java. The options apply to each call."},
 	{"status", status, 0, 0, 0, 0,
 	 "", "status takes no arguments", "Print the leader and the live nodes."},
 	{"logs", logs, 0, 0, 0, CLIENT_VERBOSE | CLIENT_FOLLOW,

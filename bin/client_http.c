@@ -78,6 +78,8 @@ static int on_progress(void *arg, curl_off_t to_get, curl_off_t got, curl_off_t 
 	const struct transfer *t = arg;
 
 	(void)to_get, (void)got, (void)to_send, (void)sent;
+	if (t->req->stop != NULL && *t->req->stop)
+		return 1;
 	return client_now_s() - t->heard_s > CLIENT_SILENCE_S;
 }
 

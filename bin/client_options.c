@@ -96,7 +96,7 @@ static const struct row {
 	LIMIT("output-kb", "output_kb", "JSL-Output-Kb"),
 	LIMIT("processes", "processes", "JSL-Processes"),
 	LIMIT("compile-wall-ms", "compile_wall_ms", "JSL-Compile-Wall-Ms"),
-	{CLIENT_QUEUE, "queue-wait-ms", WHOLE, .field = "queue_wait_ms", .limit = true},
+	{CLIENT_WAIT, "queue-wait-ms", WHOLE, .field = "queue_wait_ms", .limit = true},
 #undef LIMIT
 };
 /* clang-format on */

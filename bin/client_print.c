@@ -96,9 +96,16 @@ int client_out_finish(struct client_out *out)
 	return 0;
 }
 
+static char complaint[1024];
+
+const char *client_last_complaint(void)
+{
+	return complaint;
+}
+
 void client_complain(const char *fmt, ...)
 {
-	char text[1024];
+	char text[sizeof(complaint)];
 	struct client_out out = {.file = stderr, .visible = true};
 	va_list ap;
 	int n;
@@ -113,6 +120,7 @@ void client_complain(const char *fmt, ...)
 	for (int i = 0; i < n; i++)
 		if (text[i] == '\n')
 			text[i] = ' ';
+	memcpy(complaint, text, (size_t)n + 1);
 	fputs("jsl-client: ", stderr);
 	client_out_write(&out, text, (size_t)n);
 	fputs("\n", stderr);

@@ -6,10 +6,7 @@
 
 #include "config.h"
 
-#include <errno.h>
-#include <inttypes.h>
 #include <string.h>
-#include <sys/random.h>
 
 #include "client_api.h"
 #include "client_body.h"
@@ -18,18 +15,10 @@
 static int choose_key(const struct client_line *line, struct client_header *header)
 {
 	const char *key = client_string(line->options, "idempotency-key", NULL);
-	uint64_t bits[2];
 	size_t len = 0;
 
-	if (key == NULL) {
-		if (getentropy(bits, sizeof(bits)) != 0) {
-			client_complain("no random numbers: %s", strerror(errno));
-			return CLIENT_EXIT_CLUSTER;
-		}
-		snprintf(header->value, sizeof(header->value),
-			 "%016" PRIx64 "%016" PRIx64, bits[0], bits[1]);
-		return 0;
-	}
+	if (key == NULL)
+		return client_random_key(header);
 	while (key[len] > ' ' && key[len] <= '~')
 		len++;
 	if (len == 0 || len > CLIENT_HEADER_MAX || key[len] != '\0') {

@@ -52,14 +52,18 @@ class Run:
         return [line.split()[n] for line in self.out.decode().splitlines()]
 
 
+def read_request(connection: socket.socket) -> Request:
+    with connection.makefile("rb") as file:
+        line = file.readline().decode().removesuffix(" HTTP/1.1\r\n")
+        headers = http.client.parse_headers(file)
+        return Request(line, headers, file.read(int(headers.get("Content-Length", 0))))
+
+
 def serve(listener: socket.socket, answers: Sequence[bytes], requests: list[Request]) -> None:
     with contextlib.suppress(OSError):  # the listener is shut down
         for data in [*answers, problem(400, "test", "one request too many")]:
-            with listener.accept()[0] as connection, connection.makefile("rb") as file:
-                line = file.readline().decode().removesuffix(" HTTP/1.1\r\n")
-                headers = http.client.parse_headers(file)
-                body = file.read(int(headers.get("Content-Length", 0)))
-                requests.append(Request(line, headers, body))
+            with listener.accept()[0] as connection:
+                requests.append(read_request(connection))
                 connection.sendall(data)
 
 
