@@ -15,9 +15,10 @@ usage: ./check.sh                      build with gcc, run make check: ten minut
        ./check.sh --minutes N          that and as many further parts as fit into N minutes
 
 On Debian it installs the packages that are missing. The parts:
-  lint       cppcheck, clang-tidy, shellcheck, Doxygen, the format, Python
+  lint       cppcheck, clang-tidy, shellcheck, Doxygen, the format, Python, JavaScript
   sanitize   make check, built by clang with ASan and UBSan
-  long       models, upgrade, load with faults, control groups of version 2, OpenAPI
+  long       models, upgrade, load with faults, control groups of version 2, OpenAPI,
+             the web page in Chromium
   abi        the library's interface beside that of the previous version
   dist       two tarballs have the same bytes
   valgrind   unit tests and simulators under memcheck
@@ -28,9 +29,9 @@ END
 # packages PART: prints the packages that only this part needs.
 packages() {
 	case $1 in
-	lint) echo clang-format clang-tidy cppcheck doxygen flake8 libgearman-dev librabbitmq-dev libzookeeper-mt-dev mypy shellcheck ;;
+	lint) echo clang-format clang-tidy cppcheck doxygen flake8 libgearman-dev librabbitmq-dev libzookeeper-mt-dev mypy shellcheck "$(command -v npm >/dev/null || echo npm)" ;;
 	sanitize) echo clang libclang-rt-dev ;;
-	long) echo git iproute2 libconfuse-dev spin user-mode-linux "$(command -v npm >/dev/null || echo npm)" ;;
+	long) echo chromium fonts-dejavu-core git iproute2 libconfuse-dev spin user-mode-linux "$(command -v npm >/dev/null || echo npm)" ;;
 	abi) echo abigail-tools git libconfuse-dev ;;
 	valgrind) echo valgrind ;;
 	coverage) echo lcov ;;

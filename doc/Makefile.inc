@@ -1,11 +1,15 @@
 # The API reference: make doc. The Markdown files are listed in Makefile.am.
-EXTRA_DIST += %D%/Doxyfile %D%/mainpage.dox
+EXTRA_DIST += %D%/Doxyfile %D%/mainpage.dox %D%/page.md %D%/page.png
 
 doc:
 	$(MKDIR_P) %D%
 	cd $(srcdir) && { cat %D%/Doxyfile; \
 		echo 'OUTPUT_DIRECTORY = "$(abs_top_builddir)/%D%"'; } | doxygen -
 	@echo 'made %D%/html/index.html'
+# Every view of the web page, and the picture of the README.
+screenshots: all
+	@$(test_env) $(srcdir)/tests/page/screenshots.sh $(abs_top_builddir)/%D%/screenshots \
+		$(abs_top_srcdir)/%D%/page.png
 mostlyclean-local:
-	rm -rf %D%/html
-.PHONY: doc
+	rm -rf %D%/html %D%/screenshots
+.PHONY: doc screenshots

@@ -1,1 +1,4 @@
-# Tests of the web page.
+# Tests of the web page. They need Chromium, and the network for packages from npm.
+long_tests += %D%/browser.sh
+EXTRA_DIST += %D%/browser.mjs %D%/browser.sh %D%/driver.mjs %D%/driver.sh %D%/npm \
+	%D%/screenshots.mjs %D%/screenshots.sh

@@ -2,8 +2,9 @@
 # SPDX-License-Identifier: BSD-2-Clause
 # make lint: checks the C sources with cppcheck (tests/release/cppcheck.txt lists the findings that
 # it leaves out) and clang-tidy (.clang-tidy), and Python with flake8 and mypy. It also runs the
-# tests of the source tree in STYLE_TESTS: the format, shell scripts, the API reference. Any finding
-# is a failure. LINT_FLAGS are the flags of the compiler. JSL_BUILD has the generated headers.
+# tests of the source tree in STYLE_TESTS: the format, shell scripts, JavaScript, the API reference.
+# Any finding is a failure.
+# LINT_FLAGS are the flags of the compiler. JSL_BUILD has the generated headers.
 set -eu
 : "${JSL_SRC:?the top of the source tree}" "${LINT_FLAGS:?}"
 export LINT_FLAGS

@@ -12,5 +12,6 @@ tree_tests += \
 style_tests += \
 	%D%/doxygen.sh \
 	%D%/format.sh \
+	%D%/javascript.sh \
 	%D%/shellcheck.sh
-EXTRA_DIST += $(tree_tests) $(style_tests) %D%/tree.sh
+EXTRA_DIST += $(tree_tests) $(style_tests) %D%/javascript %D%/tree.sh

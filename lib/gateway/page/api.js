@@ -32,7 +32,8 @@ export async function request(path, init = {}) {
 	if (key) headers.set("Authorization", `Bearer ${key}`);
 	if (init.body) headers.set("Content-Type", "application/json");
 	const signal = init.signal ?? AbortSignal.timeout(init.body ? 120_000 : 20_000);
-	const answer = await fetch(path, { ...init, headers, signal, cache: "no-store" }).catch(lost);
+	const answer = await fetch(path,
+		{ ...init, headers, signal, cache: "no-store", referrerPolicy: "same-origin" }).catch(lost);
 	if (answer.ok) return answer;
 	const { status } = answer, { detail } = await answer.json().catch(() => ({}));
 	if (status === 401) {

@@ -16,7 +16,7 @@ function caseRow(test, i) {
 		ariaLabel: `${label} of test ${i + 1}`,
 		placeholder: test[`${name}_base64`] ? "binary" : "",
 		oninput() {
-			test[name] = this.value;
+			test[name] = /** @type {HTMLTextAreaElement} */ (this).value;
 			delete test[`${name}_base64`];
 		},
 	});

@@ -20,7 +20,7 @@ function show(list) {
 }
 
 export const log = poll($("view-log"), load, show, error =>
-	show([{ 403: "Only administrators can read the log.", 416: "" }[error.status] ?? error.message]));
+	show([error.status === 403 ? "Only administrators can read the log." : error.message]));
 
 choice($("which"), value => {
 	which = value;

@@ -7,6 +7,7 @@ import { jobs } from "./ui/jobs.js";
 import { log } from "./ui/log.js";
 import { openJob } from "./ui/run.js";
 
+const systemDark = matchMedia("(prefers-color-scheme: dark)");
 const views = { run: job => job && openJob(job), jobs, functions, cluster, log };
 
 function route() {
@@ -24,7 +25,7 @@ function route() {
 
 function theme() {
 	const chosen = document.documentElement.style.colorScheme = localStorage.jsl_theme ?? "";
-	const dark = chosen ? chosen === "dark" : matchMedia("(prefers-color-scheme: dark)").matches;
+	const dark = chosen ? chosen === "dark" : systemDark.matches;
 	$("theme").textContent = dark ? "Light" : "Dark";
 	$("theme").onclick = () => {
 		localStorage.jsl_theme = dark ? "light" : "dark";
@@ -36,6 +37,7 @@ addEventListener("hashchange", () => {
 	route();
 	$("title").focus();
 });
+systemDark.onchange = theme;
 theme();
 route();
 cluster();

@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// Drives Chromium and the cluster of driver.sh. Every wait is for an event.
+import assert from "node:assert/strict";
+import { writeSync } from "node:fs";
+import { chromium } from "playwright-core";
+
+export const { OPEN_URL, LOCKED_URL, TOKEN } = process.env;
+export const VIEWS = ["run", "jobs", "functions", "cluster", "log"];
+export const WIDTHS = [1280, 390];
+const timeout = 1000 * process.env.WAIT_S;
+
+/** Errors in consoles, uncaught exceptions, and requests to other origins. */
+export const complaints = [];
+
+export const browser = await chromium.launch({
+	executablePath: process.env.CHROMIUM,
+	timeout,
+	args: ["--disable-gpu", "--disable-quic", "--disable-background-networking", "--disable-sync",
+		"--disable-component-update", "--disable-lcd-text", "--no-proxy-server",
+		"--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.*"],
+});
+
+export const order = text => writeSync(3, `${text}\n`);
+
+/** Opens the address in a new profile. The console may have errors that match expected. */
+export async function open(address = OPEN_URL, { width = 1280, expected = /^$/ } = {}) {
+	const context = await browser.newContext({
+		viewport: { width, height: width < 760 ? 980 : 640 },
+		locale: "en-GB",
+	});
+	context.setDefaultTimeout(timeout);
+	const page = await context.newPage();
+	page.on("pageerror", error => complaints.push(error.stack));
+	page.on("console", message => {
+		// A busy machine can lose its leader at any time.
+		if (message.type() !== "error" || /status of 503/.test(message.text())) return;
+		if (!expected.test(message.text())) complaints.push(message.text());
+	});
+	page.on("request", request => {
+		if (new URL(request.url()).origin !== new URL(address).origin) complaints.push(request.url());
+	});
+	await page.goto(address);
+	return page;
+}
+
+export const sees = (page, selector, hasText) => page.locator(selector, { hasText }).first().waitFor();
+export const press = (page, name) => page.getByRole("button", { name, exact: true }).first().click();
+
+export async function visit(page, view) {
+	await page.click(`nav a[href="#${view}"]`);
+	await sees(page, `#view-${view}`);
+	if (view !== "run") await sees(page, `#view-${view} :is(tbody tr, pre div)`);
+}
+
+export const program = body =>
+	`public class Main { public static void main(String[] a) throws Exception { ${body} } }`;
+
+/** Runs the statements, or else the program in the editor, and waits for the verdict. */
+export async function run(page, verdict, body) {
+	if (body) await page.fill("#source", program(body));
+	await sees(page, "#verb", "Run");
+	await page.keyboard.press("Control+Enter");
+	await sees(page, "#verdict", verdict);
+}
+
+export async function addTests(page, tests) {
+	await press(page, "Tests");
+	for (const [stdin, expected] of tests) {
+		await press(page, "Add a test");
+		await page.keyboard.insertText(stdin);
+		await page.keyboard.press("Tab");
+		await page.keyboard.insertText(expected);
+	}
+}
+
+/** Sends a request as an administrator. Repeats it while there is no leader. */
+export async function api(method, path, body) {
+	const headers = { "Authorization": `Bearer ${TOKEN}`, "Content-Type": "application/json" };
+	if (path === "jobs") headers["Idempotency-Key"] = `${Math.random()}`;
+	for (const end = Date.now() + timeout; ;) {
+		const answer = await fetch(`${LOCKED_URL}/${path}`, { method, headers, body: JSON.stringify(body) });
+		const text = await answer.text();
+		if (answer.ok) return text && JSON.parse(text);
+		assert(answer.status === 503 && Date.now() < end, `${method} ${path}: ${text}`);
+	}
+}
+
+/** The bytes and files that the page has loaded, and the time until it could be used. */
+export const cost = page => page.evaluate(() => {
+	const files = new Map(performance.getEntries()
+		.filter(entry => entry.decodedBodySize && entry.initiatorType !== "fetch")
+		.map(entry => [entry.name, entry.decodedBodySize]));
+	return {
+		files: files.size,
+		bytes: [...files.values()].reduce((sum, bytes) => sum + bytes),
+		ms: Math.round(performance.getEntriesByName("usable")[0].startTime),
+	};
+});
