@@ -12,6 +12,7 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/api_functions.c \
 	%D%/api_jobs.c \
 	%D%/api_keys.c \
+	%D%/api_piston.c \
 	%D%/cache.c %D%/cache.h \
 	%D%/cluster_info.c \
 	%D%/compileandrun.c \
@@ -28,6 +29,7 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/multipart.c %D%/multipart.h \
 	%D%/openapi.c \
 	%D%/page.c %D%/page.h \
+	%D%/piston_body.c %D%/piston_body.h \
 	%D%/program.c %D%/program.h \
 	%D%/render.h \
 	%D%/render_json.c %D%/render_json.h \

@@ -6,36 +6,10 @@
 
 #include "config.h"
 
-#include <string.h>
-
-#include <jsl/runner.h>
-
 #include "base/cleanup.h"
 #include "gateway/exchange.h"
 #include "gateway/render_store.h"
 #include "gateway/worker_jdks.h"
-
-/* The JDKs that all workers have, by the first one's list like "17.0.15 21=21.0.3". */
-static json_t *jdks(const struct jsl_node_info *infos, size_t n)
-{
-	char list[JSL_RUNNER_JDKS_TEXT_MAX + 1] = "", why[JSL_WORKER_JDKS_TEXT_MAX];
-	json_t *array = json_array();
-
-	for (size_t i = 0; i < n && list[0] == '\0'; i++)
-		if (infos[i].slots > 0 && infos[i].app_meta != NULL &&
-		    infos[i].app_meta_len < sizeof(list))
-			memcpy(list, infos[i].app_meta, infos[i].app_meta_len);
-	for (char *rest = list; rest != NULL && *rest != '\0';) {
-		char *version = strsep(&rest, " ");
-		char *name = strchr(version, '=') != NULL ? strsep(&version, "=") : NULL;
-
-		if (name == NULL || jsl_worker_jdks_check(infos, n, name, why) == 0)
-			jsl_json_append(&array,
-					json_pack("{s:s?,s:o}", "name", name, "version",
-						  jsl_json_text(version)));
-	}
-	return array;
-}
 
 static json_t *unfit(const struct jsl_node_info *info, const Store__About *about)
 {
@@ -113,7 +87,7 @@ static void show(struct jsl_exchange *x, const Store__Answer *answer)
 	}
 	o = json_object();
 	jsl_json_set(&o, "version", json_string(PACKAGE_VERSION));
-	jsl_json_set(&o, "jdks", jdks(infos, n));
+	jsl_json_set(&o, "jdks", jsl_worker_jdks_json(infos, n));
 	jsl_json_set(&o, "jars", json_incref(g->jars));
 	jsl_json_set(&o, "limits", jsl_fields_json(jsl_fields_limits, &bounds.base));
 	jsl_json_set(&o, "body_bytes",

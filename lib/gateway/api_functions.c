@@ -10,7 +10,6 @@
 
 #include "base/cleanup.h"
 #include "gateway/exchange.h"
-#include "gateway/job_body.h"
 #include "gateway/render_store.h"
 
 static bool read_name(struct jsl_exchange *x, struct jsl_reader *r, bool with_version)
@@ -127,8 +126,6 @@ static void refuse_header(void *arg, const char *name, const char *value)
 void jsl_api_call(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	Store__Request request = STORE__REQUEST__INIT;
-	jsl_autounref struct jsl_blob *packed = NULL;
-	Store__Question q = STORE__QUESTION__INIT;
 	struct jsl_request head;
 	struct jsl_bytes body;
 
@@ -140,12 +137,7 @@ void jsl_api_call(struct jsl_exchange *x, struct jsl_reader *r)
 	JSL_STORE_SET(&request, version, x->version);
 	JSL_STORE_SET(&request, input,
 		      ((ProtobufCBinaryData){body.len, (uint8_t *)body.data}));
-	packed = jsl_job_body_pack(r, &request);
-	if (packed == NULL)
-		return;
-	q.kind = STORE__QUESTION__KIND__CALL;
-	JSL_STORE_SET(&q, request, jsl_store_bytes(packed));
-	jsl_exchange_ask(x, &q, 0, on_called);
+	jsl_exchange_call(x, r, &request, on_called);
 }
 
 /* ---- reading and deleting ---- */

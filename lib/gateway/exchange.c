@@ -53,8 +53,9 @@ void jsl_exchange_reply(struct jsl_exchange *x, int status, json_t *body)
 
 		text[len] = '\n';
 		jsl_http_reply(x->req, status,
-			       status < 400 ? JSL_HTTP_JSON : JSL_HTTP_PROBLEM, text,
-			       len + 1);
+			       status < 400 || x->piston ? JSL_HTTP_JSON
+							 : JSL_HTTP_PROBLEM,
+			       text, len + 1);
 	}
 	jsl_exchange_free(x);
 }
@@ -62,10 +63,11 @@ void jsl_exchange_reply(struct jsl_exchange *x, int status, json_t *body)
 void jsl_exchange_problem(struct jsl_exchange *x, int status, const char *code,
 			  const char *detail, json_t *more)
 {
-	json_t *o = json_pack("{s:i,s:s,s:s}", "status", status, "title",
-			      jsl_http_phrase(status), "code", code);
+	json_t *o = x->piston ? json_object()
+			      : json_pack("{s:i,s:s,s:s}", "status", status, "title",
+					  jsl_http_phrase(status), "code", code);
 
-	jsl_json_set(&o, "detail", jsl_json_text(detail));
+	jsl_json_set(&o, x->piston ? "message" : "detail", jsl_json_text(detail));
 	if (more != NULL)
 		jsl_json_merge(&o, more);
 	jsl_exchange_reply(x, status, o);
@@ -84,7 +86,7 @@ void jsl_exchange_no_content(struct jsl_exchange *x, const Store__Answer *answer
 	jsl_exchange_free(x);
 }
 
-static void refuse_full(struct jsl_exchange *x, const char *detail)
+void jsl_exchange_unavailable(struct jsl_exchange *x, const char *detail)
 {
 	Store__Answer answer = STORE__ANSWER__INIT;
 
@@ -105,7 +107,8 @@ static void on_answer(void *arg, const Store__Answer *answer)
 		x->refused(x, answer);
 	else if (jsl_http_is_congested(x->gateway->http) &&
 		 protobuf_c_message_get_packed_size(&answer->base) > SMALL_BYTES)
-		refuse_full(x, "clients have yet to read over 128 MiB from this gateway");
+		jsl_exchange_unavailable(
+			x, "clients have yet to read over 128 MiB from this gateway");
 	else
 		x->answered(x, answer);
 }
@@ -121,7 +124,20 @@ void jsl_exchange_ask(struct jsl_exchange *x, const Store__Question *q, uint32_t
 	x->question = jsl_gateway__ask(x->gateway, x->req, q, wait_s, on_answer, x);
 	jsl_http_drop_body(x->req);
 	if (x->question == NULL)
-		refuse_full(x, "128 MiB of requests wait at this gateway");
+		jsl_exchange_unavailable(x, "128 MiB of requests wait at this gateway");
+}
+
+void jsl_exchange_call(struct jsl_exchange *x, struct jsl_reader *r,
+		       const Store__Request *request, jsl_exchange_fn fn)
+{
+	jsl_autounref struct jsl_blob *packed = jsl_job_body_pack(r, request);
+	Store__Question q = STORE__QUESTION__INIT;
+
+	if (packed == NULL)
+		return;
+	q.kind = STORE__QUESTION__KIND__CALL;
+	JSL_STORE_SET(&q, request, jsl_store_bytes(packed));
+	jsl_exchange_ask(x, &q, 0, fn);
 }
 
 static void stop_waiting(struct jsl_exchange *x)
@@ -143,7 +159,7 @@ void jsl_exchange_drain(struct jsl_gateway *g)
 
 		if (x->events.begun ||
 		    (x->waiting != NULL && !jsl_asker_is_served(g->asker)))
-			refuse_full(x, "this gateway is stopping");
+			jsl_exchange_unavailable(x, "this gateway is stopping");
 		else if (x->waiting != NULL)
 			stop_waiting(x);
 	}
@@ -257,6 +273,7 @@ void jsl_exchange_begin(void *arg, struct jsl_http_req *req)
 	}
 	x->gateway = b->gateway;
 	x->req = req;
+	x->piston = b->route->piston;
 	x->name = jsl_steal(&name);
 	x->refused = jsl_exchange_refuse;
 	jsl_list_push_back(&x->gateway->exchanges, &x->node);
@@ -264,7 +281,7 @@ void jsl_exchange_begin(void *arg, struct jsl_http_req *req)
 	jsl_http_set(req, "Cache-Control", "no-store");
 	b->route->api(x, &r);
 	if (r.status == 503)
-		refuse_full(x, r.why);
+		jsl_exchange_unavailable(x, r.why);
 	else if (r.status != 0)
 		jsl_exchange_problem(x, r.status, code_of(r.status), r.why, NULL);
 	jsl_reader_deinit(&r);

@@ -52,6 +52,8 @@ struct jsl_exchange {
 	struct jsl_blob *accepted; /* the new job, while its client waits */
 	char secret[JSL_EXCHANGE_SECRET_LEN + 1];
 	struct jsl_events events;
+	bool piston;			       /* errors have the form of Piston */
+	char jdk[JSL_RUNNER_JDK_NAME_MAX + 1]; /* of its execution; "": the default */
 };
 
 /** The jsl_http_fn of these routes; @arg: a struct jsl_gateway__binding. */
@@ -64,6 +66,10 @@ void jsl_exchange_drain(struct jsl_gateway *g);
 void jsl_exchange_ask(struct jsl_exchange *x, const Store__Question *q, uint32_t wait_s,
 		      jsl_exchange_fn fn);
 
+/** Ask for a run of @request that is not stored, or leave a refusal in @r. */
+void jsl_exchange_call(struct jsl_exchange *x, struct jsl_reader *r,
+		       const Store__Request *request, jsl_exchange_fn fn);
+
 /** Free @x after its request was answered. */
 void jsl_exchange_free(struct jsl_exchange *x);
 
@@ -72,6 +78,7 @@ void jsl_exchange_reply(struct jsl_exchange *x, int status, json_t *body);
 void jsl_exchange_problem(struct jsl_exchange *x, int status, const char *code,
 			  const char *detail, json_t *more);
 void jsl_exchange_refuse(struct jsl_exchange *x, const Store__Answer *answer);
+void jsl_exchange_unavailable(struct jsl_exchange *x, const char *detail);
 void jsl_exchange_no_content(struct jsl_exchange *x, const Store__Answer *answer);
 
 /* These read the request, and return false with a refusal in @r. */
@@ -107,6 +114,8 @@ void jsl_api_put_key(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_key(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_keys(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_delete_key(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_execute(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_runtimes(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_about(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_openapi(struct jsl_exchange *x, struct jsl_reader *r);
 

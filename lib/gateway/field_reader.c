@@ -21,6 +21,8 @@
 
 #define SHOWN_MAX  64 /* bytes of an unknown name */
 #define SCALAR_MAX 64 /* bytes of a number */
+#define VALUES_MAX 4096
+#define DEPTH_MAX  16
 
 struct jsl_reader_block {
 	struct jsl_reader_block *next;
@@ -214,7 +216,7 @@ static bool set_text(struct jsl_reader *r, const struct jsl_field *f, ProtobufCM
 }
 
 /* Line breaks, as base64(1) writes them, are allowed. */
-static bool decode_base64(struct jsl_reader *r, struct jsl_bytes *b)
+bool jsl_reader_base64(struct jsl_reader *r, struct jsl_bytes *b)
 {
 	unsigned char *out = jsl_reader_alloc(r, b->len + 3);
 	EVP_ENCODE_CTX *ctx = out != NULL ? EVP_ENCODE_CTX_new() : NULL;
@@ -241,7 +243,7 @@ static bool set_string(struct jsl_reader *r, const struct jsl_field *f,
 	}
 	if (f->kind != JSL_FIELD_BYTES && f->kind != JSL_FIELD_BASE64)
 		return set_text(r, f, m, value);
-	if (f->kind == JSL_FIELD_BASE64 && !decode_base64(r, &value))
+	if (f->kind == JSL_FIELD_BASE64 && !jsl_reader_base64(r, &value))
 		return false;
 	*(ProtobufCBinaryData *)place(f, m) =
 		(ProtobufCBinaryData){value.len, (uint8_t *)value.data};
@@ -314,7 +316,7 @@ static json_t *decode(struct jsl_reader *r, size_t max)
 	return value;
 }
 
-static bool read_string(struct jsl_reader *r, struct jsl_bytes *text)
+bool jsl_reader_string(struct jsl_reader *r, struct jsl_bytes *text)
 {
 	json_auto_t *value = NULL;
 	const char *p;
@@ -367,7 +369,7 @@ static bool read_item(struct jsl_reader *r, const struct jsl_field *f,
 		objects[i] = jsl_reader_message(r, d->descriptor);
 		return read_object(r, f->of, objects[i]);
 	}
-	if (!read_string(r, &text))
+	if (!jsl_reader_string(r, &text))
 		return false;
 	strings[i] = (ProtobufCBinaryData){text.len, (uint8_t *)text.data};
 	return true;
@@ -415,7 +417,7 @@ static bool read_value(struct jsl_reader *r, const struct jsl_field *f,
 	case JSL_FIELD_BOOL: return read_bool(r, place(f, m));
 	case JSL_FIELD_OBJECT: return read_object(r, f->of, inner(r, f, m));
 	case JSL_FIELD_LIST: return read_list(r, f, inner(r, f, m));
-	default: return read_string(r, &text) && set_string(r, f, m, text);
+	default: return jsl_reader_string(r, &text) && set_string(r, f, m, text);
 	}
 }
 
@@ -435,7 +437,7 @@ static bool read_field(struct jsl_reader *r, const struct jsl_field *fields,
 	const struct jsl_field *f;
 	struct jsl_bytes name;
 
-	if (peek(r) != '"' || !read_string(r, &name) || !take(r, ":"))
+	if (peek(r) != '"' || !jsl_reader_string(r, &name) || !take(r, ":"))
 		return malformed(r, "a name in double quotes and ':' expected");
 	f = enter(r, fields, name);
 	if (f == NULL)
@@ -475,14 +477,132 @@ static bool read_object(struct jsl_reader *r, const struct jsl_field *fields,
 	return true;
 }
 
-bool jsl_reader_json(struct jsl_reader *r, const struct jsl_field *fields,
-		     ProtobufCMessage *m, struct jsl_bytes text)
+static void begin_json(struct jsl_reader *r, struct jsl_bytes text)
 {
 	r->start = r->at = text.data;
 	r->end = r->at + text.len;
 	r->path[0] = '\0';
-	return read_object(r, fields, m) &&
-	       (peek(r) < 0 || malformed(r, "text follows the object"));
+}
+
+static bool end_json(struct jsl_reader *r)
+{
+	return peek(r) < 0 || malformed(r, "text follows the object");
+}
+
+bool jsl_reader_json(struct jsl_reader *r, const struct jsl_field *fields,
+		     ProtobufCMessage *m, struct jsl_bytes text)
+{
+	begin_json(r, text);
+	return read_object(r, fields, m) && end_json(r);
+}
+
+/* ---- JSON without a table ---- */
+
+bool jsl_reader_word(struct jsl_reader *r, const char **ret_word)
+{
+	struct jsl_bytes text;
+	const char *word = jsl_reader_string(r, &text) ? jsl_reader_copy(r, text) : NULL;
+
+	if (word == NULL)
+		return false;
+	*ret_word = strlen(word) == text.len ? word : "";
+	return true;
+}
+
+bool jsl_reader_real(struct jsl_reader *r, double *ret_n)
+{
+	json_auto_t *value = NULL;
+	int first = peek(r);
+
+	if (first == '-' || (first >= '0' && first <= '9'))
+		value = decode(r, SCALAR_MAX);
+	if (value == NULL)
+		return must_be(r, "a number");
+	*ret_n = json_number_value(value);
+	return true;
+}
+
+static bool count_value(struct jsl_reader *r)
+{
+	return (++r->values <= VALUES_MAX && r->depth <= DEPTH_MAX) ||
+	       jsl_reader_refuse(r, 400, "the JSON may have %d values, nested %d deep",
+				 VALUES_MAX, DEPTH_MAX);
+}
+
+bool jsl_reader_object(struct jsl_reader *r, jsl_reader_fn fn, void *arg)
+{
+	size_t len = strlen(r->path);
+	const char *name;
+
+	if (!take(r, "{"))
+		return must_be(r, "a JSON object");
+	r->depth++;
+	for (size_t n = 0; !take(r, "}"); n++) {
+		if (n > 0 && !take(r, ","))
+			return malformed(r, "',' or '}' expected");
+		if (peek(r) != '"' || !jsl_reader_word(r, &name) || !take(r, ":"))
+			return malformed(r, "a name in double quotes and ':' expected");
+		snprintf(r->path + len, sizeof(r->path) - len, "%s%.*s",
+			 len > 0 ? "." : "", SHOWN_MAX, name);
+		if (!count_value(r) || (!take(r, "null") && !fn(r, name, arg)))
+			return false;
+		r->path[len] = '\0';
+	}
+	r->depth--;
+	return true;
+}
+
+bool jsl_reader_array(struct jsl_reader *r, size_t max, jsl_reader_fn fn, void *arg)
+{
+	size_t len = strlen(r->path);
+
+	if (!take(r, "["))
+		return must_be(r, "an array");
+	r->depth++;
+	for (size_t n = 0; !take(r, "]"); n++) {
+		if (n > 0 && !take(r, ","))
+			return malformed(r, "',' or ']' expected");
+		if (n == max)
+			return jsl_reader_refuse(r, 400, "%s may have %zu items at most",
+						 r->path, max);
+		snprintf(r->path + len, sizeof(r->path) - len, "[%zu]", n);
+		if (!count_value(r) || !fn(r, "", arg))
+			return false;
+		r->path[len] = '\0';
+	}
+	r->depth--;
+	return true;
+}
+
+static bool skip_inner(struct jsl_reader *r, const char *name, void *arg)
+{
+	(void)name;
+	(void)arg;
+	return jsl_reader_skip(r);
+}
+
+bool jsl_reader_skip(struct jsl_reader *r)
+{
+	struct jsl_bytes text;
+	double n;
+
+	switch (peek(r)) {
+	case '{': return jsl_reader_object(r, skip_inner, NULL);
+	case '[': return jsl_reader_array(r, SIZE_MAX, skip_inner, NULL);
+	case '"': return jsl_reader_string(r, &text);
+	case '-':
+	case '0' ... '9': return jsl_reader_real(r, &n);
+	default:
+		return take(r, "true") || take(r, "false") || take(r, "null") ||
+		       malformed(r, "a value expected");
+	}
+}
+
+bool jsl_reader_walk(struct jsl_reader *r, struct jsl_bytes text, jsl_reader_fn fn,
+		     void *arg)
+{
+	begin_json(r, text);
+	return jsl_reader_object(r, fn, arg) && end_json(r);
 }
 
 /* ---- headers and queries ---- */

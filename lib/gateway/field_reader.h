@@ -17,6 +17,7 @@ struct jsl_reader {
 	char path[128]; /* of the field that is being read, like "cases[3].stdin" */
 	const char *start, *at, *end; /* of the JSON */
 	struct jsl_reader_block *blocks;
+	unsigned int values, depth; /* of JSON without a table */
 };
 
 void jsl_reader_deinit(struct jsl_reader *r);
@@ -47,5 +48,27 @@ bool jsl_reader_header(struct jsl_reader *r, const struct jsl_field *fields,
 /** Read a query like "a=1&b=x%20y". */
 bool jsl_reader_query(struct jsl_reader *r, const struct jsl_field *fields,
 		      ProtobufCMessage *m, const char *query);
+
+/*
+ * JSON of another service's API, which has no table: the caller reads each value with one
+ * of these functions. A text has at most 4096 values, nested at most 16 deep.
+ */
+
+/** Reads the value of the field @name, or an item of an array (@name is then ""). */
+typedef bool (*jsl_reader_fn)(struct jsl_reader *r, const char *name, void *arg);
+
+/** Call @fn for each field of the object @text, except those that are null. */
+bool jsl_reader_walk(struct jsl_reader *r, struct jsl_bytes text, jsl_reader_fn fn,
+		     void *arg);
+bool jsl_reader_object(struct jsl_reader *r, jsl_reader_fn fn, void *arg);
+bool jsl_reader_array(struct jsl_reader *r, size_t max, jsl_reader_fn fn, void *arg);
+bool jsl_reader_string(struct jsl_reader *r, struct jsl_bytes *text);
+/** A string as a C string. One with a null byte becomes "". */
+bool jsl_reader_word(struct jsl_reader *r, const char **ret_word);
+bool jsl_reader_real(struct jsl_reader *r, double *ret_n);
+bool jsl_reader_skip(struct jsl_reader *r);
+
+/** Replace *@b by the bytes that it encodes. */
+bool jsl_reader_base64(struct jsl_reader *r, struct jsl_bytes *b);
 
 #endif

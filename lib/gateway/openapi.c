@@ -101,11 +101,14 @@ static json_t *request_body(const struct jsl_route *route)
 		add_media(&content, "multipart/form-data", job ? "JobForm" : "Form",
 			  json_pack("{s:[s]}", "source", JSL_ROUTES_SOURCE));
 	}
+	if (route->piston)
+		add_media(&content, JSL_HTTP_JSON, "PistonRequest",
+			  json_loads(route->body, 0, NULL));
 	if (takes(route, JSL_TAKES_TEXT))
 		add_media(&content, "text/plain", "string", json_string(route->body));
 	return json_pack("{s:b,s:o}", "required",
-			 takes(route, JSL_TAKES_JOB | JSL_TAKES_PROGRAM), "content",
-			 content);
+			 route->piston || takes(route, JSL_TAKES_JOB | JSL_TAKES_PROGRAM),
+			 "content", content);
 }
 
 /* ---- answers ---- */
@@ -130,7 +133,9 @@ static json_t *failure(const struct jsl_route *route)
 {
 	json_t *content = json_object();
 
-	if (route->api != NULL)
+	if (route->piston)
+		add_media(&content, JSL_HTTP_JSON, "PistonError", NULL);
+	else if (route->api != NULL)
 		add_media(&content, JSL_HTTP_PROBLEM, "Problem", NULL);
 	else
 		add_media(&content, "text/plain", "string", NULL);

@@ -16,9 +16,32 @@
 
 #define JOB_ID	 "5f0c8e21b7a94d3c86e1f2a07b4d0000"
 #define FUNCTION "{\"source\":\"" JSL_ROUTES_SOURCE "\"}"
+#define EXECUTION                                                       \
+	"{\"language\":\"java\",\"version\":\"*\",\"stdin\":\"hello\"," \
+	"\"files\":[{\"content\":\"" JSL_ROUTES_SOURCE "\"}]}"
 #define JOB                                                           \
 	"{\"source\":\"" JSL_ROUTES_SOURCE "\",\"label\":\"week 3\"," \
 	"\"cases\":[{\"name\":\"one\",\"stdin\":\"1\",\"expected\":\"1\"}]}"
+
+/* Piston's own server and its public service have different paths. */
+#define EXECUTE(path, id_)                                                       \
+	{                                                                        \
+		JSL_HTTP_POST, path, JSL_HTTP_KEYS,                              \
+			.api = jsl_api_execute, .piston = true, .id = id_,       \
+			.summary = "Run a program for a client of Piston",       \
+			.body = EXECUTION, .gives = "PistonResult", .answers = { \
+				{200, "The result, whatever the program did"}    \
+			}                                                        \
+	}
+#define RUNTIMES(path, id_)                                                 \
+	{                                                                   \
+		JSL_HTTP_GET, path, JSL_HTTP_PUBLIC,                        \
+			.api = jsl_api_runtimes, .piston = true, .id = id_, \
+			.summary = "List the JDKs for a client of Piston",  \
+			.gives = "[]PistonRuntime", .answers = {            \
+				{200, "The default JDK comes first"}        \
+			}                                                   \
+	}
 
 const struct jsl_route jsl_routes[] = {
 	{JSL_HTTP_POST, "/compileandrun", JSL_HTTP_KEYS, .fn = jsl_gateway__on_compile,
@@ -117,6 +140,10 @@ const struct jsl_route jsl_routes[] = {
 	{JSL_HTTP_GET, "/readyz", JSL_HTTP_KEYS, .id = "getReadiness",
 	 .summary = "Check the cluster", .gives_text = true,
 	 .answers = {{200, "There is a leader with a worker"}}},
+	EXECUTE("/api/v2/execute", "pistonExecute"),
+	EXECUTE("/api/v2/piston/execute", "pistonPublicExecute"),
+	RUNTIMES("/api/v2/runtimes", "pistonRuntimes"),
+	RUNTIMES("/api/v2/piston/runtimes", "pistonPublicRuntimes"),
 	{JSL_HTTP_GET, "/", JSL_HTTP_PUBLIC, .fn = jsl_page_serve},
 	{JSL_HTTP_GET, "/ui.css", JSL_HTTP_PUBLIC, .fn = jsl_page_serve},
 	{JSL_HTTP_GET, "/ui.js", JSL_HTTP_PUBLIC, .fn = jsl_page_serve},
@@ -159,6 +186,7 @@ size_t jsl_routes_bind(struct jsl_gateway *g, struct jsl_http_route *ret_routes)
 			.arg = g,
 			.refused = route->refused,
 			.access = route->access,
+			.piston = route->piston,
 		};
 		if (route->api != NULL) {
 			g->bindings[i] = (struct jsl_gateway__binding){g, route};

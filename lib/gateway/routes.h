@@ -38,6 +38,7 @@ struct jsl_route {
 	void (*api)(struct jsl_exchange *x, struct jsl_reader *r);
 	jsl_http_fn fn;	     /* its argument is the gateway */
 	const char *refused; /* see struct jsl_http_route */
+	bool piston;	     /* likewise */
 
 	const char *id, *summary; /* NULL: the route is no part of the API */
 	unsigned int takes;

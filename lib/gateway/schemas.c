@@ -233,6 +233,60 @@ static const struct property job_form[] = {
 	{0},
 };
 
+static const struct property piston_file[] = {
+	{"content", "string", ALWAYS, NULL},
+	{"encoding", "string", AT_TIMES, "utf8, base64 or hex"},
+	{"name", "string", AT_TIMES, "Ignored"},
+	{0},
+};
+
+static const struct property piston_request[] = {
+	{"language", "string", ALWAYS, "java"},
+	{"version", "string", AT_TIMES, "An unknown one means the default JDK"},
+	{"files", "[]PistonFile", ALWAYS, "Java sources"},
+	{"stdin", "string", AT_TIMES, NULL},
+	{"args", "[]string", AT_TIMES, NULL},
+	{"run_timeout", "number", AT_TIMES, "In milliseconds, like the other times"},
+	{"run_cpu_time", "number", AT_TIMES, NULL},
+	{"compile_timeout", "number", AT_TIMES, NULL},
+	{"compile_cpu_time", "number", AT_TIMES, NULL},
+	{"run_memory_limit", "number", AT_TIMES, "In bytes"},
+	{0},
+};
+
+static const struct property piston_run[] = {
+	{"stdout", "string", ALWAYS, NULL},
+	{"stderr", "string", ALWAYS, "Also the errors of the compiler"},
+	{"output", "string", ALWAYS, "stdout, then stderr"},
+	{"code", "?integer", ALWAYS, NULL},
+	{"signal", "?string", ALWAYS, NULL},
+	{"message", "?string", ALWAYS, NULL},
+	{"status", "?string", ALWAYS, "RE, TO, OL or SG"},
+	{"cpu_time", "integer", ALWAYS, "In milliseconds"},
+	{"wall_time", "integer", ALWAYS, "In milliseconds"},
+	{"memory", "integer", ALWAYS, "In bytes"},
+	{0},
+};
+
+static const struct property piston_result[] = {
+	{"language", "string", ALWAYS, NULL},
+	{"version", "string", ALWAYS, NULL},
+	{"run", "PistonRun", ALWAYS, NULL},
+	{0},
+};
+
+static const struct property piston_runtime[] = {
+	{"language", "string", ALWAYS, NULL},
+	{"version", "string", ALWAYS, NULL},
+	{"aliases", "[]string", ALWAYS, NULL},
+	{0},
+};
+
+static const struct property piston_error[] = {
+	{"message", "string", ALWAYS, NULL},
+	{0},
+};
+
 static const struct {
 	const char *name;
 	const struct property *parts[PARTS_MAX];
@@ -261,6 +315,12 @@ static const struct {
 	{"Problem", {problem}},
 	{"Form", {form}},
 	{"JobForm", {job_form}},
+	{"PistonFile", {piston_file}},
+	{"PistonRequest", {piston_request}},
+	{"PistonRun", {piston_run}},
+	{"PistonResult", {piston_result}},
+	{"PistonRuntime", {piston_runtime}},
+	{"PistonError", {piston_error}},
 };
 
 json_t *jsl_schemas_type(const char *type)

@@ -11,6 +11,7 @@
 
 #include <jsl/runner.h>
 
+#include "gateway/render_json.h"
 #include "gateway/worker_jdks.h"
 
 /* Reads the names in metadata like "17.0.15 21=21.0.3 25=25.0.1". */
@@ -106,4 +107,25 @@ int jsl_worker_jdks_check(const struct jsl_node_info *infos, size_t n, const cha
 	append(ret_text, "No worker has the JDK %s; there are: the default", name);
 	append_all(infos, n, ret_text);
 	return 400;
+}
+
+json_t *jsl_worker_jdks_json(const struct jsl_node_info *infos, size_t n)
+{
+	char list[JSL_RUNNER_JDKS_TEXT_MAX + 1] = "", why[JSL_WORKER_JDKS_TEXT_MAX];
+	json_t *array = json_array();
+
+	for (size_t i = 0; i < n && list[0] == '\0'; i++)
+		if (infos[i].slots > 0 && infos[i].app_meta != NULL &&
+		    infos[i].app_meta_len < sizeof(list))
+			memcpy(list, infos[i].app_meta, infos[i].app_meta_len);
+	for (char *rest = list; rest != NULL && *rest != '\0';) {
+		char *version = strsep(&rest, " ");
+		char *name = strchr(version, '=') != NULL ? strsep(&version, "=") : NULL;
+
+		if (name == NULL || jsl_worker_jdks_check(infos, n, name, why) == 0)
+			jsl_json_append(&array,
+					json_pack("{s:s?,s:o}", "name", name, "version",
+						  jsl_json_text(version)));
+	}
+	return array;
 }

@@ -8,6 +8,8 @@
  * any worker, so all workers must have the JDK.
  */
 
+#include <jansson.h>
+
 #include <jsl/node.h>
 
 #define JSL_WORKER_JDKS_TEXT_MAX 512 /* bytes, with the final null byte */
@@ -21,5 +23,11 @@
  */
 int jsl_worker_jdks_check(const struct jsl_node_info *infos, size_t n, const char *name,
 			  char *ret_text);
+
+/**
+ * The JDKs that all workers have, as an array of {"name","version"} (given; NULL without
+ * memory). The default JDK comes first, and its name is null.
+ */
+json_t *jsl_worker_jdks_json(const struct jsl_node_info *infos, size_t n);
 
 #endif

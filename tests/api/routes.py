@@ -4,6 +4,7 @@
 Sends every example of /openapi.json to a real gateway, and uses its jobs, functions and keys.
 """
 
+import base64
 import re
 import sys
 import unittest
@@ -193,6 +194,60 @@ class Keys(unittest.TestCase):
             self.assertEqual(answer.status, 429)
             self.assertEqual(answer.headers["RateLimit"],
                              '"minute";r=0;t=' + answer.headers["Retry-After"])
+
+
+class Piston(unittest.TestCase):
+    """piston_clients.mjs has the outcomes of programs."""
+    PATH = "/api/v2/execute"
+    BODY = {"language": "java", "files": [{"content": ECHO}]}
+
+    def test_files_are_decoded_and_unknown_fields_ignored(self) -> None:
+        files = [{"content": ECHO.replace("Echo", "Echo extends B").encode().hex(),
+                  "encoding": "hex", "name": "../x"},
+                 {"encoding": "base64", "content": base64.b64encode(b"class B {}").decode()}]
+        answer = api.expect(200, "POST", self.PATH, {
+            **self.BODY, "files": files, "version": "15.0.2", "stdin": "€\0", "args": None,
+            "run_timeout": 1e30, "run_cpu_time": 0, "run_memory_limit": -1, "x": [{"y": [True]}],
+        }, Content_Type="image/png")
+        self.assertEqual((answer["run"]["output"], answer["run"]["code"]), ("€\0\n", 0))
+        with api.open("GET", "/api/v2/piston/runtimes/", None, {}) as runtimes:
+            self.assertIn(f'"{answer["version"]}"', runtimes.read().decode())
+
+    def test_bad_input_is_named(self) -> None:
+        rows: list[tuple[Any, str]] = [
+            ({"language": "java\0"}, "only java"),
+            ({"files": []}, "at least one"),
+            ({"files": [{}]}, "files[0] needs the field content"),
+            ({"files": [{"content": "abc", "encoding": "hex"}]}, "files[0] must be pairs"),
+            ({"files": [{"content": ""}] * 65}, "files may have 64"),
+            ({"args": [""] * 257}, "args may have 256"),
+            ({"args": ["", {}]}, "args[1] must be a string"),
+            ({"run_timeout": "1"}, "run_timeout must be a number"),
+            ({"x": [{}] * 4096}, "4096 values"),
+            ('{"x":' + "[" * 17, "16 deep"),
+            ('{"x":[1,]}', "malformed"),
+        ]
+        for change, message in rows:
+            body = change if isinstance(change, str) else {**self.BODY, **change}
+            self.assertIn(message, api.expect(400, "POST", self.PATH, body)["message"])
+        api.expect(413, "POST", self.PATH, Content_Length="1000000000")
+
+    def test_limits_and_quotas_of_a_key_hold(self) -> None:
+        key = new_key("piston", per_minute=2, limits={"wall_ms": 7})
+        bare = key.split()[1]
+        files = [{"content": re.sub("System.*;", "Thread.sleep(600000);", ECHO)}]
+        body = {**self.BODY, "files": files, "run_timeout": 3000}
+        run = api.expect(200, "POST", self.PATH, body, Authorization=bare)["run"]
+        self.assertEqual((run["code"], run["signal"], run["status"]), (None, "SIGKILL", "TO"))
+        self.assertIn(": 7 ms", run["message"])
+        for _ in range(10):  # a new election resets the count
+            api.send("POST", "/jobs", {**LATER, "cases": [{}] * 20}, Authorization=key)
+            answer = api.send("POST", self.PATH, body, Authorization=key)
+            if answer.status == 429:
+                break
+        self.assertEqual((answer.status, "Retry-After" in answer.headers), (429, True))
+        api.expect(204, "DELETE", "/keys/piston")
+        api.expect(401, "POST", self.PATH, body, Authorization=bare)
 
 
 unittest.main()

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * The parsers of the routes for jobs. The first line of the input is a Content-Type, and
- * also a query, a header and the id of an event. The rest is the body of a job, and of a
- * key. An accepted request must survive the way to JSON and back, and jansson must accept
- * all JSON that the reader accepts.
+ * also a query, a header, a range, an origin and the id of an event. The rest is the body
+ * of a job, of a key, and for Piston. An accepted request must survive the way to JSON
+ * and back, and jansson must accept all JSON that the reader accepts.
  */
 
 #include "config.h"
@@ -15,6 +15,8 @@
 #include "gateway/exchange.h"
 #include "gateway/job_body.h"
 #include "gateway/multipart.h"
+#include "gateway/piston_body.h"
+#include "service/http_int.h"
 
 static void check_round_trip(struct jsl_reader *r, const Store__Request *request)
 {
@@ -60,6 +62,39 @@ static void check_body(const char *type, struct jsl_bytes body)
 	finish(&r, jsl_reader_json(&r, jsl_fields_key, &key.base, body));
 }
 
+static void check_piston(struct jsl_bytes body)
+{
+	const struct jsl_limits limits = JSL_LIMITS_INIT;
+	Store__Limits bounds = jsl_gateway__limits(&limits, 1);
+	Store__Request request = STORE__REQUEST__INIT;
+	struct jsl_reader r = {0};
+	const char *version;
+	bool ok = jsl_piston_body_read(&r, body, &bounds, &request, &version);
+
+	if (ok) {
+		json_error_t error;
+		json_auto_t *json =
+			json_loadb(body.data, body.len, JSON_ALLOW_NUL, &error);
+		json_auto_t *shown = jsl_fields_json(jsl_fields_request, &request.base);
+
+		MUST(json != NULL ||
+		     json_error_code(&error) == json_error_null_byte_in_key);
+		MUST(shown != NULL && request.input.data[request.input.len - 1] == '\n');
+		MUST(request.limits->wall_ms > 0 &&
+		     request.limits->wall_ms <= bounds.wall_ms);
+	}
+	finish(&r, ok);
+}
+
+static void check_http(const char *line, size_t size)
+{
+	struct jsl_http__range part = jsl_http__range(line, size);
+
+	MUST(part.first <= size && part.len <= size - part.first);
+	MUST(part.status != 206 || part.len > 0);
+	MUST(jsl_http_check_origin(line) != NULL || strpbrk(line, "\r *") == NULL);
+}
+
 static void check_line(char *line)
 {
 	Store__Request request = STORE__REQUEST__INIT;
@@ -91,6 +126,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	len = (size_t)(eol - data);
 	memcpy(line, data, len);
 	check_body(line, (struct jsl_bytes){eol + 1, size - len - 1});
+	check_piston((struct jsl_bytes){eol + 1, size - len - 1});
+	check_http(line, size - len - 1);
 	check_line(line);
 	return 0;
 }

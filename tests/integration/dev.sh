@@ -6,6 +6,7 @@
 cluster_init 1
 start dev "$JSL_BIN/jsl-gateway" --dev --http "$http"
 wait_for "readiness" is_ready
+grep -qx "the web page is at $url/" "$dir/dev.out" || fail "the address of the page is not printed"
 java_program "$dir/Hello.java" Hello 'System.out.println("Grüße, 世界");'
 same code 200 "$(post "$dir/Hello.java" "$dir/answer")"
 same body "Grüße, 世界" "$(cat "$dir/answer")"

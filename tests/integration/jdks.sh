@@ -39,6 +39,14 @@ jdk ../own 400 'JSL-JDK must be the name of a JDK'
 same "jsl-client --jdk" "$other" \
 	"$("$JSL_BIN/jsl-client" -g "$url" --jdk other-1 run "$dir/Home.java" </dev/null)"
 
+# A client of Piston chooses the JDK by the first number of its version.
+version=$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$other/release")
+file="{\"encoding\":\"base64\",\"content\":\"$(base64 -w 0 "$dir/Home.java")\"}"
+curl -s -m 120 -o "$dir/piston" "$url/api/v2/execute" \
+	-d "{\"language\":\"java\",\"version\":\"$version.x\",\"files\":[$file]}"
+home=$(sed -n "s/.*\"version\":\"$version.*\"stdout\":\"\([^\"]*\).*/\1/p" "$dir/piston")
+grep -q "^JAVA_VERSION=\"$version" "$home/release" || fail "$(cat "$dir/piston")"
+
 # A worker joins that has only the default JDK of the machine. So the set of JDKs changes, and the
 # caches are emptied.
 start peer-50 "$JSL_BIN/jsl-peer" --join "$here:$((port_base + 10))" --cluster test \

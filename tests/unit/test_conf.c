@@ -180,6 +180,24 @@ START_TEST(refuses_bad_lists)
 }
 END_TEST
 
+#define ORIGIN(text) PEER "gateway 2 {\n origins = {\"http://a:81\", \"" text "\"} }"
+
+START_TEST(refuses_origins_that_no_browser_sends)
+{
+	refuse(ORIGIN("*"), 3, "wildcards");
+	refuse(ORIGIN("https://*.example.org"), 3, "wildcards");
+	refuse(ORIGIN("null"), 3, "origins has \"null\": begin it with https://");
+	refuse(ORIGIN("https://example.org/"), 3, "remove the path");
+	refuse(ORIGIN("https://Example.org"), 3, "lower-case");
+	refuse(ORIGIN("https://me@example.org"), 3, "the host");
+	refuse(ORIGIN("https://"), 3, "the host");
+	refuse(ORIGIN("http://[::1"), 3, "the host");
+	refuse(ORIGIN("http://a:"), 3, "1 to 65535");
+	refuse(ORIGIN("http://a:65536"), 3, "1 to 65535");
+	refuse(ORIGIN("https://a:443"), 3, "default port");
+}
+END_TEST
+
 START_TEST(refuses_what_could_be_meant_otherwise)
 {
 	refuse(PEER "queue {\n max-jobs = 5\n", 2, "not closed");
@@ -456,8 +474,8 @@ START_TEST(picks_a_node_by_id)
 END_TEST
 
 SUITE_MAIN("conf", every_key_has_a_default, reads_every_section, reads_lists,
-	   refuses_bad_lists, refuses_what_could_be_meant_otherwise,
-	   takes_the_text_files_of_windows, takes_utf_16,
-	   names_the_character_that_is_out_of_place, refuses_unknown_names,
+	   refuses_bad_lists, refuses_origins_that_no_browser_sends,
+	   refuses_what_could_be_meant_otherwise, takes_the_text_files_of_windows,
+	   takes_utf_16, names_the_character_that_is_out_of_place, refuses_unknown_names,
 	   refuses_bad_values, refuses_bad_nodes, loopback_is_of_each_machine,
 	   refuses_to_be_open_by_accident, refuses_what_is_no_file, picks_a_node_by_id)
