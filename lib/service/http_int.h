@@ -124,8 +124,8 @@ struct jsl_http__range {
 /** The part of @size bytes that the header Range selects. @value may be NULL. */
 struct jsl_http__range jsl_http__range(const char *value, uint64_t size);
 
-/** The time now, as the header Date has it (RFC 9110, 6.6.1). */
-void jsl_http__date(char text[JSL_HTTP__DATE_MAX]);
+/** The time now, as the header Date has it (RFC 9110, 6.6.1). Borrowed from @h. */
+const char *jsl_http__date(struct jsl_http *h);
 
 struct ssl_ctx_st;
 
@@ -157,6 +157,8 @@ struct jsl_http {
 	uint32_t n_lingers;
 	uint64_t unsent; /* the sum over the connections */
 	struct jsl_http_stats stats;
+	time_t date_s;
+	char date[JSL_HTTP__DATE_MAX]; /* date_s as text, or "" */
 };
 
 struct jsl_http_req {

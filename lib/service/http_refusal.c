@@ -109,13 +109,18 @@ void jsl_http__explain(struct jsl_http__conn *c, const struct jsl_http__head *he
 		snprintf(c->why, sizeof(c->why), "%s", reason(v, status));
 }
 
-void jsl_http__date(char text[JSL_HTTP__DATE_MAX])
+/* Formatting is slow, so all answers of a second share the text. */
+const char *jsl_http__date(struct jsl_http *h)
 {
 	time_t now = time(NULL);
 	struct tm tm;
 
+	if (now == h->date_s && h->date[0] != '\0')
+		return h->date;
+	h->date_s = now;
 	gmtime_r(&now, &tm);
-	(void)evutil_date_rfc1123(text, JSL_HTTP__DATE_MAX, &tm);
+	(void)evutil_date_rfc1123(h->date, sizeof(h->date), &tm);
+	return h->date;
 }
 
 static const char *allow(unsigned int allowed, char line[ALLOW_MAX])
@@ -186,11 +191,10 @@ size_t jsl_http__refusal(const struct jsl_http__conn *c, char *buf, size_t size)
 {
 	const struct jsl_http_route *route = c->verdict.route;
 	const char *text = jsl_http_phrase(c->status);
-	char date[JSL_HTTP__DATE_MAX], line[ALLOW_MAX], body[BODY_MAX];
+	char line[ALLOW_MAX], body[BODY_MAX];
 	char cors[JSL_HTTP__CORS_MAX];
 	int n;
 
-	jsl_http__date(date);
 	if (c->verdict.problems)
 		write_problem(c, body);
 	else
@@ -200,7 +204,7 @@ size_t jsl_http__refusal(const struct jsl_http__conn *c, char *buf, size_t size)
 		"HTTP/1.1 %d %s\r\nDate: %s\r\n%s%s%sX-Content-Type-Options: nosniff\r\n"
 		"Content-Type: %s\r\nContent-Length: %zu\r\n"
 		"Connection: close\r\n\r\n%s",
-		c->status, text, date, extra_header(c, line),
+		c->status, text, jsl_http__date(c->http), extra_header(c, line),
 		route != NULL && route->refused != NULL ? route->refused : "",
 		jsl_http__cors_lines(c, cors), type_of(&c->verdict), strlen(body),
 		c->is_head ? "" : body);

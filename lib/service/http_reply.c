@@ -179,10 +179,8 @@ void jsl_http_set(struct jsl_http_req *req, const char *name, const char *value)
 /* @type and @length may be NULL. */
 static void set_common(struct jsl_http_req *req, const char *type, const char *length)
 {
-	char date[JSL_HTTP__DATE_MAX];
-
-	jsl_http__date(date); /* evhttp adds it for HTTP/1.1 only */
-	jsl_http_set(req, "Date", date);
+	/* evhttp adds it for HTTP/1.1 only */
+	jsl_http_set(req, "Date", jsl_http__date(req->conn->http));
 	if (type != NULL)
 		jsl_http_set(req, "Content-Type", type);
 	if (length != NULL)

@@ -50,6 +50,7 @@ for file in "$JSL_SRC"/lib/gateway/page/*.{html,css,js,svg}; do
 	has Content-Length ''
 done
 ask 200 /
+first_date=$(header "$dir/a" Date)
 ask 404 /ui/..%2fpage.c
 ask 401 /ui/../metrics
 ask 405 / -X POST
@@ -137,6 +138,9 @@ wait_for "a job" curl -sf -m 30 -o /dev/null -D "$dir/a.head" -H "$token" \
 	-d '{"source":"class A {}","delay_ms":3600000}' "$url/jobs"
 shared 200 "$(header "$dir/a" Location)/cancel" -X POST -H "$token" -H 'Accept: text/event-stream'
 has Content-Type text/event-stream
+
+date_moved() { ask 200 / && [ "$(header "$dir/a" Date)" != "$first_date" ]; }
+wait_for "a later Date" date_moved
 for name in gateway other; do
 	kill -TERM "${pids[$name]}"
 	wait "${pids[$name]}" || fail "$name did not stop cleanly"
