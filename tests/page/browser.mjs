@@ -160,6 +160,14 @@ await test("jobs are paged, filtered, cancelled and run again", async () => {
 	await press(page, "Failed");
 	await press(page, "Run again");
 	await sees(page, "#extras", "delay_ms");
+	await page.locator("#link:enabled").waitFor();
+	await page.click("#go");
+	await press(page, "Remove");
+	await run(page, "Done");
+	await visit(page, "jobs");
+	await press(page, "All");
+	await page.fill("#label", "");
+	await sees(page, "#job-rows tr:first-child", "Main.java");
 });
 
 await test("markup and control characters are shown as text", async () => {
@@ -233,6 +241,18 @@ await test("output goes on without gaps or repeats after a lost gateway", async 
 	await sees(page, "#verdict", "Cancelled");
 	const lines = (await page.textContent("#out")).split("\n").slice(0, -1);
 	assert.deepEqual(lines, lines.map((_, i) => `${i}`));
+});
+
+await test("a run whose answer is lost makes one job", async () => {
+	const page = await open(OPEN_URL, { expected: /net::ERR_/ });
+	let made;
+	await page.route("**/jobs", async route => {
+		if (made) return route.continue();
+		made = (await (await route.fetch()).json()).id;
+		await route.abort();
+	});
+	await run(page, "Done");
+	assert.equal(await newestJob(), made);
 });
 
 await test("a cluster without workers is explained", async () => {

@@ -11,9 +11,9 @@ const seen = new Map(); // The gateway lists only live nodes.
 const fact = (name, value, note) =>
 	el("div", "card", el("dt", "", name), el("dd", "", el("b", "", value ?? "–"), small(note)));
 
-function nodeRow({ id, role, slots, address, unfit }) {
+function nodeRow({ id, role, slots, address, unfit }, idle) {
 	const health = !role ? "lost" : unfit ? "unfit" : "fit";
-	return row(el("b", "", id), role, slots || "–", wide(el("code", "", address)),
+	return row(el("b", "", id), role, idle ? small("only leads") : slots || "–", wide(el("code", "", address)),
 		[el("span", `mark ${health === "fit" ? "good" : "bad"}`, health), " ", small(unfit)]);
 }
 
@@ -33,7 +33,9 @@ function show({ leader, queue, store, nodes, jdks, version }) {
 	for (const jdk of jdks) addJdk(jdk.name ?? "", jdk.version);
 	for (const [id, { address }] of seen) seen.set(id, { id, address });
 	for (const node of nodes) seen.set(node.id, node);
-	fill($("nodes"), [...seen.values()].sort((a, b) => a.id - b.id).map(nodeRow));
+	const others = nodes.reduce((sum, node) => sum + (node.id === leader || node.unfit ? 0 : node.slots), 0);
+	fill($("nodes"), [...seen.values()].sort((a, b) => a.id - b.id)
+		.map(node => nodeRow(node, node.id === leader && others === queue?.slots)));
 	fill($("facts"), [
 		fact("Leader", leader === null ? "None" : `Server ${leader}`, `jsl ${version}`),
 		fact("Running", queue?.running, queue && `of ${queue.slots} slots`),

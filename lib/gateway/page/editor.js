@@ -49,6 +49,7 @@ function edit(index) {
 }
 
 export const sources = () => files.filter(file => file.text.trim());
+export const title = () => sources()[0] && nameOf({ text: sources()[0].text }).slice(-100);
 
 export function setSources(list) {
 	files = list;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Converts between the fields of the Run view and the request of a job.
 import { $, choice, el, row } from "./dom.js";
-import { setSources, sources } from "./editor.js";
+import { setSources, sources, title } from "./editor.js";
 
 let cases = [], extras = {}; // Extras are fields of an opened request that have no control.
 
@@ -38,6 +38,12 @@ $("add-case").onclick = () => {
 	$("cases").lastElementChild?.querySelector("textarea")?.focus();
 };
 
+function setExtras(fields) {
+	const names = Object.keys(extras = fields).join(", ");
+	$("extras").textContent = names && `The request also has: ${names}.`;
+	if (names) $("extras").append(el("button", { onclick: () => setExtras({}) }, "Remove"));
+}
+
 export function addJdk(name, version) {
 	if (![...$("jdk").options].some(option => option.value === name))
 		$("jdk").add(new Option(`Java ${name || version.split(".")[0]}`, name));
@@ -52,9 +58,10 @@ function unquote(word) {
 	}
 }
 
-export function readForm() {
+export function readForm(label) {
 	const stdin = $("stdin").value;
 	return JSON.stringify({
+		label,
 		...extras,
 		...stdin && { stdin, stdin_base64: null },
 		sources: sources().length ? sources() : null,
@@ -65,7 +72,6 @@ export function readForm() {
 }
 
 export function writeForm({ source = "", sources, stdin = "", args = [], cases = [], jdk = "", ...rest }) {
-	const names = Object.keys(extras = rest).join(", ");
 	setSources(sources ?? [{ text: source }]);
 	setCases(cases);
 	setMode(cases.length ? "tests" : "");
@@ -73,5 +79,6 @@ export function writeForm({ source = "", sources, stdin = "", args = [], cases =
 	$("jdk").value = jdk;
 	$("stdin").value = stdin;
 	$("args").value = args.map(quote).join(" ");
-	$("extras").textContent = names && `The request also has: ${names}.`;
+	if (rest.label === title()) delete rest.label;
+	setExtras(rest);
 }

@@ -18,7 +18,7 @@ function functionRow({ name, version, key, created }) {
 	});
 	const onclick = action(async () =>
 		confirm(`Delete all versions of ${name}?`) && request(path, { method: "DELETE" }));
-	return row(el("a", { href: "#run", onclick: open }, name), version, wide(key), wide(date(created)),
+	return row(el("a", { href: "#run", onclick: open }, name), ...[version, key, date(created)].map(wide),
 		el("code", "", `curl ${header}-d INPUT ${new URL(path, location.href)}`),
 		el("button", { ariaLabel: `Delete ${name}`, onclick }, "Delete"));
 }

@@ -5,6 +5,7 @@ import { jump, sources } from "./editor.js";
 import { duration, firstLine, megabytes, tone, words } from "./format.js";
 import { clear, draw, print } from "./output.js";
 
+const PREAMBLE = /^Code did not compile:\n(Error on line .*\n)*/; // The diagnostics repeat it.
 let started;
 
 export function say(kind, head, ...details) {
@@ -25,13 +26,15 @@ function end(job) {
 	const { status, timing, message } = job, error = job.diagnostics.find(d => d.severity === "error");
 	if (job.cases.length) {
 		clear();
-		job.cases.forEach(printCase);
+		if (!error) job.cases.forEach(printCase);
 	}
 	print("", job.result);
-	if (message?.includes("\n")) print("stderr", `${message}\n`);
+	if (message?.includes("\n")) print("stderr", message.replace(PREAMBLE, ""));
 	draw();
+	if (error) $("out").scrollTop = 0;
 	say(tone(status), status === "ok" ? "Done" : words(status), !error && firstLine(message),
-		timing.run_ms && `ran ${duration(timing.run_ms)}, compiled in ${duration(timing.compile_ms)}`,
+		timing.run_ms && `ran ${duration(timing.run_ms)}`,
+		!error && timing.compile_ms && `compiled in ${duration(timing.compile_ms)}`,
 		job.memory_bytes && megabytes(job.memory_bytes), job.truncated && "the stored output is cut",
 		// Diagnostics name no file.
 		error?.line && sources().length === 1 &&

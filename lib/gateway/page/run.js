@@ -2,6 +2,7 @@
 // Starts, opens and stops the job of the Run view. An address never starts a job.
 import { json, retry } from "./api.js";
 import { $, action, notice } from "./dom.js";
+import { title } from "./editor.js";
 import { follow } from "./events.js";
 import { readForm, writeForm } from "./form.js";
 import { clear } from "./output.js";
@@ -20,12 +21,12 @@ function setState(job, active) {
 	$("link").disabled = !id;
 }
 
-export function reset(head) {
+export function reset(head, detail) {
 	control.abort();
 	control = new AbortController();
 	clear();
 	setState("", false);
-	say("", head);
+	say("", head, detail);
 }
 
 /** Follows the job whose id find() returns, in place of the previous one. */
@@ -45,7 +46,7 @@ async function watch(find) {
 
 function start() {
 	const headers = { "Idempotency-Key": crypto.getRandomValues(new Uint32Array(4)).join("-") };
-	const body = readForm();
+	const body = readForm(title());
 	$("out").scrollIntoView({ block: "nearest" });
 	return watch(async signal => {
 		const job = await json("jobs", { method: "POST", headers, body });
@@ -64,7 +65,7 @@ export function openJob(job) {
 
 $("go").onclick = action(async () => {
 	if (!busy) await start();
-	else if (!id) reset("Cancelled");
+	else if (!id) reset("Stopped waiting", "If the job has reached the cluster, Jobs lists it.");
 	else await retry(() => cancel(id), control.signal, report);
 });
 $("link").onclick = async () => {
