@@ -141,6 +141,9 @@
 #ifndef JSL_WITHOUT_L16_KEPT
 #define JSL_WITHOUT_L16_KEPT 0 /* a log with the last entry of a snapshot stays */
 #endif
+#ifndef JSL_WITHOUT_L16_SILENT
+#define JSL_WITHOUT_L16_SILENT 0 /* no state while a snapshot replaces the log */
+#endif
 #ifndef JSL_WITHOUT_L16_HASH
 #define JSL_WITHOUT_L16_HASH 0 /* a snapshot is checked before it is used */
 #endif

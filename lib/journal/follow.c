@@ -292,6 +292,9 @@ void jsl_journal__state_advance(struct jsl_journal *j)
 
 	if (to == NULL || j->failed)
 		return;
+	/* L16: until the snapshot is durable, a state would name no entry at all. */
+	if (j->restart && JSL_RULE(L16_SILENT))
+		return;
 	if (!j->stated || (j->acked == 0 && is_lacking(j) != j->acked_lacking))
 		send_state(j, to->id);
 	else if (jsl_journal__safe(j) > j->acked || is_window_due(j) ||

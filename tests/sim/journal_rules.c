@@ -106,6 +106,9 @@ void jw_sent(struct jw *w, size_t node, const struct jsl_journal_message *m)
 	if (m->kind == JSL_JOURNAL_ACK && m->to == m->leader.id &&
 	    !is_on_disk(&n->disk, jsl_journal_position(n->j, m->last)))
 		jw_fail(w, "L7: an acknowledged entry is not durable", node, m->last);
+	if (m->kind == JSL_JOURNAL_LOST && w->n_lost == 0)
+		jw_fail(w, "L16: a voter that has lost nothing is called lacking", node,
+			0);
 }
 
 /* J5: what a log may have in memory. */

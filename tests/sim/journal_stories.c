@@ -132,6 +132,7 @@ static bool a_leader_notices_lost_entries(struct jw *w)
 		return false;
 	jw_crash(w, 1);
 	jw_disk_cut(d, d->first + d->n - 2);
+	w->n_lost++;
 	jw_start(w, 1);
 	/* It is told, but the leader is gone before the entry is on its disk again. */
 	w->nodes[1].stall_until = w->now + 500 * JW_MS;

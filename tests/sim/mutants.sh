@@ -78,6 +78,7 @@ L13_LOST|journal|1000|a leader notices a loss
 L13_NEW|journal|1000|a new record may replace a lost one
 L14|journal|1000|unused is what all voters say
 L16_KEPT|journal|10000|a log with the entry stays
+L16_SILENT|journal|3000|no state during an install
 L16_HASH|files|0|a snapshot is checked
 L18_OPEN|journal|1000|reads need an open journal
 L18_LEASE|journal|1000|reads need a lease
