@@ -7,6 +7,7 @@
 
 #include <jsl/err.h>
 
+#include "copies.h"
 #include "processes.h"
 
 static const char program[] =
@@ -149,13 +150,20 @@ END_TEST
 
 START_TEST(without_a_sandbox_files_get_a_directory_that_goes_with_the_job)
 {
+	struct jsl_runner_opts opts = JSL_RUNNER_OPTS_INIT;
+	struct copies c;
 	struct fixture f;
 
-	ck_assert(start(&f, JSL_ISOLATION_NONE));
+	copies_init(&c, 0755); /* the user of the job may not reach the build tree */
+	opts.isolation = JSL_ISOLATION_NONE;
+	opts.agent_jar = c.jar;
+	opts.box = c.box;
+	ck_assert(fixture_init_opts(&f, &opts));
 	read_files(&f);
 	ck_assert_ptr_nonnull(strstr(f.error_output, "/tmp/jsl-job-"));
 	ck_assert_int_eq(access(f.error_output, F_OK), -1);
 	fixture_deinit(&f);
+	copies_deinit(&c);
 }
 END_TEST
 
