@@ -10,6 +10,7 @@ bin_PROGRAMS += %D%/jsl-client
 	%D%/client_body.c %D%/client_body.h \
 	%D%/client_cases.c \
 	%D%/client_command.c \
+	%D%/client_buffer.c %D%/client_buffer.h \
 	%D%/client_events.c %D%/client_events.h \
 	%D%/client_file.c \
 	%D%/client_functions.c \

@@ -12,26 +12,6 @@
 
 #include "client_events.h"
 
-static int append(struct client_events_buffer *b, const char *data, size_t len,
-		  size_t max)
-{
-	if (len > max - b->len)
-		return -EMSGSIZE;
-	if (b->len + len >= b->size) {
-		size_t size = 2 * (b->len + len) + 1;
-		char *grown = realloc(b->data, size);
-
-		if (grown == NULL)
-			return -ENOMEM;
-		b->data = grown;
-		b->size = size;
-	}
-	memcpy(b->data + b->len, data, len);
-	b->len += len;
-	b->data[b->len] = '\0';
-	return 0;
-}
-
 static int set_word(char word[CLIENT_EVENT_WORD_MAX + 1], const char *value, size_t len)
 {
 	if (len > CLIENT_EVENT_WORD_MAX)
@@ -77,8 +57,8 @@ static int take_line(struct client_events *e, const char *line, size_t len)
 		return set_word(e->name, line + at, len - at);
 	if (!is(line, field, "data"))
 		return 0;
-	r = append(&e->data, line + at, len - at, e->max_bytes);
-	return r != 0 ? r : append(&e->data, "\n", 1, e->max_bytes);
+	r = client_buffer_add(&e->data, line + at, len - at, e->max_bytes);
+	return r != 0 ? r : client_buffer_add(&e->data, "\n", 1, e->max_bytes);
 }
 
 int client_events_feed(struct client_events *e, const char *data, size_t len)
@@ -92,7 +72,7 @@ int client_events_feed(struct client_events *e, const char *data, size_t len)
 		e->after_cr = data[i] == '\r';
 		if (data[i] != '\r' && data[i] != '\n')
 			continue;
-		r = append(&e->line, data + start, i - start, e->max_bytes);
+		r = client_buffer_add(&e->line, data + start, i - start, e->max_bytes);
 		if (r == 0 && !second_half)
 			r = take_line(e, e->line.data, e->line.len);
 		if (r != 0)
@@ -100,14 +80,14 @@ int client_events_feed(struct client_events *e, const char *data, size_t len)
 		e->line.len = 0;
 		start = i + 1;
 	}
-	return append(&e->line, data + start, len - start, e->max_bytes);
+	return client_buffer_add(&e->line, data + start, len - start, e->max_bytes);
 }
 
 void client_events_reset(struct client_events *e)
 {
 	free(e->line.data);
 	free(e->data.data);
-	e->line = e->data = (struct client_events_buffer){0};
+	e->line = e->data = (struct client_buffer){0};
 	memcpy(e->id, e->last_id, sizeof(e->id));
 	e->name[0] = '\0';
 	e->after_cr = false;

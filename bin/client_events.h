@@ -11,12 +11,9 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#define CLIENT_EVENT_WORD_MAX 255 /* bytes of an id, and of the name of an event */
+#include "client_buffer.h"
 
-struct client_events_buffer {
-	char *data;
-	size_t len, size;
-};
+#define CLIENT_EVENT_WORD_MAX 255 /* bytes of an id, and of the name of an event */
 
 /** Set the first three fields, and the others to zero. */
 struct client_events {
@@ -28,7 +25,7 @@ struct client_events {
 	char last_id[CLIENT_EVENT_WORD_MAX + 1]; /* of the last complete event */
 
 	char id[CLIENT_EVENT_WORD_MAX + 1], name[CLIENT_EVENT_WORD_MAX + 1];
-	struct client_events_buffer line, data;
+	struct client_buffer line, data;
 	bool after_cr;
 };
 

@@ -8,21 +8,23 @@
 #include "config.h"
 
 #include <curl/curl.h>
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
 #include "base/cleanup.h"
 #include "client.h"
+#include "client_buffer.h"
 
 struct transfer {
 	CURL *curl;
 	const struct client_request *req;
 	struct client_reply *reply;
 	curl_mime *form;
-	size_t size;	/* allocated for reply->data */
-	time_t heard_s; /* when the last piece of the body was handled */
-	bool too_large; /* replaces the vague error text of libcurl */
+	struct client_buffer kept; /* the reply owns its data */
+	time_t heard_s;		   /* when the last piece of the body was handled */
+	bool too_large;		   /* replaces the vague error text of libcurl */
 };
 
 static void easy_cleanup(CURL **curl)
@@ -42,25 +44,12 @@ static void form_free(struct transfer *t)
 
 static int keep(struct transfer *t, const char *data, size_t len)
 {
-	struct client_reply *reply = t->reply;
+	int r = client_buffer_add(&t->kept, data, len, CLIENT_BODY_MAX);
 
-	if (len > CLIENT_BODY_MAX - reply->len) {
-		t->too_large = true;
-		return -1;
-	}
-	if (reply->len + len + 1 > t->size) {
-		size_t size = 2 * (reply->len + len) + 1;
-		char *grown = realloc(reply->data, size);
-
-		if (grown == NULL)
-			return -1;
-		reply->data = grown;
-		t->size = size;
-	}
-	memcpy(reply->data + reply->len, data, len);
-	reply->len += len;
-	reply->data[reply->len] = '\0';
-	return 0;
+	t->too_large = r == -EMSGSIZE;
+	t->reply->data = t->kept.data;
+	t->reply->len = t->kept.len;
+	return r;
 }
 
 time_t client_now_s(void)

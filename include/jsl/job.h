@@ -147,7 +147,7 @@ struct jsl_diagnostic {
 struct jsl_result {
 	enum jsl_status status; /**< How the job ended. */
 	enum jsl_entry entry;	/**< How the program was started. */
-	const char *message;	/**< What failed, in one text without a final newline. */
+	const char *message;	/**< The error message, without a final newline. */
 	const char *detail;	/**< The compiler's output or the stack trace, or "". */
 	bool has_returned;	/**< True if run() returned a String or null. */
 	struct jsl_bytes returned;     /**< The returned String; "null" for null. */

@@ -1,7 +1,7 @@
 # Tests of jsl-client's commands for jobs, functions and keys.
 unit_tests += %D%/test_events
 %C%_test_events_CPPFLAGS = $(AM_CPPFLAGS) -I$(top_srcdir)/bin
-%C%_test_events_SOURCES = %D%/test_events.c bin/client_events.c
+%C%_test_events_SOURCES = %D%/test_events.c bin/client_buffer.c bin/client_events.c
 %C%_test_events_LDADD = $(CHECK_LIBS)
 integration_tests += %D%/commands.sh %D%/guide.sh
 EXTRA_DIST += %D%/commands.py %D%/commands.sh %D%/guide.py %D%/guide.sh %D%/scripted.py
