@@ -96,11 +96,18 @@ static void read_all(int fd, char *text)
 	close(fd);
 }
 
-static void read_messages(struct trial *t, int control)
+/* Before the program starts, because the box counts the names anew at GO. */
+static void send_go(int control)
 {
 	struct jsl_box_message m = {.type = JSL_BOX_GO, .cpu_ms = 20000};
 
 	ck_assert_int_eq(send(control, &m, sizeof(m), MSG_NOSIGNAL), sizeof(m));
+}
+
+static void read_messages(struct trial *t, int control)
+{
+	struct jsl_box_message m;
+
 	while (recv(control, &m, sizeof(m), 0) == sizeof(m)) {
 		ck_assert_msg(m.type != JSL_BOX_FAILED, "%s: %s", m.name,
 			      strerror(m.err));
@@ -140,6 +147,7 @@ static void run_calls(struct trial *t)
 				open(t->jar, O_RDONLY | O_CLOEXEC),
 				open(t->box, O_RDONLY | O_CLOEXEC)};
 
+		send_go(control[0]);
 		spawn(t, fds);
 		close(fds[8]);
 		close(fds[9]);
