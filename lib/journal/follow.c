@@ -39,9 +39,29 @@ void jsl_journal__written(struct jsl_journal *j)
 		j->durable = least(j->valid, jsl_journal__last(&j->log).index);
 }
 
-/* L15: the entries of a snapshot go, but the newest ones stay for voters that are behind.
+/*
+ * L15: the bytes of the log that stay for voters that are behind. @since are those
+ * between the last two snapshots. For a voter that was away for longer, the state is less
+ * to send.
  */
-static void trim(struct jsl_journal *j, uint64_t to)
+static uint64_t bytes_to_keep(const struct jsl_journal *j, uint64_t since)
+{
+	uint64_t last = jsl_journal__last(&j->log).index;
+	uint64_t keep = since > j->saved_size ? since : j->saved_size;
+
+	for (size_t i = 0; i < j->n_peers; i++) {
+		const struct jsl_journal__peer *p = &j->peers[i];
+		uint64_t behind = jsl_journal__end(&j->log, last) -
+				  jsl_journal__end(&j->log, least(p->heard, last));
+
+		if (p->up && p->sending && behind > keep)
+			keep = behind;
+	}
+	return least(keep, j->limits.kept);
+}
+
+/* Removes entries up to @to, as long as @keep bytes stay. */
+static void trim(struct jsl_journal *j, uint64_t to, uint64_t keep)
 {
 	uint64_t last = jsl_journal__last(&j->log).index;
 	uint64_t end = jsl_journal__end(&j->log, last), low = j->log.base.index;
@@ -49,7 +69,7 @@ static void trim(struct jsl_journal *j, uint64_t to)
 	while (low < to) {
 		uint64_t middle = to - (to - low) / 2;
 
-		if (end - jsl_journal__end(&j->log, middle) >= j->limits.kept)
+		if (end - jsl_journal__end(&j->log, middle) >= keep)
 			low = middle;
 		else
 			to = middle - 1;
@@ -59,12 +79,13 @@ static void trim(struct jsl_journal *j, uint64_t to)
 
 void jsl_journal__stored(struct jsl_journal *j)
 {
-	uint64_t index = j->store.at.index;
+	uint64_t index = j->store.at.index, before = j->saved_end;
 
 	if (!j->store_begun)
 		return;
 	j->saved_size = jsl_blob_len(j->store.data);
 	j->saved_end = jsl_journal__end(&j->log, index);
+	j->saved_us = j->now_us;
 	jsl_blob_unref(j->store.data);
 	j->store = (struct jsl_journal_snapshot){0};
 	j->store_begun = false;
@@ -74,7 +95,7 @@ void jsl_journal__stored(struct jsl_journal *j)
 	if (index > j->written)
 		j->written = index;
 	if (!j->restart)
-		trim(j, index);
+		trim(j, index, bytes_to_keep(j, j->saved_end - before));
 	j->restart = false;
 }
 
@@ -87,13 +108,17 @@ static void store(struct jsl_journal *j, const struct jsl_journal_snapshot *s,
 	j->restart = restart;
 }
 
-/* L15 */
+/* L15. A short log also shortens a failover: Linux frees the memory of a killed process
+ * before it closes its sockets. */
 static bool is_snapshot_due(const struct jsl_journal *j)
 {
 	uint64_t since = jsl_journal__end(&j->log, j->applied) - j->saved_end;
-	uint64_t enough = j->saved_size > j->limits.kept ? j->saved_size : j->limits.kept;
+	bool recent = j->now_us - j->saved_us < JSL_JOURNAL_SNAPSHOT_US;
+	uint64_t enough =
+		recent ? j->limits.kept : least(j->limits.kept, j->limits.window / 4);
 
-	return since > enough && j->store.data == NULL && !j->failed;
+	return since > enough && since > j->saved_size && j->store.data == NULL &&
+	       !j->failed;
 }
 
 /* Asks the program for a snapshot, one at a time. */
@@ -172,7 +197,8 @@ void jsl_journal__disk_advance(struct jsl_journal *j)
 		j->up.to_record = j->to_record = j->record;
 	}
 	if (j->failed) { /* no snapshot will take the place of old entries */
-		trim(j, j->up.apply_from != 0 ? j->up.apply_from - 1 : j->applied);
+		trim(j, j->up.apply_from != 0 ? j->up.apply_from - 1 : j->applied,
+		     j->limits.kept);
 		return;
 	}
 	if (j->store.data != NULL && !j->store_begun) {

@@ -196,8 +196,7 @@ struct jsl_journal_limits {
 	uint64_t uncommitted; /* entries that are not committed */
 	/* on the way to one voter, in one message and in one write, or one entry */
 	uint64_t window;
-	uint64_t
-		kept; /* entries that stay after a snapshot, for voters that are behind */
+	uint64_t kept;	/* at most so many stay after a snapshot */
 	uint64_t state; /* a snapshot that is received */
 };
 

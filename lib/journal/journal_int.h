@@ -26,6 +26,8 @@
 
 /* L11: a leader hands over at most once in this time. */
 #define JSL_JOURNAL_HEIR_US UINT64_C(10000000)
+/* L15: so long after a snapshot, only a full log causes the next one. */
+#define JSL_JOURNAL_SNAPSHOT_US UINT64_C(2000000)
 /* Entries of one APPEND. */
 #define JSL_JOURNAL_APPENDS_MAX 64
 /* Time until the next try after a shortage of memory. */
@@ -129,6 +131,7 @@ struct jsl_journal {
 	struct jsl_journal_snapshot save; /* asked for: index 0: none; without data */
 	uint64_t saved_end;  /* bytes of the log up to the last snapshot on the disk */
 	uint64_t saved_size; /* bytes of that snapshot */
+	uint64_t saved_us;   /* when it became durable */
 
 	/* as a voter of another leader */
 	bool stated;		 /* STATE was sent, and no ENTRIES have fitted since */

@@ -16,7 +16,8 @@ static bool demand(struct jw *w, bool holds, const char *what)
 
 static bool wait_ms(struct jw *w, uint64_t ms)
 {
-	return jw_run(w, w->now + ms * JW_MS);
+	return demand(w, w->now < 600000 * JW_MS, "the story ends within ten minutes") &&
+	       jw_run(w, w->now + ms * JW_MS);
 }
 
 static void cut(struct jw *w, size_t node, bool off)
@@ -91,6 +92,17 @@ static bool all_are_killed_at_once(struct jw *w)
 		jw_crash(w, i);
 	return begin(w, 0) && wait_ms(w, 200) && append(w, 1) &&
 	       demand(w, w->nodes[1].state.count == 3, "all is there");
+}
+
+/* L15: at ten appends a second, memory has those of a few seconds. */
+static bool a_small_state_has_a_short_log(struct jw *w)
+{
+	if (!begin(w, 2))
+		return false;
+	for (int i = 0; i < 500; i++)
+		if (!append(w, 0))
+			return false;
+	return demand(w, w->bytes_max < w->limits.kept / 10, "the log stays short");
 }
 
 /* The others have fast disks, so nobody waits for the leader's. */
@@ -183,9 +195,11 @@ static bool a_part_of_the_entries_is_not_enough(struct jw *w)
 	if (!begin(w, 2) || !append(w, 2))
 		return false;
 	cut(w, 0, true);
-	for (int i = 0; i < 50; i++)
-		if (!append(w, 2))
+	for (int i = 0; i < 50; i++) { /* fast, or a snapshot would take their place */
+		jw_append(w, 2, 10);
+		if (!wait_ms(w, 20))
 			return false;
+	}
 	jw_lose_disk(w, 1);
 	jw_start(w, 1);
 	w->weather.delay_us = 20 * JW_MS;
@@ -347,6 +361,7 @@ static const struct {
 	STORY(an_unused_journal_lacks_nothing),
 	STORY(new_disks_are_no_new_journal),
 	STORY(entries_after_another_one_are_refused),
+	STORY(a_small_state_has_a_short_log),
 	STORY(a_late_copy_shortens_no_log),
 	STORY(an_old_entry_at_a_majority_is_not_committed),
 };
