@@ -14,6 +14,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/node_journal.c \
 	%D%/node_links.c \
 	%D%/node_log.c \
+	%D%/node_looks.c \
 	%D%/node_notices.c \
 	%D%/node_record.c \
 	%D%/node_service.c \

@@ -24,6 +24,7 @@ static int save(struct jsl_node *n, const struct jsl_election_record *record)
 
 	if (n->record == NULL)
 		return 0;
+	jsl_node__looks_flush(n); /* they must not wait for the disk */
 	last = jsl_io_record_get(n->record);
 	jsl_io_record_journal(n->record, &used, &lacking);
 	if (last == NULL || last->promised_epoch == 0) /* L13 */
@@ -44,16 +45,6 @@ static int persist(void *arg, const struct jsl_election_record *record)
 		jsl_node__fatal(n, r, text);
 	}
 	return r;
-}
-
-static void send_election(void *arg, const struct jsl_addr *to,
-			  const struct jsl_election_message *m)
-{
-	struct jsl_wire_datagram d;
-
-	d.body = JSL_WIRE_ELECTION;
-	d.election = *m;
-	jsl_node__datagram_send(arg, to, &d);
 }
 
 /* News that do not fit into one datagram follow in further ones that have only news. */
@@ -348,7 +339,7 @@ static void left(void *arg)
 
 const struct jsl_cluster_io jsl_node__cluster_io = {
 	.persist = persist,
-	.send_election = send_election,
+	.send_election = jsl_node__election_send,
 	.send_gossip = send_gossip,
 	.connect = connect_to,
 	.send_hello = send_hello,

@@ -222,6 +222,8 @@ static int new_parts(struct jsl_node *n, const struct jsl_node_opts *opts, char 
 		r = jsl_io_timer_new(&n->timer, n->base, timer_due, n);
 	if (r == 0)
 		r = jsl_node__calls_init(n);
+	if (r == 0)
+		r = jsl_node__looks_init(n);
 	if (r < 0)
 		return set_errmsg(errmsg, errmsg_size, "node", r);
 	r = jsl_node__open_record(n, opts, &to);
@@ -297,6 +299,7 @@ void jsl_node_free(struct jsl_node *n)
 	jsl_node__calls_deinit(n);
 	jsl_node__names_deinit(n);
 	jsl_node__links_deinit(n);
+	jsl_node__looks_deinit(n);
 	jsl_io_udp_free(n->udp);
 	jsl_io_listener_free(n->listener); /* R13: after the node's last message */
 	jsl_node__secrets_deinit(n);

@@ -145,6 +145,14 @@ struct jsl_node_save {
 	struct event *event; /* tells them; NULL: no journal */
 };
 
+/* Notifications of the election that wait to be sent, one for each receiver. */
+struct jsl_node_looks {
+	struct event *event;
+	size_t n;
+	struct jsl_addr to[JSL_ELECTION_VOTERS_MAX];
+	struct jsl_election_message messages[JSL_ELECTION_VOTERS_MAX];
+};
+
 struct jsl_node {
 	struct event_base *base;
 	pid_t pid; /* of the process that made the node */
@@ -165,6 +173,7 @@ struct jsl_node {
 	uint64_t quorum_log_us, shut_log_us;
 	struct jsl_io_timer *timer;
 	struct jsl_io_udp *udp;
+	struct jsl_node_looks looks;
 	struct jsl_wire_keyring keys; /* until the seal has copied them */
 	struct jsl_wire_seal *seal;   /* NULL: no secret, datagrams in clear */
 	struct jsl_io_tls *tls;	      /* NULL: no secret, connections in clear */
@@ -337,6 +346,13 @@ void jsl_node__journal_deinit(struct jsl_node *n);
 
 /* node_jobs.c */
 void jsl_node__jobs_deinit(struct jsl_node *n);
+
+/* node_looks.c */
+int jsl_node__looks_init(struct jsl_node *n);
+void jsl_node__looks_deinit(struct jsl_node *n);
+void jsl_node__looks_flush(struct jsl_node *n);
+void jsl_node__election_send(void *arg, const struct jsl_addr *to,
+			     const struct jsl_election_message *m);
 
 /* node_record.c */
 /** Needed if jsl-writer writes the record. */

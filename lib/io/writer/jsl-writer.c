@@ -17,7 +17,7 @@
 
 #include "io/writer_proto.h"
 
-enum { BUFFER = 256 << 10, FULL_WAIT_MS = 1000 };
+enum { BUFFER = 256 << 10, FULL_WAIT_MS = 1000, END_WAIT_MS = 20 };
 
 /* The file of the last PUT stays open. */
 static struct {
@@ -25,12 +25,21 @@ static struct {
 	char name[JSL_WRITER_NAME_MAX];
 } file = {.fd = -1};
 
+/* The node has ended, so the voters on this host may be electing a leader. The end of a
+ * process would take the CPU from them. */
+static void __attribute__((noreturn)) follow_node(void)
+{
+	(void)close(JSL_WRITER_FD_LOCK);
+	(void)poll(NULL, 0, END_WAIT_MS);
+	exit(EXIT_SUCCESS);
+}
+
 static void answer(uint64_t number, int err)
 {
 	struct jsl_writer_answer a = {.number = number, .err = err};
 
 	if (write(JSL_WRITER_FD_SOCKET, &a, sizeof(a)) != sizeof(a))
-		exit(EXIT_FAILURE); /* nobody listens any more */
+		follow_node();
 }
 
 static void __attribute__((noreturn)) fail(uint64_t number)
@@ -119,7 +128,7 @@ static void put(const struct jsl_writer_command *c)
 		size_t n = c->len - done < BUFFER ? (size_t)(c->len - done) : BUFFER;
 
 		if (!read_all(buffer, n))
-			exit(EXIT_SUCCESS);
+			follow_node();
 		write_all(c->number, buffer, n, (off_t)(c->offset + done));
 		done += n;
 	}
@@ -154,5 +163,5 @@ int main(void)
 		if ((c.flags & JSL_WRITER_ANSWER) != 0)
 			answer(c.number, 0);
 	}
-	return EXIT_SUCCESS;
+	follow_node();
 }
