@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """The time that a cluster of five has no leader: jsl beside ZooKeeper and etcd.
 
-    failover.py [-n ROUNDS] [-s SEED] [-k] [SYSTEM...]
+    failover.py [-n ROUNDS] [-t TURNS] [-s SEED] [-k] [SYSTEM...]
 
 Run by make bench-failover (10 rounds, all systems: jsl, jsl-journal, zookeeper, etcd); one
 that is not installed is skipped with a line. jsl-journal is jsl while each of its nodes
@@ -27,7 +27,9 @@ network namespace, with a router between them); where that is not allowed these 
 skipped with a line. Elsewhere all are on one loopback, where jsl may trust a refused
 connection (R13): that is why kill -9 is in the table twice.
 
--k measures only kill -9 on one host. Its few milliseconds need many rounds.
+-k measures only kill -9 and the clean stop on one host. Their few milliseconds need many
+rounds. With -t the systems take so many turns, because a machine's speed drifts.
+jsl-before is another version, whose build directory is $JSL_BEFORE.
 
 Figures, in ms; p50 and p99 are nearest ranks, so p99 of 10 rounds is the worst:
 
@@ -139,7 +141,7 @@ def measure(make, faults, rounds, results, cold):
 
 
 def play_all(system, name, how, rounds, results):
-    results[name] = Figures()
+    results.setdefault(name, Figures())
     lag, done = lab.Lag(), 0
     while done < rounds:
         done += play(system, how, results[name], lag)
@@ -176,9 +178,10 @@ def show(name, results, cold):
     lab.row(f"cold start, {len(cold)} times", "", "", lab.ms(cold, 50), lab.ms(cold, 99))
 
 
-def goals(ours, theirs, journal):
-    """What is asked of jsl, and whether this run has it; theirs: ZooKeeper's, or None;
-    journal: its own with a journal, or None."""
+def goals(results):
+    """What is asked of jsl, and whether this run has it."""
+    ours, theirs, journal = (results.get(key) for key in ("jsl", "zookeeper", "jsl-journal"))
+    without = "jsl-before" if "jsl-before" in results else "jsl"
     rows = []
     if "clean stop" in ours:
         rows += [("clean stop, p50 <= 30 ms", ours["clean stop"], 50, 30e3)]
@@ -193,16 +196,18 @@ def goals(ours, theirs, journal):
         rows.insert(0, (f"kill -9, p50 <= 1/5 of ZooKeeper's ({a / b:.2f} of it)",
                         a <= b / 5))
     for fault in ours if journal else ():
-        a, b = (lab.percentile(f[fault].quorum, 50) for f in (journal, ours))
-        rows.append((f"{fault}, with a journal: p50 <= 1.1 of without ({a / b:.2f} of it)",
+        a, b = (lab.percentile(f[fault].quorum, 50) for f in (journal, results[without]))
+        rows.append((f"{fault}, with a journal: p50 <= 1.1 of {without} ({a / b:.2f} of it)",
                      a <= 1.1 * b))
     for text, met in rows:
         print(f"  {'met' if met else 'NOT MET':<8} {text}")
 
 
 def main():
-    args = argparse.ArgumentParser(usage="failover.py [-n ROUNDS] [-s SEED] [-k] [SYSTEM...]")
+    args = argparse.ArgumentParser(
+        usage="failover.py [-n ROUNDS] [-t TURNS] [-s SEED] [-k] [SYSTEM...]")
     args.add_argument("-n", type=int, default=10)
+    args.add_argument("-t", type=int, default=1)
     args.add_argument("-s", type=int, default=1)
     args.add_argument("-k", action="store_true")
     args.add_argument("systems", nargs="*", default=list(SYSTEMS))
@@ -217,24 +222,25 @@ def main():
     no_hosts = hosts.missing() if own else "no network of its own"
     if no_hosts:
         print(f"{'; '.join(ON_HOSTS)}: skipped: {no_hosts}")
-    faults = {"kill -9": signal.SIGKILL} if args.k else FAULTS
-    all_results = {}
+    faults = {name: how for name, how in FAULTS.items() if name != "pause" or not args.k}
+    all_results, cold = {}, {}
     for key in args.systems:
-        make = SYSTEMS[key]
-        if make.missing():
-            print(f"{make.name}: skipped: {make.missing()}")
-            continue
-        random.seed(args.s)
-        all_results[key], cold = {}, []
-        try:
-            measure(make, faults, args.n, all_results[key], cold)
+        if SYSTEMS[key].missing():
+            print(f"{SYSTEMS[key].name}: skipped: {SYSTEMS[key].missing()}")
+        else:
+            all_results[key], cold[key] = {}, []
+    try:
+        for key in list(all_results) * args.t:
+            random.seed(args.s)
+            measure(SYSTEMS[key], faults, args.n, all_results[key], cold[key])
             if not no_hosts and not args.k:
-                measure_hosts(make, args.n, all_results[key])
-        finally:  # what there is, when a cluster does not come up
-            show(make.name, all_results[key], cold)
+                measure_hosts(SYSTEMS[key], args.n, all_results[key])
+    finally:  # what there is, when a cluster does not come up
+        for key, results in all_results.items():
+            show(SYSTEMS[key].name, results, cold[key])
     if "jsl" not in all_results:
         return 0
-    goals(all_results["jsl"], all_results.get("zookeeper"), all_results.get("jsl-journal"))
+    goals(all_results)
     return int(any(max(f.overlap) > 0 for f in all_results["jsl"].values()))
 
 

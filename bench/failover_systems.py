@@ -133,14 +133,14 @@ class Jsl(System):
     """bench/node, a process for each node; see there for its lines."""
 
     name, mode = "jsl", "ask"
+    build = os.environ.get("JSL_BUILD", ".")
 
     @staticmethod
     def missing():
         return None
 
     def launch(self, i):
-        build = os.environ.get("JSL_BUILD", ".")
-        argv = [os.path.join(build, "bench/node"), self.lab.dir, "26000", str(N), str(N),
+        argv = [os.path.join(self.build, "bench/node"), self.lab.dir, "26000", str(N), str(N),
                 str(i), str(i), self.mode, self.address("%")]
         return self.lab.start(i, self.command(i, argv))
 
@@ -162,6 +162,18 @@ class Jsl(System):
 
     def polls(self):
         return "each change, written by the node; a leader asks itself each 1 ms"
+
+
+class JslBefore(Jsl):
+    """Another version, which is built in $JSL_BEFORE."""
+
+    name = "jsl-before"
+    build = os.environ.get("JSL_BEFORE", "")
+
+    @classmethod
+    def missing(cls) -> str | None:
+        found = cls.build and os.path.exists(os.path.join(cls.build, "bench/node"))
+        return None if found else "JSL_BEFORE names no build directory with bench/node"
 
 
 class JslJournal(Jsl):
@@ -303,4 +315,5 @@ class Etcd(Polled):
                     self.ids.get(leader, -1))
 
 
-SYSTEMS = {"jsl": Jsl, "jsl-journal": JslJournal, "zookeeper": ZooKeeper, "etcd": Etcd}
+SYSTEMS = {"jsl": Jsl, "jsl-journal": JslJournal, "jsl-before": JslBefore,
+           "zookeeper": ZooKeeper, "etcd": Etcd}
