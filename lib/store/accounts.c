@@ -113,7 +113,7 @@ bool jsl_store__check_quota(struct jsl_store *s, struct jsl_store_waiter *w,
 	Store__Answer answer = STORE__ANSWER__INIT;
 	char detail[128];
 
-	if (key->number == 0 || w->question->repeated)
+	if (key->number == 0)
 		return true;
 	if (a->this_minute >= key->per_minute && key->per_minute > 0) {
 		uint64_t free_at =
@@ -133,6 +133,11 @@ bool jsl_store__check_quota(struct jsl_store *s, struct jsl_store_waiter *w,
 			 key->waiting);
 	} else {
 		return true;
+	}
+	if (w->question->kind == STORE__QUESTION__KIND__CALL && w->question->repeated &&
+	    !s->session.recovered) {
+		jsl_store__park(w, &s->session.undecided);
+		return false;
 	}
 	answer.code = STORE__CODE__QUOTA;
 	answer.has_retry_after_s = true;

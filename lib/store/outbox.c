@@ -40,6 +40,23 @@ void jsl_store__append(struct jsl_store *s, Store__Command *c,
 	o->catalog_room += p->catalog ? p->room : 0;
 }
 
+static bool has_submit(const struct jsl_list *list, struct jsl_key job)
+{
+	jsl_list_foreach (it, list) {
+		const struct jsl_store_pending *p =
+			jsl_container_of(it, struct jsl_store_pending, list);
+
+		if (p->job.hi == job.hi && p->job.lo == job.lo)
+			return true;
+	}
+	return false;
+}
+
+bool jsl_store__is_submitting(const struct jsl_store *s, struct jsl_key job)
+{
+	return has_submit(&s->outbox.sent, job) || has_submit(&s->outbox.unsent, job);
+}
+
 static void drop(struct jsl_store_outbox *o, struct jsl_store_pending *p)
 {
 	o->bytes -= jsl_blob_len(p->data);

@@ -98,6 +98,9 @@ static void drop(struct jsl_store *s, struct jsl_store_waiter *w, bool over)
 	jsl_list_remove(&w->place);
 	jsl_list_remove(&w->list);
 	jsl_map_remove(&s->session.waiters, &w->by_number);
+	/* S14: a call that has not started counts again when it is repeated. */
+	if (w->call != NULL && !over && !w->call->begun)
+		w->call->account->this_minute -= w->call->account->this_minute > 0;
 	if (w->call != NULL)
 		jsl_store__drop_task(s, w->call, over);
 	jsl_store_release(w->question);

@@ -5,6 +5,8 @@
  * neither.
  */
 
+#include <string.h>
+
 #include "base/cleanup.h"
 #include "store/store_int.h"
 
@@ -78,10 +80,12 @@ static void submit(struct jsl_store *s, struct jsl_store_waiter *w, struct draft
 	JSL_STORE_SET(&c, request, w->question->request);
 	a->n_tasks++;
 	a->n_waiting++;
-	jsl_store__append(s, &c,
-			  (struct jsl_store_pending){.waiter = w->by_number.key,
-						     .room = cost,
-						     .account = a});
+	jsl_store__append(
+		s, &c,
+		(struct jsl_store_pending){.waiter = w->by_number.key,
+					   .room = cost,
+					   .account = a,
+					   .job = jsl_key_bytes(d->record.id.data)});
 }
 
 static void call(struct jsl_store *s, struct jsl_store_waiter *w, struct draft *d)
@@ -116,11 +120,22 @@ static void call(struct jsl_store *s, struct jsl_store_waiter *w, struct draft *
 	jsl_store__resume(s, w->call);
 }
 
+/* S14: a request has passed the quotas if it runs, or is on its way into the journal. */
+static bool is_admitted(const struct jsl_store *s, const Store__Question *q)
+{
+	struct jsl_queue_id id;
+
+	memcpy(id.bytes, q->id.data, sizeof(id));
+	return q->repeated && (jsl_store__run(s, id) != NULL ||
+			       jsl_store__is_submitting(s, jsl_key_bytes(id.bytes)));
+}
+
 static void begin(struct jsl_store *s, struct jsl_store_waiter *w, struct draft *d)
 {
 	jsl_autorelease Store__Request *own =
 		jsl_store_unpack(&store__request__descriptor, w->question->request);
 	bool is_call = w->question->kind == STORE__QUESTION__KIND__CALL;
+	bool admitted = is_admitted(s, w->question);
 	struct jsl_store_account *a = jsl_store__account(s, w->client->key);
 	Store__Request *request = &d->plan.request;
 	jsl_autofree Store__Run *runs = NULL;
@@ -138,13 +153,13 @@ static void begin(struct jsl_store *s, struct jsl_store_waiter *w, struct draft 
 	}
 	describe(s, w, d);
 	runs = jsl_store__need(s, add_runs(d));
-	if (runs == NULL || !jsl_store__check_quota(s, w, a))
+	if (runs == NULL || (!admitted && !jsl_store__check_quota(s, w, a)))
 		return;
 	if (is_call)
 		call(s, w, d);
 	else
 		submit(s, w, d, a);
-	if (!w->answered)
+	if (!admitted && !w->answered)
 		a->this_minute += d->record.n_runs;
 }
 

@@ -161,6 +161,7 @@ static void open_session(struct jsl_store *s, const struct jsl_service_event *ev
 	jsl_list_init(&x->tasks);
 	jsl_list_init(&x->strays);
 	jsl_list_init(&x->followers);
+	jsl_list_init(&x->undecided);
 	jsl_list_init(&x->woken);
 	for (size_t i = 0; s->error == 0 && i < s->state.unfinished.n; i++)
 		add_task(s, jsl_order_at(&s->state.unfinished, i), true);
@@ -189,6 +190,7 @@ static void close_session(struct jsl_store *s)
 static void recovered(struct jsl_store *s)
 {
 	s->session.recovered = true;
+	jsl_store__wake(s, &s->session.undecided);
 	jsl_list_foreach (it, &s->session.tasks)
 		jsl_store__task_update(s,
 				       jsl_container_of(it, struct jsl_store_task, list));

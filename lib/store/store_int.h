@@ -112,6 +112,7 @@ struct jsl_store_session {
 	struct jsl_list tasks, strays;
 	struct jsl_order due;
 	struct jsl_list followers; /* waiters for the next job that ends */
+	struct jsl_list undecided; /* calls over a quota that a worker may yet report */
 	struct jsl_list woken;	   /* waiters to be tried again, or freed */
 	uint64_t serial, call_bytes, swept_at;
 };
@@ -125,6 +126,7 @@ struct jsl_store_pending {
 	uint64_t room;			   /* bytes by which the state may grow */
 	bool catalog;			   /* of keys and functions */
 	struct jsl_store_account *account; /* SUBMIT: it counts as a task there */
+	struct jsl_key job;		   /* SUBMIT: its id */
 };
 
 /* It lasts as long as the epoch, because a command may outlive its session. */
@@ -200,15 +202,17 @@ void jsl_store__account_release(struct jsl_store *s, struct jsl_store_account *a
 /** The account that gets the next slot, or NULL. *@ret_shares: of all busy ones. */
 struct jsl_store_account *jsl_store__next_account(struct jsl_store *s,
 						  uint32_t *ret_shares);
-/** Returns true if the client of @w may have one more job. Otherwise @w is answered. */
+/** True if the client of @w may have one more job. Otherwise answers or parks @w. */
 bool jsl_store__check_quota(struct jsl_store *s, struct jsl_store_waiter *w,
 			    struct jsl_store_account *a);
 
 /* ---- outbox.c ---- */
 
-/** Stamps @c and appends it. @about has waiter, room, catalog and account. */
+/** Stamps @c and appends it. @about has waiter, room, catalog, account and job. */
 void jsl_store__append(struct jsl_store *s, Store__Command *c,
 		       struct jsl_store_pending about);
+/** True if a SUBMIT of @job is not applied yet. */
+bool jsl_store__is_submitting(const struct jsl_store *s, struct jsl_key job);
 /** @c is applied. Returns what this session has noted about it, or zeros. */
 struct jsl_store_pending jsl_store__settle(struct jsl_store *s, const Store__Command *c);
 /** Commands of earlier epochs will not count any more. */

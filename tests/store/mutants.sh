@@ -29,6 +29,10 @@ S11@output before STARTED@sim_store@store/reads.c@s/runs && jsl_store__run_is_re
 S12@answers have no window@store@store/replies.c@s/untaken += /untaken = /
 S13@marks by SUBMIT@sim_store@store/apply.c@s/r->mark = ++st->mark/r->mark = r->number, st->mark = st->number/
 S14@a key sees all jobs@store@store/serve_jobs.c@s/job->owner != w->client/false/
+S14@a repeated request has no quota@store@store/serve_jobs.c@s/q->repeated && (/q->repeated || (/
+S14@a call is refused before inventories@store@store/accounts.c@s/!s->session.recovered/false/
+S14@a job in the outbox is refused@store@store/outbox.c@s/p->job.hi == job.hi/false/
+S14@a waiting call counts twice@store@store/questions.c@s/!w->call->begun/false/
 S15@commands on their way need no room@sim_store@store/outbox.c@s/o->room [+-]= p->room;//
 S16@a changed job is missing in a snapshot@sim_store@store/state.c@s/^\tjsl_blob_unref(job->packed);/if (job->packed == NULL)/
 S17@apply reads the configuration@sim_store@store/store.c@s/^\tif (entry->epoch > s->outbox.epoch)/if (c->job != NULL) c->job->keep_ms = s->opts.keep_ms; &/

@@ -544,6 +544,82 @@ START_TEST(s14_quotas_and_limits_of_a_key_hold)
 }
 END_TEST
 
+static void begin_with_quota(uint32_t waiting, uint32_t per_minute)
+{
+	struct sim_draft *d;
+
+	begin();
+	d = sim_draft_key("a");
+	JSL_STORE_SET(&d->key, waiting, waiting);
+	JSL_STORE_SET(&d->key, per_minute, per_minute);
+	EXPECT(d, OK);
+}
+
+static void ask_with_key(Store__Question__Kind kind, const char *input, size_t *accepted)
+{
+	struct sim_draft *d = sim_draft_job("a", "plain", input);
+
+	d->question.kind = kind;
+	sim_ask(&sim.nodes[PEERS], d, 0, count, accepted);
+}
+
+START_TEST(s14_quotas_hold_for_requests_that_a_dead_leader_got)
+{
+	for (int calls = 0; calls < 2; calls++) {
+		size_t accepted = 0;
+
+		begin_with_quota(100, 2);
+		for (int i = 0; i < 5; i++)
+			ask_with_key(calls ? KIND(CALL) : KIND(SUBMIT), "1 1 x",
+				     &accepted);
+		sim_crash(sim_leader());
+		PASS(5000);
+		ck_assert_uint_eq(accepted, 2);
+		ck_assert_uint_eq(jsl_store_stats(sim_leader()->store).refused_quota, 3);
+		sim_deinit();
+	}
+}
+END_TEST
+
+START_TEST(s14_a_new_leader_refuses_no_call_that_runs)
+{
+	size_t accepted = 0;
+
+	begin_with_quota(1, 100);
+	for (int i = 0; i < ALL_SLOTS; i++) {
+		ask_with_key(KIND(CALL), "5000 1 x", &accepted);
+		PASS(50);
+	}
+	sim.nodes[PEERS - 1].paused_until = sim.now + MS(400); /* it reports late */
+	sim_crash(sim_leader());
+	PASS(20000);
+	ck_assert(accepted == ALL_SLOTS && sim.n_runs == ALL_SLOTS);
+	sim_deinit();
+}
+END_TEST
+
+/* One call runs, one waits, and a job is on its way to the disks. */
+START_TEST(s14_requests_count_once_when_a_link_breaks)
+{
+	size_t accepted = 0;
+
+	begin_with_quota(100, 3);
+	occupy(ALL_SLOTS - 1);
+	PASS(100);
+	sim.sync_us = MS(2000);
+	ask_with_key(KIND(CALL), "3000 1 x", &accepted);
+	ask_with_key(KIND(CALL), "1 1 x", &accepted);
+	ask_with_key(KIND(SUBMIT), "1 1 x", &accepted);
+	PASS(20);
+	sim_disconnect(&sim.nodes[PEERS], 0);
+	PASS(9000);
+	ck_assert_uint_eq(accepted, 3);
+	ck_assert_uint_eq(sim_await(sim_draft(KIND(ABOUT), "a"), 0)->keys[0]->this_minute,
+			  3);
+	sim_deinit();
+}
+END_TEST
+
 START_TEST(s15_the_largest_client_loses_its_oldest_jobs)
 {
 	struct jsl_queue_id modest, oldest, newest;
@@ -599,5 +675,8 @@ SUITE_MAIN("store", l14_reads_and_calls_write_nothing,
 	   s12_large_answers_wait_until_the_gateway_reads,
 	   s6_a_call_whose_answer_is_lost_runs_once, s13_lists_have_pages_and_filters,
 	   s14_a_key_sees_only_its_own_jobs, s14_quotas_and_limits_of_a_key_hold,
+	   s14_quotas_hold_for_requests_that_a_dead_leader_got,
+	   s14_a_new_leader_refuses_no_call_that_runs,
+	   s14_requests_count_once_when_a_link_breaks,
 	   s15_the_largest_client_loses_its_oldest_jobs,
 	   about_tells_why_a_worker_is_unfit)
