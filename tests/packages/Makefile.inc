@@ -39,9 +39,14 @@ deb: distdir
 	mv $(distdir) deb
 	cd deb/$(distdir) && dpkg-buildpackage -us -uc
 
-# Installs them into a clean system, as root; some minutes. Not a part of make check.
+# Installs them into a clean system, and upgrades the packages of the previous version there.
+# It needs root and some minutes, and is not a part of make check.
 check-deb:
-	$(srcdir)/%D%/clean_tree.sh $(CLEAN_TREE_ARGS) deb
+	. $(abs_top_srcdir)/tests/lib/build.sh && \
+		install_extra debootstrap git iproute2 libconfuse-dev pkg-config
+	$(in_release) $(srcdir)/tests/release/previous.sh --deb
+	$(srcdir)/%D%/clean_tree.sh $(CLEAN_TREE_ARGS) deb previous-deb
 .PHONY: deb check-deb
 tree_tests += %D%/install_extra.sh
-EXTRA_DIST += %D%/clean_tree.sh %D%/enter.sh %D%/in_tree.sh %D%/install_extra.sh
+EXTRA_DIST += %D%/clean_tree.sh %D%/enter.sh %D%/in_tree.sh %D%/install_extra.sh \
+	%D%/upgraded.sh

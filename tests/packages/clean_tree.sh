@@ -1,12 +1,13 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
-# clean_tree.sh [--tree DIR] [--attack] DEBS: tests the packages in the directory DEBS in a clean
-# Debian. debootstrap makes its tree, and apt adds the packages that these depend on.
+# clean_tree.sh [--tree DIR] [--attack] DEBS OLD: tests the packages in the directory DEBS in a clean
+# Debian. debootstrap makes its tree, and apt adds the packages that these depend on. SUITE names the
+# release of Debian; the default is the release of this machine.
 #
 #  - Without user namespaces the packages install, and the daemons say why they run no programs.
 #  - With user namespaces the tests in debian/tests pass: examples link, a cluster runs.
-#  - Booted with systemd, the services run. An upgrade keeps the configuration, and the epoch goes
-#    up.
+#  - Booted with systemd, the services run.
+#  - The packages of the previous version, in the directory OLD, upgrade to these (upgraded.sh).
 #
 # After a purge nothing is left of the packages. The script needs root and the network. --tree keeps
 # the tree with the dependencies in DIR, and uses it the next time. --attack also sends the hostile
@@ -15,11 +16,11 @@ set -eu
 
 here=$(cd "$(dirname "$0")" && pwd)
 src=$(cd "$here/../.." && pwd)
-suite=${SUITE:-bookworm}
+suite=${SUITE:-$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)}
 mirror=${MIRROR:-http://deb.debian.org/debian}
 kept=''
 attack=''
-while [ $# -gt 1 ]; do
+while [ $# -gt 2 ]; do
 	case $1 in
 	--tree) kept=$2 && shift ;;
 	--attack) attack=yes ;;
@@ -27,7 +28,8 @@ while [ $# -gt 1 ]; do
 	esac
 	shift
 done
-debs=${1:?usage: clean_tree.sh [--tree DIR] [--attack] DEBS}
+old=${2:?usage: clean_tree.sh [--tree DIR] [--attack] DEBS OLD}
+debs=$1
 
 for program in debootstrap dpkg-deb ip unshare; do
 	command -v $program >/dev/null || {
@@ -36,7 +38,7 @@ for program in debootstrap dpkg-deb ip unshare; do
 	}
 done
 [ "$(id -u)" = 0 ] || {
-	echo "this is for root"
+	echo "this test needs root"
 	exit 1
 }
 ls "$debs"/jsl-peer_*.deb >/dev/null || {
@@ -67,7 +69,7 @@ stage() {
 
 # needed: prints the names of the packages that ours depend on, and that the tests need.
 needed() {
-	for deb in "$debs"/*.deb; do
+	for deb in "$debs"/*.deb "$old"/*.deb; do
 		dpkg-deb -f "$deb" Depends
 	done | tr ',' '\n' | sed 's/|.*//; s/(.*//; s/ //g' | grep -v 'jsl' | sort -u
 	echo apparmor gcc libc6-dev pkgconf
@@ -87,25 +89,6 @@ make_tree() {
 		exit 1
 	}
 	enter root apt-get clean
-}
-
-# make_old: packs the same packages as an earlier version, with another comment in the
-# configuration file.
-make_old() {
-	mkdir "$tmp/old"
-	for deb in "$debs"/*.deb; do
-		case $deb in *-dbgsym_*) continue ;; esac
-		rm -rf "$tmp/deb"
-		version=$(dpkg-deb -f "$deb" Version)
-		dpkg-deb -R "$deb" "$tmp/deb"
-		sed -i "s/$version/$version~old/g" "$tmp/deb/DEBIAN/control"
-		for conf in "$tmp/deb/etc/jsl/"*.conf; do
-			[ ! -f "$conf" ] || sed -i '1s/^/# Of the version before.\n/' "$conf"
-		done
-		rm -f "$tmp/deb/DEBIAN/md5sums"
-		dpkg-deb --root-owner-group -Znone -b "$tmp/deb" "$tmp/old" >/dev/null
-	done
-	rm -rf "$tmp/deb"
 }
 
 # boot COMMAND: boots the tree with systemd, which runs the command and then powers off. Parts of
@@ -143,6 +126,18 @@ compare() {
 	echo "$1 nothing is left of $2 entries"
 }
 
+# booted STAGE: runs a stage of in_tree.sh under systemd. The stage ends with a purge.
+booted() {
+	: >"$tree/root/jsl/out"
+	boot /root/jsl/in_tree.sh "$1"
+	cat "$tree/root/jsl/out"
+	grep -qx "$1: ok" "$tree/root/jsl/out" || {
+		tail -n 20 "$tmp/log"
+		exit 1
+	}
+	compare "purged with systemd:" "$(wc -l <"$tmp/new")"
+}
+
 say "A clean $suite"
 if [ -n "$kept" ] && [ -d "$kept" ]; then
 	cp -a "$kept" "$tree"
@@ -150,15 +145,14 @@ else
 	make_tree
 	[ -z "$kept" ] || cp -a "$tree" "$kept"
 fi
-mkdir -p "$tree/root/jsl/tests" "$tree/root/jsl/debs"
-cp "$here/in_tree.sh" "$tree/root/jsl"
+mkdir -p "$tree/root/jsl/tests" "$tree/root/jsl/debs" "$tree/root/jsl/old"
+cp "$here/in_tree.sh" "$here/upgraded.sh" "$src/tests/integration/compiled.c" "$tree/root/jsl"
 cp "$src"/debian/tests/* "$tree/root/jsl/tests"
 for deb in "$debs"/*.deb; do
 	case $deb in *-dbgsym_*) continue ;; esac
 	cp "$deb" "$tree/root/jsl/debs"
 done
-make_old
-cp -r "$tmp/old" "$tree/root/jsl"
+cp "$old"/*.deb "$tree/root/jsl/old"
 boot /bin/true
 stage root list | sort >"$tmp/before"
 
@@ -178,12 +172,8 @@ enter root sh /root/jsl/tests/cluster
 stage chroot purge
 compare "purged without systemd:" "$(wc -l <"$tmp/new")"
 
-say "Services, an upgrade, purge"
-boot /root/jsl/in_tree.sh booted
-cat "$tree/root/jsl/out"
-grep -qx 'booted: ok' "$tree/root/jsl/out" || {
-	tail -n 20 "$tmp/log"
-	exit 1
-}
-compare "purged with systemd:" "$(wc -l <"$tmp/new")"
-say "Everything was as it has to be"
+say "The services"
+booted services
+say "An upgrade from the previous version"
+booted upgrade
+say "The packages pass on $suite"

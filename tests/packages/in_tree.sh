@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
 # in_tree.sh STAGE: the parts of clean_tree.sh that run inside the tree. There, /root/jsl has debs/
-# (the packages), old/ (an earlier version of them) and tests/ (debian/tests).
+# (the packages), old/ (their previous version) and tests/ (debian/tests).
 set -eu
 here=/root/jsl
 
@@ -89,38 +89,10 @@ no_namespaces() {
 	wait $peer || fail "exit $? of the peer"
 }
 
-# restart: restarts the services, more often than systemd allows without reset-failed.
-restart() {
-	systemctl reset-failed jsl-peer jsl-gateway
-	systemctl restart jsl-peer jsl-gateway || {
-		systemctl status --no-pager -l jsl-peer jsl-gateway
-		fail "restart"
-	}
-}
-
-# booted: the services, the upgrade from an earlier version, and the purge, with systemd. systemd
-# runs this script as a service, and powers off after it.
-booted() {
-	install old
-	case $(dpkg-query -W -f '${Version}' jsl-peer) in
-	*~old) ;;
-	*) fail "not the old version" ;;
-	esac
-	sh $here/tests/services
-	echo 'runner { slots = 1 }' >>/etc/jsl/jsl.conf
-	restart
-	[ "$(hello)" = hello ] || fail "the old version does not run programs"
-	old=$(jsl-client status | sed -n 's/^leader .*, epoch //p')
-	old_pid=$(systemctl show -P MainPID jsl-peer)
-	systemctl reset-failed jsl-peer jsl-gateway
+# services: a new installation and its purge. systemd runs this stage and the next one as a service,
+# and powers off after it.
+services() {
 	install debs
-	[ "$(hello)" = hello ] || fail "the new version does not run programs"
-	[ "$(systemctl show -P MainPID jsl-peer)" != "$old_pid" ] || fail "the old peer still runs"
-	new=$(jsl-client status | sed -n 's/^leader .*, epoch //p')
-	echo "upgraded to $(dpkg-query -W -f '${Version}' jsl-peer): epoch $old, then $new"
-	[ "$new" -gt "$old" ] || fail "the epoch went from $old to $new"
-	grep -qx 'runner { slots = 1 }' /etc/jsl/jsl.conf || fail "the configuration was lost"
-	restart
 	sh $here/tests/services
 	for service in peer gateway; do
 		systemd-analyze security --no-pager jsl-$service | tail -n 1
@@ -130,10 +102,19 @@ booted() {
 	fi
 	purge
 	! systemctl cat jsl-peer 2>/dev/null || fail "the purge left the unit jsl-peer"
-	echo "booted: ok"
+	echo "services: ok"
+}
+
+upgrade() {
+	install old
+	sh $here/upgraded.sh before
+	install debs
+	sh $here/upgraded.sh after
+	purge
+	echo "upgrade: ok"
 }
 
 case $1 in
-apparmor | install | list | no_namespaces | purge | booted) "$@" ;;
+apparmor | install | list | no_namespaces | purge | services | upgrade) "$@" ;;
 *) fail "no stage $1" ;;
 esac

@@ -1,8 +1,9 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
-# Builds the previous version, which is the commit that NEWS names, in $JSL_BUILD/previous, for the
-# tests of upgrades and of the ABI. Later calls find it there. Without the git history, as in a
-# release tarball, the script prints the reason and exits with status 77.
+# previous.sh [--deb]: builds the previous version, which is the commit that NEWS names, in
+# $JSL_BUILD/previous, for the tests of upgrades and of the ABI. --deb builds its Debian packages in
+# $JSL_BUILD/previous-deb instead. Later calls find the result there. Without the git history, as in
+# a release tarball, the script prints the reason and exits with status 77.
 set -eu
 : "${JSL_SRC:?the top of the source tree}" "${JSL_BUILD:?the top of the build tree}"
 
@@ -11,9 +12,28 @@ skip() {
 	exit 77
 }
 
+# Optimisation changes neither an interface nor a protocol. Without it the build is quick.
+build_programs() {
+	: "${CC:=cc}"
+	case $CC in
+	*ccache*) ;;
+	*) if command -v ccache >/dev/null; then CC="ccache $CC"; fi ;;
+	esac
+	tar -xf source.tar && ./bootstrap &&
+		./configure -q --disable-tests CC="$CC" CFLAGS='-g -O0' &&
+		nice make -s -j"$(nproc)" all
+}
+
+build_packages() {
+	mkdir source && tar -xf source.tar -C source &&
+		(cd source && DEB_BUILD_OPTIONS='nocheck noautodbgsym' dpkg-buildpackage -b -uc -Pnocheck) &&
+		rm -r source
+}
+
 commit=$(sed -n 's/^Previous version: commit \([0-9a-f]\{40\}\).*/\1/p' "$JSL_SRC/NEWS")
 [ -n "$commit" ] || { echo "NEWS names no previous version" >&2; exit 1; }
 dir=$JSL_BUILD/previous
+[ "${1:-}" != --deb ] || dir=$dir-deb
 exec 9>"$dir.lock"
 flock 9 # tests that run side by side may both want it
 if [ "$(cat "$dir/built" 2>/dev/null)" = "$commit" ]; then exit 0; fi
@@ -27,24 +47,14 @@ git -C "$JSL_SRC" cat-file -e "$commit^{commit}" 2>/dev/null ||
 
 # If make has called this script, its options and DESTDIR must not reach the other build.
 unset MAKEFLAGS MFLAGS MAKELEVEL MAKEOVERRIDES DESTDIR
-: "${CC:=cc}"
-case $CC in
-*ccache*) ;;
-*) if command -v ccache >/dev/null; then CC="ccache $CC"; fi ;;
-esac
-# Optimisation changes neither an interface nor a protocol. Without it the build is quick.
 rm -rf "$dir"
 mkdir -p "$dir"
 git -C "$JSL_SRC" archive "$commit" >"$dir/source.tar"
-tar -xf "$dir/source.tar" -C "$dir"
-rm "$dir/source.tar"
 cd "$dir"
-if ! {
-	./bootstrap && ./configure -q --disable-tests CC="$CC" CFLAGS='-g -O0' &&
-		nice make -s -j"$(nproc)" all
-} >build.log 2>&1; then
+if ! case ${1:-} in --deb) build_packages ;; *) build_programs ;; esac >build.log 2>&1; then
 	tail -n 30 build.log >&2
 	echo "the previous version does not build" >&2
 	exit 1
 fi
+rm source.tar
 echo "$commit" >built
