@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: BSD-2-Clause
 # run.sh TEST...: runs tests side by side. make check calls it, from the top of the build
 # tree. A test is a program of the build tree or a script (.sh) of the source tree. It
-# passes with exit status 0 and is skipped with 77; its output is kept in TEST.log.
+# passes with exit status 0 and is skipped with 77; its output is kept in TEST.log. A test that
+# skips only a part prints a line "SKIPPED: reason", which is shown below its verdict.
 #
 # Most tests wait for processes and timers. So a test starts whenever the processors have
 # been idle for a part of the last half second, up to TEST_JOBS at once; with less idle time
@@ -52,6 +53,7 @@ ended() {
 	esac
 	echo "$verdict $wall $(awk "BEGIN { print $user + $sys }") $1" >>"$results"
 	echo "$verdict: $1${text:+ ($text)}"
+	[ $verdict != PASS ] || sed -n "s|^SKIPPED: .*|    a part of $1: &|p" "$1.log" | uniq
 	[ $verdict = FAIL ] || return 0
 	if [ -n "${VERBOSE:-}" ]; then
 		echo "--- $1.log"

@@ -1,5 +1,5 @@
-# What a release is held to, beyond make check; each says what it needs, and skips
-# without. doc/embedding.md has the order.
+# The checks of a release beyond make check (doc/releasing.md). Alone, a check is skipped if its
+# tool is missing. make release runs them all, and fails in that case.
 release_scripts = \
 	%D%/abi.sh \
 	%D%/coverage.sh \
@@ -7,7 +7,12 @@ release_scripts = \
 	%D%/lint.sh \
 	%D%/memcheck.sh \
 	%D%/previous.sh
-EXTRA_DIST += $(release_scripts) %D%/abi.ini %D%/cppcheck.txt .clang-tidy
+EXTRA_DIST += $(release_scripts) %D%/abi.ini %D%/cppcheck.txt %D%/skips.txt .clang-tidy \
+	doc/releasing.md
+tree_tests += %D%/verdict.sh %D%/versions.sh
+
+release:
+	@unset MAKEFLAGS MFLAGS MAKELEVEL MAKEOVERRIDES; $(srcdir)/check.sh --release $(PARTS)
 
 in_release = @JSL_SRC=$(abs_top_srcdir) JSL_BUILD=$(abs_top_builddir) CC='$(CC)'
 abi: lib/libjsl.la
@@ -37,8 +42,8 @@ lint_flags = -std=gnu11 -DHAVE_CONFIG_H -DJSL_PKGDATADIR="x" -DJSL_PKGLIBEXECDIR
 valgrind: all $(unit_tests) $(sim_tests)
 	$(in_release) UNIT_TESTS='$(unit_tests)' SIM_TESTS='$(sim_tests)' \
 		$(srcdir)/%D%/memcheck.sh
-.PHONY: abi check-covered coverage dist-same lint valgrind
+.PHONY: abi check-covered coverage dist-same lint release valgrind
 
-# Build trees of coverage, and of abi and tests/integration/upgrade.sh.
+# Build trees of coverage, of the packages and of the previous version.
 distclean-local:
-	rm -rf coverage previous previous.lock
+	rm -rf coverage deb previous previous.lock previous-deb previous-deb.lock tests/memcheck
