@@ -248,6 +248,15 @@ static void take_welcome(struct jsl_asker *a, Store__Welcome *welcome)
 		send(a, jsl_container_of(it, struct jsl_asker_question, list)->question);
 }
 
+static void confirm_key(struct jsl_asker *a, Store__Key **key)
+{
+	Store__Message m = STORE__MESSAGE__INIT;
+
+	JSL_STORE_SET(&m, known_key, (*key)->number);
+	take_key(a, key);
+	(void)send_message(a, &m);
+}
+
 void jsl_asker_event(struct jsl_asker *a, uint64_t now_us,
 		     const struct jsl_service_event *ev)
 {
@@ -266,7 +275,7 @@ void jsl_asker_event(struct jsl_asker *a, uint64_t now_us,
 	if (m->welcome != NULL)
 		take_welcome(a, m->welcome);
 	else if (m->key != NULL)
-		take_key(a, &m->key);
+		confirm_key(a, &m->key);
 	else if (m->revoked.len == JSL_STORE_HASH_LEN)
 		drop_key(a, find_key(a, m->revoked.data));
 	else if (m->answer != NULL)

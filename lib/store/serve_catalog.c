@@ -150,6 +150,8 @@ static void delete_function(struct jsl_store *s, struct jsl_store_waiter *w)
 
 /* ---- keys ---- */
 
+#define NEW_KEY_WAIT_MS 2000 /* for a gateway that does not confirm it */
+
 static Store__KeyView key_view(struct jsl_store *s, const struct jsl_state_client *c)
 {
 	const struct jsl_store_account *a = jsl_store__account(s, c->key);
@@ -206,11 +208,61 @@ static void list_keys(struct jsl_store *s, struct jsl_store_waiter *w)
 	jsl_store__answer(s, w, &a);
 }
 
+/* The gateway that has asked gets the key before the answer, on the same link. */
+static bool is_known(const struct jsl_store *s, const struct jsl_store_waiter *w,
+		     const Store__Key *key)
+{
+	for (size_t i = 0; i < s->session.nodes.n; i++) {
+		const struct jsl_store_node *n = jsl_order_at(&s->session.nodes, i);
+
+		if (!n->worker && n != w->from && n->known_key < key->number)
+			return false;
+	}
+	return true;
+}
+
+/* S14: the client may use its new key at once, at any gateway. */
+static void answer_new_key(struct jsl_store *s, struct jsl_store_waiter *w)
+{
+	const struct jsl_state_client *c =
+		jsl_state_key_hashed(&s->state, w->question->key->hash);
+	Store__Answer a = STORE__ANSWER__INIT;
+	Store__KeyView view, *views = &view;
+
+	if (c == NULL) {
+		jsl_store__refuse(s, w, STORE__CODE__NOT_FOUND,
+				  "the key has just been deleted");
+		return;
+	}
+	if (!is_known(s, w, c->key) && jsl_store__now(s) < w->until_at) {
+		jsl_store__park(w, &s->session.new_keys);
+		return;
+	}
+	view = key_view(s, c);
+	a.keys = &views;
+	a.n_keys = 1;
+	JSL_STORE_SET(&a, created, true);
+	jsl_store__answer(s, w, &a);
+}
+
+uint64_t jsl_store__new_keys_due(const struct jsl_store *s)
+{
+	const struct jsl_list *first = jsl_list_first(&s->session.new_keys);
+
+	if (first == NULL)
+		return UINT64_MAX;
+	return jsl_container_of(first, struct jsl_store_waiter, place)->until_at;
+}
+
 /* A key can be changed in a full store, so that a client that fills it can be stopped. */
 static void put_key(struct jsl_store *s, struct jsl_store_waiter *w)
 {
 	Store__Command c = STORE__COMMAND__INIT;
 
+	if (w->until_at != 0) {
+		answer_new_key(s, w);
+		return;
+	}
 	c.kind = STORE__COMMAND__KIND__PUT_KEY;
 	c.key = w->question->key;
 	append_for(s, w, &c,
@@ -296,6 +348,11 @@ void jsl_store__answer_effect(struct jsl_store *s, struct jsl_store_waiter *w,
 	Store__FunctionView function, *functions = &function;
 	Store__KeyView key, *keys = &key;
 
+	if (e->client != NULL && e->created && w->question->key != NULL) {
+		w->until_at = jsl_store__now(s) + NEW_KEY_WAIT_MS;
+		answer_new_key(s, w);
+		return;
+	}
 	if (e->version != NULL)
 		function = function_view(e->version);
 	if (e->client != NULL)

@@ -14,6 +14,8 @@ static void advance(struct jsl_store *s)
 {
 	if (s->session.number == 0 || s->error != 0)
 		return;
+	if (jsl_store__new_keys_due(s) <= jsl_store__now(s))
+		jsl_store__wake(s, &s->session.new_keys);
 	do {
 		jsl_store__try_woken(s);
 		jsl_store__runs_advance(s);
@@ -62,6 +64,7 @@ static void add_node(struct jsl_store *s, const struct jsl_service_event *ev)
 	}
 	n->node = ev->node;
 	n->worker = ev->worker;
+	n->known_key = s->state.number; /* it refuses no key before the Welcome */
 	jsl_list_init(&n->waiters);
 	jsl_list_init(&n->held);
 	welcome(s, n);
@@ -79,6 +82,7 @@ static void remove_node(struct jsl_store *s, uint64_t id)
 	jsl_store_release(n->unfit);
 	free(n);
 	look_at_runs_of(s, id);
+	jsl_store__wake(s, &s->session.new_keys);
 }
 
 static void from_node(struct jsl_store *s, const struct jsl_service_event *ev)
@@ -96,6 +100,9 @@ static void from_node(struct jsl_store *s, const struct jsl_service_event *ev)
 	} else if (m->has_taken) {
 		n->untaken -= jsl_store__min(n->untaken, m->taken);
 		jsl_store__wake(s, &n->held);
+	} else if (m->known_key > n->known_key) {
+		n->known_key = m->known_key;
+		jsl_store__wake(s, &s->session.new_keys);
 	} else if (m->unfit != NULL) {
 		jsl_store_release(n->unfit);
 		n->unfit = jsl_steal(&m->unfit);
@@ -162,6 +169,7 @@ static void open_session(struct jsl_store *s, const struct jsl_service_event *ev
 	jsl_list_init(&x->strays);
 	jsl_list_init(&x->followers);
 	jsl_list_init(&x->undecided);
+	jsl_list_init(&x->new_keys);
 	jsl_list_init(&x->woken);
 	for (size_t i = 0; s->error == 0 && i < s->state.unfinished.n; i++)
 		add_task(s, jsl_order_at(&s->state.unfinished, i), true);
@@ -228,6 +236,7 @@ uint64_t jsl_store_deadline(const struct jsl_store *s)
 		return UINT64_MAX;
 	at = jsl_store__min(jsl_store__runs_due(s), jsl_store__sweep_due(s));
 	at = jsl_store__min(at, jsl_store__outbox_due(s));
+	at = jsl_store__min(at, jsl_store__new_keys_due(s));
 	return at == UINT64_MAX ? at : (at + s->outbox.zero_ms) * 1000;
 }
 

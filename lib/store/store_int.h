@@ -87,7 +87,8 @@ struct jsl_store_waiter {
 	struct jsl_store_node *from;
 	struct jsl_state_client *client; /* while it is tried */
 	struct jsl_store_task *call;
-	uint64_t serial; /* the number of its Reads */
+	uint64_t serial;   /* the number of its Reads */
+	uint64_t until_at; /* its new key waits for gateways until then (S14); 0: no */
 	bool answered;
 };
 
@@ -96,6 +97,7 @@ struct jsl_store_node {
 	bool worker;
 	Store__Unfit *unfit; /* NULL: it has said nothing */
 	struct jsl_list waiters;
+	uint64_t known_key;   /* a gateway has the keys up to this number */
 	uint64_t untaken;     /* bytes of answers on their way */
 	struct jsl_list held; /* waiters that are tried when there are fewer */
 };
@@ -113,6 +115,7 @@ struct jsl_store_session {
 	struct jsl_order due;
 	struct jsl_list followers; /* waiters for the next job that ends */
 	struct jsl_list undecided; /* calls over a quota that a worker may yet report */
+	struct jsl_list new_keys;  /* waiters whose key some gateway lacks */
 	struct jsl_list woken;	   /* waiters to be tried again, or freed */
 	uint64_t serial, call_bytes, swept_at;
 };
@@ -299,6 +302,8 @@ void jsl_store__serve_catalog(struct jsl_store *s, struct jsl_store_waiter *w);
 /** Answers with the effect of the command of @w. */
 void jsl_store__answer_effect(struct jsl_store *s, struct jsl_store_waiter *w,
 			      const struct jsl_state_effect *e);
+/** When the first waiter in `new_keys` stops waiting; UINT64_MAX: there is none. */
+uint64_t jsl_store__new_keys_due(const struct jsl_store *s);
 /** Completes @own by its function. If that fails, answers @w and returns false. */
 bool jsl_store__plan(struct jsl_store *s, struct jsl_store_waiter *w,
 		     const Store__Request *own, struct jsl_plan *ret_plan,

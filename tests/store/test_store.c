@@ -511,6 +511,28 @@ START_TEST(s14_a_key_sees_only_its_own_jobs)
 }
 END_TEST
 
+/* Returns the microseconds until the answer. */
+static uint64_t make_key_beside_paused_gateway(const char *name, uint64_t pause_ms)
+{
+	uint64_t began = sim.now;
+
+	sim.nodes[NODES - 1].paused_until = sim.now + MS(pause_ms);
+	ck_assert(sim_await(sim_draft_key(name), 0)->created);
+	return sim.now - began;
+}
+
+START_TEST(s14_a_new_key_works_at_every_gateway)
+{
+	begin();
+	make_key("first", 1);
+	ck_assert_uint_lt(make_key_beside_paused_gateway("a", 300), MS(400));
+	ck_assert_ptr_nonnull(jsl_asker_key(sim.nodes[NODES - 1].asker,
+					    sim_draft_key("a")->key.hash.data));
+	ck_assert_uint_lt(make_key_beside_paused_gateway("b", 60000), MS(2100));
+	sim_deinit();
+}
+END_TEST
+
 START_TEST(s14_quotas_and_limits_of_a_key_hold)
 {
 	struct sim_draft *d;
@@ -678,5 +700,6 @@ SUITE_MAIN("store", l14_reads_and_calls_write_nothing,
 	   s14_quotas_hold_for_requests_that_a_dead_leader_got,
 	   s14_a_new_leader_refuses_no_call_that_runs,
 	   s14_requests_count_once_when_a_link_breaks,
+	   s14_a_new_key_works_at_every_gateway,
 	   s15_the_largest_client_loses_its_oldest_jobs,
 	   about_tells_why_a_worker_is_unfit)
