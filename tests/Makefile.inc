@@ -23,6 +23,7 @@ include $(srcdir)/tests/integration/Makefile.inc
 include $(srcdir)/tests/api/Makefile.inc
 include $(srcdir)/tests/client/Makefile.inc
 include $(srcdir)/tests/page/Makefile.inc
+include $(srcdir)/tests/soak/Makefile.inc
 include $(srcdir)/tests/store/Makefile.inc
 include $(srcdir)/tests/model/Makefile.inc
 include $(srcdir)/tests/tree/Makefile.inc
@@ -66,9 +67,7 @@ netns-long: all tests/integration/netns_hub$(EXEEXT)
 			$(srcdir)/tests/integration/$$t.sh --long || exit 1; \
 	done
 soak: all tests/integration/netns_hub$(EXEEXT)
-	JSL_SRC=$(abs_top_srcdir) JSL_BUILD=$(abs_top_builddir) \
-	JSL_BIN=$(abs_top_builddir)/bin \
-		$(srcdir)/tests/integration/soak.sh --seconds 600 $(SOAK_ARGS)
+	$(test_env) $(srcdir)/tests/soak/weeks.sh --seconds 7200 $(SOAK_ARGS)
 growth: all
 	JSL_SRC=$(abs_top_srcdir) JSL_BUILD=$(abs_top_builddir) \
 	JSL_BIN=$(abs_top_builddir)/bin \

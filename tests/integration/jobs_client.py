@@ -18,7 +18,7 @@ import sys
 import time
 from typing import Any, Iterator
 
-GATEWAYS = sys.argv[1].split(',')
+GATEWAYS: list[str] = []
 WAIT_S = int(os.environ.get('JSL_TEST_WAIT_S', '120'))
 LOST = (OSError, http.client.HTTPException)
 # The last word differs between two runs of a job, so a result that was replaced shows.
@@ -165,4 +165,6 @@ def watch(request: str, prefix: str) -> None:
 
 
 COMMANDS: dict[str, Any] = {'submit': submit, 'follow': follow, 'verify': verify, 'watch': watch}
-COMMANDS[sys.argv[2]](*sys.argv[3:])
+if __name__ == '__main__':
+    GATEWAYS += sys.argv[1].split(',')
+    COMMANDS[sys.argv[2]](*sys.argv[3:])

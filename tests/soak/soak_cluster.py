@@ -1,0 +1,152 @@
+# SPDX-License-Identifier: BSD-2-Clause
+"""The nodes of the soak, their configuration and their network. weeks.sh sets the variables."""
+import contextlib
+import datetime
+import os
+import secrets
+import signal
+import subprocess
+import sys
+import time
+from pathlib import Path
+from typing import Callable
+
+from jobs_client import WAIT_S, same
+
+DIR = Path(os.environ['SOAK_DIR'])
+JDK = Path(os.environ['SOAK_JDK'])
+SPACE = os.environ['SOAK_SPACE']  # empty without network namespaces
+HEAP_PROBE = DIR / 'heap_probe.so'
+HUB_ANSWERS, HUB_ORDERS = 3, 4
+# The times suit a busy machine. The sizes are small, so that the store, cache and logs fill up.
+# The soak kills workers itself, so no job is to blame for their deaths.
+SETTINGS = f'''cluster {{ name = "soak" secret-file = "{DIR}/secret" }}
+election {{ finalize-ms = 200 lease-ms = 2000 }}
+queue {{ max-deaths = 100 drain-ms = 2000 result-keep-ms = 30000 }}
+runner {{ slots = 1 compile-wall-ms = 600000 wall-ms = 600000 }}
+gateway-limits {{ queue-wait-ms = 600000 request-ms = 600000 }}
+jobs {{ journal-mb = 8 }}
+cache {{ size-mb = 1 }}
+log {{ size-mb = 1 keep = 2 }}
+'''
+
+
+def now() -> str:
+    """The time as the logs write it."""
+    return datetime.datetime.now(datetime.timezone.utc).isoformat(timespec='milliseconds')[:23]
+
+
+def note(text: str) -> None:
+    """Add a line to the history that helps to explain a failure."""
+    with (DIR / 'history').open('a') as file:
+        file.write(f'{now()} {text}\n')
+
+
+def wait_for(what: str, happened: Callable[[], object]) -> None:
+    """Poll for an event."""
+    end = time.monotonic() + WAIT_S
+    while not happened():
+        if time.monotonic() > end:
+            sys.exit(f'FAILED: waited {WAIT_S} s for {what}')
+        time.sleep(0.2)
+
+
+def net(order: str) -> None:
+    """Give an order to the switch; see netns_hub.c."""
+    os.write(HUB_ORDERS, f'{order}\n'.encode())
+    same(order, b'ok\n', os.read(HUB_ANSWERS, 100))
+
+
+class Node:
+    """A peer or gateway. Its id is also its number on the network."""
+    process: subprocess.Popen[bytes]
+
+    def __init__(self, kind: str, number: int, settings: str = '') -> None:
+        host = f'10.99.0.{number}' if SPACE else os.environ['SOAK_HOST']
+        port = int(os.environ['SOAK_PORT']) + number * 10
+        self.kind, self.id, self.name = kind, number, f'{kind}-{number}'
+        self.http = f'{host}:{port + 3}'
+        self.section = (f'{kind} {number} {{ address = "{host}:{port}" http = "{self.http}" '
+                        f'token-file = "{DIR}/token" {settings} }}\n')
+        self.disk, self.heap_file = DIR / f'data/peer-{number}', DIR / f'{self.name}.heap'
+        self.should_run = False
+
+    def start(self) -> None:
+        """Start the node. It dies with the calling thread, however the soak ends."""
+        command = ['nsenter', f'--net=/run/netns/{SPACE}-{self.id}'] if SPACE else []
+        command += ['setpriv', '--pdeathsig', 'KILL', 'env', f'TMPDIR={DIR}/tmp',
+                    f'PATH={JDK}/bin:{os.environ["PATH"]}']
+        if HEAP_PROBE.exists():
+            # Chunks in the thread cache would count as used.
+            command += [f'LD_PRELOAD={HEAP_PROBE}', f'SOAK_HEAP={self.heap_file}',
+                        'GLIBC_TUNABLES=glibc.malloc.tcache_count=0']
+        command += [f'{os.environ["JSL_BIN"]}/jsl-{self.kind}', '--config', f'{DIR}/jsl.conf',
+                    '--id', str(self.id), '--data-dir', f'{DIR}/data', '--log-dir', f'{DIR}/log']
+        note(f'  start {self.name}')
+        with (DIR / f'{self.name}.out').open('ab') as out:
+            self.process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=out,
+                                            stderr=out)
+        self.should_run = True
+
+    def check_alive(self) -> None:
+        """Fail if the node has ended by itself."""
+        process = self.process
+        if process.poll() is not None and self.should_run and process is self.process:
+            sys.exit(f'FAILED: {self.name} has ended with status {process.returncode}')
+
+    def send(self, number: signal.Signals) -> None:
+        """Send a signal."""
+        note(f'  {number.name} {self.name}')
+        self.process.send_signal(number)
+
+    def logged(self, text: str, since: str) -> list[str]:
+        """The lines of the summary log with this text, from this time on."""
+        lines = []
+        for path in DIR.glob(f'log/{self.name}.summary.log*'):
+            with contextlib.suppress(FileNotFoundError):  # rotated
+                lines += path.read_text(errors='replace').splitlines()
+        return [line for line in lines if text in line and line >= since]
+
+    def wait_for_line(self, text: str, since: str) -> None:
+        """Wait until the summary log has such a line."""
+        wait_for(f'"{text}" in the log of {self.name}', lambda: self.logged(text, since))
+
+
+PEERS = [Node('peer', i, '' if i <= 3 else 'vote = false') for i in range(1, 6)]
+GATEWAYS = [Node('gateway', i, 'change-voters = true') for i in (6, 7)]
+NODES = PEERS + GATEWAYS
+# A restart would hide a leak, so these three are only paused and cut off.
+LASTING = VOTER, WORKER, GATEWAY = PEERS[0], PEERS[4], GATEWAYS[0]
+MORTAL_PEERS = PEERS[1:4]
+in_use: dict[str, str] = {}  # the first line of the files "secret" and "token"
+
+
+def stop(nodes: list[Node], how: signal.Signals) -> None:
+    """End these nodes at the same moment."""
+    for node in nodes:
+        node.should_run = False
+        node.send(how)
+    for node in nodes:
+        same(f'exit status of {node.name}', 0 if how == signal.SIGTERM else -how,
+             node.process.wait(WAIT_S))
+
+
+def start(nodes: list[Node]) -> None:
+    """Start these nodes."""
+    for node in nodes:
+        node.start()
+
+
+def write_secrets(name: str, lines: list[str]) -> None:
+    """Write the file "secret" or "token"."""
+    (DIR / name).touch(0o600)
+    (DIR / name).write_text(''.join(f'{line}\n' for line in lines))
+    in_use[name] = lines[0]
+
+
+def configure() -> None:
+    """Write the files that the nodes need."""
+    (DIR / 'tmp').mkdir()
+    (DIR / 'jsl.conf').write_text(SETTINGS + ''.join(node.section for node in NODES))
+    for name in ('secret', 'token'):
+        write_secrets(name, [secrets.token_hex(32)])
