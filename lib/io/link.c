@@ -245,7 +245,8 @@ static ssize_t tls_write(struct jsl_io_link *l)
 	uint8_t buf[JSL_IO__TLS_RECORD];
 	size_t len, n;
 	const void *data = gather(l, buf, &len);
-	int r = jsl_io__tls_write(&l->tls, data, len, &n);
+	bool more = len > JSL_IO__TLS_RECORD || len < evbuffer_get_length(l->out);
+	int r = jsl_io__tls_write(&l->tls, data, len, more, &n);
 
 	return r == 0 ? (ssize_t)n : r;
 }
@@ -285,7 +286,8 @@ static void queue_frame(struct jsl_io_link *l, const void *head, size_t head_len
 {
 	uint8_t header[JSL_IO_FRAME_HEADER];
 
-	if (evbuffer_get_length(l->out) == 0) {
+	if (evbuffer_get_length(l->out) == 0 || l->held) {
+		l->held = false;
 		l->write_us = jsl_io_now_us();
 		event_active(l->defer, EV_TIMEOUT, 0);
 	}
@@ -310,6 +312,18 @@ int jsl_io_link_send(struct jsl_io_link *l, const void *head, size_t head_len,
 	if (!l->write_failed)
 		queue_frame(l, head, head_len, payload);
 	return 0;
+}
+
+void jsl_io_link_hold(struct jsl_io_link *l, uint32_t us)
+{
+	const struct timeval tv = {.tv_usec = us};
+
+	if (!is_alive(l) || l->finishing)
+		return;
+	(void)event_del(l->defer);
+	l->held = event_add(l->defer, &tv) == 0;
+	if (!l->held)
+		event_active(l->defer, EV_TIMEOUT, 0);
 }
 
 static ssize_t write_socket(struct jsl_io_link *l)
@@ -566,19 +580,12 @@ static void read_socket(struct jsl_io_link *l)
 	} while (more && is_alive(l) && sum < READ_BUDGET);
 }
 
-/*
- * libssl may hold the rest of one record. Read that too: no event of the socket will
- * report it.
- */
+/* Also reads all that libssl has taken from the socket: no event will report that. */
 static void read_records(struct jsl_io_link *l)
 {
-	size_t sum = 0, n;
-
-	do {
-		n = read_record(l);
-		sum += n;
-	} while (n > 0 && is_alive(l) &&
-		 (sum < READ_BUDGET || SSL_pending(l->tls.ssl) > 0));
+	l->tls.budget = READ_BUDGET;
+	while (read_record(l) > 0 && is_alive(l))
+		;
 }
 
 static void on_readable(evutil_socket_t fd, short what, void *arg)

@@ -141,6 +141,12 @@ bool jsl_io_link_clean(const struct jsl_io_link *l);
 int jsl_io_link_send(struct jsl_io_link *l, const void *head, size_t head_len,
 		     struct jsl_blob *payload);
 
+/**
+ * Let the queued frames wait for the next one, for at most @us (less than a second). With
+ * 0 they wait for the next pass of the loop.
+ */
+void jsl_io_link_hold(struct jsl_io_link *l, uint32_t us);
+
 /** Queued bytes. */
 size_t jsl_io_link_pending(const struct jsl_io_link *l);
 

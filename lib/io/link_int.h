@@ -40,6 +40,7 @@ struct jsl_io_link {
 	struct jsl_list in_strangers; /* in tally->strangers, until established */
 	struct jsl_io__tls_conn tls;
 	bool large; /* the last frame had a large payload */
+	bool held;  /* @defer waits for its time, or for the next frame */
 	bool outgoing;
 	bool connecting;
 	bool handshaking; /* TLS, after connecting */

@@ -43,7 +43,8 @@ struct jsl_io_tls {
 static int on_write(BIO *bio, const char *data, int len)
 {
 	struct jsl_io__tls_conn *conn = BIO_get_data(bio);
-	ssize_t n = send(conn->fd, data, (size_t)len, MSG_DONTWAIT | MSG_NOSIGNAL);
+	int flags = MSG_DONTWAIT | MSG_NOSIGNAL | (conn->more ? MSG_MORE : 0);
+	ssize_t n = send(conn->fd, data, (size_t)len, flags);
 
 	BIO_clear_retry_flags(bio);
 	if (n < 0 && (errno == EAGAIN || errno == EINTR))
@@ -56,9 +57,15 @@ static int on_write(BIO *bio, const char *data, int len)
 static int on_read(BIO *bio, char *data, int len)
 {
 	struct jsl_io__tls_conn *conn = BIO_get_data(bio);
-	ssize_t n = recv(conn->fd, data, (size_t)len, MSG_DONTWAIT);
+	ssize_t n;
 
 	BIO_clear_retry_flags(bio);
+	if (conn->budget <= 0) {
+		BIO_set_retry_read(bio);
+		return -1;
+	}
+	n = recv(conn->fd, data, (size_t)len, MSG_DONTWAIT);
+	conn->budget = n < len ? 0 : conn->budget - n; /* less: the socket is empty */
 	if (n < 0 && (errno == EAGAIN || errno == EINTR))
 		BIO_set_retry_read(bio);
 	else if (n < 0)
@@ -258,12 +265,20 @@ void jsl_io__tls_close(struct jsl_io__tls_conn *conn)
 	conn->ssl = NULL;
 }
 
+/* libssl takes errors that others have left for its own. To look is much cheaper than to
+ * clear. */
+static void clear_errors(void)
+{
+	if (ERR_peek_error() != 0)
+		ERR_clear_error();
+}
+
 /* The error behind a failed call of libssl. */
 static int error_of(struct jsl_io__tls_conn *conn, int ret)
 {
 	int code = SSL_get_error(conn->ssl, ret);
 
-	ERR_clear_error();
+	clear_errors();
 	if (code == SSL_ERROR_WANT_READ || code == SSL_ERROR_WANT_WRITE)
 		return -EAGAIN;
 	if (conn->err < 0)
@@ -289,10 +304,15 @@ int jsl_io__tls_handshake(struct jsl_io__tls_conn *conn, bool *ret_write)
 {
 	int n, r;
 
-	ERR_clear_error();
+	clear_errors();
+	conn->budget = JSL_IO__TLS_RECORD;
 	n = SSL_do_handshake(conn->ssl);
-	if (n == 1) /* a session is "reused" if a key was used, and not a certificate */
+	if (n == 1) {
+		/* Only now, so that data after the handshake is still in the socket. */
+		SSL_set_read_ahead(conn->ssl, 1);
+		/* A session is "reused" if a key was used, and not a certificate. */
 		return SSL_session_reused(conn->ssl) ? 0 : JSL_E_FORGED;
+	}
 	*ret_write = SSL_want_write(conn->ssl);
 	r = error_of(conn, n);
 	return r == -EAGAIN ? r : handshake_error(conn, r);
@@ -302,7 +322,9 @@ int jsl_io__tls_read(struct jsl_io__tls_conn *conn, void *buf, size_t len, size_
 {
 	int n;
 
-	ERR_clear_error();
+	if (conn->budget <= 0 && !SSL_has_pending(conn->ssl))
+		return -EAGAIN;
+	clear_errors();
 	n = SSL_read_ex(conn->ssl, buf, len, ret_n);
 	if (n == 1)
 		return 0;
@@ -328,16 +350,18 @@ static void update_key(struct jsl_io__tls_conn *conn)
 		conn->updates++;
 		(void)SSL_do_handshake(conn->ssl); /* writes the message */
 	}
-	ERR_clear_error();
+	clear_errors();
 }
 
 int jsl_io__tls_write(struct jsl_io__tls_conn *conn, const void *buf, size_t len,
-		      size_t *ret_n)
+		      bool more, size_t *ret_n)
 {
 	int n;
 
-	ERR_clear_error();
+	clear_errors();
+	conn->more = more;
 	n = SSL_write_ex(conn->ssl, buf, len, ret_n);
+	conn->more = false;
 	if (n != 1)
 		return error_of(conn, n);
 	conn->records += (*ret_n + JSL_IO__TLS_RECORD - 1) / JSL_IO__TLS_RECORD;
@@ -361,7 +385,7 @@ int jsl_io__tls_finish(struct jsl_io__tls_conn *conn)
 {
 	int n;
 
-	ERR_clear_error();
+	clear_errors();
 	n = SSL_shutdown(conn->ssl);
 	if (n < 0 && error_of(conn, n) == -EAGAIN)
 		return -EAGAIN;

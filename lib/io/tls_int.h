@@ -17,9 +17,12 @@
 #define JSL_IO__TLS_RECORD    (16u << 10) /* most that one record carries */
 
 struct jsl_io__tls_conn {
-	SSL *ssl;  /* NULL: in clear */
-	int fd;	   /* the link's */
-	int first; /* the first byte received; -1: none */
+	SSL *ssl;	/* NULL: in clear */
+	int fd;		/* the link's */
+	int first;	/* the first byte received; -1: none */
+	ssize_t budget; /* bytes that may still be read from the socket; the link sets it
+			 */
+	bool more;	/* another record follows the one that is being written */
 	bool eof;
 	int err;	  /* -errno of the socket */
 	uint64_t records; /* written with the present key, counted as if they were full */
@@ -48,9 +51,10 @@ int jsl_io__tls_handshake(struct jsl_io__tls_conn *conn, bool *ret_write);
 int jsl_io__tls_read(struct jsl_io__tls_conn *conn, void *buf, size_t len, size_t *ret_n);
 
 /** Write at most one record. After -EAGAIN call it again with the same bytes; there may
- * be more of them. */
+ * be more of them. With @more, the kernel waits for the next record to fill its packet.
+ */
 int jsl_io__tls_write(struct jsl_io__tls_conn *conn, const void *buf, size_t len,
-		      size_t *ret_n);
+		      bool more, size_t *ret_n);
 
 /** True if the key of the connection has been revoked. */
 bool jsl_io__tls_is_revoked(const struct jsl_io__tls_conn *conn);

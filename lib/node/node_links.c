@@ -19,6 +19,8 @@
  * dead. */
 #define KEEPALIVE_US UINT64_C(1000000)
 #define SILENCE_US   UINT64_C(3000000)
+/* So long a worker may keep a result that nobody needs any more. */
+#define FORGET_US 10000
 
 static void remove_link(struct jsl_node_link *l)
 {
@@ -325,15 +327,32 @@ size_t jsl_node__pending(const struct jsl_node *n, uint64_t id)
 	return l != NULL && !l->closing ? jsl_io_link_pending(l->link) : 0;
 }
 
+/*
+ * Acknowledgements of results travel with the next job if there is one, so that they do
+ * not wake the other side by themselves. The callback of a result often submits that job.
+ */
+static void hold_acknowledgement(struct jsl_io_link *link,
+				 const struct jsl_wire_frame *frame)
+{
+	if (frame->type != JSL_WIRE_QUEUE)
+		return;
+	if (frame->queue.kind == JSL_QUEUE_DELIVERED)
+		jsl_io_link_hold(link, 0);
+	else if (frame->queue.kind == JSL_QUEUE_FORGET)
+		jsl_io_link_hold(link, FORGET_US);
+}
+
 void jsl_node__send(struct jsl_node *n, uint64_t id, const struct jsl_wire_frame *frame)
 {
 	struct jsl_node_link *l = find_link(n, id);
 	struct jsl_blob *payload = NULL;
 	struct jsl_wire_head head;
+	bool alone;
 	int r;
 
 	if (l == NULL || l->closing)
 		return;
+	alone = jsl_io_link_pending(l->link) == 0;
 	r = jsl_wire_frame_encode(frame, &head);
 	if (r == 0) {
 		r = jsl_wire_frame_payload(frame, &payload);
@@ -344,6 +363,8 @@ void jsl_node__send(struct jsl_node *n, uint64_t id, const struct jsl_wire_frame
 	}
 	if (r == 0) {
 		n->stats.frames_out++;
+		if (alone)
+			hold_acknowledgement(l->link, frame);
 		return;
 	}
 	if (r == -ENOTCONN)

@@ -30,6 +30,25 @@ START_TEST(frame_arrives_with_its_payload)
 }
 END_TEST
 
+START_TEST(held_frame_goes_with_the_next_one_or_by_itself)
+{
+	struct pair p;
+
+	pair_init(&p);
+	pair_open(&p);
+	send_text(&p.server, "held", NULL);
+	jsl_io_link_hold(p.server.link, 999999);
+	send_text(&p.server, "next", NULL);
+	event_base_loop(p.base, EVLOOP_NONBLOCK);
+	ck_assert_uint_eq(jsl_io_link_pending(p.server.link), 0);
+	send_text(&p.server, "alone", NULL);
+	jsl_io_link_hold(p.server.link, 1000);
+	RUN_UNTIL(p.base, p.client.frames == 3);
+	ck_assert_mem_eq(p.client.head, "alone", 5);
+	pair_deinit(&p);
+}
+END_TEST
+
 START_TEST(payload_of_megabytes_goes_by_reference)
 {
 	struct jsl_blob *payload = jsl_blob_new(NULL, 8 << 20);
@@ -311,7 +330,9 @@ START_TEST(stalled_reader_is_cut_off_in_time)
 }
 END_TEST
 
-SUITE_MAIN("tcp", frame_arrives_with_its_payload, payload_of_megabytes_goes_by_reference,
+SUITE_MAIN("tcp", frame_arrives_with_its_payload,
+	   held_frame_goes_with_the_next_one_or_by_itself,
+	   payload_of_megabytes_goes_by_reference,
 	   large_and_small_payloads_follow_each_other, frames_of_one_pass_go_out_together,
 	   frames_come_whole_from_single_bytes, refused_connection_is_reported_as_refused,
 	   unreachable_address_is_not_taken_for_refused,

@@ -172,7 +172,7 @@ static struct end fate_after(const char *bytes, size_t len, bool finish)
 	fd = raw_connect(&t.p);
 	raw_shake(&t, &raw, fd);
 	if (len > 0)
-		ck_assert_int_eq(jsl_io__tls_write(&raw, bytes, len, &n), 0);
+		ck_assert_int_eq(jsl_io__tls_write(&raw, bytes, len, false, &n), 0);
 	if (finish)
 		ck_assert_int_eq(jsl_io__tls_finish(&raw), 0);
 	else
@@ -307,11 +307,11 @@ START_TEST(stalled_reader_is_cut_off_in_time)
 	tls_pair_listen(&t, 16);
 	fd = raw_connect(&t.p);
 	raw_shake(&t, &raw, fd);
-	ck_assert_int_eq(jsl_io__tls_write(&raw, hello, sizeof(hello), &n), 0);
+	ck_assert_int_eq(jsl_io__tls_write(&raw, hello, sizeof(hello), false, &n), 0);
 	RUN_UNTIL(t.p.base, t.p.server.frames == 1);
 	send_text(&t.p.server, "job", payload);
 	while (t.p.server.closed == 0) { /* the client is connected and does not read */
-		(void)jsl_io__tls_write(&raw, hello, sizeof(hello), &n);
+		(void)jsl_io__tls_write(&raw, hello, sizeof(hello), false, &n);
 		event_base_loop(t.p.base, EVLOOP_ONCE);
 	}
 	ck_assert_int_eq(t.p.server.why, JSL_IO_LINK_SLOW);
