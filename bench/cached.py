@@ -193,8 +193,8 @@ def main():
         hello, result = killed(args.k, invalidate)
         fails += result["failed"]
         show(f"leader killed, invalidate = {invalidate}", [result], [hello])
-    for text, met in ((f"gateway >= 0.75 of hello ({ours['ratio']:.2f})",
-                       ours["ratio"] >= 0.75),
+    for text, met in ((f"gateway >= 0.9 of hello ({ours['ratio']:.2f})",
+                       ours["ratio"] >= 0.9),
                       ("gateway, p99 <= 5 ms", ours["p99"] <= 5),
                       ("no request failed", fails == 0)):
         print(f"  {'met' if met else 'NOT MET':<8} {text}")

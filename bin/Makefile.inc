@@ -50,5 +50,6 @@ bin_PROGRAMS += %D%/jsl-gateway
 %C%_jsl_gateway_SOURCES = $(daemon_sources) \
 	%D%/dev.c %D%/dev.h \
 	%D%/dev_dir.c %D%/dev_dir.h \
+	%D%/event_memory.c %D%/event_memory.h \
 	%D%/gateway_node.c %D%/gateway_node.h \
 	%D%/jsl-gateway.c

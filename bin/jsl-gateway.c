@@ -7,6 +7,7 @@
 #include <stdlib.h>
 
 #include "dev.h"
+#include "event_memory.h"
 #include "gateway_node.h"
 
 static const struct program program = {
@@ -96,6 +97,7 @@ int main(int argc, char **argv)
 
 	if (r >= 0)
 		return r;
+	event_memory_init();
 	if (o.dev && (o.config != NULL || o.id != 0 || o.data_dir != NULL))
 		return options_wrong(&program,
 				     "--dev goes with --http, --log-dir and -v only");

@@ -159,6 +159,27 @@ static void count_chunks(struct jsl_http__conn *c, size_t bytes)
 	}
 }
 
+static void ignore(evutil_socket_t fd, short what, void *arg)
+{
+	(void)fd;
+	(void)what;
+	(void)arg;
+}
+
+/*
+ * For each request, evhttp takes the socket out of epoll and puts it back, twice. A
+ * second reader keeps it there, which saves half of these system calls. It fires at most
+ * once.
+ */
+static void keep_in_epoll(struct jsl_http__conn *c)
+{
+	if (c->reader == NULL)
+		c->reader = event_new(c->http->base, bufferevent_getfd(c->bev), EV_READ,
+				      ignore, NULL);
+	if (c->reader != NULL && event_del(c->reader) == 0)
+		(void)event_add(c->reader, NULL);
+}
+
 static void judge(struct jsl_http__conn *c, const char *data, size_t len)
 {
 	struct jsl_http__head head;
@@ -182,6 +203,7 @@ static void judge(struct jsl_http__conn *c, const char *data, size_t len)
 	}
 	c->close_after = head.chunked;
 	c->phase = JSL_HTTP__BODY;
+	keep_in_epoll(c);
 	release(c);
 	count_chunks(c, evbuffer_get_length(bufferevent_get_input(c->bev)) - len);
 }
@@ -387,6 +409,8 @@ void jsl_http__conn_free(struct jsl_http__conn *c)
 		event_free(c->hook);
 	if (c->timer != NULL)
 		event_free(c->timer);
+	if (c->reader != NULL)
+		event_free(c->reader);
 	if (c->req.closed != NULL)
 		event_free(c->req.closed);
 	if (c->bev != NULL) {

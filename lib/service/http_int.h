@@ -184,8 +184,9 @@ struct jsl_http__conn {
 	struct jsl_http *http;
 	struct bufferevent *bev; /* one reference */
 	struct evhttp_connection *evcon;
-	struct event *hook;  /* work for the end of this pass of the loop */
-	struct event *timer; /* request_ms for a complete request */
+	struct event *hook;   /* work for the end of this pass of the loop */
+	struct event *reader; /* see keep_in_epoll() */
+	struct event *timer;  /* request_ms for a complete request */
 	enum jsl_http__phase phase;
 	bufferevent_data_cb ev_read, ev_write; /* of evhttp, while it is held */
 	bufferevent_event_cb ev_event;
