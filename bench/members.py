@@ -4,7 +4,7 @@
 rest: jsl beside memberlist.
 
     members.py [-n ROUNDS] [-s SEED] [-i SECONDS] [--detect N,...] [--idle N,...] [jsl]
-               [memberlist]         (5 rounds, 10 s, detect 8,64, idle 8,64,256, both)
+               [memberlist]         (5 rounds, 10 s, sizes 8,64,256, both)
 
 Run by make bench-members; a system that is not installed is skipped with a line. Each
 member is a process of its own (bench/node; memberlist.go with DefaultLANConfig), over
@@ -48,7 +48,7 @@ DETECT_S = 60   # and for all to declare one failed
 FAULTS = {"killed": signal.SIGKILL, "silent": signal.SIGSTOP}
 
 # What is asked of jsl: (fault, n) -> "all" in ms, p50 and p99.
-GOALS = {("killed", 8): (1000, 2000), ("killed", 64): (1500, 4000),
+GOALS = {("killed", 8): (1000, 2000), ("killed", 64): (1500, 4000), ("killed", 256): (2000, 2000),
          ("silent", 8): (3000, None), ("silent", 64): (4000, None)}
 
 
@@ -138,7 +138,7 @@ def main():
     args.add_argument("-n", type=int, default=5)
     args.add_argument("-s", type=int, default=1)
     args.add_argument("-i", type=float, default=10)
-    args.add_argument("--detect", type=sizes, default=[8, 64])
+    args.add_argument("--detect", type=sizes, default=[8, 64, 256])
     args.add_argument("--idle", type=sizes, default=[8, 64, 256])
     args.add_argument("systems", nargs="*", default=list(SYSTEMS))
     args = args.parse_args()

@@ -149,6 +149,7 @@ struct jsl_gossip__relay {
 
 struct jsl_gossip__seed {
 	struct jsl_addr addr;
+	uint64_t id; /* of the member that was there last; saves a search */
 	uint64_t next_us;
 	uint64_t gap_us;
 };
@@ -186,6 +187,7 @@ struct jsl_gossip {
 	struct jsl_list active;
 	struct jsl_list news[JSL_GOSSIP__CLASSES];
 	uint64_t probe_us, push_us, pushed_us, sync_us, look_us, leave_us;
+	uint64_t flood_us; /* until then only urgent news causes a push */
 	uint64_t seed_us, relay_us;
 	struct jsl_gossip__relay relays[JSL_GOSSIP__RELAYS_MAX];
 	struct jsl_gossip__seed seeds[JSL_GOSSIP__SEEDS_MAX];

@@ -20,6 +20,14 @@
 /* After so many entries that do not fit, a message counts as full. Otherwise each message
  * would try thousands of entries. */
 #define MISFITS_MAX 4
+/*
+ * News about many members at once, as after a start, reaches all nodes together. Members
+ * that share a machine would then be too busy to answer probes. So after a push about
+ * FLOOD_NEWS members, news that is not urgent waits for FLOOD_INTERVALS, and is left to
+ * the syncs sooner.
+ */
+#define FLOOD_NEWS	8
+#define FLOOD_INTERVALS 8
 
 /* Metadata of dead members would only make the message longer. */
 static bool is_told_bare(const struct jsl_gossip_entry *e)
@@ -164,6 +172,8 @@ static uint32_t retransmit_limit(const struct jsl_gossip *g, enum jsl_gossip__cl
 
 	for (size_t n = jsl_gossip__n_live(g); n >= 10; n /= 10)
 		digits++;
+	if (!urgent && g->now_us < g->flood_us)
+		return digits;
 	return digits * (urgent ? JSL_GOSSIP__RETRANSMIT : JSL_GOSSIP__RETRANSMIT_LESS);
 }
 
@@ -223,12 +233,18 @@ static uint64_t push_interval(const struct jsl_gossip *g)
 	return g->opts.probe_interval_us / 10 * (1 + g->health);
 }
 
+/* @at_us, or later if news that is not urgent has to wait. */
+static uint64_t after_flood(const struct jsl_gossip *g, uint64_t at_us)
+{
+	return at_us > g->flood_us ? at_us : g->flood_us;
+}
+
 void jsl_gossip__spread(struct jsl_gossip *g, struct jsl_gossip__member *m,
 			enum jsl_gossip__class class)
 {
 	bool urgent = class <= JSL_GOSSIP__CLASS_FAULT;
 	uint64_t at = urgent ? g->pushed_us + push_interval(g) / 5
-			     : g->now_us + push_interval(g) / 2;
+			     : after_flood(g, g->now_us + push_interval(g) / 2);
 
 	jsl_list_remove(&m->news);
 	m->news_class = class;
@@ -237,9 +253,10 @@ void jsl_gossip__spread(struct jsl_gossip *g, struct jsl_gossip__member *m,
 	g->push_us = jsl_gossip__min(g->push_us, at);
 }
 
-static bool has_news(const struct jsl_gossip *g)
+/* Whether there is news in the first @n classes. */
+static bool has_news(const struct jsl_gossip *g, int n)
 {
-	for (int class = 0; class < n_classes(g); class ++)
+	for (int class = 0; class < n; class ++)
 		if (!jsl_list_empty(&g->news[class]))
 			return true;
 	return false;
@@ -259,11 +276,16 @@ static struct jsl_gossip__member *push_turn(struct jsl_gossip *g)
 	return NULL;
 }
 
+static bool is_flood(const struct jsl_gossip *g, const struct jsl_gossip_message *msg)
+{
+	return jsl_gossip__n_live(g) > JSL_GOSSIP__SMALL && msg->n_news >= FLOOD_NEWS;
+}
+
 void jsl_gossip__push(struct jsl_gossip *g)
 {
 	struct jsl_gossip__member *first = NULL;
 
-	for (int i = 0; i < JSL_GOSSIP__FANOUT && has_news(g); i++) {
+	for (int i = 0; i < JSL_GOSSIP__FANOUT && has_news(g, n_classes(g)); i++) {
 		struct jsl_gossip__member *m = push_turn(g);
 		struct jsl_gossip_message *msg;
 
@@ -277,10 +299,15 @@ void jsl_gossip__push(struct jsl_gossip *g)
 		jsl_gossip__piggyback(g);
 		if (msg->n_news == 0)
 			g->n_messages--;
+		if (is_flood(g, msg))
+			g->flood_us =
+				jsl_gossip__jitter(g, FLOOD_INTERVALS * push_interval(g));
 	}
 	g->pushed_us = g->now_us;
-	if (first != NULL && has_news(g))
+	if (first != NULL && has_news(g, JSL_GOSSIP__CLASS_ALIVE))
 		g->push_us = jsl_gossip__jitter(g, push_interval(g));
+	else if (first != NULL && has_news(g, n_classes(g)))
+		g->push_us = after_flood(g, jsl_gossip__jitter(g, push_interval(g)));
 	else if (jsl_gossip__is_spent(g))
 		g->push_us = jsl_gossip__unspent_us(g); /* the rest waits */
 	else

@@ -237,12 +237,20 @@ void jsl_gossip__seed(struct jsl_gossip *g, const struct jsl_addr *addr)
 	g->seed_us = jsl_gossip__min(g->seed_us, seed->next_us);
 }
 
-static bool is_known_at(const struct jsl_gossip *g, const struct jsl_addr *addr)
+static bool lives_at(const struct jsl_gossip__member *m, const struct jsl_addr *addr)
 {
+	return m != NULL && jsl_gossip__is_live(m) && jsl_addr_equal(&m->row.addr, addr);
+}
+
+static bool has_member(const struct jsl_gossip *g, struct jsl_gossip__seed *seed)
+{
+	if (lives_at(jsl_gossip__find(g, seed->id), &seed->addr))
+		return true;
 	for (size_t i = 0; i < g->n_rows; i++)
-		if (jsl_gossip__is_live(g->rows[i]) &&
-		    jsl_addr_equal(&g->rows[i]->row.addr, addr))
+		if (lives_at(g->rows[i], &seed->addr)) {
+			seed->id = g->rows[i]->row.id;
 			return true;
+		}
 	return false;
 }
 
@@ -274,9 +282,14 @@ static void run_seed(struct jsl_gossip *g, struct jsl_gossip__seed *seed)
 {
 	bool alone = jsl_gossip__n_live(g) == 1;
 
-	if (is_known_at(g, &seed->addr) || !(alone || JSL_RULE(G2))) {
+	if (has_member(g, seed) || !(alone || JSL_RULE(G2))) {
 		seed->gap_us = 0;
 		seed->next_us = next_watch_us(g);
+	} else if (seed->gap_us == 0 && jsl_gossip__n_live(g) > JSL_GOSSIP__SMALL) {
+		/* Gossip will likely bring its member, and each ping costs a sync. */
+		seed->gap_us = gap_min(g);
+		seed->next_us =
+			g->now_us + gap_min(g) + jsl_rng_below(&g->rng, gap_min(g) + 1);
 	} else {
 		seed_ping(g, seed, alone);
 	}

@@ -73,6 +73,22 @@ START_TEST(a_seed_with_a_live_member_is_left_alone)
 }
 END_TEST
 
+START_TEST(in_a_large_cluster_gossip_gets_time_to_bring_a_seed)
+{
+	struct one o;
+
+	one_init(&o);
+	o.answers = all_but_2;
+	for (uint64_t id = 3; id < 30; id++)
+		one_joins(&o, id);
+	one_give(&o, seed_event(2));
+	ck_assert_uint_eq(one_sent(&o, JSL_GOSSIP_PING, 2), 0);
+	one_run(&o, 2);
+	ck_assert_uint_ge(one_sent(&o, JSL_GOSSIP_PING, 2), 1);
+	one_deinit(&o);
+}
+END_TEST
+
 /* The number of pings in a minute to @n seeds without a node. */
 static size_t pings_to_silent_seeds(uint64_t n)
 {
@@ -373,4 +389,5 @@ SUITE_MAIN("gossip_look", a_requested_probe_starts_at_once,
 	   a_failed_member_reported_alive_is_pinged_at_once,
 	   a_removed_member_is_told_that_it_failed, failed_members_are_pinged_for_a_day,
 	   failed_members_are_pinged_less_and_less, a_healed_partition_is_reported_once,
-	   forgotten_members_are_not_pinged)
+	   forgotten_members_are_not_pinged,
+	   in_a_large_cluster_gossip_gets_time_to_bring_a_seed)

@@ -152,7 +152,34 @@ START_TEST(a_leaving_node_says_so_and_then_is_silent)
 }
 END_TEST
 
+static size_t count_pushes(const struct one *o)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < o->n_messages; i++)
+		n += o->messages[i].kind == JSL_GOSSIP_NEWS;
+	return n;
+}
+
+START_TEST(a_flood_of_news_waits_but_a_suspicion_does_not)
+{
+	struct one o;
+
+	one_init(&o);
+	for (uint64_t id = 2; id <= 200; id++)
+		one_says(&o, id, one_entry(id, 1, 1, JSL_GOSSIP_ALIVE));
+	o.n_messages = 0;
+	one_run_ms(&o, 400);
+	ck_assert_uint_eq(count_pushes(&o), JSL_GOSSIP__FANOUT);
+	one_give(&o, (struct jsl_gossip_event){.type = JSL_GOSSIP_EV_REFUSED, .id = 7});
+	one_run_ms(&o, 30);
+	ck_assert_uint_eq(count_pushes(&o), JSL_GOSSIP__FANOUT);
+	one_deinit(&o);
+}
+END_TEST
+
 SUITE_MAIN("gossip_spread", news_is_pushed_at_once_and_sent_a_few_times,
 	   urgent_news_is_sent_first, messages_fit_into_a_datagram,
 	   an_accusation_is_answered_and_not_returned,
-	   a_leaving_node_says_so_and_then_is_silent)
+	   a_leaving_node_says_so_and_then_is_silent,
+	   a_flood_of_news_waits_but_a_suspicion_does_not)
