@@ -22,6 +22,11 @@ void jsl_cluster_set_slow_disk(struct jsl_cluster *c, bool slow)
 	jsl_election__set_slow_disk(c->election, slow);
 }
 
+void jsl_cluster_want_early(struct jsl_cluster *c)
+{
+	c->wanted_early = true;
+}
+
 void jsl_cluster_seed(struct jsl_cluster *c, uint64_t now_us, const struct jsl_addr *addr)
 {
 	struct jsl_gossip_event seed = {.type = JSL_GOSSIP_EV_SEED, .addr = *addr};

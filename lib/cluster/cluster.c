@@ -119,6 +119,7 @@ int jsl_cluster_new(struct jsl_cluster **ret_c, const struct jsl_cluster_opts *o
 	c->silence_us = opts->election.lease_us;
 	c->next_link = JSL_CLUSTER_LINK_LOCAL + 1;
 	jsl_map_init(&c->links, opts->seed);
+	jsl_rng_init(&c->rng, opts->seed + 2);
 	r = copy_peers(c, opts);
 	if (r < 0)
 		goto fail;

@@ -10,13 +10,14 @@
 #include "base/rule.h"
 #include "cluster/cluster_int.h"
 #include "election/election_int.h"
+#include "gossip/gossip_int.h"
 #include "queue/queue_int.h"
 
 /* ---- observers ---- */
 
 /*
  * Messages of the leader to observers, the nodes without a vote. Configured observers
- * (gateways, which answer users) get every heartbeat. Observers that joined by gossip may
+ * (gateways, which answer users) get every heartbeat, if they are few. Others may
  * number thousands, and the leader's work must not grow with them. So a heartbeat goes to
  * at most JSL_CLUSTER_BEAT_MAX of those: they take turns, and the lease in the message is
  * longer accordingly. A change of leader goes to all of them at once.
@@ -28,14 +29,20 @@ static bool is_observer(const struct jsl_cluster *c, const struct jsl_gossip_ent
 	       !jsl_cluster__is_voter(c, it->id);
 }
 
-static uint64_t count_joined(const struct jsl_cluster *c)
+static bool gets_every_beat(const struct jsl_cluster *c, uint64_t id)
+{
+	return c->n_peers <= c->voters.n + JSL_CLUSTER_BEAT_MAX &&
+	       jsl_cluster__is_configured(c, id);
+}
+
+static uint64_t count_in_turn(const struct jsl_cluster *c)
 {
 	const struct jsl_gossip_entry *it;
 	uint64_t n = 0;
 
 	for (it = jsl_gossip_next(c->gossip, 0); it != NULL;
 	     it = jsl_gossip_next(c->gossip, it->id))
-		n += is_observer(c, it) && !jsl_cluster__is_configured(c, it->id);
+		n += is_observer(c, it) && !gets_every_beat(c, it->id);
 	return n;
 }
 
@@ -44,7 +51,7 @@ static uint64_t beats_per_turn(const struct jsl_cluster *c,
 			       const struct jsl_election_message *m)
 {
 	uint64_t turns =
-		(count_joined(c) + JSL_CLUSTER_BEAT_MAX - 1) / JSL_CLUSTER_BEAT_MAX;
+		(count_in_turn(c) + JSL_CLUSTER_BEAT_MAX - 1) / JSL_CLUSTER_BEAT_MAX;
 	uint64_t most = JSL_CLUSTER_OBSERVE_MAX_US / (m->lease_us + 1);
 
 	if (turns > most)
@@ -63,11 +70,27 @@ static void tell_observers(struct jsl_cluster *c, const struct jsl_election_mess
 	     it = jsl_gossip_next(c->gossip, it->id)) {
 		if (!is_observer(c, it))
 			continue;
-		if (jsl_cluster__is_configured(c, it->id))
+		if (gets_every_beat(c, it->id))
 			c->io->send_election(c->arg, &it->addr, m);
 		else if (i++ % turns == m->seq % turns)
 			c->io->send_election(c->arg, &it->addr, &in_turn);
 	}
+}
+
+/*
+ * Observers without a leader ask the voters for it, and hundreds of them would keep these
+ * from electing one. The next leader tells all that it knows anyway. So all together ask
+ * about as often as ASKERS_MAX would.
+ */
+static bool holds_question(struct jsl_cluster *c, const struct jsl_election_message *m)
+{
+	enum { ASKERS_MAX = 16 };
+	uint64_t live;
+
+	if (c->voter || m->kind != JSL_ELECTION_LOOK)
+		return false;
+	live = jsl_gossip__n_live(c->gossip);
+	return live > ASKERS_MAX && jsl_rng_below(&c->rng, live) >= ASKERS_MAX;
 }
 
 /* ---- applying an update ---- */
@@ -80,7 +103,7 @@ static void send_messages(struct jsl_cluster *c, const struct jsl_election_updat
 
 		if (m->to == JSL_ELECTION_TO_OBSERVERS)
 			tell_observers(c, m);
-		else if (jsl_cluster__find_addr(c, m->to, &addr))
+		else if (!holds_question(c, m) && jsl_cluster__find_addr(c, m->to, &addr))
 			c->io->send_election(c->arg, &addr, m);
 	}
 }

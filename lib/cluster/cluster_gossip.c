@@ -9,6 +9,7 @@
 
 #include "base/sized.h"
 #include "cluster/cluster_int.h"
+#include "gossip/gossip_int.h"
 #include "queue/queue_int.h"
 
 static bool is_worker(const struct jsl_gossip_entry *entry)
@@ -132,9 +133,41 @@ void jsl_cluster__name_leaders(struct jsl_cluster *c)
 	}
 }
 
+/* FNV-1a. */
+static uint64_t hash_bytes(const uint8_t *data, size_t len)
+{
+	uint64_t h = UINT64_C(0xcbf29ce484222325);
+
+	for (size_t i = 0; i < len; i++)
+		h = (h ^ data[i]) * UINT64_C(0x100000001b3);
+	return h;
+}
+
+/* Returns false if @entry is no live worker. */
+static bool hash_app(const struct jsl_gossip_entry *entry, uint64_t *ret_hash)
+{
+	struct jsl_cluster_meta meta;
+
+	if (!jsl_cluster__is_live(entry) ||
+	    jsl_cluster_meta_decode(&meta, entry->meta, entry->meta_len) < 0 ||
+	    meta.slots == 0)
+		return false;
+	*ret_hash = hash_bytes(meta.app, meta.app_len);
+	return true;
+}
+
+/* Workers are mostly alike, and then only a different one is worth a pass over all. */
+static bool changes_apps(const struct jsl_cluster *c,
+			 const struct jsl_gossip_entry *entry)
+{
+	uint64_t hash;
+
+	return c->apps_differ || (hash_app(entry, &hash) && hash != c->app_hash);
+}
+
 static void apply_change(struct jsl_cluster *c, const struct jsl_gossip_change *change)
 {
-	c->members_changed = true;
+	c->members_changed |= changes_apps(c, &change->entry);
 	c->io->member(c->arg, change);
 	switch (change->type) {
 	case JSL_GOSSIP_JOINED:
@@ -243,20 +276,9 @@ static void probe_silent_voters(struct jsl_cluster *c)
 #define AT_ONCE_MAX 16
 #define TURN_US	    UINT64_C(10000)
 
-static uint64_t count_live(const struct jsl_cluster *c)
-{
-	const struct jsl_gossip_entry *it;
-	uint64_t n = 0;
-
-	for (it = jsl_gossip_next(c->gossip, 0); it != NULL;
-	     it = jsl_gossip_next(c->gossip, it->id))
-		n += jsl_cluster__is_live(it);
-	return n;
-}
-
 static uint64_t publish_time_us(const struct jsl_cluster *c)
 {
-	uint64_t n = c->voter ? 0 : count_live(c);
+	uint64_t n = c->voter ? 0 : jsl_gossip__n_live(c->gossip);
 
 	if (n <= AT_ONCE_MAX)
 		return c->now_us;
@@ -292,22 +314,13 @@ static void publish(struct jsl_cluster *c)
 		return;
 	c->publish_us = UINT64_MAX;
 	c->meta = meta;
+	c->members_changed = true; /* this node is one of them */
 	ev.meta = buf;
 	ev.meta_len = jsl_cluster_meta_encode(&c->meta, buf);
 	jsl_cluster__step_gossip(c, &ev);
 }
 
 /* ---- metadata of all members ---- */
-
-/* FNV-1a. */
-static uint64_t hash_bytes(const uint8_t *data, size_t len)
-{
-	uint64_t h = UINT64_C(0xcbf29ce484222325);
-
-	for (size_t i = 0; i < len; i++)
-		h = (h ^ data[i]) * UINT64_C(0x100000001b3);
-	return h;
-}
 
 /* Hashes the set of application metadata of all live workers. Without a live worker the
  * last hash stays. */
@@ -320,15 +333,11 @@ static void hash_apps(struct jsl_cluster *c)
 
 	for (it = jsl_gossip_next(c->gossip, 0); it != NULL && n < DISTINCT_MAX;
 	     it = jsl_gossip_next(c->gossip, it->id)) {
-		struct jsl_cluster_meta meta;
 		size_t i = 0;
 		uint64_t h;
 
-		if (!jsl_cluster__is_live(it) ||
-		    jsl_cluster_meta_decode(&meta, it->meta, it->meta_len) < 0 ||
-		    meta.slots == 0)
+		if (!hash_app(it, &h))
 			continue;
-		h = hash_bytes(meta.app, meta.app_len);
 		while (i < n && seen[i] != h)
 			i++;
 		if (i < n)
@@ -336,6 +345,7 @@ static void hash_apps(struct jsl_cluster *c)
 		seen[n++] = h;
 		sum ^= h;
 	}
+	c->apps_differ = n > 1;
 	if (n > 0)
 		c->app_hash = sum;
 }

@@ -16,6 +16,7 @@
  */
 
 #include "base/map.h"
+#include "base/rng.h"
 #include "cluster/cluster.h"
 #include "cluster/meta.h"
 
@@ -146,8 +147,9 @@ struct jsl_cluster {
 	uint64_t promised;		   /* likewise; this epoch is on stable storage */
 	bool leading;			   /* the queue's leader is active */
 	uint32_t slots_now;
-	bool unfit;  /* this worker cannot run jobs at present */
-	bool wanted; /* this worker may be given jobs */
+	bool unfit;	   /* this worker cannot run jobs at present */
+	bool wanted;	   /* this worker may be given jobs */
+	bool wanted_early; /* also before there is a leader */
 
 	struct jsl_map links; /* incoming */
 	struct jsl_cluster_uplink uplink;
@@ -180,12 +182,14 @@ struct jsl_cluster {
 
 	struct jsl_cluster_meta meta; /* as last published in gossip */
 	uint64_t publish_us;	      /* when to publish a change; UINT64_MAX: none */
-	bool members_changed;
+	bool members_changed;	      /* so that app_hash may be outdated */
+	bool apps_differ; /* the workers have more than one kind of metadata */
 	/* When each voter's last election message came, and how long a voter may be
 	 * silent before it is probed. */
 	uint64_t heard_us[JSL_ELECTION_VOTERS_MAX];
 	uint64_t silence_us;
 	uint64_t app_hash;
+	struct jsl_rng rng;
 
 	bool leaving;  /* jsl_node_leave() was called */
 	bool left;     /* drained; gossip still spreads that this node leaves */

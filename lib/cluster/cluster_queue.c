@@ -258,7 +258,7 @@ static bool yields_to_others(const struct jsl_cluster *c)
 void jsl_cluster__update_slots(struct jsl_cluster *c)
 {
 	struct jsl_queue_event ev = {.type = JSL_QUEUE_EV_SLOTS, .slots = c->slots};
-	bool wanted = c->leader.epoch != 0;
+	bool wanted = c->leader.epoch != 0 || c->wanted_early;
 
 	if (c->worker == NULL)
 		return;

@@ -16,6 +16,8 @@
 #include "base/list.h"
 #include "base/map.h"
 #include "base/sized.h"
+#include "cluster/change.h"
+#include "node/node_int.h"
 
 struct jsl_peer {
 	pid_t pid; /* of the process that made the peer */
@@ -242,6 +244,7 @@ int jsl_peer_new(struct jsl_peer **ret_p, const struct jsl_node_opts *node,
 	r = jsl_node_new(&p->node, &node_opts, errmsg, errmsg_size);
 	if (r < 0)
 		goto fail;
+	jsl_cluster_want_early(p->node->cluster); /* JVMs stay warm in an election */
 	*ret_p = p;
 	return 0;
 

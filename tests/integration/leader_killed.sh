@@ -35,3 +35,5 @@ wait_for "the restarted node to be listed" lists 4
 wait_for "the restarted node to follow" grep -q '^4: switching from LOOKING to FOLLOWING$' \
 	"$dir/peer-4.out"
 same "leader after the rejoin" 3 "$(leader)"
+same "compilers of a worker, kept during the election" 1 \
+	"$(metric "$(peer_http 1)" jsl_runner_compiler_starts_total)"

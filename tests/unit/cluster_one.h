@@ -21,7 +21,7 @@ static struct {
 	uint64_t now_us;
 	int persist; /* the return value of persist() */
 	enum jsl_election_role role;
-	unsigned roles, left, heartbeats, releases, pings;
+	unsigned roles, left, heartbeats, releases, looks, pings;
 	unsigned turns;	   /* calls of wanted() */
 	uint64_t lease_us; /* in the last heartbeat */
 	uint64_t closed;   /* the link closed last */
@@ -44,6 +44,7 @@ static void send_election(void *arg, const struct jsl_addr *to,
 {
 	(void)arg;
 	(void)to;
+	one.looks += m->kind == JSL_ELECTION_LOOK;
 	if (m->kind == JSL_ELECTION_RELEASE)
 		one.releases++;
 	if (m->kind != JSL_ELECTION_HEARTBEAT)
@@ -199,8 +200,7 @@ static void pass(uint64_t us)
 static inline void begin_among(uint64_t id, size_t n_peers)
 {
 	static const uint64_t voter = 1;
-	struct jsl_node_peer peers[] = {{.id = 1, .vote = true, .addr = {.port = 1}},
-					{.id = 2, .addr = {.port = 2}}};
+	struct jsl_node_peer peers[JSL_NODE_PEERS_MAX];
 	struct jsl_cluster_opts opts = {
 		.io = &io,
 		.self = {.id = id, .boot = 1},
@@ -217,6 +217,9 @@ static inline void begin_among(uint64_t id, size_t n_peers)
 		.worker = JSL_QUEUE_WORKER_OPTS_INIT,
 	};
 
+	for (size_t i = 1; i <= n_peers; i++)
+		peers[i - 1] = (struct jsl_node_peer){
+			.id = i, .vote = i == 1, .addr = {.port = (uint16_t)i}};
 	opts.election.voters = &voter;
 	opts.election.n_voters = 1;
 	memset(&one, 0, sizeof(one));

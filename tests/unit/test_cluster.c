@@ -6,6 +6,7 @@
 
 #include <errno.h>
 
+#include "cluster/change.h"
 #include "../lib/suite.h"
 #include "cluster/meta.h"
 #include "cluster_one.h"
@@ -338,6 +339,51 @@ START_TEST(counts_heartbeats_as_signs_of_life)
 }
 END_TEST
 
+START_TEST(many_configured_observers_take_turns)
+{
+	lead_among(129);
+	for (uint64_t id = 2; id <= 129; id++)
+		hear_of(id, JSL_GOSSIP_ALIVE);
+	one.heartbeats = 0;
+	pass(4 * SECOND / 10);
+	ck_assert_uint_eq(one.heartbeats, 128);
+	end();
+}
+END_TEST
+
+/* How often an observer among @n others asks for the leader in a second. */
+static unsigned questions_among(uint64_t n)
+{
+	begin_as(9);
+	step((struct jsl_cluster_event){.type = JSL_CLUSTER_EV_START});
+	for (uint64_t id = 10; id < 10 + n; id++)
+		hear_of(id, JSL_GOSSIP_ALIVE);
+	one.looks = 0;
+	pass(SECOND);
+	end();
+	return one.looks;
+}
+
+START_TEST(one_of_many_observers_rarely_asks_for_the_leader)
+{
+	ck_assert_uint_ge(questions_among(5), 3);
+	ck_assert_uint_le(questions_among(250), 1);
+}
+END_TEST
+
+START_TEST(a_worker_is_wanted_without_a_leader_only_on_request)
+{
+	begin_as(9);
+	step((struct jsl_cluster_event){.type = JSL_CLUSTER_EV_START});
+	pass(SECOND);
+	ck_assert(!one.wanted);
+	jsl_cluster_want_early(one.c);
+	pass(SECOND);
+	ck_assert(one.wanted);
+	end();
+}
+END_TEST
+
 SUITE_MAIN("cluster", counts_heartbeats_as_signs_of_life,
 	   reports_each_role_once_when_the_record_cannot_be_saved,
 	   offers_no_slots_when_the_record_cannot_be_saved,
@@ -348,4 +394,7 @@ SUITE_MAIN("cluster", counts_heartbeats_as_signs_of_life,
 	   suspects_a_node_whose_link_is_lost, does_not_suspect_a_node_that_said_goodbye,
 	   waits_after_its_start_for_the_node_that_ran_a_job,
 	   waits_after_its_start_for_a_configured_worker, repeats_its_goodbye_in_gossip,
-	   refuses_jobs_after_it_has_left, leads_until_drained_without_a_successor)
+	   refuses_jobs_after_it_has_left, leads_until_drained_without_a_successor,
+	   many_configured_observers_take_turns,
+	   one_of_many_observers_rarely_asks_for_the_leader,
+	   a_worker_is_wanted_without_a_leader_only_on_request)
