@@ -39,6 +39,7 @@ runner_java = \
 	%D%/agent/Launch.java %D%/agent/Main.java %D%/agent/MainMethods.java \
 	%D%/agent/MainThread.java %D%/agent/MemoryFiles.java %D%/agent/Outcome.java \
 	%D%/agent/ProgramGroup.java %D%/agent/Rehearsal.java %D%/agent/Runner.java \
+	%D%/agent/SystemLoader.java \
 	%D%/agent/SourceFile.java %D%/agent/SourceText.java %D%/agent/Tasks.java \
 	%D%/agent/Threads.java %D%/agent/Traces.java %D%/agent/WarmUp.java
 EXTRA_DIST += $(runner_java)

@@ -344,7 +344,7 @@ void jsl_runner__archives_settle(struct jsl_runner *r,
 	if (why != NULL)
 		go_without(r, w, why);
 	if (find_lack(r, &w))
-		look_in(r, r->archives.after_ms);
+		look_in(r, name != NULL ? 0 : r->archives.after_ms);
 }
 
 static int set_dir(struct jsl_runner *r, const char *path)

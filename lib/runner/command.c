@@ -254,7 +254,8 @@ static void add_agent(struct jsl_runner__command *c, const struct jsl_runner__ho
 		add(c, "%s", jsl_runner__command_mode(p->archive_of));
 }
 
-static void add_run(struct jsl_runner__command *c, const struct jsl_runner__profile *p)
+static void add_run(struct jsl_runner__command *c, const struct jsl_runner__jdk *jdk,
+		    const struct jsl_runner__profile *p)
 {
 	/*
 	 * Most run JVMs live for a tenth of a second, so they compile less of their own
@@ -272,16 +273,32 @@ static void add_run(struct jsl_runner__command *c, const struct jsl_runner__prof
 	static const char *const g1[] = {"-XX:+UseG1GC", "-XX:ParallelGCThreads=2",
 					 "-XX:ConcGCThreads=1", "-Xms16m", NULL};
 	static const char *const serial[] = {"-XX:+UseSerialGC", NULL};
+	long feature = strtol(jdk->version, NULL, 10);
 
-	/*
-	 * Threads of a ForkJoinPool find classes through the system's class loader only.
-	 * This takes 15 ms of CPU time, while no job waits.
-	 */
-	add(c, "-Djava.system.class.loader=jsl.agent.JobLoader");
+	if (feature < 17 || feature > 21) /* see agent/SystemLoader.java */
+		add(c, "-Djava.system.class.loader=jsl.agent.JobLoader");
 	add_all(c, jit);
 	add_all(c, p->memory_mb >= G1_MB_MIN ? g1 : serial);
 	if (p->stack_mb > 1)
 		add(c, "-Xss%um", p->stack_mb);
+}
+
+static void add_compiler(struct jsl_runner__command *c)
+{
+	/*
+	 * Measured, CPU time of a compilation and RSS: C1 alone 14 ms and 148 MB; with C2
+	 * 26 ms and 189 MB; with a small young generation 15 ms and 105 MB.
+	 */
+	static const char *const options[] = {
+		"-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xms48m", "-Xmn24m",
+		"-Xss8m", "-XX:+ExitOnOutOfMemoryError",
+		"-XX:+UseTransparentHugePages", /* halves the page faults of a start */
+		/* It loads only javac and the agent. Java warns about this option. */
+		"-XX:-PrintWarnings", "-XX:-BytecodeVerificationRemote",
+		/* for agent/Tasks.java */
+		"--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED", NULL};
+
+	add_all(c, options);
 }
 
 static void add_java(struct jsl_runner__command *c, const struct jsl_runner__host *host,
@@ -301,22 +318,13 @@ static void add_java(struct jsl_runner__command *c, const struct jsl_runner__hos
 		"-XX:ArchiveRelocationMode=0", "-Djava.io.tmpdir=/tmp",
 		/* In a box the user has no entry in /etc/passwd that names one. */
 		"-Duser.home=/tmp", NULL};
-	/*
-	 * Measured, CPU time of a compilation and RSS: C1 alone 14 ms and 148 MB; with C2
-	 * 26 ms and 189 MB; with a small young generation 15 ms and 105 MB.
-	 */
-	static const char *const compiler[] = {
-		"-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xms48m", "-Xmn24m",
-		"-Xss8m", "-XX:+ExitOnOutOfMemoryError",
-		/* for agent/Tasks.java */
-		"--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED", NULL};
 
 	add(c, "%s", jdk_of(host, p)->java);
 	add_all(c, common);
 	if (p->kind == JSL_VM_COMPILER)
-		add_all(c, compiler);
+		add_compiler(c);
 	else
-		add_run(c, p);
+		add_run(c, jdk_of(host, p), p);
 	if (p->kind == JSL_VM_RUN && jdk_of(host, p)->preview)
 		add(c, "--enable-preview");
 	add(c, "-Xmx%um", p->memory_mb);

@@ -37,7 +37,7 @@
 #define JSL_RUNNER__GRACE_MS 2000
 #define JSL_RUNNER__REAP_MS  10000
 
-#define JSL_RUNNER__COMPILER_JOBS   200 /* then a new compiler replaces it */
+#define JSL_RUNNER__COMPILER_JOBS   2000 /* then a new compiler replaces it */
 #define JSL_RUNNER__COMPILERS_MAX   4
 #define JSL_RUNNER__POOL_MAX	    4
 #define JSL_RUNNER__COMPILER_MB_MIN 64 /* the smallest heap with which it starts */

@@ -318,6 +318,12 @@ static bool is_wanted(struct jsl_runner *r, const struct jsl_runner__vm *vm)
 	return !is_worn(vm) || count(r, &vm->profile, JSL_VM_READY) < 2;
 }
 
+/** True if no JVM is needed, not even to learn whether one starts. */
+static bool is_resting(const struct jsl_runner *r)
+{
+	return !r->warm && r->n_active == 0 && jsl_runner__fit_is(r);
+}
+
 static void let_go(struct jsl_runner *r)
 {
 	jsl_list_foreach_safe (it, &r->vms) {
@@ -328,6 +334,8 @@ static void let_go(struct jsl_runner *r)
 			jsl_runner__vm_free(vm);
 		} else if (vm->state == JSL_VM_READY && !is_wanted(r, vm)) {
 			r->stats.compiler_recycles += is_worn(vm);
+			jsl_runner__vm_stop(vm, JSL_STOP_DISMISSED);
+		} else if (vm->state == JSL_VM_STARTING && is_resting(r)) {
 			jsl_runner__vm_stop(vm, JSL_STOP_DISMISSED);
 		}
 	}

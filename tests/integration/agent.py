@@ -92,6 +92,8 @@ def main() -> None:
                              capture_output=True, text=True).stdout
     feature = int(version.split()[1].split('.')[0])
     expect('truetrue', run(LOADERS, ['-Djava.system.class.loader=jsl.agent.JobLoader'], []))
+    if feature <= 21:
+        expect('truetrue', run(LOADERS, [], []))
     for first, source in PREVIEWS.items():
         if feature >= first:
             expect('preview', run(source, ['--enable-preview'], ['preview']))

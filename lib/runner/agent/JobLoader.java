@@ -12,13 +12,11 @@ import java.util.Map;
  * Loads the compiled classes of the job, and those of the runner's jars. As with java -cp,
  * both have the same loader, so that a library finds the classes of the job by their
  * names. Its parent knows the JDK. Of this agent a program can find only MainThread.
- *
- * With -Djava.system.class.loader=jsl.agent.JobLoader it is also the system class loader,
- * as that of a program usually is. The threads of a ForkJoinPool have no other one.
+ * It is also the system class loader: see SystemLoader.
  */
 public final class JobLoader extends URLClassLoader {
 	private final Map<String, byte[]> classes = new HashMap<>();
-	private final ClassLoader agent; /* null: not the system class loader */
+	private final ClassLoader agent; /* null: the agent has made this loader */
 
 	JobLoader() {
 		this(null);
@@ -28,13 +26,6 @@ public final class JobLoader extends URLClassLoader {
 	public JobLoader(ClassLoader agent) {
 		super(ClassPath.urls(), ClassLoader.getPlatformClassLoader());
 		this.agent = agent;
-	}
-
-	/** The loader for the job of this JVM. */
-	static JobLoader ofSystem() {
-		ClassLoader system = ClassLoader.getSystemClassLoader();
-
-		return system instanceof JobLoader ? (JobLoader)system : new JobLoader();
 	}
 
 	/** @param field u16 length of the name, name, class file */

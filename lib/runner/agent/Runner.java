@@ -41,7 +41,7 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 	}
 
 	static void serve(InputStream in, OutputStream out, boolean preview) throws Throwable {
-		Runner runner = new Runner(out, JobLoader.ofSystem(), preview);
+		Runner runner = new Runner(out, SystemLoader.install(), preview);
 		int type;
 
 		preload();
