@@ -172,13 +172,23 @@ def memory(args, names):
         s.close()
 
 
-def goals(names, single, rates):
+def ratio_of(by_name: dict[str, list[dict[str, float]]], what: str, a: str, b: str) -> float:
+    """The median of the ratios in each round."""
+    return lab.percentile([x[what] / y[what] for x, y in zip(by_name[a], by_name[b])], 50)
+
+
+def goals(names, single, piped, rates):
     rows = [(f"pipelined, {label}: >= the best peer ({ratio:.2f} of it)", ratio >= 1)
             for label, ratio in rates.items() if label.startswith("empty")]
-    for label, by_name in single.items():
-        if label.startswith("empty") and "jsl" in names:
-            p50 = lab.percentile([f["p50"] for f in by_name["jsl"]], 50)
-            rows.append((f"one at a time, {label}: p50 <= 200 us", p50 <= 200))
+    for label in single if {"jsl", "jsl-tls", "beanstalk"} <= set(names) else ():
+        if label.startswith("empty"):
+            for a, b, most in ("jsl", "beanstalk", 1), ("jsl-tls", "jsl", 1.3):
+                ratio = ratio_of(single[label], "p50", a, b)
+                rows.append((f"one at a time, {label}: {a} <= {most} of {b} ({ratio:.2f})",
+                             ratio <= most))
+        elif label.startswith("64 KB"):
+            ratio = ratio_of(piped[label], "rate", "jsl-tls", "beanstalk")
+            rows.append((f"pipelined, {label}: jsl-tls >= beanstalk ({ratio:.2f})", ratio >= 1))
     for text, met in rows:
         print(f"  {'met' if met else 'NOT MET':<8} {text}")
 
@@ -211,7 +221,7 @@ def main():
     rates = table(names, f"pipelined, {args.w}: jobs/s", piped, "rate", max)
     table(names, "pipelined, CPU us/job", piped, "cpu", min, 1)
     memory(args, names)
-    goals(names, single, rates)
+    goals(names, single, piped, rates)
     return 0
 
 

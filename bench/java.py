@@ -8,13 +8,15 @@ java on the same machine take turns with them.
 Run by make bench-java, in a network namespace of its own where that is allowed, with the
 defaults and empty data directories; needs a JDK. The same source with other input is
 beside java alone, whose classes are there already. The first answer is timed from the
-start of the first process: of a cluster that never ran, and of one that did. CPU time is
+start of the first process: of a cluster that never ran, and of one that has built its class
+archives (medians of 5). CPU time is measured twice, the second time after 600 more jobs. It is
 that of the whole machine while all clients have a request on its way, or javac and java
 of as many as there are cores: with other work on the machine it means nothing.
 """
 
 import argparse
 import concurrent.futures
+import glob
 import http.client
 import os
 import subprocess
@@ -24,7 +26,7 @@ import time
 import lab
 
 N, PORT, WAIT_S = 3, 27000, 60
-REST_S = 15
+REST_S, ARCHIVES_S, STARTS, WARM_JOBS = 5, 300, 5, 600
 BIN = os.environ.get("JSL_BIN", "bin")
 HZ = os.sysconf("SC_CLK_TCK")
 SOURCE = """import java.util.stream.IntStream;
@@ -145,6 +147,21 @@ def show_times(name, ours, theirs):
         lab.row(f"{name}, p{p} ms", f"{a:.1f}", f"{b:.0f}", f"1/{b / a:.1f}")
 
 
+def first_answer(directory: str, programs: Programs) -> float:
+    os.makedirs(directory, exist_ok=True)
+    cluster = Cluster(directory)
+    seconds = cluster.first_answer(programs.make())
+    cluster.close()
+    return seconds
+
+
+def build_archives(directory: str) -> None:
+    cluster = Cluster(directory)
+    if not cluster.lab.wait(lambda: len(glob.glob(f"{directory}/archive/*.jsa")) >= 2, ARCHIVES_S):
+        print(f"no class archives within {ARCHIVES_S} s: see jsl-peer --check")
+    cluster.close()
+
+
 def main():
     args = argparse.ArgumentParser(description="see the head of this file")
     args.add_argument("-n", type=int, default=40)
@@ -155,12 +172,13 @@ def main():
     if not lab.own_network():
         lab.say(f"no network namespace of its own: ports from {PORT} have to be free")
     scratch, programs = lab.Lab(lambda *_: None), Programs()
+    os.chmod(scratch.dir, 0o751)  # the user of the sandboxes has to reach the archives
+    build_archives(scratch.dir)
+    starts = [(first_answer(f"{scratch.dir}/new-{i}", programs),
+               first_answer(scratch.dir, programs)) for i in range(STARTS)]
+    never_ran, did_run = (lab.percentile(times, 50) for times in zip(*starts))
     cluster = Cluster(scratch.dir)
-    never_ran = cluster.first_answer(programs.make())
-    time.sleep(REST_S)  # the class archives are made
-    cluster.close()
-    cluster = Cluster(scratch.dir)
-    did_run = cluster.first_answer(programs.make())
+    cluster.first_answer(programs.make())
     time.sleep(REST_S)
 
     ours, theirs, again, java = [], [], [], []
@@ -173,6 +191,8 @@ def main():
     before = cluster.cpu_s()
     fast = crowd(args.c, args.j, lambda i: cluster.run(programs.make()))
     gateway, peers = (now - b for now, b in zip(cluster.cpu_s(), before))
+    crowd(args.c, WARM_JOBS, lambda i: cluster.run(programs.make()))
+    warm = crowd(args.c, 5 * args.j, lambda i: cluster.run(programs.make()))
     slow = crowd(os.cpu_count(), args.j // 4, lambda i: peer_run(
         os.path.join(scratch.dir, str(i)), programs.make()))
     cluster.close()
@@ -186,6 +206,8 @@ def main():
             f"1/{slow[1] / fast[1]:.1f}")
     lab.row("… of the gateway, of the peers", f"{gateway / args.j * 1000:.2f}",
             f"{peers / args.j * 1000:.2f}")
+    lab.row(f"CPU ms a job, after {WARM_JOBS} more", f"{warm[1] * 1000:.0f}",
+            f"{slow[1] * 1000:.0f}", f"1/{slow[1] / warm[1]:.1f}")
     lab.row("first answer, never ran, s", f"{never_ran:.2f}")
     lab.row("first answer, did run before, s", f"{did_run:.2f}")
     return 0
