@@ -223,11 +223,17 @@ static int decode(struct jsl_encoding *e, struct jsl_bytes *text, size_t mark,
 	if (r == 0) {
 		*ret_memory = out.data;
 		*text = (struct jsl_bytes){.data = out.data, .len = out.len};
+		if (!jsl_utf8_is_valid(
+			    *text)) /* UCS-4 has more characters than Unicode */
+			(void)refuse(why, 0, "this %s is no Unicode text: send UTF-8",
+				     name);
 		return 0;
 	}
 	free(out.data);
 	if (r == -ENOMEM)
 		return refuse(why, 503, "Out of memory");
+	if (at == in.len) /* some converters stop behind the bad character */
+		return refuse(why, 400, "the last character is no %s: " REMEDY, name);
 	return refuse(why, 400, "byte 0x%02x at offset %zu is no %s: " REMEDY,
 		      ((const unsigned char *)in.data)[at], mark + at, name);
 }

@@ -134,8 +134,6 @@ bool jsl_job_body_text(struct jsl_reader *r, const struct jsl_request *head,
 					 why);
 	if (memory == NULL)
 		return true;
-	if (!jsl_utf8_is_valid(*body)) /* UCS-4 has more characters than Unicode */
-		return jsl_reader_refuse(r, 400, "the body is no Unicode text");
 	body->data = jsl_reader_copy(r, *body);
 	return body->data != NULL;
 }
