@@ -139,10 +139,16 @@ static int decode_rest(struct cursor *c, struct jsl_io_record_slot *to)
 	flags = get_u64(c);
 	to->used = (flags & USED) != 0;
 	to->lacking = (flags & LACKING) != 0;
-	if ((flags & VOTERS) == 0)
+	if ((flags & VOTERS) != 0)
+		get_bytes(c, voters, sizeof(voters));
+	else if (jsl_voter_list_number(to->voters.config_hash) != 0)
+		jsl_voter_list_encode(&to->voters, voters); /* as the next save will */
+	else
 		return 0;
-	get_bytes(c, voters, sizeof(voters));
-	return jsl_voter_list_decode(&to->voters, voters) < 0 ? JSL_E_CORRUPT : 0;
+	if (jsl_voter_list_decode(&to->voters, voters) < 0 ||
+	    jsl_voter_list_number(to->voters.config_hash) == 0)
+		return JSL_E_CORRUPT;
+	return 0;
 }
 
 int jsl_io_record_slot_decode(const uint8_t slot[JSL_IO_RECORD_SLOT],

@@ -488,8 +488,9 @@ int jsl_journal__snapshot_receive(struct jsl_journal *j,
 	if (t->snapshot.data == NULL || m->offset != t->done ||
 	    len > jsl_blob_len(t->snapshot.data) - t->done)
 		return -EINVAL;
-	memcpy((char *)jsl_blob_fill(t->snapshot.data) + t->done, jsl_blob_data(m->part),
-	       len);
+	if (len > 0)
+		memcpy((char *)jsl_blob_fill(t->snapshot.data) + t->done,
+		       jsl_blob_data(m->part), len);
 	t->done += len;
 	return 0;
 }

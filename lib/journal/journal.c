@@ -117,7 +117,11 @@ static int receive_as_voter(struct jsl_journal *j, struct jsl_journal__peer *p,
 	case JSL_JOURNAL_SNAPSHOT:
 		jsl_journal__send_stop(p);
 		return jsl_journal__snapshot_receive(j, m);
-	case JSL_JOURNAL_FETCH: jsl_journal__send_from(p, m->before.index); break;
+	case JSL_JOURNAL_FETCH:
+		if (m->before.index > jsl_journal__last(&j->log).index)
+			return -EINVAL;
+		jsl_journal__send_from(p, m->before.index);
+		break;
 	case JSL_JOURNAL_ACK: jsl_journal__send_heard(p, m); break;
 	case JSL_JOURNAL_LOST:
 		j->record.lacking = true;
@@ -133,13 +137,22 @@ static int receive_as_voter(struct jsl_journal *j, struct jsl_journal__peer *p,
 	return 0;
 }
 
+/* The log takes epoch 0 for an entry that it lacks. */
+static bool has_positions(const struct jsl_journal_message *m)
+{
+	for (size_t i = 0; m->kind == JSL_JOURNAL_ENTRIES && i < m->n_entries; i++)
+		if (m->entries[i].epoch == 0)
+			return false;
+	return jsl_journal_is_position(m->snapshot.at);
+}
+
 static int receive(struct jsl_journal *j, const struct jsl_journal_message *m)
 {
 	size_t from = jsl_journal__index(j, m->from);
 
 	if (from == j->n_peers)
 		return 0; /* a node without a vote, which gets no entries */
-	if (from == j->self || !j->peers[from].up)
+	if (from == j->self || !j->peers[from].up || !has_positions(m))
 		return -EINVAL;
 	if (m->leader.id == j->id)
 		return receive_as_leader(j, &j->peers[from], m);

@@ -52,6 +52,12 @@ struct jsl_journal_position {
 	uint64_t index; /* from 1, without gaps */
 };
 
+/** False for a position that no log has. Only the one before all entries has epoch 0. */
+static inline bool jsl_journal_is_position(struct jsl_journal_position p)
+{
+	return p.index <= INT64_MAX && (p.epoch != 0 || p.index == 0);
+}
+
 enum jsl_journal_entry_kind {
 	JSL_JOURNAL_OPEN = 1, /* the first entry of each epoch */
 	JSL_JOURNAL_DATA,

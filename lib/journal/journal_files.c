@@ -261,7 +261,7 @@ int jsl_journal_snapshot_decode(const uint8_t *data, size_t len,
 	from += JSL_VOTER_LIST_BYTES;
 	size = get(&from);
 	from += CHECK_LEN;
-	if (s.n_marks > JSL_ELECTION_VOTERS_MAX ||
+	if (!jsl_journal_is_position(s.at) || s.n_marks > JSL_ELECTION_VOTERS_MAX ||
 	    jsl_voter_list_decode(&s.voters, voters) < 0 ||
 	    size != len - JSL_JOURNAL_SNAPSHOT_HEAD - JSL_JOURNAL_SNAPSHOT_CHECK ||
 	    (get(&check) != check_of(key, from, (size_t)size) && JSL_RULE(L16_HASH)))

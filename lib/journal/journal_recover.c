@@ -30,6 +30,13 @@ void jsl_journal_recovery_deinit(struct jsl_journal_recovery *r)
 	jsl_journal__entries_deinit(&r->log);
 }
 
+static bool is_sound(const struct jsl_journal_entry *e)
+{
+	if (e->kind == JSL_JOURNAL_VOTERS)
+		return jsl_blob_len(e->data) == JSL_VOTER_LIST_BYTES;
+	return e->kind == JSL_JOURNAL_OPEN || e->kind == JSL_JOURNAL_DATA;
+}
+
 static int take_batch(struct jsl_journal_recovery *r, struct jsl_journal_batch *b)
 {
 	struct jsl_journal_entry e;
@@ -37,8 +44,12 @@ static int take_batch(struct jsl_journal_recovery *r, struct jsl_journal_batch *
 
 	jsl_journal__truncate(&r->log, b->first - 1);
 	while ((n = jsl_journal_batch_next(b, &e)) > 0) {
-		int err = jsl_journal__push(&r->log, &e);
+		int err = 0;
 
+		if (!is_sound(&e))
+			damage(r, "an entry is malformed");
+		if (r->damage == NULL)
+			err = jsl_journal__push(&r->log, &e);
 		jsl_blob_unref(e.data);
 		if (err < 0)
 			return err;
@@ -90,7 +101,8 @@ static int take_batches(struct jsl_journal_recovery *r, const struct jsl_journal
 	struct jsl_journal_batch b;
 	size_t at = 0;
 
-	while (jsl_journal_batch_decode(f, data + at, len - at, &b) &&
+	while (r->damage == NULL &&
+	       jsl_journal_batch_decode(f, data + at, len - at, &b) &&
 	       is_next(r, number + 1, &b)) {
 		int err;
 
