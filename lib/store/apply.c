@@ -51,7 +51,7 @@ static int submit(struct jsl_state *st, Store__Command *c, struct jsl_state_effe
 {
 	int r;
 
-	if (c->job == NULL || c->job->mark != 0)
+	if (c->job == NULL || c->job->mark != 0 || c->job->ended_at != 0)
 		return JSL_E_CORRUPT;
 	if (!may_act(st, c->job->client))
 		return refuse(e, STORE__CODE__NO_KEY);

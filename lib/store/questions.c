@@ -77,6 +77,9 @@ static void try_waiter(struct jsl_store *s, struct jsl_store_waiter *w)
 
 	w->client = q->has_key_hash ? jsl_state_key_hashed(&s->state, q->key_hash)
 				    : jsl_order_get(&s->state.clients, 0);
+	if (w->call != NULL && w->client != NULL &&
+	    w->client->key->number != w->call->record->client)
+		w->client = NULL; /* its key is deleted, and another one has the secret */
 	if (kind == NULL)
 		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
 				  "the leader does not know this request; it may run an "
