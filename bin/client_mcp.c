@@ -9,10 +9,11 @@
 
 #include <errno.h>
 #include <poll.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-#include "base/cleanup.h"
+#include "client_buffer.h"
 #include "client_mcp.h"
 
 #define LINE_BYTES (16u << 20) /* twice the largest body that a gateway accepts */
@@ -33,8 +34,7 @@ struct server {
 	struct call calls[CALLS_MAX];
 	size_t n_calls;
 
-	char *line; /* has room for LINE_BYTES */
-	size_t len;
+	struct client_buffer line;
 	bool too_long; /* the rest of the line is dropped */
 
 	bool ended;
@@ -154,8 +154,8 @@ static void on_batch(struct server *s, const json_t *messages)
 static void parse_line(struct server *s)
 {
 	json_error_t error;
-	json_auto_t *value =
-		json_loadb(s->line, s->len, JSON_DECODE_ANY | JSON_ALLOW_NUL, &error);
+	json_auto_t *value = json_loadb(s->line.data, s->line.len,
+					JSON_DECODE_ANY | JSON_ALLOW_NUL, &error);
 
 	if (value == NULL)
 		refuse_line(s, MCP_PARSE_ERROR,
@@ -169,15 +169,15 @@ static void parse_line(struct server *s)
 
 static void end_line(struct server *s)
 {
-	if (s->len > 0 && s->line[s->len - 1] == '\r')
-		s->len--;
+	if (s->line.len > 0 && s->line.data[s->line.len - 1] == '\r')
+		s->line.len--;
 	if (s->too_long)
 		refuse_line(
 			s, MCP_INVALID_REQUEST,
 			client_format("a line may have %u bytes at most", LINE_BYTES));
-	else if (s->len > 0)
+	else if (s->line.len > 0)
 		parse_line(s);
-	s->len = 0;
+	s->line.len = 0;
 	s->too_long = false;
 }
 
@@ -199,9 +199,7 @@ static void read_input(struct server *s)
 	for (ssize_t i = 0; i < n; i++)
 		if (data[i] == '\n')
 			end_line(s);
-		else if (s->len < LINE_BYTES)
-			s->line[s->len++] = data[i];
-		else
+		else if (client_buffer_add(&s->line, data + i, 1, LINE_BYTES) < 0)
 			s->too_long = true;
 	if (n == 0) {
 		end_line(s);
@@ -228,8 +226,7 @@ static void step(struct server *s)
 
 int client_mcp(const struct client *c, const struct client_line *line)
 {
-	jsl_autofree char *buffer = client_alloc(LINE_BYTES);
-	struct server s = {.c = c, .options = line, .line = buffer};
+	struct server s = {.c = c, .options = line};
 
 	if (isatty(STDIN_FILENO) == 1)
 		client_complain("waiting for the messages of an agent (see mcp --help)");
@@ -239,5 +236,6 @@ int client_mcp(const struct client *c, const struct client_line *line)
 		cancel_call(&s.calls[i]);
 	while (s.n_calls > 0)
 		finish_call(&s, &s.calls[0]);
+	free(s.line.data);
 	return s.exit_code;
 }
