@@ -53,6 +53,11 @@ check-long:
 CLEANFILES += tests/results* tests/*/*.log tests/*/*.end tests/*/*.times examples/*.log
 
 # Outside the condition: automake wants .PHONY to be there always or never.
+FUZZ_SECONDS = 3600
+fuzz:
+	@$(test_env) $(srcdir)/tests/fuzz/run.sh '$(FUZZ_SECONDS)' $(FUZZ_TARGETS)
+fuzz-sources: $(BUILT_SOURCES)
+.PHONY: fuzz fuzz-sources
 model:
 	JSL_SRC=$(abs_top_srcdir) CC='$(CC)' $(srcdir)/tests/model/model.sh
 mutants: all

@@ -1,24 +1,42 @@
-# With --enable-fuzz (and CC=clang) each target is a libFuzzer program, run by hand:
-#   tests/fuzz/fuzz_frame -max_len=4096 DIR $(srcdir)/tests/fuzz/corpus/fuzz_frame
-# Without, make check replays the corpus.
+# With --enable-fuzz (and CC=clang) each target is a libFuzzer program; make fuzz builds and runs
+# them (run.sh). Otherwise make check replays the corpus.
 fuzz_targets = \
+	%D%/fuzz_answers \
+	%D%/fuzz_compare \
 	%D%/fuzz_conf \
 	%D%/fuzz_datagram \
+	%D%/fuzz_encoding \
+	%D%/fuzz_events \
 	%D%/fuzz_form \
 	%D%/fuzz_frame \
+	%D%/fuzz_gateway \
 	%D%/fuzz_job_request \
+	%D%/fuzz_journal \
+	%D%/fuzz_journal_files \
+	%D%/fuzz_mcp \
 	%D%/fuzz_queue \
 	%D%/fuzz_record \
 	%D%/fuzz_result \
 	%D%/fuzz_schedule \
 	%D%/fuzz_seal \
 	%D%/fuzz_spec \
-	%D%/fuzz_step
+	%D%/fuzz_state \
+	%D%/fuzz_step \
+	%D%/fuzz_store \
+	%D%/fuzz_voters
 check_PROGRAMS += $(fuzz_targets)
-EXTRA_DIST += %D%/fuzz.h %D%/replay.c %D%/round_trip.h %D%/corpus
+EXTRA_DIST += %D%/fuzz.h %D%/round_trip.h %D%/run.sh %D%/corpus
+
+fuzz_rows = %D%/rows.c %D%/rows.h
+fuzz_leader = %D%/store_leader.c %D%/store_leader.h
+fuzz_client = %D%/client_world.c %D%/client_world.h
+# client_world.c replaces the parts of jsl-client that use the network.
+fuzz_client_objects = $(filter-out %-jsl-client.o %-client_http.o %-client_mcp_run.o, \
+	$(bin_jsl_client_OBJECTS))
 
 if ENABLE_FUZZ
 fuzz_ldflags = -fsanitize=fuzzer
+fuzz_rows += %D%/mutate_rows.c
 fuzz_replay =
 else
 fuzz_ldflags =
@@ -26,43 +44,41 @@ fuzz_replay = %D%/replay.c
 fuzz_tests += $(fuzz_targets)
 endif
 
+$(fuzz_targets): private AM_LDFLAGS += $(fuzz_ldflags)
+
+%C%_fuzz_answers_SOURCES = %D%/fuzz_answers.c $(fuzz_replay) $(fuzz_client)
+%C%_fuzz_answers_LDADD = $(fuzz_client_objects) $(bin_jsl_client_LDADD)
+%C%_fuzz_answers_DEPENDENCIES = $(fuzz_client_objects)
+%C%_fuzz_compare_SOURCES = %D%/fuzz_compare.c $(fuzz_replay)
+%C%_fuzz_compare_LDADD = lib/store/libjsl-store.la $(LDADD)
 %C%_fuzz_conf_SOURCES = %D%/fuzz_conf.c $(fuzz_replay)
-%C%_fuzz_conf_CPPFLAGS = $(AM_CPPFLAGS) -DFUZZ_TARGET='"fuzz_conf"'
-%C%_fuzz_conf_LDFLAGS = $(AM_LDFLAGS) $(fuzz_ldflags)
 %C%_fuzz_conf_LDADD = lib/service/libjsl-service.la $(LDADD)
 %C%_fuzz_datagram_SOURCES = %D%/fuzz_datagram.c $(fuzz_replay)
-%C%_fuzz_datagram_CPPFLAGS = $(AM_CPPFLAGS) -DFUZZ_TARGET='"fuzz_datagram"'
-%C%_fuzz_datagram_LDFLAGS = $(AM_LDFLAGS) $(fuzz_ldflags)
+%C%_fuzz_encoding_SOURCES = %D%/fuzz_encoding.c $(fuzz_replay)
+%C%_fuzz_encoding_LDADD = lib/gateway/libjsl-gateway.la $(LDADD)
+%C%_fuzz_events_SOURCES = %D%/fuzz_events.c $(fuzz_replay) bin/client_buffer.c bin/client_events.c
 %C%_fuzz_form_SOURCES = %D%/fuzz_form.c $(fuzz_replay)
-%C%_fuzz_form_CPPFLAGS = $(AM_CPPFLAGS) -DFUZZ_TARGET='"fuzz_form"'
-%C%_fuzz_form_LDFLAGS = $(AM_LDFLAGS) $(fuzz_ldflags)
 %C%_fuzz_form_LDADD = lib/gateway/libjsl-gateway.la $(LDADD)
 %C%_fuzz_frame_SOURCES = %D%/fuzz_frame.c $(fuzz_replay)
-%C%_fuzz_frame_CPPFLAGS = $(AM_CPPFLAGS) -DFUZZ_TARGET='"fuzz_frame"'
-%C%_fuzz_frame_LDFLAGS = $(AM_LDFLAGS) $(fuzz_ldflags)
+%C%_fuzz_gateway_SOURCES = %D%/fuzz_gateway.c $(fuzz_replay) $(fuzz_rows) $(fuzz_leader) \
+	%D%/http_answers.c %D%/http_answers.h
+%C%_fuzz_gateway_LDADD = lib/gateway/libjsl-gateway.la $(LDADD)
 %C%_fuzz_job_request_SOURCES = %D%/fuzz_job_request.c $(fuzz_replay)
-%C%_fuzz_job_request_CPPFLAGS = $(AM_CPPFLAGS) -DFUZZ_TARGET='"fuzz_job_request"'
-%C%_fuzz_job_request_LDFLAGS = $(AM_LDFLAGS) $(fuzz_ldflags)
 %C%_fuzz_job_request_LDADD = lib/gateway/libjsl-gateway.la $(LDADD)
+%C%_fuzz_journal_SOURCES = %D%/fuzz_journal.c $(fuzz_replay) $(fuzz_rows)
+%C%_fuzz_journal_files_SOURCES = %D%/fuzz_journal_files.c $(fuzz_replay) $(fuzz_rows)
+%C%_fuzz_mcp_SOURCES = %D%/fuzz_mcp.c $(fuzz_replay) $(fuzz_client)
+%C%_fuzz_mcp_LDADD = $(fuzz_client_objects) $(bin_jsl_client_LDADD)
+%C%_fuzz_mcp_DEPENDENCIES = $(fuzz_client_objects)
 %C%_fuzz_queue_SOURCES = %D%/fuzz_queue.c $(fuzz_replay)
-%C%_fuzz_queue_CPPFLAGS = $(AM_CPPFLAGS) -DFUZZ_TARGET='"fuzz_queue"'
-%C%_fuzz_queue_LDFLAGS = $(AM_LDFLAGS) $(fuzz_ldflags)
 %C%_fuzz_record_SOURCES = %D%/fuzz_record.c $(fuzz_replay)
-%C%_fuzz_record_CPPFLAGS = $(AM_CPPFLAGS) -DFUZZ_TARGET='"fuzz_record"'
-%C%_fuzz_record_LDFLAGS = $(AM_LDFLAGS) $(fuzz_ldflags)
 %C%_fuzz_result_SOURCES = %D%/fuzz_result.c $(fuzz_replay)
-%C%_fuzz_result_CPPFLAGS = $(AM_CPPFLAGS) -DFUZZ_TARGET='"fuzz_result"'
-%C%_fuzz_result_LDFLAGS = $(AM_LDFLAGS) $(fuzz_ldflags)
-%C%_fuzz_schedule_SOURCES = %D%/fuzz_schedule.c $(fuzz_replay) \
-	$(election_world)
-%C%_fuzz_schedule_CPPFLAGS = $(AM_CPPFLAGS) -DFUZZ_TARGET='"fuzz_schedule"'
-%C%_fuzz_schedule_LDFLAGS = $(AM_LDFLAGS) $(fuzz_ldflags)
+%C%_fuzz_schedule_SOURCES = %D%/fuzz_schedule.c $(fuzz_replay) $(election_world)
 %C%_fuzz_seal_SOURCES = %D%/fuzz_seal.c $(fuzz_replay)
-%C%_fuzz_seal_CPPFLAGS = $(AM_CPPFLAGS) -DFUZZ_TARGET='"fuzz_seal"'
-%C%_fuzz_seal_LDFLAGS = $(AM_LDFLAGS) $(fuzz_ldflags)
 %C%_fuzz_spec_SOURCES = %D%/fuzz_spec.c $(fuzz_replay)
-%C%_fuzz_spec_CPPFLAGS = $(AM_CPPFLAGS) -DFUZZ_TARGET='"fuzz_spec"'
-%C%_fuzz_spec_LDFLAGS = $(AM_LDFLAGS) $(fuzz_ldflags)
+%C%_fuzz_state_SOURCES = %D%/fuzz_state.c $(fuzz_replay) $(fuzz_rows)
+%C%_fuzz_state_LDADD = lib/store/libjsl-store.la $(LDADD)
 %C%_fuzz_step_SOURCES = %D%/fuzz_step.c $(fuzz_replay)
-%C%_fuzz_step_CPPFLAGS = $(AM_CPPFLAGS) -DFUZZ_TARGET='"fuzz_step"'
-%C%_fuzz_step_LDFLAGS = $(AM_LDFLAGS) $(fuzz_ldflags)
+%C%_fuzz_store_SOURCES = %D%/fuzz_store.c $(fuzz_replay) $(fuzz_rows) $(fuzz_leader)
+%C%_fuzz_store_LDADD = lib/store/libjsl-store.la $(LDADD)
+%C%_fuzz_voters_SOURCES = %D%/fuzz_voters.c $(fuzz_replay)

@@ -14,10 +14,11 @@
 
 static void check_again(const struct jsl_wire_frame *f)
 {
-	struct jsl_blob *payload = f->type == JSL_WIRE_QUEUE ? f->queue.payload : NULL;
+	struct jsl_blob *payload;
 	struct jsl_wire_head first, second;
 	struct jsl_wire_frame again;
 
+	MUST(jsl_wire_frame_payload(f, &payload) == 0);
 	MUST(jsl_wire_frame_encode(f, &first) == 0);
 	MUST(jsl_wire_frame_decode(first.data, first.len, payload, &again) == 0);
 	MUST(jsl_wire_frame_encode(&again, &second) == 0);
@@ -25,6 +26,7 @@ static void check_again(const struct jsl_wire_frame *f)
 	jsl_wire_head_deinit(&first);
 	jsl_wire_head_deinit(&second);
 	jsl_wire_frame_deinit(&again);
+	jsl_blob_unref(payload);
 }
 
 static void take(struct jsl_io_framer *f)

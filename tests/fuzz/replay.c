@@ -7,6 +7,7 @@
 
 #include <dirent.h>
 #include <fcntl.h>
+#include <libgen.h>
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
@@ -61,13 +62,13 @@ static int replay_dir(const char *dir_path)
 
 int main(int argc, char **argv)
 {
-	const char *src = getenv("JSL_SRC");
+	const char *src = getenv("JSL_SRC"), *target = basename(argv[0]);
 	char path[PATH_MAX];
 	int count;
 
 	snprintf(path, sizeof(path), "%s/tests/fuzz/corpus/%s", src != NULL ? src : ".",
-		 FUZZ_TARGET);
+		 target);
 	count = replay_dir(argc > 1 ? argv[1] : path);
-	printf("%s: %d inputs\n", FUZZ_TARGET, count);
+	printf("%s: %d inputs\n", target, count);
 	return count > 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -35,7 +35,7 @@ lint: $(BUILT_SOURCES)
 		$(srcdir)/%D%/lint.sh
 lint_flags = -std=gnu11 -DHAVE_CONFIG_H -DJSL_PKGDATADIR="x" -DJSL_PKGLIBEXECDIR="x" \
 	-DJSL_WRITER="x" \
-	-DFUZZ_TARGET="x" -I$(abs_top_builddir) -I$(abs_top_builddir)/proto \
+	-I$(abs_top_builddir) -I$(abs_top_builddir)/proto \
 	-Iinclude -Ilib -Ibin -I. $(EVENT_CFLAGS) $(EVHTTP_CFLAGS) $(PROTOBUF_C_CFLAGS) \
 	$(CRYPTO_CFLAGS) $(JANSSON_CFLAGS) $(CURL_CFLAGS) \
 	$(SECCOMP_CFLAGS) $(CHECK_CFLAGS)
@@ -46,4 +46,4 @@ valgrind: all $(unit_tests) $(sim_tests)
 
 # Build trees of coverage, of the packages and of the previous version.
 distclean-local:
-	rm -rf coverage deb previous previous.lock previous-deb previous-deb.lock tests/memcheck
+	rm -rf coverage deb fuzz previous previous.lock previous-deb previous-deb.lock tests/memcheck
