@@ -35,7 +35,7 @@ END
 # packages PART: prints the packages that only this part needs.
 packages() {
 	case $1 in
-	lint) echo clang-format clang-tidy cppcheck doxygen flake8 libgearman-dev librabbitmq-dev libzookeeper-mt-dev mypy shellcheck "$(command -v npm >/dev/null || echo npm)" ;;
+	lint) echo clang-format-19 clang-tidy cppcheck doxygen flake8 libgearman-dev librabbitmq-dev libzookeeper-mt-dev mypy shellcheck "$(command -v npm >/dev/null || echo npm)" ;;
 	sanitize) echo clang libclang-rt-dev ;;
 	long) echo chromium fonts-dejavu-core git iproute2 libconfuse-dev spin user-mode-linux "$(command -v npm >/dev/null || echo npm)" ;;
 	abi) echo abigail-tools git libconfuse-dev ;;

@@ -255,11 +255,15 @@ struct jsl_gossip_opts {
 };
 
 /** Default options. Set id, boot and addr as well. */
-#define JSL_GOSSIP_OPTS_INIT                                                             \
-	{                                                                                \
-		.size = sizeof(struct jsl_gossip_opts), .probe_interval_us = 1000000,    \
-		.probe_timeout_us = 500000, .suspicion_mult = 4, .cleanup_us = 30000000, \
-		.budget_bytes = 65536, .headers = JSL_VERSION,                           \
+#define JSL_GOSSIP_OPTS_INIT                            \
+	{                                               \
+		.size = sizeof(struct jsl_gossip_opts), \
+		.probe_interval_us = 1000000,           \
+		.probe_timeout_us = 500000,             \
+		.suspicion_mult = 4,                    \
+		.cleanup_us = 30000000,                 \
+		.budget_bytes = 65536,                  \
+		.headers = JSL_VERSION,                 \
 	}
 
 /**

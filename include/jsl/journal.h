@@ -77,9 +77,10 @@ struct jsl_node_journal {
 };
 
 /** Default options. Set apply, save and load as well. */
-#define JSL_NODE_JOURNAL_INIT                                                    \
-	{                                                                        \
-		.size = sizeof(struct jsl_node_journal), .headers = JSL_VERSION, \
+#define JSL_NODE_JOURNAL_INIT                            \
+	{                                                \
+		.size = sizeof(struct jsl_node_journal), \
+		.headers = JSL_VERSION,                  \
 	}
 
 /**

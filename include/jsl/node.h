@@ -251,9 +251,10 @@ struct jsl_node_opts {
 };
 
 /** Default options. Set base, cluster and id, and addr or peers as well. */
-#define JSL_NODE_OPTS_INIT                                                    \
-	{                                                                     \
-		.size = sizeof(struct jsl_node_opts), .headers = JSL_VERSION, \
+#define JSL_NODE_OPTS_INIT                            \
+	{                                             \
+		.size = sizeof(struct jsl_node_opts), \
+		.headers = JSL_VERSION,               \
 	}
 
 /** @} */
@@ -707,9 +708,10 @@ struct jsl_node_job_opts {
 };
 
 /** Default options: no deadline, limit or key. Set payload and on_end as well. */
-#define JSL_NODE_JOB_OPTS_INIT                                                    \
-	{                                                                         \
-		.size = sizeof(struct jsl_node_job_opts), .headers = JSL_VERSION, \
+#define JSL_NODE_JOB_OPTS_INIT                            \
+	{                                                 \
+		.size = sizeof(struct jsl_node_job_opts), \
+		.headers = JSL_VERSION,                   \
 	}
 
 /**

@@ -149,19 +149,27 @@ struct jsl_runner_opts {
  * Default options: a sandbox, the user "nobody", and 16 MiB for compiled classes. Set
  * base as well.
  */
-#define JSL_RUNNER_OPTS_INIT                                           \
-	{                                                              \
-		.size = sizeof(struct jsl_runner_opts),                \
-		.isolation = JSL_ISOLATION_SANDBOX, .user = "nobody",  \
-		.class_cache_bytes = 16 << 20, .headers = JSL_VERSION, \
+#define JSL_RUNNER_OPTS_INIT                            \
+	{                                               \
+		.size = sizeof(struct jsl_runner_opts), \
+		.isolation = JSL_ISOLATION_SANDBOX,     \
+		.user = "nobody",                       \
+		.class_cache_bytes = 16 << 20,          \
+		.headers = JSL_VERSION,                 \
 	}
 
 /** The default limits of a job. */
-#define JSL_LIMITS_INIT                                                                \
-	{                                                                              \
-		.compile_wall_ms = 10000, .compile_memory_mb = 256, .wall_ms = 60000,  \
-		.cpu_ms = 60000, .memory_mb = 256, .output_kb = 1024, .processes = 64, \
-		.disk_mb = 16, .inodes = 1000,                                         \
+#define JSL_LIMITS_INIT                   \
+	{                                 \
+		.compile_wall_ms = 10000, \
+		.compile_memory_mb = 256, \
+		.wall_ms = 60000,         \
+		.cpu_ms = 60000,          \
+		.memory_mb = 256,         \
+		.output_kb = 1024,        \
+		.processes = 64,          \
+		.disk_mb = 16,            \
+		.inodes = 1000,           \
 	}
 
 /** @} */

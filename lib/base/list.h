@@ -15,7 +15,7 @@ struct jsl_list {
 };
 
 #define jsl_container_of(ptr, type, member) \
-	((type *)((char *)(ptr)-offsetof(type, member)))
+	((type *)((char *)(ptr) - offsetof(type, member)))
 
 static inline void jsl_list_init(struct jsl_list *l)
 {

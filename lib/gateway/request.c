@@ -63,11 +63,10 @@ static bool is_printable(const char *text, size_t max)
 	return len > 0 && len <= max;
 }
 
-#define LIMIT(name_, field)                                                  \
-	{                                                                    \
-		.name = name_, .offset = offsetof(struct jsl_limits, field), \
-		.refusal = name_ " must be a positive whole number"          \
-	}
+#define LIMIT(name_, field)                            \
+	{.name = name_,                                \
+	 .offset = offsetof(struct jsl_limits, field), \
+	 .refusal = name_ " must be a positive whole number"}
 
 static const struct {
 	const char *name;

@@ -26,21 +26,21 @@
 /* Piston's own server and its public service have different paths. */
 #define EXECUTE(path, id_)                                                       \
 	{                                                                        \
-		JSL_HTTP_POST, path, JSL_HTTP_KEYS,                              \
-			.api = jsl_api_execute, .piston = true, .id = id_,       \
+		JSL_HTTP_POST, path, JSL_HTTP_KEYS, .api = jsl_api_execute,      \
+			.piston = true, .id = id_,                               \
 			.summary = "Run a program for a client of Piston",       \
 			.body = EXECUTION, .gives = "PistonResult", .answers = { \
 				{200, "The result, whatever the program did"}    \
 			}                                                        \
 	}
-#define RUNTIMES(path, id_)                                                 \
-	{                                                                   \
-		JSL_HTTP_GET, path, JSL_HTTP_PUBLIC,                        \
-			.api = jsl_api_runtimes, .piston = true, .id = id_, \
-			.summary = "List the JDKs for a client of Piston",  \
-			.gives = "[]PistonRuntime", .answers = {            \
-				{200, "The default JDK comes first"}        \
-			}                                                   \
+#define RUNTIMES(path, id_)                                                   \
+	{                                                                     \
+		JSL_HTTP_GET, path, JSL_HTTP_PUBLIC, .api = jsl_api_runtimes, \
+			.piston = true, .id = id_,                            \
+			.summary = "List the JDKs for a client of Piston",    \
+			.gives = "[]PistonRuntime", .answers = {              \
+				{200, "The default JDK comes first"}          \
+			}                                                     \
 	}
 
 const struct jsl_route jsl_routes[] = {

@@ -54,7 +54,7 @@ int jsl_utf8_clean(const struct jsl_bytes *bytes, char **ret_text, size_t *ret_l
 	size_t bad = 0, len = 0;
 	char *text;
 
-	for (size_t i = 0, n; i<bytes->len; i += n> 0 ? n : 1) {
+	for (size_t i = 0, n; i < bytes->len; i += n > 0 ? n : 1) {
 		n = sequence(in + i, bytes->len - i);
 		bad += n == 0;
 	}

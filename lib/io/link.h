@@ -84,12 +84,15 @@ struct jsl_io_link_opts {
 	size_t keepalive_len;
 };
 
-#define JSL_IO_LINK_OPTS_INIT                                                    \
-	{                                                                        \
-		.size = sizeof(struct jsl_io_link_opts), .frame_max = 64u << 20, \
-		.head_max = 64u << 10, .stranger_max = 1024,                     \
-		.out_max = JSL_IO_LINK_OUT_MAX, .connect_timeout_us = 3000000,   \
-		.stranger_timeout_us = 3000000,                                  \
+#define JSL_IO_LINK_OPTS_INIT                            \
+	{                                                \
+		.size = sizeof(struct jsl_io_link_opts), \
+		.frame_max = 64u << 20,                  \
+		.head_max = 64u << 10,                   \
+		.stranger_max = 1024,                    \
+		.out_max = JSL_IO_LINK_OUT_MAX,          \
+		.connect_timeout_us = 3000000,           \
+		.stranger_timeout_us = 3000000,          \
 	}
 
 /**

@@ -31,10 +31,12 @@ struct jsl_io_listener_opts {
 	void *arg;
 };
 
-#define JSL_IO_LISTENER_OPTS_INIT                                                       \
-	{                                                                               \
-		.size = sizeof(struct jsl_io_listener_opts),                            \
-		.link = JSL_IO_LINK_OPTS_INIT, .max_links = 4096, .max_strangers = 256, \
+#define JSL_IO_LISTENER_OPTS_INIT                            \
+	{                                                    \
+		.size = sizeof(struct jsl_io_listener_opts), \
+		.link = JSL_IO_LINK_OPTS_INIT,               \
+		.max_links = 4096,                           \
+		.max_strangers = 256,                        \
 	}
 
 /**

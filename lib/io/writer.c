@@ -29,8 +29,8 @@ struct jsl_io_writer {
 };
 
 /* Only system calls: the program may have threads. */
-static void __attribute__((noreturn))
-run_child(const char *path, const int fds[JSL_WRITER_FDS])
+static void __attribute__((noreturn)) run_child(const char *path,
+						const int fds[JSL_WRITER_FDS])
 {
 	char *const argv[] = {(char *)path, NULL}, *const env[] = {NULL};
 	int parked[JSL_WRITER_FDS];

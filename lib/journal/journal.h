@@ -206,10 +206,12 @@ struct jsl_journal_limits {
 	uint64_t state; /* a snapshot that is received */
 };
 
-#define JSL_JOURNAL_LIMITS_INIT                                                  \
-	{                                                                        \
-		.uncommitted = 16u << 20, .window = 1u << 20, .kept = 16u << 20, \
-		.state = 1u << 30,                                               \
+#define JSL_JOURNAL_LIMITS_INIT           \
+	{                                 \
+		.uncommitted = 16u << 20, \
+		.window = 1u << 20,       \
+		.kept = 16u << 20,        \
+		.state = 1u << 30,        \
 	}
 
 struct jsl_journal_opts {

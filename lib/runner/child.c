@@ -132,8 +132,8 @@ static void die_with_parent(const struct birth *b, int stat)
 	(void)close(stat);
 }
 
-static void __attribute__((noreturn))
-run_child(const struct jsl_runner__child_opts *o, struct birth *b)
+static void __attribute__((noreturn)) run_child(const struct jsl_runner__child_opts *o,
+						struct birth *b)
 {
 	static char *const env[] = {NULL};
 	int err, stat;

@@ -22,7 +22,7 @@
 #define ARCHIVE_IN_BOX "/jsl/classes.jsa"
 
 enum {
-	JVM_THREADS = 40, /* beside the program's threads: JIT, GC, signals, jsl-box … */
+	JVM_THREADS = 40,  /* beside the program's threads: JIT, GC, signals, jsl-box … */
 	JVM_DATA_MB = 512, /* beside the heap: code, metaspace, stacks, malloc */
 	JVM_RSS_MB =
 		128,	/* beside heap, metaspace and buffers: code, GC, stacks, files */

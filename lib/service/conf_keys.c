@@ -17,37 +17,38 @@
 
 #define DAY_MS UINT64_C(86400000)
 
-#define NUM(kind_, name_, field, lo, hi, def)                                            \
-	{                                                                                \
-		.name = name_, .kind = kind_, .offset = offsetof(OBJ, field), .min = lo, \
-		.max = hi, .value = def                                                  \
-	}
+#define NUM(kind_, name_, field, lo, hi, def) \
+	{.name = name_,                       \
+	 .kind = kind_,                       \
+	 .offset = offsetof(OBJ, field),      \
+	 .min = lo,                           \
+	 .max = hi,                           \
+	 .value = def}
 #define U32(name_, field, lo, hi, def) NUM(JSL_CONF__U32, name_, field, lo, hi, def)
 #define U64(name_, field, lo, hi, def) NUM(JSL_CONF__U64, name_, field, lo, hi, def)
 #define BOOL(name_, field, def)	       NUM(JSL_CONF__BOOL, name_, field, 0, 1, def)
-#define STR(name_, field, hi, def)                                                    \
-	{                                                                             \
-		.name = name_, .kind = JSL_CONF__STR, .offset = offsetof(OBJ, field), \
-		.min = 1, .max = hi, .text = def                                      \
-	}
-#define LIST(name_, field, hi, check_)                                                 \
-	{                                                                              \
-		.name = name_, .kind = JSL_CONF__LIST, .offset = offsetof(OBJ, field), \
-		.max = hi, .check = check_                                             \
-	}
-#define WORD(name_, field, list, def)                                                  \
-	{                                                                              \
-		.name = name_, .kind = JSL_CONF__WORD, .offset = offsetof(OBJ, field), \
-		.words = list, .value = def                                            \
-	}
-#define ADDR(name_, field)                                                            \
-	{                                                                             \
-		.name = name_, .kind = JSL_CONF__ADDR, .offset = offsetof(OBJ, field) \
-	}
-#define HOST(name_)                                   \
-	{                                             \
-		.name = name_, .kind = JSL_CONF__HOST \
-	}
+#define STR(name_, field, hi, def)       \
+	{.name = name_,                  \
+	 .kind = JSL_CONF__STR,          \
+	 .offset = offsetof(OBJ, field), \
+	 .min = 1,                       \
+	 .max = hi,                      \
+	 .text = def}
+#define LIST(name_, field, hi, check_)   \
+	{.name = name_,                  \
+	 .kind = JSL_CONF__LIST,         \
+	 .offset = offsetof(OBJ, field), \
+	 .max = hi,                      \
+	 .check = check_}
+#define WORD(name_, field, list, def)    \
+	{.name = name_,                  \
+	 .kind = JSL_CONF__WORD,         \
+	 .offset = offsetof(OBJ, field), \
+	 .words = list,                  \
+	 .value = def}
+#define ADDR(name_, field) \
+	{.name = name_, .kind = JSL_CONF__ADDR, .offset = offsetof(OBJ, field)}
+#define HOST(name_) {.name = name_, .kind = JSL_CONF__HOST}
 #define END        \
 	{          \
 		0, \

@@ -92,10 +92,12 @@ struct jsl_http_opts {
 	size_t n_origins;
 };
 
-#define JSL_HTTP_OPTS_INIT                                                  \
-	{                                                                   \
-		.size = sizeof(struct jsl_http_opts), .body_max = 4u << 20, \
-		.request_ms = 30000, .connections = 1000,                   \
+#define JSL_HTTP_OPTS_INIT                            \
+	{                                             \
+		.size = sizeof(struct jsl_http_opts), \
+		.body_max = 4u << 20,                 \
+		.request_ms = 30000,                  \
+		.connections = 1000,                  \
 	}
 
 /** Returns NULL if @text is an origin as browsers send it, or else the remedy. */

@@ -34,10 +34,12 @@ struct jsl_logfile_opts {
 	int out_fd;		 /* borrowed; for the lines on stdout; -1: none */
 };
 
-#define JSL_LOGFILE_OPTS_INIT                                                    \
-	{                                                                        \
-		.size = sizeof(struct jsl_logfile_opts), .max_bytes = 16u << 20, \
-		.keep = 4, .out_fd = -1,                                         \
+#define JSL_LOGFILE_OPTS_INIT                            \
+	{                                                \
+		.size = sizeof(struct jsl_logfile_opts), \
+		.max_bytes = 16u << 20,                  \
+		.keep = 4,                               \
+		.out_fd = -1,                            \
 	}
 
 /**

@@ -207,13 +207,13 @@ static uint64_t quorum_at(const struct place *p, int leader)
 }
 
 /* Waits until all running nodes follow a leader other than @not. */
-static int wait_for_leader(struct place *p, int not )
+static int wait_for_leader(struct place *p, int not)
 {
 	uint64_t end = jsl_io_now_us() + BOUND_US;
 	struct pollfd fd = {.fd = p->pipe[0], .events = POLLIN};
 	struct report r;
 
-	while (led_by(p) < 0 || led_by(p) == not ) {
+	while (led_by(p) < 0 || led_by(p) == not) {
 		ck_assert_msg(jsl_io_now_us() < end, "a leader in time");
 		if (poll(&fd, 1, 100) > 0) {
 			ck_assert_int_eq(read(p->pipe[0], &r, sizeof(r)), sizeof(r));

@@ -9,10 +9,13 @@
 #include "gateway_fixture.h"
 #include "../lib/suite.h"
 
-#define OK(text)                                                                 \
-	{                                                                        \
-		.status = JSL_STATUS_OK, .entry = JSL_ENTRY_MAIN, .message = "", \
-		.detail = "", .output = {.data = text, .len = sizeof(text) - 1}, \
+#define OK(text)                                                   \
+	{                                                          \
+		.status = JSL_STATUS_OK,                           \
+		.entry = JSL_ENTRY_MAIN,                           \
+		.message = "",                                     \
+		.detail = "",                                      \
+		.output = {.data = text, .len = sizeof(text) - 1}, \
 	}
 
 START_TEST(runs_a_program)

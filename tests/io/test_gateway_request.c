@@ -42,10 +42,7 @@ static struct jsl_spec *post_spec(struct fixture *f, const char *headers,
 	return spec;
 }
 
-#define LIMIT(name_, field)                                                 \
-	{                                                                   \
-		.name = name_, .offset = offsetof(struct jsl_limits, field) \
-	}
+#define LIMIT(name_, field) {.name = name_, .offset = offsetof(struct jsl_limits, field)}
 
 /* Each limit with its header. */
 static const struct {

@@ -68,7 +68,7 @@ int getaddrinfo(const char *host, const char *service, const struct addrinfo *hi
 	struct {
 		struct addrinfo info;
 		struct sockaddr_in in;
-	} * one;
+	} *one;
 
 	ck_assert_ptr_null(service);
 	ck_assert_int_ne(hints->ai_family, AF_INET6);

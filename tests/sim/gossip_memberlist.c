@@ -102,7 +102,7 @@ static size_t pick(struct ml *ml, size_t i, size_t not, size_t *picked, size_t m
 		while (seen < n && picked[seen] != k)
 			seen++;
 		if (seen == n && k != i &&
-		    k != not &&ml->nodes[i].rows[k].state == ML_ALIVE)
+		    k != not&&ml->nodes[i].rows[k].state == ML_ALIVE)
 			picked[n++] = k;
 	}
 	return n;

@@ -344,10 +344,7 @@ static const struct {
 	const char *name;
 	bool (*tell)(struct jw *w);
 } stories[] = {
-#define STORY(name)         \
-	{                   \
-#name, name \
-	}
+#define STORY(name) {#name, name}
 	STORY(appends_from_all_voters),
 	STORY(nothing_is_written_before_the_first_append),
 	STORY(a_leader_fetches_what_it_lacks),

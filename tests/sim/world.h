@@ -28,7 +28,7 @@
 #define WORLD_CONNS_MAX 512
 #define WORLD_RUNS_MAX	(WORLD_JOBS_MAX * 8)
 #define WORLD_NONE	SIZE_MAX
-#define MS(n)		((uint64_t)(n)*1000)
+#define MS(n)		((uint64_t)(n) * 1000)
 
 /* Time until the keepalive ends a dead connection that was not reset. */
 #define WORLD_KEEPALIVE_US MS(3000)

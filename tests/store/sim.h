@@ -24,7 +24,7 @@
 #include "store/asker.h"
 #include "store/store.h"
 
-#define MS(n) ((uint64_t)(n)*1000)
+#define MS(n) ((uint64_t)(n) * 1000)
 
 enum {
 	VOTERS = 3,
@@ -87,7 +87,7 @@ extern struct sim {
 		uint64_t link[2]; /* 0: that side is closed */
 		uint64_t arrives[2];
 		bool dead;
-	} * conns;
+	} *conns;
 	size_t n_conns;
 	struct sim_run *runs;
 	size_t n_runs;

@@ -46,10 +46,7 @@ START_TEST(finds_the_charset_of_a_type)
 }
 END_TEST
 
-#define BYTES(s)                                  \
-	{                                         \
-		.data = (s), .len = sizeof(s) - 1 \
-	}
+#define BYTES(s) {.data = (s), .len = sizeof(s) - 1}
 
 static const struct {
 	const char *charset;

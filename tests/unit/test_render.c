@@ -11,10 +11,7 @@
 #include "gateway/utf8.h"
 #include "../lib/suite.h"
 
-#define BYTES(text)                    \
-	{                              \
-		text, sizeof(text) - 1 \
-	}
+#define BYTES(text) {text, sizeof(text) - 1}
 
 static const struct {
 	struct jsl_result result;
@@ -22,10 +19,7 @@ static const struct {
 	size_t len;
 	int code;
 } rows[] = {
-#define ROW(code_, text_, ...)                                 \
-	{                                                      \
-		{__VA_ARGS__}, text_, sizeof(text_) - 1, code_ \
-	}
+#define ROW(code_, text_, ...) {{__VA_ARGS__}, text_, sizeof(text_) - 1, code_}
 	ROW(200, "out\0\xff", .status = JSL_STATUS_OK, .entry = JSL_ENTRY_MAIN,
 	    .output = BYTES("out\0\xff"), .error_output = BYTES("err")),
 	ROW(200, "", .status = JSL_STATUS_OK, .entry = JSL_ENTRY_MAIN),

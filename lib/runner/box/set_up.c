@@ -210,8 +210,8 @@ struct hand_over {
 	const char *failed; /* the layer, NULL for none */
 };
 
-static void __attribute__((noreturn))
-give_up(struct hand_over *h, const char *layer, int err)
+static void __attribute__((noreturn)) give_up(struct hand_over *h, const char *layer,
+					      int err)
 {
 	h->failed = layer;
 	h->err = err;
@@ -219,8 +219,8 @@ give_up(struct hand_over *h, const char *layer, int err)
 }
 
 /** The child: arrange the descriptors of the program, close all others, execute java. */
-static void __attribute__((noreturn))
-exec_java(const struct box_opts *o, struct hand_over *h)
+static void __attribute__((noreturn)) exec_java(const struct box_opts *o,
+						struct hand_over *h)
 {
 	static const char *const env[] = {"LC_ALL=C.UTF-8", "TZ=UTC", "HOME=/tmp", NULL};
 	sigset_t none;
