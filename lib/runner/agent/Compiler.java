@@ -24,6 +24,8 @@ import javax.lang.model.element.Modifier;
 final class Compiler {
 	/** Compilations that warm javac up while no job waits. */
 	private static final int WARM_UPS = 12;
+	/** A job that has waited for the start gets this time to arrive before them. */
+	private static final int FIRST_JOB_MS = 20;
 	/**
 	 * Limit in characters. A longer source leaves too much behind in the shared task.
 	 */
@@ -64,19 +66,22 @@ final class Compiler {
 			StandardCharsets.UTF_8));
 	}
 
-	void serve() throws IOException {
+	/** @param first the source that loads javac before the compiler is ready */
+	void serve(String first) throws IOException, InterruptedException {
 		int warm = 0;
 
-		warmUp();
+		warmUp(first);
 		new Frame(Frame.READY).put(Frame.NAME, System.getProperty("java.version")).send(out);
+		for (int ms = 0; ms < FIRST_JOB_MS && in.available() == 0; ms++)
+			Thread.sleep(1);
 		for (;;) {
 			Job job = new Job();
 			int type;
 
 			while (warm++ < WARM_UPS && in.available() == 0)
-				warmUp();
+				warmUp(WarmUp.SOURCE);
 			if (tasks.isCold() && in.available() == 0)
-				warmUp();
+				warmUp(WarmUp.SOURCE);
 			type = Frame.read(in, (tag, value) -> {
 				if (tag == Frame.SOURCE)
 					job.sources.add(new SourceFile(value, job.sources.size()));
@@ -233,10 +238,10 @@ final class Compiler {
 		return value;
 	}
 
-	private void warmUp() {
+	private void warmUp(String source) {
 		Job job = new Job();
 
-		job.sources.add(new SourceFile(WarmUp.SOURCE.getBytes(StandardCharsets.UTF_8), 0));
+		job.sources.add(new SourceFile(source.getBytes(StandardCharsets.UTF_8), 0));
 		compile(job);
 		files.reset();
 	}

@@ -29,7 +29,7 @@ public final class Main {
 		if (mode.equals("run"))
 			Runner.serve(in, report(), preview);
 		else if (mode.equals("compile"))
-			new Compiler(in, report(), preview).serve();
+			new Compiler(in, report(), preview).serve(WarmUp.SMALL);
 		else if (mode.equals("archive"))
 			Archiver.serve(args[1], report());
 		else if (mode.equals("rehearse"))
@@ -47,7 +47,7 @@ public final class Main {
 		OutputStream out = OutputStream.nullOutputStream();
 
 		if (mode.equals("compile"))
-			new Compiler(in, out, false).serve();
+			new Compiler(in, out, false).serve(WarmUp.SOURCE);
 		else
 			Runner.serve(in, out, false);
 	}

@@ -3,6 +3,9 @@ package jsl.agent;
 
 /** A program that uses what submitted programs use. Compiling it warms javac up. */
 final class WarmUp {
+	/** Only what nearly every program uses. */
+	static final String SMALL =
+		"class WarmUp { public static void main(String[] a) { System.out.println(\"\"); } }";
 	static final String SOURCE = String.join("\n",
 		"import java.util.*;",
 		"import java.util.function.*;",
