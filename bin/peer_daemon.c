@@ -46,7 +46,7 @@ static void metrics(void *arg, struct evbuffer *out)
 			     jsl_node_ready(node));
 	jsl_metrics_node(out, &node_stats);
 	jsl_metrics_runner(out, &runner_stats);
-	jsl_metrics_store(out, s->store);
+	jsl_metrics_store(out, s->store, jsl_node_role(node));
 	jsl_metrics_http(out, &http_stats);
 }
 

@@ -265,10 +265,14 @@ void jsl_metrics_log(struct evbuffer *out, const struct jsl_logfile *lf)
 			    "Lines that could not be written", jsl_logfile_lost(lf));
 }
 
-void jsl_metrics_store(struct evbuffer *out, const struct jsl_store *store)
+void jsl_metrics_store(struct evbuffer *out, const struct jsl_store *store,
+		       enum jsl_election_role role)
 {
 	struct jsl_store_stats s = jsl_store_stats(store);
 
+	/* A removed voter has an old state, which would keep an alert on for ever. */
+	if (role == JSL_ELECTION_OBSERVING)
+		s.jobs = s.unfinished = s.functions = s.keys = s.bytes = 0;
 	jsl_metrics_gauge(out, "store_jobs", "Stored jobs.", s.jobs);
 	jsl_metrics_gauge(out, "store_unfinished", "Stored jobs that have not ended.",
 			  s.unfinished);

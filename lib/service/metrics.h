@@ -49,7 +49,8 @@ void jsl_metrics_node(struct evbuffer *out, const struct jsl_node_stats *stats);
 void jsl_metrics_election(struct evbuffer *out, enum jsl_election_role role,
 			  struct jsl_election_leader leader, bool ready);
 void jsl_metrics_runner(struct evbuffer *out, const struct jsl_runner_stats *stats);
-void jsl_metrics_store(struct evbuffer *out, const struct jsl_store *store);
+void jsl_metrics_store(struct evbuffer *out, const struct jsl_store *store,
+		       enum jsl_election_role role);
 void jsl_metrics_http(struct evbuffer *out, const struct jsl_http_stats *stats);
 void jsl_metrics_log(struct evbuffer *out, const struct jsl_logfile *lf);
 

@@ -52,4 +52,13 @@ peer_start 3
 wait_for "peer 3 to have no vote" lists_as 3 OBSERVING
 java_program "$dir/A.java" A 'System.out.print("runs");'
 same "code of a program" 200 "$(post "$dir/A.java" "$dir/answer")"
+
+# A removed voter gets no more entries, so its metrics leave its copy of the store out.
+reports_keys() { [ "$(metric "$(peer_http 1)" jsl_store_keys)" = "$1" ]; }
+wait_for "a key to be stored" curl -sf -m 20 -o /dev/null -X PUT "$url/keys/a"
+wait_for "peer 1 to report the key" reports_keys 1
+peer_start 2
+wait_for "peer 2 to follow" lists_as 2 FOLLOWING
+says "done" 0 voters remove 1
+wait_for "peer 1 to report no key" reports_keys 0
 echo ok
