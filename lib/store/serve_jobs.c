@@ -182,6 +182,9 @@ void jsl_store__serve_new(struct jsl_store *s, struct jsl_store_waiter *w)
 		jsl_store__answer_effect(s, w, &old);
 	else if (jsl_store__task(s, q->id.data) != NULL)
 		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST, "a call has this id");
+	else if (q->kind == STORE__QUESTION__KIND__CALL &&
+		 jsl_store__is_submitting(s, jsl_key_bytes(q->id.data)))
+		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST, "a job has this id");
 	else
 		begin(s, w, &d);
 }
