@@ -137,7 +137,8 @@ static void pass_reply(struct world *x)
 	if (x->reply.len > 0 && other != NULL) {
 		if (other->answer != NULL && real->answer != NULL)
 			other->answer->number = real->answer->number;
-		ev.data = packed = jsl_store_pack(&other->base);
+		packed = jsl_store_pack(&other->base);
+		ev.data = packed;
 	}
 	x->reply.len = 0;
 	jsl_gateway_service(x->gateway, &ev);
