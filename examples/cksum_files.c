@@ -61,14 +61,15 @@ static struct jsl_blob *read_file(const char *name)
 	struct jsl_blob *blob = NULL;
 	long size = -1;
 
-	if (in != NULL && fseek(in, 0, SEEK_END) == 0)
+	if (in == NULL)
+		return NULL;
+	if (fseek(in, 0, SEEK_END) == 0)
 		size = ftell(in);
 	if (size >= 0 && fseek(in, 0, SEEK_SET) == 0)
 		blob = jsl_blob_new(NULL, (size_t)size);
 	if (blob != NULL)
 		(void)!fread(jsl_blob_fill(blob), 1, (size_t)size, in);
-	if (in != NULL)
-		fclose(in);
+	fclose(in);
 	return blob;
 }
 
