@@ -61,9 +61,11 @@ END
 	cp /usr/bin/jsl-client previous-client
 }
 
-# singleton_epoch: runs the example on its record until it leads, and prints its epoch.
+# singleton_epoch: runs the example on its record until it leads, and prints its epoch. Then
+# SIGPIPE ends the example; under systemd that signal is ignored by default.
 singleton_epoch() {
-	timeout 60 stdbuf -oL ./singleton 1 "$PWD/singleton.data" 127.0.0.1:7001 |
+	timeout 60 env --default-signal=PIPE stdbuf -oL \
+		./singleton 1 "$PWD/singleton.data" 127.0.0.1:7001 |
 		sed -n '/acts, token/ { s/.*token \([0-9]*\).*/\1/p; q; }'
 }
 
