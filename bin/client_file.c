@@ -68,7 +68,8 @@ int client_token_read(const char *path, char **ret_token)
 		token[--len] = '\0';
 	for (size_t i = 0; i < len; i++) {
 		if (token[i] <= ' ' || token[i] > '~') {
-			client_complain("%s: the token has spaces or control characters",
+			client_complain("%s: the token has spaces or control characters; "
+					"the file must have one token on one line",
 					path);
 			return -1;
 		}
