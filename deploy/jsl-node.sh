@@ -1,8 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
 # Runs one node of a cluster in a container with its own DNS name and address, such as a
-# pod of Kubernetes (kubernetes/jsl.yaml). The configuration of jsl has addresses and no
-# names. This script looks up the names of the voters and writes the configuration. When a
+# pod of Kubernetes (kubernetes/jsl.yaml). The script looks up the names of the voters and
+# writes their addresses into the configuration. When a
 # voter gets another address, the script restarts the node, cleanly and one node after the
 # other. The node reloads a changed secret or token without a restart.
 #
