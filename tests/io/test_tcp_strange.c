@@ -160,7 +160,7 @@ static struct end fate_of(const void *bytes, size_t len, bool then_close)
 	int fd;
 
 	tls_pair_init(&t, "one", "one");
-	t.p.opts.stranger_timeout_us = SECONDS / 20;
+	t.p.opts.stranger_timeout_us = then_close ? 60 * SECONDS : SECONDS / 20;
 	tls_pair_listen(&t, 16);
 	fd = raw_connect(&t.p);
 	(void)send(fd, bytes, len, MSG_NOSIGNAL);
