@@ -55,8 +55,8 @@ def fields_of(frames: bytes, wanted: int) -> Fields:
 def agent(options: list[str], mode: list[str], request: bytes) -> tuple[bytes, bytes]:
     """Run an agent for one request. Returns its frames and the output of the program."""
     reader, writer = os.pipe()
-    command = [sys.argv[2] + '/bin/java', '-Xlog:disable', *options, '-cp', sys.argv[1],
-               'jsl.agent.Main', *mode]
+    command = [sys.argv[2] + '/bin/java', '-Xlog:disable', '-XX:TieredStopAtLevel=1', *options,
+               '-cp', sys.argv[1], 'jsl.agent.Main', *mode]
     # The agent reports on descriptor 3.
     with subprocess.Popen(['bash', '-c', f'exec "$@" 3>&{writer}', 'agent', *command],
                           stdin=subprocess.PIPE, stdout=subprocess.PIPE,
@@ -70,8 +70,9 @@ def agent(options: list[str], mode: list[str], request: bytes) -> tuple[bytes, b
 
 def run(source: bytes, options: list[str], mode: list[str]) -> str:
     """Compile and run a program. Returns its output."""
+    # A compiler that has read half a request stops warming up.
     frames, _ = agent(['--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED'],
-                      ['compile', *mode], frame(COMPILE, [(SOURCE, source)]))
+                      ['compile', *mode], frame(COMPILE, [(SOURCE, source)]) + b'\0')
     compiled = fields_of(frames, COMPILED)
     if (OUTCOME, b'\0') not in compiled:
         return dict(compiled)[TEXT].decode()
