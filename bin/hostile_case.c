@@ -118,7 +118,9 @@ static const char *read_case(struct hostile_case *c, FILE *in)
 		wrong = "no status";
 	if (wrong != NULL)
 		return wrong;
-	n = fread(text, 1, sizeof(text) - 1, in);
+	if (ferror(in))
+		return "cannot be read";
+	n = feof(in) ? 0 : fread(text, 1, sizeof(text) - 1, in);
 	text[n] = '\0';
 	out = open_memstream(&c->source, &c->len);
 	if (out == NULL)

@@ -77,6 +77,8 @@ int jsl_io__bind(int fd, const struct jsl_addr *addr)
 	struct sockaddr_storage ss;
 	int len = jsl_io__to_sockaddr(addr, jsl_io__family(addr), &ss);
 
+	if (len < 0)
+		return len;
 	if (bind(fd, (struct sockaddr *)&ss, (socklen_t)len) < 0)
 		return -errno;
 	return 0;
