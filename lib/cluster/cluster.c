@@ -114,8 +114,7 @@ int jsl_cluster_new(struct jsl_cluster **ret_c, const struct jsl_cluster_opts *o
 	c->slots = c->slots_now = opts->slots;
 	c->drain_us = opts->drain_us;
 	c->trust = opts->trust_refused;
-	c->check.again_us = UINT64_MAX;
-	c->publish_us = UINT64_MAX;
+	c->check.again_us = c->publish_us = UINT64_MAX;
 	c->silence_us = opts->election.lease_us;
 	c->next_link = JSL_CLUSTER_LINK_LOCAL + 1;
 	jsl_map_init(&c->links, opts->seed);
