@@ -17,6 +17,9 @@ for i in 1 2 3; do
 done
 running() { [ "$(metric "$(peer_http 4)" jsl_queue_running)" = 3 ]; }
 wait_for "three running jobs" running
+compiled() { [ "$(metric "$(peer_http 1)" jsl_runner_compilers_ready)" = 1 ]; }
+wait_for "the compiler of a worker to rest" compiled
+compilers=$(metric "$(peer_http 1)" jsl_runner_compiler_starts_total)
 node_kill peer-4
 for i in 1 2 3; do wait "${jobs[i]}"; done
 for i in 1 2 3; do
@@ -35,5 +38,5 @@ wait_for "the restarted node to be listed" lists 4
 wait_for "the restarted node to follow" grep -q '^4: switching from LOOKING to FOLLOWING$' \
 	"$dir/peer-4.out"
 same "leader after the rejoin" 3 "$(leader)"
-same "compilers of a worker, kept during the election" 1 \
+same "compilers of a worker, kept during the election" "$compilers" \
 	"$(metric "$(peer_http 1)" jsl_runner_compiler_starts_total)"
