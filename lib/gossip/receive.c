@@ -212,6 +212,35 @@ static void on_ping_req(struct jsl_gossip *g, const struct jsl_gossip_message *m
 		jsl_gossip__relay(g, msg, m->verified);
 }
 
+/*
+ * The rows are merged already. A sender that missed a death would keep that member until
+ * its turn to be probed, which takes minutes in a large cluster. So it gets a suspicion,
+ * which a member that is alive after all can refute.
+ */
+static void on_news(struct jsl_gossip *g, const struct jsl_gossip_message *msg)
+{
+	const struct jsl_gossip__member *m = sender(g, msg);
+	bool begun = false;
+
+	if (m == NULL || !m->verified || jsl_gossip__is_spent(g))
+		return;
+	for (size_t i = 0; i < msg->n_news; i++) {
+		const struct jsl_gossip__tomb *t =
+			jsl_gossip__tomb_find(g, msg->news[i].id);
+		struct jsl_gossip_entry e;
+
+		if (t == NULL || t->boot != msg->news[i].boot ||
+		    msg->news[i].state != JSL_GOSSIP_ALIVE)
+			continue;
+		if (!begun)
+			jsl_gossip__begin(g, JSL_GOSSIP_NEWS, &m->row.addr);
+		begun = true;
+		jsl_gossip__tomb_entry(g, t, &e);
+		e.state = JSL_GOSSIP_SUSPECT;
+		jsl_gossip__say(g, &e);
+	}
+}
+
 /* The name of each kind of message in the log, and its handler. */
 static const struct {
 	const char *name;
@@ -222,7 +251,7 @@ static const struct {
 	[JSL_GOSSIP_ACK] = {"ack", on_ack},
 	[JSL_GOSSIP_NACK] = {"nack", on_nack},
 	[JSL_GOSSIP_SYNC] = {"sync", on_sync},
-	[JSL_GOSSIP_NEWS] = {"table", NULL}, /* its entries are merged before */
+	[JSL_GOSSIP_NEWS] = {"table", on_news},
 };
 
 _Static_assert(sizeof(kinds) / sizeof(kinds[0]) == JSL_GOSSIP_KIND_END,
@@ -251,8 +280,7 @@ void jsl_gossip__receive(struct jsl_gossip *g, const struct jsl_gossip_message *
 	g->from = msg->from;
 	for (size_t i = 0; i < msg->n_news; i++)
 		jsl_gossip__merge(g, &msg->news[i], msg->from, msg->boot);
-	if (kinds[msg->kind].fn != NULL)
-		kinds[msg->kind].fn(g, msg);
+	kinds[msg->kind].fn(g, msg);
 	if (g->correct)
 		answer(g, msg, JSL_GOSSIP_NEWS, true);
 }

@@ -89,6 +89,26 @@ START_TEST(in_a_large_cluster_gossip_gets_time_to_bring_a_seed)
 }
 END_TEST
 
+START_TEST(a_member_that_missed_a_death_gets_a_suspicion)
+{
+	struct one o;
+
+	one_init(&o);
+	o.answers = all_but_2;
+	one_joins(&o, 2);
+	one_joins(&o, 3);
+	one_fails(&o, 2);
+	one_run(&o, 40);
+	ck_assert_ptr_null(jsl_gossip_member(o.g, 2));
+	one_says(&o, 3, one_entry(2, 1, 1, JSL_GOSSIP_ALIVE));
+	ck_assert_ptr_nonnull(one_said(&o, 3, 2));
+	ck_assert_int_eq(one_said(&o, 3, 2)->state, JSL_GOSSIP_SUSPECT);
+	one_says(&o, 3, one_entry(2, 1, 1, JSL_GOSSIP_SUSPECT));
+	ck_assert_ptr_null(one_said(&o, 3, 2));
+	one_deinit(&o);
+}
+END_TEST
+
 /* The number of pings in a minute to @n seeds without a node. */
 static size_t pings_to_silent_seeds(uint64_t n)
 {
@@ -390,4 +410,5 @@ SUITE_MAIN("gossip_look", a_requested_probe_starts_at_once,
 	   a_removed_member_is_told_that_it_failed, failed_members_are_pinged_for_a_day,
 	   failed_members_are_pinged_less_and_less, a_healed_partition_is_reported_once,
 	   forgotten_members_are_not_pinged,
-	   in_a_large_cluster_gossip_gets_time_to_bring_a_seed)
+	   in_a_large_cluster_gossip_gets_time_to_bring_a_seed,
+	   a_member_that_missed_a_death_gets_a_suspicion)
