@@ -47,6 +47,8 @@ void jsl_runner__vm_set_timer(struct jsl_runner__vm *vm, uint32_t ms)
 {
 	struct timeval tv = jsl_runner__timeval(ms);
 
+	/* libevent counts from the start of this pass, which would shorten a limit. */
+	(void)event_base_update_cache_time(vm->r->base);
 	(void)event_add(&vm->timer, &tv);
 }
 
