@@ -12,6 +12,7 @@
  *	secret.c          keys for datagrams and connections
  *	identity.c        boot number, record and voters of a node that starts
  *	record_voters.c   the voters that the record has
+ *	node_looks.c      sends the messages of the election
  *	node_datagram.c   UDP datagrams
  *	node_links.c      TCP connections
  *	node_voters.c     changes of the voters that the owner asks for
