@@ -354,6 +354,8 @@ static int take(struct jsl_journal *j, uint64_t index, const struct jsl_journal_
 		j->up.diverged = true;
 		return -EINVAL;
 	}
+	if (index <= j->matched && JSL_RULE(L1))
+		return -EINVAL; /* L6: the leader contradicts itself */
 	if (e->kind == JSL_JOURNAL_VOTERS &&
 	    jsl_blob_len(e->data) != JSL_VOTER_LIST_BYTES)
 		return -EINVAL;
@@ -425,7 +427,7 @@ void jsl_journal__commit(struct jsl_journal *j, uint64_t committed)
 /* L16: a log that has the last entry of the snapshot stays as it is. */
 static void install(struct jsl_journal *j, const struct jsl_journal_snapshot *s)
 {
-	bool has = s->at.index <= j->applied ||
+	bool has = s->at.index <= j->matched ||
 		   jsl_journal__epoch_at(&j->log, s->at.index) == s->at.epoch;
 
 	if (!has || !JSL_RULE(L16_KEPT)) {
