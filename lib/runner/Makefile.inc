@@ -42,15 +42,18 @@ runner_java = \
 	%D%/agent/SystemLoader.java \
 	%D%/agent/SourceFile.java %D%/agent/SourceText.java %D%/agent/Tasks.java \
 	%D%/agent/Threads.java %D%/agent/Traces.java %D%/agent/WarmUp.java
-EXTRA_DIST += $(runner_java)
+runner_declarations = %D%/agent/declarations/sun/misc/Unsafe.java
+EXTRA_DIST += $(runner_java) $(runner_declarations)
 pkgdata_DATA += %D%/jsl-agent.jar
 CLEANFILES += %D%/jsl-agent.jar
 
-%D%/jsl-agent.jar: $(runner_java)
+%D%/jsl-agent.jar: $(runner_java) $(runner_declarations)
 	$(AM_V_GEN)rm -rf %D%/agent.classes && $(MKDIR_P) %D%/agent.classes && \
 	list='$(runner_java)'; for f in $$list; do \
 		if test -f $$f; then echo $$f; else echo $(srcdir)/$$f; fi; done | \
 	xargs $(JAVAC) --release 11 -Xlint:all -Werror -encoding UTF-8 \
+		--limit-modules jdk.compiler -implicit:none \
+		-sourcepath $(srcdir)/%D%/agent/declarations \
 		-XDstringConcat=inline -d %D%/agent.classes && \
-	$(JAR) --create --file $@ --no-manifest -C %D%/agent.classes . && \
+	$(JAR) --create --file $@ --no-manifest --no-compress -C %D%/agent.classes . && \
 	rm -rf %D%/agent.classes

@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 package jsl.agent;
 
-import static java.lang.invoke.MethodType.methodType;
-
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Field;
+import sun.misc.Unsafe;
 
 /**
  * Makes the loader of the job the system class loader, as that of a program usually is. The
@@ -27,33 +26,25 @@ final class SystemLoader {
 			return (JobLoader)system;
 		loader = new JobLoader();
 		try {
-			trustedLookup().findStaticVarHandle(ClassLoader.class, "scl", ClassLoader.class)
-				.setVolatile((ClassLoader)loader);
-		} catch (ReflectiveOperationException e) {
+			trustedLookup().findStaticSetter(ClassLoader.class, "scl", ClassLoader.class)
+				.invokeExact((ClassLoader)loader);
+		} catch (ReflectiveOperationException | LinkageError e) {
 			/* a JDK without the module jdk.unsupported: the program runs all the same */
 		}
 		Thread.currentThread().setContextClassLoader(loader);
 		return loader;
 	}
 
-	/** By method handles, because reflection would take 10 ms to read annotations. */
-	private static MethodHandles.Lookup trustedLookup() throws Throwable {
-		MethodHandles.Lookup own = MethodHandles.lookup();
-		Class<?> type = Class.forName("sun.misc.Unsafe");
-		Field instance = type.getDeclaredField("theUnsafe");
-		Field field = own.getClass().getDeclaredField("IMPL_LOOKUP");
-		Object unsafe;
-		Object base;
-		long offset;
+	/** Calls through reflection or method handles would add milliseconds to each start. */
+	private static MethodHandles.Lookup trustedLookup() throws ReflectiveOperationException {
+		Field instance = Unsafe.class.getDeclaredField("theUnsafe");
+		Field field = MethodHandles.Lookup.class.getDeclaredField("IMPL_LOOKUP");
+		Unsafe unsafe;
 
+		MethodHandles.lookup(); /* initializes the field */
 		instance.setAccessible(true);
-		unsafe = instance.get(null);
-		base = own.bind(unsafe, "staticFieldBase", methodType(Object.class, Field.class))
-			.invokeExact(field);
-		offset = (long)own.bind(unsafe, "staticFieldOffset", methodType(long.class, Field.class))
-			.invokeExact(field);
-		return MethodHandles.Lookup.class.cast(
-			own.bind(unsafe, "getObject", methodType(Object.class, Object.class, long.class))
-				.invokeExact(base, offset));
+		unsafe = (Unsafe)instance.get(null);
+		return (MethodHandles.Lookup)unsafe.getObject(unsafe.staticFieldBase(field),
+			unsafe.staticFieldOffset(field));
 	}
 }
