@@ -38,11 +38,13 @@ static bool has(struct jsl_runner__classes *c, unsigned int n)
 {
 	struct jsl_runner__classes_key key = key_of(n);
 	struct jsl_bytes found;
+	size_t wrong = 0; /* each assertion is a system call */
 
 	if (!jsl_runner__classes_get(c, &key, &found))
 		return false;
 	for (size_t i = 0; i < found.len; i++)
-		ck_assert_int_eq(((const char *)found.data)[i], 'a' + (int)(n % 26));
+		wrong += ((const char *)found.data)[i] != 'a' + (int)(n % 26);
+	ck_assert_uint_eq(wrong, 0);
 	return true;
 }
 
