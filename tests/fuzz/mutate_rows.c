@@ -67,7 +67,8 @@ static size_t put_row(uint8_t *to, size_t max, struct fuzz_row row, bool change,
 
 size_t LLVMFuzzerCustomMutator(uint8_t *data, size_t size, size_t max, unsigned seed)
 {
-	enum { DROP, COPY, COPY_CHANGED, RENUMBER, WAYS = 14 };
+	enum { DROP, COPY, COPY_CHANGED, RENUMBER };
+	enum { WAYS = 14 }; /* the others change a field in its place */
 	size_t starts[FIELDS_MAX + 1] = {0}, n = 0, i, from, to, len = 0;
 	size_t way = below(&seed, WAYS);
 	struct jsl_bytes rest = {data, size};
