@@ -305,5 +305,6 @@ bool jsl_journal__check(const struct jsl_journal *j)
 	return base <= j->applied && j->applied <= j->committed && j->committed <= last &&
 	       j->durable <= last && j->durable <= j->written && j->written <= last &&
 	       (jsl_journal__leads(j) || j->committed <= j->matched) &&
+	       (j->phase != JSL_JOURNAL__FETCH || j->matched == j->committed) &&
 	       j->matched <= last && j->applied == j->committed;
 }

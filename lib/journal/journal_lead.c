@@ -39,6 +39,7 @@ void jsl_journal__lead(struct jsl_journal *j, uint64_t epoch)
 		return;
 	j->epoch = epoch;
 	j->phase = JSL_JOURNAL__COLLECT;
+	j->matched = j->committed; /* L3 may replace the rest of its earlier epoch */
 	j->open_index = 0;
 	j->wants_change = false;
 	j->change = 0;
