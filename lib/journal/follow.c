@@ -332,8 +332,8 @@ void jsl_journal__state_advance(struct jsl_journal *j)
 
 /* ---- entries ---- */
 
-/* L6: the log has the entry before the new ones, with the same epoch. What is older than
- * the log is committed, and so the same everywhere. */
+/* L6: the log has the entry before the new ones, with the same epoch. Entries before the
+ * log's start are committed, so all voters have the same ones. */
 static bool fits(const struct jsl_journal *j, struct jsl_journal_position before)
 {
 	if (before.index < j->log.base.index || before.index == 0)

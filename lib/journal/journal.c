@@ -205,7 +205,7 @@ static int dispatch(struct jsl_journal *j, const struct jsl_journal_event *ev)
 	return 0;
 }
 
-/* What follows from the new state. Only the first three add entries to the log, and
+/* Acts on the new state. Only the first three calls add entries to the log, and
  * messages point into it. */
 static void advance(struct jsl_journal *j)
 {

@@ -18,8 +18,8 @@
  *
  * Calls go down this list.
  *
- * applied <= committed <= matched <= last, and durable <= last. A leader's log equals
- * itself, so its matched is its last.
+ * applied <= committed <= matched <= last, and durable <= last. A leader's matched is
+ * its committed while it may still fetch entries (L3), and its last afterwards.
  */
 
 #include "journal/journal.h"

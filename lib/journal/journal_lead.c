@@ -74,7 +74,7 @@ static bool is_first_use(const struct jsl_journal *j)
 }
 
 /*
- * L14: all voters say that they have never stored an entry. What was committed would be
+ * L14: all voters say that they have never stored an entry. A committed entry would be
  * at a majority, and only a minority loses its disks at a time. So nobody lacks anything.
  */
 static void clear_lacking(struct jsl_journal *j)

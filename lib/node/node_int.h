@@ -222,7 +222,7 @@ struct jsl_node_taken {
 	struct jsl_addr join[JSL_NODE_JOIN_MAX];
 };
 
-/* Who a node is when it starts. */
+/* The identity of a starting node. */
 struct jsl_node_identity {
 	uint64_t boot, seed;
 	uint8_t cluster_id[32], record_id[16]; /* the latter for a new record */
@@ -359,7 +359,7 @@ void jsl_node__election_send(void *arg, const struct jsl_addr *to,
 /** Needed if jsl-writer writes the record. */
 int jsl_node__record_init(struct jsl_node *n);
 void jsl_node__record_deinit(struct jsl_node *n);
-/** Save @rec, or the last record if it is NULL, with what jsl_io_record_set_…() has set.
+/** Save @rec (NULL: the last record) and the values from jsl_io_record_set_…().
  * @whose: mask of enum jsl_node_saves. Returns 0 if it is durable; 1: they are told
  * later; or a negative error. */
 int jsl_node__record_save(struct jsl_node *n, const struct jsl_election_record *rec,
