@@ -18,7 +18,9 @@ old=$JSL_BUILD/previous/bin
 new=$JSL_BIN
 N_CLIENTS=3
 
-cluster_init 3 'runner { slots = 2 }'
+# A program that outlasts drain-ms runs again elsewhere. On a busy machine the first JVM alone can
+# need the default of 10 s.
+cluster_init 3 "runner { slots = 2 } queue { drain-ms = $((WAIT_S * 1000)) }"
 cluster_second_gateway
 cluster_secret
 gateway_urls=("http://$http" "http://$other")
@@ -166,6 +168,7 @@ for ((c = 1; c <= N_CLIENTS; c++)); do
 	client $c &
 	pids[client-$c]=$!
 done
+wait_for "answers from the previous version" more_answers $((2 * N_CLIENTS))
 for node in 1 2 3 100 101; do replace $node "$new"; done
 for node in 1 2 3 100 101; do runs $node "$new"; done
 replace 2 "$old"
