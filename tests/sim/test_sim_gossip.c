@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Clusters of gossip cores under random faults: loss up to 30 %, duplication, delay,
- *one-way cuts, partitions, crashes, restarts, leaves, true and false hints, and paused
- *processes. The invariants hold after every event (gossip_sim.c). After the end of the
- *faults all tables become equal within a stated time.
+ * one-way cuts, partitions, crashes, restarts, leaves, true and false hints, and paused
+ * processes. The invariants hold after every event (gossip_sim.c). After the end of the
+ * faults all tables become equal within a stated time. Without --seeds, the stories of
+ * gossip_stories.c run too.
  *
  *	--seed N --seeds N   first seed and number of seeds; --trace prints every change
  *	--report[=N,...]     print figures for N nodes (gossip_compare.c); without N for
@@ -192,11 +193,12 @@ int main(int argc, char **argv)
 		default: return 2;
 		}
 	}
-	if (n == 0)
+	if (n == 0) {
+		sim_stories(first);
 		n = one ? 1 : SEEDS_DEFAULT;
+	}
 	for (uint64_t seed = first; seed < first + n; seed++)
 		hash = hash * 31 + run_seed(seed, trace, &steps);
-	sim_stories(first);
 	if (run_seed(first, false, &steps) != run_seed(first, false, &steps)) {
 		printf("seed %llu: two runs differ\n", (unsigned long long)first);
 		return EXIT_FAILURE;
