@@ -5,8 +5,8 @@
  *	jobs_jsl PORT FIELDS SIZE WINDOW COUNT SECONDS
  *
  * A request is JSON of SIZE bytes: FIELDS, and a source that fills the rest. Each of
- *WINDOW connections has one request on its way. After a 503 the client prints "refused",
- *pauses and sends the request again.
+ * WINDOW connections has one request on its way. After a 503 the client prints
+ * "refused", pauses and sends the request again.
  */
 
 #include "config.h"

@@ -6,7 +6,7 @@
  *	jobs_rabbitmq PORT SIZE WINDOW COUNT SECONDS
  *
  * It publishes persistent messages to a quorum queue with three members, on one channel
- *to the queue's leader. A message counts when the broker confirms it.
+ * to the queue's leader. A message counts when the broker confirms it.
  */
 
 #include <amqp.h>

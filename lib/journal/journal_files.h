@@ -4,9 +4,9 @@
 
 /*
  * The files of a journal, as bytes. There is one snapshot and there are journal files
- *with ascending numbers. A journal file has a head, then batches. A batch is one write:
- *it is begun only when the one before it is durable (L12). So the last batch may be torn,
- *and nobody has been told of it. Any other bad batch is damage.
+ * with ascending numbers. A journal file has a head, then batches. A batch is one write:
+ * it is begun only when the one before it is durable (L12). So the last batch may be
+ * torn, and nobody has been told of it. Any other bad batch is damage.
  *
  *	journal file   magic version number key batch epoch index check
  *	batch          length number first n entries... check
@@ -14,8 +14,8 @@
  *	snapshot       magic version key epoch index n marks... size check data check
  *
  * Numbers have 8 bytes, big endian. A check is a SipHash of all that comes before it,
- *with the random key of the file. So the remains of an older file never look like new
- *ones.
+ * with the random key of the file. So the remains of an older file never look like new
+ * ones.
  */
 
 #include "journal/journal_int.h"

@@ -11,8 +11,8 @@
  *	                       '--> work queue, and Read to the workers
  *
  * The store does no I/O, reads no clock and draws no random number. It acts through
- *struct jsl_store_io, which bin/peer_store.c implements with a node and tests/sim in
- *virtual time. After each call, set a timer to its deadline.
+ * struct jsl_store_io, which bin/peer_store.c implements with a node and tests/sim in
+ * virtual time. After each call, set a timer to its deadline.
  */
 
 #include <jsl/journal.h>

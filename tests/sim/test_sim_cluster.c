@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Whole clusters in virtual time: first the seeds that have found bugs, then one story
- *for each promise to users, then random histories by seed. The invariants of election and
- * queue are checked after every event. At the end all faults stop; within a stated time
- * every job must be answered, and no node may keep anything of it.
+ * for each promise to users, then random histories by seed. The invariants of election
+ * and queue are checked after every event. At the end all faults stop; within a stated
+ * time every job must be answered, and no node may keep anything of it.
  *
  *	test_sim_cluster [--unfit] [--seeds N] [--seed N [--trace]] [--stories]
  *

@@ -5,7 +5,7 @@
 /*
  * Three voters, one more worker and two gateways in virtual time. Each has the real
  * lib/cluster with election, gossip and queue. Voters have the journal, peers the store,
- *and gateways the asker. Network, disks, clocks and programs follow from one seed.
+ * and gateways the asker. Network, disks, clocks and programs follow from one seed.
  *
  *	sim_asking.c    questions as a gateway makes them
  *	sim_node.c      what lib/node and the daemons do; disks; T4 and T7
@@ -14,7 +14,8 @@
  *	sim_loop.c      events and time
  *
  * The input of a program is "MS LINES TEXT": it prints TEXT so often within that time.
- *Its source is "plain"; "salted", to print the number of its execution too; or "broken".
+ * Its source is "plain"; "salted", to print the number of its execution too; or
+ * "broken".
  */
 
 #include <inttypes.h>

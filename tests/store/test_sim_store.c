@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Clients submit, follow and cancel jobs, and call programs, while a seed kills gateways,
- * leaders, workers and all at once. Odd seeds also cut off and pause nodes, and each
- *fifth has a store that is too small. The clients check T1, T2, T5, T6 and S5.
+ * Clients submit, follow and cancel jobs, and call programs, while a seed kills
+ * gateways, leaders, workers and all at once. Odd seeds also cut off and pause nodes,
+ * and each fifth has a store that is too small. The clients check T1, T2, T5, T6 and S5.
  *
  *	test_sim_store [--seeds N | --seed N [--trace]]
  */
