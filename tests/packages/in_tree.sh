@@ -16,7 +16,11 @@ install() {
 		cat "$here/log"
 		fail "apt-get install of $1"
 	}
-	! grep -i 'warning\|error' "$here/log" || fail "apt-get install of $1 prints warnings"
+	# On Debian 13 the units move from /lib to /usr/lib. dpkg does not know that these are one
+	# directory, and warns for every package that moves.
+	! grep -i 'warning\|error' "$here/log" |
+		grep -v "unable to delete old directory '/lib/systemd" ||
+		fail "apt-get install of $1 prints warnings"
 }
 
 # ours: prints the names of our packages that are installed.
