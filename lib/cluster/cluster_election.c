@@ -122,8 +122,7 @@ static void raise_floor(struct jsl_cluster *c, uint64_t promised)
 	c->floor = floor;
 	c->promised = promised;
 	(void)jsl_cluster__step_worker(c, &ev);
-	if (c->voter &&
-	    promised >= floor.epoch) /* it may be a voter since the last one */
+	if (c->voter) /* it may have become one since the last promise */
 		jsl_queue_worker__set_voter(c->worker, true);
 }
 

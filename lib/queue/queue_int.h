@@ -127,8 +127,10 @@ static inline uint64_t jsl_queue__min(uint64_t a, uint64_t b)
 /* This node has another boot number from now on (R16). Its links must be down. */
 void jsl_queue_submitter__take_boot(struct jsl_queue_submitter *s, uint64_t boot);
 void jsl_queue_worker__take_boot(struct jsl_queue_worker *w, uint64_t boot);
-/** This node is a voter from now on, or none. A voter has promised the highest epoch that
- * this worker has seen. */
+/**
+ * This node is a voter from now on, or none. A new voter counts only once it has promised
+ * the highest epoch that this worker has seen, so call this again after each promise.
+ */
 void jsl_queue_worker__set_voter(struct jsl_queue_worker *w, bool voter);
 
 /* For jsl_service_claim(), JSL_SERVICE_SLOT and JSL_SERVICE_RECOVERED. Step after a

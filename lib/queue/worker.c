@@ -630,6 +630,6 @@ void jsl_queue_worker__take_boot(struct jsl_queue_worker *w, uint64_t boot)
 
 void jsl_queue_worker__set_voter(struct jsl_queue_worker *w, bool voter)
 {
-	assert(!voter || w->promised >= w->floor.epoch);
-	w->voter = voter;
+	if (!voter || w->promised >= w->floor.epoch)
+		w->voter = voter;
 }

@@ -321,6 +321,27 @@ START_TEST(i3_voter_obeys_what_it_has_promised)
 }
 END_TEST
 
+/* An order of a higher epoch arrives while the record with the promise is written. */
+START_TEST(i3_a_new_voter_is_bound_once_its_promise_reaches_its_floor)
+{
+	struct jsl_queue_event epoch = {
+		.type = JSL_QUEUE_EV_EPOCH, .leader = {3, 3}, .promised = 3};
+
+	make(2);
+	link_up(1);
+	assign(1, 1);
+	ck_assert_int_eq(step(epoch), 0);
+	jsl_queue_worker__set_voter(w, true);
+	jsl_queue_worker__check(w);
+	epoch.leader.epoch = epoch.promised = 4;
+	ck_assert_int_eq(step(epoch), 0);
+	jsl_queue_worker__set_voter(w, true);
+	ck_assert_int_eq(hear(JSL_QUEUE_ASSIGN, 1, 2, 5, 3), 0);
+	ck_assert_uint_eq(count_notes(&up, JSL_QUEUE_NOTE_EARLY), 1);
+	jsl_queue_worker_free(w);
+}
+END_TEST
+
 START_TEST(cancel_frees_the_slot)
 {
 	make(1);
@@ -380,5 +401,6 @@ SUITE_MAIN("queue worker", q2_reports_first_on_every_link, q2_reports_in_parts,
 	   r11_refuses_lower_epoch_after_higher,
 	   r11_floor_without_an_id_is_of_whoever_comes_first,
 	   r11_floor_of_a_voter_counts_from_the_start,
-	   i3_voter_obeys_what_it_has_promised, cancel_frees_the_slot,
-	   q12_drains_and_hands_back, refuses_misuse)
+	   i3_voter_obeys_what_it_has_promised,
+	   i3_a_new_voter_is_bound_once_its_promise_reaches_its_floor,
+	   cancel_frees_the_slot, q12_drains_and_hands_back, refuses_misuse)
