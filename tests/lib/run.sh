@@ -25,7 +25,8 @@ run_test() {
 	local program=./$1 log=$1.log rc=0 TIMEFORMAT='%R %U %S'
 	case $1 in *.sh) program=$JSL_SRC/$1 ;; esac
 	{ time "$program" >"$log" 2>&1 </dev/null || rc=$?; } 2>"$1.times"
-	echo "$rc $(cat "$1.times")" >"$1.end"
+	# If a signal has ended the test, the shell says so before the times.
+	echo "$rc $(tail -n 1 "$1.times")" >"$1.end"
 	rm "$1.times"
 }
 export -f run_test
