@@ -259,7 +259,6 @@ static ssize_t tls_write(struct jsl_io_link *l)
  */
 
 #define BY_REFERENCE_MIN 4096 /* bytes; copying fewer is cheaper than a reference */
-#define IOVECS		 64
 
 static void unref(const void *data, size_t len, void *blob)
 {
@@ -326,21 +325,9 @@ void jsl_io_link_hold(struct jsl_io_link *l, uint32_t us)
 		event_active(l->defer, EV_TIMEOUT, 0);
 }
 
-static ssize_t write_socket(struct jsl_io_link *l)
-{
-	struct evbuffer_iovec iov[IOVECS];
-	struct msghdr msg = {.msg_iov = (struct iovec *)iov};
-	int n = evbuffer_peek(l->out, -1, NULL, iov, IOVECS);
-	ssize_t sent;
-
-	msg.msg_iovlen = n < IOVECS ? (size_t)n : IOVECS;
-	sent = sendmsg(l->fd, &msg, MSG_DONTWAIT | MSG_NOSIGNAL);
-	return sent < 0 ? -errno : sent;
-}
-
 static ssize_t write_some(struct jsl_io_link *l)
 {
-	ssize_t sent = l->tls.ssl != NULL ? tls_write(l) : write_socket(l);
+	ssize_t sent = l->tls.ssl != NULL ? tls_write(l) : jsl_io__send(l->fd, l->out);
 
 	if (sent < 0)
 		return sent;

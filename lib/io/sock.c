@@ -7,7 +7,11 @@
 #include <netinet/in.h>
 #include <string.h>
 
+#include <event2/buffer.h>
+
 #include "io/sock.h"
+
+#define IOVECS 64
 
 static const uint8_t v4_prefix[12] = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff};
 
@@ -104,4 +108,16 @@ bool jsl_io__is_self(int fd)
 		return false;
 	there = jsl_io__from_sockaddr(&ss);
 	return jsl_addr_equal(&here, &there);
+}
+
+ssize_t jsl_io__send(int fd, struct evbuffer *out)
+{
+	struct evbuffer_iovec iov[IOVECS];
+	struct msghdr msg = {.msg_iov = (struct iovec *)iov};
+	int n = evbuffer_peek(out, -1, NULL, iov, IOVECS);
+	ssize_t sent;
+
+	msg.msg_iovlen = n < IOVECS ? (size_t)n : IOVECS;
+	sent = sendmsg(fd, &msg, MSG_DONTWAIT | MSG_NOSIGNAL);
+	return sent < 0 ? -errno : sent;
 }

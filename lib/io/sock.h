@@ -3,7 +3,7 @@
 #define JSL_IO_SOCK_H
 
 /*
- * Addresses and sockets, for udp.c, link.c and listener.c. Every socket is non-blocking
+ * Addresses and sockets, for the files of this directory. Every socket is non-blocking
  * and closed on exec. An IPv4 address gets an IPv4 socket. A socket that is bound to [::]
  * accepts both families.
  */
@@ -12,6 +12,8 @@
 #include <sys/socket.h>
 
 #include <jsl/addr.h>
+
+struct evbuffer;
 
 /** The family that reaches @addr: AF_INET or AF_INET6. */
 int jsl_io__family(const struct jsl_addr *addr);
@@ -40,5 +42,11 @@ struct jsl_addr jsl_io__bound(int fd);
  * without a listener, and the kernel chooses the same port for the local end.
  */
 bool jsl_io__is_self(int fd);
+
+/**
+ * Send the start of @out (borrowed, not drained) on the stream socket @fd. Unlike
+ * evbuffer_write() it raises no SIGPIPE. Returns the number of bytes, or -errno.
+ */
+ssize_t jsl_io__send(int fd, struct evbuffer *out);
 
 #endif

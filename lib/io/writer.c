@@ -7,6 +7,7 @@
 #include <fcntl.h>
 #include <signal.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -15,15 +16,18 @@
 #include <event2/buffer.h>
 #include <event2/event.h>
 
+#include "io/sock.h"
 #include "io/writer.h"
 
-enum { PARKED_FD = 64 };
+enum { PARKED_FD = 64, ANSWERS_MAX = 8 /* in one read */ };
 
 struct jsl_io_writer {
 	int fd;
 	pid_t owner; /* after fork(), the child sends nothing */
 	struct event *readable, *writable;
-	struct evbuffer *in, *out;
+	struct evbuffer *out;
+	struct jsl_writer_answer in[ANSWERS_MAX];
+	size_t in_len; /* bytes */
 	jsl_io_writer_fn fn;
 	void *arg;
 };
@@ -84,37 +88,57 @@ static void end(struct jsl_io_writer *w)
 static void on_readable(evutil_socket_t fd, short what, void *arg)
 {
 	struct jsl_io_writer *w = arg;
-	struct jsl_writer_answer a;
-	int n = evbuffer_read(w->in, fd, -1);
+	ssize_t n = read(fd, (char *)w->in + w->in_len, sizeof(w->in) - w->in_len);
+	size_t whole;
 
 	(void)what;
-	while (evbuffer_get_length(w->in) >= sizeof(a)) {
-		(void)evbuffer_remove(w->in, &a, sizeof(a));
-		w->fn(w->arg, a.number, (int)a.err);
-	}
-	if (n == 0 || (n < 0 && errno != EAGAIN && errno != EINTR))
+	if (n < 0 && (errno == EAGAIN || errno == EINTR))
+		return;
+	if (n <= 0) {
 		end(w);
+		return;
+	}
+	w->in_len += (size_t)n;
+	whole = w->in_len / sizeof(w->in[0]);
+	for (size_t i = 0; i < whole; i++)
+		w->fn(w->arg, w->in[i].number, (int)w->in[i].err);
+	w->in_len %= sizeof(w->in[0]);
+	memmove(w->in, w->in + whole, w->in_len);
+}
+
+/* Returns 0 when all commands are sent; -EAGAIN; another error if the writer has ended.
+ */
+static int flush(struct jsl_io_writer *w)
+{
+	while (evbuffer_get_length(w->out) > 0) {
+		ssize_t n = jsl_io__send(w->fd, w->out);
+
+		if (n < 0)
+			return (int)n;
+		(void)evbuffer_drain(w->out, (size_t)n);
+	}
+	return 0;
 }
 
 static void on_writable(evutil_socket_t fd, short what, void *arg)
 {
 	struct jsl_io_writer *w = arg;
-	int n = evbuffer_write(w->out, fd);
+	int r = flush(w);
 
+	(void)fd;
 	(void)what;
-	if (n < 0 && errno != EAGAIN && errno != EINTR)
+	if (r == -EPIPE || r == -ECONNRESET)
+		return; /* reading shows the end, after the writer's reason for it */
+	if (r < 0 && (r != -EAGAIN || event_add(w->writable, NULL) < 0))
 		end(w);
-	else if (evbuffer_get_length(w->out) > 0)
-		(void)event_add(w->writable, NULL);
 }
 
 static int new_events(struct jsl_io_writer *w, struct event_base *base)
 {
-	w->in = evbuffer_new();
 	w->out = evbuffer_new();
 	w->readable = event_new(base, w->fd, EV_READ | EV_PERSIST, on_readable, w);
 	w->writable = event_new(base, w->fd, EV_WRITE, on_writable, w);
-	if (w->in == NULL || w->out == NULL || w->readable == NULL || w->writable == NULL)
+	if (w->out == NULL || w->readable == NULL || w->writable == NULL)
 		return -ENOMEM;
 	return event_add(w->readable, NULL) < 0 ? -ENOMEM : 0;
 }
@@ -157,11 +181,8 @@ void jsl_io_writer_free(struct jsl_io_writer *w)
 		event_free(w->readable);
 	if (w->writable != NULL)
 		event_free(w->writable);
-	while (w->out != NULL && w->owner == getpid() &&
-	       evbuffer_write(w->out, w->fd) > 0)
-		;
-	if (w->in != NULL)
-		evbuffer_free(w->in);
+	if (w->out != NULL && w->owner == getpid())
+		(void)flush(w);
 	if (w->out != NULL)
 		evbuffer_free(w->out);
 	if (w->fd >= 0)
@@ -172,9 +193,9 @@ void jsl_io_writer_free(struct jsl_io_writer *w)
 int jsl_io_writer_send(struct jsl_io_writer *w, const struct jsl_writer_command *c,
 		       const void *data)
 {
-	if (evbuffer_expand(w->out, sizeof(*c) + (size_t)c->len) < 0 ||
-	    event_add(w->writable, NULL) < 0)
+	if (evbuffer_expand(w->out, sizeof(*c) + (size_t)c->len) < 0)
 		return -ENOMEM;
+	event_active(w->writable, EV_WRITE, 0); /* at the end of this pass of the loop */
 	(void)evbuffer_add(w->out, c, sizeof(*c));
 	if (c->len > 0)
 		(void)evbuffer_add(w->out, data, (size_t)c->len);

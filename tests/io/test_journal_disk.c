@@ -5,9 +5,11 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -234,7 +236,56 @@ START_TEST(the_program_sees_no_child)
 }
 END_TEST
 
+/* Kills the only child of this process, and waits for its end. */
+static void kill_child(void)
+{
+	char path[64];
+	FILE *children;
+	int pid;
+
+	snprintf(path, sizeof(path), "/proc/self/task/%d/children", (int)getpid());
+	children = fopen(path, "re");
+	ck_assert_ptr_nonnull(children);
+	ck_assert_int_eq(fscanf(children, "%d", &pid), 1);
+	fclose(children);
+	ck_assert_int_eq(kill(pid, SIGKILL), 0);
+	ck_assert_int_eq(waitpid(pid, NULL, 0), pid);
+}
+
+/* Starts a write after the writer was killed. SIGPIPE would end this test. */
+static void write_to_killed_writer(void)
+{
+	static const struct jsl_journal_entry e = {.epoch = 1, .kind = JSL_JOURNAL_OPEN};
+
+	ck_assert(signal(SIGPIPE, SIG_DFL) != SIG_ERR);
+	ck_assert_int_eq(prctl(PR_SET_CHILD_SUBREAPER, 1), 0); /* adopts the writer */
+	begin();
+	write_entries(0, 1, 1, 1);
+	kill_child();
+	jsl_io_journal_write(t.j, (struct jsl_journal_position){1, 1}, &e, 1);
+}
+
+START_TEST(a_killed_writer_is_an_error)
+{
+	write_to_killed_writer();
+	while (t.last != JSL_JOURNAL_EV_FAILED)
+		ck_assert_int_eq(event_base_loop(t.base, EVLOOP_ONCE), 0);
+	ck_assert_int_eq(t.err, -EPIPE);
+	end();
+}
+END_TEST
+
+START_TEST(closing_after_a_killed_writer_keeps_the_written_entries)
+{
+	write_to_killed_writer();
+	expect(1, 1);
+	end();
+}
+END_TEST
+
 SUITE_MAIN("journal on a disk", nothing_is_made_before_the_first_write,
 	   a_start_makes_durable_what_it_has_read, entries_are_there_after_a_restart,
 	   a_snapshot_takes_the_place_of_entries, damage_is_told_once,
-	   a_missing_writer_is_an_error, the_program_sees_no_child)
+	   a_missing_writer_is_an_error, the_program_sees_no_child,
+	   a_killed_writer_is_an_error,
+	   closing_after_a_killed_writer_keeps_the_written_entries)
