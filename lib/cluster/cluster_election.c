@@ -234,16 +234,15 @@ static int defer(struct jsl_cluster *c, const struct jsl_election_event *ev)
 		return -EAGAIN;
 	if (ev->type == JSL_ELECTION_EV_TIMER || c->n_waiting == JSL_CLUSTER_WAITING_MAX)
 		return 0; /* messages may get lost anyway */
-	if (c->waiting == NULL)
-		c->waiting = calloc(JSL_CLUSTER_WAITING_MAX, sizeof(*w));
-	if (c->waiting == NULL)
+	/* Room for all of them would cost page faults in the middle of an election. */
+	w = reallocarray(c->waiting, c->n_waiting + 1, sizeof(*w));
+	if (w == NULL)
 		return 0;
-	w = &c->waiting[c->n_waiting++];
+	c->waiting = w;
+	w += c->n_waiting++;
 	w->event = *ev;
-	if (ev->message != NULL) {
+	if (ev->message != NULL)
 		w->message = *ev->message;
-		w->event.message = &w->message;
-	}
 	return 0;
 }
 
@@ -279,7 +278,10 @@ void jsl_cluster__record_saved(struct jsl_cluster *c, int err)
 	(void)finish(c, &c->saved, err == 0);
 	c->waiting = NULL;
 	c->n_waiting = 0;
-	for (size_t i = 0; i < n; i++) /* some may have to wait again */
+	for (size_t i = 0; i < n; i++) { /* some may have to wait again */
+		if (w[i].event.message != NULL)
+			w[i].event.message = &w[i].message;
 		(void)jsl_cluster__step_election(c, &w[i].event);
+	}
 	free(w);
 }

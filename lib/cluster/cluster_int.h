@@ -98,7 +98,7 @@ struct jsl_cluster_change {
 #define JSL_CLUSTER_WAITING_MAX 64
 
 struct jsl_cluster_waiting {
-	struct jsl_election_event event;
+	struct jsl_election_event event; /* if it has a message, this is the copy: */
 	struct jsl_election_message message;
 };
 

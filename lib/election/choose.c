@@ -448,17 +448,29 @@ void jsl_election__look_answer(struct jsl_election *e, uint64_t to)
 		look_to(e, to);
 }
 
-/* Sends notifications: to the voters that asked, and to all if this node's vote, round or
- * standing has changed. */
+/* The other voters, without a leader that is gone and takes no part in this round. */
+static uint32_t present(const struct jsl_election *e)
+{
+	uint32_t mask = others(e);
+
+	for (size_t i = 0; i < e->n_voters; i++)
+		if (e->voters[i].gone && !in_round(e, i))
+			mask &= ~jsl_election__bit(i);
+	return mask;
+}
+
+/* Sends notifications: to the voters that asked, to all in a new round, and to those
+ * present if this node's vote or standing has changed. */
 void jsl_election__look_flush(struct jsl_election *e)
 {
 	if (e->phase == JSL_ELECTION__LOOK || e->phase == JSL_ELECTION__PREPARE ||
 	    e->phase == JSL_ELECTION__PROMISE) {
 		bool now_stands = stands(e);
 
-		if (e->told.round != e->round || e->told.vote != e->vote.id ||
-		    e->told.stands != now_stands)
+		if (e->told.round != e->round)
 			e->tell = others(e);
+		else if (e->told.vote != e->vote.id || e->told.stands != now_stands)
+			e->tell |= present(e);
 		e->told.round = e->round;
 		e->told.vote = e->vote.id;
 		e->told.stands = now_stands;

@@ -120,14 +120,19 @@ static void go_indirect(struct jsl_gossip *g, struct jsl_gossip__member *m)
 	ask_others(g, m);
 }
 
-static void probe_indirect(struct jsl_gossip *g, struct jsl_gossip__member *m)
+/* Ping @m, and ask others to do so, at @at_us or earlier. */
+static void probe_indirect(struct jsl_gossip *g, struct jsl_gossip__member *m,
+			   uint64_t at_us)
 {
 	assert(m != g->self && jsl_gossip__is_live(m));
 	if (m->probe.phase == JSL_GOSSIP__PHASE_INDIRECT)
 		return;
 	if (m->probe.phase == JSL_GOSSIP__PHASE_IDLE)
 		start(g, m);
-	go_indirect(g, m);
+	m->probe.phase = JSL_GOSSIP__PHASE_AGAIN;
+	m->probe.until_us = jsl_gossip__min(m->probe.until_us, at_us);
+	if (m->probe.until_us <= g->now_us)
+		go_indirect(g, m);
 }
 
 /* ---- suspicion ---- */
@@ -294,7 +299,7 @@ void jsl_gossip__suspect_expire(struct jsl_gossip *g, struct jsl_gossip__member 
 	}
 	s->until_us = g->now_us + g->opts.probe_timeout_us;
 	if (m->probe.phase == JSL_GOSSIP__PHASE_IDLE)
-		probe_indirect(g, m);
+		probe_indirect(g, m, g->now_us);
 }
 
 void jsl_gossip__refused(struct jsl_gossip *g, struct jsl_gossip__member *m)
@@ -305,7 +310,7 @@ void jsl_gossip__refused(struct jsl_gossip *g, struct jsl_gossip__member *m)
 	if (m->suspicion.refused_us == 0)
 		m->suspicion.refused_us = g->now_us;
 	suspect_rearm(g, m);
-	probe_indirect(g, m);
+	probe_indirect(g, m, jsl_gossip__after_election(g));
 }
 
 /* ---- the answers to probes, and the next probe ---- */

@@ -244,6 +244,16 @@ static inline uint64_t jsl_gossip__jitter(struct jsl_gossip *g, uint64_t us)
 	return g->now_us + us - us / 4 + jsl_rng_below(&g->rng, us / 2 + 1);
 }
 
+/**
+ * When to tell or ask others about a member that seems dead. It may have been the leader,
+ * and gossip would take the CPU from the election. So gossip waits about as long as an
+ * election on one host takes: 5 ms by default (G5).
+ */
+static inline uint64_t jsl_gossip__after_election(const struct jsl_gossip *g)
+{
+	return g->now_us + g->opts.probe_timeout_us / 100;
+}
+
 /* ---- table.c ---- */
 
 struct jsl_gossip__member *jsl_gossip__find(const struct jsl_gossip *g, uint64_t id);

@@ -239,18 +239,27 @@ static uint64_t after_flood(const struct jsl_gossip *g, uint64_t at_us)
 	return at_us > g->flood_us ? at_us : g->flood_us;
 }
 
+/* When news of @class about @m is pushed. */
+static uint64_t push_time(const struct jsl_gossip *g, const struct jsl_gossip__member *m,
+			  enum jsl_gossip__class class)
+{
+	uint64_t interval = push_interval(g), at = g->pushed_us + interval / 5;
+	uint64_t after_election = jsl_gossip__after_election(g);
+
+	if (class > JSL_GOSSIP__CLASS_FAULT)
+		return after_flood(g, g->now_us + interval / 2);
+	return m->row.state == JSL_GOSSIP_ALIVE || at > after_election ? at
+								       : after_election;
+}
+
 void jsl_gossip__spread(struct jsl_gossip *g, struct jsl_gossip__member *m,
 			enum jsl_gossip__class class)
 {
-	bool urgent = class <= JSL_GOSSIP__CLASS_FAULT;
-	uint64_t at = urgent ? g->pushed_us + push_interval(g) / 5
-			     : after_flood(g, g->now_us + push_interval(g) / 2);
-
 	jsl_list_remove(&m->news);
 	m->news_class = class;
 	m->news_sent = 0;
 	jsl_list_push_front(&g->news[class], &m->news);
-	g->push_us = jsl_gossip__min(g->push_us, at);
+	g->push_us = jsl_gossip__min(g->push_us, push_time(g, m, class));
 }
 
 /* Whether there is news in the first @n classes. */

@@ -243,6 +243,7 @@ static void refused_is(enum jsl_node_trust trust, const char *ip, bool trusted)
 	hang_up(1, JSL_CLUSTER_CLOSE_REFUSED);
 	ck_assert_int_eq(one.role,
 			 trusted ? JSL_ELECTION_LOOKING : JSL_ELECTION_FOLLOWING);
+	pass(5000);
 	ck_assert_uint_gt(one.pings, pings); /* G5: gossip probes the leader too */
 	ck_assert_uint_eq(made.n, 2);
 	check_ended();

@@ -241,6 +241,26 @@ START_TEST(the_successor_that_a_leader_names_is_preferred_for_a_while)
 }
 END_TEST
 
+START_TEST(a_leader_that_is_gone_gets_votes_only_if_it_takes_part)
+{
+	struct fixture f;
+	uint64_t round;
+
+	fixture_init(&f, 1, 5, 4, 5);
+	receive_heartbeat(&f, 5, 4, 1);
+	receive_kind(&f, JSL_ELECTION_RELEASE, 5, 4, 0);
+	ck_assert_ptr_nonnull(sent(&f, JSL_ELECTION_LOOK, 5));
+	round = sent(&f, JSL_ELECTION_LOOK, 5)->round;
+	receive(&f, look(3, round, 3, 0x1f));
+	ck_assert_uint_eq(sent(&f, JSL_ELECTION_LOOK, 2)->vote.id, 3);
+	ck_assert_ptr_null(sent(&f, JSL_ELECTION_LOOK, 5));
+	receive(&f, look(5, round, 0, 0));
+	receive(&f, look(4, round, 4, 0x1f));
+	ck_assert_uint_eq(sent(&f, JSL_ELECTION_LOOK, 5)->vote.id, 4);
+	fixture_deinit(&f);
+}
+END_TEST
+
 START_TEST(observers_are_answered_and_never_tallied)
 {
 	struct fixture f;
@@ -274,4 +294,5 @@ SUITE_MAIN("election: choose", votes_for_the_highest_that_hears_it,
 	   answers_look_with_the_live_leader,
 	   a_fresh_voter_does_not_stand_among_voters_with_records,
 	   the_successor_that_a_leader_names_is_preferred_for_a_while,
+	   a_leader_that_is_gone_gets_votes_only_if_it_takes_part,
 	   observers_are_answered_and_never_tallied)

@@ -251,20 +251,23 @@ START_TEST(a_ping_tells_a_suspect_of_the_suspicion)
 }
 END_TEST
 
-START_TEST(a_refused_connection_is_checked_by_others_at_once)
+START_TEST(a_refused_connection_is_checked_by_others_after_5_ms)
 {
 	struct one o;
 
 	setup(&o, 6, all_but_2);
 	refuse(&o, 2);
 	ck_assert(one_changed(&o, JSL_GOSSIP_SUSPECTED, 2));
+	one_run_ms(&o, 4);
+	ck_assert_uint_eq(o.n_messages, 0);
+	one_run_ms(&o, 1);
 	ck_assert_uint_eq(one_sent(&o, JSL_GOSSIP_PING_REQ, 3) +
 				  one_sent(&o, JSL_GOSSIP_PING_REQ, 4) +
 				  one_sent(&o, JSL_GOSSIP_PING_REQ, 5) +
 				  one_sent(&o, JSL_GOSSIP_PING_REQ, 6),
 			  JSL_GOSSIP__INDIRECT);
 	nacks(&o, 1);
-	one_run_ms(&o, 490);
+	one_run_ms(&o, 485);
 	ck_assert_int_eq(one_state(&o, 2), JSL_GOSSIP_SUSPECT);
 	one_run_ms(&o, 10);
 	ck_assert_int_eq(one_state(&o, 2), JSL_GOSSIP_FAILED);
@@ -294,6 +297,7 @@ START_TEST(an_answer_cancels_the_short_timeout_of_a_refusal)
 
 	setup(&o, 6, all_but_2);
 	refuse(&o, 2);
+	one_run_ms(&o, 5);
 	ack.seq = one_last(&o, JSL_GOSSIP_PING, 2)->seq;
 	one_receive(&o, &ack);
 	one_says(&o, 3, one_entry(2, 1, 1, JSL_GOSSIP_SUSPECT));
@@ -393,7 +397,7 @@ SUITE_MAIN("gossip_probe", a_small_cluster_is_probed_completely_each_period,
 	   a_relayed_ack_is_an_answer, a_failure_needs_a_second_witness,
 	   a_nack_is_a_second_witness, without_a_third_member_one_witness_is_enough,
 	   confirmations_shorten_the_suspicion, a_ping_tells_a_suspect_of_the_suspicion,
-	   a_refused_connection_is_checked_by_others_at_once,
+	   a_refused_connection_is_checked_by_others_after_5_ms,
 	   a_refused_connection_alone_is_no_failure,
 	   an_answer_cancels_the_short_timeout_of_a_refusal, it_pings_for_other_members,
 	   it_pings_for_members_only, missed_answers_lengthen_the_timeout,

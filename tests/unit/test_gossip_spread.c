@@ -25,7 +25,7 @@ static size_t n_told(const struct one *o, uint64_t about)
 	return n;
 }
 
-START_TEST(news_is_pushed_at_once_and_sent_a_few_times)
+START_TEST(a_leave_is_pushed_after_5_ms_and_sent_a_few_times)
 {
 	struct one o;
 
@@ -35,6 +35,9 @@ START_TEST(news_is_pushed_at_once_and_sent_a_few_times)
 	o.answers = all_but_2;
 	one_run(&o, 5);
 	one_says(&o, 3, one_entry(2, 1, 2, JSL_GOSSIP_LEFT));
+	one_run_ms(&o, 4);
+	ck_assert_uint_eq(o.n_messages, 0);
+	one_run_ms(&o, 1);
 	ck_assert_uint_eq(o.n_messages, JSL_GOSSIP__FANOUT);
 	ck_assert_uint_eq(n_told(&o, 2), JSL_GOSSIP__FANOUT);
 	one_run(&o, 5);
@@ -178,7 +181,7 @@ START_TEST(a_flood_of_news_waits_but_a_suspicion_does_not)
 }
 END_TEST
 
-SUITE_MAIN("gossip_spread", news_is_pushed_at_once_and_sent_a_few_times,
+SUITE_MAIN("gossip_spread", a_leave_is_pushed_after_5_ms_and_sent_a_few_times,
 	   urgent_news_is_sent_first, messages_fit_into_a_datagram,
 	   an_accusation_is_answered_and_not_returned,
 	   a_leaving_node_says_so_and_then_is_silent,
