@@ -13,6 +13,8 @@
 static const uint64_t cluster_corpus[] = {
 	238, /* Q2: a worker that gossip did not know yet was taken for dead */
 	46,  /* keys: a result was not fetched again after its first submitter had gone */
+	726, /* I3: an order of a higher epoch came while the promise was written */
+	2830, /* Q13: an order was given up as silent before it arrived */
 };
 
 #endif

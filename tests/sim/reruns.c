@@ -90,8 +90,11 @@ void reruns_given_up(struct world *w, int node, struct jsl_queue_id id)
 
 static bool is_excused(const struct world *w, const struct world_run *run)
 {
-	return run->surplus || w->nodes[run->node].excused_at >= run->ordered_at ||
-	       w->nodes[w->jobs[run->job].gateway].excused_at >= run->ordered_at;
+	const struct world_job *job = &w->jobs[run->job];
+
+	return run->surplus || job->silent_at[run->node] > run->ordered_at ||
+	       w->nodes[run->node].excused_at >= run->ordered_at ||
+	       w->nodes[job->gateway].excused_at >= run->ordered_at;
 }
 
 static void check_again(struct world *w, const struct world_run *run)
@@ -165,13 +168,18 @@ static void check_silent(struct world *w, int leader, const struct jsl_queue_not
 	struct world_run *run = NULL;
 	uint64_t since;
 
-	for (int i = 0; i < w->n_peers; i++)
-		if (w->nodes[i].id == note->node.id)
-			run = last_run_on(w, i, note->job);
-	if (job == NULL || job->limit_us == 0)
+	if (job == NULL || job->limit_us == 0) {
 		world_violated(w, "Q13: what has no limit is given up");
-	if (job == NULL || run == NULL)
-		return; /* the order is on its way still */
+		return;
+	}
+	for (int i = 0; i < w->n_peers; i++) {
+		if (w->nodes[i].id != note->node.id)
+			continue;
+		run = last_run_on(w, i, note->job);
+		job->silent_at[i] = w->now;
+	}
+	if (run == NULL)
+		return; /* the order is still on its way, and may start a run later */
 	since = world_clock_at(w, leader, run->ordered_at);
 	if (world_clock(w, leader) - since < job->limit_us + w->silence_us)
 		world_violated(w, "Q13: job %zu is given up too early", run->job);

@@ -140,6 +140,7 @@ struct world_job {
 	bool cancelled;
 	unsigned runs, results, words;
 	size_t last_run;
+	uint64_t silent_at[WORLD_NODES_MAX]; /* when a leader gave it up there (Q13) */
 	enum jsl_queue_outcome outcome;
 	uint32_t attempt;
 };
