@@ -47,6 +47,13 @@ static bool build(struct place *p)
 	" FileTime.fromMillis(0)); System.out.print(\"touch \");"                      \
 	" } catch (IOException e) { }"
 
+/* The JVM opens the jar only for a class of the agent that the archive lacks. */
+#define SAY_JAR_IS_OPEN                                                                  \
+	ARCHIVE_MAIN("boolean open = false;"                                             \
+		     "for (File fd : new File(\"/proc/self/fd\").listFiles())"           \
+		     " open = open || fd.getCanonicalPath().equals(\"/jsl/agent.jar\");" \
+		     "System.out.print(open);")
+
 static void build_and_use(struct place *p)
 {
 	struct fixture f;
@@ -63,6 +70,7 @@ static void build_and_use(struct place *p)
 					    WRITE_TO("/jsl/agent.jar")),
 		       "");
 		expect(&f, SAY_MAPPED, "true");
+		expect(&f, SAY_JAR_IS_OPEN, "false");
 		fixture_deinit(&f);
 		ck_assert_int_eq(count(p, ".jsa", false), 1);
 	}

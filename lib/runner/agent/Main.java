@@ -46,9 +46,14 @@ public final class Main {
 	private static void rehearse(String mode, InputStream in) throws Throwable {
 		OutputStream out = OutputStream.nullOutputStream();
 
-		if (mode.equals("compile"))
+		if (mode.equals("compile")) {
 			new Compiler(in, out, false).serve(WarmUp.SOURCE);
-		else
-			Runner.serve(in, out, false);
+			return;
+		}
+		Runner.serve(in, out, false);
+		/* Only jobs use these. Without them in the archive, each JVM would open the jar. */
+		for (Class<?> type : new Class<?>[] {JobFiles.class, MainMethods.class,
+				Outcome.class, Threads.class, Traces.class})
+			Class.forName(type.getName());
 	}
 }

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 package jsl.agent;
 
+import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
 import java.lang.reflect.Field;
 import sun.misc.Unsafe;
 
@@ -26,8 +28,7 @@ final class SystemLoader {
 			return (JobLoader)system;
 		loader = new JobLoader();
 		try {
-			trustedLookup().findStaticSetter(ClassLoader.class, "scl", ClassLoader.class)
-				.invokeExact((ClassLoader)loader);
+			set(loader);
 		} catch (ReflectiveOperationException | LinkageError e) {
 			/* a JDK without the module jdk.unsupported: the program runs all the same */
 		}
@@ -35,15 +36,32 @@ final class SystemLoader {
 		return loader;
 	}
 
-	/** Calls through reflection or method handles would add milliseconds to each start. */
-	private static MethodHandles.Lookup trustedLookup() throws ReflectiveOperationException {
+	/**
+	 * Reflection hides the field, so this asks the JVM for it. A method handle that sets the
+	 * field would be simpler, but the JVM generates a class for that: a tenth of its start.
+	 */
+	private static void set(ClassLoader loader) throws Throwable {
+		Unsafe unsafe = unsafe();
+		MethodHandle declared = trustedLookup(unsafe).findVirtual(Class.class,
+			"getDeclaredFields0", MethodType.methodType(Field[].class, boolean.class));
+
+		for (Field field : (Field[])declared.invokeExact(ClassLoader.class, false))
+			if (field.getName().equals("scl"))
+				unsafe.putObjectVolatile(unsafe.staticFieldBase(field),
+					unsafe.staticFieldOffset(field), loader);
+	}
+
+	private static Unsafe unsafe() throws ReflectiveOperationException {
 		Field instance = Unsafe.class.getDeclaredField("theUnsafe");
+
+		instance.setAccessible(true);
+		return (Unsafe)instance.get(null);
+	}
+
+	private static MethodHandles.Lookup trustedLookup(Unsafe unsafe) throws NoSuchFieldException {
 		Field field = MethodHandles.Lookup.class.getDeclaredField("IMPL_LOOKUP");
-		Unsafe unsafe;
 
 		MethodHandles.lookup(); /* initializes the field */
-		instance.setAccessible(true);
-		unsafe = (Unsafe)instance.get(null);
 		return (MethodHandles.Lookup)unsafe.getObject(unsafe.staticFieldBase(field),
 			unsafe.staticFieldOffset(field));
 	}

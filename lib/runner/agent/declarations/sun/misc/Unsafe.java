@@ -13,6 +13,8 @@ public final class Unsafe {
 
 	public native Object getObject(Object base, long offset);
 
+	public native void putObjectVolatile(Object base, long offset, Object value);
+
 	public native Object staticFieldBase(Field field);
 
 	public native long staticFieldOffset(Field field);
