@@ -26,10 +26,6 @@ final class Compiler {
 	private static final int WARM_UPS = 12;
 	/** A job that has waited for the start gets this time to arrive before them. */
 	private static final int FIRST_JOB_MS = 20;
-	/**
-	 * Limit in characters. A longer source leaves too much behind in the shared task.
-	 */
-	private static final int SOURCE_MAX = 64 << 10;
 	/*
 	 * Compile string concatenation to StringBuilder. The default links each one at
 	 * run time, and the first of these costs a new JVM a quarter of its start.
@@ -126,11 +122,14 @@ final class Compiler {
 		/* A task for a module knows other packages than one without. */
 		for (SourceFile source : job.sources)
 			if (source.isModule())
-				tasks.handOn(false);
+				tasks.drop();
 		outcome = tryTo(job);
 		for (SourceFile source : job.sources)
 			length += source.getCharContent(true).length();
-		tasks.handOn(outcome == Frame.COMPILE_OK && job.plain && length <= SOURCE_MAX);
+		if (outcome == Frame.COMPILE_OK && job.plain)
+			tasks.keep(length);
+		else
+			tasks.drop();
 		return outcome;
 	}
 

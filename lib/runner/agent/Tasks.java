@@ -18,20 +18,22 @@ import javax.tools.ToolProvider;
  * has read; that is two thirds of the work on a small source. The JDK has this pool for
  * its own shell. The pool removes the classes of the previous source, but keeps the names
  * of their packages. How it behaves after errors is not tested, so the caller decides
- * which tasks are reused, and for how long.
+ * which tasks may be reused.
  */
 final class Tasks {
 	/** The first JDK with which this reuse was examined. */
 	private static final int FEATURE_MIN = 17;
-	/** javac's table of names only grows, so start anew after this many tasks. */
-	private static final int USES_MAX = 50;
+	/** javac's table of names only grows, so start anew after sources of so many characters. */
+	private static final int READ_MAX = 1 << 20;
+	/** A source of more characters leaves too much else behind. */
+	private static final int SOURCE_MAX = 64 << 10;
 
 	private final JavaCompiler javac = ToolProvider.getSystemJavaCompiler();
 	private final Class<?> poolType;
 	private final Class<?> workerType;
 	private Method getTask; /* null: no reuse */
 	private Object pool; /* null: the next task starts without a previous one */
-	private int uses;
+	private int read; /* characters, by the tasks of the pool */
 
 	/** One compilation. */
 	interface Work {
@@ -93,9 +95,8 @@ final class Tasks {
 
 		if (pool == null) {
 			pool = poolType.getConstructor(int.class).newInstance(1);
-			uses = 0;
+			read = 0;
 		}
-		uses++;
 		return (Integer)getTask.invoke(pool, Writer.nullWriter(), files, diagnostics, options,
 			null, sources, worker);
 	}
@@ -111,9 +112,15 @@ final class Tasks {
 		return t instanceof IOException ? (IOException)t : new IOException(t);
 	}
 
-	/** After each task: tell whether the next one may reuse it. */
-	void handOn(boolean may) {
-		if (!may || uses >= USES_MAX)
-			pool = null;
+	/** The next task may reuse the last one, whose sources had @length characters. */
+	void keep(int length) {
+		read += length;
+		if (length > SOURCE_MAX || read > READ_MAX)
+			drop();
+	}
+
+	/** The next task starts without a previous one. */
+	void drop() {
+		pool = null;
 	}
 }
