@@ -23,9 +23,13 @@ import javax.lang.model.element.Modifier;
  */
 final class Compiler {
 	/** Compilations that warm javac up while no job waits. */
-	private static final int WARM_UPS = 12;
-	/** A job that has waited for the start gets this time to arrive before them. */
-	private static final int FIRST_JOB_MS = 20;
+	private static final int WARM_UPS = 16;
+	/**
+	 * They wait so long. A job that has waited for the start of a cluster then has the
+	 * machine for itself, even if several peers share it.
+	 */
+	private static final int FIRST_JOB_MS = 300;
+	private static final int LOOK_MS = 2;
 	/*
 	 * Compile string concatenation to StringBuilder. The default links each one at
 	 * run time, and the first of these costs a new JVM a quarter of its start.
@@ -68,14 +72,14 @@ final class Compiler {
 
 		warmUp(first);
 		new Frame(Frame.READY).put(Frame.NAME, System.getProperty("java.version")).send(out);
-		for (int ms = 0; ms < FIRST_JOB_MS && in.available() == 0; ms++)
-			Thread.sleep(1);
+		for (int ms = 0; ms < FIRST_JOB_MS && in.available() == 0; ms += LOOK_MS)
+			Thread.sleep(LOOK_MS);
 		for (;;) {
 			Job job = new Job();
 			int type;
 
-			while (warm++ < WARM_UPS && in.available() == 0)
-				warmUp(WarmUp.SOURCE);
+			while (warm < WARM_UPS && in.available() == 0)
+				warmUp(WarmUp.step(warm++));
 			if (tasks.isCold() && in.available() == 0)
 				warmUp(WarmUp.SOURCE);
 			type = Frame.read(in, (tag, value) -> {
