@@ -257,21 +257,33 @@ bool jsl_runner__child_can_background(void)
 	return getrlimit(RLIMIT_NICE, &nice) == 0 && nice.rlim_cur >= RLIMIT_NICE_OF_0;
 }
 
-void jsl_runner__child_to_foreground(pid_t leader)
+/*
+ * If the kernel schedules each session as a group, the group has a priority too. Only
+ * root sets it. The sessions could do so themselves, but the kernel allows all ordinary
+ * users together one change in 100 ms.
+ */
+static void set_session_nice(pid_t leader, int nice)
 {
-	char path[64];
+	char text[64];
 	int fd;
 
-	(void)setpriority(PRIO_PGRP, (id_t)leader, 0);
-	/*
-	 * If the kernel schedules each session as a group, the group has a priority too.
-	 */
-	snprintf(path, sizeof(path), "/proc/%d/autogroup", (int)leader);
-	fd = open(path, O_WRONLY | O_CLOEXEC | O_NOFOLLOW);
+	snprintf(text, sizeof(text), "/proc/%d/autogroup", (int)leader);
+	fd = geteuid() == 0 ? open(text, O_WRONLY | O_CLOEXEC | O_NOFOLLOW) : -1;
 	if (fd < 0)
 		return;
-	(void)!write(fd, "0", 1);
+	(void)!write(fd, text, (size_t)snprintf(text, sizeof(text), "%d", nice));
 	(void)close(fd);
+}
+
+void jsl_runner__child_to_background(pid_t leader)
+{
+	set_session_nice(leader, JSL_RUNNER__BACKGROUND_NICE);
+}
+
+void jsl_runner__child_to_foreground(pid_t leader)
+{
+	(void)setpriority(PRIO_PGRP, (id_t)leader, 0);
+	set_session_nice(leader, 0);
 }
 
 /*

@@ -62,6 +62,9 @@ enum jsl_runner__enclosure jsl_runner__child_enclosure(bool drop, uid_t uid, gid
  */
 bool jsl_runner__child_can_background(void);
 
+/** @leader comes from a background child, and has begun a session. Lower that, too. */
+void jsl_runner__child_to_background(pid_t leader);
+
 /** Return the session and the process group of @leader to normal priority. */
 void jsl_runner__child_to_foreground(pid_t leader);
 

@@ -323,7 +323,9 @@ static void on_control(evutil_socket_t fd, short what, void *arg)
 		close_control(vm);
 	} else if (m.type == JSL_BOX_STARTED) {
 		vm->box_pid = pid;
-		if (!vm->background && pid > 0 && vm->r->can_background)
+		if (vm->background && pid > 0)
+			jsl_runner__child_to_background(pid);
+		else if (pid > 0 && vm->r->can_background)
 			jsl_runner__child_to_foreground(pid);
 	} else if (m.type == JSL_BOX_FAILED) {
 		jsl_runner__start_failed(vm->r, vm, m.name, strerrordesc_np(m.err));

@@ -199,8 +199,8 @@ START_TEST(cold_runner_works_and_lets_go)
 }
 END_TEST
 
-/** The nice value of the only JVM below this process, or -1 while there is none. */
-static int jvm_nice(void)
+/** The only JVM below this process, or -1 while there is none. */
+static pid_t find_jvm(void)
 {
 	pid_t pids[PIDS_MAX];
 	int n = descendants(getpid(), pids, 0);
@@ -217,7 +217,7 @@ static int jvm_nice(void)
 			stat[0] = '\0';
 		fclose(file);
 		if (strstr(stat, "(java)") != NULL)
-			return getpriority(PRIO_PROCESS, (id_t)pids[i]);
+			return pids[i];
 	}
 	return -1;
 }
@@ -237,12 +237,47 @@ START_TEST(warming_up_stands_back_until_a_job_comes)
 
 	if (!jsl_runner__child_can_background() || !fixture_init(&f))
 		return;
-	while (jvm_nice() == -1)
+	while (find_jvm() == -1)
 		ck_assert_int_eq(event_base_loop(f.base, EVLOOP_ONCE | EVLOOP_NONBLOCK),
 				 0);
-	ck_assert_int_eq(jvm_nice(), JSL_RUNNER__BACKGROUND_NICE);
+	ck_assert_int_eq(getpriority(PRIO_PROCESS, (id_t)find_jvm()),
+			 JSL_RUNNER__BACKGROUND_NICE);
 	run(&f, source);
 	ck_assert_str_eq(f.output, "0");
+	fixture_deinit(&f);
+}
+END_TEST
+
+/** The nice value of the session of @pid; -1 if the kernel has none. */
+static int session_nice(pid_t pid)
+{
+	char path[64];
+	int nice = -1;
+	FILE *file;
+
+	snprintf(path, sizeof(path), "/proc/%d/autogroup", (int)pid);
+	file = fopen(path, "re");
+	if (file != NULL && fscanf(file, "%*s nice %d", &nice) != 1)
+		nice = -1;
+	if (file != NULL)
+		fclose(file);
+	return nice;
+}
+
+START_TEST(the_session_of_a_waiting_jvm_stands_back_too)
+{
+	struct fixture f;
+	pid_t compiler;
+
+	if (geteuid() != 0 || !jsl_runner__child_can_background() ||
+	    session_nice(getpid()) == -1 || !fixture_init(&f))
+		return;
+	while ((compiler = find_jvm()) == -1 || session_nice(compiler) == 0)
+		ck_assert_int_eq(event_base_loop(f.base, EVLOOP_ONCE | EVLOOP_NONBLOCK),
+				 0);
+	ck_assert_int_eq(session_nice(compiler), JSL_RUNNER__BACKGROUND_NICE);
+	run(&f, MAIN(""));
+	ck_assert_int_eq(session_nice(compiler), 0);
 	fixture_deinit(&f);
 }
 END_TEST
@@ -250,4 +285,5 @@ END_TEST
 SUITE_MAIN("runner life", jobs_leak_nothing, free_leaves_nothing,
 	   cancel_kills_and_is_silent, runner_may_be_freed_from_its_callback,
 	   more_jobs_than_slots_all_get_their_own_answer, jvms_rehearse_at_rest,
-	   cold_runner_works_and_lets_go, warming_up_stands_back_until_a_job_comes)
+	   cold_runner_works_and_lets_go, warming_up_stands_back_until_a_job_comes,
+	   the_session_of_a_waiting_jvm_stands_back_too)

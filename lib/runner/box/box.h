@@ -32,13 +32,6 @@ void box_send(const struct jsl_box_message *m);
 /** Report that @layer failed, and exit. */
 void box_die(const char *layer, int err) __attribute__((noreturn));
 
-/**
- * Follow the priority that the runner gave this process. If the kernel schedules each
- * session as a group, the group needs the low priority too; the runner later raises both.
- * The process can change its group only while it is dumpable.
- */
-void box_follow_priority(void);
-
 /** Set up what java inherits: /tmp, limits, and no privileges. */
 void box_set_up(const struct box_opts *o);
 

@@ -334,7 +334,6 @@ int main(int argc, char **argv)
 {
 	struct box b = {.signals = -1, .listener = -1, .last_denied = -1};
 
-	box_follow_priority();
 	prctl(PR_SET_DUMPABLE, 0);
 	parse(&b.opts, argc, argv);
 	b.opts.cores = sysconf(_SC_NPROCESSORS_ONLN);

@@ -112,20 +112,6 @@ static void set_limits(const struct box_opts *o)
 	set_limit(RLIMIT_NPROC, o->processes);
 }
 
-void box_follow_priority(void)
-{
-	char nice[16];
-	int n = getpriority(PRIO_PROCESS, 0), fd;
-
-	if (n <= 0)
-		return;
-	fd = open("/proc/self/autogroup", O_WRONLY | O_CLOEXEC);
-	if (fd < 0)
-		return; /* this kernel has no autogroups */
-	(void)!write(fd, nice, (size_t)snprintf(nice, sizeof(nice), "%d", n));
-	close(fd);
-}
-
 static const char *own_dir; /* NULL: none was made */
 
 static void enter_dir(const struct box_opts *o)
