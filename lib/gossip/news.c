@@ -248,8 +248,9 @@ static uint64_t push_time(const struct jsl_gossip *g, const struct jsl_gossip__m
 
 	if (class > JSL_GOSSIP__CLASS_FAULT)
 		return after_flood(g, g->now_us + interval / 2);
-	return m->row.state == JSL_GOSSIP_ALIVE || at > after_election ? at
-								       : after_election;
+	if (m->row.state != JSL_GOSSIP_ALIVE && at < after_election)
+		return after_election;
+	return at;
 }
 
 void jsl_gossip__spread(struct jsl_gossip *g, struct jsl_gossip__member *m,

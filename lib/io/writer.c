@@ -106,8 +106,7 @@ static void on_readable(evutil_socket_t fd, short what, void *arg)
 	memmove(w->in, w->in + whole, w->in_len);
 }
 
-/* Returns 0 when all commands are sent; -EAGAIN; another error if the writer has ended.
- */
+/* Returns 0 when all commands are sent; -EAGAIN; -EPIPE if the writer has ended. */
 static int flush(struct jsl_io_writer *w)
 {
 	while (evbuffer_get_length(w->out) > 0) {

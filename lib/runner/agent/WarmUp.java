@@ -57,7 +57,7 @@ final class WarmUp {
 			"		}",
 			"	}",
 			"}")};
-	/** All parts, and what needs imports. */
+	/** All parts, and a class that uses imports. */
 	static final String SOURCE = String.join("\n",
 		"import java.util.*;",
 		"import java.util.function.*;",
