@@ -362,7 +362,20 @@ static void mend_node(struct world *w, size_t i, bool restart)
 	world_start(w, i);
 }
 
-/* How long heartbeats from before will still arrive. Each of them grants a lease. */
+/*
+ * True if @m can cost the time of a lease. A heartbeat grants one. A notification from
+ * outside the quorum makes the chosen voter wait again, and the others may then go on
+ * without that voter for as long.
+ */
+static bool delays_leader(const struct world *w, const struct jsl_election_message *m)
+{
+	for (size_t i = 0; i < w->n_voters && m->kind == JSL_ELECTION_LOOK; i++)
+		if (w->nodes[i].id == m->from)
+			return is_rest(w, i);
+	return m->kind == JSL_ELECTION_HEARTBEAT;
+}
+
+/* How long such messages from before will still arrive. */
 static uint64_t late_us(const struct world *w)
 {
 	uint64_t last = w->now;
@@ -371,7 +384,7 @@ static uint64_t late_us(const struct world *w)
 		const struct world_event *ev = &w->heap[i];
 
 		if (ev->type == WORLD_MESSAGE && ev->at > last &&
-		    ev->message->kind == JSL_ELECTION_HEARTBEAT)
+		    delays_leader(w, ev->message))
 			last = ev->at;
 	}
 	return last - w->now;
@@ -448,7 +461,7 @@ bool world_is_settled(const struct world *w)
 	return true;
 }
 
-/* The longest time from the last fault to a leader: the last heartbeat from before comes,
+/* The longest time from the last fault to a leader: the last message from before comes,
  * all leases end (D), then settling,
  * one choice and the candidates that fail. The rest is for round trips, disks, and
  * messages that were on their way. */

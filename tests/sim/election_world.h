@@ -127,7 +127,7 @@ struct world {
 	uint32_t absent; /* mask: those of them that do not start again */
 	uint64_t asked[WORLD_VOTERS_MAX]; /* the epoch that each last asked for */
 	uint64_t n_asked;		  /* since all was mended */
-	uint64_t late_us; /* after that, the last heartbeat from before arrived */
+	uint64_t late_us; /* after that, the last delaying message from before arrived */
 	bool trace;
 	uint64_t hash; /* of all that happened */
 
