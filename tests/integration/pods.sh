@@ -41,7 +41,8 @@ chmod +x "$dir/path/getent"
 export PATH=$dir/path:$JSL_BIN:$PATH
 export JSL_VOTERS=3 JSL_SECRETS=$secrets JSL_PORT=$((port_base + 1)) JSL_EVERY_S=0.2 \
 	JSL_TURN_S=1 JSL_FIRST_TRIES=50 JSL_CONFIG=$dir/rest.conf
-echo 'runner { slots = 1 }' >"$JSL_CONFIG"
+# As in cluster.sh: a busy machine must not cost the leader its lease.
+echo 'runner { slots = 1 }  election { lease-ms = 2000 }' >"$JSL_CONFIG"
 secret() { (umask 077 && printf '%s\n' "$@" >"$secrets/secret.new" && mv "$secrets/secret.new" "$secrets/secret"); }
 tokens() { printf '%s\n' "$@" >"$secrets/token.new" && mv "$secrets/token.new" "$secrets/token"; }
 one=$(printf '%032d' 1) two=$(printf '%032d' 2)
