@@ -16,7 +16,7 @@ sources() {
 	files) echo "$src"/lib/{base,journal}/*.c "$src"/tests/unit/test_journal_files.c && return ;;
 	disk)
 		echo "$src"/lib/{base,journal}/*.c "$src"/tests/io/test_journal_disk.c
-		echo "$src"/lib/io/{clock,journal_disk,lock,random,writer}.c
+		echo "$src"/lib/io/{clock,journal_disk,lock,random,sock,writer}.c
 		return
 		;;
 	gossip) echo "$src"/lib/gossip/*.c "$src"/tests/sim/gossip_*.c ;;
