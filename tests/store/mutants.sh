@@ -6,7 +6,7 @@
 set -u
 cd "${JSL_BUILD:?}" || exit
 out=tests/store/mutants
-SEEDS=300
+SEEDS=3000 # a run ends at its first failure
 
 # rule @ the mistake @ test @ file in lib @ edit by sed
 rows() {
