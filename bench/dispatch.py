@@ -6,10 +6,11 @@
 
 Run by make bench-dispatch (3 rounds of 1 s, WINDOW 256), in a network namespace of its
 own where that is allowed; a peer that is not installed is skipped with a line. Systems:
-jsl, jsl-tls, gearman, beanstalk. All run over loopback, each as processes of its own:
+jsl, jsl-tls, jsl-sleep, gearman, beanstalk. All run over loopback, each as processes of its own:
 
     jsl         a leader that does no work, workers with 64 slots, a submitter, on libjsl's
-                public API; in clear, and as jsl-tls with a secret
+                public API; in clear, and as jsl-tls with a secret; jsl-sleep is in clear,
+                with the option no_busy_poll
     gearman     gearmand, libgearman's worker (one job at a time, as it can) and client
     beanstalk   beanstalkd without its log; workers that reserve up to 64 jobs ahead; the
                 result is a job in a second tube. An empty job is one of 8 bytes, its
@@ -55,13 +56,14 @@ class System(served.Served):
 
 class Jsl(System):
     name, port, secret = "jsl", 29001, "-"
+    options: tuple[str, ...] = ()
 
     @classmethod
     def missing(cls):
         return None
 
     def node(self, i):
-        return [f"{BUILD}/dispatch_jsl", self.lab.dir, str(self.port - 1),
+        return [f"{BUILD}/dispatch_jsl", *self.options, self.lab.dir, str(self.port - 1),
                 str(self.workers), str(SLOTS), self.secret, str(i)]
 
     def servers(self):
@@ -76,6 +78,10 @@ class Jsl(System):
 
 class JslTls(Jsl):
     name, port, secret = "jsl-tls", 29101, SECRET
+
+
+class JslSleep(Jsl):
+    name, port, options = "jsl-sleep", 29401, ("-s",)
 
 
 class Gearman(System):
@@ -120,7 +126,7 @@ class Beanstalk(System):
         return [f"{BUILD}/dispatch_beanstalk", str(self.port)]
 
 
-SYSTEMS = {s.name: s for s in (Jsl, JslTls, Gearman, Beanstalk)}
+SYSTEMS = {s.name: s for s in (Jsl, JslTls, JslSleep, Gearman, Beanstalk)}
 
 
 def table(names, head, figures, what, better, digits=0):
@@ -206,7 +212,7 @@ def main():
         raise SystemExit(f"dispatch.py: not of {' '.join(SYSTEMS)}, or no number")
     lab.tidy_on_signals()
     if not lab.own_network():
-        lab.say("no network namespace of its own: ports 29001 to 29301 have to be free")
+        lab.say("no network namespace of its own: ports 29001 to 29406 have to be free")
     names = []
     for name in args.systems:
         why = SYSTEMS[name].missing()

@@ -3,11 +3,12 @@
  * One node of the cluster of bench/dispatch.py, which starts a process for each. It
  * uses the public interface only:
  *
- *	dispatch_jsl DIR PORT WORKERS SLOTS SECRET ID [SIZE WINDOW COUNT SECONDS]
+ *	dispatch_jsl [-s] DIR PORT WORKERS SLOTS SECRET ID [SIZE WINDOW COUNT SECONDS]
  *
  * Node 1 votes and leads. The next WORKERS nodes run up to SLOTS jobs each, which end
  * at once with an empty result. The last node submits. Node I has the address
- * 127.0.0.1, port PORT + I. SECRET is "-" for none.
+ * 127.0.0.1, port PORT + I. SECRET is "-" for none. With -s the node sleeps between
+ * messages: it does not poll.
  */
 
 #include "config.h"
@@ -20,7 +21,8 @@
 
 #include "dispatch.h"
 
-#define USAGE "usage: dispatch_jsl DIR PORT WORKERS SLOTS SECRET ID [" DISPATCH_ARGS "]"
+#define USAGE \
+	"usage: dispatch_jsl [-s] DIR PORT WORKERS SLOTS SECRET ID [" DISPATCH_ARGS "]"
 
 struct bench {
 	struct event_base *base;
@@ -29,6 +31,7 @@ struct bench {
 	struct jsl_node *node;
 	struct jsl_blob *payload; /* of each job, or of each result */
 	struct dispatch run;
+	bool sleeps;
 };
 
 static struct bench bench;
@@ -118,6 +121,7 @@ static void make_node(const char *dir, uint32_t slots, const char *secret, size_
 	opts.data_dir = id == 1 ? dir : NULL;
 	opts.slots = id > 1 && id < bench.n_peers ? slots : 0;
 	opts.secrets = &secrets;
+	opts.no_busy_poll = bench.sleeps;
 	opts.n_secrets = strcmp(secret, "-") != 0;
 	if (jsl_node_new(&bench.node, &opts, errmsg, sizeof(errmsg)) < 0)
 		dispatch_die(errmsg);
@@ -129,6 +133,9 @@ int main(int argc, char **argv)
 	void *bytes;
 	size_t id;
 
+	bench.sleeps = argc > 1 && strcmp(argv[1], "-s") == 0;
+	argc -= bench.sleeps;
+	argv += bench.sleeps;
 	if (argc != 7 && argc != 11)
 		dispatch_die(USAGE);
 	make_peers(number(argv[2], 1, 65535 - JSL_NODE_PEERS_MAX),

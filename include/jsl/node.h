@@ -248,6 +248,12 @@ struct jsl_node_opts {
 	/** Takes the events of a service, borrowed for the call; see jsl/service.h. */
 	void (*on_service)(void *arg, const struct jsl_service_event *event);
 	void *service_arg; /**< For on_service; borrowed, must outlive the node. */
+	/**
+	 * Not 0: the loop always sleeps between messages. By default a leader or a
+	 * submitter stays awake for 0.2 ms after a message of a job, while thousands
+	 * come in a second.
+	 */
+	size_t no_busy_poll;
 };
 
 /** Default options. Set base, cluster and id, and addr or peers as well. */

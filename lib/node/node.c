@@ -220,6 +220,8 @@ static int new_parts(struct jsl_node *n, const struct jsl_node_opts *opts, char 
 		r = -ENOMEM;
 	if (r == 0)
 		r = jsl_io_timer_new(&n->timer, n->base, timer_due, n);
+	if (r == 0 && opts->no_busy_poll == 0)
+		r = jsl_io_busy_poll_new(&n->poll, n->base);
 	if (r == 0)
 		r = jsl_node__calls_init(n);
 	if (r == 0)
@@ -304,6 +306,7 @@ void jsl_node_free(struct jsl_node *n)
 	jsl_io_listener_free(n->listener); /* R13: after the node's last message */
 	jsl_node__secrets_deinit(n);
 	jsl_io_timer_free(n->timer);
+	jsl_io_busy_poll_free(n->poll);
 	jsl_cluster_free(n->cluster);
 	jsl_node__journal_deinit(n);
 	jsl_node__record_deinit(n);

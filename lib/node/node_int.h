@@ -39,6 +39,7 @@
 #include "base/map.h"
 #include "base/sized.h"
 #include "cluster/cluster.h"
+#include "io/busy_poll.h"
 #include "io/link.h"
 #include "io/listener.h"
 #include "io/record.h"
@@ -173,6 +174,7 @@ struct jsl_node {
 	/* the next lines about a missing quorum and a shut journal; 0: none is due */
 	uint64_t quorum_log_us, shut_log_us;
 	struct jsl_io_timer *timer;
+	struct jsl_io_busy_poll *poll; /* NULL: no_busy_poll */
 	struct jsl_io_udp *udp;
 	struct jsl_node_looks looks;
 	struct jsl_wire_keyring keys; /* until the seal has copied them */

@@ -144,14 +144,27 @@ static bool has_payload(const struct jsl_queue_message *m)
 	       (m->kind == JSL_QUEUE_RESULT && m->outcome == JSL_QUEUE_DONE);
 }
 
+/*
+ * True for the messages of a job that reach its leader and its submitter. Workers do not
+ * poll: they would fill a core each, and the jobs would be no faster.
+ */
+static bool is_worth_polling(const struct jsl_queue_message *m)
+{
+	return m->kind == JSL_QUEUE_SUBMIT || m->kind == JSL_QUEUE_STARTED ||
+	       m->kind == JSL_QUEUE_RESULT;
+}
+
 static void receive_queue(struct jsl_node_link *l, struct jsl_queue_message *m)
 {
 	struct jsl_cluster_event ev = {.type = JSL_CLUSTER_EV_LINK_QUEUE, .queue = m};
+	struct jsl_node *n = l->owner;
 
 	m->link = l->id;
 	if (m->payload == NULL && has_payload(m))
-		m->payload = l->owner->empty;
-	(void)jsl_node__step(l->owner, &ev);
+		m->payload = n->empty;
+	(void)jsl_node__step(n, &ev);
+	if (n->poll != NULL && is_worth_polling(m))
+		jsl_io_busy_poll_heard(n->poll, ev.now_us);
 }
 
 static void receive_journal(struct jsl_node_link *l, struct jsl_journal_message *m)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * A worker knows the epoch and the attempt of its job. The other nodes see when the
- * metadata of a worker changes.
+ * metadata of a worker changes. A node polls for jobs unless its options forbid it.
  */
 
 #define _GNU_SOURCE
@@ -15,6 +15,7 @@
 #include <jsl/node.h>
 
 #include "../lib/suite.h"
+#include "io/busy_poll.h"
 #include "loop.h"
 #include "remove_dir.h"
 
@@ -27,7 +28,17 @@ static struct {
 	char dir[64];
 	struct jsl_node_job_start first, second;
 	unsigned starts, ends;
+	unsigned polls;
 } w;
+static bool no_busy_poll;
+
+void __wrap_jsl_io_busy_poll_heard(struct jsl_io_busy_poll *p, uint64_t now_us);
+void __wrap_jsl_io_busy_poll_heard(struct jsl_io_busy_poll *p, uint64_t now_us)
+{
+	(void)p;
+	(void)now_us;
+	w.polls++;
+}
 
 /* The first worker that gets the job dies. */
 static void start_job(void *arg, const struct jsl_node_job_start *start)
@@ -55,6 +66,7 @@ static void start(size_t i)
 	ck_assert_int_eq(jsl_addr_parse(&opts.addr, "127.0.0.1:0"), 0);
 	opts.peers = &w.voter;
 	opts.n_peers = 1;
+	opts.no_busy_poll = no_busy_poll;
 	opts.lease_ms = 5000; /* so that it leads on when this process gets no CPU time */
 	if (i == 0) {
 		opts.data_dir = w.dir;
@@ -120,6 +132,28 @@ START_TEST(a_later_run_has_a_higher_epoch_or_attempt)
 }
 END_TEST
 
+static unsigned polls_for_a_job(bool forbidden)
+{
+	struct jsl_node_job_opts opts = JSL_NODE_JOB_OPTS_INIT;
+
+	no_busy_poll = forbidden;
+	init();
+	opts.payload = jsl_blob_new("x", 1);
+	opts.on_end = on_end;
+	ck_assert_int_eq(jsl_node_submit(w.nodes[0], &opts, NULL), 0);
+	jsl_blob_unref(opts.payload);
+	RUN_UNTIL(w.base, w.ends == 1);
+	deinit();
+	return w.polls;
+}
+
+START_TEST(busy_polling_can_be_turned_off)
+{
+	ck_assert_uint_eq(polls_for_a_job(true), 0);
+	ck_assert_uint_gt(polls_for_a_job(false), 0);
+}
+END_TEST
+
 /* True if node 1 sees this metadata of node 2. */
 static bool sees(const char *meta)
 {
@@ -153,4 +187,4 @@ START_TEST(others_see_new_metadata)
 END_TEST
 
 SUITE_MAIN("node_work", a_later_run_has_a_higher_epoch_or_attempt,
-	   others_see_new_metadata)
+	   busy_polling_can_be_turned_off, others_see_new_metadata)
