@@ -452,6 +452,7 @@ static void on_writable(evutil_socket_t fd, short what, void *arg)
 #define READ_LITTLE (4u << 10)	 /* bytes of it to use after a large payload */
 #define LARGE	    (16u << 10)	 /* bytes of a large payload */
 #define READ_BUDGET (512u << 10) /* bytes per wake-up, so that others have their turn */
+#define BUSY_US	    10000 /* between reads; a slower link frees the buffers of libssl */
 
 /*
  * Passes a complete frame to the owner. The start of a payload that is read into the
@@ -578,11 +579,14 @@ static void read_records(struct jsl_io_link *l)
 static void on_readable(evutil_socket_t fd, short what, void *arg)
 {
 	struct jsl_io_link *l = arg;
+	uint64_t now = jsl_io_now_us();
 	bool shaken = false;
 
 	(void)fd;
 	(void)what;
-	l->read_us = jsl_io_now_us();
+	if (l->tls.ssl != NULL)
+		jsl_io__tls_keep_buffers(&l->tls, l->open && now - l->read_us < BUSY_US);
+	l->read_us = now;
 	enter(l);
 	if (l->handshaking)
 		shaken = tls_handshake(l);

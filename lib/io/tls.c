@@ -265,6 +265,14 @@ void jsl_io__tls_close(struct jsl_io__tls_conn *conn)
 	conn->ssl = NULL;
 }
 
+void jsl_io__tls_keep_buffers(struct jsl_io__tls_conn *conn, bool keep)
+{
+	if (keep)
+		(void)SSL_clear_mode(conn->ssl, SSL_MODE_RELEASE_BUFFERS);
+	else
+		(void)SSL_set_mode(conn->ssl, SSL_MODE_RELEASE_BUFFERS);
+}
+
 /* libssl takes errors that others have left for its own. To look is much cheaper than to
  * clear. */
 static void clear_errors(void)

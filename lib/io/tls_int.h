@@ -40,6 +40,9 @@ int jsl_io__tls_open(struct jsl_io__tls_conn *conn, struct jsl_io_tls *tls, int 
 		     bool server);
 void jsl_io__tls_close(struct jsl_io__tls_conn *conn);
 
+/** With @keep, libssl keeps its 33 KB of buffers; otherwise it frees each after use. */
+void jsl_io__tls_keep_buffers(struct jsl_io__tls_conn *conn, bool keep);
+
 /** Positive outcome of reading: the other side has announced the end. */
 #define JSL_IO__TLS_ENDED 1
 

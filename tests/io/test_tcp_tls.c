@@ -100,6 +100,24 @@ START_TEST(a_key_is_replaced_after_many_records)
 }
 END_TEST
 
+START_TEST(a_link_that_has_been_quiet_frees_its_buffers)
+{
+	struct jsl_io_link *l;
+	struct tls_pair t;
+
+	tls_pair_init(&t, "one", "one");
+	pair_open(&t.p);
+	l = t.p.server.link;
+	jsl_io__tls_keep_buffers(&l->tls, true);
+	ck_assert((SSL_get_mode(l->tls.ssl) & SSL_MODE_RELEASE_BUFFERS) == 0);
+	l->read_us -= 1000000;
+	send_text(&t.p.client, "again", NULL);
+	RUN_UNTIL(t.p.base, t.p.server.frames == 2);
+	ck_assert((SSL_get_mode(l->tls.ssl) & SSL_MODE_RELEASE_BUFFERS) != 0);
+	tls_pair_deinit(&t);
+}
+END_TEST
+
 START_TEST(finished_link_ends_clean_on_both_sides)
 {
 	struct jsl_blob *b = big_blob(3 << 20);
@@ -339,6 +357,7 @@ END_TEST
 
 SUITE_MAIN("tcp tls", payloads_of_any_size_go_both_ways,
 	   frames_of_one_pass_arrive_in_order, a_key_is_replaced_after_many_records,
+	   a_link_that_has_been_quiet_frees_its_buffers,
 	   finished_link_ends_clean_on_both_sides,
 	   frame_sent_at_once_waits_for_the_handshake, link_may_be_freed_in_its_callbacks,
 	   an_end_without_announcement_is_an_error,
