@@ -16,7 +16,8 @@ void jsl_cluster_set_addr(struct jsl_cluster *c, uint64_t id,
 /** Whether the disk takes longer than a heartbeat now (L10). */
 void jsl_cluster_set_slow_disk(struct jsl_cluster *c, bool slow);
 
-/** From the next step on, a worker is also wanted while there is no leader. */
+/** From the next step on, a worker is also wanted while there is no leader, unless it is
+ * likely to become the leader. */
 void jsl_cluster_want_early(struct jsl_cluster *c);
 
 /** There may be a node at @addr: look for it (G2). */

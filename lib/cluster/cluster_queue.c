@@ -255,10 +255,22 @@ static bool yields_to_others(const struct jsl_cluster *c)
 	return false;
 }
 
+/*
+ * Without a leader, a worker prepares for jobs if its owner has asked for that. The voter
+ * with the highest id does not begin to: it will probably lead, and then it runs no jobs.
+ */
+static bool is_wanted_early(const struct jsl_cluster *c)
+{
+	const struct jsl_voter_list *voters = jsl_cluster_voters(c);
+	bool will_lead = voters->n > 1 && voters->of[voters->n - 1].id == c->self.id;
+
+	return c->wanted_early && (c->wanted || !will_lead);
+}
+
 void jsl_cluster__update_slots(struct jsl_cluster *c)
 {
 	struct jsl_queue_event ev = {.type = JSL_QUEUE_EV_SLOTS, .slots = c->slots};
-	bool wanted = c->leader.epoch != 0 || c->wanted_early;
+	bool wanted = c->leader.epoch != 0 || is_wanted_early(c);
 
 	if (c->worker == NULL)
 		return;

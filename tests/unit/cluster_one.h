@@ -195,11 +195,11 @@ static void pass(uint64_t us)
 	one.now_us = end;
 }
 
-/* Node @id with one slot, in a cluster of @n_peers configured nodes with 1 as the only
- * voter. */
-static inline void begin_among(uint64_t id, size_t n_peers)
+/* Node @id with one slot, in a cluster of @n_peers configured nodes. The first @n_voters
+ * of them vote, at most three. */
+static inline void begin_with_voters(uint64_t id, size_t n_peers, size_t n_voters)
 {
-	static const uint64_t voter = 1;
+	static const uint64_t voters[] = {1, 2, 3};
 	struct jsl_node_peer peers[JSL_NODE_PEERS_MAX];
 	struct jsl_cluster_opts opts = {
 		.io = &io,
@@ -219,16 +219,17 @@ static inline void begin_among(uint64_t id, size_t n_peers)
 
 	for (size_t i = 1; i <= n_peers; i++)
 		peers[i - 1] = (struct jsl_node_peer){
-			.id = i, .vote = i == 1, .addr = {.port = (uint16_t)i}};
-	opts.election.voters = &voter;
-	opts.election.n_voters = 1;
+			.id = i, .vote = i <= n_voters, .addr = {.port = (uint16_t)i}};
+	opts.election.voters = voters;
+	opts.election.n_voters = n_voters;
 	memset(&one, 0, sizeof(one));
 	one.now_us = SECOND;
 	ck_assert_int_eq(jsl_cluster_new(&one.c, &opts), 0);
 }
 
-#define begin_as(id) begin_among(id, 1)
-#define begin()	     begin_as(1)
+#define begin_among(id, n_peers) begin_with_voters(id, n_peers, 1)
+#define begin_as(id)		 begin_among(id, 1)
+#define begin()			 begin_as(1)
 
 static void end(void)
 {

@@ -384,7 +384,25 @@ START_TEST(a_worker_is_wanted_without_a_leader_only_on_request)
 }
 END_TEST
 
-SUITE_MAIN("cluster", counts_heartbeats_as_signs_of_life,
+static bool is_wanted_early(uint64_t voter)
+{
+	begin_with_voters(voter, 3, 3);
+	jsl_cluster_want_early(one.c);
+	step((struct jsl_cluster_event){.type = JSL_CLUSTER_EV_START});
+	pass(SECOND);
+	end();
+	return one.wanted;
+}
+
+START_TEST(the_likely_leader_is_not_wanted_early)
+{
+	ck_assert(is_wanted_early(2));
+	ck_assert(!is_wanted_early(3));
+}
+END_TEST
+
+SUITE_MAIN("cluster", the_likely_leader_is_not_wanted_early,
+	   counts_heartbeats_as_signs_of_life,
 	   reports_each_role_once_when_the_record_cannot_be_saved,
 	   offers_no_slots_when_the_record_cannot_be_saved,
 	   refuses_links_of_a_superseded_process,
