@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Decides when archives are built and which JVMs use them; see archives.h. Only the start
- * of a JVM without an archive schedules a look. So a runner that starts no JVMs is never
- * woken, and a short-lived one never builds an archive.
+ * Decides when archives are built and which JVMs use them; see archives.h. After the
+ * first look, only the start of a JVM without an archive schedules one. So a runner that
+ * starts no JVMs is not woken, and a short-lived one never builds an archive.
  *
  * The JVM that builds an archive has no job, and nothing waits for it.
  */
@@ -283,13 +283,37 @@ static int look_now(struct jsl_runner *r)
 	return err;
 }
 
+/**
+ * Use the existing archives of the default JDK, unless that was done. Checking them takes
+ * some time. So it waits for the loop: by then a voter's silence (R5) has begun.
+ */
+static void adopt_first(struct jsl_runner *r)
+{
+	struct which w = {.jdk = &r->host.jdk};
+
+	if (!r->archives.first)
+		return;
+	r->archives.first = false;
+	event_del(&r->archives.look);
+	for (int kind = JSL_VM_COMPILER; kind <= JSL_VM_RUN; kind++) {
+		int err;
+
+		w.kind = (enum jsl_runner__kind)kind;
+		err = provide(r, w, false);
+		if (err != 0 && err != -EBUSY)
+			go_without(r, w, jsl_strerror(err));
+	}
+}
+
 static void look(evutil_socket_t fd, short what, void *arg)
 {
 	struct jsl_runner *r = arg;
 
 	(void)fd;
 	(void)what;
-	if (look_now(r) == -EBUSY)
+	if (r->archives.first)
+		adopt_first(r);
+	else if (look_now(r) == -EBUSY)
 		look_in(r, r->archives.after_ms < JSL_RUNNER__ARCHIVE_AGAIN_MS
 				   ? r->archives.after_ms
 				   : JSL_RUNNER__ARCHIVE_AGAIN_MS);
@@ -300,10 +324,12 @@ const char *jsl_runner__archives_use(struct jsl_runner *r,
 {
 	struct jsl_runner__archives *a = &r->archives;
 	struct which w = which_of(r, p);
-	const char *path = archive_of(w)->path;
+	const char *path;
 
 	if (a->dir == NULL || p->kind == JSL_VM_ARCHIVER)
 		return NULL;
+	adopt_first(r);
+	path = archive_of(w)->path;
 	if (path != NULL && access(path, R_OK) == 0)
 		return path;
 	forget(w); /* another process has replaced it */
@@ -393,21 +419,6 @@ static bool can_reach(struct jsl_runner *r)
 	return true;
 }
 
-/** Use the existing archives of the default JDK. */
-static void adopt_first(struct jsl_runner *r)
-{
-	struct which w = {.jdk = &r->host.jdk};
-
-	for (int kind = JSL_VM_COMPILER; kind <= JSL_VM_RUN; kind++) {
-		int err;
-
-		w.kind = (enum jsl_runner__kind)kind;
-		err = provide(r, w, false);
-		if (err != 0 && err != -EBUSY)
-			go_without(r, w, jsl_strerror(err));
-	}
-}
-
 void jsl_runner__archives_init(struct jsl_runner *r, const struct jsl_runner_opts *opts)
 {
 	struct jsl_runner__archives *a = &r->archives;
@@ -426,7 +437,8 @@ void jsl_runner__archives_init(struct jsl_runner *r, const struct jsl_runner_opt
 				       : jsl_strerror(err));
 	if (err == 0 && can_reach(r)) {
 		r->host.jar_by_path = true;
-		adopt_first(r);
+		a->first = true;
+		look_in(r, 0);
 		return;
 	}
 	free(a->dir);
@@ -446,12 +458,14 @@ void jsl_runner__archives_deinit(struct jsl_runner *r)
 	free(a->dir);
 }
 
-bool jsl_runner__archives_describe(const struct jsl_runner *r, char *text, size_t size)
+bool jsl_runner__archives_describe(struct jsl_runner *r, char *text, size_t size)
 {
 	const struct jsl_runner__archives *a = &r->archives;
 	const struct jsl_runner__jdk_archive *of = r->host.jdk.archives;
-	bool used = of[JSL_VM_RUN].path != NULL && of[JSL_VM_COMPILER].path != NULL;
+	bool used;
 
+	adopt_first(r);
+	used = of[JSL_VM_RUN].path != NULL && of[JSL_VM_COMPILER].path != NULL;
 	if (a->dir != NULL)
 		snprintf(text, size, "%s, in %s", used ? "used" : "not built yet",
 			 a->dir);

@@ -37,7 +37,8 @@ struct jsl_runner__archives {
 	char why[256]; /* … for this reason; "": they are not configured */
 	uint32_t after_ms;
 	struct event look;
-	uint64_t lacked_us;		/* since when an archive is missing; 0: none is */
+	bool first;	    /* the next look is the first: it only adopts archives */
+	uint64_t lacked_us; /* since when an archive is missing; 0: none is */
 	struct jsl_runner__vm *builder; /* borrowed; NULL: no archive is being built */
 	struct jsl_runner__archive_file file;
 	bool complete;
@@ -85,6 +86,6 @@ void jsl_runner__archives_ended(struct jsl_runner__vm *vm);
  * What `jsl-peer --check` prints about the archives of the default JDK. @text stays as it
  * is if archives are not configured. Returns true if they are used.
  */
-bool jsl_runner__archives_describe(const struct jsl_runner *r, char *text, size_t size);
+bool jsl_runner__archives_describe(struct jsl_runner *r, char *text, size_t size);
 
 #endif

@@ -259,7 +259,7 @@ static void check_groups(struct check *c, const struct jsl_runner_opts *opts,
 
 /** @opts: as the caller gave them; the trial's own lack a missing cache directory. */
 static void check_archive(struct check *c, const struct jsl_runner_opts *opts,
-			  const struct jsl_runner *r)
+			  struct jsl_runner *r)
 {
 	char text[512] = "not built yet";
 	bool used = jsl_runner__archives_describe(r, text, sizeof(text));
