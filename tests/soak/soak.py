@@ -23,9 +23,10 @@ import soak_census
 import soak_jdk
 from jobs_client import same
 from soak_census import Census
-from soak_cluster import DIR, NODES, VOTER, configure, note, now, start, stop, wait_for
+from soak_cluster import (DIR, GATEWAYS, NODES, VOTER, configure, note, now, start, stop,
+                          wait_for)
 from soak_faults import Faults, is_whole, lead
-from soak_http import counts, disturbed, metrics
+from soak_http import ask, counts, disturbed, metrics
 from soak_ledger import ledger
 from soak_uses import USES, prepare
 
@@ -99,6 +100,8 @@ class Soak:
         wait_for(f'a whole cluster after {fault.__name__}', is_whole)
         lead(VOTER)
         wait_for('a whole cluster', is_whole)
+        for gateway in GATEWAYS:  # an answer of the leader shows that its link is alive
+            ask('GET /keys', None, gateway)
         disturbed.clear()
         note('  whole')
         self.suffered[fault.__name__] += 1
