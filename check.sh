@@ -41,7 +41,7 @@ packages() {
 	abi) echo abigail-tools git libconfuse-dev ;;
 	valgrind) echo valgrind ;;
 	coverage) echo lcov ;;
-	distcheck) echo fontconfig-config ;;
+	distcheck) echo libfontconfig1 libharfbuzz0b ;;
 	packages) echo lintian ;;
 	esac
 }

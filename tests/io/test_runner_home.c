@@ -3,6 +3,7 @@
 
 #include "config.h"
 
+#include <glob.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -41,12 +42,25 @@ START_TEST(home_can_be_written)
 }
 END_TEST
 
+static bool has_library(const char *name)
+{
+	char pattern[128];
+	glob_t found;
+	int r;
+
+	snprintf(pattern, sizeof(pattern), "/usr/lib*/{,*/}%s", name);
+	r = glob(pattern, GLOB_BRACE, NULL, &found);
+	globfree(&found);
+	return r == 0;
+}
+
 START_TEST(text_can_be_drawn)
 {
 	struct fixture f;
 
-	if (access("/etc/fonts/fonts.conf", R_OK) < 0) {
-		fprintf(stderr, "SKIPPED: fontconfig is not installed\n");
+	if (access("/etc/fonts/fonts.conf", R_OK) < 0 ||
+	    !has_library("libfontconfig.so.1") || !has_library("libharfbuzz.so.0")) {
+		fprintf(stderr, "SKIPPED: fontconfig or HarfBuzz is not installed\n");
 		return;
 	}
 	if (!fixture_init(&f))
