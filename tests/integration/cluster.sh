@@ -59,9 +59,9 @@ cluster_init() {
 	{
 		echo 'cluster { name = "test" }'
 		# The highest id among the voters that take part in time wins (R7). It leads as
-		# long as it gets processor time. The defaults of 50 and 500 ms are short on a
-		# busy machine.
-		echo "election { finalize-ms = ${FINALIZE_MS:-2000} lease-ms = 2000 }"
+		# long as it gets processor time. The defaults of 50, 200 and 500 ms are
+		# short on a busy machine.
+		echo "election { finalize-ms = ${FINALIZE_MS:-2000} prepare-ms = 1000 lease-ms = 2000 }"
 		for ((i = 1; i <= n; i++)); do
 			echo "peer $i { address = \"$here:$((port_base + i * 10))\" }"
 		done
