@@ -16,7 +16,10 @@
 #define JSL_IO_POLL_STREAK_GAP_US 1000
 /* It waits this long for the next message. */
 #define JSL_IO_POLL_WAIT_US 200
-/* Then the loop sleeps once, so that EVLOOP_NONBLOCK returns and low priorities run. */
+/*
+ * After polling for this long the loop sleeps once, so that EVLOOP_NONBLOCK returns and
+ * events of a low priority run.
+ */
 #define JSL_IO_POLL_SPELL_US 5000
 /*
  * A wait without a message adds its length times COST to a debt, which time pays off.
@@ -25,9 +28,8 @@
  */
 #define JSL_IO_POLL_COST	20
 #define JSL_IO_POLL_DEBT_MAX_US 200000
-#define JSL_IO_POLL_LOSS_MAX_US                                 \
-	20000 /* of one wait: the process may have been stopped \
-	       */
+/* One wait counts for at most this long, because the process may have been stopped. */
+#define JSL_IO_POLL_LOSS_MAX_US 20000
 
 /** Decides when to poll, without I/O. All zeros is a valid start. */
 struct jsl_io_poll_rule {

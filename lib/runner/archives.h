@@ -83,8 +83,8 @@ void jsl_runner__archives_frame(struct jsl_runner__vm *vm, uint8_t type,
 void jsl_runner__archives_ended(struct jsl_runner__vm *vm);
 
 /**
- * What `jsl-peer --check` prints about the archives of the default JDK. @text stays as it
- * is if archives are not configured. Returns true if they are used.
+ * Describe the archives of the default JDK for `jsl-peer --check`. @text stays as it is
+ * if archives are not configured. Returns true if they are used.
  */
 bool jsl_runner__archives_describe(struct jsl_runner *r, char *text, size_t size);
 

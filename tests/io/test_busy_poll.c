@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* When the loop polls instead of sleeping, and what that may cost. */
+/* The loop polls only between quick messages, and wastes little time on it. */
 
 #include <event2/event.h>
 
