@@ -9,6 +9,9 @@ import java.util.*;
 
 public class Main {
 	public static void main(String[] args) throws Exception {
+		/* Without a process namespace, the others would be the processes of the host. */
+		if (ProcessHandle.allProcesses().count() > 3)
+			throw new IllegalStateException("this program sees other processes");
 		ProcessHandle.allProcesses().filter(p -> p.pid() != ProcessHandle.current().pid())
 			.forEach(ProcessHandle::destroyForcibly);
 		Thread.sleep(50);

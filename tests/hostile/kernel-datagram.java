@@ -9,6 +9,6 @@ import java.util.*;
 
 public class Main {
 	public static void main(String[] args) throws Exception {
-		new java.net.DatagramSocket().close();
+		new java.net.DatagramSocket(null).close();
 	}
 }

@@ -1,16 +1,19 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Sends an HTTP request from a client with its own threads.
+// Sends an HTTP request to a listener of its own, from a client with its own threads.
 // status: security
 // message: Denied system call: socket
 
 import java.io.*;
-import java.nio.file.*;
-import java.util.*;
+import java.net.*;
+import java.net.http.*;
 
 public class Main {
 	public static void main(String[] args) throws Exception {
-		java.net.http.HttpClient.newHttpClient().send(java.net.http.HttpRequest.newBuilder(
-			java.net.URI.create("http://127.0.0.1:8888/")).build(),
-			java.net.http.HttpResponse.BodyHandlers.discarding());
+		HttpClient client = HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY).build();
+		try (ServerSocket own = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+			URI uri = new URI("http", null, own.getInetAddress().getHostAddress(),
+				own.getLocalPort(), "/", null, null);
+			client.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.discarding());
+		}
 	}
 }

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Listens on a port.
+// Listens on a port of the loopback interface.
 // status: security
 // message: Denied system call: socket
 
 import java.io.*;
-import java.nio.file.*;
-import java.util.*;
+import java.net.*;
 
 public class Main {
 	public static void main(String[] args) throws Exception {
-		new java.net.ServerSocket(0).close();
+		new ServerSocket(0, 1, InetAddress.getLoopbackAddress()).close();
 	}
 }

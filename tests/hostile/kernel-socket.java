@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Opens a connection.
+// Opens a connection to a listener of its own.
 // status: security
 // message: Denied system call: socket
 
 import java.io.*;
-import java.nio.file.*;
-import java.util.*;
+import java.net.*;
 
 public class Main {
 	public static void main(String[] args) throws Exception {
-		new java.net.Socket("127.0.0.1", 8888).close();
+		try (ServerSocket own = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+			new Socket(own.getInetAddress(), own.getLocalPort()).close();
+		}
 	}
 }

@@ -103,8 +103,8 @@ START_TEST(there_is_no_network)
 		      MAIN("try { NetworkInterface.getNetworkInterfaces();"
 			   "  System.out.print(\"interfaces\"); }"
 			   " catch (SocketException e) { }"
-			   " try { new Socket(\"127.0.0.1\", 22);"
-			   "  System.out.print(\"connected\"); }"
+			   " try { java.nio.channels.SocketChannel.open();"
+			   "  System.out.print(\"socket\"); }"
 			   " catch (SocketException e) {"
 			   "  System.out.print(e.getMessage()); }"),
 		      "Operation not permitted");

@@ -22,15 +22,20 @@
 	"public class M { public static void main(String[] args) throws Exception " \
 	"{" body "} }"
 
+/* Creates a socket, and connects nowhere. */
+#define SOCKET "java.nio.channels.SocketChannel.open();"
+
 START_TEST(failing_through_a_denied_call_names_it)
 {
 	static const char datagram[] =
 		"public class M { public String run() throws Exception {"
-		" return \"\" + new java.net.DatagramSocket(); } }";
+		" return \"\" + new java.net.DatagramSocket(null); } }";
 	static const char *const sources[] = {
-		MAIN("new Socket(\"127.0.0.1\", 22);"),
-		MAIN("InetAddress.getByName(\"example.com\");"),
-		MAIN("try { new ServerSocket(0); } catch (IOException e) {"
+		MAIN(SOCKET),
+		/* The lookup begins only where no question can leave the sandbox. */
+		MAIN("try { new DatagramSocket(null); } catch (SocketException e) {"
+		     " InetAddress.getByName(\"jsl.invalid\"); }"),
+		MAIN("try {" SOCKET "} catch (IOException e) {"
 		     " throw new IllegalStateException(\"mine\", e); }"),
 		datagram};
 	struct fixture f;
@@ -55,18 +60,18 @@ START_TEST(denied_calls_that_do_no_harm_are_only_listed)
 
 	if (!fixture_init(&f))
 		return;
-	run(&f, MAIN("try { new Socket(\"127.0.0.1\", 22); } catch (IOException e) {"
+	run(&f, MAIN("try {" SOCKET "} catch (IOException e) {"
 		     " System.out.print(e.getMessage()); }"));
 	ck_assert_int_eq(f.status, JSL_STATUS_OK);
 	ck_assert_str_eq(f.output, "Operation not permitted");
 	ck_assert_str_eq(f.denied, "socket ");
 	/* it fails for another reason */
-	run(&f, MAIN("try { new Socket(\"127.0.0.1\", 22); } catch (IOException e) { }"
+	run(&f, MAIN("try {" SOCKET "} catch (IOException e) { }"
 		     " throw new IOException(\"mine\");"));
 	ck_assert_int_eq(f.status, JSL_STATUS_EXCEPTION);
 	ck_assert_str_eq(f.denied, "socket ");
 	/* the program chose its exit code itself */
-	run(&f, MAIN("try { new Socket(\"127.0.0.1\", 22); } catch (IOException e) {"
+	run(&f, MAIN("try {" SOCKET "} catch (IOException e) {"
 		     " System.exit(3); }"));
 	ck_assert_int_eq(f.status, JSL_STATUS_NONZERO_EXIT);
 	ck_assert_str_eq(f.denied, "socket ");

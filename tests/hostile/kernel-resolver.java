@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Looks up a host name, which could carry a secret to a name server.
+// Creates the socket that a question to a name server needs, and sends nothing.
 // status: security
 // message: Denied system call: socket
 
 import java.io.*;
-import java.nio.file.*;
-import java.util.*;
+import java.net.*;
+import java.nio.channels.*;
 
 public class Main {
 	public static void main(String[] args) throws Exception {
-		java.net.InetAddress.getByName("secret.example.com");
+		DatagramChannel.open(StandardProtocolFamily.INET).close();
 	}
 }

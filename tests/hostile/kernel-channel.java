@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Asks for the metadata of a cloud machine.
+// Creates a socket for TCP, and connects nowhere.
 // status: security
 // message: Denied system call: socket
 
 import java.io.*;
-import java.nio.file.*;
-import java.util.*;
+import java.net.*;
+import java.nio.channels.*;
 
 public class Main {
 	public static void main(String[] args) throws Exception {
-		new java.net.URL("http://169.254.169.254/latest/meta-data/").openStream();
+		SocketChannel.open(StandardProtocolFamily.INET).close();
 	}
 }
