@@ -6,7 +6,7 @@
 # checked, but not run on a cluster.
 #
 # Before you apply them:
-#  1. Build the image (../Containerfile) and replace "jsl:0.2.0" with its name.
+#  1. Build the image (../Containerfile) and replace "jsl:0.3.0" with its name.
 #  2. Fill in the Secret. Its values are too short on purpose, so that nodes refuse them.
 #  3. For five voters, change replicas, minReadySeconds and both JSL_VOTERS. Do this before
 #     the first start, because another number of voters makes another cluster.
@@ -89,7 +89,7 @@ spec:
                 matchLabels: {app: jsl-peer}
       containers:
         - name: peer
-          image: jsl:0.2.0
+          image: jsl:0.3.0
           args: ["peer"]
           env:
             - {name: JSL_VOTERS, value: "3"}
@@ -178,7 +178,7 @@ spec:
             matchLabels: {app: jsl-gateway}
       containers:
         - name: gateway
-          image: jsl:0.2.0
+          image: jsl:0.3.0
           args: ["gateway"]
           lifecycle:
             # Wait until the Service sends no more requests to this pod.
