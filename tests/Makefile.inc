@@ -20,6 +20,8 @@ include $(srcdir)/tests/sim/Makefile.inc
 include $(srcdir)/tests/io/Makefile.inc
 include $(srcdir)/tests/fuzz/Makefile.inc
 include $(srcdir)/tests/integration/Makefile.inc
+include $(srcdir)/tests/disk/Makefile.inc
+include $(srcdir)/tests/recipes/Makefile.inc
 include $(srcdir)/tests/api/Makefile.inc
 include $(srcdir)/tests/client/Makefile.inc
 include $(srcdir)/tests/page/Makefile.inc

@@ -254,6 +254,16 @@ struct jsl_node_opts {
 	 * come in a second.
 	 */
 	size_t no_busy_poll;
+	/**
+	 * Not 0: this voter never founds a cluster. With an empty data_dir it waits until
+	 * the other voters admit it. Set this once the cluster has started.
+	 */
+	size_t no_bootstrap;
+	/**
+	 * On slow machines a leader stretches its lease up to this time, and the other
+	 * times with it (R18). 0: lease_ms, so that nothing is stretched.
+	 */
+	uint64_t lease_max_ms;
 };
 
 /** Default options. Set base, cluster and id, and addr or peers as well. */
@@ -435,9 +445,44 @@ enum jsl_node_cause {
  */
 JSL_API const char *jsl_node_cause_str(enum jsl_node_cause cause);
 
+/** The state of the journal at one node. */
+enum jsl_node_journal_state {
+	/** The node has no journal or no vote, or its version is older than 0.3. */
+	JSL_NODE_JOURNAL_NONE,
+	/** Nothing was ever appended. The first append opens the journal. */
+	JSL_NODE_JOURNAL_UNUSED,
+	/** The voter waits for a leader or for other voters, or it catches up. */
+	JSL_NODE_JOURNAL_SYNCING,
+	/** The leader takes appends. Another voter has caught up with that leader. */
+	JSL_NODE_JOURNAL_OPEN,
+	/** The leader takes no appends, because too many voters may lack entries. */
+	JSL_NODE_JOURNAL_SHUT,
+	/** The disk has failed. The voter confirms no entries until it is restarted. */
+	JSL_NODE_JOURNAL_FAILED
+};
+
+/** Facts about a node that an operator should know, as bits. */
+enum jsl_node_condition {
+	JSL_NODE_LACKING = 1 << 0,	 /**< The voter may lack entries (L13). */
+	JSL_NODE_LOSS_ACCEPTED = 1 << 1, /**< An operator has accepted that (L30). */
+	JSL_NODE_DISK_FULL = 1 << 2,	 /**< Its writes wait for room. */
+	JSL_NODE_DAMAGE_KEPT = 1 << 3,	 /**< Its directory has damaged files (L32). */
+	/** After the loss of its disk, its options could found a second cluster (L29). */
+	JSL_NODE_MAY_FOUND = 1 << 4,
+	/** The lease is longer than the configured one, because machines are slow (R18).
+	 */
+	JSL_NODE_STRETCHED = 1 << 5,
+	/** A live voter belongs to another history than this node (L27). */
+	JSL_NODE_OTHER_HISTORY = 1 << 6,
+	/** The voter has no promise yet, and waits for other voters (R12, L30). */
+	JSL_NODE_WAITING = 1 << 7,
+	/** The voter has the state of a backup, and waits for all other voters (L33). */
+	JSL_NODE_RESTORED = 1 << 8
+};
+
 /**
- * The counters of a node. Each one grows from 0, except the last five (queue, running,
- * held, links, strangers), which are current numbers.
+ * The counters of a node. Each one grows from 0. The fields from queue on are current
+ * values.
  */
 struct jsl_node_stats {
 	uint64_t datagrams_in;	/**< Received datagrams, with refused ones. */
@@ -473,6 +518,13 @@ struct jsl_node_stats {
 	uint32_t held;	    /**< Jobs that this node submitted, not ended. */
 	uint32_t links;	    /**< Connections that this node accepted. */
 	uint32_t strangers; /**< Those that have not said which node they come from. */
+	enum jsl_node_journal_state journal; /**< The state of the journal here. */
+	uint32_t conditions;		     /**< Bits of enum jsl_node_condition. */
+	uint64_t history; /**< The id of the journal's history; 0: it has none (L26). */
+	uint64_t journal_last;	    /**< The index of the last entry here. */
+	uint64_t journal_durable;   /**< The index of the last entry on this disk. */
+	uint64_t journal_committed; /**< The index of the last applied entry. */
+	uint64_t lease_ms;	    /**< The lease that the timing follows now (R18). */
 };
 
 /**
@@ -504,7 +556,10 @@ struct jsl_node_info {
 	struct jsl_election_leader leader; /**< The leader that it follows. */
 	/** app_meta of its options; borrowed as from jsl_node_member(). */
 	const void *app_meta;
-	size_t app_meta_len; /**< The number of bytes in app_meta. */
+	size_t app_meta_len;		     /**< The number of bytes in app_meta. */
+	enum jsl_node_journal_state journal; /**< The state of its journal. */
+	uint32_t conditions;		     /**< Bits of enum jsl_node_condition. */
+	uint64_t history;		     /**< As in struct jsl_node_stats. */
 };
 
 /**

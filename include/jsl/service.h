@@ -32,7 +32,7 @@ extern "C" {
 /** The share of the jobs of jsl_node_submit(), beside that of jsl_service_claim(). */
 #define JSL_SERVICE_OTHERS_SHARE 10
 
-/** The types of events, with their fields. All but the first two come at the leader. */
+/** The types of events, with their fields. Those from OPEN to SLOT come at the leader. */
 enum jsl_service_event_type {
 	JSL_SERVICE_FROM_LEADER = 1, /**< data has come from the leader. */
 	JSL_SERVICE_LEADER_LOST,     /**< The link to the leader is down. */
@@ -49,7 +49,13 @@ enum jsl_service_event_type {
 	JSL_SERVICE_QUEUE,
 	/** All workers have reported: no other job of an earlier session runs (Q2). */
 	JSL_SERVICE_RECOVERED,
-	JSL_SERVICE_SLOT /**< A slot is held for the service: call jsl_service_claim(). */
+	JSL_SERVICE_SLOT, /**< A slot is held for the service: call jsl_service_claim().
+			   */
+	/**
+	 * At a node without a vote: the next leader has another history, for example
+	 * after a restore. Forget all that earlier leaders have said (L28).
+	 */
+	JSL_SERVICE_NEW_HISTORY
 };
 
 /** An event. Fields that its type does not use are zero, and pointers are borrowed. */

@@ -67,6 +67,21 @@
 #ifndef JSL_WITHOUT_R17
 #define JSL_WITHOUT_R17 0 /* a restored record is refused */
 #endif
+#ifndef JSL_WITHOUT_R18
+#define JSL_WITHOUT_R18 0 /* the lease grows on slow machines */
+#endif
+#ifndef JSL_WITHOUT_R18_OWN
+#define JSL_WITHOUT_R18_OWN 0 /* each ack counts with the lease of its heartbeat */
+#endif
+#ifndef JSL_WITHOUT_R18_STORE
+#define JSL_WITHOUT_R18_STORE 0 /* a longer lease is stored before it is sent */
+#endif
+#ifndef JSL_WITHOUT_R18_LOWER
+#define JSL_WITHOUT_R18_LOWER 0 /* a stored lease is lowered only after its end */
+#endif
+#ifndef JSL_WITHOUT_R19
+#define JSL_WITHOUT_R19 0 /* each save of the record writes a copy */
+#endif
 #ifndef JSL_WITHOUT_L1
 #define JSL_WITHOUT_L1 0 /* a voter acknowledges only what its promised leader has */
 #endif
@@ -165,6 +180,52 @@
 #endif
 #ifndef JSL_WITHOUT_L25
 #define JSL_WITHOUT_L25 0 /* an append is applied once */
+#endif
+#ifndef JSL_WITHOUT_L26
+#define JSL_WITHOUT_L26 0 /* a voter takes no entries of another history */
+#endif
+#ifndef JSL_WITHOUT_L26_EMPTY
+#define JSL_WITHOUT_L26_EMPTY 0 /* a log that is not bound gives way to another history \
+				 */
+#endif
+#ifndef JSL_WITHOUT_L27
+#define JSL_WITHOUT_L27 0 /* voters of different histories do not vote together */
+#endif
+#ifndef JSL_WITHOUT_L27_STOP
+#define JSL_WITHOUT_L27_STOP 0 /* a voter of a minority history stops */
+#endif
+#ifndef JSL_WITHOUT_L27_MAJORITY
+#define JSL_WITHOUT_L27_MAJORITY 0 /* it stops only for a majority */
+#endif
+#ifndef JSL_WITHOUT_L28
+#define JSL_WITHOUT_L28 0 /* a node without a vote follows a new history */
+#endif
+#ifndef JSL_WITHOUT_L29
+#define JSL_WITHOUT_L29 0 /* a voter with no_bootstrap founds no cluster */
+#endif
+#ifndef JSL_WITHOUT_L29_OVER
+#define JSL_WITHOUT_L29_OVER 0 /* the founder of a second cluster starts over */
+#endif
+#ifndef JSL_WITHOUT_L30
+#define JSL_WITHOUT_L30 0 /* an accepted loss needs the states of all voters */
+#endif
+#ifndef JSL_WITHOUT_L30_LACKING
+#define JSL_WITHOUT_L30_LACKING 0 /* a voter with an accepted loss stays lacking */
+#endif
+#ifndef JSL_WITHOUT_L30_HEARD
+#define JSL_WITHOUT_L30_HEARD 0 /* it votes only after it has heard every voter */
+#endif
+#ifndef JSL_WITHOUT_L30_RECORDS
+#define JSL_WITHOUT_L30_RECORDS 0 /* a voter with a replaced record stops */
+#endif
+#ifndef JSL_WITHOUT_L31
+#define JSL_WITHOUT_L31 0 /* a bad batch up to the note is damage */
+#endif
+#ifndef JSL_WITHOUT_L32
+#define JSL_WITHOUT_L32 0 /* damaged files are kept */
+#endif
+#ifndef JSL_WITHOUT_L33
+#define JSL_WITHOUT_L33 0 /* a restored journal needs the states of all voters */
 #endif
 #ifndef JSL_WITHOUT_Q2
 #define JSL_WITHOUT_Q2 0 /* a job that may run already waits for inventories */

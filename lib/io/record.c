@@ -31,12 +31,12 @@ struct jsl_io_record {
 	int lock_fd;
 	int fd; /* -1 until there is a record */
 	bool loaded;
-	int failed;			/* the error of the first failed save, or 0 */
-	unsigned slot;			/* the one with the newest record */
-	struct jsl_io_record_slot now;	/* its content */
-	struct jsl_io_record_slot next; /* that another process writes */
-	struct jsl_voter_list voters;	/* for the next save */
-	bool used, lacking;		/* the same */
+	int failed;			   /* the error of the first failed save, or 0 */
+	unsigned slot;			   /* the one with the newest record */
+	struct jsl_io_record_slot now;	   /* its content */
+	struct jsl_io_record_slot next;	   /* that another process writes */
+	struct jsl_voter_list voters;	   /* for the next save */
+	struct jsl_journal_record journal; /* the same */
 };
 
 static int sync_parent(const char *path)
@@ -134,8 +134,7 @@ static int load_slot(struct jsl_io_record *r, unsigned i)
 		r->loaded = true;
 		r->slot = i;
 		r->now = found;
-		r->used = found.used;
-		r->lacking = found.lacking;
+		r->journal = found.journal;
 	}
 	return 0;
 }
@@ -223,17 +222,14 @@ void jsl_io_record_set_voters(struct jsl_io_record *r, const struct jsl_voter_li
 	r->voters = *l;
 }
 
-void jsl_io_record_set_journal(struct jsl_io_record *r, bool used, bool lacking)
+void jsl_io_record_set_journal(struct jsl_io_record *r, struct jsl_journal_record journal)
 {
-	r->used = used;
-	r->lacking = lacking;
+	r->journal = journal;
 }
 
-void jsl_io_record_journal(const struct jsl_io_record *r, bool *ret_used,
-			   bool *ret_lacking)
+struct jsl_journal_record jsl_io_record_journal(const struct jsl_io_record *r)
 {
-	*ret_used = r->used;
-	*ret_lacking = r->lacking;
+	return r->journal;
 }
 
 const char *jsl_io_record_dir(const struct jsl_io_record *r)
@@ -290,8 +286,7 @@ static struct jsl_io_record_slot next_slot(const struct jsl_io_record *r,
 	return (struct jsl_io_record_slot){.seq = r->now.seq + 1,
 					   .rec = *rec,
 					   .voters = r->voters,
-					   .used = r->used,
-					   .lacking = r->lacking};
+					   .journal = r->journal};
 }
 
 int jsl_io_record_save(struct jsl_io_record *r, const struct jsl_election_record *rec)

@@ -61,11 +61,10 @@ const struct jsl_voter_list *jsl_io_record_voters(const struct jsl_io_record *r)
 /** Set the list of voters (copied) that later records are saved with. */
 void jsl_io_record_set_voters(struct jsl_io_record *r, const struct jsl_voter_list *l);
 
-/** What later records say of the journal (L13, L14): that it has ever stored an entry,
- * and that it may lack some. */
-void jsl_io_record_set_journal(struct jsl_io_record *r, bool used, bool lacking);
-void jsl_io_record_journal(const struct jsl_io_record *r, bool *ret_used,
-			   bool *ret_lacking);
+/** What later records say of the journal. */
+void jsl_io_record_set_journal(struct jsl_io_record *r,
+			       struct jsl_journal_record journal);
+struct jsl_journal_record jsl_io_record_journal(const struct jsl_io_record *r);
 
 /** DIR/peer-N; borrowed. */
 const char *jsl_io_record_dir(const struct jsl_io_record *r);

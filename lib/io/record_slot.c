@@ -74,7 +74,7 @@ int jsl_io_record_slot_encode(const struct jsl_io_record_slot *from,
 	assert(rec->n_known <= JSL_ELECTION_VOTERS_MAX);
 	memset(ret_slot, 0, JSL_IO_RECORD_SLOT);
 	put_bytes(&c, magic, MAGIC_LEN);
-	put_u64(&c, from->used || changed ? SLOT_JOURNAL : SLOT_VERSION);
+	put_u64(&c, from->journal.used || changed ? SLOT_JOURNAL : SLOT_VERSION);
 	put_u64(&c, from->seq);
 	put_bytes(&c, rec->record_id, sizeof(rec->record_id));
 	put_bytes(&c, rec->cluster_id, sizeof(rec->cluster_id));
@@ -91,7 +91,8 @@ int jsl_io_record_slot_encode(const struct jsl_io_record_slot *from,
 	put_u64(&c, from->voters.n);
 	for (size_t i = 0; i < from->voters.n; i++)
 		put_u64(&c, from->voters.of[i].id);
-	put_u64(&c, (from->used ? USED : 0) | (from->lacking ? LACKING : 0) |
+	put_u64(&c, (from->journal.used ? USED : 0) |
+			    (from->journal.lacking ? LACKING : 0) |
 			    (changed ? VOTERS : 0));
 	if (changed) {
 		jsl_voter_list_encode(&from->voters, voters);
@@ -137,8 +138,8 @@ static int decode_rest(struct cursor *c, struct jsl_io_record_slot *to)
 	for (; to->voters.n < n_voters; to->voters.n++)
 		to->voters.of[to->voters.n].id = get_u64(c);
 	flags = get_u64(c);
-	to->used = (flags & USED) != 0;
-	to->lacking = (flags & LACKING) != 0;
+	to->journal.used = (flags & USED) != 0;
+	to->journal.lacking = (flags & LACKING) != 0;
 	if ((flags & VOTERS) != 0)
 		get_bytes(c, voters, sizeof(voters));
 	else if (jsl_voter_list_number(to->voters.config_hash) != 0)

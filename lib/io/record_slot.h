@@ -11,6 +11,7 @@
 #include <jsl/election.h>
 
 #include "base/voter_list.h"
+#include "journal/journal.h"
 
 /* Bytes of a slot: one disk block, so that an interrupted write damages one slot only. */
 #define JSL_IO_RECORD_SLOT 4096
@@ -24,7 +25,7 @@ struct jsl_io_record_slot {
 	uint64_t seq;
 	struct jsl_election_record rec;
 	struct jsl_voter_list voters; /* with rec.config_hash; n is 0: unknown */
-	bool used, lacking;	      /* the journal (L13, L14) */
+	struct jsl_journal_record journal;
 };
 
 /** Returns 0; -ENOMEM or -EIO when libcrypto fails. */

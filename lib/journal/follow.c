@@ -195,6 +195,7 @@ void jsl_journal__disk_advance(struct jsl_journal *j)
 			      j->record.lacking != j->recorded.lacking)) {
 		j->recording = j->up.record = true;
 		j->up.to_record = j->to_record = j->record;
+		j->up.healed = j->recorded.lacking && !j->record.lacking;
 	}
 	if (j->failed) { /* no snapshot will take the place of old entries */
 		trim(j, j->up.apply_from != 0 ? j->up.apply_from - 1 : j->applied,

@@ -86,6 +86,7 @@ struct jsl_journal_mark {
 /** The state of the program after the entry @at. */
 struct jsl_journal_snapshot {
 	struct jsl_journal_position at;
+	uint64_t history; /* L26 */
 	struct jsl_journal_mark marks[JSL_ELECTION_VOTERS_MAX];
 	size_t n_marks;
 	struct jsl_voter_list voters; /* the last one of the log; n is 0: none */
@@ -139,8 +140,13 @@ struct jsl_journal_message {
 
 /** What the election's record keeps for the journal. */
 struct jsl_journal_record {
-	bool used;    /* L14 */
-	bool lacking; /* L13 */
+	bool used;     /* L14 */
+	bool lacking;  /* L13 */
+	bool accepted; /* L30: an operator has accepted the loss; only beside lacking */
+	bool restored; /* L33: the state is from a backup, and the journal was never open
+			*/
+	bool bound;    /* L26: an entry of the history is known to be committed */
+	uint64_t history; /* its id, if bound */
 };
 
 enum jsl_journal_event_type {
@@ -186,6 +192,8 @@ struct jsl_journal_update {
 	uint64_t apply_from, apply_to;
 	bool record; /* store this record */
 	struct jsl_journal_record to_record;
+	/* L32: with this record the voter is whole again, and no loss was accepted */
+	bool healed;
 	/* Store these entries in place of those from write_from on; 0: none. */
 	uint64_t write_from, write_to;
 	/* Store this snapshot; NULL: none. `restart`: the log begins anew after it. */

@@ -10,6 +10,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/node_call.c \
 	%D%/node_callbacks.c \
 	%D%/node_datagram.c \
+	%D%/node_disk.c %D%/node_disk.h \
 	%D%/node_jobs.c \
 	%D%/node_journal.c \
 	%D%/node_links.c \

@@ -9,6 +9,7 @@
  *	node_callbacks.c  calls the owner back after the step
  *	cluster_io.c      carries out the actions that the cluster requests
  *	node_journal.c    the journal, and the state of the owner
+ *	node_disk.c       the files of the journal
  *	secret.c          keys for datagrams and connections
  *	identity.c        boot number, record and voters of a node that starts
  *	record_voters.c   the voters that the record has
@@ -181,9 +182,10 @@ struct jsl_node {
 	struct jsl_wire_seal *seal;   /* NULL: no secret, datagrams in clear */
 	struct jsl_io_tls *tls;	      /* NULL: no secret, connections in clear */
 	struct jsl_io_listener *listener;
-	struct jsl_io_record *record; /* NULL: no data directory */
-	struct jsl_node_state *state; /* NULL: no journal */
-	struct jsl_io_journal *disk;  /* of the journal; NULL: it is not open */
+	struct jsl_io_record *record;		/* NULL: no data directory */
+	struct jsl_node_state *state;		/* NULL: no journal */
+	struct jsl_io_journal *disk;		/* of the journal; NULL: it is not open */
+	struct jsl_node_disk_state *disk_state; /* of node_disk.c */
 	struct jsl_node_save save;
 	struct jsl_node_names *names;	      /* NULL: all addresses are IP addresses */
 	struct jsl_node_change_call *changes; /* that wait for the leader */

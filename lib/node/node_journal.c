@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The journal of a node: connects the core to the disk, and to the state of the program.
+ * The journal of a node: connects the core to the state of the program.
  *
  * The program hears of entries after the step that committed them, like of everything
  * else. Then it makes snapshots in the same order, so that each has exactly what was
- * applied before. What the disk says comes into the next pass of the loop, since the core
- * must not be stepped while its update is carried out.
+ * applied before.
  */
 
 #include <errno.h>
@@ -23,7 +22,7 @@
 
 #include "base/log.h"
 #include "io/clock.h"
-#include "io/journal_disk.h"
+#include "node/node_disk.h"
 #include "node/node_int.h"
 
 /* An append whose callback waits. */
@@ -36,10 +35,6 @@ struct append {
 
 struct jsl_node_state {
 	struct jsl_node_journal opts;
-	struct event *event; /* carries out `said` */
-	uint32_t said;	     /* mask of enum jsl_journal_event_type */
-	int failed;
-	bool full_told;
 	uint64_t waiting; /* entries that the program has not applied yet */
 	uint64_t number;  /* of the last append */
 	struct append *appends, **appends_end;
@@ -51,80 +46,7 @@ struct jsl_node_state {
 
 _Static_assert(JSL_NODE_ENTRY_MAX == JSL_JOURNAL_ENTRY_MAX, "an entry fits");
 
-/* ---- from the disk ---- */
-
-static void say(struct jsl_node *n, enum jsl_journal_event_type type)
-{
-	n->state->said |= UINT32_C(1) << type;
-	event_active(n->state->event, EV_TIMEOUT, 0);
-}
-
-static void on_disk(void *arg, enum jsl_journal_event_type type, int err)
-{
-	struct jsl_node *n = arg;
-
-	if (type == JSL_JOURNAL_EV_FAILED && n->state->failed == 0) {
-		n->state->failed = err;
-		jsl_log_write(
-			&n->log, JSL_LOG_ERROR, "journal",
-			"%s: cannot write: %s. This voter confirms no entries until "
-			"it is restarted",
-			jsl_io_record_dir(n->record), jsl_strerror(err));
-	}
-	n->state->full_told = false;
-	if (type != JSL_JOURNAL_EV_RECORDED)
-		say(n, type);
-	if (type == JSL_JOURNAL_EV_FAILED || type == JSL_JOURNAL_EV_RECORDED)
-		jsl_node__record_done(n, err);
-}
-
-static void on_full(void *arg)
-{
-	struct jsl_node *n = arg;
-
-	if (!n->state->full_told)
-		jsl_log_write(&n->log, JSL_LOG_WARN, "journal",
-			      "%s: the disk is full. Writing goes on when there is room",
-			      jsl_io_record_dir(n->record));
-	n->state->full_told = true;
-}
-
-static void pass_on(evutil_socket_t fd, short what, void *arg)
-{
-	struct jsl_node *n = arg;
-	uint32_t said = n->state->said;
-
-	(void)fd;
-	(void)what;
-	n->state->said = 0;
-	for (int type = 0; said >> type != 0; type++) {
-		struct jsl_journal_event ev = {.type = (enum jsl_journal_event_type)type};
-		struct jsl_cluster_event step = {.type = JSL_CLUSTER_EV_JOURNAL,
-						 .journal = &ev};
-
-		if ((said >> type & 1) != 0)
-			(void)jsl_node__step(n, &step);
-	}
-}
-
 /* ---- an update of the core ---- */
-
-static void save_record(struct jsl_node *n, struct jsl_journal_record r)
-{
-	bool used, lacking;
-	int err;
-
-	jsl_io_record_journal(n->record, &used, &lacking);
-	jsl_io_record_set_journal(n->record, r.used, r.lacking);
-	if (lacking && !r.lacking)
-		jsl_log_write(&n->log, JSL_LOG_INFO, "journal",
-			      "this voter has stored all entries that it lacked");
-	err = jsl_node__record_save(n, NULL, JSL_NODE_SAVES_JOURNAL);
-	if (err < 0)
-		on_disk(n, JSL_JOURNAL_EV_FAILED, err);
-	else if (err == 0)
-		say(n, JSL_JOURNAL_EV_RECORDED);
-}
 
 static void notify(struct jsl_node *n, enum jsl_node_notice_type type,
 		   struct jsl_node_entry entry)
@@ -153,7 +75,6 @@ static void notify_entries(struct jsl_node *n, const struct jsl_journal_update *
 void jsl_node__journal_update(void *arg, const struct jsl_journal_update *up)
 {
 	struct jsl_node *n = arg;
-	const struct jsl_journal *j = jsl_cluster_journal(n->cluster);
 
 	if (up->diverged)
 		jsl_node__fatal(n, JSL_E_CORRUPT,
@@ -163,14 +84,7 @@ void jsl_node__journal_update(void *arg, const struct jsl_journal_update *up)
 		notify(n, JSL_NODE_NOTICE_LOAD,
 		       (struct jsl_node_entry){.data = up->load});
 	notify_entries(n, up);
-	if (up->record)
-		save_record(n, up->to_record);
-	if (up->write_from != 0)
-		jsl_io_journal_write(n->disk, jsl_journal_position(j, up->write_from - 1),
-				     jsl_journal_entry(j, up->write_from),
-				     (size_t)(up->write_to - up->write_from + 1));
-	if (up->store != NULL)
-		jsl_io_journal_store(n->disk, up->store, up->restart);
+	jsl_node__disk_update(n, up);
 	if (up->save != 0)
 		notify(n, JSL_NODE_NOTICE_SAVE,
 		       (struct jsl_node_entry){.index = up->save});
@@ -304,14 +218,6 @@ static int take_opts(struct jsl_node *n, const struct jsl_node_journal *given,
 	return 0;
 }
 
-static struct jsl_journal_record read_record(const struct jsl_node *n)
-{
-	struct jsl_journal_record r = {0};
-
-	jsl_io_record_journal(n->record, &r.used, &r.lacking);
-	return r;
-}
-
 static int restore(struct jsl_node *n, struct jsl_journal *j,
 		   const struct jsl_io_journal_found *f)
 {
@@ -336,7 +242,7 @@ static int new_journal(struct jsl_node *n, const struct jsl_node_identity *who,
 					.boot = who->boot,
 					.voters = &who->voters,
 					.limits = JSL_JOURNAL_LIMITS_INIT,
-					.record = read_record(n)};
+					.record = jsl_io_record_journal(n->record)};
 	int r;
 
 	if (who->has_record)
@@ -354,7 +260,7 @@ static int new_journal(struct jsl_node *n, const struct jsl_node_identity *who,
  */
 static int accept_loss(struct jsl_node *n, struct jsl_node_identity *who)
 {
-	struct jsl_journal_record r = read_record(n);
+	struct jsl_journal_record r = jsl_io_record_journal(n->record);
 	uint64_t epoch = (uint64_t)time(NULL);
 
 	if (!n->state->opts.accept_loss || !r.lacking || !who->has_record)
@@ -366,31 +272,15 @@ static int accept_loss(struct jsl_node *n, struct jsl_node_identity *who)
 		who->record.promised_epoch = epoch;
 		who->record.promised_to = 0;
 	}
-	jsl_io_record_set_journal(n->record, r.used, false);
+	r.lacking = false;
+	jsl_io_record_set_journal(n->record, r);
 	return jsl_io_record_save(n->record, &who->record);
-}
-
-/* The record says that this voter may lack entries before anything is cut (L12). */
-static int note_damage(struct jsl_node *n, const struct jsl_io_journal_found *f)
-{
-	struct jsl_journal_record r = read_record(n);
-
-	if (f->recovery.damage == NULL || jsl_io_record_get(n->record) == NULL)
-		return 0;
-	jsl_log_write(&n->log, JSL_LOG_ERROR, "journal",
-		      "%s/journal-%" PRIu64
-		      ": %s. This voter takes what it lacks from the others",
-		      jsl_io_record_dir(n->record), f->recovery.file, f->recovery.damage);
-	jsl_io_record_set_journal(n->record, r.used, true);
-	return jsl_io_record_save(n->record, jsl_io_record_get(n->record));
 }
 
 int jsl_node__journal_init(struct jsl_node *n, const struct jsl_node_opts *opts,
 			   struct jsl_node_identity *who, struct jsl_journal **ret_j,
 			   const struct jsl_node_errmsg *to)
 {
-	struct jsl_io_journal_opts disk = {
-		.base = n->base, .done = on_disk, .full = on_full, .arg = n};
 	struct jsl_io_journal_found found;
 	int r;
 
@@ -398,28 +288,18 @@ int jsl_node__journal_init(struct jsl_node *n, const struct jsl_node_opts *opts,
 	if (n->state == NULL)
 		return -ENOMEM;
 	n->state->appends_end = &n->state->appends;
-	n->state->event = event_new(n->base, -1, 0, pass_on, n);
 	n->state->fill_event = evtimer_new(n->base, fill, n);
-	if (n->state->event == NULL || n->state->fill_event == NULL)
+	if (n->state->fill_event == NULL)
 		return -ENOMEM;
-	r = jsl_node__record_init(n);
-	if (r == 0)
-		r = take_opts(n, opts->journal, to);
+	r = take_opts(n, opts->journal, to);
 	if (r < 0)
 		return r;
-	disk.dir = jsl_io_record_dir(n->record);
-	disk.writer = n->state->opts.writer;
-	disk.used = read_record(n).used;
-	r = jsl_io_journal_open(&n->disk, &disk, &found);
+	r = jsl_node__disk_open(n, n->state->opts.writer, &found, to);
 	if (r == 0)
-		r = note_damage(n, &found);
+		r = jsl_node__disk_begin(n, &found, to);
 	if (r == 0)
 		r = accept_loss(n, who);
 	if (r == 0)
-		r = jsl_io_journal_begin(n->disk, &found);
-	if (r < 0)
-		r = jsl_node__refuse(to, r, "%s: journal: %s", disk.dir, jsl_strerror(r));
-	else
 		r = new_journal(n, who, &found, ret_j);
 	jsl_io_journal_found_deinit(&found);
 	return r;
@@ -431,15 +311,13 @@ void jsl_node__journal_deinit(struct jsl_node *n)
 
 	if (s == NULL)
 		return;
-	jsl_io_journal_close(n->disk);
+	jsl_node__disk_close(n);
 	while (s->appends != NULL) {
 		struct append *a = s->appends;
 
 		s->appends = a->next;
 		free(a);
 	}
-	if (s->event != NULL)
-		event_free(s->event);
 	if (s->fill_event != NULL)
 		event_free(s->fill_event);
 	jsl_blob_unref(s->snapshot);

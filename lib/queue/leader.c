@@ -615,3 +615,8 @@ void jsl_queue_leader_free(struct jsl_queue_leader *l)
 	jsl_queue__out_deinit(&l->out);
 	free(l);
 }
+
+void jsl_queue_leader__set_resume(struct jsl_queue_leader *l, uint64_t resume_us)
+{
+	l->opts.resume_us = resume_us;
+}

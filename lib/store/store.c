@@ -212,6 +212,7 @@ void jsl_store_event(struct jsl_store *s, struct jsl_store_time t,
 	s->time = t;
 	switch (ev->type) {
 	case JSL_SERVICE_FROM_LEADER: from_leader(s, ev); break;
+	case JSL_SERVICE_NEW_HISTORY:
 	case JSL_SERVICE_LEADER_LOST: break;
 	case JSL_SERVICE_OPEN: open_session(s, ev); break;
 	case JSL_SERVICE_CLOSE: close_session(s); break;

@@ -1,0 +1,1 @@
+# Real voters on disks that fail, fill up, rot and lose power.

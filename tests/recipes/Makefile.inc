@@ -1,0 +1,1 @@
+# The recipes of the operating guide, followed literally, and upgrades.
