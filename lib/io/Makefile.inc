@@ -2,9 +2,11 @@
 lib_libjsl_internal_la_SOURCES += \
 	%D%/busy_poll.c %D%/busy_poll.h \
 	%D%/clock.c %D%/clock.h \
+	%D%/file.c %D%/file.h \
 	%D%/framing.c %D%/framing.h \
 	%D%/hash.c %D%/hash.h \
-	%D%/journal_disk.c %D%/journal_disk.h \
+	%D%/journal_create.c \
+	%D%/journal_disk.c %D%/journal_disk.h %D%/journal_names.h \
 	%D%/link.c %D%/link.h %D%/link_int.h \
 	%D%/listener.c %D%/listener.h \
 	%D%/lock.c %D%/lock.h \

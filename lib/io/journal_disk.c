@@ -20,14 +20,10 @@
 #include "base/rule.h"
 #include "io/clock.h"
 #include "io/journal_disk.h"
+#include "io/journal_names.h"
 #include "io/lock.h"
 #include "io/random.h"
 #include "io/writer.h"
-
-#define SNAPSHOT     "snapshot"
-#define SNAPSHOT_NEW "snapshot.new"
-#define JOURNAL_NEW  "journal.new"
-#define FILE_FORMAT  "journal-%" PRIu64
 
 enum { FILES_MAX = 1024 };
 enum { WROTE = 1, PIECE, MOVED, RECORDED }; /* numbers of commands */
@@ -397,10 +393,9 @@ static void send_piece(struct jsl_io_journal *j)
  * anew has its file before the snapshot that it follows. */
 static void finish_store(struct jsl_io_journal *j)
 {
-	uint8_t head[JSL_JOURNAL_SNAPSHOT_HEAD], check[JSL_JOURNAL_SNAPSHOT_CHECK];
+	uint8_t head[JSL_JOURNAL_SNAPSHOT_HEAD], tail[JSL_JOURNAL_SNAPSHOT_TAIL];
 	struct jsl_writer_command c = {.op = JSL_WRITER_PUT,
 				       .offset = sizeof(head) + j->stored,
-				       .len = sizeof(check),
 				       .name = SNAPSHOT_NEW};
 	struct jsl_writer_command move = {.op = JSL_WRITER_MOVE,
 					  .flags = JSL_WRITER_ANSWER,
@@ -408,8 +403,9 @@ static void finish_store(struct jsl_io_journal *j)
 					  .name = SNAPSHOT_NEW,
 					  .to = SNAPSHOT};
 
-	jsl_journal_snapshot_encode(&j->store, j->store_key, j->store_check, head, check);
-	send(j, &c, check);
+	c.len = jsl_journal_snapshot_encode(&j->store, j->store_key, j->store_check, head,
+					    tail);
+	send(j, &c, tail);
 	c.offset = 0;
 	c.len = sizeof(head);
 	c.flags = JSL_WRITER_SYNC;

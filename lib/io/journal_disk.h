@@ -53,6 +53,15 @@ void jsl_io_journal_found_deinit(struct jsl_io_journal_found *f);
 int jsl_io_journal_begin(struct jsl_io_journal *j, const struct jsl_io_journal_found *f);
 void jsl_io_journal_close(struct jsl_io_journal *j);
 
+/**
+ * Write @s and an empty journal after it into the directory @dir, and wait until they are
+ * durable.
+ *
+ * Returns 0; -ENOTEMPTY: a snapshot or a journal file is there; -errno. After an error
+ * the directory is as it was.
+ */
+int jsl_io_journal_create(const char *dir, const struct jsl_journal_snapshot *s);
+
 /** Store entries; @before: the entry before the first one. DONE tells the rest. */
 void jsl_io_journal_write(struct jsl_io_journal *j, struct jsl_journal_position before,
 			  const struct jsl_journal_entry *entries, size_t n);

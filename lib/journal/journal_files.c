@@ -11,12 +11,13 @@
 #include "base/siphash.h"
 #include "journal/journal_files.h"
 
-#define VERSION	   1
-#define BATCH_HEAD 32
-#define ENTRY_HEAD 40
-#define CHECK_LEN  8
-#define MARK_LEN   24
-#define LEN_BITS   32 /* of an entry's data; its kind is above */
+#define VERSION	     1
+#define WITH_HISTORY 2 /* the version of a snapshot whose history has an id */
+#define BATCH_HEAD   32
+#define ENTRY_HEAD   40
+#define CHECK_LEN    8
+#define MARK_LEN     24
+#define LEN_BITS     32 /* of an entry's data; its kind is above */
 
 static const uint8_t file_magic[8] = {'j', 's', 'l', 'j', 'o', 'u', 'r', 'n'};
 static const uint8_t snapshot_magic[8] = {'j', 's', 'l', 's', 'n', 'a', 'p', 's'};
@@ -193,8 +194,10 @@ uint64_t jsl_journal_snapshot_check(const uint8_t key[JSL_JOURNAL_KEY_LEN],
 	return jsl_siphash(next, piece, len);
 }
 
-static uint64_t check_of(const uint8_t *key, const uint8_t *data, size_t len)
+uint64_t jsl_journal_snapshot_check_all(const uint8_t key[JSL_JOURNAL_KEY_LEN],
+					const void *state, size_t len)
 {
+	const uint8_t *data = state;
 	uint64_t check = 0;
 
 	for (size_t at = 0, n; at < len; at += n) {
@@ -204,15 +207,28 @@ static uint64_t check_of(const uint8_t *key, const uint8_t *data, size_t len)
 	return check;
 }
 
-void jsl_journal_snapshot_encode(const struct jsl_journal_snapshot *s,
-				 const uint8_t key[JSL_JOURNAL_KEY_LEN], uint64_t check,
-				 uint8_t ret_head[JSL_JOURNAL_SNAPSHOT_HEAD],
-				 uint8_t ret_check[JSL_JOURNAL_SNAPSHOT_CHECK])
+/* The id of the history counts as one more piece of the state. Returns the length. */
+static size_t put_tail(uint8_t *tail, const uint8_t *key, uint64_t history,
+		       uint64_t check)
+{
+	uint8_t *to = tail;
+
+	if (history != 0) {
+		to = put(to, history);
+		check = jsl_journal_snapshot_check(key, check, tail, sizeof(history));
+	}
+	return (size_t)(put(to, check) - tail);
+}
+
+size_t jsl_journal_snapshot_encode(const struct jsl_journal_snapshot *s,
+				   const uint8_t key[JSL_JOURNAL_KEY_LEN], uint64_t check,
+				   uint8_t ret_head[JSL_JOURNAL_SNAPSHOT_HEAD],
+				   uint8_t *ret_tail)
 {
 	uint8_t *to = ret_head;
 
 	memcpy(to, snapshot_magic, sizeof(snapshot_magic));
-	to = put(to + sizeof(snapshot_magic), VERSION);
+	to = put(to + sizeof(snapshot_magic), s->history != 0 ? WITH_HISTORY : VERSION);
 	memcpy(to, key, JSL_JOURNAL_KEY_LEN);
 	to = put(to + JSL_JOURNAL_KEY_LEN, s->at.epoch);
 	to = put(to, s->at.index);
@@ -229,44 +245,69 @@ void jsl_journal_snapshot_encode(const struct jsl_journal_snapshot *s,
 	to = put(to, jsl_blob_len(s->data));
 	to = put(to, jsl_siphash(key, ret_head, (size_t)(to - ret_head)));
 	assert(to == ret_head + JSL_JOURNAL_SNAPSHOT_HEAD);
-	put(ret_check, check);
+	return put_tail(ret_tail, key, s->history, check);
+}
+
+/* Reads the part of a head after its key. Returns false if no snapshot has such a head.
+ */
+static bool get_head(const uint8_t *from, struct jsl_journal_snapshot *s,
+		     uint64_t *ret_size)
+{
+	s->at.epoch = get(&from);
+	s->at.index = get(&from);
+	s->n_marks = (size_t)get(&from);
+	for (size_t i = 0; i < JSL_ELECTION_VOTERS_MAX; i++) {
+		s->marks[i].id = get(&from);
+		s->marks[i].boot = get(&from);
+		s->marks[i].number = get(&from);
+	}
+	if (jsl_voter_list_decode(&s->voters, from) < 0)
+		return false;
+	from += JSL_VOTER_LIST_BYTES;
+	*ret_size = get(&from);
+	return jsl_journal_is_position(s->at) && s->n_marks <= JSL_ELECTION_VOTERS_MAX;
+}
+
+/* Reads the tail after @size bytes of @state. Returns false if its check is wrong. */
+static bool get_tail(const uint8_t *key, const uint8_t *state, size_t size,
+		     size_t tail_len, uint64_t *ret_history)
+{
+	uint64_t check = jsl_journal_snapshot_check_all(key, state, size);
+	uint8_t tail[JSL_JOURNAL_SNAPSHOT_TAIL];
+	const uint8_t *from = state + size;
+
+	*ret_history = tail_len > CHECK_LEN ? get(&from) : 0;
+	return put_tail(tail, key, *ret_history, check) == tail_len &&
+	       memcmp(tail, state + size, tail_len) == 0;
 }
 
 int jsl_journal_snapshot_decode(const uint8_t *data, size_t len,
 				struct jsl_journal_snapshot *ret_s)
 {
-	const uint8_t *from = data + sizeof(snapshot_magic), *key = from + 8, *voters,
-		      *check;
+	const uint8_t *from, *key, *state;
 	struct jsl_journal_snapshot s = {0};
 	uint64_t version, size;
+	size_t tail_len;
 
-	if (len < JSL_JOURNAL_SNAPSHOT_HEAD + JSL_JOURNAL_SNAPSHOT_CHECK ||
-	    memcmp(data, snapshot_magic, sizeof(snapshot_magic)) != 0 ||
-	    !is_checked(key, data, JSL_JOURNAL_SNAPSHOT_HEAD - CHECK_LEN))
+	if (len < JSL_JOURNAL_SNAPSHOT_HEAD ||
+	    memcmp(data, snapshot_magic, sizeof(snapshot_magic)) != 0)
 		return JSL_E_CORRUPT;
-	check = data + len - JSL_JOURNAL_SNAPSHOT_CHECK;
+	from = data + sizeof(snapshot_magic);
 	version = get(&from);
-	if (version != VERSION)
-		return JSL_E_VERSION;
-	from += JSL_JOURNAL_KEY_LEN;
-	s.at.epoch = get(&from);
-	s.at.index = get(&from);
-	s.n_marks = (size_t)get(&from);
-	for (size_t i = 0; i < JSL_ELECTION_VOTERS_MAX; i++) {
-		s.marks[i].id = get(&from);
-		s.marks[i].boot = get(&from);
-		s.marks[i].number = get(&from);
-	}
-	voters = from;
-	from += JSL_VOTER_LIST_BYTES;
-	size = get(&from);
-	from += CHECK_LEN;
-	if (!jsl_journal_is_position(s.at) || s.n_marks > JSL_ELECTION_VOTERS_MAX ||
-	    jsl_voter_list_decode(&s.voters, voters) < 0 ||
-	    size != len - JSL_JOURNAL_SNAPSHOT_HEAD - JSL_JOURNAL_SNAPSHOT_CHECK ||
-	    (get(&check) != check_of(key, from, (size_t)size) && JSL_RULE(L16_HASH)))
+	key = from;
+	if (!is_checked(key, data, JSL_JOURNAL_SNAPSHOT_HEAD - CHECK_LEN))
 		return JSL_E_CORRUPT;
-	s.data = jsl_blob_new(from, (size_t)size);
+	if (version != VERSION && version != WITH_HISTORY)
+		return JSL_E_VERSION;
+	tail_len = version == VERSION ? CHECK_LEN : JSL_JOURNAL_SNAPSHOT_TAIL;
+	state = data + JSL_JOURNAL_SNAPSHOT_HEAD;
+	len -= JSL_JOURNAL_SNAPSHOT_HEAD;
+	if (!get_head(key + JSL_JOURNAL_KEY_LEN, &s, &size) || len < tail_len ||
+	    size != len - tail_len ||
+	    (!get_tail(key, state, (size_t)size, tail_len, &s.history) &&
+	     JSL_RULE(L16_HASH)))
+		return JSL_E_CORRUPT;
+	s.data = jsl_blob_new(state, (size_t)size);
 	if (s.data == NULL)
 		return -ENOMEM;
 	*ret_s = s;

@@ -11,11 +11,15 @@
  *	journal file   magic version number key batch epoch index check
  *	batch          length number first n entries... check
  *	entry          epoch kind:length origin boot number data padding
- *	snapshot       magic version key epoch index n marks... size check data check
+ *	snapshot       magic version key epoch index n marks... size check data tail
+ *	tail           check (version 1) | history check (version 2)
  *
  * Numbers have 8 bytes, big endian. A check is a SipHash of all that comes before it,
  * with the random key of the file. So the remains of an older file never look like new
  * ones.
+ *
+ * A snapshot has version 2 only if its history has an id (L26). Its head has the same
+ * size in every version, so an older program can tell a newer file from a damaged one.
  */
 
 #include "journal/journal_int.h"
@@ -24,6 +28,7 @@
 #define JSL_JOURNAL_FILE_HEAD	   72
 #define JSL_JOURNAL_SNAPSHOT_HEAD  (432 + JSL_VOTER_LIST_BYTES)
 #define JSL_JOURNAL_SNAPSHOT_CHECK 8
+#define JSL_JOURNAL_SNAPSHOT_TAIL  16 /* at most */
 
 struct jsl_journal_file {
 	uint64_t number;
@@ -60,11 +65,15 @@ int jsl_journal_batch_next(struct jsl_journal_batch *b, struct jsl_journal_entry
 /** Adds the next piece of the state to its check, which begins with 0. */
 uint64_t jsl_journal_snapshot_check(const uint8_t key[JSL_JOURNAL_KEY_LEN],
 				    uint64_t check, const void *piece, size_t len);
-/** @check: of the whole state. */
-void jsl_journal_snapshot_encode(const struct jsl_journal_snapshot *s,
-				 const uint8_t key[JSL_JOURNAL_KEY_LEN], uint64_t check,
-				 uint8_t ret_head[JSL_JOURNAL_SNAPSHOT_HEAD],
-				 uint8_t ret_check[JSL_JOURNAL_SNAPSHOT_CHECK]);
+/** The check of a whole state. */
+uint64_t jsl_journal_snapshot_check_all(const uint8_t key[JSL_JOURNAL_KEY_LEN],
+					const void *state, size_t len);
+/** @check: of the whole state. Returns the length of the tail, which follows the state.
+ */
+size_t jsl_journal_snapshot_encode(const struct jsl_journal_snapshot *s,
+				   const uint8_t key[JSL_JOURNAL_KEY_LEN], uint64_t check,
+				   uint8_t ret_head[JSL_JOURNAL_SNAPSHOT_HEAD],
+				   uint8_t *ret_tail);
 /** Returns 0 with the data (given); JSL_E_CORRUPT; JSL_E_VERSION; -ENOMEM. */
 int jsl_journal_snapshot_decode(const uint8_t *data, size_t len,
 				struct jsl_journal_snapshot *ret_s);

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -189,6 +190,43 @@ START_TEST(a_snapshot_takes_the_place_of_entries)
 }
 END_TEST
 
+START_TEST(a_created_journal_opens_with_its_snapshot)
+{
+	struct jsl_journal_snapshot s = {
+		.at = {7, 40}, .history = 99, .data = jsl_blob_new("state", 5)};
+
+	begin();
+	ck_assert_int_eq(jsl_io_journal_create(t.dir, &s), 0);
+	ck_assert_int_eq(jsl_io_journal_create(t.dir, &s), -ENOTEMPTY);
+	expect(41, 40);
+	ck_assert_uint_eq(t.found.snapshot.history, 99);
+	ck_assert_mem_eq(jsl_blob_data(t.found.snapshot.data), "state", 5);
+	write_entries(7, 8, 41, 42);
+	expect(41, 42);
+	jsl_blob_unref(s.data);
+	end();
+}
+END_TEST
+
+START_TEST(a_failed_creation_leaves_no_file)
+{
+	struct jsl_journal_snapshot s = {.at = {7, 40}, .data = jsl_blob_new("state", 5)};
+	struct rlimit old, small;
+	int r;
+
+	begin();
+	ck_assert(signal(SIGXFSZ, SIG_IGN) != SIG_ERR);
+	ck_assert_int_eq(getrlimit(RLIMIT_FSIZE, &old), 0);
+	small = (struct rlimit){JSL_JOURNAL_SNAPSHOT_HEAD, old.rlim_max};
+	r = setrlimit(RLIMIT_FSIZE, &small) == 0 ? jsl_io_journal_create(t.dir, &s) : 0;
+	(void)setrlimit(RLIMIT_FSIZE, &old);
+	ck_assert_int_eq(r, -EFBIG);
+	ck_assert_int_eq(rmdir(t.dir), 0);
+	jsl_blob_unref(s.data);
+	end();
+}
+END_TEST
+
 START_TEST(damage_is_told_once)
 {
 	char path[128];
@@ -286,6 +324,7 @@ END_TEST
 SUITE_MAIN("journal on a disk", nothing_is_made_before_the_first_write,
 	   a_start_makes_durable_what_it_has_read, entries_are_there_after_a_restart,
 	   a_snapshot_takes_the_place_of_entries, damage_is_told_once,
+	   a_created_journal_opens_with_its_snapshot, a_failed_creation_leaves_no_file,
 	   a_missing_writer_is_an_error, the_program_sees_no_child,
 	   a_killed_writer_is_an_error,
 	   closing_after_a_killed_writer_keeps_the_written_entries)

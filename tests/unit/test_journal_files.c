@@ -313,32 +313,42 @@ START_TEST(the_check_of_a_snapshot_is_made_piece_by_piece)
 }
 END_TEST
 
-START_TEST(a_snapshot_is_whole_or_corrupt)
+static void expect_whole_or_corrupt(uint64_t history, uint8_t version)
 {
 	const uint8_t key[JSL_JOURNAL_KEY_LEN] = {7};
-	uint8_t file[JSL_JOURNAL_SNAPSHOT_HEAD + 5 + JSL_JOURNAL_SNAPSHOT_CHECK];
+	uint8_t file[JSL_JOURNAL_SNAPSHOT_HEAD + 5 + JSL_JOURNAL_SNAPSHOT_TAIL];
 	struct jsl_journal_snapshot s = sample(), got;
+	size_t len = JSL_JOURNAL_SNAPSHOT_HEAD + 5;
 
-	jsl_journal_snapshot_encode(&s, key,
-				    jsl_journal_snapshot_check(key, 0, "state", 5), file,
-				    file + JSL_JOURNAL_SNAPSHOT_HEAD + 5);
+	s.history = history;
+	len += jsl_journal_snapshot_encode(&s, key,
+					   jsl_journal_snapshot_check(key, 0, "state", 5),
+					   file, file + len);
 	memcpy(file + JSL_JOURNAL_SNAPSHOT_HEAD, "state", 5);
-	ck_assert_int_eq(jsl_journal_snapshot_decode(file, sizeof(file), &got), 0);
+	ck_assert_int_eq(jsl_journal_snapshot_decode(file, len, &got), 0);
+	ck_assert_uint_eq(file[15], version);
+	ck_assert_uint_eq(got.history, history);
 	ck_assert_uint_eq(got.at.index, 70);
 	ck_assert_uint_eq(got.n_marks, 2);
 	ck_assert_uint_eq(got.marks[1].number, 6);
 	ck_assert_uint_eq(got.voters.of[0].id, 7);
 	ck_assert_mem_eq(jsl_blob_data(got.data), "state", 5);
 	jsl_blob_unref(got.data);
-	for (size_t i = 0; i < sizeof(file); i++) {
+	for (size_t i = 0; i < len; i++) {
 		ck_assert_int_eq(jsl_journal_snapshot_decode(file, i, &got),
 				 JSL_E_CORRUPT);
 		file[i] ^= 0x10;
-		ck_assert_int_eq(jsl_journal_snapshot_decode(file, sizeof(file), &got),
+		ck_assert_int_eq(jsl_journal_snapshot_decode(file, len, &got),
 				 JSL_E_CORRUPT);
 		file[i] ^= 0x10;
 	}
 	jsl_blob_unref(s.data);
+}
+
+START_TEST(a_snapshot_is_whole_or_corrupt)
+{
+	expect_whole_or_corrupt(0, 1);
+	expect_whole_or_corrupt(0x1234, 2);
 }
 END_TEST
 
