@@ -18,6 +18,7 @@ noinst_LTLIBRARIES += %D%/libjsl-store.la
 	%D%/results.c %D%/results.h \
 	%D%/room.c \
 	%D%/runs.c \
+	%D%/serve_backup.c \
 	%D%/serve_catalog.c \
 	%D%/serve_jobs.c \
 	%D%/snapshot.c \
@@ -26,3 +27,12 @@ noinst_LTLIBRARIES += %D%/libjsl-store.la
 	%D%/store_int.h \
 	%D%/tasks.c \
 	%D%/views.c
+
+# The file of a backup. It needs OpenSSL, so it is not pure. jsl-client links it, too.
+noinst_LTLIBRARIES += lib/service/libjsl-backup.la
+
+lib_service_libjsl_backup_la_CFLAGS = $(AM_CFLAGS) $(CRYPTO_CFLAGS) $(PROTOBUF_C_CFLAGS)
+lib_service_libjsl_backup_la_LIBADD = $(CRYPTO_LIBS)
+lib_service_libjsl_backup_la_SOURCES = \
+	lib/service/backup_copy.c lib/service/backup_copy.h \
+	lib/service/backup_file.c lib/service/backup_file.h

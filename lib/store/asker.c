@@ -17,6 +17,11 @@ struct jsl_asker_question {
 	uint64_t asked_us;
 	jsl_asker_fn fn;
 	void *arg;
+	struct {
+		jsl_asker_piece_fn fn;
+		void *arg;
+		uint64_t offset, size; /* size 0: this leader has not begun */
+	} pieces;
 };
 
 struct key {
@@ -186,6 +191,12 @@ struct jsl_asker_question *jsl_asker_ask(struct jsl_asker *a, uint64_t now_us,
 	return q;
 }
 
+void jsl_asker_read_pieces(struct jsl_asker_question *q, jsl_asker_piece_fn fn, void *arg)
+{
+	q->pieces.fn = fn;
+	q->pieces.arg = arg;
+}
+
 void jsl_asker_forget(struct jsl_asker *a, struct jsl_asker_question *q)
 {
 	Store__Question forget = STORE__QUESTION__INIT;
@@ -216,26 +227,60 @@ static bool is_complete(const Store__Question *question, const Store__Answer *an
 	case STORE__QUESTION__KIND__KEYS:
 		return question->name == NULL || answer->n_keys == 1;
 	case STORE__QUESTION__KIND__ABOUT: return answer->about != NULL;
+	case STORE__QUESTION__KIND__BACKUP: return answer->piece != NULL;
 	default: return true;
 	}
 }
 
-static void take_answer(struct jsl_asker *a, const Store__Answer *answer)
+static struct jsl_asker_question *find(const struct jsl_asker *a, uint64_t number)
 {
-	struct jsl_map_node *n = jsl_map_get(&a->by_number, jsl_key_u64(answer->number));
-	struct jsl_asker_question *q, was;
+	struct jsl_map_node *n = jsl_map_get(&a->by_number, jsl_key_u64(number));
 
-	if (n == NULL)
+	return n != NULL ? jsl_container_of(n, struct jsl_asker_question, by_number)
+			 : NULL;
+}
+
+/* Returns true if the backup is complete, and its reader still waits. */
+static bool take_piece(struct jsl_asker *a, uint64_t now_us, struct jsl_asker_question *q,
+		       const Store__Piece *piece)
+{
+	uint64_t number = q->question->number;
+
+	if (piece->begins != NULL) {
+		q->pieces.offset = 0;
+		q->pieces.size = piece->begins->size;
+	}
+	if (piece->offset != q->pieces.offset || piece->data.len == 0 ||
+	    piece->data.len > q->pieces.size - q->pieces.offset)
+		return false;
+	q->pieces.offset += piece->data.len;
+	q->due_us = now_us;
+	if (q->pieces.fn != NULL)
+		q->pieces.fn(q->pieces.arg, piece);
+	return find(a, number) != NULL && q->pieces.offset == q->pieces.size;
+}
+
+static void take_answer(struct jsl_asker *a, uint64_t now_us, const Store__Answer *given)
+{
+	struct jsl_asker_question *q = find(a, given->number), was;
+	Store__Answer answer = *given;
+
+	if (q == NULL || !is_complete(q->question, &answer))
 		return;
-	q = jsl_container_of(n, struct jsl_asker_question, by_number);
-	if (!is_complete(q->question, answer))
-		return;
+	if (q->question->kind == STORE__QUESTION__KIND__BACKUP) {
+		if (answer.code == STORE__CODE__OK &&
+		    !take_piece(a, now_us, q, answer.piece))
+			return;
+		if (answer.code == STORE__CODE__BAD_REQUEST)
+			answer.detail = (char *)"the leader runs a release without "
+						"backups; upgrade all voters";
+	}
 	was = *q;
 	if (q->question->kind == STORE__QUESTION__KIND__CALL)
 		jsl_asker_forget(a, q); /* its worker may drop the result now */
 	else
 		drop(a, q);
-	was.fn(was.arg, answer);
+	was.fn(was.arg, &answer);
 }
 
 static void take_welcome(struct jsl_asker *a, Store__Welcome *welcome)
@@ -244,8 +289,13 @@ static void take_welcome(struct jsl_asker *a, Store__Welcome *welcome)
 	for (size_t i = 0; i < welcome->n_keys; i++)
 		take_key(a, &welcome->keys[i]);
 	a->served = true;
-	jsl_list_foreach (it, &a->questions)
-		send(a, jsl_container_of(it, struct jsl_asker_question, list)->question);
+	jsl_list_foreach (it, &a->questions) {
+		struct jsl_asker_question *q =
+			jsl_container_of(it, struct jsl_asker_question, list);
+
+		q->pieces.offset = q->pieces.size = 0;
+		send(a, q->question);
+	}
 }
 
 static void confirm_key(struct jsl_asker *a, Store__Key **key)
@@ -262,10 +312,13 @@ void jsl_asker_event(struct jsl_asker *a, uint64_t now_us,
 {
 	jsl_autorelease Store__Message *m = NULL;
 
-	if (ev->type == JSL_SERVICE_LEADER_LOST && a->served) {
+	if (a->served && (ev->type == JSL_SERVICE_LEADER_LOST ||
+			  ev->type == JSL_SERVICE_NEW_HISTORY)) {
 		a->served = false;
 		a->lost_us = a->timer_us = now_us;
 	}
+	if (ev->type == JSL_SERVICE_NEW_HISTORY)
+		drop_keys(a);
 	if (ev->type != JSL_SERVICE_FROM_LEADER)
 		return;
 	acknowledge(a, jsl_blob_len(ev->data));
@@ -279,7 +332,7 @@ void jsl_asker_event(struct jsl_asker *a, uint64_t now_us,
 	else if (m->revoked.len == JSL_STORE_HASH_LEN)
 		drop_key(a, find_key(a, m->revoked.data));
 	else if (m->answer != NULL)
-		take_answer(a, m->answer);
+		take_answer(a, now_us, m->answer);
 }
 
 /* ---- time ---- */

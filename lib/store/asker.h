@@ -31,6 +31,9 @@ struct jsl_asker_opts {
  */
 typedef void (*jsl_asker_fn)(void *arg, const Store__Answer *answer);
 
+/** The next piece of a backup (borrowed). The function may forget the question. */
+typedef void (*jsl_asker_piece_fn)(void *arg, const Store__Piece *piece);
+
 /** Returns an asker (given), or NULL without memory. */
 struct jsl_asker *jsl_asker_new(const struct jsl_asker_opts *opts);
 /** No callback follows. NULL is fine. */
@@ -47,6 +50,14 @@ void jsl_asker_free(struct jsl_asker *a);
 struct jsl_asker_question *jsl_asker_ask(struct jsl_asker *a, uint64_t now_us,
 					 const Store__Question *question,
 					 uint64_t wait_us, jsl_asker_fn fn, void *arg);
+
+/**
+ * Sets the reader of a BACKUP (S18), right after jsl_asker_ask(). It gets the pieces in
+ * their order and within the announced size. A new leader begins again. The answer OK
+ * follows the last piece.
+ */
+void jsl_asker_read_pieces(struct jsl_asker_question *q, jsl_asker_piece_fn fn,
+			   void *arg);
 
 /** The callback of @q is not called. A CALL is cancelled; a change may still be made. */
 void jsl_asker_forget(struct jsl_asker *a, struct jsl_asker_question *q);

@@ -41,6 +41,7 @@ static const struct kind {
 	[STORE__QUESTION__KIND__DELETE_KEY] = {jsl_store__serve_catalog,
 					       ADMINISTRATOR | NAME},
 	[STORE__QUESTION__KIND__ABOUT] = {jsl_store__serve_catalog, 0},
+	[STORE__QUESTION__KIND__BACKUP] = {jsl_store__serve_backup, ADMINISTRATOR},
 };
 
 static bool is_key(const Store__Key *key)
@@ -106,6 +107,7 @@ static void drop(struct jsl_store *s, struct jsl_store_waiter *w, bool over)
 		w->call->account->this_minute -= w->call->account->this_minute > 0;
 	if (w->call != NULL)
 		jsl_store__drop_task(s, w->call, over);
+	jsl_store__drop_backup(s, w);
 	jsl_store_release(w->question);
 	free(w);
 }

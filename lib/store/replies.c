@@ -46,7 +46,7 @@ void jsl_store__wake(struct jsl_store *s, struct jsl_list *place)
 		jsl_list_push_back(&s->session.woken, it);
 }
 
-void jsl_store__answer(struct jsl_store *s, struct jsl_store_waiter *w, Store__Answer *a)
+void jsl_store__send(struct jsl_store *s, struct jsl_store_waiter *w, Store__Answer *a)
 {
 	Store__Message m = STORE__MESSAGE__INIT;
 
@@ -54,6 +54,11 @@ void jsl_store__answer(struct jsl_store *s, struct jsl_store_waiter *w, Store__A
 	m.answer = a;
 	w->from->untaken += store__message__get_packed_size(&m);
 	jsl_store__tell(s, w->from->node.id, &m);
+}
+
+void jsl_store__answer(struct jsl_store *s, struct jsl_store_waiter *w, Store__Answer *a)
+{
+	jsl_store__send(s, w, a);
 	w->answered = true;
 	jsl_store__park(w, &s->session.woken);
 }

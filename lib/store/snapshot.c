@@ -72,21 +72,35 @@ int jsl_state_snapshot_begin(struct jsl_state_snapshot *s, const struct jsl_stat
 	return ok ? 0 : -ENOMEM;
 }
 
-bool jsl_state_snapshot_write(struct jsl_state_snapshot *s, uint8_t *to, size_t bytes)
+/* Goes on with the next piece. Returns the bytes that it has written, at most @max. */
+static size_t write_piece(struct jsl_state_snapshot *s, uint8_t *to, size_t max)
 {
-	for (size_t from = s->written;
-	     s->next < s->pieces.n && s->written - from < bytes;) {
-		struct jsl_blob *piece = jsl_order_at(&s->pieces, s->next++);
-		size_t len = jsl_blob_len(piece);
+	struct jsl_blob *piece = jsl_order_at(&s->pieces, s->next);
+	const uint8_t *data = jsl_blob_data(piece);
+	size_t len = jsl_blob_len(piece), left = LENGTH_LEN + len - s->offset;
+	size_t n = left < max ? left : max, i = 0;
 
-		for (int i = 0; i < LENGTH_LEN; i++)
-			to[s->written++] = (uint8_t)(len >> 8 * i);
-		if (len > 0)
-			memcpy(to + s->written, jsl_blob_data(piece), len);
-		s->written += len;
+	for (; i < n && s->offset + i < LENGTH_LEN; i++)
+		to[i] = (uint8_t)(len >> 8 * (s->offset + i));
+	if (i < n)
+		memcpy(to + i, data + (s->offset + i - LENGTH_LEN), n - i);
+	s->offset += n;
+	if (n == left) {
 		jsl_blob_unref(piece);
+		s->next++;
+		s->offset = 0;
 	}
-	return s->next == s->pieces.n;
+	return n;
+}
+
+size_t jsl_state_snapshot_write(struct jsl_state_snapshot *s, uint8_t *to, size_t max)
+{
+	size_t n = 0;
+
+	while (n < max && s->next < s->pieces.n)
+		n += write_piece(s, to + n, max - n);
+	s->written += n;
+	return n;
 }
 
 void jsl_state_snapshot_deinit(struct jsl_state_snapshot *s)

@@ -131,6 +131,18 @@ struct jsl_state_version *jsl_state_function(const struct jsl_state *st, const c
 	return found;
 }
 
+size_t jsl_state_count_functions(const struct jsl_state *st)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < st->listed.n; i++) {
+		const struct jsl_state_version *v = jsl_order_at(&st->listed, i);
+
+		n += jsl_state_function(st, v->record->name, 0) == v;
+	}
+	return n;
+}
+
 uint64_t jsl_state_version_cost(size_t request_len)
 {
 	return VERSION_COST + 2 * (uint64_t)request_len;

@@ -87,7 +87,8 @@ struct jsl_state_effect {
 /* A snapshot that is being written. It has references, so the state may go on (S16). */
 struct jsl_state_snapshot {
 	struct jsl_order pieces; /* blobs */
-	size_t next, written, size;
+	size_t next, offset;	 /* in that piece, counted from its length */
+	size_t written, size;
 };
 
 static inline bool jsl_state_is_revoked(const struct jsl_state_client *c)
@@ -118,6 +119,9 @@ struct jsl_state_client *jsl_state_key_hashed(const struct jsl_state *st,
 /** @version 0: the newest. */
 struct jsl_state_version *jsl_state_function(const struct jsl_state *st, const char *name,
 					     uint64_t version);
+
+/** The number of functions, whatever their versions. */
+size_t jsl_state_count_functions(const struct jsl_state *st);
 
 /** The bytes that a job and a version count for. @results: NULL before the first one. */
 uint64_t jsl_state_job_cost(const Store__Job *record, size_t request_len,
@@ -155,8 +159,8 @@ bool jsl_state_is_repeat(const struct jsl_state *st, const Store__Job *record,
 /* ---- snapshot.c ---- */
 
 int jsl_state_snapshot_begin(struct jsl_state_snapshot *s, const struct jsl_state *st);
-/** Writes about @bytes more to @to, which has s->size bytes. Returns true at the end. */
-bool jsl_state_snapshot_write(struct jsl_state_snapshot *s, uint8_t *to, size_t bytes);
+/** Writes the next @max bytes to @to, or the rest. Returns their number. */
+size_t jsl_state_snapshot_write(struct jsl_state_snapshot *s, uint8_t *to, size_t max);
 void jsl_state_snapshot_deinit(struct jsl_state_snapshot *s);
 /** Fills a new state. Also returns JSL_E_VERSION. */
 int jsl_state_load(struct jsl_state *st, ProtobufCBinaryData bytes);

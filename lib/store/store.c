@@ -344,8 +344,11 @@ struct jsl_blob *jsl_store_save(struct jsl_store *s)
 
 bool jsl_store_fill(struct jsl_store *s, struct jsl_blob *snapshot, size_t bytes)
 {
+	uint8_t *to = jsl_blob_fill(snapshot);
+
 	assert(jsl_blob_len(snapshot) == s->snapshot.size);
-	if (!jsl_state_snapshot_write(&s->snapshot, jsl_blob_fill(snapshot), bytes))
+	(void)jsl_state_snapshot_write(&s->snapshot, to + s->snapshot.written, bytes);
+	if (s->snapshot.written < s->snapshot.size)
 		return false;
 	jsl_state_snapshot_deinit(&s->snapshot);
 	return true;

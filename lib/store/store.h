@@ -63,7 +63,7 @@ int jsl_store_error(const struct jsl_store *s);
 void jsl_store_apply(struct jsl_store *s, struct jsl_store_time t,
 		     const struct jsl_node_entry *entry);
 struct jsl_blob *jsl_store_save(struct jsl_store *s);
-/** Writes about @bytes more. Returns true when @snapshot is complete. */
+/** Writes @bytes more. Returns true when @snapshot is complete. */
 bool jsl_store_fill(struct jsl_store *s, struct jsl_blob *snapshot, size_t bytes);
 void jsl_store_load(struct jsl_store *s, const struct jsl_blob *snapshot);
 

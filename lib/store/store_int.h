@@ -10,6 +10,7 @@
  *	questions.c      who may ask what; tries a question again when there is news
  *	serve_jobs.c     questions about jobs
  *	serve_catalog.c  questions about functions, keys and the cluster
+ *	serve_backup.c   the whole state, in pieces
  *	reads.c          output of runs that have not ended, and cancelling them
  *	views.c          jobs as clients see them
  *	runs.c           runs in the work queue, and their results
@@ -87,7 +88,8 @@ struct jsl_store_waiter {
 	struct jsl_store_node *from;
 	struct jsl_state_client *client; /* while it is tried */
 	struct jsl_store_task *call;
-	uint64_t serial;   /* the number of its Reads */
+	struct jsl_state_snapshot *backup; /* owned */
+	uint64_t serial;		   /* the number of its Reads */
 	uint64_t until_at; /* its new key waits for gateways until then (S14); 0: no */
 	bool answered;
 };
@@ -118,6 +120,7 @@ struct jsl_store_session {
 	struct jsl_list new_keys;  /* waiters whose key some gateway lacks */
 	struct jsl_list woken;	   /* waiters to be tried again, or freed */
 	uint64_t serial, call_bytes, swept_at;
+	uint32_t n_backups;
 };
 
 /* A command that is not applied yet. */
@@ -184,6 +187,8 @@ static inline uint64_t jsl_store__min(uint64_t a, uint64_t b)
 void jsl_store__tell(struct jsl_store *s, uint64_t to, const Store__Message *m);
 void jsl_store__tell_gateways(struct jsl_store *s, const Store__Message *m);
 void jsl_store__tell_leader(struct jsl_store *s, const Store__Message *m);
+/** Sends a part of the answer; @w goes on. */
+void jsl_store__send(struct jsl_store *s, struct jsl_store_waiter *w, Store__Answer *a);
 /** A waiter without a call is freed at the end of the step. */
 void jsl_store__answer(struct jsl_store *s, struct jsl_store_waiter *w, Store__Answer *a);
 __attribute__((format(printf, 4, 5))) void jsl_store__refuse(struct jsl_store *s,
@@ -292,6 +297,12 @@ void jsl_store__take_output(struct jsl_store *s, struct jsl_queue_node from,
 			    Store__Output *o);
 /** At a worker. */
 void jsl_store__serve_read(struct jsl_store *s, const Store__Read *read);
+
+/* ---- serve_backup.c ---- */
+
+void jsl_store__serve_backup(struct jsl_store *s, struct jsl_store_waiter *w);
+/** Releases the backup of @w, if it has one. */
+void jsl_store__drop_backup(struct jsl_store *s, struct jsl_store_waiter *w);
 
 /* ---- serve_jobs.c, serve_catalog.c: each answers @w, parks it, or appends for it ----
  */

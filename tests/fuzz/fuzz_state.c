@@ -44,7 +44,8 @@ static struct jsl_blob *save(const struct jsl_state *st)
 	jsl_state_check(st);
 	MUST(jsl_state_snapshot_begin(&s, st) == 0);
 	blob = jsl_blob_new(NULL, s.size);
-	MUST(blob != NULL && jsl_state_snapshot_write(&s, jsl_blob_fill(blob), s.size));
+	MUST(blob != NULL);
+	MUST(jsl_state_snapshot_write(&s, jsl_blob_fill(blob), SIZE_MAX) == s.size);
 	jsl_state_snapshot_deinit(&s);
 	return blob;
 }

@@ -48,7 +48,8 @@ build() {
 	! cmp -s "$JSL_SRC/lib/$2" $out/copy.c || return
 	# shellcheck disable=SC2046
 	${CC:-cc} -std=gnu11 -w -I"$JSL_SRC/include" -I"$JSL_SRC/lib" -Iproto -o $out/test \
-		$out/copy.c "${objects[@]}" lib/store/.libs/libjsl-store.a lib/.libs/libjsl-internal.a \
+		$out/copy.c "${objects[@]}" lib/store/.libs/libjsl-store.a \
+		lib/service/.libs/libjsl-backup.a lib/.libs/libjsl-internal.a \
 		$(pkg-config --libs check libprotobuf-c libcrypto) -lm
 }
 

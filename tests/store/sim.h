@@ -94,6 +94,7 @@ extern struct sim {
 	size_t n_runs;
 	uint64_t *states; /* a hash of the state after some of the entries */
 	uint64_t max_bytes, sync_us, loads;
+	uint64_t service_us; /* a further delay of the service's messages */
 	uint32_t max_deaths;
 	bool silent_faults; /* cuts or pauses: a live worker's job may run again */
 	bool trace;

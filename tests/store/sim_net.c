@@ -214,6 +214,7 @@ static void send_frame(const struct sim_node *n, uint64_t link,
 		sim_fail("a frame cannot be encoded");
 		return;
 	}
+	ev.at = f->type == JSL_WIRE_SERVICE ? sim.service_us : 0;
 	ev.copy = jsl_blob_new(head.data, head.len);
 	jsl_wire_head_deinit(&head);
 	pass(end ^ 1, ev);

@@ -4,95 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "../lib/suite.h"
-#include "sim.h"
-
-#define CODE(name)	STORE__CODE__##name
-#define EXPECT(d, name) ck_assert_int_eq(sim_await(d, 0)->code, CODE(name))
-#define PASS(ms)	ck_assert_msg(sim_run_for(MS(ms)), "%s", sim.failure)
-#define ALL_SLOTS	((PEERS - 1) * SLOTS)
-
-static void start(void)
-{
-	sim_start_all();
-	PASS(3000);
-}
-
-static void begin(void)
-{
-	sim_init(1);
-	start();
-}
-
-static struct jsl_queue_id submit(struct sim_draft *d)
-{
-	const Store__Answer *a = sim_await(d, 0);
-	struct jsl_queue_id id;
-
-	ck_assert_msg(a->code == CODE(OK), "%s", a->detail);
-	memcpy(id.bytes, a->jobs[0]->job->id.data, sizeof(id));
-	return id;
-}
-
-static struct jsl_queue_id run(const char *key, const char *input)
-{
-	return submit(sim_draft_job(key, "plain", input));
-}
-
-static struct sim_draft *about(Store__Question__Kind kind, const char *key,
-			       struct jsl_queue_id id)
-{
-	struct sim_draft *d = sim_draft(kind, key);
-
-	memcpy(d->id, id.bytes, sizeof(id));
-	return d;
-}
-
-static struct sim_draft *named(Store__Question__Kind kind, const char *key,
-			       const char *name)
-{
-	struct sim_draft *d = sim_draft_job(key, "plain", NULL);
-
-	d->question.kind = kind;
-	d->question.name = (char *)name;
-	return d;
-}
-
-static const Store__JobView *look(struct jsl_queue_id id, uint64_t wait_ms)
-{
-	const Store__Answer *a = sim_await(about(KIND(JOB), NULL, id), MS(wait_ms));
-
-	ck_assert_int_eq(a->code, CODE(OK));
-	return a->jobs[0];
-}
-
-static const Store__JobView *ended(struct jsl_queue_id id)
-{
-	return look(id, 600000);
-}
-
-static void make_key(const char *name, uint32_t share)
-{
-	struct sim_draft *d = sim_draft_key(name);
-
-	JSL_STORE_SET(&d->key, share, share);
-	JSL_STORE_SET(&d->key, waiting, 100000);
-	JSL_STORE_SET(&d->key, per_minute, 100000);
-	EXPECT(d, OK);
-}
-
-static void occupy(int slots)
-{
-	for (int i = 0; i < slots; i++)
-		run(NULL, "50000 1 busy");
-}
-
-static void restart_all(void)
-{
-	for (size_t i = 0; i < NODES; i++)
-		sim_crash(&sim.nodes[i]);
-	start();
-}
+#include "steps.h"
 
 START_TEST(l14_reads_and_calls_write_nothing)
 {
@@ -131,12 +43,6 @@ START_TEST(s1_an_idempotency_key_names_one_job_of_one_client)
 	sim_deinit();
 }
 END_TEST
-
-static void ignore(void *arg, const Store__Answer *a)
-{
-	(void)arg;
-	(void)a;
-}
 
 /* The old leader's append waits behind a cut, until the key is made and deleted. */
 START_TEST(s1_a_deposed_leader_brings_no_deleted_key_back)
@@ -247,6 +153,7 @@ START_TEST(s4_a_job_keeps_the_version_of_its_function)
 	EXPECT(named(KIND(DELETE_FUNCTION), "a", "f"), OK);
 	for (int i = 0; i < 20; i++) /* enough for a snapshot */
 		ended(run(NULL, "1 1 x"));
+	PASS(1000); /* it reaches the disks */
 	restart_all();
 	ck_assert_uint_gt(sim.loads, 0);
 	ck_assert_uint_eq(sim_result(ended(id)->whole)->output.len, 6);
@@ -423,7 +330,7 @@ static void count(void *arg, const Store__Answer *a)
 
 START_TEST(s12_large_answers_wait_until_the_gateway_reads)
 {
-	size_t answers = 0, on_their_way = 0;
+	size_t answers = 0;
 	struct jsl_queue_id id;
 
 	begin();
@@ -433,10 +340,7 @@ START_TEST(s12_large_answers_wait_until_the_gateway_reads)
 			&answers);
 	sim.nodes[PEERS].paused_until = sim.now + MS(200);
 	PASS(100);
-	for (size_t i = 0; i < sim.n_heap; i++)
-		if (sim.heap[i].node == &sim.nodes[PEERS])
-			on_their_way += jsl_blob_len(sim.heap[i].blob);
-	ck_assert_uint_lt(on_their_way, JSL_STORE_WINDOW + 600000);
+	ck_assert_uint_lt(on_the_way_to(&sim.nodes[PEERS]), JSL_STORE_WINDOW + 600000);
 	PASS(500);
 	ck_assert_uint_eq(answers, 40);
 	sim_deinit();
