@@ -4,7 +4,11 @@
  * ADDRESS, with the ids 1 to 3. Process 1 has the ADDRESS, like 127.0.0.1:7000, and the
  * others have the next ports. Each line of standard input is "KEY OLD NEW": KEY gets the
  * value NEW if it has the value OLD, or none and OLD is "-". The answer is its value
- * then.
+ * then. A new table answers once all three processes have started.
+ *
+ * apply() prints nothing, because a start applies old entries again, and a voter that
+ * gets a snapshot skips entries. So the state keeps the last answer for each voter. A
+ * process appends one line at a time, and prints that answer when its append is done.
  */
 
 #include <stdio.h>
@@ -13,68 +17,145 @@
 #include <event2/event.h>
 #include <jsl/journal.h>
 
-enum { ROWS = 1000, WORD = 32 };
+enum { VOTERS = 3, ROWS = 1000, WORD = 32, LINE = 3 * WORD };
 
-/* The state: the same at all voters, since it changes only by entries of the journal. */
-static struct {
+struct row {
 	char key[WORD], value[WORD];
-} rows[ROWS];
+};
+
+struct request {
+	char key[WORD], old[WORD], new[WORD];
+};
+
+/* The same at all voters, since it changes only by entries of the journal. */
+static struct {
+	struct row rows[ROWS];
+	struct row answers[VOTERS]; /* an empty value: the table was full */
+} state;
+
+static struct event_base *base;
+static struct event *input;
 static struct jsl_node *node;
 static uint64_t self;
+static int status = EXIT_SUCCESS;
+
+/* True if the line has three words that fit. */
+static bool parse(const char *line, struct request *ret_r)
+{
+	char more;
+
+	return sscanf(line, "%31s%*[ \t]%31s%*[ \t]%31s %c", ret_r->key, ret_r->old,
+		      ret_r->new, &more) == 3;
+}
+
+/* The row of a key, which is new if the key is. NULL if the table is full. */
+static struct row *find_row(const char *key)
+{
+	for (struct row *row = state.rows; row < state.rows + ROWS; row++) {
+		if (row->key[0] == '\0') {
+			strcpy(row->key, key);
+			strcpy(row->value, "-");
+		}
+		if (strcmp(row->key, key) == 0)
+			return row;
+	}
+	return NULL;
+}
 
 static void apply(void *arg, const struct jsl_node_entry *entry)
 {
-	char key[WORD], old[WORD], new[WORD], line[3 * WORD + 3] = "";
-	size_t i = 0;
+	struct row *row, *answer = &state.answers[entry->origin - 1];
+	char line[LINE + 1];
+	struct request r;
 
 	(void)arg;
-	memcpy(line, jsl_blob_data(entry->data), jsl_blob_len(entry->data));
-	if (sscanf(line, "%31s %31s %31s", key, old, new) != 3)
+	snprintf(line, sizeof(line), "%.*s", (int)jsl_blob_len(entry->data),
+		 (const char *)jsl_blob_data(entry->data));
+	if (!parse(line, &r))
 		return;
-	while (i < ROWS - 1 && rows[i].key[0] != '\0' && strcmp(rows[i].key, key) != 0)
-		i++;
-	if (rows[i].key[0] == '\0') {
-		strcpy(rows[i].key, key);
-		strcpy(rows[i].value, "-");
-	}
-	if (strcmp(rows[i].value, old) == 0)
-		strcpy(rows[i].value, new);
-	if (entry->origin == self)
-		printf("%s=%s\n", key, rows[i].value);
+	row = find_row(r.key);
+	if (row != NULL && strcmp(row->value, r.old) == 0)
+		strcpy(row->value, r.new);
+	strcpy(answer->key, r.key);
+	strcpy(answer->value, row != NULL ? row->value : "");
 }
 
 static struct jsl_blob *save(void *arg)
 {
 	(void)arg;
-	return jsl_blob_new(rows, sizeof(rows));
+	return jsl_blob_new(&state, sizeof(state));
 }
 
-static void load(void *arg, struct jsl_blob *state)
+static void load(void *arg, struct jsl_blob *saved)
 {
+	size_t len = jsl_blob_len(saved);
+
 	(void)arg;
-	memcpy(rows, jsl_blob_data(state), sizeof(rows));
+	memset(&state, 0, sizeof(state));
+	memcpy(&state, jsl_blob_data(saved), len < sizeof(state) ? len : sizeof(state));
 }
 
-static void on_line(evutil_socket_t fd, short what, void *base)
+/* The state has the entry of this process now, from apply() or from load(). */
+static void on_done(void *arg)
 {
-	char line[3 * WORD];
-	struct jsl_blob *data;
+	const struct row *answer = &state.answers[self - 1];
 
-	(void)fd;
-	(void)what;
-	if (fgets(line, sizeof(line), stdin) == NULL) {
-		event_base_loopbreak(base);
+	(void)arg;
+	if (answer->value[0] != '\0')
+		printf("%s=%s\n", answer->key, answer->value);
+	else
+		fprintf(stderr, "%s: the table is full, with %d keys\n", answer->key,
+			ROWS);
+	event_add(input, NULL);
+}
+
+static void append(const char *line)
+{
+	struct jsl_blob *data;
+	char text[LINE + 1];
+	struct request r;
+
+	if (!parse(line, &r)) {
+		fprintf(stderr, "write KEY OLD NEW, with up to %d bytes each\n",
+			WORD - 1);
 		return;
 	}
-	data = jsl_blob_new(line, strlen(line));
-	if (data == NULL || jsl_node_append(node, data, NULL, NULL) < 0)
-		fprintf(stderr, "too many lines wait: try again\n");
+	snprintf(text, sizeof(text), "%s %s %s", r.key, r.old, r.new);
+	data = jsl_blob_new(text, strlen(text));
+	if (data != NULL && jsl_node_append(node, data, on_done, NULL) == 0)
+		event_del(input); /* until on_done() */
+	else
+		fprintf(stderr, "%s: cannot append the line: try again\n", r.key);
 	jsl_blob_unref(data);
 }
 
-static bool list_peers(struct jsl_node_peer peers[3], const char *first)
+static void on_line(evutil_socket_t fd, short what, void *arg)
 {
-	for (uint16_t i = 0; i < 3; i++) {
+	char *line = NULL;
+	size_t size = 0;
+
+	(void)fd;
+	(void)what;
+	(void)arg;
+	if (getline(&line, &size, stdin) < 0)
+		event_base_loopbreak(base);
+	else
+		append(line);
+	free(line);
+}
+
+static void on_fatal(void *arg, int err, const char *text)
+{
+	(void)arg;
+	(void)err;
+	fprintf(stderr, "%s\n", text);
+	status = EXIT_FAILURE;
+	event_base_loopbreak(base);
+}
+
+static bool list_peers(struct jsl_node_peer peers[VOTERS], const char *first)
+{
+	for (uint16_t i = 0; i < VOTERS; i++) {
 		peers[i] = (struct jsl_node_peer){.id = i + 1u, .vote = true};
 		if (jsl_addr_parse(&peers[i].addr, first) < 0)
 			return false;
@@ -83,19 +164,12 @@ static bool list_peers(struct jsl_node_peer peers[3], const char *first)
 	return true;
 }
 
-int main(int argc, char **argv)
+static bool start_node(const struct jsl_node_peer peers[VOTERS], const char *dir)
 {
 	struct jsl_node_journal journal = JSL_NODE_JOURNAL_INIT;
 	struct jsl_node_opts opts = JSL_NODE_OPTS_INIT;
-	struct event_base *base = event_base_new();
-	struct jsl_node_peer peers[3] = {0};
 	char error[256];
 
-	if (argc != 4 || base == NULL || !list_peers(peers, argv[3])) {
-		fprintf(stderr, "usage: table ID DIRECTORY ADDRESS\n");
-		return 2;
-	}
-	self = strtoull(argv[1], NULL, 10);
 	journal.apply = apply;
 	journal.save = save;
 	journal.load = load;
@@ -104,17 +178,38 @@ int main(int argc, char **argv)
 	opts.cluster = "table";
 	opts.id = self;
 	opts.peers = peers;
-	opts.n_peers = 3;
-	opts.data_dir = argv[2];
+	opts.n_peers = VOTERS;
+	opts.data_dir = dir;
 	opts.journal = &journal;
+	opts.callbacks.fatal = on_fatal;
+	if (jsl_node_new(&node, &opts, error, sizeof(error)) == 0)
+		return true;
+	fprintf(stderr, "%s\n", error);
+	return false;
+}
+
+int main(int argc, char **argv)
+{
+	struct jsl_node_peer peers[VOTERS] = {0};
+
+	self = argc == 4 ? strtoull(argv[1], NULL, 10) : 0;
+	if (self < 1 || self > VOTERS || !list_peers(peers, argv[3])) {
+		fprintf(stderr, "usage: table 1|2|3 DIRECTORY ADDRESS\n");
+		return 2;
+	}
 	setvbuf(stdout, NULL, _IOLBF, 0);
 	setvbuf(stdin, NULL, _IONBF, 0); /* so that libevent sees each line */
-	if (jsl_node_new(&node, &opts, error, sizeof(error)) < 0) {
-		fprintf(stderr, "%s\n", error);
+	base = event_base_new();
+	if (base == NULL || !start_node(peers, argv[2]))
 		return EXIT_FAILURE;
-	}
-	event_add(event_new(base, 0, EV_READ | EV_PERSIST, on_line, base), NULL);
-	event_base_dispatch(base);
+	input = event_new(base, 0, EV_READ | EV_PERSIST, on_line, NULL);
+	if (input == NULL || event_add(input, NULL) < 0)
+		on_fatal(NULL, 0, "standard input must be a terminal or a pipe");
+	else
+		event_base_dispatch(base);
 	jsl_node_free(node);
-	return EXIT_SUCCESS;
+	if (input != NULL)
+		event_free(input);
+	event_base_free(base);
+	return status;
 }
