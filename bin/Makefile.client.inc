@@ -14,6 +14,7 @@ bin_PROGRAMS += %D%/jsl-client
 	%D%/client_events.c %D%/client_events.h \
 	%D%/client_file.c \
 	%D%/client_functions.c \
+	%D%/client_health.c \
 	%D%/client_http.c \
 	%D%/client_jobs.c \
 	%D%/client_keys.c \

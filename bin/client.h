@@ -129,7 +129,8 @@ struct client_request {
 	size_t n_headers;
 	client_sink_fn sink; /* gets the body of a 200; NULL: it goes into the reply */
 	void *arg;
-	bool stream; /* CLIENT_SILENCE_S applies instead of CLIENT_TIMEOUT_S */
+	bool stream;	    /* CLIENT_SILENCE_S applies instead of CLIENT_TIMEOUT_S */
+	unsigned timeout_s; /* 0: CLIENT_TIMEOUT_S */
 	/* A signal handler sets this to end a stream and its retries; may be NULL. */
 	const volatile sig_atomic_t *stop;
 };
@@ -229,15 +230,22 @@ int client_functions(const struct client *c, const struct client_line *line);
 int client_key(const struct client *c, const struct client_line *line);
 int client_keys(const struct client *c, const struct client_line *line);
 int client_revoke(const struct client *c, const struct client_line *line);
+int client_status(const struct client *c, const struct client_line *line);
+int client_health(const struct client *c, const struct client_line *line);
 int client_mcp(const struct client *c, const struct client_line *line);
 /** Send the hostile programs in @dir (NULL: the installed ones) and print the result of
  * each. Returns 0 if all results are as expected, 1 if not, or another exit code.
  */
 int client_attack(const struct client *c, const char *dir);
-int client_status(const struct client *c);
 int client_logs(const struct client *c, bool verbose, bool follow);
 /** Print the voters, or change them: @words are "add ID [ADDRESS]" and so on. */
 int client_voters(const struct client *c, char **words, size_t n_words);
+
+/* ---- client_health.c ---- */
+
+/** The answer to /health (given), or NULL without a message. Free the reply in any case.
+ */
+json_t *client_health_fetch(const struct client *c, struct client_reply *ret_reply);
 
 /* ---- client_status.c ---- */
 

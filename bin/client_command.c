@@ -27,7 +27,8 @@ static const char overview[] =
 	"  deploy NAME FILE.java...          store a program as a function\n"
 	"  call NAME | functions [NAME]      call a function, or list functions\n"
 	"  key NAME | keys | revoke NAME     create or change, list, or delete keys\n"
-	"  status | logs [--verbose] [-f]    print the nodes, or the gateway's log\n"
+	"  status | health | logs [-f]       print the nodes, their problems, or the "
+	"log\n"
 	"  voters [...] | lead ID            list or change the voters, or the leader\n"
 	"  mcp | attack [DIR]                serve an AI agent, or test the sandboxes\n"
 	"\n";
@@ -44,12 +45,6 @@ static int usage(const char *what)
 {
 	client_complain("%s (see --help)", what);
 	return CLIENT_EXIT_USAGE;
-}
-
-static int status(const struct client *c, const struct client_line *line)
-{
-	(void)line;
-	return client_status(c);
 }
 
 static int logs(const struct client *c, const struct client_line *line)
@@ -134,8 +129,14 @@ static const struct command {
 	 "", "mcp takes no arguments",
 	 "Serve the Model Context Protocol on standard input and output. An agent that\n"
 	 "starts this command gets the tool run_java. The options apply to each call."},
-	{"status", status, 0, 0, 0, 0,
-	 "", "status takes no arguments", "Print the leader and the live nodes."},
+	{"status", client_status, 0, 0, 0, CLIENT_JSON,
+	 "", "status takes no arguments",
+	 "Print the leader and the live nodes. Administrators also get the problems of\n"
+	 "the cluster, on standard error."},
+	{"health", client_health, 0, 0, 0, CLIENT_JSON,
+	 "", "health takes no arguments",
+	 "Print ok, degraded or down, and the problems of the cluster. Exit with 0, 1 or\n"
+	 "2 accordingly, and with 125 without an answer."},
 	{"logs", logs, 0, 0, 0, CLIENT_VERBOSE | CLIENT_FOLLOW,
 	 "", "logs takes no arguments", "Print the log of the gateway."},
 	{"attack", attack, 0, 1, 0, CLIENT_JDK,

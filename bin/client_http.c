@@ -185,7 +185,9 @@ static void set_options(struct transfer *t, const struct client *c)
 		curl_easy_setopt(curl, CURLOPT_XFERINFODATA, t);
 		curl_easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
 	} else {
-		curl_easy_setopt(curl, CURLOPT_TIMEOUT, (long)CLIENT_TIMEOUT_S);
+		curl_easy_setopt(curl, CURLOPT_TIMEOUT,
+				 t->req->timeout_s != 0 ? (long)t->req->timeout_s
+							: CLIENT_TIMEOUT_S);
 	}
 	curl_easy_setopt(curl, CURLOPT_USERAGENT, "jsl-client/" PACKAGE_VERSION);
 	curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, on_body);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * jsl-client status: the leader, and the nodes that are alive, as a table.
+ * jsl-client status: the leader, and the nodes that are alive, as a table. The problems
+ * go to standard error, so that scripts which read the table are not disturbed.
  */
 
 #include "config.h"
@@ -79,11 +80,36 @@ json_t *client_cluster_info(const struct client *c)
 	return NULL;
 }
 
-int client_status(const struct client *c)
+static void print_problems(const json_t *health)
 {
-	json_t *info = client_cluster_info(c);
-	int code = info != NULL ? print_table(c, info) : CLIENT_EXIT_CLUSTER;
+	const json_t *problem;
+	size_t i;
 
-	json_decref(info);
+	json_array_foreach(json_object_get(health, "problems"), i, problem)
+		client_complain("%s: %s", client_string(problem, "code", "?"),
+				client_string(problem, "detail", ""));
+}
+
+/* A client with a key gets no health, and an older gateway has none. Both are fine. */
+int client_status(const struct client *c, const struct client_line *line)
+{
+	client_autoreply struct client_reply reply = {0};
+	json_auto_t *health = client_health_fetch(c, &reply);
+	json_auto_t *info = NULL;
+	int code;
+
+	(void)line;
+	if (reply.status == 0 && !reply.sent)
+		return client_reply_complain(c, &reply);
+	info = client_cluster_info(c);
+	if (info == NULL)
+		return CLIENT_EXIT_CLUSTER;
+	if (c->json) {
+		json_object_set(info, "health", health != NULL ? health : json_null());
+		client_print_json(c, info);
+		return client_flush();
+	}
+	code = print_table(c, info);
+	print_problems(health);
 	return code;
 }

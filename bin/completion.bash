@@ -50,6 +50,7 @@ _jsl_client_options() {
 	jobs) own='--json --retry --follow --label --function --status --limit' ;;
 	key) own="$limits --json --share --running --waiting --per-minute" ;;
 	mcp) own="$limits --jdk --queue-wait-ms --retry" ;;
+	status | health) own=--json ;;
 	logs) own='--verbose --follow' ;;
 	attack) own=--jdk ;;
 	'') own='--jdk --verbose --follow' ;;
@@ -79,7 +80,7 @@ _jsl_client() {
 	local commands='run submit test show jobs cancel deploy call functions key keys revoke'
 	local command='' words=0
 
-	commands+=' mcp status logs attack voters lead'
+	commands+=' mcp status health logs attack voters lead'
 	_jsl_client_command
 	[[ " ${COMP_WORDS[*]:0:COMP_CWORD} " != *' -- '* ]] || words=args
 	case $command,$words,$cur in

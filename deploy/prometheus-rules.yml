@@ -1,13 +1,11 @@
 # SPDX-License-Identifier: BSD-2-Clause
-# Alerts. doc/operating.md says what to do for each. The scrape jobs are called jsl-peer and
-# jsl-gateway. Peers that vote have the label vote="yes":
+# Alerts. doc/monitoring.md says what to do for each. The scrape jobs are called jsl-peer and
+# jsl-gateway:
 #
 #   - job_name: jsl-peer
 #     authorization: {credentials_file: /etc/prometheus/jsl-token}
 #     static_configs:
 #       - targets: ["10.0.0.1:8013", "10.0.0.2:8013", "10.0.0.3:8013"]
-#         labels: {vote: "yes"}
-#       - targets: ["10.0.0.11:8013"]
 groups:
   - name: jsl
     rules:
@@ -24,12 +22,43 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot be reached."
       - alert: JslQuorumIsThin
-        # The majority of five voters. Use 2 for three voters and 4 for seven.
-        expr: sum(up{job="jsl-peer",vote="yes"}) <= 3 or absent(up{job="jsl-peer",vote="yes"})
+        expr: >-
+          max(jsl_voters_sound) <= floor(max(jsl_voters) / 2) + 1
+          and max(jsl_voters_sound) < max(jsl_voters)
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: The cluster stops if one more voter fails.
+      - alert: JslStoreDown
+        expr: max by (code) (jsl_health_problems{code=~"journal_shut|journal_stalled"}) > 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "The store takes no writes: {{ $labels.code }}. Run jsl-client health."
+      - alert: JslDataAtRisk
+        expr: max by (code) (jsl_health_problems{code=~"other_history|disk_failed|disk_full"}) > 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "A voter stores nothing for this cluster: {{ $labels.code }}. Run jsl-client health."
+      - alert: JslVoterDown
+        expr: max by (code) (jsl_health_problems{code="voter_down"}) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "A voter is missing: {{ $labels.code }}. Run jsl-client health."
+      - alert: JslVoterNotCurrent
+        expr: max by (code) (jsl_health_problems{code=~"voter_restored|voter_waiting|voter_lacking|voter_behind"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A voter has not caught up: {{ $labels.code }}. Run jsl-client health."
+      - alert: JslDegraded
+        expr: max by (code) (jsl_health_problems{code=~"damage_kept|may_bootstrap|timing_stretched"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The cluster needs an operator: {{ $labels.code }}. Run jsl-client health."
       - alert: JslPeerAway
         expr: up{job="jsl-peer"} == 0
         for: 2m

@@ -1,5 +1,5 @@
 # The API reference: make doc. The Markdown files are listed in Makefile.am.
-EXTRA_DIST += %D%/Doxyfile %D%/mainpage.dox %D%/page.md %D%/page.png
+EXTRA_DIST += %D%/Doxyfile %D%/mainpage.dox %D%/monitoring.md %D%/page.md %D%/page.png
 
 doc:
 	$(MKDIR_P) %D%

@@ -10,6 +10,7 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/api_about.c \
 	%D%/api_events.c \
 	%D%/api_functions.c \
+	%D%/api_health.c \
 	%D%/api_jobs.c \
 	%D%/api_keys.c \
 	%D%/api_piston.c \

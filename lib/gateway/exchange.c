@@ -41,7 +41,8 @@ static void no_memory(struct jsl_http_req *req)
 	jsl_http_reply(req, 503, JSL_HTTP_PROBLEM, text, sizeof(text) - 1);
 }
 
-void jsl_exchange_reply(struct jsl_exchange *x, int status, json_t *body)
+void jsl_exchange_reply_as(struct jsl_exchange *x, int status, const char *type,
+			   json_t *body)
 {
 	jsl_autofree char *text = json_dumps(body, JSL_JSON_FLAGS);
 
@@ -52,12 +53,17 @@ void jsl_exchange_reply(struct jsl_exchange *x, int status, json_t *body)
 		size_t len = strlen(text);
 
 		text[len] = '\n';
-		jsl_http_reply(x->req, status,
-			       status < 400 || x->piston ? JSL_HTTP_JSON
-							 : JSL_HTTP_PROBLEM,
-			       text, len + 1);
+		jsl_http_reply(x->req, status, type, text, len + 1);
 	}
 	jsl_exchange_free(x);
+}
+
+void jsl_exchange_reply(struct jsl_exchange *x, int status, json_t *body)
+{
+	bool is_problem = status >= 400 && !x->piston;
+
+	jsl_exchange_reply_as(x, status, is_problem ? JSL_HTTP_PROBLEM : JSL_HTTP_JSON,
+			      body);
 }
 
 void jsl_exchange_problem(struct jsl_exchange *x, int status, const char *code,

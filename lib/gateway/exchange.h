@@ -75,6 +75,8 @@ void jsl_exchange_free(struct jsl_exchange *x);
 
 /* These answer and end @x. They take the JSON; a @body of NULL means "out of memory". */
 void jsl_exchange_reply(struct jsl_exchange *x, int status, json_t *body);
+void jsl_exchange_reply_as(struct jsl_exchange *x, int status, const char *type,
+			   json_t *body);
 void jsl_exchange_problem(struct jsl_exchange *x, int status, const char *code,
 			  const char *detail, json_t *more);
 void jsl_exchange_refuse(struct jsl_exchange *x, const Store__Answer *answer);
@@ -117,6 +119,7 @@ void jsl_api_delete_key(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_execute(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_runtimes(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_about(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_health(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_openapi(struct jsl_exchange *x, struct jsl_reader *r);
 
 #endif

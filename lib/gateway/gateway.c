@@ -93,6 +93,17 @@ static json_t *file_names(const struct jsl_conf_list *paths)
 	return names;
 }
 
+static struct jsl_health_source health_source(const struct jsl_gateway_cluster *c)
+{
+	return (struct jsl_health_source){
+		.arg = c->arg,
+		.leader = c->leader,
+		.infos = c->infos,
+		.voters = c->voters,
+		.lease_ms = c->lease_ms,
+	};
+}
+
 int jsl_gateway_new(struct jsl_gateway **ret_g, const struct jsl_gateway_opts *opts,
 		    char *errmsg, size_t errmsg_size)
 {
@@ -117,7 +128,9 @@ int jsl_gateway_new(struct jsl_gateway **ret_g, const struct jsl_gateway_opts *o
 	jsl_cache_init(&g->cache, opts->cache_bytes);
 	jsl_idempotency_init(&g->idempotency, opts->cache_bytes / IDEMPOTENCY_SHARE);
 	g->hash = EVP_MD_CTX_new();
-	if (g->hash != NULL && g->jars != NULL && jsl_gateway__asker_init(g) == 0)
+	g->health = jsl_health_new(g->base, health_source(&g->cluster));
+	if (g->hash != NULL && g->jars != NULL && g->health != NULL &&
+	    jsl_gateway__asker_init(g) == 0)
 		r = start_http(g, opts, errmsg, errmsg_size);
 	if (r < 0) {
 		jsl_gateway_free(g);
@@ -135,6 +148,7 @@ void jsl_gateway_free(struct jsl_gateway *g)
 	jsl_http_free(g->http); /* this ends all requests and with them all flights */
 	assert(g->flights.count == 0 && jsl_list_empty(&g->exchanges));
 	jsl_gateway__asker_deinit(g);
+	jsl_health_free(g->health);
 	jsl_blob_unref(g->openapi);
 	json_decref(g->jars);
 	jsl_map_deinit(&g->flights);
@@ -227,16 +241,6 @@ static void node_cancel(void *arg, struct jsl_queue_id job)
 	jsl_node_cancel(arg, job);
 }
 
-static struct jsl_election_leader node_leader(void *arg)
-{
-	return jsl_node_leader(arg);
-}
-
-static size_t node_infos(void *arg, struct jsl_node_info *infos, size_t max)
-{
-	return jsl_node_infos(arg, infos, max);
-}
-
 static bool node_ready(void *arg)
 {
 	return jsl_node_ready(arg);
@@ -245,11 +249,6 @@ static bool node_ready(void *arg)
 static uint64_t node_app_hash(void *arg)
 {
 	return jsl_node_app_hash(arg);
-}
-
-static size_t node_voters(void *arg, uint64_t *ret_ids)
-{
-	return jsl_node_voters(arg, ret_ids);
 }
 
 static int node_change(void *arg, enum jsl_node_change change, uint64_t id,
@@ -278,16 +277,19 @@ static void node_metrics(void *arg, struct evbuffer *out)
 
 struct jsl_gateway_cluster jsl_gateway_cluster_node(struct jsl_node *node)
 {
+	struct jsl_health_source source = jsl_health_source_node(node);
+
 	return (struct jsl_gateway_cluster){
 		.arg = node,
 		.submit = node_submit,
 		.cancel = node_cancel,
-		.leader = node_leader,
-		.infos = node_infos,
+		.leader = source.leader,
+		.infos = source.infos,
 		.ready = node_ready,
 		.app_hash = node_app_hash,
 		.metrics = node_metrics,
-		.voters = node_voters,
+		.voters = source.voters,
+		.lease_ms = source.lease_ms,
 		.change = node_change,
 		.ask = node_ask,
 	};

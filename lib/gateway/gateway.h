@@ -38,6 +38,7 @@ struct jsl_gateway_cluster {
 	uint64_t (*app_hash)(void *arg);
 	void (*metrics)(void *arg, struct evbuffer *out); /* adds metrics; may be NULL */
 	size_t (*voters)(void *arg, uint64_t *ret_ids);
+	uint64_t (*lease_ms)(void *arg); /* of struct jsl_node_stats */
 	int (*change)(void *arg, enum jsl_node_change change, uint64_t id,
 		      const char *addr,
 		      void (*done)(void *arg, enum jsl_node_change_end end),

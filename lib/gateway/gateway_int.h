@@ -16,6 +16,7 @@
 #include "gateway/idempotency.h"
 #include "gateway/routes.h"
 #include "service/common.h"
+#include "service/health.h"
 #include "store/asker.h"
 
 #define JSL_GATEWAY__BOUNDS 12 /* of the histogram of durations */
@@ -48,6 +49,7 @@ struct jsl_gateway {
 	struct jsl_gateway_cluster cluster;
 	struct jsl_http *http;
 	struct jsl_common common;
+	struct jsl_health *health;
 	bool change_voters; /* allowed */
 	bool page;	    /* is served */
 	struct jsl_limits limits;

@@ -75,6 +75,7 @@ void jsl_gateway__metrics(void *arg, struct evbuffer *out)
 			    "Jobs refused by a full queue, here or at the leader",
 			    g->full);
 	write_ended(&g->ended, out);
+	jsl_metrics_health(out, g->health);
 	if (g->cluster.metrics != NULL)
 		g->cluster.metrics(g->cluster.arg, out);
 }

@@ -124,6 +124,8 @@ static json_t *success(const struct jsl_route *route, int status, const char *me
 		add_media(&content, JSL_HTTP_JSON, route->gives, NULL);
 	if (route->gives_text)
 		add_media(&content, "text/plain", "string", NULL);
+	if (status >= 400)
+		add_media(&content, JSL_HTTP_PROBLEM, "Problem", NULL);
 	if (status == 200 && takes(route, JSL_TAKES_EVENTS))
 		add_media(&content, JSL_HTTP_EVENTS, "string", NULL);
 	return json_pack("{s:s,s:o}", "description", meaning, "content", content);

@@ -48,7 +48,7 @@ struct jsl_route {
 	struct {
 		int status;
 		const char *meaning;
-	} answers[2]; /* those of a success */
+	} answers[2]; /* those that have the type in gives */
 };
 
 extern const struct jsl_route jsl_routes[];

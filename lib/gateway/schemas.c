@@ -208,6 +208,29 @@ static const struct property voters[] = {
 	{0},
 };
 
+static const struct property health[] = {
+	{"status", "string", ALWAYS, "ok, degraded or down"},
+	{"leader", "?id", ALWAYS, NULL},
+	{"voters", "[]HealthVoter", ALWAYS, "All voters, also those that are down"},
+	{"problems", "[]HealthProblem", ALWAYS, "The gravest first"},
+	{0},
+};
+
+static const struct property health_voter[] = {
+	{"id", "id", ALWAYS, NULL},
+	{"state", "string", ALWAYS, "up or down"},
+	{"journal", "?string", ALWAYS, "unused, syncing, open, shut or failed"},
+	{0},
+};
+
+static const struct property health_problem[] = {
+	{"code", "string", ALWAYS, "For programs, such as no_leader or voter_down"},
+	{"node", "?id", ALWAYS, "null if it concerns the whole cluster"},
+	{"status", "string", ALWAYS, "Its effect: degraded or down"},
+	{"detail", "string", ALWAYS, "For people, with the remedy"},
+	{0},
+};
+
 static const struct property problem[] = {
 	{"status", "integer", ALWAYS, NULL},
 	{"title", "string", ALWAYS, NULL},
@@ -312,6 +335,9 @@ static const struct {
 	{"About", {about}},
 	{"Cluster", {cluster}},
 	{"Voters", {voters}},
+	{"Health", {health}},
+	{"HealthVoter", {health_voter}},
+	{"HealthProblem", {health_problem}},
 	{"Problem", {problem}},
 	{"Form", {form}},
 	{"JobForm", {job_form}},

@@ -17,6 +17,7 @@ lib_base_libjsl_base_la_SOURCES = \
 	%D%/conf_file.c \
 	%D%/conf_keys.c \
 	%D%/conf_parse.c \
+	%D%/health.c %D%/health.h \
 	%D%/http.c %D%/http.h %D%/http_int.h \
 	%D%/http_cors.c \
 	%D%/http_gate.c \
@@ -27,4 +28,5 @@ lib_base_libjsl_base_la_SOURCES = \
 	%D%/http_tls.c \
 	%D%/logfile.c %D%/logfile.h \
 	%D%/metrics.c %D%/metrics.h \
-	%D%/notify.c %D%/notify.h
+	%D%/notify.c %D%/notify.h \
+	%D%/problems.c %D%/problems.h

@@ -37,25 +37,38 @@ void jsl_metrics_gauge(struct evbuffer *out, const char *name, const char *help,
 	put(out, name, help, "gauge", value);
 }
 
+static void put_seconds(struct evbuffer *out, const char *name, const char *help,
+			const char *type, uint64_t value_us)
+{
+	evbuffer_add_printf(out, "# HELP jsl_%s %s\n# TYPE jsl_%s %s\njsl_%s %llu.%06u\n",
+			    name, help, name, type, name,
+			    (unsigned long long)(value_us / 1000000),
+			    (unsigned int)(value_us % 1000000));
+}
+
 void jsl_metrics_seconds(struct evbuffer *out, const char *name, const char *help,
 			 uint64_t value_us)
 {
-	evbuffer_add_printf(
-		out, "# HELP jsl_%s %s\n# TYPE jsl_%s counter\njsl_%s %llu.%06u\n", name,
-		help, name, name, (unsigned long long)(value_us / 1000000),
-		(unsigned int)(value_us % 1000000));
+	put_seconds(out, name, help, "counter", value_us);
+}
+
+static void put_labelled(struct evbuffer *out, const char *name, const char *help,
+			 const char *type, const char *label, const char *const *values,
+			 const uint64_t *counts, size_t n)
+{
+	evbuffer_add_printf(out, "# HELP jsl_%s %s\n# TYPE jsl_%s %s\n", name, help, name,
+			    type);
+	for (size_t i = 0; i < n; i++)
+		if (values[i] != NULL)
+			evbuffer_add_printf(out, "jsl_%s{%s=\"%s\"} %llu\n", name, label,
+					    values[i], (unsigned long long)counts[i]);
 }
 
 void jsl_metrics_counters(struct evbuffer *out, const char *name, const char *help,
 			  const char *label, const char *const *values,
 			  const uint64_t *counts, size_t n)
 {
-	evbuffer_add_printf(out, "# HELP jsl_%s %s\n# TYPE jsl_%s counter\n", name, help,
-			    name);
-	for (size_t i = 0; i < n; i++)
-		if (values[i] != NULL)
-			evbuffer_add_printf(out, "jsl_%s{%s=\"%s\"} %llu\n", name, label,
-					    values[i], (unsigned long long)counts[i]);
+	put_labelled(out, name, help, "counter", label, values, counts, n);
 }
 
 void jsl_metrics_histogram(struct evbuffer *out, const char *name, const char *help,
@@ -157,6 +170,36 @@ static void put_causes(struct evbuffer *out, const char *name, const char *help,
 	jsl_metrics_counters(out, name, help, "cause", causes, counts, JSL_NODE_CAUSES);
 }
 
+static void put_journal(struct evbuffer *out, const struct jsl_node_stats *s)
+{
+	enum { STATES = JSL_NODE_JOURNAL_FAILED + 1 };
+	bool lacking = (s->conditions & JSL_NODE_LACKING) != 0;
+	bool usable = s->journal == JSL_NODE_JOURNAL_UNUSED ||
+		      s->journal == JSL_NODE_JOURNAL_OPEN;
+	const struct row rows[] = {
+		{"journal_current", "1 while this voter has caught up with the journal",
+		 usable && !lacking, true},
+		{"journal_lacking", "1 while this voter may lack entries", lacking, true},
+		{"journal_disk_full", "1 while writes of this voter wait for room",
+		 (s->conditions & JSL_NODE_DISK_FULL) != 0, true},
+		{"journal_last_index", "Index of the last entry", s->journal_last, true},
+		{"journal_durable_index", "Index of the last entry on this disk",
+		 s->journal_durable, true},
+		{"journal_committed_index", "Index of the last applied entry",
+		 s->journal_committed, true},
+	};
+	const char *states[STATES];
+	uint64_t now[STATES];
+
+	PUT_ROWS(out, rows);
+	for (unsigned int i = 0; i < STATES; i++) {
+		states[i] = jsl_health_journal_str((enum jsl_node_journal_state)i);
+		now[i] = i == s->journal;
+	}
+	put_labelled(out, "journal_state", "1 for the state of this voter's journal",
+		     "gauge", "state", states, now, STATES);
+}
+
 void jsl_metrics_node(struct evbuffer *out, const struct jsl_node_stats *stats)
 {
 	put_traffic(out, stats);
@@ -165,6 +208,29 @@ void jsl_metrics_node(struct evbuffer *out, const struct jsl_node_stats *stats)
 	put_causes(out, "links_refused_total",
 		   "TCP connections, or messages on them, refused", stats->links_refused);
 	put_jobs(out, stats);
+	put_journal(out, stats);
+	put_seconds(out, "lease_seconds", "The lease that the timing follows", "gauge",
+		    stats->lease_ms * 1000);
+}
+
+void jsl_metrics_health(struct evbuffer *out, struct jsl_health *health)
+{
+	const struct jsl_health_facts *facts = jsl_health_look(health);
+	const char *codes[JSL_PROBLEM_CODES];
+	struct jsl_health_summary s;
+
+	if (facts == NULL)
+		return;
+	s = jsl_problems_list(facts, NULL, NULL);
+	for (unsigned int i = 0; i < JSL_PROBLEM_CODES; i++)
+		codes[i] = jsl_problem_str((enum jsl_problem_code)i);
+	jsl_metrics_gauge(out, "health_status", "0 for ok, 1 for degraded, 2 for down",
+			  s.status);
+	put_labelled(out, "health_problems", "Problems of the cluster, by code", "gauge",
+		     "code", codes, s.problems, JSL_PROBLEM_CODES);
+	jsl_metrics_gauge(out, "voters", "Voters in the current list", s.voters);
+	jsl_metrics_gauge(out, "voters_sound", "Voters that count for a majority",
+			  s.sound_voters);
 }
 
 void jsl_metrics_election(struct evbuffer *out, enum jsl_election_role role,

@@ -13,6 +13,7 @@
 #include <jsl/node.h>
 #include <jsl/runner.h>
 
+#include "service/health.h"
 #include "service/http.h"
 #include "service/logfile.h"
 
@@ -48,6 +49,7 @@ void jsl_metrics_histogram(struct evbuffer *out, const char *name, const char *h
 void jsl_metrics_node(struct evbuffer *out, const struct jsl_node_stats *stats);
 void jsl_metrics_election(struct evbuffer *out, enum jsl_election_role role,
 			  struct jsl_election_leader leader, bool ready);
+void jsl_metrics_health(struct evbuffer *out, struct jsl_health *health);
 void jsl_metrics_runner(struct evbuffer *out, const struct jsl_runner_stats *stats);
 void jsl_metrics_store(struct evbuffer *out, const struct jsl_store *store,
 		       enum jsl_election_role role);

@@ -54,7 +54,7 @@ class Client:
         responses, = (item[method.lower()]["responses"]
                       for pattern, item in self.document["paths"].items()
                       if re.fullmatch(re.sub("{.*}", "[^/]+", pattern), path.split("?")[0]))
-        promised = responses[str(answer.status) if answer.status < 400 else "default"]
+        promised = responses.get(str(answer.status), answer.status >= 400 and responses["default"])
         if answer.status != 204:
             media = answer.headers.get_content_type()
             schema = promised["content"][media]["schema"]

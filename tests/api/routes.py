@@ -174,7 +174,7 @@ class Keys(unittest.TestCase):
             for accept in JSON, "text/event-stream":
                 api.expect(404, method, path + end, Authorization=bob, Accept=accept)
         self.assertEqual(api.expect(200, "GET", "/jobs", Authorization=bob)["jobs"], [])
-        for closed in "/keys", "/keys/bob", "/metrics", "/logs/summary", "/logs/verbose":
+        for closed in "/keys", "/keys/bob", "/health", "/metrics", "/logs/summary", "/logs/verbose":
             api.expect(403, "GET", closed, Authorization=bob)
         self.assertIn(b"administrators", api.expect(403, "POST", "/voters", Authorization=bob))
         api.expect(204, "DELETE", "/keys/ann")

@@ -260,6 +260,42 @@ class FunctionsAndKeys(InFolder):
         client("key k --wall-ms 9", LOST, code=125)
 
 
+def health(status: str, *codes: str) -> bytes:
+    problems = [{"code": code, "detail": "Why."} for code in codes]
+    return answer({"status": status, "problems": problems}, 503 if status == "down" else 200)
+
+
+class Health(unittest.TestCase):
+    NODES = answer({"epoch": 3, "leader": None, "nodes": []})
+
+    def test_the_exit_code_is_the_status(self) -> None:
+        self.assertEqual(client("health", health("ok")).out, b"ok\n")
+        run = client("health", health("degraded", "a", "b"), code=1)
+        self.assertEqual((run.out, run.err), (b"degraded\na: Why.\nb: Why.\n", ""))
+        run = client("health --json", health("down", "a"), code=2)
+        self.assertEqual(json.loads(run.out)["problems"][0]["code"], "a")
+
+    def test_other_answers_are_no_status(self) -> None:
+        for given, reason in [(LOST, "Empty reply"), (answer(b"", 404), "older than 0.3"),
+                              (answer(b"<html>", 503), "503"), (health("new"), "not a jsl"),
+                              (problem(403, "forbidden", "for administrators"), "administrators"),
+                              (problem(503, "full", "it stops"), "it stops")]:
+            run = client("health", given, code=125)
+            self.assertEqual(run.out, b"")
+            self.assertIn(reason, run.err)
+
+    def test_status_keeps_its_output_and_exit_code(self) -> None:
+        sick = client("status", health("down", "no_leader"), self.NODES)
+        self.assertEqual(sick.err, "jsl-client: no_leader: Why.\n")
+        for refusal in answer(b"", 404), problem(403, "forbidden", ""):
+            run = client("status", refusal, self.NODES)
+            self.assertEqual((run.out, run.err), (sick.out, ""))
+            run = client("status --json", refusal, self.NODES)
+            self.assertIsNone(json.loads(run.out)["health"])
+        whole = json.loads(client("status --json", health("ok"), self.NODES).out)
+        self.assertEqual((whole["epoch"], whole["health"]["status"]), (3, "ok"))
+
+
 class AllCommands(InFolder):
     def test_no_control_character_reaches_a_terminal(self) -> None:
         text = "<\x1b\x9b\x7f\x07>"
@@ -273,6 +309,7 @@ class AllCommands(InFolder):
         runs += [("call f", answer(text.encode()), 0), ("revoke k", problem(403, text, text), 125),
                  ("show j", stream(RUNNING, ("stdout", text), ("stderr", text), ("end", row)), 1),
                  ("show j", stream(("end", {"message": text, "cases": [row]})), 1)]
+        runs += [("health", health("degraded", text), 1)]
         for words, given, code in runs:
             screen = client(words, given, code=code, terminal=True).out.decode()
             self.assertIn("\\x9b^?", screen, words)

@@ -26,7 +26,10 @@ static const char *const commands[] = {"show 1",
 				       "voters",
 				       "submit /dev/stdin",
 				       "deploy f /dev/stdin",
-				       "run /dev/stdin"};
+				       "run /dev/stdin",
+				       "health",
+				       "status --json",
+				       "voters add 4"};
 static const long statuses[] = {200, 201, 202, 400, 404, 422, 429, 503};
 
 static void check_base64(const uint8_t *data, size_t size)

@@ -100,6 +100,12 @@ static size_t voters(void *arg, uint64_t *ret_ids)
 	return 1;
 }
 
+static uint64_t lease_ms(void *arg)
+{
+	(void)arg;
+	return 500;
+}
+
 static int change(void *arg, enum jsl_node_change what, uint64_t id, const char *addr,
 		  void (*done)(void *arg, enum jsl_node_change_end end), void *done_arg)
 {
@@ -270,6 +276,7 @@ static void start(struct world *x)
 						    .ready = ready,
 						    .app_hash = app_hash,
 						    .voters = voters,
+						    .lease_ms = lease_ms,
 						    .change = change,
 						    .ask = ask};
 	if (jsl_gateway_new(&x->gateway, &opts, errmsg, sizeof(errmsg)) < 0)

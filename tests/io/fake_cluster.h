@@ -128,6 +128,12 @@ static inline size_t fake_voters(void *arg, uint64_t *ret_ids)
 	return 2;
 }
 
+static inline uint64_t fake_lease_ms(void *arg)
+{
+	(void)arg;
+	return 500;
+}
+
 static inline int fake_change(void *arg, enum jsl_node_change change, uint64_t id,
 			      const char *addr,
 			      void (*done)(void *arg, enum jsl_node_change_end end),
@@ -156,6 +162,7 @@ static inline struct jsl_gateway_cluster fake_cluster_ops(struct fake_cluster *c
 		.ready = fake_ready,
 		.app_hash = fake_app_hash,
 		.voters = fake_voters,
+		.lease_ms = fake_lease_ms,
 		.change = fake_change,
 	};
 }

@@ -1,8 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
-# The documents agree with the tree. Links lead to existing files. The table of metrics has exactly
-# the metrics of the sources. The picture is made from the current architecture.dot. The program in
-# the embedding guide compiles. The README has at most 100 lines.
+# The documents agree with the tree. Links lead to existing files. The tables of metrics and
+# problems have exactly those of the sources. The picture is made from the current architecture.dot.
+# The program in the embedding guide compiles. The README has at most 100 lines.
 . "$(dirname "$0")/tree.sh"
 
 # Links of the pages, and the files that the README names.
@@ -12,7 +12,8 @@ for page in doc/*.md; do
 	done >>"$tmp/bad"
 done
 grep -oE '(doc|tests|examples|deploy|lib|bin|bench|include|proto)/[A-Za-z0-9_./*-]*' README doc/architecture.md \
-	doc/embedding.md doc/operating.md doc/proofs.md doc/security.md | sed 's/[.,]*$//' |
+	doc/embedding.md doc/monitoring.md doc/operating.md doc/proofs.md doc/security.md |
+	sed 's/[.,]*$//' |
 	LC_ALL=C sort -u | while IFS=: read -r page to; do
 	case $to in
 	# Files that make creates, and paths of an installed system, are not in the source tree.
@@ -32,12 +33,24 @@ differ() {
 # Metrics. In the sources, their names are in rows of tables and in calls of functions.
 sed -nE -e 's/^.*[{]"([a-z_]+)",.*$/\1/p' -e 's/^.*\((out|buf), "([a-z_]+)",.*$/\2/p' \
 	lib/service/metrics.c lib/gateway/gateway_metrics.c | sed 's/^/jsl_/' | LC_ALL=C sort -u >"$tmp/counted"
-grep '^| [a-z]* | .jsl_' doc/operating.md | grep -o 'jsl_[a-z_]*' | LC_ALL=C sort -u >"$tmp/described"
+grep '^| [a-z]* | .jsl_' doc/monitoring.md | grep -o 'jsl_[a-z_]*' | LC_ALL=C sort -u >"$tmp/described"
 [ -s "$tmp/counted" ] || echo "no metrics found" >>"$tmp/bad"
-differ counted described "a metric that doc/operating.md does not describe"
-differ described counted "described in doc/operating.md, but the sources have no such metric"
+differ counted described "a metric that doc/monitoring.md does not describe"
+differ described counted "described in doc/monitoring.md, but the sources have no such metric"
 grep -oh 'jsl_[a-z_]*' deploy/prometheus-rules.yml | LC_ALL=C sort -u >"$tmp/alerted"
 differ alerted counted "in deploy/prometheus-rules.yml, but the sources have no such metric"
+
+# Each problem has a remedy and an alert. Three of them have alerts on metrics of their own.
+sed -nE 's/^\t\[JSL_PROBLEM_[A-Z_]+\] = "([a-z_]+)",$/\1/p' lib/service/problems.c | LC_ALL=C sort >"$tmp/codes"
+sed -nE 's/^[|] .([a-z_]+). [|] (down|degraded) [|].*/\1/p' doc/monitoring.md | LC_ALL=C sort >"$tmp/remedies"
+{
+	sed -nE 's/.*[{]code=~?"([a-z_|]+)".*/\1/p' deploy/prometheus-rules.yml | tr '|' '\n'
+	printf '%s\n' no_leader no_worker worker_unfit
+} | LC_ALL=C sort >"$tmp/alarms"
+differ codes remedies "a problem that doc/monitoring.md does not describe"
+differ remedies codes "described in doc/monitoring.md, but the sources have no such problem"
+differ codes alarms "a problem without an alert in deploy/prometheus-rules.yml"
+differ alarms codes "in deploy/prometheus-rules.yml, but the sources have no such problem"
 
 # The picture has each node, each edge and each line of a label that its source has.
 sed -nE -e 's/^\t+([a-z_]+) \[.*/\1/p' -e 's/^\t+([a-z]+) -> ([a-z]+).*/\1-\2/p' \
