@@ -28,7 +28,9 @@ bench_peers = \
 	%D%/memberlist.go \
 	%D%/members.py \
 	%D%/members_systems.py \
-	%D%/served.py
+	%D%/served.py \
+	%D%/slow.py \
+	%D%/slow_systems.py
 EXTRA_PROGRAMS = $(bench_programs) $(bench_node) $(bench_append) $(bench_dispatch) $(bench_http) \
 	$(bench_jobs)
 CLEANFILES += $(bench_programs) $(bench_node) $(bench_append) $(bench_dispatch) $(bench_http) \
@@ -58,12 +60,13 @@ bench-append: all $(bench_append)
 bench-dispatch: all $(bench_dispatch)
 bench-java: all
 bench-jobs: all $(bench_jobs)
+bench-slow: all tests/integration/netns_hub$(EXEEXT)
 bench-http: all $(bench_http)
 # Not http.py, which would hide python's own module.
 bench-http: BENCH_SCRIPT = cached
 BENCH_SCRIPT = $(@:bench-%=%)
 bench-append bench-dispatch bench-failover bench-http bench-idle bench-java bench-jobs \
-bench-members:
+bench-members bench-slow:
 	@$(AM_TESTS_ENVIRONMENT) \
 	command -v python3 >/dev/null || { echo "skipped: no python3"; exit 0; }; \
 	PYTHONDONTWRITEBYTECODE=1 python3 $(srcdir)/bench/$(BENCH_SCRIPT).py $(BENCH_ARGS)
@@ -73,4 +76,4 @@ clean-bench:
 	rm -rf %D%/go-cache %D%/memberlist
 
 .PHONY: bench bench-append bench-dispatch bench-failover bench-http bench-idle bench-java \
-	bench-jobs bench-members clean-bench
+	bench-jobs bench-members bench-slow clean-bench

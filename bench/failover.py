@@ -29,7 +29,11 @@ connection (R13): that is why kill -9 is in the table twice.
 
 -k measures only kill -9 and the clean stop on one host. Their few milliseconds need many
 rounds. With -t the systems take so many turns, because a machine's speed drifts.
-jsl-before is another version, whose build directory is $JSL_BEFORE.
+jsl-before is another version, whose build directory is $JSL_BEFORE; it needs bench/node.
+With both versions, a table compares their medians.
+
+jsl takes leaders that are paused or cut off again and again for a slow machine, and
+stretches its lease (R18). So each such round of jsl has a new cluster.
 
 Figures, in ms; p50 and p99 are nearest ranks, so p99 of 10 rounds is the worst:
 
@@ -144,6 +148,8 @@ def play_all(system, name, how, rounds, results):
     results.setdefault(name, Figures())
     lag, done = lab.Lag(), 0
     while done < rounds:
+        if system.stretches and how in (signal.SIGSTOP, CUT):
+            system.start_anew()
         done += play(system, how, results[name], lag)
     lag.stop()
     lab.say(f"{system.name}: {name}: {done} rounds")
@@ -176,6 +182,17 @@ def show(name, results, cold):
         print(f"  cut off, it last says so after {lab.ms(stayed, 50)} ms (p50), "
               f"at worst {lab.ms(stayed, 100)}")
     lab.row(f"cold start, {len(cold)} times", "", "", lab.ms(cold, 50), lab.ms(cold, 99))
+
+
+def compare(ours, before, cold):
+    """The medians of two versions, side by side."""
+    print("jsl beside jsl-before")
+    lab.row("ms, quorum p50", "jsl", "before", "ratio")
+    rows = {fault: (ours[fault].quorum, before[fault].quorum) for fault in ours}
+    rows["cold start"] = cold["jsl"], cold["jsl-before"]
+    for name, (a, b) in rows.items():
+        lab.row(name, lab.ms(a, 50), lab.ms(b, 50),
+                f"{lab.percentile(a, 50) / lab.percentile(b, 50):.2f}")
 
 
 def goals(results):
@@ -240,6 +257,8 @@ def main():
             show(SYSTEMS[key].name, results, cold[key])
     if "jsl" not in all_results:
         return 0
+    if "jsl-before" in all_results:
+        compare(all_results["jsl"], all_results["jsl-before"], cold)
     goals(all_results)
     return int(any(max(f.overlap) > 0 for f in all_results["jsl"].values()))
 

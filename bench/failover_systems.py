@@ -27,9 +27,14 @@ class Said:
 class System:
     """On hosts of their own (hosts.Hosts), or all on loopback."""
 
+    stretches = False  # its timeouts grow after repeated faults
+
     def __init__(self, hosts=None):
-        self.lab = lab.Lab(self.on_line)
         self.hosts = hosts
+        self.reset()
+
+    def reset(self):
+        self.lab = lab.Lab(self.on_line)
         self.nodes = {}
         self.said = {i: Said() for i in range(1, N + 1)}
         self.fault_us = self.resumed_us = self.fault_epoch = 0
@@ -48,6 +53,14 @@ class System:
     def start_all(self):
         for i in range(1, N + 1):
             self.start(i)
+
+    def start_anew(self):
+        """With empty directories. The last lines of the old nodes are dropped."""
+        with self.lab.changed:
+            self.lab.on_line = lambda *_: None
+        self.lab.close()
+        self.reset()
+        self.start_all()
 
     def hear(self, i, said, us):
         """Node i says this; us is when it said so."""
@@ -132,7 +145,7 @@ class System:
 class Jsl(System):
     """bench/node, a process for each node; see there for its lines."""
 
-    name, mode = "jsl", "ask"
+    name, mode, stretches = "jsl", "ask", True
     build = os.environ.get("JSL_BUILD", ".")
 
     @staticmethod

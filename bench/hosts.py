@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """Hosts in network namespaces, for the benches that cut one off: host I is alone at
 10.99.I.2, and the bench's own namespace (lab.own_network) is the router between all of
-them, at 10.99.I.1. Made of veth pairs and routing rules: nothing but iproute2.
+them, at 10.99.I.1. Made of veth pairs and routing rules, with iproute2 only.
+DistantHosts are on the switch of the tests instead, which delays each frame.
 """
 
 import ctypes
@@ -124,3 +125,48 @@ class Hosts:
                            stderr=subprocess.DEVNULL)
             os.close(fd)
         self.namespaces = {}
+
+
+class DistantHosts:
+    """N hosts with this round trip between any two, until close(). Host I has 10.99.0.I.
+    @hub is the program tests/integration/netns_hub."""
+
+    def __init__(self, n: int, round_trip_s: float, hub: str) -> None:
+        self.namespaces = {i: _new_namespace() for i in range(1, n + 1)}
+        self.hub = subprocess.Popen([hub, *map(self._path, self.namespaces)], text=True,
+                                    stdin=subprocess.PIPE, stdout=subprocess.PIPE, bufsize=1)
+        assert self.hub.stdin and self.hub.stdout
+        one_way_us = round(round_trip_s * 1e6 / 2)
+        self.hub.stdin.write(f"delay {one_way_us} {one_way_us}\n")
+        if not (self.hub.stdout.readline() and self.hub.stdout.readline()):
+            raise SystemExit(f"{hub} does not start: it needs /dev/net/tun")
+        # With static neighbours, the first packet takes no round trip more.
+        neighbours = "".join(f"neigh add {self.address(i)} lladdr {self._mac(i)} dev eth0\n"
+                             for i in self.namespaces)
+        for i in self.namespaces:
+            _ip(f"link set lo up\nlink set eth0 address {self._mac(i)} up\n"
+                f"addr add {self.address(i)}/24 dev eth0\n{neighbours}", self.inside(i))
+
+    def _path(self, i: int) -> str:
+        return f"/proc/{os.getpid()}/fd/{self.namespaces[i]}"
+
+    def _mac(self, i: int) -> str:
+        return f"02:00:00:00:00:{i:02x}"
+
+    def inside(self, i: int) -> list[str]:
+        """What to write before a command that is to run on host I."""
+        return ["nsenter", f"--net={self._path(i)}"]
+
+    def enter(self, i: int) -> None:
+        """Move the calling thread to host I."""
+        if ctypes.CDLL(None, use_errno=True).setns(self.namespaces[i], 0) != 0:
+            raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
+
+    def address(self, i: int) -> str:
+        return f"10.99.0.{i}"
+
+    def close(self) -> None:
+        self.hub.kill()
+        self.hub.wait()
+        for fd in self.namespaces.values():
+            os.close(fd)

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * An Ethernet switch with faults, for the tests in network namespaces. It makes the tap
- * device eth0 in each namespace that it is given, and carries frames between them. The
- * n-th device must get the address 02:00:00:00:00:0n. tc netem would not do: some kernels
- * lack it, and here each direction of each pair can be cut.
+ * device eth0 in each namespace that it is given, by name or by path, and carries frames
+ * between them. The n-th device must get the address 02:00:00:00:00:0n. tc netem would
+ * not do: some kernels lack it, and here each direction of each pair can be cut.
  *
  * It reads orders from stdin, one in a line, and answers "ok" once an order is in force:
  *
@@ -79,7 +79,7 @@ static int open_tap(const char *netns)
 	char path[256];
 	int fd;
 
-	snprintf(path, sizeof(path), "/run/netns/%s", netns);
+	snprintf(path, sizeof(path), "%s%s", netns[0] == '/' ? "" : "/run/netns/", netns);
 	enter(path);
 	fd = open("/dev/net/tun", O_RDWR | O_NONBLOCK | O_CLOEXEC);
 	if (fd < 0 || ioctl(fd, TUNSETIFF, &req) < 0)
