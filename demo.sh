@@ -88,7 +88,7 @@ forget() {
 }
 
 cluster_info() {
-	curl -sf --max-time 5 "$url/cluster-info" >"$dir/info"
+	curl --noproxy '*' -sf --max-time 5 "$url/cluster-info" >"$dir/info"
 }
 
 leader_of_info() {
@@ -146,7 +146,7 @@ JAVA
 # the status code to code.N.
 send() {
 	write_program "$1"
-	curl -sS --max-time 60 --data-binary "@$dir/Sum$1.java" -o "$dir/answer.$1" \
+	curl --noproxy '*' -sS --max-time 60 --data-binary "@$dir/Sum$1.java" -o "$dir/answer.$1" \
 		-H 'Content-Type: text/x-java-source' -D "$dir/headers.$1" \
 		-w '%{http_code}' "$url/compileandrun" >"$dir/code.$1" 2>"$dir/curl.$1" ||
 		true

@@ -9,6 +9,9 @@ skip() {
 	exit 77
 }
 
+# The requests of a test, and their tokens, go to its own nodes only.
+unset http_proxy https_proxy HTTPS_PROXY all_proxy ALL_PROXY
+
 command -v curl >/dev/null || skip "curl is not installed"
 bwrap --unshare-all --unshare-user --ro-bind / / true 2>/dev/null ||
 	skip "user namespaces are not available here"
