@@ -9,7 +9,7 @@
  * at any time. Messages are as in promise.pml: sent once, and received at any time, or
  * never.
  *
- * Shown: I1 and I2. Not shown: more epochs, two lost records.
+ * Shown: I1 and I2. Not shown: more epochs; two lost records, which are in successors.pml.
  */
 #define QUORUM 3 /* of 5 */
 #ifdef WITHOUT_QUORUM_OF_OTHERS

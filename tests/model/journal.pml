@@ -31,18 +31,9 @@
 #define M 2
 #endif
 
-/* A log is a number of 5 bits an entry, the first one lowest: its epoch; above it, for
- * VOTERS, the number of the list that it brings. */
-#define W	      5
-#define ENT(l, i)     (((l) >> (W * (i))) & 31)
-#define EPOCH_OF(l, i) (ENT(l, i) & 7)
-#define PRE(l, n)     ((l) & ((1 << (W * (n))) - 1)) /* its first n entries */
-#define LEN(l)	      (((l) > 0) + ((l) >= 32) + ((l) >= 1024))
-#define LAST(l)	      ((l) >= 1024 -> EPOCH_OF(l, 2) : ((l) >= 32 -> EPOCH_OF(l, 1) : (l) & 7))
-#define DIFFER(a, b, i) (ENT(a, i) == 0 || ENT(a, i) != ENT(b, i))
-/* How many entries two logs have in common. */
-#define MATCH(a, b)                                                                  \
-	(DIFFER(a, b, 0) -> 0 : (DIFFER(a, b, 1) -> 1 : (DIFFER(a, b, 2) -> 2 : 3)))
+#include "logs.pml"
+
+/* The tag of an entry VOTERS is the number of the list that it brings. */
 #define HAS_LIST(l, k) ((ENT(l, 0) >> 3) == k || (ENT(l, 1) >> 3) == k || (ENT(l, 2) >> 3) == k)
 
 byte prom[3];	      /* durable: the promised epoch */
@@ -65,7 +56,6 @@ short x; /* for SWAP; 0 */
 
 #define AT(e)	      (2 * ((e) - 1))
 #define ACKED(v, e)   ((ack[v] >> AT(e)) & 3)
-#define COUNT(m)      (((m) & 1) + (((m) >> 1) & 1) + (((m) >> 2) & 1))
 #define SAID(e)	      (((said[0] >> e) & 1) + 2 * ((said[1] >> e) & 1) + 4 * ((said[2] >> e) & 1))
 
 #ifdef LISTS
@@ -201,7 +191,7 @@ short x; /* for SWAP; 0 */
 #elif defined(WITHOUT_EPOCH_ORDER)
 #define BETTER(a, b, e) (LEN(a) > LEN(b))
 #else
-#define BETTER(a, b, e) (LAST(a) > LAST(b) || (LAST(a) == LAST(b) && LEN(a) > LEN(b)))
+#define BETTER(a, b, e) AHEAD(a, b)
 #endif
 #ifdef LOSS
 #define MAY_LACK(v)   (v == 2 && lost)

@@ -18,8 +18,8 @@
  *
  * Left out:
  *  - phase 1;
- *  - fencing and lost records, which are in promise.pml. The wait for D that ends an
- *    admission is left out with them. It works like R5;
+ *  - fencing and lost records, which are in promise.pml;
+ *  - changes of D, slow saves and the wait that ends an admission, which are in stretch.pml;
  *  - "never acknowledges (epoch, id) again" in R13. Evidence is never false here, so this
  *    is not needed.
  *

@@ -90,21 +90,75 @@ lease|R9 stops for ever|-DWITHOUT_R9_FOR_EVER
 lease|R13 refused, not only silent|-DWITHOUT_R13_REFUSED
 lease|R13 after the newest heartbeat|-DWITHOUT_R13_NEWEST -DONE_CRASH
 lease|R13 frees that lease only|-DWITHOUT_R13_THAT_ONLY -DONE_CRASH
+stretch|- (restarts)|
+stretch|- (a lost record)|-DLOSS -DLONG=2
+stretch|- (a lost record, 5 voters)|-DLOSS -DFIVE -DLONG=2
+stretch|R3 the D of its own heartbeat|-DWITHOUT_OWN_D
+stretch|R3 a lease never gets shorter|-DWITHOUT_NEVER_SHORTER
+stretch|R3 D is stored, then granted|-DWITHOUT_STORED_TO_GRANT
+stretch|R18 D is stored, then sent|-DLOSS -DLONG=2 -DWITHOUT_STORED_TO_SEND
+stretch|R18 lower D after the silence|-DWITHOUT_SILENCE_OVER
+stretch|R18 and after longer leases|-DWITHOUT_LEASES_OVER
+stretch|R18 the D of both records|-DWITHOUT_BOTH_D
+stretch|R18 the promise of both|-DWITHOUT_BOTH_PROMISES
+stretch|R12b waits for their leases|-DLOSS -DLONG=2 -DWITHOUT_THEIR_LEASE
+stretch|R12 contradicted acks|-DLOSS -DFIVE -DLONG=2 -DWITHOUT_CONTRADICTION
+stretch|R12 also by short heartbeats|-DLOSS -DFIVE -DLONG=2 -DWITHOUT_IN_EACH_ACK
+successors|-|
+successors|L30 hears every voter|-DWITHOUT_EVERY_VOTER
+successors|L30 all store its record id|-DWITHOUT_ALL_STORE
+successors|L30 it stores what they store|-DWITHOUT_THEIR_IDS
+successors|L30 above their promises|-DWITHOUT_THEIR_PROMISES
+successors|L30 and above the clock|-DWITHOUT_CLOCK
+successors|R12 replaced records|-DWITHOUT_REFUSAL
+successors|assumption: below the clock|-DWITHOUT_BELOW_CLOCK
+successors|assumption: a minority is back|-DWITHOUT_MINORITY_BACK
+loss|- (accepted losses)|
+loss|- (a restored backup)|-DM=3 -DRESTORE
+loss|L30 only by an operator|-DWITHOUT_OPERATOR
+loss|L30 the state of every voter|-DWITHOUT_EVERY_VOTER
+loss|L30 the best log wins|-DWITHOUT_BEST_LOG
+loss|L30 the voter stays lacking|-DWITHOUT_STAYS_LACKING
+loss|L30 accepted for one loss|-DWITHOUT_ACCEPTED_ONCE
+loss|L31 damage makes it lacking|-DWITHOUT_DAMAGE_FOUND
+loss|L33 the state of every voter|-DM=3 -DRESTORE -DWITHOUT_EVERY_VOTER
+loss|L33 the record comes last|-DM=3 -DRESTORE -DWITHOUT_RECORD_LAST
+loss|L33 for one opening|-DM=3 -DRESTORE -DWITHOUT_RESTORE_ENDS
+history|- (a second founding)|
+history|- (a new cluster)|-DNEW
+history|L26 histories have ids|-DWITHOUT_IDS
+history|L26 foreign OPENs are dropped|-DWITHOUT_DROP
+history|L26 bound before other entries|-DWITHOUT_BOUND_FIRST
+history|L26 best log of this history|-DWITHOUT_BEST_OF_HISTORY
+history|L26 the id of the best log|-DNEW -DWITHOUT_ID_OF_BEST
+history|L26 a newer list: lacking|-DWITHOUT_LACKING
+history|L27 only a majority stops it|-DWITHOUT_MAJORITY_STOPS
+history|L29 the promise is dropped|-DWITHOUT_PROMISE_DROPPED
+damage|-|
+damage|L31 the note|-DWITHOUT_NOTE
+damage|L31 of a durable batch|-DWITHOUT_DURABLE_BATCH
+damage|L31 at a clean stop|-DWITHOUT_NOTE_AT_STOP
+damage|L31 it names its file|-DWITHOUT_FILE_NAMED
+damage|L31 a torn note says nothing|-DWITHOUT_TORN_NOTE
+damage|L12 lacking before the cut|-DWITHOUT_RECORD_FIRST
+damage|L32 damaged files are kept|-DWITHOUT_LINK
 RUNS
 }
 
 # check MODEL OPTIONS...: runs the model in the current directory, with its output in pan.out.
 check() {
-	local model=$1 search=()
+	local model=$1 search=() optimize=-O1 room=(-m1000000 -w23)
 	shift
 	case $model in
 	voters*) case $* in *WITHOUT*) search=(-DNOFAIR -DCOLLAPSE -DBFS) ;; *) search=(-DNOFAIR -DCOLLAPSE) ;; esac ;;
 	journal) search=(-DNOFAIR -DCOLLAPSE) ;;
+	# The small models take longer to compile than to run.
+	stretch | successors | loss | history | damage) optimize=-O0 room=(-m50000 -w19) ;;
 	esac
 	spin "$@" -a "$src/$model.pml" >spin.out 2>&1 || { cat spin.out; return 1; }
 	# shellcheck disable=SC2086 # CC may carry options of its own.
-	$CC -O1 -w -DSAFETY -DMEMLIM=$MEMORY_MB "${search[@]}" -o pan pan.c
-	nice -n 19 ./pan -m1000000 -w23 >pan.out 2>&1
+	$CC $optimize -w -DSAFETY -DMEMLIM=$MEMORY_MB "${search[@]}" -o pan pan.c || return 1
+	nice -n 19 ./pan "${room[@]}" >pan.out 2>&1
 }
 
 # row NUMBER MODEL|REMOVED|OPTIONS: runs the model in the new directory NUMBER. Writes its row of
@@ -127,7 +181,7 @@ row() {
 	*) grep -q 'assertion violated' pan.out && verdict=ok ;;
 	esac
 	seconds=$(awk -v a="$start" -v b="$EPOCHREALTIME" 'BEGIN { printf "%.1f", b - a }')
-	printf '%-3s %-8s %-31s %9s %6s %7s\n' "$verdict" "$model" "$removed" \
+	printf '%-3s %-10s %-31s %9s %6s %7s\n' "$verdict" "$model" "$removed" \
 		"${states:-?}" "${errors:-?}" "$seconds" >row
 	cd ..
 }
@@ -158,7 +212,7 @@ while read -r run; do
 	printf '%s\0%s\0' "$number" "$run"
 done < <(runs) | xargs -0 -n 2 -P 2 bash -c "$(declare -f check row); row \"\$@\"" row
 
-printf '%-3s %-8s %-31s %9s %6s %7s\n' '' model 'rule removed' states errors seconds
+printf '%-3s %-10s %-31s %9s %6s %7s\n' '' model 'rule removed' states errors seconds
 number=0
 while read -r _; do
 	number=$((number + 1))
