@@ -276,10 +276,18 @@ await test("the cluster view and the log follow killed leaders", async () => {
 	await allSee("#nodes tr", RegExp(`^[^${first}]LEADING`));
 	await allSee("#nodes tr", RegExp(`^${first}–.*lost`));
 	await sees(log, "#tail", `no heartbeat from server ${first}`);
+	const late = await open(`${OPEN_URL}/#cluster`, { width: WIDTHS[1] });
+	await sees(late, "#problems", `Voter ${first} is down. One more failure`);
+	await sees(late, "#nodes tr", RegExp(`^${first}–.*lost`));
+	await sees(late, "#trouble", "has problems");
+	await audit(late);
 	order(`kill peer-${second}`);
+	await allSee("#problems .bad", "There is no leader");
 	await allSee("#trouble", "no leader");
 	order(`start peer-${first}`);
 	await allSee("#state", "slots free");
+	order(`start peer-${second}`);
+	await late.locator("#problems").waitFor({ state: "hidden" });
 });
 
 await browser.close();

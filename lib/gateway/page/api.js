@@ -26,15 +26,15 @@ export function lost() {
 	throw failure(0, "The gateway does not answer. The page keeps trying.");
 }
 
-/** Throws an error with a status unless the answer is 2xx. @param {RequestInit} init */
-export async function request(path, init = {}) {
+/** Throws an error with a status unless the answer is 2xx or wanted. @param {RequestInit} init */
+export async function request(path, init = {}, wanted = 200) {
 	const sent = key, headers = new Headers(init.headers);
 	if (key) headers.set("Authorization", `Bearer ${key}`);
 	if (init.body) headers.set("Content-Type", "application/json");
 	const signal = init.signal ?? AbortSignal.timeout(init.body ? 120_000 : 20_000);
 	const answer = await fetch(path,
 		{ ...init, headers, signal, cache: "no-store", referrerPolicy: "same-origin" }).catch(lost);
-	if (answer.ok) return answer;
+	if (answer.ok || answer.status === wanted) return answer;
 	const { status } = answer, { detail } = await answer.json().catch(() => ({}));
 	if (status === 401) {
 		const why = sent ? "The key is unknown or revoked" : "This cluster needs a key";
@@ -46,7 +46,7 @@ export async function request(path, init = {}) {
 	throw failure(status, detail ?? `The gateway answers with status ${status}.`);
 }
 
-export const json = async (path, init) => (await request(path, init)).json().catch(lost);
+export const json = async (path, init, wanted) => (await request(path, init, wanted)).json().catch(lost);
 
 /** Repeats work while the gateway, the leader or the key is missing. */
 export async function retry(work, signal, report) {

@@ -22,14 +22,23 @@ function setState(state, trouble) {
 	fill($("trouble"), trouble ? [el("span", "", trouble)] : []);
 }
 
+async function load() {
+	const about = await json("about");
+	return about.key ? about : { ...await json("health", {}, 503), ...about };
+}
+
 /** @param {About} about */
-function show({ leader, queue, store, nodes, jdks, version }) {
+function show({ leader, queue, store, nodes, jdks, version, problems = [], voters = [] }) {
 	if (leader === null || !queue)
 		setState("No leader", "The cluster has no leader. Jobs wait until a majority of the voters is up.");
 	else if (!queue.slots)
 		setState("No worker", "No server can run programs, so jobs wait. See the Cluster view.");
 	else
-		setState(`${Math.max(0, queue.slots - queue.running)} of ${queue.slots} slots free`);
+		setState(`${Math.max(0, queue.slots - queue.running)} of ${queue.slots} slots free`,
+			problems.length && "The cluster has problems. See the Cluster view.");
+	fill($("problems"), problems.map(({ status, detail }) =>
+		el("li", `verdict ${status === "down" ? "bad" : "busy"}`, detail)));
+	for (const { id } of voters) if (!seen.has(id)) seen.set(id, { id });
 	for (const jdk of jdks) addJdk(jdk.name ?? "", jdk.version);
 	for (const [id, { address }] of seen) seen.set(id, { id, address });
 	for (const node of nodes) seen.set(node.id, node);
@@ -44,8 +53,8 @@ function show({ leader, queue, store, nodes, jdks, version }) {
 	]);
 }
 
-export const cluster = poll(document.body, () => json("about"), show, error => {
+export const cluster = poll(document.body, load, show, error => {
 	setState(error.status === 401 ? "No key" : "No answer", error.message);
-	fill($("facts"), []);
+	for (const id of ["facts", "problems"]) fill($(id), []);
 	fillRows($("nodes"), [], "Unknown.");
 });

@@ -42,5 +42,9 @@ interface About {
 	jdks: { name: string | null; version: string }[];
 	queue: Record<"waiting" | "running" | "slots", number> | null;
 	store: Record<"jobs" | "bytes" | "max_bytes", number> | null;
+	key: object | null;
+	/** From GET /health, for administrators. */
+	problems?: Record<"status" | "detail", string>[];
+	voters?: { id: NodeId }[];
 	nodes: { id: NodeId; role: string; address: string; slots: number; unfit: string | null }[];
 }
