@@ -130,6 +130,12 @@ START_TEST(a_change_outlives_its_client)
 	ck_assert(client_until(f.base, has_asked, &f.cluster));
 	f.cluster.change.done(f.cluster.change.arg, JSL_NODE_CHANGE_NO_VOTER);
 	expect(&c, 409, "it is no voter");
+	/* A newer leader may know other reasons. */
+	f.cluster.changes = 0;
+	c = post(&f, "add 4");
+	ck_assert(client_until(f.base, has_asked, &f.cluster));
+	f.cluster.change.done(f.cluster.change.arg, (enum jsl_node_change_end)99);
+	expect(&c, 409, "unknown");
 	fixture_deinit(&f);
 }
 END_TEST
