@@ -206,6 +206,12 @@ static bool has_workers(struct jsl_gateway *g)
 	return false;
 }
 
+void jsl_gateway__clear_cache(struct jsl_gateway *g, const char *why)
+{
+	jsl_log_write(&g->log, JSL_LOG_VERBOSE, "gateway", "cache emptied: %s", why);
+	jsl_cache_clear(&g->cache);
+}
+
 void jsl_gateway_changed(struct jsl_gateway *g)
 {
 	struct jsl_election_leader leader = g->cluster.leader(g->cluster.arg);
@@ -222,10 +228,8 @@ void jsl_gateway_changed(struct jsl_gateway *g)
 		why = "the workers' JDKs changed";
 		g->app_hash = app_hash;
 	}
-	if (why == NULL)
-		return;
-	jsl_log_write(&g->log, JSL_LOG_VERBOSE, "gateway", "cache emptied: %s", why);
-	jsl_cache_clear(&g->cache);
+	if (why != NULL)
+		jsl_gateway__clear_cache(g, why);
 }
 
 /* ---- the cluster of a node: each function calls the one in jsl/node.h ---- */

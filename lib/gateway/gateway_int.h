@@ -113,6 +113,9 @@ int jsl_gateway__refusal(struct jsl_http_req *req, const Store__Answer *answer);
 /** The code of a problem document for the refusal @answer. */
 const char *jsl_gateway__code(const Store__Answer *answer);
 
+/** Empty the cache, and log @why. */
+void jsl_gateway__clear_cache(struct jsl_gateway *g, const char *why);
+
 /** The *@ret_n nodes of the cluster (given), or NULL without memory. */
 struct jsl_node_info *jsl_gateway__infos(struct jsl_gateway *g, size_t *ret_n);
 

@@ -280,7 +280,9 @@ int jsl_request_bind(EVP_MD_CTX *ctx, const Store__Key *client,
 	jsl_autounref struct jsl_blob *own = jsl_store_pack(
 		client->limits != NULL ? &client->limits->base : &none.base);
 
+	/* After a restore, the number of a key may belong to another client. */
 	if (own != NULL && begin(ctx, CLIENT_LABEL) && add_number(ctx, client->number) &&
+	    EVP_DigestUpdate(ctx, client->hash.data, client->hash.len) &&
 	    EVP_DigestUpdate(ctx, hash->bytes, sizeof(hash->bytes)) &&
 	    EVP_DigestUpdate(ctx, jsl_blob_data(own), jsl_blob_len(own)) &&
 	    EVP_DigestFinal_ex(ctx, hash->bytes, NULL))

@@ -48,6 +48,9 @@ static void on_timer(evutil_socket_t fd, short what, void *arg)
 
 void jsl_gateway_service(struct jsl_gateway *g, const struct jsl_service_event *event)
 {
+	/* The asker drops the keys. */
+	if (event->type == JSL_SERVICE_NEW_HISTORY)
+		jsl_gateway__clear_cache(g, "the cluster has a new history");
 	jsl_asker_event(g->asker, now_us(), event);
 	arm(g);
 }
