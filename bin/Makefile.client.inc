@@ -1,11 +1,12 @@
 # jsl-client speaks HTTP only, and does not link libjsl. It reads encodings as the gateway does.
 bin_PROGRAMS += %D%/jsl-client
 %C%_jsl_client_CFLAGS = $(AM_CFLAGS) $(CURL_CFLAGS) $(JANSSON_CFLAGS)
-%C%_jsl_client_LDADD = $(CURL_LIBS) $(JANSSON_LIBS)
+%C%_jsl_client_LDADD = lib/service/libjsl-backup.la $(CURL_LIBS) $(JANSSON_LIBS)
 %C%_jsl_client_SOURCES = \
 	%D%/client.h \
 	%D%/client_api.c %D%/client_api.h \
 	%D%/client_attack.c \
+	%D%/client_backup.c \
 	%D%/client_base64.c \
 	%D%/client_body.c %D%/client_body.h \
 	%D%/client_cases.c \

@@ -130,7 +130,7 @@ struct client_request {
 	client_sink_fn sink; /* gets the body of a 200; NULL: it goes into the reply */
 	void *arg;
 	bool stream;	    /* CLIENT_SILENCE_S applies instead of CLIENT_TIMEOUT_S */
-	unsigned timeout_s; /* 0: CLIENT_TIMEOUT_S */
+	unsigned timeout_s; /* if not 0, it replaces that limit */
 	/* A signal handler sets this to end a stream and its retries; may be NULL. */
 	const volatile sig_atomic_t *stop;
 };
@@ -232,6 +232,7 @@ int client_keys(const struct client *c, const struct client_line *line);
 int client_revoke(const struct client *c, const struct client_line *line);
 int client_status(const struct client *c, const struct client_line *line);
 int client_health(const struct client *c, const struct client_line *line);
+int client_backup(const struct client *c, const struct client_line *line);
 int client_mcp(const struct client *c, const struct client_line *line);
 /** Send the hostile programs in @dir (NULL: the installed ones) and print the result of
  * each. Returns 0 if all results are as expected, 1 if not, or another exit code.

@@ -125,6 +125,17 @@ int client_problem(const struct client *c, const struct client_reply *reply,
 	return CLIENT_EXIT_CLUSTER;
 }
 
+int client_problem_since(const struct client *c, const struct client_reply *reply,
+			 const char *subject, const char *version)
+{
+	if (reply->status != 404)
+		return client_problem(c, reply, subject);
+	client_complain("%s: the server answered 404: it is no gateway, or one that is "
+			"older than %s",
+			c->gateway, version);
+	return CLIENT_EXIT_CLUSTER;
+}
+
 json_t *client_answer(const struct client *c, const struct client_reply *reply,
 		      const char *subject, const char *field)
 {

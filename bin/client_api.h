@@ -53,6 +53,10 @@ json_t *client_get(const struct client *c, const char *path, const char *subject
 int client_problem(const struct client *c, const struct client_reply *reply,
 		   const char *subject);
 
+/** Likewise, for a route that gateways have from @version on. */
+int client_problem_since(const struct client *c, const struct client_reply *reply,
+			 const char *subject, const char *version);
+
 /** @text with percent-encoding (given). */
 char *client_escape(const char *text);
 

@@ -30,7 +30,8 @@ static const char overview[] =
 	"  status | health | logs [-f]       print the nodes, their problems, or the "
 	"log\n"
 	"  voters [...] | lead ID            list or change the voters, or the leader\n"
-	"  mcp | attack [DIR]                serve an AI agent, or test the sandboxes\n"
+	"  backup FILE | mcp | attack [DIR]  save the store, serve agents, test "
+	"sandboxes\n"
 	"\n";
 
 static const char exit_codes[] =
@@ -137,6 +138,10 @@ static const struct command {
 	 "", "health takes no arguments",
 	 "Print ok, degraded or down, and the problems of the cluster. Exit with 0, 1 or\n"
 	 "2 accordingly, and with 125 without an answer."},
+	{"backup", client_backup, 1, 1, 0, CLIENT_RETRY,
+	 " FILE", "backup takes one file, or - for standard output",
+	 "Save all jobs, functions and keys in FILE, for jsl-peer --restore. A failed\n"
+	 "backup leaves FILE as it is. With - for FILE, write to standard output."},
 	{"logs", logs, 0, 0, 0, CLIENT_VERBOSE | CLIENT_FOLLOW,
 	 "", "logs takes no arguments", "Print the log of the gateway."},
 	{"attack", attack, 0, 1, 0, CLIENT_JDK,

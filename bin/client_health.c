@@ -60,14 +60,9 @@ static void print_health(const json_t *health)
 
 static int complain(const struct client *c, const struct client_reply *reply)
 {
-	if (reply->status == 404)
-		client_complain("%s: the server answered 404: it is no gateway, or one "
-				"that is older than 0.3",
-				c->gateway);
-	else if (reply->status == 200)
-		client_complain("%s: this is not a jsl gateway", c->gateway);
-	else
-		return client_problem(c, reply, "health");
+	if (reply->status != 200)
+		return client_problem_since(c, reply, "health", "0.3");
+	client_complain("%s: this is not a jsl gateway", c->gateway);
 	return CLIENT_EXIT_CLUSTER;
 }
 

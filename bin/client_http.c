@@ -60,6 +60,13 @@ time_t client_now_s(void)
 	return now.tv_sec;
 }
 
+static long limit_s(const struct client_request *req)
+{
+	if (req->timeout_s != 0)
+		return req->timeout_s;
+	return req->stream ? CLIENT_SILENCE_S : CLIENT_TIMEOUT_S;
+}
+
 /* Ends a silent stream. The lowest speed limit of libcurl would also end an idle one. */
 static int on_progress(void *arg, curl_off_t to_get, curl_off_t got, curl_off_t to_send,
 		       curl_off_t sent)
@@ -69,7 +76,7 @@ static int on_progress(void *arg, curl_off_t to_get, curl_off_t got, curl_off_t 
 	(void)to_get, (void)got, (void)to_send, (void)sent;
 	if (t->req->stop != NULL && *t->req->stop)
 		return 1;
-	return client_now_s() - t->heard_s > CLIENT_SILENCE_S;
+	return client_now_s() - t->heard_s > limit_s(t->req);
 }
 
 static size_t on_body(char *data, size_t size, size_t n, void *arg)
@@ -185,9 +192,7 @@ static void set_options(struct transfer *t, const struct client *c)
 		curl_easy_setopt(curl, CURLOPT_XFERINFODATA, t);
 		curl_easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
 	} else {
-		curl_easy_setopt(curl, CURLOPT_TIMEOUT,
-				 t->req->timeout_s != 0 ? (long)t->req->timeout_s
-							: CLIENT_TIMEOUT_S);
+		curl_easy_setopt(curl, CURLOPT_TIMEOUT, limit_s(t->req));
 	}
 	curl_easy_setopt(curl, CURLOPT_USERAGENT, "jsl-client/" PACKAGE_VERSION);
 	curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, on_body);

@@ -21,6 +21,7 @@ struct listing {
 	const struct client *c;
 	const struct client_line *line;
 	bool follow;
+	bool gapless;  /* the last page had missed no job */
 	size_t wanted; /* more jobs */
 	json_t *next;  /* NULL: the first page */
 	struct client_retry retry;
@@ -73,6 +74,18 @@ static json_t *fetch_page(struct listing *l)
 	return client_answer(l->c, &reply, "jobs", "jobs");
 }
 
+/* At first the mark 0 misses every job that was ever deleted, which is no news. */
+static void warn_of_gap(struct listing *l, const json_t *page)
+{
+	bool missed = json_is_true(json_object_get(page, "missed"));
+
+	if (missed && l->gapless)
+		client_complain(
+			"jobs are missing here: they were deleted before they were "
+			"read, or lost in a restore");
+	l->gapless = !missed;
+}
+
 /* A page may be empty although more follow: a request looks at a bounded number of jobs.
  */
 static int print_page(struct listing *l)
@@ -83,6 +96,7 @@ static int print_page(struct listing *l)
 
 	if (page == NULL)
 		return CLIENT_EXIT_CLUSTER;
+	warn_of_gap(l, page);
 	l->wanted -= MIN(l->wanted, json_array_size(jobs));
 	json_decref(l->next);
 	l->next = json_is_null(next) ? NULL : json_incref(next);

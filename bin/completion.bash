@@ -11,7 +11,7 @@ _jsl_words() {
 # What may follow @prev, an option of any of the three; 1 if that is not for us to say.
 _jsl_argument() {
 	case $prev in
-	--config | --secret-file | --token-file | --cacert | --file)
+	--config | --secret-file | --token-file | --cacert | --file | --restore)
 		mapfile -t COMPREPLY < <(compgen -f -- "$cur")
 		;;
 	--data-dir | --log-dir | --cases)
@@ -51,6 +51,7 @@ _jsl_client_options() {
 	key) own="$limits --json --share --running --waiting --per-minute" ;;
 	mcp) own="$limits --jdk --queue-wait-ms --retry" ;;
 	status | health) own=--json ;;
+	backup) own=--retry ;;
 	logs) own='--verbose --follow' ;;
 	attack) own=--jdk ;;
 	'') own='--jdk --verbose --follow' ;;
@@ -80,7 +81,7 @@ _jsl_client() {
 	local commands='run submit test show jobs cancel deploy call functions key keys revoke'
 	local command='' words=0
 
-	commands+=' mcp status health logs attack voters lead'
+	commands+=' mcp status health backup logs attack voters lead'
 	_jsl_client_command
 	[[ " ${COMP_WORDS[*]:0:COMP_CWORD} " != *' -- '* ]] || words=args
 	case $command,$words,$cur in
@@ -95,6 +96,7 @@ _jsl_client() {
 		)
 		;;
 	attack,*) mapfile -t COMPREPLY < <(compgen -d -- "$cur") ;;
+	backup,0,*) mapfile -t COMPREPLY < <(compgen -f -- "$cur") ;;
 	voters,0,*) _jsl_words add remove ;;
 	,*) _jsl_words "$commands" ;;
 	esac

@@ -3,11 +3,12 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 
 %C%_libjsl_gateway_la_CFLAGS = $(AM_CFLAGS) $(EVHTTP_CFLAGS) $(JANSSON_CFLAGS) $(CRYPTO_CFLAGS) \
 	$(PROTOBUF_C_CFLAGS)
-%C%_libjsl_gateway_la_LIBADD = lib/service/libjsl-service.la \
+%C%_libjsl_gateway_la_LIBADD = lib/service/libjsl-service.la lib/service/libjsl-backup.la \
 	$(EVHTTP_LIBS) $(JANSSON_LIBS) $(CRYPTO_LIBS)
 %C%_libjsl_gateway_la_SOURCES = \
 	%D%/answer.c %D%/answer.h \
 	%D%/api_about.c \
+	%D%/api_backup.c \
 	%D%/api_events.c \
 	%D%/api_functions.c \
 	%D%/api_health.c \

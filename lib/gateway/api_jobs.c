@@ -185,7 +185,7 @@ void jsl_api_delete_job(struct jsl_exchange *x, struct jsl_reader *r)
 
 /* ---- lists ---- */
 
-static void show_list(struct jsl_exchange *x, const Store__Answer *answer)
+static json_t *list_json(const Store__Answer *answer)
 {
 	json_t *o = json_object(), *jobs = json_array();
 
@@ -194,6 +194,19 @@ static void show_list(struct jsl_exchange *x, const Store__Answer *answer)
 	jsl_json_set(&o, "jobs", jobs);
 	jsl_json_set(&o, "next",
 		     answer->has_next ? jsl_json_integer(answer->next) : json_null());
+	return o;
+}
+
+static void show_list(struct jsl_exchange *x, const Store__Answer *answer)
+{
+	reply_after_wait(x, 200, list_json(answer));
+}
+
+static void show_since(struct jsl_exchange *x, const Store__Answer *answer)
+{
+	json_t *o = list_json(answer);
+
+	jsl_json_set(&o, "missed", json_boolean(answer->missed));
 	reply_after_wait(x, 200, o);
 }
 
@@ -209,5 +222,5 @@ void jsl_api_list(struct jsl_exchange *x, struct jsl_reader *r)
 	if (q.has_since && q.has_before)
 		jsl_reader_refuse(r, 400, "since cannot be given together with before");
 	else
-		jsl_exchange_ask(x, &q, x->wait_s, show_list);
+		jsl_exchange_ask(x, &q, x->wait_s, q.has_since ? show_since : show_list);
 }

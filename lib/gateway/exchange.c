@@ -27,6 +27,8 @@ void jsl_exchange_free(struct jsl_exchange *x)
 	jsl_blob_unref(x->waiting);
 	jsl_blob_unref(x->request);
 	jsl_blob_unref(x->accepted);
+	jsl_backup_copy_deinit(&x->backup.copy);
+	free(x->backup.file);
 	OPENSSL_cleanse(x->secret, sizeof(x->secret));
 	free(x->name);
 	free(x);
@@ -131,6 +133,8 @@ void jsl_exchange_ask(struct jsl_exchange *x, const Store__Question *q, uint32_t
 	jsl_http_drop_body(x->req);
 	if (x->question == NULL)
 		jsl_exchange_unavailable(x, "128 MiB of requests wait at this gateway");
+	else if (x->backup.wanted)
+		jsl_asker_read_pieces(x->question, jsl_backup_copy_add, &x->backup.copy);
 }
 
 void jsl_exchange_call(struct jsl_exchange *x, struct jsl_reader *r,

@@ -13,6 +13,7 @@
 #include "gateway/field_reader.h"
 #include "gateway/gateway_int.h"
 #include "gateway/request.h"
+#include "service/backup_copy.h"
 
 #define JSL_EXCHANGE_BODY_MAX	(8u << 20)
 #define JSL_EXCHANGE_SECRET_LEN 47 /* "jsl_" and 43 characters */
@@ -35,6 +36,13 @@ struct jsl_events {
 	uint32_t cases; /* the order of the last one */
 };
 
+struct jsl_exchange_backup {
+	bool wanted;
+	struct jsl_backup_copy copy; /* while the leader sends it */
+	uint8_t *file;		     /* afterwards; owned */
+	size_t len, sent;
+};
+
 struct jsl_exchange {
 	struct jsl_list node;
 	struct jsl_gateway *gateway;
@@ -52,6 +60,7 @@ struct jsl_exchange {
 	struct jsl_blob *accepted; /* the new job, while its client waits */
 	char secret[JSL_EXCHANGE_SECRET_LEN + 1];
 	struct jsl_events events;
+	struct jsl_exchange_backup backup;
 	bool piston;			       /* errors have the form of Piston */
 	char jdk[JSL_RUNNER_JDK_NAME_MAX + 1]; /* of its execution; "": the default */
 };
@@ -119,6 +128,7 @@ void jsl_api_delete_key(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_execute(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_runtimes(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_about(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_backup(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_health(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_openapi(struct jsl_exchange *x, struct jsl_reader *r);
 

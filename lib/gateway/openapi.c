@@ -124,6 +124,8 @@ static json_t *success(const struct jsl_route *route, int status, const char *me
 		add_media(&content, JSL_HTTP_JSON, route->gives, NULL);
 	if (route->gives_text)
 		add_media(&content, "text/plain", "string", NULL);
+	if (route->gives_bytes)
+		jsl_json_set(&content, JSL_HTTP_BYTES, json_pack("{s:{}}", "schema"));
 	if (status >= 400)
 		add_media(&content, JSL_HTTP_PROBLEM, "Problem", NULL);
 	if (status == 200 && takes(route, JSL_TAKES_EVENTS))

@@ -44,7 +44,7 @@ struct jsl_route {
 	unsigned int takes;
 	const char *segment, *body; /* examples for the path, and for JSON or text */
 	const char *gives;	    /* the type of a JSON answer, as in schemas.h */
-	bool gives_text;
+	bool gives_text, gives_bytes;
 	struct {
 		int status;
 		const char *meaning;

@@ -94,6 +94,7 @@ static const struct property with_cases[] = {
 static const struct property jobs[] = {
 	{"jobs", "[]JobSummary", ALWAYS, NULL},
 	{"next", "?integer", ALWAYS, "For before or since"},
+	{"missed", "boolean", AT_TIMES, "With since: a job that ended later is gone"},
 	{0},
 };
 

@@ -162,6 +162,9 @@ void jsl_http_drop_body(struct jsl_http_req *req);
 /** True for a POST, in a handler of several routes. */
 bool jsl_http_is_post(const struct jsl_http_req *req);
 
+/** True for a HEAD. Only a handler that would begin a stream needs to know. */
+bool jsl_http_is_head(const struct jsl_http_req *req);
+
 /** The hash of the client's key (borrowed), or NULL for an administrator. */
 const uint8_t *jsl_http_key(const struct jsl_http_req *req);
 
@@ -217,6 +220,9 @@ void jsl_http_reply_buffer(struct jsl_http_req *req, int code, const char *type,
 void jsl_http_reply_file(struct jsl_http_req *req, const char *type, int fd,
 			 uint64_t len);
 
+/** Answer a HEAD with 200, for a body of unknown length. */
+void jsl_http_reply_head(struct jsl_http_req *req, const char *type);
+
 /**
  * Begin an answer 200 of unknown length. It may be idle for any time, and a drain does
  * not wait for it. The gone callback, which must be set, also reports a client that takes
@@ -231,6 +237,7 @@ void jsl_http_stream_send(struct jsl_http_req *req, struct evbuffer *buf);
 /** Close the connection after the last byte. This ends @req. */
 void jsl_http_stream_end(struct jsl_http_req *req);
 
+#define JSL_HTTP_BYTES	 "application/octet-stream"
 #define JSL_HTTP_EVENTS	 "text/event-stream"
 #define JSL_HTTP_PROBLEM "application/problem+json"
 #define JSL_HTTP_TEXT	 "text/plain; charset=utf-8"

@@ -31,6 +31,7 @@ const char *jsl_http_phrase(int status)
 	case 422: return "Unprocessable Content";
 	case 429: return "Too Many Requests";
 	case 431: return "Request Header Fields Too Large";
+	case 501: return "Not Implemented";
 	case 502: return "Bad Gateway";
 	case 504: return "Gateway Timeout";
 	default: return "Service Unavailable";

@@ -60,6 +60,11 @@ bool jsl_http_is_post(const struct jsl_http_req *req)
 	return req->conn->is_post;
 }
 
+bool jsl_http_is_head(const struct jsl_http_req *req)
+{
+	return req->conn->is_head;
+}
+
 const uint8_t *jsl_http_key(const struct jsl_http_req *req)
 {
 	return req->conn->verdict.key_status != 0 ? req->conn->verdict.key : NULL;
@@ -217,6 +222,16 @@ static void answer(struct jsl_http_req *req, int code, const char *type,
 	c->http->stats.bytes_out += c->unsent;
 	evhttp_send_reply(req->ev, code, is_problem ? jsl_http_phrase(code) : NULL,
 			  c->is_head ? NULL : body);
+}
+
+void jsl_http_reply_head(struct jsl_http_req *req, const char *type)
+{
+	struct evhttp_request *ev = req->ev;
+
+	assert(req->conn->is_head);
+	leave_handler(req);
+	set_common(req, type, NULL);
+	evhttp_send_reply(ev, 200, NULL, NULL);
 }
 
 void jsl_http_stream_begin(struct jsl_http_req *req, const char *type,

@@ -80,7 +80,8 @@ class Jobs(unittest.TestCase):
         query = "/jobs?status=failed&label=%3Cb%3E%22%C3%BC%22%26&since="
         page = api.expect(200, "GET", query + "0")
         self.assertEqual([j["label"] for j in page["jobs"]], [label])
-        self.assertEqual(api.expect(200, "GET", f"{query}{page['next']}")["jobs"], [])
+        self.assertEqual(api.expect(200, "GET", f"{query}{page['next']}"),
+                         {"jobs": [], "next": page["next"], "missed": False})
         api.expect(204, "DELETE", path)
         api.expect(404, "GET", path)
 
@@ -174,7 +175,8 @@ class Keys(unittest.TestCase):
             for accept in JSON, "text/event-stream":
                 api.expect(404, method, path + end, Authorization=bob, Accept=accept)
         self.assertEqual(api.expect(200, "GET", "/jobs", Authorization=bob)["jobs"], [])
-        for closed in "/keys", "/keys/bob", "/health", "/metrics", "/logs/summary", "/logs/verbose":
+        for closed in ("/keys", "/keys/bob", "/backup", "/health", "/metrics", "/logs/summary",
+                       "/logs/verbose"):
             api.expect(403, "GET", closed, Authorization=bob)
         self.assertIn(b"administrators", api.expect(403, "POST", "/voters", Authorization=bob))
         api.expect(204, "DELETE", "/keys/ann")

@@ -54,6 +54,15 @@ static inline void tell(const Store__Message *m)
 	jsl_gateway_service(f.gateway, &ev);
 }
 
+static inline void tell_welcome(void)
+{
+	Store__Welcome welcome = STORE__WELCOME__INIT;
+	Store__Message m = STORE__MESSAGE__INIT;
+
+	m.welcome = &welcome;
+	tell(&m);
+}
+
 /* Number 0 deletes the key. */
 static inline void tell_key(const char *secret, uint64_t number)
 {
@@ -76,8 +85,6 @@ static inline void begin(uint64_t request_ms)
 {
 	static char *jars[] = {(char *)"/usr/share/java/junit4.jar"};
 	struct jsl_gateway_opts opts = JSL_GATEWAY_OPTS_INIT;
-	Store__Welcome welcome = STORE__WELCOME__INIT;
-	Store__Message m = STORE__MESSAGE__INIT;
 	char errmsg[256] = "", tokens[] = "/tmp/jsl-tokens-XXXXXX";
 	int fd = mkstemp(tokens);
 
@@ -96,8 +103,7 @@ static inline void begin(uint64_t request_ms)
 	ck_assert_int_eq(jsl_gateway_new(&f.gateway, &opts, errmsg, sizeof(errmsg)), 0);
 	unlink(tokens);
 	f.port = jsl_gateway_addr(f.gateway).port;
-	m.welcome = &welcome;
-	tell(&m);
+	tell_welcome();
 	job.id = (ProtobufCBinaryData){sizeof(job_id), job_id};
 	job.status = JSL_STORE_RUNNING;
 	job.started = 5;

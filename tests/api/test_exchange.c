@@ -156,6 +156,47 @@ START_TEST(keys_share_no_answers)
 }
 END_TEST
 
+START_TEST(a_new_history_ends_keys_and_cached_answers)
+{
+	struct jsl_service_event ev = {.type = JSL_SERVICE_NEW_HISTORY};
+
+	begin(PATIENT_MS);
+	job.status = JSL_STATUS_OK;
+	tell_key(SECRET("A"), 1);
+	runs_once(BEARER("A") ONE_BYTE "Idempotency-Key: k\r\n", "for A");
+	jsl_gateway_service(f.gateway, &ev);
+	ck_assert_uint_eq(f.gateway->cache.map.count, 0);
+	EXPECT(request("POST /compileandrun", BEARER("A") ONE_BYTE, "x"), " 503 ");
+	tell_welcome();
+	EXPECT(request("POST /compileandrun", BEARER("A") ONE_BYTE, "x"), " 401 ");
+	/* The new history gives the same number to another client. */
+	tell_key(SECRET("B"), 1);
+	runs_once(BEARER("B") ONE_BYTE "Idempotency-Key: k\r\n", "for B");
+	finish();
+}
+END_TEST
+
+START_TEST(only_since_tells_of_missed_jobs)
+{
+	Store__Message m = STORE__MESSAGE__INIT;
+	Store__Answer a = STORE__ANSWER__INIT;
+	struct client c;
+
+	begin(PATIENT_MS);
+	m.answer = &a;
+	JSL_STORE_SET(&a, missed, true);
+	c = request("GET /jobs?since=3", ADMIN, "");
+	a.number = ASKED(LIST)->number;
+	tell(&m);
+	EXPECT(c, " 200 ", "\"missed\":true}");
+	c = request("GET /jobs", ADMIN, "");
+	a.number = ASKED(LIST)->number;
+	tell(&m);
+	EXPECT(c, " 200 ", "\"next\":null}");
+	finish();
+}
+END_TEST
+
 START_TEST(events_hold_back_half_a_character)
 {
 	const Store__Question *q;
@@ -327,6 +368,7 @@ SUITE_MAIN("exchange", the_gate_refuses_before_the_body,
 	   without_a_leader_it_tells_what_it_knows,
 	   an_accepted_job_is_reported_if_the_wait_fails,
 	   a_call_ends_with_its_client_or_expires, keys_share_no_answers,
+	   a_new_history_ends_keys_and_cached_answers, only_since_tells_of_missed_jobs,
 	   events_hold_back_half_a_character, an_ended_job_gives_the_remaining_output,
 	   cases_come_in_the_order_of_their_ends,
 	   request_ms_ends_a_stalled_stream_and_no_idle_one, unread_answers_are_bounded,

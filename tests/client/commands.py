@@ -2,15 +2,20 @@
 """The requests, output and exit codes of jsl-client's commands for jobs, functions and keys."""
 
 import base64
+import hashlib
 import json
 import os
+import resource
+import signal
 import socket
+import struct
+import subprocess
 import tempfile
 import unittest
 from pathlib import Path
 from typing import Any
 
-from scripted import LOST, answer, client, problem, stream
+from scripted import CLIENT, ENV, LOST, WAIT_S, answer, client, problem, stream
 
 SOURCE = "class A { int größe; }\n"
 CREATED = answer({"id": "j1", "status": "waiting", "cases": [{}]}, 202)
@@ -147,6 +152,12 @@ class Jobs(unittest.TestCase):
         self.assertEqual(run.column(0), ["ID", *"abc"])
         self.assertEqual([r.line.split("since=")[1] for r in run.requests], list("044467"))
         self.assertEqual(run.requests[-1].headers["Prefer"], "wait=60")
+
+    def test_follow_warns_of_each_gap_but_the_past(self) -> None:
+        pages = [answer({"jobs": [{"id": "a"}], "next": 1, "missed": missed})
+                 for missed in [True, True, False, True, True, False, True]]
+        self.assertEqual(client("jobs -f --limit 3", *pages[:3]).err, "")
+        self.assertEqual(client("jobs -f --limit 7", *pages).err.count("jobs are missing"), 2)
 
     def test_cancel_goes_on_after_an_error(self) -> None:
         run = client("cancel a/b c d", problem(404, "not_found", "no such job"),
@@ -294,6 +305,83 @@ class Health(unittest.TestCase):
             self.assertIsNone(json.loads(run.out)["health"])
         whole = json.loads(client("status --json", health("ok"), self.NODES).out)
         self.assertEqual((whole["epoch"], whole["health"]["status"]), (3, "ok"))
+
+
+class Voters(unittest.TestCase):
+    def test_add_prints_the_configuration_beside_its_output(self) -> None:
+        done = answer(b"done\n")
+        nodes = answer({"nodes": [{"id": i, "address": f"host:{i}"} for i in (3, 4, 5)]})
+        for run in client("voters add 4 host:4", done), client("voters add 04", done, nodes):
+            self.assertEqual(run.out, b"done\n")
+            self.assertIn('\n    peer 4 { address = "host:4" }\n', run.err)
+            self.assertIn("\n    bootstrap = no\n", run.err)
+        self.assertIn("HOST:PORT", client("voters add 4", done, LOST).err)
+        self.assertEqual(client("voters remove 4", done).err, "")
+        self.assertNotIn("peer", client("voters add 4", answer(b"no", 409), code=125).err)
+
+
+def backup_file(version: int = 1, state: bytes = b"\0\x1bstate" * 50000) -> bytes:
+    data = b"jsl backup\n\0" + struct.pack("<I6Q", version, len(state) + 96, 1, 2, 30, 1, 0) + state
+    return data + hashlib.sha256(data).digest()
+
+
+class Backup(InFolder):
+    GOOD = backup_file()
+
+    def setUp(self) -> None:
+        super().setUp()
+        os.mkdir("to")
+        Path("to/old").write_bytes(b"old")
+
+    def test_it_replaces_the_file_after_retries(self) -> None:
+        os.symlink("to/old", "link")
+        longer = answer(backup_file(state=b"x" * 900000))
+        run = client("backup link", longer[:-1], NO_LEADER, answer(self.GOOD))
+        self.assertEqual((os.listdir("to"), Path("to/old").read_bytes()), (["old"], self.GOOD))
+        self.assertEqual((os.stat("to/old").st_mode & 0o777, run.out), (0o600, b""))
+        self.assertIn(f"link: 30 jobs, 1 function, 0 keys, {len(self.GOOD)} bytes\n", run.err)
+        client("backup to/new", answer(backup_file(version=2)))
+        self.assertEqual(Path("to/new").read_bytes(), backup_file(version=2))
+        self.assertEqual(client("backup -", longer[:-1], answer(self.GOOD)).out, self.GOOD)
+
+    def test_a_failure_changes_nothing(self) -> None:
+        for given, reason in [(answer(self.GOOD[:-1]), "is cut"), (answer(b""), "is empty"),
+                              (answer(self.GOOD.replace(b"state", b"stale", 1)), "checksum"),
+                              (answer(self.GOOD + b"x"), "does not end"),
+                              (answer(b"<html>" * 99999), "not a backup"),
+                              (answer(self.GOOD)[:-9], "9 bytes"),
+                              (answer(b"", 404), "older than 0.3"),
+                              (problem(501, "too_old", "upgrade"), "upgrade")]:
+            for target in "to/old", "-":
+                run = client(f"backup --retry 0 {target}", given, code=125)
+                self.assertIn(reason, run.err)
+                self.assertEqual((run.out, os.listdir("to")), (b"", ["old"]))
+                self.assertEqual(Path("to/old").read_bytes(), b"old")
+
+    def test_a_full_disk_changes_nothing(self) -> None:
+        limits = resource.getrlimit(resource.RLIMIT_FSIZE)
+        self.addCleanup(resource.setrlimit, resource.RLIMIT_FSIZE, limits)
+        resource.setrlimit(resource.RLIMIT_FSIZE, (len(self.GOOD) - 1, limits[1]))
+        run = client("backup to/old", answer(self.GOOD), code=125)
+        self.assertIn("to/old: File too large", run.err)
+        self.assertEqual((os.listdir("to"), Path("to/old").read_bytes()), (["old"], b"old"))
+
+    def test_a_signal_leaves_no_temporary_file(self) -> None:
+        with socket.create_server(("127.0.0.1", 0)) as listener:
+            url = f"http://127.0.0.1:{listener.getsockname()[1]}"
+            listener.settimeout(WAIT_S)
+            with subprocess.Popen([CLIENT, "-g", url, "backup", "to/old"], env=ENV) as process:
+                with listener.accept()[0]:
+                    self.assertEqual(len(os.listdir("to")), 2)
+                    process.terminate()
+                    self.assertEqual(process.wait(), -signal.SIGTERM)
+        self.assertEqual(os.listdir("to"), ["old"])
+
+    def test_a_bad_target_needs_no_request(self) -> None:
+        os.mkfifo("pipe")
+        for words in "backup", "backup ", "backup to", "backup pipe", "backup missing/file":
+            self.assertEqual(client(words, code=2).err.count("\n"), 1, words)
+        self.assertIn(b"binary", client("backup -", code=2, terminal=True).out)
 
 
 class AllCommands(InFolder):

@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from typing import Any, Sequence
 
 CLIENT = os.path.abspath(os.path.join(os.environ["JSL_BIN"], "jsl-client"))
+ENV = {**os.environ, "JSL_TOKEN_FILE": "", "no_proxy": "*"}
 WAIT_S = 120
 LOST = b""  # the gateway reads the request and closes the connection
 
@@ -68,11 +69,10 @@ def serve(listener: socket.socket, answers: Sequence[bytes], requests: list[Requ
 
 
 def execute(argv: list[str], stdin: bytes, terminal: bool) -> subprocess.CompletedProcess[bytes]:
-    env = {**os.environ, "JSL_TOKEN_FILE": "", "no_proxy": "*"}
     if not terminal:
-        return subprocess.run(argv, input=stdin, capture_output=True, env=env, timeout=WAIT_S)
+        return subprocess.run(argv, input=stdin, capture_output=True, env=ENV, timeout=WAIT_S)
     screen, tty = pty.openpty()
-    done = subprocess.run(argv, stdin=tty, stdout=tty, stderr=tty, env=env, timeout=WAIT_S)
+    done = subprocess.run(argv, stdin=tty, stdout=tty, stderr=tty, env=ENV, timeout=WAIT_S)
     os.close(tty)
     done.stdout = done.stderr = b""
     with contextlib.suppress(OSError):  # the end of a terminal's output

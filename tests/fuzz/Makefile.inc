@@ -48,7 +48,7 @@ $(fuzz_targets): private AM_LDFLAGS += $(fuzz_ldflags)
 
 %C%_fuzz_answers_SOURCES = %D%/fuzz_answers.c $(fuzz_replay) $(fuzz_client)
 %C%_fuzz_answers_LDADD = $(fuzz_client_objects) $(bin_jsl_client_LDADD)
-%C%_fuzz_answers_DEPENDENCIES = $(fuzz_client_objects)
+%C%_fuzz_answers_DEPENDENCIES = $(fuzz_client_objects) lib/service/libjsl-backup.la
 %C%_fuzz_compare_SOURCES = %D%/fuzz_compare.c $(fuzz_replay)
 %C%_fuzz_compare_LDADD = lib/store/libjsl-store.la $(LDADD)
 %C%_fuzz_conf_SOURCES = %D%/fuzz_conf.c $(fuzz_replay)
@@ -69,7 +69,7 @@ $(fuzz_targets): private AM_LDFLAGS += $(fuzz_ldflags)
 %C%_fuzz_journal_files_SOURCES = %D%/fuzz_journal_files.c $(fuzz_replay) $(fuzz_rows)
 %C%_fuzz_mcp_SOURCES = %D%/fuzz_mcp.c $(fuzz_replay) $(fuzz_client)
 %C%_fuzz_mcp_LDADD = $(fuzz_client_objects) $(bin_jsl_client_LDADD)
-%C%_fuzz_mcp_DEPENDENCIES = $(fuzz_client_objects)
+%C%_fuzz_mcp_DEPENDENCIES = $(fuzz_client_objects) lib/service/libjsl-backup.la
 %C%_fuzz_queue_SOURCES = %D%/fuzz_queue.c $(fuzz_replay)
 %C%_fuzz_record_SOURCES = %D%/fuzz_record.c $(fuzz_replay)
 %C%_fuzz_result_SOURCES = %D%/fuzz_result.c $(fuzz_replay)
