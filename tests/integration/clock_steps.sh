@@ -81,18 +81,14 @@ fi
 
 # ---- three peers and a gateway that use this clock
 
-FINALIZE_MS=60000 # no leader dies here, so an election may wait for all voters
 cluster_init 3
 cluster_secret
 stepping() { LD_PRELOAD=$dir/clock.so "$@"; }
 for i in 1 2 3; do stepping peer_start $i; done
 stepping gateway_start
-wait_for "the highest id to lead" leader_is 3
 wait_for "a worker" is_ready
-wait_for "both workers" has_workers 3 2
-for i in 1 2; do wait_for "$i to follow" lists_as $i FOLLOWING; done
+wait_for "both workers" led_with 2
 wait_for "the gateway to observe" lists_as $GATEWAY_ID OBSERVING
-epoch=$(metric "$(peer_http 3)" jsl_leader_epoch)
 
 # answered NAME: the program in flight got the right answer after one run.
 answered() {
@@ -102,11 +98,11 @@ answered() {
 	same "attempts of $1" 1 "$(header "$dir/answer" JSL-Attempts)"
 }
 send() {
-	java_program "$dir/$1.java" "$1" "$2 System.out.print(\"$1\");"
+	sent=$((${sent:-0} + 1)) # so that no cache has the program
+	java_program "$dir/$1.java" "$1$sent" "$2 System.out.print(\"$1\");"
 	post "$dir/$1.java" "$dir/answer" >"$dir/code" &
 	job=$!
 }
-is_running() { [ "$(metric "$(peer_http 3)" jsl_queue_running)" = 1 ]; }
 # seen DAYS: each node has logged a line with the date of that day, counted from today.
 seen() {
 	local log date
@@ -117,39 +113,41 @@ seen() {
 }
 
 # Each program runs for longer than it takes to declare a silent node dead.
-changes=$(cat "$dir"/*.out)
-for step in 1:Ahead -1:Back; do
-	name=${step#*:}
-	send "$name" "Thread.sleep(4000);"
-	wait_for "the program to run" is_running
-	clock_set $((${step%:*} * DAY))
-	answered "$name"
-	wait_for "log lines with the new date from every node" seen "${step%:*}"
-	send "After$name" ""
-	answered "After$name"
-done
+# step DAYS NAME: the clock goes to that day, counted from today.
+step() {
+	send "$2" "Thread.sleep(4000);"
+	wait_for "the program to run" leader_metric_is jsl_queue_running 1
+	clock_set $(($1 * DAY))
+	answered "$2"
+	wait_for "log lines with the new date from every node" seen "$1"
+	send "After$2" ""
+	answered "After$2"
+}
+steps() {
+	clock_set 0
+	for i in 1 2 3; do wait_for "$i to vote" votes $i; done
+	changes=$(cat "$dir"/*.out)
+	step 1 Ahead
+	step -1 Back
+}
+undisturbed "the steps of the clock" steps
 same "state changes and failures that the nodes print" "$changes" "$(cat "$dir"/*.out)"
-same "leader" 3 "$(leader)"
-same "epoch" "$epoch" "$(metric "$(peer_http 3)" jsl_leader_epoch)"
 
 # The clock is still a day behind. Nodes that start now must count as newer lives all the same.
-for name in gateway peer-1; do node_kill $name TERM; done
-stepping peer_start 1
-stepping gateway_start
-wait_for "the leader to be known again" leader_is 3
-wait_for "the restarted worker to be listed" lists 1
-wait_for "a worker" is_ready
-send "Again" ""
-answered "Again"
-same "epoch" "$epoch" "$(metric "$(peer_http 3)" jsl_leader_epoch)"
+# restart_worker SIGNAL [forget]: restarts the gateway and a worker, perhaps without their records.
+restart_worker() {
+	wait_for "both workers" led_with 2
+	local worker=$((leading % 3 + 1)) name
+	for name in gateway peer-$worker; do node_kill "$name" "$1"; done
+	[ $# = 1 ] || rm -r "$dir/data/peer-$worker" "$dir/data/peer-$GATEWAY_ID"
+	stepping peer_start $worker
+	stepping gateway_start
+	wait_for "the restarted worker to vote" votes $worker
+	wait_for "a worker" is_ready
+	send "Again" ""
+	answered "Again"
+}
+undisturbed "a restart" restart_worker TERM
 
 # Without their records they cannot know the numbers of their last lives. The others tell them (R16).
-for name in gateway peer-1; do node_kill $name; done
-rm -r "$dir/data/peer-1" "$dir/data/peer-$GATEWAY_ID"
-stepping peer_start 1
-stepping gateway_start
-wait_for "the leader to be known without a record" leader_is 3
-wait_for "the worker without a record to follow" lists_as 1 FOLLOWING
-wait_for "a worker" is_ready
-send "Anew" ""
-answered "Anew"
+restart_worker KILL forget

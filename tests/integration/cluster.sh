@@ -58,9 +58,7 @@ cluster_init() {
 	conf=$dir/jsl.conf
 	{
 		echo 'cluster { name = "test" }'
-		# The highest id among the voters that take part in time wins (R7). It leads as
-		# long as it gets processor time. The defaults of 50, 200 and 500 ms are
-		# short on a busy machine.
+		# The defaults of 50, 200 and 500 ms are short on a busy machine.
 		echo "election { finalize-ms = ${FINALIZE_MS:-2000} prepare-ms = 1000 lease-ms = 2000 }"
 		for ((i = 1; i <= n; i++)); do
 			echo "peer $i { address = \"$here:$((port_base + i * 10))\" }"
@@ -85,6 +83,11 @@ cluster_secret() {
 	printf '%064d\n' 7 >"$dir/secret"
 	chmod 600 "$dir/secret"
 	sed -i "s|^cluster.*|cluster { name = \"test\" secret-file = \"$dir/secret\" }|" "$conf"
+}
+
+# cluster_change_voters: lets the first gateway change the voters and choose the leader.
+cluster_change_voters() {
+	sed -i "/^gateway $GATEWAY_ID /s/ }\$/ change-voters = true }/" "$conf"
 }
 
 # peer_http I: prints the URL of peer I.
@@ -137,6 +140,7 @@ has_leader() { [ -n "$(leader)" ]; }
 is_ready() { [ "$(curl -s -m 5 -o /dev/null -w '%{http_code}' "$url/readyz")" = 200 ]; }
 lists() { cluster_info | grep -q "^Server $1 - "; }
 lists_as() { cluster_info | grep -q "^Server $1 - $2\$"; }
+votes() { lists_as "$1" '\(FOLLOWING\|LEADING\)'; }
 lists_not() { ! cluster_info | grep -q "^Server $1 - "; }
 
 # metric URL NAME: prints the value of the metric.
@@ -144,6 +148,40 @@ metric() { curl -s -m 5 "$1/metrics" | sed -n "s/^$2 //p"; }
 
 # has_workers LEADER N: N workers have registered with the leader, which now gives them jobs.
 has_workers() { [ "$(metric "$(peer_http "$1")" jsl_queue_workers)" = "$2" ]; }
+
+# Any voter may win an election, and on a busy machine a leader may lose its lease at any time. So a
+# test finds the leader, or hands over to the voter that it needs.
+
+# leader_metric NAME: prints the value of the metric at the current leader.
+leader_metric() { metric "$(peer_http "$(leader)")" "$1"; }
+leader_metric_is() { [ "$(leader_metric "$1")" = "$2" ]; }
+
+# led_with N: the leader has N workers. Sets leading to its id.
+led_with() {
+	leading=$(leader)
+	[ -n "$leading" ] && has_workers "$leading" "$1"
+}
+
+# hand_over I: makes voter I the leader. It needs cluster_change_voters.
+hand_over() { wait_for "peer $1 to take over" takes_over "$1"; }
+takes_over() {
+	leader_is "$1" || curl -s -m 10 -o /dev/null -d "lead $1" "$url/voters"
+	leader_is "$1"
+}
+
+# undisturbed WHAT COMMAND...: the command causes no election. A busy machine may cause one by
+# itself, but hardly in three runs in a row.
+undisturbed() {
+	local epoch_before
+	for _ in 1 2 3; do
+		wait_for "a leader" has_leader
+		epoch_before=$(metric "$url" jsl_leader_epoch)
+		"${@:2}"
+		[ "$(metric "$url" jsl_leader_epoch)" != "$epoch_before" ] || return 0
+		echo "an election during $1"
+	done
+	fail "each of three times, there was an election during $1"
+}
 
 # post FILE OUT [CURL ARGS...]: sends the program in FILE. Writes the body of the answer to OUT and
 # its headers to OUT.head, and prints the status code.
@@ -169,4 +207,18 @@ same() {
 java_program() {
 	printf 'public class %s {\n\tpublic static void main(String[] args) throws Exception {\n\t\t%s\n\t}\n}\n' \
 		"$2" "$3" >"$1"
+}
+
+# stored_job_ends WORD CURL URL: stores a job that prints the word, and waits for this output. CURL is
+# curl, or a function that runs it near the gateway.
+stored_job_ends() {
+	java_program "$dir/Stored.java" Stored "System.out.print(\"$1\");"
+	wait_for "the job $1 to end" stored_job_has_ended "$@"
+	grep -q "\"status\":\"ok\".*\"stdout\":\"$1\"" "$dir/job" || fail "the job $1: $(cat "$dir/job")"
+	echo "the job $1 has ended after $SECONDS s"
+}
+stored_job_has_ended() {
+	[ "$("$2" -s -m 30 -o "$dir/job" -w '%{http_code}' -H "Idempotency-Key: $1" -H 'Prefer: wait=10' \
+		--data-binary "@$dir/Stored.java" "$3/jobs")" = 200 ] &&
+		! grep -qE '"status":"(waiting|running)"' "$dir/job"
 }

@@ -12,6 +12,7 @@ TEXT='Content-Type: text/plain; charset=utf-8|X-Content-Type-Options: nosniff'
 # Three peers with one slot each and a small queue. Three gateways: the first has the defaults, the
 # second has short timeouts and low limits, the third asks for a token.
 cluster_init 3 'runner { slots = 1 wall-ms = 20000 }'
+cluster_change_voters
 echo 's3cret-s3cret' >"$dir/token"
 {
 	echo "gateway 101 { address = \"$here:$((port_base + 6))\" http = \"$here:$((port_base + 9))\" }"
@@ -27,6 +28,11 @@ big=$http small=$here:$((port_base + 9)) guarded=$here:$((port_base + 4))
 	cat "$conf"
 	echo 'queue { max-jobs = 4 }'
 } >"$dir/peer.conf"
+# A busy machine may cause an election between two rows. Only the third gateway then empties its cache.
+{
+	cat "$conf"
+	echo 'cache { invalidate-on-leader-change = false }'
+} >"$dir/big.conf"
 
 # at ADDRESS: sends the next rows to this address.
 at() { http=$1 url=http://$1; }
@@ -54,7 +60,7 @@ source_of Early 'System.out.print("early");'
 head -c 1500 /dev/zero | tr '\0' ' ' >"$dir/Big.java"
 
 # ---- Without a leader
-gateway 100 "$conf"
+gateway 100 "$dir/big.conf"
 gateway 101 "$dir/small.conf"
 gateway 102 "$conf"
 listens() { (exec 3<>"/dev/tcp/${1%:*}/${1#*:}") 2>/dev/null; }
@@ -75,7 +81,8 @@ peers 1 2 3
 wait $early
 same "code of the request before the leader" 200 "$(cat "$dir/early.code")"
 same "answer to the request before the leader" early "$(cat "$dir/early")"
-wait_for "the highest id to lead" leader_is 3
+hand_over 3
+wait_for "both workers" has_workers 3 2
 wait_for "readiness" is_ready
 for id in 1 2; do wait_for "$id to be listed as a follower" lists_as $id FOLLOWING; done
 for id in 100 101 102; do wait_for "$id to be listed as an observer" lists_as $id OBSERVING; done
@@ -288,6 +295,8 @@ wait_for "room for connections" healthy
 
 # ---- The queue. The job of a client that disconnects is cancelled.
 at "$big"
+hand_over 3
+wait_for "both workers" has_workers 3 2
 leader_http=$(peer_http 3)
 nap() { # NUMBER [URL]: sends one more job, which sleeps, in the background
 	source_of "Nap$1" "Thread.sleep(15000 + $1);"
@@ -327,18 +336,23 @@ row 404 "$TEXT" '=Not Found' -X POST -d x /compileandrun
 row 403 "$TEXT" "^Forbidden: the Host 'evil.example' is no name" -H 'Host: evil.example' /logs/verbose
 
 # ---- The cache. A change of leader empties it. Answers from the cache need no leader.
+# hello HEADERS: runs Hello at the third gateway.
+hello() { http=$guarded url=http://$guarded run 200 "$1" '=hello' Hello -H 'Authorization: Bearer s3cret-s3cret'; }
 at "$big"
-run 200 'Cached-Response: true' '=hello' Hello
+hand_over 3
+hello 'Cached-Response~.*'
+hello 'Cached-Response: true'
 node_kill peer-3
 wait_for "the next leader" leader_is 2
 wait_for "the dead leader to be taken off the list" lists_not 3
-run 200 'Cached-Response: false|JSL-Worker: 1' '=hello' Hello
-run 200 'Cached-Response: true|JSL-Worker: 1' '=hello' Hello
+wait_for "its worker" has_workers 2 1
+hello 'Cached-Response: false|JSL-Worker: 1'
+hello 'Cached-Response: true|JSL-Worker: 1'
 node_kill peer-2
 leaderless() { [ -z "$(leader)" ]; }
 wait_for "the end of the lease" leaderless
 row 200 'Content-Type: application/json' '"leader":null' -H "$JSON" /cluster-info
-run 200 'Cached-Response: true|JSL-Worker: 1' '=hello' Hello
+hello 'Cached-Response: true|JSL-Worker: 1'
 row 503 "$TEXT" '=no leader that has a worker' /readyz
 at "$small"
 run 503 'Cached-Response: false|Retry-After: 1' '=There is no leader: Not started within 2000 ms' Nap

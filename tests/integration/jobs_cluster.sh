@@ -45,14 +45,11 @@ nodes_crash() {
 }
 
 # is_whole: a leader has two workers. Sets leading to its id.
-is_whole() {
-	leading=$(leader)
-	[ -n "$leading" ] && has_workers "$leading" 2
-}
+is_whole() { led_with 2; }
 
 # jobs_cluster LINES: starts the cluster, with LINES in its configuration.
 jobs_cluster() {
-	FINALIZE_MS=200 cluster_init 3 "$1" # any peer may lead here
+	cluster_init 3 "$1"
 	cluster_second_gateway
 	nodes_start "${nodes[@]}"
 	wait_for "a leader with two workers" is_whole

@@ -18,12 +18,11 @@ joined_start() {
 joined_http() { echo "http://127.0.0.1:$(($(join_port "$1") + 3))"; }
 says() { grep -q -- "$2" "$dir/$1.out"; }
 
-FINALIZE_MS=60000 # no leader dies here, so an election may wait for all voters
 cluster_init 5 # workers that join use the ports of peers 4 and 5
 sed -i '/^peer [45] /d; s/^\(peer 1 .*"\)127[0-9.]*/\1127.0.0.1/' "$conf" # localhost
 for i in 1 2 3; do peer_start $i; done
 gateway_start
-wait_for "the highest id to lead" leader_is 3
+wait_for "a leader" has_leader
 for i in 50 51; do joined_start $i; done
 for i in 50 51; do
 	wait_for "worker $i to observe the leader" says "peer-$i" \
@@ -32,7 +31,7 @@ for i in 50 51; do
 done
 
 # Once the leader has the inventories of all four workers, each of them gets one of four jobs.
-wait_for "the leader to have four workers" has_workers 3 4
+wait_for "the leader to have four workers" led_with 4
 send_four() {
 	round=$((${round:-0} + 1))
 	for i in 1 2 3 4; do
@@ -68,7 +67,7 @@ wait_for "worker 51 to be listed no more" lists_not 51
 
 joined_start 51
 wait_for "worker 51 to be back" lists 51
-wait_for "the leader to have four workers again" has_workers 3 4
+wait_for "the leader to have four workers again" led_with 4
 java_program "$dir/Back.java" Back 'Thread.sleep(1000); System.out.print("back");'
 works_again() {
 	local i

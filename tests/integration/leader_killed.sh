@@ -5,18 +5,18 @@
 . "$(dirname "$0")/cluster.sh"
 
 cluster_init 4
+cluster_change_voters
 for i in 1 2 3 4; do peer_start $i; done
 gateway_start
-wait_for "the highest id to lead" leader_is 4
-wait_for "a worker" is_ready
+hand_over 4
+wait_for "three workers" led_with 3
 
 for i in 1 2 3; do
 	java_program "$dir/J$i.java" "J$i" "Thread.sleep(4000); System.out.print(\"job $i\");"
 	post "$dir/J$i.java" "$dir/answer$i" >"$dir/code$i" &
 	jobs[i]=$!
 done
-running() { [ "$(metric "$(peer_http 4)" jsl_queue_running)" = 3 ]; }
-wait_for "three running jobs" running
+wait_for "three running jobs" leader_metric_is jsl_queue_running 3
 compiled() { [ "$(metric "$(peer_http 1)" jsl_runner_compilers_ready)" = 1 ]; }
 wait_for "the compiler of a worker to rest" compiled
 compilers=$(metric "$(peer_http 1)" jsl_runner_compiler_starts_total)
@@ -27,16 +27,23 @@ for i in 1 2 3; do
 	same "body $i" "job $i" "$(cat "$dir/answer$i")"
 	same "attempts $i" 1 "$(header "$dir/answer$i" JSL-Attempts)"
 done
+# The majority needs all three voters, so the highest id cannot be late.
 wait_for "the next highest id to lead" leader_is 3
 wait_for "the dead leader to be taken off the list" lists_not 4
 wait_for "peer 1 to report the failure" grep -q \
 	'^1: no heartbeat from server 4 - SERVER FAILED$' "$dir/peer-1.out"
 
 # A node with a higher id than the leader rejoins. This causes no election.
-peer_start 4
-wait_for "the restarted node to be listed" lists 4
-wait_for "the restarted node to follow" grep -q '^4: switching from LOOKING to FOLLOWING$' \
-	"$dir/peer-4.out"
-same "leader after the rejoin" 3 "$(leader)"
+rejoin() {
+	[ -z "${pids[peer-4]:-}" ] || node_kill peer-4
+	: >"$dir/peer-4.out"
+	wait_for "peer 3 to lead" leader_is 3
+	peer_start 4
+	wait_for "the restarted node to be listed" lists 4
+	wait_for "the restarted node to take part" grep -q '^4: switching from LOOKING' \
+		"$dir/peer-4.out"
+}
+undisturbed "the rejoin" rejoin
+grep -q '^4: switching from LOOKING to FOLLOWING$' "$dir/peer-4.out" || fail "peer 4 does not follow"
 same "compilers of a worker, kept during the election" "$compilers" \
 	"$(metric "$(peer_http 1)" jsl_runner_compiler_starts_total)"

@@ -4,12 +4,10 @@
 # workers. Here the test kills them. The programs that are sent next get their answers.
 . "$(dirname "$0")/cluster.sh"
 
-FINALIZE_MS=60000 # no leader dies here, so an election may wait for all voters
 cluster_init 5 'runner { slots = 2 }'
 for i in 1 2 3 4 5; do peer_start $i; done
 gateway_start
-wait_for "the highest id to lead" leader_is 5
-wait_for "four workers" has_workers 5 4
+wait_for "four workers" led_with 4
 
 java_program "$dir/Poison.java" Poison 'Thread.sleep(100000);'
 post "$dir/Poison.java" "$dir/poison" >"$dir/poison.code" &

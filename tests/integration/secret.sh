@@ -25,21 +25,23 @@ same "output" "kept secret" "$(cat "$dir/a")"
 
 # refusals I NAME CAUSE: prints how many datagrams or links (NAME) peer I refused for this cause.
 refusals() { metric "$(peer_http "$1")" "jsl_$2_refused_total{cause=\"$3\"}"; }
-counts() { [ "$(refusals "$@")" -gt 0 ]; }
+# counts I NAME CAUSE [N]: there are more than N (0) of them.
+counts() { [ "$(refusals "$@")" -gt "${4:-0}" ]; }
 
 # Peer 3 has another secret, and then none. It cannot join, and the other peers log the reason.
 sed "s|$secret|$two|" "$conf" >"$dir/two.conf"
 sed "s|^cluster.*|cluster { name = \"test\" }|" "$conf" >"$dir/none.conf"
 stranger() {
+	local before
+	before=$(refusals 1 datagrams "$2")
 	start "stranger" "$JSL_BIN/jsl-peer" --config "$1" --id 3 --data-dir "$dir/stranger-$2" \
 		--log-dir "$dir/stranger-$2"
-	wait_for "peer 1 to refuse datagrams (cause $2)" counts 1 datagrams "$2"
-	same "leader while a stranger sends" 2 "$(leader)"
+	wait_for "peer 1 to refuse datagrams (cause $2)" counts 1 datagrams "$2" "$before"
 	lists_not 3 || fail "a stranger is a member"
 	node_kill stranger TERM
 }
-stranger "$dir/two.conf" secret
-stranger "$dir/none.conf" clear
+undisturbed "datagrams with another secret" stranger "$dir/two.conf" secret
+undisturbed "datagrams without a secret" stranger "$dir/none.conf" clear
 grep -q 'dropped a datagram from .*: the sender uses another secret' \
 	"$dir/log/peer-1.summary.log" || fail "peer 1 did not log a sender with another secret"
 grep -q 'dropped a datagram from .*: the sender uses no secret' \
@@ -62,15 +64,13 @@ replace() {
 		kill -HUP "${pids[$node]}"
 		wait_for "$node to read its secrets" reread "${node/gateway/gateway-100}" "$before"
 	done
-	same "leader after a new secret" 2 "$(leader)"
 	same "status after a new secret" 200 \
 		"$(post "$dir/A.java" "$dir/a" -H 'JSL-Wall-Ms: 50000')"
 }
 reread() { [ "$(grep -c 'read anew' "$dir/log/$1.summary.log")" -gt "$2" ]; }
-replace "$one" "$two"
-replace "$two" "$one"
-replace "$two"
-epoch=$(curl -s -m 5 -H 'Accept: application/json' "$url/cluster-info" | sed 's/.*"epoch":\([0-9]*\).*/\1/')
+undisturbed "the first step" replace "$one" "$two"
+undisturbed "the second step" replace "$two" "$one"
+undisturbed "the third step" replace "$two"
 
 # A peer keeps its secrets if it may not use the file.
 chmod 644 "$secret"
@@ -79,10 +79,12 @@ wait_for "peer 1 to log the wrong permissions" grep -q 'chmod 600' "$dir/log/pee
 chmod 600 "$secret"
 
 # Peer 3 joins with the new secret.
-peer_start 3
-wait_for "peer 3 to be listed" lists 3
-same "epoch" "$epoch" \
-	"$(curl -s -m 5 -H 'Accept: application/json' "$url/cluster-info" | sed 's/.*"epoch":\([0-9]*\).*/\1/')"
+third_joins() {
+	[ -z "${pids[peer-3]:-}" ] || node_kill peer-3 TERM
+	peer_start 3
+	wait_for "peer 3 to be listed" lists 3
+}
+undisturbed "the start of peer 3" third_joins
 
 # A worker that is not in the configuration cannot join with the old secret, but with the new one.
 join() {
@@ -115,16 +117,17 @@ twin() {
 	same "status of a second process $id" 1 $rc
 	grep -q "id $id is taken by the node at $at" "$dir/twin.err" ||
 		fail "a second process $id said: $(cat "$dir/twin.err")"
-	same "leader after a second process $id" 2 "$(leader)"
 	lists "$id" || fail "node $id is gone because a second process used its id"
+}
+twins() {
+	local leading
+	leading=$(leader)
+	twin 51 "$here:$((port_base + 40))" "$@"
+	[ -z "$leading" ] || twin "$leading" "$here:$((port_base + leading * 10))" "$@"
 }
 for seeds in "1 2 3" 1 3 "1 2 3" "2 3"; do
 	# shellcheck disable=SC2086
-	twin 51 "$here:$((port_base + 40))" $seeds
-	# shellcheck disable=SC2086
-	twin 2 "$here:$((port_base + 20))" $seeds
+	undisturbed "second processes" twins $seeds
 done
-same "epoch after second processes" "$epoch" \
-	"$(curl -s -m 5 -H 'Accept: application/json' "$url/cluster-info" | sed 's/.*"epoch":\([0-9]*\).*/\1/')"
-! grep -q 'server \(2\|51\) - SERVER FAILED' "$dir"/peer-*.out ||
+! grep -q 'server \(1\|2\|51\) - SERVER FAILED' "$dir"/peer-*.out ||
 	fail "a live node was declared failed"

@@ -8,16 +8,16 @@ voters=5
 
 # writers I: prints the pids of the processes that write for voter I.
 writers() {
-	local process name
-	for process in /proc/[0-9]*; do
-		read -r name 2>/dev/null <"$process/comm" || continue
-		[ "$name" = jsl-writer ] || continue
-		[ "$(readlink "$process/fd/1")" != "$dir/peer-$1" ] || echo "${process#/proc/}"
-	done
+	find /proc/[0-9]*/fd -lname "$dir/peer-$1" 2>/dev/null | cut -d / -f 3 | sort -u |
+		grep -vx "${pids[$1]}"
 }
 # leaders: prints how many leaders voter 2 has known. leads I: the last one is I.
 leaders() { grep -c 'leader is' "$dir/2.out" || true; }
 leads() { grep 'leader is' "$dir/2.out" | tail -n 1 | grep -q "leader is $1,"; }
+hand_over() {
+	expect "done" 2 "lead $1"
+	wait_for "voter $1 to lead" leads "$1"
+}
 another_leads() { [ "$(leaders)" -gt "$known" ]; }
 # fail_over I: kills the leader, and sets `took` to the milliseconds until the next one is known.
 fail_over() {
@@ -30,7 +30,7 @@ fail_over() {
 
 for i in 1 2 3 4 5; do start $i; done
 more_answers 100
-wait_for "the highest id to lead" leads 5
+hand_over 5
 before=$(leaders)
 read -r -a stalled <<<"$(writers 5 | tr '\n' ' ')"
 [ ${#stalled[@]} -gt 0 ] || fail "nobody writes for voter 5"
@@ -47,11 +47,11 @@ read -r -a stalled <<<"$(writers 1 | tr '\n' ' ')"
 kill -STOP "${stalled[@]}"
 fail_over 5
 while_stalled=$took
-leads 4 || fail "the highest id left does not lead"
-kill -CONT "${stalled[@]}"
 more_answers 100
+kill -CONT "${stalled[@]}"
 start 5
 more_answers 100
+hand_over 4
 fail_over 4
 echo "ok: $entries entries in 5 s; the next leader after $while_stalled ms, $took ms without a stall"
 check_entries 1 2 3 5

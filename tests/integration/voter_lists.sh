@@ -19,12 +19,13 @@ peer_five() {
 		--log-dir "$dir/log" "$@"
 }
 has_role() { grep -q "^$1: switching from .* to $2\$" "$dir/peer-$1.out"; }
+takes_part() { has_role "$1" '\(LEADING\|FOLLOWING\)' && [ "$(epoch "$1")" -gt 0 ]; }
 epoch() { metric "$(peer_http "$1")" jsl_leader_epoch; }
 says() { grep -q "$2" "$dir/log/peer-$1.summary.log"; }
 
 for i in 1 2 3; do peer_start $i; done
 gateway_start
-wait_for "the highest id to lead" leader_is 3
+for i in 1 2 3; do wait_for "peer $i to take part" takes_part $i; done
 before=$(epoch 3)
 node_kill peer-1
 ! timeout 30 "$JSL_BIN/jsl-peer" --config "$five" --id 1 --data-dir "$dir/data" \
@@ -38,33 +39,34 @@ for i in 1 4 5; do peer_five $i; done
 wait_for "an alarm about the other list" says 3 'has another list of voters'
 for ((i = 0; i < 60; i++)); do
 	for new in 1 4 5; do
-		! has_role $new 'LEADING\|FOLLOWING' || fail "peer $new takes part in a second election"
+		! has_role $new '\(LEADING\|FOLLOWING\)' ||
+			fail "peer $new takes part in a second election"
 	done
 	sleep 0.1
 done
-same "the leader" 3 "$(leader)"
+wait_for "the leader of the old list" leader_is 3
 
 peers_stop
 for i in 1 2 3 4 5; do
 	rm "$dir/peer-$i.out"
 	peer_five $i --new-voters
 done
-wait_for "a leader of the new list" has_role 5 LEADING
-wait_for "peer 1 to follow" has_role 1 FOLLOWING
+for i in 1 2 3 4 5; do wait_for "peer $i to take part in the new list" takes_part $i; done
 [ "$(epoch 5)" -gt "$before" ] || fail "the epoch was $before and is $(epoch 5)"
 
 # The copy of a record is from before another election.
 cp -r "$dir/data/peer-1" "$dir/copy"
-node_kill peer-5
-wait_for "the next leader" has_role 4 LEADING
+before=$(epoch 5)
+for i in 2 3 4 5; do node_kill peer-$i; done
+for i in 2 3 4; do peer_five $i; done
 promised() { [ "$(epoch 1)" -gt "$before" ] && [ "$(epoch 1)" = "$(epoch 4)" ]; }
-wait_for "peer 1 to follow it" promised
+wait_for "peer 1 to know the next leader" promised
 node_kill peer-1
 rm -r "$dir/data/peer-1" "$dir/peer-1.out"
 mv "$dir/copy" "$dir/data/peer-1"
 peer_five 1
-wait_for "an alarm about the old copy" says 4 'node 1 has an old copy of its record'
+wait_for "an alarm about the old copy" grep -rq 'node 1 has an old copy of its record' "$dir/log"
 node_kill peer-1
 rm -r "$dir/data/peer-1" "$dir/peer-1.out"
 peer_five 1
-wait_for "peer 1 to follow with a new record" has_role 1 FOLLOWING
+wait_for "peer 1 to take part with a new record" takes_part 1

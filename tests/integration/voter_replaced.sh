@@ -22,10 +22,11 @@ fourth_start() {
 }
 
 cluster_init 3
-sed -i '/^gateway /s/ }$/ change-voters = true }/' "$conf"
+cluster_change_voters
 for i in 1 2 3; do peer_start $i; done
 gateway_start
-wait_for "the highest id to lead" leader_is 3
+hand_over 3
+for i in 1 2; do wait_for "peer $i to vote" votes $i; done
 same voters "1 2 3" "$(client voters | tr '\n' ' ' | sed 's/ $//')"
 [ ! -e "$dir/data/peer-1/journal-1" ] || fail "a journal that nobody uses has a file"
 says 'it is a voter already' 125 voters add 2
@@ -40,7 +41,7 @@ wait_for "peer 4 to join" lists_as 4 OBSERVING
 says "done" 0 voters remove 3
 says "done" 0 voters add 4
 same voters "1 2 4" "$(client voters | tr '\n' ' ' | sed 's/ $//')"
-wait_for "peer 4 to follow" lists_as 4 FOLLOWING
+wait_for "peer 4 to vote" votes 4
 says "done" 0 lead 4
 wait_for "peer 4 to lead" leader_is 4
 
@@ -58,7 +59,7 @@ reports_keys() { [ "$(metric "$(peer_http 1)" jsl_store_keys)" = "$1" ]; }
 wait_for "a key to be stored" curl -sf -m 20 -o /dev/null -X PUT "$url/keys/a"
 wait_for "peer 1 to report the key" reports_keys 1
 peer_start 2
-wait_for "peer 2 to follow" lists_as 2 FOLLOWING
+wait_for "peer 2 to vote" votes 2
 says "done" 0 voters remove 1
 wait_for "peer 1 to report no key" reports_keys 0
 echo ok

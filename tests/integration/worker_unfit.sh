@@ -21,14 +21,14 @@ break_bwrap() {
 	mv "$dir/new-$1" "$dir/path-$1/bwrap"
 }
 
-FINALIZE_MS=60000 # no leader dies here, so an election may wait for all voters
 cluster_init 3 'runner { slots = 2 }'
+sed -i '/^peer [12] /s/ }$/ vote = false }/' "$conf" # so 1 and 2 are always the workers
 for i in 1 2 3; do
 	own_bwrap $i
 	PATH="$dir/path-$i:$PATH" peer_start $i
 done
 gateway_start
-wait_for "the highest id to lead" leader_is 3
+wait_for "the voter to lead" leader_is 3
 wait_for "a worker" is_ready
 wait_for "both workers" has_workers 3 2
 
