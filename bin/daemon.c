@@ -358,6 +358,7 @@ void daemon_node_opts(struct daemon_node *n, const struct jsl_conf *conf,
 							  .left = left,
 							  .fatal = fatal};
 	ret_opts->cluster = conf->cluster.name;
+	ret_opts->no_bootstrap = !conf->cluster.bootstrap;
 	ret_opts->id = self->id;
 	if (self->name == NULL)
 		ret_opts->addr = self->addr;

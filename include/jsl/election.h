@@ -170,12 +170,15 @@ struct jsl_election_message {
 	uint64_t seq;
 	/**
 	 * HEARTBEAT: D, the lease that an ACK grants, in µs. ADMIT: the longest lease
-	 * that the sender ever granted.
+	 * that the sender may still owe.
 	 */
 	uint64_t lease_us;
 	uint64_t since; /**< HEARTBEAT: the epoch in which the leader began (R10). */
 	bool fresh;	/**< The sender's record contains no promise yet (R12). */
-	/** PREPARE: the candidate has seen a quorum of fresh voters (R12a). */
+	/**
+	 * PREPARE: the candidate has seen a quorum of fresh voters (R12a). LOOK: the
+	 * sender's loss was accepted, so all voters store its record id (L30).
+	 */
 	bool all_fresh;
 	uint8_t record_id[16];	 /**< The sender's record; all zero from an observer. */
 	uint8_t config_hash[32]; /**< The sender's voters; all zero from an observer. */
@@ -300,7 +303,12 @@ struct jsl_election_update {
 		/** Another node leads with another list of voters (R14). */
 		JSL_ELECTION_ALARM_TWO_LISTS,
 		/** A voter's record is an old copy, so its messages are refused (R17). */
-		JSL_ELECTION_ALARM_RESTORED
+		JSL_ELECTION_ALARM_RESTORED,
+		/**
+		 * That voter knows a newer record of this one, so this node no longer
+		 * votes (R12).
+		 */
+		JSL_ELECTION_ALARM_REPLACED
 	} alarm;	   /**< A problem that a person should know about, or NONE. */
 	uint64_t alarm_id; /**< The node that has the problem. */
 	/**

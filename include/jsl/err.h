@@ -40,7 +40,10 @@ enum jsl_err {
 	 * The program sets an option or field that the library does not have, because the
 	 * program was compiled with the headers of a newer version.
 	 */
-	JSL_E_HEADERS = -1016
+	JSL_E_HEADERS = -1016,
+	/** The node's files belong to another history than the cluster, or were replaced.
+	 */
+	JSL_E_HISTORY = -1017
 };
 
 /**

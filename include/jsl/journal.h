@@ -61,10 +61,11 @@ struct jsl_node_journal {
 	/** The program jsl-writer (copied); NULL: the installed one. */
 	const char *writer;
 	/**
-	 * Count this voter again, though its disk has lost entries or is new. While half
-	 * of the voters or more may lack some, the journal stays shut, because what was
-	 * answered may be gone. To accept that loss, set this at those voters for one
-	 * start. The next epoch is then at least the time in seconds.
+	 * Accept that the disk of this voter has lost entries, or is new. While more than
+	 * half of the voters may lack some, the journal stays shut, because what was
+	 * answered may be gone. Set this at those voters for one start. The journal then
+	 * opens when every voter is there, with the best log of all (L30). The next epoch
+	 * is at least the time in seconds.
 	 */
 	bool accept_loss;
 	/**
@@ -74,6 +75,11 @@ struct jsl_node_journal {
 	 * meanwhile, and must not show in the blob. Another save() ends the calls for it.
 	 */
 	bool (*fill)(void *arg, struct jsl_blob *state);
+	/**
+	 * The newest format of entries and states that this program can read. The program
+	 * chooses the numbers; nodes of 0.2 count as 0. See jsl_node_common_format().
+	 */
+	uint64_t format;
 };
 
 /** Default options. Set apply, save and load as well. */
@@ -114,6 +120,49 @@ JSL_API int jsl_node_append(struct jsl_node *n, struct jsl_blob *data,
  * @return true if reads from the state are current now
  */
 JSL_API bool jsl_node_is_current(const struct jsl_node *n);
+
+/**
+ * Returns the newest format that all voters can read. While nodes are upgraded one at a
+ * time, a leader asks this before it appends the first entry of a new format. A node that
+ * is being added counts as a voter.
+ *
+ * @param n the node
+ * @return the lowest format of the voters; 0 if this node does not lead, or has not heard
+ * every voter
+ */
+JSL_API uint64_t jsl_node_common_format(const struct jsl_node *n);
+
+/**
+ * Says that the state uses a format. From then on, this node refuses to add voters with
+ * an older one. Call this before the first append of that format, and whenever apply or
+ * load meets it.
+ *
+ * @param n      the node
+ * @param format the format; a lower one than in an earlier call changes nothing
+ */
+JSL_API void jsl_node_require_format(struct jsl_node *n, uint64_t format);
+
+/**
+ * Fills the empty directory of one voter with a state, for example from a backup. The
+ * state begins a new history. Start this voter afterwards, and all others with empty
+ * directories: the journal opens when every voter is there (L33). This waits for the
+ * disk.
+ *
+ * @param opts        the options of the voter, borrowed for the call. Only cluster, id,
+ *                    peers and data_dir are used
+ * @param state       a state for load(), borrowed for the call
+ * @param epoch       the highest epoch of the state's cluster. The first new epoch is
+ *                    above it, and at least the time in seconds
+ * @param[out] errmsg on an error, one line with the cause and the remedy; may be NULL
+ * @param errmsg_size the size of @p errmsg in bytes
+ * @return 0, or an error:
+ *  - -EINVAL: an option or @p epoch is out of range, or the node is no voter;
+ *  - -ENOTEMPTY: the directory has a record or a journal, and stays as it is;
+ *  - #JSL_E_BUSY: a process runs with this id and data_dir;
+ *  - -ENOMEM, and errors of data_dir
+ */
+JSL_API int jsl_node_restore(const struct jsl_node_opts *opts, struct jsl_blob *state,
+			     uint64_t epoch, char *errmsg, size_t errmsg_size);
 
 #ifdef __cplusplus
 }

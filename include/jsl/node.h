@@ -110,8 +110,9 @@ struct jsl_node_callbacks {
 	void (*left)(void *arg);
 	/**
 	 * The node cannot go on: leave or free it. Called once. err is a negative error:
-	 * the record cannot be saved, another process has the id of this node, or there
-	 * is no memory. text is one line about it.
+	 * the record cannot be saved, another process has the id of this node, its files
+	 * are not of the cluster's history (#JSL_E_HISTORY), or there is no memory. text
+	 * is one line about it.
 	 */
 	void (*fatal)(void *arg, int err, const char *text);
 };
@@ -291,6 +292,7 @@ struct jsl_node;
  *  - #JSL_E_CONFIG: there are too many voters, or others than in the record; or lease_ms
  *    is below 3 heartbeat_ms, or too short for its own timers;
  *  - #JSL_E_CLUSTER: the record is of another cluster;
+ *  - #JSL_E_HISTORY: the record and the journal are of different histories;
  *  - #JSL_E_BUSY: another process runs with this id and data_dir;
  *  - #JSL_E_CORRUPT: no copy of the record passes its checksum;
  *  - #JSL_E_HEADERS: an option is set that this library does not have;

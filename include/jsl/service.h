@@ -32,6 +32,13 @@ extern "C" {
 /** The share of the jobs of jsl_node_submit(), beside that of jsl_service_claim(). */
 #define JSL_SERVICE_OTHERS_SHARE 10
 
+/**
+ * A flag for the field deaths of a SUBMIT. Deaths that no leader saw, as in a power cut,
+ * then have a limit of their own: five times max_deaths (Q6). In all messages of such a
+ * job, deaths has this flag, those deaths in bits 16 to 30, and the others below.
+ */
+#define JSL_SERVICE_DEATHS_APART UINT32_C(0x80000000)
+
 /** The types of events, with their fields. Those from OPEN to SLOT come at the leader. */
 enum jsl_service_event_type {
 	JSL_SERVICE_FROM_LEADER = 1, /**< data has come from the leader. */

@@ -14,4 +14,5 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/run_numbers.h \
 	%D%/siphash.c %D%/siphash.h \
 	%D%/sized.c %D%/sized.h \
+	%D%/stamp.h \
 	%D%/voter_list.c %D%/voter_list.h

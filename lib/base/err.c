@@ -30,6 +30,7 @@ static const struct {
 	{JSL_E_STALE, "sent before the sender restarted"},
 	{JSL_E_UNBOUND, "meant for another node, or for this one before its restart"},
 	{JSL_E_HEADERS, "this program needs a newer libjsl than " PACKAGE_VERSION},
+	{JSL_E_HISTORY, "belongs to another history"},
 };
 
 const char *jsl_strerror(int err)

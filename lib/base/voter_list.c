@@ -45,6 +45,12 @@ bool jsl_voter_list_is_related(const uint8_t a[32], const uint8_t b[32])
 	return memcmp(a, b, SHARED) == 0;
 }
 
+void jsl_voter_list_first_hash(const uint8_t config_hash[32], uint8_t ret_hash[32])
+{
+	memcpy(ret_hash, config_hash, SHARED);
+	memset(ret_hash + SHARED, 0, 32 - SHARED);
+}
+
 size_t jsl_voter_list_find(const struct jsl_voter_list *l, uint64_t id)
 {
 	size_t i = 0;

@@ -37,6 +37,9 @@ uint64_t jsl_voter_list_number(const uint8_t config_hash[32]);
 /** True if both name lists that come from the same list 0. */
 bool jsl_voter_list_is_related(const uint8_t a[32], const uint8_t b[32]);
 
+/** Writes a hash that is related to @config_hash, and names a list 0. */
+void jsl_voter_list_first_hash(const uint8_t config_hash[32], uint8_t ret_hash[32]);
+
 /** The position of voter @id, or l->n. */
 size_t jsl_voter_list_find(const struct jsl_voter_list *l, uint64_t id);
 bool jsl_voter_list_has(const struct jsl_voter_list *l, uint64_t id);

@@ -22,6 +22,17 @@ void jsl_cluster_set_slow_disk(struct jsl_cluster *c, bool slow)
 	jsl_election__set_slow_disk(c->election, slow);
 }
 
+void jsl_cluster_set_disk_conditions(struct jsl_cluster *c, uint32_t conditions)
+{
+	c->disk_conditions = conditions;
+}
+
+void jsl_cluster_require_format(struct jsl_cluster *c, uint64_t format)
+{
+	if (format > c->format)
+		c->format = format;
+}
+
 void jsl_cluster_want_early(struct jsl_cluster *c)
 {
 	c->wanted_early = true;

@@ -16,6 +16,12 @@ void jsl_cluster_set_addr(struct jsl_cluster *c, uint64_t id,
 /** Whether the disk takes longer than a heartbeat now (L10). */
 void jsl_cluster_set_slow_disk(struct jsl_cluster *c, bool slow);
 
+/** The bits of enum jsl_node_condition that only the owner of the disk knows. */
+void jsl_cluster_set_disk_conditions(struct jsl_cluster *c, uint32_t conditions);
+
+/** L34: new voters must know @format. Needs no step. */
+void jsl_cluster_require_format(struct jsl_cluster *c, uint64_t format);
+
 /** From the next step on, a worker is also wanted while there is no leader, unless it is
  * likely to become the leader. */
 void jsl_cluster_want_early(struct jsl_cluster *c);

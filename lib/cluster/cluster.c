@@ -10,11 +10,13 @@
 #include <string.h>
 
 #include "cluster/cluster_int.h"
+#include "election/election_int.h"
 
 static int new_election(struct jsl_cluster *c, const struct jsl_cluster_opts *opts)
 {
 	struct jsl_election_opts election = opts->election;
 	uint64_t voters[JSL_ELECTION_VOTERS_MAX];
+	int r;
 
 	for (size_t i = 0; i < c->voters.n; i++)
 		voters[i] = c->voters.of[i].id;
@@ -24,7 +26,12 @@ static int new_election(struct jsl_cluster *c, const struct jsl_cluster_opts *op
 	election.voters = voters;
 	election.n_voters = c->voters.n;
 	memcpy(election.config_hash, c->voters.config_hash, sizeof(election.config_hash));
-	return jsl_election_new(&c->election, &election);
+	r = jsl_election_new(&c->election, &election);
+	if (r == 0 && opts->no_bootstrap)
+		jsl_election__forbid_bootstrap(c->election);
+	if (r == 0 && opts->accept_loss_epoch != 0)
+		jsl_election__recover(c->election, opts->accept_loss_epoch);
+	return r;
 }
 
 static int new_cores(struct jsl_cluster *c, const struct jsl_cluster_opts *opts)
@@ -32,34 +39,30 @@ static int new_cores(struct jsl_cluster *c, const struct jsl_cluster_opts *opts)
 	struct jsl_gossip_opts gossip = opts->gossip;
 	struct jsl_queue_submitter_opts submitter = opts->submitter;
 	struct jsl_queue_leader_opts leader = opts->leader;
-	struct jsl_queue_worker_opts worker = opts->worker;
 	uint8_t meta[JSL_GOSSIP_META_MAX];
 	int r;
 
 	gossip.id = c->self.id;
 	gossip.boot = c->self.boot;
-	submitter.self = leader.self = worker.self = c->self;
-	gossip.seed = submitter.seed = leader.seed = worker.seed = opts->seed + 1;
+	submitter.self = leader.self = c->self;
+	gossip.seed = submitter.seed = leader.seed = opts->seed + 1;
 	gossip.addr = c->addr;
 	c->all_heard_us = gossip.probe_interval_us +
 			  gossip.suspicion_mult * gossip.probe_timeout_us;
 	gossip.meta = meta;
+	c->meta.report = jsl_cluster__report(c);
 	gossip.meta_len = jsl_cluster_meta_encode(&c->meta, meta);
-	r = new_election(c, opts);
-	if (r == 0)
-		r = jsl_gossip_new(&c->gossip, &gossip);
+	r = jsl_gossip_new(&c->gossip, &gossip);
 	if (r == 0)
 		r = jsl_queue_submitter_new(&c->submitter, &submitter);
 	if (r == 0)
 		r = jsl_queue_leader_new(&c->queue_leader, &leader);
 	if (r < 0 || c->slots == 0)
 		return r;
-	worker.slots = c->slots;
-	worker.floor = jsl_election_floor(c->election);
-	worker.voter = c->voter;
-	c->floor = worker.floor;
-	c->promised = worker.floor.epoch;
-	return jsl_queue_worker_new(&c->worker, &worker);
+	c->worker_opts = opts->worker;
+	c->worker_opts.seed = opts->seed + 1;
+	c->worker_opts.slots = c->slots;
+	return jsl_cluster__new_worker(c);
 }
 
 static int copy_peers(struct jsl_cluster *c, const struct jsl_cluster_opts *opts)
@@ -88,6 +91,19 @@ static void take_voters(struct jsl_cluster *c, const struct jsl_cluster_opts *op
 	jsl_voter_list_configured(&l, c->peers, c->n_peers);
 	memcpy(l.config_hash, opts->election.config_hash, sizeof(l.config_hash));
 	jsl_cluster__set_voters(c, &l);
+}
+
+static void take_meta(struct jsl_cluster *c, const struct jsl_cluster_opts *opts)
+{
+	c->meta.voter = c->voter;
+	c->meta.slots = opts->slots;
+	c->meta.app_len = (uint16_t)opts->app_meta_len;
+	if (opts->app_meta_len > 0)
+		memcpy(c->meta.app, opts->app_meta, opts->app_meta_len);
+	c->histories.first = c->voters;
+	for (size_t i = 0; i < c->n_peers; i++)
+		if (c->peers[i].id == c->self.id && c->peers[i].vote)
+			c->histories.may_found = !opts->no_bootstrap;
 }
 
 static bool check_opts(const struct jsl_cluster_opts *opts)
@@ -123,11 +139,10 @@ int jsl_cluster_new(struct jsl_cluster **ret_c, const struct jsl_cluster_opts *o
 	if (r < 0)
 		goto fail;
 	take_voters(c, opts);
-	c->meta.slots = opts->slots;
-	c->meta.app_len = (uint16_t)opts->app_meta_len;
-	if (opts->app_meta_len > 0)
-		memcpy(c->meta.app, opts->app_meta, opts->app_meta_len);
-	r = new_cores(c, opts);
+	take_meta(c, opts);
+	r = new_election(c, opts);
+	if (r == 0)
+		r = new_cores(c, opts);
 	if (r < 0)
 		goto fail;
 	*ret_c = c;
@@ -378,13 +393,12 @@ static int set_fit(struct jsl_cluster *c, bool fit)
 	return 0;
 }
 
-static int receive_election(struct jsl_cluster *c, const struct jsl_election_message *m)
+static int receive_election(struct jsl_cluster *c, const struct jsl_cluster_event *ev)
 {
-	struct jsl_election_event ev = {.type = JSL_ELECTION_EV_RECEIVE, .message = m};
-	int r = jsl_cluster__step_election(c, &ev);
+	int r = jsl_cluster__receive_election(c, ev->election, ev->stamp);
 
 	if (r == 0)
-		jsl_cluster__confirm_alive(c, m);
+		jsl_cluster__confirm_alive(c, ev->election);
 	return r;
 }
 
@@ -404,7 +418,7 @@ static int dispatch(struct jsl_cluster *c, const struct jsl_cluster_event *ev)
 	switch (ev->type) {
 	case JSL_CLUSTER_EV_START: start(c); break;
 	case JSL_CLUSTER_EV_TIMER: on_timer(c); break;
-	case JSL_CLUSTER_EV_ELECTION: return receive_election(c, ev->election);
+	case JSL_CLUSTER_EV_ELECTION: return receive_election(c, ev);
 	case JSL_CLUSTER_EV_GOSSIP: return jsl_cluster__step_gossip(c, &gossip);
 	case JSL_CLUSTER_EV_LINK_OPEN: jsl_cluster__link_open(c, ev->link); break;
 	case JSL_CLUSTER_EV_LINK_HELLO:

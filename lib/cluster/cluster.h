@@ -23,6 +23,7 @@
 #include <jsl/service.h>
 
 #include "base/ask.h"
+#include "base/stamp.h"
 #include "base/voter_list.h"
 #include "journal/journal.h"
 
@@ -47,6 +48,17 @@ enum jsl_cluster_close {
 	JSL_CLUSTER_CLOSE_CLEAN	    /* the other side sent GOODBYE before it closed */
 };
 
+/** What a node finds out about histories. */
+enum jsl_cluster_history {
+	JSL_CLUSTER_HISTORY_OTHER = 1, /* L27, an alarm: voter id is of another history */
+	/* L27, L28: voter id belongs to the cluster's history, and this node does not. It
+	 * has given up its vote, and its owner must stop it. */
+	JSL_CLUSTER_HISTORY_STRAY,
+	JSL_CLUSTER_HISTORY_NEW, /* L28: this node turns to the history of leader id */
+	JSL_CLUSTER_HISTORY_OVER /* L29: this voter gives up the cluster that it founded
+				  */
+};
+
 /**
  * The actions that the cluster requests. jsl_cluster_step() calls them in the order in
  * which they must happen. They must not call back into the cluster. All pointers are
@@ -57,6 +69,7 @@ struct jsl_cluster_io {
 	 * RECORD when it is; or a negative error. After an error, no message that depends
 	 * on the record is sent. */
 	int (*persist)(void *arg, const struct jsl_election_record *record);
+	/* Send jsl_cluster_stamp() along. */
 	void (*send_election)(void *arg, const struct jsl_addr *to,
 			      const struct jsl_election_message *message);
 	void (*send_gossip)(void *arg, const struct jsl_gossip_message *message);
@@ -81,6 +94,7 @@ struct jsl_cluster_io {
 	void (*member)(void *arg, const struct jsl_gossip_change *change);
 	void (*note)(void *arg, const struct jsl_queue_note *note);
 	void (*alarm)(void *arg, enum jsl_election_alarm alarm, uint64_t id);
+	void (*history)(void *arg, enum jsl_cluster_history what, uint64_t id);
 	void (*left)(void *arg);
 	/* This node has a higher boot number from now on, in all that it sends (R16). */
 	void (*boot)(void *arg, uint64_t boot);
@@ -104,7 +118,7 @@ struct jsl_cluster_io {
 enum jsl_cluster_event_type {
 	JSL_CLUSTER_EV_START = 1,
 	JSL_CLUSTER_EV_TIMER,
-	JSL_CLUSTER_EV_ELECTION,    /* election: from a datagram */
+	JSL_CLUSTER_EV_ELECTION,    /* election, stamp: from a datagram */
 	JSL_CLUSTER_EV_GOSSIP,	    /* gossip: from a datagram */
 	JSL_CLUSTER_EV_LINK_OPEN,   /* link: a connect succeeded */
 	JSL_CLUSTER_EV_LINK_HELLO,  /* link, hello */
@@ -135,6 +149,7 @@ struct jsl_cluster_event {
 	enum jsl_cluster_event_type type;
 	uint64_t now_us;
 	const struct jsl_election_message *election;
+	struct jsl_stamp stamp;
 	const struct jsl_gossip_message *gossip;
 	const struct jsl_queue_message *queue;
 	const struct jsl_cluster_hello *hello;
@@ -180,7 +195,11 @@ struct jsl_cluster_opts {
 	/* The journal, with what was on the disk: taken by jsl_cluster_new(), also if
 	 * that fails. NULL: none. */
 	struct jsl_journal *journal;
-	bool service; /* this node takes part in one (jsl/service.h) */
+	bool service;	   /* this node takes part in one (jsl/service.h) */
+	bool no_bootstrap; /* L29 */
+	/* L30: the time in seconds, if the journal's record has an accepted loss; else 0
+	 */
+	uint64_t accept_loss_epoch;
 };
 
 /** Returns 0; -EINVAL; -ENOMEM; or the error of a core's constructor. */
@@ -222,6 +241,11 @@ uint64_t jsl_cluster_app_hash(const struct jsl_cluster *c);
 
 /** The voters, as this node knows them. Borrowed until the next step. */
 const struct jsl_voter_list *jsl_cluster_voters(const struct jsl_cluster *c);
+
+/** The history of this node, for its election messages (L27). */
+struct jsl_stamp jsl_cluster_stamp(const struct jsl_cluster *c);
+/** Bits of enum jsl_node_condition. */
+uint32_t jsl_cluster_conditions(const struct jsl_cluster *c);
 
 /** The cores, for metrics and checkers. Borrowed. */
 const struct jsl_election *jsl_cluster_election(const struct jsl_cluster *c);

@@ -217,6 +217,7 @@ static enum jsl_node_change_end try_change(struct jsl_cluster *c)
 	struct jsl_cluster_change *change = &c->change;
 	struct jsl_journal_event ev = {.type = JSL_JOURNAL_EV_CHANGE};
 	bool adds = change->ask.change == JSL_NODE_ADD_VOTER;
+	enum jsl_node_change_end misfit;
 	struct jsl_voter_list next;
 
 	if (change->ask.change == JSL_NODE_LEAD)
@@ -232,6 +233,9 @@ static enum jsl_node_change_end try_change(struct jsl_cluster *c)
 			(void)hand_over(c, heir); /* the next leader is asked again */
 		return 0;
 	}
+	misfit = adds ? jsl_journal_misfit(c->journal, change->ask.id, c->format) : 0;
+	if (misfit != 0)
+		return misfit;
 	if (adds && jsl_journal_behind(c->journal, change->ask.id) > WINDOW_BYTES)
 		return 0;
 	(void)next_list(c, &change->ask, &next);

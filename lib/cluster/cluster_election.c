@@ -141,7 +141,7 @@ static void start_leading(struct jsl_cluster *c)
 	jsl_cluster__local_connect(c, true);
 }
 
-static void stop_leading(struct jsl_cluster *c)
+void jsl_cluster__stop_leading(struct jsl_cluster *c)
 {
 	struct jsl_queue_event ev = {.type = JSL_QUEUE_EV_RESIGN};
 
@@ -164,7 +164,7 @@ static void apply_leader(struct jsl_cluster *c, const struct jsl_election_update
 	if (up->role == JSL_ELECTION_LEADING)
 		start_leading(c);
 	else
-		stop_leading(c);
+		jsl_cluster__stop_leading(c);
 	jsl_cluster__journal_watch(c);
 	if (role != up->role)
 		c->io->role(c->arg, role, up->role);

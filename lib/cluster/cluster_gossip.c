@@ -20,6 +20,14 @@ static bool is_worker(const struct jsl_gossip_entry *entry)
 	       meta.slots > 0;
 }
 
+static bool is_voter(const struct jsl_gossip_entry *entry)
+{
+	struct jsl_cluster_meta meta;
+
+	return jsl_cluster_meta_decode(&meta, entry->meta, entry->meta_len) == 0 &&
+	       meta.voter;
+}
+
 static void report_to_election(struct jsl_cluster *c,
 			       const struct jsl_gossip_entry *entry)
 {
@@ -168,6 +176,7 @@ static bool changes_apps(const struct jsl_cluster *c,
 static void apply_change(struct jsl_cluster *c, const struct jsl_gossip_change *change)
 {
 	c->members_changed |= changes_apps(c, &change->entry);
+	c->histories.changed |= c->histories.other || is_voter(&change->entry);
 	c->io->member(c->arg, change);
 	switch (change->type) {
 	case JSL_GOSSIP_JOINED:
@@ -286,10 +295,20 @@ static uint64_t publish_time_us(const struct jsl_cluster *c)
 	       (c->self.id * UINT64_C(0x9e3779b97f4a7c15) >> 32) % n * TURN_US;
 }
 
+static bool is_same_report(const struct jsl_cluster_report *a,
+			   const struct jsl_cluster_report *b)
+{
+	return a->stamp.knows_ids == b->stamp.knows_ids &&
+	       a->stamp.bound == b->stamp.bound && a->stamp.history == b->stamp.history &&
+	       a->journal == b->journal && a->conditions == b->conditions &&
+	       a->list == b->list;
+}
+
 static bool is_same(const struct jsl_cluster_meta *a, const struct jsl_cluster_meta *b)
 {
 	return a->role == b->role && a->slots == b->slots && a->unfit == b->unfit &&
-	       a->leader.epoch == b->leader.epoch && a->leader.id == b->leader.id;
+	       a->leader.epoch == b->leader.epoch && a->leader.id == b->leader.id &&
+	       a->voter == b->voter && is_same_report(&a->report, &b->report);
 }
 
 static void publish(struct jsl_cluster *c)
@@ -299,6 +318,8 @@ static void publish(struct jsl_cluster *c)
 	uint8_t buf[JSL_GOSSIP_META_MAX];
 	bool waits = c->publish_us != UINT64_MAX;
 
+	meta.voter = c->voter;
+	meta.report = jsl_cluster__report(c);
 	meta.role = c->role;
 	meta.leader = c->leader;
 	meta.slots = c->leaving ? 0 : c->slots;
@@ -313,6 +334,7 @@ static void publish(struct jsl_cluster *c)
 	    c->now_us < c->publish_us)
 		return;
 	c->publish_us = UINT64_MAX;
+	c->histories.changed |= meta.report.stamp.bound != c->meta.report.stamp.bound;
 	c->meta = meta;
 	c->members_changed = true; /* this node is one of them */
 	ev.meta = buf;
@@ -355,6 +377,7 @@ void jsl_cluster__publish_changes(struct jsl_cluster *c)
 	if (c->left)
 		return;
 	probe_silent_voters(c);
+	jsl_cluster__histories_advance(c);
 	publish(c);
 	if (c->members_changed)
 		hash_apps(c);
@@ -397,6 +420,9 @@ size_t jsl_cluster_infos(const struct jsl_cluster *c, uint64_t now_us,
 			.leader = meta.leader,
 			.app_meta = jsl_cluster_meta_app(it->meta),
 			.app_meta_len = meta.app_len,
+			.journal = meta.report.journal,
+			.conditions = meta.report.conditions,
+			.history = meta.report.stamp.history,
 		};
 		if (n < max)
 			jsl_sized_out((char *)infos + n * info_size, info_size, &info,

@@ -109,6 +109,16 @@ struct jsl_cluster_session {
 	bool recovered, offered; /* the service knows of that, and of a free slot */
 };
 
+/* L27 to L29 */
+struct jsl_cluster_histories {
+	struct jsl_stamp followed;   /* without a vote: the history of the leader */
+	struct jsl_voter_list first; /* the list at the start */
+	bool may_found;		     /* by its options, on an empty disk */
+	bool changed;		     /* a voter's report, or this node's own */
+	bool other;		     /* a live voter is of another history */
+	bool stray;		     /* this node has to stop */
+};
+
 struct jsl_cluster_local {
 	bool to_leader;
 	struct jsl_queue_message message; /* owns its payload and items */
@@ -139,7 +149,8 @@ struct jsl_cluster {
 	struct jsl_queue_submitter *submitter;
 	struct jsl_queue_leader *queue_leader;
 	struct jsl_queue_worker *worker; /* NULL: not a worker */
-	struct jsl_journal *journal;	 /* NULL: none */
+	struct jsl_queue_worker_opts worker_opts;
+	struct jsl_journal *journal; /* NULL: none */
 
 	enum jsl_election_role role;
 	struct jsl_election_leader leader; /* as last reported to the owner */
@@ -154,7 +165,10 @@ struct jsl_cluster {
 	struct jsl_map links; /* incoming */
 	struct jsl_cluster_uplink uplink;
 	struct jsl_cluster_uplink journal_link; /* to the same leader */
-	uint64_t heir; /* L11: the journal hands over to this voter; 0: no */
+	struct jsl_cluster_histories histories;
+	uint32_t disk_conditions;
+	uint64_t format; /* L34: new voters must know it */
+	uint64_t heir;	 /* L11: the journal hands over to this voter; 0: no */
 	/* L10 */
 	bool saving;			     /* the record */
 	struct jsl_election_update saved;    /* what to do when it is durable */
@@ -219,6 +233,7 @@ int jsl_cluster__step_election(struct jsl_cluster *c,
 /* Does what an update of the election says. Returns what that step returned, or the error
  * of one that had to follow. */
 int jsl_cluster__apply_election(struct jsl_cluster *c, struct jsl_election_update *up);
+void jsl_cluster__stop_leading(struct jsl_cluster *c);
 /* The record is saved: the election takes the events that waited for it. */
 void jsl_cluster__record_saved(struct jsl_cluster *c, int err);
 
@@ -253,6 +268,9 @@ int jsl_cluster__step_worker(struct jsl_cluster *c, struct jsl_queue_event *ev);
 int jsl_cluster__step_submitter(struct jsl_cluster *c, struct jsl_queue_event *ev);
 int jsl_cluster__receive_from_leader(struct jsl_cluster *c,
 				     const struct jsl_queue_message *m);
+/* Creates the worker, with the floor of the election. Returns 0 or a negative error, and
+ * the worker is unchanged then. */
+int jsl_cluster__new_worker(struct jsl_cluster *c);
 void jsl_cluster__update_slots(struct jsl_cluster *c);
 /* Delivers the messages that wait on the local link. */
 void jsl_cluster__local_deliver(struct jsl_cluster *c);
@@ -276,6 +294,19 @@ void jsl_cluster__journal_hello(struct jsl_cluster *c,
 void jsl_cluster__journal_closed(struct jsl_cluster *c);
 void jsl_cluster__journal_disconnect(struct jsl_cluster *c);
 uint64_t jsl_cluster__journal_deadline(const struct jsl_cluster *c);
+
+/* cluster_history.c */
+/* Steps the election with @m, unless it is of another history. Returns 0, or why the
+ * message was refused. */
+int jsl_cluster__receive_election(struct jsl_cluster *c,
+				  const struct jsl_election_message *m,
+				  struct jsl_stamp stamp);
+/* Looks at the histories of the voters, if one has changed. */
+void jsl_cluster__histories_advance(struct jsl_cluster *c);
+/* Takes the list @l, and drops the promise, all epochs, and the jobs of the worker. */
+void jsl_cluster__start_over(struct jsl_cluster *c, const struct jsl_voter_list *l);
+/* What this node publishes in gossip. */
+struct jsl_cluster_report jsl_cluster__report(const struct jsl_cluster *c);
 
 /* cluster_service.c */
 int jsl_cluster__service_step(struct jsl_cluster *c, const struct jsl_cluster_event *ev);

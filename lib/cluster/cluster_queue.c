@@ -284,3 +284,23 @@ void jsl_cluster__update_slots(struct jsl_cluster *c)
 		c->io->wanted(c->arg, wanted);
 	}
 }
+
+int jsl_cluster__new_worker(struct jsl_cluster *c)
+{
+	struct jsl_queue_worker_opts opts = c->worker_opts;
+	struct jsl_queue_worker *worker;
+	int r;
+
+	opts.self = c->self;
+	opts.floor = jsl_election_floor(c->election);
+	opts.voter = c->voter;
+	r = jsl_queue_worker_new(&worker, &opts);
+	if (r < 0)
+		return r;
+	jsl_queue_worker_free(c->worker);
+	c->worker = worker;
+	c->slots_now = opts.slots;
+	c->floor = opts.floor;
+	c->promised = opts.floor.epoch;
+	return 0;
+}

@@ -10,6 +10,7 @@
 
 #include <string.h>
 
+#include "base/rule.h"
 #include "cluster/cluster_int.h"
 #include "election/election_int.h"
 #include "queue/queue_int.h"
@@ -33,8 +34,17 @@ void jsl_cluster__set_voters(struct jsl_cluster *c, const struct jsl_voter_list 
 {
 	c->voters = *l;
 	c->voter = jsl_voter_list_has(l, c->self.id);
-	c->meta.voter = c->voter;
+	c->histories.changed = true;
 	memset(c->heard_us, 0, sizeof(c->heard_us));
+}
+
+/* L29: a single voter has committed the list after its own. If it knows of no entry, it
+ * has lost them and founded a second cluster. */
+static bool has_founded_again(const struct jsl_cluster *c)
+{
+	return c->voter && c->voters.n == 1 && number_of(&c->voters) == 0 &&
+	       !jsl_cluster_stamp(c).bound && !jsl_election__is_fresh(c->election) &&
+	       JSL_RULE(L29_OVER);
 }
 
 /* @own: the journal of this node has the list. */
@@ -46,6 +56,11 @@ static void adopt(struct jsl_cluster *c, const struct jsl_voter_list *l, bool ow
 	if (number_of(l) <= number_of(&c->voters))
 		return;
 	complete(c, &next);
+	if (!own && has_founded_again(c)) {
+		c->io->history(c->arg, JSL_CLUSTER_HISTORY_OVER, c->self.id);
+		jsl_cluster__start_over(c, &next);
+		return;
+	}
 	jsl_cluster__set_voters(c, &next);
 	if (c->worker != NULL && !c->voter)
 		jsl_queue_worker__set_voter(c->worker, false);

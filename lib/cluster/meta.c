@@ -4,6 +4,11 @@
  *
  *	0 version = 1   1 flags (bit 0: voter, 1: unfit)   2 role   3 unused
  *	4 slots (4)   8 leader epoch (8)   16 leader id (8)   24 app length (2)   26 app
+ *
+ * A report may follow:
+ *
+ *	0 flags (bit 0: bound)   1 journal   2 voters   3 conditions (4)   7 history (8)
+ *	15 list (8)
  */
 
 #include <string.h>
@@ -16,6 +21,8 @@
 #define META_VOTER   0x01
 #define META_UNFIT   0x02 /* a node of an older version takes the worker for fit */
 #define META_FIXED   26
+#define REPORT_BOUND 0x01
+#define REPORT_LEN   23
 
 static void put(uint8_t *buf, uint64_t value, int bytes)
 {
@@ -32,6 +39,35 @@ static uint64_t get(const uint8_t *buf, int bytes)
 	return value;
 }
 
+static size_t encode_report(const struct jsl_cluster_report *r, uint8_t *buf)
+{
+	if (!r->stamp.knows_ids)
+		return 0;
+	buf[0] = r->stamp.bound ? REPORT_BOUND : 0;
+	buf[1] = (uint8_t)r->journal;
+	buf[2] = r->n_voters;
+	put(buf + 3, r->conditions, 4);
+	put(buf + 7, r->stamp.history, 8);
+	put(buf + 15, r->list, 8);
+	return REPORT_LEN;
+}
+
+static struct jsl_cluster_report decode_report(const uint8_t *buf, size_t len)
+{
+	if (len < REPORT_LEN)
+		return (struct jsl_cluster_report){0};
+	return (struct jsl_cluster_report){
+		.stamp = {.knows_ids = true,
+			  .bound = (buf[0] & REPORT_BOUND) != 0,
+			  .history = get(buf + 7, 8)},
+		.journal = buf[1] <= JSL_NODE_JOURNAL_FAILED
+				   ? (enum jsl_node_journal_state)buf[1]
+				   : JSL_NODE_JOURNAL_NONE,
+		.n_voters = buf[2],
+		.conditions = (uint32_t)get(buf + 3, 4),
+		.list = get(buf + 15, 8)};
+}
+
 size_t jsl_cluster_meta_encode(const struct jsl_cluster_meta *m, uint8_t *buf)
 {
 	buf[0] = META_VERSION;
@@ -43,7 +79,8 @@ size_t jsl_cluster_meta_encode(const struct jsl_cluster_meta *m, uint8_t *buf)
 	put(buf + 16, m->leader.id, 8);
 	put(buf + 24, m->app_len, 2);
 	memcpy(buf + META_FIXED, m->app, m->app_len);
-	return META_FIXED + m->app_len;
+	return META_FIXED + m->app_len +
+	       encode_report(&m->report, buf + META_FIXED + m->app_len);
 }
 
 int jsl_cluster_meta_decode(struct jsl_cluster_meta *ret_m, const void *data, size_t len)
@@ -63,6 +100,8 @@ int jsl_cluster_meta_decode(struct jsl_cluster_meta *ret_m, const void *data, si
 	if (m.app_len > sizeof(m.app) || m.app_len > len - META_FIXED)
 		return JSL_E_MALFORMED;
 	memcpy(m.app, buf + META_FIXED, m.app_len);
+	m.report =
+		decode_report(buf + META_FIXED + m.app_len, len - META_FIXED - m.app_len);
 	*ret_m = m;
 	return 0;
 }

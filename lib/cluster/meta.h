@@ -14,8 +14,21 @@
 
 #include <jsl/election.h>
 #include <jsl/gossip.h>
+#include <jsl/node.h>
+
+#include "base/stamp.h"
 
 #define JSL_CLUSTER_APP_META_MAX 256
+
+/* What a voter says of its journal and its health. All zero: it says nothing, as in 0.2.
+ */
+struct jsl_cluster_report {
+	struct jsl_stamp stamp; /* without `restored`, which is among the conditions */
+	enum jsl_node_journal_state journal;
+	uint32_t conditions; /* enum jsl_node_condition */
+	uint64_t list;	     /* the number of its list of voters */
+	uint8_t n_voters;
+};
 
 struct jsl_cluster_meta {
 	bool voter;
@@ -25,6 +38,7 @@ struct jsl_cluster_meta {
 	struct jsl_election_leader leader;
 	uint16_t app_len;
 	uint8_t app[JSL_CLUSTER_APP_META_MAX];
+	struct jsl_cluster_report report;
 };
 
 /** Write @m into @buf (of JSL_GOSSIP_META_MAX bytes). Returns the length. */

@@ -1,5 +1,6 @@
 # Sources of lib/election.
 lib_libjsl_internal_la_SOURCES += \
+	%D%/admit.c \
 	%D%/adopt.c \
 	%D%/choose.c \
 	%D%/election.c %D%/election_int.h \

@@ -73,12 +73,31 @@ void jsl_election__take_list(struct jsl_election *e, const struct jsl_voter_list
 	}
 	/* A voter that has gone keeps the list, too: it must not vote after a restart. */
 	e->persist |= (had_vote || has_vote) && !e->no_storage;
+	e->had_vote |= has_vote;
 	reorder(e, l);
 	memcpy(e->config_hash, l->config_hash, sizeof(e->config_hash));
 	memcpy(e->record.config_hash, l->config_hash, sizeof(e->record.config_hash));
 	keep_known(e);
 	e->way_until_us = 0;
 	go_on(e, had_vote);
+}
+
+void jsl_election__forget(struct jsl_election *e)
+{
+	const struct jsl_election_leader none = {0};
+
+	if (e->phase == JSL_ELECTION__LEAD)
+		jsl_election__step_down(e);
+	e->record.promised_epoch = e->record.promised_to = 0;
+	e->seen = e->floor = e->lease_to = e->watched = none;
+	e->max_epoch = e->done_epoch = e->watched_done = 0;
+	e->lease_until_us = e->watched_until_us = 0;
+	e->lease_seq = e->watched_seq = 0;
+	e->all_were_fresh = false;
+	for (size_t i = 0; i < e->n_voters; i++)
+		e->voters[i] = (struct jsl_election__voter){.id = e->voters[i].id};
+	if (e->phase != JSL_ELECTION__WATCH)
+		jsl_election__new_round(e);
 }
 
 /* ---- nodes with other lists ---- */

@@ -43,12 +43,18 @@ size_t jsl_election__n_heard(const struct jsl_election *e)
 					      : e->n_voters;
 }
 
+/* A first start is one of the configured voters. L29 and L30 restrict it further. */
+static bool may_found(const struct jsl_election *e)
+{
+	return jsl_voter_list_number(e->config_hash) == 0 && !e->no_bootstrap &&
+	       (!e->recovers || e->all_were_fresh);
+}
+
 bool jsl_election__fresh_quorum(const struct jsl_election *e)
 {
 	uint32_t mask = 0;
 
-	/* A first start is one of the configured voters. */
-	if (!jsl_election__is_fresh(e) || jsl_voter_list_number(e->config_hash) != 0)
+	if (!jsl_election__is_fresh(e) || !may_found(e))
 		return false;
 	for (size_t i = 0; i < e->n_voters; i++)
 		if (i == e->self ||
@@ -74,7 +80,7 @@ static uint64_t lost_lease_end(const struct jsl_election *e)
  */
 bool jsl_election__may_begin(const struct jsl_election *e, uint64_t epoch, uint64_t to)
 {
-	if (jsl_voter_list_number(e->config_hash) != 0)
+	if (!may_found(e))
 		return false;
 	for (size_t i = 0; i < e->n_voters; i++) {
 		struct jsl_election_leader p = e->voters[i].promised;
@@ -437,6 +443,7 @@ static void look_to(struct jsl_election *e, uint64_t to)
 	m->leader = jsl_election_leader(e, e->now_us);
 	m->epoch = e->record.promised_epoch;
 	m->promised_to = e->record.promised_to;
+	m->all_fresh = e->recovers;
 	m->seq = ++e->look_seq;
 	name_record(e, m);
 }

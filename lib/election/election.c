@@ -85,12 +85,11 @@ static uint64_t lead_lease(const struct jsl_election_opts *o)
 }
 
 /* A record id starts with the boot that made it, so that the ids of one voter are in
- * order. The rest is @random. */
-static void record_id_fill(uint8_t *id, uint64_t boot, const uint8_t *random)
+ * order. The rest is random. */
+void jsl_election__date_record(struct jsl_election_record *r, uint64_t boot)
 {
 	for (size_t i = 0; i < 8; i++)
-		id[i] = (uint8_t)(boot >> (8 * (7 - i)));
-	memcpy(id + 8, random + 8, 8);
+		r->record_id[i] = (uint8_t)(boot >> (8 * (7 - i)));
 }
 
 static void init_record(struct jsl_election *e, const struct jsl_election_opts *o)
@@ -100,7 +99,8 @@ static void init_record(struct jsl_election *e, const struct jsl_election_opts *
 	if (o->record != NULL) {
 		*r = *o->record;
 	} else {
-		record_id_fill(r->record_id, o->boot, o->record_id);
+		memcpy(r->record_id, o->record_id, sizeof(r->record_id));
+		jsl_election__date_record(r, o->boot);
 		memcpy(r->cluster_id, o->cluster_id, sizeof(r->cluster_id));
 		memcpy(r->config_hash, o->config_hash, sizeof(r->config_hash));
 	}
@@ -127,6 +127,8 @@ static void init(struct jsl_election *e, const struct jsl_election_opts *o)
 	for (size_t i = 0; i < o->n_voters; i++)
 		e->voters[i].id = o->voters[i];
 	e->self = jsl_election__index(e, o->id);
+	e->had_vote =
+		jsl_election__is_voter(e) || jsl_voter_list_number(o->config_hash) != 0;
 	e->agreed_us = JSL_ELECTION__NEVER;
 	e->backoff_us = o->prepare_us / 4 + 1;
 	jsl_rng_init(&e->rng, o->seed ^ (o->id * UINT64_C(0x9e3779b97f4a7c15)) ^ o->boot);
@@ -341,7 +343,7 @@ static void receive_look(struct jsl_election *e, const struct jsl_election_messa
 {
 	if (!jsl_election__look_receive(e, m, from))
 		return;
-	jsl_election__admit(e, m, from);
+	jsl_election__admit(e, m);
 	if (e->phase == JSL_ELECTION__LEAD)
 		jsl_election__heartbeat_to(e, m->from);
 }
@@ -359,6 +361,7 @@ static void answer(struct jsl_election *e, const struct jsl_election_message *m)
 static void deliver(struct jsl_election *e, const struct jsl_election_message *m,
 		    size_t from)
 {
+	jsl_election__recover_note(e, m);
 	switch (m->kind) {
 	case JSL_ELECTION_LOOK: receive_look(e, m, from); break;
 	case JSL_ELECTION_PREPARE: jsl_election__prepare_receive(e, m); break;
@@ -371,6 +374,32 @@ static void deliver(struct jsl_election *e, const struct jsl_election_message *m
 	case JSL_ELECTION_OTHER_VOTERS:
 		break; /* the sender has this node's list by now */
 	}
+}
+
+/* No vote until the next start: after a clean stop (R9), or because the record cannot be
+ * stored or was replaced. */
+static void give_up_vote(struct jsl_election *e)
+{
+	e->retired = true;
+	if (e->phase == JSL_ELECTION__LEAD)
+		jsl_election__step_down(e);
+	if (e->phase == JSL_ELECTION__WATCH)
+		return;
+	e->watched_done = e->done_epoch;
+	jsl_election__watch_start(e);
+}
+
+/* R12, R17: returns false if the record of the sender or of this voter is outdated. */
+static bool check_records(struct jsl_election *e, const struct jsl_election_message *m,
+			  struct jsl_election__voter *v)
+{
+	if (jsl_election__is_replaced(e, m)) {
+		jsl_election__alarm(e, JSL_ELECTION_ALARM_REPLACED, m->from);
+		give_up_vote(e);
+		return false;
+	}
+	return !jsl_election__refuse_replaced(e, m) && note_boot(e, v, m->boot) &&
+	       learn_promise(e, v, m);
 }
 
 static void receive(struct jsl_election *e, const struct jsl_election_message *m)
@@ -388,14 +417,11 @@ static void receive(struct jsl_election *e, const struct jsl_election_message *m
 	}
 	if (e->n_voters == 0) {
 		learn_epoch(e, m->epoch);
-		jsl_election__watch_receive(e, m);
+		if (!jsl_election__without_list(e, m))
+			jsl_election__watch_receive(e, m);
 		return;
 	}
-	if (!note_boot(e, &e->voters[from], m->boot)) {
-		e->refused = JSL_E_STALE;
-		return;
-	}
-	if (!learn_promise(e, &e->voters[from], m)) {
+	if (!check_records(e, m, &e->voters[from])) {
 		e->refused = JSL_E_STALE;
 		return;
 	}
@@ -420,19 +446,6 @@ static void start(struct jsl_election *e)
 	jsl_election__new_round(e);
 }
 
-/* No vote until the next start: after a clean stop (R9), or because the record cannot be
- * stored. */
-static void give_up_vote(struct jsl_election *e)
-{
-	e->retired = true;
-	if (e->phase == JSL_ELECTION__LEAD)
-		jsl_election__step_down(e);
-	if (e->phase == JSL_ELECTION__WATCH)
-		return;
-	e->watched_done = e->done_epoch;
-	jsl_election__watch_start(e);
-}
-
 /* R16. The others may know a newer record id of this voter. It begins with the boot that
  * made it, so an empty record gets a new one (R12b). */
 static void take_boot(struct jsl_election *e, uint64_t boot)
@@ -443,7 +456,7 @@ static void take_boot(struct jsl_election *e, uint64_t boot)
 	if (!jsl_election__is_voter(e) || e->no_storage)
 		return;
 	if (jsl_election__is_fresh(e))
-		record_id_fill(r->record_id, boot, r->record_id);
+		jsl_election__date_record(r, boot);
 	jsl_election__save(e);
 }
 
@@ -506,6 +519,8 @@ static void advance(struct jsl_election *e)
 {
 	if (e->phase == JSL_ELECTION__PREPARE && jsl_election__attempt_advance(e))
 		jsl_election__establish(e, e->attempt.epoch);
+	if (e->phase == JSL_ELECTION__LOOK)
+		jsl_election__recover_advance(e);
 	if (e->phase == JSL_ELECTION__LOOK && jsl_election__look_advance(e))
 		jsl_election__attempt_start(e);
 	if (e->phase == JSL_ELECTION__LEAD)
@@ -661,6 +676,22 @@ void jsl_election__adopt(struct jsl_election *e, uint64_t now_us,
 	begin(e, now_us);
 	jsl_election__take_list(e, l, own);
 	end(e, ret_up);
+}
+
+void jsl_election__start_over(struct jsl_election *e, uint64_t now_us,
+			      const struct jsl_voter_list *l,
+			      struct jsl_election_update *ret_up)
+{
+	assert(e->started && now_us >= e->now_us);
+	begin(e, now_us);
+	jsl_election__forget(e);
+	jsl_election__take_list(e, l, false);
+	end(e, ret_up);
+}
+
+void jsl_election__forbid_bootstrap(struct jsl_election *e)
+{
+	e->no_bootstrap = JSL_RULE(L29);
 }
 
 void jsl_election__set_slow_disk(struct jsl_election *e, bool slow)

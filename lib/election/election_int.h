@@ -11,7 +11,8 @@
  * A step first ends what time has ended (expire), then handles its event, then does what
  * follows from the new state (advance). election.c moves a node on to the next phase, so
  * no phase calls a later one: lease.c may use promise.c and choose.c, and promise.c may
- * use choose.c. adopt.c changes the list of voters at any time.
+ * use choose.c. admit.c lets voters without a record join, and adopt.c changes the list
+ * of voters at any time.
  *
  * Times are on the clock of the steps' now_us. Bit i of a mask is the voter with the i-th
  * lowest id.
@@ -142,6 +143,12 @@ struct jsl_election {
 	bool retired;	 /* gave up its vote until the next start */
 	/* L10: a record that waits for the disk would stop this leader's heartbeats */
 	bool slow_disk;
+	bool had_vote;	   /* in this life, or by its record */
+	bool no_bootstrap; /* L29: takes no part in a first start */
+	/* L30: while fresh, it hears every voter and then takes at least this epoch */
+	bool recovers;
+	uint64_t least_epoch;
+	bool all_were_fresh;	  /* so there is nothing to recover */
 	uint64_t silent_until_us; /* R5: promises nothing before */
 	struct jsl_election_record record;
 	enum jsl_election__phase phase;
@@ -287,11 +294,27 @@ bool jsl_election__attempt_advance(struct jsl_election *e);
 void jsl_election__attempt_again(struct jsl_election *e);
 uint64_t jsl_election__attempt_deadline(const struct jsl_election *e);
 void jsl_election__raise_advance(struct jsl_election *e);
+
+/* admit.c: R12b, L30 */
+bool jsl_election__is_newer_id(const uint8_t *a, const uint8_t *b);
+/* Writes the stored record ids, in the order of the voters. */
+void jsl_election__known_fill(const struct jsl_election *e, uint8_t (*known)[16]);
 /* R12b: answers the notification of a fresh voter. */
-void jsl_election__admit(struct jsl_election *e, const struct jsl_election_message *m,
-			 size_t from);
+void jsl_election__admit(struct jsl_election *e, const struct jsl_election_message *m);
 void jsl_election__admit_receive(struct jsl_election *e,
 				 const struct jsl_election_message *m, size_t from);
+/* While it is fresh, this voter joins as after an accepted loss. Also for lib/cluster. */
+void jsl_election__recover(struct jsl_election *e, uint64_t least_epoch);
+void jsl_election__recover_advance(struct jsl_election *e);
+/* Stores the record id of the sender of @m, if it or this voter recovers. */
+void jsl_election__recover_note(struct jsl_election *e,
+				const struct jsl_election_message *m);
+/* True if a newer record of the sender is stored. The sender is then told so. */
+bool jsl_election__refuse_replaced(struct jsl_election *e,
+				   const struct jsl_election_message *m);
+/* True if @m says that a newer record has replaced that of this voter. */
+bool jsl_election__is_replaced(const struct jsl_election *e,
+			       const struct jsl_election_message *m);
 
 /* other_voters.c: R14 */
 /* True if this voter must neither promise nor ask for promises. */
@@ -304,6 +327,9 @@ void jsl_election__named(struct jsl_election *e, uint64_t id);
 void jsl_election__other_voters(struct jsl_election *e,
 				const struct jsl_election_message *m,
 				enum jsl_election__list list);
+/* Handles a message for a node that has no list. Returns true if it was about one. */
+bool jsl_election__without_list(struct jsl_election *e,
+				const struct jsl_election_message *m);
 /* Tells @to this voter's list, its promise, and its leader. */
 void jsl_election__tell_voters(struct jsl_election *e, uint64_t to);
 
@@ -313,6 +339,8 @@ enum jsl_election__list jsl_election__compare_list(const struct jsl_election *e,
 						   const struct jsl_election_message *m);
 void jsl_election__take_list(struct jsl_election *e, const struct jsl_voter_list *l,
 			     bool own);
+/* Drops the promise, and all that is known of epochs and of the voters. */
+void jsl_election__forget(struct jsl_election *e);
 
 /* move_record.c: R15, also for lib/node */
 /* True if the epochs go on when all voters are stopped and change from the list @old to
@@ -370,6 +398,15 @@ void jsl_election__set_slow_disk(struct jsl_election *e, bool slow);
 void jsl_election__adopt(struct jsl_election *e, uint64_t now_us,
 			 const struct jsl_voter_list *l, bool own,
 			 struct jsl_election_update *ret_up);
+/* The same for a node that turns to another cluster: it drops its promise and all epochs
+ * that it knows (L28, L29). */
+void jsl_election__start_over(struct jsl_election *e, uint64_t now_us,
+			      const struct jsl_voter_list *l,
+			      struct jsl_election_update *ret_up);
+/* Writes @boot into the id of the new record @r. */
+void jsl_election__date_record(struct jsl_election_record *r, uint64_t boot);
+/* L29; before START. */
+void jsl_election__forbid_bootstrap(struct jsl_election *e);
 /* The newer list that the message of the last step told of, or NULL. Its voters have no
  * addresses. */
 const struct jsl_voter_list *jsl_election__newer(const struct jsl_election *e);

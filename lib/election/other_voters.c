@@ -96,14 +96,22 @@ static void note_newer(struct jsl_election *e, const struct jsl_election_message
 }
 
 /* After a change of the voters: the older list gives way to the newer one. A voter that
- * has gone tells it, too, because others may still count on its vote. */
+ * has gone tells it, too, because others may still count on its vote. Other nodes
+ * only ask: their list may be that of a cluster before a restore (L28). */
 static void exchange(struct jsl_election *e, const struct jsl_election_message *m,
 		     enum jsl_election__list list)
 {
 	if (list == JSL_ELECTION__NEWER && m->kind == JSL_ELECTION_OTHER_VOTERS)
 		note_newer(e, m);
-	else
+	else if (list == JSL_ELECTION__NEWER || e->had_vote)
 		jsl_election__tell_voters(e, m->from);
+}
+
+/* A node whose file has the voters of today asks with a list 0 that never was one. */
+static bool may_ask(const struct jsl_election *e, const struct jsl_election_message *m)
+{
+	return jsl_voter_list_number(e->config_hash) != 0 &&
+	       jsl_voter_list_number(m->config_hash) == 0;
 }
 
 void jsl_election__other_voters(struct jsl_election *e,
@@ -123,10 +131,29 @@ void jsl_election__other_voters(struct jsl_election *e,
 		return;
 	if (leads && is_leading(e))
 		jsl_election__alarm(e, JSL_ELECTION_ALARM_TWO_LISTS, m->from);
-	if (!answer && !jsl_election__is_fresh(e))
+	if (answer ? may_ask(e, m) : !jsl_election__is_fresh(e))
 		jsl_election__tell_voters(e, m->from);
 	if (answer && m->epoch != 0) {
 		e->way_to = 0;
 		e->way_until_us = e->now_us + WAY_US;
 	}
+}
+
+/* A voter that joined by gossip and lost its disk does not know that it is one. Without a
+ * leader, only the notifications of the others can tell it. */
+bool jsl_election__without_list(struct jsl_election *e,
+				const struct jsl_election_message *m)
+{
+	if (m->to != e->id || jsl_voter_list_number(m->config_hash) == 0)
+		return false;
+	if (m->kind == JSL_ELECTION_LOOK)
+		jsl_voter_list_first_hash(
+			m->config_hash,
+			jsl_election__message(e, JSL_ELECTION_OTHER_VOTERS, m->from)
+				->config_hash);
+	else if (m->kind == JSL_ELECTION_OTHER_VOTERS)
+		note_newer(e, m);
+	else
+		return false;
+	return true;
 }

@@ -12,18 +12,6 @@
  * the new epoch. Its lease has no gap: a lease of the old epoch binds the voter to the
  * same id (R1), whatever the epoch. A voter that has promised the new epoch does not
  * acknowledge the old one any more (R3, I2), and neither does the leader itself.
- *
- * Admission (R12b): a voter without a promise meets a cluster that has begun. It joined
- * late, or it lost its record and with it a promise. A majority of the other voters
- * stores its new record id, and answers with their own promises. Any quorum that its lost
- * promise was part of has a member among them. The voter takes over the highest of these
- * promises. It keeps silent for the longest lease that it or they ever granted, because a
- * lease that it forgot ends within that time.
- *
- * A candidate may still hold the lost promise. Each PROMISE lists the record ids that its
- * voter stores. So the candidate sees a newer record id of the voter that lost its
- * record, and no longer counts the lost promise. A record id begins with the boot that
- * made it, so the newer one is known.
  */
 
 #include <assert.h>
@@ -84,18 +72,6 @@ void jsl_election__nack(struct jsl_election *e, uint64_t to)
 	m->leader = jsl_election_leader(e, e->now_us);
 }
 
-static void known_fill(const struct jsl_election *e, uint8_t (*known)[16])
-{
-	const struct jsl_election_record *r = &e->record;
-
-	for (uint32_t i = 0; i < r->n_known; i++) {
-		size_t voter = jsl_election__index(e, r->known[i].id);
-
-		if (voter < e->n_voters)
-			memcpy(known[voter], r->known[i].record_id, 16);
-	}
-}
-
 /* Asks the voters that have not promised yet. Those that refused may do it now. */
 static void attempt_ask(struct jsl_election *e)
 {
@@ -117,7 +93,7 @@ static void attempt_fill(struct jsl_election *e)
 	for (size_t i = 0; i < e->n_voters; i++)
 		memcpy(e->attempt.asked_id[i], e->voters[i].record_id, 16);
 	memcpy(e->attempt.record_id[e->self], e->record.record_id, 16);
-	known_fill(e, e->attempt.known[e->self]);
+	jsl_election__known_fill(e, e->attempt.known[e->self]);
 	attempt_ask(e);
 }
 
@@ -164,7 +140,7 @@ void jsl_election__prepare_receive(struct jsl_election *e,
 	jsl_election__promise(e, m->epoch, m->from);
 	promise = jsl_election__message(e, JSL_ELECTION_PROMISE, m->from);
 	promise->epoch = m->epoch;
-	known_fill(e, promise->known);
+	jsl_election__known_fill(e, promise->known);
 	v->gone = false;
 	/* A candidate that repeats its PREPARE may hear nothing. Wait for its heartbeat
 	 * only once. */
@@ -229,11 +205,6 @@ void jsl_election__nack_receive(struct jsl_election *e,
 		raise_wanted(e, m);
 }
 
-static bool is_newer(const uint8_t *a, const uint8_t *b)
-{
-	return memcmp(a, b, 16) > 0;
-}
-
 uint32_t jsl_election__credible(const struct jsl_election *e)
 {
 	const struct jsl_election__attempt *a = &e->attempt;
@@ -242,7 +213,7 @@ uint32_t jsl_election__credible(const struct jsl_election *e)
 	for (size_t i = 0; i < e->n_voters; i++)
 		for (size_t j = 0; j < e->n_voters; j++)
 			if ((a->promises & jsl_election__bit(j)) != 0 &&
-			    is_newer(a->known[j][i], a->record_id[i]) &&
+			    jsl_election__is_newer_id(a->known[j][i], a->record_id[i]) &&
 			    JSL_RULE(R12_CONTRADICTED))
 				credible &= ~jsl_election__bit(i);
 	return credible;
@@ -317,108 +288,4 @@ void jsl_election__raise_advance(struct jsl_election *e)
 	} else if (e->now_us >= e->attempt.again_us) {
 		attempt_ask(e);
 	}
-}
-
-static const uint8_t none[16];
-
-/* The index of voter @id among the stored record ids, or the first free one. */
-static uint32_t slot(const struct jsl_election_record *r, uint64_t id)
-{
-	uint32_t i = 0;
-
-	while (i < r->n_known && r->known[i].id != id)
-		i++;
-	return i;
-}
-
-/* Stores @record_id if it is the newest of voter @id. Returns false if a newer one is
- * stored, or if there is no room. The latter needs a record of another voter list, which
- * its config hash rules out. */
-static bool store(struct jsl_election *e, uint64_t id, const uint8_t *record_id)
-{
-	struct jsl_election_record *r = &e->record;
-	uint32_t i = slot(r, id);
-
-	if (i == JSL_ELECTION_VOTERS_MAX)
-		return false;
-	if (i < r->n_known && !is_newer(record_id, r->known[i].record_id))
-		return memcmp(r->known[i].record_id, record_id, 16) == 0;
-	r->known[i].id = id;
-	memcpy(r->known[i].record_id, record_id, 16);
-	if (i == r->n_known)
-		r->n_known++;
-	jsl_election__save(e);
-	return true;
-}
-
-void jsl_election__admit(struct jsl_election *e, const struct jsl_election_message *m,
-			 size_t from)
-{
-	struct jsl_election_message *answer;
-
-	/* In phase 2 the fresh voter will probably be asked for its promise itself
-	 * (R12a). */
-	if (!m->fresh || jsl_election__is_fresh(e) || e->phase == JSL_ELECTION__PREPARE ||
-	    e->phase == JSL_ELECTION__PROMISE ||
-	    (e->phase == JSL_ELECTION__LEAD && e->slow_disk) ||
-	    memcmp(m->record_id, none, sizeof(none)) == 0 ||
-	    !store(e, e->voters[from].id, m->record_id))
-		return;
-	answer = jsl_election__message(e, JSL_ELECTION_ADMIT, m->from);
-	answer->epoch = e->record.promised_epoch;
-	answer->lease_us = e->record.lease_max_us;
-	answer->leader.epoch = e->record.promised_epoch;
-	answer->leader.id = e->record.promised_to;
-	known_fill(e, answer->known);
-}
-
-/* Finds the highest promise of the voters that admit this one. Its holder is 0 if they
- * name different ones: then it is unknown to whom this voter had promised. */
-static bool find_highest(const struct jsl_election *e, struct jsl_election_leader *ret)
-{
-	struct jsl_election_leader best = {0};
-	size_t n = 0;
-
-	for (size_t i = 0; i < e->n_voters; i++) {
-		const struct jsl_election__voter *v = &e->voters[i];
-
-		if (!v->admits)
-			continue;
-		n++;
-		if (v->admit.epoch > best.epoch)
-			best = v->admit;
-		else if (v->admit.epoch == best.epoch && v->admit.id != best.id)
-			best.id = 0;
-	}
-	if (n < (e->n_voters - 1) / 2 + 1)
-		return false;
-	*ret = best;
-	return true;
-}
-
-void jsl_election__admit_receive(struct jsl_election *e,
-				 const struct jsl_election_message *m, size_t from)
-{
-	struct jsl_election__voter *v = &e->voters[from];
-	struct jsl_election_leader promise;
-
-	if (!jsl_election__is_fresh(e) || m->leader.epoch == 0 ||
-	    memcmp(m->known[e->self], e->record.record_id, 16) != 0)
-		return;
-	if (m->lease_us > e->record.lease_max_us)
-		e->record.lease_max_us = m->lease_us;
-	v->admits = true;
-	v->admit = m->leader;
-	if (jsl_election__index(e, v->admit.id) == e->n_voters)
-		v->admit.id = 0;
-	if (!find_highest(e, &promise))
-		return;
-	e->record.promised_epoch = promise.epoch;
-	e->record.promised_to = promise.id;
-	if (e->record.lease_max_us < e->lease_us)
-		e->record.lease_max_us = e->lease_us;
-	e->silent_until_us = e->now_us + e->record.lease_max_us;
-	if (promise.epoch > e->floor.epoch)
-		e->floor = promise;
-	jsl_election__save(e);
 }

@@ -14,9 +14,13 @@
 
 #define SLOT_VERSION 1
 #define SLOT_JOURNAL 2 /* only for programs that know the journal */
+#define SLOT_HISTORY 3 /* only for programs that know the ids of histories */
 #define USED	     1
 #define LACKING	     2
 #define VOTERS	     4 /* the whole list follows, with addresses */
+#define ACCEPTED     8
+#define RESTORED     16
+#define BOUND	     32 /* the id of the history follows */
 #define CHECKSUM_AT  (JSL_IO_RECORD_SLOT - JSL_IO_SHA256_LEN)
 #define MAGIC_LEN    4
 
@@ -63,18 +67,47 @@ static uint64_t get_u64(struct cursor *c)
 	return n;
 }
 
+/* The oldest version whose programs can use the record. */
+static uint64_t version_of(const struct jsl_io_record_slot *s)
+{
+	if (s->journal.bound && s->journal.history != 0)
+		return SLOT_HISTORY;
+	return s->journal.used || jsl_voter_list_number(s->voters.config_hash) != 0
+		       ? SLOT_JOURNAL
+		       : SLOT_VERSION;
+}
+
+/* Writes what follows the record. */
+static void encode_rest(struct cursor *c, const struct jsl_io_record_slot *from)
+{
+	const struct jsl_journal_record *j = &from->journal;
+	bool changed = jsl_voter_list_number(from->voters.config_hash) != 0;
+	uint8_t voters[JSL_VOTER_LIST_BYTES];
+
+	put_u64(c, from->voters.n);
+	for (size_t i = 0; i < from->voters.n; i++)
+		put_u64(c, from->voters.of[i].id);
+	put_u64(c, (j->used ? USED : 0) | (j->lacking ? LACKING : 0) |
+			   (changed ? VOTERS : 0) | (j->accepted ? ACCEPTED : 0) |
+			   (j->restored ? RESTORED : 0) | (j->bound ? BOUND : 0));
+	if (changed) {
+		jsl_voter_list_encode(&from->voters, voters);
+		put_bytes(c, voters, sizeof(voters));
+	}
+	if (j->bound)
+		put_u64(c, j->history);
+}
+
 int jsl_io_record_slot_encode(const struct jsl_io_record_slot *from,
 			      uint8_t ret_slot[JSL_IO_RECORD_SLOT])
 {
 	const struct jsl_election_record *rec = &from->rec;
 	struct cursor c = {.to = ret_slot};
-	bool changed = jsl_voter_list_number(from->voters.config_hash) != 0;
-	uint8_t voters[JSL_VOTER_LIST_BYTES];
 
 	assert(rec->n_known <= JSL_ELECTION_VOTERS_MAX);
 	memset(ret_slot, 0, JSL_IO_RECORD_SLOT);
 	put_bytes(&c, magic, MAGIC_LEN);
-	put_u64(&c, from->journal.used || changed ? SLOT_JOURNAL : SLOT_VERSION);
+	put_u64(&c, version_of(from));
 	put_u64(&c, from->seq);
 	put_bytes(&c, rec->record_id, sizeof(rec->record_id));
 	put_bytes(&c, rec->cluster_id, sizeof(rec->cluster_id));
@@ -88,16 +121,7 @@ int jsl_io_record_slot_encode(const struct jsl_io_record_slot *from,
 		put_u64(&c, rec->known[i].id);
 		put_bytes(&c, rec->known[i].record_id, sizeof(rec->known[i].record_id));
 	}
-	put_u64(&c, from->voters.n);
-	for (size_t i = 0; i < from->voters.n; i++)
-		put_u64(&c, from->voters.of[i].id);
-	put_u64(&c, (from->journal.used ? USED : 0) |
-			    (from->journal.lacking ? LACKING : 0) |
-			    (changed ? VOTERS : 0));
-	if (changed) {
-		jsl_voter_list_encode(&from->voters, voters);
-		put_bytes(&c, voters, sizeof(voters));
-	}
+	encode_rest(&c, from);
 	return jsl_io_sha256(ret_slot, CHECKSUM_AT, ret_slot + CHECKSUM_AT);
 }
 
@@ -138,14 +162,19 @@ static int decode_rest(struct cursor *c, struct jsl_io_record_slot *to)
 	for (; to->voters.n < n_voters; to->voters.n++)
 		to->voters.of[to->voters.n].id = get_u64(c);
 	flags = get_u64(c);
-	to->journal.used = (flags & USED) != 0;
-	to->journal.lacking = (flags & LACKING) != 0;
 	if ((flags & VOTERS) != 0)
 		get_bytes(c, voters, sizeof(voters));
-	else if (jsl_voter_list_number(to->voters.config_hash) != 0)
-		jsl_voter_list_encode(&to->voters, voters); /* as the next save will */
-	else
+	to->journal = (struct jsl_journal_record){
+		.used = (flags & USED) != 0,
+		.lacking = (flags & LACKING) != 0,
+		.accepted = (flags & ACCEPTED) != 0,
+		.restored = (flags & RESTORED) != 0,
+		.bound = (flags & BOUND) != 0,
+		.history = (flags & BOUND) != 0 ? get_u64(c) : 0};
+	if ((flags & VOTERS) == 0 && jsl_voter_list_number(to->voters.config_hash) == 0)
 		return 0;
+	if ((flags & VOTERS) == 0)
+		jsl_voter_list_encode(&to->voters, voters); /* as the next save will */
 	if (jsl_voter_list_decode(&to->voters, voters) < 0 ||
 	    jsl_voter_list_number(to->voters.config_hash) == 0)
 		return JSL_E_CORRUPT;
@@ -164,7 +193,7 @@ int jsl_io_record_slot_decode(const uint8_t slot[JSL_IO_RECORD_SLOT],
 	if (r < 0)
 		return r;
 	version = get_u64(&c);
-	if (version != SLOT_VERSION && version != SLOT_JOURNAL)
+	if (version < SLOT_VERSION || version > SLOT_HISTORY)
 		return JSL_E_VERSION;
 	to.seq = get_u64(&c);
 	get_bytes(&c, rec->record_id, sizeof(rec->record_id));

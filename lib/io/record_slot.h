@@ -19,7 +19,8 @@
 /*
  * The content of a slot. Programs of 0.1 skip all that follows the record, and write
  * zeros. They refuse version 2, which a voter writes once it has used its journal or has
- * a later list of voters than the configured one.
+ * a later list of voters than the configured one. Programs of 0.2 refuse version 3,
+ * which a voter writes once it is bound to a history with an id (L26).
  */
 struct jsl_io_record_slot {
 	uint64_t seq;

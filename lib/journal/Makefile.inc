@@ -3,11 +3,13 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/appends.c \
 	%D%/entries.c \
 	%D%/follow.c \
+	%D%/history.c \
 	%D%/journal.c %D%/journal.h %D%/journal_int.h \
 	%D%/journal_files.c %D%/journal_files.h \
 	%D%/journal_lead.c \
 	%D%/journal_recover.c \
 	%D%/messages.c \
 	%D%/peers.c \
+	%D%/states.c \
 	%D%/submit.c \
 	%D%/transfer.c

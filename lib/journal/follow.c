@@ -19,17 +19,6 @@ static uint64_t least(uint64_t a, uint64_t b)
 
 /* ---- the disk ---- */
 
-/* Entries after @last are about to be replaced. A write under way stores the old ones. */
-static void forget_after(struct jsl_journal *j, uint64_t last)
-{
-	jsl_journal__truncate(&j->log, last);
-	j->written = least(j->written, last);
-	if (!JSL_RULE(L7_REPLACED))
-		return;
-	j->durable = least(j->durable, last);
-	j->valid = least(j->valid, last);
-}
-
 void jsl_journal__written(struct jsl_journal *j)
 {
 	if (j->writing == 0)
@@ -129,6 +118,7 @@ static void ask_for_snapshot(struct jsl_journal *j)
 		return;
 	j->save = (struct jsl_journal_snapshot){
 		.at = {jsl_journal__epoch_at(&j->log, j->applied), j->applied},
+		.history = j->history,
 		.n_marks = j->marks.n,
 		.voters = j->logged,
 	};
@@ -185,18 +175,34 @@ static void become_whole(struct jsl_journal *j)
 		j->record.lacking = false;
 }
 
+static bool is_same_record(struct jsl_journal_record a, struct jsl_journal_record b)
+{
+	return a.used == b.used && a.lacking == b.lacking && a.accepted == b.accepted &&
+	       a.restored == b.restored && a.bound == b.bound;
+}
+
+static void record_advance(struct jsl_journal *j)
+{
+	bool healed = j->recorded.lacking && !j->record.lacking && !j->record.accepted;
+
+	if (j->recording)
+		return;
+	j->record.accepted &= j->record.lacking;
+	j->record.restored &= !j->record.lacking;
+	if (is_same_record(j->record, j->recorded))
+		return;
+	j->recording = j->up.record = true;
+	j->up.to_record = j->to_record = j->record;
+	j->up.healed = healed;
+}
+
 void jsl_journal__disk_advance(struct jsl_journal *j)
 {
 	uint64_t last = jsl_journal__last(&j->log).index;
 
 	ask_for_snapshot(j);
 	become_whole(j);
-	if (!j->recording && (j->record.used != j->recorded.used ||
-			      j->record.lacking != j->recorded.lacking)) {
-		j->recording = j->up.record = true;
-		j->up.to_record = j->to_record = j->record;
-		j->up.healed = j->recorded.lacking && !j->record.lacking;
-	}
+	record_advance(j);
 	if (j->failed) { /* no snapshot will take the place of old entries */
 		trim(j, j->up.apply_from != 0 ? j->up.apply_from - 1 : j->applied,
 		     j->limits.kept);
@@ -231,7 +237,7 @@ static void obey(struct jsl_journal *j, struct jsl_election_leader promise)
 	jsl_journal__arrange(j);
 	if (JSL_RULE(L1))
 		j->matched = j->committed = j->applied;
-	j->stated = false;
+	j->stated = j->caught_up = false;
 	j->whole_at = 0;
 	drop_received(j);
 	if (jsl_journal__leads(j))
@@ -274,6 +280,11 @@ static void send_state(struct jsl_journal *j, uint64_t to)
 	m->list = j->acked_list = jsl_voter_list_number(j->voters.config_hash);
 	m->used = j->record.used;
 	m->wants = j->appends != NULL;
+	m->accepted = j->record.accepted;
+	m->restored = j->record.restored;
+	m->knows_ids = true;
+	m->bound = j->record.bound;
+	m->format = j->format;
 	j->stated = true;
 	j->acked = j->acked_received = 0;
 	j->more |= jsl_journal__safe(j) > 0; /* to be acknowledged at once */
@@ -361,8 +372,10 @@ static int take(struct jsl_journal *j, uint64_t index, const struct jsl_journal_
 	    jsl_blob_len(e->data) != JSL_VOTER_LIST_BYTES)
 		return -EINVAL;
 	if (epoch != 0)
-		forget_after(j, index - 1);
+		jsl_journal__forget_after(j, index - 1);
 	j->record.used = true;
+	if (e->kind != JSL_JOURNAL_OPEN)
+		jsl_journal__bind(j);
 	return jsl_journal__push(&j->log, e);
 }
 
@@ -371,10 +384,11 @@ int jsl_journal__entries_receive(struct jsl_journal *j,
 {
 	uint64_t index = m->before.index;
 
-	if (!fits(j, m->before))
+	if (!jsl_journal__take_history(j, m->history) || !fits(j, m->before))
 		return -EINVAL;
 	if (!JSL_RULE(L6_LATE) && index > j->applied)
-		forget_after(j, least(index, jsl_journal__last(&j->log).index));
+		jsl_journal__forget_after(j,
+					  least(index, jsl_journal__last(&j->log).index));
 	for (size_t i = 0; i < m->n_entries; i++) {
 		int r = take(j, ++index, &m->entries[i]);
 
@@ -389,7 +403,9 @@ int jsl_journal__entries_receive(struct jsl_journal *j,
 		j->matched = index;
 	if (j->whole_at == 0)
 		j->whole_at = JSL_RULE(L13_WHOLE) ? m->last : 1;
+	j->record.accepted |= m->accepted && j->record.lacking;
 	jsl_journal__commit(j, m->committed);
+	j->caught_up |= j->applied >= m->committed && j->opened == j->promise.epoch;
 	return 0;
 }
 
@@ -418,6 +434,8 @@ void jsl_journal__commit(struct jsl_journal *j, uint64_t committed)
 	if (j->up.apply_from == 0)
 		j->up.apply_from = j->applied + 1;
 	j->up.apply_to = j->committed;
+	jsl_journal__bind(j);
+	j->record.restored = false;
 	while (j->applied < j->committed)
 		apply(j, ++j->applied);
 	jsl_journal__appends_settle(j);
@@ -440,6 +458,8 @@ static void install(struct jsl_journal *j, const struct jsl_journal_snapshot *s)
 		memcpy(j->marks.of, s->marks, sizeof(s->marks));
 		j->logged = s->voters;
 		j->record.used = true;
+		j->record.restored = false;
+		jsl_journal__bind(j);
 		j->save = (struct jsl_journal_snapshot){0};
 		store(j, s, true);
 		j->up.apply_from = j->up.apply_to = 0; /* the snapshot has them */
@@ -460,7 +480,8 @@ void jsl_journal__install_advance(struct jsl_journal *j)
 	if (s->data == NULL || j->receiving.done < jsl_blob_len(s->data) ||
 	    j->store.data != NULL || j->writing != 0)
 		return;
-	install(j, s);
+	if (s->history == j->history) /* a leader may have turned to another source */
+		install(j, s);
 	drop_received(j);
 }
 
@@ -468,13 +489,15 @@ static int begin_snapshot(struct jsl_journal *j, const struct jsl_journal_messag
 {
 	struct jsl_blob *data;
 
-	if (m->size > j->limits.state || m->snapshot.at.index == 0)
+	if (m->size > j->limits.state || m->snapshot.at.index == 0 ||
+	    !jsl_journal__take_history(j, m->history))
 		return -EINVAL;
 	data = jsl_blob_new(NULL, (size_t)m->size);
 	if (data == NULL)
 		return -ENOMEM;
 	drop_received(j);
 	j->receiving.snapshot = m->snapshot;
+	j->receiving.snapshot.history = j->history;
 	j->receiving.snapshot.data = data;
 	return 0;
 }

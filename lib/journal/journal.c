@@ -24,10 +24,15 @@ int jsl_journal_new(struct jsl_journal **ret_j, const struct jsl_journal_opts *o
 	j->id = opts->id;
 	j->boot = opts->boot;
 	j->limits = opts->limits;
+	j->new_history = opts->new_history;
+	j->format = opts->format;
+	j->accepts = opts->record.accepted;
+	j->history = j->found_history = opts->record.history;
 	j->record = j->recorded = opts->record;
 	j->promise = opts->promise;
 	j->promised = opts->promise.epoch;
-	jsl_journal__set_voters(j, opts->voters);
+	j->voters = *opts->voters;
+	jsl_journal__arrange(j);
 	j->appends_end = &j->appends;
 	j->cap_messages = MESSAGES;
 	*ret_j = j;
@@ -48,32 +53,11 @@ void jsl_journal_free(struct jsl_journal *j)
 	free(j);
 }
 
-void jsl_journal_restore_snapshot(struct jsl_journal *j,
-				  const struct jsl_journal_snapshot *s)
-{
-	jsl_journal__reset(&j->log, s->at);
-	j->matched = j->committed = j->applied = j->durable = j->written = s->at.index;
-	j->opened = s->at.epoch;
-	j->marks.n = s->n_marks;
-	memcpy(j->marks.of, s->marks, sizeof(s->marks));
-	j->logged = s->voters;
-	j->saved_size = jsl_blob_len(s->data);
-}
-
-int jsl_journal_restore_entry(struct jsl_journal *j, const struct jsl_journal_entry *e)
-{
-	int r = jsl_journal__push(&j->log, e);
-
-	if (r == 0)
-		j->durable = j->written = jsl_journal__last(&j->log).index;
-	return r;
-}
-
 /* ---- events ---- */
 
 static int receive_append(struct jsl_journal *j, const struct jsl_journal_message *m)
 {
-	if (m->leader.epoch != j->epoch)
+	if (m->leader.epoch != j->epoch || m->history != j->history)
 		return 0;
 	for (size_t i = 0; i < m->n_entries; i++) {
 		const struct jsl_journal_entry *e = &m->entries[i];
@@ -173,7 +157,7 @@ static void set_link(struct jsl_journal *j, uint64_t id, bool up)
 	p->stated = 0;
 	jsl_journal__send_stop(p);
 	if (id == j->promise.id)
-		j->stated = false;
+		j->stated = j->caught_up = false;
 	if (id == j->promise.id || (j->phase == JSL_JOURNAL__FETCH && i == j->source))
 		jsl_journal__link_lost(j);
 }
@@ -201,6 +185,7 @@ static int dispatch(struct jsl_journal *j, const struct jsl_journal_event *ev)
 	case JSL_JOURNAL_EV_VOTERS: jsl_journal__set_voters(j, ev->voters); break;
 	case JSL_JOURNAL_EV_LEARN: jsl_journal__set_learner(j, ev->id); break;
 	case JSL_JOURNAL_EV_CHANGE: return jsl_journal__change(j, ev->voters);
+	case JSL_JOURNAL_EV_START_OVER: jsl_journal__start_over(j); break;
 	}
 	return 0;
 }
@@ -210,6 +195,7 @@ static int dispatch(struct jsl_journal *j, const struct jsl_journal_event *ev)
 static void advance(struct jsl_journal *j)
 {
 	jsl_journal__peers_advance(j);
+	jsl_journal__doubt_list(j);
 	jsl_journal__install_advance(j);
 	jsl_journal__lead_advance(j);
 	jsl_journal__submit_here(j);
@@ -276,6 +262,16 @@ struct jsl_journal_position jsl_journal_last(const struct jsl_journal *j)
 uint64_t jsl_journal_applied(const struct jsl_journal *j)
 {
 	return j->applied;
+}
+
+uint64_t jsl_journal_durable(const struct jsl_journal *j)
+{
+	return j->durable;
+}
+
+struct jsl_journal_record jsl_journal_record(const struct jsl_journal *j)
+{
+	return j->record;
 }
 
 uint64_t jsl_journal_behind(const struct jsl_journal *j, uint64_t id)

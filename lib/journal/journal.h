@@ -37,6 +37,7 @@
 
 #include <jsl/blob.h>
 #include <jsl/election.h>
+#include <jsl/voters.h>
 
 #include "base/voter_list.h"
 
@@ -68,7 +69,7 @@ struct jsl_journal_entry {
 	uint64_t epoch;
 	enum jsl_journal_entry_kind kind;
 	/* DATA: the voter that appended it, its start number, and the number of its
-	 * append */
+	 * append. OPEN: number is the id of the history (L26). */
 	uint64_t origin, boot, number;
 	struct jsl_blob *data; /* DATA, VOTERS */
 	/* for the journal only: */
@@ -94,8 +95,8 @@ struct jsl_journal_snapshot {
 };
 
 enum jsl_journal_kind {
-	/* Voter to leader: what the sender has on its disk. Uses runs, lacking, used,
-	   wants. */
+	/* Voter to leader: what the sender has on its disk. Uses runs, and the fields
+	   from list to format. */
 	JSL_JOURNAL_STATE = 1,
 	/* Leader to voter: send your entries after before.index. */
 	JSL_JOURNAL_FETCH,
@@ -133,6 +134,14 @@ struct jsl_journal_message {
 	bool lacking;  /* L13: may lack what it had acknowledged, or has no vote */
 	bool used;     /* L14: has ever stored an entry */
 	bool wants;    /* L14: has something to append */
+	/* L30. STATE: the sender's loss is accepted. ENTRIES: so is that of the receiver.
+	 */
+	bool accepted;
+	bool restored;	  /* L33 */
+	bool knows_ids;	  /* L26; false: a node of 0.2 */
+	bool bound;	  /* L26 */
+	uint64_t format;  /* L34 */
+	uint64_t history; /* all kinds: the id of the sender's log */
 	struct jsl_journal_snapshot snapshot;
 	uint64_t offset, size; /* of a snapshot */
 	struct jsl_blob *part;
@@ -168,7 +177,10 @@ enum jsl_journal_event_type {
 	JSL_JOURNAL_EV_FAILED, /* the disk has failed: this voter acknowledges no more */
 	JSL_JOURNAL_EV_VOTERS, /* voters: this node has adopted them, durably */
 	JSL_JOURNAL_EV_LEARN,  /* id: the log goes to this node without a vote, too */
-	JSL_JOURNAL_EV_CHANGE  /* voters: the next list, to be appended */
+	JSL_JOURNAL_EV_CHANGE, /* voters: the next list, to be appended */
+	/* The election has dropped its promise and its epochs (L28, L29). Not if bound.
+	 */
+	JSL_JOURNAL_EV_START_OVER
 };
 
 struct jsl_journal_event {
@@ -228,6 +240,8 @@ struct jsl_journal_opts {
 	struct jsl_journal_limits limits;
 	struct jsl_journal_record record;
 	struct jsl_election_leader promise; /* from the election's record */
+	uint64_t new_history; /* L26: random; the id if this node begins a history */
+	uint64_t format;      /* L34 */
 };
 
 /** Returns 0 with *@ret_j (given), or -ENOMEM. */
@@ -238,10 +252,11 @@ void jsl_journal_free(struct jsl_journal *j);
  * Before the first step: pass on the snapshot on the disk, from which the program has
  * loaded its state, and then the entries after it, in order.
  *
- * jsl_journal_restore_entry() returns 0 or -ENOMEM.
+ * Both return 0, or JSL_E_HISTORY: the files and the record have different histories.
+ * jsl_journal_restore_entry() may return -ENOMEM.
  */
-void jsl_journal_restore_snapshot(struct jsl_journal *j,
-				  const struct jsl_journal_snapshot *s);
+int jsl_journal_restore_snapshot(struct jsl_journal *j,
+				 const struct jsl_journal_snapshot *s);
 int jsl_journal_restore_entry(struct jsl_journal *j, const struct jsl_journal_entry *e);
 
 /**
@@ -280,6 +295,22 @@ uint64_t jsl_journal_behind(const struct jsl_journal *j, uint64_t id);
 /** L13: how many voters may lack entries, while this leader cannot open the journal for
  * that reason; otherwise 0. */
 size_t jsl_journal_lacking(const struct jsl_journal *j);
+
+/** What the record says now, or will say. */
+struct jsl_journal_record jsl_journal_record(const struct jsl_journal *j);
+uint64_t jsl_journal_durable(const struct jsl_journal *j);
+enum jsl_node_journal_state jsl_journal_state(const struct jsl_journal *j);
+
+/** L30: writes the voters whose states this leader misses. Returns their number. */
+size_t jsl_journal_missing(const struct jsl_journal *j,
+			   uint64_t ret_ids[JSL_ELECTION_VOTERS_MAX]);
+
+/** L34: see jsl_node_common_format(). */
+uint64_t jsl_journal_common_format(const struct jsl_journal *j);
+
+/** Why node @id cannot become a voter of a state with @format; 0: no reason is known. */
+enum jsl_node_change_end jsl_journal_misfit(const struct jsl_journal *j, uint64_t id,
+					    uint64_t format);
 
 /** The epoch that this node leads, if it has applied all of the earlier ones; else 0. */
 uint64_t jsl_journal_current_epoch(const struct jsl_journal *j);

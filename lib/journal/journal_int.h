@@ -9,7 +9,9 @@
  *	submit.c         gives the appends of this voter to its leader
  *	journal_lead.c   a leader: fetches what it lacks, opens the journal, commits,
  *	                 changes the voters
+ *	states.c         what a leader concludes from the states of the voters
  *	follow.c         a voter: takes entries, stores, acknowledges and applies them
+ *	history.c        the id of the history, and when a voter is bound to it
  *	peers.c          the other nodes
  *	transfer.c       sends entries or a snapshot to another voter
  *	appends.c        what this voter appends: each append is applied once
@@ -58,7 +60,10 @@ struct jsl_journal__peer {
 	bool up; /* the link */
 	/* what it has said in the epoch of this leader */
 	uint64_t stated; /* the epoch of its last STATE; 0: none on this link */
-	bool lacking, used, wants;
+	bool lacking, used, wants, accepted, restored;
+	bool knows_ids, bound; /* L26; a node that knows no ids is bound to 0 */
+	uint64_t history, format;
+	bool lost; /* L30: it was lacking when a loss opened the journal, and still is */
 	bool cleared;  /* L14: it was told that it lacks nothing */
 	uint64_t list; /* the number of its list of voters */
 	struct jsl_journal_position runs[JSL_JOURNAL_RUNS_MAX];
@@ -98,6 +103,8 @@ struct jsl_journal__marks {
 
 struct jsl_journal {
 	uint64_t id, boot;
+	uint64_t new_history, format;
+	bool accepts; /* L30: it was started with an accepted loss */
 	/* the list that this node has adopted, and the last one that it has applied */
 	struct jsl_voter_list voters, logged;
 	uint64_t learner;		/* a node that may become a voter; 0: none */
@@ -107,6 +114,8 @@ struct jsl_journal {
 	uint64_t now_us, act_until_us;
 
 	struct jsl_journal__entries log;
+	uint64_t history; /* L26: the id of the log; final once the record is bound */
+	uint64_t found_history; /* at the start: the id that the files have */
 	struct jsl_election_leader
 		promise;    /* L1: the only leader that this voter obeys */
 	uint64_t promised;  /* the epoch that it has promised, durably */
@@ -135,6 +144,7 @@ struct jsl_journal {
 
 	/* as a voter of another leader */
 	bool stated;		 /* STATE was sent, and no ENTRIES have fitted since */
+	bool caught_up;		 /* on this link it has once had all that was committed */
 	uint64_t acked;		 /* the last ACK */
 	uint64_t acked_received; /* what it said of entries that have come */
 	bool acked_lacking;	 /* what it said */
@@ -252,9 +262,36 @@ void jsl_journal__submit_here(struct jsl_journal *j);
 /* To another leader, after what there is to acknowledge. */
 void jsl_journal__submit_there(struct jsl_journal *j);
 
+/* history.c */
+/* The log gets the id @history, and loses its entries if they have another one. Returns
+ * false if this voter is bound to another id. */
+bool jsl_journal__take_history(struct jsl_journal *j, uint64_t history);
+/* An entry of the log's history is committed. */
+void jsl_journal__bind(struct jsl_journal *j);
+/* Entries after @last are about to be replaced. A write under way stores the old ones. */
+void jsl_journal__forget_after(struct jsl_journal *j, uint64_t last);
+void jsl_journal__doubt_list(struct jsl_journal *j);
+void jsl_journal__start_over(struct jsl_journal *j);
+
+/* states.c */
+/* True if @p has told its state in the epoch of this leader, and is of its history. */
+bool jsl_journal__has_stated(const struct jsl_journal *j,
+			     const struct jsl_journal__peer *p);
+/* L14: no voter that answers has ever stored an entry. */
+bool jsl_journal__is_first_use(const struct jsl_journal *j);
+/* A voter has something to append. */
+bool jsl_journal__is_wanted(const struct jsl_journal *j);
+enum jsl_journal__basis {
+	JSL_JOURNAL__TOO_FEW,
+	JSL_JOURNAL__WHOLE,  /* one of the states has all that was committed */
+	JSL_JOURNAL__BY_LOSS /* L30 */
+};
+/* L3: whether the states are enough to open the journal. */
+enum jsl_journal__basis jsl_journal__basis(const struct jsl_journal *j);
+/* The voter with the best log, or this one, and the history that the journal opens in. */
+size_t jsl_journal__find_best(const struct jsl_journal *j, uint64_t *ret_history);
+
 /* follow.c */
-/* This voter stores entries from now on. */
-void jsl_journal__use(struct jsl_journal *j);
 void jsl_journal__promised(struct jsl_journal *j, struct jsl_election_leader promise);
 /* This node without a vote follows another leader. */
 void jsl_journal__watched(struct jsl_journal *j, struct jsl_election_leader leader);

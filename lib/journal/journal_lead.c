@@ -20,18 +20,6 @@ static uint64_t last_index(const struct jsl_journal *j)
 	return jsl_journal__last(&j->log).index;
 }
 
-static bool is_better(struct jsl_journal_position a, struct jsl_journal_position b)
-{
-	if (a.epoch != b.epoch && JSL_RULE(L3_EPOCH))
-		return a.epoch > b.epoch;
-	return a.index > b.index;
-}
-
-static bool has_stated(const struct jsl_journal *j, const struct jsl_journal__peer *p)
-{
-	return p->id == j->id ? !j->failed : p->up && p->stated == j->epoch;
-}
-
 void jsl_journal__lead(struct jsl_journal *j, uint64_t epoch)
 {
 	assert(j->phase == JSL_JOURNAL__FOLLOW || epoch >= j->epoch);
@@ -45,7 +33,7 @@ void jsl_journal__lead(struct jsl_journal *j, uint64_t epoch)
 	j->change = 0;
 	for (size_t i = 0; i < j->n_peers; i++) {
 		j->peers[i].acked = j->peers[i].list = 0;
-		j->peers[i].cleared = false;
+		j->peers[i].cleared = j->peers[i].lost = false;
 		jsl_journal__send_stop(&j->peers[i]);
 	}
 	jsl_journal__appends_restart(j);
@@ -63,16 +51,6 @@ void jsl_journal__resign(struct jsl_journal *j)
 
 /* ---- L3: synchronise ---- */
 
-/* L14: nobody who answers has ever stored an entry. */
-static bool is_first_use(const struct jsl_journal *j)
-{
-	bool used = j->record.used;
-
-	for (size_t i = 0; i < j->n_voters; i++)
-		used |= has_stated(j, &j->peers[i]) && j->peers[i].used;
-	return !used;
-}
-
 /*
  * L14: all voters say that they have never stored an entry. A committed entry would be
  * at a majority, and only a minority loses its disks at a time. So nobody lacks anything.
@@ -80,9 +58,9 @@ static bool is_first_use(const struct jsl_journal *j)
 static void clear_lacking(struct jsl_journal *j)
 {
 	for (size_t i = 0; i < j->n_voters; i++)
-		if (!has_stated(j, &j->peers[i]) && JSL_RULE(L14))
+		if (!jsl_journal__has_stated(j, &j->peers[i]) && JSL_RULE(L14))
 			return;
-	if (!is_first_use(j))
+	if (!jsl_journal__is_first_use(j))
 		return;
 	j->record.lacking = false;
 	for (size_t i = 0; i < j->n_voters; i++) {
@@ -94,82 +72,12 @@ static void clear_lacking(struct jsl_journal *j)
 	}
 }
 
-/* A voter has something to append. */
-static bool is_wanted(const struct jsl_journal *j)
+/* The last index at which the log of @p equals this one. */
+static uint64_t match_of(const struct jsl_journal *j, const struct jsl_journal__peer *p)
 {
-	bool wants = j->appends != NULL || j->wants_change;
-
-	for (size_t i = 0; i < j->n_voters; i++)
-		wants |= has_stated(j, &j->peers[i]) && j->peers[i].wants;
-	return wants;
-}
-
-static bool is_lacking(const struct jsl_journal *j, size_t i)
-{
-	return i == j->self ? !jsl_journal__counts(j) : j->peers[i].lacking;
-}
-
-/*
- * A majority that cannot have lost anything. Or all voters: then at least one has what
- * was committed, as only a minority may lack entries at a time.
- */
-static bool is_enough(const struct jsl_journal *j)
-{
-	size_t n = 0, n_lacking = 0;
-
-	for (size_t i = 0; i < j->n_voters; i++) {
-		const struct jsl_journal__peer *p = &j->peers[i];
-
-		if (!has_stated(j, p))
-			continue;
-		n++;
-		n_lacking += is_lacking(j, i) && JSL_RULE(L13);
-	}
-	return n - n_lacking > j->n_voters / 2 ||
-	       (n == j->n_voters && n_lacking <= n / 2) ||
-	       (n > 0 && !JSL_RULE(L3_MAJORITY));
-}
-
-/* L18: an open journal has applied all that was committed before. If a majority has never
- * stored an entry, nothing was committed. */
-uint64_t jsl_journal_current_epoch(const struct jsl_journal *j)
-{
-	if (!jsl_journal__leads(j))
+	if (p->history != j->history && JSL_RULE(L26_EMPTY) && JSL_RULE(L26))
 		return 0;
-	if (j->phase == JSL_JOURNAL__OPENED || !JSL_RULE(L18_OPEN))
-		return j->epoch;
-	return j->phase == JSL_JOURNAL__COLLECT && is_first_use(j) && is_enough(j)
-		       ? j->epoch
-		       : 0;
-}
-
-size_t jsl_journal_lacking(const struct jsl_journal *j)
-{
-	size_t n = 0;
-
-	if (j->phase != JSL_JOURNAL__COLLECT || (is_first_use(j) && !is_wanted(j)))
-		return 0;
-	for (size_t i = 0; i < j->n_voters; i++)
-		n += has_stated(j, &j->peers[i]) && is_lacking(j, i);
-	return n;
-}
-
-/* The voter with the best log, or this one. */
-static size_t find_best(const struct jsl_journal *j)
-{
-	struct jsl_journal_position best = jsl_journal__last(&j->log);
-	size_t found = j->self;
-
-	for (size_t i = 0; i < j->n_voters; i++) {
-		const struct jsl_journal__peer *p = &j->peers[i];
-
-		if (i == j->self || !has_stated(j, p) || p->n_runs == 0 ||
-		    !is_better(p->runs[0], best))
-			continue;
-		best = p->runs[0];
-		found = i;
-	}
-	return JSL_RULE(L3_FETCH) ? found : j->self;
+	return jsl_journal__match(&j->log, p->runs, p->n_runs);
 }
 
 static void fetch(struct jsl_journal *j, size_t from)
@@ -177,8 +85,7 @@ static void fetch(struct jsl_journal *j, size_t from)
 	const struct jsl_journal__peer *p = &j->peers[from];
 	struct jsl_journal_message *m = jsl_journal__message(j, JSL_JOURNAL_FETCH, p->id);
 
-	m->before.index = j->got = j->fetched =
-		jsl_journal__match(&j->log, p->runs, p->n_runs);
+	m->before.index = j->got = j->fetched = match_of(j, p);
 	j->fetched_offset = 0;
 	j->phase = JSL_JOURNAL__FETCH;
 	j->source = from;
@@ -187,7 +94,6 @@ static void fetch(struct jsl_journal *j, size_t from)
 
 static void send_log(struct jsl_journal *j, struct jsl_journal__peer *p)
 {
-	uint64_t match = jsl_journal__match(&j->log, p->runs, p->n_runs);
 	uint64_t last = p->n_runs > 0 ? p->runs[0].index : 0;
 
 	if (p->acked > last && !p->lacking && JSL_RULE(L13_LOST)) {
@@ -196,12 +102,13 @@ static void send_log(struct jsl_journal *j, struct jsl_journal__peer *p)
 		jsl_journal__send_stop(p);
 		return;
 	}
-	jsl_journal__send_from(p, match);
+	jsl_journal__send_from(p, match_of(j, p));
 }
 
 static void open_journal(struct jsl_journal *j)
 {
-	struct jsl_journal_entry open = {.epoch = j->epoch, .kind = JSL_JOURNAL_OPEN};
+	struct jsl_journal_entry open = {
+		.epoch = j->epoch, .kind = JSL_JOURNAL_OPEN, .number = j->history};
 
 	j->record.used = true;
 	if (jsl_journal__push(&j->log, &open) < 0) {
@@ -211,18 +118,33 @@ static void open_journal(struct jsl_journal *j)
 	j->phase = JSL_JOURNAL__OPENING;
 	j->open_index = j->whole_at = last_index(j);
 	for (size_t i = 0; i < j->n_peers; i++)
-		if (i != j->self && has_stated(j, &j->peers[i]))
+		if (i != j->self && jsl_journal__has_stated(j, &j->peers[i]))
 			send_log(j, &j->peers[i]);
+}
+
+/* L30: from now on the loss of each lacking voter counts as accepted. */
+static void accept_losses(struct jsl_journal *j)
+{
+	j->record.accepted = j->record.lacking;
+	for (size_t i = 0; i < j->n_voters; i++)
+		j->peers[i].lost = j->peers[i].lacking;
 }
 
 static void collect(struct jsl_journal *j)
 {
+	enum jsl_journal__basis basis;
+	uint64_t history;
 	size_t best;
 
 	clear_lacking(j);
-	if (!is_enough(j) || (is_first_use(j) && !is_wanted(j)))
+	basis = jsl_journal__basis(j);
+	if (basis == JSL_JOURNAL__TOO_FEW ||
+	    (jsl_journal__is_first_use(j) && !jsl_journal__is_wanted(j)))
 		return;
-	best = find_best(j);
+	if (basis == JSL_JOURNAL__BY_LOSS)
+		accept_losses(j);
+	best = jsl_journal__find_best(j, &history);
+	(void)jsl_journal__take_history(j, history);
 	if (best == j->self)
 		open_journal(j);
 	else
@@ -243,7 +165,7 @@ static void confirm(struct jsl_journal *j)
 
 static void fetch_advance(struct jsl_journal *j)
 {
-	if (!has_stated(j, &j->peers[j->source])) {
+	if (!jsl_journal__has_stated(j, &j->peers[j->source])) {
 		j->phase = JSL_JOURNAL__COLLECT;
 		collect(j);
 	} else if (last_index(j) >= j->target.index &&
@@ -415,9 +337,15 @@ void jsl_journal__state_receive(struct jsl_journal *j, struct jsl_journal__peer 
 	p->lacking = m->lacking;
 	p->used = m->used;
 	p->wants = m->wants;
+	p->accepted = m->accepted;
+	p->restored = m->restored;
+	p->knows_ids = m->knows_ids;
+	p->bound = m->bound || !m->knows_ids;
+	p->history = m->history;
+	p->format = m->format;
 	p->n_runs = m->n_runs;
 	memcpy(p->runs, m->runs, m->n_runs * sizeof(*m->runs));
-	if (j->phase >= JSL_JOURNAL__OPENING && p->stated == j->epoch)
+	if (j->phase >= JSL_JOURNAL__OPENING && jsl_journal__has_stated(j, p))
 		send_log(j, p);
 }
 
@@ -427,8 +355,10 @@ void jsl_journal__ack_receive(struct jsl_journal *j, struct jsl_journal__peer *p
 	if (m->leader.epoch != j->epoch)
 		return;
 	p->lacking = m->lacking;
+	p->lost &= m->lacking;
 	p->list = m->list;
-	if (j->phase < JSL_JOURNAL__OPENING)
+	if (j->phase < JSL_JOURNAL__OPENING ||
+	    (m->history != j->history && JSL_RULE(L26)))
 		return;
 	if (m->last > p->acked && m->last <= last_index(j))
 		p->acked = m->last;

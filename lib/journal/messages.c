@@ -17,6 +17,7 @@ struct jsl_journal_message *jsl_journal__message(struct jsl_journal *j,
 	m->kind = kind;
 	m->from = j->id;
 	m->to = to;
+	m->history = j->history;
 	m->leader = j->promise;
 	if (jsl_journal__leads(j))
 		m->leader = (struct jsl_election_leader){.epoch = j->epoch, .id = j->id};

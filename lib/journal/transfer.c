@@ -129,6 +129,7 @@ static void send_entries(struct jsl_journal *j, struct jsl_journal__peer *p)
 	m->n_entries = n;
 	m->last = last;
 	m->committed = j->committed;
+	m->accepted = p->lost && jsl_journal__leads(j);
 	p->greeted = true;
 	p->told = j->committed;
 	p->next += n;

@@ -11,6 +11,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/node_callbacks.c \
 	%D%/node_datagram.c \
 	%D%/node_disk.c %D%/node_disk.h \
+	%D%/node_health.c \
 	%D%/node_jobs.c \
 	%D%/node_journal.c \
 	%D%/node_links.c \
@@ -23,5 +24,6 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/node_voters.c \
 	%D%/peer.c \
 	%D%/resolve.c %D%/resolve.h \
+	%D%/restore.c \
 	%D%/secret.c \
 	%D%/record_voters.c

@@ -36,13 +36,18 @@ int jsl_node__refuse(const struct jsl_node_errmsg *to, int err, const char *fmt,
 	return err;
 }
 
+static int check_base(const struct jsl_node_opts *o, const struct jsl_node_errmsg *to)
+{
+	if (o->base == NULL)
+		return jsl_node__refuse(to, -EINVAL,
+					"base is not set: make an event_base for it");
+	return 0;
+}
+
 static int check_identity(const struct jsl_node_opts *o, const struct jsl_node_errmsg *to)
 {
 	size_t len = o->cluster != NULL ? strlen(o->cluster) : 0;
 
-	if (o->base == NULL)
-		return jsl_node__refuse(to, -EINVAL,
-					"base is not set: make an event_base for it");
 	if (len == 0)
 		return jsl_node__refuse(
 			to, -EINVAL,
@@ -261,9 +266,12 @@ int jsl_node__explain_record(int err, const struct jsl_node_errmsg *to)
 		return jsl_node__refuse(to, err, "data_dir: %s", jsl_strerror(err));
 	if (err == JSL_E_BUSY)
 		remedy = "Stop it, or choose another id or data_dir.";
-	else if (err == JSL_E_CORRUPT)
-		remedy = "To join the cluster anew, delete this directory, of one voter "
-			 "at a time.";
+	else if (err == JSL_E_CORRUPT || err == -EIO)
+		remedy = "Nothing was changed. If a majority of the voters is well, move "
+			 "the directory away and start again. Otherwise move only the "
+			 "record away, and start once with --accept-loss.";
+	else if (err == JSL_E_VERSION)
+		remedy = "A newer version has written it: start that version again.";
 	len = to->text != NULL ? strnlen(to->text, to->size) : to->size;
 	if (len < to->size)
 		snprintf(to->text + len, to->size - len, ". %s", remedy);
@@ -272,20 +280,30 @@ int jsl_node__explain_record(int err, const struct jsl_node_errmsg *to)
 
 /* ---- all checks ---- */
 
+int jsl_node__take_voter_opts(struct jsl_node_opts *ret_opts,
+			      const struct jsl_node_opts *given,
+			      const struct jsl_node_errmsg *to)
+{
+	int r = jsl_opts_in(ret_opts, given);
+
+	if (r == JSL_E_HEADERS)
+		return jsl_opts_refuse(to->text, to->size, ret_opts->headers);
+	if (r < 0)
+		return jsl_node__refuse(to, r, "options: start from JSL_NODE_OPTS_INIT");
+	r = check_identity(ret_opts, to);
+	if (r == 0)
+		r = check_arrays(ret_opts, to);
+	return r == 0 ? check_voters(ret_opts, to) : r;
+}
+
 int jsl_node__take_opts(struct jsl_node_taken *ret_t, const struct jsl_node_opts *given,
 			const struct jsl_node_errmsg *to)
 {
 	static int (*const checks[])(const struct jsl_node_opts *,
 				     const struct jsl_node_errmsg *) = {
-		check_identity, check_arrays, check_voters,
-		check_work,	check_maxima, check_pairs,
-	};
-	int r = jsl_opts_in(&ret_t->opts, given);
+		check_base, check_work, check_maxima, check_pairs};
+	int r = jsl_node__take_voter_opts(&ret_t->opts, given, to);
 
-	if (r == JSL_E_HEADERS)
-		return jsl_opts_refuse(to->text, to->size, ret_t->opts.headers);
-	if (r < 0)
-		return jsl_node__refuse(to, r, "options: start from JSL_NODE_OPTS_INIT");
 	for (size_t i = 0; r == 0 && i < sizeof(checks) / sizeof(checks[0]); i++)
 		r = checks[i](&ret_t->opts, to);
 	return r;

@@ -303,6 +303,10 @@ static void on_alarm(void *arg, enum jsl_election_alarm alarm, uint64_t id)
 	enum jsl_log_level level = JSL_LOG_ERROR;
 	char rest[JSL_NODE_ERRMSG_MAX] = "";
 
+	if (alarm == JSL_ELECTION_ALARM_REPLACED) {
+		jsl_node__replaced(n, id);
+		return;
+	}
 	if (alarm != JSL_ELECTION_ALARM_STORAGE) /* no other node can trigger that one */
 		level = jsl_node__limit_level(n, JSL_NODE_LOG_ALARM + alarm, level);
 	if (alarm == JSL_ELECTION_ALARM_IMPOSTOR)
@@ -355,6 +359,7 @@ const struct jsl_cluster_io jsl_node__cluster_io = {
 	.member = member,
 	.note = note,
 	.alarm = on_alarm,
+	.history = jsl_node__history,
 	.left = left,
 	.boot = take_boot,
 	.send_journal = send_journal,

@@ -10,6 +10,7 @@
 
 #include <jsl/err.h>
 
+#include "election/election_int.h"
 #include "io/hash.h"
 #include "io/random.h"
 #include "node/node_int.h"
@@ -62,6 +63,7 @@ static int count_boot(struct jsl_node *n, const struct jsl_node_identity *who)
 	struct jsl_election_record record = {0};
 
 	memcpy(record.record_id, who->record_id, sizeof(record.record_id));
+	jsl_election__date_record(&record, who->boot);
 	memcpy(record.cluster_id, who->cluster_id, sizeof(record.cluster_id));
 	if (who->has_record)
 		record = who->record;
@@ -87,20 +89,13 @@ static int identify_observer(struct jsl_node *n, struct jsl_node_identity *who)
 	return r;
 }
 
-int jsl_node__identify(struct jsl_node *n, const struct jsl_node_opts *opts,
-		       struct jsl_node_identity *ret_who,
-		       const struct jsl_node_errmsg *to)
+int jsl_node__new_identity(const struct jsl_node_opts *opts,
+			   struct jsl_node_identity *ret_who)
 {
-	const struct jsl_election_record *record =
-		n->record != NULL ? jsl_io_record_get(n->record) : NULL;
 	struct jsl_node_identity *who = ret_who;
 	int r;
 
-	*who = (struct jsl_node_identity){.boot = next_boot(record)};
-	if (record != NULL) {
-		who->has_record = true;
-		who->record = *record;
-	}
+	*who = (struct jsl_node_identity){.boot = next_boot(NULL)};
 	r = configured_voters(opts, &who->voters);
 	if (r == 0)
 		r = jsl_io_sha256(opts->cluster, strlen(opts->cluster), who->cluster_id);
@@ -108,8 +103,28 @@ int jsl_node__identify(struct jsl_node *n, const struct jsl_node_opts *opts,
 		r = jsl_io_random(&who->seed, sizeof(who->seed));
 	if (r == 0)
 		r = jsl_io_random(who->record_id, sizeof(who->record_id));
+	if (r == 0)
+		r = jsl_io_random(&who->new_history, sizeof(who->new_history));
+	who->new_history |= 1;
+	return r;
+}
+
+int jsl_node__identify(struct jsl_node *n, const struct jsl_node_opts *opts,
+		       struct jsl_node_identity *ret_who,
+		       const struct jsl_node_errmsg *to)
+{
+	const struct jsl_election_record *record =
+		n->record != NULL ? jsl_io_record_get(n->record) : NULL;
+	struct jsl_node_identity *who = ret_who;
+	int r = jsl_node__new_identity(opts, who);
+
 	if (r < 0)
 		return r;
+	if (record != NULL) {
+		who->boot = next_boot(record);
+		who->has_record = true;
+		who->record = *record;
+	}
 	memcpy(n->tag, who->cluster_id, sizeof(n->tag));
 	r = jsl_node__take_voters(n, who, opts->new_voters != 0, to);
 	memcpy(n->config_hash, who->voters.config_hash, sizeof(n->config_hash));

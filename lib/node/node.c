@@ -17,8 +17,9 @@
 #include <jsl/err.h>
 
 #include "cluster/meta.h"
-#include "io/clock.h"
 #include "cluster/change.h"
+#include "election/election_int.h"
+#include "io/clock.h"
 #include "node/node_int.h"
 
 /* ---- options of the cluster ---- */
@@ -70,6 +71,8 @@ static void fill_identity(struct jsl_cluster_opts *c, const struct jsl_node_opts
 	c->self = (struct jsl_queue_node){.id = opts->id, .boot = who->boot};
 	c->seed = who->seed;
 	c->voters = &who->voters;
+	c->no_bootstrap = opts->no_bootstrap != 0;
+	c->accept_loss_epoch = who->accept_loss_epoch;
 	c->election.record = who->has_record ? &who->record : NULL;
 	memcpy(c->election.record_id, who->record_id, sizeof(who->record_id));
 	memcpy(c->election.cluster_id, who->cluster_id, sizeof(who->cluster_id));
@@ -104,13 +107,13 @@ static int new_cluster(struct jsl_node *n, const struct jsl_node_opts *opts,
 		r = jsl_node__seal_init(n, who.boot);
 	if (r < 0)
 		return r;
-	fill_identity(&c, opts, &who);
 	if (opts->journal != NULL)
 		r = jsl_node__journal_init(n, opts, &who, &c.journal, to);
 	if (r < 0) {
 		jsl_journal_free(c.journal);
 		return r;
 	}
+	fill_identity(&c, opts, &who);
 	fill_timing(&c, opts);
 	n->heartbeat_us = c.election.heartbeat_us;
 	fill_queue(&c, opts);
@@ -420,6 +423,21 @@ uint64_t jsl_node_app_hash(const struct jsl_node *n)
 	return jsl_cluster_app_hash(n->cluster);
 }
 
+static void fill_health(const struct jsl_node *n, struct jsl_node_stats *stats)
+{
+	const struct jsl_journal *j = jsl_cluster_journal(n->cluster);
+
+	stats->conditions = jsl_cluster_conditions(n->cluster);
+	stats->history = jsl_cluster_stamp(n->cluster).history;
+	stats->lease_ms = jsl_cluster_election(n->cluster)->lease_us / 1000;
+	if (j == NULL)
+		return;
+	stats->journal = jsl_journal_state(j);
+	stats->journal_last = jsl_journal_last(j).index;
+	stats->journal_durable = jsl_journal_durable(j);
+	stats->journal_committed = jsl_journal_applied(j);
+}
+
 void jsl_node_stats_sized(const struct jsl_node *n, struct jsl_node_stats *ret_stats,
 			  size_t size)
 {
@@ -439,5 +457,6 @@ void jsl_node_stats_sized(const struct jsl_node *n, struct jsl_node_stats *ret_s
 	stats.running = worker != NULL ? (uint32_t)jsl_queue_worker_running(worker) : 0;
 	stats.held = (uint32_t)jsl_queue_submitter_count(
 		jsl_cluster_queue_submitter(n->cluster));
+	fill_health(n, &stats);
 	jsl_sized_out(ret_stats, size, &stats, sizeof(stats));
 }

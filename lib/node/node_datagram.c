@@ -87,6 +87,7 @@ static void deliver(struct jsl_node *n, struct jsl_wire_datagram *d,
 	if (election) {
 		ev.type = JSL_CLUSTER_EV_ELECTION;
 		ev.election = &d->election;
+		ev.stamp = d->stamp;
 	} else {
 		d->gossip.from_addr = *from;
 	}

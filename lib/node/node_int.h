@@ -6,6 +6,7 @@
  * Internals of a node. It connects lib/cluster to the sockets and files of lib/io.
  *
  *	node.c            creates the node from its options; calls and queries
+ *	restore.c         fills an empty directory with a state
  *	node_callbacks.c  calls the owner back after the step
  *	cluster_io.c      carries out the actions that the cluster requests
  *	node_journal.c    the journal, and the state of the owner
@@ -25,6 +26,7 @@
  *	node_service.c    calls of a service
  *	node_call.c       calls from other threads
  *	node_step.c       steps the cluster, then sets the timer
+ *	node_health.c     log lines about states that need an operator
  *	check_opts.c      checks the options of the program
  *	node_notices.c    callbacks that wait for the end of the step
  *	node_log.c        log lines about other nodes
@@ -53,7 +55,7 @@
 
 struct event;
 
-#define JSL_NODE_ERRMSG_MAX 256
+#define JSL_NODE_ERRMSG_MAX 512
 #define JSL_NODE_LIST_MAX   80 /* characters of a list of voters */
 #define JSL_NODE_IDS	    16 /* job ids that one system call provides */
 
@@ -130,8 +132,9 @@ struct jsl_node_refusals {
 enum {
 	JSL_NODE_LOG_SEND,
 	JSL_NODE_LOG_SNAPSHOT,
+	JSL_NODE_LOG_HISTORY,
 	JSL_NODE_LOG_ALARM,
-	JSL_NODE_LOG_NOTE = JSL_NODE_LOG_ALARM + JSL_ELECTION_ALARM_RESTORED + 1,
+	JSL_NODE_LOG_NOTE = JSL_NODE_LOG_ALARM + JSL_ELECTION_ALARM_REPLACED + 1,
 	JSL_NODE_LOG_KINDS = JSL_NODE_LOG_NOTE + JSL_QUEUE_NOTE_EARLY + 1
 };
 
@@ -173,7 +176,8 @@ struct jsl_node {
 	uint64_t heartbeat_us;
 	uint64_t lease_end_us; /* of this node's lease, as last logged */
 	/* the next lines about a missing quorum and a shut journal; 0: none is due */
-	uint64_t quorum_log_us, shut_log_us;
+	uint64_t quorum_log_us, shut_log_us, waiting_log_us;
+	uint32_t conditions; /* as last logged */
 	struct jsl_io_timer *timer;
 	struct jsl_io_busy_poll *poll; /* NULL: no_busy_poll */
 	struct jsl_io_udp *udp;
@@ -229,6 +233,8 @@ struct jsl_node_taken {
 /* The identity of a starting node. */
 struct jsl_node_identity {
 	uint64_t boot, seed;
+	uint64_t new_history;		       /* L26: random, not 0 */
+	uint64_t accept_loss_epoch;	       /* L30; 0: no loss is accepted */
 	uint8_t cluster_id[32], record_id[16]; /* the latter for a new record */
 	struct jsl_voter_list voters;
 	struct jsl_election_record record;
@@ -240,6 +246,10 @@ struct jsl_node_identity {
  * its text. jsl_node__take_addrs() follows. */
 int jsl_node__take_opts(struct jsl_node_taken *ret_t, const struct jsl_node_opts *given,
 			const struct jsl_node_errmsg *to);
+/** The same for only those options that name a voter and its directory. */
+int jsl_node__take_voter_opts(struct jsl_node_opts *ret_opts,
+			      const struct jsl_node_opts *given,
+			      const struct jsl_node_errmsg *to);
 /** Writes one line. Returns @err. */
 __attribute__((format(printf, 3, 4))) int
 jsl_node__refuse(const struct jsl_node_errmsg *to, int err, const char *fmt, ...);
@@ -283,6 +293,10 @@ int jsl_node__identify(struct jsl_node *n, const struct jsl_node_opts *opts,
 		       struct jsl_node_identity *ret_who,
 		       const struct jsl_node_errmsg *to);
 
+/** The same without a record: the configured voters, the time, and random ids. */
+int jsl_node__new_identity(const struct jsl_node_opts *opts,
+			   struct jsl_node_identity *ret_who);
+
 /* record_voters.c */
 /** Take the voters of the record if they have changed since the configuration. Otherwise
  * check that the record belongs to the configured ones, or move it to them if @move is
@@ -292,6 +306,7 @@ int jsl_node__take_voters(struct jsl_node *n, struct jsl_node_identity *who, boo
 /** Write "1,2,3" to @text, and return it. */
 const char *jsl_node__write_voters(const struct jsl_voter_list *l,
 				   char text[JSL_NODE_LIST_MAX]);
+void jsl_node__write_ids(char text[JSL_NODE_LIST_MAX], const uint64_t *ids, size_t n);
 /** This node and node @id lead, each with its own list of voters (R14). Write which
  * voters have to stop: both leaders name the same ones. */
 void jsl_node__tell_two_lists(const struct jsl_node *n, uint64_t id, char *text,
@@ -314,13 +329,13 @@ void jsl_node__log_received(struct jsl_node *n, const struct jsl_wire_datagram *
 			    const struct jsl_addr *from);
 /** Log the start and end of this node's lease, if they have changed. */
 void jsl_node__log_lease(struct jsl_node *n, uint64_t now_us);
-/** Log that this voter hears too few others for an election: once, and then rarely.
- * @heard: voters that it has heard, itself included. Call this at each step. */
-void jsl_node__log_quorum(struct jsl_node *n, uint64_t now_us, size_t heard,
-			  size_t voters);
-/** The same for a journal that stays shut because @lacking voters may lack entries. */
-void jsl_node__log_shut(struct jsl_node *n, uint64_t now_us, size_t lacking,
-			size_t voters);
+
+/* node_health.c */
+/** Log the states that need an operator. Call this after each step. */
+void jsl_node__log_health(struct jsl_node *n, uint64_t now_us);
+void jsl_node__history(void *arg, enum jsl_cluster_history what, uint64_t id);
+/** R12: voter @by knows a newer record of this one. */
+void jsl_node__replaced(struct jsl_node *n, uint64_t by);
 
 /* node_links.c */
 int jsl_node__listen(struct jsl_node *n, const struct jsl_addr *addr);
@@ -391,6 +406,8 @@ void jsl_node__watch_free(struct jsl_node *n, bool *freed);
 void jsl_node__notify(struct jsl_node *n, struct jsl_node_notice notice);
 /** The node cannot go on: tell the owner, once. */
 void jsl_node__fatal(struct jsl_node *n, int err, const char *text);
+/** The same with a text that has its cause already. */
+void jsl_node__fatal_line(struct jsl_node *n, int err, const char *line);
 /** Free what @it owns. */
 void jsl_node__notice_free(struct jsl_node_notice *it);
 void jsl_node__notices_deinit(struct jsl_node *n);

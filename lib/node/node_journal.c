@@ -21,7 +21,10 @@
 #include <jsl/journal.h>
 
 #include "base/log.h"
+#include "cluster/change.h"
+#include "cluster/recovery.h"
 #include "io/clock.h"
+#include "io/random.h"
 #include "node/node_disk.h"
 #include "node/node_int.h"
 
@@ -194,6 +197,18 @@ bool jsl_node_is_current(const struct jsl_node *n)
 				    jsl_cluster_lease_end(n->cluster));
 }
 
+uint64_t jsl_node_common_format(const struct jsl_node *n)
+{
+	return n->state != NULL
+		       ? jsl_journal_common_format(jsl_cluster_journal(n->cluster))
+		       : 0;
+}
+
+void jsl_node_require_format(struct jsl_node *n, uint64_t format)
+{
+	jsl_cluster_require_format(n->cluster, format);
+}
+
 /* ---- the start ---- */
 
 static int take_opts(struct jsl_node *n, const struct jsl_node_journal *given,
@@ -218,31 +233,18 @@ static int take_opts(struct jsl_node *n, const struct jsl_node_journal *given,
 	return 0;
 }
 
-static int restore(struct jsl_node *n, struct jsl_journal *j,
-		   const struct jsl_io_journal_found *f)
-{
-	const struct jsl_journal__entries *log = &f->recovery.log;
-	int r = 0;
-
-	if (f->snapshot.data != NULL) {
-		jsl_journal_restore_snapshot(j, &f->snapshot);
-		notify(n, JSL_NODE_NOTICE_LOAD,
-		       (struct jsl_node_entry){.data = f->snapshot.data});
-	}
-	for (uint64_t i = log->base.index + 1;
-	     r == 0 && i <= jsl_journal__last(log).index; i++)
-		r = jsl_journal_restore_entry(j, jsl_journal__at(log, i));
-	return r;
-}
-
-static int new_journal(struct jsl_node *n, const struct jsl_node_identity *who,
+/* Creates a journal with the record as it is now, and with what was on the disk. */
+static int new_journal(const struct jsl_node *n, const struct jsl_node_identity *who,
 		       const struct jsl_io_journal_found *f, struct jsl_journal **ret_j)
 {
+	const struct jsl_journal__entries *log = &f->recovery.log;
 	struct jsl_journal_opts opts = {.id = n->id,
 					.boot = who->boot,
 					.voters = &who->voters,
 					.limits = JSL_JOURNAL_LIMITS_INIT,
-					.record = jsl_io_record_journal(n->record)};
+					.record = jsl_io_record_journal(n->record),
+					.new_history = who->new_history,
+					.format = n->state->opts.format};
 	int r;
 
 	if (who->has_record)
@@ -250,31 +252,51 @@ static int new_journal(struct jsl_node *n, const struct jsl_node_identity *who,
 			(struct jsl_election_leader){.epoch = who->record.promised_epoch,
 						     .id = who->record.promised_to};
 	r = jsl_journal_new(ret_j, &opts);
-	return r == 0 ? restore(n, *ret_j, f) : r;
+	if (r == 0 && f->snapshot.data != NULL)
+		r = jsl_journal_restore_snapshot(*ret_j, &f->snapshot);
+	for (uint64_t i = log->base.index + 1;
+	     r == 0 && i <= jsl_journal__last(log).index; i++)
+		r = jsl_journal_restore_entry(*ret_j, jsl_journal__at(log, i));
+	return r;
 }
 
-/*
- * A person has decided that what is lost is lost (L13). Voters with new disks may have
- * had all epochs before. So the time in seconds is the next one: no entry of a voter that
- * comes back later can be mistaken for a new one.
- */
+/* L26: a trial, before anything on the disk changes. */
+static int check_history(const struct jsl_node *n, const struct jsl_node_identity *who,
+			 const struct jsl_io_journal_found *f,
+			 const struct jsl_node_errmsg *to)
+{
+	struct jsl_journal *j = NULL;
+	int r = new_journal(n, who, f, &j);
+
+	jsl_journal_free(j);
+	if (r != JSL_E_HISTORY)
+		return r;
+	return jsl_node__refuse(
+		to, r,
+		"%s: the journal files or the snapshot belong to another "
+		"history than the file record. Put the right files back, or "
+		"move the directory away and start with an empty one.",
+		jsl_io_record_dir(n->record));
+}
+
+/* L30. Without a record, the first save stores the flag. */
 static int accept_loss(struct jsl_node *n, struct jsl_node_identity *who)
 {
 	struct jsl_journal_record r = jsl_io_record_journal(n->record);
-	uint64_t epoch = (uint64_t)time(NULL);
+	struct jsl_election_record none = {0};
+	uint64_t now_s = (uint64_t)time(NULL);
 
-	if (!n->state->opts.accept_loss || !r.lacking || !who->has_record)
+	if (r.accepted)
+		who->accept_loss_epoch = now_s;
+	if (!n->state->opts.accept_loss ||
+	    !jsl_cluster_accept_loss(who->has_record ? &who->record : &none, &r, now_s))
 		return 0;
+	who->accept_loss_epoch = now_s;
 	jsl_log_write(&n->log, JSL_LOG_WARN, "journal",
 		      "this voter counts again, though it may lack entries: its loss was "
-		      "accepted");
-	if (who->record.promised_epoch < epoch) {
-		who->record.promised_epoch = epoch;
-		who->record.promised_to = 0;
-	}
-	r.lacking = false;
+		      "accepted. The journal opens when every voter is there");
 	jsl_io_record_set_journal(n->record, r);
-	return jsl_io_record_save(n->record, &who->record);
+	return who->has_record ? jsl_io_record_save(n->record, &who->record) : 0;
 }
 
 int jsl_node__journal_init(struct jsl_node *n, const struct jsl_node_opts *opts,
@@ -296,11 +318,16 @@ int jsl_node__journal_init(struct jsl_node *n, const struct jsl_node_opts *opts,
 		return r;
 	r = jsl_node__disk_open(n, n->state->opts.writer, &found, to);
 	if (r == 0)
+		r = check_history(n, who, &found, to);
+	if (r == 0)
 		r = jsl_node__disk_begin(n, &found, to);
 	if (r == 0)
 		r = accept_loss(n, who);
 	if (r == 0)
 		r = new_journal(n, who, &found, ret_j);
+	if (r == 0 && found.snapshot.data != NULL)
+		notify(n, JSL_NODE_NOTICE_LOAD,
+		       (struct jsl_node_entry){.data = found.snapshot.data});
 	jsl_io_journal_found_deinit(&found);
 	return r;
 }

@@ -80,6 +80,8 @@ enum jsl_node_cause jsl_node__cause_of(int err)
 {
 	if (err == JSL_E_LIMIT)
 		return JSL_NODE_MALFORMED;
+	if (err == JSL_E_HISTORY)
+		return JSL_NODE_CLUSTER;
 	for (unsigned int i = 0; i < JSL_NODE_CAUSES; i++)
 		if (causes[i].err == err && err != 0)
 			return (enum jsl_node_cause)i;
@@ -230,45 +232,4 @@ void jsl_node__log_lease(struct jsl_node *n, uint64_t now_us)
 	else
 		jsl_log_write(&n->log, JSL_LOG_VERBOSE, "election",
 			      "leads no more from %" PRIu64 " us", now_us);
-}
-
-/* ---- states that must not last ---- */
-
-#define WAIT_US	  UINT64_C(5000000)   /* an election or a restart takes less */
-#define RARELY_US UINT64_C(600000000) /* between two lines */
-
-/* Whether a line is due: *@at is the time of the next one, or 0. */
-static bool is_due(uint64_t *at, uint64_t now_us)
-{
-	if (*at == 0)
-		*at = now_us + WAIT_US;
-	if (now_us < *at)
-		return false;
-	*at = now_us + RARELY_US;
-	return true;
-}
-
-void jsl_node__log_quorum(struct jsl_node *n, uint64_t now_us, size_t heard,
-			  size_t voters)
-{
-	size_t needed = voters / 2 + 1;
-
-	if (heard >= needed)
-		n->quorum_log_us = 0;
-	else if (is_due(&n->quorum_log_us, now_us))
-		jsl_log_write(&n->log, JSL_LOG_WARN, "election",
-			      "%zu of %zu voters heard, %zu needed", heard, voters,
-			      needed);
-}
-
-void jsl_node__log_shut(struct jsl_node *n, uint64_t now_us, size_t lacking,
-			size_t voters)
-{
-	if (lacking == 0)
-		n->shut_log_us = 0;
-	else if (is_due(&n->shut_log_us, now_us))
-		jsl_log_write(&n->log, JSL_LOG_WARN, "journal",
-			      "the journal stays shut: %zu of %zu voters may lack "
-			      "entries. Start the others, or accept the loss",
-			      lacking, voters);
 }

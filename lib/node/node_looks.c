@@ -19,6 +19,7 @@ static void send_now(struct jsl_node *n, const struct jsl_addr *to,
 
 	d.body = JSL_WIRE_ELECTION;
 	d.election = *m;
+	d.stamp = jsl_cluster_stamp(n->cluster);
 	jsl_node__datagram_send(n, to, &d);
 }
 

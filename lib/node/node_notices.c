@@ -60,14 +60,22 @@ void jsl_node__notify(struct jsl_node *n, struct jsl_node_notice notice)
 }
 
 /* Needs no memory, so that it can report the lack of it. */
-void jsl_node__fatal(struct jsl_node *n, int err, const char *text)
+void jsl_node__fatal_line(struct jsl_node *n, int err, const char *line)
 {
 	assert(err < 0);
 	if (n->fatal_err != 0)
 		return;
 	n->fatal_err = err;
-	snprintf(n->fatal, sizeof(n->fatal), "%s: %s", text, jsl_strerror(err));
+	snprintf(n->fatal, sizeof(n->fatal), "%s", line);
 	event_active(n->notify_event, EV_TIMEOUT, 0);
+}
+
+void jsl_node__fatal(struct jsl_node *n, int err, const char *text)
+{
+	char line[JSL_NODE_ERRMSG_MAX];
+
+	snprintf(line, sizeof(line), "%s: %s", text, jsl_strerror(err));
+	jsl_node__fatal_line(n, err, line);
 }
 
 void jsl_node__notices_deinit(struct jsl_node *n)

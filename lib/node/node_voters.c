@@ -38,6 +38,10 @@ const char *jsl_node_change_str(enum jsl_node_change_end end)
 		[JSL_NODE_CHANGE_NO_JOURNAL] = "the leader has no journal",
 		[JSL_NODE_CHANGE_NO_ADDRESS] = "its name has no address",
 		[JSL_NODE_CHANGE_NO_LEADER] = "there was no leader for a minute",
+		[JSL_NODE_CHANGE_TOO_OLD] =
+			"its version is too old for the stored state: upgrade it",
+		[JSL_NODE_CHANGE_OTHER_HISTORY] =
+			"its directory belongs to another history: move that away",
 	};
 
 	return (size_t)end < sizeof(texts) / sizeof(texts[0]) && texts[end] != NULL

@@ -16,7 +16,7 @@
 #include "node/node_int.h"
 
 /* Writes "1,2,3", and "..." in place of the ids without room. */
-static void write_list(char text[JSL_NODE_LIST_MAX], const uint64_t *ids, size_t n)
+void jsl_node__write_ids(char text[JSL_NODE_LIST_MAX], const uint64_t *ids, size_t n)
 {
 	size_t len = 0;
 
@@ -79,7 +79,8 @@ void jsl_node__tell_two_lists(const struct jsl_node *n, uint64_t id, char *text,
 	text[0] = '\0';
 	if (self == NULL || other == NULL)
 		return;
-	write_list(list, ids, followers(g, is_older(self, other) ? id : n->id, ids));
+	jsl_node__write_ids(list, ids,
+			    followers(g, is_older(self, other) ? id : n->id, ids));
 	snprintf(
 		text, size,
 		", and this node leads too. Stop voters %s, and give all voters the same "
@@ -103,7 +104,7 @@ const char *jsl_node__write_voters(const struct jsl_voter_list *l,
 {
 	uint64_t ids[JSL_ELECTION_VOTERS_MAX];
 
-	write_list(text, ids, ids_of(l, ids));
+	jsl_node__write_ids(text, ids, ids_of(l, ids));
 	return text;
 }
 

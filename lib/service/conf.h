@@ -57,6 +57,7 @@ struct jsl_conf {
 	struct {
 		char *name;
 		char *secret_file; /* NULL: none */
+		bool bootstrap;
 	} cluster;
 	struct jsl_conf_node *peers;
 	size_t n_peers;

@@ -116,6 +116,7 @@ static const struct jsl_conf__key jdk_keys[] = {
 static const struct jsl_conf__key cluster_keys[] = {
 	STR("name", cluster.name, 64, "jsl"),
 	STR("secret-file", cluster.secret_file, PATH_BYTES, NULL),
+	BOOL("bootstrap", cluster.bootstrap, 1),
 	END,
 };
 /* The returned string and the written output must fit into one result, together with its

@@ -298,6 +298,10 @@ int jsl_wire_datagram_encode(const struct jsl_wire_datagram *d, void *buf, size_
 		pb.boot = d->election.boot;
 		pb.body_case = JSL__PB__DATAGRAM__BODY_ELECTION;
 		pb.election = &election;
+		pb.knows_ids = d->stamp.knows_ids;
+		pb.bound = d->stamp.bound;
+		pb.restored = d->stamp.restored;
+		pb.history = d->stamp.history;
 	}
 	assert(pb.sender != 0);
 	return pack(d, &pb, buf, size, ret_len);
@@ -349,6 +353,10 @@ static void read_body(const Jsl__Pb__Datagram *pb, struct jsl_wire_datagram *d)
 		election_read(pb->election, &d->election);
 		d->election.from = pb->sender;
 		d->election.boot = pb->boot;
+		d->stamp = (struct jsl_stamp){.knows_ids = pb->knows_ids,
+					      .bound = pb->bound,
+					      .restored = pb->restored,
+					      .history = pb->history};
 	} else {
 		d->body = JSL_WIRE_GOSSIP;
 		gossip_read(pb->gossip, &d->gossip, d->news);

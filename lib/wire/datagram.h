@@ -15,6 +15,8 @@
 #include <jsl/election.h>
 #include <jsl/gossip.h>
 
+#include "base/stamp.h"
+
 /*
  * The versions of datagrams and frames that this node understands. Connections agree on a
  * version by their HELLO. Datagrams are sent in the lowest one, because the receiver may
@@ -51,6 +53,7 @@ struct jsl_wire_datagram {
 		struct jsl_election_message election;
 		struct jsl_gossip_message gossip;
 	};
+	struct jsl_stamp stamp;				   /* of an election message */
 	struct jsl_gossip_entry news[JSL_GOSSIP_NEWS_MAX]; /* filled in by decoding */
 };
 

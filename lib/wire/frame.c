@@ -321,7 +321,7 @@ static void ask_fill(Jsl__Pb__Ask *pb, const struct jsl_ask *a)
 static int ask_read(const Jsl__Pb__Ask *pb, struct jsl_ask *a)
 {
 	if (pb->change < JSL_NODE_ADD_VOTER || pb->change > JSL_NODE_LEAD ||
-	    pb->end > JSL_NODE_CHANGE_NO_LEADER)
+	    pb->end > JSL_NODE_CHANGE_OTHER_HISTORY)
 		return JSL_WIRE_UNKNOWN;
 	if (pb->number == 0 || pb->port > UINT16_MAX ||
 	    !jsl_wire__fixed_ok(pb->ip, sizeof(a->addr.ip)))

@@ -57,6 +57,25 @@ static void marks_fill(struct jsl_wire__journal *j, const struct jsl_journal_sna
 	j->pb.n_marks = s->n_marks;
 }
 
+static void scalars_fill(Jsl__Pb__Journal *pb, const struct jsl_journal_message *m)
+{
+	pb->last = m->last;
+	pb->received = m->received;
+	pb->committed = m->committed;
+	pb->lacking = m->lacking;
+	pb->used = m->used;
+	pb->wants = m->wants;
+	pb->offset = m->offset;
+	pb->size = m->size;
+	pb->list = m->list;
+	pb->history = m->history;
+	pb->knows_ids = m->knows_ids;
+	pb->bound = m->bound;
+	pb->accepted = m->accepted;
+	pb->restored = m->restored;
+	pb->format = m->format;
+}
+
 struct jsl_wire__journal *jsl_wire__journal_fill(const struct jsl_journal_message *m)
 {
 	size_t size = m->n_entries *
@@ -72,15 +91,7 @@ struct jsl_wire__journal *jsl_wire__journal_fill(const struct jsl_journal_messag
 	position_fill(&j->before,
 		      m->kind == JSL_JOURNAL_SNAPSHOT ? m->snapshot.at : m->before);
 	j->pb.before = &j->before;
-	j->pb.last = m->last;
-	j->pb.received = m->received;
-	j->pb.committed = m->committed;
-	j->pb.lacking = m->lacking;
-	j->pb.used = m->used;
-	j->pb.wants = m->wants;
-	j->pb.offset = m->offset;
-	j->pb.size = m->size;
-	j->pb.list = m->list;
+	scalars_fill(&j->pb, m);
 	if (m->snapshot.voters.n > 0) {
 		jsl_voter_list_encode(&m->snapshot.voters, j->voters);
 		j->pb.voters = (ProtobufCBinaryData){sizeof(j->voters), j->voters};
@@ -216,6 +227,25 @@ static int snapshot_read(const Jsl__Pb__Journal *pb, struct jsl_blob *payload,
 		       : 0;
 }
 
+static void scalars_read(const Jsl__Pb__Journal *pb, struct jsl_journal_message *m)
+{
+	m->last = pb->last;
+	m->received = pb->received;
+	m->committed = pb->committed;
+	m->lacking = pb->lacking;
+	m->used = pb->used;
+	m->wants = pb->wants;
+	m->offset = pb->offset;
+	m->size = pb->size;
+	m->list = pb->list;
+	m->history = pb->history;
+	m->knows_ids = pb->knows_ids;
+	m->bound = pb->bound;
+	m->accepted = pb->accepted;
+	m->restored = pb->restored;
+	m->format = pb->format;
+}
+
 int jsl_wire__journal_read(const Jsl__Pb__Journal *pb, struct jsl_blob *payload,
 			   struct jsl_wire_frame *f)
 {
@@ -228,15 +258,7 @@ int jsl_wire__journal_read(const Jsl__Pb__Journal *pb, struct jsl_blob *payload,
 	m->leader = (struct jsl_election_leader){.epoch = pb->leader_epoch,
 						 .id = pb->leader_id};
 	m->before = position_read(pb->before);
-	m->last = pb->last;
-	m->received = pb->received;
-	m->committed = pb->committed;
-	m->lacking = pb->lacking;
-	m->used = pb->used;
-	m->wants = pb->wants;
-	m->offset = pb->offset;
-	m->size = pb->size;
-	m->list = pb->list;
+	scalars_read(pb, m);
 	m->n_runs = pb->n_runs;
 	for (size_t i = 0; i < pb->n_runs; i++)
 		m->runs[i] = position_read(pb->runs[i]);

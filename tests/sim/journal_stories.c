@@ -270,6 +270,7 @@ static bool entries_after_another_one_are_refused(struct jw *w)
 	if (!begin(w, 2) || !append(w, 0) || !wait_ms(w, 50))
 		return false;
 	m.leader = (struct jsl_election_leader){.epoch = w->nodes[2].led, .id = 3};
+	m.history = jsl_journal_record(w->nodes[2].j).history;
 	m.before = (struct jsl_journal_position){w->nodes[2].led + 1, w->top};
 	return demand(w, jw_step(w, 0, ev) == -EINVAL, "they are refused");
 }
@@ -289,6 +290,7 @@ static bool a_late_copy_shortens_no_log(struct jw *w)
 	if (!wait_ms(w, 50))
 		return false;
 	m.leader = (struct jsl_election_leader){.epoch = w->nodes[2].led, .id = 3};
+	m.history = jsl_journal_record(w->nodes[2].j).history;
 	m.before = (struct jsl_journal_position){w->nodes[2].led, w->top + 1};
 	return demand(w, jw_step(w, 0, ev) == 0, "the copy is taken") &&
 	       demand(w, jsl_journal_last(w->nodes[0].j).index == w->top + 2,

@@ -295,7 +295,8 @@ void jw_start(struct jw *w, size_t node)
 					.voters = &d->voters,
 					.limits = w->limits,
 					.record = d->record,
-					.promise = d->promise};
+					.promise = d->promise,
+					.new_history = n->boot << 8 | n->id};
 	int r;
 
 	if (n->j != NULL)
@@ -307,7 +308,7 @@ void jw_start(struct jw *w, size_t node)
 	n->stall_until = 0;
 	n->disk_failed = false;
 	if (d->snapshot.data != NULL) {
-		jsl_journal_restore_snapshot(n->j, &d->snapshot);
+		r = jsl_journal_restore_snapshot(n->j, &d->snapshot);
 		load(w, node, d->snapshot.data);
 	}
 	for (size_t i = 0; r == 0 && i < d->n; i++)

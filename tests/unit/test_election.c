@@ -357,12 +357,26 @@ static struct jsl_election_message any_message(struct jsl_rng *r,
 		m.vote.id = 0;
 	if (any(r, 50) == 0)
 		m.epoch = UINT64_MAX - any(r, 3);
-	m.record_id[0] = (uint8_t)any(r, 3);
-	m.known[any(r, 7)][0] = (uint8_t)any(r, 3);
-	if (any(r, 2) && self < 8) /* sometimes the record of this node */
+	m.record_id[7] = (uint8_t)(any(r, 20) == 0 ? any(r, 3) : 200);
+	m.known[any(r, 7)][7] = (uint8_t)(any(r, 10) == 0 ? any(r, 256) : 0);
+	/* Sometimes the record of this node. An ADMIT with a newer one ends its vote. */
+	if (self < 8 &&
+	    (any(r, 2) || (m.kind == JSL_ELECTION_ADMIT && seq < STEPS - 100)))
 		memcpy(m.known[self - 1], e->record.record_id, sizeof(m.known[0]));
 	memset(m.config_hash, any(r, 20) != 0 ? 0x11 : 0, sizeof(m.config_hash));
 	return m;
+}
+
+/* Random messages hardly ever elect a node, so they support it for a while. */
+static void support(struct jsl_rng *r, struct jsl_election_message *m)
+{
+	static const enum jsl_election_kind kinds[] = {
+		JSL_ELECTION_LOOK, JSL_ELECTION_PROMISE, JSL_ELECTION_ACK};
+
+	m->kind = kinds[any(r, 3)];
+	m->heard &= ~(UINT32_C(1) << (m->from - 1)); /* the sender does not stand */
+	m->vote.id = m->to < 8 ? m->to : 0;
+	m->fresh = false;
 }
 
 static void run(uint64_t seed, unsigned *seen)
@@ -378,6 +392,8 @@ static void run(uint64_t seed, unsigned *seen)
 		struct jsl_election_message m = any_message(&rng, f.e, i);
 		uint64_t next = jsl_election_deadline(f.e);
 
+		if (i / 500 % 3 == 1)
+			support(&rng, &m);
 		f.now += any(&rng, 100) == 0 ? any(&rng, D) : any(&rng, MS);
 		if (any(&rng, 20) == 0 && next != UINT64_MAX && next > f.now)
 			f.now = next;

@@ -1,0 +1,308 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Nodes of different histories in one network (L27 to L29). The stamp of an election
+ * message keeps their voters from voting together, and that alone protects the entries
+ * (J6). Gossip has the histories of all voters, and decides who has to stop.
+ *
+ *	election message --other history--> dropped; a node without a vote may follow
+ *	gossip           --a majority is of another history--> this voter stops
+ */
+
+#include <string.h>
+
+#include <jsl/err.h>
+
+#include "base/rule.h"
+#include "cluster/cluster_int.h"
+#include "election/election_int.h"
+
+static uint64_t own_list(const struct jsl_cluster *c)
+{
+	return jsl_voter_list_number(c->voters.config_hash);
+}
+
+static struct jsl_journal_record own_record(const struct jsl_cluster *c)
+{
+	return c->journal != NULL ? jsl_journal_record(c->journal)
+				  : (struct jsl_journal_record){0};
+}
+
+struct jsl_stamp jsl_cluster_stamp(const struct jsl_cluster *c)
+{
+	struct jsl_journal_record r = own_record(c);
+
+	if (!r.bound && !c->voter && c->histories.followed.bound)
+		return c->histories.followed;
+	return (struct jsl_stamp){.knows_ids = true,
+				  .bound = r.bound,
+				  .restored = r.restored,
+				  .history = r.history};
+}
+
+/* A voter that knows no ids counts as bound to 0. */
+static bool is_bound(struct jsl_stamp s)
+{
+	return s.bound || !s.knows_ids;
+}
+
+static bool is_same(struct jsl_stamp a, struct jsl_stamp b)
+{
+	return is_bound(a) && is_bound(b) && a.history == b.history;
+}
+
+static bool is_other(struct jsl_stamp own, struct jsl_stamp s)
+{
+	return own.bound && is_bound(s) && own.history != s.history;
+}
+
+/* ---- the voters in gossip ---- */
+
+/* Returns false if @entry is no live voter, or this node. */
+static bool read_voter(const struct jsl_cluster *c, const struct jsl_gossip_entry *entry,
+		       struct jsl_cluster_meta *ret_meta)
+{
+	return entry != NULL && entry->id != c->self.id && jsl_cluster__is_live(entry) &&
+	       jsl_cluster_meta_decode(ret_meta, entry->meta, entry->meta_len) == 0 &&
+	       ret_meta->voter;
+}
+
+/* The other live voters of one history. */
+struct census {
+	size_t n;
+	size_t in_list;	  /* of this node */
+	size_t following; /* the leader that was asked for, itself included */
+	size_t n_voters;  /* of their newest list */
+	uint64_t list;	  /* its number */
+};
+
+static struct census take_census(const struct jsl_cluster *c, struct jsl_stamp of,
+				 uint64_t leader)
+{
+	struct census s = {.n_voters = c->voters.n};
+	const struct jsl_gossip_entry *it;
+
+	for (it = jsl_gossip_next(c->gossip, 0); it != NULL;
+	     it = jsl_gossip_next(c->gossip, it->id)) {
+		struct jsl_cluster_meta meta;
+
+		if (!read_voter(c, it, &meta) || !is_same(meta.report.stamp, of))
+			continue;
+		s.n++;
+		s.in_list += jsl_cluster__is_voter(c, it->id);
+		s.following += meta.leader.id == leader;
+		if (meta.report.n_voters != 0 && meta.report.list >= s.list) {
+			s.list = meta.report.list;
+			s.n_voters = meta.report.n_voters;
+		}
+	}
+	return s;
+}
+
+/* ---- L27: stray voters ---- */
+
+static void stop(struct jsl_cluster *c, uint64_t witness)
+{
+	struct jsl_election_event release = {.type = JSL_ELECTION_EV_RELEASE};
+
+	if (c->histories.stray || !JSL_RULE(L27_STOP))
+		return;
+	c->histories.stray = true;
+	(void)jsl_cluster__step_election(c, &release);
+	c->io->history(c->arg, JSL_CLUSTER_HISTORY_STRAY, witness);
+}
+
+static bool is_outvoted(const struct jsl_cluster *c, struct jsl_stamp by)
+{
+	return !JSL_RULE(L27_MAJORITY) ||
+	       (take_census(c, by, 0).in_list > c->voters.n / 2 &&
+		take_census(c, jsl_cluster_stamp(c), 0).list <= own_list(c));
+}
+
+/* An open journal shows that a majority of the leader's list has its history. A leader of
+ * 0.2 does not say whether its journal is open. */
+static bool is_outdated(const struct jsl_cluster *c, const struct jsl_election_message *m,
+			struct jsl_stamp stamp)
+{
+	struct jsl_cluster_meta meta;
+
+	return m->kind == JSL_ELECTION_HEARTBEAT &&
+	       jsl_voter_list_number(m->config_hash) > own_list(c) &&
+	       read_voter(c, jsl_gossip_member(c->gossip, m->from), &meta) &&
+	       (meta.report.journal == JSL_NODE_JOURNAL_OPEN || !stamp.knows_ids) &&
+	       take_census(c, stamp, m->from).following > c->voters.n / 2 &&
+	       take_census(c, jsl_cluster_stamp(c), 0).list <= own_list(c);
+}
+
+void jsl_cluster__histories_advance(struct jsl_cluster *c)
+{
+	struct jsl_cluster_histories *h = &c->histories;
+	struct jsl_stamp own = jsl_cluster_stamp(c);
+	const struct jsl_gossip_entry *it;
+	bool told = h->other;
+
+	if (!h->changed)
+		return;
+	h->changed = h->other = false;
+	for (it = jsl_gossip_next(c->gossip, 0); own.bound && it != NULL;
+	     it = jsl_gossip_next(c->gossip, it->id)) {
+		struct jsl_cluster_meta meta;
+
+		if (!read_voter(c, it, &meta) || !is_other(own, meta.report.stamp))
+			continue;
+		h->other = true;
+		if (!told)
+			c->io->history(c->arg, JSL_CLUSTER_HISTORY_OTHER, it->id);
+		if (c->voter && is_outvoted(c, meta.report.stamp))
+			stop(c, it->id);
+	}
+}
+
+/* ---- L28, L29: starting over ---- */
+
+void jsl_cluster__start_over(struct jsl_cluster *c, const struct jsl_voter_list *l)
+{
+	struct jsl_journal_event journal = {.type = JSL_JOURNAL_EV_START_OVER};
+	struct jsl_queue_event hand_back = {.type = JSL_QUEUE_EV_HANDBACK};
+	struct jsl_election_update up;
+
+	jsl_cluster__disconnect_leader(c, false);
+	jsl_cluster__journal_disconnect(c);
+	jsl_cluster__set_voters(c, l);
+	c->io->voters(c->arg, &c->voters);
+	jsl_election__start_over(c->election, c->now_us, &c->voters, &up);
+	jsl_cluster__stop_leading(c);
+	(void)jsl_cluster__step_journal(c, &journal);
+	/* Without memory the worker keeps its floor, and refuses lower epochs. */
+	if (c->worker != NULL && jsl_cluster__step_worker(c, &hand_back) == 0)
+		(void)jsl_cluster__new_worker(c);
+	(void)jsl_cluster__apply_election(c, &up);
+	c->list_waits = true;
+	c->committed.n = 0;
+	c->histories.followed = (struct jsl_stamp){0};
+	c->histories.changed = true;
+	if (c->service)
+		c->io->service(c->arg, &(struct jsl_service_event){
+					       .type = JSL_SERVICE_NEW_HISTORY});
+}
+
+/* True if the history of this node without a vote has no leader and no majority, while
+ * the sender of @m leads another one. Gossip must agree, since @m may be a late copy. */
+static bool is_deserted(const struct jsl_cluster *c, const struct jsl_election_message *m,
+			struct jsl_stamp stamp)
+{
+	struct jsl_stamp own = jsl_cluster_stamp(c);
+	struct jsl_cluster_meta meta;
+	struct census left;
+
+	if (c->voter || c->saving || !own.bound || m->kind != JSL_ELECTION_HEARTBEAT ||
+	    is_same(own, stamp) || c->leader.epoch != 0 || !JSL_RULE(L28) ||
+	    !read_voter(c, jsl_gossip_member(c->gossip, m->from), &meta) ||
+	    meta.role != JSL_ELECTION_LEADING || is_same(own, meta.report.stamp))
+		return false;
+	left = take_census(c, own, 0);
+	return left.n <= left.n_voters / 2;
+}
+
+/* Returns false if this node has files of its own history, and cannot follow. */
+static bool turn_to(struct jsl_cluster *c, uint64_t leader, struct jsl_stamp stamp)
+{
+	if (own_record(c).bound || c->election->had_vote) {
+		if (is_bound(stamp))
+			stop(c, leader);
+		return false;
+	}
+	c->io->history(c->arg, JSL_CLUSTER_HISTORY_NEW, leader);
+	jsl_cluster__start_over(c, &c->histories.first);
+	return true;
+}
+
+/* ---- election messages ---- */
+
+static bool names_list(const struct jsl_election_message *m)
+{
+	static const uint8_t none[sizeof(m->config_hash)];
+
+	return memcmp(m->config_hash, none, sizeof(none)) != 0;
+}
+
+/* Any node may ask for a list. A list that a node tells belongs to its history. */
+static bool is_foreign(const struct jsl_cluster *c, const struct jsl_election_message *m,
+		       struct jsl_stamp stamp)
+{
+	struct jsl_stamp own = jsl_cluster_stamp(c);
+
+	if (!own.bound || !names_list(m) || !JSL_RULE(L27))
+		return false;
+	if (m->kind != JSL_ELECTION_OTHER_VOTERS)
+		return is_other(own, stamp);
+	if (jsl_voter_list_number(m->config_hash) <= own_list(c))
+		return stamp.knows_ids && is_other(own, stamp);
+	return c->election->had_vote ? !is_same(own, stamp) : is_other(own, stamp);
+}
+
+static void note_leader(struct jsl_cluster *c, const struct jsl_election_message *m,
+			struct jsl_stamp stamp)
+{
+	if (c->voter || c->histories.followed.bound || !stamp.bound ||
+	    m->kind != JSL_ELECTION_HEARTBEAT || m->from != c->leader.id ||
+	    m->epoch != c->leader.epoch)
+		return;
+	c->histories.followed = stamp;
+	c->histories.followed.restored = false;
+	c->histories.changed = true;
+}
+
+int jsl_cluster__receive_election(struct jsl_cluster *c,
+				  const struct jsl_election_message *m,
+				  struct jsl_stamp stamp)
+{
+	struct jsl_election_event ev = {.type = JSL_ELECTION_EV_RECEIVE, .message = m};
+	int r = JSL_E_HISTORY;
+
+	if (stamp.restored && !own_record(c).bound && names_list(m))
+		jsl_election__recover(c->election, 0); /* L33 */
+	if (!is_foreign(c, m, stamp))
+		r = jsl_cluster__step_election(c, &ev);
+	else if (c->voter && is_outdated(c, m, stamp))
+		stop(c, m->from);
+	if (is_deserted(c, m, stamp) && turn_to(c, m->from, stamp))
+		r = jsl_cluster__step_election(c, &ev);
+	if (r == 0)
+		note_leader(c, m, stamp);
+	return r;
+}
+
+/* ---- what this node says of itself ---- */
+
+static uint32_t bit_if(bool holds, enum jsl_node_condition condition)
+{
+	return holds ? (uint32_t)condition : 0;
+}
+
+uint32_t jsl_cluster_conditions(const struct jsl_cluster *c)
+{
+	struct jsl_journal_record r = own_record(c);
+
+	return c->disk_conditions | bit_if(c->voter && r.lacking, JSL_NODE_LACKING) |
+	       bit_if(c->voter && r.lacking && r.accepted, JSL_NODE_LOSS_ACCEPTED) |
+	       bit_if(r.restored, JSL_NODE_RESTORED) |
+	       bit_if(c->voter && jsl_election__is_fresh(c->election), JSL_NODE_WAITING) |
+	       bit_if(c->histories.may_found && own_list(c) != 0, JSL_NODE_MAY_FOUND) |
+	       bit_if(c->histories.other, JSL_NODE_OTHER_HISTORY);
+}
+
+/* Nodes without a vote may be thousands, so they report only what concerns them alone. */
+struct jsl_cluster_report jsl_cluster__report(const struct jsl_cluster *c)
+{
+	struct jsl_cluster_report r = {.stamp = jsl_cluster_stamp(c),
+				       .conditions = jsl_cluster_conditions(c),
+				       .list = own_list(c),
+				       .n_voters = (uint8_t)c->voters.n};
+
+	r.stamp.restored = false;
+	if (c->journal != NULL)
+		r.journal = jsl_journal_state(c->journal);
+	if (!c->voter)
+		r.conditions &= c->disk_conditions | JSL_NODE_MAY_FOUND;
+	return c->voter || r.conditions != 0 ? r : (struct jsl_cluster_report){0};
+}

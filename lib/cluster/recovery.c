@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Accepted losses and restores; see recovery.h. Lost disks and the cluster of a backup may
+ * have used any epoch so far. No cluster has an election each second, so the time in
+ * seconds is above them all.
+ */
+
+#include "base/rule.h"
+#include "cluster/recovery.h"
+#include "election/election_int.h"
+
+bool jsl_cluster_accept_loss(struct jsl_election_record *election,
+			     struct jsl_journal_record *journal, uint64_t now_s)
+{
+	bool fresh = election->promised_epoch == 0;
+
+	if (!fresh && !journal->lacking)
+		return false;
+	journal->lacking = journal->accepted = fresh || JSL_RULE(L30_LACKING);
+	if (!fresh && election->promised_epoch < now_s) {
+		election->promised_epoch = now_s;
+		election->promised_to = 0;
+	}
+	return true;
+}
+
+void jsl_cluster_restore(const struct jsl_cluster_restore *from,
+			 struct jsl_election_record *election,
+			 struct jsl_journal_record *ret_journal,
+			 struct jsl_journal_snapshot *ret_snapshot)
+{
+	const struct jsl_election_opts defaults = JSL_ELECTION_OPTS_INIT;
+	uint64_t epoch = (from->epoch < from->now_s ? from->now_s : from->epoch) + 1;
+
+	jsl_election__date_record(election, from->boot);
+	election->boot_count = from->boot;
+	election->promised_epoch = epoch;
+	election->lease_max_us = defaults.lease_us;
+	*ret_journal = (struct jsl_journal_record){
+		.used = true, .restored = true, .bound = true, .history = from->history};
+	/* The first leader's epoch is above the promise, or equal to it. */
+	*ret_snapshot =
+		(struct jsl_journal_snapshot){.at = {epoch > 1 ? epoch - 1 : 1, 1},
+					      .history = from->history,
+					      .data = from->state};
+}

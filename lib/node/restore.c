@@ -1,0 +1,113 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * jsl_node_restore(): the files of a voter that begins a new history (L33). The record
+ * comes last, so an interrupted restore never counts as whole.
+ */
+
+#include <errno.h>
+#include <inttypes.h>
+#include <string.h>
+#include <time.h>
+
+#include <jsl/err.h>
+
+#include "cluster/recovery.h"
+#include "election/election_int.h"
+#include "io/journal_disk.h"
+#include "node/node_int.h"
+
+static int check_restore(const struct jsl_node_opts *opts,
+			 const struct jsl_node_identity *who,
+			 const struct jsl_blob *state, uint64_t epoch,
+			 const struct jsl_node_errmsg *to)
+{
+	const struct jsl_journal_limits limits = JSL_JOURNAL_LIMITS_INIT;
+
+	if (!jsl_voter_list_has(&who->voters, opts->id))
+		return jsl_node__refuse(to, -EINVAL,
+					"node %" PRIu64 " has no vote: restore at one of "
+					"the configured voters",
+					opts->id);
+	if (state == NULL || jsl_blob_len(state) > limits.state)
+		return jsl_node__refuse(to, -EINVAL,
+					"the state is missing, or has more than %" PRIu64
+					" bytes",
+					limits.state);
+	/* Other voters refuse an epoch that is so far above their own. */
+	if (epoch >= JSL_ELECTION_JUMP - 2)
+		return jsl_node__refuse(to, -EINVAL,
+					"epoch = %" PRIu64 ": at most %" PRIu64
+					" is possible",
+					epoch, JSL_ELECTION_JUMP - 3);
+	return 0;
+}
+
+static int write_files(struct jsl_io_record *record, struct jsl_node_identity *who,
+		       struct jsl_blob *state, uint64_t epoch)
+{
+	struct jsl_cluster_restore from = {.state = state,
+					   .epoch = epoch,
+					   .now_s = (uint64_t)time(NULL),
+					   .history = who->new_history,
+					   .boot = who->boot};
+	struct jsl_election_record *election = &who->record;
+	struct jsl_journal_snapshot snapshot;
+	struct jsl_journal_record journal;
+	int r;
+
+	if (jsl_io_record_get(record) != NULL)
+		return -ENOTEMPTY;
+	memcpy(election->record_id, who->record_id, sizeof(who->record_id));
+	memcpy(election->cluster_id, who->cluster_id, sizeof(who->cluster_id));
+	memcpy(election->config_hash, who->voters.config_hash,
+	       sizeof(election->config_hash));
+	jsl_cluster_restore(&from, election, &journal, &snapshot);
+	r = jsl_io_journal_create(jsl_io_record_dir(record), &snapshot);
+	if (r < 0)
+		return r;
+	jsl_io_record_set_voters(record, &who->voters);
+	jsl_io_record_set_journal(record, journal);
+	return jsl_io_record_save(record, election);
+}
+
+static int explain(const char *dir, int err, const struct jsl_node_errmsg *to)
+{
+	if (err == -ENOTEMPTY)
+		return jsl_node__refuse(
+			to, err,
+			"%s is not empty: it has a record or a journal. Move "
+			"it away, then restore again.",
+			dir);
+	return jsl_node__refuse(
+		to, err,
+		"%s: cannot write: %s. Repair that, delete the directory, "
+		"and restore again.",
+		dir, jsl_strerror(err));
+}
+
+int jsl_node_restore(const struct jsl_node_opts *given, struct jsl_blob *state,
+		     uint64_t epoch, char *errmsg, size_t errmsg_size)
+{
+	const struct jsl_node_errmsg to = {errmsg, errmsg_size};
+	struct jsl_node_identity who;
+	struct jsl_io_record *record;
+	struct jsl_node_opts opts;
+	int r = jsl_node__take_voter_opts(&opts, given, &to);
+
+	if (r < 0)
+		return r;
+	r = jsl_node__new_identity(&opts, &who);
+	if (r < 0)
+		return jsl_node__refuse(&to, r, "restore: %s", jsl_strerror(r));
+	r = check_restore(&opts, &who, state, epoch, &to);
+	if (r < 0)
+		return r;
+	r = jsl_io_record_open(&record, opts.data_dir, opts.id, errmsg, errmsg_size);
+	if (r < 0)
+		return jsl_node__explain_record(r, &to);
+	r = write_files(record, &who, state, epoch);
+	if (r < 0)
+		(void)explain(jsl_io_record_dir(record), r, &to);
+	jsl_io_record_close(record);
+	return r;
+}
