@@ -2,11 +2,15 @@
 lib_libjsl_internal_la_SOURCES += \
 	%D%/busy_poll.c %D%/busy_poll.h \
 	%D%/clock.c %D%/clock.h \
+	%D%/damaged.c %D%/damaged.h \
 	%D%/file.c %D%/file.h \
 	%D%/framing.c %D%/framing.h \
 	%D%/hash.c %D%/hash.h \
 	%D%/journal_create.c \
-	%D%/journal_disk.c %D%/journal_disk.h %D%/journal_names.h \
+	%D%/journal_disk.c %D%/journal_disk.h %D%/journal_disk_int.h \
+	%D%/journal_names.h \
+	%D%/journal_note.c \
+	%D%/journal_start.c \
 	%D%/link.c %D%/link.h %D%/link_int.h \
 	%D%/listener.c %D%/listener.h \
 	%D%/lock.c %D%/lock.h \
@@ -22,5 +26,5 @@ lib_libjsl_internal_la_SOURCES += \
 # Beside the library, so that libraries of two architectures can be installed.
 writerdir = $(pkglibdir)
 writer_PROGRAMS = %D%/jsl-writer
-%C%_jsl_writer_SOURCES = %D%/writer/jsl-writer.c %D%/writer_proto.h
+%C%_jsl_writer_SOURCES = %D%/writer/jsl-writer.c %D%/file.c %D%/writer_proto.h
 %C%_jsl_writer_LDADD =

@@ -4,11 +4,36 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/fs.h>
+#include <linux/magic.h>
 #include <string.h>
+#include <sys/ioctl.h>
+#include <sys/vfs.h>
 #include <unistd.h>
 
 #include "base/cleanup.h"
 #include "io/file.h"
+
+int jsl_io_file_read(int fd, void *data, size_t len, uint64_t at, size_t *ret_len)
+{
+	for (*ret_len = 0; *ret_len < len;) {
+		ssize_t n = pread(fd, (char *)data + *ret_len, len - *ret_len,
+				  (off_t)(at + *ret_len));
+
+		if (n < 0 && errno == EINTR)
+			continue;
+		if (n <= 0)
+			return n < 0 ? -errno : 0;
+		*ret_len += (size_t)n;
+	}
+	return 0;
+}
+
+/* File systems use the last two for a wrong checksum and for a broken structure. */
+bool jsl_io_file_is_damage(int err)
+{
+	return err == -EIO || err == -ENODATA || err == -EBADMSG || err == -EUCLEAN;
+}
 
 int jsl_io_file_write(int fd, const void *data, size_t len, uint64_t at)
 {
@@ -23,6 +48,32 @@ int jsl_io_file_write(int fd, const void *data, size_t len, uint64_t at)
 		done += (size_t)n;
 	}
 	return 0;
+}
+
+static bool has_moving_flags(int fd, int *ret_flags)
+{
+	struct statfs fs;
+
+	return fstatfs(fd, &fs) == 0 && (uint32_t)fs.f_type == BTRFS_SUPER_MAGIC &&
+	       ioctl(fd, FS_IOC_GETFLAGS, ret_flags) == 0 &&
+	       (*ret_flags & FS_NOCOW_FL) == 0;
+}
+
+bool jsl_io_file_moves(int fd)
+{
+	int flags = 0;
+
+	return has_moving_flags(fd, &flags);
+}
+
+void jsl_io_file_fix_place(int fd)
+{
+	int flags = 0;
+
+	if (!has_moving_flags(fd, &flags))
+		return;
+	flags = (flags & ~FS_COMPR_FL) | FS_NOCOW_FL;
+	(void)ioctl(fd, FS_IOC_SETFLAGS, &flags);
 }
 
 int jsl_io_dir_each(int dir_fd, int (*fn)(void *arg, const char *name), void *arg)

@@ -6,7 +6,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <string.h>
 #include <unistd.h>
 
 #include "base/cleanup.h"
@@ -21,10 +20,14 @@
 static int refuse_journal(void *arg, const char *name)
 {
 	(void)arg;
-	if (strcmp(name, SNAPSHOT) == 0 ||
-	    strncmp(name, FILE_PREFIX, strlen(FILE_PREFIX)) == 0)
-		return -ENOTEMPTY;
-	return 0;
+	return jsl_io_journal__has_entries(name) ? -ENOTEMPTY : 0;
+}
+
+bool jsl_io_journal_exists(const char *dir)
+{
+	jsl_autoclose int dir_fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+
+	return dir_fd >= 0 && jsl_io_dir_each(dir_fd, refuse_journal, NULL) == -ENOTEMPTY;
 }
 
 static int write_snapshot(int dir_fd, const struct jsl_journal_snapshot *s)
@@ -72,6 +75,8 @@ int jsl_io_journal_create(const char *dir, const struct jsl_journal_snapshot *s)
 	r = write_snapshot(dir_fd, s);
 	if (r == 0)
 		r = write_first_file(dir_fd, s->at);
+	if (r == 0 && unlinkat(dir_fd, NOTE, 0) < 0 && errno != ENOENT)
+		r = -errno; /* it would name a file of an earlier journal */
 	if (r == 0 && fsync(dir_fd) < 0)
 		r = -errno;
 	if (r < 0) {

@@ -7,27 +7,38 @@
  *
  *	journal-N     the entries, in files of 16 MiB (journal_files.h)
  *	snapshot      the state before them
+ *	note          the last batch that is known to be durable (L31)
+ *	damaged-N/    the files as a start found them, if they were damaged (damaged.h)
  *
  * The record itself goes the same way, so that a slow disk does not stop the node (L10).
- * The journal has no files before its first entry. At the start the entries are read, and
+ * The journal has no files before its first use. At the start the entries are read, and
  * written again to one new file: what was read may be in memory only, after a write that
  * failed.
  */
 
+#include "io/writer_proto.h"
 #include "journal/journal_files.h"
 
 struct event_base;
 struct jsl_io_journal;
 
+enum jsl_io_journal_news {
+	JSL_IO_JOURNAL_FULL = 1,   /* writes wait for room */
+	JSL_IO_JOURNAL_ROOM,	   /* they go on */
+	JSL_IO_JOURNAL_FIRST_FILE, /* it is durable; see jsl_io_journal_use() */
+	JSL_IO_JOURNAL_NO_NOTE	   /* the note cannot be written; the entries go on */
+};
+
 struct jsl_io_journal_opts {
 	struct event_base *base; /* borrowed */
-	const char *dir;	 /* DIR/peer-N; copied */
+	const char *dir;	 /* DIR/peer-N; borrowed for the call */
 	const char *writer;	 /* the program jsl-writer; copied */
 	bool used;		 /* the record says that there must be files */
-	/* WRITTEN, STORED, RECORDED or FAILED */
+	/* WRITTEN, STORED, FAILED for both of them; RECORDED, also with an error */
 	void (*done)(void *arg, enum jsl_journal_event_type type, int err);
-	/* The disk is full. The writer waits for room. */
-	void (*full)(void *arg);
+	void (*news)(void *arg, enum jsl_io_journal_news news, int err);
+	/* The directory @name has been made for damaged files, or is being deleted. */
+	void (*damaged)(void *arg, const char *name, bool made);
 	void *arg;
 };
 
@@ -35,10 +46,13 @@ struct jsl_io_journal_opts {
 struct jsl_io_journal_found {
 	struct jsl_journal_snapshot snapshot; /* owned */
 	struct jsl_journal_recovery recovery;
+	/* the file that an error or the damage is in; "": none in particular */
+	char name[JSL_WRITER_NAME_MAX];
+	int read_err; /* the first read that found data lost, or 0 */
 };
 
 /**
- * Open the journal and read it. @ret_found must be freed in any case.
+ * Open the journal and read it. Nothing is changed. @ret_found must be freed in any case.
  *
  * Returns 0; JSL_E_BUSY: the writer of an earlier process still waits for the disk after
  * 10 s; JSL_E_VERSION; -ENOMEM; -errno. If something is damaged, recovery.damage says
@@ -49,10 +63,19 @@ int jsl_io_journal_open(struct jsl_io_journal **ret_j,
 			struct jsl_io_journal_found *ret_found);
 void jsl_io_journal_found_deinit(struct jsl_io_journal_found *f);
 
-/** Write what was found to a new file, and remove the old ones. Returns 0 or -errno. */
+/**
+ * Write what was found to a new file, and remove the old ones. If one is damaged, all are
+ * kept in a directory (L32). Returns 0 or -errno.
+ */
 int jsl_io_journal_begin(struct jsl_io_journal *j, const struct jsl_io_journal_found *f);
+/** The same, but only before the first write: until then no file changes. */
+int jsl_io_journal_begin_later(struct jsl_io_journal *j,
+			       const struct jsl_io_journal_found *f);
+/** Waits up to 5 s until the note is durable. NULL is fine. */
 void jsl_io_journal_close(struct jsl_io_journal *j);
 
+/** True if the directory @dir has a snapshot or a journal file. */
+bool jsl_io_journal_exists(const char *dir);
 /**
  * Write @s and an empty journal after it into the directory @dir, and wait until they are
  * durable.
@@ -62,15 +85,29 @@ void jsl_io_journal_close(struct jsl_io_journal *j);
  */
 int jsl_io_journal_create(const char *dir, const struct jsl_journal_snapshot *s);
 
+/**
+ * Before the first write. The record may say that the journal is used only when a file is
+ * durable. Returns true if one is; otherwise FIRST_FILE or FAILED follows.
+ */
+bool jsl_io_journal_use(struct jsl_io_journal *j);
 /** Store entries; @before: the entry before the first one. DONE tells the rest. */
 void jsl_io_journal_write(struct jsl_io_journal *j, struct jsl_journal_position before,
 			  const struct jsl_journal_entry *entries, size_t n);
-/** Write a slot of the record (record.h). */
+void jsl_io_journal_store(struct jsl_io_journal *j, const struct jsl_journal_snapshot *s,
+			  bool restart);
+/** Write a slot of the record, and its copy (record.h). */
 void jsl_io_journal_record(struct jsl_io_journal *j, const uint8_t *slot, size_t len,
 			   uint64_t offset);
 /** True if the disk has not answered for longer than @us. */
 bool jsl_io_journal_is_slow(const struct jsl_io_journal *j, uint64_t us);
-void jsl_io_journal_store(struct jsl_io_journal *j, const struct jsl_journal_snapshot *s,
-			  bool restart);
+/** True while a write waits for room. */
+bool jsl_io_journal_is_full(const struct jsl_io_journal *j);
+
+/** True if damaged files are there. This reads the directory. */
+bool jsl_io_journal_has_damaged(const struct jsl_io_journal *j);
+/** The damaged files that are kept now stay until a person deletes them. */
+void jsl_io_journal_pin_damaged(struct jsl_io_journal *j);
+/** Begin to delete those that are not pinned. */
+void jsl_io_journal_clear_damaged(struct jsl_io_journal *j);
 
 #endif

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The lock of the process that writes for a node; see lock.h.
+ * The lock of the processes that write for a node; see lock.h.
  */
 
 #include <errno.h>
@@ -11,43 +11,77 @@
 
 #include <jsl/err.h>
 
+#include "base/cleanup.h"
 #include "io/lock.h"
 
-#define NAME "record"
+#define NAME	 "writer.lock"
+#define NAME_0_2 "record"
+#define FLAGS	 (O_RDWR | O_CLOEXEC | O_NOFOLLOW)
 
 enum { TRIES = 1000, PAUSE_NS = 10000000 };
 
-int jsl_io_lock_writer(int dir_fd, int *ret_fd)
+/* Takes @fd, which may be -1, and gives it to *@ret_fd once it is locked. */
+static int take(int fd, int *ret_fd)
 {
 	const struct timespec pause = {.tv_nsec = PAUSE_NS};
-	int fd = openat(dir_fd, NAME, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
-	int r = JSL_E_BUSY;
+	jsl_autoclose int own = fd;
 
-	if (fd < 0)
-		return -errno;
-	for (int i = 0; i < TRIES && r == JSL_E_BUSY; i++) {
-		if (flock(fd, LOCK_EX | LOCK_NB) == 0)
-			r = 0;
-		else if (errno != EWOULDBLOCK)
-			r = -errno;
-		else
-			(void)nanosleep(&pause, NULL);
+	for (int i = 1; own >= 0 && flock(own, LOCK_EX | LOCK_NB) < 0; i++) {
+		if (errno != EWOULDBLOCK)
+			return -errno;
+		if (i == TRIES)
+			return JSL_E_BUSY;
+		(void)nanosleep(&pause, NULL);
 	}
+	*ret_fd = jsl_steal_fd(&own);
+	return 0;
+}
+
+/* If the record cannot be opened, loading it tells why. */
+static int take_both(int dir_fd, int create, struct jsl_io_lock *ret_lock)
+{
+	struct jsl_io_lock lock = JSL_IO_LOCK_INIT;
+	int fd = openat(dir_fd, NAME, FLAGS | create, 0600), r;
+
+	if (fd < 0 && (create != 0 || errno != ENOENT))
+		return -errno;
+	r = take(fd, &lock.fd);
 	if (r == 0)
-		*ret_fd = fd;
+		r = take(openat(dir_fd, NAME_0_2, FLAGS), &lock.record_fd);
+	if (r == 0)
+		*ret_lock = lock;
 	else
-		(void)close(fd);
+		jsl_io_lock_release(&lock);
 	return r;
+}
+
+void jsl_io_lock_prepare(int dir_fd)
+{
+	int fd = openat(dir_fd, NAME, FLAGS | O_CREAT, 0600);
+
+	if (fd >= 0)
+		(void)close(fd);
+}
+
+int jsl_io_lock_writer(int dir_fd, struct jsl_io_lock *ret_lock)
+{
+	return take_both(dir_fd, O_CREAT, ret_lock);
+}
+
+void jsl_io_lock_release(struct jsl_io_lock *lock)
+{
+	if (lock->fd >= 0)
+		(void)close(lock->fd);
+	if (lock->record_fd >= 0)
+		(void)close(lock->record_fd);
+	*lock = JSL_IO_LOCK_INIT;
 }
 
 int jsl_io_lock_wait(int dir_fd)
 {
-	int fd = -1, r;
+	struct jsl_io_lock lock = JSL_IO_LOCK_INIT;
+	int r = take_both(dir_fd, 0, &lock);
 
-	if (faccessat(dir_fd, NAME, F_OK, 0) < 0)
-		return errno == ENOENT ? 0 : -errno;
-	r = jsl_io_lock_writer(dir_fd, &fd);
-	if (r == 0)
-		(void)close(fd);
+	jsl_io_lock_release(&lock);
 	return r;
 }

@@ -17,6 +17,8 @@
 #include <jsl/err.h>
 
 #include "base/cleanup.h"
+#include "base/rule.h"
+#include "io/file.h"
 #include "io/lock.h"
 #include "io/record.h"
 #include "io/record_slot.h"
@@ -25,14 +27,23 @@
 #define RECORD_TEMP "record.new"
 #define LOCK_NAME   "lock"
 
+enum {
+	SLOTS = 2,
+	ALL_SLOTS = 2 * SLOTS, /* with their copies */
+	FILE_BYTES = ALL_SLOTS * JSL_IO_RECORD_SLOT,
+	BLANK = 1
+};
+
 struct jsl_io_record {
 	char path[PATH_MAX];
 	int dir_fd;
 	int lock_fd;
 	int fd; /* -1 until there is a record */
 	bool loaded;
-	int failed;			   /* the error of the first failed save, or 0 */
-	unsigned slot;			   /* the one with the newest record */
+	bool outdated; /* the file has no copies yet, or its blocks move */
+	int flaw;      /* the error of a slot that was left out, or 0 */
+	int failed;    /* the error of the first failed save, or 0 */
+	unsigned slot; /* the one with the newest record */
 	struct jsl_io_record_slot now;	   /* its content */
 	struct jsl_io_record_slot next;	   /* that another process writes */
 	struct jsl_voter_list voters;	   /* for the next save */
@@ -97,69 +108,100 @@ static int take_lock(struct jsl_io_record *r)
 	return 0;
 }
 
-static int transfer(int fd, uint8_t *buf, size_t len, off_t at, bool writing)
-{
-	while (len > 0) {
-		ssize_t n = writing ? pwrite(fd, buf, len, at) : pread(fd, buf, len, at);
+/* ---- loading ---- */
 
-		if (n < 0 && errno == EINTR)
-			continue;
-		if (n < 0)
-			return -errno;
-		if (n == 0)
-			return writing ? -EIO : 0; /* past the end reads as zeros */
-		buf += n;
-		len -= (size_t)n;
-		at += n;
-	}
-	return 0;
-}
-
-/* Returns 0, also if the slot is invalid; an error if the record must not be used. */
+/* Returns 0; BLANK: it was never written; JSL_E_CORRUPT; JSL_E_VERSION; -errno. */
 static int load_slot(struct jsl_io_record *r, unsigned i)
 {
+	static const uint8_t blank[JSL_IO_RECORD_SLOT];
 	uint8_t slot[JSL_IO_RECORD_SLOT] = {0};
 	struct jsl_io_record_slot found;
-	int err;
+	size_t len;
+	int err = jsl_io_file_read(r->fd, slot, sizeof(slot), i * sizeof(slot), &len);
 
-	err = transfer(r->fd, slot, sizeof(slot), (off_t)i * JSL_IO_RECORD_SLOT, false);
+	if (err == 0 && memcmp(slot, blank, sizeof(slot)) == 0)
+		return BLANK;
+	if (err == 0)
+		err = jsl_io_record_slot_decode(slot, &found);
 	if (err < 0)
 		return err;
-	err = jsl_io_record_slot_decode(slot, &found);
-	if (err == JSL_E_CORRUPT)
-		return 0;
-	if (err < 0)
-		return err;
+	/* A slot wins against a copy with its number: 0.2 may have written it later. */
 	if (!r->loaded || found.seq > r->now.seq) {
 		r->loaded = true;
-		r->slot = i;
+		r->slot = i % SLOTS;
 		r->now = found;
 		r->journal = found.journal;
 	}
 	return 0;
 }
 
-static int load(struct jsl_io_record *r)
+/*
+ * A slot with a wrong checksum may be a torn write, whose record nobody has heard of. A
+ * slot that cannot be read may have the newest promise, so its twin must be valid.
+ */
+static int load_slots(struct jsl_io_record *r)
+{
+	int errs[ALL_SLOTS] = {0};
+	unsigned n = JSL_RULE(R19) ? ALL_SLOTS : SLOTS;
+
+	for (unsigned i = 0; i < n; i++)
+		errs[i] = load_slot(r, i);
+	for (unsigned i = 0; i < n; i++) {
+		bool has_twin = errs[(i + SLOTS) % ALL_SLOTS] == 0;
+
+		if (errs[i] >= 0)
+			continue;
+		if (errs[i] != JSL_E_CORRUPT &&
+		    !(jsl_io_file_is_damage(errs[i]) && has_twin))
+			return errs[i];
+		r->flaw = errs[i];
+	}
+	return r->loaded ? 0 : JSL_E_CORRUPT;
+}
+
+/* An empty file is no record: 0.2 may have made it for its lock. */
+static int load(struct jsl_io_record *r, const char **ret_why)
 {
 	struct stat st;
-	int err;
 
 	r->fd = openat(r->dir_fd, RECORD_NAME, O_RDWR | O_CLOEXEC | O_NOFOLLOW);
 	if (r->fd < 0)
 		return errno == ENOENT ? 0 : -errno;
 	if (fstat(r->fd, &st) < 0)
 		return -errno;
-	if (!S_ISREG(st.st_mode))
+	if (!S_ISREG(st.st_mode)) {
+		*ret_why = "is no regular file";
 		return JSL_E_CORRUPT;
-	for (unsigned i = 0; i < 2; i++) {
-		err = load_slot(r, i);
-		if (err < 0)
-			return err;
 	}
-	return r->loaded || st.st_size == 0 ? 0 : JSL_E_CORRUPT;
+	if (st.st_size == 0)
+		return 0;
+	if (st.st_size < SLOTS * JSL_IO_RECORD_SLOT) {
+		*ret_why = "is cut off";
+		return JSL_E_CORRUPT;
+	}
+	r->outdated = st.st_size < FILE_BYTES || jsl_io_file_moves(r->fd);
+	*ret_why = "has no valid slot";
+	return load_slots(r);
 }
 
-static int open_in(struct jsl_io_record *r)
+static void explain(const struct jsl_io_record *r, int err, const char *why, char *errmsg,
+		    size_t size)
+{
+	if (errmsg == NULL)
+		return;
+	if (err == JSL_E_CORRUPT)
+		snprintf(errmsg, size, "%s: %s: the file \"" RECORD_NAME "\" %s", r->path,
+			 jsl_strerror(err), why);
+	else if (err == JSL_E_VERSION)
+		snprintf(errmsg, size,
+			 "%s/" RECORD_NAME ": a newer version of jsl wrote it", r->path);
+	else
+		snprintf(errmsg, size, "%s%s: %s", r->path,
+			 why != NULL ? "/" RECORD_NAME : "", jsl_strerror(err));
+}
+
+/* Sets *@ret_why once an error concerns the file of the record. */
+static int open_in(struct jsl_io_record *r, const char **ret_why)
 {
 	int err;
 
@@ -169,24 +211,26 @@ static int open_in(struct jsl_io_record *r)
 	err = take_lock(r);
 	if (err == 0)
 		err = jsl_io_lock_wait(r->dir_fd);
-	return err == 0 ? load(r) : err;
+	if (err < 0)
+		return err;
+	*ret_why = "";
+	return load(r, ret_why);
 }
 
 int jsl_io_record_open(struct jsl_io_record **ret_r, const char *dir, uint64_t id,
 		       char *errmsg, size_t errmsg_size)
 {
 	struct jsl_io_record *r = calloc(1, sizeof(*r));
+	const char *why = NULL;
 	int len, err;
 
 	if (r == NULL)
 		return -ENOMEM;
 	r->dir_fd = r->lock_fd = r->fd = -1;
 	len = snprintf(r->path, sizeof(r->path), "%s/peer-%" PRIu64, dir, id);
-	err = (size_t)len < sizeof(r->path) ? open_in(r) : -ENAMETOOLONG;
+	err = (size_t)len < sizeof(r->path) ? open_in(r, &why) : -ENAMETOOLONG;
 	if (err < 0) {
-		if (errmsg != NULL)
-			snprintf(errmsg, errmsg_size, "%s: %s", r->path,
-				 jsl_strerror(err));
+		explain(r, err, why, errmsg, errmsg_size);
 		jsl_io_record_close(r);
 		return err;
 	}
@@ -237,46 +281,83 @@ const char *jsl_io_record_dir(const struct jsl_io_record *r)
 	return r->path;
 }
 
-/* Writes the first record and an empty second slot to a temporary file, and renames it.
- */
-static int create(struct jsl_io_record *r, uint8_t *slot)
+int jsl_io_record_flaw(const struct jsl_io_record *r)
 {
-	jsl_autoclose int fd =
-		openat(r->dir_fd, RECORD_TEMP,
-		       O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600);
-	int err;
-
-	if (fd < 0)
-		return -errno;
-	err = transfer(fd, slot, JSL_IO_RECORD_SLOT, 0, true);
-	if (err < 0)
-		return err;
-	err = posix_fallocate(fd, 0, 2 * JSL_IO_RECORD_SLOT);
-	if (err > 0)
-		return -err;
-	if (fsync(fd) < 0 ||
-	    renameat(r->dir_fd, RECORD_TEMP, r->dir_fd, RECORD_NAME) < 0 ||
-	    fsync(r->dir_fd) < 0)
-		return -errno;
-	if (r->fd >= 0)
-		close(r->fd); /* an empty file */
-	r->fd = jsl_steal_fd(&fd);
-	r->slot = 0;
-	return 0;
+	return r->flaw;
 }
 
-static int replace(struct jsl_io_record *r, uint8_t *slot)
+/* ---- saving ---- */
+
+static int write_slot(int fd, unsigned i, const uint8_t *slot)
 {
-	unsigned i = !r->slot;
+	uint64_t at = (uint64_t)i * JSL_IO_RECORD_SLOT;
+	int err = jsl_io_file_write(fd, slot, JSL_IO_RECORD_SLOT, at);
+
+	if (err < 0)
+		return err;
+	return jsl_io_file_write(fd, slot, JSL_IO_RECORD_SLOT, at + JSL_IO_RECORD_COPY);
+}
+
+/* Every block is written now, so that later saves need no room. */
+static int fill(int fd, const uint8_t *slot)
+{
+	static const uint8_t blank[JSL_IO_RECORD_SLOT];
 	int err;
 
-	err = transfer(r->fd, slot, JSL_IO_RECORD_SLOT, (off_t)i * JSL_IO_RECORD_SLOT,
-		       true);
+	jsl_io_file_fix_place(fd);
+	err = write_slot(fd, 0, slot);
+	if (err == 0)
+		err = write_slot(fd, 1, blank);
+	return err == 0 && fsync(fd) < 0 ? -errno : err;
+}
+
+/* Writes a new file with this one record, and renames it. */
+static int create(struct jsl_io_record *r, const uint8_t *slot)
+{
+	jsl_autoclose int fd = -1;
+	int err;
+
+	(void)unlinkat(r->dir_fd, RECORD_TEMP, 0);
+	fd = openat(r->dir_fd, RECORD_TEMP, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+	err = fd < 0 ? -errno : fill(fd, slot);
+	if (err == 0 && renameat(r->dir_fd, RECORD_TEMP, r->dir_fd, RECORD_NAME) < 0)
+		err = -errno;
+	if (err < 0) {
+		(void)unlinkat(r->dir_fd, RECORD_TEMP, 0);
+		return err;
+	}
+	if (r->fd >= 0)
+		close(r->fd);
+	r->fd = jsl_steal_fd(&fd);
+	r->slot = 0;
+	if (fsync(r->dir_fd) < 0)
+		r->failed = -errno;
+	return r->failed;
+}
+
+/*
+ * Before the first save, replaces a file in which a save would need room. If that fails
+ * before the rename, the old file is still good. Returns 0 if the record can be saved.
+ */
+static int renew(struct jsl_io_record *r)
+{
+	uint8_t slot[JSL_IO_RECORD_SLOT];
+
+	if (r->outdated && jsl_io_record_slot_encode(&r->now, slot) == 0)
+		(void)create(r, slot);
+	r->outdated = false;
+	return r->failed;
+}
+
+static int replace(struct jsl_io_record *r, const uint8_t *slot)
+{
+	int err = write_slot(r->fd, !r->slot, slot);
+
 	if (err < 0)
 		return err;
 	if (fdatasync(r->fd) < 0)
 		return -errno;
-	r->slot = i;
+	r->slot = !r->slot;
 	return 0;
 }
 
@@ -295,7 +376,7 @@ int jsl_io_record_save(struct jsl_io_record *r, const struct jsl_election_record
 	uint8_t slot[JSL_IO_RECORD_SLOT];
 	int err;
 
-	if (r->failed < 0)
+	if (renew(r) < 0)
 		return r->failed;
 	err = jsl_io_record_slot_encode(&next, slot);
 	if (err < 0)
@@ -315,8 +396,10 @@ int jsl_io_record_prepare(struct jsl_io_record *r, const struct jsl_election_rec
 {
 	assert(r->loaded);
 	r->next = next_slot(r, rec);
+	if (renew(r) < 0)
+		return r->failed;
 	*ret_offset = r->slot == 0 ? JSL_IO_RECORD_SLOT : 0;
-	return r->failed < 0 ? r->failed : jsl_io_record_slot_encode(&r->next, ret_slot);
+	return jsl_io_record_slot_encode(&r->next, ret_slot);
 }
 
 void jsl_io_record_commit(struct jsl_io_record *r, int err)

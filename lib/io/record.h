@@ -8,14 +8,23 @@
  * R12); other nodes keep only their boot_count.
  *
  * The file has two slots that are written in turn. If a crash interrupts a write, the
- * slot with the record before it is still valid. The first record is written to a
- * temporary file, which is then renamed. Saving waits for the disk.
+ * slot with the record before it is still valid. Each save also writes a copy of its
+ *slot, so one damaged slot loses no promise (R19). The valid slot with the highest number
+ * counts. Programs up to 0.2 read and write only the first two.
+ *
+ *	slot 0 | slot 1 | copy of 0 | copy of 1
+ *
+ * The first record is written to a temporary file, which is then renamed. Later saves
+ * need no room on the disk. Saving waits for the disk.
  */
 
 #include <jsl/election.h>
 
 #include "base/voter_list.h"
 #include "io/record_slot.h"
+
+/* Bytes from a slot to its copy. */
+#define JSL_IO_RECORD_COPY (2 * JSL_IO_RECORD_SLOT)
 
 struct jsl_io_record;
 
@@ -24,8 +33,9 @@ struct jsl_io_record;
  * one. *@ret_r is given.
  *
  * Returns 0; JSL_E_BUSY: another process, or another node in this process, has the lock;
- * JSL_E_CORRUPT: no slot is valid; JSL_E_VERSION: a newer program has written it; -errno.
- * After an error @errmsg (@errmsg_size bytes; may be NULL) has one line, "path: cause".
+ * JSL_E_CORRUPT: the file is cut, or no slot is valid; JSL_E_VERSION: a newer program has
+ * written it; -errno. After an error @errmsg (@errmsg_size bytes; may be NULL) has one
+ * line, "path: cause".
  */
 int jsl_io_record_open(struct jsl_io_record **ret_r, const char *dir, uint64_t id,
 		       char *errmsg, size_t errmsg_size);
@@ -46,7 +56,8 @@ int jsl_io_record_save(struct jsl_io_record *r, const struct jsl_election_record
 
 /**
  * The same for another process, which writes @ret_slot at *@ret_offset of the file
- * "record". There must be a record. Then commit it: @err is 0 when it is durable.
+ * "record", and its copy. There must be a record. Then commit it: @err is 0 when it is
+ * durable.
  */
 int jsl_io_record_prepare(struct jsl_io_record *r, const struct jsl_election_record *rec,
 			  uint8_t ret_slot[JSL_IO_RECORD_SLOT], uint64_t *ret_offset);
@@ -65,6 +76,10 @@ void jsl_io_record_set_voters(struct jsl_io_record *r, const struct jsl_voter_li
 void jsl_io_record_set_journal(struct jsl_io_record *r,
 			       struct jsl_journal_record journal);
 struct jsl_journal_record jsl_io_record_journal(const struct jsl_io_record *r);
+
+/** JSL_E_CORRUPT or -errno if a bad slot was left out when the record was loaded; or 0.
+ */
+int jsl_io_record_flaw(const struct jsl_io_record *r);
 
 /** DIR/peer-N; borrowed. */
 const char *jsl_io_record_dir(const struct jsl_io_record *r);

@@ -5,6 +5,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -32,15 +33,22 @@ struct jsl_io_writer {
 	void *arg;
 };
 
-/* Only system calls: the program may have threads. */
+/*
+ * Only system calls: the program may have threads. A descriptor of -1 becomes /dev/null.
+ * In a tree without one it becomes the directory, to which nothing can be written either.
+ */
 static void __attribute__((noreturn)) run_child(const char *path,
 						const int fds[JSL_WRITER_FDS])
 {
-	char *const argv[] = {(char *)path, NULL}, *const env[] = {NULL};
-	int parked[JSL_WRITER_FDS];
+	char *const argv[] = {(char *)path, (char *)JSL_WRITER_ARG, NULL}, *const env[] =
+										   {NULL};
+	int parked[JSL_WRITER_FDS], null = open("/dev/null", O_RDWR | O_CLOEXEC);
 
+	if (null < 0)
+		null = fds[JSL_WRITER_FD_DIR];
 	for (int i = 0; i < JSL_WRITER_FDS; i++)
-		parked[i] = fcntl(fds[i], F_DUPFD_CLOEXEC, PARKED_FD);
+		parked[i] =
+			fcntl(fds[i] >= 0 ? fds[i] : null, F_DUPFD_CLOEXEC, PARKED_FD);
 	for (int i = 0; i < JSL_WRITER_FDS; i++)
 		if (dup2(parked[i], i) < 0)
 			_exit(127);
@@ -82,7 +90,7 @@ static void end(struct jsl_io_writer *w)
 {
 	(void)event_del(w->readable);
 	(void)event_del(w->writable);
-	w->fn(w->arg, 0, -EPIPE);
+	w->fn(w->arg, JSL_WRITER_ENDED, -EPIPE);
 }
 
 static void on_readable(evutil_socket_t fd, short what, void *arg)
@@ -143,8 +151,8 @@ static int new_events(struct jsl_io_writer *w, struct event_base *base)
 }
 
 int jsl_io_writer_new(struct jsl_io_writer **ret_w, struct event_base *base,
-		      const char *path, int dir_fd, int lock_fd, jsl_io_writer_fn fn,
-		      void *arg)
+		      const char *path, int dir_fd, const struct jsl_io_lock *lock,
+		      jsl_io_writer_fn fn, void *arg)
 {
 	struct jsl_io_writer *w = calloc(1, sizeof(*w));
 	int ends[2] = {-1, -1}, r = 0;
@@ -157,7 +165,8 @@ int jsl_io_writer_new(struct jsl_io_writer **ret_w, struct event_base *base,
 		r = -errno;
 	w->fd = ends[0];
 	if (r == 0)
-		r = start(path, (const int[JSL_WRITER_FDS]){ends[1], dir_fd, lock_fd});
+		r = start(path, (const int[JSL_WRITER_FDS]){-1, -1, -1, ends[1], dir_fd,
+							    lock->fd, lock->record_fd});
 	if (ends[1] >= 0)
 		(void)close(ends[1]);
 	if (r == 0 && fcntl(w->fd, F_SETFL, O_NONBLOCK) < 0)
@@ -170,6 +179,16 @@ int jsl_io_writer_new(struct jsl_io_writer **ret_w, struct event_base *base,
 	}
 	*ret_w = w;
 	return 0;
+}
+
+void jsl_io_writer_wait(struct jsl_io_writer *w, int ms)
+{
+	struct pollfd end = {.fd = w->fd, .events = POLLRDHUP};
+
+	if (w->owner != getpid() || flush(w) < 0 || shutdown(w->fd, SHUT_WR) < 0)
+		return;
+	while (poll(&end, 1, ms) < 0 && errno == EINTR)
+		;
 }
 
 void jsl_io_writer_free(struct jsl_io_writer *w)

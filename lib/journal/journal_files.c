@@ -20,6 +20,7 @@
 #define LEN_BITS     32 /* of an entry's data; its kind is above */
 
 static const uint8_t file_magic[8] = {'j', 's', 'l', 'j', 'o', 'u', 'r', 'n'};
+static const uint8_t note_magic[8] = {'j', 's', 'l', 'n', 'o', 't', 'e', 's'};
 static const uint8_t snapshot_magic[8] = {'j', 's', 'l', 's', 'n', 'a', 'p', 's'};
 
 static uint8_t *put(uint8_t *to, uint64_t n)
@@ -179,6 +180,44 @@ int jsl_journal_batch_next(struct jsl_journal_batch *b, struct jsl_journal_entry
 	b->data = from + padded(len);
 	b->n--;
 	return 1;
+}
+
+/* ---- the note ---- */
+
+void jsl_journal_note_encode(const struct jsl_journal_note *n,
+			     uint8_t ret_data[JSL_JOURNAL_NOTE_LEN])
+{
+	uint8_t *to = ret_data;
+
+	memcpy(to, note_magic, sizeof(note_magic));
+	to = put(to + sizeof(note_magic), VERSION);
+	to = put(to, n->file);
+	memcpy(to, n->key, sizeof(n->key));
+	to = put(to + sizeof(n->key), n->batch);
+	to = put(to, jsl_siphash(n->key, ret_data, (size_t)(to - ret_data)));
+	assert(to == ret_data + JSL_JOURNAL_NOTE_LEN);
+}
+
+bool jsl_journal_note_decode(const uint8_t *data, size_t len,
+			     struct jsl_journal_note *ret_n)
+{
+	struct jsl_journal_note n;
+	const uint8_t *from;
+
+	if (len < JSL_JOURNAL_NOTE_LEN ||
+	    memcmp(data, note_magic, sizeof(note_magic)) != 0)
+		return false;
+	from = data + sizeof(note_magic);
+	if (get(&from) != VERSION)
+		return false;
+	n.file = get(&from);
+	memcpy(n.key, from, sizeof(n.key));
+	from += sizeof(n.key);
+	n.batch = get(&from);
+	if (!is_checked(n.key, data, JSL_JOURNAL_NOTE_LEN - CHECK_LEN))
+		return false;
+	*ret_n = n;
+	return true;
 }
 
 /* ---- snapshots ---- */

@@ -6,11 +6,13 @@
  * The files of a journal, as bytes. There is one snapshot and there are journal files
  * with ascending numbers. A journal file has a head, then batches. A batch is one write:
  * it is begun only when the one before it is durable (L12). So the last batch may be
- * torn, and nobody has been told of it. Any other bad batch is damage.
+ * torn, and nobody has been told of it. Any other bad batch is damage. A note names a
+ * batch that was durable, so that a file that has lost its end is damage, too (L31).
  *
  *	journal file   magic version number key batch epoch index check
  *	batch          length number first n entries... check
  *	entry          epoch kind:length origin boot number data padding
+ *	note           magic version number key batch check
  *	snapshot       magic version key epoch index n marks... size check data tail
  *	tail           check (version 1) | history check (version 2)
  *
@@ -26,6 +28,7 @@
 
 #define JSL_JOURNAL_KEY_LEN	   16
 #define JSL_JOURNAL_FILE_HEAD	   72
+#define JSL_JOURNAL_NOTE_LEN	   56
 #define JSL_JOURNAL_SNAPSHOT_HEAD  (432 + JSL_VOTER_LIST_BYTES)
 #define JSL_JOURNAL_SNAPSHOT_CHECK 8
 #define JSL_JOURNAL_SNAPSHOT_TAIL  16 /* at most */
@@ -60,6 +63,19 @@ bool jsl_journal_batch_decode(const struct jsl_journal_file *f, const uint8_t *d
 /** Takes the next entry, with its own data. Returns 1; 0: there is none; -ENOMEM. */
 int jsl_journal_batch_next(struct jsl_journal_batch *b, struct jsl_journal_entry *ret_e);
 
+/** This file, and all of it up to this batch, has been durable. */
+struct jsl_journal_note {
+	uint64_t file; /* its number; 0: there is no note */
+	uint8_t key[JSL_JOURNAL_KEY_LEN];
+	uint64_t batch;
+};
+
+void jsl_journal_note_encode(const struct jsl_journal_note *n,
+			     uint8_t ret_data[JSL_JOURNAL_NOTE_LEN]);
+/** Returns false if the note is torn, damaged or of a newer program. */
+bool jsl_journal_note_decode(const uint8_t *data, size_t len,
+			     struct jsl_journal_note *ret_n);
+
 /** All pieces of a state but the last one have so many bytes. */
 #define JSL_JOURNAL_PIECE ((size_t)256 << 10)
 /** Adds the next piece of the state to its check, which begins with 0. */
@@ -82,21 +98,38 @@ int jsl_journal_snapshot_decode(const uint8_t *data, size_t len,
 struct jsl_journal_recovery {
 	struct jsl_journal__entries log;
 	struct jsl_journal_position snapshot;
-	uint64_t file;	     /* the number of the last file */
-	uint64_t batch;	     /* and of the last batch */
-	uint64_t last_first; /* the first entry of that batch; 0: there is none */
-	size_t n_files;
-	bool half; /* the last file has no valid head: its creation was interrupted */
-	const char *damage; /* what is wrong with that file; NULL: nothing */
+	struct jsl_journal_note note;
+	uint64_t file;	/* the number of the last file with a valid head */
+	uint64_t batch; /* and of the last batch */
+	size_t n_files; /* that the log comes from */
+	uint64_t half;	/* the last file, if its creation was interrupted; else 0 */
+
+	const char *damage; /* what is wrong; NULL: nothing */
+	uint64_t damaged;   /* the number of that file; 0: no journal file */
+	bool bad_snapshot;  /* the damage is in the snapshot */
+
+	/* A write that was interrupted, and is left out. */
+	struct jsl_journal_torn {
+		uint64_t file; /* 0: none */
+		size_t at, len;
+	} torn;
 };
 
 /** @at: the last entry of the snapshot, or zeros. */
 void jsl_journal_recovery_init(struct jsl_journal_recovery *r,
 			       struct jsl_journal_position at);
 void jsl_journal_recovery_deinit(struct jsl_journal_recovery *r);
+/** Before the files: there is a snapshot, but it cannot be used. @what is borrowed. */
+void jsl_journal_recovery_bad_snapshot(struct jsl_journal_recovery *r, const char *what);
+/** Before the files: the note, if there is one. */
+void jsl_journal_recovery_note(struct jsl_journal_recovery *r, const uint8_t *data,
+			       size_t len);
 /** The files in the order of their numbers. Returns 0; JSL_E_VERSION; -ENOMEM. */
-int jsl_journal_recovery_file(struct jsl_journal_recovery *r, const uint8_t *data,
-			      size_t len);
+int jsl_journal_recovery_file(struct jsl_journal_recovery *r, uint64_t number,
+			      const uint8_t *data, size_t len);
+/** The rest of the file that was just passed cannot be read. @what is borrowed. */
+void jsl_journal_recovery_unreadable(struct jsl_journal_recovery *r, uint64_t number,
+				     const char *what);
 /** After the last file: r->log follows the snapshot. @used: there should be files. */
 void jsl_journal_recovery_end(struct jsl_journal_recovery *r, bool used);
 

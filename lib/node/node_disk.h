@@ -4,9 +4,17 @@
 
 /* The disk of a node's journal: the start, the writes of the core, and their ends. */
 
+#include <jsl/journal.h>
+
 #include "io/journal_disk.h"
 #include "node/node_int.h"
 
+/**
+ * After the record is opened, and before it is saved: refuses a journal without a record,
+ * unless the loss is accepted. @given: the journal in the options, or NULL.
+ */
+int jsl_node__disk_check(struct jsl_node *n, const struct jsl_node_journal *given,
+			 const struct jsl_node_errmsg *to);
 /** Reads the files, and changes nothing. @ret_found must be freed in any case. */
 int jsl_node__disk_open(struct jsl_node *n, const char *writer,
 			struct jsl_io_journal_found *ret_found,

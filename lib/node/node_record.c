@@ -2,10 +2,11 @@
 /*
  * Saves the record of a node. If the node has a journal, jsl-writer writes the record, so
  * that a slow disk does not stop the loop (L10). One write is under way at a time, and
- * the next one has all that was asked for meanwhile.
+ * the next one has all that was asked for meanwhile. A failed save is fatal.
  */
 
 #include <errno.h>
+#include <stdio.h>
 
 #include <event2/event.h>
 
@@ -47,6 +48,15 @@ int jsl_node__record_save(struct jsl_node *n, const struct jsl_election_record *
 	return 1;
 }
 
+static void give_up(struct jsl_node *n, int err)
+{
+	char text[JSL_NODE_ERRMSG_MAX];
+
+	snprintf(text, sizeof(text), "%s: cannot save the record",
+		 jsl_io_record_dir(n->record));
+	jsl_node__fatal(n, err, text);
+}
+
 void jsl_node__record_done(struct jsl_node *n, int err)
 {
 	struct jsl_node_save *s = &n->save;
@@ -57,6 +67,8 @@ void jsl_node__record_done(struct jsl_node *n, int err)
 	s->ended |= s->now;
 	s->err = err;
 	jsl_io_record_commit(n->record, err);
+	if (err < 0)
+		give_up(n, err);
 	event_active(s->event, EV_TIMEOUT, 0);
 	if (s->again) {
 		s->again = false;
@@ -69,7 +81,9 @@ void jsl_node__record_done(struct jsl_node *n, int err)
 static void tell(evutil_socket_t fd, short what, void *arg)
 {
 	struct jsl_node *n = arg;
-	struct jsl_journal_event recorded = {.type = JSL_JOURNAL_EV_RECORDED};
+	struct jsl_journal_event recorded = {.type = n->save.err == 0
+							     ? JSL_JOURNAL_EV_RECORDED
+							     : JSL_JOURNAL_EV_FAILED};
 	struct jsl_cluster_event journal = {.type = JSL_CLUSTER_EV_JOURNAL,
 					    .journal = &recorded};
 	struct jsl_cluster_event election = {.type = JSL_CLUSTER_EV_RECORD,
@@ -79,7 +93,7 @@ static void tell(evutil_socket_t fd, short what, void *arg)
 	(void)fd;
 	(void)what;
 	n->save.ended = 0;
-	if ((whose & JSL_NODE_SAVES_JOURNAL) != 0 && n->save.err == 0)
+	if ((whose & JSL_NODE_SAVES_JOURNAL) != 0)
 		(void)jsl_node__step(n, &journal);
 	if ((whose & JSL_NODE_SAVES_ELECTION) != 0)
 		(void)jsl_node__step(n, &election);

@@ -27,13 +27,15 @@ enum operation {
 		1, /* the start of its head, and also its state; recovery starts again */
 	HEAD,	   /* of the next file */
 	BATCH,	   /* without its length and its check */
-	BYTES	   /* as they are */
+	BYTES,	   /* as they are */
+	NOTE	   /* without its check */
 };
 
 struct world {
 	struct jsl_journal_recovery r;
 	uint8_t file[FILE_MAX];
 	size_t len;
+	uint64_t number; /* of the last file */
 };
 
 static void put_word(uint8_t *to, uint64_t n)
@@ -82,6 +84,15 @@ static void take_snapshot(struct world *x, struct fuzz_row row)
 	jsl_journal_recovery_init(&x->r, s.at);
 }
 
+static void take_note(struct world *x, struct fuzz_row row)
+{
+	uint8_t note[JSL_JOURNAL_NOTE_LEN] = {0};
+
+	memcpy(note, row.data, MIN(row.len, sizeof(note)));
+	seal(note + FILE_KEY_AT, note, sizeof(note));
+	jsl_journal_recovery_note(&x->r, note, sizeof(note));
+}
+
 /* The copy has the exact size, so that a sanitizer sees one byte too far. */
 static void end_file(struct world *x)
 {
@@ -92,7 +103,8 @@ static void end_file(struct world *x)
 		return;
 	copy = malloc(x->len);
 	MUST(copy != NULL);
-	r = jsl_journal_recovery_file(&x->r, memcpy(copy, x->file, x->len), x->len);
+	r = jsl_journal_recovery_file(&x->r, ++x->number, memcpy(copy, x->file, x->len),
+				      x->len);
 	MUST(r == 0 || r == JSL_E_VERSION);
 	memset(x->file, 0, x->len);
 	x->len = 0;
@@ -124,6 +136,7 @@ static void act(void *arg, struct fuzz_row row)
 		memcpy(to, row.data, row.len);
 		x->len += row.len;
 		break;
+	case NOTE: take_note(x, row); break;
 	default: break;
 	}
 }
@@ -155,7 +168,7 @@ static void check_rewritten(const struct jsl_journal__entries *log)
 	jsl_journal_batch_encode(&f, 1, f.at.index + 1, entries, log->n,
 				 file + JSL_JOURNAL_FILE_HEAD);
 	jsl_journal_recovery_init(&r, f.at);
-	MUST(jsl_journal_recovery_file(&r, file, len) == 0);
+	MUST(jsl_journal_recovery_file(&r, 1, file, len) == 0);
 	jsl_journal_recovery_end(&r, true);
 	MUST(r.damage == NULL && r.log.n == log->n);
 	for (size_t i = 0; i < log->n; i++)

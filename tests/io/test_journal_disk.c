@@ -9,8 +9,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -19,6 +21,7 @@
 #include <jsl/err.h>
 
 #include "io/journal_disk.h"
+#include "io/record.h"
 #include "remove_dir.h"
 #include "../lib/suite.h"
 
@@ -29,6 +32,8 @@ static struct {
 	char dir[64], writer[512];
 	int n_done, err;
 	enum jsl_journal_event_type last;
+	enum jsl_io_journal_news news;
+	char kept[JSL_WRITER_NAME_MAX]; /* the last directory with damaged files */
 } t;
 
 static void on_done(void *arg, enum jsl_journal_event_type type, int err)
@@ -40,21 +45,37 @@ static void on_done(void *arg, enum jsl_journal_event_type type, int err)
 	event_base_loopbreak(t.base);
 }
 
-static void on_full(void *arg)
+static void on_news(void *arg, enum jsl_io_journal_news news, int err)
 {
 	(void)arg;
+	(void)err;
+	t.news = news;
+	event_base_loopbreak(t.base);
 }
 
-static void open_disk(bool used)
+static void on_damaged(void *arg, const char *name, bool made)
+{
+	(void)arg;
+	if (made)
+		snprintf(t.kept, sizeof(t.kept), "%s", name);
+}
+
+static void read_disk(bool used)
 {
 	struct jsl_io_journal_opts opts = {.base = t.base,
 					   .dir = t.dir,
 					   .writer = t.writer,
 					   .used = used,
 					   .done = on_done,
-					   .full = on_full};
+					   .news = on_news,
+					   .damaged = on_damaged};
 
 	ck_assert_int_eq(jsl_io_journal_open(&t.j, &opts, &t.found), 0);
+}
+
+static void open_disk(bool used)
+{
+	read_disk(used);
 	ck_assert_int_eq(jsl_io_journal_begin(t.j, &t.found), 0);
 }
 
@@ -136,8 +157,7 @@ START_TEST(nothing_is_made_before_the_first_write)
 {
 	begin();
 	close_disk();
-	ck_assert_int_eq(rmdir(t.dir), 0);
-	ck_assert_int_eq(mkdir(t.dir, 0700), 0);
+	ck_assert(!jsl_io_journal_exists(t.dir));
 	open_disk(false);
 	end();
 }
@@ -221,7 +241,7 @@ START_TEST(a_failed_creation_leaves_no_file)
 	r = setrlimit(RLIMIT_FSIZE, &small) == 0 ? jsl_io_journal_create(t.dir, &s) : 0;
 	(void)setrlimit(RLIMIT_FSIZE, &old);
 	ck_assert_int_eq(r, -EFBIG);
-	ck_assert_int_eq(rmdir(t.dir), 0);
+	ck_assert(!jsl_io_journal_exists(t.dir));
 	jsl_blob_unref(s.data);
 	end();
 }
@@ -274,7 +294,7 @@ START_TEST(the_program_sees_no_child)
 }
 END_TEST
 
-/* Kills the only child of this process, and waits for its end. */
+/* Kills the first child of this process, and waits for its end. */
 static void kill_child(void)
 {
 	char path[64];
@@ -321,10 +341,266 @@ START_TEST(closing_after_a_killed_writer_keeps_the_written_entries)
 }
 END_TEST
 
+/* ---- damage ---- */
+
+/* Valid until the next call. */
+static const char *path_of(const char *dir, const char *name)
+{
+	static char path[256];
+
+	snprintf(path, sizeof(path), "%s/%s/%s", t.dir, dir, name);
+	return path;
+}
+
+static off_t size_of(const char *dir, const char *name)
+{
+	struct stat st;
+
+	return stat(path_of(dir, name), &st) == 0 ? st.st_size : -1;
+}
+
+/* Two batches, a clean stop, and the second batch is lost. */
+static void cut_after_a_stop(void)
+{
+	begin();
+	write_entries(0, 1, 1, 10);
+	write_entries(1, 1, 11, 20);
+	close_disk();
+	ck_assert_int_eq(truncate(path_of(".", "journal-1"), 700), 0);
+}
+
+START_TEST(a_cut_after_a_clean_stop_is_damage_and_the_file_is_kept)
+{
+	cut_after_a_stop();
+	open_disk(true);
+	ck_assert_str_eq(t.found.recovery.damage, "its end is cut off or damaged");
+	ck_assert_str_eq(t.found.name, "journal-1");
+	ck_assert_int_eq(size_of(t.kept, "journal-1"), 700);
+	expect(1, 10);
+	ck_assert(jsl_io_journal_has_damaged(t.j));
+	jsl_io_journal_clear_damaged(t.j);
+	write_entries(1, 2, 11, 11); /* the writer keeps the order */
+	ck_assert(!jsl_io_journal_has_damaged(t.j));
+	end();
+}
+END_TEST
+
+START_TEST(pinned_files_are_never_deleted)
+{
+	cut_after_a_stop();
+	open_disk(true);
+	jsl_io_journal_pin_damaged(t.j);
+	expect(1, 10);
+	jsl_io_journal_clear_damaged(t.j);
+	write_entries(1, 2, 11, 11);
+	ck_assert_int_eq(size_of(t.kept, "journal-1"), 700);
+	end();
+}
+END_TEST
+
+START_TEST(a_later_begin_changes_nothing_before_the_first_write)
+{
+	cut_after_a_stop();
+	read_disk(true);
+	ck_assert_int_eq(jsl_io_journal_begin_later(t.j, &t.found), 0);
+	close_disk();
+	read_disk(true);
+	ck_assert_ptr_nonnull(t.found.recovery.damage);
+	ck_assert_int_eq(jsl_io_journal_begin_later(t.j, &t.found), 0);
+	ck_assert_str_eq(t.kept, "");
+	write_entries(1, 2, 11, 12);
+	ck_assert_int_eq(size_of(t.kept, "journal-1"), 700);
+	expect(1, 12);
+	end();
+}
+END_TEST
+
+START_TEST(a_damaged_snapshot_is_named_and_kept)
+{
+	begin();
+	write_entries(0, 1, 1, 30);
+	store(1, 20, "state at 20", false);
+	close_disk();
+	ck_assert_int_eq(truncate(path_of(".", "snapshot"), 100), 0);
+	open_disk(true);
+	ck_assert_str_eq(t.found.name, "snapshot");
+	ck_assert_ptr_nonnull(t.found.recovery.damage);
+	ck_assert_int_eq(size_of(t.kept, "snapshot"), 100);
+	expect(1, 30); /* the first file had all entries */
+	end();
+}
+END_TEST
+
+START_TEST(the_note_is_written_while_the_node_runs)
+{
+	begin();
+	write_entries(0, 1, 1, 10);
+	while (size_of(".", "note") != JSL_JOURNAL_NOTE_LEN)
+		ck_assert_int_eq(event_base_loop(t.base, EVLOOP_ONCE), 0);
+	end();
+}
+END_TEST
+
+START_TEST(a_note_that_cannot_be_written_stops_no_entry)
+{
+	begin();
+	ck_assert_int_eq(mkdir(path_of(".", "note"), 0700), 0);
+	write_entries(0, 1, 1, 10);
+	while (t.news != JSL_IO_JOURNAL_NO_NOTE)
+		ck_assert_int_eq(event_base_loop(t.base, EVLOOP_ONCE), 0);
+	write_entries(1, 1, 11, 20);
+	end();
+}
+END_TEST
+
+/* The second file begins after entry 10. A new leader replaces the entries from 8 on, and
+ * then a snapshot lets the first file go. */
+START_TEST(a_batch_may_replace_entries_of_a_removed_file)
+{
+	struct jsl_journal_entry big = {
+		.epoch = 1, .kind = JSL_JOURNAL_DATA, .data = NULL};
+	void *zeros = calloc(1, JSL_JOURNAL_ENTRY_MAX);
+
+	begin();
+	big.data = jsl_blob_new(zeros, JSL_JOURNAL_ENTRY_MAX);
+	write_entries(0, 1, 1, 8);
+	for (uint64_t i = 8; i < 10; i++) {
+		jsl_io_journal_write(t.j, (struct jsl_journal_position){1, i}, &big, 1);
+		wait_done(JSL_JOURNAL_EV_WRITTEN);
+	}
+	write_entries(1, 1, 11, 12);
+	write_entries(1, 2, 8, 20);
+	store(2, 15, "state", false);
+	expect(16, 20);
+	jsl_blob_unref(big.data);
+	free(zeros);
+	end();
+}
+END_TEST
+
+START_TEST(the_first_file_comes_before_the_record_says_used)
+{
+	begin();
+	ck_assert(!jsl_io_journal_use(t.j));
+	while (t.news != JSL_IO_JOURNAL_FIRST_FILE)
+		ck_assert_int_eq(event_base_loop(t.base, EVLOOP_ONCE), 0);
+	expect(1, 0);
+	ck_assert(jsl_io_journal_use(t.j));
+	end();
+}
+END_TEST
+
+/* ---- the writer ---- */
+
+static void make_record(void)
+{
+	int fd = open(path_of(".", "record"), O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+
+	ck_assert_int_ge(fd, 0);
+	close(fd);
+}
+
+START_TEST(the_record_is_saved_after_a_failed_write)
+{
+	static const uint8_t slot[JSL_IO_RECORD_SLOT] = {1};
+
+	write_to_killed_writer();
+	while (t.last != JSL_JOURNAL_EV_FAILED)
+		ck_assert_int_eq(event_base_loop(t.base, EVLOOP_ONCE), 0);
+	make_record();
+	jsl_io_journal_record(t.j, slot, sizeof(slot), 0);
+	wait_done(JSL_JOURNAL_EV_RECORDED);
+	ck_assert_int_eq(size_of(".", "record"), JSL_IO_RECORD_COPY + sizeof(slot));
+	end();
+}
+END_TEST
+
+/* The script prints as the dynamic loader does about a stale /etc/ld.so.preload. */
+START_TEST(what_the_writer_prints_reaches_no_file)
+{
+	FILE *script;
+
+	begin();
+	close_disk();
+	make_record();
+	script = fopen(path_of(".", "noisy"), "we");
+	ck_assert_ptr_nonnull(script);
+	fprintf(script, "#!/bin/sh\necho out; echo err >&2; exec '%s' \"$@\"\n",
+		t.writer);
+	ck_assert_int_eq(fchmod(fileno(script), 0700), 0);
+	ck_assert_int_eq(fclose(script), 0);
+	snprintf(t.writer, sizeof(t.writer), "%s", path_of(".", "noisy"));
+	open_disk(false);
+	write_entries(0, 1, 1, 1);
+	ck_assert_int_eq(size_of(".", "record"), 0);
+	ck_assert_int_eq(size_of(".", "writer.lock"), 0);
+	end();
+}
+END_TEST
+
+static bool is_locked(const char *name)
+{
+	int fd = open(path_of(".", name), O_RDWR | O_CLOEXEC);
+	bool locked = flock(fd, LOCK_EX | LOCK_NB) < 0 && errno == EWOULDBLOCK;
+
+	close(fd);
+	return locked;
+}
+
+START_TEST(writers_hold_their_lock_and_that_of_0_2)
+{
+	begin();
+	make_record();
+	write_entries(0, 1, 1, 1);
+	ck_assert(is_locked("writer.lock"));
+	ck_assert(is_locked("record"));
+	end();
+}
+END_TEST
+
+/* A package is upgraded while a node of 0.2 runs that has not started its writer yet. */
+START_TEST(a_node_of_0_2_can_start_this_writer)
+{
+	struct jsl_writer_command c = {.op = JSL_WRITER_PUT,
+				       .flags = JSL_WRITER_CREATE | JSL_WRITER_ANSWER,
+				       .number = 7,
+				       .name = "made"};
+	struct jsl_writer_answer a;
+	int ends[2];
+
+	begin();
+	ck_assert_int_eq(socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends), 0);
+	if (fork() == 0) {
+		if (dup2(ends[1], 0) == 0 &&
+		    dup2(open(t.dir, O_RDONLY | O_CLOEXEC), 1) == 1)
+			execl(t.writer, t.writer, NULL);
+		_exit(EXIT_FAILURE);
+	}
+	close(ends[1]);
+	ck_assert_int_eq(write(ends[0], &c, sizeof(c)), sizeof(c));
+	ck_assert_int_eq(read(ends[0], &a, sizeof(a)), sizeof(a));
+	ck_assert(sizeof(c) == 104 && a.number == 7 && a.err == 0);
+	ck_assert_int_eq(size_of(".", "made"), 0);
+	close(ends[0]);
+	ck_assert_int_gt(wait(NULL), 0);
+	end();
+}
+END_TEST
+
 SUITE_MAIN("journal on a disk", nothing_is_made_before_the_first_write,
 	   a_start_makes_durable_what_it_has_read, entries_are_there_after_a_restart,
 	   a_snapshot_takes_the_place_of_entries, damage_is_told_once,
 	   a_created_journal_opens_with_its_snapshot, a_failed_creation_leaves_no_file,
 	   a_missing_writer_is_an_error, the_program_sees_no_child,
 	   a_killed_writer_is_an_error,
-	   closing_after_a_killed_writer_keeps_the_written_entries)
+	   closing_after_a_killed_writer_keeps_the_written_entries,
+	   a_cut_after_a_clean_stop_is_damage_and_the_file_is_kept,
+	   pinned_files_are_never_deleted,
+	   a_later_begin_changes_nothing_before_the_first_write,
+	   a_damaged_snapshot_is_named_and_kept, the_note_is_written_while_the_node_runs,
+	   a_note_that_cannot_be_written_stops_no_entry,
+	   a_batch_may_replace_entries_of_a_removed_file,
+	   the_first_file_comes_before_the_record_says_used,
+	   the_record_is_saved_after_a_failed_write,
+	   what_the_writer_prints_reaches_no_file,
+	   writers_hold_their_lock_and_that_of_0_2, a_node_of_0_2_can_start_this_writer)

@@ -169,12 +169,14 @@ START_TEST(torn_slot_falls_back_to_the_one_before)
 	ck_assert_int_eq(jsl_io_record_save(r, &second), 0);
 	jsl_io_record_close(r);
 	damage(p.file, JSL_IO_RECORD_SLOT + 100);
+	damage(p.file, JSL_IO_RECORD_SLOT + JSL_IO_RECORD_COPY + 100);
 	r = open_record(&p);
 	assert_same(jsl_io_record_get(r), &first);
 	/* The next save overwrites the damaged slot. */
 	ck_assert_int_eq(jsl_io_record_save(r, &third), 0);
 	jsl_io_record_close(r);
 	damage(p.file, 100);
+	damage(p.file, JSL_IO_RECORD_COPY + 100);
 	r = open_record(&p);
 	assert_same(jsl_io_record_get(r), &third);
 	jsl_io_record_close(r);
@@ -194,6 +196,7 @@ START_TEST(record_without_a_valid_slot_is_corrupt)
 	ck_assert_int_eq(jsl_io_record_save(r, &rec), 0);
 	jsl_io_record_close(r);
 	damage(p.file, 3000);
+	damage(p.file, JSL_IO_RECORD_COPY + 3000);
 	r = NULL;
 	ck_assert_int_eq(jsl_io_record_open(&r, p.dir, NODE_ID, errmsg, sizeof(errmsg)),
 			 JSL_E_CORRUPT);
@@ -385,9 +388,126 @@ START_TEST(sha256_matches_the_standard)
 }
 END_TEST
 
+/* ---- copies (R19) ---- */
+
+/* Saves the samples @first to @last in one life of the node. */
+static void save_samples(struct place *p, uint64_t first, uint64_t last)
+{
+	struct jsl_io_record *r = open_record(p);
+
+	for (uint64_t i = first; i <= last; i++) {
+		struct jsl_election_record rec = sample(i);
+
+		ck_assert_int_eq(jsl_io_record_save(r, &rec), 0);
+	}
+	jsl_io_record_close(r);
+}
+
+static void expect_sample(struct place *p, uint64_t seed, int flaw)
+{
+	struct jsl_election_record rec = sample(seed);
+	struct jsl_io_record *r = open_record(p);
+
+	assert_same(jsl_io_record_get(r), &rec);
+	ck_assert_int_eq(jsl_io_record_flaw(r), flaw);
+	jsl_io_record_close(r);
+}
+
+/* Damages each slot in turn, and repairs it. */
+static void expect_sample_after_damage(struct place *p, uint64_t seed)
+{
+	expect_sample(p, seed, 0);
+	for (off_t i = 0; i < 4; i++) {
+		damage(p->file, i * JSL_IO_RECORD_SLOT);
+		expect_sample(p, seed, JSL_E_CORRUPT);
+		damage(p->file, i * JSL_IO_RECORD_SLOT);
+	}
+}
+
+/* Writes one slot without a copy, as 0.1 and 0.2 do. */
+static void put_slot(struct place *p, off_t i, uint64_t seq, uint64_t seed)
+{
+	struct jsl_io_record_slot content = {.seq = seq, .rec = sample(seed)};
+	int fd = open(p->file, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+	uint8_t slot[JSL_IO_RECORD_SLOT];
+
+	ck_assert_int_eq(jsl_io_record_slot_encode(&content, slot), 0);
+	ck_assert_int_eq(pwrite(fd, slot, sizeof(slot), i * JSL_IO_RECORD_SLOT),
+			 sizeof(slot));
+	close(fd);
+}
+
+START_TEST(one_damaged_slot_loses_no_promise)
+{
+	struct place p;
+
+	place_init(&p);
+	for (uint64_t i = 1; i <= 3; i++) {
+		save_samples(&p, i, i);
+		expect_sample_after_damage(&p, i);
+	}
+	place_deinit(&p);
+}
+END_TEST
+
+START_TEST(record_of_0_2_opens_and_gets_copies)
+{
+	struct place p;
+
+	place_init(&p);
+	jsl_io_record_close(open_record(&p));
+	put_slot(&p, 0, 7, 1);
+	put_slot(&p, 1, 8, 2);
+	expect_sample(&p, 2, 0);
+	save_samples(&p, 3, 3);
+	expect_sample_after_damage(&p, 3);
+	ck_assert_int_eq(truncate(p.file, JSL_IO_RECORD_COPY),
+			 0); /* all that 0.2 reads */
+	expect_sample(&p, 3, 0);
+	place_deinit(&p);
+}
+END_TEST
+
+/* A power cut has left only the copy of save 3. Then 0.2 gives that number out again. */
+START_TEST(saves_of_0_2_win_against_old_copies)
+{
+	struct place p;
+
+	place_init(&p);
+	save_samples(&p, 1, 2);
+	put_slot(&p, 2, 3, 30);
+	put_slot(&p, 0, 3, 3);
+	expect_sample(&p, 3, 0);
+	put_slot(&p, 1, 4, 4);
+	expect_sample(&p, 4, 0);
+	save_samples(&p, 5, 5);
+	expect_sample_after_damage(&p, 5);
+	place_deinit(&p);
+}
+END_TEST
+
+/* The first slot is valid, but the newest promise was in the second one. */
+START_TEST(cut_record_is_refused)
+{
+	struct jsl_io_record *r = NULL;
+	char errmsg[256] = "";
+	struct place p;
+
+	place_init(&p);
+	save_samples(&p, 1, 2);
+	ck_assert_int_eq(truncate(p.file, JSL_IO_RECORD_COPY - 1), 0);
+	ck_assert_int_eq(jsl_io_record_open(&r, p.dir, NODE_ID, errmsg, sizeof(errmsg)),
+			 JSL_E_CORRUPT);
+	ck_assert_ptr_nonnull(strstr(errmsg, "the file \"record\" is cut off"));
+	place_deinit(&p);
+}
+END_TEST
+
 SUITE_MAIN("record", record_survives_a_restart, another_process_may_write_the_record,
 	   torn_slot_falls_back_to_the_one_before, record_without_a_valid_slot_is_corrupt,
 	   unfinished_first_write_leaves_no_record, second_opener_is_refused,
 	   directories_are_private, unusable_directory_is_an_error,
 	   newer_slot_differs_from_a_torn_one, every_damaged_byte_of_a_slot_is_noticed,
-	   list_of_voters_is_saved_with_the_record, sha256_matches_the_standard)
+	   list_of_voters_is_saved_with_the_record, sha256_matches_the_standard,
+	   one_damaged_slot_loses_no_promise, record_of_0_2_opens_and_gets_copies,
+	   saves_of_0_2_win_against_old_copies, cut_record_is_refused)

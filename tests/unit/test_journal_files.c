@@ -30,6 +30,7 @@ struct files {
 	struct jsl_journal_position snapshot;
 	uint64_t epochs[ENTRIES_MAX]; /* of the entry at each index */
 	uint64_t last, batch, number;
+	uint8_t note[JSL_JOURNAL_NOTE_LEN];
 };
 
 static struct jsl_journal_position position(const struct files *f, uint64_t index)
@@ -110,10 +111,12 @@ static void write_files(struct files *f, uint64_t seed)
 static void read_files(const struct files *f, struct jsl_journal_recovery *r)
 {
 	jsl_journal_recovery_init(r, f->snapshot);
+	jsl_journal_recovery_note(r, f->note, sizeof(f->note));
 	for (size_t i = 0; i < f->n; i++)
-		ck_assert_int_eq(
-			jsl_journal_recovery_file(r, f->files[i].data, f->files[i].len),
-			0);
+		ck_assert_int_eq(jsl_journal_recovery_file(r, f->files[i].head.number,
+							   f->files[i].data,
+							   f->files[i].len),
+				 0);
 	jsl_journal_recovery_end(r, true);
 }
 
@@ -352,6 +355,163 @@ START_TEST(a_snapshot_is_whole_or_corrupt)
 }
 END_TEST
 
+/* ---- the note (L31) ---- */
+
+static void write_note(struct files *f, uint64_t batch)
+{
+	const struct jsl_journal_file *head = &f->files[f->n - 1].head;
+	struct jsl_journal_note note = {.file = head->number, .batch = batch};
+
+	memcpy(note.key, head->key, sizeof(note.key));
+	jsl_journal_note_encode(&note, f->note);
+}
+
+/* Returns the number of the damaged file; 0: there is no damage. */
+static uint64_t damaged_file(const struct files *f)
+{
+	struct jsl_journal_recovery r;
+
+	read_files(f, &r);
+	jsl_journal_recovery_deinit(&r);
+	ck_assert((r.damage != NULL) == (r.damaged != 0));
+	return r.damaged;
+}
+
+START_TEST(a_file_that_lost_a_noted_batch_is_damaged)
+{
+	struct files *f = malloc(sizeof(*f));
+
+	for (uint64_t seed = 1; seed <= 1000; seed++) {
+		struct image *i;
+		size_t at;
+
+		write_files(f, seed);
+		write_note(f, f->batch);
+		ck_assert_uint_eq(damaged_file(f), 0);
+		i = &f->files[f->n - 1];
+		at = (size_t)jsl_rng_below(&f->rng, i->len);
+		switch (seed % 4) {
+		case 0: i->len = at; break;
+		case 1: i->data[at] ^= 1; break;
+		case 2: memset(i->data + i->last, 0, i->len - i->last); break;
+		default: f->n--;
+		}
+		ck_assert_uint_eq(damaged_file(f), f->number);
+	}
+	free(f);
+}
+END_TEST
+
+START_TEST(a_torn_batch_above_the_note_is_told_but_no_damage)
+{
+	struct files *f = malloc(sizeof(*f));
+	struct jsl_journal_recovery r;
+	struct image *i;
+
+	write_files(f, 1);
+	write_note(f, f->batch - 1);
+	i = &f->files[f->n - 1];
+	memset(i->data + i->last + 16, 0, i->len - i->last - 16);
+	read_files(f, &r);
+	ck_assert_ptr_null(r.damage);
+	ck_assert_uint_eq(r.torn.file, f->number);
+	ck_assert_uint_eq(r.torn.at, i->last);
+	ck_assert_uint_eq(r.torn.len, 16);
+	jsl_journal_recovery_deinit(&r);
+	free(f);
+}
+END_TEST
+
+START_TEST(a_torn_note_says_nothing)
+{
+	struct files *f = malloc(sizeof(*f));
+
+	write_files(f, 1);
+	write_note(f, f->batch + 1);
+	ck_assert_uint_eq(damaged_file(f), f->number);
+	for (size_t i = 0; i < sizeof(f->note); i++) {
+		f->note[i] ^= 4;
+		ck_assert_uint_eq(damaged_file(f), 0);
+		f->note[i] ^= 4;
+	}
+	free(f);
+}
+END_TEST
+
+/* As a start does: all entries after the snapshot in one new file. */
+static void write_again(struct files *f)
+{
+	uint64_t last = f->last;
+
+	new_file(f, f->snapshot.index, f->batch);
+	for (uint64_t i = f->snapshot.index + 1; i <= last; i++)
+		write_batch(f, i, 1, f->epochs[i]);
+}
+
+/* Version 0.2 knows no note, and leaves it as it is. */
+START_TEST(the_note_of_a_replaced_file_says_nothing)
+{
+	struct files *f = malloc(sizeof(*f));
+
+	write_files(f, 1);
+	write_note(f, f->batch + 1000);
+	write_again(f);
+	f->files[0] = f->files[f->n - 1];
+	f->n = 1;
+	ck_assert_uint_eq(damaged_file(f), 0);
+	f->files[0].head.key[0] ^= 1; /* a file of another journal with this number */
+	write_note(f, f->batch + 1);
+	ck_assert_uint_eq(damaged_file(f), 0);
+	free(f);
+}
+END_TEST
+
+/* The head of the next file names the last batch, also before the note does. */
+START_TEST(a_cut_file_before_an_empty_one_is_damage)
+{
+	struct files *f = malloc(sizeof(*f));
+
+	write_files(f, 1);
+	write_batch(f, f->last + 1, 1, 99);
+	f->files[f->n - 1].len = f->files[f->n - 1].last;
+	new_file(f, f->last, f->batch);
+	ck_assert_uint_eq(damaged_file(f), f->number);
+	free(f);
+}
+END_TEST
+
+/* A start removes the old files without a sync, so a crash may leave any of them. */
+START_TEST(old_files_beside_the_file_of_a_start_do_no_harm)
+{
+	struct files *f = malloc(sizeof(*f));
+	struct jsl_journal_recovery r;
+
+	for (uint64_t seed = 1; seed <= 500; seed++) {
+		size_t n = 0;
+
+		write_files(f, seed);
+		write_note(f, f->batch);
+		f->files[0].len = (size_t)jsl_rng_below(&f->rng, 2 * f->files[0].len);
+		write_again(f);
+		for (size_t i = 0; i < f->n; i++)
+			if (i == f->n - 1 || jsl_rng_below(&f->rng, 2) == 0)
+				memmove(&f->files[n++], &f->files[i],
+					sizeof(f->files[0]));
+		f->n = n;
+		read_files(f, &r);
+		ck_assert_ptr_null(r.damage);
+		expect_log(f, &r, f->last);
+		jsl_journal_recovery_deinit(&r);
+	}
+	free(f);
+}
+END_TEST
+
 SUITE_MAIN("journal files", reads_what_was_written, a_torn_last_batch_is_left_out,
 	   damage_is_told, a_missing_file_is_told, a_snapshot_begins_the_log_anew,
-	   the_check_of_a_snapshot_is_made_piece_by_piece, a_snapshot_is_whole_or_corrupt)
+	   the_check_of_a_snapshot_is_made_piece_by_piece, a_snapshot_is_whole_or_corrupt,
+	   a_file_that_lost_a_noted_batch_is_damaged,
+	   a_torn_batch_above_the_note_is_told_but_no_damage, a_torn_note_says_nothing,
+	   the_note_of_a_replaced_file_says_nothing,
+	   a_cut_file_before_an_empty_one_is_damage,
+	   old_files_beside_the_file_of_a_start_do_no_harm)
