@@ -299,7 +299,7 @@ START_TEST(newer_slot_differs_from_a_torn_one)
 	jsl_io_record_close(r);
 	content.rec = rec;
 	ck_assert_int_eq(jsl_io_record_slot_encode(&content, slot), 0);
-	slot[11] = 3; /* version */
+	slot[11] = 4; /* version */
 	ck_assert_int_eq(jsl_io_sha256(slot, sizeof(slot) - 32, slot + sizeof(slot) - 32),
 			 0);
 	fd = open(p.file, O_WRONLY | O_CLOEXEC);
