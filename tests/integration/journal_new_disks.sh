@@ -1,7 +1,8 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
 # Two of three voters have new disks, so they look like a new cluster. Nothing that the third one has
-# is lost without a word: the journal stays shut until a person accepts the loss.
+# is lost without a word: the journal stays shut until a person accepts the loss, and every
+# voter is there (L30). A voter that is gone needs an empty successor, and its old disk then stops.
 voters=3
 . "$(dirname "$0")/journal_cluster.sh"
 
@@ -41,11 +42,29 @@ more_answers 300
 check_entries 1 2 3
 
 lose_two
-refuses 2 3
+before=$(answers)
 accept 2
-accept 3 # voter 1 is given up: the journal begins anew
-more_answers 300
+accept 3
+waits_for_first() { cat "$dir"/[23].out | grep -qE 'Missing( voters)?: 1\b'; }
+wait_for "the successors to name voter 1" waits_for_first
+[ "$(answers)" = "$before" ] || fail "entries were answered without voter 1"
 start 1
+more_answers 300
+check_entries 1 2 3
+
+# Voter 1 is gone, too. The journal begins anew once it has a successor.
+lose_two
+mv "$dir/peer-1" "$dir/lost"
+rm "$dir"/answered-*
+for i in 1 2 3; do accept $i; done
+more_answers 300
+check_entries 1 2 3
+
+stop 1
+rm -r "$dir/peer-1" "$dir/stop" "$dir"/state-*
+mv "$dir/lost" "$dir/peer-1"
+start 1
+wait_for "the old disk to stop" grep -q '^fatal: .*keeps its files' "$dir/1.out"
+rm "$dir/1.out"
 more_answers 100
-touch "$dir/stop"
-wait_for "the same state everywhere" same_state 1 2 3
+check_entries 2 3
