@@ -1,13 +1,13 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
 # Runs one node of a cluster in a container with its own DNS name and address, such as a
-# pod of Kubernetes (kubernetes/jsl.yaml). The script looks up the names of the voters and
-# writes their addresses into the configuration. When a
-# voter gets another address, the script restarts the node, cleanly and one node after the
-# other. The node reloads a changed secret or token without a restart.
+# pod of Kubernetes (kubernetes/jsl.yaml). The script writes a configuration that has the
+# other voters by name. The node looks a name up again when that voter has failed, so a
+# voter may come back at another address. A changed secret or token is reloaded.
 #
-#	jsl-node.sh peer | gateway
+#	jsl-node.sh peer | gateway [OPTION...]	runs the node, with these further options
 #	jsl-node.sh probe PATH		exits with 0 if this node answers PATH with 200
+#	jsl-node.sh ready		exits with 0 if this voter has caught up with the journal
 #
 # JSL_VOTERS	number of voters; voter N is the host JSL_PREFIX-(N - 1).JSL_DOMAIN
 # JSL_ADDRESS	IPv4 address of this node
@@ -18,11 +18,7 @@
 # JSL_SECRETS	directory with the files secret and token
 # JSL_DATA	directory that must survive a restart of the container
 # JSL_RUN	directory that need not
-# JSL_EVERY_S	seconds between two lookups of the names
-# JSL_FIRST_TRIES	lookups at the start before the node starts without some voters
-# JSL_TURN_S	seconds between the restarts of voter N and voter N + 1: more than drain-ms
-#		and the time that names are cached, because each counts from its own lookup
-# JSL_READY_TRIES	checks that this node is ready before it restarts in any case
+# JSL_EVERY_S	seconds between two checks of the secret and the token
 set -eu
 
 voters=${JSL_VOTERS:?}
@@ -37,11 +33,6 @@ secrets=${JSL_SECRETS:-/etc/jsl/secrets}
 data=${JSL_DATA:-/var/lib/jsl}
 run=${JSL_RUN:-/run/jsl}
 every_s=${JSL_EVERY_S:-5}
-first_tries=${JSL_FIRST_TRIES:-12}
-turn_s=${JSL_TURN_S:-45}
-ready_tries=${JSL_READY_TRIES:-12}
-# An address without a host (RFC 5737), for a voter whose name is not known yet.
-nowhere=192.0.2.1
 pid='' code=0 stopping=''
 
 say() {
@@ -64,10 +55,18 @@ own_id() {
 	fi
 }
 
-# code_of PATH: the HTTP status for PATH, asked for with the first token of the node.
-code_of() {
+# get PATH [CURL OPTION...]: requests PATH with the first token of the node. A proxy must
+# never see the token, whatever the environment or a .curlrc says.
+get() {
+	url=http://$address:$http$1
+	shift
 	printf 'Authorization: Bearer %s\n' "$(sed -n '/^[^#]/ { p; q; }' "$run/token")" |
-		curl -sS -o /dev/null -w '%{http_code}' --max-time 5 -H @- "http://$address:$http$1"
+		curl --disable --noproxy '*' -sS --max-time 5 -H @- "$@" "$url"
+}
+
+# code_of PATH: the HTTP status for PATH.
+code_of() {
+	get "$1" -o /dev/null -w '%{http_code}'
 }
 
 # probe PATH
@@ -76,58 +75,31 @@ probe() {
 	[ "$answer" = 200 ] || { say "$1 was answered with $answer instead of 200"; return 1; }
 }
 
-resolve() {
-	getent ahostsv4 "$1" | awk 'NR == 1 { print $1 }'
+# A rollout or a drain stops the next voter once this one is ready. The majority then needs
+# this voter, so it must have all entries.
+ready() {
+	metrics=$(get /metrics --fail) || return 1
+	if echo "$metrics" | grep -qx 'jsl_journal_current 1'; then return 0; fi
+	say "this voter has not caught up with the journal; jsl-client health names the reason"
+	return 1
 }
 
-# write_addresses: writes a line "N ADDRESS" for each voter to addresses.new. A voter whose
-# name is not found keeps its last address.
-write_addresses() {
-	n=1
-	while [ $n -le "$voters" ]; do
-		at=
-		if [ "$kind" = peer ] && [ $n = "$id" ]; then at=$address; fi
-		[ -n "$at" ] || at=$(resolve "$prefix-$((n - 1)).$domain" || true)
-		[ -n "$at" ] || at=$(sed -n "s/^$n //p" addresses 2>/dev/null || true)
-		echo "$n ${at:-$nowhere}"
-		n=$((n + 1))
-	done >addresses.new
-}
-
-# look_up: write_addresses in the background, so that a signal is handled at once.
-look_up() {
-	write_addresses &
-	wait $! || true
-}
-
-is_complete() {
-	! grep -q " $nowhere\$" addresses.new
-}
-
-# node KIND ID ADDRESS: prints the section of a node.
-node() {
-	echo "$1 $2 { address = \"$3:$port\"  http = \"$3:$http\"  token-file = \"$run/token\" }"
-}
-
+# The node has its own address as a number, because a cache may still have the last one
+# under its name.
 write_config() {
-	{
-		echo "cluster { name = \"$cluster\"  secret-file = \"$secrets/secret\" }"
-		while read -r n at; do
-			if [ "$at" = $nowhere ]; then at=192.0.2.$n; fi
-			node peer "$n" "$at"
-		done <addresses
-		if [ "$kind" = gateway ]; then node gateway "$id" "$address"; fi
-		[ ! -f "$rest" ] || cat "$rest"
-	} >node.conf
+	echo "cluster { name = \"$cluster\"  secret-file = \"$secrets/secret\" }"
+	echo "$kind $id { address = \"$address:$port\"  http = \"$address:$http\"" \
+		" token-file = \"$run/token\" }"
+	for n in $(seq "$voters"); do
+		[ "$kind $id" != "peer $n" ] || continue
+		echo "peer $n { address = \"$prefix-$((n - 1)).$domain:$port\" }"
+	done
+	[ ! -f "$rest" ] || cat "$rest"
 }
 
 # sum FILE: a checksum; empty if the file is missing.
 sum() {
 	cksum <"$secrets/$1" || true
-}
-
-seconds() {
-	cut -d . -f 1 /proc/uptime
 }
 
 # A sleep that a signal ends.
@@ -162,7 +134,7 @@ renew_token() {
 # tick: sleeps. Exits when the node has ended; reloads a changed secret or token.
 tick() {
 	nap "$every_s"
-	kill -0 "$pid" 2>/dev/null || { code=0; wait "$pid" || code=$?; exit $code; }
+	kill -0 "$pid" 2>/dev/null || { wait "$pid" || code=$?; exit $code; }
 	if [ "$(sum secret)" != "$secret" ]; then
 		secret=$(sum secret)
 		reload
@@ -170,55 +142,23 @@ tick() {
 	[ ! -s "$secrets/token" ] || [ "$(sum token)" = "$token" ] || renew_token
 }
 
-# All nodes see a changed address, and must not restart at once. So each waits for its turn,
-# and then until it is ready, which shows that the nodes before it are back. Gateways
-# restart during the turns of the first two voters, spread over 16 moments.
-wait_for_turn() {
-	turn=$((id * turn_s))
-	[ "$kind" = peer ] ||
-		turn=$(($(echo "$id" | cksum | cut -d ' ' -f 1) % 16 * turn_s / 8))
-	say "the address of a voter has changed: restarting in $turn s"
-	end=$(($(seconds) + turn))
-	while [ "$(seconds)" -lt $end ]; do tick; done
-	tries=1
-	until probe /readyz 2>/dev/null || [ $tries -ge "$ready_tries" ]; do
-		tick
-		tries=$((tries + 1))
-	done
-}
-
-start_node() {
-	mv addresses.new addresses
-	take_token
-	write_config
-	secret=$(sum secret)
-	"jsl-$kind" --config "$run/node.conf" --id "$id" --data-dir "$data" &
-	pid=$!
-}
-
-# end_node: stops the node cleanly and sets code. A signal interrupts wait, hence the loop.
-end_node() {
-	kill -TERM "$pid" 2>/dev/null || true
-	while :; do
-		code=0
-		wait "$pid" || code=$?
-		kill -0 "$pid" 2>/dev/null || break
-	done
-	pid=''
-}
-
+# stop: stops the node cleanly. Further signals are ignored, because a second TERM would
+# stop the node at once and with an error.
 stop() {
 	trap '' TERM INT
-	[ -z "$pid" ] || end_node
+	kill -TERM "$pid" 2>/dev/null || true
+	wait "$pid" || code=$?
 	exit $code
 }
 
-# renew: restarts the node with the current addresses. A signal during this time is only
-# noted, because a second TERM would stop the node at once and with an error.
-renew() {
-	trap 'stopping=yes; say "got a signal: the node will not start again"' TERM INT
-	[ -z "$pid" ] || end_node
-	[ -n "$stopping" ] || start_node
+# start_node OPTION...: a signal is only noted until the node has a pid.
+start_node() {
+	trap 'stopping=yes' TERM INT
+	take_token
+	write_config >node.conf
+	secret=$(sum secret)
+	"jsl-$kind" --config "$run/node.conf" --id "$id" --data-dir "$data" "$@" &
+	pid=$!
 	trap stop TERM INT
 	[ -n "$stopping" ] || return 0
 	# A node that has just started would miss the signal.
@@ -226,37 +166,20 @@ renew() {
 	stop
 }
 
-# is_current: true if the node has the current addresses of all voters.
-is_current() {
-	look_up
-	cmp -s addresses addresses.new
-}
-
 kind=${1:-}
 case $kind in
 probe) probe "${2:?}"; exit ;;
-peer | gateway) ;;
-*) say "usage: jsl-node.sh peer | gateway | probe PATH"; exit 2 ;;
+ready) ready; exit ;;
+peer | gateway) shift ;;
+*) say "usage: jsl-node.sh peer [OPTION...] | gateway [OPTION...] | probe PATH | ready"; exit 2 ;;
 esac
-trap stop TERM INT
+trap 'exit 0' TERM INT
 mkdir -p "$run"
 cd "$run"
 id=$(own_id)
-
-tries=1
-look_up
-until is_complete || [ $tries -ge "$first_tries" ]; do
-	say "waiting for the names of all voters"
-	nap "$every_s"
-	tries=$((tries + 1))
-	look_up
-done
-renew
-while :; do
-	tick
-	is_current && continue
-	wait_for_turn
-	is_current && continue
-	say "restarting the node"
-	renew
-done
+if [ "$kind" = peer ] && [ "$id" -gt "$voters" ]; then
+	say "this pod would be voter $id, but JSL_VOTERS is $voters: set replicas to $voters"
+	exit 2
+fi
+start_node "$@"
+while :; do tick; done

@@ -1,15 +1,15 @@
 # SPDX-License-Identifier: BSD-2-Clause
 # jsl on Kubernetes: three peers that vote and run programs, and two gateways.
 #
-# First read "Containers and Kubernetes" in doc/operating.md. It says what a sandbox needs
-# inside a pod and what happens when a pod gets another address. These manifests were
-# checked, but not run on a cluster.
+# First read doc/containers.md. It says what a sandbox needs inside a pod, and how a rollout
+# keeps a majority. These manifests were checked, but not run on a cluster.
 #
 # Before you apply them:
 #  1. Build the image (../Containerfile) and replace "jsl:0.3.0" with its name.
 #  2. Fill in the Secret. Its values are too short on purpose, so that nodes refuse them.
-#  3. For five voters, change replicas, minReadySeconds and both JSL_VOTERS. Do this before
-#     the first start, because another number of voters makes another cluster.
+#  3. For five voters, change replicas and both JSL_VOTERS. Do this before the first start,
+#     because another number of voters makes another cluster.
+#  4. Choose a storage class whose volumes support idmapped mounts. NFS does not.
 ---
 apiVersion: v1
 kind: Namespace
@@ -65,11 +65,9 @@ metadata:
 spec:
   serviceName: jsl-peers
   replicas: 3
+  # No voter is ready without a majority, so all pods must start at once. A rollout still
+  # replaces one pod at a time, and waits until it is ready.
   podManagementPolicy: Parallel
-  # When a pod gets another address, all other nodes restart one after the other. This must
-  # end before the next pod is replaced: 45 s for each voter, and 105 s until the last one
-  # has seen the change and is back.
-  minReadySeconds: 240
   selector:
     matchLabels: {app: jsl-peer}
   template:
@@ -118,8 +116,9 @@ spec:
             timeoutSeconds: 6
             periodSeconds: 20
             failureThreshold: 3
+          # Ready means that the voter has caught up with the journal.
           readinessProbe:
-            exec: {command: [jsl-node.sh, probe, /readyz]}
+            exec: {command: [jsl-node.sh, ready]}
             timeoutSeconds: 6
             periodSeconds: 5
           volumeMounts:
@@ -135,7 +134,7 @@ spec:
         - name: config
           configMap: {name: jsl}
   volumeClaimTemplates:
-    # The votes of a peer. They must survive a restart. Never restore them from a snapshot.
+    # The record and the journal of a voter. Never restore them from a volume snapshot.
     - metadata:
         name: data
       spec:
