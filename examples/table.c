@@ -181,6 +181,7 @@ static bool start_node(const struct jsl_node_peer peers[VOTERS], const char *dir
 	opts.n_peers = VOTERS;
 	opts.data_dir = dir;
 	opts.journal = &journal;
+	opts.lease_max_ms = 30000; /* go on with slow disks, too */
 	opts.callbacks.fatal = on_fatal;
 	if (jsl_node_new(&node, &opts, error, sizeof(error)) == 0)
 		return true;
