@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: BSD-2-Clause
 # Programs that were compiled against another version of libjsl run with this one, without
 # being compiled again:
-#  - The examples and compiled.c, compiled against the previous version (NEWS names it), run with
-#    this library. They also run with a later library, whose structs have more fields.
+#  - The examples and compiled.c, compiled against each released version, run with this library.
+#    They also run with a later library, whose structs have more fields.
 #  - compiled.c, compiled against the later library, runs with this one as long as it sets no new
 #    option. If it sets one, the error names both versions.
 set -eu
@@ -14,8 +14,6 @@ if grep -q '^JSL_SANITIZE = .*-fsanitize' "$JSL_BUILD/Makefile"; then
 	echo "SKIPPED: a library with sanitizers is not for programs without"
 	exit 77
 fi
-"$JSL_SRC/tests/release/previous.sh" || exit
-old=$JSL_BUILD/previous
 # shellcheck source=examples/example.sh
 . "$JSL_SRC/examples/example.sh"
 export JSL_AGENT_JAR=$JSL_BUILD/lib/runner/jsl-agent.jar JSL_BOX=$JSL_BUILD/lib/runner/jsl-box
@@ -29,10 +27,31 @@ compile() {
 	$CC "${cflags[@]}" "${@:5}" -I"$1" -o "$3" "$4" "$2" "${event[@]}" || fail "$4 does not compile"
 }
 
+# ---- the released versions
+
+# A program takes only the soname and the versions of the symbols from the library that it is linked
+# with. So empty functions can stand for that library, which saves building it.
+stand_in() {
+	sed -n 's/^\t*\(jsl_.*\);$/void \1(void) {}/p' "$1/lib/libjsl.map" >"$1/empty.c"
+	# shellcheck disable=SC2086
+	$CC -shared -fPIC -o "$1/lib/libjsl.so" -Wl,-soname,libjsl.so.0 \
+		-Wl,--version-script="$1/lib/libjsl.map" "$1/empty.c"
+}
+
+mapfile -t released < <(awk '/^[0-9]/ { print $1 }' "$JSL_SRC/tests/release/released.txt")
+for release in "${released[@]}"; do
+	old=$dir/$release
+	"$JSL_SRC/tests/release/source.sh" "$release" "$old" include examples lib/libjsl.map || exit
+	stand_in "$old"
+	for source in "$old"/examples/*.c "$JSL_SRC/tests/integration/compiled.c"; do
+		compile "$old/include" "$old/lib/libjsl.so" "$old/$(basename "$source" .c)" "$source"
+	done
+done
+
 # ---- a later version of the library
 
 later=$dir/later
-mkdir -p "$later/old" "$later/new" "$later/objects"
+mkdir -p "$later/new" "$later/objects"
 cp -r "$JSL_SRC/include" "$JSL_SRC/lib" "$later"
 
 # add STRUCT FIELD DECLARATION HEADER: adds a last field to the struct, and to the check of its
@@ -52,7 +71,8 @@ add jsl_node_stats new_counter 'uint64_t new_counter' node
 for struct in node_info:node node_job_opts:node node_job_end:node runner_opts:runner \
 	runner_stats:runner spec:job result:job election_opts:election election_event:election \
 	election_update:election gossip_opts:gossip gossip_event:gossip gossip_update:gossip \
-	queue_submitter_opts:queue queue_event:queue queue_update:queue; do
+	queue_submitter_opts:queue queue_event:queue queue_update:queue node_journal:journal \
+	node_entry:journal; do
 	add "jsl_${struct%:*}" new_field 'uint64_t new_field' "${struct#*:}"
 done
 
@@ -88,11 +108,6 @@ export OBJECT_FLAGS="${cflags[*]} -fPIC -fvisibility=hidden -I. -Iinclude -Ilib 
 
 # ---- programs
 
-for example in cksum_files cksum_worker java_dir singleton watch; do
-	compile "$old/include" "$old/lib/.libs/libjsl.so" "$later/old/$example" "$old/examples/$example.c"
-done
-compile "$old/include" "$old/lib/.libs/libjsl.so" "$later/old/compiled" \
-	"$JSL_SRC/tests/integration/compiled.c"
 compile "$later/include" "$later/new/libjsl.so.0" "$later/new/compiled" \
 	"$JSL_SRC/tests/integration/compiled.c" -DGROWN
 
@@ -115,22 +130,29 @@ expect() {
 }
 this=$JSL_BUILD/lib/.libs
 version=$(sed -n 's/^#define PACKAGE_VERSION "\(.*\)"/\1/p' "$JSL_BUILD/config.h")
-expect "ok, libjsl $version" run_with "$this" "$later/old/compiled"
-expect "ok, libjsl 0.99.0" run_with "$later/new" "$later/old/compiled"
+for release in "${released[@]}"; do
+	expect "ok, libjsl $version" run_with "$this" "$dir/$release/compiled"
+	expect "ok, libjsl 0.99.0" run_with "$later/new" "$dir/$release/compiled"
+done
 expect "new counter 4711, new callback 17" run_with "$later/new" "$later/new/compiled" set
 expect "new counter 0, new callback 0" run_with "$this" "$later/new/compiled"
 expect "compiled with libjsl 0.99.0 and sets an option that libjsl $version does not have" \
 	run_with "$this" "$later/new/compiled" set
 
-for library in "$this" "$later/new"; do
-	for script in run cksum java_dir; do
+# examples RELEASE LIBRARY: runs the examples of the release with the library in this directory. The
+# answers of the table differ between releases, so it is run by the script of its own release.
+examples() {
+	local script code
+	for script in "$JSL_SRC"/examples/{run,cksum,java_dir}.sh "$dir/$1/examples/table.sh"; do
+		[ -e "$script" ] || continue
 		code=0
-		JSL_EXAMPLES=$later/old LD_LIBRARY_PATH=$library \
-			"$JSL_SRC/examples/$script.sh" >"$later/log" 2>&1 || code=$?
+		JSL_EXAMPLES=$dir/$1 LD_LIBRARY_PATH=$2 "$script" >"$later/log" 2>&1 || code=$?
 		case $code in
-		0 | 77) echo "$script.sh: $(tail -n 1 "$later/log")" ;;
-		*) cat "$later/log"; fail "$script.sh with $library: exit $code" ;;
+		0 | 77) echo "${script##*/} of $1: $(tail -n 1 "$later/log")" ;;
+		*) cat "$later/log"; fail "${script##*/} of $1 with $2: exit $code" ;;
 		esac
 	done
-done
+}
+for release in "${released[@]}"; do examples "$release" "$this"; done
+examples "${released[-1]}" "$later/new"
 echo ok

@@ -1,11 +1,10 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
 # A rolling upgrade. Three peers and two gateways with a secret run the previous version (NEWS names
-# it). This version replaces them one by one, as doc/operating.md says, while clients send programs
-# without a pause. Then one peer goes back to the previous version, and to this one again. The
-# cluster stores a job, and at last a voter is removed and added. Each request gets its own right
+# it). This version replaces them one by one while clients send programs without a pause. Then one
+# peer goes back to the previous version, and to this one again. Each request gets its own right
 # answer at the first attempt, the epoch never goes down, and no node refuses a message because of
-# its version or its form.
+# its version or its form. tests/recipes/upgrades.py does the same for the store.
 
 if grep -q '^JSL_SANITIZE = .*-fsanitize' "${JSL_BUILD:?}/Makefile"; then
 	echo "SKIPPED: programs without sanitizers are enough here"
@@ -173,30 +172,6 @@ for node in 1 2 3 100 101; do replace $node "$new"; done
 for node in 1 2 3 100 101; do runs $node "$new"; done
 replace 2 "$old"
 replace 2 "$new"
-
-# stored_job GATEWAY: submits a job or gets it again. Prints its id, status and output.
-stored_job() {
-	curl -sf -m "$WAIT_S" --retry 5 -H 'Prefer: wait=600' -H 'Idempotency-Key: upgrade' \
-		--data-binary "@$dir/Stored.java" "$1/jobs" |
-		python3 -c 'import json; j = json.load(open(0)); print(j["id"], j["status"], j["stdout"])'
-}
-# The configuration is still that of the previous version.
-java_program "$dir/Stored.java" Stored 'System.out.print("stored");'
-stored=$(stored_job "${gateway_urls[0]}") || fail "the upgraded cluster takes no stored job"
-same "the stored job" "ok stored" "${stored#* }"
-
-# Now the cluster can change its voters, which needs the journal. The previous version does not know
-# the key that allows it.
-sed -i "/^gateway $GATEWAY_ID /s/ }\$/ change-voters = true }/" "$conf"
-replace $GATEWAY_ID "$new"
-for change in "remove 1" "add 1"; do
-	# shellcheck disable=SC2086
-	answer=$("$new/jsl-client" -g "$url" voters $change 2>&1) || fail "voters $change: $answer"
-	wait_for "more answers after $change" more_answers $(($(answers) + 3 * N_CLIENTS))
-	epoch_grows
-	echo "voters $change: $answer, epoch $epoch, $(answers) answers"
-done
-same "the stored job at the other gateway" "$stored" "$(stored_job "${gateway_urls[1]}")"
 touch "$dir/stop"
 for ((c = 1; c <= N_CLIENTS; c++)); do
 	wait "${pids[client-$c]}" || fail "client $c failed"

@@ -43,7 +43,7 @@ deb: distdir
 # It needs root and some minutes, and is not a part of make check.
 check-deb:
 	. $(abs_top_srcdir)/tests/lib/build.sh && \
-		install_extra debootstrap git iproute2 libconfuse-dev pkg-config
+		install_extra debootstrap git iproute2 pkg-config
 	$(in_release) $(srcdir)/tests/release/previous.sh --deb
 	$(srcdir)/%D%/clean_tree.sh $(CLEAN_TREE_ARGS) deb previous-deb
 .PHONY: deb check-deb

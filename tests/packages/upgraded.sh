@@ -3,8 +3,9 @@
 # upgraded.sh before|after: runs in the booted tree, before and after apt upgrades the packages.
 #
 # "before" uses the previous version as an operator and a programmer do. It sets a secret, a token
-# and a limit, runs Java programs, and compiles C programs. "after" checks that all of these still
-# work unchanged, that records and logs go on, and that the cluster can store a job.
+# and a limit, runs Java programs, stores a job, a function and a key, and compiles C programs.
+# "after" checks that all of these still work unchanged, that records and logs go on, and that the
+# cluster can store another job.
 set -eu
 mkdir -p /root/jsl/upgraded
 cd /root/jsl/upgraded
@@ -30,18 +31,6 @@ configure() {
 	echo 'runner { slots = 1  disk-mb = 3 }' >>/etc/jsl/jsl.conf
 	echo '# A note of the operator.' >>/etc/default/jsl-peer
 	sha256sum /etc/jsl/* /etc/default/jsl-peer >configuration
-}
-
-# The unit of 0.1.0 blocks a system call that bubblewrap needs on Debian 13. The exception is
-# removed after the start, so the new unit runs as it is shipped.
-restart_previous() {
-	exception=/run/systemd/system/jsl-peer.service.d
-	mkdir -p $exception
-	printf '[Service]\nRestrictSUIDSGID=no\n' >$exception/test.conf
-	systemctl daemon-reload
-	systemctl restart jsl-peer jsl-gateway || fail "the previous version does not start"
-	rm -r $exception
-	systemctl daemon-reload
 }
 
 write_programs() {
@@ -79,6 +68,18 @@ run_programs() {
 	timeout 60 ./compiled 7010 "$PWD/compiled.data" || fail "exit $? of compiled"
 }
 
+store() {
+	jsl-client submit java/Disk.java >job || fail "exit $? of jsl-client submit"
+	jsl-client deploy disk java/Disk.java || fail "exit $? of jsl-client deploy"
+	(umask 077 && jsl-client key customer >customer.key) || fail "exit $? of jsl-client key"
+}
+
+still_stored() {
+	[ "$(jsl-client show "$(cat job)")" = '3 MB' ] || fail "the stored job $(cat job) is lost"
+	[ "$(jsl-client --token-file customer.key call disk)" = '3 MB' ] ||
+		fail "the key or the function is lost"
+}
+
 # grown FILE NOW: the epoch is higher than the one in the file.
 grown() {
 	[ "$2" -gt "$(cat "$1")" ] || fail "$1 went from '$(cat "$1")' to '$2'"
@@ -87,9 +88,10 @@ grown() {
 
 before() {
 	configure
-	restart_previous
+	systemctl restart jsl-peer jsl-gateway || fail "the previous version does not start"
 	write_programs
 	run_programs
+	store
 	version >previous.version
 	epoch >cluster.epoch
 	singleton_epoch >singleton.epoch
@@ -107,6 +109,7 @@ after() {
 	sha256sum --quiet -c configuration || fail "the configuration has changed"
 	cmp -n "$(wc -c <log)" log $log || fail "the log has lost lines"
 	run_programs
+	still_stored
 	grown cluster.epoch "$(epoch)"
 	grown singleton.epoch "$(singleton_epoch)"
 	job=$(jsl-client submit java/Disk.java) || fail "exit $? of jsl-client submit"

@@ -6,9 +6,10 @@ release_scripts = \
 	%D%/dist_same.sh \
 	%D%/lint.sh \
 	%D%/memcheck.sh \
-	%D%/previous.sh
-EXTRA_DIST += $(release_scripts) %D%/abi.ini %D%/cppcheck.txt %D%/skips.txt .clang-tidy \
-	doc/releasing.md
+	%D%/previous.sh \
+	%D%/source.sh
+EXTRA_DIST += $(release_scripts) %D%/abi.ini %D%/cppcheck.txt %D%/released.txt \
+	%D%/skips.txt .clang-tidy doc/releasing.md
 tree_tests += %D%/verdict.sh %D%/versions.sh
 
 release:

@@ -1,7 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
 # The header, NEWS and debian/ have the version of configure.ac. The package of the library is named
-# after its soname, and lists the symbols of lib/libjsl.map.
+# after its soname, and lists the symbols of lib/libjsl.map. The previous version of NEWS is the last
+# one of released.txt.
 . "$(dirname "$0")/../tree/tree.sh"
 
 version=$(sed -n 's/^AC_INIT(\[jsl\], \[\([^]]*\)\].*/\1/p' configure.ac)
@@ -14,6 +15,10 @@ has() {
 has include/jsl/api.h "$(awk '$1 == "#define" && $2 ~ /^JSL_VERSION_(MAJOR|MINOR|PATCH)$/ { print $3 }' \
 	include/jsl/api.h | paste -sd .)"
 has NEWS "$(awk '{ print $2; exit }' NEWS)"
+
+previous=$(sed -n 's/^Previous version: commit \([0-9a-f]*\), which is \(.*\)\.$/\2 \1/p' NEWS)
+[ "$previous" = "$(tail -n 1 tests/release/released.txt)" ] ||
+	echo "tests/release/released.txt does not end with '$previous', as NEWS says" >>"$tmp/bad"
 
 # The source of the Debian packages comes without debian/.
 if [ -d debian ]; then
