@@ -371,6 +371,7 @@ void daemon_node_opts(struct daemon_node *n, const struct jsl_conf *conf,
 	ret_opts->n_secrets = n->daemon->secrets.n;
 	ret_opts->heartbeat_ms = conf->election.heartbeat_ms;
 	ret_opts->lease_ms = conf->election.lease_ms;
+	ret_opts->lease_max_ms = conf->election.lease_max_ms;
 	ret_opts->finalize_ms = conf->election.finalize_ms;
 	ret_opts->prepare_ms = conf->election.prepare_ms;
 	ret_opts->trust_refused = (enum jsl_node_trust)conf->election.trust_refused;

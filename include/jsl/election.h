@@ -143,9 +143,13 @@ struct jsl_election_vote {
 struct jsl_election_message {
 	enum jsl_election_kind kind; /**< The kind of the message. */
 	uint64_t from;		     /**< The id of the sender. */
-	uint64_t to;	/**< The id of the receiver, or JSL_ELECTION_TO_OBSERVERS. */
-	uint64_t boot;	/**< The start number of the sender; a higher one is newer. */
-	uint64_t round; /**< LOOK: the round of the sender's phase 1, which only grows. */
+	uint64_t to;   /**< The id of the receiver, or JSL_ELECTION_TO_OBSERVERS. */
+	uint64_t boot; /**< The start number of the sender; a higher one is newer. */
+	/**
+	 * LOOK: the round of the sender's phase 1, which only grows. HEARTBEAT: the
+	 * factor by which the timing is stretched, or 0 (R18).
+	 */
+	uint64_t round;
 	/** LOOK: the sender's vote. RELEASE: its id is the wanted successor. */
 	struct jsl_election_vote vote;
 	/**
@@ -170,11 +174,16 @@ struct jsl_election_message {
 	uint64_t seq;
 	/**
 	 * HEARTBEAT: D, the lease that an ACK grants, in µs. ADMIT: the longest lease
-	 * that the sender may still owe.
+	 * that the sender may still owe. LOOK, PREPARE: the stretched D that the sender
+	 * asks for, or 0 (R18).
 	 */
 	uint64_t lease_us;
-	uint64_t since; /**< HEARTBEAT: the epoch in which the leader began (R10). */
-	bool fresh;	/**< The sender's record contains no promise yet (R12). */
+	/**
+	 * HEARTBEAT: the epoch in which the leader began (R10). LOOK: the last epoch
+	 * whose leadership ran out a short time ago, or 0 (R18).
+	 */
+	uint64_t since;
+	bool fresh; /**< The sender's record contains no promise yet (R12). */
 	/**
 	 * PREPARE: the candidate has seen a quorum of fresh voters (R12a). LOOK: the
 	 * sender's loss was accepted, so all voters store its record id (L30).
@@ -183,7 +192,7 @@ struct jsl_election_message {
 	uint8_t record_id[16];	 /**< The sender's record; all zero from an observer. */
 	uint8_t config_hash[32]; /**< The sender's voters; all zero from an observer. */
 	/**
-	 * PROMISE, ADMIT: the record ids that the sender has stored, by voter as in
+	 * PROMISE, ADMIT, ACK: the record ids that the sender has stored, by voter as in
 	 * heard; all zero: none. LOOK, PREPARE: the receiver's record id, as the sender
 	 * has heard it (R12).
 	 */
@@ -212,7 +221,7 @@ struct jsl_election_record {
 	uint64_t promised_epoch; /**< The highest promised epoch; 0: none yet (R1). */
 	uint64_t promised_to;	 /**< The voter that has this promise. */
 	uint64_t boot_count;	 /**< The start number when this record was saved. */
-	uint64_t lease_max_us;	 /**< The longest lease that was ever granted (R5). */
+	uint64_t lease_max_us;	 /**< No granted lease lasts longer than this (R5). */
 	uint32_t n_known;	 /**< The number of entries in known. */
 	/** The record ids of other voters (R12). */
 	struct {
@@ -367,6 +376,11 @@ struct jsl_election_opts {
 	uint32_t rate_error_ppm;
 	uint64_t granularity_us; /**< g, the most by which a timer may be late. */
 	uint64_t headers;	 /**< Set by JSL_ELECTION_OPTS_INIT. */
+	/**
+	 * On slow machines D grows up to this time, and the other times with it (R18). At
+	 * least lease_us; 0: lease_us, so that nothing grows.
+	 */
+	uint64_t lease_max_us;
 };
 
 /** Default options. Set id, voters, boot, seed and the hashes as well. */

@@ -25,7 +25,7 @@
 OPTIONS(jsl_node_opts, policy, lease_max_ms);
 OPTIONS(jsl_node_job_opts, arg, on_progress);
 OPTIONS(jsl_runner_opts, fit_arg, jdks_preview);
-OPTIONS(jsl_election_opts, granularity_us, headers);
+OPTIONS(jsl_election_opts, granularity_us, lease_max_us);
 OPTIONS(jsl_gossip_opts, budget_bytes, headers);
 OPTIONS(jsl_queue_leader_opts, seed, headers);
 OPTIONS(jsl_queue_submitter_opts, seed, headers);

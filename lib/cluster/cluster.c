@@ -129,6 +129,8 @@ int jsl_cluster_new(struct jsl_cluster **ret_c, const struct jsl_cluster_opts *o
 	c->service = opts->service;
 	c->slots = c->slots_now = opts->slots;
 	c->drain_us = opts->drain_us;
+	c->resume_us = opts->leader.resume_us;
+	c->stretch = 1;
 	c->trust = opts->trust_refused;
 	c->check.again_us = c->publish_us = UINT64_MAX;
 	c->silence_us = opts->election.lease_us;
@@ -324,7 +326,7 @@ static void on_timer(struct jsl_cluster *c)
 	struct jsl_gossip_event gossip = {.type = JSL_GOSSIP_EV_TIMER};
 	struct jsl_queue_event queue = {.type = JSL_QUEUE_EV_TIMER};
 
-	if (!c->saving && jsl_election_deadline(c->election) <= c->now_us) {
+	if (jsl_cluster__election_deadline(c) <= c->now_us) {
 		jsl_cluster__name_leaders(c);
 		(void)jsl_cluster__step_election(c, &election);
 	}
@@ -454,6 +456,7 @@ static int dispatch(struct jsl_cluster *c, const struct jsl_cluster_event *ev)
 /* Updates what follows from the whole step, and delivers the local messages. */
 static void finish_step(struct jsl_cluster *c)
 {
+	jsl_cluster__pace_advance(c);
 	jsl_cluster__voters_advance(c);
 	jsl_cluster__ask_advance(c);
 	follow_journal(c);
@@ -495,7 +498,7 @@ static uint64_t earlier(uint64_t a, uint64_t b)
 
 uint64_t jsl_cluster_deadline(const struct jsl_cluster *c)
 {
-	uint64_t at = c->saving ? UINT64_MAX : jsl_election_deadline(c->election);
+	uint64_t at = jsl_cluster__election_deadline(c);
 
 	if (c->left)
 		return leave_deadline(c);

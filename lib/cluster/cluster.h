@@ -244,6 +244,8 @@ const struct jsl_voter_list *jsl_cluster_voters(const struct jsl_cluster *c);
 
 /** The history of this node, for its election messages (L27). */
 struct jsl_stamp jsl_cluster_stamp(const struct jsl_cluster *c);
+/** R18: the factor by which the timing is stretched, from 1. */
+uint64_t jsl_cluster_stretch(const struct jsl_cluster *c);
 /** Bits of enum jsl_node_condition. */
 uint32_t jsl_cluster_conditions(const struct jsl_cluster *c);
 

@@ -173,6 +173,19 @@ static void apply_leader(struct jsl_cluster *c, const struct jsl_election_update
 	jsl_cluster__connect_leader(c);
 }
 
+static void apply_changes(struct jsl_cluster *c, const struct jsl_election_update *up)
+{
+	/* up->role_changed is not enough: when saving failed, the second update does not
+	 * repeat the changes of the first. */
+	if (up->role != c->role || up->leader.epoch != c->leader.epoch ||
+	    up->leader.id != c->leader.id)
+		apply_leader(c, up);
+	if (up->overdue)
+		jsl_cluster__check_leader(c);
+	if (up->alarm != JSL_ELECTION_ALARM_NONE)
+		c->io->alarm(c->arg, up->alarm, up->alarm_id);
+}
+
 /* The rest, once the record of @up is durable, or if it cannot be saved. Returns what
  * that step returned. */
 static int finish(struct jsl_cluster *c, struct jsl_election_update *up, bool saved)
@@ -194,15 +207,7 @@ static int finish(struct jsl_cluster *c, struct jsl_election_update *up, bool sa
 	raise_floor(c, promised);
 	if (saved)
 		jsl_cluster__journal_promise(c, up->record);
-	/* up->role_changed is not enough: when saving failed, the second update does not
-	 * repeat the changes of the first. */
-	if (up->role != c->role || up->leader.epoch != c->leader.epoch ||
-	    up->leader.id != c->leader.id)
-		apply_leader(c, up);
-	if (up->overdue)
-		jsl_cluster__check_leader(c);
-	if (up->alarm != JSL_ELECTION_ALARM_NONE)
-		c->io->alarm(c->arg, up->alarm, up->alarm_id);
+	apply_changes(c, up);
 	return refused;
 }
 
@@ -222,8 +227,23 @@ int jsl_cluster__apply_election(struct jsl_cluster *c, struct jsl_election_updat
 /*
  * The election waits meanwhile, and everything else goes on (L10). Its proofs allow that,
  * because any process may pause. Each action of a leader tests its lease all the same
- * (R4).
+ * (R4). Heartbeats and acks go on as far as the durable record covers them (R18).
  */
+
+/* Returns false if @ev has to wait. */
+static bool keep_lease(struct jsl_cluster *c, const struct jsl_election_event *ev)
+{
+	struct jsl_election_update up;
+
+	if ((ev->type != JSL_ELECTION_EV_TIMER && ev->type != JSL_ELECTION_EV_RECEIVE) ||
+	    !jsl_election__step_unsaved(c->election, c->now_us, ev->message, &up))
+		return false;
+	c->saved.role = up.role;
+	c->saved.leader = up.leader;
+	send_messages(c, &up);
+	apply_changes(c, &up);
+	return true;
+}
 
 /* Keeps @ev until the record is saved. Returns 0 or -EAGAIN. */
 static int defer(struct jsl_cluster *c, const struct jsl_election_event *ev)
@@ -232,7 +252,8 @@ static int defer(struct jsl_cluster *c, const struct jsl_election_event *ev)
 
 	if (ev->type == JSL_ELECTION_EV_TRANSFER)
 		return -EAGAIN;
-	if (ev->type == JSL_ELECTION_EV_TIMER || c->n_waiting == JSL_CLUSTER_WAITING_MAX)
+	if (ev->type == JSL_ELECTION_EV_TIMER ||
+	    (ev->message != NULL && c->n_waiting >= JSL_CLUSTER_WAITING_MAX))
 		return 0; /* messages may get lost anyway */
 	/* Room for all of them would cost page faults in the middle of an election. */
 	w = reallocarray(c->waiting, c->n_waiting + 1, sizeof(*w));
@@ -254,7 +275,7 @@ int jsl_cluster__step_election(struct jsl_cluster *c, const struct jsl_election_
 	int r;
 
 	if (c->saving)
-		return defer(c, ev);
+		return keep_lease(c, ev) ? 0 : defer(c, ev);
 	now.now_us = c->now_us;
 	r = jsl_election_step(c->election, &now, &up);
 	if (r < 0)
@@ -265,6 +286,12 @@ int jsl_cluster__step_election(struct jsl_cluster *c, const struct jsl_election_
 		c->hearsay = true;
 	}
 	return jsl_cluster__apply_election(c, &up);
+}
+
+uint64_t jsl_cluster__election_deadline(const struct jsl_cluster *c)
+{
+	return c->saving ? jsl_election__deadline_unsaved(c->election, c->now_us)
+			 : jsl_election_deadline(c->election);
 }
 
 void jsl_cluster__record_saved(struct jsl_cluster *c, int err)
@@ -284,4 +311,34 @@ void jsl_cluster__record_saved(struct jsl_cluster *c, int err)
 		(void)jsl_cluster__step_election(c, &w[i].event);
 	}
 	free(w);
+}
+
+/* ---- R18: the other cores follow the pace of the election ---- */
+
+uint64_t jsl_cluster_stretch(const struct jsl_cluster *c)
+{
+	return c->election->pace.stretch;
+}
+
+void jsl_cluster__pace_advance(struct jsl_cluster *c)
+{
+	uint64_t stretch = jsl_cluster_stretch(c);
+
+	if (stretch == c->stretch)
+		return;
+	c->stretch = stretch;
+	c->silence_us = jsl_election__lease(c->election);
+	jsl_gossip__set_stretch(c->gossip, stretch);
+	jsl_queue_leader__set_resume(c->queue_leader, c->resume_us * stretch);
+}
+
+/* A node may be far from a leader whose voters are close. So the limit also grows with
+ * the failed tries. */
+uint64_t jsl_cluster__connect_us(const struct jsl_cluster *c, uint64_t retry_us)
+{
+	enum { PER_RETRY = 4 };
+
+	if (!jsl_election__adapts(c->election))
+		return JSL_CLUSTER_CONNECT_US;
+	return JSL_CLUSTER_CONNECT_US * c->stretch + PER_RETRY * retry_us;
 }

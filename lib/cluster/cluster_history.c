@@ -288,6 +288,7 @@ uint32_t jsl_cluster_conditions(const struct jsl_cluster *c)
 	       bit_if(r.restored, JSL_NODE_RESTORED) |
 	       bit_if(c->voter && jsl_election__is_fresh(c->election), JSL_NODE_WAITING) |
 	       bit_if(c->histories.may_found && own_list(c) != 0, JSL_NODE_MAY_FOUND) |
+	       bit_if(jsl_cluster_stretch(c) > 1, JSL_NODE_STRETCHED) |
 	       bit_if(c->histories.other, JSL_NODE_OTHER_HISTORY);
 }
 

@@ -94,7 +94,7 @@ struct jsl_cluster_change {
 	uint64_t again_us; /* next try */
 };
 
-/* Events of the election that may wait for the record (L10). */
+/* Messages of the election that may wait for the record (L10). */
 #define JSL_CLUSTER_WAITING_MAX 64
 
 struct jsl_cluster_waiting {
@@ -136,7 +136,8 @@ struct jsl_cluster {
 	struct jsl_voter_list voters;
 	bool voter; /* this node is one of them */
 	uint32_t slots;
-	uint64_t drain_us;
+	uint64_t drain_us, resume_us;
+	uint64_t stretch; /* R18: the factor that gossip and queue have */
 	enum jsl_node_trust trust;
 	uint64_t now_us;
 	bool started;
@@ -233,6 +234,10 @@ int jsl_cluster__step_election(struct jsl_cluster *c,
 /* Does what an update of the election says. Returns what that step returned, or the error
  * of one that had to follow. */
 int jsl_cluster__apply_election(struct jsl_cluster *c, struct jsl_election_update *up);
+uint64_t jsl_cluster__election_deadline(const struct jsl_cluster *c);
+void jsl_cluster__pace_advance(struct jsl_cluster *c);
+/* The time limit for a connect, after a pause of @retry_us. */
+uint64_t jsl_cluster__connect_us(const struct jsl_cluster *c, uint64_t retry_us);
 void jsl_cluster__stop_leading(struct jsl_cluster *c);
 /* The record is saved: the election takes the events that waited for it. */
 void jsl_cluster__record_saved(struct jsl_cluster *c, int err);

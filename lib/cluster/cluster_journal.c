@@ -104,7 +104,7 @@ static void connect_leader(struct jsl_cluster *c)
 	struct jsl_addr addr;
 
 	u->to = c->uplink.to;
-	u->deadline_us = c->now_us + JSL_CLUSTER_CONNECT_US;
+	u->deadline_us = c->now_us + jsl_cluster__connect_us(c, u->retry_us);
 	if (u->retry_us == 0)
 		u->retry_us = JSL_CLUSTER_RETRY_MIN_US;
 	if (!jsl_cluster__find_addr(c, u->to.id, &addr))

@@ -185,7 +185,8 @@ static void connect_uplink(struct jsl_cluster *c)
 		return;
 	c->uplink.id = c->next_link++;
 	c->uplink.begun_us = c->now_us;
-	c->uplink.deadline_us = c->now_us + JSL_CLUSTER_CONNECT_US;
+	c->uplink.deadline_us =
+		c->now_us + jsl_cluster__connect_us(c, c->uplink.retry_us);
 	c->io->connect(c->arg, c->uplink.id, &addr);
 }
 

@@ -8,4 +8,5 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/lease.c \
 	%D%/move_record.c \
 	%D%/other_voters.c \
+	%D%/pace.c \
 	%D%/promise.c

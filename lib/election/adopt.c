@@ -94,6 +94,7 @@ void jsl_election__forget(struct jsl_election *e)
 	e->lease_until_us = e->watched_until_us = 0;
 	e->lease_seq = e->watched_seq = 0;
 	e->all_were_fresh = false;
+	e->pace.ran_out_epoch = 0;
 	for (size_t i = 0; i < e->n_voters; i++)
 		e->voters[i] = (struct jsl_election__voter){.id = e->voters[i].id};
 	if (e->phase != JSL_ELECTION__WATCH)

@@ -249,7 +249,8 @@ void jsl_election__new_round(struct jsl_election *e)
 
 void jsl_election__exclude(struct jsl_election *e, uint64_t id)
 {
-	e->voters[jsl_election__index(e, id)].excluded_until_us = e->now_us + e->lease_us;
+	e->voters[jsl_election__index(e, id)].excluded_until_us =
+		e->now_us + jsl_election__lease(e);
 }
 
 static void remember(struct jsl_election *e, struct jsl_election__voter *v,
@@ -334,7 +335,7 @@ static uint64_t wait_until(const struct jsl_election *e)
 
 	if (heard(e) != (others(e) | jsl_election__bit(e->self)))
 		at = later(at, v->boot_heard_us + e->settle_us);
-	return at + e->prepare_us;
+	return at + jsl_election__patience(e);
 }
 
 static uint64_t give_up_at(const struct jsl_election *e)
@@ -343,11 +344,13 @@ static uint64_t give_up_at(const struct jsl_election *e)
 		return e->vote.id == e->id ? JSL_ELECTION__NEVER : e->wait_until_us;
 	if (!jsl_election__is_quorum(e, heard(e)))
 		return JSL_ELECTION__NEVER;
-	return e->vote_us + (e->prepare_us << e->stalls);
+	return e->vote_us + later(e->prepare_us << e->stalls, jsl_election__patience(e));
 }
 
 static void look_again(struct jsl_election *e)
 {
+	if (may_vote(e))
+		jsl_election__timed_out(e);
 	if (e->agreed_us != JSL_ELECTION__NEVER)
 		jsl_election__exclude(e, e->vote.id);
 	else if (e->stalls < JSL_ELECTION_STALLS_MAX)
@@ -446,6 +449,7 @@ static void look_to(struct jsl_election *e, uint64_t to)
 	m->all_fresh = e->recovers;
 	m->seq = ++e->look_seq;
 	name_record(e, m);
+	jsl_election__pace_fill(e, m);
 }
 
 /* Answers a node without a vote. */

@@ -35,7 +35,8 @@ static const uint8_t no_hash[32];
 static int check_opts(const struct jsl_election_opts *o)
 {
 	const uint64_t times[] = {o->heartbeat_us, o->lease_us,	 o->finalize_us,
-				  o->prepare_us,   o->settle_us, o->granularity_us};
+				  o->prepare_us,   o->settle_us, o->granularity_us,
+				  o->lease_max_us};
 
 	if (o->id == 0 || o->id == JSL_ELECTION_TO_OBSERVERS || o->boot == 0 ||
 	    o->boot > JSL_ELECTION_NUMBER_MAX || o->n_voters > JSL_ELECTION_VOTERS_MAX ||
@@ -52,6 +53,8 @@ static int check_opts(const struct jsl_election_opts *o)
 		if (o->voters[i] <= (i == 0 ? 0 : o->voters[i - 1]) ||
 		    o->voters[i] == JSL_ELECTION_TO_OBSERVERS)
 			return -EINVAL;
+	if (o->lease_max_us != 0 && o->lease_max_us < o->lease_us)
+		return JSL_E_CONFIG;
 	return o->lease_us < 3 * o->heartbeat_us ? JSL_E_CONFIG : 0;
 }
 
@@ -72,16 +75,6 @@ static int check_opts_record(const struct jsl_election_opts *o)
 	    r->lease_max_us > JSL_ELECTION_LEASE_MAX_US)
 		return -EINVAL;
 	return 0;
-}
-
-/* D_L: the part of D that a leader may use if clock rates differ by rho and timers are
- * late by g. */
-static uint64_t lead_lease(const struct jsl_election_opts *o)
-{
-	uint64_t lost = (2 * o->lease_us * o->rate_error_ppm + 999999) / 1000000 +
-			o->granularity_us;
-
-	return lost < o->lease_us ? o->lease_us - lost : 0;
 }
 
 /* A record id starts with the boot that made it, so that the ids of one voter are in
@@ -118,7 +111,10 @@ static void init(struct jsl_election *e, const struct jsl_election_opts *o)
 	e->boot = o->boot;
 	e->heartbeat_us = o->heartbeat_us;
 	e->lease_us = o->lease_us;
-	e->lead_lease_us = lead_lease(o);
+	e->rate_error_ppm = o->rate_error_ppm;
+	e->granularity_us = o->granularity_us;
+	e->pace.lease_max_us = o->lease_max_us != 0 ? o->lease_max_us : o->lease_us;
+	e->pace.stretch = 1;
 	e->finalize_us = o->finalize_us;
 	e->prepare_us = o->prepare_us;
 	e->settle_us = o->settle_us;
@@ -145,14 +141,16 @@ int jsl_election_new(struct jsl_election **ret_e, const struct jsl_election_opts
 		err = check_opts(opts);
 	if (err == 0)
 		err = check_opts_record(opts);
-	if (err == 0 && lead_lease(opts) <= opts->heartbeat_us)
-		err = JSL_E_CONFIG;
 	if (err < 0)
 		return err;
 	e = calloc(1, sizeof(*e));
 	if (e == NULL)
 		return -ENOMEM;
 	init(e, opts);
+	if (jsl_election__lead_lease(e, e->lease_us) <= e->heartbeat_us) {
+		free(e);
+		return JSL_E_CONFIG;
+	}
 	*ret_e = e;
 	return 0;
 }
@@ -271,8 +269,7 @@ static bool note_boot(struct jsl_election *e, struct jsl_election__voter *v,
 		v->looking = false;
 		memset(v->record_id, 0, sizeof(v->record_id));
 		v->excluded_until_us = 0;
-		v->acked_seq = 0;
-		v->acked_sent_us = 0;
+		jsl_election__forget_acks(v);
 	}
 	v->alarmed = false;
 	return true;
@@ -341,6 +338,7 @@ static bool learn_promise(struct jsl_election *e, struct jsl_election__voter *v,
 static void receive_look(struct jsl_election *e, const struct jsl_election_message *m,
 			 size_t from)
 {
+	jsl_election__pace_receive(e, m);
 	if (!jsl_election__look_receive(e, m, from))
 		return;
 	jsl_election__admit(e, m);
@@ -475,6 +473,7 @@ static void expire(struct jsl_election *e)
 	case JSL_ELECTION__LEAD:
 		if (e->now_us < jsl_election__lead_end(e))
 			return;
+		jsl_election__ran_out(e);
 		jsl_election__step_down(e);
 		break;
 	case JSL_ELECTION__FOLLOW:
@@ -485,6 +484,7 @@ static void expire(struct jsl_election *e)
 	case JSL_ELECTION__PROMISE:
 		if (e->now_us < e->promise_until_us)
 			return;
+		jsl_election__timed_out(e);
 		jsl_election__exclude(e, e->record.promised_to);
 		break;
 	case JSL_ELECTION__LOOK:
@@ -529,6 +529,7 @@ static void advance(struct jsl_election *e)
 		jsl_election__watch_advance(e);
 	jsl_election__evidence_advance(e);
 	jsl_election__look_flush(e);
+	jsl_election__pace_advance(e);
 }
 
 static bool check_record(const struct jsl_election *e)
@@ -560,14 +561,13 @@ static bool check_lease(const struct jsl_election *e)
 static bool check_lead(const struct jsl_election *e)
 {
 	const struct jsl_election__lead *l = &e->lead;
-	uint64_t sent = l->sent_us[l->seq % JSL_ELECTION_SENT_MAX];
 
 	/* R2, R8: it leads by its own promise, and only until the end of its lease. */
 	if ((l->raising ? e->attempt.epoch : l->epoch) != e->record.promised_epoch ||
 	    e->id != e->record.promised_to || l->since > l->epoch ||
 	    l->epoch <= e->done_epoch || e->now_us >= jsl_election__lead_end(e))
 		return false;
-	return l->seq > 0 && l->lease_end_us <= sent + e->lead_lease_us;
+	return l->seq > 0 && l->lease_end_us <= e->lease_until_us;
 }
 
 static bool check_candidate(const struct jsl_election *e)
@@ -617,7 +617,6 @@ static void finish(struct jsl_election *e, struct jsl_election_update *up)
 	};
 	e->told_role = role;
 	e->told_leader = leader;
-	e->unsaved = e->persist;
 }
 
 static int check_event(const struct jsl_election *e, const struct jsl_election_event *ev)
@@ -632,16 +631,23 @@ static int check_event(const struct jsl_election *e, const struct jsl_election_e
 		       : 0;
 }
 
-static void begin(struct jsl_election *e, uint64_t now_us)
+static void clear_update(struct jsl_election *e)
 {
-	e->now_us = now_us;
-	/* a step means that the record was stored, or is PERSIST_FAILED */
-	e->unsaved = false;
 	e->persist = false;
 	e->alarm = JSL_ELECTION_ALARM_NONE;
 	e->alarm_id = 0;
 	e->refused = 0;
 	e->overdue = false;
+}
+
+static void begin(struct jsl_election *e, uint64_t now_us)
+{
+	e->now_us = now_us;
+	/* a step means that the record was stored, or is PERSIST_FAILED */
+	if (e->unsaved)
+		jsl_election__saved(e);
+	e->unsaved = false;
+	clear_update(e);
 	e->n_messages = 0;
 	e->tell = 0;
 	e->newer.n = 0;
@@ -652,6 +658,8 @@ static void end(struct jsl_election *e, struct jsl_election_update *ret_up)
 {
 	advance(e);
 	finish(e, ret_up);
+	e->unsaved = e->persist;
+	e->unsaved_us = e->now_us;
 	assert(jsl_election__check(e));
 }
 
@@ -689,6 +697,55 @@ void jsl_election__start_over(struct jsl_election *e, uint64_t now_us,
 	end(e, ret_up);
 }
 
+/* True if @m passes all checks as it is, and changes nothing about its sender. */
+static bool is_routine(const struct jsl_election *e, const struct jsl_election_message *m)
+{
+	size_t from = jsl_election__index(e, m->from);
+
+	return from < e->n_voters && from != e->self && has_list(m->config_hash) &&
+	       m->boot == e->voters[from].boot && !e->voters[from].restored &&
+	       jsl_election__compare_list(e, m) == JSL_ELECTION__SAME &&
+	       check_content(e, m) == 0 && jsl_election__needs_no_save(e, m);
+}
+
+bool jsl_election__step_unsaved(struct jsl_election *e, uint64_t now_us,
+				const struct jsl_election_message *m,
+				struct jsl_election_update *ret_up)
+{
+	size_t waiting = e->n_messages;
+
+	assert(e->unsaved && now_us >= e->now_us);
+	if (e->phase == JSL_ELECTION__LEAD && now_us >= jsl_election__lead_end(e))
+		return false;
+	if (m != NULL ? !is_routine(e, m)
+		      : jsl_election__deadline_unsaved(e, now_us) > now_us)
+		return false;
+	e->now_us = now_us;
+	clear_update(e);
+	if (m == NULL)
+		jsl_election__beat_advance(e);
+	else if (m->kind == JSL_ELECTION_ACK)
+		jsl_election__ack_receive(e, m, jsl_election__index(e, m->from));
+	else
+		jsl_election__heartbeat_receive(e, m);
+	assert(!e->persist);
+	finish(e, ret_up);
+	ret_up->messages += waiting;
+	ret_up->n_messages -= waiting;
+	e->n_messages = waiting;
+	return true;
+}
+
+uint64_t jsl_election__deadline_unsaved(const struct jsl_election *e, uint64_t now_us)
+{
+	uint64_t end_us = jsl_election__lead_end(e);
+
+	return e->phase == JSL_ELECTION__LEAD && now_us < end_us &&
+			       e->lead.next_us < end_us
+		       ? e->lead.next_us
+		       : JSL_ELECTION__NEVER;
+}
+
 void jsl_election__forbid_bootstrap(struct jsl_election *e)
 {
 	e->no_bootstrap = JSL_RULE(L29);
@@ -706,14 +763,10 @@ const struct jsl_voter_list *jsl_election__newer(const struct jsl_election *e)
 
 JSL_DEFINE_STEP(jsl_election, jsl_election)
 
-uint64_t jsl_election_deadline(const struct jsl_election *e)
+static uint64_t phase_deadline(const struct jsl_election *e)
 {
 	uint64_t at;
 
-	if (!e->started)
-		return JSL_ELECTION__NEVER;
-	if (e->unsaved)
-		return e->now_us; /* the own promise counts once it is durable */
 	switch (e->phase) {
 	case JSL_ELECTION__LOOK: return jsl_election__look_deadline(e);
 	case JSL_ELECTION__PREPARE: return jsl_election__attempt_deadline(e);
@@ -725,4 +778,17 @@ uint64_t jsl_election_deadline(const struct jsl_election *e)
 	case JSL_ELECTION__WATCH: return jsl_election__watch_deadline(e);
 	}
 	return JSL_ELECTION__NEVER;
+}
+
+uint64_t jsl_election_deadline(const struct jsl_election *e)
+{
+	uint64_t phase, pace;
+
+	if (!e->started)
+		return JSL_ELECTION__NEVER;
+	if (e->unsaved)
+		return e->now_us; /* the own promise counts once it is durable */
+	phase = phase_deadline(e);
+	pace = jsl_election__pace_deadline(e);
+	return phase < pace ? phase : pace;
 }

@@ -12,7 +12,7 @@
  * follows from the new state (advance). election.c moves a node on to the next phase, so
  * no phase calls a later one: lease.c may use promise.c and choose.c, and promise.c may
  * use choose.c. admit.c lets voters without a record join, and adopt.c changes the list
- * of voters at any time.
+ * of voters at any time. pace.c has the times, which grow on slow machines.
  *
  * Times are on the clock of the steps' now_us. Bit i of a mask is the voter with the i-th
  * lowest id.
@@ -48,8 +48,9 @@
 #define JSL_ELECTION__NEVER	      UINT64_MAX
 
 /* The most messages of one step: for each voter a RELEASE, a LOOK, and a PREPARE or
- * HEARTBEAT; two for the observers; and two answers. */
-#define JSL_ELECTION__MESSAGES (3 * JSL_ELECTION_VOTERS_MAX + 4)
+ * HEARTBEAT; two for the observers; and two answers. While they wait for the record,
+ * there is room for one more heartbeat to all. */
+#define JSL_ELECTION__MESSAGES (4 * JSL_ELECTION_VOTERS_MAX + 5)
 
 /* How often the time for a round without agreement may double. */
 #define JSL_ELECTION_STALLS_MAX 3
@@ -94,7 +95,23 @@ struct jsl_election__voter {
 	uint64_t excluded_until_us; /* it failed as a candidate; no votes for it before */
 	/* phase 3, at the leader */
 	uint64_t acked_seq;
-	uint64_t acked_sent_us; /* when that heartbeat was sent; 0: none */
+	uint64_t acked_sent_us;	 /* when that heartbeat was sent; 0: none */
+	uint64_t acked_until_us; /* the leader may count on its acks until then */
+	/* R12: the record id of those acks, and the newest one that an ack has named */
+	uint8_t acked_by[16], newest_id[16];
+};
+
+/* R18 */
+struct jsl_election__pace {
+	uint64_t lease_max_us; /* equal to the configured D: nothing adapts */
+	uint64_t stretch;      /* the factor of D, from 1 */
+	uint64_t patience_us;  /* after failed attempts; 0: there was none */
+	uint64_t save_us;      /* how long the last saves of the record took */
+	/* the last leadership that ran out, and until when the next one counts as quick
+	 */
+	uint64_t ran_out_epoch, quick_until_us;
+	/* at the leader: the longest delay since the last review, and the next review */
+	uint64_t delay_us, review_us;
 };
 
 /* Phase 2, at the candidate. */
@@ -109,18 +126,22 @@ struct jsl_election__attempt {
 	/* R12: the record ids of those that promised, and the ids that they store */
 	uint8_t record_id[JSL_ELECTION_VOTERS_MAX][16];
 	uint8_t known[JSL_ELECTION_VOTERS_MAX][JSL_ELECTION_VOTERS_MAX][16];
-	uint64_t until_us;
+	uint64_t began_us, until_us;
 	uint64_t again_us;
 };
 
 /* Phase 3, at the leader. */
 struct jsl_election__lead {
 	uint64_t epoch;
-	uint64_t since; /* the epoch in which this reign began (R10) */
-	uint64_t began_us;
+	uint64_t since;	       /* the epoch in which this reign began (R10) */
+	uint64_t took_us;      /* how long it waited for its promises */
+	uint64_t first_end_us; /* it ends then without a quorum of acks */
 	uint64_t seq;
 	/* heartbeat seq is at seq % JSL_ELECTION_SENT_MAX */
 	uint64_t sent_us[JSL_ELECTION_SENT_MAX];
+	uint64_t until_us[JSL_ELECTION_SENT_MAX]; /* D_L after that */
+	uint64_t beat_lease_us;			  /* the D of the newest one */
+	uint64_t confirmed_us; /* the newest send time that a quorum has reached */
 	uint64_t next_us;
 	uint64_t lease_end_us; /* 0: no quorum of acks yet */
 	uint64_t list_seq; /* L21: later ones were sent with the present list of voters */
@@ -129,7 +150,10 @@ struct jsl_election__lead {
 };
 
 struct jsl_election {
-	uint64_t id, boot, heartbeat_us, lease_us, lead_lease_us;
+	uint64_t id, boot, heartbeat_us, lease_us; /* as configured */
+	uint64_t granularity_us;
+	uint32_t rate_error_ppm;
+	struct jsl_election__pace pace;
 	uint64_t finalize_us, prepare_us, settle_us;
 	uint8_t config_hash[32];
 	size_t n_voters, self; /* self == n_voters: an observer */
@@ -138,10 +162,14 @@ struct jsl_election {
 
 	uint64_t now_us, start_us;
 	bool started;
-	bool unsaved;	 /* the record of the last update may not be durable yet */
+	bool unsaved;	     /* the record of the last update may not be durable yet */
+	uint64_t unsaved_us; /* since when */
+	/* the promise and the D of the record that is durable */
+	struct jsl_election_leader stored;
+	uint64_t stored_lease_us;
 	bool no_storage; /* after PERSIST_FAILED: votes no more */
 	bool retired;	 /* gave up its vote until the next start */
-	/* L10: a record that waits for the disk would stop this leader's heartbeats */
+	/* L10: this leader could not hand over while a record waits for the disk */
 	bool slow_disk;
 	bool had_vote;	   /* in this life, or by its record */
 	bool no_bootstrap; /* L29: takes no part in a first start */
@@ -183,6 +211,7 @@ struct jsl_election {
 	struct jsl_election_leader lease_to;
 	uint64_t lease_until_us;
 	uint64_t lease_seq;
+	uint64_t granted_us;		    /* the D of the last grant */
 	uint64_t heard_us;		    /* when the leader was last heard (R13) */
 	bool overdue, overdue_told;	    /* the next heartbeat is */
 	struct jsl_election_leader watched; /* phase WATCH: the leader by its heartbeat */
@@ -226,6 +255,11 @@ static inline uint32_t jsl_election__bit(size_t i)
 	return UINT32_C(1) << i;
 }
 
+static inline void jsl_election__forget_acks(struct jsl_election__voter *v)
+{
+	v->acked_seq = v->acked_sent_us = v->acked_until_us = 0;
+}
+
 /* election_state.c */
 /* The index of voter @id, or n_voters. */
 size_t jsl_election__index(const struct jsl_election *e, uint64_t id);
@@ -250,6 +284,33 @@ enum jsl_election_role jsl_election__role(const struct jsl_election *e);
 void jsl_election__set_gone(struct jsl_election *e, uint64_t id);
 /* What this node leads. It must be in phase LEAD. */
 struct jsl_election_leader jsl_election__reign(const struct jsl_election *e);
+
+/* pace.c: R18 */
+bool jsl_election__adapts(const struct jsl_election *e);
+/* D as it is now. */
+uint64_t jsl_election__lease(const struct jsl_election *e);
+/* H and D_L for a lease of @lease_us. */
+uint64_t jsl_election__interval(const struct jsl_election *e, uint64_t lease_us);
+uint64_t jsl_election__lead_lease(const struct jsl_election *e, uint64_t lease_us);
+/* How long a candidate may take for each phase. */
+uint64_t jsl_election__patience(const struct jsl_election *e);
+void jsl_election__timed_out(struct jsl_election *e);
+/* Heartbeat @seq of a leader was acknowledged. */
+void jsl_election__settled(struct jsl_election *e, uint64_t seq);
+/* The record of the last update is durable. */
+void jsl_election__saved(struct jsl_election *e);
+/* This leader has lived to see the end of its lease. */
+void jsl_election__ran_out(struct jsl_election *e);
+/* A heartbeat was sent or confirmed so late. */
+void jsl_election__delayed(struct jsl_election *e, uint64_t delay_us);
+/* Writes the pace into a LOOK, a PREPARE or a HEARTBEAT, or takes it from one. */
+void jsl_election__pace_fill(const struct jsl_election *e,
+			     struct jsl_election_message *m);
+void jsl_election__pace_receive(struct jsl_election *e,
+				const struct jsl_election_message *m);
+/* Stores a longer D, returns to a shorter one, and lowers the stored D. */
+void jsl_election__pace_advance(struct jsl_election *e);
+uint64_t jsl_election__pace_deadline(const struct jsl_election *e);
 
 /* choose.c: phase 1 */
 /* R12a: true if a quorum, this node included, has never promised anything. */
@@ -378,6 +439,11 @@ void jsl_election__watch_receive(struct jsl_election *e,
 				 const struct jsl_election_message *m);
 void jsl_election__watch_advance(struct jsl_election *e);
 uint64_t jsl_election__watch_deadline(const struct jsl_election *e);
+/* R18: true if the durable record is enough to answer @m, a heartbeat or an ack. */
+bool jsl_election__needs_no_save(const struct jsl_election *e,
+				 const struct jsl_election_message *m);
+/* Sends the next heartbeat, if it is due. */
+void jsl_election__beat_advance(struct jsl_election *e);
 /* R13 */
 void jsl_election__evidence_advance(struct jsl_election *e);
 uint64_t jsl_election__evidence_deadline(const struct jsl_election *e);
@@ -407,6 +473,15 @@ void jsl_election__start_over(struct jsl_election *e, uint64_t now_us,
 void jsl_election__date_record(struct jsl_election_record *r, uint64_t boot);
 /* L29; before START. */
 void jsl_election__forbid_bootstrap(struct jsl_election *e);
+/*
+ * R18: a step while the record of the last update is being saved. It only keeps a lease
+ * alive. The messages of that update stay valid, and the new update needs no save. @m: a
+ * message, or NULL for a timer. Returns false, and does nothing, if @m has to wait.
+ */
+bool jsl_election__step_unsaved(struct jsl_election *e, uint64_t now_us,
+				const struct jsl_election_message *m,
+				struct jsl_election_update *ret_up);
+uint64_t jsl_election__deadline_unsaved(const struct jsl_election *e, uint64_t now_us);
 /* The newer list that the message of the last step told of, or NULL. Its voters have no
  * addresses. */
 const struct jsl_voter_list *jsl_election__newer(const struct jsl_election *e);

@@ -20,6 +20,7 @@
 
 #include <assert.h>
 #include <errno.h>
+#include <string.h>
 
 #include "base/rule.h"
 #include "election/election_int.h"
@@ -28,11 +29,11 @@
  * more rarely, with a longer lease, so their interval grows with the lease. */
 static uint64_t overdue_at(const struct jsl_election *e)
 {
-	uint64_t gap = e->heartbeat_us + e->heartbeat_us / 2;
+	uint64_t interval = jsl_election__interval(
+		e, e->phase == JSL_ELECTION__WATCH ? e->watched_until_us - e->heard_us
+						   : jsl_election__lease(e));
 
-	if (e->phase == JSL_ELECTION__WATCH)
-		gap = gap * (e->watched_until_us - e->heard_us) / e->lease_us;
-	return e->heard_us + gap;
+	return e->heard_us + interval + interval / 2;
 }
 
 static bool is_led(const struct jsl_election *e)
@@ -69,6 +70,7 @@ static void grant(struct jsl_election *e, struct jsl_election_leader to,
 	if (until > e->lease_until_us)
 		e->lease_until_us = until;
 	e->lease_to = to;
+	e->granted_us = lease_us;
 }
 
 /* Ends the lease that this voter has granted. Its epoch may be below the promised one
@@ -80,19 +82,28 @@ static void lease_free(struct jsl_election *e)
 	e->lease_until_us = e->now_us;
 }
 
+/* R18: the D of the next heartbeat, which is durable at this leader. */
+static uint64_t beat_lease(const struct jsl_election *e)
+{
+	uint64_t lease_us = jsl_election__lease(e);
+
+	return lease_us > e->stored_lease_us && JSL_RULE(R18_STORE) ? e->stored_lease_us
+								    : lease_us;
+}
+
 void jsl_election__establish(struct jsl_election *e, uint64_t epoch)
 {
 	assert(epoch == e->record.promised_epoch && e->record.promised_to == e->id);
-	for (size_t i = 0; i < e->n_voters; i++) {
-		e->voters[i].acked_seq = 0;
-		e->voters[i].acked_sent_us = 0;
-	}
+	for (size_t i = 0; i < e->n_voters; i++)
+		jsl_election__forget_acks(&e->voters[i]);
 	e->phase = JSL_ELECTION__LEAD;
 	e->vote = (struct jsl_election_vote){.id = e->id};
 	e->lead = (struct jsl_election__lead){
 		.epoch = epoch,
 		.since = epoch,
-		.began_us = e->now_us,
+		.took_us = e->now_us - e->attempt.began_us,
+		.first_end_us = e->now_us + jsl_election__lead_lease(e, beat_lease(e)),
+		.beat_lease_us = beat_lease(e),
 		.next_us = e->now_us,
 	};
 	(void)jsl_election__see(e, epoch, e->id);
@@ -116,64 +127,97 @@ void jsl_election__heartbeat_to(struct jsl_election *e, uint64_t to)
 	m = jsl_election__message(e, JSL_ELECTION_HEARTBEAT, to);
 	m->epoch = e->lead.epoch;
 	m->seq = e->lead.seq;
-	m->lease_us = e->lease_us;
+	m->lease_us = e->lead.beat_lease_us;
 	m->since = e->lead.since;
+	jsl_election__pace_fill(e, m);
 }
 
-/* R3: the lease ends D_L after the newest send time that a quorum has reached with its
- * acks. */
-static void renew(struct jsl_election *e)
+/* The highest of @values, one for each voter, that a quorum has reached. */
+static uint64_t of_quorum(const struct jsl_election *e, const uint64_t *values)
 {
-	uint64_t newest[JSL_ELECTION_VOTERS_MAX];
-	size_t n = 0, quorum = e->n_voters / 2 + 1;
-	uint64_t end;
+	uint64_t best = 0;
 
 	for (size_t i = 0; i < e->n_voters; i++) {
-		uint64_t sent = e->voters[i].acked_sent_us;
-		size_t at = n;
+		uint32_t reached = 0;
 
-		if (e->voters[i].acked_seq == 0)
-			continue;
-		for (; at > 0 && newest[at - 1] < sent; at--)
-			newest[at] = newest[at - 1];
-		newest[at] = sent;
-		n++;
+		for (size_t k = 0; k < e->n_voters; k++)
+			if (values[k] >= values[i])
+				reached |= jsl_election__bit(k);
+		if (values[i] > best && jsl_election__is_quorum(e, reached))
+			best = values[i];
 	}
-	if (n < quorum)
-		return;
-	end = newest[quorum - 1] + e->lead_lease_us;
-	if (end <= e->now_us || end <= e->lead.lease_end_us)
-		return; /* the acks are too late, or a voter has restarted since */
-	e->lead.lease_end_us = end;
-	e->stalls = 0;
-	e->backoff_us = e->prepare_us / 4 + 1;
+	return best;
 }
 
-static void beat(struct jsl_election *e)
+/* R3: the lease lasts as long as the acks of a quorum. */
+static void renew(struct jsl_election *e)
+{
+	uint64_t sent[JSL_ELECTION_VOTERS_MAX], until[JSL_ELECTION_VOTERS_MAX];
+	struct jsl_election__lead *l = &e->lead;
+	uint64_t confirmed, end;
+
+	for (size_t i = 0; i < e->n_voters; i++) {
+		sent[i] = e->voters[i].acked_sent_us;
+		until[i] = e->voters[i].acked_until_us;
+	}
+	confirmed = of_quorum(e, sent);
+	end = of_quorum(e, until);
+	if (confirmed > l->confirmed_us) {
+		l->confirmed_us = confirmed;
+		jsl_election__delayed(e, e->now_us - confirmed);
+	}
+	if (end <= e->now_us || end <= l->lease_end_us)
+		return; /* the acks are too late, or a voter has restarted since */
+	l->lease_end_us = end;
+	jsl_election__settled(e, l->seq);
+}
+
+/* R18: an ack counts with the D of its own heartbeat. */
+static void count_ack(struct jsl_election *e, struct jsl_election__voter *v, uint64_t seq)
+{
+	const struct jsl_election__lead *l = &e->lead;
+	uint64_t sent = l->sent_us[seq % JSL_ELECTION_SENT_MAX];
+	uint64_t until = l->until_us[seq % JSL_ELECTION_SENT_MAX];
+
+	if (!JSL_RULE(R18_OWN))
+		until = sent + jsl_election__lead_lease(e, l->beat_lease_us);
+	if (!JSL_RULE(R3_SENT))
+		until += e->now_us - sent;
+	v->acked_seq = seq;
+	v->acked_sent_us = sent;
+	if (until > v->acked_until_us)
+		v->acked_until_us = until;
+	renew(e);
+}
+
+void jsl_election__beat_advance(struct jsl_election *e)
 {
 	struct jsl_election__lead *l = &e->lead;
 
+	if (e->now_us < l->next_us)
+		return;
+	jsl_election__delayed(e, e->now_us - l->next_us);
 	l->seq++;
+	l->beat_lease_us = beat_lease(e);
 	l->sent_us[l->seq % JSL_ELECTION_SENT_MAX] = e->now_us;
-	l->next_us = e->now_us + e->heartbeat_us;
+	l->until_us[l->seq % JSL_ELECTION_SENT_MAX] =
+		e->now_us + jsl_election__lead_lease(e, l->beat_lease_us);
+	l->next_us = e->now_us + jsl_election__interval(e, l->beat_lease_us);
 	for (size_t i = 0; i <= e->n_voters; i++)
 		if (i != e->self)
 			jsl_election__heartbeat_to(e, listener(e, i));
-	/* R2: by sending it the leader acknowledges its own heartbeat. While it asks for
-	 * a higher epoch, it has promised that one, and its ack does not count. */
-	grant(e, jsl_election__reign(e), e->lease_us);
-	if (l->raising)
-		return;
-	e->voters[e->self].acked_seq = l->seq;
-	e->voters[e->self].acked_sent_us = e->now_us;
-	renew(e);
+	/* R2: by sending it the leader acknowledges its own heartbeat. Once it asks for a
+	 * higher epoch, it has promised that one, and its ack does not count. It asks
+	 * only after the save. */
+	grant(e, jsl_election__reign(e), l->beat_lease_us);
+	if (!l->raising || (e->unsaved && e->stored.epoch == l->epoch))
+		count_ack(e, &e->voters[e->self], l->seq);
 }
 
 void jsl_election__lead_advance(struct jsl_election *e)
 {
 	jsl_election__raise_advance(e);
-	if (e->now_us >= e->lead.next_us)
-		beat(e);
+	jsl_election__beat_advance(e);
 }
 
 void jsl_election__lead_again(struct jsl_election *e)
@@ -195,6 +239,11 @@ bool jsl_election__rests_on_list(const struct jsl_election *e)
 	       (jsl_election__is_quorum(e, acked) || !JSL_RULE(L21_LEASE));
 }
 
+static bool is_following(const struct jsl_election *e, size_t i, uint64_t now_us)
+{
+	return e->voters[i].acked_until_us > now_us;
+}
+
 size_t jsl_election__n_following(const struct jsl_election *e,
 				 const struct jsl_voter_list *l)
 {
@@ -202,7 +251,7 @@ size_t jsl_election__n_following(const struct jsl_election *e,
 
 	for (size_t i = 0; i < e->n_voters; i++)
 		n += jsl_voter_list_has(l, e->voters[i].id) &&
-		     e->voters[i].acked_sent_us + e->lead_lease_us > e->now_us;
+		     is_following(e, i, e->now_us);
 	return e->phase == JSL_ELECTION__LEAD ? n : 0;
 }
 
@@ -211,7 +260,7 @@ uint64_t jsl_election__lead_end(const struct jsl_election *e)
 	const struct jsl_election__lead *l = &e->lead;
 
 	/* before the first quorum of acks: as long as acks could still count */
-	return l->lease_end_us != 0 ? l->lease_end_us : l->began_us + e->lead_lease_us;
+	return l->lease_end_us != 0 ? l->lease_end_us : l->first_end_us;
 }
 
 uint64_t jsl_election__lead_deadline(const struct jsl_election *e)
@@ -237,15 +286,17 @@ static void follow(struct jsl_election *e, const struct jsl_election_message *m)
 		jsl_election__save(e);
 	}
 	grant(e, to, lease_us);
+	jsl_election__pace_receive(e, m);
 	ack = jsl_election__message(e, JSL_ELECTION_ACK, m->from);
 	ack->epoch = m->epoch;
 	ack->seq = m->seq;
+	if (e->n_voters > 3)
+		jsl_election__known_fill(e, ack->known); /* see void_acks() */
 	e->phase = JSL_ELECTION__FOLLOW;
 	e->vote = (struct jsl_election_vote){.id = m->from};
 	e->voters[jsl_election__index(e, m->from)].gone = false;
 	e->heir = 0;
-	e->stalls = 0;
-	e->backoff_us = e->prepare_us / 4 + 1;
+	jsl_election__settled(e, m->seq);
 }
 
 void jsl_election__heartbeat_receive(struct jsl_election *e,
@@ -277,6 +328,26 @@ void jsl_election__heartbeat_receive(struct jsl_election *e,
 		follow(e, m);
 }
 
+/*
+ * R12b, R18: a voter may ack a long lease, lose its disk, and be admitted by others that
+ * know only a short one. One of these is in each quorum, and its next ack tells of the
+ * new record. With three voters the leader is among them.
+ */
+static void void_acks(struct jsl_election *e, const struct jsl_election_message *m)
+{
+	if (memcmp(m->config_hash, e->config_hash, sizeof(e->config_hash)) != 0)
+		return; /* the ids are in the order of another list */
+	for (size_t i = 0; i < e->n_voters; i++) {
+		struct jsl_election__voter *v = &e->voters[i];
+
+		if (i == e->self || !jsl_election__is_newer_id(m->known[i], v->newest_id))
+			continue;
+		memcpy(v->newest_id, m->known[i], sizeof(v->newest_id));
+		if (jsl_election__is_newer_id(v->newest_id, v->acked_by))
+			jsl_election__forget_acks(v);
+	}
+}
+
 void jsl_election__ack_receive(struct jsl_election *e,
 			       const struct jsl_election_message *m, size_t from)
 {
@@ -287,10 +358,27 @@ void jsl_election__ack_receive(struct jsl_election *e,
 	    m->seq <= v->acked_seq || m->seq > l->seq ||
 	    l->seq - m->seq >= JSL_ELECTION_SENT_MAX)
 		return;
-	v->acked_seq = m->seq;
-	v->acked_sent_us = JSL_RULE(R3_SENT) ? l->sent_us[m->seq % JSL_ELECTION_SENT_MAX]
-					     : e->now_us;
-	renew(e);
+	void_acks(e, m);
+	if (jsl_election__is_newer_id(v->newest_id, m->record_id))
+		return;
+	memcpy(v->acked_by, m->record_id, sizeof(v->acked_by));
+	count_ack(e, v, m->seq);
+}
+
+/* Either record may be the one on the disk after a crash, so both must cover the lease.
+ */
+bool jsl_election__needs_no_save(const struct jsl_election *e,
+				 const struct jsl_election_message *m)
+{
+	const struct jsl_election_record *r = &e->record;
+
+	if (e->phase == JSL_ELECTION__LEAD)
+		return m->kind == JSL_ELECTION_ACK;
+	return m->kind == JSL_ELECTION_HEARTBEAT && e->phase != JSL_ELECTION__WATCH &&
+	       m->epoch == e->stored.epoch && m->from == e->stored.id &&
+	       m->epoch == r->promised_epoch && m->from == r->promised_to &&
+	       m->epoch > e->done_epoch && m->lease_us <= e->stored_lease_us &&
+	       m->lease_us <= r->lease_max_us;
 }
 
 /* Releases the epoch that the leader leads, and a higher one that it has asked for
@@ -324,16 +412,14 @@ int jsl_election__transfer_check(const struct jsl_election *e, uint64_t to,
 
 	if (i == e->n_voters || to == e->id)
 		return -EINVAL;
-	return now_us < jsl_election_lease_end(e) &&
-			       e->voters[i].acked_sent_us + e->lead_lease_us > now_us
-		       ? 0
-		       : -EAGAIN;
+	return now_us < jsl_election_lease_end(e) && is_following(e, i, now_us) ? 0
+										: -EAGAIN;
 }
 
 static void prefer(struct jsl_election *e, uint64_t heir)
 {
 	e->heir = heir;
-	e->heir_until_us = e->now_us + e->prepare_us;
+	e->heir_until_us = e->now_us + jsl_election__patience(e);
 }
 
 void jsl_election__transfer(struct jsl_election *e, uint64_t to)
@@ -395,6 +481,7 @@ static void watch_heartbeat(struct jsl_election *e, const struct jsl_election_me
 		return;
 	e->watched = (struct jsl_election_leader){m->epoch, m->from, m->since};
 	e->watched_seq = m->seq;
+	jsl_election__pace_receive(e, m);
 	heard_leader(e);
 	if (until > e->watched_until_us)
 		e->watched_until_us = until;

@@ -54,8 +54,8 @@ void jsl_election__promise(struct jsl_election *e, uint64_t epoch, uint64_t to)
 	r->promised_to = to;
 	/* R5: a lease follows the promise. Its length is stored now, so the first ack
 	 * need not wait. */
-	if (r->lease_max_us < e->lease_us)
-		r->lease_max_us = e->lease_us;
+	if (r->lease_max_us < jsl_election__lease(e))
+		r->lease_max_us = jsl_election__lease(e);
 	jsl_election__save(e);
 	e->lease_seq = 0;
 	if (epoch > e->floor.epoch)
@@ -84,8 +84,11 @@ static void attempt_ask(struct jsl_election *e)
 		m->epoch = e->attempt.epoch;
 		m->all_fresh = e->attempt.all_fresh;
 		memcpy(m->known[i], e->attempt.asked_id[i], sizeof(m->known[i]));
+		jsl_election__pace_fill(e, m);
 	}
-	e->attempt.again_us = e->now_us + JSL_ELECTION_PREPARE_AGAIN_US;
+	e->attempt.again_us = e->now_us + JSL_ELECTION_PREPARE_AGAIN_US *
+						  jsl_election__patience(e) /
+						  e->prepare_us;
 }
 
 static void attempt_fill(struct jsl_election *e)
@@ -117,7 +120,8 @@ void jsl_election__attempt_start(struct jsl_election *e)
 	e->attempt = (struct jsl_election__attempt){
 		.epoch = epoch,
 		.all_fresh = all_fresh,
-		.until_us = e->now_us + e->prepare_us,
+		.began_us = e->now_us,
+		.until_us = e->now_us + jsl_election__patience(e),
 	};
 	attempt_fill(e);
 }
@@ -137,6 +141,7 @@ void jsl_election__prepare_receive(struct jsl_election *e,
 		jsl_election__nack(e, m->from);
 		return;
 	}
+	jsl_election__pace_receive(e, m);
 	jsl_election__promise(e, m->epoch, m->from);
 	promise = jsl_election__message(e, JSL_ELECTION_PROMISE, m->from);
 	promise->epoch = m->epoch;
@@ -150,7 +155,7 @@ void jsl_election__prepare_receive(struct jsl_election *e,
 	e->phase = JSL_ELECTION__PROMISE;
 	e->vote = (struct jsl_election_vote){.id = m->from};
 	e->promise_round = e->round;
-	e->promise_until_us = e->now_us + e->prepare_us;
+	e->promise_until_us = e->now_us + jsl_election__patience(e);
 }
 
 void jsl_election__promise_receive(struct jsl_election *e,
@@ -171,7 +176,8 @@ void jsl_election__promise_receive(struct jsl_election *e,
 /* True if a quorum has acknowledged a heartbeat lately: half of the lease is left. */
 static bool is_followed(const struct jsl_election *e)
 {
-	return e->lead.lease_end_us > e->now_us + e->lead_lease_us / 2;
+	return e->lead.lease_end_us >
+	       e->now_us + jsl_election__lead_lease(e, e->lead.beat_lease_us) / 2;
 }
 
 static void raise_wanted(struct jsl_election *e, const struct jsl_election_message *nack)
@@ -182,7 +188,7 @@ static void raise_wanted(struct jsl_election *e, const struct jsl_election_messa
 	    nack->epoch < l->epoch || e->now_us < l->raise_after_us || !is_followed(e))
 		return;
 	l->raising = true;
-	l->raise_after_us = e->now_us + e->lease_us;
+	l->raise_after_us = e->now_us + jsl_election__lease(e);
 	jsl_election__attempt_start(e);
 }
 
@@ -234,8 +240,8 @@ static void fail(struct jsl_election *e)
 	e->voters[e->self].excluded_until_us =
 		e->now_us + 1 + jsl_rng_below(&e->rng, e->backoff_us);
 	e->backoff_us *= 2;
-	if (e->backoff_us > e->lease_us)
-		e->backoff_us = e->lease_us;
+	if (e->backoff_us > jsl_election__lease(e))
+		e->backoff_us = jsl_election__lease(e);
 	jsl_election__new_round(e);
 }
 
@@ -255,10 +261,12 @@ bool jsl_election__attempt_advance(struct jsl_election *e)
 	struct jsl_election__attempt *a = &e->attempt;
 	uint32_t all = jsl_election__bit(e->n_voters) - 1;
 
-	if (e->now_us >= a->until_us && is_only_chance(e))
-		a->until_us = e->now_us + e->prepare_us;
 	if (attempt_is_won(e))
 		return true;
+	if (e->now_us >= a->until_us)
+		jsl_election__timed_out(e);
+	if (e->now_us >= a->until_us && is_only_chance(e))
+		a->until_us = e->now_us + jsl_election__patience(e);
 	if (e->now_us >= a->until_us ||
 	    !jsl_election__is_quorum(e, all & ~(a->refusals & ~a->promises)))
 		fail(e);

@@ -48,7 +48,7 @@ void jsl_gossip__health(struct jsl_gossip *g, int delta)
 
 static uint64_t timeout_us(const struct jsl_gossip *g)
 {
-	return g->opts.probe_timeout_us * (1 + g->health);
+	return g->probe_timeout_us * (1 + g->health);
 }
 
 /* A ping tells a suspect of the suspicion ("buddy system", 3.3). */
@@ -154,8 +154,8 @@ static uint64_t suspicion_us(const struct jsl_gossip *g)
 {
 	uint64_t scale = log10_64(jsl_gossip__n_live(g));
 
-	return g->opts.suspicion_mult * g->opts.probe_timeout_us *
-	       (scale > 64 ? scale : 64) / 64;
+	return g->opts.suspicion_mult * g->probe_timeout_us * (scale > 64 ? scale : 64) /
+	       64;
 }
 
 /* k: mult - 2 confirmations, or the number of other members if that is lower. */
@@ -190,9 +190,9 @@ static void suspect_rearm(struct jsl_gossip *g, struct jsl_gossip__member *m)
 
 	assert(m->row.state == JSL_GOSSIP_SUSPECT);
 	if (s->refused_us != 0)
-		until = jsl_gossip__min(until, s->refused_us + g->opts.probe_timeout_us);
+		until = jsl_gossip__min(until, s->refused_us + g->probe_timeout_us);
 	if (s->told)
-		until = jsl_gossip__min(until, s->since_us + g->opts.probe_timeout_us);
+		until = jsl_gossip__min(until, s->since_us + g->probe_timeout_us);
 	s->until_us = until > g->now_us ? until : g->now_us;
 }
 
@@ -285,7 +285,7 @@ static bool is_enough(const struct jsl_gossip *g, const struct jsl_gossip__suspi
 /* Whether @m answered elsewhere within the last probe timeout. */
 static bool was_heard(const struct jsl_gossip *g, const struct jsl_gossip__member *m)
 {
-	return m->heard_us != 0 && g->now_us - m->heard_us < g->opts.probe_timeout_us;
+	return m->heard_us != 0 && g->now_us - m->heard_us < g->probe_timeout_us;
 }
 
 void jsl_gossip__suspect_expire(struct jsl_gossip *g, struct jsl_gossip__member *m)
@@ -297,7 +297,7 @@ void jsl_gossip__suspect_expire(struct jsl_gossip *g, struct jsl_gossip__member 
 				 s->told ? s->accusers[0] : g->opts.id);
 		return;
 	}
-	s->until_us = g->now_us + g->opts.probe_timeout_us;
+	s->until_us = g->now_us + g->probe_timeout_us;
 	if (m->probe.phase == JSL_GOSSIP__PHASE_IDLE)
 		probe_indirect(g, m, g->now_us);
 }
@@ -378,8 +378,8 @@ void jsl_gossip__probe_next(struct jsl_gossip *g)
 			break;
 		}
 	}
-	g->probe_us = jsl_gossip__jitter(g, g->opts.probe_interval_us * (1 + g->health) /
-						    share);
+	g->probe_us =
+		jsl_gossip__jitter(g, g->probe_interval_us * (1 + g->health) / share);
 }
 
 void jsl_gossip__heard(struct jsl_gossip *g, struct jsl_gossip__member *m)
@@ -468,9 +468,9 @@ void jsl_gossip__relay(struct jsl_gossip *g, const struct jsl_gossip_message *ms
 		.origin = msg->from_addr,
 		.bytes_max =
 			verified ? JSL_GOSSIP__BYTES_MAX : jsl_gossip__message_bytes(msg),
-		.again_us = g->now_us + g->opts.probe_timeout_us / 4,
-		.nack_us = g->now_us + g->opts.probe_timeout_us / 2,
-		.until_us = g->now_us + g->opts.probe_interval_us,
+		.again_us = g->now_us + g->probe_timeout_us / 4,
+		.nack_us = g->now_us + g->probe_timeout_us / 2,
+		.until_us = g->now_us + g->probe_interval_us,
 	};
 	g->relay_us = jsl_gossip__min(g->relay_us, relay->again_us);
 	relay_ping(g, relay);
@@ -535,4 +535,11 @@ void jsl_gossip__relay_expire(struct jsl_gossip *g)
 			at = jsl_gossip__min(at, relay_deadline(relay));
 	}
 	g->relay_us = at;
+}
+
+/* News and the search for dead members keep their pace. */
+void jsl_gossip__set_stretch(struct jsl_gossip *g, uint64_t stretch)
+{
+	g->probe_timeout_us = g->opts.probe_timeout_us * stretch;
+	g->probe_interval_us = g->opts.probe_interval_us * stretch;
 }

@@ -60,6 +60,7 @@ int jsl_gossip_new(struct jsl_gossip **ret_g, const struct jsl_gossip_opts *give
 	if (g == NULL)
 		return -ENOMEM;
 	g->opts = *opts;
+	jsl_gossip__set_stretch(g, 1);
 	jsl_rng_init(&g->rng, opts->seed);
 	jsl_list_init(&g->active);
 	for (int i = 0; i < JSL_GOSSIP__CLASSES; i++)

@@ -164,6 +164,8 @@ struct jsl_gossip__transfer {
 
 struct jsl_gossip {
 	struct jsl_gossip_opts opts;
+	uint64_t probe_timeout_us,
+		probe_interval_us; /* of the detector; stretched by R18 */
 	struct jsl_rng rng;
 	struct jsl_gossip__member *self;
 	uint64_t now_us;
@@ -492,5 +494,8 @@ void jsl_gossip__receive(struct jsl_gossip *g, const struct jsl_gossip_message *
 
 /** Returns NULL if all invariants hold, else the text of one that does not. */
 const char *jsl_gossip__check(const struct jsl_gossip *g);
+
+/* R18, for lib/cluster: probes and suspicions take @stretch times as long. */
+void jsl_gossip__set_stretch(struct jsl_gossip *g, uint64_t stretch);
 
 #endif

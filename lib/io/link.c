@@ -130,8 +130,13 @@ static uint64_t earliest(uint64_t a, uint64_t since_us, uint64_t wait_us)
 static uint64_t phase_limit(const struct jsl_io_link *l)
 {
 	if (l->connecting)
-		return l->opts.connect_timeout_us;
-	return l->open && !l->finishing ? 0 : l->opts.stranger_timeout_us;
+		return l->opts.connect_timeout_us * l->stretch;
+	return l->open && !l->finishing ? 0 : l->opts.stranger_timeout_us * l->stretch;
+}
+
+static uint64_t silence_limit(const struct jsl_io_link *l)
+{
+	return l->opts.silence_us * l->stretch;
 }
 
 static bool waits_to_write(const struct jsl_io_link *l)
@@ -145,9 +150,9 @@ static void schedule(struct jsl_io_link *l)
 	uint64_t at = earliest(UINT64_MAX, l->phase_us, phase_limit(l));
 
 	if (l->open) {
-		at = earliest(at, l->read_us, l->opts.silence_us);
+		at = earliest(at, l->read_us, silence_limit(l));
 		if (waits_to_write(l))
-			at = earliest(at, l->write_us, l->opts.silence_us);
+			at = earliest(at, l->write_us, silence_limit(l));
 		else if (!l->finishing)
 			at = earliest(at, l->write_us, l->opts.keepalive_us);
 	}
@@ -630,12 +635,12 @@ static void on_timer(void *arg)
 		jsl_io_link__fail(l, JSL_IO_LINK_TIMEOUT, -ETIMEDOUT);
 		return;
 	}
-	if (l->open && earliest(UINT64_MAX, l->read_us, l->opts.silence_us) <= now) {
+	if (l->open && earliest(UINT64_MAX, l->read_us, silence_limit(l)) <= now) {
 		jsl_io_link__fail(l, JSL_IO_LINK_TIMEOUT, -ETIMEDOUT);
 		return;
 	}
 	if (l->open && waits_to_write(l)) {
-		if (earliest(UINT64_MAX, l->write_us, l->opts.silence_us) <= now) {
+		if (earliest(UINT64_MAX, l->write_us, silence_limit(l)) <= now) {
 			jsl_io_link__fail(l, JSL_IO_LINK_SLOW, -ETIMEDOUT);
 			return;
 		}
@@ -663,6 +668,7 @@ static int new_link(struct jsl_io_link **ret_l, int fd, bool connecting,
 	l->opts = *opts;
 	jsl_list_init(&l->in_strangers);
 	l->outgoing = l->connecting = connecting;
+	l->stretch = 1;
 	l->phase_us = l->read_us = l->write_us = jsl_io_now_us();
 	jsl_io_framer_init(&l->framer, opts->stranger_max, opts->head_max);
 	l->readable = event_new(opts->base, fd, EV_READ | EV_PERSIST, on_readable, l);
@@ -776,4 +782,9 @@ void jsl_io_link_finish(struct jsl_io_link *l)
 	l->phase_us = jsl_io_now_us();
 	event_active(l->defer, EV_TIMEOUT, 0);
 	schedule(l);
+}
+
+void jsl_io_link_set_stretch(struct jsl_io_link *l, uint64_t stretch)
+{
+	l->stretch = stretch;
 }

@@ -159,4 +159,8 @@ size_t jsl_io_link_pending(const struct jsl_io_link *l);
  */
 void jsl_io_link_finish(struct jsl_io_link *l);
 
+/** Multiplies all timeouts by @stretch (R18). A shorter one takes effect with the next
+ * keepalive. */
+void jsl_io_link_set_stretch(struct jsl_io_link *l, uint64_t stretch);
+
 #endif

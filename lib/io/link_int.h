@@ -28,6 +28,7 @@ struct jsl_io__tally {
 
 struct jsl_io_link {
 	struct jsl_io_link_opts opts;
+	uint64_t stretch; /* the factor of its timeouts */
 	struct jsl_addr peer;
 	int fd;
 	struct event *readable;

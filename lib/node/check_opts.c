@@ -213,6 +213,7 @@ static int check_maxima(const struct jsl_node_opts *o, const struct jsl_node_err
 	} options[] = {
 		{"heartbeat_ms", o->heartbeat_ms, TIME_MAX_MS},
 		{"lease_ms", o->lease_ms, TIME_MAX_MS},
+		{"lease_max_ms", o->lease_max_ms, TIME_MAX_MS},
 		{"finalize_ms", o->finalize_ms, TIME_MAX_MS},
 		{"prepare_ms", o->prepare_ms, TIME_MAX_MS},
 		{"probe_interval_ms", o->probe_interval_ms, PROBE_MAX_MS},
@@ -248,6 +249,11 @@ static int check_pairs(const struct jsl_node_opts *o, const struct jsl_node_errm
 			"%" PRIu64 "%s: set lease_ms to %" PRIu64 " or more",
 			lease, DEFAULT(o->lease_ms), beat, DEFAULT(o->heartbeat_ms),
 			least);
+	if (o->lease_max_ms != 0 && o->lease_max_ms < lease)
+		return jsl_node__refuse(to, JSL_E_CONFIG,
+					"lease_max_ms = %" PRIu64 " must be at least "
+					"lease_ms = %" PRIu64 "%s",
+					o->lease_max_ms, lease, DEFAULT(o->lease_ms));
 	if (wait >= every)
 		return jsl_node__refuse(to, -EINVAL,
 					"probe_timeout_ms = %" PRIu64 "%s must be below "

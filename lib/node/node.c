@@ -36,6 +36,7 @@ static void fill_timing(struct jsl_cluster_opts *c, const struct jsl_node_opts *
 
 	e->heartbeat_us = or_default_us(opts->heartbeat_ms, e->heartbeat_us);
 	e->lease_us = or_default_us(opts->lease_ms, e->lease_us);
+	e->lease_max_us = opts->lease_max_ms * 1000;
 	e->finalize_us = or_default_us(opts->finalize_ms, e->finalize_us);
 	e->prepare_us = or_default_us(opts->prepare_ms, e->prepare_us);
 	g->probe_interval_us =
@@ -272,6 +273,7 @@ int jsl_node_new(struct jsl_node **ret_n, const struct jsl_node_opts *given, cha
 	n->on_service = opts->on_service;
 	n->service_arg = opts->service_arg;
 	n->id = opts->id;
+	n->stretch = 1;
 	jsl_map_init(&n->links, 0);
 	jsl_map_init(&n->jobs, 0);
 	r = new_parts(n, opts, errmsg, errmsg_size);
@@ -429,7 +431,7 @@ static void fill_health(const struct jsl_node *n, struct jsl_node_stats *stats)
 
 	stats->conditions = jsl_cluster_conditions(n->cluster);
 	stats->history = jsl_cluster_stamp(n->cluster).history;
-	stats->lease_ms = jsl_cluster_election(n->cluster)->lease_us / 1000;
+	stats->lease_ms = jsl_election__lease(jsl_cluster_election(n->cluster)) / 1000;
 	if (j == NULL)
 		return;
 	stats->journal = jsl_journal_state(j);

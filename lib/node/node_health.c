@@ -108,6 +108,25 @@ void jsl_node__log_health(struct jsl_node *n, uint64_t now_us)
 		log_shut(n, j, now_us);
 }
 
+void jsl_node__log_stretch(struct jsl_node *n, bool longer)
+{
+	const struct jsl_election *e = jsl_cluster_election(n->cluster);
+	uint64_t lease_ms = jsl_election__lease(e) / 1000;
+
+	if (longer)
+		jsl_log_write(&n->log, JSL_LOG_WARN, "election",
+			      "the timing is stretched: the lease is %" PRIu64
+			      " ms in place of "
+			      "%" PRIu64
+			      ". Leaders that were alive have lost their leases, "
+			      "so machines, disks or the network are slow",
+			      lease_ms, e->lease_us / 1000);
+	else
+		jsl_log_write(&n->log, JSL_LOG_INFO, "election",
+			      "the lease returns to %" PRIu64 " ms%s", lease_ms,
+			      e->pace.stretch == 1 ? ", as configured" : "");
+}
+
 /* ---- histories ---- */
 
 static void stop(struct jsl_node *n, const char *why, uint64_t witness)

@@ -174,6 +174,7 @@ struct jsl_node {
 
 	struct jsl_cluster *cluster;
 	uint64_t heartbeat_us;
+	uint64_t stretch;      /* R18: the factor that the links have */
 	uint64_t lease_end_us; /* of this node's lease, as last logged */
 	/* the next lines about a missing quorum and a shut journal; 0: none is due */
 	uint64_t quorum_log_us, shut_log_us, waiting_log_us;
@@ -333,6 +334,8 @@ void jsl_node__log_lease(struct jsl_node *n, uint64_t now_us);
 /* node_health.c */
 /** Log the states that need an operator. Call this after each step. */
 void jsl_node__log_health(struct jsl_node *n, uint64_t now_us);
+/** R18: the lease has become @longer, or shorter. */
+void jsl_node__log_stretch(struct jsl_node *n, bool longer);
 void jsl_node__history(void *arg, enum jsl_cluster_history what, uint64_t id);
 /** R12: voter @by knows a newer record of this one. */
 void jsl_node__replaced(struct jsl_node *n, uint64_t by);

@@ -295,6 +295,7 @@ static void on_accepted(void *arg, struct jsl_io_link *link)
 	l->link = link;
 	l->stranger = true;
 	jsl_io_link_set_arg(link, l);
+	jsl_io_link_set_stretch(l->link, n->stretch);
 }
 
 int jsl_node__listen(struct jsl_node *n, const struct jsl_addr *addr)
@@ -323,7 +324,9 @@ void jsl_node__connect(struct jsl_node *n, uint64_t id, const struct jsl_addr *t
 	if (jsl_io_link_connect(&l->link, to, &opts) < 0) {
 		l->link = NULL;
 		remove_link(l);
+		return;
 	}
+	jsl_io_link_set_stretch(l->link, n->stretch);
 }
 
 static struct jsl_node_link *find_link(const struct jsl_node *n, uint64_t id)

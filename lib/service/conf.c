@@ -401,12 +401,18 @@ static int check_jdks(const struct jsl_conf *conf, const struct jsl_conf__items 
 	return 0;
 }
 
-static int check(struct jsl_conf *conf, const struct jsl_conf__items *items,
-		 struct jsl_conf__error *err)
+static bool is_set(const struct jsl_conf__items *items, const char *section,
+		   const char *name)
 {
-	if (n_nodes(conf) > JSL_NODE_PEERS_MAX)
-		return jsl_conf__fail(err, 1, "more than %d peers and gateways",
-				      JSL_NODE_PEERS_MAX);
+	size_t at = jsl_conf__find(items, JSL_CONF__ROOT, section, "");
+
+	return at != JSL_CONF__ROOT &&
+	       jsl_conf__find(items, at, name, NULL) != JSL_CONF__ROOT;
+}
+
+static int check_election(struct jsl_conf *conf, const struct jsl_conf__items *items,
+			  struct jsl_conf__error *err)
+{
 	if (conf->election.lease_ms < 3 * conf->election.heartbeat_ms)
 		return jsl_conf__fail(
 			err, line_of(items, "election", "lease-ms"),
@@ -414,6 +420,27 @@ static int check(struct jsl_conf *conf, const struct jsl_conf__items *items,
 			"%llu",
 			(unsigned long long)conf->election.lease_ms,
 			(unsigned long long)conf->election.heartbeat_ms);
+	/* R18: a lease that the operator has chosen stays as it is. */
+	if (is_set(items, "election", "lease-ms") &&
+	    !is_set(items, "election", "lease-max-ms"))
+		conf->election.lease_max_ms = conf->election.lease_ms;
+	if (conf->election.lease_max_ms < conf->election.lease_ms)
+		return jsl_conf__fail(
+			err, line_of(items, "election", "lease-max-ms"),
+			"lease-max-ms = %llu: must be at least lease-ms, which is %llu",
+			(unsigned long long)conf->election.lease_max_ms,
+			(unsigned long long)conf->election.lease_ms);
+	return 0;
+}
+
+static int check(struct jsl_conf *conf, const struct jsl_conf__items *items,
+		 struct jsl_conf__error *err)
+{
+	if (n_nodes(conf) > JSL_NODE_PEERS_MAX)
+		return jsl_conf__fail(err, 1, "more than %d peers and gateways",
+				      JSL_NODE_PEERS_MAX);
+	if (check_election(conf, items, err) < 0)
+		return -EINVAL;
 	if (conf->gossip.probe_timeout_ms >= conf->gossip.probe_interval_ms)
 		return jsl_conf__fail(err, line_of(items, "gossip", "probe-timeout-ms"),
 				      "probe-timeout-ms = %llu: must be less than "

@@ -64,7 +64,7 @@ struct jsl_conf {
 	struct jsl_conf_node *gateways;
 	size_t n_gateways;
 	struct {
-		uint64_t heartbeat_ms, lease_ms, finalize_ms, prepare_ms;
+		uint64_t heartbeat_ms, lease_ms, lease_max_ms, finalize_ms, prepare_ms;
 		uint32_t trust_refused; /* enum jsl_conf_trust */
 	} election;
 	struct {
