@@ -404,6 +404,16 @@ static int receive_election(struct jsl_cluster *c, const struct jsl_cluster_even
 	return r;
 }
 
+static int receive_gossip(struct jsl_cluster *c, const struct jsl_gossip_message *m)
+{
+	struct jsl_gossip_event ev = {.type = JSL_GOSSIP_EV_RECEIVE, .message = m};
+	int r = jsl_cluster__step_gossip(c, &ev);
+
+	if (r == 0)
+		jsl_cluster__heard_from(c, m->from, m->boot);
+	return r;
+}
+
 static int step_journal(struct jsl_cluster *c, const struct jsl_journal_event *ev)
 {
 	struct jsl_journal_event own = *ev;
@@ -413,15 +423,13 @@ static int step_journal(struct jsl_cluster *c, const struct jsl_journal_event *e
 
 static int dispatch(struct jsl_cluster *c, const struct jsl_cluster_event *ev)
 {
-	struct jsl_gossip_event gossip = {.type = JSL_GOSSIP_EV_RECEIVE,
-					  .message = ev->gossip};
 	struct jsl_gossip_event forget = {.type = JSL_GOSSIP_EV_FORGET, .id = ev->id};
 
 	switch (ev->type) {
 	case JSL_CLUSTER_EV_START: start(c); break;
 	case JSL_CLUSTER_EV_TIMER: on_timer(c); break;
 	case JSL_CLUSTER_EV_ELECTION: return receive_election(c, ev);
-	case JSL_CLUSTER_EV_GOSSIP: return jsl_cluster__step_gossip(c, &gossip);
+	case JSL_CLUSTER_EV_GOSSIP: return receive_gossip(c, ev->gossip);
 	case JSL_CLUSTER_EV_LINK_OPEN: jsl_cluster__link_open(c, ev->link); break;
 	case JSL_CLUSTER_EV_LINK_HELLO:
 		jsl_cluster__link_hello(c, ev->link, ev->hello);

@@ -66,6 +66,31 @@ static bool read_voter(const struct jsl_cluster *c, const struct jsl_gossip_entr
 	       ret_meta->voter;
 }
 
+/* Gossip may still list voters that were wiped long ago. So a voter of another history
+ * counts only once this node has heard it itself. */
+static bool is_witness(const struct jsl_cluster *c, const struct jsl_gossip_entry *entry)
+{
+	for (size_t i = 0; i < JSL_CLUSTER_WITNESSES; i++)
+		if (c->histories.heard[i].id == entry->id &&
+		    c->histories.heard[i].boot == entry->boot)
+			return true;
+	return false;
+}
+
+void jsl_cluster__heard_from(struct jsl_cluster *c, uint64_t id, uint64_t boot)
+{
+	struct jsl_cluster_histories *h = &c->histories;
+	const struct jsl_gossip_entry *entry = jsl_gossip_member(c->gossip, id);
+	struct jsl_cluster_meta meta;
+
+	if (!read_voter(c, entry, &meta) || entry->boot != boot ||
+	    !is_other(jsl_cluster_stamp(c), meta.report.stamp) || is_witness(c, entry))
+		return;
+	h->heard[h->next_heard++ % JSL_CLUSTER_WITNESSES] =
+		(struct jsl_queue_node){id, boot};
+	h->changed = true;
+}
+
 /* The other live voters of one history. */
 struct census {
 	size_t n;
@@ -85,7 +110,8 @@ static struct census take_census(const struct jsl_cluster *c, struct jsl_stamp o
 	     it = jsl_gossip_next(c->gossip, it->id)) {
 		struct jsl_cluster_meta meta;
 
-		if (!read_voter(c, it, &meta) || !is_same(meta.report.stamp, of))
+		if (!read_voter(c, it, &meta) || !is_same(meta.report.stamp, of) ||
+		    (is_other(jsl_cluster_stamp(c), of) && !is_witness(c, it)))
 			continue;
 		s.n++;
 		s.in_list += jsl_cluster__is_voter(c, it->id);
@@ -138,6 +164,8 @@ void jsl_cluster__histories_advance(struct jsl_cluster *c)
 	struct jsl_cluster_histories *h = &c->histories;
 	struct jsl_stamp own = jsl_cluster_stamp(c);
 	const struct jsl_gossip_entry *it;
+	uint64_t unheard[JSL_ELECTION_VOTERS_MAX];
+	size_t n_unheard = 0;
 	bool told = h->other;
 
 	if (!h->changed)
@@ -149,12 +177,21 @@ void jsl_cluster__histories_advance(struct jsl_cluster *c)
 
 		if (!read_voter(c, it, &meta) || !is_other(own, meta.report.stamp))
 			continue;
+		if (!is_witness(c, it)) {
+			if (n_unheard < JSL_ELECTION_VOTERS_MAX)
+				unheard[n_unheard++] = it->id;
+			continue;
+		}
 		h->other = true;
 		if (!told)
 			c->io->history(c->arg, JSL_CLUSTER_HISTORY_OTHER, it->id);
 		if (c->voter && is_outvoted(c, meta.report.stamp))
 			stop(c, it->id);
 	}
+	for (size_t i = 0; c->voter && i < n_unheard; i++)
+		(void)jsl_cluster__step_gossip(
+			c, &(struct jsl_gossip_event){.type = JSL_GOSSIP_EV_PROBE,
+						      .id = unheard[i]});
 }
 
 /* ---- L28, L29: starting over ---- */
@@ -185,28 +222,46 @@ void jsl_cluster__start_over(struct jsl_cluster *c, const struct jsl_voter_list 
 					       .type = JSL_SERVICE_NEW_HISTORY});
 }
 
-/* True if the history of this node without a vote has no leader and no majority, while
- * the sender of @m leads another one. Gossip must agree, since @m may be a late copy. */
-static bool is_deserted(const struct jsl_cluster *c, const struct jsl_election_message *m,
-			struct jsl_stamp stamp)
+/* True if the history of this node has no leader and no majority, while the sender of @m
+ * leads another one. Gossip must agree, since @m may be a late copy. */
+static bool is_deserted(const struct jsl_cluster *c, const struct jsl_election_message *m)
 {
 	struct jsl_stamp own = jsl_cluster_stamp(c);
 	struct jsl_cluster_meta meta;
 	struct census left;
 
-	if (c->voter || c->saving || !own.bound || m->kind != JSL_ELECTION_HEARTBEAT ||
-	    is_same(own, stamp) || c->leader.epoch != 0 || !JSL_RULE(L28) ||
-	    !read_voter(c, jsl_gossip_member(c->gossip, m->from), &meta) ||
+	if (!read_voter(c, jsl_gossip_member(c->gossip, m->from), &meta) ||
 	    meta.role != JSL_ELECTION_LEADING || is_same(own, meta.report.stamp))
 		return false;
 	left = take_census(c, own, 0);
 	return left.n <= left.n_voters / 2;
 }
 
+static bool has_files(const struct jsl_cluster *c)
+{
+	return own_record(c).bound || c->election->had_vote;
+}
+
+/* L28. The first leader after a restore may not be bound yet, so this node follows it
+ * already when it names its history. */
+static bool must_turn(const struct jsl_cluster *c, const struct jsl_election_message *m,
+		      struct jsl_stamp stamp)
+{
+	struct jsl_stamp own = jsl_cluster_stamp(c);
+	bool followed = m->from == c->leader.id && m->epoch == c->leader.epoch;
+
+	if (c->voter || c->saving || !own.bound || m->kind != JSL_ELECTION_HEARTBEAT ||
+	    is_same(own, stamp) || !JSL_RULE(L28))
+		return false;
+	if (!followed)
+		return c->leader.epoch == 0 && is_deserted(c, m);
+	return is_bound(stamp) && (!has_files(c) || is_deserted(c, m));
+}
+
 /* Returns false if this node has files of its own history, and cannot follow. */
 static bool turn_to(struct jsl_cluster *c, uint64_t leader, struct jsl_stamp stamp)
 {
-	if (own_record(c).bound || c->election->had_vote) {
+	if (has_files(c)) {
 		if (is_bound(stamp))
 			stop(c, leader);
 		return false;
@@ -261,11 +316,14 @@ int jsl_cluster__receive_election(struct jsl_cluster *c,
 
 	if (stamp.restored && !own_record(c).bound && names_list(m))
 		jsl_election__recover(c->election, 0); /* L33 */
-	if (!is_foreign(c, m, stamp))
+	if (is_foreign(c, m, stamp)) {
+		jsl_cluster__heard_from(c, m->from, m->boot);
+		if (c->voter && is_outdated(c, m, stamp))
+			stop(c, m->from);
+	} else {
 		r = jsl_cluster__step_election(c, &ev);
-	else if (c->voter && is_outdated(c, m, stamp))
-		stop(c, m->from);
-	if (is_deserted(c, m, stamp) && turn_to(c, m->from, stamp))
+	}
+	if (must_turn(c, m, stamp) && turn_to(c, m->from, stamp))
 		r = jsl_cluster__step_election(c, &ev);
 	if (r == 0)
 		note_leader(c, m, stamp);

@@ -110,13 +110,18 @@ struct jsl_cluster_session {
 };
 
 /* L27 to L29 */
+#define JSL_CLUSTER_WITNESSES (2 * JSL_ELECTION_VOTERS_MAX)
+
 struct jsl_cluster_histories {
 	struct jsl_stamp followed;   /* without a vote: the history of the leader */
 	struct jsl_voter_list first; /* the list at the start */
-	bool may_found;		     /* by its options, on an empty disk */
-	bool changed;		     /* a voter's report, or this node's own */
-	bool other;		     /* a live voter is of another history */
-	bool stray;		     /* this node has to stop */
+	/* lives of voters of other histories that have sent this node a datagram */
+	struct jsl_queue_node heard[JSL_CLUSTER_WITNESSES];
+	size_t next_heard;
+	bool may_found; /* by its options, on an empty disk */
+	bool changed;	/* a voter's report, or this node's own */
+	bool other;	/* a live voter is of another history */
+	bool stray;	/* this node has to stop */
 };
 
 struct jsl_cluster_local {
@@ -306,6 +311,8 @@ uint64_t jsl_cluster__journal_deadline(const struct jsl_cluster *c);
 int jsl_cluster__receive_election(struct jsl_cluster *c,
 				  const struct jsl_election_message *m,
 				  struct jsl_stamp stamp);
+/* A datagram has come from this life of a node. */
+void jsl_cluster__heard_from(struct jsl_cluster *c, uint64_t id, uint64_t boot);
 /* Looks at the histories of the voters, if one has changed. */
 void jsl_cluster__histories_advance(struct jsl_cluster *c);
 /* Takes the list @l, and drops the promise, all epochs, and the jobs of the worker. */

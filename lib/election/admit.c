@@ -23,6 +23,10 @@
 #include "base/rule.h"
 #include "election/election_int.h"
 
+/* A single voter may be the first of a cluster that has grown. It waits so long for the
+ * newer list. */
+#define ALONE_US UINT64_C(10000000)
+
 static const uint8_t none[16];
 
 /* A boot number leaves the first byte zero. 0.2 gave a voter that had joined by gossip an
@@ -204,7 +208,7 @@ void jsl_election__recover_advance(struct jsl_election *e)
 		promises += e->voters[i].admits && e->voters[i].admit.epoch != 0;
 	}
 	if (answers + 1 == e->n_voters && promises == 0)
-		e->all_were_fresh = true;
+		e->all_were_fresh = answers > 0 || e->now_us >= e->start_us + ALONE_US;
 	else if (answers + 1 == e->n_voters || (answers > 0 && !JSL_RULE(L30_HEARD)))
 		join(e, (struct jsl_election_leader){.epoch = epoch});
 }

@@ -231,7 +231,9 @@ static void drop_received(struct jsl_journal *j)
 
 static void obey(struct jsl_journal *j, struct jsl_election_leader promise)
 {
-	if (promise.epoch <= j->promise.epoch)
+	/* A promise may get its holder later (R12b, L30). */
+	if (promise.epoch < j->promise.epoch || (promise.epoch == j->promise.epoch &&
+						 (j->promise.id != 0 || promise.id == 0)))
 		return;
 	j->promise = promise;
 	jsl_journal__arrange(j);

@@ -258,17 +258,13 @@ static bool is_adopted(const struct jsl_journal *j)
 	       !JSL_RULE(L21_ADOPTED);
 }
 
-int jsl_journal__change(struct jsl_journal *j, const struct jsl_voter_list *l)
+static int append_list(struct jsl_journal *j, const struct jsl_voter_list *l)
 {
 	struct jsl_journal_entry e = {.kind = JSL_JOURNAL_VOTERS};
-	uint64_t number = jsl_voter_list_number(j->voters.config_hash);
 	uint8_t bytes[JSL_VOTER_LIST_BYTES];
 	int r;
 
-	j->wants_change = true;
-	if (jsl_voter_list_number(l->config_hash) != number + 1 ||
-	    jsl_voter_list_number(j->logged.config_hash) != number ||
-	    j->change > j->committed || !is_adopted(j) || !jsl_journal__may_append(j))
+	if (j->change > j->committed || !jsl_journal__may_append(j))
 		return -EAGAIN;
 	jsl_voter_list_encode(l, bytes);
 	e.data = jsl_blob_new(bytes, sizeof(bytes));
@@ -279,6 +275,25 @@ int jsl_journal__change(struct jsl_journal *j, const struct jsl_voter_list *l)
 	if (r == 0)
 		j->change = jsl_journal__last(&j->log).index;
 	return r;
+}
+
+int jsl_journal__change(struct jsl_journal *j, const struct jsl_voter_list *l)
+{
+	uint64_t number = jsl_voter_list_number(j->voters.config_hash);
+
+	j->wants_change = true;
+	if (jsl_voter_list_number(l->config_hash) != number + 1 ||
+	    jsl_voter_list_number(j->logged.config_hash) != number || !is_adopted(j))
+		return -EAGAIN;
+	return append_list(j, l);
+}
+
+/* L30: an accepted loss may have taken the entry of the list that the voters have. */
+static void log_list_again(struct jsl_journal *j)
+{
+	if (jsl_voter_list_number(j->logged.config_hash) <
+	    jsl_voter_list_number(j->voters.config_hash))
+		(void)append_list(j, &j->voters);
 }
 
 /* ---- L11: a leader with a bad disk ---- */
@@ -318,6 +333,7 @@ void jsl_journal__lead_advance(struct jsl_journal *j)
 	else if (j->phase == JSL_JOURNAL__FETCH)
 		fetch_advance(j);
 	if (j->phase >= JSL_JOURNAL__OPENING) {
+		log_list_again(j);
 		j->matched = last_index(j);
 		commit(j);
 	}
