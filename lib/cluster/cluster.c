@@ -106,6 +106,15 @@ static void take_meta(struct jsl_cluster *c, const struct jsl_cluster_opts *opts
 			c->histories.may_found = !opts->no_bootstrap;
 }
 
+static void take_times(struct jsl_cluster *c, const struct jsl_cluster_opts *opts)
+{
+	c->drain_us = opts->drain_us;
+	c->resume_us = opts->leader.resume_us;
+	c->silence_us = opts->election.lease_us;
+	c->stretch = 1;
+	c->check.again_us = c->publish_us = UINT64_MAX;
+}
+
 static bool check_opts(const struct jsl_cluster_opts *opts)
 {
 	return opts->app_meta_len <= JSL_CLUSTER_APP_META_MAX &&
@@ -128,12 +137,8 @@ int jsl_cluster_new(struct jsl_cluster **ret_c, const struct jsl_cluster_opts *o
 	c->addr = opts->addr;
 	c->service = opts->service;
 	c->slots = c->slots_now = opts->slots;
-	c->drain_us = opts->drain_us;
-	c->resume_us = opts->leader.resume_us;
-	c->stretch = 1;
 	c->trust = opts->trust_refused;
-	c->check.again_us = c->publish_us = UINT64_MAX;
-	c->silence_us = opts->election.lease_us;
+	take_times(c, opts);
 	c->next_link = JSL_CLUSTER_LINK_LOCAL + 1;
 	jsl_map_init(&c->links, opts->seed);
 	jsl_rng_init(&c->rng, opts->seed + 2);
