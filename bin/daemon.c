@@ -345,6 +345,16 @@ static const char **list_names(const struct jsl_conf *conf)
 	return names;
 }
 
+static void take_election(const struct jsl_conf *conf, struct jsl_node_opts *opts)
+{
+	opts->heartbeat_ms = conf->election.heartbeat_ms;
+	opts->lease_ms = conf->election.lease_ms;
+	opts->lease_max_ms = conf->election.lease_max_ms;
+	opts->finalize_ms = conf->election.finalize_ms;
+	opts->prepare_ms = conf->election.prepare_ms;
+	opts->trust_refused = (enum jsl_node_trust)conf->election.trust_refused;
+}
+
 void daemon_node_opts(struct daemon_node *n, const struct jsl_conf *conf,
 		      const struct jsl_conf_node *self, struct jsl_node_opts *ret_opts)
 {
@@ -369,12 +379,7 @@ void daemon_node_opts(struct daemon_node *n, const struct jsl_conf *conf,
 		ret_opts->listen = &self->listen;
 	ret_opts->secrets = n->daemon->secrets.items;
 	ret_opts->n_secrets = n->daemon->secrets.n;
-	ret_opts->heartbeat_ms = conf->election.heartbeat_ms;
-	ret_opts->lease_ms = conf->election.lease_ms;
-	ret_opts->lease_max_ms = conf->election.lease_max_ms;
-	ret_opts->finalize_ms = conf->election.finalize_ms;
-	ret_opts->prepare_ms = conf->election.prepare_ms;
-	ret_opts->trust_refused = (enum jsl_node_trust)conf->election.trust_refused;
+	take_election(conf, ret_opts);
 	ret_opts->probe_interval_ms = conf->gossip.probe_interval_ms;
 	ret_opts->probe_timeout_ms = conf->gossip.probe_timeout_ms;
 	ret_opts->cleanup_ms = conf->gossip.cleanup_ms;
