@@ -298,10 +298,10 @@ int jsl_wire_datagram_encode(const struct jsl_wire_datagram *d, void *buf, size_
 		pb.boot = d->election.boot;
 		pb.body_case = JSL__PB__DATAGRAM__BODY_ELECTION;
 		pb.election = &election;
-		pb.knows_ids = d->stamp.knows_ids;
-		pb.bound = d->stamp.bound;
-		pb.restored = d->stamp.restored;
-		pb.history = d->stamp.history;
+		election.knows_ids = d->stamp.knows_ids;
+		election.bound = d->stamp.bound;
+		election.restored = d->stamp.restored;
+		election.history = d->stamp.history;
 	}
 	assert(pb.sender != 0);
 	return pack(d, &pb, buf, size, ret_len);
@@ -353,12 +353,13 @@ static void read_body(const Jsl__Pb__Datagram *pb, struct jsl_wire_datagram *d)
 		election_read(pb->election, &d->election);
 		d->election.from = pb->sender;
 		d->election.boot = pb->boot;
-		d->stamp = (struct jsl_stamp){.knows_ids = pb->knows_ids,
-					      .bound = pb->bound,
-					      .restored = pb->restored,
-					      .history = pb->history};
+		d->stamp = (struct jsl_stamp){.knows_ids = pb->election->knows_ids,
+					      .bound = pb->election->bound,
+					      .restored = pb->election->restored,
+					      .history = pb->election->history};
 	} else {
 		d->body = JSL_WIRE_GOSSIP;
+		d->stamp = (struct jsl_stamp){0};
 		gossip_read(pb->gossip, &d->gossip, d->news);
 		d->gossip.from = pb->sender;
 		d->gossip.boot = pb->boot;

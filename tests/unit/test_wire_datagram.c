@@ -38,6 +38,10 @@ static struct jsl_wire_datagram sample(uint64_t seed, struct jsl_gossip_entry *n
 	if (any_bool(&rng)) {
 		d.body = JSL_WIRE_ELECTION;
 		d.election = any_election(&rng);
+		d.stamp.knows_ids = any_bool(&rng);
+		d.stamp.bound = any_bool(&rng);
+		d.stamp.restored = any_bool(&rng);
+		d.stamp.history = jsl_rng_next(&rng);
 	} else {
 		d.body = JSL_WIRE_GOSSIP;
 		d.gossip = any_gossip(&rng, news);
@@ -63,6 +67,10 @@ START_TEST(every_message_comes_out_as_it_went_in)
 			same_election(&in.election, &out.election);
 		else
 			same_gossip(&in.gossip, &out.gossip);
+		ck_assert(out.stamp.knows_ids == in.stamp.knows_ids &&
+			  out.stamp.bound == in.stamp.bound &&
+			  out.stamp.restored == in.stamp.restored);
+		ck_assert_uint_eq(out.stamp.history, in.stamp.history);
 	}
 }
 END_TEST
