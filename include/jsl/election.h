@@ -407,8 +407,8 @@ struct jsl_election_opts {
  *    but config_hash is not; boot is not above that of the record; or the record has a
  *    value that no election can have saved;
  *  - #JSL_E_CONFIG: the lease is shorter than 3 heartbeats; or what rate_error_ppm and
- *    granularity_us leave of it to the leader is no longer than a heartbeat; or the
- *    record is of another list of voters;
+ *    granularity_us leave of it to the leader is no longer than a heartbeat; or
+ *    lease_max_us is below the lease; or the record is of another list of voters;
  *  - #JSL_E_CLUSTER: the record is of another cluster;
  *  - #JSL_E_HEADERS: an option is set that this library does not have;
  *  - -ENOMEM

@@ -207,10 +207,14 @@ void jsl_election__recover_advance(struct jsl_election *e)
 		answers += e->voters[i].admits;
 		promises += e->voters[i].admits && e->voters[i].admit.epoch != 0;
 	}
-	if (answers + 1 == e->n_voters && promises == 0)
+	if (answers + 1 == e->n_voters && promises == 0) {
 		e->all_were_fresh = answers > 0 || e->now_us >= e->start_us + ALONE_US;
-	else if (answers + 1 == e->n_voters || (answers > 0 && !JSL_RULE(L30_HEARD)))
+		/* Their journals may have outlived their records. */
+		if (e->max_epoch + 1 < e->least_epoch)
+			e->max_epoch = e->least_epoch - 1;
+	} else if (answers + 1 == e->n_voters || (answers > 0 && !JSL_RULE(L30_HEARD))) {
 		join(e, (struct jsl_election_leader){.epoch = epoch});
+	}
 }
 
 /* ---- R12: records that were replaced ---- */

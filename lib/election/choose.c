@@ -80,7 +80,7 @@ static uint64_t lost_lease_end(const struct jsl_election *e)
  */
 bool jsl_election__may_begin(const struct jsl_election *e, uint64_t epoch, uint64_t to)
 {
-	if (!may_found(e))
+	if (!may_found(e) || epoch < e->least_epoch)
 		return false;
 	for (size_t i = 0; i < e->n_voters; i++) {
 		struct jsl_election_leader p = e->voters[i].promised;

@@ -12,7 +12,7 @@ WRAP_MALLOC = -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc
 %C%_test_wire_memory_LDFLAGS = $(AM_LDFLAGS) $(WRAP_MALLOC)
 unit_tests += %D%/test_election %D%/test_election_admit %D%/test_election_choose \
 	%D%/test_election_lease %D%/test_election_lists %D%/test_election_observer \
-	%D%/test_election_promise
+	%D%/test_election_pace %D%/test_election_promise %D%/test_election_recover
 EXTRA_DIST += %D%/test_election.h
 unit_tests += %D%/test_conf %D%/test_conf_addr %D%/test_conf_secret %D%/test_logfile
 %C%_test_conf_addr_LDADD = lib/service/libjsl-service.la $(LDADD)
