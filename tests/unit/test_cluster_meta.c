@@ -57,6 +57,32 @@ START_TEST(a_flag_marks_an_unfit_worker)
 }
 END_TEST
 
+START_TEST(a_report_follows_the_bytes_that_0_2_knows)
+{
+	uint8_t buf[JSL_GOSSIP_META_MAX], plain[JSL_GOSSIP_META_MAX];
+	struct jsl_cluster_meta m = sample;
+	size_t plain_len = jsl_cluster_meta_encode(&sample, plain), len;
+
+	m.report = (struct jsl_cluster_report){
+		.stamp = {.knows_ids = true, .bound = true, .history = UINT64_MAX - 2},
+		.journal = JSL_NODE_JOURNAL_SHUT,
+		.conditions = JSL_NODE_LACKING | JSL_NODE_RESTORED,
+		.list = 300,
+		.n_voters = 5};
+	len = jsl_cluster_meta_encode(&m, buf);
+	ck_assert_mem_eq(buf, plain, plain_len);
+	ck_assert_int_eq(jsl_cluster_meta_decode(&m, plain, plain_len), 0);
+	ck_assert(!m.report.stamp.knows_ids);
+	ck_assert_int_eq(jsl_cluster_meta_decode(&m, buf, len), 0);
+	ck_assert(m.report.stamp.knows_ids && m.report.stamp.bound);
+	ck_assert_uint_eq(m.report.stamp.history, UINT64_MAX - 2);
+	ck_assert_int_eq(m.report.journal, JSL_NODE_JOURNAL_SHUT);
+	ck_assert_uint_eq(m.report.conditions, JSL_NODE_LACKING | JSL_NODE_RESTORED);
+	ck_assert_uint_eq(m.report.list, 300);
+	ck_assert_uint_eq(m.report.n_voters, 5);
+}
+END_TEST
+
 START_TEST(skips_what_a_later_version_appends)
 {
 	uint8_t buf[JSL_GOSSIP_META_MAX];
@@ -138,7 +164,7 @@ START_TEST(many_observers_publish_their_leader_in_turn)
 END_TEST
 
 SUITE_MAIN("cluster metadata", decodes_what_it_encodes, a_flag_marks_an_unfit_worker,
-	   skips_what_a_later_version_appends,
+	   a_report_follows_the_bytes_that_0_2_knows, skips_what_a_later_version_appends,
 	   refuses_short_data_and_numbers_out_of_range,
 	   few_observers_publish_their_leader_at_once,
 	   many_observers_publish_their_leader_in_turn)

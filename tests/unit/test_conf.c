@@ -72,6 +72,8 @@ START_TEST(every_key_has_a_default)
 	ck_assert_str_eq(jsl_addr_str(&conf->peers[0].http, text), "127.0.0.1:8013");
 	ck_assert_uint_eq(conf->election.heartbeat_ms, 100);
 	ck_assert_uint_eq(conf->election.lease_ms, 500);
+	ck_assert_uint_eq(conf->election.lease_max_ms, 30000);
+	ck_assert(conf->cluster.bootstrap);
 	ck_assert_uint_eq(conf->election.trust_refused, JSL_CONF_TRUST_AUTO);
 	ck_assert_uint_eq(conf->gossip.cleanup_ms, 30000);
 	ck_assert_uint_eq(conf->queue.max_jobs, 10000);
@@ -473,9 +475,26 @@ START_TEST(picks_a_node_by_id)
 }
 END_TEST
 
-SUITE_MAIN("conf", every_key_has_a_default, reads_every_section, reads_lists,
-	   refuses_bad_lists, refuses_origins_that_no_browser_sends,
-	   refuses_what_could_be_meant_otherwise, takes_the_text_files_of_windows,
-	   takes_utf_16, names_the_character_that_is_out_of_place, refuses_unknown_names,
+START_TEST(a_chosen_lease_grows_only_with_a_chosen_limit)
+{
+	struct jsl_conf *conf = load(PEER "election { lease-ms = 500 }");
+
+	ck_assert_uint_eq(conf->election.lease_max_ms, 500);
+	jsl_conf_free(conf);
+	conf = load(PEER "election { lease-ms = 60000 }");
+	ck_assert_uint_eq(conf->election.lease_max_ms, 60000);
+	jsl_conf_free(conf);
+	conf = load(PEER "election { lease-max-ms = 9000 lease-ms = 700 }");
+	ck_assert_uint_eq(conf->election.lease_max_ms, 9000);
+	jsl_conf_free(conf);
+	refuse(PEER "election {\n lease-max-ms = 499 }", 3, "at least lease-ms");
+}
+END_TEST
+
+SUITE_MAIN("conf", every_key_has_a_default, a_chosen_lease_grows_only_with_a_chosen_limit,
+	   reads_every_section, reads_lists, refuses_bad_lists,
+	   refuses_origins_that_no_browser_sends, refuses_what_could_be_meant_otherwise,
+	   takes_the_text_files_of_windows, takes_utf_16,
+	   names_the_character_that_is_out_of_place, refuses_unknown_names,
 	   refuses_bad_values, refuses_bad_nodes, loopback_is_of_each_machine,
 	   refuses_to_be_open_by_accident, refuses_what_is_no_file, picks_a_node_by_id)

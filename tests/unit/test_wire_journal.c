@@ -121,6 +121,31 @@ START_TEST(states_and_snapshots_arrive)
 }
 END_TEST
 
+START_TEST(the_history_and_each_flag_arrive)
+{
+	struct jsl_wire_frame f = {.type = JSL_WIRE_JOURNAL}, got;
+	struct jsl_blob *payload;
+
+	for (int flag = 0; flag < 4; flag++) {
+		f.journal = (struct jsl_journal_message){.kind = JSL_JOURNAL_STATE,
+							 .history = UINT64_MAX - 1,
+							 .format = 2,
+							 .knows_ids = flag == 0,
+							 .bound = flag == 1,
+							 .accepted = flag == 2,
+							 .restored = flag == 3};
+		ck_assert_int_eq(pass(&f, &got, &payload), 0);
+		ck_assert_uint_eq(got.journal.history, UINT64_MAX - 1);
+		ck_assert_uint_eq(got.journal.format, 2);
+		ck_assert(got.journal.knows_ids == (flag == 0));
+		ck_assert(got.journal.bound == (flag == 1));
+		ck_assert(got.journal.accepted == (flag == 2));
+		ck_assert(got.journal.restored == (flag == 3));
+		jsl_wire_head_deinit(&head);
+	}
+}
+END_TEST
+
 START_TEST(refuses_data_that_does_not_fit_its_entries)
 {
 	struct jsl_journal_entry entries[2] = {entry(1, "abc"), entry(2, "def")};
@@ -150,4 +175,5 @@ START_TEST(refuses_data_that_does_not_fit_its_entries)
 END_TEST
 
 SUITE_MAIN("wire: journal", entries_arrive_with_their_data, one_entry_is_not_copied,
-	   states_and_snapshots_arrive, refuses_data_that_does_not_fit_its_entries)
+	   states_and_snapshots_arrive, the_history_and_each_flag_arrive,
+	   refuses_data_that_does_not_fit_its_entries)
