@@ -29,7 +29,7 @@
 
 short log[3];	/* durable */
 byte accepted;	/* durable: voters with an accepted loss, a mask */
-bit restored;	/* durable: voter 0 has a backup, and has got no entry since */
+bit restored;	/* durable: voter 0 has a backup, and knows of no commit since */
 #ifdef RESTORE
 byte lacking = ALL, epoch = 1;
 #else
@@ -42,7 +42,7 @@ short lead;	/* its log */
 short com;	/* the committed entries that no opening has discarded */
 byte harmed;	/* voters that lost entries and have not caught up, a mask */
 byte agreed;	/* those of them whose loss an operator has accepted */
-bit unchanged;	/* voter 0 has the backup and nothing else */
+bit restoring;	/* the operator has restored a backup, and the restore has not ended */
 hidden short best;
 hidden byte i;
 
@@ -77,7 +77,7 @@ inline opening(m)
 	for (i : 0 .. 2) {
 		assert(IN(harmed, i) || MATCH(log[i], com) <= MATCH(best, com))
 	}
-	assert(MATCH(best, com) == LEN(com) || agreed != 0 || unchanged);
+	assert(MATCH(best, com) == LEN(com) || agreed != 0 || restoring);
 	com = PRE(com, MATCH(best, com));
 	lead = best; epoch++; open = 1
 }
@@ -93,7 +93,7 @@ inline opening(m)
 inline harm(v)
 {
 	SET(harmed, v);
-	restored = restored && v != 0; unchanged = unchanged && v != 0
+	restored = restored && v != 0; restoring = restoring && v != 0
 }
 
 active [3] proctype voter()
@@ -101,11 +101,13 @@ active [3] proctype voter()
 end:	do
 	/* L6 */
 	:: d_step { open && MATCH(log[_pid], lead) < LEN(lead) ->
-		log[_pid] = PRE(lead, MATCH(log[_pid], lead) + 1);
+		log[_pid] = PRE(lead, MATCH(log[_pid], lead) + 1) }
+	/* L33: the restore ends when voter 0 learns of a commit. */
+	:: d_step { _pid == 0 && MATCH(log[0], com) > LEN(BACKUP) -> restoring = 0;
 #ifndef WITHOUT_RESTORE_ENDS
-		restored = restored && _pid != 0;
+		restored = 0
 #endif
-		unchanged = unchanged && _pid != 0 }
+	}
 	/* L13. An accepted loss ends when the voter is whole. */
 	:: d_step { open && IN(harmed | lacking, _pid) && MATCH(log[_pid], lead) == LEN(lead) ->
 #ifndef WITHOUT_ACCEPTED_ONCE
@@ -148,10 +150,10 @@ active proctype restore()
 {
 #ifdef WITHOUT_RECORD_LAST
 	d_step { write_record() }
-end:	d_step { restored && !open -> write_snapshot(); unchanged = 1 }
+end:	d_step { restored && !open -> write_snapshot(); restoring = 1 }
 #else
 	d_step { write_snapshot() }
-end:	d_step { log[0] == BACKUP -> write_record(); unchanged = 1 }
+end:	d_step { log[0] == BACKUP -> write_record(); restoring = 1 }
 #endif
 }
 #endif

@@ -108,6 +108,7 @@ successors|-|
 successors|L30 hears every voter|-DWITHOUT_EVERY_VOTER
 successors|L30 all store its record id|-DWITHOUT_ALL_STORE
 successors|L30 it stores what they store|-DWITHOUT_THEIR_IDS
+successors|R12 contradicted answers|-DWITHOUT_CONTRADICTION
 successors|L30 above their promises|-DWITHOUT_THEIR_PROMISES
 successors|L30 and above the clock|-DWITHOUT_CLOCK
 successors|R12 replaced records|-DWITHOUT_REFUSAL

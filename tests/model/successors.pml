@@ -65,7 +65,11 @@ byte established[E + 1];	  /* for I1, by epoch: a directory plus 1 */
 
 /* L30: a successor needs an answer from each other voter, out of a directory that it does not
  * know to be replaced. */
+#ifdef WITHOUT_CONTRADICTION
+#define VALID(d)   answered[d]
+#else
 #define VALID(d)   (answered[d] & ~(replaced[d] | told[d]))
+#endif
 #define OTHER(d)   (3 - VOTER(d))
 #ifdef WITHOUT_EVERY_VOTER
 #define ADMITTED(d) (VALID(d) & BIT(0))
