@@ -2,6 +2,7 @@
 lib_libjsl_internal_la_SOURCES += \
 	%D%/leader.c \
 	%D%/leader_int.h \
+	%D%/leader_deaths.c \
 	%D%/leader_job.c \
 	%D%/leader_schedule.c \
 	%D%/leader_service.c \

@@ -422,11 +422,11 @@ static void check_entry(const struct jsl_queue_leader *l, const struct jsl_queue
 	case JSL_QUEUE_JOB_WAITING:
 		assert(e->worker == NULL && e->payload != NULL &&
 		       !jsl_queue__is_abandoned(e));
-		assert(!jsl_list_empty(&e->queue) && e->deaths < l->opts.max_deaths);
+		assert(!jsl_list_empty(&e->queue) && !jsl_queue__is_deadly(l, e));
 		break;
 	case JSL_QUEUE_JOB_RUNNING:
 		assert(e->worker != NULL && e->attempt > 0);
-		assert(e->alone || e->deaths == 0);
+		assert(e->alone || !jsl_queue__is_suspect(e));
 		break;
 	case JSL_QUEUE_JOB_FINISHED:
 		assert(e->worker != NULL || e->delivery == JSL_QUEUE_DELIVERY_SENT ||
@@ -618,5 +618,6 @@ void jsl_queue_leader_free(struct jsl_queue_leader *l)
 
 void jsl_queue_leader__set_resume(struct jsl_queue_leader *l, uint64_t resume_us)
 {
+	l->stretch_us += (int64_t)(resume_us - l->opts.resume_us);
 	l->opts.resume_us = resume_us;
 }

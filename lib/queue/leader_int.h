@@ -49,6 +49,14 @@ struct jsl_queue_try {
 	struct jsl_queue_node node; /* boot 0: only the submitter named it */
 	bool lost;		    /* it vanished while it ran the job */
 	bool died;		    /* its process died while it ran the job (Q6) */
+	bool unseen;		    /* that death counts as unseen */
+};
+
+/* Q6: the workers that died while they ran a job. */
+struct jsl_queue_deaths {
+	uint32_t seen;
+	uint32_t unseen; /* by any leader */
+	bool apart;	 /* false: all count as seen */
 };
 
 struct jsl_queue_entry {
@@ -69,8 +77,8 @@ struct jsl_queue_entry {
 	struct jsl_blob *payload;	 /* owned; NULL until its submitter sends it */
 	enum jsl_queue_state state;
 	enum jsl_queue_delivery delivery;
-	uint32_t attempt;		   /* number of the last run; 0: none yet */
-	uint32_t deaths;		   /* of workers that ran it */
+	uint32_t attempt; /* number of the last run; 0: none yet */
+	struct jsl_queue_deaths deaths;
 	struct jsl_queue_node last_worker; /* RECOVERING, JOINED: as its submitter says */
 	uint64_t tag; /* with a key: hash of the payload; 0: unknown */
 	uint32_t n_joined;
@@ -153,6 +161,7 @@ static inline bool jsl_queue__is_service(const struct jsl_queue_peer *p)
 
 struct jsl_queue_leader {
 	struct jsl_queue_leader_opts opts;
+	int64_t stretch_us; /* by which opts.resume_us has grown (R18) */
 	bool leading;
 	bool acting; /* inside the lease, for this step (R4) */
 	struct jsl_election_leader leader;
@@ -200,6 +209,7 @@ static inline bool jsl_queue__is_recovering(const struct jsl_queue_leader *l)
 /*
  * Functions that the files of the leader share. A file calls only files above it:
  *
+ *	leader_deaths.c	   the counts of a job's deaths, and their limits
  *	leader_state.c	   the tables of nodes, jobs and keys; the states of a job
  *	leader_job.c	   joining, requeuing, quarantine and end of a job; messages
  *	leader_service.c   the share of the service
@@ -208,6 +218,22 @@ static inline bool jsl_queue__is_recovering(const struct jsl_queue_leader *l)
  *	leader_worker.c	   inventories and messages of workers; their deaths
  *	leader.c	   events and links
  */
+
+/* ---- leader_deaths.c ---- */
+
+/** The field deaths of a message, and back. Only the service counts deaths apart. */
+uint32_t jsl_queue__deaths_encode(struct jsl_queue_deaths d);
+struct jsl_queue_deaths jsl_queue__deaths_decode(const struct jsl_queue_entry *e,
+						 uint32_t field);
+/** Raises the counts of @d to those of @by. Returns true if one has grown. */
+bool jsl_queue__deaths_merge(struct jsl_queue_deaths *d, struct jsl_queue_deaths by);
+/** Lowers each count to its limit less @margin, if it is higher. */
+void jsl_queue__deaths_clamp(const struct jsl_queue_leader *l, struct jsl_queue_deaths *d,
+			     uint32_t margin);
+/** True if the job must run alone; true if it must not run again. */
+bool jsl_queue__is_suspect(const struct jsl_queue_entry *e);
+bool jsl_queue__is_deadly(const struct jsl_queue_leader *l,
+			  const struct jsl_queue_entry *e);
 
 /* ---- leader_state.c: nodes ---- */
 

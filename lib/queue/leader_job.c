@@ -56,7 +56,7 @@ void jsl_queue__send_started(struct jsl_queue_leader *l, struct jsl_queue_entry 
 	m->node = run->worker->node;
 	m->epoch = run->epoch;
 	m->attempt = run->attempt;
-	m->deaths = run->deaths;
+	m->deaths = jsl_queue__deaths_encode(run->deaths);
 }
 
 void jsl_queue__delivery_start(struct jsl_queue_leader *l, struct jsl_queue_entry *e)
@@ -135,8 +135,7 @@ static void merge_history(struct jsl_queue_entry *to, const struct jsl_queue_ent
 {
 	if (from->attempt > to->attempt)
 		to->attempt = from->attempt;
-	if (from->deaths > to->deaths)
-		to->deaths = from->deaths;
+	(void)jsl_queue__deaths_merge(&to->deaths, from->deaths);
 	if (to->n_tries == 0) {
 		memcpy(to->tries, from->tries, sizeof(to->tries));
 		to->n_tries = from->n_tries;
@@ -240,11 +239,11 @@ void jsl_queue__entry_deaths_changed(struct jsl_queue_leader *l,
 	if (e->state == JSL_QUEUE_JOB_RECOVERING || e->state == JSL_QUEUE_JOB_FINISHED)
 		return;
 	jsl_queue__borrow_payload(l, e);
-	if (e->deaths >= l->opts.max_deaths) {
+	if (jsl_queue__is_deadly(l, e)) {
 		if (e->state != JSL_QUEUE_JOB_QUARANTINED)
 			quarantine(l, e);
 	} else if (e->state == JSL_QUEUE_JOB_RUNNING) {
-		if (e->deaths > 0 && !e->alone) {
+		if (jsl_queue__is_suspect(e) && !e->alone) {
 			e->alone = true;
 			e->worker->n_alone++;
 			jsl_queue__peer_refresh(l, e->worker);
@@ -280,9 +279,7 @@ void jsl_queue__key_gather(struct jsl_queue_leader *l, struct jsl_queue_entry *e
 	p->n_tries = 0; /* they belong to the run, which is that of @e */
 	if (e->state == JSL_QUEUE_JOB_RUNNING) {
 		jsl_queue__entry_watch(l, e);
-		if (e->deaths >= l->opts.max_deaths)
-			e->deaths = l->opts.max_deaths -
-				    1; /* it runs: too late for quarantine */
+		jsl_queue__deaths_clamp(l, &e->deaths, 1); /* too late for quarantine */
 		jsl_queue__entry_deaths_changed(l, e);
 		jsl_queue__group_send_started(l, e);
 	}
@@ -337,7 +334,7 @@ static bool all_have_reported(const struct jsl_queue_leader *l,
 }
 
 /* @node does not have the job. Returns false if it lives and thus never got it; else its
- * death counts (Q6). */
+ * death counts, though no leader saw it (Q6). */
 static bool count_last_worker(struct jsl_queue_leader *l, struct jsl_queue_entry *e,
 			      struct jsl_queue_node node)
 {
@@ -353,7 +350,11 @@ static bool count_last_worker(struct jsl_queue_leader *l, struct jsl_queue_entry
 		return true;
 	t->lost = p->member != JSL_QUEUE_MEMBER_LEFT || p->node.boot > node.boot;
 	t->died = t->lost;
-	e->deaths += t->died;
+	t->unseen = t->died && e->deaths.apart;
+	if (t->unseen)
+		e->deaths.unseen++;
+	else
+		e->deaths.seen += t->died;
 	return true;
 }
 

@@ -79,7 +79,7 @@ static void give(struct jsl_queue_leader *l, struct jsl_queue_entry *e,
 	m = jsl_queue__send(l, JSL_QUEUE_ASSIGN, w->worker_link, e->id);
 	assert(m != NULL);
 	m->attempt = e->attempt;
-	m->deaths = e->deaths;
+	m->deaths = jsl_queue__deaths_encode(e->deaths);
 	m->submitter = e->submitter;
 	m->key = e->key;
 	m->tag = e->tag;

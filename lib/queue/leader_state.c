@@ -225,6 +225,8 @@ uint64_t jsl_queue__watch_due_us(const struct jsl_queue_leader *l,
 		since = e->accepted_us > e->owner->submitter_since_us
 				? e->accepted_us
 				: e->owner->submitter_since_us;
+	if (l->stretch_us > 0)
+		since = jsl_queue__after(since, (uint64_t)l->stretch_us);
 	return jsl_queue__after(since, l->opts.silence_us);
 }
 
@@ -376,9 +378,9 @@ void jsl_queue__entry_enqueue(struct jsl_queue_leader *l, struct jsl_queue_entry
 {
 	/* A job of the service has had its turn (Q14). */
 	bool is_retry = e->inherited || e->attempt > 0 || jsl_queue__is_service(e->owner);
-	struct jsl_list *list = e->deaths > 0 ? &l->suspects
-				: is_retry    ? &l->retries
-					      : &l->new_jobs;
+	struct jsl_list *list = jsl_queue__is_suspect(e) ? &l->suspects
+				: is_retry		 ? &l->retries
+							 : &l->new_jobs;
 
 	assert(e->payload != NULL);
 	set_state(l, e, JSL_QUEUE_JOB_WAITING);
@@ -402,7 +404,7 @@ void jsl_queue__entry_attach(struct jsl_queue_leader *l, struct jsl_queue_entry 
 	if (!finished) {
 		w->used++;
 		l->service.running += jsl_queue__is_service(e->owner);
-		e->alone = e->deaths > 0;
+		e->alone = jsl_queue__is_suspect(e);
 		w->n_alone += e->alone;
 		e->heard_us = l->now_us;
 		jsl_queue__entry_watch(l, e);

@@ -65,15 +65,23 @@ static void set_deadline(struct jsl_queue_leader *l, struct jsl_queue_entry *e,
 		e->expire_us = jsl_queue__after(l->now_us, remaining_ms * 1000);
 }
 
+/* Returns true if the submitter knows of more deaths than this leader. */
+static bool take_deaths(const struct jsl_queue_leader *l, struct jsl_queue_entry *e,
+			const struct jsl_queue_message *m)
+{
+	struct jsl_queue_deaths told = jsl_queue__deaths_decode(e, m->deaths);
+
+	jsl_queue__deaths_clamp(l, &told, 0);
+	return jsl_queue__deaths_merge(&e->deaths, told);
+}
+
 /* A submission carries the attempts, deaths and workers that its submitter knows of. */
 static void take_history(struct jsl_queue_leader *l, struct jsl_queue_entry *e,
 			 const struct jsl_queue_message *m)
 {
 	if (m->attempt > e->attempt && m->attempt <= JSL_QUEUE_ATTEMPT_MAX)
 		e->attempt = m->attempt;
-	if (m->deaths > e->deaths)
-		e->deaths =
-			m->deaths < l->opts.max_deaths ? m->deaths : l->opts.max_deaths;
+	(void)take_deaths(l, e, m);
 	for (uint32_t i = 0; e->n_tries == 0 && i < m->n_tried; i++)
 		e->tries[i].node.id = m->tried[i];
 	if (e->n_tries == 0)
@@ -84,7 +92,7 @@ static void take_history(struct jsl_queue_leader *l, struct jsl_queue_entry *e,
 static void learn_history(struct jsl_queue_leader *l, struct jsl_queue_entry *run,
 			  const struct jsl_queue_message *m)
 {
-	bool more = m->attempt > run->attempt || m->deaths > run->deaths;
+	bool more = take_deaths(l, run, m) || m->attempt > run->attempt;
 
 	if (m->attempt > run->attempt && run->last_worker.id == 0)
 		run->last_worker = m->node;
@@ -112,10 +120,8 @@ static void answer(struct jsl_queue_leader *l, struct jsl_queue_entry *e,
 			learn_history(l, run, m);
 		return;
 	case JSL_QUEUE_JOB_RUNNING:
-		if (m->deaths > run->deaths) {
-			run->deaths = m->deaths;
+		if (take_deaths(l, run, m))
 			jsl_queue__entry_deaths_changed(l, run);
-		}
 		if (run->state == JSL_QUEUE_JOB_RUNNING)
 			jsl_queue__send_started(l, e);
 		return;
@@ -243,7 +249,7 @@ static void fill_outcome(struct jsl_queue_message *m, const struct jsl_queue_ent
 			 const struct jsl_queue_entry *run)
 {
 	m->attempt = run->attempt;
-	m->deaths = run->deaths;
+	m->deaths = jsl_queue__deaths_encode(run->deaths);
 	m->submitter = e->submitter;
 	m->queued_us = e->queued_us;
 	m->n_tried = run->n_tries;

@@ -146,7 +146,8 @@ static int adopt(struct jsl_queue_leader *l, struct jsl_queue_link *k,
 	e = jsl_queue__entry_new(l, it->job, owner, it->submitter);
 	if (e == NULL)
 		return -ENOMEM;
-	e->deaths = it->deaths < l->opts.max_deaths ? it->deaths : l->opts.max_deaths - 1;
+	e->deaths = jsl_queue__deaths_decode(e, it->deaths);
+	jsl_queue__deaths_clamp(l, &e->deaths, 1);
 	e->listed_link = k->serial;
 	e->inherited = true;
 	e->key = it->key;
@@ -506,7 +507,7 @@ static void count_deaths(struct jsl_queue_leader *l, uint64_t id, uint64_t boot)
 	jsl_map_foreach (n, &l->entries) {
 		struct jsl_queue_entry *e =
 			jsl_container_of(n, struct jsl_queue_entry, by_id);
-		uint32_t before = e->deaths;
+		uint32_t before = e->deaths.seen;
 
 		for (uint32_t i = 0; i < e->n_tries; i++) {
 			struct jsl_queue_try *t = &e->tries[i];
@@ -515,9 +516,9 @@ static void count_deaths(struct jsl_queue_leader *l, uint64_t id, uint64_t boot)
 			    t->node.boot > boot || !t->lost || t->died)
 				continue;
 			t->died = true;
-			e->deaths++;
+			e->deaths.seen++;
 		}
-		if (e->deaths != before)
+		if (e->deaths.seen != before)
 			jsl_queue__entry_deaths_changed(l, e);
 	}
 }
@@ -568,14 +569,16 @@ void jsl_queue__worker_revived(struct jsl_queue_leader *l, struct jsl_queue_peer
 		struct jsl_queue_entry *e =
 			jsl_container_of(n, struct jsl_queue_entry, by_id);
 		struct jsl_queue_try *t = jsl_queue__entry_find_try(e, w->node);
+		uint32_t *count;
 
 		if (t == NULL || !t->died)
 			continue;
 		if (e->state == JSL_QUEUE_JOB_QUARANTINED && outcome_was_sent(e))
 			continue;
-		assert(e->deaths > 0);
-		t->died = false;
-		e->deaths--;
+		count = t->unseen ? &e->deaths.unseen : &e->deaths.seen;
+		assert(*count > 0);
+		(*count)--;
+		t->died = t->unseen = false;
 		jsl_queue__entry_deaths_changed(l, e);
 	}
 }

@@ -133,7 +133,7 @@ void jsl_queue_worker__take_boot(struct jsl_queue_worker *w, uint64_t boot);
  */
 void jsl_queue_worker__set_voter(struct jsl_queue_worker *w, bool voter);
 
-/* R18: replaces the option resume_us. */
+/* R18: replaces the option resume_us. silence_us grows by as much. */
 void jsl_queue_leader__set_resume(struct jsl_queue_leader *l, uint64_t resume_us);
 
 /* For jsl_service_claim(), JSL_SERVICE_SLOT and JSL_SERVICE_RECOVERED. Step after a

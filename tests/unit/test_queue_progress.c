@@ -68,6 +68,21 @@ START_TEST(q13_progress_counts_as_a_message)
 }
 END_TEST
 
+START_TEST(r18_a_run_may_be_silent_for_longer_on_slow_machines)
+{
+	make();
+	worker(5, 1);
+	submitter();
+	submit_keyed(S, 1);
+	jsl_queue_leader__set_resume(l, RESUME + 30000000);
+	timer(LIMIT + JSL_QUEUE_SILENCE_US + 30000000 - 1);
+	ck_assert_uint_eq(count_notes(&up, JSL_QUEUE_NOTE_SILENT), 0);
+	timer(1000000);
+	ck_assert_uint_eq(count_notes(&up, JSL_QUEUE_NOTE_SILENT), 1);
+	jsl_queue_leader_free(l);
+}
+END_TEST
+
 START_TEST(progress_of_another_worker_or_too_long_is_dropped)
 {
 	make();
@@ -221,6 +236,7 @@ END_TEST
 
 SUITE_MAIN("queue, progress", progress_goes_to_all_submitters_of_the_run,
 	   q13_progress_counts_as_a_message,
+	   r18_a_run_may_be_silent_for_longer_on_slow_machines,
 	   progress_of_another_worker_or_too_long_is_dropped,
 	   worker_sends_progress_while_the_job_runs_and_it_is_linked,
 	   q2_inventory_has_the_key_and_the_tag,
