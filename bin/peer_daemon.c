@@ -13,6 +13,7 @@
 #include "peer_daemon.h"
 #include "peer_store.h"
 #include "service/common.h"
+#include "service/health.h"
 #include "service/http.h"
 #include "service/metrics.h"
 
@@ -21,6 +22,7 @@ struct status {
 	struct jsl_peer *peer;
 	struct jsl_common common;
 	const struct jsl_store *store;
+	struct jsl_health *health;
 	struct jsl_http *http;
 };
 
@@ -47,6 +49,7 @@ static void metrics(void *arg, struct evbuffer *out)
 	jsl_metrics_node(out, &node_stats);
 	jsl_metrics_runner(out, &runner_stats);
 	jsl_metrics_store(out, s->store, jsl_node_role(node));
+	jsl_metrics_health(out, s->health);
 	jsl_metrics_http(out, &http_stats);
 }
 
@@ -85,6 +88,7 @@ static void status_free(struct status *s)
 	if (s == NULL)
 		return;
 	jsl_http_free(s->http);
+	jsl_health_free(s->health);
 	free(s);
 }
 
@@ -94,8 +98,14 @@ static int status_new(struct status **ret_s, struct daemon_node *n,
 {
 	struct status *s = calloc(1, sizeof(*s));
 
-	if (s == NULL)
+	if (s != NULL)
+		s->health = jsl_health_new(
+			n->daemon->base,
+			jsl_health_source_node(jsl_peer_node(store->peer)));
+	if (s == NULL || s->health == NULL) {
+		status_free(s);
 		return daemon_fail(n->daemon->program, "out of memory");
+	}
 	s->node = n;
 	s->peer = store->peer;
 	s->store = store->store;
