@@ -28,6 +28,30 @@ static struct jsl_store_time now(void)
 				       read_us(CLOCK_REALTIME) / 1000};
 }
 
+/* Adds a file to an FNV-1a hash. Returns false if there is no such file. */
+static bool hash_file(uint64_t *hash, const char *path)
+{
+	FILE *f = fopen(path, "re");
+
+	if (f == NULL)
+		return false;
+	for (int c; (c = getc(f)) != EOF;)
+		*hash = (*hash ^ (uint64_t)c) * UINT64_C(0x100000001b3);
+	fclose(f);
+	return true;
+}
+
+/* CLOCK_BOOTTIME goes on until the next boot. A time namespace may shift it. */
+static uint64_t name_clock(uint64_t id)
+{
+	uint64_t hash = id;
+
+	if (!hash_file(&hash, "/proc/sys/kernel/random/boot_id"))
+		return 0;
+	(void)hash_file(&hash, "/proc/self/timens_offsets");
+	return hash;
+}
+
 static void stop(struct peer_store *p, int err)
 {
 	struct daemon *d = p->owner->daemon;
@@ -44,12 +68,22 @@ static void stop(struct peer_store *p, int err)
 	daemon_quit(d, daemon_fail(d->program, "%s", text));
 }
 
+/* S17. The journal is loaded before the peer exists, and nodes of 0.2 name no format. */
+static void require_format(const struct peer_store *p)
+{
+	uint32_t format = jsl_store_format(p->store);
+
+	if (p->peer != NULL && format > JSL_STORE_FORMAT_0_2)
+		jsl_node_require_format(jsl_peer_node(p->peer), format);
+}
+
 /* After each call of the store. A timer that fires too early is set again. */
 static void follow_up(struct peer_store *p)
 {
 	uint64_t at = jsl_store_deadline(p->store);
 	int err = jsl_store_error(p->store);
 
+	require_format(p);
 	if (at < p->timer_us) {
 		uint64_t now_us = read_us(CLOCK_BOOTTIME),
 			 us = at > now_us ? at - now_us : 0;
@@ -176,15 +210,33 @@ static void output(void *arg, struct jsl_queue_id run, Store__Output *to)
 	to->error_output.len = o->error_output.len;
 }
 
+static bool use_format(void *arg, uint32_t format)
+{
+	if (jsl_node_common_format(node_of(arg)) < format)
+		return false;
+	jsl_node_require_format(node_of(arg), format);
+	return true;
+}
+
+static uint64_t lease_ms(void *arg)
+{
+	struct jsl_node_stats stats;
+
+	jsl_node_stats(node_of(arg), &stats);
+	return stats.lease_ms;
+}
+
 int peer_store_init(struct peer_store *p, struct daemon_node *owner,
 		    const struct jsl_conf *conf, struct jsl_node_opts *node)
 {
-	static const struct jsl_store_io io = {append, ask,	    tell,  claim,
-					       queue,  queue_stats, output};
+	static const struct jsl_store_io io = {append, ask,	   tell,
+					       claim,  queue,	   queue_stats,
+					       output, use_format, lease_ms};
 	struct jsl_store_opts opts = {.io = &io,
 				      .arg = p,
 				      .max_bytes = (uint64_t)conf->jobs.journal_mb << 20,
-				      .keep_ms = conf->jobs.keep_ms};
+				      .keep_ms = conf->jobs.keep_ms,
+				      .clock = name_clock(owner->id)};
 
 	evutil_secure_rng_get_bytes(&opts.seed, sizeof(opts.seed));
 	*p = (struct peer_store){.owner = owner,
@@ -197,6 +249,7 @@ int peer_store_init(struct peer_store *p, struct daemon_node *owner,
 	p->journal.save = save;
 	p->journal.fill = fill;
 	p->journal.load = load;
+	p->journal.format = JSL_STORE_FORMAT;
 	p->journal.writer = daemon_part("JSL_WRITER", "lib/io/jsl-writer", p->writer,
 					sizeof(p->writer));
 	node->journal = &p->journal;
@@ -208,6 +261,7 @@ int peer_store_init(struct peer_store *p, struct daemon_node *owner,
 void peer_store_attach(struct peer_store *p, struct jsl_peer *peer)
 {
 	p->peer = peer;
+	require_format(p);
 	jsl_peer_observe(peer, on_output, on_fit, p);
 }
 

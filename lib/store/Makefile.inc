@@ -9,6 +9,7 @@ noinst_LTLIBRARIES += %D%/libjsl-store.la
 	%D%/asker.c %D%/asker.h \
 	%D%/codec.c %D%/codec.h \
 	%D%/compare.c %D%/compare.h \
+	%D%/new_history.c %D%/new_history.h \
 	%D%/order.c %D%/order.h \
 	%D%/outbox.c \
 	%D%/plan.c %D%/plan.h \
@@ -21,6 +22,7 @@ noinst_LTLIBRARIES += %D%/libjsl-store.la
 	%D%/serve_backup.c \
 	%D%/serve_catalog.c \
 	%D%/serve_jobs.c \
+	%D%/slack.c \
 	%D%/snapshot.c \
 	%D%/state.c %D%/state.h \
 	%D%/store.c %D%/store.h \

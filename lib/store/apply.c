@@ -173,13 +173,24 @@ static int end(struct jsl_state *st, const Store__Command *c, struct jsl_state_e
 	return r < 0 ? r : jsl_state_changed(st, job, jsl_order_add);
 }
 
+static void note_missed(struct jsl_state_jobs *jobs, const struct jsl_state_job *job)
+{
+	if (job->record->mark > jobs->missed)
+		jobs->missed = job->record->mark;
+}
+
 static int delete_jobs(struct jsl_state *st, const Store__Command *c)
 {
 	for (size_t i = 0; i < c->n_ids; i++) {
 		struct jsl_state_job *job = jsl_state_job(st, c->ids[i]);
 
-		if (job != NULL && job->record->mark != 0)
-			jsl_state_remove_job(st, job);
+		if (job == NULL || job->record->mark == 0)
+			continue;
+		if (c->unasked) {
+			note_missed(&st->jobs, job);
+			note_missed(&job->owner->jobs, job);
+		}
+		jsl_state_remove_job(st, job);
 	}
 	return 0;
 }
@@ -289,7 +300,8 @@ static int put_key(struct jsl_state *st, Store__Command *c, struct jsl_state_eff
 {
 	int r;
 
-	if (c->key == NULL || c->key->share == 0 || !c->key->has_hash)
+	if (c->key == NULL || c->key->share == 0 || !c->key->has_hash ||
+	    c->key->has_missed)
 		return JSL_E_CORRUPT;
 	e->client = jsl_state_key_named(st, c->key->name);
 	if (e->client != NULL) {
@@ -321,6 +333,17 @@ static int delete_key(struct jsl_state *st, const Store__Command *c,
 	return 0;
 }
 
+/* ---- the whole ---- */
+
+static int raise_format(struct jsl_state *st, const Store__Command *c)
+{
+	if (c->format > JSL_STORE_FORMAT)
+		return JSL_E_VERSION;
+	if (c->format > st->format)
+		st->format = c->format;
+	return 0;
+}
+
 int jsl_state_apply(struct jsl_state *st, Store__Command *c,
 		    struct jsl_state_effect *ret_effect)
 {
@@ -340,6 +363,7 @@ int jsl_state_apply(struct jsl_state *st, Store__Command *c,
 		return delete_function(st, c, ret_effect);
 	case STORE__COMMAND__KIND__PUT_KEY: return put_key(st, c, ret_effect);
 	case STORE__COMMAND__KIND__DELETE_KEY: return delete_key(st, c, ret_effect);
+	case STORE__COMMAND__KIND__FORMAT: return raise_format(st, c);
 	default: return JSL_E_VERSION;
 	}
 }

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* A gateway's end of the store; see asker.h. */
 
+#include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -14,7 +16,7 @@ struct jsl_asker_question {
 	Store__Question *question; /* owned */
 	size_t bytes;
 	uint64_t due_us; /* when its answer is due */
-	uint64_t asked_us;
+	uint64_t asked_us, patience_us;
 	jsl_asker_fn fn;
 	void *arg;
 	struct {
@@ -33,9 +35,10 @@ struct key {
 struct jsl_asker {
 	struct jsl_asker_opts opts;
 	bool served;
-	uint64_t lost_us;  /* when the last leader was lost */
-	uint64_t timer_us; /* no question has an earlier deadline */
-	uint64_t number;   /* of the last question */
+	uint64_t lost_us;     /* when the last leader was lost */
+	uint64_t timer_us;    /* no question has an earlier deadline */
+	uint64_t number;      /* of the last question */
+	uint64_t patience_us; /* of a new question */
 	uint64_t bytes;
 	uint64_t taken; /* bytes of answers that the leader has not been told of */
 	struct jsl_map by_number, by_hash;
@@ -132,11 +135,10 @@ static void send(struct jsl_asker *a, Store__Question *question)
 static uint64_t give_up_us(const struct jsl_asker *a, const struct jsl_asker_question *q)
 {
 	if (!q->question->wait)
-		return q->due_us + JSL_ASKER_PATIENCE_US;
+		return q->due_us + q->patience_us;
 	if (a->served)
 		return UINT64_MAX;
-	return (a->lost_us > q->asked_us ? a->lost_us : q->asked_us) +
-	       JSL_ASKER_PATIENCE_US;
+	return (a->lost_us > q->asked_us ? a->lost_us : q->asked_us) + q->patience_us;
 }
 
 static void arm(struct jsl_asker *a, const struct jsl_asker_question *q)
@@ -181,6 +183,7 @@ struct jsl_asker_question *jsl_asker_ask(struct jsl_asker *a, uint64_t now_us,
 	JSL_STORE_SET(q->question, wait, is_call || wait_us > 0);
 	q->bytes = jsl_blob_len(packed);
 	q->asked_us = now_us;
+	q->patience_us = a->patience_us;
 	q->due_us = is_call ? UINT64_MAX : now_us + wait_us;
 	q->fn = fn;
 	q->arg = arg;
@@ -298,6 +301,21 @@ static void take_welcome(struct jsl_asker *a, Store__Welcome *welcome)
 	}
 }
 
+/* S19. A question that waits never gets less time. */
+static void take_slack(struct jsl_asker *a, uint64_t slack_ms)
+{
+	if (slack_ms > JSL_STORE_SLACK_MAX_MS)
+		slack_ms = JSL_STORE_SLACK_MAX_MS;
+	a->patience_us = JSL_ASKER_PATIENCE_US + 4 * slack_ms * 1000;
+	jsl_list_foreach (it, &a->questions) {
+		struct jsl_asker_question *q =
+			jsl_container_of(it, struct jsl_asker_question, list);
+
+		if (q->patience_us < a->patience_us)
+			q->patience_us = a->patience_us;
+	}
+}
+
 static void confirm_key(struct jsl_asker *a, Store__Key **key)
 {
 	Store__Message m = STORE__MESSAGE__INIT;
@@ -325,6 +343,8 @@ void jsl_asker_event(struct jsl_asker *a, uint64_t now_us,
 	m = jsl_store_unpack(&store__message__descriptor, jsl_store_bytes(ev->data));
 	if (m == NULL)
 		return;
+	if (m->has_slack_ms || m->welcome != NULL)
+		take_slack(a, m->slack_ms);
 	if (m->welcome != NULL)
 		take_welcome(a, m->welcome);
 	else if (m->key != NULL)
@@ -341,16 +361,17 @@ static void give_up(struct jsl_asker *a, struct jsl_asker_question *q)
 {
 	Store__Answer answer = STORE__ANSWER__INIT;
 	struct jsl_asker_question was = *q;
+	char detail[160];
 
+	snprintf(detail, sizeof(detail),
+		 a->served
+			 ? "the voters have not stored the request within %" PRIu64
+			   " s; their disks may be full or slow"
+			 : "no leader with an open journal was there within %" PRIu64
+			   " s; a majority of the voters must run, in a new cluster all",
+		 q->patience_us / 1000000);
 	answer.code = STORE__CODE__NO_LEADER;
-	answer.detail =
-		(char *)(a->served
-				 ? "the voters have not stored the request within 10 s; "
-				   "their disks may be full or slow"
-				 : "no leader with an open journal was there within 10 "
-				   "s; "
-				   "a majority of the voters must run, in a new cluster "
-				   "all");
+	answer.detail = detail;
 	JSL_STORE_SET(&answer, retry_after_s, 1);
 	jsl_asker_forget(a, q);
 	was.fn(was.arg, &answer);
@@ -400,6 +421,7 @@ struct jsl_asker *jsl_asker_new(const struct jsl_asker_opts *opts)
 	a->opts = *opts;
 	a->number = opts->seed; /* an answer to an earlier process fits no question */
 	a->timer_us = UINT64_MAX;
+	a->patience_us = JSL_ASKER_PATIENCE_US;
 	jsl_map_init(&a->by_number, opts->seed);
 	jsl_map_init(&a->by_hash, opts->seed);
 	jsl_list_init(&a->questions);

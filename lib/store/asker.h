@@ -12,7 +12,8 @@
 
 #include "store/codec.h"
 
-/* How long a question waits for a leader, and for an answer that is due at once. */
+/* How long a question waits for a leader, and for an answer that is due at once. On
+ * slow machines it waits longer (S19). */
 #define JSL_ASKER_PATIENCE_US UINT64_C(10000000)
 
 struct jsl_asker;

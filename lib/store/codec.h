@@ -15,6 +15,11 @@
 
 #include "store.pb-c.h"
 
+/* The formats of commands and snapshots (S17). A new state has the first one. */
+#define JSL_STORE_FORMAT_0_2 1
+#define JSL_STORE_FORMAT_0_3 2
+#define JSL_STORE_FORMAT     JSL_STORE_FORMAT_0_3 /* the newest */
+
 #define JSL_STORE_ID_LEN   16
 #define JSL_STORE_HASH_LEN 32
 /* Bytes of a packed Request. The rest of a journal's entry is for the job around it. */
@@ -28,6 +33,8 @@
 /* Bytes of answers on their way to one gateway. Many readers of a large job would
  * otherwise keep the leader copying for longer than its lease (S12). */
 #define JSL_STORE_WINDOW (4u << 20)
+
+#define JSL_STORE_SLACK_MAX_MS 30000 /* S19 */
 
 /** The statuses of jobs and cases beside enum jsl_status. They are stored. */
 enum jsl_store_status {

@@ -47,7 +47,7 @@ static const struct kind {
 static bool is_key(const Store__Key *key)
 {
 	return key != NULL && key->hash.len == JSL_STORE_HASH_LEN && key->share > 0 &&
-	       key->share <= JSL_STORE_SHARE_MAX &&
+	       key->share <= JSL_STORE_SHARE_MAX && !key->has_missed &&
 	       store__key__get_packed_size(key) <= JSL_STATE_KEY_COST / 2;
 }
 

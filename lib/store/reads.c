@@ -109,7 +109,7 @@ void jsl_store__cancel(struct jsl_store *s, struct jsl_store_task *t)
 		jsl_store__end_task(s, t, JSL_STATUS_CANCELLED);
 		return;
 	}
-	t->cancel_at = jsl_store__now(s) + CANCEL_MS;
+	t->cancel_at = jsl_store__now(s) + jsl_store__timeout(s, CANCEL_MS);
 	jsl_store__task_update(s, t);
 }
 

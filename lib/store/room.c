@@ -14,7 +14,9 @@
 enum { EVICT_AT = 90, UNFINISHED_MAX = 75, CATALOG_MAX = 25 };
 
 #define BATCH_MAX 1000 /* ids of one DELETE */
-/* Also the least time that an ended job stays, so that its submitter can read it. */
+/* A job outlasts its keep_ms and the start of a session, so that its submitter can read
+ * it. */
+#define GRACE_MS  1000
 #define SWEEP_MS  1000
 #define SWEEP_MAX 20000 /* jobs at a time */
 
@@ -32,6 +34,8 @@ static void flush(struct jsl_store *s, struct batch *b)
 	c.kind = STORE__COMMAND__KIND__DELETE;
 	c.ids = b->ids;
 	c.n_ids = b->n;
+	if (s->state.format >= JSL_STORE_FORMAT_0_3)
+		JSL_STORE_SET(&c, unasked, true);
 	jsl_store__append(s, &c, (struct jsl_store_pending){0});
 	b->n = 0;
 }
@@ -54,20 +58,21 @@ uint64_t jsl_store__sweep_due(const struct jsl_store *s)
 
 	if (at == UINT64_MAX)
 		return at;
-	return (at > s->session.swept_at ? at : s->session.swept_at) + SWEEP_MS;
+	at = jsl_store__max(at, s->session.opened_at) + jsl_store__timeout(s, GRACE_MS);
+	return jsl_store__max(at, s->session.swept_at + SWEEP_MS);
 }
 
 void jsl_store__sweep(struct jsl_store *s)
 {
 	const struct jsl_order *o = &s->state.expiries;
-	uint64_t now = jsl_store__now(s);
+	uint64_t now = jsl_store__now(s), grace = jsl_store__timeout(s, GRACE_MS);
 	struct batch b;
 
 	if (now < jsl_store__sweep_due(s))
 		return;
 	s->session.swept_at = now;
 	b.n = 0;
-	for (size_t i = 0; i < SWEEP_MAX && jsl_order_key(o, i) <= now - SWEEP_MS; i++)
+	for (size_t i = 0; i < SWEEP_MAX && jsl_order_key(o, i) <= now - grace; i++)
 		doom(s, &b, jsl_order_at(o, i));
 	flush(s, &b);
 }

@@ -63,7 +63,7 @@ static void set_task(struct jsl_store *s, struct jsl_store_run *run,
 	free_slot(s, run);
 	run->task = t;
 	run->ended = false;
-	run->until_at = jsl_store__now(s) + STRAY_MS;
+	run->since_at = jsl_store__now(s);
 	jsl_list_remove(&run->list);
 	jsl_list_push_back(t != NULL ? &t->runs : &s->session.strays, &run->list);
 	if (t == NULL)
@@ -337,6 +337,8 @@ static void submit(struct jsl_store *s, struct jsl_store_run *run, bool old)
 	}
 	m.kind = JSL_QUEUE_SUBMIT;
 	m.payload = payload;
+	if (t->job != NULL && s->state.format >= JSL_STORE_FORMAT_0_3)
+		m.deaths |= JSL_SERVICE_DEATHS_APART;
 	m.first_epoch = old ? s->outbox.epoch : 0;
 	m.limit_ms = (uint64_t)limits->compile_wall_ms + limits->wall_ms;
 	s->opts.io->queue(s->opts.arg, s->session.number, &m);
@@ -476,16 +478,18 @@ static void fill_slots(struct jsl_store *s)
 
 /* ---- time ---- */
 
+static uint64_t stray_due(const struct jsl_store *s, const struct jsl_list *stray)
+{
+	if (stray == NULL)
+		return UINT64_MAX;
+	return jsl_container_of(stray, struct jsl_store_run, list)->since_at +
+	       jsl_store__timeout(s, STRAY_MS);
+}
+
 uint64_t jsl_store__runs_due(const struct jsl_store *s)
 {
-	const struct jsl_list *stray = jsl_list_first(&s->session.strays);
-	uint64_t at = jsl_order_key(&s->session.due, 0);
-
-	return stray == NULL
-		       ? at
-		       : jsl_store__min(
-				 at, jsl_container_of(stray, struct jsl_store_run, list)
-					     ->until_at);
+	return jsl_store__min(jsl_order_key(&s->session.due, 0),
+			      stray_due(s, jsl_list_first(&s->session.strays)));
 }
 
 void jsl_store__runs_advance(struct jsl_store *s)
@@ -493,12 +497,9 @@ void jsl_store__runs_advance(struct jsl_store *s)
 	uint64_t now = jsl_store__now(s);
 
 	jsl_list_foreach_safe (it, &s->session.strays) {
-		struct jsl_store_run *run =
-			jsl_container_of(it, struct jsl_store_run, list);
-
-		if (run->until_at > now)
+		if (stray_due(s, it) > now)
 			break;
-		release_run(s, run);
+		release_run(s, jsl_container_of(it, struct jsl_store_run, list));
 	}
 	fill_slots(s); /* a job that finds a free slot at once never expires */
 	while (s->error == 0 && jsl_order_key(&s->session.due, 0) <= now) {

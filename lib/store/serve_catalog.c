@@ -208,6 +208,16 @@ static void list_keys(struct jsl_store *s, struct jsl_store_waiter *w)
 	jsl_store__answer(s, w, &a);
 }
 
+static uint64_t new_key_deadline(const struct jsl_store *s)
+{
+	return jsl_store__now(s) + jsl_store__timeout(s, NEW_KEY_WAIT_MS);
+}
+
+void jsl_store__unsettle(struct jsl_store *s)
+{
+	s->session.settled_at = new_key_deadline(s);
+}
+
 /* The gateway that has asked gets the key before the answer, on the same link. */
 static bool is_known(const struct jsl_store *s, const struct jsl_store_waiter *w,
 		     const Store__Key *key)
@@ -218,7 +228,7 @@ static bool is_known(const struct jsl_store *s, const struct jsl_store_waiter *w
 		if (!n->worker && n != w->from && n->known_key < key->number)
 			return false;
 	}
-	return true;
+	return s->session.settled_at == 0;
 }
 
 /* S14: the client may use its new key at once, at any gateway. */
@@ -234,6 +244,8 @@ static void answer_new_key(struct jsl_store *s, struct jsl_store_waiter *w)
 				  "the key has just been deleted");
 		return;
 	}
+	if (s->session.settled_at <= jsl_store__now(s))
+		s->session.settled_at = 0;
 	if (!is_known(s, w, c->key) && jsl_store__now(s) < w->until_at) {
 		jsl_store__park(w, &s->session.new_keys);
 		return;
@@ -248,10 +260,13 @@ static void answer_new_key(struct jsl_store *s, struct jsl_store_waiter *w)
 uint64_t jsl_store__new_keys_due(const struct jsl_store *s)
 {
 	const struct jsl_list *first = jsl_list_first(&s->session.new_keys);
+	uint64_t at;
 
 	if (first == NULL)
 		return UINT64_MAX;
-	return jsl_container_of(first, struct jsl_store_waiter, place)->until_at;
+	at = jsl_container_of(first, struct jsl_store_waiter, place)->until_at;
+	return s->session.settled_at != 0 ? jsl_store__min(at, s->session.settled_at)
+					  : at;
 }
 
 /* A key can be changed in a full store, so that a client that fills it can be stopped. */
@@ -349,7 +364,7 @@ void jsl_store__answer_effect(struct jsl_store *s, struct jsl_store_waiter *w,
 	Store__KeyView key, *keys = &key;
 
 	if (e->client != NULL && e->created && w->question->key != NULL) {
-		w->until_at = jsl_store__now(s) + NEW_KEY_WAIT_MS;
+		w->until_at = new_key_deadline(s);
 		answer_new_key(s, w);
 		return;
 	}

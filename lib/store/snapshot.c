@@ -12,7 +12,6 @@
 
 #include "store/state.h"
 
-#define FORMAT	   1
 #define LENGTH_LEN 4
 
 /* ---- writing ---- */
@@ -33,6 +32,15 @@ static bool put_message(struct jsl_state_snapshot *s, const ProtobufCMessage *m)
 	return piece != NULL && put(s, piece);
 }
 
+static bool put_key(struct jsl_state_snapshot *s, const struct jsl_state_client *c)
+{
+	Store__Key key = *c->key;
+
+	if (c->jobs.missed != 0)
+		JSL_STORE_SET(&key, missed, c->jobs.missed);
+	return put_message(s, &key.base);
+}
+
 static bool put_job(struct jsl_state_snapshot *s, const struct jsl_state_job *job)
 {
 	bool ok = job->packed != NULL ? put(s, job->packed)
@@ -49,19 +57,18 @@ int jsl_state_snapshot_begin(struct jsl_state_snapshot *s, const struct jsl_stat
 	Store__Snapshot head = STORE__SNAPSHOT__INIT;
 	bool ok;
 
-	head.format = FORMAT;
+	head.format = st->format;
 	head.now_at = st->now_at;
 	head.number = st->number;
 	head.mark = st->mark;
+	head.has_missed = st->jobs.missed != 0;
+	head.missed = st->jobs.missed;
 	head.keys = st->clients.n - 1; /* each state has the administrators */
 	head.versions = st->versions.n;
 	head.jobs = st->jobs.by_number.n;
 	ok = put_message(s, &head.base);
-	for (size_t i = 1; ok && i < st->clients.n; i++) {
-		const struct jsl_state_client *c = jsl_order_at(&st->clients, i);
-
-		ok = put_message(s, &c->key->base);
-	}
+	for (size_t i = 1; ok && i < st->clients.n; i++)
+		ok = put_key(s, jsl_order_at(&st->clients, i));
 	for (size_t i = 0; ok && i < st->versions.n; i++) {
 		const struct jsl_state_version *v = jsl_order_at(&st->versions, i);
 
@@ -151,7 +158,7 @@ static int load_key(struct jsl_state *st, ProtobufCBinaryData *rest)
 {
 	Store__Key *key = take_message(rest, &store__key__descriptor, NULL);
 
-	if (key == NULL || key->number > st->number)
+	if (key == NULL || key->number > st->number || key->missed > st->jobs.missed)
 		return corrupt(key);
 	return jsl_state_add_key(st, key);
 }
@@ -191,6 +198,17 @@ static int load_job(struct jsl_state *st, ProtobufCBinaryData *rest)
 	return jsl_state_changed(st, job, jsl_order_push);
 }
 
+static void sort_ended(struct jsl_state *st)
+{
+	jsl_order_sort(&st->expiries);
+	jsl_order_sort(&st->jobs.by_mark);
+	for (size_t i = 0; i < st->clients.n; i++) {
+		struct jsl_state_client *c = jsl_order_at(&st->clients, i);
+
+		jsl_order_sort(&c->jobs.by_mark);
+	}
+}
+
 int jsl_state_load(struct jsl_state *st, ProtobufCBinaryData bytes)
 {
 	jsl_autorelease Store__Snapshot *head = NULL;
@@ -201,8 +219,12 @@ int jsl_state_load(struct jsl_state *st, ProtobufCBinaryData bytes)
 	head = take_message(&bytes, &store__snapshot__descriptor, NULL);
 	if (head == NULL || (head->now_at | head->number | head->mark) > INT64_MAX)
 		return JSL_E_CORRUPT;
-	if (head->format != FORMAT)
+	if (head->format < JSL_STORE_FORMAT_0_2 || head->format > JSL_STORE_FORMAT)
 		return JSL_E_VERSION;
+	if (head->missed > head->mark)
+		return JSL_E_CORRUPT;
+	st->format = head->format;
+	st->jobs.missed = head->missed;
 	st->now_at = head->now_at;
 	st->number = head->number;
 	st->mark = head->mark;
@@ -212,12 +234,6 @@ int jsl_state_load(struct jsl_state *st, ProtobufCBinaryData bytes)
 		r = load_version(st, &bytes);
 	for (uint64_t i = 0; r == 0 && i < head->jobs; i++)
 		r = load_job(st, &bytes);
-	jsl_order_sort(&st->expiries);
-	jsl_order_sort(&st->jobs.by_mark);
-	for (size_t i = 0; i < st->clients.n; i++) {
-		struct jsl_state_client *c = jsl_order_at(&st->clients, i);
-
-		jsl_order_sort(&c->jobs.by_mark);
-	}
+	sort_ended(st);
 	return r == 0 && bytes.len > 0 ? JSL_E_CORRUPT : r;
 }

@@ -81,6 +81,7 @@ int jsl_state_add_key(struct jsl_state *st, Store__Key *key)
 		return -ENOMEM;
 	}
 	c->key = key;
+	c->jobs.missed = key->missed;
 	if (key->share == 0 || jsl_order_get(&st->clients, key->number) != c ||
 	    (key->has_hash && key->hash.len != JSL_STORE_HASH_LEN))
 		return JSL_E_CORRUPT;
@@ -376,7 +377,7 @@ int jsl_state_init(struct jsl_state *st, uint64_t seed)
 {
 	Store__Key *administrators = malloc(sizeof(*administrators));
 
-	*st = (struct jsl_state){.seed = seed};
+	*st = (struct jsl_state){.format = JSL_STORE_FORMAT_0_2, .seed = seed};
 	jsl_map_init(&st->by_id, seed);
 	jsl_map_init(&st->by_idempotency, seed);
 	if (administrators == NULL)

@@ -6,9 +6,10 @@
  * All jobs, functions and keys. The state follows from the commands alone, so it is equal
  * at all voters. It reads no clock and no configuration.
  *
- *	state.c     the tables, and what each object costs
- *	apply.c     the commands
- *	snapshot.c  the whole state as bytes
+ *	state.c        the tables, and what each object costs
+ *	apply.c        the commands
+ *	snapshot.c     the whole state as bytes
+ *	new_history.c  the state of a backup, for a new history
  *
  * After an error the state may be half changed, and can only be freed. The peer then
  * stops, and its next start applies the journal again.
@@ -28,6 +29,7 @@ struct jsl_state_jobs {
 	struct jsl_order by_number, by_mark;
 	uint64_t bytes, ended_bytes;
 	uint64_t doomed_bytes;
+	uint64_t missed; /* the highest mark of a job that was deleted unasked (S13) */
 };
 
 /* A key, or the administrators. A deleted key stays until it owns nothing. */
@@ -59,6 +61,7 @@ struct jsl_state_job {
 };
 
 struct jsl_state {
+	uint32_t format;       /* S17 */
 	uint64_t now_at;       /* the latest time of a command */
 	uint64_t number, mark; /* the last ones that were given */
 	struct jsl_state_jobs jobs;

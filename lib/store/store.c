@@ -9,11 +9,16 @@
 #include "base/cleanup.h"
 #include "store/store_int.h"
 
+/* A leader appends a command each minute, so an older one means an outage. Time then
+ * stands still: jobs must not expire while no worker can get them (S5). */
+#define AGE_MAX_MS 120000
+
 /* Does all that follows from an event or an entry. */
 static void advance(struct jsl_store *s)
 {
 	if (s->session.number == 0 || s->error != 0)
 		return;
+	jsl_store__slack_advance(s);
 	if (jsl_store__new_keys_due(s) <= jsl_store__now(s))
 		jsl_store__wake(s, &s->session.new_keys);
 	do {
@@ -50,6 +55,7 @@ static void welcome(struct jsl_store *s, const struct jsl_store_node *n)
 			((struct jsl_state_client *)jsl_order_at(o, i))->key;
 	greeting.keys = keys;
 	m.welcome = &greeting;
+	JSL_STORE_SET(&m, slack_ms, s->session.slack_ms);
 	jsl_store__tell(s, n->node.id, &m);
 }
 
@@ -67,6 +73,7 @@ static void add_node(struct jsl_store *s, const struct jsl_service_event *ev)
 	n->known_key = s->state.number; /* it refuses no key before the Welcome */
 	jsl_list_init(&n->waiters);
 	jsl_list_init(&n->held);
+	s->outbox.node_came = true;
 	welcome(s, n);
 	look_at_runs_of(s, ev->node.id);
 }
@@ -77,6 +84,8 @@ static void remove_node(struct jsl_store *s, uint64_t id)
 
 	if (n == NULL)
 		return;
+	if (!n->worker)
+		jsl_store__unsettle(s);
 	jsl_store__drop_waiters(s, n);
 	jsl_order_remove(&s->session.nodes, id, n);
 	jsl_store_release(n->unfit);
@@ -149,17 +158,28 @@ static void add_task(struct jsl_store *s, struct jsl_state_job *job, bool old)
 		jsl_store__resume(s, t);
 }
 
+/* S5: store time goes on from the last command. Rounding must not make it gain. */
+static void begin_epoch(struct jsl_store *s, uint64_t epoch)
+{
+	uint64_t age_ms = 0;
+
+	if (s->applied_us != 0 && s->time.now_us > s->applied_us + 1000)
+		age_ms = (s->time.now_us - s->applied_us) / 1000 - 1;
+	age_ms = jsl_store__min(age_ms, AGE_MAX_MS);
+	jsl_store__outbox_reset(s);
+	s->outbox.epoch = epoch;
+	s->outbox.zero_ms = s->time.now_us / 1000 - s->state.now_at - age_ms;
+	s->outbox.appended_at = s->state.now_at;
+}
+
 static void open_session(struct jsl_store *s, const struct jsl_service_event *ev)
 {
 	struct jsl_store_session *x = &s->session;
 
-	if (s->outbox.epoch != ev->epoch) {
-		jsl_store__outbox_reset(s);
-		s->outbox.epoch = ev->epoch;
-		s->outbox.zero_ms = s->time.now_us / 1000 - s->state.now_at;
-		s->outbox.appended_at = s->state.now_at;
-	}
+	if (s->outbox.epoch != ev->epoch)
+		begin_epoch(s, ev->epoch);
 	x->number = ev->session;
+	x->opened_at = jsl_store__now(s);
 	x->serial = s->time.now_us; /* a late Output fits no waiter of this session */
 	jsl_map_init(&x->tasks_by_id, s->opts.seed);
 	jsl_map_init(&x->runs, s->opts.seed);
@@ -171,6 +191,9 @@ static void open_session(struct jsl_store *s, const struct jsl_service_event *ev
 	jsl_list_init(&x->undecided);
 	jsl_list_init(&x->new_keys);
 	jsl_list_init(&x->woken);
+	jsl_store__slack_advance(s);
+	if (ev->epoch > 1)
+		jsl_store__unsettle(s);
 	for (size_t i = 0; s->error == 0 && i < s->state.unfinished.n; i++)
 		add_task(s, jsl_order_at(&s->state.unfinished, i), true);
 }
@@ -212,7 +235,7 @@ void jsl_store_event(struct jsl_store *s, struct jsl_store_time t,
 	s->time = t;
 	switch (ev->type) {
 	case JSL_SERVICE_FROM_LEADER: from_leader(s, ev); break;
-	case JSL_SERVICE_NEW_HISTORY:
+	case JSL_SERVICE_NEW_HISTORY: /* a worker keeps nothing that leaders have said */
 	case JSL_SERVICE_LEADER_LOST: break;
 	case JSL_SERVICE_OPEN: open_session(s, ev); break;
 	case JSL_SERVICE_CLOSE: close_session(s); break;
@@ -302,6 +325,14 @@ static void act_on(struct jsl_store *s, struct jsl_state_effect *e,
 		jsl_store__answer_effect(s, w, e);
 }
 
+/* S5: a voter that restarts knows the age of its own commands. */
+static uint64_t time_of(const struct jsl_store *s, const Store__Command *c)
+{
+	if (c->clock == 0 || c->clock != s->opts.clock)
+		return s->time.now_us;
+	return jsl_store__min(c->clock_us, s->time.now_us);
+}
+
 void jsl_store_apply(struct jsl_store *s, struct jsl_store_time t,
 		     const struct jsl_node_entry *entry)
 {
@@ -324,6 +355,7 @@ void jsl_store_apply(struct jsl_store *s, struct jsl_store_time t,
 	if (c->epoch != entry->epoch ||
 	    !jsl_store__ok(s, jsl_state_apply(&s->state, c, &effect)))
 		return;
+	s->applied_us = time_of(s, c);
 	about = jsl_store__settle(s, c);
 	if (s->session.number != 0)
 		act_on(s, &effect, about);
@@ -364,6 +396,7 @@ static void clear(struct jsl_store *s)
 void jsl_store_load(struct jsl_store *s, const struct jsl_blob *snapshot)
 {
 	clear(s);
+	s->applied_us = 0;
 	if (jsl_store__ok(s, jsl_state_init(&s->state, s->opts.seed)))
 		(void)jsl_store__ok(s,
 				    jsl_state_load(&s->state, jsl_store_bytes(snapshot)));
@@ -398,6 +431,11 @@ void jsl_store_free(struct jsl_store *s)
 int jsl_store_error(const struct jsl_store *s)
 {
 	return s->error;
+}
+
+uint32_t jsl_store_format(const struct jsl_store *s)
+{
+	return s->state.format;
 }
 
 struct jsl_store_stats jsl_store_stats(const struct jsl_store *s)

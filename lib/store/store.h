@@ -34,6 +34,9 @@ struct jsl_store_io {
 	 * (borrowed). Then call jsl_store_output_changed() once, when any of it has
 	 * changed. */
 	void (*output)(void *arg, struct jsl_queue_id run, Store__Output *ret_output);
+	/* True if all voters know @format. Older ones cannot be added from then on. */
+	bool (*use_format)(void *arg, uint32_t format);
+	uint64_t (*lease_ms)(void *arg); /* the present one (R18) */
 };
 
 struct jsl_store_opts {
@@ -42,6 +45,9 @@ struct jsl_store_opts {
 	uint64_t max_bytes; /* S15 */
 	uint64_t keep_ms;   /* for jobs that name no time */
 	uint64_t seed;	    /* for hash tables */
+	/* Names the clock of now_us: it is equal after a restart of this voter only if
+	 * that clock has gone on. 0: unknown. */
+	uint64_t clock;
 };
 
 struct jsl_store_time {
@@ -58,6 +64,9 @@ void jsl_store_free(struct jsl_store *s);
  * later release (S17); JSL_E_CORRUPT. From then on the store does nothing.
  */
 int jsl_store_error(const struct jsl_store *s);
+
+/** The format of the state; it only grows. Voters must know it (S17). */
+uint32_t jsl_store_format(const struct jsl_store *s);
 
 /** The callbacks of struct jsl_node_journal. */
 void jsl_store_apply(struct jsl_store *s, struct jsl_store_time t,

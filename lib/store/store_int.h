@@ -17,6 +17,7 @@
  *	tasks.c          unfinished jobs and calls: which of them may start
  *	room.c           deletes jobs by age and for room
  *	outbox.c         commands on their way into the journal
+ *	slack.c          longer timeouts on slow machines
  *	accounts.c       shares and quotas
  *	replies.c        messages to nodes
  *
@@ -75,7 +76,7 @@ struct jsl_store_run {
 	/* The last STARTED, or only the id. A stray may have a RESULT, with its payload.
 	 */
 	struct jsl_queue_message last;
-	uint64_t until_at; /* of a stray */
+	uint64_t since_at; /* of a stray */
 	bool ended;	   /* END is on its way */
 };
 
@@ -121,6 +122,10 @@ struct jsl_store_session {
 	struct jsl_list woken;	   /* waiters to be tried again, or freed */
 	uint64_t serial, call_bytes, swept_at;
 	uint32_t n_backups;
+	uint64_t opened_at;
+	uint64_t settled_at; /* a gateway may trust an earlier link until then; 0: no */
+	uint64_t commit_ms;  /* the time that the last command took */
+	uint64_t slack_ms, slack_at; /* S19, and when it is computed again */
 };
 
 /* A command that is not applied yet. */
@@ -142,12 +147,15 @@ struct jsl_store_outbox {
 	struct jsl_list sent, unsent;
 	uint64_t sent_bytes, bytes, room, catalog_room;
 	uint64_t appended_at;
+	bool has_format; /* it has appended FORMAT */
+	bool node_came;	 /* since the last command */
 };
 
 struct jsl_store {
 	struct jsl_store_opts opts;
 	struct jsl_store_time time;
 	int error;
+	uint64_t applied_us; /* the last command is at least as old; 0: unknown (S5) */
 	struct jsl_state state;
 	struct jsl_state_snapshot snapshot;
 	struct jsl_store_outbox outbox;
@@ -160,6 +168,12 @@ struct jsl_store {
 static inline uint64_t jsl_store__now(const struct jsl_store *s)
 {
 	return s->time.now_us / 1000 - s->outbox.zero_ms;
+}
+
+/** S19: a timeout of @ms, which has to cover about two round trips. */
+static inline uint64_t jsl_store__timeout(const struct jsl_store *s, uint64_t ms)
+{
+	return ms + 2 * s->session.slack_ms;
 }
 
 /** Returns true if @r is no error. Otherwise the store has failed. */
@@ -180,6 +194,11 @@ static inline void *jsl_store__need(struct jsl_store *s, void *memory)
 static inline uint64_t jsl_store__min(uint64_t a, uint64_t b)
 {
 	return a < b ? a : b;
+}
+
+static inline uint64_t jsl_store__max(uint64_t a, uint64_t b)
+{
+	return a > b ? a : b;
 }
 
 /* ---- replies.c ---- */
@@ -213,6 +232,11 @@ struct jsl_store_account *jsl_store__next_account(struct jsl_store *s,
 /** True if the client of @w may have one more job. Otherwise answers or parks @w. */
 bool jsl_store__check_quota(struct jsl_store *s, struct jsl_store_waiter *w,
 			    struct jsl_store_account *a);
+
+/* ---- slack.c ---- */
+
+/** Follows the lease and the time of commits, and tells the gateways. */
+void jsl_store__slack_advance(struct jsl_store *s);
 
 /* ---- outbox.c ---- */
 
@@ -313,6 +337,8 @@ void jsl_store__serve_catalog(struct jsl_store *s, struct jsl_store_waiter *w);
 /** Answers with the effect of the command of @w. */
 void jsl_store__answer_effect(struct jsl_store *s, struct jsl_store_waiter *w,
 			      const struct jsl_state_effect *e);
+/** Some gateway may lack a link now, and not know it: new keys wait for a while. */
+void jsl_store__unsettle(struct jsl_store *s);
 /** When the first waiter in `new_keys` stops waiting; UINT64_MAX: there is none. */
 uint64_t jsl_store__new_keys_due(const struct jsl_store *s);
 /** Completes @own by its function. If that fails, answers @w and returns false. */

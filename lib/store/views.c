@@ -133,7 +133,7 @@ struct page {
 	const Store__Job *jobs[JSL_STORE_LIST_MAX];
 	size_t n;
 	uint64_t last; /* the number or mark of the last job that was looked at */
-	bool more;
+	bool more, missed;
 };
 
 /* Marks are read upwards, numbers downwards. */
@@ -158,6 +158,9 @@ static void scan(const struct jsl_state_jobs *jobs, const Store__Question *q,
 			p->jobs[p->n++] = job->record;
 	}
 	p->more = left > 0;
+	p->missed = q->has_since && q->since < jobs->missed;
+	if (p->missed && !p->more && p->last < jobs->missed)
+		p->last = jobs->missed; /* the next answer need not say it again */
 }
 
 void jsl_store__serve_list(struct jsl_store *s, struct jsl_store_waiter *w)
@@ -175,7 +178,7 @@ void jsl_store__serve_list(struct jsl_store *s, struct jsl_store_waiter *w)
 		return;
 	}
 	scan(w->client->key->number == 0 ? &s->state.jobs : &w->client->jobs, q, &p);
-	if (q->has_since && q->wait && p.n == 0 && !p.more) {
+	if (q->has_since && q->wait && p.n == 0 && !p.more && !p.missed) {
 		q->since = p.last;
 		jsl_store__park(w, &s->session.followers);
 		return;
@@ -189,5 +192,7 @@ void jsl_store__serve_list(struct jsl_store *s, struct jsl_store_waiter *w)
 	a.n_jobs = p.n;
 	a.has_next = q->has_since || p.more;
 	a.next = p.last;
+	a.has_missed = q->has_since;
+	a.missed = p.missed;
 	jsl_store__answer(s, w, &a);
 }

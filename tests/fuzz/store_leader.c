@@ -96,6 +96,18 @@ static void output(void *arg, struct jsl_queue_id run, Store__Output *ret_output
 	ret_output->output = (ProtobufCBinaryData){sizeof(text), text};
 }
 
+/* The first leader has a voter of 0.2. */
+static bool use_format(void *arg, uint32_t format)
+{
+	(void)format;
+	return ((struct leader *)arg)->epoch > 1;
+}
+
+static uint64_t lease_ms(void *arg)
+{
+	return 500 * ((struct leader *)arg)->epoch;
+}
+
 /* ---- events ---- */
 
 static void check(const struct jsl_store *s)
@@ -217,8 +229,9 @@ void leader_act(void *arg, struct fuzz_row row)
 
 void leader_init(struct leader *l)
 {
-	static const struct jsl_store_io io = {append, ask,	    tell,  claim,
-					       queue,  queue_stats, output};
+	static const struct jsl_store_io io = {append, ask,	   tell,
+					       claim,  queue,	   queue_stats,
+					       output, use_format, lease_ms};
 	struct jsl_store_opts opts = {
 		.io = &io, .arg = l, .max_bytes = MAX_BYTES, .keep_ms = KEEP_MS};
 

@@ -95,6 +95,8 @@ extern struct sim {
 	uint64_t *states; /* a hash of the state after some of the entries */
 	uint64_t max_bytes, sync_us, loads;
 	uint64_t service_us; /* a further delay of the service's messages */
+	uint64_t lease_ms;   /* as the store hears it */
+	uint32_t format;     /* that all voters know */
 	uint32_t max_deaths;
 	bool silent_faults; /* cuts or pauses: a live worker's job may run again */
 	bool trace;
@@ -127,6 +129,8 @@ void sim_deinit(void);
 void sim_start(struct sim_node *n);
 void sim_start_all(void);
 void sim_crash(struct sim_node *n);
+/* Its machine crashes, too, and begins with another clock. */
+void sim_cut_power(struct sim_node *n);
 struct sim_node *sim_leader(void);
 
 /* sim_asking.c */

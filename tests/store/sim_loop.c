@@ -3,8 +3,8 @@
 
 #include <stdarg.h>
 #include <stdio.h>
+#include <string.h>
 
-#include "base/siphash.h"
 #include "sim.h"
 
 struct sim sim;
@@ -25,9 +25,19 @@ uint64_t sim_between(uint64_t low, uint64_t high)
 
 uint64_t sim_hash(ProtobufCBinaryData bytes)
 {
-	static const uint8_t key[16];
+	uint64_t hash = bytes.len;
 
-	return jsl_siphash(key, bytes.data, bytes.len) | 1;
+	for (size_t i = 0; i < bytes.len; i += sizeof(hash)) {
+		uint64_t word = 0;
+
+		if (bytes.len - i >= sizeof(word))
+			memcpy(&word, bytes.data + i, sizeof(word));
+		else
+			memcpy(&word, bytes.data + i, bytes.len - i);
+		hash = (hash ^ word) * UINT64_C(0x9e3779b97f4a7c15);
+		hash ^= hash >> 32;
+	}
+	return hash | 1;
 }
 
 void sim_fail(const char *fmt, ...)

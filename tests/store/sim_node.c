@@ -273,8 +273,20 @@ static struct jsl_queue_leader_stats queue_stats(void *arg)
 	return stats;
 }
 
-static struct jsl_store_io store_io = {append, ask,	    tell, claim,
-				       queue,  queue_stats, NULL};
+static bool use_format(void *arg, uint32_t format)
+{
+	(void)arg;
+	return format <= sim.format;
+}
+
+static uint64_t lease_ms(void *arg)
+{
+	(void)arg;
+	return sim.lease_ms;
+}
+
+static struct jsl_store_io store_io = {append,	    ask,  tell,	      claim,   queue,
+				       queue_stats, NULL, use_format, lease_ms};
 
 /* ---- what only the trace shows ---- */
 
@@ -362,7 +374,11 @@ static void new_cluster(struct sim_node *n)
 void sim_start(struct sim_node *n)
 {
 	uint64_t seed = jsl_rng_next(&sim.rng);
-	struct jsl_store_opts store = {&store_io, n, sim.max_bytes, DAY_MS + n->id, seed};
+	struct jsl_store_opts store = {.io = &store_io,
+				       .arg = n,
+				       .max_bytes = sim.max_bytes,
+				       .keep_ms = DAY_MS + n->id,
+				       .seed = seed};
 	struct jsl_asker_opts asker = {ask, n, 64 << 20, seed};
 
 	if (n->cluster != NULL)
@@ -371,7 +387,9 @@ void sim_start(struct sim_node *n)
 	n->life++;
 	n->appends = n->paused_until = n->disk.idle_at = 0;
 	n->wake_at = UINT64_MAX;
-	n->clock_us = sim_between(1, MS(DAY_MS));
+	if (n->clock_us == 0)
+		n->clock_us = sim_between(1, MS(DAY_MS));
+	store.clock = n->clock_us;
 	n->wall_ms = sim_between(100, 110) * DAY_MS;
 	n->store = n->id <= PEERS ? jsl_store_new(&store) : NULL;
 	n->asker = n->id > PEERS ? jsl_asker_new(&asker) : NULL;
@@ -384,6 +402,12 @@ void sim_start_all(void)
 {
 	for (size_t i = 0; i < NODES; i++)
 		sim_start(&sim.nodes[i]);
+}
+
+void sim_cut_power(struct sim_node *n)
+{
+	sim_crash(n);
+	n->clock_us = 0;
 }
 
 void sim_crash(struct sim_node *n)
@@ -426,6 +450,7 @@ void sim_init(uint64_t seed)
 			   .states = calloc(ENTRIES_MAX, sizeof(*sim.states)),
 			   .max_bytes = 256 << 20,
 			   .sync_us = 2000,
+			   .format = JSL_STORE_FORMAT,
 			   .max_deaths = 100};
 	jsl_rng_init(&sim.rng, seed);
 	for (size_t i = 0; i < NODES; i++)

@@ -93,7 +93,7 @@ static inline void occupy(int slots)
 static inline void restart_all(void)
 {
 	for (size_t i = 0; i < NODES; i++)
-		sim_crash(&sim.nodes[i]);
+		sim_cut_power(&sim.nodes[i]);
 	start();
 }
 

@@ -2,7 +2,8 @@
 /*
  * Clients submit, follow and cancel jobs, and call programs, while a seed kills
  * gateways, leaders, workers and all at once. Odd seeds also cut off and pause nodes,
- * and each fifth has a store that is too small. The clients check T1, T2, T5, T6 and S5.
+ * and each fifth has a store that is too small. Each third begins with a voter of 0.2.
+ *The clients check T1, T2, T5, T6 and S5, and an administrator checks backups (T9).
  *
  *	test_sim_store [--seeds N | --seed N [--trace]]
  */
@@ -12,7 +13,10 @@
 #include <string.h>
 
 #include "../sim/options.h"
+#include "service/backup_copy.h"
 #include "sim.h"
+#include "store/new_history.h"
+#include "store/state.h"
 
 #if defined(JSL_SANITIZED)
 #define SEEDS 10
@@ -20,7 +24,7 @@
 #define SEEDS 50
 #endif
 
-enum { JOBS = 100, CASES = 4, LINES = 40 };
+enum { JOBS = 100, CASES = 4, LINES = 40, BALLAST = 3 << 20 };
 
 #define FAULTS_US MS(30000)
 #define HEAL_US	  MS(120000)
@@ -43,6 +47,7 @@ static struct client {
 	char output[LINES * 32];
 	uint64_t result; /* a hash of the ended job */
 	unsigned reads, listed;
+	bool was_accepted, had_ended; /* when the backup was asked for */
 } clients[JOBS];
 
 static struct {
@@ -50,8 +55,14 @@ static struct {
 	uint64_t mark;
 } follower;
 
-static bool tight;
-static uint64_t faults, accepted;
+static struct {
+	struct line line;
+	struct jsl_backup_copy copy;
+	uint64_t from;
+} keeper;
+
+static bool tight, upgrades;
+static uint64_t faults, accepted, backups, restarted_backups;
 
 static const char *text_of(const struct client *c, size_t index)
 {
@@ -158,8 +169,80 @@ static void on_list(void *arg, const Store__Answer *a)
 		if (job->mark <= follower.mark ||
 		    (clients[strtoul(job->label, NULL, 10)].listed++ > 0 && !tight))
 			sim_fail("T5: %s comes twice, or out of order", job->label);
+		if (job->mark > follower.mark + 1 && !a->missed && !upgrades)
+			sim_fail("T5: a job before %s is missed in silence", job->label);
 		follower.mark = job->mark;
 	}
+	if (a->missed && !tight)
+		sim_fail("T5: no job is missed, but the answer says so");
+	if (a->has_next)
+		follower.mark = a->next;
+}
+
+/* ---- backups ---- */
+
+static void fault(void);
+
+static void fault_now(struct sim_node *n, const struct sim_event *ev)
+{
+	(void)n;
+	(void)ev;
+	fault();
+}
+
+/* Chance alone would hardly put a fault between two pieces. */
+static void on_piece(void *arg, const Store__Piece *piece)
+{
+	(void)arg;
+	if (piece->begins != NULL && piece->begins->size > BALLAST) {
+		restarted_backups += keeper.copy.len > 0;
+		if (sim.now < FAULTS_US)
+			sim_later(NULL, (struct sim_event){.fn = fault_now});
+	}
+	jsl_backup_copy_add(&keeper.copy, piece);
+}
+
+static void check_restored(const struct jsl_blob *snapshot)
+{
+	struct jsl_state st;
+
+	if (jsl_state_init(&st, 1) < 0 ||
+	    jsl_state_load(&st, jsl_store_bytes(snapshot)) < 0)
+		abort();
+	for (struct client *c = clients; c < clients + JOBS && !tight; c++) {
+		const struct jsl_state_job *job =
+			jsl_state_job(&st, (ProtobufCBinaryData){sizeof(c->id), c->id});
+
+		if (job == NULL ? c->was_accepted
+				: c->had_ended && job->record->mark == 0)
+			sim_fail("T9: a backup lacks %s, or its end", text_of(c, 0));
+	}
+	jsl_state_deinit(&st);
+}
+
+static void on_backup(void *arg, const Store__Answer *a)
+{
+	size_t len = 0;
+	uint8_t *file = jsl_backup_copy_finish(&keeper.copy, &len);
+	struct jsl_restored restored = {0};
+	char why[JSL_BACKUP_WHY_MAX];
+	struct jsl_backup b;
+
+	(void)arg;
+	keeper.line.gateway = NULL;
+	keeper.from = sim.now + sim_between(0, MS(8000));
+	if (a->code == STORE__CODE__NO_LEADER)
+		return;
+	backups++;
+	if (file == NULL || jsl_backup_check(file, len, &b, why) < 0 ||
+	    jsl_store_restore((ProtobufCBinaryData){b.state_len, (uint8_t *)b.state}, 1,
+			      1, &restored) < 0 ||
+	    restored.jobs != b.jobs)
+		sim_fail("T9: a backup cannot be restored");
+	else
+		check_restored(restored.snapshot);
+	jsl_blob_unref(restored.snapshot);
+	free(file);
 }
 
 /* ---- questions ---- */
@@ -199,6 +282,32 @@ static struct sim_draft *draft_for(struct client *c)
 	return d;
 }
 
+static void ask_for_backup(void)
+{
+	if (sim.now < keeper.from || !take_line(&keeper.line))
+		return;
+	for (struct client *c = clients; c < clients + JOBS; c++) {
+		c->was_accepted = c->accepted;
+		c->had_ended = c->reads > 0;
+	}
+	jsl_backup_copy_deinit(&keeper.copy);
+	jsl_asker_read_pieces(sim_ask(keeper.line.gateway, sim_draft(KIND(BACKUP), NULL),
+				      0, on_backup, NULL),
+			      on_piece, NULL);
+}
+
+/* A function that is larger than the part of the window that a backup may use. */
+static void store_ballast(void)
+{
+	static uint8_t zeros[BALLAST];
+	struct sim_draft *d = sim_draft_job(NULL, "plain", NULL);
+
+	d->question.kind = KIND(PUT_FUNCTION);
+	d->question.name = (char *)"ballast";
+	JSL_STORE_SET(&d->request, input, ((ProtobufCBinaryData){sizeof(zeros), zeros}));
+	sim_await(d, 0);
+}
+
 /* Each job is read to its end @reads times. Returns a client that is not done, or NULL.
  */
 static const struct client *act(unsigned reads)
@@ -227,6 +336,7 @@ static void draw_clients(void)
 	static const char *const keys[] = {NULL, "one", "two"};
 
 	memset(&follower, 0, sizeof(follower));
+	memset(&keeper, 0, sizeof(keeper));
 	for (unsigned i = 0; i < JOBS; i++) {
 		struct client *c = &clients[i];
 		uint64_t kind = sim_between(0, 9),
@@ -258,7 +368,10 @@ static void restart(struct sim_node *n, const struct sim_event *ev)
 
 static void kill_node(struct sim_node *n)
 {
-	sim_crash(n);
+	if (sim_between(0, 1) == 0)
+		sim_crash(n);
+	else
+		sim_cut_power(n);
 	sim_later(NULL, (struct sim_event){.at = sim_between(0, MS(1500)),
 					   .fn = restart,
 					   .a = n->id - 1});
@@ -309,20 +422,25 @@ static void check_history(void)
 			sim_fail("S7: worker %" PRIu64 " still keeps a result", n->id);
 }
 
-static void play(void)
+static void play(bool with_ballast)
 {
 	const struct client *open = NULL;
 
 	sim_start_all();
 	sim_await(sim_draft_key("one"), 0);
 	sim_await(sim_draft_key("two"), 0);
+	if (with_ballast)
+		store_ballast();
 	sim_run_for(MS(2000));
 	draw_clients();
 	for (uint64_t until = sim.now + FAULTS_US;
 	     sim.now < until && sim_run_for(MS(20));) {
 		if (sim_between(0, 60) == 0)
 			fault();
+		if (sim.now > FAULTS_US / 2)
+			sim.format = JSL_STORE_FORMAT;
 		act(1);
+		ask_for_backup();
 	}
 	for (uint64_t until = sim.now + HEAL_US; sim.now < until && sim_run_for(MS(20));)
 		if ((open = act(2)) == NULL)
@@ -333,6 +451,20 @@ static void play(void)
 		act(2);
 	if (sim.failure[0] == '\0')
 		check_history();
+	jsl_backup_copy_deinit(&keeper.copy);
+}
+
+static void play_seed(uint64_t seed, bool trace)
+{
+	sim_init(seed);
+	sim.trace = trace;
+	sim.silent_faults = seed % 2 == 1;
+	sim.sync_us = sim_between(100, MS(60));
+	tight = seed % 5 == 0;
+	upgrades = seed % 3 == 0;
+	sim.max_bytes = tight ? 100000 : sim.max_bytes;
+	sim.format = upgrades ? JSL_STORE_FORMAT_0_2 : sim.format;
+	play(seed % 25 == 2);
 }
 
 int main(int argc, char **argv)
@@ -347,13 +479,7 @@ int main(int argc, char **argv)
 	if (o.seed != 0)
 		first = last = o.seed;
 	for (uint64_t seed = first; seed <= last; seed++) {
-		sim_init(seed);
-		sim.trace = o.trace;
-		sim.silent_faults = seed % 2 == 1;
-		sim.sync_us = sim_between(100, MS(60));
-		tight = seed % 5 == 0;
-		sim.max_bytes = tight ? 100000 : sim.max_bytes;
-		play();
+		play_seed(seed, o.trace);
 		events += sim.events;
 		runs += sim.n_runs;
 		loads += sim.loads;
@@ -366,8 +492,8 @@ int main(int argc, char **argv)
 	}
 	printf("%" PRIu64 " seeds in %.1f s: %" PRIu64 " events, %" PRIu64
 	       " faults, %" PRIu64 " jobs, %" PRIu64 " runs, %" PRIu64
-	       " snapshots loaded\n",
+	       " snapshots loaded, %" PRIu64 " backups (%" PRIu64 " begun again)\n",
 	       last - first + 1, options_seconds() - began, events, faults, accepted,
-	       runs, loads);
+	       runs, loads, backups, restarted_backups);
 	return EXIT_SUCCESS;
 }

@@ -185,7 +185,46 @@ START_TEST(s5_jobs_expire_and_are_deleted_by_store_time)
 }
 END_TEST
 
-START_TEST(q6_deaths_count_across_restarts_of_all)
+/* Returns the number of executions of a job, in a cluster that loses power again and
+ * again. */
+static size_t runs_until_quarantine(uint32_t format)
+{
+	struct jsl_queue_id id;
+	size_t runs;
+
+	sim_init(1);
+	sim.format = format;
+	sim.max_deaths = 2;
+	start();
+	id = run(NULL, "50000 1 poison");
+	do {
+		PASS(5000);
+		restart_all();
+	} while (look(id, 5000)->job->mark == 0 && sim.n_runs < 20);
+	ck_assert_int_eq(ended(id)->job->status, JSL_STATUS_QUARANTINED);
+	runs = sim.n_runs;
+	sim_deinit();
+	return runs;
+}
+
+START_TEST(q6_unseen_deaths_have_a_limit_of_their_own)
+{
+	ck_assert_uint_eq(runs_until_quarantine(JSL_STORE_FORMAT_0_3), 10);
+	ck_assert_uint_eq(runs_until_quarantine(JSL_STORE_FORMAT_0_2), 2);
+}
+END_TEST
+
+static void kill_last_worker(void)
+{
+	struct sim_node *worker = sim.runs[sim.n_runs - 1].node;
+
+	ck_assert(worker != sim_leader());
+	sim_crash(worker);
+	sim_start(worker);
+	PASS(5000);
+}
+
+START_TEST(q6_seen_deaths_count_beside_unseen_ones)
 {
 	struct jsl_queue_id id;
 
@@ -193,12 +232,110 @@ START_TEST(q6_deaths_count_across_restarts_of_all)
 	sim.max_deaths = 2;
 	start();
 	id = run(NULL, "50000 1 poison");
-	for (int i = 0; i < 2; i++) {
-		PASS(5000);
-		restart_all();
+	PASS(5000);
+	restart_all();
+	PASS(5000);
+	kill_last_worker();
+	restart_all();
+	ck_assert_int_eq(look(id, 5000)->job->status, JSL_STORE_RUNNING);
+	kill_last_worker();
+	ck_assert_int_eq(look(id, 0)->job->status, JSL_STATUS_QUARANTINED);
+	ck_assert_uint_eq(sim.n_runs, 4);
+	sim_deinit();
+}
+END_TEST
+
+START_TEST(q6_a_job_runs_alone_after_an_unseen_death)
+{
+	begin();
+	occupy(ALL_SLOTS);
+	PASS(1000);
+	restart_all();
+	PASS(10000);
+	ck_assert_uint_eq(sim.n_runs, ALL_SLOTS + ALL_SLOTS / SLOTS);
+	sim_deinit();
+}
+END_TEST
+
+static uint64_t submit_with_delay(uint32_t ms)
+{
+	struct sim_draft *d = sim_draft_job(NULL, "plain", "1 1 x");
+
+	JSL_STORE_SET(&d->request, delay_ms, ms);
+	submit(d);
+	return sim.now + MS(ms);
+}
+
+START_TEST(s5_a_delay_goes_on_at_the_next_leader)
+{
+	uint64_t due;
+
+	begin();
+	due = submit_with_delay(40000);
+	PASS(30000);
+	sim_crash(sim_leader());
+	PASS(11000);
+	ck_assert_uint_eq(sim.n_runs, 1);
+	ck_assert_uint_lt(sim.runs[0].began, due + MS(500));
+	sim_deinit();
+}
+END_TEST
+
+/* Each voter reads the job from its disk, long after it was submitted. */
+START_TEST(s5_a_delay_goes_on_through_a_rolling_restart)
+{
+	uint64_t due;
+
+	begin();
+	due = submit_with_delay(50000);
+	PASS(20000);
+	for (struct sim_node *n = sim.nodes; n < sim.nodes + VOTERS; n++) {
+		sim_cut_power(n);
+		PASS(3000);
+		sim_start(n);
+		PASS(3000);
 	}
-	ck_assert_int_eq(ended(id)->job->status, JSL_STATUS_QUARANTINED);
-	ck_assert_uint_eq(sim.n_runs, 2);
+	PASS(13000);
+	ck_assert_uint_eq(sim.n_runs, 1);
+	ck_assert_uint_lt(sim.runs[0].began, due + MS(500));
+	sim_deinit();
+}
+END_TEST
+
+START_TEST(s5_a_delay_goes_on_at_a_leader_that_restarts_at_once)
+{
+	struct sim_node *leader;
+	uint64_t due;
+
+	begin();
+	due = submit_with_delay(40000);
+	PASS(30000);
+	leader = sim_leader();
+	for (size_t i = 0; i < VOTERS; i++)
+		sim_crash(&sim.nodes[i]);
+	start();
+	PASS(8000);
+	ck_assert_ptr_eq(sim_leader(), leader);
+	ck_assert_uint_eq(sim.n_runs, 1);
+	ck_assert_uint_lt(sim.runs[0].began, due + MS(500));
+	sim_deinit();
+}
+END_TEST
+
+START_TEST(s5_a_long_outage_deletes_no_job)
+{
+	struct jsl_queue_id id;
+	struct sim_draft *d;
+
+	begin();
+	d = sim_draft_job(NULL, "plain", "1 1 x");
+	JSL_STORE_SET(&d->request, keep_ms, 200000);
+	ended(id = submit(d));
+	for (size_t i = 0; i < NODES; i++)
+		sim_crash(&sim.nodes[i]);
+	PASS(3600000);
+	start();
+	look(id, 0);
 	sim_deinit();
 }
 END_TEST
@@ -389,6 +526,105 @@ START_TEST(s13_lists_have_pages_and_filters)
 }
 END_TEST
 
+static const Store__Answer *since(const char *key, uint64_t mark, uint64_t wait_ms)
+{
+	struct sim_draft *d = sim_draft(KIND(LIST), key);
+
+	JSL_STORE_SET(&d->question, since, mark);
+	return sim_await(d, MS(wait_ms));
+}
+
+static void run_and_lose(const char *key)
+{
+	struct sim_draft *d = sim_draft_job(key, "plain", "1 1 x");
+
+	JSL_STORE_SET(&d->request, keep_ms, 0);
+	ended(submit(d));
+	PASS(3000);
+}
+
+START_TEST(s13_a_reader_hears_once_that_it_has_missed_jobs)
+{
+	struct jsl_queue_id id;
+	uint64_t from;
+
+	begin();
+	make_key("a", 1);
+	make_key("b", 1);
+	ended(id = run("a", "1 1 x"));
+	EXPECT(about(KIND(DELETE), "a", id), OK);
+	ck_assert(!since("a", 0, 0)->missed);
+	run_and_lose("a");
+	for (int i = 0; i < 20; i++) /* enough for a snapshot */
+		ended(run("b", "1 1 x"));
+	PASS(1000);
+	restart_all();
+	from = sim.now;
+	ck_assert(since("a", 1, 60000)->missed && sim.now - from < MS(1000));
+	ck_assert_uint_eq(since("a", 1, 0)->next, 2);
+	ck_assert(!since("a", 2, 0)->missed && !since("b", 0, 0)->missed);
+	ck_assert(since(NULL, 1, 0)->missed && !since(NULL, 2, 0)->missed);
+	sim_deinit();
+}
+END_TEST
+
+static void expect_format(uint32_t format)
+{
+	for (size_t i = 0; i < VOTERS; i++)
+		ck_assert_uint_eq(jsl_store_format(sim.nodes[i].store), format);
+}
+
+START_TEST(s17_new_fields_wait_for_the_last_voter)
+{
+	sim_init(1);
+	sim.format = JSL_STORE_FORMAT_0_2;
+	start();
+	run_and_lose(NULL);
+	ck_assert(!since(NULL, 0, 0)->missed);
+	expect_format(JSL_STORE_FORMAT_0_2);
+	sim.format = JSL_STORE_FORMAT_0_3;
+	restart_all();
+	expect_format(JSL_STORE_FORMAT_0_3);
+	sim.format = 0; /* a voter is away */
+	run_and_lose(NULL);
+	ck_assert(since(NULL, 1, 0)->missed);
+	sim_deinit();
+}
+END_TEST
+
+START_TEST(s19_questions_and_calls_wait_longer_with_a_long_lease)
+{
+	struct sim_draft *d;
+	size_t answers = 0;
+
+	sim_init(1);
+	sim.lease_ms = 8000;
+	start();
+	sim.service_us = MS(7000);
+	run(NULL, "1 1 x");
+	d = sim_draft_job(NULL, "plain", "40000 1 call");
+	d->question.kind = KIND(CALL);
+	sim_ask(&sim.nodes[PEERS], d, 0, count, &answers);
+	PASS(10000);
+	sim_disconnect(&sim.nodes[PEERS], 0);
+	PASS(80000);
+	ck_assert(answers == 1 && sim.n_runs == 2);
+	sim_deinit();
+}
+END_TEST
+
+START_TEST(s19_questions_wait_longer_after_a_slow_commit)
+{
+	begin();
+	for (uint64_t ms = 6000; ms <= 12000; ms += 6000) {
+		for (size_t i = 0; i < VOTERS; i++)
+			sim.nodes[i].disk.idle_at = sim.now + MS(ms);
+		make_key(ms == 6000 ? "a" : "b", 1);
+	}
+	sim_deinit();
+}
+END_TEST
+
 START_TEST(s14_a_key_sees_only_its_own_jobs)
 {
 	static const Store__Question__Kind kinds[] = {
@@ -433,6 +669,22 @@ START_TEST(s14_a_new_key_works_at_every_gateway)
 	ck_assert_ptr_nonnull(jsl_asker_key(sim.nodes[NODES - 1].asker,
 					    sim_draft_key("a")->key.hash.data));
 	ck_assert_uint_lt(make_key_beside_paused_gateway("b", 60000), MS(2100));
+	sim_deinit();
+}
+END_TEST
+
+/* The second gateway hears late of the next leader, and would call the key unknown. */
+START_TEST(s14_a_new_leader_lets_gateways_find_it_before_a_new_key)
+{
+	struct sim_node *late = &sim.nodes[NODES - 1];
+
+	begin();
+	make_key("first", 1);
+	late->paused_until = sim.now + MS(1200);
+	sim_crash(sim_leader());
+	make_key("a", 1);
+	ck_assert(!jsl_asker_is_served(late->asker) ||
+		  jsl_asker_key(late->asker, sim_draft_key("a")->key.hash.data) != NULL);
 	sim_deinit();
 }
 END_TEST
@@ -562,6 +814,7 @@ START_TEST(s15_the_largest_client_loses_its_oldest_jobs)
 	EXPECT(about(KIND(JOB), NULL, oldest), NOT_FOUND);
 	ck_assert(!sim_result(look(newest, 0)->whole)->truncated);
 	look(modest, 0);
+	ck_assert(since(NULL, 1, 0)->missed && !since("a", 0, 0)->missed);
 	newest = run(NULL, "5000 100000 x");
 	while (sim_await(sim_draft_job(NULL, "plain", "50000 1 x"), 0)->code !=
 	       CODE(FULL))
@@ -593,7 +846,12 @@ SUITE_MAIN("store", l14_reads_and_calls_write_nothing,
 	   s3_cases_share_the_output_and_are_compared_whole,
 	   s4_a_job_keeps_the_version_of_its_function,
 	   s5_jobs_expire_and_are_deleted_by_store_time,
-	   q6_deaths_count_across_restarts_of_all,
+	   s5_a_delay_goes_on_at_the_next_leader,
+	   s5_a_delay_goes_on_at_a_leader_that_restarts_at_once,
+	   s5_a_long_outage_deletes_no_job, s5_a_delay_goes_on_through_a_rolling_restart,
+	   q6_unseen_deaths_have_a_limit_of_their_own,
+	   q6_seen_deaths_count_beside_unseen_ones,
+	   q6_a_job_runs_alone_after_an_unseen_death,
 	   s9_priorities_order_the_jobs_of_a_client,
 	   t8_shares_hold_for_long_and_short_programs,
 	   s10_the_first_case_goes_alone_until_it_has_compiled,
@@ -606,4 +864,9 @@ SUITE_MAIN("store", l14_reads_and_calls_write_nothing,
 	   s14_requests_count_once_when_a_link_breaks,
 	   s14_a_new_key_works_at_every_gateway,
 	   s15_the_largest_client_loses_its_oldest_jobs,
+	   s13_a_reader_hears_once_that_it_has_missed_jobs,
+	   s14_a_new_leader_lets_gateways_find_it_before_a_new_key,
+	   s17_new_fields_wait_for_the_last_voter,
+	   s19_questions_and_calls_wait_longer_with_a_long_lease,
+	   s19_questions_wait_longer_after_a_slow_commit,
 	   about_tells_why_a_worker_is_unfit)

@@ -7,6 +7,7 @@
 
 #include "service/backup_copy.h"
 #include "steps.h"
+#include "store/new_history.h"
 #include "store/store_int.h"
 
 #define GATEWAY	   (&sim.nodes[PEERS])
@@ -189,6 +190,121 @@ START_TEST(s18_backups_are_for_administrators_and_few_at_a_time)
 }
 END_TEST
 
+/* ---- restores ---- */
+
+#define RESTORED_US UINT64_C(1800000000000000)
+
+/* Replaces the cluster by a new one, whose voters begin with the state of its backup. */
+static void restore(void)
+{
+	struct jsl_restored restored;
+	struct jsl_backup b;
+	struct reader r;
+
+	ask_for_backup(&r);
+	b = await_backup(&r);
+	ck_assert_int_eq(
+		jsl_store_restore((ProtobufCBinaryData){b.state_len, (uint8_t *)b.state},
+				  RESTORED_US, 1, &restored),
+		0);
+	sim_deinit();
+	sim_init(2);
+	sim.max_deaths = 1;
+	sim_start_all();
+	for (size_t i = 0; i < VOTERS; i++)
+		jsl_store_load(sim.nodes[i].store, restored.snapshot);
+	jsl_blob_unref(restored.snapshot);
+	free(r.file);
+}
+
+/* The old workers have higher boot numbers, so a leader would wait for them for ever. */
+START_TEST(s20_unfinished_jobs_run_again_as_new_ones)
+{
+	struct jsl_queue_id plain, cases;
+	const Store__JobView *v;
+	struct sim_draft *d;
+
+	begin();
+	restart_all();
+	d = sim_draft_job(NULL, "plain", "20000 1 x");
+	d->limits.queue_wait_ms = 8000;
+	plain = submit(d);
+	PASS(10000);
+	d = sim_draft_job(NULL, "plain", NULL);
+	sim_add_case(d, "1 1 x", "x");
+	sim_add_case(d, "5000 1 y", "y");
+	cases = submit(d);
+	PASS(1000);
+	restore();
+	v = ended(plain);
+	ck_assert(v->job->status == JSL_STATUS_OK && v->whole->start->attempt == 1);
+	ck_assert_int_eq(ended(cases)->job->status, JSL_STATUS_OK);
+	ck_assert_uint_eq(sim.n_runs, 2);
+	sim_deinit();
+}
+END_TEST
+
+START_TEST(s20_marks_go_on_above_those_that_readers_hold)
+{
+	const Store__Answer *a;
+	struct sim_draft *d;
+
+	begin();
+	make_key("a", 1);
+	ended(run("a", "1 1 x"));
+	restore();
+	ck_assert_uint_eq(ended(run("a", "1 1 x"))->job->mark, RESTORED_US + 1);
+	d = sim_draft(KIND(LIST), "a");
+	JSL_STORE_SET(&d->question, since, 50); /* of a job that ended after the backup */
+	a = sim_await(d, 0);
+	ck_assert(a->n_jobs == 1 && a->missed);
+	d->question.since = a->next;
+	ck_assert(!sim_await(d, 0)->missed);
+	d->question.since = 0;
+	ck_assert_uint_eq(sim_await(d, 0)->n_jobs, 2);
+	sim_deinit();
+}
+END_TEST
+
+START_TEST(s20_delays_and_keep_ms_go_on_where_they_were)
+{
+	struct jsl_queue_id id;
+	struct sim_draft *d;
+
+	begin();
+	d = sim_draft_job(NULL, "plain", "1 1 x");
+	JSL_STORE_SET(&d->request, delay_ms, 100000);
+	JSL_STORE_SET(&d->request, keep_ms, 20000);
+	id = submit(d);
+	PASS(70000);
+	make_key("a", 1);
+	restore();
+	ck_assert_int_eq(look(id, 25000)->job->status, JSL_STORE_WAITING);
+	ck_assert_int_eq(look(id, 10000)->job->status, JSL_STATUS_OK);
+	restore();
+	PASS(15000);
+	look(id, 0);
+	PASS(10000);
+	EXPECT(about(KIND(JOB), NULL, id), NOT_FOUND);
+	sim_deinit();
+}
+END_TEST
+
+START_TEST(l28_a_gateway_forgets_the_keys_of_another_history)
+{
+	const uint8_t hash[JSL_STORE_HASH_LEN] = "a";
+
+	begin();
+	make_key("a", 1);
+	ck_assert_ptr_nonnull(jsl_asker_key(GATEWAY->asker, hash));
+	jsl_asker_event(GATEWAY->asker, sim_time(GATEWAY).now_us,
+			&(struct jsl_service_event){.type = JSL_SERVICE_NEW_HISTORY});
+	ck_assert_ptr_null(jsl_asker_key(GATEWAY->asker, hash));
+	ck_assert(!jsl_asker_is_served(GATEWAY->asker));
+	sim_deinit();
+}
+END_TEST
+
 /* ---- the file ---- */
 
 static void refuses(const uint8_t *file, size_t len, int err, const char *reason)
@@ -231,4 +347,8 @@ SUITE_MAIN("backups", s18_a_backup_has_the_state_of_its_beginning,
 	   s18_other_answers_overtake_a_backup, s18_a_new_leader_begins_the_backup_again,
 	   s18_a_backup_may_take_longer_than_a_question,
 	   s18_backups_are_for_administrators_and_few_at_a_time,
+	   s20_unfinished_jobs_run_again_as_new_ones,
+	   s20_marks_go_on_above_those_that_readers_hold,
+	   s20_delays_and_keep_ms_go_on_where_they_were,
+	   l28_a_gateway_forgets_the_keys_of_another_history,
 	   s18_each_cut_and_each_flipped_bit_is_refused)
