@@ -38,11 +38,13 @@ daemon_sources = \
 
 bin_PROGRAMS += %D%/jsl-peer
 %C%_jsl_peer_CFLAGS = $(AM_CFLAGS) $(EVENT_CFLAGS)
-%C%_jsl_peer_LDADD = lib/libjsl.la lib/service/libjsl-service.la $(EVENT_LIBS)
+%C%_jsl_peer_LDADD = lib/libjsl.la lib/service/libjsl-service.la \
+	lib/service/libjsl-backup.la $(EVENT_LIBS)
 %C%_jsl_peer_SOURCES = $(daemon_sources) \
 	%D%/join.c %D%/join.h \
 	%D%/jsl-peer.c \
-	%D%/peer_daemon.c %D%/peer_daemon.h
+	%D%/peer_daemon.c %D%/peer_daemon.h \
+	%D%/peer_restore.c %D%/peer_restore.h
 
 bin_PROGRAMS += %D%/jsl-gateway
 %C%_jsl_gateway_CFLAGS = $(AM_CFLAGS) $(EVENT_CFLAGS)

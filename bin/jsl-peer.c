@@ -7,12 +7,14 @@
 #include "daemon.h"
 #include "java.h"
 #include "peer_daemon.h"
+#include "peer_restore.h"
 
 static const struct program program = {
 	.name = "jsl-peer",
-	.takes = "cidlkvjnushwa",
+	.takes = "cidlkvjnushwar",
 	.help = "usage: jsl-peer --config FILE --id N [options]\n"
 		"       jsl-peer --join HOST:PORT --listen ADDR:PORT --id N [options]\n"
+		"       jsl-peer --restore FILE --config FILE --id N [--data-dir DIR]\n"
 		"       jsl-peer --check [--config FILE]\n"
 		"\n"
 		"A peer of a jsl cluster. It votes for a leader and runs Java programs.\n"
@@ -35,6 +37,8 @@ static const struct program program = {
 		"  --new-voters        move this voter to a changed list of voters\n"
 		"  --accept-loss       count this voter, though its disk has lost "
 		"entries\n"
+		"  --restore FILE      fill the empty directory of this voter from a\n"
+		"                      backup (-: standard input), and exit\n"
 		"  --check             check that this host can run programs, and exit\n"
 		"  -v, --verbose       write the log to stderr, too\n"
 		"  --version, --help   print the version or this help\n"
@@ -45,6 +49,13 @@ static const struct program program = {
 
 static int check_usage(const struct options *o)
 {
+	if (o->restore != NULL &&
+	    (o->n_join > 0 || o->check || o->accept_loss || o->new_voters))
+		return options_wrong(&program, "--restore does not go with --join, "
+					       "--check, --accept-loss or --new-voters");
+	if (o->restore != NULL && (o->config == NULL || o->id == 0))
+		return options_wrong(&program,
+				     "--restore needs --config FILE and --id N");
 	if (o->n_join > 0 && (o->id == 0 || o->listen == NULL))
 		return options_wrong(&program,
 				     "--join needs --listen ADDR:PORT and --id N");
@@ -80,14 +91,15 @@ int main(int argc, char **argv)
 
 	if (r >= 0)
 		return r;
-	if (o.check)
+	if (o.check && o.restore == NULL)
 		return java_check(&program, &o);
 	r = check_usage(&o);
 	if (r == 0)
 		r = load(&o, &conf, &join);
 	if (r != 0)
 		return r;
-	r = peer_run(program.name, &o, conf, &join);
+	r = o.restore != NULL ? peer_restore(program.name, &o, conf)
+			      : peer_run(program.name, &o, conf, &join);
 	jsl_conf_free(conf);
 	return r;
 }

@@ -29,6 +29,7 @@ static const struct option all[] = {
 	{"secret-file", required_argument, NULL, 's'},
 	{"new-voters", no_argument, NULL, 'w'},
 	{"accept-loss", no_argument, NULL, 'a'},
+	{"restore", required_argument, NULL, 'r'},
 	{"verbose", no_argument, NULL, 'v'},
 	{"version", no_argument, NULL, 'V'},
 	{"help", no_argument, NULL, 'H'},
@@ -100,6 +101,7 @@ static int take(const struct program *p, int option, struct options *o)
 	case 's': o->secret_file = optarg; break;
 	case 'w': o->new_voters = true; break;
 	case 'a': o->accept_loss = true; break;
+	case 'r': o->restore = optarg; break;
 	case 'v': o->verbose = true; break;
 	case 'V': printf("%s %s\n", p->name, jsl_version()); return 0;
 	case 'H': fputs(p->help, stdout); return 0;

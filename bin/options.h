@@ -24,6 +24,7 @@ struct options {
 	const char *listen;
 	const char *cluster;
 	const char *secret_file;
+	const char *restore;
 	bool check;
 	bool dev;
 	bool new_voters;
@@ -35,7 +36,7 @@ struct options {
 struct program {
 	const char *name;
 	const char *help;  /* printed by --help */
-	const char *takes; /* letters of the options it has, of "cidlkehvjnuswa" */
+	const char *takes; /* letters of the options it has, of "cidlkehvjnuswar" */
 };
 
 /**

@@ -2,6 +2,7 @@
 # them (run.sh). Otherwise make check replays the corpus.
 fuzz_targets = \
 	%D%/fuzz_answers \
+	%D%/fuzz_backup \
 	%D%/fuzz_compare \
 	%D%/fuzz_conf \
 	%D%/fuzz_datagram \
@@ -49,6 +50,8 @@ $(fuzz_targets): private AM_LDFLAGS += $(fuzz_ldflags)
 %C%_fuzz_answers_SOURCES = %D%/fuzz_answers.c $(fuzz_replay) $(fuzz_client)
 %C%_fuzz_answers_LDADD = $(fuzz_client_objects) $(bin_jsl_client_LDADD)
 %C%_fuzz_answers_DEPENDENCIES = $(fuzz_client_objects) lib/service/libjsl-backup.la
+%C%_fuzz_backup_SOURCES = %D%/fuzz_backup.c $(fuzz_replay) $(fuzz_rows) $(fuzz_leader)
+%C%_fuzz_backup_LDADD = lib/store/libjsl-store.la lib/service/libjsl-backup.la $(LDADD)
 %C%_fuzz_compare_SOURCES = %D%/fuzz_compare.c $(fuzz_replay)
 %C%_fuzz_compare_LDADD = lib/store/libjsl-store.la $(LDADD)
 %C%_fuzz_conf_SOURCES = %D%/fuzz_conf.c $(fuzz_replay)

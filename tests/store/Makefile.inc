@@ -20,5 +20,12 @@ unit_tests += %D%/test_store %D%/test_store_backup %D%/test_store_parts
 %C%_test_store_parts_LDADD = $(store_ldadd)
 
 io_tests += %D%/test_node_service
-long_tests += %D%/full_disk.sh
-EXTRA_DIST += %D%/full_disk.sh %D%/mutants.sh
+integration_tests += %D%/restore.sh
+long_tests += %D%/backup.sh %D%/full_disk.sh
+EXTRA_DIST += \
+	%D%/backup.sh \
+	%D%/backups \
+	%D%/contents.py \
+	%D%/full_disk.sh \
+	%D%/mutants.sh \
+	%D%/restore.sh
