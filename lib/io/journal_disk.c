@@ -270,6 +270,13 @@ static void wrote(struct jsl_io_journal *j)
 	j->opts.done(j->opts.arg, JSL_JOURNAL_EV_WRITTEN, 0);
 }
 
+static void made_first_file(struct jsl_io_journal *j)
+{
+	j->has_file = true;
+	if (j->awaits_file)
+		j->opts.news(j->opts.arg, JSL_IO_JOURNAL_FIRST_FILE, 0);
+}
+
 static void on_answer(void *arg, uint64_t number, int err)
 {
 	struct jsl_io_journal *j = arg;
@@ -279,7 +286,7 @@ static void on_answer(void *arg, uint64_t number, int err)
 	if (err < 0)
 		fail(j, err);
 	else if (number == FIRST_FILE)
-		j->opts.news(j->opts.arg, JSL_IO_JOURNAL_FIRST_FILE, 0);
+		made_first_file(j);
 	else if (number == WROTE)
 		wrote(j);
 	else if (number == MOVED)
@@ -290,7 +297,8 @@ static void on_answer(void *arg, uint64_t number, int err)
 		finish_store(j);
 }
 
-/* Returns false if nothing can be written any more (L11). */
+/* Returns false if nothing can be written any more (L11). The first file begins before
+ * all entries, so that it counts with or without a snapshot. */
 static bool prepare(struct jsl_io_journal *j)
 {
 	int r = j->failed;
@@ -301,25 +309,23 @@ static bool prepare(struct jsl_io_journal *j)
 		r = jsl_io_journal__start_writer(j, &j->entries, on_answer);
 	if (r < 0)
 		fail(j, r);
-	return r == 0;
+	else if (j->file.number == 0)
+		send_head(j, (struct jsl_journal_position){0}, FIRST_FILE);
+	return j->failed == 0;
 }
 
 bool jsl_io_journal_use(struct jsl_io_journal *j)
 {
-	if (!prepare(j))
-		return false;
-	if (j->n_files > 0)
-		return true;
-	send_head(j, (struct jsl_journal_position){0}, FIRST_FILE);
-	return false;
+	j->awaits_file = !prepare(j) || !j->has_file;
+	return !j->awaits_file;
 }
 
 /* The files before the current one may be removed, so a batch must not reach into them.
  */
 static bool needs_file(const struct jsl_io_journal *j, struct jsl_journal_position before)
 {
-	return j->file.number == 0 || j->offset >= FILE_BYTES ||
-	       before.index >= j->next || before.index < j->file.at.index;
+	return j->offset >= FILE_BYTES || before.index >= j->next ||
+	       before.index < j->file.at.index;
 }
 
 void jsl_io_journal_write(struct jsl_io_journal *j, struct jsl_journal_position before,

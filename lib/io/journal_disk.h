@@ -86,7 +86,7 @@ bool jsl_io_journal_exists(const char *dir);
 int jsl_io_journal_create(const char *dir, const struct jsl_journal_snapshot *s);
 
 /**
- * Before the first write. The record may say that the journal is used only when a file is
+ * The record may say that the journal is used only when a file is
  * durable. Returns true if one is; otherwise FIRST_FILE or FAILED follows.
  */
 bool jsl_io_journal_use(struct jsl_io_journal *j);

@@ -45,7 +45,9 @@ struct jsl_io_journal {
 	struct jsl_io_lock lock;
 	struct jsl_io_journal__line entries, record;
 	struct jsl_io_journal__noting noting;
-	int failed; /* the entries */
+	int failed;	  /* the entries */
+	bool has_file;	  /* one is durable */
+	bool awaits_file; /* the node does */
 
 	bool postponed;			   /* the start has not changed the files yet */
 	struct jsl_journal_recovery found; /* and this is what they have */

@@ -300,6 +300,7 @@ static int begin(struct jsl_io_journal *j, const struct jsl_journal_recovery *fo
 		(void)remove_file(j, JOURNAL_NEW); /* it may hold the last free bytes */
 		return r;
 	}
+	j->has_file = true;
 	note = jsl_io_journal__note_of(j);
 	jsl_io_journal__note(j, &note);
 	return 0;

@@ -320,15 +320,17 @@ static void log_damage(struct jsl_node *n, const struct jsl_io_journal_found *f)
 	    what, jsl_journal__last(&f->recovery.log).index);
 }
 
-/* The record says that this voter may lack entries before anything is cut (L12). */
+/* The record says that this voter may lack entries before anything is cut (L12). A loss
+ * that was accepted earlier was another one. */
 static int record_damage(struct jsl_node *n)
 {
 	const struct jsl_election_record *rec = jsl_io_record_get(n->record);
 	struct jsl_journal_record r = jsl_io_record_journal(n->record);
 
-	if (r.lacking)
+	if (r.lacking && !r.accepted)
 		return 0;
 	r.lacking = true;
+	r.accepted = false;
 	jsl_io_record_set_journal(n->record, r);
 	return rec != NULL ? jsl_io_record_save(n->record, rec) : 0;
 }

@@ -480,11 +480,14 @@ END_TEST
 
 START_TEST(the_first_file_comes_before_the_record_says_used)
 {
+	static const struct jsl_journal_entry e = {.epoch = 1, .kind = JSL_JOURNAL_OPEN};
+
 	begin();
+	jsl_io_journal_write(t.j, (struct jsl_journal_position){0}, &e, 1);
 	ck_assert(!jsl_io_journal_use(t.j));
 	while (t.news != JSL_IO_JOURNAL_FIRST_FILE)
 		ck_assert_int_eq(event_base_loop(t.base, EVLOOP_ONCE), 0);
-	expect(1, 0);
+	ck_assert_int_ge(size_of(".", "journal-1"), JSL_JOURNAL_FILE_HEAD);
 	ck_assert(jsl_io_journal_use(t.j));
 	end();
 }
