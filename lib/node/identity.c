@@ -13,6 +13,7 @@
 #include "election/election_int.h"
 #include "io/hash.h"
 #include "io/random.h"
+#include "node/node_disk.h"
 #include "node/node_int.h"
 
 /* The hash of a list 0 is the SHA-256 of the cluster's name, its final 0 and the ids of
@@ -53,7 +54,9 @@ int jsl_node__open_record(struct jsl_node *n, const struct jsl_node_opts *opts,
 	if (opts->data_dir == NULL)
 		return 0;
 	r = jsl_io_record_open(&n->record, opts->data_dir, opts->id, to->text, to->size);
-	return r < 0 ? jsl_node__explain_record(r, to) : 0;
+	if (r < 0)
+		return jsl_node__explain_record(r, to);
+	return jsl_node__disk_check(n, opts->journal, to);
 }
 
 /* A node without a vote saves its boot number. If it had a vote before, its record keeps
