@@ -120,24 +120,25 @@ END_TEST
  * Makes an object three times: with the options of 0.1, which end where `headers` begins
  * and are followed by anything; with those of a later version; and with a new one set.
  */
-#define CHECK_SIZES(module, init, ...)                                      \
-	do {                                                                \
-		NEWER(module##_opts) given = {.opts = init};                \
-		struct module##_opts *o = &given.opts;                      \
-		struct module *made;                                        \
-                                                                            \
-		__VA_ARGS__;                                                \
-		o->size = offsetof(struct module##_opts, headers);          \
-		memset((char *)o + o->size, 0xff, sizeof(given) - o->size); \
-		ck_assert_int_eq(module##_new(&made, o), 0);                \
-		module##_free(made);                                        \
-		o->size--;                                                  \
-		ck_assert_int_eq(module##_new(&made, o), -EINVAL);          \
-		o->size = sizeof(given);                                    \
-		ck_assert_int_eq(module##_new(&made, o), JSL_E_HEADERS);    \
-		given.new_field = 0;                                        \
-		ck_assert_int_eq(module##_new(&made, o), 0);                \
-		module##_free(made);                                        \
+#define CHECK_SIZES(module, init, ...)                                           \
+	do {                                                                     \
+		NEWER(module##_opts) given = {.opts = init};                     \
+		struct module##_opts *o = &given.opts;                           \
+		struct module *made;                                             \
+                                                                                 \
+		__VA_ARGS__;                                                     \
+		o->size = offsetof(struct module##_opts, headers);               \
+		memset((char *)o + o->size, 0xff, sizeof(given) - o->size);      \
+		ck_assert_int_eq(module##_new(&made, o), 0);                     \
+		module##_free(made);                                             \
+		o->size--;                                                       \
+		ck_assert_int_eq(module##_new(&made, o), -EINVAL);               \
+		o->size = sizeof(given);                                         \
+		ck_assert_int_eq(module##_new(&made, o), JSL_E_HEADERS);         \
+		memset(&o->headers, 0,                                           \
+		       sizeof(given) - offsetof(struct module##_opts, headers)); \
+		ck_assert_int_eq(module##_new(&made, o), 0);                     \
+		module##_free(made);                                             \
 	} while (0)
 
 START_TEST(each_core_takes_options_of_other_versions)
