@@ -78,6 +78,8 @@ static bool store(struct jsl_election *e, uint64_t id, const uint8_t *record_id)
 	if (i < r->n_known &&
 	    !jsl_election__is_newer_id(record_id, r->known[i].record_id))
 		return memcmp(r->known[i].record_id, record_id, 16) == 0;
+	if (i < r->n_known && e->recovers) /* a lost disk may have answered */
+		e->voters[jsl_election__index(e, id)].admits = false;
 	r->known[i].id = id;
 	memcpy(r->known[i].record_id, record_id, 16);
 	if (i == r->n_known)
@@ -181,18 +183,11 @@ void jsl_election__recover_note(struct jsl_election *e,
 {
 	if (e->recovers || (m->kind == JSL_ELECTION_LOOK && m->all_fresh))
 		(void)store(e, m->from, m->record_id);
-	for (size_t i = 0;
-	     e->recovers && m->kind == JSL_ELECTION_ADMIT && i < e->n_voters; i++) {
-		const struct jsl_election_record *r = &e->record;
-		uint32_t at = slot(r, e->voters[i].id);
-
-		if (i == e->self)
-			continue;
-		if (at < r->n_known &&
-		    jsl_election__is_newer_id(m->known[i], r->known[at].record_id))
-			e->voters[i].admits = false; /* a lost disk has answered */
-		(void)store(e, e->voters[i].id, m->known[i]);
-	}
+	if (!e->recovers || m->kind != JSL_ELECTION_ADMIT)
+		return;
+	for (size_t i = 0; i < e->n_voters; i++)
+		if (i != e->self)
+			(void)store(e, e->voters[i].id, m->known[i]);
 }
 
 void jsl_election__recover_advance(struct jsl_election *e)

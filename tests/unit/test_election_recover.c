@@ -87,6 +87,22 @@ START_TEST(an_accepted_loss_waits_for_every_voter_and_the_longest_lease)
 }
 END_TEST
 
+START_TEST(the_answer_of_a_replaced_disk_does_not_count)
+{
+	struct jsl_election_message successor = look(2, 1, 0, 0);
+	struct fixture f;
+
+	fixture_recovers(&f, 1, 3);
+	answer(&f, 2, 4, D);
+	successor.fresh = true;
+	successor.record_id[7] = 2;
+	receive(&f, successor);
+	answer(&f, 3, 4, D);
+	ck_assert_uint_eq(f.up.record->promised_epoch, 0);
+	fixture_deinit(&f);
+}
+END_TEST
+
 START_TEST(an_accepted_loss_goes_above_promises_that_are_above_the_time)
 {
 	struct fixture f;
@@ -161,6 +177,7 @@ END_TEST
 
 SUITE_MAIN("election: recover", without_bootstrap_a_single_voter_founds_nothing,
 	   an_accepted_loss_waits_for_every_voter_and_the_longest_lease,
+	   the_answer_of_a_replaced_disk_does_not_count,
 	   an_accepted_loss_goes_above_promises_that_are_above_the_time,
 	   a_first_start_after_an_accepted_loss_has_no_old_epoch,
 	   a_single_voter_with_an_accepted_loss_waits_for_a_newer_list,
