@@ -295,6 +295,12 @@ static bool is_foreign(const struct jsl_cluster *c, const struct jsl_election_me
 	return c->election->had_vote ? !is_same(own, stamp) : is_other(own, stamp);
 }
 
+static void follow_history(struct jsl_cluster *c, struct jsl_stamp stamp)
+{
+	c->histories.followed = stamp;
+	c->histories.followed.restored = false;
+}
+
 static void note_leader(struct jsl_cluster *c, const struct jsl_election_message *m,
 			struct jsl_stamp stamp)
 {
@@ -302,9 +308,18 @@ static void note_leader(struct jsl_cluster *c, const struct jsl_election_message
 	    m->kind != JSL_ELECTION_HEARTBEAT || m->from != c->leader.id ||
 	    m->epoch != c->leader.epoch)
 		return;
-	c->histories.followed = stamp;
-	c->histories.followed.restored = false;
+	follow_history(c, stamp);
 	c->histories.changed = true;
+}
+
+/* A list belongs to the history of the node that has told it. If that node is a stray,
+ * L28 leads back from it. */
+static void note_list(struct jsl_cluster *c, const struct jsl_election_message *m,
+		      struct jsl_stamp stamp)
+{
+	if (!c->voter && !c->histories.followed.bound && stamp.bound &&
+	    c->committed.n > 0 && m->kind == JSL_ELECTION_OTHER_VOTERS)
+		follow_history(c, stamp);
 }
 
 int jsl_cluster__receive_election(struct jsl_cluster *c,
@@ -327,6 +342,7 @@ int jsl_cluster__receive_election(struct jsl_cluster *c,
 		r = jsl_cluster__step_election(c, &ev);
 	if (r == 0)
 		note_leader(c, m, stamp);
+	note_list(c, m, stamp);
 	return r;
 }
 

@@ -469,6 +469,8 @@ static void install(struct jsl_journal *j, const struct jsl_journal_snapshot *s)
 		jsl_journal__appends_settle(j);
 	}
 	j->got = s->at.index;
+	j->acked =
+		0; /* the leader waits for an ACK, also of a snapshot that came twice */
 	if (s->at.index > j->matched)
 		j->matched = s->at.index;
 	jsl_journal__commit(j, s->at.index);

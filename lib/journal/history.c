@@ -55,7 +55,9 @@ void jsl_journal__bind(struct jsl_journal *j)
  * and then founded a second cluster, which called it whole (L14). */
 void jsl_journal__doubt_list(struct jsl_journal *j)
 {
-	if (!j->record.bound && jsl_journal__is_voter(j) &&
+	bool caught_up = j->whole_at != 0 && jsl_journal__safe(j) >= j->whole_at;
+
+	if (!j->record.bound && jsl_journal__is_voter(j) && !caught_up &&
 	    jsl_voter_list_number(j->voters.config_hash) != 0 && JSL_RULE(L29_OVER))
 		j->record.lacking = true;
 }
