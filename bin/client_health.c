@@ -47,12 +47,12 @@ static void print_text(const char *text, const char *end)
 
 static void print_health(const json_t *health)
 {
-	const json_t *problem;
-	size_t i;
+	const json_t *problems = json_object_get(health, "problems");
 
 	print_text(client_string(health, "status", ""), "\n");
-	json_array_foreach(json_object_get(health, "problems"), i, problem)
-	{
+	for (size_t i = 0; i < json_array_size(problems); i++) {
+		const json_t *problem = json_array_get(problems, i);
+
 		print_text(client_string(problem, "code", "?"), ": ");
 		print_text(client_string(problem, "detail", ""), "\n");
 	}

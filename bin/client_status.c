@@ -82,12 +82,14 @@ json_t *client_cluster_info(const struct client *c)
 
 static void print_problems(const json_t *health)
 {
-	const json_t *problem;
-	size_t i;
+	const json_t *problems = json_object_get(health, "problems");
 
-	json_array_foreach(json_object_get(health, "problems"), i, problem)
+	for (size_t i = 0; i < json_array_size(problems); i++) {
+		const json_t *problem = json_array_get(problems, i);
+
 		client_complain("%s: %s", client_string(problem, "code", "?"),
 				client_string(problem, "detail", ""));
+	}
 }
 
 /* A client with a key gets no health, and an older gateway has none. Both are fine. */

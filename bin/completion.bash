@@ -116,7 +116,8 @@ _jsl() {
 	case ${COMP_WORDS[0]##*/} in
 	jsl-peer)
 		options='--config --id --join --listen --http --cluster --secret-file
-			--data-dir --log-dir --new-voters --accept-loss --check --verbose --version --help'
+			--data-dir --log-dir --new-voters --accept-loss --restore --check --verbose
+			--version --help'
 		;;
 	jsl-gateway)
 		options='--config --id --data-dir --log-dir --dev --http --verbose

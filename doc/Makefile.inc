@@ -1,5 +1,6 @@
-# The API reference: make doc. The Markdown files are listed in Makefile.am.
+# The API reference: make doc. Further Markdown files are listed in Makefile.am.
 EXTRA_DIST += %D%/Doxyfile %D%/mainpage.dox %D%/monitoring.md %D%/page.md %D%/page.png
+EXTRA_DIST += %D%/containers.md
 
 doc:
 	$(MKDIR_P) %D%

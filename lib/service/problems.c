@@ -254,6 +254,9 @@ static void check_leader(struct listing *l)
 		say(l, " An election needs %zu of %zu voters.", majority(l),
 		    size_of(s->all));
 		say_set(l, " Start ", s->down, ".");
+		if (s->restored == 0)
+			say(l, " For each voter that is gone for good, start a successor "
+			       "with an empty directory and --accept-loss.");
 	} else if (size_of(up & ~s->waiting & ~s->stray) < majority(l)) {
 		say_set(l, " An election needs ", s->waiting | s->stray,
 			", which cannot vote yet.");
