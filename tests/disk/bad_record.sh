@@ -54,3 +54,9 @@ is_refused "$home: durable record is corrupt: the file \"record\" has no valid s
 is_refused "$record is missing or empty, but the journal is there"
 rm "$record"
 is_refused "$record is missing or empty, but the journal is there"
+
+rm "$record"
+before=$epoch
+run --accept-loss
+[ "$epoch" -gt "$before" ] || fail "epoch $epoch came after epoch $before"
+run

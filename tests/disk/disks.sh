@@ -5,6 +5,9 @@
 # shellcheck source=tests/integration/cluster.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../integration/cluster.sh"
 
+# The start of JVMs would take most of the time. Without a sandbox the peers start none.
+JSL_BOX=$(type -P false)
+export JSL_BOX
 data=$dir/data
 n_jobs=0
 
