@@ -95,7 +95,8 @@ extern struct sim {
 	uint64_t *states; /* a hash of the state after some of the entries */
 	uint64_t max_bytes, sync_us, loads;
 	uint64_t service_us; /* a further delay of the service's messages */
-	uint64_t lease_ms;   /* as the store hears it */
+	uint64_t lease_ms;   /* not 0: the store hears of this lease */
+	uint64_t net_us;     /* a further delay of all messages */
 	uint32_t format;     /* that all voters know */
 	uint32_t max_deaths;
 	bool silent_faults; /* cuts or pauses: a live worker's job may run again */

@@ -9,7 +9,7 @@
 
 static uint64_t delay(void)
 {
-	return sim_between(50, 1500);
+	return sim.net_us + sim_between(50, 1500);
 }
 
 /* NULL if there is no way to it. */

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "election/election_int.h"
 #include "sim.h"
 #include "store/store_int.h"
 
@@ -281,8 +282,11 @@ static bool use_format(void *arg, uint32_t format)
 
 static uint64_t lease_ms(void *arg)
 {
-	(void)arg;
-	return sim.lease_ms;
+	const struct sim_node *n = arg;
+
+	if (sim.lease_ms != 0)
+		return sim.lease_ms;
+	return jsl_election__lease(jsl_cluster_election(n->cluster)) / 1000;
 }
 
 static struct jsl_store_io store_io = {append,	    ask,  tell,	      claim,   queue,
@@ -364,6 +368,7 @@ static void new_cluster(struct sim_node *n)
 	voters.config_hash[0] = opts.election.cluster_id[0] = 7;
 	opts.election.record = n->disk.record.boot_count != 0 ? &n->disk.record : NULL;
 	opts.election.record_id[0] = (uint8_t)n->id;
+	opts.election.lease_max_us = MS(30000); /* as in the programs */
 	opts.leader.max_deaths = sim.max_deaths;
 	if (n->id <= VOTERS)
 		opts.journal = restore(n, &voters);

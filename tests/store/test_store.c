@@ -613,6 +613,47 @@ START_TEST(s19_questions_and_calls_wait_longer_with_a_long_lease)
 }
 END_TEST
 
+/* A client repeats a request after 503. Returns the number of those. */
+static unsigned submit_patiently(uint64_t number, struct jsl_queue_id *ret_id)
+{
+	for (unsigned refusals = 0;; refusals++) {
+		struct sim_draft *d = sim_draft_job(NULL, "plain", "59000 1 x");
+		const Store__Answer *a;
+
+		ck_assert_uint_lt(refusals, 30);
+		sim_set_idempotency(d, number);
+		a = sim_await(d, 0);
+		if (a->code != CODE(OK))
+			continue;
+		memcpy(ret_id->bytes, a->jobs[0]->job->id.data, sizeof(*ret_id));
+		return refusals;
+	}
+}
+
+/* The last seed has round trips of 3 s with two wake-ups of 3 s. The programs run almost
+ * to their limit. */
+START_TEST(r18_jobs_run_once_on_slow_machines)
+{
+	for (uint64_t seed = 1; seed <= 5; seed++) {
+		struct jsl_queue_id id;
+
+		sim_init(seed);
+		sim.sync_us = MS(3000);
+		sim.net_us = MS(seed * 900);
+		sim_start_all();
+		for (uint64_t i = 0; i < 4; i++) {
+			unsigned refusals = submit_patiently(i, &id);
+
+			ck_assert(i == 0 ||
+				  refusals == 0); /* the first waits for a leader */
+			ck_assert_int_eq(ended(id)->job->status, JSL_STATUS_OK);
+		}
+		ck_assert_uint_eq(sim.n_runs, 4);
+		sim_deinit();
+	}
+}
+END_TEST
+
 START_TEST(s19_questions_wait_longer_after_a_slow_commit)
 {
 	begin();
@@ -869,4 +910,4 @@ SUITE_MAIN("store", l14_reads_and_calls_write_nothing,
 	   s17_new_fields_wait_for_the_last_voter,
 	   s19_questions_and_calls_wait_longer_with_a_long_lease,
 	   s19_questions_wait_longer_after_a_slow_commit,
-	   about_tells_why_a_worker_is_unfit)
+	   r18_jobs_run_once_on_slow_machines, about_tells_why_a_worker_is_unfit)
