@@ -43,7 +43,7 @@ lint_flags = -std=gnu11 -DHAVE_CONFIG_H -DJSL_PKGDATADIR="x" -DJSL_PKGLIBEXECDIR
 valgrind: all $(unit_tests) $(sim_tests)
 	$(in_release) UNIT_TESTS='$(unit_tests)' SIM_TESTS='$(sim_tests)' \
 		$(srcdir)/%D%/memcheck.sh
-.PHONY: abi check-covered coverage dist-same lint release valgrind
+.PHONY: abi check-covered coverage dist-same keep-stored lint recipes release valgrind
 
 # Build trees of coverage, of the packages and of the previous version.
 distclean-local:

@@ -1,0 +1,66 @@
+# SPDX-License-Identifier: BSD-2-Clause
+"""Reads the recipes of doc/operating.md and doc/recovery.md, and follows them.
+
+A recipe is a section with numbered steps. Each step begins with its place in bold, such as
+"**On each voter**". A test only says which machines a place stands for, and in which order. The
+blocks of the step then run on one machine after the other: `sh` has commands, and `conf` has
+sections for the configuration. A step that says "follow [RECIPE](…)" runs that recipe first: on the
+same machine, or at the places of the test if the step begins with "For".
+"""
+
+import re
+import textwrap
+from dataclasses import dataclass
+
+from machines import SOURCE, Machine, expect
+
+PAGES = "operating.md", "recovery.md"
+
+
+@dataclass
+class Step:
+    place: str
+    recipe: str  # that it follows
+    blocks: list[tuple[str, str]]  # the language and the text
+
+
+def parse_step(title: str, text: str) -> Step:
+    place = re.match(r"\*\*(.+?)\*\*", text)
+    blocks = [(language, textwrap.dedent(block))
+              for language, block in re.findall(r"(?ms)^ +```(\w*)\n(.*?)^ +```$", text)]
+    assert place, f"{title}: a step names no place: {text}"
+    assert {language for language, _ in blocks} <= {"sh", "conf"}, f"{title}: an unknown block"
+    recipe = re.search(r"follow \[(.+?)\]\(", " ".join(text.split()))
+    return Step(place[1], recipe[1] if recipe else "", blocks)
+
+
+def read_recipes() -> dict[str, list[Step]]:
+    recipes = {}
+    for page in PAGES:
+        parts = re.split(r"(?m)^#+ (.*)\n", (SOURCE / "doc" / page).read_text(encoding="utf-8"))
+        for title, text in zip(parts[1::2], parts[2::2]):
+            steps = re.findall(r"(?m)^\d+\. (.*\n(?: .*\n|\n)*)", text)
+            if steps:
+                recipes[title] = [parse_step(title, step) for step in steps]
+    return recipes
+
+
+def take_step(step: Step, machine: Machine) -> None:
+    if step.recipe:
+        follow(step.recipe, {inner.place: [machine] for inner in read_recipes()[step.recipe]})
+    for language, text in step.blocks:
+        if language == "conf":
+            machine.configure(text)
+        else:
+            machine.run(text)
+
+
+def follow(title: str, places: dict[str, list[Machine]]) -> None:
+    for number, step in enumerate(read_recipes()[title], 1):
+        print(f"-- {title}, step {number}: {step.place}")
+        if step.place.startswith("For "):
+            follow(step.recipe, places)
+            continue
+        expect(step.place in places, f"{title}: the test does not know '{step.place}'")
+        for machine in places[step.place]:
+            take_step(step, machine)

@@ -1,0 +1,184 @@
+# SPDX-License-Identifier: BSD-2-Clause
+"""The recipes of doc/recovery.md."""
+
+import copy
+import os
+import shutil
+
+from histories import lose_majority
+from ledger import Gateway, Ledger
+from machines import GATEWAY, Machine, expect, wait_for
+from scenario import Scenario, orders, peer_section, scenario
+
+
+def kill_all(s: Scenario) -> None:
+    s.wait_for_copies("123")
+    for machine in s.peers("123"):
+        machine.kill()
+
+
+def corrupt(machine: Machine) -> None:
+    record = machine.data / "record"
+    record.write_bytes(bytes(byte ^ 0x55 for byte in record.read_bytes()))
+
+
+def cut_journal(machine: Machine) -> None:
+    """Cuts the newest journal file of a stopped voter in the middle of its entries."""
+    journal = max(machine.data.glob("journal-[0-9]*"), key=lambda path: int(path.name[8:]))
+    os.truncate(journal, len(journal.read_bytes().rstrip(b"\0")) // 2)
+
+
+@scenario("Replace a lost machine", order=orders("12G"))
+def lost_machine(s: Scenario, order: str) -> None:
+    s.found()
+    s.peer(3).lose_disk()
+    s.write_after_each_start()
+    s.follow({"On each machine": s.nodes(order), "On the new machine": [s.moved(3)],
+              "On each other machine": s.nodes(order)})
+    s.check("123")
+
+
+@scenario("Give a voter an empty directory", order=orders("123"))
+def corrupt_record(s: Scenario, order: str) -> None:
+    s.found()
+    kill_all(s)
+    corrupt(s.peer(3))
+    for machine in s.peers(order):
+        expect(machine.launch() == (machine.id != 3), f"peer {machine.id}: {machine.output()}")
+    expect("corrupt" in s.peer(3).output(), f"peer 3 says: {s.peer(3).output()}")
+    s.write_after_each_start()
+    s.follow({"On the voter": [s.peer(3)]})
+    s.check("123")
+
+
+@scenario("Give a voter an empty directory", order=orders("123"))
+def rolled_back(s: Scenario, order: str) -> None:
+    """The machine of voter 3 starts once with its old copy before the operator acts."""
+    s.found()
+    s.peer(3).stop()
+    shutil.copytree(s.peer(3).data, s.peer(3).root / "snapshot")
+    s.peer(3).start()
+    s.make_leader("3")
+    s.ledger.add_some(s.gateway)
+    s.make_leader("1")
+    kill_all(s)
+    s.peer(3).lose_disk()
+    (s.peer(3).root / "snapshot").rename(s.peer(3).data)
+    s.write_after_each_start()
+    for machine in s.peers(order):
+        machine.start()
+    s.follow({"On the voter": [s.peer(3)]})
+    s.check("123")
+
+
+@scenario(order=orders("123"))
+def damaged_journal(s: Scenario, order: str) -> None:
+    """Voter 1 is behind, and the journal of voter 2 is cut. No operator is needed."""
+    s.found()
+    s.peer(1).stop()
+    for _ in range(3):
+        s.ledger.add_some(s.gateway)
+    for machine in s.peers("23"):
+        machine.stop()
+    cut_journal(s.peer(2))
+    s.write_after_each_start()
+    for machine in s.peers(order):
+        machine.start()
+    s.check("123")
+    expect("damaged-" in s.peer(2).log(), "voter 2 does not say where its damaged files are")
+    wait_for("the damaged files to go", lambda: not any(s.peer(2).data.glob("damaged-*")))
+
+
+def accept_loss(s: Scenario, order: str, new: str = "", record: str = "",
+                journal: str = "") -> None:
+    """The voters have new machines, or a damaged record or journal. The others are intact."""
+    s.write_after_each_start()
+    s.follow({"On each remaining voter": s.peers(voter for voter in order if voter not in new),
+              "On each new machine": s.peers(new),
+              "On each voter with a damaged record": s.peers(record),
+              "On each voter with a loss": s.peers(new + record + journal),
+              "On each voter": s.peers(order)})
+    s.check(order)
+
+
+@scenario("Accept a loss", state=["snapshot", "grown"], order=orders("123"))
+def lost_majority(s: Scenario, state: str, order: str) -> None:
+    lose_majority(s, state)
+    accept_loss(s, order, new="23")
+
+
+@scenario("Accept a loss", voters=["1", "123"])
+def damaged_records(s: Scenario, voters: str) -> None:
+    """No record is left, and the journals are intact."""
+    s.found(voters)
+    for machine in s.peers(voters):
+        machine.stop()
+        corrupt(machine)
+    accept_loss(s, voters, record=voters)
+
+
+@scenario("Accept a loss")
+def damaged_only_voter(s: Scenario) -> None:
+    """All that was stored before the damage is kept, and so are the damaged files."""
+    s.found("1")
+    before = copy.deepcopy(s.ledger)
+    for _ in range(6):
+        s.ledger.add_some(s.gateway)
+    s.peer(1).stop()
+    cut_journal(s.peer(1))
+    s.peer(1).start()
+    expect(not s.ledger.offer_job(s.gateway, "while shut"), "a damaged store accepts a job")
+    s.ledger = before
+    accept_loss(s, "1", journal="1")
+    expect(any(s.peer(1).data.parent.glob("damaged-*/journal-*")), "the damaged files are gone")
+
+
+@scenario("Start again with an empty store", order=orders("123"))
+def start_again(s: Scenario, order: str) -> None:
+    lose_majority(s, "nobootstrap")
+    s.ledger = Ledger(deleted=list(s.ledger.jobs), revoked=list(s.ledger.keys.values()))
+    s.write_after_each_start()
+    s.follow({"On each machine": s.nodes("123G"), "On each peer": s.peers(order),
+              "On each voter": s.peers("123")})
+    s.check("123")
+    expect(any(s.peer(1).root.glob("var/lib/jsl/old.*/peer-1/record")), "the old files are gone")
+
+
+def back_up(s: Scenario) -> None:
+    """Makes a backup for voter 1. Then a key is revoked and more is stored, in vain."""
+    s.follow({}, "Make a backup")
+    shutil.copy(s.admin.root / "root/jsl.backup", s.peer(1).root / "root")
+    later = Ledger()
+    later.add_some(s.gateway)
+    name, secret = next(iter(s.ledger.keys.items()))
+    s.admin.run(f"jsl-client revoke {name}")
+    expect(Gateway(s.gateway.address, secret).ask("GET", "/jobs")[0] == 401, "the key still works")
+    s.ledger.deleted += later.jobs
+    s.ledger.revoked += later.keys.values()
+
+
+@scenario("Restore a backup", order=orders("123"))
+def restore(s: Scenario, order: str) -> None:
+    """The same machines get the backup, and the gateway keeps running."""
+    s.found()
+    back_up(s)
+    s.write_after_each_start()
+    s.follow({"On each voter": s.peers(order), "On one voter": [s.peer(1)]})
+    s.check("123")
+
+
+@scenario("Make a backup", voters=["1", "12345", "54321"])
+def restore_as(s: Scenario, voters: str) -> None:
+    """The backup of three voters becomes a cluster of another size."""
+    s.found()
+    back_up(s)
+    s.end()
+    s.peer(1).run(r"sed -i '/^peer\b/d' /etc/jsl/jsl.conf")
+    sections = s.peer(1).config.read_text() + "".join(map(peer_section, voters))
+    for machine in s.nodes(voters + "G"):
+        machine.config.write_text("")
+    s.set_up(s.nodes(voters + "G"), sections)
+    s.front.start(GATEWAY)
+    s.write_after_each_start()
+    s.follow({"On each voter": s.peers(voters), "On one voter": [s.peer(1)]}, "Restore a backup")
+    s.check(voters)
