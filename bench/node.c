@@ -218,6 +218,7 @@ static void start_node(struct bench *b, const char *dir, size_t at)
 	opts.peers = b->peers;
 	opts.n_peers = b->n_peers;
 	opts.data_dir = b->peers[at].vote ? dir : NULL;
+	opts.lease_max_ms = 30000; /* as in the programs */
 	journal.apply = apply;
 	journal.save = save;
 	journal.load = load;

@@ -20,7 +20,7 @@ cd "$dir/files"
 # shellcheck disable=SC2086
 start cksum_files-1 100 $addresses -- *
 sums() { [ "$(wc -l <"$dir/cksum_files-1.out")" -ge "$1" ]; }
-# Worker 3 leads, because it has the highest id. The leader hands out jobs and computes nothing, so
+# Worker 3 has the highest id, so it usually leads. The leader hands out jobs and computes nothing, so
 # worker 1 is killed first.
 wait_for "the first sums" sums 3
 kill -KILL "${pids[cksum_worker-1]}"

@@ -120,6 +120,7 @@ static int start(const char *id, char **addresses, size_t n)
 	opts.base = client.base;
 	opts.callbacks.left = left;
 	opts.cluster = "cksum";
+	opts.lease_max_ms = 30000; /* go on when the machines are busy, too */
 	opts.id = strtoull(id, NULL, 10);
 	(void)jsl_addr_parse(&opts.addr, "127.0.0.1:0");
 	opts.peers = peers;

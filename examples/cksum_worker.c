@@ -126,6 +126,7 @@ static int start(struct worker *w, uint64_t id, const char *dir, char **addresse
 	opts.callbacks = (struct jsl_node_callbacks){
 		.arg = w, .work_arg = w, .start = start_job, .stop = stop_job};
 	opts.cluster = "cksum";
+	opts.lease_max_ms = 30000; /* go on when the machines are busy, too */
 	opts.id = id;
 	opts.peers = peers;
 	opts.peer_names = (const char *const *)addresses; /* HOST:PORT */

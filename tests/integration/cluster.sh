@@ -58,8 +58,6 @@ cluster_init() {
 	conf=$dir/jsl.conf
 	{
 		echo 'cluster { name = "test" }'
-		# The defaults of 50, 200 and 500 ms are short on a busy machine.
-		echo "election { finalize-ms = ${FINALIZE_MS:-2000} prepare-ms = 1000 lease-ms = 2000 }"
 		for ((i = 1; i <= n; i++)); do
 			echo "peer $i { address = \"$here:$((port_base + i * 10))\" }"
 		done

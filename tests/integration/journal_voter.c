@@ -227,6 +227,7 @@ static void start(size_t n_peers, const char *pattern)
 	opts.n_peers = n_peers < v.id ? v.id : n_peers;
 	opts.data_dir = v.dir;
 	opts.journal = &journal;
+	opts.lease_max_ms = 30000; /* as in the programs */
 	opts.log = (struct jsl_log){.fn = print, .level = JSL_LOG_INFO};
 	opts.callbacks.fatal = fatal;
 	if (jsl_node_new(&v.node, &opts, text, sizeof(text)) < 0) {

@@ -75,9 +75,9 @@ netns_make() {
 	done
 }
 
-# netns_init N [GATEWAYS [LINES]]: makes a network, and starts N peers and the gateways on it. The
+# netns_configure N [GATEWAYS [LINES]]: makes a network for N peers and the gateways. Their
 # configuration has LINES at its end. Gateway G is node N + G of the network, with the id 100 + G.
-netns_init() {
+netns_configure() {
 	local i gateways=${2:-0}
 	n_peers=$1
 	conf=$dir/jsl.conf
@@ -86,8 +86,6 @@ netns_init() {
 	{
 		echo "cluster { name = \"netns\" secret-file = \"$dir/secret\" }"
 		echo 'runner { slots = 1 }'
-		# The default lease of 500 ms is short on a busy machine; --long measures with it.
-		[ -n "${DEFAULT_LEASE:-}" ] || echo 'election { lease-ms = 2000 }'
 		for ((i = 1; i <= n_peers; i++)); do
 			echo "peer $i { address = \"10.99.0.$i:8010\" http = \"127.0.0.1:80${i}3\" }"
 		done
@@ -97,8 +95,14 @@ netns_init() {
 		printf '%s\n' "${3:-}"
 	} >"$conf"
 	netns_make $((n_peers + gateways))
+}
+
+# netns_init N [GATEWAYS [LINES]]: netns_configure, and starts all nodes.
+netns_init() {
+	local i
+	netns_configure "$@"
 	for ((i = 1; i <= n_peers; i++)); do netns_peer_start "$i"; done
-	for ((i = 1; i <= gateways; i++)); do netns_gateway_start "$i"; done
+	for ((i = 1; i <= ${2:-0}; i++)); do netns_gateway_start "$i"; done
 }
 
 netns_peer_start() {

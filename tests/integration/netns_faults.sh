@@ -75,7 +75,6 @@ weather() {
 	agreed "$2 for $1 s, and then"
 }
 
-[ "${1:-}" != --long ] || DEFAULT_LEASE=yes
 netns_init 3
 t0=$EPOCHREALTIME
 agreed "first start"

@@ -18,7 +18,7 @@ logged() {
 }
 
 HOLD_S=5
-if [ "${1:-}" = --long ]; then HOLD_S=60 DEFAULT_LEASE=yes; fi
+if [ "${1:-}" = --long ]; then HOLD_S=60; fi
 netns_init 5
 agreed "first start"
 old=$leader

@@ -63,8 +63,9 @@ static inline void nodes_start(struct nodes *ns, size_t i, const char *secret)
 	opts.data_dir = ns->dir;
 	opts.secrets = &bytes;
 	opts.n_secrets = secret != NULL;
-	opts.lease_ms =
-		5000; /* so that it still leads after this process got no CPU time */
+	/* The tests check that no message ends this lease. Nothing else may end it, even
+	 * a flood that holds up the loop of both nodes. */
+	opts.lease_ms = 5000;
 	ck_assert_msg(jsl_node_new(&ns->node[i], &opts, errmsg, sizeof(errmsg)) == 0,
 		      "%s", errmsg);
 }

@@ -127,6 +127,7 @@ static void serve(struct place *p, int number)
 	opts.n_peers = NODES;
 	opts.data_dir = p->peers[number].vote ? p->dir : NULL;
 	opts.lease_ms = p->lease_ms;
+	opts.lease_max_ms = 30000; /* as in the programs */
 	opts.prepare_ms = p->lease_ms / 2;
 	if (jsl_node_new(&self.node, &opts, errmsg, sizeof(errmsg)) < 0) {
 		fprintf(stderr, "%s\n", errmsg);

@@ -93,7 +93,7 @@ static void start(struct voter *v, size_t i)
 	opts.peers = peers;
 	opts.n_peers = VOTERS;
 	opts.data_dir = dir;
-	opts.lease_ms = 5000; /* all voters share this loop */
+	opts.lease_max_ms = 30000; /* as in the programs */
 	opts.journal = &journal;
 	opts.log = (struct jsl_log){.fn = print, .arg = v, .level = JSL_LOG_INFO};
 	ck_assert_msg(jsl_node_new(&v->node, &opts, text, sizeof(text)) == 0, "%s", text);

@@ -67,7 +67,7 @@ static void start(size_t i)
 	opts.peers = &w.voter;
 	opts.n_peers = 1;
 	opts.no_busy_poll = no_busy_poll;
-	opts.lease_ms = 5000; /* so that it leads on when this process gets no CPU time */
+	opts.lease_max_ms = 30000; /* as in the programs */
 	if (i == 0) {
 		opts.data_dir = w.dir;
 	} else {

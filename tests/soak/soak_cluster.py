@@ -18,10 +18,9 @@ JDK = Path(os.environ['SOAK_JDK'])
 SPACE = os.environ['SOAK_SPACE']  # empty without network namespaces
 HEAP_PROBE = DIR / 'heap_probe.so'
 HUB_ANSWERS, HUB_ORDERS = 3, 4
-# The times suit a busy machine. The sizes are small, so that the store, cache and logs fill up.
-# The soak kills workers itself, so no job is to blame for their deaths.
+# The limits of jobs suit a busy machine. The sizes are small, so that the store, cache and logs
+# fill up. The soak kills workers itself, so no job is to blame for their deaths.
 SETTINGS = f'''cluster {{ name = "soak" secret-file = "{DIR}/secret" }}
-election {{ finalize-ms = 200 lease-ms = 2000 }}
 queue {{ max-deaths = 100 drain-ms = 2000 result-keep-ms = 30000 }}
 runner {{ slots = 1 compile-wall-ms = 600000 wall-ms = 600000 }}
 gateway-limits {{ queue-wait-ms = 600000 request-ms = 600000 }}
