@@ -41,8 +41,8 @@ cluster_tests = \
 integration_tests += $(cluster_tests)
 cluster_long = %D%/cgroup_v2.sh %D%/compiled.sh %D%/java_beside.sh %D%/jdks.sh \
 	%D%/jobs_kills.sh %D%/jobs_live.sh \
-	%D%/journal_soak.sh %D%/many.sh %D%/pods.sh %D%/soak.sh %D%/upgrade.sh \
-	%D%/worker_unfit.sh
+	%D%/journal_soak.sh %D%/many.sh %D%/pods.sh %D%/slow_syncs.sh %D%/soak.sh \
+	%D%/stretched.sh %D%/upgrade.sh %D%/worker_unfit.sh
 long_tests += $(cluster_long)
 # Not in make check: make growth.
 EXTRA_DIST += %D%/growth.sh
@@ -55,4 +55,5 @@ check_PROGRAMS += %D%/netns_hub
 %C%_netns_hub_LDADD =
 netns_tests = %D%/netns_faults.sh %D%/netns_partition.sh
 integration_tests += $(netns_tests)
-EXTRA_DIST += %D%/netns.sh $(netns_tests)
+long_tests += %D%/netns_slow.sh
+EXTRA_DIST += %D%/netns.sh %D%/netns_slow.sh $(netns_tests)
