@@ -333,12 +333,13 @@ void jsl_cluster__pace_advance(struct jsl_cluster *c)
 }
 
 /* A node may be far from a leader whose voters are close. So the limit also grows with
- * the failed tries. */
+ * the failed tries, and with the time that the last connect took. */
 uint64_t jsl_cluster__connect_us(const struct jsl_cluster *c, uint64_t retry_us)
 {
 	enum { PER_RETRY = 4 };
 
 	if (!jsl_election__adapts(c->election))
 		return JSL_CLUSTER_CONNECT_US;
-	return JSL_CLUSTER_CONNECT_US * c->stretch + PER_RETRY * retry_us;
+	return JSL_CLUSTER_CONNECT_US * (c->stretch + c->connect_waits) +
+	       PER_RETRY * retry_us;
 }

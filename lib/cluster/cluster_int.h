@@ -24,7 +24,8 @@
 #define JSL_CLUSTER_LINK_LOCAL 1
 
 /* Time limit for connecting to the leader, its HELLO included. */
-#define JSL_CLUSTER_CONNECT_US UINT64_C(1000000)
+#define JSL_CLUSTER_CONNECT_US	  UINT64_C(1000000)
+#define JSL_CLUSTER_CONNECT_WAITS 30 /* so many times that, at most (R18) */
 /* Pause before a reconnect; it doubles from the minimum to the maximum. */
 #define JSL_CLUSTER_RETRY_MIN_US      UINT64_C(20000)
 #define JSL_CLUSTER_RETRY_MAX_US      UINT64_C(500000)
@@ -142,7 +143,8 @@ struct jsl_cluster {
 	bool voter; /* this node is one of them */
 	uint32_t slots;
 	uint64_t drain_us, resume_us;
-	uint64_t stretch; /* R18: the factor that gossip and queue have */
+	uint64_t connect_waits; /* R18: further JSL_CLUSTER_CONNECT_US for each connect */
+	uint64_t stretch;	/* R18: the factor that gossip and queue have */
 	enum jsl_node_trust trust;
 	uint64_t now_us;
 	bool started;
@@ -311,7 +313,7 @@ uint64_t jsl_cluster__journal_deadline(const struct jsl_cluster *c);
 int jsl_cluster__receive_election(struct jsl_cluster *c,
 				  const struct jsl_election_message *m,
 				  struct jsl_stamp stamp);
-/* A datagram has come from this life of a node. */
+/* This life of a node has answered a probe. Other datagrams may be late copies. */
 void jsl_cluster__heard_from(struct jsl_cluster *c, uint64_t id, uint64_t boot);
 /* Looks at the histories of the voters, if one has changed. */
 void jsl_cluster__histories_advance(struct jsl_cluster *c);

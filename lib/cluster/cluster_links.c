@@ -241,6 +241,7 @@ static void uplink_hello(struct jsl_cluster *c, const struct jsl_cluster_hello *
 	}
 	c->uplink.retry_us = JSL_CLUSTER_RETRY_MIN_US;
 	c->uplink.deadline_us = UINT64_MAX;
+	c->connect_waits = 2 * (c->now_us - c->uplink.begun_us) / JSL_CLUSTER_CONNECT_US;
 	c->uplink.journal = hello->journal;
 	c->uplink.service = hello->service;
 }
@@ -512,10 +513,13 @@ static void uplink_timer(struct jsl_cluster *c)
 {
 	if (c->uplink.to.epoch == 0 || c->uplink.up || c->now_us < c->uplink.deadline_us)
 		return;
-	if (c->uplink.id != 0)
-		abandon_uplink(c);
-	else
+	if (c->uplink.id == 0) {
 		connect_uplink(c);
+		return;
+	}
+	if (c->connect_waits < JSL_CLUSTER_CONNECT_WAITS)
+		c->connect_waits = 2 * c->connect_waits + 1;
+	abandon_uplink(c);
 }
 
 void jsl_cluster__links_timer(struct jsl_cluster *c)

@@ -131,7 +131,22 @@ static uint64_t phase_limit(const struct jsl_io_link *l)
 {
 	if (l->connecting)
 		return l->opts.connect_timeout_us * l->stretch;
-	return l->open && !l->finishing ? 0 : l->opts.stranger_timeout_us * l->stretch;
+	if (l->open && !l->finishing)
+		return 0;
+	return l->opts.stranger_timeout_us * l->stretch + l->distance_us;
+}
+
+/* The time that the round trips of a handshake take, by the kernel's measurement. */
+static uint64_t distance_of(int fd)
+{
+	enum { ROUND_TRIPS = 4, RTT_MAX_US = 5000000 };
+	struct tcp_info info;
+	socklen_t len = sizeof(info);
+
+	if (getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &len) < 0)
+		return 0;
+	return (uint64_t)ROUND_TRIPS *
+	       (info.tcpi_rtt < RTT_MAX_US ? info.tcpi_rtt : RTT_MAX_US);
 }
 
 static uint64_t silence_limit(const struct jsl_io_link *l)
@@ -409,6 +424,7 @@ static bool finish_connecting(struct jsl_io_link *l)
 	}
 	l->connecting = false;
 	l->phase_us = l->read_us = jsl_io_now_us();
+	l->distance_us = distance_of(l->fd);
 	(void)event_del(l->writable);
 	if (event_add(l->readable, NULL) < 0) {
 		jsl_io_link__fail(l, JSL_IO_LINK_FAILED, -ENOMEM);
@@ -669,6 +685,7 @@ static int new_link(struct jsl_io_link **ret_l, int fd, bool connecting,
 	jsl_list_init(&l->in_strangers);
 	l->outgoing = l->connecting = connecting;
 	l->stretch = 1;
+	l->distance_us = connecting ? 0 : distance_of(fd);
 	l->phase_us = l->read_us = l->write_us = jsl_io_now_us();
 	jsl_io_framer_init(&l->framer, opts->stranger_max, opts->head_max);
 	l->readable = event_new(opts->base, fd, EV_READ | EV_PERSIST, on_readable, l);

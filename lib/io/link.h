@@ -75,7 +75,8 @@ struct jsl_io_link_opts {
 	uint32_t stranger_max; /* frame_max before jsl_io_link_established() */
 	uint64_t out_max;      /* queued bytes */
 	uint64_t connect_timeout_us;
-	uint64_t stranger_timeout_us; /* from connected to jsl_io_link_established() */
+	/* From connected to jsl_io_link_established(), beside four round trips. */
+	uint64_t stranger_timeout_us;
 	/* An open link ends when nothing was received, or no queued data could be
 	 * written, for so long; 0: no limit. */
 	uint64_t silence_us;

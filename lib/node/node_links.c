@@ -19,6 +19,8 @@
  * dead. */
 #define KEEPALIVE_US UINT64_C(1000000)
 #define SILENCE_US   UINT64_C(3000000)
+/* The cluster ends its connects sooner, by limits that adapt (R18). */
+#define CONNECT_US UINT64_C(60000000)
 /* So long a worker may keep a result that nobody needs any more. */
 #define FORGET_US 10000
 
@@ -251,6 +253,7 @@ static struct jsl_io_link_opts link_opts(struct jsl_node *n)
 	opts.callbacks.connected = on_connected;
 	opts.callbacks.frame = on_frame;
 	opts.callbacks.closed = on_closed;
+	opts.connect_timeout_us = CONNECT_US;
 	opts.frame_max = JSL_WIRE_FRAME_MAX;
 	opts.head_max = JSL_WIRE_HEAD_MAX;
 	opts.stranger_max = JSL_WIRE_FRAME_MAX_HELLO;
