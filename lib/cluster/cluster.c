@@ -27,11 +27,15 @@ static int new_election(struct jsl_cluster *c, const struct jsl_cluster_opts *op
 	election.n_voters = c->voters.n;
 	memcpy(election.config_hash, c->voters.config_hash, sizeof(election.config_hash));
 	r = jsl_election_new(&c->election, &election);
-	if (r == 0 && opts->no_bootstrap)
+	if (r < 0)
+		return r;
+	if (opts->no_bootstrap)
 		jsl_election__forbid_bootstrap(c->election);
-	if (r == 0 && opts->accept_loss_epoch != 0)
+	if (opts->accept_loss_epoch != 0)
 		jsl_election__recover(c->election, opts->accept_loss_epoch);
-	return r;
+	if (c->journal != NULL && jsl_journal_last(c->journal).index > 0)
+		jsl_election__has_entries(c->election);
+	return 0;
 }
 
 static int new_cores(struct jsl_cluster *c, const struct jsl_cluster_opts *opts)
@@ -414,7 +418,7 @@ static int receive_gossip(struct jsl_cluster *c, const struct jsl_gossip_message
 	struct jsl_gossip_event ev = {.type = JSL_GOSSIP_EV_RECEIVE, .message = m};
 	int r = jsl_cluster__step_gossip(c, &ev);
 
-	if (r == 0)
+	if (r == 0 && m->kind == JSL_GOSSIP_ACK)
 		jsl_cluster__heard_from(c, m->from, m->boot);
 	return r;
 }

@@ -67,7 +67,7 @@ static bool read_voter(const struct jsl_cluster *c, const struct jsl_gossip_entr
 }
 
 /* Gossip may still list voters that were wiped long ago. So a voter of another history
- * counts only once this node has heard it itself. */
+ * counts only once it has answered a probe of this node. */
 static bool is_witness(const struct jsl_cluster *c, const struct jsl_gossip_entry *entry)
 {
 	for (size_t i = 0; i < JSL_CLUSTER_WITNESSES; i++)
@@ -332,7 +332,6 @@ int jsl_cluster__receive_election(struct jsl_cluster *c,
 	if (stamp.restored && !own_record(c).bound && names_list(m))
 		jsl_election__recover(c->election, 0); /* L33 */
 	if (is_foreign(c, m, stamp)) {
-		jsl_cluster__heard_from(c, m->from, m->boot);
 		if (c->voter && is_outdated(c, m, stamp))
 			stop(c, m->from);
 	} else {

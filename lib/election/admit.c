@@ -178,6 +178,11 @@ void jsl_election__recover(struct jsl_election *e, uint64_t least_epoch)
 		e->least_epoch = least_epoch;
 }
 
+void jsl_election__has_entries(struct jsl_election *e)
+{
+	e->has_entries = true;
+}
+
 void jsl_election__recover_note(struct jsl_election *e,
 				const struct jsl_election_message *m)
 {
@@ -207,6 +212,8 @@ void jsl_election__recover_advance(struct jsl_election *e)
 		/* Their journals may have outlived their records. */
 		if (e->max_epoch + 1 < e->least_epoch)
 			e->max_epoch = e->least_epoch - 1;
+		if (e->all_were_fresh && e->no_bootstrap && e->has_entries)
+			join(e, (struct jsl_election_leader){.epoch = epoch});
 	} else if (answers + 1 == e->n_voters || (answers > 0 && !JSL_RULE(L30_HEARD))) {
 		join(e, (struct jsl_election_leader){.epoch = epoch});
 	}

@@ -133,6 +133,7 @@ struct jsl_election__attempt {
 /* Phase 3, at the leader. */
 struct jsl_election__lead {
 	uint64_t epoch;
+	uint64_t renewed_us;   /* when the lease last grew */
 	uint64_t since;	       /* the epoch in which this reign began (R10) */
 	uint64_t took_us;      /* how long it waited for its promises */
 	uint64_t first_end_us; /* it ends then without a quorum of acks */
@@ -173,6 +174,7 @@ struct jsl_election {
 	bool slow_disk;
 	bool had_vote;	   /* in this life, or by its record */
 	bool no_bootstrap; /* L29: takes no part in a first start */
+	bool has_entries;  /* in its journal, at the start */
 	/* L30: while fresh, it hears every voter and then takes at least this epoch */
 	bool recovers;
 	uint64_t least_epoch;
@@ -366,6 +368,8 @@ void jsl_election__admit_receive(struct jsl_election *e,
 				 const struct jsl_election_message *m, size_t from);
 /* While it is fresh, this voter joins as after an accepted loss. Also for lib/cluster. */
 void jsl_election__recover(struct jsl_election *e, uint64_t least_epoch);
+/* The journal of this voter has entries. So it founds nothing, even if all are fresh. */
+void jsl_election__has_entries(struct jsl_election *e);
 void jsl_election__recover_advance(struct jsl_election *e);
 /* Stores the record id of the sender of @m, if it or this voter recovers. */
 void jsl_election__recover_note(struct jsl_election *e,

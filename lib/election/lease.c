@@ -169,6 +169,7 @@ static void renew(struct jsl_election *e)
 	if (end <= e->now_us || end <= l->lease_end_us)
 		return; /* the acks are too late, or a voter has restarted since */
 	l->lease_end_us = end;
+	l->renewed_us = e->now_us;
 	jsl_election__settled(e, l->seq);
 }
 
@@ -377,8 +378,8 @@ bool jsl_election__needs_no_save(const struct jsl_election *e,
 	return m->kind == JSL_ELECTION_HEARTBEAT && e->phase != JSL_ELECTION__WATCH &&
 	       m->epoch == e->stored.epoch && m->from == e->stored.id &&
 	       m->epoch == r->promised_epoch && m->from == r->promised_to &&
-	       m->epoch > e->done_epoch && m->lease_us <= e->stored_lease_us &&
-	       m->lease_us <= r->lease_max_us;
+	       m->epoch > e->done_epoch && m->seq > e->lease_seq &&
+	       m->lease_us <= e->stored_lease_us && m->lease_us <= r->lease_max_us;
 }
 
 /* Releases the epoch that the leader leads, and a higher one that it has asked for

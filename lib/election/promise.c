@@ -173,11 +173,15 @@ void jsl_election__promise_receive(struct jsl_election *e,
 	memcpy(a->known[from], m->known, sizeof(a->known[from]));
 }
 
-/* True if a quorum has acknowledged a heartbeat lately: half of the lease is left. */
+/* True if a quorum has acknowledged a heartbeat within half of the lease. */
 static bool is_followed(const struct jsl_election *e)
 {
-	return e->lead.lease_end_us >
-	       e->now_us + jsl_election__lead_lease(e, e->lead.beat_lease_us) / 2;
+	uint64_t half = jsl_election__lead_lease(e, e->lead.beat_lease_us) / 2;
+
+	/* With round trips above half of the lease, less than that is ever left. */
+	return e->lead.lease_end_us > e->now_us + half ||
+	       (jsl_election__adapts(e) && e->lead.lease_end_us > e->now_us &&
+		e->lead.renewed_us + half > e->now_us);
 }
 
 static void raise_wanted(struct jsl_election *e, const struct jsl_election_message *nack)

@@ -56,12 +56,18 @@ static void log_waiting(struct jsl_node *n, const struct jsl_election *e, uint64
 			      "this voter needs an answer from every voter. Missing: %s. "
 			      "Start them, with an empty directory for each that is gone",
 			      missing);
-	else
+	else if (!e->recovers)
 		jsl_log_write(
 			&n->log, JSL_LOG_WARN, "election",
-			"this voter has an empty directory, and bootstrap = no: it waits "
+			"this voter has %s, and bootstrap = no: it waits "
 			"until a majority of the other voters admits it. A new cluster "
-			"needs bootstrap = yes, and a lost majority --accept-loss");
+			"needs bootstrap = yes, and a lost majority --accept-loss",
+			e->has_entries ? "lost its record" : "an empty directory");
+	else if (e->no_bootstrap && !e->has_entries)
+		jsl_log_write(
+			&n->log, JSL_LOG_WARN, "election",
+			"no voter has a record, and bootstrap = no. Restore a backup, "
+			"or found a new cluster with bootstrap = yes");
 }
 
 static void log_shut(struct jsl_node *n, const struct jsl_journal *j, uint64_t now_us)
@@ -154,6 +160,8 @@ void jsl_node__history(void *arg, enum jsl_cluster_history what, uint64_t id)
 
 	switch (what) {
 	case JSL_CLUSTER_HISTORY_OTHER:
+		if (!jsl_election__is_voter(jsl_cluster_election(n->cluster)))
+			break; /* it may be about to follow a restored cluster (L28) */
 		jsl_log_write(
 			&n->log,
 			jsl_node__limit_level(n, JSL_NODE_LOG_HISTORY, JSL_LOG_ERROR),

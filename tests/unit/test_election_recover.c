@@ -144,6 +144,23 @@ START_TEST(a_single_voter_with_an_accepted_loss_waits_for_a_newer_list)
 }
 END_TEST
 
+START_TEST(without_bootstrap_an_accepted_loss_needs_entries)
+{
+	struct fixture f;
+
+	fixture_recovers(&f, 1, 3);
+	jsl_election__forbid_bootstrap(f.e);
+	answer(&f, 2, 0, 0);
+	answer(&f, 3, 0, 0);
+	ck_assert(!promises(&f, 3, NOW_S));
+	ck_assert_uint_eq(f.up.record->promised_epoch, 0);
+	jsl_election__has_entries(f.e);
+	give(&f, 0);
+	ck_assert_uint_ge(f.up.record->promised_epoch, NOW_S);
+	fixture_deinit(&f);
+}
+END_TEST
+
 START_TEST(a_replaced_record_gets_no_promise_and_is_told_so)
 {
 	struct jsl_election_message successor = look(3, 1, 0, 0);
@@ -181,5 +198,6 @@ SUITE_MAIN("election: recover", without_bootstrap_a_single_voter_founds_nothing,
 	   an_accepted_loss_goes_above_promises_that_are_above_the_time,
 	   a_first_start_after_an_accepted_loss_has_no_old_epoch,
 	   a_single_voter_with_an_accepted_loss_waits_for_a_newer_list,
+	   without_bootstrap_an_accepted_loss_needs_entries,
 	   a_replaced_record_gets_no_promise_and_is_told_so,
 	   a_voter_that_learns_of_its_successor_gives_up_its_vote)
