@@ -185,8 +185,7 @@
 #define JSL_WITHOUT_L26 0 /* a voter takes no entries of another history */
 #endif
 #ifndef JSL_WITHOUT_L26_EMPTY
-#define JSL_WITHOUT_L26_EMPTY 0 /* a log that is not bound gives way to another history \
-				 */
+#define JSL_WITHOUT_L26_EMPTY 0 /* an unbound log gives way to another history */
 #endif
 #ifndef JSL_WITHOUT_L27
 #define JSL_WITHOUT_L27 0 /* voters of different histories do not vote together */

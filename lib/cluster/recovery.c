@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Accepted losses and restores; see recovery.h. Lost disks and the cluster of a backup may
- * have used any epoch so far. No cluster has an election each second, so the time in
+ * Accepted losses and restores; see recovery.h. Lost disks and the cluster of a backup
+ * may have used any epoch so far. No cluster has an election each second, so the time in
  * seconds is above them all.
  */
 
