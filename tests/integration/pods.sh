@@ -6,6 +6,7 @@
 #  - A rollout gives each voter another address. No other node restarts, and nothing is lost.
 #  - A voter is not ready while it lacks entries.
 #  - All pods restart with each other's addresses, and become ready.
+#  - Further options accept a loss, and restore a backup.
 #  - Probes use no proxy.
 #  - An edit of their files replaces the secret and the token. An invalid token changes nothing.
 #  - A node that dies ends its pod. A second signal does not reach a node.
@@ -159,6 +160,16 @@ for i in 1 2 3; do node_kill pod-$i TERM; done
 for i in 1 2 3; do pod peer $i "${at[$i]##*.}" --accept-loss; done
 all_ready "after the accepted loss"
 wait_for "the key of the third voter" ask -o /dev/null "$url/keys/without-1"
+
+# ---- A backup is restored into new volumes, by a pod that ends afterwards.
+wait_for "a backup" ask -o "$dir/backup" "$url/backup"
+for i in 1 2 3; do node_kill pod-$i TERM; done
+rm -r "$dir"/pod-[123]
+pod peer 1 12 --restore "$dir/backup"
+wait "${pids[pod-1]}" || fail "the pod that restores ended with $?"
+for i in 1 2 3; do pod peer $i "${at[$i]##*.}"; done
+all_ready "after the restore"
+wait_for "the key of the backup" ask -o /dev/null "$url/keys/without-1"
 
 # ---- Tokens and secrets
 tokens second-token first-token
