@@ -216,22 +216,31 @@ void jsl_cluster__start_over(struct jsl_cluster *c, const struct jsl_voter_list 
 	c->list_waits = true;
 	c->committed.n = 0;
 	c->histories.followed = (struct jsl_stamp){0};
+	c->histories.founder = (struct jsl_election_leader){0};
 	c->histories.changed = true;
 	if (c->service)
 		c->io->service(c->arg, &(struct jsl_service_event){
 					       .type = JSL_SERVICE_NEW_HISTORY});
 }
 
+/* Gossip must agree that the sender of the heartbeat @m leads, since @m may be a late
+ * copy. */
+static bool still_leads(const struct jsl_cluster *c, const struct jsl_election_message *m,
+			struct jsl_cluster_meta *ret_meta)
+{
+	return read_voter(c, jsl_gossip_member(c->gossip, m->from), ret_meta) &&
+	       ret_meta->role == JSL_ELECTION_LEADING;
+}
+
 /* True if the history of this node has no leader and no majority, while the sender of @m
- * leads another one. Gossip must agree, since @m may be a late copy. */
+ * leads another one. */
 static bool is_deserted(const struct jsl_cluster *c, const struct jsl_election_message *m)
 {
 	struct jsl_stamp own = jsl_cluster_stamp(c);
 	struct jsl_cluster_meta meta;
 	struct census left;
 
-	if (!read_voter(c, jsl_gossip_member(c->gossip, m->from), &meta) ||
-	    meta.role != JSL_ELECTION_LEADING || is_same(own, meta.report.stamp))
+	if (!still_leads(c, m, &meta) || is_same(own, meta.report.stamp))
 		return false;
 	left = take_census(c, own, 0);
 	return left.n <= left.n_voters / 2;
@@ -242,6 +251,20 @@ static bool has_files(const struct jsl_cluster *c)
 	return own_record(c).bound || c->election->had_vote;
 }
 
+/* L29: the last leader of this node had founded a second cluster. It named no history,
+ * but the first cluster shows itself by a newer list with an epoch that is not higher. */
+static bool was_misled(const struct jsl_cluster *c, const struct jsl_election_message *m)
+{
+	struct jsl_election_leader founder = c->histories.founder;
+	struct jsl_cluster_meta meta;
+
+	return c->leader.epoch == 0 && !has_files(c) &&
+	       jsl_voter_list_number(m->config_hash) > 0 &&
+	       (m->epoch < founder.epoch ||
+		(m->epoch == founder.epoch && m->from != founder.id)) &&
+	       still_leads(c, m, &meta);
+}
+
 /* L28. The first leader after a restore may not be bound yet, so this node follows it
  * already when it names its history. */
 static bool must_turn(const struct jsl_cluster *c, const struct jsl_election_message *m,
@@ -250,8 +273,11 @@ static bool must_turn(const struct jsl_cluster *c, const struct jsl_election_mes
 	struct jsl_stamp own = jsl_cluster_stamp(c);
 	bool followed = m->from == c->leader.id && m->epoch == c->leader.epoch;
 
-	if (c->voter || c->saving || !own.bound || m->kind != JSL_ELECTION_HEARTBEAT ||
-	    is_same(own, stamp) || !JSL_RULE(L28))
+	if (c->voter || c->saving || m->kind != JSL_ELECTION_HEARTBEAT || !JSL_RULE(L28))
+		return false;
+	if (was_misled(c, m))
+		return true;
+	if (!own.bound || is_same(own, stamp))
 		return false;
 	if (!followed)
 		return c->leader.epoch == 0 && is_deserted(c, m);
@@ -304,9 +330,13 @@ static void follow_history(struct jsl_cluster *c, struct jsl_stamp stamp)
 static void note_leader(struct jsl_cluster *c, const struct jsl_election_message *m,
 			struct jsl_stamp stamp)
 {
-	if (c->voter || c->histories.followed.bound || !stamp.bound ||
-	    m->kind != JSL_ELECTION_HEARTBEAT || m->from != c->leader.id ||
+	bool founds = !is_bound(stamp) && jsl_voter_list_number(m->config_hash) == 0;
+
+	if (c->voter || m->kind != JSL_ELECTION_HEARTBEAT || m->from != c->leader.id ||
 	    m->epoch != c->leader.epoch)
+		return;
+	c->histories.founder = founds ? c->leader : (struct jsl_election_leader){0};
+	if (c->histories.followed.bound || !stamp.bound)
 		return;
 	follow_history(c, stamp);
 	c->histories.changed = true;

@@ -114,7 +114,9 @@ struct jsl_cluster_session {
 #define JSL_CLUSTER_WITNESSES (2 * JSL_ELECTION_VOTERS_MAX)
 
 struct jsl_cluster_histories {
-	struct jsl_stamp followed;   /* without a vote: the history of the leader */
+	struct jsl_stamp followed; /* without a vote: the history of the leader */
+	/* The last leader, if it had list 0 and named no history. */
+	struct jsl_election_leader founder;
 	struct jsl_voter_list first; /* the list at the start */
 	/* lives of voters of other histories that have sent this node a datagram */
 	struct jsl_queue_node heard[JSL_CLUSTER_WITNESSES];

@@ -151,7 +151,10 @@ static uint64_t distance_of(int fd)
 
 static uint64_t silence_limit(const struct jsl_io_link *l)
 {
-	return l->opts.silence_us * l->stretch;
+	if (l->opts.silence_us == 0)
+		return 0;
+	/* The first keepalive of the other side comes a round trip late. */
+	return l->opts.silence_us * l->stretch + l->distance_us;
 }
 
 static bool waits_to_write(const struct jsl_io_link *l)

@@ -29,7 +29,7 @@ struct jsl_io__tally {
 struct jsl_io_link {
 	struct jsl_io_link_opts opts;
 	uint64_t stretch;     /* the factor of its timeouts */
-	uint64_t distance_us; /* what a far peer gets beyond stranger_timeout_us */
+	uint64_t distance_us; /* what a far peer gets beyond the timeouts */
 	struct jsl_addr peer;
 	int fd;
 	struct event *readable;
