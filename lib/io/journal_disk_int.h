@@ -50,7 +50,7 @@ struct jsl_io_journal {
 	bool awaits_file; /* the node does */
 
 	bool postponed;			   /* the start has not changed the files yet */
-	struct jsl_journal_recovery found; /* and this is what they have */
+	struct jsl_journal_recovery found; /* their content, until then */
 
 	struct jsl_journal_file file; /* the current one; number 0: none */
 	uint64_t last_number;	      /* the highest that a file has had */

@@ -123,7 +123,7 @@ static int load_slot(struct jsl_io_record *r, unsigned i)
 		return BLANK;
 	if (err == 0)
 		err = jsl_io_record_slot_decode(slot, &found);
-	if (err < 0)
+	if (err != 0)
 		return err;
 	/* A slot wins against a copy with its number: 0.2 may have written it later. */
 	if (!r->loaded || found.seq > r->now.seq) {

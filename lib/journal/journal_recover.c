@@ -249,7 +249,7 @@ void jsl_journal_recovery_unreadable(struct jsl_journal_recovery *r, uint64_t nu
 				     const char *what)
 {
 	if (r->damaged == number && !r->bad_snapshot)
-		r->damage = what; /* the cause of what the bytes have shown */
+		r->damage = what; /* the read error explains the missing bytes */
 	damage(r, number, what);
 }
 
