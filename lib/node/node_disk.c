@@ -95,7 +95,8 @@ static void on_damaged(void *arg, const char *name, bool made)
 
 static void become_whole(struct jsl_node *n, bool healed)
 {
-	LOG(n, JSL_LOG_INFO, "this voter has stored all entries that it lacked");
+	if (jsl_io_record_journal(n->record).used)
+		LOG(n, JSL_LOG_INFO, "this voter has stored all entries that it lacked");
 	if (!n->disk_state->has_damaged)
 		return;
 	if (healed)

@@ -9,7 +9,7 @@
 disk_cluster 3
 for i in 1 2 3; do peer_up $i; done
 store_jobs 1
-for i in 1 2 3; do logs $i 'has stored all entries'; done
+for i in 1 2 3; do wait_for "the job at voter $i" grep -qr job-1 "$data/peer-$i"; done
 node_kill peer-1
 store_jobs 39
 node_kill peer-2
