@@ -189,8 +189,9 @@ static void record_advance(struct jsl_journal *j)
 		return;
 	j->record.accepted &= j->record.lacking;
 	j->record.restored &= !j->record.lacking;
-	if (is_same_record(j->record, j->recorded))
+	if (is_same_record(j->record, j->recorded) && !j->record_again)
 		return;
+	j->record_again = false;
 	j->recording = j->up.record = true;
 	j->up.to_record = j->to_record = j->record;
 	j->up.healed = healed;
@@ -252,6 +253,9 @@ void jsl_journal__promised(struct jsl_journal *j, struct jsl_election_leader pro
 {
 	if (j->promised == 0) { /* L13: an older record may be lost */
 		j->record.lacking = j->recorded.lacking = JSL_RULE(L13_NEW);
+		/* The save of the promise and one of ours may have crossed. */
+		j->to_record.lacking = j->record.lacking;
+		j->record_again = j->recording;
 		j->whole_at = 0;
 		j->stated = false;
 	}

@@ -132,6 +132,7 @@ struct jsl_journal {
 	uint64_t writing; /* the end of the write under way, or 0 */
 	uint64_t valid;	  /* the entries after this one have been replaced since */
 	bool recording;
+	bool record_again; /* the disk may differ from `recorded` */
 	/* wanted, on its way to the disk, and there */
 	struct jsl_journal_record record, to_record, recorded;
 	struct jsl_journal_snapshot store; /* on its way to the disk; owns its data */
