@@ -155,11 +155,11 @@ static void on_fatal(void *arg, int err, const char *text)
 
 static bool list_peers(struct jsl_node_peer peers[VOTERS], const char *first)
 {
-	for (uint16_t i = 0; i < VOTERS; i++) {
-		peers[i] = (struct jsl_node_peer){.id = i + 1u, .vote = true};
+	for (unsigned i = 0; i < VOTERS; i++) {
+		peers[i] = (struct jsl_node_peer){.id = i + 1, .vote = true};
 		if (jsl_addr_parse(&peers[i].addr, first) < 0)
 			return false;
-		peers[i].addr.port += i;
+		peers[i].addr.port += (uint16_t)i;
 	}
 	return true;
 }
