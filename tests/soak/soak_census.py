@@ -28,9 +28,10 @@ BUSY = ('queue_waiting', 'queue_running', 'queue_finished', 'queue_bytes', 'stor
 SLACK = {'heap KB': 512, 'resident KB': 32768, 'files': 1, 'descriptors of writers': 2}
 # These fill up during the soak: three files of 1 MB for each log, and the two class archives of
 # the current JDK and of the one before. The limit of a disk is that of the operating guide.
-# Each of the four peers that ever vote has two writers, which are not its children.
+# Each of the four peers that ever vote has three writers, which are not its children: for the
+# entries, the record and the note.
 LIMITS = {'disk KB': (4 * 8 + 64) * 1024, 'log KB': 2 * 3 * 1100, 'archives': 4,
-          'detached processes': 4 * 2}
+          'detached processes': 4 * 3}
 
 
 def adopt_orphans() -> None:
