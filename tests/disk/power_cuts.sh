@@ -64,8 +64,15 @@ unmount_all() {
 	unmount_image "$dir/image" "$dir/devices"
 }
 
+found_no_damage() {
+	! grep -shE 'lacks from the others|No other voter has a copy' "$dir"/log/peer-*.summary.log ||
+		fail "a voter has found damage"
+}
+
+# A voter outlives its disk by a moment, and may log that it cannot read. So its log ends with the cut.
 power_off() {
 	local i
+	found_no_damage
 	for i in $ids; do
 		! has_ended "peer-$i" || fail "peer $i has ended by itself"
 		has_no_damaged "$i" || fail "peer $i has found damage"
@@ -76,13 +83,14 @@ power_off() {
 		wait "${pids[peer-$i]}" 2>/dev/null || true
 		unset "pids[peer-$i]"
 	done
+	cat "$dir"/log/peer-*.summary.log >>"$dir/earlier.log" 2>/dev/null || true
+	rm -f "$dir"/log/peer-*
 	unmount_all
 	mount_image "$dir/image" "$dir/devices"
 }
 
 is_back() {
-	! grep -shE 'lacks from the others|No other voter has a copy' "$dir"/log/peer-*.summary.log ||
-		fail "a voter has found damage"
+	found_no_damage
 	lists_jobs
 }
 verify() {
@@ -116,7 +124,7 @@ done
 store_jobs 1
 verify
 echo "ok: $cuts cuts under load and $early during a start, in $SECONDS s: $(answers) jobs were accepted," \
-	"$(grep -c '^deleted' "$dir/answers") deleted; $(cat "$dir"/log/peer-*.summary.log | grep -ac 'incomplete write')" \
+	"$(grep -c '^deleted' "$dir/answers") deleted; $(grep -ac 'incomplete write' "$dir/earlier.log")" \
 	"torn writes were dropped"
 peers_stop
 unmount_all
