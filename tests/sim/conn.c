@@ -20,6 +20,12 @@ static void free_frame(struct world_frame *f)
 {
 	jsl_blob_unref(f->queue.payload);
 	free((void *)f->queue.items);
+	if (f->journal != NULL) {
+		for (size_t i = 0; i < f->journal->n_entries; i++)
+			jsl_blob_unref(f->journal->entries[i].data);
+		jsl_blob_unref(f->journal->part);
+		free(f->journal);
+	}
 	free(f);
 }
 
@@ -74,7 +80,7 @@ static void move(struct world *w, struct world_conn *c, int side, uint64_t after
 					   .side = side});
 }
 
-/* Send a frame from @side to the other side. */
+/* Send a frame from @side to the other side. f.not_before counts from now. */
 static void push_frame(struct world *w, struct world_conn *c, int side,
 		       struct world_frame f)
 {
@@ -83,6 +89,7 @@ static void push_frame(struct world *w, struct world_conn *c, int side,
 	assert(copy != NULL);
 	*copy = f;
 	copy->sent = w->now;
+	copy->not_before += w->now + world_slow_us(w, w->slow.trip_us / 2);
 	jsl_list_push_back(&c->frames[!side], &copy->link);
 	move(w, c, !side, net_delay(w, c->node[side], c->node[!side]));
 }
@@ -92,6 +99,7 @@ void conn_connect(void *arg, uint64_t link, const struct jsl_addr *to)
 	struct world_node *n = arg;
 	struct world *w = net_world(n);
 	int from = index_of(n), dest = (int)to->port - 1;
+	uint64_t handshake;
 	size_t i = 0;
 
 	if (n->dying)
@@ -108,7 +116,8 @@ void conn_connect(void *arg, uint64_t link, const struct jsl_addr *to)
 					  .link = {link, 0}};
 	jsl_list_init(&w->conns[i].frames[0]);
 	jsl_list_init(&w->conns[i].frames[1]);
-	world_push(w, (struct world_event){.at = w->now + net_delay(w, from, dest),
+	handshake = net_delay(w, from, dest) + world_slow_us(w, w->slow.trip_us);
+	world_push(w, (struct world_event){.at = w->now + handshake,
 					   .what = WORLD_CONNECT,
 					   .node = -1,
 					   .index = i,
@@ -168,6 +177,42 @@ void conn_send_queue(void *arg, const struct jsl_queue_message *m)
 		send_copy(w, c, side, m);
 }
 
+void conn_send_journal(void *arg, uint64_t link, const struct jsl_journal_message *m)
+{
+	struct world *w = net_world(arg);
+	struct world_frame f = {.kind = FRAME_JOURNAL};
+	struct jsl_journal_entry *entries;
+	int side;
+	struct world_conn *c = find_conn(w, index_of(arg), link, &side);
+
+	if (c == NULL)
+		return;
+	f.journal = malloc(sizeof(*m) + m->n_entries * sizeof(*entries));
+	assert(f.journal != NULL);
+	*f.journal = *m;
+	entries = (struct jsl_journal_entry *)(f.journal + 1);
+	for (size_t i = 0; i < m->n_entries; i++) {
+		entries[i] = m->entries[i];
+		entries[i].again = false; /* the wire does not carry it */
+		jsl_blob_ref(entries[i].data);
+	}
+	f.journal->entries = entries;
+	f.journal->snapshot.data = NULL;
+	jsl_blob_ref(m->part);
+	push_frame(w, c, side, f);
+}
+
+void conn_send_ask(void *arg, uint64_t link, const struct jsl_ask *ask)
+{
+	struct world *w = net_world(arg);
+	int side;
+	struct world_conn *c = find_conn(w, index_of(arg), link, &side);
+
+	if (c != NULL)
+		push_frame(w, c, side,
+			   (struct world_frame){.kind = FRAME_ASK, .ask = *ask});
+}
+
 /* One side has lost its link. For the leader, the other node is away from now on. */
 static void unlink_side(struct world *w, struct world_conn *c, int side)
 {
@@ -213,7 +258,7 @@ static bool waits_for(struct world *w, const struct world_event *ev, int node)
 {
 	struct world_event later = *ev;
 
-	if (w->nodes[node].cluster == NULL || w->nodes[node].paused_until <= w->now)
+	if (w->nodes[node].cluster == NULL || world_ready_at(w, node) <= w->now)
 		return false;
 	later.at = w->nodes[node].paused_until;
 	world_push(w, later);
@@ -226,7 +271,7 @@ static void connect_arrives(struct world *w, struct world_conn *c,
 	struct world_node *dest = &w->nodes[c->node[1]];
 
 	if (!c->used || w->cut[c->node[0]][c->node[1]] ||
-	    w->cut[c->node[1]][c->node[0]] || !alive(w, c, 0)) {
+	    w->cut[c->node[1]][c->node[0]] || !alive(w, c, 0) || dest->dark) {
 		if (c->used) /* the SYN is lost: the initiator's timer ends the attempt */
 			end_conn(c);
 		return;
@@ -260,6 +305,14 @@ static void deliver(struct world *w, struct world_conn *c, int side,
 		f->queue.link = c->link[side];
 		ev.queue = &f->queue;
 		break;
+	case FRAME_JOURNAL:
+		ev.type = JSL_CLUSTER_EV_LINK_JOURNAL;
+		ev.journal_message = f->journal;
+		break;
+	case FRAME_ASK:
+		ev.type = JSL_CLUSTER_EV_LINK_ASK;
+		ev.ask = &f->ask;
+		break;
 	case FRAME_CLOSE: tell_closed(w, c, side, f->close); return;
 	}
 	if (c->link[side] == 0)
@@ -273,6 +326,15 @@ static void deliver(struct world *w, struct world_conn *c, int side,
 	}
 }
 
+/* The time before which the next frame towards @side cannot arrive; 0: there is none. */
+static uint64_t next_not_before(const struct world_conn *c, int side)
+{
+	if (jsl_list_empty(&c->frames[side]))
+		return 0;
+	return jsl_container_of(c->frames[side].next, struct world_frame, link)
+		->not_before;
+}
+
 static void stream_arrives(struct world *w, struct world_conn *c, int side)
 {
 	struct world_frame *f;
@@ -282,14 +344,22 @@ static void stream_arrives(struct world *w, struct world_conn *c, int side)
 	if (!c->used)
 		return;
 	if (!alive(w, c, side)) {
-		end_conn(c);
+		if (next_not_before(c, !side) >
+		    w->now) /* the other side hears of it later */
+			drop_frames(c, side);
+		else
+			end_conn(c);
+		return;
+	}
+	if (next_not_before(c, side) > w->now) {
+		move(w, c, side, next_not_before(c, side) - w->now);
 		return;
 	}
 	if (w->cut[c->node[!side]][c->node[side]]) {
 		move(w, c, side, MS(20)); /* TCP sends again */
 		return;
 	}
-	if (w->nodes[c->node[side]].paused_until > w->now) {
+	if (world_ready_at(w, c->node[side]) > w->now) {
 		move(w, c, side, w->nodes[c->node[side]].paused_until - w->now);
 		return;
 	}
@@ -318,9 +388,14 @@ static void keepalive_expires(struct world *w, struct world_conn *c,
 	end_conn(c);
 }
 
-/* The kernel resets the connections of a dead process. Frames on the way may arrive. */
+/* The kernel resets the connections of a dead process. Frames on the way may arrive.
+ * After a power cut, the keepalive of the other side ends them. */
 void conn_crashed(struct world *w, int node)
 {
+	struct world_frame reset = {.kind = FRAME_CLOSE, .close = JSL_CLUSTER_CLOSE_LOST};
+
+	if (w->nodes[node].dark)
+		reset.not_before = WORLD_KEEPALIVE_US;
 	for (size_t i = 0; i < WORLD_CONNS_MAX; i++)
 		for (int side = 0; side < 2; side++) {
 			struct world_conn *c = &w->conns[i];
@@ -329,9 +404,7 @@ void conn_crashed(struct world *w, int node)
 				continue;
 			unlink_side(w, c, side);
 			drop_frames(c, side);
-			push_frame(w, c, side,
-				   (struct world_frame){.kind = FRAME_CLOSE,
-							.close = JSL_CLUSTER_CLOSE_LOST});
+			push_frame(w, c, side, reset);
 		}
 }
 

@@ -136,7 +136,8 @@ void history_started(struct world *w, int node, const struct jsl_queue_message *
 	job->last_run = w->n_runs++;
 	world_note(w, "%" PRIu64 " runs %zu attempt %u", w->nodes[node].id, run->job,
 		   m->attempt);
-	reruns_check(w, job->last_run);
+	if (!w->free_reruns)
+		reruns_check(w, job->last_run);
 	schedule_run(w, job->last_run);
 }
 

@@ -16,8 +16,9 @@
 struct world_datagram {
 	bool is_election;
 	struct jsl_election_message election;
+	struct jsl_stamp stamp;
 	struct jsl_gossip_message gossip;
-	struct jsl_gossip_entry news[JSL_GOSSIP_NEWS_MAX];
+	struct jsl_gossip_entry news[]; /* gossip.n_news of them */
 };
 
 static int index_of(struct world_node *n)
@@ -52,14 +53,18 @@ static void send_datagram(struct world_node *n, const struct jsl_addr *to,
 	if (chance(w, w->dup_ppm))
 		copies++;
 	for (; copies > 0; copies--) {
-		struct world_datagram *copy = malloc(sizeof(*copy));
+		size_t news = d->gossip.n_news * sizeof(d->news[0]);
+		struct world_datagram *copy = malloc(sizeof(*copy) + news);
 		uint64_t delay = net_delay(w, from, dest);
 
+		delay += world_slow_us(w, w->slow.trip_us / 2);
 		if (chance(w, w->late_ppm)) /* late: many later ones arrive first */
 			delay += jsl_rng_below(&w->rng, w->late_us);
 
 		assert(copy != NULL);
 		*copy = *d;
+		if (news > 0)
+			memcpy(copy->news, d->gossip.news, news);
 		copy->gossip.news = copy->news;
 		world_push(w, (struct world_event){
 				      .at = w->now + delay,
@@ -72,9 +77,12 @@ static void send_datagram(struct world_node *n, const struct jsl_addr *to,
 static void send_election(void *arg, const struct jsl_addr *to,
 			  const struct jsl_election_message *m)
 {
-	struct world_datagram d = {.is_election = true, .election = *m};
+	struct world_node *n = arg;
+	struct world_datagram d = {.is_election = true,
+				   .election = *m,
+				   .stamp = jsl_cluster_stamp(n->cluster)};
 
-	send_datagram(arg, to, &d);
+	send_datagram(n, to, &d);
 }
 
 static void send_gossip(void *arg, const struct jsl_gossip_message *m)
@@ -83,8 +91,6 @@ static void send_gossip(void *arg, const struct jsl_gossip_message *m)
 	struct world_datagram d = {.gossip = *m};
 
 	assert(m->n_news <= JSL_GOSSIP_NEWS_MAX);
-	if (m->n_news > 0)
-		memcpy(d.news, m->news, m->n_news * sizeof(*m->news));
 	d.gossip.from_addr = (struct jsl_addr){.port = (uint16_t)(index_of(n) + 1)};
 	send_datagram(n, &m->to, &d);
 }
@@ -98,6 +104,7 @@ void net_datagram(struct world *w, const struct world_event *ev)
 				 .type = d->is_election ? JSL_CLUSTER_EV_ELECTION
 							: JSL_CLUSTER_EV_GOSSIP,
 				 .election = &d->election,
+				 .stamp = d->stamp,
 				 .gossip = &d->gossip,
 			 });
 }
@@ -239,6 +246,14 @@ static void alarm_of(void *arg, enum jsl_election_alarm alarm, uint64_t id)
 		       (int)alarm, id);
 }
 
+static void history(void *arg, enum jsl_cluster_history what, uint64_t id)
+{
+	struct world_node *n = arg;
+
+	world_violated(net_world(n), "%" PRIu64 ": news %d of the history of %" PRIu64,
+		       n->id, (int)what, id);
+}
+
 static void boot_of(void *arg, uint64_t boot)
 {
 	struct world_node *n = arg;
@@ -274,6 +289,7 @@ const struct jsl_cluster_io world_io = {
 	.member = member,
 	.note = note,
 	.alarm = alarm_of,
+	.history = history,
 	.boot = boot_of,
 	.left = left,
 };

@@ -93,6 +93,25 @@ static void tire(struct world *w, struct world_node *n)
 		n->paused_until = until;
 }
 
+uint64_t world_slow_us(struct world *w, uint64_t limit_us)
+{
+	if (limit_us == 0 || w->slow.constant)
+		return limit_us;
+	return jsl_rng_below(&w->rng, limit_us + 1);
+}
+
+/* On a slow machine a process waits for the CPU, and then has one turn. */
+uint64_t world_ready_at(struct world *w, int node)
+{
+	struct world_node *n = &w->nodes[node];
+
+	if (w->slow.wake_us > 0 && w->now >= n->turn_until && w->now >= n->paused_until) {
+		n->paused_until = w->now + world_slow_us(w, w->slow.wake_us);
+		n->turn_until = n->paused_until + TURN_US;
+	}
+	return n->paused_until;
+}
+
 int world_step(struct world *w, int node, struct jsl_cluster_event ev)
 {
 	struct world_node *n = &w->nodes[node];
@@ -101,7 +120,7 @@ int world_step(struct world *w, int node, struct jsl_cluster_event ev)
 	if (n->cluster == NULL || n->dying)
 		return -1;
 	ev.now_us = world_clock(w, node);
-	r = jsl_cluster_step(n->cluster, &ev);
+	r = w->owner->step(w, node, &ev);
 	if (!n->dying)
 		rules_of_node(w, node);
 	arm(w, node);
@@ -116,6 +135,28 @@ bool world_is_up(const struct world *w, int node)
 	return n->cluster != NULL && !n->dying && n->paused_until <= w->now;
 }
 
+/* ---- the owner of nodes without a journal ---- */
+
+static void create(struct world *w, int node, struct jsl_cluster_opts *opts)
+{
+	if (jsl_cluster_new(&w->nodes[node].cluster, opts) != 0)
+		abort();
+}
+
+static void ends(struct world *w, int node)
+{
+	if (jsl_rng_below(&w->disk_rng, 2) == 0) /* a write may end after its process */
+		net_save(w, node);
+}
+
+static int step(struct world *w, int node, const struct jsl_cluster_event *ev)
+{
+	return jsl_cluster_step(w->nodes[node].cluster, ev);
+}
+
+static const struct world_owner plain_owner = {&world_io, create, ends, step,
+					       rules_of_leaders};
+
 /* ---- the life of a node ---- */
 
 static void fill_opts(struct world *w, int node, struct jsl_cluster_opts *opts)
@@ -124,7 +165,7 @@ static void fill_opts(struct world *w, int node, struct jsl_cluster_opts *opts)
 	size_t n_voters = 0;
 
 	*opts = (struct jsl_cluster_opts){
-		.io = &world_io,
+		.io = w->owner->io,
 		.arg = n,
 		.self = {.id = n->id, .boot = n->boot},
 		.addr = {.port = (uint16_t)(node + 1)},
@@ -147,7 +188,7 @@ static void fill_opts(struct world *w, int node, struct jsl_cluster_opts *opts)
 	opts->election.record = n->has_record ? &n->record : NULL;
 	memcpy(opts->election.record_id, &n->id, sizeof(n->id));
 	opts->election.record_id[15] = (uint8_t)n->life;
-	opts->election.cluster_id[0] = opts->election.config_hash[0] = 7;
+	opts->election.cluster_id[0] = opts->election.config_hash[0] = WORLD_CLUSTER;
 	opts->leader.max_deaths =
 		100; /* a kill by the scenario does not count against the jobs */
 	opts->leader.resume_us = WORLD_RESUME_US;
@@ -167,12 +208,11 @@ void world_start(struct world *w, int node)
 	n->paused_until = 0;
 	if (!n->voter)
 		n->last_epoch = 0;
-	n->stopping = n->left = n->disk_full = n->dying = false;
+	n->stopping = n->left = n->disk_full = n->dying = n->dark = false;
 	memset(n->away_since, 0, sizeof(n->away_since));
 	fill_opts(w, node, &opts);
 	world_note(w, "start %" PRIu64 " life %" PRIu64, n->id, n->life);
-	if (jsl_cluster_new(&n->cluster, &opts) != 0)
-		abort();
+	w->owner->create(w, node, &opts);
 	(void)world_step(w, node,
 			 (struct jsl_cluster_event){.type = JSL_CLUSTER_EV_START});
 }
@@ -184,8 +224,7 @@ void world_crash(struct world *w, int node)
 	if (n->cluster == NULL)
 		return;
 	world_note(w, "crash %" PRIu64, n->id);
-	if (jsl_rng_below(&w->disk_rng, 2) == 0) /* a write may end after its process */
-		net_save(w, node);
+	w->owner->ends(w, node);
 	n->next.boot_count = 0;
 	n->excused_at = w->now;
 	jsl_cluster_free(n->cluster);
@@ -264,6 +303,7 @@ static void handle(struct world *w, struct world_event *ev)
 	case WORLD_DONE: history_run_over(w, ev->index); break;
 	case WORLD_WORD: history_run_speaks(w, ev->index); break;
 	case WORLD_CALL: ev->fn(w); break;
+	case WORLD_OWN: ev->own(w, ev); break;
 	case WORLD_DATAGRAM: net_datagram(w, ev); break;
 	default: conn_event(w, ev);
 	}
@@ -284,8 +324,8 @@ bool world_run(struct world *w, uint64_t until, bool (*done)(struct world *w))
 		struct world_event ev = world_pop(w);
 
 		w->now = ev.at;
-		if (ev.node >= 0 && w->nodes[ev.node].paused_until > w->now &&
-		    !is_void(w, &ev)) {
+		if (ev.node >= 0 && !is_void(w, &ev) &&
+		    world_ready_at(w, ev.node) > w->now) {
 			ev.at = w->nodes[ev.node].paused_until;
 			if (ev.what == WORLD_WAKE)
 				w->nodes[ev.node].wake_at = ev.at;
@@ -297,7 +337,7 @@ bool world_run(struct world *w, uint64_t until, bool (*done)(struct world *w))
 		free(ev.data);
 		w->events++;
 		bury(w);
-		rules_of_leaders(w);
+		w->owner->check(w);
 		if (done != NULL && done(w))
 			return true;
 	}
@@ -346,6 +386,7 @@ void world_init(struct world *w, uint64_t seed, int n_voters, int n_workers,
 {
 	memset(w, 0, sizeof(*w));
 	the_world = w;
+	w->owner = &plain_owner;
 	jsl_rng_init(&w->rng, seed);
 	jsl_rng_init(&w->disk_rng, ~seed);
 	w->save_us = seed % 3 == 0 ? MS(1 + seed % 40) : 0;

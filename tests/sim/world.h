@@ -14,6 +14,9 @@
  *	history.c  jobs: submissions, runs and answers
  *	reruns.c   when a job may run again, or two jobs of one key apart
  *	rules.c    the invariants of the election and of each node
+ *
+ * The nodes have a record and no journal, unless another owner gives them one
+ * (operator_world.h).
  */
 
 #include <stdbool.h>
@@ -27,6 +30,7 @@
 #define WORLD_JOBS_MAX	512
 #define WORLD_CONNS_MAX 512
 #define WORLD_RUNS_MAX	(WORLD_JOBS_MAX * 8)
+#define WORLD_CLUSTER	7 /* the first byte of its id */
 #define WORLD_NONE	SIZE_MAX
 #define MS(n)		((uint64_t)(n) * 1000)
 
@@ -47,11 +51,27 @@ enum world_what {
 	WORLD_SAVED,  /* the record of a node is durable (L10) */
 	WORLD_DONE,   /* index: execution; a run is over */
 	WORLD_WORD,   /* index: execution; it sends progress */
-	WORLD_CALL    /* data: a function of the scenario */
+	WORLD_CALL,   /* fn: a function of the scenario */
+	WORLD_OWN     /* own: a function of the owner, with index */
 };
 
 struct world;
+struct world_event;
 typedef void (*world_fn)(struct world *w);
+typedef void (*world_own_fn)(struct world *w, const struct world_event *ev);
+
+/* The program around each lib/cluster. */
+struct world_owner {
+	const struct jsl_cluster_io *io; /* arg: struct world_node */
+	/* Completes @opts and creates the node's cluster. It may refuse to start. */
+	void (*create)(struct world *w, int node, struct jsl_cluster_opts *opts);
+	/* The process is about to end. */
+	void (*ends)(struct world *w, int node);
+	/* Makes one step of the node's cluster, and returns its result. */
+	int (*step)(struct world *w, int node, const struct jsl_cluster_event *ev);
+	/* Checks the invariants across nodes, after each event. */
+	world_fn check;
+};
 
 struct world_event {
 	uint64_t at, seq;
@@ -63,15 +83,18 @@ struct world_event {
 	int side;
 	void *data; /* owned */
 	world_fn fn;
+	world_own_fn own;
 };
 
 struct world_frame {
 	struct jsl_list link;
-	uint64_t sent;
-	enum { FRAME_HELLO, FRAME_QUEUE, FRAME_CLOSE } kind;
+	uint64_t sent, not_before;
+	enum { FRAME_HELLO, FRAME_QUEUE, FRAME_JOURNAL, FRAME_ASK, FRAME_CLOSE } kind;
 	enum jsl_cluster_close close;
 	struct jsl_cluster_hello hello;
-	struct jsl_queue_message queue; /* owns payload and items */
+	struct jsl_queue_message queue;	     /* owns payload and items */
+	struct jsl_journal_message *journal; /* owned, with its entries and its part */
+	struct jsl_ask ask;
 };
 
 /* Side 0 connected to side 1. */
@@ -104,6 +127,7 @@ struct world_node {
 	uint64_t starved_us;  /* longest wait for its next turn */
 	uint64_t weary_until; /* until then it is slow or starved */
 	uint64_t turn_until;
+	bool dark;	/* its machine is off: it sends no reset and no refusal */
 	bool deaf;	/* deaf to datagrams: only connections reach it */
 	bool disk_full; /* its disk fails until it restarts */
 	bool dying;	/* it dies while it writes its record, and sends nothing more */
@@ -145,7 +169,14 @@ struct world_job {
 	uint32_t attempt;
 };
 
+/* Slow machines (R18). Each time is drawn up to its limit, or is always the limit. */
+struct world_slowness {
+	uint64_t sync_us, trip_us, wake_us;
+	bool constant;
+};
+
 struct world {
+	const struct world_owner *owner;
 	struct jsl_rng rng;
 	uint64_t now, seq;
 	struct world_event *heap;
@@ -171,6 +202,7 @@ struct world {
 	uint64_t frame_sent; /* when what is delivered now was sent; 0: nothing is */
 
 	/* the nodes */
+	struct world_slowness slow;
 	bool clocks_in_bound; /* of rho: without it I4 is not promised */
 	uint64_t timer_late_us;
 	uint64_t silence_us; /* Q13 */
@@ -190,6 +222,7 @@ struct world {
 	struct world_run runs[WORLD_RUNS_MAX];
 	size_t n_runs;
 	uint64_t run_min, run_max;
+	bool free_reruns; /* a job may run again without a reason */
 	struct {
 		uint64_t epoch, id;
 	} leaders[1024]; /* who was seen leading, by epoch (I1) */
@@ -215,6 +248,10 @@ void world_at(struct world *w, uint64_t at, world_fn fn);
 bool world_run(struct world *w, uint64_t until, bool (*done)(struct world *w));
 int world_step(struct world *w, int node, struct jsl_cluster_event ev);
 bool world_is_up(const struct world *w, int node);
+/** The time at which the process can handle an event that comes now. */
+uint64_t world_ready_at(struct world *w, int node);
+/** Draws one of the times of w->slow. */
+uint64_t world_slow_us(struct world *w, uint64_t limit_us);
 uint64_t world_clock(const struct world *w, int node);
 uint64_t world_clock_at(const struct world *w, int node, uint64_t at);
 int world_leader(struct world *w);
@@ -240,6 +277,8 @@ void net_save(struct world *w, int node);
 void conn_connect(void *arg, uint64_t link, const struct jsl_addr *to);
 void conn_send_hello(void *arg, uint64_t link, const struct jsl_cluster_hello *hello);
 void conn_send_queue(void *arg, const struct jsl_queue_message *m);
+void conn_send_journal(void *arg, uint64_t link, const struct jsl_journal_message *m);
+void conn_send_ask(void *arg, uint64_t link, const struct jsl_ask *ask);
 void conn_close(void *arg, uint64_t link, bool goodbye);
 void conn_event(struct world *w, const struct world_event *ev);
 void conn_crashed(struct world *w, int node);
