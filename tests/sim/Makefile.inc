@@ -45,20 +45,41 @@ sim_tests += %D%/test_sim_journal
 	%D%/test_sim_journal.c
 
 # Whole clusters, election, gossip and queue together.
-sim_tests += %D%/test_sim_cluster
-%C%_test_sim_cluster_SOURCES = \
-	%D%/cluster_corpus.h \
-	%D%/cluster_stories.c %D%/cluster_stories.h \
+cluster_world = \
 	%D%/conn.c \
 	%D%/event_heap.h \
 	%D%/events.c \
-	%D%/faults.c %D%/faults.h \
 	%D%/history.c %D%/history.h \
 	%D%/net.c \
 	%D%/reruns.c \
 	%D%/rules.c \
-	%D%/test_sim_cluster.c \
 	%D%/world.c %D%/world.h
+sim_tests += %D%/test_sim_cluster
+%C%_test_sim_cluster_SOURCES = \
+	%D%/cluster_corpus.h \
+	%D%/cluster_stories.c %D%/cluster_stories.h \
+	%D%/faults.c %D%/faults.h \
+	%D%/test_sim_cluster.c \
+	$(cluster_world)
+# The same with journals, disks of bytes and an operator.
+sim_tests += %D%/test_sim_operator
+%C%_test_sim_operator_SOURCES = \
+	%D%/operator_acts.c \
+	%D%/operator_disk.c \
+	%D%/operator_episodes.c \
+	%D%/operator_files.c %D%/operator_files.h \
+	%D%/operator_leases.c \
+	%D%/operator_ledger.c \
+	%D%/operator_node.c \
+	%D%/operator_remedies.c \
+	%D%/operator_slow.c \
+	%D%/operator_stories.c \
+	%D%/operator_weather.c \
+	%D%/operator_world.h \
+	%D%/options.c %D%/options.h \
+	%D%/test_sim_operator.c \
+	$(cluster_world)
+
 sim_tests += %D%/test_sim_queue
 %C%_test_sim_queue_SOURCES = %D%/event_heap.h \
 	%D%/test_sim_queue.c %D%/sim_queue.h %D%/sim_queue_check.c \

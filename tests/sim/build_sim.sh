@@ -6,6 +6,12 @@
 src=${JSL_SRC:-$(cd "$(dirname "$0")/../.." && pwd)}
 CC=${CC:-cc}
 
+# world_sources: the files of world.h, and the cores that it runs
+world_sources() {
+	echo "$src"/lib/{cluster,election,gossip,journal,queue}/*.c
+	echo "$src"/tests/sim/{conn,events,history,net,reruns,rules,world}.c
+}
+
 # sources SIMULATOR: the files that it is made of
 sources() {
 	case $1 in
@@ -16,15 +22,18 @@ sources() {
 	files) echo "$src"/lib/{base,journal}/*.c "$src"/tests/unit/test_journal_files.c && return ;;
 	disk)
 		echo "$src"/lib/{base,journal}/*.c "$src"/tests/io/test_journal_disk.c
-		echo "$src"/lib/io/{clock,journal_disk,lock,random,sock,writer}.c
+		echo "$src"/lib/io/{clock,damaged,file,lock,random,sock,writer}.c
+		echo "$src"/lib/io/journal_{create,disk,note,start}.c
+		return
+		;;
+	record)
+		echo "$src"/lib/{base,journal}/*.c "$src"/tests/io/test_record.c
+		echo "$src"/lib/io/{file,hash,lock,record,record_slot}.c
 		return
 		;;
 	gossip) echo "$src"/lib/gossip/*.c "$src"/tests/sim/gossip_*.c ;;
-	cluster)
-		echo "$src"/lib/{cluster,election,gossip,journal,queue}/*.c
-		echo "$src"/tests/sim/{cluster_stories,conn,events,faults}.c
-		echo "$src"/tests/sim/{history,net,reruns,rules,world}.c
-		;;
+	cluster) world_sources && echo "$src"/tests/sim/{cluster_stories,faults}.c ;;
+	operator) world_sources && echo "$src"/tests/sim/{operator_*,options}.c ;;
 	esac
 	echo "$src"/lib/base/*.c "$src/tests/sim/test_sim_$1.c"
 }
@@ -36,5 +45,5 @@ build_sim() {
 	# shellcheck disable=SC2046
 	$CC -std=gnu11 -D_GNU_SOURCE -w "$@" -I"$src/include" -I"$src/lib" \
 		-I"${JSL_BUILD:-.}" -o "$out" $(sources "$sim") -lm \
-		$(pkg-config --cflags --libs check libevent_core)
+		$(pkg-config --cflags --libs check libcrypto libevent_core)
 }

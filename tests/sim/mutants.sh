@@ -15,7 +15,7 @@ JOBS=$(nproc)
 # action, and a lease ends for the voters that granted it. R13 is two conditions; the
 # one that is not R13_TRUST, that a refusal is of this leader and newer than its
 # heartbeat, is not missed alone while refusals are true.
-# "files" and "disk" are the suites that tear and damage the journal's files; they have no seeds.
+# "files", "disk" and "record" are the suites that tear and damage files; they have no seeds.
 rows() {
 	cat <<'ROWS'
 none|election|1000|nothing
@@ -24,8 +24,10 @@ none|gossip|30|nothing
 none|cluster|1000|nothing
 none|journal|1000|nothing
 none|voters|3000|nothing
+none|operator|1000|nothing
 none|files|0|nothing
 none|disk|0|nothing
+none|record|0|nothing
 R1|election|10000|an epoch is promised once
 R2|election|10000|a quorum of promises
 R3_SENT|election|10000|the lease counts from the send time
@@ -86,6 +88,27 @@ L21_ADOPTED|voters|10000|the list before is over
 L21_LEASE|voters|10000|the lease rests on the new list
 L22|voters|10000|only equal lists vote together
 L25|journal|1000|an append is applied once
+L26|operator|1000|no entries of another history
+L26_EMPTY|operator|1000|a log that is not bound gives way
+L27|operator|1000|two histories do not vote together
+L27_STOP|operator|1000|a stray voter stops
+L27_MAJORITY|operator|1000|only for a majority
+L28|operator|1000|a gateway follows a new history
+L29|operator|1000|bootstrap = no founds nothing
+L29_OVER|operator|1000|a second founder starts over
+L30|operator|1000|a loss needs all states
+L30_LACKING|operator|1000|an accepted loss is still lacking
+L30_HEARD|operator|1000|a successor hears every voter
+L30_RECORDS|operator|1000|a replaced record stops
+L31|operator|1000|damage up to the note
+L31|files|0|a file without its end is damaged
+L32|disk|0|damaged files are kept
+R19|record|0|one damaged slot loses no promise
+L33|operator|1000|a restore needs all states
+R18|operator|1000|the lease grows
+R18_OWN|operator|1000|an ack counts with its own lease
+R18_STORE|operator|1000|a longer lease is stored first
+R18_LOWER|operator|1000|a stored lease outlasts its grants
 G1|gossip|100|a failed incarnation is final
 G2|gossip|100|the dead are looked for
 ROWS
@@ -120,9 +143,9 @@ run_row() {
 		caught=$(sed -nE 's/.*\bseed ([0-9]+).*/\1/p' "$log" | head -1)
 		# The line that names the seed says what failed, after the first colon.
 		what=$(sed -nE 's/^.*\bseed [0-9]+[^:]*: //p' "$log" | head -1)
-	elif [[ $2 = election || $2 = cluster || $2 = journal ]] && ! "$exe" --stories >"$log" 2>&1; then
+	elif [[ $2 =~ ^(election|cluster|journal|operator)$ ]] && ! "$exe" --stories >"$log" 2>&1; then
 		caught=story
-		what=$(sed -nE 's/^[a-z_0-9 ]+, [0-9] voters: //p' "$log" | grep -vx ok | head -1)
+		what=$(sed -nE 's/^([a-z_0-9 ]+, [0-9] voters|story [a-z_]+): //p' "$log" | grep -vx ok | head -1)
 	fi
 	if [ "$1" = none ]; then
 		[ "$caught" = - ] || verdict=BAD

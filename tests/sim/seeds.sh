@@ -7,3 +7,4 @@ tests/sim/test_sim_election --seeds 40000
 tests/sim/test_sim_gossip --seeds 100
 tests/sim/test_sim_queue --seeds 20000
 tests/sim/test_sim_journal --seeds 3000
+tests/sim/test_sim_operator --seed 1001 --seeds 1000

@@ -9,7 +9,7 @@ set -eu
 out=${JSL_BUILD:-.}/tests/sim/two_builds
 mkdir -p "$out"
 
-for sim in election cluster; do
+for sim in election cluster operator; do
 	build_sim $sim "$out/O0" -O0 &
 	build_sim $sim "$out/O2" -O2 -DNDEBUG
 	wait $!

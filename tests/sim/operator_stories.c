@@ -1,0 +1,341 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Each story is one way in which an operator could lose accepted data. */
+
+#include "cluster/change.h"
+#include "operator_world.h"
+
+#define OTHERS (BIT(WORKER) | BIT(GATEWAY))
+#define THREE  (BIT(0) | BIT(1) | BIT(2))
+
+static void found(uint32_t voters)
+{
+	op.voters = voters;
+	act_configure(ALL_MACHINES, (struct config){.voters = voters});
+	remedy_all();
+}
+
+static void run_load(uint64_t us)
+{
+	op.load_us = MS(50);
+	act_wait(us);
+	op.load_us = 0;
+	act_wait(SECONDS(2));
+}
+
+static void grow_from_one(void)
+{
+	found(BIT(0));
+	act_start(THREE);
+	for (int i = 1; i < 3; i++)
+		if (act_change(JSL_NODE_ADD_VOTER, i) != JSL_NODE_CHANGE_DONE)
+			fail("voter %d is not added", i + 1);
+	remedy_all();
+	run_load(SECONDS(1));
+}
+
+/* ---- one history ---- */
+
+static void restart_first_voter_empty(void)
+{
+	act_wipe(BIT(0));
+	weather_isolate(BIT(0));
+	act_start(BIT(0));
+}
+
+static void second_founder_stops(void)
+{
+	grow_from_one();
+	restart_first_voter_empty();
+	run_load(SECONDS(2));
+	weather_calm();
+	expect_stop(0);
+	remedy_all();
+}
+
+/* Voter 3 is behind, and voter 2 is down. So voter 1 must not count as whole. */
+static void unused_second_founder_starts_over(void)
+{
+	grow_from_one();
+	weather_isolate(BIT(2));
+	run_load(SECONDS(3));
+	act_stop(BIT(1));
+	restart_first_voter_empty();
+	act_wait(SECONDS(2));
+	weather_calm();
+	act_wait(SECONDS(15));
+	run_load(SECONDS(3));
+	remedy_all();
+}
+
+static bool has_written_once(struct world *w)
+{
+	const struct disk *d = &op.machines[0].disk;
+
+	(void)w;
+	return d->batch == 1 && jsl_list_empty(&d->commands);
+}
+
+/* Both histories begin with an OPEN of epoch 1. */
+static void second_founder_drops_its_open(void)
+{
+	grow_from_one();
+	restart_first_voter_empty();
+	(void)node_append(0);
+	if (!act_wait_for(SECONDS(5), has_written_once))
+		fail("voter 1 writes no entry");
+	act_stop(BIT(0));
+	weather_calm();
+	act_wait(SECONDS(2));
+	remedy_all();
+	if (op.counts.stops != 0)
+		fail("L26: a voter without a committed entry has stopped");
+}
+
+/* The empty voter 3 hears both, and may be elected. */
+static void leader_mixes_no_histories(void)
+{
+	found(THREE);
+	run_load(SECONDS(3));
+	act_wipe(THREE);
+	act_forget_cluster(THREE);
+	found(THREE);
+	run_load(SECONDS(1));
+	act_stop(THREE);
+	act_lose_majority();
+	act_take_from_shelf(0);
+	act_wipe(BIT(2));
+	act_start(BIT(2));
+	act_wait(SECONDS(1));
+	act_start(THREE);
+	run_load(SECONDS(10));
+	remedy_all();
+}
+
+static void no_bootstrap_founds_nothing(void)
+{
+	grow_from_one();
+	op.machines[0].config.no_bootstrap = true;
+	restart_first_voter_empty();
+	run_load(SECONDS(2));
+	remedy_all();
+}
+
+/* ---- accepted losses ---- */
+
+static void lose_two_of_three(void)
+{
+	found(THREE);
+	run_load(SECONDS(1));
+	act_stop(THREE);
+	act_lose_majority();
+	act_wipe(BIT(1) | BIT(2));
+}
+
+static void successors_wait_for_the_survivor(void)
+{
+	lose_two_of_three();
+	act_start(BIT(1) | BIT(2));
+	leases_forget_epochs();
+	act_wait(SECONDS(3));
+	act_accept_loss(BIT(1) | BIT(2));
+	act_start(BIT(1) | BIT(2));
+	run_load(SECONDS(3));
+	weather_cut_power(BIT(1) | BIT(2));
+	run_load(SECONDS(5));
+	remedy_all();
+}
+
+static void successors_wait_beside_a_snapshot(void)
+{
+	op.limits.kept = 500;
+	successors_wait_for_the_survivor();
+}
+
+static void lost_disk_that_comes_back_stops(void)
+{
+	found(THREE);
+	weather_isolate(BIT(0));
+	run_load(SECONDS(3));
+	act_stop(THREE);
+	act_lose_majority();
+	act_wipe(BIT(1) | BIT(2));
+	act_accept_loss(BIT(1) | BIT(2));
+	remedy_all();
+	run_load(SECONDS(1));
+	act_take_from_shelf(1);
+	act_start(BIT(1));
+	expect_stop(1);
+	remedy_all();
+}
+
+static bool has_long_lease(struct world *w)
+{
+	return world_leader(w) >= 0 && leases_last_us() >= SECONDS(4);
+}
+
+/* The leader has a long lease from the two disks that are lost. */
+static void successors_wait_for_the_lease(void)
+{
+	uint32_t lost;
+
+	found(THREE);
+	op.w->slow = (struct world_slowness){.trip_us = SECONDS(3), .constant = true};
+	if (!act_wait_for(SECONDS(300), has_long_lease)) {
+		fail("the lease does not grow");
+		return;
+	}
+	op.w->slow.trip_us = 0;
+	act_wait(SECONDS(4));
+	lost = THREE & ~BIT(world_leader(op.w) >= 0 ? world_leader(op.w) : 0);
+	weather_isolate(lost);
+	act_lose_majority();
+	act_wipe(lost);
+	act_accept_loss(lost);
+	act_start(lost);
+	act_wait(SECONDS(10));
+	remedy_all();
+}
+
+/* ---- restores and formats ---- */
+
+static void restore_waits_for_a_forgotten_voter(void)
+{
+	uint64_t state;
+
+	found(THREE);
+	state = op.main->of[op.main->last].state;
+	run_load(SECONDS(1));
+	act_stop(THREE);
+	act_wipe(BIT(1) | BIT(2));
+	act_forget_cluster(THREE);
+	act_restore(2, state, 1);
+	act_start(THREE);
+	run_load(SECONDS(10));
+	remedy_all();
+}
+
+static uint64_t common_format(void)
+{
+	int leader = world_leader(op.w);
+
+	return leader < 0 ? 0
+			  : jsl_journal_common_format(
+				    jsl_cluster_journal(cluster_of(leader)));
+}
+
+static void new_format_needs_all_voters(void)
+{
+	found(THREE);
+	for_each_in (i, THREE) {
+		if (common_format() != 0)
+			fail("L34: a format is common before voter %d knows it", i + 1);
+		act_stop(BIT(i));
+		op.machines[i].format = 1;
+		remedy_all();
+	}
+	if (common_format() != 1)
+		fail("L34: all voters know a format, and it is not common");
+	for_each_in (i, THREE)
+		jsl_cluster_require_format(cluster_of(i), 1);
+	act_start(BIT(3));
+	if (act_change(JSL_NODE_ADD_VOTER, 3) != JSL_NODE_CHANGE_TOO_OLD)
+		fail("L34: a node with an older format is not refused");
+}
+
+/* ---- damage ---- */
+
+static void cut_journal(int machine, size_t percent)
+{
+	struct directory *d = &op.machines[machine].dir;
+	struct file *f = &d->journals[d->n_journals - 1];
+
+	act_stop(BIT(machine));
+	f->len = op.machines[machine].disk.offset * percent / 100;
+	d->harmed = true;
+	d->held = 0;
+}
+
+static void cut_journal_does_not_count(void)
+{
+	found(THREE);
+	act_stop(BIT(0));
+	run_load(SECONDS(3));
+	act_stop(THREE);
+	cut_journal(1, 50);
+	act_start(BIT(0) | BIT(1));
+	run_load(SECONDS(3));
+	remedy_all();
+}
+
+static void single_voter_notices_its_cut_journal(void)
+{
+	found(BIT(0));
+	run_load(SECONDS(1));
+	cut_journal(0, 95);
+	act_start(BIT(0));
+	run_load(SECONDS(3));
+	act_lose_majority();
+	remedy_all();
+}
+
+/* ---- slow machines ---- */
+
+static void slow_syncs_let_a_leader_last(void)
+{
+	op.voters = THREE;
+	op.w->slow = (struct world_slowness){.sync_us = MS(800), .constant = true};
+	act_configure(ALL_MACHINES, (struct config){.voters = THREE});
+	act_start(THREE | OTHERS);
+	expect_service(SECONDS(300));
+}
+
+/* The second leader that is cut off asks the third one for a longer lease. Acks of the
+ * short lease are on their way then. */
+static void lease_grows_within_a_leadership(void)
+{
+	found(THREE);
+	op.w->slow = (struct world_slowness){.trip_us = MS(250), .constant = true};
+	for (int i = 0; i < 2 && world_leader(op.w) >= 0; i++) {
+		int leader = world_leader(op.w);
+
+		weather_isolate(BIT(leader));
+		act_wait(SECONDS(5));
+		weather_return(leader, SECONDS(3));
+		act_wait(SECONDS(3));
+	}
+	if (leases_last_us() == MS(500))
+		fail("R18: the lease does not grow");
+}
+
+#define STORY(name) {#name, name}
+
+static const struct {
+	const char *name;
+	void (*run)(void);
+} stories[] = {
+	STORY(second_founder_stops),
+	STORY(unused_second_founder_starts_over),
+	STORY(second_founder_drops_its_open),
+	STORY(leader_mixes_no_histories),
+	STORY(no_bootstrap_founds_nothing),
+	STORY(successors_wait_for_the_survivor),
+	STORY(successors_wait_beside_a_snapshot),
+	STORY(lost_disk_that_comes_back_stops),
+	STORY(successors_wait_for_the_lease),
+	STORY(restore_waits_for_a_forgotten_voter),
+	STORY(new_format_needs_all_voters),
+	STORY(cut_journal_does_not_count),
+	STORY(single_voter_notices_its_cut_journal),
+	STORY(slow_syncs_let_a_leader_last),
+	STORY(lease_grows_within_a_leadership),
+};
+
+const char *story_name(size_t i)
+{
+	return i < sizeof(stories) / sizeof(stories[0]) ? stories[i].name : NULL;
+}
+
+void story_run(size_t i)
+{
+	stories[i].run();
+}
