@@ -11,7 +11,8 @@ from scenario import PREVIOUS, Scenario, cluster_section, scenario
 def grow(s: Scenario) -> None:
     """Voter 1 founds a cluster, which grows to three voters. Its configuration stays."""
     s.found("1", others="23", bootstrap=True)
-    s.change_voters("add 2", "add 3")
+    s.change_voter("add", "2")
+    s.change_voter("add", "3")
     s.ledger.add_some(s.gateway)
     s.wait_for_copies("123")
 
@@ -121,7 +122,8 @@ def lose_majority(s: Scenario, state: str) -> None:
         grow(s)
     elif state == "replaced":
         s.found("124", others="3", bootstrap=True)
-        s.change_voters("add 3", "remove 4")
+        s.change_voter("add", "3")
+        s.change_voter("remove", "4")
         s.peer(4).stop()
     else:
         s.found(bootstrap=state != "nobootstrap")

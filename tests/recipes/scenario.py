@@ -150,10 +150,14 @@ class Scenario:
             self.ledger.add_some(self.gateway)
             self.wait_for_copies(voters)
 
-    def change_voters(self, *changes: str) -> None:
-        for change in changes:
-            self.wait_for_role(change.split()[1], "LEADING", "FOLLOWING", "OBSERVING")
-            self.admin.run(f"jsl-client voters {change}")
+    def change_voter(self, verb: str, peer: str) -> None:
+        """Adds or removes a voter. A change of the leader may refuse or hide an attempt."""
+        def changed() -> bool:
+            self.admin.shell(f"jsl-client voters {verb} {peer}")
+            listed = self.admin.shell("jsl-client voters")
+            return listed.returncode == 0 and (peer in listed.stdout.split()) == (verb == "add")
+
+        wait_for(f"voters {verb} {peer}", changed)
 
     def fill_until_snapshot(self, voters: str) -> None:
         def has_snapshots() -> bool:

@@ -28,7 +28,8 @@ RELEASED = [line.split()[0] for line in
 def use_for_long(s: Scenario) -> None:
     """Voter 4 has replaced voter 3. The voters have a snapshot, and entries after it."""
     s.found("123", others="4", bootstrap=True)
-    s.change_voters("remove 3", "add 4")
+    s.change_voter("remove", "3")
+    s.change_voter("add", "4")
     s.peer(3).stop()
     s.fill_until_snapshot("124")
     s.ledger.add_some(s.gateway)
