@@ -45,6 +45,12 @@ def read_recipes() -> dict[str, list[Step]]:
     return recipes
 
 
+def read_functions() -> str:
+    """Returns the shell functions that the guide defines outside of its recipes."""
+    page = (SOURCE / "doc" / PAGES[0]).read_text(encoding="utf-8")
+    return "".join(re.findall(r"(?ms)^```sh\n(.*?)^```$", page))
+
+
 def take_step(step: Step, machine: Machine) -> None:
     if step.recipe:
         follow(step.recipe, {inner.place: [machine] for inner in read_recipes()[step.recipe]})
@@ -52,7 +58,7 @@ def take_step(step: Step, machine: Machine) -> None:
         if language == "conf":
             machine.configure(text)
         else:
-            machine.run(text)
+            machine.run(text, read_functions())
 
 
 def follow(title: str, places: dict[str, list[Machine]]) -> None:

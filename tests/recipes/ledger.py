@@ -27,9 +27,9 @@ class Gateway:
         """Returns the status and the answer. The status is 0 without an answer."""
         connection = http.client.HTTPConnection(self.address, timeout=WAIT_S)
         token = {"Authorization": f"Bearer {self.token}"} if self.token else {}
+        text = body if body is None or isinstance(body, str) else json.dumps(body)
         try:
-            connection.request(method, path, None if body is None else json.dumps(body),
-                               token | (headers or {}))
+            connection.request(method, path, text, token | (headers or {}))
             answer = connection.getresponse()
             data = answer.read().decode()
             is_json = "json" in answer.getheader("Content-Type", "")

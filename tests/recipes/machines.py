@@ -196,8 +196,8 @@ class Machine:
             cwd=self.root, env=env, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT, text=True, check=False)
 
-    def run(self, commands: str) -> str:
-        """Runs commands, which must succeed, and returns their output."""
+    def run(self, commands: str, functions: str = "") -> str:
+        """Runs commands, which must succeed and may call the functions. Returns their output."""
         output = ""
         for part in re.split(r"(?m)^((?:systemctl|apt install) .*)$", commands):
             if not part.strip():
@@ -208,7 +208,7 @@ class Machine:
             elif part.startswith("apt install "):
                 self.install()
             else:
-                done = self.shell(part)
+                done = self.shell(functions + part)
                 output += done.stdout
                 print("".join(done.stdout.splitlines(keepends=True)[-10:]), end="")
                 expect(done.returncode == 0,

@@ -172,10 +172,11 @@ class Scenario:
         return "".join(line.split()[1] for line in text.splitlines() if line.startswith(name + " "))
 
     def wait_for_copies(self, voters: str) -> None:
-        """Waits until all these voters have applied the same entries."""
+        """Waits until all these voters have the same store, and count for a majority."""
         def same() -> bool:
             sizes = {self.metric(peer, "jsl_store_bytes") for peer in self.peers(voters)}
-            return len(sizes) == 1 and sizes != {""}
+            current = {self.metric(peer, "jsl_journal_current") for peer in self.peers(voters)}
+            return len(sizes) == 1 and sizes != {""} and "0" not in current  # 0.2 lacks the metric
 
         wait_for(f"the same store at {voters}", same)
 
@@ -220,7 +221,7 @@ class Scenario:
         def leads() -> bool:
             if self.gateway.get("/about")["leader"] == int(voter):
                 return True
-            self.admin.shell(f"jsl-client lead {voter}")
+            self.gateway.ask("POST", "/voters", f"lead {voter}")
             return False
 
         self.wait_for_role(voter, "LEADING", "FOLLOWING")
