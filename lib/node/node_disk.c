@@ -121,8 +121,11 @@ static void save_record(struct jsl_node *n, struct jsl_journal_record r)
  * that about, so this part of the record waits for the first file. */
 static void change_record(struct jsl_node *n, struct jsl_journal_record r, bool healed)
 {
+	const struct jsl_election_record *durable = jsl_io_record_get(n->record);
 	struct jsl_journal_record old = jsl_io_record_journal(n->record);
 
+	/* The save of a first promise sets the flag, and the core hears of it later. */
+	r.lacking |= old.lacking && (durable == NULL || durable->promised_epoch == 0);
 	if (old.lacking && !r.lacking)
 		become_whole(n, healed);
 	if (old.used || !r.used || jsl_io_journal_use(n->disk)) {
