@@ -7,7 +7,7 @@
 
 settings="runner { slots = 1 archive = false wall-ms = 3600000 }
 jobs { journal-mb = ${JSL_TEST_STORE_MB:-12} }"
-contents() { python3 "$(dirname "$0")/contents.py" "$1" "$http" "$dir/record" "${@:2}" || fail "$1"; }
+contents() { python3 -u "$(dirname "$0")/contents.py" "$1" "$http" "$dir/record" "${@:2}" || fail "$1"; }
 
 start_voters() {
 	local i

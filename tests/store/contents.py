@@ -21,7 +21,7 @@ WEEK_MS = 7 * 86400000
 SOURCE = "public class A { public static void main(String[] a) throws Exception { %s } }"
 ECHO = SOURCE % "System.in.transferTo(System.out);"
 SLEEP = SOURCE % "Thread.sleep(3000000);"
-FILLER_BYTES = 30000
+FILLERS = 200  # in a full store
 
 
 class Client:
@@ -75,9 +75,9 @@ def digest(value: Any) -> str:
     return hashlib.sha256(json.dumps(value, sort_keys=True).encode()).hexdigest()
 
 
-def add_filler(client: Client, fillers: list[Any]) -> None:
+def add_filler(client: Client, fillers: list[Any], size: int) -> None:
     """A job that ends without a JVM. Its key has the most bytes, so only its jobs are evicted."""
-    request = {"source": ECHO, "stdin": f"{len(fillers):09} " * (FILLER_BYTES // 10),
+    request = {"source": ECHO, "stdin": f"{len(fillers):09} " * (size // 10),
                "delay_ms": WEEK_MS}
     job = client.ok("POST", f"/jobs/{client.submit(request)['id']}/cancel")
     fillers.append([job["id"], digest([job, request])])
@@ -104,11 +104,12 @@ def fill(address: str, path: str) -> None:
         {"function": "echo", "cases": [{"expected": "two"}, {"stdin": "x", "expected": "y"}]})]
     record: dict[str, Any] = {
         "secrets": secrets, "catalog": admin.catalog(), "fillers": [],
+        "size": admin.ok("GET", "/about")["store"]["max_bytes"] // FILLERS,
         "jobs": {job_id: admin.job(job_id) for job_id in jobs},
         "delayed": alice.submit({"source": ECHO, "delay_ms": WEEK_MS})["id"],
         "running": await_start(alice, alice.submit({"source": SLEEP})["id"])}
     while not admin.ok("GET", "/jobs?since=0&limit=1")["missed"]:
-        add_filler(filler, record["fillers"])
+        add_filler(filler, record["fillers"], record["size"])
     print("filled:", admin.ok("GET", "/about")["store"])
     save(path, record)
 
@@ -126,13 +127,13 @@ def load(address: str, path: str, *command: str) -> None:
     threading.Thread(target=back_up).start()
     while not done.is_set():
         before = time.monotonic()
-        add_filler(filler, record["fillers"])
+        add_filler(filler, record["fillers"], record["size"])
         times.append(time.monotonic() - before)
     assert record["status"] == 0
     print(f"backup in {time.monotonic() - began:.1f} s, beside {len(times)} jobs; "
           f"the slowest took {max(times, default=0):.3f} s")
     record["left"] = admin.ended()
-    add_filler(filler, [None] * len(record["fillers"]))  # the backup lacks this one
+    add_filler(filler, [], 0)  # the backup lacks this one
     record["mark"] = admin.ok("GET", "/jobs?since=0&limit=1&label=none")["next"]
     save(path, record)
 
