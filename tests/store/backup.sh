@@ -16,7 +16,7 @@ start_voters() {
 
 # restore VOTERS ID: follows jsl-peer(8).
 restore() {
-	rm -r "$dir"/data/peer-*
+	rm -r "$dir"/data/peer-[1-5]
 	"$JSL_BIN/jsl-peer" --restore "$dir/backup" --config "$conf" --id "$2" --data-dir "$dir/data"
 	start_voters "$1"
 }
