@@ -305,7 +305,8 @@ JSL_API int jsl_node_new(struct jsl_node **ret_n, const struct jsl_node_opts *op
 
 /**
  * Frees a node at once. For the other nodes this looks like a crash: call
- * jsl_node_leave() before, to stop cleanly. No callback follows.
+ * jsl_node_leave() before, to stop cleanly. No callback follows. With a journal, this
+ * waits up to 5 s for one sync, so that the next start can tell damage from a torn write.
  *
  * A child of fork() may call this, too, before it frees the event_base. The node of the
  * parent goes on. The child must not call any other function of the node.

@@ -12,7 +12,8 @@ for page in doc/*.md; do
 	done >>"$tmp/bad"
 done
 grep -oE '(doc|tests|examples|deploy|lib|bin|bench|include|proto)/[A-Za-z0-9_./*-]*' README doc/architecture.md \
-	doc/embedding.md doc/monitoring.md doc/operating.md doc/proofs.md doc/security.md |
+	doc/containers.md doc/embedding.md doc/monitoring.md doc/operating.md doc/proofs.md \
+	doc/recovery.md doc/security.md |
 	sed 's/[.,]*$//' |
 	LC_ALL=C sort -u | while IFS=: read -r page to; do
 	case $to in
