@@ -38,12 +38,38 @@ sources() {
 	echo "$src"/lib/base/*.c "$src/tests/sim/test_sim_$1.c"
 }
 
+libraries="check libcrypto libevent_core"
+
+# run_cc ARGS...
+run_cc() {
+	# shellcheck disable=SC2046,SC2086
+	$CC -std=gnu11 -D_GNU_SOURCE -w -I"$src/include" -I"$src/lib" -I"${JSL_BUILD:-.}" \
+		$(pkg-config --cflags $libraries) "$@"
+}
+
 # build_sim SIMULATOR OUT FLAGS...
 build_sim() {
 	local sim=$1 out=$2
 	shift 2
-	# shellcheck disable=SC2046
-	$CC -std=gnu11 -D_GNU_SOURCE -w "$@" -I"$src/include" -I"$src/lib" \
-		-I"${JSL_BUILD:-.}" -o "$out" $(sources "$sim") -lm \
-		$(pkg-config --cflags --libs check libcrypto libevent_core)
+	# shellcheck disable=SC2046,SC2086
+	run_cc "$@" -o "$out" $(sources "$sim") -lm $(pkg-config --libs $libraries)
+}
+
+# build_mutant SIMULATOR RULE OUT OBJECTS: without RULE. Only the files that name the rule are
+# compiled for it. The others are compiled once, into the directory OBJECTS.
+build_mutant() {
+	local flags=(-O2 -DNDEBUG) parts=() file object
+	for file in $(sources "$1"); do
+		object=${file#"$src"/}
+		object=$4/${object//\//-}.o
+		if grep -qF "JSL_RULE($2)" "$file"; then
+			object=$file
+		elif [ ! -f "$object" ]; then # another row may compile it at the same time
+			run_cc "${flags[@]}" -c -o "$3.o" "$file" && mv "$3.o" "$object" || return
+		fi
+		parts+=("$object")
+	done
+	# shellcheck disable=SC2046,SC2086
+	run_cc "${flags[@]}" "-DJSL_WITHOUT_$2=1" -o "$3" "${parts[@]}" -lm \
+		$(pkg-config --libs $libraries)
 }

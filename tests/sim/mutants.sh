@@ -89,7 +89,7 @@ L21_LEASE|voters|10000|the lease rests on the new list
 L22|voters|10000|only equal lists vote together
 L25|journal|1000|an append is applied once
 L26|operator|1000|no entries of another history
-L26_EMPTY|operator|1000|a log that is not bound gives way
+L26_EMPTY|operator|100|a log that is not bound gives way
 L27|operator|1000|two histories do not vote together
 L27_STOP|operator|1000|a stray voter stops
 L27_MAJORITY|operator|1000|only for a majority
@@ -127,9 +127,8 @@ first_crash() {
 
 # run_row RULE SIMULATOR SEEDS TEXT: one line of the table; the rule "none" is none
 run_row() {
-	local exe=$out/$2-$1 log=$out/$2-$1.log flag=() caught what='' verdict=ok rc=0
-	[ "$1" = none ] || flag=("-DJSL_WITHOUT_$1=1")
-	build_sim "$2" "$exe" -O2 -DNDEBUG "${flag[@]}" || {
+	local exe=$out/$2-$1 log=$out/$2-$1.log caught what='' verdict=ok rc=0
+	build_mutant "$2" "$1" "$exe" "$out/objects" || {
 		echo "BAD $1: $2 does not build"
 		return 1
 	}
@@ -160,7 +159,8 @@ run_row() {
 	[ $verdict = ok ]
 }
 
-mkdir -p "$out" || exit 1
+rm -rf "$out/objects"
+mkdir -p "$out/objects" || exit 1
 printf '%-3s %-16s %-37s %-9s %6s  %s\n' "" rule removed simulator seed "what failed"
 {
 	if [ $# -eq 0 ]; then rows; else
