@@ -95,7 +95,7 @@ L27_STOP|operator|1000|a stray voter stops
 L27_MAJORITY|operator|1000|only for a majority
 L28|operator|1000|a gateway follows a new history
 L29|operator|1000|bootstrap = no founds nothing
-L29_OVER|operator|1000|a second founder starts over
+L29_OVER|operator|300|a second founder starts over
 L30|operator|1000|a loss needs all states
 L30_LACKING|operator|1000|an accepted loss is still lacking
 L30_HEARD|operator|1000|a successor hears every voter
@@ -106,7 +106,7 @@ L32|disk|0|damaged files are kept
 R19|record|0|one damaged slot loses no promise
 L33|operator|1000|a restore needs all states
 R18|operator|1000|the lease grows
-R18_OWN|operator|1000|an ack counts with its own lease
+R18_OWN|operator|300|an ack counts with its own lease
 R18_STORE|operator|1000|a longer lease is stored first
 R18_LOWER|operator|1000|a stored lease outlasts its grants
 G1|gossip|100|a failed incarnation is final

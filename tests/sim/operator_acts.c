@@ -227,19 +227,24 @@ static bool is_gateway_up(struct world *w)
 	return world_is_up(w, GATEWAY);
 }
 
-enum jsl_node_change_end act_change(enum jsl_node_change change, int machine)
+void act_ask(enum jsl_node_change change, int machine)
 {
 	struct jsl_ask ask = {.number = ++op.asked, .change = change, .id = machine + 1u};
+	struct jsl_cluster_event ev = {.type = JSL_CLUSTER_EV_ASK, .ask = &ask};
 
 	op.answer = 0;
+	asking_life = 0;
 	if (!act_wait_for(SECONDS(10), is_gateway_up))
-		return 0;
+		return;
 	note("the operator asks for change %d of %d", (int)change, machine + 1);
-	asking_life = op.w->nodes[GATEWAY].life;
-	if (world_step(op.w, GATEWAY,
-		       (struct jsl_cluster_event){.type = JSL_CLUSTER_EV_ASK,
-						  .ask = &ask}) == 0)
-		(void)act_wait_for(SECONDS(70), is_answered);
+	if (world_step(op.w, GATEWAY, ev) == 0)
+		asking_life = op.w->nodes[GATEWAY].life;
+}
+
+enum jsl_node_change_end act_change(enum jsl_node_change change, int machine)
+{
+	act_ask(change, machine);
+	(void)act_wait_for(SECONDS(70), is_answered);
 	return op.answer;
 }
 

@@ -335,11 +335,25 @@ static void begin_file(struct disk *d, struct jsl_journal_position at)
 	d->next = at.index + 1;
 }
 
-static void send_head(int machine, struct jsl_journal_position at, world_own_fn answer)
+static void on_first_file(struct world *w, const struct world_event *ev)
+{
+	struct disk *d = disk_of(ev->node);
+
+	(void)w;
+	answered(d);
+	d->has_file = true;
+	if (!d->awaits_file)
+		return;
+	d->wanted.journal.used = true;
+	save(ev->node, FOR_JOURNAL);
+}
+
+static void send_head(int machine, struct jsl_journal_position at)
 {
 	struct disk *d = disk_of(machine);
-	struct command head = {
-		.what = WRITE_HEAD, .len = JSL_JOURNAL_FILE_HEAD, .answer = answer};
+	struct command head = {.what = WRITE_HEAD,
+			       .len = JSL_JOURNAL_FILE_HEAD,
+			       .answer = d->n_files == 0 ? on_first_file : NULL};
 
 	begin_file(d, at);
 	head.number = d->file.number;
@@ -363,9 +377,9 @@ static void write_entries(int machine, uint64_t first, size_t n)
 				.answer = on_written};
 	struct disk *d = disk_of(machine);
 
-	if (d->file.number == 0 || first > d->next || first <= d->file.at.index ||
+	if (first > d->next || first <= d->file.at.index ||
 	    (d->offset >= op.file_bytes && d->n_files < FILES_MAX / 2))
-		send_head(machine, jsl_journal_position(j, first - 1), NULL);
+		send_head(machine, jsl_journal_position(j, first - 1));
 	batch.number = d->file.number;
 	batch.offset = d->offset;
 	jsl_journal_batch_encode(&d->file, ++d->batch, first, entries, n,
@@ -417,7 +431,7 @@ static void store(int machine, const struct jsl_journal_snapshot *s, bool restar
 	d->store_index = s->at.index;
 	d->restart = restart;
 	if (restart)
-		send_head(machine, s->at, NULL);
+		send_head(machine, s->at);
 	encode_snapshot(s, &f);
 	memcpy(send(machine, (struct command){.what = WRITE_SNAPSHOT,
 					      .len = f.len,
@@ -426,30 +440,26 @@ static void store(int machine, const struct jsl_journal_snapshot *s, bool restar
 	file_remove(&f);
 }
 
-static void on_first_file(struct world *w, const struct world_event *ev)
-{
-	(void)w;
-	answered(disk_of(ev->node));
-	disk_of(ev->node)->wanted.journal.used = true;
-	save(ev->node, FOR_JOURNAL);
-}
-
 /* The record says that the journal is used only when it has a file. */
 static void change_record(int machine, struct jsl_journal_record r)
 {
 	struct disk *d = disk_of(machine);
-	bool waits = r.used && !d->wanted.journal.used && d->n_files == 0;
 
-	r.used &= !waits;
+	d->awaits_file = r.used && !d->wanted.journal.used && !d->has_file;
+	r.used &= !d->awaits_file;
+	r.lacking |= d->wanted.journal.lacking && d->saved.election.promised_epoch == 0;
 	d->wanted.journal = r;
-	if (waits)
-		send_head(machine, (struct jsl_journal_position){0}, on_first_file);
-	else
+	if (!d->awaits_file)
 		save(machine, FOR_JOURNAL);
 }
 
 void disk_update(int machine, const struct jsl_journal_update *up)
 {
+	bool uses = up->write_from != 0 || up->store != NULL ||
+		    (up->record && up->to_record.used);
+
+	if (uses && disk_of(machine)->file.number == 0)
+		send_head(machine, (struct jsl_journal_position){0});
 	if (up->record)
 		change_record(machine, up->to_record);
 	if (up->write_from != 0)
@@ -482,6 +492,7 @@ static void write_again(int machine, const struct jsl_journal__entries *log)
 
 	begin_file(d, log->base);
 	f = create_file(dir, &d->file);
+	d->has_file = true;
 	while (d->next <= last) {
 		size_t n = jsl_journal__batch(log, d->next, last, op.file_bytes / 4);
 		const struct jsl_journal_entry *entries = jsl_journal__at(log, d->next);
@@ -513,6 +524,7 @@ void disk_open(int machine, struct found *ret_found)
 	ledger_found(machine, ret_found);
 	if (ret_found->recovery.damage != NULL && dir->record.election.boot_count != 0) {
 		d->wanted.journal.lacking = true;
+		d->wanted.journal.accepted = false;
 		disk_save_now(machine);
 	}
 	d->batch = ret_found->recovery.batch;

@@ -55,6 +55,16 @@ static void edit_configurations(void)
 	}
 }
 
+static uint32_t stopped(void)
+{
+	uint32_t set = 0;
+
+	for_each_in (i, ALL_VOTERS)
+		if (op.machines[i].stopped)
+			set |= BIT(i);
+	return set;
+}
+
 /* Asks until it is done. The storm ends if it takes long. */
 static void change(enum jsl_node_change what, int machine)
 {
@@ -65,6 +75,8 @@ static void change(enum jsl_node_change what, int machine)
 
 		if (tries == 1)
 			weather_calm();
+		if ((op.voters & ~BIT(machine) & stopped()) != 0)
+			remedy_stops();
 		if (tries == 8)
 			fail("the voters cannot be changed");
 		if (what == JSL_NODE_ADD_VOTER && tries > 0 &&
@@ -73,14 +85,16 @@ static void change(enum jsl_node_change what, int machine)
 			act_wipe(BIT(machine));
 			act_start(BIT(machine));
 		}
-		(void)act_change(what, machine);
+		if (what == JSL_NODE_ADD_VOTER)
+			act_start(BIT(machine));
+		if (act_change(what, machine) == JSL_NODE_CHANGE_BUSY)
+			act_wait(SECONDS(10));
 		act_wait(below(MS(500)));
 	}
 }
 
-static void add_voter(void)
+static void start_new_machine(int machine)
 {
-	int machine = draw_one(ALL_VOTERS & ~op.voters);
 	struct config config = site;
 
 	config.no_bootstrap |= (site.voters & BIT(machine)) != 0;
@@ -90,6 +104,13 @@ static void add_voter(void)
 		act_configure(BIT(machine), one_in(3) ? (struct config){0} : config);
 	}
 	act_start(BIT(machine));
+}
+
+static void add_voter(void)
+{
+	int machine = draw_one(ALL_VOTERS & ~op.voters);
+
+	start_new_machine(machine);
 	change(JSL_NODE_ADD_VOTER, machine);
 }
 
@@ -196,6 +217,44 @@ static void lose_minority(void)
 	remedy_all();
 }
 
+/* One disk is lost while a fourth or fifth voter is added, or the fifth is removed. */
+static void lose_during_change(void)
+{
+	int machine =
+		draw_one(op.voters == ALL_VOTERS ? op.voters : ALL_VOTERS & ~op.voters);
+	enum jsl_node_change what =
+		op.voters == ALL_VOTERS ? JSL_NODE_REMOVE_VOTER : JSL_NODE_ADD_VOTER;
+	uint32_t lost, wanted = op.voters ^ BIT(machine);
+
+	if (count(op.voters) < 3)
+		return;
+	lost = draw_some(op.voters & wanted, 1);
+	if (what == JSL_NODE_ADD_VOTER)
+		start_new_machine(machine);
+	maybe_storm();
+	act_ask(what, machine);
+	act_wait(below(MS(100)));
+	lose_disks(lost);
+	start_after_loss(lost);
+	if (op.voters != wanted)
+		change(what, machine);
+	remedy_all();
+	edit_configurations();
+}
+
+/* A limit of L29: if the configured voters are all lost and still a majority, their
+ * second cluster outvotes the survivors. Only bootstrap = no prevents that. */
+static void forbid_bootstrap(uint32_t lost)
+{
+	for_each_in (i, lost) {
+		struct config *config = &op.machines[i].config;
+
+		config->no_bootstrap |=
+			op.list != 0 && (config->voters & ~lost) == 0 &&
+			count(config->voters & op.voters) > count(op.voters) / 2;
+	}
+}
+
 static void lose_majority(void)
 {
 	int n = count(op.voters);
@@ -208,6 +267,7 @@ static void lose_majority(void)
 	for_each_in (i, lost) /* a successor must know where the cluster is */
 		if (op.machines[i].config.voters == 0 || op.machines[i].config.alone)
 			op.machines[i].config = site;
+	forbid_bootstrap(lost);
 	if (one_in(3))
 		leases_forget_epochs(); /* the guide says: first start without the option
 					 */
@@ -338,9 +398,10 @@ static void found_cluster(void)
 void episodes_run(void)
 {
 	static void (*const episodes[])(void) = {
-		storm_only,    grow,	      shrink,	     lose_minority,
-		lose_minority, lose_majority, lose_majority, bring_back,
-		bring_back,    bring_back,    start_anew,    restore,
+		storm_only,	    grow,	   shrink,	  lose_minority,
+		lose_minority,	    lose_majority, lose_majority, bring_back,
+		bring_back,	    bring_back,	   start_anew,	  restore,
+		lose_during_change,
 	};
 
 	draw_settings();

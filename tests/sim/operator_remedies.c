@@ -129,11 +129,16 @@ static bool is_named(int machine)
 	       ledger_is_foreign(machine) && !must_stop(machine);
 }
 
-static void apply_remedies(uint64_t since_us)
+void remedy_stops(void)
 {
 	for_each_in (i, ALL_MACHINES)
 		if (op.machines[i].stopped || op.machines[i].reported || is_named(i))
 			replace_directory(i);
+}
+
+static void apply_remedies(uint64_t since_us)
+{
+	remedy_stops();
 	if (op.lost_epoch != 0 && since_us % SHUT_US < LOOK_US && since_us >= SHUT_US &&
 	    !is_answered(op.w))
 		accept_losses();

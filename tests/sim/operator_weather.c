@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The load, and the faults that a cluster survives without an operator: kills, power
- * cuts, pauses, cuts of the network and stalls of a disk. They go on during the
+ * The load, and the faults that a cluster survives without an operator: stops, kills,
+ * power cuts, pauses, cuts of the network and stalls of a disk. They go on during the
  * operator's acts.
  */
 
@@ -70,7 +70,7 @@ static void heal(void)
 
 static void strike(struct world *w, int machine)
 {
-	switch (below(12)) {
+	switch (below(13)) {
 	case 0:
 	case 1: world_crash(w, machine); break;
 	case 2:
@@ -83,6 +83,10 @@ static void strike(struct world *w, int machine)
 	case 6: op.machines[machine].stalled_until = w->now + below(MS(2000)); break;
 	case 7: weather_isolate(BIT(machine)); break;
 	case 8: conn_cut(w, machine, draw_one(ALL_MACHINES & ~BIT(machine)), true); break;
+	case 9:
+		if (machine != GATEWAY && world_is_up(w, machine))
+			world_leave(w, machine);
+		break;
 	default: heal(); break;
 	}
 }
@@ -113,11 +117,15 @@ void weather_storm(void)
 	w->dup_ppm = (uint32_t)below(20000);
 	w->late_ppm = one_in(2) ? (uint32_t)below(30000) : 0;
 	w->late_us = MS(10) + below(MS(2000));
+	if (op.lease_max_us != 0 && one_in(4)) /* so that the acts meet long leases */
+		w->slow = (struct world_slowness){.sync_us = MS(600), .trip_us = MS(600)};
 }
 
 void weather_calm(void)
 {
 	note("all is calm");
+	if (op.storm_us != 0)
+		op.w->slow = (struct world_slowness){0};
 	op.storm_us = 0;
 	op.w->loss_ppm = op.w->dup_ppm = op.w->late_ppm = 0;
 	heal();

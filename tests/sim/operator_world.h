@@ -72,6 +72,7 @@ struct disk {
 	size_t n_files;
 	uint64_t store_index;
 	bool restart;
+	bool has_file, awaits_file; /* a durable one; the record waits for it */
 	struct noting {
 		struct mark wanted, writing; /* end 0: none */
 		bool due;
@@ -196,6 +197,8 @@ void story_run(size_t i);
 /* operator_remedies.c */
 /* Ends the faults, and does what the guide says. Then the cluster must be well. */
 void remedy_all(void);
+/* Only the remedies for nodes that have stopped, or that an alarm names. */
+void remedy_stops(void);
 /* Without any remedy, an append is answered and a job ends within @us. */
 void expect_service(uint64_t us);
 /* The machine stops itself, or refuses to start. */
@@ -223,6 +226,8 @@ void act_accept_loss(uint32_t set);
 void act_copy_to_shelf(int machine);
 void act_take_from_shelf(int machine);
 void act_take_journal_from_shelf(int machine);
+/* Asks the gateway, and does not wait for the answer. */
+void act_ask(enum jsl_node_change change, int machine);
 /* Asks the gateway once, and returns the answer; 0: none. */
 enum jsl_node_change_end act_change(enum jsl_node_change change, int machine);
 /* The directories that are left belong to an earlier cluster from now on. */

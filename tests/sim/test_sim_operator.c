@@ -5,7 +5,7 @@
  *
  *	test_sim_operator [--seeds N] [--seed N] [--stories] [--story NAME] [--trace]
  *
- * With --seed and --seeds, N seeds run from that one on.
+ * With --seed and --seeds, N seeds run from that one on. The first failure ends them.
  */
 
 #include <stdio.h>
@@ -23,8 +23,6 @@
 
 /* Each story runs with so many seeds, for other delays. */
 #define STORY_SEEDS 3
-/* The run ends after so many failures. */
-#define FAILURES_MAX 3
 
 static struct world world;
 static struct options options;
@@ -81,7 +79,7 @@ static int run_seeds(uint64_t first, uint64_t n)
 	int failed = 0;
 
 	memset(&total, 0, sizeof(total));
-	while (done < n && failed < FAILURES_MAX)
+	while (done < n && failed == 0)
 		failed += run_seed(first + done++);
 	printf("%" PRIu64 " seeds, %d failed: %" PRIu64 " events in %" PRIu64
 	       " s, %" PRIu64 " appends answered, %" PRIu64
@@ -92,7 +90,7 @@ static int run_seeds(uint64_t first, uint64_t n)
 	       c->changes, c->damages, c->accepted, c->given_up, c->restores, c->stops,
 	       total.hash);
 	if (failed > 0 && !options.trace)
-		printf("replay one with --seed N --trace\n");
+		printf("replay with --seed %" PRIu64 " --trace\n", first + done - 1);
 	return failed;
 }
 
