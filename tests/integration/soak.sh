@@ -180,13 +180,23 @@ peers_stop
 # ---- the account
 
 cat "$dir"/client-* >"$dir/answers"
-sed -n 's/.* queue job \([0-9a-f]*\) started, node.*/\1/p' "$dir"/log/peer-*.verbose.log >"$dir/starts"
+# events WHAT: prints the job and the attempt of each such line in the logs of the peers.
+events() {
+	sed -n "s/.* queue job \([0-9a-f]*\) $1, node [0-9]*, attempt \([0-9]*\),.*/\1 \2/p" \
+		"$dir"/log/peer-*.verbose.log
+}
+events requeued >"$dir/requeued"
+events started >"$dir/starts"
 kills=$((${faults["kill -9"]:-0} + 2 * ${faults["kill -9 of two"]:-0}))
 for what in "${!faults[@]}"; do printf '%-16s %d\n' "$what" "${faults[$what]}"; done
 sed -n 's/.* queue job .* \(requeued\|adopted\|quarantined\|silent\), .*/\1/p' \
 	"$dir"/log/peer-*.summary.log | sort | uniq -c | awk '{ printf "jobs %-11s %d\n", $2, $1 }'
 grep -v '^200 .* $' "$dir/answers" | head -n 5 || true
 awk -v kills="$kills" '
+FILENAME ~ /requeued$/ { requeued[$0]++; next }
+# A leader may requeue a job, and fail before the gateway has heard of that attempt. The next leader
+# then uses the same number again.
+FILENAME ~ /starts$/ && started[$0]++ && requeued[$0]-- > 0 { next }
 FILENAME ~ /starts$/ { starts[$1]++; next }
 {
 	requests++
@@ -204,6 +214,6 @@ END {
 	# which has one slot; two for each kill are allowed. And an assignment that was lost in a
 	# kill or a cut counts as an attempt, but was never a run.
 	exit requests == 0 || wrong > 0 || more > 0 || unseen > 2 * kills + again
-}' "$dir/starts" "$dir/answers" ||
+}' "$dir/requeued" "$dir/starts" "$dir/answers" ||
 	fail "an answer was wrong or lost, or the runs do not match the attempts: see above"
 if [ -z "$why" ]; then leaders_check; fi
