@@ -40,6 +40,7 @@ for voters in 1 5; do
 	for name in "${!pids[@]}"; do node_kill "$name"; done
 	cluster_init $voters "$settings"
 	sed -i 's/^cluster {.*/cluster { name = "restored" bootstrap = no }/' "$conf"
+	rm -r "$dir/data/peer-$GATEWAY_ID" # its record names the old cluster
 	restore $voters $(((voters + 1) / 2))
 	gateway_start
 	wait_for "the gateway" is_ready
