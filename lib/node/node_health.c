@@ -154,6 +154,18 @@ void jsl_node__replaced(struct jsl_node *n, uint64_t by)
 	     by);
 }
 
+/* L29: the configured voters of a changed list may all have lost their disks. */
+static void warn_of_only_copy(struct jsl_node *n)
+{
+	if (jsl_voter_list_number(jsl_cluster_voters(n->cluster)->config_hash) == 0)
+		return;
+	jsl_log_write(
+		&n->log, JSL_LOG_ERROR, "journal",
+		"if the other voters have lost their disks, this node has the only "
+		"copy of the data. In that case keep its directory, move theirs away, "
+		"and start them with bootstrap = no and --accept-loss");
+}
+
 void jsl_node__history(void *arg, enum jsl_cluster_history what, uint64_t id)
 {
 	struct jsl_node *n = arg;
@@ -172,6 +184,7 @@ void jsl_node__history(void *arg, enum jsl_cluster_history what, uint64_t id)
 			id);
 		break;
 	case JSL_CLUSTER_HISTORY_STRAY:
+		warn_of_only_copy(n);
 		stop(n, "belongs to another history than the cluster of voter", id);
 		break;
 	case JSL_CLUSTER_HISTORY_NEW:
