@@ -1,9 +1,11 @@
 # The recipes of doc/operating.md and doc/recovery.md, followed literally, and upgrades. To run some
-# scenarios alone: make recipes SCENARIOS='recovery.restore-*'. SCENARIOS=--list names them all.
-recipe_tests = %D%/changes.sh %D%/histories.sh %D%/recovery.sh %D%/upgrades.sh
+# scenarios alone: make recipes SCENARIOS='backups.restore-*'. SCENARIOS=--list names them all.
+recipe_tests = %D%/backups.sh %D%/changes.sh %D%/histories.sh %D%/recovery.sh \
+	%D%/upgrades.sh
 integration_tests += %D%/quick.sh
 long_tests += $(recipe_tests)
 EXTRA_DIST += $(recipe_tests) %D%/quick.sh %D%/stored \
+	%D%/backups.py \
 	%D%/changes.py \
 	%D%/handbook.py \
 	%D%/histories.py \

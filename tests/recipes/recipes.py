@@ -20,7 +20,7 @@ import handbook
 from machines import Failure, enter_network
 from scenario import RECIPES_TESTED, SCENARIOS, Scenario
 
-MODULES = "changes", "histories", "recovery", "upgrades"
+MODULES = "backups", "changes", "histories", "recovery", "upgrades"
 # Scenarios wait for most of their time.
 AT_ONCE = int(os.environ.get("TEST_JOBS", min(6 * (os.cpu_count() or 1), 24)))
 ROOM_BYTES = 512 << 20  # for each of them, with a margin for other tests
