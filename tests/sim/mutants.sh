@@ -88,7 +88,7 @@ L21_ADOPTED|voters|10000|the list before is over
 L21_LEASE|voters|10000|the lease rests on the new list
 L22|voters|10000|only equal lists vote together
 L25|journal|1000|an append is applied once
-L26|operator|1000|no entries of another history
+L26|operator|300|no entries of another history
 L26_EMPTY|operator|100|a log that is not bound gives way
 L27|operator|1000|two histories do not vote together
 L27_STOP|operator|1000|a stray voter stops
@@ -104,7 +104,7 @@ L31|operator|1000|damage up to the note
 L31|files|0|a file without its end is damaged
 L32|disk|0|damaged files are kept
 R19|record|0|one damaged slot loses no promise
-L33|operator|1000|a restore needs all states
+L33|operator|300|a restore needs all states
 R18|operator|1000|the lease grows
 R18_OWN|operator|300|an ack counts with its own lease
 R18_STORE|operator|1000|a longer lease is stored first

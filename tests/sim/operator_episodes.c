@@ -9,7 +9,8 @@
 
 #define OTHERS (BIT(WORKER) | BIT(GATEWAY))
 
-static struct config site; /* the configuration of a new machine */
+static const struct config joining; /* by gossip */
+static struct config site;	    /* the configuration of a new machine */
 
 static void pass_time(void)
 {
@@ -101,7 +102,7 @@ static void start_new_machine(int machine)
 	if (cluster_of(machine) == NULL) {
 		if (op.machines[machine].dir.ledger == NULL || one_in(2))
 			act_wipe(BIT(machine));
-		act_configure(BIT(machine), one_in(3) ? (struct config){0} : config);
+		act_configure(BIT(machine), one_in(3) ? joining : config);
 	}
 	act_start(BIT(machine));
 }
@@ -384,7 +385,7 @@ static void found_cluster(void)
 	struct config config = {.voters = draw_voters()};
 
 	for_each_in (i, OTHERS)
-		act_configure(BIT(i), one_in(2) ? config : (struct config){0});
+		act_configure(BIT(i), one_in(2) ? config : joining);
 	configure_cluster(config);
 	op.may_split = false;
 	if (one_in(3))
