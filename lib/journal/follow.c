@@ -366,7 +366,8 @@ static int take(struct jsl_journal *j, uint64_t index, const struct jsl_journal_
 {
 	uint64_t epoch = jsl_journal__epoch_at(&j->log, index);
 
-	if (index <= j->log.base.index || epoch == e->epoch)
+	/* Of the entries in a snapshot, only the last one can be compared. */
+	if (index < j->log.base.index || epoch == e->epoch)
 		return 0;
 	if (epoch != 0 && index <= j->applied) {
 		j->up.diverged = true;

@@ -168,6 +168,29 @@ static void lost_disk_that_comes_back_stops(void)
 	remedy_all();
 }
 
+/* Voter 4 is removed, and still gets the journal. Its snapshot has entries that the
+ * accepted loss gives up. */
+static void removed_voter_builds_on_no_lost_entry(void)
+{
+	uint64_t kept = op.limits.kept;
+
+	op.limits.kept = 500;
+	found(THREE | BIT(3));
+	(void)act_change(JSL_NODE_REMOVE_VOTER, 3);
+	remedy_all();
+	act_stop(BIT(0));
+	run_load(SECONDS(3));
+	act_stop(ALL_VOTERS);
+	op.limits.kept = kept; /* the next leader sends entries, and no snapshot */
+	act_lose_majority();
+	act_wipe(BIT(1) | BIT(2));
+	act_accept_loss(BIT(1) | BIT(2));
+	remedy_all();
+	run_load(SECONDS(6));
+	act_start(BIT(3));
+	expect_stop(3);
+}
+
 static bool has_long_lease(struct world *w)
 {
 	return world_leader(w) >= 0 && leases_last_us() >= SECONDS(4);
@@ -321,6 +344,7 @@ static const struct {
 	STORY(successors_wait_for_the_survivor),
 	STORY(successors_wait_beside_a_snapshot),
 	STORY(lost_disk_that_comes_back_stops),
+	STORY(removed_voter_builds_on_no_lost_entry),
 	STORY(successors_wait_for_the_lease),
 	STORY(restore_waits_for_a_forgotten_voter),
 	STORY(new_format_needs_all_voters),
