@@ -28,13 +28,14 @@ static bool is_due(uint64_t *at, uint64_t now_us, bool holds)
 	return true;
 }
 
-static void log_quorum(struct jsl_node *n, const struct jsl_election *e, uint64_t now_us)
+void jsl_node__log_quorum(struct jsl_node *n, uint64_t now_us, size_t heard,
+			  size_t voters)
 {
-	size_t heard = jsl_election__n_heard(e), needed = e->n_voters / 2 + 1;
+	size_t needed = voters / 2 + 1;
 
 	if (is_due(&n->quorum_log_us, now_us, heard < needed))
 		jsl_log_write(&n->log, JSL_LOG_WARN, "election",
-			      "%zu of %zu voters heard, %zu needed", heard, e->n_voters,
+			      "%zu of %zu voters heard, %zu needed", heard, voters,
 			      needed);
 }
 
@@ -108,7 +109,7 @@ void jsl_node__log_health(struct jsl_node *n, uint64_t now_us)
 	log_conditions(n);
 	if (!jsl_election__is_voter(e))
 		return;
-	log_quorum(n, e, now_us);
+	jsl_node__log_quorum(n, now_us, jsl_election__n_heard(e), e->n_voters);
 	log_waiting(n, e, now_us);
 	if (j != NULL)
 		log_shut(n, j, now_us);

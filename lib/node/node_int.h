@@ -335,6 +335,8 @@ void jsl_node__log_lease(struct jsl_node *n, uint64_t now_us);
 /** Log the states that need an operator. Call this after each step. */
 void jsl_node__log_health(struct jsl_node *n, uint64_t now_us);
 /** R18: the lease has become @longer, or shorter. */
+void jsl_node__log_quorum(struct jsl_node *n, uint64_t now_us, size_t heard,
+			  size_t voters);
 void jsl_node__log_stretch(struct jsl_node *n, bool longer);
 void jsl_node__history(void *arg, enum jsl_cluster_history what, uint64_t id);
 /** R12: voter @by knows a newer record of this one. */
