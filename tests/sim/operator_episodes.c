@@ -230,6 +230,11 @@ static void lose_during_change(void)
 	if (count(op.voters) < 3)
 		return;
 	lost = draw_some(op.voters & wanted, 1);
+	/* Otherwise the gateway might make the change in a second cluster. */
+	op.machines[draw_one(lost)].config.no_bootstrap = true;
+	/* A limit of L27: an empty voter would take the list of a stray one for good. */
+	if (op.machines[machine].dir.old)
+		act_wipe(BIT(machine));
 	if (what == JSL_NODE_ADD_VOTER)
 		start_new_machine(machine);
 	maybe_storm();
