@@ -18,21 +18,35 @@
 #define NAME_0_2 "record"
 #define FLAGS	 (O_RDWR | O_CLOEXEC | O_NOFOLLOW)
 
-enum { TRIES = 1000, PAUSE_NS = 10000000 };
+enum { WRITER_TRIES = 1000, NODE_TRIES = 100, PAUSE_NS = 10000000 };
+
+static int lock_within(int fd, int tries)
+{
+	const struct timespec pause = {.tv_nsec = PAUSE_NS};
+
+	for (int i = 1; flock(fd, LOCK_EX | LOCK_NB) < 0; i++) {
+		if (errno != EWOULDBLOCK)
+			return -errno;
+		if (i == tries)
+			return JSL_E_BUSY;
+		(void)nanosleep(&pause, NULL);
+	}
+	return 0;
+}
+
+int jsl_io_lock_node(int fd)
+{
+	return lock_within(fd, NODE_TRIES);
+}
 
 /* Takes @fd, which may be -1, and gives it to *@ret_fd once it is locked. */
 static int take(int fd, int *ret_fd)
 {
-	const struct timespec pause = {.tv_nsec = PAUSE_NS};
 	jsl_autoclose int own = fd;
+	int r = own >= 0 ? lock_within(own, WRITER_TRIES) : 0;
 
-	for (int i = 1; own >= 0 && flock(own, LOCK_EX | LOCK_NB) < 0; i++) {
-		if (errno != EWOULDBLOCK)
-			return -errno;
-		if (i == TRIES)
-			return JSL_E_BUSY;
-		(void)nanosleep(&pause, NULL);
-	}
+	if (r < 0)
+		return r;
 	*ret_fd = jsl_steal_fd(&own);
 	return 0;
 }

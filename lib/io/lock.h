@@ -18,6 +18,12 @@ struct jsl_io_lock {
 
 #define JSL_IO_LOCK_INIT ((struct jsl_io_lock){-1, -1})
 
+/**
+ * Lock @fd for the node itself. A child of a killed node holds that lock until its exec,
+ * so this waits for 1 s. Returns 0, JSL_E_BUSY or -errno.
+ */
+int jsl_io_lock_node(int fd);
+
 /** Create the file while the disk still has room for it. */
 void jsl_io_lock_prepare(int dir_fd);
 

@@ -11,7 +11,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/file.h>
 #include <sys/stat.h>
 
 #include <jsl/err.h>
@@ -103,9 +102,7 @@ static int take_lock(struct jsl_io_record *r)
 			    O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
 	if (r->lock_fd < 0)
 		return -errno;
-	if (flock(r->lock_fd, LOCK_EX | LOCK_NB) < 0)
-		return errno == EWOULDBLOCK ? JSL_E_BUSY : -errno;
-	return 0;
+	return jsl_io_lock_node(r->lock_fd);
 }
 
 /* ---- loading ---- */

@@ -31,6 +31,7 @@ EXTRA_DIST += %D%/free_addr.h %D%/loop.h %D%/node_ends.h %D%/remove_dir.h \
 %C%_test_tcp_tls_CFLAGS = $(AM_CFLAGS) $(CRYPTO_CFLAGS)
 %C%_test_tcp_tls_LDADD = $(LDADD) $(CRYPTO_LIBS)
 %C%_test_memory_LDFLAGS = $(AM_LDFLAGS) $(WRAP_MALLOC)
+%C%_test_record_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=nanosleep
 %C%_test_node_snapshot_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=malloc
 %C%_test_node_work_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=jsl_io_busy_poll_heard
 io_tests += %D%/test_http %D%/test_http_common %D%/test_http_slow %D%/test_http_smuggle \

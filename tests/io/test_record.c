@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
 #include <jsl/err.h>
@@ -228,6 +229,32 @@ START_TEST(unfinished_first_write_leaves_no_record)
 	ck_assert_int_eq(jsl_io_record_save(r, &rec), 0);
 	jsl_io_record_close(r);
 	ck_assert_int_eq(access(temp, F_OK), -1);
+	place_deinit(&p);
+}
+END_TEST
+
+static struct jsl_io_record *holder; /* lets go at the next pause */
+
+int __real_nanosleep(const struct timespec *pause, struct timespec *left);
+int __wrap_nanosleep(const struct timespec *pause, struct timespec *left);
+
+int __wrap_nanosleep(const struct timespec *pause, struct timespec *left)
+{
+	if (holder != NULL)
+		jsl_io_record_close(holder);
+	holder = NULL;
+	return __real_nanosleep(pause, left);
+}
+
+/* So does the child of a killed node, at its exec. */
+START_TEST(a_lock_that_is_soon_free_is_awaited)
+{
+	struct place p;
+
+	place_init(&p);
+	holder = open_record(&p);
+	jsl_io_record_close(open_record(&p));
+	ck_assert_ptr_null(holder);
 	place_deinit(&p);
 }
 END_TEST
@@ -510,4 +537,5 @@ SUITE_MAIN("record", record_survives_a_restart, another_process_may_write_the_re
 	   newer_slot_differs_from_a_torn_one, every_damaged_byte_of_a_slot_is_noticed,
 	   list_of_voters_is_saved_with_the_record, sha256_matches_the_standard,
 	   one_damaged_slot_loses_no_promise, record_of_0_2_opens_and_gets_copies,
-	   saves_of_0_2_win_against_old_copies, cut_record_is_refused)
+	   a_lock_that_is_soon_free_is_awaited, saves_of_0_2_win_against_old_copies,
+	   cut_record_is_refused)
