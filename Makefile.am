@@ -38,10 +38,11 @@ include $(srcdir)/include/Makefile.inc
 include $(srcdir)/proto/Makefile.inc
 include $(srcdir)/lib/Makefile.inc
 include $(srcdir)/bin/Makefile.inc
+include $(srcdir)/share/Makefile.inc
 include $(srcdir)/doc/Makefile.inc
 include $(srcdir)/man/Makefile.inc
 include $(srcdir)/systemd/Makefile.inc
 include $(srcdir)/tests/Makefile.inc
 include $(srcdir)/examples/Makefile.inc
 include $(srcdir)/bench/Makefile.inc
-include $(srcdir)/tests/packages/Makefile.inc
+include $(srcdir)/tools/packages/Makefile.inc

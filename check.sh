@@ -100,7 +100,7 @@ failed() {
 
 # skipped LOG: prints the skipped checks that a release needs.
 skipped() {
-	grep -aE '^(SKIP|skipped):|SKIPPED:' "$1" | grep -avFf <(grep '^[^#]' tests/release/skips.txt)
+	grep -aE '^(SKIP|skipped):|SKIPPED:' "$1" | grep -avFf <(grep '^[^#]' tools/release/skips.txt)
 }
 
 # run PART [SECONDS]: notes how it went; a part that needs more time than that is left out.

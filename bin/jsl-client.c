@@ -9,7 +9,7 @@
 #include <stdlib.h>
 
 #include "base/cleanup.h"
-#include "client.h"
+#include "app/client/client.h"
 
 #define RETRY_S 60
 

@@ -6,9 +6,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "dev.h"
-#include "event_memory.h"
-#include "gateway_node.h"
+#include "app/gateway/dev.h"
+#include "app/http/event_memory.h"
+#include "app/gateway/node.h"
 
 static const struct program program = {
 	.name = "jsl-gateway",

@@ -4,10 +4,10 @@
  * runs programs.
  */
 
-#include "daemon.h"
-#include "java.h"
-#include "peer_daemon.h"
-#include "peer_restore.h"
+#include "app/daemon/daemon.h"
+#include "app/peer/java.h"
+#include "app/peer/daemon.h"
+#include "app/peer/restore.h"
 
 static const struct program program = {
 	.name = "jsl-peer",

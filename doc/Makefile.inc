@@ -9,7 +9,7 @@ doc:
 	@echo 'made %D%/html/index.html'
 # Every view of the web page, and the picture of the README.
 screenshots: all
-	@$(test_env) $(srcdir)/tests/page/screenshots.sh $(abs_top_builddir)/%D%/screenshots \
+	@$(test_env) $(srcdir)/tests/integration/page/screenshots.sh $(abs_top_builddir)/%D%/screenshots \
 		$(abs_top_srcdir)/%D%/page.png
 mostlyclean-local:
 	rm -rf %D%/html %D%/screenshots

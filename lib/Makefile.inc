@@ -15,11 +15,7 @@ include $(srcdir)/lib/wire/Makefile.inc
 include $(srcdir)/lib/io/Makefile.inc
 include $(srcdir)/lib/runner/Makefile.inc
 include $(srcdir)/lib/node/Makefile.inc
-# Not in libjsl: linked into the programs beside it, with the few objects of lib/base
-# that libjsl.so hides (lib/base/libjsl-base.la).
-include $(srcdir)/lib/store/Makefile.inc
-include $(srcdir)/lib/service/Makefile.inc
-include $(srcdir)/lib/gateway/Makefile.inc
+include $(srcdir)/lib/app/Makefile.inc
 
 lib_LTLIBRARIES += %D%/libjsl.la
 %C%_libjsl_la_SOURCES =

@@ -1,5 +1,8 @@
+# The manual pages of the programs.
+dist_man_MANS += %D%/jsl-client.1 %D%/jsl-gateway.8 %D%/jsl-peer.8 %D%/jsl.conf.5
+
 # The manual pages of libjsl. Each is made from the comments of a public header; libjsl.3 is
-# written by hand, and its date is that of all. Those of the programs are in bin/.
+# written by hand, and its date is that of all.
 header_mans = \
 	%D%/jsl_addr.3 \
 	%D%/jsl_blob.3 \

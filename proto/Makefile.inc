@@ -24,7 +24,7 @@ nodist_%C%_libjsl_proto_la_SOURCES = $(proto_generated)
 BUILT_SOURCES += $(proto_headers)
 CLEANFILES += $(proto_generated)
 
-# The messages of lib/store, which is no part of libjsl.
+# The messages of lib/app/store, which is no part of libjsl.
 noinst_LTLIBRARIES += %D%/libjsl-store-proto.la
 nodist_%C%_libjsl_store_proto_la_SOURCES = %D%/store.pb-c.c %D%/store.pb-c.h
 %C%_libjsl_store_proto_la_CFLAGS = $(%C%_libjsl_proto_la_CFLAGS)

@@ -20,15 +20,9 @@ include $(srcdir)/tests/sim/Makefile.inc
 include $(srcdir)/tests/io/Makefile.inc
 include $(srcdir)/tests/fuzz/Makefile.inc
 include $(srcdir)/tests/integration/Makefile.inc
-include $(srcdir)/tests/disk/Makefile.inc
-include $(srcdir)/tests/recipes/Makefile.inc
-include $(srcdir)/tests/api/Makefile.inc
-include $(srcdir)/tests/client/Makefile.inc
-include $(srcdir)/tests/page/Makefile.inc
 include $(srcdir)/tests/soak/Makefile.inc
-include $(srcdir)/tests/store/Makefile.inc
 include $(srcdir)/tests/model/Makefile.inc
-include $(srcdir)/tests/tree/Makefile.inc
+include $(srcdir)/tools/tree/Makefile.inc
 check_PROGRAMS += $(unit_tests) $(sim_tests) $(io_tests)
 # private: what a program is made of is still compiled by libtool.
 $(filter tests/%,$(check_PROGRAMS)): private LIBTOOL = $(SHELL) $(srcdir)/tests/lib/link.sh
@@ -52,7 +46,8 @@ check-local:
 simulators: $(sim_tests)
 check-long:
 	@$(MAKE) check TESTS='$(long_tests)'
-CLEANFILES += tests/results* tests/*/*.log tests/*/*.end tests/*/*.times examples/*.log
+CLEANFILES += tests/results* examples/*.log \
+	$(foreach kind,log end times,tests/*/*.$(kind) tests/*/*/*.$(kind) tools/*/*.$(kind))
 
 # Outside the condition: automake wants .PHONY to be there always or never.
 FUZZ_SECONDS = 3600
@@ -65,8 +60,8 @@ model:
 mutants: all
 	JSL_SRC=$(abs_top_srcdir) JSL_BUILD=$(abs_top_builddir) CC='$(CC)' \
 		$(srcdir)/tests/sim/mutants.sh
-	$(MAKE) tests/store/test_sim_store tests/store/test_store tests/store/test_store_parts
-	$(test_env) $(srcdir)/tests/store/mutants.sh
+	$(MAKE) tests/sim/store/test_sim_store tests/unit/test_store tests/unit/test_store_parts
+	$(test_env) $(srcdir)/tests/sim/store/mutants.sh
 netns-long: all tests/integration/netns_hub$(EXEEXT)
 	for t in netns_faults netns_partition; do \
 		JSL_SRC=$(abs_top_srcdir) JSL_BUILD=$(abs_top_builddir) \
@@ -79,5 +74,5 @@ growth: all
 	JSL_SRC=$(abs_top_srcdir) JSL_BUILD=$(abs_top_builddir) \
 	JSL_BIN=$(abs_top_builddir)/bin \
 		$(srcdir)/tests/integration/growth.sh --jobs 10000
-include $(srcdir)/tests/release/Makefile.inc
+include $(srcdir)/tools/release/Makefile.inc
 .PHONY: check-long growth model mutants netns-long simulators soak

@@ -16,3 +16,11 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/sized.c %D%/sized.h \
 	%D%/stamp.h \
 	%D%/voter_list.c %D%/voter_list.h
+
+# For the programs. libjsl.so hides these functions, so the programs get a copy.
+noinst_LTLIBRARIES += %D%/libjsl-base.la
+%C%_libjsl_base_la_SOURCES = \
+	%D%/encoding.c %D%/encoding.h \
+	%D%/log.c \
+	%D%/map.c \
+	%D%/utf8.c %D%/utf8.h

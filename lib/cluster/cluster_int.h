@@ -10,7 +10,7 @@
  *  - metadata, slots and local messages follow from the whole step: they are updated
  *    once, at its end.
  *
- * cluster_election.c, cluster_gossip.c and cluster_links.c call each other. A new leader
+ * election.c, gossip.c and links.c call each other. A new leader
  * changes the links, a lost link is evidence for election and gossip, and a failed
  * member changes the election. Each step needs the result of the one before it.
  */
@@ -236,7 +236,7 @@ static inline bool jsl_cluster__is_live(const struct jsl_gossip_entry *entry)
 	return entry->state == JSL_GOSSIP_ALIVE || entry->state == JSL_GOSSIP_SUSPECT;
 }
 
-/* cluster_election.c */
+/* election.c */
 /* Returns the error of jsl_election_step(), or why it refused the message. */
 int jsl_cluster__step_election(struct jsl_cluster *c,
 			       const struct jsl_election_event *ev);
@@ -251,7 +251,7 @@ void jsl_cluster__stop_leading(struct jsl_cluster *c);
 /* The record is saved: the election takes the events that waited for it. */
 void jsl_cluster__record_saved(struct jsl_cluster *c, int err);
 
-/* cluster_gossip.c */
+/* gossip.c */
 /* Returns 0, or why the message was refused. */
 int jsl_cluster__step_gossip(struct jsl_cluster *c, const struct jsl_gossip_event *ev);
 /* Tells the queue's leader about every member. */
@@ -265,7 +265,7 @@ void jsl_cluster__name_leaders(struct jsl_cluster *c);
 /* Probes voters that fell silent and publishes this node's metadata. */
 void jsl_cluster__publish_changes(struct jsl_cluster *c);
 
-/* cluster_peers.c */
+/* peers.c */
 struct jsl_cluster_link *jsl_cluster__find_link(const struct jsl_cluster *c,
 						uint64_t link);
 struct jsl_cluster_link *jsl_cluster__find_link_of(const struct jsl_cluster *c,
@@ -275,7 +275,7 @@ bool jsl_cluster__is_voter(const struct jsl_cluster *c, uint64_t id);
 bool jsl_cluster__find_addr(const struct jsl_cluster *c, uint64_t id,
 			    struct jsl_addr *ret_addr);
 
-/* cluster_queue.c */
+/* queue.c */
 /* Each steps one core of the queue and sends its messages. */
 int jsl_cluster__step_leader(struct jsl_cluster *c, struct jsl_queue_event *ev);
 int jsl_cluster__step_worker(struct jsl_cluster *c, struct jsl_queue_event *ev);
@@ -291,7 +291,7 @@ void jsl_cluster__local_deliver(struct jsl_cluster *c);
 void jsl_cluster__local_connect(struct jsl_cluster *c, bool up);
 void jsl_cluster__local_deinit(struct jsl_cluster *c);
 
-/* cluster_journal.c */
+/* journal.c */
 /* All of these do nothing without a journal. */
 int jsl_cluster__step_journal(struct jsl_cluster *c, struct jsl_journal_event *ev);
 void jsl_cluster__journal_promise(struct jsl_cluster *c,
@@ -309,7 +309,7 @@ void jsl_cluster__journal_closed(struct jsl_cluster *c);
 void jsl_cluster__journal_disconnect(struct jsl_cluster *c);
 uint64_t jsl_cluster__journal_deadline(const struct jsl_cluster *c);
 
-/* cluster_history.c */
+/* history.c */
 /* Steps the election with @m, unless it is of another history. Returns 0, or why the
  * message was refused. */
 int jsl_cluster__receive_election(struct jsl_cluster *c,
@@ -324,7 +324,7 @@ void jsl_cluster__start_over(struct jsl_cluster *c, const struct jsl_voter_list 
 /* What this node publishes in gossip. */
 struct jsl_cluster_report jsl_cluster__report(const struct jsl_cluster *c);
 
-/* cluster_service.c */
+/* service.c */
 int jsl_cluster__service_step(struct jsl_cluster *c, const struct jsl_cluster_event *ev);
 void jsl_cluster__service_link(struct jsl_cluster *c, const struct jsl_cluster_link *l,
 			       bool up);
@@ -333,12 +333,12 @@ void jsl_cluster__service_lost(struct jsl_cluster *c);
 /* Opens and closes sessions, and offers slots. */
 void jsl_cluster__service_advance(struct jsl_cluster *c);
 
-/* cluster_voters.c */
+/* voters.c */
 void jsl_cluster__set_voters(struct jsl_cluster *c, const struct jsl_voter_list *l);
 /* L20: adopts the list that was committed. */
 void jsl_cluster__voters_advance(struct jsl_cluster *c);
 
-/* cluster_ask.c */
+/* reconfig.c */
 int jsl_cluster__ask(struct jsl_cluster *c, const struct jsl_ask *ask);
 void jsl_cluster__link_ask(struct jsl_cluster *c, uint64_t link,
 			   const struct jsl_ask *ask);
@@ -346,7 +346,7 @@ void jsl_cluster__link_ask(struct jsl_cluster *c, uint64_t link,
 void jsl_cluster__ask_advance(struct jsl_cluster *c);
 uint64_t jsl_cluster__ask_deadline(const struct jsl_cluster *c);
 
-/* cluster_links.c */
+/* links.c */
 struct jsl_cluster_hello jsl_cluster__make_hello(const struct jsl_cluster *c,
 						 bool leading);
 /* Starts to check whether the leader's process has ended (R13). */

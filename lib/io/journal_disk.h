@@ -5,7 +5,7 @@
 /*
  * The journal of a node on its disk, in the directory of its record (record.h):
  *
- *	journal-N     the entries, in files of 16 MiB (journal_files.h)
+ *	journal-N     the entries, in files of 16 MiB (files.h)
  *	snapshot      the state before them
  *	note          the last batch that is known to be durable (L31)
  *	damaged-N/    the files as a start found them, if they were damaged (damaged.h)
@@ -17,7 +17,7 @@
  */
 
 #include "io/writer_proto.h"
-#include "journal/journal_files.h"
+#include "journal/files.h"
 
 struct event_base;
 struct jsl_io_journal;

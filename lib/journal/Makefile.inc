@@ -5,9 +5,9 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/follow.c \
 	%D%/history.c \
 	%D%/journal.c %D%/journal.h %D%/journal_int.h \
-	%D%/journal_files.c %D%/journal_files.h \
-	%D%/journal_lead.c \
-	%D%/journal_recover.c \
+	%D%/files.c %D%/files.h \
+	%D%/lead.c \
+	%D%/recover.c \
 	%D%/messages.c \
 	%D%/peers.c \
 	%D%/states.c \

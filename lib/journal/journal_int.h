@@ -7,7 +7,7 @@
  *
  *	journal.c        events, updates, invariants
  *	submit.c         gives the appends of this voter to its leader
- *	journal_lead.c   a leader: fetches what it lacks, opens the journal, commits,
+ *	lead.c   a leader: fetches what it lacks, opens the journal, commits,
  *	                 changes the voters
  *	states.c         what a leader concludes from the states of the voters
  *	follow.c         a voter: takes entries, stores, acknowledges and applies them
@@ -328,7 +328,7 @@ void jsl_journal__send_snapshot(struct jsl_journal *j,
 /* True if another voter needs a snapshot. */
 bool jsl_journal__send_wants(const struct jsl_journal *j);
 
-/* journal_lead.c */
+/* lead.c */
 void jsl_journal__lead(struct jsl_journal *j, uint64_t epoch);
 void jsl_journal__resign(struct jsl_journal *j);
 void jsl_journal__state_receive(struct jsl_journal *j, struct jsl_journal__peer *p,

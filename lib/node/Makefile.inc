@@ -7,21 +7,21 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/identity.c \
 	%D%/names.c \
 	%D%/node.c %D%/node_int.h \
-	%D%/node_call.c \
-	%D%/node_callbacks.c \
-	%D%/node_datagram.c \
-	%D%/node_disk.c %D%/node_disk.h \
-	%D%/node_health.c \
-	%D%/node_jobs.c \
-	%D%/node_journal.c \
-	%D%/node_links.c \
-	%D%/node_log.c \
-	%D%/node_looks.c \
-	%D%/node_notices.c \
-	%D%/node_record.c \
-	%D%/node_service.c \
-	%D%/node_step.c \
-	%D%/node_voters.c \
+	%D%/call.c \
+	%D%/callbacks.c \
+	%D%/datagram.c \
+	%D%/disk.c %D%/disk.h \
+	%D%/health.c \
+	%D%/jobs.c \
+	%D%/journal.c \
+	%D%/links.c \
+	%D%/log.c \
+	%D%/election_send.c \
+	%D%/notices.c \
+	%D%/record.c \
+	%D%/service.c \
+	%D%/step.c \
+	%D%/voters.c \
 	%D%/peer.c \
 	%D%/resolve.c %D%/resolve.h \
 	%D%/restore.c \

@@ -13,7 +13,7 @@
 #include "election/election_int.h"
 #include "io/hash.h"
 #include "io/random.h"
-#include "node/node_disk.h"
+#include "node/disk.h"
 #include "node/node_int.h"
 
 /* The hash of a list 0 is the SHA-256 of the cluster's name, its final 0 and the ids of

@@ -7,29 +7,29 @@
  *
  *	node.c            creates the node from its options; calls and queries
  *	restore.c         fills an empty directory with a state
- *	node_callbacks.c  calls the owner back after the step
+ *	callbacks.c  calls the owner back after the step
  *	cluster_io.c      carries out the actions that the cluster requests
- *	node_journal.c    the journal, and the state of the owner
- *	node_disk.c       the files of the journal
+ *	journal.c    the journal, and the state of the owner
+ *	disk.c       the files of the journal
  *	secret.c          keys for datagrams and connections
  *	identity.c        boot number, record and voters of a node that starts
  *	record_voters.c   the voters that the record has
- *	node_looks.c      sends the messages of the election
- *	node_datagram.c   UDP datagrams
- *	node_links.c      TCP connections
- *	node_voters.c     changes of the voters that the owner asks for
+ *	election_send.c      sends the messages of the election
+ *	datagram.c   UDP datagrams
+ *	links.c      TCP connections
+ *	voters.c     changes of the voters that the owner asks for
  *	names.c           peers that are given by name
  *	addresses.c       checks the addresses, and looks up the name of this node
  *	resolve.c         looks up names
- *	node_record.c     saves the record
- *	node_jobs.c       jobs that the owner submits and runs
- *	node_service.c    calls of a service
- *	node_call.c       calls from other threads
- *	node_step.c       steps the cluster, then sets the timer
- *	node_health.c     log lines about states that need an operator
+ *	record.c     saves the record
+ *	jobs.c       jobs that the owner submits and runs
+ *	service.c    calls of a service
+ *	call.c       calls from other threads
+ *	step.c       steps the cluster, then sets the timer
+ *	health.c     log lines about states that need an operator
  *	check_opts.c      checks the options of the program
- *	node_notices.c    callbacks that wait for the end of the step
- *	node_log.c        log lines about other nodes
+ *	notices.c    callbacks that wait for the end of the step
+ *	log.c        log lines about other nodes
  *
  * Calls go down this list. The cluster calls back through struct jsl_cluster_io.
  */
@@ -190,7 +190,7 @@ struct jsl_node {
 	struct jsl_io_record *record;		/* NULL: no data directory */
 	struct jsl_node_state *state;		/* NULL: no journal */
 	struct jsl_io_journal *disk;		/* of the journal; NULL: it is not open */
-	struct jsl_node_disk_state *disk_state; /* of node_disk.c */
+	struct jsl_node_disk_state *disk_state; /* of disk.c */
 	struct jsl_node_save save;
 	struct jsl_node_names *names;	      /* NULL: all addresses are IP addresses */
 	struct jsl_node_change_call *changes; /* that wait for the leader */
@@ -273,7 +273,7 @@ void jsl_node__names_deinit(struct jsl_node *n);
 /* cluster_io.c */
 extern const struct jsl_cluster_io jsl_node__cluster_io;
 
-/* node_datagram.c */
+/* datagram.c */
 void jsl_node__datagram_send(struct jsl_node *n, const struct jsl_addr *to,
 			     struct jsl_wire_datagram *d);
 void jsl_node__datagram_receive(void *arg, const struct jsl_addr *from, const void *data,
@@ -313,7 +313,7 @@ void jsl_node__write_ids(char text[JSL_NODE_LIST_MAX], const uint64_t *ids, size
 void jsl_node__tell_two_lists(const struct jsl_node *n, uint64_t id, char *text,
 			      size_t size);
 
-/* node_log.c */
+/* log.c */
 enum jsl_node_cause jsl_node__cause_of(int err);
 void jsl_node__refuse_datagram(struct jsl_node *n, enum jsl_node_cause cause,
 			       const struct jsl_addr *from);
@@ -331,7 +331,7 @@ void jsl_node__log_received(struct jsl_node *n, const struct jsl_wire_datagram *
 /** Log the start and end of this node's lease, if they have changed. */
 void jsl_node__log_lease(struct jsl_node *n, uint64_t now_us);
 
-/* node_health.c */
+/* health.c */
 /** Log the states that need an operator. Call this after each step. */
 void jsl_node__log_health(struct jsl_node *n, uint64_t now_us);
 /** R18: the lease has become @longer, or shorter. */
@@ -342,7 +342,7 @@ void jsl_node__history(void *arg, enum jsl_cluster_history what, uint64_t id);
 /** R12: voter @by knows a newer record of this one. */
 void jsl_node__replaced(struct jsl_node *n, uint64_t by);
 
-/* node_links.c */
+/* links.c */
 int jsl_node__listen(struct jsl_node *n, const struct jsl_addr *addr);
 void jsl_node__connect(struct jsl_node *n, uint64_t id, const struct jsl_addr *to);
 void jsl_node__send(struct jsl_node *n, uint64_t id, const struct jsl_wire_frame *frame);
@@ -355,11 +355,11 @@ void jsl_node__close(struct jsl_node *n, uint64_t id, bool goodbye);
 void jsl_node__links_revoke(struct jsl_node *n);
 void jsl_node__links_deinit(struct jsl_node *n);
 
-/* node_call.c */
+/* call.c */
 int jsl_node__calls_init(struct jsl_node *n);
 void jsl_node__calls_deinit(struct jsl_node *n);
 
-/* node_journal.c */
+/* journal.c */
 /** Open the journal of opts->journal. *@ret_j is for the cluster (given), also after an
  * error. */
 int jsl_node__journal_init(struct jsl_node *n, const struct jsl_node_opts *opts,
@@ -369,17 +369,17 @@ void jsl_node__journal_update(void *arg, const struct jsl_journal_update *up);
 void jsl_node__journal_notice(struct jsl_node *n, const struct jsl_node_notice *it);
 void jsl_node__journal_deinit(struct jsl_node *n);
 
-/* node_jobs.c */
+/* jobs.c */
 void jsl_node__jobs_deinit(struct jsl_node *n);
 
-/* node_looks.c */
+/* election_send.c */
 int jsl_node__looks_init(struct jsl_node *n);
 void jsl_node__looks_deinit(struct jsl_node *n);
 void jsl_node__looks_flush(struct jsl_node *n);
 void jsl_node__election_send(void *arg, const struct jsl_addr *to,
 			     const struct jsl_election_message *m);
 
-/* node_record.c */
+/* record.c */
 /** Needed if jsl-writer writes the record. */
 int jsl_node__record_init(struct jsl_node *n);
 void jsl_node__record_deinit(struct jsl_node *n);
@@ -391,20 +391,20 @@ int jsl_node__record_save(struct jsl_node *n, const struct jsl_election_record *
 /** The write has ended. */
 void jsl_node__record_done(struct jsl_node *n, int err);
 
-/* node_voters.c */
+/* voters.c */
 /** The leader has answered. */
 void jsl_node__answer(void *arg, const struct jsl_ask *ask);
 void jsl_node__answered(struct jsl_node *n, const struct jsl_ask *ask);
 void jsl_node__changes_deinit(struct jsl_node *n);
 
-/* node_step.c */
+/* step.c */
 /** Pass an event to the cluster, then set the timer. */
 int jsl_node__step(struct jsl_node *n, struct jsl_cluster_event *ev);
 
-/* node_callbacks.c */
+/* callbacks.c */
 int jsl_node__callbacks_init(struct jsl_node *n);
 
-/* node_notices.c */
+/* notices.c */
 /** Until it is called with NULL, jsl_node_free() sets *@freed. */
 void jsl_node__watch_free(struct jsl_node *n, bool *freed);
 /** Queue a callback to the owner. Takes over what @notice owns. */

@@ -5,6 +5,6 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/keyring.c %D%/keyring.h \
 	%D%/seal.c %D%/seal.h \
 	%D%/window.h \
-	%D%/wire_common.c %D%/wire_int.h \
-		%D%/wire_job.c \
-	%D%/wire_journal.c %D%/wire_journal.h
+	%D%/common.c %D%/wire_int.h \
+		%D%/job.c \
+	%D%/journal.c %D%/journal.h

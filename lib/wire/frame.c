@@ -15,7 +15,7 @@
 #include "wire/datagram.h"
 #include "wire/frame.h"
 #include "wire/wire_int.h"
-#include "wire/wire_journal.h"
+#include "wire/journal.h"
 
 /** An inventory to be encoded: Queue.items points to it. */
 struct items {

@@ -32,8 +32,6 @@ fuzz_rows = %D%/rows.c %D%/rows.h
 fuzz_leader = %D%/store_leader.c %D%/store_leader.h
 fuzz_client = %D%/client_world.c %D%/client_world.h
 # client_world.c replaces the parts of jsl-client that use the network.
-fuzz_client_objects = $(filter-out %-jsl-client.o %-client_http.o %-client_mcp_run.o, \
-	$(bin_jsl_client_OBJECTS))
 
 if ENABLE_FUZZ
 fuzz_ldflags = -fsanitize=fuzzer
@@ -48,31 +46,30 @@ endif
 $(fuzz_targets): private AM_LDFLAGS += $(fuzz_ldflags)
 
 %C%_fuzz_answers_SOURCES = %D%/fuzz_answers.c $(fuzz_replay) $(fuzz_client)
-%C%_fuzz_answers_LDADD = $(fuzz_client_objects) $(bin_jsl_client_LDADD)
-%C%_fuzz_answers_DEPENDENCIES = $(fuzz_client_objects) lib/service/libjsl-backup.la
+%C%_fuzz_answers_LDADD = lib/app/client/libjsl-client.la $(LDADD)
 %C%_fuzz_backup_SOURCES = %D%/fuzz_backup.c $(fuzz_replay) $(fuzz_rows) $(fuzz_leader)
-%C%_fuzz_backup_LDADD = lib/store/libjsl-store.la lib/service/libjsl-backup.la $(LDADD)
+%C%_fuzz_backup_LDADD = lib/app/store/libjsl-store.la lib/app/store/backup/libjsl-backup.la $(LDADD)
 %C%_fuzz_compare_SOURCES = %D%/fuzz_compare.c $(fuzz_replay)
-%C%_fuzz_compare_LDADD = lib/store/libjsl-store.la $(LDADD)
+%C%_fuzz_compare_LDADD = lib/app/store/libjsl-store.la $(LDADD)
 %C%_fuzz_conf_SOURCES = %D%/fuzz_conf.c $(fuzz_replay)
-%C%_fuzz_conf_LDADD = lib/service/libjsl-service.la $(LDADD)
+%C%_fuzz_conf_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
 %C%_fuzz_datagram_SOURCES = %D%/fuzz_datagram.c $(fuzz_replay)
 %C%_fuzz_encoding_SOURCES = %D%/fuzz_encoding.c $(fuzz_replay)
-%C%_fuzz_encoding_LDADD = lib/gateway/libjsl-gateway.la $(LDADD)
-%C%_fuzz_events_SOURCES = %D%/fuzz_events.c $(fuzz_replay) bin/client_buffer.c bin/client_events.c
+%C%_fuzz_encoding_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
+%C%_fuzz_events_SOURCES = %D%/fuzz_events.c $(fuzz_replay)
+%C%_fuzz_events_LDADD = lib/app/client/libjsl-client.la $(LDADD)
 %C%_fuzz_form_SOURCES = %D%/fuzz_form.c $(fuzz_replay)
-%C%_fuzz_form_LDADD = lib/gateway/libjsl-gateway.la $(LDADD)
+%C%_fuzz_form_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 %C%_fuzz_frame_SOURCES = %D%/fuzz_frame.c $(fuzz_replay)
 %C%_fuzz_gateway_SOURCES = %D%/fuzz_gateway.c $(fuzz_replay) $(fuzz_rows) $(fuzz_leader) \
 	%D%/http_answers.c %D%/http_answers.h
-%C%_fuzz_gateway_LDADD = lib/gateway/libjsl-gateway.la $(LDADD)
+%C%_fuzz_gateway_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 %C%_fuzz_job_request_SOURCES = %D%/fuzz_job_request.c $(fuzz_replay)
-%C%_fuzz_job_request_LDADD = lib/gateway/libjsl-gateway.la $(LDADD)
+%C%_fuzz_job_request_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 %C%_fuzz_journal_SOURCES = %D%/fuzz_journal.c $(fuzz_replay) $(fuzz_rows)
 %C%_fuzz_journal_files_SOURCES = %D%/fuzz_journal_files.c $(fuzz_replay) $(fuzz_rows)
 %C%_fuzz_mcp_SOURCES = %D%/fuzz_mcp.c $(fuzz_replay) $(fuzz_client)
-%C%_fuzz_mcp_LDADD = $(fuzz_client_objects) $(bin_jsl_client_LDADD)
-%C%_fuzz_mcp_DEPENDENCIES = $(fuzz_client_objects) lib/service/libjsl-backup.la
+%C%_fuzz_mcp_LDADD = lib/app/client/libjsl-client.la $(LDADD)
 %C%_fuzz_queue_SOURCES = %D%/fuzz_queue.c $(fuzz_replay)
 %C%_fuzz_record_SOURCES = %D%/fuzz_record.c $(fuzz_replay)
 %C%_fuzz_result_SOURCES = %D%/fuzz_result.c $(fuzz_replay)
@@ -80,8 +77,8 @@ $(fuzz_targets): private AM_LDFLAGS += $(fuzz_ldflags)
 %C%_fuzz_seal_SOURCES = %D%/fuzz_seal.c $(fuzz_replay)
 %C%_fuzz_spec_SOURCES = %D%/fuzz_spec.c $(fuzz_replay)
 %C%_fuzz_state_SOURCES = %D%/fuzz_state.c $(fuzz_replay) $(fuzz_rows)
-%C%_fuzz_state_LDADD = lib/store/libjsl-store.la $(LDADD)
+%C%_fuzz_state_LDADD = lib/app/store/libjsl-store.la $(LDADD)
 %C%_fuzz_step_SOURCES = %D%/fuzz_step.c $(fuzz_replay)
 %C%_fuzz_store_SOURCES = %D%/fuzz_store.c $(fuzz_replay) $(fuzz_rows) $(fuzz_leader)
-%C%_fuzz_store_LDADD = lib/store/libjsl-store.la $(LDADD)
+%C%_fuzz_store_LDADD = lib/app/store/libjsl-store.la $(LDADD)
 %C%_fuzz_voters_SOURCES = %D%/fuzz_voters.c $(fuzz_replay)

@@ -7,7 +7,7 @@
 #include <string.h>
 #include <sys/mman.h>
 
-#include "../../bin/client_mcp.h"
+#include "app/client/mcp/mcp.h"
 #include "base/cleanup.h"
 #include "client_world.h"
 
@@ -22,7 +22,7 @@ int isatty(int fd)
 	return world != NULL && world->terminal && fd != STDIN_FILENO;
 }
 
-/* ---- in place of client_http.c ---- */
+/* ---- in place of http.c ---- */
 
 int client_fetch(const struct client *c, const struct client_request *req,
 		 struct client_reply *ret_reply)
@@ -62,7 +62,7 @@ int client_reply_complain(const struct client *c, const struct client_reply *rep
 	return CLIENT_EXIT_CLUSTER;
 }
 
-/* ---- in place of client_mcp_run.c ---- */
+/* ---- in place of run.c ---- */
 
 int mcp_run_start(struct mcp_run *run, const struct client *c, const json_t *body)
 {

@@ -4,13 +4,13 @@
 
 /*
  * Runs commands of jsl-client in this process, without a network. It replaces
- * client_http.c and client_mcp_run.c. A call of the MCP tool ends at once, and its
+ * http.c and run.c. A call of the MCP tool ends at once, and its
  * argument "args" stands in for the ended job.
  */
 
 #include <jsl/job.h>
 
-#include "../../bin/client.h"
+#include "app/client/client.h"
 #include "fuzz.h"
 
 struct client_world {

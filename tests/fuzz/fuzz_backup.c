@@ -13,8 +13,8 @@
 #include <jsl/err.h>
 
 #include "base/cleanup.h"
-#include "service/backup_copy.h"
-#include "store/new_history.h"
+#include "app/store/backup/copy.h"
+#include "app/store/new_history.h"
 #include "store_leader.h"
 
 #define WALL_US UINT64_C(1800000000000000)

@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "fuzz.h"
-#include "store/compare.h"
+#include "app/store/compare.h"
 
 static bool agree(Store__Compare how, double tolerance, struct jsl_bytes a,
 		  struct jsl_bytes b)

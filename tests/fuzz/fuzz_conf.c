@@ -11,7 +11,7 @@
 #include <string.h>
 
 #include "fuzz.h"
-#include "service/conf_int.h"
+#include "app/daemon/conf_int.h"
 
 static void write_string(FILE *f, const char *text)
 {

@@ -12,8 +12,8 @@
 
 #include "base/cleanup.h"
 #include "fuzz.h"
-#include "gateway/encoding.h"
-#include "gateway/utf8.h"
+#include "base/encoding.h"
+#include "base/utf8.h"
 
 static bool is_utf8(struct jsl_bytes text)
 {

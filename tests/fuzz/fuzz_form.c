@@ -9,8 +9,8 @@
 #include <string.h>
 
 #include "fuzz.h"
-#include "gateway/form.h"
-#include "gateway/multipart.h"
+#include "app/gateway/parse/form.h"
+#include "app/gateway/parse/multipart.h"
 
 #define TYPE_MAX 256
 

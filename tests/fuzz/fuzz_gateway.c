@@ -19,7 +19,7 @@
 #include <sys/mman.h>
 
 #include "base/cleanup.h"
-#include "gateway/gateway.h"
+#include "app/gateway/gateway.h"
 #include "http_answers.h"
 #include "store_leader.h"
 

@@ -12,11 +12,11 @@
 
 #include "base/cleanup.h"
 #include "fuzz.h"
-#include "gateway/exchange.h"
-#include "gateway/job_body.h"
-#include "gateway/multipart.h"
-#include "gateway/piston_body.h"
-#include "service/http_int.h"
+#include "app/gateway/exchange.h"
+#include "app/gateway/adapters/job_body.h"
+#include "app/gateway/parse/multipart.h"
+#include "app/gateway/adapters/piston_body.h"
+#include "app/http/http_int.h"
 
 static void check_round_trip(struct jsl_reader *r, const Store__Request *request)
 {

@@ -17,7 +17,7 @@
 
 #include "base/cleanup.h"
 #include "base/siphash.h"
-#include "journal/journal_files.h"
+#include "journal/files.h"
 #include "rows.h"
 
 enum { WORD = 8, SNAPSHOT_KEY_AT = 16, FILE_KEY_AT = 24, FILE_MAX = 16384 };

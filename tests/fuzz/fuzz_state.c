@@ -13,7 +13,7 @@
 
 #include "base/cleanup.h"
 #include "rows.h"
-#include "store/state.h"
+#include "app/store/state.h"
 
 enum operation {
 	COMMAND = 1,

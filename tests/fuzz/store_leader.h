@@ -9,8 +9,8 @@
  */
 
 #include "rows.h"
-#include "store/order.h"
-#include "store/store.h"
+#include "app/store/order.h"
+#include "app/store/store.h"
 
 enum leader_operation {
 	LEADER_FROM_GATEWAY = 1, /* a Message */

@@ -57,3 +57,10 @@ netns_tests = %D%/netns_faults.sh %D%/netns_partition.sh
 integration_tests += $(netns_tests)
 long_tests += %D%/netns_slow.sh
 EXTRA_DIST += %D%/netns.sh %D%/netns_slow.sh $(netns_tests)
+
+include $(srcdir)/tests/integration/disk/Makefile.inc
+include $(srcdir)/tests/integration/recipes/Makefile.inc
+include $(srcdir)/tests/integration/api/Makefile.inc
+include $(srcdir)/tests/integration/client/Makefile.inc
+include $(srcdir)/tests/integration/page/Makefile.inc
+include $(srcdir)/tests/integration/store/Makefile.inc

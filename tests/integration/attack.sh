@@ -11,7 +11,7 @@ wait_for "readiness" is_ready
 
 mkdir "$dir/few"
 for name in compile-errors cpu-exit files-inodes kernel-socket output-terminal cpu-loop; do
-	cp "$JSL_SRC/tests/hostile/$name.java" "$dir/few"
+	cp "$JSL_SRC/share/hostile/$name.java" "$dir/few"
 done
 attack() { # CODE [ARGS...]
 	local code=$1 rc=0

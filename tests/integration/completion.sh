@@ -4,7 +4,7 @@
 # the options that take one, and the commands and source files of jsl-client.
 set -eu
 : "${JSL_BIN:?set by make check}" "${JSL_SRC:?set by make check}"
-. "$JSL_SRC/bin/completion.bash"
+. "$JSL_SRC/share/completion.bash"
 dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT
 cd "$dir"
@@ -45,7 +45,7 @@ for command in $commands; do
 		grep -oE -- '--[a-z-]+' | LC_ALL=C sort -u)
 	same "$command --" "$long" "$(completed jsl-client "$command" --)"
 	for option in $long; do
-		grep -qE -- " ${option#-}( |$)" "$JSL_SRC/bin/jsl-client.1" ||
+		grep -qE -- " ${option#-}( |$)" "$JSL_SRC/man/jsl-client.1" ||
 			same "the manual page" "$option" ""
 	done
 done

@@ -4,13 +4,13 @@
 # it). This version replaces them one by one while clients send programs without a pause. Then one
 # peer goes back to the previous version, and to this one again. Each request gets its own right
 # answer at the first attempt, the epoch never goes down, and no node refuses a message because of
-# its version or its form. tests/recipes/upgrades.py does the same for the store.
+# its version or its form. tests/integration/recipes/upgrades.py does the same for the store.
 
 if grep -q '^JSL_SANITIZE = .*-fsanitize' "${JSL_BUILD:?}/Makefile"; then
 	echo "SKIPPED: programs without sanitizers are enough here"
 	exit 77
 fi
-"${JSL_SRC:?}/tests/release/previous.sh" || exit
+"${JSL_SRC:?}/tools/release/previous.sh" || exit
 old=$JSL_BUILD/previous/bin
 # shellcheck source=tests/integration/cluster.sh
 . "$(dirname "$0")/cluster.sh"

@@ -15,6 +15,7 @@ io_tests += \
 	%D%/test_node_opts \
 	%D%/test_node_quorum \
 	%D%/test_node_restore \
+	%D%/test_node_service \
 	%D%/test_node_snapshot \
 	%D%/test_node_view \
 	%D%/test_node_work \
@@ -38,29 +39,33 @@ io_tests += %D%/test_http %D%/test_http_common %D%/test_http_slow %D%/test_http_
 	%D%/test_https %D%/test_notify
 EXTRA_DIST += %D%/http_client.h %D%/http_server.h
 %C%_test_http_CFLAGS = $(AM_CFLAGS) $(EVHTTP_CFLAGS)
-%C%_test_http_LDADD = lib/service/libjsl-service.la $(LDADD)
+%C%_test_http_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
 %C%_test_http_common_CFLAGS = $(AM_CFLAGS) $(EVHTTP_CFLAGS)
-%C%_test_http_common_LDADD = lib/service/libjsl-service.la $(LDADD)
+%C%_test_http_common_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
 %C%_test_http_slow_CFLAGS = $(AM_CFLAGS) $(EVHTTP_CFLAGS)
-%C%_test_http_slow_LDADD = lib/service/libjsl-service.la $(LDADD)
-%C%_test_notify_LDADD = lib/service/libjsl-service.la $(LDADD)
+%C%_test_http_slow_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
+%C%_test_notify_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
 %C%_test_https_CFLAGS = $(AM_CFLAGS) $(EVHTTP_CFLAGS) $(CRYPTO_CFLAGS)
-%C%_test_https_LDADD = lib/service/libjsl-service.la $(LDADD) $(CRYPTO_LIBS)
+%C%_test_https_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD) $(CRYPTO_LIBS)
 %C%_test_http_smuggle_CFLAGS = $(AM_CFLAGS) $(EVHTTP_CFLAGS)
-%C%_test_http_smuggle_LDADD = lib/service/libjsl-service.la $(LDADD)
+%C%_test_http_smuggle_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
 io_tests += %D%/test_gateway %D%/test_gateway_flight %D%/test_gateway_idempotency \
 	%D%/test_gateway_request %D%/test_gateway_voters
-EXTRA_DIST += %D%/fake_cluster.h %D%/gateway_fixture.h
+io_tests += %D%/test_backup_route %D%/test_exchange %D%/test_health
+EXTRA_DIST += %D%/fake_cluster.h %D%/gateway_fixture.h %D%/scripted_leader.h
+%C%_test_backup_route_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
+%C%_test_exchange_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
+%C%_test_health_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 %C%_test_gateway_CFLAGS = $(AM_CFLAGS) $(EVHTTP_CFLAGS)
-%C%_test_gateway_LDADD = lib/gateway/libjsl-gateway.la $(LDADD)
+%C%_test_gateway_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 %C%_test_gateway_flight_CFLAGS = $(AM_CFLAGS) $(EVHTTP_CFLAGS)
-%C%_test_gateway_flight_LDADD = lib/gateway/libjsl-gateway.la $(LDADD)
+%C%_test_gateway_flight_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 %C%_test_gateway_idempotency_CFLAGS = $(AM_CFLAGS) $(EVHTTP_CFLAGS)
-%C%_test_gateway_idempotency_LDADD = lib/gateway/libjsl-gateway.la $(LDADD)
+%C%_test_gateway_idempotency_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 %C%_test_gateway_request_CFLAGS = $(AM_CFLAGS) $(EVHTTP_CFLAGS)
-%C%_test_gateway_request_LDADD = lib/gateway/libjsl-gateway.la $(LDADD)
+%C%_test_gateway_request_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 %C%_test_gateway_voters_CFLAGS = $(AM_CFLAGS) $(EVHTTP_CFLAGS)
-%C%_test_gateway_voters_LDADD = lib/gateway/libjsl-gateway.la $(LDADD)
+%C%_test_gateway_voters_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 runner_fixture = %D%/runner_fixture.c %D%/runner_fixture.h
 runner_processes = $(runner_fixture) %D%/processes.h
 io_tests += %D%/test_runner %D%/test_runner_again %D%/test_runner_apparmor \
@@ -93,9 +98,8 @@ long_tests += $(io_long)
 %C%_test_runner_cgroup_SOURCES = %D%/test_runner_cgroup.c $(runner_processes)
 %C%_test_runner_denied_SOURCES = %D%/test_runner_denied.c $(runner_fixture)
 %C%_test_runner_fit_SOURCES = %D%/test_runner_fit.c %D%/copies.h $(runner_processes)
-%C%_test_runner_hostile_SOURCES = %D%/test_runner_hostile.c bin/hostile_case.c \
-	bin/hostile_case.h $(runner_processes)
-EXTRA_DIST += tests/hostile
+%C%_test_runner_hostile_SOURCES = %D%/test_runner_hostile.c $(runner_processes)
+%C%_test_runner_hostile_LDADD = lib/app/client/libjsl-client.la $(LDADD)
 # Runs in a box in the place of java: it has nothing of ours in it.
 check_PROGRAMS += %D%/calls
 %C%_calls_CFLAGS = $(JSL_CFLAGS)

@@ -11,7 +11,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "gateway/gateway.h"
+#include "app/gateway/gateway.h"
 
 #define FAKE_JOBS 64
 

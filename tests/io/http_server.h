@@ -11,7 +11,7 @@
 #include <stdio.h>
 
 #include "http_client.h"
-#include "service/http.h"
+#include "app/http/http.h"
 
 #define REQUEST_MS 1000
 

@@ -10,8 +10,8 @@
 
 #include "base/log.h"
 #include "http_client.h"
-#include "service/common.h"
-#include "service/metrics.h"
+#include "app/daemon/common.h"
+#include "app/daemon/metrics.h"
 #include "../lib/suite.h"
 
 struct node {

@@ -15,7 +15,7 @@
 #include <unistd.h>
 
 #include "../lib/suite.h"
-#include "service/notify.h"
+#include "app/daemon/notify.h"
 
 #define BUSY_MS 50
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Runs the programs of tests/hostile one after the other. Each must get its verdict,
+ * Runs the programs of share/hostile one after the other. Each must get its verdict,
  * while a harmless neighbour gets its right answer, also after the programs before.
  * Afterwards no process, descriptor, mount or file may be left.
  *
@@ -18,7 +18,7 @@
 #include <sys/mount.h>
 #include <unistd.h>
 
-#include "../../bin/hostile_case.h"
+#include "app/client/hostile_case.h"
 #include "processes.h"
 #include "runner_fixture.h"
 #include "../lib/suite.h"
@@ -180,7 +180,7 @@ static void run_kind(const char *kind, size_t first)
 	struct fixture f;
 	glob_t found;
 
-	snprintf(pattern, sizeof(pattern), "%s/tests/hostile/%s-*.java",
+	snprintf(pattern, sizeof(pattern), "%s/share/hostile/%s-*.java",
 		 getenv("JSL_SRC"), kind);
 	ck_assert_int_eq(glob(pattern, 0, NULL, &found), 0);
 	ck_assert_ptr_nonnull(mkdtemp(dir)); /* where a crash would leave its files */

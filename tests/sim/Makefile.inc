@@ -88,3 +88,5 @@ sim_tests += %D%/test_sim_queue
 # The same seeds in two builds; and the simulators without a rule each: make mutants.
 long_tests += %D%/seeds.sh %D%/two_builds.sh
 EXTRA_DIST += %D%/build_sim.sh %D%/mutants.sh %D%/seeds.sh %D%/two_builds.sh
+
+include $(srcdir)/tests/sim/store/Makefile.inc

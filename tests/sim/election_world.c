@@ -534,7 +534,7 @@ void world_deinit(struct world *w)
 /*
  * Connects (R13). A process that is gone refuses them, one that runs accepts them even
  * while it is paused, and a cut link answers nothing. This plays the part of
- * lib/cluster/cluster_links.c.
+ * lib/cluster/links.c.
  */
 
 #define TRIES	 3

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The writes of a node, in the order of lib/io/journal_disk.c and lib/node/node_record.c.
+ * The writes of a node, in the order of lib/io/journal_disk.c and lib/node/record.c.
  * One writer does the commands for the journal one after the other. The record and the
  * note have a writer each. All go on while the node is paused. A killed node leaves some
  * commands undone, and a power cut tears the next one.

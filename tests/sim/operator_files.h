@@ -9,7 +9,7 @@
  */
 
 #include "base/rng.h"
-#include "journal/journal_files.h"
+#include "journal/files.h"
 
 #define FILES_MAX 64
 

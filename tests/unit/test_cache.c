@@ -8,8 +8,8 @@
 #include <errno.h>
 #include <string.h>
 
-#include "gateway/cache.h"
-#include "gateway/request.h"
+#include "app/gateway/cache.h"
+#include "app/gateway/request.h"
 #include "../lib/suite.h"
 
 static struct jsl_cache_key key_of(unsigned int n)

@@ -13,7 +13,7 @@
 #define LEASE_US (SECOND / 2)
 /* A heartbeat is overdue after one and a half of its intervals. */
 #define OVERDUE_US 150000
-/* As in cluster_links.c. */
+/* As in links.c. */
 #define TRIES	 4
 #define PAUSE_US 4000
 #define LINKS	 16

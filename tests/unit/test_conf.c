@@ -11,7 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "service/conf.h"
+#include "app/daemon/conf.h"
 #include "../lib/suite.h"
 
 #define PEER "peer 1 { address = \"127.0.0.1:8010\" }\n"

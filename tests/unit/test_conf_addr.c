@@ -8,7 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "service/conf.h"
+#include "app/daemon/conf.h"
 #include "../lib/suite.h"
 
 #define SECRET "cluster { secret-file = \"/etc/jsl/secret\" }\n"

@@ -12,7 +12,7 @@
 #include <unistd.h>
 
 #include "../lib/suite.h"
-#include "service/conf.h"
+#include "app/daemon/conf.h"
 
 #define A "0123456789abcdef0123456789abcdef" /* 32 characters, the minimum */
 #define B "ABCDEFGHIJKLMNOPQRSTUVWXYZ012345"

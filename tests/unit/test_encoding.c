@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "gateway/encoding.h"
+#include "base/encoding.h"
 #include "../lib/suite.h"
 
 static struct jsl_bytes text(const char *s)

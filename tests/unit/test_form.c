@@ -8,8 +8,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "gateway/form.h"
-#include "gateway/multipart.h"
+#include "app/gateway/parse/form.h"
+#include "app/gateway/parse/multipart.h"
 #include "../lib/suite.h"
 
 #define TYPE		"multipart/form-data; boundary=B"

@@ -12,7 +12,7 @@
 #include <jsl/err.h>
 
 #include "base/rng.h"
-#include "journal/journal_files.h"
+#include "journal/files.h"
 #include "../lib/suite.h"
 
 enum { FILES_MAX = 64, BYTES_MAX = 32768, ENTRIES_MAX = 400 };

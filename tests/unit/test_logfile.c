@@ -17,8 +17,8 @@
 #include <unistd.h>
 
 #include "base/log.h"
-#include "service/logfile.h"
-#include "service/notify.h"
+#include "app/daemon/logfile.h"
+#include "app/daemon/notify.h"
 #include "../lib/suite.h"
 
 #include <sys/socket.h>

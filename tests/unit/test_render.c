@@ -7,8 +7,8 @@
 #include <string.h>
 
 #include "base/run_numbers.h"
-#include "gateway/render.h"
-#include "gateway/utf8.h"
+#include "app/gateway/render/render.h"
+#include "base/utf8.h"
 #include "../lib/suite.h"
 
 #define BYTES(text) {text, sizeof(text) - 1}

@@ -1,0 +1,39 @@
+# The parts of jsl-client.
+noinst_LTLIBRARIES += %D%/libjsl-client.la
+
+%C%_libjsl_client_la_CFLAGS = $(AM_CFLAGS) $(CURL_CFLAGS) $(JANSSON_CFLAGS)
+%C%_libjsl_client_la_LIBADD = lib/base/libjsl-base.la \
+	lib/app/store/backup/libjsl-backup.la $(CURL_LIBS) $(JANSSON_LIBS)
+%C%_libjsl_client_la_SOURCES = \
+	%D%/api.c %D%/api.h \
+	%D%/base64.c \
+	%D%/body.c %D%/body.h \
+	%D%/buffer.c %D%/buffer.h \
+	%D%/cases.c \
+	%D%/client.h \
+	%D%/command.c \
+	%D%/events.c %D%/events.h \
+	%D%/file.c \
+	%D%/hostile_case.c %D%/hostile_case.h \
+	%D%/http.c \
+	%D%/options.c \
+	%D%/print.c \
+	%D%/result.c \
+	%D%/table.c %D%/table.h \
+	%D%/commands/attack.c \
+	%D%/commands/backup.c \
+	%D%/commands/functions.c \
+	%D%/commands/health.c \
+	%D%/commands/jobs.c \
+	%D%/commands/keys.c \
+	%D%/commands/logs.c \
+	%D%/commands/run.c \
+	%D%/commands/show.c %D%/commands/show.h \
+	%D%/commands/status.c \
+	%D%/commands/submit.c \
+	%D%/commands/voters.c \
+	%D%/mcp/mcp.h \
+	%D%/mcp/rpc.c \
+	%D%/mcp/run.c \
+	%D%/mcp/server.c \
+	%D%/mcp/tool.c

@@ -1,0 +1,185 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Requests for jobs, functions and keys; see api.h. If the first connection fails,
+ * the address is probably wrong, so the client reports that at once.
+ */
+
+#include "config.h"
+
+#include <ctype.h>
+#include <errno.h>
+#include <inttypes.h>
+#include <poll.h>
+#include <string.h>
+#include <sys/param.h>
+#include <sys/random.h>
+
+#include "base/cleanup.h"
+#include "app/client/api.h"
+
+#define PAUSE_MS	  125 /* before the first retry */
+#define DOUBLINGS	  4   /* of that pause */
+#define RETRY_AFTER_MAX_S 30
+
+json_t *client_reply_json(const struct client_reply *reply)
+{
+	return json_loadb(reply->data, reply->len, JSON_ALLOW_NUL, NULL);
+}
+
+/* No answer, or one of a gateway without a leader or of a proxy without a gateway. */
+static bool may_pass(const struct client_reply *reply)
+{
+	return reply->status == 0 || (reply->status >= 502 && reply->status <= 504);
+}
+
+bool client_in_doubt(const struct client_reply *reply)
+{
+	return reply->sent && may_pass(reply);
+}
+
+static void announce_retry(const struct client *c, const struct client_reply *reply)
+{
+	json_auto_t *problem = client_reply_json(reply);
+	const char *why = reply->status == 0 ? "the connection is lost"
+					     : "the gateway is unavailable";
+
+	client_complain("%s: %s; trying again", c->gateway,
+			client_string(problem, "detail", why));
+}
+
+bool client_retry(const struct client *c, struct client_retry *retry,
+		  const struct client_reply *reply)
+{
+	long pause_ms = PAUSE_MS << MIN(retry->failures, DOUBLINGS);
+	time_t left_s;
+
+	retry->reached |= reply->sent;
+	if (!may_pass(reply) || !retry->reached)
+		return false;
+	if (retry->failures++ == 0)
+		retry->since_s = client_now_s();
+	left_s = retry->forever ? RETRY_AFTER_MAX_S
+				: (time_t)c->retry_s - (client_now_s() - retry->since_s);
+	if (left_s <= 0)
+		return false;
+	if (retry->failures == 1)
+		announce_retry(c, reply);
+	if (reply->retry_after_s > 0)
+		pause_ms = 1000 * MIN(reply->retry_after_s, RETRY_AFTER_MAX_S);
+	(void)poll(NULL, 0, (int)MIN(pause_ms, 1000LL * left_s));
+	return true;
+}
+
+int client_random_key(struct client_header *header)
+{
+	uint64_t bits[2];
+
+	if (getentropy(bits, sizeof(bits)) != 0) {
+		client_complain("no random numbers: %s", strerror(errno));
+		return CLIENT_EXIT_CLUSTER;
+	}
+	snprintf(header->value, sizeof(header->value), "%016" PRIx64 "%016" PRIx64,
+		 bits[0], bits[1]);
+	return 0;
+}
+
+void client_send(const struct client *c, struct client_request req, const json_t *body,
+		 struct client_retry *retry, struct client_reply *ret_reply)
+{
+	jsl_autofree char *text = body != NULL ? json_dumps(body, JSON_COMPACT) : NULL;
+
+	req.accept = "application/json";
+	if (text != NULL) {
+		req.content_type = "application/json";
+		req.body = text;
+		req.body_len = strlen(text);
+	}
+	for (;;) {
+		(void)client_fetch(c, &req, ret_reply);
+		if (req.stop != NULL && *req.stop)
+			return;
+		if (retry == NULL || !client_retry(c, retry, ret_reply))
+			return;
+		client_reply_free(ret_reply);
+	}
+}
+
+int client_problem(const struct client *c, const struct client_reply *reply,
+		   const char *subject)
+{
+	json_auto_t *problem = client_reply_json(reply);
+	const char *code = client_string(problem, "code", NULL);
+	const char *title = client_string(problem, "title", "refused");
+	bool needs_token = reply->status == 401 && c->token == NULL;
+
+	if (code != NULL)
+		client_complain("%s: %s (%s%s)", subject,
+				client_string(problem, "detail", title), code,
+				needs_token ? "; use --token-file FILE" : "");
+	else if (reply->status == 404)
+		client_complain("%s: the server answered 404: it is no gateway, or one "
+				"that is too old to store jobs",
+				c->gateway);
+	else
+		return client_reply_complain(c, reply);
+	return CLIENT_EXIT_CLUSTER;
+}
+
+int client_problem_since(const struct client *c, const struct client_reply *reply,
+			 const char *subject, const char *version)
+{
+	if (reply->status != 404)
+		return client_problem(c, reply, subject);
+	client_complain("%s: the server answered 404: it is no gateway, or one that is "
+			"older than %s",
+			c->gateway, version);
+	return CLIENT_EXIT_CLUSTER;
+}
+
+json_t *client_answer(const struct client *c, const struct client_reply *reply,
+		      const char *subject, const char *field)
+{
+	json_auto_t *answer = client_reply_json(reply);
+
+	if (reply->status / 100 != 2)
+		(void)client_problem(c, reply, subject);
+	else if (json_object_get(answer, field) == NULL)
+		client_complain("%s: this is not a jsl gateway", c->gateway);
+	else
+		return json_incref(answer);
+	return NULL;
+}
+
+json_t *client_get(const struct client *c, const char *path, const char *subject,
+		   const char *field)
+{
+	client_autoreply struct client_reply reply = {0};
+	struct client_retry retry = {0};
+
+	client_send(c, (struct client_request){.path = path}, NULL, &retry, &reply);
+	return client_answer(c, &reply, subject, field);
+}
+
+char *client_escape(const char *text)
+{
+	char *escaped = client_alloc(3 * strlen(text) + 1), *at = escaped;
+
+	for (; *text != '\0'; text++)
+		if (isalnum((unsigned char)*text) || strchr("-._~@", *text) != NULL)
+			*at++ = *text;
+		else
+			at += sprintf(at, "%%%02X", (unsigned char)*text);
+	*at = '\0';
+	return escaped;
+}
+
+char *client_path(const char *before, const char *name, const char *after)
+{
+	jsl_autofree char *escaped = client_escape(name);
+
+	/* "", "." and ".." would select another route. */
+	if (name[strspn(name, ".")] != '\0')
+		return client_format("%s%s%s", before, escaped, after);
+	client_complain("'%s' is not a valid name or ID", name);
+	return NULL;
+}

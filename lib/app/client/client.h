@@ -1,0 +1,291 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_CLIENT_CLIENT_H
+#define JSL_CLIENT_CLIENT_H
+
+/*
+ * Shared by the parts of jsl-client. It sends HTTP requests to one gateway and does not
+ * trust the answers: their size is limited, and control characters in them appear on a
+ * terminal in a visible form.
+ */
+
+#include <jansson.h>
+#include <signal.h>
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <time.h>
+
+/* Exit codes in addition to those of the programs that run. */
+#define CLIENT_EXIT_USAGE   2
+#define CLIENT_EXIT_TIME    124
+#define CLIENT_EXIT_CLUSTER 125
+#define CLIENT_EXIT_COMPILE 126
+
+#define CLIENT_SOURCE_MAX (64u << 20)  /* bytes of a source file */
+#define CLIENT_BODY_MAX	  (256u << 20) /* bytes of an answer in memory */
+#define CLIENT_TOKEN_MAX  4096	       /* bytes of a token */
+#define CLIENT_TIMEOUT_S  600	       /* for one answer */
+#define CLIENT_SILENCE_S  90	       /* after which a stream counts as lost */
+#define CLIENT_HEADER_MAX 255	       /* bytes of the value of a header */
+#define CLIENT_ERROR_MAX  256	       /* bytes of an error text */
+
+#define CLIENT_N(list) (sizeof(list) / sizeof((list)[0]))
+
+/** Options for all commands. The strings are borrowed from main(). */
+struct client {
+	const char *gateway; /* URL without a path */
+	const char *token;   /* NULL for none */
+	const char *ca_file; /* trusted authorities; NULL: those of the system */
+	const char *jdk;     /* NULL: the default one */
+	bool raw;	     /* pass control characters to a terminal */
+	bool json;	     /* print answers as JSON */
+	unsigned retry_s;    /* how long a failed request is repeated */
+};
+
+/* ---- print.c ---- */
+
+/** Prints untrusted text. Initialise it once for each stream. */
+struct client_out {
+	FILE *file;
+	bool visible;	    /* show control characters */
+	bool held_c2;	    /* a 0xc2 waits for the byte after it */
+	unsigned continue_; /* continuation bytes that may still come */
+};
+
+/** Show control characters if @file is a terminal, unless the user wants them raw. */
+void client_out_init(struct client_out *out, FILE *file, const struct client *c);
+void client_out_write(struct client_out *out, const char *data, size_t len);
+
+/** Write a byte that is held back, and flush. Returns 0 or -errno. */
+int client_out_finish(struct client_out *out);
+
+/** "jsl-client: …" on stderr, one line, control characters shown. */
+__attribute__((format(printf, 1, 2))) void client_complain(const char *fmt, ...);
+
+/** The text of the latest client_complain(), valid until the next one. */
+const char *client_last_complaint(void);
+
+/** Write @text to stdout as a part of a line: all control characters are shown. */
+void client_print_inline(const char *text, size_t len);
+
+/** Write @value to stdout as one line. */
+void client_print_json(const struct client *c, const json_t *value);
+
+/** Flush stdout. Returns 0, or CLIENT_EXIT_CLUSTER after an error message. */
+int client_flush(void);
+
+/** Like malloc(), but a failure ends the program. All JSON values come from here. */
+void *client_alloc(size_t size);
+
+/** Like asprintf(), but a failure ends the program. The string is given. */
+__attribute__((format(printf, 1, 2))) char *client_format(const char *fmt, ...);
+
+/* ---- file.c ---- */
+
+/**
+ * Read the file @path into *@ret_data (given), and add a NUL.
+ *
+ * Returns 0; -EFBIG over @max bytes; -errno.
+ */
+int client_file_read(const char *path, size_t max, char **ret_data, size_t *ret_len);
+
+/** Likewise read @fd (borrowed) to its end. A closed descriptor counts as empty. */
+int client_fd_read(int fd, size_t max, char **ret_data, size_t *ret_len);
+
+/** Read the token in @path into *@ret_token (given). Returns 0, or -1 after an error
+ * message.
+ */
+int client_token_read(const char *path, char **ret_token);
+
+/* ---- http.c ---- */
+
+/** Gets a piece of the body of an answer. Any other result than 0 ends the transfer. */
+typedef int (*client_sink_fn)(void *arg, const char *data, size_t len);
+
+/** One part of a form. */
+struct client_part {
+	const char *name;
+	const char *filename; /* NULL: none */
+	const void *data;
+	size_t len;
+};
+
+struct client_header {
+	const char *name; /* with ": " behind it */
+	char value[CLIENT_HEADER_MAX + 1];
+};
+
+struct client_request {
+	const char *method; /* NULL: POST with a body, else GET */
+	const char *path;
+	const char *accept;	  /* NULL: anything */
+	const char *content_type; /* NULL: no body, unless there are parts */
+	const void *body;
+	size_t body_len;
+	const struct client_part *parts; /* POST a form of these; NULL: none */
+	size_t n_parts;
+	const struct client_header *headers; /* additional ones */
+	size_t n_headers;
+	client_sink_fn sink; /* gets the body of a 200; NULL: it goes into the reply */
+	void *arg;
+	bool stream;	    /* CLIENT_SILENCE_S applies instead of CLIENT_TIMEOUT_S */
+	unsigned timeout_s; /* if not 0, it replaces that limit */
+	/* A signal handler sets this to end a stream and its retries; may be NULL. */
+	const volatile sig_atomic_t *stop;
+};
+
+struct client_reply {
+	long status; /* 0: there was no answer, see error */
+	char *data;  /* the body, with a NUL behind it; never NULL */
+	size_t len;
+	bool sent;	    /* the gateway may have got the request */
+	long retry_after_s; /* 0: the answer names no time */
+	char error[CLIENT_ERROR_MAX];
+};
+
+/** Send a request. Returns 0 after an answer, else -1. Free the reply in both cases. */
+int client_fetch(const struct client *c, const struct client_request *req,
+		 struct client_reply *ret_reply);
+void client_reply_free(struct client_reply *reply);
+
+#define client_autoreply __attribute__((cleanup(client_reply_free)))
+
+/** Seconds on a monotonic clock. */
+time_t client_now_s(void);
+
+/** Print why @reply is no result. Returns CLIENT_EXIT_CLUSTER. */
+int client_reply_complain(const struct client *c, const struct client_reply *reply);
+
+/* ---- options.c ---- */
+
+/** Groups of options. A command accepts all options of a group or none. */
+enum client_group {
+	CLIENT_COMMON = 1 << 0,
+	CLIENT_JDK = 1 << 1,
+	CLIENT_VERBOSE = 1 << 2,
+	CLIENT_FOLLOW = 1 << 3,
+	CLIENT_JSON = 1 << 4,
+	CLIENT_RETRY = 1 << 5,
+	CLIENT_LIMITS = 1 << 6,
+	CLIENT_PROGRAM = 1 << 7,
+	CLIENT_CASES = 1 << 8,
+	CLIENT_QUEUE = 1 << 9,
+	CLIENT_NAMES = 1 << 10,
+	CLIENT_LIST = 1 << 11,
+	CLIENT_QUOTA = 1 << 12,
+	CLIENT_WAIT = 1 << 13,
+};
+
+/** The command line. The words are borrowed from main(). */
+struct client_line {
+	char **words; /* before "--", without options; the first one is the command */
+	size_t n_words;
+	char **args; /* after "--" */
+	size_t n_args;
+	json_t *options; /* the values of the given options, by their long names */
+};
+
+/** Returns 0, or CLIENT_EXIT_USAGE after a message. Deinitialise @line in both cases. */
+int client_line_parse(struct client_line *line, int argc, char **argv);
+void client_line_deinit(struct client_line *line);
+
+/** The value of the option with this long name (borrowed); NULL if it is not given. */
+json_t *client_option(const struct client_line *line, const char *name);
+
+/** The name of a given option that is in none of @groups; NULL if there is none. */
+const char *client_option_outside(const struct client_line *line, unsigned groups);
+
+/** The given options that are fields of a request or a key, as an object (given). */
+json_t *client_option_fields(const struct client_line *line);
+
+#define CLIENT_LIMITS_MAX 7
+
+/** Write the given limits to @headers. Returns their number. */
+size_t client_option_headers(const struct client_line *line,
+			     struct client_header headers[CLIENT_LIMITS_MAX]);
+
+/** Print the help for the options of @groups. */
+void client_options_help(unsigned groups);
+
+/* ---- command.c ---- */
+
+/** Print the help of the command, or the general one. Returns the exit code. */
+int client_help(const struct client_line *line);
+
+/** Run the command. Returns the exit code. */
+int client_command(const struct client *c, const struct client_line *line);
+
+/* ---- the commands: each returns the exit code ---- */
+
+int client_run(const struct client *c, const struct client_line *line);
+int client_submit(const struct client *c, const struct client_line *line);
+int client_test(const struct client *c, const struct client_line *line);
+int client_show(const struct client *c, const struct client_line *line);
+int client_jobs(const struct client *c, const struct client_line *line);
+int client_cancel(const struct client *c, const struct client_line *line);
+int client_deploy(const struct client *c, const struct client_line *line);
+int client_call(const struct client *c, const struct client_line *line);
+int client_functions(const struct client *c, const struct client_line *line);
+int client_key(const struct client *c, const struct client_line *line);
+int client_keys(const struct client *c, const struct client_line *line);
+int client_revoke(const struct client *c, const struct client_line *line);
+int client_status(const struct client *c, const struct client_line *line);
+int client_health(const struct client *c, const struct client_line *line);
+int client_backup(const struct client *c, const struct client_line *line);
+int client_mcp(const struct client *c, const struct client_line *line);
+/** Send the hostile programs in @dir (NULL: the installed ones) and print the result of
+ * each. Returns 0 if all results are as expected, 1 if not, or another exit code.
+ */
+int client_attack(const struct client *c, const char *dir);
+int client_logs(const struct client *c, bool verbose, bool follow);
+/** Print the voters, or change them: @words are "add ID [ADDRESS]" and so on. */
+int client_voters(const struct client *c, char **words, size_t n_words);
+
+/* ---- health.c ---- */
+
+/** The answer to /health (given), or NULL without a message. Free the reply in any case.
+ */
+json_t *client_health_fetch(const struct client *c, struct client_reply *ret_reply);
+
+/* ---- status.c ---- */
+
+/** The answer to /cluster-info (given), with its array "nodes". NULL after an error. */
+json_t *client_cluster_info(const struct client *c);
+
+#define CLIENT_ID_MAX 24
+
+/** An id in that answer, which is a string if it has more than 63 bits. May use @text. */
+const char *client_id_text(const json_t *id, char text[CLIENT_ID_MAX]);
+
+/* ---- result.c ---- */
+
+/** Print the result in @reply (JSON) of the program @path, NULL if it has several files.
+ * Returns the exit code.
+ */
+int client_result_print(const struct client *c, const struct client_reply *reply,
+			const char *path);
+
+/** Likewise for a parsed result, without the bytes of its outputs that are printed. */
+int client_result_print_rest(const struct client *c, const json_t *verdict,
+			     const char *path, size_t out_printed, size_t err_printed);
+
+/** The exit code for @verdict. */
+int client_result_code(const json_t *verdict);
+
+/** The string @key of @object (borrowed), or @other. */
+const char *client_string(const json_t *object, const char *key, const char *other);
+
+/* ---- base64.c ---- */
+
+/** Encode @data (of @len). The string is given. */
+char *client_base64_encode(const void *data, size_t len);
+
+/**
+ * Decode @text (of @len) into *@ret_data (given).
+ *
+ * Returns 0; -EINVAL when it is not base64; -ENOMEM.
+ */
+int client_base64_decode(const char *text, size_t len, char **ret_data, size_t *ret_len);
+
+#endif

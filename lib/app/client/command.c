@@ -1,0 +1,203 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The commands of jsl-client. One table says which words and options each accepts, and
+ * has its help.
+ */
+
+#include "config.h"
+
+#include <string.h>
+
+#include "app/client/client.h"
+
+#define ANY	SIZE_MAX
+#define READS	(CLIENT_JSON | CLIENT_RETRY)
+#define PROGRAM (READS | CLIENT_JDK | CLIENT_LIMITS | CLIENT_PROGRAM)
+#define JOB	(PROGRAM | CLIENT_NAMES | CLIENT_QUEUE | CLIENT_WAIT)
+
+static const char overview[] =
+	"Usage: jsl-client [OPTION...] COMMAND\n"
+	"Run Java programs on a jsl cluster, or look at the cluster.\n"
+	"\n"
+	"  run FILE.java... [-- ARG...]      run a program and print its output\n"
+	"  submit FILE.java... [-- ARG...]   store it as a job and print the job's ID\n"
+	"  test FILE.java... -- DIR          run DIR/*.in and compare with DIR/*.out\n"
+	"  show ID                           print the output of a job as it comes\n"
+	"  jobs [-f] | cancel ID...          list jobs, or cancel them\n"
+	"  deploy NAME FILE.java...          store a program as a function\n"
+	"  call NAME | functions [NAME]      call a function, or list functions\n"
+	"  key NAME | keys | revoke NAME     create or change, list, or delete keys\n"
+	"  status | health | logs [-f]       print the nodes, their problems, or the "
+	"log\n"
+	"  voters [...] | lead ID            list or change the voters, or the leader\n"
+	"  backup FILE | mcp | attack [DIR]  save the store, serve agents, test "
+	"sandboxes\n"
+	"\n";
+
+static const char exit_codes[] =
+	"\n"
+	"run, show and call exit as the program does. Other codes: 2 wrong usage, 124\n"
+	"time limit, 125 cluster error, 126 compile error. See jsl-client(1).\n";
+
+static const char voters_usage[] =
+	"must be voters, voters add ID [HOST:PORT], voters remove ID, or lead ID";
+
+static int usage(const char *what)
+{
+	client_complain("%s (see --help)", what);
+	return CLIENT_EXIT_USAGE;
+}
+
+static int logs(const struct client *c, const struct client_line *line)
+{
+	return client_logs(c, client_option(line, "verbose") != NULL,
+			   client_option(line, "follow") != NULL);
+}
+
+static int attack(const struct client *c, const struct client_line *line)
+{
+	return client_attack(c, line->n_words == 2 ? line->words[1] : NULL);
+}
+
+static int voters(const struct client *c, const struct client_line *line)
+{
+	char **words = line->words + 1;
+	size_t n = line->n_words - 1;
+
+	if (n == 0 || (strcmp(words[0], "remove") == 0 && n == 2) ||
+	    (strcmp(words[0], "add") == 0 && n >= 2))
+		return client_voters(c, words, n);
+	return usage(voters_usage);
+}
+
+static int lead(const struct client *c, const struct client_line *line)
+{
+	return client_voters(c, line->words, line->n_words);
+}
+
+/* clang-format off */
+static const struct command {
+	const char *name;
+	int (*run)(const struct client *c, const struct client_line *line);
+	size_t min, max; /* words behind the name */
+	size_t max_args; /* words behind "--" */
+	unsigned groups; /* of options */
+	const char *form, *wrong, *help;
+} commands[] = {
+	{"run", client_run, 1, ANY, ANY, CLIENT_JDK | CLIENT_LIMITS | CLIENT_JSON,
+	 " FILE.java... [-- ARG...]", "run needs a file, as in: run Hello.java",
+	 "Run a program, print its output and exit as it does. The program gets the\n"
+	 "ARGs, and standard input unless that is a terminal."},
+	{"submit", client_submit, 0, ANY, ANY, JOB | CLIENT_CASES | CLIENT_FOLLOW,
+	 " FILE.java... [-- ARG...]", NULL,
+	 "Store a job and print its ID; with -f, print its output instead. The program\n"
+	 "gets the ARGs, and standard input unless that is a terminal."},
+	{"test", client_test, 0, ANY, 1, JOB,
+	 " FILE.java... -- DIR", "test takes one directory behind --",
+	 "Run the program on each DIR/NAME.in and compare its output with NAME.out.\n"
+	 "Exit with 1 if a case fails. With --function, DIR or the files are optional."},
+	{"show", client_show, 1, 1, 0, READS,
+	 " ID", "show takes the ID of one job",
+	 "Print the output of a job as it comes, and exit as its program does."},
+	{"jobs", client_jobs, 0, 0, 0, READS | CLIENT_NAMES | CLIENT_LIST | CLIENT_FOLLOW,
+	 "", "jobs takes no arguments; show ID prints one job",
+	 "List the newest 50 jobs. With -f, list all ended jobs in the order of their\n"
+	 "ends, and then each job that ends."},
+	{"cancel", client_cancel, 1, ANY, 0, READS,
+	 " ID...", "cancel takes the IDs of jobs",
+	 "Cancel jobs. A job that has ended stays as it is."},
+	{"deploy", client_deploy, 2, ANY, ANY, PROGRAM | CLIENT_CASES,
+	 " NAME FILE.java... [-- ARG...]",
+	 "deploy needs a name and a file, as in: deploy tax Tax.java",
+	 "Compile a program, store it as the function NAME, and print NAME@VERSION."},
+	{"call", client_call, 1, 1, 0, 0,
+	 " NAME[@VERSION]", "call takes one name, as in: echo 100 | jsl-client call tax",
+	 "Call a function, print its output and exit as it does. The function gets\n"
+	 "standard input unless that is a terminal."},
+	{"functions", client_functions, 0, 1, 0, READS,
+	 " [NAME]", "functions takes one name at most",
+	 "List the functions, or the versions of one."},
+	{"key", client_key, 1, 1, 0, CLIENT_JSON | CLIENT_QUOTA | CLIENT_LIMITS,
+	 " NAME", "key takes one name, as in: key class-3b --share 20",
+	 "Create a key and print its secret, or change the quotas of a key."},
+	{"keys", client_keys, 0, 0, 0, READS,
+	 "", "keys takes no arguments", "List the keys and their quotas."},
+	{"revoke", client_revoke, 1, 1, 0, 0,
+	 " NAME", "revoke takes the name of one key",
+	 "Delete a key, and cancel its unfinished jobs."},
+	{"mcp", client_mcp, 0, 0, 0,
+	 CLIENT_JDK | CLIENT_LIMITS | CLIENT_WAIT | CLIENT_RETRY,
+	 "", "mcp takes no arguments",
+	 "Serve the Model Context Protocol on standard input and output. An agent that\n"
+	 "starts this command gets the tool run_java. The options apply to each call."},
+	{"status", client_status, 0, 0, 0, CLIENT_JSON,
+	 "", "status takes no arguments",
+	 "Print the leader and the live nodes. Administrators also get the problems of\n"
+	 "the cluster, on standard error."},
+	{"health", client_health, 0, 0, 0, CLIENT_JSON,
+	 "", "health takes no arguments",
+	 "Print ok, degraded or down, and the problems of the cluster. Exit with 0, 1 or\n"
+	 "2 accordingly, and with 125 without an answer."},
+	{"backup", client_backup, 1, 1, 0, CLIENT_RETRY,
+	 " FILE", "backup takes one file, or - for standard output",
+	 "Save all jobs, functions and keys in FILE, for jsl-peer --restore. A failed\n"
+	 "backup leaves FILE as it is. With - for FILE, write to standard output."},
+	{"logs", logs, 0, 0, 0, CLIENT_VERBOSE | CLIENT_FOLLOW,
+	 "", "logs takes no arguments", "Print the log of the gateway."},
+	{"attack", attack, 0, 1, 0, CLIENT_JDK,
+	 " [DIR]", "attack takes one directory at most",
+	 "Test the sandboxes with the hostile programs in DIR, or the installed ones."},
+	{"voters", voters, 0, 3, 0, 0,
+	 " [add ID [HOST:PORT] | remove ID]", voters_usage,
+	 "Print the voters, or change them."},
+	{"lead", lead, 1, 1, 0, 0, " ID", voters_usage, "Make a voter the leader."},
+};
+/* clang-format on */
+
+static const struct command *find(const struct client_line *line)
+{
+	for (size_t i = 0; line->n_words > 0 && i < CLIENT_N(commands); i++)
+		if (strcmp(commands[i].name, line->words[0]) == 0)
+			return &commands[i];
+	return NULL;
+}
+
+int client_help(const struct client_line *line)
+{
+	const struct command *command = find(line);
+
+	if (command == NULL) {
+		fputs(overview, stdout);
+		client_options_help(CLIENT_COMMON);
+		fputs(exit_codes, stdout);
+	} else {
+		printf("Usage: jsl-client [OPTION...] %s%s\n%s\n\n", command->name,
+		       command->form, command->help);
+		client_options_help(command->groups);
+		puts("jsl-client --help lists the options that all commands have.");
+	}
+	return fflush(stdout) != 0 || ferror(stdout);
+}
+
+int client_command(const struct client *c, const struct client_line *line)
+{
+	const struct command *command = find(line);
+	const char *option;
+
+	if (line->n_words == 0)
+		return usage("a command is missing, as in: run Hello.java");
+	if (command == NULL) {
+		client_complain("unknown command '%s' (see --help)", line->words[0]);
+		return CLIENT_EXIT_USAGE;
+	}
+	option = client_option_outside(line, command->groups | CLIENT_COMMON);
+	if (option != NULL) {
+		client_complain("%s has no option --%s (see %s --help)", command->name,
+				option, command->name);
+		return CLIENT_EXIT_USAGE;
+	}
+	if (line->n_words - 1 < command->min || line->n_words - 1 > command->max ||
+	    line->n_args > command->max_args)
+		return usage(command->wrong);
+	return command->run(c, line);
+}

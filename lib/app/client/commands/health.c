@@ -1,0 +1,82 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * jsl-client health: the problems of the cluster, and an exit code for monitors.
+ */
+
+#include "config.h"
+
+#include <string.h>
+
+#include "app/client/api.h"
+
+#define PATIENCE_S 30 /* the gateway answers at once, unless its machine is stalled */
+
+/* The exit code for the answer @health; -1 if it is no such answer. */
+static int code_of(const json_t *health)
+{
+	static const char *const statuses[] = {"ok", "degraded", "down"};
+
+	if (!json_is_array(json_object_get(health, "problems")))
+		return -1;
+	for (size_t i = 0; i < CLIENT_N(statuses); i++)
+		if (strcmp(client_string(health, "status", ""), statuses[i]) == 0)
+			return (int)i;
+	return -1;
+}
+
+json_t *client_health_fetch(const struct client *c, struct client_reply *ret_reply)
+{
+	json_auto_t *health = NULL;
+
+	client_send(c,
+		    (struct client_request){.path = "/health", .timeout_s = PATIENCE_S},
+		    NULL, NULL, ret_reply);
+	if (ret_reply->status != 200 && ret_reply->status != 503)
+		return NULL;
+	health = client_reply_json(ret_reply);
+	if (code_of(health) < 0 || (ret_reply->status == 503 && code_of(health) == 0))
+		return NULL;
+	return json_incref(health);
+}
+
+static void print_text(const char *text, const char *end)
+{
+	client_print_inline(text, strlen(text));
+	fputs(end, stdout);
+}
+
+static void print_health(const json_t *health)
+{
+	const json_t *problems = json_object_get(health, "problems");
+
+	print_text(client_string(health, "status", ""), "\n");
+	for (size_t i = 0; i < json_array_size(problems); i++) {
+		const json_t *problem = json_array_get(problems, i);
+
+		print_text(client_string(problem, "code", "?"), ": ");
+		print_text(client_string(problem, "detail", ""), "\n");
+	}
+}
+
+static int complain(const struct client *c, const struct client_reply *reply)
+{
+	if (reply->status != 200)
+		return client_problem_since(c, reply, "health", "0.3");
+	client_complain("%s: this is not a jsl gateway", c->gateway);
+	return CLIENT_EXIT_CLUSTER;
+}
+
+int client_health(const struct client *c, const struct client_line *line)
+{
+	client_autoreply struct client_reply reply = {0};
+	json_auto_t *health = client_health_fetch(c, &reply);
+
+	(void)line;
+	if (health == NULL)
+		return complain(c, &reply);
+	if (c->json)
+		client_print_json(c, health);
+	else
+		print_health(health);
+	return client_flush() == 0 ? code_of(health) : CLIENT_EXIT_CLUSTER;
+}

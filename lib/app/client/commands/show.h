@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_CLIENT_COMMANDS_SHOW_H
+#define JSL_CLIENT_COMMANDS_SHOW_H
+
+/* Follows a job to its end, for the commands that create one. */
+
+#include "app/client/client.h"
+
+/**
+ * Print the new @job like `show`. @source is its only source file, or NULL. Returns the
+ * exit code.
+ */
+int client_follow(const struct client *c, const json_t *job, const char *source);
+
+#endif

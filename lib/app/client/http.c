@@ -1,0 +1,277 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Sends one request to the gateway. The body of a 200 goes to the sink piece by piece, if
+ * there is one. Any other body is collected in memory, up to CLIENT_BODY_MAX; that of an
+ * error has the reason.
+ */
+
+#include "config.h"
+
+#include <curl/curl.h>
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "base/cleanup.h"
+#include "app/client/client.h"
+#include "app/client/buffer.h"
+
+struct transfer {
+	CURL *curl;
+	const struct client_request *req;
+	struct client_reply *reply;
+	curl_mime *form;
+	struct client_buffer kept; /* the reply owns its data */
+	time_t heard_s;		   /* when the last piece of the body was handled */
+	bool too_large;		   /* replaces the vague error text of libcurl */
+};
+
+static void easy_cleanup(CURL **curl)
+{
+	curl_easy_cleanup(*curl);
+}
+
+static void slist_free(struct curl_slist **list)
+{
+	curl_slist_free_all(*list);
+}
+
+static void form_free(struct transfer *t)
+{
+	curl_mime_free(t->form);
+}
+
+static int keep(struct transfer *t, const char *data, size_t len)
+{
+	int r = client_buffer_add(&t->kept, data, len, CLIENT_BODY_MAX);
+
+	t->too_large = r == -EMSGSIZE;
+	t->reply->data = t->kept.data;
+	t->reply->len = t->kept.len;
+	return r;
+}
+
+time_t client_now_s(void)
+{
+	struct timespec now;
+
+	clock_gettime(CLOCK_MONOTONIC, &now);
+	return now.tv_sec;
+}
+
+static long limit_s(const struct client_request *req)
+{
+	if (req->timeout_s != 0)
+		return req->timeout_s;
+	return req->stream ? CLIENT_SILENCE_S : CLIENT_TIMEOUT_S;
+}
+
+/* Ends a silent stream. The lowest speed limit of libcurl would also end an idle one. */
+static int on_progress(void *arg, curl_off_t to_get, curl_off_t got, curl_off_t to_send,
+		       curl_off_t sent)
+{
+	const struct transfer *t = arg;
+
+	(void)to_get, (void)got, (void)to_send, (void)sent;
+	if (t->req->stop != NULL && *t->req->stop)
+		return 1;
+	return client_now_s() - t->heard_s > limit_s(t->req);
+}
+
+static size_t on_body(char *data, size_t size, size_t n, void *arg)
+{
+	struct transfer *t = arg;
+	size_t len = size * n;
+	long status = 0;
+	int err;
+
+	curl_easy_getinfo(t->curl, CURLINFO_RESPONSE_CODE, &status);
+	if (t->req->sink != NULL && status == 200)
+		err = t->req->sink(t->req->arg, data, len);
+	else
+		err = keep(t, data, len);
+	t->heard_s = client_now_s();
+	return err == 0 ? len : 0;
+}
+
+/* Append "NAME: VALUE". Returns 0 or -1. The caller owns the list. */
+static int add_header(struct curl_slist **list, const char *name, const char *value)
+{
+	char line[CLIENT_TOKEN_MAX + 64];
+	struct curl_slist *grown;
+	int n = snprintf(line, sizeof(line), "%s%s", name, value);
+
+	if (n < 0 || (size_t)n >= sizeof(line))
+		return -1;
+	grown = curl_slist_append(*list, line);
+	if (grown == NULL)
+		return -1;
+	*list = grown;
+	return 0;
+}
+
+static int set_form(struct transfer *t)
+{
+	t->form = curl_mime_init(t->curl);
+	if (t->form == NULL)
+		return -1;
+	for (size_t i = 0; i < t->req->n_parts; i++) {
+		const struct client_part *p = &t->req->parts[i];
+		curl_mimepart *part = curl_mime_addpart(t->form);
+
+		if (part == NULL || curl_mime_name(part, p->name) != CURLE_OK ||
+		    curl_mime_filename(part, p->filename) != CURLE_OK ||
+		    curl_mime_data(part, p->data, p->len) != CURLE_OK)
+			return -1;
+	}
+	curl_easy_setopt(t->curl, CURLOPT_MIMEPOST, t->form);
+	return 0;
+}
+
+static int set_headers(struct transfer *t, const struct client *c,
+		       struct curl_slist **list)
+{
+	const struct client_request *req = t->req;
+
+	if (req->accept != NULL && add_header(list, "Accept: ", req->accept) != 0)
+		return -1;
+	if (c->token != NULL && add_header(list, "Authorization: Bearer ", c->token) != 0)
+		return -1;
+	if (c->jdk != NULL && add_header(list, "JSL-JDK: ", c->jdk) != 0)
+		return -1;
+	for (size_t i = 0; i < req->n_headers; i++)
+		if (add_header(list, req->headers[i].name, req->headers[i].value) != 0)
+			return -1;
+	/* Leave out "Expect: 100-continue" to save a round trip. */
+	if ((req->content_type != NULL || req->parts != NULL) &&
+	    add_header(list, "Expect:", "") != 0)
+		return -1;
+	if (req->parts != NULL && set_form(t) != 0)
+		return -1;
+	if (req->content_type != NULL) {
+		if (add_header(list, "Content-Type: ", req->content_type) != 0)
+			return -1;
+		curl_easy_setopt(t->curl, CURLOPT_POST, 1L);
+		curl_easy_setopt(t->curl, CURLOPT_POSTFIELDS, req->body);
+		curl_easy_setopt(t->curl, CURLOPT_POSTFIELDSIZE_LARGE,
+				 (curl_off_t)req->body_len);
+	}
+	curl_easy_setopt(t->curl, CURLOPT_HTTPHEADER, *list);
+	return 0;
+}
+
+static int set_url(CURL *curl, const struct client *c, const char *path)
+{
+	size_t len = strlen(c->gateway);
+	size_t size = len + strlen(path) + 1;
+	jsl_autofree char *url = malloc(size);
+
+	if (url == NULL)
+		return -1;
+	while (len > 0 && c->gateway[len - 1] == '/')
+		len--;
+	snprintf(url, size, "%.*s%s", (int)len, c->gateway, path);
+	return curl_easy_setopt(curl, CURLOPT_URL, url) == CURLE_OK ? 0 : -1;
+}
+
+static void set_options(struct transfer *t, const struct client *c)
+{
+	CURL *curl = t->curl;
+
+	if (c->ca_file != NULL)
+		curl_easy_setopt(curl, CURLOPT_CAINFO, c->ca_file);
+	curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
+	curl_easy_setopt(curl, CURLOPT_DEFAULT_PROTOCOL, "http");
+	curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
+	curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT, 10L);
+	curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, t->req->method);
+	if (t->req->stream) {
+		t->heard_s = client_now_s();
+		curl_easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, on_progress);
+		curl_easy_setopt(curl, CURLOPT_XFERINFODATA, t);
+		curl_easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
+	} else {
+		curl_easy_setopt(curl, CURLOPT_TIMEOUT, limit_s(t->req));
+	}
+	curl_easy_setopt(curl, CURLOPT_USERAGENT, "jsl-client/" PACKAGE_VERSION);
+	curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, on_body);
+	curl_easy_setopt(curl, CURLOPT_WRITEDATA, t);
+	/* A proxy cannot reach the loopback of this host. The user may override this. */
+	if (getenv("no_proxy") == NULL && getenv("NO_PROXY") == NULL)
+		curl_easy_setopt(curl, CURLOPT_NOPROXY, "localhost,127.0.0.1,::1");
+}
+
+static void set_error(struct client_reply *reply, const char *text, const char *hint)
+{
+	snprintf(reply->error, sizeof(reply->error), "%s%s", text, hint);
+}
+
+static void note_for_retry(CURL *curl, struct client_reply *reply)
+{
+	curl_off_t after_s = 0;
+	long bytes = 0;
+
+	curl_easy_getinfo(curl, CURLINFO_REQUEST_SIZE, &bytes);
+	curl_easy_getinfo(curl, CURLINFO_RETRY_AFTER, &after_s);
+	reply->sent = bytes > 0;
+	reply->retry_after_s = (long)after_s;
+}
+
+int client_fetch(const struct client *c, const struct client_request *req,
+		 struct client_reply *ret_reply)
+{
+	__attribute__((cleanup(easy_cleanup))) CURL *curl = curl_easy_init();
+	__attribute__((cleanup(slist_free))) struct curl_slist *headers = NULL;
+	__attribute__((cleanup(form_free))) struct transfer t = {
+		.curl = curl, .req = req, .reply = ret_reply};
+	char text[CURL_ERROR_SIZE] = "";
+	CURLcode code;
+
+	*ret_reply = (struct client_reply){0};
+	if (curl == NULL || keep(&t, "", 0) != 0 || set_url(curl, c, req->path) != 0 ||
+	    set_headers(&t, c, &headers) != 0) {
+		set_error(ret_reply, "out of memory", "");
+		return -1;
+	}
+	set_options(&t, c);
+	curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, text);
+	code = curl_easy_perform(curl);
+	note_for_retry(curl, ret_reply);
+	if (code == CURLE_OK) {
+		curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &ret_reply->status);
+		return 0;
+	}
+	if (t.too_large)
+		set_error(ret_reply, "the answer is too large", "");
+	else if (code == CURLE_ABORTED_BY_CALLBACK)
+		set_error(ret_reply, "the gateway has gone silent", "");
+	else
+		set_error(ret_reply, *text != '\0' ? text : curl_easy_strerror(code),
+			  code == CURLE_COULDNT_CONNECT
+				  ? " (is the gateway running? -g URL selects another)"
+				  : "");
+	return -1;
+}
+
+void client_reply_free(struct client_reply *reply)
+{
+	free(reply->data);
+	reply->data = NULL;
+}
+
+int client_reply_complain(const struct client *c, const struct client_reply *reply)
+{
+	size_t line = reply->data != NULL ? strcspn(reply->data, "\r\n") : 0;
+
+	if (reply->status == 0)
+		client_complain("%s: %s", c->gateway, reply->error);
+	else if (line == 0 || reply->data[0] == '<')
+		client_complain("%s: the gateway answered %ld", c->gateway,
+				reply->status);
+	else
+		client_complain("%s: the gateway answered %ld: %.*s", c->gateway,
+				reply->status, (int)(line < 500 ? line : 500),
+				reply->data);
+	return CLIENT_EXIT_CLUSTER;
+}

@@ -1,0 +1,354 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The options of jsl-client. One table feeds the parser, the help and the fields of
+ * requests. The client checks the form of a value; the gateway checks its range.
+ */
+
+#include "config.h"
+
+#include <assert.h>
+#include <getopt.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/cleanup.h"
+#include "app/client/client.h"
+
+#define FIRST_LONG 256 /* the code of the first row in getopt_long() */
+
+enum kind {
+	FLAG,
+	BYTES, /* never becomes part of a JSON text */
+	FILES, /* a list of BYTES: the option may be repeated */
+	TEXT,
+	WHOLE,
+	REAL,
+	SECONDS, /* the value is in ms */
+};
+
+/* clang-format off */
+static const struct row {
+	enum client_group group;
+	const char *name;
+	enum kind kind;
+	const char *value; /* its name in the help */
+	const char *help;
+	const char *field; /* in JSON; a limit stands in the object "limits" */
+	const char *header;
+	bool limit;
+	char letter;
+} rows[] = {
+#define LIMIT(name, field, header) \
+	{CLIENT_LIMITS, name, WHOLE, NULL, NULL, field, header ": ", .limit = true}
+	{CLIENT_COMMON, "gateway", BYTES, "URL",
+	 "default: $JSL_GATEWAY, or http://127.0.0.1:8888", .letter = 'g'},
+	{CLIENT_COMMON, "token-file", BYTES, "FILE",
+	 .help = "file with the token (default: $JSL_TOKEN_FILE)"},
+	{CLIENT_COMMON, "cacert", BYTES, "FILE",
+	 .help = "for https: trust the authorities in FILE"},
+	{CLIENT_COMMON, "raw", FLAG, .help = "pass control characters to the terminal"},
+	{CLIENT_COMMON, "help", FLAG, .help = "behind a command: its own options"},
+	{CLIENT_COMMON, "version", FLAG, .help = "print the version"},
+	{CLIENT_FOLLOW, "follow", FLAG, .help = "keep printing as more comes", .letter = 'f'},
+	{CLIENT_VERBOSE, "verbose", FLAG, .help = "print the detailed log"},
+	{CLIENT_NAMES, "label", TEXT, "TEXT", "the label of the job", .field = "label"},
+	{CLIENT_NAMES, "function", TEXT, "NAME",
+	 "the function that the job is based on", .field = "function"},
+	{CLIENT_LIST, "status", TEXT, "STATUS",
+	 .help = "waiting, running, ok, failed, time_limit, ..."},
+	{CLIENT_LIST, "limit", WHOLE, "N", .help = "print at most N jobs; 0 prints all"},
+	{CLIENT_QUEUE, "priority", WHOLE, "N",
+	 "0 to 9, higher first (default: 5)", .field = "priority"},
+	{CLIENT_QUEUE, "delay", SECONDS, "S",
+	 "start after S seconds; also 5m, 2h, 1d", .field = "delay_ms"},
+	{CLIENT_QUEUE, "keep", SECONDS, "S",
+	 "store the job this long after its end", .field = "keep_ms"},
+	{CLIENT_QUEUE, "idempotency-key", TEXT, "K",
+	 .help = "repeating the command with K gives the same job"},
+	{CLIENT_JDK, "jdk", BYTES, "NAME",
+	 .help = "use the JDK that the cluster calls NAME"},
+	{CLIENT_PROGRAM, "main", TEXT, "CLASS", "the class to start", .field = "main"},
+	{CLIENT_PROGRAM, "file", FILES, "FILE",
+	 .help = "put FILE into the program's working directory"},
+	{CLIENT_CASES, "cases", BYTES, "DIR", .help = "run once for each DIR/*.in"},
+	{CLIENT_PROGRAM, "compare", TEXT, "HOW",
+	 "compare outputs by lines (default), words or exact", .field = "compare"},
+	{CLIENT_PROGRAM, "tolerance", REAL, "X",
+	 "compare by words; numbers may differ by X", .field = "tolerance"},
+	{CLIENT_PROGRAM, "stop", FLAG,
+	 .help = "skip the other cases after a failure", .field = "stop"},
+	{CLIENT_PROGRAM, "binary", FLAG, .help = "send *.in and *.out byte for byte"},
+	{CLIENT_QUOTA, "share", WHOLE, "N",
+	 "its weight when slots are short (default: 10)", .field = "share"},
+	{CLIENT_QUOTA, "running", WHOLE, "N",
+	 "jobs that may run at once (default: all slots)", .field = "running"},
+	{CLIENT_QUOTA, "waiting", WHOLE, "N",
+	 "jobs that may wait (default: 100)", .field = "waiting"},
+	{CLIENT_QUOTA, "per-minute", WHOLE, "N",
+	 "new jobs and calls a minute (default: 600)", .field = "per_minute"},
+	{CLIENT_JSON, "json", FLAG, .help = "print JSON, one object per line"},
+	{CLIENT_RETRY, "retry", WHOLE, "S",
+	 .help = "wait S seconds for a lost gateway (default: 60)"},
+	LIMIT("wall-ms", "wall_ms", "JSL-Wall-Ms"),
+	LIMIT("cpu-ms", "cpu_ms", "JSL-Cpu-Ms"),
+	LIMIT("memory-mb", "memory_mb", "JSL-Memory-Mb"),
+	LIMIT("stack-mb", "stack_mb", "JSL-Stack-Mb"),
+	LIMIT("output-kb", "output_kb", "JSL-Output-Kb"),
+	LIMIT("processes", "processes", "JSL-Processes"),
+	LIMIT("compile-wall-ms", "compile_wall_ms", "JSL-Compile-Wall-Ms"),
+	{CLIENT_WAIT, "queue-wait-ms", WHOLE, .field = "queue_wait_ms", .limit = true},
+#undef LIMIT
+};
+/* clang-format on */
+
+/* Scripts may use these abbreviations, although several options begin like them. */
+static const struct {
+	const char *name, *of;
+} abbreviations[] = {
+	{"c", "cacert"}, {"ca", "cacert"},    {"f", "follow"},	    {"j", "jdk"},
+	{"r", "raw"},	 {"t", "token-file"}, {"to", "token-file"},
+};
+
+#define N_OPTIONS (CLIENT_N(rows) + CLIENT_N(abbreviations))
+
+static int code_of(const struct row *row)
+{
+	return row->letter != 0 ? row->letter : FIRST_LONG + (int)(row - rows);
+}
+
+static void list_options(struct option *to)
+{
+	for (size_t i = 0; i < CLIENT_N(rows); i++) {
+		struct option o = {
+			.name = rows[i].name,
+			.has_arg = rows[i].kind == FLAG ? no_argument : required_argument,
+			.val = code_of(&rows[i]),
+		};
+
+		*to++ = o;
+		for (size_t j = 0; j < CLIENT_N(abbreviations); j++) {
+			o.name = abbreviations[j].name;
+			if (strcmp(abbreviations[j].of, rows[i].name) == 0)
+				*to++ = o;
+		}
+	}
+}
+
+/* ---- values ---- */
+
+/* 0 if @unit is none. */
+static double unit_ms(const char *unit)
+{
+	static const struct {
+		const char *name;
+		double ms;
+	} units[] = {{"", 1e3},	  {"ms", 1},	 {"s", 1e3},
+		     {"m", 60e3}, {"h", 3600e3}, {"d", 86400e3}};
+
+	for (size_t i = 0; i < CLIENT_N(units); i++)
+		if (strcmp(units[i].name, unit) == 0)
+			return units[i].ms;
+	return 0;
+}
+
+/* NULL if @text is no number of this kind. */
+static json_t *number(enum kind kind, const char *text)
+{
+	size_t digits = strspn(text, kind == WHOLE ? "0123456789" : "0123456789.eE+-");
+	char *end;
+	double n = strtod(text, &end);
+
+	if (digits == 0 || end != text + digits || n < 0 || n > UINT32_MAX)
+		return NULL;
+	if (kind == SECONDS && unit_ms(end) > 0) /* rounded to the nearest ms */
+		return json_integer(((json_int_t)(2 * n * unit_ms(end)) + 1) / 2);
+	if (*end != '\0')
+		return NULL;
+	return kind == REAL ? json_real(n) : json_integer((json_int_t)n);
+}
+
+static json_t *value_of(const struct client_line *line, const struct row *row,
+			const char *text)
+{
+	json_t *list = client_option(line, row->name);
+
+	switch (row->kind) {
+	case FLAG: return json_true();
+	case BYTES: return json_string_nocheck(text);
+	case TEXT: return json_string(text);
+	case FILES:
+		list = list != NULL ? json_incref(list) : json_array();
+		json_array_append_new(list, json_string_nocheck(text));
+		return list;
+	default: return number(row->kind, text);
+	}
+}
+
+/* ---- the parser ---- */
+
+/* Whether a word of the command line before @end is a command that takes ARGs. */
+static bool runs(char **argv, int end)
+{
+	for (int i = 1; i < end; i++)
+		if (strcmp(argv[i], "run") == 0 || strcmp(argv[i], "submit") == 0)
+			return true;
+	return false;
+}
+
+/* Explain an option that getopt_long() refused with @opt, '?' or ':'. */
+static int wrong_option(char **argv, int opt)
+{
+	const char *what = opt == ':' ? "a value is missing behind" : "wrong option";
+	const char *hint = opt != ':' && runs(argv, optind)
+				   ? "options of the program go behind --; see --help"
+				   : "see --help";
+
+	/* libc leaves the position of a short option behind or at its word. */
+	if (optopt > 0 && optopt < FIRST_LONG)
+		client_complain("%s -%c (%s)", what, optopt, hint);
+	else
+		client_complain("%s %s (%s)", what, argv[optind - 1], hint);
+	return CLIENT_EXIT_USAGE;
+}
+
+static int take(struct client_line *line, char **argv, int opt)
+{
+	static const char *const forms[] = {
+		[TEXT] = "text in UTF-8",
+		[WHOLE] = "a whole number from 0 to 4294967295",
+		[REAL] = "a number such as 0.001 or 1e-6",
+		[SECONDS] = "a time such as 30, 0.5, 5m, 2h or 1d",
+	};
+
+	for (const struct row *row = rows; row < rows + CLIENT_N(rows); row++) {
+		if (code_of(row) != opt)
+			continue;
+		if (json_object_set_new(line->options, row->name,
+					value_of(line, row, optarg)) == 0)
+			return 0;
+		client_complain("--%s '%s': must be %s", row->name, optarg,
+				forms[row->kind]);
+		return CLIENT_EXIT_USAGE;
+	}
+	return wrong_option(argv, opt);
+}
+
+/* Words after "--" are arguments of the Java program. Returns the position of "--". */
+static int split_args(int argc, char **argv)
+{
+	for (int i = 1; i < argc; i++)
+		if (strcmp(argv[i], "--") == 0)
+			return i;
+	return argc;
+}
+
+int client_line_parse(struct client_line *line, int argc, char **argv)
+{
+	struct option options[N_OPTIONS + 1] = {{0}};
+	int opt, n = split_args(argc, argv);
+
+	list_options(options);
+	line->options = json_object();
+	while ((opt = getopt_long(n, argv, ":g:f", options, NULL)) != -1) {
+		bool answered = client_option(line, "help") != NULL ||
+				client_option(line, "version") != NULL;
+
+		if (!answered && take(line, argv, opt) != 0)
+			return CLIENT_EXIT_USAGE;
+	}
+	line->words = argv + optind;
+	line->n_words = (size_t)(n - optind);
+	line->args = argv + n + (n < argc);
+	line->n_args = n < argc ? (size_t)(argc - n - 1) : 0;
+	return 0;
+}
+
+void client_line_deinit(struct client_line *line)
+{
+	json_decref(line->options);
+}
+
+/* ---- the options that are given ---- */
+
+json_t *client_option(const struct client_line *line, const char *name)
+{
+	return json_object_get(line->options, name);
+}
+
+const char *client_option_outside(const struct client_line *line, unsigned groups)
+{
+	for (size_t i = 0; i < CLIENT_N(rows); i++)
+		if ((rows[i].group & groups) == 0 &&
+		    client_option(line, rows[i].name) != NULL)
+			return rows[i].name;
+	return NULL;
+}
+
+json_t *client_option_fields(const struct client_line *line)
+{
+	json_auto_t *limits = json_object();
+	json_t *fields = json_object();
+
+	for (size_t i = 0; i < CLIENT_N(rows); i++) {
+		json_t *value = client_option(line, rows[i].name);
+
+		if (value != NULL && rows[i].field != NULL)
+			json_object_set(rows[i].limit ? limits : fields, rows[i].field,
+					value);
+	}
+	if (json_object_size(limits) > 0)
+		json_object_set(fields, "limits", limits);
+	if (client_option(line, "tolerance") != NULL &&
+	    client_option(line, "compare") == NULL)
+		json_object_set_new(fields, "compare", json_string("words"));
+	return fields;
+}
+
+size_t client_option_headers(const struct client_line *line,
+			     struct client_header headers[CLIENT_LIMITS_MAX])
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < CLIENT_N(rows); i++) {
+		const json_t *value = client_option(line, rows[i].name);
+
+		if (value == NULL || rows[i].header == NULL)
+			continue;
+		assert(n < CLIENT_LIMITS_MAX);
+		headers[n].name = rows[i].header;
+		snprintf(headers[n++].value, sizeof(headers->value), "%lld",
+			 (long long)json_integer_value(value));
+	}
+	return n;
+}
+
+static void print_help(const struct row *row)
+{
+	jsl_autofree char *form =
+		client_format("--%s %s", row->name, row->kind != FLAG ? row->value : "");
+
+	if (row->letter != 0)
+		printf("  -%c, %-21s%s\n", row->letter, form, row->help);
+	else
+		printf("      %-21s%s\n", form, row->help);
+}
+
+void client_options_help(unsigned groups)
+{
+	size_t limits = 0;
+
+	for (const struct row *row = rows; row < rows + CLIENT_N(rows); row++) {
+		if ((row->group & groups) == 0)
+			continue;
+		if (!row->limit) {
+			print_help(row);
+			continue;
+		}
+		if (limits % 4 == 0)
+			fputs(limits == 0 ? "Limits:" : "\n       ", stdout);
+		printf("  --%s N", row->name);
+		limits++;
+	}
+	if (limits > 0)
+		putchar('\n');
+}

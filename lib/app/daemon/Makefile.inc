@@ -1,0 +1,20 @@
+# What the daemons share: options, configuration, log files, metrics, health.
+noinst_LTLIBRARIES += %D%/libjsl-daemon.la
+
+%C%_libjsl_daemon_la_CFLAGS = $(AM_CFLAGS) $(EVENT_CFLAGS) $(CRYPTO_CFLAGS)
+%C%_libjsl_daemon_la_LIBADD = lib/base/libjsl-base.la lib/app/store/libjsl-store.la \
+	lib/app/http/libjsl-http.la
+%C%_libjsl_daemon_la_SOURCES = \
+	%D%/common.c %D%/common.h \
+	%D%/conf.c %D%/conf.h \
+	%D%/conf_file.c \
+	%D%/conf_int.h \
+	%D%/conf_keys.c \
+	%D%/conf_parse.c \
+	%D%/daemon.c %D%/daemon.h \
+	%D%/health.c %D%/health.h \
+	%D%/logfile.c %D%/logfile.h \
+	%D%/metrics.c %D%/metrics.h \
+	%D%/notify.c %D%/notify.h \
+	%D%/options.c %D%/options.h \
+	%D%/problems.c %D%/problems.h

@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_DAEMON_COMMON_H
+#define JSL_DAEMON_COMMON_H
+
+/*
+ * The HTTP routes that peers and gateways share: logs, metrics, and the health of the
+ * node and of the cluster.
+ */
+
+#include "app/http/http.h"
+#include "app/daemon/logfile.h"
+
+struct evbuffer;
+
+/** Number of routes that jsl_common_routes() writes. */
+#define JSL_COMMON_ROUTES 5
+
+struct jsl_common {
+	struct jsl_logfile *logfile; /* borrowed; NULL: the logs are answered with 404 */
+	void *arg;
+	/* True if there is a leader with a worker. NULL: never ready. */
+	bool (*ready)(void *arg);
+	/* Append further metrics to those of the log. May be NULL. */
+	void (*metrics)(void *arg, struct evbuffer *out);
+};
+
+/**
+ * Write the routes /logs/summary, /logs/verbose, /metrics, /healthz, /readyz to
+ * @ret_routes (of JSL_COMMON_ROUTES). The routes borrow @common.
+ */
+void jsl_common_routes(struct jsl_common *common, struct jsl_http_route *ret_routes);
+
+#endif

@@ -1,0 +1,167 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_DAEMON_CONF_H
+#define JSL_DAEMON_CONF_H
+
+/*
+ * The configuration file that all nodes of a cluster share. A struct jsl_conf is complete
+ * and has passed all checks: missing keys have their defaults, and a file with an error
+ * gives no struct at all.
+ */
+
+#include <stdbool.h>
+
+#include <jsl/addr.h>
+#include <jsl/job.h>
+#include <jsl/node.h>
+#include <jsl/queue.h>
+#include <jsl/runner.h>
+
+#define JSL_CONF_BYTES_MAX  (1u << 20) /* of the file */
+#define JSL_CONF_TOKEN_MIN  8	       /* bytes of a token */
+#define JSL_CONF_TOKEN_MAX  1024
+#define JSL_CONF_SECRET_MIN 32 /* characters of a secret */
+#define JSL_CONF_ERRMSG_MAX 512
+
+/** Texts in one allocation: free items. */
+struct jsl_conf_list {
+	char **items;
+	size_t n;
+};
+
+struct jsl_conf_node {
+	uint64_t id;
+	struct jsl_addr addr;	/* UDP and TCP; of a name, only the port */
+	char *name;		/* the address as "NAME:PORT"; NULL: addr holds */
+	struct jsl_addr listen; /* port 0: at the address */
+	struct jsl_addr http;
+	bool vote;		      /* peers; false in a gateway */
+	bool open;		      /* allows HTTP without a token beyond loopback */
+	bool change_voters;	      /* a gateway's clients may do so */
+	char *token_file;	      /* NULL: none */
+	char *tls_cert, *tls_key;     /* of a gateway: both, or NULL */
+	bool page;		      /* a gateway serves the web page */
+	struct jsl_conf_list origins; /* sites whose pages may use a gateway */
+	unsigned int line;	      /* of its section */
+};
+
+struct jsl_conf_jdk {
+	char *name;
+	char *home;
+	bool preview;
+};
+
+enum jsl_conf_trust { JSL_CONF_TRUST_AUTO, JSL_CONF_TRUST_YES, JSL_CONF_TRUST_NO };
+
+struct jsl_conf {
+	char *path;
+	struct {
+		char *name;
+		char *secret_file; /* NULL: none */
+		bool bootstrap;
+	} cluster;
+	struct jsl_conf_node *peers;
+	size_t n_peers;
+	struct jsl_conf_node *gateways;
+	size_t n_gateways;
+	struct {
+		uint64_t heartbeat_ms, lease_ms, lease_max_ms, finalize_ms, prepare_ms;
+		uint32_t trust_refused; /* enum jsl_conf_trust */
+	} election;
+	struct {
+		uint64_t probe_interval_ms, probe_timeout_ms, cleanup_ms;
+		uint32_t suspicion_mult;
+	} gossip;
+	struct {
+		uint32_t max_jobs, max_mb, max_deaths;
+		uint64_t inventory_wait_ms, resume_ms, drain_ms, result_keep_ms;
+		uint32_t policy; /* enum jsl_queue_policy */
+	} queue;
+	struct {
+		uint32_t slots; /* 0: the number of cores */
+		struct jsl_limits limits;
+		uint32_t stack_mb;
+		struct jsl_conf_list classpath;
+		char *user;
+		uint32_t isolation; /* enum jsl_isolation */
+		uint32_t cgroup;    /* enum jsl_cgroup */
+		bool archive;
+		struct jsl_conf_jdk *jdks;
+		size_t n_jdks;
+	} runner;
+	struct {
+		uint32_t body_kb, connections;
+		uint64_t queue_wait_ms, request_ms;
+	} gateway;
+	struct {
+		uint32_t size_mb, keep;
+	} log;
+	struct {
+		uint32_t size_mb;
+		bool invalidate_on_leader_change;
+	} cache;
+	struct {
+		uint32_t journal_mb, keep_ms;
+	} jobs;
+};
+
+/**
+ * Read the file at @path.
+ *
+ * Returns 0 with *@ret_conf (given; free with jsl_conf_free()); -EINVAL for a file with
+ * an error; another -errno for a file that cannot be read; -ENOMEM. On any error @errmsg
+ * (of
+ * @errmsg_size) has one line "FILE:LINE: text", or "FILE: text" about the whole file.
+ */
+int jsl_conf_load(struct jsl_conf **ret_conf, const char *path, char *errmsg,
+		  size_t errmsg_size);
+
+/** A configuration with the defaults (given), or NULL without memory. */
+struct jsl_conf *jsl_conf_new(void);
+
+/** NULL is fine. */
+void jsl_conf_free(struct jsl_conf *conf);
+
+/** Remove all nodes from @conf. */
+void jsl_conf_drop_nodes(struct jsl_conf *conf);
+
+/**
+ * Find the peer @id, or with @gateway the gateway @id. *@ret_node is borrowed.
+ *
+ * Returns 0, or -ENOENT with a line in @errmsg.
+ */
+int jsl_conf_pick(const struct jsl_conf *conf, bool gateway, uint64_t id,
+		  const struct jsl_conf_node **ret_node, char *errmsg,
+		  size_t errmsg_size);
+
+/** The secrets of a cluster, or the tokens of an HTTP server; items point into text. */
+struct jsl_conf_secrets {
+	size_t n;
+	struct jsl_bytes items[JSL_NODE_SECRETS_MAX];
+	char *text;
+	size_t len;
+};
+
+/**
+ * Read the secrets that @path holds: a line each, of JSL_CONF_SECRET_MIN to
+ * JSL_NODE_SECRET_MAX printable ASCII characters without spaces; empty lines and
+ * those that begin with # do not count. At most JSL_NODE_SECRETS_MAX. The file is a
+ * regular one of which others have no rights.
+ *
+ * Returns 0 with *@ret_s (deinit it); -EPERM for a file that others may read or
+ * write; -EINVAL for other content; another -errno; -ENOMEM; each but the last with
+ * a line in @errmsg.
+ */
+int jsl_conf_read_secrets(struct jsl_conf_secrets *ret_s, const char *path, char *errmsg,
+			  size_t errmsg_size);
+
+/**
+ * Read the tokens that @path holds, which may be read by others: as above, of
+ * JSL_CONF_TOKEN_MIN to _MAX characters.
+ */
+int jsl_conf_read_tokens(struct jsl_conf_secrets *ret_s, const char *path, char *errmsg,
+			 size_t errmsg_size);
+
+/** Wipe the secrets from memory and free them. */
+void jsl_conf_secrets_deinit(struct jsl_conf_secrets *s);
+
+#endif

@@ -1,0 +1,432 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The loop and the signals of a daemon, and its nodes with their logs and options; see
+ * daemon.h.
+ */
+
+#include <errno.h>
+#include <inttypes.h>
+#include <signal.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/resource.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <event2/event.h>
+
+#include <jsl/err.h>
+
+#include "app/daemon/daemon.h"
+#include "app/daemon/notify.h"
+
+int daemon_fail(const char *program, const char *fmt, ...)
+{
+	va_list ap;
+
+	fprintf(stderr, "%s: ", program);
+	va_start(ap, fmt);
+	vfprintf(stderr, fmt, ap);
+	va_end(ap);
+	fputc('\n', stderr);
+	return EXIT_FAILURE;
+}
+
+/* The first signal makes the nodes leave. The second one ends the process at once. */
+static void stop_signal(evutil_socket_t fd, short what, void *arg)
+{
+	struct daemon *d = arg;
+
+	(void)fd;
+	(void)what;
+	if (d->stopping) {
+		daemon_quit(d, EXIT_FAILURE);
+		return;
+	}
+	d->stopping = true;
+	(void)jsl_notify(getenv("NOTIFY_SOCKET"), "STOPPING=1");
+	d->leave(d);
+}
+
+/* If the file cannot be used, the nodes keep their secrets. */
+static void reload_secrets(struct daemon *d, struct daemon_node *n)
+{
+	char text[JSL_CONF_ERRMSG_MAX];
+	struct jsl_conf_secrets s;
+	int r;
+
+	if (d->secret_file == NULL || n->node == NULL)
+		return;
+	if (jsl_conf_read_secrets(&s, d->secret_file, text, sizeof(text)) < 0) {
+		daemon_log(n, JSL_LOG_ERROR, text);
+		return;
+	}
+	r = jsl_node_set_secrets(n->node, s.items, s.n);
+	snprintf(text, sizeof(text), "%s: %s, %zu accepted", d->secret_file,
+		 r == 0 ? "read anew" : jsl_strerror(r), s.n);
+	jsl_conf_secrets_deinit(&s);
+	daemon_log(n, r == 0 ? JSL_LOG_INFO : JSL_LOG_ERROR, text);
+}
+
+static void reload_signal(evutil_socket_t fd, short what, void *arg)
+{
+	struct daemon *d = arg;
+
+	(void)fd;
+	(void)what;
+	for (struct daemon_node *n = d->nodes; n != NULL; n = n->next) {
+		jsl_logfile_reopen(n->logfile);
+		reload_secrets(d, n);
+		if (n->on_reload != NULL)
+			n->on_reload(n);
+	}
+}
+
+int daemon_secrets(struct daemon *d, const char *path)
+{
+	char errmsg[JSL_CONF_ERRMSG_MAX] = "out of memory";
+
+	d->secret_file = path;
+	if (path != NULL &&
+	    jsl_conf_read_secrets(&d->secrets, path, errmsg, sizeof(errmsg)) < 0)
+		return daemon_fail(d->program, "%s", errmsg);
+	return 0;
+}
+
+/* Leases are in milliseconds, so the timers of the loop must be precise. */
+static struct event_base *new_base(void)
+{
+	struct event_config *config = event_config_new();
+	struct event_base *base;
+
+	if (config == NULL)
+		return NULL;
+	event_config_set_flag(config, EVENT_BASE_FLAG_PRECISE_TIMER);
+	base = event_base_new_with_config(config);
+	event_config_free(config);
+	return base;
+}
+
+/* Each connection needs a descriptor: raise the soft limit to the hard one. */
+static void raise_descriptors(void)
+{
+	struct rlimit limit;
+
+	if (getrlimit(RLIMIT_NOFILE, &limit) < 0)
+		return;
+	limit.rlim_cur = limit.rlim_max;
+	(void)setrlimit(RLIMIT_NOFILE, &limit);
+}
+
+int daemon_init(struct daemon *d, const char *program, void (*leave)(struct daemon *d))
+{
+	static const int signals[3] = {SIGTERM, SIGINT, SIGHUP};
+
+	*d = (struct daemon){.program = program, .leave = leave};
+	signal(SIGPIPE, SIG_IGN);
+	raise_descriptors();
+	setvbuf(stdout, NULL, _IOLBF, 0);
+	d->base = new_base();
+	if (d->base == NULL)
+		return daemon_fail(program, "cannot make an event loop");
+	for (int i = 0; i < 3; i++) {
+		d->signals[i] = evsignal_new(
+			d->base, signals[i],
+			signals[i] == SIGHUP ? reload_signal : stop_signal, d);
+		if (d->signals[i] == NULL || event_add(d->signals[i], NULL) < 0)
+			return daemon_fail(program, "cannot catch signals");
+	}
+	return 0;
+}
+
+void daemon_deinit(struct daemon *d)
+{
+	for (int i = 0; i < 3; i++)
+		if (d->signals[i] != NULL)
+			event_free(d->signals[i]);
+	if (d->base != NULL)
+		event_base_free(d->base);
+	jsl_conf_secrets_deinit(&d->secrets);
+	free(d->names);
+}
+
+int daemon_run(struct daemon *d)
+{
+	jsl_conf_secrets_deinit(&d->secrets);
+	(void)jsl_notify(getenv("NOTIFY_SOCKET"), "READY=1");
+	if (event_base_dispatch(d->base) < 0)
+		return daemon_fail(d->program, "the event loop failed");
+	return d->status;
+}
+
+void daemon_quit(struct daemon *d, int status)
+{
+	if (d->status == 0)
+		d->status = status;
+	event_base_loopbreak(d->base);
+}
+
+/*
+ * Like mkdir -p. Other users may pass through the last directory, because programs need
+ * the class archives in it, but cannot list it. Nodes keep their own directories private.
+ */
+static int make_dirs(const char *path)
+{
+	char part[DAEMON_PATH_MAX];
+
+	snprintf(part, sizeof(part), "%s", path);
+	for (char *p = part + 1; *p != '\0'; p++) {
+		if (*p != '/')
+			continue;
+		*p = '\0';
+		if (mkdir(part, 0755) < 0 && errno != EEXIST)
+			return -errno;
+		*p = '/';
+	}
+	return mkdir(part, 0751) < 0 && errno != EEXIST ? -errno : 0;
+}
+
+int daemon_paths(struct daemon_paths *ret_p, const char *program, const struct options *o)
+{
+	int r, len;
+
+	if (o->data_dir != NULL)
+		snprintf(ret_p->data, sizeof(ret_p->data), "%s", o->data_dir);
+	else
+		options_state_dir(ret_p->data, sizeof(ret_p->data));
+	if (o->log_dir != NULL)
+		len = snprintf(ret_p->log, sizeof(ret_p->log), "%s", o->log_dir);
+	else
+		len = snprintf(ret_p->log, sizeof(ret_p->log), "%s/log", ret_p->data);
+	if (len >= (int)sizeof(ret_p->log))
+		return daemon_fail(
+			program,
+			"the path of the log directory is too long: choose another "
+			"with --log-dir");
+	r = make_dirs(ret_p->data);
+	if (r < 0)
+		return daemon_fail(program,
+				   "cannot make the data directory %s: %s (--data-dir "
+				   "chooses another)",
+				   ret_p->data, strerror(-r));
+	r = make_dirs(ret_p->log);
+	if (r < 0)
+		return daemon_fail(program,
+				   "cannot make the log directory %s: %s (--log-dir "
+				   "chooses another)",
+				   ret_p->log, strerror(-r));
+	return 0;
+}
+
+static void write_log(void *arg, enum jsl_log_level level, const char *module,
+		      const char *text)
+{
+	struct daemon_node *n = arg;
+
+	n->file_sink.fn(n->file_sink.arg, level, module, text);
+	if (n->echo)
+		fprintf(stderr, "%" PRIu64 ": %s: %s\n", n->id, module, text);
+}
+
+void daemon_log(struct daemon_node *n, enum jsl_log_level level, const char *text)
+{
+	write_log(n, level, "node", text);
+}
+
+int daemon_node_init(struct daemon_node *n, struct daemon *d, const char *name,
+		     uint64_t id, const char *log_dir, const struct jsl_conf *conf,
+		     bool echo)
+{
+	struct jsl_logfile_opts opts = JSL_LOGFILE_OPTS_INIT;
+	char errmsg[JSL_CONF_ERRMSG_MAX];
+
+	*n = (struct daemon_node){.daemon = d, .id = id, .echo = echo};
+	opts.base = d->base;
+	opts.dir = log_dir;
+	opts.name = name;
+	opts.id = id;
+	opts.max_bytes = (uint64_t)conf->log.size_mb << 20;
+	opts.keep = conf->log.keep;
+	opts.out_fd = STDOUT_FILENO;
+	if (jsl_logfile_new(&n->logfile, &opts, errmsg, sizeof(errmsg)) < 0)
+		return daemon_fail(d->program, "%s", errmsg);
+	n->file_sink = jsl_logfile_sink(n->logfile, JSL_LOG_VERBOSE);
+	n->log = (struct jsl_log){.fn = write_log, .arg = n, .level = JSL_LOG_VERBOSE};
+	n->next = d->nodes;
+	d->nodes = n;
+	return 0;
+}
+
+void daemon_node_deinit(struct daemon_node *n)
+{
+	jsl_logfile_free(n->logfile);
+	n->logfile = NULL;
+}
+
+static void role(void *arg, enum jsl_election_role from, enum jsl_election_role to)
+{
+	struct daemon_node *n = arg;
+
+	jsl_logfile_role(n->logfile, from, to);
+}
+
+static void changed(struct daemon_node *n)
+{
+	if (n->on_change != NULL)
+		n->on_change(n);
+}
+
+static void leader(void *arg, struct jsl_election_leader leader)
+{
+	(void)leader;
+	changed(arg);
+}
+
+static void member(void *arg, const struct jsl_gossip_change *change)
+{
+	struct daemon_node *n = arg;
+	enum jsl_log_level level = JSL_LOG_INFO;
+	char addr[JSL_ADDR_STR_MAX], text[256];
+
+	/* The summary has neither suspicions nor their end. */
+	if (change->type == JSL_GOSSIP_UPDATED || change->type == JSL_GOSSIP_SUSPECTED ||
+	    (change->type == JSL_GOSSIP_RECOVERED && change->was == JSL_GOSSIP_SUSPECT))
+		level = JSL_LOG_VERBOSE;
+	if (change->type == JSL_GOSSIP_FAILURE)
+		jsl_logfile_failed(n->logfile, change->entry.id);
+	snprintf(text, sizeof(text),
+		 "server %" PRIu64 " at %s %s (view %" PRIu64 ", incarnation %" PRIu64
+		 ")",
+		 change->entry.id, jsl_addr_str(&change->entry.addr, addr),
+		 jsl_gossip_change_str(change->type), change->view,
+		 change->entry.incarnation);
+	write_log(n, level, "gossip", text);
+	changed(n);
+}
+
+static void left(void *arg)
+{
+	struct daemon_node *n = arg;
+	bool all = true;
+
+	n->left = true;
+	if (n->on_left != NULL)
+		n->on_left(n);
+	for (struct daemon_node *it = n->daemon->nodes; it != NULL; it = it->next)
+		all = all && it->left;
+	if (all)
+		daemon_quit(n->daemon, EXIT_SUCCESS);
+}
+
+static void fatal(void *arg, int err, const char *text)
+{
+	struct daemon_node *n = arg;
+
+	(void)err;
+	daemon_log(n, JSL_LOG_ERROR, text);
+	daemon_quit(n->daemon, daemon_fail(n->daemon->program, "%s", text));
+}
+
+static const struct jsl_conf_node *node_at(const struct jsl_conf *conf, size_t i)
+{
+	return i < conf->n_peers ? &conf->peers[i] : &conf->gateways[i - conf->n_peers];
+}
+
+/* The names in the order of daemon_peers(), or NULL. */
+static const char **list_names(const struct jsl_conf *conf)
+{
+	size_t n = conf->n_peers + conf->n_gateways;
+	const char **names = calloc(n + 1, sizeof(*names));
+
+	for (size_t i = 0; names != NULL && i < n; i++)
+		names[i] = node_at(conf, i)->name;
+	return names;
+}
+
+static void take_election(const struct jsl_conf *conf, struct jsl_node_opts *opts)
+{
+	opts->heartbeat_ms = conf->election.heartbeat_ms;
+	opts->lease_ms = conf->election.lease_ms;
+	opts->lease_max_ms = conf->election.lease_max_ms;
+	opts->finalize_ms = conf->election.finalize_ms;
+	opts->prepare_ms = conf->election.prepare_ms;
+	opts->trust_refused = (enum jsl_node_trust)conf->election.trust_refused;
+}
+
+void daemon_node_opts(struct daemon_node *n, const struct jsl_conf *conf,
+		      const struct jsl_conf_node *self, struct jsl_node_opts *ret_opts)
+{
+	*ret_opts = (struct jsl_node_opts)JSL_NODE_OPTS_INIT;
+	ret_opts->base = n->daemon->base;
+	ret_opts->log = n->log;
+	ret_opts->callbacks = (struct jsl_node_callbacks){.arg = n,
+							  .role = role,
+							  .leader = leader,
+							  .member = member,
+							  .left = left,
+							  .fatal = fatal};
+	ret_opts->cluster = conf->cluster.name;
+	ret_opts->no_bootstrap = !conf->cluster.bootstrap;
+	ret_opts->id = self->id;
+	if (self->name == NULL)
+		ret_opts->addr = self->addr;
+	if (n->daemon->names == NULL && conf->n_peers > 0)
+		n->daemon->names = list_names(conf);
+	ret_opts->peer_names = n->daemon->names;
+	if (self->listen.port != 0)
+		ret_opts->listen = &self->listen;
+	ret_opts->secrets = n->daemon->secrets.items;
+	ret_opts->n_secrets = n->daemon->secrets.n;
+	take_election(conf, ret_opts);
+	ret_opts->probe_interval_ms = conf->gossip.probe_interval_ms;
+	ret_opts->probe_timeout_ms = conf->gossip.probe_timeout_ms;
+	ret_opts->cleanup_ms = conf->gossip.cleanup_ms;
+	ret_opts->suspicion_mult = conf->gossip.suspicion_mult;
+	ret_opts->max_jobs = conf->queue.max_jobs;
+	ret_opts->max_mb = conf->queue.max_mb;
+	ret_opts->max_deaths = conf->queue.max_deaths;
+	ret_opts->inventory_wait_ms = conf->queue.inventory_wait_ms;
+	ret_opts->resume_ms = conf->queue.resume_ms;
+	ret_opts->drain_ms = conf->queue.drain_ms;
+	ret_opts->result_keep_ms = conf->queue.result_keep_ms;
+	ret_opts->policy = (enum jsl_queue_policy)conf->queue.policy;
+}
+
+struct jsl_node_peer *daemon_peers(const struct jsl_conf *conf, size_t *ret_n)
+{
+	size_t n = conf->n_peers + conf->n_gateways;
+	struct jsl_node_peer *peers = calloc(n, sizeof(*peers));
+
+	for (size_t i = 0; peers != NULL && i < n; i++) {
+		const struct jsl_conf_node *node = node_at(conf, i);
+
+		peers[i] = (struct jsl_node_peer){
+			.id = node->id, .addr = node->addr, .vote = node->vote};
+	}
+	*ret_n = n;
+	return peers;
+}
+
+const char *daemon_part(const char *variable, const char *path, char *buf, size_t size)
+{
+	static const char suffix[] = "/bin/.libs";
+	const char *named = getenv(variable);
+	char exe[DAEMON_PATH_MAX];
+	ssize_t len = readlink("/proc/self/exe", exe, sizeof(exe) - 1);
+	char *slash;
+
+	if (named != NULL || len < 0)
+		return named;
+	exe[len] = '\0';
+	slash = strrchr(exe, '/');
+	if (slash == NULL || slash - exe < (ssize_t)sizeof(suffix))
+		return NULL;
+	*slash = '\0';
+	slash -= sizeof(suffix) - 1;
+	if (strcmp(slash, suffix) != 0)
+		return NULL;
+	snprintf(buf, size, "%.*s/%s", (int)(slash - exe), exe, path);
+	return buf;
+}

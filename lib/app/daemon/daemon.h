@@ -1,0 +1,110 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_DAEMON_DAEMON_H
+#define JSL_DAEMON_DAEMON_H
+
+/*
+ * Shared by jsl-peer and jsl-gateway: the loop, the signals, and the logs with the events
+ * of the nodes. The library never prints or exits; the daemon does it here.
+ */
+
+#include <stdbool.h>
+
+#include <jsl/node.h>
+
+#include "app/daemon/options.h"
+#include "app/daemon/conf.h"
+#include "app/daemon/logfile.h"
+
+struct event_base;
+struct event;
+
+#define DAEMON_PATH_MAX 4096
+
+struct daemon {
+	const char *program;
+	struct event_base *base;
+	struct event *signals[3];
+	bool stopping;
+	int status;
+	/* Asked for by SIGTERM and SIGINT: leave, and call daemon_quit() when it is done.
+	 */
+	void (*leave)(struct daemon *d);
+	struct daemon_node *nodes;	 /* SIGHUP reopens their logs */
+	const char **names;		 /* of the configured nodes, NULL: by address */
+	const char *secret_file;	 /* borrowed; SIGHUP reloads it; NULL: none */
+	struct jsl_conf_secrets secrets; /* wiped when the loop starts */
+};
+
+/** One node of the process and its logs. */
+struct daemon_node {
+	struct daemon *daemon;
+	struct daemon_node *next;
+	void *arg; /* the owner, for the hooks */
+	uint64_t id;
+	bool echo; /* write the log to stderr, too (-v) */
+	struct jsl_logfile *logfile;
+	struct jsl_log file_sink;
+	struct jsl_log log; /* for the library */
+	bool left;
+	struct jsl_node *node; /* gets new secrets after SIGHUP; NULL before it exists */
+	/* The leader or a member changed, SIGHUP came, the node has left. Each may be
+	 * NULL. */
+	void (*on_change)(struct daemon_node *n);
+	void (*on_reload)(struct daemon_node *n);
+	void (*on_left)(struct daemon_node *n);
+};
+
+/** One line on stderr, "program: text". Returns 1, for `return daemon_fail(…)`. */
+__attribute__((format(printf, 2, 3))) int daemon_fail(const char *program,
+						      const char *fmt, ...);
+
+/** Make the loop and catch the signals. Returns 0, or 1 after a line on stderr. */
+int daemon_init(struct daemon *d, const char *program, void (*leave)(struct daemon *d));
+void daemon_deinit(struct daemon *d);
+
+/** Announce that the daemon is ready, and run until daemon_quit(). Returns the exit
+ * status. */
+int daemon_run(struct daemon *d);
+void daemon_quit(struct daemon *d, int status);
+
+/** The directories of a node, from the options and the defaults. */
+struct daemon_paths {
+	char data[DAEMON_PATH_MAX];
+	char log[DAEMON_PATH_MAX];
+};
+
+/** Make the directories. Returns 0, or 1 after a line on stderr. */
+int daemon_paths(struct daemon_paths *ret_p, const char *program,
+		 const struct options *o);
+
+/** Open the logs of a node called @name ("peer-3"). Returns 0, or 1 after a line. */
+int daemon_node_init(struct daemon_node *n, struct daemon *d, const char *name,
+		     uint64_t id, const char *log_dir, const struct jsl_conf *conf,
+		     bool echo);
+void daemon_node_deinit(struct daemon_node *n);
+
+/** Write a line of the module "node" to the logs. */
+void daemon_log(struct daemon_node *n, enum jsl_log_level level, const char *text);
+
+/** Fill in the options, with callbacks that log the events of the node. */
+void daemon_node_opts(struct daemon_node *n, const struct jsl_conf *conf,
+		      const struct jsl_conf_node *self, struct jsl_node_opts *ret_opts);
+
+/**
+ * Read the secrets of the cluster from @path (borrowed; NULL: none). daemon_run() wipes
+ * them, because the nodes have copies by then. Returns 0, or 1 after a line on stderr.
+ */
+int daemon_secrets(struct daemon *d, const char *path);
+
+/** The configured nodes, for jsl_node_opts. Returns an array of *@ret_n (given), or NULL.
+ */
+struct jsl_node_peer *daemon_peers(const struct jsl_conf *conf, size_t *ret_n);
+
+/**
+ * Find a part that a peer needs. The environment variable @variable goes first. A program
+ * that runs in its build tree, where libtool puts it into bin/.libs, uses the part at
+ * @path there. NULL stands for the installed part.
+ */
+const char *daemon_part(const char *variable, const char *path, char *buf, size_t size);
+
+#endif

@@ -1,0 +1,162 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Collects the facts about a cluster's health; see health.h. */
+
+#include "config.h"
+
+#include <event2/event.h>
+#include <stdlib.h>
+#include <time.h>
+
+#include <jsl/voters.h>
+
+#include "app/daemon/health.h"
+
+struct jsl_health {
+	struct jsl_health_source source;
+	struct event *timer;
+	struct jsl_health_facts facts;
+	size_t room; /* of facts.nodes */
+	/* The voters that were syncing at the last look, and since when. */
+	struct syncing {
+		uint64_t ids[JSL_ELECTION_VOTERS_MAX], since_ms[JSL_ELECTION_VOTERS_MAX];
+		size_t n;
+	} syncing;
+};
+
+static bool list_nodes(struct jsl_health *h)
+{
+	struct jsl_health_facts *f = &h->facts;
+	size_t n;
+
+	while ((n = h->source.infos(h->source.arg, f->nodes, h->room)) > h->room) {
+		struct jsl_node_info *more = reallocarray(f->nodes, n, sizeof(*more));
+
+		if (more == NULL)
+			return false;
+		f->nodes = more;
+		h->room = n;
+	}
+	f->n_nodes = n;
+	return true;
+}
+
+static uint64_t syncing_since(const struct syncing *s, uint64_t id, uint64_t now_ms)
+{
+	for (size_t i = 0; i < s->n; i++)
+		if (s->ids[i] == id)
+			return s->since_ms[i];
+	return now_ms;
+}
+
+/* Without a leader all voters sync, so that time does not count. */
+static void list_voters(struct jsl_health *h, uint64_t now_ms)
+{
+	struct jsl_health_facts *f = &h->facts;
+	uint64_t ids[JSL_ELECTION_VOTERS_MAX];
+	struct syncing now = {0};
+
+	f->n_voters = h->source.voters(h->source.arg, ids);
+	for (size_t i = 0; i < f->n_voters; i++) {
+		const struct jsl_node_info *node = jsl_health_node(f, ids[i]);
+
+		f->voters[i] = (struct jsl_health_voter){.id = ids[i]};
+		if (f->leader == 0 || node == NULL ||
+		    node->journal != JSL_NODE_JOURNAL_SYNCING)
+			continue;
+		now.ids[now.n] = ids[i];
+		now.since_ms[now.n] = syncing_since(&h->syncing, ids[i], now_ms);
+		f->voters[i].syncing_ms = now_ms - now.since_ms[now.n++];
+	}
+	h->syncing = now;
+}
+
+const struct jsl_health_facts *jsl_health_look_at(struct jsl_health *h, uint64_t now_ms)
+{
+	struct jsl_election_leader leader = h->source.leader(h->source.arg);
+
+	if (!list_nodes(h))
+		return NULL;
+	h->facts.leader = leader.epoch != 0 ? leader.id : 0;
+	h->facts.lease_ms = h->source.lease_ms(h->source.arg);
+	list_voters(h, now_ms);
+	return &h->facts;
+}
+
+const struct jsl_health_facts *jsl_health_look(struct jsl_health *h)
+{
+	struct timespec ts;
+
+	clock_gettime(CLOCK_MONOTONIC, &ts);
+	return jsl_health_look_at(h, (uint64_t)ts.tv_sec * 1000 +
+					     (uint64_t)ts.tv_nsec / 1000000);
+}
+
+static void on_timer(evutil_socket_t fd, short what, void *arg)
+{
+	(void)fd;
+	(void)what;
+	(void)jsl_health_look(arg);
+}
+
+struct jsl_health *jsl_health_new(struct event_base *base,
+				  struct jsl_health_source source)
+{
+	static const struct timeval second = {.tv_sec = 1};
+	struct jsl_health *h = calloc(1, sizeof(*h));
+
+	if (h == NULL)
+		return NULL;
+	h->source = source;
+	h->timer = event_new(base, -1, EV_PERSIST, on_timer, h);
+	if (h->timer == NULL || event_add(h->timer, &second) < 0) {
+		jsl_health_free(h);
+		return NULL;
+	}
+	return h;
+}
+
+void jsl_health_free(struct jsl_health *h)
+{
+	if (h == NULL)
+		return;
+	if (h->timer != NULL)
+		event_free(h->timer);
+	free(h->facts.nodes);
+	free(h);
+}
+
+/* ---- a node as the source ---- */
+
+static struct jsl_election_leader node_leader(void *arg)
+{
+	return jsl_node_leader(arg);
+}
+
+static size_t node_infos(void *arg, struct jsl_node_info *infos, size_t max)
+{
+	return jsl_node_infos(arg, infos, max);
+}
+
+static size_t node_voters(void *arg, uint64_t *ret_ids)
+{
+	return jsl_node_voters(arg, ret_ids);
+}
+
+static uint64_t node_lease_ms(void *arg)
+{
+	struct jsl_node_stats stats;
+
+	jsl_node_stats(arg, &stats);
+	return stats.lease_ms;
+}
+
+struct jsl_health_source jsl_health_source_node(struct jsl_node *node)
+{
+	return (struct jsl_health_source){
+		.arg = node,
+		.leader = node_leader,
+		.infos = node_infos,
+		.voters = node_voters,
+		.lease_ms = node_lease_ms,
+	};
+}

@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_DAEMON_HEALTH_H
+#define JSL_DAEMON_HEALTH_H
+
+/*
+ * Collects the facts for the list of problems (problems.h) from a node. It looks once a
+ * second by itself, to learn for how long a voter has been syncing.
+ */
+
+#include "app/daemon/problems.h"
+
+struct event_base;
+struct jsl_health;
+
+/** The functions of a node; see jsl/node.h and jsl/voters.h. Tests replace them. */
+struct jsl_health_source {
+	void *arg;
+	struct jsl_election_leader (*leader)(void *arg);
+	size_t (*infos)(void *arg, struct jsl_node_info *infos, size_t max);
+	size_t (*voters)(void *arg, uint64_t *ret_ids);
+	uint64_t (*lease_ms)(void *arg);
+};
+
+/** The source for @node, which is borrowed while the result is used. */
+struct jsl_health_source jsl_health_source_node(struct jsl_node *node);
+
+/** Returns a collector (given), or NULL without memory. @base is borrowed. */
+struct jsl_health *jsl_health_new(struct event_base *base,
+				  struct jsl_health_source source);
+
+/** Free it before its node. NULL is fine. */
+void jsl_health_free(struct jsl_health *h);
+
+/**
+ * The facts at this moment, or NULL without memory. They are borrowed until the next
+ * call, or until the program returns to the loop.
+ */
+const struct jsl_health_facts *jsl_health_look(struct jsl_health *h);
+
+/** As jsl_health_look(), at the time @now_ms of a monotonic clock; for tests. */
+const struct jsl_health_facts *jsl_health_look_at(struct jsl_health *h, uint64_t now_ms);
+
+#endif

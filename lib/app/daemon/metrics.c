@@ -1,0 +1,362 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Metrics for Prometheus; see metrics.h. jsl/node.h and jsl/runner.h define the counters.
+ * The texts in this file are for operators.
+ */
+
+#include "config.h"
+
+#include <event2/buffer.h>
+
+#include "app/daemon/metrics.h"
+#include "app/store/store.h"
+
+struct row {
+	const char *name;
+	const char *help;
+	uint64_t value;
+	bool gauge;
+};
+
+static void put(struct evbuffer *out, const char *name, const char *help,
+		const char *type, uint64_t value)
+{
+	evbuffer_add_printf(out, "# HELP jsl_%s %s\n# TYPE jsl_%s %s\njsl_%s %llu\n",
+			    name, help, name, type, name, (unsigned long long)value);
+}
+
+void jsl_metrics_counter(struct evbuffer *out, const char *name, const char *help,
+			 uint64_t value)
+{
+	put(out, name, help, "counter", value);
+}
+
+void jsl_metrics_gauge(struct evbuffer *out, const char *name, const char *help,
+		       uint64_t value)
+{
+	put(out, name, help, "gauge", value);
+}
+
+static void put_seconds(struct evbuffer *out, const char *name, const char *help,
+			const char *type, uint64_t value_us)
+{
+	evbuffer_add_printf(out, "# HELP jsl_%s %s\n# TYPE jsl_%s %s\njsl_%s %llu.%06u\n",
+			    name, help, name, type, name,
+			    (unsigned long long)(value_us / 1000000),
+			    (unsigned int)(value_us % 1000000));
+}
+
+void jsl_metrics_seconds(struct evbuffer *out, const char *name, const char *help,
+			 uint64_t value_us)
+{
+	put_seconds(out, name, help, "counter", value_us);
+}
+
+static void put_labelled(struct evbuffer *out, const char *name, const char *help,
+			 const char *type, const char *label, const char *const *values,
+			 const uint64_t *counts, size_t n)
+{
+	evbuffer_add_printf(out, "# HELP jsl_%s %s\n# TYPE jsl_%s %s\n", name, help, name,
+			    type);
+	for (size_t i = 0; i < n; i++)
+		if (values[i] != NULL)
+			evbuffer_add_printf(out, "jsl_%s{%s=\"%s\"} %llu\n", name, label,
+					    values[i], (unsigned long long)counts[i]);
+}
+
+void jsl_metrics_counters(struct evbuffer *out, const char *name, const char *help,
+			  const char *label, const char *const *values,
+			  const uint64_t *counts, size_t n)
+{
+	put_labelled(out, name, help, "counter", label, values, counts, n);
+}
+
+void jsl_metrics_histogram(struct evbuffer *out, const char *name, const char *help,
+			   const uint32_t *bounds_ms, const uint64_t *counts, size_t n,
+			   uint64_t sum_us)
+{
+	unsigned long long below = 0;
+
+	evbuffer_add_printf(out, "# HELP jsl_%s %s\n# TYPE jsl_%s histogram\n", name,
+			    help, name);
+	for (size_t i = 0; i < n; i++) {
+		below += counts[i];
+		evbuffer_add_printf(out, "jsl_%s_bucket{le=\"%g\"} %llu\n", name,
+				    bounds_ms[i] / 1000.0, below);
+	}
+	below += counts[n];
+	evbuffer_add_printf(out,
+			    "jsl_%s_bucket{le=\"+Inf\"} %llu\njsl_%s_sum %.6f\n"
+			    "jsl_%s_count %llu\n",
+			    name, below, name, (double)sum_us / 1000000, name, below);
+}
+
+static void put_rows(struct evbuffer *out, const struct row *rows, size_t n)
+{
+	for (size_t i = 0; i < n; i++)
+		put(out, rows[i].name, rows[i].help, rows[i].gauge ? "gauge" : "counter",
+		    rows[i].value);
+}
+
+#define PUT_ROWS(out, rows) put_rows(out, rows, sizeof(rows) / sizeof((rows)[0]))
+
+static void put_traffic(struct evbuffer *out, const struct jsl_node_stats *s)
+{
+	const struct row rows[] = {
+		{"datagrams_received_total", "UDP messages received", s->datagrams_in,
+		 false},
+		{"datagrams_sent_total", "UDP messages sent", s->datagrams_out, false},
+		{"frames_received_total", "TCP messages received", s->frames_in, false},
+		{"frames_sent_total", "TCP messages sent", s->frames_out, false},
+		{"frames_malformed_total", "Malformed TCP messages", s->frames_malformed,
+		 false},
+		{"progress_dropped_total",
+		 "Progress reports dropped because a connection is slow",
+		 s->progress_dropped, false},
+		{"links", "Open TCP connections that were accepted", s->links, true},
+		{"links_strangers", "Accepted connections from nodes not identified yet",
+		 s->strangers, true},
+		{"elections_total", "Changes of the known leader", s->elections, false},
+		{"members_failed_total", "Members declared failed", s->members_failed,
+		 false},
+	};
+
+	PUT_ROWS(out, rows);
+}
+
+static void put_jobs(struct evbuffer *out, const struct jsl_node_stats *s)
+{
+	const struct row rows[] = {
+		{"jobs_submitted_total", "Jobs submitted at this node", s->jobs_submitted,
+		 false},
+		{"jobs_done_total", "Jobs submitted at this node that ended",
+		 s->jobs_done, false},
+		{"jobs_requeued_total", "Jobs reassigned to another worker, as leader",
+		 s->jobs_requeued, false},
+		{"jobs_adopted_total", "Running jobs taken over as leader",
+		 s->jobs_adopted, false},
+		{"jobs_quarantined_total", "Jobs given up after too many workers failed",
+		 s->jobs_quarantined, false},
+		{"jobs_refused_total", "Jobs refused because the queue is full",
+		 s->jobs_refused, false},
+		{"results_duplicate_total", "Results received twice",
+		 s->results_duplicate, false},
+		{"orders_stale_total", "Refused orders of a former leader",
+		 s->orders_stale, false},
+		{"queue_waiting", "Jobs accepted and not assigned, as leader",
+		 s->queue.waiting, true},
+		{"queue_running", "Jobs assigned, as leader", s->queue.running, true},
+		{"queue_finished", "Results not yet delivered, as leader",
+		 s->queue.finished, true},
+		{"queue_workers", "Workers that accept jobs, as leader", s->queue.workers,
+		 true},
+		{"queue_slots", "Slots of those workers", s->queue.slots, true},
+		{"queue_bytes", "Bytes of payloads held, as leader", s->queue.bytes,
+		 true},
+		{"jobs_running", "Jobs running on this node", s->running, true},
+		{"jobs_held", "Unfinished jobs submitted at this node", s->held, true},
+	};
+
+	PUT_ROWS(out, rows);
+}
+
+static void put_causes(struct evbuffer *out, const char *name, const char *help,
+		       const uint64_t counts[JSL_NODE_CAUSES])
+{
+	const char *causes[JSL_NODE_CAUSES];
+
+	for (unsigned int i = 0; i < JSL_NODE_CAUSES; i++)
+		causes[i] = jsl_node_cause_str((enum jsl_node_cause)i);
+	jsl_metrics_counters(out, name, help, "cause", causes, counts, JSL_NODE_CAUSES);
+}
+
+static void put_journal(struct evbuffer *out, const struct jsl_node_stats *s)
+{
+	enum { STATES = JSL_NODE_JOURNAL_FAILED + 1 };
+	bool lacking = (s->conditions & JSL_NODE_LACKING) != 0;
+	bool usable = s->journal == JSL_NODE_JOURNAL_UNUSED ||
+		      s->journal == JSL_NODE_JOURNAL_OPEN;
+	const struct row rows[] = {
+		{"journal_current", "1 while this voter has caught up with the journal",
+		 usable && !lacking, true},
+		{"journal_lacking", "1 while this voter may lack entries", lacking, true},
+		{"journal_disk_full", "1 while writes of this voter wait for room",
+		 (s->conditions & JSL_NODE_DISK_FULL) != 0, true},
+		{"journal_last_index", "Index of the last entry", s->journal_last, true},
+		{"journal_durable_index", "Index of the last entry on this disk",
+		 s->journal_durable, true},
+		{"journal_committed_index", "Index of the last applied entry",
+		 s->journal_committed, true},
+	};
+	const char *states[STATES];
+	uint64_t now[STATES];
+
+	PUT_ROWS(out, rows);
+	for (unsigned int i = 0; i < STATES; i++) {
+		states[i] = jsl_health_journal_str((enum jsl_node_journal_state)i);
+		now[i] = i == s->journal;
+	}
+	put_labelled(out, "journal_state", "1 for the state of this voter's journal",
+		     "gauge", "state", states, now, STATES);
+}
+
+void jsl_metrics_node(struct evbuffer *out, const struct jsl_node_stats *stats)
+{
+	put_traffic(out, stats);
+	put_causes(out, "datagrams_refused_total", "UDP messages refused",
+		   stats->datagrams_refused);
+	put_causes(out, "links_refused_total",
+		   "TCP connections, or messages on them, refused", stats->links_refused);
+	put_jobs(out, stats);
+	put_journal(out, stats);
+	put_seconds(out, "lease_seconds", "The lease that the timing follows", "gauge",
+		    stats->lease_ms * 1000);
+}
+
+void jsl_metrics_health(struct evbuffer *out, struct jsl_health *health)
+{
+	const struct jsl_health_facts *facts = jsl_health_look(health);
+	const char *codes[JSL_PROBLEM_CODES];
+	struct jsl_health_summary s;
+
+	if (facts == NULL)
+		return;
+	s = jsl_problems_list(facts, NULL, NULL);
+	for (unsigned int i = 0; i < JSL_PROBLEM_CODES; i++)
+		codes[i] = jsl_problem_str((enum jsl_problem_code)i);
+	jsl_metrics_gauge(out, "health_status", "0 for ok, 1 for degraded, 2 for down",
+			  s.status);
+	put_labelled(out, "health_problems", "Problems of the cluster, by code", "gauge",
+		     "code", codes, s.problems, JSL_PROBLEM_CODES);
+	jsl_metrics_gauge(out, "voters", "Voters in the current list", s.voters);
+	jsl_metrics_gauge(out, "voters_sound", "Voters that count for a majority",
+			  s.sound_voters);
+}
+
+void jsl_metrics_election(struct evbuffer *out, enum jsl_election_role role,
+			  struct jsl_election_leader leader, bool ready)
+{
+	const struct row rows[] = {
+		{"leading", "1 while this node leads", role == JSL_ELECTION_LEADING,
+		 true},
+		{"leader_id", "Id of the known leader, 0 for none",
+		 leader.epoch != 0 ? leader.id : 0, true},
+		{"leader_epoch", "Epoch of the known leader, 0 for none", leader.epoch,
+		 true},
+		{"ready", "1 while there is a leader with a worker", ready, true},
+	};
+
+	PUT_ROWS(out, rows);
+}
+
+static void put_archives(struct evbuffer *out, const struct jsl_runner_stats *s)
+{
+	const struct row rows[] = {
+		{"runner_archived_starts_total",
+		 "Compilers and JVMs started with a class archive", s->archived_starts,
+		 false},
+		{"runner_archive_builds_total", "Class archives built", s->archive_builds,
+		 false},
+	};
+
+	PUT_ROWS(out, rows);
+}
+
+void jsl_metrics_runner(struct evbuffer *out, const struct jsl_runner_stats *s)
+{
+	const struct row rows[] = {
+		{"runner_jobs_total", "Programs run here", s->jobs, false},
+		{"runner_compiles_total", "Programs compiled here", s->compiles, false},
+		{"runner_class_hits_total", "Programs whose compiled classes were cached",
+		 s->class_hits, false},
+		{"runner_class_bytes", "Bytes of cached classes", s->class_bytes, true},
+		{"runner_compiler_starts_total", "Compilers started", s->compiler_starts,
+		 false},
+		{"runner_compiler_recycles_total", "Compilers replaced",
+		 s->compiler_recycles, false},
+		{"runner_pool_starts_total", "JVMs started for programs", s->pool_starts,
+		 false},
+		{"runner_starts_failed_total", "Compilers and JVMs that did not start",
+		 s->starts_failed, false},
+		{"runner_pool_hits_total", "Programs that found a waiting JVM",
+		 s->pool_hits, false},
+		{"runner_pool_misses_total", "Programs that had to wait for a JVM",
+		 s->pool_misses, false},
+		{"runner_pool_ready", "JVMs waiting for a program", s->pool_ready, true},
+		{"runner_pool_rehearsed", "Waiting JVMs that have loaded common classes",
+		 s->pool_rehearsed, true},
+		{"runner_compilers_ready", "Warm compilers", s->compilers_ready, true},
+		{"runner_running", "Programs running", s->running, true},
+		{"runner_fit", "1 while JVMs can be started", s->fit, true},
+	};
+
+	PUT_ROWS(out, rows);
+	put_archives(out, s);
+	jsl_metrics_seconds(out, "runner_compiler_start_seconds_total",
+			    "Time until compilers were ready", s->compiler_start_us);
+	jsl_metrics_seconds(out, "runner_pool_start_seconds_total",
+			    "Time until JVMs of the pool were ready", s->pool_start_us);
+	jsl_metrics_seconds(out, "runner_compile_seconds_total", "Time spent compiling",
+			    s->compile_us);
+	jsl_metrics_seconds(out, "runner_run_seconds_total", "Time spent running",
+			    s->run_us);
+	jsl_metrics_seconds(out, "runner_cpu_seconds_total", "CPU time of programs",
+			    s->cpu_us);
+}
+
+void jsl_metrics_http(struct evbuffer *out, const struct jsl_http_stats *s)
+{
+	const struct row rows[] = {
+		{"http_requests_total", "Requests that were served", s->requests, false},
+		{"http_refused_total", "Requests that were refused", s->refused, false},
+		{"http_malformed_total", "Refused requests that were malformed",
+		 s->malformed, false},
+		{"http_timeouts_total", "Requests that did not arrive in time",
+		 s->timeouts, false},
+		{"http_gone_total", "Clients that left before their answer", s->gone,
+		 false},
+		{"http_response_bytes_total", "Bytes sent in the bodies of answers",
+		 s->bytes_out, false},
+		{"http_accept_errors_total", "Connections that could not be accepted",
+		 s->accept_errors, false},
+		{"http_connections", "Open connections", s->connections, true},
+	};
+
+	PUT_ROWS(out, rows);
+}
+
+void jsl_metrics_log(struct evbuffer *out, const struct jsl_logfile *lf)
+{
+	jsl_metrics_counter(out, "log_lines_lost_total",
+			    "Lines that could not be written", jsl_logfile_lost(lf));
+}
+
+void jsl_metrics_store(struct evbuffer *out, const struct jsl_store *store,
+		       enum jsl_election_role role)
+{
+	struct jsl_store_stats s = jsl_store_stats(store);
+
+	/* A removed voter has an old state, which would keep an alert on for ever. */
+	if (role == JSL_ELECTION_OBSERVING)
+		s.jobs = s.unfinished = s.functions = s.keys = s.bytes = 0;
+	jsl_metrics_gauge(out, "store_jobs", "Stored jobs.", s.jobs);
+	jsl_metrics_gauge(out, "store_unfinished", "Stored jobs that have not ended.",
+			  s.unfinished);
+	jsl_metrics_gauge(out, "store_functions", "Stored versions of functions.",
+			  s.functions);
+	jsl_metrics_gauge(out, "store_keys", "Stored keys.", s.keys);
+	jsl_metrics_gauge(out, "store_bytes", "Size of the store.", s.bytes);
+	jsl_metrics_gauge(out, "store_max_bytes", "Its limit, journal-mb.", s.max_bytes);
+	jsl_metrics_counter(out, "store_accepted_total", "Jobs accepted as the leader.",
+			    s.accepted);
+	jsl_metrics_counter(out, "store_ended_total",
+			    "Stored jobs that ended under this leader.", s.ended);
+	jsl_metrics_counter(out, "store_calls_total", "Calls taken as the leader.",
+			    s.calls);
+	jsl_metrics_counter(out, "store_evicted_total", "Jobs deleted early, for room.",
+			    s.evicted);
+	jsl_metrics_counter(out, "store_refused_quota_total", "Requests over a quota.",
+			    s.refused_quota);
+	jsl_metrics_counter(out, "store_refused_full_total", "Requests without room.",
+			    s.refused_full);
+}

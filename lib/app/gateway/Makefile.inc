@@ -1,0 +1,58 @@
+# The parts of jsl-gateway.
+noinst_LTLIBRARIES += %D%/libjsl-gateway.la
+
+%C%_libjsl_gateway_la_CFLAGS = $(AM_CFLAGS) $(EVHTTP_CFLAGS) $(JANSSON_CFLAGS) $(CRYPTO_CFLAGS) \
+	$(PROTOBUF_C_CFLAGS)
+%C%_libjsl_gateway_la_LIBADD = lib/app/daemon/libjsl-daemon.la \
+	lib/app/store/backup/libjsl-backup.la $(JANSSON_LIBS)
+%C%_libjsl_gateway_la_SOURCES = \
+	%D%/answer.c %D%/answer.h \
+	%D%/cache.c %D%/cache.h \
+	%D%/dev.c %D%/dev.h \
+	%D%/dev_dir.c %D%/dev_dir.h \
+	%D%/exchange.c %D%/exchange.h \
+	%D%/gateway.c %D%/gateway.h \
+	%D%/gateway_int.h \
+	%D%/idempotency.c %D%/idempotency.h \
+	%D%/metrics.c \
+	%D%/node.c %D%/node.h \
+	%D%/request.c %D%/request.h \
+	%D%/routes.c %D%/routes.h \
+	%D%/store_link.c \
+	%D%/worker_jdks.c %D%/worker_jdks.h \
+	%D%/adapters/compileandrun.c \
+	%D%/adapters/functions.c \
+	%D%/adapters/job_body.c %D%/adapters/job_body.h \
+	%D%/adapters/jobs.c \
+	%D%/adapters/piston.c \
+	%D%/adapters/piston_body.c %D%/adapters/piston_body.h \
+	%D%/handlers/about.c \
+	%D%/handlers/backup.c \
+	%D%/handlers/cluster_info.c \
+	%D%/handlers/events.c \
+	%D%/handlers/health.c \
+	%D%/handlers/keys.c \
+	%D%/handlers/openapi.c \
+	%D%/handlers/page.c %D%/handlers/page.h \
+	%D%/handlers/schemas.c %D%/handlers/schemas.h \
+	%D%/handlers/voters.c \
+	%D%/parse/field_reader.c %D%/parse/field_reader.h \
+	%D%/parse/fields.c %D%/parse/fields.h \
+	%D%/parse/form.c %D%/parse/form.h \
+	%D%/parse/multipart.c %D%/parse/multipart.h \
+	%D%/parse/program.c %D%/parse/program.h \
+	%D%/render/json.c %D%/render/json.h \
+	%D%/render/render.h \
+	%D%/render/store.c %D%/render/store.h \
+	%D%/render/text.c
+
+# The web page. The folder is a prerequisite too, so that make notices a deleted file.
+page_folder = $(srcdir)/%D%/page
+page_files = $(sort $(wildcard $(addprefix $(page_folder)/*.,html css js svg)))
+nodist_%C%_libjsl_gateway_la_SOURCES = %D%/page_files.c
+CLEANFILES += %D%/page_files.c
+EXTRA_DIST += %D%/embed.sh $(page_files)
+
+%D%/page_files.c: %D%/embed.sh $(page_files) $(wildcard $(page_folder)/.)
+	$(AM_V_GEN)$(MKDIR_P) $(@D) && \
+		$(SHELL) $(srcdir)/%D%/embed.sh $(page_files) >$@.tmp && mv $@.tmp $@

@@ -1,0 +1,203 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The routes below /functions. A PUT asks twice: a CALL that only compiles, then
+ * PUT_FUNCTION.
+ */
+
+#include "config.h"
+
+#include <strings.h>
+
+#include "base/cleanup.h"
+#include "app/gateway/exchange.h"
+#include "app/gateway/render/store.h"
+
+static bool read_name(struct jsl_exchange *x, struct jsl_reader *r, bool with_version)
+{
+	if (jsl_fields_function(x->name, &x->version) &&
+	    (with_version || x->version == 0))
+		return true;
+	return jsl_reader_refuse(
+		r, 400, "the name of a function must be " JSL_FIELDS_NAME_RULE "; %s",
+		with_version ? "@VERSION may follow" : "this method takes no @VERSION");
+}
+
+static void refuse_failed(struct jsl_exchange *x, const Store__JobView *view)
+{
+	bool expired = view->job->status == JSL_STATUS_EXPIRED;
+	char detail[80];
+
+	snprintf(detail, sizeof(detail), "the function ended with the status %s",
+		 jsl_store_status_str(view->job->status));
+	jsl_exchange_problem(x, expired ? 504 : 502, expired ? "expired" : "failed",
+			     detail, json_pack("{s:o}", "job", jsl_render_job(view)));
+}
+
+/* ---- storing ---- */
+
+static void on_stored(struct jsl_exchange *x, const Store__Answer *answer)
+{
+	jsl_exchange_reply(x, answer->created ? 201 : 200,
+			   jsl_render_function(answer->functions[0]));
+}
+
+static void store(struct jsl_exchange *x)
+{
+	jsl_autounref struct jsl_blob *packed = jsl_steal(&x->request);
+	Store__Question q = STORE__QUESTION__INIT;
+
+	q.kind = STORE__QUESTION__KIND__PUT_FUNCTION;
+	q.name = x->name;
+	JSL_STORE_SET(&q, request, jsl_store_bytes(packed));
+	jsl_exchange_ask(x, &q, 0, on_stored);
+}
+
+static void refuse_source(struct jsl_exchange *x, const Store__JobView *view)
+{
+	json_auto_t *job = jsl_render_summary(view);
+
+	jsl_exchange_problem(
+		x, 422, "does_not_compile",
+		json_string_value(json_object_get(job, "message")),
+		json_pack("{s:O}", "diagnostics", json_object_get(job, "diagnostics")));
+}
+
+static void on_compiled(struct jsl_exchange *x, const Store__Answer *answer)
+{
+	switch (answer->jobs[0]->job->status) {
+	case JSL_STATUS_OK: store(x); break;
+	case JSL_STATUS_COMPILE_ERROR:
+	case JSL_STATUS_COMPILE_LIMIT: refuse_source(x, answer->jobs[0]); break;
+	default: refuse_failed(x, answer->jobs[0]); break;
+	}
+}
+
+void jsl_api_put_function(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	Store__Request request = STORE__REQUEST__INIT;
+	Store__Question q = STORE__QUESTION__INIT;
+
+	if (!read_name(x, r, false) || !jsl_exchange_request(x, r, &request))
+		return;
+	q.kind = STORE__QUESTION__KIND__CALL;
+	JSL_STORE_SET(&q, compile_only, true);
+	JSL_STORE_SET(&q, request, jsl_store_bytes(x->request));
+	/* The source of another function has been compiled, but only by its own JDK. */
+	if (request.sources != NULL || (request.function != NULL && request.jdk != NULL))
+		jsl_exchange_ask(x, &q, 0, on_compiled);
+	else if (request.cases != NULL || request.function != NULL)
+		store(x);
+	else
+		jsl_reader_refuse(r, 400, "a function needs source, sources or cases");
+}
+
+/* ---- calling ---- */
+
+static void on_called(struct jsl_exchange *x, const Store__Answer *answer)
+{
+	const Store__JobView *view = answer->jobs[0];
+	ProtobufCBinaryData encoded = view->whole->result;
+	struct jsl_result *result;
+	struct jsl_bytes text;
+
+	if (view->job->status != JSL_STATUS_OK ||
+	    jsl_result_decode(&result, encoded.data, encoded.len) < 0) {
+		refuse_failed(x, view);
+		return;
+	}
+	text = result->has_returned ? result->returned : result->output;
+	jsl_http_reply(x->req, 200, JSL_HTTP_TEXT, text.len > 0 ? text.data : "",
+		       text.len);
+	jsl_result_free(result);
+	jsl_exchange_free(x);
+}
+
+/* A caller must not believe that it has set a limit. */
+static void refuse_header(void *arg, const char *name, const char *value)
+{
+	(void)value;
+	if (strncasecmp(name, "JSL-", 4) == 0)
+		jsl_reader_refuse(arg, 400,
+				  "a call takes no header %.64s: use POST /jobs with the "
+				  "field function",
+				  name);
+}
+
+void jsl_api_call(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	Store__Request request = STORE__REQUEST__INIT;
+	struct jsl_request head;
+	struct jsl_bytes body;
+
+	jsl_http_headers(x->req, refuse_header, r);
+	if (r->status != 0 || !read_name(x, r, true) ||
+	    !jsl_exchange_body(x, r, &head, &body))
+		return;
+	request.function = x->name;
+	JSL_STORE_SET(&request, version, x->version);
+	JSL_STORE_SET(&request, input,
+		      ((ProtobufCBinaryData){body.len, (uint8_t *)body.data}));
+	jsl_exchange_call(x, r, &request, on_called);
+}
+
+/* ---- reading and deleting ---- */
+
+static json_t *all_of(const Store__Answer *answer)
+{
+	json_t *array = json_array();
+
+	for (size_t i = 0; i < answer->n_functions; i++)
+		jsl_json_append(&array, jsl_render_function(answer->functions[i]));
+	return array;
+}
+
+static void show_all(struct jsl_exchange *x, const Store__Answer *answer)
+{
+	jsl_exchange_reply(x, 200, json_pack("{s:o}", "functions", all_of(answer)));
+}
+
+void jsl_api_functions(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	Store__Question q = STORE__QUESTION__INIT;
+
+	(void)r;
+	q.kind = STORE__QUESTION__KIND__FUNCTIONS;
+	jsl_exchange_ask(x, &q, 0, show_all);
+}
+
+static void show_one(struct jsl_exchange *x, const Store__Answer *answer)
+{
+	size_t i = answer->n_functions - 1;
+	json_t *o;
+
+	while (i > 0 && answer->functions[i]->version->version != x->version)
+		i--;
+	o = jsl_render_function(answer->functions[i]);
+	jsl_json_set(&o, "versions", all_of(answer));
+	if (answer->has_request)
+		jsl_json_set(&o, "request", jsl_render_request(answer->request));
+	jsl_exchange_reply(x, 200, o);
+}
+
+void jsl_api_function(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	Store__Question q = STORE__QUESTION__INIT;
+
+	if (!read_name(x, r, true))
+		return;
+	q.kind = STORE__QUESTION__KIND__FUNCTIONS;
+	q.name = x->name;
+	if (x->version != 0)
+		JSL_STORE_SET(&q, version, x->version);
+	jsl_exchange_ask(x, &q, 0, show_one);
+}
+
+void jsl_api_delete_function(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	Store__Question q = STORE__QUESTION__INIT;
+
+	q.kind = STORE__QUESTION__KIND__DELETE_FUNCTION;
+	q.name = x->name;
+	if (read_name(x, r, false))
+		jsl_exchange_ask(x, &q, 0, jsl_exchange_no_content);
+}

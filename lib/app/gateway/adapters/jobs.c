@@ -1,0 +1,226 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The routes below /jobs. A POST that waits asks twice: SUBMIT, then JOB. The job exists
+ * after the first answer, so the client gets it even if the second question fails.
+ */
+
+#include "config.h"
+
+#include <openssl/crypto.h>
+#include <openssl/sha.h>
+#include <string.h>
+#include <strings.h>
+
+#include "base/cleanup.h"
+#include "app/gateway/exchange.h"
+#include "app/gateway/render/store.h"
+
+#define WAIT_MAX_S 600
+
+/* RFC 7240: the first "wait" counts, and one that cannot be used is ignored. */
+static void read_prefer(void *arg, const char *name, const char *value)
+{
+	uint32_t *wait_s = arg;
+
+	if (strcasecmp(name, "Prefer") != 0)
+		return;
+	for (const char *p = value; p != NULL && *wait_s == 0; p = strchr(p, ',')) {
+		char digits[10];
+
+		p += strspn(p, ", \t");
+		if (strncasecmp(p, "wait", 4) == 0 &&
+		    (sscanf(p + 4, " = %9[0-9]", digits) == 1 ||
+		     sscanf(p + 4, " = \"%9[0-9]", digits) == 1))
+			*wait_s = (uint32_t)strtoul(digits, NULL, 10);
+	}
+	if (*wait_s > WAIT_MAX_S)
+		*wait_s = WAIT_MAX_S;
+}
+
+/* Whether the client wants events, or waits. */
+static bool read_wishes(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	const char *last = jsl_http_header(x->req, "Last-Event-ID");
+
+	jsl_http_headers(x->req, read_prefer, &x->wait_s);
+	x->events.wanted = jsl_http_wants_events(x->req);
+	if (!x->events.wanted || last == NULL || jsl_events_resume(&x->events, last))
+		return true;
+	return jsl_reader_refuse(r, 400, "Last-Event-ID must be the id of an event");
+}
+
+static bool read_id(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	if (strlen(x->name) == 2 * sizeof(x->id) &&
+	    strspn(x->name, "0123456789abcdef") == 2 * sizeof(x->id) &&
+	    OPENSSL_hexstr2buf_ex(x->id, sizeof(x->id), NULL, x->name, '\0') == 1)
+		return true;
+	return jsl_reader_refuse(r, 404,
+				 "there is no such job: an id has 32 hexadecimal digits");
+}
+
+static void ask_about_job(struct jsl_exchange *x, Store__Question__Kind kind,
+			  jsl_exchange_fn fn)
+{
+	Store__Question q = STORE__QUESTION__INIT;
+
+	q.kind = kind;
+	JSL_STORE_SET(&q, id, ((ProtobufCBinaryData){sizeof(x->id), x->id}));
+	jsl_exchange_ask(x, &q, kind == STORE__QUESTION__KIND__JOB ? x->wait_s : 0, fn);
+}
+
+static void reply_after_wait(struct jsl_exchange *x, int status, json_t *body)
+{
+	char text[24];
+
+	if (x->wait_s > 0) {
+		snprintf(text, sizeof(text), "wait=%u", x->wait_s);
+		jsl_http_set(x->req, "Preference-Applied", text);
+	}
+	jsl_exchange_reply(x, status, body);
+}
+
+/* ---- a new job ---- */
+
+static void show_new(struct jsl_exchange *x, const Store__Answer *answer)
+{
+	bool ended = x->wait_s > 0 && jsl_render_has_ended(answer->jobs[0]);
+
+	reply_after_wait(x, ended ? 200 : 202, jsl_render_job(answer->jobs[0]));
+}
+
+static void show_accepted(struct jsl_exchange *x, const Store__Answer *answer)
+{
+	jsl_autorelease Store__JobView *view = jsl_store_unpack(
+		&store__job_view__descriptor, jsl_store_bytes(x->accepted));
+
+	(void)answer;
+	jsl_exchange_reply(x, 202, view != NULL ? jsl_render_job(view) : NULL);
+}
+
+static void on_submitted(struct jsl_exchange *x, const Store__Answer *answer)
+{
+	const Store__JobView *view = answer->jobs[0];
+	char location[sizeof("/jobs/") + JSL_RENDER_ID_MAX] = "/jobs/";
+
+	memcpy(x->id, view->job->id.data, sizeof(x->id));
+	jsl_render_id(x->id, location + strlen(location));
+	jsl_http_set(x->req, "Location", location);
+	if (x->events.wanted) {
+		jsl_events_send(x, answer);
+	} else if (x->wait_s == 0 || jsl_render_has_ended(view)) {
+		show_new(x, answer);
+	} else {
+		x->accepted = jsl_store_pack(&view->base);
+		x->refused = show_accepted;
+		ask_about_job(x, STORE__QUESTION__KIND__JOB, show_new);
+	}
+}
+
+void jsl_api_submit(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	const char *key = jsl_http_header(x->req, "Idempotency-Key");
+	Store__Request request = STORE__REQUEST__INIT;
+	jsl_autounref struct jsl_blob *packed = NULL;
+	Store__Question q = STORE__QUESTION__INIT;
+	uint8_t hash[JSL_STORE_HASH_LEN];
+
+	if (!read_wishes(x, r) || !jsl_exchange_request(x, r, &request))
+		return;
+	if (request.sources == NULL && request.function == NULL)
+		jsl_reader_refuse(r, 400, "a job needs source, sources or function");
+	if (key != NULL && SHA256((const uint8_t *)key, strlen(key), hash) == NULL)
+		jsl_reader_refuse(r, 503, "out of memory");
+	if (r->status != 0)
+		return;
+	packed = jsl_steal(&x->request);
+	q.kind = STORE__QUESTION__KIND__SUBMIT;
+	JSL_STORE_SET(&q, request, jsl_store_bytes(packed));
+	if (key != NULL)
+		JSL_STORE_SET(&q, idempotency,
+			      ((ProtobufCBinaryData){sizeof(hash), hash}));
+	jsl_exchange_ask(x, &q, 0, on_submitted);
+}
+
+/* ---- a stored job ---- */
+
+static void show(struct jsl_exchange *x, const Store__Answer *answer)
+{
+	reply_after_wait(x, 200, jsl_render_job(answer->jobs[0]));
+}
+
+void jsl_api_job(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	if (!read_id(x, r) || !read_wishes(x, r))
+		return;
+	if (x->events.wanted)
+		jsl_events_watch(x);
+	else
+		ask_about_job(x, STORE__QUESTION__KIND__JOB, show);
+}
+
+void jsl_api_cancel(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	if (read_id(x, r) && read_wishes(x, r))
+		ask_about_job(x, STORE__QUESTION__KIND__CANCEL,
+			      x->events.wanted ? jsl_events_send : show);
+}
+
+static void show_request(struct jsl_exchange *x, const Store__Answer *answer)
+{
+	jsl_exchange_reply(x, 200, jsl_render_request(answer->request));
+}
+
+void jsl_api_request(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	if (read_id(x, r))
+		ask_about_job(x, STORE__QUESTION__KIND__REQUEST, show_request);
+}
+
+void jsl_api_delete_job(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	if (read_id(x, r))
+		ask_about_job(x, STORE__QUESTION__KIND__DELETE, jsl_exchange_no_content);
+}
+
+/* ---- lists ---- */
+
+static json_t *list_json(const Store__Answer *answer)
+{
+	json_t *o = json_object(), *jobs = json_array();
+
+	for (size_t i = 0; i < answer->n_jobs; i++)
+		jsl_json_append(&jobs, jsl_render_summary(answer->jobs[i]));
+	jsl_json_set(&o, "jobs", jobs);
+	jsl_json_set(&o, "next",
+		     answer->has_next ? jsl_json_integer(answer->next) : json_null());
+	return o;
+}
+
+static void show_list(struct jsl_exchange *x, const Store__Answer *answer)
+{
+	reply_after_wait(x, 200, list_json(answer));
+}
+
+static void show_since(struct jsl_exchange *x, const Store__Answer *answer)
+{
+	json_t *o = list_json(answer);
+
+	jsl_json_set(&o, "missed", json_boolean(answer->missed));
+	reply_after_wait(x, 200, o);
+}
+
+void jsl_api_list(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	Store__Question q = STORE__QUESTION__INIT;
+
+	q.kind = STORE__QUESTION__KIND__LIST;
+	if (!jsl_reader_query(r, jsl_fields_query, &q.base, jsl_http_query(x->req)))
+		return;
+	if (q.has_since)
+		jsl_http_headers(x->req, read_prefer, &x->wait_s);
+	if (q.has_since && q.has_before)
+		jsl_reader_refuse(r, 400, "since cannot be given together with before");
+	else
+		jsl_exchange_ask(x, &q, x->wait_s, q.has_since ? show_since : show_list);
+}

@@ -1,0 +1,48 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_GATEWAY_CACHE_H
+#define JSL_GATEWAY_CACHE_H
+
+/*
+ * Answers of programs, by a hash of everything that can change them. Their bytes are
+ * bounded; the least recently used answer goes first.
+ */
+
+#include <stdint.h>
+
+#include "base/list.h"
+#include "base/map.h"
+#include "app/gateway/answer.h"
+
+/** SHA-256. */
+struct jsl_cache_key {
+	uint8_t bytes[32];
+};
+
+/** The part of @key that hash maps use. */
+struct jsl_key jsl_cache_map_key(const struct jsl_cache_key *key);
+
+struct jsl_cache {
+	struct jsl_map map;
+	struct jsl_list lru; /* the most recently used first */
+	uint64_t bytes, max_bytes;
+	uint64_t hits, misses;
+	uint64_t generation; /* grows each time the cache is emptied */
+};
+
+void jsl_cache_init(struct jsl_cache *c, uint64_t max_bytes);
+void jsl_cache_deinit(struct jsl_cache *c);
+
+/** The answer for @key (borrowed), which becomes the most recently used; or NULL. */
+struct jsl_answer *jsl_cache_get(struct jsl_cache *c, const struct jsl_cache_key *key);
+
+/**
+ * Store @a for @key, in place of an older answer; takes a reference. Without memory, or
+ * if @a is larger than the cache, nothing is stored.
+ */
+void jsl_cache_put(struct jsl_cache *c, const struct jsl_cache_key *key,
+		   struct jsl_answer *a);
+
+/** Remove all answers. */
+void jsl_cache_clear(struct jsl_cache *c);
+
+#endif

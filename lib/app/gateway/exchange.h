@@ -1,0 +1,135 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_GATEWAY_EXCHANGE_H
+#define JSL_GATEWAY_EXCHANGE_H
+
+/*
+ * An exchange is a request on a route of the store, from its arrival to its answer. It
+ * has at most one question open. It ends with its answer, or when its client leaves.
+ *
+ * A handler leaves a refusal in its reader, asks a question, or answers. Asking can fail
+ * and end the exchange, so nothing may use an exchange after asking or answering.
+ */
+
+#include "app/gateway/parse/field_reader.h"
+#include "app/gateway/gateway_int.h"
+#include "app/gateway/request.h"
+#include "app/store/backup/copy.h"
+
+#define JSL_EXCHANGE_BODY_MAX	(8u << 20)
+#define JSL_EXCHANGE_SECRET_LEN 47 /* "jsl_" and 43 characters */
+
+typedef void (*jsl_exchange_fn)(struct jsl_exchange *x, const Store__Answer *answer);
+
+/** How much of stdout or stderr a stream has. */
+struct jsl_events_output {
+	uint64_t sent;	 /* bytes */
+	uint8_t held[3]; /* the start of the next character */
+	size_t n_held;
+};
+
+struct jsl_events {
+	bool wanted, begun;
+	bool over; /* the client has had the event `end` */
+	uint32_t status;
+	uint64_t started;
+	struct jsl_events_output outputs[2];
+	uint32_t cases; /* the order of the last one */
+};
+
+struct jsl_exchange_backup {
+	bool wanted;
+	struct jsl_backup_copy copy; /* while the leader sends it */
+	uint8_t *file;		     /* afterwards; owned */
+	size_t len, sent;
+};
+
+struct jsl_exchange {
+	struct jsl_list node;
+	struct jsl_gateway *gateway;
+	struct jsl_http_req *req;
+	char *name;		      /* from the path, or ""; owned */
+	uint64_t version;	      /* of that function; 0: the newest */
+	uint8_t id[JSL_STORE_ID_LEN]; /* of the job */
+	uint32_t wait_s;	      /* from Prefer */
+	struct jsl_asker_question *question;
+	struct jsl_blob *waiting; /* that question if it waits, for a drain */
+	jsl_exchange_fn answered;
+	jsl_exchange_fn
+		refused; /* jsl_exchange_refuse(), unless a handler sets another */
+	struct jsl_blob *request;  /* packed, until it is sent for the last time */
+	struct jsl_blob *accepted; /* the new job, while its client waits */
+	char secret[JSL_EXCHANGE_SECRET_LEN + 1];
+	struct jsl_events events;
+	struct jsl_exchange_backup backup;
+	bool piston;			       /* errors have the form of Piston */
+	char jdk[JSL_RUNNER_JDK_NAME_MAX + 1]; /* of its execution; "": the default */
+};
+
+/** The jsl_http_fn of these routes; @arg: a struct jsl_gateway__binding. */
+void jsl_exchange_begin(void *arg, struct jsl_http_req *req);
+
+/** End all streams and waits, now and from now on. */
+void jsl_exchange_drain(struct jsl_gateway *g);
+
+/** Ask @q (copied) and free the body. @fn gets an answer OK, x->refused any other. */
+void jsl_exchange_ask(struct jsl_exchange *x, const Store__Question *q, uint32_t wait_s,
+		      jsl_exchange_fn fn);
+
+/** Ask for a run of @request that is not stored, or leave a refusal in @r. */
+void jsl_exchange_call(struct jsl_exchange *x, struct jsl_reader *r,
+		       const Store__Request *request, jsl_exchange_fn fn);
+
+/** Free @x after its request was answered. */
+void jsl_exchange_free(struct jsl_exchange *x);
+
+/* These answer and end @x. They take the JSON; a @body of NULL means "out of memory". */
+void jsl_exchange_reply(struct jsl_exchange *x, int status, json_t *body);
+void jsl_exchange_reply_as(struct jsl_exchange *x, int status, const char *type,
+			   json_t *body);
+void jsl_exchange_problem(struct jsl_exchange *x, int status, const char *code,
+			  const char *detail, json_t *more);
+void jsl_exchange_refuse(struct jsl_exchange *x, const Store__Answer *answer);
+void jsl_exchange_unavailable(struct jsl_exchange *x, const char *detail);
+void jsl_exchange_no_content(struct jsl_exchange *x, const Store__Answer *answer);
+
+/* These read the request, and return false with a refusal in @r. */
+bool jsl_exchange_body(struct jsl_exchange *x, struct jsl_reader *r,
+		       struct jsl_request *ret_head, struct jsl_bytes *ret_body);
+/** @limits may be NULL. */
+bool jsl_exchange_check_limits(struct jsl_exchange *x, struct jsl_reader *r,
+			       const Store__Limits *limits);
+/** Fills @request from the body and the headers, and packs it into x->request. */
+bool jsl_exchange_request(struct jsl_exchange *x, struct jsl_reader *r,
+			  Store__Request *request);
+
+/** Read a Last-Event-ID into @e. Returns false if no event has such an id. */
+bool jsl_events_resume(struct jsl_events *e, const char *id);
+
+/** Answer with the events of the job x->id: after a question, or from @answer on. */
+void jsl_events_watch(struct jsl_exchange *x);
+void jsl_events_send(struct jsl_exchange *x, const Store__Answer *answer);
+
+/* The handlers; routes.c has their methods and paths. */
+void jsl_api_submit(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_job(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_request(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_cancel(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_delete_job(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_list(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_put_function(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_call(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_function(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_functions(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_delete_function(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_put_key(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_key(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_keys(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_delete_key(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_execute(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_runtimes(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_about(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_backup(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_health(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_openapi(struct jsl_exchange *x, struct jsl_reader *r);
+
+#endif

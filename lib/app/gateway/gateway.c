@@ -1,0 +1,300 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The gateway: options, start and end, and the events that empty its cache.
+ */
+
+#include "config.h"
+
+#include <assert.h>
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/cleanup.h"
+#include "base/log.h"
+#include "app/gateway/exchange.h"
+#include "app/gateway/gateway_int.h"
+#include "app/gateway/render/json.h"
+#include "app/gateway/worker_jdks.h"
+#include "app/daemon/metrics.h"
+
+/* Idempotency-Keys may take this part of the cache's size, in addition to it. */
+#define IDEMPOTENCY_SHARE 4
+
+void jsl_gateway_opts_conf(struct jsl_gateway_opts *opts, const struct jsl_conf *conf,
+			   const struct jsl_conf_node *self)
+{
+	opts->http = self->http;
+	opts->token_file = self->token_file;
+	opts->change_voters = self->change_voters;
+	opts->page = self->page;
+	opts->origins = self->origins;
+	opts->tls_cert = self->tls_cert;
+	opts->tls_key = self->tls_key;
+	opts->limits = conf->runner.limits;
+	opts->stack_mb = conf->runner.stack_mb;
+	opts->classpath = conf->runner.classpath;
+	opts->body_max = (uint64_t)conf->gateway.body_kb << 10;
+	opts->queue_wait_ms = conf->gateway.queue_wait_ms;
+	opts->request_ms = conf->gateway.request_ms;
+	opts->connections = conf->gateway.connections;
+	opts->cache_bytes = (uint64_t)conf->cache.size_mb << 20;
+	opts->invalidate_on_leader_change = conf->cache.invalidate_on_leader_change;
+}
+
+static bool ready(void *arg)
+{
+	struct jsl_gateway *g = arg;
+
+	return g->cluster.ready(g->cluster.arg);
+}
+
+static int start_http(struct jsl_gateway *g, const struct jsl_gateway_opts *opts,
+		      char *errmsg, size_t errmsg_size)
+{
+	struct jsl_http_opts http = JSL_HTTP_OPTS_INIT;
+	struct jsl_http_route routes[JSL_HTTP_ROUTES_MAX];
+
+	g->common = (struct jsl_common){
+		.logfile = opts->logfile,
+		.arg = g,
+		.ready = ready,
+		.metrics = jsl_gateway__metrics,
+	};
+	http.base = opts->base;
+	http.log = opts->log;
+	http.addr = opts->http;
+	http.routes = routes;
+	http.n_routes = jsl_routes_bind(g, routes);
+	http.judge_key = jsl_gateway__judge_key;
+	http.key_arg = g;
+	http.token_file = opts->token_file;
+	http.origins = opts->origins.items;
+	http.n_origins = opts->origins.n;
+	http.tls_cert = opts->tls_cert;
+	http.tls_key = opts->tls_key;
+	http.body_max = opts->body_max;
+	http.request_ms = opts->request_ms;
+	http.connections = opts->connections;
+	return jsl_http_new(&g->http, &http, errmsg, errmsg_size);
+}
+
+/* Clients need not know the folders of the workers. */
+static json_t *file_names(const struct jsl_conf_list *paths)
+{
+	json_t *names = json_array();
+
+	for (size_t i = 0; i < paths->n; i++) {
+		const char *slash = strrchr(paths->items[i], '/');
+
+		jsl_json_append(&names, jsl_json_text(slash != NULL ? slash + 1
+								    : paths->items[i]));
+	}
+	return names;
+}
+
+static struct jsl_health_source health_source(const struct jsl_gateway_cluster *c)
+{
+	return (struct jsl_health_source){
+		.arg = c->arg,
+		.leader = c->leader,
+		.infos = c->infos,
+		.voters = c->voters,
+		.lease_ms = c->lease_ms,
+	};
+}
+
+int jsl_gateway_new(struct jsl_gateway **ret_g, const struct jsl_gateway_opts *opts,
+		    char *errmsg, size_t errmsg_size)
+{
+	struct jsl_gateway *g = calloc(1, sizeof(*g));
+	int r = -ENOMEM;
+
+	if (g == NULL)
+		return -ENOMEM;
+	g->base = opts->base;
+	g->log = opts->log;
+	g->cluster = opts->cluster;
+	g->change_voters = opts->change_voters;
+	g->page = opts->page;
+	g->limits = opts->limits;
+	g->stack_mb = opts->stack_mb;
+	g->body_max = opts->body_max;
+	g->jars = file_names(&opts->classpath);
+	g->queue_wait_ms = opts->queue_wait_ms;
+	g->invalidate_on_leader_change = opts->invalidate_on_leader_change;
+	jsl_list_init(&g->exchanges);
+	jsl_map_init(&g->flights, 0);
+	jsl_cache_init(&g->cache, opts->cache_bytes);
+	jsl_idempotency_init(&g->idempotency, opts->cache_bytes / IDEMPOTENCY_SHARE);
+	g->hash = EVP_MD_CTX_new();
+	g->health = jsl_health_new(g->base, health_source(&g->cluster));
+	if (g->hash != NULL && g->jars != NULL && g->health != NULL &&
+	    jsl_gateway__asker_init(g) == 0)
+		r = start_http(g, opts, errmsg, errmsg_size);
+	if (r < 0) {
+		jsl_gateway_free(g);
+		return r;
+	}
+	jsl_gateway_changed(g);
+	*ret_g = g;
+	return 0;
+}
+
+void jsl_gateway_free(struct jsl_gateway *g)
+{
+	if (g == NULL)
+		return;
+	jsl_http_free(g->http); /* this ends all requests and with them all flights */
+	assert(g->flights.count == 0 && jsl_list_empty(&g->exchanges));
+	jsl_gateway__asker_deinit(g);
+	jsl_health_free(g->health);
+	jsl_blob_unref(g->openapi);
+	json_decref(g->jars);
+	jsl_map_deinit(&g->flights);
+	jsl_idempotency_deinit(&g->idempotency);
+	jsl_cache_deinit(&g->cache);
+	EVP_MD_CTX_free(g->hash);
+	free(g);
+}
+
+void jsl_gateway_drain(struct jsl_gateway *g, void (*fn)(void *arg), void *arg)
+{
+	jsl_exchange_drain(g);
+	jsl_http_drain(g->http, fn, arg);
+}
+
+int jsl_gateway_reload(struct jsl_gateway *g, char *errmsg, size_t errmsg_size)
+{
+	return jsl_http_reload(g->http, errmsg, errmsg_size);
+}
+
+struct jsl_addr jsl_gateway_addr(const struct jsl_gateway *g)
+{
+	return jsl_http_addr(g->http);
+}
+
+struct jsl_node_info *jsl_gateway__infos(struct jsl_gateway *g, size_t *ret_n)
+{
+	size_t n = g->cluster.infos(g->cluster.arg, NULL, 0);
+	struct jsl_node_info *infos = calloc(n + 1, sizeof(*infos));
+
+	*ret_n = infos != NULL ? g->cluster.infos(g->cluster.arg, infos, n) : 0;
+	return infos;
+}
+
+int jsl_gateway__check_jdk(struct jsl_gateway *g, const char *name, char *ret_text)
+{
+	size_t n;
+	jsl_autofree struct jsl_node_info *infos = jsl_gateway__infos(g, &n);
+
+	if (infos != NULL)
+		return jsl_worker_jdks_check(infos, n, name, ret_text);
+	strcpy(ret_text, "Out of memory");
+	return 503;
+}
+
+/* While there is no worker, the set of JDKs is unknown and the cache stays valid. */
+static bool has_workers(struct jsl_gateway *g)
+{
+	size_t n;
+	jsl_autofree struct jsl_node_info *infos = jsl_gateway__infos(g, &n);
+
+	for (size_t i = 0; i < n; i++)
+		if (infos[i].slots > 0)
+			return true;
+	return false;
+}
+
+void jsl_gateway__clear_cache(struct jsl_gateway *g, const char *why)
+{
+	jsl_log_write(&g->log, JSL_LOG_VERBOSE, "gateway", "cache emptied: %s", why);
+	jsl_cache_clear(&g->cache);
+}
+
+void jsl_gateway_changed(struct jsl_gateway *g)
+{
+	struct jsl_election_leader leader = g->cluster.leader(g->cluster.arg);
+	uint64_t app_hash = g->cluster.app_hash(g->cluster.arg);
+	const char *why = NULL;
+
+	if (leader.epoch != 0 &&
+	    (leader.since != g->leader.since || leader.id != g->leader.id)) {
+		if (g->leader.epoch != 0 && g->invalidate_on_leader_change)
+			why = "the leader changed";
+		g->leader = leader;
+	}
+	if (app_hash != g->app_hash && has_workers(g)) {
+		why = "the workers' JDKs changed";
+		g->app_hash = app_hash;
+	}
+	if (why != NULL)
+		jsl_gateway__clear_cache(g, why);
+}
+
+/* ---- the cluster of a node: each function calls the one in jsl/node.h ---- */
+
+static int node_submit(void *arg, const struct jsl_node_job_opts *opts,
+		       struct jsl_queue_id *ret_job)
+{
+	return jsl_node_submit(arg, opts, ret_job);
+}
+
+static void node_cancel(void *arg, struct jsl_queue_id job)
+{
+	jsl_node_cancel(arg, job);
+}
+
+static bool node_ready(void *arg)
+{
+	return jsl_node_ready(arg);
+}
+
+static uint64_t node_app_hash(void *arg)
+{
+	return jsl_node_app_hash(arg);
+}
+
+static int node_change(void *arg, enum jsl_node_change change, uint64_t id,
+		       const char *addr,
+		       void (*done)(void *arg, enum jsl_node_change_end end),
+		       void *done_arg)
+{
+	return jsl_node_change(arg, change, id, addr, done, done_arg);
+}
+
+/* Without a link, the asker repeats the question to the next leader. */
+static void node_ask(void *arg, struct jsl_blob *data)
+{
+	(void)jsl_service_ask(arg, data);
+}
+
+static void node_metrics(void *arg, struct evbuffer *out)
+{
+	struct jsl_node_stats stats;
+
+	jsl_node_stats(arg, &stats);
+	jsl_metrics_election(out, jsl_node_role(arg), jsl_node_leader(arg),
+			     jsl_node_ready(arg));
+	jsl_metrics_node(out, &stats);
+}
+
+struct jsl_gateway_cluster jsl_gateway_cluster_node(struct jsl_node *node)
+{
+	struct jsl_health_source source = jsl_health_source_node(node);
+
+	return (struct jsl_gateway_cluster){
+		.arg = node,
+		.submit = node_submit,
+		.cancel = node_cancel,
+		.leader = source.leader,
+		.infos = source.infos,
+		.ready = node_ready,
+		.app_hash = node_app_hash,
+		.metrics = node_metrics,
+		.voters = source.voters,
+		.lease_ms = source.lease_ms,
+		.change = node_change,
+		.ask = node_ask,
+	};
+}

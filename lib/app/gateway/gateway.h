@@ -1,0 +1,126 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_GATEWAY_GATEWAY_H
+#define JSL_GATEWAY_GATEWAY_H
+
+/*
+ * The gateway: an HTTP server that runs programs in a cluster. POST /compileandrun
+ * becomes a job. Identical requests in flight share one job, and outcomes of programs are
+ * cached. GET /cluster-info shows the cluster. Stored jobs, functions and keys
+ * live at the leader, which the gateway asks. The gateway uses the cluster only through
+ * struct jsl_gateway_cluster, so that tests can replace it.
+ */
+
+#include <stdbool.h>
+
+#include <jsl/addr.h>
+#include <jsl/job.h>
+#include <jsl/log.h>
+#include <jsl/node.h>
+#include <jsl/service.h>
+#include <jsl/voters.h>
+
+#include "app/daemon/conf.h"
+#include "app/daemon/logfile.h"
+
+struct event_base;
+struct evbuffer;
+struct jsl_gateway;
+
+/** The functions of a cluster; see jsl/node.h for the functions with these names. */
+struct jsl_gateway_cluster {
+	void *arg;
+	int (*submit)(void *arg, const struct jsl_node_job_opts *opts,
+		      struct jsl_queue_id *ret_job);
+	void (*cancel)(void *arg, struct jsl_queue_id job);
+	struct jsl_election_leader (*leader)(void *arg);
+	size_t (*infos)(void *arg, struct jsl_node_info *infos, size_t max);
+	bool (*ready)(void *arg);
+	uint64_t (*app_hash)(void *arg);
+	void (*metrics)(void *arg, struct evbuffer *out); /* adds metrics; may be NULL */
+	size_t (*voters)(void *arg, uint64_t *ret_ids);
+	uint64_t (*lease_ms)(void *arg); /* of struct jsl_node_stats */
+	int (*change)(void *arg, enum jsl_node_change change, uint64_t id,
+		      const char *addr,
+		      void (*done)(void *arg, enum jsl_node_change_end end),
+		      void *done_arg);
+	void (*ask)(void *arg, struct jsl_blob *data); /* jsl_service_ask() */
+};
+
+/** The cluster of @node, which is borrowed while the result is used. */
+struct jsl_gateway_cluster jsl_gateway_cluster_node(struct jsl_node *node);
+
+struct jsl_gateway_opts {
+	size_t size;
+	struct event_base *base; /* borrowed; outlives the gateway */
+	struct jsl_log log;
+	struct jsl_logfile *logfile; /* borrowed, for /logs/…; NULL: none */
+	struct jsl_gateway_cluster cluster;
+	struct jsl_addr http;
+	const char *token_file;		/* copied; NULL: no token is required */
+	bool change_voters;		/* clients may do so */
+	const char *tls_cert, *tls_key; /* paths (copied) for HTTPS; NULL: HTTP */
+	struct jsl_limits limits;	/* upper bounds for the limits of a request */
+	uint32_t stack_mb;		/* likewise */
+	struct jsl_conf_list classpath; /* copied; for GET /about */
+	uint64_t body_max;
+	uint64_t queue_wait_ms;
+	uint64_t request_ms;
+	uint32_t connections;
+	uint64_t cache_bytes;
+	bool invalidate_on_leader_change;
+	bool page;		      /* serve the web page */
+	struct jsl_conf_list origins; /* copied; see struct jsl_http_opts */
+};
+
+#define JSL_GATEWAY_OPTS_INIT                            \
+	{                                                \
+		.size = sizeof(struct jsl_gateway_opts), \
+		.limits = JSL_LIMITS_INIT,               \
+		.body_max = 4u << 20,                    \
+		.queue_wait_ms = 60000,                  \
+		.request_ms = 30000,                     \
+		.connections = 1000,                     \
+		.stack_mb = 1,                           \
+		.cache_bytes = 64u << 20,                \
+		.invalidate_on_leader_change = true,     \
+		.page = true,                            \
+	}
+
+/** Set the options of the gateway @self from the configuration. */
+void jsl_gateway_opts_conf(struct jsl_gateway_opts *opts, const struct jsl_conf *conf,
+			   const struct jsl_conf_node *self);
+
+/**
+ * Make a gateway (given) and listen.
+ *
+ * Returns 0; -errno with a line in @errmsg; -EINVAL; -ENOMEM.
+ */
+int jsl_gateway_new(struct jsl_gateway **ret_g, const struct jsl_gateway_opts *opts,
+		    char *errmsg, size_t errmsg_size);
+
+/** Close the connections and cancel their jobs. Free the gateway before its node. NULL is
+ * fine. */
+void jsl_gateway_free(struct jsl_gateway *g);
+
+/**
+ * Refuse new requests, finish those in progress, then call @fn once from the loop. The
+ * caller limits the time and frees the gateway.
+ */
+void jsl_gateway_drain(struct jsl_gateway *g, void (*fn)(void *arg), void *arg);
+
+/** Read the tokens and the certificate again; see jsl_http_reload(). */
+int jsl_gateway_reload(struct jsl_gateway *g, char *errmsg, size_t errmsg_size);
+
+/** The address of the server, with the actual port if the options had port 0. */
+struct jsl_addr jsl_gateway_addr(const struct jsl_gateway *g);
+
+/**
+ * The leader or a member has changed: empty the cache if necessary. Call this from the
+ * node's callbacks for the leader and for members.
+ */
+void jsl_gateway_changed(struct jsl_gateway *g);
+
+/** Takes an event of the node's option on_service. */
+void jsl_gateway_service(struct jsl_gateway *g, const struct jsl_service_event *event);
+
+#endif

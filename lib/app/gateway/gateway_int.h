@@ -1,0 +1,140 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_GATEWAY_GATEWAY_INT_H
+#define JSL_GATEWAY_GATEWAY_INT_H
+
+/*
+ * The state of a gateway. A flight is a job that has not ended, with the requests that
+ * wait for it. When the last of these clients closes its connection, the job is cancelled
+ * and the flight ends.
+ */
+
+#include <jansson.h>
+#include <openssl/evp.h>
+
+#include "app/gateway/cache.h"
+#include "app/gateway/gateway.h"
+#include "app/gateway/idempotency.h"
+#include "app/gateway/routes.h"
+#include "app/daemon/common.h"
+#include "app/daemon/health.h"
+#include "app/store/asker.h"
+
+#define JSL_GATEWAY__BOUNDS 12 /* of the histogram of durations */
+
+/* Jobs that ended, for the metrics. */
+struct jsl_gateway__ended {
+	uint64_t jobs[JSL_STATUS_NO_SANDBOX + 1]; /* by their status */
+	/* Jobs that ran, by the time from their submission to their end. */
+	uint64_t took[JSL_GATEWAY__BOUNDS + 1];
+	uint64_t took_us; /* the sum */
+};
+
+#define JSL_GATEWAY__CHANGES_MAX 8
+
+/* A request to change the voters, until the cluster has answered. */
+struct jsl_gateway__change {
+	bool used;
+	struct jsl_http_req *req; /* NULL: the client has left */
+};
+
+/* The argument of jsl_exchange_begin(). */
+struct jsl_gateway__binding {
+	struct jsl_gateway *gateway;
+	const struct jsl_route *route;
+};
+
+struct jsl_gateway {
+	struct event_base *base;
+	struct jsl_log log;
+	struct jsl_gateway_cluster cluster;
+	struct jsl_http *http;
+	struct jsl_common common;
+	struct jsl_health *health;
+	bool change_voters; /* allowed */
+	bool page;	    /* is served */
+	struct jsl_limits limits;
+	uint64_t queue_wait_ms;
+	bool invalidate_on_leader_change;
+	EVP_MD_CTX *hash;
+	struct jsl_cache cache;
+	struct jsl_idempotency idempotency;
+	struct jsl_map flights;		   /* by jsl_cache_map_key() */
+	struct jsl_election_leader leader; /* the last known one */
+	uint64_t app_hash;		   /* of the last known workers */
+	uint64_t joined;		   /* requests that joined a flight */
+	uint64_t replayed; /* requests answered by their Idempotency-Key */
+	uint64_t jobs;	   /* submitted jobs */
+	uint64_t full;	   /* jobs refused by a full queue, here or at the leader */
+	struct jsl_gateway__ended ended;
+	struct jsl_gateway__change changes[JSL_GATEWAY__CHANGES_MAX];
+	uint32_t stack_mb;
+	uint64_t body_max;
+	json_t *jars;		  /* their file names */
+	struct jsl_blob *openapi; /* made for the first request */
+	struct jsl_asker *asker;
+	struct event *asker_timer;
+	struct jsl_list exchanges; /* of struct jsl_exchange */
+	bool draining;
+	struct jsl_gateway__binding bindings[JSL_HTTP_ROUTES_MAX];
+};
+
+/** Make and free the asker with its timer. Returns 0 or -ENOMEM. */
+int jsl_gateway__asker_init(struct jsl_gateway *g);
+void jsl_gateway__asker_deinit(struct jsl_gateway *g);
+
+/**
+ * As jsl_asker_ask(), for the client of @req. It adds the client's key, the configured
+ * limits, and a new id for the kinds that need one.
+ */
+struct jsl_asker_question *jsl_gateway__ask(struct jsl_gateway *g,
+					    const struct jsl_http_req *req,
+					    const Store__Question *question,
+					    uint32_t wait_s, jsl_asker_fn fn, void *arg);
+
+/** Limits as the store has them, without queue_wait_ms. */
+Store__Limits jsl_gateway__limits(const struct jsl_limits *limits, uint32_t stack_mb);
+
+/** The highest limits for the client of @req. 0: no bound but that of the field. */
+Store__Limits jsl_gateway__bounds(const struct jsl_gateway *g,
+				  const struct jsl_http_req *req);
+
+/** The key of the client (borrowed). NULL: an administrator, or the key was just deleted.
+ */
+const Store__Key *jsl_gateway__key(const struct jsl_gateway *g,
+				   const struct jsl_http_req *req);
+
+/** A jsl_http_key_fn; @arg: the gateway. */
+int jsl_gateway__judge_key(void *arg, struct jsl_bytes bearer,
+			   uint8_t ret_hash[JSL_HTTP_KEY_LEN]);
+
+/** Set the headers for the store's refusal @answer. Returns its HTTP status. */
+int jsl_gateway__refusal(struct jsl_http_req *req, const Store__Answer *answer);
+
+/** The code of a problem document for the refusal @answer. */
+const char *jsl_gateway__code(const Store__Answer *answer);
+
+/** Empty the cache, and log @why. */
+void jsl_gateway__clear_cache(struct jsl_gateway *g, const char *why);
+
+/** The *@ret_n nodes of the cluster (given), or NULL without memory. */
+struct jsl_node_info *jsl_gateway__infos(struct jsl_gateway *g, size_t *ret_n);
+
+/** As jsl_worker_jdks_check(), for the nodes of the cluster. */
+int jsl_gateway__check_jdk(struct jsl_gateway *g, const char *name, char *ret_text);
+
+/** The handler of POST /compileandrun; @arg: the gateway. */
+void jsl_gateway__on_compile(void *arg, struct jsl_http_req *req);
+
+/** The handler of GET /cluster-info; @arg: the gateway. */
+void jsl_gateway__on_info(void *arg, struct jsl_http_req *req);
+
+/** The handler of GET and POST /voters; @arg: the gateway. */
+void jsl_gateway__on_voters(void *arg, struct jsl_http_req *req);
+
+/** Count the end of a job, of which @a is the answer. */
+void jsl_gateway__count(struct jsl_gateway *g, const struct jsl_answer *a);
+
+/** The gateway's part of GET /metrics; @arg: the gateway. */
+void jsl_gateway__metrics(void *arg, struct evbuffer *out);
+
+#endif

@@ -1,0 +1,139 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The routes below /keys, and the secrets of keys. A secret has 258 random bits, so a
+ * plain SHA-256 protects it. Only that hash goes to other nodes.
+ */
+
+#include "config.h"
+
+#include <assert.h>
+#include <ctype.h>
+#include <openssl/rand.h>
+#include <openssl/sha.h>
+#include <string.h>
+
+#include "app/gateway/exchange.h"
+#include "app/gateway/adapters/job_body.h"
+#include "app/gateway/render/store.h"
+
+#define PREFIX	   "jsl_"
+#define PREFIX_LEN (sizeof(PREFIX) - 1)
+
+static_assert(JSL_HTTP_KEY_LEN == JSL_STORE_HASH_LEN, "both are SHA-256");
+
+static bool make_secret(char *secret, uint8_t hash[JSL_STORE_HASH_LEN])
+{
+	static const char alphabet[] =
+		"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+	uint8_t *bytes = (uint8_t *)secret;
+
+	if (RAND_priv_bytes(bytes, JSL_EXCHANGE_SECRET_LEN) != 1)
+		return false;
+	memcpy(secret, PREFIX, PREFIX_LEN);
+	for (size_t i = PREFIX_LEN; i < JSL_EXCHANGE_SECRET_LEN; i++)
+		secret[i] = alphabet[bytes[i] % 64];
+	return SHA256(bytes, JSL_EXCHANGE_SECRET_LEN, hash) != NULL;
+}
+
+int jsl_gateway__judge_key(void *arg, struct jsl_bytes bearer,
+			   uint8_t ret_hash[JSL_HTTP_KEY_LEN])
+{
+	const struct jsl_gateway *g = arg;
+	const uint8_t *text = bearer.data;
+
+	if (bearer.len != JSL_EXCHANGE_SECRET_LEN ||
+	    memcmp(text, PREFIX, PREFIX_LEN) != 0)
+		return 0;
+	for (size_t i = PREFIX_LEN; i < bearer.len; i++)
+		if (!isalnum(text[i]) && text[i] != '-' && text[i] != '_')
+			return 0;
+	if (SHA256(text, bearer.len, ret_hash) == NULL)
+		return 503;
+	if (jsl_asker_key(g->asker, ret_hash) != NULL)
+		return 200;
+	return jsl_asker_is_served(g->asker) ? 401 : 503;
+}
+
+static bool check_name(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	return jsl_fields_is_name(x->name) ||
+	       jsl_reader_refuse(r, 400,
+				 "the name of a key must be " JSL_FIELDS_NAME_RULE);
+}
+
+static void show_one(struct jsl_exchange *x, const Store__Answer *answer)
+{
+	json_t *o = jsl_render_key(answer->keys[0]->key, answer->keys[0]);
+
+	if (answer->created)
+		jsl_json_set(&o, "secret", json_string(x->secret));
+	jsl_exchange_reply(x, answer->created ? 201 : 200, o);
+}
+
+static bool read_key(struct jsl_exchange *x, struct jsl_reader *r, Store__Key *key)
+{
+	struct jsl_request head;
+	struct jsl_bytes body;
+
+	if (!jsl_exchange_body(x, r, &head, &body) || !jsl_job_body_text(r, &head, &body))
+		return false;
+	if (body.len > 0 && !jsl_reader_json(r, jsl_fields_key, &key->base, body))
+		return false;
+	return jsl_exchange_check_limits(x, r, key->limits);
+}
+
+void jsl_api_put_key(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	Store__Question q = STORE__QUESTION__INIT;
+	Store__Key key = STORE__KEY__INIT;
+	uint8_t hash[JSL_STORE_HASH_LEN];
+
+	if (!check_name(x, r) || !read_key(x, r, &key))
+		return;
+	if (!make_secret(x->secret, hash)) {
+		jsl_reader_refuse(r, 503, "the gateway has no random numbers");
+		return;
+	}
+	key.name = x->name;
+	JSL_STORE_SET(&key, hash, ((ProtobufCBinaryData){sizeof(hash), hash}));
+	q.kind = STORE__QUESTION__KIND__PUT_KEY;
+	q.key = &key;
+	jsl_exchange_ask(x, &q, 0, show_one);
+}
+
+static void ask(struct jsl_exchange *x, Store__Question__Kind kind, jsl_exchange_fn fn)
+{
+	Store__Question q = STORE__QUESTION__INIT;
+
+	q.kind = kind;
+	q.name = x->name[0] != '\0' ? x->name : NULL;
+	jsl_exchange_ask(x, &q, 0, fn);
+}
+
+void jsl_api_key(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	if (check_name(x, r))
+		ask(x, STORE__QUESTION__KIND__KEYS, show_one);
+}
+
+static void show_all(struct jsl_exchange *x, const Store__Answer *answer)
+{
+	json_t *keys = json_array();
+
+	for (size_t i = 0; i < answer->n_keys; i++)
+		jsl_json_append(&keys,
+				jsl_render_key(answer->keys[i]->key, answer->keys[i]));
+	jsl_exchange_reply(x, 200, json_pack("{s:o}", "keys", keys));
+}
+
+void jsl_api_keys(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	(void)r;
+	ask(x, STORE__QUESTION__KIND__KEYS, show_all);
+}
+
+void jsl_api_delete_key(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	if (check_name(x, r))
+		ask(x, STORE__QUESTION__KIND__DELETE_KEY, jsl_exchange_no_content);
+}

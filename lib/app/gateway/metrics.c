@@ -1,0 +1,81 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The metrics of a gateway: its requests, its cache, and its jobs by status and duration.
+ */
+
+#include "config.h"
+
+#include "app/gateway/gateway_int.h"
+#include "app/daemon/metrics.h"
+
+/* From a small program in a warm JVM to the longest that the defaults allow. */
+static const uint32_t bounds_ms[JSL_GATEWAY__BOUNDS] = {
+	25, 50, 100, 250, 500, 1000, 2500, 5000, 10000, 30000, 60000, 120000};
+
+void jsl_gateway__count(struct jsl_gateway *g, const struct jsl_answer *a)
+{
+	uint64_t us = a->queued_us + a->compile_us + a->run_us;
+	struct jsl_gateway__ended *e = &g->ended;
+	size_t i = 0;
+
+	e->jobs[a->status]++;
+	if (!a->ran)
+		return;
+	while (i < JSL_GATEWAY__BOUNDS && us > bounds_ms[i] * UINT64_C(1000))
+		i++;
+	e->took[i]++;
+	e->took_us += us;
+}
+
+static void write_ended(const struct jsl_gateway__ended *e, struct evbuffer *out)
+{
+	const char *names[JSL_STATUS_NO_SANDBOX + 1] = {0};
+
+	for (int i = JSL_STATUS_OK; i <= JSL_STATUS_NO_SANDBOX; i++)
+		names[i] = jsl_status_str((enum jsl_status)i);
+	names[JSL_STATUS_NO_SANDBOX] = "no_sandbox"; /* clients see "internal" */
+	jsl_metrics_counters(out, "gateway_verdicts_total", "Jobs that ended, by status",
+			     "status", names, e->jobs, JSL_STATUS_NO_SANDBOX + 1);
+	jsl_metrics_histogram(out, "gateway_job_seconds",
+			      "Waiting, compiling and running of jobs", bounds_ms,
+			      e->took, JSL_GATEWAY__BOUNDS, e->took_us);
+}
+
+void jsl_gateway__metrics(void *arg, struct evbuffer *out)
+{
+	struct jsl_gateway *g = arg;
+	struct jsl_http_stats http;
+
+	jsl_http_stats(g->http, &http);
+	jsl_metrics_http(out, &http);
+	jsl_metrics_counter(out, "cache_hits_total", "Requests answered from the cache",
+			    g->cache.hits);
+	jsl_metrics_counter(out, "cache_misses_total",
+			    "Requests that the cache did not know", g->cache.misses);
+	jsl_metrics_counter(out, "cache_cleared_total",
+			    "Times that the cache was emptied", g->cache.generation);
+	jsl_metrics_gauge(out, "cache_entries", "Answers in the cache",
+			  g->cache.map.count);
+	jsl_metrics_gauge(out, "cache_bytes", "Bytes of the cache in use",
+			  g->cache.bytes);
+	jsl_metrics_counter(out, "flights_joined_total",
+			    "Requests that waited for the job of an identical one",
+			    g->joined);
+	jsl_metrics_counter(out, "idempotency_replays_total",
+			    "Requests answered as the first one with their "
+			    "Idempotency-Key was",
+			    g->replayed);
+	jsl_metrics_gauge(out, "idempotency_keys", "Idempotency-Keys that are remembered",
+			  g->idempotency.map.count);
+	jsl_metrics_gauge(out, "flights", "Jobs that requests wait for",
+			  g->flights.count);
+	jsl_metrics_counter(out, "gateway_jobs_total", "Jobs made from requests",
+			    g->jobs);
+	jsl_metrics_counter(out, "gateway_full_total",
+			    "Jobs refused by a full queue, here or at the leader",
+			    g->full);
+	write_ended(&g->ended, out);
+	jsl_metrics_health(out, g->health);
+	if (g->cluster.metrics != NULL)
+		g->cluster.metrics(g->cluster.arg, out);
+}

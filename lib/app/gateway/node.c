@@ -1,0 +1,116 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The gateway of a process; see node.h.
+ */
+
+#include <stdlib.h>
+
+#include <event2/event.h>
+
+#include "app/gateway/node.h"
+
+static void changed(struct daemon_node *owner)
+{
+	struct gateway_node *n = owner->arg;
+
+	if (n->gateway != NULL)
+		jsl_gateway_changed(n->gateway);
+}
+
+static void on_service(void *arg, const struct jsl_service_event *event)
+{
+	struct gateway_node *n = arg;
+
+	if (n->gateway != NULL)
+		jsl_gateway_service(n->gateway, event);
+}
+
+/* Tokens or a certificate that cannot be used leave the old ones in their place. */
+static void reload(struct daemon_node *owner)
+{
+	struct gateway_node *n = owner->arg;
+	char errmsg[JSL_CONF_ERRMSG_MAX] = "out of memory";
+
+	if (n->gateway != NULL &&
+	    jsl_gateway_reload(n->gateway, errmsg, sizeof(errmsg)) < 0)
+		daemon_log(owner, JSL_LOG_ERROR, errmsg);
+}
+
+static int fail(struct gateway_node *n, const char *errmsg)
+{
+	return daemon_fail(n->owner->daemon->program, "%s", errmsg);
+}
+
+static int listen_http(struct gateway_node *n, const struct jsl_conf *conf,
+		       const struct jsl_conf_node *self)
+{
+	struct jsl_gateway_opts opts = JSL_GATEWAY_OPTS_INIT;
+	char errmsg[JSL_CONF_ERRMSG_MAX] = "out of memory";
+
+	jsl_gateway_opts_conf(&opts, conf, self);
+	opts.base = n->owner->daemon->base;
+	opts.log = n->owner->log;
+	opts.logfile = n->owner->logfile;
+	opts.cluster = jsl_gateway_cluster_node(n->node);
+	if (jsl_gateway_new(&n->gateway, &opts, errmsg, sizeof(errmsg)) < 0)
+		return fail(n, errmsg);
+	return 0;
+}
+
+int gateway_node_init(struct gateway_node *n, struct daemon_node *owner,
+		      const struct jsl_conf *conf, const struct jsl_conf_node *self,
+		      const struct jsl_node_peer *peers, size_t n_peers,
+		      const char *data_dir)
+{
+	char errmsg[JSL_CONF_ERRMSG_MAX];
+	struct jsl_node_opts opts;
+
+	*n = (struct gateway_node){.owner = owner, .drain_ms = conf->queue.drain_ms};
+	owner->arg = n;
+	owner->on_change = changed;
+	owner->on_reload = reload;
+	daemon_node_opts(owner, conf, self, &opts);
+	opts.peers = peers;
+	opts.n_peers = n_peers;
+	opts.data_dir = data_dir;
+	opts.on_service = on_service;
+	opts.service_arg = n;
+	if (jsl_node_new(&n->node, &opts, errmsg, sizeof(errmsg)) < 0)
+		return fail(n, errmsg);
+	owner->node = n->node;
+	return listen_http(n, conf, self);
+}
+
+void gateway_node_deinit(struct gateway_node *n)
+{
+	if (n->overdue != NULL)
+		event_free(n->overdue);
+	jsl_gateway_free(n->gateway);
+	n->gateway = NULL;
+	jsl_node_free(n->node);
+}
+
+static void drained(void *arg)
+{
+	struct gateway_node *n = arg;
+
+	jsl_node_leave(n->node);
+}
+
+static void overdue(evutil_socket_t fd, short what, void *arg)
+{
+	(void)fd;
+	(void)what;
+	drained(arg);
+}
+
+void gateway_node_leave(struct gateway_node *n)
+{
+	struct timeval limit = {.tv_sec = (time_t)(n->drain_ms / 1000),
+				.tv_usec = (suseconds_t)(n->drain_ms % 1000 * 1000)};
+
+	jsl_gateway_drain(n->gateway, drained, n);
+	n->overdue = evtimer_new(n->owner->daemon->base, overdue, n);
+	if (n->overdue == NULL || event_add(n->overdue, &limit) < 0)
+		drained(n);
+}

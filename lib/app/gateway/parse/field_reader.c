@@ -1,0 +1,664 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Reads fields; see field_reader.h. jansson decodes single values only: its tree of a
+ * body like [{},{},...] would take about 70 times the body's size. Objects and arrays are
+ * walked here along the tables, which bound their depth and length. Reading stops at the
+ * first value that does not fit.
+ */
+
+#include "config.h"
+
+#include <event2/http.h>
+#include <openssl/evp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <string.h>
+#include <strings.h>
+
+#include "base/cleanup.h"
+#include "app/gateway/parse/field_reader.h"
+#include "base/utf8.h"
+
+#define SHOWN_MAX  64 /* bytes of an unknown name */
+#define SCALAR_MAX 64 /* bytes of a number */
+#define VALUES_MAX 4096
+#define DEPTH_MAX  16
+
+struct jsl_reader_block {
+	struct jsl_reader_block *next;
+	max_align_t data[];
+};
+
+/* ---- refusals and memory ---- */
+
+bool jsl_reader_refuse(struct jsl_reader *r, int status, const char *fmt, ...)
+{
+	va_list ap;
+
+	if (r->status != 0)
+		return false;
+	r->status = status;
+	va_start(ap, fmt);
+	vsnprintf(r->why, sizeof(r->why), fmt, ap);
+	va_end(ap);
+	return false;
+}
+
+static bool complain(struct jsl_reader *r, const char *verb, const char *rest)
+{
+	jsl_reader_refuse(r, 400, "%s %s %s", r->path[0] != '\0' ? r->path : "the body",
+			  verb, rest);
+	return false;
+}
+
+static bool must_be(struct jsl_reader *r, const char *rule)
+{
+	return complain(r, "must be", rule);
+}
+
+static bool out_of_range(struct jsl_reader *r, const struct jsl_field *f)
+{
+	bool list = f->kind == JSL_FIELD_LIST;
+
+	return jsl_reader_refuse(r, 400, "%s must be %s %llu to %llu%s", r->path,
+				 list ? "an array of" : "a whole number from",
+				 (unsigned long long)f->min, (unsigned long long)f->max,
+				 list ? " items" : "");
+}
+
+void *jsl_reader_alloc(struct jsl_reader *r, size_t size)
+{
+	struct jsl_reader_block *b = calloc(1, sizeof(*b) + size);
+
+	if (b == NULL) {
+		jsl_reader_refuse(r, 503, "out of memory");
+		return NULL;
+	}
+	b->next = r->blocks;
+	r->blocks = b;
+	return b->data;
+}
+
+void jsl_reader_deinit(struct jsl_reader *r)
+{
+	while (r->blocks != NULL) {
+		struct jsl_reader_block *b = r->blocks;
+
+		r->blocks = b->next;
+		free(b);
+	}
+}
+
+char *jsl_reader_copy(struct jsl_reader *r, struct jsl_bytes bytes)
+{
+	char *text = jsl_reader_alloc(r, bytes.len + 1);
+
+	if (text != NULL && bytes.len > 0)
+		memcpy(text, bytes.data, bytes.len);
+	return text;
+}
+
+void *jsl_reader_message(struct jsl_reader *r, const ProtobufCMessageDescriptor *type)
+{
+	void *m = jsl_reader_alloc(r, type->sizeof_message);
+
+	if (m != NULL)
+		protobuf_c_message_init(type, m);
+	return m;
+}
+
+Store__Files *jsl_reader_files(struct jsl_reader *r, const struct jsl_bytes *texts,
+			       size_t n)
+{
+	Store__Files *files = jsl_reader_message(r, &store__files__descriptor);
+	Store__File **of = jsl_reader_alloc(r, n * sizeof(void *));
+
+	if (files == NULL || of == NULL)
+		return NULL;
+	for (size_t i = 0; i < n; i++) {
+		of[i] = jsl_reader_message(r, &store__file__descriptor);
+		if (of[i] == NULL)
+			return NULL;
+		of[i]->text =
+			(ProtobufCBinaryData){texts[i].len, (uint8_t *)texts[i].data};
+	}
+	files->of = of;
+	files->n_of = n;
+	return files;
+}
+
+Store__Args *jsl_reader_args(struct jsl_reader *r, const struct jsl_bytes *texts,
+			     size_t n)
+{
+	Store__Args *args = jsl_reader_message(r, &store__args__descriptor);
+	ProtobufCBinaryData *of = jsl_reader_alloc(r, n * sizeof(*of));
+
+	if (args == NULL || of == NULL)
+		return NULL;
+	for (size_t i = 0; i < n; i++)
+		of[i] = (ProtobufCBinaryData){texts[i].len, (uint8_t *)texts[i].data};
+	args->of = of;
+	args->n_of = n;
+	return args;
+}
+
+/* ---- values ---- */
+
+/* Marks the member as set, and returns its address. */
+static void *place(const struct jsl_field *f, ProtobufCMessage *m)
+{
+	unsigned int offset = jsl_field_member(f, m)->quantifier_offset;
+	const protobuf_c_boolean yes = true;
+
+	if (offset != 0)
+		memcpy((char *)m + offset, &yes, sizeof(yes));
+	return jsl_field_at(f, m);
+}
+
+/* The message that is the value of @f. It is made at its first use. */
+static ProtobufCMessage *inner(struct jsl_reader *r, const struct jsl_field *f,
+			       ProtobufCMessage *m)
+{
+	void **at = jsl_field_at(f, m);
+
+	if (*at == NULL)
+		*at = jsl_reader_message(r, jsl_field_member(f, m)->descriptor);
+	return *at;
+}
+
+static bool set_number(struct jsl_reader *r, const struct jsl_field *f,
+		       ProtobufCMessage *m, uint64_t n)
+{
+	if (n < f->min || n > f->max)
+		return out_of_range(r, f);
+	if (jsl_field_member(f, m)->type == PROTOBUF_C_TYPE_UINT64)
+		*(uint64_t *)place(f, m) = n;
+	else
+		*(uint32_t *)place(f, m) = (uint32_t)n;
+	return true;
+}
+
+static bool set_compare(struct jsl_reader *r, Store__Compare *at, const char *text)
+{
+	for (int i = 0; i <= STORE__COMPARE__WORDS; i++) {
+		*at = (Store__Compare)i;
+		if (strcmp(text, jsl_fields_compare[i]) == 0)
+			return true;
+	}
+	return must_be(r, "lines, exact or words");
+}
+
+static bool set_text(struct jsl_reader *r, const struct jsl_field *f, ProtobufCMessage *m,
+		     struct jsl_bytes value)
+{
+	static const struct jsl_field version = {.name = "version"};
+	char *text = jsl_reader_copy(r, value);
+	uint64_t n;
+
+	if (text == NULL)
+		return false;
+	if (strlen(text) != value.len)
+		text[0] = '\0'; /* which every rule refuses */
+	if (f->kind == JSL_FIELD_NUMBER)
+		return jsl_fields_number(text, &n) ? set_number(r, f, m, n)
+						   : out_of_range(r, f);
+	if (f->kind == JSL_FIELD_COMPARE)
+		return set_compare(r, place(f, m), text);
+	*(char **)place(f, m) = text;
+	if (f->kind == JSL_FIELD_TEXT)
+		return f->is_ok(text) || must_be(r, f->rule);
+	if (!jsl_fields_function(text, &n))
+		return must_be(r,
+			       "NAME or NAME@VERSION; a name is " JSL_FIELDS_NAME_RULE);
+	if (n != 0)
+		*(uint64_t *)place(&version, m) = n;
+	return true;
+}
+
+/* Line breaks, as base64(1) writes them, are allowed. */
+bool jsl_reader_base64(struct jsl_reader *r, struct jsl_bytes *b)
+{
+	unsigned char *out = jsl_reader_alloc(r, b->len + 3);
+	EVP_ENCODE_CTX *ctx = out != NULL ? EVP_ENCODE_CTX_new() : NULL;
+	int n = 0, last = 0;
+	bool ok;
+
+	if (ctx == NULL)
+		return jsl_reader_refuse(r, 503, "out of memory");
+	EVP_DecodeInit(ctx);
+	ok = memchr(b->data, '-', b->len) == NULL && /* OpenSSL would stop there */
+	     EVP_DecodeUpdate(ctx, out, &n, b->data, (int)b->len) >= 0 &&
+	     EVP_DecodeFinal(ctx, out + n, &last) >= 0;
+	EVP_ENCODE_CTX_free(ctx);
+	*b = (struct jsl_bytes){out, (size_t)n + (size_t)last};
+	return ok || must_be(r, "base64 with padding (RFC 4648, section 4)");
+}
+
+static bool set_string(struct jsl_reader *r, const struct jsl_field *f,
+		       ProtobufCMessage *m, struct jsl_bytes value)
+{
+	if (f->kind == JSL_FIELD_SOURCE) {
+		*(Store__Files **)place(f, m) = jsl_reader_files(r, &value, 1);
+		return r->status == 0;
+	}
+	if (f->kind != JSL_FIELD_BYTES && f->kind != JSL_FIELD_BASE64)
+		return set_text(r, f, m, value);
+	if (f->kind == JSL_FIELD_BASE64 && !jsl_reader_base64(r, &value))
+		return false;
+	*(ProtobufCBinaryData *)place(f, m) =
+		(ProtobufCBinaryData){value.len, (uint8_t *)value.data};
+	return true;
+}
+
+/* Appends @name to the path, and returns its row. */
+static const struct jsl_field *enter(struct jsl_reader *r, const struct jsl_field *fields,
+				     struct jsl_bytes name)
+{
+	size_t len = strlen(r->path);
+
+	snprintf(r->path + len, sizeof(r->path) - len, "%s%.*s", len > 0 ? "." : "",
+		 (int)(name.len < SHOWN_MAX ? name.len : SHOWN_MAX),
+		 (const char *)name.data);
+	for (const struct jsl_field *f = fields; f->name != NULL; f++)
+		if (strlen(f->name) == name.len &&
+		    memcmp(f->name, name.data, name.len) == 0)
+			return f;
+	jsl_reader_refuse(r, 400, "the field '%s' is unknown; there are:", r->path);
+	for (const struct jsl_field *f = fields; f->name != NULL; f++) {
+		len = strlen(r->why);
+		snprintf(r->why + len, sizeof(r->why) - len, " %s", f->name);
+	}
+	return NULL;
+}
+
+/* ---- JSON ---- */
+
+static bool malformed(struct jsl_reader *r, const char *why)
+{
+	jsl_reader_refuse(r, 400, "the JSON is malformed at byte %td%s%s: %s",
+			  r->at - r->start, r->path[0] != '\0' ? ", in " : "", r->path,
+			  why);
+	return false;
+}
+
+/* Skips white space. Returns the next byte, or -1. */
+static int peek(struct jsl_reader *r)
+{
+	for (; r->at < r->end; r->at++)
+		if (*r->at != ' ' && *r->at != '\n' && *r->at != '\r' && *r->at != '\t')
+			return (unsigned char)*r->at;
+	return -1;
+}
+
+static bool take(struct jsl_reader *r, const char *token)
+{
+	size_t len = strlen(token);
+
+	if (peek(r) != token[0] || (size_t)(r->end - r->at) < len ||
+	    memcmp(r->at, token, len) != 0)
+		return false;
+	r->at += len;
+	return true;
+}
+
+/* The next value (given), which is no array or object and has at most @max bytes. */
+static json_t *decode(struct jsl_reader *r, size_t max)
+{
+	size_t left = (size_t)(r->end - r->at);
+	json_error_t error;
+	json_t *value = json_loadb(
+		r->at, left < max ? left : max,
+		JSON_DECODE_ANY | JSON_DISABLE_EOF_CHECK | JSON_ALLOW_NUL, &error);
+
+	r->at += error.position;
+	if (value == NULL)
+		malformed(r, error.text);
+	return value;
+}
+
+bool jsl_reader_string(struct jsl_reader *r, struct jsl_bytes *text)
+{
+	json_auto_t *value = NULL;
+	const char *p;
+
+	if (peek(r) != '"')
+		return must_be(r, "a string");
+	p = r->at + 1;
+	while (p < r->end && *p != '"' && *p != '\\' && (unsigned char)*p >= 0x20)
+		p++;
+	*text = (struct jsl_bytes){r->at + 1, (size_t)(p - r->at - 1)};
+	if (p < r->end && *p == '"' && jsl_utf8_is_valid(*text)) {
+		r->at = p + 1; /* without escapes, it needs no copy */
+		return true;
+	}
+	value = decode(r, SIZE_MAX);
+	if (value == NULL)
+		return false;
+	*text = (struct jsl_bytes){json_string_value(value), json_string_length(value)};
+	text->data = jsl_reader_copy(r, *text);
+	return text->data != NULL;
+}
+
+static bool read_number(struct jsl_reader *r, const struct jsl_field *f,
+			ProtobufCMessage *m)
+{
+	int first = peek(r);
+	json_auto_t *value = first >= '0' && first <= '9' ? decode(r, SCALAR_MAX) : NULL;
+	double n = json_number_value(value);
+
+	if (f->kind == JSL_FIELD_REAL) {
+		*(double *)place(f, m) = n;
+		return value != NULL || must_be(r, "a number, 0 or more");
+	}
+	if (value == NULL || n > (double)f->max || n > (double)(uint64_t)n)
+		return out_of_range(r, f);
+	return set_number(r, f, m, (uint64_t)n);
+}
+
+static bool read_object(struct jsl_reader *r, const struct jsl_field *fields,
+			ProtobufCMessage *m);
+
+static bool read_item(struct jsl_reader *r, const struct jsl_field *f,
+		      const ProtobufCFieldDescriptor *d, void *items, size_t i)
+{
+	ProtobufCBinaryData *strings = items;
+	void **objects = items;
+	struct jsl_bytes text;
+
+	if (f->of != NULL) {
+		objects[i] = jsl_reader_message(r, d->descriptor);
+		return read_object(r, f->of, objects[i]);
+	}
+	if (!jsl_reader_string(r, &text))
+		return false;
+	strings[i] = (ProtobufCBinaryData){text.len, (uint8_t *)text.data};
+	return true;
+}
+
+static bool read_list(struct jsl_reader *r, const struct jsl_field *f,
+		      ProtobufCMessage *list)
+{
+	void *items = jsl_reader_alloc(r, f->max * sizeof(ProtobufCBinaryData));
+	const ProtobufCFieldDescriptor *d;
+	size_t n = 0, len = strlen(r->path);
+
+	if (list == NULL || items == NULL || !take(r, "["))
+		return out_of_range(r, f);
+	d = list->descriptor->fields;
+	for (; !take(r, "]"); n++) {
+		if (n > 0 && !take(r, ","))
+			return malformed(r, "',' or ']' expected");
+		if (n == f->max)
+			return out_of_range(r, f);
+		snprintf(r->path + len, sizeof(r->path) - len, "[%zu]", n);
+		if (!read_item(r, f, d, items, n))
+			return false;
+		r->path[len] = '\0';
+	}
+	memcpy((char *)list + d->quantifier_offset, &n, sizeof(n));
+	memcpy((char *)list + d->offset, &items, sizeof(items));
+	return n >= f->min || out_of_range(r, f);
+}
+
+static bool read_bool(struct jsl_reader *r, protobuf_c_boolean *at)
+{
+	*at = take(r, "true");
+	return *at || take(r, "false") || must_be(r, "true or false");
+}
+
+static bool read_value(struct jsl_reader *r, const struct jsl_field *f,
+		       ProtobufCMessage *m)
+{
+	struct jsl_bytes text;
+
+	switch (f->kind) {
+	case JSL_FIELD_NUMBER:
+	case JSL_FIELD_REAL: return read_number(r, f, m);
+	case JSL_FIELD_BOOL: return read_bool(r, place(f, m));
+	case JSL_FIELD_OBJECT: return read_object(r, f->of, inner(r, f, m));
+	case JSL_FIELD_LIST: return read_list(r, f, inner(r, f, m));
+	default: return jsl_reader_string(r, &text) && set_string(r, f, m, text);
+	}
+}
+
+/* The rows that an object has named, and the members that it has set, as bits. */
+struct seen {
+	uint64_t rows, members;
+};
+
+static uint64_t member_bit(const struct jsl_field *f, const ProtobufCMessage *m)
+{
+	return UINT64_C(1) << jsl_field_member(f, m)->id;
+}
+
+static bool read_field(struct jsl_reader *r, const struct jsl_field *fields,
+		       ProtobufCMessage *m, struct seen *seen)
+{
+	const struct jsl_field *f;
+	struct jsl_bytes name;
+
+	if (peek(r) != '"' || !jsl_reader_string(r, &name) || !take(r, ":"))
+		return malformed(r, "a name in double quotes and ':' expected");
+	f = enter(r, fields, name);
+	if (f == NULL)
+		return false;
+	if ((seen->rows & (UINT64_C(1) << (f - fields))) != 0)
+		return must_be(r, "given once");
+	seen->rows |= UINT64_C(1) << (f - fields);
+	if (take(r, "null"))
+		return true;
+	if ((seen->members & member_bit(f, m)) != 0) {
+		while (fields == f || member_bit(fields, m) != member_bit(f, m))
+			fields++;
+		return complain(r, "cannot be given together with", fields->name);
+	}
+	seen->members |= member_bit(f, m);
+	return read_value(r, f, m);
+}
+
+static bool read_object(struct jsl_reader *r, const struct jsl_field *fields,
+			ProtobufCMessage *m)
+{
+	size_t len = strlen(r->path);
+	struct seen seen = {0};
+
+	if (m == NULL || !take(r, "{"))
+		return must_be(r, "a JSON object");
+	while (!take(r, "}")) {
+		if (seen.rows != 0 && !take(r, ","))
+			return malformed(r, "',' or '}' expected");
+		if (!read_field(r, fields, m, &seen))
+			return false;
+		r->path[len] = '\0';
+	}
+	for (const struct jsl_field *f = fields; f->name != NULL; f++)
+		if (f->required && (seen.members & member_bit(f, m)) == 0)
+			return complain(r, "needs the field", f->name);
+	return true;
+}
+
+static void begin_json(struct jsl_reader *r, struct jsl_bytes text)
+{
+	r->start = r->at = text.data;
+	r->end = r->at + text.len;
+	r->path[0] = '\0';
+}
+
+static bool end_json(struct jsl_reader *r)
+{
+	return peek(r) < 0 || malformed(r, "text follows the object");
+}
+
+bool jsl_reader_json(struct jsl_reader *r, const struct jsl_field *fields,
+		     ProtobufCMessage *m, struct jsl_bytes text)
+{
+	begin_json(r, text);
+	return read_object(r, fields, m) && end_json(r);
+}
+
+/* ---- JSON without a table ---- */
+
+bool jsl_reader_word(struct jsl_reader *r, const char **ret_word)
+{
+	struct jsl_bytes text;
+	const char *word = jsl_reader_string(r, &text) ? jsl_reader_copy(r, text) : NULL;
+
+	if (word == NULL)
+		return false;
+	*ret_word = strlen(word) == text.len ? word : "";
+	return true;
+}
+
+bool jsl_reader_real(struct jsl_reader *r, double *ret_n)
+{
+	json_auto_t *value = NULL;
+	int first = peek(r);
+
+	if (first == '-' || (first >= '0' && first <= '9'))
+		value = decode(r, SCALAR_MAX);
+	if (value == NULL)
+		return must_be(r, "a number");
+	*ret_n = json_number_value(value);
+	return true;
+}
+
+static bool count_value(struct jsl_reader *r)
+{
+	return (++r->values <= VALUES_MAX && r->depth <= DEPTH_MAX) ||
+	       jsl_reader_refuse(r, 400, "the JSON may have %d values, nested %d deep",
+				 VALUES_MAX, DEPTH_MAX);
+}
+
+bool jsl_reader_object(struct jsl_reader *r, jsl_reader_fn fn, void *arg)
+{
+	size_t len = strlen(r->path);
+	const char *name;
+
+	if (!take(r, "{"))
+		return must_be(r, "a JSON object");
+	r->depth++;
+	for (size_t n = 0; !take(r, "}"); n++) {
+		if (n > 0 && !take(r, ","))
+			return malformed(r, "',' or '}' expected");
+		if (peek(r) != '"' || !jsl_reader_word(r, &name) || !take(r, ":"))
+			return malformed(r, "a name in double quotes and ':' expected");
+		snprintf(r->path + len, sizeof(r->path) - len, "%s%.*s",
+			 len > 0 ? "." : "", SHOWN_MAX, name);
+		if (!count_value(r) || (!take(r, "null") && !fn(r, name, arg)))
+			return false;
+		r->path[len] = '\0';
+	}
+	r->depth--;
+	return true;
+}
+
+bool jsl_reader_array(struct jsl_reader *r, size_t max, jsl_reader_fn fn, void *arg)
+{
+	size_t len = strlen(r->path);
+
+	if (!take(r, "["))
+		return must_be(r, "an array");
+	r->depth++;
+	for (size_t n = 0; !take(r, "]"); n++) {
+		if (n > 0 && !take(r, ","))
+			return malformed(r, "',' or ']' expected");
+		if (n == max)
+			return jsl_reader_refuse(r, 400, "%s may have %zu items at most",
+						 r->path, max);
+		snprintf(r->path + len, sizeof(r->path) - len, "[%zu]", n);
+		if (!count_value(r) || !fn(r, "", arg))
+			return false;
+		r->path[len] = '\0';
+	}
+	r->depth--;
+	return true;
+}
+
+static bool skip_inner(struct jsl_reader *r, const char *name, void *arg)
+{
+	(void)name;
+	(void)arg;
+	return jsl_reader_skip(r);
+}
+
+bool jsl_reader_skip(struct jsl_reader *r)
+{
+	struct jsl_bytes text;
+	double n;
+
+	switch (peek(r)) {
+	case '{': return jsl_reader_object(r, skip_inner, NULL);
+	case '[': return jsl_reader_array(r, SIZE_MAX, skip_inner, NULL);
+	case '"': return jsl_reader_string(r, &text);
+	case '-':
+	case '0' ... '9': return jsl_reader_real(r, &n);
+	default:
+		return take(r, "true") || take(r, "false") || take(r, "null") ||
+		       malformed(r, "a value expected");
+	}
+}
+
+bool jsl_reader_walk(struct jsl_reader *r, struct jsl_bytes text, jsl_reader_fn fn,
+		     void *arg)
+{
+	begin_json(r, text);
+	return jsl_reader_object(r, fn, arg) && end_json(r);
+}
+
+/* ---- headers and queries ---- */
+
+/* The row with the header @name, or the row of the object that has it. */
+static const struct jsl_field *with_header(const struct jsl_field *f, const char *name)
+{
+	for (; f->name != NULL; f++)
+		if ((f->header != NULL && strcasecmp(f->header, name) == 0) ||
+		    (f->kind == JSL_FIELD_OBJECT && with_header(f->of, name) != NULL))
+			return f;
+	return NULL;
+}
+
+bool jsl_reader_header(struct jsl_reader *r, const struct jsl_field *fields,
+		       ProtobufCMessage *m, const char *name, const char *value)
+{
+	const struct jsl_field *f = with_header(fields, name);
+
+	if (m == NULL || f == NULL)
+		return jsl_reader_refuse(r, 400, "the header %.*s is unknown", SHOWN_MAX,
+					 name);
+	if (f->kind == JSL_FIELD_OBJECT)
+		return jsl_reader_header(r, f->of, inner(r, f, m), name, value);
+	snprintf(r->path, sizeof(r->path), "%s", f->header);
+	if (jsl_field_is_set(f, m))
+		return complain(r, "must be given once, as a header or as the field",
+				f->name);
+	return set_text(r, f, m, (struct jsl_bytes){value, strlen(value)});
+}
+
+static bool read_parameter(struct jsl_reader *r, const struct jsl_field *fields,
+			   ProtobufCMessage *m, const char *pair)
+{
+	size_t n = strcspn(pair, "="), len = 0;
+	jsl_autofree char *value = evhttp_uridecode(pair + n + (pair[n] == '='), 1, &len);
+	const struct jsl_field *f;
+
+	if (value == NULL)
+		return jsl_reader_refuse(r, 503, "out of memory");
+	r->path[0] = '\0';
+	f = enter(r, fields, (struct jsl_bytes){pair, n});
+	if (f == NULL)
+		return false;
+	if (jsl_field_is_set(f, m))
+		return must_be(r, "given once");
+	return set_text(r, f, m, (struct jsl_bytes){value, len});
+}
+
+bool jsl_reader_query(struct jsl_reader *r, const struct jsl_field *fields,
+		      ProtobufCMessage *m, const char *query)
+{
+	char *rest = jsl_reader_copy(r, (struct jsl_bytes){query, strlen(query)});
+
+	for (const char *pair; (pair = strsep(&rest, "&")) != NULL;)
+		if (*pair != '\0' && !read_parameter(r, fields, m, pair))
+			return false;
+	return r->status == 0;
+}

@@ -1,0 +1,74 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_GATEWAY_PARSE_FIELD_READER_H
+#define JSL_GATEWAY_PARSE_FIELD_READER_H
+
+/*
+ * Reads JSON, headers and queries into messages, by the tables of fields.h. A message
+ * borrows from the input and from its reader. Each function that returns false or NULL
+ * has left a refusal in the reader; the first refusal stays.
+ */
+
+#include "app/gateway/parse/fields.h"
+
+/** All zero is a new reader. */
+struct jsl_reader {
+	int status;	/* of HTTP; 0: nothing is refused */
+	char why[512];	/* it names the field and its limit */
+	char path[128]; /* of the field that is being read, like "cases[3].stdin" */
+	const char *start, *at, *end; /* of the JSON */
+	struct jsl_reader_block *blocks;
+	unsigned int values, depth; /* of JSON without a table */
+};
+
+void jsl_reader_deinit(struct jsl_reader *r);
+
+/** Returns false. */
+__attribute__((format(printf, 3, 4))) bool
+jsl_reader_refuse(struct jsl_reader *r, int status, const char *fmt, ...);
+
+/** Memory of the reader: zeros, a copy with a final null byte, and an empty message. */
+void *jsl_reader_alloc(struct jsl_reader *r, size_t size);
+char *jsl_reader_copy(struct jsl_reader *r, struct jsl_bytes bytes);
+void *jsl_reader_message(struct jsl_reader *r, const ProtobufCMessageDescriptor *type);
+
+/** A list of @n files without names, and one of @n arguments. They borrow the bytes. */
+Store__Files *jsl_reader_files(struct jsl_reader *r, const struct jsl_bytes *texts,
+			       size_t n);
+Store__Args *jsl_reader_args(struct jsl_reader *r, const struct jsl_bytes *texts,
+			     size_t n);
+
+/** Read the JSON object @text, which is UTF-8. A field that is null counts as missing. */
+bool jsl_reader_json(struct jsl_reader *r, const struct jsl_field *fields,
+		     ProtobufCMessage *m, struct jsl_bytes text);
+
+/** Read a header. It is refused if its field is unknown or set. */
+bool jsl_reader_header(struct jsl_reader *r, const struct jsl_field *fields,
+		       ProtobufCMessage *m, const char *name, const char *value);
+
+/** Read a query like "a=1&b=x%20y". */
+bool jsl_reader_query(struct jsl_reader *r, const struct jsl_field *fields,
+		      ProtobufCMessage *m, const char *query);
+
+/*
+ * JSON of another service's API, which has no table: the caller reads each value with one
+ * of these functions. A text has at most 4096 values, nested at most 16 deep.
+ */
+
+/** Reads the value of the field @name, or an item of an array (@name is then ""). */
+typedef bool (*jsl_reader_fn)(struct jsl_reader *r, const char *name, void *arg);
+
+/** Call @fn for each field of the object @text, except those that are null. */
+bool jsl_reader_walk(struct jsl_reader *r, struct jsl_bytes text, jsl_reader_fn fn,
+		     void *arg);
+bool jsl_reader_object(struct jsl_reader *r, jsl_reader_fn fn, void *arg);
+bool jsl_reader_array(struct jsl_reader *r, size_t max, jsl_reader_fn fn, void *arg);
+bool jsl_reader_string(struct jsl_reader *r, struct jsl_bytes *text);
+/** A string as a C string. One with a null byte becomes "". */
+bool jsl_reader_word(struct jsl_reader *r, const char **ret_word);
+bool jsl_reader_real(struct jsl_reader *r, double *ret_n);
+bool jsl_reader_skip(struct jsl_reader *r);
+
+/** Replace *@b by the bytes that it encodes. */
+bool jsl_reader_base64(struct jsl_reader *r, struct jsl_bytes *b);
+
+#endif

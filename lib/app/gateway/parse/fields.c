@@ -1,0 +1,340 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The tables of fields, their rules, and messages as JSON; see fields.h.
+ */
+
+#include "config.h"
+
+#include <assert.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include <jsl/runner.h>
+
+#include "app/gateway/parse/fields.h"
+#include "app/gateway/parse/form.h"
+#include "app/gateway/render/json.h"
+#include "base/utf8.h"
+
+#define WEEK_MS	  604800000
+#define JOBS_MAX  1000000 /* in a quota */
+#define LABEL_MAX 100	  /* characters */
+#define CLASS_MAX 255	  /* bytes */
+#define DIGITS	  "0123456789"
+#define ALNUM	  DIGITS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
+
+/* ---- rules ---- */
+
+bool jsl_fields_is_name(const char *text)
+{
+	size_t len = strspn(text, ALNUM "._-");
+
+	return strspn(text, ALNUM) > 0 && len <= JSL_FIELDS_NAME_MAX && text[len] == '\0';
+}
+
+bool jsl_fields_is_label(const char *text)
+{
+	size_t n = 0;
+
+	for (const unsigned char *p = (const unsigned char *)text; *p != '\0'; p++) {
+		if (*p < 0x20 || *p == 0x7f || (*p == 0xc2 && p[1] < 0xa0))
+			return false;
+		n += (*p & 0xc0) != 0x80;
+	}
+	return n > 0 && n <= LABEL_MAX &&
+	       jsl_utf8_is_valid((struct jsl_bytes){text, strlen(text)});
+}
+
+static bool is_path(const char *text)
+{
+	return jsl_form_is_path((struct jsl_bytes){text, strlen(text)});
+}
+
+static bool is_class(const char *text)
+{
+	size_t len = strlen(text);
+
+	for (size_t i = 0; i < len && i < CLASS_MAX; i++)
+		if ((unsigned char)text[i] < 0x80 && strchr(ALNUM "._$", text[i]) == NULL)
+			return false;
+	return len > 0 && len <= CLASS_MAX &&
+	       jsl_utf8_is_valid((struct jsl_bytes){text, len});
+}
+
+static bool is_status(const char *text)
+{
+	for (uint32_t i = JSL_STATUS_OK; i <= JSL_STORE_SKIPPED; i++)
+		if (strcmp(text, jsl_store_status_str(i)) == 0)
+			return true;
+	return strcmp(text, "failed") == 0;
+}
+
+bool jsl_fields_number(const char *text, uint64_t *ret_n)
+{
+	*ret_n = strtoull(text, NULL, 10);
+	return text[0] != '\0' && text[strspn(text, DIGITS)] == '\0' &&
+	       *ret_n <= INT64_MAX;
+}
+
+bool jsl_fields_function(char *text, uint64_t *ret_version)
+{
+	char *at = strchr(text, '@');
+
+	*ret_version = 0;
+	if (at != NULL) {
+		*at = '\0';
+		if (!jsl_fields_number(at + 1, ret_version) || *ret_version == 0)
+			return false;
+	}
+	return jsl_fields_is_name(text);
+}
+
+/* ---- tables ---- */
+
+#define LABEL .is_ok = jsl_fields_is_label, .rule = "1 to 100 printable characters"
+#define PATH              \
+	.is_ok = is_path, \
+	.rule = "a relative path of 1 to 255 bytes, without empty parts, . and .."
+
+const char *const jsl_fields_compare[] = {"lines", "exact", "words"};
+
+static const struct jsl_field source_fields[] = {
+	{"name", JSL_FIELD_TEXT, .meaning = "The name of the file", PATH},
+	{"text", JSL_FIELD_BYTES, .meaning = "Java source", .required = true},
+	{0},
+};
+
+static const struct jsl_field file_fields[] = {
+	{"name", JSL_FIELD_TEXT, .meaning = "The name of the file", PATH,
+	 .required = true},
+	{"text", JSL_FIELD_BYTES, .meaning = "The content", .required = true},
+	{"text_base64", JSL_FIELD_BASE64, .meaning = "For content that is not UTF-8",
+	 .member = "text"},
+	{0},
+};
+
+static const struct jsl_field case_fields[] = {
+	{"name", JSL_FIELD_TEXT, .meaning = "The name of the case", LABEL},
+	{"args", JSL_FIELD_LIST, .meaning = "The arguments of main()",
+	 .max = JSL_SPEC_ARGS_MAX},
+	{"stdin", JSL_FIELD_BYTES, .meaning = "The standard input", .member = "input"},
+	{"stdin_base64", JSL_FIELD_BASE64, .meaning = "For input that is not UTF-8",
+	 .member = "input"},
+	{"expected", JSL_FIELD_BYTES, .meaning = "The right output"},
+	{"expected_base64", JSL_FIELD_BASE64, .meaning = "For output that is not UTF-8",
+	 .member = "expected"},
+	{0},
+};
+
+const struct jsl_field jsl_fields_limits[] = {
+	{"compile_wall_ms", JSL_FIELD_NUMBER, .meaning = "Time for the compiler",
+	 .header = "JSL-Compile-Wall-Ms", .min = 1, .max = UINT32_MAX},
+	{"wall_ms", JSL_FIELD_NUMBER, .meaning = "Time for a run",
+	 .header = "JSL-Wall-Ms", .min = 1, .max = UINT32_MAX},
+	{"cpu_ms", JSL_FIELD_NUMBER, .meaning = "CPU time of a run",
+	 .header = "JSL-Cpu-Ms", .min = 1, .max = UINT32_MAX},
+	{"memory_mb", JSL_FIELD_NUMBER, .meaning = "Heap of a run",
+	 .header = "JSL-Memory-Mb", .min = 1, .max = UINT32_MAX},
+	{"stack_mb", JSL_FIELD_NUMBER, .meaning = "Stack of each thread",
+	 .header = "JSL-Stack-Mb", .min = 1, .max = UINT32_MAX},
+	{"output_kb", JSL_FIELD_NUMBER, .meaning = "stdout and stderr together",
+	 .header = "JSL-Output-Kb", .min = 1, .max = UINT32_MAX},
+	{"processes", JSL_FIELD_NUMBER, .meaning = "Processes and threads",
+	 .header = "JSL-Processes", .min = 1, .max = UINT32_MAX},
+	{"queue_wait_ms", JSL_FIELD_NUMBER,
+	 .meaning = "The job expires if it waits longer", .header = "JSL-Queue-Wait-Ms",
+	 .min = 1, .max = WEEK_MS},
+	{0},
+};
+
+const struct jsl_field jsl_fields_request[] = {
+	{"source", JSL_FIELD_SOURCE, .meaning = "The program", .member = "sources"},
+	{"sources", JSL_FIELD_LIST, .meaning = "A program of several files", .min = 1,
+	 .max = JSL_SPEC_FILES_MAX, .of = source_fields},
+	{"main", JSL_FIELD_TEXT, .meaning = "The class to start", .header = "JSL-Main",
+	 .is_ok = is_class, .rule = "the name of a class, of at most 255 bytes"},
+	{"function", JSL_FIELD_FUNCTION,
+	 .meaning = "NAME or NAME@3, which supplies the missing fields"},
+	{"args", JSL_FIELD_LIST, .meaning = "The arguments of main()",
+	 .max = JSL_SPEC_ARGS_MAX},
+	{"stdin", JSL_FIELD_BYTES, .meaning = "The standard input", .member = "input"},
+	{"stdin_base64", JSL_FIELD_BASE64, .meaning = "For input that is not UTF-8",
+	 .member = "input"},
+	{"files", JSL_FIELD_LIST, .meaning = "Files in the working directory",
+	 .max = JSL_SPEC_FILES_MAX, .of = file_fields},
+	{"cases", JSL_FIELD_LIST, .meaning = "The program runs once for each case",
+	 .min = 1, .max = JSL_STORE_CASES_MAX, .of = case_fields},
+	{"compare", JSL_FIELD_COMPARE,
+	 .meaning = "How expected is compared; by default lines"},
+	{"tolerance", JSL_FIELD_REAL,
+	 .meaning = "By how much numbers may differ, for words"},
+	{"stop", JSL_FIELD_BOOL, .meaning = "Skip the cases after one that failed"},
+	{"limits", JSL_FIELD_OBJECT,
+	 .meaning = "For each run; /about has the highest values",
+	 .of = jsl_fields_limits},
+	{"jdk", JSL_FIELD_TEXT, .meaning = "The JDK; /about lists them",
+	 .header = "JSL-JDK", .is_ok = jsl_runner_jdk_name_ok,
+	 .rule = "the name of a JDK"},
+	{"label", JSL_FIELD_TEXT, .meaning = "To find the job again",
+	 .header = "JSL-Label", LABEL},
+	{"priority", JSL_FIELD_NUMBER,
+	 .meaning = "Higher first, within a key; by default 5", .header = "JSL-Priority",
+	 .max = JSL_STORE_PRIORITY_MAX},
+	{"delay_ms", JSL_FIELD_NUMBER, .meaning = "The job starts no earlier",
+	 .header = "JSL-Delay-Ms", .max = WEEK_MS},
+	{"keep_ms", JSL_FIELD_NUMBER, .meaning = "How long the ended job is stored",
+	 .header = "JSL-Keep-Ms", .max = WEEK_MS},
+	{0},
+};
+
+const struct jsl_field jsl_fields_key[] = {
+	{"share", JSL_FIELD_NUMBER,
+	 .meaning = "Its weight when slots are short; by default 10", .min = 1,
+	 .max = JSL_STORE_SHARE_MAX},
+	{"running", JSL_FIELD_NUMBER, .meaning = "Most slots in use; by default 0: all",
+	 .max = JOBS_MAX},
+	{"waiting", JSL_FIELD_NUMBER, .meaning = "Most jobs that wait; by default 100",
+	 .min = 1, .max = JOBS_MAX},
+	{"per_minute", JSL_FIELD_NUMBER,
+	 .meaning = "Most new jobs and calls; by default 600", .min = 1, .max = 100000},
+	{"limits", JSL_FIELD_OBJECT, .meaning = "Upper bounds for its jobs",
+	 .of = jsl_fields_limits},
+	{0},
+};
+
+const struct jsl_field jsl_fields_query[] = {
+	{"status", JSL_FIELD_TEXT, .meaning = "Only jobs with this status",
+	 .is_ok = is_status, .rule = "the status of a job, or failed"},
+	{"label", JSL_FIELD_TEXT, .meaning = "Only jobs with this label", LABEL},
+	{"function", JSL_FIELD_FUNCTION, .meaning = "Only jobs of NAME or NAME@3",
+	 .member = "name"},
+	{"limit", JSL_FIELD_NUMBER, .meaning = "Most jobs; by default 50", .min = 1,
+	 .max = JSL_STORE_LIST_MAX},
+	{"before", JSL_FIELD_NUMBER, .meaning = "The next of the previous page",
+	 .max = INT64_MAX},
+	{"since", JSL_FIELD_NUMBER,
+	 .meaning = "Jobs that ended after this mark; begin with 0", .max = INT64_MAX},
+	{0},
+};
+
+/* ---- members ---- */
+
+const ProtobufCFieldDescriptor *jsl_field_member(const struct jsl_field *f,
+						 const ProtobufCMessage *m)
+{
+	const ProtobufCFieldDescriptor *d =
+		protobuf_c_message_descriptor_get_field_by_name(
+			m->descriptor, f->member != NULL ? f->member : f->name);
+
+	assert(d != NULL);
+	return d;
+}
+
+void *jsl_field_at(const struct jsl_field *f, const ProtobufCMessage *m)
+{
+	return (char *)m + jsl_field_member(f, m)->offset;
+}
+
+bool jsl_field_is_set(const struct jsl_field *f, const ProtobufCMessage *m)
+{
+	const ProtobufCFieldDescriptor *d = jsl_field_member(f, m);
+	const void *at = jsl_field_at(f, m),
+		   *has = (const char *)m + d->quantifier_offset;
+
+	if (d->quantifier_offset != 0)
+		return *(const protobuf_c_boolean *)has;
+	switch (d->type) {
+	case PROTOBUF_C_TYPE_MESSAGE: return *(void *const *)at != NULL;
+	case PROTOBUF_C_TYPE_STRING:
+		return *(char *const *)at != NULL && **(char *const *)at != '\0';
+	case PROTOBUF_C_TYPE_UINT32: return *(const uint32_t *)at != 0;
+	default: return true;
+	}
+}
+
+/* ---- writing ---- */
+
+static struct jsl_bytes bytes_of(const ProtobufCBinaryData *b)
+{
+	return (struct jsl_bytes){b->data, b->len};
+}
+
+/* Of the rows with one member, the first that can hold the value writes it. */
+static bool can_hold(const struct jsl_field *f, const void *at)
+{
+	if (f->kind == JSL_FIELD_SOURCE) {
+		static const struct jsl_field name = {.name = "name"};
+		const Store__Files *files = *(void *const *)at;
+
+		return files->n_of == 1 && !jsl_field_is_set(&name, &files->of[0]->base);
+	}
+	if (f->kind == JSL_FIELD_COMPARE)
+		return *(const uint32_t *)at <= STORE__COMPARE__WORDS;
+	return f->kind != JSL_FIELD_BYTES || jsl_utf8_is_valid(bytes_of(at));
+}
+
+static json_t *list_json(const struct jsl_field *f, const ProtobufCMessage *list)
+{
+	const ProtobufCFieldDescriptor *d = list->descriptor->fields;
+	json_t *array = json_array();
+	const void *items;
+	size_t n;
+
+	memcpy(&n, (const char *)list + d->quantifier_offset, sizeof(n));
+	memcpy(&items, (const char *)list + d->offset, sizeof(items));
+	for (size_t i = 0; i < n; i++) {
+		const ProtobufCBinaryData *strings = items;
+		void *const *objects = items;
+
+		jsl_json_append(&array, f->of != NULL
+						? jsl_fields_json(f->of, objects[i])
+						: jsl_json_bytes(bytes_of(&strings[i])));
+	}
+	return array;
+}
+
+json_t *jsl_fields_function_json(const char *name, uint64_t version)
+{
+	return version == 0 ? jsl_json_text(name)
+			    : json_sprintf("%s@%llu", name, (unsigned long long)version);
+}
+
+static json_t *value_json(const struct jsl_field *f, const ProtobufCMessage *m)
+{
+	static const struct jsl_field version = {.name = "version"};
+	void *at = jsl_field_at(f, m);
+
+	switch (f->kind) {
+	case JSL_FIELD_NUMBER: return json_integer(*(uint32_t *)at);
+	case JSL_FIELD_REAL: return json_real(*(double *)at);
+	case JSL_FIELD_BOOL: return json_boolean(*(protobuf_c_boolean *)at);
+	case JSL_FIELD_TEXT: return jsl_json_text(*(char **)at);
+	case JSL_FIELD_COMPARE: return json_string(jsl_fields_compare[*(uint32_t *)at]);
+	case JSL_FIELD_FUNCTION:
+		return jsl_fields_function_json(*(char **)at,
+						*(uint64_t *)jsl_field_at(&version, m));
+	case JSL_FIELD_BYTES: return jsl_json_bytes(bytes_of(at));
+	case JSL_FIELD_BASE64: return jsl_json_base64(bytes_of(at));
+	case JSL_FIELD_SOURCE:
+		return jsl_json_bytes(bytes_of(&(*(Store__Files **)at)->of[0]->text));
+	case JSL_FIELD_OBJECT: return jsl_fields_json(f->of, *(void **)at);
+	case JSL_FIELD_LIST: return list_json(f, *(void **)at);
+	}
+	return NULL;
+}
+
+json_t *jsl_fields_json(const struct jsl_field *fields, const ProtobufCMessage *m)
+{
+	const void *written = NULL;
+	json_t *o = json_object();
+
+	for (const struct jsl_field *f = fields; f->name != NULL; f++) {
+		const void *at = jsl_field_at(f, m);
+
+		if (at == written || !jsl_field_is_set(f, m) || !can_hold(f, at))
+			continue;
+		jsl_json_set(&o, f->name, value_json(f, m));
+		written = at;
+	}
+	return o;
+}

@@ -1,0 +1,75 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_GATEWAY_PARSE_FIELDS_H
+#define JSL_GATEWAY_PARSE_FIELDS_H
+
+/*
+ * The fields that clients send, as tables. A row connects a name in JSON, in a header or
+ * in a query with a member of a message of store.proto. The reader, the writer and
+ * /openapi.json all use these rows.
+ */
+
+#include <jansson.h>
+
+#include "app/store/codec.h"
+
+#define JSL_FIELDS_NAME_MAX 64 /* bytes of the name of a function or a key */
+#define JSL_FIELDS_NAME_RULE \
+	"1 to 64 letters, digits, '.', '_' or '-', beginning with a letter or digit"
+
+enum jsl_field_kind {
+	JSL_FIELD_NUMBER, /* from min to max */
+	JSL_FIELD_REAL,	  /* 0 or more */
+	JSL_FIELD_BOOL,
+	JSL_FIELD_TEXT,	    /* that passes is_ok() */
+	JSL_FIELD_COMPARE,  /* one of jsl_fields_compare */
+	JSL_FIELD_FUNCTION, /* NAME or NAME@3; it also sets the member `version` */
+	JSL_FIELD_BYTES,
+	JSL_FIELD_BASE64,
+	JSL_FIELD_SOURCE, /* a string that stands for a list of one file */
+	JSL_FIELD_OBJECT, /* with the fields `of` */
+	JSL_FIELD_LIST /* min to max objects with the fields `of`; without them, strings
+			*/
+};
+
+/** A table ends with a row without a name. Rows with one member exclude each other. */
+struct jsl_field {
+	const char *name;
+	enum jsl_field_kind kind;
+	const char *meaning;
+	const char *member; /* NULL: as the name */
+	const char *header; /* NULL: none */
+	uint64_t min, max;
+	bool required; /* this row, or another with its member */
+	bool (*is_ok)(const char *text);
+	const char *rule; /* of is_ok(); it follows "must be" */
+	const struct jsl_field *of;
+};
+
+extern const struct jsl_field jsl_fields_request[]; /* of a Store__Request */
+extern const struct jsl_field jsl_fields_limits[];  /* of a Store__Limits */
+extern const struct jsl_field jsl_fields_key[];	    /* of a Store__Key */
+extern const struct jsl_field jsl_fields_query[];   /* of a Store__Question for a list */
+extern const char *const jsl_fields_compare[STORE__COMPARE__WORDS + 1];
+
+bool jsl_fields_is_name(const char *text);
+bool jsl_fields_is_label(const char *text);
+
+/** Read decimal digits, up to 2^63 - 1. Returns false for any other text. */
+bool jsl_fields_number(const char *text, uint64_t *ret_n);
+
+/** Cut "@3" off @text; *@ret_version is 0 without it. False: @text names no function. */
+bool jsl_fields_function(char *text, uint64_t *ret_version);
+
+/** The member of @m that @f stands for, its address, and whether it has a value. */
+const ProtobufCFieldDescriptor *jsl_field_member(const struct jsl_field *f,
+						 const ProtobufCMessage *m);
+void *jsl_field_at(const struct jsl_field *f, const ProtobufCMessage *m);
+bool jsl_field_is_set(const struct jsl_field *f, const ProtobufCMessage *m);
+
+/** The members of @m that are set, as the reader takes them (given); or NULL. */
+json_t *jsl_fields_json(const struct jsl_field *fields, const ProtobufCMessage *m);
+
+/** "NAME@3", or "NAME" for version 0 (given); or NULL. */
+json_t *jsl_fields_function_json(const char *name, uint64_t version);
+
+#endif

@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_PEER_JAVA_H
+#define JSL_PEER_JAVA_H
+
+/*
+ * The runner's options from the configuration, and `--check`.
+ */
+
+#include <jsl/runner.h>
+
+#include "app/daemon/options.h"
+#include "app/daemon/conf.h"
+
+/** Memory for paths and JDKs in the options of the runner. */
+struct java_parts {
+	char agent_jar[4096];
+	char box[4096];
+	char archive[4096 + 16];
+	struct jsl_runner_jdk_opts jdks[JSL_RUNNER_JDKS_MAX];
+	bool jdks_preview[JSL_RUNNER_JDKS_MAX];
+};
+
+/**
+ * Fill in the options of the runner from @conf. $JSL_AGENT_JAR and $JSL_BOX replace the
+ * installed parts. The nodes in @data_dir share the class archives there. @ret_opts
+ * borrows from @conf and @parts.
+ */
+void java_opts(const struct jsl_conf *conf, struct java_parts *parts,
+	       const char *data_dir, struct jsl_runner_opts *ret_opts);
+
+/** --check: print a line for each requirement of the runner. Returns the exit status. */
+int java_check(const struct program *p, const struct options *o);
+
+#endif

@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_PEER_JOIN_H
+#define JSL_PEER_JOIN_H
+
+/*
+ * A peer that is not in the configuration. --join gives addresses of other nodes,
+ * --listen its own address. It learns the rest by gossip.
+ */
+
+#include <jsl/node.h>
+
+#include "app/daemon/options.h"
+#include "app/daemon/conf.h"
+
+/**
+ * The addresses of --join. Names are looked up with a time limit, so that a wrong one is
+ * told at once. With a secret, the node looks them up again while it is alone: without
+ * one, all addresses have to be those of loopback.
+ */
+struct join {
+	struct jsl_addr addrs[JSL_NODE_JOIN_MAX];
+	const char *names[JSL_NODE_JOIN_MAX]; /* NULL: the address holds */
+	size_t n_addrs;
+};
+
+/**
+ * Look up the addresses of --join, and make the configuration of this node. It has the
+ * settings of --config without its nodes, or the defaults. Its only peer is the one that
+ * joins, without a vote.
+ *
+ * Returns 0 with *@ret_conf (given; free with jsl_conf_free()), or 1 after a line on
+ * stderr.
+ */
+int join_conf(struct join *ret_j, struct jsl_conf **ret_conf, const char *program,
+	      const struct options *o);
+
+#endif

@@ -1,0 +1,273 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* The store of a peer on a real loop; see store.h. */
+
+#include <errno.h>
+#include <stdio.h>
+#include <time.h>
+
+#include <event2/event.h>
+#include <event2/util.h>
+
+#include <jsl/err.h>
+
+#include "app/peer/store.h"
+
+#define FILL_BYTES (1u << 20) /* of a snapshot, in one pass of the loop */
+
+static uint64_t read_us(clockid_t clock)
+{
+	struct timespec t = {0};
+
+	(void)clock_gettime(clock, &t);
+	return (uint64_t)t.tv_sec * 1000000 + (uint64_t)t.tv_nsec / 1000;
+}
+
+static struct jsl_store_time now(void)
+{
+	return (struct jsl_store_time){read_us(CLOCK_BOOTTIME),
+				       read_us(CLOCK_REALTIME) / 1000};
+}
+
+/* Adds a file to an FNV-1a hash. Returns false if there is no such file. */
+static bool hash_file(uint64_t *hash, const char *path)
+{
+	FILE *f = fopen(path, "re");
+
+	if (f == NULL)
+		return false;
+	for (int c; (c = getc(f)) != EOF;)
+		*hash = (*hash ^ (uint64_t)c) * UINT64_C(0x100000001b3);
+	fclose(f);
+	return true;
+}
+
+/* CLOCK_BOOTTIME goes on until the next boot. A time namespace may shift it. */
+static uint64_t name_clock(uint64_t id)
+{
+	uint64_t hash = id;
+
+	if (!hash_file(&hash, "/proc/sys/kernel/random/boot_id"))
+		return 0;
+	(void)hash_file(&hash, "/proc/self/timens_offsets");
+	return hash;
+}
+
+static void stop(struct peer_store *p, int err)
+{
+	struct daemon *d = p->owner->daemon;
+	const char *text =
+		"the store is out of memory: lower journal-mb, or give the peer more";
+
+	if (err == JSL_E_VERSION)
+		text = "the store has data of a later release: upgrade this peer";
+	else if (err != -ENOMEM)
+		text = "the store cannot read its data: memory is short, or the journal "
+		       "is that of another program";
+	p->failed = true;
+	daemon_log(p->owner, JSL_LOG_ERROR, text);
+	daemon_quit(d, daemon_fail(d->program, "%s", text));
+}
+
+/* S17. The journal is loaded before the peer exists, and nodes of 0.2 name no format. */
+static void require_format(const struct peer_store *p)
+{
+	uint32_t format = jsl_store_format(p->store);
+
+	if (p->peer != NULL && format > JSL_STORE_FORMAT_0_2)
+		jsl_node_require_format(jsl_peer_node(p->peer), format);
+}
+
+/* After each call of the store. A timer that fires too early is set again. */
+static void follow_up(struct peer_store *p)
+{
+	uint64_t at = jsl_store_deadline(p->store);
+	int err = jsl_store_error(p->store);
+
+	require_format(p);
+	if (at < p->timer_us) {
+		uint64_t now_us = read_us(CLOCK_BOOTTIME),
+			 us = at > now_us ? at - now_us : 0;
+		struct timeval tv = {(time_t)(us / 1000000), (suseconds_t)(us % 1000000)};
+
+		p->timer_us = at;
+		err = event_add(p->timer, &tv) < 0 ? -ENOMEM : 0;
+	}
+	if (err < 0 && !p->failed)
+		stop(p, err);
+}
+
+/* ---- to the store ---- */
+
+static void on_timer(evutil_socket_t fd, short what, void *arg)
+{
+	struct peer_store *p = arg;
+
+	(void)fd;
+	(void)what;
+	p->timer_us = UINT64_MAX;
+	jsl_store_timer(p->store, now());
+	follow_up(p);
+}
+
+static void on_service(void *arg, const struct jsl_service_event *ev)
+{
+	struct peer_store *p = arg;
+
+	jsl_store_event(p->store, now(), ev);
+	follow_up(p);
+}
+
+static void apply(void *arg, const struct jsl_node_entry *entry)
+{
+	struct peer_store *p = arg;
+
+	jsl_store_apply(p->store, now(), entry);
+	follow_up(p);
+}
+
+static struct jsl_blob *save(void *arg)
+{
+	return jsl_store_save(((struct peer_store *)arg)->store);
+}
+
+static bool fill(void *arg, struct jsl_blob *snapshot)
+{
+	return jsl_store_fill(((struct peer_store *)arg)->store, snapshot, FILL_BYTES);
+}
+
+static void load(void *arg, struct jsl_blob *snapshot)
+{
+	jsl_store_load(((struct peer_store *)arg)->store, snapshot);
+	follow_up(arg);
+}
+
+static void on_output(void *arg, struct jsl_queue_id run)
+{
+	jsl_store_output_changed(((struct peer_store *)arg)->store, run);
+	follow_up(arg);
+}
+
+static void on_fit(void *arg, const char *why)
+{
+	jsl_store_set_unfit(((struct peer_store *)arg)->store, why);
+	follow_up(arg);
+}
+
+/* ---- from the store. After a failed call, an event tells that link or session is gone
+ * ---- */
+
+static struct jsl_node *node_of(void *arg)
+{
+	return jsl_peer_node(((struct peer_store *)arg)->peer);
+}
+
+static int append(void *arg, struct jsl_blob *data)
+{
+	return jsl_node_append(node_of(arg), data, NULL, NULL);
+}
+
+static void ask(void *arg, struct jsl_blob *data)
+{
+	(void)jsl_service_ask(node_of(arg), data);
+}
+
+static void tell(void *arg, uint64_t session, uint64_t to, struct jsl_blob *data)
+{
+	(void)jsl_service_tell(node_of(arg), session, to, data);
+}
+
+static bool claim(void *arg, uint64_t session, uint32_t share)
+{
+	return jsl_service_claim(node_of(arg), session, share);
+}
+
+static void queue(void *arg, uint64_t session, const struct jsl_queue_message *m)
+{
+	(void)jsl_service_queue(node_of(arg), session, m);
+}
+
+static struct jsl_queue_leader_stats queue_stats(void *arg)
+{
+	struct jsl_node_stats stats;
+
+	jsl_node_stats(node_of(arg), &stats);
+	return stats.queue;
+}
+
+static void output(void *arg, struct jsl_queue_id run, Store__Output *to)
+{
+	const struct jsl_peer_output *o =
+		jsl_peer_output(((struct peer_store *)arg)->peer, run);
+
+	if (o == NULL)
+		return;
+	to->epoch = o->epoch;
+	to->attempt = o->attempt;
+	to->compiled = o->compiled;
+	to->output.data = (uint8_t *)o->output.data;
+	to->output.len = o->output.len;
+	to->error_output.data = (uint8_t *)o->error_output.data;
+	to->error_output.len = o->error_output.len;
+}
+
+static bool use_format(void *arg, uint32_t format)
+{
+	if (jsl_node_common_format(node_of(arg)) < format)
+		return false;
+	jsl_node_require_format(node_of(arg), format);
+	return true;
+}
+
+static uint64_t lease_ms(void *arg)
+{
+	struct jsl_node_stats stats;
+
+	jsl_node_stats(node_of(arg), &stats);
+	return stats.lease_ms;
+}
+
+int peer_store_init(struct peer_store *p, struct daemon_node *owner,
+		    const struct jsl_conf *conf, struct jsl_node_opts *node)
+{
+	static const struct jsl_store_io io = {append, ask,	   tell,
+					       claim,  queue,	   queue_stats,
+					       output, use_format, lease_ms};
+	struct jsl_store_opts opts = {.io = &io,
+				      .arg = p,
+				      .max_bytes = (uint64_t)conf->jobs.journal_mb << 20,
+				      .keep_ms = conf->jobs.keep_ms,
+				      .clock = name_clock(owner->id)};
+
+	evutil_secure_rng_get_bytes(&opts.seed, sizeof(opts.seed));
+	*p = (struct peer_store){.owner = owner,
+				 .store = jsl_store_new(&opts),
+				 .journal = JSL_NODE_JOURNAL_INIT,
+				 .timer = evtimer_new(owner->daemon->base, on_timer, p),
+				 .timer_us = UINT64_MAX};
+	p->journal.arg = p;
+	p->journal.apply = apply;
+	p->journal.save = save;
+	p->journal.fill = fill;
+	p->journal.load = load;
+	p->journal.format = JSL_STORE_FORMAT;
+	p->journal.writer = daemon_part("JSL_WRITER", "lib/io/jsl-writer", p->writer,
+					sizeof(p->writer));
+	node->journal = &p->journal;
+	node->on_service = on_service;
+	node->service_arg = p;
+	return p->store != NULL && p->timer != NULL ? 0 : -ENOMEM;
+}
+
+void peer_store_attach(struct peer_store *p, struct jsl_peer *peer)
+{
+	p->peer = peer;
+	require_format(p);
+	jsl_peer_observe(peer, on_output, on_fit, p);
+}
+
+void peer_store_deinit(struct peer_store *p)
+{
+	if (p->timer != NULL)
+		event_free(p->timer);
+	jsl_store_free(p->store);
+}

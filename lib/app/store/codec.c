@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* The messages of the store; see codec.h. */
+
+#include <string.h>
+
+#include "app/store/codec.h"
+
+const char *jsl_store_status_str(uint32_t status)
+{
+	switch (status) {
+	case JSL_STORE_WAITING: return "waiting";
+	case JSL_STORE_RUNNING: return "running";
+	case JSL_STORE_WRONG_ANSWER: return "wrong_answer";
+	case JSL_STORE_SKIPPED: return "skipped";
+	default: return jsl_status_str((enum jsl_status)status);
+	}
+}
+
+struct jsl_blob *jsl_store_pack(const ProtobufCMessage *message)
+{
+	struct jsl_blob *blob =
+		jsl_blob_new(NULL, protobuf_c_message_get_packed_size(message));
+
+	if (blob != NULL)
+		protobuf_c_message_pack(message, jsl_blob_fill(blob));
+	return blob;
+}
+
+void *jsl_store_unpack(const ProtobufCMessageDescriptor *type, ProtobufCBinaryData bytes)
+{
+	return protobuf_c_message_unpack(type, NULL, bytes.len, bytes.data);
+}
+
+void jsl_store_release(void *message)
+{
+	if (message != NULL)
+		protobuf_c_message_free_unpacked(message, NULL);
+}
+
+bool jsl_store_same(ProtobufCBinaryData a, ProtobufCBinaryData b)
+{
+	return a.len == b.len && (a.len == 0 || memcmp(a.data, b.data, a.len) == 0);
+}

@@ -1,0 +1,106 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Compares the output of a case with `expected`; see compare.h. Except in an exact
+ * comparison, a carriage return is a space and a byte-order mark is skipped. So a file
+ * that was saved on Windows expects the same.
+ */
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "app/store/compare.h"
+
+#define NUMBER_MAX 400 /* characters; printf's %f of the largest double fits */
+
+struct text {
+	const char *at, *end;
+	size_t line; /* that of `at` */
+};
+
+static bool is_space(char c)
+{
+	return c == ' ' || (c >= '\t' && c <= '\r');
+}
+
+static struct text text_of(struct jsl_bytes b, bool exact)
+{
+	struct text t = {.at = b.len > 0 ? b.data : "", .line = 1};
+
+	t.end = t.at + b.len;
+	if (!exact && b.len >= 3 && memcmp(t.at, "\xef\xbb\xbf", 3) == 0)
+		t.at += 3;
+	return t;
+}
+
+/* Each cuts the next piece off @t. After the end, the pieces are empty. */
+
+static struct text next_line(struct text *t, bool exact)
+{
+	const char *newline = memchr(t->at, '\n', (size_t)(t->end - t->at));
+	struct text line = {t->at, newline != NULL ? newline + 1 : t->end, t->line};
+
+	t->at = line.end;
+	t->line++;
+	while (!exact && line.end > line.at && is_space(line.end[-1]))
+		line.end--;
+	return line;
+}
+
+static struct text next_word(struct text *t)
+{
+	struct text word;
+
+	for (; t->at < t->end && is_space(*t->at); t->at++)
+		t->line += *t->at == '\n';
+	word = *t;
+	while (t->at < t->end && !is_space(*t->at))
+		t->at++;
+	word.end = t->at;
+	return word;
+}
+
+/* Only finite decimal numbers count: "NaN", "0x10" and "1e999" are words. */
+static bool read_number(struct text word, double *ret_x)
+{
+	size_t len = (size_t)(word.end - word.at);
+	char copy[NUMBER_MAX], *end;
+
+	if (len == 0 || len >= sizeof(copy))
+		return false;
+	memcpy(copy, word.at, len);
+	copy[len] = '\0';
+	if (strspn(copy, "0123456789+-.eE") != len)
+		return false;
+	*ret_x = strtod(copy, &end);
+	return end == copy + len && __builtin_isfinite(*ret_x);
+}
+
+/* Without a tolerance words must be equal, because a double cannot hold each long. */
+static bool agree(struct text got, struct text wanted, double tolerance)
+{
+	double x, y, error;
+
+	if (got.end - got.at == wanted.end - wanted.at &&
+	    memcmp(got.at, wanted.at, (size_t)(got.end - got.at)) == 0)
+		return true;
+	if (tolerance <= 0 || !read_number(got, &x) || !read_number(wanted, &y))
+		return false;
+	error = x > y ? x - y : y - x;
+	return error <= tolerance || error <= tolerance * (y < 0 ? -y : y);
+}
+
+size_t jsl_compare(Store__Compare how, double tolerance, struct jsl_bytes output,
+		   struct jsl_bytes expected)
+{
+	bool exact = how == STORE__COMPARE__EXACT, words = how == STORE__COMPARE__WORDS;
+	struct text a = text_of(output, exact), b = text_of(expected, exact);
+
+	while (a.at < a.end || b.at < b.end) {
+		struct text got = words ? next_word(&a) : next_line(&a, exact);
+		struct text wanted = words ? next_word(&b) : next_line(&b, exact);
+
+		if (!agree(got, wanted, words ? tolerance : 0))
+			return got.line;
+	}
+	return 0;
+}

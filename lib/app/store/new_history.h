@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_STORE_NEW_HISTORY_H
+#define JSL_STORE_NEW_HISTORY_H
+
+/*
+ * Turns the state of a backup into the first state of a new history (S20). The result
+ * names no worker and no epoch of the old cluster. Store time goes on where it was.
+ */
+
+#include "app/store/codec.h"
+
+struct jsl_restored {
+	struct jsl_blob *snapshot; /* given */
+	uint64_t jobs, unfinished, functions, keys;
+	uint64_t bytes; /* that count against journal-mb */
+};
+
+/**
+ * @wall_us: the time since 1970. The marks go on from there, above all that the old
+ * cluster has given.
+ *
+ * Returns 0, -ENOMEM, JSL_E_CORRUPT, or JSL_E_VERSION for a state of a later release.
+ */
+int jsl_store_restore(ProtobufCBinaryData state, uint64_t wall_us, uint64_t seed,
+		      struct jsl_restored *ret_restored);
+
+#endif

@@ -1,0 +1,150 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Results as the store keeps them; see results.h. */
+
+#include <errno.h>
+#include <stdio.h>
+
+#include "app/store/results.h"
+
+#define MESSAGE_MIN 256 /* bytes of a message that always stay */
+#define SLACK	    8	/* for the flag `truncated` */
+
+static const char *verdict_text(uint32_t status)
+{
+	switch (status) {
+	case JSL_STATUS_CANCELLED: return "The job was cancelled";
+	case JSL_STATUS_EXPIRED: return "Not started within queue_wait_ms";
+	case JSL_STATUS_QUARANTINED:
+		return "Too many workers died while they ran this program";
+	case JSL_STORE_SKIPPED: return "An earlier case was not ok";
+	default:
+		return "The cluster could not run the program, or could not read its "
+		       "result";
+	}
+}
+
+struct jsl_result jsl_results_verdict(uint32_t status)
+{
+	return (struct jsl_result){
+		.status = status < JSL_STORE_WAITING ? (enum jsl_status)status
+						     : JSL_STATUS_CANCELLED,
+		.message = verdict_text(status),
+		.exit_code = -1,
+	};
+}
+
+struct jsl_blob *jsl_results_plain(uint32_t status)
+{
+	return jsl_results_fit(jsl_results_verdict(status), SIZE_MAX);
+}
+
+/* @len, or up to three bytes less if it would end inside a character of UTF-8. */
+static size_t whole_characters(const uint8_t *text, size_t len)
+{
+	for (int i = 0; i < 3 && len > 0 && (text[len] & 0xc0) == 0x80; i++)
+		len--;
+	return len;
+}
+
+size_t jsl_results_cut(struct jsl_result *r, size_t max)
+{
+	struct jsl_bytes *outputs[] = {&r->returned, &r->output, &r->error_output};
+	size_t kept = 0;
+
+	for (size_t i = 0; i < sizeof(outputs) / sizeof(outputs[0]); i++) {
+		if (outputs[i]->len > max - kept) {
+			outputs[i]->len = whole_characters(outputs[i]->data, max - kept);
+			r->truncated = true;
+		}
+		kept += outputs[i]->len;
+	}
+	return kept;
+}
+
+/* Encodes @r in place of *@blob. Returns the bytes above @max. */
+static size_t encode(struct jsl_blob **blob, const struct jsl_result *r, size_t max)
+{
+	jsl_blob_unref(*blob);
+	*blob = NULL;
+	(void)jsl_result_encode(blob, r);
+	return jsl_blob_len(*blob) > max ? jsl_blob_len(*blob) - max : 0;
+}
+
+struct jsl_blob *jsl_results_fit(struct jsl_result r, size_t max)
+{
+	size_t outputs = jsl_results_cut(&r, max), excess;
+	struct jsl_blob *blob = NULL;
+	char message[MESSAGE_MIN];
+
+	excess = encode(&blob, &r, max);
+	if (excess > 0 && excess + SLACK > outputs) { /* the texts alone are too long */
+		snprintf(message, sizeof(message), "%s",
+			 r.message != NULL ? r.message : "");
+		r.message = message;
+		r.detail = NULL;
+		r.n_diagnostics = 0;
+		excess = encode(&blob, &r, max);
+	}
+	if (excess == 0)
+		return blob;
+	(void)jsl_results_cut(&r,
+			      outputs > excess + SLACK ? outputs - excess - SLACK : 0);
+	if (encode(&blob, &r, max) > 0) {
+		r.n_isolation = r.n_denied = 0;
+		(void)encode(&blob, &r, max);
+	}
+	return blob;
+}
+
+static int decode(struct jsl_result **ret_r, const struct jsl_blob *blob)
+{
+	return jsl_result_decode(ret_r, jsl_blob_data(blob), jsl_blob_len(blob));
+}
+
+/* Returns false without memory: another voter would come to another sum. */
+static bool add_case(struct jsl_result *sum, const struct jsl_blob *blob)
+{
+	struct jsl_result *r;
+	int err = decode(&r, blob);
+
+	if (err < 0)
+		return err != -ENOMEM;
+	sum->truncated |= r->truncated;
+	sum->compile_us += r->compile_us;
+	sum->run_us += r->run_us;
+	sum->cpu_us += r->cpu_us;
+	if (r->memory_bytes > sum->memory_bytes)
+		sum->memory_bytes = r->memory_bytes;
+	jsl_result_free(r);
+	return true;
+}
+
+struct jsl_blob *jsl_results_summary(const Store__Job *job,
+				     struct jsl_blob *const *results, size_t max)
+{
+	struct jsl_result *first = NULL, sum;
+	bool ok = decode(&first, results[0]) != -ENOMEM;
+	size_t n_ok = job->runs[0]->status == JSL_STATUS_OK;
+	struct jsl_blob *blob;
+	char message[64];
+
+	sum = first != NULL ? *first : jsl_results_verdict(JSL_STATUS_INTERNAL);
+	sum.returned.len = sum.output.len = sum.error_output.len = sum.n_diagnostics = 0;
+	sum.has_returned = false;
+	for (size_t i = 1; ok && i < job->n_runs; i++) {
+		n_ok += job->runs[i]->status == JSL_STATUS_OK;
+		ok = add_case(&sum, results[i]);
+	}
+	if (job->with_cases && !jsl_results_is_compile_failure(job->runs[0]->status)) {
+		snprintf(message, sizeof(message), "%zu of %zu cases are ok", n_ok,
+			 job->n_runs);
+		sum.message = message;
+		sum.detail = NULL;
+		sum.exit_code = -1;
+		sum.signal = 0;
+		sum.n_denied = 0;
+	}
+	blob = ok ? jsl_results_fit(sum, max) : NULL;
+	jsl_result_free(first);
+	return blob;
+}

@@ -1,0 +1,239 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The whole state as bytes; store.proto has the layout. Requests, results and the records
+ * of jobs that do not run are immutable blobs. So a snapshot begins by taking references,
+ * and copies the bytes piece by piece while the state goes on (S16).
+ */
+
+#include <errno.h>
+#include <string.h>
+
+#include <jsl/err.h>
+
+#include "app/store/state.h"
+
+#define LENGTH_LEN 4
+
+/* ---- writing ---- */
+
+static bool put(struct jsl_state_snapshot *s, struct jsl_blob *piece)
+{
+	if (jsl_order_push(&s->pieces, 0, piece) < 0)
+		return false;
+	jsl_blob_ref(piece);
+	s->size += LENGTH_LEN + jsl_blob_len(piece);
+	return true;
+}
+
+static bool put_message(struct jsl_state_snapshot *s, const ProtobufCMessage *m)
+{
+	jsl_autounref struct jsl_blob *piece = jsl_store_pack(m);
+
+	return piece != NULL && put(s, piece);
+}
+
+static bool put_key(struct jsl_state_snapshot *s, const struct jsl_state_client *c)
+{
+	Store__Key key = *c->key;
+
+	if (c->jobs.missed != 0)
+		JSL_STORE_SET(&key, missed, c->jobs.missed);
+	return put_message(s, &key.base);
+}
+
+static bool put_job(struct jsl_state_snapshot *s, const struct jsl_state_job *job)
+{
+	bool ok = job->packed != NULL ? put(s, job->packed)
+				      : put_message(s, &job->record->base);
+
+	ok = ok && put(s, job->request);
+	for (size_t i = 0; ok && i < job->record->n_runs; i++)
+		ok = put(s, job->results[i]);
+	return ok;
+}
+
+int jsl_state_snapshot_begin(struct jsl_state_snapshot *s, const struct jsl_state *st)
+{
+	Store__Snapshot head = STORE__SNAPSHOT__INIT;
+	bool ok;
+
+	head.format = st->format;
+	head.now_at = st->now_at;
+	head.number = st->number;
+	head.mark = st->mark;
+	head.has_missed = st->jobs.missed != 0;
+	head.missed = st->jobs.missed;
+	head.keys = st->clients.n - 1; /* each state has the administrators */
+	head.versions = st->versions.n;
+	head.jobs = st->jobs.by_number.n;
+	ok = put_message(s, &head.base);
+	for (size_t i = 1; ok && i < st->clients.n; i++)
+		ok = put_key(s, jsl_order_at(&st->clients, i));
+	for (size_t i = 0; ok && i < st->versions.n; i++) {
+		const struct jsl_state_version *v = jsl_order_at(&st->versions, i);
+
+		ok = put_message(s, &v->record->base) && put(s, v->packed);
+	}
+	for (size_t i = 0; ok && i < st->jobs.by_number.n; i++)
+		ok = put_job(s, jsl_order_at(&st->jobs.by_number, i));
+	return ok ? 0 : -ENOMEM;
+}
+
+/* Goes on with the next piece. Returns the bytes that it has written, at most @max. */
+static size_t write_piece(struct jsl_state_snapshot *s, uint8_t *to, size_t max)
+{
+	struct jsl_blob *piece = jsl_order_at(&s->pieces, s->next);
+	const uint8_t *data = jsl_blob_data(piece);
+	size_t len = jsl_blob_len(piece), left = LENGTH_LEN + len - s->offset;
+	size_t n = left < max ? left : max, i = 0;
+
+	for (; i < n && s->offset + i < LENGTH_LEN; i++)
+		to[i] = (uint8_t)(len >> 8 * (s->offset + i));
+	if (i < n)
+		memcpy(to + i, data + (s->offset + i - LENGTH_LEN), n - i);
+	s->offset += n;
+	if (n == left) {
+		jsl_blob_unref(piece);
+		s->next++;
+		s->offset = 0;
+	}
+	return n;
+}
+
+size_t jsl_state_snapshot_write(struct jsl_state_snapshot *s, uint8_t *to, size_t max)
+{
+	size_t n = 0;
+
+	while (n < max && s->next < s->pieces.n)
+		n += write_piece(s, to + n, max - n);
+	s->written += n;
+	return n;
+}
+
+void jsl_state_snapshot_deinit(struct jsl_state_snapshot *s)
+{
+	while (s->next < s->pieces.n)
+		jsl_blob_unref(jsl_order_at(&s->pieces, s->next++));
+	jsl_order_deinit(&s->pieces);
+	*s = (struct jsl_state_snapshot){0};
+}
+
+/* ---- reading ---- */
+
+static bool take(ProtobufCBinaryData *rest, ProtobufCBinaryData *ret_piece)
+{
+	size_t len = 0;
+
+	if (rest->len < LENGTH_LEN)
+		return false;
+	for (int i = 0; i < LENGTH_LEN; i++)
+		len |= (size_t)rest->data[i] << 8 * i;
+	if (len > rest->len - LENGTH_LEN)
+		return false;
+	*ret_piece = (ProtobufCBinaryData){len, rest->data + LENGTH_LEN};
+	rest->data += LENGTH_LEN + len;
+	rest->len -= LENGTH_LEN + len;
+	return true;
+}
+
+/* A message (given), and the request after it unless @ret_request is NULL. */
+static void *take_message(ProtobufCBinaryData *rest,
+			  const ProtobufCMessageDescriptor *type,
+			  ProtobufCBinaryData *ret_request)
+{
+	ProtobufCBinaryData piece;
+
+	if (!take(rest, &piece) || (ret_request != NULL && !take(rest, ret_request)))
+		return NULL;
+	return jsl_store_unpack(type, piece);
+}
+
+static int corrupt(void *message)
+{
+	jsl_store_release(message);
+	return JSL_E_CORRUPT;
+}
+
+static int load_key(struct jsl_state *st, ProtobufCBinaryData *rest)
+{
+	Store__Key *key = take_message(rest, &store__key__descriptor, NULL);
+
+	if (key == NULL || key->number > st->number || key->missed > st->jobs.missed)
+		return corrupt(key);
+	return jsl_state_add_key(st, key);
+}
+
+static int load_version(struct jsl_state *st, ProtobufCBinaryData *rest)
+{
+	ProtobufCBinaryData request = {0};
+	Store__Version *v = take_message(rest, &store__version__descriptor, &request);
+
+	if (v == NULL || v->number > st->number)
+		return corrupt(v);
+	return jsl_state_add_version(st, v, request);
+}
+
+static int load_job(struct jsl_state *st, ProtobufCBinaryData *rest)
+{
+	ProtobufCBinaryData piece = {0};
+	Store__Job *record = take_message(rest, &store__job__descriptor, &piece);
+	struct jsl_state_job *job;
+	int r;
+
+	if (record == NULL || record->number > st->number || record->mark > st->mark ||
+	    record->ended_at > st->now_at)
+		return corrupt(record);
+	r = jsl_state_add_job(st, record, piece, &job);
+	if (r < 0)
+		return r;
+	for (size_t i = 0; i < record->n_runs; i++) {
+		if (!take(rest, &piece))
+			return JSL_E_CORRUPT;
+		if (record->runs[i]->order == 0)
+			continue;
+		job->results[i] = jsl_blob_new(piece.data, piece.len);
+		if (job->results[i] == NULL)
+			return -ENOMEM;
+	}
+	return jsl_state_changed(st, job, jsl_order_push);
+}
+
+static void sort_ended(struct jsl_state *st)
+{
+	jsl_order_sort(&st->expiries);
+	jsl_order_sort(&st->jobs.by_mark);
+	for (size_t i = 0; i < st->clients.n; i++) {
+		struct jsl_state_client *c = jsl_order_at(&st->clients, i);
+
+		jsl_order_sort(&c->jobs.by_mark);
+	}
+}
+
+int jsl_state_load(struct jsl_state *st, ProtobufCBinaryData bytes)
+{
+	jsl_autorelease Store__Snapshot *head = NULL;
+	int r = 0;
+
+	if (bytes.len == 0)
+		return 0; /* of a journal that has only changes of the voters */
+	head = take_message(&bytes, &store__snapshot__descriptor, NULL);
+	if (head == NULL || (head->now_at | head->number | head->mark) > INT64_MAX)
+		return JSL_E_CORRUPT;
+	if (head->format < JSL_STORE_FORMAT_0_2 || head->format > JSL_STORE_FORMAT)
+		return JSL_E_VERSION;
+	if (head->missed > head->mark)
+		return JSL_E_CORRUPT;
+	st->format = head->format;
+	st->jobs.missed = head->missed;
+	st->now_at = head->now_at;
+	st->number = head->number;
+	st->mark = head->mark;
+	for (uint64_t i = 0; r == 0 && i < head->keys; i++)
+		r = load_key(st, &bytes);
+	for (uint64_t i = 0; r == 0 && i < head->versions; i++)
+		r = load_version(st, &bytes);
+	for (uint64_t i = 0; r == 0 && i < head->jobs; i++)
+		r = load_job(st, &bytes);
+	sort_ended(st);
+	return r == 0 && bytes.len > 0 ? JSL_E_CORRUPT : r;
+}

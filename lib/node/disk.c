@@ -1,0 +1,385 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The disk of a node's journal; see disk.h. The core hears of the end of a write in
+ * the next pass of the loop, because it must not be stepped while its update is carried
+ * out.
+ */
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include <event2/event.h>
+
+#include <jsl/err.h>
+
+#include "base/log.h"
+#include "node/disk.h"
+
+#define LOG(n, level, ...) jsl_log_write(&(n)->log, level, "journal", __VA_ARGS__)
+
+struct jsl_node_disk_state {
+	struct event *event; /* carries out `said` */
+	uint32_t said;	     /* mask of enum jsl_journal_event_type */
+	struct event *look;  /* a timer that runs while there are damaged files */
+	bool has_damaged;
+};
+
+static const char *dir_of(const struct jsl_node *n)
+{
+	return jsl_io_record_dir(n->record);
+}
+
+static void say(struct jsl_node *n, enum jsl_journal_event_type type)
+{
+	n->disk_state->said |= UINT32_C(1) << type;
+	event_active(n->disk_state->event, EV_TIMEOUT, 0);
+}
+
+static void pass_on(evutil_socket_t fd, short what, void *arg)
+{
+	struct jsl_node *n = arg;
+	uint32_t said = n->disk_state->said;
+
+	(void)fd;
+	(void)what;
+	n->disk_state->said = 0;
+	for (int type = 0; said >> type != 0; type++) {
+		struct jsl_journal_event ev = {.type = (enum jsl_journal_event_type)type};
+		struct jsl_cluster_event step = {.type = JSL_CLUSTER_EV_JOURNAL,
+						 .journal = &ev};
+
+		if ((said >> type & 1) != 0)
+			(void)jsl_node__step(n, &step);
+	}
+}
+
+uint32_t jsl_node__disk_conditions(const struct jsl_node *n)
+{
+	if (n->disk == NULL)
+		return 0;
+	return (jsl_io_journal_is_full(n->disk) ? JSL_NODE_DISK_FULL : 0) |
+	       (n->disk_state->has_damaged ? JSL_NODE_DAMAGE_KEPT : 0);
+}
+
+/* ---- damaged files (L32) ---- */
+
+/* The writer or an operator deletes them, and neither says so. */
+static void look(evutil_socket_t fd, short what, void *arg)
+{
+	struct jsl_node *n = arg;
+	struct jsl_node_disk_state *d = n->disk_state;
+	bool had = d->has_damaged;
+
+	(void)fd;
+	(void)what;
+	d->has_damaged = jsl_io_journal_has_damaged(n->disk);
+	if (d->has_damaged)
+		(void)evtimer_add(d->look, &(struct timeval){.tv_sec = 1});
+	else if (had)
+		say(n, JSL_JOURNAL_EV_TIMER);
+}
+
+static void on_damaged(void *arg, const char *name, bool made)
+{
+	struct jsl_node *n = arg;
+
+	if (made)
+		LOG(n, JSL_LOG_WARN, "the damaged files are kept in %s/%s", dir_of(n),
+		    name);
+	else
+		LOG(n, JSL_LOG_INFO, "deleting %s/%s, because nothing was lost",
+		    dir_of(n), name);
+}
+
+static void become_whole(struct jsl_node *n, bool healed)
+{
+	if (jsl_io_record_journal(n->record).used)
+		LOG(n, JSL_LOG_INFO, "this voter has stored all entries that it lacked");
+	if (!n->disk_state->has_damaged)
+		return;
+	if (healed)
+		jsl_io_journal_clear_damaged(n->disk);
+	else
+		jsl_io_journal_pin_damaged(n->disk);
+}
+
+/* ---- the record ---- */
+
+static void save_record(struct jsl_node *n, struct jsl_journal_record r)
+{
+	int err;
+
+	jsl_io_record_set_journal(n->record, r);
+	err = jsl_node__record_save(n, NULL, JSL_NODE_SAVES_JOURNAL);
+	if (err <= 0)
+		say(n, err == 0 ? JSL_JOURNAL_EV_RECORDED : JSL_JOURNAL_EV_FAILED);
+}
+
+/* A record that says "used" beside no file means damage (L13). A power cut must not bring
+ * that about, so this part of the record waits for the first file. */
+static void change_record(struct jsl_node *n, struct jsl_journal_record r, bool healed)
+{
+	const struct jsl_election_record *durable = jsl_io_record_get(n->record);
+	struct jsl_journal_record old = jsl_io_record_journal(n->record);
+
+	/* The save of a first promise sets the flag, and the core hears of it later. */
+	r.lacking |= old.lacking && (durable == NULL || durable->promised_epoch == 0);
+	if (old.lacking && !r.lacking)
+		become_whole(n, healed);
+	if (old.used || !r.used || jsl_io_journal_use(n->disk)) {
+		save_record(n, r);
+		return;
+	}
+	r.used = false;
+	jsl_io_record_set_journal(n->record, r);
+}
+
+static void record_first_use(struct jsl_node *n)
+{
+	struct jsl_journal_record r = jsl_io_record_journal(n->record);
+
+	r.used = true;
+	save_record(n, r);
+}
+
+/* ---- to the disk and back ---- */
+
+void jsl_node__disk_update(struct jsl_node *n, const struct jsl_journal_update *up)
+{
+	const struct jsl_journal *j = jsl_cluster_journal(n->cluster);
+
+	if (up->record)
+		change_record(n, up->to_record, up->healed);
+	if (up->write_from != 0)
+		jsl_io_journal_write(n->disk, jsl_journal_position(j, up->write_from - 1),
+				     jsl_journal_entry(j, up->write_from),
+				     (size_t)(up->write_to - up->write_from + 1));
+	if (up->store != NULL)
+		jsl_io_journal_store(n->disk, up->store, up->restart);
+}
+
+static void on_disk(void *arg, enum jsl_journal_event_type type, int err)
+{
+	struct jsl_node *n = arg;
+
+	if (type == JSL_JOURNAL_EV_RECORDED) {
+		jsl_node__record_done(n, err);
+		return;
+	}
+	if (type == JSL_JOURNAL_EV_FAILED)
+		LOG(n, JSL_LOG_ERROR,
+		    "%s: cannot write: %s. This voter confirms no entries until it is "
+		    "restarted",
+		    dir_of(n),
+		    err == -EPIPE ? "jsl-writer has ended" : jsl_strerror(err));
+	say(n, type);
+}
+
+static void on_news(void *arg, enum jsl_io_journal_news news, int err)
+{
+	struct jsl_node *n = arg;
+
+	switch (news) {
+	case JSL_IO_JOURNAL_FULL:
+		LOG(n, JSL_LOG_WARN,
+		    "%s: the disk is full. Writing goes on when there is room",
+		    dir_of(n));
+		say(n, JSL_JOURNAL_EV_TIMER);
+		break;
+	case JSL_IO_JOURNAL_ROOM:
+		LOG(n, JSL_LOG_INFO, "%s: the disk has room again", dir_of(n));
+		say(n, JSL_JOURNAL_EV_TIMER);
+		break;
+	case JSL_IO_JOURNAL_FIRST_FILE: record_first_use(n); break;
+	case JSL_IO_JOURNAL_NO_NOTE:
+		LOG(n, JSL_LOG_WARN,
+		    "%s/note: cannot write: %s. Until that works again, damage to the "
+		    "newest entries would look like a power cut",
+		    dir_of(n), jsl_strerror(err));
+		break;
+	}
+}
+
+/* ---- the start ---- */
+
+int jsl_node__disk_check(struct jsl_node *n, const struct jsl_node_journal *given,
+			 const struct jsl_node_errmsg *to)
+{
+	struct jsl_node_journal opts = JSL_NODE_JOURNAL_INIT;
+
+	if (n->record == NULL || jsl_io_record_get(n->record) != NULL ||
+	    !jsl_io_journal_exists(dir_of(n)))
+		return 0;
+	if (given == NULL || jsl_opts_in(&opts, given) < 0 || !opts.accept_loss)
+		return jsl_node__refuse(
+			to, JSL_E_CORRUPT,
+			"%s/record is missing or empty, but the journal is there. "
+			"Nothing "
+			"was changed. If a majority of the voters is well, move the "
+			"directory away and start again. Otherwise start once with "
+			"--accept-loss to use this journal.",
+			dir_of(n));
+	LOG(n, JSL_LOG_WARN, "%s/record is missing or empty. The journal gets a new one",
+	    dir_of(n));
+	jsl_io_record_set_journal(
+		n->record, (struct jsl_journal_record){.used = true, .lacking = true});
+	return 0;
+}
+
+/* @name: the file; "": none in particular. */
+static int refuse(const struct jsl_node *n, const char *name, int err,
+		  const struct jsl_node_errmsg *to)
+{
+	const char *remedy = "Check the disk and the permissions, then start again.";
+
+	if (err == -ENOMEM)
+		return jsl_node__refuse(to, err, "%s: journal: %s", dir_of(n),
+					jsl_strerror(err));
+	if (err == JSL_E_VERSION)
+		return jsl_node__refuse(
+			to, err,
+			"%s/%s: a newer version of jsl wrote it. Start that "
+			"version again. Nothing was changed.",
+			dir_of(n), name);
+	if (err == JSL_E_BUSY)
+		remedy = "Its jsl-writer still waits for the disk. Start again later.";
+	else if (err == -ENOSPC || err == -EDQUOT)
+		remedy = "A start writes the entries again. Make room, then start again.";
+	return jsl_node__refuse(to, err, "%s%s%s: journal: %s. %s", dir_of(n),
+				name[0] != '\0' ? "/" : "", name, jsl_strerror(err),
+				remedy);
+}
+
+int jsl_node__disk_open(struct jsl_node *n, const char *writer,
+			struct jsl_io_journal_found *ret_found,
+			const struct jsl_node_errmsg *to)
+{
+	struct jsl_io_journal_opts opts = {.base = n->base,
+					   .dir = dir_of(n),
+					   .writer = writer,
+					   .used = jsl_io_record_journal(n->record).used,
+					   .done = on_disk,
+					   .news = on_news,
+					   .damaged = on_damaged,
+					   .arg = n};
+	struct jsl_node_disk_state *d = calloc(1, sizeof(*d));
+	int r;
+
+	*ret_found = (struct jsl_io_journal_found){0};
+	if (d == NULL)
+		return -ENOMEM;
+	n->disk_state = d;
+	d->event = event_new(n->base, -1, 0, pass_on, n);
+	d->look = evtimer_new(n->base, look, n);
+	if (d->event == NULL || d->look == NULL || jsl_node__record_init(n) < 0)
+		return -ENOMEM;
+	r = jsl_io_journal_open(&n->disk, &opts, ret_found);
+	return r < 0 ? refuse(n, ret_found->name, r, to) : 0;
+}
+
+/* A power cut explains these. */
+static void log_torn(struct jsl_node *n, const struct jsl_journal_recovery *r)
+{
+	int flaw = jsl_io_record_flaw(n->record);
+
+	if (flaw < 0)
+		LOG(n, JSL_LOG_WARN,
+		    "%s/record: a slot %s. The newest valid slot counts. Check the disk, "
+		    "unless the power was cut",
+		    dir_of(n),
+		    flaw == JSL_E_CORRUPT ? "is torn or damaged" : "cannot be read");
+	if (r->damage == NULL && r->torn.file != 0)
+		LOG(n, JSL_LOG_WARN,
+		    "%s/journal-%" PRIu64 ": dropped an incomplete write of %zu bytes at "
+		    "byte %zu. That is normal after a crash or a power cut",
+		    dir_of(n), r->torn.file, r->torn.len, r->torn.at);
+}
+
+static bool is_only_voter(const struct jsl_node *n)
+{
+	const struct jsl_voter_list *l = jsl_io_record_voters(n->record);
+
+	return l->n == 1 && l->of[0].id == n->id;
+}
+
+static void log_damage(struct jsl_node *n, const struct jsl_io_journal_found *f)
+{
+	char what[JSL_LOG_LINE_MAX];
+
+	snprintf(what, sizeof(what), "%s%s%s: %s%s%s", dir_of(n),
+		 f->name[0] != '\0' ? "/" : "", f->name, f->recovery.damage,
+		 f->read_err != 0 ? ": " : "",
+		 f->read_err != 0 ? jsl_strerror(f->read_err) : "");
+	if (!is_only_voter(n)) {
+		LOG(n, JSL_LOG_ERROR,
+		    "%s. This voter takes what it lacks from the others", what);
+		return;
+	}
+	LOG(n, JSL_LOG_ERROR,
+	    "%s. No other voter has a copy, so the files stay as they are. Restore a "
+	    "backup into an empty directory, or start once with --accept-loss to go on "
+	    "with the first %" PRIu64 " entries",
+	    what, jsl_journal__last(&f->recovery.log).index);
+}
+
+/* The record says that this voter may lack entries before anything is cut (L12). A loss
+ * that was accepted earlier was another one. */
+static int record_damage(struct jsl_node *n)
+{
+	const struct jsl_election_record *rec = jsl_io_record_get(n->record);
+	struct jsl_journal_record r = jsl_io_record_journal(n->record);
+
+	if (r.lacking && !r.accepted)
+		return 0;
+	r.lacking = true;
+	r.accepted = false;
+	jsl_io_record_set_journal(n->record, r);
+	return rec != NULL ? jsl_io_record_save(n->record, rec) : 0;
+}
+
+static int begin_damaged(struct jsl_node *n, const struct jsl_io_journal_found *f)
+{
+	int r;
+
+	log_damage(n, f);
+	r = record_damage(n);
+	if (r < 0)
+		return r;
+	/* The only voter writes nothing until the loss is accepted. */
+	return is_only_voter(n) ? jsl_io_journal_begin_later(n->disk, f)
+				: jsl_io_journal_begin(n->disk, f);
+}
+
+int jsl_node__disk_begin(struct jsl_node *n, const struct jsl_io_journal_found *found,
+			 const struct jsl_node_errmsg *to)
+{
+	struct jsl_journal_record record = jsl_io_record_journal(n->record);
+	int r;
+
+	/* Healing would have deleted what is still there. */
+	if (!record.lacking || record.accepted)
+		jsl_io_journal_pin_damaged(n->disk);
+	log_torn(n, &found->recovery);
+	r = found->recovery.damage != NULL ? begin_damaged(n, found)
+					   : jsl_io_journal_begin(n->disk, found);
+	if (r < 0)
+		return refuse(n, "", r, to);
+	look(-1, 0, n);
+	return 0;
+}
+
+void jsl_node__disk_close(struct jsl_node *n)
+{
+	struct jsl_node_disk_state *d = n->disk_state;
+
+	jsl_io_journal_close(n->disk);
+	if (d == NULL)
+		return;
+	if (d->event != NULL)
+		event_free(d->event);
+	if (d->look != NULL)
+		event_free(d->look);
+	free(d);
+}

@@ -1,0 +1,352 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The journal of a node: connects the core to the state of the program.
+ *
+ * The program hears of entries after the step that committed them, like of everything
+ * else. Then it makes snapshots in the same order, so that each has exactly what was
+ * applied before.
+ */
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+#include <event2/event.h>
+
+#include <jsl/err.h>
+#include <jsl/journal.h>
+
+#include "base/log.h"
+#include "cluster/change.h"
+#include "cluster/recovery.h"
+#include "io/clock.h"
+#include "io/random.h"
+#include "node/disk.h"
+#include "node/node_int.h"
+
+/* An append whose callback waits. */
+struct append {
+	struct append *next;
+	uint64_t number;
+	void (*done)(void *arg);
+	void *arg;
+};
+
+struct jsl_node_state {
+	struct jsl_node_journal opts;
+	uint64_t waiting; /* entries that the program has not applied yet */
+	uint64_t number;  /* of the last append */
+	struct append *appends, **appends_end;
+	/* the snapshot that the program fills; NULL: none */
+	struct jsl_blob *snapshot;
+	uint64_t snapshot_index;
+	struct event *fill_event;
+};
+
+_Static_assert(JSL_NODE_ENTRY_MAX == JSL_JOURNAL_ENTRY_MAX, "an entry fits");
+
+/* ---- an update of the core ---- */
+
+static void notify(struct jsl_node *n, enum jsl_node_notice_type type,
+		   struct jsl_node_entry entry)
+{
+	jsl_blob_ref(entry.data);
+	n->state->waiting++;
+	jsl_node__notify(n, (struct jsl_node_notice){.type = type, .entry = entry});
+}
+
+static void notify_entries(struct jsl_node *n, const struct jsl_journal_update *up)
+{
+	const struct jsl_journal *j = jsl_cluster_journal(n->cluster);
+
+	for (uint64_t i = up->apply_from; i != 0 && i <= up->apply_to; i++) {
+		const struct jsl_journal_entry *e = jsl_journal_entry(j, i);
+
+		if (e->kind == JSL_JOURNAL_DATA && !e->again && jsl_blob_len(e->data) > 0)
+			notify(n, JSL_NODE_NOTICE_APPLY,
+			       (struct jsl_node_entry){i, e->origin, e->data, e->epoch});
+	}
+	if (up->apply_from != 0 || up->load != NULL)
+		notify(n, JSL_NODE_NOTICE_APPENDED,
+		       (struct jsl_node_entry){.index = jsl_journal_appended(j)});
+}
+
+void jsl_node__journal_update(void *arg, const struct jsl_journal_update *up)
+{
+	struct jsl_node *n = arg;
+
+	if (up->diverged)
+		jsl_node__fatal(n, JSL_E_CORRUPT,
+				"the journal of this voter differs from that of the "
+				"others: stop it and delete its directory");
+	if (up->load != NULL)
+		notify(n, JSL_NODE_NOTICE_LOAD,
+		       (struct jsl_node_entry){.data = up->load});
+	notify_entries(n, up);
+	jsl_node__disk_update(n, up);
+	if (up->save != 0)
+		notify(n, JSL_NODE_NOTICE_SAVE,
+		       (struct jsl_node_entry){.index = up->save});
+}
+
+/* ---- to the program ---- */
+
+/* A timer of no time lets the loop look at its sockets between two parts. */
+static void fill(evutil_socket_t fd, short what, void *arg)
+{
+	struct jsl_node *n = arg;
+	struct jsl_node_state *s = n->state;
+	struct jsl_journal_event ev = {.type = JSL_JOURNAL_EV_SAVED,
+				       .number = s->snapshot_index,
+				       .data = s->snapshot};
+	struct jsl_cluster_event step = {.type = JSL_CLUSTER_EV_JOURNAL, .journal = &ev};
+
+	(void)fd;
+	(void)what;
+	while (ev.data != NULL && s->opts.fill != NULL &&
+	       !s->opts.fill(s->opts.arg, ev.data))
+		if (event_add(s->fill_event, &(struct timeval){0}) == 0)
+			return;
+	s->snapshot = NULL;
+	(void)jsl_node__step(n, &step);
+	jsl_blob_unref(ev.data);
+}
+
+static void notify_save(struct jsl_node *n, uint64_t index)
+{
+	struct jsl_node_state *s = n->state;
+
+	(void)event_del(s->fill_event);
+	jsl_blob_unref(s->snapshot);
+	s->snapshot = s->opts.save(s->opts.arg);
+	s->snapshot_index = index;
+	fill(-1, 0, n);
+}
+
+static void notify_appended(struct jsl_node *n, uint64_t number)
+{
+	bool freed = false, *outer = n->freed;
+
+	jsl_node__watch_free(n, &freed);
+	while (!freed && n->state->appends != NULL &&
+	       n->state->appends->number <= number) {
+		struct append *a = n->state->appends;
+
+		n->state->appends = a->next;
+		if (a->next == NULL)
+			n->state->appends_end = &n->state->appends;
+		if (a->done != NULL)
+			a->done(a->arg);
+		free(a);
+	}
+	if (!freed)
+		jsl_node__watch_free(n, outer);
+	else if (outer != NULL)
+		*outer = true;
+}
+
+void jsl_node__journal_notice(struct jsl_node *n, const struct jsl_node_notice *it)
+{
+	const struct jsl_node_journal *o = &n->state->opts;
+
+	n->state->waiting--;
+	switch (it->type) {
+	case JSL_NODE_NOTICE_LOAD: o->load(o->arg, it->entry.data); break;
+	case JSL_NODE_NOTICE_APPLY: o->apply(o->arg, &it->entry); break;
+	case JSL_NODE_NOTICE_SAVE: notify_save(n, it->entry.index); break;
+	default: notify_appended(n, it->entry.index); break;
+	}
+}
+
+/* ---- calls ---- */
+
+int jsl_node_append(struct jsl_node *n, struct jsl_blob *data, void (*done)(void *arg),
+		    void *arg)
+{
+	struct jsl_journal_event ev = {.type = JSL_JOURNAL_EV_APPEND, .data = data};
+	struct jsl_cluster_event step = {.type = JSL_CLUSTER_EV_JOURNAL, .journal = &ev};
+	struct append *a;
+	int r;
+
+	if (n->state == NULL || data == NULL)
+		return -EINVAL;
+	a = calloc(1, sizeof(*a));
+	if (a == NULL)
+		return -ENOMEM;
+	*a = (struct append){.number = n->state->number + 1, .done = done, .arg = arg};
+	ev.number = a->number;
+	r = jsl_node__step(n, &step);
+	if (r < 0) {
+		free(a);
+		return r;
+	}
+	n->state->number++;
+	*n->state->appends_end = a;
+	n->state->appends_end = &a->next;
+	return 0;
+}
+
+bool jsl_node_is_current(const struct jsl_node *n)
+{
+	return n->state != NULL && n->state->waiting == 0 &&
+	       jsl_journal_may_read(jsl_cluster_journal(n->cluster), jsl_io_now_us(),
+				    jsl_cluster_lease_end(n->cluster));
+}
+
+uint64_t jsl_node_common_format(const struct jsl_node *n)
+{
+	return n->state != NULL
+		       ? jsl_journal_common_format(jsl_cluster_journal(n->cluster))
+		       : 0;
+}
+
+void jsl_node_require_format(struct jsl_node *n, uint64_t format)
+{
+	jsl_cluster_require_format(n->cluster, format);
+}
+
+/* ---- the start ---- */
+
+static int take_opts(struct jsl_node *n, const struct jsl_node_journal *given,
+		     const struct jsl_node_errmsg *to)
+{
+	struct jsl_node_state *s = n->state;
+	int r = jsl_opts_in(&s->opts, given);
+
+	if (r < 0)
+		return jsl_node__refuse(to, r, "journal: %s", jsl_strerror(r));
+	if (s->opts.apply == NULL || s->opts.save == NULL || s->opts.load == NULL)
+		return jsl_node__refuse(
+			to, -EINVAL,
+			"journal: a callback is missing: set apply, save and load");
+	if (s->opts.writer == NULL)
+		s->opts.writer = JSL_WRITER;
+	if (access(s->opts.writer, X_OK) < 0) {
+		r = -errno;
+		return jsl_node__refuse(to, r, "journal.writer = %s: %s", s->opts.writer,
+					jsl_strerror(r));
+	}
+	return 0;
+}
+
+/* Creates a journal with the record as it is now, and with what was on the disk. */
+static int new_journal(const struct jsl_node *n, const struct jsl_node_identity *who,
+		       const struct jsl_io_journal_found *f, struct jsl_journal **ret_j)
+{
+	const struct jsl_journal__entries *log = &f->recovery.log;
+	struct jsl_journal_opts opts = {.id = n->id,
+					.boot = who->boot,
+					.voters = &who->voters,
+					.limits = JSL_JOURNAL_LIMITS_INIT,
+					.record = jsl_io_record_journal(n->record),
+					.new_history = who->new_history,
+					.format = n->state->opts.format};
+	int r;
+
+	if (who->has_record)
+		opts.promise =
+			(struct jsl_election_leader){.epoch = who->record.promised_epoch,
+						     .id = who->record.promised_to};
+	r = jsl_journal_new(ret_j, &opts);
+	if (r == 0 && f->snapshot.data != NULL)
+		r = jsl_journal_restore_snapshot(*ret_j, &f->snapshot);
+	for (uint64_t i = log->base.index + 1;
+	     r == 0 && i <= jsl_journal__last(log).index; i++)
+		r = jsl_journal_restore_entry(*ret_j, jsl_journal__at(log, i));
+	return r;
+}
+
+/* L26: a trial, before anything on the disk changes. */
+static int check_history(const struct jsl_node *n, const struct jsl_node_identity *who,
+			 const struct jsl_io_journal_found *f,
+			 const struct jsl_node_errmsg *to)
+{
+	struct jsl_journal *j = NULL;
+	int r = new_journal(n, who, f, &j);
+
+	jsl_journal_free(j);
+	if (r != JSL_E_HISTORY)
+		return r;
+	return jsl_node__refuse(
+		to, r,
+		"%s: the journal files or the snapshot belong to another "
+		"history than the file record. Put the right files back, or "
+		"move the directory away and start with an empty one.",
+		jsl_io_record_dir(n->record));
+}
+
+/* L30. Without a record, the first save stores the flag. */
+static int accept_loss(struct jsl_node *n, struct jsl_node_identity *who)
+{
+	struct jsl_journal_record r = jsl_io_record_journal(n->record);
+	struct jsl_election_record none = {0};
+	uint64_t now_s = (uint64_t)time(NULL);
+
+	if (r.accepted)
+		who->accept_loss_epoch = now_s;
+	if (!n->state->opts.accept_loss ||
+	    !jsl_cluster_accept_loss(who->has_record ? &who->record : &none, &r, now_s))
+		return 0;
+	who->accept_loss_epoch = now_s;
+	jsl_log_write(&n->log, JSL_LOG_WARN, "journal",
+		      "this voter counts again, though it may lack entries: its loss was "
+		      "accepted. The journal opens when every voter is there");
+	jsl_io_record_set_journal(n->record, r);
+	return who->has_record ? jsl_io_record_save(n->record, &who->record) : 0;
+}
+
+int jsl_node__journal_init(struct jsl_node *n, const struct jsl_node_opts *opts,
+			   struct jsl_node_identity *who, struct jsl_journal **ret_j,
+			   const struct jsl_node_errmsg *to)
+{
+	struct jsl_io_journal_found found;
+	int r;
+
+	n->state = calloc(1, sizeof(*n->state));
+	if (n->state == NULL)
+		return -ENOMEM;
+	n->state->appends_end = &n->state->appends;
+	n->state->fill_event = evtimer_new(n->base, fill, n);
+	if (n->state->fill_event == NULL)
+		return -ENOMEM;
+	r = take_opts(n, opts->journal, to);
+	if (r < 0)
+		return r;
+	r = jsl_node__disk_open(n, n->state->opts.writer, &found, to);
+	if (r == 0)
+		r = check_history(n, who, &found, to);
+	if (r == 0)
+		r = jsl_node__disk_begin(n, &found, to);
+	if (r == 0)
+		r = accept_loss(n, who);
+	if (r == 0)
+		r = new_journal(n, who, &found, ret_j);
+	if (r == 0 && found.snapshot.data != NULL)
+		notify(n, JSL_NODE_NOTICE_LOAD,
+		       (struct jsl_node_entry){.data = found.snapshot.data});
+	jsl_io_journal_found_deinit(&found);
+	return r;
+}
+
+void jsl_node__journal_deinit(struct jsl_node *n)
+{
+	struct jsl_node_state *s = n->state;
+
+	if (s == NULL)
+		return;
+	jsl_node__disk_close(n);
+	while (s->appends != NULL) {
+		struct append *a = s->appends;
+
+		s->appends = a->next;
+		free(a);
+	}
+	if (s->fill_event != NULL)
+		event_free(s->fill_event);
+	jsl_blob_unref(s->snapshot);
+	free(s);
+}

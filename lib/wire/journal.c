@@ -1,0 +1,272 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Messages of the journal. The data of the entries is the payload of the frame, so a
+ * large entry is not copied when it is sent alone.
+ */
+
+#include <errno.h>
+#include <stddef.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include <jsl/err.h>
+
+#include "wire/journal.h"
+
+/* ---- encoding ---- */
+
+static void position_fill(Jsl__Pb__Position *pb, struct jsl_journal_position p)
+{
+	jsl__pb__position__init(pb);
+	pb->epoch = p.epoch;
+	pb->index = p.index;
+}
+
+static void entries_fill(struct jsl_wire__journal *j, const struct jsl_journal_message *m)
+{
+	Jsl__Pb__JournalEntry *pb;
+
+	j->entry_ptrs = (Jsl__Pb__JournalEntry **)j->mem;
+	pb = (Jsl__Pb__JournalEntry *)(j->entry_ptrs + m->n_entries);
+	for (size_t i = 0; i < m->n_entries; i++, pb++) {
+		const struct jsl_journal_entry *e = &m->entries[i];
+
+		jsl__pb__journal_entry__init(pb);
+		pb->epoch = e->epoch;
+		pb->kind = e->kind;
+		pb->origin = e->origin;
+		pb->boot = e->boot;
+		pb->number = e->number;
+		pb->size = (uint32_t)jsl_blob_len(e->data);
+		j->entry_ptrs[i] = pb;
+	}
+	j->pb.entries = j->entry_ptrs;
+	j->pb.n_entries = m->n_entries;
+}
+
+static void marks_fill(struct jsl_wire__journal *j, const struct jsl_journal_snapshot *s)
+{
+	for (size_t i = 0; i < s->n_marks; i++) {
+		jsl__pb__mark__init(&j->marks[i]);
+		j->marks[i].id = s->marks[i].id;
+		j->marks[i].boot = s->marks[i].boot;
+		j->marks[i].number = s->marks[i].number;
+		j->mark_ptrs[i] = &j->marks[i];
+	}
+	j->pb.marks = j->mark_ptrs;
+	j->pb.n_marks = s->n_marks;
+}
+
+static void scalars_fill(Jsl__Pb__Journal *pb, const struct jsl_journal_message *m)
+{
+	pb->last = m->last;
+	pb->received = m->received;
+	pb->committed = m->committed;
+	pb->lacking = m->lacking;
+	pb->used = m->used;
+	pb->wants = m->wants;
+	pb->offset = m->offset;
+	pb->size = m->size;
+	pb->list = m->list;
+	pb->history = m->history;
+	pb->knows_ids = m->knows_ids;
+	pb->bound = m->bound;
+	pb->accepted = m->accepted;
+	pb->restored = m->restored;
+	pb->format = m->format;
+}
+
+struct jsl_wire__journal *jsl_wire__journal_fill(const struct jsl_journal_message *m)
+{
+	size_t size = m->n_entries *
+		      (sizeof(Jsl__Pb__JournalEntry *) + sizeof(Jsl__Pb__JournalEntry));
+	struct jsl_wire__journal *j = malloc(sizeof(*j) + size);
+
+	if (j == NULL)
+		return NULL;
+	jsl__pb__journal__init(&j->pb);
+	j->pb.kind = m->kind;
+	j->pb.leader_epoch = m->leader.epoch;
+	j->pb.leader_id = m->leader.id;
+	position_fill(&j->before,
+		      m->kind == JSL_JOURNAL_SNAPSHOT ? m->snapshot.at : m->before);
+	j->pb.before = &j->before;
+	scalars_fill(&j->pb, m);
+	if (m->snapshot.voters.n > 0) {
+		jsl_voter_list_encode(&m->snapshot.voters, j->voters);
+		j->pb.voters = (ProtobufCBinaryData){sizeof(j->voters), j->voters};
+	}
+	for (size_t i = 0; i < m->n_runs; i++) {
+		position_fill(&j->runs[i], m->runs[i]);
+		j->run_ptrs[i] = &j->runs[i];
+	}
+	j->pb.runs = j->run_ptrs;
+	j->pb.n_runs = m->n_runs;
+	marks_fill(j, &m->snapshot);
+	entries_fill(j, m);
+	return j;
+}
+
+/* The data of all entries, one after the other. */
+static int join(const struct jsl_journal_message *m, struct jsl_blob **ret_payload)
+{
+	struct jsl_blob *all;
+	size_t len = 0;
+	char *to;
+
+	if (m->n_entries == 1) {
+		*ret_payload = jsl_blob_ref(m->entries[0].data);
+		return 0;
+	}
+	for (size_t i = 0; i < m->n_entries; i++)
+		len += jsl_blob_len(m->entries[i].data);
+	*ret_payload = NULL;
+	if (len == 0)
+		return 0;
+	all = jsl_blob_new(NULL, len);
+	if (all == NULL)
+		return -ENOMEM;
+	to = jsl_blob_fill(all);
+	for (size_t i = 0; i < m->n_entries; i++) {
+		len = jsl_blob_len(m->entries[i].data);
+		if (len > 0)
+			memcpy(to, jsl_blob_data(m->entries[i].data), len);
+		to += len;
+	}
+	*ret_payload = all;
+	return 0;
+}
+
+int jsl_wire_frame_payload(const struct jsl_wire_frame *f, struct jsl_blob **ret_payload)
+{
+	*ret_payload = NULL;
+	if (f->type == JSL_WIRE_QUEUE)
+		*ret_payload = jsl_blob_ref(f->queue.payload);
+	if (f->type == JSL_WIRE_SERVICE)
+		*ret_payload = jsl_blob_ref(f->service);
+	if (f->type != JSL_WIRE_JOURNAL)
+		return 0;
+	if (f->journal.kind != JSL_JOURNAL_SNAPSHOT)
+		return join(&f->journal, ret_payload);
+	*ret_payload = jsl_blob_ref(f->journal.part);
+	return 0;
+}
+
+/* ---- decoding ---- */
+
+static struct jsl_journal_position position_read(const Jsl__Pb__Position *pb)
+{
+	if (pb == NULL)
+		return (struct jsl_journal_position){0};
+	return (struct jsl_journal_position){.epoch = pb->epoch, .index = pb->index};
+}
+
+/* Each entry gets data of its own, so that it does not keep that of the others. */
+static int entries_read(const Jsl__Pb__Journal *pb, struct jsl_blob *payload,
+			struct jsl_wire_frame *f)
+{
+	const char *data = payload != NULL ? jsl_blob_data(payload) : "";
+	size_t left = jsl_blob_len(payload);
+
+	f->entries = calloc(pb->n_entries, sizeof(*f->entries));
+	if (f->entries == NULL)
+		return -ENOMEM;
+	f->journal.entries = f->entries;
+	for (size_t i = 0; i < pb->n_entries; i++) {
+		const Jsl__Pb__JournalEntry *from = pb->entries[i];
+		struct jsl_journal_entry *to = &f->entries[i];
+
+		if (from->size > left || from->size > JSL_JOURNAL_ENTRY_MAX)
+			return JSL_E_MALFORMED;
+		*to = (struct jsl_journal_entry){.epoch = from->epoch,
+						 .kind = from->kind,
+						 .origin = from->origin,
+						 .boot = from->boot,
+						 .number = from->number};
+		to->data = pb->n_entries == 1 && payload != NULL
+				   ? jsl_blob_ref(payload)
+				   : jsl_blob_new(data, from->size);
+		f->journal.n_entries++;
+		if (to->data == NULL)
+			return -ENOMEM;
+		data += from->size;
+		left -= from->size;
+	}
+	return left == 0 ? 0 : JSL_E_MALFORMED;
+}
+
+static int check(const Jsl__Pb__Journal *pb)
+{
+	if (pb->kind < JSL_JOURNAL_STATE || pb->kind > JSL_JOURNAL_UNUSED)
+		return JSL_WIRE_UNKNOWN;
+	if (pb->n_runs > JSL_JOURNAL_RUNS_MAX || pb->n_marks > JSL_ELECTION_VOTERS_MAX ||
+	    pb->n_entries > JSL_JOURNAL_BATCH_MAX)
+		return JSL_E_LIMIT;
+	for (size_t i = 0; i < pb->n_entries; i++)
+		if (pb->entries[i]->kind < JSL_JOURNAL_OPEN ||
+		    pb->entries[i]->kind > JSL_JOURNAL_VOTERS)
+			return JSL_E_MALFORMED;
+	return pb->voters.len == 0 || pb->voters.len == JSL_VOTER_LIST_BYTES
+		       ? 0
+		       : JSL_E_MALFORMED;
+}
+
+static int snapshot_read(const Jsl__Pb__Journal *pb, struct jsl_blob *payload,
+			 struct jsl_journal_message *m)
+{
+	m->snapshot.at = position_read(pb->before);
+	m->snapshot.n_marks = pb->n_marks;
+	for (size_t i = 0; i < pb->n_marks; i++)
+		m->snapshot.marks[i] =
+			(struct jsl_journal_mark){.id = pb->marks[i]->id,
+						  .boot = pb->marks[i]->boot,
+						  .number = pb->marks[i]->number};
+	m->part = payload;
+	return pb->voters.len > 0
+		       ? jsl_voter_list_decode(&m->snapshot.voters, pb->voters.data)
+		       : 0;
+}
+
+static void scalars_read(const Jsl__Pb__Journal *pb, struct jsl_journal_message *m)
+{
+	m->last = pb->last;
+	m->received = pb->received;
+	m->committed = pb->committed;
+	m->lacking = pb->lacking;
+	m->used = pb->used;
+	m->wants = pb->wants;
+	m->offset = pb->offset;
+	m->size = pb->size;
+	m->list = pb->list;
+	m->history = pb->history;
+	m->knows_ids = pb->knows_ids;
+	m->bound = pb->bound;
+	m->accepted = pb->accepted;
+	m->restored = pb->restored;
+	m->format = pb->format;
+}
+
+int jsl_wire__journal_read(const Jsl__Pb__Journal *pb, struct jsl_blob *payload,
+			   struct jsl_wire_frame *f)
+{
+	struct jsl_journal_message *m = &f->journal;
+	int r = check(pb);
+
+	if (r != 0)
+		return r;
+	m->kind = pb->kind;
+	m->leader = (struct jsl_election_leader){.epoch = pb->leader_epoch,
+						 .id = pb->leader_id};
+	m->before = position_read(pb->before);
+	scalars_read(pb, m);
+	m->n_runs = pb->n_runs;
+	for (size_t i = 0; i < pb->n_runs; i++)
+		m->runs[i] = position_read(pb->runs[i]);
+	if (m->kind == JSL_JOURNAL_SNAPSHOT)
+		r = snapshot_read(pb, payload, m);
+	else if (pb->n_entries > 0)
+		r = entries_read(pb, payload, f);
+	else if (jsl_blob_len(payload) > 0)
+		r = JSL_E_MALFORMED;
+	return r;
+}

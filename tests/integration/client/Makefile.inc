@@ -1,0 +1,7 @@
+# Tests of jsl-client's commands for jobs, functions and keys.
+integration_tests += %D%/commands.sh %D%/guide.sh
+EXTRA_DIST += %D%/commands.py %D%/commands.sh %D%/guide.py %D%/guide.sh %D%/scripted.py
+integration_tests += %D%/mcp.sh
+# Its client library comes from npm, so it needs the network.
+long_tests += %D%/mcp_official.sh
+EXTRA_DIST += %D%/mcp.sh %D%/mcp_session.py %D%/mcp_official.sh %D%/mcp_official

@@ -1,0 +1,15 @@
+#!/bin/bash
+# SPDX-License-Identifier: BSD-2-Clause
+# The commands of doc/jobs.md give the answers of that page against jsl-gateway --dev; see guide.py.
+. "$(dirname "$0")/../cluster.sh"
+
+command -v jq >/dev/null || skip "jq is not installed"
+cluster_init 1
+start dev "$JSL_BIN/jsl-gateway" --dev --http "$http"
+wait_for "readiness" is_ready
+mkdir "$dir/user"
+cd "$dir/user"
+PATH=$JSL_BIN:$PATH JSL_GATEWAY=$url JSL_TOKEN_FILE='' no_proxy='*' \
+	python3 "$JSL_SRC/tests/integration/client/guide.py" "$JSL_SRC/doc/jobs.md" ||
+	fail "doc/jobs.md differs from the programs"
+node_kill dev TERM

@@ -1,0 +1,144 @@
+# SPDX-License-Identifier: BSD-2-Clause
+"""Upgrades of a running cluster, and the stored files of all released versions.
+
+stored/VERSION.tar.xz has the data directories of a cluster of that version, its configuration, and
+a ledger of their contents. The scenario `keep` makes that file; see doc/releasing.md.
+"""
+
+import dataclasses
+import json
+import os
+import subprocess
+import threading
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
+from pathlib import Path
+
+from ledger import Ledger
+from machines import GATEWAY, PEER, PROGRAMS, SOURCE, expect, wait_for
+from scenario import (GATEWAY_SECTION, PREVIOUS, Scenario, cluster_section, orders, peer_section,
+                      scenario)
+
+STORED = SOURCE / "tests/integration/recipes/stored"
+RELEASED = [line.split()[0] for line in
+            (SOURCE / "tools/release/released.txt").read_text().splitlines() if line[0] != "#"]
+
+
+def use_for_long(s: Scenario) -> None:
+    """Voter 4 has replaced voter 3. The voters have a snapshot, and entries after it."""
+    s.found("123", others="4", bootstrap=True)
+    s.change_voter("remove", "3")
+    s.change_voter("add", "4")
+    s.peer(3).stop()
+    s.fill_until_snapshot("124")
+    s.ledger.add_some(s.gateway)
+
+
+@contextmanager
+def clients(s: Scenario, with_runs: bool) -> Iterator[None]:
+    """While the block runs, one client stores jobs, functions and keys, and one may run jobs."""
+    def store() -> None:
+        while not ended.wait(0.2):
+            s.ledger.add_some(s.gateway)
+
+    def run() -> None:
+        while with_runs and not ended.is_set():
+            s.ledger.run_job(s.gateway)
+
+    ended = threading.Event()
+    with ThreadPoolExecutor() as pool:
+        results = [pool.submit(store), pool.submit(run)]
+        try:
+            yield
+        finally:
+            ended.set()
+    for result in results:
+        result.result()
+
+
+def upgrade(s: Scenario, order: str, with_runs: bool) -> None:
+    s.programs = PREVIOUS
+    use_for_long(s)
+    s.admin.install()
+    if with_runs:
+        s.ledger.run_job(s.gateway)
+    before = len(s.ledger.jobs)
+    s.write_after_each_start()
+    with clients(s, with_runs):
+        s.follow({"On each peer": s.peers(order), "On each voter": s.peers(order)})
+    s.check("124")
+    s.check_after_power_cut(s.peers(order))
+    ran = sum(job["status"] == "ok" for job in s.ledger.jobs.values())
+    print(f"note: {before} jobs before, then {len(s.ledger.jobs)} jobs ({ran} have run),",
+          f"{len(s.ledger.keys)} keys")
+
+
+@scenario("Upgrade one node at a time", order=orders("124"))
+def rolling(s: Scenario, order: str) -> None:
+    upgrade(s, order, with_runs=False)
+
+
+@scenario("Upgrade one node at a time")
+def rolling_with_runs(s: Scenario) -> None:
+    s.use_real_jdk()
+    upgrade(s, "124", with_runs=True)
+
+
+def epoch(s: Scenario, voter: str) -> int:
+    return int(s.metric(s.peer(voter), "jsl_leader_epoch") or 0)
+
+
+@scenario(version=RELEASED)
+def stored(s: Scenario, version: str) -> None:
+    """This build opens the files of a release. All that they had is there, and epochs go on."""
+    subprocess.run(["tar", "--no-same-owner", "-xf", STORED / f"{version}.tar.xz"], cwd=s.top,
+                   check=True)
+    facts = json.loads((s.top / "facts.json").read_text())
+    voters, s.ledger = facts["voters"], Ledger(**facts["ledger"])
+    s.set_up([*s.nodes(voters + "G"), s.admin], facts["configuration"])
+    s.front.configure(GATEWAY_SECTION)
+    for machine in s.peers(voters):
+        machine.start()
+    s.front.start(GATEWAY)
+    wait_for("a leader", lambda: epoch(s, voters[0]))
+    expect(epoch(s, voters[0]) > facts["epoch"], f"the epoch was {facts['epoch']} before")
+    s.check(voters)
+    s.check_after_power_cut(s.peers(voters))
+
+
+def elect_for_long(s: Scenario) -> None:
+    """Version 0.1 stores only records. They get an epoch that a new cluster would not have."""
+    s.set_up(s.peers("123"), cluster_section(True) + "".join(map(peer_section, "123")))
+    for least in range(1, 6):
+        for machine in s.peers("123"):
+            machine.systemctl(["restart", PEER])
+        wait_for("a leader", lambda: all(epoch(s, voter) >= least for voter in "123"))
+
+
+@scenario()
+def keep(s: Scenario) -> None:
+    """Makes stored/VERSION.tar.xz with the programs in JSL_BIN, which it kills at the end."""
+    version = subprocess.check_output([PROGRAMS / PEER, "--version"], text=True).split()[-1]
+    target = STORED / f"{version}.tar.xz"
+    expect(not target.exists(), f"{target} exists, and must never change")
+    if version == "0.1.0":
+        voters = "123"
+        elect_for_long(s)
+    else:
+        voters = "124"
+        s.use_real_jdk()
+        use_for_long(s)
+        s.ledger.run_job(s.gateway)
+        s.check(voters)
+        s.wait_for_copies(voters)
+    facts = {"voters": voters, "epoch": epoch(s, "1"), "ledger": dataclasses.asdict(s.ledger),
+             "configuration": s.peer(1).config.read_text().replace(s.runner, "")}
+    s.end()
+    (s.top / "facts.json").write_text(json.dumps(facts, indent=1))
+    directories = [machine.data.relative_to(s.top) for machine in s.peers(voters)]
+    for journal in s.top.glob("*/var/lib/jsl/peer-*/journal-*"):
+        subprocess.run(["fallocate", "--dig-holes", journal], check=True)
+    subprocess.run(["tar", "--sparse", "--sort=name", "--owner=0", "--group=0", "--numeric-owner",
+                    "-cJf", target, Path("facts.json"), *directories], cwd=s.top, check=True)
+    print(f"note: {target.name} has {os.path.getsize(target)} bytes")

@@ -1,0 +1,115 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* GET /backup at a gateway whose leader is the test. */
+
+#include "config.h"
+
+#include "../lib/suite.h"
+#include "base/cleanup.h"
+#include "app/gateway/gateway_int.h"
+#include "scripted_leader.h"
+#include "app/store/backup/file.h"
+
+#define PATIENT_MS 600000
+#define PIECE	   (256u << 10)
+
+/* Sends the first @n of @of pieces. */
+static void send_state(const Store__Question *q, size_t n, size_t of)
+{
+	jsl_autofree uint8_t *data = memset(malloc(PIECE), 's', PIECE);
+	Store__Message m = STORE__MESSAGE__INIT;
+	Store__Backup about = STORE__BACKUP__INIT;
+	Store__Answer a = STORE__ANSWER__INIT;
+	Store__Piece piece = STORE__PIECE__INIT;
+
+	about.size = of * PIECE;
+	about.jobs = of;
+	piece.data = (ProtobufCBinaryData){PIECE, data};
+	a.number = q->number;
+	a.piece = &piece;
+	m.answer = &a;
+	for (size_t i = 0; i < n; i++) {
+		piece.begins = i == 0 ? &about : NULL;
+		piece.offset = i * PIECE;
+		tell(&m);
+	}
+}
+
+START_TEST(a_new_leader_begins_again)
+{
+	struct jsl_service_event lost = {.type = JSL_SERVICE_LEADER_LOST};
+	char why[JSL_BACKUP_WHY_MAX];
+	struct jsl_backup backup;
+	const char *body;
+	struct client c;
+
+	begin(PATIENT_MS);
+	c = client_open(f.base, f.port);
+	client_say(&c, "GET /backup HTTP/1.0\r\n" ADMIN "\r\n"); /* without chunks */
+	send_state(ASKED(BACKUP), 1, 2);
+	jsl_gateway_service(f.gateway, &lost);
+	tell_welcome();
+	send_state(ASKED(BACKUP), 3, 3);
+	client_hear(&c, 0);
+	ck_assert(fixture_has(&c, "Content-Type: application/octet-stream"));
+	body = fixture_body(&c);
+	ck_assert_msg(jsl_backup_check((const uint8_t *)body,
+				       c.len - (size_t)(body - c.text), &backup,
+				       why) == 0,
+		      "%s", why);
+	ck_assert_uint_eq(backup.jobs, 3);
+	client_close(&c);
+	finish();
+}
+END_TEST
+
+static bool is_idle(void *arg)
+{
+	(void)arg;
+	return jsl_list_empty(&f.gateway->exchanges);
+}
+
+START_TEST(unread_backups_are_bounded_and_hold_up_nothing_else)
+{
+	enum { PIECES = JSL_HTTP_UNSENT_MAX / PIECE + 1 };
+	struct client stalled, waiting;
+
+	begin(PATIENT_MS);
+	stalled = request("GET /backup", ADMIN, "");
+	send_state(ASKED(BACKUP), PIECES, PIECES);
+	ck_assert(!jsl_http_is_congested(f.gateway->http));
+	waiting = request("GET /backup", ADMIN, "");
+	send_state(ASKED(BACKUP), 1, 2);
+	EXPECT(request("GET /backup", ADMIN, ""), " 503 ", "Retry-After", "2 backups");
+	client_close(&stalled);
+	client_close(&waiting);
+	ASKED(FORGET);
+	ck_assert(client_until(f.base, is_idle, NULL));
+	waiting = request("GET /backup", ADMIN, "");
+	send_state(ASKED(BACKUP), 1, 1);
+	EXPECT(waiting, " 200 ", "jsl backup");
+	finish();
+}
+END_TEST
+
+START_TEST(refusals_and_head_need_no_backup)
+{
+	struct client c;
+
+	begin(PATIENT_MS);
+	tell_key(SECRET("A"), 1);
+	EXPECT(request("GET /backup", BEARER("A"), ""), " 403 ");
+	EXPECT(request("HEAD /backup", ADMIN, ""), " 200 ", JSL_HTTP_BYTES);
+	ck_assert_uint_eq(n_questions, 0);
+	c = request("GET /backup", ADMIN, "");
+	answer_with(ASKED(BACKUP), STORE__CODE__BAD_REQUEST, "");
+	EXPECT(c, " 501 Not Implemented", "too_old");
+	c = request("GET /backup", ADMIN, "");
+	answer_with(ASKED(BACKUP), STORE__CODE__NO_LEADER, "");
+	EXPECT(c, " 503 ", "no_leader");
+	finish();
+}
+END_TEST
+
+SUITE_MAIN("backup_route", a_new_leader_begins_again,
+	   unread_backups_are_bounded_and_hold_up_nothing_else,
+	   refusals_and_head_need_no_backup)

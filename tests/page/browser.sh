@@ -1,7 +1,0 @@
-#!/bin/bash
-# SPDX-License-Identifier: BSD-2-Clause
-# browser.sh [PATTERN]: uses the web page in Chromium. PATTERN selects tests of browser.mjs by name.
-. "$(dirname "$0")/../integration/cluster.sh"
-. "$(dirname "$0")/driver.sh"
-
-drive browser.mjs "$@"

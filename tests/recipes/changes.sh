@@ -1,4 +1,0 @@
-#!/bin/sh
-# SPDX-License-Identifier: BSD-2-Clause
-# The recipes of doc/operating.md, in each order of starts.
-exec python3 -B "$JSL_SRC/tests/recipes/recipes.py" 'changes.*'

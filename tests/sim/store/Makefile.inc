@@ -1,0 +1,14 @@
+# The simulator of the store. Its unit tests use it, too.
+store_sim = \
+	%D%/sim.h \
+	%D%/sim_asking.c \
+	%D%/sim_loop.c \
+	%D%/sim_net.c \
+	%D%/sim_node.c \
+	%D%/sim_programs.c
+store_ldadd = lib/app/store/libjsl-store.la lib/app/store/backup/libjsl-backup.la $(LDADD)
+
+sim_tests += %D%/test_sim_store
+%C%_test_sim_store_SOURCES = %D%/test_sim_store.c tests/sim/options.c $(store_sim)
+%C%_test_sim_store_LDADD = $(store_ldadd)
+EXTRA_DIST += %D%/mutants.sh %D%/steps.h

@@ -1,0 +1,169 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_TESTS_STORE_SIM_H
+#define JSL_TESTS_STORE_SIM_H
+
+/*
+ * Three voters, one more worker and two gateways in virtual time. Each has the real
+ * lib/cluster with election, gossip and queue. Voters have the journal, peers the store,
+ * and gateways the asker. Network, disks, clocks and programs follow from one seed.
+ *
+ *	sim_asking.c    questions as a gateway makes them
+ *	sim_node.c      what lib/node and the daemons do; disks; T4 and T7
+ *	sim_programs.c  what the runner does; T3
+ *	sim_net.c       datagrams and connections
+ *	sim_loop.c      events and time
+ *
+ * The input of a program is "MS LINES TEXT": it prints TEXT so often within that time.
+ * Its source is "plain"; "salted", to print the number of its execution too; or
+ * "broken".
+ */
+
+#include <inttypes.h>
+
+#include "base/rng.h"
+#include "cluster/cluster.h"
+#include "app/store/asker.h"
+#include "app/store/store.h"
+
+#define MS(n) ((uint64_t)(n) * 1000)
+
+enum {
+	VOTERS = 3,
+	PEERS = 4,
+	NODES = 6,
+	SLOTS = 2,
+	ENTRIES_MAX = 1 << 16,
+	RUNS_MAX = 1 << 15,
+	CONNS_MAX = 1 << 14
+};
+
+struct sim_node {
+	uint64_t id, life;
+	struct jsl_cluster *cluster; /* NULL: down */
+	struct jsl_store *store;
+	struct jsl_asker *asker;
+	uint64_t clock_us, wall_ms; /* at time 0 */
+	uint64_t wake_at, paused_until, cut_until;
+	uint64_t appends, saves;
+	struct sim_disk {
+		struct jsl_election_record record; /* boot_count 0: none */
+		struct jsl_journal_record journal;
+		struct jsl_journal_snapshot snapshot;
+		struct jsl_journal_entry *entries; /* by index */
+		uint64_t last, idle_at;
+	} disk;
+};
+
+struct sim_event {
+	uint64_t at, number;
+	void (*fn)(struct sim_node *n, const struct sim_event *ev);
+	struct sim_node
+		*node; /* NULL: of the scenario; else void once that process is dead */
+	uint64_t life;
+	uint64_t a, b;
+	struct jsl_blob *copy, *blob; /* owned */
+};
+
+/* An execution of a program. */
+struct sim_run {
+	struct jsl_queue_id id;
+	struct sim_node *node;
+	uint64_t life, epoch, began, step_us;
+	uint32_t attempt;
+	char text[48];
+	char *output;
+	size_t len, all;
+	struct jsl_limits limits;
+	bool broken, over, watched;
+};
+
+extern struct sim {
+	struct jsl_rng rng;
+	uint64_t now, events, next_number;
+	struct sim_event *heap;
+	size_t n_heap, cap_heap;
+	struct sim_node nodes[NODES];
+	struct sim_conn {
+		struct sim_node *node[2];
+		uint64_t link[2]; /* 0: that side is closed */
+		uint64_t arrives[2];
+		bool dead;
+	} *conns;
+	size_t n_conns;
+	struct sim_run *runs;
+	size_t n_runs;
+	uint64_t *states; /* a hash of the state after some of the entries */
+	uint64_t max_bytes, sync_us, loads;
+	uint64_t service_us; /* a further delay of the service's messages */
+	uint64_t lease_ms;   /* not 0: the store hears of this lease */
+	uint64_t net_us;     /* a further delay of all messages */
+	uint32_t format;     /* that all voters know */
+	uint32_t max_deaths;
+	bool silent_faults; /* cuts or pauses: a live worker's job may run again */
+	bool trace;
+	char failure[200];
+} sim;
+
+/* sim_loop.c */
+uint64_t sim_between(uint64_t low, uint64_t high);
+__attribute__((format(printf, 1, 2))) void sim_fail(const char *fmt, ...);
+__attribute__((format(printf, 1, 2))) void sim_note(const char *fmt, ...);
+/* ev.at counts from now. */
+void sim_later(struct sim_node *n, struct sim_event ev);
+int sim_step(struct sim_node *n, struct jsl_cluster_event ev);
+struct jsl_store_time sim_time(const struct sim_node *n);
+void sim_arm(struct sim_node *n);
+/* Returns false once an invariant has failed. */
+bool sim_run_for(uint64_t us);
+void sim_drop_events(void);
+uint64_t sim_hash(ProtobufCBinaryData bytes);
+
+/* sim_net.c, sim_programs.c */
+void sim_net_io(struct jsl_cluster_io *io);
+/* The connections of @n break; the other ends notice within @us. */
+void sim_disconnect(struct sim_node *n, uint64_t us);
+void sim_programs_io(struct jsl_cluster_io *io, struct jsl_store_io *store_io);
+
+/* sim_node.c */
+void sim_init(uint64_t seed);
+void sim_deinit(void);
+void sim_start(struct sim_node *n);
+void sim_start_all(void);
+void sim_crash(struct sim_node *n);
+/* Its machine crashes, too, and begins with another clock. */
+void sim_cut_power(struct sim_node *n);
+struct sim_node *sim_leader(void);
+
+/* sim_asking.c */
+#define KIND(name) STORE__QUESTION__KIND__##name
+
+/* A question with all that it points to. */
+struct sim_draft {
+	Store__Question question;
+	Store__Request request;
+	Store__Limits ceiling, limits;
+	Store__File source, *source_list;
+	Store__Files sources;
+	Store__Cases cases;
+	Store__Case each[8], *case_list[8];
+	Store__Key key;
+	Store__Cursor cursor;
+	uint8_t id[JSL_STORE_ID_LEN], hash[JSL_STORE_HASH_LEN],
+		secret[JSL_STORE_HASH_LEN];
+};
+
+ProtobufCBinaryData sim_text(const char *text);
+/* Begins the one draft, with a new id. @key: a name, which is its secret too; or NULL. */
+struct sim_draft *sim_draft(Store__Question__Kind kind, const char *key);
+struct sim_draft *sim_draft_job(const char *key, const char *source, const char *input);
+struct sim_draft *sim_draft_key(const char *name);
+void sim_add_case(struct sim_draft *d, const char *input, const char *expected);
+void sim_set_idempotency(struct sim_draft *d, uint64_t number);
+struct jsl_asker_question *sim_ask(struct sim_node *gateway, struct sim_draft *d,
+				   uint64_t wait_us, jsl_asker_fn fn, void *arg);
+/* Runs until the answer is there, which lasts until the next call. */
+const Store__Answer *sim_await(struct sim_draft *d, uint64_t wait_us);
+/* The result of @run, which lasts until the next call. */
+const struct jsl_result *sim_result(const Store__Run *run);
+
+#endif

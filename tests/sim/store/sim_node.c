@@ -1,0 +1,483 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * A simulated node; see sim.h. As in lib/node, the store hears of entries and events
+ * after the step, in their order. Each peer has other clocks and another keep_ms.
+ */
+
+#include <assert.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "election/election_int.h"
+#include "sim.h"
+#include "app/store/store_int.h"
+
+#define DAY_MS UINT64_C(86400000)
+
+static struct jsl_cluster_io io;
+
+static int step_journal(struct sim_node *n, struct jsl_journal_event ev)
+{
+	return sim_step(n, (struct jsl_cluster_event){.type = JSL_CLUSTER_EV_JOURNAL,
+						      .journal = &ev});
+}
+
+/* ---- the disk: one thing at a time, and a crash loses what is not done ---- */
+
+static void to_disk(struct sim_node *n, uint64_t us, struct sim_event ev)
+{
+	uint64_t *idle_at = &n->disk.idle_at;
+
+	*idle_at = (*idle_at > sim.now ? *idle_at : sim.now) + us;
+	ev.at = *idle_at - sim.now;
+	sim_later(n, ev);
+}
+
+static void put_entry(struct sim_node *n, const struct sim_event *ev)
+{
+	struct jsl_journal_entry *e = &n->disk.entries[ev->a];
+
+	assert(ev->a < ENTRIES_MAX);
+	jsl_blob_unref(e->data);
+	memcpy(e, jsl_blob_data(ev->copy), sizeof(*e));
+	jsl_blob_ref(e->data);
+	n->disk.last = ev->a;
+	if (ev->a == ev->b)
+		(void)step_journal(
+			n, (struct jsl_journal_event){.type = JSL_JOURNAL_EV_WRITTEN});
+}
+
+static void put_snapshot(struct sim_node *n, const struct sim_event *ev)
+{
+	struct sim_disk *d = &n->disk;
+
+	jsl_blob_unref(d->snapshot.data);
+	memcpy(&d->snapshot, jsl_blob_data(ev->copy), sizeof(d->snapshot));
+	jsl_blob_ref(d->snapshot.data);
+	if (ev->a || d->entries[d->snapshot.at.index].epoch != d->snapshot.at.epoch)
+		d->last = 0;
+	(void)step_journal(n, (struct jsl_journal_event){.type = JSL_JOURNAL_EV_STORED});
+}
+
+static void put_record(struct sim_node *n, const struct sim_event *ev)
+{
+	n->disk.journal = (struct jsl_journal_record){.used = ev->a, .lacking = ev->b};
+	(void)step_journal(n,
+			   (struct jsl_journal_event){.type = JSL_JOURNAL_EV_RECORDED});
+}
+
+static int persist(void *arg, const struct jsl_election_record *record)
+{
+	struct sim_disk *d = &((struct sim_node *)arg)->disk;
+
+	d->journal.lacking |= d->record.promised_epoch == 0;
+	d->record = *record;
+	return 0;
+}
+
+/* ---- to the store ---- */
+
+static void compare_state(const struct sim_node *n, uint64_t index)
+{
+	struct jsl_state_snapshot s = {0};
+	ProtobufCBinaryData bytes;
+	uint64_t hash;
+
+	(void)jsl_state_snapshot_begin(&s, &n->store->state);
+	bytes = (ProtobufCBinaryData){s.size, malloc(s.size)};
+	(void)jsl_state_snapshot_write(&s, bytes.data, SIZE_MAX);
+	hash = sim_hash(bytes);
+	if (sim.states[index] != 0 && sim.states[index] != hash)
+		sim_fail("T4: node %" PRIu64 " has another state at %" PRIu64, n->id,
+			 index);
+	sim.states[index] = hash;
+	jsl_state_snapshot_deinit(&s);
+	free(bytes.data);
+	jsl_store_check(n->store);
+}
+
+static void apply(struct sim_node *n, const struct sim_event *ev)
+{
+	struct jsl_node_entry entry = {.index = ev->a, .data = ev->blob, .epoch = ev->b};
+
+	jsl_store_apply(n->store, sim_time(n), &entry);
+	if (jsl_store_error(n->store) != 0)
+		sim_fail("the store has failed with %d", jsl_store_error(n->store));
+	else if (jsl_store_stats(n->store).bytes > sim.max_bytes)
+		sim_fail("T7: the state is too large");
+	else if (entry.index % (entry.index < 1024 ? 16 : 1024) == 0)
+		compare_state(n, entry.index);
+}
+
+static void load(struct sim_node *n, const struct sim_event *ev)
+{
+	sim.loads++;
+	jsl_store_load(n->store, ev->blob);
+}
+
+/* The event has the only reference, as jsl_blob_fill() demands. */
+static void fill(struct sim_node *n, const struct sim_event *ev)
+{
+	struct sim_event next = *ev;
+
+	if (ev->b != n->saves)
+		return;
+	if (jsl_store_fill(n->store, ev->blob, jsl_blob_len(ev->blob) / 8 + 1)) {
+		(void)step_journal(
+			n, (struct jsl_journal_event){.type = JSL_JOURNAL_EV_SAVED,
+						      .number = ev->a,
+						      .data = ev->blob});
+		return;
+	}
+	next.at = sim_between(0, MS(50));
+	jsl_blob_ref(next.blob);
+	sim_later(n, next);
+}
+
+static void save(struct sim_node *n, const struct sim_event *ev)
+{
+	sim_later(n, (struct sim_event){.fn = fill,
+					.a = ev->a,
+					.b = ++n->saves,
+					.blob = jsl_store_save(n->store)});
+}
+
+static void journal(void *arg, const struct jsl_journal_update *up)
+{
+	struct sim_node *n = arg;
+	const struct jsl_journal *j = jsl_cluster_journal(n->cluster);
+	const struct jsl_journal_entry *e;
+
+	if (up->load != NULL)
+		sim_later(n,
+			  (struct sim_event){.fn = load, .blob = jsl_blob_ref(up->load)});
+	for (uint64_t i = up->apply_from; i != 0 && i <= up->apply_to; i++)
+		if ((e = jsl_journal_entry(j, i))->kind == JSL_JOURNAL_DATA && !e->again)
+			sim_later(n, (struct sim_event){.fn = apply,
+							.a = i,
+							.b = e->epoch,
+							.blob = jsl_blob_ref(e->data)});
+	if (up->save != 0)
+		sim_later(n, (struct sim_event){.fn = save, .a = up->save});
+}
+
+static void journal_and_disk(void *arg, const struct jsl_journal_update *up)
+{
+	struct sim_node *n = arg;
+
+	journal(n, up);
+	if (up->record)
+		to_disk(n, sim.sync_us,
+			(struct sim_event){.fn = put_record,
+					   .a = up->to_record.used,
+					   .b = up->to_record.lacking});
+	for (uint64_t i = up->write_from; i != 0 && i <= up->write_to; i++) {
+		const struct jsl_journal_entry *e =
+			jsl_journal_entry(jsl_cluster_journal(n->cluster), i);
+
+		to_disk(n, i == up->write_from ? sim_between(0, sim.sync_us) : 0,
+			(struct sim_event){.fn = put_entry,
+					   .a = i,
+					   .b = up->write_to,
+					   .copy = jsl_blob_new(e, sizeof(*e)),
+					   .blob = jsl_blob_ref(e->data)});
+	}
+	if (up->store != NULL)
+		to_disk(n, sim.sync_us,
+			(struct sim_event){
+				.fn = put_snapshot,
+				.a = up->restart,
+				.copy = jsl_blob_new(up->store, sizeof(*up->store)),
+				.blob = jsl_blob_ref(up->store->data)});
+}
+
+struct notice {
+	struct jsl_service_event event;
+	struct jsl_queue_message message;
+};
+
+static void on_service(struct sim_node *n, const struct sim_event *ev)
+{
+	struct notice *it = jsl_blob_fill(ev->copy);
+
+	it->event.message = &it->message;
+	if (n->store != NULL)
+		jsl_store_event(n->store, sim_time(n), &it->event);
+	else
+		jsl_asker_event(n->asker, sim_time(n).now_us, &it->event);
+}
+
+static void service(void *arg, const struct jsl_service_event *ev)
+{
+	struct notice it = {.event = *ev};
+
+	if (ev->message != NULL)
+		it.message = *ev->message;
+	sim_later(arg,
+		  (struct sim_event){.fn = on_service,
+				     .copy = jsl_blob_new(&it, sizeof(it)),
+				     .blob = jsl_blob_ref(ev->data != NULL
+								  ? ev->data
+								  : it.message.payload)});
+}
+
+/* ---- from the store ---- */
+
+static int append(void *arg, struct jsl_blob *data)
+{
+	struct sim_node *n = arg;
+	int r = step_journal(n, (struct jsl_journal_event){.type = JSL_JOURNAL_EV_APPEND,
+							   .number = n->appends + 1,
+							   .data = data});
+
+	n->appends += r == 0;
+	return r;
+}
+
+static void ask(void *arg, struct jsl_blob *data)
+{
+	(void)sim_step(arg, (struct jsl_cluster_event){.type = JSL_CLUSTER_EV_SERVICE_ASK,
+						       .payload = data});
+}
+
+static void tell(void *arg, uint64_t session, uint64_t to, struct jsl_blob *data)
+{
+	(void)sim_step(arg,
+		       (struct jsl_cluster_event){.type = JSL_CLUSTER_EV_SERVICE_TELL,
+						  .link = session,
+						  .id = to,
+						  .payload = data});
+}
+
+static bool claim(void *arg, uint64_t session, uint32_t share)
+{
+	return sim_step(arg,
+			(struct jsl_cluster_event){.type = JSL_CLUSTER_EV_SERVICE_CLAIM,
+						   .link = session,
+						   .share = share}) > 0;
+}
+
+static void queue(void *arg, uint64_t session, const struct jsl_queue_message *m)
+{
+	(void)sim_step(arg,
+		       (struct jsl_cluster_event){.type = JSL_CLUSTER_EV_SERVICE_QUEUE,
+						  .link = session,
+						  .queue = m});
+}
+
+static struct jsl_queue_leader_stats queue_stats(void *arg)
+{
+	struct jsl_queue_leader_stats stats;
+
+	jsl_queue_leader_stats(
+		jsl_cluster_queue_leader(((struct sim_node *)arg)->cluster), &stats);
+	return stats;
+}
+
+static bool use_format(void *arg, uint32_t format)
+{
+	(void)arg;
+	return format <= sim.format;
+}
+
+static uint64_t lease_ms(void *arg)
+{
+	const struct sim_node *n = arg;
+
+	if (sim.lease_ms != 0)
+		return sim.lease_ms;
+	return jsl_election__lease(jsl_cluster_election(n->cluster)) / 1000;
+}
+
+static struct jsl_store_io store_io = {append,	    ask,  tell,	      claim,   queue,
+				       queue_stats, NULL, use_format, lease_ms};
+
+/* ---- what only the trace shows ---- */
+
+#define TRACE(name, parameters, fmt, ...)                                            \
+	static void name parameters                                                  \
+	{                                                                            \
+		sim_note("%" PRIu64 " " #name " " fmt, ((struct sim_node *)arg)->id, \
+			 __VA_ARGS__);                                               \
+	}
+
+/* clang-format off */
+TRACE(wanted, (void *arg, bool yes), "%d", yes)
+TRACE(result, (void *arg, const struct jsl_queue_message *m), "%d", m->outcome)
+TRACE(role, (void *arg, enum jsl_election_role a, enum jsl_election_role b), "%d %d", a, b)
+TRACE(leader, (void *arg, struct jsl_election_leader l), "%" PRIu64, l.id)
+TRACE(member, (void *arg, const struct jsl_gossip_change *c), "%" PRIu64 " %d",
+      c->entry.id, c->type)
+TRACE(note, (void *arg, const struct jsl_queue_note *it), "%02x%02x %s",
+      it->job.bytes[0], it->job.bytes[1], jsl_queue_note_str(it->type))
+TRACE(warns, (void *arg, enum jsl_election_alarm a, uint64_t id), "%d %" PRIu64, a, id)
+/* clang-format on */
+
+/* ---- starts and ends ---- */
+
+static struct jsl_journal *restore(struct sim_node *n,
+				   const struct jsl_voter_list *voters)
+{
+	const struct sim_disk *d = &n->disk;
+	struct jsl_journal_opts opts = {.id = n->id,
+					.boot = n->life,
+					.voters = voters,
+					.limits = JSL_JOURNAL_LIMITS_INIT,
+					.record = d->journal,
+					.promise = {.epoch = d->record.promised_epoch,
+						    .id = d->record.promised_to}};
+	struct jsl_journal *j;
+
+	opts.limits.kept = 4000; /* for many snapshots */
+	if (jsl_journal_new(&j, &opts) < 0)
+		abort();
+	if (d->snapshot.data != NULL) {
+		jsl_journal_restore_snapshot(j, &d->snapshot);
+		load(n, &(struct sim_event){.blob = d->snapshot.data});
+	}
+	for (uint64_t i = d->snapshot.at.index + 1; i <= d->last; i++)
+		(void)jsl_journal_restore_entry(j, &d->entries[i]);
+	return j;
+}
+
+static void new_cluster(struct sim_node *n)
+{
+	struct jsl_node_peer peers[NODES];
+	struct jsl_voter_list voters;
+	struct jsl_cluster_opts opts = {.io = &io,
+					.arg = n,
+					.self = {n->id, n->life},
+					.addr = {.port = (uint16_t)n->id},
+					.peers = peers,
+					.n_peers = NODES,
+					.voters = &voters,
+					.slots = n->id <= PEERS ? SLOTS : 0,
+					.trust_refused = JSL_NODE_TRUST_YES,
+					.seed = jsl_rng_next(&sim.rng),
+					.election = JSL_ELECTION_OPTS_INIT,
+					.gossip = JSL_GOSSIP_OPTS_INIT,
+					.submitter = JSL_QUEUE_SUBMITTER_OPTS_INIT,
+					.leader = JSL_QUEUE_LEADER_OPTS_INIT,
+					.worker = JSL_QUEUE_WORKER_OPTS_INIT,
+					.service = true};
+
+	for (size_t i = 0; i < NODES; i++)
+		peers[i] = (struct jsl_node_peer){
+			i + 1, {.port = (uint16_t)(i + 1)}, i < VOTERS};
+	jsl_voter_list_configured(&voters, peers, NODES);
+	voters.config_hash[0] = opts.election.cluster_id[0] = 7;
+	opts.election.record = n->disk.record.boot_count != 0 ? &n->disk.record : NULL;
+	opts.election.record_id[0] = (uint8_t)n->id;
+	opts.election.lease_max_us = MS(30000); /* as in the programs */
+	opts.leader.max_deaths = sim.max_deaths;
+	if (n->id <= VOTERS)
+		opts.journal = restore(n, &voters);
+	if (jsl_cluster_new(&n->cluster, &opts) < 0)
+		abort();
+}
+
+void sim_start(struct sim_node *n)
+{
+	uint64_t seed = jsl_rng_next(&sim.rng);
+	struct jsl_store_opts store = {.io = &store_io,
+				       .arg = n,
+				       .max_bytes = sim.max_bytes,
+				       .keep_ms = DAY_MS + n->id,
+				       .seed = seed};
+	struct jsl_asker_opts asker = {ask, n, 64 << 20, seed};
+
+	if (n->cluster != NULL)
+		return;
+	sim_note("%" PRIu64 " starts", n->id);
+	n->life++;
+	n->appends = n->paused_until = n->disk.idle_at = 0;
+	n->wake_at = UINT64_MAX;
+	if (n->clock_us == 0)
+		n->clock_us = sim_between(1, MS(DAY_MS));
+	store.clock = n->clock_us;
+	n->wall_ms = sim_between(100, 110) * DAY_MS;
+	n->store = n->id <= PEERS ? jsl_store_new(&store) : NULL;
+	n->asker = n->id > PEERS ? jsl_asker_new(&asker) : NULL;
+	new_cluster(n);
+	(void)sim_step(n, (struct jsl_cluster_event){.type = JSL_CLUSTER_EV_START});
+	sim_arm(n);
+}
+
+void sim_start_all(void)
+{
+	for (size_t i = 0; i < NODES; i++)
+		sim_start(&sim.nodes[i]);
+}
+
+void sim_cut_power(struct sim_node *n)
+{
+	sim_crash(n);
+	n->clock_us = 0;
+}
+
+void sim_crash(struct sim_node *n)
+{
+	if (n == NULL || n->cluster == NULL)
+		return;
+	sim_note("%" PRIu64 " crashes", n->id);
+	jsl_cluster_free(n->cluster);
+	jsl_store_free(n->store);
+	jsl_asker_free(n->asker);
+	n->cluster = NULL;
+	sim_disconnect(n, 0);
+}
+
+struct sim_node *sim_leader(void)
+{
+	for (struct sim_node *n = sim.nodes; n < sim.nodes + VOTERS; n++)
+		if (n->cluster != NULL &&
+		    jsl_cluster_is_leader(n->cluster, sim_time(n).now_us, NULL))
+			return n;
+	return NULL;
+}
+
+void sim_init(uint64_t seed)
+{
+	io = (struct jsl_cluster_io){.persist = persist,
+				     .journal = journal_and_disk,
+				     .service = service,
+				     .wanted = wanted,
+				     .result = result,
+				     .role = role,
+				     .leader = leader,
+				     .member = member,
+				     .note = note,
+				     .alarm = warns};
+	sim_net_io(&io);
+	sim_programs_io(&io, &store_io);
+	sim = (struct sim){.conns = calloc(CONNS_MAX, sizeof(*sim.conns)),
+			   .runs = calloc(RUNS_MAX, sizeof(*sim.runs)),
+			   .states = calloc(ENTRIES_MAX, sizeof(*sim.states)),
+			   .max_bytes = 256 << 20,
+			   .sync_us = 2000,
+			   .format = JSL_STORE_FORMAT,
+			   .max_deaths = 100};
+	jsl_rng_init(&sim.rng, seed);
+	for (size_t i = 0; i < NODES; i++)
+		sim.nodes[i].id = i + 1;
+	for (size_t i = 0; i < VOTERS; i++)
+		sim.nodes[i].disk.entries =
+			calloc(ENTRIES_MAX, sizeof(struct jsl_journal_entry));
+}
+
+void sim_deinit(void)
+{
+	for (struct sim_node *n = sim.nodes; n < sim.nodes + NODES; n++) {
+		sim_crash(n);
+		for (size_t i = 0; n->disk.entries != NULL && i < ENTRIES_MAX; i++)
+			jsl_blob_unref(n->disk.entries[i].data);
+		free(n->disk.entries);
+		jsl_blob_unref(n->disk.snapshot.data);
+	}
+	sim_drop_events();
+	for (size_t i = 0; i < sim.n_runs; i++)
+		free(sim.runs[i].output);
+	free(sim.runs);
+	free(sim.conns);
+	free(sim.states);
+}

@@ -1,0 +1,499 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Clients submit, follow and cancel jobs, and call programs, while a seed kills
+ * gateways, leaders, workers and all at once. Odd seeds also cut off and pause nodes,
+ * and each fifth has a store that is too small. Each third begins with a voter of 0.2.
+ *The clients check T1, T2, T5, T6 and S5, and an administrator checks backups (T9).
+ *
+ *	test_sim_store [--seeds N | --seed N [--trace]]
+ */
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "../options.h"
+#include "app/store/backup/copy.h"
+#include "sim.h"
+#include "app/store/new_history.h"
+#include "app/store/state.h"
+
+#if defined(JSL_SANITIZED)
+#define SEEDS 10
+#else
+#define SEEDS 50
+#endif
+
+enum { JOBS = 100, CASES = 4, LINES = 40, BALLAST = 3 << 20 };
+
+#define FAULTS_US MS(30000)
+#define HEAL_US	  MS(120000)
+
+/* A client asks one question at a time, at any gateway that runs. */
+struct line {
+	struct sim_node *gateway; /* NULL: it has no question open */
+	uint64_t life;
+};
+
+static struct client {
+	struct line line;
+	const char *key;
+	char inputs[CASES][32];
+	uint64_t from, cancel_at;
+	uint32_t delay_ms;
+	bool is_call, with_cases, accepted, gone;
+	uint8_t id[JSL_STORE_ID_LEN];
+	Store__Cursor cursor;
+	char output[LINES * 32];
+	uint64_t result; /* a hash of the ended job */
+	unsigned reads, listed;
+	bool was_accepted, had_ended; /* when the backup was asked for */
+} clients[JOBS];
+
+static struct {
+	struct line line;
+	uint64_t mark;
+} follower;
+
+static struct {
+	struct line line;
+	struct jsl_backup_copy copy;
+	uint64_t from;
+} keeper;
+
+static bool tight, upgrades;
+static uint64_t faults, accepted, backups, restarted_backups;
+
+static const char *text_of(const struct client *c, size_t index)
+{
+	return strrchr(c->inputs[index], ' ') + 1;
+}
+
+/* ---- answers ---- */
+
+static void check_run(const struct client *c, const Store__Run *run)
+{
+	const struct jsl_result *r = sim_result(run);
+	const char *text = text_of(c, run->index);
+
+	if ((run->status == JSL_STATUS_CANCELLED && c->cancel_at <= sim.now) ||
+	    r->truncated)
+		return;
+	if (run->status != JSL_STATUS_OK || r->output.len < LINES * strlen(text) ||
+	    memcmp(r->output.data, text, strlen(text)) != 0)
+		sim_fail("T1: %s has a wrong result, %s", text,
+			 jsl_store_status_str(run->status));
+}
+
+static void take_end(struct client *c, const Store__JobView *v)
+{
+	jsl_autounref struct jsl_blob *packed = jsl_store_pack(&v->base);
+	struct jsl_bytes all = sim_result(v->whole)->output;
+	size_t both = all.len < c->cursor.output ? all.len : c->cursor.output;
+
+	if (v->job->started == c->cursor.started && both > 0 &&
+	    memcmp(all.data, c->output, both) != 0)
+		sim_fail("T6: the pieces of %s are not its output", text_of(c, 0));
+	for (size_t i = 0; i < v->n_cases; i++)
+		check_run(c, v->cases[i]);
+	if (!c->with_cases)
+		check_run(c, v->whole);
+	if (c->reads++ > 0 && c->result != sim_hash(jsl_store_bytes(packed)))
+		sim_fail("T2: %s has a second result", text_of(c, 0));
+	c->result = sim_hash(jsl_store_bytes(packed));
+}
+
+/* All lines of one execution are equal, and differ from those of any other. */
+static void take_piece(struct client *c, ProtobufCBinaryData piece)
+{
+	const char *newline;
+	size_t line;
+
+	memcpy(c->output + c->cursor.output, piece.data, piece.len);
+	c->cursor.output += piece.len;
+	newline = memchr(c->output, '\n', c->cursor.output);
+	line = newline != NULL ? (size_t)(newline + 1 - c->output) : 0;
+	if (memcmp(c->output, c->output + line, c->cursor.output - line) != 0)
+		sim_fail("T6: the pieces of %s are of two executions", text_of(c, 0));
+}
+
+static void take_news(struct client *c, const Store__Answer *a)
+{
+	const Store__JobView *v = a->jobs[0];
+
+	if (v->job->started < c->cursor.started || c->reads > 0)
+		sim_fail("T2: %s goes back", text_of(c, 0));
+	if (v->job->started != c->cursor.started)
+		c->cursor.output = 0;
+	c->cursor.started = v->job->started;
+	if (a->output != NULL)
+		take_piece(c, a->output->output);
+	for (size_t i = 0; i < v->n_cases; i++)
+		if (v->cases[i]->order != ++c->cursor.cases)
+			sim_fail("T6: a case of %s is out of order", text_of(c, 0));
+}
+
+static void on_answer(void *arg, const Store__Answer *a)
+{
+	struct client *c = arg;
+
+	c->line.gateway = NULL;
+	if (a->code == STORE__CODE__NO_LEADER || a->code == STORE__CODE__FULL)
+		return;
+	if (a->code != STORE__CODE__OK) {
+		c->gone = true;
+		if (!tight || a->code != STORE__CODE__NOT_FOUND)
+			sim_fail("T1: %s: %s", text_of(c, 0), a->detail);
+	} else if (c->is_call) {
+		check_run(c, a->jobs[0]->whole);
+		c->gone = true;
+	} else if (!c->accepted) {
+		c->accepted = true;
+		accepted++;
+		memcpy(c->id, a->jobs[0]->job->id.data, sizeof(c->id));
+	} else if (a->jobs[0]->job->mark != 0) {
+		take_end(c, a->jobs[0]);
+	} else {
+		take_news(c, a);
+	}
+}
+
+static void on_list(void *arg, const Store__Answer *a)
+{
+	(void)arg;
+	follower.line.gateway = NULL;
+	for (size_t i = 0; i < a->n_jobs; i++) {
+		const Store__Job *job = a->jobs[i]->job;
+
+		/* A small store may forget an Idempotency-Key before the retry. */
+		if (job->mark <= follower.mark ||
+		    (clients[strtoul(job->label, NULL, 10)].listed++ > 0 && !tight))
+			sim_fail("T5: %s comes twice, or out of order", job->label);
+		if (job->mark > follower.mark + 1 && !a->missed && !upgrades)
+			sim_fail("T5: a job before %s is missed in silence", job->label);
+		follower.mark = job->mark;
+	}
+	if (a->missed && !tight)
+		sim_fail("T5: no job is missed, but the answer says so");
+	if (a->has_next)
+		follower.mark = a->next;
+}
+
+/* ---- backups ---- */
+
+static void fault(void);
+
+static void fault_now(struct sim_node *n, const struct sim_event *ev)
+{
+	(void)n;
+	(void)ev;
+	fault();
+}
+
+/* Chance alone would hardly put a fault between two pieces. */
+static void on_piece(void *arg, const Store__Piece *piece)
+{
+	(void)arg;
+	if (piece->begins != NULL && piece->begins->size > BALLAST) {
+		restarted_backups += keeper.copy.len > 0;
+		if (sim.now < FAULTS_US)
+			sim_later(NULL, (struct sim_event){.fn = fault_now});
+	}
+	jsl_backup_copy_add(&keeper.copy, piece);
+}
+
+static void check_restored(const struct jsl_blob *snapshot)
+{
+	struct jsl_state st;
+
+	if (jsl_state_init(&st, 1) < 0 ||
+	    jsl_state_load(&st, jsl_store_bytes(snapshot)) < 0)
+		abort();
+	for (struct client *c = clients; c < clients + JOBS && !tight; c++) {
+		const struct jsl_state_job *job =
+			jsl_state_job(&st, (ProtobufCBinaryData){sizeof(c->id), c->id});
+
+		if (job == NULL ? c->was_accepted
+				: c->had_ended && job->record->mark == 0)
+			sim_fail("T9: a backup lacks %s, or its end", text_of(c, 0));
+	}
+	jsl_state_deinit(&st);
+}
+
+static void on_backup(void *arg, const Store__Answer *a)
+{
+	size_t len = 0;
+	uint8_t *file = jsl_backup_copy_finish(&keeper.copy, &len);
+	struct jsl_restored restored = {0};
+	char why[JSL_BACKUP_WHY_MAX];
+	struct jsl_backup b;
+
+	(void)arg;
+	keeper.line.gateway = NULL;
+	keeper.from = sim.now + sim_between(0, MS(8000));
+	if (a->code == STORE__CODE__NO_LEADER)
+		return;
+	backups++;
+	if (file == NULL || jsl_backup_check(file, len, &b, why) < 0 ||
+	    jsl_store_restore((ProtobufCBinaryData){b.state_len, (uint8_t *)b.state}, 1,
+			      1, &restored) < 0 ||
+	    restored.jobs != b.jobs)
+		sim_fail("T9: a backup cannot be restored");
+	else
+		check_restored(restored.snapshot);
+	jsl_blob_unref(restored.snapshot);
+	free(file);
+}
+
+/* ---- questions ---- */
+
+static bool take_line(struct line *l)
+{
+	struct sim_node *g = l->gateway;
+
+	if (g != NULL && g->cluster != NULL && g->life == l->life)
+		return false;
+	g = &sim.nodes[sim_between(PEERS, NODES - 1)];
+	*l = (struct line){g->cluster != NULL && g->paused_until < sim.now ? g : NULL,
+			   g->life};
+	return l->gateway != NULL;
+}
+
+static struct sim_draft *draft_for(struct client *c)
+{
+	struct sim_draft *d;
+
+	if (c->accepted) {
+		d = sim_draft(c->cancel_at <= sim.now ? KIND(CANCEL) : KIND(WATCH),
+			      c->key);
+		memcpy(d->id, c->id, sizeof(c->id));
+		d->cursor = c->cursor;
+		return d;
+	}
+	d = sim_draft_job(c->key, "salted", c->inputs[0]);
+	d->request.label = (char *)text_of(c, 0);
+	JSL_STORE_SET(&d->request, delay_ms, c->delay_ms);
+	for (size_t i = 0; c->with_cases && i < CASES; i++)
+		sim_add_case(d, c->inputs[i], NULL);
+	if (c->is_call)
+		d->question.kind = KIND(CALL);
+	else
+		sim_set_idempotency(d, (uint64_t)(c - clients));
+	return d;
+}
+
+static void ask_for_backup(void)
+{
+	if (sim.now < keeper.from || !take_line(&keeper.line))
+		return;
+	for (struct client *c = clients; c < clients + JOBS; c++) {
+		c->was_accepted = c->accepted;
+		c->had_ended = c->reads > 0;
+	}
+	jsl_backup_copy_deinit(&keeper.copy);
+	jsl_asker_read_pieces(sim_ask(keeper.line.gateway, sim_draft(KIND(BACKUP), NULL),
+				      0, on_backup, NULL),
+			      on_piece, NULL);
+}
+
+/* A function that is larger than the part of the window that a backup may use. */
+static void store_ballast(void)
+{
+	static uint8_t zeros[BALLAST];
+	struct sim_draft *d = sim_draft_job(NULL, "plain", NULL);
+
+	d->question.kind = KIND(PUT_FUNCTION);
+	d->question.name = (char *)"ballast";
+	JSL_STORE_SET(&d->request, input, ((ProtobufCBinaryData){sizeof(zeros), zeros}));
+	sim_await(d, 0);
+}
+
+/* Each job is read to its end @reads times. Returns a client that is not done, or NULL.
+ */
+static const struct client *act(unsigned reads)
+{
+	const struct client *open = NULL;
+
+	for (struct client *c = clients; c < clients + JOBS; c++) {
+		if (c->gone || c->reads >= reads)
+			continue;
+		open = c;
+		if (c->from <= sim.now && take_line(&c->line))
+			sim_ask(c->line.gateway, draft_for(c), c->accepted ? MS(2000) : 0,
+				on_answer, c);
+	}
+	if (take_line(&follower.line)) {
+		struct sim_draft *d = sim_draft(KIND(LIST), NULL);
+
+		JSL_STORE_SET(&d->question, since, follower.mark);
+		sim_ask(follower.line.gateway, d, MS(5000), on_list, NULL);
+	}
+	return open;
+}
+
+static void draw_clients(void)
+{
+	static const char *const keys[] = {NULL, "one", "two"};
+
+	memset(&follower, 0, sizeof(follower));
+	memset(&keeper, 0, sizeof(keeper));
+	for (unsigned i = 0; i < JOBS; i++) {
+		struct client *c = &clients[i];
+		uint64_t kind = sim_between(0, 9),
+			 from = sim.now + sim_between(0, FAULTS_US);
+
+		*c = (struct client){.key = keys[i % 3],
+				     .from = from,
+				     .cancel_at =
+					     sim_between(0, 7) == 0
+						     ? from + sim_between(0, MS(2000))
+						     : UINT64_MAX,
+				     .is_call = kind == 0,
+				     .with_cases = kind == 1 || kind == 2,
+				     .delay_ms = kind == 3 ? 5000 : 0,
+				     .cursor = STORE__CURSOR__INIT};
+		for (unsigned k = 0; k < CASES; k++)
+			snprintf(c->inputs[k], sizeof(c->inputs[k]), "%u %d %u.%u",
+				 (unsigned)sim_between(0, 1200), LINES, i, k);
+	}
+}
+
+/* ---- faults ---- */
+
+static void restart(struct sim_node *n, const struct sim_event *ev)
+{
+	(void)n;
+	sim_start(&sim.nodes[ev->a]);
+}
+
+static void kill_node(struct sim_node *n)
+{
+	if (sim_between(0, 1) == 0)
+		sim_crash(n);
+	else
+		sim_cut_power(n);
+	sim_later(NULL, (struct sim_event){.at = sim_between(0, MS(1500)),
+					   .fn = restart,
+					   .a = n->id - 1});
+}
+
+static void fault(void)
+{
+	struct sim_node *n = &sim.nodes[sim_between(0, NODES - 1)];
+	uint64_t what = sim_between(0, sim.silent_faults ? 15 : 9);
+	uint64_t until = sim.now + sim_between(0, MS(4000));
+
+	faults++;
+	if (sim_leader() != NULL && sim_between(0, 2) == 0)
+		n = sim_leader();
+	sim_note("fault %" PRIu64 " at %" PRIu64, what, n->id);
+	if (what == 0) {
+		for (size_t i = 0; i < NODES; i++)
+			kill_node(&sim.nodes[i]);
+	} else if (what < 7) {
+		kill_node(n);
+	} else if (what == 7) {
+		sim_disconnect(n, MS(10));
+	} else if (what < 10) {
+		n->disk.idle_at = until > n->disk.idle_at ? until : n->disk.idle_at;
+	} else if (what < 13) {
+		n->paused_until = until > n->paused_until ? until : n->paused_until;
+	} else {
+		n->cut_until = until;
+		sim_disconnect(n, MS(3000));
+	}
+}
+
+/* ---- a seed ---- */
+
+static void check_history(void)
+{
+	for (const struct client *c = clients; c < clients + JOBS; c++)
+		if (c->accepted && c->listed == 0 && !tight)
+			sim_fail("T5: %s is missing", text_of(c, 0));
+	for (const struct sim_run *run = sim.runs; run < sim.runs + sim.n_runs; run++) {
+		const struct client *c = &clients[strtoul(run->text, NULL, 10)];
+
+		if (run->began < c->from + MS(c->delay_ms))
+			sim_fail("S5: %s starts before its delay is over", run->text);
+	}
+	for (const struct sim_node *n = sim.nodes; n < sim.nodes + PEERS; n++)
+		if (jsl_queue_worker_finished(jsl_cluster_queue_worker(n->cluster)) > 0)
+			sim_fail("S7: worker %" PRIu64 " still keeps a result", n->id);
+}
+
+static void play(bool with_ballast)
+{
+	const struct client *open = NULL;
+
+	sim_start_all();
+	sim_await(sim_draft_key("one"), 0);
+	sim_await(sim_draft_key("two"), 0);
+	if (with_ballast)
+		store_ballast();
+	sim_run_for(MS(2000));
+	draw_clients();
+	for (uint64_t until = sim.now + FAULTS_US;
+	     sim.now < until && sim_run_for(MS(20));) {
+		if (sim_between(0, 60) == 0)
+			fault();
+		if (sim.now > FAULTS_US / 2)
+			sim.format = JSL_STORE_FORMAT;
+		act(1);
+		ask_for_backup();
+	}
+	for (uint64_t until = sim.now + HEAL_US; sim.now < until && sim_run_for(MS(20));)
+		if ((open = act(2)) == NULL)
+			break;
+	if (open != NULL)
+		sim_fail("T1: %s does not end", text_of(open, 0));
+	for (int i = 0; i < 25 && sim_run_for(MS(1000)); i++)
+		act(2);
+	if (sim.failure[0] == '\0')
+		check_history();
+	jsl_backup_copy_deinit(&keeper.copy);
+}
+
+static void play_seed(uint64_t seed, bool trace)
+{
+	sim_init(seed);
+	sim.trace = trace;
+	sim.silent_faults = seed % 2 == 1;
+	sim.sync_us = sim_between(100, MS(60));
+	tight = seed % 5 == 0;
+	upgrades = seed % 3 == 0;
+	sim.max_bytes = tight ? 100000 : sim.max_bytes;
+	sim.format = upgrades ? JSL_STORE_FORMAT_0_2 : sim.format;
+	play(seed % 25 == 2);
+}
+
+int main(int argc, char **argv)
+{
+	uint64_t events = 0, runs = 0, loads = 0, first = 1, last;
+	double began = options_seconds();
+	struct options o;
+
+	if (!options_parse(&o, argc, argv))
+		return 2;
+	last = o.seeds != 0 ? o.seeds : SEEDS;
+	if (o.seed != 0)
+		first = last = o.seed;
+	for (uint64_t seed = first; seed <= last; seed++) {
+		play_seed(seed, o.trace);
+		events += sim.events;
+		runs += sim.n_runs;
+		loads += sim.loads;
+		sim_deinit();
+		if (sim.failure[0] != '\0') {
+			printf("seed %" PRIu64 ": %s at %" PRIu64 " us\n", seed,
+			       sim.failure, sim.now);
+			return EXIT_FAILURE;
+		}
+	}
+	printf("%" PRIu64 " seeds in %.1f s: %" PRIu64 " events, %" PRIu64
+	       " faults, %" PRIu64 " jobs, %" PRIu64 " runs, %" PRIu64
+	       " snapshots loaded, %" PRIu64 " backups (%" PRIu64 " begun again)\n",
+	       last - first + 1, options_seconds() - began, events, faults, accepted,
+	       runs, loads, backups, restarted_backups);
+	return EXIT_SUCCESS;
+}

@@ -1,0 +1,217 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* The parts of the store that stand alone: orders, comparisons, results and the state. */
+
+#include <string.h>
+
+#include <jsl/err.h>
+
+#include "../lib/suite.h"
+#include "base/rng.h"
+#include "app/store/compare.h"
+#include "app/store/results.h"
+#include "app/store/store_int.h"
+
+START_TEST(an_order_knows_each_rank)
+{
+	struct jsl_order o = {0};
+	bool in[200] = {0};
+	struct jsl_rng rng;
+
+	jsl_rng_init(&rng, 1);
+	for (int step = 0; step < 5000; step++) {
+		size_t k = jsl_rng_below(&rng, 200), below = 0;
+
+		in[k] = !in[k];
+		if (in[k])
+			ck_assert_int_eq(jsl_order_add(&o, k / 4, &in[k]), 0);
+		else
+			jsl_order_remove(&o, k / 4, &in[k]);
+		for (size_t i = 0; i < k / 4 * 4; i++)
+			below += in[i];
+		ck_assert_uint_eq(jsl_order_rank(&o, k / 4), below);
+	}
+	for (size_t i = 0; i < o.n; i++)
+		ck_assert(*(bool *)jsl_order_at(&o, i));
+	jsl_order_deinit(&o);
+}
+END_TEST
+
+static const struct {
+	Store__Compare how;
+	double tolerance;
+	const char *output, *expected;
+	size_t line;
+} comparisons[] = {
+	{STORE__COMPARE__LINES, 0, "a \nb\t\n\n\n", "a\nb", 0},
+	{STORE__COMPARE__LINES, 0, "x\ny\n", "\xef\xbb\xbfx\r\ny\r\n", 0},
+	{STORE__COMPARE__LINES, 0, "a\n b\n", "a\nb\n", 2},
+	{STORE__COMPARE__LINES, 0, "a\n\nb\n", "a\nb\n", 2},
+	{STORE__COMPARE__LINES, 0, "", "a", 1},
+	{STORE__COMPARE__LINES, 1, "1.5", "1", 1},
+	{STORE__COMPARE__EXACT, 0, "a\n", "a\n", 0},
+	{STORE__COMPARE__EXACT, 0, "a\n", "a", 1},
+	{STORE__COMPARE__WORDS, 0, " a\n\n b ", "a b", 0},
+	{STORE__COMPARE__WORDS, 0, "ab", "a b", 1},
+	{STORE__COMPARE__WORDS, 0, "a\nb\nc", "a b", 3},
+	{STORE__COMPARE__WORDS, 0, "9007199254740993", "9007199254740992", 1},
+	{STORE__COMPARE__WORDS, 1e-3, "0.0005 1.0005E6", "0 1000000", 0},
+	{STORE__COMPARE__WORDS, 1e-3, "1.002", "1", 1},
+	{STORE__COMPARE__WORDS, 1e-3, "NaN", "1", 1},
+	{STORE__COMPARE__WORDS, 1e-3, "5", "1e999", 1},
+};
+
+static struct jsl_bytes text(const char *s)
+{
+	return (struct jsl_bytes){s, strlen(s)};
+}
+
+START_TEST(outputs_are_compared_in_three_ways)
+{
+	for (size_t i = 0; i < sizeof(comparisons) / sizeof(comparisons[0]); i++)
+		ck_assert_msg(jsl_compare(comparisons[i].how, comparisons[i].tolerance,
+					  text(comparisons[i].output),
+					  text(comparisons[i].expected)) ==
+				      comparisons[i].line,
+			      "row %zu", i);
+}
+END_TEST
+
+START_TEST(s15_a_result_fits_any_room)
+{
+	static char x[3000];
+	const char *names[] = {x + 2700, x + 2700};
+	struct jsl_result r = {.status = JSL_STATUS_EXCEPTION,
+			       .message = x,
+			       .detail = x,
+			       .output = {x, 2000},
+			       .error_output = {x, 2000},
+			       .denied = names,
+			       .n_denied = 2};
+
+	memset(x, 'x', sizeof(x) - 1);
+	for (size_t max = JSL_STATE_RESULT_MIN; max < 12000; max += 7) {
+		jsl_autounref struct jsl_blob *b = jsl_results_fit(r, max);
+		struct jsl_result *back;
+
+		ck_assert_uint_le(jsl_blob_len(b), max);
+		ck_assert_int_eq(
+			jsl_result_decode(&back, jsl_blob_data(b), jsl_blob_len(b)), 0);
+		ck_assert(back->truncated ==
+			  (back->output.len + back->error_output.len < 4000));
+		jsl_result_free(back);
+	}
+	r = (struct jsl_result){.output = text("€€")};
+	ck_assert_uint_eq(jsl_results_cut(&r, 5), 3);
+}
+END_TEST
+
+/* ---- a voter that follows ---- */
+
+static struct jsl_store *new_store(void)
+{
+	return jsl_store_new(&(struct jsl_store_opts){0});
+}
+
+/* Applies a command about one job. The last @missing bytes are cut off. */
+static int apply(struct jsl_store *s, int kind, uint32_t status, size_t missing)
+{
+	static uint8_t id[JSL_STORE_ID_LEN] = {1};
+	Store__Limits limits = STORE__LIMITS__INIT;
+	Store__Command c = STORE__COMMAND__INIT;
+	Store__Start start = STORE__START__INIT;
+	Store__Run run = STORE__RUN__INIT, *runs = &run;
+	Store__Job job = STORE__JOB__INIT;
+	jsl_autounref struct jsl_blob *packed = NULL;
+	jsl_autounref struct jsl_blob *cut = NULL;
+
+	run.start = &start;
+	run.status = status;
+	job.id = (ProtobufCBinaryData){sizeof(id), id};
+	job.limits = &limits;
+	job.runs = &runs;
+	job.n_runs = c.n_ids = 1;
+	c.kind = (Store__Command__Kind)kind;
+	c.ids = &job.id;
+	c.job = &job;
+	c.run = &run;
+	packed = jsl_store_pack(&c.base);
+	cut = jsl_blob_new(jsl_blob_data(packed), jsl_blob_len(packed) - missing);
+	jsl_store_apply(s, (struct jsl_store_time){0},
+			&(struct jsl_node_entry){.data = cut});
+	return jsl_store_error(s);
+}
+
+START_TEST(s1_the_first_end_is_the_only_one)
+{
+	struct jsl_store *s = new_store();
+	const struct jsl_state_job *job;
+
+	apply(s, STORE__COMMAND__KIND__SUBMIT, JSL_STORE_WAITING, 0);
+	apply(s, STORE__COMMAND__KIND__DELETE, 0, 0);
+	apply(s, STORE__COMMAND__KIND__END, JSL_STATUS_OK, 0);
+	apply(s, STORE__COMMAND__KIND__SUBMIT, JSL_STORE_WAITING, 0);
+	ck_assert_int_eq(apply(s, STORE__COMMAND__KIND__END, JSL_STATUS_SIGNAL, 0), 0);
+	ck_assert_uint_eq(jsl_store_stats(s).jobs, 1);
+	job = jsl_order_at(&s->state.jobs.by_number, 0);
+	ck_assert(job->record->status == JSL_STATUS_OK && job->record->mark == 1);
+	jsl_store_free(s);
+}
+END_TEST
+
+START_TEST(s17_half_a_command_or_an_unknown_one_stops_the_voter)
+{
+	struct jsl_store *a = new_store(), *b = new_store();
+
+	ck_assert_int_eq(apply(a, STORE__COMMAND__KIND__SUBMIT, 0, 3), JSL_E_CORRUPT);
+	ck_assert_int_eq(apply(b, 99, 0, 0), JSL_E_VERSION);
+	ck_assert_ptr_null(jsl_store_save(b)); /* it would replace the entries */
+	jsl_store_free(a);
+	jsl_store_free(b);
+}
+END_TEST
+
+static int load(const void *data, size_t len, struct jsl_store_stats *ret_stats)
+{
+	jsl_autounref struct jsl_blob *blob = jsl_blob_new(data, len);
+	struct jsl_store *s = new_store();
+	int r;
+
+	jsl_store_load(s, blob);
+	r = jsl_store_error(s);
+	if (r == 0)
+		jsl_store_check(s);
+	*ret_stats = jsl_store_stats(s);
+	jsl_store_free(s);
+	return r;
+}
+
+START_TEST(s16_a_snapshot_has_the_state_of_its_beginning_or_is_refused)
+{
+	jsl_autounref struct jsl_blob *snapshot = NULL;
+	struct jsl_store *s = new_store();
+	struct jsl_store_stats stats;
+	uint8_t *bytes;
+
+	apply(s, STORE__COMMAND__KIND__SUBMIT, JSL_STORE_WAITING, 0);
+	snapshot = jsl_store_save(s);
+	ck_assert(!jsl_store_fill(s, snapshot, 1));
+	apply(s, STORE__COMMAND__KIND__END, JSL_STATUS_OK, 0);
+	apply(s, STORE__COMMAND__KIND__DELETE, 0, 0);
+	ck_assert(jsl_store_fill(s, snapshot, SIZE_MAX));
+	bytes = jsl_blob_fill(snapshot);
+	ck_assert_int_eq(load(bytes, jsl_blob_len(snapshot), &stats), 0);
+	ck_assert_uint_eq(stats.unfinished, 1);
+	for (size_t i = 1; i < jsl_blob_len(snapshot); i++) {
+		ck_assert_int_eq(load(bytes, i, &stats), JSL_E_CORRUPT);
+		for (int k = 0; k < 256; k++, bytes[i]++) /* sound, or refused */
+			(void)load(bytes, jsl_blob_len(snapshot), &stats);
+	}
+	jsl_store_free(s);
+}
+END_TEST
+
+SUITE_MAIN("parts of the store", an_order_knows_each_rank,
+	   outputs_are_compared_in_three_ways, s15_a_result_fits_any_room,
+	   s1_the_first_end_is_the_only_one,
+	   s17_half_a_command_or_an_unknown_one_stops_the_voter,
+	   s16_a_snapshot_has_the_state_of_its_beginning_or_is_refused)
