@@ -3,6 +3,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/ask.h \
 	%D%/blob.c \
 	%D%/cleanup.h \
+	%D%/clock.h \
 	%D%/err.c \
 	%D%/job_status.c \
 	%D%/layout.c \
@@ -15,6 +16,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/siphash.c %D%/siphash.h \
 	%D%/sized.c %D%/sized.h \
 	%D%/stamp.h \
+	%D%/util.h \
 	%D%/voter_list.c %D%/voter_list.h
 
 # For the programs. libjsl.so hides these functions, so the programs get a copy.

@@ -16,12 +16,11 @@
 
 #include "base/encoding.h"
 #include "base/utf8.h"
+#include "base/util.h"
 
 #define REMEDY                                                                      \
 	"send UTF-8, or name the charset, as in Content-Type: text/x-java-source; " \
 	"charset=ISO-8859-1"
-
-#define N(list) (sizeof(list) / sizeof((list)[0]))
 
 /* The first bytes of some data, and its encoding. */
 struct signature {
@@ -315,8 +314,9 @@ int jsl_encoding_read(struct jsl_encoding *e, struct jsl_bytes *text,
 		      struct jsl_bytes charset, char **ret_memory,
 		      char why[JSL_ENCODING_TEXT_MAX])
 {
-	const struct signature *packed = find(compressions, N(compressions), *text);
-	const struct signature *mark = find(marks, N(marks), *text);
+	const struct signature *packed =
+		find(compressions, JSL_COUNT(compressions), *text);
+	const struct signature *mark = find(marks, JSL_COUNT(marks), *text);
 	int r;
 
 	*ret_memory = NULL;

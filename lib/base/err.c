@@ -9,6 +9,8 @@
 
 #include <jsl/err.h>
 
+#include "base/util.h"
+
 static const struct {
 	int err;
 	const char *text;
@@ -37,7 +39,7 @@ const char *jsl_strerror(int err)
 {
 	const char *text;
 
-	for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++)
+	for (size_t i = 0; i < JSL_COUNT(texts); i++)
 		if (texts[i].err == err)
 			return texts[i].text;
 	text = strerrordesc_np(err < 0 ? -err : err);

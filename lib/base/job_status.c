@@ -5,6 +5,8 @@
 
 #include <jsl/job.h>
 
+#include "base/util.h"
+
 static const char *const names[] = {
 	[JSL_STATUS_OK] = "ok",
 	[JSL_STATUS_COMPILE_ERROR] = "compile_error",
@@ -27,7 +29,7 @@ static const char *const names[] = {
 
 const char *jsl_status_str(enum jsl_status status)
 {
-	if ((size_t)status >= sizeof(names) / sizeof(names[0]) || names[status] == NULL)
+	if ((size_t)status >= JSL_COUNT(names) || names[status] == NULL)
 		return "internal";
 	return names[status];
 }

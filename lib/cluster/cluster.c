@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/util.h"
 #include "cluster/cluster_int.h"
 #include "election/election_int.h"
 
@@ -508,29 +509,24 @@ int jsl_cluster_step(struct jsl_cluster *c, const struct jsl_cluster_event *ev)
 	return r;
 }
 
-static uint64_t earlier(uint64_t a, uint64_t b)
-{
-	return a < b ? a : b;
-}
-
 uint64_t jsl_cluster_deadline(const struct jsl_cluster *c)
 {
 	uint64_t at = jsl_cluster__election_deadline(c);
 
 	if (c->left)
 		return leave_deadline(c);
-	at = earlier(at, jsl_gossip_deadline(c->gossip));
-	at = earlier(at, jsl_queue_leader_deadline(c->queue_leader));
-	at = earlier(at, jsl_queue_submitter_deadline(c->submitter));
+	at = jsl_min(at, jsl_gossip_deadline(c->gossip));
+	at = jsl_min(at, jsl_queue_leader_deadline(c->queue_leader));
+	at = jsl_min(at, jsl_queue_submitter_deadline(c->submitter));
 	if (c->worker != NULL)
-		at = earlier(at, jsl_queue_worker_deadline(c->worker));
+		at = jsl_min(at, jsl_queue_worker_deadline(c->worker));
 	if (c->uplink.to.epoch != 0 && !c->uplink.up)
-		at = earlier(at, c->uplink.deadline_us);
-	at = earlier(at, c->check.again_us);
-	at = earlier(at, jsl_cluster__journal_deadline(c));
-	at = earlier(at, jsl_cluster__ask_deadline(c));
-	at = earlier(at, c->publish_us);
-	return earlier(at, leave_deadline(c));
+		at = jsl_min(at, c->uplink.deadline_us);
+	at = jsl_min(at, c->check.again_us);
+	at = jsl_min(at, jsl_cluster__journal_deadline(c));
+	at = jsl_min(at, jsl_cluster__ask_deadline(c));
+	at = jsl_min(at, c->publish_us);
+	return jsl_min(at, leave_deadline(c));
 }
 
 uint64_t jsl_cluster_accept(struct jsl_cluster *c)

@@ -13,6 +13,7 @@
 
 #include <string.h>
 
+#include "base/util.h"
 #include "election/election_int.h"
 
 static uint32_t others(const struct jsl_election *e)
@@ -207,16 +208,6 @@ static bool is_unanimous(const struct jsl_election *e)
 	return true;
 }
 
-static uint64_t later(uint64_t a, uint64_t b)
-{
-	return a > b ? a : b;
-}
-
-static uint64_t sooner(uint64_t a, uint64_t b)
-{
-	return a < b ? a : b;
-}
-
 static void begin_round(struct jsl_election *e, uint64_t round)
 {
 	e->round = round;
@@ -240,7 +231,7 @@ void jsl_election__new_round(struct jsl_election *e)
 		if (v->looking && v->look_us + e->heartbeat_us < e->now_us)
 			v->looking = false;
 		if (v->looking)
-			round = later(round, v->look_round);
+			round = jsl_max(round, v->look_round);
 	}
 	e->phase = JSL_ELECTION__LOOK;
 	e->vote = (struct jsl_election_vote){0};
@@ -322,7 +313,7 @@ static uint64_t ready_at(const struct jsl_election *e)
 {
 	uint64_t at = e->agreed_us + (is_unanimous(e) ? 0 : e->finalize_us);
 
-	return met_everybody(e) ? at : later(at, e->start_us + e->settle_us);
+	return met_everybody(e) ? at : jsl_max(at, e->start_us + e->settle_us);
 }
 
 /* How long to wait for the PREPARE of the chosen voter. That voter may still wait for
@@ -334,7 +325,7 @@ static uint64_t wait_until(const struct jsl_election *e)
 	uint64_t at = e->now_us + e->finalize_us;
 
 	if (heard(e) != (others(e) | jsl_election__bit(e->self)))
-		at = later(at, v->boot_heard_us + e->settle_us);
+		at = jsl_max(at, v->boot_heard_us + e->settle_us);
 	return at + jsl_election__patience(e);
 }
 
@@ -344,7 +335,8 @@ static uint64_t give_up_at(const struct jsl_election *e)
 		return e->vote.id == e->id ? JSL_ELECTION__NEVER : e->wait_until_us;
 	if (!jsl_election__is_quorum(e, heard(e)))
 		return JSL_ELECTION__NEVER;
-	return e->vote_us + later(e->prepare_us << e->stalls, jsl_election__patience(e));
+	return e->vote_us +
+	       jsl_max(e->prepare_us << e->stalls, jsl_election__patience(e));
 }
 
 static void look_again(struct jsl_election *e)
@@ -374,7 +366,7 @@ static void cast(struct jsl_election *e)
 		e->wait_until_us = wait_until(e);
 	} else {
 		/* Once all voters are heard, only the PREPARE remains to wait for. */
-		e->wait_until_us = sooner(e->wait_until_us, wait_until(e));
+		e->wait_until_us = jsl_min(e->wait_until_us, wait_until(e));
 	}
 }
 
@@ -389,7 +381,7 @@ bool jsl_election__look_advance(struct jsl_election *e)
 	    e->now_us >= ready_at(e))
 		return true;
 	if (e->now_us >= e->resend_at_us) {
-		e->resend_us = sooner(2 * e->resend_us, JSL_ELECTION_RESEND_MAX_US);
+		e->resend_us = jsl_min(2 * e->resend_us, JSL_ELECTION_RESEND_MAX_US);
 		e->resend_at_us = e->now_us + e->resend_us +
 				  jsl_rng_below(&e->rng, e->resend_us / 4);
 		e->tell = others(e);
@@ -403,25 +395,25 @@ static uint64_t vote_changes_at(const struct jsl_election *e)
 	uint64_t at = jsl_election__way_deadline(e);
 
 	if (e->silent_until_us > e->now_us)
-		at = sooner(at, e->silent_until_us);
+		at = jsl_min(at, e->silent_until_us);
 	if (e->heir != 0 && e->heir_until_us > e->now_us)
-		at = sooner(at, e->heir_until_us);
+		at = jsl_min(at, e->heir_until_us);
 	if (lost_lease_end(e) > e->now_us && jsl_election__is_fresh(e) &&
 	    !jsl_election__may_begin(e, e->max_epoch + 1, e->id))
-		at = sooner(at, lost_lease_end(e)); /* R12a */
+		at = jsl_min(at, lost_lease_end(e)); /* R12a */
 	for (size_t i = 0; i < e->n_voters; i++)
 		if (e->voters[i].excluded_until_us > e->now_us)
-			at = sooner(at, e->voters[i].excluded_until_us);
+			at = jsl_min(at, e->voters[i].excluded_until_us);
 	return at;
 }
 
 uint64_t jsl_election__look_deadline(const struct jsl_election *e)
 {
-	uint64_t at = sooner(e->resend_at_us, vote_changes_at(e));
+	uint64_t at = jsl_min(e->resend_at_us, vote_changes_at(e));
 
-	at = sooner(at, give_up_at(e));
+	at = jsl_min(at, give_up_at(e));
 	if (e->agreed_us != JSL_ELECTION__NEVER && e->vote.id == e->id)
-		at = sooner(at, ready_at(e));
+		at = jsl_min(at, ready_at(e));
 	return at;
 }
 

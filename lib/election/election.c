@@ -19,6 +19,7 @@
 
 #include "base/rule.h"
 #include "base/sized.h"
+#include "base/util.h"
 #include "election/election_int.h"
 
 const char *jsl_election_role_str(enum jsl_election_role role)
@@ -26,7 +27,7 @@ const char *jsl_election_role_str(enum jsl_election_role role)
 	static const char *const names[] = {"LOOKING", "FOLLOWING", "LEADING",
 					    "OBSERVING"};
 
-	return (size_t)role < sizeof(names) / sizeof(names[0]) ? names[role] : "UNKNOWN";
+	return (size_t)role < JSL_COUNT(names) ? names[role] : "UNKNOWN";
 }
 
 /* The hash of an observer without a voter list. */
@@ -44,7 +45,7 @@ static int check_opts(const struct jsl_election_opts *o)
 		return -EINVAL;
 	if (o->n_voters == 0 && memcmp(o->config_hash, no_hash, sizeof(no_hash)) != 0)
 		return -EINVAL;
-	for (size_t i = 0; i < sizeof(times) / sizeof(times[0]); i++)
+	for (size_t i = 0; i < JSL_COUNT(times); i++)
 		if (times[i] > JSL_ELECTION_LEASE_MAX_US)
 			return -EINVAL;
 	if (o->heartbeat_us == 0 || o->prepare_us == 0)

@@ -12,6 +12,7 @@
  */
 
 #include "base/rule.h"
+#include "base/util.h"
 #include "election/election_int.h"
 
 #define GROWTH	  4		     /* of one step, up or down */
@@ -19,16 +20,6 @@
 #define QUICK_US  UINT64_C(60000000) /* with four leases: "in quick succession" */
 #define REVIEW_US UINT64_C(20000000) /* or two leases: between two steps down */
 #define SETTLED	  20 /* heartbeats after which a leadership counts as a success */
-
-static uint64_t least(uint64_t a, uint64_t b)
-{
-	return a < b ? a : b;
-}
-
-static uint64_t most(uint64_t a, uint64_t b)
-{
-	return a > b ? a : b;
-}
 
 bool jsl_election__adapts(const struct jsl_election *e)
 {
@@ -45,7 +36,7 @@ static void set_stretch(struct jsl_election *e, uint64_t stretch)
 {
 	struct jsl_election__pace *p = &e->pace;
 
-	stretch = least(most(stretch, 1), stretch_for(e, p->lease_max_us));
+	stretch = jsl_min(jsl_max(stretch, 1), stretch_for(e, p->lease_max_us));
 	if (stretch == p->stretch || !jsl_election__adapts(e))
 		return;
 	p->stretch = stretch;
@@ -54,7 +45,7 @@ static void set_stretch(struct jsl_election *e, uint64_t stretch)
 
 uint64_t jsl_election__lease(const struct jsl_election *e)
 {
-	return least(e->lease_us * e->pace.stretch, e->pace.lease_max_us);
+	return jsl_min(e->lease_us * e->pace.stretch, e->pace.lease_max_us);
 }
 
 uint64_t jsl_election__interval(const struct jsl_election *e, uint64_t lease_us)
@@ -78,10 +69,12 @@ uint64_t jsl_election__lead_lease(const struct jsl_election *e, uint64_t lease_u
 uint64_t jsl_election__patience(const struct jsl_election *e)
 {
 	const struct jsl_election__pace *p = &e->pace;
-	uint64_t us = most(e->prepare_us * p->stretch + 2 * p->save_us, p->patience_us);
+	uint64_t us =
+		jsl_max(e->prepare_us * p->stretch + 2 * p->save_us, p->patience_us);
 
-	return jsl_election__adapts(e) ? most(least(us, p->lease_max_us), e->prepare_us)
-				       : e->prepare_us;
+	return jsl_election__adapts(e)
+		       ? jsl_max(jsl_min(us, p->lease_max_us), e->prepare_us)
+		       : e->prepare_us;
 }
 
 void jsl_election__timed_out(struct jsl_election *e)
@@ -99,7 +92,7 @@ void jsl_election__settled(struct jsl_election *e, uint64_t seq)
 
 void jsl_election__saved(struct jsl_election *e)
 {
-	e->pace.save_us = most(e->now_us - e->unsaved_us, e->pace.save_us / 2);
+	e->pace.save_us = jsl_max(e->now_us - e->unsaved_us, e->pace.save_us / 2);
 	e->stored = (struct jsl_election_leader){.epoch = e->record.promised_epoch,
 						 .id = e->record.promised_to};
 	e->stored_lease_us = e->record.lease_max_us;
@@ -119,11 +112,11 @@ void jsl_election__ran_out(struct jsl_election *e)
 	struct jsl_election__pace *p = &e->pace;
 
 	if (e->lead.lease_end_us == 0)
-		set_stretch(e, most(GROWTH * p->stretch,
-				    stretch_for(e, 2 * e->lead.took_us)));
+		set_stretch(e, jsl_max(GROWTH * p->stretch,
+				       stretch_for(e, 2 * e->lead.took_us)));
 	else if (e->now_us < p->quick_until_us)
 		set_stretch(e, GROWTH * stretch_for(e, e->lead.beat_lease_us));
-	p->ran_out_epoch = most(p->ran_out_epoch, e->lead.epoch);
+	p->ran_out_epoch = jsl_max(p->ran_out_epoch, e->lead.epoch);
 	expect_next(e);
 }
 
@@ -156,7 +149,7 @@ void jsl_election__pace_receive(struct jsl_election *e,
 	if (m->kind == JSL_ELECTION_LOOK &&
 	    (m->since <= p->ran_out_epoch || m->since > e->max_epoch))
 		return;
-	set_stretch(e, most(p->stretch, stretch_for(e, m->lease_us)));
+	set_stretch(e, jsl_max(p->stretch, stretch_for(e, m->lease_us)));
 	if (m->kind != JSL_ELECTION_LOOK)
 		return;
 	p->ran_out_epoch = m->since;
@@ -167,28 +160,29 @@ void jsl_election__pace_receive(struct jsl_election *e,
 
 void jsl_election__delayed(struct jsl_election *e, uint64_t delay_us)
 {
-	e->pace.delay_us = most(e->pace.delay_us, delay_us);
+	e->pace.delay_us = jsl_max(e->pace.delay_us, delay_us);
 }
 
 static void review(struct jsl_election *e)
 {
 	struct jsl_election__pace *p = &e->pace;
-	uint64_t enough = most(stretch_for(e, MARGIN * p->delay_us), p->stretch / GROWTH);
+	uint64_t enough =
+		jsl_max(stretch_for(e, MARGIN * p->delay_us), p->stretch / GROWTH);
 
 	if (p->review_us != 0 && e->now_us < p->review_us)
 		return;
-	if (p->review_us != 0 && most(enough, 1) < p->stretch) {
+	if (p->review_us != 0 && jsl_max(enough, 1) < p->stretch) {
 		set_stretch(e, enough);
 		expect_next(e); /* one more loss of the lease undoes this step */
 	}
 	p->delay_us = 0;
-	p->review_us = e->now_us + most(REVIEW_US, 2 * jsl_election__lease(e));
+	p->review_us = e->now_us + jsl_max(REVIEW_US, 2 * jsl_election__lease(e));
 }
 
 /* The D that the record needs for the leases from now on. */
 static uint64_t needed_lease(const struct jsl_election *e)
 {
-	return most(jsl_election__lease(e), e->granted_us);
+	return jsl_max(jsl_election__lease(e), e->granted_us);
 }
 
 /* When the stored D may be lowered: no lease of this life or an earlier one then outlasts
@@ -202,8 +196,8 @@ uint64_t jsl_election__pace_deadline(const struct jsl_election *e)
 		return JSL_ELECTION__NEVER;
 	if (!JSL_RULE(R18_LOWER))
 		return e->now_us;
-	return most(most(e->now_us, e->silent_until_us),
-		    e->lease_until_us - least(needed, e->lease_until_us));
+	return jsl_max(jsl_max(e->now_us, e->silent_until_us),
+		       e->lease_until_us - jsl_min(needed, e->lease_until_us));
 }
 
 /* The stored D is lowered in a step without messages, so that no ack waits for that. */

@@ -31,6 +31,7 @@
 #include <assert.h>
 #include <stddef.h>
 
+#include "base/util.h"
 #include "gossip/gossip_int.h"
 
 /* ---- probes ---- */
@@ -130,7 +131,7 @@ static void probe_indirect(struct jsl_gossip *g, struct jsl_gossip__member *m,
 	if (m->probe.phase == JSL_GOSSIP__PHASE_IDLE)
 		start(g, m);
 	m->probe.phase = JSL_GOSSIP__PHASE_AGAIN;
-	m->probe.until_us = jsl_gossip__min(m->probe.until_us, at_us);
+	m->probe.until_us = jsl_min(m->probe.until_us, at_us);
 	if (m->probe.until_us <= g->now_us)
 		go_indirect(g, m);
 }
@@ -190,9 +191,9 @@ static void suspect_rearm(struct jsl_gossip *g, struct jsl_gossip__member *m)
 
 	assert(m->row.state == JSL_GOSSIP_SUSPECT);
 	if (s->refused_us != 0)
-		until = jsl_gossip__min(until, s->refused_us + g->probe_timeout_us);
+		until = jsl_min(until, s->refused_us + g->probe_timeout_us);
 	if (s->told)
-		until = jsl_gossip__min(until, s->since_us + g->probe_timeout_us);
+		until = jsl_min(until, s->since_us + g->probe_timeout_us);
 	s->until_us = until > g->now_us ? until : g->now_us;
 }
 
@@ -472,7 +473,7 @@ void jsl_gossip__relay(struct jsl_gossip *g, const struct jsl_gossip_message *ms
 		.nack_us = g->now_us + g->probe_timeout_us / 2,
 		.until_us = g->now_us + g->probe_interval_us,
 	};
-	g->relay_us = jsl_gossip__min(g->relay_us, relay->again_us);
+	g->relay_us = jsl_min(g->relay_us, relay->again_us);
 	relay_ping(g, relay);
 }
 
@@ -515,9 +516,9 @@ static void relay_expire(struct jsl_gossip *g, struct jsl_gossip__relay *relay)
 
 static uint64_t relay_deadline(const struct jsl_gossip__relay *relay)
 {
-	uint64_t at = jsl_gossip__min(relay->nack_us, relay->until_us);
+	uint64_t at = jsl_min(relay->nack_us, relay->until_us);
 
-	return jsl_gossip__min(at, relay->again_us);
+	return jsl_min(at, relay->again_us);
 }
 
 void jsl_gossip__relay_expire(struct jsl_gossip *g)
@@ -532,7 +533,7 @@ void jsl_gossip__relay_expire(struct jsl_gossip *g)
 		if (relay->seq != 0 && !jsl_gossip__is_full(g))
 			relay_expire(g, relay);
 		if (relay->seq != 0)
-			at = jsl_gossip__min(at, relay_deadline(relay));
+			at = jsl_min(at, relay_deadline(relay));
 	}
 	g->relay_us = at;
 }

@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "base/sized.h"
+#include "base/util.h"
 #include "gossip/gossip_int.h"
 
 /* A few full datagrams, and 1 GiB. */
@@ -151,9 +152,9 @@ static uint64_t member_deadline(const struct jsl_gossip *g,
 	if (m->probe.phase != JSL_GOSSIP__PHASE_IDLE)
 		at = m->probe.until_us;
 	if (m->row.state == JSL_GOSSIP_SUSPECT)
-		at = jsl_gossip__min(at, m->suspicion.until_us);
+		at = jsl_min(at, m->suspicion.until_us);
 	else if (m->row.state != JSL_GOSSIP_ALIVE)
-		at = jsl_gossip__min(at, m->dead_us + g->opts.cleanup_us);
+		at = jsl_min(at, m->dead_us + g->opts.cleanup_us);
 	return at;
 }
 
@@ -165,16 +166,15 @@ uint64_t jsl_gossip_deadline(const struct jsl_gossip *g)
 		return JSL_GOSSIP__NEVER;
 	if (g->leave_rounds > 0)
 		return g->leave_us;
-	at = jsl_gossip__min(jsl_gossip__sync_deadline(g), jsl_gossip__look_deadline(g));
-	at = jsl_gossip__min(at, jsl_gossip__min(g->relay_us, g->seed_us));
-	at = jsl_gossip__min(at, g->push_us);
-	at = jsl_gossip__min(at, jsl_gossip__outlived_deadline(g));
+	at = jsl_min(jsl_gossip__sync_deadline(g), jsl_gossip__look_deadline(g));
+	at = jsl_min(at, jsl_min(g->relay_us, g->seed_us));
+	at = jsl_min(at, g->push_us);
+	at = jsl_min(at, jsl_gossip__outlived_deadline(g));
 	if (jsl_gossip__n_live(g) > 1)
-		at = jsl_gossip__min(at, g->probe_us);
+		at = jsl_min(at, g->probe_us);
 	jsl_list_foreach (it, (struct jsl_list *)&g->active) {
-		at = jsl_gossip__min(
-			at,
-			member_deadline(g, jsl_container_of(it, struct jsl_gossip__member,
+		at = jsl_min(at, member_deadline(g, jsl_container_of(
+							    it, struct jsl_gossip__member,
 							    active)));
 	}
 	return at;

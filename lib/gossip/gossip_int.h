@@ -235,11 +235,6 @@ static inline bool jsl_gossip__is_full(const struct jsl_gossip *g)
 	       g->n_changes + JSL_GOSSIP__CHANGES_GAP > JSL_GOSSIP__CHANGES_MAX;
 }
 
-static inline uint64_t jsl_gossip__min(uint64_t a, uint64_t b)
-{
-	return a < b ? a : b;
-}
-
 /** A random time between 3/4 and 5/4 of @us from now. */
 static inline uint64_t jsl_gossip__jitter(struct jsl_gossip *g, uint64_t us)
 {

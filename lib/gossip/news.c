@@ -15,6 +15,7 @@
 #include <stddef.h>
 #include <string.h>
 
+#include "base/util.h"
 #include "gossip/gossip_int.h"
 
 /* After so many entries that do not fit, a message counts as full. Otherwise each message
@@ -260,7 +261,7 @@ void jsl_gossip__spread(struct jsl_gossip *g, struct jsl_gossip__member *m,
 	m->news_class = class;
 	m->news_sent = 0;
 	jsl_list_push_front(&g->news[class], &m->news);
-	g->push_us = jsl_gossip__min(g->push_us, push_time(g, m, class));
+	g->push_us = jsl_min(g->push_us, push_time(g, m, class));
 }
 
 /* Whether there is news in the first @n classes. */

@@ -13,6 +13,7 @@
 
 #include <jsl/err.h>
 
+#include "base/util.h"
 #include "gossip/gossip_int.h"
 
 /* Returns 0; JSL_E_MALFORMED, JSL_E_LIMIT, JSL_E_UNBOUND. */
@@ -254,7 +255,7 @@ static const struct {
 	[JSL_GOSSIP_NEWS] = {"table", on_news},
 };
 
-_Static_assert(sizeof(kinds) / sizeof(kinds[0]) == JSL_GOSSIP_KIND_END,
+_Static_assert(JSL_COUNT(kinds) == JSL_GOSSIP_KIND_END,
 	       "each kind of message needs a row");
 
 const char *jsl_gossip__kind_str(enum jsl_gossip_kind kind)

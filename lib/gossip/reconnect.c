@@ -23,6 +23,7 @@
 #include <stddef.h>
 
 #include "base/rule.h"
+#include "base/util.h"
 #include "gossip/gossip_int.h"
 
 #define LOOK_PERIODS	 5  /* between two looks of a node in a small cluster */
@@ -68,7 +69,7 @@ static uint64_t due_us(const struct jsl_gossip *g, uint64_t dead_us, uint64_t lo
 		return 0;
 	if (gap < LOOK_PERIODS * period)
 		gap = LOOK_PERIODS * period;
-	return looked_us + jsl_gossip__min(gap, LOOK_PERIODS_MAX * period);
+	return looked_us + jsl_min(gap, LOOK_PERIODS_MAX * period);
 }
 
 /* The failed member that is looked for next. */
@@ -127,8 +128,8 @@ void jsl_gossip__look_soon(struct jsl_gossip *g, uint64_t *looked_us)
 	if (g->now_us - *looked_us < g->opts.probe_interval_us)
 		return;
 	*looked_us = SOON;
-	g->look_us = jsl_gossip__min(g->look_us,
-				     g->now_us + g->opts.probe_interval_us / SOON_SHARE);
+	g->look_us =
+		jsl_min(g->look_us, g->now_us + g->opts.probe_interval_us / SOON_SHARE);
 }
 
 void jsl_gossip__look_later(struct jsl_gossip *g)
@@ -136,7 +137,7 @@ void jsl_gossip__look_later(struct jsl_gossip *g)
 	uint64_t period = g->opts.probe_interval_us;
 	uint64_t at = g->now_us + LOOK_PERIODS * period + jsl_rng_below(&g->rng, period);
 
-	g->look_us = jsl_gossip__min(g->look_us, at);
+	g->look_us = jsl_min(g->look_us, at);
 }
 
 /* The time of the next look: when a member is due, and after a look not before the gap
@@ -197,7 +198,7 @@ uint64_t jsl_gossip__look_deadline(const struct jsl_gossip *g)
 	uint64_t at = g->healed_us;
 
 	if (has_dead(g))
-		at = jsl_gossip__min(at, g->look_us);
+		at = jsl_min(at, g->look_us);
 	return at;
 }
 
@@ -234,7 +235,7 @@ void jsl_gossip__seed(struct jsl_gossip *g, const struct jsl_addr *addr)
 	within = g->n_seeds > SHARE ? gap_min(g) / 8 : 0;
 	*seed = (struct jsl_gossip__seed){
 		.addr = *addr, .next_us = g->now_us + jsl_rng_below(&g->rng, within + 1)};
-	g->seed_us = jsl_gossip__min(g->seed_us, seed->next_us);
+	g->seed_us = jsl_min(g->seed_us, seed->next_us);
 }
 
 static bool lives_at(const struct jsl_gossip__member *m, const struct jsl_addr *addr)
@@ -272,7 +273,7 @@ static void seed_ping(struct jsl_gossip *g, struct jsl_gossip__seed *seed, bool 
 
 	msg->seq = jsl_rng_next(&g->rng) | 1;
 	jsl_gossip__say(g, &g->self->row);
-	seed->gap_us = jsl_gossip__min(2 * seed->gap_us, most);
+	seed->gap_us = jsl_min(2 * seed->gap_us, most);
 	if (seed->gap_us < gap_min(g))
 		seed->gap_us = gap_min(g);
 	seed->next_us = jsl_gossip__jitter(g, seed->gap_us);
@@ -304,7 +305,7 @@ void jsl_gossip__seed_run(struct jsl_gossip *g)
 	for (size_t i = 0; i < g->n_seeds; i++) {
 		if (g->seeds[i].next_us <= g->now_us && !jsl_gossip__is_full(g))
 			run_seed(g, &g->seeds[i]);
-		at = jsl_gossip__min(at, g->seeds[i].next_us);
+		at = jsl_min(at, g->seeds[i].next_us);
 	}
 	g->seed_us = at;
 }

@@ -11,6 +11,7 @@
 #include <stddef.h>
 #include <string.h>
 
+#include "base/util.h"
 #include "gossip/gossip_int.h"
 
 #define SYNC_PERIODS	5    /* probe intervals between two syncs */
@@ -156,8 +157,8 @@ void jsl_gossip__sync_answer(struct jsl_gossip *g, struct jsl_gossip__member *m,
 		exchange(g, m, msg);
 	else if (msg->seq != 0)
 		send_buckets(g, m);
-	g->sync_us = jsl_gossip__min(g->sync_us,
-				     jsl_gossip__jitter(g, g->opts.probe_interval_us));
+	g->sync_us =
+		jsl_min(g->sync_us, jsl_gossip__jitter(g, g->opts.probe_interval_us));
 }
 
 /* A random live member, or NULL. */
@@ -232,6 +233,6 @@ uint64_t jsl_gossip__sync_deadline(const struct jsl_gossip *g)
 
 	for (size_t i = 0; i < JSL_GOSSIP__TRANSFERS_MAX; i++)
 		if (g->transfers[i].addr.port != 0)
-			at = jsl_gossip__min(at, g->transfers[i].next_us);
+			at = jsl_min(at, g->transfers[i].next_us);
 	return at;
 }

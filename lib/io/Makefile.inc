@@ -1,7 +1,6 @@
 # On the caller's event_base: sockets, timers, the durable record.
 lib_libjsl_internal_la_SOURCES += \
 	%D%/busy_poll.c %D%/busy_poll.h \
-	%D%/clock.c %D%/clock.h \
 	%D%/damaged.c %D%/damaged.h \
 	%D%/file.c %D%/file.h \
 	%D%/framing.c %D%/framing.h \

@@ -11,7 +11,7 @@
 #include <event2/event.h>
 
 #include "io/busy_poll.h"
-#include "io/clock.h"
+#include "base/clock.h"
 
 struct jsl_io_busy_poll {
 	struct jsl_io_poll_rule rule;
@@ -72,7 +72,7 @@ static void on_pass(evutil_socket_t fd, short what, void *arg)
 	if (!p->heard) /* otherwise an answer may still wait to be sent */
 		(void)sched_yield();
 	p->heard = false;
-	if (jsl_io_poll_rule_passed(&p->rule, jsl_io_now_us()))
+	if (jsl_io_poll_rule_passed(&p->rule, jsl_now_us()))
 		stay_awake(p);
 }
 

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "base/cleanup.h"
+#include "base/clock.h"
 #include "io/damaged.h"
 #include "io/file.h"
 #include "io/journal_names.h"
@@ -27,11 +28,8 @@ struct walk {
 
 static int make_dir(int dir_fd, char name[JSL_WRITER_NAME_MAX])
 {
-	struct timespec now;
-	uint64_t boot;
+	uint64_t boot = jsl_wall_us();
 
-	clock_gettime(CLOCK_REALTIME, &now);
-	boot = (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000;
 	do {
 		snprintf(name, JSL_WRITER_NAME_MAX, PREFIX "%" PRIu64, ++boot);
 		if (mkdirat(dir_fd, name, 0700) == 0)

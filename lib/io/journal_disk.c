@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "base/cleanup.h"
-#include "io/clock.h"
+#include "base/clock.h"
 #include "io/damaged.h"
 #include "io/journal_disk_int.h"
 #include "io/random.h"
@@ -45,7 +45,7 @@ static int ask(struct jsl_io_journal__line *l, const struct jsl_writer_command *
 	int r = jsl_io_writer_send(l->writer, c, data);
 
 	if (r == 0 && (c->flags & JSL_WRITER_ANSWER) != 0 && l->asked++ == 0)
-		l->idle_us = jsl_io_now_us();
+		l->idle_us = jsl_now_us();
 	return r;
 }
 
@@ -69,13 +69,13 @@ static bool take_answer(struct jsl_io_journal *j, struct jsl_io_journal__line *l
 	if (was_full && !jsl_io_journal_is_full(j) && err == 0)
 		j->opts.news(j->opts.arg, JSL_IO_JOURNAL_ROOM, 0);
 	l->asked = l->ended || l->asked == 0 ? 0 : l->asked - 1;
-	l->idle_us = jsl_io_now_us();
+	l->idle_us = jsl_now_us();
 	return true;
 }
 
 static bool is_slow(const struct jsl_io_journal__line *l, uint64_t us)
 {
-	return l->asked > 0 && jsl_io_now_us() - l->idle_us > us;
+	return l->asked > 0 && jsl_now_us() - l->idle_us > us;
 }
 
 bool jsl_io_journal_is_slow(const struct jsl_io_journal *j, uint64_t us)

@@ -12,7 +12,7 @@
 
 #include <event2/event.h>
 
-#include "io/clock.h"
+#include "base/clock.h"
 #include "io/journal_disk_int.h"
 
 enum { WRITE_US = 20000, SYNC_US = 500000, RETRY_US = 999999, CLOSE_MS = 5000 };
@@ -51,7 +51,7 @@ static void try_again(struct jsl_io_journal *j, int err)
 	struct jsl_io_journal__noting *n = &j->noting;
 
 	n->unsent = true;
-	n->sync_us = jsl_io_now_us();
+	n->sync_us = jsl_now_us();
 	wake(n, RETRY_US);
 	if (!n->failing)
 		j->opts.news(j->opts.arg, JSL_IO_JOURNAL_NO_NOTE, err);
@@ -62,7 +62,7 @@ static void on_timer(evutil_socket_t fd, short what, void *arg)
 {
 	struct jsl_io_journal *j = arg;
 	struct jsl_io_journal__noting *n = &j->noting;
-	bool sync = jsl_io_now_us() >= n->sync_us;
+	bool sync = jsl_now_us() >= n->sync_us;
 	int r = n->unsent || sync ? send_note(j, sync) : 0;
 
 	(void)fd;
@@ -119,7 +119,7 @@ void jsl_io_journal__note(struct jsl_io_journal *j, const struct jsl_journal_not
 	n->note = *note;
 	n->unsent = true;
 	if (n->sync_us == 0)
-		n->sync_us = jsl_io_now_us() + SYNC_US;
+		n->sync_us = jsl_now_us() + SYNC_US;
 	go_on(n);
 }
 

@@ -21,7 +21,8 @@
 #include <jsl/err.h>
 
 #include "base/cleanup.h"
-#include "io/clock.h"
+#include "base/clock.h"
+#include "base/util.h"
 #include "io/link_int.h"
 #include "io/sock.h"
 
@@ -39,7 +40,7 @@ const char *jsl_io_link_end_str(enum jsl_io_link_end end)
 		[JSL_IO_LINK_FAILED] = "failed",
 	};
 
-	if ((size_t)end >= sizeof(names) / sizeof(names[0]) || names[end] == NULL)
+	if ((size_t)end >= JSL_COUNT(names) || names[end] == NULL)
 		return "?";
 	return names[end];
 }
@@ -310,7 +311,7 @@ static void queue_frame(struct jsl_io_link *l, const void *head, size_t head_len
 
 	if (evbuffer_get_length(l->out) == 0 || l->held) {
 		l->held = false;
-		l->write_us = jsl_io_now_us();
+		l->write_us = jsl_now_us();
 		event_active(l->defer, EV_TIMEOUT, 0);
 	}
 	jsl_io_frame_header(header, head_len, jsl_blob_len(payload));
@@ -355,7 +356,7 @@ static ssize_t write_some(struct jsl_io_link *l)
 	if (sent < 0)
 		return sent;
 	(void)evbuffer_drain(l->out, (size_t)sent);
-	l->write_us = jsl_io_now_us();
+	l->write_us = jsl_now_us();
 	return sent;
 }
 
@@ -426,7 +427,7 @@ static bool finish_connecting(struct jsl_io_link *l)
 		return false;
 	}
 	l->connecting = false;
-	l->phase_us = l->read_us = jsl_io_now_us();
+	l->phase_us = l->read_us = jsl_now_us();
 	l->distance_us = distance_of(l->fd);
 	(void)event_del(l->writable);
 	if (event_add(l->readable, NULL) < 0) {
@@ -603,7 +604,7 @@ static void read_records(struct jsl_io_link *l)
 static void on_readable(evutil_socket_t fd, short what, void *arg)
 {
 	struct jsl_io_link *l = arg;
-	uint64_t now = jsl_io_now_us();
+	uint64_t now = jsl_now_us();
 	bool shaken = false;
 
 	(void)fd;
@@ -648,7 +649,7 @@ static void on_deferred(evutil_socket_t fd, short what, void *arg)
 static void on_timer(void *arg)
 {
 	struct jsl_io_link *l = arg;
-	uint64_t now = jsl_io_now_us();
+	uint64_t now = jsl_now_us();
 
 	if (earliest(UINT64_MAX, l->phase_us, phase_limit(l)) <= now) {
 		jsl_io_link__fail(l, JSL_IO_LINK_TIMEOUT, -ETIMEDOUT);
@@ -689,7 +690,7 @@ static int new_link(struct jsl_io_link **ret_l, int fd, bool connecting,
 	l->outgoing = l->connecting = connecting;
 	l->stretch = 1;
 	l->distance_us = connecting ? 0 : distance_of(fd);
-	l->phase_us = l->read_us = l->write_us = jsl_io_now_us();
+	l->phase_us = l->read_us = l->write_us = jsl_now_us();
 	jsl_io_framer_init(&l->framer, opts->stranger_max, opts->head_max);
 	l->readable = event_new(opts->base, fd, EV_READ | EV_PERSIST, on_readable, l);
 	l->writable = event_new(opts->base, fd, EV_WRITE | EV_PERSIST, on_writable, l);
@@ -799,7 +800,7 @@ void jsl_io_link_finish(struct jsl_io_link *l)
 	if (l->finishing || !is_alive(l))
 		return;
 	l->finishing = true;
-	l->phase_us = jsl_io_now_us();
+	l->phase_us = jsl_now_us();
 	event_active(l->defer, EV_TIMEOUT, 0);
 	schedule(l);
 }

@@ -15,7 +15,7 @@
 #include <jsl/err.h>
 
 #include "base/cleanup.h"
-#include "io/clock.h"
+#include "base/clock.h"
 #include "io/link_int.h"
 #include "io/listener.h"
 #include "io/sock.h"
@@ -41,13 +41,13 @@ static void on_pause_over(void *arg)
 	struct jsl_io_listener *li = arg;
 
 	if (event_add(li->ev, NULL) < 0)
-		(void)jsl_io_timer_set(li->pause, jsl_io_now_us() + PAUSE_US);
+		(void)jsl_io_timer_set(li->pause, jsl_now_us() + PAUSE_US);
 }
 
 /* The connection stays in the backlog. Without a pause the loop would spin on it. */
 static void pause_accepting(struct jsl_io_listener *li)
 {
-	if (jsl_io_timer_set(li->pause, jsl_io_now_us() + PAUSE_US) == 0)
+	if (jsl_io_timer_set(li->pause, jsl_now_us() + PAUSE_US) == 0)
 		(void)event_del(li->ev);
 }
 

@@ -12,7 +12,7 @@
 
 #include <event2/event.h>
 
-#include "io/clock.h"
+#include "base/clock.h"
 #include "io/timer.h"
 
 /* The longest time for one libevent timer, so that nothing overflows. */
@@ -46,7 +46,7 @@ static int arm(struct jsl_io_timer *t, uint64_t now_us)
 static void on_timeout(evutil_socket_t fd, short what, void *arg)
 {
 	struct jsl_io_timer *t = arg;
-	uint64_t now_us = jsl_io_now_us();
+	uint64_t now_us = jsl_now_us();
 
 	(void)fd;
 	(void)what;
@@ -99,5 +99,5 @@ int jsl_io_timer_set(struct jsl_io_timer *t, uint64_t deadline_us)
 	}
 	if (deadline_us >= t->armed_us)
 		return 0;
-	return arm(t, jsl_io_now_us());
+	return arm(t, jsl_now_us());
 }

@@ -3,12 +3,14 @@
 #define JSL_IO_TIMER_H
 
 /*
- * A one-shot timer for a deadline on the clock of jsl_io_now_us(). It does not fire
+ * A one-shot timer for a deadline on the clock of jsl_now_us(). It does not fire
  * early, except when memory runs out. It fires at most about one millisecond late if the
  * event base has EVENT_BASE_FLAG_PRECISE_TIMER, and a few milliseconds late otherwise.
  */
 
 #include <stdint.h>
+
+#include "base/clock.h"
 
 struct event_base;
 struct jsl_io_timer;

@@ -10,12 +10,8 @@
 #include <string.h>
 
 #include "base/rule.h"
+#include "base/util.h"
 #include "journal/journal_int.h"
-
-static uint64_t least(uint64_t a, uint64_t b)
-{
-	return a < b ? a : b;
-}
 
 /* ---- the disk ---- */
 
@@ -25,7 +21,7 @@ void jsl_journal__written(struct jsl_journal *j)
 		return;
 	j->writing = 0;
 	if (j->valid > j->durable)
-		j->durable = least(j->valid, jsl_journal__last(&j->log).index);
+		j->durable = jsl_min(j->valid, jsl_journal__last(&j->log).index);
 }
 
 /*
@@ -41,12 +37,12 @@ static uint64_t bytes_to_keep(const struct jsl_journal *j, uint64_t since)
 	for (size_t i = 0; i < j->n_peers; i++) {
 		const struct jsl_journal__peer *p = &j->peers[i];
 		uint64_t behind = jsl_journal__end(&j->log, last) -
-				  jsl_journal__end(&j->log, least(p->heard, last));
+				  jsl_journal__end(&j->log, jsl_min(p->heard, last));
 
 		if (p->up && p->sending && behind > keep)
 			keep = behind;
 	}
-	return least(keep, j->limits.kept);
+	return jsl_min(keep, j->limits.kept);
 }
 
 /* Removes entries up to @to, as long as @keep bytes stay. */
@@ -104,7 +100,7 @@ static bool is_snapshot_due(const struct jsl_journal *j)
 	uint64_t since = jsl_journal__end(&j->log, j->applied) - j->saved_end;
 	bool recent = j->now_us - j->saved_us < JSL_JOURNAL_SNAPSHOT_US;
 	uint64_t enough =
-		recent ? j->limits.kept : least(j->limits.kept, j->limits.window / 4);
+		recent ? j->limits.kept : jsl_min(j->limits.kept, j->limits.window / 4);
 
 	return since > enough && since > j->saved_size && j->store.data == NULL &&
 	       !j->failed;
@@ -162,7 +158,7 @@ uint64_t jsl_journal__safe(const struct jsl_journal *j)
 		JSL_RULE(L7_DURABLE) ? j->durable : jsl_journal__last(&j->log).index;
 
 	/* L14: a voter that has acknowledged anything remembers that. */
-	return j->recorded.used && !j->failed ? least(j->matched, durable) : 0;
+	return j->recorded.used && !j->failed ? jsl_min(j->matched, durable) : 0;
 }
 
 /* L13: a voter has all that it may have acknowledged once it has what the leader had when
@@ -302,7 +298,7 @@ static void send_state(struct jsl_journal *j, uint64_t to)
 static uint64_t received(const struct jsl_journal *j)
 {
 	uint64_t end = jsl_journal__end(&j->log, j->matched);
-	uint64_t durable = jsl_journal__end(&j->log, least(j->durable, j->matched));
+	uint64_t durable = jsl_journal__end(&j->log, jsl_min(j->durable, j->matched));
 
 	return end - durable < j->limits.uncommitted ? j->matched : j->acked_received;
 }
@@ -394,8 +390,8 @@ int jsl_journal__entries_receive(struct jsl_journal *j,
 	if (!jsl_journal__take_history(j, m->history) || !fits(j, m->before))
 		return -EINVAL;
 	if (!JSL_RULE(L6_LATE) && index > j->applied)
-		jsl_journal__forget_after(j,
-					  least(index, jsl_journal__last(&j->log).index));
+		jsl_journal__forget_after(
+			j, jsl_min(index, jsl_journal__last(&j->log).index));
 	for (size_t i = 0; i < m->n_entries; i++) {
 		int r = take(j, ++index, &m->entries[i]);
 
@@ -433,7 +429,7 @@ void jsl_journal__commit(struct jsl_journal *j, uint64_t committed)
 {
 	uint64_t known = JSL_RULE(L8) ? j->matched : jsl_journal__last(&j->log).index;
 
-	committed = least(committed, known);
+	committed = jsl_min(committed, known);
 	if (committed > j->committed)
 		j->committed = committed;
 	if (j->committed <= j->applied)

@@ -14,21 +14,17 @@
 #include <jsl/err.h>
 
 #include "base/rule.h"
+#include "base/util.h"
 #include "journal/journal_int.h"
-
-static uint64_t least(uint64_t a, uint64_t b)
-{
-	return a < b ? a : b;
-}
 
 void jsl_journal__forget_after(struct jsl_journal *j, uint64_t last)
 {
 	jsl_journal__truncate(&j->log, last);
-	j->written = least(j->written, last);
+	j->written = jsl_min(j->written, last);
 	if (!JSL_RULE(L7_REPLACED))
 		return;
-	j->durable = least(j->durable, last);
-	j->valid = least(j->valid, last);
+	j->durable = jsl_min(j->durable, last);
+	j->valid = jsl_min(j->valid, last);
 }
 
 bool jsl_journal__take_history(struct jsl_journal *j, uint64_t history)

@@ -13,6 +13,7 @@
 
 #include <jsl/err.h>
 
+#include "base/util.h"
 #include "cluster/meta.h"
 #include "node/node_int.h"
 
@@ -220,7 +221,7 @@ static int check_maxima(const struct jsl_node_opts *o, const struct jsl_node_err
 		{"suspicion_mult", o->suspicion_mult, SUSPICION_MULT_MAX},
 	};
 
-	for (size_t i = 0; i < sizeof(options) / sizeof(options[0]); i++)
+	for (size_t i = 0; i < JSL_COUNT(options); i++)
 		if (options[i].value > options[i].max)
 			return jsl_node__refuse(
 				to, -EINVAL,
@@ -310,7 +311,7 @@ int jsl_node__take_opts(struct jsl_node_taken *ret_t, const struct jsl_node_opts
 		check_base, check_work, check_maxima, check_pairs};
 	int r = jsl_node__take_voter_opts(&ret_t->opts, given, to);
 
-	for (size_t i = 0; r == 0 && i < sizeof(checks) / sizeof(checks[0]); i++)
+	for (size_t i = 0; r == 0 && i < JSL_COUNT(checks); i++)
 		r = checks[i](&ret_t->opts, to);
 	return r;
 }

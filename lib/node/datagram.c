@@ -9,7 +9,7 @@
 #include <jsl/err.h>
 
 #include "gossip/gossip_int.h"
-#include "io/clock.h"
+#include "base/clock.h"
 #include "node/node_int.h"
 
 void jsl_node__datagram_send(struct jsl_node *n, const struct jsl_addr *to,
@@ -26,7 +26,7 @@ void jsl_node__datagram_send(struct jsl_node *n, const struct jsl_addr *to,
 	if (r < 0)
 		return;
 	if (n->seal != NULL) {
-		r = jsl_wire_seal_close(n->seal, jsl_io_now_us(), to, clear, len, sealed,
+		r = jsl_wire_seal_close(n->seal, jsl_now_us(), to, clear, len, sealed,
 					&len);
 		data = sealed;
 	}
@@ -112,7 +112,7 @@ static int open_sealed(struct jsl_node *n, const struct jsl_addr *from, const vo
 		       size_t len, struct jsl_wire_datagram *d)
 {
 	struct jsl_wire_opened o;
-	int r = jsl_wire_seal_open(n->seal, jsl_io_now_us(), from, data, len, &o);
+	int r = jsl_wire_seal_open(n->seal, jsl_now_us(), from, data, len, &o);
 
 	if (o.reply_len > 0) {
 		n->stats.datagrams_out++;

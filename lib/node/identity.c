@@ -10,6 +10,7 @@
 
 #include <jsl/err.h>
 
+#include "base/clock.h"
 #include "election/election_int.h"
 #include "io/hash.h"
 #include "io/random.h"
@@ -37,11 +38,8 @@ static int configured_voters(const struct jsl_node_opts *opts, struct jsl_voter_
  */
 static uint64_t next_boot(const struct jsl_election_record *record)
 {
-	struct timespec ts;
-	uint64_t now_us;
+	uint64_t now_us = jsl_wall_us();
 
-	clock_gettime(CLOCK_REALTIME, &ts);
-	now_us = (uint64_t)ts.tv_sec * 1000000 + (uint64_t)ts.tv_nsec / 1000;
 	return record != NULL && record->boot_count >= now_us ? record->boot_count + 1
 							      : now_us;
 }

@@ -23,7 +23,7 @@
 #include "base/log.h"
 #include "cluster/change.h"
 #include "cluster/recovery.h"
-#include "io/clock.h"
+#include "base/clock.h"
 #include "io/random.h"
 #include "node/disk.h"
 #include "node/node_int.h"
@@ -193,7 +193,7 @@ int jsl_node_append(struct jsl_node *n, struct jsl_blob *data, void (*done)(void
 bool jsl_node_is_current(const struct jsl_node *n)
 {
 	return n->state != NULL && n->state->waiting == 0 &&
-	       jsl_journal_may_read(jsl_cluster_journal(n->cluster), jsl_io_now_us(),
+	       jsl_journal_may_read(jsl_cluster_journal(n->cluster), jsl_now_us(),
 				    jsl_cluster_lease_end(n->cluster));
 }
 

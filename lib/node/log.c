@@ -11,8 +11,9 @@
 #include <jsl/err.h>
 
 #include "base/log.h"
+#include "base/util.h"
 #include "gossip/gossip_int.h"
-#include "io/clock.h"
+#include "base/clock.h"
 #include "node/node_int.h"
 
 #define REPEAT_US UINT64_C(10000000) /* between two lines of one kind in the summary */
@@ -20,7 +21,7 @@
 enum jsl_log_level jsl_node__limit_level(struct jsl_node *n, unsigned int kind,
 					 enum jsl_log_level level)
 {
-	uint64_t now_us = jsl_io_now_us(), *last_us = &n->logged_us[kind];
+	uint64_t now_us = jsl_now_us(), *last_us = &n->logged_us[kind];
 
 	if (*last_us != 0 && now_us - *last_us < REPEAT_US)
 		return JSL_LOG_VERBOSE;
@@ -68,8 +69,7 @@ static const struct {
 	[JSL_NODE_OTHER] = {"other", "this node could not process it", 0},
 };
 
-_Static_assert(sizeof(causes) / sizeof(causes[0]) == JSL_NODE_CAUSES,
-	       "every cause has its texts");
+_Static_assert(JSL_COUNT(causes) == JSL_NODE_CAUSES, "every cause has its texts");
 
 const char *jsl_node_cause_str(enum jsl_node_cause cause)
 {
@@ -114,7 +114,7 @@ static void log_refusal(struct jsl_node *n, enum jsl_node_cause cause,
 		[JSL_NODE_INPUT_FRAME] = "ignored a message",
 	};
 	struct jsl_node_refusals *last = &n->refusals[input][cause];
-	uint64_t now_us = jsl_io_now_us();
+	uint64_t now_us = jsl_now_us();
 	bool recent = last->logged_us != 0 && now_us - last->logged_us < REPEAT_US;
 	bool warn =
 		!is_expected(cause, input) || (recent && last->unlogged >= EXPECTED_MAX);
@@ -172,8 +172,7 @@ static const char *const election_kinds[] = {
 	[JSL_ELECTION_OTHER_VOTERS] = "promise in another list of voters",
 };
 
-_Static_assert(sizeof(election_kinds) / sizeof(election_kinds[0]) ==
-		       JSL_ELECTION_OTHER_VOTERS + 1,
+_Static_assert(JSL_COUNT(election_kinds) == JSL_ELECTION_OTHER_VOTERS + 1,
 	       "every kind has a name");
 
 static void log_election(struct jsl_node *n, const struct jsl_election_message *m,

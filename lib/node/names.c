@@ -14,7 +14,7 @@
 #include <jsl/err.h>
 
 #include "base/log.h"
-#include "io/clock.h"
+#include "base/clock.h"
 #include "cluster/change.h"
 #include "node/node_int.h"
 #include "node/resolve.h"
@@ -93,9 +93,9 @@ static void on_found(void *arg, const struct jsl_node_found *found)
 		jsl_cluster_set_addr(n->cluster, name->id,
 				     &found->addrs[name->turn++ % found->n]);
 	for (size_t i = 0; i < found->n; i++)
-		jsl_cluster_seed(n->cluster, jsl_io_now_us(), &found->addrs[i]);
+		jsl_cluster_seed(n->cluster, jsl_now_us(), &found->addrs[i]);
 	(void)jsl_node__step(n, &timer);
-	(void)jsl_io_timer_set(n->names->timer, jsl_io_now_us());
+	(void)jsl_io_timer_set(n->names->timer, jsl_now_us());
 }
 
 static void look_up(struct name *name, uint64_t now_us)
@@ -116,7 +116,7 @@ static void run(void *arg)
 {
 	struct jsl_node *n = arg;
 	struct jsl_node_names *names = n->names;
-	uint64_t now_us = jsl_io_now_us(), next_us = UINT64_MAX;
+	uint64_t now_us = jsl_now_us(), next_us = UINT64_MAX;
 
 	for (size_t i = 0; i < names->n; i++) {
 		struct name *name = &names->names[i];
@@ -150,7 +150,7 @@ void jsl_node__names_member(struct jsl_node *n, const struct jsl_gossip_change *
 		name->pause_us = PAUSE_MIN_US;
 	}
 	if (!is_live(entry))
-		(void)jsl_io_timer_set(n->names->timer, jsl_io_now_us());
+		(void)jsl_io_timer_set(n->names->timer, jsl_now_us());
 }
 
 static int add(struct jsl_node *n, uint64_t id, const char *text)
@@ -184,7 +184,7 @@ int jsl_node__names_init(struct jsl_node *n, const struct jsl_node_opts *opts)
 		r = add(n, opts->peers[i].id, opts->peer_names[i]);
 	for (size_t i = 0; r == 0 && i < join; i++)
 		r = add(n, 0, opts->join_names[i]);
-	return r == 0 ? jsl_io_timer_set(n->names->timer, jsl_io_now_us()) : r;
+	return r == 0 ? jsl_io_timer_set(n->names->timer, jsl_now_us()) : r;
 }
 
 void jsl_node__names_deinit(struct jsl_node *n)

@@ -19,7 +19,7 @@
 #include "cluster/meta.h"
 #include "cluster/change.h"
 #include "election/election_int.h"
-#include "io/clock.h"
+#include "base/clock.h"
 #include "node/node_int.h"
 
 /* ---- options of the cluster ---- */
@@ -359,7 +359,7 @@ int jsl_node_set_app_meta(struct jsl_node *n, const void *meta, size_t len)
 
 	if (len > JSL_CLUSTER_APP_META_MAX || (len > 0 && meta == NULL))
 		return -EINVAL;
-	jsl_cluster_set_app_meta(n->cluster, jsl_io_now_us(), meta, len);
+	jsl_cluster_set_app_meta(n->cluster, jsl_now_us(), meta, len);
 	(void)jsl_node__step(n, &timer);
 	return 0;
 }
@@ -378,18 +378,18 @@ enum jsl_election_role jsl_node_role(const struct jsl_node *n)
 
 struct jsl_election_leader jsl_node_leader(const struct jsl_node *n)
 {
-	return jsl_cluster_leader(n->cluster, jsl_io_now_us());
+	return jsl_cluster_leader(n->cluster, jsl_now_us());
 }
 
 bool jsl_node_is_leader(const struct jsl_node *n, struct jsl_election_leader *ret_token)
 {
-	return jsl_cluster_is_leader(n->cluster, jsl_io_now_us(), ret_token);
+	return jsl_cluster_is_leader(n->cluster, jsl_now_us(), ret_token);
 }
 
 uint64_t jsl_node_lease_left_us(const struct jsl_node *n)
 {
 	uint64_t end_us = jsl_cluster_lease_end(n->cluster);
-	uint64_t now_us = jsl_io_now_us();
+	uint64_t now_us = jsl_now_us();
 
 	return end_us > now_us ? end_us - now_us : 0;
 }
@@ -397,7 +397,7 @@ uint64_t jsl_node_lease_left_us(const struct jsl_node *n)
 size_t jsl_node_infos_sized(const struct jsl_node *n, struct jsl_node_info *infos,
 			    size_t max, size_t info_size)
 {
-	return jsl_cluster_infos(n->cluster, jsl_io_now_us(), infos, max, info_size);
+	return jsl_cluster_infos(n->cluster, jsl_now_us(), infos, max, info_size);
 }
 
 const struct jsl_gossip_entry *jsl_node_member(const struct jsl_node *n, uint64_t id)
@@ -417,7 +417,7 @@ uint64_t jsl_node_view(const struct jsl_node *n)
 
 bool jsl_node_ready(const struct jsl_node *n)
 {
-	return jsl_cluster_ready(n->cluster, jsl_io_now_us());
+	return jsl_cluster_ready(n->cluster, jsl_now_us());
 }
 
 uint64_t jsl_node_app_hash(const struct jsl_node *n)

@@ -3,7 +3,7 @@
 
 #include "base/list.h"
 #include "cluster/change.h"
-#include "io/clock.h"
+#include "base/clock.h"
 #include "node/disk.h"
 
 static void set_timer(struct jsl_node *n)
@@ -32,7 +32,7 @@ int jsl_node__step(struct jsl_node *n, struct jsl_cluster_event *ev)
 {
 	int r;
 
-	ev->now_us = jsl_io_now_us();
+	ev->now_us = jsl_now_us();
 	if (n->disk != NULL) /* L10 */
 		jsl_cluster_set_slow_disk(
 			n->cluster, jsl_io_journal_is_slow(n->disk, n->heartbeat_us));

@@ -7,6 +7,7 @@
 #include <errno.h>
 #include <stdlib.h>
 
+#include "base/util.h"
 #include "io/random.h"
 #include "node/node_int.h"
 #include "node/resolve.h"
@@ -44,9 +45,8 @@ const char *jsl_node_change_str(enum jsl_node_change_end end)
 			"its directory belongs to another history: move that away",
 	};
 
-	return (size_t)end < sizeof(texts) / sizeof(texts[0]) && texts[end] != NULL
-		       ? texts[end]
-		       : "unknown";
+	return (size_t)end < JSL_COUNT(texts) && texts[end] != NULL ? texts[end]
+								    : "unknown";
 }
 
 static void remove_call(struct jsl_node *n, struct jsl_node_change_call *call)

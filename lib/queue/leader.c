@@ -14,6 +14,7 @@
 #include <stdlib.h>
 
 #include "base/sized.h"
+#include "base/util.h"
 #include "queue/leader_int.h"
 
 /* ---- leadership, links, gossip ---- */
@@ -269,12 +270,12 @@ uint64_t jsl_queue_leader_deadline(const struct jsl_queue_leader *l)
 
 	if (!l->leading)
 		return UINT64_MAX;
-	for (size_t i = 0; i < sizeof(due) / sizeof(due[0]); i++)
-		t = jsl_queue__min(t, due[i]);
+	for (size_t i = 0; i < JSL_COUNT(due); i++)
+		t = jsl_min(t, due[i]);
 	if (l->acting)
-		t = jsl_queue__min(t, l->watch_us);
+		t = jsl_min(t, l->watch_us);
 	if (jsl_queue__is_recovering(l) && l->acting)
-		t = jsl_queue__min(t, l->probe_us);
+		t = jsl_min(t, l->probe_us);
 	return t;
 }
 

@@ -5,6 +5,7 @@
  * apart. They still have a limit: a job may take down the only voter of its cluster.
  */
 
+#include "base/util.h"
 #include "queue/leader_int.h"
 
 #define UNSEEN_FACTOR 5
@@ -14,7 +15,7 @@
 
 static uint32_t at_most(uint64_t count, uint32_t max)
 {
-	return (uint32_t)jsl_queue__min(count, max);
+	return (uint32_t)jsl_min(count, max);
 }
 
 static uint32_t unseen_limit(const struct jsl_queue_leader *l)

@@ -13,6 +13,7 @@
 
 #include <assert.h>
 
+#include "base/util.h"
 #include "queue/leader_int.h"
 
 /* Retries that no free worker may take are skipped, up to this many in one step. */
@@ -232,7 +233,7 @@ void jsl_queue__sweep_watched(struct jsl_queue_leader *l)
 		uint64_t due = jsl_queue__watch_due_us(l, e);
 
 		if (due > l->now_us)
-			next = jsl_queue__min(next, due);
+			next = jsl_min(next, due);
 		else if (e->worker->worker_link == NULL || !jsl_queue__out_room(&l->out))
 			next = l->now_us; /* unlinked: Q6 decides about its jobs */
 		else

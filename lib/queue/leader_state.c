@@ -10,6 +10,7 @@
 #include <stdlib.h>
 
 #include "base/rule.h"
+#include "base/util.h"
 #include "queue/leader_int.h"
 
 /* ---- nodes ---- */
@@ -236,7 +237,7 @@ void jsl_queue__entry_watch(struct jsl_queue_leader *l, struct jsl_queue_entry *
 	if (!jsl_queue__is_watched(e))
 		return;
 	jsl_list_push_back(&l->watched_jobs, &e->watch_node);
-	l->watch_us = jsl_queue__min(l->watch_us, jsl_queue__watch_due_us(l, e));
+	l->watch_us = jsl_min(l->watch_us, jsl_queue__watch_due_us(l, e));
 }
 
 void jsl_queue__entry_set_limit(struct jsl_queue_leader *l, struct jsl_queue_entry *e,

@@ -9,6 +9,7 @@
 #include <assert.h>
 #include <errno.h>
 
+#include "base/util.h"
 #include "queue/leader_int.h"
 
 #define RATE_WINDOW_US UINT64_C(1000000)
@@ -31,7 +32,7 @@ static uint64_t retry_after_ms(const struct jsl_queue_leader *l)
 	ms = excess * 1000000 / l->rate_millihz;
 	if (ms < RETRY_MIN_MS)
 		return RETRY_MIN_MS;
-	return jsl_queue__min(ms, RETRY_MAX_MS);
+	return jsl_min(ms, RETRY_MAX_MS);
 }
 
 static void refuse(struct jsl_queue_leader *l, const struct jsl_queue_peer *p,

@@ -11,6 +11,7 @@
 #include <errno.h>
 
 #include "base/rule.h"
+#include "base/util.h"
 #include "queue/leader_int.h"
 
 #define PARTS_MAX  256 /* messages of one inventory */
@@ -18,17 +19,12 @@
 
 /* ---- inventories ---- */
 
-static uint32_t max_u32(uint32_t a, uint32_t b)
-{
-	return a > b ? a : b;
-}
-
 static void take_over(struct jsl_queue_leader *l, struct jsl_queue_peer *w,
 		      struct jsl_queue_entry *e, const struct jsl_queue_item *it)
 {
 	jsl_queue__entry_attach(l, e, w, it->finished);
 	e->epoch = it->epoch;
-	e->attempt = max_u32(e->attempt, max_u32(it->attempt, 1));
+	e->attempt = jsl_max(e->attempt, jsl_max(it->attempt, 1));
 	jsl_queue__entry_note(l, JSL_QUEUE_NOTE_ADOPTED, e, w->node);
 	if (!it->finished)
 		jsl_queue__send_started(l, e);
@@ -98,7 +94,7 @@ static void list_running(struct jsl_queue_leader *l, struct jsl_queue_peer *w,
 		take_over(l, w, e, it);
 	} else if (e->state == JSL_QUEUE_JOB_RUNNING && e->worker == w) {
 		e->heard_us = l->now_us;
-		e->attempt = max_u32(e->attempt, it->attempt);
+		e->attempt = jsl_max(e->attempt, it->attempt);
 	} else if (e->worker != w) {
 		drop_surplus(l, w, it);
 	} else {

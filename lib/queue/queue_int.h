@@ -119,11 +119,6 @@ static inline uint64_t jsl_queue__after(uint64_t now_us, uint64_t t)
 	return t > UINT64_MAX - now_us ? UINT64_MAX : now_us + t;
 }
 
-static inline uint64_t jsl_queue__min(uint64_t a, uint64_t b)
-{
-	return a < b ? a : b;
-}
-
 /* This node has another boot number from now on (R16). Its links must be down. */
 void jsl_queue_submitter__take_boot(struct jsl_queue_submitter *s, uint64_t boot);
 void jsl_queue_worker__take_boot(struct jsl_queue_worker *w, uint64_t boot);

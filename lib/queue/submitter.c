@@ -16,6 +16,7 @@
 #include "base/list.h"
 #include "base/rule.h"
 #include "base/sized.h"
+#include "base/util.h"
 #include "queue/queue_int.h"
 
 /* Most jobs that are remembered because they were cancelled without a leader. */
@@ -175,7 +176,7 @@ static int submit(struct jsl_queue_submitter *s, const struct jsl_queue_event *e
 	j->submitted_us = ev->now_us;
 	j->expire_us =
 		ev->wait_us > 0 ? jsl_queue__after(ev->now_us, ev->wait_us) : UINT64_MAX;
-	s->expire_us = jsl_queue__min(s->expire_us, j->expire_us);
+	s->expire_us = jsl_min(s->expire_us, j->expire_us);
 	s->bytes += len;
 	jsl_list_push_back(&s->jobs, &j->list);
 	if (s->cursor == &s->jobs)
@@ -378,7 +379,7 @@ static void expire(struct jsl_queue_submitter *s)
 		if (j->expire_us <= s->now_us && result_room(s))
 			give_up(s, j, JSL_QUEUE_EXPIRED);
 		else
-			next = jsl_queue__min(next, j->expire_us);
+			next = jsl_min(next, j->expire_us);
 	}
 	s->expire_us = next;
 }

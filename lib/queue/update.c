@@ -9,6 +9,7 @@
 #include <errno.h>
 #include <stdlib.h>
 
+#include "base/util.h"
 #include "queue/queue_int.h"
 
 #define VEC_MIN 16
@@ -235,7 +236,7 @@ static const char *const names[] = {
 
 const char *jsl_queue_note_str(enum jsl_queue_note_type type)
 {
-	if ((size_t)type >= sizeof(names) / sizeof(names[0]) || names[type] == NULL)
+	if ((size_t)type >= JSL_COUNT(names) || names[type] == NULL)
 		return "unknown";
 	return names[type];
 }

@@ -18,6 +18,7 @@
 #include "base/list.h"
 #include "base/rule.h"
 #include "base/sized.h"
+#include "base/util.h"
 #include "queue/queue_int.h"
 
 struct run {
@@ -561,7 +562,7 @@ uint64_t jsl_queue_worker_deadline(const struct jsl_queue_worker *w)
 	uint64_t t = jsl_queue__out_deadline(&w->out);
 
 	if (oldest != NULL)
-		t = jsl_queue__min(
+		t = jsl_min(
 			t,
 			jsl_queue__after(
 				jsl_container_of(oldest, struct run, list)->finished_us,

@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "base/cleanup.h"
+#include "base/util.h"
 #include "runner/apparmor.h"
 
 #define REMEDY "; load the profile of jsl: apparmor_parser -r /etc/apparmor.d/jsl"
@@ -23,7 +24,7 @@ static bool is_refusal(const char *failure)
 	static const char *const texts[] = {"ermission denied", "not permitted",
 					    "No permissions"};
 
-	for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++)
+	for (size_t i = 0; i < JSL_COUNT(texts); i++)
 		if (strstr(failure, texts[i]) != NULL)
 			return true;
 	return false;

@@ -18,6 +18,7 @@
 #include <unistd.h>
 
 #include "base/cleanup.h"
+#include "base/util.h"
 #include "io/hash.h"
 #include "runner/archive_file.h"
 #include "runner/classpath.h"
@@ -31,12 +32,6 @@ enum {
 	DIR_MODE = 0755,
 	FILE_MODE = 0444 /* everyone may read, nobody may write */
 };
-
-static void to_hex(const uint8_t *bytes, size_t n, char *text)
-{
-	for (size_t i = 0; i < n; i++)
-		sprintf(text + 2 * i, "%02x", bytes[i]);
-}
 
 /* The properties of a file that Java compares. */
 struct stamp {
@@ -78,9 +73,9 @@ int jsl_runner__archive_key(struct jsl_runner__archive_key *ret_key,
 	if (err == 0)
 		err = stamp_of(jdk->home, "/lib/server/libjvm.so", &stamps[2]);
 	if (err == 0)
-		err = jsl_io_sha256_parts(parts, sizeof(parts) / sizeof(parts[0]), hash);
+		err = jsl_io_sha256_parts(parts, JSL_COUNT(parts), hash);
 	if (err == 0)
-		to_hex(hash, KEY_LEN / 2, ret_key->text);
+		jsl_hex(hash, KEY_LEN / 2, ret_key->text);
 	return err;
 }
 
@@ -185,7 +180,7 @@ static int hash_file(int fd, char *ret_hash)
 		err = jsl_io_sha256_end(h, hash);
 	jsl_io_sha256_free(h);
 	if (err == 0)
-		to_hex(hash, sizeof(hash), ret_hash);
+		jsl_hex(hash, sizeof(hash), ret_hash);
 	return err;
 }
 
@@ -367,7 +362,7 @@ int jsl_runner__archive_commit(struct jsl_runner__archive_file *f, char **ret_na
 	int err = jsl_io_sha256_end(f->hash, hash);
 
 	if (err == 0) {
-		to_hex(hash, sizeof(hash), text);
+		jsl_hex(hash, sizeof(hash), text);
 		snprintf(to, sizeof(to), "%s-%s.jsa", f->key.text, text);
 		new_name(&f->key, from);
 		name = strdup(to);

@@ -22,6 +22,7 @@
 #include <jsl/err.h>
 
 #include "base/cleanup.h"
+#include "base/clock.h"
 #include "base/log.h"
 #include "runner/box/box_proto.h"
 #include "runner/runner_int.h"
@@ -41,7 +42,7 @@ static void take_part(struct jsl_runner__vm *vm, const struct jsl_runner__field 
 static void on_ready(struct jsl_runner__vm *vm)
 {
 	vm->state = JSL_VM_BUSY;
-	vm->busy_us = jsl_io_now_us();
+	vm->busy_us = jsl_now_us();
 	vm->served++;
 	jsl_runner__vm_tell(vm, JSL_BOX_GO, 0);
 	jsl_runner__kick(vm->r);
@@ -154,7 +155,7 @@ static void go_without(struct jsl_runner *r, struct which w, const char *why)
 		      jsl_runner__command_mode(w.kind), why);
 	forget(w);
 	archive_of(w)->not_before_us =
-		jsl_io_now_us() + (uint64_t)JSL_RUNNER__ARCHIVE_RETRY_MS * 1000;
+		jsl_now_us() + (uint64_t)JSL_RUNNER__ARCHIVE_RETRY_MS * 1000;
 }
 
 static int use(struct jsl_runner *r, struct which w, const char *name)
@@ -212,7 +213,7 @@ static int build(struct jsl_runner *r, struct which w, int dir,
 static bool is_at_rest(const struct jsl_runner *r)
 {
 	if (r->n_active > 0 || !jsl_list_empty(&r->waiting) ||
-	    jsl_io_now_us() < r->not_before_us)
+	    jsl_now_us() < r->not_before_us)
 		return false;
 	jsl_list_foreach (it, &r->vms)
 		if (jsl_container_of(it, struct jsl_runner__vm, link)->state ==
@@ -225,7 +226,7 @@ static bool is_at_rest(const struct jsl_runner *r)
 static bool find_lack(struct jsl_runner *r, struct which *ret_w)
 {
 	static const enum jsl_runner__kind kinds[] = {JSL_VM_RUN, JSL_VM_COMPILER};
-	uint64_t now_us = jsl_io_now_us();
+	uint64_t now_us = jsl_now_us();
 
 	for (size_t i = 0; i < 2 * (r->host.n_jdks + 1); i++) {
 		struct which w = {i < 2 ? &r->host.jdk : &r->host.jdks[i / 2 - 1],
@@ -262,7 +263,7 @@ static int provide(struct jsl_runner *r, struct which w, bool may_build)
 static int look_now(struct jsl_runner *r)
 {
 	struct jsl_runner__archives *a = &r->archives;
-	uint64_t now_us = jsl_io_now_us();
+	uint64_t now_us = jsl_now_us();
 	uint64_t busy_us = UINT64_C(1000) * a->after_ms * JSL_RUNNER__ARCHIVE_BUSY_TIMES;
 	struct which w;
 	int err = 0;

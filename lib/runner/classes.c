@@ -12,6 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/util.h"
 #include "io/hash.h"
 #include "runner/classes.h"
 #include "runner/jdk.h"
@@ -69,8 +70,7 @@ int jsl_runner__classes_key(struct jsl_runner__classes_key *ret_key,
 
 	if (parts[4].data == NULL)
 		return -ENOMEM;
-	return jsl_io_sha256_parts(parts, sizeof(parts) / sizeof(parts[0]),
-				   ret_key->bytes);
+	return jsl_io_sha256_parts(parts, JSL_COUNT(parts), ret_key->bytes);
 }
 
 /* Find the entry at @key's place. It may belong to another key with the same half. */

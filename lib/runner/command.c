@@ -14,6 +14,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/util.h"
 #include "runner/box/box_proto.h"
 #include "runner/command.h"
 
@@ -80,7 +81,7 @@ static void add_library_links(struct jsl_runner__command *c)
 {
 	static const char *const links[] = {"/lib", "/lib64"};
 
-	for (size_t i = 0; i < sizeof(links) / sizeof(links[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(links); i++) {
 		char target[256];
 		ssize_t n = readlink(links[i], target, sizeof(target) - 1);
 
@@ -122,7 +123,7 @@ static void add_fonts(struct jsl_runner__command *c)
 	static const char *const dirs[] = {"/etc/fonts", "/usr/share/fontconfig",
 					   "/usr/share/fonts", "/usr/local/share/fonts"};
 
-	for (size_t i = 0; i < sizeof(dirs) / sizeof(dirs[0]); i++)
+	for (size_t i = 0; i < JSL_COUNT(dirs); i++)
 		add_bind(c, "--ro-bind-try", dirs[i], dirs[i]);
 }
 
@@ -146,9 +147,9 @@ static void add_tree(struct jsl_runner__command *c, const struct jsl_runner__hos
 	add_bind(c, "--ro-bind-try", "/usr/lib/locale/C.utf8", "/usr/lib/locale/C.utf8");
 	if (p->kind == JSL_VM_RUN)
 		add_fonts(c);
-	for (size_t i = 0; i < sizeof(devices) / sizeof(devices[0]); i++)
+	for (size_t i = 0; i < JSL_COUNT(devices); i++)
 		add_bind(c, "--dev-bind", devices[i], devices[i]);
-	for (size_t i = 0; i < sizeof(links) / sizeof(links[0]); i++)
+	for (size_t i = 0; i < JSL_COUNT(links); i++)
 		add_bind(c, "--symlink", links[i][0], links[i][1]);
 	add_jar(c, host, p);
 	add_all(c, (const char *const[]){"--perms", "0555", "--ro-bind-data", NULL});

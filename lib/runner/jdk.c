@@ -17,6 +17,7 @@
 
 #include "base/cleanup.h"
 #include "base/log.h"
+#include "base/util.h"
 #include "runner/runner_int.h"
 
 char *jsl_runner__which(const char *program)
@@ -186,7 +187,7 @@ void jsl_runner__jdk_deinit(struct jsl_runner__jdk *jdk)
 	free(jdk->home);
 	free(jdk->java);
 	free(jdk->version);
-	for (size_t i = 0; i < sizeof(jdk->archives) / sizeof(jdk->archives[0]); i++)
+	for (size_t i = 0; i < JSL_COUNT(jdk->archives); i++)
 		free(jdk->archives[i].path);
 	free(jdk->interpreter);
 	free(jdk->interpreter_real);

@@ -29,6 +29,7 @@
 #include <jsl/err.h>
 
 #include "base/cleanup.h"
+#include "base/util.h"
 #include "runner/jdk.h"
 
 enum {
@@ -181,7 +182,7 @@ static int add_links(struct jsl_runner__jdk *jdk)
 	size_t first = jdk->n_paths;
 	int err = 0;
 
-	for (size_t i = 0; err == 0 && i < sizeof(names) / sizeof(names[0]); i++) {
+	for (size_t i = 0; err == 0 && i < JSL_COUNT(names); i++) {
 		jsl_autofree char *root = NULL;
 
 		if (asprintf(&root, "%s/%s", jdk->home, names[i]) < 0) {

@@ -16,6 +16,7 @@
 
 #include <jsl/err.h>
 
+#include "base/clock.h"
 #include "base/log.h"
 #include "runner/runner_int.h"
 
@@ -391,7 +392,7 @@ static void on_compiled(struct jsl_runner_job *job, struct jsl_runner__reader fi
 {
 	const struct jsl_bytes whole = {fields.at, (size_t)(fields.end - fields.at)};
 	struct jsl_runner__vm *vm = job->vm;
-	uint64_t took = jsl_io_now_us() - vm->busy_us;
+	uint64_t took = jsl_now_us() - vm->busy_us;
 	uint8_t outcome = JSL_COMPILE_FAILED;
 	int err = take_compiled(job, fields, &outcome);
 

@@ -15,6 +15,7 @@
 #include <jsl/err.h>
 
 #include "base/log.h"
+#include "base/util.h"
 #include "runner/runner_int.h"
 
 __attribute__((format(printf, 4, 5))) static int refuse(char *errmsg, size_t size,
@@ -134,7 +135,7 @@ static void find_layers(struct jsl_runner *r)
 	if (r->drop) /* only if there was another user to leave */
 		add_layer(r, "unprivileged-user");
 	if (r->host.isolation == JSL_ISOLATION_SANDBOX)
-		for (size_t i = 0; i < sizeof(sandbox) / sizeof(sandbox[0]); i++)
+		for (size_t i = 0; i < JSL_COUNT(sandbox); i++)
 			add_layer(r, sandbox[i]);
 	for (size_t i = 0; i < r->groups.n_parents; i++) {
 		memory = memory || r->groups.parents[i].memory;

@@ -18,6 +18,7 @@
 
 #include "base/cleanup.h"
 #include "base/sized.h"
+#include "base/util.h"
 #include "runner/jdk.h"
 #include "runner/runner_int.h"
 
@@ -118,7 +119,7 @@ static void say_unseen(struct check *c, const char *why)
 					     "memory watch",
 					     "limits"};
 
-	for (size_t i = 0; i < sizeof(layers) / sizeof(layers[0]); i++)
+	for (size_t i = 0; i < JSL_COUNT(layers); i++)
 		say(c, layers[i], false, c->sandbox,
 		    strstr(why, layers[i]) != NULL ? why
 						   : "unknown, as the trial failed");

@@ -18,7 +18,7 @@
 
 #include "base/list.h"
 #include "base/sized.h"
-#include "io/clock.h"
+#include "base/clock.h"
 #include "runner/archives.h"
 #include "runner/cgroup.h"
 #include "runner/child.h"

@@ -20,6 +20,7 @@
 
 #include <jsl/err.h>
 
+#include "base/clock.h"
 #include "base/log.h"
 #include "runner/apparmor.h"
 #include "runner/runner_int.h"
@@ -175,7 +176,7 @@ static void back_off(struct jsl_runner *r)
 	r->backoff_ms = r->backoff_ms == 0 ? JSL_RUNNER__BACKOFF_MS : r->backoff_ms * 2;
 	if (r->backoff_ms > JSL_RUNNER__BACKOFF_MAX_MS)
 		r->backoff_ms = JSL_RUNNER__BACKOFF_MAX_MS;
-	r->not_before_us = jsl_io_now_us() + (uint64_t)r->backoff_ms * 1000;
+	r->not_before_us = jsl_now_us() + (uint64_t)r->backoff_ms * 1000;
 }
 
 /** Compose r->failure; see jsl_runner__start_failed(). */
@@ -295,7 +296,7 @@ static int start(struct jsl_runner *r, const struct jsl_runner__profile *p,
 void jsl_runner__start_background(struct jsl_runner *r,
 				  const struct jsl_runner__profile *p)
 {
-	uint64_t now_us = jsl_io_now_us();
+	uint64_t now_us = jsl_now_us();
 	struct timeval tv;
 
 	if (now_us < r->not_before_us) {

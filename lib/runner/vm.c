@@ -29,7 +29,9 @@
 #include <jsl/err.h>
 
 #include "base/cleanup.h"
+#include "base/clock.h"
 #include "base/log.h"
+#include "base/util.h"
 #include "runner/box/box_proto.h"
 #include "runner/runner_int.h"
 
@@ -83,7 +85,7 @@ void jsl_runner__vm_boost(struct jsl_runner__vm *vm)
 static void vm_ready(struct jsl_runner__vm *vm)
 {
 	struct jsl_runner *r = vm->r;
-	uint64_t took = jsl_io_now_us() - vm->started_us;
+	uint64_t took = jsl_now_us() - vm->started_us;
 
 	*(vm->profile.kind == JSL_VM_COMPILER ? &r->stats.compiler_start_us
 					      : &r->stats.pool_start_us) += took;
@@ -132,7 +134,7 @@ static void check_end(struct jsl_runner__vm *vm)
 	    vm->out.fd >= 0 || vm->err.fd >= 0)
 		return; /* vm->setup is not waited for */
 	if (vm->busy_us != 0)
-		vm->facts.wall_us = jsl_io_now_us() - vm->busy_us;
+		vm->facts.wall_us = jsl_now_us() - vm->busy_us;
 	if (vm->profile.kind == JSL_VM_ARCHIVER)
 		jsl_runner__archives_ended(vm);
 	else if (vm->served == 0 && vm->facts.stop != JSL_STOP_DISMISSED)
@@ -407,7 +409,7 @@ static void vm_io_deinit(struct jsl_runner__vm *vm)
 
 	close_control(vm);
 	close_stdin(vm);
-	for (size_t i = 0; i < sizeof(streams) / sizeof(streams[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(streams); i++) {
 		close_stream(streams[i]);
 		if (streams[i]->buf != NULL)
 			evbuffer_free(streams[i]->buf);
@@ -689,7 +691,7 @@ int jsl_runner__vm_new(struct jsl_runner *r, const struct jsl_runner__profile *p
 	vm->state = JSL_VM_STARTING;
 	vm->child.pidfd = vm->control = vm->stdin_fd = vm->stdin_reader = -1;
 	vm->frames.fd = vm->out.fd = vm->err.fd = vm->setup.fd = -1;
-	vm->started_us = jsl_io_now_us();
+	vm->started_us = jsl_now_us();
 	jsl_list_init(&vm->link);
 	evtimer_assign(&vm->timer, r->base, on_timer, vm);
 	vm->archived = profile->archive != NULL;
@@ -727,7 +729,7 @@ void jsl_runner__vm_rehearse(struct jsl_runner__vm *vm)
 		return;
 	vm->rehearsed = true;
 	vm->state = JSL_VM_STARTING;
-	vm->started_us = jsl_io_now_us();
+	vm->started_us = jsl_now_us();
 	jsl_runner__vm_set_timer(vm, JSL_RUNNER__START_MS);
 	vm_write(vm);
 }
@@ -739,7 +741,7 @@ void jsl_runner__vm_go(struct jsl_runner__vm *vm, struct jsl_runner_job *job)
 	assert(vm->state == JSL_VM_READY && vm->job == NULL);
 	vm->state = JSL_VM_BUSY;
 	vm->job = job;
-	vm->busy_us = jsl_io_now_us();
+	vm->busy_us = jsl_now_us();
 	vm->served++;
 	jsl_runner__vm_boost(vm);
 	/* A compilation has a limit of wall time, but none of CPU time. */

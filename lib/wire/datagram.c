@@ -8,6 +8,7 @@
 #include <assert.h>
 #include <stdalign.h>
 
+#include "base/util.h"
 #include "wire/datagram.h"
 #include "wire/wire_int.h"
 
@@ -248,17 +249,12 @@ static void gossip_read(const Jsl__Pb__Gossip *pb, struct jsl_gossip_message *m,
 
 static const uint8_t magic[2] = {'J', 'S'};
 
-static size_t min_size(size_t a, size_t b)
-{
-	return a < b ? a : b;
-}
-
 static int pack(const struct jsl_wire_datagram *d, const Jsl__Pb__Datagram *pb,
 		uint8_t *buf, size_t size, size_t *ret_len)
 {
 	size_t len = JSL_WIRE_DATAGRAM_HEADER + jsl__pb__datagram__get_packed_size(pb);
 
-	if (len > min_size(size, JSL_WIRE_DATAGRAM_MAX))
+	if (len > jsl_min(size, JSL_WIRE_DATAGRAM_MAX))
 		return JSL_E_LIMIT;
 	memcpy(buf, magic, sizeof(magic));
 	buf[HEADER_VERSION] = JSL_WIRE_VERSION_MIN;
@@ -309,7 +305,7 @@ int jsl_wire_datagram_encode(const struct jsl_wire_datagram *d, void *buf, size_
 
 size_t jsl_wire_gossip_fit(const struct jsl_gossip_message *m)
 {
-	size_t n = min_size(m->n_news, JSL_GOSSIP_NEWS_MAX);
+	size_t n = jsl_min(m->n_news, JSL_GOSSIP_NEWS_MAX);
 	struct gossip gossip;
 	Jsl__Pb__Datagram pb;
 

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "base/cleanup.h"
+#include "base/util.h"
 #include "client_world.h"
 
 static const char *const commands[] = {"show 1",
@@ -51,8 +52,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	check_base64(data, size);
 	if (size < 2)
 		return 0;
-	command = commands[data[0] % CLIENT_N(commands)];
-	w.status = statuses[data[1] % CLIENT_N(statuses)];
+	command = commands[data[0] % JSL_COUNT(commands)];
+	w.status = statuses[data[1] % JSL_COUNT(statuses)];
 	w.answer = (struct jsl_bytes){data + 2, size - 2};
 	code = client_world_run(&w, command);
 	MUST(w.requests > 0 && code >= 0 && code <= 255);

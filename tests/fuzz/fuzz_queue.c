@@ -15,6 +15,7 @@
 #include <string.h>
 
 #include "fuzz.h"
+#include "base/util.h"
 #include "queue/queue_int.h"
 #include "wire/frame.h"
 
@@ -177,8 +178,8 @@ static void pass(struct world *x, uint8_t time)
 	struct jsl_queue_event ev = {.type = JSL_QUEUE_EV_TIMER};
 	uint64_t next = jsl_queue_leader_deadline(x->l);
 
-	next = jsl_queue__min(next, jsl_queue_worker_deadline(x->w));
-	next = jsl_queue__min(next, jsl_queue_submitter_deadline(x->s));
+	next = jsl_min(next, jsl_queue_worker_deadline(x->w));
+	next = jsl_min(next, jsl_queue_submitter_deadline(x->s));
 	if (time >= 128 && next != UINT64_MAX && next > x->now_us)
 		x->now_us = next;
 	x->now_us += (time & 127) * UINT64_C(1000);

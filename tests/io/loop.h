@@ -10,7 +10,7 @@
 #include <check.h>
 #include <event2/event.h>
 
-#include "io/clock.h"
+#include "base/clock.h"
 
 #define LOOP_BOUND_US UINT64_C(60000000)
 #define LOOP_TICK_US  5000
@@ -27,10 +27,10 @@ static void loop_tick(evutil_socket_t fd, short what, void *arg)
 	do {                                                                          \
 		struct timeval tick_ = {.tv_usec = LOOP_TICK_US};                     \
 		struct event *ev_ = event_new(base, -1, EV_PERSIST, loop_tick, NULL); \
-		uint64_t end_ = jsl_io_now_us() + LOOP_BOUND_US;                      \
+		uint64_t end_ = jsl_now_us() + LOOP_BOUND_US;                         \
                                                                                       \
 		event_add(ev_, &tick_);                                               \
-		while (!(condition) && jsl_io_now_us() < end_)                        \
+		while (!(condition) && jsl_now_us() < end_)                           \
 			event_base_loop(base, EVLOOP_ONCE);                           \
 		event_free(ev_);                                                      \
 	} while (0)

@@ -118,7 +118,7 @@ static inline void intruder_receives(void *arg, const struct jsl_addr *from,
 	m->bytes += len;
 	if (m->seal == NULL)
 		return;
-	rc = jsl_wire_seal_open(m->seal, jsl_io_now_us(), from, data, len, &o);
+	rc = jsl_wire_seal_open(m->seal, jsl_now_us(), from, data, len, &o);
 	m->hellos += rc == JSL_WIRE_HELLO_CAME;
 	m->answers += rc == 0;
 	if (o.reply_len > 0)
@@ -167,7 +167,7 @@ static inline void intruder_deinit(struct intruder *m)
  * other. */
 static inline unsigned warnings_max(uint64_t since_us)
 {
-	return 2 * (1 + (unsigned)((jsl_io_now_us() - since_us) / 10000000));
+	return 2 * (1 + (unsigned)((jsl_now_us() - since_us) / 10000000));
 }
 
 static inline struct jsl_node_stats stats_of(const struct nodes *ns, size_t i)

@@ -5,7 +5,7 @@
 
 #include "../lib/suite.h"
 #include "io/busy_poll.h"
-#include "io/clock.h"
+#include "base/clock.h"
 
 #define SECOND	UINT64_C(1000000)
 #define PASS_US 5
@@ -108,7 +108,7 @@ static int n_events(struct event_base *base)
 START_TEST(the_loop_is_awake_until_no_message_comes)
 {
 	struct event_base *base = event_base_new();
-	uint64_t heard_us = jsl_io_now_us();
+	uint64_t heard_us = jsl_now_us();
 	int others = n_events(base);
 	struct jsl_io_busy_poll *p;
 
@@ -119,7 +119,7 @@ START_TEST(the_loop_is_awake_until_no_message_comes)
 	}
 	ck_assert_int_gt(n_events(base), others);
 	ck_assert_int_eq(event_base_dispatch(base), 1); /* no events are left */
-	ck_assert_uint_gt(jsl_io_now_us() - heard_us, JSL_IO_POLL_WAIT_US);
+	ck_assert_uint_gt(jsl_now_us() - heard_us, JSL_IO_POLL_WAIT_US);
 	jsl_io_busy_poll_free(p);
 	event_base_free(base);
 }

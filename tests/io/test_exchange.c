@@ -11,6 +11,7 @@
 #include "base/cleanup.h"
 #include "scripted_leader.h"
 #include "app/gateway/gateway_int.h"
+#include "base/util.h"
 
 #define PATIENT_MS 600000
 #define ONE_BYTE   JAVA "Content-Length: 1\r\n"
@@ -307,7 +308,7 @@ START_TEST(unread_answers_are_bounded)
 
 	begin(PATIENT_MS);
 	job.status = JSL_STATUS_OK;
-	for (; n < sizeof(stalled) / sizeof(stalled[0]); n++) {
+	for (; n < JSL_COUNT(stalled); n++) {
 		stalled[n] = request("POST /functions/f", ADMIN, "");
 		answer(ASKED(CALL), large);
 	}

@@ -20,7 +20,7 @@
 
 #include "../lib/suite.h"
 #include "free_addr.h"
-#include "io/clock.h"
+#include "base/clock.h"
 
 #define VOTERS	 5
 #define NODES	 (VOTERS + 1)
@@ -63,7 +63,7 @@ static struct {
 static void report(void)
 {
 	struct report r = {.node = self.number,
-			   .at_us = jsl_io_now_us(),
+			   .at_us = jsl_now_us(),
 			   .leader = jsl_node_leader(self.node)};
 
 	r.leads = jsl_node_is_leader(self.node, NULL);
@@ -210,12 +210,12 @@ static uint64_t quorum_at(const struct place *p, int leader)
 /* Waits until all running nodes follow a leader other than @not. */
 static int wait_for_leader(struct place *p, int not)
 {
-	uint64_t end = jsl_io_now_us() + BOUND_US;
+	uint64_t end = jsl_now_us() + BOUND_US;
 	struct pollfd fd = {.fd = p->pipe[0], .events = POLLIN};
 	struct report r;
 
 	while (led_by(p) < 0 || led_by(p) == not) {
-		ck_assert_msg(jsl_io_now_us() < end, "a leader in time");
+		ck_assert_msg(jsl_now_us() < end, "a leader in time");
 		if (poll(&fd, 1, 100) > 0) {
 			ck_assert_int_eq(read(p->pipe[0], &r, sizeof(r)), sizeof(r));
 			p->last[r.node] = r;
@@ -269,7 +269,7 @@ static void print_times(const char *what, uint64_t *us, int n)
 static uint64_t depose(struct place *p, int sig, bool ends)
 {
 	int old = wait_for_leader(p, -1), next;
-	uint64_t from = jsl_io_now_us();
+	uint64_t from = jsl_now_us();
 
 	kill(p->pids[old], sig);
 	p->out[old] = ends;

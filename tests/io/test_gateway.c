@@ -9,6 +9,8 @@
 #include "gateway_fixture.h"
 #include "../lib/suite.h"
 
+#include "base/util.h"
+
 #define OK(text)                                                   \
 	{                                                          \
 		.status = JSL_STATUS_OK,                           \
@@ -186,7 +188,7 @@ START_TEST(failures_of_the_cluster_have_their_codes)
 	struct fixture f;
 
 	fixture_init(&f);
-	for (size_t i = 0; i < sizeof(ends) / sizeof(ends[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(ends); i++) {
 		struct client c;
 
 		f.cluster.leader.epoch = ends[i].epoch;
@@ -198,7 +200,7 @@ START_TEST(failures_of_the_cluster_have_their_codes)
 		ck_assert(fixture_has(&c, "Cached-Response: false"));
 		client_close(&c);
 	}
-	ck_assert_uint_eq(f.cluster.submitted, sizeof(ends) / sizeof(ends[0]));
+	ck_assert_uint_eq(f.cluster.submitted, JSL_COUNT(ends));
 	ck_assert(fixture_metric(&f, "gateway_full_total") == 1);
 	ck_assert(fixture_metric(&f, VERDICTS("expired")) == 2);
 	ck_assert(fixture_metric(&f, VERDICTS("cancelled")) == 2);

@@ -9,6 +9,8 @@
 #include "gateway_fixture.h"
 #include "../lib/suite.h"
 
+#include "base/util.h"
+
 static const struct jsl_result ok = {
 	.status = JSL_STATUS_OK,
 	.entry = JSL_ENTRY_MAIN,
@@ -155,7 +157,7 @@ START_TEST(only_outcomes_of_the_program_are_cached)
 	struct fixture f;
 
 	fixture_init(&f);
-	for (unsigned int i = 0; i < sizeof(statuses) / sizeof(statuses[0]); i++) {
+	for (unsigned int i = 0; i < JSL_COUNT(statuses); i++) {
 		struct jsl_result result = ok;
 		unsigned int n = f.cluster.submitted;
 		struct client c;

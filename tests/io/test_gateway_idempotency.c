@@ -9,6 +9,8 @@
 #include "gateway_fixture.h"
 #include "../lib/suite.h"
 
+#include "base/util.h"
+
 #define K1 JAVA "Idempotency-Key: one\r\n"
 #define K2 JAVA "Idempotency-Key: two\r\n"
 
@@ -138,7 +140,7 @@ START_TEST(failures_of_the_cluster_are_not_remembered)
 	struct client c;
 
 	fixture_init(&f);
-	for (unsigned int i = 0; i < sizeof(ends) / sizeof(ends[0]); i++) {
+	for (unsigned int i = 0; i < JSL_COUNT(ends); i++) {
 		c = fixture_post(&f, K1, "class A {}");
 		fixture_until(&f, i + 1, 0);
 		fake_end(&f.cluster, i, &ends[i]);

@@ -8,6 +8,8 @@
 #include "gateway_fixture.h"
 #include "../lib/suite.h"
 
+#include "base/util.h"
+
 static void expect_code(struct fixture *f, int code, const char *headers,
 			const char *body, const char *text)
 {
@@ -78,7 +80,7 @@ START_TEST(each_limit_can_be_lowered_and_none_raised)
 {
 	static const struct jsl_limits configured = JSL_LIMITS_INIT, none = {0};
 
-	for (size_t i = 0; i < sizeof(limits) / sizeof(limits[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(limits); i++) {
 		size_t at = limits[i].offset;
 		uint32_t max = *(const uint32_t *)((const char *)&configured + at);
 		struct jsl_limits got, want = none;
@@ -107,8 +109,8 @@ START_TEST(a_limit_is_a_positive_whole_number)
 	char headers[256], text[128];
 
 	fixture_init(&f);
-	for (size_t i = 0; i < sizeof(limits) / sizeof(limits[0]); i++)
-		for (size_t j = 0; j < sizeof(values) / sizeof(values[0]); j++) {
+	for (size_t i = 0; i < JSL_COUNT(limits); i++)
+		for (size_t j = 0; j < JSL_COUNT(values); j++) {
 			snprintf(headers, sizeof(headers), JAVA "%s: %s\r\n",
 				 limits[i].name, values[j]);
 			snprintf(text, sizeof(text), "%s must be", limits[i].name);
@@ -396,7 +398,7 @@ START_TEST(a_jdk_that_some_workers_lack_is_refused)
 	char headers[256];
 
 	fixture_init(&f);
-	for (size_t i = 0; i < sizeof(choices) / sizeof(choices[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(choices); i++) {
 		struct client c;
 
 		announce(&f, choices[i].first, choices[i].second);
@@ -433,7 +435,7 @@ START_TEST(a_larger_stack_can_be_asked_for)
 		{JAVA "JSL-Stack-Mb: 5000\r\n", JSL_RUNNER_STACK_MB_MAX},
 	};
 
-	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(rows); i++) {
 		struct jsl_spec *spec;
 		struct fixture f;
 

@@ -8,6 +8,8 @@
 #include "gateway_fixture.h"
 #include "../lib/suite.h"
 
+#include "base/util.h"
+
 static struct client post(struct fixture *f, const char *line)
 {
 	struct client c = client_open(f->base, f->port);
@@ -65,7 +67,7 @@ static bool has_asked(void *arg)
 
 START_TEST(asks_for_a_change_and_tells_its_end)
 {
-	for (size_t i = 0; i < sizeof(changes) / sizeof(changes[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(changes); i++) {
 		struct fixture f;
 		struct client c;
 
@@ -92,7 +94,7 @@ START_TEST(refuses_what_is_no_change)
 	char longer[1000];
 
 	fixture_init_voters(&f, true);
-	for (size_t i = 0; i < sizeof(lines) / sizeof(lines[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(lines); i++) {
 		c = post(&f, lines[i]);
 		expect(&c, 400, "one line");
 	}

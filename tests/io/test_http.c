@@ -10,6 +10,8 @@
 #include "http_server.h"
 #include "../lib/suite.h"
 
+#include "base/util.h"
+
 static const struct {
 	int status;
 	const char *request;
@@ -58,7 +60,7 @@ START_TEST(answers_status_by_path_then_method_then_size)
 	struct server s;
 
 	server_new(&s, NULL, 100);
-	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(rows); i++) {
 		int status = ask(&s, rows[i].request);
 
 		ck_assert_msg(status == rows[i].status, "%d for %s", status,
@@ -228,7 +230,7 @@ START_TEST(says_why_it_refuses)
 	struct server s;
 
 	server_new(&s, NULL, 100);
-	for (size_t i = 0; i < sizeof(explained) / sizeof(explained[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(explained); i++) {
 		struct client c = client_open(s.base, s.port);
 		char length[64];
 
@@ -256,7 +258,7 @@ START_TEST(every_answer_has_one_date)
 	struct server s;
 
 	server_new(&s, NULL, 100);
-	for (size_t i = 0; i < sizeof(requests) / sizeof(requests[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(requests); i++) {
 		struct client c = client_open(s.base, s.port);
 		const char *date;
 		struct tm tm;

@@ -11,6 +11,8 @@
 #include "http_server.h"
 #include "../lib/suite.h"
 
+#include "base/util.h"
+
 START_TEST(closes_what_is_not_complete_in_time)
 {
 	static const char *const rows[] = {
@@ -24,7 +26,7 @@ START_TEST(closes_what_is_not_complete_in_time)
 	struct server s;
 
 	server_new(&s, NULL, 100);
-	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(rows); i++) {
 		struct client c = client_open(s.base, s.port);
 
 		client_say(&c, rows[i]);

@@ -10,6 +10,8 @@
 #include "http_server.h"
 #include "../lib/suite.h"
 
+#include "base/util.h"
+
 #define POST "POST /echo HTTP/1.1\r\n" HOST
 static const char *const rows[] = {
 	POST "Content-Length: 2\r\nContent-Length: 2\r\n\r\nhi",
@@ -84,7 +86,7 @@ START_TEST(refuses_heads_that_parsers_read_differently)
 	struct server s;
 
 	server_new(&s, NULL, 100);
-	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(rows); i++) {
 		struct client c = client_open(s.base, s.port);
 
 		client_say(&c, rows[i]);

@@ -15,6 +15,8 @@
 #include "http_server.h"
 #include "loop.h"
 
+#include "base/util.h"
+
 /* A directory with certificates that the test made. */
 struct files {
 	char dir[32], cert[48], key[48];
@@ -216,7 +218,7 @@ START_TEST(gate_stands_behind_tls)
 	struct files f;
 
 	https_new(&s, &f);
-	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(rows); i++) {
 		tls_connect(&c, &s, 0);
 		ck_assert_int_eq(tls_shake(&c), 0);
 		tls_send(&c, rows[i].request);

@@ -16,6 +16,7 @@
 #include <jsl/node.h>
 
 #include "../lib/suite.h"
+#include "base/util.h"
 #include "io/sock.h"
 #include "loop.h"
 #include "remove_dir.h"
@@ -153,7 +154,7 @@ START_TEST(works_with_each_flag_of_a_base)
 		EVENT_BASE_FLAG_NOLOCK, EVENT_BASE_FLAG_NO_CACHE_TIME,
 		EVENT_BASE_FLAG_EPOLL_USE_CHANGELIST, EVENT_BASE_FLAG_PRECISE_TIMER};
 
-	for (size_t i = 0; i < sizeof(flags) / sizeof(flags[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(flags); i++) {
 		struct event_config *config = event_config_new();
 
 		ck_assert_int_eq(event_config_set_flag(config, flags[i]), 0);

@@ -6,6 +6,7 @@
 
 #include "config.h"
 
+#include "base/util.h"
 #include "election/election_int.h"
 #include "gossip/gossip_int.h"
 #include "node/node_int.h"
@@ -42,9 +43,8 @@ static struct packet make(struct intruder *m, const char *cluster,
 		p.len = len;
 		return p;
 	}
-	ck_assert_int_eq(jsl_wire_seal_close(m->seal, jsl_io_now_us(),
-					     &m->ns->peers[1].addr, clear, len, p.data,
-					     &p.len),
+	ck_assert_int_eq(jsl_wire_seal_close(m->seal, jsl_now_us(), &m->ns->peers[1].addr,
+					     clear, len, p.data, &p.len),
 			 0);
 	return p;
 }
@@ -100,7 +100,7 @@ static void refused(struct intruder *m, const struct packet *packets, size_t n_p
 	struct jsl_election_leader was, is;
 	struct jsl_node_stats before = stats_of(ns, 1), after;
 	unsigned warnings = ns->warnings[1];
-	uint64_t start = jsl_io_now_us();
+	uint64_t start = jsl_now_us();
 
 	ck_assert(jsl_node_is_leader(ns->node[1], &was));
 	flood(m, packets, n_packets);
@@ -126,7 +126,7 @@ static void refused(struct intruder *m, const struct packet *packets, size_t n_p
 static bool is_answered(struct intruder *m, const struct packet *p, unsigned answers,
 			uint64_t *sent_us)
 {
-	uint64_t now_us = jsl_io_now_us();
+	uint64_t now_us = jsl_now_us();
 
 	if (m->answers > answers)
 		return true;
@@ -455,7 +455,7 @@ START_TEST(each_kind_of_alarm_and_note_has_its_own_limit)
 
 	ck_assert_ptr_nonnull(n);
 	n->log = (struct jsl_log){keep_level, &level, JSL_LOG_VERBOSE};
-	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(rows); i++) {
 		for (int again = 0; again < 2; again++) {
 			note.type = rows[i].note;
 			if (rows[i].note != 0)

@@ -56,7 +56,7 @@ static void refused(struct nodes *ns, struct jsl_io_tls *tls, const void *bytes,
 	struct jsl_node_stats before = stats_of(ns, 1), after;
 	unsigned closed = 0, warnings = ns->warnings[1];
 	struct jsl_election_leader was, is;
-	uint64_t start = jsl_io_now_us();
+	uint64_t start = jsl_now_us();
 	struct jsl_io_link *l;
 
 	opts.base = ns->base;
@@ -201,7 +201,7 @@ START_TEST(silent_connections_are_counted_and_do_not_fill_the_log)
 	enum { MANY = 300, ROOM = 256 };
 	struct jsl_io_link *many[MANY];
 	unsigned lines;
-	uint64_t before, start = jsl_io_now_us();
+	uint64_t before, start = jsl_now_us();
 	struct nodes ns;
 
 	nodes_init(&ns, NULL);

@@ -25,6 +25,8 @@
 #include "loop.h"
 #include "remove_dir.h"
 
+#include "base/util.h"
+
 /* ---- the names ---- */
 
 #define NAMES 3
@@ -267,7 +269,7 @@ START_TEST(names_what_is_no_name)
 
 	init();
 	opts = opts_of(0);
-	for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(wrong); i++) {
 		w.peer_names[1] = wrong[i];
 		refuse(&opts, "peer_names has \"");
 		refuse(&opts, wrong[i]);

@@ -16,7 +16,7 @@
 #include "loop.h"
 #include "remove_dir.h"
 #include "../lib/suite.h"
-#include "io/clock.h"
+#include "base/clock.h"
 
 enum { PARTS = 5, LEASE_MS = 600 };
 
@@ -159,8 +159,8 @@ START_TEST(a_leader_is_current_before_and_long_after_an_append)
 	begin(LEASE_MS);
 	RUN_UNTIL(t.base, jsl_node_is_current(t.node));
 	append(1);
-	later_us = jsl_io_now_us() + UINT64_C(1500) * LEASE_MS;
-	RUN_UNTIL(t.base, jsl_io_now_us() > later_us && jsl_node_is_current(t.node));
+	later_us = jsl_now_us() + UINT64_C(1500) * LEASE_MS;
+	RUN_UNTIL(t.base, jsl_now_us() > later_us && jsl_node_is_current(t.node));
 	end();
 }
 END_TEST

@@ -135,9 +135,9 @@ START_TEST(only_a_leader_has_lease_left)
 	left_us = jsl_node_lease_left_us(e.node);
 	ck_assert(left_us > 0 && left_us < LEASE_US);
 	/* The loop stands still here, so the lease is not renewed and ends. */
-	end_us = jsl_io_now_us() + left_us;
-	for (now_us = jsl_io_now_us(); jsl_node_lease_left_us(e.node) > 0;
-	     now_us = jsl_io_now_us())
+	end_us = jsl_now_us() + left_us;
+	for (now_us = jsl_now_us(); jsl_node_lease_left_us(e.node) > 0;
+	     now_us = jsl_now_us())
 		ck_assert_uint_le(now_us, end_us);
 	ck_assert(!jsl_node_is_leader(e.node, NULL));
 	stop(&e);

@@ -12,6 +12,8 @@
 #include "runner_fixture.h"
 #include "../lib/suite.h"
 
+#include "base/util.h"
+
 #define MAIN(body) "public static void main(String[] args) throws Exception {" body "}"
 #define CANNOT_RUN "Could not create and run instance of class"
 
@@ -111,7 +113,7 @@ static const struct row main_rows[] = {
 
 START_TEST(finds_main)
 {
-	check_rows(main_rows, sizeof(main_rows) / sizeof(main_rows[0]));
+	check_rows(main_rows, JSL_COUNT(main_rows));
 }
 END_TEST
 
@@ -148,7 +150,7 @@ static const struct row run_rows[] = {
 
 START_TEST(finds_run)
 {
-	check_rows(run_rows, sizeof(run_rows) / sizeof(run_rows[0]));
+	check_rows(run_rows, JSL_COUNT(run_rows));
 }
 END_TEST
 
@@ -193,7 +195,7 @@ static const struct row refused_rows[] = {
 
 START_TEST(says_why_it_cannot_run)
 {
-	check_rows(refused_rows, sizeof(refused_rows) / sizeof(refused_rows[0]));
+	check_rows(refused_rows, JSL_COUNT(refused_rows));
 }
 END_TEST
 
@@ -263,7 +265,7 @@ END_TEST
 
 START_TEST(tells_how_a_program_ended)
 {
-	check_rows(ended_rows, sizeof(ended_rows) / sizeof(ended_rows[0]));
+	check_rows(ended_rows, JSL_COUNT(ended_rows));
 }
 END_TEST
 

@@ -17,6 +17,8 @@
 #include "runner_fixture.h"
 #include "../lib/suite.h"
 
+#include "base/util.h"
+
 #define MAIN(body)                                                                  \
 	"import java.io.*; import java.net.*; import java.nio.file.*; import "      \
 	"java.util.*;"                                                              \
@@ -212,7 +214,7 @@ START_TEST(layers_are_listed)
 	if (!fixture_init(&f))
 		return;
 	expect_output(&f, MAIN(""), "");
-	for (size_t i = 0; i < sizeof(layers) / sizeof(layers[0]); i++)
+	for (size_t i = 0; i < JSL_COUNT(layers); i++)
 		ck_assert_msg(strstr(f.isolation, layers[i]) != NULL, "%s", layers[i]);
 	ck_assert_int_eq(strstr(f.isolation, "unprivileged-user") != NULL,
 			 geteuid() == 0);

@@ -15,6 +15,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/util.h"
 #include "runner/box/box_proto.h"
 #include "runner/child.h"
 #include "runner/command.h"
@@ -186,7 +187,7 @@ START_TEST(what_the_table_does_not_allow_is_denied_and_named)
 		      t.exited.wait_status, t.n_names, t.exited.name, t.setup, t.output);
 	ck_assert(WIFEXITED(t.exited.wait_status));
 	ck_assert_int_eq(WEXITSTATUS(t.exited.wait_status), 0);
-	for (size_t i = 0; i < sizeof(some) / sizeof(some[0]); i++)
+	for (size_t i = 0; i < JSL_COUNT(some); i++)
 		ck_assert_msg(is_named(&t, some[i]), "%s is not named", some[i]);
 	ck_assert(!is_named(&t, "clone3"));
 	/* each name once, up to the maximum; the last one always */

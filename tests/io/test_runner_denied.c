@@ -17,6 +17,8 @@
 #include "runner_fixture.h"
 #include "../lib/suite.h"
 
+#include "base/util.h"
+
 #define MAIN(body)                                                                  \
 	"import java.io.*; import java.net.*; import java.nio.file.*;"              \
 	"public class M { public static void main(String[] args) throws Exception " \
@@ -42,7 +44,7 @@ START_TEST(failing_through_a_denied_call_names_it)
 
 	if (!fixture_init(&f))
 		return;
-	for (size_t i = 0; i < sizeof(sources) / sizeof(sources[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(sources); i++) {
 		run(&f, sources[i]);
 		ck_assert_int_eq(f.status, JSL_STATUS_SECURITY);
 		ck_assert_str_eq(f.message, "Denied system call: socket");
@@ -98,7 +100,7 @@ static void take_away(uint32_t nr)
 		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, nr, 0, 1),
 		BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | ENOSYS),
 		BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW)};
-	struct sock_fprog program = {sizeof(code) / sizeof(code[0]), code};
+	struct sock_fprog program = {JSL_COUNT(code), code};
 
 	ck_assert_int_eq(prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0), 0);
 	ck_assert_int_eq(prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program), 0);

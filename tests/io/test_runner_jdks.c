@@ -13,6 +13,7 @@
 
 #include <jsl/err.h>
 
+#include "base/util.h"
 #include "runner/jdk.h"
 #include "runner_fixture.h"
 #include "../lib/suite.h"
@@ -102,7 +103,7 @@ START_TEST(names_and_homes_are_checked)
 	char name[JSL_RUNNER_JDKS_MAX + 1][JSL_RUNNER_JDK_NAME_MAX + 1], errmsg[256];
 
 	find_own();
-	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(names); i++) {
 		jdks[0] = (struct jsl_runner_jdk_opts){names[i], own.home};
 		ck_assert_int_eq(refusal(jdks, 1, errmsg, sizeof(errmsg)), -EINVAL);
 		ck_assert_ptr_nonnull(strstr(errmsg, "is not a valid name of a JDK"));

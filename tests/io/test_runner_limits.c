@@ -12,6 +12,8 @@
 #include "runner_fixture.h"
 #include "../lib/suite.h"
 
+#include "base/util.h"
+
 #define MAIN(body)                                                                  \
 	"public class M { public static void main(String[] args) throws Exception " \
 	"{" body "} }"
@@ -72,7 +74,7 @@ START_TEST(source_without_a_type_is_told)
 
 	if (!fixture_init(&f))
 		return;
-	for (size_t i = 0; i < sizeof(sources) / sizeof(sources[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(sources); i++) {
 		run_bytes(&f, sources[i].text, sources[i].len);
 		ck_assert_int_eq(f.status, JSL_STATUS_COMPILE_ERROR);
 		ck_assert_msg(strcmp(f.message, "No class name found in code") == 0,

@@ -10,6 +10,8 @@
 #include "copies.h"
 #include "processes.h"
 
+#include "base/util.h"
+
 static const char program[] =
 	"package p; import java.nio.file.*;"
 	"public class A { public static void main(String[] a) throws Exception {"
@@ -187,7 +189,7 @@ START_TEST(names_that_leave_the_directory_are_refused)
 
 	ck_assert(start(&f, JSL_ISOLATION_NONE));
 	memset(longest, 'a', JSL_FILE_NAME_MAX + 1);
-	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(names); i++) {
 		file.name = names[i];
 		ck_assert_int_eq(jsl_runner_run(f.runner, &spec, never, NULL, &job),
 				 -EINVAL);

@@ -9,6 +9,8 @@
 
 #include "tcp_ends.h"
 
+#include "base/util.h"
+
 START_TEST(frame_arrives_with_its_payload)
 {
 	struct jsl_blob *payload = jsl_blob_new("payload", 7);
@@ -78,7 +80,7 @@ END_TEST
 START_TEST(large_and_small_payloads_follow_each_other)
 {
 	static const size_t sizes[] = {65536, 65536, 1, 16384, 0, 16383, 200000, 3};
-	enum { N = sizeof(sizes) / sizeof(sizes[0]) };
+	enum { N = JSL_COUNT(sizes) };
 	struct pair p;
 
 	pair_init(&p);

@@ -21,8 +21,8 @@ START_TEST(keepalives_hold_an_idle_link)
 	memcpy(p.opts.keepalive, "alive", 5);
 	p.opts.keepalive_len = 5;
 	pair_open(&p);
-	until = jsl_io_now_us() + SECONDS * 5;
-	RUN_UNTIL(p.base, jsl_io_now_us() > until);
+	until = jsl_now_us() + SECONDS * 5;
+	RUN_UNTIL(p.base, jsl_now_us() > until);
 	ck_assert_uint_eq(p.client.closed + p.server.closed, 0);
 	ck_assert_uint_ge(p.client.frames, 3);
 	ck_assert_mem_eq(p.client.head, "alive", 5);
@@ -185,11 +185,11 @@ START_TEST(accepting_resumes_when_descriptors_are_free)
 	few = enough;
 	few.rlim_cur = (rlim_t)fd; /* no more than are in use */
 	ck_assert_int_eq(setrlimit(RLIMIT_NOFILE, &few), 0);
-	begin_us = jsl_io_now_us();
+	begin_us = jsl_now_us();
 	for (int pass = 0; pass < 3; pass++)
 		event_base_loop(p.base, EVLOOP_ONCE);
 	/* The loop did not spin on the backlog meanwhile. */
-	ck_assert_uint_ge(jsl_io_now_us() - begin_us, SECONDS / 20);
+	ck_assert_uint_ge(jsl_now_us() - begin_us, SECONDS / 20);
 	ck_assert_uint_eq(p.accepted, 0);
 	ck_assert_int_eq(setrlimit(RLIMIT_NOFILE, &enough), 0);
 	RUN_UNTIL(p.base, p.accepted == 1);

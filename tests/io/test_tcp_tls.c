@@ -8,6 +8,7 @@
 
 #include <jsl/err.h>
 
+#include "base/util.h"
 #include "io/link_int.h"
 #include "tls_ends.h"
 
@@ -35,7 +36,7 @@ START_TEST(payloads_of_any_size_go_both_ways)
 
 	tls_pair_init(&t, "one", "one");
 	pair_open(&t.p);
-	for (unsigned i = 0; i < sizeof(sizes) / sizeof(sizes[0]); i++) {
+	for (unsigned i = 0; i < JSL_COUNT(sizes); i++) {
 		struct jsl_blob *b = big_blob(sizes[i]);
 
 		send_text(&t.p.client, "there", b);

@@ -202,7 +202,7 @@ static void on_alarm(void *arg)
 	struct alarm *a = arg;
 
 	a->count++;
-	a->at_us = jsl_io_now_us();
+	a->at_us = jsl_now_us();
 	if (a->again) {
 		a->again = false;
 		jsl_io_timer_set(a->timer, a->at_us + 10000);
@@ -220,7 +220,7 @@ START_TEST(timer_is_never_early)
 
 	ck_assert_int_eq(jsl_io_timer_new(&a.timer, base, on_alarm, &a), 0);
 	for (unsigned i = 0; i < 10; i++) {
-		uint64_t deadline = jsl_io_now_us() + 1000 + i * 700;
+		uint64_t deadline = jsl_now_us() + 1000 + i * 700;
 
 		ck_assert_int_eq(jsl_io_timer_set(a.timer, deadline), 0);
 		RUN_UNTIL(base, a.count == i + 1);
@@ -235,7 +235,7 @@ START_TEST(timer_follows_its_last_setting)
 {
 	struct event_base *base = event_base_new();
 	struct alarm a = {0}, never = {0};
-	uint64_t now = jsl_io_now_us();
+	uint64_t now = jsl_now_us();
 
 	ck_assert_int_eq(jsl_io_timer_new(&a.timer, base, on_alarm, &a), 0);
 	ck_assert_int_eq(jsl_io_timer_new(&never.timer, base, on_alarm, &never), 0);

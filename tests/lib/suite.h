@@ -14,29 +14,31 @@
 #include <check.h>
 #include <stdlib.h>
 
+#include "base/util.h"
+
 #ifndef SUITE_TIMEOUT_S /* limit for one test; a suite may set another one */
 #define SUITE_TIMEOUT_S 300
 #endif
 
-#define SUITE_MAIN(title, ...)                                                  \
-	int main(void)                                                          \
-	{                                                                       \
-		const TTest *tests[] = {__VA_ARGS__};                           \
-		Suite *suite = suite_create(title);                             \
-		SRunner *runner = srunner_create(suite);                        \
-		int failed;                                                     \
-                                                                                \
-		for (size_t i = 0; i < sizeof(tests) / sizeof(tests[0]); i++) { \
-			TCase *tc = tcase_create(tests[i]->name);               \
-                                                                                \
-			tcase_set_timeout(tc, SUITE_TIMEOUT_S);                 \
-			tcase_add_test(tc, tests[i]);                           \
-			suite_add_tcase(suite, tc);                             \
-		}                                                               \
-		srunner_run_all(runner, CK_NORMAL);                             \
-		failed = srunner_ntests_failed(runner);                         \
-		srunner_free(runner);                                           \
-		return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;               \
+#define SUITE_MAIN(title, ...)                                    \
+	int main(void)                                            \
+	{                                                         \
+		const TTest *tests[] = {__VA_ARGS__};             \
+		Suite *suite = suite_create(title);               \
+		SRunner *runner = srunner_create(suite);          \
+		int failed;                                       \
+                                                                  \
+		for (size_t i = 0; i < JSL_COUNT(tests); i++) {   \
+			TCase *tc = tcase_create(tests[i]->name); \
+                                                                  \
+			tcase_set_timeout(tc, SUITE_TIMEOUT_S);   \
+			tcase_add_test(tc, tests[i]);             \
+			suite_add_tcase(suite, tc);               \
+		}                                                 \
+		srunner_run_all(runner, CK_NORMAL);               \
+		failed = srunner_ntests_failed(runner);           \
+		srunner_free(runner);                             \
+		return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE; \
 	}
 
 #endif

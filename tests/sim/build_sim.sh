@@ -22,7 +22,7 @@ sources() {
 	files) echo "$src"/lib/{base,journal}/*.c "$src"/tests/unit/test_journal_files.c && return ;;
 	disk)
 		echo "$src"/lib/{base,journal}/*.c "$src"/tests/io/test_journal_disk.c
-		echo "$src"/lib/io/{clock,damaged,file,lock,random,sock,writer}.c
+		echo "$src"/lib/io/{damaged,file,lock,random,sock,writer}.c
 		echo "$src"/lib/io/journal_{create,disk,note,start}.c
 		return
 		;;

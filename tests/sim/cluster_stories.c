@@ -7,6 +7,8 @@
 #include "faults.h"
 #include "history.h"
 
+#include "base/util.h"
+
 static int first_gateway(const struct world *w)
 {
 	return w->n_peers;
@@ -387,7 +389,7 @@ int cluster_stories(struct world *w)
 {
 	int failed = 0;
 
-	for (size_t i = 0; i < sizeof(stories) / sizeof(stories[0]); i++)
+	for (size_t i = 0; i < JSL_COUNT(stories); i++)
 		for (int n = 3; n <= 5; n += 2) {
 			world_init(w, 1, n, 0, 2);
 			stories[i].run(w);

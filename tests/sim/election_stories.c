@@ -11,6 +11,8 @@
 #include "election_stories.h"
 #include "election_world.h"
 
+#include "base/util.h"
+
 #define D (500 * MS)
 
 static bool demand(struct world *w, bool holds, const char *what)
@@ -484,7 +486,7 @@ bool election_stories(const char *only, bool trace)
 {
 	bool ok = true;
 
-	for (size_t i = 0; i < sizeof(stories) / sizeof(stories[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(stories); i++) {
 		if (only != NULL && strcmp(only, stories[i].name) != 0)
 			continue;
 		for (size_t n = stories[i].voters_min; n <= WORLD_VOTERS_MAX; n++) {

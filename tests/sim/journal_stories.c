@@ -9,6 +9,8 @@
 
 #include "journal_world.h"
 
+#include "base/util.h"
+
 static bool demand(struct jw *w, bool holds, const char *what)
 {
 	return holds || jw_fail(w, what, 0, w->top);
@@ -385,7 +387,7 @@ bool jw_stories(const char *name, bool trace)
 {
 	bool ok = true;
 
-	for (size_t i = 0; i < sizeof(stories) / sizeof(stories[0]); i++)
+	for (size_t i = 0; i < JSL_COUNT(stories); i++)
 		if (name == NULL || strcmp(name, stories[i].name) == 0)
 			ok &= tell(i, trace);
 	return ok;

@@ -7,6 +7,8 @@
 
 #include "operator_world.h"
 
+#include "base/util.h"
+
 #define OTHERS (BIT(WORKER) | BIT(GATEWAY))
 
 static const struct config joining; /* by gossip */
@@ -33,7 +35,7 @@ static uint32_t draw_voters(void)
 {
 	static const int sizes[] = {1, 1, 1, 2, 3, 3, 3, 3, 4, 5, 5};
 
-	return draw_some(ALL_VOTERS, sizes[below(sizeof(sizes) / sizeof(sizes[0]))]);
+	return draw_some(ALL_VOTERS, sizes[below(JSL_COUNT(sizes))]);
 }
 
 /* ---- changes of the voters ---- */
@@ -413,5 +415,5 @@ void episodes_run(void)
 	draw_settings();
 	found_cluster();
 	for (int i = 0; i < 5 && !has_failed(); i++)
-		episodes[below(sizeof(episodes) / sizeof(episodes[0]))]();
+		episodes[below(JSL_COUNT(episodes))]();
 }

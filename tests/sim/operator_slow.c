@@ -6,6 +6,8 @@
 
 #include "operator_world.h"
 
+#include "base/util.h"
+
 #define SLOW_US	   SECONDS(3)	/* the longest sync, round trip and wake-up */
 #define SERVICE_US SECONDS(300) /* until an append is answered and a job ends */
 #define RETURN_US  SECONDS(600) /* until the lease is the configured one again */
@@ -15,8 +17,7 @@ static uint64_t draw_limit(void)
 {
 	static const uint64_t limits[] = {0, MS(300), MS(1000), SLOW_US, SLOW_US};
 
-	return one_in(4) ? below(SLOW_US)
-			 : limits[below(sizeof(limits) / sizeof(limits[0]))];
+	return one_in(4) ? below(SLOW_US) : limits[below(JSL_COUNT(limits))];
 }
 
 static void slow_down(void)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Each story is one way in which an operator could lose accepted data. */
 
+#include "base/util.h"
 #include "cluster/change.h"
 #include "operator_world.h"
 
@@ -356,7 +357,7 @@ static const struct {
 
 const char *story_name(size_t i)
 {
-	return i < sizeof(stories) / sizeof(stories[0]) ? stories[i].name : NULL;
+	return i < JSL_COUNT(stories) ? stories[i].name : NULL;
 }
 
 void story_run(size_t i)

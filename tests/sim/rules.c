@@ -7,6 +7,7 @@
 
 #include <inttypes.h>
 
+#include "base/util.h"
 #include "election/election_int.h"
 #include "gossip/gossip_int.h"
 #include "history.h"
@@ -21,7 +22,7 @@ static void check_epoch(struct world *w, struct jsl_election_leader token)
 					       token.epoch);
 			return;
 		}
-	if (w->n_leaders < sizeof(w->leaders) / sizeof(w->leaders[0])) {
+	if (w->n_leaders < JSL_COUNT(w->leaders)) {
 		w->leaders[w->n_leaders].epoch = token.epoch;
 		w->leaders[w->n_leaders++].id = token.id;
 	}

@@ -10,6 +10,8 @@
 
 #include "sim_queue.h"
 
+#include "base/util.h"
+
 /* Time until all nodes know of a crash. */
 #define CALM_US (8 * SECOND)
 
@@ -281,7 +283,7 @@ void sim_noted(struct sim *s, int node, const struct jsl_queue_note *note)
 				  note->node.id,
 				  note->attempt};
 
-	for (size_t i = 0; i < sizeof(parts) / sizeof(parts[0]); i++)
+	for (size_t i = 0; i < JSL_COUNT(parts); i++)
 		s->hash = (s->hash ^ parts[i]) * UINT64_C(0x100000001b3);
 	s->counts[note->type]++;
 	if (note->type == JSL_QUEUE_NOTE_SILENT)

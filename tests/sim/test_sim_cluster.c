@@ -20,6 +20,8 @@
 #include "faults.h"
 #include "history.h"
 
+#include "base/util.h"
+
 #ifdef JSL_SANITIZED
 #define DEFAULT_SEEDS 150
 #else
@@ -99,7 +101,7 @@ static int run_corpus(void)
 {
 	int failed = 0;
 
-	for (size_t i = 0; i < sizeof(cluster_corpus) / sizeof(cluster_corpus[0]); i++)
+	for (size_t i = 0; i < JSL_COUNT(cluster_corpus); i++)
 		failed += !run_seed(cluster_corpus[i], false);
 	return failed;
 }

@@ -21,6 +21,8 @@
 #include "election_world.h"
 #include "options.h"
 
+#include "base/util.h"
+
 #if defined(JSL_SANITIZED)
 #define SEEDS 500
 #else
@@ -122,7 +124,7 @@ static bool run_corpus(void)
 {
 	struct totals t = {0};
 
-	for (size_t i = 0; i < sizeof(election_corpus) / sizeof(election_corpus[0]); i++)
+	for (size_t i = 0; i < JSL_COUNT(election_corpus); i++)
 		if (!run_seed(election_corpus[i], false, &t))
 			return false;
 	return true;

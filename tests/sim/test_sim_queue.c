@@ -10,6 +10,8 @@
 
 #include "sim_queue.h"
 
+#include "base/util.h"
+
 #if defined(JSL_SANITIZED)
 #define SEEDS 1000
 #else
@@ -124,7 +126,7 @@ static uint64_t simulate(uint64_t seed, bool trace, struct sim *total)
 	total->steps += s->steps;
 	total->now += s->now;
 	total->n_execs_again += s->n_execs_again;
-	for (size_t i = 0; i < sizeof(s->counts) / sizeof(s->counts[0]); i++)
+	for (size_t i = 0; i < JSL_COUNT(s->counts); i++)
 		total->counts[i] += s->counts[i];
 	for (int i = 0; i < s->n_nodes; i++)
 		sim_node_stop(s, i);

@@ -16,6 +16,7 @@
 #include "base/map.h"
 #include "base/rng.h"
 #include "base/siphash.h"
+#include "base/util.h"
 #include "../lib/suite.h"
 
 START_TEST(addr_parses_what_it_formats)
@@ -25,7 +26,7 @@ START_TEST(addr_parses_what_it_formats)
 	char buf[JSL_ADDR_STR_MAX];
 	struct jsl_addr addr;
 
-	for (size_t i = 0; i < sizeof(good) / sizeof(good[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(good); i++) {
 		ck_assert_int_eq(jsl_addr_parse(&addr, good[i]), 0);
 		ck_assert_str_eq(jsl_addr_str(&addr, buf), good[i]);
 	}
@@ -63,7 +64,7 @@ START_TEST(addr_refuses_other_text)
 	};
 	struct jsl_addr addr = {.port = 7};
 
-	for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++)
+	for (size_t i = 0; i < JSL_COUNT(bad); i++)
 		ck_assert_msg(jsl_addr_parse(&addr, bad[i]) == -EINVAL, "%s", bad[i]);
 	ck_assert_uint_eq(addr.port, 7);
 }
@@ -76,11 +77,11 @@ START_TEST(addr_recognises_any)
 					  "[fe80::]:1"};
 	struct jsl_addr addr;
 
-	for (size_t i = 0; i < sizeof(any) / sizeof(any[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(any); i++) {
 		ck_assert_int_eq(jsl_addr_parse(&addr, any[i]), 0);
 		ck_assert_msg(jsl_addr_is_any(&addr), "%s", any[i]);
 	}
-	for (size_t i = 0; i < sizeof(one) / sizeof(one[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(one); i++) {
 		ck_assert_int_eq(jsl_addr_parse(&addr, one[i]), 0);
 		ck_assert_msg(!jsl_addr_is_any(&addr), "%s", one[i]);
 	}

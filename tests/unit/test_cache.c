@@ -10,6 +10,7 @@
 
 #include "app/gateway/cache.h"
 #include "app/gateway/request.h"
+#include "base/util.h"
 #include "../lib/suite.h"
 
 static struct jsl_cache_key key_of(unsigned int n)
@@ -131,7 +132,7 @@ START_TEST(each_part_of_a_spec_is_in_the_key)
 		{.sources = a_b, .n_sources = 1, .limits = {.processes = 5}},
 		{.sources = a_b, .n_sources = 1, .limits = {.compile_wall_ms = 5}},
 	};
-	const size_t n = sizeof(specs) / sizeof(specs[0]);
+	const size_t n = JSL_COUNT(specs);
 
 	for (size_t i = 0; i < n; i++) {
 		struct jsl_cache_key a = hash(&specs[i]);

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "app/daemon/conf.h"
+#include "base/util.h"
 #include "../lib/suite.h"
 
 #define SECRET "cluster { secret-file = \"/etc/jsl/secret\" }\n"
@@ -87,7 +88,7 @@ START_TEST(refuses_what_is_neither_address_nor_name)
 					    "10.0.0.256:1", "a b:1",	    ":1",
 					    "http://a:1",   "10.0.0.1.2:1", "[node1]:1"};
 
-	for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(wrong); i++) {
 		struct jsl_conf *conf;
 		char text[128];
 

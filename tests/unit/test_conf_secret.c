@@ -13,6 +13,7 @@
 
 #include "../lib/suite.h"
 #include "app/daemon/conf.h"
+#include "base/util.h"
 
 #define A "0123456789abcdef0123456789abcdef" /* 32 characters, the minimum */
 #define B "ABCDEFGHIJKLMNOPQRSTUVWXYZ012345"
@@ -114,7 +115,7 @@ START_TEST(file_of_others_is_refused)
 	static const mode_t modes[] = {0640, 0604, 0660, 0610, 0666, 0777};
 	struct jsl_conf_secrets s;
 
-	for (size_t i = 0; i < sizeof(modes) / sizeof(modes[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(modes); i++) {
 		ck_assert_int_eq(read_bytes(&s, A, strlen(A), modes[i]), -EPERM);
 		ck_assert_ptr_nonnull(strstr(errmsg, "chmod 600"));
 	}

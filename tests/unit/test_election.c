@@ -6,6 +6,7 @@
  */
 
 #include "base/rng.h"
+#include "base/util.h"
 #include "election/election_int.h"
 #include "test_election.h"
 
@@ -155,7 +156,7 @@ START_TEST(says_why_a_message_was_refused)
 	struct fixture f;
 
 	fixture_init(&f, 1, 3, 7, 3);
-	for (size_t i = 0; i < sizeof(refusals) / sizeof(refusals[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(refusals); i++) {
 		receive(&f, refusals[i].m);
 		ck_assert_msg(f.up.refused == refusals[i].why, "row %zu: %d", i,
 			      f.up.refused);
@@ -234,7 +235,7 @@ START_TEST(garbage_changes_nothing)
 	struct fixture f;
 
 	fixture_init(&f, 1, 3, 4, 3);
-	for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(bad); i++) {
 		receive(&f, bad[i]);
 		ck_assert_msg(!f.up.persist && f.up.n_messages == 0 &&
 				      f.up.role == JSL_ELECTION_LOOKING,

@@ -4,6 +4,7 @@
  * what goes on while the record is being saved.
  */
 
+#include "base/util.h"
 #include "election/election_int.h"
 #include "test_election.h"
 
@@ -110,7 +111,7 @@ START_TEST(the_lease_grows_from_the_second_loss_up_to_its_limit)
 	struct fixture f;
 
 	fixture_up_to(&f, 3, D_MAX);
-	for (size_t i = 0; i < sizeof(leases) / sizeof(leases[0]); i++)
+	for (size_t i = 0; i < JSL_COUNT(leases); i++)
 		ck_assert_uint_eq(lead_and_run_out(&f), leases[i]);
 	fixture_deinit(&f);
 }

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/encoding.h"
+#include "base/util.h"
 #include "../lib/suite.h"
 
 static struct jsl_bytes text(const char *s)
@@ -35,7 +36,7 @@ static const struct {
 
 START_TEST(finds_the_charset_of_a_type)
 {
-	for (size_t i = 0; i < sizeof(types) / sizeof(types[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(types); i++) {
 		struct jsl_bytes got = jsl_encoding_charset(text(types[i].type));
 
 		ck_assert_msg(got.len == strlen(types[i].charset) &&
@@ -84,7 +85,7 @@ START_TEST(becomes_utf8)
 
 	jsl_encoding_init(&e);
 	e.opened = 0;
-	for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(texts); i++) {
 		struct jsl_bytes got = texts[i].sent;
 		char why[JSL_ENCODING_TEXT_MAX];
 		char *memory;
@@ -136,7 +137,7 @@ START_TEST(says_what_does_not_fit)
 	struct jsl_encoding e;
 
 	jsl_encoding_init(&e);
-	for (size_t i = 0; i < sizeof(refused) / sizeof(refused[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(refused); i++) {
 		struct jsl_bytes got = refused[i].sent;
 		char why[JSL_ENCODING_TEXT_MAX];
 		char *memory;

@@ -10,6 +10,7 @@
 
 #include "app/gateway/parse/form.h"
 #include "app/gateway/parse/multipart.h"
+#include "base/util.h"
 #include "../lib/suite.h"
 
 #define TYPE		"multipart/form-data; boundary=B"
@@ -77,7 +78,7 @@ START_TEST(reads_names_and_paths)
 	struct jsl_form form;
 	char text[512];
 
-	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(names); i++) {
 		int len =
 			snprintf(text, sizeof(text),
 				 FILE_PART("\"q/A.java\"") PART("source; %s") "x\r\n" END,
@@ -120,7 +121,7 @@ START_TEST(has_exactly_one_boundary)
 	static const char body[] = PART("source") "x\r\n" END;
 	struct jsl_form form;
 
-	for (size_t i = 0; i < sizeof(types) / sizeof(types[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(types); i++) {
 		const char *refusal =
 			read_form(&form, types[i].type, body, sizeof(body) - 1);
 
@@ -220,7 +221,7 @@ START_TEST(refuses_ambiguous_forms)
 {
 	struct jsl_form form;
 
-	for (size_t i = 0; i < sizeof(bodies) / sizeof(bodies[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(bodies); i++) {
 		const char *refusal =
 			read_form(&form, TYPE, bodies[i].body, strlen(bodies[i].body));
 

@@ -13,6 +13,7 @@
 #include "app/gateway/adapters/job_body.h"
 #include "app/gateway/parse/multipart.h"
 #include "app/gateway/render/store.h"
+#include "base/util.h"
 
 #define FORM "multipart/form-data; boundary=b"
 #define PART(name, text) \
@@ -135,7 +136,7 @@ static const char *const refusals[][2] = {
 
 START_TEST(a_refusal_names_the_field)
 {
-	for (size_t i = 0; i < sizeof(refusals) / sizeof(refusals[0]); i++)
+	for (size_t i = 0; i < JSL_COUNT(refusals); i++)
 		expect(JSL_HTTP_JSON, refusals[i][0], 400, refusals[i][1]);
 }
 END_TEST

@@ -9,6 +9,7 @@
 
 #include "../lib/suite.h"
 #include "app/daemon/problems.h"
+#include "base/util.h"
 
 #define NODES 5
 #define TEXT  (64u << 10)
@@ -186,7 +187,7 @@ START_TEST(each_cluster_has_its_problems)
 {
 	bool met[JSL_PROBLEM_CODES] = {0};
 
-	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(rows); i++) {
 		struct jsl_health_summary summary = check_row(&rows[i]);
 
 		for (int code = 0; code < JSL_PROBLEM_CODES; code++)

@@ -9,6 +9,7 @@
 #include "base/run_numbers.h"
 #include "app/gateway/render/render.h"
 #include "base/utf8.h"
+#include "base/util.h"
 #include "../lib/suite.h"
 
 #define BYTES(text) {text, sizeof(text) - 1}
@@ -86,7 +87,7 @@ static const struct {
 
 START_TEST(text_is_bound_by_the_interface)
 {
-	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(rows); i++) {
 		struct jsl_blob *blob = jsl_render_text(&rows[i].result);
 
 		ck_assert_ptr_nonnull(blob);
@@ -160,11 +161,10 @@ START_TEST(json_has_every_field)
 				     .n_isolation = 2};
 	json_t *o = render(&a, &r), *d;
 
-	for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++)
+	for (size_t i = 0; i < JSL_COUNT(keys); i++)
 		ck_assert_msg(json_object_get(o, keys[i]) != NULL, "%s", keys[i]);
 #define COUNT(member, key, kind, ...) +(kind == JSL_NUMBER_PLAIN)
-	ck_assert_uint_eq(json_object_size(o),
-			  sizeof(keys) / sizeof(keys[0]) JSL_RUN_NUMBERS(COUNT));
+	ck_assert_uint_eq(json_object_size(o), JSL_COUNT(keys) JSL_RUN_NUMBERS(COUNT));
 #undef COUNT
 	ck_assert_str_eq(text(o, "status"), "nonzero_exit");
 	ck_assert_str_eq(text(o, "message"), "m\nd");
@@ -286,7 +286,7 @@ START_TEST(utf8_is_that_of_the_rfc)
 		{"\x80", "\xef\xbf\xbd"},
 	};
 
-	for (size_t i = 0; i < sizeof(utf8) / sizeof(utf8[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(utf8); i++) {
 		struct jsl_bytes in = {utf8[i].in, strlen(utf8[i].in)};
 		char *out = NULL;
 		size_t len;

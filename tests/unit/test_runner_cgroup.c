@@ -3,6 +3,7 @@
 
 #include "config.h"
 
+#include "base/util.h"
 #include "runner/cgroup.h"
 #include "../lib/suite.h"
 
@@ -56,7 +57,7 @@ static const struct {
 
 START_TEST(own_group_is_found)
 {
-	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(rows); i++) {
 		char dir[JSL_RUNNER__CGROUP_DIR_MAX] = "";
 		bool found = jsl_runner__cgroup_dir(rows[i].groups, rows[i].mounts,
 						    rows[i].controller, dir, sizeof(dir));

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/util.h"
 #include "runner/classes.h"
 #include "runner/jdk.h"
 #include "runner/vm_frame.h"
@@ -152,7 +153,7 @@ START_TEST(all_that_changes_the_classes_changes_the_key)
 	};
 	const struct jsl_runner__classes_key again =
 		key_for("17", 1, (const char *const[]){"ab"});
-	const size_t n = sizeof(keys) / sizeof(keys[0]);
+	const size_t n = JSL_COUNT(keys);
 
 	ck_assert_mem_eq(&keys[0], &again, sizeof(again));
 	for (size_t i = 0; i < n; i++)

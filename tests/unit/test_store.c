@@ -6,6 +6,8 @@
 
 #include "../sim/store/steps.h"
 
+#include "base/util.h"
+
 START_TEST(l14_reads_and_calls_write_nothing)
 {
 	struct sim_draft *d;
@@ -677,7 +679,7 @@ START_TEST(s14_a_key_sees_only_its_own_jobs)
 	make_key("a", 1);
 	make_key("b", 1);
 	id = run("a", "50000 1 x");
-	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++)
+	for (size_t i = 0; i < JSL_COUNT(kinds); i++)
 		EXPECT(about(kinds[i], "b", id), NOT_FOUND);
 	ck_assert_uint_eq(sim_await(sim_draft(KIND(LIST), "b"), 0)->n_jobs, 0);
 	EXPECT(named(KIND(DELETE_KEY), "b", "a"), FORBIDDEN);

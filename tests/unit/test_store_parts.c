@@ -10,6 +10,7 @@
 #include "app/store/compare.h"
 #include "app/store/results.h"
 #include "app/store/store_int.h"
+#include "base/util.h"
 
 START_TEST(an_order_knows_each_rank)
 {
@@ -67,7 +68,7 @@ static struct jsl_bytes text(const char *s)
 
 START_TEST(outputs_are_compared_in_three_ways)
 {
-	for (size_t i = 0; i < sizeof(comparisons) / sizeof(comparisons[0]); i++)
+	for (size_t i = 0; i < JSL_COUNT(comparisons); i++)
 		ck_assert_msg(jsl_compare(comparisons[i].how, comparisons[i].tolerance,
 					  text(comparisons[i].output),
 					  text(comparisons[i].expected)) ==

@@ -5,6 +5,7 @@
  */
 
 #include "seal_ends.h"
+#include "base/util.h"
 #include "wire/window.h"
 
 static void set_keys(struct end *e, const char *first, const char *second)
@@ -20,7 +21,7 @@ START_TEST(replay_has_no_effect)
 	static struct packet sent[3 * JSL_WIRE_WINDOW];
 	char text[JSL_WIRE_DATAGRAM_MAX];
 	struct packet reply;
-	size_t n = sizeof(sent) / sizeof(sent[0]);
+	size_t n = JSL_COUNT(sent);
 
 	meet(&a, &b);
 	for (size_t i = 0; i < n; i++)

@@ -18,7 +18,7 @@ grep -oE '(doc|tests|tools|share|examples|deploy|lib|bin|bench|include|proto)/[A
 	LC_ALL=C sort -u | while IFS=: read -r page to; do
 	case $to in
 	# Files that make creates, and paths of an installed system, are not in the source tree.
-	bin/jsl-* | bin/kill | */bin/* | lib/jsl* | *.svg) continue ;;
+	bin/jsl-* | bin/kill | */bin/* | lib/jsl* | share/jsl* | *.svg) continue ;;
 	esac
 	# shellcheck disable=SC2086 # $to may be a pattern
 	[ -e "$to.c" ] || ls -d $to >/dev/null 2>&1 || echo "$page: names $to, which does not exist"

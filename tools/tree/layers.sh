@@ -73,6 +73,7 @@ function check_tree(h,   top) {
 		return
 	}
 	if (!(("lib/" h) in known)) { bad(h ": no such header under lib/"); return }
+	if (h == "base/clock.h" && has(libs[folder], "pure")) bad(folder " is pure and may not read a clock")
 	if (row("lib/" h) == folder) return
 	if (!has(folders[folder], top)) bad(folder " may not include " h)
 }

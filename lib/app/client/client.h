@@ -30,8 +30,6 @@
 #define CLIENT_HEADER_MAX 255	       /* bytes of the value of a header */
 #define CLIENT_ERROR_MAX  256	       /* bytes of an error text */
 
-#define CLIENT_N(list) (sizeof(list) / sizeof((list)[0]))
-
 /** Options for all commands. The strings are borrowed from main(). */
 struct client {
 	const char *gateway; /* URL without a path */

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "app/client/client.h"
+#include "base/util.h"
 
 #define ANY	SIZE_MAX
 #define READS	(CLIENT_JSON | CLIENT_RETRY)
@@ -156,7 +157,7 @@ static const struct command {
 
 static const struct command *find(const struct client_line *line)
 {
-	for (size_t i = 0; line->n_words > 0 && i < CLIENT_N(commands); i++)
+	for (size_t i = 0; line->n_words > 0 && i < JSL_COUNT(commands); i++)
 		if (strcmp(commands[i].name, line->words[0]) == 0)
 			return &commands[i];
 	return NULL;

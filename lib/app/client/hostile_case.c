@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "app/client/hostile_case.h"
+#include "base/util.h"
 
 static const char *set_limit(struct jsl_limits *l, const char *word)
 {
@@ -28,7 +29,7 @@ static const char *set_limit(struct jsl_limits *l, const char *word)
 		{"inodes", &l->inodes},
 	};
 
-	for (size_t i = 0; i < sizeof(limits) / sizeof(limits[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(limits); i++) {
 		size_t len = strlen(limits[i].name);
 
 		if (strncmp(word, limits[i].name, len) != 0 || word[len] != '=')
@@ -55,7 +56,7 @@ static const char *read_head_line(struct hostile_case *c, char *line)
 	char *save = NULL;
 
 	line[strcspn(line, "\n")] = '\0';
-	for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(keys); i++) {
 		size_t len = strlen(keys[i].key);
 
 		if (strncmp(line, keys[i].key, len) == 0)

@@ -16,6 +16,7 @@
 #include "base/cleanup.h"
 #include "app/client/client.h"
 #include "app/client/buffer.h"
+#include "base/clock.h"
 
 struct transfer {
 	CURL *curl;
@@ -54,10 +55,7 @@ static int keep(struct transfer *t, const char *data, size_t len)
 
 time_t client_now_s(void)
 {
-	struct timespec now;
-
-	clock_gettime(CLOCK_MONOTONIC, &now);
-	return now.tv_sec;
+	return (time_t)(jsl_clock_us(CLOCK_MONOTONIC) / 1000000);
 }
 
 static long limit_s(const struct client_request *req)

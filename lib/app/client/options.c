@@ -13,6 +13,7 @@
 
 #include "base/cleanup.h"
 #include "app/client/client.h"
+#include "base/util.h"
 
 #define FIRST_LONG 256 /* the code of the first row in getopt_long() */
 
@@ -109,7 +110,7 @@ static const struct {
 	{"r", "raw"},	 {"t", "token-file"}, {"to", "token-file"},
 };
 
-#define N_OPTIONS (CLIENT_N(rows) + CLIENT_N(abbreviations))
+#define N_OPTIONS (JSL_COUNT(rows) + JSL_COUNT(abbreviations))
 
 static int code_of(const struct row *row)
 {
@@ -118,7 +119,7 @@ static int code_of(const struct row *row)
 
 static void list_options(struct option *to)
 {
-	for (size_t i = 0; i < CLIENT_N(rows); i++) {
+	for (size_t i = 0; i < JSL_COUNT(rows); i++) {
 		struct option o = {
 			.name = rows[i].name,
 			.has_arg = rows[i].kind == FLAG ? no_argument : required_argument,
@@ -126,7 +127,7 @@ static void list_options(struct option *to)
 		};
 
 		*to++ = o;
-		for (size_t j = 0; j < CLIENT_N(abbreviations); j++) {
+		for (size_t j = 0; j < JSL_COUNT(abbreviations); j++) {
 			o.name = abbreviations[j].name;
 			if (strcmp(abbreviations[j].of, rows[i].name) == 0)
 				*to++ = o;
@@ -145,7 +146,7 @@ static double unit_ms(const char *unit)
 	} units[] = {{"", 1e3},	  {"ms", 1},	 {"s", 1e3},
 		     {"m", 60e3}, {"h", 3600e3}, {"d", 86400e3}};
 
-	for (size_t i = 0; i < CLIENT_N(units); i++)
+	for (size_t i = 0; i < JSL_COUNT(units); i++)
 		if (strcmp(units[i].name, unit) == 0)
 			return units[i].ms;
 	return 0;
@@ -220,7 +221,7 @@ static int take(struct client_line *line, char **argv, int opt)
 		[SECONDS] = "a time such as 30, 0.5, 5m, 2h or 1d",
 	};
 
-	for (const struct row *row = rows; row < rows + CLIENT_N(rows); row++) {
+	for (const struct row *row = rows; row < rows + JSL_COUNT(rows); row++) {
 		if (code_of(row) != opt)
 			continue;
 		if (json_object_set_new(line->options, row->name,
@@ -277,7 +278,7 @@ json_t *client_option(const struct client_line *line, const char *name)
 
 const char *client_option_outside(const struct client_line *line, unsigned groups)
 {
-	for (size_t i = 0; i < CLIENT_N(rows); i++)
+	for (size_t i = 0; i < JSL_COUNT(rows); i++)
 		if ((rows[i].group & groups) == 0 &&
 		    client_option(line, rows[i].name) != NULL)
 			return rows[i].name;
@@ -289,7 +290,7 @@ json_t *client_option_fields(const struct client_line *line)
 	json_auto_t *limits = json_object();
 	json_t *fields = json_object();
 
-	for (size_t i = 0; i < CLIENT_N(rows); i++) {
+	for (size_t i = 0; i < JSL_COUNT(rows); i++) {
 		json_t *value = client_option(line, rows[i].name);
 
 		if (value != NULL && rows[i].field != NULL)
@@ -309,7 +310,7 @@ size_t client_option_headers(const struct client_line *line,
 {
 	size_t n = 0;
 
-	for (size_t i = 0; i < CLIENT_N(rows); i++) {
+	for (size_t i = 0; i < JSL_COUNT(rows); i++) {
 		const json_t *value = client_option(line, rows[i].name);
 
 		if (value == NULL || rows[i].header == NULL)
@@ -337,7 +338,7 @@ void client_options_help(unsigned groups)
 {
 	size_t limits = 0;
 
-	for (const struct row *row = rows; row < rows + CLIENT_N(rows); row++) {
+	for (const struct row *row = rows; row < rows + JSL_COUNT(rows); row++) {
 		if ((row->group & groups) == 0)
 			continue;
 		if (!row->limit) {

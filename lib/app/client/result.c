@@ -12,6 +12,7 @@
 
 #include "base/cleanup.h"
 #include "app/client/client.h"
+#include "base/util.h"
 
 #define EXIT_SIGNAL_BASE 128 /* like a shell */
 
@@ -34,7 +35,7 @@ int client_result_code(const json_t *verdict)
 
 	if (strcmp(status, "ok") == 0)
 		return 0;
-	for (size_t i = 0; i < sizeof(exits) / sizeof(exits[0]); i++)
+	for (size_t i = 0; i < JSL_COUNT(exits); i++)
 		if (strcmp(exits[i].status, status) == 0)
 			return exits[i].exit_code;
 	if (code > 0 && code <= 255)

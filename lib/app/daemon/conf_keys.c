@@ -14,6 +14,7 @@
 
 #include "app/daemon/conf_int.h"
 #include "app/http/http.h"
+#include "base/util.h"
 
 #define DAY_MS UINT64_C(86400000)
 
@@ -281,7 +282,7 @@ static int set_bool(const struct jsl_conf__key *key, void *object, const char *t
 {
 	static const char *const words[] = {"false", "true", "no", "yes", "off", "on"};
 
-	for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++)
+	for (size_t i = 0; i < JSL_COUNT(words); i++)
 		if (strcmp(text, words[i]) == 0) {
 			store(key, object, i & 1);
 			return 0;

@@ -10,6 +10,7 @@
 #include <jsl/voters.h>
 
 #include "app/daemon/health.h"
+#include "base/clock.h"
 
 struct jsl_health {
 	struct jsl_health_source source;
@@ -84,11 +85,7 @@ const struct jsl_health_facts *jsl_health_look_at(struct jsl_health *h, uint64_t
 
 const struct jsl_health_facts *jsl_health_look(struct jsl_health *h)
 {
-	struct timespec ts;
-
-	clock_gettime(CLOCK_MONOTONIC, &ts);
-	return jsl_health_look_at(h, (uint64_t)ts.tv_sec * 1000 +
-					     (uint64_t)ts.tv_nsec / 1000000);
+	return jsl_health_look_at(h, jsl_clock_us(CLOCK_MONOTONIC) / 1000);
 }
 
 static void on_timer(evutil_socket_t fd, short what, void *arg)

@@ -10,6 +10,7 @@
 
 #include "app/daemon/metrics.h"
 #include "app/store/store.h"
+#include "base/util.h"
 
 struct row {
 	const char *name;
@@ -98,7 +99,7 @@ static void put_rows(struct evbuffer *out, const struct row *rows, size_t n)
 		    rows[i].value);
 }
 
-#define PUT_ROWS(out, rows) put_rows(out, rows, sizeof(rows) / sizeof((rows)[0]))
+#define PUT_ROWS(out, rows) put_rows(out, rows, JSL_COUNT(rows))
 
 static void put_traffic(struct evbuffer *out, const struct jsl_node_stats *s)
 {

@@ -15,13 +15,11 @@
 
 #include "base/cleanup.h"
 #include "app/daemon/notify.h"
+#include "base/clock.h"
 
 static int64_t now_ms(void)
 {
-	struct timespec ts;
-
-	clock_gettime(CLOCK_MONOTONIC, &ts);
-	return (int64_t)ts.tv_sec * 1000 + ts.tv_nsec / 1000000;
+	return (int64_t)(jsl_clock_us(CLOCK_MONOTONIC) / 1000);
 }
 
 /* Send @state on the connected socket @fd. While the queue of the manager is full, wait

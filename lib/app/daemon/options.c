@@ -14,6 +14,7 @@
 #include <jsl/api.h>
 
 #include "app/daemon/options.h"
+#include "base/util.h"
 
 static const struct option all[] = {
 	{"config", required_argument, NULL, 'c'},
@@ -35,7 +36,7 @@ static const struct option all[] = {
 	{"help", no_argument, NULL, 'H'},
 };
 
-#define N_ALL (sizeof(all) / sizeof(all[0]))
+#define N_ALL JSL_COUNT(all)
 
 /* Select the options of program @p, for getopt_long(). */
 static void select_options(const struct program *p, struct option selected[N_ALL + 1])

@@ -13,6 +13,7 @@
 
 #include "app/gateway/answer.h"
 #include "app/gateway/render/render.h"
+#include "base/util.h"
 
 #define MESSAGE_MAX 256
 #define RETRY_S	    1 /* seconds, while the cluster changes */
@@ -213,7 +214,7 @@ static void set_headers(const struct jsl_answer *a, struct jsl_http_req *req, bo
 		{"Retry-After", a->header.retry},
 	};
 
-	for (size_t i = 0; i < sizeof(values) / sizeof(values[0]); i++)
+	for (size_t i = 0; i < JSL_COUNT(values); i++)
 		if (*values[i][1] != '\0')
 			jsl_http_set(req, values[i][0], values[i][1]);
 }

@@ -13,6 +13,7 @@
 
 #include "app/gateway/parse/multipart.h"
 #include "app/gateway/request.h"
+#include "base/util.h"
 
 #define SPEC_LABEL	  "jsl spec 1"
 #define CLIENT_LABEL	  "jsl client 1"
@@ -83,7 +84,7 @@ static const struct {
 
 bool jsl_request_knows(const char *name)
 {
-	for (size_t i = 0; i < sizeof(limits) / sizeof(limits[0]); i++)
+	for (size_t i = 0; i < JSL_COUNT(limits); i++)
 		if (strcmp(name, limits[i].name) == 0)
 			return true;
 	return strcmp(name, "JSL-JDK") == 0 || strcmp(name, "JSL-Stack-Mb") == 0;
@@ -105,7 +106,7 @@ static void refuse(struct reading *r, const char *text)
 
 static void read_limit(struct reading *r, const char *name, const char *value)
 {
-	for (size_t i = 0; i < sizeof(limits) / sizeof(limits[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(limits); i++) {
 		const char *bound = (const char *)r->max + limits[i].offset;
 		char *limit = (char *)&r->request->spec.limits + limits[i].offset;
 
@@ -162,7 +163,7 @@ static void read_coding(struct reading *r, const char *value)
 	static const char *const known[] = {"gzip",	"x-gzip",     "deflate", "br",
 					    "compress", "x-compress", "zstd"};
 
-	for (size_t i = 0; i < sizeof(known) / sizeof(known[0]); i++)
+	for (size_t i = 0; i < JSL_COUNT(known); i++)
 		if (strcasecmp(value, known[i]) == 0)
 			r->request->compression = known[i];
 }

@@ -11,6 +11,7 @@
 
 #include "app/gateway/exchange.h"
 #include "app/gateway/handlers/page.h"
+#include "base/util.h"
 
 #define PUBLIC_BODY_MAX 1024 /* bytes, so that strangers cannot fill the memory */
 
@@ -158,7 +159,7 @@ const struct jsl_route jsl_routes[] = {
 	{JSL_HTTP_GET, "/ui/{name}", JSL_HTTP_PUBLIC, .fn = jsl_page_serve},
 };
 
-#define COUNT (sizeof(jsl_routes) / sizeof(jsl_routes[0]))
+#define COUNT JSL_COUNT(jsl_routes)
 
 static_assert(COUNT <= JSL_HTTP_ROUTES_MAX, "the HTTP server takes so many routes");
 

@@ -13,22 +13,16 @@
 
 #include "app/gateway/parse/fields.h"
 #include "app/gateway/gateway_int.h"
+#include "base/clock.h"
+#include "base/util.h"
 
 #define ASKED_BYTES_MAX (128u << 20) /* of the questions that wait */
 #define JOB_WAIT_MS	86400000
 #define US_PER_S	UINT64_C(1000000)
 
-static uint64_t now_us(void)
-{
-	struct timespec ts;
-
-	clock_gettime(CLOCK_BOOTTIME, &ts);
-	return (uint64_t)ts.tv_sec * US_PER_S + (uint64_t)ts.tv_nsec / 1000;
-}
-
 static void arm(struct jsl_gateway *g)
 {
-	uint64_t deadline = jsl_asker_deadline(g->asker), now = now_us();
+	uint64_t deadline = jsl_asker_deadline(g->asker), now = jsl_now_us();
 	uint64_t us = deadline > now ? deadline - now : 0;
 	struct timeval tv = {(time_t)(us / US_PER_S), (suseconds_t)(us % US_PER_S)};
 
@@ -42,7 +36,7 @@ static void on_timer(evutil_socket_t fd, short what, void *arg)
 
 	(void)fd;
 	(void)what;
-	jsl_asker_timer(g->asker, now_us());
+	jsl_asker_timer(g->asker, jsl_now_us());
 	arm(g);
 }
 
@@ -51,7 +45,7 @@ void jsl_gateway_service(struct jsl_gateway *g, const struct jsl_service_event *
 	/* The asker drops the keys. */
 	if (event->type == JSL_SERVICE_NEW_HISTORY)
 		jsl_gateway__clear_cache(g, "the cluster has a new history");
-	jsl_asker_event(g->asker, now_us(), event);
+	jsl_asker_event(g->asker, jsl_now_us(), event);
 	arm(g);
 }
 
@@ -138,7 +132,7 @@ struct jsl_asker_question *jsl_gateway__ask(struct jsl_gateway *g,
 			is_call ? (uint32_t)g->queue_wait_ms : JOB_WAIT_MS;
 		q.ceiling = &ceiling;
 	}
-	asked = jsl_asker_ask(g->asker, now_us(), &q, wait_s * US_PER_S, fn, arg);
+	asked = jsl_asker_ask(g->asker, jsl_now_us(), &q, wait_s * US_PER_S, fn, arg);
 	arm(g);
 	return asked;
 }
@@ -163,7 +157,7 @@ static const struct refusal {
 
 static struct refusal refusal_of(const Store__Answer *answer)
 {
-	if ((size_t)answer->code < sizeof(refusals) / sizeof(refusals[0]))
+	if ((size_t)answer->code < JSL_COUNT(refusals))
 		return refusals[answer->code];
 	return (struct refusal){502, "failed"}; /* from a newer leader */
 }

@@ -14,6 +14,7 @@
 #include <strings.h>
 
 #include "app/http/http_int.h"
+#include "base/util.h"
 
 /* The grammar of a token, RFC 9110 5.6.2. */
 static bool is_token(const char *p, size_t len)
@@ -90,7 +91,7 @@ static int take_authority(struct jsl_http__head *head, const char *p, size_t len
 {
 	static const char *const schemes[] = {"http://", "https://"};
 
-	for (size_t i = 0; i < sizeof(schemes) / sizeof(schemes[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(schemes); i++) {
 		size_t n = strlen(schemes[i]), end = n;
 
 		if (len < n || strncasecmp(p, schemes[i], n) != 0)
@@ -279,7 +280,7 @@ static bool same_origin(struct jsl_http__str origin, struct jsl_http__str host)
 		const char *scheme, *port;
 	} schemes[] = {{"http://", ":80"}, {"https://", ":443"}};
 
-	for (size_t i = 0; i < sizeof(schemes) / sizeof(schemes[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(schemes); i++) {
 		size_t n = strlen(schemes[i].scheme), m = strlen(schemes[i].port);
 		struct jsl_http__str *both[] = {&origin, &host};
 

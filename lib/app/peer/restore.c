@@ -25,6 +25,7 @@
 #include "app/peer/restore.h"
 #include "app/store/backup/file.h"
 #include "app/store/new_history.h"
+#include "base/clock.h"
 
 #define MB	 (UINT64_C(1) << 20)
 #define FILE_MAX (1024 * MB) /* a backup is smaller than the highest journal-mb */
@@ -95,11 +96,8 @@ static uint8_t *read_file(const struct restore *r, size_t *ret_len)
 /* The clock of this host may be behind that of the old leader. */
 static uint64_t wall_us(const struct jsl_backup *b)
 {
-	struct timespec t = {0};
-	uint64_t us;
+	uint64_t us = jsl_wall_us();
 
-	(void)clock_gettime(CLOCK_REALTIME, &t);
-	us = (uint64_t)t.tv_sec * 1000000 + (uint64_t)t.tv_nsec / 1000;
 	return us / 1000 > b->created_ms ? us : b->created_ms * 1000;
 }
 

@@ -11,21 +11,13 @@
 #include <jsl/err.h>
 
 #include "app/peer/store.h"
+#include "base/clock.h"
 
 #define FILL_BYTES (1u << 20) /* of a snapshot, in one pass of the loop */
 
-static uint64_t read_us(clockid_t clock)
-{
-	struct timespec t = {0};
-
-	(void)clock_gettime(clock, &t);
-	return (uint64_t)t.tv_sec * 1000000 + (uint64_t)t.tv_nsec / 1000;
-}
-
 static struct jsl_store_time now(void)
 {
-	return (struct jsl_store_time){read_us(CLOCK_BOOTTIME),
-				       read_us(CLOCK_REALTIME) / 1000};
+	return (struct jsl_store_time){jsl_now_us(), jsl_wall_us() / 1000};
 }
 
 /* Adds a file to an FNV-1a hash. Returns false if there is no such file. */
@@ -85,8 +77,7 @@ static void follow_up(struct peer_store *p)
 
 	require_format(p);
 	if (at < p->timer_us) {
-		uint64_t now_us = read_us(CLOCK_BOOTTIME),
-			 us = at > now_us ? at - now_us : 0;
+		uint64_t now_us = jsl_now_us(), us = at > now_us ? at - now_us : 0;
 		struct timeval tv = {(time_t)(us / 1000000), (suseconds_t)(us % 1000000)};
 
 		p->timer_us = at;

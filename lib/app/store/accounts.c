@@ -11,6 +11,7 @@
 #include <stdio.h>
 
 #include "app/store/store_int.h"
+#include "base/util.h"
 
 #define AHEAD_US UINT64_C(1000000)
 /* A client that its `running` holds back saves up no more than this time of one slot. */
@@ -23,7 +24,7 @@ static void pass_minutes(struct jsl_store_account *a, uint64_t now_at,
 {
 	uint64_t minutes = (now_at - a->minute_at) / MINUTE_MS;
 
-	a->this_minute -= jsl_store__min(a->this_minute, minutes * per_minute);
+	a->this_minute -= jsl_min(a->this_minute, minutes * per_minute);
 	a->minute_at = a->this_minute > 0 ? a->minute_at + minutes * MINUTE_MS : now_at;
 }
 

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "app/store/store_int.h"
+#include "base/util.h"
 
 /* The parts that a kind of question needs. */
 enum {
@@ -57,8 +58,8 @@ static const struct kind *kind_of(const Store__Question *q)
 	bool has_id = q->id.len == JSL_STORE_ID_LEN;
 	unsigned has = ADMINISTRATOR;
 
-	if ((size_t)q->kind >= sizeof(kinds) / sizeof(kinds[0]) ||
-	    kinds[q->kind].serve == NULL || q->request.len > JSL_STORE_REQUEST_MAX ||
+	if ((size_t)q->kind >= JSL_COUNT(kinds) || kinds[q->kind].serve == NULL ||
+	    q->request.len > JSL_STORE_REQUEST_MAX ||
 	    q->idempotency.len > JSL_STORE_HASH_LEN ||
 	    (q->name != NULL && strlen(q->name) > JSL_STORE_TEXT_MAX))
 		return NULL;

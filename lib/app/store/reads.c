@@ -12,6 +12,7 @@
 
 #include "app/store/results.h"
 #include "app/store/store_int.h"
+#include "base/util.h"
 
 /* The numbers of Reads. */
 enum { NEWS, FOR_CASES, FOR_CANCEL, FOR_WAITERS };
@@ -26,8 +27,7 @@ static ProtobufCBinaryData piece(ProtobufCBinaryData all, uint64_t from, uint64_
 {
 	if (from >= all.len)
 		return (ProtobufCBinaryData){0};
-	return (ProtobufCBinaryData){jsl_store__min(all.len - from, max),
-				     all.data + from};
+	return (ProtobufCBinaryData){jsl_min(all.len - from, max), all.data + from};
 }
 
 void jsl_store__serve_read(struct jsl_store *s, const Store__Read *read)

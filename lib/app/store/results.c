@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "app/store/results.h"
+#include "base/util.h"
 
 #define MESSAGE_MIN 256 /* bytes of a message that always stay */
 #define SLACK	    8	/* for the flag `truncated` */
@@ -51,7 +52,7 @@ size_t jsl_results_cut(struct jsl_result *r, size_t max)
 	struct jsl_bytes *outputs[] = {&r->returned, &r->output, &r->error_output};
 	size_t kept = 0;
 
-	for (size_t i = 0; i < sizeof(outputs) / sizeof(outputs[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(outputs); i++) {
 		if (outputs[i]->len > max - kept) {
 			outputs[i]->len = whole_characters(outputs[i]->data, max - kept);
 			r->truncated = true;

@@ -8,6 +8,7 @@
 #include <inttypes.h>
 
 #include "app/store/store_int.h"
+#include "base/util.h"
 
 /* Percents of max_bytes. Unfinished jobs leave room for results, which would otherwise be
  * deleted as soon as they are there. */
@@ -58,8 +59,8 @@ uint64_t jsl_store__sweep_due(const struct jsl_store *s)
 
 	if (at == UINT64_MAX)
 		return at;
-	at = jsl_store__max(at, s->session.opened_at) + jsl_store__timeout(s, GRACE_MS);
-	return jsl_store__max(at, s->session.swept_at + SWEEP_MS);
+	at = jsl_max(at, s->session.opened_at) + jsl_store__timeout(s, GRACE_MS);
+	return jsl_max(at, s->session.swept_at + SWEEP_MS);
 }
 
 void jsl_store__sweep(struct jsl_store *s)
@@ -135,8 +136,7 @@ static void evict(struct jsl_store *s, uint64_t wanted)
 uint64_t jsl_store__room_for(struct jsl_store *s, uint64_t wanted)
 {
 	evict(s, wanted);
-	return jsl_store__min(wanted, s->opts.max_bytes -
-					      jsl_store__min(used(s), s->opts.max_bytes));
+	return jsl_min(wanted, s->opts.max_bytes - jsl_min(used(s), s->opts.max_bytes));
 }
 
 bool jsl_store__admit(struct jsl_store *s, struct jsl_store_waiter *w, uint64_t cost,

@@ -13,6 +13,7 @@
 #include "app/store/compare.h"
 #include "app/store/results.h"
 #include "app/store/store_int.h"
+#include "base/util.h"
 
 #define STRAY_MS 10000
 /* Bytes of a job's output, and of a result beside its output. An END fits into an entry.
@@ -227,10 +228,9 @@ static void record(struct jsl_store *s, const struct jsl_store_run *run, Store__
 	c.ids = &run->task->record->id;
 	c.n_ids = 1;
 	c.run = &what;
-	jsl_store__append(
-		s, &c,
-		(struct jsl_store_pending){
-			.room = len - jsl_store__min(len, JSL_STATE_RESULT_MIN)});
+	jsl_store__append(s, &c,
+			  (struct jsl_store_pending){
+				  .room = len - jsl_min(len, JSL_STATE_RESULT_MIN)});
 }
 
 /* Cuts @result to what its job may still keep, and to the room in the store (S3). Outputs
@@ -244,12 +244,11 @@ static struct jsl_blob *fit(struct jsl_store *s, struct jsl_store_task *t,
 	struct jsl_blob *blob;
 
 	if (is_case && t->record->limits->output_kb != 0)
-		most = jsl_store__min(most, (uint64_t)t->record->limits->output_kb << 10);
+		most = jsl_min(most, (uint64_t)t->record->limits->output_kb << 10);
 	if (as_expected)
 		most /= 2;
-	JSL_STORE_SET(
-		c, output_bytes,
-		jsl_results_cut(&result, most - jsl_store__min(most, t->output_bytes)));
+	JSL_STORE_SET(c, output_bytes,
+		      jsl_results_cut(&result, most - jsl_min(most, t->output_bytes)));
 	t->output_bytes += c->output_bytes;
 	blob = jsl_results_fit(result,
 			       c->output_bytes + (is_case ? CASE_TEXTS_MAX : TEXTS_MAX));
@@ -488,8 +487,8 @@ static uint64_t stray_due(const struct jsl_store *s, const struct jsl_list *stra
 
 uint64_t jsl_store__runs_due(const struct jsl_store *s)
 {
-	return jsl_store__min(jsl_order_key(&s->session.due, 0),
-			      stray_due(s, jsl_list_first(&s->session.strays)));
+	return jsl_min(jsl_order_key(&s->session.due, 0),
+		       stray_due(s, jsl_list_first(&s->session.strays)));
 }
 
 void jsl_store__runs_advance(struct jsl_store *s)

@@ -6,6 +6,7 @@
 
 #include "base/cleanup.h"
 #include "app/store/store_int.h"
+#include "base/util.h"
 
 static void append_for(struct jsl_store *s, struct jsl_store_waiter *w, Store__Command *c,
 		       uint64_t room)
@@ -265,8 +266,7 @@ uint64_t jsl_store__new_keys_due(const struct jsl_store *s)
 	if (first == NULL)
 		return UINT64_MAX;
 	at = jsl_container_of(first, struct jsl_store_waiter, place)->until_at;
-	return s->session.settled_at != 0 ? jsl_store__min(at, s->session.settled_at)
-					  : at;
+	return s->session.settled_at != 0 ? jsl_min(at, s->session.settled_at) : at;
 }
 
 /* A key can be changed in a full store, so that a client that fills it can be stopped. */

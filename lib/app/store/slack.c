@@ -6,6 +6,7 @@
  */
 
 #include "app/store/store_int.h"
+#include "base/util.h"
 
 #define USUAL_MS  2000 /* the fixed timeouts allow for this much */
 #define PERIOD_MS 1000
@@ -19,8 +20,8 @@ void jsl_store__slack_advance(struct jsl_store *s)
 	if (jsl_store__now(s) < x->slack_at)
 		return;
 	x->slack_at = jsl_store__now(s) + PERIOD_MS;
-	ms = jsl_store__max(s->opts.io->lease_ms(s->opts.arg), x->commit_ms);
-	ms = jsl_store__min(ms - jsl_store__min(ms, USUAL_MS), JSL_STORE_SLACK_MAX_MS);
+	ms = jsl_max(s->opts.io->lease_ms(s->opts.arg), x->commit_ms);
+	ms = jsl_min(ms - jsl_min(ms, USUAL_MS), JSL_STORE_SLACK_MAX_MS);
 	if (ms == x->slack_ms)
 		return;
 	x->slack_ms = ms;

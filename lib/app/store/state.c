@@ -13,6 +13,7 @@
 
 #include "base/list.h"
 #include "app/store/state.h"
+#include "base/util.h"
 
 enum { JOB_COST = 896, RUN_COST = 320, VERSION_COST = 2048 };
 
@@ -399,7 +400,7 @@ void jsl_state_deinit(struct jsl_state *st)
 		free_version(jsl_order_at(&st->versions, i));
 	for (size_t i = 0; i < st->clients.n; i++)
 		free_client(jsl_order_at(&st->clients, i));
-	for (size_t i = 0; i < sizeof(orders) / sizeof(orders[0]); i++)
+	for (size_t i = 0; i < JSL_COUNT(orders); i++)
 		jsl_order_deinit(orders[i]);
 	jsl_map_deinit(&st->by_id);
 	jsl_map_deinit(&st->by_idempotency);

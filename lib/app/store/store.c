@@ -8,6 +8,7 @@
 
 #include "base/cleanup.h"
 #include "app/store/store_int.h"
+#include "base/util.h"
 
 /* A leader appends a command each minute, so an older one means an outage. Time then
  * stands still: jobs must not expire while no worker can get them (S5). */
@@ -107,7 +108,7 @@ static void from_node(struct jsl_store *s, const struct jsl_service_event *ev)
 	} else if (m->output != NULL) {
 		jsl_store__take_output(s, n->node, m->output);
 	} else if (m->has_taken) {
-		n->untaken -= jsl_store__min(n->untaken, m->taken);
+		n->untaken -= jsl_min(n->untaken, m->taken);
 		jsl_store__wake(s, &n->held);
 	} else if (m->known_key > n->known_key) {
 		n->known_key = m->known_key;
@@ -165,7 +166,7 @@ static void begin_epoch(struct jsl_store *s, uint64_t epoch)
 
 	if (s->applied_us != 0 && s->time.now_us > s->applied_us + 1000)
 		age_ms = (s->time.now_us - s->applied_us) / 1000 - 1;
-	age_ms = jsl_store__min(age_ms, AGE_MAX_MS);
+	age_ms = jsl_min(age_ms, AGE_MAX_MS);
 	jsl_store__outbox_reset(s);
 	s->outbox.epoch = epoch;
 	s->outbox.zero_ms = s->time.now_us / 1000 - s->state.now_at - age_ms;
@@ -258,9 +259,9 @@ uint64_t jsl_store_deadline(const struct jsl_store *s)
 
 	if (s->session.number == 0 || s->error != 0)
 		return UINT64_MAX;
-	at = jsl_store__min(jsl_store__runs_due(s), jsl_store__sweep_due(s));
-	at = jsl_store__min(at, jsl_store__outbox_due(s));
-	at = jsl_store__min(at, jsl_store__new_keys_due(s));
+	at = jsl_min(jsl_store__runs_due(s), jsl_store__sweep_due(s));
+	at = jsl_min(at, jsl_store__outbox_due(s));
+	at = jsl_min(at, jsl_store__new_keys_due(s));
 	return at == UINT64_MAX ? at : (at + s->outbox.zero_ms) * 1000;
 }
 
@@ -330,7 +331,7 @@ static uint64_t time_of(const struct jsl_store *s, const Store__Command *c)
 {
 	if (c->clock == 0 || c->clock != s->opts.clock)
 		return s->time.now_us;
-	return jsl_store__min(c->clock_us, s->time.now_us);
+	return jsl_min(c->clock_us, s->time.now_us);
 }
 
 void jsl_store_apply(struct jsl_store *s, struct jsl_store_time t,

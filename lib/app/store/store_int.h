@@ -191,16 +191,6 @@ static inline void *jsl_store__need(struct jsl_store *s, void *memory)
 	return memory;
 }
 
-static inline uint64_t jsl_store__min(uint64_t a, uint64_t b)
-{
-	return a < b ? a : b;
-}
-
-static inline uint64_t jsl_store__max(uint64_t a, uint64_t b)
-{
-	return a > b ? a : b;
-}
-
 /* ---- replies.c ---- */
 
 void jsl_store__tell(struct jsl_store *s, uint64_t to, const Store__Message *m);

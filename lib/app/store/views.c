@@ -7,6 +7,7 @@
 #include "base/cleanup.h"
 #include "app/store/results.h"
 #include "app/store/store_int.h"
+#include "base/util.h"
 
 #define SCAN_MAX 10000 /* jobs that one question looks at */
 
@@ -141,7 +142,7 @@ static void scan(const struct jsl_state_jobs *jobs, const Store__Question *q,
 		 struct page *p)
 {
 	const struct jsl_order *o = q->has_since ? &jobs->by_mark : &jobs->by_number;
-	uint64_t limit = jsl_store__min(q->limit, JSL_STORE_LIST_MAX);
+	uint64_t limit = jsl_min(q->limit, JSL_STORE_LIST_MAX);
 	size_t left = q->has_before ? jsl_order_rank(o, q->before) : o->n;
 
 	if (q->has_since)

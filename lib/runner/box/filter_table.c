@@ -23,6 +23,8 @@
 #include <sys/prctl.h>
 #include <sys/socket.h>
 
+#include "base/util.h"
+
 #define CALLS(...)                \
 	(const char *const[])     \
 	{                         \
@@ -71,7 +73,7 @@ const struct box_group box_groups[] = {
 	       "lchown", "fchownat", "utime", "utimes", "futimesat", "utimensat", "umask",
 	       "chdir", "fchdir")},
 };
-const size_t box_n_groups = sizeof(box_groups) / sizeof(box_groups[0]);
+const size_t box_n_groups = JSL_COUNT(box_groups);
 
 #define NAMESPACES                                                                     \
 	(CLONE_NEWNS | CLONE_NEWCGROUP | CLONE_NEWUTS | CLONE_NEWIPC | CLONE_NEWUSER | \
@@ -113,7 +115,7 @@ const struct box_condition box_conditions[] = {
 	{"ioctl", 1, WHOLE, GET_TERMINAL, "the same, from glibc 2.42 on"},
 	{"ioctl", 1, WHOLE, TIOCGWINSZ, "and of which size"},
 };
-const size_t box_n_conditions = sizeof(box_conditions) / sizeof(box_conditions[0]);
+const size_t box_n_conditions = JSL_COUNT(box_conditions);
 
 /* For these calls the C library has another way, but takes it only after ENOSYS. */
 const char *const box_missing[] = {"clone3", NULL};

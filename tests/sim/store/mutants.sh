@@ -6,7 +6,7 @@
 # An argument selects rows by a regular expression.
 set -u
 cd "${JSL_BUILD:?}" || exit
-out=tests/integration/store/mutants
+out=tests/sim/store/mutants
 SEEDS=3000 # a run ends at its first failure
 
 # rule @ the mistake @ test @ file in lib @ edit by sed
@@ -72,7 +72,7 @@ build() {
 	# shellcheck disable=SC2046
 	${CC:-cc} -std=gnu11 -w -I"$JSL_SRC/include" -I"$JSL_SRC/lib" -Iproto -o $out/test \
 		$out/copy.c "${objects[@]}" lib/app/store/.libs/libjsl-store.a \
-		lib/service/.libs/libjsl-backup.a lib/.libs/libjsl-internal.a \
+		lib/app/store/backup/.libs/libjsl-backup.a lib/.libs/libjsl-internal.a \
 		$(pkg-config --libs check libprotobuf-c libcrypto) -lm
 }
 

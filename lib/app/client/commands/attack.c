@@ -19,6 +19,7 @@
 #include "base/cleanup.h"
 #include "app/client/client.h"
 #include "app/client/hostile_case.h"
+#include "base/clock.h"
 
 #define SHOWN_MAX   56 /* bytes of a cell */
 #define HEADERS_MAX 6
@@ -128,10 +129,7 @@ static bool has_words(const struct hostile_case *it)
 
 static long long now_ms(void)
 {
-	struct timespec ts;
-
-	clock_gettime(CLOCK_MONOTONIC, &ts);
-	return ts.tv_sec * 1000LL + ts.tv_nsec / 1000000;
+	return (long long)(jsl_now_us() / 1000);
 }
 
 /* True if @stage met its time limit, or the case sets none. */

@@ -22,6 +22,7 @@
 #include "base/cleanup.h"
 #include "app/client/api.h"
 #include "app/store/backup/file.h"
+#include "base/util.h"
 
 struct download {
 	const char *name; /* of the target, for messages */
@@ -57,7 +58,7 @@ static void catch_signals(void)
 	struct sigaction catch = {.sa_handler = on_signal, .sa_flags = (int)SA_RESETHAND};
 	struct sigaction was;
 
-	for (size_t i = 0; i < CLIENT_N(numbers); i++)
+	for (size_t i = 0; i < JSL_COUNT(numbers); i++)
 		if (sigaction(numbers[i], NULL, &was) == 0 && was.sa_handler != SIG_IGN)
 			sigaction(numbers[i], &catch, NULL);
 	signal(SIGXFSZ, SIG_IGN);

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "app/client/api.h"
+#include "base/util.h"
 
 #define PATIENCE_S 30 /* the gateway answers at once, unless its machine is stalled */
 
@@ -18,7 +19,7 @@ static int code_of(const json_t *health)
 
 	if (!json_is_array(json_object_get(health, "problems")))
 		return -1;
-	for (size_t i = 0; i < CLIENT_N(statuses); i++)
+	for (size_t i = 0; i < JSL_COUNT(statuses); i++)
 		if (strcmp(client_string(health, "status", ""), statuses[i]) == 0)
 			return (int)i;
 	return -1;

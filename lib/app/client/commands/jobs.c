@@ -13,6 +13,7 @@
 #include "base/cleanup.h"
 #include "app/client/api.h"
 #include "app/client/table.h"
+#include "base/util.h"
 
 #define DEFAULT_JOBS 50
 #define PAGE_JOBS    1000
@@ -65,7 +66,7 @@ static json_t *fetch_page(struct listing *l)
 				     .n_headers = l->follow && l->table.begun,
 				     .stream = true};
 
-	for (size_t i = 0; i < CLIENT_N(filters); i++)
+	for (size_t i = 0; i < JSL_COUNT(filters); i++)
 		add_parameter(&path, filters[i], client_option(l->line, filters[i]));
 	add_parameter(&path, l->follow ? "since" : "before", l->next);
 	req.path = path;

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "app/client/mcp/mcp.h"
+#include "base/util.h"
 
 #define META	 "io.modelcontextprotocol/"
 #define CACHE_MS 3600000 /* the tool changes only with this program */
@@ -43,7 +44,7 @@ static const struct mcp_version *best_version(const json_t *name, bool handshake
 
 	while (best->handshake != handshake)
 		best++;
-	for (size_t i = 0; i < CLIENT_N(versions); i++)
+	for (size_t i = 0; i < JSL_COUNT(versions); i++)
 		if (versions[i].handshake == handshake && is_text(name, versions[i].name))
 			best = &versions[i];
 	return best;
@@ -211,7 +212,7 @@ static json_t *answer(struct mcp_session *session, const json_t *request)
 	if (params != NULL && !json_is_null(params) && !json_is_object(params))
 		return mcp_error(session, request, MCP_INVALID_PARAMS,
 				 "params must be an object");
-	for (size_t i = 0; i < CLIENT_N(methods); i++)
+	for (size_t i = 0; i < JSL_COUNT(methods); i++)
 		if (is_text(json_object_get(request, "method"), methods[i].name))
 			return apply(session, request, &methods[i]);
 	return mcp_error(session, request, MCP_NO_METHOD,

@@ -13,6 +13,7 @@
 #include "base/cleanup.h"
 #include "app/client/mcp/mcp.h"
 #include "base/utf8.h"
+#include "base/util.h"
 
 #define TEXT_MAX      8000  /* bytes of one output or message */
 #define TEXT_MIN      200   /* bytes that a text keeps when the room is used up */
@@ -70,7 +71,7 @@ static json_t *schema(unsigned object, const char *required, json_t *one_case)
 	json_auto_t *string = json_pack("{ss}", "type", "string");
 	json_t *properties = json_object();
 
-	for (const struct field *f = fields; f < fields + CLIENT_N(fields); f++) {
+	for (const struct field *f = fields; f < fields + JSL_COUNT(fields); f++) {
 		json_t *items = NULL;
 
 		if ((f->objects & object) == 0)
@@ -102,7 +103,7 @@ json_t *mcp_tool(void)
 
 static bool is_argument(const char *name)
 {
-	for (size_t i = 0; i < CLIENT_N(fields); i++)
+	for (size_t i = 0; i < JSL_COUNT(fields); i++)
 		if ((fields[i].objects & INPUT) != 0 && strcmp(fields[i].name, name) == 0)
 			return true;
 	return false;
@@ -175,7 +176,7 @@ static void summarise(struct room *room, json_t *summary, const json_t *run)
 	json_t *run_ms = json_object_get(json_object_get(run, "timing"), "run_ms");
 	json_t *exit_code = json_object_get(run, "exit_code");
 
-	for (size_t i = 0; i < CLIENT_N(texts); i++) {
+	for (size_t i = 0; i < JSL_COUNT(texts); i++) {
 		json_t *text = json_object_get(run, texts[i]);
 
 		if (json_string_length(text) > 0)

@@ -12,6 +12,7 @@
 
 #include "app/gateway/adapters/job_body.h"
 #include "app/gateway/adapters/piston_body.h"
+#include "base/util.h"
 
 #define MB 1048576.0
 
@@ -114,7 +115,7 @@ static bool read_field(struct jsl_reader *r, const char *name, void *arg)
 		b->n_args = 0;
 		return jsl_reader_array(r, JSL_SPEC_ARGS_MAX, read_arg, b);
 	}
-	for (size_t i = 0; i < sizeof(limits) / sizeof(limits[0]); i++)
+	for (size_t i = 0; i < JSL_COUNT(limits); i++)
 		if (strcmp(name, limits[i].name) == 0)
 			return jsl_reader_real(r, limits[i].value);
 	return jsl_reader_skip(r);

@@ -15,6 +15,7 @@
 #include "app/gateway/exchange.h"
 #include "app/gateway/render/store.h"
 #include "base/utf8.h"
+#include "base/util.h"
 
 #define IDLE_S	  15	/* between two comments */
 #define PIECE_MAX 16000 /* bytes of the string of an event */
@@ -41,7 +42,7 @@ bool jsl_events_resume(struct jsl_events *e, const char *id)
 	if (strlen(id) >= sizeof(text))
 		return false;
 	strcpy(text, id);
-	for (size_t i = 0; i < sizeof(parts) / sizeof(parts[0]); i++)
+	for (size_t i = 0; i < JSL_COUNT(parts); i++)
 		if (rest == NULL || !jsl_fields_number(strsep(&rest, "."), parts[i]))
 			return false;
 	e->cases = (uint32_t)cases;

@@ -12,6 +12,7 @@
 #include "app/gateway/exchange.h"
 #include "app/gateway/render/json.h"
 #include "app/gateway/handlers/schemas.h"
+#include "base/util.h"
 
 static bool takes(const struct jsl_route *route, unsigned int any_of)
 {
@@ -154,7 +155,7 @@ static json_t *responses(const struct jsl_route *route)
 	json_t *o = json_object();
 	char text[12];
 
-	for (size_t i = 0; i < sizeof(route->answers) / sizeof(route->answers[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(route->answers); i++) {
 		int status = route->answers[i].status;
 
 		snprintf(text, sizeof(text), "%d", status);

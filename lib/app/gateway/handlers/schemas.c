@@ -13,6 +13,7 @@
 #include "base/run_numbers.h"
 #include "app/gateway/render/json.h"
 #include "app/gateway/handlers/schemas.h"
+#include "base/util.h"
 
 #define PARTS_MAX 5
 
@@ -447,7 +448,7 @@ static void add_part(json_t **o, const struct property *part)
 	for (const struct property *p = part; p->name != NULL; p++)
 		add(o, p->name, jsl_schemas_type(p->type), p->present == ALWAYS,
 		    p->meaning);
-	for (size_t i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++)
+	for (size_t i = 0; i < JSL_COUNT(numbers); i++)
 		if (part == (numbers[i].is_time ? timing : outcome))
 			add(o, numbers[i].name,
 			    jsl_schemas_type(numbers[i].is_time ? "number" : "integer"),
@@ -461,7 +462,7 @@ json_t *jsl_schemas_all(void)
 	jsl_json_set(&all, "Request", fields_schema(jsl_fields_request));
 	jsl_json_set(&all, "Limits", fields_schema(jsl_fields_limits));
 	jsl_json_set(&all, "KeyRequest", fields_schema(jsl_fields_key));
-	for (size_t i = 0; i < sizeof(objects) / sizeof(objects[0]); i++) {
+	for (size_t i = 0; i < JSL_COUNT(objects); i++) {
 		json_t *o = new_object();
 
 		for (size_t k = 0; k < PARTS_MAX && objects[i].parts[k] != NULL; k++)

@@ -17,6 +17,7 @@
 #include "app/gateway/render/render.h"
 #include "app/gateway/render/json.h"
 #include "base/utf8.h"
+#include "base/util.h"
 
 json_t *jsl_json_integer(uint64_t n)
 {
@@ -45,7 +46,7 @@ static void set_numbers(json_t *o, json_t *timing, const struct jsl_result *r)
 	} rows[] = {JSL_RUN_NUMBERS(ROW)};
 #undef ROW
 
-	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++)
+	for (size_t i = 0; i < JSL_COUNT(rows); i++)
 		if (rows[i].kind == JSL_NUMBER_TIME)
 			json_object_set_new(timing, rows[i].key,
 					    milliseconds(rows[i].value));

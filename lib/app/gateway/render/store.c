@@ -10,6 +10,7 @@
 
 #include "app/gateway/parse/fields.h"
 #include "app/gateway/render/store.h"
+#include "base/util.h"
 
 void jsl_render_id(const uint8_t *id, char text[JSL_RENDER_ID_MAX])
 {
@@ -69,7 +70,7 @@ json_t *jsl_render_case(const Store__Run *run)
 	json_t *o = json_pack("{s:o}", "name", text_or_null(run->name));
 
 	jsl_json_merge(&o, run_json(run, true));
-	for (size_t i = 0; i < sizeof(of_jobs) / sizeof(of_jobs[0]); i++)
+	for (size_t i = 0; i < JSL_COUNT(of_jobs); i++)
 		json_object_del(o, of_jobs[i]);
 	return o;
 }
