@@ -21,9 +21,9 @@ SUFFIXES =
 EXTRA_DIST = README COPYING NEWS .clang-format bootstrap check.sh demo.sh \
 	.containerignore deploy/Containerfile deploy/jsl-node.sh deploy/kubernetes/jsl.yaml \
 	deploy/prometheus-rules.yml doc/architecture.dot doc/architecture.md \
-	doc/architecture.svg doc/contributing.md doc/embedding.md doc/interface.md \
+	doc/architecture.svg doc/contributing.md doc/embedding.md doc/http.md \
 	doc/operating.md doc/performance.md doc/proofs.md doc/protocols.md doc/runner.md \
-	doc/jobs.md doc/jobs-api.md doc/security.md
+	doc/jobs.md doc/security.md
 
 # make dist gives the same bytes each time: files in one order, of one owner and
 # mode, and of the time of the commit, or of the tarball that they came from (which may

@@ -4,7 +4,7 @@
 
 /*
  * Turns the facts about a job into its verdict and the messages. It uses no process and
- * no clock, so each row of the failure table is one unit test. doc/interface.md promises
+ * no clock, so each row of the failure table is one unit test. doc/http.md promises
  * the texts.
  */
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Entry points and results of programs: every rule for the entry point and every row of
- * the failure table in interface.md. One runner takes all programs of a test, because
+ * the failure table in http.md. One runner takes all programs of a test, because
  * starting compilers takes most of the time.
  */
 

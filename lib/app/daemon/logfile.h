@@ -10,7 +10,7 @@
  *
  * A full disk never stops the program. Lost lines are counted, and their number is logged
  * as soon as the file can be written again. This module also prints the lines for stdout
- * that doc/interface.md promises.
+ * that jsl-peer(8) promises.
  */
 
 #include <stdbool.h>

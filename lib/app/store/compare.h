@@ -2,7 +2,7 @@
 #ifndef JSL_STORE_COMPARE_H
 #define JSL_STORE_COMPARE_H
 
-/* Compares the output of a case with `expected`, in the three ways of doc/jobs-api.md. */
+/* Compares the output of a case with `expected`, in the three ways of doc/http.md. */
 
 #include "app/store/codec.h"
 

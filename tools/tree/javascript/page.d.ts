@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The types that the comments in lib/app/gateway/page/ name. doc/jobs-api.md defines the answers.
+// The types that the comments in lib/app/gateway/page/ name. doc/http.md defines the answers.
 
 type Controls = Record<"source" | "stdin", HTMLTextAreaElement> &
 	Record<"args" | "key" | "label" | "pause", HTMLInputElement> &

@@ -3,7 +3,7 @@
 #define JSL_GATEWAY_RENDER_RENDER_H
 
 /*
- * The bodies of answers, as text and as JSON (interface.md). A text body has the bytes of
+ * The bodies of answers, as text and as JSON (http.md). A text body has the bytes of
  * the program unchanged.
  */
 

@@ -3,7 +3,7 @@
 #define JSL_GATEWAY_RENDER_STORE_H
 
 /*
- * The objects of the store as JSON (jobs-api.md). Each result is given, or NULL without
+ * The objects of the store as JSON (http.md). Each result is given, or NULL without
  * memory.
  */
 
