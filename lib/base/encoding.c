@@ -31,7 +31,7 @@ struct signature {
 
 /* The mark of UTF-32LE begins with that of UTF-16LE. */
 static const struct signature marks[] = {
-	{"UTF-8", "\xef\xbb\xbf", 3},	 {"UTF-32LE", "\xff\xfe\0\0", 4},
+	{"UTF-8", JSL_UTF8_BOM, 3},	 {"UTF-32LE", "\xff\xfe\0\0", 4},
 	{"UTF-32BE", "\0\0\xfe\xff", 4}, {"UTF-16LE", "\xff\xfe", 2},
 	{"UTF-16BE", "\xfe\xff", 2},
 };

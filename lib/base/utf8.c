@@ -12,14 +12,12 @@
 
 #include "base/utf8.h"
 
-static const char replacement[] = "\xef\xbf\xbd";
+#define REPLACEMENT_LEN (sizeof(JSL_UTF8_REPLACEMENT) - 1)
 
-#define REPLACEMENT_LEN (sizeof(replacement) - 1)
-
-static bool is_tail(const unsigned char *p, size_t n)
+static bool has_tail(const unsigned char *p, size_t n)
 {
 	for (size_t i = 0; i < n; i++)
-		if ((p[i] & 0xc0) != 0x80)
+		if (!jsl_utf8_is_tail(p[i]))
 			return false;
 	return true;
 }
@@ -32,20 +30,36 @@ static size_t sequence(const unsigned char *p, size_t len)
 	if (c < 0x80)
 		return 1;
 	if (c >= 0xc2 && c <= 0xdf)
-		return len >= 2 && is_tail(p + 1, 1) ? 2 : 0;
+		return len >= 2 && has_tail(p + 1, 1) ? 2 : 0;
 	if (c >= 0xe0 && c <= 0xef) {
-		if (len < 3 || !is_tail(p + 1, 2) || (c == 0xe0 && p[1] < 0xa0) ||
+		if (len < 3 || !has_tail(p + 1, 2) || (c == 0xe0 && p[1] < 0xa0) ||
 		    (c == 0xed && p[1] > 0x9f))
 			return 0;
 		return 3;
 	}
 	if (c >= 0xf0 && c <= 0xf4) {
-		if (len < 4 || !is_tail(p + 1, 3) || (c == 0xf0 && p[1] < 0x90) ||
+		if (len < 4 || !has_tail(p + 1, 3) || (c == 0xf0 && p[1] < 0x90) ||
 		    (c == 0xf4 && p[1] > 0x8f))
 			return 0;
 		return 4;
 	}
 	return 0;
+}
+
+size_t jsl_utf8_char_len(struct jsl_bytes bytes)
+{
+	return bytes.len > 0 ? sequence(bytes.data, bytes.len) : 0;
+}
+
+size_t jsl_utf8_encode(uint32_t c, char *ret_bytes)
+{
+	static const unsigned char heads[] = {0, 0xc0, 0xe0, 0xf0};
+	size_t tail = c < 0x80 ? 0 : c < 0x800 ? 1 : c < 0x10000 ? 2 : 3;
+
+	for (size_t i = tail; i > 0; i--, c >>= 6)
+		ret_bytes[i] = (char)(0x80 | (c & 0x3f));
+	ret_bytes[0] = (char)(heads[tail] | c);
+	return tail + 1;
 }
 
 int jsl_utf8_clean(const struct jsl_bytes *bytes, char **ret_text, size_t *ret_len)
@@ -68,7 +82,7 @@ int jsl_utf8_clean(const struct jsl_bytes *bytes, char **ret_text, size_t *ret_l
 	for (size_t i = 0; i < bytes->len;) {
 		size_t n = sequence(in + i, bytes->len - i);
 
-		memcpy(text + len, n > 0 ? (const char *)in + i : replacement,
+		memcpy(text + len, n > 0 ? (const char *)in + i : JSL_UTF8_REPLACEMENT,
 		       n > 0 ? n : REPLACEMENT_LEN);
 		len += n > 0 ? n : REPLACEMENT_LEN;
 		i += n > 0 ? n : 1;
@@ -110,7 +124,7 @@ size_t jsl_utf8_whole(struct jsl_bytes bytes)
 	for (size_t n = 1; n <= sizeof(needs_more) && n <= bytes.len; n++) {
 		unsigned char c = in[bytes.len - n];
 
-		if (!is_tail(&c, 1))
+		if (!jsl_utf8_is_tail(c))
 			return c >= needs_more[n - 1] && c <= 0xf4 ? bytes.len - n
 								   : bytes.len;
 	}

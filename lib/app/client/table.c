@@ -10,6 +10,7 @@
 
 #include "base/cleanup.h"
 #include "app/client/table.h"
+#include "base/utf8.h"
 
 #define WIDTH_MAX 40 /* a longer cell moves only the rest of its own row */
 #define DATE_LEN  19 /* 2026-12-18T02:05:11 */
@@ -60,22 +61,13 @@ static char *cell(const struct client_column *column, const json_t *row)
 	return *text != '\0' ? client_format("%s", text) : NULL;
 }
 
-static size_t characters(const char *text)
-{
-	size_t n = 0;
-
-	for (; *text != '\0'; text++)
-		n += (*text & 0xc0) != 0x80;
-	return n;
-}
-
 void client_table_fit(struct client_table *t, const json_t *rows)
 {
 	for (struct client_column *col = t->columns; col->title != NULL; col++) {
 		col->width = MAX(col->width, strlen(col->title));
 		for (size_t i = 0; i < json_array_size(rows); i++) {
 			jsl_autofree char *text = cell(col, json_array_get(rows, i));
-			size_t width = text != NULL ? characters(text) : 0;
+			size_t width = text != NULL ? jsl_utf8_count(text) : 0;
 
 			if (width <= WIDTH_MAX)
 				col->width = MAX(col->width, width);
@@ -89,7 +81,7 @@ static void print_row(const struct client_table *t, const json_t *row)
 	for (const struct client_column *col = t->columns; col->title != NULL; col++) {
 		jsl_autofree char *made = cell(col, row);
 		const char *text = row == NULL ? col->title : made != NULL ? made : "-";
-		size_t width = characters(text);
+		size_t width = jsl_utf8_count(text);
 
 		client_print_inline(text, strlen(text));
 		if (col[1].title != NULL)

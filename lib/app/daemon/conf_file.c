@@ -21,6 +21,7 @@
 
 #include "base/cleanup.h"
 #include "app/daemon/conf_int.h"
+#include "base/utf8.h"
 
 static int read_all(const char *path, bool private, size_t max, char **ret_text,
 		    size_t *ret_len)
@@ -55,18 +56,6 @@ static int read_all(const char *path, bool private, size_t max, char **ret_text,
 	return 0;
 }
 
-/* Write the character @c as UTF-8 to @to. Returns the end. */
-static char *put_utf8(char *to, uint32_t c)
-{
-	static const unsigned char heads[] = {0, 0, 0xc0, 0xe0, 0xf0};
-	int len = c < 0x80 ? 1 : c < 0x800 ? 2 : c < 0x10000 ? 3 : 4;
-
-	for (int i = len - 1; i > 0; i--, c >>= 6)
-		to[i] = (char)(0x80 | (c & 0x3f));
-	to[0] = (char)(heads[len == 1 ? 0 : len] | c);
-	return to + len;
-}
-
 /* Turn UTF-16, which begins with its byte-order mark, into UTF-8. */
 static int from_utf16(char **text, size_t *len, struct jsl_conf__error *err)
 {
@@ -88,7 +77,7 @@ static int from_utf16(char **text, size_t *len, struct jsl_conf__error *err)
 		}
 		if (c >= 0xd800 && c < 0xe000)
 			break;
-		to = put_utf8(to, c);
+		to += jsl_utf8_encode(c, to);
 	}
 	explicit_bzero(*text, *len); /* it may be a secret */
 	free(*text);
@@ -102,14 +91,14 @@ static int from_utf16(char **text, size_t *len, struct jsl_conf__error *err)
 
 int jsl_conf__decode(char **text, size_t *len, struct jsl_conf__error *err)
 {
+	size_t bom = jsl_utf8_bom_len((struct jsl_bytes){*text, *len});
+
 	if (*len >= 2 &&
 	    (memcmp(*text, "\xff\xfe", 2) == 0 || memcmp(*text, "\xfe\xff", 2) == 0))
 		return from_utf16(text, len, err);
-	if (*len >= 3 && memcmp(*text, "\xef\xbb\xbf", 3) == 0) {
-		*len -= 3;
-		memmove(*text, *text + 3, *len);
-		memset(*text + *len, 0, 3);
-	}
+	*len -= bom;
+	memmove(*text, *text + bom, *len);
+	memset(*text + *len, 0, bom);
 	return 0;
 }
 

@@ -27,6 +27,7 @@
 
 #include "base/cleanup.h"
 #include "app/daemon/conf_int.h"
+#include "base/utf8.h"
 
 #define DEPTH_MAX 4
 #define WORD_MAX  4096 /* bytes of a word or string */
@@ -95,18 +96,10 @@ size_t jsl_conf__find(const struct jsl_conf__items *items, size_t parent,
 	return JSL_CONF__ROOT;
 }
 
-/* The length of the character at @s, or 0 if it is not UTF-8. */
-static size_t utf8_len(const char *s, const char *end)
+/* The length of the next character, or 0 if it is not UTF-8. */
+static size_t char_len(const struct parser *p)
 {
-	unsigned char c = (unsigned char)*s;
-	size_t len = c < 0x80 ? 1 : c < 0xc2 ? 0 : c < 0xe0 ? 2 : c < 0xf0 ? 3 : 4;
-
-	if (c > 0xf4 || len > (size_t)(end - s))
-		return 0;
-	for (size_t i = 1; i < len; i++)
-		if (((unsigned char)s[i] & 0xc0) != 0x80)
-			return 0;
-	return len;
+	return jsl_utf8_char_len((struct jsl_bytes){p->p, (size_t)(p->end - p->p)});
 }
 
 static int refuse_line_ends(struct parser *p)
@@ -119,7 +112,7 @@ static int refuse_line_ends(struct parser *p)
 static int refuse_character(struct parser *p)
 {
 	unsigned char c = (unsigned char)*p->p;
-	size_t len = utf8_len(p->p, p->end);
+	size_t len = char_len(p);
 
 	if (c == '\r')
 		return refuse_line_ends(p);
@@ -160,7 +153,7 @@ static int check_in_string(struct parser *p)
 				      (unsigned int)*p->p);
 	if (p->p[0] == '$' && p->p[1] == '{')
 		return refuse_expansion(p);
-	return utf8_len(p->p, p->end) > 0 ? 0 : refuse_character(p);
+	return char_len(p) > 0 ? 0 : refuse_character(p);
 }
 
 /* A string ends in its line. A backslash stands only before another and the quote. */
@@ -185,7 +178,7 @@ static int take_string(struct parser *p)
 				"a backslash in a string stands only before "
 				"another backslash or %c",
 				quote);
-		len = utf8_len(p->p, p->end);
+		len = char_len(p);
 		memcpy(text + n, p->p, len);
 		n += len;
 	}

@@ -15,8 +15,8 @@
 #include "app/client/events.h"
 #include "app/client/commands/show.h"
 #include "app/client/table.h"
+#include "base/utf8.h"
 
-#define REPLACEMENT   "\xef\xbf\xbd" /* U+FFFD */
 #define EXCERPT_LINES 20
 #define FINISHED      1 /* stops the parser: the exit code is set */
 
@@ -79,7 +79,7 @@ static int on_output(struct show *s, struct output *o, FILE *file, const json_t 
 
 	if (text == NULL || o->held)
 		return 0;
-	replaced = memmem(text, len, REPLACEMENT, strlen(REPLACEMENT));
+	replaced = memmem(text, len, JSL_UTF8_REPLACEMENT, strlen(JSL_UTF8_REPLACEMENT));
 	if (replaced != NULL) {
 		len = (size_t)(replaced - text);
 		o->held = true;
