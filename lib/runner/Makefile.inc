@@ -8,7 +8,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/classes.c %D%/classes.h \
 	%D%/classpath.c %D%/classpath.h \
 	%D%/command.c %D%/command.h \
-	%D%/enclosure.c %D%/enclosure.h \
+	%D%/pid_ns.c %D%/pid_ns.h \
 	%D%/jdk.c %D%/jdk.h \
 	%D%/jdk_paths.c \
 	%D%/job.c \
@@ -17,7 +17,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/runner_check.c \
 	%D%/schedule.c \
 	%D%/start.c \
-	%D%/verdict.c %D%/verdict.h \
+	%D%/result.c %D%/result.h \
 	%D%/vm.c \
 	%D%/vm_frame.c %D%/vm_frame.h
 

@@ -31,7 +31,7 @@ enum { PARKED_FD = 64, RLIMIT_NICE_OF_0 = 20, PID_TEXT = 16 };
 
 /** What a child needs from its parent beside the options. */
 struct birth {
-	struct jsl_runner__gate gate;
+	struct jsl_runner__start_pipe start_pipe;
 	char parent[PID_TEXT]; /* its number in /proc; "": unknown */
 };
 
@@ -139,19 +139,18 @@ static void __attribute__((noreturn)) run_child(const struct jsl_runner__child_o
 	int err, stat;
 
 	reset_signals();
-	if (!jsl_runner__gate_pass(&b->gate))
+	if (!jsl_runner__start_pipe_wait(&b->start_pipe))
 		_exit(127);
 	err = join_groups(o) ? 0 : errno;
 	place_fds(o);
 	errno = err;
 	if (err != 0)
 		fail("control group");
-	(void)setsid(); /* makes a process group of its own: see jsl_runner__child_kill()
-			 */
+	(void)setsid(); /* a process group for jsl_runner__child_kill() */
 	if (o->background)
 		(void)setpriority(PRIO_PROCESS, 0, JSL_RUNNER__BACKGROUND_NICE);
 	stat = open("/proc/self/stat", O_RDONLY | O_CLOEXEC);
-	if (!jsl_runner__enclosure_mount(o->enclosure))
+	if (!jsl_runner__pid_ns_mount(o->pid_ns))
 		fail("mounting /proc");
 	if (o->drop)
 		drop_user(o);
@@ -170,7 +169,7 @@ static void __attribute__((noreturn)) run_child(const struct jsl_runner__child_o
 static long clone_child(const struct jsl_runner__child_opts *o, struct birth *b,
 			int *ret_pidfd)
 {
-	unsigned long flags = jsl_runner__enclosure_flags(o->enclosure);
+	unsigned long flags = jsl_runner__pid_ns_flags(o->pid_ns);
 	long pid = syscall(SYS_clone, flags | CLONE_PIDFD | SIGCHLD, NULL, ret_pidfd,
 			   NULL, NULL);
 
@@ -184,7 +183,7 @@ int jsl_runner__child_spawn(struct jsl_runner__child *ret_child,
 {
 	struct jsl_runner__child child = {.pidfd = -1};
 	struct birth b = {0};
-	int err = jsl_runner__gate_init(&b.gate, o->enclosure);
+	int err = jsl_runner__start_pipe_init(&b.start_pipe, o->pid_ns);
 	long pid;
 
 	assert(o->n_fds >= 3 && o->n_fds <= JSL_RUNNER__CHILD_FDS_MAX);
@@ -197,11 +196,12 @@ int jsl_runner__child_spawn(struct jsl_runner__child *ret_child,
 		err = (int)pid;
 	} else {
 		child.pid = (pid_t)pid;
-		err = jsl_runner__gate_open(&b.gate, child.pid,
-					    o->drop ? o->uid : geteuid(),
-					    o->drop ? o->gid : getegid(), o->drop);
+		err = jsl_runner__start_pipe_release(
+			&b.start_pipe, child.pid, o->drop ? o->uid : geteuid(),
+			o->drop ? o->gid : getegid(), o->drop);
 	}
-	jsl_runner__gate_deinit(&b.gate); /* a child that still waits there ends */
+	/* This ends a child that still waits on the pipe. */
+	jsl_runner__start_pipe_deinit(&b.start_pipe);
 	if (err == 0)
 		*ret_child = child;
 	else
@@ -209,7 +209,7 @@ int jsl_runner__child_spawn(struct jsl_runner__child *ret_child,
 	return err;
 }
 
-static bool can_enclose(enum jsl_runner__enclosure kind, bool drop, uid_t uid, gid_t gid)
+static bool can_make_pid_ns(enum jsl_runner__pid_ns kind, bool drop, uid_t uid, gid_t gid)
 {
 	char text[8] = "";
 	int ends[2], fds[3];
@@ -218,7 +218,7 @@ static bool can_enclose(enum jsl_runner__enclosure kind, bool drop, uid_t uid, g
 					   .drop = drop,
 					   .uid = uid,
 					   .gid = gid,
-					   .enclosure = kind};
+					   .pid_ns = kind};
 	struct jsl_runner__child child;
 	bool ok = false;
 
@@ -236,13 +236,13 @@ static bool can_enclose(enum jsl_runner__enclosure kind, bool drop, uid_t uid, g
 	return ok;
 }
 
-enum jsl_runner__enclosure jsl_runner__child_enclosure(bool drop, uid_t uid, gid_t gid)
+enum jsl_runner__pid_ns jsl_runner__child_pid_ns(bool drop, uid_t uid, gid_t gid)
 {
-	if (can_enclose(JSL_ENCLOSURE_PROCESSES, drop, uid, gid))
-		return JSL_ENCLOSURE_PROCESSES;
-	if (can_enclose(JSL_ENCLOSURE_USER, drop, uid, gid))
-		return JSL_ENCLOSURE_USER;
-	return JSL_ENCLOSURE_NONE;
+	if (can_make_pid_ns(JSL_PID_NS_PLAIN, drop, uid, gid))
+		return JSL_PID_NS_PLAIN;
+	if (can_make_pid_ns(JSL_PID_NS_WITH_USER, drop, uid, gid))
+		return JSL_PID_NS_WITH_USER;
+	return JSL_PID_NS_NONE;
 }
 
 bool jsl_runner__child_can_background(void)

@@ -12,7 +12,7 @@
 #include <stddef.h>
 #include <sys/types.h>
 
-#include "runner/enclosure.h"
+#include "runner/pid_ns.h"
 
 struct jsl_runner__child_opts {
 	const char *path; /* NULL: write "ok" to descriptor 2 instead */
@@ -25,7 +25,7 @@ struct jsl_runner__child_opts {
 	bool background;   /* at a low priority */
 	const int *groups; /* cgroup.procs of the groups to join; borrowed */
 	size_t n_groups;
-	enum jsl_runner__enclosure enclosure;
+	enum jsl_runner__pid_ns pid_ns;
 };
 
 struct jsl_runner__child {
@@ -51,10 +51,10 @@ int jsl_runner__child_spawn(struct jsl_runner__child *ret_child,
 			    const struct jsl_runner__child_opts *o);
 
 /**
- * Find out by a trial which enclosure children can have that become @uid and @gid (with
- * @drop). Takes about a millisecond.
+ * Find out by a trial which kind of PID namespace a child can have. With @drop the child
+ * becomes @uid and @gid. Takes about a millisecond.
  */
-enum jsl_runner__enclosure jsl_runner__child_enclosure(bool drop, uid_t uid, gid_t gid);
+enum jsl_runner__pid_ns jsl_runner__child_pid_ns(bool drop, uid_t uid, gid_t gid);
 
 /**
  * True if a background process can return to normal priority. This takes a capability or

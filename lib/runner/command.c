@@ -293,8 +293,7 @@ static void add_compiler(struct jsl_runner__command *c)
 	static const char *const options[] = {
 		"-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xms48m", "-Xmn24m",
 		"-Xss8m", "-XX:+ExitOnOutOfMemoryError",
-		"-XX:C1MaxInlineSize=10", /* less work for the JIT, and javac is as fast
-					   */
+		"-XX:C1MaxInlineSize=10", /* less work for the JIT; javac is as fast */
 		"-XX:+UseTransparentHugePages", /* halves the page faults of a start */
 		/* It loads only javac and the agent. Java warns about this option. */
 		"-XX:-PrintWarnings", "-XX:-BytecodeVerificationRemote",

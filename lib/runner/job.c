@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * One job: sends its sources to a compiler and its classes to a run JVM, and makes the
- * verdict from both reports. The job keeps everything that a second attempt needs until
+ * result from both reports. The job keeps everything that a second attempt needs until
  * it is done.
  */
 
@@ -175,8 +175,8 @@ int jsl_runner__job_new(struct jsl_runner_job **ret_job, struct jsl_runner *r,
 	job->stack_mb = spec->stack_mb == 0	       ? 1
 			: spec->stack_mb > r->stack_mb ? r->stack_mb
 						       : (uint32_t)spec->stack_mb;
-	job->verdict.result.message = job->verdict.result.detail = "";
-	job->verdict.result.exit_code = -1;
+	job->result.value.message = job->result.value.detail = "";
+	job->result.value.exit_code = -1;
 	err = copy_spec(job, spec);
 	if (err == 0)
 		err = jsl_runner__classes_key(&job->key, jdk != NULL ? jdk : &r->host.jdk,
@@ -200,7 +200,7 @@ void jsl_runner__job_free(struct jsl_runner_job *job)
 		evbuffer_free(job->program);
 	free(job->input);
 	jsl_runner__live_deinit(&job->live);
-	jsl_runner__verdict_deinit(&job->verdict);
+	jsl_runner__result_deinit(&job->result);
 	free(job);
 }
 
@@ -212,7 +212,7 @@ void jsl_runner__job_finish(struct jsl_runner_job *job, enum jsl_status status)
 	if (job->vm != NULL)
 		job->vm->job = NULL;
 	job->vm = NULL;
-	job->verdict.result.status = status;
+	job->result.value.status = status;
 	jsl_runner__live_settle(job);
 	if (job->state != JSL_JOB_WAITING)
 		r->n_active--;
@@ -220,15 +220,15 @@ void jsl_runner__job_finish(struct jsl_runner_job *job, enum jsl_status status)
 	jsl_list_remove(&job->link);
 	jsl_list_push_back(&r->finished, &job->link);
 	r->stats.jobs++;
-	r->stats.run_us += job->verdict.result.run_us;
-	r->stats.cpu_us += job->verdict.result.cpu_us;
+	r->stats.run_us += job->result.value.run_us;
+	r->stats.cpu_us += job->result.value.cpu_us;
 	jsl_runner__kick(r);
 }
 
 void jsl_runner__job_fail(struct jsl_runner_job *job, enum jsl_status status,
 			  const char *text)
 {
-	int err = jsl_runner__verdict_set(&job->verdict, status, "%s", text);
+	int err = jsl_runner__result_set(&job->result, status, "%s", text);
 
 	jsl_runner__job_finish(job, err == 0 ? status : JSL_STATUS_INTERNAL);
 }
@@ -236,8 +236,8 @@ void jsl_runner__job_fail(struct jsl_runner_job *job, enum jsl_status status,
 /** Without memory there is no message, only the status. */
 static void finish(struct jsl_runner_job *job, int err)
 {
-	jsl_runner__job_finish(job, err == 0 ? job->verdict.result.status
-					     : JSL_STATUS_INTERNAL);
+	jsl_runner__job_finish(job,
+			       err == 0 ? job->result.value.status : JSL_STATUS_INTERNAL);
 }
 
 int jsl_runner__job_compile(struct jsl_runner_job *job, struct jsl_runner__vm *vm)
@@ -290,7 +290,7 @@ static char *text_of(const struct jsl_runner__field *f)
 static int take_compiled(struct jsl_runner_job *job, struct jsl_runner__reader fields,
 			 uint8_t *ret_outcome)
 {
-	struct jsl_runner__verdict *v = &job->verdict;
+	struct jsl_runner__result *res = &job->result;
 	struct jsl_runner__field f;
 	int err = 0;
 
@@ -300,10 +300,10 @@ static int take_compiled(struct jsl_runner_job *job, struct jsl_runner__reader f
 		} else if (f.tag == JSL_TAG_CLASS || f.tag == JSL_TAG_TYPE) {
 			err = jsl_runner__frame_put(job->program, f.tag, f.data, f.len);
 		} else if (f.tag == JSL_TAG_DIAGNOSTIC) {
-			err = jsl_runner__verdict_add_diagnostic(v, &f);
-		} else if (f.tag == JSL_TAG_TEXT && v->trace == NULL) {
-			v->trace = text_of(&f);
-			err = v->trace == NULL ? -ENOMEM : 0;
+			err = jsl_runner__result_add_diagnostic(res, &f);
+		} else if (f.tag == JSL_TAG_TEXT && res->trace == NULL) {
+			res->trace = text_of(&f);
+			err = res->trace == NULL ? -ENOMEM : 0;
 		} else if (f.tag == JSL_TAG_WORN && job->vm != NULL) {
 			job->vm->served = JSL_RUNNER__COMPILER_JOBS;
 		}
@@ -313,13 +313,13 @@ static int take_compiled(struct jsl_runner_job *job, struct jsl_runner__reader f
 
 static void is_compiled(struct jsl_runner_job *job)
 {
-	free(job->verdict.trace); /* only warnings */
-	job->verdict.trace = NULL;
+	free(job->result.trace); /* only warnings */
+	job->result.trace = NULL;
 	job->compiled = true;
 	if (job->compile_only) {
 		jsl_runner__job_finish(job, JSL_STATUS_OK);
 	} else if (job->files_len > (uint64_t)job->limits.disk_mb << 20) {
-		finish(job, jsl_runner__verdict_disk_full(&job->verdict, &job->limits));
+		finish(job, jsl_runner__result_disk_full(&job->result, &job->limits));
 	} else {
 		job->state = JSL_JOB_TO_RUN;
 		jsl_runner__live_note(job);
@@ -399,7 +399,7 @@ static void on_compiled(struct jsl_runner_job *job, struct jsl_runner__reader fi
 	release_followers(job);
 	jsl_runner__vm_rest(vm);
 	job->vm = NULL;
-	job->verdict.result.compile_us = took;
+	job->result.value.compile_us = took;
 	job->r->stats.compile_us += took;
 	if (err == 0 && outcome == JSL_COMPILE_OK) {
 		jsl_runner__classes_put(&job->r->classes, &job->key, whole);
@@ -407,7 +407,7 @@ static void on_compiled(struct jsl_runner_job *job, struct jsl_runner__reader fi
 		return;
 	}
 	if (err == 0)
-		err = jsl_runner__verdict_compiled(&job->verdict, outcome);
+		err = jsl_runner__result_compiled(&job->result, outcome);
 	finish(job, err);
 }
 
@@ -416,7 +416,7 @@ static void on_run_frame(struct jsl_runner_job *job, uint8_t type,
 			 struct jsl_runner__reader fields)
 {
 	struct jsl_runner__facts *facts = &job->vm->facts;
-	struct jsl_runner__verdict *v = &job->verdict;
+	struct jsl_runner__result *res = &job->result;
 	struct jsl_runner__field f;
 
 	if (facts->ended || (type != JSL_FRAME_ENTERED && type != JSL_FRAME_ENDED))
@@ -431,18 +431,18 @@ static void on_run_frame(struct jsl_runner_job *job, uint8_t type,
 		} else if (f.tag == JSL_TAG_OUTCOME && f.len == 1 &&
 			   f.data[0] <= JSL_RUN_NO_FILE) {
 			facts->outcome = (enum jsl_runner__run_outcome)f.data[0];
-		} else if (f.tag == JSL_TAG_TEXT && v->trace == NULL) {
-			v->trace = text_of(&f);
-		} else if (f.tag == JSL_TAG_NAME && v->type_name == NULL) {
-			v->type_name = text_of(&f);
-		} else if (f.tag == JSL_TAG_RETURNED && v->returned == NULL &&
+		} else if (f.tag == JSL_TAG_TEXT && res->trace == NULL) {
+			res->trace = text_of(&f);
+		} else if (f.tag == JSL_TAG_NAME && res->type_name == NULL) {
+			res->type_name = text_of(&f);
+		} else if (f.tag == JSL_TAG_RETURNED && res->returned == NULL &&
 			   f.len <= job->limits.output_kb << 10) {
-			v->returned = malloc(f.len > 0 ? f.len : 1);
-			if (v->returned == NULL)
+			res->returned = malloc(f.len > 0 ? f.len : 1);
+			if (res->returned == NULL)
 				continue;
-			memcpy(v->returned, f.data, f.len);
-			v->result.returned = (struct jsl_bytes){v->returned, f.len};
-			v->result.has_returned = true;
+			memcpy(res->returned, f.data, f.len);
+			res->value.returned = (struct jsl_bytes){res->returned, f.len};
+			res->value.has_returned = true;
 		}
 	}
 }
@@ -472,11 +472,11 @@ static int take_output(struct evbuffer *buf, void **ret_copy, struct jsl_bytes *
 /** The JVM or its box was lost, and the job is not the cause: try again in a new one. */
 static void try_again(struct jsl_runner_job *job, bool compiling)
 {
-	struct jsl_runner__verdict *v = &job->verdict;
+	struct jsl_runner__result *res = &job->result;
 
 	if (++job->tries >= JSL_RUNNER__TRIES_MAX) {
-		int err = jsl_runner__verdict_set(
-			v, compiling ? JSL_STATUS_COMPILE_LIMIT : JSL_STATUS_INTERNAL,
+		int err = jsl_runner__result_set(
+			res, compiling ? JSL_STATUS_COMPILE_LIMIT : JSL_STATUS_INTERNAL,
 			compiling ? "The compiler died twice" : "The sandbox died twice");
 
 		finish(job, err);
@@ -485,13 +485,13 @@ static void try_again(struct jsl_runner_job *job, bool compiling)
 	jsl_log_write(&job->r->log, JSL_LOG_WARN, "runner",
 		      "lost the %s of a job; trying again",
 		      compiling ? "compiler" : "sandbox");
-	free(v->trace);
-	free(v->type_name);
-	free(v->returned);
-	v->trace = v->type_name = NULL;
-	v->returned = NULL;
-	v->result.has_returned = false;
-	v->result.returned = (struct jsl_bytes){NULL, 0};
+	free(res->trace);
+	free(res->type_name);
+	free(res->returned);
+	res->trace = res->type_name = NULL;
+	res->returned = NULL;
+	res->value.has_returned = false;
+	res->value.returned = (struct jsl_bytes){NULL, 0};
 	job->state = compiling ? JSL_JOB_TO_COMPILE : JSL_JOB_TO_RUN;
 	job->r->lost = true;
 	jsl_runner__kick(job->r);
@@ -499,22 +499,22 @@ static void try_again(struct jsl_runner_job *job, bool compiling)
 
 void jsl_runner__job_vm_ended(struct jsl_runner_job *job, struct jsl_runner__vm *vm)
 {
-	struct jsl_runner__verdict *v = &job->verdict;
+	struct jsl_runner__result *res = &job->result;
 	int rc;
 
 	job->vm = NULL;
 	if (job->state == JSL_JOB_COMPILING) {
 		release_followers(job);
-		v->result.compile_us = vm->facts.wall_us;
-		rc = jsl_runner__verdict_compiler_ended(v, &vm->facts, &job->limits);
+		res->value.compile_us = vm->facts.wall_us;
+		rc = jsl_runner__result_compiler_ended(res, &vm->facts, &job->limits);
 	} else {
 		assert(job->state == JSL_JOB_RUNNING);
-		rc = jsl_runner__verdict_ran(v, &vm->facts, &job->limits);
+		rc = jsl_runner__result_ran(res, &vm->facts, &job->limits);
 		if (rc == 0)
-			rc = take_output(vm->out.buf, &v->output, &v->result.output);
+			rc = take_output(vm->out.buf, &res->output, &res->value.output);
 		if (rc == 0)
-			rc = take_output(vm->err.buf, &v->error_output,
-					 &v->result.error_output);
+			rc = take_output(vm->err.buf, &res->error_output,
+					 &res->value.error_output);
 	}
 	if (rc > 0)
 		try_again(job, job->state == JSL_JOB_COMPILING);

@@ -63,7 +63,7 @@ const struct jsl_runner_output *jsl_runner_output(struct jsl_runner *r,
 						  jsl_runner_output_fn changed)
 {
 	struct jsl_runner__live *live = &job->live;
-	const struct jsl_result *result = &job->verdict.result;
+	const struct jsl_result *result = &job->result.value;
 	bool done = job->state == JSL_JOB_DONE;
 
 	assert(job->r == r);
@@ -92,7 +92,7 @@ void jsl_runner__live_note(struct jsl_runner_job *job)
 void jsl_runner__live_settle(struct jsl_runner_job *job)
 {
 	const struct jsl_runner__live *live = &job->live;
-	struct jsl_result *result = &job->verdict.result;
+	struct jsl_result *result = &job->result.value;
 
 	if (begins_with(result->output, &live->out) &&
 	    begins_with(result->error_output, &live->err))
@@ -105,7 +105,7 @@ void jsl_runner__live_settle(struct jsl_runner_job *job)
 				   "else",
 			.detail = "",
 			.exit_code = -1,
-			/* The verdict frees these by their counts. */
+			/* The result frees these by their counts. */
 			.diagnostics = result->diagnostics,
 			.n_diagnostics = result->n_diagnostics,
 			.denied = result->denied,

@@ -29,7 +29,7 @@ void jsl_runner__live_deinit(struct jsl_runner__live *live);
 /** The job was compiled, or its program has printed. */
 void jsl_runner__live_note(struct jsl_runner_job *job);
 
-/** The job has its verdict. Replace it if it contradicts the output that was seen. */
+/** The job has its result. Replace it if it contradicts the output that was seen. */
 void jsl_runner__live_settle(struct jsl_runner_job *job);
 
 #endif

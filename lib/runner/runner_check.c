@@ -269,10 +269,10 @@ static void check_archive(struct check *c, const struct jsl_runner_opts *opts,
 		say(c, "class archive", used, false, text);
 }
 
-/** The trial has found out which enclosure boxes have. */
-static void check_enclosure(struct check *c, const struct jsl_runner *r)
+/** The trial has found out which kind of PID namespace boxes have. */
+static void check_pid_ns(struct check *c, const struct jsl_runner *r)
 {
-	bool ok = r->enclosure != JSL_ENCLOSURE_NONE;
+	bool ok = r->pid_ns != JSL_PID_NS_NONE;
 
 	if (c->sandbox && (ok || !c->missing))
 		say(c, "end with the runner", ok, false,
@@ -300,7 +300,7 @@ static int trial(struct check *c, const struct jsl_runner_opts *opts)
 		check_groups(c, opts, &r->groups);
 		check_archive(c, opts, r);
 		err = run_trial(c, r, r->limits.disk_mb);
-		check_enclosure(c, r);
+		check_pid_ns(c, r);
 	} else if (errmsg[0] != '\0') {
 		say(c, "runner", false, true, errmsg);
 	}

@@ -28,7 +28,7 @@
 #include "runner/vm_frame.h"
 #include "runner/jdk.h"
 #include "runner/live.h"
-#include "runner/verdict.h"
+#include "runner/result.h"
 
 /* Time for a JVM to become ready: if a job waits for it, and if none does. */
 #define JSL_RUNNER__START_MS   30000
@@ -65,7 +65,7 @@ enum jsl_runner__vm_state {
 	JSL_VM_STARTING,
 	JSL_VM_READY,
 	JSL_VM_BUSY,
-	JSL_VM_STOPPING, /* was asked to end; has no job, or the verdict is settled */
+	JSL_VM_STOPPING, /* was asked to end; has no job, or the result is settled */
 	JSL_VM_ENDED	 /* all streams are closed; only bwrap has not ended yet */
 };
 
@@ -134,7 +134,7 @@ struct jsl_runner_job {
 	char *input; /* the contents of the files, then the standard input */
 	size_t input_len;
 	struct jsl_runner__live live;
-	struct jsl_runner__verdict verdict;
+	struct jsl_runner__result result;
 };
 
 /**
@@ -163,7 +163,7 @@ struct jsl_runner {
 	uid_t uid;
 	gid_t gid;
 	bool can_background;
-	enum jsl_runner__enclosure enclosure; /* of boxes; see vm.c */
+	enum jsl_runner__pid_ns pid_ns; /* of boxes; see vm.c */
 	bool warm;
 	struct event work;	/* the schedule */
 	struct event retry;	/* a failed start may be repeated */

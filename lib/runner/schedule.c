@@ -383,7 +383,7 @@ static bool deliver(struct jsl_runner *r)
 	while (!gone && !jsl_list_empty(&r->finished)) {
 		struct jsl_runner_job *job = jsl_container_of(
 			jsl_list_pop_front(&r->finished), struct jsl_runner_job, link);
-		struct jsl_result *result = &job->verdict.result;
+		struct jsl_result *result = &job->result.value;
 
 		result->isolation = r->layers;
 		result->n_isolation = r->n_layers;

@@ -584,16 +584,16 @@ static int make_group(struct jsl_runner__vm *vm)
 
 /**
  * For some milliseconds bubblewrap's child does not notice that bwrap has died. So the
- * first start looks for an enclosure that ends both. Without one the next start looks
+ * first start looks for a PID namespace that ends both. Without one the next start looks
  * again, since the system may allow it later.
  */
-static enum jsl_runner__enclosure enclosure(struct jsl_runner *r)
+static enum jsl_runner__pid_ns pid_ns(struct jsl_runner *r)
 {
 	if (r->host.isolation == JSL_ISOLATION_NONE)
-		return JSL_ENCLOSURE_NONE; /* jsl-box ends its processes */
-	if (r->enclosure == JSL_ENCLOSURE_NONE)
-		r->enclosure = jsl_runner__child_enclosure(r->drop, r->uid, r->gid);
-	return r->enclosure;
+		return JSL_PID_NS_NONE; /* jsl-box ends its processes */
+	if (r->pid_ns == JSL_PID_NS_NONE)
+		r->pid_ns = jsl_runner__child_pid_ns(r->drop, r->uid, r->gid);
+	return r->pid_ns;
 }
 
 static int spawn(struct jsl_runner__vm *vm, struct ends *e)
@@ -608,7 +608,7 @@ static int spawn(struct jsl_runner__vm *vm, struct ends *e)
 		.background = vm->background,
 		.groups = vm->group.procs,
 		.n_groups = vm->group.n_procs,
-		.enclosure = enclosure(r),
+		.pid_ns = pid_ns(r),
 	};
 	struct jsl_runner__command c;
 	int stdout_fd = e->theirs[1], err;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Denied system calls in verdicts. A program that fails because of one is told so; for
+ * Denied system calls in results. A program that fails because of one is told so; for
  * others the result only lists them. test_runner_calls.c tests which calls are denied.
  */
 

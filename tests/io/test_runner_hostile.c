@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Runs the programs of share/hostile one after the other. Each must get its verdict,
+ * Runs the programs of share/hostile one after the other. Each must get its result,
  * while a harmless neighbour gets its right answer, also after the programs before.
  * Afterwards no process, descriptor, mount or file may be left.
  *

@@ -202,7 +202,7 @@ START_TEST(killed_at_any_moment_of_a_start)
 END_TEST
 
 /** The child of this bwrap does not notice the end of its parent. */
-static void expect_enclosed(struct copies *c)
+static void expect_in_pid_ns(struct copies *c)
 {
 	struct jsl_runner_opts opts = JSL_RUNNER_OPTS_INIT;
 	pid_t pid;
@@ -226,7 +226,7 @@ START_TEST(kernel_ends_a_box_that_does_not_notice)
 	struct copies c;
 
 	copies_init(&c, 0755);
-	expect_enclosed(&c);
+	expect_in_pid_ns(&c);
 }
 END_TEST
 
@@ -237,7 +237,7 @@ START_TEST(kernel_ends_it_for_a_user_without_privileges)
 	copies_init(&c, 0755);
 	if (geteuid() == 0)
 		copies_become_nobody(&c);
-	expect_enclosed(&c);
+	expect_in_pid_ns(&c);
 }
 END_TEST
 
@@ -255,7 +255,7 @@ START_TEST(kernel_ends_it_for_root_in_a_container)
 	caps[0].permitted &= ~CAP_TO_MASK(CAP_SYS_ADMIN);
 	ck_assert_int_eq(syscall(SYS_capset, &head, caps), 0);
 	copies_init(&c, 0755);
-	expect_enclosed(&c);
+	expect_in_pid_ns(&c);
 }
 END_TEST
 

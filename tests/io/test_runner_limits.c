@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Compiler messages, and every limit. The verdict names the limit and keeps the output,
+ * Compiler messages, and every limit. The result names the limit and keeps the output,
  * and the next harmless job on the same runner works.
  */
 

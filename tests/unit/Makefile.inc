@@ -39,7 +39,7 @@ unit_tests += %D%/test_gossip %D%/test_gossip_heard %D%/test_gossip_id_conflict 
 EXTRA_DIST += %D%/gossip_one.h
 unit_tests += %D%/test_runner_archive %D%/test_runner_archive_key \
 	%D%/test_runner_cgroup %D%/test_runner_classes \
-	%D%/test_runner_frame %D%/test_runner_verdict
+	%D%/test_runner_frame %D%/test_runner_result
 unit_tests += %D%/test_queue_memory
 %C%_test_queue_memory_LDFLAGS = $(AM_LDFLAGS) $(WRAP_MALLOC)
 %C%_test_wire_seal_CFLAGS = $(AM_CFLAGS) $(CRYPTO_CFLAGS)

@@ -14,7 +14,7 @@ import java.util.List;
 /**
  * Runs one program; then this JVM ends. The program can do what it likes to the JVM: exit
  * code, signals, times and output are measured outside, so it changes only its own
- * verdict. This class has no lambda, because the first one costs a tenth of a JVM's
+ * result. This class has no lambda, because the first one costs a tenth of a JVM's
  * start.
  */
 final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {

@@ -7,7 +7,7 @@ import java.util.Arrays;
 
 /**
  * Stack traces as the program would print them, but without the frames of this agent. A
- * trace in a verdict has a maximum length.
+ * trace in a result has a maximum length.
  */
 final class Traces {
 	static final int TEXT_MAX = 64 << 10; /* characters */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * From facts to verdicts, without a JVM: cases that are rare or hard to cause, and
+ * From facts to results, without a JVM: cases that are rare or hard to cause, and
  * reports that a program can forge. tests/io has the cases that real programs show.
  */
 
@@ -11,7 +11,7 @@
 
 #include <jsl/runner.h>
 
-#include "runner/verdict.h"
+#include "runner/result.h"
 #include "../lib/suite.h"
 
 #define EXIT(code) ((code) << 8)
@@ -21,27 +21,27 @@ static const struct jsl_limits limits = JSL_LIMITS_INIT;
 static void check(const struct jsl_runner__facts *f, enum jsl_status status,
 		  const char *message)
 {
-	struct jsl_runner__verdict v = {.result = {.message = "", .detail = ""}};
+	struct jsl_runner__result res = {.value = {.message = "", .detail = ""}};
 
-	ck_assert_int_eq(jsl_runner__verdict_ran(&v, f, &limits), 0);
-	ck_assert_int_eq(v.result.status, status);
-	ck_assert_str_eq(v.result.message, message);
-	jsl_runner__verdict_deinit(&v);
+	ck_assert_int_eq(jsl_runner__result_ran(&res, f, &limits), 0);
+	ck_assert_int_eq(res.value.status, status);
+	ck_assert_str_eq(res.value.message, message);
+	jsl_runner__result_deinit(&res);
 }
 
-START_TEST(a_lost_box_is_no_verdict)
+START_TEST(a_lost_box_is_no_result)
 {
-	struct jsl_runner__verdict v = {.result = {.message = "", .detail = ""}};
+	struct jsl_runner__result res = {.value = {.message = "", .detail = ""}};
 	struct jsl_runner__facts f = {.entered = true, .entry = JSL_ENTRY_MAIN};
 
-	ck_assert_int_eq(jsl_runner__verdict_ran(&v, &f, &limits), 1);
-	ck_assert_int_eq(jsl_runner__verdict_compiler_ended(&v, &f, &limits), 1);
-	/* but if the runner killed it at a limit, the verdict is known */
+	ck_assert_int_eq(jsl_runner__result_ran(&res, &f, &limits), 1);
+	ck_assert_int_eq(jsl_runner__result_compiler_ended(&res, &f, &limits), 1);
+	/* but if the runner killed it at a limit, the result is known */
 	f.stop = JSL_STOP_WALL;
 	check(&f, JSL_STATUS_TIME_LIMIT, "Wall time limit exceeded: 60000 ms");
 	f.stop = JSL_STOP_OUTPUT;
 	check(&f, JSL_STATUS_OUTPUT_LIMIT, "Output limit exceeded: 1024 KB");
-	jsl_runner__verdict_deinit(&v);
+	jsl_runner__result_deinit(&res);
 }
 END_TEST
 
@@ -141,52 +141,52 @@ START_TEST(malformed_diagnostics_are_skipped)
 				       1, 0, 1, 'f', 'm', 's', 'g'};
 	struct jsl_runner__field f = {
 		.tag = JSL_TAG_DIAGNOSTIC, .data = shorter, .len = sizeof(shorter)};
-	struct jsl_runner__verdict v = {.result = {.message = "", .detail = ""}};
+	struct jsl_runner__result res = {.value = {.message = "", .detail = ""}};
 
-	ck_assert_int_eq(jsl_runner__verdict_add_diagnostic(&v, &f), 0);
+	ck_assert_int_eq(jsl_runner__result_add_diagnostic(&res, &f), 0);
 	f.data = longer;
 	f.len = sizeof(longer);
-	ck_assert_int_eq(jsl_runner__verdict_add_diagnostic(&v, &f), 0);
-	ck_assert_uint_eq(v.result.n_diagnostics, 0);
+	ck_assert_int_eq(jsl_runner__result_add_diagnostic(&res, &f), 0);
+	ck_assert_uint_eq(res.value.n_diagnostics, 0);
 	f.data = good;
 	f.len = sizeof(good);
 	for (int i = 0; i < JSL_RESULT_DIAGS_MAX + 5; i++)
-		ck_assert_int_eq(jsl_runner__verdict_add_diagnostic(&v, &f), 0);
-	ck_assert_uint_eq(v.result.n_diagnostics, JSL_RESULT_DIAGS_MAX);
-	ck_assert_uint_eq(v.result.diagnostics[0].line, 3);
-	ck_assert_uint_eq(v.result.diagnostics[0].column, 4);
-	ck_assert(v.result.diagnostics[0].warning);
-	ck_assert_str_eq(v.result.diagnostics[0].file, "f");
-	ck_assert_str_eq(v.result.diagnostics[0].message, "msg");
-	jsl_runner__verdict_deinit(&v);
+		ck_assert_int_eq(jsl_runner__result_add_diagnostic(&res, &f), 0);
+	ck_assert_uint_eq(res.value.n_diagnostics, JSL_RESULT_DIAGS_MAX);
+	ck_assert_uint_eq(res.value.diagnostics[0].line, 3);
+	ck_assert_uint_eq(res.value.diagnostics[0].column, 4);
+	ck_assert(res.value.diagnostics[0].warning);
+	ck_assert_str_eq(res.value.diagnostics[0].file, "f");
+	ck_assert_str_eq(res.value.diagnostics[0].message, "msg");
+	jsl_runner__result_deinit(&res);
 }
 END_TEST
 
-START_TEST(compiler_verdicts_name_the_stage)
+START_TEST(compiler_results_name_the_stage)
 {
-	struct jsl_runner__verdict v = {.result = {.message = "", .detail = ""}};
+	struct jsl_runner__result res = {.value = {.message = "", .detail = ""}};
 	struct jsl_runner__facts f = {.reported = true, .wait_status = EXIT(3)};
 
-	ck_assert_int_eq(jsl_runner__verdict_compiler_ended(&v, &f, &limits), 0);
-	ck_assert_str_eq(v.result.message, "Compile memory limit exceeded: 256 MB");
+	ck_assert_int_eq(jsl_runner__result_compiler_ended(&res, &f, &limits), 0);
+	ck_assert_str_eq(res.value.message, "Compile memory limit exceeded: 256 MB");
 	f.wait_status = SIGKILL;
 	f.used.hit = JSL_BOX_HIT_MEMORY;
-	ck_assert_int_eq(jsl_runner__verdict_compiler_ended(&v, &f, &limits), 0);
-	ck_assert_str_eq(v.result.message, "Compile memory limit exceeded: 256 MB");
+	ck_assert_int_eq(jsl_runner__result_compiler_ended(&res, &f, &limits), 0);
+	ck_assert_str_eq(res.value.message, "Compile memory limit exceeded: 256 MB");
 	f.used.hit = JSL_BOX_HIT_NONE;
 	f.wait_status = EXIT(1);
-	ck_assert_int_eq(jsl_runner__verdict_compiler_ended(&v, &f, &limits), 1);
-	ck_assert_int_eq(jsl_runner__verdict_compiled(&v, JSL_COMPILE_TOO_LARGE), 0);
-	ck_assert_int_eq(v.result.status, JSL_STATUS_COMPILE_LIMIT);
-	ck_assert_str_eq(v.result.message, "Compiled size limit exceeded: 16 MB");
-	jsl_runner__verdict_deinit(&v);
+	ck_assert_int_eq(jsl_runner__result_compiler_ended(&res, &f, &limits), 1);
+	ck_assert_int_eq(jsl_runner__result_compiled(&res, JSL_COMPILE_TOO_LARGE), 0);
+	ck_assert_int_eq(res.value.status, JSL_STATUS_COMPILE_LIMIT);
+	ck_assert_str_eq(res.value.message, "Compiled size limit exceeded: 16 MB");
+	jsl_runner__result_deinit(&res);
 }
 END_TEST
 
-SUITE_MAIN("runner verdict", a_lost_box_is_no_verdict,
+SUITE_MAIN("runner result", a_lost_box_is_no_result,
 	   exit_codes_and_signals_are_told_apart,
 	   cpu_limit_counts_what_the_kernel_counted,
 	   a_denied_call_counts_where_both_sides_tell_of_it,
 	   a_full_disk_is_told_by_what_it_is_full_of,
 	   forged_words_cannot_hide_how_main_ended, malformed_diagnostics_are_skipped,
-	   compiler_verdicts_name_the_stage)
+	   compiler_results_name_the_stage)

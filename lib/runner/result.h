@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_RUNNER_VERDICT_H
-#define JSL_RUNNER_VERDICT_H
+#ifndef JSL_RUNNER_RESULT_H
+#define JSL_RUNNER_RESULT_H
 
 /*
- * Turns the facts about a job into its verdict and the messages. It uses no process and
- * no clock, so each row of the failure table is one unit test. doc/http.md promises
- * the texts.
+ * Turns the facts about a job into its result: the status and the messages. It uses no
+ * process and no clock, so each row of the failure table is one unit test. doc/http.md
+ * promises the texts.
  */
 
 #include <jsl/job.h>
@@ -38,9 +38,9 @@ struct jsl_runner__facts {
 	enum jsl_runner__run_outcome outcome;
 };
 
-/** A result under construction. It owns what @result points to. */
-struct jsl_runner__verdict {
-	struct jsl_result result;
+/** A result under construction. It owns what @value points to. */
+struct jsl_runner__result {
+	struct jsl_result value;
 	char *trace;	 /* from the agent; NULL: none */
 	char *type_name; /* the type or file that an error is about; NULL: none */
 	struct jsl_diagnostic *diagnostics;
@@ -49,35 +49,35 @@ struct jsl_runner__verdict {
 	void *returned, *output, *error_output;
 };
 
-void jsl_runner__verdict_deinit(struct jsl_runner__verdict *v);
+void jsl_runner__result_deinit(struct jsl_runner__result *res);
 
 /**
  * Add the diagnostic of a DIAGNOSTIC field. A malformed field is skipped. Returns 0 or
  * -ENOMEM.
  */
-int jsl_runner__verdict_add_diagnostic(struct jsl_runner__verdict *v,
-				       const struct jsl_runner__field *f);
+int jsl_runner__result_add_diagnostic(struct jsl_runner__result *res,
+				      const struct jsl_runner__field *f);
 
 /** The compiler answered without classes. Returns 0 or -ENOMEM. */
-int jsl_runner__verdict_compiled(struct jsl_runner__verdict *v,
-				 enum jsl_runner__compile_outcome outcome);
+int jsl_runner__result_compiled(struct jsl_runner__result *res,
+				enum jsl_runner__compile_outcome outcome);
 
 /** The files of the job, or those of its program, are too large. Returns 0 or -ENOMEM. */
-int jsl_runner__verdict_disk_full(struct jsl_runner__verdict *v,
-				  const struct jsl_limits *limits);
+int jsl_runner__result_disk_full(struct jsl_runner__result *res,
+				 const struct jsl_limits *limits);
 
 /** The compiler ended. Returns 0; -ENOMEM; 1: it was lost, try again. */
-int jsl_runner__verdict_compiler_ended(struct jsl_runner__verdict *v,
-				       const struct jsl_runner__facts *f,
-				       const struct jsl_limits *limits);
+int jsl_runner__result_compiler_ended(struct jsl_runner__result *res,
+				      const struct jsl_runner__facts *f,
+				      const struct jsl_limits *limits);
 
 /** The program ended. Returns 0; -ENOMEM; 1: its box was lost, try again. */
-int jsl_runner__verdict_ran(struct jsl_runner__verdict *v,
-			    const struct jsl_runner__facts *f,
-			    const struct jsl_limits *limits);
+int jsl_runner__result_ran(struct jsl_runner__result *res,
+			   const struct jsl_runner__facts *f,
+			   const struct jsl_limits *limits);
 
 /** Set status and message. Returns 0 or -ENOMEM. */
-int jsl_runner__verdict_set(struct jsl_runner__verdict *v, enum jsl_status status,
-			    const char *fmt, ...) __attribute__((format(printf, 3, 4)));
+int jsl_runner__result_set(struct jsl_runner__result *res, enum jsl_status status,
+			   const char *fmt, ...) __attribute__((format(printf, 3, 4)));
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Process namespaces of children; see enclosure.h and user_namespaces(7). */
+/* PID namespaces of children; see pid_ns.h and user_namespaces(7). */
 
 #include "config.h"
 
@@ -14,24 +14,25 @@
 #include <unistd.h>
 
 #include "base/cleanup.h"
-#include "runner/enclosure.h"
+#include "runner/pid_ns.h"
 
-unsigned long jsl_runner__enclosure_flags(enum jsl_runner__enclosure kind)
+unsigned long jsl_runner__pid_ns_flags(enum jsl_runner__pid_ns kind)
 {
 	static const unsigned long flags[] = {
-		[JSL_ENCLOSURE_PROCESSES] = CLONE_NEWPID | CLONE_NEWNS,
-		[JSL_ENCLOSURE_USER] = CLONE_NEWUSER | CLONE_NEWPID | CLONE_NEWNS,
+		[JSL_PID_NS_PLAIN] = CLONE_NEWPID | CLONE_NEWNS,
+		[JSL_PID_NS_WITH_USER] = CLONE_NEWUSER | CLONE_NEWPID | CLONE_NEWNS,
 	};
 
 	return flags[kind];
 }
 
-int jsl_runner__gate_init(struct jsl_runner__gate *gate, enum jsl_runner__enclosure kind)
+int jsl_runner__start_pipe_init(struct jsl_runner__start_pipe *p,
+				enum jsl_runner__pid_ns kind)
 {
-	gate->ends[0] = gate->ends[1] = -1;
-	if (kind != JSL_ENCLOSURE_USER)
+	p->ends[0] = p->ends[1] = -1;
+	if (kind != JSL_PID_NS_WITH_USER)
 		return 0;
-	return pipe2(gate->ends, O_CLOEXEC) < 0 ? -errno : 0;
+	return pipe2(p->ends, O_CLOEXEC) < 0 ? -errno : 0;
 }
 
 static int write_file(pid_t child, const char *file, const char *text)
@@ -55,12 +56,12 @@ static int map(pid_t child, const char *file, unsigned int id)
 	return write_file(child, file, text);
 }
 
-int jsl_runner__gate_open(const struct jsl_runner__gate *gate, pid_t child, uid_t uid,
-			  gid_t gid, bool drop)
+int jsl_runner__start_pipe_release(const struct jsl_runner__start_pipe *p, pid_t child,
+				   uid_t uid, gid_t gid, bool drop)
 {
 	int err = 0;
 
-	if (gate->ends[1] < 0)
+	if (p->ends[1] < 0)
 		return 0;
 	/* Without privileges the kernel accepts a group only after this. */
 	if (!drop)
@@ -69,38 +70,38 @@ int jsl_runner__gate_open(const struct jsl_runner__gate *gate, pid_t child, uid_
 		err = map(child, "gid_map", gid);
 	if (err == 0)
 		err = map(child, "uid_map", uid);
-	if (err == 0 && write(gate->ends[1], "", 1) != 1)
+	if (err == 0 && write(p->ends[1], "", 1) != 1)
 		err = -errno;
 	return err;
 }
 
-void jsl_runner__gate_deinit(struct jsl_runner__gate *gate)
+void jsl_runner__start_pipe_deinit(struct jsl_runner__start_pipe *p)
 {
 	for (int i = 0; i < 2; i++)
-		if (gate->ends[i] >= 0)
-			(void)close(gate->ends[i]);
-	gate->ends[0] = gate->ends[1] = -1;
+		if (p->ends[i] >= 0)
+			(void)close(p->ends[i]);
+	p->ends[0] = p->ends[1] = -1;
 }
 
-bool jsl_runner__gate_pass(struct jsl_runner__gate *gate)
+bool jsl_runner__start_pipe_wait(struct jsl_runner__start_pipe *p)
 {
 	char byte;
 
-	if (gate->ends[0] < 0)
+	if (p->ends[0] < 0)
 		return true;
-	(void)close(gate->ends[1]); /* so that read() returns if the parent dies */
-	gate->ends[1] = -1;
+	(void)close(p->ends[1]); /* so that read() returns if the parent dies */
+	p->ends[1] = -1;
 	/*
 	 * AppArmor may let a process make a user namespace, but deny all capabilities in
 	 * it. What this takes away means nothing in there.
 	 */
-	return read(gate->ends[0], &byte, 1) == 1 &&
+	return read(p->ends[0], &byte, 1) == 1 &&
 	       prctl(PR_CAPBSET_DROP, CAP_SYS_BOOT, 0, 0, 0) == 0;
 }
 
-bool jsl_runner__enclosure_mount(enum jsl_runner__enclosure kind)
+bool jsl_runner__pid_ns_mount(enum jsl_runner__pid_ns kind)
 {
-	if (kind == JSL_ENCLOSURE_NONE)
+	if (kind == JSL_PID_NS_NONE)
 		return true;
 	/* Without the first call, the new /proc could appear outside, too. */
 	return mount(NULL, "/proc", NULL, MS_SLAVE, NULL) == 0 &&

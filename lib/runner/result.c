@@ -1,0 +1,385 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Results; see result.h. A program can forge the reports of the agent in its run JVM. A
+ * forged report can only change the words of the program's own result, or make the
+ * result worse.
+ */
+
+#include "config.h"
+
+#include <errno.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
+
+#include "base/run_numbers.h"
+#include "runner/result.h"
+
+enum { EXIT_NO_MEMORY = 3 /* of a JVM with -XX:+ExitOnOutOfMemoryError */ };
+
+static const char cannot_run[] = "Could not create and run instance of class";
+
+int jsl_runner__result_set(struct jsl_runner__result *res, enum jsl_status status,
+			   const char *fmt, ...)
+{
+	char *text;
+	va_list ap;
+	int n;
+
+	va_start(ap, fmt);
+	n = vasprintf(&text, fmt, ap);
+	va_end(ap);
+	if (n < 0)
+		return -ENOMEM;
+	free(res->message);
+	res->message = text;
+	res->value.message = text;
+	res->value.status = status;
+	return 0;
+}
+
+static int set_detail(struct jsl_runner__result *res, const char *text)
+{
+	char *copy = strdup(text);
+
+	if (copy == NULL)
+		return -ENOMEM;
+	free(res->detail);
+	res->detail = copy;
+	res->value.detail = copy;
+	return 0;
+}
+
+/** Behind the message of a limit: how much the program had used. */
+static int set_reached(struct jsl_runner__result *res, const struct jsl_runner__facts *f)
+{
+	char text[160];
+
+	snprintf(text, sizeof(text),
+		 "Reached: wall time %llu ms, CPU time %llu ms, "
+		 "memory %llu MB, disk %llu MB\n",
+		 (unsigned long long)f->wall_us / 1000,
+		 (unsigned long long)f->used.cpu_us / 1000,
+		 (unsigned long long)f->used.memory_bytes >> 20,
+		 (unsigned long long)f->used.disk_bytes >> 20);
+	return set_detail(res, text);
+}
+
+static int set_trace(struct jsl_runner__result *res)
+{
+	return set_detail(res, res->trace != NULL ? res->trace : "");
+}
+
+static int set_signal(struct jsl_runner__result *res, const char *who, int sig)
+{
+	const char *name = sigabbrev_np(sig);
+
+	res->value.signal = sig;
+	return jsl_runner__result_set(res, JSL_STATUS_SIGNAL,
+				      "%s died: signal %d (SIG%s)", who, sig,
+				      name != NULL ? name : "?");
+}
+
+/** Make the first lines of a failed compilation, one for each error. */
+static int set_compile_error(struct jsl_runner__result *res)
+{
+	char *text = NULL;
+	size_t size;
+	FILE *out = open_memstream(&text, &size);
+	int err;
+
+	if (out == NULL)
+		return -ENOMEM;
+	fputs("Code did not compile:", out);
+	for (size_t i = 0; i < res->value.n_diagnostics; i++) {
+		const struct jsl_diagnostic *d = &res->diagnostics[i];
+
+		if (!d->warning && d->line > 0)
+			fprintf(out, "\nError on line %u, column %u in %s", d->line,
+				d->column, d->file);
+	}
+	err = fclose(out) != 0 ? -ENOMEM : 0;
+	if (err == 0)
+		err = jsl_runner__result_set(res, JSL_STATUS_COMPILE_ERROR, "%s", text);
+	free(text);
+	return err;
+}
+
+int jsl_runner__result_compiled(struct jsl_runner__result *res,
+				enum jsl_runner__compile_outcome outcome)
+{
+	int err;
+
+	switch (outcome) {
+	case JSL_COMPILE_NO_TYPE:
+		err = jsl_runner__result_set(res, JSL_STATUS_COMPILE_ERROR,
+					     "No class name found in code");
+		return err != 0 ? err : set_trace(res); /* perhaps a misspelt word */
+	case JSL_COMPILE_TOO_LARGE:
+		return jsl_runner__result_set(res, JSL_STATUS_COMPILE_LIMIT,
+					      "Compiled size limit exceeded: %u MB",
+					      JSL_RUNNER__CLASSES_MAX >> 20);
+	case JSL_COMPILE_OK:
+	case JSL_COMPILE_FAILED:
+	default: err = set_compile_error(res); return err != 0 ? err : set_trace(res);
+	}
+}
+
+int jsl_runner__result_compiler_ended(struct jsl_runner__result *res,
+				      const struct jsl_runner__facts *f,
+				      const struct jsl_limits *limits)
+{
+	int err;
+
+	if (f->stop == JSL_STOP_WALL)
+		err = jsl_runner__result_set(res, JSL_STATUS_COMPILE_LIMIT,
+					     "Compile wall time limit exceeded: %u ms",
+					     limits->compile_wall_ms);
+	else if (f->reported && (f->used.hit == JSL_BOX_HIT_MEMORY ||
+				 (WIFEXITED(f->wait_status) &&
+				  WEXITSTATUS(f->wait_status) == EXIT_NO_MEMORY)))
+		err = jsl_runner__result_set(res, JSL_STATUS_COMPILE_LIMIT,
+					     "Compile memory limit exceeded: %u MB",
+					     limits->compile_memory_mb);
+	else
+		return 1;
+	return err != 0 ? err : set_reached(res, f);
+}
+
+int jsl_runner__result_disk_full(struct jsl_runner__result *res,
+				 const struct jsl_limits *limits)
+{
+	return jsl_runner__result_set(res, JSL_STATUS_DISK_LIMIT,
+				      "Disk limit exceeded: %u MB", limits->disk_mb);
+}
+
+/** /tmp is full, either of bytes or of files. */
+static int set_disk_full(struct jsl_runner__result *res,
+			 const struct jsl_runner__facts *f,
+			 const struct jsl_limits *limits)
+{
+	if (f->used.inodes_left == 0)
+		return jsl_runner__result_set(res, JSL_STATUS_DISK_LIMIT,
+					      "Disk limit exceeded: %u inodes",
+					      limits->inodes);
+	return jsl_runner__result_disk_full(res, limits);
+}
+
+/** The program was not started, because of the class or file that the agent names. */
+static int set_not_started(struct jsl_runner__result *res, const char *why)
+{
+	return jsl_runner__result_set(res, JSL_STATUS_EXCEPTION, "%s: %s", why,
+				      res->type_name != NULL ? res->type_name : "?");
+}
+
+static int set_exception(struct jsl_runner__result *res,
+			 const struct jsl_runner__facts *f)
+{
+	return jsl_runner__result_set(res, JSL_STATUS_EXCEPTION, "%s",
+				      f->entry == JSL_ENTRY_MAIN ? "Uncaught exception"
+								 : cannot_run);
+}
+
+/** The agent reports a denied call. It counts only if jsl-box denied one. */
+static int set_not_permitted(struct jsl_runner__result *res,
+			     const struct jsl_runner__facts *f)
+{
+	if (f->denied_last[0] == '\0')
+		return set_exception(res, f);
+	return jsl_runner__result_set(res, JSL_STATUS_SECURITY, "Denied system call: %s",
+				      f->denied_last);
+}
+
+/** The agent reported the end of the program, and nothing contradicts it. */
+static int ended_by_itself(struct jsl_runner__result *res,
+			   const struct jsl_runner__facts *f,
+			   const struct jsl_limits *limits)
+{
+	int err;
+
+	switch (f->outcome) {
+	case JSL_RUN_RETURNED:
+		return jsl_runner__result_set(res, JSL_STATUS_OK, "%s", "");
+	case JSL_RUN_TOO_LONG:
+		return jsl_runner__result_set(res, JSL_STATUS_OUTPUT_LIMIT,
+					      "Output limit exceeded: %u KB",
+					      limits->output_kb);
+	case JSL_RUN_BAD_TYPE:
+		return jsl_runner__result_set(res, JSL_STATUS_EXCEPTION,
+					      "The return type of the class was %s, not "
+					      "java.lang.String",
+					      res->type_name != NULL ? res->type_name
+								     : "?");
+	case JSL_RUN_NO_MEMORY:
+		err = jsl_runner__result_set(res, JSL_STATUS_MEMORY_LIMIT,
+					     "Memory limit exceeded: %u MB",
+					     limits->memory_mb);
+		break;
+	case JSL_RUN_NO_THREADS:
+		err = jsl_runner__result_set(res, JSL_STATUS_PROCESS_LIMIT,
+					     "Process limit exceeded: %u",
+					     limits->processes);
+		break;
+	case JSL_RUN_DISK_FULL: err = set_disk_full(res, f, limits); break;
+	case JSL_RUN_NOT_PERMITTED: err = set_not_permitted(res, f); break;
+	case JSL_RUN_NO_CLASS: err = set_not_started(res, "Main class not found"); break;
+	case JSL_RUN_NO_FILE: err = set_not_started(res, "Could not create file"); break;
+	case JSL_RUN_THREW:
+	case JSL_RUN_NO_ENTRY:
+	default: err = set_exception(res, f); break;
+	}
+	return err != 0 ? err : set_trace(res);
+}
+
+static int exceeded(struct jsl_runner__result *res, const struct jsl_runner__facts *f,
+		    const struct jsl_limits *limits)
+{
+	int err;
+
+	if (f->stop == JSL_STOP_OUTPUT)
+		err = jsl_runner__result_set(res, JSL_STATUS_OUTPUT_LIMIT,
+					     "Output limit exceeded: %u KB",
+					     limits->output_kb);
+	else if (f->stop == JSL_STOP_WALL)
+		err = jsl_runner__result_set(res, JSL_STATUS_TIME_LIMIT,
+					     "Wall time limit exceeded: %u ms",
+					     limits->wall_ms);
+	else if (f->used.hit == JSL_BOX_HIT_MEMORY)
+		err = jsl_runner__result_set(res, JSL_STATUS_MEMORY_LIMIT,
+					     "Memory limit exceeded: %u MB",
+					     limits->memory_mb);
+	else
+		err = jsl_runner__result_set(res, JSL_STATUS_TIME_LIMIT,
+					     "CPU time limit exceeded: %u ms",
+					     limits->cpu_ms);
+	return err != 0 ? err : set_reached(res, f);
+}
+
+static int exited(struct jsl_runner__result *res, const struct jsl_runner__facts *f)
+{
+	int code = WEXITSTATUS(f->wait_status);
+
+	res->value.exit_code = code;
+	if (code == 0 && f->entry == JSL_ENTRY_MAIN)
+		return jsl_runner__result_set(res, JSL_STATUS_OK, "%s", "");
+	return jsl_runner__result_set(res, JSL_STATUS_NONZERO_EXIT, "Exited with code %d",
+				      code);
+}
+
+/** True if the agent's report of the end counts. It sends none when main() returns. */
+static bool is_told(const struct jsl_runner__facts *f)
+{
+	return f->ended &&
+	       (f->entry != JSL_ENTRY_MAIN || f->outcome == JSL_RUN_THREW ||
+		f->outcome == JSL_RUN_NO_MEMORY || f->outcome == JSL_RUN_NO_THREADS ||
+		f->outcome == JSL_RUN_NOT_PERMITTED || f->outcome == JSL_RUN_DISK_FULL);
+}
+
+static int take_denied(struct jsl_runner__result *res, const struct jsl_runner__facts *f)
+{
+	if (f->n_denied == 0)
+		return 0;
+	res->denied = calloc(JSL_BOX_DENIED_MAX, sizeof(*res->denied));
+	if (res->denied == NULL)
+		return -ENOMEM;
+	res->value.denied = (const char *const *)res->denied;
+	for (size_t i = 0; i < f->n_denied; i++) {
+		res->denied[i] = strdup(f->denied[i]);
+		if (res->denied[i] == NULL)
+			return -ENOMEM;
+		res->value.n_denied++;
+	}
+	return 0;
+}
+
+/** The program ended within its limits. */
+static int judge(struct jsl_runner__result *res, const struct jsl_runner__facts *f,
+		 const struct jsl_limits *limits)
+{
+	if (WIFEXITED(f->wait_status))
+		res->value.exit_code = WEXITSTATUS(f->wait_status);
+	if (is_told(f))
+		return ended_by_itself(res, f, limits);
+	if (WIFSIGNALED(f->wait_status))
+		return set_signal(res, "The JVM", WTERMSIG(f->wait_status));
+	return exited(res, f);
+}
+
+int jsl_runner__result_ran(struct jsl_runner__result *res,
+			   const struct jsl_runner__facts *f,
+			   const struct jsl_limits *limits)
+{
+	bool settled = f->ended && f->entry != JSL_ENTRY_MAIN;
+	bool over = f->stop == JSL_STOP_OUTPUT ||
+		    (f->stop == JSL_STOP_WALL && !settled) ||
+		    (f->reported && f->used.hit != JSL_BOX_HIT_NONE && !settled);
+	int err;
+
+	res->value.entry = f->entry;
+	res->value.exit_code = -1;
+#define TAKE(member, key, kind, fact) res->value.member = f->fact;
+	JSL_RUN_NUMBERS(TAKE)
+#undef TAKE
+	res->value.truncated = f->stop == JSL_STOP_OUTPUT;
+	if (!over && !f->reported)
+		return 1;
+	err = take_denied(res, f);
+	if (err != 0)
+		return err;
+	return over ? exceeded(res, f, limits) : judge(res, f, limits);
+}
+
+static char *copy_text(const uint8_t *data, size_t len)
+{
+	return strndup((const char *)data, len);
+}
+
+int jsl_runner__result_add_diagnostic(struct jsl_runner__result *res,
+				      const struct jsl_runner__field *f)
+{
+	enum { FIXED = 11 }; /* line, column, warning, length of the file name */
+	struct jsl_diagnostic *d;
+	size_t name_len;
+
+	if (f->len < FIXED)
+		return 0;
+	name_len = (size_t)f->data[9] << 8 | f->data[10];
+	if (f->len - FIXED < name_len || res->value.n_diagnostics == JSL_RESULT_DIAGS_MAX)
+		return 0;
+	if (res->diagnostics == NULL)
+		res->diagnostics = calloc(JSL_RESULT_DIAGS_MAX, sizeof(*d));
+	if (res->diagnostics == NULL)
+		return -ENOMEM;
+	res->value.diagnostics = res->diagnostics;
+	d = &res->diagnostics[res->value.n_diagnostics];
+	d->line = jsl_runner__get_u32(f->data);
+	d->column = jsl_runner__get_u32(f->data + 4);
+	d->warning = f->data[8] != 0;
+	d->file = copy_text(f->data + FIXED, name_len);
+	d->message = copy_text(f->data + FIXED + name_len, f->len - FIXED - name_len);
+	res->value.n_diagnostics++; /* also if a copy failed, so that the other one is
+				      freed */
+	return d->file == NULL || d->message == NULL ? -ENOMEM : 0;
+}
+
+void jsl_runner__result_deinit(struct jsl_runner__result *res)
+{
+	for (size_t i = 0; i < res->value.n_diagnostics; i++) {
+		free((char *)res->diagnostics[i].file);
+		free((char *)res->diagnostics[i].message);
+	}
+	free(res->diagnostics);
+	for (size_t i = 0; i < res->value.n_denied; i++)
+		free(res->denied[i]);
+	free(res->denied);
+	free(res->trace);
+	free(res->type_name);
+	free(res->message);
+	free(res->detail);
+	free(res->returned);
+	free(res->output);
+	free(res->error_output);
+	memset(res, 0, sizeof(*res));
+}
