@@ -1,6 +1,5 @@
 lib_libjsl_internal_la_SOURCES += \
 	%D%/addr.c \
-	%D%/ask.h \
 	%D%/blob.c \
 	%D%/cleanup.h \
 	%D%/clock.h \
@@ -10,6 +9,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/list.h \
 	%D%/log.c %D%/log.h \
 	%D%/map.c %D%/map.h \
+	%D%/reconfig.h \
 	%D%/rng.c %D%/rng.h \
 	%D%/rule.h \
 	%D%/run_numbers.h \

@@ -459,8 +459,11 @@ static int dispatch(struct jsl_cluster *c, const struct jsl_cluster_event *ev)
 	case JSL_CLUSTER_EV_LINK_JOURNAL:
 		return jsl_cluster__link_journal(c, ev->link, ev->journal_message);
 	case JSL_CLUSTER_EV_JOURNAL: return step_journal(c, ev->journal);
-	case JSL_CLUSTER_EV_LINK_ASK: jsl_cluster__link_ask(c, ev->link, ev->ask); break;
-	case JSL_CLUSTER_EV_ASK: return jsl_cluster__ask(c, ev->ask);
+	case JSL_CLUSTER_EV_LINK_RECONFIG:
+		jsl_cluster__reconfig_receive(c, ev->link, ev->reconfig);
+		break;
+	case JSL_CLUSTER_EV_RECONFIG:
+		return jsl_cluster__reconfig_submit(c, ev->reconfig);
 	case JSL_CLUSTER_EV_RECORD: jsl_cluster__record_saved(c, ev->err); break;
 	case JSL_CLUSTER_EV_LINK_SERVICE:
 	case JSL_CLUSTER_EV_SERVICE_ASK:
@@ -476,7 +479,7 @@ static void finish_step(struct jsl_cluster *c)
 {
 	jsl_cluster__pace_advance(c);
 	jsl_cluster__voters_advance(c);
-	jsl_cluster__ask_advance(c);
+	jsl_cluster__reconfig_advance(c);
 	follow_journal(c);
 	jsl_cluster__journal_advance(c);
 	jsl_cluster__run_probes(c);
@@ -499,7 +502,8 @@ int jsl_cluster_step(struct jsl_cluster *c, const struct jsl_cluster_event *ev)
 		finish_step(c);
 	} else if (ev->type == JSL_CLUSTER_EV_SUBMIT ||
 		   ev->type == JSL_CLUSTER_EV_TRANSFER ||
-		   ev->type == JSL_CLUSTER_EV_JOURNAL || ev->type == JSL_CLUSTER_EV_ASK) {
+		   ev->type == JSL_CLUSTER_EV_JOURNAL ||
+		   ev->type == JSL_CLUSTER_EV_RECONFIG) {
 		r = -ESHUTDOWN;
 	} else if (ev->type >= JSL_CLUSTER_EV_SERVICE_ASK) {
 		r = jsl_cluster__service_step(c, ev); /* it has no session and no link */
@@ -524,7 +528,7 @@ uint64_t jsl_cluster_deadline(const struct jsl_cluster *c)
 		at = jsl_min(at, c->uplink.deadline_us);
 	at = jsl_min(at, c->check.again_us);
 	at = jsl_min(at, jsl_cluster__journal_deadline(c));
-	at = jsl_min(at, jsl_cluster__ask_deadline(c));
+	at = jsl_min(at, jsl_cluster__reconfig_deadline(c));
 	at = jsl_min(at, c->publish_us);
 	return jsl_min(at, leave_deadline(c));
 }

@@ -22,7 +22,7 @@
 #include <jsl/queue.h>
 #include <jsl/service.h>
 
-#include "base/ask.h"
+#include "base/reconfig.h"
 #include "base/stamp.h"
 #include "base/voter_list.h"
 #include "journal/journal.h"
@@ -106,9 +106,9 @@ struct jsl_cluster_io {
 	void (*journal)(void *arg, const struct jsl_journal_update *up);
 	/* The record that is saved next belongs to this list of voters. */
 	void (*voters)(void *arg, const struct jsl_voter_list *voters);
-	void (*send_ask)(void *arg, uint64_t link, const struct jsl_ask *ask);
-	/* This node has asked, and this is the answer. */
-	void (*answer)(void *arg, const struct jsl_ask *ask);
+	void (*send_reconfig)(void *arg, uint64_t link, const struct jsl_reconfig *m);
+	/* The reply to a request of this node. */
+	void (*reconfig_done)(void *arg, const struct jsl_reconfig *reply);
 	/* With a service only. Pass its events on after the step, in their order with the
 	 * entries of the journal. */
 	void (*send_service)(void *arg, uint64_t link, struct jsl_blob *data);
@@ -132,12 +132,12 @@ enum jsl_cluster_event_type {
 	JSL_CLUSTER_EV_FORGET,	    /* id: a dead member */
 	JSL_CLUSTER_EV_FIT,	    /* fit: whether this worker can run jobs */
 	JSL_CLUSTER_EV_LEAVE,
-	JSL_CLUSTER_EV_LINK_JOURNAL, /* link, journal_message */
-	JSL_CLUSTER_EV_JOURNAL,	     /* journal */
-	JSL_CLUSTER_EV_LINK_ASK,     /* link, ask */
-	JSL_CLUSTER_EV_ASK,	     /* ask: by this node */
-	JSL_CLUSTER_EV_RECORD,	     /* err: the record is durable, or cannot be saved */
-	JSL_CLUSTER_EV_LINK_SERVICE, /* link, payload */
+	JSL_CLUSTER_EV_LINK_JOURNAL,  /* link, journal_message */
+	JSL_CLUSTER_EV_JOURNAL,	      /* journal */
+	JSL_CLUSTER_EV_LINK_RECONFIG, /* link, reconfig: a request or a reply */
+	JSL_CLUSTER_EV_RECONFIG,      /* reconfig: a request of this node */
+	JSL_CLUSTER_EV_RECORD,	      /* err: the record is durable, or cannot be saved */
+	JSL_CLUSTER_EV_LINK_SERVICE,  /* link, payload */
 	/* The calls of jsl/service.h, with their results; link is the session. */
 	JSL_CLUSTER_EV_SERVICE_ASK,   /* payload */
 	JSL_CLUSTER_EV_SERVICE_TELL,  /* link, id, payload */
@@ -164,7 +164,7 @@ struct jsl_cluster_event {
 	struct jsl_queue_id key; /* all zero: none */
 	const struct jsl_journal_event *journal;
 	struct jsl_journal_message *journal_message; /* its from and to are set here */
-	const struct jsl_ask *ask;
+	const struct jsl_reconfig *reconfig;
 	int err;
 	uint32_t share;
 };
@@ -213,7 +213,7 @@ void jsl_cluster_free(struct jsl_cluster *c);
  *  - SUBMIT: that of jsl_queue_submitter_step(), or -ESHUTDOWN while the node leaves;
  *  - TRANSFER: that of jsl_election_step(), or -ESHUTDOWN while the node leaves;
  *  - FIT: -EINVAL if the node is not a worker;
- *  - ASK: -EBUSY: too many questions wait; -ESHUTDOWN;
+ *  - RECONFIG: -EBUSY: too many requests are pending; -ESHUTDOWN;
  *  - ELECTION, GOSSIP: why the message, or a part of it, was refused;
  *  - LINK_QUEUE: the other side broke the protocol, and the link was closed.
  */

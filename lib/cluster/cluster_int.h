@@ -74,25 +74,25 @@ struct jsl_cluster_check {
 	uint64_t again_us; /* time of the next connect */
 };
 
-/* Questions of this node that wait for their answers. */
-#define JSL_CLUSTER_ASKS_MAX 8
-/* How long a question may take. */
-#define JSL_CLUSTER_ASK_US UINT64_C(60000000)
+/* How many reconfig requests of this node may wait for their replies, and how long. */
+#define JSL_CLUSTER_RECONFIGS_MAX 8
+#define JSL_CLUSTER_RECONFIG_US	  UINT64_C(60000000)
 
-struct jsl_cluster_question {
-	struct jsl_ask ask; /* number 0: unused */
-	uint64_t link;	    /* on which it was sent; 0: not yet */
-	uint64_t until_us;
+/* A reconfig request of this node that waits for its reply. */
+struct jsl_cluster_pending {
+	struct jsl_reconfig request; /* number 0: the slot is free */
+	uint64_t link;		     /* the link that it was sent on; 0: not sent */
+	uint64_t until_us;	     /* when it fails */
 };
 
-/* The change of the voters that this leader carries out. */
-struct jsl_cluster_change {
-	struct jsl_ask ask; /* number 0: none */
-	uint64_t link;	    /* of the node that asked; JSL_CLUSTER_LINK_LOCAL */
-	bool begun;	    /* the entry is in the journal */
-	uint64_t follow_us; /* until then, more voters may follow */
-	uint64_t until_us;
-	uint64_t again_us; /* next try */
+/* The reconfig request that this leader is carrying out. */
+struct jsl_cluster_reconfig {
+	struct jsl_reconfig request; /* number 0: none */
+	uint64_t link;		     /* for the reply; may be JSL_CLUSTER_LINK_LOCAL */
+	bool appended;		     /* the new list is in the journal */
+	uint64_t follow_us;	     /* how long to wait for a majority of followers */
+	uint64_t until_us;	     /* when it fails, unless the list is appended */
+	uint64_t retry_us;	     /* when to try again */
 };
 
 /* Messages of the election that may wait for the record (L10). */
@@ -188,8 +188,8 @@ struct jsl_cluster {
 
 	struct jsl_voter_list committed; /* L20: to be adopted; n is 0: none */
 	bool hearsay;			 /* another voter told it, not the journal */
-	struct jsl_cluster_question questions[JSL_CLUSTER_ASKS_MAX];
-	struct jsl_cluster_change change;
+	struct jsl_cluster_pending pending[JSL_CLUSTER_RECONFIGS_MAX];
+	struct jsl_cluster_reconfig reconfig;
 	struct jsl_cluster_check check;
 	uint64_t next_link;
 	bool service;
@@ -339,12 +339,15 @@ void jsl_cluster__set_voters(struct jsl_cluster *c, const struct jsl_voter_list 
 void jsl_cluster__voters_advance(struct jsl_cluster *c);
 
 /* reconfig.c */
-int jsl_cluster__ask(struct jsl_cluster *c, const struct jsl_ask *ask);
-void jsl_cluster__link_ask(struct jsl_cluster *c, uint64_t link,
-			   const struct jsl_ask *ask);
-/* Sends questions, and goes on with the change of this leader. */
-void jsl_cluster__ask_advance(struct jsl_cluster *c);
-uint64_t jsl_cluster__ask_deadline(const struct jsl_cluster *c);
+/* Takes a request of this node. Returns 0, -EBUSY or -ESHUTDOWN. */
+int jsl_cluster__reconfig_submit(struct jsl_cluster *c,
+				 const struct jsl_reconfig *request);
+/* A request or a reply has arrived on @link. */
+void jsl_cluster__reconfig_receive(struct jsl_cluster *c, uint64_t link,
+				   const struct jsl_reconfig *m);
+/* Sends the pending requests, and goes on with the one that this leader carries out. */
+void jsl_cluster__reconfig_advance(struct jsl_cluster *c);
+uint64_t jsl_cluster__reconfig_deadline(const struct jsl_cluster *c);
 
 /* links.c */
 struct jsl_cluster_hello jsl_cluster__make_hello(const struct jsl_cluster *c,

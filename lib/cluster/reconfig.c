@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Changes that people ask for: a new voter, one voter less, or another leader. Any node
- * takes the question and passes it on to the leader. Without an answer it asks the next
- * leader again, so a leader may get a question twice.
+ * Reconfiguration: adding a voter, removing one, or handing over the leadership. Any node
+ * takes a request and sends it to the leader. Without a reply it sends the request to the
+ * next leader too, so a leader may get a request that is already carried out.
  *
  * A leader changes one voter at a time (L19 to L21). A new voter first gets the journal
- * without a vote. The leader itself can only go after it has handed over.
+ * as a learner, without a vote. A leader hands over before it is removed itself.
  */
 
 #include <errno.h>
@@ -13,41 +13,42 @@
 #include "cluster/cluster_int.h"
 #include "election/election_int.h"
 
-#define AGAIN_US     UINT64_C(20000)
+#define RETRY_US     UINT64_C(20000)
 #define WINDOW_BYTES UINT64_C(1048576) /* how far a new voter may be behind */
-/* How long the voters have to follow this leader: after an election they may not yet. */
+/* How long to wait for voters to follow this leader; an election may just have ended. */
 #define FOLLOW_US UINT64_C(5000000)
 
-/* ---- the node that asks ---- */
+/* ---- the node that sends a request ---- */
 
-static void resolve(struct jsl_cluster *c, struct jsl_cluster_question *q,
-		    enum jsl_node_change_end end)
+static void complete(struct jsl_cluster *c, struct jsl_cluster_pending *p,
+		     enum jsl_node_change_end end)
 {
-	struct jsl_ask answer = q->ask;
+	struct jsl_reconfig done = p->request;
 
-	*q = (struct jsl_cluster_question){0};
-	answer.end = end;
-	c->io->answer(c->arg, &answer);
+	*p = (struct jsl_cluster_pending){0};
+	done.end = end;
+	c->io->reconfig_done(c->arg, &done);
 }
 
-static struct jsl_cluster_question *find_question(struct jsl_cluster *c, uint64_t number)
+static struct jsl_cluster_pending *find_pending(struct jsl_cluster *c, uint64_t number)
 {
-	for (size_t i = 0; i < JSL_CLUSTER_ASKS_MAX; i++)
-		if (c->questions[i].ask.number == number)
-			return &c->questions[i];
+	for (size_t i = 0; i < JSL_CLUSTER_RECONFIGS_MAX; i++)
+		if (c->pending[i].request.number == number)
+			return &c->pending[i];
 	return NULL;
 }
 
-int jsl_cluster__ask(struct jsl_cluster *c, const struct jsl_ask *ask)
+int jsl_cluster__reconfig_submit(struct jsl_cluster *c,
+				 const struct jsl_reconfig *request)
 {
-	struct jsl_cluster_question *q = find_question(c, 0);
+	struct jsl_cluster_pending *p = find_pending(c, 0);
 
 	if (c->leaving)
 		return -ESHUTDOWN;
-	if (q == NULL)
+	if (p == NULL)
 		return -EBUSY;
-	*q = (struct jsl_cluster_question){.ask = *ask,
-					   .until_us = c->now_us + JSL_CLUSTER_ASK_US};
+	*p = (struct jsl_cluster_pending){
+		.request = *request, .until_us = c->now_us + JSL_CLUSTER_RECONFIG_US};
 	return 0;
 }
 
@@ -61,20 +62,20 @@ static uint64_t leader_link(const struct jsl_cluster *c)
 
 /* ---- the leader ---- */
 
-static void answer(struct jsl_cluster *c, uint64_t link, const struct jsl_ask *ask,
-		   enum jsl_node_change_end end)
+static void reply(struct jsl_cluster *c, uint64_t link,
+		  const struct jsl_reconfig *request, enum jsl_node_change_end end)
 {
-	struct jsl_cluster_question *q = find_question(c, ask->number);
-	struct jsl_ask back = *ask;
+	struct jsl_cluster_pending *p = find_pending(c, request->number);
+	struct jsl_reconfig back = *request;
 
 	back.end = end;
 	if (link != JSL_CLUSTER_LINK_LOCAL)
-		c->io->send_ask(c->arg, link, &back);
-	else if (q != NULL)
-		resolve(c, q, end);
+		c->io->send_reconfig(c->arg, link, &back);
+	else if (p != NULL)
+		complete(c, p, end);
 }
 
-/* Node @id gets the journal without a vote, too; 0: nobody does. */
+/* Sends the journal to node @id, which has no vote yet; 0: to no such node. */
 static void set_learner(struct jsl_cluster *c, uint64_t id)
 {
 	struct jsl_journal_event ev = {.type = JSL_JOURNAL_EV_LEARN, .id = id};
@@ -83,17 +84,17 @@ static void set_learner(struct jsl_cluster *c, uint64_t id)
 	jsl_cluster__renew_journal_links(c);
 }
 
-static void end_change(struct jsl_cluster *c, enum jsl_node_change_end end)
+static void end_reconfig(struct jsl_cluster *c, enum jsl_node_change_end end)
 {
-	struct jsl_cluster_change change = c->change;
+	struct jsl_cluster_reconfig rc = c->reconfig;
 
-	c->change = (struct jsl_cluster_change){0};
+	c->reconfig = (struct jsl_cluster_reconfig){0};
 	set_learner(c, 0);
-	answer(c, change.link, &change.ask, end);
+	reply(c, rc.link, &rc.request, end);
 }
 
-/* A voter that follows this leader, the highest one; 0: there is none. */
-static uint64_t find_heir(const struct jsl_cluster *c)
+/* The voter with the highest id that follows this leader; 0: there is none. */
+static uint64_t find_transfer_target(const struct jsl_cluster *c)
 {
 	for (size_t i = c->voters.n; i-- > 0;)
 		if (c->voters.of[i].id != c->self.id &&
@@ -115,7 +116,7 @@ static enum jsl_node_change_end hand_over(struct jsl_cluster *c, uint64_t to)
 						       : JSL_NODE_CHANGE_NOT_FOLLOWING;
 }
 
-/* Returns 0 while the next leader does not follow this one. */
+/* Hands over to voter @id. Returns 0 while that voter does not follow this leader. */
 static enum jsl_node_change_end try_lead(struct jsl_cluster *c, uint64_t id)
 {
 	enum jsl_node_change_end end = hand_over(c, id);
@@ -123,17 +124,17 @@ static enum jsl_node_change_end try_lead(struct jsl_cluster *c, uint64_t id)
 	return end == JSL_NODE_CHANGE_NOT_FOLLOWING ? 0 : end;
 }
 
-/* Makes *@next the list that is asked for. Returns 0 if it is possible. */
+/* Sets *@next to the requested list. Returns 0, or why that list is impossible. */
 static enum jsl_node_change_end next_list(const struct jsl_cluster *c,
-					  const struct jsl_ask *ask,
+					  const struct jsl_reconfig *request,
 					  struct jsl_voter_list *next)
 {
-	struct jsl_voter v = {.id = ask->id, .addr = ask->addr};
+	struct jsl_voter v = {.id = request->id, .addr = request->addr};
 
 	*next = c->voters;
-	switch (ask->change == JSL_NODE_ADD_VOTER
+	switch (request->change == JSL_NODE_ADD_VOTER
 			? jsl_voter_list_add(next, &v)
-			: jsl_voter_list_remove(next, ask->id)) {
+			: jsl_voter_list_remove(next, request->id)) {
 	case 0: return 0;
 	case -EEXIST: return JSL_NODE_CHANGE_IS_VOTER;
 	case -ENOENT: return JSL_NODE_CHANGE_NO_VOTER;
@@ -143,168 +144,173 @@ static enum jsl_node_change_end next_list(const struct jsl_cluster *c,
 }
 
 /* Returns 0 if the change can begin. */
-static enum jsl_node_change_end check_change(const struct jsl_cluster *c,
-					     const struct jsl_ask *ask)
+static enum jsl_node_change_end check_reconfig(const struct jsl_cluster *c,
+					       const struct jsl_reconfig *request)
 {
 	struct jsl_voter_list next;
-	enum jsl_node_change_end end = next_list(c, ask, &next);
+	enum jsl_node_change_end end = next_list(c, request, &next);
 
-	if (end != 0 && ask->repeated &&
+	if (end != 0 && request->repeated &&
 	    (end == JSL_NODE_CHANGE_IS_VOTER || end == JSL_NODE_CHANGE_NO_VOTER))
-		return JSL_NODE_CHANGE_DONE; /* by the leader before */
+		return JSL_NODE_CHANGE_DONE; /* an earlier leader did it */
 	return end == 0 && c->journal == NULL ? JSL_NODE_CHANGE_NO_JOURNAL : end;
 }
 
-static void begin_change(struct jsl_cluster *c, uint64_t link, const struct jsl_ask *ask)
+static void begin_reconfig(struct jsl_cluster *c, uint64_t link,
+			   const struct jsl_reconfig *request)
 {
-	struct jsl_gossip_event seed = {.type = JSL_GOSSIP_EV_SEED, .addr = ask->addr};
-	uint64_t limit =
-		ask->change == JSL_NODE_LEAD ? FOLLOW_US : JSL_CLUSTER_ASK_US / 2;
+	struct jsl_gossip_event seed = {.type = JSL_GOSSIP_EV_SEED,
+					.addr = request->addr};
+	uint64_t limit = request->change == JSL_NODE_LEAD ? FOLLOW_US
+							  : JSL_CLUSTER_RECONFIG_US / 2;
 
-	c->change = (struct jsl_cluster_change){.ask = *ask,
-						.link = link,
-						.follow_us = c->now_us + FOLLOW_US,
-						.until_us = c->now_us + limit};
-	if (ask->change != JSL_NODE_ADD_VOTER)
+	c->reconfig = (struct jsl_cluster_reconfig){.request = *request,
+						    .link = link,
+						    .follow_us = c->now_us + FOLLOW_US,
+						    .until_us = c->now_us + limit};
+	if (request->change != JSL_NODE_ADD_VOTER)
 		return;
-	if (ask->addr.port != 0) /* it may be no member yet */
+	if (request->addr.port != 0) /* gossip may not know it yet */
 		(void)jsl_cluster__step_gossip(c, &seed);
-	set_learner(c, ask->id);
+	set_learner(c, request->id);
 }
 
-static void take_question(struct jsl_cluster *c, uint64_t link, const struct jsl_ask *ask)
+static void take_request(struct jsl_cluster *c, uint64_t link,
+			 const struct jsl_reconfig *request)
 {
 	enum jsl_node_change_end end;
 
-	if (c->change.ask.number == ask->number) { /* it asks again on a new link */
-		c->change.link = link;
+	if (c->reconfig.request.number == request->number) { /* repeated on a new link */
+		c->reconfig.link = link;
 		return;
 	}
-	end = ask->change == JSL_NODE_LEAD ? try_lead(c, ask->id) : check_change(c, ask);
-	if (end == 0 && c->change.ask.number != 0)
+	end = request->change == JSL_NODE_LEAD ? try_lead(c, request->id)
+					       : check_reconfig(c, request);
+	if (end == 0 && c->reconfig.request.number != 0)
 		end = JSL_NODE_CHANGE_BUSY;
 	if (end != 0)
-		answer(c, link, ask, end);
+		reply(c, link, request, end);
 	else
-		begin_change(c, link, ask);
+		begin_reconfig(c, link, request);
 }
 
-void jsl_cluster__link_ask(struct jsl_cluster *c, uint64_t link,
-			   const struct jsl_ask *ask)
+void jsl_cluster__reconfig_receive(struct jsl_cluster *c, uint64_t link,
+				   const struct jsl_reconfig *m)
 {
-	struct jsl_cluster_question *q = find_question(c, ask->number);
+	struct jsl_cluster_pending *p = find_pending(c, m->number);
 	const struct jsl_cluster_link *l = jsl_cluster__find_link(c, link);
 
-	if (ask->number == 0)
+	if (m->number == 0)
 		return;
-	if (ask->end != 0 && q != NULL && link == q->link)
-		resolve(c, q, ask->end);
-	else if (ask->end == 0 && c->leading && l != NULL && l->up)
-		take_question(c, link, ask);
+	if (m->end != 0 && p != NULL && link == p->link)
+		complete(c, p, m->end);
+	else if (m->end == 0 && c->leading && l != NULL && l->up)
+		take_request(c, link, m);
 }
 
-/* The voters of @next that would follow this leader, with the new one if it is there. */
+/* True if a majority of @next follows this leader. A new voter counts as following. */
 static bool has_majority(const struct jsl_cluster *c, const struct jsl_voter_list *next)
 {
 	size_t n = jsl_election__n_following(c->election, next);
 
-	return n + (c->change.ask.change == JSL_NODE_ADD_VOTER) > next->n / 2;
+	return n + (c->reconfig.request.change == JSL_NODE_ADD_VOTER) > next->n / 2;
 }
 
 /* Returns 0 while the change goes on. */
-static enum jsl_node_change_end try_change(struct jsl_cluster *c)
+static enum jsl_node_change_end try_reconfig(struct jsl_cluster *c)
 {
-	struct jsl_cluster_change *change = &c->change;
+	struct jsl_cluster_reconfig *rc = &c->reconfig;
 	struct jsl_journal_event ev = {.type = JSL_JOURNAL_EV_CHANGE};
-	bool adds = change->ask.change == JSL_NODE_ADD_VOTER;
+	bool adds = rc->request.change == JSL_NODE_ADD_VOTER;
 	enum jsl_node_change_end misfit;
 	struct jsl_voter_list next;
 
-	if (change->ask.change == JSL_NODE_LEAD)
-		return try_lead(c, change->ask.id);
-	if (jsl_voter_list_has(&c->voters, change->ask.id) == adds)
+	if (rc->request.change == JSL_NODE_LEAD)
+		return try_lead(c, rc->request.id);
+	if (jsl_voter_list_has(&c->voters, rc->request.id) == adds)
 		return JSL_NODE_CHANGE_DONE;
-	if (change->begun)
+	if (rc->appended)
 		return 0;
-	if (change->ask.id == c->self.id) {
-		uint64_t heir = find_heir(c);
+	if (rc->request.id == c->self.id) {
+		uint64_t target = find_transfer_target(c);
 
-		if (heir != 0)
-			(void)hand_over(c, heir); /* the next leader is asked again */
+		if (target != 0)
+			(void)hand_over(c, target); /* it gets the request again */
 		return 0;
 	}
-	misfit = adds ? jsl_journal_misfit(c->journal, change->ask.id, c->format) : 0;
+	misfit = adds ? jsl_journal_misfit(c->journal, rc->request.id, c->format) : 0;
 	if (misfit != 0)
 		return misfit;
-	if (adds && jsl_journal_behind(c->journal, change->ask.id) > WINDOW_BYTES)
+	if (adds && jsl_journal_behind(c->journal, rc->request.id) > WINDOW_BYTES)
 		return 0;
-	(void)next_list(c, &change->ask, &next);
+	(void)next_list(c, &rc->request, &next);
 	if (!has_majority(c, &next))
-		return c->now_us < change->follow_us ? 0 : JSL_NODE_CHANGE_NO_MAJORITY;
+		return c->now_us < rc->follow_us ? 0 : JSL_NODE_CHANGE_NO_MAJORITY;
 	ev.voters = &next;
 	if (jsl_election__rests_on_list(c->election))
-		change->begun = jsl_cluster__step_journal(c, &ev) == 0;
+		rc->appended = jsl_cluster__step_journal(c, &ev) == 0;
 	return 0;
 }
 
-static void change_advance(struct jsl_cluster *c)
+static void leader_advance(struct jsl_cluster *c)
 {
-	struct jsl_cluster_change *change = &c->change;
+	struct jsl_cluster_reconfig *rc = &c->reconfig;
 	enum jsl_node_change_end end;
 
-	if (change->ask.number == 0)
+	if (rc->request.number == 0)
 		return;
-	if (!c->leading) { /* the node asks the next leader again */
-		struct jsl_cluster_question *q = find_question(c, change->ask.number);
+	if (!c->leading) { /* the sender repeats the request to the next leader */
+		struct jsl_cluster_pending *p = find_pending(c, rc->request.number);
 
-		if (q != NULL)
-			q->link = 0;
-		*change = (struct jsl_cluster_change){0};
+		if (p != NULL)
+			p->link = 0;
+		*rc = (struct jsl_cluster_reconfig){0};
 		return;
 	}
-	if (c->now_us < change->again_us && !change->begun)
+	if (c->now_us < rc->retry_us && !rc->appended)
 		return;
-	change->again_us = c->now_us + AGAIN_US;
-	end = try_change(c);
-	if (end == 0 && c->now_us >= change->until_us && !change->begun)
-		end = change->ask.change == JSL_NODE_REMOVE_VOTER
+	rc->retry_us = c->now_us + RETRY_US;
+	end = try_reconfig(c);
+	if (end == 0 && c->now_us >= rc->until_us && !rc->appended)
+		end = rc->request.change == JSL_NODE_REMOVE_VOTER
 			      ? JSL_NODE_CHANGE_NO_MAJORITY
 			      : JSL_NODE_CHANGE_NOT_FOLLOWING;
 	if (end != 0)
-		end_change(c, end);
+		end_reconfig(c, end);
 }
 
-void jsl_cluster__ask_advance(struct jsl_cluster *c)
+void jsl_cluster__reconfig_advance(struct jsl_cluster *c)
 {
-	for (size_t i = 0; i < JSL_CLUSTER_ASKS_MAX; i++) {
-		struct jsl_cluster_question *q = &c->questions[i];
+	for (size_t i = 0; i < JSL_CLUSTER_RECONFIGS_MAX; i++) {
+		struct jsl_cluster_pending *p = &c->pending[i];
 		uint64_t link = leader_link(c);
 
-		if (q->ask.number == 0)
+		if (p->request.number == 0)
 			continue;
-		if (c->now_us >= q->until_us) {
-			resolve(c, q, JSL_NODE_CHANGE_NO_LEADER);
+		if (c->now_us >= p->until_us) {
+			complete(c, p, JSL_NODE_CHANGE_NO_LEADER);
 			continue;
 		}
-		if (link == 0 || link == q->link)
+		if (link == 0 || link == p->link)
 			continue;
-		q->link = link;
+		p->link = link;
 		if (link == JSL_CLUSTER_LINK_LOCAL)
-			take_question(c, link, &q->ask);
+			take_request(c, link, &p->request);
 		else
-			c->io->send_ask(c->arg, link, &q->ask);
-		q->ask.repeated = true;
+			c->io->send_reconfig(c->arg, link, &p->request);
+		p->request.repeated = true;
 	}
-	change_advance(c);
+	leader_advance(c);
 }
 
-uint64_t jsl_cluster__ask_deadline(const struct jsl_cluster *c)
+uint64_t jsl_cluster__reconfig_deadline(const struct jsl_cluster *c)
 {
-	uint64_t at = c->change.ask.number != 0 && !c->change.begun ? c->change.again_us
-								    : UINT64_MAX;
+	uint64_t at = c->reconfig.request.number != 0 && !c->reconfig.appended
+			      ? c->reconfig.retry_us
+			      : UINT64_MAX;
 
-	for (size_t i = 0; i < JSL_CLUSTER_ASKS_MAX; i++)
-		if (c->questions[i].ask.number != 0 && c->questions[i].until_us < at)
-			at = c->questions[i].until_us;
+	for (size_t i = 0; i < JSL_CLUSTER_RECONFIGS_MAX; i++)
+		if (c->pending[i].request.number != 0 && c->pending[i].until_us < at)
+			at = c->pending[i].until_us;
 	return at;
 }

@@ -110,8 +110,8 @@ static void notify_owner(struct jsl_node *n, const struct jsl_node_notice *it)
 		n->on_service(n->service_arg,
 			      &(struct jsl_service_event){.type = JSL_SERVICE_QUEUE,
 							  .message = &it->message});
-	else if (it->type == JSL_NODE_NOTICE_ANSWER)
-		jsl_node__answered(n, &it->ask);
+	else if (it->type == JSL_NODE_NOTICE_RECONFIG)
+		jsl_node__reconfig_notice(n, &it->reconfig);
 	else if (it->type >= JSL_NODE_NOTICE_LOAD)
 		jsl_node__journal_notice(n, it);
 }

@@ -112,9 +112,9 @@ static void send_journal(void *arg, uint64_t link, const struct jsl_journal_mess
 	jsl_node__send(arg, link, &frame);
 }
 
-static void send_ask(void *arg, uint64_t link, const struct jsl_ask *ask)
+static void send_reconfig(void *arg, uint64_t link, const struct jsl_reconfig *reconfig)
 {
-	struct jsl_wire_frame frame = {.type = JSL_WIRE_ASK, .ask = *ask};
+	struct jsl_wire_frame frame = {.type = JSL_WIRE_RECONFIG, .reconfig = *reconfig};
 
 	jsl_node__send(arg, link, &frame);
 }
@@ -365,8 +365,8 @@ const struct jsl_cluster_io jsl_node__cluster_io = {
 	.send_journal = send_journal,
 	.journal = jsl_node__journal_update,
 	.voters = set_voters,
-	.send_ask = send_ask,
-	.answer = jsl_node__answer,
+	.send_reconfig = send_reconfig,
+	.reconfig_done = jsl_node__reconfig_done,
 	.send_service = send_service,
 	.service = service,
 };

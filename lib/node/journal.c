@@ -21,7 +21,7 @@
 #include <jsl/journal.h>
 
 #include "base/log.h"
-#include "cluster/change.h"
+#include "cluster/setters.h"
 #include "cluster/recovery.h"
 #include "base/clock.h"
 #include "io/random.h"

@@ -186,10 +186,11 @@ static void receive_journal(struct jsl_node_link *l, struct jsl_journal_message 
 			m->size, m->from, jsl_strerror(r));
 }
 
-static void receive_ask(struct jsl_node_link *l, const struct jsl_ask *ask)
+static void receive_reconfig(struct jsl_node_link *l, const struct jsl_reconfig *reconfig)
 {
-	struct jsl_cluster_event ev = {
-		.type = JSL_CLUSTER_EV_LINK_ASK, .link = l->id, .ask = ask};
+	struct jsl_cluster_event ev = {.type = JSL_CLUSTER_EV_LINK_RECONFIG,
+				       .link = l->id,
+				       .reconfig = reconfig};
 
 	(void)jsl_node__step(l->owner, &ev);
 }
@@ -236,7 +237,7 @@ static void on_frame(void *arg, struct jsl_io_link *link, const void *head, size
 	case JSL_WIRE_KEEPALIVE: break;
 	case JSL_WIRE_QUEUE: receive_queue(l, &frame.queue); break;
 	case JSL_WIRE_JOURNAL: receive_journal(l, &frame.journal); break;
-	case JSL_WIRE_ASK: receive_ask(l, &frame.ask); break;
+	case JSL_WIRE_RECONFIG: receive_reconfig(l, &frame.reconfig); break;
 	case JSL_WIRE_SERVICE: receive_service(l, frame.service); break;
 	}
 	jsl_wire_frame_deinit(&frame);

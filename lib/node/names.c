@@ -15,7 +15,7 @@
 
 #include "base/log.h"
 #include "base/clock.h"
-#include "cluster/change.h"
+#include "cluster/setters.h"
 #include "node/node_int.h"
 #include "node/resolve.h"
 

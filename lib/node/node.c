@@ -17,7 +17,7 @@
 #include <jsl/err.h>
 
 #include "cluster/meta.h"
-#include "cluster/change.h"
+#include "cluster/setters.h"
 #include "election/election_int.h"
 #include "base/clock.h"
 #include "node/node_int.h"

@@ -92,7 +92,7 @@ enum jsl_node_notice_type {
 	JSL_NODE_NOTICE_APPLY,
 	JSL_NODE_NOTICE_SAVE,
 	JSL_NODE_NOTICE_APPENDED,
-	JSL_NODE_NOTICE_ANSWER /* ask */
+	JSL_NODE_NOTICE_RECONFIG /* reconfig */
 };
 
 /* A callback to the owner that waits for the end of the step. */
@@ -108,7 +108,7 @@ struct jsl_node_notice {
 			message; /* START, STOP, RESULT, PROGRESS: owns its payload */
 		bool wanted;
 		struct jsl_node_entry entry; /* owns its data */
-		struct jsl_ask ask;
+		struct jsl_reconfig reconfig;
 		struct jsl_service_event service; /* owns its data */
 	};
 };
@@ -393,8 +393,8 @@ void jsl_node__record_done(struct jsl_node *n, int err);
 
 /* voters.c */
 /** The leader has answered. */
-void jsl_node__answer(void *arg, const struct jsl_ask *ask);
-void jsl_node__answered(struct jsl_node *n, const struct jsl_ask *ask);
+void jsl_node__reconfig_done(void *arg, const struct jsl_reconfig *reconfig);
+void jsl_node__reconfig_notice(struct jsl_node *n, const struct jsl_reconfig *reconfig);
 void jsl_node__changes_deinit(struct jsl_node *n);
 
 /* step.c */

@@ -16,7 +16,7 @@
 #include "base/list.h"
 #include "base/map.h"
 #include "base/sized.h"
-#include "cluster/change.h"
+#include "cluster/setters.h"
 #include "node/node_int.h"
 
 struct jsl_peer {

@@ -2,7 +2,7 @@
 /* One step: passes an event to the cluster, then sets the timer. */
 
 #include "base/list.h"
-#include "cluster/change.h"
+#include "cluster/setters.h"
 #include "base/clock.h"
 #include "node/disk.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Changes of the voters that the program asks for; see jsl/voters.h. The cluster passes
+ * Changes of the voters that the program requests; see jsl/voters.h. The cluster passes
  * them on to the leader.
  */
 
@@ -12,11 +12,11 @@
 #include "node/node_int.h"
 #include "node/resolve.h"
 
-/* A change whose end is not known. */
+/* A request that waits for its reply. */
 struct jsl_node_change_call {
 	struct jsl_node_change_call *next;
 	struct jsl_node *node;
-	struct jsl_ask ask;
+	struct jsl_reconfig request;
 	struct jsl_node_lookup *lookup; /* of the address; NULL: none */
 	void (*done)(void *arg, enum jsl_node_change_end end);
 	void *arg;
@@ -60,9 +60,10 @@ static void remove_call(struct jsl_node *n, struct jsl_node_change_call *call)
 	free(call);
 }
 
-static int ask(struct jsl_node_change_call *call)
+static int submit(struct jsl_node_change_call *call)
 {
-	struct jsl_cluster_event ev = {.type = JSL_CLUSTER_EV_ASK, .ask = &call->ask};
+	struct jsl_cluster_event ev = {.type = JSL_CLUSTER_EV_RECONFIG,
+				       .reconfig = &call->request};
 
 	return jsl_node__step(call->node, &ev);
 }
@@ -70,15 +71,15 @@ static int ask(struct jsl_node_change_call *call)
 static void on_address(void *arg, const struct jsl_node_found *found)
 {
 	struct jsl_node_change_call *call = arg;
-	struct jsl_ask answer = call->ask;
+	struct jsl_reconfig reply = call->request;
 
-	answer.end = JSL_NODE_CHANGE_NO_ADDRESS;
+	reply.end = JSL_NODE_CHANGE_NO_ADDRESS;
 	if (found->n > 0) {
-		call->ask.addr = found->addrs[0];
-		answer.end = ask(call) < 0 ? JSL_NODE_CHANGE_BUSY : 0;
+		call->request.addr = found->addrs[0];
+		reply.end = submit(call) < 0 ? JSL_NODE_CHANGE_BUSY : 0;
 	}
-	if (answer.end != 0)
-		jsl_node__answer(call->node, &answer);
+	if (reply.end != 0)
+		jsl_node__reconfig_done(call->node, &reply);
 }
 
 int jsl_node_change(struct jsl_node *n, enum jsl_node_change change, uint64_t id,
@@ -96,41 +97,42 @@ int jsl_node_change(struct jsl_node *n, enum jsl_node_change change, uint64_t id
 		return -ENOMEM;
 	*call = (struct jsl_node_change_call){.next = n->changes,
 					      .node = n,
-					      .ask = {.change = change, .id = id},
+					      .request = {.change = change, .id = id},
 					      .done = done,
 					      .arg = arg};
 	n->changes = call;
-	r = jsl_io_random(&call->ask.number, sizeof(call->ask.number));
-	call->ask.number |= 1; /* 0 is none */
+	r = jsl_io_random(&call->request.number, sizeof(call->request.number));
+	call->request.number |= 1; /* 0 is none */
 	if (r == 0 && addr != NULL)
 		r = jsl_node__lookup_new(&call->lookup, n->base, addr, &n->addr,
 					 on_address, call);
 	else if (r == 0)
-		r = ask(call);
+		r = submit(call);
 	if (r < 0)
 		remove_call(n, call);
 	return r;
 }
 
-void jsl_node__answer(void *arg, const struct jsl_ask *ask)
+void jsl_node__reconfig_done(void *arg, const struct jsl_reconfig *reply)
 {
-	struct jsl_node_notice what = {.type = JSL_NODE_NOTICE_ANSWER, .ask = *ask};
+	struct jsl_node_notice what = {.type = JSL_NODE_NOTICE_RECONFIG,
+				       .reconfig = *reply};
 
 	jsl_node__notify(arg, what);
 }
 
-void jsl_node__answered(struct jsl_node *n, const struct jsl_ask *answer)
+void jsl_node__reconfig_notice(struct jsl_node *n, const struct jsl_reconfig *reply)
 {
 	struct jsl_node_change_call *call = n->changes, ended;
 
-	while (call != NULL && call->ask.number != answer->number)
+	while (call != NULL && call->request.number != reply->number)
 		call = call->next;
 	if (call == NULL)
 		return;
 	ended = *call;
 	remove_call(n, call);
 	if (ended.done != NULL)
-		ended.done(ended.arg, answer->end);
+		ended.done(ended.arg, reply->end);
 }
 
 void jsl_node__changes_deinit(struct jsl_node *n)

@@ -8,16 +8,16 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/classes.c %D%/classes.h \
 	%D%/classpath.c %D%/classpath.h \
 	%D%/command.c %D%/command.h \
-	%D%/pid_ns.c %D%/pid_ns.h \
 	%D%/jdk.c %D%/jdk.h \
 	%D%/jdk_paths.c \
 	%D%/job.c \
 	%D%/live.c %D%/live.h \
+	%D%/pid_ns.c %D%/pid_ns.h \
+	%D%/result.c %D%/result.h \
 	%D%/runner.c %D%/runner_int.h \
 	%D%/runner_check.c \
 	%D%/schedule.c \
 	%D%/start.c \
-	%D%/result.c %D%/result.h \
 	%D%/vm.c \
 	%D%/vm_frame.c %D%/vm_frame.h
 

@@ -306,9 +306,9 @@ static int encode_journal(const struct jsl_journal_message *m,
 	return r;
 }
 
-static void ask_fill(Jsl__Pb__Ask *pb, const struct jsl_ask *a)
+static void reconfig_fill(Jsl__Pb__Reconfig *pb, const struct jsl_reconfig *a)
 {
-	jsl__pb__ask__init(pb);
+	jsl__pb__reconfig__init(pb);
 	pb->number = a->number;
 	pb->change = a->change;
 	pb->id = a->id;
@@ -318,7 +318,7 @@ static void ask_fill(Jsl__Pb__Ask *pb, const struct jsl_ask *a)
 	pb->end = a->end;
 }
 
-static int ask_read(const Jsl__Pb__Ask *pb, struct jsl_ask *a)
+static int reconfig_read(const Jsl__Pb__Reconfig *pb, struct jsl_reconfig *a)
 {
 	if (pb->change < JSL_NODE_ADD_VOTER || pb->change > JSL_NODE_LEAD ||
 	    pb->end > JSL_NODE_CHANGE_OTHER_HISTORY)
@@ -326,7 +326,7 @@ static int ask_read(const Jsl__Pb__Ask *pb, struct jsl_ask *a)
 	if (pb->number == 0 || pb->port > UINT16_MAX ||
 	    !jsl_wire__fixed_ok(pb->ip, sizeof(a->addr.ip)))
 		return JSL_E_MALFORMED;
-	*a = (struct jsl_ask){
+	*a = (struct jsl_reconfig){
 		.number = pb->number,
 		.change = pb->change,
 		.id = pb->id,
@@ -345,7 +345,7 @@ int jsl_wire_frame_encode(const struct jsl_wire_frame *f, struct jsl_wire_head *
 	Jsl__Pb__Service service = JSL__PB__SERVICE__INIT;
 	Jsl__Pb__Link pb = JSL__PB__LINK__INIT;
 	Jsl__Pb__Hello hello;
-	Jsl__Pb__Ask ask;
+	Jsl__Pb__Reconfig reconfig;
 
 	switch (f->type) {
 	case JSL_WIRE_HELLO:
@@ -361,10 +361,10 @@ int jsl_wire_frame_encode(const struct jsl_wire_frame *f, struct jsl_wire_head *
 		pb.body_case = JSL__PB__LINK__BODY_KEEPALIVE;
 		pb.keepalive = &keepalive;
 		break;
-	case JSL_WIRE_ASK:
-		ask_fill(&ask, &f->ask);
-		pb.body_case = JSL__PB__LINK__BODY_ASK;
-		pb.ask = &ask;
+	case JSL_WIRE_RECONFIG:
+		reconfig_fill(&reconfig, &f->reconfig);
+		pb.body_case = JSL__PB__LINK__BODY_RECONFIG;
+		pb.reconfig = &reconfig;
 		break;
 	case JSL_WIRE_SERVICE:
 		pb.body_case = JSL__PB__LINK__BODY_SERVICE;
@@ -428,9 +428,9 @@ static int decode_body(const Jsl__Pb__Link *pb, struct jsl_blob *payload,
 	}
 	if (jsl_blob_len(payload) > 0)
 		return JSL_E_MALFORMED;
-	if (pb->body_case == JSL__PB__LINK__BODY_ASK) {
-		*ret_f = (struct jsl_wire_frame){.type = JSL_WIRE_ASK};
-		return ask_read(pb->ask, &ret_f->ask);
+	if (pb->body_case == JSL__PB__LINK__BODY_RECONFIG) {
+		*ret_f = (struct jsl_wire_frame){.type = JSL_WIRE_RECONFIG};
+		return reconfig_read(pb->reconfig, &ret_f->reconfig);
 	}
 	if (pb->body_case == JSL__PB__LINK__BODY_HELLO) {
 		r = hello_check(pb->hello);

@@ -14,7 +14,7 @@
 #include <jsl/job.h>
 #include <jsl/queue.h>
 
-#include "base/ask.h"
+#include "base/reconfig.h"
 #include "journal/journal.h"
 #include "wire/datagram.h"
 
@@ -29,7 +29,7 @@ enum jsl_wire_frame_type {
 	JSL_WIRE_KEEPALIVE,
 	JSL_WIRE_QUEUE,
 	JSL_WIRE_JOURNAL,
-	JSL_WIRE_ASK,
+	JSL_WIRE_RECONFIG,
 	JSL_WIRE_SERVICE
 };
 
@@ -55,7 +55,7 @@ struct jsl_wire_frame {
 		struct jsl_wire_hello hello;
 		struct jsl_queue_message queue;
 		struct jsl_journal_message journal;
-		struct jsl_ask ask;
+		struct jsl_reconfig reconfig;
 		struct jsl_blob *service; /* borrowed */
 	};
 	/* after decoding: owned; queue.items points to it */

@@ -202,7 +202,7 @@ void conn_send_journal(void *arg, uint64_t link, const struct jsl_journal_messag
 	push_frame(w, c, side, f);
 }
 
-void conn_send_ask(void *arg, uint64_t link, const struct jsl_ask *ask)
+void conn_send_reconfig(void *arg, uint64_t link, const struct jsl_reconfig *reconfig)
 {
 	struct world *w = net_world(arg);
 	int side;
@@ -210,7 +210,8 @@ void conn_send_ask(void *arg, uint64_t link, const struct jsl_ask *ask)
 
 	if (c != NULL)
 		push_frame(w, c, side,
-			   (struct world_frame){.kind = FRAME_ASK, .ask = *ask});
+			   (struct world_frame){.kind = FRAME_RECONFIG,
+						.reconfig = *reconfig});
 }
 
 /* One side has lost its link. For the leader, the other node is away from now on. */
@@ -309,9 +310,9 @@ static void deliver(struct world *w, struct world_conn *c, int side,
 		ev.type = JSL_CLUSTER_EV_LINK_JOURNAL;
 		ev.journal_message = f->journal;
 		break;
-	case FRAME_ASK:
-		ev.type = JSL_CLUSTER_EV_LINK_ASK;
-		ev.ask = &f->ask;
+	case FRAME_RECONFIG:
+		ev.type = JSL_CLUSTER_EV_LINK_RECONFIG;
+		ev.reconfig = &f->reconfig;
 		break;
 	case FRAME_CLOSE: tell_closed(w, c, side, f->close); return;
 	}

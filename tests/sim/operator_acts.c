@@ -229,8 +229,10 @@ static bool is_gateway_up(struct world *w)
 
 void act_ask(enum jsl_node_change change, int machine)
 {
-	struct jsl_ask ask = {.number = ++op.asked, .change = change, .id = machine + 1u};
-	struct jsl_cluster_event ev = {.type = JSL_CLUSTER_EV_ASK, .ask = &ask};
+	struct jsl_reconfig request = {
+		.number = ++op.asked, .change = change, .id = machine + 1u};
+	struct jsl_cluster_event ev = {.type = JSL_CLUSTER_EV_RECONFIG,
+				       .reconfig = &request};
 
 	op.answer = 0;
 	asking_life = 0;

@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "cluster/change.h"
+#include "cluster/setters.h"
 #include "cluster/recovery.h"
 #include "election/election_int.h"
 #include "operator_world.h"
@@ -129,12 +129,12 @@ static void voters(void *arg, const struct jsl_voter_list *l)
 	op.w->nodes[machine].voter &= (node_set_of(l) & BIT(machine)) != 0;
 }
 
-static void answer(void *arg, const struct jsl_ask *ask)
+static void reconfig_done(void *arg, const struct jsl_reconfig *reply)
 {
 	(void)arg;
-	note("the change of %" PRIu64 " ends with %d", ask->id, (int)ask->end);
-	if (ask->number == op.asked)
-		op.answer = ask->end;
+	note("the change of %" PRIu64 " ends with %d", reply->id, (int)reply->end);
+	if (reply->number == op.asked)
+		op.answer = reply->end;
 }
 
 static void alarm_of(void *arg, enum jsl_election_alarm alarm, uint64_t id)
@@ -384,8 +384,8 @@ static void init_io(void)
 	io.send_journal = conn_send_journal;
 	io.journal = journal;
 	io.voters = voters;
-	io.send_ask = conn_send_ask;
-	io.answer = answer;
+	io.send_reconfig = conn_send_reconfig;
+	io.reconfig_done = reconfig_done;
 	io.service = service;
 }
 

@@ -2,7 +2,7 @@
 /* Each story is one way in which an operator could lose accepted data. */
 
 #include "base/util.h"
-#include "cluster/change.h"
+#include "cluster/setters.h"
 #include "operator_world.h"
 
 #define OTHERS (BIT(WORKER) | BIT(GATEWAY))

@@ -89,12 +89,18 @@ struct world_event {
 struct world_frame {
 	struct jsl_list link;
 	uint64_t sent, not_before;
-	enum { FRAME_HELLO, FRAME_QUEUE, FRAME_JOURNAL, FRAME_ASK, FRAME_CLOSE } kind;
+	enum {
+		FRAME_HELLO,
+		FRAME_QUEUE,
+		FRAME_JOURNAL,
+		FRAME_RECONFIG,
+		FRAME_CLOSE
+	} kind;
 	enum jsl_cluster_close close;
 	struct jsl_cluster_hello hello;
 	struct jsl_queue_message queue;	     /* owns payload and items */
 	struct jsl_journal_message *journal; /* owned, with its entries and its part */
-	struct jsl_ask ask;
+	struct jsl_reconfig reconfig;
 };
 
 /* Side 0 connected to side 1. */
@@ -278,7 +284,7 @@ void conn_connect(void *arg, uint64_t link, const struct jsl_addr *to);
 void conn_send_hello(void *arg, uint64_t link, const struct jsl_cluster_hello *hello);
 void conn_send_queue(void *arg, const struct jsl_queue_message *m);
 void conn_send_journal(void *arg, uint64_t link, const struct jsl_journal_message *m);
-void conn_send_ask(void *arg, uint64_t link, const struct jsl_ask *ask);
+void conn_send_reconfig(void *arg, uint64_t link, const struct jsl_reconfig *reconfig);
 void conn_close(void *arg, uint64_t link, bool goodbye);
 void conn_event(struct world *w, const struct world_event *ev);
 void conn_crashed(struct world *w, int node);

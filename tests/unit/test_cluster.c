@@ -6,7 +6,7 @@
 
 #include <errno.h>
 
-#include "cluster/change.h"
+#include "cluster/setters.h"
 #include "../lib/suite.h"
 #include "cluster/meta.h"
 #include "cluster_one.h"

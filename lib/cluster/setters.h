@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_CLUSTER_CHANGE_H
-#define JSL_CLUSTER_CHANGE_H
+#ifndef JSL_CLUSTER_SETTERS_H
+#define JSL_CLUSTER_SETTERS_H
 
 /*
- * Changes of a running cluster that no event has. Call them between two steps, and step
- * with a TIMER event afterwards: it sends what follows.
+ * Changes to a running cluster that have no event. Call them between two steps. Then step
+ * with a TIMER event, which sends the resulting messages.
  */
 
 #include "cluster/cluster.h"

@@ -1,14 +1,12 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/*
- * Changes of a running cluster; see change.h.
- */
+/* Changes to a running cluster; see setters.h. */
 
 #include <assert.h>
 #include <string.h>
 
 #include "cluster/cluster_int.h"
 #include "election/election_int.h"
-#include "cluster/change.h"
+#include "cluster/setters.h"
 
 void jsl_cluster_set_addr(struct jsl_cluster *c, uint64_t id, const struct jsl_addr *addr)
 {
