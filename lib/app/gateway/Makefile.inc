@@ -32,9 +32,7 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/handlers/events.c \
 	%D%/handlers/health.c \
 	%D%/handlers/keys.c \
-	%D%/handlers/openapi.c \
 	%D%/handlers/page.c %D%/handlers/page.h \
-	%D%/handlers/schemas.c %D%/handlers/schemas.h \
 	%D%/handlers/voters.c \
 	%D%/parse/field_reader.c %D%/parse/field_reader.h \
 	%D%/parse/fields.c %D%/parse/fields.h \
@@ -46,9 +44,11 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/render/store.c %D%/render/store.h \
 	%D%/render/text.c
 
-# The web page. The folder is a prerequisite too, so that make notices a deleted file.
+# The web page and the description of the API. The folder is a prerequisite too, so that make
+# notices a deleted file.
 page_folder = $(srcdir)/%D%/page
-page_files = $(sort $(wildcard $(addprefix $(page_folder)/*.,html css js svg)))
+page_files = $(sort $(wildcard $(addprefix $(page_folder)/*.,html css js svg))) \
+	$(srcdir)/%D%/openapi.json
 nodist_%C%_libjsl_gateway_la_SOURCES = %D%/page_files.c
 CLEANFILES += %D%/page_files.c
 EXTRA_DIST += %D%/embed.sh $(page_files)

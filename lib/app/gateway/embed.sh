@@ -16,11 +16,12 @@ for file; do
 		exit 1
 		;;
 	index.html) path=/ ;;
-	ui.css | ui.js) path=/$name ;;
+	openapi.json | ui.css | ui.js) path=/$name ;;
 	*) path=/ui/$name ;;
 	esac
 	case $name in
 	*.js) type='text/javascript; charset=utf-8' ;;
+	*.json) type=application/json ;;
 	*.svg) type=image/svg+xml ;;
 	*) type="text/${name##*.}; charset=utf-8" ;;
 	esac

@@ -149,7 +149,6 @@ void jsl_gateway_free(struct jsl_gateway *g)
 	assert(g->flights.count == 0 && jsl_list_empty(&g->exchanges));
 	jsl_gateway__asker_deinit(g);
 	jsl_health_free(g->health);
-	jsl_blob_unref(g->openapi);
 	json_decref(g->jars);
 	jsl_map_deinit(&g->flights);
 	jsl_idempotency_deinit(&g->idempotency);

@@ -69,8 +69,7 @@ struct jsl_gateway {
 	struct jsl_gateway__change changes[JSL_GATEWAY__CHANGES_MAX];
 	uint32_t stack_mb;
 	uint64_t body_max;
-	json_t *jars;		  /* their file names */
-	struct jsl_blob *openapi; /* made for the first request */
+	json_t *jars; /* their file names */
 	struct jsl_asker *asker;
 	struct event *asker_timer;
 	struct jsl_list exchanges; /* of struct jsl_exchange */

@@ -82,14 +82,6 @@ static const struct {
 	LIMIT("JSL-Processes", processes),
 };
 
-bool jsl_request_knows(const char *name)
-{
-	for (size_t i = 0; i < JSL_COUNT(limits); i++)
-		if (strcmp(name, limits[i].name) == 0)
-			return true;
-	return strcmp(name, "JSL-JDK") == 0 || strcmp(name, "JSL-Stack-Mb") == 0;
-}
-
 struct reading {
 	const struct jsl_limits *max;
 	struct jsl_request *request;

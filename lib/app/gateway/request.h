@@ -42,9 +42,6 @@ const char *jsl_request_read(const struct jsl_http_req *req, const struct jsl_li
 const char *jsl_request_read_job(const struct jsl_http_req *req,
 				 struct jsl_request *ret_request);
 
-/** Whether jsl_request_read() reads the JSL- header @name. */
-bool jsl_request_knows(const char *name);
-
 /** Whether @type is @name, in any case and with any parameters. */
 bool jsl_request_type_is(const char *type, const char *name);
 

@@ -25,14 +25,30 @@ def form(parts: list[tuple[str, str]]) -> str:
                    for name, text in parts) + "--b--"
 
 
+def expand(node: Any, document: Any) -> Any:
+    """Replaces each $ref and allOf, and closes each object, so that an undocumented field fails."""
+    if isinstance(node, list):
+        return [expand(item, document) for item in node]
+    if not isinstance(node, dict):
+        return node
+    node = {name: expand(value, document) for name, value in node.items()}
+    if "$ref" in node:
+        _, _, kind, name = node.pop("$ref").split("/")
+        node = {**expand(document["components"][kind][name], document), **node}
+    for part in node.pop("allOf", []):
+        node = {**part, "properties": {**node.get("properties", {}), **part["properties"]},
+                "required": node.get("required", []) + part.get("required", [])}
+    return {**node, "additionalProperties": False} if "properties" in node else node
+
+
 class Client:
     def __init__(self, address: str) -> None:
         self.address = address
         with self.open("GET", "/openapi.json", None, {}) as response:
-            self.document = json.load(response)
+            document = json.load(response)
+        self.document = expand(document, document)
         for schema in self.document["components"]["schemas"].values():
             Draft202012Validator.check_schema(schema)
-            schema["additionalProperties"] = False  # so that an undocumented field fails
 
     def open(self, method: str, path: str, body: Any,
              headers: dict[str, str]) -> http.client.HTTPResponse:
@@ -43,8 +59,8 @@ class Client:
 
     def check(self, value: Any, schema: Any) -> None:
         if isinstance(schema, str):
-            schema = {"$ref": "#/components/schemas/" + schema}
-        Draft202012Validator({**schema, "components": self.document["components"]}).validate(value)
+            schema = self.document["components"]["schemas"][schema]
+        Draft202012Validator(schema).validate(value)
 
     def send(self, method: str, path: str, body: Any = None, **headers: str) -> Answer:
         """In the names of headers, _ stands for -."""

@@ -12,7 +12,7 @@ wait_for "the document" curl -sf -m 5 -o "$dir/openapi.json" "$url/openapi.json"
 node_kill gateway TERM
 validate=$dir/node_modules/.bin/validate-api
 "$validate" "$dir/openapi.json" || fail "the document is not valid"
-for damage in 's/"in":"query"/"in":"body"/' 's|schemas/Case"|schemas/None"|'; do
+for damage in 's/"in": "query"/"in": "body"/' 's|schemas/Case"|schemas/None"|'; do
 	sed "$damage" "$dir/openapi.json" >"$dir/damaged.json"
 	if "$validate" "$dir/damaged.json" >/dev/null 2>&1; then
 		fail "the validator accepts the document after $damage"

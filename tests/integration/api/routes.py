@@ -13,9 +13,8 @@ from typing import Any
 from api_client import FORM, JSON, Client, form
 
 api = Client(sys.argv.pop(1))
-BODIES = api.document["paths"]["/jobs"]["post"]["requestBody"]["content"]
 JAVA = "text/x-java-source"
-ECHO = BODIES[JAVA]["example"]
+ECHO = api.document["components"]["examples"]["Echo"]["value"]
 LATER = {"source": ECHO, "delay_ms": 3600000}  # a job that needs no JVM
 
 
@@ -23,12 +22,18 @@ def new_key(name: str, **fields: Any) -> str:
     return f"Bearer {api.expect(201, 'PUT', '/keys/' + name, fields)['secret']}"
 
 
+def example_of(content: Any) -> Any:
+    return content["example"] if "example" in content else content["examples"]["echo"]["value"]
+
+
 class Examples(unittest.TestCase):
     job = ""  # an example cannot know the id of a job
 
     def send(self, method: str, path: str, operation: Any) -> None:
         headers = {"Accept": JSON}
-        for parameter in (p for p in operation["parameters"] if "example" in p):
+        parameters = api.document["paths"][path].get("parameters", [])
+        parameters = parameters + operation.get("parameters", [])
+        for parameter in (p for p in parameters if "example" in p):
             name, example = parameter["name"], parameter["example"]
             api.check(example, parameter["schema"])
             if parameter["in"] == "path":
@@ -36,7 +41,7 @@ class Examples(unittest.TestCase):
             else:
                 headers[name] = example
         for media, content in operation.get("requestBody", {}).get("content", {"": {}}).items():
-            body = content["example"] if media else None
+            body = example_of(content) if media else None
             api.check(body, content.get("schema", {}))
             if media == "multipart/form-data":
                 media = FORM
@@ -50,9 +55,13 @@ class Examples(unittest.TestCase):
                 self.assertEqual(answer.body["status"], "ok")
                 self.job = answer.body["id"]
 
+    def test_the_version_is_that_of_the_gateway(self) -> None:
+        self.assertEqual(api.document["info"]["version"],
+                         api.expect(200, "GET", "/about")["version"])
+
     def test_every_example_works(self) -> None:
         for path, item in api.document["paths"].items():
-            self.assertLessEqual(set(item), {"put", "post", "get", "delete"}, path)
+            self.assertLessEqual(set(item), {"parameters", "put", "post", "get", "delete"}, path)
         for method in "put", "post", "get", "delete":
             for path, item in api.document["paths"].items():
                 if method in item:

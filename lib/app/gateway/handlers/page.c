@@ -1,13 +1,16 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Serves the files of the web page. A browser revalidates them at each use, so it gets
- * the new page right after an upgrade. No request reaches the file system.
+ * Serves the files of the web page, and openapi.json. A browser revalidates the page at
+ * each use, so it gets the new one right after an upgrade. No request reaches the file
+ * system.
  */
 
 #include "config.h"
 
+#include <assert.h>
 #include <string.h>
 
+#include "app/gateway/exchange.h"
 #include "app/gateway/handlers/page.h"
 
 static const char policy[] =
@@ -24,14 +27,20 @@ static bool client_has(const struct jsl_http_req *req, const struct jsl_page_fil
 	       (strcmp(tags, "*") == 0 || strstr(tags, file->etag) != NULL);
 }
 
+static const struct jsl_page_file *find(const char *path)
+{
+	for (const struct jsl_page_file *f = jsl_page_files; f->path != NULL; f++)
+		if (strcmp(f->path, path) == 0)
+			return f;
+	return NULL;
+}
+
 void jsl_page_serve(void *arg, struct jsl_http_req *req)
 {
-	const struct jsl_page_file *file = jsl_page_files;
+	const struct jsl_page_file *file = find(jsl_http_path(req));
 
 	(void)arg;
-	while (file->path != NULL && strcmp(file->path, jsl_http_path(req)) != 0)
-		file++;
-	if (file->path == NULL) {
+	if (file == NULL) {
 		jsl_http_reply_text(req, 404, "Not Found");
 		return;
 	}
@@ -43,4 +52,14 @@ void jsl_page_serve(void *arg, struct jsl_http_req *req)
 		jsl_http_reply(req, 304, NULL, "", 0);
 	else
 		jsl_http_reply(req, 200, file->type, file->data, file->len);
+}
+
+void jsl_api_openapi(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	const struct jsl_page_file *file = find("/openapi.json");
+
+	(void)r;
+	assert(file != NULL);
+	jsl_http_reply(x->req, 200, file->type, file->data, file->len);
+	jsl_exchange_free(x);
 }

@@ -3,7 +3,7 @@
 #define JSL_GATEWAY_HANDLERS_PAGE_H
 
 /*
- * The web page: the files of page/, which embed.sh builds into the program.
+ * The files that embed.sh builds into the program: the web page, and openapi.json.
  */
 
 #include "app/http/http.h"

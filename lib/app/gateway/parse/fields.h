@@ -4,8 +4,8 @@
 
 /*
  * The fields that clients send, as tables. A row connects a name in JSON, in a header or
- * in a query with a member of a message of store.proto. The reader, the writer and
- * /openapi.json all use these rows.
+ * in a query with a member of a message of store.proto. The reader and the writer use
+ * these rows, and openapi.json says what they mean.
  */
 
 #include <jansson.h>
@@ -35,7 +35,6 @@ enum jsl_field_kind {
 struct jsl_field {
 	const char *name;
 	enum jsl_field_kind kind;
-	const char *meaning;
 	const char *member; /* NULL: as the name */
 	const char *header; /* NULL: none */
 	uint64_t min, max;
