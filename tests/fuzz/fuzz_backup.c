@@ -42,14 +42,14 @@ static void act(struct leader *l, enum leader_operation what, const struct jsl_b
 					.len = jsl_blob_len(data)});
 }
 
-static void ask(struct leader *l, Store__Question__Kind kind)
+static void ask(struct leader *l, Store__RpcRequest__Kind kind)
 {
-	Store__Question q = STORE__QUESTION__INIT;
+	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
 	Store__Message m = STORE__MESSAGE__INIT;
 	jsl_autounref struct jsl_blob *packed = NULL;
 
 	q.kind = kind;
-	m.question = &q;
+	m.rpc_request = &q;
 	packed = jsl_store_pack(&m.base);
 	act(l, LEADER_FROM_GATEWAY, packed);
 }
@@ -66,9 +66,9 @@ static void lead(const struct jsl_restored *restored)
 		act(&l, LEADER_CHANGE, NULL);
 	}
 	for (int i = 0; i < 3; i++) {
-		ask(&l, STORE__QUESTION__KIND__LIST);
-		ask(&l, STORE__QUESTION__KIND__FUNCTIONS);
-		ask(&l, STORE__QUESTION__KIND__KEYS);
+		ask(&l, STORE__RPC_REQUEST__KIND__LIST);
+		ask(&l, STORE__RPC_REQUEST__KIND__FUNCTIONS);
+		ask(&l, STORE__RPC_REQUEST__KIND__KEYS);
 		act(&l, LEADER_COMMIT, NULL);
 		act(&l, LEADER_FINISH, NULL);
 		act(&l, LEADER_PASS, NULL);

@@ -123,8 +123,9 @@ static void ask(void *arg, struct jsl_blob *data)
 	struct world *x = arg;
 
 	MUST(m != NULL);
-	if (m->question != NULL && m->question->kind != STORE__QUESTION__KIND__FORGET)
-		MUST(m->question->has_key_hash ? x->had_key : x->had_token);
+	if (m->rpc_request != NULL &&
+	    m->rpc_request->kind != STORE__RPC_REQUEST__KIND__FORGET)
+		MUST(m->rpc_request->has_api_key_hash ? x->had_key : x->had_token);
 	leader_act(&x->leader, (struct fuzz_row){.operation = LEADER_FROM_GATEWAY,
 						 .data = jsl_blob_data(data),
 						 .len = jsl_blob_len(data)});
@@ -141,8 +142,8 @@ static void pass_reply(struct world *x)
 	struct jsl_service_event ev = {.type = JSL_SERVICE_FROM_LEADER, .data = data};
 
 	if (x->reply.len > 0 && other != NULL) {
-		if (other->answer != NULL && real->answer != NULL)
-			other->answer->number = real->answer->number;
+		if (other->rpc_reply != NULL && real->rpc_reply != NULL)
+			other->rpc_reply->number = real->rpc_reply->number;
 		packed = jsl_store_pack(&other->base);
 		ev.data = packed;
 	}

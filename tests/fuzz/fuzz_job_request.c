@@ -45,7 +45,7 @@ static void check_body(const char *type, struct jsl_bytes body)
 	struct jsl_request head = {
 		.type = type, .is_job = true, .is_form = jsl_multipart_is(type)};
 	Store__Request request = STORE__REQUEST__INIT;
-	Store__Key key = STORE__KEY__INIT;
+	Store__ApiKey key = STORE__API_KEY__INIT;
 	struct jsl_reader r = {0};
 	bool ok = jsl_job_body_read(&r, &head, body, &request);
 
@@ -98,7 +98,7 @@ static void check_http(const char *line, size_t size)
 static void check_line(char *line)
 {
 	Store__Request request = STORE__REQUEST__INIT;
-	Store__Question q = STORE__QUESTION__INIT;
+	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
 	struct jsl_events events = {0};
 	struct jsl_reader r = {0};
 	const char *name;

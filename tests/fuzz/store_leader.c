@@ -48,8 +48,9 @@ static void tell(void *arg, uint64_t session, uint64_t to, struct jsl_blob *data
 	struct leader *l = arg;
 
 	MUST(m != NULL && session == l->epoch);
-	if (m->answer != NULL)
-		MUST((m->answer->code == STORE__CODE__OK) == (m->answer->detail == NULL));
+	if (m->rpc_reply != NULL)
+		MUST((m->rpc_reply->code == STORE__CODE__OK) ==
+		     (m->rpc_reply->detail == NULL));
 	push(to == GATEWAY ? &l->told : &l->reads, data);
 }
 

@@ -18,7 +18,7 @@
 #define ADMIN	       BEARER("T") /* a token that looks like a key */
 #define EVENTS	       ADMIN "Accept: text/event-stream\r\n"
 #define JOB	       "/jobs/ab000000000000000000000000000000"
-#define ASKED(kind)    asked(STORE__QUESTION__KIND__##kind)
+#define ASKED(kind)    asked(STORE__RPC_REQUEST__KIND__##kind)
 #define QUESTIONS_MAX  256
 
 static struct fixture f;
@@ -40,7 +40,7 @@ static inline void on_ask(void *arg, struct jsl_blob *data)
 
 	(void)arg;
 	ck_assert_uint_lt(n_questions, QUESTIONS_MAX);
-	if (m->question != NULL)
+	if (m->rpc_request != NULL)
 		questions[n_questions++] = m;
 	else
 		jsl_store_release(m);
@@ -67,7 +67,7 @@ static inline void tell_welcome(void)
 static inline void tell_key(const char *secret, uint64_t number)
 {
 	Store__Message m = STORE__MESSAGE__INIT;
-	Store__Key key = STORE__KEY__INIT;
+	Store__ApiKey key = STORE__API_KEY__INIT;
 	uint8_t hash[JSL_STORE_HASH_LEN];
 
 	SHA256((const uint8_t *)secret, strlen(secret), hash);
@@ -127,15 +127,15 @@ static inline bool has_question(void *arg)
 }
 
 /* Waits for the next question. */
-static inline const Store__Question *asked(Store__Question__Kind kind)
+static inline const Store__RpcRequest *asked(Store__RpcRequest__Kind kind)
 {
 	ck_assert(client_until(f.base, has_question, NULL));
-	ck_assert_int_eq(questions[n_seen]->question->kind, kind);
-	return questions[n_seen++]->question;
+	ck_assert_int_eq(questions[n_seen]->rpc_request->kind, kind);
+	return questions[n_seen++]->rpc_request;
 }
 
 /* Answers with the job. @text is live output, or all of it if the job has ended. */
-static inline void answer_with(const Store__Question *q, Store__Code code,
+static inline void answer_with(const Store__RpcRequest *q, Store__Code code,
 			       const char *text)
 {
 	struct jsl_result result = {.status = JSL_STATUS_OK,
@@ -143,7 +143,7 @@ static inline void answer_with(const Store__Question *q, Store__Code code,
 	jsl_autounref struct jsl_blob *encoded = NULL;
 	Store__Message m = STORE__MESSAGE__INIT;
 	Store__Output live = STORE__OUTPUT__INIT;
-	Store__Answer a = STORE__ANSWER__INIT;
+	Store__RpcReply a = STORE__RPC_REPLY__INIT;
 	Store__JobView *views[] = {&view};
 
 	live.output = (ProtobufCBinaryData){strlen(text), (uint8_t *)text};
@@ -158,13 +158,13 @@ static inline void answer_with(const Store__Question *q, Store__Code code,
 	a.detail = (char *)"the reason";
 	a.jobs = views;
 	a.n_jobs = 1;
-	m.answer = &a;
+	m.rpc_reply = &a;
 	tell(&m);
-	if (q->kind == STORE__QUESTION__KIND__CALL)
+	if (q->kind == STORE__RPC_REQUEST__KIND__CALL)
 		ASKED(FORGET);
 }
 
-static inline void answer(const Store__Question *q, const char *text)
+static inline void answer(const Store__RpcRequest *q, const char *text)
 {
 	answer_with(q, STORE__CODE__OK, text);
 }

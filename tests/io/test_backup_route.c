@@ -13,12 +13,12 @@
 #define PIECE	   (256u << 10)
 
 /* Sends the first @n of @of pieces. */
-static void send_state(const Store__Question *q, size_t n, size_t of)
+static void send_state(const Store__RpcRequest *q, size_t n, size_t of)
 {
 	jsl_autofree uint8_t *data = memset(malloc(PIECE), 's', PIECE);
 	Store__Message m = STORE__MESSAGE__INIT;
 	Store__Backup about = STORE__BACKUP__INIT;
-	Store__Answer a = STORE__ANSWER__INIT;
+	Store__RpcReply a = STORE__RPC_REPLY__INIT;
 	Store__Piece piece = STORE__PIECE__INIT;
 
 	about.size = of * PIECE;
@@ -26,7 +26,7 @@ static void send_state(const Store__Question *q, size_t n, size_t of)
 	piece.data = (ProtobufCBinaryData){PIECE, data};
 	a.number = q->number;
 	a.piece = &piece;
-	m.answer = &a;
+	m.rpc_reply = &a;
 	for (size_t i = 0; i < n; i++) {
 		piece.begins = i == 0 ? &about : NULL;
 		piece.offset = i * PIECE;

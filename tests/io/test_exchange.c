@@ -87,13 +87,13 @@ END_TEST
 
 START_TEST(an_accepted_job_is_reported_if_the_wait_fails)
 {
-	const Store__Question *q;
+	const Store__RpcRequest *q;
 	struct client c;
 
 	begin(PATIENT_MS);
 	c = request("POST /jobs", ADMIN WAIT ONE_BYTE, "x");
 	q = ASKED(SUBMIT);
-	ck_assert(!q->has_key_hash && q->ceiling->queue_wait_ms == 86400000);
+	ck_assert(!q->has_api_key_hash && q->ceiling->queue_wait_ms == 86400000);
 	answer(q, "");
 	answer_with(ASKED(JOB), STORE__CODE__NO_LEADER, "");
 	EXPECT(c, " 202 ", "Location: " JOB, "\"running\"");
@@ -111,7 +111,7 @@ START_TEST(a_call_ends_with_its_client_or_expires)
 		const char *line = i == 0 ? "POST /functions/f" : "POST /compileandrun";
 
 		c = request(line, BEARER("A") ONE_BYTE, "x");
-		ck_assert(ASKED(CALL)->has_key_hash);
+		ck_assert(ASKED(CALL)->has_api_key_hash);
 		client_close(&c);
 		ASKED(FORGET);
 		c = request(line, BEARER("A") ONE_BYTE, "x");
@@ -180,11 +180,11 @@ END_TEST
 START_TEST(only_since_tells_of_missed_jobs)
 {
 	Store__Message m = STORE__MESSAGE__INIT;
-	Store__Answer a = STORE__ANSWER__INIT;
+	Store__RpcReply a = STORE__RPC_REPLY__INIT;
 	struct client c;
 
 	begin(PATIENT_MS);
-	m.answer = &a;
+	m.rpc_reply = &a;
 	JSL_STORE_SET(&a, missed, true);
 	c = request("GET /jobs?since=3", ADMIN, "");
 	a.number = ASKED(LIST)->number;
@@ -200,7 +200,7 @@ END_TEST
 
 START_TEST(events_hold_back_half_a_character)
 {
-	const Store__Question *q;
+	const Store__RpcRequest *q;
 	struct client c;
 
 	begin(PATIENT_MS);
@@ -276,7 +276,7 @@ START_TEST(request_ms_ends_a_stalled_stream_and_no_idle_one)
 {
 	jsl_autofree char *large = repeated('x', LARGE);
 	struct client idle, stalled;
-	const Store__Question *q;
+	const Store__RpcRequest *q;
 
 	begin(3000);
 	idle = request("GET " JOB, EVENTS, "");
@@ -286,7 +286,7 @@ START_TEST(request_ms_ends_a_stalled_stream_and_no_idle_one)
 	answer(ASKED(WATCH), large);
 	ck_assert(client_until(f.base, has_dropped_a_client, f.gateway));
 	for (size_t i = n_seen; i < n_questions; i++) /* none for the stalled one */
-		ck_assert_uint_eq(questions[i]->question->number, q->number);
+		ck_assert_uint_eq(questions[i]->rpc_request->number, q->number);
 	job.status = JSL_STATUS_OK;
 	answer(q, "");
 	EXPECT(idle, "event: end");
@@ -339,7 +339,7 @@ START_TEST(streams_and_waits_do_not_hold_up_a_drain)
 {
 	jsl_autofree char *large = repeated('x', LARGE);
 	struct client idle, stalled, waiting;
-	const Store__Question *q;
+	const Store__RpcRequest *q;
 	bool drained = false;
 
 	begin(PATIENT_MS);

@@ -118,7 +118,7 @@ START_TEST(s3_cases_share_the_output_and_are_compared_whole)
 }
 END_TEST
 
-static const Store__Answer *deploy(const char *key, unsigned lines)
+static const Store__RpcReply *deploy(const char *key, unsigned lines)
 {
 	struct sim_draft *d = named(KIND(PUT_FUNCTION), key, "f");
 	char input[32];
@@ -462,7 +462,7 @@ START_TEST(s12_without_a_majority_a_question_ends_after_10_s)
 }
 END_TEST
 
-static void count(void *arg, const Store__Answer *a)
+static void count(void *arg, const Store__RpcReply *a)
 {
 	*(size_t *)arg += a->n_jobs;
 }
@@ -506,7 +506,7 @@ END_TEST
 
 START_TEST(s13_lists_have_pages_and_filters)
 {
-	const Store__Answer *a;
+	const Store__RpcReply *a;
 	struct sim_draft *d;
 
 	begin();
@@ -528,7 +528,7 @@ START_TEST(s13_lists_have_pages_and_filters)
 }
 END_TEST
 
-static const Store__Answer *since(const char *key, uint64_t mark, uint64_t wait_ms)
+static const Store__RpcReply *since(const char *key, uint64_t mark, uint64_t wait_ms)
 {
 	struct sim_draft *d = sim_draft(KIND(LIST), key);
 
@@ -620,7 +620,7 @@ static unsigned submit_patiently(uint64_t number, struct jsl_queue_id *ret_id)
 {
 	for (unsigned refusals = 0;; refusals++) {
 		struct sim_draft *d = sim_draft_job(NULL, "plain", "59000 1 x");
-		const Store__Answer *a;
+		const Store__RpcReply *a;
 
 		ck_assert_uint_lt(refusals, 30);
 		sim_set_idempotency(d, number);
@@ -670,7 +670,7 @@ END_TEST
 
 START_TEST(s14_a_key_sees_only_its_own_jobs)
 {
-	static const Store__Question__Kind kinds[] = {
+	static const Store__RpcRequest__Kind kinds[] = {
 		KIND(JOB), KIND(REQUEST), KIND(CANCEL), KIND(DELETE), KIND(WATCH)};
 	static const uint8_t hash[JSL_STORE_HASH_LEN] = "a";
 	struct jsl_queue_id id;
@@ -683,11 +683,13 @@ START_TEST(s14_a_key_sees_only_its_own_jobs)
 		EXPECT(about(kinds[i], "b", id), NOT_FOUND);
 	ck_assert_uint_eq(sim_await(sim_draft(KIND(LIST), "b"), 0)->n_jobs, 0);
 	EXPECT(named(KIND(DELETE_KEY), "b", "a"), FORBIDDEN);
-	ck_assert_ptr_nonnull(jsl_asker_key(sim.nodes[NODES - 1].asker, hash));
+	ck_assert_ptr_nonnull(
+		jsl_store_client_api_key(sim.nodes[NODES - 1].store_client, hash));
 	EXPECT(named(KIND(DELETE_KEY), NULL, "a"), OK);
 	EXPECT(about(KIND(JOB), "a", id), NO_KEY);
 	ck_assert_int_eq(ended(id)->job->status, JSL_STATUS_CANCELLED);
-	ck_assert_ptr_null(jsl_asker_key(sim.nodes[NODES - 1].asker, hash));
+	ck_assert_ptr_null(
+		jsl_store_client_api_key(sim.nodes[NODES - 1].store_client, hash));
 	make_key("a", 1);
 	EXPECT(about(KIND(JOB), "a", id), NOT_FOUND);
 	sim_deinit();
@@ -709,8 +711,8 @@ START_TEST(s14_a_new_key_works_at_every_gateway)
 	begin();
 	make_key("first", 1);
 	ck_assert_uint_lt(make_key_beside_paused_gateway("a", 300), MS(400));
-	ck_assert_ptr_nonnull(jsl_asker_key(sim.nodes[NODES - 1].asker,
-					    sim_draft_key("a")->key.hash.data));
+	ck_assert_ptr_nonnull(jsl_store_client_api_key(
+		sim.nodes[NODES - 1].store_client, sim_draft_key("a")->key.hash.data));
 	ck_assert_uint_lt(make_key_beside_paused_gateway("b", 60000), MS(2100));
 	sim_deinit();
 }
@@ -726,8 +728,9 @@ START_TEST(s14_a_new_leader_lets_gateways_find_it_before_a_new_key)
 	late->paused_until = sim.now + MS(1200);
 	sim_crash(sim_leader());
 	make_key("a", 1);
-	ck_assert(!jsl_asker_is_served(late->asker) ||
-		  jsl_asker_key(late->asker, sim_draft_key("a")->key.hash.data) != NULL);
+	ck_assert(!jsl_store_client_has_leader(late->store_client) ||
+		  jsl_store_client_api_key(late->store_client,
+					   sim_draft_key("a")->key.hash.data) != NULL);
 	sim_deinit();
 }
 END_TEST
@@ -776,7 +779,8 @@ static void begin_with_quota(uint32_t waiting, uint32_t per_minute)
 	EXPECT(d, OK);
 }
 
-static void ask_with_key(Store__Question__Kind kind, const char *input, size_t *accepted)
+static void ask_with_key(Store__RpcRequest__Kind kind, const char *input,
+			 size_t *accepted)
 {
 	struct sim_draft *d = sim_draft_job("a", "plain", input);
 

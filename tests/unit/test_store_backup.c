@@ -14,7 +14,7 @@
 #define LARGE_JOBS 24 /* of 500 KB: three windows */
 
 struct reader {
-	struct jsl_asker_question *question; /* NULL: it has its answer */
+	struct jsl_store_rpc *question; /* NULL: it has its answer */
 	struct jsl_backup_copy copy;
 	unsigned beginnings;
 	Store__Code code;
@@ -31,7 +31,7 @@ static void on_piece(void *arg, const Store__Piece *piece)
 	jsl_backup_copy_add(&r->copy, piece);
 }
 
-static void on_end(void *arg, const Store__Answer *a)
+static void on_end(void *arg, const Store__RpcReply *a)
 {
 	struct reader *r = arg;
 
@@ -45,7 +45,7 @@ static void ask_for_backup(struct reader *r)
 {
 	*r = (struct reader){0};
 	r->question = sim_ask(GATEWAY, sim_draft(KIND(BACKUP), NULL), 0, on_end, r);
-	jsl_asker_read_pieces(r->question, on_piece, r);
+	jsl_store_rpc_read_pieces(r->question, on_piece, r);
 }
 
 static void await_pieces(const struct reader *r, size_t bytes)
@@ -161,7 +161,7 @@ START_TEST(s18_a_backup_may_take_longer_than_a_question)
 	from = sim.now;
 	ask_for_backup(&r);
 	await_backup(&r);
-	ck_assert_uint_gt(sim.now - from, JSL_ASKER_PATIENCE_US);
+	ck_assert_uint_gt(sim.now - from, JSL_STORE_CLIENT_TIMEOUT_US);
 	free(r.file);
 	sim_deinit();
 }
@@ -178,7 +178,7 @@ START_TEST(s18_backups_are_for_administrators_and_few_at_a_time)
 		ask_for_backup(&r[i]);
 	await_pieces(&r[4], 1);
 	ck_assert_int_eq(r[4].code, CODE(FULL));
-	jsl_asker_forget(GATEWAY->asker, r[0].question);
+	jsl_store_client_forget(GATEWAY->store_client, r[0].question);
 	jsl_backup_copy_deinit(&r[0].copy);
 	ask_for_backup(&r[4]);
 	for (size_t i = 1; i < 5; i++) {
@@ -246,7 +246,7 @@ END_TEST
 
 START_TEST(s20_marks_go_on_above_those_that_readers_hold)
 {
-	const Store__Answer *a;
+	const Store__RpcReply *a;
 	struct sim_draft *d;
 
 	begin();
@@ -296,11 +296,12 @@ START_TEST(l28_a_gateway_forgets_the_keys_of_another_history)
 
 	begin();
 	make_key("a", 1);
-	ck_assert_ptr_nonnull(jsl_asker_key(GATEWAY->asker, hash));
-	jsl_asker_event(GATEWAY->asker, sim_time(GATEWAY).now_us,
-			&(struct jsl_service_event){.type = JSL_SERVICE_NEW_HISTORY});
-	ck_assert_ptr_null(jsl_asker_key(GATEWAY->asker, hash));
-	ck_assert(!jsl_asker_is_served(GATEWAY->asker));
+	ck_assert_ptr_nonnull(jsl_store_client_api_key(GATEWAY->store_client, hash));
+	jsl_store_client_event(
+		GATEWAY->store_client, sim_time(GATEWAY).now_us,
+		&(struct jsl_service_event){.type = JSL_SERVICE_NEW_HISTORY});
+	ck_assert_ptr_null(jsl_store_client_api_key(GATEWAY->store_client, hash));
+	ck_assert(!jsl_store_client_has_leader(GATEWAY->store_client));
 	sim_deinit();
 }
 END_TEST

@@ -22,7 +22,7 @@
 void jsl_exchange_free(struct jsl_exchange *x)
 {
 	if (x->question != NULL)
-		jsl_asker_forget(x->gateway->asker, x->question);
+		jsl_store_client_forget(x->gateway->store_client, x->question);
 	jsl_list_remove(&x->node);
 	jsl_blob_unref(x->waiting);
 	jsl_blob_unref(x->request);
@@ -81,13 +81,13 @@ void jsl_exchange_problem(struct jsl_exchange *x, int status, const char *code,
 	jsl_exchange_reply(x, status, o);
 }
 
-void jsl_exchange_refuse(struct jsl_exchange *x, const Store__Answer *answer)
+void jsl_exchange_refuse(struct jsl_exchange *x, const Store__RpcReply *answer)
 {
 	jsl_exchange_problem(x, jsl_gateway__refusal(x->req, answer),
 			     jsl_gateway__code(answer), answer->detail, NULL);
 }
 
-void jsl_exchange_no_content(struct jsl_exchange *x, const Store__Answer *answer)
+void jsl_exchange_no_content(struct jsl_exchange *x, const Store__RpcReply *answer)
 {
 	(void)answer;
 	jsl_http_reply(x->req, 204, NULL, "", 0);
@@ -96,7 +96,7 @@ void jsl_exchange_no_content(struct jsl_exchange *x, const Store__Answer *answer
 
 void jsl_exchange_unavailable(struct jsl_exchange *x, const char *detail)
 {
-	Store__Answer answer = STORE__ANSWER__INIT;
+	Store__RpcReply answer = STORE__RPC_REPLY__INIT;
 
 	answer.code = STORE__CODE__FULL;
 	answer.detail = (char *)detail;
@@ -105,7 +105,7 @@ void jsl_exchange_unavailable(struct jsl_exchange *x, const char *detail)
 
 /* ---- questions ---- */
 
-static void on_answer(void *arg, const Store__Answer *answer)
+static void on_answer(void *arg, const Store__RpcReply *answer)
 {
 	struct jsl_exchange *x = arg;
 
@@ -121,7 +121,7 @@ static void on_answer(void *arg, const Store__Answer *answer)
 		x->answered(x, answer);
 }
 
-void jsl_exchange_ask(struct jsl_exchange *x, const Store__Question *q, uint32_t wait_s,
+void jsl_exchange_ask(struct jsl_exchange *x, const Store__RpcRequest *q, uint32_t wait_s,
 		      jsl_exchange_fn fn)
 {
 	if (x->gateway->draining)
@@ -134,30 +134,31 @@ void jsl_exchange_ask(struct jsl_exchange *x, const Store__Question *q, uint32_t
 	if (x->question == NULL)
 		jsl_exchange_unavailable(x, "128 MiB of requests wait at this gateway");
 	else if (x->backup.wanted)
-		jsl_asker_read_pieces(x->question, jsl_backup_copy_add, &x->backup.copy);
+		jsl_store_rpc_read_pieces(x->question, jsl_backup_copy_add,
+					  &x->backup.copy);
 }
 
 void jsl_exchange_call(struct jsl_exchange *x, struct jsl_reader *r,
 		       const Store__Request *request, jsl_exchange_fn fn)
 {
 	jsl_autounref struct jsl_blob *packed = jsl_job_body_pack(r, request);
-	Store__Question q = STORE__QUESTION__INIT;
+	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
 
 	if (packed == NULL)
 		return;
-	q.kind = STORE__QUESTION__KIND__CALL;
+	q.kind = STORE__RPC_REQUEST__KIND__CALL;
 	JSL_STORE_SET(&q, request, jsl_store_bytes(packed));
 	jsl_exchange_ask(x, &q, 0, fn);
 }
 
 static void stop_waiting(struct jsl_exchange *x)
 {
-	jsl_autorelease Store__Question *q = jsl_store_unpack(
-		&store__question__descriptor, jsl_store_bytes(x->waiting));
+	jsl_autorelease Store__RpcRequest *q = jsl_store_unpack(
+		&store__rpc_request__descriptor, jsl_store_bytes(x->waiting));
 
 	if (q == NULL)
 		return;
-	jsl_asker_forget(x->gateway->asker, x->question);
+	jsl_store_client_forget(x->gateway->store_client, x->question);
 	jsl_exchange_ask(x, q, 0, x->answered);
 }
 
@@ -168,7 +169,7 @@ void jsl_exchange_drain(struct jsl_gateway *g)
 		struct jsl_exchange *x = jsl_container_of(it, struct jsl_exchange, node);
 
 		if (x->events.begun ||
-		    (x->waiting != NULL && !jsl_asker_is_served(g->asker)))
+		    (x->waiting != NULL && !jsl_store_client_has_leader(g->store_client)))
 			jsl_exchange_unavailable(x, "this gateway is stopping");
 		else if (x->waiting != NULL)
 			stop_waiting(x);

@@ -18,7 +18,7 @@
 #define JSL_EXCHANGE_BODY_MAX	(8u << 20)
 #define JSL_EXCHANGE_SECRET_LEN 47 /* "jsl_" and 43 characters */
 
-typedef void (*jsl_exchange_fn)(struct jsl_exchange *x, const Store__Answer *answer);
+typedef void (*jsl_exchange_fn)(struct jsl_exchange *x, const Store__RpcReply *answer);
 
 /** How much of stdout or stderr a stream has. */
 struct jsl_events_output {
@@ -51,7 +51,7 @@ struct jsl_exchange {
 	uint64_t version;	      /* of that function; 0: the newest */
 	uint8_t id[JSL_STORE_ID_LEN]; /* of the job */
 	uint32_t wait_s;	      /* from Prefer */
-	struct jsl_asker_question *question;
+	struct jsl_store_rpc *question;
 	struct jsl_blob *waiting; /* that question if it waits, for a drain */
 	jsl_exchange_fn answered;
 	jsl_exchange_fn
@@ -72,7 +72,7 @@ void jsl_exchange_begin(void *arg, struct jsl_http_req *req);
 void jsl_exchange_drain(struct jsl_gateway *g);
 
 /** Ask @q (copied) and free the body. @fn gets an answer OK, x->refused any other. */
-void jsl_exchange_ask(struct jsl_exchange *x, const Store__Question *q, uint32_t wait_s,
+void jsl_exchange_ask(struct jsl_exchange *x, const Store__RpcRequest *q, uint32_t wait_s,
 		      jsl_exchange_fn fn);
 
 /** Ask for a run of @request that is not stored, or leave a refusal in @r. */
@@ -88,9 +88,9 @@ void jsl_exchange_reply_as(struct jsl_exchange *x, int status, const char *type,
 			   json_t *body);
 void jsl_exchange_problem(struct jsl_exchange *x, int status, const char *code,
 			  const char *detail, json_t *more);
-void jsl_exchange_refuse(struct jsl_exchange *x, const Store__Answer *answer);
+void jsl_exchange_refuse(struct jsl_exchange *x, const Store__RpcReply *answer);
 void jsl_exchange_unavailable(struct jsl_exchange *x, const char *detail);
-void jsl_exchange_no_content(struct jsl_exchange *x, const Store__Answer *answer);
+void jsl_exchange_no_content(struct jsl_exchange *x, const Store__RpcReply *answer);
 
 /* These read the request, and return false with a refusal in @r. */
 bool jsl_exchange_body(struct jsl_exchange *x, struct jsl_reader *r,
@@ -107,7 +107,7 @@ bool jsl_events_resume(struct jsl_events *e, const char *id);
 
 /** Answer with the events of the job x->id: after a question, or from @answer on. */
 void jsl_events_watch(struct jsl_exchange *x);
-void jsl_events_send(struct jsl_exchange *x, const Store__Answer *answer);
+void jsl_events_send(struct jsl_exchange *x, const Store__RpcReply *answer);
 
 /* The handlers; routes.c has their methods and paths. */
 void jsl_api_submit(struct jsl_exchange *x, struct jsl_reader *r);

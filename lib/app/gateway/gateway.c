@@ -130,7 +130,7 @@ int jsl_gateway_new(struct jsl_gateway **ret_g, const struct jsl_gateway_opts *o
 	g->hash = EVP_MD_CTX_new();
 	g->health = jsl_health_new(g->base, health_source(&g->cluster));
 	if (g->hash != NULL && g->jars != NULL && g->health != NULL &&
-	    jsl_gateway__asker_init(g) == 0)
+	    jsl_gateway__store_init(g) == 0)
 		r = start_http(g, opts, errmsg, errmsg_size);
 	if (r < 0) {
 		jsl_gateway_free(g);
@@ -147,7 +147,7 @@ void jsl_gateway_free(struct jsl_gateway *g)
 		return;
 	jsl_http_free(g->http); /* this ends all requests and with them all flights */
 	assert(g->flights.count == 0 && jsl_list_empty(&g->exchanges));
-	jsl_gateway__asker_deinit(g);
+	jsl_gateway__store_deinit(g);
 	jsl_health_free(g->health);
 	json_decref(g->jars);
 	jsl_map_deinit(&g->flights);

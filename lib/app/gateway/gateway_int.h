@@ -17,7 +17,7 @@
 #include "app/gateway/routes.h"
 #include "app/daemon/common.h"
 #include "app/daemon/health.h"
-#include "app/store/asker.h"
+#include "app/store/client.h"
 
 #define JSL_GATEWAY__BOUNDS 12 /* of the histogram of durations */
 
@@ -70,25 +70,25 @@ struct jsl_gateway {
 	uint32_t stack_mb;
 	uint64_t body_max;
 	json_t *jars; /* their file names */
-	struct jsl_asker *asker;
-	struct event *asker_timer;
+	struct jsl_store_client *store_client;
+	struct event *store_timer;
 	struct jsl_list exchanges; /* of struct jsl_exchange */
 	bool draining;
 	struct jsl_gateway__binding bindings[JSL_HTTP_ROUTES_MAX];
 };
 
 /** Make and free the asker with its timer. Returns 0 or -ENOMEM. */
-int jsl_gateway__asker_init(struct jsl_gateway *g);
-void jsl_gateway__asker_deinit(struct jsl_gateway *g);
+int jsl_gateway__store_init(struct jsl_gateway *g);
+void jsl_gateway__store_deinit(struct jsl_gateway *g);
 
 /**
- * As jsl_asker_ask(), for the client of @req. It adds the client's key, the configured
- * limits, and a new id for the kinds that need one.
+ * As jsl_store_client_send(), for the client of @req. It adds the client's key, the
+ * configured limits, and a new id for the kinds that need one.
  */
-struct jsl_asker_question *jsl_gateway__ask(struct jsl_gateway *g,
-					    const struct jsl_http_req *req,
-					    const Store__Question *question,
-					    uint32_t wait_s, jsl_asker_fn fn, void *arg);
+struct jsl_store_rpc *jsl_gateway__ask(struct jsl_gateway *g,
+				       const struct jsl_http_req *req,
+				       const Store__RpcRequest *question, uint32_t wait_s,
+				       jsl_store_reply_fn fn, void *arg);
 
 /** Limits as the store has them, without queue_wait_ms. */
 Store__Limits jsl_gateway__limits(const struct jsl_limits *limits, uint32_t stack_mb);
@@ -99,18 +99,18 @@ Store__Limits jsl_gateway__bounds(const struct jsl_gateway *g,
 
 /** The key of the client (borrowed). NULL: an administrator, or the key was just deleted.
  */
-const Store__Key *jsl_gateway__key(const struct jsl_gateway *g,
-				   const struct jsl_http_req *req);
+const Store__ApiKey *jsl_gateway__key(const struct jsl_gateway *g,
+				      const struct jsl_http_req *req);
 
 /** A jsl_http_key_fn; @arg: the gateway. */
 int jsl_gateway__judge_key(void *arg, struct jsl_bytes bearer,
 			   uint8_t ret_hash[JSL_HTTP_KEY_LEN]);
 
 /** Set the headers for the store's refusal @answer. Returns its HTTP status. */
-int jsl_gateway__refusal(struct jsl_http_req *req, const Store__Answer *answer);
+int jsl_gateway__refusal(struct jsl_http_req *req, const Store__RpcReply *answer);
 
 /** The code of a problem document for the refusal @answer. */
-const char *jsl_gateway__code(const Store__Answer *answer);
+const char *jsl_gateway__code(const Store__RpcReply *answer);
 
 /** Empty the cache, and log @why. */
 void jsl_gateway__clear_cache(struct jsl_gateway *g, const char *why);

@@ -266,7 +266,7 @@ int jsl_request_key(EVP_MD_CTX *ctx, const struct jsl_spec *spec,
 	return -ENOMEM;
 }
 
-int jsl_request_bind(EVP_MD_CTX *ctx, const Store__Key *client,
+int jsl_request_bind(EVP_MD_CTX *ctx, const Store__ApiKey *client,
 		     struct jsl_cache_key *hash)
 {
 	static const Store__Limits none = STORE__LIMITS__INIT;

@@ -68,7 +68,7 @@ int jsl_request_idempotency_key(EVP_MD_CTX *ctx, const char *value,
 				struct jsl_cache_key *ret_key);
 
 /** Make *@hash that of the client with the key @client. Returns 0 or -ENOMEM. */
-int jsl_request_bind(EVP_MD_CTX *ctx, const Store__Key *client,
+int jsl_request_bind(EVP_MD_CTX *ctx, const Store__ApiKey *client,
 		     struct jsl_cache_key *hash);
 
 #endif

@@ -22,12 +22,13 @@
 
 static void arm(struct jsl_gateway *g)
 {
-	uint64_t deadline = jsl_asker_deadline(g->asker), now = jsl_now_us();
+	uint64_t deadline = jsl_store_client_deadline(g->store_client),
+		 now = jsl_now_us();
 	uint64_t us = deadline > now ? deadline - now : 0;
 	struct timeval tv = {(time_t)(us / US_PER_S), (suseconds_t)(us % US_PER_S)};
 
 	if (deadline != UINT64_MAX)
-		event_add(g->asker_timer, &tv);
+		event_add(g->store_timer, &tv);
 }
 
 static void on_timer(evutil_socket_t fd, short what, void *arg)
@@ -36,7 +37,7 @@ static void on_timer(evutil_socket_t fd, short what, void *arg)
 
 	(void)fd;
 	(void)what;
-	jsl_asker_timer(g->asker, jsl_now_us());
+	jsl_store_client_timer(g->store_client, jsl_now_us());
 	arm(g);
 }
 
@@ -45,37 +46,37 @@ void jsl_gateway_service(struct jsl_gateway *g, const struct jsl_service_event *
 	/* The asker drops the keys. */
 	if (event->type == JSL_SERVICE_NEW_HISTORY)
 		jsl_gateway__clear_cache(g, "the cluster has a new history");
-	jsl_asker_event(g->asker, jsl_now_us(), event);
+	jsl_store_client_event(g->store_client, jsl_now_us(), event);
 	arm(g);
 }
 
-int jsl_gateway__asker_init(struct jsl_gateway *g)
+int jsl_gateway__store_init(struct jsl_gateway *g)
 {
-	struct jsl_asker_opts opts = {.send = g->cluster.ask,
-				      .arg = g->cluster.arg,
-				      .max_bytes = ASKED_BYTES_MAX};
+	struct jsl_store_client_opts opts = {.send = g->cluster.ask,
+					     .arg = g->cluster.arg,
+					     .max_bytes = ASKED_BYTES_MAX};
 
 	if (RAND_bytes((unsigned char *)&opts.seed, sizeof(opts.seed)) == 1)
-		g->asker = jsl_asker_new(&opts);
-	g->asker_timer = evtimer_new(g->base, on_timer, g);
-	return g->asker != NULL && g->asker_timer != NULL ? 0 : -ENOMEM;
+		g->store_client = jsl_store_client_new(&opts);
+	g->store_timer = evtimer_new(g->base, on_timer, g);
+	return g->store_client != NULL && g->store_timer != NULL ? 0 : -ENOMEM;
 }
 
-void jsl_gateway__asker_deinit(struct jsl_gateway *g)
+void jsl_gateway__store_deinit(struct jsl_gateway *g)
 {
-	if (g->asker_timer != NULL)
-		event_free(g->asker_timer);
-	jsl_asker_free(g->asker);
+	if (g->store_timer != NULL)
+		event_free(g->store_timer);
+	jsl_store_client_free(g->store_client);
 }
 
 /* ---- questions ---- */
 
-const Store__Key *jsl_gateway__key(const struct jsl_gateway *g,
-				   const struct jsl_http_req *req)
+const Store__ApiKey *jsl_gateway__key(const struct jsl_gateway *g,
+				      const struct jsl_http_req *req)
 {
 	const uint8_t *hash = jsl_http_key(req);
 
-	return hash != NULL ? jsl_asker_key(g->asker, hash) : NULL;
+	return hash != NULL ? jsl_store_client_api_key(g->store_client, hash) : NULL;
 }
 
 Store__Limits jsl_gateway__limits(const struct jsl_limits *limits, uint32_t stack_mb)
@@ -96,7 +97,7 @@ Store__Limits jsl_gateway__bounds(const struct jsl_gateway *g,
 				  const struct jsl_http_req *req)
 {
 	Store__Limits bounds = jsl_gateway__limits(&g->limits, g->stack_mb);
-	const Store__Key *key = jsl_gateway__key(g, req);
+	const Store__ApiKey *key = jsl_gateway__key(g, req);
 
 	if (key == NULL || key->limits == NULL)
 		return bounds;
@@ -110,29 +111,30 @@ Store__Limits jsl_gateway__bounds(const struct jsl_gateway *g,
 	return bounds;
 }
 
-struct jsl_asker_question *jsl_gateway__ask(struct jsl_gateway *g,
-					    const struct jsl_http_req *req,
-					    const Store__Question *question,
-					    uint32_t wait_s, jsl_asker_fn fn, void *arg)
+struct jsl_store_rpc *jsl_gateway__ask(struct jsl_gateway *g,
+				       const struct jsl_http_req *req,
+				       const Store__RpcRequest *question, uint32_t wait_s,
+				       jsl_store_reply_fn fn, void *arg)
 {
 	ProtobufCBinaryData key = {JSL_STORE_HASH_LEN, (uint8_t *)jsl_http_key(req)};
 	Store__Limits ceiling = jsl_gateway__limits(&g->limits, g->stack_mb);
-	bool is_call = question->kind == STORE__QUESTION__KIND__CALL;
+	bool is_call = question->kind == STORE__RPC_REQUEST__KIND__CALL;
 	uint8_t id[JSL_STORE_ID_LEN] = {0};
-	struct jsl_asker_question *asked;
-	Store__Question q = *question;
+	struct jsl_store_rpc *asked;
+	Store__RpcRequest q = *question;
 
 	if (key.data != NULL)
-		JSL_STORE_SET(&q, key_hash, key);
+		JSL_STORE_SET(&q, api_key_hash, key);
 	if (q.has_request) {
-		if (RAND_bytes(id, sizeof(id) - 2) != 1) /* S10 */
+		if (RAND_bytes(id, JSL_STORE_ID_RANDOM_LEN) != 1)
 			return NULL;
 		JSL_STORE_SET(&q, id, ((ProtobufCBinaryData){sizeof(id), id}));
 		ceiling.queue_wait_ms =
 			is_call ? (uint32_t)g->queue_wait_ms : JOB_WAIT_MS;
 		q.ceiling = &ceiling;
 	}
-	asked = jsl_asker_ask(g->asker, jsl_now_us(), &q, wait_s * US_PER_S, fn, arg);
+	asked = jsl_store_client_send(g->store_client, jsl_now_us(), &q,
+				      wait_s * US_PER_S, fn, arg);
 	arm(g);
 	return asked;
 }
@@ -155,19 +157,19 @@ static const struct refusal {
 	[STORE__CODE__NO_LEADER] = {503, "no_leader"},
 };
 
-static struct refusal refusal_of(const Store__Answer *answer)
+static struct refusal refusal_of(const Store__RpcReply *answer)
 {
 	if ((size_t)answer->code < JSL_COUNT(refusals))
 		return refusals[answer->code];
 	return (struct refusal){502, "failed"}; /* from a newer leader */
 }
 
-const char *jsl_gateway__code(const Store__Answer *answer)
+const char *jsl_gateway__code(const Store__RpcReply *answer)
 {
 	return refusal_of(answer).code;
 }
 
-int jsl_gateway__refusal(struct jsl_http_req *req, const Store__Answer *answer)
+int jsl_gateway__refusal(struct jsl_http_req *req, const Store__RpcReply *answer)
 {
 	uint32_t retry_s = answer->retry_after_s > 0 ? answer->retry_after_s : 1;
 	int status = refusal_of(answer).status;

@@ -6,9 +6,10 @@ noinst_LTLIBRARIES += %D%/libjsl-store.la
 %C%_libjsl_store_la_SOURCES = \
 	%D%/accounts.c \
 	%D%/apply.c \
-	%D%/asker.c %D%/asker.h \
+	%D%/client.c %D%/client.h \
 	%D%/codec.c %D%/codec.h \
 	%D%/compare.c %D%/compare.h \
+	%D%/id.h \
 	%D%/new_history.c %D%/new_history.h \
 	%D%/order.c %D%/order.h \
 	%D%/outbox.c \

@@ -28,7 +28,8 @@ static void pass_minutes(struct jsl_store_account *a, uint64_t now_at,
 	a->minute_at = a->this_minute > 0 ? a->minute_at + minutes * MINUTE_MS : now_at;
 }
 
-struct jsl_store_account *jsl_store__account(struct jsl_store *s, const Store__Key *key)
+struct jsl_store_account *jsl_store__account(struct jsl_store *s,
+					     const Store__ApiKey *key)
 {
 	struct jsl_store_account *a = jsl_order_get(&s->session.accounts, key->number);
 
@@ -110,8 +111,8 @@ struct jsl_store_account *jsl_store__next_account(struct jsl_store *s,
 bool jsl_store__check_quota(struct jsl_store *s, struct jsl_store_waiter *w,
 			    struct jsl_store_account *a)
 {
-	const Store__Key *key = w->client->key;
-	Store__Answer answer = STORE__ANSWER__INIT;
+	const Store__ApiKey *key = w->client->key;
+	Store__RpcReply answer = STORE__RPC_REPLY__INIT;
 	char detail[128];
 
 	if (key->number == 0)
@@ -135,8 +136,8 @@ bool jsl_store__check_quota(struct jsl_store *s, struct jsl_store_waiter *w,
 	} else {
 		return true;
 	}
-	if (w->question->kind == STORE__QUESTION__KIND__CALL && w->question->repeated &&
-	    !s->session.recovered) {
+	if (w->question->kind == STORE__RPC_REQUEST__KIND__CALL &&
+	    w->question->repeated && !s->session.recovered) {
 		jsl_store__park(w, &s->session.undecided);
 		return false;
 	}

@@ -280,7 +280,7 @@ static int delete_function(struct jsl_state *st, const Store__Command *c,
 
 /* ---- keys ---- */
 
-static void change_key(Store__Key *key, Store__Key *by)
+static void change_key(Store__ApiKey *key, Store__ApiKey *by)
 {
 	if (by->has_share)
 		JSL_STORE_SET(key, share, by->share);

@@ -13,6 +13,7 @@
 #include <jsl/job.h>
 #include <jsl/queue.h>
 
+#include "app/store/id.h"
 #include "store.pb-c.h"
 
 /* The formats of commands and snapshots (S17). A new state has the first one. */
@@ -20,7 +21,6 @@
 #define JSL_STORE_FORMAT_0_3 2
 #define JSL_STORE_FORMAT     JSL_STORE_FORMAT_0_3 /* the newest */
 
-#define JSL_STORE_ID_LEN   16
 #define JSL_STORE_HASH_LEN 32
 /* Bytes of a packed Request. The rest of a journal's entry is for the job around it. */
 #define JSL_STORE_REQUEST_MAX  ((8u << 20) - (512u << 10))

@@ -22,7 +22,8 @@ void jsl_plan_init(struct jsl_plan *p, const Store__Request *own,
 /** Gateways check requests and name the field. This only keeps the store's own bounds. */
 bool jsl_plan_is_bounded(const struct jsl_plan *p);
 
-/** The limits that apply under @ceiling (see Question) and under @key, which may be NULL.
+/** The limits that apply under @ceiling (see RpcRequest) and under @key, which may be
+ * NULL.
  */
 Store__Limits jsl_plan_limits(const struct jsl_plan *p, const Store__Limits *ceiling,
 			      const Store__Limits *key);

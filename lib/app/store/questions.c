@@ -25,35 +25,35 @@ static const struct kind {
 	void (*serve)(struct jsl_store *s, struct jsl_store_waiter *w);
 	unsigned needs;
 } kinds[] = {
-	[STORE__QUESTION__KIND__SUBMIT] = {jsl_store__serve_new, NEW_ID | CEILING},
-	[STORE__QUESTION__KIND__CALL] = {jsl_store__serve_new, NEW_ID | CEILING},
-	[STORE__QUESTION__KIND__JOB] = {jsl_store__serve_job, ID},
-	[STORE__QUESTION__KIND__REQUEST] = {jsl_store__serve_job, ID},
-	[STORE__QUESTION__KIND__CANCEL] = {jsl_store__serve_job, ID},
-	[STORE__QUESTION__KIND__DELETE] = {jsl_store__serve_job, ID},
-	[STORE__QUESTION__KIND__WATCH] = {jsl_store__serve_job, ID | CURSOR},
-	[STORE__QUESTION__KIND__LIST] = {jsl_store__serve_list, 0},
-	[STORE__QUESTION__KIND__PUT_FUNCTION] = {jsl_store__serve_catalog, ID | NAME},
-	[STORE__QUESTION__KIND__FUNCTIONS] = {jsl_store__serve_catalog, 0},
-	[STORE__QUESTION__KIND__DELETE_FUNCTION] = {jsl_store__serve_catalog, NAME},
-	[STORE__QUESTION__KIND__PUT_KEY] = {jsl_store__serve_catalog,
-					    ADMINISTRATOR | KEY},
-	[STORE__QUESTION__KIND__KEYS] = {jsl_store__serve_catalog, ADMINISTRATOR},
-	[STORE__QUESTION__KIND__DELETE_KEY] = {jsl_store__serve_catalog,
-					       ADMINISTRATOR | NAME},
-	[STORE__QUESTION__KIND__ABOUT] = {jsl_store__serve_catalog, 0},
-	[STORE__QUESTION__KIND__BACKUP] = {jsl_store__serve_backup, ADMINISTRATOR},
+	[STORE__RPC_REQUEST__KIND__SUBMIT] = {jsl_store__serve_new, NEW_ID | CEILING},
+	[STORE__RPC_REQUEST__KIND__CALL] = {jsl_store__serve_new, NEW_ID | CEILING},
+	[STORE__RPC_REQUEST__KIND__JOB] = {jsl_store__serve_job, ID},
+	[STORE__RPC_REQUEST__KIND__REQUEST] = {jsl_store__serve_job, ID},
+	[STORE__RPC_REQUEST__KIND__CANCEL] = {jsl_store__serve_job, ID},
+	[STORE__RPC_REQUEST__KIND__DELETE] = {jsl_store__serve_job, ID},
+	[STORE__RPC_REQUEST__KIND__WATCH] = {jsl_store__serve_job, ID | CURSOR},
+	[STORE__RPC_REQUEST__KIND__LIST] = {jsl_store__serve_list, 0},
+	[STORE__RPC_REQUEST__KIND__PUT_FUNCTION] = {jsl_store__serve_catalog, ID | NAME},
+	[STORE__RPC_REQUEST__KIND__FUNCTIONS] = {jsl_store__serve_catalog, 0},
+	[STORE__RPC_REQUEST__KIND__DELETE_FUNCTION] = {jsl_store__serve_catalog, NAME},
+	[STORE__RPC_REQUEST__KIND__PUT_KEY] = {jsl_store__serve_catalog,
+					       ADMINISTRATOR | KEY},
+	[STORE__RPC_REQUEST__KIND__KEYS] = {jsl_store__serve_catalog, ADMINISTRATOR},
+	[STORE__RPC_REQUEST__KIND__DELETE_KEY] = {jsl_store__serve_catalog,
+						  ADMINISTRATOR | NAME},
+	[STORE__RPC_REQUEST__KIND__ABOUT] = {jsl_store__serve_catalog, 0},
+	[STORE__RPC_REQUEST__KIND__BACKUP] = {jsl_store__serve_backup, ADMINISTRATOR},
 };
 
-static bool is_key(const Store__Key *key)
+static bool is_key(const Store__ApiKey *key)
 {
 	return key != NULL && key->hash.len == JSL_STORE_HASH_LEN && key->share > 0 &&
 	       key->share <= JSL_STORE_SHARE_MAX && !key->has_missed &&
-	       store__key__get_packed_size(key) <= JSL_STATE_KEY_COST / 2;
+	       store__api_key__get_packed_size(key) <= JSL_STATE_KEY_COST / 2;
 }
 
 /* NULL if the question is malformed. A bad command would stop every voter. */
-static const struct kind *kind_of(const Store__Question *q)
+static const struct kind *kind_of(const Store__RpcRequest *q)
 {
 	bool has_id = q->id.len == JSL_STORE_ID_LEN;
 	unsigned has = ADMINISTRATOR;
@@ -74,11 +74,11 @@ static const struct kind *kind_of(const Store__Question *q)
 
 static void try_waiter(struct jsl_store *s, struct jsl_store_waiter *w)
 {
-	const Store__Question *q = w->question;
+	const Store__RpcRequest *q = w->question;
 	const struct kind *kind = kind_of(q);
 
-	w->client = q->has_key_hash ? jsl_state_key_hashed(&s->state, q->key_hash)
-				    : jsl_order_get(&s->state.clients, 0);
+	w->client = q->has_api_key_hash ? jsl_state_key_hashed(&s->state, q->api_key_hash)
+					: jsl_order_get(&s->state.clients, 0);
 	if (w->call != NULL && w->client != NULL &&
 	    w->client->key->number != w->call->record->client)
 		w->client = NULL; /* its key is deleted, and another one has the secret */
@@ -89,7 +89,7 @@ static void try_waiter(struct jsl_store *s, struct jsl_store_waiter *w)
 	else if (w->client == NULL)
 		jsl_store__refuse(s, w, STORE__CODE__NO_KEY,
 				  "the key is unknown or deleted");
-	else if (q->has_key_hash && (kind->needs & ADMINISTRATOR) != 0)
+	else if (q->has_api_key_hash && (kind->needs & ADMINISTRATOR) != 0)
 		jsl_store__refuse(s, w, STORE__CODE__FORBIDDEN,
 				  "only administrators may do this");
 	else
@@ -144,9 +144,9 @@ struct jsl_store_waiter *jsl_store__waiter(const struct jsl_store *s, struct jsl
 }
 
 void jsl_store__take_question(struct jsl_store *s, struct jsl_store_node *from,
-			      Store__Question *question)
+			      Store__RpcRequest *question)
 {
-	bool forget = question->kind == STORE__QUESTION__KIND__FORGET;
+	bool forget = question->kind == STORE__RPC_REQUEST__KIND__FORGET;
 	struct jsl_key key = {from->node.id, question->number};
 	struct jsl_store_waiter *w = jsl_store__waiter(s, key);
 

@@ -148,7 +148,7 @@ static void pass_on(struct jsl_store *s, struct jsl_store_task *t, Store__Output
 			jsl_container_of(it, struct jsl_store_waiter, place);
 
 		if (FOR_WAITERS + w->serial != o->number ||
-		    w->question->kind != STORE__QUESTION__KIND__WATCH)
+		    w->question->kind != STORE__RPC_REQUEST__KIND__WATCH)
 			continue;
 		if (has_news || !w->question->wait)
 			jsl_store__answer_news(s, w, t->job, has_news ? o : NULL);

@@ -46,17 +46,18 @@ void jsl_store__wake(struct jsl_store *s, struct jsl_list *place)
 		jsl_list_push_back(&s->session.woken, it);
 }
 
-void jsl_store__send(struct jsl_store *s, struct jsl_store_waiter *w, Store__Answer *a)
+void jsl_store__send(struct jsl_store *s, struct jsl_store_waiter *w, Store__RpcReply *a)
 {
 	Store__Message m = STORE__MESSAGE__INIT;
 
 	a->number = w->question->number;
-	m.answer = a;
+	m.rpc_reply = a;
 	w->from->untaken += store__message__get_packed_size(&m);
 	jsl_store__tell(s, w->from->node.id, &m);
 }
 
-void jsl_store__answer(struct jsl_store *s, struct jsl_store_waiter *w, Store__Answer *a)
+void jsl_store__answer(struct jsl_store *s, struct jsl_store_waiter *w,
+		       Store__RpcReply *a)
 {
 	jsl_store__send(s, w, a);
 	w->answered = true;
@@ -66,7 +67,7 @@ void jsl_store__answer(struct jsl_store *s, struct jsl_store_waiter *w, Store__A
 void jsl_store__refuse(struct jsl_store *s, struct jsl_store_waiter *w, Store__Code code,
 		       const char *fmt, ...)
 {
-	Store__Answer a = STORE__ANSWER__INIT;
+	Store__RpcReply a = STORE__RPC_REPLY__INIT;
 	char detail[2 * JSL_STORE_TEXT_MAX];
 	va_list args;
 

@@ -55,7 +55,7 @@ static Store__Backup describe(const struct jsl_store *s, size_t size)
 
 static void send_piece(struct jsl_store *s, struct jsl_store_waiter *w, uint8_t *buffer)
 {
-	Store__Answer a = STORE__ANSWER__INIT;
+	Store__RpcReply a = STORE__RPC_REPLY__INIT;
 	Store__Piece piece = STORE__PIECE__INIT;
 	Store__Backup backup;
 

@@ -61,7 +61,7 @@ bool jsl_store__plan(struct jsl_store *s, struct jsl_store_waiter *w,
 /* A function that names another one gets a copy of that one's fields. */
 static void put_function(struct jsl_store *s, struct jsl_store_waiter *w)
 {
-	Store__Question *q = w->question;
+	Store__RpcRequest *q = w->question;
 	jsl_autorelease Store__Request *own =
 		jsl_store_unpack(&store__request__descriptor, q->request);
 	jsl_autounref struct jsl_blob *flat = NULL;
@@ -95,7 +95,7 @@ static Store__FunctionView function_view(const struct jsl_state_version *v)
 	Store__FunctionView view = STORE__FUNCTION_VIEW__INIT;
 
 	view.version = v->record;
-	view.key = v->owner->key->name;
+	view.key_name = v->owner->key->name;
 	return view;
 }
 
@@ -118,7 +118,7 @@ static void list_functions(struct jsl_store *s, struct jsl_store_waiter *w)
 	jsl_autofree Store__FunctionView **list =
 		jsl_store__need(s, calloc(o->n + 1, sizeof(void *)));
 	const struct jsl_state_version *v = NULL;
-	Store__Answer a = STORE__ANSWER__INIT;
+	Store__RpcReply a = STORE__RPC_REPLY__INIT;
 
 	if (views == NULL || list == NULL ||
 	    (name != NULL &&
@@ -153,10 +153,10 @@ static void delete_function(struct jsl_store *s, struct jsl_store_waiter *w)
 
 #define NEW_KEY_WAIT_MS 2000 /* for a gateway that does not confirm it */
 
-static Store__KeyView key_view(struct jsl_store *s, const struct jsl_state_client *c)
+static Store__ApiKeyView key_view(struct jsl_store *s, const struct jsl_state_client *c)
 {
 	const struct jsl_store_account *a = jsl_store__account(s, c->key);
-	Store__KeyView view = STORE__KEY_VIEW__INIT;
+	Store__ApiKeyView view = STORE__API_KEY_VIEW__INIT;
 
 	view.key = c->key;
 	view.jobs = c->jobs.by_number.n;
@@ -179,7 +179,7 @@ static bool has_key(struct jsl_store *s, struct jsl_store_waiter *w)
 
 static int compare_keys(const void *a, const void *b)
 {
-	const Store__KeyView *x = a, *y = b;
+	const Store__ApiKeyView *x = a, *y = b;
 
 	return strcmp(x->key->name, y->key->name);
 }
@@ -188,11 +188,11 @@ static void list_keys(struct jsl_store *s, struct jsl_store_waiter *w)
 {
 	const struct jsl_order *o = &s->state.key_names;
 	const char *name = w->question->name;
-	jsl_autofree Store__KeyView *views =
+	jsl_autofree Store__ApiKeyView *views =
 		jsl_store__need(s, calloc(o->n + 1, sizeof(*views)));
-	jsl_autofree Store__KeyView **list =
+	jsl_autofree Store__ApiKeyView **list =
 		jsl_store__need(s, calloc(o->n + 1, sizeof(void *)));
-	Store__Answer a = STORE__ANSWER__INIT;
+	Store__RpcReply a = STORE__RPC_REPLY__INIT;
 
 	if (views == NULL || list == NULL || (name != NULL && !has_key(s, w)))
 		return;
@@ -221,7 +221,7 @@ void jsl_store__unsettle(struct jsl_store *s)
 
 /* The gateway that has asked gets the key before the answer, on the same link. */
 static bool is_known(const struct jsl_store *s, const struct jsl_store_waiter *w,
-		     const Store__Key *key)
+		     const Store__ApiKey *key)
 {
 	for (size_t i = 0; i < s->session.nodes.n; i++) {
 		const struct jsl_store_node *n = jsl_order_at(&s->session.nodes, i);
@@ -237,8 +237,8 @@ static void answer_new_key(struct jsl_store *s, struct jsl_store_waiter *w)
 {
 	const struct jsl_state_client *c =
 		jsl_state_key_hashed(&s->state, w->question->key->hash);
-	Store__Answer a = STORE__ANSWER__INIT;
-	Store__KeyView view, *views = &view;
+	Store__RpcReply a = STORE__RPC_REPLY__INIT;
+	Store__ApiKeyView view, *views = &view;
 
 	if (c == NULL) {
 		jsl_store__refuse(s, w, STORE__CODE__NOT_FOUND,
@@ -303,9 +303,9 @@ static void tell_about(struct jsl_store *s, struct jsl_store_waiter *w)
 	struct jsl_queue_leader_stats queue = s->opts.io->queue_stats(s->opts.arg);
 	jsl_autofree Store__Unfit **unfit =
 		jsl_store__need(s, calloc(x->nodes.n, sizeof(void *)));
-	Store__KeyView view = key_view(s, w->client), *key = &view;
+	Store__ApiKeyView view = key_view(s, w->client), *key = &view;
 	Store__About about = STORE__ABOUT__INIT;
-	Store__Answer a = STORE__ANSWER__INIT;
+	Store__RpcReply a = STORE__RPC_REPLY__INIT;
 
 	about.waiting = queue.waiting;
 	for (size_t i = 0; i < x->accounts.n; i++)
@@ -334,12 +334,12 @@ static void tell_about(struct jsl_store *s, struct jsl_store_waiter *w)
 void jsl_store__serve_catalog(struct jsl_store *s, struct jsl_store_waiter *w)
 {
 	switch (w->question->kind) {
-	case STORE__QUESTION__KIND__PUT_FUNCTION: put_function(s, w); break;
-	case STORE__QUESTION__KIND__FUNCTIONS: list_functions(s, w); break;
-	case STORE__QUESTION__KIND__DELETE_FUNCTION: delete_function(s, w); break;
-	case STORE__QUESTION__KIND__PUT_KEY: put_key(s, w); break;
-	case STORE__QUESTION__KIND__KEYS: list_keys(s, w); break;
-	case STORE__QUESTION__KIND__DELETE_KEY: delete_key(s, w); break;
+	case STORE__RPC_REQUEST__KIND__PUT_FUNCTION: put_function(s, w); break;
+	case STORE__RPC_REQUEST__KIND__FUNCTIONS: list_functions(s, w); break;
+	case STORE__RPC_REQUEST__KIND__DELETE_FUNCTION: delete_function(s, w); break;
+	case STORE__RPC_REQUEST__KIND__PUT_KEY: put_key(s, w); break;
+	case STORE__RPC_REQUEST__KIND__KEYS: list_keys(s, w); break;
+	case STORE__RPC_REQUEST__KIND__DELETE_KEY: delete_key(s, w); break;
 	default: tell_about(s, w); break;
 	}
 }
@@ -359,9 +359,9 @@ static const char *explain(Store__Code code)
 void jsl_store__answer_effect(struct jsl_store *s, struct jsl_store_waiter *w,
 			      const struct jsl_state_effect *e)
 {
-	Store__Answer a = STORE__ANSWER__INIT;
+	Store__RpcReply a = STORE__RPC_REPLY__INIT;
 	Store__FunctionView function, *functions = &function;
-	Store__KeyView key, *keys = &key;
+	Store__ApiKeyView key, *keys = &key;
 
 	if (e->client != NULL && e->created && w->question->key != NULL) {
 		w->until_at = new_key_deadline(s);

@@ -121,7 +121,7 @@ static void call(struct jsl_store *s, struct jsl_store_waiter *w, struct draft *
 }
 
 /* S14: a request has passed the quotas if it runs, or is on its way into the journal. */
-static bool is_admitted(const struct jsl_store *s, const Store__Question *q)
+static bool is_admitted(const struct jsl_store *s, const Store__RpcRequest *q)
 {
 	struct jsl_queue_id id;
 
@@ -134,7 +134,7 @@ static void begin(struct jsl_store *s, struct jsl_store_waiter *w, struct draft 
 {
 	jsl_autorelease Store__Request *own =
 		jsl_store_unpack(&store__request__descriptor, w->question->request);
-	bool is_call = w->question->kind == STORE__QUESTION__KIND__CALL;
+	bool is_call = w->question->kind == STORE__RPC_REQUEST__KIND__CALL;
 	bool admitted = is_admitted(s, w->question);
 	struct jsl_store_account *a = jsl_store__account(s, w->client->key);
 	Store__Request *request = &d->plan.request;
@@ -165,7 +165,7 @@ static void begin(struct jsl_store *s, struct jsl_store_waiter *w, struct draft 
 
 void jsl_store__serve_new(struct jsl_store *s, struct jsl_store_waiter *w)
 {
-	const Store__Question *q = w->question;
+	const Store__RpcRequest *q = w->question;
 	struct jsl_state_effect old;
 	struct draft d;
 
@@ -182,7 +182,7 @@ void jsl_store__serve_new(struct jsl_store *s, struct jsl_store_waiter *w)
 		jsl_store__answer_effect(s, w, &old);
 	else if (jsl_store__task(s, q->id.data) != NULL)
 		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST, "a call has this id");
-	else if (q->kind == STORE__QUESTION__KIND__CALL &&
+	else if (q->kind == STORE__RPC_REQUEST__KIND__CALL &&
 		 jsl_store__is_submitting(s, jsl_key_bytes(q->id.data)))
 		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST, "a job has this id");
 	else
@@ -210,30 +210,30 @@ static void delete_job(struct jsl_store *s, struct jsl_store_waiter *w,
 
 void jsl_store__serve_job(struct jsl_store *s, struct jsl_store_waiter *w)
 {
-	const Store__Question *q = w->question;
+	const Store__RpcRequest *q = w->question;
 	struct jsl_state_job *job = jsl_state_job(&s->state, q->id);
 	struct jsl_store_task *t = jsl_store__task(s, q->id.data);
-	Store__Answer a = STORE__ANSWER__INIT;
+	Store__RpcReply a = STORE__RPC_REPLY__INIT;
 
 	if (job != NULL && w->client->key->number != 0 && job->owner != w->client)
 		job = NULL;
-	if (job == NULL && q->kind == STORE__QUESTION__KIND__DELETE && q->repeated) {
+	if (job == NULL && q->kind == STORE__RPC_REQUEST__KIND__DELETE && q->repeated) {
 		jsl_store__answer(s, w, &a);
 	} else if (job == NULL) {
 		jsl_store__refuse(s, w, STORE__CODE__NOT_FOUND,
 				  "there is no such job; it may have been deleted");
-	} else if (q->kind == STORE__QUESTION__KIND__DELETE) {
+	} else if (q->kind == STORE__RPC_REQUEST__KIND__DELETE) {
 		delete_job(s, w, job);
-	} else if (q->kind == STORE__QUESTION__KIND__REQUEST) {
+	} else if (q->kind == STORE__RPC_REQUEST__KIND__REQUEST) {
 		JSL_STORE_SET(&a, request, jsl_store_bytes(job->request));
 		jsl_store__answer(s, w, &a);
-	} else if (t == NULL || (q->kind == STORE__QUESTION__KIND__JOB && !q->wait)) {
+	} else if (t == NULL || (q->kind == STORE__RPC_REQUEST__KIND__JOB && !q->wait)) {
 		jsl_store__answer_job(s, w, job);
-	} else if (q->kind == STORE__QUESTION__KIND__WATCH) {
+	} else if (q->kind == STORE__RPC_REQUEST__KIND__WATCH) {
 		jsl_store__watch(s, w, t);
 	} else {
 		jsl_store__park(w, &t->waiters);
-		if (q->kind == STORE__QUESTION__KIND__CANCEL)
+		if (q->kind == STORE__RPC_REQUEST__KIND__CANCEL)
 			jsl_store__cancel(s, t);
 	}
 }

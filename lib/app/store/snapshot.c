@@ -34,7 +34,7 @@ static bool put_message(struct jsl_state_snapshot *s, const ProtobufCMessage *m)
 
 static bool put_key(struct jsl_state_snapshot *s, const struct jsl_state_client *c)
 {
-	Store__Key key = *c->key;
+	Store__ApiKey key = *c->key;
 
 	if (c->jobs.missed != 0)
 		JSL_STORE_SET(&key, missed, c->jobs.missed);
@@ -156,7 +156,7 @@ static int corrupt(void *message)
 
 static int load_key(struct jsl_state *st, ProtobufCBinaryData *rest)
 {
-	Store__Key *key = take_message(rest, &store__key__descriptor, NULL);
+	Store__ApiKey *key = take_message(rest, &store__api_key__descriptor, NULL);
 
 	if (key == NULL || key->number > st->number || key->missed > st->jobs.missed)
 		return corrupt(key);

@@ -72,7 +72,7 @@ static void free_client(struct jsl_state_client *c)
 	free(c);
 }
 
-int jsl_state_add_key(struct jsl_state *st, Store__Key *key)
+int jsl_state_add_key(struct jsl_state *st, Store__ApiKey *key)
 {
 	struct jsl_state_client *c = calloc(1, sizeof(*c));
 
@@ -106,7 +106,7 @@ static void collect_client(struct jsl_state *st, struct jsl_state_client *c)
 
 void jsl_state_revoke(struct jsl_state *st, struct jsl_state_client *c)
 {
-	Store__Key *key = c->key;
+	Store__ApiKey *key = c->key;
 
 	jsl_order_remove(&st->key_names, name_key(st, key->name), c);
 	jsl_order_remove(&st->key_hashes, hash_of(st, key->hash.data, key->hash.len), c);
@@ -376,14 +376,14 @@ void jsl_state_remove_job(struct jsl_state *st, struct jsl_state_job *job)
 
 int jsl_state_init(struct jsl_state *st, uint64_t seed)
 {
-	Store__Key *administrators = malloc(sizeof(*administrators));
+	Store__ApiKey *administrators = malloc(sizeof(*administrators));
 
 	*st = (struct jsl_state){.format = JSL_STORE_FORMAT_0_2, .seed = seed};
 	jsl_map_init(&st->by_id, seed);
 	jsl_map_init(&st->by_idempotency, seed);
 	if (administrators == NULL)
 		return -ENOMEM;
-	store__key__init(administrators);
+	store__api_key__init(administrators);
 	return jsl_state_add_key(st, administrators);
 }
 

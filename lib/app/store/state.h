@@ -34,7 +34,7 @@ struct jsl_state_jobs {
 
 /* A key, or the administrators. A deleted key stays until it owns nothing. */
 struct jsl_state_client {
-	Store__Key *key;
+	Store__ApiKey *key;
 	struct jsl_state_jobs jobs;
 	size_t n_versions;
 };
@@ -132,7 +132,7 @@ uint64_t jsl_state_job_cost(const Store__Job *record, size_t request_len,
 uint64_t jsl_state_version_cost(size_t request_len);
 
 /* These take the record, also on an error, and copy @request. */
-int jsl_state_add_key(struct jsl_state *st, Store__Key *key);
+int jsl_state_add_key(struct jsl_state *st, Store__ApiKey *key);
 int jsl_state_add_version(struct jsl_state *st, Store__Version *record,
 			  ProtobufCBinaryData request);
 /** jsl_state_changed() must follow. */

@@ -46,7 +46,7 @@ static void look_at_runs_of(struct jsl_store *s, uint64_t worker)
 static void welcome(struct jsl_store *s, const struct jsl_store_node *n)
 {
 	const struct jsl_order *o = &s->state.key_names;
-	jsl_autofree Store__Key **keys =
+	jsl_autofree Store__ApiKey **keys =
 		jsl_store__need(s, calloc(o->n + 1, sizeof(void *)));
 	Store__Welcome greeting = STORE__WELCOME__INIT;
 	Store__Message m = STORE__MESSAGE__INIT;
@@ -103,8 +103,8 @@ static void from_node(struct jsl_store *s, const struct jsl_service_event *ev)
 
 	if (m == NULL || n == NULL)
 		return;
-	if (m->question != NULL) {
-		jsl_store__take_question(s, n, jsl_steal(&m->question));
+	if (m->rpc_request != NULL) {
+		jsl_store__take_question(s, n, jsl_steal(&m->rpc_request));
 	} else if (m->output != NULL) {
 		jsl_store__take_output(s, n->node, m->output);
 	} else if (m->has_taken) {

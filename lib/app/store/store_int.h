@@ -85,7 +85,7 @@ struct jsl_store_waiter {
 	struct jsl_map_node by_number; /* with the id of its node */
 	struct jsl_list list;	       /* of its node */
 	struct jsl_list place;	       /* where it waits, or in `woken` */
-	Store__Question *question;
+	Store__RpcRequest *question;
 	struct jsl_store_node *from;
 	struct jsl_state_client *client; /* while it is tried */
 	struct jsl_store_task *call;
@@ -197,9 +197,10 @@ void jsl_store__tell(struct jsl_store *s, uint64_t to, const Store__Message *m);
 void jsl_store__tell_gateways(struct jsl_store *s, const Store__Message *m);
 void jsl_store__tell_leader(struct jsl_store *s, const Store__Message *m);
 /** Sends a part of the answer; @w goes on. */
-void jsl_store__send(struct jsl_store *s, struct jsl_store_waiter *w, Store__Answer *a);
+void jsl_store__send(struct jsl_store *s, struct jsl_store_waiter *w, Store__RpcReply *a);
 /** A waiter without a call is freed at the end of the step. */
-void jsl_store__answer(struct jsl_store *s, struct jsl_store_waiter *w, Store__Answer *a);
+void jsl_store__answer(struct jsl_store *s, struct jsl_store_waiter *w,
+		       Store__RpcReply *a);
 __attribute__((format(printf, 4, 5))) void jsl_store__refuse(struct jsl_store *s,
 							     struct jsl_store_waiter *w,
 							     Store__Code code,
@@ -210,7 +211,8 @@ void jsl_store__wake(struct jsl_store *s, struct jsl_list *place);
 /* ---- accounts.c ---- */
 
 /** Finds or makes the account of @key, and takes the key's present numbers. */
-struct jsl_store_account *jsl_store__account(struct jsl_store *s, const Store__Key *key);
+struct jsl_store_account *jsl_store__account(struct jsl_store *s,
+					     const Store__ApiKey *key);
 /** Call this after a change of its ready tasks, and to change the number of its runs. */
 void jsl_store__account_update(struct jsl_store *s, struct jsl_store_account *a,
 			       int runs);
@@ -340,7 +342,7 @@ bool jsl_store__plan(struct jsl_store *s, struct jsl_store_waiter *w,
 
 /** Takes @question. */
 void jsl_store__take_question(struct jsl_store *s, struct jsl_store_node *from,
-			      Store__Question *question);
+			      Store__RpcRequest *question);
 struct jsl_store_waiter *jsl_store__waiter(const struct jsl_store *s, struct jsl_key key);
 void jsl_store__drop_waiters(struct jsl_store *s, struct jsl_store_node *of);
 void jsl_store__try_woken(struct jsl_store *s);

@@ -33,7 +33,7 @@ static Store__JobView *summarize(const struct jsl_store *s, struct view *v,
 	v->whole.result = job->summary;
 	v->view.job = &v->job;
 	v->view.whole = &v->whole;
-	v->view.key = owner->key->name;
+	v->view.key_name = owner->key->name;
 	if (job->status == JSL_STORE_WAITING)
 		JSL_STORE_SET(&v->view, ahead,
 			      jsl_store__task_ahead(jsl_store__task(s, job->id.data)));
@@ -43,7 +43,7 @@ static Store__JobView *summarize(const struct jsl_store *s, struct view *v,
 static void answer_with(struct jsl_store *s, struct jsl_store_waiter *w,
 			Store__JobView *view, Store__Output *output)
 {
-	Store__Answer a = STORE__ANSWER__INIT;
+	Store__RpcReply a = STORE__RPC_REPLY__INIT;
 
 	a.jobs = &view;
 	a.n_jobs = 1;
@@ -120,7 +120,7 @@ static bool is_like(const char *wanted, const char *text)
 	return wanted == NULL || (text != NULL && strcmp(wanted, text) == 0);
 }
 
-static bool matches(const Store__Question *q, const Store__Job *job)
+static bool matches(const Store__RpcRequest *q, const Store__Job *job)
 {
 	bool failed = job->mark != 0 && job->status != JSL_STATUS_OK;
 
@@ -138,7 +138,7 @@ struct page {
 };
 
 /* Marks are read upwards, numbers downwards. */
-static void scan(const struct jsl_state_jobs *jobs, const Store__Question *q,
+static void scan(const struct jsl_state_jobs *jobs, const Store__RpcRequest *q,
 		 struct page *p)
 {
 	const struct jsl_order *o = q->has_since ? &jobs->by_mark : &jobs->by_number;
@@ -168,8 +168,8 @@ void jsl_store__serve_list(struct jsl_store *s, struct jsl_store_waiter *w)
 {
 	Store__JobView *pointers[JSL_STORE_LIST_MAX];
 	jsl_autofree struct view *views = NULL;
-	Store__Answer a = STORE__ANSWER__INIT;
-	Store__Question *q = w->question;
+	Store__RpcReply a = STORE__RPC_REPLY__INIT;
+	Store__RpcRequest *q = w->question;
 	struct page p;
 
 	if (q->since > s->state.mark) { /* it would miss jobs without a word */

@@ -12,7 +12,7 @@ SEEDS=3000 # a run ends at its first failure
 # rule @ the mistake @ test @ file in lib @ edit by sed
 rows() {
 	cat <<'ROWS'
-S1@202 before the commit@sim_store@store/serve_jobs.c@s/^\ta->n_waiting++;/& Store__Answer x = STORE__ANSWER__INIT; Store__JobView v = STORE__JOB_VIEW__INIT, *p = \&v; v.job = c.job; v.whole = d->runs[0]; x.jobs = \&p; x.n_jobs = 1; jsl_store__answer(s, w, \&x);/
+S1@202 before the commit@sim_store@store/serve_jobs.c@s/^\ta->n_waiting++;/& Store__RpcReply x = STORE__RPC_REPLY__INIT; Store__JobView v = STORE__JOB_VIEW__INIT, *p = \&v; v.job = c.job; v.whole = d->runs[0]; x.jobs = \&p; x.n_jobs = 1; jsl_store__answer(s, w, \&x);/
 S1@a repeated job is a new one@sim_store@store/serve_jobs.c@s/= q->has_idempotency/= false/
 S1@the second END wins@store_parts@store/apply.c@s/->order != 0)/->order == 9)/; s/job->record->mark == 0 ? job : NULL/(job->n_ended = 0, job)/
 S1@a deposed leader's command counts@store@store/store.c@s/c->epoch != entry->epoch/false/
@@ -52,8 +52,8 @@ S18@a backup is the present state@store_backup@store/serve_backup.c@s/^\tpiece.o
 S18@pieces of two leaders are joined@sim_store@service/backup_copy.c@s/piece->begins != NULL/& \&\& ((struct jsl_backup_copy *)copy)->len == 0/
 S18@a backup fills the window@store_backup@store/serve_backup.c@s|JSL_STORE_WINDOW / 2|JSL_STORE_WINDOW * 2|
 S18@a key gets a backup@store_backup@store/questions.c@s/serve_backup, ADMINISTRATOR/serve_backup, 0/
-S18@a long backup is given up@store_backup@store/asker.c@s/q->due_us = now_us;//
-S19@gateways hear of no slack@store@store/asker.c@s/4 \* slack_ms/0/
+S18@a long backup is given up@store_backup@store/client.c@s/q->due_us = now_us;//
+S19@gateways hear of no slack@store@store/client.c@s/4 \* slack_ms/0/
 S19@calls are given up after 10 s@store@store/runs.c@s/jsl_store__timeout(s, STRAY_MS)/STRAY_MS/
 S19@slow disks give no slack@store@store/slack.c@s/x->commit_ms/0/
 S20@runs keep their workers@store_backup@store/new_history.c@s/r = run_again(st, job)/r = 0/

@@ -22,7 +22,7 @@
 
 #include "base/rng.h"
 #include "cluster/cluster.h"
-#include "app/store/asker.h"
+#include "app/store/client.h"
 #include "app/store/store.h"
 
 #define MS(n) ((uint64_t)(n) * 1000)
@@ -41,7 +41,7 @@ struct sim_node {
 	uint64_t id, life;
 	struct jsl_cluster *cluster; /* NULL: down */
 	struct jsl_store *store;
-	struct jsl_asker *asker;
+	struct jsl_store_client *store_client;
 	uint64_t clock_us, wall_ms; /* at time 0 */
 	uint64_t wake_at, paused_until, cut_until;
 	uint64_t appends, saves;
@@ -135,18 +135,18 @@ void sim_cut_power(struct sim_node *n);
 struct sim_node *sim_leader(void);
 
 /* sim_asking.c */
-#define KIND(name) STORE__QUESTION__KIND__##name
+#define KIND(name) STORE__RPC_REQUEST__KIND__##name
 
 /* A question with all that it points to. */
 struct sim_draft {
-	Store__Question question;
+	Store__RpcRequest question;
 	Store__Request request;
 	Store__Limits ceiling, limits;
 	Store__File source, *source_list;
 	Store__Files sources;
 	Store__Cases cases;
 	Store__Case each[8], *case_list[8];
-	Store__Key key;
+	Store__ApiKey key;
 	Store__Cursor cursor;
 	uint8_t id[JSL_STORE_ID_LEN], hash[JSL_STORE_HASH_LEN],
 		secret[JSL_STORE_HASH_LEN];
@@ -154,15 +154,15 @@ struct sim_draft {
 
 ProtobufCBinaryData sim_text(const char *text);
 /* Begins the one draft, with a new id. @key: a name, which is its secret too; or NULL. */
-struct sim_draft *sim_draft(Store__Question__Kind kind, const char *key);
+struct sim_draft *sim_draft(Store__RpcRequest__Kind kind, const char *key);
 struct sim_draft *sim_draft_job(const char *key, const char *source, const char *input);
 struct sim_draft *sim_draft_key(const char *name);
 void sim_add_case(struct sim_draft *d, const char *input, const char *expected);
 void sim_set_idempotency(struct sim_draft *d, uint64_t number);
-struct jsl_asker_question *sim_ask(struct sim_node *gateway, struct sim_draft *d,
-				   uint64_t wait_us, jsl_asker_fn fn, void *arg);
+struct jsl_store_rpc *sim_ask(struct sim_node *gateway, struct sim_draft *d,
+			      uint64_t wait_us, jsl_store_reply_fn fn, void *arg);
 /* Runs until the answer is there, which lasts until the next call. */
-const Store__Answer *sim_await(struct sim_draft *d, uint64_t wait_us);
+const Store__RpcReply *sim_await(struct sim_draft *d, uint64_t wait_us);
 /* The result of @run, which lasts until the next call. */
 const struct jsl_result *sim_result(const Store__Run *run);
 

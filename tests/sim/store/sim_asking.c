@@ -14,18 +14,18 @@ ProtobufCBinaryData sim_text(const char *text)
 	return (ProtobufCBinaryData){strlen(text), (uint8_t *)text};
 }
 
-struct sim_draft *sim_draft(Store__Question__Kind kind, const char *key)
+struct sim_draft *sim_draft(Store__RpcRequest__Kind kind, const char *key)
 {
 	static struct sim_draft d;
 
-	d = (struct sim_draft){.question = STORE__QUESTION__INIT,
+	d = (struct sim_draft){.question = STORE__RPC_REQUEST__INIT,
 			       .request = STORE__REQUEST__INIT,
 			       .ceiling = STORE__LIMITS__INIT,
 			       .limits = STORE__LIMITS__INIT,
 			       .source = STORE__FILE__INIT,
 			       .sources = STORE__FILES__INIT,
 			       .cases = STORE__CASES__INIT,
-			       .key = STORE__KEY__INIT,
+			       .key = STORE__API_KEY__INIT,
 			       .cursor = STORE__CURSOR__INIT};
 	for (size_t i = 0; i < sizeof(d.id) - 2; i++)
 		d.id[i] = (uint8_t)sim_between(0, 255);
@@ -38,7 +38,7 @@ struct sim_draft *sim_draft(Store__Question__Kind kind, const char *key)
 	d.request.limits = &d.limits;
 	if (key != NULL) {
 		snprintf((char *)d.hash, sizeof(d.hash), "%s", key);
-		JSL_STORE_SET(&d.question, key_hash, ALL(d.hash));
+		JSL_STORE_SET(&d.question, api_key_hash, ALL(d.hash));
 	}
 	return &d;
 }
@@ -90,28 +90,28 @@ void sim_set_idempotency(struct sim_draft *d, uint64_t number)
 	JSL_STORE_SET(&d->question, idempotency, ALL(d->secret));
 }
 
-struct jsl_asker_question *sim_ask(struct sim_node *gateway, struct sim_draft *d,
-				   uint64_t wait_us, jsl_asker_fn fn, void *arg)
+struct jsl_store_rpc *sim_ask(struct sim_node *gateway, struct sim_draft *d,
+			      uint64_t wait_us, jsl_store_reply_fn fn, void *arg)
 {
 	jsl_autounref struct jsl_blob *request = jsl_store_pack(&d->request.base);
-	struct jsl_asker_question *q;
+	struct jsl_store_rpc *q;
 
 	JSL_STORE_SET(&d->question, request, jsl_store_bytes(request));
-	q = jsl_asker_ask(gateway->asker, sim_time(gateway).now_us, &d->question, wait_us,
-			  fn, arg);
+	q = jsl_store_client_send(gateway->store_client, sim_time(gateway).now_us,
+				  &d->question, wait_us, fn, arg);
 	sim_arm(gateway);
 	return q;
 }
 
-static void keep(void *arg, const Store__Answer *answer)
+static void keep(void *arg, const Store__RpcReply *answer)
 {
 	jsl_autounref struct jsl_blob *packed = jsl_store_pack(&answer->base);
 
 	*(void **)arg =
-		jsl_store_unpack(&store__answer__descriptor, jsl_store_bytes(packed));
+		jsl_store_unpack(&store__rpc_reply__descriptor, jsl_store_bytes(packed));
 }
 
-const Store__Answer *sim_await(struct sim_draft *d, uint64_t wait_us)
+const Store__RpcReply *sim_await(struct sim_draft *d, uint64_t wait_us)
 {
 	static void *answer;
 

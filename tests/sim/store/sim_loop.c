@@ -87,7 +87,7 @@ int sim_step(struct sim_node *n, struct jsl_cluster_event ev)
 static uint64_t owner_deadline(const struct sim_node *n)
 {
 	return n->store != NULL ? jsl_store_deadline(n->store)
-				: jsl_asker_deadline(n->asker);
+				: jsl_store_client_deadline(n->store_client);
 }
 
 static void wake(struct sim_node *n, const struct sim_event *ev)
@@ -105,7 +105,7 @@ static void wake(struct sim_node *n, const struct sim_event *ev)
 	if (n->store != NULL)
 		jsl_store_timer(n->store, t);
 	else
-		jsl_asker_timer(n->asker, t.now_us);
+		jsl_store_client_timer(n->store_client, t.now_us);
 	if (owner_deadline(n) <= t.now_us)
 		sim_fail("the timer of node %" PRIu64 " spins", n->id);
 }

@@ -204,7 +204,7 @@ static void on_service(struct sim_node *n, const struct sim_event *ev)
 	if (n->store != NULL)
 		jsl_store_event(n->store, sim_time(n), &it->event);
 	else
-		jsl_asker_event(n->asker, sim_time(n).now_us, &it->event);
+		jsl_store_client_event(n->store_client, sim_time(n).now_us, &it->event);
 }
 
 static void service(void *arg, const struct jsl_service_event *ev)
@@ -384,7 +384,7 @@ void sim_start(struct sim_node *n)
 				       .max_bytes = sim.max_bytes,
 				       .keep_ms = DAY_MS + n->id,
 				       .seed = seed};
-	struct jsl_asker_opts asker = {ask, n, 64 << 20, seed};
+	struct jsl_store_client_opts asker = {ask, n, 64 << 20, seed};
 
 	if (n->cluster != NULL)
 		return;
@@ -397,7 +397,7 @@ void sim_start(struct sim_node *n)
 	store.clock = n->clock_us;
 	n->wall_ms = sim_between(100, 110) * DAY_MS;
 	n->store = n->id <= PEERS ? jsl_store_new(&store) : NULL;
-	n->asker = n->id > PEERS ? jsl_asker_new(&asker) : NULL;
+	n->store_client = n->id > PEERS ? jsl_store_client_new(&asker) : NULL;
 	new_cluster(n);
 	(void)sim_step(n, (struct jsl_cluster_event){.type = JSL_CLUSTER_EV_START});
 	sim_arm(n);
@@ -422,7 +422,7 @@ void sim_crash(struct sim_node *n)
 	sim_note("%" PRIu64 " crashes", n->id);
 	jsl_cluster_free(n->cluster);
 	jsl_store_free(n->store);
-	jsl_asker_free(n->asker);
+	jsl_store_client_free(n->store_client);
 	n->cluster = NULL;
 	sim_disconnect(n, 0);
 }

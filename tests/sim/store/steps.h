@@ -29,7 +29,7 @@ static inline void begin(void)
 
 static inline struct jsl_queue_id submit(struct sim_draft *d)
 {
-	const Store__Answer *a = sim_await(d, 0);
+	const Store__RpcReply *a = sim_await(d, 0);
 	struct jsl_queue_id id;
 
 	ck_assert_msg(a->code == CODE(OK), "%s", a->detail);
@@ -42,7 +42,7 @@ static inline struct jsl_queue_id run(const char *key, const char *input)
 	return submit(sim_draft_job(key, "plain", input));
 }
 
-static inline struct sim_draft *about(Store__Question__Kind kind, const char *key,
+static inline struct sim_draft *about(Store__RpcRequest__Kind kind, const char *key,
 				      struct jsl_queue_id id)
 {
 	struct sim_draft *d = sim_draft(kind, key);
@@ -51,7 +51,7 @@ static inline struct sim_draft *about(Store__Question__Kind kind, const char *ke
 	return d;
 }
 
-static inline struct sim_draft *named(Store__Question__Kind kind, const char *key,
+static inline struct sim_draft *named(Store__RpcRequest__Kind kind, const char *key,
 				      const char *name)
 {
 	struct sim_draft *d = sim_draft_job(key, "plain", NULL);
@@ -63,7 +63,7 @@ static inline struct sim_draft *named(Store__Question__Kind kind, const char *ke
 
 static inline const Store__JobView *look(struct jsl_queue_id id, uint64_t wait_ms)
 {
-	const Store__Answer *a = sim_await(about(KIND(JOB), NULL, id), MS(wait_ms));
+	const Store__RpcReply *a = sim_await(about(KIND(JOB), NULL, id), MS(wait_ms));
 
 	ck_assert_int_eq(a->code, CODE(OK));
 	return a->jobs[0];
@@ -97,7 +97,7 @@ static inline void restart_all(void)
 	start();
 }
 
-static inline void ignore(void *arg, const Store__Answer *a)
+static inline void ignore(void *arg, const Store__RpcReply *a)
 {
 	(void)arg;
 	(void)a;

@@ -117,7 +117,7 @@ static void take_piece(struct client *c, ProtobufCBinaryData piece)
 		sim_fail("T6: the pieces of %s are of two executions", text_of(c, 0));
 }
 
-static void take_news(struct client *c, const Store__Answer *a)
+static void take_news(struct client *c, const Store__RpcReply *a)
 {
 	const Store__JobView *v = a->jobs[0];
 
@@ -133,7 +133,7 @@ static void take_news(struct client *c, const Store__Answer *a)
 			sim_fail("T6: a case of %s is out of order", text_of(c, 0));
 }
 
-static void on_answer(void *arg, const Store__Answer *a)
+static void on_answer(void *arg, const Store__RpcReply *a)
 {
 	struct client *c = arg;
 
@@ -158,7 +158,7 @@ static void on_answer(void *arg, const Store__Answer *a)
 	}
 }
 
-static void on_list(void *arg, const Store__Answer *a)
+static void on_list(void *arg, const Store__RpcReply *a)
 {
 	(void)arg;
 	follower.line.gateway = NULL;
@@ -220,7 +220,7 @@ static void check_restored(const struct jsl_blob *snapshot)
 	jsl_state_deinit(&st);
 }
 
-static void on_backup(void *arg, const Store__Answer *a)
+static void on_backup(void *arg, const Store__RpcReply *a)
 {
 	size_t len = 0;
 	uint8_t *file = jsl_backup_copy_finish(&keeper.copy, &len);
@@ -291,9 +291,10 @@ static void ask_for_backup(void)
 		c->had_ended = c->reads > 0;
 	}
 	jsl_backup_copy_deinit(&keeper.copy);
-	jsl_asker_read_pieces(sim_ask(keeper.line.gateway, sim_draft(KIND(BACKUP), NULL),
-				      0, on_backup, NULL),
-			      on_piece, NULL);
+	jsl_store_rpc_read_pieces(sim_ask(keeper.line.gateway,
+					  sim_draft(KIND(BACKUP), NULL), 0, on_backup,
+					  NULL),
+				  on_piece, NULL);
 }
 
 /* A function that is larger than the part of the window that a backup may use. */

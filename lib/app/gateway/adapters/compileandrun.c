@@ -42,8 +42,8 @@ struct flight {
 	struct jsl_list waiters; /* of struct waiter, the first request first */
 	struct jsl_list keys;	 /* of struct jsl_idempotency_key, without an answer */
 	struct jsl_queue_id job;
-	struct jsl_asker_question *call; /* instead of the job, for a key */
-	uint64_t generation;		 /* of the cache when the job was submitted */
+	struct jsl_store_rpc *call; /* instead of the job, for a key */
+	uint64_t generation;	    /* of the cache when the job was submitted */
 	char *why; /* the encoding of a source is wrong; see struct jsl_program */
 };
 
@@ -107,7 +107,7 @@ static void on_gone(void *arg)
 		return;
 	land(f, NULL);
 	if (f->call != NULL)
-		jsl_asker_forget(f->gateway->asker, f->call);
+		jsl_store_client_forget(f->gateway->store_client, f->call);
 	else
 		f->gateway->cluster.cancel(f->gateway->cluster.arg, f->job);
 	flight_free(f);
@@ -175,7 +175,7 @@ static void on_end(void *arg, const struct jsl_queue_message *end)
 	flight_free(f);
 }
 
-static void refuse_all(struct flight *f, const Store__Answer *answer)
+static void refuse_all(struct flight *f, const Store__RpcReply *answer)
 {
 	f->gateway->full += answer->code == STORE__CODE__FULL;
 	land(f, NULL);
@@ -190,7 +190,7 @@ static void refuse_all(struct flight *f, const Store__Answer *answer)
 	flight_free(f);
 }
 
-static void on_called(void *arg, const Store__Answer *answer)
+static void on_called(void *arg, const Store__RpcReply *answer)
 {
 	struct jsl_queue_message end = {0};
 	struct flight *f = arg;
@@ -220,7 +220,7 @@ static int call(struct flight *f, const struct wanted *wanted)
 		jsl_gateway__limits(&spec->limits, (uint32_t)spec->stack_mb);
 	ProtobufCBinaryData input = {spec->input.len, (uint8_t *)spec->input.data};
 	Store__Request request = STORE__REQUEST__INIT;
-	Store__Question q = STORE__QUESTION__INIT;
+	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
 	jsl_autounref struct jsl_blob *packed = NULL;
 	struct jsl_reader r = {0};
 
@@ -234,7 +234,7 @@ static int call(struct flight *f, const struct wanted *wanted)
 	jsl_reader_deinit(&r);
 	if (r.status != 0)
 		return r.status == 413 ? -E2BIG : -ENOMEM;
-	q.kind = STORE__QUESTION__KIND__CALL;
+	q.kind = STORE__RPC_REQUEST__KIND__CALL;
 	JSL_STORE_SET(&q, request, jsl_store_bytes(packed));
 	f->call = jsl_gateway__ask(f->gateway, wanted->req, &q, 0, on_called, f);
 	return f->call != NULL ? 0 : -ENOBUFS;
@@ -396,7 +396,7 @@ static void serve_by_flight(struct jsl_gateway *g, struct jsl_http_req *req,
 
 static int hash(struct jsl_gateway *g, struct wanted *wanted, const char *idempotency_key)
 {
-	const Store__Key *client = jsl_gateway__key(g, wanted->req);
+	const Store__ApiKey *client = jsl_gateway__key(g, wanted->req);
 	int r = jsl_request_key(g->hash, &wanted->spec, &wanted->key);
 
 	wanted->has_idempotency_key = idempotency_key != NULL;

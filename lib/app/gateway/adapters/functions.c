@@ -35,7 +35,7 @@ static void refuse_failed(struct jsl_exchange *x, const Store__JobView *view)
 
 /* ---- storing ---- */
 
-static void on_stored(struct jsl_exchange *x, const Store__Answer *answer)
+static void on_stored(struct jsl_exchange *x, const Store__RpcReply *answer)
 {
 	jsl_exchange_reply(x, answer->created ? 201 : 200,
 			   jsl_render_function(answer->functions[0]));
@@ -44,9 +44,9 @@ static void on_stored(struct jsl_exchange *x, const Store__Answer *answer)
 static void store(struct jsl_exchange *x)
 {
 	jsl_autounref struct jsl_blob *packed = jsl_steal(&x->request);
-	Store__Question q = STORE__QUESTION__INIT;
+	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
 
-	q.kind = STORE__QUESTION__KIND__PUT_FUNCTION;
+	q.kind = STORE__RPC_REQUEST__KIND__PUT_FUNCTION;
 	q.name = x->name;
 	JSL_STORE_SET(&q, request, jsl_store_bytes(packed));
 	jsl_exchange_ask(x, &q, 0, on_stored);
@@ -62,7 +62,7 @@ static void refuse_source(struct jsl_exchange *x, const Store__JobView *view)
 		json_pack("{s:O}", "diagnostics", json_object_get(job, "diagnostics")));
 }
 
-static void on_compiled(struct jsl_exchange *x, const Store__Answer *answer)
+static void on_compiled(struct jsl_exchange *x, const Store__RpcReply *answer)
 {
 	switch (answer->jobs[0]->job->status) {
 	case JSL_STATUS_OK: store(x); break;
@@ -75,11 +75,11 @@ static void on_compiled(struct jsl_exchange *x, const Store__Answer *answer)
 void jsl_api_put_function(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	Store__Request request = STORE__REQUEST__INIT;
-	Store__Question q = STORE__QUESTION__INIT;
+	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
 
 	if (!read_name(x, r, false) || !jsl_exchange_request(x, r, &request))
 		return;
-	q.kind = STORE__QUESTION__KIND__CALL;
+	q.kind = STORE__RPC_REQUEST__KIND__CALL;
 	JSL_STORE_SET(&q, compile_only, true);
 	JSL_STORE_SET(&q, request, jsl_store_bytes(x->request));
 	/* The source of another function has been compiled, but only by its own JDK. */
@@ -93,7 +93,7 @@ void jsl_api_put_function(struct jsl_exchange *x, struct jsl_reader *r)
 
 /* ---- calling ---- */
 
-static void on_called(struct jsl_exchange *x, const Store__Answer *answer)
+static void on_called(struct jsl_exchange *x, const Store__RpcReply *answer)
 {
 	const Store__JobView *view = answer->jobs[0];
 	ProtobufCBinaryData encoded = view->whole->result;
@@ -142,7 +142,7 @@ void jsl_api_call(struct jsl_exchange *x, struct jsl_reader *r)
 
 /* ---- reading and deleting ---- */
 
-static json_t *all_of(const Store__Answer *answer)
+static json_t *all_of(const Store__RpcReply *answer)
 {
 	json_t *array = json_array();
 
@@ -151,21 +151,21 @@ static json_t *all_of(const Store__Answer *answer)
 	return array;
 }
 
-static void show_all(struct jsl_exchange *x, const Store__Answer *answer)
+static void show_all(struct jsl_exchange *x, const Store__RpcReply *answer)
 {
 	jsl_exchange_reply(x, 200, json_pack("{s:o}", "functions", all_of(answer)));
 }
 
 void jsl_api_functions(struct jsl_exchange *x, struct jsl_reader *r)
 {
-	Store__Question q = STORE__QUESTION__INIT;
+	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
 
 	(void)r;
-	q.kind = STORE__QUESTION__KIND__FUNCTIONS;
+	q.kind = STORE__RPC_REQUEST__KIND__FUNCTIONS;
 	jsl_exchange_ask(x, &q, 0, show_all);
 }
 
-static void show_one(struct jsl_exchange *x, const Store__Answer *answer)
+static void show_one(struct jsl_exchange *x, const Store__RpcReply *answer)
 {
 	size_t i = answer->n_functions - 1;
 	json_t *o;
@@ -181,11 +181,11 @@ static void show_one(struct jsl_exchange *x, const Store__Answer *answer)
 
 void jsl_api_function(struct jsl_exchange *x, struct jsl_reader *r)
 {
-	Store__Question q = STORE__QUESTION__INIT;
+	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
 
 	if (!read_name(x, r, true))
 		return;
-	q.kind = STORE__QUESTION__KIND__FUNCTIONS;
+	q.kind = STORE__RPC_REQUEST__KIND__FUNCTIONS;
 	q.name = x->name;
 	if (x->version != 0)
 		JSL_STORE_SET(&q, version, x->version);
@@ -194,9 +194,9 @@ void jsl_api_function(struct jsl_exchange *x, struct jsl_reader *r)
 
 void jsl_api_delete_function(struct jsl_exchange *x, struct jsl_reader *r)
 {
-	Store__Question q = STORE__QUESTION__INIT;
+	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
 
-	q.kind = STORE__QUESTION__KIND__DELETE_FUNCTION;
+	q.kind = STORE__RPC_REQUEST__KIND__DELETE_FUNCTION;
 	q.name = x->name;
 	if (read_name(x, r, false))
 		jsl_exchange_ask(x, &q, 0, jsl_exchange_no_content);

@@ -59,14 +59,15 @@ static bool read_id(struct jsl_exchange *x, struct jsl_reader *r)
 				 "there is no such job: an id has 32 hexadecimal digits");
 }
 
-static void ask_about_job(struct jsl_exchange *x, Store__Question__Kind kind,
+static void ask_about_job(struct jsl_exchange *x, Store__RpcRequest__Kind kind,
 			  jsl_exchange_fn fn)
 {
-	Store__Question q = STORE__QUESTION__INIT;
+	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
 
 	q.kind = kind;
 	JSL_STORE_SET(&q, id, ((ProtobufCBinaryData){sizeof(x->id), x->id}));
-	jsl_exchange_ask(x, &q, kind == STORE__QUESTION__KIND__JOB ? x->wait_s : 0, fn);
+	jsl_exchange_ask(x, &q, kind == STORE__RPC_REQUEST__KIND__JOB ? x->wait_s : 0,
+			 fn);
 }
 
 static void reply_after_wait(struct jsl_exchange *x, int status, json_t *body)
@@ -82,14 +83,14 @@ static void reply_after_wait(struct jsl_exchange *x, int status, json_t *body)
 
 /* ---- a new job ---- */
 
-static void show_new(struct jsl_exchange *x, const Store__Answer *answer)
+static void show_new(struct jsl_exchange *x, const Store__RpcReply *answer)
 {
 	bool ended = x->wait_s > 0 && jsl_render_has_ended(answer->jobs[0]);
 
 	reply_after_wait(x, ended ? 200 : 202, jsl_render_job(answer->jobs[0]));
 }
 
-static void show_accepted(struct jsl_exchange *x, const Store__Answer *answer)
+static void show_accepted(struct jsl_exchange *x, const Store__RpcReply *answer)
 {
 	jsl_autorelease Store__JobView *view = jsl_store_unpack(
 		&store__job_view__descriptor, jsl_store_bytes(x->accepted));
@@ -98,7 +99,7 @@ static void show_accepted(struct jsl_exchange *x, const Store__Answer *answer)
 	jsl_exchange_reply(x, 202, view != NULL ? jsl_render_job(view) : NULL);
 }
 
-static void on_submitted(struct jsl_exchange *x, const Store__Answer *answer)
+static void on_submitted(struct jsl_exchange *x, const Store__RpcReply *answer)
 {
 	const Store__JobView *view = answer->jobs[0];
 	char location[sizeof("/jobs/") + JSL_RENDER_ID_MAX] = "/jobs/";
@@ -113,7 +114,7 @@ static void on_submitted(struct jsl_exchange *x, const Store__Answer *answer)
 	} else {
 		x->accepted = jsl_store_pack(&view->base);
 		x->refused = show_accepted;
-		ask_about_job(x, STORE__QUESTION__KIND__JOB, show_new);
+		ask_about_job(x, STORE__RPC_REQUEST__KIND__JOB, show_new);
 	}
 }
 
@@ -122,7 +123,7 @@ void jsl_api_submit(struct jsl_exchange *x, struct jsl_reader *r)
 	const char *key = jsl_http_header(x->req, "Idempotency-Key");
 	Store__Request request = STORE__REQUEST__INIT;
 	jsl_autounref struct jsl_blob *packed = NULL;
-	Store__Question q = STORE__QUESTION__INIT;
+	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
 	uint8_t hash[JSL_STORE_HASH_LEN];
 
 	if (!read_wishes(x, r) || !jsl_exchange_request(x, r, &request))
@@ -134,7 +135,7 @@ void jsl_api_submit(struct jsl_exchange *x, struct jsl_reader *r)
 	if (r->status != 0)
 		return;
 	packed = jsl_steal(&x->request);
-	q.kind = STORE__QUESTION__KIND__SUBMIT;
+	q.kind = STORE__RPC_REQUEST__KIND__SUBMIT;
 	JSL_STORE_SET(&q, request, jsl_store_bytes(packed));
 	if (key != NULL)
 		JSL_STORE_SET(&q, idempotency,
@@ -144,7 +145,7 @@ void jsl_api_submit(struct jsl_exchange *x, struct jsl_reader *r)
 
 /* ---- a stored job ---- */
 
-static void show(struct jsl_exchange *x, const Store__Answer *answer)
+static void show(struct jsl_exchange *x, const Store__RpcReply *answer)
 {
 	reply_after_wait(x, 200, jsl_render_job(answer->jobs[0]));
 }
@@ -156,17 +157,17 @@ void jsl_api_job(struct jsl_exchange *x, struct jsl_reader *r)
 	if (x->events.wanted)
 		jsl_events_watch(x);
 	else
-		ask_about_job(x, STORE__QUESTION__KIND__JOB, show);
+		ask_about_job(x, STORE__RPC_REQUEST__KIND__JOB, show);
 }
 
 void jsl_api_cancel(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	if (read_id(x, r) && read_wishes(x, r))
-		ask_about_job(x, STORE__QUESTION__KIND__CANCEL,
+		ask_about_job(x, STORE__RPC_REQUEST__KIND__CANCEL,
 			      x->events.wanted ? jsl_events_send : show);
 }
 
-static void show_request(struct jsl_exchange *x, const Store__Answer *answer)
+static void show_request(struct jsl_exchange *x, const Store__RpcReply *answer)
 {
 	jsl_exchange_reply(x, 200, jsl_render_request(answer->request));
 }
@@ -174,18 +175,19 @@ static void show_request(struct jsl_exchange *x, const Store__Answer *answer)
 void jsl_api_request(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	if (read_id(x, r))
-		ask_about_job(x, STORE__QUESTION__KIND__REQUEST, show_request);
+		ask_about_job(x, STORE__RPC_REQUEST__KIND__REQUEST, show_request);
 }
 
 void jsl_api_delete_job(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	if (read_id(x, r))
-		ask_about_job(x, STORE__QUESTION__KIND__DELETE, jsl_exchange_no_content);
+		ask_about_job(x, STORE__RPC_REQUEST__KIND__DELETE,
+			      jsl_exchange_no_content);
 }
 
 /* ---- lists ---- */
 
-static json_t *list_json(const Store__Answer *answer)
+static json_t *list_json(const Store__RpcReply *answer)
 {
 	json_t *o = json_object(), *jobs = json_array();
 
@@ -197,12 +199,12 @@ static json_t *list_json(const Store__Answer *answer)
 	return o;
 }
 
-static void show_list(struct jsl_exchange *x, const Store__Answer *answer)
+static void show_list(struct jsl_exchange *x, const Store__RpcReply *answer)
 {
 	reply_after_wait(x, 200, list_json(answer));
 }
 
-static void show_since(struct jsl_exchange *x, const Store__Answer *answer)
+static void show_since(struct jsl_exchange *x, const Store__RpcReply *answer)
 {
 	json_t *o = list_json(answer);
 
@@ -212,9 +214,9 @@ static void show_since(struct jsl_exchange *x, const Store__Answer *answer)
 
 void jsl_api_list(struct jsl_exchange *x, struct jsl_reader *r)
 {
-	Store__Question q = STORE__QUESTION__INIT;
+	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
 
-	q.kind = STORE__QUESTION__KIND__LIST;
+	q.kind = STORE__RPC_REQUEST__KIND__LIST;
 	if (!jsl_reader_query(r, jsl_fields_query, &q.base, jsl_http_query(x->req)))
 		return;
 	if (q.has_since)

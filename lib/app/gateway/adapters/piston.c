@@ -160,7 +160,7 @@ static void show(struct jsl_exchange *x, const struct jsl_result *result)
 				     version, "run", run_json(result)));
 }
 
-static void on_executed(struct jsl_exchange *x, const Store__Answer *answer)
+static void on_executed(struct jsl_exchange *x, const Store__RpcReply *answer)
 {
 	const Store__JobView *view = answer->jobs[0];
 	ProtobufCBinaryData encoded = view->whole->result;

@@ -62,16 +62,16 @@ static json_t *store(const Store__About *about)
 	return o;
 }
 
-static json_t *own_key(struct jsl_exchange *x, const Store__Answer *answer)
+static json_t *own_key(struct jsl_exchange *x, const Store__RpcReply *answer)
 {
-	const Store__Key *key = jsl_gateway__key(x->gateway, x->req);
+	const Store__ApiKey *key = jsl_gateway__key(x->gateway, x->req);
 
 	if (answer->n_keys > 0)
 		return jsl_render_key(answer->keys[0]->key, answer->keys[0]);
 	return key != NULL ? jsl_render_key(key, NULL) : json_null();
 }
 
-static void show(struct jsl_exchange *x, const Store__Answer *answer)
+static void show(struct jsl_exchange *x, const Store__RpcReply *answer)
 {
 	struct jsl_gateway *g = x->gateway;
 	struct jsl_election_leader leader = g->cluster.leader(g->cluster.arg);
@@ -103,7 +103,7 @@ static void show(struct jsl_exchange *x, const Store__Answer *answer)
 	jsl_exchange_reply(x, 200, o);
 }
 
-static void on_refused(struct jsl_exchange *x, const Store__Answer *answer)
+static void on_refused(struct jsl_exchange *x, const Store__RpcReply *answer)
 {
 	if (answer->code == STORE__CODE__NO_KEY)
 		jsl_exchange_refuse(x, answer);
@@ -113,13 +113,13 @@ static void on_refused(struct jsl_exchange *x, const Store__Answer *answer)
 
 void jsl_api_about(struct jsl_exchange *x, struct jsl_reader *r)
 {
-	static const Store__Answer nothing = STORE__ANSWER__INIT;
-	Store__Question q = STORE__QUESTION__INIT;
+	static const Store__RpcReply nothing = STORE__RPC_REPLY__INIT;
+	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
 
 	(void)r;
-	q.kind = STORE__QUESTION__KIND__ABOUT;
+	q.kind = STORE__RPC_REQUEST__KIND__ABOUT;
 	x->refused = on_refused;
-	if (jsl_asker_is_served(x->gateway->asker))
+	if (jsl_store_client_has_leader(x->gateway->store_client))
 		jsl_exchange_ask(x, &q, 0, show);
 	else
 		show(x, &nothing);

@@ -34,7 +34,7 @@ static void send_piece(void *arg)
 		evbuffer_free(buf);
 }
 
-static void on_complete(struct jsl_exchange *x, const Store__Answer *answer)
+static void on_complete(struct jsl_exchange *x, const Store__RpcReply *answer)
 {
 	(void)answer;
 	x->backup.file = jsl_backup_copy_finish(&x->backup.copy, &x->backup.len);
@@ -49,7 +49,7 @@ static void on_complete(struct jsl_exchange *x, const Store__Answer *answer)
 }
 
 /* A leader of 0.2 calls the question a bad request, but the client has done no wrong. */
-static void on_refused(struct jsl_exchange *x, const Store__Answer *answer)
+static void on_refused(struct jsl_exchange *x, const Store__RpcReply *answer)
 {
 	if (answer->code == STORE__CODE__BAD_REQUEST)
 		jsl_exchange_problem(x, 501, "too_old", answer->detail, NULL);
@@ -68,7 +68,7 @@ static size_t count_backups(struct jsl_gateway *g)
 
 void jsl_api_backup(struct jsl_exchange *x, struct jsl_reader *r)
 {
-	Store__Question q = STORE__QUESTION__INIT;
+	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
 
 	if (jsl_http_is_head(x->req)) {
 		jsl_http_reply_head(x->req, JSL_HTTP_BYTES);
@@ -77,7 +77,7 @@ void jsl_api_backup(struct jsl_exchange *x, struct jsl_reader *r)
 		jsl_reader_refuse(r, 503, "this gateway already sends %d backups",
 				  BACKUPS_MAX);
 	} else {
-		q.kind = STORE__QUESTION__KIND__BACKUP;
+		q.kind = STORE__RPC_REQUEST__KIND__BACKUP;
 		x->backup.wanted = true;
 		x->refused = on_refused;
 		jsl_exchange_ask(x, &q, 0, on_complete);

@@ -145,7 +145,7 @@ static void add_cases(struct batch *b, const Store__JobView *view)
 	}
 }
 
-static void add_all(struct batch *b, const Store__Answer *answer)
+static void add_all(struct batch *b, const Store__RpcReply *answer)
 {
 	const Store__JobView *view = answer->jobs[0];
 	struct jsl_events *e = b->events;
@@ -175,7 +175,7 @@ static void add_all(struct batch *b, const Store__Answer *answer)
 /* ---- the stream ---- */
 
 /* Without the event `end` the client reconnects, and then gets the problem document. */
-static void close_stream(struct jsl_exchange *x, const Store__Answer *answer)
+static void close_stream(struct jsl_exchange *x, const Store__RpcReply *answer)
 {
 	(void)answer;
 	jsl_http_stream_end(x->req);
@@ -187,7 +187,7 @@ static void on_taken(void *arg)
 	jsl_events_watch(arg);
 }
 
-void jsl_events_send(struct jsl_exchange *x, const Store__Answer *answer)
+void jsl_events_send(struct jsl_exchange *x, const Store__RpcReply *answer)
 {
 	struct batch b = {.events = &x->events};
 
@@ -217,7 +217,7 @@ void jsl_events_watch(struct jsl_exchange *x)
 {
 	const struct jsl_events *e = &x->events;
 	Store__Cursor cursor = STORE__CURSOR__INIT;
-	Store__Question q = STORE__QUESTION__INIT;
+	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
 
 	if (e->over) {
 		jsl_exchange_no_content(x, NULL);
@@ -227,7 +227,7 @@ void jsl_events_watch(struct jsl_exchange *x)
 	cursor.output = e->outputs[0].sent + e->outputs[0].n_held;
 	cursor.error_output = e->outputs[1].sent + e->outputs[1].n_held;
 	cursor.cases = e->cases;
-	q.kind = STORE__QUESTION__KIND__WATCH;
+	q.kind = STORE__RPC_REQUEST__KIND__WATCH;
 	q.cursor = &cursor;
 	JSL_STORE_SET(&q, id, ((ProtobufCBinaryData){sizeof(x->id), x->id}));
 	jsl_exchange_ask(x, &q, e->begun ? IDLE_S : 0, jsl_events_send);

@@ -49,9 +49,9 @@ int jsl_gateway__judge_key(void *arg, struct jsl_bytes bearer,
 			return 0;
 	if (SHA256(text, bearer.len, ret_hash) == NULL)
 		return 503;
-	if (jsl_asker_key(g->asker, ret_hash) != NULL)
+	if (jsl_store_client_api_key(g->store_client, ret_hash) != NULL)
 		return 200;
-	return jsl_asker_is_served(g->asker) ? 401 : 503;
+	return jsl_store_client_has_leader(g->store_client) ? 401 : 503;
 }
 
 static bool check_name(struct jsl_exchange *x, struct jsl_reader *r)
@@ -61,7 +61,7 @@ static bool check_name(struct jsl_exchange *x, struct jsl_reader *r)
 				 "the name of a key must be " JSL_FIELDS_NAME_RULE);
 }
 
-static void show_one(struct jsl_exchange *x, const Store__Answer *answer)
+static void show_one(struct jsl_exchange *x, const Store__RpcReply *answer)
 {
 	json_t *o = jsl_render_key(answer->keys[0]->key, answer->keys[0]);
 
@@ -70,7 +70,7 @@ static void show_one(struct jsl_exchange *x, const Store__Answer *answer)
 	jsl_exchange_reply(x, answer->created ? 201 : 200, o);
 }
 
-static bool read_key(struct jsl_exchange *x, struct jsl_reader *r, Store__Key *key)
+static bool read_key(struct jsl_exchange *x, struct jsl_reader *r, Store__ApiKey *key)
 {
 	struct jsl_request head;
 	struct jsl_bytes body;
@@ -84,8 +84,8 @@ static bool read_key(struct jsl_exchange *x, struct jsl_reader *r, Store__Key *k
 
 void jsl_api_put_key(struct jsl_exchange *x, struct jsl_reader *r)
 {
-	Store__Question q = STORE__QUESTION__INIT;
-	Store__Key key = STORE__KEY__INIT;
+	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
+	Store__ApiKey key = STORE__API_KEY__INIT;
 	uint8_t hash[JSL_STORE_HASH_LEN];
 
 	if (!check_name(x, r) || !read_key(x, r, &key))
@@ -96,14 +96,14 @@ void jsl_api_put_key(struct jsl_exchange *x, struct jsl_reader *r)
 	}
 	key.name = x->name;
 	JSL_STORE_SET(&key, hash, ((ProtobufCBinaryData){sizeof(hash), hash}));
-	q.kind = STORE__QUESTION__KIND__PUT_KEY;
+	q.kind = STORE__RPC_REQUEST__KIND__PUT_KEY;
 	q.key = &key;
 	jsl_exchange_ask(x, &q, 0, show_one);
 }
 
-static void ask(struct jsl_exchange *x, Store__Question__Kind kind, jsl_exchange_fn fn)
+static void ask(struct jsl_exchange *x, Store__RpcRequest__Kind kind, jsl_exchange_fn fn)
 {
-	Store__Question q = STORE__QUESTION__INIT;
+	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
 
 	q.kind = kind;
 	q.name = x->name[0] != '\0' ? x->name : NULL;
@@ -113,10 +113,10 @@ static void ask(struct jsl_exchange *x, Store__Question__Kind kind, jsl_exchange
 void jsl_api_key(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	if (check_name(x, r))
-		ask(x, STORE__QUESTION__KIND__KEYS, show_one);
+		ask(x, STORE__RPC_REQUEST__KIND__KEYS, show_one);
 }
 
-static void show_all(struct jsl_exchange *x, const Store__Answer *answer)
+static void show_all(struct jsl_exchange *x, const Store__RpcReply *answer)
 {
 	json_t *keys = json_array();
 
@@ -129,11 +129,11 @@ static void show_all(struct jsl_exchange *x, const Store__Answer *answer)
 void jsl_api_keys(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	(void)r;
-	ask(x, STORE__QUESTION__KIND__KEYS, show_all);
+	ask(x, STORE__RPC_REQUEST__KIND__KEYS, show_all);
 }
 
 void jsl_api_delete_key(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	if (check_name(x, r))
-		ask(x, STORE__QUESTION__KIND__DELETE_KEY, jsl_exchange_no_content);
+		ask(x, STORE__RPC_REQUEST__KIND__DELETE_KEY, jsl_exchange_no_content);
 }

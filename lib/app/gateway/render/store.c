@@ -89,7 +89,7 @@ static json_t *job_json(const Store__JobView *view, bool with_outputs)
 		     job->function != NULL
 			     ? jsl_fields_function_json(job->function, job->version)
 			     : json_null());
-	jsl_json_set(&o, "key", text_or_null(view->key));
+	jsl_json_set(&o, "key", text_or_null(view->key_name));
 	jsl_json_set(&o, "priority", json_integer(job->priority));
 	jsl_json_set(&o, "created", time_or_null(job->created));
 	jsl_json_set(&o, "started", time_or_null(job->started));
@@ -137,11 +137,11 @@ json_t *jsl_render_function(const Store__FunctionView *view)
 	jsl_json_set(&o, "name", jsl_json_text(view->version->name));
 	jsl_json_set(&o, "version", jsl_json_integer(view->version->version));
 	jsl_json_set(&o, "created", time_or_null(view->version->created));
-	jsl_json_set(&o, "key", text_or_null(view->key));
+	jsl_json_set(&o, "key", text_or_null(view->key_name));
 	return o;
 }
 
-static json_t *usage_json(const Store__KeyView *usage)
+static json_t *usage_json(const Store__ApiKeyView *usage)
 {
 	json_t *o = json_object();
 
@@ -153,7 +153,7 @@ static json_t *usage_json(const Store__KeyView *usage)
 	return o;
 }
 
-json_t *jsl_render_key(const Store__Key *key, const Store__KeyView *usage)
+json_t *jsl_render_key(const Store__ApiKey *key, const Store__ApiKeyView *usage)
 {
 	json_t *o = json_object();
 

@@ -27,6 +27,6 @@ json_t *jsl_render_case(const Store__Run *run);
 json_t *jsl_render_request(ProtobufCBinaryData packed);
 json_t *jsl_render_function(const Store__FunctionView *view);
 /** @usage: NULL if it is unknown. */
-json_t *jsl_render_key(const Store__Key *key, const Store__KeyView *usage);
+json_t *jsl_render_key(const Store__ApiKey *key, const Store__ApiKeyView *usage);
 
 #endif

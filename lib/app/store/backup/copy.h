@@ -17,7 +17,7 @@ struct jsl_backup_copy {
 	struct evp_md_ctx_st *sum;
 };
 
-/** A jsl_asker_piece_fn; @copy is a struct jsl_backup_copy. */
+/** A jsl_store_piece_fn; @copy is a struct jsl_backup_copy. */
 void jsl_backup_copy_add(void *copy, const Store__Piece *piece);
 
 /**

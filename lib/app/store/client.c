@@ -8,19 +8,19 @@
 
 #include "base/list.h"
 #include "base/map.h"
-#include "app/store/asker.h"
+#include "app/store/client.h"
 
-struct jsl_asker_question {
+struct jsl_store_rpc {
 	struct jsl_map_node by_number;
 	struct jsl_list list;
-	Store__Question *question; /* owned */
+	Store__RpcRequest *question; /* owned */
 	size_t bytes;
 	uint64_t due_us; /* when its answer is due */
 	uint64_t asked_us, patience_us;
-	jsl_asker_fn fn;
+	jsl_store_reply_fn fn;
 	void *arg;
 	struct {
-		jsl_asker_piece_fn fn;
+		jsl_store_piece_fn fn;
 		void *arg;
 		uint64_t offset, size; /* size 0: this leader has not begun */
 	} pieces;
@@ -29,11 +29,11 @@ struct jsl_asker_question {
 struct key {
 	struct jsl_map_node by_hash;
 	struct jsl_list list;
-	Store__Key *key; /* owned */
+	Store__ApiKey *key; /* owned */
 };
 
-struct jsl_asker {
-	struct jsl_asker_opts opts;
+struct jsl_store_client {
+	struct jsl_store_client_opts opts;
 	bool served;
 	uint64_t lost_us;     /* when the last leader was lost */
 	uint64_t timer_us;    /* no question has an earlier deadline */
@@ -47,14 +47,14 @@ struct jsl_asker {
 
 /* ---- the copy of the keys ---- */
 
-static struct key *find_key(const struct jsl_asker *a, const uint8_t *hash)
+static struct key *find_key(const struct jsl_store_client *a, const uint8_t *hash)
 {
 	struct jsl_map_node *n = jsl_map_get(&a->by_hash, jsl_key_bytes(hash));
 
 	return n != NULL ? jsl_container_of(n, struct key, by_hash) : NULL;
 }
 
-static void drop_key(struct jsl_asker *a, struct key *k)
+static void drop_key(struct jsl_store_client *a, struct key *k)
 {
 	if (k == NULL)
 		return;
@@ -64,14 +64,14 @@ static void drop_key(struct jsl_asker *a, struct key *k)
 	free(k);
 }
 
-static void drop_keys(struct jsl_asker *a)
+static void drop_keys(struct jsl_store_client *a)
 {
 	jsl_list_foreach_safe (it, &a->keys)
 		drop_key(a, jsl_container_of(it, struct key, list));
 }
 
 /* Takes *@key out of its message. Without memory the key stays unknown. */
-static void take_key(struct jsl_asker *a, Store__Key **key)
+static void take_key(struct jsl_store_client *a, Store__ApiKey **key)
 {
 	ProtobufCBinaryData hash = (*key)->hash;
 	struct key *k;
@@ -90,8 +90,8 @@ static void take_key(struct jsl_asker *a, Store__Key **key)
 	*key = NULL;
 }
 
-const Store__Key *jsl_asker_key(const struct jsl_asker *a,
-				const uint8_t hash[JSL_STORE_HASH_LEN])
+const Store__ApiKey *jsl_store_client_api_key(const struct jsl_store_client *a,
+					      const uint8_t hash[JSL_STORE_HASH_LEN])
 {
 	const struct key *k = find_key(a, hash);
 
@@ -102,7 +102,7 @@ const Store__Key *jsl_asker_key(const struct jsl_asker *a,
 
 /* ---- questions ---- */
 
-static bool send_message(struct jsl_asker *a, const Store__Message *m)
+static bool send_message(struct jsl_store_client *a, const Store__Message *m)
 {
 	jsl_autounref struct jsl_blob *data = jsl_store_pack(&m->base);
 
@@ -111,7 +111,7 @@ static bool send_message(struct jsl_asker *a, const Store__Message *m)
 	return data != NULL;
 }
 
-static void acknowledge(struct jsl_asker *a, size_t bytes)
+static void acknowledge(struct jsl_store_client *a, size_t bytes)
 {
 	Store__Message m = STORE__MESSAGE__INIT;
 
@@ -121,18 +121,19 @@ static void acknowledge(struct jsl_asker *a, size_t bytes)
 		a->taken = 0;
 }
 
-static void send(struct jsl_asker *a, Store__Question *question)
+static void send(struct jsl_store_client *a, Store__RpcRequest *question)
 {
 	Store__Message m = STORE__MESSAGE__INIT;
 
 	if (!a->served)
 		return;
-	m.question = question;
+	m.rpc_request = question;
 	(void)send_message(a, &m);
 	JSL_STORE_SET(question, repeated, true);
 }
 
-static uint64_t give_up_us(const struct jsl_asker *a, const struct jsl_asker_question *q)
+static uint64_t give_up_us(const struct jsl_store_client *a,
+			   const struct jsl_store_rpc *q)
 {
 	if (!q->question->wait)
 		return q->due_us + q->patience_us;
@@ -141,7 +142,7 @@ static uint64_t give_up_us(const struct jsl_asker *a, const struct jsl_asker_que
 	return (a->lost_us > q->asked_us ? a->lost_us : q->asked_us) + q->patience_us;
 }
 
-static void arm(struct jsl_asker *a, const struct jsl_asker_question *q)
+static void arm(struct jsl_store_client *a, const struct jsl_store_rpc *q)
 {
 	if (give_up_us(a, q) < a->timer_us)
 		a->timer_us = give_up_us(a, q);
@@ -149,7 +150,7 @@ static void arm(struct jsl_asker *a, const struct jsl_asker_question *q)
 		a->timer_us = q->due_us;
 }
 
-static void drop(struct jsl_asker *a, struct jsl_asker_question *q)
+static void drop(struct jsl_store_client *a, struct jsl_store_rpc *q)
 {
 	jsl_map_remove(&a->by_number, &q->by_number);
 	jsl_list_remove(&q->list);
@@ -158,21 +159,22 @@ static void drop(struct jsl_asker *a, struct jsl_asker_question *q)
 	free(q);
 }
 
-struct jsl_asker_question *jsl_asker_ask(struct jsl_asker *a, uint64_t now_us,
-					 const Store__Question *question,
-					 uint64_t wait_us, jsl_asker_fn fn, void *arg)
+struct jsl_store_rpc *jsl_store_client_send(struct jsl_store_client *a, uint64_t now_us,
+					    const Store__RpcRequest *question,
+					    uint64_t wait_us, jsl_store_reply_fn fn,
+					    void *arg)
 {
 	jsl_autounref struct jsl_blob *packed = jsl_store_pack(&question->base);
-	bool is_call = question->kind == STORE__QUESTION__KIND__CALL;
-	struct jsl_asker_question *q;
+	bool is_call = question->kind == STORE__RPC_REQUEST__KIND__CALL;
+	struct jsl_store_rpc *q;
 
 	if (packed == NULL || a->bytes + jsl_blob_len(packed) > a->opts.max_bytes)
 		return NULL;
 	q = calloc(1, sizeof(*q));
 	if (q == NULL)
 		return NULL;
-	q->question =
-		jsl_store_unpack(&store__question__descriptor, jsl_store_bytes(packed));
+	q->question = jsl_store_unpack(&store__rpc_request__descriptor,
+				       jsl_store_bytes(packed));
 	if (q->question == NULL ||
 	    jsl_map_put(&a->by_number, jsl_key_u64(++a->number), &q->by_number) < 0) {
 		jsl_store_release(q->question);
@@ -194,23 +196,23 @@ struct jsl_asker_question *jsl_asker_ask(struct jsl_asker *a, uint64_t now_us,
 	return q;
 }
 
-void jsl_asker_read_pieces(struct jsl_asker_question *q, jsl_asker_piece_fn fn, void *arg)
+void jsl_store_rpc_read_pieces(struct jsl_store_rpc *q, jsl_store_piece_fn fn, void *arg)
 {
 	q->pieces.fn = fn;
 	q->pieces.arg = arg;
 }
 
-void jsl_asker_forget(struct jsl_asker *a, struct jsl_asker_question *q)
+void jsl_store_client_forget(struct jsl_store_client *a, struct jsl_store_rpc *q)
 {
-	Store__Question forget = STORE__QUESTION__INIT;
+	Store__RpcRequest forget = STORE__RPC_REQUEST__INIT;
 
-	forget.kind = STORE__QUESTION__KIND__FORGET;
+	forget.kind = STORE__RPC_REQUEST__KIND__FORGET;
 	JSL_STORE_SET(&forget, number, q->question->number);
 	send(a, &forget);
 	drop(a, q);
 }
 
-static bool is_complete(const Store__Question *question, const Store__Answer *answer)
+static bool is_complete(const Store__RpcRequest *question, const Store__RpcReply *answer)
 {
 	if (answer->code != STORE__CODE__OK)
 		return answer->detail != NULL;
@@ -218,34 +220,33 @@ static bool is_complete(const Store__Question *question, const Store__Answer *an
 		if (answer->jobs[i]->job->id.len != JSL_STORE_ID_LEN)
 			return false;
 	switch (question->kind) {
-	case STORE__QUESTION__KIND__SUBMIT:
-	case STORE__QUESTION__KIND__JOB:
-	case STORE__QUESTION__KIND__CANCEL:
-	case STORE__QUESTION__KIND__WATCH:
-	case STORE__QUESTION__KIND__CALL: return answer->n_jobs == 1;
-	case STORE__QUESTION__KIND__PUT_FUNCTION:
-	case STORE__QUESTION__KIND__FUNCTIONS:
+	case STORE__RPC_REQUEST__KIND__SUBMIT:
+	case STORE__RPC_REQUEST__KIND__JOB:
+	case STORE__RPC_REQUEST__KIND__CANCEL:
+	case STORE__RPC_REQUEST__KIND__WATCH:
+	case STORE__RPC_REQUEST__KIND__CALL: return answer->n_jobs == 1;
+	case STORE__RPC_REQUEST__KIND__PUT_FUNCTION:
+	case STORE__RPC_REQUEST__KIND__FUNCTIONS:
 		return question->name == NULL || answer->n_functions > 0;
-	case STORE__QUESTION__KIND__PUT_KEY: return answer->n_keys == 1;
-	case STORE__QUESTION__KIND__KEYS:
+	case STORE__RPC_REQUEST__KIND__PUT_KEY: return answer->n_keys == 1;
+	case STORE__RPC_REQUEST__KIND__KEYS:
 		return question->name == NULL || answer->n_keys == 1;
-	case STORE__QUESTION__KIND__ABOUT: return answer->about != NULL;
-	case STORE__QUESTION__KIND__BACKUP: return answer->piece != NULL;
+	case STORE__RPC_REQUEST__KIND__ABOUT: return answer->about != NULL;
+	case STORE__RPC_REQUEST__KIND__BACKUP: return answer->piece != NULL;
 	default: return true;
 	}
 }
 
-static struct jsl_asker_question *find(const struct jsl_asker *a, uint64_t number)
+static struct jsl_store_rpc *find(const struct jsl_store_client *a, uint64_t number)
 {
 	struct jsl_map_node *n = jsl_map_get(&a->by_number, jsl_key_u64(number));
 
-	return n != NULL ? jsl_container_of(n, struct jsl_asker_question, by_number)
-			 : NULL;
+	return n != NULL ? jsl_container_of(n, struct jsl_store_rpc, by_number) : NULL;
 }
 
 /* Returns true if the backup is complete, and its reader still waits. */
-static bool take_piece(struct jsl_asker *a, uint64_t now_us, struct jsl_asker_question *q,
-		       const Store__Piece *piece)
+static bool take_piece(struct jsl_store_client *a, uint64_t now_us,
+		       struct jsl_store_rpc *q, const Store__Piece *piece)
 {
 	uint64_t number = q->question->number;
 
@@ -263,14 +264,15 @@ static bool take_piece(struct jsl_asker *a, uint64_t now_us, struct jsl_asker_qu
 	return find(a, number) != NULL && q->pieces.offset == q->pieces.size;
 }
 
-static void take_answer(struct jsl_asker *a, uint64_t now_us, const Store__Answer *given)
+static void take_answer(struct jsl_store_client *a, uint64_t now_us,
+			const Store__RpcReply *given)
 {
-	struct jsl_asker_question *q = find(a, given->number), was;
-	Store__Answer answer = *given;
+	struct jsl_store_rpc *q = find(a, given->number), was;
+	Store__RpcReply answer = *given;
 
 	if (q == NULL || !is_complete(q->question, &answer))
 		return;
-	if (q->question->kind == STORE__QUESTION__KIND__BACKUP) {
+	if (q->question->kind == STORE__RPC_REQUEST__KIND__BACKUP) {
 		if (answer.code == STORE__CODE__OK &&
 		    !take_piece(a, now_us, q, answer.piece))
 			return;
@@ -279,22 +281,22 @@ static void take_answer(struct jsl_asker *a, uint64_t now_us, const Store__Answe
 						"backups; upgrade all voters";
 	}
 	was = *q;
-	if (q->question->kind == STORE__QUESTION__KIND__CALL)
-		jsl_asker_forget(a, q); /* its worker may drop the result now */
+	if (q->question->kind == STORE__RPC_REQUEST__KIND__CALL)
+		jsl_store_client_forget(a, q); /* its worker may drop the result now */
 	else
 		drop(a, q);
 	was.fn(was.arg, &answer);
 }
 
-static void take_welcome(struct jsl_asker *a, Store__Welcome *welcome)
+static void take_welcome(struct jsl_store_client *a, Store__Welcome *welcome)
 {
 	drop_keys(a);
 	for (size_t i = 0; i < welcome->n_keys; i++)
 		take_key(a, &welcome->keys[i]);
 	a->served = true;
 	jsl_list_foreach (it, &a->questions) {
-		struct jsl_asker_question *q =
-			jsl_container_of(it, struct jsl_asker_question, list);
+		struct jsl_store_rpc *q =
+			jsl_container_of(it, struct jsl_store_rpc, list);
 
 		q->pieces.offset = q->pieces.size = 0;
 		send(a, q->question);
@@ -302,21 +304,21 @@ static void take_welcome(struct jsl_asker *a, Store__Welcome *welcome)
 }
 
 /* S19. A question that waits never gets less time. */
-static void take_slack(struct jsl_asker *a, uint64_t slack_ms)
+static void take_slack(struct jsl_store_client *a, uint64_t slack_ms)
 {
 	if (slack_ms > JSL_STORE_SLACK_MAX_MS)
 		slack_ms = JSL_STORE_SLACK_MAX_MS;
-	a->patience_us = JSL_ASKER_PATIENCE_US + 4 * slack_ms * 1000;
+	a->patience_us = JSL_STORE_CLIENT_TIMEOUT_US + 4 * slack_ms * 1000;
 	jsl_list_foreach (it, &a->questions) {
-		struct jsl_asker_question *q =
-			jsl_container_of(it, struct jsl_asker_question, list);
+		struct jsl_store_rpc *q =
+			jsl_container_of(it, struct jsl_store_rpc, list);
 
 		if (q->patience_us < a->patience_us)
 			q->patience_us = a->patience_us;
 	}
 }
 
-static void confirm_key(struct jsl_asker *a, Store__Key **key)
+static void confirm_key(struct jsl_store_client *a, Store__ApiKey **key)
 {
 	Store__Message m = STORE__MESSAGE__INIT;
 
@@ -325,8 +327,8 @@ static void confirm_key(struct jsl_asker *a, Store__Key **key)
 	(void)send_message(a, &m);
 }
 
-void jsl_asker_event(struct jsl_asker *a, uint64_t now_us,
-		     const struct jsl_service_event *ev)
+void jsl_store_client_event(struct jsl_store_client *a, uint64_t now_us,
+			    const struct jsl_service_event *ev)
 {
 	jsl_autorelease Store__Message *m = NULL;
 
@@ -351,16 +353,16 @@ void jsl_asker_event(struct jsl_asker *a, uint64_t now_us,
 		confirm_key(a, &m->key);
 	else if (m->revoked.len == JSL_STORE_HASH_LEN)
 		drop_key(a, find_key(a, m->revoked.data));
-	else if (m->answer != NULL)
-		take_answer(a, now_us, m->answer);
+	else if (m->rpc_reply != NULL)
+		take_answer(a, now_us, m->rpc_reply);
 }
 
 /* ---- time ---- */
 
-static void give_up(struct jsl_asker *a, struct jsl_asker_question *q)
+static void give_up(struct jsl_store_client *a, struct jsl_store_rpc *q)
 {
-	Store__Answer answer = STORE__ANSWER__INIT;
-	struct jsl_asker_question was = *q;
+	Store__RpcReply answer = STORE__RPC_REPLY__INIT;
+	struct jsl_store_rpc was = *q;
 	char detail[160];
 
 	snprintf(detail, sizeof(detail),
@@ -373,19 +375,19 @@ static void give_up(struct jsl_asker *a, struct jsl_asker_question *q)
 	answer.code = STORE__CODE__NO_LEADER;
 	answer.detail = detail;
 	JSL_STORE_SET(&answer, retry_after_s, 1);
-	jsl_asker_forget(a, q);
+	jsl_store_client_forget(a, q);
 	was.fn(was.arg, &answer);
 }
 
-void jsl_asker_timer(struct jsl_asker *a, uint64_t now_us)
+void jsl_store_client_timer(struct jsl_store_client *a, uint64_t now_us)
 {
 	struct jsl_list late, *first;
 
 	jsl_list_init(&late);
 	a->timer_us = UINT64_MAX;
 	jsl_list_foreach_safe (it, &a->questions) {
-		struct jsl_asker_question *q =
-			jsl_container_of(it, struct jsl_asker_question, list);
+		struct jsl_store_rpc *q =
+			jsl_container_of(it, struct jsl_store_rpc, list);
 
 		if (now_us >= give_up_us(a, q)) {
 			jsl_list_remove(it);
@@ -399,29 +401,29 @@ void jsl_asker_timer(struct jsl_asker *a, uint64_t now_us)
 		arm(a, q);
 	}
 	while ((first = jsl_list_pop_front(&late)) != NULL)
-		give_up(a, jsl_container_of(first, struct jsl_asker_question, list));
+		give_up(a, jsl_container_of(first, struct jsl_store_rpc, list));
 }
 
-uint64_t jsl_asker_deadline(const struct jsl_asker *a)
+uint64_t jsl_store_client_deadline(const struct jsl_store_client *a)
 {
 	return a->timer_us;
 }
 
-bool jsl_asker_is_served(const struct jsl_asker *a)
+bool jsl_store_client_has_leader(const struct jsl_store_client *a)
 {
 	return a->served;
 }
 
-struct jsl_asker *jsl_asker_new(const struct jsl_asker_opts *opts)
+struct jsl_store_client *jsl_store_client_new(const struct jsl_store_client_opts *opts)
 {
-	struct jsl_asker *a = calloc(1, sizeof(*a));
+	struct jsl_store_client *a = calloc(1, sizeof(*a));
 
 	if (a == NULL)
 		return NULL;
 	a->opts = *opts;
 	a->number = opts->seed; /* an answer to an earlier process fits no question */
 	a->timer_us = UINT64_MAX;
-	a->patience_us = JSL_ASKER_PATIENCE_US;
+	a->patience_us = JSL_STORE_CLIENT_TIMEOUT_US;
 	jsl_map_init(&a->by_number, opts->seed);
 	jsl_map_init(&a->by_hash, opts->seed);
 	jsl_list_init(&a->questions);
@@ -429,12 +431,12 @@ struct jsl_asker *jsl_asker_new(const struct jsl_asker_opts *opts)
 	return a;
 }
 
-void jsl_asker_free(struct jsl_asker *a)
+void jsl_store_client_free(struct jsl_store_client *a)
 {
 	if (a == NULL)
 		return;
 	jsl_list_foreach_safe (it, &a->questions)
-		drop(a, jsl_container_of(it, struct jsl_asker_question, list));
+		drop(a, jsl_container_of(it, struct jsl_store_rpc, list));
 	drop_keys(a);
 	jsl_map_deinit(&a->by_number);
 	jsl_map_deinit(&a->by_hash);
