@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: BSD-2-Clause
-# Alerts. doc/monitoring.md says what to do for each. The scrape jobs are called jsl-peer and
-# jsl-gateway:
+# Alerts and their remedies. The scrape jobs must be called jsl-peer and jsl-gateway:
 #
 #   - job_name: jsl-peer
 #     authorization: {credentials_file: /etc/prometheus/jsl-token}
@@ -15,12 +14,14 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: There is no leader with a worker, or no gateway. New programs do not run.
+          description: Run jsl-client health, and see doc/recovery.md.
       - alert: JslGatewayAway
         expr: up{job="jsl-gateway"} == 0
         for: 2m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} cannot be reached."
+          description: Check its log and its machine.
       - alert: JslQuorumIsThin
         expr: >-
           max(jsl_voters_sound) <= floor(max(jsl_voters) / 2) + 1
@@ -29,6 +30,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The cluster stops if one more voter fails.
+          description: Bring back the voters that jsl-client health names.
       - alert: JslStoreDown
         expr: max by (code) (jsl_health_problems{code=~"journal_shut|journal_stalled"}) > 0
         for: 30s
@@ -65,39 +67,46 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} cannot be reached."
+          description: Check its log and its machine.
       - alert: JslLeadersChange
         expr: increase(jsl_elections_total[10m]) > 6
         labels: {severity: warning}
         annotations:
           summary: "The leader changes often, as seen by {{ $labels.instance }}."
+          description: A machine stalls or the network loses packets. Repair it, or raise lease-ms.
       - alert: JslTwoLead
         expr: sum(jsl_leading{job="jsl-peer"}) > 1
-        for: 1m
+        for: 1m  # because scrapes are not simultaneous
         labels: {severity: critical}
         annotations:
-          summary: Two nodes report that they lead. Keep their verbose logs.
+          summary: Two nodes report that they lead. This must never happen. Keep their verbose logs.
       - alert: JslQueueGrows
         expr: max(jsl_queue_waiting) > 20 * max(jsl_queue_slots)
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: Programs arrive faster than the workers run them.
+          description: Add slots, or find the client that floods.
       - alert: JslQueueFull
         expr: increase(jsl_gateway_full_total[5m]) > 0
         labels: {severity: warning}
         annotations:
           summary: "Programs sent to {{ $labels.instance }} are refused: its queue or that of the leader is full."
+          description: Add slots, or find the client that floods.
       - alert: JslAnswersFail
         expr: sum by (status) (increase(jsl_gateway_verdicts_total{status=~"internal|no_sandbox|expired"}[5m])) > 0
         labels: {severity: warning}
         annotations:
           summary: "Programs fail because of the cluster, with status {{ $labels.status }}."
+          description: >-
+            no_sandbox: a worker is unfit. expired: too few slots, or no leader for
+            queue-wait-ms. internal: read the answer.
       - alert: JslNoWorkerFit
         expr: max(jsl_runner_fit) == 0
         for: 15s
         labels: {severity: critical}
         annotations:
-          summary: No worker can start JVMs. All programs are answered with 503.
+          summary: No worker can start JVMs. All programs get 503 until you repair one.
       - alert: JslWorkerUnfit
         expr: jsl_runner_fit == 0
         for: 1m
@@ -109,52 +118,64 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} often fails to start a JVM."
+          description: Its sandbox or one of its JDKs is broken, or a start takes over 30 s.
       - alert: JslWorkersDie
         expr: increase(jsl_jobs_requeued_total[15m]) > 10
         labels: {severity: warning}
         annotations:
           summary: Workers fail often, and their programs start again on other workers.
+          description: The leader's summary log names the workers.
       - alert: JslProgramKillsWorkers
         expr: increase(jsl_jobs_quarantined_total[1h]) > 0
         labels: {severity: warning}
         annotations:
           summary: A program made several workers fail. It will not run again.
+          description: Its answer names the workers. Please report it.
       - alert: JslStoreFull
         expr: increase(jsl_store_refused_full_total[5m]) > 0
         labels: {severity: warning}
         annotations:
           summary: The store refuses new jobs, functions or keys.
+          description: >-
+            Add slots, lower a key's quota "waiting", delete functions, or raise journal-mb.
+            Check the voters' disks.
       - alert: JslJobsEvicted
         expr: increase(jsl_store_evicted_total[1h]) > 0
         labels: {severity: info}
         annotations:
           summary: Ended jobs are deleted before their keep_ms.
+          description: Raise journal-mb, or lower keep-ms.
       - alert: JslStoreBacklog
         expr: max(jsl_store_unfinished) > 200 * max(jsl_queue_slots)
         for: 30m
         labels: {severity: warning}
         annotations:
           summary: Many stored jobs wait for a slot.
+          description: Add slots. jsl-client keys shows whose jobs wait; delayed jobs count too.
       - alert: JslStrangers
         expr: >-
           sum by (cause) (increase(jsl_datagrams_refused_total{cause=~"secret|clear|sealed|cluster|config|forged|replayed|impostor|duplicate"}[10m])) > 0
         labels: {severity: warning}
         annotations:
           summary: "Datagrams are refused, cause: {{ $labels.cause }}."
+          description: doc/monitoring.md explains the causes.
       - alert: JslLogLost
         expr: increase(jsl_log_lines_lost_total[5m]) > 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} cannot write its log."
+          description: Check its disk.
       - alert: JslGatewayNearlyFull
         expr: jsl_http_connections{job="jsl-gateway"} > 900
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is close to its limit of connections."
+          description: Raise "connections", or add a gateway.
       - alert: JslSlowStarts
         expr: rate(jsl_runner_pool_misses_total[10m]) > rate(jsl_runner_pool_hits_total[10m])
         for: 15m
         labels: {severity: info}
         annotations:
           summary: "Programs on {{ $labels.instance }} wait for JVMs to start."
+          description: Add CPU.
