@@ -1,27 +1,45 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
-# The documents agree with the tree. Links lead to existing files. The tables of metrics and
-# problems have exactly those of the sources. The picture is made from the current architecture.dot.
-# The program in the embedding guide compiles. The README has at most 100 lines.
+# The documents agree with the tree: their links, paths, metrics, problems, picture and program.
 . "$(dirname "$0")/tree.sh"
 
-# Links of the pages, and the files that the README names.
-for page in doc/*.md; do
-	grep -o '](\([^):#]*\)' "$page" | sed 's/^](//' | while read -r to; do
-		[ -e "doc/$to" ] || echo "$page: links to doc/$to, which does not exist"
-	done >>"$tmp/bad"
-done
-grep -oE '(doc|tests|tools|share|examples|deploy|lib|bin|bench|include|proto)/[A-Za-z0-9_./*-]*' README doc/architecture.md \
-	doc/containers.md doc/embedding.md doc/monitoring.md doc/operating.md doc/proofs.md \
-	doc/recovery.md doc/security.md |
-	sed 's/[.,]*$//' |
-	LC_ALL=C sort -u | while IFS=: read -r page to; do
-	case $to in
-	# Files that make creates, and paths of an installed system, are not in the source tree.
-	bin/jsl-* | bin/kill | */bin/* | lib/jsl* | share/jsl* | *.svg) continue ;;
-	esac
-	# shellcheck disable=SC2086 # $to may be a pattern
-	[ -e "$to.c" ] || ls -d $to >/dev/null 2>&1 || echo "$page: names $to, which does not exist"
+# anchors PAGE: prints the anchors of its headings, as GitHub makes them. \x60 is a backtick.
+anchors() {
+	sed -nE -e '/^\x60{3}/,/^\x60{3}/d' -e 's/^#+ //p' "$1" | tr '[:upper:] ' '[:lower:]-' | tr -cd 'a-z0-9_\n-'
+}
+
+for page in README doc/*.md; do
+	grep -o '](\([^):]*\))' "$page" | sed 's/^](//; s/)$//' | while IFS='#' read -r file anchor; do
+		to=$(dirname "$page")/${file:-$(basename "$page")}
+		if [ ! -e "$to" ]; then
+			echo "$page: links to $to, which does not exist"
+		elif [ -n "$anchor" ] && ! anchors "$to" | grep -qxFe "$anchor"; then
+			echo "$page: links to $to#$anchor, but there is no such heading"
+		fi
+	done
+done >>"$tmp/bad"
+
+# A path begins with a directory of the tree. Any other name of a source or page, such as
+# jsl/node.h, must be the end of a path.
+tops='bench|bin|debian|deploy|doc|examples|include|lib|m4|man|proto|share|systemd|tests|tools'
+# The reader or make creates these.
+foreign='mine.c|prog.c|doc/screenshots/?|share/doc/jsl'
+# shellcheck disable=SC2046
+find $(echo "$tops" | tr '|' ' ') ./*.* | sed 's|^|/|; s|$|:|' >"$tmp/tree"
+for page in README doc/*.md doc/*.dot doc/*.dox man/jsl[-.]*.[158] man/libjsl.3 debian/*README* \
+	deploy/*.* deploy/Containerfile deploy/*/*; do
+	sed -e '/#include/d' -e 's/\\n/ /g' "$page" | grep -oE '[A-Za-z0-9_./*$:-]+' |
+		sed -E 's|^(\.\.?/)+||; s/[.:]+$//' | grep -vxE "$foreign" | sort -u >"$tmp/words"
+	grep -E "^($tops)/" "$tmp/words" | while read -r path; do
+		# Programs are named after their sources.
+		# shellcheck disable=SC2086 # $path may be a pattern
+		[ -e "$path.c" ] || ls -d $path >/dev/null 2>&1 ||
+			echo "$page: names $path, which does not exist"
+	done
+	grep -E '^\w[A-Za-z0-9_./-]*\.([ch]|md|pml|proto|py|sh)$' "$tmp/words" |
+		grep -vE "^($tops)/" | while read -r name; do
+		grep -qF "/$name:" "$tmp/tree" || echo "$page: names $name, which does not exist"
+	done
 done >>"$tmp/bad"
 
 [ "$(wc -l <README)" -le 100 ] || echo "README: more than 100 lines" >>"$tmp/bad"
