@@ -35,13 +35,13 @@ EXTRA_DIST += %D%/free_addr.h %D%/loop.h %D%/node_ends.h %D%/remove_dir.h \
 %C%_test_record_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=nanosleep
 %C%_test_node_snapshot_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=malloc
 %C%_test_node_work_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=jsl_io_busy_poll_heard
-io_tests += %D%/test_http %D%/test_http_common %D%/test_http_slow %D%/test_http_smuggle \
+io_tests += %D%/test_http %D%/test_monitoring %D%/test_http_slow %D%/test_http_smuggle \
 	%D%/test_https %D%/test_notify
 EXTRA_DIST += %D%/http_client.h %D%/http_server.h
 %C%_test_http_CFLAGS = $(AM_CFLAGS) $(EVHTTP_CFLAGS)
 %C%_test_http_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
-%C%_test_http_common_CFLAGS = $(AM_CFLAGS) $(EVHTTP_CFLAGS)
-%C%_test_http_common_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
+%C%_test_monitoring_CFLAGS = $(AM_CFLAGS) $(EVHTTP_CFLAGS)
+%C%_test_monitoring_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
 %C%_test_http_slow_CFLAGS = $(AM_CFLAGS) $(EVHTTP_CFLAGS)
 %C%_test_http_slow_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
 %C%_test_notify_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)

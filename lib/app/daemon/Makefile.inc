@@ -5,7 +5,6 @@ noinst_LTLIBRARIES += %D%/libjsl-daemon.la
 %C%_libjsl_daemon_la_LIBADD = lib/base/libjsl-base.la lib/app/store/libjsl-store.la \
 	lib/app/http/libjsl-http.la
 %C%_libjsl_daemon_la_SOURCES = \
-	%D%/common.c %D%/common.h \
 	%D%/conf.c %D%/conf.h \
 	%D%/conf_file.c \
 	%D%/conf_int.h \
@@ -15,6 +14,7 @@ noinst_LTLIBRARIES += %D%/libjsl-daemon.la
 	%D%/health.c %D%/health.h \
 	%D%/logfile.c %D%/logfile.h \
 	%D%/metrics.c %D%/metrics.h \
+	%D%/monitoring.c %D%/monitoring.h \
 	%D%/notify.c %D%/notify.h \
 	%D%/options.c %D%/options.h \
 	%D%/problems.c %D%/problems.h

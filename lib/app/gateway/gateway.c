@@ -55,7 +55,7 @@ static int start_http(struct jsl_gateway *g, const struct jsl_gateway_opts *opts
 	struct jsl_http_opts http = JSL_HTTP_OPTS_INIT;
 	struct jsl_http_route routes[JSL_HTTP_ROUTES_MAX];
 
-	g->common = (struct jsl_common){
+	g->monitoring = (struct jsl_monitoring){
 		.logfile = opts->logfile,
 		.arg = g,
 		.ready = ready,

@@ -15,7 +15,7 @@
 #include "app/gateway/gateway.h"
 #include "app/gateway/idempotency.h"
 #include "app/gateway/routes.h"
-#include "app/daemon/common.h"
+#include "app/daemon/monitoring.h"
 #include "app/daemon/health.h"
 #include "app/store/client.h"
 
@@ -48,7 +48,7 @@ struct jsl_gateway {
 	struct jsl_log log;
 	struct jsl_gateway_cluster cluster;
 	struct jsl_http *http;
-	struct jsl_common common;
+	struct jsl_monitoring monitoring;
 	struct jsl_health *health;
 	bool change_voters; /* allowed */
 	bool page;	    /* is served */

@@ -69,13 +69,13 @@ const size_t jsl_routes_count = COUNT;
 
 static void bind_common(struct jsl_gateway *g, struct jsl_http_route *to)
 {
-	struct jsl_http_route common[JSL_COMMON_ROUTES];
+	struct jsl_http_route monitoring[JSL_MONITORING_ROUTES];
 
-	jsl_common_routes(&g->common, common);
-	to->arg = &g->common;
-	for (size_t i = 0; i < JSL_COMMON_ROUTES; i++)
-		if (strcmp(common[i].path, to->path) == 0)
-			to->fn = common[i].fn;
+	jsl_monitoring_routes(&g->monitoring, monitoring);
+	to->arg = &g->monitoring;
+	for (size_t i = 0; i < JSL_MONITORING_ROUTES; i++)
+		if (strcmp(monitoring[i].path, to->path) == 0)
+			to->fn = monitoring[i].fn;
 	assert(to->fn != NULL);
 }
 

@@ -17,7 +17,7 @@ struct jsl_route {
 	enum jsl_http_method method;
 	const char *path;
 	enum jsl_http_access access;
-	/* One of the handlers; with neither, that of service/common.h. */
+	/* One of the handlers; with neither, that of daemon/monitoring.h. */
 	void (*api)(struct jsl_exchange *x, struct jsl_reader *r);
 	jsl_http_fn fn;	     /* its argument is the gateway */
 	const char *refused; /* see struct jsl_http_route */

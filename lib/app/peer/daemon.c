@@ -12,7 +12,7 @@
 #include "app/peer/java.h"
 #include "app/peer/daemon.h"
 #include "app/peer/store.h"
-#include "app/daemon/common.h"
+#include "app/daemon/monitoring.h"
 #include "app/daemon/health.h"
 #include "app/http/http.h"
 #include "app/daemon/metrics.h"
@@ -20,7 +20,7 @@
 struct status {
 	struct daemon_node *node;
 	struct jsl_peer *peer;
-	struct jsl_common common;
+	struct jsl_monitoring monitoring;
 	const struct jsl_store *store;
 	struct jsl_health *health;
 	struct jsl_http *http;
@@ -66,16 +66,16 @@ static void reload(struct daemon_node *n)
 static int listen_http(struct status *s, const struct jsl_conf *conf,
 		       const struct jsl_conf_node *self)
 {
-	struct jsl_http_route routes[JSL_COMMON_ROUTES];
+	struct jsl_http_route routes[JSL_MONITORING_ROUTES];
 	struct jsl_http_opts opts = JSL_HTTP_OPTS_INIT;
 	char errmsg[JSL_CONF_ERRMSG_MAX] = "out of memory";
 
-	jsl_common_routes(&s->common, routes);
+	jsl_monitoring_routes(&s->monitoring, routes);
 	opts.base = s->node->daemon->base;
 	opts.log = s->node->log;
 	opts.addr = self->http;
 	opts.routes = routes;
-	opts.n_routes = JSL_COMMON_ROUTES;
+	opts.n_routes = JSL_MONITORING_ROUTES;
 	opts.token_file = self->token_file;
 	opts.request_ms = conf->gateway.request_ms;
 	if (jsl_http_new(&s->http, &opts, errmsg, sizeof(errmsg)) < 0)
@@ -112,7 +112,7 @@ static int status_new(struct status **ret_s, struct daemon_node *n,
 	n->node = jsl_peer_node(s->peer);
 	n->arg = s;
 	n->on_reload = reload;
-	s->common = (struct jsl_common){
+	s->monitoring = (struct jsl_monitoring){
 		.logfile = n->logfile, .arg = s, .ready = ready, .metrics = metrics};
 	if (listen_http(s, conf, self) != 0) {
 		status_free(s);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_DAEMON_COMMON_H
-#define JSL_DAEMON_COMMON_H
+#ifndef JSL_DAEMON_MONITORING_H
+#define JSL_DAEMON_MONITORING_H
 
 /*
  * The HTTP routes that peers and gateways share: logs, metrics, and the health of the
@@ -12,10 +12,10 @@
 
 struct evbuffer;
 
-/** Number of routes that jsl_common_routes() writes. */
-#define JSL_COMMON_ROUTES 5
+/** Number of routes that jsl_monitoring_routes() writes. */
+#define JSL_MONITORING_ROUTES 5
 
-struct jsl_common {
+struct jsl_monitoring {
 	struct jsl_logfile *logfile; /* borrowed; NULL: the logs are answered with 404 */
 	void *arg;
 	/* True if there is a leader with a worker. NULL: never ready. */
@@ -26,8 +26,9 @@ struct jsl_common {
 
 /**
  * Write the routes /logs/summary, /logs/verbose, /metrics, /healthz, /readyz to
- * @ret_routes (of JSL_COMMON_ROUTES). The routes borrow @common.
+ * @ret_routes (of JSL_MONITORING_ROUTES). The routes borrow @monitoring.
  */
-void jsl_common_routes(struct jsl_common *common, struct jsl_http_route *ret_routes);
+void jsl_monitoring_routes(struct jsl_monitoring *monitoring,
+			   struct jsl_http_route *ret_routes);
 
 #endif

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The HTTP handlers of all nodes; see common.h.
+ * The routes for logs, metrics and probes; see monitoring.h.
  */
 
 #include "config.h"
@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <sys/stat.h>
 
-#include "app/daemon/common.h"
+#include "app/daemon/monitoring.h"
 #include "app/daemon/metrics.h"
 
 /* A client that follows a log must notice a rotation, even if the new file is longer. */
@@ -24,14 +24,14 @@ static void name_file(struct jsl_http_req *req, int fd)
 	jsl_http_set(req, "JSL-Log-File", text);
 }
 
-static void serve_log(struct jsl_common *common, struct jsl_http_req *req,
+static void serve_log(struct jsl_monitoring *monitoring, struct jsl_http_req *req,
 		      enum jsl_logfile_kind kind)
 {
 	uint64_t size = 0;
 	int fd = -1;
 
-	if (common->logfile != NULL)
-		fd = jsl_logfile_open(common->logfile, kind, &size);
+	if (monitoring->logfile != NULL)
+		fd = jsl_logfile_open(monitoring->logfile, kind, &size);
 	if (fd < 0) {
 		jsl_http_reply_text(req, 404, "Not Found");
 		return;
@@ -52,17 +52,17 @@ static void on_verbose(void *arg, struct jsl_http_req *req)
 
 static void on_metrics(void *arg, struct jsl_http_req *req)
 {
-	struct jsl_common *common = arg;
+	struct jsl_monitoring *monitoring = arg;
 	struct evbuffer *out = evbuffer_new();
 
 	if (out == NULL) {
 		jsl_http_reply_text(req, 503, "Out of memory");
 		return;
 	}
-	if (common->logfile != NULL)
-		jsl_metrics_log(out, common->logfile);
-	if (common->metrics != NULL)
-		common->metrics(common->arg, out);
+	if (monitoring->logfile != NULL)
+		jsl_metrics_log(out, monitoring->logfile);
+	if (monitoring->metrics != NULL)
+		monitoring->metrics(monitoring->arg, out);
 	jsl_http_reply_buffer(req, 200, JSL_METRICS_TYPE, out);
 	evbuffer_free(out);
 }
@@ -75,26 +75,27 @@ static void on_health(void *arg, struct jsl_http_req *req)
 
 static void on_ready(void *arg, struct jsl_http_req *req)
 {
-	struct jsl_common *common = arg;
+	struct jsl_monitoring *monitoring = arg;
 
-	if (common->ready != NULL && common->ready(common->arg))
+	if (monitoring->ready != NULL && monitoring->ready(monitoring->arg))
 		jsl_http_reply_text(req, 200, "ready");
 	else
 		jsl_http_reply_text(req, 503, "no leader that has a worker");
 }
 
-void jsl_common_routes(struct jsl_common *common, struct jsl_http_route *ret_routes)
+void jsl_monitoring_routes(struct jsl_monitoring *monitoring,
+			   struct jsl_http_route *ret_routes)
 {
 	static const struct {
 		const char *path;
 		jsl_http_fn fn;
-	} table[JSL_COMMON_ROUTES] = {
+	} table[JSL_MONITORING_ROUTES] = {
 		{"/logs/summary", on_summary}, {"/logs/verbose", on_verbose},
 		{"/metrics", on_metrics},      {"/healthz", on_health},
 		{"/readyz", on_ready},
 	};
 
-	for (size_t i = 0; i < JSL_COMMON_ROUTES; i++)
+	for (size_t i = 0; i < JSL_MONITORING_ROUTES; i++)
 		ret_routes[i] = (struct jsl_http_route){
-			.path = table[i].path, .fn = table[i].fn, .arg = common};
+			.path = table[i].path, .fn = table[i].fn, .arg = monitoring};
 }

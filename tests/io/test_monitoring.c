@@ -10,7 +10,7 @@
 
 #include "base/log.h"
 #include "http_client.h"
-#include "app/daemon/common.h"
+#include "app/daemon/monitoring.h"
 #include "app/daemon/metrics.h"
 #include "../lib/suite.h"
 
@@ -18,7 +18,7 @@ struct node {
 	struct event_base *base;
 	struct jsl_logfile *logfile;
 	struct jsl_http *http;
-	struct jsl_common common;
+	struct jsl_monitoring monitoring;
 	char dir[64];
 	uint16_t port;
 	bool ready;
@@ -48,15 +48,15 @@ static void put_metrics(void *arg, struct evbuffer *out)
 
 static int listen_on(struct node *n, const char *addr, struct jsl_http **ret_h)
 {
-	struct jsl_http_route routes[JSL_COMMON_ROUTES];
+	struct jsl_http_route routes[JSL_MONITORING_ROUTES];
 	struct jsl_http_opts opts = JSL_HTTP_OPTS_INIT;
 	char errmsg[256] = "";
 	int r;
 
-	jsl_common_routes(&n->common, routes);
+	jsl_monitoring_routes(&n->monitoring, routes);
 	opts.base = n->base;
 	opts.routes = routes;
-	opts.n_routes = JSL_COMMON_ROUTES;
+	opts.n_routes = JSL_MONITORING_ROUTES;
 	ck_assert_int_eq(jsl_addr_parse(&opts.addr, addr), 0);
 	r = jsl_http_new(ret_h, &opts, errmsg, sizeof(errmsg));
 	ck_assert_int_eq(r < 0, strstr(errmsg, addr) != NULL);
@@ -69,16 +69,16 @@ static void node_init(struct node *n)
 	char errmsg[256] = "";
 
 	*n = (struct node){.base = event_base_new()};
-	strcpy(n->dir, "/tmp/jsl-test-common-XXXXXX");
+	strcpy(n->dir, "/tmp/jsl-test-logs-XXXXXX");
 	ck_assert_ptr_nonnull(mkdtemp(n->dir));
 	opts.base = n->base;
 	opts.dir = n->dir;
 	opts.name = "peer-3";
 	ck_assert_int_eq(jsl_logfile_new(&n->logfile, &opts, errmsg, sizeof(errmsg)), 0);
-	n->common = (struct jsl_common){.logfile = n->logfile,
-					.arg = n,
-					.ready = is_ready,
-					.metrics = put_metrics};
+	n->monitoring = (struct jsl_monitoring){.logfile = n->logfile,
+						.arg = n,
+						.ready = is_ready,
+						.metrics = put_metrics};
 	ck_assert_int_eq(listen_on(n, "127.0.0.1:0", &n->http), 0);
 	n->port = jsl_http_addr(n->http).port;
 }
@@ -264,6 +264,6 @@ START_TEST(listens_on_ipv6_too)
 }
 END_TEST
 
-SUITE_MAIN("http common", serves_both_logs_up_to_the_last_line, serves_a_large_log,
+SUITE_MAIN("monitoring", serves_both_logs_up_to_the_last_line, serves_a_large_log,
 	   tells_health_and_readiness, metrics_are_what_prometheus_reads,
 	   says_which_address_is_in_use, listens_on_ipv6_too)
