@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* jsl-gateway: the HTTP side of a cluster; with --dev a whole cluster in one process.
+/*
+ * jsl-gateway: the HTTP side of a cluster; with --dev a whole cluster in one process.
  */
 
 #include <inttypes.h>
@@ -12,7 +13,7 @@
 
 static const struct program program = {
 	.name = "jsl-gateway",
-	.takes = "cidlehv",
+	.which = PROGRAM_GATEWAY,
 	.help = "usage: jsl-gateway --config FILE --id N [options]\n"
 		"       jsl-gateway --dev [--http ADDR:PORT]\n"
 		"\n"

@@ -11,7 +11,7 @@
 
 static const struct program program = {
 	.name = "jsl-peer",
-	.takes = "cidlkvjnushwar",
+	.which = PROGRAM_PEER,
 	.help = "usage: jsl-peer --config FILE --id N [options]\n"
 		"       jsl-peer --join HOST:PORT --listen ADDR:PORT --id N [options]\n"
 		"       jsl-peer --check [--config FILE]\n"

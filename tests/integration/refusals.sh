@@ -23,6 +23,15 @@ data=(--data-dir "$dir/data")
 refused 2 "unknown option '--frobnicate'" "$peer" --frobnicate
 refused 2 "unknown option '--frobnicate'" "$gateway" --frobnicate
 refused 2 "unexpected argument 'x'" "$peer" --config "$conf" --id 1 x
+refused 2 "unknown option '--bogus'" "$peer" foo --bogus
+refused 2 "unknown option '-vx'" "$gateway" foo -vx
+refused 2 "unknown option '--dev'" "$peer" --dev
+refused 2 "unknown option '--join'" "$gateway" --join localhost:1
+refused 2 "unexpected argument 'x'" "$peer" x y --id 1
+refused 2 "unexpected argument '-v'" "$peer" -- -v
+refused 2 "missing after '--id'" "$peer" foo --id
+refused 2 "data-dir '': must be" "$peer" --config "$conf" --id 1 --data-dir ''
+refused 2 "log-dir '': must be" "$gateway" --dev --log-dir=
 refused 2 "missing .*'--config'" "$peer" --config
 refused 2 "'0'" "$peer" --config "$conf" --id 0
 refused 2 "'-1'" "$peer" --config "$conf" --id -1

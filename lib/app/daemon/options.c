@@ -16,37 +16,53 @@
 #include "app/daemon/options.h"
 #include "base/util.h"
 
-static const struct option all[] = {
-	{"config", required_argument, NULL, 'c'},
-	{"id", required_argument, NULL, 'i'},
-	{"data-dir", required_argument, NULL, 'd'},
-	{"log-dir", required_argument, NULL, 'l'},
-	{"check", no_argument, NULL, 'k'},
-	{"dev", no_argument, NULL, 'e'},
-	{"http", required_argument, NULL, 'h'},
-	{"join", required_argument, NULL, 'j'},
-	{"listen", required_argument, NULL, 'n'},
-	{"cluster", required_argument, NULL, 'u'},
-	{"secret-file", required_argument, NULL, 's'},
-	{"new-voters", no_argument, NULL, 'w'},
-	{"accept-loss", no_argument, NULL, 'a'},
-	{"restore", required_argument, NULL, 'r'},
-	{"verbose", no_argument, NULL, 'v'},
-	{"version", no_argument, NULL, 'V'},
-	{"help", no_argument, NULL, 'H'},
+#define BOTH	   (PROGRAM_PEER | PROGRAM_GATEWAY)
+#define FIRST_LONG 256 /* the code of the first row in getopt_long() */
+#define NO_OPTION  1   /* its code for any other word */
+
+enum kind { FLAG, TEXT, DIRECTORY, ID, JOIN, VERSION, HELP };
+
+#define IN(field) offsetof(struct options, field)
+
+static const struct row {
+	const char *name;
+	unsigned programs;
+	enum kind kind;
+	size_t offset; /* of a FLAG, TEXT or DIRECTORY in struct options */
+} rows[] = {
+	{"config", BOTH, TEXT, IN(config)},
+	{"id", BOTH, ID, 0},
+	{"data-dir", BOTH, DIRECTORY, IN(data_dir)},
+	{"log-dir", BOTH, DIRECTORY, IN(log_dir)},
+	{"check", PROGRAM_PEER, FLAG, IN(check)},
+	{"dev", PROGRAM_GATEWAY, FLAG, IN(dev)},
+	{"http", BOTH, TEXT, IN(http)},
+	{"join", PROGRAM_PEER, JOIN, 0},
+	{"listen", PROGRAM_PEER, TEXT, IN(listen)},
+	{"cluster", PROGRAM_PEER, TEXT, IN(cluster)},
+	{"secret-file", PROGRAM_PEER, TEXT, IN(secret_file)},
+	{"new-voters", PROGRAM_PEER, FLAG, IN(new_voters)},
+	{"accept-loss", PROGRAM_PEER, FLAG, IN(accept_loss)},
+	{"restore", PROGRAM_PEER, TEXT, IN(restore)},
+	{"verbose", BOTH, FLAG, IN(verbose)},
+	{"version", BOTH, VERSION, 0},
+	{"help", BOTH, HELP, 0},
 };
 
-#define N_ALL JSL_COUNT(all)
-
-/* Select the options of program @p, for getopt_long(). */
-static void select_options(const struct program *p, struct option selected[N_ALL + 1])
+/* List the options of the program @p for getopt_long(). */
+static void list_options(const struct program *p, struct option *to)
 {
-	size_t n = 0;
+	for (size_t i = 0; i < JSL_COUNT(rows); i++) {
+		enum kind kind = rows[i].kind;
+		bool alone = kind == FLAG || kind == VERSION || kind == HELP;
 
-	for (size_t i = 0; i < N_ALL; i++)
-		if (all[i].val < 'a' || strchr(p->takes, all[i].val) != NULL)
-			selected[n++] = all[i];
-	selected[n] = (struct option){0};
+		if ((rows[i].programs & p->which) != 0)
+			*to++ = (struct option){
+				.name = rows[i].name,
+				.has_arg = alone ? no_argument : required_argument,
+				.val = FIRST_LONG + (int)i,
+			};
+	}
 }
 
 int options_wrong(const struct program *p, const char *fmt, ...)
@@ -75,68 +91,70 @@ static int read_id(const char *text, uint64_t *ret_id)
 	return 0;
 }
 
-static int take(const struct program *p, int option, struct options *o)
+/* Returns like options_parse(). */
+static int take(const struct program *p, const struct row *row, struct options *o)
 {
-	switch (option) {
-	case 'c': o->config = optarg; break;
-	case 'i':
+	void *field = (char *)o + row->offset;
+
+	if (row->kind == DIRECTORY && *optarg == '\0')
+		return options_wrong(p, "--%s '': must be the path of a directory",
+				     row->name);
+	switch (row->kind) {
+	case FLAG: *(bool *)field = true; break;
+	case TEXT:
+	case DIRECTORY: *(const char **)field = optarg; break;
+	case ID:
 		if (read_id(optarg, &o->id) < 0)
 			return options_wrong(
 				p, "--id '%s': must be a whole number from 1 to 2^64-2",
 				optarg);
 		break;
-	case 'd': o->data_dir = optarg; break;
-	case 'l': o->log_dir = optarg; break;
-	case 'k': o->check = true; break;
-	case 'e': o->dev = true; break;
-	case 'h': o->http = optarg; break;
-	case 'j':
+	case JOIN:
 		if (o->n_join == OPTIONS_JOIN_MAX)
 			return options_wrong(
 				p, "--join '%s' is too many: at most %d are allowed",
 				optarg, OPTIONS_JOIN_MAX);
 		o->join[o->n_join++] = optarg;
 		break;
-	case 'n': o->listen = optarg; break;
-	case 'u': o->cluster = optarg; break;
-	case 's': o->secret_file = optarg; break;
-	case 'w': o->new_voters = true; break;
-	case 'a': o->accept_loss = true; break;
-	case 'r': o->restore = optarg; break;
-	case 'v': o->verbose = true; break;
-	case 'V': printf("%s %s\n", p->name, jsl_version()); return 0;
-	case 'H': fputs(p->help, stdout); return 0;
+	case VERSION: printf("%s %s\n", p->name, jsl_version()); return 0;
+	case HELP: fputs(p->help, stdout); return 0;
 	}
 	return -1;
 }
 
 int options_parse(const struct program *p, int argc, char **argv, struct options *ret_o)
 {
-	struct option selected[N_ALL + 1];
+	struct option options[JSL_COUNT(rows) + 1] = {{0}};
+	const char *stray = NULL;
 	struct options o = {0};
-	int option, r = -1;
+	int r = -1;
 
-	select_options(p, selected);
-	opterr = 0;
-	for (;;) {
-		int at = optind == 0 ? 1 : optind;
+	list_options(p, options);
+	while (r < 0) {
+		/* With "-", getopt_long() keeps the order, so this is the word that it
+		 * reads. */
+		const char *word = argv[optind];
+		int code = getopt_long(argc, argv, "-:v", options, NULL);
 
-		option = getopt_long(argc, argv, ":v", selected, NULL);
-		if (option == -1)
+		if (code == -1)
 			break;
-		if (option == ':')
-			return options_wrong(p, "a value is missing after '%s'",
-					     argv[at]);
-		if (option == '?')
-			return options_wrong(p, "unknown option '%s'", argv[at]);
-		r = take(p, option, &o);
-		if (r >= 0)
-			return r;
+		if (code == ':')
+			r = options_wrong(p, "a value is missing after '%s'", word);
+		else if (code == '?')
+			r = options_wrong(p, "unknown option '%s'", word);
+		else if (code == 'v')
+			o.verbose = true;
+		else if (code != NO_OPTION)
+			r = take(p, &rows[code - FIRST_LONG], &o);
+		else if (stray == NULL)
+			stray = word;
 	}
-	if (optind < argc)
-		return options_wrong(p, "unexpected argument '%s'", argv[optind]);
-	*ret_o = o;
-	return -1;
+	if (r < 0 && (stray != NULL || optind < argc))
+		r = options_wrong(p, "unexpected argument '%s'",
+				  stray != NULL ? stray : argv[optind]);
+	if (r < 0)
+		*ret_o = o;
+	return r;
 }
 
 const char *options_state_dir(char *buf, size_t size)

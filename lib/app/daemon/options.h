@@ -3,7 +3,7 @@
 #define JSL_DAEMON_OPTIONS_H
 
 /*
- * The command line of jsl-peer and jsl-gateway. Each program has a table of its options.
+ * The command line of jsl-peer and jsl-gateway. One table has the options of both.
  * Errors are reported in one line on stderr.
  */
 
@@ -32,11 +32,14 @@ struct options {
 	bool verbose;
 };
 
-/** The name, help text and options of a program. */
+/** The name and the help text of a program. */
 struct program {
 	const char *name;
-	const char *help;  /* printed by --help */
-	const char *takes; /* letters of the options it has, of "cidlkehvjnuswar" */
+	enum {
+		PROGRAM_PEER = 1 << 0,
+		PROGRAM_GATEWAY = 1 << 1
+	} which;	  /* selects its options */
+	const char *help; /* printed by --help */
 };
 
 /**
