@@ -6,6 +6,8 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <libgen.h>
+#include <limits.h>
 #include <signal.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -21,6 +23,8 @@
 
 #include "app/daemon/daemon.h"
 #include "app/daemon/notify.h"
+
+_Static_assert(DAEMON_PATH_MAX >= PATH_MAX, "realpath() writes up to PATH_MAX bytes");
 
 int daemon_fail(const char *program, const char *fmt, ...)
 {
@@ -409,24 +413,15 @@ struct jsl_node_peer *daemon_peers(const struct jsl_conf *conf, size_t *ret_n)
 	return peers;
 }
 
-const char *daemon_part(const char *variable, const char *path, char *buf, size_t size)
+const char *daemon_part(const char *variable, const char *name, char buf[DAEMON_PATH_MAX])
 {
-	static const char suffix[] = "/bin/.libs";
+	char exe[DAEMON_PATH_MAX], beside[DAEMON_PATH_MAX];
 	const char *named = getenv(variable);
-	char exe[DAEMON_PATH_MAX];
-	ssize_t len = readlink("/proc/self/exe", exe, sizeof(exe) - 1);
-	char *slash;
 
-	if (named != NULL || len < 0)
+	if (named != NULL || realpath("/proc/self/exe", exe) == NULL)
 		return named;
-	exe[len] = '\0';
-	slash = strrchr(exe, '/');
-	if (slash == NULL || slash - exe < (ssize_t)sizeof(suffix))
+	if (snprintf(beside, sizeof(beside), "%s/%s", dirname(exe), name) >=
+	    (int)sizeof(beside))
 		return NULL;
-	*slash = '\0';
-	slash -= sizeof(suffix) - 1;
-	if (strcmp(slash, suffix) != 0)
-		return NULL;
-	snprintf(buf, size, "%.*s/%s", (int)(slash - exe), exe, path);
-	return buf;
+	return realpath(beside, buf);
 }

@@ -101,10 +101,11 @@ int daemon_secrets(struct daemon *d, const char *path);
 struct jsl_node_peer *daemon_peers(const struct jsl_conf *conf, size_t *ret_n);
 
 /**
- * Find a part that a peer needs. The environment variable @variable goes first. A program
- * that runs in its build tree, where libtool puts it into bin/.libs, uses the part at
- * @path there. NULL stands for the installed part.
+ * The path of a helper of the peer: the value of the environment variable @variable, or
+ * else the file @name beside this program, which is how a build tree provides it. The
+ * path may lie in @buf. NULL stands for the installed helper.
  */
-const char *daemon_part(const char *variable, const char *path, char *buf, size_t size);
+const char *daemon_part(const char *variable, const char *name,
+			char buf[DAEMON_PATH_MAX]);
 
 #endif

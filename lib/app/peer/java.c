@@ -31,10 +31,9 @@ void java_opts(const struct jsl_conf *conf, struct java_parts *parts,
 	ret_opts->classpath = (const char *const *)conf->runner.classpath.items;
 	ret_opts->n_classpath = conf->runner.classpath.n;
 	ret_opts->stack_mb = conf->runner.stack_mb;
-	ret_opts->agent_jar = daemon_part("JSL_AGENT_JAR", "lib/runner/jsl-agent.jar",
-					  parts->agent_jar, sizeof(parts->agent_jar));
-	ret_opts->box = daemon_part("JSL_BOX", "lib/runner/jsl-box", parts->box,
-				    sizeof(parts->box));
+	ret_opts->agent_jar =
+		daemon_part("JSL_AGENT_JAR", "jsl-agent.jar", parts->agent_jar);
+	ret_opts->box = daemon_part("JSL_BOX", "jsl-box", parts->box);
 	snprintf(parts->archive, sizeof(parts->archive), "%s/archive", data_dir);
 	if (conf->runner.archive)
 		ret_opts->cache_dir = parts->archive;

@@ -8,14 +8,13 @@
 
 #include <jsl/runner.h>
 
-#include "app/daemon/options.h"
-#include "app/daemon/conf.h"
+#include "app/daemon/daemon.h"
 
 /** Memory for paths and JDKs in the options of the runner. */
 struct java_parts {
-	char agent_jar[4096];
-	char box[4096];
-	char archive[4096 + 16];
+	char agent_jar[DAEMON_PATH_MAX];
+	char box[DAEMON_PATH_MAX];
+	char archive[DAEMON_PATH_MAX + 16];
 	struct jsl_runner_jdk_opts jdks[JSL_RUNNER_JDKS_MAX];
 	bool jdks_preview[JSL_RUNNER_JDKS_MAX];
 };

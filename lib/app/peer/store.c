@@ -241,8 +241,7 @@ int peer_store_init(struct peer_store *p, struct daemon_node *owner,
 	p->journal.fill = fill;
 	p->journal.load = load;
 	p->journal.format = JSL_STORE_FORMAT;
-	p->journal.writer = daemon_part("JSL_WRITER", "lib/io/jsl-writer", p->writer,
-					sizeof(p->writer));
+	p->journal.writer = daemon_part("JSL_WRITER", "jsl-writer", p->writer);
 	node->journal = &p->journal;
 	node->on_service = on_service;
 	node->service_arg = p;
