@@ -8,8 +8,8 @@
 
 #include <stdlib.h>
 
-#include "base/cleanup.h"
 #include "app/client/client.h"
+#include "base/cleanup.h"
 
 #define RETRY_S 60
 

@@ -5,8 +5,8 @@
  */
 
 #include "app/daemon/daemon.h"
-#include "app/peer/java.h"
 #include "app/peer/daemon.h"
+#include "app/peer/java.h"
 #include "app/peer/restore.h"
 
 static const struct program program = {

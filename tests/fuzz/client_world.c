@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/mman.h>
 
+#include "app/client/api/http.h"
 #include "app/client/mcp/mcp.h"
 #include "base/cleanup.h"
 #include "client_world.h"

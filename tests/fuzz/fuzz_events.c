@@ -10,7 +10,7 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "app/client/events.h"
+#include "app/client/api/events.h"
 #include "fuzz.h"
 
 #define BYTES_MAX 300

@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "../lib/suite.h"
-#include "app/client/events.h"
+#include "app/client/api/events.h"
 
 #define MAX_BYTES 300
 

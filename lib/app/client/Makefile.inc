@@ -5,21 +5,21 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 %C%_libjsl_client_la_LIBADD = lib/base/libjsl-base.la \
 	lib/app/store/backup/libjsl-backup.la $(CURL_LIBS) $(JANSSON_LIBS)
 %C%_libjsl_client_la_SOURCES = \
-	%D%/api.c %D%/api.h \
 	%D%/base64.c \
 	%D%/body.c %D%/body.h \
 	%D%/buffer.c %D%/buffer.h \
 	%D%/cases.c \
 	%D%/client.h \
 	%D%/command.c \
-	%D%/events.c %D%/events.h \
 	%D%/file.c \
 	%D%/hostile_case.c %D%/hostile_case.h \
-	%D%/http.c \
 	%D%/options.c \
 	%D%/print.c \
 	%D%/result.c \
 	%D%/table.c %D%/table.h \
+	%D%/api/events.c %D%/api/events.h \
+	%D%/api/http.c %D%/api/http.h \
+	%D%/api/request.c %D%/api/request.h \
 	%D%/commands/attack.c \
 	%D%/commands/backup.c \
 	%D%/commands/functions.c \

@@ -9,8 +9,8 @@
 #include <errno.h>
 #include <stdlib.h>
 
-#include "base/cleanup.h"
 #include "app/client/client.h"
+#include "base/cleanup.h"
 
 static int digit(char c)
 {

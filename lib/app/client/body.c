@@ -9,8 +9,8 @@
 #include <errno.h>
 #include <string.h>
 
-#include "base/cleanup.h"
 #include "app/client/body.h"
+#include "base/cleanup.h"
 #include "base/encoding.h"
 #include "base/utf8.h"
 

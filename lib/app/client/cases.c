@@ -12,8 +12,8 @@
 #include <string.h>
 #include <strings.h>
 
-#include "base/cleanup.h"
 #include "app/client/body.h"
+#include "base/cleanup.h"
 #include "base/utf8.h"
 
 #define CASES_MAX 1000

@@ -9,12 +9,10 @@
  */
 
 #include <jansson.h>
-#include <signal.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
-#include <time.h>
 
 /* Exit codes in addition to those of the programs that run. */
 #define CLIENT_EXIT_USAGE   2
@@ -25,10 +23,6 @@
 #define CLIENT_SOURCE_MAX (64u << 20)  /* bytes of a source file */
 #define CLIENT_BODY_MAX	  (256u << 20) /* bytes of an answer in memory */
 #define CLIENT_TOKEN_MAX  4096	       /* bytes of a token */
-#define CLIENT_TIMEOUT_S  600	       /* for one answer */
-#define CLIENT_SILENCE_S  90	       /* after which a stream counts as lost */
-#define CLIENT_HEADER_MAX 255	       /* bytes of the value of a header */
-#define CLIENT_ERROR_MAX  256	       /* bytes of an error text */
 
 /** Options for all commands. The strings are borrowed from main(). */
 struct client {
@@ -40,6 +34,9 @@ struct client {
 	bool json;	     /* print answers as JSON */
 	unsigned retry_s;    /* how long a failed request is repeated */
 };
+
+struct client_header;
+struct client_reply;
 
 /* ---- print.c ---- */
 
@@ -96,65 +93,6 @@ int client_fd_read(int fd, size_t max, char **ret_data, size_t *ret_len);
  */
 int client_token_read(const char *path, char **ret_token);
 
-/* ---- http.c ---- */
-
-/** Gets a piece of the body of an answer. Any other result than 0 ends the transfer. */
-typedef int (*client_sink_fn)(void *arg, const char *data, size_t len);
-
-/** One part of a form. */
-struct client_part {
-	const char *name;
-	const char *filename; /* NULL: none */
-	const void *data;
-	size_t len;
-};
-
-struct client_header {
-	const char *name; /* with ": " behind it */
-	char value[CLIENT_HEADER_MAX + 1];
-};
-
-struct client_request {
-	const char *method; /* NULL: POST with a body, else GET */
-	const char *path;
-	const char *accept;	  /* NULL: anything */
-	const char *content_type; /* NULL: no body, unless there are parts */
-	const void *body;
-	size_t body_len;
-	const struct client_part *parts; /* POST a form of these; NULL: none */
-	size_t n_parts;
-	const struct client_header *headers; /* additional ones */
-	size_t n_headers;
-	client_sink_fn sink; /* gets the body of a 200; NULL: it goes into the reply */
-	void *arg;
-	bool stream;	    /* CLIENT_SILENCE_S applies instead of CLIENT_TIMEOUT_S */
-	unsigned timeout_s; /* if not 0, it replaces that limit */
-	/* A signal handler sets this to end a stream and its retries; may be NULL. */
-	const volatile sig_atomic_t *stop;
-};
-
-struct client_reply {
-	long status; /* 0: there was no answer, see error */
-	char *data;  /* the body, with a NUL behind it; never NULL */
-	size_t len;
-	bool sent;	    /* the gateway may have got the request */
-	long retry_after_s; /* 0: the answer names no time */
-	char error[CLIENT_ERROR_MAX];
-};
-
-/** Send a request. Returns 0 after an answer, else -1. Free the reply in both cases. */
-int client_fetch(const struct client *c, const struct client_request *req,
-		 struct client_reply *ret_reply);
-void client_reply_free(struct client_reply *reply);
-
-#define client_autoreply __attribute__((cleanup(client_reply_free)))
-
-/** Seconds on a monotonic clock. */
-time_t client_now_s(void);
-
-/** Print why @reply is no result. Returns CLIENT_EXIT_CLUSTER. */
-int client_reply_complain(const struct client *c, const struct client_reply *reply);
-
 /* ---- options.c ---- */
 
 /** Groups of options. A command accepts all options of a group or none. */
@@ -201,7 +139,7 @@ json_t *client_option_fields(const struct client_line *line);
 
 /** Write the given limits to @headers. Returns their number. */
 size_t client_option_headers(const struct client_line *line,
-			     struct client_header headers[CLIENT_LIMITS_MAX]);
+			     struct client_header *headers);
 
 /** Print the help for the options of @groups. */
 void client_options_help(unsigned groups);

@@ -11,8 +11,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/cleanup.h"
 #include "app/client/client.h"
+#include "base/cleanup.h"
 
 #define READ_STEP 65536u
 

@@ -11,8 +11,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "app/client/api/http.h"
 #include "base/cleanup.h"
-#include "app/client/client.h"
 #include "base/util.h"
 
 #define FIRST_LONG 256 /* the code of the first row in getopt_long() */
@@ -306,7 +306,7 @@ json_t *client_option_fields(const struct client_line *line)
 }
 
 size_t client_option_headers(const struct client_line *line,
-			     struct client_header headers[CLIENT_LIMITS_MAX])
+			     struct client_header *headers)
 {
 	size_t n = 0;
 

@@ -13,8 +13,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/cleanup.h"
 #include "app/client/client.h"
+#include "base/cleanup.h"
 
 void client_out_init(struct client_out *out, FILE *file, const struct client *c)
 {

@@ -10,8 +10,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "app/client/api/http.h"
 #include "base/cleanup.h"
-#include "app/client/client.h"
 #include "base/util.h"
 
 #define EXIT_SIGNAL_BASE 128 /* like a shell */

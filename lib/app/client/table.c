@@ -8,8 +8,8 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "base/cleanup.h"
 #include "app/client/table.h"
+#include "base/cleanup.h"
 #include "base/utf8.h"
 
 #define WIDTH_MAX 40 /* a longer cell moves only the rest of its own row */

@@ -6,9 +6,9 @@
  * The daemon of jsl-peer: a peer with its logs and its HTTP server.
  */
 
-#include "app/peer/join.h"
-#include "app/daemon/options.h"
 #include "app/daemon/conf.h"
+#include "app/daemon/options.h"
+#include "app/peer/join.h"
 
 /** Run the peer @o->id of @conf, which may join at the addresses of @join. Returns the
  * exit status. */

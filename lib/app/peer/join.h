@@ -9,8 +9,8 @@
 
 #include <jsl/node.h>
 
-#include "app/daemon/options.h"
 #include "app/daemon/conf.h"
+#include "app/daemon/options.h"
 
 /**
  * The addresses of --join. Names are looked up with a time limit, so that a wrong one is

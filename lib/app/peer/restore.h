@@ -4,8 +4,8 @@
 
 /* jsl-peer --restore: fills the empty directory of one voter from a backup (S20). */
 
-#include "app/daemon/options.h"
 #include "app/daemon/conf.h"
+#include "app/daemon/options.h"
 
 /** Returns the exit status. */
 int peer_restore(const char *program, const struct options *o,

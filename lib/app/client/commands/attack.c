@@ -16,9 +16,9 @@
 #include <sys/random.h>
 #include <time.h>
 
-#include "base/cleanup.h"
-#include "app/client/client.h"
+#include "app/client/api/http.h"
 #include "app/client/hostile_case.h"
+#include "base/cleanup.h"
 #include "base/clock.h"
 
 #define SHOWN_MAX   56 /* bytes of a cell */

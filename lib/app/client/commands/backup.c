@@ -19,9 +19,9 @@
 
 #include <jsl/err.h>
 
-#include "base/cleanup.h"
-#include "app/client/api.h"
+#include "app/client/api/request.h"
 #include "app/store/backup/file.h"
+#include "base/cleanup.h"
 #include "base/util.h"
 
 struct download {

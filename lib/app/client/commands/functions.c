@@ -8,10 +8,10 @@
 
 #include <string.h>
 
-#include "base/cleanup.h"
-#include "app/client/api.h"
+#include "app/client/api/request.h"
 #include "app/client/body.h"
 #include "app/client/table.h"
+#include "base/cleanup.h"
 
 static int print_version(const struct client *c, const json_t *function, bool is_new)
 {

@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-#include "app/client/api.h"
+#include "app/client/api/request.h"
 #include "base/util.h"
 
 #define PATIENCE_S 30 /* the gateway answers at once, unless its machine is stalled */

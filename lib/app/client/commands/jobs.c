@@ -10,9 +10,9 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "base/cleanup.h"
-#include "app/client/api.h"
+#include "app/client/api/request.h"
 #include "app/client/table.h"
+#include "base/cleanup.h"
 #include "base/util.h"
 
 #define DEFAULT_JOBS 50

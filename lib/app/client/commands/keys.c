@@ -8,9 +8,9 @@
 
 #include <string.h>
 
-#include "base/cleanup.h"
-#include "app/client/api.h"
+#include "app/client/api/request.h"
 #include "app/client/table.h"
+#include "base/cleanup.h"
 
 static const struct client_table key_table = {
 	.columns = {

@@ -11,8 +11,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "app/client/api/http.h"
 #include "base/cleanup.h"
-#include "app/client/client.h"
 
 /* The parts of a form, and the memory of their contents. */
 struct form {

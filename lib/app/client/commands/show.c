@@ -10,11 +10,11 @@
 #include <errno.h>
 #include <string.h>
 
-#include "base/cleanup.h"
-#include "app/client/api.h"
-#include "app/client/events.h"
+#include "app/client/api/events.h"
+#include "app/client/api/request.h"
 #include "app/client/commands/show.h"
 #include "app/client/table.h"
+#include "base/cleanup.h"
 #include "base/utf8.h"
 
 #define EXCERPT_LINES 20

@@ -9,7 +9,7 @@
 #include <jansson.h>
 #include <string.h>
 
-#include "app/client/client.h"
+#include "app/client/api/http.h"
 
 static void print_line(struct client_out *out, const char *line)
 {

@@ -8,7 +8,7 @@
 
 #include <string.h>
 
-#include "app/client/api.h"
+#include "app/client/api/request.h"
 #include "app/client/body.h"
 #include "app/client/commands/show.h"
 

@@ -7,8 +7,8 @@
 
 #include <string.h>
 
+#include "app/client/api/http.h"
 #include "base/cleanup.h"
-#include "app/client/client.h"
 
 #define LINE_BYTES 300
 

@@ -15,9 +15,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "base/cleanup.h"
-#include "app/client/api.h"
+#include "app/client/api/request.h"
 #include "app/client/mcp/mcp.h"
+#include "base/cleanup.h"
 
 #define CANCEL_S 15  /* from the signal until the child gives up */
 #define PAUSE_MS 100 /* after an answer with an unfinished job */

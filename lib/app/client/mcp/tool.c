@@ -10,8 +10,8 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "base/cleanup.h"
 #include "app/client/mcp/mcp.h"
+#include "base/cleanup.h"
 #include "base/utf8.h"
 #include "base/util.h"
 

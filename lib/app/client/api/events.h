@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_CLIENT_EVENTS_H
-#define JSL_CLIENT_EVENTS_H
+#ifndef JSL_CLIENT_API_EVENTS_H
+#define JSL_CLIENT_API_EVENTS_H
 
 /*
  * A parser of Server-Sent Events (text/event-stream). It takes a stream in pieces of any

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Requests for jobs, functions and keys; see api.h. If the first connection fails,
+ * Requests for jobs, functions and keys; see request.h. If the first connection fails,
  * the address is probably wrong, so the client reports that at once.
  */
 
@@ -14,8 +14,8 @@
 #include <sys/param.h>
 #include <sys/random.h>
 
+#include "app/client/api/request.h"
 #include "base/cleanup.h"
-#include "app/client/api.h"
 
 #define PAUSE_MS	  125 /* before the first retry */
 #define DOUBLINGS	  4   /* of that pause */

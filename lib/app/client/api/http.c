@@ -13,9 +13,9 @@
 #include <string.h>
 #include <time.h>
 
-#include "base/cleanup.h"
-#include "app/client/client.h"
+#include "app/client/api/http.h"
 #include "app/client/buffer.h"
+#include "base/cleanup.h"
 #include "base/clock.h"
 
 struct transfer {

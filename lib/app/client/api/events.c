@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "app/client/events.h"
+#include "app/client/api/events.h"
 
 static int set_word(char word[CLIENT_EVENT_WORD_MAX + 1], const char *value, size_t len)
 {

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_CLIENT_API_H
-#define JSL_CLIENT_API_H
+#ifndef JSL_CLIENT_API_REQUEST_H
+#define JSL_CLIENT_API_REQUEST_H
 
 /*
  * Requests to the routes for jobs, functions and keys: their paths, their retries and
  * their problem documents.
  */
 
-#include "app/client/client.h"
+#include "app/client/api/http.h"
 
 /** The failures of a request that is safe to repeat. Start with zeros. */
 struct client_retry {

@@ -1,0 +1,77 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_CLIENT_API_HTTP_H
+#define JSL_CLIENT_API_HTTP_H
+
+/*
+ * The transport: one HTTP request to the gateway, and its answer. request.h adds retries
+ * and JSON.
+ */
+
+#include <signal.h>
+#include <time.h>
+
+#include "app/client/client.h"
+
+#define CLIENT_TIMEOUT_S  600 /* for one answer */
+#define CLIENT_SILENCE_S  90  /* after which a stream counts as lost */
+#define CLIENT_HEADER_MAX 255 /* bytes of the value of a header */
+#define CLIENT_ERROR_MAX  256 /* bytes of an error text */
+
+/** Gets a piece of the body of an answer. Any other result than 0 ends the transfer. */
+typedef int (*client_sink_fn)(void *arg, const char *data, size_t len);
+
+/** One part of a form. */
+struct client_part {
+	const char *name;
+	const char *filename; /* NULL: none */
+	const void *data;
+	size_t len;
+};
+
+struct client_header {
+	const char *name; /* with ": " behind it */
+	char value[CLIENT_HEADER_MAX + 1];
+};
+
+struct client_request {
+	const char *method; /* NULL: POST with a body, else GET */
+	const char *path;
+	const char *accept;	  /* NULL: anything */
+	const char *content_type; /* NULL: no body, unless there are parts */
+	const void *body;
+	size_t body_len;
+	const struct client_part *parts; /* POST a form of these; NULL: none */
+	size_t n_parts;
+	const struct client_header *headers; /* additional ones */
+	size_t n_headers;
+	client_sink_fn sink; /* gets the body of a 200; NULL: it goes into the reply */
+	void *arg;
+	bool stream;	    /* CLIENT_SILENCE_S applies instead of CLIENT_TIMEOUT_S */
+	unsigned timeout_s; /* if not 0, it replaces that limit */
+	/* A signal handler sets this to end a stream and its retries; may be NULL. */
+	const volatile sig_atomic_t *stop;
+};
+
+struct client_reply {
+	long status; /* 0: there was no answer, see error */
+	char *data;  /* the body, with a NUL behind it; never NULL */
+	size_t len;
+	bool sent;	    /* the gateway may have got the request */
+	long retry_after_s; /* 0: the answer names no time */
+	char error[CLIENT_ERROR_MAX];
+};
+
+/** Send a request. Returns 0 after an answer, else -1. Free the reply in both cases. */
+int client_fetch(const struct client *c, const struct client_request *req,
+		 struct client_reply *ret_reply);
+void client_reply_free(struct client_reply *reply);
+
+#define client_autoreply __attribute__((cleanup(client_reply_free)))
+
+/** Seconds on a monotonic clock. */
+time_t client_now_s(void);
+
+/** Print why @reply is no result. Returns CLIENT_EXIT_CLUSTER. */
+int client_reply_complain(const struct client *c, const struct client_reply *reply);
+
+#endif
