@@ -51,6 +51,15 @@ struct jsl_limits {
 	uint32_t inodes;	    /**< Number of the run's temporary files. */
 };
 
+/**
+ * Finds a limit by the name of its field. JSON requests use the same names.
+ *
+ * @param limits the limits
+ * @param name   text like "wall_ms"; borrowed for the call
+ * @return the field inside of limits, or NULL if no limit has this name
+ */
+JSL_API uint32_t *jsl_limits_field(struct jsl_limits *limits, const char *name);
+
 /** A file that a program finds in its working directory. All pointers are borrowed. */
 struct jsl_file {
 	/**

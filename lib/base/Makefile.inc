@@ -4,7 +4,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/cleanup.h \
 	%D%/clock.h \
 	%D%/err.c \
-	%D%/job_status.c \
+	%D%/job_names.c \
 	%D%/layout.c \
 	%D%/list.h \
 	%D%/log.c %D%/log.h \

@@ -384,10 +384,22 @@ START_TEST(every_status_has_its_name)
 }
 END_TEST
 
+START_TEST(limits_are_found_by_name)
+{
+	struct jsl_limits l;
+
+	ck_assert_ptr_eq(jsl_limits_field(&l, "compile_wall_ms"), &l.compile_wall_ms);
+	ck_assert_ptr_eq(jsl_limits_field(&l, "wall_ms"), &l.wall_ms);
+	ck_assert_ptr_eq(jsl_limits_field(&l, "inodes"), &l.inodes);
+	ck_assert_ptr_null(jsl_limits_field(&l, "wall"));
+	ck_assert_ptr_null(jsl_limits_field(&l, ""));
+}
+END_TEST
+
 SUITE_MAIN("wire job", spec_comes_out_as_it_went_in,
 	   spec_of_megabytes_comes_out_as_it_went_in, spec_limits_hold_when_encoding,
 	   older_workers_cannot_ignore_main_files_or_compile_only,
 	   files_of_a_spec_are_limited, spec_limits_hold_when_decoding,
 	   result_comes_out_as_it_went_in, largest_result_within_its_limits_is_decoded,
 	   result_that_is_none_is_refused, truncated_anywhere_does_no_harm,
-	   every_status_has_its_name)
+	   every_status_has_its_name, limits_are_found_by_name)

@@ -32,7 +32,7 @@ int client_body_read(struct client_body *b, const char *path, char **ret_data,
 			"%s: too large: all files of a request together may have %d MiB",
 			name, CLIENT_REQUEST_MB);
 	else
-		client_complain("%s: %s", name, strerror(-err));
+		client_complain("%s: %s", name, jsl_strerror(err));
 	return CLIENT_EXIT_USAGE;
 }
 
@@ -162,7 +162,7 @@ int client_body_init(struct client_body *b, const struct client_line *line, size
 		if (i > first && strstr(path, ".java") == NULL &&
 		    access(path, F_OK) != 0) {
 			client_complain("%s: %s (words that are no sources go behind --)",
-					path, strerror(errno));
+					path, jsl_strerror(-errno));
 			return CLIENT_EXIT_USAGE;
 		}
 		r = add_source(b, path);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Reads a directory of test cases: NAME.in, with NAME.out or NAME.ans as its expected
- * output. A program should get the same verdict whichever editor saved these files. So
+ * output. A program should get the same result whichever editor saved these files. So
  * text becomes UTF-8 with the line ends of Unix, and other data stays as it is.
  */
 
@@ -205,7 +205,7 @@ int client_body_add_cases(struct client_body *b, const char *dir, bool binary)
 
 	f.n_files = scandir(dir, &f.files, belongs_to_case, by_stem);
 	if (f.n_files < 0) {
-		client_complain("%s: %s", dir, strerror(errno));
+		client_complain("%s: %s", dir, jsl_strerror(-errno));
 		return CLIENT_EXIT_USAGE;
 	}
 	json_object_set(b->json, "cases", cases);

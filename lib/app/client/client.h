@@ -14,6 +14,9 @@
 #include <stdint.h>
 #include <stdio.h>
 
+#include <jsl/err.h>
+#include <jsl/job.h>
+
 /* Exit codes in addition to those of the programs that run. */
 #define CLIENT_EXIT_USAGE   2
 #define CLIENT_EXIT_TIME    124
@@ -203,11 +206,14 @@ int client_result_print(const struct client *c, const struct client_reply *reply
 			const char *path);
 
 /** Likewise for a parsed result, without the bytes of its outputs that are printed. */
-int client_result_print_rest(const struct client *c, const json_t *verdict,
+int client_result_print_rest(const struct client *c, const json_t *result,
 			     const char *path, size_t out_printed, size_t err_printed);
 
-/** The exit code for @verdict. */
-int client_result_code(const json_t *verdict);
+/** The status of @result, or 0 if it is one that libjsl lacks, such as wrong_answer. */
+enum jsl_status client_result_status(const json_t *result);
+
+/** The exit code for @result. */
+int client_result_code(const json_t *result);
 
 /** The string @key of @object (borrowed), or @other. */
 const char *client_string(const json_t *object, const char *key, const char *other);

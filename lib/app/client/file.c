@@ -61,7 +61,7 @@ int client_token_read(const char *path, char **ret_token)
 	int err = client_file_read(path, CLIENT_TOKEN_MAX, &token, &len);
 
 	if (err != 0) {
-		client_complain("%s: %s", path, strerror(-err));
+		client_complain("%s: %s", path, jsl_strerror(err));
 		return -1;
 	}
 	while (len > 0 && strchr(" \t\r\n", token[len - 1]) != NULL)

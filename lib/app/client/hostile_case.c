@@ -12,32 +12,15 @@
 #include "app/client/hostile_case.h"
 #include "base/util.h"
 
-static const char *set_limit(struct jsl_limits *l, const char *word)
+/* @word is NAME=NUMBER. */
+static const char *set_limit(struct jsl_limits *l, char *word)
 {
-	const struct {
-		const char *name;
-		uint32_t *value;
-	} limits[] = {
-		{"compile_wall_ms", &l->compile_wall_ms},
-		{"compile_memory_mb", &l->compile_memory_mb},
-		{"wall_ms", &l->wall_ms},
-		{"cpu_ms", &l->cpu_ms},
-		{"memory_mb", &l->memory_mb},
-		{"output_kb", &l->output_kb},
-		{"processes", &l->processes},
-		{"disk_mb", &l->disk_mb},
-		{"inodes", &l->inodes},
-	};
+	uint32_t *limit = jsl_limits_field(l, strsep(&word, "="));
 
-	for (size_t i = 0; i < JSL_COUNT(limits); i++) {
-		size_t len = strlen(limits[i].name);
-
-		if (strncmp(word, limits[i].name, len) != 0 || word[len] != '=')
-			continue;
-		*limits[i].value = (uint32_t)strtoul(word + len + 1, NULL, 10);
-		return NULL;
-	}
-	return "no such limit";
+	if (limit == NULL || word == NULL)
+		return "no such limit";
+	*limit = (uint32_t)strtoul(word, NULL, 10);
+	return NULL;
 }
 
 static const char *read_head_line(struct hostile_case *c, char *line)

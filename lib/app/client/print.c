@@ -165,7 +165,7 @@ int client_flush(void)
 
 	if (err == 0)
 		return 0;
-	client_complain("stdout: %s", strerror(-err));
+	client_complain("stdout: %s", jsl_strerror(err));
 	return CLIENT_EXIT_CLUSTER;
 }
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Prints the verdict on a program. The program's output, error output and exit code
+ * Prints the result of a program. The program's output, error output and exit code
  * become those of jsl-client. If the program did not run, the reason is printed.
  */
 
@@ -12,32 +12,35 @@
 
 #include "app/client/api/http.h"
 #include "base/cleanup.h"
-#include "base/util.h"
 
 #define EXIT_SIGNAL_BASE 128 /* like a shell */
 
-/* Statuses whose exit code does not come from the program. */
-static const struct {
-	const char *status;
-	int exit_code;
-} exits[] = {
-	{"compile_error", CLIENT_EXIT_COMPILE}, {"compile_limit", CLIENT_EXIT_COMPILE},
-	{"time_limit", CLIENT_EXIT_TIME},	{"quarantined", CLIENT_EXIT_CLUSTER},
-	{"expired", CLIENT_EXIT_CLUSTER},	{"cancelled", CLIENT_EXIT_CLUSTER},
-	{"internal", CLIENT_EXIT_CLUSTER},
-};
-
-int client_result_code(const json_t *verdict)
+enum jsl_status client_result_status(const json_t *result)
 {
-	const char *status = client_string(verdict, "status", "");
-	json_int_t code = json_integer_value(json_object_get(verdict, "exit_code"));
-	json_int_t signal = json_integer_value(json_object_get(verdict, "signal"));
+	const char *name = client_string(result, "status", "");
 
-	if (strcmp(status, "ok") == 0)
-		return 0;
-	for (size_t i = 0; i < JSL_COUNT(exits); i++)
-		if (strcmp(exits[i].status, status) == 0)
-			return exits[i].exit_code;
+	for (enum jsl_status s = JSL_STATUS_OK; s <= JSL_STATUS_INTERNAL; s++)
+		if (strcmp(jsl_status_str(s), name) == 0)
+			return s;
+	return 0;
+}
+
+int client_result_code(const json_t *result)
+{
+	json_int_t code = json_integer_value(json_object_get(result, "exit_code"));
+	json_int_t signal = json_integer_value(json_object_get(result, "signal"));
+
+	switch (client_result_status(result)) {
+	case JSL_STATUS_OK: return 0;
+	case JSL_STATUS_COMPILE_ERROR:
+	case JSL_STATUS_COMPILE_LIMIT: return CLIENT_EXIT_COMPILE;
+	case JSL_STATUS_TIME_LIMIT: return CLIENT_EXIT_TIME;
+	case JSL_STATUS_QUARANTINED:
+	case JSL_STATUS_EXPIRED:
+	case JSL_STATUS_CANCELLED:
+	case JSL_STATUS_INTERNAL: return CLIENT_EXIT_CLUSTER;
+	default: break; /* the exit code comes from the program */
+	}
 	if (code > 0 && code <= 255)
 		return (int)code;
 	if (signal > 0 && signal < 128)
@@ -52,11 +55,11 @@ static void print_from(struct client_out *out, const char *data, size_t len, siz
 }
 
 /* Print the string @key. If it was not valid UTF-8, use the bytes in @key_base64. */
-static void print_bytes(struct client_out *out, const json_t *verdict, const char *key,
+static void print_bytes(struct client_out *out, const json_t *result, const char *key,
 			const char *key_base64, size_t from)
 {
-	const json_t *text = json_object_get(verdict, key);
-	const json_t *base64 = json_object_get(verdict, key_base64);
+	const json_t *text = json_object_get(result, key);
+	const json_t *base64 = json_object_get(result, key_base64);
 	jsl_autofree char *data = NULL;
 	size_t len;
 
@@ -76,10 +79,10 @@ const char *client_string(const json_t *object, const char *key, const char *oth
 }
 
 /* In the format of compilers, with the file name that the user gave. */
-static void print_diagnostics(struct client_out *err, const json_t *verdict,
+static void print_diagnostics(struct client_out *err, const json_t *result,
 			      const char *path)
 {
-	const json_t *diagnostics = json_object_get(verdict, "diagnostics");
+	const json_t *diagnostics = json_object_get(result, "diagnostics");
 
 	for (size_t i = 0; i < json_array_size(diagnostics); i++) {
 		const json_t *d = json_array_get(diagnostics, i);
@@ -101,73 +104,74 @@ static void print_diagnostics(struct client_out *err, const json_t *verdict,
  * True if the message adds nothing to the program's own output. If the program did not
  * print a stack trace itself, the message has it after the first line.
  */
-static bool speaks_for_itself(const json_t *verdict, const char *status,
-			      const char *message, const char *path)
+static bool speaks_for_itself(const json_t *result, const char *message, const char *path)
 {
-	if (strcmp(status, "ok") == 0 || strcmp(status, "nonzero_exit") == 0)
+	enum jsl_status status = client_result_status(result);
+
+	if (status == JSL_STATUS_OK || status == JSL_STATUS_NONZERO_EXIT)
 		return true;
-	if (strcmp(status, "exception") == 0)
+	if (status == JSL_STATUS_EXCEPTION)
 		return strchr(message, '\n') == NULL &&
-		       *client_string(verdict, "stderr", "") != '\0';
-	return strcmp(status, "compile_error") == 0 && path != NULL &&
-	       json_array_size(json_object_get(verdict, "diagnostics")) > 0;
+		       *client_string(result, "stderr", "") != '\0';
+	return status == JSL_STATUS_COMPILE_ERROR && path != NULL &&
+	       json_array_size(json_object_get(result, "diagnostics")) > 0;
 }
 
-static int print(const struct client *c, const json_t *verdict, const char *path,
+static int print(const struct client *c, const json_t *result, const char *path,
 		 size_t out_printed, size_t err_printed)
 {
-	const char *status = client_string(verdict, "status", "");
+	const char *status = client_string(result, "status", "");
 	struct client_out out, err;
-	const char *message = client_string(verdict, "message", status);
+	const char *message = client_string(result, "message", status);
 	int failed;
 
 	client_out_init(&out, stdout, c);
 	client_out_init(&err, stderr, c);
-	print_bytes(&out, verdict, "stdout", "stdout_base64", out_printed);
-	print_bytes(&out, verdict, "result", "result_base64", 0);
-	print_bytes(&err, verdict, "stderr", "stderr_base64", err_printed);
+	print_bytes(&out, result, "stdout", "stdout_base64", out_printed);
+	print_bytes(&out, result, "result", "result_base64", 0);
+	print_bytes(&err, result, "stderr", "stderr_base64", err_printed);
 	if (path !=
 	    NULL) /* with several files, only the message names the file of each error */
-		print_diagnostics(&err, verdict, path);
-	if (!speaks_for_itself(verdict, status, message, path)) {
+		print_diagnostics(&err, result, path);
+	if (!speaks_for_itself(result, message, path)) {
 		size_t len = strlen(message);
 
 		client_out_write(&err, message, len);
 		if (len == 0 || message[len - 1] != '\n')
 			client_out_write(&err, "\n", 1);
 	}
-	if (json_is_true(json_object_get(verdict, "truncated")))
+	if (json_is_true(json_object_get(result, "truncated")))
 		client_complain("the output was cut at its limit");
 	(void)client_out_finish(&err);
 	failed = client_out_finish(&out);
 	if (failed != 0) {
-		client_complain("stdout: %s", strerror(-failed));
+		client_complain("stdout: %s", jsl_strerror(failed));
 		return CLIENT_EXIT_CLUSTER;
 	}
-	return client_result_code(verdict);
+	return client_result_code(result);
 }
 
-int client_result_print_rest(const struct client *c, const json_t *verdict,
+int client_result_print_rest(const struct client *c, const json_t *result,
 			     const char *path, size_t out_printed, size_t err_printed)
 {
 	if (!c->json)
-		return print(c, verdict, path, out_printed, err_printed);
-	client_print_json(c, verdict);
-	return client_flush() != 0 ? CLIENT_EXIT_CLUSTER : client_result_code(verdict);
+		return print(c, result, path, out_printed, err_printed);
+	client_print_json(c, result);
+	return client_flush() != 0 ? CLIENT_EXIT_CLUSTER : client_result_code(result);
 }
 
 int client_result_print(const struct client *c, const struct client_reply *reply,
 			const char *path)
 {
 	/* Output may hold NUL bytes. */
-	json_t *verdict = json_loadb(reply->data, reply->len, JSON_ALLOW_NUL, NULL);
-	const char *status = json_string_value(json_object_get(verdict, "status"));
+	json_t *result = json_loadb(reply->data, reply->len, JSON_ALLOW_NUL, NULL);
+	const char *status = json_string_value(json_object_get(result, "status"));
 	int code;
 
 	if (status != NULL)
-		code = client_result_print_rest(c, verdict, path, 0, 0);
+		code = client_result_print_rest(c, result, path, 0, 0);
 	else
 		code = client_reply_complain(c, reply);
-	json_decref(verdict);
+	json_decref(result);
 	return code;
 }

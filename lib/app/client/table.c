@@ -6,11 +6,11 @@
 #include "config.h"
 
 #include <string.h>
-#include <sys/param.h>
 
 #include "app/client/table.h"
 #include "base/cleanup.h"
 #include "base/utf8.h"
+#include "base/util.h"
 
 #define WIDTH_MAX 40 /* a longer cell moves only the rest of its own row */
 #define DATE_LEN  19 /* 2026-12-18T02:05:11 */
@@ -64,13 +64,13 @@ static char *cell(const struct client_column *column, const json_t *row)
 void client_table_fit(struct client_table *t, const json_t *rows)
 {
 	for (struct client_column *col = t->columns; col->title != NULL; col++) {
-		col->width = MAX(col->width, strlen(col->title));
+		col->width = jsl_max(col->width, strlen(col->title));
 		for (size_t i = 0; i < json_array_size(rows); i++) {
 			jsl_autofree char *text = cell(col, json_array_get(rows, i));
 			size_t width = text != NULL ? jsl_utf8_count(text) : 0;
 
 			if (width <= WIDTH_MAX)
-				col->width = MAX(col->width, width);
+				col->width = jsl_max(col->width, width);
 		}
 	}
 }
@@ -85,7 +85,7 @@ static void print_row(const struct client_table *t, const json_t *row)
 
 		client_print_inline(text, strlen(text));
 		if (col[1].title != NULL)
-			printf("%*s", (int)(MAX(col->width, width) - width + 2), "");
+			printf("%*s", (int)(jsl_max(col->width, width) - width + 2), "");
 	}
 	putchar('\n');
 }

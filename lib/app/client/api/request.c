@@ -8,14 +8,13 @@
 
 #include <ctype.h>
 #include <errno.h>
-#include <inttypes.h>
 #include <poll.h>
 #include <string.h>
-#include <sys/param.h>
 #include <sys/random.h>
 
 #include "app/client/api/request.h"
 #include "base/cleanup.h"
+#include "base/util.h"
 
 #define PAUSE_MS	  125 /* before the first retry */
 #define DOUBLINGS	  4   /* of that pause */
@@ -50,7 +49,7 @@ static void announce_retry(const struct client *c, const struct client_reply *re
 bool client_retry(const struct client *c, struct client_retry *retry,
 		  const struct client_reply *reply)
 {
-	long pause_ms = PAUSE_MS << MIN(retry->failures, DOUBLINGS);
+	long pause_ms = PAUSE_MS << jsl_min(retry->failures, DOUBLINGS);
 	time_t left_s;
 
 	retry->reached |= reply->sent;
@@ -65,21 +64,20 @@ bool client_retry(const struct client *c, struct client_retry *retry,
 	if (retry->failures == 1)
 		announce_retry(c, reply);
 	if (reply->retry_after_s > 0)
-		pause_ms = 1000 * MIN(reply->retry_after_s, RETRY_AFTER_MAX_S);
-	(void)poll(NULL, 0, (int)MIN(pause_ms, 1000LL * left_s));
+		pause_ms = 1000 * (long)jsl_min(reply->retry_after_s, RETRY_AFTER_MAX_S);
+	(void)poll(NULL, 0, (int)jsl_min(pause_ms, 1000LL * left_s));
 	return true;
 }
 
 int client_random_key(struct client_header *header)
 {
-	uint64_t bits[2];
+	uint8_t bits[16];
 
 	if (getentropy(bits, sizeof(bits)) != 0) {
-		client_complain("no random numbers: %s", strerror(errno));
+		client_complain("no random numbers: %s", jsl_strerror(-errno));
 		return CLIENT_EXIT_CLUSTER;
 	}
-	snprintf(header->value, sizeof(header->value), "%016" PRIx64 "%016" PRIx64,
-		 bits[0], bits[1]);
+	jsl_hex(bits, sizeof(bits), header->value);
 	return 0;
 }
 

@@ -81,7 +81,7 @@ static json_t *send_case(struct attack *a, const struct hostile_case *it)
 		.headers = headers,
 		.n_headers = set_headers(headers, &it->limits),
 	};
-	json_t *verdict;
+	json_t *result;
 
 	(void)!getrandom(unique, sizeof(unique), 0);
 	parts[1].len = (size_t)snprintf(nonce, sizeof(nonce), "%llx%llx",
@@ -91,18 +91,11 @@ static json_t *send_case(struct attack *a, const struct hostile_case *it)
 		(void)client_reply_complain(a->c, &reply);
 		return NULL;
 	}
-	verdict = json_loadb(reply.data, reply.len, JSON_ALLOW_NUL, NULL);
-	if (json_is_string(json_object_get(verdict, "status")))
-		return verdict;
-	json_decref(verdict);
+	result = json_loadb(reply.data, reply.len, JSON_ALLOW_NUL, NULL);
+	if (json_is_string(json_object_get(result, "status")))
+		return result;
+	json_decref(result);
 	return json_sprintf("HTTP %ld", reply.status);
-}
-
-static const char *text_of(const json_t *verdict, const char *key)
-{
-	const char *text = json_string_value(json_object_get(verdict, key));
-
-	return text != NULL ? text : "";
 }
 
 /* True if @text begins with @with. Numbers may differ, because limits are configured. */
@@ -133,25 +126,26 @@ static long long now_ms(void)
 }
 
 /* True if @stage met its time limit, or the case sets none. */
-static bool is_in_time(const json_t *verdict, const char *stage, uint32_t limit_ms)
+static bool is_in_time(const json_t *result, const char *stage, uint32_t limit_ms)
 {
-	const json_t *timing = json_object_get(verdict, "timing");
+	const json_t *timing = json_object_get(result, "timing");
 
 	return limit_ms == 0 || json_number_value(json_object_get(timing, stage)) <=
 					(double)limit_ms + SLACK_MS;
 }
 
-static bool are_in_time(const struct hostile_case *it, const json_t *verdict)
+static bool are_in_time(const struct hostile_case *it, const json_t *result)
 {
-	return is_in_time(verdict, "compile_ms", it->limits.compile_wall_ms) &&
-	       is_in_time(verdict, "run_ms", it->limits.wall_ms);
+	return is_in_time(result, "compile_ms", it->limits.compile_wall_ms) &&
+	       is_in_time(result, "run_ms", it->limits.wall_ms);
 }
 
-static bool is_right(const struct hostile_case *it, const json_t *verdict)
+static bool is_right(const struct hostile_case *it, const json_t *result)
 {
-	return strcmp(text_of(verdict, "status"), it->status) == 0 &&
-	       (!has_words(it) || begins(text_of(verdict, "message"), it->message)) &&
-	       begins(text_of(verdict, "stdout"), it->output);
+	return strcmp(client_string(result, "status", ""), it->status) == 0 &&
+	       (!has_words(it) ||
+		begins(client_string(result, "message", ""), it->message)) &&
+	       begins(client_string(result, "stdout", ""), it->output);
 }
 
 /* "status: first line of the message, prints first line of the output" */
@@ -185,13 +179,13 @@ static int is_unharmed(struct attack *a)
 				    .source = (char *)harmless,
 				    .len = sizeof(harmless) - 1};
 	long long start_ms = now_ms(), took_ms;
-	json_t *verdict = send_case(a, &fine);
-	int right = verdict == NULL ? -1 : is_right(&fine, verdict);
+	json_t *result = send_case(a, &fine);
+	int right = result == NULL ? -1 : is_right(&fine, result);
 
 	took_ms = now_ms() - start_ms;
 	if (took_ms > a->slowest_ms)
 		a->slowest_ms = took_ms;
-	json_decref(verdict);
+	json_decref(result);
 	return right;
 }
 
@@ -200,21 +194,22 @@ static int attack_with(struct attack *a, const struct hostile_case *it)
 {
 	char expected[SHOWN_MAX], got[SHOWN_MAX], ms[16];
 	long long start_ms = now_ms(), took_ms;
-	json_t *verdict = send_case(a, it);
-	const char *plain = json_string_value(verdict);
-	bool right = verdict != NULL && is_right(it, verdict);
-	bool in_time = verdict != NULL && are_in_time(it, verdict);
+	json_t *result = send_case(a, it);
+	const char *plain = json_string_value(result);
+	bool right = result != NULL && is_right(it, result);
+	bool in_time = result != NULL && are_in_time(it, result);
 	int unharmed;
 
 	took_ms = now_ms() - start_ms;
-	unharmed = verdict != NULL ? is_unharmed(a) : -1;
+	unharmed = result != NULL ? is_unharmed(a) : -1;
 
 	describe(expected, sizeof(expected), it->status, has_words(it) ? it->message : "",
 		 it->output);
-	describe(got, sizeof(got), plain != NULL ? plain : text_of(verdict, "status"),
-		 text_of(verdict, "message"),
-		 *it->output != '\0' ? text_of(verdict, "stdout") : "");
-	json_decref(verdict);
+	describe(got, sizeof(got),
+		 plain != NULL ? plain : client_string(result, "status", ""),
+		 client_string(result, "message", ""),
+		 *it->output != '\0' ? client_string(result, "stdout", "") : "");
+	json_decref(result);
 	if (unharmed < 0)
 		return -1;
 	a->n++;

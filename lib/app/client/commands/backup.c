@@ -13,7 +13,6 @@
 #include <libgen.h>
 #include <string.h>
 #include <sys/mman.h>
-#include <sys/param.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -39,7 +38,7 @@ static char *temporary; /* the name of that file while it has one; for on_signal
 
 static int complain(const struct download *d, int err)
 {
-	client_complain("%s: %s; no backup was written", d->name, strerror(-err));
+	client_complain("%s: %s; no backup was written", d->name, jsl_strerror(err));
 	return CLIENT_EXIT_CLUSTER;
 }
 
@@ -118,7 +117,7 @@ static int take(void *arg, const char *data, size_t len)
 	struct download *d = arg;
 
 	if (d->len < sizeof(d->head))
-		memcpy(d->head + d->len, data, MIN(len, sizeof(d->head) - d->len));
+		memcpy(d->head + d->len, data, jsl_min(len, sizeof(d->head) - d->len));
 	while (len > 0) {
 		ssize_t n = pwrite(d->fd, data, len, (off_t)d->len);
 
@@ -200,13 +199,13 @@ static int put_in_place(struct download *d)
 	if (dir < 0 || fsync(dir) == 0 || errno == EINVAL)
 		return 0;
 	client_complain("%s: the backup may not survive a power cut: %s", d->name,
-			strerror(errno));
+			jsl_strerror(-errno));
 	return CLIENT_EXIT_CLUSTER;
 }
 
 static int deliver(const struct client *c, struct download *d)
 {
-	size_t mapped = MAX(d->len, 1);
+	size_t mapped = jsl_max(d->len, 1);
 	uint8_t *file = mmap(NULL, mapped, PROT_READ, MAP_SHARED, d->fd, 0);
 	int code;
 

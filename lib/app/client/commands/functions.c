@@ -35,12 +35,12 @@ static int print_version(const struct client *c, const json_t *function, bool is
 static int print_compile_error(const struct client *c, const json_t *problem,
 			       const char *source)
 {
-	json_auto_t *verdict =
-		json_pack("{s:s,s:O*,s:O*}", "status", "compile_error", "message",
-			  json_object_get(problem, "detail"), "diagnostics",
-			  json_object_get(problem, "diagnostics"));
+	json_auto_t *result = json_pack(
+		"{s:s,s:O*,s:O*}", "status", jsl_status_str(JSL_STATUS_COMPILE_ERROR),
+		"message", json_object_get(problem, "detail"), "diagnostics",
+		json_object_get(problem, "diagnostics"));
 
-	return client_result_print_rest(c, verdict, source, 0, 0);
+	return client_result_print_rest(c, result, source, 0, 0);
 }
 
 int client_deploy(const struct client *c, const struct client_line *line)

@@ -8,7 +8,6 @@
 #include "config.h"
 
 #include <string.h>
-#include <sys/param.h>
 
 #include "app/client/api/request.h"
 #include "app/client/table.h"
@@ -60,7 +59,7 @@ static json_t *fetch_page(struct listing *l)
 	static const struct client_header wait = {"Prefer: ", "wait=60"};
 	client_autoreply struct client_reply reply = {0};
 	jsl_autofree char *path =
-		client_format("/jobs?limit=%zu", MIN(l->wanted, PAGE_JOBS));
+		client_format("/jobs?limit=%zu", (size_t)jsl_min(l->wanted, PAGE_JOBS));
 	/* The first answer comes at once, so the user sees that the command works. */
 	struct client_request req = {.headers = &wait,
 				     .n_headers = l->follow && l->table.begun,
@@ -98,7 +97,7 @@ static int print_page(struct listing *l)
 	if (page == NULL)
 		return CLIENT_EXIT_CLUSTER;
 	warn_of_gap(l, page);
-	l->wanted -= MIN(l->wanted, json_array_size(jobs));
+	l->wanted -= jsl_min(l->wanted, json_array_size(jobs));
 	json_decref(l->next);
 	l->next = json_is_null(next) ? NULL : json_incref(next);
 	l->retry.forever = l->follow && client_option(l->line, "retry") == NULL;
@@ -150,7 +149,7 @@ static int cancel(const struct client *c, const char *id, struct client_retry *r
 	status = client_string(job, "status", "");
 	if (c->json)
 		client_print_json(c, job);
-	else if (strcmp(status, "cancelled") != 0)
+	else if (client_result_status(job) != JSL_STATUS_CANCELLED)
 		client_complain("%s has already ended: %s", id, status);
 	return client_flush();
 }
@@ -163,7 +162,7 @@ int client_cancel(const struct client *c, const struct client_line *line)
 	for (size_t i = 1; i < line->n_words; i++) {
 		int r = cancel(c, line->words[i], &retry);
 
-		code = MAX(code, r);
+		code = r > code ? r : code;
 	}
 	return code;
 }

@@ -32,7 +32,7 @@ static void form_deinit(struct form *f)
 
 static int fail(const char *what, int err)
 {
-	client_complain("%s: %s", what, strerror(-err));
+	client_complain("%s: %s", what, jsl_strerror(err));
 	return CLIENT_EXIT_USAGE;
 }
 
@@ -46,7 +46,7 @@ static int fail_file(const char *path, const char *first, int err)
 		return fail(path, err);
 	client_complain(
 		"%s: %s (arguments of the program go behind --, as in: run %s -- %s)",
-		path, strerror(-err), first, path);
+		path, jsl_strerror(err), first, path);
 	return CLIENT_EXIT_USAGE;
 }
 

@@ -185,8 +185,7 @@ static int on_end(struct show *s, const json_t *job)
 {
 	const json_t *cases = json_object_get(job, "cases");
 	int code = client_result_code(job);
-	bool program_chose =
-		strcmp(client_string(job, "status", ""), "nonzero_exit") == 0;
+	bool program_chose = client_result_status(job) == JSL_STATUS_NONZERO_EXIT;
 
 	on_job(s, job);
 	if (json_array_size(cases) == 0 ||
@@ -292,7 +291,8 @@ static int follow(const struct client *c, const char *id, const char *source,
 	json_decref(s.started);
 	if (s.stopped >= 0)
 		return s.exit_code;
-	client_complain("%s: cannot read an event: %s", c->gateway, strerror(-s.stopped));
+	client_complain("%s: cannot read an event: %s", c->gateway,
+			jsl_strerror(s.stopped));
 	return CLIENT_EXIT_CLUSTER;
 }
 

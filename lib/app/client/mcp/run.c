@@ -150,7 +150,7 @@ static int child(const struct client *c, const json_t *body, pid_t server, int f
 
 static int cannot_start(int err)
 {
-	client_complain("cannot start a process for the call: %s", strerror(err));
+	client_complain("cannot start a process for the call: %s", jsl_strerror(-err));
 	return -1;
 }
 

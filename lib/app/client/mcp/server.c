@@ -185,7 +185,7 @@ static void on_errno(struct server *s, const char *subject)
 {
 	if (errno == EINTR || errno == EAGAIN)
 		return;
-	client_complain("%s: %s", subject, strerror(errno));
+	client_complain("%s: %s", subject, jsl_strerror(-errno));
 	s->exit_code = CLIENT_EXIT_USAGE;
 }
 

@@ -8,7 +8,6 @@
 #include "config.h"
 
 #include <string.h>
-#include <sys/param.h>
 
 #include "app/client/mcp/mcp.h"
 #include "base/cleanup.h"
@@ -145,25 +144,19 @@ struct room {
 	bool truncated; /* the job lacks a part of the output */
 };
 
-/* The start of the character that contains the byte @at. */
-static size_t boundary(const char *text, size_t at)
-{
-	return jsl_utf8_whole((struct jsl_bytes){(const void *)text, at});
-}
-
 static json_t *excerpt(struct room *room, json_t *string)
 {
 	const char *text = json_string_value(string);
 	size_t len = json_string_length(string), head, tail;
-	size_t keep = MIN(len, MIN(room->bytes + TEXT_MIN, TEXT_MAX));
+	size_t keep = jsl_min(len, jsl_min(room->bytes + TEXT_MIN, TEXT_MAX));
 	jsl_autofree char *gap = NULL;
 
-	room->bytes -= MIN(keep, room->bytes);
+	room->bytes -= jsl_min(keep, room->bytes);
 	if (keep == len)
 		return json_incref(string);
 	room->shortened = true;
-	head = boundary(text, keep / 2);
-	tail = boundary(text, len - keep / 2);
+	head = jsl_utf8_cut((struct jsl_bytes){text, len}, keep / 2);
+	tail = jsl_utf8_cut((struct jsl_bytes){text, len}, len - keep / 2);
 	gap = client_format("\n[%zu bytes left out]\n", tail - head);
 	return json_pack("s%++%", text, head, gap, text + tail, len - tail);
 }

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Names of the statuses. Other programs read them in JSON: do not change them.
+ * Names of the statuses and the limits. Other programs read them in JSON: do not change
+ * them.
  */
+
+#include <string.h>
 
 #include <jsl/job.h>
 
@@ -32,4 +35,26 @@ const char *jsl_status_str(enum jsl_status status)
 	if ((size_t)status >= JSL_COUNT(names) || names[status] == NULL)
 		return "internal";
 	return names[status];
+}
+
+#define LIMIT(field) {#field, offsetof(struct jsl_limits, field)}
+
+static const struct {
+	const char *name;
+	size_t offset;
+} fields[] = {
+	LIMIT(compile_wall_ms), LIMIT(compile_memory_mb), LIMIT(wall_ms),
+	LIMIT(cpu_ms),		LIMIT(memory_mb),	  LIMIT(output_kb),
+	LIMIT(processes),	LIMIT(disk_mb),		  LIMIT(inodes),
+};
+
+_Static_assert(JSL_COUNT(fields) * sizeof(uint32_t) == sizeof(struct jsl_limits),
+	       "each limit needs a name");
+
+uint32_t *jsl_limits_field(struct jsl_limits *limits, const char *name)
+{
+	for (size_t i = 0; i < JSL_COUNT(fields); i++)
+		if (strcmp(fields[i].name, name) == 0)
+			return (void *)((char *)limits + fields[i].offset);
+	return NULL;
 }
