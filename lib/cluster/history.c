@@ -21,15 +21,15 @@ static uint64_t own_list(const struct jsl_cluster *c)
 	return jsl_voter_list_number(c->voters.config_hash);
 }
 
-static struct jsl_journal_record own_record(const struct jsl_cluster *c)
+static struct jsl_journal_flags own_record(const struct jsl_cluster *c)
 {
-	return c->journal != NULL ? jsl_journal_record(c->journal)
-				  : (struct jsl_journal_record){0};
+	return c->journal != NULL ? jsl_journal_flags(c->journal)
+				  : (struct jsl_journal_flags){0};
 }
 
 struct jsl_stamp jsl_cluster_stamp(const struct jsl_cluster *c)
 {
-	struct jsl_journal_record r = own_record(c);
+	struct jsl_journal_flags r = own_record(c);
 
 	if (!r.bound && !c->voter && c->histories.followed.bound)
 		return c->histories.followed;
@@ -384,10 +384,11 @@ static uint32_t bit_if(bool holds, enum jsl_node_condition condition)
 
 uint32_t jsl_cluster_conditions(const struct jsl_cluster *c)
 {
-	struct jsl_journal_record r = own_record(c);
+	struct jsl_journal_flags r = own_record(c);
 
-	return c->disk_conditions | bit_if(c->voter && r.lacking, JSL_NODE_LACKING) |
-	       bit_if(c->voter && r.lacking && r.accepted, JSL_NODE_LOSS_ACCEPTED) |
+	return c->disk_conditions | bit_if(c->voter && r.recovering, JSL_NODE_LACKING) |
+	       bit_if(c->voter && r.recovering && r.loss_accepted,
+		      JSL_NODE_LOSS_ACCEPTED) |
 	       bit_if(r.restored, JSL_NODE_RESTORED) |
 	       bit_if(c->voter && jsl_election__is_fresh(c->election), JSL_NODE_WAITING) |
 	       bit_if(c->histories.may_found && own_list(c) != 0, JSL_NODE_MAY_FOUND) |

@@ -41,8 +41,8 @@ int jsl_cluster__step_journal(struct jsl_cluster *c, struct jsl_journal_event *e
 			c->io->send_journal(c->arg, link, &up.messages[i]);
 	}
 	c->io->journal(c->arg, &up);
-	if (up.heir != 0)
-		c->heir = up.heir;
+	if (up.transfer_target != 0)
+		c->heir = up.transfer_target;
 	if (up.voters != NULL) {
 		c->committed = *up.voters;
 		c->hearsay = false;

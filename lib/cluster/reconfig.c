@@ -220,7 +220,7 @@ static bool has_majority(const struct jsl_cluster *c, const struct jsl_voter_lis
 static enum jsl_node_change_end try_reconfig(struct jsl_cluster *c)
 {
 	struct jsl_cluster_reconfig *rc = &c->reconfig;
-	struct jsl_journal_event ev = {.type = JSL_JOURNAL_EV_CHANGE};
+	struct jsl_journal_event ev = {.type = JSL_JOURNAL_EV_RECONFIG};
 	bool adds = rc->request.change == JSL_NODE_ADD_VOTER;
 	enum jsl_node_change_end misfit;
 	struct jsl_voter_list next;

@@ -10,13 +10,13 @@
 #include "election/election_int.h"
 
 bool jsl_cluster_accept_loss(struct jsl_election_record *election,
-			     struct jsl_journal_record *journal, uint64_t now_s)
+			     struct jsl_journal_flags *journal, uint64_t now_s)
 {
 	bool fresh = election->promised_epoch == 0;
 
-	if (!fresh && !journal->lacking)
+	if (!fresh && !journal->recovering)
 		return false;
-	journal->lacking = journal->accepted = fresh || JSL_RULE(L30_LACKING);
+	journal->recovering = journal->loss_accepted = fresh || JSL_RULE(L30_LACKING);
 	if (!fresh && election->promised_epoch < now_s) {
 		election->promised_epoch = now_s;
 		election->promised_to = 0;
@@ -26,7 +26,7 @@ bool jsl_cluster_accept_loss(struct jsl_election_record *election,
 
 void jsl_cluster_restore(const struct jsl_cluster_restore *from,
 			 struct jsl_election_record *election,
-			 struct jsl_journal_record *ret_journal,
+			 struct jsl_journal_flags *ret_journal,
 			 struct jsl_journal_snapshot *ret_snapshot)
 {
 	const struct jsl_election_opts defaults = JSL_ELECTION_OPTS_INIT;
@@ -36,7 +36,7 @@ void jsl_cluster_restore(const struct jsl_cluster_restore *from,
 	election->boot_count = from->boot;
 	election->promised_epoch = epoch;
 	election->lease_max_us = defaults.lease_us;
-	*ret_journal = (struct jsl_journal_record){
+	*ret_journal = (struct jsl_journal_flags){
 		.used = true, .restored = true, .bound = true, .history = from->history};
 	/* The first leader's epoch is above the promise, or equal to it. */
 	*ret_snapshot =

@@ -14,7 +14,7 @@
  * there is no record. @now_s: the time in seconds. Returns false if it lacks nothing.
  */
 bool jsl_cluster_accept_loss(struct jsl_election_record *election,
-			     struct jsl_journal_record *journal, uint64_t now_s);
+			     struct jsl_journal_flags *journal, uint64_t now_s);
 
 struct jsl_cluster_restore {
 	struct jsl_blob *state; /* borrowed by the snapshot */
@@ -30,7 +30,7 @@ struct jsl_cluster_restore {
  */
 void jsl_cluster_restore(const struct jsl_cluster_restore *from,
 			 struct jsl_election_record *election,
-			 struct jsl_journal_record *ret_journal,
+			 struct jsl_journal_flags *ret_journal,
 			 struct jsl_journal_snapshot *ret_snapshot);
 
 #endif

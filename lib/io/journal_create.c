@@ -32,17 +32,17 @@ bool jsl_io_journal_exists(const char *dir)
 
 static int write_snapshot(int dir_fd, const struct jsl_journal_snapshot *s)
 {
-	uint8_t key[JSL_JOURNAL_KEY_LEN], head[JSL_JOURNAL_SNAPSHOT_HEAD],
+	uint8_t salt[JSL_JOURNAL_SALT_LEN], head[JSL_JOURNAL_SNAPSHOT_HEAD],
 		tail[JSL_JOURNAL_SNAPSHOT_TAIL];
 	jsl_autoclose int fd = openat(dir_fd, SNAPSHOT, NEW_FILE, 0600);
-	int r = fd < 0 ? -errno : jsl_io_random(key, sizeof(key));
+	int r = fd < 0 ? -errno : jsl_io_random(salt, sizeof(salt));
 	const void *state = jsl_blob_data(s->data);
 	size_t len = jsl_blob_len(s->data), tail_len;
 
 	if (r < 0)
 		return r;
 	tail_len = jsl_journal_snapshot_encode(
-		s, key, jsl_journal_snapshot_check_all(key, state, len), head, tail);
+		s, salt, jsl_journal_snapshot_check_all(salt, state, len), head, tail);
 	r = jsl_io_file_write(fd, head, sizeof(head), 0);
 	if (r == 0)
 		r = jsl_io_file_write(fd, state, len, sizeof(head));
@@ -55,7 +55,7 @@ static int write_first_file(int dir_fd, struct jsl_journal_position at)
 {
 	struct jsl_journal_file f = {.number = 1, .at = at};
 	jsl_autoclose int fd = openat(dir_fd, FIRST_FILE, NEW_FILE, 0600);
-	int r = fd < 0 ? -errno : jsl_io_random(f.key, sizeof(f.key));
+	int r = fd < 0 ? -errno : jsl_io_random(f.salt, sizeof(f.salt));
 	uint8_t head[JSL_JOURNAL_FILE_HEAD];
 
 	if (r < 0)

@@ -93,7 +93,7 @@ static void on_recorded(void *arg, uint64_t number, int err)
 	bool saving = j->record.asked > 0;
 
 	if (take_answer(j, &j->record, number, err) && saving)
-		j->opts.done(j->opts.arg, JSL_JOURNAL_EV_RECORDED, err);
+		j->opts.done(j->opts.arg, JSL_JOURNAL_EV_RECORD_SAVED, err);
 }
 
 void jsl_io_journal_record(struct jsl_io_journal *j, const uint8_t *slot, size_t len,
@@ -111,7 +111,7 @@ void jsl_io_journal_record(struct jsl_io_journal *j, const uint8_t *slot, size_t
 	if (r == 0)
 		r = ask(&j->record, &c, slot);
 	if (r < 0)
-		j->opts.done(j->opts.arg, JSL_JOURNAL_EV_RECORDED, r);
+		j->opts.done(j->opts.arg, JSL_JOURNAL_EV_RECORD_SAVED, r);
 }
 
 /* ---- entries and snapshots ---- */
@@ -139,7 +139,7 @@ int jsl_io_journal__next_file(struct jsl_io_journal *j, struct jsl_journal_posit
 {
 	struct jsl_journal_file f = {
 		.number = j->last_number + 1, .batch = j->batch, .at = at};
-	int r = jsl_io_random(f.key, sizeof(f.key));
+	int r = jsl_io_random(f.salt, sizeof(f.salt));
 
 	if (r < 0)
 		return r;
@@ -205,7 +205,7 @@ static void send_piece(struct jsl_io_journal *j)
 	const char *data;
 
 	data = (const char *)jsl_blob_data(j->store.data) + j->stored;
-	j->store_check = jsl_journal_snapshot_check(j->store_key, j->store_check, data,
+	j->store_check = jsl_journal_snapshot_check(j->store_salt, j->store_check, data,
 						    (size_t)c.len);
 	send(j, &c, data);
 	j->stored += c.len;
@@ -225,8 +225,8 @@ static void finish_store(struct jsl_io_journal *j)
 					  .name = SNAPSHOT_NEW,
 					  .to = SNAPSHOT};
 
-	c.len = jsl_journal_snapshot_encode(&j->store, j->store_key, j->store_check, head,
-					    tail);
+	c.len = jsl_journal_snapshot_encode(&j->store, j->store_salt, j->store_check,
+					    head, tail);
 	send(j, &c, tail);
 	c.offset = 0;
 	c.len = sizeof(head);
@@ -261,13 +261,13 @@ static void stored(struct jsl_io_journal *j)
 	remove_files(j, j->store.at.index, j->restart);
 	jsl_blob_unref(j->store.data);
 	j->store = (struct jsl_journal_snapshot){0};
-	j->opts.done(j->opts.arg, JSL_JOURNAL_EV_STORED, 0);
+	j->opts.done(j->opts.arg, JSL_JOURNAL_EV_SNAPSHOT_WRITTEN, 0);
 }
 
 static void wrote(struct jsl_io_journal *j)
 {
 	jsl_io_journal__note(j, &j->writing);
-	j->opts.done(j->opts.arg, JSL_JOURNAL_EV_WRITTEN, 0);
+	j->opts.done(j->opts.arg, JSL_JOURNAL_EV_ENTRIES_WRITTEN, 0);
 }
 
 static void made_first_file(struct jsl_io_journal *j)
@@ -360,7 +360,7 @@ void jsl_io_journal_store(struct jsl_io_journal *j, const struct jsl_journal_sna
 				       .flags = JSL_WRITER_CREATE | JSL_WRITER_ANSWER,
 				       .number = PIECE,
 				       .name = SNAPSHOT_NEW};
-	int r = jsl_io_random(j->store_key, sizeof(j->store_key));
+	int r = jsl_io_random(j->store_salt, sizeof(j->store_salt));
 
 	if (!prepare(j))
 		return;

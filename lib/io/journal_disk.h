@@ -17,7 +17,7 @@
  */
 
 #include "io/writer_proto.h"
-#include "journal/files.h"
+#include "journal/scan.h"
 
 struct event_base;
 struct jsl_io_journal;
@@ -45,7 +45,7 @@ struct jsl_io_journal_opts {
 /** What was on the disk. */
 struct jsl_io_journal_found {
 	struct jsl_journal_snapshot snapshot; /* owned */
-	struct jsl_journal_recovery recovery;
+	struct jsl_journal_scan scan;
 	/* the file that an error or the damage is in; "": none in particular */
 	char name[JSL_WRITER_NAME_MAX];
 	int read_err; /* the first read that found data lost, or 0 */
@@ -55,7 +55,7 @@ struct jsl_io_journal_found {
  * Open the journal and read it. Nothing is changed. @ret_found must be freed in any case.
  *
  * Returns 0; JSL_E_BUSY: the writer of an earlier process still waits for the disk after
- * 10 s; JSL_E_VERSION; -ENOMEM; -errno. If something is damaged, recovery.damage says
+ * 10 s; JSL_E_VERSION; -ENOMEM; -errno. If something is damaged, scan.damage says
  * what, and jsl_io_journal_begin() must wait until the record knows of it.
  */
 int jsl_io_journal_open(struct jsl_io_journal **ret_j,

@@ -49,8 +49,8 @@ struct jsl_io_journal {
 	bool has_file;	  /* one is durable */
 	bool awaits_file; /* the node does */
 
-	bool postponed;			   /* the start has not changed the files yet */
-	struct jsl_journal_recovery found; /* their content, until then */
+	bool postponed;		       /* the start has not changed the files yet */
+	struct jsl_journal_scan found; /* their content, until then */
 
 	struct jsl_journal_file file; /* the current one; number 0: none */
 	uint64_t last_number;	      /* the highest that a file has had */
@@ -65,7 +65,7 @@ struct jsl_io_journal {
 	struct jsl_journal_snapshot store; /* being written; owns its data */
 	uint64_t stored, store_check;	   /* so many bytes, and their check */
 	bool restart;
-	uint8_t store_key[JSL_JOURNAL_KEY_LEN];
+	uint8_t store_salt[JSL_JOURNAL_SALT_LEN];
 };
 
 /* journal_start.c */

@@ -108,7 +108,7 @@ struct jsl_journal_note jsl_io_journal__note_of(const struct jsl_io_journal *j)
 {
 	struct jsl_journal_note note = {.file = j->file.number, .batch = j->batch};
 
-	memcpy(note.key, j->file.key, sizeof(note.key));
+	memcpy(note.salt, j->file.salt, sizeof(note.salt));
 	return note;
 }
 

@@ -95,13 +95,13 @@ static int read_snapshot(struct jsl_io_journal *j, struct jsl_io_journal_found *
 		f->read_err = r;
 	if (r == 0)
 		r = jsl_journal_snapshot_decode(i.data, i.len, &f->snapshot);
-	jsl_journal_recovery_init(&f->recovery, f->snapshot.at);
+	jsl_journal_scan_init(&f->scan, f->snapshot.at);
 	if (f->read_err != 0)
-		jsl_journal_recovery_bad_snapshot(&f->recovery, UNREADABLE);
+		jsl_journal_scan_bad_snapshot(&f->scan, UNREADABLE);
 	else if (r == JSL_E_CORRUPT)
-		jsl_journal_recovery_bad_snapshot(&f->recovery,
-						  "the snapshot is damaged or cut off");
-	return r == -ENOENT || f->recovery.bad_snapshot ? 0 : r;
+		jsl_journal_scan_bad_snapshot(&f->scan,
+					      "the snapshot is damaged or cut off");
+	return r == -ENOENT || f->scan.bad_snapshot ? 0 : r;
 }
 
 /* A note that cannot be read says nothing. */
@@ -112,7 +112,7 @@ static int read_note(struct jsl_io_journal *j, struct jsl_io_journal_found *f)
 
 	strcpy(f->name, NOTE);
 	if (r == 0)
-		jsl_journal_recovery_note(&f->recovery, i.data, i.len);
+		jsl_journal_scan_note(&f->scan, i.data, i.len);
 	return r == -ENOENT || jsl_io_file_is_damage(r) ? 0 : r;
 }
 
@@ -126,9 +126,9 @@ static int read_entries(struct jsl_io_journal *j, uint64_t number,
 	err = read_file(j->dir_fd, f->name, &i);
 	if (err < 0 && !jsl_io_file_is_damage(err))
 		return err;
-	r = jsl_journal_recovery_file(&f->recovery, number, i.data, i.len);
+	r = jsl_journal_scan_file(&f->scan, number, i.data, i.len);
 	if (err < 0)
-		jsl_journal_recovery_unreadable(&f->recovery, number, UNREADABLE);
+		jsl_journal_scan_unreadable(&f->scan, number, UNREADABLE);
 	if (f->read_err == 0)
 		f->read_err = err;
 	return r;
@@ -136,7 +136,7 @@ static int read_entries(struct jsl_io_journal *j, uint64_t number,
 
 static void name_damage(struct jsl_io_journal_found *f)
 {
-	const struct jsl_journal_recovery *r = &f->recovery;
+	const struct jsl_journal_scan *r = &f->scan;
 
 	f->name[0] = '\0';
 	if (r->bad_snapshot)
@@ -162,10 +162,10 @@ static int read_files(struct jsl_io_journal *j, struct jsl_io_journal_found *f)
 		r = read_entries(j, j->files[i].number, f);
 	if (r < 0)
 		return r;
-	jsl_journal_recovery_end(&f->recovery, j->opts.used);
+	jsl_journal_scan_end(&f->scan, j->opts.used);
 	name_damage(f);
 	/* A new file never gets the number of a lost one, which the note may name. */
-	j->last_number = f->recovery.note.file;
+	j->last_number = f->scan.note.file;
 	if (j->n_files > 0 && j->files[j->n_files - 1].number > j->last_number)
 		j->last_number = j->files[j->n_files - 1].number;
 	return 0;
@@ -201,7 +201,7 @@ int jsl_io_journal_open(struct jsl_io_journal **ret_j,
 void jsl_io_journal_found_deinit(struct jsl_io_journal_found *f)
 {
 	jsl_blob_unref(f->snapshot.data);
-	jsl_journal_recovery_deinit(&f->recovery);
+	jsl_journal_scan_deinit(&f->scan);
 	f->snapshot.data = NULL;
 }
 
@@ -212,7 +212,7 @@ void jsl_io_journal_close(struct jsl_io_journal *j)
 	jsl_io_writer_free(j->entries.writer);
 	jsl_io_writer_free(j->record.writer);
 	jsl_io_journal__note_deinit(j);
-	jsl_journal_recovery_deinit(&j->found);
+	jsl_journal_scan_deinit(&j->found);
 	jsl_blob_unref(j->store.data);
 	jsl_io_lock_release(&j->lock);
 	if (j->dir_fd >= 0)
@@ -223,21 +223,22 @@ void jsl_io_journal_close(struct jsl_io_journal *j)
 
 /* ---- one new file ---- */
 
-static int write_log(struct jsl_io_journal *j, const struct jsl_journal__entries *log)
+static int write_log(struct jsl_io_journal *j, const struct jsl_journal__log *log)
 {
 	jsl_autoclose int fd = openat(j->dir_fd, JOURNAL_NEW,
 				      O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-	uint64_t last = jsl_journal__last(log).index;
+	uint64_t last = jsl_journal__last_index(log);
 	uint8_t head[JSL_JOURNAL_FILE_HEAD];
 	int r = fd < 0 ? -errno : jsl_io_journal__next_file(j, log->base, head);
 
 	if (r == 0)
 		r = jsl_io_file_write(fd, head, sizeof(head), 0);
 	while (r == 0 && j->next <= last) {
-		size_t n = jsl_journal__batch(log, j->next, last, JSL_JOURNAL_PIECE), len;
+		size_t n = jsl_journal__log_batch(log, j->next, last, JSL_JOURNAL_PIECE),
+		       len;
 		uint64_t at = j->offset;
 		jsl_autofree uint8_t *data = jsl_io_journal__next_batch(
-			j, j->next, jsl_journal__at(log, j->next), n, &len);
+			j, j->next, jsl_journal__log_get(log, j->next), n, &len);
 
 		r = data == NULL ? -ENOMEM : jsl_io_file_write(fd, data, len, at);
 	}
@@ -278,7 +279,7 @@ static int replace_files(struct jsl_io_journal *j, bool bad_snapshot)
 	return r;
 }
 
-static int begin(struct jsl_io_journal *j, const struct jsl_journal_recovery *found)
+static int begin(struct jsl_io_journal *j, const struct jsl_journal_scan *found)
 {
 	bool has_files =
 		j->n_files > 0 || found->snapshot.index > 0 || found->bad_snapshot;
@@ -286,7 +287,7 @@ static int begin(struct jsl_io_journal *j, const struct jsl_journal_recovery *fo
 	int r;
 
 	j->batch = found->batch;
-	j->next = jsl_journal__last(&found->log).index + 1;
+	j->next = jsl_journal__last_index(&found->log) + 1;
 	(void)remove_file(j, SNAPSHOT_NEW); /* a crash has left them */
 	(void)remove_file(j, JOURNAL_NEW);
 	if ((!has_files && found->damage == NULL) || !JSL_RULE(L12_AGAIN))
@@ -309,22 +310,22 @@ static int begin(struct jsl_io_journal *j, const struct jsl_journal_recovery *fo
 int jsl_io_journal_begin(struct jsl_io_journal *j, const struct jsl_io_journal_found *f)
 {
 	jsl_io_lock_prepare(j->dir_fd);
-	return begin(j, &f->recovery);
+	return begin(j, &f->scan);
 }
 
 int jsl_io_journal_begin_later(struct jsl_io_journal *j,
 			       const struct jsl_io_journal_found *f)
 {
-	const struct jsl_journal__entries *log = &f->recovery.log;
+	const struct jsl_journal__log *log = &f->scan.log;
 	int r = 0;
 
 	jsl_io_lock_prepare(j->dir_fd);
 	j->postponed = true;
-	j->found = f->recovery;
-	j->found.log = (struct jsl_journal__entries){.base = log->base};
+	j->found = f->scan;
+	j->found.log = (struct jsl_journal__log){.base = log->base};
 	for (uint64_t i = log->base.index + 1;
-	     r == 0 && i <= jsl_journal__last(log).index; i++)
-		r = jsl_journal__push(&j->found.log, jsl_journal__at(log, i));
+	     r == 0 && i <= jsl_journal__last_index(log); i++)
+		r = jsl_journal__log_append(&j->found.log, jsl_journal__log_get(log, i));
 	return r;
 }
 
@@ -333,7 +334,7 @@ int jsl_io_journal__begin_now(struct jsl_io_journal *j)
 	int r = begin(j, &j->found);
 
 	j->postponed = r < 0;
-	jsl_journal_recovery_deinit(&j->found);
-	j->found = (struct jsl_journal_recovery){0};
+	jsl_journal_scan_deinit(&j->found);
+	j->found = (struct jsl_journal_scan){0};
 	return r;
 }

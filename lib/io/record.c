@@ -43,10 +43,10 @@ struct jsl_io_record {
 	int flaw;      /* the error of a slot that was left out, or 0 */
 	int failed;    /* the error of the first failed save, or 0 */
 	unsigned slot; /* the one with the newest record */
-	struct jsl_io_record_slot now;	   /* its content */
-	struct jsl_io_record_slot next;	   /* that another process writes */
-	struct jsl_voter_list voters;	   /* for the next save */
-	struct jsl_journal_record journal; /* the same */
+	struct jsl_io_record_slot now;	  /* its content */
+	struct jsl_io_record_slot next;	  /* that another process writes */
+	struct jsl_voter_list voters;	  /* for the next save */
+	struct jsl_journal_flags journal; /* the same */
 };
 
 static int sync_parent(const char *path)
@@ -263,12 +263,12 @@ void jsl_io_record_set_voters(struct jsl_io_record *r, const struct jsl_voter_li
 	r->voters = *l;
 }
 
-void jsl_io_record_set_journal(struct jsl_io_record *r, struct jsl_journal_record journal)
+void jsl_io_record_set_journal(struct jsl_io_record *r, struct jsl_journal_flags journal)
 {
 	r->journal = journal;
 }
 
-struct jsl_journal_record jsl_io_record_journal(const struct jsl_io_record *r)
+struct jsl_journal_flags jsl_io_record_journal(const struct jsl_io_record *r)
 {
 	return r->journal;
 }

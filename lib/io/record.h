@@ -73,9 +73,8 @@ const struct jsl_voter_list *jsl_io_record_voters(const struct jsl_io_record *r)
 void jsl_io_record_set_voters(struct jsl_io_record *r, const struct jsl_voter_list *l);
 
 /** What later records say of the journal. */
-void jsl_io_record_set_journal(struct jsl_io_record *r,
-			       struct jsl_journal_record journal);
-struct jsl_journal_record jsl_io_record_journal(const struct jsl_io_record *r);
+void jsl_io_record_set_journal(struct jsl_io_record *r, struct jsl_journal_flags journal);
+struct jsl_journal_flags jsl_io_record_journal(const struct jsl_io_record *r);
 
 /** JSL_E_CORRUPT or -errno if a bad slot was left out when the record was loaded; or 0.
  */

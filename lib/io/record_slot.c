@@ -80,15 +80,15 @@ static uint64_t version_of(const struct jsl_io_record_slot *s)
 /* Writes what follows the record. */
 static void encode_rest(struct cursor *c, const struct jsl_io_record_slot *from)
 {
-	const struct jsl_journal_record *j = &from->journal;
+	const struct jsl_journal_flags *j = &from->journal;
 	bool changed = jsl_voter_list_number(from->voters.config_hash) != 0;
 	uint8_t voters[JSL_VOTER_LIST_BYTES];
 
 	put_u64(c, from->voters.n);
 	for (size_t i = 0; i < from->voters.n; i++)
 		put_u64(c, from->voters.of[i].id);
-	put_u64(c, (j->used ? USED : 0) | (j->lacking ? LACKING : 0) |
-			   (changed ? VOTERS : 0) | (j->accepted ? ACCEPTED : 0) |
+	put_u64(c, (j->used ? USED : 0) | (j->recovering ? LACKING : 0) |
+			   (changed ? VOTERS : 0) | (j->loss_accepted ? ACCEPTED : 0) |
 			   (j->restored ? RESTORED : 0) | (j->bound ? BOUND : 0));
 	if (changed) {
 		jsl_voter_list_encode(&from->voters, voters);
@@ -164,10 +164,10 @@ static int decode_rest(struct cursor *c, struct jsl_io_record_slot *to)
 	flags = get_u64(c);
 	if ((flags & VOTERS) != 0)
 		get_bytes(c, voters, sizeof(voters));
-	to->journal = (struct jsl_journal_record){
+	to->journal = (struct jsl_journal_flags){
 		.used = (flags & USED) != 0,
-		.lacking = (flags & LACKING) != 0,
-		.accepted = (flags & ACCEPTED) != 0,
+		.recovering = (flags & LACKING) != 0,
+		.loss_accepted = (flags & ACCEPTED) != 0,
 		.restored = (flags & RESTORED) != 0,
 		.bound = (flags & BOUND) != 0,
 		.history = (flags & BOUND) != 0 ? get_u64(c) : 0};

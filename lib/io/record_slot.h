@@ -26,7 +26,7 @@ struct jsl_io_record_slot {
 	uint64_t seq;
 	struct jsl_election_record rec;
 	struct jsl_voter_list voters; /* with rec.config_hash; n is 0: unknown */
-	struct jsl_journal_record journal;
+	struct jsl_journal_flags journal;
 };
 
 /** Returns 0; -ENOMEM or -EIO when libcrypto fails. */

@@ -1,15 +1,19 @@
 # Sources of lib/journal: a pure core, no clock, no socket; and the bytes of its files.
 lib_libjsl_internal_la_SOURCES += \
-	%D%/appends.c \
-	%D%/entries.c \
-	%D%/follow.c \
-	%D%/history.c \
-	%D%/journal.c %D%/journal.h %D%/journal_int.h \
+	%D%/appends.c %D%/appends.h \
 	%D%/files.c %D%/files.h \
-	%D%/lead.c \
-	%D%/recover.c \
-	%D%/messages.c \
-	%D%/peers.c \
-	%D%/states.c \
-	%D%/submit.c \
-	%D%/transfer.c
+	%D%/follower.c %D%/follower.h \
+	%D%/history.c %D%/history.h \
+	%D%/journal.c %D%/journal.h %D%/journal_int.h \
+	%D%/leader.c %D%/leader.h \
+	%D%/log.c %D%/log.h \
+	%D%/peers.c %D%/peers.h \
+	%D%/progress.c %D%/progress.h \
+	%D%/recovery.c %D%/recovery.h \
+	%D%/replication.c %D%/replication.h \
+	%D%/scan.c %D%/scan.h \
+	%D%/snapshot.c %D%/snapshot.h \
+	%D%/status.c \
+	%D%/storage.c %D%/storage.h \
+	%D%/takeover.c %D%/takeover.h \
+	%D%/transfer.c %D%/transfer.h

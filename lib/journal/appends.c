@@ -1,10 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/*
- * What this voter appends. A voter keeps an append until it has applied it, and gives it
- * to each new leader again. So an append may come into the log more than once. Its number
- * tells: a voter's appends have ascending numbers, and each voter knows the last one that
- * it has applied of each other (L25).
- */
+/* The appends of this voter, and applying each append once; see appends.h. */
 
 #include <assert.h>
 #include <errno.h>
@@ -13,82 +8,78 @@
 #include "base/rule.h"
 #include "journal/journal_int.h"
 
-int jsl_journal__append(struct jsl_journal *j, const struct jsl_journal_event *ev)
+int jsl_journal__appends_push(struct jsl_journal *j, uint64_t number,
+			      struct jsl_blob *data)
 {
+	struct jsl_journal__appends *q = &j->appends;
 	struct jsl_journal__append *a;
 
-	assert(ev->number > j->number);
+	assert(number > q->last_number);
 	if (!jsl_journal__is_voter(j))
 		return -EPERM;
-	if (jsl_blob_len(ev->data) > JSL_JOURNAL_ENTRY_MAX)
+	if (jsl_blob_len(data) > JSL_JOURNAL_ENTRY_MAX)
 		return -EMSGSIZE;
-	if (j->appends_bytes >= j->limits.uncommitted)
+	if (q->bytes >= j->limits.uncommitted)
 		return -ENOBUFS;
 	a = calloc(1, sizeof(*a));
 	if (a == NULL)
 		return -ENOMEM;
-	a->number = j->number = ev->number;
-	a->data = jsl_blob_ref(ev->data);
-	*j->appends_end = a;
-	j->appends_end = &a->next;
-	j->appends_bytes += jsl_journal__append_cost(a);
-	if (j->unsent == NULL)
-		j->unsent = a;
-	if (!j->record.used && a == j->appends)
-		j->stated = false; /* L14: the leader waits for the first wish */
+	a->number = q->last_number = number;
+	a->data = jsl_blob_ref(data);
+	*q->tail = a;
+	q->tail = &a->next;
+	q->bytes += jsl_journal__cost(data);
+	if (q->unsent == NULL)
+		q->unsent = a;
+	/* L14: the leader opens an unused journal only when a STATE says has_appends. */
+	if (!j->flags.used && a == q->head)
+		j->follower.state_sent = false;
 	return 0;
 }
 
-void jsl_journal__appends_restart(struct jsl_journal *j)
+/* Appends wait until this voter has applied the OPEN of its leader. By then it has
+ * applied every append that survives from earlier leaders, and submits only the others.
+ */
+bool jsl_journal__appends_peek(const struct jsl_journal *j,
+			       struct jsl_journal_entry *ret_e)
 {
-	j->unsent = j->appends;
-	j->sent_bytes = 0;
-}
+	const struct jsl_journal__append *a = j->appends.unsent;
+	uint64_t epoch = j->follower.promise.epoch;
 
-/* ---- applying them once ---- */
-
-static struct jsl_journal_mark *find_mark(struct jsl_journal *j, uint64_t id)
-{
-	struct jsl_journal__marks *marks = &j->marks;
-	struct jsl_journal_mark *found = NULL;
-
-	for (size_t i = 0; i < marks->n; i++)
-		if (marks->of[i].id == id)
-			return &marks->of[i];
-	if (marks->n < JSL_ELECTION_VOTERS_MAX)
-		found = &marks->of[marks->n++];
-	else /* the voter that started first is no voter any more */
-		for (size_t i = 0; i < marks->n; i++)
-			if (found == NULL || marks->of[i].boot < found->boot)
-				found = &marks->of[i];
-	*found = (struct jsl_journal_mark){.id = id};
-	return found;
-}
-
-bool jsl_journal__mark(struct jsl_journal *j, const struct jsl_journal_entry *e)
-{
-	struct jsl_journal_mark *mark = find_mark(j, e->origin);
-
-	if (e->boot < mark->boot ||
-	    (e->boot == mark->boot && e->number <= mark->number && JSL_RULE(L25)))
+	if (a == NULL || epoch == 0 || j->open_epoch != epoch)
 		return false;
-	mark->boot = e->boot;
-	mark->number = e->number;
+	*ret_e = (struct jsl_journal_entry){.kind = JSL_JOURNAL_DATA,
+					    .origin = j->id,
+					    .boot = j->boot,
+					    .number = a->number,
+					    .data = a->data};
 	return true;
 }
 
-static void remove_first(struct jsl_journal *j)
+void jsl_journal__appends_sent(struct jsl_journal *j)
 {
-	struct jsl_journal__append *a = j->appends;
+	j->appends.sent_bytes += jsl_journal__cost(j->appends.unsent->data);
+	j->appends.unsent = j->appends.unsent->next;
+}
 
-	j->appends = a->next;
+void jsl_journal__appends_rewind(struct jsl_journal *j)
+{
+	j->appends.unsent = j->appends.head;
+	j->appends.sent_bytes = 0;
+}
+
+static void pop(struct jsl_journal__appends *q)
+{
+	struct jsl_journal__append *a = q->head;
+
+	q->head = a->next;
 	if (a->next == NULL)
-		j->appends_end = &j->appends;
-	if (j->unsent == a)
-		j->unsent = a->next;
+		q->tail = &q->head;
+	if (q->unsent == a)
+		q->unsent = a->next;
 	else
-		j->sent_bytes -= jsl_journal__append_cost(a);
-	j->appends_bytes -= jsl_journal__append_cost(a);
+		q->sent_bytes -= jsl_journal__cost(a->data);
+	q->bytes -= jsl_journal__cost(a->data);
 	jsl_blob_unref(a->data);
 	free(a);
 }
@@ -97,20 +88,55 @@ void jsl_journal__appends_settle(struct jsl_journal *j)
 {
 	uint64_t number = jsl_journal_appended(j);
 
-	while (j->appends != NULL && j->appends->number <= number)
-		remove_first(j);
-}
-
-uint64_t jsl_journal_appended(const struct jsl_journal *j)
-{
-	for (size_t i = 0; i < j->marks.n; i++)
-		if (j->marks.of[i].id == j->id && j->marks.of[i].boot == j->boot)
-			return j->marks.of[i].number;
-	return 0;
+	while (j->appends.head != NULL && j->appends.head->number <= number)
+		pop(&j->appends);
 }
 
 void jsl_journal__appends_deinit(struct jsl_journal *j)
 {
-	while (j->appends != NULL)
-		remove_first(j);
+	while (j->appends.head != NULL)
+		pop(&j->appends);
+}
+
+/* ---- L25: duplicates ---- */
+
+/* Finds or makes the row of voter @id. A full table drops the row with the oldest boot.
+ */
+static struct jsl_journal_append_id *find_row(struct jsl_journal_last_applied *t,
+					      uint64_t id)
+{
+	size_t at = 0;
+
+	for (size_t i = 0; i < t->n; i++) {
+		if (t->of[i].id == id)
+			return &t->of[i];
+		if (t->of[i].boot < t->of[at].boot)
+			at = i;
+	}
+	if (t->n < JSL_ELECTION_VOTERS_MAX)
+		at = t->n++;
+	t->of[at] = (struct jsl_journal_append_id){.id = id};
+	return &t->of[at];
+}
+
+bool jsl_journal__appends_apply(struct jsl_journal *j, const struct jsl_journal_entry *e)
+{
+	struct jsl_journal_append_id *last = find_row(&j->last_applied, e->origin);
+
+	if (e->boot < last->boot ||
+	    (e->boot == last->boot && e->number <= last->number && JSL_RULE(L25)))
+		return false;
+	last->boot = e->boot;
+	last->number = e->number;
+	return true;
+}
+
+uint64_t jsl_journal_appended(const struct jsl_journal *j)
+{
+	const struct jsl_journal_last_applied *t = &j->last_applied;
+
+	for (size_t i = 0; i < t->n; i++)
+		if (t->of[i].id == j->id && t->of[i].boot == j->boot)
+			return t->of[i].number;
+	return 0;
 }

@@ -9,6 +9,7 @@
 
 #include "base/rule.h"
 #include "base/siphash.h"
+#include "base/util.h"
 #include "journal/files.h"
 
 #define VERSION	     1
@@ -16,8 +17,7 @@
 #define BATCH_HEAD   32
 #define ENTRY_HEAD   40
 #define CHECK_LEN    8
-#define MARK_LEN     24
-#define LEN_BITS     32 /* of an entry's data; its kind is above */
+#define LEN_BITS     32 /* the low bits of kind:length */
 
 static const uint8_t file_magic[8] = {'j', 's', 'l', 'j', 'o', 'u', 'r', 'n'};
 static const uint8_t note_magic[8] = {'j', 's', 'l', 'n', 'o', 't', 'e', 's'};
@@ -40,11 +40,11 @@ static uint64_t get(const uint8_t **from)
 	return n;
 }
 
-static bool is_checked(const uint8_t *key, const uint8_t *data, size_t len)
+static bool is_checked(const uint8_t *salt, const uint8_t *data, size_t len)
 {
 	const uint8_t *check = data + len;
 
-	return get(&check) == jsl_siphash(key, data, len);
+	return get(&check) == jsl_siphash(salt, data, len);
 }
 
 /* ---- journal files ---- */
@@ -57,11 +57,11 @@ void jsl_journal_file_encode(const struct jsl_journal_file *f,
 	memcpy(to, file_magic, sizeof(file_magic));
 	to = put(to + sizeof(file_magic), VERSION);
 	to = put(to, f->number);
-	memcpy(to, f->key, sizeof(f->key));
-	to = put(to + sizeof(f->key), f->batch);
+	memcpy(to, f->salt, sizeof(f->salt));
+	to = put(to + sizeof(f->salt), f->batch);
 	to = put(to, f->at.epoch);
 	to = put(to, f->at.index);
-	to = put(to, jsl_siphash(f->key, ret_head, (size_t)(to - ret_head)));
+	to = put(to, jsl_siphash(f->salt, ret_head, (size_t)(to - ret_head)));
 	assert(to == ret_head + JSL_JOURNAL_FILE_HEAD);
 }
 
@@ -76,12 +76,12 @@ int jsl_journal_file_decode(const uint8_t *data, size_t len,
 		return JSL_E_CORRUPT;
 	version = get(&from);
 	ret_f->number = get(&from);
-	memcpy(ret_f->key, from, sizeof(ret_f->key));
-	from += sizeof(ret_f->key);
+	memcpy(ret_f->salt, from, sizeof(ret_f->salt));
+	from += sizeof(ret_f->salt);
 	ret_f->batch = get(&from);
 	ret_f->at.epoch = get(&from);
 	ret_f->at.index = get(&from);
-	if (!is_checked(ret_f->key, data, JSL_JOURNAL_FILE_HEAD - CHECK_LEN))
+	if (!is_checked(ret_f->salt, data, JSL_JOURNAL_FILE_HEAD - CHECK_LEN))
 		return JSL_E_CORRUPT;
 	return version == VERSION ? 0 : JSL_E_VERSION;
 }
@@ -130,7 +130,7 @@ void jsl_journal_batch_encode(const struct jsl_journal_file *f, uint64_t number,
 	to = put(to, n);
 	for (size_t i = 0; i < n; i++)
 		to = put_entry(to, &entries[i]);
-	to = put(to, jsl_siphash(f->key, ret_data, size - CHECK_LEN));
+	to = put(to, jsl_siphash(f->salt, ret_data, size - CHECK_LEN));
 	assert(to == ret_data + size);
 }
 
@@ -144,7 +144,7 @@ bool jsl_journal_batch_decode(const struct jsl_journal_file *f, const uint8_t *d
 		return false;
 	size = get(&from);
 	if (size < BATCH_HEAD + CHECK_LEN || size > len || size % 8 != 0 ||
-	    !is_checked(f->key, data, (size_t)size - CHECK_LEN))
+	    !is_checked(f->salt, data, (size_t)size - CHECK_LEN))
 		return false;
 	ret_b->size = (size_t)size;
 	ret_b->number = get(&from);
@@ -192,9 +192,9 @@ void jsl_journal_note_encode(const struct jsl_journal_note *n,
 	memcpy(to, note_magic, sizeof(note_magic));
 	to = put(to + sizeof(note_magic), VERSION);
 	to = put(to, n->file);
-	memcpy(to, n->key, sizeof(n->key));
-	to = put(to + sizeof(n->key), n->batch);
-	to = put(to, jsl_siphash(n->key, ret_data, (size_t)(to - ret_data)));
+	memcpy(to, n->salt, sizeof(n->salt));
+	to = put(to + sizeof(n->salt), n->batch);
+	to = put(to, jsl_siphash(n->salt, ret_data, (size_t)(to - ret_data)));
 	assert(to == ret_data + JSL_JOURNAL_NOTE_LEN);
 }
 
@@ -211,10 +211,10 @@ bool jsl_journal_note_decode(const uint8_t *data, size_t len,
 	if (get(&from) != VERSION)
 		return false;
 	n.file = get(&from);
-	memcpy(n.key, from, sizeof(n.key));
-	from += sizeof(n.key);
+	memcpy(n.salt, from, sizeof(n.salt));
+	from += sizeof(n.salt);
 	n.batch = get(&from);
-	if (!is_checked(n.key, data, JSL_JOURNAL_NOTE_LEN - CHECK_LEN))
+	if (!is_checked(n.salt, data, JSL_JOURNAL_NOTE_LEN - CHECK_LEN))
 		return false;
 	*ret_n = n;
 	return true;
@@ -222,45 +222,46 @@ bool jsl_journal_note_decode(const uint8_t *data, size_t len,
 
 /* ---- snapshots ---- */
 
-uint64_t jsl_journal_snapshot_check(const uint8_t key[JSL_JOURNAL_KEY_LEN],
+uint64_t jsl_journal_snapshot_check(const uint8_t salt[JSL_JOURNAL_SALT_LEN],
 				    uint64_t check, const void *piece, size_t len)
 {
-	uint8_t next[JSL_JOURNAL_KEY_LEN];
+	uint8_t next[JSL_JOURNAL_SALT_LEN];
 
-	memcpy(next, key, sizeof(next));
+	memcpy(next, salt, sizeof(next));
 	for (size_t i = 0; i < sizeof(check); i++)
 		next[i] ^= (uint8_t)(check >> 8 * i);
 	return jsl_siphash(next, piece, len);
 }
 
-uint64_t jsl_journal_snapshot_check_all(const uint8_t key[JSL_JOURNAL_KEY_LEN],
+uint64_t jsl_journal_snapshot_check_all(const uint8_t salt[JSL_JOURNAL_SALT_LEN],
 					const void *state, size_t len)
 {
 	const uint8_t *data = state;
 	uint64_t check = 0;
 
 	for (size_t at = 0, n; at < len; at += n) {
-		n = len - at < JSL_JOURNAL_PIECE ? len - at : JSL_JOURNAL_PIECE;
-		check = jsl_journal_snapshot_check(key, check, data + at, n);
+		n = (size_t)jsl_min(len - at, JSL_JOURNAL_PIECE);
+		check = jsl_journal_snapshot_check(salt, check, data + at, n);
 	}
 	return check;
 }
 
-/* The id of the history counts as one more piece of the state. Returns the length. */
-static size_t put_tail(uint8_t *tail, const uint8_t *key, uint64_t history,
+/* The checksum covers the history as one more piece. Returns the tail's length. */
+static size_t put_tail(uint8_t *tail, const uint8_t *salt, uint64_t history,
 		       uint64_t check)
 {
 	uint8_t *to = tail;
 
 	if (history != 0) {
 		to = put(to, history);
-		check = jsl_journal_snapshot_check(key, check, tail, sizeof(history));
+		check = jsl_journal_snapshot_check(salt, check, tail, sizeof(history));
 	}
 	return (size_t)(put(to, check) - tail);
 }
 
 size_t jsl_journal_snapshot_encode(const struct jsl_journal_snapshot *s,
-				   const uint8_t key[JSL_JOURNAL_KEY_LEN], uint64_t check,
+				   const uint8_t salt[JSL_JOURNAL_SALT_LEN],
+				   uint64_t check,
 				   uint8_t ret_head[JSL_JOURNAL_SNAPSHOT_HEAD],
 				   uint8_t *ret_tail)
 {
@@ -268,62 +269,62 @@ size_t jsl_journal_snapshot_encode(const struct jsl_journal_snapshot *s,
 
 	memcpy(to, snapshot_magic, sizeof(snapshot_magic));
 	to = put(to + sizeof(snapshot_magic), s->history != 0 ? WITH_HISTORY : VERSION);
-	memcpy(to, key, JSL_JOURNAL_KEY_LEN);
-	to = put(to + JSL_JOURNAL_KEY_LEN, s->at.epoch);
+	memcpy(to, salt, JSL_JOURNAL_SALT_LEN);
+	to = put(to + JSL_JOURNAL_SALT_LEN, s->at.epoch);
 	to = put(to, s->at.index);
-	to = put(to, s->n_marks);
+	to = put(to, s->last_applied.n);
 	for (size_t i = 0; i < JSL_ELECTION_VOTERS_MAX; i++) {
-		bool used = i < s->n_marks;
+		bool used = i < s->last_applied.n;
 
-		to = put(to, used ? s->marks[i].id : 0);
-		to = put(to, used ? s->marks[i].boot : 0);
-		to = put(to, used ? s->marks[i].number : 0);
+		to = put(to, used ? s->last_applied.of[i].id : 0);
+		to = put(to, used ? s->last_applied.of[i].boot : 0);
+		to = put(to, used ? s->last_applied.of[i].number : 0);
 	}
 	jsl_voter_list_encode(&s->voters, to);
 	to += JSL_VOTER_LIST_BYTES;
 	to = put(to, jsl_blob_len(s->data));
-	to = put(to, jsl_siphash(key, ret_head, (size_t)(to - ret_head)));
+	to = put(to, jsl_siphash(salt, ret_head, (size_t)(to - ret_head)));
 	assert(to == ret_head + JSL_JOURNAL_SNAPSHOT_HEAD);
-	return put_tail(ret_tail, key, s->history, check);
+	return put_tail(ret_tail, salt, s->history, check);
 }
 
-/* Reads the part of a head after its key. Returns false if no snapshot has such a head.
- */
+/* Reads the part of a head after its salt. Returns false if it is invalid. */
 static bool get_head(const uint8_t *from, struct jsl_journal_snapshot *s,
 		     uint64_t *ret_size)
 {
 	s->at.epoch = get(&from);
 	s->at.index = get(&from);
-	s->n_marks = (size_t)get(&from);
+	s->last_applied.n = (size_t)get(&from);
 	for (size_t i = 0; i < JSL_ELECTION_VOTERS_MAX; i++) {
-		s->marks[i].id = get(&from);
-		s->marks[i].boot = get(&from);
-		s->marks[i].number = get(&from);
+		s->last_applied.of[i].id = get(&from);
+		s->last_applied.of[i].boot = get(&from);
+		s->last_applied.of[i].number = get(&from);
 	}
 	if (jsl_voter_list_decode(&s->voters, from) < 0)
 		return false;
 	from += JSL_VOTER_LIST_BYTES;
 	*ret_size = get(&from);
-	return jsl_journal_is_position(s->at) && s->n_marks <= JSL_ELECTION_VOTERS_MAX;
+	return jsl_journal_is_position(s->at) &&
+	       s->last_applied.n <= JSL_ELECTION_VOTERS_MAX;
 }
 
-/* Reads the tail after @size bytes of @state. Returns false if its check is wrong. */
-static bool get_tail(const uint8_t *key, const uint8_t *state, size_t size,
+/* Reads the tail after @size bytes of @state. Returns false for a wrong checksum. */
+static bool get_tail(const uint8_t *salt, const uint8_t *state, size_t size,
 		     size_t tail_len, uint64_t *ret_history)
 {
-	uint64_t check = jsl_journal_snapshot_check_all(key, state, size);
+	uint64_t check = jsl_journal_snapshot_check_all(salt, state, size);
 	uint8_t tail[JSL_JOURNAL_SNAPSHOT_TAIL];
 	const uint8_t *from = state + size;
 
 	*ret_history = tail_len > CHECK_LEN ? get(&from) : 0;
-	return put_tail(tail, key, *ret_history, check) == tail_len &&
+	return put_tail(tail, salt, *ret_history, check) == tail_len &&
 	       memcmp(tail, state + size, tail_len) == 0;
 }
 
 int jsl_journal_snapshot_decode(const uint8_t *data, size_t len,
 				struct jsl_journal_snapshot *ret_s)
 {
-	const uint8_t *from, *key, *state;
+	const uint8_t *from, *salt, *state;
 	struct jsl_journal_snapshot s = {0};
 	uint64_t version, size;
 	size_t tail_len;
@@ -333,17 +334,17 @@ int jsl_journal_snapshot_decode(const uint8_t *data, size_t len,
 		return JSL_E_CORRUPT;
 	from = data + sizeof(snapshot_magic);
 	version = get(&from);
-	key = from;
-	if (!is_checked(key, data, JSL_JOURNAL_SNAPSHOT_HEAD - CHECK_LEN))
+	salt = from;
+	if (!is_checked(salt, data, JSL_JOURNAL_SNAPSHOT_HEAD - CHECK_LEN))
 		return JSL_E_CORRUPT;
 	if (version != VERSION && version != WITH_HISTORY)
 		return JSL_E_VERSION;
 	tail_len = version == VERSION ? CHECK_LEN : JSL_JOURNAL_SNAPSHOT_TAIL;
 	state = data + JSL_JOURNAL_SNAPSHOT_HEAD;
 	len -= JSL_JOURNAL_SNAPSHOT_HEAD;
-	if (!get_head(key + JSL_JOURNAL_KEY_LEN, &s, &size) || len < tail_len ||
+	if (!get_head(salt + JSL_JOURNAL_SALT_LEN, &s, &size) || len < tail_len ||
 	    size != len - tail_len ||
-	    (!get_tail(key, state, (size_t)size, tail_len, &s.history) &&
+	    (!get_tail(salt, state, (size_t)size, tail_len, &s.history) &&
 	     JSL_RULE(L16_HASH)))
 		return JSL_E_CORRUPT;
 	s.data = jsl_blob_new(state, (size_t)size);

@@ -3,34 +3,39 @@
 #define JSL_JOURNAL_JOURNAL_H
 
 /*
- * The journal: a log that the voters of a cluster keep together. An entry that is
- * committed survives the loss of any minority of the voters, and all voters apply the
- * same entries in the same order (J1 to J5). The journal elects nobody. It uses the
- * epochs and the promises of the election.
+ * The journal: a replicated log. A committed entry survives the loss of any minority of
+ * the voters, and all voters apply the same entries in the same order (J1 to J5).
+ * doc/protocols.md has the rules L and the invariants J.
  *
  *	append -> leader's log --ENTRIES--> logs of the voters -> disks
  *	                        <---ACK----
  *	                        committed by a majority -> applied by each voter
  *
- * Like the other cores it does no I/O, reads no clock and draws no random number. The
- * program passes events to jsl_journal_step(), and does what the update says:
+ * The log is Raft's: an epoch is a term, ENTRIES is AppendEntries, SNAPSHOT is
+ * InstallSnapshot, and OPEN is the empty entry of a new leader. These things differ:
  *
- *	1. replace its state by update.load, if there is one
- *	2. apply the entries from apply_from to apply_to
- *	3. send the messages
- *	4. begin to store update.record, update.write and update.store, and step with
- *	   RECORDED, WRITTEN and STORED when they are durable
- *	5. if update.save is set: step with SAVED and a snapshot of the state
+ *  - The journal holds no election. It takes epochs, promises (votes) and leases from
+ *    lib/election, which ignores logs. So a new leader may lack entries, and fetches them
+ *    before it appends (takeover.h).
+ *  - Links deliver messages once and in order until they go down. A voter reports its log
+ *    in a STATE on each new link, so the leader needs no probes and no retries.
+ *  - A voter may lose its disk. It does not count until it has caught up (recovery.h).
+ *  - A new list of voters takes effect after its commit. The update names it, the program
+ *    lets the election adopt it, and then steps with VOTERS.
  *
- * Links between the leader and a voter are like those of jsl/queue.h: messages arrive
- * once and in order until the link is down. doc/protocols.md has the rules L.
+ * Like the other cores, the journal does no I/O, reads no clock and draws no random
+ * number. The program passes events to jsl_journal_step(), and carries out the update:
  *
- * The list of voters is in the log, too. When a new list is committed, the update has it.
- * The program lets the election adopt it, and then steps with VOTERS.
+ *	1. Replace the state by update.load, if that is set.
+ *	2. Apply the entries from apply_from to apply_to.
+ *	3. Send the messages.
+ *	4. Begin to write the flags, the entries and the snapshot. Step with RECORD_SAVED,
+ *	   ENTRIES_WRITTEN and SNAPSHOT_WRITTEN when each is durable.
+ *	5. If take_snapshot is set, step with SNAPSHOT_TAKEN and a copy of the state.
  *
- * Source: Ongaro, Ousterhout, "In Search of an Understandable Consensus Algorithm", 2014,
- * for the log; Liskov, Cowling, "Viewstamped Replication Revisited", 2012, for a new
- * leader that fetches what it lacks.
+ * Sources: Ongaro, Ousterhout, "In Search of an Understandable Consensus Algorithm",
+ * 2014, for the log; Liskov, Cowling, "Viewstamped Replication Revisited", 2012, for the
+ * takeover.
  */
 
 #include <stdbool.h>
@@ -43,9 +48,9 @@
 
 struct jsl_journal;
 
-#define JSL_JOURNAL_ENTRY_MAX (8u << 20) /* bytes of an entry */
-#define JSL_JOURNAL_RUNS_MAX  64	 /* newest epochs that a STATE lists */
-#define JSL_JOURNAL_BATCH_MAX 4096	 /* entries of one message, and of one write */
+#define JSL_JOURNAL_ENTRY_MAX  (8u << 20) /* bytes of an entry */
+#define JSL_JOURNAL_EPOCHS_MAX 64	  /* newest epochs that a STATE lists */
+#define JSL_JOURNAL_BATCH_MAX  4096	  /* entries of one message, and of one write */
 
 /** An entry is known by its index and its epoch. Positions are ordered by epoch first. */
 struct jsl_journal_position {
@@ -53,7 +58,7 @@ struct jsl_journal_position {
 	uint64_t index; /* from 1, without gaps */
 };
 
-/** False for a position that no log has. Only the one before all entries has epoch 0. */
+/** True if a log can have position @p. Only the start of the log has epoch 0. */
 static inline bool jsl_journal_is_position(struct jsl_journal_position p)
 {
 	return p.index <= INT64_MAX && (p.epoch != 0 || p.index == 0);
@@ -68,119 +73,111 @@ enum jsl_journal_entry_kind {
 struct jsl_journal_entry {
 	uint64_t epoch;
 	enum jsl_journal_entry_kind kind;
-	/* DATA: the voter that appended it, its start number, and the number of its
-	 * append. OPEN: number is the id of the history (L26). */
+	/* DATA: the voter that appended it, the boot number of that voter, and the number
+	 * of the append. OPEN: number is the id of the history (L26). */
 	uint64_t origin, boot, number;
 	struct jsl_blob *data; /* DATA, VOTERS */
-	/* for the journal only: */
-	uint64_t end; /* bytes of the log up to here */
-	/* the same append came before: this entry changes nothing, so it is not applied
-	 */
-	bool again;
+	/* The journal sets the rest in memory. It is neither sent nor written. */
+	uint64_t end;	/* bytes of the log up to and including this entry */
+	bool duplicate; /* L25: an earlier entry has the same append; do not apply it */
 };
 
-/** The last append of a voter that has been applied (L25). */
-struct jsl_journal_mark {
-	uint64_t id, boot, number;
+/** L25: the last append of each voter that has been applied. */
+struct jsl_journal_last_applied {
+	struct jsl_journal_append_id {
+		uint64_t id, boot, number;
+	} of[JSL_ELECTION_VOTERS_MAX];
+	size_t n;
 };
 
 /** The state of the program after the entry @at. */
 struct jsl_journal_snapshot {
 	struct jsl_journal_position at;
 	uint64_t history; /* L26 */
-	struct jsl_journal_mark marks[JSL_ELECTION_VOTERS_MAX];
-	size_t n_marks;
-	struct jsl_voter_list voters; /* the last one of the log; n is 0: none */
+	struct jsl_journal_last_applied last_applied;
+	struct jsl_voter_list voters; /* of the last VOTERS entry; n is 0: none */
 	struct jsl_blob *data;	      /* NULL: no snapshot */
 };
 
+/* ENTRIES and SNAPSHOT go from the leader to a voter, and ACK goes back. After a FETCH
+ * the directions are reversed. */
 enum jsl_journal_kind {
-	/* Voter to leader: what the sender has on its disk. Uses runs, and the fields
-	   from list to format. */
-	JSL_JOURNAL_STATE = 1,
-	/* Leader to voter: send your entries after before.index. */
-	JSL_JOURNAL_FETCH,
-	/* Uses before (the entry before the first one), entries, last, committed. */
-	JSL_JOURNAL_ENTRIES,
-	/* Uses last: the sender has the same log up to there. Also lacking, and offset:
-	 * the bytes of a snapshot that have arrived. */
-	JSL_JOURNAL_ACK,
-	/* A part of a snapshot. Uses snapshot without its data, offset, size, part. */
-	JSL_JOURNAL_SNAPSHOT,
-	/* Voter to leader: append these entries of the sender. */
-	JSL_JOURNAL_APPEND,
-	/* Leader to voter: you have lost entries that you had acknowledged (L13). */
-	JSL_JOURNAL_LOST,
-	/* Leader to voter: nobody has ever stored an entry, so you lack none (L14). */
-	JSL_JOURNAL_UNUSED
+	JSL_JOURNAL_STATE = 1, /* to the leader: what the sender has on its disk (L2) */
+	JSL_JOURNAL_FETCH,     /* to a voter: send your entries after prev.index (L3) */
+	JSL_JOURNAL_ENTRIES,   /* entries, or only a new commit index (L6) */
+	JSL_JOURNAL_ACK,       /* the reply to ENTRIES and SNAPSHOT (L7) */
+	JSL_JOURNAL_SNAPSHOT,  /* a part of a snapshot (L16) */
+	JSL_JOURNAL_APPEND,    /* to the leader: append these entries (L25) */
+	JSL_JOURNAL_LOST,      /* to a voter: you have lost acknowledged entries (L13) */
+	JSL_JOURNAL_UNUSED     /* to a voter: there were no entries to lose (L14) */
 };
 
 /** Fields that a kind does not use are zero. Pointers are borrowed. */
 struct jsl_journal_message {
 	enum jsl_journal_kind kind;
 	uint64_t from, to;
-	struct jsl_election_leader
-		leader; /* the epoch and the leader that it belongs to */
-	struct jsl_journal_position before;
-	const struct jsl_journal_entry *entries;
+	struct jsl_election_leader leader; /* the epoch of the message, and its leader */
+	struct jsl_journal_position prev;  /* ENTRIES, FETCH: before the first entry */
+	const struct jsl_journal_entry *entries; /* ENTRIES, APPEND */
 	size_t n_entries;
-	uint64_t last;
-	uint64_t received; /* ACK: entries that have come, durable or not */
-	uint64_t committed;
-	/* the last position of each of the newest epochs of the log, newest first */
-	struct jsl_journal_position runs[JSL_JOURNAL_RUNS_MAX];
-	size_t n_runs;
-	uint64_t list; /* STATE, ACK: the number of the list of voters of the sender */
-	bool lacking;  /* L13: may lack what it had acknowledged, or has no vote */
-	bool used;     /* L14: has ever stored an entry */
-	bool wants;    /* L14: has something to append */
-	/* L30. STATE: the sender's loss is accepted. ENTRIES: so is that of the receiver.
-	 */
-	bool accepted;
-	bool restored;	  /* L33 */
-	bool knows_ids;	  /* L26; false: a node of 0.2 */
-	bool bound;	  /* L26 */
-	uint64_t format;  /* L34 */
-	uint64_t history; /* all kinds: the id of the sender's log */
-	struct jsl_journal_snapshot snapshot;
-	uint64_t offset, size; /* of a snapshot */
-	struct jsl_blob *part;
+	/* ENTRIES: the end of the sender's log. ACK: the last entry acknowledged. */
+	uint64_t last_index;
+	uint64_t received_index; /* ACK: the last entry that arrived, durable or not */
+	uint64_t commit_index;	 /* ENTRIES */
+	/* STATE: the last position of each of the log's newest epochs, newest first */
+	struct jsl_journal_position epoch_ends[JSL_JOURNAL_EPOCHS_MAX];
+	size_t n_epoch_ends;
+	uint64_t list_number; /* STATE, ACK: the list of voters that the sender adopted */
+	bool recovering;      /* STATE, ACK: the sender does not count (L13) */
+	bool used;	      /* STATE: the sender's flag */
+	bool has_appends;     /* STATE: the sender waits to append (L14) */
+	bool loss_accepted;   /* STATE: the sender's flag. ENTRIES: sets the receiver's */
+	bool restored;	      /* STATE: the sender's flag */
+	bool knows_ids;	      /* STATE: false if the sender knows no histories (L26) */
+	bool bound;	      /* STATE: the sender's flag */
+	uint64_t format;      /* STATE: the newest format that the sender reads (L34) */
+	uint64_t history;     /* all kinds: the id of the sender's log (L26) */
+	struct jsl_journal_snapshot snapshot; /* SNAPSHOT: without its data */
+	uint64_t offset; /* SNAPSHOT: of the part. ACK: the bytes that have arrived */
+	uint64_t size;	 /* SNAPSHOT: bytes of the whole snapshot */
+	struct jsl_blob *part; /* SNAPSHOT */
 };
 
-/** What the election's record keeps for the journal. */
-struct jsl_journal_record {
-	bool used;     /* L14 */
-	bool lacking;  /* L13 */
-	bool accepted; /* L30: an operator has accepted the loss; only beside lacking */
-	bool restored; /* L33: the state is from a backup, and the journal was never open
-			*/
-	bool bound;    /* L26: an entry of the history is known to be committed */
-	uint64_t history; /* its id, if bound */
+/** What the journal keeps in the voter's record, beside the promise of the election. */
+struct jsl_journal_flags {
+	bool used;	    /* L14: this voter has had an entry */
+	bool recovering;    /* L13: it may have lost entries that it had acknowledged */
+	bool loss_accepted; /* L30: an operator has accepted that; only while recovering
+			     */
+	bool restored;	  /* L33: the state is from a backup, and nothing was committed */
+	bool bound;	  /* L26: it knows of a committed entry of its history */
+	uint64_t history; /* the id of that history, if bound */
 };
 
+/* The comments name the fields of struct jsl_journal_event that each type uses. */
 enum jsl_journal_event_type {
 	JSL_JOURNAL_EV_TIMER = 1,
-	/* leader: what this voter has promised, durably. With the first promise, the
-	 * record says that the voter is lacking. */
+	/* leader: this voter has promised it, durably. The program has saved the first
+	 * promise together with the flag `recovering`. */
 	JSL_JOURNAL_EV_PROMISE,
 	JSL_JOURNAL_EV_WATCH,	  /* leader: this node follows it without a vote */
 	JSL_JOURNAL_EV_LEAD,	  /* leader: this node leads, or raised its epoch (R10) */
-	JSL_JOURNAL_EV_RESIGN,	  /* this node leads no more */
+	JSL_JOURNAL_EV_RESIGN,	  /* this node has stopped leading */
 	JSL_JOURNAL_EV_LINK_UP,	  /* id: the node at the other end */
 	JSL_JOURNAL_EV_LINK_DOWN, /* id */
 	JSL_JOURNAL_EV_MESSAGE,	  /* message */
-	JSL_JOURNAL_EV_APPEND,	 /* data, number: one more than that of the last append */
-	JSL_JOURNAL_EV_RECORDED, /* update.record is durable */
-	JSL_JOURNAL_EV_WRITTEN,	 /* update.write is durable */
-	JSL_JOURNAL_EV_STORED,	 /* update.store is durable */
-	JSL_JOURNAL_EV_SAVED,	 /* number: update.save; data: the snapshot, or NULL */
-	JSL_JOURNAL_EV_FAILED, /* the disk has failed: this voter acknowledges no more */
-	JSL_JOURNAL_EV_VOTERS, /* voters: this node has adopted them, durably */
-	JSL_JOURNAL_EV_LEARN,  /* id: the log goes to this node without a vote, too */
-	JSL_JOURNAL_EV_CHANGE, /* voters: the next list, to be appended */
-	/* The election has dropped its promise and its epochs (L28, L29). Not if bound.
-	 */
-	JSL_JOURNAL_EV_START_OVER
+	JSL_JOURNAL_EV_APPEND,	  /* data; number: higher than for the last append */
+
+	JSL_JOURNAL_EV_RECORD_SAVED,	 /* the record with update.flags is durable */
+	JSL_JOURNAL_EV_ENTRIES_WRITTEN,	 /* the entries of an update are durable */
+	JSL_JOURNAL_EV_SNAPSHOT_WRITTEN, /* update.write_snapshot is durable */
+	JSL_JOURNAL_EV_SNAPSHOT_TAKEN,	 /* number: update.take_snapshot; data, or NULL */
+	JSL_JOURNAL_EV_FAILED,		 /* L11: the disk has failed */
+
+	JSL_JOURNAL_EV_VOTERS,	  /* voters: this node has adopted them, durably */
+	JSL_JOURNAL_EV_LEARN,	  /* id: send the log to this node without a vote, too */
+	JSL_JOURNAL_EV_RECONFIG,  /* voters: append this list */
+	JSL_JOURNAL_EV_START_OVER /* L28, L29: the election has dropped its promise */
 };
 
 struct jsl_journal_event {
@@ -195,35 +192,32 @@ struct jsl_journal_event {
 	const struct jsl_voter_list *voters; /* borrowed */
 };
 
-/** What to do after a step. Pointers are borrowed until the next step. */
+/** What to do after a step. 0 and NULL mean nothing. Borrowed until the next step. */
 struct jsl_journal_update {
 	const struct jsl_journal_message *messages;
 	size_t n_messages;
-	struct jsl_blob *load; /* NULL: none */
-	/* Apply the DATA of these, without those that came before (`again`); 0: none. */
+	struct jsl_blob *load; /* the program's new state */
+	/* Apply the DATA entries in this range, apart from duplicates. */
 	uint64_t apply_from, apply_to;
-	bool record; /* store this record */
-	struct jsl_journal_record to_record;
-	/* L32: with this record the voter is whole again, and no loss was accepted */
-	bool healed;
-	/* Store these entries in place of those from write_from on; 0: none. */
+	bool save_flags; /* save the record with these flags: */
+	struct jsl_journal_flags flags;
+	bool nothing_lost; /* L32: these flags end a recovery without an accepted loss */
+	/* Write these entries. They replace all entries from write_from on. */
 	uint64_t write_from, write_to;
-	/* Store this snapshot; NULL: none. `restart`: the log begins anew after it. */
-	const struct jsl_journal_snapshot *store;
-	bool restart;
-	uint64_t save; /* make a snapshot of the state after this entry; 0: no */
-	uint64_t heir; /* L11: hand the leadership to this voter; 0: no */
-	const struct jsl_voter_list *voters; /* committed and to be adopted; NULL: none */
-	bool diverged; /* an alarm: this voter has applied what others did not commit */
+	const struct jsl_journal_snapshot *write_snapshot;
+	bool reset_log;		  /* that snapshot replaces all entries on the disk */
+	uint64_t take_snapshot;	  /* copy the state after the entry at this index */
+	uint64_t transfer_target; /* L11: hand the leadership to this voter */
+	const struct jsl_voter_list *voters; /* L20: a committed list to adopt */
+	bool diverged; /* an alarm: an applied entry differs from the leader's */
 };
 
 /** Limits in bytes (L17). */
 struct jsl_journal_limits {
-	uint64_t uncommitted; /* entries that are not committed */
-	/* on the way to one voter, in one message and in one write, or one entry */
-	uint64_t window;
-	uint64_t kept;	/* at most so many stay after a snapshot */
-	uint64_t state; /* a snapshot that is received */
+	uint64_t uncommitted; /* entries that wait for their commit */
+	uint64_t window;      /* in flight to one voter, or in one write; or one entry */
+	uint64_t kept;	      /* entries that stay in memory after a snapshot */
+	uint64_t state;	      /* a snapshot that is received */
 };
 
 #define JSL_JOURNAL_LIMITS_INIT           \
@@ -238,10 +232,10 @@ struct jsl_journal_opts {
 	uint64_t id, boot;
 	const struct jsl_voter_list *voters; /* copied */
 	struct jsl_journal_limits limits;
-	struct jsl_journal_record record;
-	struct jsl_election_leader promise; /* from the election's record */
-	uint64_t new_history; /* L26: random; the id if this node begins a history */
-	uint64_t format;      /* L34 */
+	struct jsl_journal_flags flags;	    /* from the record */
+	struct jsl_election_leader promise; /* from the record */
+	uint64_t new_history; /* L26: a random id, in case this node begins a history */
+	uint64_t format;      /* L34: the newest format that the program reads */
 };
 
 /** Returns 0 with *@ret_j (given), or -ENOMEM. */
@@ -249,8 +243,8 @@ int jsl_journal_new(struct jsl_journal **ret_j, const struct jsl_journal_opts *o
 void jsl_journal_free(struct jsl_journal *j);
 
 /**
- * Before the first step: pass on the snapshot on the disk, from which the program has
- * loaded its state, and then the entries after it, in order.
+ * Before the first step, pass the snapshot from the disk, and then the entries after it
+ * in order. The program loads its state from that snapshot itself.
  *
  * Both return 0, or JSL_E_HISTORY: the files and the record have different histories.
  * jsl_journal_restore_entry() may return -ENOMEM.
@@ -260,9 +254,12 @@ int jsl_journal_restore_snapshot(struct jsl_journal *j,
 int jsl_journal_restore_entry(struct jsl_journal *j, const struct jsl_journal_entry *e);
 
 /**
- * Returns 0; -ENOMEM: nothing has changed, and for a MESSAGE its link must be closed;
- * -ENOBUFS for an APPEND: too much waits already (L17); -EMSGSIZE; -EAGAIN for a CHANGE:
- * this node does not lead, or the change before is not complete (L21).
+ * Process one event. *@ret_up must be carried out after an error, too.
+ *
+ * Returns 0, -ENOMEM, or:
+ *  - MESSAGE: -EINVAL or -EAGAIN. After any error the link must be closed.
+ *  - APPEND: -ENOBUFS: too much waits already (L17); -EMSGSIZE; -EPERM: no voter.
+ *  - RECONFIG: -EAGAIN: this node cannot append, or the last change is not over (L21).
  */
 int jsl_journal_step(struct jsl_journal *j, const struct jsl_journal_event *ev,
 		     struct jsl_journal_update *ret_up);
@@ -272,36 +269,37 @@ uint64_t jsl_journal_deadline(const struct jsl_journal *j);
 const struct jsl_journal_entry *jsl_journal_entry(const struct jsl_journal *j,
 						  uint64_t index);
 
-/** The position of the entry at @index, or of the one before the first one. */
+/** The position at @index, which may be the index before the first entry in memory. */
 struct jsl_journal_position jsl_journal_position(const struct jsl_journal *j,
 						 uint64_t index);
 
 /** The last entry that this voter has, durable or not. */
 struct jsl_journal_position jsl_journal_last(const struct jsl_journal *j);
+/** The index of the last entry that is applied, and of the last one that is durable. */
 uint64_t jsl_journal_applied(const struct jsl_journal *j);
+uint64_t jsl_journal_durable(const struct jsl_journal *j);
 
 /** The number of the last append of this voter that has been applied. */
 uint64_t jsl_journal_appended(const struct jsl_journal *j);
 
 /**
- * True if node @id gets the log now, but did not when its link came up. Close that link:
- * the next one begins with its state. Ask for each link after VOTERS and LEARN.
+ * True if the journal needs a link to node @id, and knows of none. If there is one, it
+ * came up before the node took part: close it, so that the next one begins with a STATE.
+ * Call this for each link after VOTERS and LEARN.
  */
 bool jsl_journal_misses_link(const struct jsl_journal *j, uint64_t id);
 
-/** How many bytes of the log node @id has not confirmed; UINT64_MAX: it gets none. */
+/** Bytes of this leader's log that node @id lacks; UINT64_MAX: it gets no entries. */
 uint64_t jsl_journal_behind(const struct jsl_journal *j, uint64_t id);
 
-/** L13: how many voters may lack entries, while this leader cannot open the journal for
- * that reason; otherwise 0. */
-size_t jsl_journal_lacking(const struct jsl_journal *j);
+/** L13: the number of recovering voters while this leader cannot open; otherwise 0. */
+size_t jsl_journal_recovering(const struct jsl_journal *j);
 
-/** What the record says now, or will say. */
-struct jsl_journal_record jsl_journal_record(const struct jsl_journal *j);
-uint64_t jsl_journal_durable(const struct jsl_journal *j);
+/** The current flags. They may not be saved yet. */
+struct jsl_journal_flags jsl_journal_flags(const struct jsl_journal *j);
 enum jsl_node_journal_state jsl_journal_state(const struct jsl_journal *j);
 
-/** L30: writes the voters whose states this leader misses. Returns their number. */
+/** L30: writes the voters whose states this leader lacks. Returns their number. */
 size_t jsl_journal_missing(const struct jsl_journal *j,
 			   uint64_t ret_ids[JSL_ELECTION_VOTERS_MAX]);
 
@@ -312,7 +310,7 @@ uint64_t jsl_journal_common_format(const struct jsl_journal *j);
 enum jsl_node_change_end jsl_journal_misfit(const struct jsl_journal *j, uint64_t id,
 					    uint64_t format);
 
-/** The epoch that this node leads, if it has applied all of the earlier ones; else 0. */
+/** The epoch that this node leads, once it has applied all earlier epochs; else 0. */
 uint64_t jsl_journal_current_epoch(const struct jsl_journal *j);
 
 /** L18: true if this node may answer reads from its state at @now_us. */

@@ -1,15 +1,12 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/*
- * The other nodes. A leader sends its log to the voters, to a node that may become one,
- * and to the voter that went with the last change: the next change may need to hear that
- * it knows (L21).
- */
+/* The nodes that a journal talks to; see peers.h. */
 
 #include <assert.h>
+#include <string.h>
 
 #include "journal/journal_int.h"
 
-size_t jsl_journal__index(const struct jsl_journal *j, uint64_t id)
+size_t jsl_journal__peer_index(const struct jsl_journal *j, uint64_t id)
 {
 	size_t i = 0;
 
@@ -26,10 +23,11 @@ static void swap(struct jsl_journal *j, size_t a, size_t b)
 	j->peers[b] = p;
 }
 
-/* Makes node @id the next one in the order, with what is known of it. */
+/* The first *@n peers are in order. Makes node @id the next one, unless it is among them.
+ */
 static void place(struct jsl_journal *j, size_t *n, uint64_t id)
 {
-	size_t i = jsl_journal__index(j, id);
+	size_t i = jsl_journal__peer_index(j, id);
 
 	if (id == 0 || i < *n)
 		return;
@@ -42,61 +40,69 @@ static void place(struct jsl_journal *j, size_t *n, uint64_t id)
 
 static bool is_peer(const struct jsl_journal *j, uint64_t id)
 {
-	return jsl_voter_list_has(&j->voters, id) || id == j->id || id == j->promise.id ||
-	       id == j->learner || id == j->voters.changed;
+	return jsl_voter_list_has(&j->voters, id) || id == j->id ||
+	       id == j->follower.promise.id || id == j->learner ||
+	       id == j->voters.changed;
 }
 
-void jsl_journal__arrange(struct jsl_journal *j)
+void jsl_journal__peers_arrange(struct jsl_journal *j)
 {
-	uint64_t source = j->phase == JSL_JOURNAL__FETCH ? j->peers[j->source].id : 0;
+	bool fetches = j->leader.phase == JSL_JOURNAL__FETCH;
+	uint64_t source = fetches ? j->peers[j->takeover.source].id : 0;
 	size_t n = 0;
 
 	for (size_t i = j->n_peers; i-- > 0;) {
 		if (is_peer(j, j->peers[i].id))
 			continue;
-		jsl_journal__send_stop(&j->peers[i]);
+		jsl_journal__progress_stop(&j->peers[i].progress);
 		swap(j, i, --j->n_peers);
 	}
 	for (size_t i = 0; i < j->voters.n; i++)
 		place(j, &n, j->voters.of[i].id);
 	j->n_voters = n;
 	place(j, &n, j->id);
-	place(j, &n, j->promise.id);
+	place(j, &n, j->follower.promise.id);
 	place(j, &n, j->learner);
 	place(j, &n, j->voters.changed);
-	j->self = jsl_journal__index(j, j->id);
+	j->self = jsl_journal__peer_index(j, j->id);
 	if (source == 0)
 		return;
-	j->source = jsl_journal__index(j, source);
-	if (j->source >= j->n_voters)
-		j->phase = JSL_JOURNAL__COLLECT;
+	j->takeover.source = jsl_journal__peer_index(j, source);
+	if (j->takeover.source >= j->n_voters) /* the source has lost its vote */
+		j->leader.phase = JSL_JOURNAL__COLLECT;
 }
 
-bool jsl_journal_misses_link(const struct jsl_journal *j, uint64_t id)
-{
-	size_t i = jsl_journal__index(j, id);
-
-	return i < j->n_peers && i != j->self && !j->peers[i].up;
-}
-
-void jsl_journal__set_voters(struct jsl_journal *j, const struct jsl_voter_list *l)
-{
-	j->voters = *l;
-	jsl_journal__arrange(j);
-}
-
-void jsl_journal__set_learner(struct jsl_journal *j, uint64_t id)
-{
-	j->learner = id;
-	jsl_journal__arrange(j);
-}
-
+/* L20: a list that came from another voter does not name the voter that it added or
+ * removed. The entry of that list does, once it is applied. */
 void jsl_journal__peers_advance(struct jsl_journal *j)
 {
-	if (j->voters.changed == j->logged.changed ||
-	    jsl_voter_list_number(j->voters.config_hash) !=
-		    jsl_voter_list_number(j->logged.config_hash))
+	if (j->voters.changed == j->applied_voters.changed ||
+	    jsl_journal__adopted_list(j) != jsl_journal__applied_list(j))
 		return;
-	j->voters.changed = j->logged.changed;
-	jsl_journal__arrange(j);
+	j->voters.changed = j->applied_voters.changed;
+	jsl_journal__peers_arrange(j);
+}
+
+void jsl_journal__peers_stop(struct jsl_journal *j)
+{
+	for (size_t i = 0; i < j->n_peers; i++)
+		jsl_journal__progress_stop(&j->peers[i].progress);
+}
+
+struct jsl_journal_message *jsl_journal__send(struct jsl_journal *j,
+					      enum jsl_journal_kind kind, uint64_t to)
+{
+	struct jsl_journal_message *m = &j->messages[j->up.n_messages++];
+
+	assert(j->up.n_messages <= JSL_JOURNAL_MESSAGES_MAX);
+	memset(m, 0, sizeof(*m));
+	m->kind = kind;
+	m->from = j->id;
+	m->to = to;
+	m->history = j->history.id;
+	m->leader = j->follower.promise;
+	if (jsl_journal__leads(j))
+		m->leader = (struct jsl_election_leader){.epoch = j->leader.epoch,
+							 .id = j->id};
+	return m;
 }

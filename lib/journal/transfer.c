@@ -1,44 +1,23 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/*
- * Sends a log to another voter: a leader to all voters, and in L3 a voter to its leader.
- * Who is behind the first entry of the log gets a snapshot first (L16).
- */
+/* Sends, receives and installs snapshots; see transfer.h. */
 
+#include <errno.h>
 #include <string.h>
 
 #include "base/rule.h"
+#include "base/util.h"
 #include "journal/journal_int.h"
 
-static void drop_snapshot(struct jsl_journal__peer *p)
-{
-	jsl_blob_unref(p->transfer.snapshot.data);
-	p->transfer = (struct jsl_journal__transfer){0};
-	p->heard_offset = 0;
-}
-
-void jsl_journal__send_stop(struct jsl_journal__peer *p)
-{
-	drop_snapshot(p);
-	p->sending = false;
-}
-
-void jsl_journal__send_from(struct jsl_journal__peer *p, uint64_t after)
-{
-	drop_snapshot(p);
-	p->sending = true;
-	p->greeted = false;
-	p->next = after + 1;
-	p->heard = p->received = after;
-	p->told = 0;
-}
+/* ---- sending ---- */
 
 static bool needs_snapshot(const struct jsl_journal *j, const struct jsl_journal__peer *p)
 {
-	return p->up && p->sending && p->transfer.snapshot.data == NULL &&
-	       p->next <= j->log.base.index;
+	return p->up && p->progress.sending &&
+	       p->progress.outgoing.snapshot.data == NULL &&
+	       p->progress.next_index <= j->log.base.index;
 }
 
-bool jsl_journal__send_wants(const struct jsl_journal *j)
+bool jsl_journal__transfer_is_needed(const struct jsl_journal *j)
 {
 	for (size_t i = 0; i < j->n_peers; i++)
 		if (needs_snapshot(j, &j->peers[i]))
@@ -46,106 +25,143 @@ bool jsl_journal__send_wants(const struct jsl_journal *j)
 	return false;
 }
 
-void jsl_journal__send_snapshot(struct jsl_journal *j,
-				const struct jsl_journal_snapshot *s)
+void jsl_journal__transfer_begin(struct jsl_journal *j,
+				 const struct jsl_journal_snapshot *s)
 {
 	for (size_t i = 0; i < j->n_peers; i++) {
 		struct jsl_journal__peer *p = &j->peers[i];
 
 		if (!needs_snapshot(j, p))
 			continue;
-		p->transfer.snapshot = *s;
+		p->progress.outgoing.snapshot = *s;
 		jsl_blob_ref(s->data);
-		p->greeted = false;
+		p->progress.sent_any = false;
 	}
 }
 
-void jsl_journal__send_heard(struct jsl_journal__peer *p,
-			     const struct jsl_journal_message *m)
+void jsl_journal__transfer_send(struct jsl_journal *j, struct jsl_journal__peer *p)
 {
-	uint64_t end = p->transfer.snapshot.at.index;
-	uint64_t sent = p->transfer.snapshot.data != NULL ? end : p->next - 1;
-	uint64_t last = m->last < sent ? m->last : sent;
-
-	if (!p->sending)
-		return;
-	p->heard_offset = m->offset;
-	if (last > p->heard)
-		p->heard = last;
-	if (m->received > p->received && m->received <= sent)
-		p->received = m->received;
-	if (p->heard > p->received)
-		p->received = p->heard;
-	if (p->transfer.snapshot.data == NULL || p->heard < end)
-		return;
-	drop_snapshot(p);
-	p->greeted = false;
-	p->next = end + 1;
-	p->received = p->heard;
-}
-
-/* One part is on its way at a time. */
-static void send_part(struct jsl_journal *j, struct jsl_journal__peer *p)
-{
-	const struct jsl_journal_snapshot *s = &p->transfer.snapshot;
-	uint64_t size = jsl_blob_len(s->data), done = p->transfer.done;
-	uint64_t len = size - done < j->limits.window ? size - done : j->limits.window;
+	struct jsl_journal__transfer *t = &p->progress.outgoing;
+	const char *data = jsl_blob_data(t->snapshot.data);
+	uint64_t size = jsl_blob_len(t->snapshot.data);
+	uint64_t len = jsl_min(size - t->offset, j->limits.window);
 	struct jsl_journal_message *m;
 	struct jsl_blob *part;
 
-	if (p->greeted && (done == size || p->heard_offset != done))
+	if (p->progress.sent_any &&
+	    (t->offset == size || p->progress.received_bytes != t->offset))
 		return;
-	part = jsl_blob_new((const char *)jsl_blob_data(s->data) + done, (size_t)len);
+	part = jsl_blob_new(data + t->offset, (size_t)len);
 	if (part == NULL) {
 		j->starved = true;
 		return;
 	}
-	m = jsl_journal__message(j, JSL_JOURNAL_SNAPSHOT, p->id);
-	m->snapshot = *s;
+	m = jsl_journal__send(j, JSL_JOURNAL_SNAPSHOT, p->id);
+	m->snapshot = t->snapshot;
 	m->snapshot.data = NULL;
-	m->offset = done;
+	m->offset = t->offset;
 	m->size = size;
 	m->part = part;
-	p->transfer.done = done + len;
-	p->greeted = true;
+	t->offset += len;
+	p->progress.sent_any = true;
 }
 
-static void send_entries(struct jsl_journal *j, struct jsl_journal__peer *p)
-{
-	uint64_t last = jsl_journal__last(&j->log).index;
-	uint64_t under_way = jsl_journal__end(&j->log, p->next - 1) -
-			     jsl_journal__end(&j->log, p->received);
-	size_t n = p->next <= last && under_way < j->limits.window
-			   ? jsl_journal__batch(&j->log, p->next, last, j->limits.window)
-			   : 0;
-	struct jsl_journal_message *m;
+/* ---- receiving ---- */
 
-	if (n == 0 && p->greeted && p->told >= j->committed)
+void jsl_journal__transfer_drop(struct jsl_journal *j)
+{
+	jsl_blob_unref(j->incoming.snapshot.data);
+	j->incoming = (struct jsl_journal__transfer){0};
+	j->follower.sent.offset = 0;
+}
+
+static bool lacks_parts(const struct jsl_journal__transfer *t)
+{
+	return t->offset < jsl_blob_len(t->snapshot.data);
+}
+
+void jsl_journal__transfer_interrupt(struct jsl_journal *j)
+{
+	if (lacks_parts(&j->incoming))
+		jsl_journal__transfer_drop(j);
+}
+
+static int begin_receiving(struct jsl_journal *j, const struct jsl_journal_message *m)
+{
+	struct jsl_blob *data;
+
+	if (m->size > j->limits.state || m->snapshot.at.index == 0 ||
+	    !jsl_journal__history_join(j, m->history))
+		return -EINVAL;
+	data = jsl_blob_new(NULL, (size_t)m->size);
+	if (data == NULL)
+		return -ENOMEM;
+	jsl_journal__transfer_drop(j);
+	j->incoming.snapshot = m->snapshot;
+	j->incoming.snapshot.history = j->history.id;
+	j->incoming.snapshot.data = data;
+	return 0;
+}
+
+int jsl_journal__transfer_receive(struct jsl_journal *j,
+				  const struct jsl_journal_message *m)
+{
+	struct jsl_journal__transfer *t = &j->incoming;
+	size_t len = jsl_blob_len(m->part);
+	int r = m->offset == 0 ? begin_receiving(j, m) : 0;
+
+	if (r < 0)
+		return r;
+	if (t->snapshot.data == NULL || m->offset != t->offset ||
+	    len > jsl_blob_len(t->snapshot.data) - t->offset)
+		return -EINVAL;
+	if (len > 0)
+		memcpy((char *)jsl_blob_fill(t->snapshot.data) + t->offset,
+		       jsl_blob_data(m->part), len);
+	t->offset += len;
+	return 0;
+}
+
+/* ---- L16: installing ---- */
+
+static void replace_log(struct jsl_journal *j, const struct jsl_journal_snapshot *s)
+{
+	jsl_journal__start_at(j, s);
+	j->storage.durable_index = j->storage.submitted_index = j->storage.writing_index =
+		0;
+	j->flags.used = true;
+	j->flags.restored = false;
+	jsl_journal__history_bind(j);
+	j->snapshots.taking = (struct jsl_journal_snapshot){0};
+	jsl_journal__snapshot_write(j, s, true);
+	j->up.load = s->data;
+	j->up.apply_from = j->up.apply_to = 0; /* the snapshot includes these entries */
+	jsl_journal__appends_settle(j);
+}
+
+static void install(struct jsl_journal *j, const struct jsl_journal_snapshot *s)
+{
+	bool has_last_entry = s->at.index <= j->agreed_index ||
+			      jsl_journal__log_epoch(&j->log, s->at.index) == s->at.epoch;
+
+	if (!has_last_entry || !JSL_RULE(L16_KEPT))
+		replace_log(j, s);
+	/* Make an ACK due. The sender waits for one even if the snapshot was not new. */
+	j->takeover.fetch_index = s->at.index;
+	j->follower.sent.last_index = 0;
+	j->agreed_index = jsl_max(j->agreed_index, s->at.index);
+	jsl_journal__commit(j, s->at.index);
+}
+
+void jsl_journal__transfer_install(struct jsl_journal *j)
+{
+	const struct jsl_journal_snapshot *s = &j->incoming.snapshot;
+
+	if (s->data == NULL || lacks_parts(&j->incoming) ||
+	    j->snapshots.writing.data != NULL || j->storage.writing)
 		return;
-	m = jsl_journal__message(j, JSL_JOURNAL_ENTRIES, p->id);
-	m->before = (struct jsl_journal_position){
-		jsl_journal__epoch_at(&j->log, p->next - 1), p->next - 1};
-	m->entries = jsl_journal__at(&j->log, p->next);
-	m->n_entries = n;
-	m->last = last;
-	m->committed = j->committed;
-	m->accepted = p->lost && jsl_journal__leads(j);
-	p->greeted = true;
-	p->told = j->committed;
-	p->next += n;
-	j->more |= n > 0 && p->next <= last;
-}
-
-void jsl_journal__send_advance(struct jsl_journal *j)
-{
-	for (size_t i = 0; i < j->n_peers; i++) {
-		struct jsl_journal__peer *p = &j->peers[i];
-
-		if (!p->up || !p->sending)
-			continue;
-		if (p->transfer.snapshot.data != NULL)
-			send_part(j, p);
-		else if (p->next > j->log.base.index)
-			send_entries(j, p);
-	}
+	/* Meanwhile a leader may have chosen a source of another history. */
+	if (s->history == j->history.id)
+		install(j, s);
+	jsl_journal__transfer_drop(j);
 }

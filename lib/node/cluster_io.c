@@ -20,14 +20,14 @@
 static int save(struct jsl_node *n, const struct jsl_election_record *record)
 {
 	const struct jsl_election_record *last;
-	struct jsl_journal_record journal;
+	struct jsl_journal_flags journal;
 
 	if (n->record == NULL)
 		return 0;
 	jsl_node__looks_flush(n); /* they must not wait for the disk */
 	last = jsl_io_record_get(n->record);
 	journal = jsl_io_record_journal(n->record);
-	journal.lacking |= last == NULL || last->promised_epoch == 0; /* L13 */
+	journal.recovering |= last == NULL || last->promised_epoch == 0; /* L13 */
 	jsl_io_record_set_journal(n->record, journal);
 	return jsl_node__record_save(n, record, JSL_NODE_SAVES_ELECTION);
 }

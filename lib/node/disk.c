@@ -107,26 +107,27 @@ static void become_whole(struct jsl_node *n, bool healed)
 
 /* ---- the record ---- */
 
-static void save_record(struct jsl_node *n, struct jsl_journal_record r)
+static void save_record(struct jsl_node *n, struct jsl_journal_flags r)
 {
 	int err;
 
 	jsl_io_record_set_journal(n->record, r);
 	err = jsl_node__record_save(n, NULL, JSL_NODE_SAVES_JOURNAL);
 	if (err <= 0)
-		say(n, err == 0 ? JSL_JOURNAL_EV_RECORDED : JSL_JOURNAL_EV_FAILED);
+		say(n, err == 0 ? JSL_JOURNAL_EV_RECORD_SAVED : JSL_JOURNAL_EV_FAILED);
 }
 
 /* A record that says "used" beside no file means damage (L13). A power cut must not bring
  * that about, so this part of the record waits for the first file. */
-static void change_record(struct jsl_node *n, struct jsl_journal_record r, bool healed)
+static void change_record(struct jsl_node *n, struct jsl_journal_flags r, bool healed)
 {
 	const struct jsl_election_record *durable = jsl_io_record_get(n->record);
-	struct jsl_journal_record old = jsl_io_record_journal(n->record);
+	struct jsl_journal_flags old = jsl_io_record_journal(n->record);
 
 	/* The save of a first promise sets the flag, and the core hears of it later. */
-	r.lacking |= old.lacking && (durable == NULL || durable->promised_epoch == 0);
-	if (old.lacking && !r.lacking)
+	r.recovering |=
+		old.recovering && (durable == NULL || durable->promised_epoch == 0);
+	if (old.recovering && !r.recovering)
 		become_whole(n, healed);
 	if (old.used || !r.used || jsl_io_journal_use(n->disk)) {
 		save_record(n, r);
@@ -138,7 +139,7 @@ static void change_record(struct jsl_node *n, struct jsl_journal_record r, bool 
 
 static void record_first_use(struct jsl_node *n)
 {
-	struct jsl_journal_record r = jsl_io_record_journal(n->record);
+	struct jsl_journal_flags r = jsl_io_record_journal(n->record);
 
 	r.used = true;
 	save_record(n, r);
@@ -150,21 +151,21 @@ void jsl_node__disk_update(struct jsl_node *n, const struct jsl_journal_update *
 {
 	const struct jsl_journal *j = jsl_cluster_journal(n->cluster);
 
-	if (up->record)
-		change_record(n, up->to_record, up->healed);
+	if (up->save_flags)
+		change_record(n, up->flags, up->nothing_lost);
 	if (up->write_from != 0)
 		jsl_io_journal_write(n->disk, jsl_journal_position(j, up->write_from - 1),
 				     jsl_journal_entry(j, up->write_from),
 				     (size_t)(up->write_to - up->write_from + 1));
-	if (up->store != NULL)
-		jsl_io_journal_store(n->disk, up->store, up->restart);
+	if (up->write_snapshot != NULL)
+		jsl_io_journal_store(n->disk, up->write_snapshot, up->reset_log);
 }
 
 static void on_disk(void *arg, enum jsl_journal_event_type type, int err)
 {
 	struct jsl_node *n = arg;
 
-	if (type == JSL_JOURNAL_EV_RECORDED) {
+	if (type == JSL_JOURNAL_EV_RECORD_SAVED) {
 		jsl_node__record_done(n, err);
 		return;
 	}
@@ -224,7 +225,7 @@ int jsl_node__disk_check(struct jsl_node *n, const struct jsl_node_journal *give
 	LOG(n, JSL_LOG_WARN, "%s/record is missing or empty. The journal gets a new one",
 	    dir_of(n));
 	jsl_io_record_set_journal(
-		n->record, (struct jsl_journal_record){.used = true, .lacking = true});
+		n->record, (struct jsl_journal_flags){.used = true, .recovering = true});
 	return 0;
 }
 
@@ -280,7 +281,7 @@ int jsl_node__disk_open(struct jsl_node *n, const char *writer,
 }
 
 /* A power cut explains these. */
-static void log_torn(struct jsl_node *n, const struct jsl_journal_recovery *r)
+static void log_torn(struct jsl_node *n, const struct jsl_journal_scan *r)
 {
 	int flaw = jsl_io_record_flaw(n->record);
 
@@ -309,7 +310,7 @@ static void log_damage(struct jsl_node *n, const struct jsl_io_journal_found *f)
 	char what[JSL_LOG_LINE_MAX];
 
 	snprintf(what, sizeof(what), "%s%s%s: %s%s%s", dir_of(n),
-		 f->name[0] != '\0' ? "/" : "", f->name, f->recovery.damage,
+		 f->name[0] != '\0' ? "/" : "", f->name, f->scan.damage,
 		 f->read_err != 0 ? ": " : "",
 		 f->read_err != 0 ? jsl_strerror(f->read_err) : "");
 	if (!is_only_voter(n)) {
@@ -321,7 +322,7 @@ static void log_damage(struct jsl_node *n, const struct jsl_io_journal_found *f)
 	    "%s. No other voter has a copy, so the files stay as they are. Restore a "
 	    "backup into an empty directory, or start once with --accept-loss to go on "
 	    "with the first %" PRIu64 " entries",
-	    what, jsl_journal__last(&f->recovery.log).index);
+	    what, jsl_journal__last_index(&f->scan.log));
 }
 
 /* The record says that this voter may lack entries before anything is cut (L12). A loss
@@ -329,12 +330,12 @@ static void log_damage(struct jsl_node *n, const struct jsl_io_journal_found *f)
 static int record_damage(struct jsl_node *n)
 {
 	const struct jsl_election_record *rec = jsl_io_record_get(n->record);
-	struct jsl_journal_record r = jsl_io_record_journal(n->record);
+	struct jsl_journal_flags r = jsl_io_record_journal(n->record);
 
-	if (r.lacking && !r.accepted)
+	if (r.recovering && !r.loss_accepted)
 		return 0;
-	r.lacking = true;
-	r.accepted = false;
+	r.recovering = true;
+	r.loss_accepted = false;
 	jsl_io_record_set_journal(n->record, r);
 	return rec != NULL ? jsl_io_record_save(n->record, rec) : 0;
 }
@@ -355,15 +356,15 @@ static int begin_damaged(struct jsl_node *n, const struct jsl_io_journal_found *
 int jsl_node__disk_begin(struct jsl_node *n, const struct jsl_io_journal_found *found,
 			 const struct jsl_node_errmsg *to)
 {
-	struct jsl_journal_record record = jsl_io_record_journal(n->record);
+	struct jsl_journal_flags record = jsl_io_record_journal(n->record);
 	int r;
 
 	/* Healing would have deleted what is still there. */
-	if (!record.lacking || record.accepted)
+	if (!record.recovering || record.loss_accepted)
 		jsl_io_journal_pin_damaged(n->disk);
-	log_torn(n, &found->recovery);
-	r = found->recovery.damage != NULL ? begin_damaged(n, found)
-					   : jsl_io_journal_begin(n->disk, found);
+	log_torn(n, &found->scan);
+	r = found->scan.damage != NULL ? begin_damaged(n, found)
+				       : jsl_io_journal_begin(n->disk, found);
 	if (r < 0)
 		return refuse(n, "", r, to);
 	look(-1, 0, n);

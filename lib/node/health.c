@@ -73,7 +73,7 @@ static void log_waiting(struct jsl_node *n, const struct jsl_election *e, uint64
 
 static void log_shut(struct jsl_node *n, const struct jsl_journal *j, uint64_t now_us)
 {
-	size_t lacking = jsl_journal_lacking(j), count;
+	size_t lacking = jsl_journal_recovering(j), count;
 	uint64_t ids[JSL_ELECTION_VOTERS_MAX];
 	char missing[JSL_NODE_LIST_MAX];
 

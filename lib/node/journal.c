@@ -66,7 +66,8 @@ static void notify_entries(struct jsl_node *n, const struct jsl_journal_update *
 	for (uint64_t i = up->apply_from; i != 0 && i <= up->apply_to; i++) {
 		const struct jsl_journal_entry *e = jsl_journal_entry(j, i);
 
-		if (e->kind == JSL_JOURNAL_DATA && !e->again && jsl_blob_len(e->data) > 0)
+		if (e->kind == JSL_JOURNAL_DATA && !e->duplicate &&
+		    jsl_blob_len(e->data) > 0)
 			notify(n, JSL_NODE_NOTICE_APPLY,
 			       (struct jsl_node_entry){i, e->origin, e->data, e->epoch});
 	}
@@ -88,9 +89,9 @@ void jsl_node__journal_update(void *arg, const struct jsl_journal_update *up)
 		       (struct jsl_node_entry){.data = up->load});
 	notify_entries(n, up);
 	jsl_node__disk_update(n, up);
-	if (up->save != 0)
+	if (up->take_snapshot != 0)
 		notify(n, JSL_NODE_NOTICE_SAVE,
-		       (struct jsl_node_entry){.index = up->save});
+		       (struct jsl_node_entry){.index = up->take_snapshot});
 }
 
 /* ---- to the program ---- */
@@ -100,7 +101,7 @@ static void fill(evutil_socket_t fd, short what, void *arg)
 {
 	struct jsl_node *n = arg;
 	struct jsl_node_state *s = n->state;
-	struct jsl_journal_event ev = {.type = JSL_JOURNAL_EV_SAVED,
+	struct jsl_journal_event ev = {.type = JSL_JOURNAL_EV_SNAPSHOT_TAKEN,
 				       .number = s->snapshot_index,
 				       .data = s->snapshot};
 	struct jsl_cluster_event step = {.type = JSL_CLUSTER_EV_JOURNAL, .journal = &ev};
@@ -237,12 +238,12 @@ static int take_opts(struct jsl_node *n, const struct jsl_node_journal *given,
 static int new_journal(const struct jsl_node *n, const struct jsl_node_identity *who,
 		       const struct jsl_io_journal_found *f, struct jsl_journal **ret_j)
 {
-	const struct jsl_journal__entries *log = &f->recovery.log;
+	const struct jsl_journal__log *log = &f->scan.log;
 	struct jsl_journal_opts opts = {.id = n->id,
 					.boot = who->boot,
 					.voters = &who->voters,
 					.limits = JSL_JOURNAL_LIMITS_INIT,
-					.record = jsl_io_record_journal(n->record),
+					.flags = jsl_io_record_journal(n->record),
 					.new_history = who->new_history,
 					.format = n->state->opts.format};
 	int r;
@@ -255,8 +256,8 @@ static int new_journal(const struct jsl_node *n, const struct jsl_node_identity 
 	if (r == 0 && f->snapshot.data != NULL)
 		r = jsl_journal_restore_snapshot(*ret_j, &f->snapshot);
 	for (uint64_t i = log->base.index + 1;
-	     r == 0 && i <= jsl_journal__last(log).index; i++)
-		r = jsl_journal_restore_entry(*ret_j, jsl_journal__at(log, i));
+	     r == 0 && i <= jsl_journal__last_index(log); i++)
+		r = jsl_journal_restore_entry(*ret_j, jsl_journal__log_get(log, i));
 	return r;
 }
 
@@ -282,11 +283,11 @@ static int check_history(const struct jsl_node *n, const struct jsl_node_identit
 /* L30. Without a record, the first save stores the flag. */
 static int accept_loss(struct jsl_node *n, struct jsl_node_identity *who)
 {
-	struct jsl_journal_record r = jsl_io_record_journal(n->record);
+	struct jsl_journal_flags r = jsl_io_record_journal(n->record);
 	struct jsl_election_record none = {0};
 	uint64_t now_s = (uint64_t)time(NULL);
 
-	if (r.accepted)
+	if (r.loss_accepted)
 		who->accept_loss_epoch = now_s;
 	if (!n->state->opts.accept_loss ||
 	    !jsl_cluster_accept_loss(who->has_record ? &who->record : &none, &r, now_s))

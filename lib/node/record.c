@@ -82,7 +82,7 @@ static void tell(evutil_socket_t fd, short what, void *arg)
 {
 	struct jsl_node *n = arg;
 	struct jsl_journal_event recorded = {.type = n->save.err == 0
-							     ? JSL_JOURNAL_EV_RECORDED
+							     ? JSL_JOURNAL_EV_RECORD_SAVED
 							     : JSL_JOURNAL_EV_FAILED};
 	struct jsl_cluster_event journal = {.type = JSL_CLUSTER_EV_JOURNAL,
 					    .journal = &recorded};

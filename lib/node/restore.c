@@ -52,7 +52,7 @@ static int write_files(struct jsl_io_record *record, struct jsl_node_identity *w
 					   .boot = who->boot};
 	struct jsl_election_record *election = &who->record;
 	struct jsl_journal_snapshot snapshot;
-	struct jsl_journal_record journal;
+	struct jsl_journal_flags journal;
 	int r;
 
 	if (jsl_io_record_get(record) != NULL)

@@ -44,34 +44,35 @@ static void entries_fill(struct jsl_wire__journal *j, const struct jsl_journal_m
 	j->pb.n_entries = m->n_entries;
 }
 
-static void marks_fill(struct jsl_wire__journal *j, const struct jsl_journal_snapshot *s)
+static void last_applied_fill(struct jsl_wire__journal *j,
+			      const struct jsl_journal_snapshot *s)
 {
-	for (size_t i = 0; i < s->n_marks; i++) {
-		jsl__pb__mark__init(&j->marks[i]);
-		j->marks[i].id = s->marks[i].id;
-		j->marks[i].boot = s->marks[i].boot;
-		j->marks[i].number = s->marks[i].number;
-		j->mark_ptrs[i] = &j->marks[i];
+	for (size_t i = 0; i < s->last_applied.n; i++) {
+		jsl__pb__append_id__init(&j->last_applied[i]);
+		j->last_applied[i].id = s->last_applied.of[i].id;
+		j->last_applied[i].boot = s->last_applied.of[i].boot;
+		j->last_applied[i].number = s->last_applied.of[i].number;
+		j->last_applied_ptrs[i] = &j->last_applied[i];
 	}
-	j->pb.marks = j->mark_ptrs;
-	j->pb.n_marks = s->n_marks;
+	j->pb.last_applied = j->last_applied_ptrs;
+	j->pb.n_last_applied = s->last_applied.n;
 }
 
 static void scalars_fill(Jsl__Pb__Journal *pb, const struct jsl_journal_message *m)
 {
-	pb->last = m->last;
-	pb->received = m->received;
-	pb->committed = m->committed;
-	pb->lacking = m->lacking;
+	pb->last_index = m->last_index;
+	pb->received_index = m->received_index;
+	pb->commit_index = m->commit_index;
+	pb->recovering = m->recovering;
 	pb->used = m->used;
-	pb->wants = m->wants;
+	pb->has_appends = m->has_appends;
 	pb->offset = m->offset;
 	pb->size = m->size;
-	pb->list = m->list;
+	pb->list_number = m->list_number;
 	pb->history = m->history;
 	pb->knows_ids = m->knows_ids;
 	pb->bound = m->bound;
-	pb->accepted = m->accepted;
+	pb->loss_accepted = m->loss_accepted;
 	pb->restored = m->restored;
 	pb->format = m->format;
 }
@@ -88,21 +89,21 @@ struct jsl_wire__journal *jsl_wire__journal_fill(const struct jsl_journal_messag
 	j->pb.kind = m->kind;
 	j->pb.leader_epoch = m->leader.epoch;
 	j->pb.leader_id = m->leader.id;
-	position_fill(&j->before,
-		      m->kind == JSL_JOURNAL_SNAPSHOT ? m->snapshot.at : m->before);
-	j->pb.before = &j->before;
+	position_fill(&j->prev,
+		      m->kind == JSL_JOURNAL_SNAPSHOT ? m->snapshot.at : m->prev);
+	j->pb.prev = &j->prev;
 	scalars_fill(&j->pb, m);
 	if (m->snapshot.voters.n > 0) {
 		jsl_voter_list_encode(&m->snapshot.voters, j->voters);
 		j->pb.voters = (ProtobufCBinaryData){sizeof(j->voters), j->voters};
 	}
-	for (size_t i = 0; i < m->n_runs; i++) {
-		position_fill(&j->runs[i], m->runs[i]);
-		j->run_ptrs[i] = &j->runs[i];
+	for (size_t i = 0; i < m->n_epoch_ends; i++) {
+		position_fill(&j->epoch_ends[i], m->epoch_ends[i]);
+		j->epoch_end_ptrs[i] = &j->epoch_ends[i];
 	}
-	j->pb.runs = j->run_ptrs;
-	j->pb.n_runs = m->n_runs;
-	marks_fill(j, &m->snapshot);
+	j->pb.epoch_ends = j->epoch_end_ptrs;
+	j->pb.n_epoch_ends = m->n_epoch_ends;
+	last_applied_fill(j, &m->snapshot);
 	entries_fill(j, m);
 	return j;
 }
@@ -161,7 +162,7 @@ static struct jsl_journal_position position_read(const Jsl__Pb__Position *pb)
 	return (struct jsl_journal_position){.epoch = pb->epoch, .index = pb->index};
 }
 
-/* Each entry gets data of its own, so that it does not keep that of the others. */
+/* Each entry gets a blob of its own, so that it can be freed before the others. */
 static int entries_read(const Jsl__Pb__Journal *pb, struct jsl_blob *payload,
 			struct jsl_wire_frame *f)
 {
@@ -199,7 +200,8 @@ static int check(const Jsl__Pb__Journal *pb)
 {
 	if (pb->kind < JSL_JOURNAL_STATE || pb->kind > JSL_JOURNAL_UNUSED)
 		return JSL_WIRE_UNKNOWN;
-	if (pb->n_runs > JSL_JOURNAL_RUNS_MAX || pb->n_marks > JSL_ELECTION_VOTERS_MAX ||
+	if (pb->n_epoch_ends > JSL_JOURNAL_EPOCHS_MAX ||
+	    pb->n_last_applied > JSL_ELECTION_VOTERS_MAX ||
 	    pb->n_entries > JSL_JOURNAL_BATCH_MAX)
 		return JSL_E_LIMIT;
 	for (size_t i = 0; i < pb->n_entries; i++)
@@ -214,13 +216,13 @@ static int check(const Jsl__Pb__Journal *pb)
 static int snapshot_read(const Jsl__Pb__Journal *pb, struct jsl_blob *payload,
 			 struct jsl_journal_message *m)
 {
-	m->snapshot.at = position_read(pb->before);
-	m->snapshot.n_marks = pb->n_marks;
-	for (size_t i = 0; i < pb->n_marks; i++)
-		m->snapshot.marks[i] =
-			(struct jsl_journal_mark){.id = pb->marks[i]->id,
-						  .boot = pb->marks[i]->boot,
-						  .number = pb->marks[i]->number};
+	m->snapshot.at = position_read(pb->prev);
+	m->snapshot.last_applied.n = pb->n_last_applied;
+	for (size_t i = 0; i < pb->n_last_applied; i++)
+		m->snapshot.last_applied.of[i] = (struct jsl_journal_append_id){
+			.id = pb->last_applied[i]->id,
+			.boot = pb->last_applied[i]->boot,
+			.number = pb->last_applied[i]->number};
 	m->part = payload;
 	return pb->voters.len > 0
 		       ? jsl_voter_list_decode(&m->snapshot.voters, pb->voters.data)
@@ -229,19 +231,19 @@ static int snapshot_read(const Jsl__Pb__Journal *pb, struct jsl_blob *payload,
 
 static void scalars_read(const Jsl__Pb__Journal *pb, struct jsl_journal_message *m)
 {
-	m->last = pb->last;
-	m->received = pb->received;
-	m->committed = pb->committed;
-	m->lacking = pb->lacking;
+	m->last_index = pb->last_index;
+	m->received_index = pb->received_index;
+	m->commit_index = pb->commit_index;
+	m->recovering = pb->recovering;
 	m->used = pb->used;
-	m->wants = pb->wants;
+	m->has_appends = pb->has_appends;
 	m->offset = pb->offset;
 	m->size = pb->size;
-	m->list = pb->list;
+	m->list_number = pb->list_number;
 	m->history = pb->history;
 	m->knows_ids = pb->knows_ids;
 	m->bound = pb->bound;
-	m->accepted = pb->accepted;
+	m->loss_accepted = pb->loss_accepted;
 	m->restored = pb->restored;
 	m->format = pb->format;
 }
@@ -257,11 +259,11 @@ int jsl_wire__journal_read(const Jsl__Pb__Journal *pb, struct jsl_blob *payload,
 	m->kind = pb->kind;
 	m->leader = (struct jsl_election_leader){.epoch = pb->leader_epoch,
 						 .id = pb->leader_id};
-	m->before = position_read(pb->before);
+	m->prev = position_read(pb->prev);
 	scalars_read(pb, m);
-	m->n_runs = pb->n_runs;
-	for (size_t i = 0; i < pb->n_runs; i++)
-		m->runs[i] = position_read(pb->runs[i]);
+	m->n_epoch_ends = pb->n_epoch_ends;
+	for (size_t i = 0; i < pb->n_epoch_ends; i++)
+		m->epoch_ends[i] = position_read(pb->epoch_ends[i]);
 	if (m->kind == JSL_JOURNAL_SNAPSHOT)
 		r = snapshot_read(pb, payload, m);
 	else if (pb->n_entries > 0)

@@ -10,9 +10,11 @@
 /** A message to be encoded, with all that it points to. */
 struct jsl_wire__journal {
 	Jsl__Pb__Journal pb;
-	Jsl__Pb__Position before;
-	Jsl__Pb__Position runs[JSL_JOURNAL_RUNS_MAX], *run_ptrs[JSL_JOURNAL_RUNS_MAX];
-	Jsl__Pb__Mark marks[JSL_ELECTION_VOTERS_MAX], *mark_ptrs[JSL_ELECTION_VOTERS_MAX];
+	Jsl__Pb__Position prev;
+	Jsl__Pb__Position epoch_ends[JSL_JOURNAL_EPOCHS_MAX],
+		*epoch_end_ptrs[JSL_JOURNAL_EPOCHS_MAX];
+	Jsl__Pb__AppendId last_applied[JSL_ELECTION_VOTERS_MAX],
+		*last_applied_ptrs[JSL_ELECTION_VOTERS_MAX];
 	uint8_t voters[JSL_VOTER_LIST_BYTES];
 	Jsl__Pb__JournalEntry **entry_ptrs; /* n_entries pointers, then the entries */
 	max_align_t mem[];

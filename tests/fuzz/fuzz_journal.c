@@ -75,9 +75,9 @@ static int step(struct world *x, enum jsl_journal_event_type type,
 	for (size_t i = 0; i < up.n_messages; i++)
 		check_codec(&up.messages[i]);
 	x->applied = jsl_journal_applied(x->j);
-	x->recording |= up.record;
-	if (up.save != 0)
-		x->save = up.save;
+	x->recording |= up.save_flags;
+	if (up.take_snapshot != 0)
+		x->save = up.take_snapshot;
 	return r;
 }
 
@@ -121,10 +121,10 @@ static void finish_disk(struct world *x, struct jsl_blob *state)
 
 	x->recording = false;
 	x->save = 0;
-	MUST(!recording || step(x, JSL_JOURNAL_EV_RECORDED, ev) == 0);
-	MUST(step(x, JSL_JOURNAL_EV_WRITTEN, ev) == 0);
-	MUST(step(x, JSL_JOURNAL_EV_STORED, ev) == 0);
-	MUST(ev.number == 0 || step(x, JSL_JOURNAL_EV_SAVED, ev) == 0);
+	MUST(!recording || step(x, JSL_JOURNAL_EV_RECORD_SAVED, ev) == 0);
+	MUST(step(x, JSL_JOURNAL_EV_ENTRIES_WRITTEN, ev) == 0);
+	MUST(step(x, JSL_JOURNAL_EV_SNAPSHOT_WRITTEN, ev) == 0);
+	MUST(ev.number == 0 || step(x, JSL_JOURNAL_EV_SNAPSHOT_TAKEN, ev) == 0);
 }
 
 static void act(void *arg, struct fuzz_row row)

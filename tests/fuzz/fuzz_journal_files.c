@@ -17,10 +17,10 @@
 
 #include "base/cleanup.h"
 #include "base/siphash.h"
-#include "journal/files.h"
+#include "journal/scan.h"
 #include "rows.h"
 
-enum { WORD = 8, SNAPSHOT_KEY_AT = 16, FILE_KEY_AT = 24, FILE_MAX = 16384 };
+enum { WORD = 8, SNAPSHOT_SALT_AT = 16, FILE_SALT_AT = 24, FILE_MAX = 16384 };
 
 enum operation {
 	SNAPSHOT =
@@ -32,7 +32,7 @@ enum operation {
 };
 
 struct world {
-	struct jsl_journal_recovery r;
+	struct jsl_journal_scan r;
 	uint8_t file[FILE_MAX];
 	size_t len;
 	uint64_t number; /* of the last file */
@@ -45,9 +45,9 @@ static void put_word(uint8_t *to, uint64_t n)
 }
 
 /* Writes the check into the last word of @len bytes. */
-static void seal(const uint8_t *key, uint8_t *data, size_t len)
+static void seal(const uint8_t *salt, uint8_t *data, size_t len)
 {
-	put_word(data + len - WORD, jsl_siphash(key, data, len - WORD));
+	put_word(data + len - WORD, jsl_siphash(salt, data, len - WORD));
 }
 
 static void take_snapshot(struct world *x, struct fuzz_row row)
@@ -55,33 +55,34 @@ static void take_snapshot(struct world *x, struct fuzz_row row)
 	const size_t head = JSL_JOURNAL_SNAPSHOT_HEAD, len = head + row.len + WORD;
 	jsl_autofree uint8_t *file = calloc(1, len);
 	struct jsl_journal_snapshot s, again;
-	uint8_t key[JSL_JOURNAL_KEY_LEN];
+	uint8_t salt[JSL_JOURNAL_SALT_LEN];
 	uint64_t check;
 
 	MUST(file != NULL);
 	memcpy(file, row.data, MIN(row.len, head));
 	memcpy(file + head, row.data, row.len);
-	memcpy(key, file + SNAPSHOT_KEY_AT, sizeof(key));
-	check = jsl_journal_snapshot_check(key, 0, row.data, row.len);
+	memcpy(salt, file + SNAPSHOT_SALT_AT, sizeof(salt));
+	check = jsl_journal_snapshot_check(salt, 0, row.data, row.len);
 	if (row.len < head)
 		put_word(file + head - WORD - WORD, row.len);
-	seal(key, file, head);
+	seal(salt, file, head);
 	put_word(file + len - WORD, check);
 	if (jsl_journal_snapshot_decode(file, len, &s) < 0)
 		return;
 	MUST(jsl_blob_len(s.data) == row.len &&
 	     memcmp(jsl_blob_data(s.data), row.data, row.len) == 0);
-	jsl_journal_snapshot_encode(&s, key, check, file, file + len - WORD);
+	jsl_journal_snapshot_encode(&s, salt, check, file, file + len - WORD);
 	MUST(jsl_journal_snapshot_decode(file, len, &again) == 0);
 	MUST(s.at.epoch == again.at.epoch && s.at.index == again.at.index &&
 	     s.voters.n == again.voters.n);
-	MUST(memcmp(s.marks, again.marks, s.n_marks * sizeof(s.marks[0])) == 0);
+	MUST(memcmp(s.last_applied.of, again.last_applied.of,
+		    s.last_applied.n * sizeof(s.last_applied.of[0])) == 0);
 	jsl_blob_unref(s.data);
 	jsl_blob_unref(again.data);
 	file[check / 8 % len] ^= (uint8_t)(1 << check % 8);
 	MUST(jsl_journal_snapshot_decode(file, len, &again) == JSL_E_CORRUPT);
-	jsl_journal_recovery_deinit(&x->r);
-	jsl_journal_recovery_init(&x->r, s.at);
+	jsl_journal_scan_deinit(&x->r);
+	jsl_journal_scan_init(&x->r, s.at);
 }
 
 static void take_note(struct world *x, struct fuzz_row row)
@@ -89,8 +90,8 @@ static void take_note(struct world *x, struct fuzz_row row)
 	uint8_t note[JSL_JOURNAL_NOTE_LEN] = {0};
 
 	memcpy(note, row.data, MIN(row.len, sizeof(note)));
-	seal(note + FILE_KEY_AT, note, sizeof(note));
-	jsl_journal_recovery_note(&x->r, note, sizeof(note));
+	seal(note + FILE_SALT_AT, note, sizeof(note));
+	jsl_journal_scan_note(&x->r, note, sizeof(note));
 }
 
 /* The copy has the exact size, so that a sanitizer sees one byte too far. */
@@ -103,8 +104,8 @@ static void end_file(struct world *x)
 		return;
 	copy = malloc(x->len);
 	MUST(copy != NULL);
-	r = jsl_journal_recovery_file(&x->r, ++x->number, memcpy(copy, x->file, x->len),
-				      x->len);
+	r = jsl_journal_scan_file(&x->r, ++x->number, memcpy(copy, x->file, x->len),
+				  x->len);
 	MUST(r == 0 || r == JSL_E_VERSION);
 	memset(x->file, 0, x->len);
 	x->len = 0;
@@ -124,12 +125,12 @@ static void act(void *arg, struct fuzz_row row)
 		end_file(x);
 		x->len = JSL_JOURNAL_FILE_HEAD;
 		memcpy(x->file, row.data, MIN(row.len, x->len));
-		seal(x->file + FILE_KEY_AT, x->file, x->len);
+		seal(x->file + FILE_SALT_AT, x->file, x->len);
 		break;
 	case BATCH:
 		put_word(to, batch);
 		memcpy(to + WORD, row.data, row.len);
-		seal(x->file + FILE_KEY_AT, to, batch);
+		seal(x->file + FILE_SALT_AT, to, batch);
 		x->len += batch;
 		break;
 	case BYTES:
@@ -155,38 +156,39 @@ static void check_entry(const struct jsl_journal_entry *a,
 	     memcmp(jsl_blob_data(a->data), jsl_blob_data(b->data), len) == 0);
 }
 
-static void check_rewritten(const struct jsl_journal__entries *log)
+static void check_rewritten(const struct jsl_journal__log *log)
 {
 	const struct jsl_journal_entry *entries = log->slots + log->first;
 	size_t len = JSL_JOURNAL_FILE_HEAD + jsl_journal_batch_size(entries, log->n);
 	const struct jsl_journal_file f = {.number = 1, .at = log->base};
 	jsl_autofree uint8_t *file = malloc(len);
-	struct jsl_journal_recovery r;
+	struct jsl_journal_scan r;
 
 	MUST(file != NULL);
 	jsl_journal_file_encode(&f, file);
 	jsl_journal_batch_encode(&f, 1, f.at.index + 1, entries, log->n,
 				 file + JSL_JOURNAL_FILE_HEAD);
-	jsl_journal_recovery_init(&r, f.at);
-	MUST(jsl_journal_recovery_file(&r, 1, file, len) == 0);
-	jsl_journal_recovery_end(&r, true);
+	jsl_journal_scan_init(&r, f.at);
+	MUST(jsl_journal_scan_file(&r, 1, file, len) == 0);
+	jsl_journal_scan_end(&r, true);
 	MUST(r.damage == NULL && r.log.n == log->n);
 	for (size_t i = 0; i < log->n; i++)
-		check_entry(&entries[i], jsl_journal__at(&r.log, f.at.index + 1 + i));
-	jsl_journal_recovery_deinit(&r);
+		check_entry(&entries[i],
+			    jsl_journal__log_get(&r.log, f.at.index + 1 + i));
+	jsl_journal_scan_deinit(&r);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	struct world x = {0};
 
-	jsl_journal_recovery_init(&x.r, (struct jsl_journal_position){0});
+	jsl_journal_scan_init(&x.r, (struct jsl_journal_position){0});
 	fuzz_rows(data, size, act, &x);
 	end_file(&x);
-	jsl_journal_recovery_end(&x.r, true);
+	jsl_journal_scan_end(&x.r, true);
 	MUST(x.r.log.base.index == x.r.snapshot.index);
 	if (x.r.log.n > 0)
 		check_rewritten(&x.r.log);
-	jsl_journal_recovery_deinit(&x.r);
+	jsl_journal_scan_deinit(&x.r);
 	return 0;
 }

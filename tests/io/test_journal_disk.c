@@ -126,7 +126,7 @@ static void write_entries(uint64_t before, uint64_t epoch, uint64_t first, uint6
 						  .number = first + i,
 						  .data = jsl_blob_new("data", 4)};
 	jsl_io_journal_write(t.j, (struct jsl_journal_position){before, first - 1}, e, n);
-	wait_done(JSL_JOURNAL_EV_WRITTEN);
+	wait_done(JSL_JOURNAL_EV_ENTRIES_WRITTEN);
 	for (size_t i = 0; i < n; i++)
 		jsl_blob_unref(e[i].data);
 }
@@ -138,19 +138,19 @@ static void store(uint64_t epoch, uint64_t index, const char *state, bool restar
 
 	jsl_io_journal_store(t.j, &s, restart);
 	jsl_blob_unref(s.data);
-	wait_done(JSL_JOURNAL_EV_STORED);
+	wait_done(JSL_JOURNAL_EV_SNAPSHOT_WRITTEN);
 }
 
 /* After a restart: the entries from @first to @last are there, and no damage. */
 static void expect(uint64_t first, uint64_t last)
 {
-	const struct jsl_journal__entries *log = &t.found.recovery.log;
+	const struct jsl_journal__log *log = &t.found.scan.log;
 
 	close_disk();
 	open_disk(true);
-	ck_assert_ptr_null(t.found.recovery.damage);
+	ck_assert_ptr_null(t.found.scan.damage);
 	ck_assert_uint_eq(log->base.index + 1, first);
-	ck_assert_uint_eq(jsl_journal__last(log).index, last);
+	ck_assert_uint_eq(jsl_journal__last_index(log), last);
 }
 
 START_TEST(nothing_is_made_before_the_first_write)
@@ -169,8 +169,8 @@ START_TEST(entries_are_there_after_a_restart)
 	write_entries(0, 1, 1, 10);
 	write_entries(1, 2, 8, 12); /* a newer leader replaces some */
 	expect(1, 12);
-	ck_assert_uint_eq(jsl_journal__epoch_at(&t.found.recovery.log, 7), 1);
-	ck_assert_uint_eq(jsl_journal__epoch_at(&t.found.recovery.log, 8), 2);
+	ck_assert_uint_eq(jsl_journal__log_epoch(&t.found.scan.log, 7), 1);
+	ck_assert_uint_eq(jsl_journal__log_epoch(&t.found.scan.log, 8), 2);
 	write_entries(2, 2, 13, 20);
 	expect(1, 20);
 	expect(1, 20); /* each start writes them again */
@@ -262,7 +262,7 @@ START_TEST(damage_is_told_once)
 	ck_assert_int_eq(pwrite(fd, "x", 1, 200), 1);
 	close(fd);
 	open_disk(true);
-	ck_assert_str_eq(t.found.recovery.damage, "a batch is damaged");
+	ck_assert_str_eq(t.found.scan.damage, "a batch is damaged");
 	expect(1, 0);
 	end();
 }
@@ -373,7 +373,7 @@ START_TEST(a_cut_after_a_clean_stop_is_damage_and_the_file_is_kept)
 {
 	cut_after_a_stop();
 	open_disk(true);
-	ck_assert_str_eq(t.found.recovery.damage, "its end is cut off or damaged");
+	ck_assert_str_eq(t.found.scan.damage, "its end is cut off or damaged");
 	ck_assert_str_eq(t.found.name, "journal-1");
 	ck_assert_int_eq(size_of(t.kept, "journal-1"), 700);
 	expect(1, 10);
@@ -405,7 +405,7 @@ START_TEST(a_later_begin_changes_nothing_before_the_first_write)
 	ck_assert_int_eq(jsl_io_journal_begin_later(t.j, &t.found), 0);
 	close_disk();
 	read_disk(true);
-	ck_assert_ptr_nonnull(t.found.recovery.damage);
+	ck_assert_ptr_nonnull(t.found.scan.damage);
 	ck_assert_int_eq(jsl_io_journal_begin_later(t.j, &t.found), 0);
 	ck_assert_str_eq(t.kept, "");
 	write_entries(1, 2, 11, 12);
@@ -424,7 +424,7 @@ START_TEST(a_damaged_snapshot_is_named_and_kept)
 	ck_assert_int_eq(truncate(path_of(".", "snapshot"), 100), 0);
 	open_disk(true);
 	ck_assert_str_eq(t.found.name, "snapshot");
-	ck_assert_ptr_nonnull(t.found.recovery.damage);
+	ck_assert_ptr_nonnull(t.found.scan.damage);
 	ck_assert_int_eq(size_of(t.kept, "snapshot"), 100);
 	expect(1, 30); /* the first file had all entries */
 	end();
@@ -466,7 +466,7 @@ START_TEST(a_batch_may_replace_entries_of_a_removed_file)
 	write_entries(0, 1, 1, 8);
 	for (uint64_t i = 8; i < 10; i++) {
 		jsl_io_journal_write(t.j, (struct jsl_journal_position){1, i}, &big, 1);
-		wait_done(JSL_JOURNAL_EV_WRITTEN);
+		wait_done(JSL_JOURNAL_EV_ENTRIES_WRITTEN);
 	}
 	write_entries(1, 1, 11, 12);
 	write_entries(1, 2, 8, 20);
@@ -512,7 +512,7 @@ START_TEST(the_record_is_saved_after_a_failed_write)
 		ck_assert_int_eq(event_base_loop(t.base, EVLOOP_ONCE), 0);
 	make_record();
 	jsl_io_journal_record(t.j, slot, sizeof(slot), 0);
-	wait_done(JSL_JOURNAL_EV_RECORDED);
+	wait_done(JSL_JOURNAL_EV_RECORD_SAVED);
 	ck_assert_int_eq(size_of(".", "record"), JSL_IO_RECORD_COPY + sizeof(slot));
 	end();
 }

@@ -193,7 +193,7 @@ void conn_send_journal(void *arg, uint64_t link, const struct jsl_journal_messag
 	entries = (struct jsl_journal_entry *)(f.journal + 1);
 	for (size_t i = 0; i < m->n_entries; i++) {
 		entries[i] = m->entries[i];
-		entries[i].again = false; /* the wire does not carry it */
+		entries[i].duplicate = false; /* the wire does not carry it */
 		jsl_blob_ref(entries[i].data);
 	}
 	f.journal->entries = entries;

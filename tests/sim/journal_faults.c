@@ -25,7 +25,7 @@ static void rot(struct jw *w, size_t node)
 
 	jw_crash(w, node);
 	jw_disk_cut(d, d->first + jw_between(w, 0, d->n));
-	d->record.lacking = true;
+	d->record.recovering = true;
 	w->n_lost++;
 }
 

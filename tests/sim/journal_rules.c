@@ -19,10 +19,10 @@ static uint64_t mix(uint64_t hash, uint64_t x)
 static void check_append(struct jw *w, size_t node, uint64_t index,
 			 const struct jsl_journal_entry *e)
 {
-	struct jsl_journal_mark *last = &w->last[e->origin - 1];
+	struct jsl_journal_append_id *last = &w->last[e->origin - 1];
 
 	if (e->boot != last->boot)
-		*last = (struct jsl_journal_mark){.boot = e->boot};
+		*last = (struct jsl_journal_append_id){.boot = e->boot};
 	if (e->number != last->number + 1)
 		jw_fail(w, "L25: an append was applied twice, or is missing", node,
 			index);
@@ -32,7 +32,7 @@ static void check_append(struct jw *w, size_t node, uint64_t index,
 void jw_applied(struct jw *w, size_t node, const struct jsl_journal_entry *e)
 {
 	struct jw_state *s = &w->nodes[node].state;
-	bool counts = e->kind == JSL_JOURNAL_DATA && !e->again;
+	bool counts = e->kind == JSL_JOURNAL_DATA && !e->duplicate;
 
 	s->index++;
 	if (s->index >= JW_ENTRIES_MAX) {
@@ -99,13 +99,14 @@ void jw_sent(struct jw *w, size_t node, const struct jsl_journal_message *m)
 {
 	const struct jw_node *n = &w->nodes[node];
 
-	if (m->kind == JSL_JOURNAL_STATE && m->n_runs > 0 &&
-	    !is_on_disk(&n->disk, m->runs[0]))
+	if (m->kind == JSL_JOURNAL_STATE && m->n_epoch_ends > 0 &&
+	    !is_on_disk(&n->disk, m->epoch_ends[0]))
 		jw_fail(w, "L2: a state names an entry that is not durable", node,
-			m->runs[0].index);
+			m->epoch_ends[0].index);
 	if (m->kind == JSL_JOURNAL_ACK && m->to == m->leader.id &&
-	    !is_on_disk(&n->disk, jsl_journal_position(n->j, m->last)))
-		jw_fail(w, "L7: an acknowledged entry is not durable", node, m->last);
+	    !is_on_disk(&n->disk, jsl_journal_position(n->j, m->last_index)))
+		jw_fail(w, "L7: an acknowledged entry is not durable", node,
+			m->last_index);
 	if (m->kind == JSL_JOURNAL_LOST && w->n_lost == 0)
 		jw_fail(w, "L16: a voter that has lost nothing is called lacking", node,
 			0);
@@ -121,7 +122,7 @@ void jw_check(struct jw *w, size_t node)
 {
 	const struct jsl_journal *j = w->nodes[node].j;
 	uint64_t last = jsl_journal_last(j).index;
-	uint64_t bytes = jsl_journal__end(&j->log, last) - j->log.base_end;
+	uint64_t bytes = jsl_journal__log_end(&j->log, last) - j->log.base_end;
 
 	if (bytes > w->bytes_max)
 		w->bytes_max = bytes;

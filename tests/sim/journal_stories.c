@@ -221,7 +221,7 @@ static bool an_unused_journal_lacks_nothing(struct jw *w)
 {
 	jw_lose_disk(w, 1);
 	if (!begin(w, 2) || !wait_ms(w, 100) ||
-	    !demand(w, !w->nodes[1].disk.record.lacking, "it lacks nothing") ||
+	    !demand(w, !w->nodes[1].disk.record.recovering, "it lacks nothing") ||
 	    !demand(w, !w->nodes[1].disk.record.used, "nothing is used"))
 		return false;
 	cut(w, 0, true);
@@ -232,7 +232,7 @@ static void replace_disk(struct jw *w, size_t node)
 {
 	jw_lose_disk(w, node);
 	w->nodes[node].disk.promise = (struct jsl_election_leader){0};
-	w->nodes[node].disk.record.lacking = false;
+	w->nodes[node].disk.record.recovering = false;
 	jw_start(w, node);
 }
 
@@ -258,7 +258,7 @@ static bool new_disks_are_no_new_journal(struct jw *w)
 	    !demand(w, w->nodes[2].answered == 0, "it waits for a person"))
 		return false;
 	jw_crash(w, 1);
-	w->nodes[1].disk.record.lacking = false;
+	w->nodes[1].disk.record.recovering = false;
 	return begin(w, 2) && wait_ms(w, 1000) &&
 	       demand(w, w->nodes[2].state.count == 2, "all is there");
 }
@@ -272,8 +272,8 @@ static bool entries_after_another_one_are_refused(struct jw *w)
 	if (!begin(w, 2) || !append(w, 0) || !wait_ms(w, 50))
 		return false;
 	m.leader = (struct jsl_election_leader){.epoch = w->nodes[2].led, .id = 3};
-	m.history = jsl_journal_record(w->nodes[2].j).history;
-	m.before = (struct jsl_journal_position){w->nodes[2].led + 1, w->top};
+	m.history = jsl_journal_flags(w->nodes[2].j).history;
+	m.prev = (struct jsl_journal_position){w->nodes[2].led + 1, w->top};
 	return demand(w, jw_step(w, 0, ev) == -EINVAL, "they are refused");
 }
 
@@ -292,8 +292,8 @@ static bool a_late_copy_shortens_no_log(struct jw *w)
 	if (!wait_ms(w, 50))
 		return false;
 	m.leader = (struct jsl_election_leader){.epoch = w->nodes[2].led, .id = 3};
-	m.history = jsl_journal_record(w->nodes[2].j).history;
-	m.before = (struct jsl_journal_position){w->nodes[2].led, w->top + 1};
+	m.history = jsl_journal_flags(w->nodes[2].j).history;
+	m.prev = (struct jsl_journal_position){w->nodes[2].led, w->top + 1};
 	return demand(w, jw_step(w, 0, ev) == 0, "the copy is taken") &&
 	       demand(w, jsl_journal_last(w->nodes[0].j).index == w->top + 2,
 		      "L6: acknowledged entries stay");

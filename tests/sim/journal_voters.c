@@ -44,7 +44,7 @@ bool jw_may_lose(const struct jw *w, size_t node)
 		/* A voter that has never promised will be lacking when it does. */
 		for (size_t k = 0; k < w->n_nodes; k++)
 			n += jsl_voter_list_has(l, k + 1) &&
-			     (k == node || w->nodes[k].disk.record.lacking ||
+			     (k == node || w->nodes[k].disk.record.recovering ||
 			      w->nodes[k].disk.promise.epoch == 0);
 		if (jsl_voter_list_has(l, node + 1) && n > (l->n - 1) / 2)
 			return false;
@@ -102,7 +102,7 @@ void jw_promise(struct jw *w, size_t node, struct jsl_election_leader leader,
 		return;
 	if (old < w->n_nodes && leader.id != old + 1 && old != node)
 		jw_unlink(w, node, old);
-	n->disk.record.lacking |= n->disk.promise.epoch == 0 && JSL_RULE(L13_NEW);
+	n->disk.record.recovering |= n->disk.promise.epoch == 0 && JSL_RULE(L13_NEW);
 	n->disk.promise = leader;
 	n->disk.promise_list = list;
 	if (w->trace)
@@ -246,7 +246,7 @@ static void change(struct jw *w, size_t leader)
 {
 	struct jw_node *n = &w->nodes[leader];
 	size_t other = (size_t)jw_between(w, 0, w->n_nodes - 1);
-	struct jsl_journal_event ev = {.type = JSL_JOURNAL_EV_CHANGE, .id = other + 1};
+	struct jsl_journal_event ev = {.type = JSL_JOURNAL_EV_RECONFIG, .id = other + 1};
 	struct jsl_voter_list next = n->disk.voters;
 	size_t followers = 0;
 

@@ -108,9 +108,9 @@ static void trace_message(const struct jw *w, const struct jsl_journal_message *
 
 	printf("%10" PRIu64 " %" PRIu64 " -> %" PRIu64 " %s epoch %" PRIu64
 	       " before %" PRIu64 " n %zu last %" PRIu64 " committed %" PRIu64 "%s\n",
-	       w->now, m->from, m->to, kinds[m->kind], m->leader.epoch, m->before.index,
-	       m->n_entries, m->n_runs > 0 ? m->runs[0].index : m->last, m->committed,
-	       m->lacking ? " lacking" : "");
+	       w->now, m->from, m->to, kinds[m->kind], m->leader.epoch, m->prev.index,
+	       m->n_entries, m->n_epoch_ends > 0 ? m->epoch_ends[0].index : m->last_index,
+	       m->commit_index, m->recovering ? " lacking" : "");
 }
 
 static void send(struct jw *w, size_t from, const struct jsl_journal_message *m)
@@ -221,13 +221,13 @@ static void end_disk(struct jw *w, size_t node, enum jsl_journal_event_type type
 {
 	struct jw_node *n = &w->nodes[node];
 
-	if (n->disk_failed && type != JSL_JOURNAL_EV_WRITTEN)
+	if (n->disk_failed && type != JSL_JOURNAL_EV_ENTRIES_WRITTEN)
 		return;
 	if (n->disk_failed) /* as on Linux, a second sync succeeds without the data */
 		drop_write(n);
-	else if (type == JSL_JOURNAL_EV_WRITTEN)
+	else if (type == JSL_JOURNAL_EV_ENTRIES_WRITTEN)
 		disk_write(n);
-	else if (type == JSL_JOURNAL_EV_STORED)
+	else if (type == JSL_JOURNAL_EV_SNAPSHOT_WRITTEN)
 		disk_store(n);
 	else
 		n->disk.record = n->to_record;
@@ -272,7 +272,7 @@ void jw_lose_disk(struct jw *w, size_t node)
 			best = w->nodes[i].disk.promise;
 	w->nodes[node].disk.promise = best;
 	w->nodes[node].disk.voters = *jw_newest(w);
-	w->nodes[node].disk.record.lacking = JSL_RULE(L13_NEW);
+	w->nodes[node].disk.record.recovering = JSL_RULE(L13_NEW);
 	w->n_lost++;
 }
 
@@ -294,7 +294,7 @@ void jw_start(struct jw *w, size_t node)
 					.boot = n->boot + 1,
 					.voters = &d->voters,
 					.limits = w->limits,
-					.record = d->record,
+					.flags = d->record,
 					.promise = d->promise,
 					.new_history = n->boot << 8 | n->id};
 	int r;
@@ -319,7 +319,7 @@ void jw_start(struct jw *w, size_t node)
 		printf("%10" PRIu64 " %zu starts: %zu entries after %" PRIu64
 		       ", promise %" PRIu64 "%s\n",
 		       w->now, node + 1, d->n, d->snapshot.at.index, d->promise.epoch,
-		       d->record.lacking ? ", lacking" : "");
+		       d->record.recovering ? ", lacking" : "");
 }
 
 static void apply(struct jw *w, size_t node, uint64_t from, uint64_t to)
@@ -333,7 +333,8 @@ static void save(struct jw *w, size_t node, uint64_t index)
 	struct jw_node *n = &w->nodes[node];
 	char bytes[4096] = {0};
 	size_t len = sizeof(n->state) + jw_between(w, 0, 2000);
-	struct jsl_journal_event ev = {.type = JSL_JOURNAL_EV_SAVED, .number = index};
+	struct jsl_journal_event ev = {.type = JSL_JOURNAL_EV_SNAPSHOT_TAKEN,
+				       .number = index};
 
 	memcpy(bytes, &n->state, sizeof(n->state));
 	ev.data = jsl_blob_new(bytes, len);
@@ -351,18 +352,18 @@ static void to_disk(struct jw *w, size_t node, const struct jsl_journal_update *
 		n->write_from = up->write_from;
 		n->write =
 			copy_entries(jsl_journal_entry(n->j, up->write_from), n->n_write);
-		begin_disk(w, node, JSL_JOURNAL_EV_WRITTEN);
+		begin_disk(w, node, JSL_JOURNAL_EV_ENTRIES_WRITTEN);
 	}
-	if (up->store != NULL) {
+	if (up->write_snapshot != NULL) {
 		assert(n->store.data == NULL);
-		n->store = *up->store;
+		n->store = *up->write_snapshot;
 		jsl_blob_ref(n->store.data);
-		n->restart = up->restart;
-		begin_disk(w, node, JSL_JOURNAL_EV_STORED);
+		n->restart = up->reset_log;
+		begin_disk(w, node, JSL_JOURNAL_EV_SNAPSHOT_WRITTEN);
 	}
-	if (up->record) {
-		n->to_record = up->to_record;
-		begin_disk(w, node, JSL_JOURNAL_EV_RECORDED);
+	if (up->save_flags) {
+		n->to_record = up->flags;
+		begin_disk(w, node, JSL_JOURNAL_EV_RECORD_SAVED);
 	}
 }
 
@@ -421,10 +422,10 @@ int jw_step(struct jw *w, size_t node, struct jsl_journal_event ev)
 	if (r < 0 && ev.type == JSL_JOURNAL_EV_MESSAGE)
 		jw_unlink(w, node, (size_t)ev.message->from - 1);
 	arm(w, node);
-	if (up.save != 0)
-		save(w, node, up.save);
-	if (up.heir != 0)
-		hand_over(w, node, (size_t)up.heir - 1);
+	if (up.take_snapshot != 0)
+		save(w, node, up.take_snapshot);
+	if (up.transfer_target != 0)
+		hand_over(w, node, (size_t)up.transfer_target - 1);
 	if (up.voters != NULL)
 		jw_adopt(w, node, up.voters);
 	return r;

@@ -33,7 +33,7 @@ struct jw_disk {
 	struct jsl_journal_entry *entries;    /* after the snapshot; own their data */
 	size_t n, cap;
 	uint64_t first; /* the index of entries[0] */
-	struct jsl_journal_record record;
+	struct jsl_journal_flags record;
 	struct jsl_election_leader promise;
 	uint64_t promise_list; /* the number of the list with which it was given */
 	struct jsl_voter_list voters;
@@ -62,7 +62,7 @@ struct jw_node {
 	uint64_t watched;   /* the newest one that it has heard of without a vote */
 	uint64_t stall_until;
 	bool disk_failed; /* until the next start */
-	struct jsl_journal_record to_record;
+	struct jsl_journal_flags to_record;
 };
 
 enum jw_event_type {
@@ -127,10 +127,11 @@ struct jw {
 	/* what the invariants remember: the history that all have to follow */
 	struct jw_state *history; /* after each index */
 	struct jsl_journal_position *entries;
-	struct jsl_journal_mark last[JW_NODES_MAX]; /* the last append of each node */
-	uint64_t top;	    /* the highest index that was applied anywhere */
-	uint64_t answered;  /* the highest one whose append was answered */
-	uint64_t bytes_max; /* of a log in memory */
+	struct jsl_journal_append_id
+		last[JW_NODES_MAX]; /* the last append of each node */
+	uint64_t top;		    /* the highest index that was applied anywhere */
+	uint64_t answered;	    /* the highest one whose append was answered */
+	uint64_t bytes_max;	    /* of a log in memory */
 	char failure[200];
 };
 

@@ -54,7 +54,7 @@ static bool could_found(struct config config)
 		    m->dir.record.election.promised_epoch != 0)
 			continue;
 		n++;
-		eager += !m->accepts && !m->dir.record.journal.accepted; /* L30 */
+		eager += !m->accepts && !m->dir.record.journal.loss_accepted; /* L30 */
 	}
 	return op.main != NULL && config.voters != 0 &&
 	       (eager > count(config.voters) / 2 || n == count(config.voters));
@@ -134,10 +134,10 @@ static bool reread(struct directory *d)
 	files_read(d, &found);
 	/* Entries that a later batch had replaced may be back. */
 	while (d->held > found.snapshot.at.index &&
-	       jsl_journal__epoch_at(&found.recovery.log, d->held) !=
+	       jsl_journal__log_epoch(&found.scan.log, d->held) !=
 		       d->ledger->of[d->held].epoch)
 		d->held--;
-	noticed = found.recovery.damage != NULL || d->held == held;
+	noticed = found.scan.damage != NULL || d->held == held;
 	found_deinit(&found);
 	return noticed;
 }
@@ -154,7 +154,7 @@ bool act_harm(int machine)
 	note("the journal of %d is %s", machine + 1, what);
 	op.counts.damages++;
 	d->harmed = true;
-	if (!reread(d) && !d->record.journal.lacking)
+	if (!reread(d) && !d->record.journal.recovering)
 		fail("L31: the journal of %d is %s, and looks sound", machine + 1, what);
 	return true;
 }

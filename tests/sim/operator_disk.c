@@ -91,14 +91,14 @@ static void put_record(int machine, const struct record *r)
 
 	leases_saved(machine, &r->election);
 	dir->record = *r;
-	dir->harmed &= r->journal.lacking;
+	dir->harmed &= r->journal.recovering;
 	note("%d saves promise %" PRIu64 " to %" PRIu64 ", D %" PRIu64 ", list %" PRIu64
 	     "%s%s%s%s, history %" PRIx64,
 	     machine + 1, r->election.promised_epoch, r->election.promised_to,
 	     r->election.lease_max_us / 1000,
 	     jsl_voter_list_number(r->voters.config_hash),
-	     r->journal.lacking ? ", lacking" : "",
-	     r->journal.accepted ? ", accepted" : "",
+	     r->journal.recovering ? ", lacking" : "",
+	     r->journal.loss_accepted ? ", accepted" : "",
 	     r->journal.restored ? ", restored" : "", r->journal.bound ? ", bound" : "",
 	     r->journal.history);
 }
@@ -126,7 +126,7 @@ static void on_saved(struct world *w, const struct world_event *ev)
 	if (d->again)
 		begin_save(ev->node);
 	if ((whose & FOR_JOURNAL) != 0)
-		tell_journal(ev->node, JSL_JOURNAL_EV_RECORDED);
+		tell_journal(ev->node, JSL_JOURNAL_EV_RECORD_SAVED);
 	if ((whose & FOR_ELECTION) == 0)
 		return;
 	w->nodes[ev->node].next.boot_count = 0;
@@ -172,7 +172,7 @@ int disk_persist(int machine, const struct jsl_election_record *record)
 {
 	struct disk *d = disk_of(machine);
 
-	d->wanted.journal.lacking |= d->saved.election.promised_epoch == 0; /* L13 */
+	d->wanted.journal.recovering |= d->saved.election.promised_epoch == 0; /* L13 */
 	d->wanted.election = *record;
 	if (d->saved.election.boot_count == 0) {
 		disk_save_now(machine);
@@ -311,23 +311,23 @@ static struct mark mark_of(const struct disk *d)
 	struct mark mark = {.note = {.file = d->file.number, .batch = d->batch},
 			    .end = d->offset};
 
-	memcpy(mark.note.key, d->file.key, sizeof(mark.note.key));
+	memcpy(mark.note.salt, d->file.salt, sizeof(mark.note.salt));
 	return mark;
 }
 
 /* ---- entries and snapshots ---- */
 
-static void draw_key(uint8_t key[JSL_JOURNAL_KEY_LEN])
+static void draw_salt(uint8_t salt[JSL_JOURNAL_SALT_LEN])
 {
-	for (size_t i = 0; i < JSL_JOURNAL_KEY_LEN; i++)
-		key[i] = (uint8_t)below(256);
+	for (size_t i = 0; i < JSL_JOURNAL_SALT_LEN; i++)
+		salt[i] = (uint8_t)below(256);
 }
 
 static void begin_file(struct disk *d, struct jsl_journal_position at)
 {
 	d->file = (struct jsl_journal_file){
 		.number = ++d->last_number, .batch = d->batch, .at = at};
-	draw_key(d->file.key);
+	draw_salt(d->file.salt);
 	assert(d->n_files < FILES_MAX);
 	d->files[d->n_files].number = d->file.number;
 	d->files[d->n_files++].first = at.index;
@@ -365,7 +365,7 @@ static void on_written(struct world *w, const struct world_event *ev)
 	(void)w;
 	answered(disk_of(ev->node));
 	want_note(ev->node, mark_of(disk_of(ev->node)));
-	tell_journal(ev->node, JSL_JOURNAL_EV_WRITTEN);
+	tell_journal(ev->node, JSL_JOURNAL_EV_ENTRIES_WRITTEN);
 }
 
 static void write_entries(int machine, uint64_t first, size_t n)
@@ -393,11 +393,11 @@ static void encode_snapshot(const struct jsl_journal_snapshot *s, struct file *r
 	uint8_t head[JSL_JOURNAL_SNAPSHOT_HEAD], tail[JSL_JOURNAL_SNAPSHOT_TAIL];
 	const void *state = jsl_blob_data(s->data);
 	size_t len = jsl_blob_len(s->data), tail_len;
-	uint8_t key[JSL_JOURNAL_KEY_LEN];
+	uint8_t salt[JSL_JOURNAL_SALT_LEN];
 
-	draw_key(key);
+	draw_salt(salt);
 	tail_len = jsl_journal_snapshot_encode(
-		s, key, jsl_journal_snapshot_check_all(key, state, len), head, tail);
+		s, salt, jsl_journal_snapshot_check_all(salt, state, len), head, tail);
 	*ret_f = (struct file){0};
 	file_put(ret_f, 0, head, sizeof(head));
 	file_put(ret_f, ret_f->len, state, len);
@@ -420,7 +420,7 @@ static void on_stored(struct world *w, const struct world_event *ev)
 						      .number = d->files[n++].number});
 	d->n_files -= n;
 	memmove(d->files, d->files + n, d->n_files * sizeof(d->files[0]));
-	tell_journal(ev->node, JSL_JOURNAL_EV_STORED);
+	tell_journal(ev->node, JSL_JOURNAL_EV_SNAPSHOT_WRITTEN);
 }
 
 static void store(int machine, const struct jsl_journal_snapshot *s, bool restart)
@@ -441,13 +441,14 @@ static void store(int machine, const struct jsl_journal_snapshot *s, bool restar
 }
 
 /* The record says that the journal is used only when it has a file. */
-static void change_record(int machine, struct jsl_journal_record r)
+static void change_record(int machine, struct jsl_journal_flags r)
 {
 	struct disk *d = disk_of(machine);
 
 	d->awaits_file = r.used && !d->wanted.journal.used && !d->has_file;
 	r.used &= !d->awaits_file;
-	r.lacking |= d->wanted.journal.lacking && d->saved.election.promised_epoch == 0;
+	r.recovering |=
+		d->wanted.journal.recovering && d->saved.election.promised_epoch == 0;
 	d->wanted.journal = r;
 	if (!d->awaits_file)
 		save(machine, FOR_JOURNAL);
@@ -455,18 +456,18 @@ static void change_record(int machine, struct jsl_journal_record r)
 
 void disk_update(int machine, const struct jsl_journal_update *up)
 {
-	bool uses = up->write_from != 0 || up->store != NULL ||
-		    (up->record && up->to_record.used);
+	bool uses = up->write_from != 0 || up->write_snapshot != NULL ||
+		    (up->save_flags && up->flags.used);
 
 	if (uses && disk_of(machine)->file.number == 0)
 		send_head(machine, (struct jsl_journal_position){0});
-	if (up->record)
-		change_record(machine, up->to_record);
+	if (up->save_flags)
+		change_record(machine, up->flags);
 	if (up->write_from != 0)
 		write_entries(machine, up->write_from,
 			      (size_t)(up->write_to - up->write_from + 1));
-	if (up->store != NULL)
-		store(machine, up->store, up->restart);
+	if (up->write_snapshot != NULL)
+		store(machine, up->write_snapshot, up->reset_log);
 }
 
 /* ---- starts and ends ---- */
@@ -483,10 +484,10 @@ static struct file *create_file(struct directory *dir,
 }
 
 /* L12: one new file takes the place of all. */
-static void write_again(int machine, const struct jsl_journal__entries *log)
+static void write_again(int machine, const struct jsl_journal__log *log)
 {
 	struct directory *dir = &op.machines[machine].dir;
-	uint64_t last = jsl_journal__last(log).index;
+	uint64_t last = jsl_journal__last_index(log);
 	struct disk *d = disk_of(machine);
 	struct file *f;
 
@@ -494,8 +495,9 @@ static void write_again(int machine, const struct jsl_journal__entries *log)
 	f = create_file(dir, &d->file);
 	d->has_file = true;
 	while (d->next <= last) {
-		size_t n = jsl_journal__batch(log, d->next, last, op.file_bytes / 4);
-		const struct jsl_journal_entry *entries = jsl_journal__at(log, d->next);
+		size_t n = jsl_journal__log_batch(log, d->next, last, op.file_bytes / 4);
+		const struct jsl_journal_entry *entries =
+			jsl_journal__log_get(log, d->next);
 
 		file_put(f, d->offset + jsl_journal_batch_size(entries, n), NULL, 0);
 		jsl_journal_batch_encode(&d->file, ++d->batch, d->next, entries, n,
@@ -516,27 +518,27 @@ void disk_open(int machine, struct found *ret_found)
 	*d = (struct disk){.saved = dir->record, .wanted = dir->record};
 	if (files_lack_record(dir))
 		d->wanted.journal =
-			(struct jsl_journal_record){.used = true, .lacking = true};
+			(struct jsl_journal_flags){.used = true, .recovering = true};
 	jsl_list_init(&d->commands);
 	op.w->nodes[machine].record = dir->record.election;
 	files_sync(dir);
 	files_read(dir, ret_found);
 	ledger_found(machine, ret_found);
-	if (ret_found->recovery.damage != NULL && dir->record.election.boot_count != 0) {
-		d->wanted.journal.lacking = true;
-		d->wanted.journal.accepted = false;
+	if (ret_found->scan.damage != NULL && dir->record.election.boot_count != 0) {
+		d->wanted.journal.recovering = true;
+		d->wanted.journal.loss_accepted = false;
 		disk_save_now(machine);
 	}
-	d->batch = ret_found->recovery.batch;
-	d->next = jsl_journal__last(&ret_found->recovery.log).index + 1;
-	d->last_number = ret_found->recovery.note.file;
+	d->batch = ret_found->scan.batch;
+	d->next = jsl_journal__last_index(&ret_found->scan.log) + 1;
+	d->last_number = ret_found->scan.note.file;
 	if (dir->n_journals > 0 &&
 	    dir->journals[dir->n_journals - 1].number > d->last_number)
 		d->last_number = dir->journals[dir->n_journals - 1].number;
-	if (ret_found->recovery.bad_snapshot)
+	if (ret_found->scan.bad_snapshot)
 		file_remove(&dir->snapshot);
-	if (dir->n_journals > 0 || ret_found->recovery.damage != NULL)
-		write_again(machine, &ret_found->recovery.log);
+	if (dir->n_journals > 0 || ret_found->scan.damage != NULL)
+		write_again(machine, &ret_found->scan.log);
 }
 
 void disk_close(int machine)
@@ -569,7 +571,7 @@ void disk_create(int machine, const struct jsl_journal_snapshot *s)
 	struct directory *dir = &op.machines[machine].dir;
 	struct jsl_journal_file file = {.number = 1, .at = s->at};
 
-	draw_key(file.key);
+	draw_salt(file.salt);
 	(void)create_file(dir, &file);
 	encode_snapshot(s, &dir->snapshot);
 }

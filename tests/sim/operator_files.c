@@ -143,32 +143,32 @@ void files_copy(struct directory *to, const struct directory *from)
 
 void files_read(const struct directory *d, struct found *ret_found)
 {
-	struct jsl_journal_recovery *r = &ret_found->recovery;
+	struct jsl_journal_scan *r = &ret_found->scan;
 	bool bad;
 
 	*ret_found = (struct found){0};
 	bad = d->snapshot.data != NULL &&
 	      jsl_journal_snapshot_decode(d->snapshot.data, d->snapshot.len,
 					  &ret_found->snapshot) < 0;
-	jsl_journal_recovery_init(r, ret_found->snapshot.at);
+	jsl_journal_scan_init(r, ret_found->snapshot.at);
 	if (bad)
-		jsl_journal_recovery_bad_snapshot(r, "the snapshot is damaged");
+		jsl_journal_scan_bad_snapshot(r, "the snapshot is damaged");
 	if (d->note.data != NULL)
-		jsl_journal_recovery_note(r, d->note.data, d->note.len);
+		jsl_journal_scan_note(r, d->note.data, d->note.len);
 	for (size_t i = 0; i < d->n_journals; i++) {
 		const struct file *f = &d->journals[i];
 
 		if (!f->dropped &&
-		    jsl_journal_recovery_file(r, f->number, f->data, f->len) < 0)
+		    jsl_journal_scan_file(r, f->number, f->data, f->len) < 0)
 			abort();
 	}
-	jsl_journal_recovery_end(r, d->record.journal.used);
+	jsl_journal_scan_end(r, d->record.journal.used);
 }
 
 void found_deinit(struct found *f)
 {
 	jsl_blob_unref(f->snapshot.data);
-	jsl_journal_recovery_deinit(&f->recovery);
+	jsl_journal_scan_deinit(&f->scan);
 }
 
 /* ---- harm ---- */

@@ -9,7 +9,7 @@
  */
 
 #include "base/rng.h"
-#include "journal/files.h"
+#include "journal/scan.h"
 
 #define FILES_MAX 64
 
@@ -24,7 +24,7 @@ struct file {
 struct record {
 	struct jsl_election_record election; /* boot_count 0: there is no record */
 	struct jsl_voter_list voters;
-	struct jsl_journal_record journal;
+	struct jsl_journal_flags journal;
 };
 
 struct directory {
@@ -50,7 +50,7 @@ struct mark {
 /* The result of reading a directory. */
 struct found {
 	struct jsl_journal_snapshot snapshot;
-	struct jsl_journal_recovery recovery;
+	struct jsl_journal_scan scan;
 };
 
 void file_put(struct file *f, size_t offset, const void *data, size_t len);

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "journal/journal_int.h"
 #include "operator_world.h"
 
 struct ledger *ledger_of(uint64_t id)
@@ -40,7 +41,7 @@ static uint64_t state_after(uint64_t state, const struct jsl_journal_entry *e)
 {
 	const uint8_t *data = jsl_blob_data(e->data);
 
-	state = mix(mix(mix(mix(state, e->epoch), e->kind), e->number), e->again);
+	state = mix(mix(mix(mix(state, e->epoch), e->kind), e->number), e->duplicate);
 	for (size_t i = 0; i < jsl_blob_len(e->data); i++)
 		state = mix(state, data[i]);
 	return state;
@@ -135,7 +136,7 @@ static void extend(int leader, struct ledger *l, const struct jsl_journal_entry 
 	l->of[l->last].state = op.machines[leader].state;
 	l->of[l->last].epoch = e->epoch;
 	l->of[l->last].append =
-		e->kind == JSL_JOURNAL_DATA && !e->again ? take_append(l, e) : 0;
+		e->kind == JSL_JOURNAL_DATA && !e->duplicate ? take_append(l, e) : 0;
 	if (e->kind != JSL_JOURNAL_OPEN && l->first_data == 0)
 		begin_history(leader, l);
 	if (e->kind == JSL_JOURNAL_VOTERS && l == op.main)
@@ -248,12 +249,12 @@ void ledger_update(int machine, const struct jsl_journal_update *up)
 
 	check_writes(machine, up);
 	if (up->load != NULL)
-		ledger_load(machine, jsl_journal_record(j).history,
+		ledger_load(machine, jsl_journal_flags(j).history,
 			    up->apply_from != 0 ? up->apply_from - 1
 						: jsl_journal_applied(j),
 			    up->load);
 	if (up->apply_from != 0)
-		enter(machine, jsl_journal_record(j).history);
+		enter(machine, jsl_journal_flags(j).history);
 	for (uint64_t i = up->apply_from; i != 0 && i <= up->apply_to && !has_failed();
 	     i++)
 		apply(machine, jsl_journal_entry(j, i));
@@ -266,13 +267,13 @@ void ledger_update(int machine, const struct jsl_journal_update *up)
 void ledger_found(int machine, const struct found *found)
 {
 	const struct directory *d = &op.machines[machine].dir;
-	uint64_t last = jsl_journal__last(&found->recovery.log).index;
+	uint64_t last = jsl_journal__last_index(&found->scan.log);
 
-	if (found->recovery.damage != NULL)
-		note("%d finds damage: %s", machine + 1, found->recovery.damage);
-	if (found->recovery.damage != NULL && !d->harmed)
+	if (found->scan.damage != NULL)
+		note("%d finds damage: %s", machine + 1, found->scan.damage);
+	if (found->scan.damage != NULL && !d->harmed)
 		fail("L31: %d finds damage on a sound disk: %s", machine + 1,
-		     found->recovery.damage);
+		     found->scan.damage);
 	if (last < d->held)
 		fail("L12: %d has lost entry %" PRIu64 " from a sound disk", machine + 1,
 		     last + 1);
@@ -281,7 +282,7 @@ void ledger_found(int machine, const struct found *found)
 bool ledger_is_foreign(int machine)
 {
 	const struct machine *m = &op.machines[machine];
-	const struct jsl_journal_record *r = &m->dir.record.journal;
+	const struct jsl_journal_flags *r = &m->dir.record.journal;
 
 	return op.main != NULL && ((r->bound && r->history != op.main->id) ||
 				   (m->ledger != NULL && m->ledger != op.main));

@@ -90,7 +90,7 @@ static void stop(int machine, const char *why)
 static void on_save(struct world *w, const struct world_event *ev)
 {
 	struct jsl_journal_event saved = {
-		.type = JSL_JOURNAL_EV_SAVED,
+		.type = JSL_JOURNAL_EV_SNAPSHOT_TAKEN,
 		.number = ev->index,
 		.data = jsl_blob_new(&ev->serial, sizeof(ev->serial))};
 
@@ -108,14 +108,14 @@ static void journal(void *arg, const struct jsl_journal_update *up)
 		stop(machine, "its journal differs");
 	ledger_update(machine, up);
 	disk_update(machine, up);
-	if (up->save != 0)
+	if (up->take_snapshot != 0)
 		world_push(op.w,
 			   (struct world_event){.at = op.w->now + below(MS(20)),
 						.what = WORLD_OWN,
 						.own = on_save,
 						.node = machine,
 						.life = op.w->nodes[machine].life,
-						.index = up->save,
+						.index = up->take_snapshot,
 						.serial = op.machines[machine].state});
 }
 
@@ -226,7 +226,7 @@ static void accept_loss(int machine, struct jsl_cluster_opts *opts)
 	struct jsl_election_record none = {0};
 	uint64_t now_s = node_wall_us() / 1000000;
 
-	if (r->journal.accepted)
+	if (r->journal.loss_accepted)
 		opts->accept_loss_epoch = now_s;
 	if (!m->accepts || !jsl_cluster_accept_loss(has_record ? &r->election : &none,
 						    &r->journal, now_s))
@@ -240,13 +240,13 @@ static void accept_loss(int machine, struct jsl_cluster_opts *opts)
 static int new_journal(int machine, struct jsl_cluster_opts *opts, const struct found *f)
 {
 	const struct jsl_election_record *r = opts->election.record;
-	const struct jsl_journal__entries *log = &f->recovery.log;
+	const struct jsl_journal__log *log = &f->scan.log;
 	struct jsl_journal_opts journal = {
 		.id = opts->self.id,
 		.boot = opts->self.boot,
 		.voters = opts->voters,
 		.limits = op.limits,
-		.record = op.machines[machine].disk.wanted.journal,
+		.flags = op.machines[machine].disk.wanted.journal,
 		.new_history = node_new_history(),
 		.format = op.machines[machine].format,
 	};
@@ -259,8 +259,9 @@ static int new_journal(int machine, struct jsl_cluster_opts *opts, const struct 
 	if (err == 0 && f->snapshot.data != NULL)
 		err = jsl_journal_restore_snapshot(opts->journal, &f->snapshot);
 	for (uint64_t i = log->base.index + 1;
-	     err == 0 && i <= jsl_journal__last(log).index; i++)
-		err = jsl_journal_restore_entry(opts->journal, jsl_journal__at(log, i));
+	     err == 0 && i <= jsl_journal__last_index(log); i++)
+		err = jsl_journal_restore_entry(opts->journal,
+						jsl_journal__log_get(log, i));
 	if (err < 0)
 		jsl_journal_free(opts->journal);
 	return err;
@@ -430,8 +431,8 @@ static void dump_machine(int i)
 	       jsl_voter_list_number(r->voters.config_hash), node_set_of(&r->voters),
 	       r->journal.history, m->applied, m->dir.held,
 	       r->journal.bound ? "" : ", not bound",
-	       r->journal.lacking ? ", lacking" : "",
-	       r->journal.accepted ? ", accepted" : "", m->dir.old ? ", old" : "",
+	       r->journal.recovering ? ", lacking" : "",
+	       r->journal.loss_accepted ? ", accepted" : "", m->dir.old ? ", old" : "",
 	       m->dir.forked ? ", forked" : "", m->stopped ? ", stopped" : "");
 }
 

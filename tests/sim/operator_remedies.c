@@ -26,7 +26,7 @@ static bool is_whole(int machine)
 	const struct machine *m = &op.machines[machine];
 	const struct record *r = &m->dir.record;
 
-	return m->dir.ledger == op.main && !m->dir.forked && !r->journal.lacking &&
+	return m->dir.ledger == op.main && !m->dir.forked && !r->journal.recovering &&
 	       m->dir.held >= op.appends[probe].index &&
 	       node_set_of(&r->voters) == op.voters &&
 	       jsl_voter_list_number(r->voters.config_hash) == op.list;
@@ -97,8 +97,8 @@ static void accept_losses(void)
 	for_each_in (i, op.voters) {
 		const struct record *r = &op.machines[i].dir.record;
 
-		if (r->journal.accepted ||
-		    (!r->journal.lacking && op.machines[i].dir.ledger != NULL))
+		if (r->journal.loss_accepted ||
+		    (!r->journal.recovering && op.machines[i].dir.ledger != NULL))
 			continue;
 		act_accept_loss(BIT(i));
 		act_start(BIT(i));

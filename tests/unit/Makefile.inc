@@ -1,5 +1,5 @@
 # One check suite per module.
-unit_tests += %D%/test_base %D%/test_journal_files %D%/test_journal_record %D%/test_sized %D%/test_voter_list
+unit_tests += %D%/test_base %D%/test_journal_files %D%/test_journal_flags %D%/test_sized %D%/test_voter_list
 unit_tests += %D%/test_utf8
 %C%_test_utf8_LDADD = lib/base/libjsl-base.la $(LDADD)
 unit_tests += %D%/test_cluster %D%/test_cluster_evidence %D%/test_cluster_fit \

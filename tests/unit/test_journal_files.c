@@ -12,7 +12,7 @@
 #include <jsl/err.h>
 
 #include "base/rng.h"
-#include "journal/files.h"
+#include "journal/scan.h"
 #include "../lib/suite.h"
 
 enum { FILES_MAX = 64, BYTES_MAX = 32768, ENTRIES_MAX = 400 };
@@ -45,8 +45,8 @@ static void new_file(struct files *f, uint64_t at, uint64_t batch)
 	ck_assert_uint_le(f->n, FILES_MAX);
 	i->head = (struct jsl_journal_file){
 		.number = ++f->number, .batch = batch, .at = position(f, at)};
-	for (size_t k = 0; k < sizeof(i->head.key); k++)
-		i->head.key[k] = (uint8_t)jsl_rng_next(&f->rng);
+	for (size_t k = 0; k < sizeof(i->head.salt); k++)
+		i->head.salt[k] = (uint8_t)jsl_rng_next(&f->rng);
 	jsl_journal_file_encode(&i->head, i->data);
 	i->len = JSL_JOURNAL_FILE_HEAD;
 	i->last = 0;
@@ -108,27 +108,26 @@ static void write_files(struct files *f, uint64_t seed)
 	}
 }
 
-static void read_files(const struct files *f, struct jsl_journal_recovery *r)
+static void read_files(const struct files *f, struct jsl_journal_scan *r)
 {
-	jsl_journal_recovery_init(r, f->snapshot);
-	jsl_journal_recovery_note(r, f->note, sizeof(f->note));
+	jsl_journal_scan_init(r, f->snapshot);
+	jsl_journal_scan_note(r, f->note, sizeof(f->note));
 	for (size_t i = 0; i < f->n; i++)
-		ck_assert_int_eq(jsl_journal_recovery_file(r, f->files[i].head.number,
-							   f->files[i].data,
-							   f->files[i].len),
+		ck_assert_int_eq(jsl_journal_scan_file(r, f->files[i].head.number,
+						       f->files[i].data, f->files[i].len),
 				 0);
-	jsl_journal_recovery_end(r, true);
+	jsl_journal_scan_end(r, true);
 }
 
 /* The log has what was written, up to @last. */
-static void expect_log(const struct files *f, const struct jsl_journal_recovery *r,
+static void expect_log(const struct files *f, const struct jsl_journal_scan *r,
 		       uint64_t last)
 {
 	ck_assert_uint_eq(r->log.base.index, f->snapshot.index);
-	ck_assert_uint_eq(jsl_journal__last(&r->log).index,
+	ck_assert_uint_eq(jsl_journal__last_index(&r->log),
 			  last > f->snapshot.index ? last : f->snapshot.index);
 	for (uint64_t i = f->snapshot.index + 1; i <= last; i++) {
-		const struct jsl_journal_entry *e = jsl_journal__at(&r->log, i);
+		const struct jsl_journal_entry *e = jsl_journal__log_get(&r->log, i);
 
 		ck_assert_uint_eq(e->epoch, f->epochs[i]);
 		ck_assert_uint_eq(e->number, i);
@@ -140,7 +139,7 @@ static void expect_log(const struct files *f, const struct jsl_journal_recovery 
 
 START_TEST(reads_what_was_written)
 {
-	struct jsl_journal_recovery r;
+	struct jsl_journal_scan r;
 	struct files *f = malloc(sizeof(*f));
 
 	for (uint64_t seed = 1; seed <= 500; seed++) {
@@ -150,7 +149,7 @@ START_TEST(reads_what_was_written)
 		ck_assert_uint_eq(r.batch, f->batch);
 		ck_assert_uint_eq(r.file, f->number);
 		expect_log(f, &r, f->last);
-		jsl_journal_recovery_deinit(&r);
+		jsl_journal_scan_deinit(&r);
 	}
 	free(f);
 }
@@ -159,7 +158,7 @@ END_TEST
 /* Nobody was told of the last batch, so it may go without a word. */
 START_TEST(a_torn_last_batch_is_left_out)
 {
-	struct jsl_journal_recovery r;
+	struct jsl_journal_scan r;
 	struct files *f = malloc(sizeof(*f));
 
 	for (uint64_t seed = 1; seed <= 500; seed++) {
@@ -177,7 +176,7 @@ START_TEST(a_torn_last_batch_is_left_out)
 		read_files(f, &r);
 		ck_assert_ptr_null(r.damage);
 		ck_assert_uint_eq(r.batch, f->batch - 1);
-		jsl_journal_recovery_deinit(&r);
+		jsl_journal_scan_deinit(&r);
 	}
 	free(f);
 }
@@ -186,7 +185,7 @@ END_TEST
 /* Any other changed bit must be told, unless a snapshot has all that was there. */
 START_TEST(damage_is_told)
 {
-	struct jsl_journal_recovery r;
+	struct jsl_journal_scan r;
 	struct files *f = malloc(sizeof(*f));
 	unsigned told = 0;
 
@@ -205,7 +204,7 @@ START_TEST(damage_is_told)
 			told++;
 		else
 			expect_log(f, &r, f->last);
-		jsl_journal_recovery_deinit(&r);
+		jsl_journal_scan_deinit(&r);
 	}
 	ck_assert_uint_gt(told, 1000);
 	free(f);
@@ -214,7 +213,7 @@ END_TEST
 
 START_TEST(a_missing_file_is_told)
 {
-	struct jsl_journal_recovery r;
+	struct jsl_journal_scan r;
 	struct files *f = malloc(sizeof(*f));
 	unsigned told = 0;
 
@@ -233,7 +232,7 @@ START_TEST(a_missing_file_is_told)
 			told++;
 		else
 			expect_log(f, &r, f->last);
-		jsl_journal_recovery_deinit(&r);
+		jsl_journal_scan_deinit(&r);
 	}
 	ck_assert_uint_gt(told, 100);
 	free(f);
@@ -243,7 +242,7 @@ END_TEST
 /* A snapshot that was received begins the log anew. Its file comes first. */
 START_TEST(a_snapshot_begins_the_log_anew)
 {
-	struct jsl_journal_recovery r;
+	struct jsl_journal_scan r;
 	struct files *f = malloc(sizeof(*f));
 
 	for (uint64_t seed = 1; seed <= 500; seed++) {
@@ -259,7 +258,7 @@ START_TEST(a_snapshot_begins_the_log_anew)
 				f->epochs[i] = f->epochs[i] == 1000 ? 0 : f->epochs[i];
 			read_files(f, &r);
 			ck_assert_ptr_null(r.damage);
-			ck_assert_uint_eq(jsl_journal__last(&r.log).index, last);
+			ck_assert_uint_eq(jsl_journal__last_index(&r.log), last);
 		} else {
 			f->snapshot = position(f, index);
 			if (seed % 4 == 1)
@@ -270,7 +269,7 @@ START_TEST(a_snapshot_begins_the_log_anew)
 			ck_assert_ptr_null(r.damage);
 			expect_log(f, &r, f->last);
 		}
-		jsl_journal_recovery_deinit(&r);
+		jsl_journal_scan_deinit(&r);
 	}
 	free(f);
 }
@@ -279,8 +278,8 @@ END_TEST
 static struct jsl_journal_snapshot sample(void)
 {
 	return (struct jsl_journal_snapshot){.at = {.epoch = 3, .index = 70},
-					     .marks = {{1, 2, 3}, {4, 5, 6}},
-					     .n_marks = 2,
+					     .last_applied.of = {{1, 2, 3}, {4, 5, 6}},
+					     .last_applied.n = 2,
 					     .voters = {.n = 1, .of = {{.id = 7}}},
 					     .data = jsl_blob_new("state", 5)};
 }
@@ -288,7 +287,7 @@ static struct jsl_journal_snapshot sample(void)
 /* Each piece is checked when it is written, so that a large state delays nothing. */
 START_TEST(the_check_of_a_snapshot_is_made_piece_by_piece)
 {
-	const uint8_t key[JSL_JOURNAL_KEY_LEN] = {7};
+	const uint8_t salt[JSL_JOURNAL_SALT_LEN] = {7};
 	const size_t len = 2 * JSL_JOURNAL_PIECE + 5;
 	const size_t all = JSL_JOURNAL_SNAPSHOT_HEAD + len + JSL_JOURNAL_SNAPSHOT_CHECK;
 	uint8_t *file = calloc(1, all), *state = file + JSL_JOURNAL_SNAPSHOT_HEAD;
@@ -299,10 +298,10 @@ START_TEST(the_check_of_a_snapshot_is_made_piece_by_piece)
 	state[JSL_JOURNAL_PIECE] = 1;
 	for (size_t at = 0; at < len; at += JSL_JOURNAL_PIECE)
 		check = jsl_journal_snapshot_check(
-			key, check, state + at,
+			salt, check, state + at,
 			at + JSL_JOURNAL_PIECE < len ? JSL_JOURNAL_PIECE : len - at);
 	s.data = jsl_blob_new(state, len);
-	jsl_journal_snapshot_encode(&s, key, check, file, state + len);
+	jsl_journal_snapshot_encode(&s, salt, check, file, state + len);
 	ck_assert_int_eq(jsl_journal_snapshot_decode(file, all, &got), 0);
 	ck_assert_uint_eq(jsl_blob_len(got.data), len);
 	jsl_blob_unref(got.data);
@@ -318,22 +317,22 @@ END_TEST
 
 static void expect_whole_or_corrupt(uint64_t history, uint8_t version)
 {
-	const uint8_t key[JSL_JOURNAL_KEY_LEN] = {7};
+	const uint8_t salt[JSL_JOURNAL_SALT_LEN] = {7};
 	uint8_t file[JSL_JOURNAL_SNAPSHOT_HEAD + 5 + JSL_JOURNAL_SNAPSHOT_TAIL];
 	struct jsl_journal_snapshot s = sample(), got;
 	size_t len = JSL_JOURNAL_SNAPSHOT_HEAD + 5;
 
 	s.history = history;
-	len += jsl_journal_snapshot_encode(&s, key,
-					   jsl_journal_snapshot_check(key, 0, "state", 5),
-					   file, file + len);
+	len += jsl_journal_snapshot_encode(
+		&s, salt, jsl_journal_snapshot_check(salt, 0, "state", 5), file,
+		file + len);
 	memcpy(file + JSL_JOURNAL_SNAPSHOT_HEAD, "state", 5);
 	ck_assert_int_eq(jsl_journal_snapshot_decode(file, len, &got), 0);
 	ck_assert_uint_eq(file[15], version);
 	ck_assert_uint_eq(got.history, history);
 	ck_assert_uint_eq(got.at.index, 70);
-	ck_assert_uint_eq(got.n_marks, 2);
-	ck_assert_uint_eq(got.marks[1].number, 6);
+	ck_assert_uint_eq(got.last_applied.n, 2);
+	ck_assert_uint_eq(got.last_applied.of[1].number, 6);
 	ck_assert_uint_eq(got.voters.of[0].id, 7);
 	ck_assert_mem_eq(jsl_blob_data(got.data), "state", 5);
 	jsl_blob_unref(got.data);
@@ -362,17 +361,17 @@ static void write_note(struct files *f, uint64_t batch)
 	const struct jsl_journal_file *head = &f->files[f->n - 1].head;
 	struct jsl_journal_note note = {.file = head->number, .batch = batch};
 
-	memcpy(note.key, head->key, sizeof(note.key));
+	memcpy(note.salt, head->salt, sizeof(note.salt));
 	jsl_journal_note_encode(&note, f->note);
 }
 
 /* Returns the number of the damaged file; 0: there is no damage. */
 static uint64_t damaged_file(const struct files *f)
 {
-	struct jsl_journal_recovery r;
+	struct jsl_journal_scan r;
 
 	read_files(f, &r);
-	jsl_journal_recovery_deinit(&r);
+	jsl_journal_scan_deinit(&r);
 	ck_assert((r.damage != NULL) == (r.damaged != 0));
 	return r.damaged;
 }
@@ -405,7 +404,7 @@ END_TEST
 START_TEST(a_torn_batch_above_the_note_is_told_but_no_damage)
 {
 	struct files *f = malloc(sizeof(*f));
-	struct jsl_journal_recovery r;
+	struct jsl_journal_scan r;
 	struct image *i;
 
 	write_files(f, 1);
@@ -417,7 +416,7 @@ START_TEST(a_torn_batch_above_the_note_is_told_but_no_damage)
 	ck_assert_uint_eq(r.torn.file, f->number);
 	ck_assert_uint_eq(r.torn.at, i->last);
 	ck_assert_uint_eq(r.torn.len, 16);
-	jsl_journal_recovery_deinit(&r);
+	jsl_journal_scan_deinit(&r);
 	free(f);
 }
 END_TEST
@@ -459,7 +458,7 @@ START_TEST(the_note_of_a_replaced_file_says_nothing)
 	f->files[0] = f->files[f->n - 1];
 	f->n = 1;
 	ck_assert_uint_eq(damaged_file(f), 0);
-	f->files[0].head.key[0] ^= 1; /* a file of another journal with this number */
+	f->files[0].head.salt[0] ^= 1; /* a file of another journal with this number */
 	write_note(f, f->batch + 1);
 	ck_assert_uint_eq(damaged_file(f), 0);
 	free(f);
@@ -484,7 +483,7 @@ END_TEST
 START_TEST(old_files_beside_the_file_of_a_start_do_no_harm)
 {
 	struct files *f = malloc(sizeof(*f));
-	struct jsl_journal_recovery r;
+	struct jsl_journal_scan r;
 
 	for (uint64_t seed = 1; seed <= 500; seed++) {
 		size_t n = 0;
@@ -501,7 +500,7 @@ START_TEST(old_files_beside_the_file_of_a_start_do_no_harm)
 		read_files(f, &r);
 		ck_assert_ptr_null(r.damage);
 		expect_log(f, &r, f->last);
-		jsl_journal_recovery_deinit(&r);
+		jsl_journal_scan_deinit(&r);
 	}
 	free(f);
 }

@@ -40,16 +40,16 @@ START_TEST(entries_arrive_with_their_data)
 		entries[i + 1] = entry(i, texts[i]);
 	f.journal = (struct jsl_journal_message){.kind = JSL_JOURNAL_ENTRIES,
 						 .leader = {.epoch = 7, .id = 3},
-						 .before = {6, 41},
+						 .prev = {6, 41},
 						 .entries = entries,
 						 .n_entries = 4,
-						 .last = 50,
-						 .committed = 44};
+						 .last_index = 50,
+						 .commit_index = 44};
 	ck_assert_int_eq(pass(&f, &got, &payload), 0);
 	ck_assert_uint_eq(got.journal.leader.id, 3);
-	ck_assert_uint_eq(got.journal.before.index, 41);
-	ck_assert_uint_eq(got.journal.last, 50);
-	ck_assert_uint_eq(got.journal.committed, 44);
+	ck_assert_uint_eq(got.journal.prev.index, 41);
+	ck_assert_uint_eq(got.journal.last_index, 50);
+	ck_assert_uint_eq(got.journal.commit_index, 44);
 	ck_assert_uint_eq(got.journal.n_entries, 4);
 	ck_assert_int_eq(got.journal.entries[0].kind, JSL_JOURNAL_OPEN);
 	for (uint64_t i = 0; i < 3; i++) {
@@ -91,28 +91,28 @@ START_TEST(states_and_snapshots_arrive)
 	struct jsl_blob *payload, *part = jsl_blob_new("part", 4);
 
 	f.journal = (struct jsl_journal_message){.kind = JSL_JOURNAL_STATE,
-						 .runs = {{9, 90}, {8, 80}},
-						 .n_runs = 2,
-						 .lacking = true,
+						 .epoch_ends = {{9, 90}, {8, 80}},
+						 .n_epoch_ends = 2,
+						 .recovering = true,
 						 .used = true};
 	ck_assert_int_eq(pass(&f, &got, &payload), 0);
-	ck_assert_uint_eq(got.journal.n_runs, 2);
-	ck_assert_uint_eq(got.journal.runs[1].index, 80);
-	ck_assert(got.journal.lacking && got.journal.used && !got.journal.wants);
+	ck_assert_uint_eq(got.journal.n_epoch_ends, 2);
+	ck_assert_uint_eq(got.journal.epoch_ends[1].index, 80);
+	ck_assert(got.journal.recovering && got.journal.used && !got.journal.has_appends);
 	jsl_wire_head_deinit(&head);
 
 	f.journal = (struct jsl_journal_message){
 		.kind = JSL_JOURNAL_SNAPSHOT,
 		.snapshot = {.at = {5, 55},
-			     .marks = {{1, 2, 3}},
-			     .n_marks = 1,
+			     .last_applied.of = {{1, 2, 3}},
+			     .last_applied.n = 1,
 			     .voters = {.n = 1, .of = {{.id = 7}}}},
 		.offset = 10,
 		.size = 20,
 		.part = part};
 	ck_assert_int_eq(pass(&f, &got, &payload), 0);
 	ck_assert_uint_eq(got.journal.snapshot.at.index, 55);
-	ck_assert_uint_eq(got.journal.snapshot.marks[0].number, 3);
+	ck_assert_uint_eq(got.journal.snapshot.last_applied.of[0].number, 3);
 	ck_assert_uint_eq(got.journal.snapshot.voters.of[0].id, 7);
 	ck_assert_ptr_eq(got.journal.part, part);
 	jsl_blob_unref(payload);
@@ -132,14 +132,14 @@ START_TEST(the_history_and_each_flag_arrive)
 							 .format = 2,
 							 .knows_ids = flag == 0,
 							 .bound = flag == 1,
-							 .accepted = flag == 2,
+							 .loss_accepted = flag == 2,
 							 .restored = flag == 3};
 		ck_assert_int_eq(pass(&f, &got, &payload), 0);
 		ck_assert_uint_eq(got.journal.history, UINT64_MAX - 1);
 		ck_assert_uint_eq(got.journal.format, 2);
 		ck_assert(got.journal.knows_ids == (flag == 0));
 		ck_assert(got.journal.bound == (flag == 1));
-		ck_assert(got.journal.accepted == (flag == 2));
+		ck_assert(got.journal.loss_accepted == (flag == 2));
 		ck_assert(got.journal.restored == (flag == 3));
 		jsl_wire_head_deinit(&head);
 	}

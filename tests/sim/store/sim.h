@@ -47,7 +47,7 @@ struct sim_node {
 	uint64_t appends, saves;
 	struct sim_disk {
 		struct jsl_election_record record; /* boot_count 0: none */
-		struct jsl_journal_record journal;
+		struct jsl_journal_flags journal;
 		struct jsl_journal_snapshot snapshot;
 		struct jsl_journal_entry *entries; /* by index */
 		uint64_t last, idle_at;

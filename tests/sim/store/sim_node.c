@@ -43,8 +43,8 @@ static void put_entry(struct sim_node *n, const struct sim_event *ev)
 	jsl_blob_ref(e->data);
 	n->disk.last = ev->a;
 	if (ev->a == ev->b)
-		(void)step_journal(
-			n, (struct jsl_journal_event){.type = JSL_JOURNAL_EV_WRITTEN});
+		(void)step_journal(n, (struct jsl_journal_event){
+					      .type = JSL_JOURNAL_EV_ENTRIES_WRITTEN});
 }
 
 static void put_snapshot(struct sim_node *n, const struct sim_event *ev)
@@ -56,21 +56,22 @@ static void put_snapshot(struct sim_node *n, const struct sim_event *ev)
 	jsl_blob_ref(d->snapshot.data);
 	if (ev->a || d->entries[d->snapshot.at.index].epoch != d->snapshot.at.epoch)
 		d->last = 0;
-	(void)step_journal(n, (struct jsl_journal_event){.type = JSL_JOURNAL_EV_STORED});
+	(void)step_journal(
+		n, (struct jsl_journal_event){.type = JSL_JOURNAL_EV_SNAPSHOT_WRITTEN});
 }
 
 static void put_record(struct sim_node *n, const struct sim_event *ev)
 {
-	n->disk.journal = (struct jsl_journal_record){.used = ev->a, .lacking = ev->b};
-	(void)step_journal(n,
-			   (struct jsl_journal_event){.type = JSL_JOURNAL_EV_RECORDED});
+	n->disk.journal = (struct jsl_journal_flags){.used = ev->a, .recovering = ev->b};
+	(void)step_journal(
+		n, (struct jsl_journal_event){.type = JSL_JOURNAL_EV_RECORD_SAVED});
 }
 
 static int persist(void *arg, const struct jsl_election_record *record)
 {
 	struct sim_disk *d = &((struct sim_node *)arg)->disk;
 
-	d->journal.lacking |= d->record.promised_epoch == 0;
+	d->journal.recovering |= d->record.promised_epoch == 0;
 	d->record = *record;
 	return 0;
 }
@@ -123,10 +124,10 @@ static void fill(struct sim_node *n, const struct sim_event *ev)
 	if (ev->b != n->saves)
 		return;
 	if (jsl_store_fill(n->store, ev->blob, jsl_blob_len(ev->blob) / 8 + 1)) {
-		(void)step_journal(
-			n, (struct jsl_journal_event){.type = JSL_JOURNAL_EV_SAVED,
-						      .number = ev->a,
-						      .data = ev->blob});
+		(void)step_journal(n, (struct jsl_journal_event){
+					      .type = JSL_JOURNAL_EV_SNAPSHOT_TAKEN,
+					      .number = ev->a,
+					      .data = ev->blob});
 		return;
 	}
 	next.at = sim_between(0, MS(50));
@@ -152,13 +153,14 @@ static void journal(void *arg, const struct jsl_journal_update *up)
 		sim_later(n,
 			  (struct sim_event){.fn = load, .blob = jsl_blob_ref(up->load)});
 	for (uint64_t i = up->apply_from; i != 0 && i <= up->apply_to; i++)
-		if ((e = jsl_journal_entry(j, i))->kind == JSL_JOURNAL_DATA && !e->again)
+		if ((e = jsl_journal_entry(j, i))->kind == JSL_JOURNAL_DATA &&
+		    !e->duplicate)
 			sim_later(n, (struct sim_event){.fn = apply,
 							.a = i,
 							.b = e->epoch,
 							.blob = jsl_blob_ref(e->data)});
-	if (up->save != 0)
-		sim_later(n, (struct sim_event){.fn = save, .a = up->save});
+	if (up->take_snapshot != 0)
+		sim_later(n, (struct sim_event){.fn = save, .a = up->take_snapshot});
 }
 
 static void journal_and_disk(void *arg, const struct jsl_journal_update *up)
@@ -166,11 +168,11 @@ static void journal_and_disk(void *arg, const struct jsl_journal_update *up)
 	struct sim_node *n = arg;
 
 	journal(n, up);
-	if (up->record)
+	if (up->save_flags)
 		to_disk(n, sim.sync_us,
 			(struct sim_event){.fn = put_record,
-					   .a = up->to_record.used,
-					   .b = up->to_record.lacking});
+					   .a = up->flags.used,
+					   .b = up->flags.recovering});
 	for (uint64_t i = up->write_from; i != 0 && i <= up->write_to; i++) {
 		const struct jsl_journal_entry *e =
 			jsl_journal_entry(jsl_cluster_journal(n->cluster), i);
@@ -182,13 +184,14 @@ static void journal_and_disk(void *arg, const struct jsl_journal_update *up)
 					   .copy = jsl_blob_new(e, sizeof(*e)),
 					   .blob = jsl_blob_ref(e->data)});
 	}
-	if (up->store != NULL)
+	if (up->write_snapshot != NULL)
 		to_disk(n, sim.sync_us,
 			(struct sim_event){
 				.fn = put_snapshot,
-				.a = up->restart,
-				.copy = jsl_blob_new(up->store, sizeof(*up->store)),
-				.blob = jsl_blob_ref(up->store->data)});
+				.a = up->reset_log,
+				.copy = jsl_blob_new(up->write_snapshot,
+						     sizeof(*up->write_snapshot)),
+				.blob = jsl_blob_ref(up->write_snapshot->data)});
 }
 
 struct notice {
@@ -323,7 +326,7 @@ static struct jsl_journal *restore(struct sim_node *n,
 					.boot = n->life,
 					.voters = voters,
 					.limits = JSL_JOURNAL_LIMITS_INIT,
-					.record = d->journal,
+					.flags = d->journal,
 					.promise = {.epoch = d->record.promised_epoch,
 						    .id = d->record.promised_to}};
 	struct jsl_journal *j;

@@ -22,15 +22,15 @@ static void receive(size_t n_entries)
 					.from = 1,
 					.to = 2,
 					.leader = leader,
-					.before = {1 - n_entries, 1 - n_entries},
+					.prev = {1 - n_entries, 1 - n_entries},
 					.entries = &open,
 					.n_entries = n_entries,
-					.last = 1};
+					.last_index = 1};
 
 	step((struct jsl_journal_event){.type = JSL_JOURNAL_EV_MESSAGE, .message = &m});
 }
 
-/* The save of the promise says "lacking", and may have reached the disk last. */
+/* The save of the promise says "recovering", and may have reached the disk last. */
 START_TEST(a_save_that_crossed_the_first_promise_is_repeated)
 {
 	struct jsl_voter_list voters = {.n = 2, .of = {{.id = 1}, {.id = 2}}};
@@ -41,15 +41,15 @@ START_TEST(a_save_that_crossed_the_first_promise_is_repeated)
 	step((struct jsl_journal_event){.type = JSL_JOURNAL_EV_WATCH, .leader = leader});
 	step((struct jsl_journal_event){.type = JSL_JOURNAL_EV_LINK_UP, .id = 1});
 	receive(1);
-	ck_assert(up.record && up.to_record.used && !up.to_record.lacking);
+	ck_assert(up.save_flags && up.flags.used && !up.flags.recovering);
 	step((struct jsl_journal_event){.type = JSL_JOURNAL_EV_PROMISE,
 					.leader = leader});
-	step((struct jsl_journal_event){.type = JSL_JOURNAL_EV_WRITTEN});
+	step((struct jsl_journal_event){.type = JSL_JOURNAL_EV_ENTRIES_WRITTEN});
 	receive(0);
-	step((struct jsl_journal_event){.type = JSL_JOURNAL_EV_RECORDED});
-	ck_assert(up.record && !up.to_record.lacking);
+	step((struct jsl_journal_event){.type = JSL_JOURNAL_EV_RECORD_SAVED});
+	ck_assert(up.save_flags && !up.flags.recovering);
 	jsl_journal_free(j);
 }
 END_TEST
 
-SUITE_MAIN("journal: record", a_save_that_crossed_the_first_promise_is_repeated)
+SUITE_MAIN("journal: flags", a_save_that_crossed_the_first_promise_is_repeated)
