@@ -35,14 +35,14 @@ _jsl_argument() {
 _jsl_client_options() {
 	local limits='--wall-ms --cpu-ms --memory-mb --stack-mb --output-kb --processes
 		--compile-wall-ms'
-	local program="$limits --json --retry --jdk --main --file --compare --tolerance --stop
-		--binary"
+	local run="$limits --json --retry --jdk --main --file"
+	local program="$run --compare --tolerance --stop --binary"
 	local job="$program --label --function --priority --delay --keep --idempotency-key
 		--queue-wait-ms"
 	local own=
 
 	case $command in
-	run) own="$limits --jdk --json" ;;
+	run) own=$run ;;
 	submit) own="$job --cases --follow" ;;
 	test) own=$job ;;
 	deploy) own="$program --cases" ;;

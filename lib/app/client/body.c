@@ -1,23 +1,28 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The request of a job or a function; see body.h. JSON carries UTF-8, so sources
- * are converted here, by the rules that the gateway applies to those of `run`.
+ * The request of a run, a job or a function; see body.h. JSON carries UTF-8, so sources
+ * are converted here, by the rules that the gateway applies to those of a form.
  */
 
 #include "config.h"
 
 #include <errno.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "app/client/body.h"
 #include "base/cleanup.h"
 #include "base/encoding.h"
 #include "base/utf8.h"
 
+#define JSON_MB 8 /* no gateway accepts more in JSON */
+#define FORM_MB (JSL_SPEC_BYTES_MAX >> 20)
+
 int client_body_read(struct client_body *b, const char *path, char **ret_data,
 		     size_t *ret_len)
 {
-	size_t max = ((size_t)CLIENT_REQUEST_MB << 20) - b->read_bytes;
+	unsigned max_mb = b->is_form ? FORM_MB : JSON_MB;
+	size_t max = ((size_t)max_mb << 20) - b->read_bytes;
 	const char *name = path != NULL ? path : "standard input";
 	int input = isatty(STDIN_FILENO) ? -1 : STDIN_FILENO;
 	int err = path != NULL ? client_file_read(path, max, ret_data, ret_len)
@@ -29,8 +34,8 @@ int client_body_read(struct client_body *b, const char *path, char **ret_data,
 	}
 	if (err == -EFBIG)
 		client_complain(
-			"%s: too large: all files of a request together may have %d MiB",
-			name, CLIENT_REQUEST_MB);
+			"%s: too large: all files of a request together may have %u MiB",
+			name, max_mb);
 	else
 		client_complain("%s: %s", name, jsl_strerror(err));
 	return CLIENT_EXIT_USAGE;
@@ -118,22 +123,41 @@ static int add_source(struct client_body *b, const char *path)
 {
 	json_t *sources = list(b, "sources");
 	jsl_autofree char *data = NULL;
+	jsl_autofree char *converted = NULL;
 	struct jsl_bytes text;
-	char *converted;
-	int r = client_body_read(b, path, &data, &text.len);
 
-	if (r != 0)
-		return r;
+	if (client_body_read(b, path, &data, &text.len) != 0)
+		return CLIENT_EXIT_USAGE;
 	text.data = data;
-	converted = client_decode(&text);
-	if (jsl_utf8_is_valid(text))
-		json_array_append_new(sources, json_pack("{s:o*,s:s%}", "name",
-							 source_name(sources, path),
-							 "text", text.data, text.len));
+	if (!b->is_form) {
+		converted = client_decode(&text);
+		if (!jsl_utf8_is_valid(text))
+			return refuse_encoding(path, text);
+	}
+	json_array_append_new(
+		sources, json_pack("{s:o*,s:o}", "name", source_name(sources, path),
+				   "text", json_stringn_nocheck(text.data, text.len)));
+	return 0;
+}
+
+/* A further word that is no file, and is not called .java, probably belongs behind "--".
+ */
+static int refuse_stray(const struct client_line *line, const char *word)
+{
+	const char *command = line->words[0], *suffix = strrchr(word, '.');
+	struct stat st;
+	int err = stat(word, &st) != 0 ? -errno : S_ISDIR(st.st_mode) ? -EISDIR : 0;
+
+	if (err == 0 || (suffix != NULL && strcmp(suffix, ".java") == 0))
+		return 0;
+	if (strcmp(command, "run") == 0 || strcmp(command, "submit") == 0)
+		client_complain("%s: %s (arguments of the program go behind --, as in: "
+				"%s %s -- %s)",
+				word, jsl_strerror(err), command, line->words[1], word);
 	else
-		r = refuse_encoding(path, text);
-	free(converted);
-	return r;
+		client_complain("%s: %s (words that are no sources go behind --)", word,
+				jsl_strerror(err));
+	return CLIENT_EXIT_USAGE;
 }
 
 static int add_file(struct client_body *b, const char *path)
@@ -155,17 +179,12 @@ int client_body_init(struct client_body *b, const struct client_line *line, size
 	const char *dir = client_string(line->options, "cases", NULL);
 	int r = 0;
 
-	*b = (struct client_body){.json = client_option_fields(line)};
+	b->json = client_option_fields(line);
 	for (size_t i = first; r == 0 && i < line->n_words; i++) {
-		const char *path = line->words[i];
-
-		if (i > first && strstr(path, ".java") == NULL &&
-		    access(path, F_OK) != 0) {
-			client_complain("%s: %s (words that are no sources go behind --)",
-					path, jsl_strerror(-errno));
-			return CLIENT_EXIT_USAGE;
-		}
-		r = add_source(b, path);
+		if (i > first)
+			r = refuse_stray(line, line->words[i]);
+		if (r == 0)
+			r = add_source(b, line->words[i]);
 	}
 	for (size_t i = 0; r == 0 && i < json_array_size(files); i++)
 		r = add_file(b, json_string_value(json_array_get(files, i)));
@@ -182,8 +201,10 @@ void client_body_deinit(struct client_body *b)
 int client_body_add_args(struct client_body *b, const struct client_line *line)
 {
 	for (size_t i = 0; i < line->n_args; i++) {
-		if (json_array_append_new(list(b, "args"), json_string(line->args[i])) !=
-		    0) {
+		json_t *arg = b->is_form ? json_string_nocheck(line->args[i])
+					 : json_string(line->args[i]);
+
+		if (json_array_append_new(list(b, "args"), arg) != 0) {
 			client_complain(
 				"argument %zu of the program must be text in UTF-8",
 				i + 1);
@@ -200,7 +221,9 @@ int client_body_add_stdin(struct client_body *b)
 
 	if (client_body_read(b, NULL, &data, &len) != 0)
 		return CLIENT_EXIT_USAGE;
-	if (len > 0)
+	if (len > 0 && b->is_form)
+		json_object_set_new(b->json, "stdin", json_stringn_nocheck(data, len));
+	else if (len > 0)
 		client_set_bytes(b->json, "stdin",
 				 (struct jsl_bytes){.data = data, .len = len});
 	return 0;

@@ -3,18 +3,20 @@
 #define JSL_CLIENT_BODY_H
 
 /*
- * Builds the JSON request of a job or a function from the command line and local files.
+ * Builds the request of a run, a job or a function from the command line and local files.
  * Functions that return int return 0, or CLIENT_EXIT_USAGE after an error message.
  */
 
-#include <jsl/job.h>
-
 #include "app/client/client.h"
 
-#define CLIENT_REQUEST_MB 8 /* no gateway accepts more */
-
+/** Start with zeros, apart from @is_form. */
 struct client_body {
-	json_t *json;
+	/*
+	 * The request will be sent as a form. Sources, arguments and input then keep
+	 * their bytes, also those that JSON cannot carry, and the gateway checks them.
+	 */
+	bool is_form;
+	json_t *json;	   /* the fields of POST /jobs */
 	size_t read_bytes; /* of all files so far */
 };
 

@@ -23,9 +23,8 @@
 #define CLIENT_EXIT_CLUSTER 125
 #define CLIENT_EXIT_COMPILE 126
 
-#define CLIENT_SOURCE_MAX (64u << 20)  /* bytes of a source file */
-#define CLIENT_BODY_MAX	  (256u << 20) /* bytes of an answer in memory */
-#define CLIENT_TOKEN_MAX  4096	       /* bytes of a token */
+#define CLIENT_BODY_MAX	 (256u << 20) /* bytes of an answer in memory */
+#define CLIENT_TOKEN_MAX 4096	      /* bytes of a token */
 
 /** Options for all commands. The strings are borrowed from main(). */
 struct client {
@@ -38,7 +37,6 @@ struct client {
 	unsigned retry_s;    /* how long a failed request is repeated */
 };
 
-struct client_header;
 struct client_reply;
 
 /* ---- print.c ---- */
@@ -114,6 +112,7 @@ enum client_group {
 	CLIENT_LIST = 1 << 11,
 	CLIENT_QUOTA = 1 << 12,
 	CLIENT_WAIT = 1 << 13,
+	CLIENT_COMPARE = 1 << 14,
 };
 
 /** The command line. The words are borrowed from main(). */
@@ -138,11 +137,8 @@ const char *client_option_outside(const struct client_line *line, unsigned group
 /** The given options that are fields of a request or a key, as an object (given). */
 json_t *client_option_fields(const struct client_line *line);
 
-#define CLIENT_LIMITS_MAX 7
-
-/** Write the given limits to @headers. Returns their number. */
-size_t client_option_headers(const struct client_line *line,
-			     struct client_header *headers);
+/** Of @limits, those that are set and that a request can have, as an object (given). */
+json_t *client_limit_fields(struct jsl_limits limits);
 
 /** Print the help for the options of @groups. */
 void client_options_help(unsigned groups);

@@ -14,7 +14,7 @@
 #define ANY	SIZE_MAX
 #define READS	(CLIENT_JSON | CLIENT_RETRY)
 #define PROGRAM (READS | CLIENT_JDK | CLIENT_LIMITS | CLIENT_PROGRAM)
-#define JOB	(PROGRAM | CLIENT_NAMES | CLIENT_QUEUE | CLIENT_WAIT)
+#define JOB	(PROGRAM | CLIENT_COMPARE | CLIENT_NAMES | CLIENT_QUEUE | CLIENT_WAIT)
 
 static const char overview[] =
 	"Usage: jsl-client [OPTION...] COMMAND\n"
@@ -85,7 +85,7 @@ static const struct command {
 	unsigned groups; /* of options */
 	const char *form, *wrong, *help;
 } commands[] = {
-	{"run", client_run, 1, ANY, ANY, CLIENT_JDK | CLIENT_LIMITS | CLIENT_JSON,
+	{"run", client_run, 1, ANY, ANY, PROGRAM,
 	 " FILE.java... [-- ARG...]", "run needs a file, as in: run Hello.java",
 	 "Run a program, print its output and exit as it does. The program gets the\n"
 	 "ARGs, and standard input unless that is a terminal."},
@@ -107,7 +107,7 @@ static const struct command {
 	{"cancel", client_cancel, 1, ANY, 0, READS,
 	 " ID...", "cancel takes the IDs of jobs",
 	 "Cancel jobs. A job that has ended stays as it is."},
-	{"deploy", client_deploy, 2, ANY, ANY, PROGRAM | CLIENT_CASES,
+	{"deploy", client_deploy, 2, ANY, ANY, PROGRAM | CLIENT_COMPARE | CLIENT_CASES,
 	 " NAME FILE.java... [-- ARG...]",
 	 "deploy needs a name and a file, as in: deploy tax Tax.java",
 	 "Compile a program, store it as the function NAME, and print NAME@VERSION."},

@@ -6,12 +6,11 @@
 
 #include "config.h"
 
-#include <assert.h>
 #include <getopt.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "app/client/api/http.h"
+#include "app/client/client.h"
 #include "base/cleanup.h"
 #include "base/util.h"
 
@@ -35,12 +34,10 @@ static const struct row {
 	const char *value; /* its name in the help */
 	const char *help;
 	const char *field; /* in JSON; a limit stands in the object "limits" */
-	const char *header;
 	bool limit;
 	char letter;
 } rows[] = {
-#define LIMIT(name, field, header) \
-	{CLIENT_LIMITS, name, WHOLE, NULL, NULL, field, header ": ", .limit = true}
+#define LIMIT(name, json) {CLIENT_LIMITS, name, WHOLE, .field = (json), .limit = true}
 	{CLIENT_COMMON, "gateway", BYTES, "URL",
 	 "default: $JSL_GATEWAY, or http://127.0.0.1:8888", .letter = 'g'},
 	{CLIENT_COMMON, "token-file", BYTES, "FILE",
@@ -72,13 +69,13 @@ static const struct row {
 	{CLIENT_PROGRAM, "file", FILES, "FILE",
 	 .help = "put FILE into the program's working directory"},
 	{CLIENT_CASES, "cases", BYTES, "DIR", .help = "run once for each DIR/*.in"},
-	{CLIENT_PROGRAM, "compare", TEXT, "HOW",
+	{CLIENT_COMPARE, "compare", TEXT, "HOW",
 	 "compare outputs by lines (default), words or exact", .field = "compare"},
-	{CLIENT_PROGRAM, "tolerance", REAL, "X",
+	{CLIENT_COMPARE, "tolerance", REAL, "X",
 	 "compare by words; numbers may differ by X", .field = "tolerance"},
-	{CLIENT_PROGRAM, "stop", FLAG,
+	{CLIENT_COMPARE, "stop", FLAG,
 	 .help = "skip the other cases after a failure", .field = "stop"},
-	{CLIENT_PROGRAM, "binary", FLAG, .help = "send *.in and *.out byte for byte"},
+	{CLIENT_COMPARE, "binary", FLAG, .help = "send *.in and *.out byte for byte"},
 	{CLIENT_QUOTA, "share", WHOLE, "N",
 	 "its weight when slots are short (default: 10)", .field = "share"},
 	{CLIENT_QUOTA, "running", WHOLE, "N",
@@ -89,14 +86,14 @@ static const struct row {
 	 "new jobs and calls a minute (default: 600)", .field = "per_minute"},
 	{CLIENT_JSON, "json", FLAG, .help = "print JSON, one object per line"},
 	{CLIENT_RETRY, "retry", WHOLE, "S",
-	 .help = "wait S seconds for a lost gateway (default: 60)"},
-	LIMIT("wall-ms", "wall_ms", "JSL-Wall-Ms"),
-	LIMIT("cpu-ms", "cpu_ms", "JSL-Cpu-Ms"),
-	LIMIT("memory-mb", "memory_mb", "JSL-Memory-Mb"),
-	LIMIT("stack-mb", "stack_mb", "JSL-Stack-Mb"),
-	LIMIT("output-kb", "output_kb", "JSL-Output-Kb"),
-	LIMIT("processes", "processes", "JSL-Processes"),
-	LIMIT("compile-wall-ms", "compile_wall_ms", "JSL-Compile-Wall-Ms"),
+	 .help = "wait S seconds for a lost gateway (60; for run: 0)"},
+	LIMIT("wall-ms", "wall_ms"),
+	LIMIT("cpu-ms", "cpu_ms"),
+	LIMIT("memory-mb", "memory_mb"),
+	LIMIT("stack-mb", "stack_mb"),
+	LIMIT("output-kb", "output_kb"),
+	LIMIT("processes", "processes"),
+	LIMIT("compile-wall-ms", "compile_wall_ms"),
 	{CLIENT_WAIT, "queue-wait-ms", WHOLE, .field = "queue_wait_ms", .limit = true},
 #undef LIMIT
 };
@@ -305,22 +302,18 @@ json_t *client_option_fields(const struct client_line *line)
 	return fields;
 }
 
-size_t client_option_headers(const struct client_line *line,
-			     struct client_header *headers)
+json_t *client_limit_fields(struct jsl_limits limits)
 {
-	size_t n = 0;
+	json_t *fields = json_object();
 
-	for (size_t i = 0; i < JSL_COUNT(rows); i++) {
-		const json_t *value = client_option(line, rows[i].name);
+	for (const struct row *row = rows; row < rows + JSL_COUNT(rows); row++) {
+		const uint32_t *limit =
+			row->limit ? jsl_limits_field(&limits, row->field) : NULL;
 
-		if (value == NULL || rows[i].header == NULL)
-			continue;
-		assert(n < CLIENT_LIMITS_MAX);
-		headers[n].name = rows[i].header;
-		snprintf(headers[n++].value, sizeof(headers->value), "%lld",
-			 (long long)json_integer_value(value));
+		if (limit != NULL && *limit != 0)
+			json_object_set_new(fields, row->field, json_integer(*limit));
 	}
-	return n;
+	return fields;
 }
 
 static void print_help(const struct row *row)

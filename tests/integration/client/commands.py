@@ -19,6 +19,7 @@ from scripted import CLIENT, ENV, LOST, WAIT_S, answer, client, problem, stream
 
 SOURCE = "class A { int größe; }\n"
 CREATED = answer({"id": "j1", "status": "waiting", "cases": [{}]}, 202)
+OK = answer({"status": "ok"})
 NO_LEADER = problem(503, "no_leader", "there is no leader")
 RUNNING = ("job", {"status": "running", "started": "first"})
 DIAGNOSTICS = [{"line": 3, "column": 9, "severity": "error", "message": "bad"}]
@@ -99,6 +100,45 @@ class Submit(InFolder):
             closed.bind(("127.0.0.1", 0))
             run = client(f"submit A.java -g 127.0.0.1:{closed.getsockname()[1]}", code=125)
         self.assertRegex(run.err, r"\A.*is the gateway running.*\n\Z")
+
+
+class Run(InFolder):
+    def test_has_the_request_of_submit(self) -> None:
+        Path("t/data").write_bytes(b"\xff")
+        for option in ["--main B", "--file t/data"]:
+            words = f"A.java {option} --cpu-ms 5 --jdk 21 -- -x"
+            sent = client(f"run {words}", OK, stdin=b"\0").requests[0]
+            job = client(f"submit {words}", CREATED, stdin=b"\0").requests[0]
+            self.assertEqual((sent.line, sent.json()), ("POST /compileandrun", job.json()))
+            self.assertEqual([name for name in sent.headers if "JSL-" in name], ["JSL-JDK"])
+
+    def test_an_old_gateway_is_not_asked_again_without_the_option(self) -> None:
+        old = answer(b"Content-Type must be text/x-java-source or multipart/form-data\n", 400)
+        self.assertIn("a gateway of 0.3", client("run A.java --main B", old, code=125).err)
+        other = answer(b"main must be a class", 400)
+        self.assertIn("400: main must", client("run A.java --main .", other, code=125).err)
+
+    def test_a_form_keeps_all_bytes(self) -> None:
+        for source in [SOURCE.encode("latin-1"), SOURCE.encode("utf-16"), b"", b"x" * (9 << 20)]:
+            Path("A.java").write_bytes(source)
+            self.assertEqual(client("run A.java", OK).requests[0].body, source)
+            body = client("run A.java -- \udcff", OK, stdin=b"\0\xfe").requests[0].body
+            for part in [source, b"\xff", b"\0\xfe"]:
+                self.assertTrue(b"\r\n\r\n%s\r\n--" % part in body, part[:40])
+
+    def test_a_form_has_its_limits_in_headers(self) -> None:
+        names = ["Wall-Ms", "Cpu-Ms", "Memory-Mb", "Stack-Mb", "Output-Kb", "Processes",
+                 "Compile-Wall-Ms"]
+        options = " ".join(f"--{name.lower()} {n}" for n, name in enumerate(names))
+        headers = dict(client(f"run A.java {options} -- x", OK).requests[0].headers.items())
+        self.assertEqual([headers[f"JSL-{name}"] for name in names], list("0123456"))
+
+    def test_repeats_only_with_retry(self) -> None:
+        client("run A.java", LOST, code=125)
+        client("run A.java", answer(b"no leader", 503), code=125)
+        run = client("run A.java --retry 60", LOST, answer(b"no leader", 503), OK, stdin=b"in")
+        self.assertEqual([b"\r\nin\r\n" in r.body for r in run.requests], [True] * 3)
+        client("run A.java --retry 60", answer({"status": "quarantined"}, 400), code=125)
 
 
 class Show(unittest.TestCase):
@@ -413,7 +453,8 @@ class AllCommands(InFolder):
                       "submit A.java --idempotency-key a\nb", "submit A.java -- \udcff", "jobs x",
                       "test A.java t", "test A.java -- t t", "test A.java -- missing", "call f x",
                       "test A.java --tolerance 0,1 -- t", "deploy A.java", "deploy A.java A.java",
-                      "key", "key k --share 4294967296", "keys --share 1", "run A.java --label a"]:
+                      "key", "key k --share 4294967296", "keys --share 1", "run A.java --label a",
+                      "run A.java --stop", "run A.java --cases t", "run A.java --file missing"]:
             run = client(words, code=2)
             self.assertEqual((run.out, run.err.count("\n")), (b"", 1), words)
 

@@ -7,6 +7,7 @@
 
 #include "config.h"
 
+#include <ctype.h>
 #include <curl/curl.h>
 #include <errno.h>
 #include <stdlib.h>
@@ -109,23 +110,88 @@ static int add_header(struct curl_slist **list, const char *name, const char *va
 	return 0;
 }
 
-static int set_form(struct transfer *t)
+static int set_body(struct transfer *t, struct curl_slist **list, const char *type,
+		    const void *data, size_t len)
 {
-	t->form = curl_mime_init(t->curl);
-	if (t->form == NULL)
-		return -1;
-	for (size_t i = 0; i < t->req->n_parts; i++) {
-		const struct client_part *p = &t->req->parts[i];
-		curl_mimepart *part = curl_mime_addpart(t->form);
+	curl_easy_setopt(t->curl, CURLOPT_POST, 1L);
+	curl_easy_setopt(t->curl, CURLOPT_POSTFIELDS, data);
+	curl_easy_setopt(t->curl, CURLOPT_POSTFIELDSIZE_LARGE, (curl_off_t)len);
+	return add_header(list, "Content-Type: ", type);
+}
 
-		if (part == NULL || curl_mime_name(part, p->name) != CURLE_OK ||
-		    curl_mime_filename(part, p->filename) != CURLE_OK ||
-		    curl_mime_data(part, p->data, p->len) != CURLE_OK)
-			return -1;
+/* ---- a request as a form ---- */
+
+/* The header for a limit such as wall_ms is JSL-Wall-Ms. */
+static int add_limit(struct curl_slist **list, const char *field, const json_t *value)
+{
+	jsl_autofree char *line = client_format("JSL_%s: %lld", field,
+						(long long)json_integer_value(value));
+
+	for (char *at = line; (at = strchr(at, '_')) != NULL; at++) {
+		at[0] = '-';
+		at[1] = (char)toupper((unsigned char)at[1]);
 	}
-	curl_easy_setopt(t->curl, CURLOPT_MIMEPOST, t->form);
+	return add_header(list, line, "");
+}
+
+/* The name of @source, or NULL if a form would have to escape it. */
+static const char *plain_name(const json_t *source)
+{
+	const char *name = client_string(source, "name", NULL);
+
+	for (const char *c = name; c != NULL && *c != '\0'; c++)
+		if (*c < ' ' || *c > '~' || *c == '"')
+			return NULL;
+	return name;
+}
+
+static int add_part(curl_mime *form, const char *name, const json_t *text,
+		    const char *filename)
+{
+	curl_mimepart *part = curl_mime_addpart(form);
+
+	if (part == NULL || curl_mime_name(part, name) != CURLE_OK ||
+	    curl_mime_filename(part, filename) != CURLE_OK ||
+	    curl_mime_data(part, json_string_value(text), json_string_length(text)) !=
+		    CURLE_OK)
+		return -1;
 	return 0;
 }
+
+/* A single source without arguments and input needs no parts: it is the body. */
+static int set_form(struct transfer *t, struct curl_slist **list)
+{
+	const json_t *sources = json_object_get(t->req->form, "sources");
+	const json_t *args = json_object_get(t->req->form, "args");
+	const json_t *input = json_object_get(t->req->form, "stdin");
+	json_t *limits = json_object_get(t->req->form, "limits"), *value;
+	const char *field;
+	int r = 0;
+
+	json_object_foreach(limits, field, value)
+	{
+		r |= add_limit(list, field, value);
+	}
+	if (json_array_size(sources) == 1 && args == NULL && input == NULL) {
+		value = json_object_get(json_array_get(sources, 0), "text");
+		return r | set_body(t, list, "text/x-java-source",
+				    json_string_value(value), json_string_length(value));
+	}
+	t->form = curl_mime_init(t->curl);
+	for (size_t i = 0; i < json_array_size(sources); i++) {
+		value = json_array_get(sources, i);
+		r |= add_part(t->form, "source", json_object_get(value, "text"),
+			      plain_name(value));
+	}
+	for (size_t i = 0; i < json_array_size(args); i++)
+		r |= add_part(t->form, "arg", json_array_get(args, i), NULL);
+	if (input != NULL)
+		r |= add_part(t->form, "stdin", input, NULL);
+	curl_easy_setopt(t->curl, CURLOPT_MIMEPOST, t->form);
+	return r;
+}
+
+/* ---- the transfer ---- */
 
 static int set_headers(struct transfer *t, const struct client *c,
 		       struct curl_slist **list)
@@ -142,19 +208,14 @@ static int set_headers(struct transfer *t, const struct client *c,
 		if (add_header(list, req->headers[i].name, req->headers[i].value) != 0)
 			return -1;
 	/* Leave out "Expect: 100-continue" to save a round trip. */
-	if ((req->content_type != NULL || req->parts != NULL) &&
+	if ((req->content_type != NULL || req->form != NULL) &&
 	    add_header(list, "Expect:", "") != 0)
 		return -1;
-	if (req->parts != NULL && set_form(t) != 0)
+	if (req->form != NULL && set_form(t, list) != 0)
 		return -1;
-	if (req->content_type != NULL) {
-		if (add_header(list, "Content-Type: ", req->content_type) != 0)
-			return -1;
-		curl_easy_setopt(t->curl, CURLOPT_POST, 1L);
-		curl_easy_setopt(t->curl, CURLOPT_POSTFIELDS, req->body);
-		curl_easy_setopt(t->curl, CURLOPT_POSTFIELDSIZE_LARGE,
-				 (curl_off_t)req->body_len);
-	}
+	if (req->content_type != NULL &&
+	    set_body(t, list, req->content_type, req->body, req->body_len) != 0)
+		return -1;
 	curl_easy_setopt(t->curl, CURLOPT_HTTPHEADER, *list);
 	return 0;
 }

@@ -20,14 +20,6 @@
 /** Gets a piece of the body of an answer. Any other result than 0 ends the transfer. */
 typedef int (*client_sink_fn)(void *arg, const char *data, size_t len);
 
-/** One part of a form. */
-struct client_part {
-	const char *name;
-	const char *filename; /* NULL: none */
-	const void *data;
-	size_t len;
-};
-
 struct client_header {
 	const char *name; /* with ": " behind it */
 	char value[CLIENT_HEADER_MAX + 1];
@@ -37,11 +29,11 @@ struct client_request {
 	const char *method; /* NULL: POST with a body, else GET */
 	const char *path;
 	const char *accept;	  /* NULL: anything */
-	const char *content_type; /* NULL: no body, unless there are parts */
+	const char *content_type; /* NULL: no body, unless there is a form */
 	const void *body;
 	size_t body_len;
-	const struct client_part *parts; /* POST a form of these; NULL: none */
-	size_t n_parts;
+	/* A request of body.h, to POST as a form with limits in headers; NULL: none. */
+	const json_t *form;
 	const struct client_header *headers; /* additional ones */
 	size_t n_headers;
 	client_sink_fn sink; /* gets the body of a 200; NULL: it goes into the reply */

@@ -20,10 +20,10 @@
 #include "app/client/hostile_case.h"
 #include "base/cleanup.h"
 #include "base/clock.h"
+#include "base/util.h"
 
-#define SHOWN_MAX   56 /* bytes of a cell */
-#define HEADERS_MAX 6
-#define SLACK_MS    1000 /* allowed beyond a time limit */
+#define SHOWN_MAX 56   /* bytes of a cell */
+#define SLACK_MS  1000 /* allowed beyond a time limit */
 
 static const char harmless[] =
 	"public class Harmless { public static void main(String[] a) "
@@ -37,56 +37,29 @@ struct attack {
 	long long slowest_ms; /* of the harmless program */
 };
 
-/* A request can lower these limits. The others keep their configured values. */
-static size_t set_headers(struct client_header *headers, const struct jsl_limits *l)
+/* The request (given) for @it. It cannot lower all limits; the others stay as configured.
+ */
+static json_t *request_of(const struct hostile_case *it)
 {
-	const struct {
-		const char *name;
-		uint32_t value;
-	} all[HEADERS_MAX] = {
-		{"JSL-Compile-Wall-Ms: ", l->compile_wall_ms},
-		{"JSL-Wall-Ms: ", l->wall_ms},
-		{"JSL-Cpu-Ms: ", l->cpu_ms},
-		{"JSL-Memory-Mb: ", l->memory_mb},
-		{"JSL-Output-Kb: ", l->output_kb},
-		{"JSL-Processes: ", l->processes},
-	};
-	size_t n = 0;
+	uint8_t unique[16] = {0};
+	char nonce[2 * sizeof(unique) + 1];
 
-	for (size_t i = 0; i < HEADERS_MAX; i++) {
-		if (all[i].value == 0)
-			continue;
-		headers[n].name = all[i].name;
-		snprintf(headers[n++].value, sizeof(headers->value), "%u", all[i].value);
-	}
-	return n;
+	(void)!getrandom(unique, sizeof(unique), 0);
+	jsl_hex(unique, sizeof(unique), nonce);
+	return json_pack("{s:[{s:o}],s:[s],s:o}", "sources", "text",
+			 json_stringn_nocheck(it->source, it->len), "args", nonce,
+			 "limits", client_limit_fields(it->limits));
 }
 
 /* Returns the result, a string if the answer has none, or NULL without an answer. */
 static json_t *send_case(struct attack *a, const struct hostile_case *it)
 {
 	client_autoreply struct client_reply reply = {0};
-	struct client_header headers[HEADERS_MAX];
-	uint64_t unique[2] = {0};
-	char nonce[40];
-	struct client_part parts[2] = {
-		{.name = "source", .data = it->source, .len = it->len},
-		{.name = "arg", .data = nonce},
-	};
+	json_auto_t *form = request_of(it);
 	struct client_request req = {
-		.path = "/compileandrun",
-		.accept = "application/json",
-		.parts = parts,
-		.n_parts = 2,
-		.headers = headers,
-		.n_headers = set_headers(headers, &it->limits),
-	};
+		.path = "/compileandrun", .accept = "application/json", .form = form};
 	json_t *result;
 
-	(void)!getrandom(unique, sizeof(unique), 0);
-	parts[1].len = (size_t)snprintf(nonce, sizeof(nonce), "%llx%llx",
-					(unsigned long long)unique[0],
-					(unsigned long long)unique[1]);
 	if (client_fetch(a->c, &req, &reply) != 0) {
 		(void)client_reply_complain(a->c, &reply);
 		return NULL;
