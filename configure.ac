@@ -29,10 +29,11 @@ JSL_PROG([PROTOC_C], [$protoc protoc-c], [protobuf-c-compiler])
 AM_MISSING_PROG([PYTHON], [python3])
 
 # What the programs need beyond that.
-PKG_CHECK_MODULES([EVHTTP], [libevent_extra >= 2.1 libevent_openssl >= 2.1])
 PKG_CHECK_MODULES([JANSSON], [jansson >= 2.13])
 PKG_CHECK_MODULES([CURL], [libcurl >= 7.85])
 PKG_CHECK_MODULES([SECCOMP], [libseccomp >= 2.5])
+# Only a test and a benchmark use the HTTP server of libevent.
+PKG_CHECK_MODULES([EVHTTP], [libevent_extra >= 2.1])
 JSL_PROG([JAVAC], [javac], [default-jdk-headless])
 JSL_PROG([JAR], [jar], [default-jdk-headless])
 JSL_PROG([BWRAP], [bwrap], [bubblewrap])

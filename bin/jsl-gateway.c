@@ -8,7 +8,6 @@
 #include <stdlib.h>
 
 #include "app/gateway/dev.h"
-#include "app/http/event_memory.h"
 #include "app/gateway/node.h"
 
 static const struct program program = {
@@ -98,7 +97,6 @@ int main(int argc, char **argv)
 
 	if (r >= 0)
 		return r;
-	event_memory_init();
 	if (o.dev && (o.config != NULL || o.id != 0 || o.data_dir != NULL))
 		return options_wrong(&program,
 				     "--dev goes with --http, --log-dir and -v only");

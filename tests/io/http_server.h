@@ -11,6 +11,7 @@
 #include <stdio.h>
 
 #include "http_client.h"
+#include "app/daemon/conf.h"
 #include "app/http/http.h"
 
 #define REQUEST_MS 1000
@@ -95,6 +96,7 @@ static inline void server_start(struct server *s, struct jsl_http_opts opts)
 	opts.base = s->base;
 	opts.routes = routes;
 	opts.n_routes = 4;
+	opts.read_tokens = jsl_conf_http_tokens;
 	opts.body_max = 1000;
 	opts.request_ms = REQUEST_MS;
 	ck_assert_int_eq(jsl_addr_parse(&opts.addr, "127.0.0.1:0"), 0);

@@ -149,6 +149,7 @@ START_TEST(without_its_tokens_it_does_not_start)
 
 	opts.base = base;
 	opts.token_file = "/nowhere/token";
+	opts.read_tokens = jsl_conf_http_tokens;
 	ck_assert_int_eq(jsl_addr_parse(&opts.addr, "127.0.0.1:0"), 0);
 	ck_assert_int_eq(jsl_http_new(&http, &opts, errmsg, sizeof(errmsg)), -ENOENT);
 	ck_assert_ptr_nonnull(strstr(errmsg, "/nowhere/token"));
@@ -214,7 +215,8 @@ static const struct {
 } explained[] = {
 	{"GET /hello HTTP/1.1\r\nHost: evil.example\r\n\r\n",
 	 "Forbidden: the Host 'evil.example' is no name of this server, which listens on "
-	 "loopback: use localhost or 127.0.0.1\n"},
+	 "loopback: use localhost or 127.0.0.1, or add the origin of your proxy to "
+	 "origins in the gateway's configuration\n"},
 	{"GET /hello HTTP/1.1\r\n" HOST "Origin: http://\xc3.example\r\n\r\n",
 	 "Forbidden: the Origin 'http://?.example' is not this server, whose Host is "
 	 "'127.0.0.1': web pages of other sites cannot use it. Send the request from a "

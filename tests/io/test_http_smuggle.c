@@ -93,7 +93,7 @@ START_TEST(refuses_heads_that_parsers_read_differently)
 		client_say(&c, "GET /hello HTTP/1.1\r\n" HOST "\r\n");
 		client_hear(&c, 0);
 		ck_assert_msg(client_status(&c) == 400, "%s gives %s", rows[i], c.text);
-		ck_assert_msg(strstr(c.text, "nosniff") != NULL, "%s got past the gate",
+		ck_assert_msg(strstr(c.text, "nosniff") != NULL, "%s lacks nosniff",
 			      rows[i]);
 		ck_assert_msg(c.eof && !c.late && !c.reset, "%s does not close", rows[i]);
 		ck_assert_msg(strstr(c.text, "hello") == NULL, "%s smuggles", rows[i]);
@@ -216,7 +216,7 @@ START_TEST(a_chunked_body_is_served_and_ends_the_connection)
 			 413);
 	ck_assert_int_eq(ask(&s, "POST /echo HTTP/1.1\r\n" HOST
 				 "Transfer-Encoding: chunked\r\n\r\n-1\r\n"),
-			 413);
+			 400);
 	server_free(&s);
 }
 END_TEST

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * HTTPS: the gate and its answers behind TLS, and errors in certificates.
+ * HTTPS: requests and refusals behind TLS, and errors in certificates.
  */
 
 #include "config.h"
@@ -198,7 +198,7 @@ START_TEST(answers_behind_tls)
 }
 END_TEST
 
-START_TEST(gate_stands_behind_tls)
+START_TEST(refuses_behind_tls)
 {
 	static const struct {
 		const char *request, *status;
@@ -415,7 +415,7 @@ START_TEST(certificates_that_cannot_be_used_are_said_in_one_line)
 }
 END_TEST
 
-SUITE_MAIN("https", answers_behind_tls, gate_stands_behind_tls,
+SUITE_MAIN("https", answers_behind_tls, refuses_behind_tls,
 	   pipelined_requests_are_answered_in_order, client_that_leaves_is_noticed,
 	   what_is_not_tls_gets_no_answer, old_versions_are_refused,
 	   certificate_is_replaced_without_a_stop,

@@ -20,14 +20,14 @@ unit_tests += %D%/test_conf %D%/test_conf_addr %D%/test_conf_secret %D%/test_log
 %C%_test_conf_addr_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
 %C%_test_conf_secret_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
 %C%_test_conf_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
-%C%_test_logfile_CFLAGS = $(AM_CFLAGS) $(EVHTTP_CFLAGS)
+%C%_test_logfile_CFLAGS = $(AM_CFLAGS) $(EVENT_CFLAGS)
 %C%_test_logfile_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
 unit_tests += %D%/test_cache %D%/test_encoding %D%/test_form %D%/test_render
 %C%_test_encoding_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 %C%_test_form_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
-%C%_test_cache_CFLAGS = $(AM_CFLAGS) $(EVHTTP_CFLAGS)
+%C%_test_cache_CFLAGS = $(AM_CFLAGS) $(EVENT_CFLAGS)
 %C%_test_cache_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
-%C%_test_render_CFLAGS = $(AM_CFLAGS) $(EVHTTP_CFLAGS) $(JANSSON_CFLAGS)
+%C%_test_render_CFLAGS = $(AM_CFLAGS) $(EVENT_CFLAGS) $(JANSSON_CFLAGS)
 %C%_test_render_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 unit_tests += %D%/test_queue_keys %D%/test_queue_leader %D%/test_queue_progress \
 	%D%/test_queue_recover %D%/test_queue_submitter %D%/test_queue_worker

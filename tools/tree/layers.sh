@@ -23,7 +23,7 @@ lib/runner     | base io runner                               | libc event
 lib/node       | base election gossip journal queue cluster wire io runner | libc event openssl
 lib/app/store  | base                                         | pure protobuf
 lib/app/store/backup | base store                             | libc openssl protobuf
-lib/app/http   | base daemon                                  | libc event openssl
+lib/app/http   | base                                         | libc event openssl
 lib/app/daemon | base store http                              | libc event openssl
 lib/app/peer   | base store http daemon                       | libc event
 lib/app/gateway | base store http daemon peer                 | libc event jansson openssl
@@ -46,7 +46,8 @@ function has(list, word) { return index(" " list " ", " " word " ") > 0 }
 function bad(text) { print file ":" line ": " text }
 # The library that an outside header belongs to; "" for libc.
 function library(h) {
-	if (h ~ /^(event2\/|event\.h|evhttp\.h|evutil\.h)/) return "event"
+	if (h ~ /^(event2\/http|evhttp\.h)/) return "evhttp"
+	if (h ~ /^(event2\/|event\.h|evutil\.h)/) return "event"
 	if (h ~ /^protobuf-c\// || h ~ /\.pb-c\.h$/) return "protobuf"
 	if (h ~ /^openssl\//) return "openssl"
 	if (h ~ /^jansson/) return "jansson"

@@ -164,4 +164,10 @@ int jsl_conf_read_tokens(struct jsl_conf_secrets *ret_s, const char *path, char 
 /** Wipe the secrets from memory and free them. */
 void jsl_conf_secrets_deinit(struct jsl_conf_secrets *s);
 
+struct jsl_http_tokens;
+
+/** jsl_conf_read_tokens() as the jsl_http_tokens_fn of a server. */
+int jsl_conf_http_tokens(struct jsl_http_tokens *tokens, const char *path, char *errmsg,
+			 size_t errmsg_size);
+
 #endif

@@ -21,6 +21,11 @@
 
 #include "base/cleanup.h"
 #include "app/daemon/conf_int.h"
+#include "app/http/http.h"
+
+static_assert(JSL_NODE_SECRETS_MAX <= JSL_HTTP_TOKENS_MAX &&
+		      JSL_CONF_TOKEN_MAX <= JSL_HTTP_TOKEN_MAX,
+	      "the server has room for every file of tokens");
 #include "base/utf8.h"
 
 static int read_all(const char *path, bool private, size_t max, char **ret_text,
@@ -227,4 +232,19 @@ void jsl_conf_secrets_deinit(struct jsl_conf_secrets *s)
 		explicit_bzero(s->text, s->len);
 	free(s->text);
 	*s = (struct jsl_conf_secrets){0};
+}
+
+int jsl_conf_http_tokens(struct jsl_http_tokens *tokens, const char *path, char *errmsg,
+			 size_t errmsg_size)
+{
+	struct jsl_conf_secrets file;
+	int r = jsl_conf_read_tokens(&file, path, errmsg, errmsg_size);
+
+	if (r < 0)
+		return r;
+	tokens->n = file.n;
+	for (size_t i = 0; i < file.n; i++)
+		memcpy(tokens->items[i], file.items[i].data, file.items[i].len);
+	jsl_conf_secrets_deinit(&file);
+	return 0;
 }

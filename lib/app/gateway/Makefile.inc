@@ -1,7 +1,7 @@
 # The parts of jsl-gateway.
 noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 
-%C%_libjsl_gateway_la_CFLAGS = $(AM_CFLAGS) $(EVHTTP_CFLAGS) $(JANSSON_CFLAGS) $(CRYPTO_CFLAGS) \
+%C%_libjsl_gateway_la_CFLAGS = $(AM_CFLAGS) $(EVENT_CFLAGS) $(JANSSON_CFLAGS) $(CRYPTO_CFLAGS) \
 	$(PROTOBUF_C_CFLAGS)
 %C%_libjsl_gateway_la_LIBADD = lib/app/daemon/libjsl-daemon.la \
 	lib/app/store/backup/libjsl-backup.la $(JANSSON_LIBS)

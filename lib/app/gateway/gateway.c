@@ -69,6 +69,7 @@ static int start_http(struct jsl_gateway *g, const struct jsl_gateway_opts *opts
 	http.judge_key = jsl_gateway__judge_key;
 	http.key_arg = g;
 	http.token_file = opts->token_file;
+	http.read_tokens = jsl_conf_http_tokens;
 	http.origins = opts->origins.items;
 	http.n_origins = opts->origins.n;
 	http.tls_cert = opts->tls_cert;

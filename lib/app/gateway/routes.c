@@ -7,6 +7,7 @@
 #include "config.h"
 
 #include <assert.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "app/gateway/exchange.h"
@@ -67,6 +68,14 @@ static_assert(COUNT <= JSL_HTTP_ROUTES_MAX, "the HTTP server takes so many route
 
 const size_t jsl_routes_count = COUNT;
 
+static void refuse_as_piston(struct jsl_http_req *req, int status, const char *detail)
+{
+	char body[JSL_HTTP_DETAIL_MAX + 16];
+
+	snprintf(body, sizeof(body), "{\"message\":\"%s\"}\n", detail);
+	jsl_http_reply(req, status, JSL_HTTP_JSON, body, strlen(body));
+}
+
 static void bind_common(struct jsl_gateway *g, struct jsl_http_route *to)
 {
 	struct jsl_http_route monitoring[JSL_MONITORING_ROUTES];
@@ -97,7 +106,9 @@ size_t jsl_routes_bind(struct jsl_gateway *g, struct jsl_http_route *ret_routes)
 			.arg = g,
 			.refused = route->refused,
 			.access = route->access,
-			.piston = route->piston,
+			.refuse = route->piston ? refuse_as_piston : NULL,
+			.optional_slash = route->piston,
+			.optional_bearer = route->piston,
 		};
 		if (route->api != NULL) {
 			g->bindings[i] = (struct jsl_gateway__binding){g, route};

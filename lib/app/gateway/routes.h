@@ -21,7 +21,7 @@ struct jsl_route {
 	void (*api)(struct jsl_exchange *x, struct jsl_reader *r);
 	jsl_http_fn fn;	     /* its argument is the gateway */
 	const char *refused; /* see struct jsl_http_route */
-	bool piston;	     /* likewise */
+	bool piston;	     /* it has the habits and the errors of Piston's server */
 };
 
 extern const struct jsl_route jsl_routes[];

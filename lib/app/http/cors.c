@@ -7,10 +7,9 @@
 
 #include "config.h"
 
-#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
-#include "app/daemon/conf_int.h"
 #include "app/http/http_int.h"
 
 #define HOST_MAX	 253
@@ -33,7 +32,8 @@ static size_t host_len(const char *text)
 const char *jsl_http_check_origin(const char *text)
 {
 	bool tls = strncmp(text, "https://", strlen("https://")) == 0;
-	uint64_t port;
+	unsigned long port;
+	char *end;
 	size_t n;
 
 	if (strchr(text, '*') != NULL)
@@ -49,7 +49,9 @@ const char *jsl_http_check_origin(const char *text)
 		       "https://app.example.org";
 	if (text[n] == '\0')
 		return NULL;
-	if (jsl_conf__number(&port, text + n + 1) < 0 || port == 0 || port > UINT16_MAX)
+	text += n + 1;
+	port = strtoul(text, &end, 10);
+	if (text[0] < '1' || text[0] > '9' || *end != '\0' || port > UINT16_MAX)
 		return "the port must be a number from 1 to 65535";
 	return port == (tls ? 443 : 80) ? "remove the default port, as browsers do"
 					: NULL;
@@ -72,24 +74,10 @@ const struct jsl_http_route jsl_http__preflight = {.path = "", .fn = on_prefligh
 
 void jsl_http__cors_set(struct jsl_http_req *req)
 {
-	const struct jsl_http__conn *c = req->conn;
-
-	if (c->http->rules.n_origins > 0)
+	if (req->conn->http->rules.n_origins > 0)
 		jsl_http_set(req, "Vary", "Origin");
-	if (c->verdict.origin == NULL)
+	if (req->match.origin == NULL)
 		return;
-	jsl_http_set(req, "Access-Control-Allow-Origin", c->verdict.origin);
+	jsl_http_set(req, "Access-Control-Allow-Origin", req->match.origin);
 	jsl_http_set(req, "Access-Control-Expose-Headers", EXPOSED);
-}
-
-const char *jsl_http__cors_lines(const struct jsl_http__conn *c,
-				 char lines[JSL_HTTP__CORS_MAX])
-{
-	if (c->verdict.origin == NULL)
-		return c->http->rules.n_origins > 0 ? "Vary: Origin\r\n" : "";
-	snprintf(lines, JSL_HTTP__CORS_MAX,
-		 "Vary: Origin\r\nAccess-Control-Allow-Origin: %s\r\n"
-		 "Access-Control-Expose-Headers: " EXPOSED "\r\n",
-		 c->verdict.origin);
-	return lines;
 }

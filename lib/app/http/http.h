@@ -3,14 +3,15 @@
 #define JSL_HTTP_HTTP_H
 
 /*
- * A hardened HTTP/1.1 server on the event_base of the caller. evhttp reads bodies and
- * writes answers. Before it sees a request, a strict gate checks the whole head. The gate
- * is needed because evhttp accepts requests whose end two parsers could see at different
- * places (gate.c has the list).
+ * A strict HTTP/1.1 server on the event_base of the caller.
  *
  * A handler only gets authorised requests with a known path, an allowed method and a body
- * within the limit. It may answer at once or later. The gone callback reports a client
- * that leaves before the answer. The program must ignore SIGPIPE.
+ * within the limit. It may answer at once. To answer later, it must set the gone
+ * callback, which reports a client that leaves before the answer. A client that only
+ * shuts down its sending side has not left.
+ *
+ * Callbacks come from the loop, never from a function that takes a request. A program
+ * that uses TLS must ignore SIGPIPE.
  */
 
 #include <stdbool.h>
@@ -28,7 +29,12 @@ struct jsl_http_req;
 #define JSL_HTTP_HEAD_MAX    16384 /* bytes of a request's head */
 #define JSL_HTTP_ROUTES_MAX  64
 #define JSL_HTTP_ORIGINS_MAX 64
-#define JSL_HTTP_KEY_LEN     32		  /* bytes of a key's hash */
+#define JSL_HTTP_KEY_LEN     32 /* bytes of a key's hash */
+#define JSL_HTTP_TOKENS_MAX  4
+#define JSL_HTTP_TOKEN_MAX   1024	  /* bytes */
+#define JSL_HTTP_DETAIL_MAX  384	  /* bytes that explain a refusal */
+#define JSL_HTTP_PIECE_BYTES (64u << 10)  /* see jsl_http_read_body() */
+#define JSL_HTTP_UNKNOWN_LEN UINT64_MAX	  /* see jsl_http_reply_stream() */
 #define JSL_HTTP_UNSENT_MAX  (128u << 20) /* see jsl_http_is_congested() */
 
 /**
@@ -37,11 +43,19 @@ struct jsl_http_req;
 typedef void (*jsl_http_fn)(void *arg, struct jsl_http_req *req);
 typedef void (*jsl_http_gone_fn)(void *arg);
 
+/** @piece: borrowed for the call. An empty piece is the end of the body. */
+typedef void (*jsl_http_piece_fn)(void *arg, struct jsl_bytes piece);
+
+/** Must answer @req at once. @detail needs no escapes in a JSON string. */
+typedef void (*jsl_http_refuse_fn)(struct jsl_http_req *req, int status,
+				   const char *detail);
+
 enum jsl_http_method {
 	JSL_HTTP_GET, /* and HEAD */
 	JSL_HTTP_POST,
 	JSL_HTTP_PUT,
-	JSL_HTTP_DELETE
+	JSL_HTTP_DELETE,
+	JSL_HTTP_ANY /* see jsl_http_method_name() */
 };
 
 /** The clients that may use a route. */
@@ -58,18 +72,35 @@ enum jsl_http_access {
 typedef int (*jsl_http_key_fn)(void *arg, struct jsl_bytes bearer,
 			       uint8_t ret_hash[JSL_HTTP_KEY_LEN]);
 
-/** A path has one route for each of its methods. */
+/** A request must have one of these tokens, unless there are none. */
+struct jsl_http_tokens {
+	size_t n;
+	char items[JSL_HTTP_TOKENS_MAX][JSL_HTTP_TOKEN_MAX + 1];
+};
+
+/** Fills @tokens, which is all zero. Returns 0, or -errno with one line in @errmsg. */
+typedef int (*jsl_http_tokens_fn)(struct jsl_http_tokens *tokens, const char *path,
+				  char *errmsg, size_t errmsg_size);
+
+/**
+ * A path has one route for each of its methods. One "{word}" in the path matches any
+ * segment. A final "*" matches the end of the path, or a suffix that begins with "/".
+ */
 struct jsl_http_route {
 	enum jsl_http_method method;
-	const char *path; /* a constant; one "{word}" in it matches any segment */
+	const char *path; /* a constant */
 	jsl_http_fn fn;
 	void *arg;
 	const char *refused; /* header line for our own refusals ("X: y\r\n") or NULL */
 	enum jsl_http_access access;
-	bool problems;	   /* refusals are problem documents (RFC 9457) */
-	uint64_t body_max; /* applies if it is below the server's; 0: none */
-	/* As Piston: a final "/" and "Bearer" are optional; a problem is {"message"}. */
-	bool piston;
+	bool problems;		   /* refusals are problem documents (RFC 9457) */
+	jsl_http_refuse_fn refuse; /* renders them in another form; may be NULL */
+	uint64_t body_max;	   /* applies if it is below the server's; 0: none */
+	/* The handler is called after the head, and uses jsl_http_read_body(). Then
+	 * body_max may be above the server's. */
+	bool streams_body;
+	bool optional_slash;  /* the path may have a final "/" */
+	bool optional_bearer; /* Authorization may have a token or key without "Bearer" */
 };
 
 struct jsl_http_opts {
@@ -79,12 +110,14 @@ struct jsl_http_opts {
 	struct jsl_addr addr;		     /* port 0: any, see jsl_http_addr() */
 	const struct jsl_http_route *routes; /* copied */
 	size_t n_routes;
-	const char *token_file; /* copied: see jsl_conf_read_tokens(); NULL: none asked */
-	const char *tls_cert;	/* copied: file with the chain, PEM; NULL: no TLS */
-	const char *tls_key;	/* copied: file with its key, PEM */
-	uint64_t body_max;	/* bytes */
-	uint64_t request_ms; /* for a request to arrive in full, and for an answer to make
-				progress */
+	const char *token_file;		/* copied; NULL: no token is asked for */
+	jsl_http_tokens_fn read_tokens; /* needed for a token_file */
+	const char *tls_cert; /* copied: file with the chain, PEM; NULL: no TLS */
+	const char *tls_key;  /* copied: file with its key, PEM */
+	uint64_t body_max;    /* bytes */
+	/* For a connection to be idle, for a request to arrive in full from its start,
+	 * and for an answer to make progress. */
+	uint64_t request_ms;
 	uint32_t connections;	   /* at once; more get 503 */
 	jsl_http_key_fn judge_key; /* NULL: there are no keys */
 	void *key_arg;
@@ -134,9 +167,9 @@ struct jsl_addr jsl_http_addr(const struct jsl_http *h);
 
 struct jsl_http_stats {
 	uint64_t requests;	/* that reached a handler */
-	uint64_t refused;	/* answered by the gate with 4xx or 503 */
+	uint64_t refused;	/* by the server, with 4xx or 503 */
 	uint64_t malformed;	/* of refused: 400 and 431 */
-	uint64_t timeouts;	/* not complete in request_ms */
+	uint64_t timeouts;	/* idle or incomplete for request_ms */
 	uint64_t gone;		/* the client left before its answer */
 	uint64_t bytes_out;	/* of bodies */
 	uint64_t accept_errors; /* no descriptor or no memory for a connection */
@@ -159,6 +192,20 @@ struct jsl_bytes jsl_http_body(struct jsl_http_req *req);
 /** Free the body before the answer. */
 void jsl_http_drop_body(struct jsl_http_req *req);
 
+/**
+ * On a route with streams_body, call @fn once with the next piece of the body. It gets
+ * the argument of the gone callback, which must be set. The server reads no further until
+ * the next call, so the client has to wait.
+ *
+ * A piece has JSL_HTTP_PIECE_BYTES, or less at the end, and must arrive within
+ * request_ms. If the body is late, cut, malformed or too large, the request is gone. The
+ * handler may answer before the end of the body; the connection is then closed.
+ */
+void jsl_http_read_body(struct jsl_http_req *req, jsl_http_piece_fn fn);
+
+/** The method as the client sent it (borrowed). */
+const char *jsl_http_method_name(const struct jsl_http_req *req);
+
 /** True for a POST, in a handler of several routes. */
 bool jsl_http_is_post(const struct jsl_http_req *req);
 
@@ -174,22 +221,39 @@ const uint8_t *jsl_http_key(const struct jsl_http_req *req);
  */
 char *jsl_http_segment(const struct jsl_http_req *req);
 
+/** The part of the path that matches the "*" of the route (borrowed), or "". */
+const char *jsl_http_suffix(const struct jsl_http_req *req);
+
 /** The path as the client sent it (borrowed). */
 const char *jsl_http_path(const struct jsl_http_req *req);
 
 /** The query as the client sent it (borrowed), or "". */
 const char *jsl_http_query(const struct jsl_http_req *req);
 
-/** True if the Accept header asks for application/json. */
+/**
+ * Decode each %XX in @text, and with @is_query each "+". Returns a string (given) of
+ * *@ret_len bytes, which may include null bytes, or NULL without memory.
+ */
+char *jsl_http_unescape(struct jsl_bytes text, bool is_query, size_t *ret_len);
+
+/**
+ * The index of the one of @n media types that the header Accept prefers. The highest q
+ * wins, then the more specific range, then the earlier range, then the earlier type. If
+ * the client accepts none of them, the result is 0, so the default comes first.
+ */
+size_t jsl_http_choose_type(const struct jsl_http_req *req, const char *const *types,
+			    size_t n);
+
+/** True if the client prefers JSON to plain text. */
 bool jsl_http_wants_json(const struct jsl_http_req *req);
 
-/** True if it asks for text/event-stream, and the method is not HEAD. */
+/** True if it prefers text/event-stream to JSON, and the method is not HEAD. */
 bool jsl_http_wants_events(const struct jsl_http_req *req);
 
 /** True while clients have yet to take more than JSL_HTTP_UNSENT_MAX bytes of answers. */
 bool jsl_http_is_congested(const struct jsl_http *h);
 
-/** The phrase of an error status, like "Not Found". */
+/** The phrase of a status, like "Not Found", or "" for an unusual status. */
 const char *jsl_http_phrase(int status);
 
 /** Call @fn if the client leaves before the answer. Set it once per request at most. */
@@ -224,10 +288,15 @@ void jsl_http_reply_file(struct jsl_http_req *req, const char *type, int fd,
 void jsl_http_reply_head(struct jsl_http_req *req, const char *type);
 
 /**
- * Begin an answer 200 of unknown length. It may be idle for any time, and a drain does
- * not wait for it. The gone callback, which must be set, also reports a client that takes
- * nothing for request_ms. @taken gets its argument when all that was sent is written.
+ * Begin an answer whose body has @len bytes, or JSL_HTTP_UNKNOWN_LEN. It may be idle for
+ * any time, and a drain does not wait for it. The gone callback, which must be set, also
+ * reports a client that takes nothing for request_ms. @taken gets its argument when all
+ * that was sent is written: send the next piece then.
  */
+void jsl_http_reply_stream(struct jsl_http_req *req, int code, const char *type,
+			   uint64_t len, void (*taken)(void *arg));
+
+/** Begin a stream with the status 200 and an unknown length. */
 void jsl_http_stream_begin(struct jsl_http_req *req, const char *type,
 			   void (*taken)(void *arg));
 
@@ -236,6 +305,9 @@ void jsl_http_stream_send(struct jsl_http_req *req, struct evbuffer *buf);
 
 /** Close the connection after the last byte. This ends @req. */
 void jsl_http_stream_end(struct jsl_http_req *req);
+
+/** Close the connection so that the client sees an incomplete answer. This ends @req. */
+void jsl_http_abort(struct jsl_http_req *req);
 
 #define JSL_HTTP_BYTES	 "application/octet-stream"
 #define JSL_HTTP_EVENTS	 "text/event-stream"

@@ -5,78 +5,28 @@
 /*
  * Shared by the parts of the HTTP server:
  *
- *	head.c    reads and judges a head: no I/O
- *	gate.c    a connection: holds evhttp back until the head is judged
- *	refusal.c the answers of the gate
- *	cors.c    requests from pages of other sites
- *	range.c   reads the header Range
- *	tls.c     HTTPS
- *	reply.c   requests and answers, for handlers
- *	http.c         the server with its options and socket
+ *	server.c    the options and the listener
+ *	conn.c      a connection: head, body, answer, reset
+ *	transport.c its bytes, plain or through TLS
+ *	parser.c    the syntax of a request
+ *	route.c     the route of a request, and who may use it
+ *	request.c   a request as its handler sees it
+ *	reply.c     answers
+ *	refusal.c   the server's own answers
+ *	accept.c, cors.c, range.c   these headers
  */
 
+#include <event2/buffer.h>
 #include <event2/event.h>
-#include <event2/bufferevent.h>
-#include <event2/http.h>
 
+#include "app/http/parser.h"
 #include "base/list.h"
-#include "base/map.h"
-#include "app/daemon/conf.h"
-#include "app/http/http.h"
 
-#define JSL_HTTP__HEADERS_MAX 100
-#define JSL_HTTP__WHY_MAX     384  /* bytes that explain a refusal */
-#define JSL_HTTP__CORS_MAX    768  /* bytes of its headers for CORS */
-#define JSL_HTTP__REPLY_MAX   2048 /* bytes of a refusal */
-#define JSL_HTTP__DATE_MAX    32
-
-struct jsl_http__conn;
-
-struct jsl_http__str {
-	const char *p;
-	size_t len;
-};
-
-enum jsl_http__method {
-	JSL_HTTP__GET = 1,
-	JSL_HTTP__HEAD,
-	JSL_HTTP__POST,
-	JSL_HTTP__PUT,
-	JSL_HTTP__DELETE,
-	JSL_HTTP__OPTIONS,
-	JSL_HTTP__OTHER
-};
-
-/** The content of a head. Strings point into it. */
-struct jsl_http__head {
-	enum jsl_http__method method;
-	struct jsl_http__str path;	/* without the query; empty if it is no path */
-	struct jsl_http__str authority; /* of the target; empty if it has none */
-	int minor;			/* of HTTP/1.x */
-	bool has_length, chunked;
-	uint64_t length;
-	unsigned int n_host, n_origin, n_auth;
-	struct jsl_http__str host; /* of the target if that has one, else the header */
-	struct jsl_http__str origin, auth;
-	bool own_page;	  /* Sec-Fetch-Site is same-origin */
-	bool asks_method; /* it has Access-Control-Request-Method */
-};
-
-/**
- * Find the end of the head at the start of @data. An earlier call has checked the first
- * @scanned bytes.
- *
- * Returns the length of the head with its empty line; 0 if it is incomplete; -400, -431.
- */
-int jsl_http__head_end(const char *data, size_t len, size_t scanned);
-
-/** Parse a complete head. Returns 0, or 400 with @ret_head undefined. */
-int jsl_http__head_parse(struct jsl_http__head *ret_head, const char *data, size_t len);
+#define JSL_HTTP__READ_BYTES (64u << 10) /* at a time; more than a record of TLS */
 
 /** The options of a server that decide about a request. */
 struct jsl_http__rules {
-	const struct jsl_conf_secrets
-		*tokens; /* a request needs one of them; empty: no token needed */
+	struct jsl_http_tokens tokens;
 	bool loopback;
 	uint64_t body_max;
 	const struct jsl_http_route *routes;
@@ -87,9 +37,11 @@ struct jsl_http__rules {
 	size_t n_origins;
 };
 
-/** The facts that the rules give about a head. */
-struct jsl_http__verdict {
+/** The route of a request, and what the rules say about its client. */
+struct jsl_http__route_match {
 	const struct jsl_http_route *route; /* NULL: the path is unknown */
+	struct jsl_http__str segment;	    /* for its "{word}" */
+	const char *suffix;		    /* for its "*" */
 	unsigned int allowed; /* a bit for each enum jsl_http_method of the path */
 	bool problems;	      /* a refusal is a problem document */
 	uint64_t body_max;
@@ -98,110 +50,100 @@ struct jsl_http__verdict {
 	uint8_t key[JSL_HTTP_KEY_LEN];
 };
 
-/** Judge a head and fill *@v. Returns 0, or the status of the refusal. */
-int jsl_http__judge(const struct jsl_http__rules *rules,
-		    const struct jsl_http__head *head, struct jsl_http__verdict *v);
-
-/** True unless the server is on loopback and the host is a name outside the origins. */
-bool jsl_http__host_ok(const struct jsl_http__rules *rules,
-		       const struct jsl_http__head *head);
-
-/** The route of a preflight from an allowed origin, whatever its path. */
-extern const struct jsl_http_route jsl_http__preflight;
-
-/** Add the headers for CORS to an answer. */
-void jsl_http__cors_set(struct jsl_http_req *req);
-
-/** The same headers as lines, for a refusal. The result may point to @lines. */
-const char *jsl_http__cors_lines(const struct jsl_http__conn *c,
-				 char lines[JSL_HTTP__CORS_MAX]);
-
-struct jsl_http__range {
-	int status; /* 200: the whole file; 206; 416 */
-	uint64_t first, len;
-};
-
-/** The part of @size bytes that the header Range selects. @value may be NULL. */
-struct jsl_http__range jsl_http__range(const char *value, uint64_t size);
-
-/** The time now, as the header Date has it (RFC 9110, 6.6.1). Borrowed from @h. */
-const char *jsl_http__date(struct jsl_http *h);
-
-struct ssl_ctx_st;
-
 struct jsl_http {
 	struct event_base *base;
 	struct jsl_log log;
-	struct evhttp *ev;
 	struct evconnlistener *listener;
-	struct event *retry;	     /* accepts again after running out of descriptors */
-	uint64_t accept_errors_told; /* accept_errors at the last connection; to log one
-					line for each shortage */
-	struct event *idle;	     /* reports the end of a drain */
+	struct event *retry;  /* accepts again after running out of descriptors */
+	bool shortage_logged; /* since the last connection */
+	struct event *idle;   /* reports the end of a drain */
 	bool draining;
 	void (*drained)(void *arg);
 	void *drained_arg;
 	struct jsl_addr addr;
-	char *token_file;	  /* NULL: no token is asked for */
+	char *token_file; /* NULL: no token is asked for */
+	jsl_http_tokens_fn read_tokens;
 	char *tls_cert, *tls_key; /* files; NULL: no TLS */
-	struct jsl_conf_secrets tokens;
 	struct ssl_ctx_st *tls;
 	struct jsl_http_route routes[JSL_HTTP_ROUTES_MAX];
 	struct jsl_http__rules rules;
 	struct timeval request_tv; /* as libevent wants it for a common timeout */
-	struct timeval write_tv;
+	char keep_alive[32];	   /* the value of that header */
 	uint32_t max_conns;
-	struct jsl_list conns;	 /* of struct jsl_http__conn, all */
-	struct jsl_map by_evcon; /* those that evhttp knows */
-	struct jsl_list lingers;
-	uint32_t n_lingers;
-	uint64_t unsent; /* the sum over the connections */
+	struct jsl_list conns; /* of struct jsl_http__conn, all */
+	uint32_t n_lingering;  /* stats.connections does not count these */
+	uint64_t unsent;       /* the sum over the connections */
 	struct jsl_http_stats stats;
 	time_t date_s;
-	char date[JSL_HTTP__DATE_MAX]; /* date_s as text, or "" */
+	char date[32]; /* date_s as text, or "" */
 };
 
+/** A request and its answer. All but conn is zero when a request begins. */
 struct jsl_http_req {
 	struct jsl_http__conn *conn;
-	struct evhttp_request *ev;
-	struct event *closed; /* notices a client that leaves */
+
+	bool skipped_line; /* there was an empty line before the head */
+	size_t scanned;	   /* bytes of an incomplete head */
+	char *text;	   /* of the head; owned */
+	struct jsl_http__head head;
+	struct jsl_http__route_match match;
+	struct jsl_http__body body;
+
+	/* The callbacks of the handler count only in the phase HANDLING. */
 	jsl_http_gone_fn gone;
-	void *gone_arg;
+	void *arg;
+	jsl_http_piece_fn on_piece; /* NULL: the handler wants no piece now */
 	void (*taken)(void *arg);
+	bool owes_taken; /* the stream got bytes after the last call of taken */
+
+	bool refused;	     /* the answer is the server's own */
+	bool has_content;    /* the method and the status allow a body */
+	bool keep_alive;     /* another request may follow */
+	bool ends_early;     /* the server closes although the client may send more */
+	bool streams;	     /* the answer is a stream, and has begun */
+	bool chunked;	     /* its end is the last chunk */
+	bool ends_by_close;  /* its end is that of the connection (HTTP/1.0) */
+	uint64_t unstreamed; /* bytes that it may still get */
+	unsigned int checks; /* for a reset, since the client's FIN */
+	size_t probes;	     /* bytes sent ahead; see jsl_http__add_probe() */
 };
 
 enum jsl_http__phase {
-	JSL_HTTP__NEW,	   /* evhttp has not finished making it */
-	JSL_HTTP__READING, /* waiting for a head */
-	JSL_HTTP__BODY,	   /* the head passed; evhttp reads the body */
-	JSL_HTTP__PENDING, /* with a handler */
-	JSL_HTTP__ANSWER   /* being written */
+	JSL_HTTP__ACCEPTED,	/* not yet counted */
+	JSL_HTTP__READING_HEAD, /* or idle */
+	JSL_HTTP__READING_BODY, /* of a route that takes it whole */
+	JSL_HTTP__HANDLING,	/* the handler has the request; both bodies may stream */
+	JSL_HTTP__WRITING,	/* the rest of the answer */
+	JSL_HTTP__LINGERING	/* the last answer is out; input is discarded */
+};
+
+/** The event that the timer of a connection waits for. */
+enum jsl_http__timer {
+	JSL_HTTP__NO_TIMER,
+	JSL_HTTP__IDLE_TIMER,	 /* the start of a request */
+	JSL_HTTP__REQUEST_TIMER, /* its end, or that of a piece of its body */
+	JSL_HTTP__CHECK_TIMER,	 /* the next check for a reset */
+	JSL_HTTP__LINGER_TIMER	 /* the client's end of the connection */
 };
 
 struct jsl_http__conn {
 	struct jsl_list node;
-	struct jsl_map_node by_evcon;
 	struct jsl_http *http;
-	struct bufferevent *bev; /* one reference */
-	struct evhttp_connection *evcon;
-	struct event *hook;   /* work for the end of this pass of the loop */
-	struct event *reader; /* see keep_in_epoll() */
-	struct event *timer;  /* request_ms for a complete request */
+	int fd;
+	struct ssl_st *ssl;   /* NULL: no TLS */
+	bool tls_wants_write; /* before it can read on */
+	struct event *reader, *writer, *timer;
+	struct event *wake; /* serves the connection later in this pass of the loop */
+	enum jsl_http__timer running;
 	enum jsl_http__phase phase;
-	bufferevent_data_cb ev_read, ev_write; /* of evhttp, while it is held */
-	bufferevent_event_cb ev_event;
-	bool held;
-	size_t scanned;
-	bool skipped;		     /* an empty line before this request */
-	int status;		     /* of a refusal that the hook will send; 0: none */
-	char why[JSL_HTTP__WHY_MAX]; /* of the refusal; see jsl_http__explain() */
-	bool is_head, is_post;
-	bool close_after; /* no second request: the body was chunked */
-	bool linger;
-	bool streams;	   /* the answer is a stream */
-	uint64_t received; /* bytes of a chunked body, with their framing */
-	uint64_t unsent;   /* bytes of the answer, until all of them are written */
-	struct jsl_http__verdict verdict;
+	struct evbuffer *in, *out;
+	struct evbuffer *content; /* of the request's body, or of its next piece */
+	struct evbuffer *headers; /* of the answer, until it begins */
+	bool eof;		  /* the client sends no more */
+	bool serving;		  /* serve() is running */
+	bool woken;		  /* and the handler has given it more work */
+	bool closing;		  /* serve() will free it, and write nothing more */
+	uint64_t unsent;	  /* bytes of the answer, until all of them are written */
 	struct jsl_http_req req;
 };
 
@@ -211,42 +153,83 @@ static inline void jsl_http__set_unsent(struct jsl_http__conn *c, uint64_t bytes
 	c->unsent = bytes;
 }
 
-/** Write into c->why what a refusal with @status says after its phrase, or "". */
-void jsl_http__explain(struct jsl_http__conn *c, const struct jsl_http__head *head,
-		       int status);
+static inline void jsl_http__clear(struct evbuffer *buf)
+{
+	(void)evbuffer_drain(buf, evbuffer_get_length(buf));
+}
 
-/** Write the answer of the refusal c->status into @buf. Returns its length. */
-size_t jsl_http__refusal(const struct jsl_http__conn *c, char *buf, size_t size);
+/* ---- server.c ---- */
 
-/** evhttp's callback that makes the bufferevent of a connection; @arg: the server. */
-struct bufferevent *jsl_http__conn_new(struct event_base *base, void *arg);
+/** End the drain if no connection is busy. */
+void jsl_http__check_drain(struct jsl_http *h);
 
-/** Forget a connection that evhttp has freed, or never got. */
+/* ---- conn.c ---- */
+
+/** Serve the socket @fd, which is closed on error. Returns 0 or -ENOMEM. */
+int jsl_http__conn_new(struct jsl_http *h, int fd);
+
+/** Close the connection. A request that its handler still has is reported as gone. */
 void jsl_http__conn_free(struct jsl_http__conn *c);
 
-/** evhttp's callback for a complete request; @arg: the server. */
-void jsl_http__on_request(struct evhttp_request *ev, void *arg);
+/** Make the loop serve the connection, because its handler has given it work. */
+void jsl_http__conn_wake(struct jsl_http__conn *c);
 
-/** Called when an answer has been written: prepare for the next request. */
-void jsl_http__on_complete(struct evhttp_request *ev, void *arg);
+/** True if the connection has a request for which a drain waits. */
+bool jsl_http__conn_is_busy(const struct jsl_http__conn *c);
 
-/** End the drain if no connection has an open request. */
-void jsl_http__check_drain(struct jsl_http *h);
+/* ---- transport.c ---- */
 
 /** Load the certificate, if there is one. Returns as jsl_http_reload(). */
 int jsl_http__tls_load(struct jsl_http *h, char *errmsg, size_t size);
 void jsl_http__tls_drop(struct jsl_http *h);
 
-/** The bufferevent of a connection with TLS, or NULL. */
-struct bufferevent *jsl_http__tls_bev(struct jsl_http *h);
+/** Prepare TLS, if the server has a certificate. Returns 0 or -ENOMEM. */
+int jsl_http__transport_init(struct jsl_http__conn *c);
 
-/** Send at once, without evhttp. Returns true if the data was accepted. */
-bool jsl_http__send(struct jsl_http__conn *c, const char *data, size_t len);
+/** End TLS, with close_notify if @orderly. The socket stays open. */
+void jsl_http__transport_deinit(struct jsl_http__conn *c, bool orderly);
 
-/** End the TLS session, if there is one. */
-void jsl_http__send_end(struct jsl_http__conn *c);
+/** Returns the number of bytes read; 0 at the end; -EAGAIN; another -errno. */
+ssize_t jsl_http__receive(struct jsl_http__conn *c, char buf[JSL_HTTP__READ_BYTES]);
 
-/** Close the sockets that are still read until the client closes them. */
-void jsl_http__linger_all_free(struct jsl_http *h);
+/** Move some of c->out into the socket, if that has room. Returns 0 or -errno. */
+int jsl_http__send(struct jsl_http__conn *c);
+
+/* ---- route.c ---- */
+
+/** Check a request and fill *@m. Returns 0, or the status of the refusal. */
+int jsl_http__route(const struct jsl_http__rules *rules,
+		    const struct jsl_http__head *head, struct jsl_http__route_match *m);
+
+/** True unless the server is on loopback and the host is a name outside the origins. */
+bool jsl_http__host_ok(const struct jsl_http__rules *rules,
+		       const struct jsl_http__head *head);
+
+/* ---- reply.c and refusal.c ---- */
+
+/** Append @text to a buffer of the connection. */
+void jsl_http__add(struct jsl_http_req *req, struct evbuffer *to, const char *text);
+
+/** Send the next byte of the answer ahead of its time, if that byte is certain. */
+void jsl_http__add_probe(struct jsl_http_req *req);
+
+/** Answer in place of a handler. The connection is closed afterwards. */
+void jsl_http__refuse(struct jsl_http_req *req, int status);
+
+/* ---- cors.c and range.c ---- */
+
+/** The route of a preflight from an allowed origin, whatever its path. */
+extern const struct jsl_http_route jsl_http__preflight;
+
+/** Add the headers for CORS to an answer. */
+void jsl_http__cors_set(struct jsl_http_req *req);
+
+struct jsl_http__range {
+	int status; /* 200: the whole file; 206; 416 */
+	uint64_t first, len;
+};
+
+/** The part of @size bytes that the header Range selects. @value may be NULL. */
+struct jsl_http__range jsl_http__range(const char *value, uint64_t size);
 
 #endif

@@ -1,47 +1,27 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The answers of the gate: a status, and one line that says what is wrong. The line
+ * The server's own answers: a status, and one line that says what is wrong. The line
  * begins with the phrase of the status. Some routes have problem documents instead.
  */
 
 #include "config.h"
 
-#include <assert.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
-#include <time.h>
 
 #include "app/http/http_int.h"
+#include "base/log.h"
+#include "base/util.h"
 
 #define SHOWN_MAX 80 /* bytes of a header's value */
-#define ALLOW_MAX 48 /* bytes of the line Allow with all methods */
-#define BODY_MAX  (JSL_HTTP__WHY_MAX + 128)
-
-const char *jsl_http_phrase(int status)
-{
-	switch (status) {
-	case 400: return "Bad Request";
-	case 401: return "Unauthorized";
-	case 403: return "Forbidden";
-	case 404: return "Not Found";
-	case 405: return "Method Not Allowed";
-	case 409: return "Conflict";
-	case 413: return "Content Too Large";
-	case 415: return "Unsupported Media Type";
-	case 422: return "Unprocessable Content";
-	case 429: return "Too Many Requests";
-	case 431: return "Request Header Fields Too Large";
-	case 501: return "Not Implemented";
-	case 502: return "Bad Gateway";
-	case 504: return "Gateway Timeout";
-	default: return "Service Unavailable";
-	}
-}
+#define ALLOW_MAX 32 /* bytes of the list of all methods */
+#define BODY_MAX  (JSL_HTTP_DETAIL_MAX + 128)
 
 /* The beginning of a value, in ASCII. */
 static const char *shown(struct jsl_http__str value, char text[SHOWN_MAX + 1])
 {
-	size_t n = value.len < SHOWN_MAX ? value.len : SHOWN_MAX;
+	size_t n = jsl_min(value.len, SHOWN_MAX);
 
 	for (size_t i = 0; i < n; i++)
 		text[i] =
@@ -50,165 +30,137 @@ static const char *shown(struct jsl_http__str value, char text[SHOWN_MAX + 1])
 	return text;
 }
 
-static void explain_403(const struct jsl_http__rules *rules,
-			const struct jsl_http__head *head, char why[JSL_HTTP__WHY_MAX])
+static void explain_403(const struct jsl_http_req *req, char detail[JSL_HTTP_DETAIL_MAX])
 {
 	char host[SHOWN_MAX + 1], origin[SHOWN_MAX + 1];
 
-	shown(head->host, host);
-	if (!jsl_http__host_ok(rules, head))
-		snprintf(why, JSL_HTTP__WHY_MAX,
-			 ": the Host '%s' is no name of this server, which listens on "
-			 "loopback: use localhost or 127.0.0.1",
+	shown(req->head.host, host);
+	if (!jsl_http__host_ok(&req->conn->http->rules, &req->head))
+		snprintf(detail, JSL_HTTP_DETAIL_MAX,
+			 "the Host '%s' is no name of this server, which listens on "
+			 "loopback: use localhost or 127.0.0.1, or add the origin of "
+			 "your proxy to origins in the gateway's configuration",
 			 host);
 	else
-		snprintf(why, JSL_HTTP__WHY_MAX,
-			 ": the Origin '%s' is not this server, whose Host is '%s': web "
+		snprintf(detail, JSL_HTTP_DETAIL_MAX,
+			 "the Origin '%s' is not this server, whose Host is '%s': web "
 			 "pages of other sites cannot use it. Send the request from a "
 			 "program, without Origin",
-			 shown(head->origin, origin), host);
+			 shown(req->head.origin, origin), host);
 }
 
-static const char *reason(const struct jsl_http__verdict *v, int status)
+static void explain_413(const struct jsl_http_req *req, char detail[JSL_HTTP_DETAIL_MAX])
 {
+	bool is_configured = req->body.max == req->conn->http->rules.body_max;
+
+	snprintf(detail, JSL_HTTP_DETAIL_MAX,
+		 "the body has %s%" PRIu64 " bytes, and the limit is %" PRIu64
+		 ": shorten it%s",
+		 req->body.chunked ? "at least " : "", req->body.announced, req->body.max,
+		 is_configured ? ", or raise body-kb in gateway-limits" : "");
+}
+
+static const char *reason(const struct jsl_http_req *req, int status)
+{
+	const struct jsl_http__route_match *m = &req->match;
+
 	if (status == 403)
-		return ": this route is for administrators, and the request has a key";
-	if (v->key_status == 503)
-		return ": the key cannot be checked without a leader";
-	if (!v->problems)
+		return "this route is for administrators, and the request has a key";
+	if (m->key_status == 503)
+		return "the key cannot be checked without a leader";
+	if (!m->problems)
 		return "";
 	switch (status) {
+	case 400: return "the chunks of the body are malformed";
 	case 401:
-		return v->key_status != 0
-			       ? ": the key is unknown or deleted"
-			       : ": send a valid key or token as Authorization: Bearer";
-	case 404: return ": there is no such route; /openapi.json lists them";
-	case 405: return ": the header Allow lists the methods of this path";
-	default: return ": this gateway is stopping";
+		return m->key_status != 0
+			       ? "the key is unknown or deleted"
+			       : "send a valid key or token as Authorization: Bearer";
+	case 404: return "there is no such route; /openapi.json lists them";
+	case 405: return "the header Allow lists the methods of this path";
+	case 417: return "the header Expect can only be 100-continue";
+	default: return "this gateway is stopping";
 	}
 }
 
-void jsl_http__explain(struct jsl_http__conn *c, const struct jsl_http__head *head,
-		       int status)
-{
-	const struct jsl_http__rules *rules = &c->http->rules;
-	const struct jsl_http__verdict *v = &c->verdict;
-
-	if (status == 403 && v->key_status == 0)
-		explain_403(rules, head, c->why);
-	else if (status == 413)
-		snprintf(c->why, sizeof(c->why),
-			 ": the body has %s%llu bytes, and the limit is %llu: shorten "
-			 "it%s",
-			 head->chunked ? "at least " : "",
-			 (unsigned long long)head->length,
-			 (unsigned long long)v->body_max,
-			 v->body_max == rules->body_max
-				 ? ", or raise body-kb in gateway-limits"
-				 : "");
-	else
-		snprintf(c->why, sizeof(c->why), "%s", reason(v, status));
-}
-
-/* Formatting is slow, so all answers of a second share the text. */
-const char *jsl_http__date(struct jsl_http *h)
-{
-	time_t now = time(NULL);
-	struct tm tm;
-
-	if (now == h->date_s && h->date[0] != '\0')
-		return h->date;
-	h->date_s = now;
-	gmtime_r(&now, &tm);
-	(void)evutil_date_rfc1123(h->date, sizeof(h->date), &tm);
-	return h->date;
-}
-
-static const char *allow(unsigned int allowed, char line[ALLOW_MAX])
+static void set_allow(struct jsl_http_req *req)
 {
 	static const char *const names[] = {"GET, HEAD", "POST", "PUT", "DELETE"};
-	char *end = line;
+	char list[ALLOW_MAX] = "", *end = list;
 
-	for (int i = JSL_HTTP_GET; i <= JSL_HTTP_DELETE; i++)
-		if ((allowed & (1u << i)) != 0)
-			end = stpcpy(stpcpy(end, end == line ? "Allow: " : ", "),
-				     names[i]);
-	strcpy(end, "\r\n");
-	return line;
+	for (size_t i = 0; i < JSL_COUNT(names); i++)
+		if ((req->match.allowed & (1u << i)) != 0)
+			end = stpcpy(stpcpy(end, end == list ? "" : ", "), names[i]);
+	jsl_http_set(req, "Allow", list);
 }
 
-static const char *extra_header(const struct jsl_http__conn *c, char line[ALLOW_MAX])
+static void set_headers(struct jsl_http_req *req, int status)
 {
-	switch (c->status) {
-	case 401: return "WWW-Authenticate: Bearer\r\n";
-	case 405: return allow(c->verdict.allowed, line);
-	case 503: return "Retry-After: 1\r\n";
-	default: return "";
-	}
+	const struct jsl_http_route *route = req->match.route;
+
+	if (status == 401)
+		jsl_http_set(req, "WWW-Authenticate", "Bearer");
+	else if (status == 405)
+		set_allow(req);
+	else if (status == 503)
+		jsl_http_set(req, "Retry-After", "1");
+	if (route != NULL && route->refused != NULL)
+		jsl_http__add(req, req->conn->headers, route->refused);
 }
 
-static const char *problem_code(const struct jsl_http__conn *c)
+static const char *problem_code(const struct jsl_http_req *req, int status)
 {
-	switch (c->status) {
+	switch (status) {
 	case 401: return "no_key";
 	case 403: return "forbidden";
 	case 404: return "not_found";
 	case 405: return "method";
 	case 413: return "too_large";
-	default: return c->verdict.key_status == 503 ? "no_leader" : "full";
+	case 503: return req->match.key_status == 503 ? "no_leader" : "full";
+	default: return "bad_request";
 	}
 }
 
-static bool is_piston(const struct jsl_http__verdict *v)
+/* @detail is printable ASCII, so JSON minds only two of its characters. */
+static void reply_problem(struct jsl_http_req *req, int status, char *detail)
 {
-	return v->route != NULL && v->route->piston;
-}
+	const struct jsl_http_route *route = req->match.route;
+	char body[BODY_MAX];
 
-static const char *type_of(const struct jsl_http__verdict *v)
-{
-	if (!v->problems)
-		return JSL_HTTP_TEXT;
-	return is_piston(v) ? JSL_HTTP_JSON : JSL_HTTP_PROBLEM;
-}
-
-/* c->why is printable ASCII, so JSON minds only two of its characters. */
-static void write_problem(const struct jsl_http__conn *c, char body[BODY_MAX])
-{
-	char detail[JSL_HTTP__WHY_MAX];
-
-	snprintf(detail, sizeof(detail), "%s", c->why + strspn(c->why, ": "));
 	for (char *at = detail; (at = strpbrk(at, "\"\\")) != NULL;)
 		*at = '?';
-	if (is_piston(&c->verdict)) {
-		snprintf(body, BODY_MAX, "{\"message\":\"%s\"}\n", detail);
+	if (route != NULL && route->refuse != NULL) {
+		route->refuse(req, status, detail);
 		return;
 	}
-	snprintf(body, BODY_MAX,
+	snprintf(body, sizeof(body),
 		 "{\"status\":%d,\"title\":\"%s\",\"code\":\"%s\",\"detail\":\"%s\"}\n",
-		 c->status, jsl_http_phrase(c->status), problem_code(c), detail);
+		 status, jsl_http_phrase(status), problem_code(req, status), detail);
+	jsl_http_reply(req, status, JSL_HTTP_PROBLEM, body, strlen(body));
 }
 
-size_t jsl_http__refusal(const struct jsl_http__conn *c, char *buf, size_t size)
+void jsl_http__refuse(struct jsl_http_req *req, int status)
 {
-	const struct jsl_http_route *route = c->verdict.route;
-	const char *text = jsl_http_phrase(c->status);
-	char line[ALLOW_MAX], body[BODY_MAX];
-	char cors[JSL_HTTP__CORS_MAX];
-	int n;
+	struct jsl_http *h = req->conn->http;
+	char detail[JSL_HTTP_DETAIL_MAX], line[BODY_MAX];
 
-	if (c->verdict.problems)
-		write_problem(c, body);
+	h->stats.refused++;
+	h->stats.malformed += status == 400 || status == 431;
+	jsl_log_write(&h->log, JSL_LOG_VERBOSE, "http", "refused: %d", status);
+	if (status == 403 && req->match.key_status == 0)
+		explain_403(req, detail);
+	else if (status == 413)
+		explain_413(req, detail);
 	else
-		snprintf(body, sizeof(body), "%s%s\n", text, c->why);
-	n = snprintf(
-		buf, size,
-		"HTTP/1.1 %d %s\r\nDate: %s\r\n%s%s%sX-Content-Type-Options: nosniff\r\n"
-		"Content-Type: %s\r\nContent-Length: %zu\r\n"
-		"Connection: close\r\n\r\n%s",
-		c->status, text, jsl_http__date(c->http), extra_header(c, line),
-		route != NULL && route->refused != NULL ? route->refused : "",
-		jsl_http__cors_lines(c, cors), type_of(&c->verdict), strlen(body),
-		c->is_head ? "" : body);
-	assert(n > 0 && (size_t)n < size);
-	return (size_t)n;
+		snprintf(detail, sizeof(detail), "%s", reason(req, status));
+	req->conn->phase = JSL_HTTP__HANDLING;
+	req->refused = true;
+	set_headers(req, status);
+	if (req->match.problems) {
+		reply_problem(req, status, detail);
+		return;
+	}
+	snprintf(line, sizeof(line), "%s%s%s", jsl_http_phrase(status),
+		 detail[0] != '\0' ? ": " : "", detail);
+	jsl_http_reply_text(req, status, line);
 }

@@ -1,318 +1,220 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The functions for handlers: reading a request and answering it. Every body has a
- * type and nosniff. A value with control characters never becomes a header.
+ * Answers. These functions only fill the output buffer; conn.c writes it. Every body has
+ * a type and nosniff. A value with control characters never becomes a header. If memory
+ * is short, the connection is closed without the rest of its answer.
  */
 
 #include "config.h"
 
 #include <assert.h>
-#include <errno.h>
-#include <event2/buffer.h>
-#include <event2/keyvalq_struct.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
-#include <strings.h>
-#include <sys/queue.h>
-#include <sys/socket.h>
-#include <unistd.h>
+#include <time.h>
 
-#include "base/cleanup.h"
 #include "app/http/http_int.h"
+#include "base/cleanup.h"
 
-#define LOOK_MS 200
+/* The start of every answer. */
+#define PROTOCOL "HTTP/1."
 
-const char *jsl_http_header(const struct jsl_http_req *req, const char *name)
+const char *jsl_http_phrase(int status)
 {
-	return evhttp_find_header(evhttp_request_get_input_headers(req->ev), name);
-}
-
-void jsl_http_headers(const struct jsl_http_req *req,
-		      void (*fn)(void *arg, const char *name, const char *value),
-		      void *arg)
-{
-	struct evkeyval *header;
-
-	TAILQ_FOREACH(header, evhttp_request_get_input_headers(req->ev), next)
-	fn(arg, header->key, header->value);
-}
-
-struct jsl_bytes jsl_http_body(struct jsl_http_req *req)
-{
-	struct evbuffer *in = evhttp_request_get_input_buffer(req->ev);
-	size_t len = evbuffer_get_length(in);
-
-	if (len == 0)
-		return (struct jsl_bytes){.data = "", .len = 0};
-	return (struct jsl_bytes){.data = evbuffer_pullup(in, -1), .len = len};
-}
-
-void jsl_http_drop_body(struct jsl_http_req *req)
-{
-	struct evbuffer *in = evhttp_request_get_input_buffer(req->ev);
-
-	evbuffer_drain(in, evbuffer_get_length(in));
-}
-
-bool jsl_http_is_post(const struct jsl_http_req *req)
-{
-	return req->conn->is_post;
-}
-
-bool jsl_http_is_head(const struct jsl_http_req *req)
-{
-	return req->conn->is_head;
-}
-
-const uint8_t *jsl_http_key(const struct jsl_http_req *req)
-{
-	return req->conn->verdict.key_status != 0 ? req->conn->verdict.key : NULL;
-}
-
-const char *jsl_http_path(const struct jsl_http_req *req)
-{
-	const char *path = evhttp_uri_get_path(evhttp_request_get_evhttp_uri(req->ev));
-
-	return path != NULL ? path : "";
-}
-
-char *jsl_http_segment(const struct jsl_http_req *req)
-{
-	const char *path = jsl_http_path(req);
-	size_t at = strcspn(req->conn->verdict.route->path, "{"), len = 0;
-	jsl_autofree char *raw = NULL;
-	char *text;
-
-	if (strlen(path) <= at)
-		return strdup("");
-	raw = strndup(path + at, strcspn(path + at, "/"));
-	text = raw != NULL ? evhttp_uridecode(raw, 0, &len) : NULL;
-	if (text != NULL && strlen(text) != len)
-		text[0] = '\0';
-	return text;
-}
-
-const char *jsl_http_query(const struct jsl_http_req *req)
-{
-	const char *query = evhttp_uri_get_query(evhttp_request_get_evhttp_uri(req->ev));
-
-	return query != NULL ? query : "";
-}
-
-static bool accepts(const struct jsl_http_req *req, const char *type)
-{
-	const char *p = jsl_http_header(req, "Accept");
-
-	for (; p != NULL && *p != '\0'; p = strchr(p, ',')) {
-		size_t n = strlen(type);
-
-		p += strspn(p, ", \t");
-		if (strncasecmp(p, type, n) == 0 && strspn(p + n, ";, \t") > 0)
-			return true;
-		if (strcasecmp(p, type) == 0)
-			return true;
+	switch (status) {
+	case 200: return "OK";
+	case 201: return "Created";
+	case 202: return "Accepted";
+	case 204: return "No Content";
+	case 206: return "Partial Content";
+	case 304: return "Not Modified";
+	case 400: return "Bad Request";
+	case 401: return "Unauthorized";
+	case 403: return "Forbidden";
+	case 404: return "Not Found";
+	case 405: return "Method Not Allowed";
+	case 409: return "Conflict";
+	case 413: return "Content Too Large";
+	case 415: return "Unsupported Media Type";
+	case 416: return "Range Not Satisfiable";
+	case 417: return "Expectation Failed";
+	case 422: return "Unprocessable Content";
+	case 429: return "Too Many Requests";
+	case 431: return "Request Header Fields Too Large";
+	case 500: return "Internal Server Error";
+	case 501: return "Not Implemented";
+	case 502: return "Bad Gateway";
+	case 503: return "Service Unavailable";
+	case 504: return "Gateway Timeout";
+	default: return "";
 	}
-	return false;
 }
 
-bool jsl_http_wants_json(const struct jsl_http_req *req)
+/* ---- the head ---- */
+
+/* @r: the result of a function of evbuffer. */
+static void check(struct jsl_http_req *req, int r)
 {
-	return accepts(req, JSL_HTTP_JSON);
+	req->conn->closing |= r < 0;
 }
 
-bool jsl_http_wants_events(const struct jsl_http_req *req)
+void jsl_http__add(struct jsl_http_req *req, struct evbuffer *to, const char *text)
 {
-	return !req->conn->is_head && accepts(req, JSL_HTTP_EVENTS);
-}
-
-static bool is_dead(int fd)
-{
-	char byte;
-	ssize_t n = recv(fd, &byte, 1, MSG_PEEK | MSG_DONTWAIT);
-
-	return n == 0 || (n < 0 && errno != EAGAIN && errno != EINTR);
-}
-
-static void watch(struct jsl_http__conn *c, short what);
-
-/*
- * libevent reports a reset as readable, not as EV_CLOSED. If the next request makes the
- * socket readable instead, waiting for EV_READ would keep the loop busy. Then the event
- * waits for EV_CLOSED only, and a timer looks for a reset.
- */
-static void on_closed(evutil_socket_t fd, short what, void *arg)
-{
-	struct jsl_http__conn *c = arg;
-
-	if ((what & EV_CLOSED) != 0 || is_dead(fd))
-		evhttp_connection_free(c->evcon);
-	else
-		watch(c, EV_CLOSED);
-}
-
-static void watch(struct jsl_http__conn *c, short what)
-{
-	struct timeval look = {.tv_usec = LOOK_MS * 1000};
-
-	if (c->req.closed != NULL)
-		event_free(c->req.closed);
-	c->req.closed =
-		event_new(c->http->base, bufferevent_getfd(c->bev), what, on_closed, c);
-	if (c->req.closed != NULL)
-		event_add(c->req.closed, (what & EV_READ) != 0 ? NULL : &look);
-}
-
-void jsl_http_on_gone(struct jsl_http_req *req, jsl_http_gone_fn fn, void *arg)
-{
-	struct jsl_http__conn *c = req->conn;
-
-	assert(c->phase == JSL_HTTP__PENDING && req->closed == NULL);
-	req->gone = fn;
-	req->gone_arg = arg;
-	watch(c, EV_READ | EV_CLOSED);
+	check(req, evbuffer_add(to, text, strlen(text)));
 }
 
 void jsl_http_set(struct jsl_http_req *req, const char *name, const char *value)
 {
+	struct evbuffer *headers = req->conn->headers;
+
 	for (const unsigned char *p = (const unsigned char *)value; *p != '\0'; p++)
 		if (*p < 0x20 || *p == 0x7f)
 			return;
-	evhttp_add_header(evhttp_request_get_output_headers(req->ev), name, value);
+	jsl_http__add(req, headers, name);
+	jsl_http__add(req, headers, ": ");
+	jsl_http__add(req, headers, value);
+	jsl_http__add(req, headers, "\r\n");
 }
 
-/* @type and @length may be NULL. */
-static void set_common(struct jsl_http_req *req, const char *type, const char *length)
+/* RFC 9110, 6.6.1. Formatting is slow, so all answers of a second share the text. */
+static const char *date(struct jsl_http *h)
 {
-	/* evhttp adds it for HTTP/1.1 only */
-	jsl_http_set(req, "Date", jsl_http__date(req->conn->http));
-	if (type != NULL)
-		jsl_http_set(req, "Content-Type", type);
-	if (length != NULL)
-		jsl_http_set(req, "Content-Length", length);
-	jsl_http_set(req, "X-Content-Type-Options", "nosniff");
-	jsl_http__cors_set(req);
-	if (req->conn->close_after)
-		jsl_http_set(req, "Connection", "close");
+	time_t now = time(NULL);
+	struct tm tm;
+
+	if (now == h->date_s && h->date[0] != '\0')
+		return h->date;
+	h->date_s = now;
+	gmtime_r(&now, &tm);
+	(void)evutil_date_rfc1123(h->date, sizeof(h->date), &tm);
+	return h->date;
 }
 
-/* The handler has finished: none of its callbacks follows. */
-static void leave_handler(struct jsl_http_req *req)
-{
-	assert(req->conn->phase == JSL_HTTP__PENDING);
-	if (req->closed != NULL)
-		event_free(req->closed);
-	*req = (struct jsl_http_req){.conn = req->conn, .ev = req->ev};
-	req->conn->phase = JSL_HTTP__ANSWER;
-}
-
-/* Send an answer. @len is the length of the body, which the answer to a HEAD leaves out.
+/*
+ * A connection serves another request only if the end of this one is beyond doubt. A
+ * proxy could disagree about the end of a chunked body.
  */
-static void answer(struct jsl_http_req *req, int code, const char *type,
-		   struct evbuffer *body, uint64_t len)
+static void set_connection(struct jsl_http_req *req)
 {
-	struct jsl_http__conn *c = req->conn;
-	bool is_problem = c->verdict.problems && code >= 400;
+	const struct jsl_http__head *head = &req->head;
+
+	req->ends_early = req->refused || req->streams || head->chunked ||
+			  req->body.state != JSL_HTTP__COMPLETE;
+	req->keep_alive =
+		!req->ends_early && !head->close && (head->minor > 0 || head->keep_alive);
+	if (req->keep_alive) {
+		if (head->minor == 0)
+			jsl_http_set(req, "Connection", "keep-alive");
+		jsl_http_set(req, "Keep-Alive", req->conn->http->keep_alive);
+	} else if (req->ends_early || head->close) {
+		jsl_http_set(req, "Connection", "close");
+	}
+}
+
+static void set_length(struct jsl_http_req *req, uint64_t len)
+{
 	char text[24];
 
-	leave_handler(req);
-	snprintf(text, sizeof(text), "%llu", (unsigned long long)len);
-	set_common(req, type, code != 204 && code != 304 ? text : NULL);
-	jsl_http__set_unsent(c, c->is_head ? 0 : len);
-	c->http->stats.bytes_out += c->unsent;
-	evhttp_send_reply(req->ev, code, is_problem ? jsl_http_phrase(code) : NULL,
-			  c->is_head ? NULL : body);
+	if (len != JSL_HTTP_UNKNOWN_LEN) {
+		snprintf(text, sizeof(text), "%" PRIu64, len);
+		jsl_http_set(req, "Content-Length", text);
+	} else if (req->has_content && req->head.minor > 0) {
+		req->chunked = true;
+		jsl_http_set(req, "Transfer-Encoding", "chunked");
+	}
 }
 
-void jsl_http_reply_head(struct jsl_http_req *req, const char *type)
-{
-	struct evhttp_request *ev = req->ev;
-
-	assert(req->conn->is_head);
-	leave_handler(req);
-	set_common(req, type, NULL);
-	evhttp_send_reply(ev, 200, NULL, NULL);
-}
-
-void jsl_http_stream_begin(struct jsl_http_req *req, const char *type,
-			   void (*taken)(void *arg))
+/* @len is the length of the body, which the answer to a HEAD leaves out. */
+static void add_head(struct jsl_http_req *req, int code, const char *type, uint64_t len)
 {
 	struct jsl_http__conn *c = req->conn;
+	bool has_length = code != 204 && code != 304;
+	char line[64];
 
-	assert(req->gone != NULL);
-	req->taken = taken;
-	c->streams = c->close_after = true;
-	/* For keep-alive in HTTP/1.0, evhttp would announce a length of 0. */
-	evhttp_remove_header(evhttp_request_get_input_headers(req->ev), "Connection");
-	set_common(req, type, NULL);
-	evhttp_send_reply_start(req->ev, 200, NULL);
-	jsl_http__check_drain(c->http);
+	assert(c->phase == JSL_HTTP__HANDLING && code >= 200 && code <= 999);
+	req->has_content = has_length && !req->head.is_head;
+	jsl_http_set(req, "Date", date(c->http));
+	if (type != NULL)
+		jsl_http_set(req, "Content-Type", type);
+	if (has_length)
+		set_length(req, len);
+	jsl_http_set(req, "X-Content-Type-Options", "nosniff");
+	jsl_http__cors_set(req);
+	set_connection(req);
+	jsl_http__add(req, c->headers, "\r\n");
+
+	snprintf(line, sizeof(line), PROTOCOL "%d %d %s\r\n",
+		 req->refused ? 1 : req->head.minor, code, jsl_http_phrase(code));
+	jsl_http__add(req, c->out, line + req->probes);
+	req->probes = 0;
+	check(req, evbuffer_add_buffer(c->out, c->headers));
 }
 
-static void on_written(struct evhttp_connection *evcon, void *arg)
+/* A status line begins with the protocol, and a chunk's size may have leading zeros. */
+void jsl_http__add_probe(struct jsl_http_req *req)
 {
-	struct jsl_http__conn *c = arg;
-
-	(void)evcon;
-	/* With TLS the call is deferred, and may be that of an earlier write. */
-	if (c->unsent == 0 || evbuffer_get_length(bufferevent_get_output(c->bev)) > 0)
+	if (req->probes == strlen(PROTOCOL) || (req->streams && !req->chunked))
 		return;
-	jsl_http__set_unsent(c, 0);
-	if (c->req.taken != NULL)
-		c->req.taken(c->req.gone_arg);
+	check(req, evbuffer_add(req->conn->out,
+				req->streams ? "0" : &PROTOCOL[req->probes], 1));
+	req->probes++;
 }
 
-void jsl_http_stream_send(struct jsl_http_req *req, struct evbuffer *buf)
+static void count_content(struct jsl_http_req *req, uint64_t len)
 {
 	struct jsl_http__conn *c = req->conn;
 
-	c->http->stats.bytes_out += evbuffer_get_length(buf);
-	jsl_http__set_unsent(c, c->unsent + evbuffer_get_length(buf));
-	evhttp_send_reply_chunk_with_cb(req->ev, buf, on_written, c);
+	jsl_http__set_unsent(c, c->unsent + len);
+	if (!req->refused)
+		c->http->stats.bytes_out += len;
 }
 
-void jsl_http_stream_end(struct jsl_http_req *req)
+/* ---- whole answers ---- */
+
+/* The handler has finished: none of its callbacks follows. */
+static void finish(struct jsl_http_req *req)
 {
-	leave_handler(req);
-	evhttp_send_reply_end(req->ev);
+	assert(req->conn->phase == JSL_HTTP__HANDLING);
+	req->conn->phase = JSL_HTTP__WRITING;
+	jsl_http__conn_wake(req->conn);
 }
 
-/* Close the connection because there is no memory for an answer. */
-static void drop(struct jsl_http_req *req)
+/* Returns true if the caller has to add the @len bytes of the body to the output. */
+static bool answer(struct jsl_http_req *req, int code, const char *type, uint64_t len)
 {
-	req->gone = NULL;
-	evhttp_connection_free(req->conn->evcon);
-}
-
-void jsl_http_reply_buffer(struct jsl_http_req *req, int code, const char *type,
-			   struct evbuffer *buf)
-{
-	answer(req, code, type, buf, evbuffer_get_length(buf));
+	assert(!req->streams);
+	add_head(req, code, type, len);
+	finish(req);
+	if (req->has_content)
+		count_content(req, len);
+	return req->has_content && len > 0;
 }
 
 void jsl_http_reply(struct jsl_http_req *req, int code, const char *type,
 		    const void *data, size_t len)
 {
-	struct evbuffer *buf = evbuffer_new();
-
-	if (buf == NULL || evbuffer_add(buf, data, len) < 0)
-		drop(req);
-	else
-		answer(req, code, type, buf, len);
-	if (buf != NULL)
-		evbuffer_free(buf);
+	if (answer(req, code, type, len))
+		check(req, evbuffer_add(req->conn->out, data, len));
 }
 
 void jsl_http_reply_text(struct jsl_http_req *req, int code, const char *text)
 {
-	struct evbuffer *buf = evbuffer_new();
+	if (answer(req, code, JSL_HTTP_TEXT, strlen(text) + 1))
+		check(req, evbuffer_add_printf(req->conn->out, "%s\n", text));
+}
 
-	if (buf == NULL || evbuffer_add_printf(buf, "%s\n", text) < 0)
-		drop(req);
-	else
-		jsl_http_reply_buffer(req, code, JSL_HTTP_TEXT, buf);
-	if (buf != NULL)
-		evbuffer_free(buf);
+void jsl_http_reply_buffer(struct jsl_http_req *req, int code, const char *type,
+			   struct evbuffer *buf)
+{
+	if (answer(req, code, type, evbuffer_get_length(buf)))
+		check(req, evbuffer_add_buffer(req->conn->out, buf));
+	jsl_http__clear(buf);
+}
+
+void jsl_http_reply_head(struct jsl_http_req *req, const char *type)
+{
+	assert(req->head.is_head);
+	(void)answer(req, 200, type, JSL_HTTP_UNKNOWN_LEN);
 }
 
 static void unref_blob(const void *data, size_t len, void *arg)
@@ -325,28 +227,21 @@ static void unref_blob(const void *data, size_t len, void *arg)
 void jsl_http_reply_blob(struct jsl_http_req *req, int code, const char *type,
 			 struct jsl_blob *blob)
 {
-	struct evbuffer *buf = evbuffer_new();
-	size_t len = jsl_blob_len(blob);
-	int r = buf == NULL ? -1 : 0;
+	int r;
 
-	if (r == 0 && len > 0 && !req->conn->is_head) {
-		r = evbuffer_add_reference(buf, jsl_blob_data(blob), len, unref_blob,
-					   blob);
-		if (r == 0)
-			jsl_blob_ref(blob);
-	}
-	if (r < 0)
-		drop(req);
-	else
-		answer(req, code, type, buf, len);
-	if (buf != NULL)
-		evbuffer_free(buf);
+	if (!answer(req, code, type, jsl_blob_len(blob)))
+		return;
+	r = evbuffer_add_reference(req->conn->out, jsl_blob_data(blob),
+				   jsl_blob_len(blob), unref_blob, blob);
+	if (r == 0)
+		jsl_blob_ref(blob);
+	check(req, r);
 }
 
 /* Our files have no validator, so no If-Range matches. HEAD has no ranges. */
 static struct jsl_http__range select_range(struct jsl_http_req *req, uint64_t size)
 {
-	bool whole = req->conn->is_head || jsl_http_header(req, "If-Range") != NULL;
+	bool whole = req->head.is_head || jsl_http_header(req, "If-Range") != NULL;
 	struct jsl_http__range part =
 		jsl_http__range(whole ? NULL : jsl_http_header(req, "Range"), size);
 	char text[72];
@@ -365,21 +260,71 @@ static struct jsl_http__range select_range(struct jsl_http_req *req, uint64_t si
 void jsl_http_reply_file(struct jsl_http_req *req, const char *type, int fd, uint64_t len)
 {
 	struct jsl_http__range part = select_range(req, len);
-	struct evbuffer *buf = evbuffer_new();
-	int r = buf == NULL ? -1 : 0;
+	jsl_autoclose int file = fd;
+	int r;
 
-	if (r == 0 && part.len > 0 && !req->conn->is_head) {
-		/* This takes fd on success. */
-		r = evbuffer_add_file(buf, fd, (ev_off_t)part.first, (ev_off_t)part.len);
-		if (r == 0)
-			fd = -1;
+	if (!answer(req, part.status, type, part.len))
+		return;
+	r = evbuffer_add_file(req->conn->out, file, (ev_off_t)part.first,
+			      (ev_off_t)part.len);
+	if (r == 0)
+		(void)jsl_steal_fd(&file); /* the buffer has taken it */
+	check(req, r);
+}
+
+/* ---- streams ---- */
+
+void jsl_http_reply_stream(struct jsl_http_req *req, int code, const char *type,
+			   uint64_t len, void (*taken)(void *arg))
+{
+	assert(req->gone != NULL && !req->streams);
+	req->streams = true;
+	req->taken = taken;
+	req->unstreamed = len;
+	add_head(req, code, type, len);
+	req->ends_by_close =
+		req->has_content && !req->chunked && len == JSL_HTTP_UNKNOWN_LEN;
+	jsl_http__conn_wake(req->conn);
+	jsl_http__check_drain(req->conn->http);
+}
+
+void jsl_http_stream_begin(struct jsl_http_req *req, const char *type,
+			   void (*taken)(void *arg))
+{
+	jsl_http_reply_stream(req, 200, type, JSL_HTTP_UNKNOWN_LEN, taken);
+}
+
+void jsl_http_stream_send(struct jsl_http_req *req, struct evbuffer *buf)
+{
+	struct evbuffer *out = req->conn->out;
+	size_t len = evbuffer_get_length(buf);
+
+	assert(req->streams && len > 0 && len <= req->unstreamed);
+	req->unstreamed -= len;
+	req->owes_taken = true;
+	req->probes = 0;
+	if (req->chunked)
+		check(req, evbuffer_add_printf(out, "%zx\r\n", len));
+	if (req->has_content) {
+		count_content(req, len);
+		check(req, evbuffer_add_buffer(out, buf));
 	}
-	if (fd >= 0)
-		close(fd);
-	if (r < 0)
-		drop(req);
-	else
-		answer(req, part.status, type, buf, part.len);
-	if (buf != NULL)
-		evbuffer_free(buf);
+	if (req->chunked)
+		jsl_http__add(req, out, "\r\n");
+	jsl_http__clear(buf);
+	jsl_http__conn_wake(req->conn);
+}
+
+void jsl_http_stream_end(struct jsl_http_req *req)
+{
+	assert(req->streams);
+	if (req->chunked)
+		jsl_http__add(req, req->conn->out, "0\r\n\r\n");
+	finish(req);
+}
+
+void jsl_http_abort(struct jsl_http_req *req)
+{
+	req->conn->closing = true;
+	finish(req);
 }

@@ -1,14 +1,16 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The HTTP server: its options, tokens and socket, and its end. gate.c has the
+ * The HTTP server: its options, tokens and socket, and its end. conn.c has the
  * connections.
  */
 
 #include "config.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <event2/listener.h>
 #include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -19,7 +21,6 @@
 #include "app/http/http_int.h"
 
 #define ACCEPT_RETRY_MS 100
-#define PARKED_S	86400
 #define BACKLOG		512
 
 static const uint8_t mapped[12] = {[10] = 0xff, [11] = 0xff};
@@ -42,52 +43,35 @@ static socklen_t to_sockaddr(const struct jsl_addr *addr, struct sockaddr_storag
 	return sizeof(*in6);
 }
 
-static void on_retry(evutil_socket_t fd, short what, void *arg);
-
-/* Start the timer: a short time without accepting, or a very long one while accepting. */
-static void rest(struct jsl_http *h, bool for_ever)
+static void on_accept(struct evconnlistener *listener, evutil_socket_t fd,
+		      struct sockaddr *addr, int len, void *arg)
 {
-	const struct timeval retry = {.tv_usec = ACCEPT_RETRY_MS * 1000};
-	const struct timeval parked = {.tv_sec = PARKED_S};
+	struct jsl_http *h = arg;
 
-	event_add(h->retry, for_ever ? &parked : &retry);
-}
-
-struct search {
-	const struct evconnlistener *listener;
-	struct jsl_http *found;
-};
-
-static int is_it(const struct event_base *base, const struct event *ev, void *arg)
-{
-	struct search *s = arg;
-	struct jsl_http *h = event_get_callback_arg(ev);
-
-	(void)base;
-	if (event_get_callback(ev) == on_retry && h->listener == s->listener)
-		s->found = h;
-	return s->found != NULL;
+	(void)listener;
+	(void)addr;
+	(void)len;
+	if (jsl_http__conn_new(h, fd) < 0)
+		h->stats.accept_errors++;
+	h->shortage_logged = false;
 }
 
 /*
  * The process has no free descriptors. The listener stays readable, which would keep the
- * loop busy, so it pauses. @arg is evhttp, which owns the listener. The server is found
- * through its timer, which is always pending for this reason.
+ * loop busy, so it pauses.
  */
 static void on_accept_error(struct evconnlistener *listener, void *arg)
 {
-	struct search s = {.listener = listener};
-	int err = EVUTIL_SOCKET_ERROR();
+	const struct timeval pause = {.tv_usec = ACCEPT_RETRY_MS * 1000};
+	struct jsl_http *h = arg;
 
-	(void)arg;
-	(void)event_base_foreach_event(evconnlistener_get_base(listener), is_it, &s);
-	if (s.found == NULL)
-		return;
-	if (s.found->stats.accept_errors++ == s.found->accept_errors_told)
-		jsl_log_write(&s.found->log, JSL_LOG_WARN, "http", "accept: %s",
-			      evutil_socket_error_to_string(err));
+	if (!h->shortage_logged)
+		jsl_log_write(&h->log, JSL_LOG_WARN, "http", "accept: %s",
+			      strerror(errno));
+	h->shortage_logged = true;
+	h->stats.accept_errors++;
 	evconnlistener_disable(listener);
-	rest(s.found, false);
+	event_add(h->retry, &pause);
 }
 
 static void on_retry(evutil_socket_t fd, short what, void *arg)
@@ -96,7 +80,6 @@ static void on_retry(evutil_socket_t fd, short what, void *arg)
 
 	(void)fd;
 	(void)what;
-	rest(h, true);
 	if (!h->draining)
 		evconnlistener_enable(h->listener);
 }
@@ -111,6 +94,17 @@ static void on_idle(evutil_socket_t fd, short what, void *arg)
 	h->drained = NULL;
 	if (drained != NULL)
 		drained(h->drained_arg);
+}
+
+void jsl_http__check_drain(struct jsl_http *h)
+{
+	if (!h->draining || h->drained == NULL)
+		return;
+	jsl_list_foreach (it, &h->conns)
+		if (jsl_http__conn_is_busy(
+			    jsl_container_of(it, struct jsl_http__conn, node)))
+			return;
+	event_active(h->idle, EV_TIMEOUT, 0);
 }
 
 void jsl_http_drain(struct jsl_http *h, void (*fn)(void *arg), void *arg)
@@ -130,10 +124,11 @@ static int start_listening(struct jsl_http *h, char *errmsg, size_t errmsg_size)
 	struct sockaddr_storage ss;
 	socklen_t len = to_sockaddr(&h->addr, &ss);
 	struct sockaddr_in *in4 = (struct sockaddr_in *)&ss;
+	int fd, on = 1;
 
 	if (ss.ss_family == AF_INET6)
 		flags |= LEV_OPT_BIND_IPV6ONLY;
-	h->listener = evconnlistener_new_bind(h->base, NULL, h, flags, BACKLOG,
+	h->listener = evconnlistener_new_bind(h->base, on_accept, h, flags, BACKLOG,
 					      (struct sockaddr *)&ss, (int)len);
 	if (h->listener == NULL) {
 		int r = errno != 0 ? -errno : -EINVAL;
@@ -145,18 +140,14 @@ static int start_listening(struct jsl_http *h, char *errmsg, size_t errmsg_size)
 				 : "");
 		return r;
 	}
-	len = sizeof(ss);
-	if (getsockname(evconnlistener_get_fd(h->listener), (struct sockaddr *)&ss,
-			&len) == 0)
-		h->addr.port = ntohs(in4->sin_port); /* the port has the same offset in
-							IPv4 and IPv6 */
-	if (evhttp_bind_listener(h->ev, h->listener) == NULL) {
-		evconnlistener_free(h->listener);
-		h->listener = NULL;
-		return -ENOMEM;
-	}
 	evconnlistener_set_error_cb(h->listener, on_accept_error);
-	rest(h, true);
+	fd = evconnlistener_get_fd(h->listener);
+	/* Connections inherit this. No write waits for another one to complete it. */
+	(void)setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
+	len = sizeof(ss);
+	/* The port has the same offset in IPv4 and IPv6. */
+	if (getsockname(fd, (struct sockaddr *)&ss, &len) == 0)
+		h->addr.port = ntohs(in4->sin_port);
 	return 0;
 }
 
@@ -182,7 +173,8 @@ static int set_options(struct jsl_http *h, const struct jsl_http_opts *opts)
 {
 	if (opts->n_routes > JSL_HTTP_ROUTES_MAX || opts->request_ms == 0 ||
 	    opts->connections == 0 || opts->body_max == 0 ||
-	    (opts->tls_cert == NULL) != (opts->tls_key == NULL))
+	    (opts->tls_cert == NULL) != (opts->tls_key == NULL) ||
+	    (opts->token_file != NULL && opts->read_tokens == NULL))
 		return -EINVAL;
 	h->base = opts->base;
 	h->log = opts->log;
@@ -190,7 +182,9 @@ static int set_options(struct jsl_http *h, const struct jsl_http_opts *opts)
 	h->max_conns = opts->connections;
 	h->request_tv.tv_sec = (time_t)(opts->request_ms / 1000);
 	h->request_tv.tv_usec = (suseconds_t)(opts->request_ms % 1000 * 1000);
-	h->write_tv = h->request_tv;
+	snprintf(h->keep_alive, sizeof(h->keep_alive), "timeout=%llu",
+		 (unsigned long long)(opts->request_ms / 1000));
+	h->read_tokens = opts->read_tokens;
 	if (opts->n_routes > 0)
 		memcpy(h->routes, opts->routes, opts->n_routes * sizeof(*opts->routes));
 	if (copy(&h->token_file, opts->token_file) < 0 ||
@@ -198,7 +192,6 @@ static int set_options(struct jsl_http *h, const struct jsl_http_opts *opts)
 	    copy(&h->tls_key, opts->tls_key) < 0)
 		return -ENOMEM;
 	h->rules = (struct jsl_http__rules){
-		.tokens = &h->tokens,
 		.loopback = jsl_addr_is_loopback(&opts->addr),
 		.body_max = opts->body_max,
 		.routes = h->routes,
@@ -209,48 +202,37 @@ static int set_options(struct jsl_http *h, const struct jsl_http_opts *opts)
 	return set_origins(&h->rules, opts);
 }
 
-static int start_evhttp(struct jsl_http *h)
+static int make_events(struct jsl_http *h)
 {
 	const struct timeval *common;
 
-	h->ev = evhttp_new(h->base);
 	h->retry = evtimer_new(h->base, on_retry, h);
 	h->idle = event_new(h->base, -1, 0, on_idle, h);
 	common = event_base_init_common_timeout(h->base, &h->request_tv);
-	if (h->ev == NULL || h->retry == NULL || h->idle == NULL)
+	if (h->retry == NULL || h->idle == NULL)
 		return -ENOMEM;
+	/* Timers of equal length share a queue, which is cheaper. */
 	if (common != NULL)
-		h->request_tv = *common; /* timers of equal length share a queue, which is
-					    cheaper */
-	evhttp_set_max_headers_size(h->ev, JSL_HTTP_HEAD_MAX);
-	evhttp_set_max_body_size(h->ev, (ev_ssize_t)h->rules.body_max);
-	evhttp_set_default_content_type(h->ev, NULL);
-	evhttp_set_allowed_methods(h->ev, UINT16_MAX);
-	evhttp_set_bevcb(h->ev, jsl_http__conn_new, h);
-	evhttp_set_gencb(h->ev, jsl_http__on_request, h);
+		h->request_tv = *common;
 	return 0;
-}
-
-static bool same(const struct jsl_conf_secrets *a, const struct jsl_conf_secrets *b)
-{
-	return a->len == b->len && (a->len == 0 || memcmp(a->text, b->text, a->len) == 0);
 }
 
 static int load_tokens(struct jsl_http *h, char *errmsg, size_t size)
 {
-	struct jsl_conf_secrets tokens;
+	struct jsl_http_tokens tokens = {0}, *old = &h->rules.tokens;
 	int r;
 
 	if (h->token_file == NULL)
 		return 0;
-	r = jsl_conf_read_tokens(&tokens, h->token_file, errmsg, size);
+	r = h->read_tokens(&tokens, h->token_file, errmsg, size);
 	if (r < 0)
 		return r;
-	if (h->tokens.n > 0 && !same(&h->tokens, &tokens))
+	assert(tokens.n > 0);
+	if (old->n > 0 && memcmp(old->items, tokens.items, sizeof(tokens.items)) != 0)
 		jsl_log_write(&h->log, JSL_LOG_INFO, "http", "%s: %zu tokens now",
 			      h->token_file, tokens.n);
-	jsl_conf_secrets_deinit(&h->tokens);
-	h->tokens = tokens;
+	*old = tokens;
+	explicit_bzero(&tokens, sizeof(tokens));
 	return 0;
 }
 
@@ -263,15 +245,13 @@ int jsl_http_new(struct jsl_http **ret_h, const struct jsl_http_opts *opts, char
 	if (h == NULL)
 		return -ENOMEM;
 	jsl_list_init(&h->conns);
-	jsl_list_init(&h->lingers);
-	jsl_map_init(&h->by_evcon, 0);
 	r = set_options(h, opts);
 	if (r == 0)
 		r = load_tokens(h, errmsg, errmsg_size);
 	if (r == 0)
 		r = jsl_http__tls_load(h, errmsg, errmsg_size);
 	if (r == 0)
-		r = start_evhttp(h);
+		r = make_events(h);
 	if (r == 0)
 		r = start_listening(h, errmsg, errmsg_size);
 	if (r < 0) {
@@ -287,23 +267,21 @@ void jsl_http_free(struct jsl_http *h)
 	if (h == NULL)
 		return;
 	h->draining = false;
-	if (h->ev != NULL)
-		evhttp_free(h->ev); /* calls on_close() of every connection */
+	if (h->listener != NULL)
+		evconnlistener_free(h->listener);
 	jsl_list_foreach_safe (it, &h->conns)
 		jsl_http__conn_free(jsl_container_of(it, struct jsl_http__conn, node));
-	jsl_http__linger_all_free(h);
 	if (h->retry != NULL)
 		event_free(h->retry);
 	if (h->idle != NULL)
 		event_free(h->idle);
-	jsl_map_deinit(&h->by_evcon);
 	jsl_http__tls_drop(h);
 	for (size_t i = 0; i < h->rules.n_origins; i++)
 		free(h->rules.origins[i]);
 	free(h->tls_cert);
 	free(h->tls_key);
 	free(h->token_file);
-	jsl_conf_secrets_deinit(&h->tokens);
+	explicit_bzero(&h->rules.tokens, sizeof(h->rules.tokens));
 	free(h);
 }
 

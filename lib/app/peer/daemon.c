@@ -77,6 +77,7 @@ static int listen_http(struct status *s, const struct jsl_conf *conf,
 	opts.routes = routes;
 	opts.n_routes = JSL_MONITORING_ROUTES;
 	opts.token_file = self->token_file;
+	opts.read_tokens = jsl_conf_http_tokens;
 	opts.request_ms = conf->gateway.request_ms;
 	if (jsl_http_new(&s->http, &opts, errmsg, sizeof(errmsg)) < 0)
 		return daemon_fail(s->node->daemon->program, "%s", errmsg);

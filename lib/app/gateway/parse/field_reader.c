@@ -8,7 +8,6 @@
 
 #include "config.h"
 
-#include <event2/http.h>
 #include <openssl/evp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -17,6 +16,7 @@
 
 #include "base/cleanup.h"
 #include "app/gateway/parse/field_reader.h"
+#include "app/http/http.h"
 #include "base/utf8.h"
 
 #define SHOWN_MAX  64 /* bytes of an unknown name */
@@ -638,7 +638,9 @@ static bool read_parameter(struct jsl_reader *r, const struct jsl_field *fields,
 			   ProtobufCMessage *m, const char *pair)
 {
 	size_t n = strcspn(pair, "="), len = 0;
-	jsl_autofree char *value = evhttp_uridecode(pair + n + (pair[n] == '='), 1, &len);
+	const char *raw = pair + n + (pair[n] == '=');
+	jsl_autofree char *value =
+		jsl_http_unescape((struct jsl_bytes){raw, strlen(raw)}, true, &len);
 	const struct jsl_field *f;
 
 	if (value == NULL)

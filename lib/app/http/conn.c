@@ -1,0 +1,515 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * A connection. It reads a head and a body, calls the handler, writes the answer, and
+ * resets itself for the next request. Pipelined requests wait in the input buffer.
+ *
+ * Every event ends in serve(), which does all the work that is possible and then chooses
+ * the next events. Only serve() calls handlers, and it frees the connection only as its
+ * last step. The socket stays in epoll between requests, and an answer is written at
+ * once. So a small request costs one read and one write.
+ */
+
+#include "config.h"
+
+#include <assert.h>
+#include <errno.h>
+#include <poll.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "app/http/http_int.h"
+#include "base/util.h"
+
+#define CHECK_MS       200 /* between two checks of a socket that is not read */
+#define LINGERING_MAX  64  /* connections at once; others are closed immediately */
+#define LINGER_QUIET_S 2   /* without input, after which lingering ends */
+
+static_assert(JSL_HTTP__LINE_MAX <= JSL_HTTP_HEAD_MAX, "the input holds a whole line");
+
+static bool is_in(const struct jsl_http__conn *c, enum jsl_http__phase phase)
+{
+	return c->phase == phase && !c->closing;
+}
+
+static void stop_timer(struct jsl_http__conn *c)
+{
+	if (c->running != JSL_HTTP__NO_TIMER)
+		event_del(c->timer);
+	c->running = JSL_HTTP__NO_TIMER;
+}
+
+/* ---- the request ---- */
+
+/* The input as one string. It is empty if memory is short. */
+static struct jsl_http__str input(struct jsl_http__conn *c)
+{
+	size_t len = evbuffer_get_length(c->in);
+	const char *data = len > 0 ? (const char *)evbuffer_pullup(c->in, -1) : "";
+
+	c->closing |= data == NULL;
+	return data != NULL ? (struct jsl_http__str){data, len}
+			    : (struct jsl_http__str){"", 0};
+}
+
+static void call_handler(struct jsl_http__conn *c)
+{
+	const struct jsl_http_route *route = c->req.match.route;
+
+	stop_timer(c);
+	c->phase = JSL_HTTP__HANDLING;
+	c->http->stats.requests++;
+	route->fn(route->arg, &c->req);
+}
+
+/* Take a head of @len bytes from the input. Returns 0, or the status of the refusal. */
+static int take_head(struct jsl_http__conn *c, size_t len)
+{
+	struct jsl_http_req *req = &c->req;
+	int status;
+
+	req->text = malloc(len);
+	if (req->text == NULL || evbuffer_remove(c->in, req->text, len) != (int)len)
+		return 503;
+	if (jsl_http__head_parse(&req->head, req->text, len) != 0) {
+		req->head = (struct jsl_http__head){0};
+		return 400;
+	}
+	status = jsl_http__route(&c->http->rules, &req->head, &req->match);
+	req->body = jsl_http__body_start(&req->head, req->match.body_max);
+	return status == 0 && c->http->draining ? 503 : status;
+}
+
+static void read_head(struct jsl_http__conn *c)
+{
+	struct jsl_http_req *req = &c->req;
+	struct jsl_http__str in = input(c);
+	int len, status;
+
+	/* Some old clients send an empty line behind a body (RFC 9112, 2.2). */
+	if (!req->skipped_line && in.len >= 2 && memcmp(in.p, "\r\n", 2) == 0) {
+		req->skipped_line = true;
+		req->scanned = 0;
+		(void)evbuffer_drain(c->in, 2);
+		in = input(c);
+	}
+	len = jsl_http__head_end(in.p, in.len, req->scanned);
+	req->scanned = in.len;
+	if (len == 0) {
+		c->closing |= c->eof;
+		return;
+	}
+	status = len < 0 ? -len : take_head(c, (size_t)len);
+	if (status != 0)
+		jsl_http__refuse(req, status);
+	else if (req->match.route->streams_body)
+		call_handler(c);
+	else
+		c->phase = JSL_HTTP__READING_BODY;
+}
+
+/* The body is malformed or too large. A handler that has the request loses it. */
+static void refuse_body(struct jsl_http__conn *c, int status)
+{
+	struct jsl_http_req *req = &c->req;
+
+	if (req->streams) {
+		c->closing = true;
+		return;
+	}
+	jsl_http__clear(c->headers);
+	jsl_http__refuse(req, status);
+	if (req->gone != NULL)
+		req->gone(req->arg);
+}
+
+/* A client with Expect waits for this before it sends the body. */
+static void invite_body(struct jsl_http__conn *c)
+{
+	struct jsl_http_req *req = &c->req;
+
+	if (req->head.expects_continue && jsl_http__has_body(&req->head) &&
+	    !req->streams && evbuffer_get_length(c->in) == 0)
+		jsl_http__add(req, c->out, "HTTP/1.1 100 Continue\r\n\r\n");
+	req->head.expects_continue = false;
+}
+
+/*
+ * Move the body from the input to c->content. Returns true when the body is complete, or
+ * c->content has @max bytes.
+ */
+static bool read_content(struct jsl_http__conn *c, size_t max)
+{
+	struct jsl_http__body *body = &c->req.body;
+	struct jsl_http__str in = input(c), rest = in, content;
+	size_t room = max - evbuffer_get_length(c->content);
+	int n;
+
+	invite_body(c);
+	while ((n = jsl_http__body_next(body, rest, room, &content)) > 0) {
+		if (content.len > 0)
+			c->closing |=
+				evbuffer_add(c->content, content.p, content.len) < 0;
+		room -= content.len;
+		rest = (struct jsl_http__str){rest.p + n, rest.len - (size_t)n};
+	}
+	(void)evbuffer_drain(c->in, in.len - rest.len);
+	if (n < 0)
+		refuse_body(c, -n);
+	else if (body->state == JSL_HTTP__COMPLETE || room == 0)
+		return !c->closing;
+	else
+		c->closing |= c->eof;
+	return false;
+}
+
+static void deliver_piece(struct jsl_http__conn *c)
+{
+	struct jsl_bytes piece = jsl_http_body(&c->req);
+	jsl_http_piece_fn fn = c->req.on_piece;
+
+	stop_timer(c);
+	c->req.on_piece = NULL;
+	if (piece.data != NULL)
+		fn(c->req.arg, piece);
+	else
+		c->closing = true;
+	jsl_http__clear(c->content);
+}
+
+static void read_request(struct jsl_http__conn *c)
+{
+	if (is_in(c, JSL_HTTP__READING_HEAD))
+		read_head(c);
+	if (is_in(c, JSL_HTTP__READING_BODY) && read_content(c, SIZE_MAX))
+		call_handler(c);
+	while (is_in(c, JSL_HTTP__HANDLING) && c->req.on_piece != NULL &&
+	       read_content(c, JSL_HTTP_PIECE_BYTES))
+		deliver_piece(c);
+}
+
+/* ---- the answer ---- */
+
+static void flush(struct jsl_http__conn *c)
+{
+	size_t before = evbuffer_get_length(c->out);
+
+	if (!c->closing && jsl_http__send(c) < 0)
+		c->closing = true;
+	/* Progress restarts the writer's timeout. */
+	if (evbuffer_get_length(c->out) < before &&
+	    event_pending(c->writer, EV_WRITE, NULL))
+		event_add(c->writer, &c->http->request_tv);
+}
+
+static void reset(struct jsl_http__conn *c)
+{
+	free(c->req.text);
+	c->req = (struct jsl_http_req){.conn = c};
+	c->phase = JSL_HTTP__READING_HEAD;
+	jsl_http__clear(c->content);
+	stop_timer(c);
+}
+
+/*
+ * A socket that is closed with unread bytes resets the connection, and the client may
+ * lose the last answer. Many clients read only after they have sent their whole body. So
+ * the input is discarded until the client closes or is quiet, for request_ms at most.
+ */
+static void linger(struct jsl_http__conn *c)
+{
+	const struct timeval quiet = {.tv_sec = LINGER_QUIET_S};
+
+	jsl_http__transport_deinit(c, true);
+	(void)shutdown(c->fd, SHUT_WR);
+	jsl_http__clear(c->in);
+	c->phase = JSL_HTTP__LINGERING;
+	c->http->stats.connections--;
+	c->http->n_lingering++;
+	c->closing = event_add(c->reader, &quiet) < 0;
+}
+
+/* The whole answer is in the socket. */
+static void end_request(struct jsl_http__conn *c)
+{
+	bool keep_alive = c->req.keep_alive;
+	bool sends_more = c->req.ends_early || evbuffer_get_length(c->in) > 0;
+
+	reset(c);
+	if (!keep_alive && sends_more && !c->eof && c->http->n_lingering < LINGERING_MAX)
+		linger(c);
+	else if (!keep_alive)
+		c->closing = true;
+	jsl_http__check_drain(c->http);
+}
+
+/* Returns true if the answer is complete, and the next request may be read. */
+static bool write_answer(struct jsl_http__conn *c)
+{
+	struct jsl_http_req *req = &c->req;
+
+	c->woken = false;
+	flush(c);
+	if (evbuffer_get_length(c->out) > 0)
+		return false;
+	jsl_http__set_unsent(c, 0);
+	if (is_in(c, JSL_HTTP__WRITING)) {
+		end_request(c);
+		return is_in(c, JSL_HTTP__READING_HEAD);
+	}
+	if (is_in(c, JSL_HTTP__HANDLING) && req->owes_taken) {
+		req->owes_taken = false;
+		if (req->taken != NULL)
+			req->taken(req->arg);
+	}
+	return false;
+}
+
+/* ---- a client that leaves ---- */
+
+static short socket_events(const struct jsl_http__conn *c)
+{
+	struct pollfd p = {.fd = c->fd, .events = POLLRDHUP};
+
+	(void)poll(&p, 1, 0);
+	return p.revents;
+}
+
+/*
+ * A FIN comes from a client that has left, and also from one that only shuts down its
+ * sending side. Only the first answers new data with a reset. So the server sends a byte
+ * of the answer ahead. It does so again after 1, 2, 4 ... checks, because the client may
+ * leave later, and a TCP proxy notices that only when it has passed on a byte.
+ */
+static void check_client(struct jsl_http__conn *c)
+{
+	struct jsl_http_req *req = &c->req;
+
+	if (c->eof || (socket_events(c) & POLLRDHUP) != 0) {
+		/* An incomplete body may still need a 100 Continue before the answer. */
+		if ((req->checks & (req->checks - 1)) == 0 &&
+		    (!req->head.expects_continue || req->streams))
+			jsl_http__add_probe(req);
+		req->checks++;
+		flush(c);
+	}
+	c->closing |= (socket_events(c) & (POLLERR | POLLHUP)) != 0;
+}
+
+/* ---- events ---- */
+
+/* The input buffer is bounded: a full one holds a head, or a line of a chunked body. */
+static bool wants_input(const struct jsl_http__conn *c)
+{
+	return !c->eof && !c->tls_wants_write &&
+	       evbuffer_get_length(c->in) < JSL_HTTP_HEAD_MAX;
+}
+
+static enum jsl_http__timer timer_of(const struct jsl_http__conn *c)
+{
+	switch (c->phase) {
+	case JSL_HTTP__READING_HEAD:
+		/* One byte may be half of an empty line, which begins no request. */
+		return evbuffer_get_length(c->in) > 1 ? JSL_HTTP__REQUEST_TIMER
+						      : JSL_HTTP__IDLE_TIMER;
+	case JSL_HTTP__READING_BODY: return JSL_HTTP__REQUEST_TIMER;
+	case JSL_HTTP__HANDLING:
+		if (c->req.on_piece != NULL)
+			return JSL_HTTP__REQUEST_TIMER;
+		return wants_input(c) ? JSL_HTTP__NO_TIMER : JSL_HTTP__CHECK_TIMER;
+	case JSL_HTTP__LINGERING: return JSL_HTTP__LINGER_TIMER;
+	default: return JSL_HTTP__NO_TIMER;
+	}
+}
+
+static int set_timer(struct jsl_http__conn *c, enum jsl_http__timer timer)
+{
+	const struct timeval check = {.tv_usec = CHECK_MS * 1000};
+
+	if (timer == c->running)
+		return 0;
+	c->running = timer;
+	if (timer == JSL_HTTP__NO_TIMER)
+		return event_del(c->timer);
+	return event_add(c->timer,
+			 timer == JSL_HTTP__CHECK_TIMER ? &check : &c->http->request_tv);
+}
+
+static int set_event(struct event *ev, bool wanted, const struct timeval *timeout)
+{
+	if (wanted == (event_pending(ev, EV_READ | EV_WRITE, NULL) != 0))
+		return 0;
+	return wanted ? event_add(ev, timeout) : event_del(ev);
+}
+
+/* The next piece of a stream waits for the writer, so that other sockets get a turn. */
+static int set_events(struct jsl_http__conn *c)
+{
+	bool writes = evbuffer_get_length(c->out) > 0 || c->woken || c->tls_wants_write;
+
+	if (set_event(c->reader, wants_input(c), NULL) < 0 ||
+	    set_event(c->writer, writes, &c->http->request_tv) < 0)
+		return -1;
+	return set_timer(c, timer_of(c));
+}
+
+static void serve(struct jsl_http__conn *c)
+{
+	c->serving = true;
+	do
+		read_request(c);
+	while (write_answer(c));
+	if (timer_of(c) == JSL_HTTP__CHECK_TIMER && c->running != JSL_HTTP__CHECK_TIMER)
+		check_client(c);
+	c->serving = false;
+	if (c->closing || set_events(c) < 0)
+		jsl_http__conn_free(c);
+}
+
+void jsl_http__conn_wake(struct jsl_http__conn *c)
+{
+	if (c->serving)
+		c->woken = true;
+	else
+		event_active(c->wake, EV_TIMEOUT, 0);
+}
+
+static void receive(struct jsl_http__conn *c)
+{
+	char buf[JSL_HTTP__READ_BYTES];
+	ssize_t n = jsl_http__receive(c, buf);
+
+	if (n == -EAGAIN)
+		return;
+	if (n < 0 || (n == 0 && c->phase == JSL_HTTP__LINGERING))
+		c->closing = true;
+	else if (n == 0)
+		c->eof = true;
+	else if (c->phase != JSL_HTTP__LINGERING)
+		c->closing |= evbuffer_add(c->in, buf, (size_t)n) < 0;
+}
+
+static void on_socket(evutil_socket_t fd, short what, void *arg)
+{
+	struct jsl_http__conn *c = arg;
+
+	(void)fd;
+	if ((what & (EV_READ | EV_WRITE)) == 0)
+		c->closing = true;
+	else if ((what & EV_READ) != 0 || c->tls_wants_write)
+		receive(c);
+	serve(c);
+}
+
+static void on_timer(evutil_socket_t fd, short what, void *arg)
+{
+	struct jsl_http__conn *c = arg;
+
+	(void)fd;
+	(void)what;
+	if (c->running == JSL_HTTP__IDLE_TIMER || c->running == JSL_HTTP__REQUEST_TIMER)
+		c->http->stats.timeouts++;
+	c->closing |= c->running != JSL_HTTP__CHECK_TIMER;
+	c->running = JSL_HTTP__NO_TIMER;
+	serve(c);
+}
+
+/* A connection is counted after those that ended in the same pass of the loop. */
+static void admit(struct jsl_http__conn *c)
+{
+	c->phase = JSL_HTTP__READING_HEAD;
+	if (++c->http->stats.connections <= c->http->max_conns)
+		return;
+	jsl_http__refuse(&c->req, 503);
+	c->closing |= c->ssl != NULL; /* the answer would need a handshake */
+}
+
+static void on_wake(evutil_socket_t fd, short what, void *arg)
+{
+	struct jsl_http__conn *c = arg;
+
+	(void)fd;
+	(void)what;
+	if (c->phase == JSL_HTTP__ACCEPTED)
+		admit(c);
+	serve(c);
+}
+
+/* ---- the object ---- */
+
+int jsl_http__conn_new(struct jsl_http *h, int fd)
+{
+	struct jsl_http__conn *c = calloc(1, sizeof(*c));
+
+	if (c == NULL) {
+		close(fd);
+		return -ENOMEM;
+	}
+	c->http = h;
+	c->fd = fd;
+	c->req.conn = c;
+	jsl_list_push_back(&h->conns, &c->node);
+	c->reader = event_new(h->base, fd, EV_READ | EV_PERSIST, on_socket, c);
+	c->writer = event_new(h->base, fd, EV_WRITE | EV_PERSIST, on_socket, c);
+	c->timer = evtimer_new(h->base, on_timer, c);
+	c->wake = evtimer_new(h->base, on_wake, c);
+	c->in = evbuffer_new();
+	c->out = evbuffer_new();
+	c->content = evbuffer_new();
+	c->headers = evbuffer_new();
+	if (c->reader == NULL || c->writer == NULL || c->timer == NULL ||
+	    c->wake == NULL || c->in == NULL || c->out == NULL || c->content == NULL ||
+	    c->headers == NULL || jsl_http__transport_init(c) < 0) {
+		jsl_http__conn_free(c);
+		return -ENOMEM;
+	}
+	jsl_http__conn_wake(c);
+	return 0;
+}
+
+/* If the end of the connection would look like that of the body, it must be a reset. */
+static void close_socket(struct jsl_http__conn *c)
+{
+	const struct linger at_once = {.l_onoff = 1};
+
+	jsl_http__transport_deinit(c, c->phase < JSL_HTTP__HANDLING);
+	if (c->req.ends_by_close)
+		(void)setsockopt(c->fd, SOL_SOCKET, SO_LINGER, &at_once, sizeof(at_once));
+	close(c->fd);
+}
+
+void jsl_http__conn_free(struct jsl_http__conn *c)
+{
+	struct event *events[] = {c->reader, c->writer, c->timer, c->wake};
+	struct evbuffer *buffers[] = {c->in, c->out, c->content, c->headers};
+	struct jsl_http *h = c->http;
+
+	jsl_list_remove(&c->node);
+	jsl_http__set_unsent(c, 0);
+	if (c->phase == JSL_HTTP__LINGERING)
+		h->n_lingering--;
+	else if (c->phase != JSL_HTTP__ACCEPTED)
+		h->stats.connections--;
+	if (c->phase == JSL_HTTP__HANDLING) {
+		h->stats.gone++;
+		if (c->req.gone != NULL)
+			c->req.gone(c->req.arg);
+	}
+	for (size_t i = 0; i < JSL_COUNT(events); i++)
+		if (events[i] != NULL)
+			event_free(events[i]);
+	for (size_t i = 0; i < JSL_COUNT(buffers); i++)
+		if (buffers[i] != NULL)
+			evbuffer_free(buffers[i]);
+	close_socket(c);
+	free(c->req.text);
+	free(c);
+	jsl_http__check_drain(h);
+}
+
+bool jsl_http__conn_is_busy(const struct jsl_http__conn *c)
+{
+	return c->phase >= JSL_HTTP__READING_BODY && c->phase <= JSL_HTTP__WRITING &&
+	       !c->req.streams;
+}

@@ -1,0 +1,236 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Finds the route of a request, and checks that the client may use it. This needs only
+ * the head, so the server refuses a request before it reads the body.
+ *
+ * A request may need a bearer token (RFC 6750). Several tokens are valid at once, so that
+ * one can be replaced while clients still use the old one.
+ */
+
+#include "config.h"
+
+#include <string.h>
+#include <strings.h>
+
+#include "app/http/http_int.h"
+#include "base/util.h"
+
+/* ---- paths and methods ---- */
+
+/* Sets the segment and the suffix of @m. They count only if the result is true. */
+static bool match_path(const struct jsl_http_route *route, const char *path,
+		       struct jsl_http__route_match *m)
+{
+	const char *pattern = route->path;
+
+	m->segment = (struct jsl_http__str){"", 0};
+	m->suffix = "";
+	for (; *pattern != '\0' && *pattern != '*'; pattern++) {
+		if (*pattern == '{' && *path != '/' && *path != '\0') {
+			m->segment = (struct jsl_http__str){path, strcspn(path, "/")};
+			path += m->segment.len;
+			pattern += strcspn(pattern, "}");
+		} else if (*pattern != *path++) {
+			return false;
+		}
+	}
+	if (*pattern == '*' && *path == '/') {
+		m->suffix = path;
+		return true;
+	}
+	return *path == '\0' || (route->optional_slash && strcmp(path, "/") == 0);
+}
+
+static bool is_below(const char *parent, const char *path)
+{
+	size_t n = strlen(parent);
+
+	return strncmp(parent, path, n) == 0 && path[n] == '/';
+}
+
+static bool takes(const struct jsl_http_route *route, const struct jsl_http__head *head)
+{
+	switch (route->method) {
+	case JSL_HTTP_GET: return head->is_head || strcmp(head->method, "GET") == 0;
+	case JSL_HTTP_POST: return strcmp(head->method, "POST") == 0;
+	case JSL_HTTP_PUT: return strcmp(head->method, "PUT") == 0;
+	case JSL_HTTP_DELETE: return strcmp(head->method, "DELETE") == 0;
+	default: return true;
+	}
+}
+
+/* If no route of the path takes the method, m->route is one of the others. */
+static void find_route(const struct jsl_http__rules *rules,
+		       const struct jsl_http__head *head, struct jsl_http__route_match *m)
+{
+	for (size_t i = 0; i < rules->n_routes; i++) {
+		const struct jsl_http_route *route = &rules->routes[i];
+
+		if (!match_path(route, head->path, m)) {
+			m->problems |=
+				route->problems && is_below(route->path, head->path);
+			continue;
+		}
+		m->route = route;
+		m->problems = route->problems;
+		m->allowed |= 1u << route->method;
+		if (takes(route, head))
+			return;
+	}
+}
+
+/* ---- credentials ---- */
+
+/* The time does not depend on the position of the first difference. */
+static bool is_same(struct jsl_http__str given, const char *token)
+{
+	volatile unsigned char diff = 0;
+
+	if (given.len != strlen(token))
+		return false;
+	for (size_t i = 0; i < given.len; i++)
+		diff |= (unsigned char)(given.p[i] ^ token[i]);
+	return diff == 0;
+}
+
+/* Returns 0 for an administrator or a valid key, or the status of the refusal. */
+static int identify(const struct jsl_http__rules *rules,
+		    const struct jsl_http__head *head, struct jsl_http__route_match *m)
+{
+	static const char scheme[] = "Bearer ";
+	size_t n = sizeof(scheme) - 1;
+	struct jsl_http__str given = head->auth;
+	int stranger = rules->tokens.n > 0 ? 401 : 0;
+	bool ok = false;
+
+	if (head->n_auth != 1)
+		return stranger;
+	if (given.len > n && strncasecmp(given.p, scheme, n) == 0)
+		given = (struct jsl_http__str){given.p + n, given.len - n};
+	else if (m->route == NULL || !m->route->optional_bearer)
+		return stranger;
+	for (size_t i = 0; i < rules->tokens.n; i++)
+		ok |= is_same(given, rules->tokens.items[i]);
+	if (ok)
+		return 0;
+	if (rules->judge_key != NULL)
+		m->key_status = rules->judge_key(
+			rules->key_arg, (struct jsl_bytes){given.p, given.len}, m->key);
+	if (m->key_status == 0)
+		return stranger;
+	return m->key_status == 200 ? 0 : m->key_status;
+}
+
+/* ---- Host and Origin ---- */
+
+static bool is_loopback_host(struct jsl_http__str host)
+{
+	struct jsl_http__str name = jsl_http__host_name(host);
+	struct jsl_addr addr;
+	char text[64];
+
+	if (jsl_http__str_is(name, "localhost") || jsl_http__str_is(name, "localhost."))
+		return true;
+	if (name.len > sizeof(text) - 3)
+		return false;
+	memcpy(text, name.p, name.len);
+	strcpy(text + name.len, ":1");
+	return jsl_addr_parse(&addr, text) == 0 && jsl_addr_is_loopback(&addr);
+}
+
+/* True if the authority in @origin ("scheme://authority") is that of @host. */
+static bool same_origin(struct jsl_http__str origin, struct jsl_http__str host)
+{
+	static const struct {
+		const char *scheme, *port;
+	} schemes[] = {{"http://", ":80"}, {"https://", ":443"}};
+
+	for (size_t i = 0; i < JSL_COUNT(schemes); i++) {
+		size_t n = strlen(schemes[i].scheme), m = strlen(schemes[i].port);
+		struct jsl_http__str *both[] = {&origin, &host};
+
+		if (origin.len <= n || strncasecmp(origin.p, schemes[i].scheme, n) != 0)
+			continue;
+		origin.p += n;
+		origin.len -= n;
+		for (int k = 0; k < 2; k++)
+			if (both[k]->len > m && memcmp(both[k]->p + both[k]->len - m,
+						       schemes[i].port, m) == 0)
+				both[k]->len -= m;
+		return origin.len == host.len &&
+		       strncasecmp(origin.p, host.p, host.len) == 0;
+	}
+	return false;
+}
+
+bool jsl_http__host_ok(const struct jsl_http__rules *rules,
+		       const struct jsl_http__head *head)
+{
+	if (!rules->loopback || head->n_host == 0 || is_loopback_host(head->host))
+		return true;
+	/* A proxy may pass on its own name. */
+	for (size_t i = 0; i < rules->n_origins; i++) {
+		struct jsl_http__str origin = {rules->origins[i],
+					       strlen(rules->origins[i])};
+
+		if (same_origin(origin, head->host))
+			return true;
+	}
+	return false;
+}
+
+/*
+ * The Origin of our own page differs from the Host behind a proxy that rewrites the Host,
+ * and it may be "null" without a referrer. Then Sec-Fetch-Site decides. No script can set
+ * it, and browsers send it only to HTTPS and localhost, where DNS rebinding fails.
+ */
+static bool origin_ok(const struct jsl_http__rules *rules,
+		      const struct jsl_http__head *head, struct jsl_http__route_match *m)
+{
+	if (head->n_origin != 1)
+		return head->n_origin == 0;
+	for (size_t i = 0; i < rules->n_origins; i++)
+		if (jsl_http__str_is(head->origin, rules->origins[i]))
+			m->origin = rules->origins[i];
+	return m->origin != NULL || head->own_page ||
+	       same_origin(head->origin, head->host);
+}
+
+static bool is_preflight(const struct jsl_http__head *head)
+{
+	return head->asks_method && strcmp(head->method, "OPTIONS") == 0 &&
+	       !jsl_http__has_body(head);
+}
+
+/* ---- all checks, in their order ---- */
+
+int jsl_http__route(const struct jsl_http__rules *rules,
+		    const struct jsl_http__head *head, struct jsl_http__route_match *m)
+{
+	int status = 0;
+
+	*m = (struct jsl_http__route_match){.body_max = rules->body_max};
+	find_route(rules, head, m);
+	if (!origin_ok(rules, head, m) || !jsl_http__host_ok(rules, head))
+		return 403;
+	if (m->origin != NULL && is_preflight(head)) {
+		m->route = &jsl_http__preflight;
+		return 0;
+	}
+	if (m->route == NULL || m->route->access != JSL_HTTP_PUBLIC)
+		status = identify(rules, head, m);
+	if (status != 0)
+		return status;
+	if (m->route == NULL)
+		return 404;
+	if (!takes(m->route, head))
+		return 405;
+	if (m->key_status != 0 && m->route->access == JSL_HTTP_ADMINS)
+		return 403;
+	if (m->route->body_max > 0 &&
+	    (m->route->body_max < m->body_max || m->route->streams_body))
+		m->body_max = m->route->body_max;
+	if (head->length > m->body_max)
+		return 413;
+	return head->expects_other && jsl_http__has_body(head) ? 417 : 0;
+}
