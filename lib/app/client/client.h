@@ -17,6 +17,8 @@
 #include <jsl/err.h>
 #include <jsl/job.h>
 
+#include "base/utf8.h"
+
 /* Exit codes in addition to those of the programs that run. */
 #define CLIENT_EXIT_USAGE   2
 #define CLIENT_EXIT_TIME    124
@@ -44,16 +46,16 @@ struct client_reply;
 /** Prints untrusted text. Initialise it once for each stream. */
 struct client_out {
 	FILE *file;
-	bool visible;	    /* show control characters */
-	bool held_c2;	    /* a 0xc2 waits for the byte after it */
-	unsigned continue_; /* continuation bytes that may still come */
+	bool visible;			       /* show control characters */
+	unsigned char held[JSL_UTF8_CHAR_MAX]; /* the start of an incomplete character */
+	size_t n_held;
 };
 
 /** Show control characters if @file is a terminal, unless the user wants them raw. */
 void client_out_init(struct client_out *out, FILE *file, const struct client *c);
 void client_out_write(struct client_out *out, const char *data, size_t len);
 
-/** Write a byte that is held back, and flush. Returns 0 or -errno. */
+/** Write the bytes that are held back, and flush. Returns 0 or -errno. */
 int client_out_finish(struct client_out *out);
 
 /** "jsl-client: …" on stderr, one line, control characters shown. */

@@ -24,54 +24,24 @@ void client_out_init(struct client_out *out, FILE *file, const struct client *c)
 	};
 }
 
-/* How many continuation bytes follow @lead; 0 if @lead starts no sequence. */
-static unsigned continuations(unsigned char lead)
+/* Show the first @len bytes that are held. */
+static void show_held(struct client_out *out, size_t len)
 {
-	if (lead >= 0xc3 && lead <= 0xdf)
-		return 1;
-	if (lead >= 0xe0 && lead <= 0xef)
-		return 2;
-	if (lead >= 0xf0 && lead <= 0xf4)
-		return 3;
-	return 0;
-}
+	for (size_t i = 0, n; i < len; i += n > 0 ? n : 1) {
+		const unsigned char *at = out->held + i;
 
-/* 0xc2 starts U+0080 .. U+00BF. The first half of these are control characters (C1). */
-static void put_after_c2(struct client_out *out, unsigned char byte)
-{
-	if (byte < 0xa0)
-		fprintf(out->file, "\\x%02x", byte);
-	else
-		fprintf(out->file, "%c%c", 0xc2, byte);
-}
-
-static void put(struct client_out *out, unsigned char byte)
-{
-	bool tail = byte >= 0x80 && byte <= 0xbf;
-
-	if (out->held_c2) {
-		out->held_c2 = false;
-		if (tail) {
-			put_after_c2(out, byte);
-			return;
-		}
-		fputs("\\xc2", out->file);
+		n = jsl_utf8_char_len((struct jsl_bytes){at, len - i});
+		if (n == 0)
+			fprintf(out->file, "\\x%02x", at[0]);
+		else if (at[0] == 0xc2 && at[1] < 0xa0) /* C1: U+0080 to U+009F */
+			fprintf(out->file, "\\x%02x", at[1]);
+		else if ((at[0] < ' ' && at[0] != '\n' && at[0] != '\t') || at[0] == 0x7f)
+			fprintf(out->file, "^%c", at[0] ^ 0x40);
+		else
+			fwrite(at, 1, n, out->file);
 	}
-	if (tail && out->continue_ > 0) {
-		out->continue_--;
-		putc(byte, out->file);
-		return;
-	}
-	out->continue_ = continuations(byte);
-	if (byte == 0xc2)
-		out->held_c2 = true;
-	else if (byte == '\n' || byte == '\t' || (byte >= 0x20 && byte < 0x7f) ||
-		 out->continue_ > 0)
-		putc(byte, out->file);
-	else if (byte < 0x80)
-		fprintf(out->file, "^%c", byte ^ 0x40);
-	else
-		fprintf(out->file, "\\x%02x", byte);
+	out->n_held -= len;
+	memmove(out->held, out->held + len, out->n_held);
 }
 
 void client_out_write(struct client_out *out, const char *data, size_t len)
@@ -80,16 +50,16 @@ void client_out_write(struct client_out *out, const char *data, size_t len)
 		fwrite(data, 1, len, out->file);
 		return;
 	}
-	for (size_t i = 0; i < len; i++)
-		put(out, (unsigned char)data[i]);
+	for (size_t i = 0; i < len; i++) {
+		out->held[out->n_held++] = (unsigned char)data[i];
+		show_held(out,
+			  jsl_utf8_whole((struct jsl_bytes){out->held, out->n_held}));
+	}
 }
 
 int client_out_finish(struct client_out *out)
 {
-	if (out->held_c2)
-		fputs("\\xc2", out->file);
-	out->held_c2 = false;
-	out->continue_ = 0;
+	show_held(out, out->n_held);
 	errno = 0;
 	if (fflush(out->file) != 0 || ferror(out->file))
 		return errno != 0 ? -errno : -EIO;
@@ -136,6 +106,7 @@ void client_print_inline(const char *text, size_t len)
 			client_out_write(&out, text[i] == '\n' ? "^J" : "^I", 2);
 		else
 			client_out_write(&out, text + i, 1);
+	show_held(&out, out.n_held);
 }
 
 static void *or_exit(void *memory)

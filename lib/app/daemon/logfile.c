@@ -22,6 +22,7 @@
 #include <time.h>
 
 #include "base/cleanup.h"
+#include "base/clock.h"
 #include "base/log.h"
 #include "app/daemon/logfile.h"
 
@@ -178,17 +179,17 @@ static void arm(struct jsl_logfile *lf)
 /* Write the time. The part up to the seconds is formatted once a second. */
 static size_t put_stamp(struct jsl_logfile *lf, char *line, size_t size)
 {
-	struct timespec now;
+	uint64_t now_ms = jsl_wall_us() / 1000;
+	time_t second = (time_t)(now_ms / 1000);
 	struct tm tm;
 	int n;
 
-	clock_gettime(CLOCK_REALTIME, &now);
-	if (now.tv_sec != lf->second) {
-		lf->second = now.tv_sec;
-		gmtime_r(&now.tv_sec, &tm);
+	if (second != lf->second) {
+		lf->second = second;
+		gmtime_r(&second, &tm);
 		strftime(lf->stamp, sizeof(lf->stamp), "%Y-%m-%dT%H:%M:%S", &tm);
 	}
-	n = snprintf(line, size, "%s.%03ldZ", lf->stamp, now.tv_nsec / 1000000);
+	n = snprintf(line, size, "%s.%03uZ", lf->stamp, (unsigned)(now_ms % 1000));
 	return n < 0 ? 0 : (size_t)n;
 }
 

@@ -133,6 +133,12 @@ class Run(InFolder):
         headers = dict(client(f"run A.java {options} -- x", OK).requests[0].headers.items())
         self.assertEqual([headers[f"JSL-{name}"] for name in names], list("0123456"))
 
+    def test_a_terminal_gets_valid_characters_only(self) -> None:
+        data = "ä€😀".encode() + b" \xe2\x9b1 \xed\xa0\x80 \xc2\x9b \xf0\x9f\x98\xe2\x82"
+        result = answer({"status": "ok", "stdout_base64": base64.b64encode(data).decode()})
+        self.assertEqual(client("run A.java", result, terminal=True).out.decode(errors="replace"),
+                         r"ä€😀 \xe2\x9b1 \xed\xa0\x80 \x9b \xf0\x9f\x98\xe2\x82")
+
     def test_repeats_only_with_retry(self) -> None:
         client("run A.java", LOST, code=125)
         client("run A.java", answer(b"no leader", 503), code=125)
