@@ -387,14 +387,14 @@ static int transfer(struct jsl_cluster *c, uint64_t id)
 	return jsl_cluster__step_election(c, &ev);
 }
 
-/* L11: the disk of this leader is slow. */
-static void follow_journal(struct jsl_cluster *c)
+/* L11: hands over if the journal has found this leader's disk slow or failed. */
+static void leave_bad_disk(struct jsl_cluster *c)
 {
-	uint64_t heir = c->heir;
+	uint64_t target = c->transfer_target;
 
-	c->heir = 0;
-	if (heir != 0)
-		(void)transfer(c, heir);
+	c->transfer_target = 0;
+	if (target != 0)
+		(void)transfer(c, target);
 }
 
 static int set_fit(struct jsl_cluster *c, bool fit)
@@ -480,7 +480,7 @@ static void finish_step(struct jsl_cluster *c)
 	jsl_cluster__pace_advance(c);
 	jsl_cluster__voters_advance(c);
 	jsl_cluster__reconfig_advance(c);
-	follow_journal(c);
+	leave_bad_disk(c);
 	jsl_cluster__journal_advance(c);
 	jsl_cluster__run_probes(c);
 	jsl_cluster__update_slots(c);

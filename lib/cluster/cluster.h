@@ -36,8 +36,8 @@ struct jsl_cluster_hello {
 	bool submitter;
 	bool leading; /* in the answer: the sender leads and accepts the link */
 	struct jsl_election_leader leader; /* the leader that the sender knows */
-	/* the sender has a journal; from the side that connected: the link is for it only
-	 */
+	/* The sender has a journal. From the side that connected, this means that the
+	 * link is for the journal only. */
 	bool journal;
 	bool service; /* the sender takes messages of a service */
 };
@@ -54,9 +54,8 @@ enum jsl_cluster_history {
 	/* L27, L28: voter id belongs to the cluster's history, and this node does not. It
 	 * has given up its vote, and its owner must stop it. */
 	JSL_CLUSTER_HISTORY_STRAY,
-	JSL_CLUSTER_HISTORY_NEW, /* L28: this node turns to the history of leader id */
-	JSL_CLUSTER_HISTORY_OVER /* L29: this voter gives up the cluster that it founded
-				  */
+	JSL_CLUSTER_HISTORY_NEW, /* L28: this node joins the history of leader id */
+	JSL_CLUSTER_HISTORY_OVER /* L29: this voter gives up the cluster it founded */
 };
 
 /**
@@ -98,9 +97,8 @@ struct jsl_cluster_io {
 	void (*left)(void *arg);
 	/* This node has a higher boot number from now on, in all that it sends (R16). */
 	void (*boot)(void *arg, uint64_t boot);
-	/* With a journal only: send a message to the other voter, and carry out the rest
-	 * of an update. Step with JOURNAL when something is durable, but not from here.
-	 */
+	/* With a journal only: send one of its messages, and carry out the rest of its
+	 * update. Step with JOURNAL later, when a write is durable. */
 	void (*send_journal)(void *arg, uint64_t link,
 			     const struct jsl_journal_message *message);
 	void (*journal)(void *arg, const struct jsl_journal_update *up);
@@ -197,8 +195,7 @@ struct jsl_cluster_opts {
 	struct jsl_journal *journal;
 	bool service;	   /* this node takes part in one (jsl/service.h) */
 	bool no_bootstrap; /* L29 */
-	/* L30: the time in seconds, if the journal's record has an accepted loss; else 0
-	 */
+	/* L30: the time in seconds if the record has an accepted loss; else 0 */
 	uint64_t accept_loss_epoch;
 };
 

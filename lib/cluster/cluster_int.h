@@ -118,11 +118,11 @@ struct jsl_cluster_histories {
 	/* The last leader, if it had list 0 and named no history. */
 	struct jsl_election_leader founder;
 	struct jsl_voter_list first; /* the list at the start */
-	/* lives of voters of other histories that have sent this node a datagram */
+	/* Voters of other histories that have answered a probe of this node. */
 	struct jsl_queue_node heard[JSL_CLUSTER_WITNESSES];
 	size_t next_heard;
-	bool may_found; /* by its options, on an empty disk */
-	bool changed;	/* a voter's report, or this node's own */
+	bool may_found; /* its options let it found a cluster on an empty disk */
+	bool changed;	/* a voter's report has changed, or this node's own */
 	bool other;	/* a live voter is of another history */
 	bool stray;	/* this node has to stop */
 };
@@ -177,17 +177,17 @@ struct jsl_cluster {
 	struct jsl_cluster_uplink journal_link; /* to the same leader */
 	struct jsl_cluster_histories histories;
 	uint32_t disk_conditions;
-	uint64_t format; /* L34: new voters must know it */
-	uint64_t heir;	 /* L11: the journal hands over to this voter; 0: no */
+	uint64_t format;	  /* L34: new voters must know it */
+	uint64_t transfer_target; /* L11: hand over to this voter; 0: none */
 	/* L10 */
 	bool saving;			     /* the record */
 	struct jsl_election_update saved;    /* what to do when it is durable */
 	struct jsl_cluster_waiting *waiting; /* events; NULL: none */
 	size_t n_waiting;
-	bool list_waits; /* the journal has to hear of the list of voters */
+	bool list_waits; /* the journal has not been told the adopted list yet */
 
 	struct jsl_voter_list committed; /* L20: to be adopted; n is 0: none */
-	bool hearsay;			 /* another voter told it, not the journal */
+	bool hearsay;			 /* that list came from another voter */
 	struct jsl_cluster_pending pending[JSL_CLUSTER_RECONFIGS_MAX];
 	struct jsl_cluster_reconfig reconfig;
 	struct jsl_cluster_check check;
@@ -296,10 +296,10 @@ void jsl_cluster__local_deinit(struct jsl_cluster *c);
 int jsl_cluster__step_journal(struct jsl_cluster *c, struct jsl_journal_event *ev);
 void jsl_cluster__journal_promise(struct jsl_cluster *c,
 				  const struct jsl_election_record *r);
-/* Without a vote: this node follows another leader. */
+/* Tells the journal of a node without a vote that it has another leader. */
 void jsl_cluster__journal_watch(struct jsl_cluster *c);
 void jsl_cluster__journal_lead(struct jsl_cluster *c, bool leads);
-/* A link of another voter is up or down. */
+/* The journal's link to node @id is up or down. */
 void jsl_cluster__journal_peer(struct jsl_cluster *c, uint64_t id, bool up);
 /* Connects to the leader while the queue's link to it is up, or closes that link. */
 void jsl_cluster__journal_advance(struct jsl_cluster *c);
@@ -315,7 +315,7 @@ uint64_t jsl_cluster__journal_deadline(const struct jsl_cluster *c);
 int jsl_cluster__receive_election(struct jsl_cluster *c,
 				  const struct jsl_election_message *m,
 				  struct jsl_stamp stamp);
-/* This life of a node has answered a probe. Other datagrams may be late copies. */
+/* Node @id with @boot has answered a probe. Only that proves that it runs now. */
 void jsl_cluster__heard_from(struct jsl_cluster *c, uint64_t id, uint64_t boot);
 /* Looks at the histories of the voters, if one has changed. */
 void jsl_cluster__histories_advance(struct jsl_cluster *c);
@@ -364,8 +364,8 @@ void jsl_cluster__link_hello(struct jsl_cluster *c, uint64_t link,
 int jsl_cluster__link_queue(struct jsl_cluster *c, const struct jsl_queue_message *m);
 int jsl_cluster__link_journal(struct jsl_cluster *c, uint64_t link,
 			      struct jsl_journal_message *m);
-/* The journal hears only of links to nodes that take part. Links that it has missed begin
- * anew. */
+/* The journal ignores links to nodes that are not its peers. Closes each such link whose
+ * node has become a peer, so that it connects again. */
 void jsl_cluster__renew_journal_links(struct jsl_cluster *c);
 void jsl_cluster__link_closed(struct jsl_cluster *c, uint64_t link,
 			      enum jsl_cluster_close close);

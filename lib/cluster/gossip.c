@@ -384,9 +384,7 @@ void jsl_cluster__publish_changes(struct jsl_cluster *c)
 	c->members_changed = false;
 }
 
-/* Gossip may lag behind: only the node that this node knows as leader is shown as
- * leading.
- */
+/* Gossip may lag behind: only the leader that this node knows is shown as leading. */
 static enum jsl_election_role role_of(const struct jsl_gossip_entry *entry,
 				      const struct jsl_cluster_meta *meta,
 				      struct jsl_election_leader leader)

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Nodes of different histories in one network (L27 to L29). The stamp of an election
- * message keeps their voters from voting together, and that alone protects the entries
- * (J6). Gossip has the histories of all voters, and decides who has to stop.
+ * Nodes of different histories in one network (L27 to L29). Each election message has a
+ * stamp with its sender's history. So voters of two histories never vote together, which
+ * protects the entries (J6). Gossip spreads the history of each voter. A voter that is
+ * outnumbered by another history is a stray, and stops.
  *
  *	election message --other history--> dropped; a node without a vote may follow
  *	gossip           --a majority is of another history--> this voter stops
@@ -21,7 +22,7 @@ static uint64_t own_list(const struct jsl_cluster *c)
 	return jsl_voter_list_number(c->voters.config_hash);
 }
 
-static struct jsl_journal_flags own_record(const struct jsl_cluster *c)
+static struct jsl_journal_flags own_flags(const struct jsl_cluster *c)
 {
 	return c->journal != NULL ? jsl_journal_flags(c->journal)
 				  : (struct jsl_journal_flags){0};
@@ -29,14 +30,14 @@ static struct jsl_journal_flags own_record(const struct jsl_cluster *c)
 
 struct jsl_stamp jsl_cluster_stamp(const struct jsl_cluster *c)
 {
-	struct jsl_journal_flags r = own_record(c);
+	struct jsl_journal_flags f = own_flags(c);
 
-	if (!r.bound && !c->voter && c->histories.followed.bound)
+	if (!f.bound && !c->voter && c->histories.followed.bound)
 		return c->histories.followed;
 	return (struct jsl_stamp){.knows_ids = true,
-				  .bound = r.bound,
-				  .restored = r.restored,
-				  .history = r.history};
+				  .bound = f.bound,
+				  .restored = f.restored,
+				  .history = f.history};
 }
 
 /* A voter that knows no ids counts as bound to 0. */
@@ -57,7 +58,7 @@ static bool is_other(struct jsl_stamp own, struct jsl_stamp s)
 
 /* ---- the voters in gossip ---- */
 
-/* Returns false if @entry is no live voter, or this node. */
+/* Decodes the metadata of @entry. Returns false unless it is another live voter. */
 static bool read_voter(const struct jsl_cluster *c, const struct jsl_gossip_entry *entry,
 		       struct jsl_cluster_meta *ret_meta)
 {
@@ -94,10 +95,10 @@ void jsl_cluster__heard_from(struct jsl_cluster *c, uint64_t id, uint64_t boot)
 /* The other live voters of one history. */
 struct census {
 	size_t n;
-	size_t in_list;	  /* of this node */
-	size_t following; /* the leader that was asked for, itself included */
-	size_t n_voters;  /* of their newest list */
-	uint64_t list;	  /* its number */
+	size_t in_list;	  /* those in this node's list of voters */
+	size_t following; /* those that follow the given leader, or are it */
+	size_t n_voters;  /* the length of their newest list */
+	uint64_t list;	  /* the number of that list */
 };
 
 static struct census take_census(const struct jsl_cluster *c, struct jsl_stamp of,
@@ -137,6 +138,8 @@ static void stop(struct jsl_cluster *c, uint64_t witness)
 	c->io->history(c->arg, JSL_CLUSTER_HISTORY_STRAY, witness);
 }
 
+/* True if a majority of this voter's list is in the history @by, and no voter of its own
+ * history has a newer list. */
 static bool is_outvoted(const struct jsl_cluster *c, struct jsl_stamp by)
 {
 	return !JSL_RULE(L27_MAJORITY) ||
@@ -144,8 +147,10 @@ static bool is_outvoted(const struct jsl_cluster *c, struct jsl_stamp by)
 		take_census(c, jsl_cluster_stamp(c), 0).list <= own_list(c));
 }
 
-/* An open journal shows that a majority of the leader's list has its history. A leader of
- * 0.2 does not say whether its journal is open. */
+/* True if @m comes from the leader of another history that has replaced this one. That
+ * leader needs a newer list, enough followers and an open journal. The open journal
+ * proves that a majority of its list has its history. A leader of 0.2 does not say
+ * whether its journal is open. */
 static bool is_outdated(const struct jsl_cluster *c, const struct jsl_election_message *m,
 			struct jsl_stamp stamp)
 {
@@ -248,11 +253,11 @@ static bool is_deserted(const struct jsl_cluster *c, const struct jsl_election_m
 
 static bool has_files(const struct jsl_cluster *c)
 {
-	return own_record(c).bound || c->election->had_vote;
+	return own_flags(c).bound || c->election->had_vote;
 }
 
-/* L29: the last leader of this node had founded a second cluster. It named no history,
- * but the first cluster shows itself by a newer list with an epoch that is not higher. */
+/* L29: true if the last leader of this node had founded a second cluster. That leader
+ * named no history. The sign is another leader with a newer list, but no higher epoch. */
 static bool was_misled(const struct jsl_cluster *c, const struct jsl_election_message *m)
 {
 	struct jsl_election_leader founder = c->histories.founder;
@@ -265,10 +270,12 @@ static bool was_misled(const struct jsl_cluster *c, const struct jsl_election_me
 	       still_leads(c, m, &meta);
 }
 
-/* L28. The first leader after a restore may not be bound yet, so this node follows it
- * already when it names its history. */
-static bool must_turn(const struct jsl_cluster *c, const struct jsl_election_message *m,
-		      struct jsl_stamp stamp)
+/* L28: true if this node without a vote must leave its history for that of @m. The first
+ * leader after a restore names its history only when it is bound. By then this node may
+ * already follow it. */
+static bool must_change_history(const struct jsl_cluster *c,
+				const struct jsl_election_message *m,
+				struct jsl_stamp stamp)
 {
 	struct jsl_stamp own = jsl_cluster_stamp(c);
 	bool followed = m->from == c->leader.id && m->epoch == c->leader.epoch;
@@ -285,7 +292,7 @@ static bool must_turn(const struct jsl_cluster *c, const struct jsl_election_mes
 }
 
 /* Returns false if this node has files of its own history, and cannot follow. */
-static bool turn_to(struct jsl_cluster *c, uint64_t leader, struct jsl_stamp stamp)
+static bool change_history(struct jsl_cluster *c, uint64_t leader, struct jsl_stamp stamp)
 {
 	if (has_files(c)) {
 		if (is_bound(stamp))
@@ -306,7 +313,8 @@ static bool names_list(const struct jsl_election_message *m)
 	return memcmp(m->config_hash, none, sizeof(none)) != 0;
 }
 
-/* Any node may ask for a list. A list that a node tells belongs to its history. */
+/* L27: true if @m must be dropped because of its history. A request for the list of
+ * voters names no list, and is always answered. */
 static bool is_foreign(const struct jsl_cluster *c, const struct jsl_election_message *m,
 		       struct jsl_stamp stamp)
 {
@@ -342,8 +350,8 @@ static void note_leader(struct jsl_cluster *c, const struct jsl_election_message
 	c->histories.changed = true;
 }
 
-/* A list belongs to the history of the node that has told it. If that node is a stray,
- * L28 leads back from it. */
+/* A node without a vote that adopts a list also takes the history of its sender. If the
+ * sender is a stray, L28 corrects that later. */
 static void note_list(struct jsl_cluster *c, const struct jsl_election_message *m,
 		      struct jsl_stamp stamp)
 {
@@ -359,7 +367,7 @@ int jsl_cluster__receive_election(struct jsl_cluster *c,
 	struct jsl_election_event ev = {.type = JSL_ELECTION_EV_RECEIVE, .message = m};
 	int r = JSL_E_HISTORY;
 
-	if (stamp.restored && !own_record(c).bound && names_list(m))
+	if (stamp.restored && !own_flags(c).bound && names_list(m))
 		jsl_election__recover(c->election, 0); /* L33 */
 	if (is_foreign(c, m, stamp)) {
 		if (c->voter && is_outdated(c, m, stamp))
@@ -367,7 +375,7 @@ int jsl_cluster__receive_election(struct jsl_cluster *c,
 	} else {
 		r = jsl_cluster__step_election(c, &ev);
 	}
-	if (must_turn(c, m, stamp) && turn_to(c, m->from, stamp))
+	if (must_change_history(c, m, stamp) && change_history(c, m->from, stamp))
 		r = jsl_cluster__step_election(c, &ev);
 	if (r == 0)
 		note_leader(c, m, stamp);
@@ -375,7 +383,7 @@ int jsl_cluster__receive_election(struct jsl_cluster *c,
 	return r;
 }
 
-/* ---- what this node says of itself ---- */
+/* ---- this node's report ---- */
 
 static uint32_t bit_if(bool holds, enum jsl_node_condition condition)
 {
@@ -384,12 +392,12 @@ static uint32_t bit_if(bool holds, enum jsl_node_condition condition)
 
 uint32_t jsl_cluster_conditions(const struct jsl_cluster *c)
 {
-	struct jsl_journal_flags r = own_record(c);
+	struct jsl_journal_flags f = own_flags(c);
 
-	return c->disk_conditions | bit_if(c->voter && r.recovering, JSL_NODE_LACKING) |
-	       bit_if(c->voter && r.recovering && r.loss_accepted,
+	return c->disk_conditions | bit_if(c->voter && f.recovering, JSL_NODE_LACKING) |
+	       bit_if(c->voter && f.recovering && f.loss_accepted,
 		      JSL_NODE_LOSS_ACCEPTED) |
-	       bit_if(r.restored, JSL_NODE_RESTORED) |
+	       bit_if(f.restored, JSL_NODE_RESTORED) |
 	       bit_if(c->voter && jsl_election__is_fresh(c->election), JSL_NODE_WAITING) |
 	       bit_if(c->histories.may_found && own_list(c) != 0, JSL_NODE_MAY_FOUND) |
 	       bit_if(jsl_cluster_stretch(c) > 1, JSL_NODE_STRETCHED) |

@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The journal inside a node. Each voter has a link to the leader for it alone, because
- * jobs of megabytes would delay its messages. That link exists while the queue's link is
- * up, and only if the leader has a journal: an older program would take it for another
- * link of the queue.
+ * The journal inside a node. Each voter has a second link to the leader for the journal,
+ * because jobs of megabytes would delay its messages. That link exists while the queue's
+ * link is up. It needs a leader with a journal, since any other would take it for a link
+ * of the queue.
  */
 
 #include "base/list.h"
+#include "base/util.h"
 #include "cluster/cluster_int.h"
 
 /* The link to voter @id, or 0. */
@@ -42,7 +43,7 @@ int jsl_cluster__step_journal(struct jsl_cluster *c, struct jsl_journal_event *e
 	}
 	c->io->journal(c->arg, &up);
 	if (up.transfer_target != 0)
-		c->heir = up.transfer_target;
+		c->transfer_target = up.transfer_target;
 	if (up.voters != NULL) {
 		c->committed = *up.voters;
 		c->hearsay = false;
@@ -120,9 +121,7 @@ void jsl_cluster__journal_closed(struct jsl_cluster *c)
 
 	c->journal_link = (struct jsl_cluster_uplink){
 		.deadline_us = c->now_us + retry,
-		.retry_us = retry * 2 < JSL_CLUSTER_RETRY_MAX_US
-				    ? retry * 2
-				    : JSL_CLUSTER_RETRY_MAX_US};
+		.retry_us = jsl_min(retry * 2, JSL_CLUSTER_RETRY_MAX_US)};
 	if (up)
 		jsl_cluster__journal_peer(c, id, false);
 }
@@ -170,5 +169,5 @@ uint64_t jsl_cluster__journal_deadline(const struct jsl_cluster *c)
 
 	if (c->journal == NULL || !c->uplink.up || !c->uplink.journal || u->up)
 		return at;
-	return at < u->deadline_us ? at : u->deadline_us;
+	return jsl_min(at, u->deadline_us);
 }

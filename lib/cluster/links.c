@@ -475,14 +475,14 @@ int jsl_cluster__link_journal(struct jsl_cluster *c, uint64_t link,
 	r = jsl_cluster__step_journal(c, &ev);
 	if (r >= 0)
 		return r;
-	drop_link(c, link); /* the next link begins anew */
-	/* The leader copies its whole state for each snapshot that it sends again. */
+	drop_link(c, link); /* the next link begins with a STATE */
+	/* Wait longer, because the leader copies its whole state for each attempt. */
 	if (of_leader && m->kind == JSL_JOURNAL_SNAPSHOT)
 		c->journal_link.deadline_us = c->now_us + JSL_CLUSTER_SNAPSHOT_RETRY_US;
 	return r;
 }
 
-/* The next incoming link for the journal that began before the journal knew the node. */
+/* An incoming link that came up before the journal knew its node; 0: none. */
 static uint64_t find_missed(const struct jsl_cluster *c)
 {
 	jsl_map_foreach (it, &c->links) {

@@ -20,8 +20,7 @@
 
 #define JSL_CLUSTER_APP_META_MAX 256
 
-/* What a voter says of its journal and its health. All zero: it says nothing, as in 0.2.
- */
+/* A voter's report on its journal and its health. A node of 0.2 sends all zeros. */
 struct jsl_cluster_report {
 	struct jsl_stamp stamp; /* without `restored`, which is among the conditions */
 	enum jsl_node_journal_state journal;

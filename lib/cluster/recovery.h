@@ -11,26 +11,26 @@
 
 /**
  * L30: accepts the loss of this voter, if it may lack entries. @election is all zero if
- * there is no record. @now_s: the time in seconds. Returns false if it lacks nothing.
+ * there is no record. @now_s: the time in seconds. Returns false if it is not recovering.
  */
 bool jsl_cluster_accept_loss(struct jsl_election_record *election,
-			     struct jsl_journal_flags *journal, uint64_t now_s);
+			     struct jsl_journal_flags *flags, uint64_t now_s);
 
 struct jsl_cluster_restore {
 	struct jsl_blob *state; /* borrowed by the snapshot */
-	uint64_t epoch;		/* the highest one of the state's cluster */
+	uint64_t epoch;		/* the highest epoch of the old cluster */
 	uint64_t now_s;		/* the time in seconds */
 	uint64_t history;	/* random, not 0 */
 	uint64_t boot;
 };
 
 /**
- * L33: the files of a voter that begins a new history with a state. @election is a new
- * record: it has the hashes and a random id.
+ * L33: makes the record and the snapshot of a voter that begins a new history from a
+ * backup. @election must be a new record, with its hashes and a random id.
  */
 void jsl_cluster_restore(const struct jsl_cluster_restore *from,
 			 struct jsl_election_record *election,
-			 struct jsl_journal_flags *ret_journal,
+			 struct jsl_journal_flags *ret_flags,
 			 struct jsl_journal_snapshot *ret_snapshot);
 
 #endif

@@ -20,7 +20,7 @@ static uint64_t number_of(const struct jsl_voter_list *l)
 	return jsl_voter_list_number(l->config_hash);
 }
 
-/* A list comes without the addresses of its voters. */
+/* Adds the addresses that the list lacks, from the configuration or from gossip. */
 static void complete(const struct jsl_cluster *c, struct jsl_voter_list *l)
 {
 	static const struct jsl_addr none;
@@ -38,8 +38,8 @@ void jsl_cluster__set_voters(struct jsl_cluster *c, const struct jsl_voter_list 
 	memset(c->heard_us, 0, sizeof(c->heard_us));
 }
 
-/* L29: a single voter has committed the list after its own. If it knows of no entry, it
- * has lost them and founded a second cluster. */
+/* L29: only the single voter of list 0 can have committed list 1. If it hears of a newer
+ * list and knows of no entry, it has lost its disk and founded a second cluster. */
 static bool has_founded_again(const struct jsl_cluster *c)
 {
 	return c->voter && c->voters.n == 1 && number_of(&c->voters) == 0 &&
@@ -47,7 +47,7 @@ static bool has_founded_again(const struct jsl_cluster *c)
 	       JSL_RULE(L29_OVER);
 }
 
-/* @own: the journal of this node has the list. */
+/* @own: this node's journal has committed the list; otherwise another voter told it. */
 static void adopt(struct jsl_cluster *c, const struct jsl_voter_list *l, bool own)
 {
 	struct jsl_election_update up;

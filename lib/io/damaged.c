@@ -95,7 +95,7 @@ void jsl_io_damaged_each_unpinned(int dir_fd, void (*fn)(void *arg, const char *
 	(void)jsl_io_dir_each(dir_fd, visit_unpinned, &(struct walk){dir_fd, fn, arg});
 }
 
-/* It needs no sync: each start of a voter that is whole pins again. */
+/* The pin needs no sync. If it is lost, the next start makes it again. */
 static void pin_one(void *arg, const char *name)
 {
 	char pin[JSL_WRITER_NAME_MAX + sizeof(PIN)];

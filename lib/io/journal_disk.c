@@ -11,41 +11,42 @@
 
 #include "base/cleanup.h"
 #include "base/clock.h"
+#include "base/util.h"
 #include "io/damaged.h"
 #include "io/journal_disk_int.h"
 #include "io/random.h"
 #include "io/record.h"
 
-enum { WROTE = 1, PIECE, MOVED, RECORDED, FIRST_FILE }; /* numbers of commands */
+enum { BATCH = 1, PIECE, MOVED, RECORD, FIRST_FILE }; /* numbers of commands */
 
 #define FILE_BYTES (UINT64_C(16) << 20)
 
 /* ---- the processes ---- */
 
-int jsl_io_journal__start_writer(struct jsl_io_journal *j, struct jsl_io_journal__line *l,
-				 jsl_io_writer_fn fn)
+int jsl_io_journal__start_writer(struct jsl_io_journal *j,
+				 struct jsl_io_journal__channel *ch, jsl_io_writer_fn fn)
 {
 	int r = 0;
 
-	if (l->writer != NULL && !l->ended)
+	if (ch->writer != NULL && !ch->ended)
 		return 0;
-	jsl_io_writer_free(l->writer);
-	*l = (struct jsl_io_journal__line){0};
+	jsl_io_writer_free(ch->writer);
+	*ch = (struct jsl_io_journal__channel){0};
 	if (j->lock.fd < 0)
 		r = jsl_io_lock_writer(j->dir_fd, &j->lock);
 	if (r < 0)
 		return r;
-	return jsl_io_writer_new(&l->writer, j->opts.base, j->writer_path, j->dir_fd,
+	return jsl_io_writer_new(&ch->writer, j->opts.base, j->writer_path, j->dir_fd,
 				 &j->lock, fn, j);
 }
 
-static int ask(struct jsl_io_journal__line *l, const struct jsl_writer_command *c,
-	       const void *data)
+static int send_command(struct jsl_io_journal__channel *ch,
+			const struct jsl_writer_command *c, const void *data)
 {
-	int r = jsl_io_writer_send(l->writer, c, data);
+	int r = jsl_io_writer_send(ch->writer, c, data);
 
-	if (r == 0 && (c->flags & JSL_WRITER_ANSWER) != 0 && l->asked++ == 0)
-		l->idle_us = jsl_now_us();
+	if (r == 0 && (c->flags & JSL_WRITER_ANSWER) != 0 && ch->pending++ == 0)
+		ch->idle_us = jsl_now_us();
 	return r;
 }
 
@@ -55,27 +56,27 @@ bool jsl_io_journal_is_full(const struct jsl_io_journal *j)
 }
 
 /* Returns false if the answer only says that the writer waits for room. */
-static bool take_answer(struct jsl_io_journal *j, struct jsl_io_journal__line *l,
+static bool take_answer(struct jsl_io_journal *j, struct jsl_io_journal__channel *ch,
 			uint64_t number, int err)
 {
 	bool was_full = jsl_io_journal_is_full(j);
 
-	l->ended = (number & JSL_WRITER_ENDED) != 0;
-	l->full = err == -ENOSPC && !l->ended;
-	if (!was_full && l->full)
+	ch->ended = (number & JSL_WRITER_ENDED) != 0;
+	ch->full = err == -ENOSPC && !ch->ended;
+	if (!was_full && ch->full)
 		j->opts.news(j->opts.arg, JSL_IO_JOURNAL_FULL, err);
-	if (l->full)
+	if (ch->full)
 		return false;
 	if (was_full && !jsl_io_journal_is_full(j) && err == 0)
 		j->opts.news(j->opts.arg, JSL_IO_JOURNAL_ROOM, 0);
-	l->asked = l->ended || l->asked == 0 ? 0 : l->asked - 1;
-	l->idle_us = jsl_now_us();
+	ch->pending = ch->ended || ch->pending == 0 ? 0 : ch->pending - 1;
+	ch->idle_us = jsl_now_us();
 	return true;
 }
 
-static bool is_slow(const struct jsl_io_journal__line *l, uint64_t us)
+static bool is_slow(const struct jsl_io_journal__channel *ch, uint64_t us)
 {
-	return l->asked > 0 && jsl_now_us() - l->idle_us > us;
+	return ch->pending > 0 && jsl_now_us() - ch->idle_us > us;
 }
 
 bool jsl_io_journal_is_slow(const struct jsl_io_journal *j, uint64_t us)
@@ -85,31 +86,31 @@ bool jsl_io_journal_is_slow(const struct jsl_io_journal *j, uint64_t us)
 
 /* ---- the record ---- */
 
-/* A process that ends between two saves has lost nothing. The next save starts another.
- */
-static void on_recorded(void *arg, uint64_t number, int err)
+/* If the process ends between two saves, nothing is lost. The next save starts
+ * another. */
+static void on_record_answer(void *arg, uint64_t number, int err)
 {
 	struct jsl_io_journal *j = arg;
-	bool saving = j->record.asked > 0;
+	bool saving = j->record.pending > 0;
 
 	if (take_answer(j, &j->record, number, err) && saving)
 		j->opts.done(j->opts.arg, JSL_JOURNAL_EV_RECORD_SAVED, err);
 }
 
-void jsl_io_journal_record(struct jsl_io_journal *j, const uint8_t *slot, size_t len,
-			   uint64_t offset)
+void jsl_io_journal_write_record(struct jsl_io_journal *j, const uint8_t *slot,
+				 size_t len, uint64_t offset)
 {
 	struct jsl_writer_command c = {.op = JSL_WRITER_SLOT,
 				       .flags = JSL_WRITER_ANSWER,
-				       .number = RECORDED,
+				       .number = RECORD,
 				       .offset = offset,
 				       .len = len,
 				       .copy = JSL_IO_RECORD_COPY,
 				       .name = "record"};
-	int r = jsl_io_journal__start_writer(j, &j->record, on_recorded);
+	int r = jsl_io_journal__start_writer(j, &j->record, on_record_answer);
 
 	if (r == 0)
-		r = ask(&j->record, &c, slot);
+		r = send_command(&j->record, &c, slot);
 	if (r < 0)
 		j->opts.done(j->opts.arg, JSL_JOURNAL_EV_RECORD_SAVED, r);
 }
@@ -121,14 +122,14 @@ static void fail(struct jsl_io_journal *j, int err)
 	if (j->failed != 0)
 		return;
 	j->failed = err;
-	j->entries.asked = 0;
+	j->entries.pending = 0;
 	j->entries.full = false;
 	j->opts.done(j->opts.arg, JSL_JOURNAL_EV_FAILED, err);
 }
 
 static void send(struct jsl_io_journal *j, struct jsl_writer_command *c, const void *data)
 {
-	int r = j->failed == 0 ? ask(&j->entries, c, data) : 0;
+	int r = j->failed == 0 ? send_command(&j->entries, c, data) : 0;
 
 	if (r < 0)
 		fail(j, r);
@@ -167,7 +168,7 @@ uint8_t *jsl_io_journal__next_batch(struct jsl_io_journal *j, uint64_t first,
 	return data;
 }
 
-/* @number: of the answer; 0: none. */
+/* Begins a new file after the entry @at. @number: for the answer; 0: send none. */
 static void send_head(struct jsl_io_journal *j, struct jsl_journal_position at,
 		      uint64_t number)
 {
@@ -194,30 +195,30 @@ static void send_head(struct jsl_io_journal *j, struct jsl_journal_position at,
 
 static void send_piece(struct jsl_io_journal *j)
 {
-	const uint64_t size = jsl_blob_len(j->store.data), left = size - j->stored;
-	struct jsl_writer_command c = {
-		.op = JSL_WRITER_PUT,
-		.flags = JSL_WRITER_ANSWER,
-		.number = PIECE,
-		.offset = JSL_JOURNAL_SNAPSHOT_HEAD + j->stored,
-		.len = left < JSL_JOURNAL_PIECE ? left : JSL_JOURNAL_PIECE,
-		.name = SNAPSHOT_NEW};
+	uint64_t left = jsl_blob_len(j->snapshot.data) - j->snapshot_offset;
+	struct jsl_writer_command c = {.op = JSL_WRITER_PUT,
+				       .flags = JSL_WRITER_ANSWER,
+				       .number = PIECE,
+				       .offset = JSL_JOURNAL_SNAPSHOT_HEAD +
+						 j->snapshot_offset,
+				       .len = jsl_min(left, JSL_JOURNAL_PIECE),
+				       .name = SNAPSHOT_NEW};
 	const char *data;
 
-	data = (const char *)jsl_blob_data(j->store.data) + j->stored;
-	j->store_check = jsl_journal_snapshot_check(j->store_salt, j->store_check, data,
-						    (size_t)c.len);
+	data = (const char *)jsl_blob_data(j->snapshot.data) + j->snapshot_offset;
+	j->snapshot_check = jsl_journal_snapshot_check(
+		j->snapshot_salt, j->snapshot_check, data, (size_t)c.len);
 	send(j, &c, data);
-	j->stored += c.len;
+	j->snapshot_offset += c.len;
 }
 
-/* The head comes last, so that a file without its end is not valid. A log that begins
- * anew has its file before the snapshot that it follows. */
-static void finish_store(struct jsl_io_journal *j)
+/* The head is written last, so that an incomplete file is not valid. If the snapshot
+ * resets the log, the new journal file is durable before the snapshot is renamed. */
+static void finish_snapshot(struct jsl_io_journal *j)
 {
 	uint8_t head[JSL_JOURNAL_SNAPSHOT_HEAD], tail[JSL_JOURNAL_SNAPSHOT_TAIL];
 	struct jsl_writer_command c = {.op = JSL_WRITER_PUT,
-				       .offset = sizeof(head) + j->stored,
+				       .offset = sizeof(head) + j->snapshot_offset,
 				       .name = SNAPSHOT_NEW};
 	struct jsl_writer_command move = {.op = JSL_WRITER_MOVE,
 					  .flags = JSL_WRITER_ANSWER,
@@ -225,26 +226,26 @@ static void finish_store(struct jsl_io_journal *j)
 					  .name = SNAPSHOT_NEW,
 					  .to = SNAPSHOT};
 
-	c.len = jsl_journal_snapshot_encode(&j->store, j->store_salt, j->store_check,
-					    head, tail);
+	c.len = jsl_journal_snapshot_encode(&j->snapshot, j->snapshot_salt,
+					    j->snapshot_check, head, tail);
 	send(j, &c, tail);
 	c.offset = 0;
 	c.len = sizeof(head);
 	c.flags = JSL_WRITER_SYNC;
 	send(j, &c, head);
-	if (j->restart) {
-		send_head(j, j->store.at, 0);
-		j->storing = jsl_io_journal__note_of(j);
+	if (j->reset_log) {
+		send_head(j, j->snapshot.at, 0);
+		j->snapshot_note = jsl_io_journal__note_of(j);
 	}
 	send(j, &move, NULL);
 }
 
-/* Files go when the next one begins within the snapshot. */
-static void remove_files(struct jsl_io_journal *j, uint64_t index, bool restart)
+/* Removes each file whose successor begins within the snapshot that ends at @index. */
+static void remove_files(struct jsl_io_journal *j, uint64_t index, bool reset_log)
 {
 	size_t n = 0;
 
-	while (n + 1 < j->n_files && (restart || j->files[n + 1].first <= index)) {
+	while (n + 1 < j->n_files && (reset_log || j->files[n + 1].first <= index)) {
 		struct jsl_writer_command c = {.op = JSL_WRITER_DROP};
 
 		snprintf(c.name, sizeof(c.name), FILE_FORMAT, j->files[n++].number);
@@ -254,19 +255,19 @@ static void remove_files(struct jsl_io_journal *j, uint64_t index, bool restart)
 	memmove(j->files, j->files + n, j->n_files * sizeof(j->files[0]));
 }
 
-static void stored(struct jsl_io_journal *j)
+static void snapshot_written(struct jsl_io_journal *j)
 {
-	if (j->restart)
-		jsl_io_journal__note(j, &j->storing);
-	remove_files(j, j->store.at.index, j->restart);
-	jsl_blob_unref(j->store.data);
-	j->store = (struct jsl_journal_snapshot){0};
+	if (j->reset_log)
+		jsl_io_journal__note(j, &j->snapshot_note);
+	remove_files(j, j->snapshot.at.index, j->reset_log);
+	jsl_blob_unref(j->snapshot.data);
+	j->snapshot = (struct jsl_journal_snapshot){0};
 	j->opts.done(j->opts.arg, JSL_JOURNAL_EV_SNAPSHOT_WRITTEN, 0);
 }
 
-static void wrote(struct jsl_io_journal *j)
+static void entries_written(struct jsl_io_journal *j)
 {
-	jsl_io_journal__note(j, &j->writing);
+	jsl_io_journal__note(j, &j->batch_note);
 	j->opts.done(j->opts.arg, JSL_JOURNAL_EV_ENTRIES_WRITTEN, 0);
 }
 
@@ -287,18 +288,18 @@ static void on_answer(void *arg, uint64_t number, int err)
 		fail(j, err);
 	else if (number == FIRST_FILE)
 		made_first_file(j);
-	else if (number == WROTE)
-		wrote(j);
+	else if (number == BATCH)
+		entries_written(j);
 	else if (number == MOVED)
-		stored(j);
-	else if (j->stored < jsl_blob_len(j->store.data))
+		snapshot_written(j);
+	else if (j->snapshot_offset < jsl_blob_len(j->snapshot.data))
 		send_piece(j);
 	else
-		finish_store(j);
+		finish_snapshot(j);
 }
 
-/* Returns false if nothing can be written any more (L11). The first file begins before
- * all entries, so that it counts with or without a snapshot. */
+/* Starts the writer and the first file if need be. That file begins at index 0, so it is
+ * valid with or without a snapshot. Returns false if the disk has failed (L11). */
 static bool prepare(struct jsl_io_journal *j)
 {
 	int r = j->failed;
@@ -320,8 +321,8 @@ bool jsl_io_journal_use(struct jsl_io_journal *j)
 	return !j->awaits_file;
 }
 
-/* The files before the current one may be removed, so a batch must not reach into them.
- */
+/* True if the batch after @before needs a new file. The files before the current one may
+ * be removed, so a batch must not replace entries in them. */
 static bool needs_file(const struct jsl_io_journal *j, struct jsl_journal_position before)
 {
 	return j->offset >= FILE_BYTES || before.index >= j->next ||
@@ -333,7 +334,7 @@ void jsl_io_journal_write(struct jsl_io_journal *j, struct jsl_journal_position 
 {
 	struct jsl_writer_command c = {.op = JSL_WRITER_PUT,
 				       .flags = JSL_WRITER_SYNC | JSL_WRITER_ANSWER,
-				       .number = WROTE};
+				       .number = BATCH};
 	jsl_autofree uint8_t *data = NULL;
 	size_t len;
 
@@ -347,20 +348,20 @@ void jsl_io_journal_write(struct jsl_io_journal *j, struct jsl_journal_position 
 		fail(j, -ENOMEM);
 		return;
 	}
-	j->writing = jsl_io_journal__note_of(j);
+	j->batch_note = jsl_io_journal__note_of(j);
 	c.len = len;
 	snprintf(c.name, sizeof(c.name), FILE_FORMAT, j->file.number);
 	send(j, &c, data);
 }
 
-void jsl_io_journal_store(struct jsl_io_journal *j, const struct jsl_journal_snapshot *s,
-			  bool restart)
+void jsl_io_journal_write_snapshot(struct jsl_io_journal *j,
+				   const struct jsl_journal_snapshot *s, bool reset_log)
 {
 	struct jsl_writer_command c = {.op = JSL_WRITER_PUT,
 				       .flags = JSL_WRITER_CREATE | JSL_WRITER_ANSWER,
 				       .number = PIECE,
 				       .name = SNAPSHOT_NEW};
-	int r = jsl_io_random(j->store_salt, sizeof(j->store_salt));
+	int r = jsl_io_random(j->snapshot_salt, sizeof(j->snapshot_salt));
 
 	if (!prepare(j))
 		return;
@@ -368,10 +369,10 @@ void jsl_io_journal_store(struct jsl_io_journal *j, const struct jsl_journal_sna
 		fail(j, r);
 		return;
 	}
-	j->store = *s;
+	j->snapshot = *s;
 	jsl_blob_ref(s->data);
-	j->stored = j->store_check = 0;
-	j->restart = restart;
+	j->snapshot_offset = j->snapshot_check = 0;
+	j->reset_log = reset_log;
 	send(j, &c, NULL);
 }
 

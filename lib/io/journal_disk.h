@@ -10,10 +10,10 @@
  *	note          the last batch that is known to be durable (L31)
  *	damaged-N/    the files as a start found them, if they were damaged (damaged.h)
  *
- * The record itself goes the same way, so that a slow disk does not stop the node (L10).
- * The journal has no files before its first use. At the start the entries are read, and
- * written again to one new file: what was read may be in memory only, after a write that
- * failed.
+ * jsl-writer writes these files and the record, so that a slow disk does not stop the
+ *node (L10). The journal has no files before its first use. A start reads the entries and
+ * writes them to one new file (L12). After a failed sync they may be in the page cache
+ *only.
  */
 
 #include "io/writer_proto.h"
@@ -34,7 +34,8 @@ struct jsl_io_journal_opts {
 	const char *dir;	 /* DIR/peer-N; borrowed for the call */
 	const char *writer;	 /* the program jsl-writer; copied */
 	bool used;		 /* the record says that there must be files */
-	/* WRITTEN, STORED, FAILED for both of them; RECORDED, also with an error */
+	/* ENTRIES_WRITTEN, SNAPSHOT_WRITTEN, or FAILED in place of either. RECORD_SAVED
+	 * comes after an error too. */
 	void (*done)(void *arg, enum jsl_journal_event_type type, int err);
 	void (*news)(void *arg, enum jsl_io_journal_news news, int err);
 	/* The directory @name has been made for damaged files, or is being deleted. */
@@ -42,13 +43,13 @@ struct jsl_io_journal_opts {
 	void *arg;
 };
 
-/** What was on the disk. */
+/** The result of reading the files. */
 struct jsl_io_journal_found {
 	struct jsl_journal_snapshot snapshot; /* owned */
 	struct jsl_journal_scan scan;
-	/* the file that an error or the damage is in; "": none in particular */
+	/* the file that has the error or the damage; "": no single file */
 	char name[JSL_WRITER_NAME_MAX];
-	int read_err; /* the first read that found data lost, or 0 */
+	int read_err; /* the first read error that means lost data, or 0 */
 };
 
 /**
@@ -68,7 +69,7 @@ void jsl_io_journal_found_deinit(struct jsl_io_journal_found *f);
  * kept in a directory (L32). Returns 0 or -errno.
  */
 int jsl_io_journal_begin(struct jsl_io_journal *j, const struct jsl_io_journal_found *f);
-/** The same, but only before the first write: until then no file changes. */
+/** The same, but put off until the first write. No file changes before that. */
 int jsl_io_journal_begin_later(struct jsl_io_journal *j,
 			       const struct jsl_io_journal_found *f);
 /** Waits up to 5 s until the note is durable. NULL is fine. */
@@ -86,18 +87,18 @@ bool jsl_io_journal_exists(const char *dir);
 int jsl_io_journal_create(const char *dir, const struct jsl_journal_snapshot *s);
 
 /**
- * The record may say that the journal is used only when a file is
- * durable. Returns true if one is; otherwise FIRST_FILE or FAILED follows.
+ * Call this before the record says that the journal is used. Returns true if a journal
+ * file is durable. Otherwise one is made, and FIRST_FILE or FAILED follows.
  */
 bool jsl_io_journal_use(struct jsl_io_journal *j);
-/** Store entries; @before: the entry before the first one. DONE tells the rest. */
+/** Write the @n entries after @before, or a snapshot. opts.done reports the end. */
 void jsl_io_journal_write(struct jsl_io_journal *j, struct jsl_journal_position before,
 			  const struct jsl_journal_entry *entries, size_t n);
-void jsl_io_journal_store(struct jsl_io_journal *j, const struct jsl_journal_snapshot *s,
-			  bool restart);
+void jsl_io_journal_write_snapshot(struct jsl_io_journal *j,
+				   const struct jsl_journal_snapshot *s, bool reset_log);
 /** Write a slot of the record, and its copy (record.h). */
-void jsl_io_journal_record(struct jsl_io_journal *j, const uint8_t *slot, size_t len,
-			   uint64_t offset);
+void jsl_io_journal_write_record(struct jsl_io_journal *j, const uint8_t *slot,
+				 size_t len, uint64_t offset);
 /** True if the disk has not answered for longer than @us. */
 bool jsl_io_journal_is_slow(const struct jsl_io_journal *j, uint64_t us);
 /** True while a write waits for room. */

@@ -3,7 +3,7 @@
  * Keeps the note up to date (L31). It has a process of its own, so neither an entry nor
  * the record ever waits for it. It is written soon after a batch, which is enough if only
  * the node is killed, and synced more rarely. An old note is never wrong, so a failure
- * is only told.
+ * is only logged.
  */
 
 #include <errno.h>
@@ -32,14 +32,14 @@ static int send_note(struct jsl_io_journal *j, bool sync)
 				       .len = JSL_JOURNAL_NOTE_LEN,
 				       .name = NOTE};
 	uint8_t data[JSL_JOURNAL_NOTE_LEN];
-	int r = jsl_io_journal__start_writer(j, &n->line, on_answer);
+	int r = jsl_io_journal__start_writer(j, &n->channel, on_answer);
 
 	jsl_journal_note_encode(&n->note, data);
 	if (r == 0)
-		r = jsl_io_writer_send(n->line.writer, &c, data);
+		r = jsl_io_writer_send(n->channel.writer, &c, data);
 	if (r < 0)
 		return r;
-	n->line.asked++;
+	n->channel.pending++;
 	n->unsent = false;
 	if (sync)
 		n->sync_us = 0;
@@ -69,14 +69,15 @@ static void on_timer(evutil_socket_t fd, short what, void *arg)
 	(void)what;
 	if (r < 0)
 		try_again(j, r);
-	else if (n->line.asked == 0)
+	else if (n->channel.pending == 0)
 		wake(n, WRITE_US);
 }
 
 /* The timer runs while a sync is still to come, and the writer has nothing to do. */
 static void go_on(struct jsl_io_journal__noting *n)
 {
-	if (n->sync_us != 0 && n->line.asked == 0 && !evtimer_pending(n->timer, NULL))
+	if (n->sync_us != 0 && n->channel.pending == 0 &&
+	    !evtimer_pending(n->timer, NULL))
 		wake(n, WRITE_US);
 }
 
@@ -84,11 +85,11 @@ static void on_answer(void *arg, uint64_t number, int err)
 {
 	struct jsl_io_journal *j = arg;
 	struct jsl_io_journal__noting *n = &j->noting;
-	bool asked = n->line.asked > 0;
+	bool pending = n->channel.pending > 0;
 
-	n->line.asked = 0;
-	n->line.ended = (number & JSL_WRITER_ENDED) != 0;
-	if (!asked)
+	n->channel.pending = 0;
+	n->channel.ended = (number & JSL_WRITER_ENDED) != 0;
+	if (!pending)
 		return;
 	if (err < 0) {
 		try_again(j, err);
@@ -123,16 +124,16 @@ void jsl_io_journal__note(struct jsl_io_journal *j, const struct jsl_journal_not
 	go_on(n);
 }
 
-/* The node waits, because the end of a container would kill the writer. */
+/* Waits for the last sync, because the end of a container would kill the writer. */
 void jsl_io_journal__note_deinit(struct jsl_io_journal *j)
 {
 	struct jsl_io_journal__noting *n = &j->noting;
 
 	if (n->sync_us != 0 && j->pid == getpid())
 		(void)send_note(j, true);
-	if (n->line.asked > 0)
-		jsl_io_writer_wait(n->line.writer, CLOSE_MS);
-	jsl_io_writer_free(n->line.writer);
+	if (n->channel.pending > 0)
+		jsl_io_writer_wait(n->channel.writer, CLOSE_MS);
+	jsl_io_writer_free(n->channel.writer);
 	if (n->timer != NULL)
 		event_free(n->timer);
 }

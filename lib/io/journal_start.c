@@ -25,8 +25,8 @@
 
 /* ---- reading ---- */
 
-/* The bytes of a file, in pages of their own: the heap would keep them after the start.
- */
+/* The bytes of a file. They get pages of their own, because the heap would keep the
+ * memory after the start. */
 struct image {
 	uint8_t *data;
 	size_t len, size;
@@ -83,8 +83,8 @@ static int list_file(void *arg, const char *name)
 	return 0;
 }
 
-/* Without its snapshot, a journal has only the entries that its files have from the first
- * one on. */
+/* A bad snapshot is damage, and no error. The files may still have all entries from
+ * index 1 on. */
 static int read_snapshot(struct jsl_io_journal *j, struct jsl_io_journal_found *f)
 {
 	auto_image i = {0};
@@ -104,7 +104,7 @@ static int read_snapshot(struct jsl_io_journal *j, struct jsl_io_journal_found *
 	return r == -ENOENT || f->scan.bad_snapshot ? 0 : r;
 }
 
-/* A note that cannot be read says nothing. */
+/* A note that cannot be read is ignored. */
 static int read_note(struct jsl_io_journal *j, struct jsl_io_journal_found *f)
 {
 	auto_image i = {0};
@@ -213,7 +213,7 @@ void jsl_io_journal_close(struct jsl_io_journal *j)
 	jsl_io_writer_free(j->record.writer);
 	jsl_io_journal__note_deinit(j);
 	jsl_journal_scan_deinit(&j->found);
-	jsl_blob_unref(j->store.data);
+	jsl_blob_unref(j->snapshot.data);
 	jsl_io_lock_release(&j->lock);
 	if (j->dir_fd >= 0)
 		(void)close(j->dir_fd);
@@ -288,7 +288,7 @@ static int begin(struct jsl_io_journal *j, const struct jsl_journal_scan *found)
 
 	j->batch = found->batch;
 	j->next = jsl_journal__last_index(&found->log) + 1;
-	(void)remove_file(j, SNAPSHOT_NEW); /* a crash has left them */
+	(void)remove_file(j, SNAPSHOT_NEW); /* a crash may have left these two */
 	(void)remove_file(j, JOURNAL_NEW);
 	if ((!has_files && found->damage == NULL) || !JSL_RULE(L12_AGAIN))
 		return 0; /* it was never used */
@@ -298,7 +298,7 @@ static int begin(struct jsl_io_journal *j, const struct jsl_journal_scan *found)
 	if (r == 0)
 		r = replace_files(j, found->bad_snapshot);
 	if (r < 0) {
-		(void)remove_file(j, JOURNAL_NEW); /* it may hold the last free bytes */
+		(void)remove_file(j, JOURNAL_NEW); /* it may have filled the disk */
 		return r;
 	}
 	j->has_file = true;

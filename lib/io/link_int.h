@@ -60,8 +60,7 @@ struct jsl_io_link {
 	uint64_t write_us; /* the last successful write, or the first queued byte */
 };
 
-/** End the link: closes the socket now, calls closed() later. Further calls do nothing.
- */
+/** Close the socket now, and call closed() later. Further calls do nothing. */
 void jsl_io_link__fail(struct jsl_io_link *l, enum jsl_io_link_end end, int err);
 
 #endif

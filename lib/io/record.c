@@ -43,10 +43,10 @@ struct jsl_io_record {
 	int flaw;      /* the error of a slot that was left out, or 0 */
 	int failed;    /* the error of the first failed save, or 0 */
 	unsigned slot; /* the one with the newest record */
-	struct jsl_io_record_slot now;	  /* its content */
-	struct jsl_io_record_slot next;	  /* that another process writes */
-	struct jsl_voter_list voters;	  /* for the next save */
-	struct jsl_journal_flags journal; /* the same */
+	struct jsl_io_record_slot now;	/* its content */
+	struct jsl_io_record_slot next; /* that another process writes */
+	struct jsl_voter_list voters;	/* for the next save */
+	struct jsl_journal_flags flags; /* the same */
 };
 
 static int sync_parent(const char *path)
@@ -127,7 +127,7 @@ static int load_slot(struct jsl_io_record *r, unsigned i)
 		r->loaded = true;
 		r->slot = i % SLOTS;
 		r->now = found;
-		r->journal = found.journal;
+		r->flags = found.journal;
 	}
 	return 0;
 }
@@ -263,14 +263,14 @@ void jsl_io_record_set_voters(struct jsl_io_record *r, const struct jsl_voter_li
 	r->voters = *l;
 }
 
-void jsl_io_record_set_journal(struct jsl_io_record *r, struct jsl_journal_flags journal)
+void jsl_io_record_set_flags(struct jsl_io_record *r, struct jsl_journal_flags flags)
 {
-	r->journal = journal;
+	r->flags = flags;
 }
 
-struct jsl_journal_flags jsl_io_record_journal(const struct jsl_io_record *r)
+struct jsl_journal_flags jsl_io_record_flags(const struct jsl_io_record *r)
 {
-	return r->journal;
+	return r->flags;
 }
 
 const char *jsl_io_record_dir(const struct jsl_io_record *r)
@@ -364,7 +364,7 @@ static struct jsl_io_record_slot next_slot(const struct jsl_io_record *r,
 	return (struct jsl_io_record_slot){.seq = r->now.seq + 1,
 					   .rec = *rec,
 					   .voters = r->voters,
-					   .journal = r->journal};
+					   .journal = r->flags};
 }
 
 int jsl_io_record_save(struct jsl_io_record *r, const struct jsl_election_record *rec)

@@ -9,8 +9,8 @@
  *
  * The file has two slots that are written in turn. If a crash interrupts a write, the
  * slot with the record before it is still valid. Each save also writes a copy of its
- *slot, so one damaged slot loses no promise (R19). The valid slot with the highest number
- * counts. Programs up to 0.2 read and write only the first two.
+ * slot, so one damaged slot loses no promise (R19). The valid slot with the highest
+ *number counts. Programs up to 0.2 read and write only the first two.
  *
  *	slot 0 | slot 1 | copy of 0 | copy of 1
  *
@@ -72,12 +72,11 @@ const struct jsl_voter_list *jsl_io_record_voters(const struct jsl_io_record *r)
 /** Set the list of voters (copied) that later records are saved with. */
 void jsl_io_record_set_voters(struct jsl_io_record *r, const struct jsl_voter_list *l);
 
-/** What later records say of the journal. */
-void jsl_io_record_set_journal(struct jsl_io_record *r, struct jsl_journal_flags journal);
-struct jsl_journal_flags jsl_io_record_journal(const struct jsl_io_record *r);
+/** The journal's flags that later records are saved with. */
+void jsl_io_record_set_flags(struct jsl_io_record *r, struct jsl_journal_flags flags);
+struct jsl_journal_flags jsl_io_record_flags(const struct jsl_io_record *r);
 
-/** JSL_E_CORRUPT or -errno if a bad slot was left out when the record was loaded; or 0.
- */
+/** 0, or why a slot was skipped when the record was loaded: JSL_E_CORRUPT, -errno. */
 int jsl_io_record_flaw(const struct jsl_io_record *r);
 
 /** DIR/peer-N; borrowed. */

@@ -16,7 +16,7 @@
 #define SLOT_JOURNAL 2 /* only for programs that know the journal */
 #define SLOT_HISTORY 3 /* only for programs that know the ids of histories */
 #define USED	     1
-#define LACKING	     2
+#define RECOVERING   2
 #define VOTERS	     4 /* the whole list follows, with addresses */
 #define ACCEPTED     8
 #define RESTORED     16
@@ -87,7 +87,7 @@ static void encode_rest(struct cursor *c, const struct jsl_io_record_slot *from)
 	put_u64(c, from->voters.n);
 	for (size_t i = 0; i < from->voters.n; i++)
 		put_u64(c, from->voters.of[i].id);
-	put_u64(c, (j->used ? USED : 0) | (j->recovering ? LACKING : 0) |
+	put_u64(c, (j->used ? USED : 0) | (j->recovering ? RECOVERING : 0) |
 			   (changed ? VOTERS : 0) | (j->loss_accepted ? ACCEPTED : 0) |
 			   (j->restored ? RESTORED : 0) | (j->bound ? BOUND : 0));
 	if (changed) {
@@ -166,7 +166,7 @@ static int decode_rest(struct cursor *c, struct jsl_io_record_slot *to)
 		get_bytes(c, voters, sizeof(voters));
 	to->journal = (struct jsl_journal_flags){
 		.used = (flags & USED) != 0,
-		.recovering = (flags & LACKING) != 0,
+		.recovering = (flags & RECOVERING) != 0,
 		.loss_accepted = (flags & ACCEPTED) != 0,
 		.restored = (flags & RESTORED) != 0,
 		.bound = (flags & BOUND) != 0,

@@ -157,8 +157,8 @@ static int on_find_key(SSL *ssl, const unsigned char *name, size_t len,
 		return *ret_session != NULL;
 	}
 	conn->unknown_key = true;
-	return 1; /* the handshake goes on without a key, and fails without a certificate
-		   */
+	/* The handshake goes on without a key, and fails without a certificate. */
+	return 1;
 }
 
 static int set_options(struct jsl_io_tls *tls)
@@ -252,8 +252,7 @@ int jsl_io__tls_open(struct jsl_io__tls_conn *conn, struct jsl_io_tls *tls, int 
 		SSL_set_accept_state(ssl);
 		return 0;
 	}
-	/* Without a certificate authority, any certificate in place of a key is refused.
-	 */
+	/* There is no certificate authority, so every certificate is refused. */
 	SSL_set_verify(ssl, SSL_VERIFY_PEER, NULL);
 	SSL_set_connect_state(ssl);
 	return 0;

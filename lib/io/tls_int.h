@@ -20,8 +20,7 @@ struct jsl_io__tls_conn {
 	SSL *ssl;	/* NULL: in clear */
 	int fd;		/* the link's */
 	int first;	/* the first byte received; -1: none */
-	ssize_t budget; /* bytes that may still be read from the socket; the link sets it
-			 */
+	ssize_t budget; /* bytes left to read from the socket; the link sets it */
 	bool more;	/* another record follows the one that is being written */
 	bool eof;
 	int err;	  /* -errno of the socket */
@@ -54,8 +53,7 @@ int jsl_io__tls_handshake(struct jsl_io__tls_conn *conn, bool *ret_write);
 int jsl_io__tls_read(struct jsl_io__tls_conn *conn, void *buf, size_t len, size_t *ret_n);
 
 /** Write at most one record. After -EAGAIN call it again with the same bytes; there may
- * be more of them. With @more, the kernel waits for the next record to fill its packet.
- */
+ * be more of them. With @more, the kernel waits for more records to fill a packet. */
 int jsl_io__tls_write(struct jsl_io__tls_conn *conn, const void *buf, size_t len,
 		      bool more, size_t *ret_n);
 

@@ -22,11 +22,10 @@ enum jsl_writer_op {
 	JSL_WRITER_PUT = 1, /* write `len` bytes at `offset` of the file `name` */
 	JSL_WRITER_MOVE,    /* rename `name` to `to` */
 	JSL_WRITER_DROP,    /* remove `name`, if it is there */
-	/* Overwrite whole blocks at `offset` and `copy` bytes further on, with one sync.
-	 */
+	/* Overwrite whole blocks at `offset` and at `offset + copy`, with one sync. */
 	JSL_WRITER_SLOT,
-	/* Write the start of `name`, which may be new. Always answered; no error is
-	   final. */
+	/* Write the start of `name`, which may be new. It is always answered, and the
+	 * writer goes on after an error. */
 	JSL_WRITER_NOTE,
 	JSL_WRITER_CLEAR /* remove the directory `name` and its files, if possible */
 };

@@ -38,8 +38,7 @@ int jsl_journal__appends_push(struct jsl_journal *j, uint64_t number,
 }
 
 /* Appends wait until this voter has applied the OPEN of its leader. By then it has
- * applied every append that survives from earlier leaders, and submits only the others.
- */
+ * applied every append that survives from earlier leaders. It submits the rest. */
 bool jsl_journal__appends_peek(const struct jsl_journal *j,
 			       struct jsl_journal_entry *ret_e)
 {
@@ -100,8 +99,7 @@ void jsl_journal__appends_deinit(struct jsl_journal *j)
 
 /* ---- L25: duplicates ---- */
 
-/* Finds or makes the row of voter @id. A full table drops the row with the oldest boot.
- */
+/* Finds or makes the row of voter @id. A full table drops the oldest boot. */
 static struct jsl_journal_append_id *find_row(struct jsl_journal_last_applied *t,
 					      uint64_t id)
 {

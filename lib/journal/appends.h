@@ -36,8 +36,7 @@ void jsl_journal__appends_deinit(struct jsl_journal *j);
 int jsl_journal__appends_push(struct jsl_journal *j, uint64_t number,
 			      struct jsl_blob *data);
 
-/* Returns true and the entry for the first unsent append, if that may be submitted now.
- */
+/* Returns true and the entry of the first unsent append, if it may be sent now. */
 bool jsl_journal__appends_peek(const struct jsl_journal *j,
 			       struct jsl_journal_entry *ret_e);
 
@@ -47,8 +46,7 @@ void jsl_journal__appends_sent(struct jsl_journal *j);
 /* The leader or its link is new, so all appends count as unsent. */
 void jsl_journal__appends_rewind(struct jsl_journal *j);
 
-/* Enters the DATA entry @e of any voter in last_applied. Returns false for a duplicate.
- */
+/* Notes the DATA entry @e in last_applied. Returns false for a duplicate. */
 bool jsl_journal__appends_apply(struct jsl_journal *j, const struct jsl_journal_entry *e);
 
 /* Frees the appends that have been applied. */

@@ -26,12 +26,11 @@
 
 struct jsl_journal__follower {
 	struct jsl_election_leader promise; /* the only leader that this node obeys */
-	uint64_t promised_epoch; /* the durable promise; a node without a vote gives none
-				  */
+	uint64_t promised_epoch; /* in the record; a learner obeys without one */
 	bool state_sent;	 /* false: a STATE is due */
 	bool up_to_date; /* on this link it has once reached the leader's commit index */
 
-	/* What the last STATE or ACK said. A difference makes the next ACK due. */
+	/* The values in the last STATE or ACK. A difference makes the next ACK due. */
 	struct jsl_journal__reply {
 		uint64_t last_index, received_index, list_number, offset;
 		bool recovering;

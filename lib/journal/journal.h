@@ -102,7 +102,7 @@ struct jsl_journal_snapshot {
 /* ENTRIES and SNAPSHOT go from the leader to a voter, and ACK goes back. After a FETCH
  * the directions are reversed. */
 enum jsl_journal_kind {
-	JSL_JOURNAL_STATE = 1, /* to the leader: what the sender has on its disk (L2) */
+	JSL_JOURNAL_STATE = 1, /* to the leader: the sender's durable log (L2) */
 	JSL_JOURNAL_FETCH,     /* to a voter: send your entries after prev.index (L3) */
 	JSL_JOURNAL_ENTRIES,   /* entries, or only a new commit index (L6) */
 	JSL_JOURNAL_ACK,       /* the reply to ENTRIES and SNAPSHOT (L7) */
@@ -143,12 +143,11 @@ struct jsl_journal_message {
 	struct jsl_blob *part; /* SNAPSHOT */
 };
 
-/** What the journal keeps in the voter's record, beside the promise of the election. */
+/** The journal's part of the voter's record, beside the promise of the election. */
 struct jsl_journal_flags {
 	bool used;	    /* L14: this voter has had an entry */
 	bool recovering;    /* L13: it may have lost entries that it had acknowledged */
-	bool loss_accepted; /* L30: an operator has accepted that; only while recovering
-			     */
+	bool loss_accepted; /* L30: an operator has accepted that loss */
 	bool restored;	  /* L33: the state is from a backup, and nothing was committed */
 	bool bound;	  /* L26: it knows of a committed entry of its history */
 	uint64_t history; /* the id of that history, if bound */
@@ -192,7 +191,7 @@ struct jsl_journal_event {
 	const struct jsl_voter_list *voters; /* borrowed */
 };
 
-/** What to do after a step. 0 and NULL mean nothing. Borrowed until the next step. */
+/** The actions of a step. 0 and NULL mean nothing. Borrowed until the next step. */
 struct jsl_journal_update {
 	const struct jsl_journal_message *messages;
 	size_t n_messages;

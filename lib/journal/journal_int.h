@@ -55,7 +55,7 @@ struct jsl_journal {
 	 * that has been applied. */
 	uint64_t commit_index;
 
-	/* What the applied entries say. A snapshot has the same. */
+	/* The journal's own state, made by the applied entries. Snapshots have it too. */
 	uint64_t open_epoch; /* of the last OPEN */
 	struct jsl_voter_list applied_voters;
 	struct jsl_journal_last_applied last_applied;

@@ -68,8 +68,7 @@ void jsl_journal__log_trim(struct jsl_journal__log *l, uint64_t index);
 /* Removes all entries, and makes @at the base. */
 void jsl_journal__log_reset(struct jsl_journal__log *l, struct jsl_journal_position at);
 
-/* How many of the entries from @from to @to fit into @max bytes. One entry always fits.
- */
+/* How many entries from @from to @to fit into @max bytes. The first always fits. */
 size_t jsl_journal__log_batch(const struct jsl_journal__log *l, uint64_t from,
 			      uint64_t to, uint64_t max);
 

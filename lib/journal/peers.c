@@ -23,8 +23,7 @@ static void swap(struct jsl_journal *j, size_t a, size_t b)
 	j->peers[b] = p;
 }
 
-/* The first *@n peers are in order. Makes node @id the next one, unless it is among them.
- */
+/* Puts node @id after the first *@n peers, unless it is among them. */
 static void place(struct jsl_journal *j, size_t *n, uint64_t id)
 {
 	size_t i = jsl_journal__peer_index(j, id);

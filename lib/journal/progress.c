@@ -27,7 +27,7 @@ void jsl_journal__progress_stop(struct jsl_journal__progress *p)
 	p->sending = false;
 }
 
-/* An ACK may belong to an earlier start, so it counts only for what has been sent. */
+/* An ACK may belong to an earlier start, so it counts only for sent entries. */
 void jsl_journal__progress_update(struct jsl_journal__progress *p,
 				  const struct jsl_journal_message *m)
 {

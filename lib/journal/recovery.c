@@ -4,8 +4,7 @@
 #include "base/rule.h"
 #include "journal/journal_int.h"
 
-/* A learner obeys a leader without a promise. It may become a voter before it gives one.
- */
+/* A learner obeys without a promise, and may become a voter before it gives one. */
 static bool has_promised(const struct jsl_journal *j)
 {
 	return jsl_journal__is_voter(j) &&
@@ -39,8 +38,8 @@ void jsl_journal__recovery_new_record(struct jsl_journal *j)
 	s->save_again = s->saving;
 }
 
-/* The leader's first ENTRIES after the loss cover all that this voter has acknowledged.
- */
+/* The leader's log has every committed entry that this voter may have lost. So its end at
+ * the first ENTRIES is far enough. */
 void jsl_journal__recovery_update(struct jsl_journal *j,
 				  const struct jsl_journal_message *m)
 {

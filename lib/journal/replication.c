@@ -100,8 +100,7 @@ int jsl_journal__entries_receive(struct jsl_journal *j,
 
 /* ---- L8: applying ---- */
 
-/* The journal's own part of applying an entry. The program applies DATA after the step.
- */
+/* The journal's part of applying an entry. The program applies DATA later. */
 static void apply(struct jsl_journal *j, uint64_t index)
 {
 	const struct jsl_journal_entry *e = jsl_journal__log_get(&j->log, index);

@@ -24,8 +24,7 @@ struct jsl_journal_scan {
 	uint64_t file;	   /* the number of the last file with a valid head */
 	uint64_t batch;	   /* the number of the last valid batch */
 	size_t n_files;	   /* how many files the log comes from */
-	uint64_t headless; /* the number of the last file if it has no valid head; else 0
-			    */
+	uint64_t headless; /* the last file, if it has no valid head; else 0 */
 
 	const char *damage; /* what is wrong; NULL: nothing */
 	uint64_t damaged;   /* the number of the damaged journal file; 0: none */
@@ -56,8 +55,8 @@ int jsl_journal_scan_file(struct jsl_journal_scan *s, uint64_t number,
 void jsl_journal_scan_unreadable(struct jsl_journal_scan *s, uint64_t number,
 				 const char *what);
 
-/** After the last file: makes s->log begin after the snapshot. @used: the record's flag.
- */
+/** After the last file: makes s->log begin after the snapshot. @used: the record says
+ * that there must be files. */
 void jsl_journal_scan_end(struct jsl_journal_scan *s, bool used);
 
 #endif

@@ -6,8 +6,7 @@
 #include "base/util.h"
 #include "journal/journal_int.h"
 
-/* For so long after a snapshot, only limits.kept bytes of entries make the next one due.
- */
+/* For so long after a snapshot, the next one needs limits.kept bytes of entries. */
 #define PAUSE_US UINT64_C(2000000)
 
 /* ---- taking ---- */
@@ -139,8 +138,7 @@ void jsl_journal__snapshot_written(struct jsl_journal *j)
 	jsl_blob_unref(s->writing.data);
 	s->writing = (struct jsl_journal_snapshot){0};
 	s->submitted = false;
-	/* The entries in the snapshot are durable now, even if they were never written.
-	 */
+	/* The snapshot makes its entries durable, even those never written. */
 	j->storage.durable_index = jsl_max(j->storage.durable_index, index);
 	j->storage.submitted_index = jsl_max(j->storage.submitted_index, index);
 	if (!s->resets_log)

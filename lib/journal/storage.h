@@ -3,7 +3,7 @@
 #define JSL_JOURNAL_STORAGE_H
 
 /*
- * What the disk has of the log and of the flags. The program does the writing.
+ * Tracks the writes of the entries and of the flags. The program does the writing.
  *
  * L12: One write of entries is under way at a time, so a crash can tear only the last
  * one. The entries that arrive meanwhile form the next write.

@@ -31,7 +31,7 @@ struct jsl_journal__takeover {
 	size_t source;			    /* the index of the peer with the best log */
 	struct jsl_journal_position target; /* the last entry of that log */
 	uint64_t fetch_index;		    /* the two logs are equal up to here */
-	uint64_t acked_index, acked_offset; /* what the last ACK to the source said */
+	uint64_t acked_index, acked_offset; /* sent in the last ACK to the source */
 };
 
 /* Takes the STATE @m. After the takeover this starts to send the log to @p. */

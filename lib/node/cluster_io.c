@@ -20,15 +20,16 @@
 static int save(struct jsl_node *n, const struct jsl_election_record *record)
 {
 	const struct jsl_election_record *last;
-	struct jsl_journal_flags journal;
+	struct jsl_journal_flags flags;
 
 	if (n->record == NULL)
 		return 0;
 	jsl_node__looks_flush(n); /* they must not wait for the disk */
 	last = jsl_io_record_get(n->record);
-	journal = jsl_io_record_journal(n->record);
-	journal.recovering |= last == NULL || last->promised_epoch == 0; /* L13 */
-	jsl_io_record_set_journal(n->record, journal);
+	flags = jsl_io_record_flags(n->record);
+	/* L13: a record without a promise may replace a lost one. */
+	flags.recovering |= last == NULL || last->promised_epoch == 0;
+	jsl_io_record_set_flags(n->record, flags);
 	return jsl_node__record_save(n, record, JSL_NODE_SAVES_ELECTION);
 }
 
@@ -37,13 +38,8 @@ static int persist(void *arg, const struct jsl_election_record *record)
 	struct jsl_node *n = arg;
 	int r = save(n, record);
 
-	if (r < 0) {
-		char text[JSL_NODE_ERRMSG_MAX];
-
-		snprintf(text, sizeof(text), "%s: cannot save the record",
-			 jsl_io_record_dir(n->record));
-		jsl_node__fatal(n, r, text);
-	}
+	if (r < 0)
+		jsl_node__record_failed(n, r);
 	return r;
 }
 

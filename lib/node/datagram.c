@@ -96,8 +96,8 @@ static void deliver(struct jsl_node *n, struct jsl_wire_datagram *d,
 		jsl_node__refuse_datagram(n, refusal_cause(n, r, d), from);
 }
 
-/* The body repeats the sender's id. A node that has the secret cannot speak for another.
- */
+/* The body repeats the sender's id, so that a node that has the secret cannot speak
+ * for another. */
 static int check_sender(const struct jsl_wire_datagram *d,
 			const struct jsl_wire_opened *o)
 {

@@ -20,9 +20,9 @@
 #define LOG(n, level, ...) jsl_log_write(&(n)->log, level, "journal", __VA_ARGS__)
 
 struct jsl_node_disk_state {
-	struct event *event; /* carries out `said` */
-	uint32_t said;	     /* mask of enum jsl_journal_event_type */
-	struct event *look;  /* a timer that runs while there are damaged files */
+	struct event *event; /* steps the journal with the posted events */
+	uint32_t posted;     /* mask of enum jsl_journal_event_type */
+	struct event *poll;  /* a timer that runs while there are damaged files */
 	bool has_damaged;
 };
 
@@ -31,26 +31,26 @@ static const char *dir_of(const struct jsl_node *n)
 	return jsl_io_record_dir(n->record);
 }
 
-static void say(struct jsl_node *n, enum jsl_journal_event_type type)
+static void post(struct jsl_node *n, enum jsl_journal_event_type type)
 {
-	n->disk_state->said |= UINT32_C(1) << type;
+	n->disk_state->posted |= UINT32_C(1) << type;
 	event_active(n->disk_state->event, EV_TIMEOUT, 0);
 }
 
-static void pass_on(evutil_socket_t fd, short what, void *arg)
+static void deliver(evutil_socket_t fd, short what, void *arg)
 {
 	struct jsl_node *n = arg;
-	uint32_t said = n->disk_state->said;
+	uint32_t posted = n->disk_state->posted;
 
 	(void)fd;
 	(void)what;
-	n->disk_state->said = 0;
-	for (int type = 0; said >> type != 0; type++) {
+	n->disk_state->posted = 0;
+	for (int type = 0; posted >> type != 0; type++) {
 		struct jsl_journal_event ev = {.type = (enum jsl_journal_event_type)type};
 		struct jsl_cluster_event step = {.type = JSL_CLUSTER_EV_JOURNAL,
 						 .journal = &ev};
 
-		if ((said >> type & 1) != 0)
+		if ((posted >> type & 1) != 0)
 			(void)jsl_node__step(n, &step);
 	}
 }
@@ -65,8 +65,8 @@ uint32_t jsl_node__disk_conditions(const struct jsl_node *n)
 
 /* ---- damaged files (L32) ---- */
 
-/* The writer or an operator deletes them, and neither says so. */
-static void look(evutil_socket_t fd, short what, void *arg)
+/* Polls, because neither the writer nor an operator reports their deletion. */
+static void poll_damaged(evutil_socket_t fd, short what, void *arg)
 {
 	struct jsl_node *n = arg;
 	struct jsl_node_disk_state *d = n->disk_state;
@@ -76,9 +76,9 @@ static void look(evutil_socket_t fd, short what, void *arg)
 	(void)what;
 	d->has_damaged = jsl_io_journal_has_damaged(n->disk);
 	if (d->has_damaged)
-		(void)evtimer_add(d->look, &(struct timeval){.tv_sec = 1});
+		(void)evtimer_add(d->poll, &(struct timeval){.tv_sec = 1});
 	else if (had)
-		say(n, JSL_JOURNAL_EV_TIMER);
+		post(n, JSL_JOURNAL_EV_TIMER);
 }
 
 static void on_damaged(void *arg, const char *name, bool made)
@@ -93,13 +93,13 @@ static void on_damaged(void *arg, const char *name, bool made)
 		    dir_of(n), name);
 }
 
-static void become_whole(struct jsl_node *n, bool healed)
+static void end_recovery(struct jsl_node *n, bool nothing_lost)
 {
-	if (jsl_io_record_journal(n->record).used)
+	if (jsl_io_record_flags(n->record).used)
 		LOG(n, JSL_LOG_INFO, "this voter has stored all entries that it lacked");
 	if (!n->disk_state->has_damaged)
 		return;
-	if (healed)
+	if (nothing_lost)
 		jsl_io_journal_clear_damaged(n->disk);
 	else
 		jsl_io_journal_pin_damaged(n->disk);
@@ -107,42 +107,43 @@ static void become_whole(struct jsl_node *n, bool healed)
 
 /* ---- the record ---- */
 
-static void save_record(struct jsl_node *n, struct jsl_journal_flags r)
+static void save_flags(struct jsl_node *n, struct jsl_journal_flags flags)
 {
 	int err;
 
-	jsl_io_record_set_journal(n->record, r);
+	jsl_io_record_set_flags(n->record, flags);
 	err = jsl_node__record_save(n, NULL, JSL_NODE_SAVES_JOURNAL);
 	if (err <= 0)
-		say(n, err == 0 ? JSL_JOURNAL_EV_RECORD_SAVED : JSL_JOURNAL_EV_FAILED);
+		post(n, err == 0 ? JSL_JOURNAL_EV_RECORD_SAVED : JSL_JOURNAL_EV_FAILED);
 }
 
-/* A record that says "used" beside no file means damage (L13). A power cut must not bring
- * that about, so this part of the record waits for the first file. */
-static void change_record(struct jsl_node *n, struct jsl_journal_flags r, bool healed)
+/* A record that says "used" without a journal file means damage (L13). A power cut must
+ * not cause that, so this flag is saved only when the first file is durable. */
+static void change_flags(struct jsl_node *n, struct jsl_journal_flags flags,
+			 bool nothing_lost)
 {
 	const struct jsl_election_record *durable = jsl_io_record_get(n->record);
-	struct jsl_journal_flags old = jsl_io_record_journal(n->record);
+	struct jsl_journal_flags old = jsl_io_record_flags(n->record);
 
-	/* The save of a first promise sets the flag, and the core hears of it later. */
-	r.recovering |=
+	/* The save of a first promise sets this flag before the core knows of it. */
+	flags.recovering |=
 		old.recovering && (durable == NULL || durable->promised_epoch == 0);
-	if (old.recovering && !r.recovering)
-		become_whole(n, healed);
-	if (old.used || !r.used || jsl_io_journal_use(n->disk)) {
-		save_record(n, r);
+	if (old.recovering && !flags.recovering)
+		end_recovery(n, nothing_lost);
+	if (old.used || !flags.used || jsl_io_journal_use(n->disk)) {
+		save_flags(n, flags);
 		return;
 	}
-	r.used = false;
-	jsl_io_record_set_journal(n->record, r);
+	flags.used = false;
+	jsl_io_record_set_flags(n->record, flags);
 }
 
-static void record_first_use(struct jsl_node *n)
+static void save_first_use(struct jsl_node *n)
 {
-	struct jsl_journal_flags r = jsl_io_record_journal(n->record);
+	struct jsl_journal_flags flags = jsl_io_record_flags(n->record);
 
-	r.used = true;
-	save_record(n, r);
+	flags.used = true;
+	save_flags(n, flags);
 }
 
 /* ---- to the disk and back ---- */
@@ -152,13 +153,13 @@ void jsl_node__disk_update(struct jsl_node *n, const struct jsl_journal_update *
 	const struct jsl_journal *j = jsl_cluster_journal(n->cluster);
 
 	if (up->save_flags)
-		change_record(n, up->flags, up->nothing_lost);
+		change_flags(n, up->flags, up->nothing_lost);
 	if (up->write_from != 0)
 		jsl_io_journal_write(n->disk, jsl_journal_position(j, up->write_from - 1),
 				     jsl_journal_entry(j, up->write_from),
 				     (size_t)(up->write_to - up->write_from + 1));
 	if (up->write_snapshot != NULL)
-		jsl_io_journal_store(n->disk, up->write_snapshot, up->reset_log);
+		jsl_io_journal_write_snapshot(n->disk, up->write_snapshot, up->reset_log);
 }
 
 static void on_disk(void *arg, enum jsl_journal_event_type type, int err)
@@ -175,7 +176,7 @@ static void on_disk(void *arg, enum jsl_journal_event_type type, int err)
 		    "restarted",
 		    dir_of(n),
 		    err == -EPIPE ? "jsl-writer has ended" : jsl_strerror(err));
-	say(n, type);
+	post(n, type);
 }
 
 static void on_news(void *arg, enum jsl_io_journal_news news, int err)
@@ -187,13 +188,13 @@ static void on_news(void *arg, enum jsl_io_journal_news news, int err)
 		LOG(n, JSL_LOG_WARN,
 		    "%s: the disk is full. Writing goes on when there is room",
 		    dir_of(n));
-		say(n, JSL_JOURNAL_EV_TIMER);
+		post(n, JSL_JOURNAL_EV_TIMER);
 		break;
 	case JSL_IO_JOURNAL_ROOM:
 		LOG(n, JSL_LOG_INFO, "%s: the disk has room again", dir_of(n));
-		say(n, JSL_JOURNAL_EV_TIMER);
+		post(n, JSL_JOURNAL_EV_TIMER);
 		break;
-	case JSL_IO_JOURNAL_FIRST_FILE: record_first_use(n); break;
+	case JSL_IO_JOURNAL_FIRST_FILE: save_first_use(n); break;
 	case JSL_IO_JOURNAL_NO_NOTE:
 		LOG(n, JSL_LOG_WARN,
 		    "%s/note: cannot write: %s. Until that works again, damage to the "
@@ -217,19 +218,18 @@ int jsl_node__disk_check(struct jsl_node *n, const struct jsl_node_journal *give
 		return jsl_node__refuse(
 			to, JSL_E_CORRUPT,
 			"%s/record is missing or empty, but the journal is there. "
-			"Nothing "
-			"was changed. If a majority of the voters is well, move the "
-			"directory away and start again. Otherwise start once with "
+			"Nothing was changed. If a majority of the voters is well, move "
+			"the directory away and start again. Otherwise start once with "
 			"--accept-loss to use this journal.",
 			dir_of(n));
 	LOG(n, JSL_LOG_WARN, "%s/record is missing or empty. The journal gets a new one",
 	    dir_of(n));
-	jsl_io_record_set_journal(
+	jsl_io_record_set_flags(
 		n->record, (struct jsl_journal_flags){.used = true, .recovering = true});
 	return 0;
 }
 
-/* @name: the file; "": none in particular. */
+/* @name: the file that the error is about, or "". */
 static int refuse(const struct jsl_node *n, const char *name, int err,
 		  const struct jsl_node_errmsg *to)
 {
@@ -260,7 +260,7 @@ int jsl_node__disk_open(struct jsl_node *n, const char *writer,
 	struct jsl_io_journal_opts opts = {.base = n->base,
 					   .dir = dir_of(n),
 					   .writer = writer,
-					   .used = jsl_io_record_journal(n->record).used,
+					   .used = jsl_io_record_flags(n->record).used,
 					   .done = on_disk,
 					   .news = on_news,
 					   .damaged = on_damaged,
@@ -272,16 +272,16 @@ int jsl_node__disk_open(struct jsl_node *n, const char *writer,
 	if (d == NULL)
 		return -ENOMEM;
 	n->disk_state = d;
-	d->event = event_new(n->base, -1, 0, pass_on, n);
-	d->look = evtimer_new(n->base, look, n);
-	if (d->event == NULL || d->look == NULL || jsl_node__record_init(n) < 0)
+	d->event = event_new(n->base, -1, 0, deliver, n);
+	d->poll = evtimer_new(n->base, poll_damaged, n);
+	if (d->event == NULL || d->poll == NULL || jsl_node__record_init(n) < 0)
 		return -ENOMEM;
 	r = jsl_io_journal_open(&n->disk, &opts, ret_found);
 	return r < 0 ? refuse(n, ret_found->name, r, to) : 0;
 }
 
-/* A power cut explains these. */
-static void log_torn(struct jsl_node *n, const struct jsl_journal_scan *r)
+/* Warns of interrupted writes, which a power cut can explain. */
+static void log_torn(struct jsl_node *n, const struct jsl_journal_scan *scan)
 {
 	int flaw = jsl_io_record_flaw(n->record);
 
@@ -291,11 +291,11 @@ static void log_torn(struct jsl_node *n, const struct jsl_journal_scan *r)
 		    "unless the power was cut",
 		    dir_of(n),
 		    flaw == JSL_E_CORRUPT ? "is torn or damaged" : "cannot be read");
-	if (r->damage == NULL && r->torn.file != 0)
+	if (scan->damage == NULL && scan->torn.file != 0)
 		LOG(n, JSL_LOG_WARN,
 		    "%s/journal-%" PRIu64 ": dropped an incomplete write of %zu bytes at "
 		    "byte %zu. That is normal after a crash or a power cut",
-		    dir_of(n), r->torn.file, r->torn.len, r->torn.at);
+		    dir_of(n), scan->torn.file, scan->torn.len, scan->torn.at);
 }
 
 static bool is_only_voter(const struct jsl_node *n)
@@ -325,18 +325,18 @@ static void log_damage(struct jsl_node *n, const struct jsl_io_journal_found *f)
 	    what, jsl_journal__last_index(&f->scan.log));
 }
 
-/* The record says that this voter may lack entries before anything is cut (L12). A loss
- * that was accepted earlier was another one. */
-static int record_damage(struct jsl_node *n)
+/* L12: the record must say "recovering" before any file is cut. An earlier acceptance
+ * does not cover this new loss (L30). */
+static int save_damage(struct jsl_node *n)
 {
 	const struct jsl_election_record *rec = jsl_io_record_get(n->record);
-	struct jsl_journal_flags r = jsl_io_record_journal(n->record);
+	struct jsl_journal_flags flags = jsl_io_record_flags(n->record);
 
-	if (r.recovering && !r.loss_accepted)
+	if (flags.recovering && !flags.loss_accepted)
 		return 0;
-	r.recovering = true;
-	r.loss_accepted = false;
-	jsl_io_record_set_journal(n->record, r);
+	flags.recovering = true;
+	flags.loss_accepted = false;
+	jsl_io_record_set_flags(n->record, flags);
 	return rec != NULL ? jsl_io_record_save(n->record, rec) : 0;
 }
 
@@ -345,7 +345,7 @@ static int begin_damaged(struct jsl_node *n, const struct jsl_io_journal_found *
 	int r;
 
 	log_damage(n, f);
-	r = record_damage(n);
+	r = save_damage(n);
 	if (r < 0)
 		return r;
 	/* The only voter writes nothing until the loss is accepted. */
@@ -356,18 +356,18 @@ static int begin_damaged(struct jsl_node *n, const struct jsl_io_journal_found *
 int jsl_node__disk_begin(struct jsl_node *n, const struct jsl_io_journal_found *found,
 			 const struct jsl_node_errmsg *to)
 {
-	struct jsl_journal_flags record = jsl_io_record_journal(n->record);
+	struct jsl_journal_flags flags = jsl_io_record_flags(n->record);
 	int r;
 
-	/* Healing would have deleted what is still there. */
-	if (!record.recovering || record.loss_accepted)
+	/* L32: only a recovery without an accepted loss may delete damaged files. */
+	if (!flags.recovering || flags.loss_accepted)
 		jsl_io_journal_pin_damaged(n->disk);
 	log_torn(n, &found->scan);
 	r = found->scan.damage != NULL ? begin_damaged(n, found)
 				       : jsl_io_journal_begin(n->disk, found);
 	if (r < 0)
 		return refuse(n, "", r, to);
-	look(-1, 0, n);
+	poll_damaged(-1, 0, n);
 	return 0;
 }
 
@@ -380,7 +380,7 @@ void jsl_node__disk_close(struct jsl_node *n)
 		return;
 	if (d->event != NULL)
 		event_free(d->event);
-	if (d->look != NULL)
-		event_free(d->look);
+	if (d->poll != NULL)
+		event_free(d->poll);
 	free(d);
 }

@@ -2,7 +2,7 @@
 #ifndef JSL_NODE_DISK_H
 #define JSL_NODE_DISK_H
 
-/* The disk of a node's journal: the start, the writes of the core, and their ends. */
+/* Connects the journal's core to its files: the start, the writes and their results. */
 
 #include <jsl/journal.h>
 
@@ -22,7 +22,7 @@ int jsl_node__disk_open(struct jsl_node *n, const char *writer,
 /** Notes damage in the record, and prepares the files for writing. */
 int jsl_node__disk_begin(struct jsl_node *n, const struct jsl_io_journal_found *found,
 			 const struct jsl_node_errmsg *to);
-/** Begins to store the record, the entries and the snapshot of @up. */
+/** Begins to write the flags, the entries and the snapshot of @up. */
 void jsl_node__disk_update(struct jsl_node *n, const struct jsl_journal_update *up);
 /** The bits of enum jsl_node_condition that concern the disk. The node steps after each
  * change. */

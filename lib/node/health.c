@@ -73,18 +73,18 @@ static void log_waiting(struct jsl_node *n, const struct jsl_election *e, uint64
 
 static void log_shut(struct jsl_node *n, const struct jsl_journal *j, uint64_t now_us)
 {
-	size_t lacking = jsl_journal_recovering(j), count;
+	size_t recovering = jsl_journal_recovering(j), count;
 	uint64_t ids[JSL_ELECTION_VOTERS_MAX];
 	char missing[JSL_NODE_LIST_MAX];
 
-	if (!is_due(&n->shut_log_us, now_us, lacking > 0))
+	if (!is_due(&n->shut_log_us, now_us, recovering > 0))
 		return;
 	count = jsl_journal_missing(j, ids);
 	jsl_node__write_ids(missing, ids, count);
 	jsl_log_write(&n->log, JSL_LOG_WARN, "journal",
 		      "the journal stays shut: %zu of %zu voters may lack entries. Start "
 		      "the others, or accept the loss%s%s",
-		      lacking, jsl_cluster_voters(n->cluster)->n,
+		      recovering, jsl_cluster_voters(n->cluster)->n,
 		      count > 0 ? ". Missing voters: " : "", missing);
 }
 

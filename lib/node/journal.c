@@ -2,9 +2,9 @@
 /*
  * The journal of a node: connects the core to the state of the program.
  *
- * The program hears of entries after the step that committed them, like of everything
- * else. Then it makes snapshots in the same order, so that each has exactly what was
- * applied before.
+ * Like all callbacks, those of the journal wait in a queue until the step is over.
+ * Requests for snapshots use the same queue, so a snapshot has exactly the entries before
+ * it.
  */
 
 #include <errno.h>
@@ -38,7 +38,7 @@ struct append {
 
 struct jsl_node_state {
 	struct jsl_node_journal opts;
-	uint64_t waiting; /* entries that the program has not applied yet */
+	uint64_t waiting; /* notices of the journal that are still in the queue */
 	uint64_t number;  /* of the last append */
 	struct append *appends, **appends_end;
 	/* the snapshot that the program fills; NULL: none */
@@ -96,7 +96,8 @@ void jsl_node__journal_update(void *arg, const struct jsl_journal_update *up)
 
 /* ---- to the program ---- */
 
-/* A timer of no time lets the loop look at its sockets between two parts. */
+/* Fills the snapshot in parts. A timer of 0 s lets the loop serve sockets between
+ * them. */
 static void fill(evutil_socket_t fd, short what, void *arg)
 {
 	struct jsl_node *n = arg;
@@ -234,7 +235,7 @@ static int take_opts(struct jsl_node *n, const struct jsl_node_journal *given,
 	return 0;
 }
 
-/* Creates a journal with the record as it is now, and with what was on the disk. */
+/* Creates a journal from the current record and the files that were found. */
 static int new_journal(const struct jsl_node *n, const struct jsl_node_identity *who,
 		       const struct jsl_io_journal_found *f, struct jsl_journal **ret_j)
 {
@@ -243,7 +244,7 @@ static int new_journal(const struct jsl_node *n, const struct jsl_node_identity 
 					.boot = who->boot,
 					.voters = &who->voters,
 					.limits = JSL_JOURNAL_LIMITS_INIT,
-					.flags = jsl_io_record_journal(n->record),
+					.flags = jsl_io_record_flags(n->record),
 					.new_history = who->new_history,
 					.format = n->state->opts.format};
 	int r;
@@ -261,7 +262,7 @@ static int new_journal(const struct jsl_node *n, const struct jsl_node_identity 
 	return r;
 }
 
-/* L26: a trial, before anything on the disk changes. */
+/* L26: compares the histories of the record and the files, before any file changes. */
 static int check_history(const struct jsl_node *n, const struct jsl_node_identity *who,
 			 const struct jsl_io_journal_found *f,
 			 const struct jsl_node_errmsg *to)
@@ -280,23 +281,24 @@ static int check_history(const struct jsl_node *n, const struct jsl_node_identit
 		jsl_io_record_dir(n->record));
 }
 
-/* L30. Without a record, the first save stores the flag. */
+/* L30: applies --accept-loss. Without a record, the voter's first save has the flag. */
 static int accept_loss(struct jsl_node *n, struct jsl_node_identity *who)
 {
-	struct jsl_journal_flags r = jsl_io_record_journal(n->record);
+	struct jsl_journal_flags flags = jsl_io_record_flags(n->record);
 	struct jsl_election_record none = {0};
 	uint64_t now_s = (uint64_t)time(NULL);
 
-	if (r.loss_accepted)
+	if (flags.loss_accepted)
 		who->accept_loss_epoch = now_s;
 	if (!n->state->opts.accept_loss ||
-	    !jsl_cluster_accept_loss(who->has_record ? &who->record : &none, &r, now_s))
+	    !jsl_cluster_accept_loss(who->has_record ? &who->record : &none, &flags,
+				     now_s))
 		return 0;
 	who->accept_loss_epoch = now_s;
 	jsl_log_write(&n->log, JSL_LOG_WARN, "journal",
 		      "this voter counts again, though it may lack entries: its loss was "
 		      "accepted. The journal opens when every voter is there");
-	jsl_io_record_set_journal(n->record, r);
+	jsl_io_record_set_flags(n->record, flags);
 	return who->has_record ? jsl_io_record_save(n->record, &who->record) : 0;
 }
 

@@ -103,8 +103,8 @@ static const char *cause_text(enum jsl_node_cause cause, enum jsl_node_input inp
 	return causes[cause].text;
 }
 
-/* One line per cause in REPEAT_US. An expected cause is a warning only if it is frequent.
- */
+/* Logs each cause at most once in REPEAT_US. An expected cause is a warning only if it
+ * is frequent. */
 static void log_refusal(struct jsl_node *n, enum jsl_node_cause cause,
 			enum jsl_node_input input, const struct jsl_addr *from)
 {

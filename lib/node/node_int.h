@@ -5,31 +5,31 @@
 /*
  * Internals of a node. It connects lib/cluster to the sockets and files of lib/io.
  *
- *	node.c            creates the node from its options; calls and queries
- *	restore.c         fills an empty directory with a state
- *	callbacks.c  calls the owner back after the step
- *	cluster_io.c      carries out the actions that the cluster requests
- *	journal.c    the journal, and the state of the owner
- *	disk.c       the files of the journal
- *	secret.c          keys for datagrams and connections
- *	identity.c        boot number, record and voters of a node that starts
- *	record_voters.c   the voters that the record has
- *	election_send.c      sends the messages of the election
- *	datagram.c   UDP datagrams
- *	links.c      TCP connections
- *	voters.c     changes of the voters that the owner asks for
- *	names.c           peers that are given by name
- *	addresses.c       checks the addresses, and looks up the name of this node
- *	resolve.c         looks up names
- *	record.c     saves the record
- *	jobs.c       jobs that the owner submits and runs
- *	service.c    calls of a service
- *	call.c       calls from other threads
- *	step.c       steps the cluster, then sets the timer
- *	health.c     log lines about states that need an operator
- *	check_opts.c      checks the options of the program
- *	notices.c    callbacks that wait for the end of the step
- *	log.c        log lines about other nodes
+ *	node.c           creates the node from its options; calls and queries
+ *	restore.c        fills an empty directory with a state
+ *	callbacks.c      calls the owner back after the step
+ *	cluster_io.c     carries out the actions that the cluster requests
+ *	journal.c        the journal, and the state of the owner
+ *	disk.c           the files of the journal
+ *	secret.c         keys for datagrams and connections
+ *	identity.c       boot number, record and voters of a node that starts
+ *	record_voters.c  the voters that the record has
+ *	election_send.c  sends the messages of the election
+ *	datagram.c       UDP datagrams
+ *	links.c          TCP connections
+ *	voters.c         reconfig requests of the owner
+ *	names.c          peers that are given by name
+ *	addresses.c      checks the addresses, and looks up the name of this node
+ *	resolve.c        looks up names
+ *	record.c         saves the record
+ *	jobs.c           jobs that the owner submits and runs
+ *	service.c        calls of a service
+ *	call.c           calls from other threads
+ *	step.c           steps the cluster, then sets the timer
+ *	health.c         log lines about states that need an operator
+ *	check_opts.c     checks the options of the program
+ *	notices.c        callbacks that wait for the end of the step
+ *	log.c            log lines about other nodes
  *
  * Calls go down this list. The cluster calls back through struct jsl_cluster_io.
  */
@@ -87,7 +87,7 @@ enum jsl_node_notice_type {
 	JSL_NODE_NOTICE_LEFT,
 	JSL_NODE_NOTICE_SERVICE,
 	JSL_NODE_NOTICE_SERVICE_QUEUE, /* message */
-	/* of the journal, with entry */
+	/* The notices of the journal use `entry`. */
 	JSL_NODE_NOTICE_LOAD,
 	JSL_NODE_NOTICE_APPLY,
 	JSL_NODE_NOTICE_SAVE,
@@ -138,17 +138,17 @@ enum {
 	JSL_NODE_LOG_KINDS = JSL_NODE_LOG_NOTE + JSL_QUEUE_NOTE_EARLY + 1
 };
 
-/* Whose changes a write of the record has. */
+/* The cores whose changes are in a write of the record. */
 enum jsl_node_saves { JSL_NODE_SAVES_ELECTION = 1, JSL_NODE_SAVES_JOURNAL = 2 };
 
 struct jsl_node_save {
 	struct jsl_election_record rec; /* the newest */
 	bool busy;			/* a write is under way */
 	bool again;			/* and another one has to follow */
-	uint32_t now, next;		/* masks of enum jsl_node_saves */
-	uint32_t ended;			/* mask: they have to hear how it ended */
+	uint32_t now, next; /* enum jsl_node_saves of this write and the next */
+	uint32_t ended;	    /* the same of ended writes, until they are told */
 	int err;
-	struct event *event; /* tells them; NULL: no journal */
+	struct event *event; /* tells those cores; NULL: no journal */
 };
 
 /* Notifications of the election that wait to be sent, one for each receiver. */
@@ -383,6 +383,8 @@ void jsl_node__election_send(void *arg, const struct jsl_addr *to,
 /** Needed if jsl-writer writes the record. */
 int jsl_node__record_init(struct jsl_node *n);
 void jsl_node__record_deinit(struct jsl_node *n);
+/** Reports a failed save to the owner, as a fatal error. */
+void jsl_node__record_failed(struct jsl_node *n, int err);
 /** Save @rec (NULL: the last record) and the values from jsl_io_record_set_…().
  * @whose: mask of enum jsl_node_saves. Returns 0 if it is durable; 1: they are told
  * later; or a negative error. */

@@ -52,8 +52,7 @@ static void finish(struct jsl_peer *p, struct jsl_queue_id id,
 
 	if (jsl_result_encode(&payload, result) < 0 &&
 	    jsl_result_encode(&payload, &plain) < 0)
-		return; /* out of memory: the leader gives the job to another worker (Q13)
-			 */
+		return; /* no memory: the leader gives the job to another worker (Q13) */
 	(void)jsl_node_finish(p->node, id, payload);
 	jsl_blob_unref(payload);
 }

@@ -2,7 +2,7 @@
 /*
  * Saves the record of a node. If the node has a journal, jsl-writer writes the record, so
  * that a slow disk does not stop the loop (L10). One write is under way at a time, and
- * the next one has all that was asked for meanwhile. A failed save is fatal.
+ * the next one has all changes made meanwhile. A failed save is fatal.
  */
 
 #include <errno.h>
@@ -24,7 +24,7 @@ static void begin(struct jsl_node *n)
 	s->now = s->next;
 	s->next = 0;
 	if (r == 0)
-		jsl_io_journal_record(n->disk, slot, sizeof(slot), offset);
+		jsl_io_journal_write_record(n->disk, slot, sizeof(slot), offset);
 	else
 		jsl_node__record_done(n, r);
 }
@@ -48,7 +48,7 @@ int jsl_node__record_save(struct jsl_node *n, const struct jsl_election_record *
 	return 1;
 }
 
-static void give_up(struct jsl_node *n, int err)
+void jsl_node__record_failed(struct jsl_node *n, int err)
 {
 	char text[JSL_NODE_ERRMSG_MAX];
 
@@ -68,7 +68,7 @@ void jsl_node__record_done(struct jsl_node *n, int err)
 	s->err = err;
 	jsl_io_record_commit(n->record, err);
 	if (err < 0)
-		give_up(n, err);
+		jsl_node__record_failed(n, err);
 	event_active(s->event, EV_TIMEOUT, 0);
 	if (s->again) {
 		s->again = false;
@@ -76,8 +76,8 @@ void jsl_node__record_done(struct jsl_node *n, int err)
 	}
 }
 
-/* Tells those whose changes were in the record. It comes from the loop, because they may
- * not be stepped during a step. */
+/* Tells the journal or the election that its change is saved. This runs from the loop,
+ * because a core must not be stepped during a step. */
 static void tell(evutil_socket_t fd, short what, void *arg)
 {
 	struct jsl_node *n = arg;

@@ -40,8 +40,7 @@ int jsl_node__lookup_new(struct jsl_node_lookup **ret_l, struct event_base *base
 			 const char *name, const struct jsl_addr *local,
 			 jsl_node_lookup_fn fn, void *arg);
 
-/** Forgets a lookup, which may be running; NULL is fine. May be called from its callback.
- */
+/** Frees a lookup, also while it runs or from its callback. NULL is fine. */
 void jsl_node__lookup_free(struct jsl_node_lookup *l);
 
 /** The same without a loop: waits for the answer, at most @limit_ms. Returns 0, or

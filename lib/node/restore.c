@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * jsl_node_restore(): the files of a voter that begins a new history (L33). The record
- * comes last, so an interrupted restore never counts as whole.
+ * comes last, so an interrupted restore never counts as complete.
  */
 
 #include <errno.h>
@@ -52,7 +52,7 @@ static int write_files(struct jsl_io_record *record, struct jsl_node_identity *w
 					   .boot = who->boot};
 	struct jsl_election_record *election = &who->record;
 	struct jsl_journal_snapshot snapshot;
-	struct jsl_journal_flags journal;
+	struct jsl_journal_flags flags;
 	int r;
 
 	if (jsl_io_record_get(record) != NULL)
@@ -61,12 +61,12 @@ static int write_files(struct jsl_io_record *record, struct jsl_node_identity *w
 	memcpy(election->cluster_id, who->cluster_id, sizeof(who->cluster_id));
 	memcpy(election->config_hash, who->voters.config_hash,
 	       sizeof(election->config_hash));
-	jsl_cluster_restore(&from, election, &journal, &snapshot);
+	jsl_cluster_restore(&from, election, &flags, &snapshot);
 	r = jsl_io_journal_create(jsl_io_record_dir(record), &snapshot);
 	if (r < 0)
 		return r;
 	jsl_io_record_set_voters(record, &who->voters);
-	jsl_io_record_set_journal(record, journal);
+	jsl_io_record_set_flags(record, flags);
 	return jsl_io_record_save(record, election);
 }
 

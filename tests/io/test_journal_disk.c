@@ -136,7 +136,7 @@ static void store(uint64_t epoch, uint64_t index, const char *state, bool restar
 	struct jsl_journal_snapshot s = {.at = {epoch, index},
 					 .data = jsl_blob_new(state, strlen(state))};
 
-	jsl_io_journal_store(t.j, &s, restart);
+	jsl_io_journal_write_snapshot(t.j, &s, restart);
 	jsl_blob_unref(s.data);
 	wait_done(JSL_JOURNAL_EV_SNAPSHOT_WRITTEN);
 }
@@ -511,7 +511,7 @@ START_TEST(the_record_is_saved_after_a_failed_write)
 	while (t.last != JSL_JOURNAL_EV_FAILED)
 		ck_assert_int_eq(event_base_loop(t.base, EVLOOP_ONCE), 0);
 	make_record();
-	jsl_io_journal_record(t.j, slot, sizeof(slot), 0);
+	jsl_io_journal_write_record(t.j, slot, sizeof(slot), 0);
 	wait_done(JSL_JOURNAL_EV_RECORD_SAVED);
 	ck_assert_int_eq(size_of(".", "record"), JSL_IO_RECORD_COPY + sizeof(slot));
 	end();

@@ -108,8 +108,8 @@ void jw_sent(struct jw *w, size_t node, const struct jsl_journal_message *m)
 		jw_fail(w, "L7: an acknowledged entry is not durable", node,
 			m->last_index);
 	if (m->kind == JSL_JOURNAL_LOST && w->n_lost == 0)
-		jw_fail(w, "L16: a voter that has lost nothing is called lacking", node,
-			0);
+		jw_fail(w, "L16: a voter that has lost nothing is called recovering",
+			node, 0);
 }
 
 /* J5: what a log may have in memory. */

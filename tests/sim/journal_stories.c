@@ -131,7 +131,8 @@ static bool a_leader_with_a_broken_disk_hands_over(struct jw *w)
 		return false;
 	jw_fail_disk(w, 2);
 	return wait_ms(w, 300) && append(w, 0) &&
-	       demand(w, w->n_heirs == 1 && w->nodes[2].led == 0, "another one leads");
+	       demand(w, w->n_hand_overs == 1 && w->nodes[2].led == 0,
+		      "another one leads");
 }
 
 /* L13: node 1 confirms an entry and loses it without a word. The leader remembers. */
@@ -299,8 +300,7 @@ static bool a_late_copy_shortens_no_log(struct jw *w)
 		      "L6: acknowledged entries stay");
 }
 
-/* Stops right after the event that gives the log of @node an entry of the newest epoch.
- */
+/* Runs until the log of @node has an entry of the newest epoch. */
 static bool wait_for_open(struct jw *w, size_t node)
 {
 	uint64_t until = w->now + 1000 * JW_MS;

@@ -41,7 +41,7 @@ bool jw_may_lose(const struct jw *w, size_t node)
 		const struct jsl_voter_list *l = list_of(w, i);
 		size_t n = 0;
 
-		/* A voter that has never promised will be lacking when it does. */
+		/* A voter that has never promised will be recovering when it does. */
 		for (size_t k = 0; k < w->n_nodes; k++)
 			n += jsl_voter_list_has(l, k + 1) &&
 			     (k == node || w->nodes[k].disk.record.recovering ||

@@ -110,7 +110,7 @@ static void trace_message(const struct jw *w, const struct jsl_journal_message *
 	       " before %" PRIu64 " n %zu last %" PRIu64 " committed %" PRIu64 "%s\n",
 	       w->now, m->from, m->to, kinds[m->kind], m->leader.epoch, m->prev.index,
 	       m->n_entries, m->n_epoch_ends > 0 ? m->epoch_ends[0].index : m->last_index,
-	       m->commit_index, m->recovering ? " lacking" : "");
+	       m->commit_index, m->recovering ? " recovering" : "");
 }
 
 static void send(struct jw *w, size_t from, const struct jsl_journal_message *m)
@@ -319,7 +319,7 @@ void jw_start(struct jw *w, size_t node)
 		printf("%10" PRIu64 " %zu starts: %zu entries after %" PRIu64
 		       ", promise %" PRIu64 "%s\n",
 		       w->now, node + 1, d->n, d->snapshot.at.index, d->promise.epoch,
-		       d->record.recovering ? ", lacking" : "");
+		       d->record.recovering ? ", recovering" : "");
 }
 
 static void apply(struct jw *w, size_t node, uint64_t from, uint64_t to)
@@ -386,15 +386,15 @@ static void arm(struct jw *w, size_t node)
 }
 
 /* L11 */
-static void hand_over(struct jw *w, size_t node, size_t heir)
+static void hand_over(struct jw *w, size_t node, size_t target)
 {
-	w->n_heirs++;
+	w->n_hand_overs++;
 	w->nodes[node].led = 0;
 	if (w->free_at == w->nodes[node].lease_end) /* no other lease is newer */
 		w->free_at = w->now;
 	w->nodes[node].lease_end = w->now; /* R9 */
 	jw_step(w, node, (struct jsl_journal_event){.type = JSL_JOURNAL_EV_RESIGN});
-	(void)jw_elect(w, heir);
+	(void)jw_elect(w, target);
 }
 
 int jw_step(struct jw *w, size_t node, struct jsl_journal_event ev)

@@ -7,7 +7,7 @@
  * guarantees: an epoch has one leader, promises bind for ever, and no two leases overlap.
  * A deposed leader goes on until it notices. Links break, and processes crash. Disks are
  * slow, stall, tear the last write, and lose files or everything. At most a minority of
- * the voters is lacking at a time (L13).
+ * the voters is recovering at a time (L13).
  *
  *	journal_world.c   nodes, links, disks, the event loop
  *	journal_voters.c  elections, and changes of the voters
@@ -122,7 +122,7 @@ struct jw {
 	size_t n_heap, cap_heap;
 	uint64_t n_events, next_number, hash;
 	uint64_t n_committed, n_snapshots, n_lost, n_elections, n_fetches, n_reads,
-		n_heirs, n_changes;
+		n_hand_overs, n_changes;
 
 	/* what the invariants remember: the history that all have to follow */
 	struct jw_state *history; /* after each index */
@@ -171,7 +171,7 @@ void jw_lead(struct jw *w, struct jw_event ev);
 void jw_tick(struct jw *w, size_t node);
 void jw_adopt(struct jw *w, size_t node, const struct jsl_voter_list *l);
 const struct jsl_voter_list *jw_newest(const struct jw *w);
-/* True if only a minority of each list is lacking, also without the disk of @node. */
+/* True if only a minority of each list is recovering, also without the disk of @node. */
 bool jw_may_lose(const struct jw *w, size_t node);
 
 /* journal_faults.c */

@@ -74,7 +74,7 @@ L11|journal|1000|no second sync
 L12_DAMAGE|files|0|damage is no torn write
 L12_AGAIN|disk|0|a start writes the entries again
 L13_GONE|files|0|missing files are damage
-L13|journal|1000|the lacking do not count
+L13|journal|1000|the recovering do not count
 L13_WHOLE|journal|1000|until they have all again
 L13_LOST|journal|1000|a leader notices a loss
 L13_NEW|journal|1000|a new record may replace a lost one
@@ -97,7 +97,7 @@ L28|operator|1000|a gateway follows a new history
 L29|operator|1000|bootstrap = no founds nothing
 L29_OVER|operator|300|a second founder starts over
 L30|operator|1000|a loss needs all states
-L30_LACKING|operator|1000|an accepted loss is still lacking
+L30_LACKING|operator|1000|an accepted loss is still recovering
 L30_HEARD|operator|1000|a successor hears every voter
 L30_RECORDS|operator|1000|a replaced record stops
 L31|operator|1000|damage up to the note

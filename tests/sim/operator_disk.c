@@ -97,7 +97,7 @@ static void put_record(int machine, const struct record *r)
 	     machine + 1, r->election.promised_epoch, r->election.promised_to,
 	     r->election.lease_max_us / 1000,
 	     jsl_voter_list_number(r->voters.config_hash),
-	     r->journal.recovering ? ", lacking" : "",
+	     r->journal.recovering ? ", recovering" : "",
 	     r->journal.loss_accepted ? ", accepted" : "",
 	     r->journal.restored ? ", restored" : "", r->journal.bound ? ", bound" : "",
 	     r->journal.history);
@@ -279,11 +279,11 @@ static void on_note_due(struct world *w, const struct world_event *ev)
 	in_writer(ev->node, note_ends);
 }
 
-static void want_note(int machine, struct mark mark)
+static void want_note(int machine, struct placed_note placed)
 {
 	struct noting *n = &disk_of(machine)->noting;
 
-	n->wanted = mark;
+	n->wanted = placed;
 	if (!n->due)
 		in_node(machine, below(NOTE_US),
 			(struct world_event){.own = on_note_due});
@@ -293,7 +293,7 @@ static void want_note(int machine, struct mark mark)
 static void note_ends(struct world *w, const struct world_event *ev)
 {
 	struct noting *n = &disk_of(ev->side)->noting;
-	struct mark done = n->writing;
+	struct placed_note done = n->writing;
 
 	(void)w;
 	if (is_void(ev))
@@ -306,13 +306,13 @@ static void note_ends(struct world *w, const struct world_event *ev)
 }
 
 /* The end of all that was given to the writer. */
-static struct mark mark_of(const struct disk *d)
+static struct placed_note placed_note_of(const struct disk *d)
 {
-	struct mark mark = {.note = {.file = d->file.number, .batch = d->batch},
-			    .end = d->offset};
+	struct placed_note placed = {.note = {.file = d->file.number, .batch = d->batch},
+				     .end = d->offset};
 
-	memcpy(mark.note.salt, d->file.salt, sizeof(mark.note.salt));
-	return mark;
+	memcpy(placed.note.salt, d->file.salt, sizeof(placed.note.salt));
+	return placed;
 }
 
 /* ---- entries and snapshots ---- */
@@ -364,7 +364,7 @@ static void on_written(struct world *w, const struct world_event *ev)
 {
 	(void)w;
 	answered(disk_of(ev->node));
-	want_note(ev->node, mark_of(disk_of(ev->node)));
+	want_note(ev->node, placed_note_of(disk_of(ev->node)));
 	tell_journal(ev->node, JSL_JOURNAL_EV_ENTRIES_WRITTEN);
 }
 
@@ -413,7 +413,7 @@ static void on_stored(struct world *w, const struct world_event *ev)
 	(void)w;
 	answered(d);
 	if (d->restart)
-		want_note(ev->node, mark_of(d));
+		want_note(ev->node, placed_note_of(d));
 	while (n + 1 < d->n_files &&
 	       (d->restart || d->files[n + 1].first <= d->store_index))
 		(void)send(ev->node, (struct command){.what = DROP_FILE,
@@ -507,7 +507,7 @@ static void write_again(int machine, const struct jsl_journal__log *log)
 	}
 	for (struct file *old = dir->journals; old != f; old++)
 		old->dropped = true;
-	want_note(machine, mark_of(d));
+	want_note(machine, placed_note_of(d));
 }
 
 void disk_open(int machine, struct found *ret_found)

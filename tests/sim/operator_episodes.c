@@ -277,8 +277,7 @@ static void lose_majority(void)
 			op.machines[i].config = site;
 	forbid_bootstrap(lost);
 	if (one_in(3))
-		leases_forget_epochs(); /* the guide says: first start without the option
-					 */
+		leases_forget_epochs(); /* the guide: start without the option first */
 	else
 		act_accept_loss(lost);
 	start_after_loss(lost);

@@ -92,20 +92,21 @@ void files_sync(struct directory *d)
 	d->n_journals = kept;
 }
 
-void files_put_note(struct directory *d, const struct mark *mark, struct jsl_rng *rng)
+void files_put_note(struct directory *d, const struct placed_note *placed,
+		    struct jsl_rng *rng)
 {
 	uint8_t data[JSL_JOURNAL_NOTE_LEN];
 
-	jsl_journal_note_encode(&mark->note, data);
+	jsl_journal_note_encode(&placed->note, data);
 	if (rng != NULL)
 		file_tear(&d->note, 0, data, sizeof(data), rng);
 	else
 		file_put(&d->note, 0, data, sizeof(data));
 	for (struct file *f = d->journals; f < d->journals + d->n_journals; f++)
-		if (rng != NULL || f->number > mark->note.file)
+		if (rng != NULL || f->number > placed->note.file)
 			f->noted = 0;
 		else
-			f->noted = f->number < mark->note.file ? f->len : mark->end;
+			f->noted = f->number < placed->note.file ? f->len : placed->end;
 }
 
 void files_cut_power(struct directory *d, struct jsl_rng *rng)

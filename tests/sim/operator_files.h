@@ -36,13 +36,13 @@ struct directory {
 	/* For the checks only. The nodes never read these. */
 	struct ledger *ledger; /* of the entries that it holds; NULL: none */
 	uint64_t held;	       /* it has applied and stored the entries up to here */
-	bool harmed;	       /* it was damaged, and is not whole again */
+	bool harmed;	       /* it was damaged, and has not caught up */
 	bool forked;	       /* it holds entries that an accepted loss has given up */
 	bool old; /* it is a copy, was replaced, or is of an earlier cluster */
 };
 
 /* A note (L31), and where its batch ends in the file. */
-struct mark {
+struct placed_note {
 	struct jsl_journal_note note;
 	size_t end;
 };
@@ -64,7 +64,8 @@ struct file *files_create(struct directory *d, uint64_t number);
 /* The directory is synced: removed files are gone for ever. */
 void files_sync(struct directory *d);
 /* @rng: a power cut tears the write; NULL: none. */
-void files_put_note(struct directory *d, const struct mark *mark, struct jsl_rng *rng);
+void files_put_note(struct directory *d, const struct placed_note *placed,
+		    struct jsl_rng *rng);
 void files_cut_power(struct directory *d, struct jsl_rng *rng);
 /* True if a start refuses the directory, unless its loss is accepted. */
 bool files_lack_record(const struct directory *d);

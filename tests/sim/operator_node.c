@@ -431,7 +431,7 @@ static void dump_machine(int i)
 	       jsl_voter_list_number(r->voters.config_hash), node_set_of(&r->voters),
 	       r->journal.history, m->applied, m->dir.held,
 	       r->journal.bound ? "" : ", not bound",
-	       r->journal.recovering ? ", lacking" : "",
+	       r->journal.recovering ? ", recovering" : "",
 	       r->journal.loss_accepted ? ", accepted" : "", m->dir.old ? ", old" : "",
 	       m->dir.forked ? ", forked" : "", m->stopped ? ", stopped" : "");
 }

@@ -2,7 +2,7 @@
 /*
  * The end of an episode. The faults stop, and the operator applies the remedies of
  * doc/operating.md, but only those that a node asks for. Then the cluster must be well:
- * all voters are whole and have the same state, the others follow, and a job ends.
+ * all voters have caught up and have the same state, the others follow, and a job ends.
  */
 
 #include "operator_world.h"
@@ -65,7 +65,7 @@ static const char *diagnose(void)
 	}
 	for_each_in (i, op.voters)
 		if (!is_whole(i) || !follows(i, leader))
-			return "a voter is not whole, or does not follow";
+			return "a voter has not caught up, or does not follow";
 	if (!follows(GATEWAY, leader))
 		return "the gateway does not follow";
 	for_each_in (i, ALL_MACHINES)

@@ -53,7 +53,7 @@ static void second_founder_stops(void)
 	remedy_all();
 }
 
-/* Voter 3 is behind, and voter 2 is down. So voter 1 must not count as whole. */
+/* Voter 3 is behind, and voter 2 is down. So voter 1 must not count as caught up. */
 static void unused_second_founder_starts_over(void)
 {
 	grow_from_one();

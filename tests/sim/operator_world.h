@@ -74,7 +74,7 @@ struct disk {
 	bool restart;
 	bool has_file, awaits_file; /* a durable one; the record waits for it */
 	struct noting {
-		struct mark wanted, writing; /* end 0: none */
+		struct placed_note wanted, writing; /* end 0: none */
 		bool due;
 	} noting;
 

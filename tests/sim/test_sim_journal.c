@@ -26,8 +26,8 @@
 #define HEAL_US	  (5000 * JW_MS)
 
 struct totals {
-	uint64_t events, committed, snapshots, lost, elections, fetches, reads, heirs,
-		hash;
+	uint64_t events, committed, snapshots, lost, elections, fetches, reads,
+		hand_overs, hash;
 	uint64_t changes, bytes_max;
 };
 
@@ -40,15 +40,14 @@ static void sum_up(struct totals *t, const struct jw *w)
 	t->elections += w->n_elections;
 	t->fetches += w->n_fetches;
 	t->reads += w->n_reads;
-	t->heirs += w->n_heirs;
+	t->hand_overs += w->n_hand_overs;
 	t->changes += w->n_changes;
 	t->hash = t->hash * 31 + w->hash;
 	if (w->bytes_max > t->bytes_max)
 		t->bytes_max = w->bytes_max;
 }
 
-/* After healing, all voters apply all that was committed, and new appends are answered.
- */
+/* After healing, all voters apply all committed entries, and new appends succeed. */
 static bool recover(struct jw *w)
 {
 	uint64_t numbers[JW_NODES_MAX] = {0}, top;
@@ -106,7 +105,7 @@ static bool run_seeds(uint64_t n)
 	       " snapshots loaded, %" PRIu64 " disks lost, %" PRIu64
 	       " hand-overs, %" PRIu64 " changes of the voters, %" PRIu64
 	       " reads; at most %" PRIu64 " bytes in memory\n",
-	       t.committed, t.elections, t.fetches, t.snapshots, t.lost, t.heirs,
+	       t.committed, t.elections, t.fetches, t.snapshots, t.lost, t.hand_overs,
 	       t.changes, t.reads, t.bytes_max);
 	printf("hash %016" PRIx64 "\n", t.hash);
 	return true;

@@ -248,8 +248,8 @@ int main(int argc, char **argv)
 		move_descriptors();
 	(void)signal(SIGPIPE, SIG_IGN);
 	(void)signal(SIGXFSZ, SIG_IGN); /* the error says more than a death */
-	/* A service manager may stop all processes at once. The node still has to save.
-	 */
+	/* A service manager may stop all processes at once, while the node still has
+	 * to save. */
 	(void)signal(SIGTERM, SIG_IGN);
 	while (read_all(&c, sizeof(c))) {
 		c.name[sizeof(c.name) - 1] = c.to[sizeof(c.to) - 1] = '\0';
