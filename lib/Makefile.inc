@@ -6,6 +6,7 @@ noinst_LTLIBRARIES += %D%/libjsl-internal.la
 %C%_libjsl_internal_la_SOURCES =
 
 include $(srcdir)/lib/base/Makefile.inc
+include $(srcdir)/lib/legacy/Makefile.inc
 include $(srcdir)/lib/election/Makefile.inc
 include $(srcdir)/lib/gossip/Makefile.inc
 include $(srcdir)/lib/queue/Makefile.inc

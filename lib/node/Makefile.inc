@@ -1,7 +1,6 @@
 # Nodes and peers on a libevent loop.
 lib_libjsl_internal_la_SOURCES += \
 	%D%/addresses.c \
-	%D%/calls_0_1.c \
 	%D%/check_opts.c \
 	%D%/cluster_io.c \
 	%D%/identity.c \

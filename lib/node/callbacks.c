@@ -11,6 +11,7 @@
 #include <event2/event.h>
 
 #include "base/list.h"
+#include "legacy/legacy.h"
 #include "node/node_int.h"
 
 static void notify_end(const struct jsl_node_job_opts *opts,
@@ -43,9 +44,7 @@ static void notify_result(struct jsl_node *n, const struct jsl_queue_message *en
 	job = *jsl_container_of(found, struct jsl_node_job, node);
 	jsl_map_remove(&n->jobs, found);
 	free(jsl_container_of(found, struct jsl_node_job, node));
-	if (job.opts.result != NULL)
-		job.opts.result(job.opts.arg, end);
-	else
+	if (!jsl_legacy_notify_end(&job.opts, end))
 		notify_end(&job.opts, end);
 }
 
@@ -58,9 +57,8 @@ static void notify_progress(struct jsl_node *n, const struct jsl_queue_message *
 	if (found == NULL)
 		return;
 	job = jsl_container_of(found, struct jsl_node_job, node);
-	if (job->opts.progress != NULL)
-		job->opts.progress(job->opts.arg, word);
-	else if (job->opts.on_progress != NULL)
+	if (!jsl_legacy_notify_progress(&job->opts, word) &&
+	    job->opts.on_progress != NULL)
 		job->opts.on_progress(job->opts.arg, &(struct jsl_node_job_progress){
 							     .job = word->job,
 							     .payload = word->payload,

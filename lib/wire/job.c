@@ -13,6 +13,7 @@
 #include "base/run_numbers.h"
 #include "base/sized.h"
 #include "job.pb-c.h"
+#include "legacy/spec.h"
 #include "wire/wire_int.h"
 
 /* The memory for a decoded spec, beside its bytes. */
@@ -75,14 +76,9 @@ struct files {
 	Jsl__Pb__File *ptrs[JSL_SPEC_FILES_MAX];
 };
 
-/* Adds the fields that no worker may ignore: see guarded_sources in job.proto. */
-static void guarded_fill(Jsl__Pb__Spec *pb, struct files *files,
-			 const struct jsl_spec *spec)
+static void files_fill(Jsl__Pb__Spec *pb, struct files *files,
+		       const struct jsl_spec *spec)
 {
-	pb->main = text_fill(spec->main);
-	pb->compile_only = spec->compile_only != 0;
-	if (pb->main[0] == '\0' && spec->n_files == 0 && !pb->compile_only)
-		return;
 	for (size_t i = 0; i < spec->n_files; i++) {
 		files->ptrs[i] = &files->of[i];
 		jsl__pb__file__init(&files->of[i]);
@@ -91,9 +87,6 @@ static void guarded_fill(Jsl__Pb__Spec *pb, struct files *files,
 	}
 	pb->files = files->ptrs;
 	pb->n_files = spec->n_files;
-	pb->guarded_sources = pb->sources;
-	pb->n_guarded_sources = pb->n_sources;
-	pb->n_sources = 0;
 }
 
 int jsl_spec_encode_sized(struct jsl_blob **ret_payload, const struct jsl_spec *given,
@@ -125,7 +118,10 @@ int jsl_spec_encode_sized(struct jsl_blob **ret_payload, const struct jsl_spec *
 	if (spec->jdk != NULL)
 		pb.jdk = (char *)spec->jdk;
 	pb.stack_mb = spec->stack_mb;
-	guarded_fill(&pb, &files, spec);
+	pb.main = text_fill(spec->main);
+	pb.compile_only = spec->compile_only != 0;
+	files_fill(&pb, &files, spec);
+	jsl_legacy_guard_spec(&pb);
 	return jsl_wire__pack_blob(&pb.base, JSL_SPEC_BYTES_MAX, ret_payload);
 }
 
@@ -151,21 +147,16 @@ static struct jsl_file *files_read(struct jsl_wire__arena *a, const Jsl__Pb__Spe
 	return files;
 }
 
-static int spec_read(struct spec_box *box, const Jsl__Pb__Spec *pb)
+static int spec_read(struct spec_box *box, Jsl__Pb__Spec *pb)
 {
-	bool guarded = pb->n_guarded_sources > 0;
-	size_t n_sources = guarded ? pb->n_guarded_sources : pb->n_sources;
-
-	if (n_sources == 0 || (guarded && pb->n_sources > 0))
+	if (jsl_legacy_unguard_spec(pb) < 0 || pb->n_sources == 0)
 		return JSL_E_MALFORMED;
-	if (n_sources > JSL_SPEC_FILES_MAX || pb->n_files > JSL_SPEC_FILES_MAX ||
+	if (pb->n_sources > JSL_SPEC_FILES_MAX || pb->n_files > JSL_SPEC_FILES_MAX ||
 	    pb->n_args > JSL_SPEC_ARGS_MAX)
 		return JSL_E_LIMIT;
 	box->spec = (struct jsl_spec){
-		.sources =
-			list_read(&box->arena,
-				  guarded ? pb->guarded_sources : pb->sources, n_sources),
-		.n_sources = n_sources,
+		.sources = list_read(&box->arena, pb->sources, pb->n_sources),
+		.n_sources = pb->n_sources,
 		.args = list_read(&box->arena, pb->args, pb->n_args),
 		.n_args = pb->n_args,
 		.input = {.data = pb->input.data, .len = pb->input.len},
@@ -198,7 +189,7 @@ int jsl_spec_decode(struct jsl_spec **ret_spec, const void *data, size_t len)
 	r = jsl_wire__unpack(&box->arena, &jsl__pb__spec__descriptor, data, len, &msg);
 	if (r < 0)
 		return r;
-	r = spec_read(box, (const Jsl__Pb__Spec *)msg);
+	r = spec_read(box, (Jsl__Pb__Spec *)msg);
 	if (r < 0)
 		return r;
 	*ret_spec = &jsl_steal(&box)->spec;

@@ -7,7 +7,6 @@
 #  - compiled.c, compiled against the later library, runs with this one as long as it sets no new
 #    option. If it sets one, the error names both versions.
 set -eu
-shopt -s extglob
 : "${JSL_SRC:?set by make check}" "${JSL_BUILD:?set by make check}"
 
 if grep -q '^JSL_SANITIZE = .*-fsanitize' "$JSL_BUILD/Makefile"; then
@@ -99,7 +98,7 @@ export OBJECT_FLAGS="${cflags[*]} -fPIC -fvisibility=hidden -I. -Iinclude -Ilib 
 	-I$JSL_BUILD/proto -DJSL_PKGDATADIR=\"\" -DJSL_PKGLIBEXECDIR=\"\" -DJSL_WRITER=\"\""
 (
 	cd "$later"
-	printf '%s\n' lib/!(gateway|service)/*.c "$JSL_BUILD"/proto/*.c |
+	printf '%s\n' lib/*/*.c "$JSL_BUILD"/proto/*.c |
 		xargs -P "$(nproc)" -I{} bash -c 'object {}' || exit
 	# shellcheck disable=SC2046,SC2086
 	$CC -shared -o new/libjsl.so.0 -Wl,-soname,libjsl.so.0 -Wl,--version-script=lib/libjsl.map \

@@ -10,7 +10,7 @@ if grep -q '^JSL_SANITIZE = .*-fsanitize' "$JSL_BUILD/Makefile"; then
 fi
 
 objects=0
-for folder in base election gossip queue journal cluster store; do
+for folder in base election gossip queue journal cluster app/store; do
 	for object in "$JSL_BUILD/lib/$folder"/.libs/*.o; do
 		[ -f "$object" ] || continue
 		objects=$((objects + 1))

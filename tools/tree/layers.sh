@@ -10,17 +10,18 @@
 cat >"$tmp/table" <<'TABLE'
 include/jsl    |                                              | libc
 lib/base       |                                              | libc
+lib/legacy     | base                                         | libc protobuf
 lib/election   | base                                         | pure
 lib/gossip     | base                                         | pure
 lib/queue      | base                                         | pure
 lib/journal    | base                                         | pure
 lib/cluster    | base election gossip journal queue           | pure
-lib/wire       | base journal                                 | libc protobuf openssl
+lib/wire       | base legacy journal                          | libc protobuf openssl
 lib/io/writer  | base io                                      | libc
 lib/io         | base journal                                 | libc event openssl
 lib/runner/box | base                                         | libc seccomp
 lib/runner     | base io runner                               | libc event
-lib/node       | base election gossip journal queue cluster wire io runner | libc event openssl
+lib/node       | base legacy election gossip journal queue cluster wire io runner | libc event openssl
 lib/app/store  | base                                         | pure protobuf
 lib/app/store/backup | base store                             | libc openssl protobuf
 lib/app/http   | base                                         | libc event openssl

@@ -99,7 +99,10 @@ static const struct row {
 };
 /* clang-format on */
 
-/* Scripts may use these abbreviations, although several options begin like them. */
+/*
+ * Legacy of 0.1, where getopt_long() accepted these abbreviations. Scripts may use them,
+ * although several options now begin like them.
+ */
 static const struct {
 	const char *name, *of;
 } abbreviations[] = {

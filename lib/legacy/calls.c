@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The functions that programs call which were compiled with the headers of 0.1: the same
- * names without a size, and structs of the size that they had in 0.1.
+ * The functions of 0.1 that had no parameter for the size of a struct; see legacy.h.
+ * Each passes on the size that the struct had in 0.1.
  */
 
 #include <jsl/peer.h>

@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_LEGACY_SPEC_H
+#define JSL_LEGACY_SPEC_H
+
+/*
+ * A worker of 0.1 ignores the fields main, files and compile_only of a spec, and would
+ * run the wrong program. A spec with one of them therefore has its sources in
+ * guarded_sources. That worker finds no sources, and refuses the spec.
+ */
+
+#include "job.pb-c.h"
+
+/** Move the sources of the complete spec @pb, if it needs that. */
+void jsl_legacy_guard_spec(Jsl__Pb__Spec *pb);
+
+/** Move guarded sources back. Returns 0, or JSL_E_MALFORMED if @pb has both kinds. */
+int jsl_legacy_unguard_spec(Jsl__Pb__Spec *pb);
+
+#endif
