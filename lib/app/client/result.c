@@ -78,14 +78,31 @@ const char *client_string(const json_t *object, const char *key, const char *oth
 	return value != NULL ? value : other;
 }
 
-/* In the format of compilers, with the file name that the user gave. */
-static void print_diagnostics(struct client_out *err, const json_t *result,
-			      const char *path)
+/*
+ * The diagnostics to print, or NULL. A program of several files (@path is NULL) shows
+ * only its compile errors, and only if they name their files. A gateway before 0.3 has
+ * those names in the message alone.
+ */
+static const json_t *diagnostics_of(const json_t *result, const char *path)
 {
 	const json_t *diagnostics = json_object_get(result, "diagnostics");
 
+	if (path != NULL)
+		return diagnostics;
+	for (size_t i = 0; i < json_array_size(diagnostics); i++)
+		if (client_string(json_array_get(diagnostics, i), "file", NULL) == NULL)
+			return NULL;
+	return client_result_status(result) == JSL_STATUS_COMPILE_ERROR ? diagnostics
+									: NULL;
+}
+
+/* In the format of compilers. A single file has the @path that the user gave. */
+static void print_diagnostics(struct client_out *err, const json_t *diagnostics,
+			      const char *path)
+{
 	for (size_t i = 0; i < json_array_size(diagnostics); i++) {
 		const json_t *d = json_array_get(diagnostics, i);
+		const char *file = path != NULL ? path : client_string(d, "file", "");
 		const char *message = client_string(d, "message", "");
 		char where[64];
 
@@ -93,7 +110,7 @@ static void print_diagnostics(struct client_out *err, const json_t *result,
 			 (long long)json_integer_value(json_object_get(d, "line")),
 			 (long long)json_integer_value(json_object_get(d, "column")),
 			 client_string(d, "severity", "error"));
-		client_out_write(err, path, strlen(path));
+		client_out_write(err, file, strlen(file));
 		client_out_write(err, where, strlen(where));
 		client_out_write(err, message, strlen(message));
 		client_out_write(err, "\n", 1);
@@ -113,8 +130,8 @@ static bool speaks_for_itself(const json_t *result, const char *message, const c
 	if (status == JSL_STATUS_EXCEPTION)
 		return strchr(message, '\n') == NULL &&
 		       *client_string(result, "stderr", "") != '\0';
-	return status == JSL_STATUS_COMPILE_ERROR && path != NULL &&
-	       json_array_size(json_object_get(result, "diagnostics")) > 0;
+	return status == JSL_STATUS_COMPILE_ERROR &&
+	       json_array_size(diagnostics_of(result, path)) > 0;
 }
 
 static int print(const struct client *c, const json_t *result, const char *path,
@@ -130,9 +147,7 @@ static int print(const struct client *c, const json_t *result, const char *path,
 	print_bytes(&out, result, "stdout", "stdout_base64", out_printed);
 	print_bytes(&out, result, "result", "result_base64", 0);
 	print_bytes(&err, result, "stderr", "stderr_base64", err_printed);
-	if (path !=
-	    NULL) /* with several files, only the message names the file of each error */
-		print_diagnostics(&err, result, path);
+	print_diagnostics(&err, diagnostics_of(result, path), path);
 	if (!speaks_for_itself(result, message, path)) {
 		size_t len = strlen(message);
 

@@ -133,6 +133,17 @@ class Run(InFolder):
         headers = dict(client(f"run A.java {options} -- x", OK).requests[0].headers.items())
         self.assertEqual([headers[f"JSL-{name}"] for name in names], list("0123456"))
 
+    def test_errors_name_their_files(self) -> None:
+        named = [dict(DIAGNOSTICS[0], file=name) for name in ["app/B.java", "C.java"]]
+        for files, diagnostics, printed in [
+                ("A.java A.java", named, "app/B.java:3:9: error: bad\nC.java:3:9: error: bad\n"),
+                ("A.java A.java", named + DIAGNOSTICS, "the message\n"),
+                ("./A.java", named[:1], "./A.java:3:9: error: bad\n")]:
+            result = dict(status="compile_error", message="the message", diagnostics=diagnostics)
+            self.assertEqual(client(f"run {files}", answer(result, 400), code=126).err, printed)
+        warned = answer({"status": "ok", "diagnostics": named})
+        self.assertEqual(client("run A.java A.java", warned).err, "")
+
     def test_a_terminal_gets_valid_characters_only(self) -> None:
         data = "ä€😀".encode() + b" \xe2\x9b1 \xed\xa0\x80 \xc2\x9b \xf0\x9f\x98\xe2\x82"
         result = answer({"status": "ok", "stdout_base64": base64.b64encode(data).decode()})
