@@ -6,31 +6,31 @@
 # can run in virtual time.
 . "$(dirname "$0")/tree.sh"
 
-# folder       | folders of the tree                          | libraries
+# folder             | folders of the tree                         | libraries
 cat >"$tmp/table" <<'TABLE'
-include/jsl    |                                              | libc
-lib/base       |                                              | libc
-lib/legacy     | base                                         | libc protobuf
-lib/election   | base                                         | pure
-lib/gossip     | base                                         | pure
-lib/queue      | base                                         | pure
-lib/journal    | base                                         | pure
-lib/cluster    | base election gossip journal queue           | pure
-lib/wire       | base legacy journal                          | libc protobuf openssl
-lib/io/writer  | base io                                      | libc
-lib/io         | base journal                                 | libc event openssl
-lib/runner/box | base                                         | libc seccomp
-lib/runner     | base io runner                               | libc event
-lib/node       | base legacy election gossip journal queue cluster wire io runner | libc event openssl
-lib/app/store  | base                                         | pure protobuf
-lib/app/store/backup | base store                             | libc openssl protobuf
-lib/app/http   | base                                         | libc event openssl
-lib/app/daemon | base store http                              | libc event openssl
-lib/app/peer   | base store http daemon                       | libc event
-lib/app/gateway | base store http daemon peer                 | libc event jansson openssl
-lib/app/client | base store                                   | libc jansson curl
-bin            | base daemon http peer gateway client         | libc
-examples       |                                              | libc event
+include/jsl          |                                             | libc
+lib/base             |                                             | libc
+lib/legacy           | base                                        | libc protobuf
+lib/election         | base                                        | pure
+lib/gossip           | base                                        | pure
+lib/queue            | base                                        | pure
+lib/journal          | base                                        | pure
+lib/cluster          | base election gossip journal queue          | pure
+lib/wire             | base legacy journal                         | libc protobuf openssl
+lib/io/writer        | base io                                     | libc
+lib/io               | base journal                                | libc event openssl
+lib/runner/box       | base                                        | libc seccomp
+lib/runner           | base io runner                              | libc event
+lib/node             | base legacy election gossip cluster wire io | libc event openssl
+lib/app/store        | base                                        | pure protobuf
+lib/app/store/backup | base store                                  | libc openssl
+lib/app/http         | base                                        | libc event openssl
+lib/app/daemon       | base store http                             | libc event
+lib/app/peer         | base store http daemon                      | libc event
+lib/app/gateway      | base store http daemon peer                 | libc event jansson openssl
+lib/app/client       | base store                                  | libc jansson curl
+bin                  | base daemon peer gateway client             | libc
+examples             |                                             | libc event
 TABLE
 
 # Exceptions: a folder, a header of libc outside the pure list that it needs, and the reason.
