@@ -3,8 +3,8 @@ integration_tests += %D%/browsers.sh %D%/health.sh %D%/routes.sh
 # This one builds the previous version.
 long_tests += %D%/same_answers.sh
 # These install packages from npm, so they need the network.
-long_tests += %D%/openapi_valid.sh %D%/piston_clients.sh
+long_tests += %D%/generated_client.sh %D%/openapi_valid.sh %D%/piston_clients.sh
 EXTRA_DIST += %D%/api_client.py %D%/openapi_valid.sh %D%/routes.py %D%/routes.sh \
 	%D%/browsers.sh %D%/piston %D%/piston_clients.mjs %D%/piston_clients.sh \
 	%D%/health.sh %D%/validator %D%/recorded_requests.py %D%/recorder.py \
-	%D%/same_answers.py %D%/same_answers.sh
+	%D%/same_answers.py %D%/same_answers.sh %D%/generated %D%/generated_client.sh

@@ -73,7 +73,8 @@ class Client:
         promised = responses.get(str(answer.status), answer.status >= 400 and responses["default"])
         if answer.status != 204:
             media = answer.headers.get_content_type()
-            schema = promised["content"][media]["schema"]
+            other = promised.get("x-other-content", {}) if headers.get("Accept") != JSON else {}
+            schema = {**promised["content"], **other}[media]["schema"]
             if media.endswith("json"):
                 answer.body = json.loads(answer.body)
                 self.check(answer.body, schema)

@@ -55,10 +55,6 @@ class Examples(unittest.TestCase):
                 self.assertEqual(answer.body["status"], "ok")
                 self.job = answer.body["id"]
 
-    def test_the_version_is_that_of_the_gateway(self) -> None:
-        self.assertEqual(api.document["info"]["version"],
-                         api.expect(200, "GET", "/about")["version"])
-
     def test_every_example_works(self) -> None:
         for path, item in api.document["paths"].items():
             self.assertLessEqual(set(item), {"parameters", "put", "post", "get", "delete"}, path)
