@@ -23,27 +23,32 @@ static int lies_in(struct jsl_bytes piece, struct jsl_bytes body)
 	       (size_t)(at - from) <= body.len - piece.len;
 }
 
+static void check_request(const Store__Request *request, struct jsl_bytes body)
+{
+	const Store__Files *sources = request->sources;
+	struct jsl_bytes input = {request->input.data, request->input.len};
+
+	MUST(sources->n_of > 0 && sources->n_of <= JSL_SPEC_FILES_MAX);
+	MUST(request->args == NULL || request->args->n_of <= JSL_SPEC_ARGS_MAX);
+	for (size_t i = 0; i < sources->n_of; i++) {
+		const char *name = sources->of[i]->name;
+
+		MUST(name == NULL || (name[0] != '\0' && name[0] != '/' &&
+				      strlen(name) <= JSL_FORM_NAME_MAX));
+	}
+	MUST(request->cases == NULL && (!request->has_input || lies_in(input, body)));
+}
+
 static void check_form(const char *type, struct jsl_bytes body)
 {
-	struct jsl_form form;
+	Store__Request request = STORE__REQUEST__INIT;
+	struct jsl_reader r = {.lenient = true};
 
-	if (jsl_form_read(&form, type, body) != NULL)
-		return;
-	MUST(jsl_multipart_is(type));
-	MUST(form.n_sources > 0 && form.n_sources <= JSL_SPEC_FILES_MAX);
-	MUST(form.n_args <= JSL_SPEC_ARGS_MAX);
-	for (size_t i = 0; i < form.n_sources; i++) {
-		MUST(lies_in(form.sources[i], body));
-		if (form.names[i].data == NULL)
-			continue;
-		MUST(form.names[i].data == form.decoded[i] ||
-		     lies_in(form.names[i], body));
-		MUST(form.names[i].len > 0 && form.names[i].len <= JSL_FORM_NAME_MAX);
-		MUST(*(const char *)form.names[i].data != '/');
+	if (jsl_form_read(&r, type, body, &request)) {
+		MUST(jsl_multipart_is(type));
+		check_request(&request, body);
 	}
-	for (size_t i = 0; i < form.n_args; i++)
-		MUST(lies_in(form.args[i], body));
-	MUST(form.input.data == NULL || lies_in(form.input, body));
+	jsl_reader_deinit(&r);
 }
 
 /* The parts one by one: each begins behind the end of the one before it. */

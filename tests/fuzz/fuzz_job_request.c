@@ -13,14 +13,11 @@
 #include "base/cleanup.h"
 #include "fuzz.h"
 #include "app/gateway/exchange.h"
-#include "app/gateway/adapters/job_body.h"
-#include "app/gateway/parse/multipart.h"
-#include "app/gateway/adapters/piston_body.h"
+#include "app/gateway/parse/piston_body.h"
 #include "app/http/http_int.h"
 
 static void check_round_trip(struct jsl_reader *r, const Store__Request *request)
 {
-	const struct jsl_request head = {.type = JSL_HTTP_JSON, .is_job = true};
 	json_auto_t *json = jsl_fields_json(jsl_fields_request, &request->base);
 	jsl_autounref struct jsl_blob *before = jsl_store_pack(&request->base);
 	jsl_autounref struct jsl_blob *after = NULL;
@@ -28,7 +25,8 @@ static void check_round_trip(struct jsl_reader *r, const Store__Request *request
 	Store__Request again = STORE__REQUEST__INIT;
 
 	MUST(text != NULL);
-	MUST(jsl_job_body_read(r, &head, (struct jsl_bytes){text, strlen(text)}, &again));
+	MUST(jsl_request_read(r, JSL_HTTP_JSON, (struct jsl_bytes){text, strlen(text)},
+			      &again));
 	after = jsl_store_pack(&again.base);
 	MUST(jsl_store_same(jsl_store_bytes(before), jsl_store_bytes(after)));
 }
@@ -42,12 +40,10 @@ static void finish(struct jsl_reader *r, bool ok)
 
 static void check_body(const char *type, struct jsl_bytes body)
 {
-	struct jsl_request head = {
-		.type = type, .is_job = true, .is_form = jsl_multipart_is(type)};
 	Store__Request request = STORE__REQUEST__INIT;
 	Store__ApiKey key = STORE__API_KEY__INIT;
 	struct jsl_reader r = {0};
-	bool ok = jsl_job_body_read(&r, &head, body, &request);
+	bool ok = jsl_request_read(&r, type, body, &request);
 
 	if (ok && r.start != NULL) {
 		json_t *json = json_loadb(r.start, (size_t)(r.end - r.start),
@@ -62,14 +58,24 @@ static void check_body(const char *type, struct jsl_bytes body)
 	finish(&r, jsl_reader_json(&r, jsl_fields_key, &key.base, body));
 }
 
+/* The request of /compileandrun has no field of a stored job. */
+static void check_lenient(const char *type, struct jsl_bytes body)
+{
+	Store__Request request = STORE__REQUEST__INIT;
+	struct jsl_reader r = {.lenient = true};
+	bool ok = jsl_request_read(&r, type, body, &request);
+
+	for (const struct jsl_field *f = jsl_fields_request; ok && f->name != NULL; f++)
+		MUST(!f->stored || !jsl_field_is_set(f, &request.base));
+	finish(&r, ok);
+}
+
 static void check_piston(struct jsl_bytes body)
 {
-	const struct jsl_limits limits = JSL_LIMITS_INIT;
-	Store__Limits bounds = jsl_gateway__limits(&limits, 1);
 	Store__Request request = STORE__REQUEST__INIT;
 	struct jsl_reader r = {0};
 	const char *version;
-	bool ok = jsl_piston_body_read(&r, body, &bounds, &request, &version);
+	bool ok = jsl_piston_body_read(&r, body, &request, &version);
 
 	if (ok) {
 		json_error_t error;
@@ -80,8 +86,7 @@ static void check_piston(struct jsl_bytes body)
 		MUST(json != NULL ||
 		     json_error_code(&error) == json_error_null_byte_in_key);
 		MUST(shown != NULL && request.input.data[request.input.len - 1] == '\n');
-		MUST(request.limits->wall_ms > 0 &&
-		     request.limits->wall_ms <= bounds.wall_ms);
+		MUST(request.limits->wall_ms > 0);
 	}
 	finish(&r, ok);
 }
@@ -126,6 +131,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	len = (size_t)(eol - data);
 	memcpy(line, data, len);
 	check_body(line, (struct jsl_bytes){eol + 1, size - len - 1});
+	check_lenient(line, (struct jsl_bytes){eol + 1, size - len - 1});
 	check_piston((struct jsl_bytes){eol + 1, size - len - 1});
 	check_http(line, size - len - 1);
 	check_line(line);

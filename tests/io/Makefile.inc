@@ -51,10 +51,11 @@ EXTRA_DIST += %D%/http_client.h %D%/http_server.h
 %C%_test_http_smuggle_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
 io_tests += %D%/test_gateway %D%/test_gateway_flight %D%/test_gateway_idempotency \
 	%D%/test_gateway_request %D%/test_gateway_voters
-io_tests += %D%/test_backup_route %D%/test_exchange %D%/test_health
+io_tests += %D%/test_backup_route %D%/test_exchange %D%/test_health %D%/test_run
 EXTRA_DIST += %D%/fake_cluster.h %D%/gateway_fixture.h %D%/scripted_leader.h
 %C%_test_backup_route_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 %C%_test_exchange_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
+%C%_test_run_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 %C%_test_health_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 %C%_test_gateway_CFLAGS = $(AM_CFLAGS) $(EVENT_CFLAGS)
 %C%_test_gateway_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)

@@ -5,11 +5,11 @@
 
 #include "config.h"
 
-#include <errno.h>
 #include <string.h>
 
 #include "app/gateway/cache.h"
-#include "app/gateway/request.h"
+#include "app/gateway/hash.h"
+#include "app/gateway/parse/request.h"
 #include "base/util.h"
 #include "../lib/suite.h"
 
@@ -27,8 +27,8 @@ static struct jsl_answer *answer_of(size_t len)
 	struct jsl_answer *a = calloc(1, sizeof(*a));
 
 	a->refs = 1;
-	a->text = jsl_blob_new(NULL, len);
-	memset(jsl_blob_fill(a->text), 'x', len);
+	a->body = jsl_blob_new(NULL, len);
+	memset(jsl_blob_fill(a->body), 'x', len);
 	return a;
 }
 
@@ -91,7 +91,7 @@ START_TEST(one_key_has_one_answer)
 	put(&c, 1, 10);
 	put(&c, 1, 20);
 	ck_assert_uint_eq(c.map.count, 1);
-	ck_assert_uint_eq(jsl_blob_len(jsl_cache_get(&c, &key)->text), 20);
+	ck_assert_uint_eq(jsl_blob_len(jsl_cache_get(&c, &key)->body), 20);
 	twin.bytes[31] = 1; /* the map uses only the first half */
 	ck_assert_ptr_null(jsl_cache_get(&c, &twin));
 	jsl_cache_clear(&c);
@@ -102,70 +102,81 @@ START_TEST(one_key_has_one_answer)
 }
 END_TEST
 
-static struct jsl_cache_key hash(const struct jsl_spec *spec)
+/* The hash of the request @json, or of the same request from another kind or client. */
+static struct jsl_cache_key hash(const char *json, const char *kind,
+				 const Store__ApiKey *client)
 {
+	Store__Request request = STORE__REQUEST__INIT;
 	EVP_MD_CTX *ctx = EVP_MD_CTX_new();
+	struct jsl_reader r = {0};
 	struct jsl_cache_key key;
 
-	ck_assert_int_eq(jsl_request_key(ctx, spec, &key), 0);
+	ck_assert_msg(jsl_request_read(&r, NULL, (struct jsl_bytes){json, strlen(json)},
+				       &request),
+		      "%s: %s", json, r.why);
+	ck_assert(jsl_hash_request(ctx, client, kind, &request, &key));
+	jsl_reader_deinit(&r);
 	EVP_MD_CTX_free(ctx);
 	return key;
 }
 
-START_TEST(each_part_of_a_spec_is_in_the_key)
+static bool same(struct jsl_cache_key a, struct jsl_cache_key b)
 {
-	struct jsl_bytes ab[] = {{"ab", 2}}, a_b[] = {{"a", 1}, {"b", 1}};
-	const struct jsl_spec specs[] = {
-		{.sources = ab, .n_sources = 1},
-		{.sources = a_b, .n_sources = 2},
-		{.sources = a_b, .n_sources = 1},
-		{.sources = a_b, .n_sources = 1, .args = a_b, .n_args = 1},
-		{.sources = a_b, .n_sources = 1, .args = a_b, .n_args = 2},
-		{.sources = a_b, .n_sources = 1, .args = ab, .n_args = 1},
-		{.sources = a_b, .n_sources = 1, .input = {"a", 1}},
-		{.sources = a_b, .n_sources = 1, .jdk = "21"},
-		{.sources = a_b, .n_sources = 1, .stack_mb = 8},
-		{.sources = a_b, .n_sources = 1, .limits = {.wall_ms = 5}},
-		{.sources = a_b, .n_sources = 1, .limits = {.cpu_ms = 5}},
-		{.sources = a_b, .n_sources = 1, .limits = {.memory_mb = 5}},
-		{.sources = a_b, .n_sources = 1, .limits = {.output_kb = 5}},
-		{.sources = a_b, .n_sources = 1, .limits = {.processes = 5}},
-		{.sources = a_b, .n_sources = 1, .limits = {.compile_wall_ms = 5}},
+	return memcmp(&a, &b, sizeof(a)) == 0;
+}
+
+#define WITH(fields) "{\"source\":\"a\"," fields "}"
+#define LIMIT(name)  WITH("\"limits\":{\"" name "\":5}")
+
+START_TEST(each_part_of_a_request_is_in_the_hash)
+{
+	static const char *const requests[] = {
+		"{\"source\":\"a\"}",
+		"{\"source\":\"ab\"}",
+		"{\"sources\":[{\"text\":\"a\"},{\"text\":\"b\"}]}",
+		WITH("\"args\":[\"a\"]"),
+		WITH("\"args\":[\"a\",\"b\"]"),
+		WITH("\"args\":[\"ab\"]"),
+		WITH("\"stdin\":\"a\""),
+		WITH("\"jdk\":\"a\""),
+		WITH("\"main\":\"a\""),
+		WITH("\"function\":\"a\""),
+		WITH("\"files\":[{\"name\":\"a\",\"text\":\"b\"}]"),
+		WITH("\"files\":[{\"name\":\"ab\",\"text\":\"\"}]"),
+		LIMIT("stack_mb"),
+		LIMIT("wall_ms"),
+		LIMIT("cpu_ms"),
+		LIMIT("memory_mb"),
+		LIMIT("output_kb"),
+		LIMIT("processes"),
+		LIMIT("compile_wall_ms"),
 	};
-	const size_t n = JSL_COUNT(specs);
 
-	for (size_t i = 0; i < n; i++) {
-		struct jsl_cache_key a = hash(&specs[i]);
-
-		for (size_t j = 0; j < n; j++) {
-			struct jsl_cache_key b = hash(&specs[j]);
-
-			ck_assert_msg((memcmp(&a, &b, sizeof(a)) == 0) == (i == j),
+	for (size_t i = 0; i < JSL_COUNT(requests); i++)
+		for (size_t j = 0; j < JSL_COUNT(requests); j++)
+			ck_assert_msg(same(hash(requests[i], "k", NULL),
+					   hash(requests[j], "k", NULL)) == (i == j),
 				      "%zu %zu", i, j);
-		}
-	}
 }
 END_TEST
 
-START_TEST(reads_a_limit)
+START_TEST(the_kind_and_the_client_are_in_the_hash)
 {
-	uint32_t n = 7;
+	Store__ApiKey one = STORE__API_KEY__INIT, renumbered, limited;
+	Store__Limits limits = STORE__LIMITS__INIT;
 
-	ck_assert_int_eq(jsl_request_limit("5", 10, &n), 0);
-	ck_assert_uint_eq(n, 5);
-	ck_assert_int_eq(jsl_request_limit("10", 10, &n), 0);
-	ck_assert_uint_eq(n, 0);
-	ck_assert_int_eq(jsl_request_limit("18446744073709551617", 10, &n), 0);
-	ck_assert_uint_eq(n, 0);
-	n = 7;
-	ck_assert_int_eq(jsl_request_limit("0", 10, &n), -EINVAL);
-	ck_assert_int_eq(jsl_request_limit("", 10, &n), -EINVAL);
-	ck_assert_int_eq(jsl_request_limit("-1", 10, &n), -EINVAL);
-	ck_assert_int_eq(jsl_request_limit("5 ", 10, &n), -EINVAL);
-	ck_assert_uint_eq(n, 7);
+	renumbered = limited = one;
+	renumbered.number = 2;
+	limits.wall_ms = 5;
+	limited.limits = &limits;
+	ck_assert(same(hash("a", "k", &one), hash("a", "k", &one)));
+	ck_assert(!same(hash("a", "k", NULL), hash("a", "l", NULL)));
+	ck_assert(!same(hash("a", "k", NULL), hash("a", "k", &one)));
+	ck_assert(!same(hash("a", "k", &one), hash("a", "k", &renumbered)));
+	ck_assert(!same(hash("a", "k", &one), hash("a", "k", &limited)));
 }
 END_TEST
 
 SUITE_MAIN("cache", bytes_are_bounded_and_the_least_recently_used_goes,
 	   too_large_answers_are_not_kept, one_key_has_one_answer,
-	   each_part_of_a_spec_is_in_the_key, reads_a_limit)
+	   each_part_of_a_request_is_in_the_hash, the_kind_and_the_client_are_in_the_hash)

@@ -20,13 +20,20 @@
 #define EXTENDED(value) PART("source; filename*=" value) "x\r\n"
 #define END		"--B--\r\n"
 
-static const char *read_form(struct jsl_form *form, const char *type, const char *text,
+/* Returns the refusal, or NULL. Both it and @form are valid until the next call. */
+static const char *read_form(Store__Request *form, const char *type, const char *text,
 			     size_t len)
 {
-	return jsl_form_read(form, type, (struct jsl_bytes){.data = text, .len = len});
+	static struct jsl_reader r;
+
+	jsl_reader_deinit(&r);
+	r = (struct jsl_reader){.lenient = true};
+	store__request__init(form);
+	return jsl_form_read(&r, type, (struct jsl_bytes){text, len}, form) ? NULL
+									    : r.why;
 }
 
-static void expect(struct jsl_bytes got, const char *text)
+static void expect(ProtobufCBinaryData got, const char *text)
 {
 	ck_assert_uint_eq(got.len, strlen(text));
 	ck_assert_mem_eq(got.data, text, got.len);
@@ -45,17 +52,17 @@ START_TEST(takes_each_part_as_it_is)
 				     "\r\n" PART("\"arg\"") "\r\n" PART(
 					     "\"source\"") "class B {}"
 							   "\r\n" END;
-	struct jsl_form form;
+	Store__Request form;
 
 	ck_assert_ptr_null(read_form(&form, TYPE, body, sizeof(body) - 1));
-	ck_assert_uint_eq(form.n_sources, 2);
-	expect(form.names[0], "A.java");
-	expect(form.sources[0], "class A {}\r\n\r\n");
-	ck_assert_ptr_null(form.names[1].data);
-	expect(form.sources[1], "class B {}");
-	ck_assert_uint_eq(form.n_args, 2);
-	expect(form.args[0], "one");
-	expect(form.args[1], "");
+	ck_assert_uint_eq(form.sources->n_of, 2);
+	ck_assert_str_eq(form.sources->of[0]->name, "A.java");
+	expect(form.sources->of[0]->text, "class A {}\r\n\r\n");
+	ck_assert_ptr_null(form.sources->of[1]->name);
+	expect(form.sources->of[1]->text, "class B {}");
+	ck_assert_uint_eq(form.args->n_of, 2);
+	expect(form.args->of[0], "one");
+	expect(form.args->of[1], "");
 	ck_assert_uint_eq(form.input.len, 5);
 	ck_assert_mem_eq(form.input.data, "a\0--B", 5);
 }
@@ -75,7 +82,7 @@ static const struct {
 
 START_TEST(reads_names_and_paths)
 {
-	struct jsl_form form;
+	Store__Request form;
 	char text[512];
 
 	for (size_t i = 0; i < JSL_COUNT(names); i++) {
@@ -86,8 +93,8 @@ START_TEST(reads_names_and_paths)
 		const char *refusal = read_form(&form, TYPE, text, (size_t)len);
 
 		ck_assert_msg(refusal == NULL, "%s: %s", names[i].disposition, refusal);
-		expect(form.names[0], "q/A.java");
-		expect(form.names[1], names[i].name);
+		ck_assert_str_eq(form.sources->of[0]->name, "q/A.java");
+		ck_assert_str_eq(form.sources->of[1]->name, names[i].name);
 	}
 }
 END_TEST
@@ -119,7 +126,7 @@ static const struct {
 START_TEST(has_exactly_one_boundary)
 {
 	static const char body[] = PART("source") "x\r\n" END;
-	struct jsl_form form;
+	Store__Request form;
 
 	for (size_t i = 0; i < JSL_COUNT(types); i++) {
 		const char *refusal =
@@ -219,7 +226,7 @@ static const struct {
 
 START_TEST(refuses_ambiguous_forms)
 {
-	struct jsl_form form;
+	Store__Request form;
 
 	for (size_t i = 0; i < JSL_COUNT(bodies); i++) {
 		const char *refusal =
@@ -237,7 +244,7 @@ START_TEST(refuses_a_truncated_form)
 {
 	static const char body[] =
 		FILE_PART("A.java") PART("stdin") "in\r\n" PART("arg") "x\r\n" END;
-	struct jsl_form form;
+	Store__Request form;
 	size_t len = sizeof(body) - 1;
 
 	ck_assert_ptr_null(read_form(&form, TYPE, body, len));
@@ -249,7 +256,7 @@ START_TEST(refuses_a_truncated_form)
 END_TEST
 
 /* Read a form with @n parts called @name. */
-static const char *read_many(struct jsl_form *form, const char *name, unsigned int n)
+static const char *read_many(Store__Request *form, const char *name, unsigned int n)
 {
 	static char text[1 << 16];
 	size_t len = (size_t)snprintf(text, sizeof(text), FILE_PART("First.java"));
@@ -264,15 +271,15 @@ static const char *read_many(struct jsl_form *form, const char *name, unsigned i
 
 START_TEST(parts_are_bounded)
 {
-	struct jsl_form form;
+	Store__Request form;
 	const char *refusal;
 
 	ck_assert_ptr_null(read_many(&form, "source", JSL_SPEC_FILES_MAX - 1));
-	ck_assert_uint_eq(form.n_sources, JSL_SPEC_FILES_MAX);
+	ck_assert_uint_eq(form.sources->n_of, JSL_SPEC_FILES_MAX);
 	refusal = read_many(&form, "source", JSL_SPEC_FILES_MAX);
 	ck_assert_ptr_nonnull(strstr(refusal, "more than 64 parts source"));
 	ck_assert_ptr_null(read_many(&form, "arg", JSL_SPEC_ARGS_MAX));
-	ck_assert_uint_eq(form.n_args, JSL_SPEC_ARGS_MAX);
+	ck_assert_uint_eq(form.args->n_of, JSL_SPEC_ARGS_MAX);
 	refusal = read_many(&form, "arg", JSL_SPEC_ARGS_MAX + 1);
 	ck_assert_ptr_nonnull(strstr(refusal, "more than 256 parts arg"));
 }
@@ -284,7 +291,7 @@ START_TEST(heads_and_names_are_bounded)
 	static const int lengths[] = {JSL_FORM_NAME_MAX, JSL_FORM_NAME_MAX + 1,
 				      JSL_MULTIPART_HEAD_MAX};
 	static const char *const refusals[] = {NULL, "filename is", "too long"};
-	struct jsl_form form;
+	Store__Request form;
 
 	for (size_t i = 0; i < 3; i++) {
 		int len = snprintf(text, sizeof(text),

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/run_numbers.h"
+#include "app/gateway/render/json.h"
 #include "app/gateway/render/render.h"
 #include "base/utf8.h"
 #include "base/util.h"
@@ -97,15 +98,16 @@ START_TEST(text_is_bound_by_the_interface)
 					      rows[i].len) == 0),
 			      "row %zu: %.*s", i, (int)jsl_blob_len(blob),
 			      (const char *)jsl_blob_data(blob));
-		ck_assert_int_eq(jsl_answer_code(rows[i].result.status), rows[i].code);
+		ck_assert_int_eq(jsl_outcome_code(rows[i].result.status), rows[i].code);
 		jsl_blob_unref(blob);
 	}
 }
 END_TEST
 
-static json_t *render(const struct jsl_answer *a, const struct jsl_result *r)
+static json_t *render(const struct jsl_execution *a, const struct jsl_result *r)
 {
-	struct jsl_blob *blob = jsl_render_json(a, r, true);
+	struct jsl_blob *blob = jsl_json_body(jsl_json_result(
+		"00ff", r->status, a, r, JSL_JSON_OUTPUTS | JSL_JSON_CACHED));
 	json_error_t error;
 	json_t *o;
 
@@ -130,7 +132,7 @@ static const char *const keys[] = {
 	"truncated", "exit_code", "signal",  "diagnostics", "cached", "worker",
 	"epoch",     "attempts",  "timing",  "isolation",   "denied"};
 static const struct jsl_diagnostic diags[] = {
-	{.line = 3, .column = 9, .message = "bad \"x\""},
+	{.line = 3, .column = 9, .file = "string:///p/A.java", .message = "bad \"x\""},
 	{.line = 4, .column = 1, .warning = true, .message = "old"},
 };
 static const char *const layers[] = {"userns", "seccomp"};
@@ -138,18 +140,15 @@ static const char *const layers[] = {"userns", "seccomp"};
 static void check_diagnostic(const json_t *d)
 {
 	ck_assert_int_eq(json_integer_value(json_object_get(d, "line")), 3);
+	ck_assert_str_eq(text(d, "file"), "p/A.java");
 	ck_assert_str_eq(text(d, "severity"), "error");
 	ck_assert_str_eq(text(d, "message"), "bad \"x\"");
 }
 
 START_TEST(json_has_every_field)
 {
-	const struct jsl_answer a = {.id = "00ff",
-				     .ran = true,
-				     .worker = 7,
-				     .epoch = 3,
-				     .attempts = 2,
-				     .queued_us = 1500};
+	const struct jsl_execution a = {
+		.ran = true, .worker = 7, .epoch = 3, .attempts = 2, .queued_us = 1500};
 	const struct jsl_result r = {.status = JSL_STATUS_NONZERO_EXIT,
 				     .message = "m",
 				     .detail = "d",
@@ -196,7 +195,7 @@ static void same_number(const json_t *o, const char *key, enum jsl_number_kind k
 
 START_TEST(json_has_every_number_of_the_run)
 {
-	const struct jsl_answer a = {.ran = true};
+	const struct jsl_execution a = {.ran = true};
 	struct jsl_result r = {.status = JSL_STATUS_OK};
 	uint64_t value = 0;
 	json_t *o;
@@ -222,18 +221,15 @@ START_TEST(json_keeps_the_order_of_its_keys)
 		"\"signal\":null,\"diagnostics\":[],\"cached\":false,\"worker\":7,"
 		"\"epoch\":3,\"attempts\":1,\"timing\":{\"queue_ms\":1.5,"
 		"\"compile_ms\":12.345,\"run_ms\":0.25,\"cpu_ms\":0.125";
-	const struct jsl_answer a = {.id = "00ff",
-				     .ran = true,
-				     .worker = 7,
-				     .epoch = 3,
-				     .attempts = 1,
-				     .queued_us = 1500};
+	const struct jsl_execution a = {
+		.ran = true, .worker = 7, .epoch = 3, .attempts = 1, .queued_us = 1500};
 	const struct jsl_result r = {.status = JSL_STATUS_OK,
 				     .output = BYTES("out"),
 				     .compile_us = 12345,
 				     .run_us = 250,
 				     .cpu_us = 125};
-	struct jsl_blob *blob = jsl_render_json(&a, &r, false);
+	struct jsl_blob *blob = jsl_json_body(
+		jsl_json_result("00ff", r.status, &a, &r, JSL_JSON_OUTPUTS));
 
 	ck_assert_ptr_nonnull(blob);
 	ck_assert_uint_gt(jsl_blob_len(blob), sizeof(text));
@@ -244,7 +240,7 @@ END_TEST
 
 START_TEST(json_escapes_what_a_program_wrote)
 {
-	const struct jsl_answer a = {.ran = true};
+	const struct jsl_execution a = {.ran = true};
 	const struct jsl_result r = {
 		.status = JSL_STATUS_OK,
 		.entry = JSL_ENTRY_RUN_STRING,

@@ -13,19 +13,19 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/exchange.c %D%/exchange.h \
 	%D%/gateway.c %D%/gateway.h \
 	%D%/gateway_int.h \
+	%D%/hash.c %D%/hash.h \
 	%D%/idempotency.c %D%/idempotency.h \
 	%D%/metrics.c \
 	%D%/node.c %D%/node.h \
-	%D%/request.c %D%/request.h \
+	%D%/outcome.c %D%/outcome.h \
 	%D%/routes.c %D%/routes.h \
+	%D%/run.c %D%/run.h \
 	%D%/store_link.c \
 	%D%/worker_jdks.c %D%/worker_jdks.h \
 	%D%/adapters/compileandrun.c \
 	%D%/adapters/functions.c \
-	%D%/adapters/job_body.c %D%/adapters/job_body.h \
 	%D%/adapters/jobs.c \
 	%D%/adapters/piston.c \
-	%D%/adapters/piston_body.c %D%/adapters/piston_body.h \
 	%D%/handlers/about.c \
 	%D%/handlers/backup.c \
 	%D%/handlers/cluster_info.c \
@@ -38,8 +38,10 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/parse/fields.c %D%/parse/fields.h \
 	%D%/parse/form.c %D%/parse/form.h \
 	%D%/parse/multipart.c %D%/parse/multipart.h \
-	%D%/parse/program.c %D%/parse/program.h \
+	%D%/parse/piston_body.c %D%/parse/piston_body.h \
+	%D%/parse/request.c %D%/parse/request.h \
 	%D%/render/json.c %D%/render/json.h \
+	%D%/render/piston.c \
 	%D%/render/render.h \
 	%D%/render/store.c %D%/render/store.h \
 	%D%/render/text.c

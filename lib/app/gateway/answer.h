@@ -3,48 +3,48 @@
 #define JSL_GATEWAY_ANSWER_H
 
 /*
- * The HTTP answer to a request for a job. It never changes. The identical requests and
- * the cache share it, with a counter of references.
+ * The HTTP answer that a renderer has made of an outcome. It does not change afterwards.
+ * Identical requests, the cache and the Idempotency-Keys share it by reference.
  */
 
-#include <stdbool.h>
-
 #include <jsl/blob.h>
-#include <jsl/job.h>
-#include <jsl/queue.h>
 
+#include "app/gateway/outcome.h"
 #include "app/http/http.h"
+
+#define JSL_ANSWER_HEADERS_MAX 6
+#define JSL_ANSWER_TIMING_MAX  100 /* bytes of a Server-Timing */
 
 struct jsl_answer {
 	unsigned int refs;
-	int code;	/* HTTP status */
-	bool cacheable; /* the program itself caused the outcome */
-	bool ran;	/* a worker ran the job: epoch and times are known */
-	bool final;	/* a repeated request gets it, too: no failure of the cluster */
-	char id[33];	/* of the job, in hex */
-	uint64_t worker;
-	uint64_t epoch;
-	uint32_t attempts;
-	uint64_t queued_us, compile_us, run_us;
-	uint32_t retry_after_s; /* 0: no such header */
-	/* Values of headers, made once because a cached answer is sent often. "": no
-	 * header. */
-	struct {
-		char retry[12], attempts[12], worker[24], epoch[24], timing[128];
-	} header;
-	enum jsl_status status;
-	struct jsl_blob *text;	  /* the text body */
-	struct jsl_blob *payload; /* the encoded result; NULL if no worker ran the job */
+	int code;	  /* the HTTP status */
+	const char *type; /* a constant */
+	struct jsl_blob *body;
+	/* The values are formatted once, because a cached answer is sent often. They
+	 * follow each other in @values, each with its null byte. */
+	const char *names[JSL_ANSWER_HEADERS_MAX];
+	char values[200];
+	unsigned int n_headers, values_len;
+	/* Only for /compileandrun: the facts for its JSON, which says whether it is
+	 * cached and is therefore made for each request. */
+	struct jsl_blob *result;
+	const char *id; /* in @values */
+	struct jsl_execution execution;
 };
 
 /**
- * Make the answer (given) from @end, the end of @job. @led: there is a leader now.
- * @wait_ms: the longest time that the job could wait.
- *
- * Returns NULL without memory.
+ * Make an answer (given) with @body (taken) and with the Server-Timing of @o. Returns
+ * NULL without memory, also if @body is NULL.
  */
-struct jsl_answer *jsl_answer_new(const struct jsl_queue_message *end,
-				  struct jsl_queue_id job, bool led, uint64_t wait_ms);
+struct jsl_answer *jsl_answer_new(const struct jsl_outcome *o, int code, const char *type,
+				  struct jsl_blob *body);
+
+/** Add a header with a constant @name. A number of 0 adds none. @a may be NULL. */
+void jsl_answer_set(struct jsl_answer *a, const char *name, const char *value);
+void jsl_answer_set_number(struct jsl_answer *a, const char *name, uint64_t n);
+
+/** Write the Server-Timing of @o. Returns false if its job did not run. */
+bool jsl_answer_timing(const struct jsl_outcome *o, char ret_text[JSL_ANSWER_TIMING_MAX]);
 
 struct jsl_answer *jsl_answer_ref(struct jsl_answer *a);
 void jsl_answer_unref(struct jsl_answer *a);
@@ -53,13 +53,6 @@ void jsl_answer_unref(struct jsl_answer *a);
 size_t jsl_answer_bytes(const struct jsl_answer *a);
 
 /** Send @a to the client of @req. @cached: no program was run for this request. */
-void jsl_answer_send(const struct jsl_answer *a, struct jsl_http_req *req, bool json,
-		     bool cached);
-
-/** The HTTP status for a job with @status. */
-int jsl_answer_code(enum jsl_status status);
-
-/** Whether the program itself causes @status, in every run. */
-bool jsl_answer_cacheable(enum jsl_status status);
+void jsl_answer_send(const struct jsl_answer *a, struct jsl_http_req *req, bool cached);
 
 #endif

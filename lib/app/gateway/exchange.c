@@ -11,9 +11,10 @@
 
 #include "base/cleanup.h"
 #include "app/gateway/exchange.h"
-#include "app/gateway/adapters/job_body.h"
 #include "app/gateway/render/json.h"
+#include "app/gateway/run.h"
 #include "app/gateway/worker_jdks.h"
+#include "base/util.h"
 
 #define SMALL_BYTES (16u << 10) /* of an answer that a congested server still sends */
 
@@ -23,6 +24,8 @@ void jsl_exchange_free(struct jsl_exchange *x)
 {
 	if (x->question != NULL)
 		jsl_store_client_forget(x->gateway->store_client, x->question);
+	if (x->flight != NULL)
+		jsl_run_leave(x);
 	jsl_list_remove(&x->node);
 	jsl_blob_unref(x->waiting);
 	jsl_blob_unref(x->request);
@@ -46,45 +49,89 @@ static void no_memory(struct jsl_http_req *req)
 void jsl_exchange_reply_as(struct jsl_exchange *x, int status, const char *type,
 			   json_t *body)
 {
-	jsl_autofree char *text = json_dumps(body, JSL_JSON_FLAGS);
+	jsl_autounref struct jsl_blob *blob = jsl_json_body(body);
 
-	json_decref(body);
-	if (text == NULL) {
+	if (blob == NULL)
 		no_memory(x->req);
-	} else {
-		size_t len = strlen(text);
-
-		text[len] = '\n';
-		jsl_http_reply(x->req, status, type, text, len + 1);
-	}
+	else
+		jsl_http_reply_blob(x->req, status, type, blob);
 	jsl_exchange_free(x);
 }
 
 void jsl_exchange_reply(struct jsl_exchange *x, int status, json_t *body)
 {
-	bool is_problem = status >= 400 && !x->piston;
-
-	jsl_exchange_reply_as(x, status, is_problem ? JSL_HTTP_PROBLEM : JSL_HTTP_JSON,
-			      body);
+	jsl_exchange_reply_as(x, status, JSL_HTTP_JSON, body);
 }
 
 void jsl_exchange_problem(struct jsl_exchange *x, int status, const char *code,
-			  const char *detail, json_t *more)
+			  const char *detail)
 {
-	json_t *o = x->piston ? json_object()
-			      : json_pack("{s:i,s:s,s:s}", "status", status, "title",
-					  jsl_http_phrase(status), "code", code);
-
-	jsl_json_set(&o, x->piston ? "message" : "detail", jsl_json_text(detail));
-	if (more != NULL)
-		jsl_json_merge(&o, more);
-	jsl_exchange_reply(x, status, o);
+	switch (x->route->errors) {
+	case JSL_ERRORS_PROBLEM:
+		jsl_exchange_reply_as(x, status, JSL_HTTP_PROBLEM,
+				      jsl_json_problem(status, code, detail, NULL));
+		break;
+	case JSL_ERRORS_PISTON:
+		jsl_exchange_reply(x, status,
+				   json_pack("{s:o}", "message", jsl_json_text(detail)));
+		break;
+	case JSL_ERRORS_TEXT:
+		jsl_http_set(x->req, "Cached-Response", "false");
+		jsl_http_reply_text(x->req, status, detail);
+		jsl_exchange_free(x);
+		break;
+	}
 }
+
+static const struct refusal {
+	int status;
+	const char *code;
+} refusals[] = {
+	[STORE__CODE__BAD_REQUEST] = {400, "bad_request"},
+	[STORE__CODE__NO_KEY] = {401, "no_key"},
+	[STORE__CODE__FORBIDDEN] = {403, "forbidden"},
+	[STORE__CODE__NOT_FOUND] = {404, "not_found"},
+	[STORE__CODE__NOT_ENDED] = {409, "not_ended"},
+	[STORE__CODE__TOO_LARGE] = {413, "too_large"},
+	[STORE__CODE__KEY_REUSED] = {422, "key_reused"},
+	[STORE__CODE__QUOTA] = {429, "quota"},
+	[STORE__CODE__FULL] = {503, "full"},
+	[STORE__CODE__NO_LEADER] = {503, "no_leader"},
+};
 
 void jsl_exchange_refuse(struct jsl_exchange *x, const Store__RpcReply *answer)
 {
-	jsl_exchange_problem(x, jsl_gateway__refusal(x->req, answer),
-			     jsl_gateway__code(answer), answer->detail, NULL);
+	uint32_t retry_s = answer->retry_after_s > 0 ? answer->retry_after_s : 1;
+	struct refusal refusal = {502, "failed"}; /* the code of a newer leader */
+	char text[64];
+
+	if ((size_t)answer->code < JSL_COUNT(refusals))
+		refusal = refusals[answer->code];
+	if (refusal.status == 401)
+		jsl_http_set(x->req, "WWW-Authenticate", "Bearer");
+	if (refusal.status == 429 || refusal.status == 503) {
+		snprintf(text, sizeof(text), "%u", retry_s);
+		jsl_http_set(x->req, "Retry-After", text);
+	}
+	if (answer->quota != NULL) {
+		snprintf(text, sizeof(text), "\"%.32s\";r=0;t=%u", answer->quota,
+			 retry_s);
+		jsl_http_set(x->req, "RateLimit", text);
+	}
+	jsl_exchange_problem(x, refusal.status, refusal.code, answer->detail);
+}
+
+/* The gateway's own refusals take the same way as those of the store. */
+static void refuse_here(struct jsl_exchange *x, int status, const char *detail)
+{
+	Store__RpcReply answer = STORE__RPC_REPLY__INIT;
+
+	answer.code = STORE__CODE__BAD_REQUEST;
+	for (size_t i = JSL_COUNT(refusals); i-- > 0;)
+		if (refusals[i].status == status)
+			answer.code = (Store__Code)i;
+	answer.detail = (char *)detail;
+	x->refused(x, &answer);
 }
 
 void jsl_exchange_no_content(struct jsl_exchange *x, const Store__RpcReply *answer)
@@ -96,11 +143,16 @@ void jsl_exchange_no_content(struct jsl_exchange *x, const Store__RpcReply *answ
 
 void jsl_exchange_unavailable(struct jsl_exchange *x, const char *detail)
 {
-	Store__RpcReply answer = STORE__RPC_REPLY__INIT;
+	refuse_here(x, 503, detail);
+}
 
-	answer.code = STORE__CODE__FULL;
-	answer.detail = (char *)detail;
-	x->refused(x, &answer);
+bool jsl_exchange_has_room(struct jsl_exchange *x, size_t bytes)
+{
+	if (bytes <= SMALL_BYTES || !jsl_http_is_congested(x->gateway->http))
+		return true;
+	jsl_exchange_unavailable(
+		x, "clients have yet to read over 128 MiB from this gateway");
+	return false;
 }
 
 /* ---- questions ---- */
@@ -113,11 +165,8 @@ static void on_answer(void *arg, const Store__RpcReply *answer)
 	jsl_blob_unref(jsl_steal(&x->waiting));
 	if (answer->code != STORE__CODE__OK)
 		x->refused(x, answer);
-	else if (jsl_http_is_congested(x->gateway->http) &&
-		 protobuf_c_message_get_packed_size(&answer->base) > SMALL_BYTES)
-		jsl_exchange_unavailable(
-			x, "clients have yet to read over 128 MiB from this gateway");
-	else
+	else if (jsl_exchange_has_room(x,
+				       protobuf_c_message_get_packed_size(&answer->base)))
 		x->answered(x, answer);
 }
 
@@ -129,26 +178,13 @@ void jsl_exchange_ask(struct jsl_exchange *x, const Store__RpcRequest *q, uint32
 	if (wait_s > 0)
 		x->waiting = jsl_store_pack(&q->base);
 	x->answered = fn;
-	x->question = jsl_gateway__ask(x->gateway, x->req, q, wait_s, on_answer, x);
+	x->question = jsl_gateway__send(x, q, wait_s, on_answer, x);
 	jsl_http_drop_body(x->req);
 	if (x->question == NULL)
-		jsl_exchange_unavailable(x, "128 MiB of requests wait at this gateway");
+		jsl_exchange_unavailable(x, JSL_GATEWAY__BUSY);
 	else if (x->backup.wanted)
 		jsl_store_rpc_read_pieces(x->question, jsl_backup_copy_add,
 					  &x->backup.copy);
-}
-
-void jsl_exchange_call(struct jsl_exchange *x, struct jsl_reader *r,
-		       const Store__Request *request, jsl_exchange_fn fn)
-{
-	jsl_autounref struct jsl_blob *packed = jsl_job_body_pack(r, request);
-	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
-
-	if (packed == NULL)
-		return;
-	q.kind = STORE__RPC_REQUEST__KIND__CALL;
-	JSL_STORE_SET(&q, request, jsl_store_bytes(packed));
-	jsl_exchange_ask(x, &q, 0, fn);
 }
 
 static void stop_waiting(struct jsl_exchange *x)
@@ -178,33 +214,78 @@ void jsl_exchange_drain(struct jsl_gateway *g)
 
 /* ---- requests ---- */
 
-bool jsl_exchange_body(struct jsl_exchange *x, struct jsl_reader *r,
-		       struct jsl_request *ret_head, struct jsl_bytes *ret_body)
-{
-	const char *refusal = jsl_request_read_job(x->req, ret_head);
+struct reading {
+	struct jsl_reader *reader;
+	struct jsl_request_head *head;
+	Store__Request *request;
+};
 
-	*ret_body = jsl_http_body(x->req);
-	if (refusal != NULL)
-		return jsl_reader_refuse(r, 400, "%s", refusal);
-	if (ret_head->compression != NULL) {
-		jsl_http_set(x->req, "Accept-Encoding", "identity");
-		return jsl_reader_refuse(
-			r, 415, "Content-Encoding: %s: send the body uncompressed",
-			ret_head->compression);
-	}
-	return ret_body->data != NULL || jsl_reader_refuse(r, 503, "out of memory");
+static void note_header(void *arg, const char *name, const char *value)
+{
+	struct reading *to = arg;
+
+	jsl_request_note(to->reader, to->head, name, value);
 }
 
-bool jsl_exchange_check_limits(struct jsl_exchange *x, struct jsl_reader *r,
-			       const Store__Limits *limits)
+bool jsl_exchange_body(struct jsl_exchange *x, struct jsl_reader *r,
+		       struct jsl_bytes *ret_body)
+{
+	struct reading to = {.reader = r, .head = &x->head};
+
+	jsl_http_headers(x->req, note_header, &to);
+	*ret_body = jsl_http_body(x->req);
+	if (x->head.compression != NULL)
+		jsl_reader_refuse(r, 415,
+				  "Content-Encoding: %s: send the body uncompressed",
+				  x->head.compression);
+	if (ret_body->data == NULL)
+		jsl_reader_refuse(r, 503, "out of memory");
+	return r->status == 0;
+}
+
+bool jsl_exchange_text(struct jsl_exchange *x, struct jsl_reader *r,
+		       struct jsl_bytes *ret_text)
+{
+	return jsl_exchange_body(x, r, ret_text) &&
+	       jsl_request_text(r, x->head.type, "the body", ret_text);
+}
+
+/*
+ * A limit at its bound is the same as none, so such requests are identical. A stack is
+ * the exception, because its default is below its bound: the worker lowers it.
+ */
+static void lower_limits(Store__Limits **limits, Store__Limits *bounds)
+{
+	uint32_t stack_mb = jsl_min((*limits)->stack_mb, JSL_RUNNER_STACK_MB_MAX);
+	bool any = stack_mb != 0;
+
+	(*limits)->stack_mb = 0;
+	for (const struct jsl_field *f = jsl_fields_limits; f->name != NULL; f++) {
+		uint32_t *value = jsl_field_at(f, &(*limits)->base);
+
+		if (*value >= *(const uint32_t *)jsl_field_at(f, &bounds->base))
+			*value = 0;
+		any |= *value != 0;
+	}
+	(*limits)->stack_mb = stack_mb;
+	if (!any)
+		*limits = NULL;
+}
+
+bool jsl_exchange_bound_limits(struct jsl_exchange *x, struct jsl_reader *r,
+			       Store__Limits **limits)
 {
 	Store__Limits bounds;
 
-	if (limits == NULL)
+	if (*limits == NULL)
 		return true;
 	bounds = jsl_gateway__bounds(x->gateway, x->req);
+	if (x->route->lowers_limits) {
+		lower_limits(limits, &bounds);
+		return true;
+	}
 	for (const struct jsl_field *f = jsl_fields_limits; f->name != NULL; f++) {
-		const uint32_t *value = jsl_field_at(f, &limits->base);
+		const uint32_t *value = jsl_field_at(f, &(*limits)->base);
 		const uint32_t *bound = jsl_field_at(f, &bounds.base);
 
 		if (*bound != 0 && *value > *bound)
@@ -223,13 +304,9 @@ static bool check_jdk(struct jsl_exchange *x, struct jsl_reader *r, const char *
 	char text[JSL_WORKER_JDKS_TEXT_MAX];
 	int status = name != NULL ? jsl_gateway__check_jdk(x->gateway, name, text) : 0;
 
-	return status == 0 || jsl_reader_refuse(r, status, "jdk: %s", text);
+	return status == 0 ||
+	       jsl_reader_refuse(r, status, "%s%s", r->lenient ? "" : "jdk: ", text);
 }
-
-struct reading {
-	struct jsl_reader *reader;
-	Store__Request *request;
-};
 
 static void read_header(void *arg, const char *name, const char *value)
 {
@@ -243,17 +320,14 @@ static void read_header(void *arg, const char *name, const char *value)
 bool jsl_exchange_request(struct jsl_exchange *x, struct jsl_reader *r,
 			  Store__Request *request)
 {
-	struct reading to = {r, request};
-	struct jsl_request head;
+	struct reading to = {.reader = r, .request = request};
 	struct jsl_bytes body;
 
-	if (jsl_exchange_body(x, r, &head, &body) &&
-	    jsl_job_body_read(r, &head, body, request))
+	if (jsl_exchange_body(x, r, &body) &&
+	    jsl_request_read(r, x->head.type, body, request))
 		jsl_http_headers(x->req, read_header, &to);
-	if (r->status == 0 && jsl_exchange_check_limits(x, r, request->limits) &&
-	    check_jdk(x, r, request->jdk))
-		x->request = jsl_job_body_pack(r, request);
-	return r->status == 0;
+	return r->status == 0 && jsl_exchange_bound_limits(x, r, &request->limits) &&
+	       check_jdk(x, r, request->jdk);
 }
 
 static void on_gone(void *arg)
@@ -261,14 +335,16 @@ static void on_gone(void *arg)
 	jsl_exchange_free(arg);
 }
 
-static const char *code_of(int status)
+static void refuse_request(struct jsl_exchange *x, const struct jsl_reader *r)
 {
-	switch (status) {
-	case 404: return "not_found";
-	case 413: return "too_large";
-	case 415: return "type";
-	default: return "bad_request";
+	if (r->status != 415) {
+		refuse_here(x, r->status, r->why);
+		return;
 	}
+	/* For a lenient reader, 415 always means compression. */
+	if (x->head.compression != NULL || r->lenient)
+		jsl_http_set(x->req, "Accept-Encoding", "identity");
+	jsl_exchange_problem(x, 415, "type", r->why);
 }
 
 void jsl_exchange_begin(void *arg, struct jsl_http_req *req)
@@ -284,16 +360,15 @@ void jsl_exchange_begin(void *arg, struct jsl_http_req *req)
 	}
 	x->gateway = b->gateway;
 	x->req = req;
-	x->piston = b->route->piston;
+	x->route = b->route;
 	x->name = jsl_steal(&name);
 	x->refused = jsl_exchange_refuse;
 	jsl_list_push_back(&x->gateway->exchanges, &x->node);
 	jsl_http_on_gone(req, on_gone, x);
-	jsl_http_set(req, "Cache-Control", "no-store");
-	b->route->api(x, &r);
-	if (r.status == 503)
-		jsl_exchange_unavailable(x, r.why);
-	else if (r.status != 0)
-		jsl_exchange_problem(x, r.status, code_of(r.status), r.why, NULL);
+	if (x->route->errors != JSL_ERRORS_TEXT)
+		jsl_http_set(req, "Cache-Control", "no-store");
+	x->route->api(x, &r);
+	if (r.status != 0)
+		refuse_request(x, &r);
 	jsl_reader_deinit(&r);
 }

@@ -3,16 +3,16 @@
 #define JSL_GATEWAY_EXCHANGE_H
 
 /*
- * An exchange is a request on a route of the store, from its arrival to its answer. It
- * has at most one question open. It ends with its answer, or when its client leaves.
+ * An exchange is a request to the API, from its arrival to its answer. It waits for one
+ * thing at a time: a reply of the store, or a run (run.h). It ends with its answer, or
+ * when its client leaves.
  *
  * A handler leaves a refusal in its reader, asks a question, or answers. Asking can fail
  * and end the exchange, so nothing may use an exchange after asking or answering.
  */
 
-#include "app/gateway/parse/field_reader.h"
 #include "app/gateway/gateway_int.h"
-#include "app/gateway/request.h"
+#include "app/gateway/parse/request.h"
 #include "app/store/backup/copy.h"
 
 #define JSL_EXCHANGE_BODY_MAX	(8u << 20)
@@ -46,13 +46,17 @@ struct jsl_exchange_backup {
 struct jsl_exchange {
 	struct jsl_list node;
 	struct jsl_gateway *gateway;
+	const struct jsl_route *route;
 	struct jsl_http_req *req;
+	struct jsl_request_head head; /* once the body has been read */
 	char *name;		      /* from the path, or ""; owned */
 	uint64_t version;	      /* of that function; 0: the newest */
 	uint8_t id[JSL_STORE_ID_LEN]; /* of the job */
 	uint32_t wait_s;	      /* from Prefer */
 	struct jsl_store_rpc *question;
-	struct jsl_blob *waiting; /* that question if it waits, for a drain */
+	struct jsl_blob *waiting;  /* that question if it waits, for a drain */
+	struct jsl_flight *flight; /* that it waits for, or NULL */
+	struct jsl_list in_flight;
 	jsl_exchange_fn answered;
 	jsl_exchange_fn
 		refused; /* jsl_exchange_refuse(), unless a handler sets another */
@@ -61,8 +65,6 @@ struct jsl_exchange {
 	char secret[JSL_EXCHANGE_SECRET_LEN + 1];
 	struct jsl_events events;
 	struct jsl_exchange_backup backup;
-	bool piston;			       /* errors have the form of Piston */
-	char jdk[JSL_RUNNER_JDK_NAME_MAX + 1]; /* of its execution; "": the default */
 };
 
 /** The jsl_http_fn of these routes; @arg: a struct jsl_gateway__binding. */
@@ -75,10 +77,6 @@ void jsl_exchange_drain(struct jsl_gateway *g);
 void jsl_exchange_ask(struct jsl_exchange *x, const Store__RpcRequest *q, uint32_t wait_s,
 		      jsl_exchange_fn fn);
 
-/** Ask for a run of @request that is not stored, or leave a refusal in @r. */
-void jsl_exchange_call(struct jsl_exchange *x, struct jsl_reader *r,
-		       const Store__Request *request, jsl_exchange_fn fn);
-
 /** Free @x after its request was answered. */
 void jsl_exchange_free(struct jsl_exchange *x);
 
@@ -87,20 +85,27 @@ void jsl_exchange_reply(struct jsl_exchange *x, int status, json_t *body);
 void jsl_exchange_reply_as(struct jsl_exchange *x, int status, const char *type,
 			   json_t *body);
 void jsl_exchange_problem(struct jsl_exchange *x, int status, const char *code,
-			  const char *detail, json_t *more);
+			  const char *detail);
 void jsl_exchange_refuse(struct jsl_exchange *x, const Store__RpcReply *answer);
 void jsl_exchange_unavailable(struct jsl_exchange *x, const char *detail);
 void jsl_exchange_no_content(struct jsl_exchange *x, const Store__RpcReply *answer);
 
+/** Whether an answer of @bytes may be sent now. If not, this refuses and ends @x. */
+bool jsl_exchange_has_room(struct jsl_exchange *x, size_t bytes);
+
 /* These read the request, and return false with a refusal in @r. */
 bool jsl_exchange_body(struct jsl_exchange *x, struct jsl_reader *r,
-		       struct jsl_request *ret_head, struct jsl_bytes *ret_body);
-/** @limits may be NULL. */
-bool jsl_exchange_check_limits(struct jsl_exchange *x, struct jsl_reader *r,
-			       const Store__Limits *limits);
-/** Fills @request from the body and the headers, and packs it into x->request. */
+		       struct jsl_bytes *ret_body);
+/** The body in UTF-8. */
+bool jsl_exchange_text(struct jsl_exchange *x, struct jsl_reader *r,
+		       struct jsl_bytes *ret_text);
+/** Fills @request from the body and the headers, and bounds its limits. */
 bool jsl_exchange_request(struct jsl_exchange *x, struct jsl_reader *r,
 			  Store__Request *request);
+/** Lowers or refuses limits that are too high, as the route says. *@limits may be NULL.
+ */
+bool jsl_exchange_bound_limits(struct jsl_exchange *x, struct jsl_reader *r,
+			       Store__Limits **limits);
 
 /** Read a Last-Event-ID into @e. Returns false if no event has such an id. */
 bool jsl_events_resume(struct jsl_events *e, const char *id);
@@ -110,6 +115,7 @@ void jsl_events_watch(struct jsl_exchange *x);
 void jsl_events_send(struct jsl_exchange *x, const Store__RpcReply *answer);
 
 /* The handlers; routes.c has their methods and paths. */
+void jsl_api_compile_and_run(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_submit(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_job(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_request(struct jsl_exchange *x, struct jsl_reader *r);

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "app/store/limits.h"
 #include "base/cleanup.h"
 #include "base/log.h"
 #include "app/gateway/exchange.h"
@@ -118,8 +119,7 @@ int jsl_gateway_new(struct jsl_gateway **ret_g, const struct jsl_gateway_opts *o
 	g->cluster = opts->cluster;
 	g->change_voters = opts->change_voters;
 	g->page = opts->page;
-	g->limits = opts->limits;
-	g->stack_mb = opts->stack_mb;
+	g->ceiling = jsl_limits_of_runner(&opts->limits, opts->stack_mb);
 	g->body_max = opts->body_max;
 	g->jars = file_names(&opts->classpath);
 	g->queue_wait_ms = opts->queue_wait_ms;
@@ -147,7 +147,7 @@ void jsl_gateway_free(struct jsl_gateway *g)
 	if (g == NULL)
 		return;
 	jsl_http_free(g->http); /* this ends all requests and with them all flights */
-	assert(g->flights.count == 0 && jsl_list_empty(&g->exchanges));
+	assert(g->n_flights == 0 && jsl_list_empty(&g->exchanges));
 	jsl_gateway__store_deinit(g);
 	jsl_health_free(g->health);
 	json_decref(g->jars);
@@ -192,6 +192,14 @@ int jsl_gateway__check_jdk(struct jsl_gateway *g, const char *name, char *ret_te
 		return jsl_worker_jdks_check(infos, n, name, ret_text);
 	strcpy(ret_text, "Out of memory");
 	return 503;
+}
+
+json_t *jsl_gateway__jdks(struct jsl_gateway *g)
+{
+	size_t n;
+	jsl_autofree struct jsl_node_info *infos = jsl_gateway__infos(g, &n);
+
+	return jsl_worker_jdks_json(infos, n);
 }
 
 /* While there is no worker, the set of JDKs is unknown and the cache stays valid. */

@@ -2,11 +2,7 @@
 #ifndef JSL_GATEWAY_GATEWAY_INT_H
 #define JSL_GATEWAY_GATEWAY_INT_H
 
-/*
- * The state of a gateway. A flight is a job that has not ended, with the requests that
- * wait for it. When the last of these clients closes its connection, the job is cancelled
- * and the flight ends.
- */
+/* The state of a gateway, and the functions that its parts share. */
 
 #include <jansson.h>
 #include <openssl/evp.h>
@@ -21,9 +17,14 @@
 
 #define JSL_GATEWAY__BOUNDS 12 /* of the histogram of durations */
 
+/* The counters of statuses. The one after those of enum jsl_status is wrong_answer. */
+#define JSL_GATEWAY__STATUSES (JSL_STATUS_NO_SANDBOX + 2)
+
+#define JSL_GATEWAY__BUSY "128 MiB of requests wait at this gateway"
+
 /* Jobs that ended, for the metrics. */
 struct jsl_gateway__ended {
-	uint64_t jobs[JSL_STATUS_NO_SANDBOX + 1]; /* by their status */
+	uint64_t jobs[JSL_GATEWAY__STATUSES]; /* by their status */
 	/* Jobs that ran, by the time from their submission to their end. */
 	uint64_t took[JSL_GATEWAY__BOUNDS + 1];
 	uint64_t took_us; /* the sum */
@@ -50,15 +51,16 @@ struct jsl_gateway {
 	struct jsl_http *http;
 	struct jsl_monitoring monitoring;
 	struct jsl_health *health;
-	bool change_voters; /* allowed */
-	bool page;	    /* is served */
-	struct jsl_limits limits;
+	bool change_voters;    /* allowed */
+	bool page;	       /* is served */
+	Store__Limits ceiling; /* the configured limits */
 	uint64_t queue_wait_ms;
 	bool invalidate_on_leader_change;
 	EVP_MD_CTX *hash;
 	struct jsl_cache cache;
 	struct jsl_idempotency idempotency;
-	struct jsl_map flights;		   /* by jsl_cache_map_key() */
+	struct jsl_map flights;		   /* those that a request may join */
+	uint64_t n_flights;		   /* all */
 	struct jsl_election_leader leader; /* the last known one */
 	uint64_t app_hash;		   /* of the last known workers */
 	uint64_t joined;		   /* requests that joined a flight */
@@ -67,7 +69,6 @@ struct jsl_gateway {
 	uint64_t full;	   /* jobs refused by a full queue, here or at the leader */
 	struct jsl_gateway__ended ended;
 	struct jsl_gateway__change changes[JSL_GATEWAY__CHANGES_MAX];
-	uint32_t stack_mb;
 	uint64_t body_max;
 	json_t *jars; /* their file names */
 	struct jsl_store_client *store_client;
@@ -82,16 +83,12 @@ int jsl_gateway__store_init(struct jsl_gateway *g);
 void jsl_gateway__store_deinit(struct jsl_gateway *g);
 
 /**
- * As jsl_store_client_send(), for the client of @req. It adds the client's key, the
- * configured limits, and a new id for the kinds that need one.
+ * As jsl_store_client_send(), for the client of @x. It adds the client's key and the
+ * configured limits. For the kinds that need a new id, it writes one to x->id.
  */
-struct jsl_store_rpc *jsl_gateway__ask(struct jsl_gateway *g,
-				       const struct jsl_http_req *req,
-				       const Store__RpcRequest *question, uint32_t wait_s,
-				       jsl_store_reply_fn fn, void *arg);
-
-/** Limits as the store has them, without queue_wait_ms. */
-Store__Limits jsl_gateway__limits(const struct jsl_limits *limits, uint32_t stack_mb);
+struct jsl_store_rpc *jsl_gateway__send(struct jsl_exchange *x,
+					const Store__RpcRequest *request, uint32_t wait_s,
+					jsl_store_reply_fn fn, void *arg);
 
 /** The highest limits for the client of @req. 0: no bound but that of the field. */
 Store__Limits jsl_gateway__bounds(const struct jsl_gateway *g,
@@ -106,12 +103,6 @@ const Store__ApiKey *jsl_gateway__key(const struct jsl_gateway *g,
 int jsl_gateway__judge_key(void *arg, struct jsl_bytes bearer,
 			   uint8_t ret_hash[JSL_HTTP_KEY_LEN]);
 
-/** Set the headers for the store's refusal @answer. Returns its HTTP status. */
-int jsl_gateway__refusal(struct jsl_http_req *req, const Store__RpcReply *answer);
-
-/** The code of a problem document for the refusal @answer. */
-const char *jsl_gateway__code(const Store__RpcReply *answer);
-
 /** Empty the cache, and log @why. */
 void jsl_gateway__clear_cache(struct jsl_gateway *g, const char *why);
 
@@ -121,8 +112,8 @@ struct jsl_node_info *jsl_gateway__infos(struct jsl_gateway *g, size_t *ret_n);
 /** As jsl_worker_jdks_check(), for the nodes of the cluster. */
 int jsl_gateway__check_jdk(struct jsl_gateway *g, const char *name, char *ret_text);
 
-/** The handler of POST /compileandrun; @arg: the gateway. */
-void jsl_gateway__on_compile(void *arg, struct jsl_http_req *req);
+/** As jsl_worker_jdks_json(), for the nodes of the cluster. */
+json_t *jsl_gateway__jdks(struct jsl_gateway *g);
 
 /** The handler of GET /cluster-info; @arg: the gateway. */
 void jsl_gateway__on_info(void *arg, struct jsl_http_req *req);
@@ -130,8 +121,8 @@ void jsl_gateway__on_info(void *arg, struct jsl_http_req *req);
 /** The handler of GET and POST /voters; @arg: the gateway. */
 void jsl_gateway__on_voters(void *arg, struct jsl_http_req *req);
 
-/** Count the end of a job, of which @a is the answer. */
-void jsl_gateway__count(struct jsl_gateway *g, const struct jsl_answer *a);
+/** Count and log the end of a job, of whatever route. @code is its HTTP status. */
+void jsl_gateway__job_ended(struct jsl_gateway *g, const struct jsl_outcome *o, int code);
 
 /** The gateway's part of GET /metrics; @arg: the gateway. */
 void jsl_gateway__metrics(void *arg, struct evbuffer *out);

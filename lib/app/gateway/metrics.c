@@ -7,19 +7,30 @@
 
 #include "app/gateway/gateway_int.h"
 #include "app/daemon/metrics.h"
+#include "base/log.h"
+
+#define WRONG_ANSWER (JSL_GATEWAY__STATUSES - 1)
 
 /* From a small program in a warm JVM to the longest that the defaults allow. */
 static const uint32_t bounds_ms[JSL_GATEWAY__BOUNDS] = {
 	25, 50, 100, 250, 500, 1000, 2500, 5000, 10000, 30000, 60000, 120000};
 
-void jsl_gateway__count(struct jsl_gateway *g, const struct jsl_answer *a)
+void jsl_gateway__job_ended(struct jsl_gateway *g, const struct jsl_outcome *o, int code)
 {
-	uint64_t us = a->queued_us + a->compile_us + a->run_us;
+	const struct jsl_execution *ran = &o->execution;
+	uint64_t us = ran->queued_us + o->result.compile_us + o->result.run_us;
 	struct jsl_gateway__ended *e = &g->ended;
 	size_t i = 0;
 
-	e->jobs[a->status]++;
-	if (!a->ran)
+	jsl_log_write(&g->log, JSL_LOG_VERBOSE, "gateway",
+		      "job %s: %d %s, worker %llu, epoch %llu, attempts %u", o->id, code,
+		      jsl_store_status_str(o->status), (unsigned long long)ran->worker,
+		      (unsigned long long)ran->epoch, ran->attempts);
+	if (o->status == JSL_STORE_WRONG_ANSWER)
+		e->jobs[WRONG_ANSWER]++;
+	else
+		e->jobs[o->status < WRONG_ANSWER ? o->status : JSL_STATUS_INTERNAL]++;
+	if (!jsl_outcome_has_times(o))
 		return;
 	while (i < JSL_GATEWAY__BOUNDS && us > bounds_ms[i] * UINT64_C(1000))
 		i++;
@@ -29,13 +40,14 @@ void jsl_gateway__count(struct jsl_gateway *g, const struct jsl_answer *a)
 
 static void write_ended(const struct jsl_gateway__ended *e, struct evbuffer *out)
 {
-	const char *names[JSL_STATUS_NO_SANDBOX + 1] = {0};
+	const char *names[JSL_GATEWAY__STATUSES] = {0};
 
 	for (int i = JSL_STATUS_OK; i <= JSL_STATUS_NO_SANDBOX; i++)
 		names[i] = jsl_status_str((enum jsl_status)i);
 	names[JSL_STATUS_NO_SANDBOX] = "no_sandbox"; /* clients see "internal" */
+	names[WRONG_ANSWER] = jsl_store_status_str(JSL_STORE_WRONG_ANSWER);
 	jsl_metrics_counters(out, "gateway_verdicts_total", "Jobs that ended, by status",
-			     "status", names, e->jobs, JSL_STATUS_NO_SANDBOX + 1);
+			     "status", names, e->jobs, JSL_GATEWAY__STATUSES);
 	jsl_metrics_histogram(out, "gateway_job_seconds",
 			      "Waiting, compiling and running of jobs", bounds_ms,
 			      e->took, JSL_GATEWAY__BOUNDS, e->took_us);
@@ -67,8 +79,7 @@ void jsl_gateway__metrics(void *arg, struct evbuffer *out)
 			    g->replayed);
 	jsl_metrics_gauge(out, "idempotency_keys", "Idempotency-Keys that are remembered",
 			  g->idempotency.map.count);
-	jsl_metrics_gauge(out, "flights", "Jobs that requests wait for",
-			  g->flights.count);
+	jsl_metrics_gauge(out, "flights", "Jobs that requests wait for", g->n_flights);
 	jsl_metrics_counter(out, "gateway_jobs_total", "Jobs made from requests",
 			    g->jobs);
 	jsl_metrics_counter(out, "gateway_full_total",

@@ -17,8 +17,8 @@
 #define PUBLIC_BODY_MAX 1024 /* bytes, so that strangers cannot fill the memory */
 
 const struct jsl_route jsl_routes[] = {
-	{JSL_HTTP_POST, "/compileandrun", JSL_HTTP_KEYS, .fn = jsl_gateway__on_compile,
-	 .refused = "Cached-Response: false\r\n"},
+	{JSL_HTTP_POST, "/compileandrun", JSL_HTTP_KEYS, .api = jsl_api_compile_and_run,
+	 .errors = JSL_ERRORS_TEXT, .lowers_limits = true},
 	{JSL_HTTP_POST, "/jobs", JSL_HTTP_KEYS, .api = jsl_api_submit},
 	{JSL_HTTP_GET, "/jobs", JSL_HTTP_KEYS, .api = jsl_api_list},
 	{JSL_HTTP_GET, "/jobs/{id}", JSL_HTTP_KEYS, .api = jsl_api_job},
@@ -49,13 +49,13 @@ const struct jsl_route jsl_routes[] = {
 	{JSL_HTTP_GET, "/readyz", JSL_HTTP_KEYS, .fn = NULL},
 	/* Piston's own server and its public service have different paths. */
 	{JSL_HTTP_POST, "/api/v2/execute", JSL_HTTP_KEYS, .api = jsl_api_execute,
-	 .piston = true},
+	 .errors = JSL_ERRORS_PISTON, .lowers_limits = true},
 	{JSL_HTTP_POST, "/api/v2/piston/execute", JSL_HTTP_KEYS, .api = jsl_api_execute,
-	 .piston = true},
+	 .errors = JSL_ERRORS_PISTON, .lowers_limits = true},
 	{JSL_HTTP_GET, "/api/v2/runtimes", JSL_HTTP_PUBLIC, .api = jsl_api_runtimes,
-	 .piston = true},
+	 .errors = JSL_ERRORS_PISTON},
 	{JSL_HTTP_GET, "/api/v2/piston/runtimes", JSL_HTTP_PUBLIC,
-	 .api = jsl_api_runtimes, .piston = true},
+	 .api = jsl_api_runtimes, .errors = JSL_ERRORS_PISTON},
 	{JSL_HTTP_GET, "/", JSL_HTTP_PUBLIC, .fn = jsl_page_serve},
 	{JSL_HTTP_GET, "/ui.css", JSL_HTTP_PUBLIC, .fn = jsl_page_serve},
 	{JSL_HTTP_GET, "/ui.js", JSL_HTTP_PUBLIC, .fn = jsl_page_serve},
@@ -95,6 +95,7 @@ size_t jsl_routes_bind(struct jsl_gateway *g, struct jsl_http_route *ret_routes)
 	for (size_t i = 0; i < COUNT; i++) {
 		const struct jsl_route *route = &jsl_routes[i];
 		struct jsl_http_route *to = &ret_routes[n];
+		bool piston = route->errors == JSL_ERRORS_PISTON;
 
 		if (route->fn == jsl_page_serve && !g->page)
 			continue;
@@ -104,18 +105,20 @@ size_t jsl_routes_bind(struct jsl_gateway *g, struct jsl_http_route *ret_routes)
 			.path = route->path,
 			.fn = route->fn,
 			.arg = g,
-			.refused = route->refused,
 			.access = route->access,
-			.refuse = route->piston ? refuse_as_piston : NULL,
-			.optional_slash = route->piston,
-			.optional_bearer = route->piston,
+			.refuse = piston ? refuse_as_piston : NULL,
+			.optional_slash = piston,
+			.optional_bearer = piston,
 		};
 		if (route->api != NULL) {
 			g->bindings[i] = (struct jsl_gateway__binding){g, route};
 			to->fn = jsl_exchange_begin;
 			to->arg = &g->bindings[i];
-			to->problems = true;
-			to->body_max = JSL_EXCHANGE_BODY_MAX;
+			to->problems = route->errors != JSL_ERRORS_TEXT;
+			if (to->problems)
+				to->body_max = JSL_EXCHANGE_BODY_MAX;
+			else
+				to->refused = "Cached-Response: false\r\n";
 		} else if (route->fn == NULL) {
 			bind_common(g, to);
 		}

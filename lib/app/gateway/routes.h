@@ -13,15 +13,23 @@ struct jsl_exchange;
 struct jsl_gateway;
 struct jsl_reader;
 
+/** The form of the errors of a route. */
+enum jsl_route_errors {
+	JSL_ERRORS_PROBLEM, /* a problem document (RFC 9457) */
+	JSL_ERRORS_TEXT,    /* one line, with Cached-Response: false */
+	JSL_ERRORS_PISTON   /* {"message"}. As in Piston, a final "/" and "Bearer" are
+			       optional */
+};
+
 struct jsl_route {
 	enum jsl_http_method method;
 	const char *path;
 	enum jsl_http_access access;
 	/* One of the handlers; with neither, that of daemon/monitoring.h. */
 	void (*api)(struct jsl_exchange *x, struct jsl_reader *r);
-	jsl_http_fn fn;	     /* its argument is the gateway */
-	const char *refused; /* see struct jsl_http_route */
-	bool piston;	     /* it has the habits and the errors of Piston's server */
+	jsl_http_fn fn; /* its argument is the gateway */
+	enum jsl_route_errors errors;
+	bool lowers_limits; /* a limit that is too high is lowered; else it is refused */
 };
 
 extern const struct jsl_route jsl_routes[];

@@ -129,3 +129,21 @@ json_t *jsl_worker_jdks_json(const struct jsl_node_info *infos, size_t n)
 	}
 	return array;
 }
+
+const char *jsl_worker_jdks_field(const json_t *jdks, size_t i, const char *field)
+{
+	const char *text =
+		json_string_value(json_object_get(json_array_get(jdks, i), field));
+
+	return text != NULL ? text : "";
+}
+
+size_t jsl_worker_jdks_find(const json_t *jdks, const char *field, const char *value)
+{
+	size_t i = 0;
+
+	while (i < json_array_size(jdks) &&
+	       strcmp(jsl_worker_jdks_field(jdks, i, field), value) != 0)
+		i++;
+	return i;
+}

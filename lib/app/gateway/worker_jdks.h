@@ -30,4 +30,10 @@ int jsl_worker_jdks_check(const struct jsl_node_info *infos, size_t n, const cha
  */
 json_t *jsl_worker_jdks_json(const struct jsl_node_info *infos, size_t n);
 
+/** The "name" or the "version" of item @i of such a list (borrowed), or "". */
+const char *jsl_worker_jdks_field(const json_t *jdks, size_t i, const char *field);
+
+/** The first item whose @field is @value, or the number of items. */
+size_t jsl_worker_jdks_find(const json_t *jdks, const char *field, const char *value);
+
 #endif

@@ -10,6 +10,7 @@ noinst_LTLIBRARIES += %D%/libjsl-store.la
 	%D%/codec.c %D%/codec.h \
 	%D%/compare.c %D%/compare.h \
 	%D%/id.h \
+	%D%/limits.c %D%/limits.h \
 	%D%/new_history.c %D%/new_history.h \
 	%D%/order.c %D%/order.h \
 	%D%/outbox.c \

@@ -5,41 +5,12 @@
 
 #include <jsl/err.h>
 
+#include "app/store/limits.h"
 #include "app/store/plan.h"
 
-#define LIMITS(X)          \
-	X(compile_wall_ms) \
-	X(wall_ms)         \
-	X(cpu_ms) X(memory_mb) X(stack_mb) X(output_kb) X(processes) X(queue_wait_ms)
 #define POINTERS(X) X(sources) X(main) X(args) X(files) X(cases) X(jdk) X(label)
 #define VALUES(X) \
 	X(input) X(compare) X(tolerance) X(stop) X(priority) X(delay_ms) X(keep_ms)
-
-static uint32_t either(uint32_t first, uint32_t second)
-{
-	return first != 0 ? first : second;
-}
-
-static uint32_t at_most(uint32_t value, uint32_t bound)
-{
-	return bound != 0 && value > bound ? bound : value;
-}
-
-static void complete_limits(Store__Limits *l, const Store__Limits *by)
-{
-	if (by == NULL)
-		return;
-#define COMPLETE(field) l->field = either(l->field, by->field);
-	LIMITS(COMPLETE)
-}
-
-static void bound_limits(Store__Limits *l, const Store__Limits *by)
-{
-	if (by == NULL)
-		return;
-#define BOUND(field) l->field = at_most(l->field, by->field);
-	LIMITS(BOUND)
-}
 
 #define TAKE_POINTER(field)   \
 	if (r->field == NULL) \
@@ -54,12 +25,9 @@ void jsl_plan_init(struct jsl_plan *p, const Store__Request *own,
 	Store__Request *r = &p->request;
 
 	*r = *own;
-	store__limits__init(&p->limits);
-	complete_limits(&p->limits, own->limits);
-	r->limits = &p->limits;
+	p->function_limits = function != NULL ? function->limits : NULL;
 	if (function == NULL)
 		return;
-	complete_limits(&p->limits, function->limits);
 	POINTERS(TAKE_POINTER)
 	VALUES(TAKE_VALUE)
 }
@@ -92,16 +60,10 @@ bool jsl_plan_is_bounded(const struct jsl_plan *p)
 }
 
 Store__Limits jsl_plan_limits(const struct jsl_plan *p, const Store__Limits *ceiling,
-			      const Store__Limits *key)
+			      const Store__Limits *api_key)
 {
-	Store__Limits l = p->limits, defaults = *ceiling, bounds = *ceiling;
-
-	defaults.stack_mb = 0;
-	bounds.queue_wait_ms = 0;
-	complete_limits(&l, &defaults);
-	bound_limits(&l, &bounds);
-	bound_limits(&l, key);
-	return l;
+	return jsl_limits_resolve(p->request.limits, p->function_limits, ceiling,
+				  api_key);
 }
 
 const Store__Case *jsl_plan_case(const struct jsl_plan *p, size_t index)
@@ -116,16 +78,6 @@ static struct jsl_bytes bytes_of(ProtobufCBinaryData b)
 	return (struct jsl_bytes){b.data, b.len};
 }
 
-static struct jsl_limits runner_limits(const Store__Limits *l)
-{
-	return (struct jsl_limits){.compile_wall_ms = l->compile_wall_ms,
-				   .wall_ms = l->wall_ms,
-				   .cpu_ms = l->cpu_ms,
-				   .memory_mb = l->memory_mb,
-				   .output_kb = l->output_kb,
-				   .processes = l->processes};
-}
-
 int jsl_plan_payload(const struct jsl_plan *p, const Store__Case *c,
 		     const Store__Limits *limits, bool compile_only,
 		     struct jsl_blob **ret_payload)
@@ -138,7 +90,7 @@ int jsl_plan_payload(const struct jsl_plan *p, const Store__Case *c,
 		.sources = sources,
 		.args = args,
 		.input = bytes_of(c != NULL && c->has_input ? c->input : r->input),
-		.limits = runner_limits(limits),
+		.limits = jsl_limits_for_runner(limits),
 		.jdk = r->jdk,
 		.stack_mb = limits->stack_mb,
 		.main = r->main,

@@ -9,10 +9,10 @@
 
 #include "app/store/codec.h"
 
-/* It points into itself and into both requests: do not copy it. */
+/* It points into both requests. */
 struct jsl_plan {
-	Store__Request request;
-	Store__Limits limits;
+	Store__Request request;		      /* with its own limits only */
+	const Store__Limits *function_limits; /* or NULL */
 };
 
 /** @function may be NULL. */
@@ -22,11 +22,9 @@ void jsl_plan_init(struct jsl_plan *p, const Store__Request *own,
 /** Gateways check requests and name the field. This only keeps the store's own bounds. */
 bool jsl_plan_is_bounded(const struct jsl_plan *p);
 
-/** The limits that apply under @ceiling (see RpcRequest) and under @key, which may be
- * NULL.
- */
+/** The limits that apply: see jsl_limits_resolve(). */
 Store__Limits jsl_plan_limits(const struct jsl_plan *p, const Store__Limits *ceiling,
-			      const Store__Limits *key);
+			      const Store__Limits *api_key);
 
 /** Case @index, or NULL if the plan has no such case. */
 const Store__Case *jsl_plan_case(const struct jsl_plan *p, size_t index);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The routes below /functions. A PUT asks twice: a CALL that only compiles, then
- * PUT_FUNCTION.
+ * The routes below /functions. A PUT begins with a run that only compiles, and stores
+ * the function if that run is ok.
  */
 
 #include "config.h"
@@ -9,8 +9,8 @@
 #include <strings.h>
 
 #include "base/cleanup.h"
-#include "app/gateway/exchange.h"
 #include "app/gateway/render/store.h"
+#include "app/gateway/run.h"
 
 static bool read_name(struct jsl_exchange *x, struct jsl_reader *r, bool with_version)
 {
@@ -22,15 +22,23 @@ static bool read_name(struct jsl_exchange *x, struct jsl_reader *r, bool with_ve
 		with_version ? "@VERSION may follow" : "this method takes no @VERSION");
 }
 
-static void refuse_failed(struct jsl_exchange *x, const Store__JobView *view)
+static struct jsl_answer *problem(const struct jsl_outcome *o, int status,
+				  const char *code, const char *detail, json_t *more)
 {
-	bool expired = view->job->status == JSL_STATUS_EXPIRED;
+	return jsl_answer_new(
+		o, status, JSL_HTTP_PROBLEM,
+		jsl_json_body(jsl_json_problem(status, code, detail, more)));
+}
+
+static struct jsl_answer *render_failure(const struct jsl_outcome *o)
+{
+	bool expired = o->status == JSL_STATUS_EXPIRED;
 	char detail[80];
 
 	snprintf(detail, sizeof(detail), "the function ended with the status %s",
-		 jsl_store_status_str(view->job->status));
-	jsl_exchange_problem(x, expired ? 504 : 502, expired ? "expired" : "failed",
-			     detail, json_pack("{s:o}", "job", jsl_render_job(view)));
+		 jsl_store_status_str(o->status));
+	return problem(o, expired ? 504 : 502, expired ? "expired" : "failed", detail,
+		       json_pack("{s:o}", "job", jsl_render_job(o)));
 }
 
 /* ---- storing ---- */
@@ -52,39 +60,43 @@ static void store(struct jsl_exchange *x)
 	jsl_exchange_ask(x, &q, 0, on_stored);
 }
 
-static void refuse_source(struct jsl_exchange *x, const Store__JobView *view)
+static struct jsl_answer *render_compilation(struct jsl_gateway *g,
+					     const struct jsl_outcome *o,
+					     const char *context)
 {
-	json_auto_t *job = jsl_render_summary(view);
+	json_auto_t *job = NULL;
 
-	jsl_exchange_problem(
-		x, 422, "does_not_compile",
+	(void)g;
+	(void)context;
+	if (o->status != JSL_STATUS_COMPILE_ERROR &&
+	    o->status != JSL_STATUS_COMPILE_LIMIT)
+		return render_failure(o);
+	job = jsl_render_job(o);
+	return problem(
+		o, 422, "does_not_compile",
 		json_string_value(json_object_get(job, "message")),
 		json_pack("{s:O}", "diagnostics", json_object_get(job, "diagnostics")));
 }
 
-static void on_compiled(struct jsl_exchange *x, const Store__RpcReply *answer)
-{
-	switch (answer->jobs[0]->job->status) {
-	case JSL_STATUS_OK: store(x); break;
-	case JSL_STATUS_COMPILE_ERROR:
-	case JSL_STATUS_COMPILE_LIMIT: refuse_source(x, answer->jobs[0]); break;
-	default: refuse_failed(x, answer->jobs[0]); break;
-	}
-}
+static const struct jsl_run_kind compilation = {
+	.name = "compilation",
+	.compile_only = true,
+	.render = render_compilation,
+	.then = store,
+};
 
 void jsl_api_put_function(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	Store__Request request = STORE__REQUEST__INIT;
-	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
 
 	if (!read_name(x, r, false) || !jsl_exchange_request(x, r, &request))
 		return;
-	q.kind = STORE__RPC_REQUEST__KIND__CALL;
-	JSL_STORE_SET(&q, compile_only, true);
-	JSL_STORE_SET(&q, request, jsl_store_bytes(x->request));
+	x->request = jsl_request_pack(r, &request);
+	if (x->request == NULL)
+		return;
 	/* The source of another function has been compiled, but only by its own JDK. */
 	if (request.sources != NULL || (request.function != NULL && request.jdk != NULL))
-		jsl_exchange_ask(x, &q, 0, on_compiled);
+		jsl_run(x, r, &compilation, &request, NULL);
 	else if (request.cases != NULL || request.function != NULL)
 		store(x);
 	else
@@ -93,24 +105,20 @@ void jsl_api_put_function(struct jsl_exchange *x, struct jsl_reader *r)
 
 /* ---- calling ---- */
 
-static void on_called(struct jsl_exchange *x, const Store__RpcReply *answer)
+static struct jsl_answer *render_call(struct jsl_gateway *g, const struct jsl_outcome *o,
+				      const char *context)
 {
-	const Store__JobView *view = answer->jobs[0];
-	ProtobufCBinaryData encoded = view->whole->result;
-	struct jsl_result *result;
-	struct jsl_bytes text;
+	const struct jsl_result *result = &o->result;
+	struct jsl_bytes text = result->has_returned ? result->returned : result->output;
 
-	if (view->job->status != JSL_STATUS_OK ||
-	    jsl_result_decode(&result, encoded.data, encoded.len) < 0) {
-		refuse_failed(x, view);
-		return;
-	}
-	text = result->has_returned ? result->returned : result->output;
-	jsl_http_reply(x->req, 200, JSL_HTTP_TEXT, text.len > 0 ? text.data : "",
-		       text.len);
-	jsl_result_free(result);
-	jsl_exchange_free(x);
+	(void)g;
+	(void)context;
+	if (o->status != JSL_STATUS_OK)
+		return render_failure(o);
+	return jsl_answer_new(o, 200, JSL_HTTP_TEXT, jsl_blob_new(text.data, text.len));
 }
+
+static const struct jsl_run_kind call = {.name = "call", .render = render_call};
 
 /* A caller must not believe that it has set a limit. */
 static void refuse_header(void *arg, const char *name, const char *value)
@@ -126,18 +134,15 @@ static void refuse_header(void *arg, const char *name, const char *value)
 void jsl_api_call(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	Store__Request request = STORE__REQUEST__INIT;
-	struct jsl_request head;
 	struct jsl_bytes body;
 
 	jsl_http_headers(x->req, refuse_header, r);
-	if (r->status != 0 || !read_name(x, r, true) ||
-	    !jsl_exchange_body(x, r, &head, &body))
+	if (r->status != 0 || !read_name(x, r, true) || !jsl_exchange_body(x, r, &body))
 		return;
 	request.function = x->name;
 	JSL_STORE_SET(&request, version, x->version);
-	JSL_STORE_SET(&request, input,
-		      ((ProtobufCBinaryData){body.len, (uint8_t *)body.data}));
-	jsl_exchange_call(x, r, &request, on_called);
+	JSL_STORE_SET(&request, input, jsl_reader_binary(body));
+	jsl_run(x, r, &call, &request, NULL);
 }
 
 /* ---- reading and deleting ---- */

@@ -11,9 +11,11 @@
 #include <string.h>
 #include <strings.h>
 
+#include "app/gateway/answer.h"
 #include "base/cleanup.h"
 #include "app/gateway/exchange.h"
 #include "app/gateway/render/store.h"
+#include "base/util.h"
 
 #define WAIT_MAX_S 600
 
@@ -70,15 +72,25 @@ static void ask_about_job(struct jsl_exchange *x, Store__RpcRequest__Kind kind,
 			 fn);
 }
 
-static void reply_after_wait(struct jsl_exchange *x, int status, json_t *body)
+static void note_wait(struct jsl_exchange *x)
 {
 	char text[24];
 
-	if (x->wait_s > 0) {
-		snprintf(text, sizeof(text), "wait=%u", x->wait_s);
+	snprintf(text, sizeof(text), "wait=%u", x->wait_s);
+	if (x->wait_s > 0)
 		jsl_http_set(x->req, "Preference-Applied", text);
-	}
-	jsl_exchange_reply(x, status, body);
+}
+
+static void reply_job(struct jsl_exchange *x, int status, const Store__JobView *view)
+{
+	char timing[JSL_ANSWER_TIMING_MAX];
+	struct jsl_outcome whole;
+
+	jsl_outcome_of_store(&whole, view, view->whole);
+	if (jsl_answer_timing(&whole, timing))
+		jsl_http_set(x->req, "Server-Timing", timing);
+	jsl_exchange_reply(x, status, jsl_render_job(&whole));
+	jsl_outcome_deinit(&whole);
 }
 
 /* ---- a new job ---- */
@@ -87,7 +99,8 @@ static void show_new(struct jsl_exchange *x, const Store__RpcReply *answer)
 {
 	bool ended = x->wait_s > 0 && jsl_render_has_ended(answer->jobs[0]);
 
-	reply_after_wait(x, ended ? 200 : 202, jsl_render_job(answer->jobs[0]));
+	note_wait(x);
+	reply_job(x, ended ? 200 : 202, answer->jobs[0]);
 }
 
 static void show_accepted(struct jsl_exchange *x, const Store__RpcReply *answer)
@@ -96,16 +109,21 @@ static void show_accepted(struct jsl_exchange *x, const Store__RpcReply *answer)
 		&store__job_view__descriptor, jsl_store_bytes(x->accepted));
 
 	(void)answer;
-	jsl_exchange_reply(x, 202, view != NULL ? jsl_render_job(view) : NULL);
+	if (view != NULL)
+		reply_job(x, 202, view);
+	else
+		jsl_exchange_reply(x, 202, NULL);
 }
 
 static void on_submitted(struct jsl_exchange *x, const Store__RpcReply *answer)
 {
 	const Store__JobView *view = answer->jobs[0];
-	char location[sizeof("/jobs/") + JSL_RENDER_ID_MAX] = "/jobs/";
+	char location[sizeof("/jobs/") + JSL_OUTCOME_ID_MAX] = "/jobs/";
 
+	/* A repeated request gets the job of the first one, with another id. */
+	x->gateway->jobs += memcmp(x->id, view->job->id.data, sizeof(x->id)) == 0;
 	memcpy(x->id, view->job->id.data, sizeof(x->id));
-	jsl_render_id(x->id, location + strlen(location));
+	jsl_hex(x->id, sizeof(x->id), location + strlen(location));
 	jsl_http_set(x->req, "Location", location);
 	if (x->events.wanted) {
 		jsl_events_send(x, answer);
@@ -120,21 +138,22 @@ static void on_submitted(struct jsl_exchange *x, const Store__RpcReply *answer)
 
 void jsl_api_submit(struct jsl_exchange *x, struct jsl_reader *r)
 {
-	const char *key = jsl_http_header(x->req, "Idempotency-Key");
 	Store__Request request = STORE__REQUEST__INIT;
 	jsl_autounref struct jsl_blob *packed = NULL;
 	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
 	uint8_t hash[JSL_STORE_HASH_LEN];
+	const char *key;
 
 	if (!read_wishes(x, r) || !jsl_exchange_request(x, r, &request))
 		return;
+	packed = jsl_request_pack(r, &request);
+	key = x->head.idempotency_key;
 	if (request.sources == NULL && request.function == NULL)
 		jsl_reader_refuse(r, 400, "a job needs source, sources or function");
 	if (key != NULL && SHA256((const uint8_t *)key, strlen(key), hash) == NULL)
 		jsl_reader_refuse(r, 503, "out of memory");
 	if (r->status != 0)
 		return;
-	packed = jsl_steal(&x->request);
 	q.kind = STORE__RPC_REQUEST__KIND__SUBMIT;
 	JSL_STORE_SET(&q, request, jsl_store_bytes(packed));
 	if (key != NULL)
@@ -147,7 +166,8 @@ void jsl_api_submit(struct jsl_exchange *x, struct jsl_reader *r)
 
 static void show(struct jsl_exchange *x, const Store__RpcReply *answer)
 {
-	reply_after_wait(x, 200, jsl_render_job(answer->jobs[0]));
+	note_wait(x);
+	reply_job(x, 200, answer->jobs[0]);
 }
 
 void jsl_api_job(struct jsl_exchange *x, struct jsl_reader *r)
@@ -201,7 +221,8 @@ static json_t *list_json(const Store__RpcReply *answer)
 
 static void show_list(struct jsl_exchange *x, const Store__RpcReply *answer)
 {
-	reply_after_wait(x, 200, list_json(answer));
+	note_wait(x);
+	jsl_exchange_reply(x, 200, list_json(answer));
 }
 
 static void show_since(struct jsl_exchange *x, const Store__RpcReply *answer)
@@ -209,7 +230,8 @@ static void show_since(struct jsl_exchange *x, const Store__RpcReply *answer)
 	json_t *o = list_json(answer);
 
 	jsl_json_set(&o, "missed", json_boolean(answer->missed));
-	reply_after_wait(x, 200, o);
+	note_wait(x);
+	jsl_exchange_reply(x, 200, o);
 }
 
 void jsl_api_list(struct jsl_exchange *x, struct jsl_reader *r)

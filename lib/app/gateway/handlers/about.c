@@ -24,16 +24,10 @@ static json_t *nodes(const struct jsl_node_info *infos, size_t n,
 		     const Store__About *about)
 {
 	json_t *array = json_array();
-	char addr[JSL_ADDR_STR_MAX];
 
 	for (size_t i = 0; i < n; i++) {
-		json_t *o = json_object();
+		json_t *o = jsl_json_node(&infos[i]);
 
-		jsl_json_set(&o, "id", jsl_json_integer(infos[i].id));
-		jsl_json_set(&o, "role",
-			     json_string(jsl_election_role_str(infos[i].role)));
-		jsl_json_set(&o, "address",
-			     json_string(jsl_addr_str(&infos[i].addr, addr)));
 		jsl_json_set(&o, "slots", json_integer(infos[i].slots));
 		jsl_json_set(&o, "unfit", unfit(&infos[i], about));
 		jsl_json_append(&array, o);

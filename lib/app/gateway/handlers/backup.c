@@ -52,7 +52,7 @@ static void on_complete(struct jsl_exchange *x, const Store__RpcReply *answer)
 static void on_refused(struct jsl_exchange *x, const Store__RpcReply *answer)
 {
 	if (answer->code == STORE__CODE__BAD_REQUEST)
-		jsl_exchange_problem(x, 501, "too_old", answer->detail, NULL);
+		jsl_exchange_problem(x, 501, "too_old", answer->detail);
 	else
 		jsl_exchange_refuse(x, answer);
 }

@@ -105,23 +105,26 @@ static void add_live(struct batch *b, int which, ProtobufCBinaryData news)
 }
 
 /* The store may keep less than the client already has. */
-static void add_stored(struct batch *b, ProtobufCBinaryData encoded)
+static void add_stored(struct batch *b, int which, struct jsl_bytes all)
 {
-	struct jsl_result *result;
+	uint64_t sent = b->events->outputs[which].sent;
 
-	if (jsl_result_decode(&result, encoded.data, encoded.len) < 0) {
-		b->failed |= encoded.len > 0;
-		return;
-	}
-	for (int which = 0; which < 2; which++) {
-		struct jsl_bytes all = which == 0 ? result->output : result->error_output;
-		uint64_t sent = b->events->outputs[which].sent;
+	if (sent < all.len)
+		add_pieces(b, which, (const uint8_t *)all.data + sent,
+			   all.len - (size_t)sent);
+}
 
-		if (sent < all.len)
-			add_pieces(b, which, (const uint8_t *)all.data + sent,
-				   all.len - (size_t)sent);
+static void add_end(struct batch *b, const Store__JobView *view)
+{
+	struct jsl_outcome whole;
+
+	jsl_outcome_of_store(&whole, view, view->whole);
+	if (!view->job->with_cases) {
+		add_stored(b, 0, whole.result.output);
+		add_stored(b, 1, whole.result.error_output);
 	}
-	jsl_result_free(result);
+	add(b, END, jsl_render_job(&whole));
+	jsl_outcome_deinit(&whole);
 }
 
 /* ---- the events of an answer ---- */
@@ -139,7 +142,7 @@ static void add_cases(struct batch *b, const Store__JobView *view)
 		if (by_order[i] == NULL)
 			continue;
 		o = json_pack("{s:i}", "index", (int)by_order[i]->index);
-		jsl_json_merge(&o, jsl_render_case(by_order[i]));
+		jsl_json_merge(&o, jsl_render_case(view, by_order[i]));
 		b->events->cases = i;
 		add(b, "case", o);
 	}
@@ -160,14 +163,12 @@ static void add_all(struct batch *b, const Store__RpcReply *answer)
 	e->over = jsl_render_has_ended(view);
 	if (view->job->with_cases) {
 		add_cases(b, view);
-	} else if (e->over) {
-		add_stored(b, view->whole->result);
-	} else if (answer->output != NULL && !anew) {
+	} else if (!e->over && answer->output != NULL && !anew) {
 		add_live(b, 0, answer->output->output);
 		add_live(b, 1, answer->output->error_output);
 	}
 	if (e->over)
-		add(b, END, jsl_render_job(view));
+		add_end(b, view);
 	if (evbuffer_get_length(b->out) == 0)
 		b->failed |= evbuffer_add(b->out, ":\n\n", 3) < 0;
 }

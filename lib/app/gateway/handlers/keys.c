@@ -13,7 +13,6 @@
 #include <string.h>
 
 #include "app/gateway/exchange.h"
-#include "app/gateway/adapters/job_body.h"
 #include "app/gateway/render/store.h"
 
 #define PREFIX	   "jsl_"
@@ -72,14 +71,13 @@ static void show_one(struct jsl_exchange *x, const Store__RpcReply *answer)
 
 static bool read_key(struct jsl_exchange *x, struct jsl_reader *r, Store__ApiKey *key)
 {
-	struct jsl_request head;
 	struct jsl_bytes body;
 
-	if (!jsl_exchange_body(x, r, &head, &body) || !jsl_job_body_text(r, &head, &body))
+	if (!jsl_exchange_text(x, r, &body))
 		return false;
 	if (body.len > 0 && !jsl_reader_json(r, jsl_fields_key, &key->base, body))
 		return false;
-	return jsl_exchange_check_limits(x, r, key->limits);
+	return jsl_exchange_bound_limits(x, r, &key->limits);
 }
 
 void jsl_api_put_key(struct jsl_exchange *x, struct jsl_reader *r)

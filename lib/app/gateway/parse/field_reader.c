@@ -18,6 +18,7 @@
 #include "app/gateway/parse/field_reader.h"
 #include "app/http/http.h"
 #include "base/utf8.h"
+#include "base/util.h"
 
 #define SHOWN_MAX  64 /* bytes of an unknown name */
 #define SCALAR_MAX 64 /* bytes of a number */
@@ -119,8 +120,7 @@ Store__Files *jsl_reader_files(struct jsl_reader *r, const struct jsl_bytes *tex
 		of[i] = jsl_reader_message(r, &store__file__descriptor);
 		if (of[i] == NULL)
 			return NULL;
-		of[i]->text =
-			(ProtobufCBinaryData){texts[i].len, (uint8_t *)texts[i].data};
+		of[i]->text = jsl_reader_binary(texts[i]);
 	}
 	files->of = of;
 	files->n_of = n;
@@ -136,10 +136,44 @@ Store__Args *jsl_reader_args(struct jsl_reader *r, const struct jsl_bytes *texts
 	if (args == NULL || of == NULL)
 		return NULL;
 	for (size_t i = 0; i < n; i++)
-		of[i] = (ProtobufCBinaryData){texts[i].len, (uint8_t *)texts[i].data};
+		of[i] = jsl_reader_binary(texts[i]);
 	args->of = of;
 	args->n_of = n;
 	return args;
+}
+
+/* ---- encodings ---- */
+
+const char *jsl_reader_convert(struct jsl_reader *r, struct jsl_encoding *e,
+			       struct jsl_bytes type, const char *what,
+			       struct jsl_bytes *text)
+{
+	char why[JSL_ENCODING_TEXT_MAX], fault[sizeof(r->why)];
+	jsl_autofree char *memory = NULL;
+	int status = jsl_encoding_read(e, text, jsl_encoding_charset(type), &memory, why);
+
+	if (memory != NULL) {
+		text->data = jsl_reader_copy(r, *text);
+		text->len = text->data != NULL ? text->len : 0;
+	}
+	if (status != 0)
+		jsl_reader_refuse(r, status, "%s: %s", what, why);
+	if (status != 0 || why[0] == '\0')
+		return NULL;
+	snprintf(fault, sizeof(fault), "%s: %s", what, why);
+	return jsl_reader_copy(r, (struct jsl_bytes){fault, strlen(fault)});
+}
+
+bool jsl_reader_source(struct jsl_reader *r, struct jsl_encoding *e,
+		       struct jsl_bytes type, const char *what, struct jsl_bytes *text)
+{
+	const char *fault = jsl_reader_convert(r, e, type, what, text);
+
+	if (fault != NULL && !r->lenient)
+		jsl_reader_refuse(r, 400, "%s", fault);
+	if (r->warning == NULL)
+		r->warning = fault;
+	return r->status == 0;
 }
 
 /* ---- values ---- */
@@ -245,8 +279,7 @@ static bool set_string(struct jsl_reader *r, const struct jsl_field *f,
 		return set_text(r, f, m, value);
 	if (f->kind == JSL_FIELD_BASE64 && !jsl_reader_base64(r, &value))
 		return false;
-	*(ProtobufCBinaryData *)place(f, m) =
-		(ProtobufCBinaryData){value.len, (uint8_t *)value.data};
+	*(ProtobufCBinaryData *)place(f, m) = jsl_reader_binary(value);
 	return true;
 }
 
@@ -371,7 +404,7 @@ static bool read_item(struct jsl_reader *r, const struct jsl_field *f,
 	}
 	if (!jsl_reader_string(r, &text))
 		return false;
-	strings[i] = (ProtobufCBinaryData){text.len, (uint8_t *)text.data};
+	strings[i] = jsl_reader_binary(text);
 	return true;
 }
 
@@ -442,6 +475,8 @@ static bool read_field(struct jsl_reader *r, const struct jsl_field *fields,
 	f = enter(r, fields, name);
 	if (f == NULL)
 		return false;
+	if (f->stored && r->lenient)
+		return complain(r, "is a field of stored jobs:", "use POST /jobs");
 	if ((seen->rows & (UINT64_C(1) << (f - fields))) != 0)
 		return must_be(r, "given once");
 	seen->rows |= UINT64_C(1) << (f - fields);
@@ -617,17 +652,35 @@ static const struct jsl_field *with_header(const struct jsl_field *f, const char
 	return NULL;
 }
 
+/* Any number of digits is fine, since the route lowers a limit. The last header counts.
+ */
+static bool set_lenient_limit(struct jsl_reader *r, const struct jsl_field *f,
+			      ProtobufCMessage *m, const char *value)
+{
+	uint64_t n = strtoull(value, NULL, 10);
+
+	if (n == 0 || value[strspn(value, "0123456789")] != '\0')
+		return must_be(r, "a positive whole number");
+	return set_number(r, f, m, jsl_min(n, f->max));
+}
+
 bool jsl_reader_header(struct jsl_reader *r, const struct jsl_field *fields,
 		       ProtobufCMessage *m, const char *name, const char *value)
 {
 	const struct jsl_field *f = with_header(fields, name);
 
+	if (r->lenient && (f == NULL || f->stored))
+		return true;
 	if (m == NULL || f == NULL)
 		return jsl_reader_refuse(r, 400, "the header %.*s is unknown", SHOWN_MAX,
 					 name);
 	if (f->kind == JSL_FIELD_OBJECT)
 		return jsl_reader_header(r, f->of, inner(r, f, m), name, value);
 	snprintf(r->path, sizeof(r->path), "%s", f->header);
+	if (r->lenient && f->kind == JSL_FIELD_NUMBER)
+		return set_lenient_limit(r, f, m, value);
+	if (r->lenient && jsl_field_is_set(f, m))
+		return must_be(r, "given once");
 	if (jsl_field_is_set(f, m))
 		return complain(r, "must be given once, as a header or as the field",
 				f->name);

@@ -9,12 +9,20 @@
  */
 
 #include "app/gateway/parse/fields.h"
+#include "base/encoding.h"
 
 /** All zero is a new reader. */
 struct jsl_reader {
-	int status;	/* of HTTP; 0: nothing is refused */
-	char why[512];	/* it names the field and its limit */
-	char path[128]; /* of the field that is being read, like "cases[3].stdin" */
+	/*
+	 * The rules of /compileandrun, whose request is never stored. The fields for
+	 * stored jobs do not exist, an unknown header is ignored, and texts may have any
+	 * bytes. Without this flag, every request can be shown as JSON and sent again.
+	 */
+	bool lenient;
+	const char *warning; /* about the first source that is no UTF-8, or NULL */
+	int status;	     /* of HTTP; 0: nothing is refused */
+	char why[512];	     /* it names the field and its limit */
+	char path[128];	     /* of the field that is being read, like "cases[3].stdin" */
 	const char *start, *at, *end; /* of the JSON */
 	struct jsl_reader_block *blocks;
 	unsigned int values, depth; /* of JSON without a table */
@@ -31,6 +39,24 @@ void *jsl_reader_alloc(struct jsl_reader *r, size_t size);
 char *jsl_reader_copy(struct jsl_reader *r, struct jsl_bytes bytes);
 void *jsl_reader_message(struct jsl_reader *r, const ProtobufCMessageDescriptor *type);
 
+static inline ProtobufCBinaryData jsl_reader_binary(struct jsl_bytes bytes)
+{
+	return (ProtobufCBinaryData){bytes.len, (uint8_t *)bytes.data};
+}
+
+/**
+ * Convert *@text to UTF-8, by its byte-order mark or by the charset in @type. @what names
+ * it in a refusal. Returns what is wrong with a text that should be UTF-8 and is not, or
+ * else NULL.
+ */
+const char *jsl_reader_convert(struct jsl_reader *r, struct jsl_encoding *e,
+			       struct jsl_bytes type, const char *what,
+			       struct jsl_bytes *text);
+
+/** Likewise, but such a text is refused. A lenient reader keeps a warning instead. */
+bool jsl_reader_source(struct jsl_reader *r, struct jsl_encoding *e,
+		       struct jsl_bytes type, const char *what, struct jsl_bytes *text);
+
 /** A list of @n files without names, and one of @n arguments. They borrow the bytes. */
 Store__Files *jsl_reader_files(struct jsl_reader *r, const struct jsl_bytes *texts,
 			       size_t n);
@@ -41,7 +67,7 @@ Store__Args *jsl_reader_args(struct jsl_reader *r, const struct jsl_bytes *texts
 bool jsl_reader_json(struct jsl_reader *r, const struct jsl_field *fields,
 		     ProtobufCMessage *m, struct jsl_bytes text);
 
-/** Read a header. It is refused if its field is unknown or set. */
+/** Read a header. A strict reader refuses it if its field is unknown or set. */
 bool jsl_reader_header(struct jsl_reader *r, const struct jsl_field *fields,
 		       ProtobufCMessage *m, const char *name, const char *value);
 

@@ -39,6 +39,7 @@ struct jsl_field {
 	const char *header; /* NULL: none */
 	uint64_t min, max;
 	bool required; /* this row, or another with its member */
+	bool stored;   /* only a stored job or function has it */
 	bool (*is_ok)(const char *text);
 	const char *rule; /* of is_ok(); it follows "must be" */
 	const struct jsl_field *of;

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Reads the parts of a form; see form.h.
+ * Reads a form; see form.h. Inputs are passed on byte for byte. So are the arguments of a
+ * lenient reader, unless they name a charset.
  */
 
 #include "config.h"
 
 #include <assert.h>
+#include <stdio.h>
 #include <string.h>
 #include <strings.h>
 
@@ -15,8 +17,16 @@
 
 #define IN "multipart/form-data: "
 
-static_assert(JSL_SPEC_FILES_MAX == 64 && JSL_SPEC_ARGS_MAX == 256,
-	      "the texts below name these limits");
+/* The texts of a form before their conversion, borrowed from its body. */
+struct form {
+	struct jsl_reader *reader;
+	struct jsl_bytes sources[JSL_SPEC_FILES_MAX], source_types[JSL_SPEC_FILES_MAX];
+	char *names[JSL_SPEC_FILES_MAX]; /* NULL: no filename */
+	size_t n_sources;
+	struct jsl_bytes args[JSL_SPEC_ARGS_MAX], arg_types[JSL_SPEC_ARGS_MAX];
+	size_t n_args;
+	Store__Cases *cases; /* one for each part stdin, or NULL */
+};
 
 static bool is(struct jsl_bytes b, const char *text)
 {
@@ -88,84 +98,177 @@ static int decode(struct jsl_bytes value, char name[JSL_FORM_NAME_MAX + 1])
 	return len;
 }
 
-static const char *add_source(struct jsl_form *form, const struct jsl_part *part)
-{
-	const struct jsl_bytes *name = &part->filename;
-	struct jsl_bytes decoded;
+/* ---- parts ---- */
 
-	if (form->n_sources == JSL_SPEC_FILES_MAX)
-		return IN "more than 64 parts source";
+static bool refuse(struct form *f, const char *why)
+{
+	return jsl_reader_refuse(f->reader, 400, IN "%s", why);
+}
+
+static bool read_name(struct form *f, const struct jsl_part *part, char **ret_name)
+{
+	struct jsl_bytes name = part->filename;
+	char decoded[JSL_FORM_NAME_MAX + 1];
+
 	if (part->extended.data != NULL) { /* it counts, and not filename (RFC 6266) */
-		int len = decode(part->extended, form->decoded[form->n_sources]);
+		int len = decode(part->extended, decoded);
 
 		if (len < 0)
-			return IN "a filename* is no UTF-8 as in RFC 8187, "
-				  "UTF-8''NAME, of 1 to 255 bytes";
-		decoded = (struct jsl_bytes){.data = form->decoded[form->n_sources],
-					     .len = (size_t)len};
-		name = &decoded;
+			return refuse(f, "a filename* is no UTF-8 as in RFC 8187, "
+					 "UTF-8''NAME, of 1 to 255 bytes");
+		name = (struct jsl_bytes){decoded, (size_t)len};
 	}
-	if (name->data != NULL && !jsl_form_is_path(*name))
-		return IN "a filename is 1 to 255 bytes of UTF-8: a name, or a relative "
-			  "path with / and without . and ..";
-	for (size_t i = 0; name->data != NULL && i < form->n_sources; i++)
-		if (form->names[i].len == name->len && form->names[i].data != NULL &&
-		    memcmp(form->names[i].data, name->data, name->len) == 0)
-			return IN "two parts source have the same filename";
-	form->names[form->n_sources] = *name;
-	form->source_types[form->n_sources] = part->type;
-	form->sources[form->n_sources++] = part->content;
-	return NULL;
+	*ret_name = NULL;
+	if (name.data == NULL)
+		return true;
+	if (!jsl_form_is_path(name))
+		return refuse(f, "a filename is 1 to 255 bytes of UTF-8: a name, or a "
+				 "relative path with / and without . and ..");
+	for (size_t i = 0; i < f->n_sources; i++)
+		if (f->names[i] != NULL && is(name, f->names[i]))
+			return refuse(f, "two parts source have the same filename");
+	*ret_name = jsl_reader_copy(f->reader, name);
+	return *ret_name != NULL;
 }
 
-static const char *add(struct jsl_form *form, const struct jsl_part *part, bool of_job)
+static bool too_many(struct form *f, int max, const char *name)
+{
+	return jsl_reader_refuse(f->reader, 400, IN "more than %d parts %s", max, name);
+}
+
+static bool add_source(struct form *f, const struct jsl_part *part)
+{
+	if (f->n_sources == JSL_SPEC_FILES_MAX)
+		return too_many(f, JSL_SPEC_FILES_MAX, "source");
+	if (!read_name(f, part, &f->names[f->n_sources]))
+		return false;
+	f->source_types[f->n_sources] = part->type;
+	f->sources[f->n_sources++] = part->content;
+	return true;
+}
+
+static bool add_arg(struct form *f, const struct jsl_part *part)
+{
+	if (f->n_args == JSL_SPEC_ARGS_MAX)
+		return too_many(f, JSL_SPEC_ARGS_MAX, "arg");
+	f->arg_types[f->n_args] = part->type;
+	f->args[f->n_args++] = part->content;
+	return true;
+}
+
+static bool add_stdin(struct form *f, const struct jsl_part *part)
+{
+	struct jsl_reader *r = f->reader;
+	size_t max = r->lenient ? 1 : JSL_STORE_CASES_MAX;
+	Store__Case *c = jsl_reader_message(r, &store__case__descriptor);
+	char *name = jsl_reader_copy(r, part->filename);
+
+	if (f->cases == NULL) {
+		f->cases = jsl_reader_message(r, &store__cases__descriptor);
+		if (f->cases != NULL)
+			f->cases->of = jsl_reader_alloc(r, max * sizeof(void *));
+	}
+	if (c == NULL || name == NULL || f->cases == NULL || f->cases->of == NULL)
+		return false;
+	if (f->cases->n_of == max)
+		return r->lenient ? refuse(f, "several parts stdin")
+				  : too_many(f, JSL_STORE_CASES_MAX, "stdin");
+	c->name = jsl_fields_is_label(name) ? name : NULL;
+	JSL_STORE_SET(c, input, jsl_reader_binary(part->content));
+	f->cases->of[f->cases->n_of++] = c;
+	return true;
+}
+
+static bool add_expected(struct form *f, const struct jsl_part *part)
+{
+	Store__Case *c = f->cases != NULL ? f->cases->of[f->cases->n_of - 1] : NULL;
+
+	if (c == NULL || c->has_expected)
+		return refuse(f, "each part expected needs a part stdin before it");
+	JSL_STORE_SET(c, expected, jsl_reader_binary(part->content));
+	return true;
+}
+
+static bool add(struct form *f, const struct jsl_part *part)
 {
 	if (is(part->name, "source"))
-		return add_source(form, part);
-	if (is(part->name, "arg")) {
-		if (form->n_args == JSL_SPEC_ARGS_MAX)
-			return IN "more than 256 parts arg";
-		form->arg_types[form->n_args] = part->type;
-		form->args[form->n_args++] = part->content;
-		return NULL;
-	}
-	if (of_job && (is(part->name, "stdin") || is(part->name, "expected")))
-		return NULL;
-	if (of_job)
-		return IN "a part is not called source, stdin, expected or arg";
-	if (!is(part->name, "stdin"))
-		return IN "a part is not called source, stdin or arg";
-	if (form->input.data != NULL)
-		return IN "several parts stdin";
-	form->input = part->content;
-	return NULL;
+		return add_source(f, part);
+	if (is(part->name, "arg"))
+		return add_arg(f, part);
+	if (is(part->name, "stdin"))
+		return add_stdin(f, part);
+	if (f->reader->lenient)
+		return refuse(f, "a part is not called source, stdin or arg");
+	if (is(part->name, "expected"))
+		return add_expected(f, part);
+	return refuse(f, "a part is not called source, stdin, expected or arg");
 }
 
-static const char *read_parts(struct jsl_form *form, const char *type,
-			      struct jsl_bytes body, bool of_job)
+static bool read_parts(struct form *f, const char *type, struct jsl_bytes body)
 {
 	struct jsl_multipart m;
 	struct jsl_part part;
 	const char *refusal = jsl_multipart_init(&m, type, body);
 
-	form->n_sources = form->n_args = 0;
-	form->input = (struct jsl_bytes){0};
 	while (refusal == NULL && jsl_multipart_next(&m, &part, &refusal) > 0)
-		refusal = add(form, &part, of_job);
-	return refusal;
+		if (!add(f, &part))
+			return false;
+	if (refusal != NULL)
+		return jsl_reader_refuse(f->reader, 400, "%s", refusal);
+	return f->n_sources > 0 || !f->reader->lenient || refuse(f, "no part source");
 }
 
-const char *jsl_form_read_job(struct jsl_form *form, const char *type,
-			      struct jsl_bytes body)
+/* ---- the request ---- */
+
+static bool convert(struct form *f, struct jsl_encoding *e)
 {
-	return read_parts(form, type, body, true);
+	struct jsl_reader *r = f->reader;
+	char what[32] = "source";
+
+	for (size_t i = 0; r->status == 0 && i < f->n_args; i++) {
+		char arg[32];
+
+		snprintf(arg, sizeof(arg), "arg %zu", i + 1);
+		if (jsl_encoding_charset(f->arg_types[i]).len > 0)
+			jsl_reader_convert(r, e, f->arg_types[i], arg, &f->args[i]);
+		if (!r->lenient && !jsl_utf8_is_valid(f->args[i]))
+			jsl_reader_refuse(r, 400, "%s is no UTF-8: name its charset",
+					  arg);
+	}
+	for (size_t i = 0; r->status == 0 && i < f->n_sources; i++) {
+		if (f->n_sources > 1)
+			snprintf(what, sizeof(what), "source %zu", i + 1);
+		jsl_reader_source(r, e, f->source_types[i], what, &f->sources[i]);
+	}
+	return r->status == 0;
 }
 
-const char *jsl_form_read(struct jsl_form *form, const char *type, struct jsl_bytes body)
+static void fill(struct form *f, Store__Request *request)
 {
-	const char *refusal = read_parts(form, type, body, false);
+	if (f->n_args > 0)
+		request->args = jsl_reader_args(f->reader, f->args, f->n_args);
+	if (f->n_sources > 0)
+		request->sources = jsl_reader_files(f->reader, f->sources, f->n_sources);
+	for (size_t i = 0; request->sources != NULL && i < f->n_sources; i++)
+		request->sources->of[i]->name = f->names[i];
+	if (f->cases != NULL && f->cases->n_of == 1 && !f->cases->of[0]->has_expected)
+		JSL_STORE_SET(request, input, f->cases->of[0]->input);
+	else
+		request->cases = f->cases;
+}
 
-	if (refusal == NULL && form->n_sources == 0)
-		refusal = IN "no part source";
-	return refusal;
+bool jsl_form_read(struct jsl_reader *r, const char *type, struct jsl_bytes body,
+		   Store__Request *request)
+{
+	struct jsl_encoding e;
+	struct form f; /* its arrays are too large to be zeroed for each request */
+
+	f.reader = r;
+	f.n_sources = f.n_args = 0;
+	f.cases = NULL;
+	jsl_encoding_init(&e);
+	if (read_parts(&f, type, body) && convert(&f, &e))
+		fill(&f, request);
+	jsl_encoding_deinit(&e);
+	return r->status == 0;
 }

@@ -14,7 +14,7 @@
 
 #include "base/cleanup.h"
 #include "base/run_numbers.h"
-#include "app/gateway/render/render.h"
+#include "app/http/http.h"
 #include "app/gateway/render/json.h"
 #include "base/utf8.h"
 #include "base/util.h"
@@ -35,8 +35,9 @@ static json_t *milliseconds(uint64_t us)
 	return json_real((double)us / 1000.0);
 }
 
-/* The times of a run stand in @timing, its other numbers in @o. */
-static void set_numbers(json_t *o, json_t *timing, const struct jsl_result *r)
+/* The times stand in "timing", and the other numbers follow it. */
+static void set_numbers(json_t **o, const struct jsl_execution *e,
+			const struct jsl_result *r)
 {
 #define ROW(member, key, kind, ...) {key, kind, r->member},
 	const struct {
@@ -45,14 +46,16 @@ static void set_numbers(json_t *o, json_t *timing, const struct jsl_result *r)
 		uint64_t value;
 	} rows[] = {JSL_RUN_NUMBERS(ROW)};
 #undef ROW
+	json_t *timing = json_pack("{s:o,s:o}", "queue_ms", milliseconds(e->queued_us),
+				   "compile_ms", milliseconds(r->compile_us));
 
 	for (size_t i = 0; i < JSL_COUNT(rows); i++)
 		if (rows[i].kind == JSL_NUMBER_TIME)
-			json_object_set_new(timing, rows[i].key,
-					    milliseconds(rows[i].value));
-		else
-			json_object_set_new(o, rows[i].key,
-					    jsl_json_integer(rows[i].value));
+			jsl_json_set(&timing, rows[i].key, milliseconds(rows[i].value));
+	jsl_json_set(o, "timing", timing);
+	for (size_t i = 0; i < JSL_COUNT(rows); i++)
+		if (rows[i].kind != JSL_NUMBER_TIME)
+			jsl_json_set(o, rows[i].key, jsl_json_integer(rows[i].value));
 }
 
 json_t *jsl_json_bytes(struct jsl_bytes b)
@@ -83,27 +86,15 @@ json_t *jsl_json_base64(struct jsl_bytes bytes)
 	return json_stringn(text, (size_t)n);
 }
 
-static int set_base64(json_t *o, const char *key, struct jsl_bytes bytes)
+static void set_bytes(json_t **o, const char *key, struct jsl_bytes bytes)
 {
 	char name[32];
 
+	jsl_json_set(o, key, jsl_json_bytes(bytes));
+	if (jsl_utf8_is_valid(bytes))
+		return;
 	snprintf(name, sizeof(name), "%s_base64", key);
-	return json_object_set_new(o, name, jsl_json_base64(bytes));
-}
-
-static int set_bytes(json_t *o, const char *key, struct jsl_bytes bytes)
-{
-	jsl_autofree char *clean = NULL;
-	size_t len = 0;
-
-	if (jsl_utf8_clean(&bytes, &clean, &len) < 0)
-		return -1;
-	if (clean == NULL)
-		return json_object_set_new(
-			o, key, json_stringn(bytes.len > 0 ? bytes.data : "", bytes.len));
-	if (json_object_set_new(o, key, json_stringn(clean, len)) < 0)
-		return -1;
-	return set_base64(o, key, bytes);
+	jsl_json_set(o, name, jsl_json_base64(bytes));
 }
 
 static json_t *names(const char *const *list, size_t n)
@@ -115,19 +106,25 @@ static json_t *names(const char *const *list, size_t n)
 	return array;
 }
 
+static json_t *diagnostic(const struct jsl_diagnostic *d)
+{
+	static const char scheme[] = "string:///";
+	json_t *o =
+		json_pack("{s:i,s:i,s:s,s:o}", "line", (int)d->line, "column",
+			  (int)d->column, "severity", d->warning ? "warning" : "error",
+			  "message", jsl_json_text(d->message));
+
+	if (d->file != NULL && strncmp(d->file, scheme, strlen(scheme)) == 0)
+		jsl_json_set(&o, "file", jsl_json_text(d->file + strlen(scheme)));
+	return o;
+}
+
 static json_t *diagnostics(const struct jsl_result *r)
 {
 	json_t *array = json_array();
 
-	for (size_t i = 0; array != NULL && i < r->n_diagnostics; i++) {
-		const struct jsl_diagnostic *d = &r->diagnostics[i];
-
-		json_array_append_new(array,
-				      json_pack("{s:i,s:i,s:s,s:o}", "line", (int)d->line,
-						"column", (int)d->column, "severity",
-						d->warning ? "warning" : "error",
-						"message", jsl_json_text(d->message)));
-	}
+	for (size_t i = 0; i < r->n_diagnostics; i++)
+		jsl_json_append(&array, diagnostic(&r->diagnostics[i]));
 	return array;
 }
 
@@ -147,68 +144,82 @@ static json_t *message(const struct jsl_result *r)
 	return jsl_json_text(text);
 }
 
-static int set_run(json_t *o, const struct jsl_answer *a, const struct jsl_result *r,
-		   bool cached)
+static json_t *integer_or_null(uint64_t n)
 {
-	json_t *timing = json_object();
-
-	json_object_set_new(o, "truncated", json_boolean(r->truncated));
-	json_object_set_new(o, "exit_code",
-			    r->exit_code >= 0 && a->ran ? json_integer(r->exit_code)
-							: json_null());
-	json_object_set_new(o, "signal",
-			    r->signal != 0 ? json_integer(r->signal) : json_null());
-	json_object_set_new(o, "diagnostics", diagnostics(r));
-	json_object_set_new(o, "cached", json_boolean(cached));
-	json_object_set_new(o, "worker",
-			    a->worker != 0 ? jsl_json_integer(a->worker) : json_null());
-	json_object_set_new(o, "epoch",
-			    a->epoch != 0 ? jsl_json_integer(a->epoch) : json_null());
-	json_object_set_new(o, "attempts", json_integer(a->attempts));
-	json_object_set_new(o, "timing", timing);
-	json_object_set_new(timing, "queue_ms", milliseconds(a->queued_us));
-	json_object_set_new(timing, "compile_ms", milliseconds(r->compile_us));
-	set_numbers(o, timing, r);
-	json_object_set_new(o, "isolation", names(r->isolation, r->n_isolation));
-	return json_object_set_new(o, "denied", names(r->denied, r->n_denied));
+	return n != 0 ? jsl_json_integer(n) : json_null();
 }
 
-int jsl_json_result(json_t *o, const struct jsl_answer *a, const struct jsl_result *r,
-		    bool cached)
+static void set_outputs(json_t **o, const struct jsl_result *r)
 {
-	int n = 0;
-
-	n |= json_object_set_new(o, "id", json_string(a->id));
-	n |= json_object_set_new(o, "status", json_string(jsl_status_str(r->status)));
-	n |= json_object_set_new(o, "message", message(r));
 	if (r->has_returned)
-		n |= set_bytes(o, "result", r->returned);
+		set_bytes(o, "result", r->returned);
 	else
-		n |= json_object_set_new(o, "result", json_null());
-	n |= set_bytes(o, "stdout", r->output);
-	n |= set_bytes(o, "stderr", r->error_output);
-	n |= set_run(o, a, r, cached);
-	return n;
+		jsl_json_set(o, "result", json_null());
+	set_bytes(o, "stdout", r->output);
+	set_bytes(o, "stderr", r->error_output);
 }
 
-struct jsl_blob *jsl_render_json(const struct jsl_answer *a,
-				 const struct jsl_result *result, bool cached)
+json_t *jsl_json_result(const char *id, uint32_t status, const struct jsl_execution *e,
+			const struct jsl_result *r, unsigned int flags)
 {
-	size_t flags = JSON_COMPACT | JSON_REAL_PRECISION(12);
-	struct jsl_blob *blob = NULL;
-	json_t *o = json_object();
+	json_t *o = id != NULL ? json_pack("{s:s}", "id", id) : json_object();
 
-	if (o != NULL && jsl_json_result(o, a, result, cached) == 0) {
-		size_t len = json_dumpb(o, NULL, 0, flags);
-
-		blob = jsl_blob_new(NULL, len + 1);
-		if (blob != NULL) {
-			char *at = jsl_blob_fill(blob);
-
-			json_dumpb(o, at, len, flags);
-			at[len] = '\n';
-		}
+	jsl_json_set(&o, "status", json_string(jsl_store_status_str(status)));
+	jsl_json_set(&o, "message", message(r));
+	if (flags & JSL_JSON_OUTPUTS)
+		set_outputs(&o, r);
+	jsl_json_set(&o, "truncated", json_boolean(r->truncated));
+	jsl_json_set(&o, "exit_code",
+		     r->exit_code >= 0 && e->ran ? json_integer(r->exit_code)
+						 : json_null());
+	jsl_json_set(&o, "signal",
+		     r->signal != 0 ? json_integer(r->signal) : json_null());
+	if (id != NULL) {
+		jsl_json_set(&o, "diagnostics", diagnostics(r));
+		jsl_json_set(&o, "cached", json_boolean(flags & JSL_JSON_CACHED));
 	}
-	json_decref(o);
-	return blob;
+	jsl_json_set(&o, "worker", integer_or_null(e->worker));
+	if (id != NULL) {
+		jsl_json_set(&o, "epoch", integer_or_null(e->epoch));
+		jsl_json_set(&o, "attempts", json_integer(e->attempts));
+	}
+	set_numbers(&o, e, r);
+	if (id != NULL) {
+		jsl_json_set(&o, "isolation", names(r->isolation, r->n_isolation));
+		jsl_json_set(&o, "denied", names(r->denied, r->n_denied));
+	}
+	return o;
+}
+
+json_t *jsl_json_node(const struct jsl_node_info *info)
+{
+	char addr[JSL_ADDR_STR_MAX];
+
+	return json_pack("{s:o,s:s,s:s}", "id", jsl_json_integer(info->id), "role",
+			 jsl_election_role_str(info->role), "address",
+			 jsl_addr_str(&info->addr, addr));
+}
+
+json_t *jsl_json_problem(int status, const char *code, const char *detail, json_t *more)
+{
+	json_t *o = json_pack("{s:i,s:s,s:s,s:o}", "status", status, "title",
+			      jsl_http_phrase(status), "code", code, "detail",
+			      jsl_json_text(detail));
+
+	if (more != NULL)
+		jsl_json_merge(&o, more);
+	return o;
+}
+
+struct jsl_blob *jsl_json_body(json_t *value)
+{
+	jsl_autofree char *text = json_dumps(value, JSL_JSON_FLAGS);
+	size_t len;
+
+	json_decref(value);
+	if (text == NULL)
+		return NULL;
+	len = strlen(text);
+	text[len] = '\n';
+	return jsl_blob_new(text, len + 1);
 }

@@ -9,7 +9,9 @@
 
 #include <jansson.h>
 
-#include "app/gateway/answer.h"
+#include <jsl/node.h>
+
+#include "app/gateway/outcome.h"
 
 #define JSL_JSON_FLAGS (JSON_COMPACT | JSON_REAL_PRECISION(15))
 
@@ -22,9 +24,23 @@ json_t *jsl_json_text(const char *text);
 
 json_t *jsl_json_base64(struct jsl_bytes bytes);
 
-/** Set the fields of an answer of /compileandrun in @o. Returns 0 or -1. */
-int jsl_json_result(json_t *o, const struct jsl_answer *a, const struct jsl_result *r,
-		    bool cached);
+/** The id, the role and the address of a node. */
+json_t *jsl_json_node(const struct jsl_node_info *info);
+
+enum jsl_json_result_flags {
+	JSL_JSON_OUTPUTS = 1, /* with result, stdout and stderr */
+	JSL_JSON_CACHED = 2
+};
+
+/** The fields that all results have. Without an @id, only those that a case has. */
+json_t *jsl_json_result(const char *id, uint32_t status, const struct jsl_execution *e,
+			const struct jsl_result *r, unsigned int flags);
+
+/** A problem document (RFC 9457), with the fields of @more (taken) unless it is NULL. */
+json_t *jsl_json_problem(int status, const char *code, const char *detail, json_t *more);
+
+/** @value (taken; may be NULL) as the body of an answer (given), or NULL. */
+struct jsl_blob *jsl_json_body(json_t *value);
 
 /*
  * These take *@o and @value. A failure frees both and makes *@o NULL, so one check at the

@@ -3,27 +3,29 @@
 #define JSL_GATEWAY_RENDER_RENDER_H
 
 /*
- * The bodies of answers, as text and as JSON (http.md). A text body has the bytes of
- * the program unchanged.
+ * The renderers: each makes the answer (given) of a kind of run from its outcome, or
+ * returns NULL without memory. See struct jsl_run_kind.
  */
 
-#include <jsl/blob.h>
-#include <jsl/job.h>
 #include <jsl/node.h>
 
 #include "app/gateway/answer.h"
 
-/** The text body (given) of @result, or NULL without memory. */
+struct jsl_gateway;
+
+/** For /compileandrun. A @warning other than "" follows the errors of the compiler. */
+struct jsl_answer *jsl_render_program(struct jsl_gateway *g, const struct jsl_outcome *o,
+				      const char *warning);
+
+/** For Piston. The program ran on the JDK with the name @jdk; "" is the default. */
+struct jsl_answer *jsl_render_piston(struct jsl_gateway *g, const struct jsl_outcome *o,
+				     const char *jdk);
+
+/** The text (given) of @result, with the bytes of the program unchanged; or NULL. */
 struct jsl_blob *jsl_render_text(const struct jsl_result *result);
 
-/** The JSON body (given) of @a, which has @result; NULL without memory. */
-struct jsl_blob *jsl_render_json(const struct jsl_answer *a,
-				 const struct jsl_result *result, bool cached);
-
-/** The text body (given) of /cluster-info, with lines "Server 7 - LEADING"; or NULL. */
+/** The bodies (given) of /cluster-info, or NULL. Text has lines "Server 7 - LEADING". */
 struct jsl_blob *jsl_render_info_text(const struct jsl_node_info *infos, size_t n);
-
-/** The JSON body (given) of /cluster-info, or NULL without memory. */
 struct jsl_blob *jsl_render_info_json(const struct jsl_node_info *infos, size_t n,
 				      struct jsl_election_leader leader);
 

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Jobs, functions and keys as JSON; see store.h. A job and a case begin as an
- * answer of /compileandrun, so all three have the same fields for a result.
+ * Jobs, functions and keys as JSON; see store.h.
  */
 
 #include "config.h"
@@ -10,13 +9,6 @@
 
 #include "app/gateway/parse/fields.h"
 #include "app/gateway/render/store.h"
-#include "base/util.h"
-
-void jsl_render_id(const uint8_t *id, char text[JSL_RENDER_ID_MAX])
-{
-	for (size_t i = 0; i < JSL_STORE_ID_LEN; i++)
-		snprintf(text + 2 * i, 3, "%02x", id[i]);
-}
 
 static json_t *text_or_null(const char *text)
 {
@@ -35,55 +27,25 @@ static json_t *time_or_null(uint64_t ms)
 	return json_sprintf("%s.%03uZ", text, (unsigned int)(ms % 1000));
 }
 
-static json_t *run_json(const Store__Run *run, bool with_outputs)
+json_t *jsl_render_case(const Store__JobView *view, const Store__Run *run)
 {
-	struct jsl_answer a = {
-		.ran = run->start->worker != 0,
-		.worker = run->start->worker,
-		.epoch = run->start->epoch,
-		.attempts = run->start->attempt,
-		.queued_us = run->queued_ms * 1000,
-	};
-	struct jsl_result shown = {.exit_code = -1}, *result = NULL;
-	json_t *o;
-
-	if (run->result.len > 0) {
-		if (jsl_result_decode(&result, run->result.data, run->result.len) < 0)
-			return NULL;
-		shown = *result;
-	}
-	if (!with_outputs)
-		shown.returned.len = shown.output.len = shown.error_output.len = 0;
-	o = json_object();
-	if (o != NULL)
-		jsl_json__check(&o, jsl_json_result(o, &a, &shown, false));
-	jsl_json_set(&o, "status", json_string(jsl_store_status_str(run->status)));
-	jsl_result_free(result);
-	return o;
-}
-
-json_t *jsl_render_case(const Store__Run *run)
-{
-	static const char *const of_jobs[] = {"id",    "diagnostics", "cached",
-					      "epoch", "attempts",    "isolation",
-					      "denied"};
 	json_t *o = json_pack("{s:o}", "name", text_or_null(run->name));
+	struct jsl_outcome c;
 
-	jsl_json_merge(&o, run_json(run, true));
-	for (size_t i = 0; i < JSL_COUNT(of_jobs); i++)
-		json_object_del(o, of_jobs[i]);
+	jsl_outcome_of_store(&c, view, run);
+	jsl_json_merge(&o, jsl_json_result(NULL, c.status, &c.execution, &c.result,
+					   JSL_JSON_OUTPUTS));
+	jsl_outcome_deinit(&c);
 	return o;
 }
 
-static json_t *job_json(const Store__JobView *view, bool with_outputs)
+static json_t *job_json(const struct jsl_outcome *whole, unsigned int flags)
 {
+	const Store__JobView *view = whole->view;
 	const Store__Job *job = view->job;
-	json_t *o = run_json(view->whole, with_outputs);
-	char id[JSL_RENDER_ID_MAX];
+	json_t *o = jsl_json_result(whole->id, whole->status, &whole->execution,
+				    &whole->result, flags);
 
-	jsl_render_id(job->id.data, id);
-	jsl_json_set(&o, "id", json_string(id));
-	jsl_json_set(&o, "status", json_string(jsl_store_status_str(job->status)));
 	jsl_json_set(&o, "label", text_or_null(job->label));
 	jsl_json_set(&o, "function",
 		     job->function != NULL
@@ -101,23 +63,25 @@ static json_t *job_json(const Store__JobView *view, bool with_outputs)
 	return o;
 }
 
-json_t *jsl_render_job(const Store__JobView *view)
+json_t *jsl_render_job(const struct jsl_outcome *whole)
 {
-	json_t *o = job_json(view, true), *cases = json_array();
+	json_t *o = job_json(whole, JSL_JSON_OUTPUTS), *cases = json_array();
+	const Store__JobView *view = whole->view;
 
 	for (size_t i = 0; i < view->n_cases; i++)
-		jsl_json_append(&cases, jsl_render_case(view->cases[i]));
+		jsl_json_append(&cases, jsl_render_case(view, view->cases[i]));
 	jsl_json_set(&o, "cases", cases);
 	return o;
 }
 
 json_t *jsl_render_summary(const Store__JobView *view)
 {
-	json_t *o = job_json(view, false);
+	struct jsl_outcome whole;
+	json_t *o;
 
-	json_object_del(o, "result");
-	json_object_del(o, "stdout");
-	json_object_del(o, "stderr");
+	jsl_outcome_of_store(&whole, view, view->whole);
+	o = job_json(&whole, 0);
+	jsl_outcome_deinit(&whole);
 	return o;
 }
 

@@ -10,20 +10,17 @@
 #include "app/gateway/render/json.h"
 #include "app/store/codec.h"
 
-#define JSL_RENDER_ID_MAX (2 * JSL_STORE_ID_LEN + 1)
-
 static inline bool jsl_render_has_ended(const Store__JobView *view)
 {
 	return view->job->status != JSL_STORE_WAITING &&
 	       view->job->status != JSL_STORE_RUNNING;
 }
 
-void jsl_render_id(const uint8_t *id, char text[JSL_RENDER_ID_MAX]);
-
-json_t *jsl_render_job(const Store__JobView *view);
+/** @whole: the outcome of the whole of a view. */
+json_t *jsl_render_job(const struct jsl_outcome *whole);
 /** A job without outputs and cases. */
 json_t *jsl_render_summary(const Store__JobView *view);
-json_t *jsl_render_case(const Store__Run *run);
+json_t *jsl_render_case(const Store__JobView *view, const Store__Run *run);
 json_t *jsl_render_request(ProtobufCBinaryData packed);
 json_t *jsl_render_function(const Store__FunctionView *view);
 /** @usage: NULL if it is unknown. */

@@ -1,16 +1,20 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The result of a job as text: exactly the output of a program that succeeded; after a
- * failure, a first line that names it.
+ * The answer of /compileandrun. Its text is exactly the output of a program that
+ * succeeded. After a failure, the first line names it.
  */
 
 #include "config.h"
 
+#include <stdio.h>
 #include <string.h>
 
+#include "app/gateway/gateway_int.h"
 #include "app/gateway/render/render.h"
+#include "base/cleanup.h"
 
 #define PIECES_MAX 8
+#define RETRY_S	   1 /* while the cluster changes */
 
 /* The pieces of the body, which are copied once into the blob. */
 struct body {
@@ -104,4 +108,70 @@ struct jsl_blob *jsl_render_text(const struct jsl_result *result)
 		at += b.pieces[i].len;
 	}
 	return blob;
+}
+
+/* ---- the answer ---- */
+
+static struct jsl_answer *answer_of(const struct jsl_outcome *o,
+				    const struct jsl_result *result, int code)
+{
+	struct jsl_answer *a =
+		jsl_answer_new(o, code, JSL_HTTP_TEXT, jsl_render_text(result));
+
+	if (a == NULL || jsl_result_encode(&a->result, result) < 0) {
+		jsl_answer_unref(a);
+		return NULL;
+	}
+	a->id = a->values + a->values_len;
+	jsl_answer_set(a, "JSL-Job-Id", o->id);
+	a->execution = o->execution;
+	jsl_answer_set_number(a, "JSL-Attempts", o->execution.attempts);
+	jsl_answer_set_number(a, "JSL-Worker", o->execution.worker);
+	jsl_answer_set_number(a, "JSL-Epoch", o->execution.epoch);
+	return a;
+}
+
+static struct jsl_answer *expired(struct jsl_gateway *g, const struct jsl_outcome *o)
+{
+	bool led = g->cluster.leader(g->cluster.arg).epoch != 0;
+	char text[JSL_OUTCOME_MESSAGE_MAX];
+	struct jsl_result result = {
+		.status = JSL_STATUS_EXPIRED, .message = text, .exit_code = -1};
+	struct jsl_answer *a;
+
+	snprintf(text, sizeof(text), "%sNot started within %llu ms",
+		 led ? "" : "There is no leader: ", (unsigned long long)g->queue_wait_ms);
+	a = answer_of(o, &result, led ? 504 : 503);
+	jsl_answer_set_number(a, "Retry-After", led ? 0 : RETRY_S);
+	return a;
+}
+
+/* Returns @detail and the line @warning (given), or NULL. */
+static char *with_warning(const char *detail, const char *warning)
+{
+	const char *end =
+		*detail == '\0' || detail[strlen(detail) - 1] == '\n' ? "" : "\n";
+	char *text;
+
+	return asprintf(&text, "%s%s%s\n", detail, end, warning) < 0 ? NULL : text;
+}
+
+struct jsl_answer *jsl_render_program(struct jsl_gateway *g, const struct jsl_outcome *o,
+				      const char *warning)
+{
+	/* A worker cancels a job if it no longer has its JDK. */
+	bool lost_jdk = o->status == JSL_STATUS_CANCELLED && o->execution.ran;
+	struct jsl_result result = o->result;
+	jsl_autofree char *detail = NULL;
+	struct jsl_answer *a;
+
+	if (o->status == JSL_STATUS_EXPIRED)
+		return expired(g, o);
+	if (o->status == JSL_STATUS_COMPILE_ERROR && warning[0] != '\0')
+		detail = with_warning(result.detail, warning);
+	if (detail != NULL)
+		result.detail = detail;
+	a = answer_of(o, &result, jsl_outcome_code(o->status));
+	jsl_answer_set_number(a, "Retry-After", lost_jdk ? RETRY_S : o->retry_after_s);
+	return a;
 }

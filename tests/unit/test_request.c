@@ -10,8 +10,8 @@
 
 #include "../lib/suite.h"
 #include "base/cleanup.h"
-#include "app/gateway/adapters/job_body.h"
-#include "app/gateway/parse/multipart.h"
+#include "app/gateway/parse/request.h"
+#include "app/http/http.h"
 #include "app/gateway/render/store.h"
 #include "base/util.h"
 
@@ -31,8 +31,6 @@ static char *swap(char *text, size_t len, char from, char to)
 static void expect_bytes(const char *type, struct jsl_bytes body, int status,
 			 const char *wanted)
 {
-	struct jsl_request head = {
-		.type = type, .is_job = true, .is_form = jsl_multipart_is(type)};
 	Store__Request request = STORE__REQUEST__INIT;
 	jsl_autounref struct jsl_blob *packed = NULL;
 	jsl_autofree char *text = NULL;
@@ -40,8 +38,8 @@ static void expect_bytes(const char *type, struct jsl_bytes body, int status,
 	const char *got = r.why;
 
 	body.data = swap(jsl_reader_copy(&r, body), body.len, '\'', '"');
-	if (jsl_job_body_read(&r, &head, body, &request))
-		packed = jsl_job_body_pack(&r, &request);
+	if (jsl_request_read(&r, type, body, &request))
+		packed = jsl_request_pack(&r, &request);
 	jsl_reader_deinit(&r);
 	if (packed != NULL) {
 		json_auto_t *json = jsl_render_request(jsl_store_bytes(packed));

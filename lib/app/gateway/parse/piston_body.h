@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_GATEWAY_ADAPTERS_PISTON_BODY_H
-#define JSL_GATEWAY_ADAPTERS_PISTON_BODY_H
+#ifndef JSL_GATEWAY_PARSE_PISTON_BODY_H
+#define JSL_GATEWAY_PARSE_PISTON_BODY_H
 
 /*
  * The body of Piston's POST /api/v2/execute as a request for the store. Results and
@@ -14,7 +14,6 @@
  * *@ret_version is the version of Java that the client names, or "".
  */
 bool jsl_piston_body_read(struct jsl_reader *r, struct jsl_bytes body,
-			  const Store__Limits *bounds, Store__Request *request,
-			  const char **ret_version);
+			  Store__Request *request, const char **ret_version);
 
 #endif

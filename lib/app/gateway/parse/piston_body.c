@@ -10,8 +10,8 @@
 #include <string.h>
 #include <strings.h>
 
-#include "app/gateway/adapters/job_body.h"
-#include "app/gateway/adapters/piston_body.h"
+#include "app/gateway/parse/piston_body.h"
+#include "app/gateway/parse/request.h"
 #include "base/util.h"
 
 #define MB 1048576.0
@@ -62,7 +62,6 @@ static bool read_file_field(struct jsl_reader *r, const char *name, void *arg)
 
 static bool read_file(struct jsl_reader *r, const char *name, void *arg)
 {
-	static const struct jsl_request no_charset = {.type = ""};
 	struct file f = {.encoding = "utf8"};
 	struct body *b = arg;
 
@@ -73,7 +72,7 @@ static bool read_file(struct jsl_reader *r, const char *name, void *arg)
 		return jsl_reader_refuse(r, 400, "%s needs the field content", r->path);
 	if ((strcmp(f.encoding, "base64") == 0 && !jsl_reader_base64(r, &f.content)) ||
 	    (strcmp(f.encoding, "hex") == 0 && !decode_hex(r, &f.content)) ||
-	    !jsl_job_body_text(r, &no_charset, &f.content))
+	    !jsl_request_text(r, NULL, "the body", &f.content))
 		return false;
 	b->sources[b->n_sources++] = f.content;
 	return true;
@@ -121,16 +120,15 @@ static bool read_field(struct jsl_reader *r, const char *name, void *arg)
 	return jsl_reader_skip(r);
 }
 
-/* @wanted, rounded up, if it is positive and below @bound; otherwise @bound. */
-static uint32_t lower(double wanted, uint32_t bound)
+/* Rounds up. A number that is not positive means the highest limit. */
+static uint32_t limit_of(double wanted)
 {
-	if (wanted <= 0 || wanted >= bound)
-		return bound;
+	if (wanted <= 0 || wanted >= UINT32_MAX)
+		return UINT32_MAX;
 	return (uint32_t)wanted + (wanted > (uint32_t)wanted);
 }
 
-static Store__Limits *limits_of(struct jsl_reader *r, const struct body *b,
-				const Store__Limits *bounds)
+static Store__Limits *limits_of(struct jsl_reader *r, const struct body *b)
 {
 	Store__Limits *l = jsl_reader_message(r, &store__limits__descriptor);
 
@@ -138,10 +136,10 @@ static Store__Limits *limits_of(struct jsl_reader *r, const struct body *b,
 		return NULL;
 	/* The compiler has one limit for its time. */
 	l->compile_wall_ms =
-		lower(b->compile_cpu_ms, lower(b->compile_ms, bounds->compile_wall_ms));
-	l->wall_ms = lower(b->run_ms, bounds->wall_ms);
-	l->cpu_ms = lower(b->run_cpu_ms, bounds->cpu_ms);
-	l->memory_mb = lower(b->memory_bytes / MB, bounds->memory_mb);
+		jsl_min(limit_of(b->compile_cpu_ms), limit_of(b->compile_ms));
+	l->wall_ms = limit_of(b->run_ms);
+	l->cpu_ms = limit_of(b->run_cpu_ms);
+	l->memory_mb = limit_of(b->memory_bytes / MB);
 	return l;
 }
 
@@ -155,8 +153,7 @@ static ProtobufCBinaryData with_newline(struct jsl_reader *r, struct jsl_bytes t
 }
 
 bool jsl_piston_body_read(struct jsl_reader *r, struct jsl_bytes body,
-			  const Store__Limits *bounds, Store__Request *request,
-			  const char **ret_version)
+			  Store__Request *request, const char **ret_version)
 {
 	struct body b = {.language = "", .version = ""};
 
@@ -170,7 +167,7 @@ bool jsl_piston_body_read(struct jsl_reader *r, struct jsl_bytes body,
 		return jsl_reader_refuse(r, 400, "files must have at least one file");
 	request->sources = jsl_reader_files(r, b.sources, b.n_sources);
 	request->args = jsl_reader_args(r, b.args, b.n_args);
-	request->limits = limits_of(r, &b, bounds);
+	request->limits = limits_of(r, &b);
 	JSL_STORE_SET(request, input, with_newline(r, b.input));
 	*ret_version = b.version;
 	return r->status == 0;
