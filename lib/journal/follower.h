@@ -5,9 +5,9 @@
 /*
  * A node as the follower of its leader.
  *
- * L1: A voter obeys only the leader that it has promised. After a new promise it knows of
- * no agreement beyond the committed entries. So it acknowledges nothing to the new leader
- * on the strength of the old one, even if a write ends later.
+ * L1: A voter obeys only the leader that it has promised. A new promise sets
+ * agreed_index back to commit_index. So the voter acknowledges an uncommitted entry of
+ * the old leader only after the new leader has confirmed it.
  *
  * L2: On each new link and after each new promise, it first sends a STATE. That describes
  * only the durable entries.
@@ -53,7 +53,7 @@ void jsl_journal__follower_start_over(struct jsl_journal *j);
 int jsl_journal__follower_receive(struct jsl_journal *j, struct jsl_journal__peer *from,
 				  const struct jsl_journal_message *m);
 
-/* Sends the STATE or ACK that is due, and then appends. */
+/* Sends the STATE or ACK that is due, and then forwards appends. */
 void jsl_journal__follower_advance(struct jsl_journal *j);
 
 #endif

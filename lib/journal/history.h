@@ -30,7 +30,7 @@ bool jsl_journal__history_join(struct jsl_journal *j, uint64_t id);
 /* An entry of the log's history is known to be committed. */
 void jsl_journal__history_bind(struct jsl_journal *j);
 
-/* Empties the log, and goes on from the end of @s. The caller sees to the disk. */
+/* Empties the log, and goes on from the end of @s. The caller updates j->storage. */
 void jsl_journal__start_at(struct jsl_journal *j, const struct jsl_journal_snapshot *s);
 
 #endif

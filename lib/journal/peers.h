@@ -5,7 +5,7 @@
 /*
  * The nodes that a journal talks to. The peers are the voters, this node, its leader, the
  * learner (L19), and the voter that the last change removed. The next change may need
- * that voter's word that it has adopted the new list (L21).
+ * that voter to report that it has adopted the new list (L21).
  */
 
 #include "journal/progress.h"
@@ -32,6 +32,8 @@ size_t jsl_journal__peer_index(const struct jsl_journal *j, uint64_t id);
 
 /* Call this when the voters, the learner or the promise have changed. It moves peers. */
 void jsl_journal__peers_arrange(struct jsl_journal *j);
+
+/* Makes the voter that the last change removed a peer, once that change is applied. */
 void jsl_journal__peers_advance(struct jsl_journal *j);
 
 /* Stops sending the log to any peer. */
