@@ -50,6 +50,21 @@ const char *jsl_http_phrase(int status)
 	}
 }
 
+/* A handler's answer outside the problem documents keeps the phrases of version 0.1. */
+static const char *phrase_of(const struct jsl_http_req *req, int status)
+{
+	if (req->refused || req->match.problems)
+		return jsl_http_phrase(status);
+	switch (status) {
+	case 413: return "Request Entity Too Large";
+	case 416: return "Requested range not satisfiable";
+	case 422:
+	case 429: return "Client Error";
+	case 504: return "Gateway Time-out";
+	default: return jsl_http_phrase(status);
+	}
+}
+
 /* ---- the head ---- */
 
 /* @r: the result of a function of evbuffer. */
@@ -144,7 +159,7 @@ static void add_head(struct jsl_http_req *req, int code, const char *type, uint6
 	jsl_http__add(req, c->headers, "\r\n");
 
 	snprintf(line, sizeof(line), PROTOCOL "%d %d %s\r\n",
-		 req->refused ? 1 : req->head.minor, code, jsl_http_phrase(code));
+		 req->refused ? 1 : req->head.minor, code, phrase_of(req, code));
 	jsl_http__add(req, c->out, line + req->probes);
 	req->probes = 0;
 	check(req, evbuffer_add_buffer(c->out, c->headers));

@@ -50,7 +50,7 @@ INTENDED = [
     Intended("an absolute target leaves the connection open", "GET http://", r"\(\w+\)\n$",
              r"\(open\)"),
     Intended("the 403 for a foreign Host names origins", r"Host: example.org",
-             r'(?<=Forbidden: ).*|(?<="detail":).*', "origins"),
+             r'(?<=Forbidden: ).*|(?<="detail":).*|(?<="message":).*', "origins"),
     Intended("the files of the page have changed", r"(GET|HEAD) /(ui\S*)?( |$)",
              r'ETag: ".*"\n'),
     Intended("0.3 has /health and /backup", r" /(health|backup)( |$)", ALL,
