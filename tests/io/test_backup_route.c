@@ -44,13 +44,14 @@ START_TEST(a_new_leader_begins_again)
 
 	begin(PATIENT_MS);
 	c = client_open(f.base, f.port);
-	client_say(&c, "GET /backup HTTP/1.0\r\n" ADMIN "\r\n"); /* without chunks */
+	client_say(&c, "GET /backup HTTP/1.0\r\n" ADMIN "\r\n");
 	send_state(ASKED(BACKUP), 1, 2);
 	jsl_gateway_service(f.gateway, &lost);
 	tell_welcome();
 	send_state(ASKED(BACKUP), 3, 3);
 	client_hear(&c, 0);
 	ck_assert(fixture_has(&c, "Content-Type: application/octet-stream"));
+	ck_assert_uint_eq(client_answer_len(c.text, c.len), c.len);
 	body = fixture_body(&c);
 	ck_assert_msg(jsl_backup_check((const uint8_t *)body,
 				       c.len - (size_t)(body - c.text), &backup,

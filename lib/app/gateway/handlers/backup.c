@@ -1,16 +1,18 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * GET /backup. The gateway collects the whole file before it answers, because a new
- * leader begins again (S18). It then sends the file in pieces as the client takes them,
- * so a large backup does not count as congestion and holds up no other answer.
+ * GET /backup. The gateway collects the whole file before it answers, for two reasons. A
+ * new leader begins again (S18), which a client that has part of the file cannot do. And
+ * all replies of the leader share one window (S12), so a slow client must not set the
+ * pace. The gateway then sends the file in pieces as the client takes them, so a large
+ * backup does not count as congestion and holds up no other answer.
  */
 
 #include "config.h"
 
 #include <event2/buffer.h>
-#include <sys/param.h>
 
 #include "app/gateway/exchange.h"
+#include "base/util.h"
 
 #define BACKUPS_MAX 2 /* at once; each takes up to journal-mb of memory */
 #define PIECE_BYTES (256u << 10)
@@ -19,10 +21,10 @@ static void send_piece(void *arg)
 {
 	struct jsl_exchange *x = arg;
 	struct jsl_exchange_backup *b = &x->backup;
-	size_t len = MIN(b->len - b->sent, PIECE_BYTES);
+	size_t len = jsl_min(b->len - b->sent, PIECE_BYTES);
 	struct evbuffer *buf = len > 0 ? evbuffer_new() : NULL;
 
-	/* Without memory the file stays cut, which its head and its checksum show. */
+	/* Without memory the file stays cut, which Content-Length shows. */
 	if (buf != NULL && evbuffer_add(buf, b->file + b->sent, len) == 0) {
 		b->sent += len;
 		jsl_http_stream_send(x->req, buf);
@@ -44,7 +46,7 @@ static void on_complete(struct jsl_exchange *x, const Store__RpcReply *answer)
 	}
 	jsl_http_set(x->req, "Content-Disposition",
 		     "attachment; filename=\"jsl.backup\"");
-	jsl_http_stream_begin(x->req, JSL_HTTP_BYTES, send_piece);
+	jsl_http_reply_stream(x->req, 200, JSL_HTTP_BYTES, x->backup.len, send_piece);
 	send_piece(x);
 }
 
