@@ -80,7 +80,19 @@ static inline bool client_until(struct event_base *base, bool (*done)(void *), v
 	return !late;
 }
 
-static inline void client_send(struct client *c, const char *data, size_t len)
+/* Turn the loop for @ms, for a test of what happens in that time. */
+static inline void client_pause(struct event_base *base, unsigned int ms)
+{
+	struct timeval tv = {.tv_sec = ms / 1000, .tv_usec = ms % 1000 * 1000};
+	bool over = false;
+
+	event_base_once(base, -1, EV_TIMEOUT, client_late, &over, &tv);
+	while (!over)
+		event_base_loop(base, EVLOOP_ONCE);
+}
+
+/* Returns false if the server closes before it has all of @data. */
+static inline bool client_send(struct client *c, const char *data, size_t len)
 {
 	struct event *ev = event_new(c->base, c->fd, EV_WRITE, client_ready, NULL);
 	size_t done = 0;
@@ -99,6 +111,7 @@ static inline void client_send(struct client *c, const char *data, size_t len)
 		event_base_loop(c->base, EVLOOP_ONCE);
 	}
 	event_free(ev);
+	return done == len;
 }
 
 static inline void client_say(struct client *c, const char *text)
@@ -170,6 +183,15 @@ static inline const char *client_hear(struct client *c, unsigned int answers)
 static inline int client_status(const struct client *c)
 {
 	return strncmp(c->text, "HTTP/1.", 7) == 0 ? atoi(c->text + 9) : 0;
+}
+
+/* All that follows the first head. */
+static inline const char *client_body(const struct client *c)
+{
+	const char *end = strstr(c->text, "\r\n\r\n");
+
+	ck_assert_ptr_nonnull(end);
+	return end + 4;
 }
 
 /* One request on a connection of its own; the status of its answer. */

@@ -4,7 +4,8 @@
 
 /*
  * The server that the HTTP suites talk to: /echo and /slow take POST, /hello and
- * /file take GET; /slow answers when the test says so.
+ * /file take GET; /slow answers when the test says so. So does /held, which takes any
+ * method, and its body as a stream.
  */
 
 #include <fcntl.h>
@@ -13,14 +14,17 @@
 #include "http_client.h"
 #include "app/daemon/conf.h"
 #include "app/http/http.h"
+#include "base/util.h"
 
-#define REQUEST_MS 1000
+#define REQUEST_MS    1000
+#define HELD_BODY_MAX (64u << 20)
 
 struct server {
 	struct event_base *base;
 	struct jsl_http *http;
 	uint16_t port;
-	struct jsl_http_req *held; /* by /slow */
+	uint64_t request_ms;	   /* 0: REQUEST_MS */
+	struct jsl_http_req *held; /* by /slow or /held */
 	unsigned int calls, gone;
 	char body[65536];
 	size_t body_len;
@@ -65,6 +69,16 @@ static inline void on_slow(void *arg, struct jsl_http_req *req)
 	jsl_http_on_gone(req, on_gone, s);
 }
 
+static inline bool is_held(void *arg)
+{
+	return ((struct server *)arg)->held != NULL;
+}
+
+static inline bool is_gone(void *arg)
+{
+	return ((struct server *)arg)->gone > 0;
+}
+
 static inline void on_file(void *arg, struct jsl_http_req *req)
 {
 	char path[] = "/tmp/jsl-test-http-XXXXXX";
@@ -89,16 +103,22 @@ static inline void server_start(struct server *s, struct jsl_http_opts opts)
 		{.path = "/slow", .method = JSL_HTTP_POST, .fn = on_slow, .arg = s},
 		{.path = "/hello", .fn = on_hello, .arg = s},
 		{.path = "/file", .fn = on_file, .arg = s},
+		{.path = "/held/{name}*",
+		 .method = JSL_HTTP_ANY,
+		 .fn = on_slow,
+		 .arg = s,
+		 .body_max = HELD_BODY_MAX,
+		 .streams_body = true},
 	};
 	char errmsg[256] = "";
 
 	s->base = event_base_new();
 	opts.base = s->base;
 	opts.routes = routes;
-	opts.n_routes = 4;
+	opts.n_routes = JSL_COUNT(routes);
 	opts.read_tokens = jsl_conf_http_tokens;
 	opts.body_max = 1000;
-	opts.request_ms = REQUEST_MS;
+	opts.request_ms = s->request_ms > 0 ? s->request_ms : REQUEST_MS;
 	ck_assert_int_eq(jsl_addr_parse(&opts.addr, "127.0.0.1:0"), 0);
 	ck_assert_msg(jsl_http_new(&s->http, &opts, errmsg, sizeof(errmsg)) == 0, "%s",
 		      errmsg);

@@ -386,7 +386,106 @@ START_TEST(says_continue_to_who_asks_for_it)
 }
 END_TEST
 
-SUITE_MAIN("http", answers_status_by_path_then_method_then_size,
+START_TEST(says_whether_and_how_long_it_keeps_the_connection)
+{
+	static const struct {
+		const char *request, *headers;
+		bool stays;
+	} kept[] = {
+		{"GET /hello HTTP/1.1\r\n" HOST "\r\n", "Keep-Alive: timeout=1\r\n",
+		 true},
+		{"GET /hello HTTP/1.0\r\nConnection: Keep-Alive\r\n\r\n",
+		 "Connection: keep-alive\r\nKeep-Alive: timeout=1\r\n", true},
+		{"GET /hello HTTP/1.1\r\n" HOST "Connection: TE, close\r\n\r\n",
+		 "Connection: close\r\n", false},
+		{"GET /hello HTTP/1.0\r\n\r\n", "HTTP/1.0 200 OK\r\n", false},
+	};
+	struct server s;
+
+	server_new(&s, NULL, 100);
+	for (size_t i = 0; i < JSL_COUNT(kept); i++) {
+		struct client c = client_open(s.base, s.port);
+
+		s.calls = 0;
+		client_say(&c, kept[i].request);
+		client_say(&c, kept[i].request);
+		ck_assert_ptr_nonnull(strstr(client_hear(&c, 2), kept[i].headers));
+		ck_assert((strstr(c.text, "Keep-Alive") != NULL) == kept[i].stays);
+		ck_assert_uint_eq(s.calls, kept[i].stays ? 2 : 1);
+		client_close(&c);
+	}
+	server_free(&s);
+}
+END_TEST
+
+static const struct {
+	const char *accept;
+	bool json, events; /* before text, and before JSON */
+} accepts[] = {
+	{"", false, false},
+	{"*/*", false, false},
+	{"image/png", false, false},
+	{"application/jsonx, text/event", false, false},
+	{"Application/JSON; charset=utf-8", true, false},
+	{"application/*", true, false},
+	{"text/event-stream", false, true},
+	{"application/json, text/event-stream;q=0", true, false},
+	{"application/json, text/event-stream", true, false},
+	{"text/event-stream, application/json", true, true},
+	{"application/json;q=0.5, text/event-stream ; Q=0.51", true, true},
+	{"text/plain, application/json", false, false},
+	{"text/plain, application/json;q=0", false, false},
+	{"application/json;q=0.000", false, false},
+	{"application/json, text/plain, */*", true, false},
+	{"*/*, application/json", true, false},
+	{"*/*, application/json;q=0.9", false, true},
+	{"*/*, text/plain;q=0", true, false},
+	{"text/html, *; q=.2, */*; q=.2", false, false},
+	{"application/json; q=.3, */*; q=.2", true, false},
+	{"text/html;x=\"a,application/json,\"", false, false},
+	{"text/plain;q=0.1\r\nAccept: application/json", true, false},
+};
+
+START_TEST(accept_counts_order_and_weight)
+{
+	struct server s;
+	char request[256];
+
+	server_new(&s, NULL, 100);
+	for (size_t i = 0; i < JSL_COUNT(accepts); i++) {
+		struct client c = client_open(s.base, s.port);
+
+		snprintf(request, sizeof(request),
+			 "POST /slow HTTP/1.1\r\n" HOST "Accept: %s\r\n\r\n",
+			 accepts[i].accept);
+		client_say(&c, request);
+		ck_assert(client_until(s.base, is_held, &s));
+		ck_assert_msg(jsl_http_wants_json(s.held) == accepts[i].json &&
+				      jsl_http_wants_events(s.held) == accepts[i].events,
+			      "%s", accepts[i].accept);
+		jsl_http_reply_text(s.held, 200, "");
+		s.held = NULL;
+		client_close(&c);
+	}
+	server_free(&s);
+}
+END_TEST
+
+START_TEST(unescapes_only_complete_escapes)
+{
+	static const char text[] = "a+%2b%00%zz%4%41"; /* without its last digit */
+	size_t len;
+	char *decoded = jsl_http_unescape((struct jsl_bytes){text, 15}, true, &len);
+
+	ck_assert_uint_eq(len, 11);
+	ck_assert_mem_eq(decoded, "a +\0%zz%4%4", 12);
+	free(decoded);
+}
+END_TEST
+
+SUITE_MAIN("http", says_whether_and_how_long_it_keeps_the_connection,
+	   accept_counts_order_and_weight, unescapes_only_complete_escapes,
+	   answers_status_by_path_then_method_then_size,
 	   says_which_method_and_scheme_it_wants, asks_for_exactly_the_token,
 	   a_token_is_replaced_without_a_stop, without_its_tokens_it_does_not_start,
 	   refuses_other_origins_and_rebound_names, an_absolute_target_names_the_host,

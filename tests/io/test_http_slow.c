@@ -72,15 +72,146 @@ START_TEST(a_dripping_client_is_closed_too)
 }
 END_TEST
 
-static bool is_held(void *arg)
+/* Together, the idle time and the request take longer than request_ms. */
+START_TEST(idle_time_does_not_count_against_the_next_request)
 {
-	return ((struct server *)arg)->held != NULL;
+	struct server s;
+	struct client c;
+
+	server_new(&s, NULL, 100);
+	c = client_open(s.base, s.port);
+	client_say(&c, "GET /hello HTTP/1.1\r\n" HOST "\r\n");
+	client_hear(&c, 1);
+	client_pause(s.base, REQUEST_MS * 6 / 10);
+	client_say(&c, "POST /echo HTTP/1.1\r\n" HOST "Content-Length: 4\r\n\r\nha");
+	client_pause(s.base, REQUEST_MS * 6 / 10);
+	client_say(&c, "lf");
+	ck_assert_ptr_nonnull(strstr(client_hear(&c, 2), "\r\n\r\nhalf"));
+	client_close(&c);
+	server_free(&s);
+}
+END_TEST
+
+/* The client reads nothing before it has sent all. */
+START_TEST(a_body_far_over_the_limit_gets_its_413)
+{
+	static const char *const heads[] = {
+		"POST /echo HTTP/1.1\r\n" HOST "Content-Length: 67108864\r\n\r\n",
+		"POST /echo HTTP/1.1\r\n" HOST
+		"Transfer-Encoding: chunked\r\n\r\n4000000\r\n",
+	};
+	static const char mebibyte[1 << 20];
+	struct jsl_http_opts opts = JSL_HTTP_OPTS_INIT;
+	struct server s = {.request_ms = 60000};
+
+	server_start(&s, opts);
+	for (size_t i = 0; i < JSL_COUNT(heads); i++) {
+		struct client c = client_open(s.base, s.port);
+
+		client_say(&c, heads[i]);
+		for (int k = 0; k < 64; k++)
+			ck_assert(client_send(&c, mebibyte, sizeof(mebibyte)));
+		client_hear(&c, 0);
+		ck_assert(client_status(&c) == 413 && !c.reset);
+		client_close(&c);
+	}
+	server_free(&s);
+}
+END_TEST
+
+static bool cannot_send(void *arg)
+{
+	return send(((struct client *)arg)->fd, "x", 1, MSG_NOSIGNAL | MSG_DONTWAIT) <
+		       0 &&
+	       errno != EAGAIN;
 }
 
-static bool is_gone(void *arg)
+START_TEST(a_refused_client_cannot_send_for_ever)
 {
-	return ((struct server *)arg)->gone > 0;
+	struct timeval tv = {.tv_usec = 20000};
+	struct event *tick;
+	struct server s;
+	struct client c;
+
+	server_new(&s, NULL, 100);
+	c = client_open(s.base, s.port);
+	client_say(&c,
+		   "POST /echo HTTP/1.1\r\n" HOST "Content-Length: 99999999999\r\n\r\n");
+	tick = event_new(s.base, -1, EV_PERSIST, client_ready, NULL);
+	event_add(tick, &tv);
+	ck_assert(client_until(s.base, cannot_send, &c));
+	event_free(tick);
+	client_close(&c);
+	server_free(&s);
 }
+END_TEST
+
+#define SLOW "POST /slow HTTP/1.1\r\n" HOST "Content-Length: 1\r\n\r\nx"
+
+START_TEST(a_half_closed_client_gets_its_answers)
+{
+	struct server s;
+	struct client c;
+
+	server_new(&s, NULL, 100);
+	c = client_open(s.base, s.port);
+	client_say(&c, SLOW "GET /hello HTTP/1.1\r\n" HOST "\r\nGET /cut");
+	shutdown(c.fd, SHUT_WR);
+	ck_assert(client_until(s.base, is_held, &s));
+	client_pause(s.base, 500); /* for several probes */
+	ck_assert_uint_eq(s.gone, 0);
+	jsl_http_reply_text(s.held, 202, "slow");
+	client_hear(&c, 0);
+	ck_assert_mem_eq(c.text, "HTTP/1.1 202 Accepted\r\n", 23);
+	ck_assert_mem_eq(client_body(&c), "slow\nHTTP/1.1 200 OK\r\n", 22);
+	ck_assert(!c.late && !c.reset);
+	client_close(&c);
+	server_free(&s);
+}
+END_TEST
+
+static bool has_a_byte(void *arg)
+{
+	struct client *c = arg;
+
+	return recv(c->fd, c->text, CLIENT_BYTES_MAX, MSG_DONTWAIT) > 0;
+}
+
+/* The client has read all, so its close sends nothing. */
+START_TEST(tells_when_a_half_closed_client_leaves)
+{
+	struct server s;
+	struct client c;
+
+	server_new(&s, NULL, 100);
+	c = client_open(s.base, s.port);
+	client_say(&c, SLOW);
+	shutdown(c.fd, SHUT_WR);
+	ck_assert(client_until(s.base, has_a_byte, &c));
+	client_close(&c);
+	ck_assert(client_until(s.base, is_gone, &s));
+	server_free(&s);
+}
+END_TEST
+
+/* The server has stopped reading, because it holds a full buffer of later requests. */
+START_TEST(tells_when_a_client_leaves_behind_unread_bytes)
+{
+	static const char more[2 * JSL_HTTP_HEAD_MAX];
+	struct server s;
+	struct client c;
+
+	server_new(&s, NULL, 100);
+	c = client_open(s.base, s.port);
+	client_say(&c, SLOW);
+	client_send(&c, more, sizeof(more));
+	ck_assert(client_until(s.base, is_held, &s));
+	client_pause(s.base, 20);
+	client_close(&c);
+	ck_assert(client_until(s.base, is_gone, &s));
+	server_free(&s);
+}
+END_TEST
 
 START_TEST(pipelined_bytes_during_a_slow_answer_wait)
 {
@@ -89,7 +220,7 @@ START_TEST(pipelined_bytes_during_a_slow_answer_wait)
 
 	server_new(&s, NULL, 100);
 	c = client_open(s.base, s.port);
-	client_say(&c, "POST /slow HTTP/1.1\r\n" HOST "Content-Length: 1\r\n\r\nx");
+	client_say(&c, SLOW);
 	ck_assert(client_until(s.base, is_held, &s));
 	for (int i = 0; i < 50; i++) {
 		client_say(&c, "GET /hello HTTP/1.1\r\n" HOST "\r\n");
@@ -149,25 +280,21 @@ static void reset_after(const char *request)
 
 START_TEST(tells_when_the_client_resets)
 {
-	reset_after("POST /slow HTTP/1.1\r\n" HOST "Content-Length: 1\r\n\r\nx");
+	reset_after(SLOW);
 	reset_after("POST /slow HTTP/1.1\r\n" HOST "Content-Length: 1\r\n\r\nxGET /h");
 }
 END_TEST
 
 START_TEST(a_slow_answer_outlives_the_request_timeout)
 {
-	struct timeval tv = {.tv_sec = 2 * REQUEST_MS / 1000};
-	bool late = false;
 	struct server s;
 	struct client c;
 
 	server_new(&s, NULL, 100);
 	c = client_open(s.base, s.port);
-	client_say(&c, "POST /slow HTTP/1.1\r\n" HOST "Content-Length: 1\r\n\r\nx");
+	client_say(&c, SLOW);
 	ck_assert(client_until(s.base, is_held, &s));
-	event_base_once(s.base, -1, EV_TIMEOUT, client_late, &late, &tv);
-	while (!late)
-		event_base_loop(s.base, EVLOOP_ONCE);
+	client_pause(s.base, 2 * REQUEST_MS);
 	ck_assert_ptr_nonnull(s.held);
 	jsl_http_reply_text(s.held, 200, "slow");
 	client_hear(&c, 1);
@@ -184,7 +311,7 @@ START_TEST(free_tells_those_who_wait)
 
 	server_new(&s, NULL, 100);
 	c = client_open(s.base, s.port);
-	client_say(&c, "POST /slow HTTP/1.1\r\n" HOST "Content-Length: 1\r\n\r\nx");
+	client_say(&c, SLOW);
 	ck_assert(client_until(s.base, is_held, &s));
 	jsl_http_free(s.http);
 	s.http = NULL;
@@ -258,7 +385,7 @@ START_TEST(a_drain_finishes_what_is_served)
 	client_say(&idle, "GET /hello HTTP/1.1\r\n" HOST "\r\n");
 	client_hear(&idle, 1);
 	busy = client_open(s.base, s.port);
-	client_say(&busy, "POST /slow HTTP/1.1\r\n" HOST "Content-Length: 1\r\n\r\nx");
+	client_say(&busy, SLOW);
 	ck_assert(client_until(s.base, is_held, &s));
 	jsl_http_drain(s.http, on_drained, &drained);
 	client_say(&idle, "GET /hello HTTP/1.1\r\n" HOST "\r\n");
@@ -291,9 +418,13 @@ START_TEST(a_drain_of_nothing_is_over_at_once)
 END_TEST
 
 SUITE_MAIN("http slow", closes_what_is_not_complete_in_time,
-	   a_dripping_client_is_closed_too, pipelined_bytes_during_a_slow_answer_wait,
-	   tells_when_the_client_leaves, tells_when_the_client_resets,
-	   a_slow_answer_outlives_the_request_timeout, free_tells_those_who_wait,
-	   refuses_more_connections_than_allowed,
+	   a_dripping_client_is_closed_too,
+	   idle_time_does_not_count_against_the_next_request,
+	   a_body_far_over_the_limit_gets_its_413, a_refused_client_cannot_send_for_ever,
+	   a_half_closed_client_gets_its_answers, tells_when_a_half_closed_client_leaves,
+	   tells_when_a_client_leaves_behind_unread_bytes,
+	   pipelined_bytes_during_a_slow_answer_wait, tells_when_the_client_leaves,
+	   tells_when_the_client_resets, a_slow_answer_outlives_the_request_timeout,
+	   free_tells_those_who_wait, refuses_more_connections_than_allowed,
 	   accepts_again_after_running_out_of_descriptors,
 	   a_drain_finishes_what_is_served, a_drain_of_nothing_is_over_at_once)

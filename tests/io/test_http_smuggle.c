@@ -7,6 +7,8 @@
 
 #include "config.h"
 
+#include <netinet/tcp.h>
+
 #include "http_server.h"
 #include "../lib/suite.h"
 
@@ -211,12 +213,141 @@ START_TEST(a_chunked_body_is_served_and_ends_the_connection)
 	ck_assert_uint_eq(s.calls, 1);
 	ck_assert(!c.reset);
 	client_close(&c);
-	ck_assert_int_eq(ask(&s, "POST /echo HTTP/1.1\r\n" HOST
-				 "Transfer-Encoding: chunked\r\n\r\nfff\r\n"),
-			 413);
-	ck_assert_int_eq(ask(&s, "POST /echo HTTP/1.1\r\n" HOST
-				 "Transfer-Encoding: chunked\r\n\r\n-1\r\n"),
-			 400);
+	server_free(&s);
+}
+END_TEST
+
+#define CHUNKED POST "Transfer-Encoding: chunked\r\n\r\n"
+#define HELLO	"GET /hello HTTP/1.1\r\n" HOST "\r\n"
+
+/* The content of each good row is "hello". */
+static const struct {
+	int status;
+	const char *chunks;
+} chunked[] = {
+	{200, "5\r\nhello\r\n0\r\n\r\n"},
+	{200, "0000000000000002\r\nhe\r\n03\r\nllo\r\n000\r\n\r\n"},
+	{200, "5;a;b=c ; d = \"e;\\\"\"\r\nhello\r\n0;f\r\n\r\n"},
+	{200, "5\r\nhello\r\n0\r\nDigest: x\r\nY:\r\n\r\n"},
+	{400, "+5\r\nhello\r\n0\r\n\r\n"},
+	{400, "0x5\r\nhello\r\n0\r\n\r\n"},
+	{400, "-0\r\n\r\n"},
+	{400, " 5\r\nhello\r\n0\r\n\r\n"},
+	{400, "5 \r\nhello\r\n0\r\n\r\n"},
+	{400, "5 5\r\nhello\r\n0\r\n\r\n"},
+	{400, "5_0\r\nhello\r\n0\r\n\r\n"},
+	{400, "\r\n5\r\nhello\r\n0\r\n\r\n"},
+	{400, ";a\r\n\r\n"},
+	{400, "10000000000000005\r\nhello\r\n0\r\n\r\n"},
+	{400, "5\nhello\r\n0\r\n\r\n"},
+	{400, "5\r\r\nhello\r\n0\r\n\r\n"},
+	{400, "5\r\nhello\n0\r\n\r\n"},
+	{400, "5\r\nhello0\r\n\r\n"},
+	{400, "4\r\nhello\r\n0\r\n\r\n"},
+	{400, "5\r\nhello\r\n\r\n0\r\n\r\n"},
+	{400, "5;\r\nhello\r\n0\r\n\r\n"},
+	{400, "5;;a\r\nhello\r\n0\r\n\r\n"},
+	{400, "5;a=\r\nhello\r\n0\r\n\r\n"},
+	{400, "5;a b\r\nhello\r\n0\r\n\r\n"},
+	{400, "5;a=b=c\r\nhello\r\n0\r\n\r\n"},
+	{400, "5;a\nhello\r\n0\r\n\r\n"},
+	{400, "5;a=\"\r\"\r\nhello\r\n0\r\n\r\n"},
+	{400, "5;a=\"b\r\nhello\"\r\n0\r\n\r\n"},
+	{400, "5;a=\"b\\\"\r\nhello\r\n0\r\n\r\n"},
+	{400, "5;a=\"b\"c\r\nhello\r\n0\r\n\r\n"},
+	{400, "0\r\n\n"},
+	{400, "0\r\n"}, /* the next request is no trailer */
+	{400, "0\r\nX : y\r\n\r\n"},
+	{400, "0\r\nX: y\r\n z\r\n\r\n"},
+	{400, "0\r\nX: y\n\r\n"},
+	{400, "0\r\nContent-Length: 5\r\n\r\n"},
+	{400, "0\r\nTransfer-Encoding: chunked\r\n\r\n"},
+	{413, "3e9\r\n"},
+	{413, "1\r\nx\r\n3E8\r\n"},
+	{413, "1\r\nx\r\nffffffffffffffff\r\n"},
+};
+
+/* The server reads the first @first bytes by themselves, and the others in @pieces. */
+static struct client send_split(struct server *s, const char *text, size_t first,
+				size_t pieces)
+{
+	struct client c = client_open(s->base, s->port);
+	size_t len = strlen(text);
+	const int on = 1;
+
+	setsockopt(c.fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
+	s->calls = 0;
+	for (size_t at = 0, n = first; at < len; at += n, n = pieces) {
+		client_send(&c, text + at, jsl_min(n, len - at));
+		event_base_loop(s->base, EVLOOP_NONBLOCK);
+	}
+	client_hear(&c, 0);
+	ck_assert_msg(!c.late && !c.reset, "%s does not close", text);
+	return c;
+}
+
+START_TEST(chunks_are_strict_however_they_arrive)
+{
+	struct server s;
+	char text[256];
+
+	server_new(&s, NULL, 100);
+	for (size_t i = 0; i < 2 * JSL_COUNT(chunked); i++) {
+		int status = chunked[i / 2].status;
+		struct client c;
+
+		snprintf(text, sizeof(text), CHUNKED "%s" HELLO, chunked[i / 2].chunks);
+		c = send_split(&s, text, strlen(CHUNKED), i % 2 == 0 ? 1 : sizeof(text));
+		ck_assert_msg(client_status(&c) == status, "%s gives %s", text, c.text);
+		ck_assert_uint_eq(s.calls, status == 200);
+		ck_assert_uint_eq(client_answer_len(c.text, c.len), c.len);
+		if (status == 200)
+			ck_assert_str_eq(client_body(&c), "hello");
+		client_close(&c);
+	}
+	server_free(&s);
+}
+END_TEST
+
+START_TEST(a_pipeline_may_be_split_at_any_byte)
+{
+	static const char text[] =
+		POST "Content-Length: 40\r\n\r\n" HELLO "\r\n" HELLO CHUNKED
+		     "28;a=b\r\n" HELLO "\r\n0\r\nX: y\r\n\r\n" HELLO;
+	struct server s;
+
+	server_new(&s, NULL, 100);
+	for (size_t first = 1; first < sizeof(text); first++) {
+		struct client c = send_split(&s, text, first, sizeof(text));
+
+		ck_assert_uint_eq(s.calls, 3);
+		ck_assert_mem_eq(client_body(&c), HELLO "HTTP/1.1 200", 52);
+		ck_assert_str_eq(c.text + c.len - 40, HELLO);
+		client_close(&c);
+	}
+	server_free(&s);
+}
+END_TEST
+
+/* No body ends here. Each row is a start, and a part that is repeated. */
+START_TEST(limits_extensions_and_trailers)
+{
+	static const char *const endless[][2] = {
+		{CHUNKED "1;", "a"},
+		{CHUNKED, "1;aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa\r\nx\r\n"},
+		{CHUNKED "0\r\n", "X: y\r\n"},
+	};
+	static char text[2 * JSL_HTTP_HEAD_MAX];
+	struct server s;
+
+	server_new(&s, NULL, 100);
+	for (size_t i = 0; i < JSL_COUNT(endless); i++) {
+		char *end = stpcpy(text, endless[i][0]);
+
+		while (end + strlen(endless[i][1]) < text + sizeof(text))
+			end = stpcpy(end, endless[i][1]);
+		ck_assert_int_eq(ask(&s, text), 400);
+	}
 	server_free(&s);
 }
 END_TEST
@@ -299,5 +430,7 @@ END_TEST
 SUITE_MAIN("http smuggling", refuses_heads_that_parsers_read_differently,
 	   an_empty_line_before_a_request_is_skipped, a_second_empty_line_is_refused,
 	   refuses_nul_in_a_head, refuses_a_bad_request_behind_a_good_one,
-	   a_chunked_body_is_served_and_ends_the_connection, limits_the_head,
+	   a_chunked_body_is_served_and_ends_the_connection,
+	   chunks_are_strict_however_they_arrive, a_pipeline_may_be_split_at_any_byte,
+	   limits_extensions_and_trailers, limits_the_head,
 	   a_refusal_is_readable_while_the_body_comes, reads_nothing_into_random_bytes)

@@ -7,6 +7,7 @@
 
 #include <signal.h>
 
+#include <event2/buffer.h>
 #include <openssl/pem.h>
 #include <openssl/ssl.h>
 #include <openssl/x509.h>
@@ -276,6 +277,82 @@ START_TEST(client_that_leaves_is_noticed)
 }
 END_TEST
 
+/* The client sends close_notify, or only its FIN. */
+START_TEST(half_closed_client_gets_its_answer)
+{
+	struct tls_client c;
+	struct server s;
+	struct files f;
+
+	https_new(&s, &f);
+	for (int notify = 0; notify < 2; notify++) {
+		s.held = NULL;
+		tls_connect(&c, &s, 0);
+		ck_assert_int_eq(tls_shake(&c), 0);
+		tls_send(&c, "POST /slow HTTP/1.1\r\n" HOST "\r\n");
+		ck_assert_int_eq(notify ? SSL_shutdown(c.ssl) : shutdown(c.fd, SHUT_WR),
+				 0);
+		TLS_UNTIL(&c, c.len > 0);
+		jsl_http_reply_text(s.held, 200, "slow");
+		TLS_UNTIL(&c, c.ended || c.cut);
+		ck_assert_mem_eq(c.text, "HTTP/1.1 200 OK\r\n", 17);
+		ck_assert(c.ended && count(&c, "slow\n") == 1);
+		tls_close(&c);
+	}
+	server_free(&s);
+	files_deinit(&f);
+}
+END_TEST
+
+/* Takes what has arrived of a body whose byte i is i % 251. Returns true at its end. */
+static bool take_pattern(struct tls_client *c, size_t *at)
+{
+	bool same = true;
+
+	do {
+		c->len = 0;
+		tls_take(c);
+		for (size_t i = 0; i < c->len; i++)
+			same &= (uint8_t)c->text[i] == (*at)++ % 251;
+	} while (c->len > 0);
+	ck_assert(same);
+	return c->ended || c->cut;
+}
+
+/* The answer is larger than the buffers of both sockets, so writes are repeated. */
+START_TEST(large_answer_waits_for_its_client)
+{
+	enum { LARGE = 16 << 20 };
+	struct evbuffer *buf = evbuffer_new();
+	uint8_t pattern[251];
+	struct tls_client c;
+	struct server s;
+	struct files f;
+	size_t at = 0;
+
+	for (size_t i = 0; i < sizeof(pattern); i++)
+		pattern[i] = (uint8_t)i;
+	while (evbuffer_get_length(buf) < LARGE)
+		evbuffer_add(buf, pattern, sizeof(pattern));
+	https_new(&s, &f);
+	tls_connect(&c, &s, 0);
+	ck_assert_int_eq(tls_shake(&c), 0);
+	tls_send(&c, "POST /slow HTTP/1.0\r\n\r\n");
+	RUN_UNTIL(s.base, s.held != NULL);
+	jsl_http_stream_begin(s.held, JSL_HTTP_BYTES, NULL);
+	TLS_UNTIL(&c, count(&c, "\r\n\r\n") == 1);
+	jsl_http_stream_send(s.held, buf);
+	jsl_http_stream_end(s.held);
+	client_pause(s.base, 100);
+	RUN_UNTIL(s.base, take_pattern(&c, &at));
+	ck_assert(c.ended && at >= LARGE);
+	evbuffer_free(buf);
+	tls_close(&c);
+	server_free(&s);
+	files_deinit(&f);
+}
+END_TEST
+
 START_TEST(what_is_not_tls_gets_no_answer)
 {
 	struct jsl_http_stats stats;
@@ -417,6 +494,7 @@ END_TEST
 
 SUITE_MAIN("https", answers_behind_tls, refuses_behind_tls,
 	   pipelined_requests_are_answered_in_order, client_that_leaves_is_noticed,
+	   half_closed_client_gets_its_answer, large_answer_waits_for_its_client,
 	   what_is_not_tls_gets_no_answer, old_versions_are_refused,
 	   certificate_is_replaced_without_a_stop,
 	   key_with_a_pass_phrase_does_not_replace_the_old_one,
