@@ -11,6 +11,7 @@ fuzz_targets = \
 	%D%/fuzz_form \
 	%D%/fuzz_frame \
 	%D%/fuzz_gateway \
+	%D%/fuzz_http \
 	%D%/fuzz_job_request \
 	%D%/fuzz_journal \
 	%D%/fuzz_journal_files \
@@ -64,6 +65,8 @@ $(fuzz_targets): private AM_LDFLAGS += $(fuzz_ldflags)
 %C%_fuzz_gateway_SOURCES = %D%/fuzz_gateway.c $(fuzz_replay) $(fuzz_rows) $(fuzz_leader) \
 	%D%/http_answers.c %D%/http_answers.h
 %C%_fuzz_gateway_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
+%C%_fuzz_http_SOURCES = %D%/fuzz_http.c $(fuzz_replay) %D%/http_answers.c %D%/http_answers.h
+%C%_fuzz_http_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 %C%_fuzz_job_request_SOURCES = %D%/fuzz_job_request.c $(fuzz_replay)
 %C%_fuzz_job_request_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 %C%_fuzz_journal_SOURCES = %D%/fuzz_journal.c $(fuzz_replay) $(fuzz_rows)

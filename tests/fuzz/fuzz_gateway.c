@@ -34,10 +34,11 @@ enum operation {
 	 */
 	AS_ADMINISTRATOR = LEADER_OPERATION_END,
 	AS_KEY,
-	CONNECT, /* bytes as they are, on a new connection */
-	SEND,	 /* more of them */
-	REPLY,	 /* a Message in place of the store's next one */
-	META	 /* the JDKs of the worker */
+	CONNECT,   /* bytes as they are, on a new connection */
+	SEND,	   /* more of them */
+	REPLY,	   /* a Message in place of the store's next one */
+	META,	   /* the JDKs of the worker */
+	HALF_CLOSE /* the client sends no more */
 };
 
 struct world {
@@ -247,6 +248,7 @@ static void act(void *arg, struct fuzz_row row)
 			dial(x);
 		put(x, row.data, row.len);
 		break;
+	case HALF_CLOSE: (void)shutdown(x->fd, SHUT_WR); break;
 	case REPLY: x->reply = row; break;
 	case META: x->meta = row; break;
 	default: leader_act(&x->leader, row); break;
