@@ -24,7 +24,7 @@ static char *repeated(char c, size_t n)
 	return memset(calloc(1, n + 1), c, n);
 }
 
-START_TEST(the_gate_refuses_before_the_body)
+START_TEST(the_server_refuses_before_the_body)
 {
 	begin(PATIENT_MS);
 	tell_key(SECRET("A"), 1);
@@ -364,7 +364,7 @@ START_TEST(streams_and_waits_do_not_hold_up_a_drain)
 }
 END_TEST
 
-SUITE_MAIN("exchange", the_gate_refuses_before_the_body,
+SUITE_MAIN("exchange", the_server_refuses_before_the_body,
 	   only_a_complete_upload_reaches_the_leader,
 	   without_a_leader_it_tells_what_it_knows,
 	   an_accepted_job_is_reported_if_the_wait_fails,

@@ -237,7 +237,7 @@ void jsl_conf_secrets_deinit(struct jsl_conf_secrets *s)
 int jsl_conf_http_tokens(struct jsl_http_tokens *tokens, const char *path, char *errmsg,
 			 size_t errmsg_size)
 {
-	struct jsl_conf_secrets file;
+	struct jsl_conf_secrets file = {0};
 	int r = jsl_conf_read_tokens(&file, path, errmsg, errmsg_size);
 
 	if (r < 0)

@@ -81,11 +81,23 @@ static int take_head(struct jsl_http__conn *c, size_t len)
 	return status == 0 && c->http->draining ? 503 : status;
 }
 
+static void begin_request(struct jsl_http__conn *c, size_t head_len)
+{
+	int status = take_head(c, head_len);
+
+	if (status != 0)
+		jsl_http__refuse(&c->req, status);
+	else if (c->req.match.route->streams_body)
+		call_handler(c);
+	else
+		c->phase = JSL_HTTP__READING_BODY;
+}
+
 static void read_head(struct jsl_http__conn *c)
 {
 	struct jsl_http_req *req = &c->req;
 	struct jsl_http__str in = input(c);
-	int len, status;
+	int len;
 
 	/* Some old clients send an empty line behind a body (RFC 9112, 2.2). */
 	if (!req->skipped_line && in.len >= 2 && memcmp(in.p, "\r\n", 2) == 0) {
@@ -96,17 +108,12 @@ static void read_head(struct jsl_http__conn *c)
 	}
 	len = jsl_http__head_end(in.p, in.len, req->scanned);
 	req->scanned = in.len;
-	if (len == 0) {
-		c->closing |= c->eof;
-		return;
-	}
-	status = len < 0 ? -len : take_head(c, (size_t)len);
-	if (status != 0)
-		jsl_http__refuse(req, status);
-	else if (req->match.route->streams_body)
-		call_handler(c);
+	if (len > 0)
+		begin_request(c, (size_t)len);
+	else if (len < 0)
+		jsl_http__refuse(req, -len);
 	else
-		c->phase = JSL_HTTP__READING_BODY;
+		c->closing |= c->eof;
 }
 
 /* The body is malformed or too large. A handler that has the request loses it. */

@@ -37,7 +37,7 @@ struct jsl_http__rules {
 	size_t n_origins;
 };
 
-/** The route of a request, and what the rules say about its client. */
+/** The route of a request, and the facts about its client. */
 struct jsl_http__route_match {
 	const struct jsl_http_route *route; /* NULL: the path is unknown */
 	struct jsl_http__str segment;	    /* for its "{word}" */
