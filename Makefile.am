@@ -20,6 +20,7 @@ CLEANFILES =
 SUFFIXES =
 EXTRA_DIST = README COPYING NEWS .clang-format bootstrap check.sh demo.sh \
 	.containerignore deploy/Containerfile deploy/jsl-node.sh deploy/kubernetes/jsl.yaml \
+	deploy/nginx.conf \
 	deploy/prometheus-rules.yml doc/architecture.dot doc/architecture.md \
 	doc/architecture.svg doc/contributing.md doc/embedding.md doc/http.md \
 	doc/operating.md doc/performance.md doc/proofs.md doc/protocols.md doc/runner.md \

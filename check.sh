@@ -56,6 +56,7 @@ build_tests() {
 part() {
 	# shellcheck disable=SC2046
 	install_extra $(packages "$1")
+	unpack_nginx
 	case $1 in
 	plain)
 		build build/plain --enable-werror

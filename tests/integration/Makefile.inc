@@ -31,6 +31,7 @@ cluster_tests = \
 	%D%/join.sh \
 	%D%/leader_killed.sh \
 	%D%/names.sh \
+	%D%/nginx.sh \
 	%D%/notify.sh \
 	%D%/poison.sh \
 	%D%/refusals.sh \

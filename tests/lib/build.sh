@@ -57,6 +57,20 @@ install_extra() {
 		--no-install-recommends $known </dev/null || echo "could not install:$known" >&2
 }
 
+# unpack_nginx: puts Debian's nginx on the PATH, for tests/integration/nginx.sh. Installing the
+# package would start a web server on port 80, so it is only unpacked, into build/nginx.
+unpack_nginx() {
+	PATH=$PATH:$PWD/build/nginx/usr/sbin
+	[ ! -x /usr/sbin/nginx ] && ! command -v nginx >/dev/null && command -v apt-get >/dev/null ||
+		return 0
+	mkdir -p build/nginx
+	(
+		cd build/nginx &&
+			{ apt-get download -q nginx || { as_root apt-get update -q && apt-get download -q nginx; }; } &&
+			dpkg-deb -x nginx_*.deb .
+	) </dev/null || echo "could not unpack nginx" >&2
+}
+
 # build DIR [CONFIGURE-OPTION...]: runs configure and make in DIR. If DIR was configured with other
 # options, it is configured and built again. Without options, its configuration is kept.
 build() {
