@@ -14,7 +14,7 @@
 
 #include "base/cleanup.h"
 #include "app/store/backup/copy.h"
-#include "app/store/new_history.h"
+#include "app/store/restore.h"
 #include "store_leader.h"
 
 #define WALL_US UINT64_C(1800000000000000)
@@ -42,7 +42,7 @@ static void act(struct leader *l, enum leader_operation what, const struct jsl_b
 					.len = jsl_blob_len(data)});
 }
 
-static void ask(struct leader *l, Store__RpcRequest__Kind kind)
+static void send_rpc(struct leader *l, Store__RpcRequest__Kind kind)
 {
 	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
 	Store__Message m = STORE__MESSAGE__INIT;
@@ -66,9 +66,9 @@ static void lead(const struct jsl_restored *restored)
 		act(&l, LEADER_CHANGE, NULL);
 	}
 	for (int i = 0; i < 3; i++) {
-		ask(&l, STORE__RPC_REQUEST__KIND__LIST);
-		ask(&l, STORE__RPC_REQUEST__KIND__FUNCTIONS);
-		ask(&l, STORE__RPC_REQUEST__KIND__KEYS);
+		send_rpc(&l, JSL_STORE_RPC(LIST));
+		send_rpc(&l, JSL_STORE_RPC(FUNCTIONS));
+		send_rpc(&l, JSL_STORE_RPC(KEYS));
 		act(&l, LEADER_COMMIT, NULL);
 		act(&l, LEADER_FINISH, NULL);
 		act(&l, LEADER_PASS, NULL);
@@ -76,7 +76,7 @@ static void lead(const struct jsl_restored *restored)
 	leader_deinit(&l);
 }
 
-/* Returns what the check of the file says. */
+/* Returns the result of jsl_backup_check(). */
 static int restore(const uint8_t *file, size_t len)
 {
 	char why[JSL_BACKUP_WHY_MAX] = "";

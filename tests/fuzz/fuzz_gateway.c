@@ -135,7 +135,8 @@ static void ask(void *arg, struct jsl_blob *data)
 /* The numbers of questions are random, so a replaced answer keeps its number. */
 static void pass_reply(struct world *x)
 {
-	jsl_autounref struct jsl_blob *data = leader_pop(&x->leader.told), *packed = NULL;
+	jsl_autounref struct jsl_blob *data = leader_pop(&x->leader.replies),
+				      *packed = NULL;
 	jsl_autorelease Store__Message *real =
 		jsl_store_unpack(&store__message__descriptor, jsl_store_bytes(data));
 	jsl_autorelease Store__Message *other =
@@ -161,7 +162,7 @@ static void settle(struct world *x)
 	     turn++, idle++) {
 		MUST(event_base_loop(x->base, EVLOOP_NONBLOCK) >= 0);
 		leader_act(&x->leader, (struct fuzz_row){.operation = LEADER_COMMIT});
-		for (; x->leader.told.n > 0; idle = 0)
+		for (; x->leader.replies.n > 0; idle = 0)
 			pass_reply(x);
 		while (x->fd >= 0 && evbuffer_read(x->received, x->fd, -1) > 0)
 			idle = 0;

@@ -38,15 +38,10 @@ static void write_snapshot(void *file, struct fuzz_row row)
 
 static struct jsl_blob *save(const struct jsl_state *st)
 {
-	struct jsl_state_snapshot s = {0};
-	struct jsl_blob *blob;
+	struct jsl_blob *blob = jsl_state_save(st);
 
 	jsl_state_check(st);
-	MUST(jsl_state_snapshot_begin(&s, st) == 0);
-	blob = jsl_blob_new(NULL, s.size);
 	MUST(blob != NULL);
-	MUST(jsl_state_snapshot_write(&s, jsl_blob_fill(blob), SIZE_MAX) == s.size);
-	jsl_state_snapshot_deinit(&s);
 	return blob;
 }
 
@@ -107,8 +102,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	MUST(fclose(file) == 0 && jsl_state_init(&x.state, 1) == 0);
 	x.error =
 		jsl_state_load(&x.state, (ProtobufCBinaryData){len, (uint8_t *)snapshot});
-	/* No cluster counts so far, and a snapshot may not count further. */
-	if ((x.state.number | x.state.mark) < INT64_MAX - FUZZ_ROWS_MAX)
+	/* A snapshot refuses counters above INT64_MAX; no real cluster gets that far. */
+	if ((x.state.last_number | x.state.last_end_seq) < INT64_MAX - FUZZ_ROWS_MAX)
 		fuzz_rows(data, size, take_command, &x);
 	if (x.error == 0)
 		take_command(&x, (struct fuzz_row){.operation = COMMAND});

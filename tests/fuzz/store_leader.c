@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* A store with all that it talks to; see store_leader.h. */
+/* A store with its surroundings; see store_leader.h. */
 
 #include <string.h>
 
@@ -36,12 +36,12 @@ static int append(void *arg, struct jsl_blob *data)
 	return 0;
 }
 
-static void ask(void *arg, struct jsl_blob *data)
+static void send_to_leader(void *arg, struct jsl_blob *data)
 {
 	push(&((struct leader *)arg)->outputs, data);
 }
 
-static void tell(void *arg, uint64_t session, uint64_t to, struct jsl_blob *data)
+static void send_to(void *arg, uint64_t session, uint64_t to, struct jsl_blob *data)
 {
 	jsl_autorelease Store__Message *m =
 		jsl_store_unpack(&store__message__descriptor, jsl_store_bytes(data));
@@ -51,7 +51,7 @@ static void tell(void *arg, uint64_t session, uint64_t to, struct jsl_blob *data
 	if (m->rpc_reply != NULL)
 		MUST((m->rpc_reply->code == STORE__CODE__OK) ==
 		     (m->rpc_reply->detail == NULL));
-	push(to == GATEWAY ? &l->told : &l->reads, data);
+	push(to == GATEWAY ? &l->replies : &l->reads, data);
 }
 
 static bool claim(void *arg, uint64_t session, uint32_t share)
@@ -230,9 +230,9 @@ void leader_act(void *arg, struct fuzz_row row)
 
 void leader_init(struct leader *l)
 {
-	static const struct jsl_store_io io = {append, ask,	   tell,
-					       claim,  queue,	   queue_stats,
-					       output, use_format, lease_ms};
+	static const struct jsl_store_io io = {append, send_to_leader, send_to,
+					       claim,  queue,	       queue_stats,
+					       output, use_format,     lease_ms};
 	struct jsl_store_opts opts = {
 		.io = &io, .arg = l, .max_bytes = MAX_BYTES, .keep_ms = KEEP_MS};
 
@@ -250,7 +250,7 @@ void leader_deinit(struct leader *l)
 	jsl_store_free(l->store);
 	jsl_store_free(l->follower);
 	drop_all(&l->commands);
-	drop_all(&l->told);
+	drop_all(&l->replies);
 	drop_all(&l->reads);
 	drop_all(&l->outputs);
 }

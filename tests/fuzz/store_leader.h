@@ -28,10 +28,10 @@ struct leader {
 	struct jsl_store *store, *follower;
 	struct jsl_store_time time;
 	uint64_t epoch;
-	struct jsl_order commands;    /* blobs on their way to the journal */
-	struct jsl_order told, reads; /* to the gateway, and to the worker */
-	struct jsl_order outputs;     /* from the worker */
-	struct jsl_queue_message run; /* SUBMIT or STARTED; kind 0: the slot is free */
+	struct jsl_order commands;	 /* blobs on their way to the journal */
+	struct jsl_order replies, reads; /* to the gateway, and to the worker */
+	struct jsl_order outputs;	 /* from the worker */
+	struct jsl_queue_message run;	 /* SUBMIT or STARTED; kind 0: the slot is free */
 };
 
 void leader_init(struct leader *l);

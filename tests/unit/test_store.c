@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* What the store promises to clients, rule by rule, in the cluster of sim.h. */
+/* The promises of the store, rule by rule, in the cluster of sim.h. */
 
 #include <stdio.h>
 #include <string.h>
@@ -15,7 +15,7 @@ START_TEST(l14_reads_and_calls_write_nothing)
 	begin();
 	EXPECT(sim_draft(KIND(LIST), NULL), OK);
 	d = sim_draft_job(NULL, "plain", "10 1 x");
-	d->question.kind = KIND(CALL);
+	d->rpc.kind = KIND(CALL);
 	ck_assert_int_eq(sim_await(d, 0)->jobs[0]->whole->status, JSL_STATUS_OK);
 	PASS(120000);
 	for (size_t i = 0; i < VOTERS; i++)
@@ -24,7 +24,7 @@ START_TEST(l14_reads_and_calls_write_nothing)
 }
 END_TEST
 
-START_TEST(s1_an_idempotency_key_names_one_job_of_one_client)
+START_TEST(s1_an_idempotency_key_names_one_job_of_one_owner)
 {
 	const char *keys[] = {"a", "a", "b"};
 	struct jsl_queue_id ids[3];
@@ -56,7 +56,7 @@ START_TEST(s1_a_deposed_leader_brings_no_deleted_key_back)
 	old = sim_leader();
 	for (struct sim_node *n = sim.nodes; n < sim.nodes + VOTERS; n++)
 		n->paused_until = n != old ? sim.now + MS(20) : 0;
-	sim_ask(&sim.nodes[PEERS], sim_draft_key("a"), 0, ignore, NULL);
+	sim_send(&sim.nodes[PEERS], sim_draft_key("a"), 0, ignore, NULL);
 	PASS(10);
 	old->cut_until = sim.now + MS(10000);
 	sim_disconnect(old, 0);
@@ -202,7 +202,7 @@ static size_t runs_until_quarantine(uint32_t format)
 	do {
 		PASS(5000);
 		restart_all();
-	} while (look(id, 5000)->job->mark == 0 && sim.n_runs < 20);
+	} while (look(id, 5000)->job->end_seq == 0 && sim.n_runs < 20);
 	ck_assert_int_eq(ended(id)->job->status, JSL_STATUS_QUARANTINED);
 	runs = sim.n_runs;
 	sim_deinit();
@@ -342,7 +342,7 @@ START_TEST(s5_a_long_outage_deletes_no_job)
 }
 END_TEST
 
-START_TEST(s9_priorities_order_the_jobs_of_a_client)
+START_TEST(s9_priorities_order_the_jobs_of_an_owner)
 {
 	struct jsl_queue_id low, high;
 	struct sim_draft *d;
@@ -364,8 +364,8 @@ END_TEST
 static void flood(const char *key, const char *input, int n)
 {
 	for (int i = 0; i < n; i++)
-		sim_ask(&sim.nodes[PEERS], sim_draft_job(key, "plain", input), 0, ignore,
-			NULL);
+		sim_send(&sim.nodes[PEERS], sim_draft_job(key, "plain", input), 0, ignore,
+			 NULL);
 }
 
 /* As /compileandrun does. */
@@ -395,7 +395,7 @@ static double part_of(const char *text, uint64_t from)
 	return (double)sum / (double)(sim.now - from) / ALL_SLOTS;
 }
 
-/* The key that was alone at first owes nothing for that. */
+/* The key that was alone at first is not charged for that time. */
 START_TEST(t8_shares_hold_for_long_and_short_programs)
 {
 	uint64_t from;
@@ -446,7 +446,7 @@ START_TEST(s10_the_first_case_goes_alone_until_it_has_compiled)
 }
 END_TEST
 
-START_TEST(s12_without_a_majority_a_question_ends_after_10_s)
+START_TEST(s12_without_a_majority_an_rpc_ends_after_10_s)
 {
 	uint64_t from;
 
@@ -467,39 +467,39 @@ static void count(void *arg, const Store__RpcReply *a)
 	*(size_t *)arg += a->n_jobs;
 }
 
-START_TEST(s12_large_answers_wait_until_the_gateway_reads)
+START_TEST(s12_large_replies_wait_until_the_gateway_reads)
 {
-	size_t answers = 0;
+	size_t replies = 0;
 	struct jsl_queue_id id;
 
 	begin();
 	ended(id = run(NULL, "1 250000 x"));
 	for (int i = 0; i < 40; i++)
-		sim_ask(&sim.nodes[PEERS], about(KIND(JOB), NULL, id), 0, count,
-			&answers);
+		sim_send(&sim.nodes[PEERS], about(KIND(JOB), NULL, id), 0, count,
+			 &replies);
 	sim.nodes[PEERS].paused_until = sim.now + MS(200);
 	PASS(100);
 	ck_assert_uint_lt(on_the_way_to(&sim.nodes[PEERS]), JSL_STORE_WINDOW + 600000);
 	PASS(500);
-	ck_assert_uint_eq(answers, 40);
+	ck_assert_uint_eq(replies, 40);
 	sim_deinit();
 }
 END_TEST
 
-START_TEST(s6_a_call_whose_answer_is_lost_runs_once)
+START_TEST(s6_a_call_whose_reply_is_lost_runs_once)
 {
 	struct sim_draft *d;
-	size_t answers = 0;
+	size_t replies = 0;
 
 	begin();
 	d = sim_draft_job(NULL, "plain", "10 1 x");
-	d->question.kind = KIND(CALL);
-	sim_ask(&sim.nodes[PEERS], d, 0, count, &answers);
+	d->rpc.kind = KIND(CALL);
+	sim_send(&sim.nodes[PEERS], d, 0, count, &replies);
 	sim.nodes[PEERS].paused_until = sim.now + MS(200);
 	PASS(100);
 	sim_disconnect(&sim.nodes[PEERS], 0);
 	PASS(1000);
-	ck_assert(answers == 1 && sim.n_runs == 1);
+	ck_assert(replies == 1 && sim.n_runs == 1);
 	sim_deinit();
 }
 END_TEST
@@ -514,25 +514,25 @@ START_TEST(s13_lists_have_pages_and_filters)
 		ended(submit(sim_draft_job(NULL, i % 2 ? "broken" : "plain", "1 1 x")));
 	occupy(1);
 	d = sim_draft(KIND(LIST), NULL);
-	d->question.status = (char *)"failed";
-	JSL_STORE_SET(&d->question, limit, 2);
+	d->rpc.status = (char *)"failed";
+	JSL_STORE_SET(&d->rpc, limit, 2);
 	a = sim_await(d, 0);
 	ck_assert(a->n_jobs == 2 && a->has_next);
-	ck_assert(a->jobs[0]->job->mark == 6 && a->jobs[1]->job->mark == 4);
-	JSL_STORE_SET(&d->question, before, a->next);
+	ck_assert(a->jobs[0]->job->end_seq == 6 && a->jobs[1]->job->end_seq == 4);
+	JSL_STORE_SET(&d->rpc, before, a->next);
 	a = sim_await(d, 0);
-	ck_assert(a->n_jobs == 1 && !a->has_next && a->jobs[0]->job->mark == 2);
-	JSL_STORE_SET(&d->question, since, 7);
+	ck_assert(a->n_jobs == 1 && !a->has_next && a->jobs[0]->job->end_seq == 2);
+	JSL_STORE_SET(&d->rpc, since, 7);
 	EXPECT(d, BAD_REQUEST);
 	sim_deinit();
 }
 END_TEST
 
-static const Store__RpcReply *since(const char *key, uint64_t mark, uint64_t wait_ms)
+static const Store__RpcReply *since(const char *key, uint64_t end_seq, uint64_t wait_ms)
 {
 	struct sim_draft *d = sim_draft(KIND(LIST), key);
 
-	JSL_STORE_SET(&d->question, since, mark);
+	JSL_STORE_SET(&d->rpc, since, end_seq);
 	return sim_await(d, MS(wait_ms));
 }
 
@@ -594,10 +594,10 @@ START_TEST(s17_new_fields_wait_for_the_last_voter)
 }
 END_TEST
 
-START_TEST(s19_questions_and_calls_wait_longer_with_a_long_lease)
+START_TEST(s19_rpcs_and_calls_wait_longer_with_a_long_lease)
 {
 	struct sim_draft *d;
-	size_t answers = 0;
+	size_t replies = 0;
 
 	sim_init(1);
 	sim.lease_ms = 8000;
@@ -605,12 +605,12 @@ START_TEST(s19_questions_and_calls_wait_longer_with_a_long_lease)
 	sim.service_us = MS(7000);
 	run(NULL, "1 1 x");
 	d = sim_draft_job(NULL, "plain", "40000 1 call");
-	d->question.kind = KIND(CALL);
-	sim_ask(&sim.nodes[PEERS], d, 0, count, &answers);
+	d->rpc.kind = KIND(CALL);
+	sim_send(&sim.nodes[PEERS], d, 0, count, &replies);
 	PASS(10000);
 	sim_disconnect(&sim.nodes[PEERS], 0);
 	PASS(80000);
-	ck_assert(answers == 1 && sim.n_runs == 2);
+	ck_assert(replies == 1 && sim.n_runs == 2);
 	sim_deinit();
 }
 END_TEST
@@ -656,7 +656,7 @@ START_TEST(r18_jobs_run_once_on_slow_machines)
 }
 END_TEST
 
-START_TEST(s19_questions_wait_longer_after_a_slow_commit)
+START_TEST(s19_rpcs_wait_longer_after_a_slow_commit)
 {
 	begin();
 	for (uint64_t ms = 6000; ms <= 12000; ms += 6000) {
@@ -696,7 +696,7 @@ START_TEST(s14_a_key_sees_only_its_own_jobs)
 }
 END_TEST
 
-/* Returns the microseconds until the answer. */
+/* Returns the microseconds until the reply. */
 static uint64_t make_key_beside_paused_gateway(const char *name, uint64_t pause_ms)
 {
 	uint64_t began = sim.now;
@@ -779,13 +779,13 @@ static void begin_with_quota(uint32_t waiting, uint32_t per_minute)
 	EXPECT(d, OK);
 }
 
-static void ask_with_key(Store__RpcRequest__Kind kind, const char *input,
-			 size_t *accepted)
+static void send_with_key(Store__RpcRequest__Kind kind, const char *input,
+			  size_t *accepted)
 {
 	struct sim_draft *d = sim_draft_job("a", "plain", input);
 
-	d->question.kind = kind;
-	sim_ask(&sim.nodes[PEERS], d, 0, count, accepted);
+	d->rpc.kind = kind;
+	sim_send(&sim.nodes[PEERS], d, 0, count, accepted);
 }
 
 START_TEST(s14_quotas_hold_for_requests_that_a_dead_leader_got)
@@ -795,8 +795,8 @@ START_TEST(s14_quotas_hold_for_requests_that_a_dead_leader_got)
 
 		begin_with_quota(100, 2);
 		for (int i = 0; i < 5; i++)
-			ask_with_key(calls ? KIND(CALL) : KIND(SUBMIT), "1 1 x",
-				     &accepted);
+			send_with_key(calls ? KIND(CALL) : KIND(SUBMIT), "1 1 x",
+				      &accepted);
 		sim_crash(sim_leader());
 		PASS(5000);
 		ck_assert_uint_eq(accepted, 2);
@@ -812,7 +812,7 @@ START_TEST(s14_a_new_leader_refuses_no_call_that_runs)
 
 	begin_with_quota(1, 100);
 	for (int i = 0; i < ALL_SLOTS; i++) {
-		ask_with_key(KIND(CALL), "5000 1 x", &accepted);
+		send_with_key(KIND(CALL), "5000 1 x", &accepted);
 		PASS(50);
 	}
 	sim.nodes[PEERS - 1].paused_until = sim.now + MS(400); /* it reports late */
@@ -832,9 +832,9 @@ START_TEST(s14_requests_count_once_when_a_link_breaks)
 	occupy(ALL_SLOTS - 1);
 	PASS(100);
 	sim.sync_us = MS(2000);
-	ask_with_key(KIND(CALL), "3000 1 x", &accepted);
-	ask_with_key(KIND(CALL), "1 1 x", &accepted);
-	ask_with_key(KIND(SUBMIT), "1 1 x", &accepted);
+	send_with_key(KIND(CALL), "3000 1 x", &accepted);
+	send_with_key(KIND(CALL), "1 1 x", &accepted);
+	send_with_key(KIND(SUBMIT), "1 1 x", &accepted);
 	PASS(20);
 	sim_disconnect(&sim.nodes[PEERS], 0);
 	PASS(9000);
@@ -845,7 +845,7 @@ START_TEST(s14_requests_count_once_when_a_link_breaks)
 }
 END_TEST
 
-START_TEST(s15_the_largest_client_loses_its_oldest_jobs)
+START_TEST(s15_the_largest_owner_loses_its_oldest_jobs)
 {
 	struct jsl_queue_id modest, oldest, newest;
 	int accepted = 0;
@@ -887,7 +887,7 @@ START_TEST(about_tells_why_a_worker_is_unfit)
 END_TEST
 
 SUITE_MAIN("store", l14_reads_and_calls_write_nothing,
-	   s1_an_idempotency_key_names_one_job_of_one_client,
+	   s1_an_idempotency_key_names_one_job_of_one_owner,
 	   s1_a_deposed_leader_brings_no_deleted_key_back,
 	   s2_a_cancelled_job_has_its_output_so_far,
 	   s3_cases_share_the_output_and_are_compared_whole,
@@ -899,21 +899,21 @@ SUITE_MAIN("store", l14_reads_and_calls_write_nothing,
 	   q6_unseen_deaths_have_a_limit_of_their_own,
 	   q6_seen_deaths_count_beside_unseen_ones,
 	   q6_a_job_runs_alone_after_an_unseen_death,
-	   s9_priorities_order_the_jobs_of_a_client,
+	   s9_priorities_order_the_jobs_of_an_owner,
 	   t8_shares_hold_for_long_and_short_programs,
 	   s10_the_first_case_goes_alone_until_it_has_compiled,
-	   s12_without_a_majority_a_question_ends_after_10_s,
-	   s12_large_answers_wait_until_the_gateway_reads,
-	   s6_a_call_whose_answer_is_lost_runs_once, s13_lists_have_pages_and_filters,
+	   s12_without_a_majority_an_rpc_ends_after_10_s,
+	   s12_large_replies_wait_until_the_gateway_reads,
+	   s6_a_call_whose_reply_is_lost_runs_once, s13_lists_have_pages_and_filters,
 	   s14_a_key_sees_only_its_own_jobs, s14_quotas_and_limits_of_a_key_hold,
 	   s14_quotas_hold_for_requests_that_a_dead_leader_got,
 	   s14_a_new_leader_refuses_no_call_that_runs,
 	   s14_requests_count_once_when_a_link_breaks,
 	   s14_a_new_key_works_at_every_gateway,
-	   s15_the_largest_client_loses_its_oldest_jobs,
+	   s15_the_largest_owner_loses_its_oldest_jobs,
 	   s13_a_reader_hears_once_that_it_has_missed_jobs,
 	   s14_a_new_leader_lets_gateways_find_it_before_a_new_key,
 	   s17_new_fields_wait_for_the_last_voter,
-	   s19_questions_and_calls_wait_longer_with_a_long_lease,
-	   s19_questions_wait_longer_after_a_slow_commit,
-	   r18_jobs_run_once_on_slow_machines, about_tells_why_a_worker_is_unfit)
+	   s19_rpcs_and_calls_wait_longer_with_a_long_lease,
+	   s19_rpcs_wait_longer_after_a_slow_commit, r18_jobs_run_once_on_slow_machines,
+	   about_tells_why_a_worker_is_unfit)

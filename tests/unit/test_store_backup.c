@@ -7,14 +7,14 @@
 
 #include "app/store/backup/copy.h"
 #include "../sim/store/steps.h"
-#include "app/store/new_history.h"
+#include "app/store/restore.h"
 #include "app/store/store_int.h"
 
 #define GATEWAY	   (&sim.nodes[PEERS])
 #define LARGE_JOBS 24 /* of 500 KB: three windows */
 
 struct reader {
-	struct jsl_store_rpc *question; /* NULL: it has its answer */
+	struct jsl_store_rpc *rpc; /* NULL: it has its reply */
 	struct jsl_backup_copy copy;
 	unsigned beginnings;
 	Store__Code code;
@@ -35,22 +35,22 @@ static void on_end(void *arg, const Store__RpcReply *a)
 {
 	struct reader *r = arg;
 
-	r->question = NULL;
+	r->rpc = NULL;
 	r->code = a->code;
 	snprintf(r->detail, sizeof(r->detail), "%s", a->detail != NULL ? a->detail : "");
 	r->file = jsl_backup_copy_finish(&r->copy, &r->len);
 }
 
-static void ask_for_backup(struct reader *r)
+static void request_backup(struct reader *r)
 {
 	*r = (struct reader){0};
-	r->question = sim_ask(GATEWAY, sim_draft(KIND(BACKUP), NULL), 0, on_end, r);
-	jsl_store_rpc_read_pieces(r->question, on_piece, r);
+	r->rpc = sim_send(GATEWAY, sim_draft(KIND(BACKUP), NULL), 0, on_end, r);
+	jsl_store_rpc_read_pieces(r->rpc, on_piece, r);
 }
 
 static void await_pieces(const struct reader *r, size_t bytes)
 {
-	while (r->question != NULL && r->copy.len < bytes)
+	while (r->rpc != NULL && r->copy.len < bytes)
 		ck_assert_msg(sim_run_for(100), "%s", sim.failure);
 }
 
@@ -63,22 +63,6 @@ static struct jsl_backup await_backup(const struct reader *r)
 	ck_assert_msg(r->code == CODE(OK), "%s", r->detail);
 	ck_assert_msg(jsl_backup_check(r->file, r->len, &b, why) == 0, "%s", why);
 	return b;
-}
-
-static uint64_t hash_of_leader(void)
-{
-	struct jsl_store *s = sim_leader()->store;
-	struct jsl_state_snapshot snapshot = {0};
-	ProtobufCBinaryData bytes;
-	uint64_t hash;
-
-	ck_assert_int_eq(jsl_state_snapshot_begin(&snapshot, &s->state), 0);
-	bytes.data = malloc(snapshot.size);
-	bytes.len = jsl_state_snapshot_write(&snapshot, bytes.data, SIZE_MAX);
-	hash = sim_hash(bytes);
-	jsl_state_snapshot_deinit(&snapshot);
-	free(bytes.data);
-	return hash;
 }
 
 static uint64_t hash_of(struct jsl_backup b)
@@ -100,15 +84,15 @@ static struct jsl_queue_id begin_large(void)
 START_TEST(s18_a_backup_has_the_state_of_its_beginning)
 {
 	struct jsl_queue_id last = begin_large();
-	uint64_t before = hash_of_leader();
+	uint64_t before = sim_state_hash(sim_leader());
 	struct reader r;
 
-	ask_for_backup(&r);
+	request_backup(&r);
 	await_pieces(&r, 1);
 	GATEWAY->paused_until = sim.now + MS(200);
-	sim_ask(GATEWAY + 1, about(KIND(DELETE), NULL, last), 0, ignore, NULL);
+	sim_send(GATEWAY + 1, about(KIND(DELETE), NULL, last), 0, ignore, NULL);
 	PASS(100);
-	ck_assert(hash_of_leader() != before && r.question != NULL);
+	ck_assert(sim_state_hash(sim_leader()) != before && r.rpc != NULL);
 	ck_assert_uint_eq(await_backup(&r).jobs, LARGE_JOBS);
 	ck_assert_uint_eq(hash_of(await_backup(&r)), before);
 	free(r.file);
@@ -116,16 +100,16 @@ START_TEST(s18_a_backup_has_the_state_of_its_beginning)
 }
 END_TEST
 
-START_TEST(s18_other_answers_overtake_a_backup)
+START_TEST(s18_other_replies_overtake_a_backup)
 {
 	struct reader r;
 
 	begin_large();
-	ask_for_backup(&r);
-	sim_ask(GATEWAY, sim_draft(KIND(LIST), NULL), 0, ignore, NULL);
+	request_backup(&r);
+	sim_send(GATEWAY, sim_draft(KIND(LIST), NULL), 0, ignore, NULL);
 	GATEWAY->paused_until = sim.now + MS(200);
 	PASS(100);
-	ck_assert_uint_eq(sim_leader()->store->session.waiters.count, 1);
+	ck_assert_uint_eq(sim_leader()->store->session.rpcs.by_number.count, 1);
 	ck_assert_uint_lt(on_the_way_to(GATEWAY), JSL_STORE_WINDOW);
 	await_backup(&r);
 	free(r.file);
@@ -138,10 +122,10 @@ START_TEST(s18_a_new_leader_begins_the_backup_again)
 	struct reader r;
 
 	begin_large();
-	ask_for_backup(&r);
+	request_backup(&r);
 	await_pieces(&r, 1);
 	GATEWAY->paused_until = sim.now + MS(200);
-	sim_ask(GATEWAY + 1, sim_draft_job(NULL, "plain", "50000 1 x"), 0, ignore, NULL);
+	sim_send(GATEWAY + 1, sim_draft_job(NULL, "plain", "50000 1 x"), 0, ignore, NULL);
 	PASS(100);
 	sim_crash(sim_leader());
 	ck_assert_uint_eq(await_backup(&r).jobs, LARGE_JOBS + 1);
@@ -151,7 +135,7 @@ START_TEST(s18_a_new_leader_begins_the_backup_again)
 }
 END_TEST
 
-START_TEST(s18_a_backup_may_take_longer_than_a_question)
+START_TEST(s18_a_backup_may_take_longer_than_an_rpc)
 {
 	uint64_t from;
 	struct reader r;
@@ -159,7 +143,7 @@ START_TEST(s18_a_backup_may_take_longer_than_a_question)
 	begin_large();
 	sim.service_us = MS(2000);
 	from = sim.now;
-	ask_for_backup(&r);
+	request_backup(&r);
 	await_backup(&r);
 	ck_assert_uint_gt(sim.now - from, JSL_STORE_CLIENT_TIMEOUT_US);
 	free(r.file);
@@ -175,17 +159,17 @@ START_TEST(s18_backups_are_for_administrators_and_few_at_a_time)
 	make_key("a", 1);
 	EXPECT(sim_draft(KIND(BACKUP), "a"), FORBIDDEN);
 	for (size_t i = 0; i < 5; i++)
-		ask_for_backup(&r[i]);
+		request_backup(&r[i]);
 	await_pieces(&r[4], 1);
 	ck_assert_int_eq(r[4].code, CODE(FULL));
-	jsl_store_client_forget(GATEWAY->store_client, r[0].question);
+	jsl_store_client_forget(GATEWAY->store_client, r[0].rpc);
 	jsl_backup_copy_deinit(&r[0].copy);
-	ask_for_backup(&r[4]);
+	request_backup(&r[4]);
 	for (size_t i = 1; i < 5; i++) {
 		ck_assert_uint_eq(await_backup(&r[i]).keys, 1);
 		free(r[i].file);
 	}
-	ck_assert_uint_eq(sim_leader()->store->session.n_backups, 0);
+	ck_assert_uint_eq(sim_leader()->store->session.rpcs.n_backups, 0);
 	sim_deinit();
 }
 END_TEST
@@ -201,7 +185,7 @@ static void restore(void)
 	struct jsl_backup b;
 	struct reader r;
 
-	ask_for_backup(&r);
+	request_backup(&r);
 	b = await_backup(&r);
 	ck_assert_int_eq(
 		jsl_store_restore((ProtobufCBinaryData){b.state_len, (uint8_t *)b.state},
@@ -244,7 +228,7 @@ START_TEST(s20_unfinished_jobs_run_again_as_new_ones)
 }
 END_TEST
 
-START_TEST(s20_marks_go_on_above_those_that_readers_hold)
+START_TEST(s20_end_seqs_go_on_above_those_that_readers_hold)
 {
 	const Store__RpcReply *a;
 	struct sim_draft *d;
@@ -253,14 +237,14 @@ START_TEST(s20_marks_go_on_above_those_that_readers_hold)
 	make_key("a", 1);
 	ended(run("a", "1 1 x"));
 	restore();
-	ck_assert_uint_eq(ended(run("a", "1 1 x"))->job->mark, RESTORED_US + 1);
+	ck_assert_uint_eq(ended(run("a", "1 1 x"))->job->end_seq, RESTORED_US + 1);
 	d = sim_draft(KIND(LIST), "a");
-	JSL_STORE_SET(&d->question, since, 50); /* of a job that ended after the backup */
+	JSL_STORE_SET(&d->rpc, since, 50); /* of a job that ended after the backup */
 	a = sim_await(d, 0);
 	ck_assert(a->n_jobs == 1 && a->missed);
-	d->question.since = a->next;
+	d->rpc.since = a->next;
 	ck_assert(!sim_await(d, 0)->missed);
-	d->question.since = 0;
+	d->rpc.since = 0;
 	ck_assert_uint_eq(sim_await(d, 0)->n_jobs, 2);
 	sim_deinit();
 }
@@ -323,7 +307,7 @@ START_TEST(s18_each_cut_and_each_flipped_bit_is_refused)
 
 	begin();
 	ended(run(NULL, "1 1 x"));
-	ask_for_backup(&r);
+	request_backup(&r);
 	await_backup(&r);
 	refuses(r.file, 0, JSL_E_CORRUPT, "is empty");
 	for (size_t len = 1; len < r.len; len++)
@@ -345,11 +329,11 @@ START_TEST(s18_each_cut_and_each_flipped_bit_is_refused)
 END_TEST
 
 SUITE_MAIN("backups", s18_a_backup_has_the_state_of_its_beginning,
-	   s18_other_answers_overtake_a_backup, s18_a_new_leader_begins_the_backup_again,
-	   s18_a_backup_may_take_longer_than_a_question,
+	   s18_other_replies_overtake_a_backup, s18_a_new_leader_begins_the_backup_again,
+	   s18_a_backup_may_take_longer_than_an_rpc,
 	   s18_backups_are_for_administrators_and_few_at_a_time,
 	   s20_unfinished_jobs_run_again_as_new_ones,
-	   s20_marks_go_on_above_those_that_readers_hold,
+	   s20_end_seqs_go_on_above_those_that_readers_hold,
 	   s20_delays_and_keep_ms_go_on_where_they_were,
 	   l28_a_gateway_forgets_the_keys_of_another_history,
 	   s18_each_cut_and_each_flipped_bit_is_refused)

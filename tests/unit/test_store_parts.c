@@ -77,7 +77,20 @@ START_TEST(outputs_are_compared_in_three_ways)
 }
 END_TEST
 
-START_TEST(s15_a_result_fits_any_room)
+START_TEST(s10_the_id_of_a_run_has_its_job_and_its_case)
+{
+	const uint8_t job[JSL_STORE_ID_LEN] = "random 14 byte";
+	struct jsl_queue_id run = jsl_store_run_id(job, 0x0301);
+
+	ck_assert_mem_eq(run.bytes, "random 14 byte\x03\x01", JSL_STORE_ID_LEN);
+	ck_assert_uint_eq(jsl_store_case_index(run.bytes), 0x0301);
+	ck_assert(jsl_store_is_job_id(job) && !jsl_store_is_job_id(run.bytes));
+	run = jsl_store_job_id(run.bytes);
+	ck_assert_mem_eq(run.bytes, job, JSL_STORE_ID_LEN);
+}
+END_TEST
+
+START_TEST(s15_a_result_fits_any_size)
 {
 	static char x[3000];
 	const char *names[] = {x + 2700, x + 2700};
@@ -145,7 +158,7 @@ static int apply(struct jsl_store *s, int kind, uint32_t status, size_t missing)
 START_TEST(s1_the_first_end_is_the_only_one)
 {
 	struct jsl_store *s = new_store();
-	const struct jsl_state_job *job;
+	const struct jsl_state_job *stored;
 
 	apply(s, STORE__COMMAND__KIND__SUBMIT, JSL_STORE_WAITING, 0);
 	apply(s, STORE__COMMAND__KIND__DELETE, 0, 0);
@@ -153,8 +166,8 @@ START_TEST(s1_the_first_end_is_the_only_one)
 	apply(s, STORE__COMMAND__KIND__SUBMIT, JSL_STORE_WAITING, 0);
 	ck_assert_int_eq(apply(s, STORE__COMMAND__KIND__END, JSL_STATUS_SIGNAL, 0), 0);
 	ck_assert_uint_eq(jsl_store_stats(s).jobs, 1);
-	job = jsl_order_at(&s->state.jobs.by_number, 0);
-	ck_assert(job->record->status == JSL_STATUS_OK && job->record->mark == 1);
+	stored = jsl_order_at(&s->state.jobs.by_number, 0);
+	ck_assert(stored->job->status == JSL_STATUS_OK && stored->job->end_seq == 1);
 	jsl_store_free(s);
 }
 END_TEST
@@ -212,7 +225,8 @@ START_TEST(s16_a_snapshot_has_the_state_of_its_beginning_or_is_refused)
 END_TEST
 
 SUITE_MAIN("parts of the store", an_order_knows_each_rank,
-	   outputs_are_compared_in_three_ways, s15_a_result_fits_any_room,
+	   outputs_are_compared_in_three_ways,
+	   s10_the_id_of_a_run_has_its_job_and_its_case, s15_a_result_fits_any_size,
 	   s1_the_first_end_is_the_only_one,
 	   s17_half_a_command_or_an_unknown_one_stops_the_voter,
 	   s16_a_snapshot_has_the_state_of_its_beginning_or_is_refused)

@@ -24,7 +24,7 @@
 #include "app/daemon/daemon.h"
 #include "app/peer/restore.h"
 #include "app/store/backup/file.h"
-#include "app/store/new_history.h"
+#include "app/store/restore.h"
 #include "base/clock.h"
 
 #define MB	 (UINT64_C(1) << 20)

@@ -1,33 +1,35 @@
-# Jobs, functions and keys, without I/O.
+# Jobs, functions and API keys, without I/O.
 noinst_LTLIBRARIES += %D%/libjsl-store.la
 
 %C%_libjsl_store_la_CFLAGS = $(AM_CFLAGS) $(PROTOBUF_C_CFLAGS)
 %C%_libjsl_store_la_LIBADD = proto/libjsl-store-proto.la $(PROTOBUF_C_LIBS)
 %C%_libjsl_store_la_SOURCES = \
-	%D%/accounts.c \
+	%D%/accounts.c %D%/accounts.h \
 	%D%/apply.c \
+	%D%/capacity.c %D%/capacity.h \
 	%D%/client.c %D%/client.h \
 	%D%/codec.c %D%/codec.h \
 	%D%/compare.c %D%/compare.h \
+	%D%/dispatch.c \
 	%D%/id.h \
 	%D%/limits.c %D%/limits.h \
-	%D%/new_history.c %D%/new_history.h \
+	%D%/live_output.c %D%/live_output.h \
+	%D%/nodes.c %D%/nodes.h \
 	%D%/order.c %D%/order.h \
-	%D%/outbox.c \
+	%D%/outbox.c %D%/outbox.h \
 	%D%/plan.c %D%/plan.h \
-	%D%/questions.c \
-	%D%/reads.c \
-	%D%/replies.c \
+	%D%/restore.c %D%/restore.h \
 	%D%/results.c %D%/results.h \
-	%D%/room.c \
-	%D%/runs.c \
+	%D%/rpc.c %D%/rpc.h \
+	%D%/runs.c %D%/runs.h \
+	%D%/serve.h \
 	%D%/serve_backup.c \
 	%D%/serve_catalog.c \
 	%D%/serve_jobs.c \
-	%D%/slack.c \
+	%D%/session.c %D%/session.h \
 	%D%/snapshot.c \
 	%D%/state.c %D%/state.h \
 	%D%/store.c %D%/store.h \
 	%D%/store_int.h \
-	%D%/tasks.c \
-	%D%/views.c
+	%D%/tasks.c %D%/tasks.h \
+	%D%/views.c %D%/views.h

@@ -1,9 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/*
- * The commands of the store. Each may come twice, and after others that its leader did
- * not know of, so each checks the state itself (S1). What a command does never changes:
- * logs of earlier releases are applied again at each start (S17).
- */
+/* Applies the commands to the state; see state.h. */
 
 #include <errno.h>
 #include <stdlib.h>
@@ -11,9 +7,10 @@
 
 #include <jsl/err.h>
 
-#include "base/cleanup.h"
 #include "app/store/results.h"
 #include "app/store/state.h"
+#include "base/cleanup.h"
+#include "base/util.h"
 
 static int refuse(struct jsl_state_effect *e, Store__Code code)
 {
@@ -23,62 +20,57 @@ static int refuse(struct jsl_state_effect *e, Store__Code code)
 
 /* ---- jobs ---- */
 
-bool jsl_state_is_repeat(const struct jsl_state *st, const Store__Job *record,
+bool jsl_state_is_repeat(const struct jsl_state *st, const Store__Job *job,
 			 ProtobufCBinaryData request, struct jsl_state_effect *ret_effect)
 {
-	struct jsl_state_job *job = jsl_state_job(st, record->id);
+	struct jsl_state_job *stored = jsl_state_job(st, job->id);
 
-	if (job == NULL)
-		job = jsl_state_repeated(st, record->client, record->idempotency);
-	if (job == NULL)
+	if (stored == NULL)
+		stored = jsl_state_job_by_idempotency(st, job->owner, job->idempotency);
+	if (stored == NULL)
 		return false;
-	if (job->record->client == record->client &&
-	    jsl_store_same(jsl_store_bytes(job->request), request))
-		*ret_effect = (struct jsl_state_effect){.job = job};
+	if (stored->job->owner == job->owner &&
+	    jsl_store_same(jsl_store_bytes(stored->request), request))
+		*ret_effect = (struct jsl_state_effect){.stored = stored};
 	else
 		*ret_effect = (struct jsl_state_effect){.code = STORE__CODE__KEY_REUSED};
 	return true;
-}
-
-static bool may_act(const struct jsl_state *st, uint64_t client)
-{
-	const struct jsl_state_client *c = jsl_order_get(&st->clients, client);
-
-	return c != NULL && !jsl_state_is_revoked(c);
 }
 
 static int submit(struct jsl_state *st, Store__Command *c, struct jsl_state_effect *e)
 {
 	int r;
 
-	if (c->job == NULL || c->job->mark != 0 || c->job->ended_at != 0)
+	if (c->job == NULL || jsl_state_job_ended(c->job) || c->job->ended_at != 0)
 		return JSL_E_CORRUPT;
-	if (!may_act(st, c->job->client))
+	if (!jsl_state_may_act(st, c->job->owner))
 		return refuse(e, STORE__CODE__NO_KEY);
 	if (jsl_state_is_repeat(st, c->job, c->request, e))
 		return 0;
-	if (c->job->program != 0 && jsl_order_get(&st->versions, c->job->program) == NULL)
+	if (c->job->function_number != 0 &&
+	    jsl_order_get(&st->versions, c->job->function_number) == NULL)
 		return refuse(e, STORE__CODE__NOT_FOUND);
-	c->job->number = ++st->number;
-	r = jsl_state_add_job(st, jsl_steal(&c->job), c->request, &e->job);
+	c->job->number = ++st->last_number;
+	r = jsl_state_add_job(st, jsl_steal(&c->job), c->request, &e->stored);
 	e->created = true;
-	return r < 0 ? r : jsl_state_changed(st, e->job, jsl_order_add);
+	return r < 0 ? r : jsl_state_changed(st, e->stored, jsl_order_add);
 }
 
-/* The job of STARTED or END; NULL if it has ended, or its run has. */
-static struct jsl_state_job *find_open(const struct jsl_state *st,
-				       const Store__Command *c)
+/* The job of a STARTED or an END. NULL if the job or the run has ended (S1). */
+static struct jsl_state_job *find_unfinished(const struct jsl_state *st,
+					     const Store__Command *c)
 {
-	struct jsl_state_job *job = c->n_ids == 1 ? jsl_state_job(st, c->ids[0]) : NULL;
+	struct jsl_state_job *stored =
+		c->n_ids == 1 ? jsl_state_job(st, c->ids[0]) : NULL;
 
-	if (job == NULL || (c->run != NULL && c->run->index >= job->record->n_runs))
+	if (stored == NULL || (c->run != NULL && c->run->index >= stored->job->n_runs))
 		return NULL;
-	if (c->run != NULL && job->record->runs[c->run->index]->order != 0)
+	if (c->run != NULL && jsl_state_run_ended(stored->job->runs[c->run->index]))
 		return NULL;
-	return job->record->mark == 0 ? job : NULL;
+	return jsl_state_job_ended(stored->job) ? NULL : stored;
 }
 
-/* S11: readers tell the executions of a job apart by `started`. */
+/* S11: `started` grows with each execution, so that readers can tell them apart. */
 static void note_start(Store__Job *job, const Store__Command *c)
 {
 	const Store__Start *start = c->run->start;
@@ -102,104 +94,103 @@ static int started(struct jsl_state *st, const Store__Command *c,
 {
 	if (c->run == NULL)
 		return JSL_E_CORRUPT;
-	e->job = find_open(st, c);
-	if (e->job == NULL)
+	e->stored = find_unfinished(st, c);
+	if (e->stored == NULL)
 		return 0;
-	note_start(e->job->record, c);
-	return jsl_state_changed(st, e->job, jsl_order_add);
+	note_start(e->stored->job, c);
+	return jsl_state_changed(st, e->stored, jsl_order_add);
 }
 
-/* Ends the runs from @from to before @to that have not ended. Takes @result. */
-static int end_runs(struct jsl_state_job *job, size_t from, size_t to, uint32_t status,
+/* Ends the unfinished runs with @from <= index < @to. Takes @result. */
+static int end_runs(struct jsl_state_job *stored, size_t from, size_t to, uint32_t status,
 		    struct jsl_blob *result)
 {
 	if (result == NULL)
 		return -ENOMEM;
 	for (size_t i = from; i < to; i++) {
-		Store__Run *run = job->record->runs[i];
+		Store__Run *run = stored->job->runs[i];
 
-		if (run->order != 0)
+		if (jsl_state_run_ended(run))
 			continue;
 		run->status = status;
-		run->order = ++job->n_ended;
-		job->results[i] = jsl_blob_ref(result);
+		run->order = ++stored->n_ended;
+		stored->results[i] = jsl_blob_ref(result);
 	}
 	jsl_blob_unref(result);
 	return 0;
 }
 
-static int end_job(struct jsl_state *st, struct jsl_state_job *job,
+static int end_job(struct jsl_state *st, struct jsl_state_job *stored,
 		   const Store__Command *c)
 {
-	Store__Job *r = job->record;
+	Store__Job *job = stored->job;
 	jsl_autounref struct jsl_blob *summary =
-		jsl_results_summary(r, job->results, JSL_STATE_SUMMARY_MAX);
+		jsl_results_summary(job, stored->results, JSL_STATE_SUMMARY_MAX);
 	ProtobufCBinaryData copy = {jsl_blob_len(summary), NULL};
 
 	if (summary == NULL || (copy.data = malloc(copy.len + 1)) == NULL)
 		return -ENOMEM;
 	memcpy(copy.data, jsl_blob_data(summary), copy.len);
-	free(r->summary.data);
-	JSL_STORE_SET(r, summary, copy);
-	r->status = JSL_STATUS_OK;
-	for (size_t i = 0; i < r->n_runs && r->status == JSL_STATUS_OK; i++)
-		r->status = r->runs[i]->status;
-	r->mark = ++st->mark;
-	r->ended = c->wall > r->started ? c->wall : r->started;
-	r->ended_at = c->now_at;
+	free(job->summary.data);
+	JSL_STORE_SET(job, summary, copy);
+	job->status = JSL_STATUS_OK; /* or that of its first run that has failed */
+	for (size_t i = 0; i < job->n_runs && job->status == JSL_STATUS_OK; i++)
+		job->status = job->runs[i]->status;
+	job->end_seq = ++st->last_end_seq;
+	job->ended = jsl_max(c->wall, job->started);
+	job->ended_at = c->now_at;
 	return 0;
 }
 
 static int end(struct jsl_state *st, const Store__Command *c, struct jsl_state_effect *e)
 {
-	struct jsl_state_job *job = e->job = find_open(st, c);
+	struct jsl_state_job *stored = e->stored = find_unfinished(st, c);
 	const Store__Run *run = c->run;
 	size_t rest = run != NULL ? (size_t)run->index + 1 : 0;
 	int r = 0;
 
-	if (job == NULL)
+	if (stored == NULL)
 		return 0;
 	if (run != NULL) {
-		note_start(job->record, c);
-		job->record->output_bytes += c->output_bytes;
-		r = end_runs(job, run->index, rest, run->status,
+		note_start(stored->job, c);
+		stored->job->output_bytes += c->output_bytes;
+		r = end_runs(stored, run->index, rest, run->status,
 			     jsl_blob_new(run->result.data, run->result.len));
 	}
 	if (r == 0 && c->has_rest)
-		r = end_runs(job, rest, job->record->n_runs, c->rest,
-			     jsl_results_plain(c->rest));
-	if (r == 0 && job->n_ended == job->record->n_runs)
-		r = end_job(st, job, c);
-	return r < 0 ? r : jsl_state_changed(st, job, jsl_order_add);
+		r = end_runs(stored, rest, stored->job->n_runs, c->rest,
+			     jsl_results_encode_status(c->rest));
+	if (r == 0 && stored->n_ended == stored->job->n_runs)
+		r = end_job(st, stored, c);
+	return r < 0 ? r : jsl_state_changed(st, stored, jsl_order_add);
 }
 
-static void note_missed(struct jsl_state_jobs *jobs, const struct jsl_state_job *job)
+static void note_missed(struct jsl_state_jobs *jobs, const struct jsl_state_job *stored)
 {
-	if (job->record->mark > jobs->missed)
-		jobs->missed = job->record->mark;
+	jobs->missed_seq = jsl_max(jobs->missed_seq, stored->job->end_seq);
 }
 
 static int delete_jobs(struct jsl_state *st, const Store__Command *c)
 {
 	for (size_t i = 0; i < c->n_ids; i++) {
-		struct jsl_state_job *job = jsl_state_job(st, c->ids[i]);
+		struct jsl_state_job *stored = jsl_state_job(st, c->ids[i]);
 
-		if (job == NULL || job->record->mark == 0)
+		if (stored == NULL || !jsl_state_job_ended(stored->job))
 			continue;
-		if (c->unasked) {
-			note_missed(&st->jobs, job);
-			note_missed(&job->owner->jobs, job);
+		if (c->automatic) {
+			note_missed(&st->jobs, stored);
+			note_missed(&stored->owner->jobs, stored);
 		}
-		jsl_state_remove_job(st, job);
+		jsl_state_remove_job(st, stored);
 	}
 	return 0;
 }
 
 /* ---- functions ---- */
 
-static bool is_foreign(const struct jsl_state_version *v, uint64_t client)
+static bool is_foreign(const struct jsl_state_version *v, uint64_t owner)
 {
-	return v != NULL && client != 0 && v->record->client != client;
+	return v != NULL && owner != JSL_STATE_ADMIN && v->meta->owner != owner;
 }
 
 static int add_version(struct jsl_state *st, Store__Command *c,
@@ -211,24 +202,25 @@ static int add_version(struct jsl_state *st, Store__Command *c,
 		return -ENOMEM;
 	store__version__init(v);
 	v->name = jsl_steal(&c->name);
-	v->version = last != NULL ? last->record->version + 1 : 1;
-	v->number = ++st->number;
-	v->client = last != NULL ? last->record->client : c->client;
+	v->version = last != NULL ? last->meta->version + 1 : 1;
+	v->number = ++st->last_number;
+	v->owner = last != NULL ? last->meta->owner : c->owner;
 	v->created = c->wall;
-	v->id = c->ids[--c->n_ids];
+	v->id = c->ids[0];
+	c->n_ids = 0; /* the version has taken the id */
 	v->listed = true;
 	return jsl_state_add_version(st, v, c->request);
 }
 
-/* The version that the same question has stored before, or NULL. */
-static struct jsl_state_version *find_stored(const struct jsl_state *st,
+/* The version that an earlier copy of the same RPC has stored, or NULL. */
+static struct jsl_state_version *find_repeat(const struct jsl_state *st,
 					     const Store__Command *c)
 {
 	struct jsl_state_version *v = jsl_state_function(st, c->name, 0);
 
-	while (v != NULL && !jsl_store_same(v->record->id, c->ids[0]))
-		v = v->record->version > 1
-			    ? jsl_state_function(st, c->name, v->record->version - 1)
+	while (v != NULL && !jsl_store_same(v->meta->id, c->ids[0]))
+		v = v->meta->version > 1
+			    ? jsl_state_function(st, c->name, v->meta->version - 1)
 			    : NULL;
 	return v;
 }
@@ -241,25 +233,25 @@ static int put_function(struct jsl_state *st, Store__Command *c,
 
 	if (c->name == NULL || c->n_ids != 1)
 		return JSL_E_CORRUPT;
-	if (!may_act(st, c->client))
+	if (!jsl_state_may_act(st, c->owner))
 		return refuse(e, STORE__CODE__NO_KEY);
 	last = jsl_state_function(st, c->name, 0);
-	if (is_foreign(last, c->client))
+	if (is_foreign(last, c->owner))
 		return refuse(e, STORE__CODE__FORBIDDEN);
-	e->version = find_stored(st, c);
+	e->version = find_repeat(st, c);
 	e->created = e->version != NULL;
 	if (!e->created && last != NULL &&
 	    jsl_store_same(jsl_store_bytes(last->packed), c->request))
 		e->version = last;
 	if (e->version != NULL)
 		return 0;
-	if (last != NULL && last->record->version >= JSL_STORE_VERSIONS_MAX)
+	if (last != NULL && last->meta->version >= JSL_STORE_VERSIONS_MAX)
 		oldest = jsl_state_function(
-			st, c->name, last->record->version + 1 - JSL_STORE_VERSIONS_MAX);
+			st, c->name, last->meta->version + 1 - JSL_STORE_VERSIONS_MAX);
 	r = add_version(st, c, last);
 	if (r == 0 && oldest != NULL)
 		jsl_state_unlist(st, oldest);
-	e->version = jsl_order_get(&st->versions, st->number);
+	e->version = jsl_order_get(&st->versions, st->last_number);
 	e->created = true;
 	return r;
 }
@@ -271,14 +263,14 @@ static int delete_function(struct jsl_state *st, const Store__Command *c,
 
 	if (c->name == NULL)
 		return JSL_E_CORRUPT;
-	if (is_foreign(jsl_state_function(st, c->name, 0), c->client))
+	if (is_foreign(jsl_state_function(st, c->name, 0), c->owner))
 		return refuse(e, STORE__CODE__FORBIDDEN);
 	while ((v = jsl_state_function(st, c->name, 0)) != NULL)
 		jsl_state_unlist(st, v);
 	return 0;
 }
 
-/* ---- keys ---- */
+/* ---- API keys ---- */
 
 static void change_key(Store__ApiKey *key, Store__ApiKey *by)
 {
@@ -301,18 +293,18 @@ static int put_key(struct jsl_state *st, Store__Command *c, struct jsl_state_eff
 	int r;
 
 	if (c->key == NULL || c->key->share == 0 || !c->key->has_hash ||
-	    c->key->has_missed)
+	    c->key->has_missed_seq)
 		return JSL_E_CORRUPT;
-	e->client = jsl_state_key_named(st, c->key->name);
-	if (e->client != NULL) {
-		e->created = jsl_store_same(e->client->key->hash, c->key->hash);
-		change_key(e->client->key, c->key);
+	e->owner = jsl_state_key_named(st, c->key->name);
+	if (e->owner != NULL) {
+		e->created = jsl_store_same(e->owner->key->hash, c->key->hash);
+		change_key(e->owner->key, c->key);
 		return 0;
 	}
-	c->key->number = ++st->number;
+	c->key->number = ++st->last_number;
 	c->key->created = c->wall;
 	r = jsl_state_add_key(st, jsl_steal(&c->key));
-	e->client = jsl_order_get(&st->clients, st->number);
+	e->owner = jsl_order_get(&st->owners, st->last_number);
 	e->created = true;
 	return r;
 }
@@ -320,20 +312,20 @@ static int put_key(struct jsl_state *st, Store__Command *c, struct jsl_state_eff
 static int delete_key(struct jsl_state *st, const Store__Command *c,
 		      struct jsl_state_effect *e)
 {
-	struct jsl_state_client *client;
+	struct jsl_state_owner *owner;
 
 	if (c->name == NULL)
 		return JSL_E_CORRUPT;
-	client = jsl_state_key_named(st, c->name);
-	if (client == NULL)
+	owner = jsl_state_key_named(st, c->name);
+	if (owner == NULL)
 		return 0;
-	e->revoked = client->key->number;
-	memcpy(e->hash, client->key->hash.data, sizeof(e->hash));
-	jsl_state_revoke(st, client);
+	e->revoked = owner->key->number;
+	memcpy(e->hash, owner->key->hash.data, sizeof(e->hash));
+	jsl_state_revoke(st, owner);
 	return 0;
 }
 
-/* ---- the whole ---- */
+/* ---- all commands ---- */
 
 static int raise_format(struct jsl_state *st, const Store__Command *c)
 {
@@ -350,8 +342,7 @@ int jsl_state_apply(struct jsl_state *st, Store__Command *c,
 	*ret_effect = (struct jsl_state_effect){0};
 	if (c->now_at > INT64_MAX)
 		return JSL_E_CORRUPT;
-	if (c->now_at > st->now_at)
-		st->now_at = c->now_at;
+	st->now_at = jsl_max(st->now_at, c->now_at);
 	switch (c->kind) {
 	case STORE__COMMAND__KIND__TIME: return 0;
 	case STORE__COMMAND__KIND__SUBMIT: return submit(st, c, ret_effect);

@@ -3,8 +3,8 @@
 #define JSL_STORE_CODEC_H
 
 /*
- * The messages of proto/store.proto: their limits, their statuses, and their way into
- * blobs. The store and the gateway use the generated structs as they are.
+ * The limits and statuses of the messages of proto/store.proto, and functions to pack and
+ * unpack them. The store and the gateway use the generated structs directly.
  */
 
 #include <stdbool.h>
@@ -22,19 +22,21 @@
 #define JSL_STORE_FORMAT     JSL_STORE_FORMAT_0_3 /* the newest */
 
 #define JSL_STORE_HASH_LEN 32
-/* Bytes of a packed Request. The rest of a journal's entry is for the job around it. */
+/* Bytes of a packed Request. Its Job takes the rest of an entry of the journal. */
 #define JSL_STORE_REQUEST_MAX  ((8u << 20) - (512u << 10))
 #define JSL_STORE_CASES_MAX    1000
 #define JSL_STORE_TEXT_MAX     400 /* bytes of a label or a name */
 #define JSL_STORE_PRIORITY_MAX 9
 #define JSL_STORE_SHARE_MAX    1000
-#define JSL_STORE_LIST_MAX     1000 /* jobs of one answer */
+#define JSL_STORE_LIST_MAX     1000 /* jobs of one reply */
 #define JSL_STORE_VERSIONS_MAX 10   /* of one function */
-/* Bytes of answers on their way to one gateway. Many readers of a large job would
- * otherwise keep the leader copying for longer than its lease (S12). */
+/* Bytes of replies that a gateway has not acknowledged (S12). Without this bound, many
+ * readers of a large job would keep the leader copying for longer than its lease. */
 #define JSL_STORE_WINDOW (4u << 20)
 
 #define JSL_STORE_SLACK_MAX_MS 30000 /* S19 */
+
+#define JSL_STORE_RPC(kind) STORE__RPC_REQUEST__KIND__##kind
 
 /** The statuses of jobs and cases beside enum jsl_status. They are stored. */
 enum jsl_store_status {
@@ -50,7 +52,7 @@ const char *jsl_store_status_str(uint32_t status);
 /** Returns the packed message (given), or NULL without memory. */
 struct jsl_blob *jsl_store_pack(const ProtobufCMessage *message);
 
-/** Returns a message of @type (given), or NULL: @bytes are none, or memory is short. */
+/** Returns a message of @type (given), or NULL for bad @bytes or without memory. */
 void *jsl_store_unpack(const ProtobufCMessageDescriptor *type, ProtobufCBinaryData bytes);
 
 /** Frees an unpacked message. NULL is fine. */
@@ -70,7 +72,7 @@ static inline void jsl_store__unrefp(struct jsl_blob **p)
 #define jsl_autorelease __attribute__((cleanup(jsl_store__releasep)))
 #define jsl_autounref	__attribute__((cleanup(jsl_store__unrefp)))
 
-/** Sets an optional field that is no pointer. */
+/** Sets an optional field that has a `has_` flag. */
 #define JSL_STORE_SET(message, field, value) \
 	((message)->has_##field = true, (message)->field = (value))
 

@@ -2,19 +2,20 @@
 /*
  * Compares the output of a case with `expected`; see compare.h. Except in an exact
  * comparison, a carriage return is a space and a byte-order mark is skipped. So a file
- * that was saved on Windows expects the same.
+ * from Windows works as `expected`.
  */
 
 #include <stdlib.h>
 #include <string.h>
 
 #include "app/store/compare.h"
+#include "base/utf8.h"
 
 #define NUMBER_MAX 400 /* characters; printf's %f of the largest double fits */
 
 struct text {
 	const char *at, *end;
-	size_t line; /* that of `at` */
+	size_t line; /* the number of the line at `at` */
 };
 
 static bool is_space(char c)
@@ -27,12 +28,12 @@ static struct text text_of(struct jsl_bytes b, bool exact)
 	struct text t = {.at = b.len > 0 ? b.data : "", .line = 1};
 
 	t.end = t.at + b.len;
-	if (!exact && b.len >= 3 && memcmp(t.at, "\xef\xbb\xbf", 3) == 0)
-		t.at += 3;
+	if (!exact)
+		t.at += jsl_utf8_bom_len(b);
 	return t;
 }
 
-/* Each cuts the next piece off @t. After the end, the pieces are empty. */
+/* These cut the next line or word off @t. At the end of @t they return an empty one. */
 
 static struct text next_line(struct text *t, bool exact)
 {
@@ -75,7 +76,7 @@ static bool read_number(struct text word, double *ret_x)
 	return end == copy + len && __builtin_isfinite(*ret_x);
 }
 
-/* Without a tolerance words must be equal, because a double cannot hold each long. */
+/* Numbers are read only with a tolerance, because a double cannot hold every long. */
 static bool agree(struct text got, struct text wanted, double tolerance)
 {
 	double x, y, error;

@@ -3,9 +3,9 @@
 #define JSL_STORE_ORDER_H
 
 /*
- * Objects sorted by a number, in an array with room at both ends. Jobs mostly come at the
- * back and leave at the front, which takes constant time. Unlike a tree, the array also
- * tells the rank of an object. Equal keys stay in the order of their arrival.
+ * Objects sorted by a number, in an array with free space at both ends. Jobs mostly come
+ * at the back and leave at the front, which takes constant time. Unlike a tree, the array
+ * also tells the rank of an object. Equal keys stay in the order of their arrival.
  */
 
 #include <stddef.h>

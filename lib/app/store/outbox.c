@@ -1,107 +1,136 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/*
- * Commands on their way into the journal. They are applied in their order, or not at all
- * if the epoch ends first. The outbox takes each command, so an END is never refused.
- */
+/* Commands on their way into the journal, and store time; see outbox.h. */
 
 #include "app/store/store_int.h"
 
-/* Bytes in the journal at a time. With 8 MiB, the leader would take its disk for slow
- * (L11). */
+/* Bytes in the journal at a time. With 8 MiB, the leader's disk would look slow (L11). */
 #define SENT_MAX (2u << 20)
-#define RETRY_MS 100
-/* S5: the most store time that a restart of all voters loses. A voter that has just
- * started needs a fresh command sooner, because it may be the next leader. */
-#define TIME_MS		 60000
-#define TIME_FOR_NODE_MS 1000
+#define RETRY_MS 100 /* after the journal has refused an append */
+/* The longest time between two commands. A restart of all voters loses this much. */
+#define TICK_MS 60000
+/* A restarted voter does not know the age of its commands, and may be the next leader. So
+ * it gets a new command soon. */
+#define TICK_AFTER_JOIN_MS 1000
+/* An older last command means an outage. Store time stands still for the rest of it, so
+ * that jobs do not expire while no worker can run them. */
+#define AGE_MAX_MS 120000
 
-static struct jsl_store_pending *first(const struct jsl_list *list)
+struct pending {
+	struct jsl_list list;
+	struct jsl_blob *data;
+	uint64_t ticket, session;
+	struct jsl_store_context context;
+};
+
+static struct pending *pending_of(const struct jsl_list *it)
 {
-	return jsl_list_empty(list)
-		       ? NULL
-		       : jsl_container_of(list->next, struct jsl_store_pending, list);
+	return it != NULL ? jsl_container_of(it, struct pending, list) : NULL;
 }
 
 void jsl_store__append(struct jsl_store *s, Store__Command *c,
-		       struct jsl_store_pending about)
+		       const struct jsl_store_context *context)
 {
 	struct jsl_store_outbox *o = &s->outbox;
-	struct jsl_store_pending *p = jsl_store__need(s, malloc(sizeof(*p)));
+	struct pending *p = jsl_store__alloc(s, 1, sizeof(*p));
 
 	if (p == NULL)
 		return;
 	c->epoch = o->epoch;
-	c->ticket = about.ticket = ++o->ticket;
+	c->ticket = p->ticket = ++o->last_ticket;
 	c->now_at = o->appended_at = jsl_store__now(s);
 	c->wall = s->time.wall_ms;
 	JSL_STORE_SET(c, clock, s->opts.clock);
 	JSL_STORE_SET(c, clock_us, s->time.now_us);
-	o->node_came = false;
-	*p = about;
+	if (context != NULL)
+		p->context = *context;
 	p->session = s->session.number;
 	p->data = jsl_store__need(s, jsl_store_pack(&c->base));
 	jsl_list_push_back(&o->unsent, &p->list);
+	o->node_joined = false;
 	o->bytes += jsl_blob_len(p->data);
-	o->room += p->room;
-	o->catalog_room += p->catalog ? p->room : 0;
+	o->reserved += p->context.reserved;
+	if (p->context.catalog)
+		o->catalog_reserved += p->context.reserved;
 }
 
-static bool has_submit(const struct jsl_list *list, struct jsl_key job)
-{
-	jsl_list_foreach (it, list) {
-		const struct jsl_store_pending *p =
-			jsl_container_of(it, struct jsl_store_pending, list);
-
-		if (p->job.hi == job.hi && p->job.lo == job.lo)
-			return true;
-	}
-	return false;
-}
-
-bool jsl_store__is_submitting(const struct jsl_store *s, struct jsl_key job)
-{
-	return has_submit(&s->outbox.sent, job) || has_submit(&s->outbox.unsent, job);
-}
-
-static void drop(struct jsl_store_outbox *o, struct jsl_store_pending *p)
+static void drop(struct jsl_store_outbox *o, struct pending *p)
 {
 	o->bytes -= jsl_blob_len(p->data);
-	o->room -= p->room;
-	o->catalog_room -= p->catalog ? p->room : 0;
+	o->reserved -= p->context.reserved;
+	if (p->context.catalog)
+		o->catalog_reserved -= p->context.reserved;
 	jsl_list_remove(&p->list);
 	jsl_blob_unref(p->data);
 	free(p);
 }
 
-struct jsl_store_pending jsl_store__settle(struct jsl_store *s, const Store__Command *c)
+static bool has_submit(const struct jsl_list *list, const uint8_t *id)
 {
-	struct jsl_store_outbox *o = &s->outbox;
-	struct jsl_store_pending *p = first(&o->sent), about = {0};
-
-	if (p == NULL || c->epoch != o->epoch || c->ticket != p->ticket)
-		return about;
-	if (p->session == s->session.number)
-		about = (struct jsl_store_pending){.waiter = p->waiter,
-						   .account = p->account};
-	s->session.commit_ms = jsl_store__now(s) - c->now_at;
-	o->sent_bytes -= jsl_blob_len(p->data);
-	drop(o, p);
-	return about;
+	jsl_list_foreach (it, list)
+		if (jsl_key_equal(pending_of(it)->context.job, jsl_key_bytes(id)))
+			return true;
+	return false;
 }
 
-void jsl_store__outbox_reset(struct jsl_store *s)
+bool jsl_store__is_submitting(const struct jsl_store *s, const uint8_t *id)
+{
+	return has_submit(&s->outbox.sent, id) || has_submit(&s->outbox.unsent, id);
+}
+
+/* The latest time at which @c can have been made. A command has the exact time only for
+ * the clock of its leader. That voter can use it after a restart, too. */
+static uint64_t made_us(const struct jsl_store *s, const Store__Command *c)
+{
+	if (c->clock == 0 || c->clock != s->opts.clock)
+		return s->time.now_us;
+	return jsl_min(c->clock_us, s->time.now_us);
+}
+
+struct jsl_store_context jsl_store__applied(struct jsl_store *s, const Store__Command *c)
+{
+	struct jsl_store_outbox *o = &s->outbox;
+	struct pending *p = pending_of(jsl_list_first(&o->sent));
+	struct jsl_store_context context = {0};
+
+	s->last_command_us = made_us(s, c);
+	if (p == NULL || c->epoch != o->epoch || c->ticket != p->ticket)
+		return context;
+	if (p->session == s->session.number)
+		context = p->context;
+	s->session.nodes.commit_ms = jsl_store__now(s) - c->now_at;
+	o->sent_bytes -= jsl_blob_len(p->data);
+	drop(o, p);
+	return context;
+}
+
+void jsl_store__outbox_clear(struct jsl_store *s)
 {
 	struct jsl_store_outbox *o = &s->outbox;
 	struct jsl_state_jobs *jobs = &s->state.jobs;
 
 	jsl_list_foreach_safe (it, &o->sent)
-		drop(o, jsl_container_of(it, struct jsl_store_pending, list));
+		drop(o, pending_of(it));
 	jsl_list_foreach_safe (it, &o->unsent)
-		drop(o, jsl_container_of(it, struct jsl_store_pending, list));
+		drop(o, pending_of(it));
 	o->sent_bytes = 0;
-	o->has_format = false;
-	for (size_t i = 0; i < jobs->by_mark.n && jobs->doomed_bytes > 0; i++)
-		jsl_state_set_doomed(&s->state, jsl_order_at(&jobs->by_mark, i), false);
+	o->format_appended = false;
+	for (size_t i = 0; i < jobs->by_end_seq.n && jobs->pending_delete_bytes > 0; i++)
+		jsl_state_set_pending_delete(&s->state,
+					     jsl_order_at(&jobs->by_end_seq, i), false);
+}
+
+void jsl_store__outbox_begin(struct jsl_store *s, uint64_t epoch)
+{
+	uint64_t age_ms = 0;
+
+	/* One millisecond less, so that rounding never makes store time gain. */
+	if (s->last_command_us != 0 && s->time.now_us > s->last_command_us + 1000)
+		age_ms = (s->time.now_us - s->last_command_us) / 1000 - 1;
+	age_ms = jsl_min(age_ms, AGE_MAX_MS);
+	jsl_store__outbox_clear(s);
+	s->outbox.epoch = epoch;
+	s->outbox.zero_ms = s->time.now_us / 1000 - s->state.now_at - age_ms;
+	s->outbox.appended_at = s->state.now_at;
 }
 
 uint64_t jsl_store__outbox_due(const struct jsl_store *s)
@@ -112,35 +141,36 @@ uint64_t jsl_store__outbox_due(const struct jsl_store *s)
 		return o->sent_bytes == 0 ? jsl_store__now(s) + RETRY_MS : UINT64_MAX;
 	if (s->state.jobs.by_number.n == 0)
 		return UINT64_MAX;
-	return o->appended_at + (o->node_came ? TIME_FOR_NODE_MS : TIME_MS);
+	return o->appended_at + (o->node_joined ? TICK_AFTER_JOIN_MS : TICK_MS);
 }
 
-/* S17. A store that was never used writes nothing for this (L14). */
+/* An unused store keeps its format, so that the journal stays unused (L14). */
 static void raise_format(struct jsl_store *s)
 {
+	bool unused = s->state.last_number == 0 && s->outbox.bytes == 0;
 	Store__Command c = STORE__COMMAND__INIT;
 
-	if (s->state.format == JSL_STORE_FORMAT || s->outbox.has_format ||
-	    (s->state.number == 0 && s->outbox.bytes == 0) ||
-	    !s->opts.io->use_format(s->opts.arg, JSL_STORE_FORMAT))
+	if (s->state.format == JSL_STORE_FORMAT || s->outbox.format_appended || unused)
+		return;
+	if (!s->opts.io->use_format(s->opts.arg, JSL_STORE_FORMAT))
 		return;
 	c.kind = STORE__COMMAND__KIND__FORMAT;
 	JSL_STORE_SET(&c, format, JSL_STORE_FORMAT);
-	s->outbox.has_format = true;
-	jsl_store__append(s, &c, (struct jsl_store_pending){0});
+	s->outbox.format_appended = true;
+	jsl_store__append(s, &c, NULL);
 }
 
 void jsl_store__outbox_advance(struct jsl_store *s)
 {
 	struct jsl_store_outbox *o = &s->outbox;
 	Store__Command tick = STORE__COMMAND__INIT;
-	struct jsl_store_pending *p;
+	struct pending *p;
 
 	raise_format(s);
 	tick.kind = STORE__COMMAND__KIND__TIME;
 	if (jsl_store__outbox_due(s) <= jsl_store__now(s))
-		jsl_store__append(s, &tick, (struct jsl_store_pending){0});
-	while (s->error == 0 && (p = first(&o->unsent)) != NULL) {
+		jsl_store__append(s, &tick, NULL);
+	while (s->error == 0 && (p = pending_of(jsl_list_first(&o->unsent))) != NULL) {
 		size_t len = jsl_blob_len(p->data);
 
 		if ((o->sent_bytes > 0 && o->sent_bytes + len > SENT_MAX) ||

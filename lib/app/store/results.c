@@ -5,12 +5,13 @@
 #include <stdio.h>
 
 #include "app/store/results.h"
+#include "base/utf8.h"
 #include "base/util.h"
 
 #define MESSAGE_MIN 256 /* bytes of a message that always stay */
-#define SLACK	    8	/* for the flag `truncated` */
+#define FLAG_BYTES  8	/* the flag `truncated` may add this much */
 
-static const char *verdict_text(uint32_t status)
+static const char *message_of(uint32_t status)
 {
 	switch (status) {
 	case JSL_STATUS_CANCELLED: return "The job was cancelled";
@@ -24,27 +25,19 @@ static const char *verdict_text(uint32_t status)
 	}
 }
 
-struct jsl_result jsl_results_verdict(uint32_t status)
+struct jsl_result jsl_results_from_status(uint32_t status)
 {
 	return (struct jsl_result){
 		.status = status < JSL_STORE_WAITING ? (enum jsl_status)status
 						     : JSL_STATUS_CANCELLED,
-		.message = verdict_text(status),
+		.message = message_of(status),
 		.exit_code = -1,
 	};
 }
 
-struct jsl_blob *jsl_results_plain(uint32_t status)
+struct jsl_blob *jsl_results_encode_status(uint32_t status)
 {
-	return jsl_results_fit(jsl_results_verdict(status), SIZE_MAX);
-}
-
-/* @len, or up to three bytes less if it would end inside a character of UTF-8. */
-static size_t whole_characters(const uint8_t *text, size_t len)
-{
-	for (int i = 0; i < 3 && len > 0 && (text[len] & 0xc0) == 0x80; i++)
-		len--;
-	return len;
+	return jsl_results_fit(jsl_results_from_status(status), SIZE_MAX);
 }
 
 size_t jsl_results_cut(struct jsl_result *r, size_t max)
@@ -54,7 +47,7 @@ size_t jsl_results_cut(struct jsl_result *r, size_t max)
 
 	for (size_t i = 0; i < JSL_COUNT(outputs); i++) {
 		if (outputs[i]->len > max - kept) {
-			outputs[i]->len = whole_characters(outputs[i]->data, max - kept);
+			outputs[i]->len = jsl_utf8_cut(*outputs[i], max - kept);
 			r->truncated = true;
 		}
 		kept += outputs[i]->len;
@@ -62,7 +55,7 @@ size_t jsl_results_cut(struct jsl_result *r, size_t max)
 	return kept;
 }
 
-/* Encodes @r in place of *@blob. Returns the bytes above @max. */
+/* Encodes @r in place of *@blob. Returns the number of bytes above @max. */
 static size_t encode(struct jsl_blob **blob, const struct jsl_result *r, size_t max)
 {
 	jsl_blob_unref(*blob);
@@ -78,7 +71,8 @@ struct jsl_blob *jsl_results_fit(struct jsl_result r, size_t max)
 	char message[MESSAGE_MIN];
 
 	excess = encode(&blob, &r, max);
-	if (excess > 0 && excess + SLACK > outputs) { /* the texts alone are too long */
+	if (excess > 0 &&
+	    excess + FLAG_BYTES > outputs) { /* the texts alone are too long */
 		snprintf(message, sizeof(message), "%s",
 			 r.message != NULL ? r.message : "");
 		r.message = message;
@@ -88,8 +82,8 @@ struct jsl_blob *jsl_results_fit(struct jsl_result r, size_t max)
 	}
 	if (excess == 0)
 		return blob;
-	(void)jsl_results_cut(&r,
-			      outputs > excess + SLACK ? outputs - excess - SLACK : 0);
+	(void)jsl_results_cut(
+		&r, outputs > excess + FLAG_BYTES ? outputs - excess - FLAG_BYTES : 0);
 	if (encode(&blob, &r, max) > 0) {
 		r.n_isolation = r.n_denied = 0;
 		(void)encode(&blob, &r, max);
@@ -102,7 +96,7 @@ static int decode(struct jsl_result **ret_r, const struct jsl_blob *blob)
 	return jsl_result_decode(ret_r, jsl_blob_data(blob), jsl_blob_len(blob));
 }
 
-/* Returns false without memory: another voter would come to another sum. */
+/* Returns false without memory. To skip the case would make the voters' states differ. */
 static bool add_case(struct jsl_result *sum, const struct jsl_blob *blob)
 {
 	struct jsl_result *r;
@@ -114,8 +108,7 @@ static bool add_case(struct jsl_result *sum, const struct jsl_blob *blob)
 	sum->compile_us += r->compile_us;
 	sum->run_us += r->run_us;
 	sum->cpu_us += r->cpu_us;
-	if (r->memory_bytes > sum->memory_bytes)
-		sum->memory_bytes = r->memory_bytes;
+	sum->memory_bytes = jsl_max(sum->memory_bytes, r->memory_bytes);
 	jsl_result_free(r);
 	return true;
 }
@@ -129,7 +122,7 @@ struct jsl_blob *jsl_results_summary(const Store__Job *job,
 	struct jsl_blob *blob;
 	char message[64];
 
-	sum = first != NULL ? *first : jsl_results_verdict(JSL_STATUS_INTERNAL);
+	sum = first != NULL ? *first : jsl_results_from_status(JSL_STATUS_INTERNAL);
 	sum.returned.len = sum.output.len = sum.error_output.len = sum.n_diagnostics = 0;
 	sum.has_returned = false;
 	for (size_t i = 1; ok && i < job->n_runs; i++) {

@@ -3,8 +3,8 @@
 #define JSL_STORE_RESULTS_H
 
 /*
- * Results as the store keeps them: cut to the room that there is (S3), and summed up for
- * a job. A blob that is returned is an encoded result (given), or NULL without memory.
+ * Results as the store keeps them: cut to a size (S3), and summed up for a job. Each
+ * returned blob is an encoded result (given), or NULL without memory.
  */
 
 #include "app/store/codec.h"
@@ -14,14 +14,14 @@ static inline bool jsl_results_is_compile_failure(uint32_t status)
 	return status == JSL_STATUS_COMPILE_ERROR || status == JSL_STATUS_COMPILE_LIMIT;
 }
 
-/** The result of a run that the cluster has ended with @status. */
-struct jsl_result jsl_results_verdict(uint32_t status);
-struct jsl_blob *jsl_results_plain(uint32_t status);
+/** The result of a run that the leader ends with @status, in place of its worker. */
+struct jsl_result jsl_results_from_status(uint32_t status);
+struct jsl_blob *jsl_results_encode_status(uint32_t status);
 
-/** Cuts the outputs of @r to @max bytes together. Returns how many they have then. */
+/** Cuts the outputs of @r to @max bytes together. Returns their new length. */
 size_t jsl_results_cut(struct jsl_result *r, size_t max);
 
-/** Encodes as much of @r as fits into @max bytes, which are 512 or more. */
+/** Encodes as much of @r as fits into @max bytes. @max is at least 512. */
 struct jsl_blob *jsl_results_fit(struct jsl_result r, size_t max);
 
 /** The result of @job as a whole, from the @results of all its runs; without outputs. */

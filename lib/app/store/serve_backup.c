@@ -1,17 +1,13 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/*
- * Backups (S18). A backup is a snapshot that belongs to one question. It takes its
- * references in one step, so it is one state, whatever is applied while its pieces are on
- * their way. It ends with its waiter: a repeated question begins again.
- */
+/* Sends the whole state in pieces (S18); see serve.h. */
 
-#include "base/cleanup.h"
+#include "app/store/serve.h"
 #include "app/store/store_int.h"
 
 #define PIECE_MAX (256u << 10)
-/* Half of the window stays free, so that other answers never wait for a backup (S12). */
-#define ON_THE_WAY_MAX (JSL_STORE_WINDOW / 2)
-#define BACKUPS_MAX    4 /* at a time; each keeps deleted jobs in memory */
+/* Half of the window stays free, so that other replies never wait for a backup (S12). */
+#define UNACKED_MAX (JSL_STORE_WINDOW / 2)
+#define BACKUPS_MAX 4 /* at a time; each keeps deleted jobs in memory */
 
 void jsl_store__drop_backup(struct jsl_store *s, struct jsl_store_waiter *w)
 {
@@ -19,13 +15,13 @@ void jsl_store__drop_backup(struct jsl_store *s, struct jsl_store_waiter *w)
 		return;
 	jsl_state_snapshot_deinit(w->backup);
 	free(jsl_steal(&w->backup));
-	s->session.n_backups--;
+	s->session.rpcs.n_backups--;
 }
 
-/* If that fails, answers @w and returns false. */
+/* If that fails, refuses @w and returns false. */
 static bool begin(struct jsl_store *s, struct jsl_store_waiter *w)
 {
-	if (s->session.n_backups == BACKUPS_MAX) {
+	if (s->session.rpcs.n_backups == BACKUPS_MAX) {
 		jsl_store__refuse(s, w, STORE__CODE__FULL,
 				  "the leader sends %d backups already; try again when "
 				  "one has ended",
@@ -33,11 +29,12 @@ static bool begin(struct jsl_store *s, struct jsl_store_waiter *w)
 		return false;
 	}
 	w->backup = calloc(1, sizeof(*w->backup));
-	s->session.n_backups += w->backup != NULL;
+	if (w->backup != NULL)
+		s->session.rpcs.n_backups++;
 	if (w->backup == NULL || jsl_state_snapshot_begin(w->backup, &s->state) < 0)
 		jsl_store__refuse(s, w, STORE__CODE__FULL,
 				  "the leader has no memory for a backup");
-	return !w->answered;
+	return !w->replied;
 }
 
 static Store__Backup describe(const struct jsl_store *s, size_t size)
@@ -49,13 +46,13 @@ static Store__Backup describe(const struct jsl_store *s, size_t size)
 	backup.created = s->time.wall_ms;
 	backup.jobs = s->state.jobs.by_number.n;
 	backup.functions = jsl_state_count_functions(&s->state);
-	backup.keys = s->state.key_names.n;
+	backup.keys = s->state.by_key_name.n;
 	return backup;
 }
 
 static void send_piece(struct jsl_store *s, struct jsl_store_waiter *w, uint8_t *buffer)
 {
-	Store__RpcReply a = STORE__RPC_REPLY__INIT;
+	Store__RpcReply reply = STORE__RPC_REPLY__INIT;
 	Store__Piece piece = STORE__PIECE__INIT;
 	Store__Backup backup;
 
@@ -66,14 +63,14 @@ static void send_piece(struct jsl_store *s, struct jsl_store_waiter *w, uint8_t 
 	}
 	piece.data.data = buffer;
 	piece.data.len = jsl_state_snapshot_write(w->backup, buffer, PIECE_MAX);
-	a.piece = &piece;
+	reply.piece = &piece;
 	if (w->backup->written < w->backup->size)
-		jsl_store__send(s, w, &a);
+		jsl_store__reply_part(s, w, &reply);
 	else
-		jsl_store__answer(s, w, &a);
+		jsl_store__reply(s, w, &reply);
 }
 
-/* Each try sends a piece, so that a backup goes on beside many large answers. */
+/* Sends at least one piece, so that a backup goes on beside many large replies. */
 void jsl_store__serve_backup(struct jsl_store *s, struct jsl_store_waiter *w)
 {
 	jsl_autofree uint8_t *buffer = jsl_store__need(s, malloc(PIECE_MAX));
@@ -82,7 +79,7 @@ void jsl_store__serve_backup(struct jsl_store *s, struct jsl_store_waiter *w)
 		return;
 	do
 		send_piece(s, w, buffer);
-	while (s->error == 0 && !w->answered && w->from->untaken < ON_THE_WAY_MAX);
-	if (!w->answered)
+	while (s->error == 0 && !w->replied && w->from->unacked_bytes < UNACKED_MAX);
+	if (!w->replied)
 		jsl_store__park(w, &w->from->held);
 }

@@ -1,28 +1,31 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Questions about functions (S4), keys (S14) and the cluster as a whole. */
+/* The RPCs about functions (S4), API keys (S14) and the cluster; see serve.h. */
 
 #include <inttypes.h>
 #include <string.h>
 
-#include "base/cleanup.h"
+#include "app/store/capacity.h"
+#include "app/store/serve.h"
 #include "app/store/store_int.h"
-#include "base/util.h"
+#include "app/store/views.h"
 
+/* Appends @c, which may grow the state by @cost bytes. @w gets its reply after the
+ * commit. */
 static void append_for(struct jsl_store *s, struct jsl_store_waiter *w, Store__Command *c,
-		       uint64_t room)
+		       uint64_t cost)
 {
-	c->name = w->question->name;
-	JSL_STORE_SET(c, client, w->client->key->number);
-	if (room == 0 || jsl_store__admit(s, w, room, true))
-		jsl_store__append(s, c,
-				  (struct jsl_store_pending){.waiter = w->by_number.key,
-							     .room = room,
-							     .catalog = true});
+	struct jsl_store_context context = {
+		.waiter = w->by_number.key, .reserved = cost, .catalog = true};
+
+	c->name = w->rpc->name;
+	JSL_STORE_SET(c, owner, w->caller->key->number);
+	if (cost == 0 || jsl_store__admit(s, w, cost, true))
+		jsl_store__append(s, c, &context);
 }
 
 /* ---- functions ---- */
 
-/* Answers @w if there is no such function. */
+/* Refuses @w if there is no such function. */
 static const struct jsl_state_version *find_function(struct jsl_store *s,
 						     struct jsl_store_waiter *w,
 						     const char *name, uint64_t version)
@@ -58,12 +61,13 @@ bool jsl_store__plan(struct jsl_store *s, struct jsl_store_waiter *w,
 	return true;
 }
 
-/* A function that names another one gets a copy of that one's fields. */
+/* If the new function names a base function, it gets a copy of the fields of that
+ * base. */
 static void put_function(struct jsl_store *s, struct jsl_store_waiter *w)
 {
-	Store__RpcRequest *q = w->question;
+	Store__RpcRequest *rpc = w->rpc;
 	jsl_autorelease Store__Request *own =
-		jsl_store_unpack(&store__request__descriptor, q->request);
+		jsl_store_unpack(&store__request__descriptor, rpc->request);
 	jsl_autounref struct jsl_blob *flat = NULL;
 	Store__Command c = STORE__COMMAND__INIT;
 	const struct jsl_state_version *base;
@@ -76,10 +80,10 @@ static void put_function(struct jsl_store *s, struct jsl_store_waiter *w)
 	if (base != NULL)
 		flat = jsl_store__need(s, jsl_store_pack(&plan.request.base));
 	c.kind = STORE__COMMAND__KIND__PUT_FUNCTION;
-	c.ids = &q->id;
+	c.ids = &rpc->id;
 	c.n_ids = 1;
-	JSL_STORE_SET(&c, request, base != NULL ? jsl_store_bytes(flat) : q->request);
-	if (base != NULL && w->client->key->number != 0 && base->owner != w->client)
+	JSL_STORE_SET(&c, request, base != NULL ? jsl_store_bytes(flat) : rpc->request);
+	if (base != NULL && !jsl_state_may_read(w->caller, base->owner))
 		jsl_store__refuse(s, w, STORE__CODE__FORBIDDEN,
 				  "function: only its owner may copy %s", own->function);
 	else if (c.request.len > JSL_STORE_REQUEST_MAX)
@@ -94,7 +98,7 @@ static Store__FunctionView function_view(const struct jsl_state_version *v)
 {
 	Store__FunctionView view = STORE__FUNCTION_VIEW__INIT;
 
-	view.version = v->record;
+	view.version = v->meta;
 	view.key_name = v->owner->key->name;
 	return view;
 }
@@ -112,55 +116,55 @@ static int compare_functions(const void *a, const void *b)
 static void list_functions(struct jsl_store *s, struct jsl_store_waiter *w)
 {
 	const struct jsl_order *o = &s->state.listed;
-	const char *name = w->question->name;
+	const char *name = w->rpc->name;
 	jsl_autofree Store__FunctionView *views =
-		jsl_store__need(s, calloc(o->n + 1, sizeof(*views)));
+		jsl_store__alloc(s, o->n, sizeof(*views));
 	jsl_autofree Store__FunctionView **list =
-		jsl_store__need(s, calloc(o->n + 1, sizeof(void *)));
+		jsl_store__alloc(s, o->n, sizeof(void *));
 	const struct jsl_state_version *v = NULL;
-	Store__RpcReply a = STORE__RPC_REPLY__INIT;
+	Store__RpcReply reply = STORE__RPC_REPLY__INIT;
 
 	if (views == NULL || list == NULL ||
-	    (name != NULL &&
-	     (v = find_function(s, w, name, w->question->version)) == NULL))
+	    (name != NULL && (v = find_function(s, w, name, w->rpc->version)) == NULL))
 		return;
-	if (v != NULL && (w->client->key->number == 0 || v->owner == w->client))
-		JSL_STORE_SET(&a, request, jsl_store_bytes(v->packed));
+	if (v != NULL && jsl_state_may_read(w->caller, v->owner))
+		JSL_STORE_SET(&reply, request, jsl_store_bytes(v->packed));
 	for (size_t i = 0; i < o->n; i++) {
 		v = jsl_order_at(o, i);
-		if (name != NULL ? strcmp(name, v->record->name) != 0
-				 : jsl_state_function(&s->state, v->record->name, 0) != v)
+		if (name != NULL ? strcmp(name, v->meta->name) != 0
+				 : jsl_state_function(&s->state, v->meta->name, 0) != v)
 			continue;
-		list[a.n_functions] = &views[a.n_functions];
-		views[a.n_functions++] = function_view(v);
+		list[reply.n_functions] = &views[reply.n_functions];
+		views[reply.n_functions++] = function_view(v);
 	}
-	qsort(views, a.n_functions, sizeof(*views), compare_functions);
-	a.functions = list;
-	jsl_store__answer(s, w, &a);
+	qsort(views, reply.n_functions, sizeof(*views), compare_functions);
+	reply.functions = list;
+	jsl_store__reply(s, w, &reply);
 }
 
-/* A repeated question may have deleted it already. */
+/* The first copy of a repeated RPC may have deleted the function already. */
 static void delete_function(struct jsl_store *s, struct jsl_store_waiter *w)
 {
 	Store__Command c = STORE__COMMAND__INIT;
 
 	c.kind = STORE__COMMAND__KIND__DELETE_FUNCTION;
-	if (w->question->repeated || find_function(s, w, w->question->name, 0) != NULL)
+	if (w->rpc->repeated || find_function(s, w, w->rpc->name, 0) != NULL)
 		append_for(s, w, &c, 0);
 }
 
-/* ---- keys ---- */
+/* ---- API keys ---- */
 
-#define NEW_KEY_WAIT_MS 2000 /* for a gateway that does not confirm it */
+#define NEW_KEY_WAIT_MS 2000 /* for a gateway that does not confirm a new key */
 
-static Store__ApiKeyView key_view(struct jsl_store *s, const struct jsl_state_client *c)
+static Store__ApiKeyView key_view(struct jsl_store *s,
+				  const struct jsl_state_owner *owner)
 {
-	const struct jsl_store_account *a = jsl_store__account(s, c->key);
+	const struct jsl_store_account *a = jsl_store__account(s, owner->key);
 	Store__ApiKeyView view = STORE__API_KEY_VIEW__INIT;
 
-	view.key = c->key;
-	view.jobs = c->jobs.by_number.n;
-	view.bytes = c->jobs.bytes;
+	view.key = owner->key;
+	view.jobs = owner->jobs.by_number.n;
+	view.bytes = owner->jobs.bytes;
 	if (a != NULL) {
 		view.running = a->n_running;
 		view.waiting = a->n_waiting;
@@ -169,12 +173,13 @@ static Store__ApiKeyView key_view(struct jsl_store *s, const struct jsl_state_cl
 	return view;
 }
 
+/* Refuses @w if there is no key with its name. */
 static bool has_key(struct jsl_store *s, struct jsl_store_waiter *w)
 {
-	if (jsl_state_key_named(&s->state, w->question->name) == NULL)
+	if (jsl_state_key_named(&s->state, w->rpc->name) == NULL)
 		jsl_store__refuse(s, w, STORE__CODE__NOT_FOUND, "there is no key %s",
-				  w->question->name);
-	return !w->answered;
+				  w->rpc->name);
+	return !w->replied;
 }
 
 static int compare_keys(const void *a, const void *b)
@@ -186,27 +191,25 @@ static int compare_keys(const void *a, const void *b)
 
 static void list_keys(struct jsl_store *s, struct jsl_store_waiter *w)
 {
-	const struct jsl_order *o = &s->state.key_names;
-	const char *name = w->question->name;
-	jsl_autofree Store__ApiKeyView *views =
-		jsl_store__need(s, calloc(o->n + 1, sizeof(*views)));
-	jsl_autofree Store__ApiKeyView **list =
-		jsl_store__need(s, calloc(o->n + 1, sizeof(void *)));
-	Store__RpcReply a = STORE__RPC_REPLY__INIT;
+	const struct jsl_order *o = &s->state.by_key_name;
+	const char *name = w->rpc->name;
+	jsl_autofree Store__ApiKeyView *views = jsl_store__alloc(s, o->n, sizeof(*views));
+	jsl_autofree Store__ApiKeyView **list = jsl_store__alloc(s, o->n, sizeof(void *));
+	Store__RpcReply reply = STORE__RPC_REPLY__INIT;
 
 	if (views == NULL || list == NULL || (name != NULL && !has_key(s, w)))
 		return;
 	for (size_t i = 0; i < o->n; i++) {
-		const struct jsl_state_client *c = jsl_order_at(o, i);
+		const struct jsl_state_owner *owner = jsl_order_at(o, i);
 
-		if (name != NULL && strcmp(name, c->key->name) != 0)
+		if (name != NULL && strcmp(name, owner->key->name) != 0)
 			continue;
-		list[a.n_keys] = &views[a.n_keys];
-		views[a.n_keys++] = key_view(s, c);
+		list[reply.n_keys] = &views[reply.n_keys];
+		views[reply.n_keys++] = key_view(s, owner);
 	}
-	qsort(views, a.n_keys, sizeof(*views), compare_keys);
-	a.keys = list;
-	jsl_store__answer(s, w, &a);
+	qsort(views, reply.n_keys, sizeof(*views), compare_keys);
+	reply.keys = list;
+	jsl_store__reply(s, w, &reply);
 }
 
 static uint64_t new_key_deadline(const struct jsl_store *s)
@@ -214,72 +217,75 @@ static uint64_t new_key_deadline(const struct jsl_store *s)
 	return jsl_store__now(s) + jsl_store__timeout(s, NEW_KEY_WAIT_MS);
 }
 
-void jsl_store__unsettle(struct jsl_store *s)
+void jsl_store__expect_stale_keys(struct jsl_store *s)
 {
-	s->session.settled_at = new_key_deadline(s);
+	s->session.nodes.stale_keys_until_at = new_key_deadline(s);
 }
 
-/* The gateway that has asked gets the key before the answer, on the same link. */
-static bool is_known(const struct jsl_store *s, const struct jsl_store_waiter *w,
-		     const Store__ApiKey *key)
+/* The gateway of @w need not confirm: it gets the key before the reply, on the same
+ * link. */
+static bool all_gateways_have(const struct jsl_store *s, const struct jsl_store_waiter *w,
+			      const Store__ApiKey *key)
 {
-	for (size_t i = 0; i < s->session.nodes.n; i++) {
-		const struct jsl_store_node *n = jsl_order_at(&s->session.nodes, i);
+	for (size_t i = 0; i < s->session.nodes.by_id.n; i++) {
+		const struct jsl_store_node *n = jsl_order_at(&s->session.nodes.by_id, i);
 
 		if (!n->worker && n != w->from && n->known_key < key->number)
 			return false;
 	}
-	return s->session.settled_at == 0;
+	return s->session.nodes.stale_keys_until_at == 0;
 }
 
-/* S14: the client may use its new key at once, at any gateway. */
-static void answer_new_key(struct jsl_store *s, struct jsl_store_waiter *w)
+/* S14: after the reply, the user may use the new key at once and at any gateway. */
+static void reply_new_key(struct jsl_store *s, struct jsl_store_waiter *w)
 {
-	const struct jsl_state_client *c =
-		jsl_state_key_hashed(&s->state, w->question->key->hash);
-	Store__RpcReply a = STORE__RPC_REPLY__INIT;
+	const struct jsl_state_owner *owner =
+		jsl_state_key_hashed(&s->state, w->rpc->key->hash);
+	Store__RpcReply reply = STORE__RPC_REPLY__INIT;
 	Store__ApiKeyView view, *views = &view;
 
-	if (c == NULL) {
+	if (owner == NULL) {
 		jsl_store__refuse(s, w, STORE__CODE__NOT_FOUND,
 				  "the key has just been deleted");
 		return;
 	}
-	if (s->session.settled_at <= jsl_store__now(s))
-		s->session.settled_at = 0;
-	if (!is_known(s, w, c->key) && jsl_store__now(s) < w->until_at) {
-		jsl_store__park(w, &s->session.new_keys);
+	if (s->session.nodes.stale_keys_until_at <= jsl_store__now(s))
+		s->session.nodes.stale_keys_until_at = 0;
+	if (!all_gateways_have(s, w, owner->key) &&
+	    jsl_store__now(s) < w->new_key_until_at) {
+		jsl_store__park(w, &s->session.rpcs.for_gateways);
 		return;
 	}
-	view = key_view(s, c);
-	a.keys = &views;
-	a.n_keys = 1;
-	JSL_STORE_SET(&a, created, true);
-	jsl_store__answer(s, w, &a);
+	view = key_view(s, owner);
+	reply.keys = &views;
+	reply.n_keys = 1;
+	JSL_STORE_SET(&reply, created, true);
+	jsl_store__reply(s, w, &reply);
 }
 
 uint64_t jsl_store__new_keys_due(const struct jsl_store *s)
 {
-	const struct jsl_list *first = jsl_list_first(&s->session.new_keys);
-	uint64_t at;
+	const struct jsl_list *first = jsl_list_first(&s->session.rpcs.for_gateways);
+	uint64_t at, stale_until_at = s->session.nodes.stale_keys_until_at;
 
 	if (first == NULL)
 		return UINT64_MAX;
-	at = jsl_container_of(first, struct jsl_store_waiter, place)->until_at;
-	return s->session.settled_at != 0 ? jsl_min(at, s->session.settled_at) : at;
+	at = jsl_container_of(first, struct jsl_store_waiter, place)->new_key_until_at;
+	return stale_until_at != 0 ? jsl_min(at, stale_until_at) : at;
 }
 
-/* A key can be changed in a full store, so that a client that fills it can be stopped. */
+/* A change of a key costs nothing, so an administrator can stop a key that fills the
+ * store. */
 static void put_key(struct jsl_store *s, struct jsl_store_waiter *w)
 {
 	Store__Command c = STORE__COMMAND__INIT;
 
-	if (w->until_at != 0) {
-		answer_new_key(s, w);
+	if (w->new_key_until_at != 0) {
+		reply_new_key(s, w);
 		return;
 	}
 	c.kind = STORE__COMMAND__KIND__PUT_KEY;
-	c.key = w->question->key;
+	c.key = w->rpc->key;
 	append_for(s, w, &c,
 		   jsl_state_key_named(&s->state, c.key->name) == NULL
 			   ? JSL_STATE_KEY_COST
@@ -291,56 +297,58 @@ static void delete_key(struct jsl_store *s, struct jsl_store_waiter *w)
 	Store__Command c = STORE__COMMAND__INIT;
 
 	c.kind = STORE__COMMAND__KIND__DELETE_KEY;
-	if (w->question->repeated || has_key(s, w))
+	if (w->rpc->repeated || has_key(s, w))
 		append_for(s, w, &c, 0);
 }
 
 /* ---- the cluster ---- */
 
-static void tell_about(struct jsl_store *s, struct jsl_store_waiter *w)
+static void serve_about(struct jsl_store *s, struct jsl_store_waiter *w)
 {
 	const struct jsl_store_session *x = &s->session;
 	struct jsl_queue_leader_stats queue = s->opts.io->queue_stats(s->opts.arg);
 	jsl_autofree Store__Unfit **unfit =
-		jsl_store__need(s, calloc(x->nodes.n, sizeof(void *)));
-	Store__ApiKeyView view = key_view(s, w->client), *key = &view;
+		jsl_store__alloc(s, x->nodes.by_id.n, sizeof(void *));
+	Store__ApiKeyView view = key_view(s, w->caller), *key = &view;
 	Store__About about = STORE__ABOUT__INIT;
-	Store__RpcReply a = STORE__RPC_REPLY__INIT;
+	Store__RpcReply reply = STORE__RPC_REPLY__INIT;
 
 	about.waiting = queue.waiting;
-	for (size_t i = 0; i < x->accounts.n; i++)
-		about.waiting +=
-			((struct jsl_store_account *)jsl_order_at(&x->accounts, i))
-				->n_waiting;
+	for (size_t i = 0; i < x->accounts.by_owner.n; i++) {
+		const struct jsl_store_account *a =
+			jsl_order_at(&x->accounts.by_owner, i);
+
+		about.waiting += a->n_waiting;
+	}
 	about.running = queue.running;
 	about.slots = queue.slots;
 	about.jobs = s->state.jobs.by_number.n;
-	about.bytes = s->state.jobs.bytes + s->state.catalog_bytes;
+	about.bytes = jsl_state_bytes(&s->state);
 	about.max_bytes = s->opts.max_bytes;
 	about.keep_ms = s->opts.keep_ms;
 	about.unfit = unfit;
-	for (size_t i = 0; unfit != NULL && i < x->nodes.n; i++) {
-		const struct jsl_store_node *n = jsl_order_at(&x->nodes, i);
+	for (size_t i = 0; unfit != NULL && i < x->nodes.by_id.n; i++) {
+		const struct jsl_store_node *n = jsl_order_at(&x->nodes.by_id, i);
 
 		if (n->unfit != NULL && n->unfit->why[0] != '\0')
 			unfit[about.n_unfit++] = n->unfit;
 	}
-	a.about = &about;
-	a.keys = &key;
-	a.n_keys = w->client->key->number != 0;
-	jsl_store__answer(s, w, &a);
+	reply.about = &about;
+	reply.keys = &key;
+	reply.n_keys = jsl_state_is_admin(w->caller) ? 0 : 1;
+	jsl_store__reply(s, w, &reply);
 }
 
 void jsl_store__serve_catalog(struct jsl_store *s, struct jsl_store_waiter *w)
 {
-	switch (w->question->kind) {
-	case STORE__RPC_REQUEST__KIND__PUT_FUNCTION: put_function(s, w); break;
-	case STORE__RPC_REQUEST__KIND__FUNCTIONS: list_functions(s, w); break;
-	case STORE__RPC_REQUEST__KIND__DELETE_FUNCTION: delete_function(s, w); break;
-	case STORE__RPC_REQUEST__KIND__PUT_KEY: put_key(s, w); break;
-	case STORE__RPC_REQUEST__KIND__KEYS: list_keys(s, w); break;
-	case STORE__RPC_REQUEST__KIND__DELETE_KEY: delete_key(s, w); break;
-	default: tell_about(s, w); break;
+	switch (w->rpc->kind) {
+	case JSL_STORE_RPC(PUT_FUNCTION): put_function(s, w); break;
+	case JSL_STORE_RPC(FUNCTIONS): list_functions(s, w); break;
+	case JSL_STORE_RPC(DELETE_FUNCTION): delete_function(s, w); break;
+	case JSL_STORE_RPC(PUT_KEY): put_key(s, w); break;
+	case JSL_STORE_RPC(KEYS): list_keys(s, w); break;
+	case JSL_STORE_RPC(DELETE_KEY): delete_key(s, w); break;
+	default: serve_about(s, w); break;
 	}
 }
 
@@ -356,31 +364,31 @@ static const char *explain(Store__Code code)
 	}
 }
 
-void jsl_store__answer_effect(struct jsl_store *s, struct jsl_store_waiter *w,
-			      const struct jsl_state_effect *e)
+void jsl_store__reply_effect(struct jsl_store *s, struct jsl_store_waiter *w,
+			     const struct jsl_state_effect *e)
 {
-	Store__RpcReply a = STORE__RPC_REPLY__INIT;
+	Store__RpcReply reply = STORE__RPC_REPLY__INIT;
 	Store__FunctionView function, *functions = &function;
 	Store__ApiKeyView key, *keys = &key;
 
-	if (e->client != NULL && e->created && w->question->key != NULL) {
-		w->until_at = new_key_deadline(s);
-		answer_new_key(s, w);
+	if (e->owner != NULL && e->created && w->rpc->key != NULL) {
+		w->new_key_until_at = new_key_deadline(s);
+		reply_new_key(s, w);
 		return;
 	}
 	if (e->version != NULL)
 		function = function_view(e->version);
-	if (e->client != NULL)
-		key = key_view(s, e->client);
-	a.functions = &functions;
-	a.n_functions = e->version != NULL;
-	a.keys = &keys;
-	a.n_keys = e->client != NULL;
-	JSL_STORE_SET(&a, created, e->created);
+	if (e->owner != NULL)
+		key = key_view(s, e->owner);
+	reply.functions = &functions;
+	reply.n_functions = e->version != NULL;
+	reply.keys = &keys;
+	reply.n_keys = e->owner != NULL;
+	JSL_STORE_SET(&reply, created, e->created);
 	if (e->code != STORE__CODE__OK)
 		jsl_store__refuse(s, w, e->code, "%s", explain(e->code));
-	else if (e->job != NULL)
-		jsl_store__answer_job(s, w, e->job);
+	else if (e->stored != NULL)
+		jsl_store__reply_job(s, w, e->stored, NULL, NULL);
 	else
-		jsl_store__answer(s, w, &a);
+		jsl_store__reply(s, w, &reply);
 }

@@ -1,49 +1,48 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/*
- * Questions about jobs and calls. The leader decides here what depends on its
- * configuration and its clock, and writes that into the job's record. So applying needs
- * neither.
- */
+/* The RPCs about jobs and calls; see serve.h. */
 
-#include <string.h>
-
-#include "base/cleanup.h"
+#include "app/store/capacity.h"
+#include "app/store/live_output.h"
+#include "app/store/serve.h"
 #include "app/store/store_int.h"
+#include "app/store/views.h"
 
-#define CALLS_BYTES_MAX (128u << 20) /* of all calls that wait or run */
+#define CALLS_BYTES_MAX (128u << 20) /* the payloads of all calls that wait or run */
 
 /* A new job or call. It points into itself. */
 struct draft {
 	struct jsl_plan plan;
 	const struct jsl_state_version *function;
-	Store__Job record;
+	Store__Job job;
 	Store__Limits limits;
 	Store__Start start;
 	Store__Run *runs[JSL_STORE_CASES_MAX];
 };
 
+/* Fixes all fields that depend on the configuration or on the clock. */
 static void describe(const struct jsl_store *s, const struct jsl_store_waiter *w,
 		     struct draft *d)
 {
 	const Store__Request *request = &d->plan.request;
-	Store__Job *r = &d->record;
+	Store__Job *job = &d->job;
 
-	d->limits =
-		jsl_plan_limits(&d->plan, w->question->ceiling, w->client->key->limits);
-	r->limits = &d->limits;
-	r->status = JSL_STORE_WAITING;
-	r->label = request->label;
-	r->priority = request->priority;
-	r->created = s->time.wall_ms;
+	d->limits = jsl_plan_limits(&d->plan, w->rpc->ceiling, w->caller->key->limits);
+	job->limits = &d->limits;
+	job->status = JSL_STORE_WAITING;
+	job->label = request->label;
+	job->priority = request->priority;
+	job->created = s->time.wall_ms;
+	job->ready_at = jsl_store__now(s);
 	/* Store time is rounded down, and a delay must not end early. */
-	r->ready_at = jsl_store__now(s) + request->delay_ms + (request->delay_ms > 0);
-	r->keep_ms = request->has_keep_ms ? request->keep_ms : s->opts.keep_ms;
-	r->with_cases = request->cases != NULL;
+	if (request->delay_ms > 0)
+		job->ready_at += (uint64_t)request->delay_ms + 1;
+	job->keep_ms = request->has_keep_ms ? request->keep_ms : s->opts.keep_ms;
+	job->with_cases = request->cases != NULL;
 	if (d->function == NULL)
 		return;
-	r->function = d->function->record->name;
-	r->version = d->function->record->version;
-	r->program = d->function->record->number;
+	job->function = d->function->meta->name;
+	job->version = d->function->meta->version;
+	job->function_number = d->function->meta->number;
 }
 
 /* Returns the memory of the runs (given), or NULL. */
@@ -62,30 +61,28 @@ static Store__Run *add_runs(struct draft *d)
 		runs[i].start = &d->start;
 		d->runs[i] = &runs[i];
 	}
-	d->record.runs = d->runs;
-	d->record.n_runs = n;
+	d->job.runs = d->runs;
+	d->job.n_runs = n;
 	return runs;
 }
 
 static void submit(struct jsl_store *s, struct jsl_store_waiter *w, struct draft *d,
 		   struct jsl_store_account *a)
 {
-	uint64_t cost = jsl_state_job_cost(&d->record, w->question->request.len, NULL);
+	struct jsl_store_context context = {
+		.waiter = w->by_number.key,
+		.reserved = jsl_state_job_cost(&d->job, w->rpc->request.len, NULL),
+		.account = a,
+		.job = jsl_key_bytes(d->job.id.data)};
 	Store__Command c = STORE__COMMAND__INIT;
 
-	if (!jsl_store__admit(s, w, cost, false))
+	if (!jsl_store__admit(s, w, context.reserved, false))
 		return;
 	c.kind = STORE__COMMAND__KIND__SUBMIT;
-	c.job = &d->record;
-	JSL_STORE_SET(&c, request, w->question->request);
-	a->n_tasks++;
-	a->n_waiting++;
-	jsl_store__append(
-		s, &c,
-		(struct jsl_store_pending){.waiter = w->by_number.key,
-					   .room = cost,
-					   .account = a,
-					   .job = jsl_key_bytes(d->record.id.data)});
+	c.job = &d->job;
+	JSL_STORE_SET(&c, request, w->rpc->request);
+	jsl_store__account_add_task(a);
+	jsl_store__append(s, &c, &context);
 }
 
 static void call(struct jsl_store *s, struct jsl_store_waiter *w, struct draft *d)
@@ -93,50 +90,50 @@ static void call(struct jsl_store *s, struct jsl_store_waiter *w, struct draft *
 	jsl_autounref struct jsl_blob *packed = NULL;
 	jsl_autounref struct jsl_blob *payload = NULL;
 	Store__Job *copy;
+	int r;
 
-	if (s->session.call_bytes > CALLS_BYTES_MAX) {
+	if (s->session.tasks.call_bytes > CALLS_BYTES_MAX) {
 		jsl_store__refuse(s, w, STORE__CODE__FULL,
 				  "too many calls wait for a slot");
 		return;
 	}
-	if (jsl_plan_payload(&d->plan, NULL, &d->limits, w->question->compile_only,
-			     &payload) < 0) {
+	r = jsl_plan_payload(&d->plan, NULL, &d->limits, w->rpc->compile_only, &payload);
+	if (r < 0) {
 		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
 				  "no worker can take this program");
 		return;
 	}
-	d->record.number = s->state.number; /* its turn is after the jobs so far */
-	packed = jsl_store_pack(&d->record.base);
+	d->job.number = s->state.last_number; /* it starts after the jobs so far */
+	packed = jsl_store_pack(&d->job.base);
 	copy = jsl_store__need(
 		s, jsl_store_unpack(&store__job__descriptor, jsl_store_bytes(packed)));
-	w->call = copy != NULL ? jsl_store__task_new(s, NULL, copy, w->question->repeated)
-			       : NULL;
+	if (copy != NULL)
+		w->call = jsl_store__task_new(s, NULL, copy, w->rpc->repeated);
 	if (w->call == NULL)
 		return;
-	s->session.call_bytes += jsl_blob_len(payload);
+	s->session.tasks.call_bytes += jsl_blob_len(payload);
 	s->stats.calls++;
 	w->call->payload = jsl_blob_ref(payload);
 	jsl_store__park(w, &w->call->waiters);
-	jsl_store__resume(s, w->call);
+	jsl_store__schedule(s, w->call);
 }
 
-/* S14: a request has passed the quotas if it runs, or is on its way into the journal. */
-static bool is_admitted(const struct jsl_store *s, const Store__RpcRequest *q)
+/* S14: a repeated RPC has passed the quotas if it runs already, or is in the outbox. */
+static bool is_admitted(const struct jsl_store *s, const Store__RpcRequest *rpc)
 {
-	struct jsl_queue_id id;
-
-	memcpy(id.bytes, q->id.data, sizeof(id));
-	return q->repeated && (jsl_store__run(s, id) != NULL ||
-			       jsl_store__is_submitting(s, jsl_key_bytes(id.bytes)));
+	if (!rpc->repeated)
+		return false;
+	return jsl_store__run(s, jsl_store_run_id(rpc->id.data, 0)) != NULL ||
+	       jsl_store__is_submitting(s, rpc->id.data);
 }
 
 static void begin(struct jsl_store *s, struct jsl_store_waiter *w, struct draft *d)
 {
 	jsl_autorelease Store__Request *own =
-		jsl_store_unpack(&store__request__descriptor, w->question->request);
-	bool is_call = w->question->kind == STORE__RPC_REQUEST__KIND__CALL;
-	bool admitted = is_admitted(s, w->question);
-	struct jsl_store_account *a = jsl_store__account(s, w->client->key);
+		jsl_store_unpack(&store__request__descriptor, w->rpc->request);
+	bool is_call = w->rpc->kind == JSL_STORE_RPC(CALL);
+	bool admitted = is_admitted(s, w->rpc);
+	struct jsl_store_account *a = jsl_store__account(s, w->caller->key);
 	Store__Request *request = &d->plan.request;
 	jsl_autofree Store__Run *runs = NULL;
 
@@ -159,81 +156,81 @@ static void begin(struct jsl_store *s, struct jsl_store_waiter *w, struct draft 
 		call(s, w, d);
 	else
 		submit(s, w, d, a);
-	if (!admitted && !w->answered)
-		a->this_minute += d->record.n_runs;
+	if (!admitted && !w->replied)
+		a->this_minute += d->job.n_runs;
 }
 
 void jsl_store__serve_new(struct jsl_store *s, struct jsl_store_waiter *w)
 {
-	const Store__RpcRequest *q = w->question;
-	struct jsl_state_effect old;
+	const Store__RpcRequest *rpc = w->rpc;
+	struct jsl_state_effect repeat;
 	struct draft d;
 
-	store__job__init(&d.record);
-	d.record.id = q->id;
-	d.record.client = w->client->key->number;
-	d.record.has_idempotency = q->has_idempotency;
-	d.record.idempotency = q->idempotency;
+	store__job__init(&d.job);
+	d.job.id = rpc->id;
+	d.job.owner = w->caller->key->number;
+	d.job.has_idempotency = rpc->has_idempotency;
+	d.job.idempotency = rpc->idempotency;
 	if (w->call != NULL && w->call->result != NULL)
-		jsl_store__answer_call(s, w);
+		jsl_store__reply_call(s, w, w->call->job, w->call->result);
 	else if (w->call != NULL)
 		jsl_store__park(w, &w->call->waiters);
-	else if (jsl_state_is_repeat(&s->state, &d.record, q->request, &old))
-		jsl_store__answer_effect(s, w, &old);
-	else if (jsl_store__task(s, q->id.data) != NULL)
+	else if (jsl_state_is_repeat(&s->state, &d.job, rpc->request, &repeat))
+		jsl_store__reply_effect(s, w, &repeat);
+	else if (jsl_store__task(s, rpc->id.data) != NULL)
 		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST, "a call has this id");
-	else if (q->kind == STORE__RPC_REQUEST__KIND__CALL &&
-		 jsl_store__is_submitting(s, jsl_key_bytes(q->id.data)))
+	else if (rpc->kind == JSL_STORE_RPC(CALL) &&
+		 jsl_store__is_submitting(s, rpc->id.data))
 		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST, "a job has this id");
 	else
 		begin(s, w, &d);
 }
 
-/* ---- a job that exists ---- */
+/* ---- a stored job ---- */
 
 static void delete_job(struct jsl_store *s, struct jsl_store_waiter *w,
-		       struct jsl_state_job *job)
+		       struct jsl_state_job *stored)
 {
 	Store__Command c = STORE__COMMAND__INIT;
 
-	if (job->record->mark == 0) {
+	if (!jsl_state_job_ended(stored->job)) {
 		jsl_store__refuse(s, w, STORE__CODE__NOT_ENDED,
 				  "the job has not ended; cancel it first");
 		return;
 	}
 	c.kind = STORE__COMMAND__KIND__DELETE;
-	c.ids = &job->record->id;
+	c.ids = &stored->job->id;
 	c.n_ids = 1;
-	jsl_state_set_doomed(&s->state, job, true);
-	jsl_store__append(s, &c, (struct jsl_store_pending){.waiter = w->by_number.key});
+	jsl_state_set_pending_delete(&s->state, stored, true);
+	jsl_store__append(s, &c, &(struct jsl_store_context){.waiter = w->by_number.key});
 }
 
 void jsl_store__serve_job(struct jsl_store *s, struct jsl_store_waiter *w)
 {
-	const Store__RpcRequest *q = w->question;
-	struct jsl_state_job *job = jsl_state_job(&s->state, q->id);
-	struct jsl_store_task *t = jsl_store__task(s, q->id.data);
-	Store__RpcReply a = STORE__RPC_REPLY__INIT;
+	const Store__RpcRequest *rpc = w->rpc;
+	struct jsl_state_job *stored = jsl_state_job(&s->state, rpc->id);
+	struct jsl_store_task *t = jsl_store__task(s, rpc->id.data);
+	Store__RpcReply reply = STORE__RPC_REPLY__INIT;
 
-	if (job != NULL && w->client->key->number != 0 && job->owner != w->client)
-		job = NULL;
-	if (job == NULL && q->kind == STORE__RPC_REQUEST__KIND__DELETE && q->repeated) {
-		jsl_store__answer(s, w, &a);
-	} else if (job == NULL) {
+	if (stored != NULL && !jsl_state_may_read(w->caller, stored->owner))
+		stored = NULL;
+	if (stored == NULL && rpc->kind == JSL_STORE_RPC(DELETE) && rpc->repeated) {
+		jsl_store__reply(s, w, &reply); /* its first copy has deleted the job */
+	} else if (stored == NULL) {
 		jsl_store__refuse(s, w, STORE__CODE__NOT_FOUND,
 				  "there is no such job; it may have been deleted");
-	} else if (q->kind == STORE__RPC_REQUEST__KIND__DELETE) {
-		delete_job(s, w, job);
-	} else if (q->kind == STORE__RPC_REQUEST__KIND__REQUEST) {
-		JSL_STORE_SET(&a, request, jsl_store_bytes(job->request));
-		jsl_store__answer(s, w, &a);
-	} else if (t == NULL || (q->kind == STORE__RPC_REQUEST__KIND__JOB && !q->wait)) {
-		jsl_store__answer_job(s, w, job);
-	} else if (q->kind == STORE__RPC_REQUEST__KIND__WATCH) {
+	} else if (rpc->kind == JSL_STORE_RPC(DELETE)) {
+		delete_job(s, w, stored);
+	} else if (rpc->kind == JSL_STORE_RPC(REQUEST)) {
+		JSL_STORE_SET(&reply, request, jsl_store_bytes(stored->request));
+		jsl_store__reply(s, w, &reply);
+	} else if (t == NULL || (rpc->kind == JSL_STORE_RPC(JOB) && !rpc->wait)) {
+		jsl_store__reply_job(s, w, stored, NULL, NULL);
+	} else if (rpc->kind == JSL_STORE_RPC(WATCH)) {
 		jsl_store__watch(s, w, t);
 	} else {
 		jsl_store__park(w, &t->waiters);
-		if (q->kind == STORE__RPC_REQUEST__KIND__CANCEL)
+		if (rpc->kind == JSL_STORE_RPC(CANCEL))
 			jsl_store__cancel(s, t);
 	}
 }

@@ -1,9 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/*
- * The whole state as bytes; store.proto has the layout. Requests, results and the records
- * of jobs that do not run are immutable blobs. So a snapshot begins by taking references,
- * and copies the bytes piece by piece while the state goes on (S16).
- */
+/* The whole state as bytes; see state.h. proto/store.proto has the layout. */
 
 #include <errno.h>
 #include <string.h>
@@ -11,6 +7,7 @@
 #include <jsl/err.h>
 
 #include "app/store/state.h"
+#include "base/util.h"
 
 #define LENGTH_LEN 4
 
@@ -32,23 +29,23 @@ static bool put_message(struct jsl_state_snapshot *s, const ProtobufCMessage *m)
 	return piece != NULL && put(s, piece);
 }
 
-static bool put_key(struct jsl_state_snapshot *s, const struct jsl_state_client *c)
+static bool put_key(struct jsl_state_snapshot *s, const struct jsl_state_owner *owner)
 {
-	Store__ApiKey key = *c->key;
+	Store__ApiKey key = *owner->key;
 
-	if (c->jobs.missed != 0)
-		JSL_STORE_SET(&key, missed, c->jobs.missed);
+	if (owner->jobs.missed_seq != 0)
+		JSL_STORE_SET(&key, missed_seq, owner->jobs.missed_seq);
 	return put_message(s, &key.base);
 }
 
-static bool put_job(struct jsl_state_snapshot *s, const struct jsl_state_job *job)
+static bool put_job(struct jsl_state_snapshot *s, const struct jsl_state_job *stored)
 {
-	bool ok = job->packed != NULL ? put(s, job->packed)
-				      : put_message(s, &job->record->base);
+	bool ok = stored->packed != NULL ? put(s, stored->packed)
+					 : put_message(s, &stored->job->base);
 
-	ok = ok && put(s, job->request);
-	for (size_t i = 0; ok && i < job->record->n_runs; i++)
-		ok = put(s, job->results[i]);
+	ok = ok && put(s, stored->request);
+	for (size_t i = 0; ok && i < stored->job->n_runs; i++)
+		ok = put(s, stored->results[i]);
 	return ok;
 }
 
@@ -59,33 +56,34 @@ int jsl_state_snapshot_begin(struct jsl_state_snapshot *s, const struct jsl_stat
 
 	head.format = st->format;
 	head.now_at = st->now_at;
-	head.number = st->number;
-	head.mark = st->mark;
-	head.has_missed = st->jobs.missed != 0;
-	head.missed = st->jobs.missed;
-	head.keys = st->clients.n - 1; /* each state has the administrators */
+	head.last_number = st->last_number;
+	head.last_end_seq = st->last_end_seq;
+	head.has_missed_seq = st->jobs.missed_seq != 0;
+	head.missed_seq = st->jobs.missed_seq;
+	head.keys = st->owners.n - 1; /* without the administrators, who come first */
 	head.versions = st->versions.n;
 	head.jobs = st->jobs.by_number.n;
 	ok = put_message(s, &head.base);
-	for (size_t i = 1; ok && i < st->clients.n; i++)
-		ok = put_key(s, jsl_order_at(&st->clients, i));
+	for (size_t i = 1; ok && i < st->owners.n; i++)
+		ok = put_key(s, jsl_order_at(&st->owners, i));
 	for (size_t i = 0; ok && i < st->versions.n; i++) {
 		const struct jsl_state_version *v = jsl_order_at(&st->versions, i);
 
-		ok = put_message(s, &v->record->base) && put(s, v->packed);
+		ok = put_message(s, &v->meta->base) && put(s, v->packed);
 	}
 	for (size_t i = 0; ok && i < st->jobs.by_number.n; i++)
 		ok = put_job(s, jsl_order_at(&st->jobs.by_number, i));
 	return ok ? 0 : -ENOMEM;
 }
 
-/* Goes on with the next piece. Returns the bytes that it has written, at most @max. */
+/* Writes up to @max bytes of the present piece, after its length. Returns their
+ * number. */
 static size_t write_piece(struct jsl_state_snapshot *s, uint8_t *to, size_t max)
 {
 	struct jsl_blob *piece = jsl_order_at(&s->pieces, s->next);
 	const uint8_t *data = jsl_blob_data(piece);
 	size_t len = jsl_blob_len(piece), left = LENGTH_LEN + len - s->offset;
-	size_t n = left < max ? left : max, i = 0;
+	size_t n = jsl_min(left, max), i = 0;
 
 	for (; i < n && s->offset + i < LENGTH_LEN; i++)
 		to[i] = (uint8_t)(len >> 8 * (s->offset + i));
@@ -118,6 +116,19 @@ void jsl_state_snapshot_deinit(struct jsl_state_snapshot *s)
 	*s = (struct jsl_state_snapshot){0};
 }
 
+struct jsl_blob *jsl_state_save(const struct jsl_state *st)
+{
+	struct jsl_state_snapshot s = {0};
+	struct jsl_blob *blob = NULL;
+
+	if (jsl_state_snapshot_begin(&s, st) == 0)
+		blob = jsl_blob_new(NULL, s.size);
+	if (blob != NULL)
+		(void)jsl_state_snapshot_write(&s, jsl_blob_fill(blob), s.size);
+	jsl_state_snapshot_deinit(&s);
+	return blob;
+}
+
 /* ---- reading ---- */
 
 static bool take(ProtobufCBinaryData *rest, ProtobufCBinaryData *ret_piece)
@@ -136,7 +147,8 @@ static bool take(ProtobufCBinaryData *rest, ProtobufCBinaryData *ret_piece)
 	return true;
 }
 
-/* A message (given), and the request after it unless @ret_request is NULL. */
+/* Returns the next message (given), or NULL. With @ret_request, also takes the piece
+ * after it. */
 static void *take_message(ProtobufCBinaryData *rest,
 			  const ProtobufCMessageDescriptor *type,
 			  ProtobufCBinaryData *ret_request)
@@ -158,7 +170,8 @@ static int load_key(struct jsl_state *st, ProtobufCBinaryData *rest)
 {
 	Store__ApiKey *key = take_message(rest, &store__api_key__descriptor, NULL);
 
-	if (key == NULL || key->number > st->number || key->missed > st->jobs.missed)
+	if (key == NULL || key->number > st->last_number ||
+	    key->missed_seq > st->jobs.missed_seq)
 		return corrupt(key);
 	return jsl_state_add_key(st, key);
 }
@@ -168,7 +181,7 @@ static int load_version(struct jsl_state *st, ProtobufCBinaryData *rest)
 	ProtobufCBinaryData request = {0};
 	Store__Version *v = take_message(rest, &store__version__descriptor, &request);
 
-	if (v == NULL || v->number > st->number)
+	if (v == NULL || v->number > st->last_number)
 		return corrupt(v);
 	return jsl_state_add_version(st, v, request);
 }
@@ -176,36 +189,36 @@ static int load_version(struct jsl_state *st, ProtobufCBinaryData *rest)
 static int load_job(struct jsl_state *st, ProtobufCBinaryData *rest)
 {
 	ProtobufCBinaryData piece = {0};
-	Store__Job *record = take_message(rest, &store__job__descriptor, &piece);
-	struct jsl_state_job *job;
+	Store__Job *job = take_message(rest, &store__job__descriptor, &piece);
+	struct jsl_state_job *stored;
 	int r;
 
-	if (record == NULL || record->number > st->number || record->mark > st->mark ||
-	    record->ended_at > st->now_at)
-		return corrupt(record);
-	r = jsl_state_add_job(st, record, piece, &job);
+	if (job == NULL || job->number > st->last_number ||
+	    job->end_seq > st->last_end_seq || job->ended_at > st->now_at)
+		return corrupt(job);
+	r = jsl_state_add_job(st, job, piece, &stored);
 	if (r < 0)
 		return r;
-	for (size_t i = 0; i < record->n_runs; i++) {
+	for (size_t i = 0; i < job->n_runs; i++) {
 		if (!take(rest, &piece))
 			return JSL_E_CORRUPT;
-		if (record->runs[i]->order == 0)
+		if (!jsl_state_run_ended(job->runs[i]))
 			continue;
-		job->results[i] = jsl_blob_new(piece.data, piece.len);
-		if (job->results[i] == NULL)
+		stored->results[i] = jsl_blob_new(piece.data, piece.len);
+		if (stored->results[i] == NULL)
 			return -ENOMEM;
 	}
-	return jsl_state_changed(st, job, jsl_order_push);
+	return jsl_state_changed(st, stored, jsl_order_push);
 }
 
 static void sort_ended(struct jsl_state *st)
 {
 	jsl_order_sort(&st->expiries);
-	jsl_order_sort(&st->jobs.by_mark);
-	for (size_t i = 0; i < st->clients.n; i++) {
-		struct jsl_state_client *c = jsl_order_at(&st->clients, i);
+	jsl_order_sort(&st->jobs.by_end_seq);
+	for (size_t i = 0; i < st->owners.n; i++) {
+		struct jsl_state_owner *owner = jsl_order_at(&st->owners, i);
 
-		jsl_order_sort(&c->jobs.by_mark);
+		jsl_order_sort(&owner->jobs.by_end_seq);
 	}
 }
 
@@ -215,19 +228,20 @@ int jsl_state_load(struct jsl_state *st, ProtobufCBinaryData bytes)
 	int r = 0;
 
 	if (bytes.len == 0)
-		return 0; /* of a journal that has only changes of the voters */
+		return 0; /* the journal has had only changes of the voters */
 	head = take_message(&bytes, &store__snapshot__descriptor, NULL);
-	if (head == NULL || (head->now_at | head->number | head->mark) > INT64_MAX)
+	if (head == NULL || head->now_at > INT64_MAX || head->last_number > INT64_MAX ||
+	    head->last_end_seq > INT64_MAX)
 		return JSL_E_CORRUPT;
 	if (head->format < JSL_STORE_FORMAT_0_2 || head->format > JSL_STORE_FORMAT)
 		return JSL_E_VERSION;
-	if (head->missed > head->mark)
+	if (head->missed_seq > head->last_end_seq)
 		return JSL_E_CORRUPT;
 	st->format = head->format;
-	st->jobs.missed = head->missed;
+	st->jobs.missed_seq = head->missed_seq;
 	st->now_at = head->now_at;
-	st->number = head->number;
-	st->mark = head->mark;
+	st->last_number = head->last_number;
+	st->last_end_seq = head->last_end_seq;
 	for (uint64_t i = 0; r == 0 && i < head->keys; i++)
 		r = load_key(st, &bytes);
 	for (uint64_t i = 0; r == 0 && i < head->versions; i++)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The tables of the state; see state.h. The orders by number own the objects. A cost is
- * about the memory of an object, and above its size in a snapshot.
+ * The tables of the state; see state.h. The orders by number own the objects. The cost of
+ * an object is about its size in memory, and more than its size in a snapshot.
  */
 
 #include <assert.h>
@@ -17,7 +17,7 @@
 
 enum { JOB_COST = 896, RUN_COST = 320, VERSION_COST = 2048 };
 
-/* FNV-1a. No key of an order may be UINT64_MAX. */
+/* FNV-1a in 63 bits, because the key of an order must be below UINT64_MAX. */
 static uint64_t hash_of(const struct jsl_state *st, const void *data, size_t len)
 {
 	const uint8_t *bytes = data;
@@ -33,85 +33,95 @@ static uint64_t name_key(const struct jsl_state *st, const char *name)
 	return hash_of(st, name, strlen(name));
 }
 
-/* ---- keys ---- */
+/* ---- owners and their API keys ---- */
 
-struct jsl_state_client *jsl_state_key_named(const struct jsl_state *st, const char *name)
+struct jsl_state_owner *jsl_state_key_named(const struct jsl_state *st, const char *name)
 {
-	const struct jsl_order *o = &st->key_names;
+	const struct jsl_order *o = &st->by_key_name;
 	uint64_t key = name_key(st, name);
 
 	for (size_t i = jsl_order_rank(o, key); jsl_order_key(o, i) == key; i++) {
-		struct jsl_state_client *c = jsl_order_at(o, i);
+		struct jsl_state_owner *owner = jsl_order_at(o, i);
 
-		if (strcmp(c->key->name, name) == 0)
-			return c;
+		if (strcmp(owner->key->name, name) == 0)
+			return owner;
 	}
 	return NULL;
 }
 
-struct jsl_state_client *jsl_state_key_hashed(const struct jsl_state *st,
-					      ProtobufCBinaryData hash)
+struct jsl_state_owner *jsl_state_key_hashed(const struct jsl_state *st,
+					     ProtobufCBinaryData hash)
 {
-	const struct jsl_order *o = &st->key_hashes;
+	const struct jsl_order *o = &st->by_key_hash;
 	uint64_t key = hash_of(st, hash.data, hash.len);
 
 	for (size_t i = jsl_order_rank(o, key); jsl_order_key(o, i) == key; i++) {
-		struct jsl_state_client *c = jsl_order_at(o, i);
+		struct jsl_state_owner *owner = jsl_order_at(o, i);
 
-		if (jsl_store_same(c->key->hash, hash))
-			return c;
+		if (jsl_store_same(owner->key->hash, hash))
+			return owner;
 	}
 	return NULL;
 }
 
-static void free_client(struct jsl_state_client *c)
+bool jsl_state_may_act(const struct jsl_state *st, uint64_t number)
 {
-	jsl_order_deinit(&c->jobs.by_number);
-	jsl_order_deinit(&c->jobs.by_mark);
-	jsl_store_release(c->key);
-	free(c);
+	const struct jsl_state_owner *owner = jsl_order_get(&st->owners, number);
+
+	return owner != NULL && !jsl_state_is_revoked(owner);
+}
+
+static void free_owner(struct jsl_state_owner *owner)
+{
+	jsl_order_deinit(&owner->jobs.by_number);
+	jsl_order_deinit(&owner->jobs.by_end_seq);
+	jsl_store_release(owner->key);
+	free(owner);
 }
 
 int jsl_state_add_key(struct jsl_state *st, Store__ApiKey *key)
 {
-	struct jsl_state_client *c = calloc(1, sizeof(*c));
+	struct jsl_state_owner *owner = calloc(1, sizeof(*owner));
 
-	if (c == NULL || jsl_order_add(&st->clients, key->number, c) < 0) {
+	if (owner == NULL || jsl_order_add(&st->owners, key->number, owner) < 0) {
 		jsl_store_release(key);
-		free(c);
+		free(owner);
 		return -ENOMEM;
 	}
-	c->key = key;
-	c->jobs.missed = key->missed;
-	if (key->share == 0 || jsl_order_get(&st->clients, key->number) != c ||
+	owner->key = key;
+	owner->jobs.missed_seq = key->missed_seq;
+	if (key->share == 0 || jsl_order_get(&st->owners, key->number) != owner ||
 	    (key->has_hash && key->hash.len != JSL_STORE_HASH_LEN))
 		return JSL_E_CORRUPT;
-	st->catalog_bytes += key->number != 0 ? JSL_STATE_KEY_COST : 0;
+	st->catalog_bytes += key->number != JSL_STATE_ADMIN ? JSL_STATE_KEY_COST : 0;
 	if (!key->has_hash)
 		return 0;
-	if (jsl_order_add(&st->key_names, name_key(st, key->name), c) < 0)
+	if (jsl_order_add(&st->by_key_name, name_key(st, key->name), owner) < 0)
 		return -ENOMEM;
-	return jsl_order_add(&st->key_hashes, hash_of(st, key->hash.data, key->hash.len),
-			     c);
+	return jsl_order_add(&st->by_key_hash, hash_of(st, key->hash.data, key->hash.len),
+			     owner);
 }
 
-static void collect_client(struct jsl_state *st, struct jsl_state_client *c)
+/* Frees @owner if its key is deleted and it owns nothing. */
+static void collect_owner(struct jsl_state *st, struct jsl_state_owner *owner)
 {
-	if (!jsl_state_is_revoked(c) || c->jobs.by_number.n > 0 || c->n_versions > 0)
+	if (!jsl_state_is_revoked(owner) || owner->jobs.by_number.n > 0 ||
+	    owner->n_versions > 0)
 		return;
-	jsl_order_remove(&st->clients, c->key->number, c);
+	jsl_order_remove(&st->owners, owner->key->number, owner);
 	st->catalog_bytes -= JSL_STATE_KEY_COST;
-	free_client(c);
+	free_owner(owner);
 }
 
-void jsl_state_revoke(struct jsl_state *st, struct jsl_state_client *c)
+void jsl_state_revoke(struct jsl_state *st, struct jsl_state_owner *owner)
 {
-	Store__ApiKey *key = c->key;
+	Store__ApiKey *key = owner->key;
 
-	jsl_order_remove(&st->key_names, name_key(st, key->name), c);
-	jsl_order_remove(&st->key_hashes, hash_of(st, key->hash.data, key->hash.len), c);
+	jsl_order_remove(&st->by_key_name, name_key(st, key->name), owner);
+	jsl_order_remove(&st->by_key_hash, hash_of(st, key->hash.data, key->hash.len),
+			 owner);
 	key->has_hash = false;
-	collect_client(st, c);
+	collect_owner(st, owner);
 }
 
 /* ---- functions ---- */
@@ -126,8 +136,8 @@ struct jsl_state_version *jsl_state_function(const struct jsl_state *st, const c
 	for (size_t i = jsl_order_rank(o, key); jsl_order_key(o, i) == key; i++) {
 		struct jsl_state_version *v = jsl_order_at(o, i);
 
-		if (strcmp(v->record->name, name) == 0 &&
-		    (version == 0 || v->record->version == version))
+		if (strcmp(v->meta->name, name) == 0 &&
+		    (version == 0 || v->meta->version == version))
 			found = v;
 	}
 	return found;
@@ -140,7 +150,7 @@ size_t jsl_state_count_functions(const struct jsl_state *st)
 	for (size_t i = 0; i < st->listed.n; i++) {
 		const struct jsl_state_version *v = jsl_order_at(&st->listed, i);
 
-		n += jsl_state_function(st, v->record->name, 0) == v;
+		n += jsl_state_function(st, v->meta->name, 0) == v;
 	}
 	return n;
 }
@@ -152,24 +162,24 @@ uint64_t jsl_state_version_cost(size_t request_len)
 
 static void free_version(struct jsl_state_version *v)
 {
-	jsl_store_release(v->record);
+	jsl_store_release(v->meta);
 	jsl_store_release(v->request);
 	jsl_blob_unref(v->packed);
 	free(v);
 }
 
-int jsl_state_add_version(struct jsl_state *st, Store__Version *record,
+int jsl_state_add_version(struct jsl_state *st, Store__Version *meta,
 			  ProtobufCBinaryData request)
 {
 	struct jsl_state_version *v = calloc(1, sizeof(*v));
 
-	if (v == NULL || jsl_order_add(&st->versions, record->number, v) < 0) {
-		jsl_store_release(record);
+	if (v == NULL || jsl_order_add(&st->versions, meta->number, v) < 0) {
+		jsl_store_release(meta);
 		free(v);
 		return -ENOMEM;
 	}
-	v->record = record;
-	v->owner = jsl_order_get(&st->clients, record->client);
+	v->meta = meta;
+	v->owner = jsl_order_get(&st->owners, meta->owner);
 	v->packed = jsl_blob_new(request.data, request.len);
 	v->request = jsl_store_unpack(&store__request__descriptor, request);
 	if (v->packed == NULL)
@@ -178,25 +188,25 @@ int jsl_state_add_version(struct jsl_state *st, Store__Version *record,
 		return JSL_E_CORRUPT;
 	v->owner->n_versions++;
 	st->catalog_bytes += jsl_state_version_cost(request.len);
-	return record->listed ? jsl_order_add(&st->listed, name_key(st, record->name), v)
-			      : 0;
+	return meta->listed ? jsl_order_add(&st->listed, name_key(st, meta->name), v) : 0;
 }
 
+/* Frees @v if it is deleted and no unfinished job uses it (S4). */
 static void collect_version(struct jsl_state *st, struct jsl_state_version *v)
 {
-	if (v->record->listed || v->n_jobs > 0)
+	if (v->meta->listed || v->n_jobs > 0)
 		return;
-	jsl_order_remove(&st->versions, v->record->number, v);
+	jsl_order_remove(&st->versions, v->meta->number, v);
 	st->catalog_bytes -= jsl_state_version_cost(jsl_blob_len(v->packed));
 	v->owner->n_versions--;
-	collect_client(st, v->owner);
+	collect_owner(st, v->owner);
 	free_version(v);
 }
 
 void jsl_state_unlist(struct jsl_state *st, struct jsl_state_version *v)
 {
-	jsl_order_remove(&st->listed, name_key(st, v->record->name), v);
-	v->record->listed = false;
+	jsl_order_remove(&st->listed, name_key(st, v->meta->name), v);
+	v->meta->listed = false;
 	collect_version(st, v);
 }
 
@@ -211,195 +221,205 @@ struct jsl_state_job *jsl_state_job(const struct jsl_state *st, ProtobufCBinaryD
 	return n != NULL ? jsl_container_of(n, struct jsl_state_job, by_id) : NULL;
 }
 
-/* Each client has Idempotency-Keys of its own. */
-static struct jsl_key repeat_key(uint64_t client, ProtobufCBinaryData idempotency)
+/* Each owner has Idempotency-Keys of its own. */
+static struct jsl_key idempotency_key(uint64_t owner, ProtobufCBinaryData idempotency)
 {
 	struct jsl_key key = jsl_key_bytes(idempotency.data);
 
-	key.lo ^= client;
+	key.lo ^= owner;
 	return key;
 }
 
-struct jsl_state_job *jsl_state_repeated(const struct jsl_state *st, uint64_t client,
-					 ProtobufCBinaryData idempotency)
+struct jsl_state_job *jsl_state_job_by_idempotency(const struct jsl_state *st,
+						   uint64_t owner,
+						   ProtobufCBinaryData idempotency)
 {
 	struct jsl_map_node *n = NULL;
 
 	if (idempotency.len == JSL_STORE_HASH_LEN)
-		n = jsl_map_get(&st->by_idempotency, repeat_key(client, idempotency));
+		n = jsl_map_get(&st->by_idempotency, idempotency_key(owner, idempotency));
 	return n != NULL ? jsl_container_of(n, struct jsl_state_job, by_idempotency)
 			 : NULL;
 }
 
-/* A text of the record is there twice: unpacked and packed. */
+/* The state has each text of a job twice: unpacked and packed. */
 static uint64_t text_cost(const char *text)
 {
 	return text != NULL ? 2 * strlen(text) : 0;
 }
 
-uint64_t jsl_state_job_cost(const Store__Job *record, size_t request_len,
+uint64_t jsl_state_job_cost(const Store__Job *job, size_t request_len,
 			    struct jsl_blob *const *results)
 {
-	uint64_t cost = JOB_COST + request_len + text_cost(record->label) +
-			text_cost(record->function);
+	uint64_t cost =
+		JOB_COST + request_len + text_cost(job->label) + text_cost(job->function);
 
-	cost += 2 * (record->mark != 0 ? record->summary.len : JSL_STATE_SUMMARY_MAX);
-	for (size_t i = 0; i < record->n_runs; i++) {
-		const Store__Run *run = record->runs[i];
+	cost += 2 * (jsl_state_job_ended(job) ? job->summary.len : JSL_STATE_SUMMARY_MAX);
+	for (size_t i = 0; i < job->n_runs; i++) {
+		const Store__Run *run = job->runs[i];
 
 		cost += RUN_COST + text_cost(run->name);
-		cost += results != NULL && run->order != 0 ? jsl_blob_len(results[i])
-							   : JSL_STATE_RESULT_MIN;
+		cost += results != NULL && jsl_state_run_ended(run)
+				? jsl_blob_len(results[i])
+				: JSL_STATE_RESULT_MIN;
 	}
 	return cost;
 }
 
-static void free_job(struct jsl_state_job *job)
+static void free_job(struct jsl_state_job *stored)
 {
-	for (size_t i = 0; i < job->record->n_runs; i++)
-		jsl_blob_unref(job->results[i]);
-	jsl_blob_unref(job->packed);
-	jsl_blob_unref(job->request);
-	jsl_store_release(job->record);
-	free(job);
+	for (size_t i = 0; i < stored->job->n_runs; i++)
+		jsl_blob_unref(stored->results[i]);
+	jsl_blob_unref(stored->packed);
+	jsl_blob_unref(stored->request);
+	jsl_store_release(stored->job);
+	free(stored);
 }
 
-static bool is_sound(const struct jsl_state *st, const struct jsl_state_job *job)
+static bool is_sound(const struct jsl_state *st, const struct jsl_state_job *stored)
 {
-	const Store__Job *r = job->record;
+	const Store__Job *job = stored->job;
 
-	return job->owner != NULL && r->id.len == JSL_STORE_ID_LEN && r->n_runs > 0 &&
-	       r->n_runs <= JSL_STORE_CASES_MAX &&
-	       r->priority <= JSL_STORE_PRIORITY_MAX && r->keep_ms <= UINT32_MAX &&
-	       (r->mark != 0) == (job->n_ended == r->n_runs) &&
-	       (r->mark != 0 || r->program == 0 || job->program != NULL) &&
-	       jsl_state_job(st, r->id) == NULL &&
-	       jsl_state_repeated(st, r->client, r->idempotency) == NULL;
+	return stored->owner != NULL && job->id.len == JSL_STORE_ID_LEN &&
+	       job->n_runs > 0 && job->n_runs <= JSL_STORE_CASES_MAX &&
+	       job->priority <= JSL_STORE_PRIORITY_MAX && job->keep_ms <= UINT32_MAX &&
+	       jsl_state_job_ended(job) == (stored->n_ended == job->n_runs) &&
+	       (jsl_state_job_ended(job) || job->function_number == 0 ||
+		stored->function != NULL) &&
+	       jsl_state_job(st, job->id) == NULL &&
+	       jsl_state_job_by_idempotency(st, job->owner, job->idempotency) == NULL;
 }
 
-int jsl_state_add_job(struct jsl_state *st, Store__Job *record,
-		      ProtobufCBinaryData request, struct jsl_state_job **ret_job)
+int jsl_state_add_job(struct jsl_state *st, Store__Job *job, ProtobufCBinaryData request,
+		      struct jsl_state_job **ret_stored)
 {
-	struct jsl_state_job *job =
-		calloc(1, sizeof(*job) + record->n_runs * sizeof(struct jsl_blob *));
+	struct jsl_state_job *stored =
+		calloc(1, sizeof(*stored) + job->n_runs * sizeof(struct jsl_blob *));
 
-	if (job == NULL || jsl_order_add(&st->jobs.by_number, record->number, job) < 0) {
-		jsl_store_release(record);
-		free(job);
+	if (stored == NULL ||
+	    jsl_order_add(&st->jobs.by_number, job->number, stored) < 0) {
+		jsl_store_release(job);
+		free(stored);
 		return -ENOMEM;
 	}
-	job->record = record;
-	job->owner = jsl_order_get(&st->clients, record->client);
-	if (record->mark == 0)
-		job->program = jsl_order_get(&st->versions, record->program);
-	if (job->program != NULL)
-		job->program->n_jobs++;
-	for (size_t i = 0; i < record->n_runs; i++)
-		job->n_ended += record->runs[i]->order != 0;
-	if (!is_sound(st, job))
+	stored->job = job;
+	stored->owner = jsl_order_get(&st->owners, job->owner);
+	if (!jsl_state_job_ended(job))
+		stored->function = jsl_order_get(&st->versions, job->function_number);
+	if (stored->function != NULL)
+		stored->function->n_jobs++;
+	for (size_t i = 0; i < job->n_runs; i++)
+		stored->n_ended += jsl_state_run_ended(job->runs[i]);
+	if (!is_sound(st, stored))
 		return JSL_E_CORRUPT;
-	job->request = jsl_blob_new(request.data, request.len);
-	if (job->request == NULL ||
-	    jsl_map_put(&st->by_id, jsl_key_bytes(record->id.data), &job->by_id) < 0 ||
-	    jsl_order_add(&job->owner->jobs.by_number, record->number, job) < 0 ||
-	    jsl_order_add(&st->unfinished, record->number, job) < 0)
+	stored->request = jsl_blob_new(request.data, request.len);
+	if (stored->request == NULL ||
+	    jsl_map_put(&st->by_id, jsl_key_bytes(job->id.data), &stored->by_id) < 0 ||
+	    jsl_order_add(&stored->owner->jobs.by_number, job->number, stored) < 0 ||
+	    jsl_order_add(&st->unfinished, job->number, stored) < 0)
 		return -ENOMEM;
-	*ret_job = job;
-	if (record->idempotency.len != JSL_STORE_HASH_LEN)
+	*ret_stored = stored;
+	if (job->idempotency.len != JSL_STORE_HASH_LEN)
 		return 0;
 	return jsl_map_put(&st->by_idempotency,
-			   repeat_key(record->client, record->idempotency),
-			   &job->by_idempotency);
+			   idempotency_key(job->owner, job->idempotency),
+			   &stored->by_idempotency);
 }
 
-int jsl_state_changed(struct jsl_state *st, struct jsl_state_job *job,
+int jsl_state_changed(struct jsl_state *st, struct jsl_state_job *stored,
 		      int (*add)(struct jsl_order *o, uint64_t key, void *item))
 {
-	const Store__Job *r = job->record;
-	uint64_t cost = jsl_state_job_cost(r, jsl_blob_len(job->request), job->results);
+	const Store__Job *job = stored->job;
+	uint64_t cost =
+		jsl_state_job_cost(job, jsl_blob_len(stored->request), stored->results);
 
-	st->jobs.bytes += cost - job->cost;
-	job->owner->jobs.bytes += cost - job->cost;
-	job->cost = cost;
-	jsl_blob_unref(job->packed);
-	job->packed = r->status != JSL_STORE_RUNNING ? jsl_store_pack(&r->base) : NULL;
-	if (r->mark == 0)
+	st->jobs.bytes += cost - stored->cost;
+	stored->owner->jobs.bytes += cost - stored->cost;
+	stored->cost = cost;
+	jsl_blob_unref(stored->packed);
+	stored->packed =
+		job->status != JSL_STORE_RUNNING ? jsl_store_pack(&job->base) : NULL;
+	if (!jsl_state_job_ended(job))
 		return 0;
 	st->jobs.ended_bytes += cost;
-	job->owner->jobs.ended_bytes += cost;
-	jsl_order_remove(&st->unfinished, r->number, job);
-	if (job->program != NULL) {
-		job->program->n_jobs--;
-		collect_version(st, job->program);
-		job->program = NULL;
+	stored->owner->jobs.ended_bytes += cost;
+	jsl_order_remove(&st->unfinished, job->number, stored);
+	if (stored->function != NULL) {
+		stored->function->n_jobs--;
+		collect_version(st, stored->function);
+		stored->function = NULL;
 	}
-	if (add(&st->jobs.by_mark, r->mark, job) < 0 ||
-	    add(&job->owner->jobs.by_mark, r->mark, job) < 0)
+	if (add(&st->jobs.by_end_seq, job->end_seq, stored) < 0 ||
+	    add(&stored->owner->jobs.by_end_seq, job->end_seq, stored) < 0)
 		return -ENOMEM;
-	return add(&st->expiries, r->ended_at + r->keep_ms, job);
+	return add(&st->expiries, job->ended_at + job->keep_ms, stored);
 }
 
-void jsl_state_set_doomed(struct jsl_state *st, struct jsl_state_job *job, bool doomed)
+void jsl_state_set_pending_delete(struct jsl_state *st, struct jsl_state_job *stored,
+				  bool pending)
 {
-	uint64_t change = (doomed ? job->cost : 0) - (job->doomed ? job->cost : 0);
-
-	st->jobs.doomed_bytes += change;
-	job->owner->jobs.doomed_bytes += change;
-	job->doomed = doomed;
+	if (pending && !stored->pending_delete) {
+		st->jobs.pending_delete_bytes += stored->cost;
+		stored->owner->jobs.pending_delete_bytes += stored->cost;
+	} else if (!pending && stored->pending_delete) {
+		st->jobs.pending_delete_bytes -= stored->cost;
+		stored->owner->jobs.pending_delete_bytes -= stored->cost;
+	}
+	stored->pending_delete = pending;
 }
 
-static void leave(struct jsl_state_jobs *jobs, const struct jsl_state_job *job)
+static void unlink_job(struct jsl_state_jobs *jobs, const struct jsl_state_job *stored)
 {
-	jsl_order_remove(&jobs->by_number, job->record->number, job);
-	jsl_order_remove(&jobs->by_mark, job->record->mark, job);
-	jobs->bytes -= job->cost;
-	jobs->ended_bytes -= job->cost;
+	jsl_order_remove(&jobs->by_number, stored->job->number, stored);
+	jsl_order_remove(&jobs->by_end_seq, stored->job->end_seq, stored);
+	jobs->bytes -= stored->cost;
+	jobs->ended_bytes -= stored->cost;
 }
 
-void jsl_state_remove_job(struct jsl_state *st, struct jsl_state_job *job)
+void jsl_state_remove_job(struct jsl_state *st, struct jsl_state_job *stored)
 {
-	const Store__Job *r = job->record;
+	const Store__Job *job = stored->job;
 
-	assert(r->mark != 0);
-	jsl_state_set_doomed(st, job, false);
-	leave(&st->jobs, job);
-	leave(&job->owner->jobs, job);
-	jsl_order_remove(&st->expiries, r->ended_at + r->keep_ms, job);
-	jsl_map_remove(&st->by_id, &job->by_id);
-	if (r->idempotency.len == JSL_STORE_HASH_LEN)
-		jsl_map_remove(&st->by_idempotency, &job->by_idempotency);
-	collect_client(st, job->owner);
-	free_job(job);
+	assert(jsl_state_job_ended(job));
+	jsl_state_set_pending_delete(st, stored, false);
+	unlink_job(&st->jobs, stored);
+	unlink_job(&stored->owner->jobs, stored);
+	jsl_order_remove(&st->expiries, job->ended_at + job->keep_ms, stored);
+	jsl_map_remove(&st->by_id, &stored->by_id);
+	if (job->idempotency.len == JSL_STORE_HASH_LEN)
+		jsl_map_remove(&st->by_idempotency, &stored->by_idempotency);
+	collect_owner(st, stored->owner);
+	free_job(stored);
 }
 
-/* ---- the whole ---- */
+/* ---- the whole state ---- */
 
 int jsl_state_init(struct jsl_state *st, uint64_t seed)
 {
-	Store__ApiKey *administrators = malloc(sizeof(*administrators));
+	Store__ApiKey *admin = malloc(sizeof(*admin));
 
 	*st = (struct jsl_state){.format = JSL_STORE_FORMAT_0_2, .seed = seed};
 	jsl_map_init(&st->by_id, seed);
 	jsl_map_init(&st->by_idempotency, seed);
-	if (administrators == NULL)
+	if (admin == NULL)
 		return -ENOMEM;
-	store__api_key__init(administrators);
-	return jsl_state_add_key(st, administrators);
+	store__api_key__init(admin);
+	return jsl_state_add_key(st, admin);
 }
 
 void jsl_state_deinit(struct jsl_state *st)
 {
 	struct jsl_order *orders[] = {
-		&st->jobs.by_number, &st->jobs.by_mark, &st->unfinished,
-		&st->expiries,	     &st->clients,	&st->key_names,
-		&st->key_hashes,     &st->versions,	&st->listed};
+		&st->jobs.by_number, &st->jobs.by_end_seq, &st->unfinished,
+		&st->expiries,	     &st->owners,	   &st->by_key_name,
+		&st->by_key_hash,    &st->versions,	   &st->listed};
 
 	for (size_t i = 0; i < st->jobs.by_number.n; i++)
 		free_job(jsl_order_at(&st->jobs.by_number, i));
 	for (size_t i = 0; i < st->versions.n; i++)
 		free_version(jsl_order_at(&st->versions, i));
-	for (size_t i = 0; i < st->clients.n; i++)
-		free_client(jsl_order_at(&st->clients, i));
+	for (size_t i = 0; i < st->owners.n; i++)
+		free_owner(jsl_order_at(&st->owners, i));
 	for (size_t i = 0; i < JSL_COUNT(orders); i++)
 		jsl_order_deinit(orders[i]);
 	jsl_map_deinit(&st->by_id);
@@ -408,33 +428,36 @@ void jsl_state_deinit(struct jsl_state *st)
 
 static void check_jobs(const struct jsl_state_jobs *jobs)
 {
-	uint64_t bytes = 0, ended = 0, doomed = 0;
+	uint64_t bytes = 0, ended = 0, pending_delete = 0;
 
 	for (size_t i = 0; i < jobs->by_number.n; i++) {
-		const struct jsl_state_job *job = jsl_order_at(&jobs->by_number, i);
+		const struct jsl_state_job *stored = jsl_order_at(&jobs->by_number, i);
 
-		assert((job->record->mark != 0) == (job->n_ended == job->record->n_runs));
-		bytes += job->cost;
+		assert(jsl_state_job_ended(stored->job) ==
+		       (stored->n_ended == stored->job->n_runs));
+		bytes += stored->cost;
 	}
-	for (size_t i = 0; i < jobs->by_mark.n; i++) {
-		const struct jsl_state_job *job = jsl_order_at(&jobs->by_mark, i);
+	for (size_t i = 0; i < jobs->by_end_seq.n; i++) {
+		const struct jsl_state_job *stored = jsl_order_at(&jobs->by_end_seq, i);
 
-		assert(job->record->mark <= jsl_order_key(&jobs->by_mark, i + 1));
-		ended += job->cost;
-		doomed += job->doomed ? job->cost : 0;
+		assert(stored->job->end_seq <= jsl_order_key(&jobs->by_end_seq, i + 1));
+		ended += stored->cost;
+		pending_delete += stored->pending_delete ? stored->cost : 0;
 	}
 	assert(bytes == jobs->bytes && ended == jobs->ended_bytes);
-	assert(doomed == jobs->doomed_bytes);
+	assert(pending_delete == jobs->pending_delete_bytes);
 }
 
 void jsl_state_check(const struct jsl_state *st)
 {
 	check_jobs(&st->jobs);
-	for (size_t i = 0; i < st->clients.n; i++)
-		check_jobs(&((struct jsl_state_client *)jsl_order_at(&st->clients, i))
-				    ->jobs);
+	for (size_t i = 0; i < st->owners.n; i++) {
+		const struct jsl_state_owner *owner = jsl_order_at(&st->owners, i);
+
+		check_jobs(&owner->jobs);
+	}
 	assert(st->by_id.count == st->jobs.by_number.n);
 	assert(st->unfinished.n + st->expiries.n == st->by_id.count);
-	assert(st->expiries.n == st->jobs.by_mark.n);
-	assert(st->key_names.n == st->key_hashes.n);
+	assert(st->expiries.n == st->jobs.by_end_seq.n);
+	assert(st->by_key_name.n == st->by_key_hash.n);
 }

@@ -3,106 +3,152 @@
 #define JSL_STORE_STATE_H
 
 /*
- * All jobs, functions and keys. The state follows from the commands alone, so it is equal
- * at all voters. It reads no clock and no configuration.
+ * All jobs, functions and API keys. The state follows from the commands alone, so it is
+ * equal at all voters. It reads no clock and no configuration.
  *
- *	state.c        the tables, and what each object costs
- *	apply.c        the commands
- *	snapshot.c     the whole state as bytes
- *	new_history.c  the state of a backup, for a new history
+ * S1. A command may come twice, or after commands that its leader did not know. So each
+ * command checks the state again. A repeated SUBMIT and a second END change nothing.
+ *
+ * S4. An unfinished job keeps the version of its function, even a deleted one.
+ *
+ * S13. A job gets the next end sequence number, end_seq, when it ends. The state also has
+ * the highest end_seq of a job that has expired or was evicted.
+ *
+ * S16. Requests, results, and jobs that do not run are immutable blobs. A snapshot takes
+ * references to them in one step. It copies the bytes later, while the state goes on.
+ *
+ * S17. The effect of a command never changes, because each start applies the log of an
+ * earlier release again. An unknown command stops the voter.
  *
  * After an error the state may be half changed, and can only be freed. The peer then
  * stops, and its next start applies the journal again.
  */
 
-#include "base/map.h"
 #include "app/store/codec.h"
 #include "app/store/order.h"
+#include "base/map.h"
 
 /* Bytes that are reserved for the result of each run, and for a job's summary (S15). */
 #define JSL_STATE_RESULT_MIN  512
 #define JSL_STATE_SUMMARY_MAX 1536
 #define JSL_STATE_KEY_COST    2048
 
-/* The jobs of one client, or of all. */
+/* The number of the owner that stands for all administrators. */
+#define JSL_STATE_ADMIN 0
+
+/* The jobs of one owner, or of all. */
 struct jsl_state_jobs {
-	struct jsl_order by_number, by_mark;
+	struct jsl_order by_number;
+	struct jsl_order by_end_seq; /* only ended jobs */
 	uint64_t bytes, ended_bytes;
-	uint64_t doomed_bytes;
-	uint64_t missed; /* the highest mark of a job that was deleted unasked (S13) */
+	uint64_t pending_delete_bytes; /* a part of ended_bytes */
+	uint64_t missed_seq; /* the highest end_seq of an expired or evicted job */
 };
 
-/* A key, or the administrators. A deleted key stays until it owns nothing. */
-struct jsl_state_client {
+/* An API key, or the administrators. A deleted key stays until it owns nothing. */
+struct jsl_state_owner {
 	Store__ApiKey *key;
 	struct jsl_state_jobs jobs;
 	size_t n_versions;
 };
 
+/* A version of a function. */
 struct jsl_state_version {
-	Store__Version *record;
-	struct jsl_state_client *owner;
-	struct jsl_blob *packed;
+	Store__Version *meta;
+	struct jsl_state_owner *owner;
+	struct jsl_blob *packed; /* its request */
 	Store__Request *request; /* the same, unpacked */
-	size_t n_jobs;		 /* unfinished ones that use it */
+	size_t n_jobs;		 /* unfinished jobs that use it */
 };
 
 struct jsl_state_job {
 	struct jsl_map_node by_id, by_idempotency;
-	Store__Job *record;	 /* its runs have no result */
-	struct jsl_blob *packed; /* the record; NULL while the job runs */
+	Store__Job *job;	 /* its runs have no result; see `results` */
+	struct jsl_blob *packed; /* the same, packed; NULL while the job runs */
 	struct jsl_blob *request;
-	struct jsl_state_client *owner;
-	struct jsl_state_version *program; /* NULL: none, or the job has ended */
+	struct jsl_state_owner *owner;
+	struct jsl_state_version *function; /* NULL: none, or the job has ended */
 	uint64_t cost;
-	uint32_t n_ended;
-	bool doomed; /* a note of the leader, and no state: it has appended DELETE */
-	struct jsl_blob *results[];
+	uint32_t n_ended;	    /* runs */
+	bool pending_delete;	    /* the leader's outbox has its DELETE; not stored */
+	struct jsl_blob *results[]; /* of each run; NULL until it has ended */
 };
 
 struct jsl_state {
-	uint32_t format;       /* S17 */
-	uint64_t now_at;       /* the latest time of a command */
-	uint64_t number, mark; /* the last ones that were given */
+	uint32_t format;      /* S17 */
+	uint64_t now_at;      /* the latest time of a command */
+	uint64_t last_number; /* of a job, a version or an API key */
+	uint64_t last_end_seq;
+	uint64_t seed;
+	/* jobs */
 	struct jsl_state_jobs jobs;
 	struct jsl_map by_id, by_idempotency;
 	struct jsl_order unfinished; /* by number */
 	struct jsl_order expiries;   /* ended jobs, by the end of their keep_ms */
-	struct jsl_order clients;    /* by number */
-	struct jsl_order key_names, key_hashes;
-	struct jsl_order versions; /* by number */
-	struct jsl_order listed;   /* versions by name, the oldest first */
-	uint64_t catalog_bytes;	   /* of keys and functions */
-	uint64_t seed;
+	/* the catalog: API keys and functions */
+	struct jsl_order owners;		   /* by number */
+	struct jsl_order by_key_name, by_key_hash; /* owners whose key is not deleted */
+	struct jsl_order versions;		   /* by number */
+	struct jsl_order listed; /* undeleted versions, by name and age */
+	uint64_t catalog_bytes;
 };
 
-/* The effect of a command. Pointers are borrowed until the next one. */
+/* The effect of a command. Pointers are borrowed until the next command. */
 struct jsl_state_effect {
 	Store__Code code;
 	bool created;
-	struct jsl_state_job *job;
+	struct jsl_state_job *stored;
 	struct jsl_state_version *version;
-	struct jsl_state_client *client;
-	uint64_t revoked; /* the number of the key that was deleted, and its hash */
+	struct jsl_state_owner *owner; /* PUT_KEY */
+	uint64_t revoked; /* DELETE_KEY: the number and the hash of the key */
 	uint8_t hash[JSL_STORE_HASH_LEN];
 };
 
-/* A snapshot that is being written. It has references, so the state may go on (S16). */
+/* A snapshot that is being written. */
 struct jsl_state_snapshot {
-	struct jsl_order pieces; /* blobs */
-	size_t next, offset;	 /* in that piece, counted from its length */
+	struct jsl_order pieces; /* references to blobs */
+	size_t next;		 /* the piece that is being written */
+	size_t offset; /* the bytes of it that are written, including its length */
 	size_t written, size;
 };
 
-static inline bool jsl_state_is_revoked(const struct jsl_state_client *c)
+static inline bool jsl_state_job_ended(const Store__Job *job)
 {
-	return c->key->number != 0 && !c->key->has_hash;
+	return job->end_seq != 0;
+}
+
+static inline bool jsl_state_run_ended(const Store__Run *run)
+{
+	return run->order != 0;
 }
 
 static inline bool jsl_state_same_start(const Store__Start *a, const Store__Start *b)
 {
 	return a->worker == b->worker && a->boot == b->boot && a->epoch == b->epoch &&
 	       a->attempt == b->attempt;
+}
+
+static inline bool jsl_state_is_admin(const struct jsl_state_owner *owner)
+{
+	return owner->key->number == JSL_STATE_ADMIN;
+}
+
+static inline bool jsl_state_is_revoked(const struct jsl_state_owner *owner)
+{
+	return !jsl_state_is_admin(owner) && !owner->key->has_hash;
+}
+
+/** True if @caller may see the jobs of @owner and the sources of its functions (S14). */
+static inline bool jsl_state_may_read(const struct jsl_state_owner *caller,
+				      const struct jsl_state_owner *owner)
+{
+	return caller == owner || jsl_state_is_admin(caller);
+}
+
+/** The size that counts against the capacity (S15). */
+static inline uint64_t jsl_state_bytes(const struct jsl_state *st)
+{
+	return st->jobs.bytes + st->catalog_bytes;
 }
 
 /* ---- state.c. Functions that return an int return 0, -ENOMEM or JSL_E_CORRUPT ---- */
@@ -113,49 +159,59 @@ void jsl_state_check(const struct jsl_state *st);
 
 /* Lookups return NULL if there is no such object. */
 struct jsl_state_job *jsl_state_job(const struct jsl_state *st, ProtobufCBinaryData id);
-struct jsl_state_job *jsl_state_repeated(const struct jsl_state *st, uint64_t client,
-					 ProtobufCBinaryData idempotency);
-struct jsl_state_client *jsl_state_key_named(const struct jsl_state *st,
-					     const char *name);
-struct jsl_state_client *jsl_state_key_hashed(const struct jsl_state *st,
-					      ProtobufCBinaryData hash);
+struct jsl_state_job *jsl_state_job_by_idempotency(const struct jsl_state *st,
+						   uint64_t owner,
+						   ProtobufCBinaryData idempotency);
+struct jsl_state_owner *jsl_state_key_named(const struct jsl_state *st, const char *name);
+struct jsl_state_owner *jsl_state_key_hashed(const struct jsl_state *st,
+					     ProtobufCBinaryData hash);
 /** @version 0: the newest. */
 struct jsl_state_version *jsl_state_function(const struct jsl_state *st, const char *name,
 					     uint64_t version);
 
-/** The number of functions, whatever their versions. */
+/** True if the owner with @number exists, and its API key is not deleted. */
+bool jsl_state_may_act(const struct jsl_state *st, uint64_t number);
+
+/** The number of names of functions. */
 size_t jsl_state_count_functions(const struct jsl_state *st);
 
-/** The bytes that a job and a version count for. @results: NULL before the first one. */
-uint64_t jsl_state_job_cost(const Store__Job *record, size_t request_len,
+/** The bytes that count against the capacity. @results is NULL for a new job. */
+uint64_t jsl_state_job_cost(const Store__Job *job, size_t request_len,
 			    struct jsl_blob *const *results);
 uint64_t jsl_state_version_cost(size_t request_len);
 
-/* These take the record, also on an error, and copy @request. */
+/* These take the message, also on an error, and copy @request. */
 int jsl_state_add_key(struct jsl_state *st, Store__ApiKey *key);
-int jsl_state_add_version(struct jsl_state *st, Store__Version *record,
+int jsl_state_add_version(struct jsl_state *st, Store__Version *meta,
 			  ProtobufCBinaryData request);
 /** jsl_state_changed() must follow. */
-int jsl_state_add_job(struct jsl_state *st, Store__Job *record,
-		      ProtobufCBinaryData request, struct jsl_state_job **ret_job);
+int jsl_state_add_job(struct jsl_state *st, Store__Job *job, ProtobufCBinaryData request,
+		      struct jsl_state_job **ret_stored);
 
-/** Brings the tables up to date with a job that was unfinished. If it has ended, @add
- * puts it into their orders. */
-int jsl_state_changed(struct jsl_state *st, struct jsl_state_job *job,
+/**
+ * Updates the tables after a change of an unfinished job. If the job has ended now, @add
+ * puts it into the orders of ended jobs: jsl_order_add(), or jsl_order_push() during a
+ * load.
+ */
+int jsl_state_changed(struct jsl_state *st, struct jsl_state_job *stored,
 		      int (*add)(struct jsl_order *o, uint64_t key, void *item));
-void jsl_state_set_doomed(struct jsl_state *st, struct jsl_state_job *job, bool doomed);
 
-void jsl_state_remove_job(struct jsl_state *st, struct jsl_state_job *job); /* ended */
+/* These two are only for ended jobs. */
+void jsl_state_set_pending_delete(struct jsl_state *st, struct jsl_state_job *stored,
+				  bool pending);
+void jsl_state_remove_job(struct jsl_state *st, struct jsl_state_job *stored);
+
+/* These delete a version or an API key. The object stays in memory while it is in use. */
 void jsl_state_unlist(struct jsl_state *st, struct jsl_state_version *v);
-void jsl_state_revoke(struct jsl_state *st, struct jsl_state_client *c);
+void jsl_state_revoke(struct jsl_state *st, struct jsl_state_owner *owner);
 
 /* ---- apply.c ---- */
 
 /** May take parts out of @c. Also returns JSL_E_VERSION for an unknown kind (S17). */
 int jsl_state_apply(struct jsl_state *st, Store__Command *c,
 		    struct jsl_state_effect *ret_effect);
-/** True if the state has a job with the id or the Idempotency-Key of @record (S1). */
-bool jsl_state_is_repeat(const struct jsl_state *st, const Store__Job *record,
+/** True if the state has a job with the id or the Idempotency-Key of @job (S1). */
+bool jsl_state_is_repeat(const struct jsl_state *st, const Store__Job *job,
 			 ProtobufCBinaryData request,
 			 struct jsl_state_effect *ret_effect);
 
@@ -165,7 +221,9 @@ int jsl_state_snapshot_begin(struct jsl_state_snapshot *s, const struct jsl_stat
 /** Writes the next @max bytes to @to, or the rest. Returns their number. */
 size_t jsl_state_snapshot_write(struct jsl_state_snapshot *s, uint8_t *to, size_t max);
 void jsl_state_snapshot_deinit(struct jsl_state_snapshot *s);
-/** Fills a new state. Also returns JSL_E_VERSION. */
+/** A whole snapshot at once (given), or NULL without memory. */
+struct jsl_blob *jsl_state_save(const struct jsl_state *st);
+/** Fills a new state from a snapshot. Also returns JSL_E_VERSION. */
 int jsl_state_load(struct jsl_state *st, ProtobufCBinaryData bytes);
 
 #endif

@@ -3,11 +3,11 @@
 #define JSL_STORE_STORE_H
 
 /*
- * The store of a peer: jobs, functions and keys (rules S in doc/protocols.md). It is a
- * state on the journal (jsl/journal.h) and a service at the leader (jsl/service.h).
+ * The store of a peer: jobs, functions and API keys (rules S in doc/protocols.md). It is
+ * a state on the journal (jsl/journal.h) and a service at the leader (jsl/service.h).
  *
- *	asker --Question--> session --Command--> journal --> state of each voter
- *	      <---Answer---    |  ^----------------------------'
+ *	client --request--> session --Command--> journal --> state of each voter
+ *	       <--reply----    |  ^----------------------------'
  *	                       '--> work queue, and Read to the workers
  *
  * The store does no I/O, reads no clock and draws no random number. It acts through
@@ -22,37 +22,39 @@
 
 struct jsl_store;
 
-/** These do what their namesakes of a node do. They must not call back into the store. */
+/** The actions of the store. They must not call back into it. */
 struct jsl_store_io {
+	/* These are like jsl_node_append(), jsl_service_ask(), jsl_service_tell(),
+	 * jsl_service_claim() and jsl_service_queue(). */
 	int (*append)(void *arg, struct jsl_blob *data);
-	void (*ask)(void *arg, struct jsl_blob *data);
-	void (*tell)(void *arg, uint64_t session, uint64_t to, struct jsl_blob *data);
+	void (*send_to_leader)(void *arg, struct jsl_blob *data);
+	void (*send)(void *arg, uint64_t session, uint64_t to, struct jsl_blob *data);
 	bool (*claim)(void *arg, uint64_t session, uint32_t share);
 	void (*queue)(void *arg, uint64_t session, const struct jsl_queue_message *m);
 	struct jsl_queue_leader_stats (*queue_stats)(void *arg);
-	/* If @run runs here, set epoch, attempt, compiled and all output so far
-	 * (borrowed). Then call jsl_store_output_changed() once, when any of it has
-	 * changed. */
+	/* If this worker executes @run, sets epoch, attempt, compiled and all output so
+	 * far (borrowed). It later calls jsl_store_output_changed() once, when one of
+	 * these has changed. */
 	void (*output)(void *arg, struct jsl_queue_id run, Store__Output *ret_output);
-	/* True if all voters know @format. Older ones cannot be added from then on. */
+	/* True if all voters know @format. From then on, no older voter can be added. */
 	bool (*use_format)(void *arg, uint32_t format);
-	uint64_t (*lease_ms)(void *arg); /* the present one (R18) */
+	uint64_t (*lease_ms)(void *arg); /* the present lease (R18) */
 };
 
 struct jsl_store_opts {
 	const struct jsl_store_io *io; /* borrowed; outlives the store */
 	void *arg;
-	uint64_t max_bytes; /* S15 */
-	uint64_t keep_ms;   /* for jobs that name no time */
+	uint64_t max_bytes; /* the capacity (S15) */
+	uint64_t keep_ms;   /* the default for jobs */
 	uint64_t seed;	    /* for hash tables */
-	/* Names the clock of now_us: it is equal after a restart of this voter only if
-	 * that clock has gone on. 0: unknown. */
+	/* Identifies the clock of now_us. After a restart of this voter it has the same
+	 * value only if that clock has kept running. 0: unknown. */
 	uint64_t clock;
 };
 
 struct jsl_store_time {
 	uint64_t now_us;  /* never decreases */
-	uint64_t wall_ms; /* since 1970; for people (S5) */
+	uint64_t wall_ms; /* since 1970; only for display (S5) */
 };
 
 /** Returns an empty store (given), or NULL without memory. */
@@ -86,13 +88,13 @@ void jsl_store_timer(struct jsl_store *s, struct jsl_store_time t);
 
 /** At a worker: see jsl_store_io.output. */
 void jsl_store_output_changed(struct jsl_store *s, struct jsl_queue_id run);
-/** At a worker: why it can run no programs (copied); "": it can. */
+/** At a worker: reports why it cannot run programs (copied); "" means that it can. */
 void jsl_store_set_unfit(struct jsl_store *s, const char *why);
 
 struct jsl_store_stats {
-	/* now, at each voter */
+	/* the present state, at each voter */
 	uint64_t jobs, unfinished, functions, keys, bytes, max_bytes;
-	/* so far, as the leader */
+	/* counters of its work as the leader */
 	uint64_t accepted, ended, calls, evicted, refused_quota, refused_full;
 };
 

@@ -1,46 +1,35 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/*
- * Unfinished jobs and calls. A task is in the order `ready` of its account while it has a
- * run that may start, and in the order `due` while it waits for a time.
- */
+/* Unfinished jobs and calls; see tasks.h. */
 
 #include <assert.h>
-#include <string.h>
 
 #include "app/store/store_int.h"
 
+#define PRIORITY_SHIFT 56 /* above the number of any job */
+
 struct jsl_store_task *jsl_store__task(const struct jsl_store *s, const uint8_t *id)
 {
-	struct jsl_key key = jsl_key_bytes(id);
-	struct jsl_map_node *n;
+	struct jsl_queue_id job = jsl_store_job_id(id);
+	struct jsl_map_node *n =
+		jsl_map_get(&s->session.tasks.by_id, jsl_key_bytes(job.bytes));
 
-	key.lo &= ~UINT64_C(0xffff);
-	n = jsl_map_get(&s->session.tasks_by_id, key);
 	return n != NULL ? jsl_container_of(n, struct jsl_store_task, by_id) : NULL;
-}
-
-/* S10 */
-struct jsl_queue_id jsl_store__run_id(const struct jsl_store_task *t, uint32_t index)
-{
-	struct jsl_queue_id id;
-
-	memcpy(id.bytes, t->record->id.data, sizeof(id.bytes));
-	id.bytes[14] = (uint8_t)(index >> 8);
-	id.bytes[15] = (uint8_t)index;
-	return id;
 }
 
 struct jsl_store_run *jsl_store__run(const struct jsl_store *s, struct jsl_queue_id id)
 {
-	struct jsl_map_node *n = jsl_map_get(&s->session.runs, jsl_key_bytes(id.bytes));
+	struct jsl_map_node *n =
+		jsl_map_get(&s->session.runs.by_id, jsl_key_bytes(id.bytes));
 
 	return n != NULL ? jsl_container_of(n, struct jsl_store_run, by_id) : NULL;
 }
 
+/* Sorts the highest priority first, and then by number. */
 static uint64_t ready_key(const struct jsl_store_task *t)
 {
-	return (uint64_t)(JSL_STORE_PRIORITY_MAX - t->record->priority) << 56 |
-	       t->record->number;
+	uint64_t rank = JSL_STORE_PRIORITY_MAX - t->job->priority;
+
+	return rank << PRIORITY_SHIFT | t->job->number;
 }
 
 uint64_t jsl_store__task_ahead(const struct jsl_store_task *t)
@@ -50,90 +39,94 @@ uint64_t jsl_store__task_ahead(const struct jsl_store_task *t)
 
 static void set_ready(struct jsl_store *s, struct jsl_store_task *t, bool ready)
 {
+	struct jsl_store_account *a = t->account;
+
 	if (ready == t->ready)
 		return;
 	t->ready = ready;
-	jsl_store__account_update(s, t->account, 0);
+	jsl_store__account_charge(s, a, 0);
 	if (ready)
-		(void)jsl_store__ok(s,
-				    jsl_order_add(&t->account->ready, ready_key(t), t));
+		(void)jsl_store__ok(s, jsl_order_add(&a->ready, ready_key(t), t));
 	else
-		jsl_order_remove(&t->account->ready, ready_key(t), t);
-	jsl_store__account_update(s, t->account, 0);
+		jsl_order_remove(&a->ready, ready_key(t), t);
+	jsl_store__account_charge(s, a, 0);
 }
 
-static void set_due(struct jsl_store *s, struct jsl_store_task *t, uint64_t at)
+static void set_timer(struct jsl_store *s, struct jsl_store_task *t, uint64_t at)
 {
-	if (at == t->due_at)
+	if (at == t->timer_at)
 		return;
-	jsl_order_remove(&s->session.due, t->due_at, t);
-	t->due_at = at;
+	jsl_order_remove(&s->session.tasks.timers, t->timer_at, t);
+	t->timer_at = at;
 	if (at != 0)
-		(void)jsl_store__ok(s, jsl_order_add(&s->session.due, at, t));
+		(void)jsl_store__ok(s, jsl_order_add(&s->session.tasks.timers, at, t));
 }
 
 static bool has_started(const struct jsl_store *s, const struct jsl_store_task *t,
 			uint32_t index)
 {
-	return t->record->runs[index]->order != 0 ||
-	       jsl_store__run(s, jsl_store__run_id(t, index)) != NULL;
+	return jsl_state_run_ended(t->job->runs[index]) ||
+	       jsl_store__run(s, jsl_store_run_id(t->job->id.data, index)) != NULL;
 }
 
 void jsl_store__task_update(struct jsl_store *s, struct jsl_store_task *t)
 {
-	const Store__Job *r = t->record;
-	bool delayed = !t->begun && jsl_store__now(s) < r->ready_at;
-	bool may_run_already = t->old && !s->session.recovered;
-	uint64_t due_at = t->cancel_at;
+	const Store__Job *job = t->job;
+	bool delayed = t->waiting && jsl_store__now(s) < job->ready_at;
+	bool may_be_running = t->inherited && !s->session.has_inventories;
+	bool has_next;
 
-	while (t->next < t->end && has_started(s, t, t->next))
-		t->next++;
-	t->compiled |= r->runs[0]->order != 0;
-	set_ready(s, t,
-		  t->next < t->end && !delayed && !may_run_already &&
-			  (t->next == 0 || t->compiled));
+	while (t->next_index < t->end_index && has_started(s, t, t->next_index))
+		t->next_index++;
+	if (jsl_state_run_ended(job->runs[0]))
+		t->compiled = true;
+	has_next = t->next_index < t->end_index && (t->next_index == 0 || t->compiled);
+	set_ready(s, t, has_next && !delayed && !may_be_running);
 	if (delayed)
-		due_at = r->ready_at;
-	else if (!t->begun && r->limits->queue_wait_ms != 0)
-		due_at = r->ready_at + r->limits->queue_wait_ms;
-	set_due(s, t, due_at);
+		set_timer(s, t, job->ready_at);
+	else if (t->waiting && job->limits->queue_wait_ms != 0)
+		set_timer(s, t, job->ready_at + job->limits->queue_wait_ms);
+	else
+		set_timer(s, t, t->cancel_at);
 }
 
-void jsl_store__task_begin(struct jsl_store_task *t)
+void jsl_store__task_stop_waiting(struct jsl_store_task *t)
 {
-	t->account->n_waiting -= !t->begun;
-	t->begun = true;
+	if (t->waiting)
+		t->account->n_waiting--;
+	t->waiting = false;
 }
 
-struct jsl_store_task *jsl_store__task_new(struct jsl_store *s, struct jsl_state_job *job,
-					   Store__Job *record, bool old)
+struct jsl_store_task *jsl_store__task_new(struct jsl_store *s,
+					   struct jsl_state_job *stored, Store__Job *job,
+					   bool inherited)
 {
-	const struct jsl_state_client *owner =
-		jsl_order_get(&s->state.clients, record->client);
+	const struct jsl_state_owner *owner = jsl_order_get(&s->state.owners, job->owner);
 	struct jsl_store_account *a = jsl_store__account(s, owner->key);
-	struct jsl_store_task *t = jsl_store__need(s, malloc(sizeof(*t)));
+	struct jsl_store_task *t = jsl_store__alloc(s, 1, sizeof(*t));
+	struct jsl_store_tasks *tasks = &s->session.tasks;
+	struct jsl_key id = jsl_key_bytes(job->id.data);
 
-	if (t != NULL)
-		*t = (struct jsl_store_task){.record = record,
-					     .job = job,
-					     .account = a,
-					     .end = (uint32_t)record->n_runs,
-					     .output_bytes = record->output_bytes,
-					     .old = old};
 	if (a == NULL || t == NULL ||
-	    !jsl_store__ok(s, jsl_map_put(&s->session.tasks_by_id,
-					  jsl_key_bytes(record->id.data), &t->by_id))) {
-		jsl_store_release(job == NULL ? record : NULL);
+	    !jsl_store__ok(s, jsl_map_put(&tasks->by_id, id, &t->by_id))) {
+		if (stored == NULL)
+			jsl_store_release(job);
 		free(t);
 		return NULL;
 	}
+	t->job = job;
+	t->stored = stored;
+	t->account = a;
+	t->end_index = (uint32_t)job->n_runs;
+	t->output_bytes = job->output_bytes;
+	t->inherited = inherited;
+	t->waiting = true;
 	jsl_list_init(&t->runs);
 	jsl_list_init(&t->waiters);
-	jsl_list_push_back(&s->session.tasks, &t->list);
-	a->n_tasks++;
-	a->n_waiting++;
-	if (record->started != 0)
-		jsl_store__task_begin(t);
+	jsl_list_push_back(&tasks->all, &t->list);
+	jsl_store__account_add_task(a);
+	if (job->started != 0)
+		jsl_store__task_stop_waiting(t);
 	return t;
 }
 
@@ -141,16 +134,18 @@ void jsl_store__task_free(struct jsl_store *s, struct jsl_store_task *t)
 {
 	assert(jsl_list_empty(&t->runs));
 	jsl_store__wake(s, &t->waiters);
-	jsl_store__task_begin(t);
+	jsl_store__task_stop_waiting(t);
 	set_ready(s, t, false);
-	set_due(s, t, 0);
-	jsl_store__account_release(s, t->account);
-	jsl_map_remove(&s->session.tasks_by_id, &t->by_id);
+	set_timer(s, t, 0);
+	t->account->n_tasks--;
+	jsl_store__account_collect(s, t->account);
+	jsl_map_remove(&s->session.tasks.by_id, &t->by_id);
 	jsl_list_remove(&t->list);
-	s->session.call_bytes -= jsl_blob_len(t->payload);
+	s->session.tasks.call_bytes -= jsl_blob_len(t->payload);
 	jsl_blob_unref(t->payload);
 	jsl_blob_unref(t->result);
 	jsl_store_release(t->request);
-	jsl_store_release(t->job == NULL ? t->record : NULL);
+	if (jsl_store__is_call(t))
+		jsl_store_release(t->job);
 	free(t);
 }

@@ -1,11 +1,11 @@
 # The simulator of the store. Its unit tests use it, too.
 store_sim = \
 	%D%/sim.h \
-	%D%/sim_asking.c \
 	%D%/sim_loop.c \
 	%D%/sim_net.c \
 	%D%/sim_node.c \
-	%D%/sim_programs.c
+	%D%/sim_programs.c \
+	%D%/sim_rpc.c
 store_ldadd = lib/app/store/libjsl-store.la lib/app/store/backup/libjsl-backup.la $(LDADD)
 
 sim_tests += %D%/test_sim_store

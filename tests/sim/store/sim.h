@@ -5,11 +5,12 @@
 /*
  * Three voters, one more worker and two gateways in virtual time. Each has the real
  * lib/cluster with election, gossip and queue. Voters have the journal, peers the store,
- * and gateways the asker. Network, disks, clocks and programs follow from one seed.
+ * and gateways the store's client. Network, disks, clocks and programs follow from one
+ * seed.
  *
- *	sim_asking.c    questions as a gateway makes them
- *	sim_node.c      what lib/node and the daemons do; disks; T4 and T7
- *	sim_programs.c  what the runner does; T3
+ *	sim_rpc.c       RPCs as a gateway sends them
+ *	sim_node.c      stands in for lib/node and the daemons; disks; T4 and T7
+ *	sim_programs.c  stands in for the runner; T3
  *	sim_net.c       datagrams and connections
  *	sim_loop.c      events and time
  *
@@ -133,13 +134,14 @@ void sim_crash(struct sim_node *n);
 /* Its machine crashes, too, and begins with another clock. */
 void sim_cut_power(struct sim_node *n);
 struct sim_node *sim_leader(void);
+uint64_t sim_state_hash(const struct sim_node *n);
 
-/* sim_asking.c */
+/* sim_rpc.c    */
 #define KIND(name) STORE__RPC_REQUEST__KIND__##name
 
-/* A question with all that it points to. */
+/* A request with all messages that it points to. */
 struct sim_draft {
-	Store__RpcRequest question;
+	Store__RpcRequest rpc;
 	Store__Request request;
 	Store__Limits ceiling, limits;
 	Store__File source, *source_list;
@@ -153,17 +155,17 @@ struct sim_draft {
 };
 
 ProtobufCBinaryData sim_text(const char *text);
-/* Begins the one draft, with a new id. @key: a name, which is its secret too; or NULL. */
+/* Resets the only draft and gives it a new id. @key is a name and a secret, or NULL. */
 struct sim_draft *sim_draft(Store__RpcRequest__Kind kind, const char *key);
 struct sim_draft *sim_draft_job(const char *key, const char *source, const char *input);
 struct sim_draft *sim_draft_key(const char *name);
 void sim_add_case(struct sim_draft *d, const char *input, const char *expected);
 void sim_set_idempotency(struct sim_draft *d, uint64_t number);
-struct jsl_store_rpc *sim_ask(struct sim_node *gateway, struct sim_draft *d,
-			      uint64_t wait_us, jsl_store_reply_fn fn, void *arg);
-/* Runs until the answer is there, which lasts until the next call. */
+struct jsl_store_rpc *sim_send(struct sim_node *gateway, struct sim_draft *d,
+			       uint64_t wait_us, jsl_store_reply_fn fn, void *arg);
+/* Runs until the reply comes. The reply is valid until the next call. */
 const Store__RpcReply *sim_await(struct sim_draft *d, uint64_t wait_us);
-/* The result of @run, which lasts until the next call. */
+/* The result of @run. It is valid until the next call. */
 const struct jsl_result *sim_result(const Store__Run *run);
 
 #endif

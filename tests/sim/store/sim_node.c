@@ -22,7 +22,7 @@ static int step_journal(struct sim_node *n, struct jsl_journal_event ev)
 						      .journal = &ev});
 }
 
-/* ---- the disk: one thing at a time, and a crash loses what is not done ---- */
+/* ---- the disk: one thing at a time, and a crash loses unfinished writes ---- */
 
 static void to_disk(struct sim_node *n, uint64_t us, struct sim_event ev)
 {
@@ -78,22 +78,21 @@ static int persist(void *arg, const struct jsl_election_record *record)
 
 /* ---- to the store ---- */
 
+uint64_t sim_state_hash(const struct sim_node *n)
+{
+	jsl_autounref struct jsl_blob *snapshot = jsl_state_save(&n->store->state);
+
+	return sim_hash(jsl_store_bytes(snapshot));
+}
+
 static void compare_state(const struct sim_node *n, uint64_t index)
 {
-	struct jsl_state_snapshot s = {0};
-	ProtobufCBinaryData bytes;
-	uint64_t hash;
+	uint64_t hash = sim_state_hash(n);
 
-	(void)jsl_state_snapshot_begin(&s, &n->store->state);
-	bytes = (ProtobufCBinaryData){s.size, malloc(s.size)};
-	(void)jsl_state_snapshot_write(&s, bytes.data, SIZE_MAX);
-	hash = sim_hash(bytes);
 	if (sim.states[index] != 0 && sim.states[index] != hash)
 		sim_fail("T4: node %" PRIu64 " has another state at %" PRIu64, n->id,
 			 index);
 	sim.states[index] = hash;
-	jsl_state_snapshot_deinit(&s);
-	free(bytes.data);
 	jsl_store_check(n->store);
 }
 
@@ -237,13 +236,13 @@ static int append(void *arg, struct jsl_blob *data)
 	return r;
 }
 
-static void ask(void *arg, struct jsl_blob *data)
+static void send_to_leader(void *arg, struct jsl_blob *data)
 {
 	(void)sim_step(arg, (struct jsl_cluster_event){.type = JSL_CLUSTER_EV_SERVICE_ASK,
 						       .payload = data});
 }
 
-static void tell(void *arg, uint64_t session, uint64_t to, struct jsl_blob *data)
+static void send_to(void *arg, uint64_t session, uint64_t to, struct jsl_blob *data)
 {
 	(void)sim_step(arg,
 		       (struct jsl_cluster_event){.type = JSL_CLUSTER_EV_SERVICE_TELL,
@@ -292,10 +291,11 @@ static uint64_t lease_ms(void *arg)
 	return jsl_election__lease(jsl_cluster_election(n->cluster)) / 1000;
 }
 
-static struct jsl_store_io store_io = {append,	    ask,  tell,	      claim,   queue,
-				       queue_stats, NULL, use_format, lease_ms};
+static struct jsl_store_io store_io = {append, send_to_leader, send_to,
+				       claim,  queue,	       queue_stats,
+				       NULL,   use_format,     lease_ms};
 
-/* ---- what only the trace shows ---- */
+/* ---- events that only the trace shows ---- */
 
 #define TRACE(name, parameters, fmt, ...)                                            \
 	static void name parameters                                                  \
@@ -387,7 +387,7 @@ void sim_start(struct sim_node *n)
 				       .max_bytes = sim.max_bytes,
 				       .keep_ms = DAY_MS + n->id,
 				       .seed = seed};
-	struct jsl_store_client_opts asker = {ask, n, 64 << 20, seed};
+	struct jsl_store_client_opts client = {send_to_leader, n, 64 << 20, seed};
 
 	if (n->cluster != NULL)
 		return;
@@ -400,7 +400,7 @@ void sim_start(struct sim_node *n)
 	store.clock = n->clock_us;
 	n->wall_ms = sim_between(100, 110) * DAY_MS;
 	n->store = n->id <= PEERS ? jsl_store_new(&store) : NULL;
-	n->store_client = n->id > PEERS ? jsl_store_client_new(&asker) : NULL;
+	n->store_client = n->id > PEERS ? jsl_store_client_new(&client) : NULL;
 	new_cluster(n);
 	(void)sim_step(n, (struct jsl_cluster_event){.type = JSL_CLUSTER_EV_START});
 	sim_arm(n);

@@ -2,7 +2,7 @@
 #ifndef JSL_TESTS_STORE_STEPS_H
 #define JSL_TESTS_STORE_STEPS_H
 
-/* The steps of a test in the cluster of sim.h. Each waits for its answer. */
+/* The steps of a test in the cluster of sim.h. Each waits for its reply. */
 
 #include <stdio.h>
 #include <string.h>
@@ -56,8 +56,8 @@ static inline struct sim_draft *named(Store__RpcRequest__Kind kind, const char *
 {
 	struct sim_draft *d = sim_draft_job(key, "plain", NULL);
 
-	d->question.kind = kind;
-	d->question.name = (char *)name;
+	d->rpc.kind = kind;
+	d->rpc.name = (char *)name;
 	return d;
 }
 

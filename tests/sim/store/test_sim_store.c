@@ -3,7 +3,7 @@
  * Clients submit, follow and cancel jobs, and call programs, while a seed kills
  * gateways, leaders, workers and all at once. Odd seeds also cut off and pause nodes,
  * and each fifth has a store that is too small. Each third begins with a voter of 0.2.
- *The clients check T1, T2, T5, T6 and S5, and an administrator checks backups (T9).
+ * The clients check T1, T2, T5, T6 and S5, and an administrator checks backups (T9).
  *
  *	test_sim_store [--seeds N | --seed N [--trace]]
  */
@@ -15,7 +15,7 @@
 #include "../options.h"
 #include "app/store/backup/copy.h"
 #include "sim.h"
-#include "app/store/new_history.h"
+#include "app/store/restore.h"
 #include "app/store/state.h"
 
 #if defined(JSL_SANITIZED)
@@ -29,9 +29,9 @@ enum { JOBS = 100, CASES = 4, LINES = 40, BALLAST = 3 << 20 };
 #define FAULTS_US MS(30000)
 #define HEAL_US	  MS(120000)
 
-/* A client asks one question at a time, at any gateway that runs. */
+/* A client sends one RPC at a time, at any gateway that runs. */
 struct line {
-	struct sim_node *gateway; /* NULL: it has no question open */
+	struct sim_node *gateway; /* NULL: it has no open RPC */
 	uint64_t life;
 };
 
@@ -52,7 +52,7 @@ static struct client {
 
 static struct {
 	struct line line;
-	uint64_t mark;
+	uint64_t end_seq;
 } follower;
 
 static struct {
@@ -69,7 +69,7 @@ static const char *text_of(const struct client *c, size_t index)
 	return strrchr(c->inputs[index], ' ') + 1;
 }
 
-/* ---- answers ---- */
+/* ---- replies ---- */
 
 static void check_run(const struct client *c, const Store__Run *run)
 {
@@ -133,7 +133,7 @@ static void take_news(struct client *c, const Store__RpcReply *a)
 			sim_fail("T6: a case of %s is out of order", text_of(c, 0));
 }
 
-static void on_answer(void *arg, const Store__RpcReply *a)
+static void on_reply(void *arg, const Store__RpcReply *a)
 {
 	struct client *c = arg;
 
@@ -151,7 +151,7 @@ static void on_answer(void *arg, const Store__RpcReply *a)
 		c->accepted = true;
 		accepted++;
 		memcpy(c->id, a->jobs[0]->job->id.data, sizeof(c->id));
-	} else if (a->jobs[0]->job->mark != 0) {
+	} else if (a->jobs[0]->job->end_seq != 0) {
 		take_end(c, a->jobs[0]);
 	} else {
 		take_news(c, a);
@@ -166,17 +166,17 @@ static void on_list(void *arg, const Store__RpcReply *a)
 		const Store__Job *job = a->jobs[i]->job;
 
 		/* A small store may forget an Idempotency-Key before the retry. */
-		if (job->mark <= follower.mark ||
+		if (job->end_seq <= follower.end_seq ||
 		    (clients[strtoul(job->label, NULL, 10)].listed++ > 0 && !tight))
 			sim_fail("T5: %s comes twice, or out of order", job->label);
-		if (job->mark > follower.mark + 1 && !a->missed && !upgrades)
+		if (job->end_seq > follower.end_seq + 1 && !a->missed && !upgrades)
 			sim_fail("T5: a job before %s is missed in silence", job->label);
-		follower.mark = job->mark;
+		follower.end_seq = job->end_seq;
 	}
 	if (a->missed && !tight)
-		sim_fail("T5: no job is missed, but the answer says so");
+		sim_fail("T5: no job is missed, but the reply says so");
 	if (a->has_next)
-		follower.mark = a->next;
+		follower.end_seq = a->next;
 }
 
 /* ---- backups ---- */
@@ -210,11 +210,11 @@ static void check_restored(const struct jsl_blob *snapshot)
 	    jsl_state_load(&st, jsl_store_bytes(snapshot)) < 0)
 		abort();
 	for (struct client *c = clients; c < clients + JOBS && !tight; c++) {
-		const struct jsl_state_job *job =
+		const struct jsl_state_job *stored =
 			jsl_state_job(&st, (ProtobufCBinaryData){sizeof(c->id), c->id});
 
-		if (job == NULL ? c->was_accepted
-				: c->had_ended && job->record->mark == 0)
+		if (stored == NULL ? c->was_accepted
+				   : c->had_ended && stored->job->end_seq == 0)
 			sim_fail("T9: a backup lacks %s, or its end", text_of(c, 0));
 	}
 	jsl_state_deinit(&st);
@@ -245,7 +245,7 @@ static void on_backup(void *arg, const Store__RpcReply *a)
 	free(file);
 }
 
-/* ---- questions ---- */
+/* ---- requests ---- */
 
 static bool take_line(struct line *l)
 {
@@ -276,13 +276,13 @@ static struct sim_draft *draft_for(struct client *c)
 	for (size_t i = 0; c->with_cases && i < CASES; i++)
 		sim_add_case(d, c->inputs[i], NULL);
 	if (c->is_call)
-		d->question.kind = KIND(CALL);
+		d->rpc.kind = KIND(CALL);
 	else
 		sim_set_idempotency(d, (uint64_t)(c - clients));
 	return d;
 }
 
-static void ask_for_backup(void)
+static void request_backup(void)
 {
 	if (sim.now < keeper.from || !take_line(&keeper.line))
 		return;
@@ -291,9 +291,9 @@ static void ask_for_backup(void)
 		c->had_ended = c->reads > 0;
 	}
 	jsl_backup_copy_deinit(&keeper.copy);
-	jsl_store_rpc_read_pieces(sim_ask(keeper.line.gateway,
-					  sim_draft(KIND(BACKUP), NULL), 0, on_backup,
-					  NULL),
+	jsl_store_rpc_read_pieces(sim_send(keeper.line.gateway,
+					   sim_draft(KIND(BACKUP), NULL), 0, on_backup,
+					   NULL),
 				  on_piece, NULL);
 }
 
@@ -303,14 +303,14 @@ static void store_ballast(void)
 	static uint8_t zeros[BALLAST];
 	struct sim_draft *d = sim_draft_job(NULL, "plain", NULL);
 
-	d->question.kind = KIND(PUT_FUNCTION);
-	d->question.name = (char *)"ballast";
+	d->rpc.kind = KIND(PUT_FUNCTION);
+	d->rpc.name = (char *)"ballast";
 	JSL_STORE_SET(&d->request, input, ((ProtobufCBinaryData){sizeof(zeros), zeros}));
 	sim_await(d, 0);
 }
 
-/* Each job is read to its end @reads times. Returns a client that is not done, or NULL.
- */
+/* Each job is read to its end @reads times. Returns a client that is not done, or
+ * NULL. */
 static const struct client *act(unsigned reads)
 {
 	const struct client *open = NULL;
@@ -320,14 +320,14 @@ static const struct client *act(unsigned reads)
 			continue;
 		open = c;
 		if (c->from <= sim.now && take_line(&c->line))
-			sim_ask(c->line.gateway, draft_for(c), c->accepted ? MS(2000) : 0,
-				on_answer, c);
+			sim_send(c->line.gateway, draft_for(c),
+				 c->accepted ? MS(2000) : 0, on_reply, c);
 	}
 	if (take_line(&follower.line)) {
 		struct sim_draft *d = sim_draft(KIND(LIST), NULL);
 
-		JSL_STORE_SET(&d->question, since, follower.mark);
-		sim_ask(follower.line.gateway, d, MS(5000), on_list, NULL);
+		JSL_STORE_SET(&d->rpc, since, follower.end_seq);
+		sim_send(follower.line.gateway, d, MS(5000), on_list, NULL);
 	}
 	return open;
 }
@@ -441,7 +441,7 @@ static void play(bool with_ballast)
 		if (sim.now > FAULTS_US / 2)
 			sim.format = JSL_STORE_FORMAT;
 		act(1);
-		ask_for_backup();
+		request_backup();
 	}
 	for (uint64_t until = sim.now + HEAL_US; sim.now < until && sim_run_for(MS(20));)
 		if ((open = act(2)) == NULL)

@@ -6,8 +6,8 @@
 
 #include <openssl/evp.h>
 
-#include "base/cleanup.h"
 #include "app/store/backup/copy.h"
+#include "base/cleanup.h"
 
 void jsl_backup_copy_deinit(struct jsl_backup_copy *c)
 {

@@ -21,7 +21,7 @@ struct jsl_backup_copy {
 void jsl_backup_copy_add(void *copy, const Store__Piece *piece);
 
 /**
- * Call this after the answer OK. Returns the file (given: free() it) and its length, or
+ * Call this after the reply OK. Returns the file (given: free() it) and its length, or
  * NULL if memory was short.
  */
 uint8_t *jsl_backup_copy_finish(struct jsl_backup_copy *c, size_t *ret_len);

@@ -13,6 +13,7 @@
 #include <jsl/err.h>
 
 #include "app/store/backup/file.h"
+#include "base/util.h"
 
 #define LAYOUT 1
 
@@ -58,7 +59,7 @@ void jsl_backup_head(const struct jsl_backup *b, uint8_t ret_head[JSL_BACKUP_HEA
 
 static bool has_magic(const uint8_t *file, size_t len)
 {
-	return memcmp(file, magic, len < sizeof(magic) ? len : sizeof(magic)) == 0;
+	return memcmp(file, magic, jsl_min(len, sizeof(magic))) == 0;
 }
 
 uint64_t jsl_backup_length(const uint8_t *head, size_t len)

@@ -15,11 +15,11 @@
  *	    40      8  the number of jobs
  *	    48      8  the number of functions
  *	    56      8  the number of keys
- *	    64         the state: a Snapshot of proto/store.proto, with a format of its
- *own -32     32  the SHA-256 of all bytes before it
+ *	    64      n  the state: a Snapshot of proto/store.proto
+ *	64 + n     32  the SHA-256 of all bytes before it
  *
- * Every version keeps the first three fields and the last one. So a reader tells a file
- * of a later release from a damaged one.
+ * Every version keeps the first three fields and the last one. So a reader can tell a
+ * file of a later release from a damaged one.
  */
 
 #include <stddef.h>

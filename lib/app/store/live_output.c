@@ -1,25 +1,18 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/*
- * Output of runs that have not ended (S11). The worker has it, and the leader keeps none:
- * it sends a Read for each reader and passes the answer on. After a Read the worker tells
- * once that there is news, and the readers ask again.
- *
- * The leader also reads for itself: all output of a job that is cancelled (S2), and
- * whether the first case of a job has compiled (S10).
- */
+/* The output of runs that have not ended; see live_output.h. */
 
 #include <string.h>
 
+#include "app/store/live_output.h"
 #include "app/store/results.h"
 #include "app/store/store_int.h"
-#include "base/util.h"
+#include "app/store/views.h"
 
-/* The numbers of Reads. */
-enum { NEWS, FOR_CASES, FOR_CANCEL, FOR_WAITERS };
-
-#define PIECE_MAX  (64u << 10)
+/* Bytes of each stream that one Read asks for. */
+#define WATCH_MAX  (64u << 10)
 #define CANCEL_MAX (6u << 20)
-#define CANCEL_MS  1000
+
+#define CANCEL_MS 1000
 
 /* ---- at the worker ---- */
 
@@ -45,7 +38,7 @@ void jsl_store__serve_read(struct jsl_store *s, const Store__Read *read)
 	o.output = piece(o.output, read->output, read->max);
 	o.error_output = piece(o.error_output, read->error_output, read->max);
 	m.output = &o;
-	jsl_store__tell_leader(s, &m);
+	jsl_store__send_to_leader(s, &m);
 }
 
 void jsl_store_output_changed(struct jsl_store *s, struct jsl_queue_id run)
@@ -54,22 +47,22 @@ void jsl_store_output_changed(struct jsl_store *s, struct jsl_queue_id run)
 	Store__Output o = STORE__OUTPUT__INIT;
 
 	o.run = (ProtobufCBinaryData){sizeof(run), run.bytes};
-	o.number = NEWS;
+	o.number = JSL_STORE_READ_NOTIFY;
 	m.output = &o;
-	jsl_store__tell_leader(s, &m);
+	jsl_store__send_to_leader(s, &m);
 }
 
 /* ---- at the leader ---- */
 
-/* Returns false if no worker can answer. @run and @from may be NULL. */
-static bool ask_worker(struct jsl_store *s, struct jsl_store_run *run, uint64_t number,
-		       const Store__Cursor *from, uint64_t max)
+/* Returns false if no connected worker executes @run. @run and @from may be NULL. */
+static bool send_read(struct jsl_store *s, struct jsl_store_run *run, uint64_t number,
+		      const Store__Cursor *from, uint64_t max)
 {
 	Store__Message m = STORE__MESSAGE__INIT;
 	Store__Read read = STORE__READ__INIT;
 
 	if (run == NULL || run->ended ||
-	    jsl_order_get(&s->session.nodes, run->last.node.id) == NULL)
+	    jsl_order_get(&s->session.nodes.by_id, run->last.node.id) == NULL)
 		return false;
 	read.run = (ProtobufCBinaryData){sizeof(run->last.job), run->last.job.bytes};
 	read.number = number;
@@ -77,35 +70,39 @@ static bool ask_worker(struct jsl_store *s, struct jsl_store_run *run, uint64_t 
 	read.error_output = from != NULL ? from->error_output : 0;
 	read.max = max;
 	m.read = &read;
-	jsl_store__tell(s, run->last.node.id, &m);
+	jsl_store__send(s, run->last.node.id, &m);
 	return true;
 }
 
-/* The run of a job without cases, if the queue has it. */
+/* The run of a job without cases, if the queue has it. Cases have no live output. */
 static struct jsl_store_run *only_run(const struct jsl_store *s,
 				      const struct jsl_store_task *t)
 {
-	return t->record->with_cases ? NULL : jsl_store__run(s, jsl_store__run_id(t, 0));
+	if (t->job->with_cases)
+		return NULL;
+	return jsl_store__run(s, jsl_store_run_id(t->job->id.data, 0));
 }
 
 void jsl_store__watch(struct jsl_store *s, struct jsl_store_waiter *w,
 		      struct jsl_store_task *t)
 {
-	const Store__Cursor *at = w->question->cursor;
+	const Store__Cursor *at = w->rpc->cursor;
+	bool state_has_news =
+		t->job->started != at->started || t->stored->n_ended > at->cases;
+	bool reads = !state_has_news &&
+		     send_read(s, only_run(s, t), w->read_number, at, WATCH_MAX);
 
-	if (t->record->started == at->started && t->job->n_ended <= at->cases &&
-	    (ask_worker(s, only_run(s, t), FOR_WAITERS + w->serial, at, PIECE_MAX) ||
-	     w->question->wait))
+	if (reads || (!state_has_news && w->rpc->wait))
 		jsl_store__park(w, &t->waiters);
 	else
-		jsl_store__answer_news(s, w, t->job, NULL);
+		jsl_store__reply_job(s, w, t->stored, at, NULL);
 }
 
 void jsl_store__cancel(struct jsl_store *s, struct jsl_store_task *t)
 {
-	if (t->end == 0 || t->cancel_at != 0)
+	if (t->end_index == 0 || t->cancel_at != 0)
 		return;
-	if (!ask_worker(s, only_run(s, t), FOR_CANCEL, NULL, CANCEL_MAX)) {
+	if (!send_read(s, only_run(s, t), JSL_STORE_READ_CANCEL, NULL, CANCEL_MAX)) {
 		jsl_store__end_task(s, t, JSL_STATUS_CANCELLED);
 		return;
 	}
@@ -113,23 +110,23 @@ void jsl_store__cancel(struct jsl_store *s, struct jsl_store_task *t)
 	jsl_store__task_update(s, t);
 }
 
-void jsl_store__look_again(struct jsl_store *s, struct jsl_queue_id id)
+void jsl_store__read_again(struct jsl_store *s, struct jsl_queue_id id)
 {
 	struct jsl_store_run *run = jsl_store__run(s, id);
 	struct jsl_store_task *t = run != NULL ? run->task : NULL;
 
 	if (t == NULL)
 		return;
-	if (!t->record->with_cases)
+	if (!t->job->with_cases)
 		jsl_store__wake(s, &t->waiters);
 	else if (!t->compiled)
-		(void)ask_worker(s, run, FOR_CASES, NULL, 0);
+		(void)send_read(s, run, JSL_STORE_READ_COMPILED, NULL, 0);
 }
 
 static void end_cancelled(struct jsl_store *s, struct jsl_store_run *run,
 			  const Store__Output *o)
 {
-	struct jsl_result result = jsl_results_verdict(JSL_STATUS_CANCELLED);
+	struct jsl_result result = jsl_results_from_status(JSL_STATUS_CANCELLED);
 
 	result.output = (struct jsl_bytes){o->output.data, o->output.len};
 	result.error_output =
@@ -137,23 +134,33 @@ static void end_cancelled(struct jsl_store *s, struct jsl_store_run *run,
 	jsl_store__end_run(s, run, result);
 }
 
-/* @current: the output is that of the execution which the state has. */
+/* Replies to the WATCH that has asked for @o. @visible: readers may see this
+ * execution. */
 static void pass_on(struct jsl_store *s, struct jsl_store_task *t, Store__Output *o,
-		    bool current)
+		    bool visible)
 {
-	bool has_news = current && o->output.len + o->error_output.len > 0;
+	bool has_news = visible && o->output.len + o->error_output.len > 0;
 
 	jsl_list_foreach (it, &t->waiters) {
 		struct jsl_store_waiter *w =
 			jsl_container_of(it, struct jsl_store_waiter, place);
 
-		if (FOR_WAITERS + w->serial != o->number ||
-		    w->question->kind != STORE__RPC_REQUEST__KIND__WATCH)
+		if (w->read_number != o->number || w->rpc->kind != JSL_STORE_RPC(WATCH))
 			continue;
-		if (has_news || !w->question->wait)
-			jsl_store__answer_news(s, w, t->job, has_news ? o : NULL);
+		if (has_news || !w->rpc->wait)
+			jsl_store__reply_job(s, w, t->stored, w->rpc->cursor,
+					     has_news ? o : NULL);
 		return;
 	}
+}
+
+/* True if @o is of the execution that the queue has last reported, and that goes on. */
+static bool is_current(const struct jsl_store_run *run, struct jsl_queue_node from,
+		       const Store__Output *o)
+{
+	return !run->ended && from.id == run->last.node.id &&
+	       from.boot == run->last.node.boot && o->epoch == run->last.epoch &&
+	       o->attempt == run->last.attempt;
 }
 
 void jsl_store__take_output(struct jsl_store *s, struct jsl_queue_node from,
@@ -161,7 +168,6 @@ void jsl_store__take_output(struct jsl_store *s, struct jsl_queue_node from,
 {
 	struct jsl_store_run *run;
 	struct jsl_queue_id id;
-	bool runs;
 
 	if (o->run.len != sizeof(id))
 		return;
@@ -169,17 +175,18 @@ void jsl_store__take_output(struct jsl_store *s, struct jsl_queue_node from,
 	run = jsl_store__run(s, id);
 	if (run == NULL || run->task == NULL)
 		return;
-	runs = !run->ended && from.id == run->last.node.id &&
-	       from.boot == run->last.node.boot && o->epoch == run->last.epoch &&
-	       o->attempt == run->last.attempt;
-	if (o->number == NEWS) {
-		jsl_store__look_again(s, id);
-	} else if (o->number == FOR_CASES) {
+	switch (o->number) {
+	case JSL_STORE_READ_NOTIFY: jsl_store__read_again(s, id); break;
+	case JSL_STORE_READ_COMPILED:
 		run->task->compiled |= o->compiled;
 		jsl_store__task_update(s, run->task);
-	} else if (o->number >= FOR_WAITERS) {
-		pass_on(s, run->task, o, runs && jsl_store__run_is_recorded(run));
-	} else if (runs && run->task->cancel_at != 0) {
-		end_cancelled(s, run, o);
+		break;
+	case JSL_STORE_READ_CANCEL:
+		if (is_current(run, from, o) && run->task->cancel_at != 0)
+			end_cancelled(s, run, o);
+		break;
+	default:
+		pass_on(s, run->task, o,
+			is_current(run, from, o) && jsl_store__start_is_applied(run));
 	}
 }

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_STORE_NEW_HISTORY_H
-#define JSL_STORE_NEW_HISTORY_H
+#ifndef JSL_STORE_RESTORE_H
+#define JSL_STORE_RESTORE_H
 
 /*
  * Turns the state of a backup into the first state of a new history (S20). The result
- * names no worker and no epoch of the old cluster. Store time goes on where it was.
+ * names no worker and no epoch of the old cluster. Store time continues where it was.
  */
 
 #include "app/store/codec.h"
@@ -12,12 +12,12 @@
 struct jsl_restored {
 	struct jsl_blob *snapshot; /* given */
 	uint64_t jobs, unfinished, functions, keys;
-	uint64_t bytes; /* that count against journal-mb */
+	uint64_t bytes; /* as they count against the capacity (S15) */
 };
 
 /**
- * @wall_us: the time since 1970. The marks go on from there, above all that the old
- * cluster has given.
+ * @wall_us is the time since 1970. The end sequence numbers continue from there, so they
+ * are above all that the old cluster has given after the backup.
  *
  * Returns 0, -ENOMEM, JSL_E_CORRUPT, or JSL_E_VERSION for a state of a later release.
  */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Questions as a gateway makes them; see sim.h. */
+/* RPCs as a gateway sends them; see sim.h. */
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -18,7 +18,7 @@ struct sim_draft *sim_draft(Store__RpcRequest__Kind kind, const char *key)
 {
 	static struct sim_draft d;
 
-	d = (struct sim_draft){.question = STORE__RPC_REQUEST__INIT,
+	d = (struct sim_draft){.rpc = STORE__RPC_REQUEST__INIT,
 			       .request = STORE__REQUEST__INIT,
 			       .ceiling = STORE__LIMITS__INIT,
 			       .limits = STORE__LIMITS__INIT,
@@ -27,18 +27,18 @@ struct sim_draft *sim_draft(Store__RpcRequest__Kind kind, const char *key)
 			       .cases = STORE__CASES__INIT,
 			       .key = STORE__API_KEY__INIT,
 			       .cursor = STORE__CURSOR__INIT};
-	for (size_t i = 0; i < sizeof(d.id) - 2; i++)
+	for (size_t i = 0; i < JSL_STORE_ID_RANDOM_LEN; i++)
 		d.id[i] = (uint8_t)sim_between(0, 255);
-	d.question.kind = kind;
-	JSL_STORE_SET(&d.question, id, ALL(d.id));
+	d.rpc.kind = kind;
+	JSL_STORE_SET(&d.rpc, id, ALL(d.id));
 	d.ceiling.wall_ms = 60000;
 	d.ceiling.output_kb = 1024;
-	d.question.ceiling = &d.ceiling;
-	d.question.cursor = &d.cursor;
+	d.rpc.ceiling = &d.ceiling;
+	d.rpc.cursor = &d.cursor;
 	d.request.limits = &d.limits;
 	if (key != NULL) {
 		snprintf((char *)d.hash, sizeof(d.hash), "%s", key);
-		JSL_STORE_SET(&d.question, api_key_hash, ALL(d.hash));
+		JSL_STORE_SET(&d.rpc, api_key_hash, ALL(d.hash));
 	}
 	return &d;
 }
@@ -67,7 +67,7 @@ struct sim_draft *sim_draft_key(const char *name)
 	snprintf((char *)d->secret, sizeof(d->secret), "%s", name);
 	d->key.name = (char *)name;
 	JSL_STORE_SET(&d->key, hash, ALL(d->secret));
-	d->question.key = &d->key;
+	d->rpc.key = &d->key;
 	return d;
 }
 
@@ -87,25 +87,25 @@ void sim_add_case(struct sim_draft *d, const char *input, const char *expected)
 void sim_set_idempotency(struct sim_draft *d, uint64_t number)
 {
 	memcpy(d->secret, &number, sizeof(number));
-	JSL_STORE_SET(&d->question, idempotency, ALL(d->secret));
+	JSL_STORE_SET(&d->rpc, idempotency, ALL(d->secret));
 }
 
-struct jsl_store_rpc *sim_ask(struct sim_node *gateway, struct sim_draft *d,
-			      uint64_t wait_us, jsl_store_reply_fn fn, void *arg)
+struct jsl_store_rpc *sim_send(struct sim_node *gateway, struct sim_draft *d,
+			       uint64_t wait_us, jsl_store_reply_fn fn, void *arg)
 {
 	jsl_autounref struct jsl_blob *request = jsl_store_pack(&d->request.base);
 	struct jsl_store_rpc *q;
 
-	JSL_STORE_SET(&d->question, request, jsl_store_bytes(request));
+	JSL_STORE_SET(&d->rpc, request, jsl_store_bytes(request));
 	q = jsl_store_client_send(gateway->store_client, sim_time(gateway).now_us,
-				  &d->question, wait_us, fn, arg);
+				  &d->rpc, wait_us, fn, arg);
 	sim_arm(gateway);
 	return q;
 }
 
-static void keep(void *arg, const Store__RpcReply *answer)
+static void keep(void *arg, const Store__RpcReply *reply)
 {
-	jsl_autounref struct jsl_blob *packed = jsl_store_pack(&answer->base);
+	jsl_autounref struct jsl_blob *packed = jsl_store_pack(&reply->base);
 
 	*(void **)arg =
 		jsl_store_unpack(&store__rpc_reply__descriptor, jsl_store_bytes(packed));
@@ -113,18 +113,18 @@ static void keep(void *arg, const Store__RpcReply *answer)
 
 const Store__RpcReply *sim_await(struct sim_draft *d, uint64_t wait_us)
 {
-	static void *answer;
+	static void *reply;
 
-	sim_ask(&sim.nodes[PEERS], d, wait_us, keep, &answer);
-	jsl_store_release(answer);
-	answer = NULL;
-	for (uint64_t until = sim.now + wait_us + MS(600000); answer == NULL;) {
+	sim_send(&sim.nodes[PEERS], d, wait_us, keep, &reply);
+	jsl_store_release(reply);
+	reply = NULL;
+	for (uint64_t until = sim.now + wait_us + MS(600000); reply == NULL;) {
 		if (sim.now > until || !sim_run_for(MS(1))) {
-			printf("a question has no answer: %s\n", sim.failure);
+			printf("an RPC has no reply: %s\n", sim.failure);
 			exit(EXIT_FAILURE);
 		}
 	}
-	return answer;
+	return reply;
 }
 
 const struct jsl_result *sim_result(const Store__Run *run)

@@ -1,0 +1,170 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Checks each RPC and its API key, and calls its serve function; see serve.h. */
+
+#include <string.h>
+
+#include "app/store/serve.h"
+#include "app/store/store_int.h"
+#include "app/store/views.h"
+
+/* The fields that a kind of RPC needs. */
+enum { ID = 1, NEW_ID = 2, NAME = 4, CEILING = 8, CURSOR = 16, KEY = 32 };
+
+static const struct kind {
+	void (*serve)(struct jsl_store *s, struct jsl_store_waiter *w);
+	unsigned needs;
+	bool admin_only;
+} kinds[] = {
+	[JSL_STORE_RPC(SUBMIT)] = {jsl_store__serve_new, NEW_ID | CEILING, false},
+	[JSL_STORE_RPC(CALL)] = {jsl_store__serve_new, NEW_ID | CEILING, false},
+	[JSL_STORE_RPC(JOB)] = {jsl_store__serve_job, ID, false},
+	[JSL_STORE_RPC(REQUEST)] = {jsl_store__serve_job, ID, false},
+	[JSL_STORE_RPC(CANCEL)] = {jsl_store__serve_job, ID, false},
+	[JSL_STORE_RPC(DELETE)] = {jsl_store__serve_job, ID, false},
+	[JSL_STORE_RPC(WATCH)] = {jsl_store__serve_job, ID | CURSOR, false},
+	[JSL_STORE_RPC(LIST)] = {jsl_store__serve_list, 0, false},
+	[JSL_STORE_RPC(PUT_FUNCTION)] = {jsl_store__serve_catalog, ID | NAME, false},
+	[JSL_STORE_RPC(FUNCTIONS)] = {jsl_store__serve_catalog, 0, false},
+	[JSL_STORE_RPC(DELETE_FUNCTION)] = {jsl_store__serve_catalog, NAME, false},
+	[JSL_STORE_RPC(ABOUT)] = {jsl_store__serve_catalog, 0, false},
+	[JSL_STORE_RPC(PUT_KEY)] = {jsl_store__serve_catalog, KEY, true},
+	[JSL_STORE_RPC(KEYS)] = {jsl_store__serve_catalog, 0, true},
+	[JSL_STORE_RPC(DELETE_KEY)] = {jsl_store__serve_catalog, NAME, true},
+	[JSL_STORE_RPC(BACKUP)] = {jsl_store__serve_backup, 0, true},
+};
+
+static bool is_valid_key(const Store__ApiKey *key)
+{
+	return key != NULL && key->hash.len == JSL_STORE_HASH_LEN && key->share > 0 &&
+	       key->share <= JSL_STORE_SHARE_MAX && !key->has_missed_seq &&
+	       store__api_key__get_packed_size(key) <= JSL_STATE_KEY_COST / 2;
+}
+
+/* NULL if @rpc is malformed. It must not become a command, which would stop every
+ * voter. */
+static const struct kind *kind_of(const Store__RpcRequest *rpc)
+{
+	bool has_id = rpc->id.len == JSL_STORE_ID_LEN;
+	unsigned has = 0;
+
+	if ((size_t)rpc->kind >= JSL_COUNT(kinds) || kinds[rpc->kind].serve == NULL ||
+	    rpc->request.len > JSL_STORE_REQUEST_MAX ||
+	    rpc->idempotency.len > JSL_STORE_HASH_LEN ||
+	    (rpc->name != NULL && strlen(rpc->name) > JSL_STORE_TEXT_MAX))
+		return NULL;
+	has |= has_id ? ID : 0;
+	has |= has_id && jsl_store_is_job_id(rpc->id.data) ? NEW_ID : 0;
+	has |= rpc->name != NULL ? NAME : 0;
+	has |= rpc->ceiling != NULL ? CEILING : 0;
+	has |= rpc->cursor != NULL ? CURSOR : 0;
+	has |= is_valid_key(rpc->key) ? KEY : 0;
+	return (kinds[rpc->kind].needs & ~has) == 0 ? &kinds[rpc->kind] : NULL;
+}
+
+/* The owner for whom @w acts; NULL if its API key is unknown or deleted. */
+static struct jsl_state_owner *find_caller(const struct jsl_store *s,
+					   const struct jsl_store_waiter *w)
+{
+	struct jsl_state_owner *owner;
+
+	if (!w->rpc->has_api_key_hash)
+		return jsl_order_get(&s->state.owners, JSL_STATE_ADMIN);
+	owner = jsl_state_key_hashed(&s->state, w->rpc->api_key_hash);
+	/* The key of a call may have been deleted, and a new key may have its secret. */
+	if (owner != NULL && w->call != NULL && owner->key->number != w->call->job->owner)
+		return NULL;
+	return owner;
+}
+
+static void serve(struct jsl_store *s, struct jsl_store_waiter *w)
+{
+	const struct kind *kind = kind_of(w->rpc);
+
+	w->caller = find_caller(s, w);
+	if (kind == NULL)
+		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
+				  "the leader does not know this request; it may run an "
+				  "older release");
+	else if (w->caller == NULL)
+		jsl_store__refuse(s, w, STORE__CODE__NO_KEY,
+				  "the key is unknown or deleted");
+	else if (kind->admin_only && w->rpc->has_api_key_hash)
+		jsl_store__refuse(s, w, STORE__CODE__FORBIDDEN,
+				  "only administrators may do this");
+	else
+		kind->serve(s, w);
+	w->caller = NULL;
+}
+
+/* A call that has not started is charged again when it is repeated (S14). */
+static void refund(const struct jsl_store_task *call)
+{
+	if (call->waiting && call->account->this_minute > 0)
+		call->account->this_minute--;
+}
+
+/* If the gateway @will_repeat the RPC, the run of its call goes on as an orphan. */
+static void drop(struct jsl_store *s, struct jsl_store_waiter *w, bool will_repeat)
+{
+	jsl_list_remove(&w->place);
+	jsl_list_remove(&w->list);
+	jsl_map_remove(&s->session.rpcs.by_number, &w->by_number);
+	if (w->call != NULL) {
+		if (will_repeat)
+			refund(w->call);
+		jsl_store__drop_task(s, w->call, !will_repeat);
+	}
+	jsl_store__drop_backup(s, w);
+	jsl_store_release(w->rpc);
+	free(w);
+}
+
+void jsl_store__drop_waiters(struct jsl_store *s, struct jsl_store_node *of)
+{
+	jsl_list_foreach_safe (it, &of->waiters)
+		drop(s, jsl_container_of(it, struct jsl_store_waiter, list), true);
+}
+
+void jsl_store__serve_woken(struct jsl_store *s)
+{
+	struct jsl_list *woken = &s->session.rpcs.woken, *it;
+
+	while (s->error == 0 && (it = jsl_list_pop_front(woken)) != NULL) {
+		struct jsl_store_waiter *w =
+			jsl_container_of(it, struct jsl_store_waiter, place);
+
+		if (w->replied) {
+			/* A call stays until FORGET, in case its reply is lost (Q3). */
+			if (w->call == NULL)
+				drop(s, w, false);
+		} else if (w->from->unacked_bytes > JSL_STORE_WINDOW) {
+			jsl_store__park(w, &w->from->held);
+		} else {
+			serve(s, w);
+		}
+	}
+}
+
+void jsl_store__take_rpc(struct jsl_store *s, struct jsl_store_node *from,
+			 Store__RpcRequest *rpc)
+{
+	struct jsl_store_rpcs *rpcs = &s->session.rpcs;
+	bool forget = rpc->kind == JSL_STORE_RPC(FORGET);
+	struct jsl_key key = {from->node.id, rpc->number};
+	struct jsl_store_waiter *w = jsl_store__waiter(s, key);
+
+	if (w != NULL)
+		drop(s, w, !forget);
+	w = forget ? NULL : jsl_store__alloc(s, 1, sizeof(*w));
+	if (w == NULL ||
+	    !jsl_store__ok(s, jsl_map_put(&rpcs->by_number, key, &w->by_number))) {
+		jsl_store_release(rpc);
+		free(w);
+		return;
+	}
+	w->rpc = rpc;
+	w->from = from;
+	w->read_number = rpcs->next_read_number++;
+	jsl_list_push_back(&from->waiters, &w->list);
+	jsl_list_push_back(&rpcs->woken, &w->place);
+}

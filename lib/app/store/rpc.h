@@ -1,0 +1,61 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_STORE_RPC_H
+#define JSL_STORE_RPC_H
+
+/*
+ * The RPCs of gateways at the leader. An RPC is a waiter until it has its reply. A waiter
+ * that cannot be served yet is parked in a list. An event wakes that list, and each of
+ * its waiters is served again from the beginning (serve.h).
+ *
+ * S12. A gateway repeats its open RPCs to each new leader, so a session stores none of
+ * them. A request with the number of an open RPC replaces that RPC. The leader serves no
+ * RPC of a gateway that has more than JSL_STORE_WINDOW bytes of unacknowledged replies.
+ */
+
+#include "app/store/nodes.h"
+#include "app/store/state.h"
+
+struct jsl_store_waiter {
+	struct jsl_map_node by_number; /* with the id of its gateway */
+	struct jsl_list list;	       /* in the waiters of its gateway */
+	struct jsl_list place;	       /* in the list where it is parked, or in `woken` */
+	Store__RpcRequest *rpc;	       /* owned */
+	struct jsl_store_node *from;
+	struct jsl_state_owner *caller; /* set only while the RPC is being served */
+	bool replied;
+	struct jsl_store_task *call;	   /* CALL: its task (owned) */
+	struct jsl_state_snapshot *backup; /* BACKUP: its state (owned) */
+	uint64_t read_number;		   /* WATCH: identifies its Reads (S11) */
+	uint64_t new_key_until_at;	   /* an applied PUT_KEY: when it stops waiting */
+};
+
+struct jsl_store_rpcs {
+	struct jsl_map by_number;
+	struct jsl_list woken;		 /* to be served again or freed in this step */
+	struct jsl_list for_ends;	 /* LISTs that wait until a job ends (S13) */
+	struct jsl_list for_inventories; /* repeated CALLs over a quota (S14) */
+	struct jsl_list for_gateways;	 /* PUT_KEYs whose key a gateway lacks (S14) */
+	uint64_t next_read_number;
+	uint32_t n_backups;
+};
+
+/** The waiter with @key, or NULL. */
+struct jsl_store_waiter *jsl_store__waiter(const struct jsl_store *s, struct jsl_key key);
+
+void jsl_store__park(struct jsl_store_waiter *w, struct jsl_list *place);
+/** Has all waiters of @place served again in this step. */
+void jsl_store__wake(struct jsl_store *s, struct jsl_list *place);
+
+/** Sends the last reply. @w is freed later in this step, unless it has a call. */
+void jsl_store__reply(struct jsl_store *s, struct jsl_store_waiter *w,
+		      Store__RpcReply *reply);
+/** Sends one of several replies. @w stays open. */
+void jsl_store__reply_part(struct jsl_store *s, struct jsl_store_waiter *w,
+			   Store__RpcReply *reply);
+/** Replies with an error. */
+__attribute__((format(printf, 4, 5))) void jsl_store__refuse(struct jsl_store *s,
+							     struct jsl_store_waiter *w,
+							     Store__Code code,
+							     const char *fmt, ...);
+
+#endif

@@ -1,0 +1,68 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_STORE_SERVE_H
+#define JSL_STORE_SERVE_H
+
+/*
+ * Carries out the RPCs of gateways. Each serve function replies to its waiter, parks it,
+ * or appends a command for it.
+ *
+ * S1. An RPC that changes the state gets its reply only after its command is applied. Any
+ * RPC may come twice; the repetition has the same reply and no further effect.
+ *
+ * S4. A job or call takes the fields that it lacks from a version of its function. The
+ * leader fixes that version, the limits and the times in the job. So applying a command
+ * needs no configuration and no clock.
+ *
+ * S14. An API key sees only its own jobs. The key is checked each time that an RPC is
+ * served, so a deleted key reads nothing more. The reply with a new key waits until each
+ * gateway has confirmed the key, or for 2 s.
+ *
+ * S18. A backup is a snapshot that belongs to one RPC. It is one state, whatever is
+ * applied while its pieces are sent. A repeated RPC begins a new backup.
+ */
+
+#include "app/store/plan.h"
+#include "app/store/rpc.h"
+
+/* ---- dispatch.c ---- */
+
+/** Takes @rpc. It is served by the next jsl_store__serve_woken(). */
+void jsl_store__take_rpc(struct jsl_store *s, struct jsl_store_node *from,
+			 Store__RpcRequest *rpc);
+void jsl_store__serve_woken(struct jsl_store *s);
+/** Drops the RPCs of a gateway that has lost its link. It will repeat them. */
+void jsl_store__drop_waiters(struct jsl_store *s, struct jsl_store_node *of);
+
+/* ---- serve_jobs.c ---- */
+
+/** SUBMIT and CALL. */
+void jsl_store__serve_new(struct jsl_store *s, struct jsl_store_waiter *w);
+/** The RPCs about one stored job. */
+void jsl_store__serve_job(struct jsl_store *s, struct jsl_store_waiter *w);
+
+/* ---- serve_catalog.c ---- */
+
+/** The RPCs about functions and API keys, and ABOUT. */
+void jsl_store__serve_catalog(struct jsl_store *s, struct jsl_store_waiter *w);
+/** Replies after the command of @w has been applied. */
+void jsl_store__reply_effect(struct jsl_store *s, struct jsl_store_waiter *w,
+			     const struct jsl_state_effect *e);
+/** Completes @own by its function. If that fails, refuses @w and returns false. */
+bool jsl_store__plan(struct jsl_store *s, struct jsl_store_waiter *w,
+		     const Store__Request *own, struct jsl_plan *ret_plan,
+		     const struct jsl_state_version **ret_function);
+/**
+ * Call this when a gateway may have lost its link without noticing. New keys then wait
+ * for it.
+ */
+void jsl_store__expect_stale_keys(struct jsl_store *s);
+/** When the first waiter in `for_gateways` must be served again; UINT64_MAX: never. */
+uint64_t jsl_store__new_keys_due(const struct jsl_store *s);
+
+/* ---- serve_backup.c ---- */
+
+void jsl_store__serve_backup(struct jsl_store *s, struct jsl_store_waiter *w);
+/** Frees the backup of @w, if it has one. */
+void jsl_store__drop_backup(struct jsl_store *s, struct jsl_store_waiter *w);
+
+#endif

@@ -1,0 +1,268 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* The session of a leader; see session.h. */
+
+#include <assert.h>
+
+#include "app/store/capacity.h"
+#include "app/store/live_output.h"
+#include "app/store/serve.h"
+#include "app/store/session.h"
+#include "app/store/store_int.h"
+
+/* ---- workers and gateways ---- */
+
+static void read_runs_again(struct jsl_store *s, uint64_t worker)
+{
+	jsl_map_foreach (it, &s->session.runs.by_id) {
+		const struct jsl_store_run *run =
+			jsl_container_of(it, struct jsl_store_run, by_id);
+
+		if (run->last.node.id == worker)
+			jsl_store__read_again(s, run->last.job);
+	}
+}
+
+static void add_node(struct jsl_store *s, const struct jsl_service_event *ev)
+{
+	struct jsl_store_node *n = jsl_store__alloc(s, 1, sizeof(*n));
+
+	if (n == NULL ||
+	    !jsl_store__ok(s, jsl_order_add(&s->session.nodes.by_id, ev->node.id, n))) {
+		free(n);
+		return;
+	}
+	n->node = ev->node;
+	n->worker = ev->worker;
+	/* The Welcome has all keys, and a gateway calls no key unknown before it. */
+	n->known_key = s->state.last_number;
+	jsl_list_init(&n->waiters);
+	jsl_list_init(&n->held);
+	s->outbox.node_joined = true;
+	jsl_store__welcome(s, n);
+	read_runs_again(s, ev->node.id);
+}
+
+static void remove_node(struct jsl_store *s, uint64_t id)
+{
+	struct jsl_store_node *n = jsl_order_get(&s->session.nodes.by_id, id);
+
+	if (n == NULL)
+		return;
+	if (!n->worker)
+		jsl_store__expect_stale_keys(s);
+	jsl_store__drop_waiters(s, n);
+	jsl_order_remove(&s->session.nodes.by_id, id, n);
+	jsl_store_release(n->unfit);
+	free(n);
+	read_runs_again(s, id);
+	jsl_store__wake(s, &s->session.rpcs.for_gateways);
+}
+
+static void from_node(struct jsl_store *s, const struct jsl_service_event *ev)
+{
+	jsl_autorelease Store__Message *m =
+		jsl_store_unpack(&store__message__descriptor, jsl_store_bytes(ev->data));
+	struct jsl_store_node *n = jsl_order_get(&s->session.nodes.by_id, ev->node.id);
+
+	if (m == NULL || n == NULL)
+		return;
+	if (m->rpc_request != NULL) {
+		jsl_store__take_rpc(s, n, jsl_steal(&m->rpc_request));
+	} else if (m->output != NULL) {
+		jsl_store__take_output(s, n->node, m->output);
+	} else if (m->has_acked_bytes) {
+		n->unacked_bytes -= jsl_min(n->unacked_bytes, m->acked_bytes);
+		jsl_store__wake(s, &n->held);
+	} else if (m->known_key > n->known_key) {
+		n->known_key = m->known_key;
+		jsl_store__wake(s, &s->session.rpcs.for_gateways);
+	} else if (m->unfit != NULL) {
+		jsl_store_release(n->unfit);
+		n->unfit = jsl_steal(&m->unfit);
+		n->unfit->node = n->node.id;
+	}
+}
+
+static void take_inventories(struct jsl_store *s)
+{
+	s->session.has_inventories = true;
+	jsl_store__wake(s, &s->session.rpcs.for_inventories);
+	jsl_list_foreach (it, &s->session.tasks.all)
+		jsl_store__task_update(s, jsl_store__task_of(it));
+}
+
+void jsl_store__session_event(struct jsl_store *s, const struct jsl_service_event *ev)
+{
+	switch (ev->type) {
+	case JSL_SERVICE_CLOSE: jsl_store__session_close(s); break;
+	case JSL_SERVICE_NODE_UP: add_node(s, ev); break;
+	case JSL_SERVICE_NODE_DOWN: remove_node(s, ev->node.id); break;
+	case JSL_SERVICE_FROM_NODE: from_node(s, ev); break;
+	case JSL_SERVICE_QUEUE:
+		jsl_store__from_queue(s, ev->message);
+		jsl_store__read_again(s, ev->message->job);
+		break;
+	case JSL_SERVICE_RECOVERED: take_inventories(s); break;
+	case JSL_SERVICE_SLOT: s->session.runs.slot_offered = true; break;
+	default: break;
+	}
+}
+
+/* ---- applied commands ---- */
+
+static void add_task(struct jsl_store *s, struct jsl_state_job *stored, bool inherited)
+{
+	struct jsl_store_task *t = jsl_store__task_new(s, stored, stored->job, inherited);
+
+	if (t != NULL && jsl_state_is_revoked(stored->owner))
+		jsl_store__end_task(s, t, JSL_STATUS_CANCELLED);
+	else if (t != NULL)
+		jsl_store__schedule(s, t);
+}
+
+/* Cancels the tasks of a deleted API key. Its RPCs are woken, and so refused. */
+static void cancel_owner(struct jsl_store *s, uint64_t owner)
+{
+	struct jsl_store_account *a = jsl_order_get(&s->session.accounts.by_owner, owner);
+
+	jsl_store__wake(s, &s->session.rpcs.for_ends);
+	if (a == NULL)
+		return;
+	jsl_list_foreach (it, &s->session.tasks.all) {
+		struct jsl_store_task *t = jsl_store__task_of(it);
+
+		if (t->account != a)
+			continue;
+		jsl_store__end_task(s, t, JSL_STATUS_CANCELLED);
+		jsl_store__wake(s, &t->waiters);
+	}
+	jsl_store__account_collect(s, a);
+}
+
+/* The reply comes last, so that gateways get a new API key before a user has its
+ * secret. */
+void jsl_store__session_applied(struct jsl_store *s, struct jsl_state_effect *e,
+				struct jsl_store_context context)
+{
+	struct jsl_store_waiter *w = jsl_store__waiter(s, context.waiter);
+	struct jsl_store_task *t =
+		e->stored != NULL ? jsl_store__task(s, e->stored->job->id.data) : NULL;
+	Store__Message m = STORE__MESSAGE__INIT;
+
+	if (t != NULL) {
+		jsl_store__job_changed(s, t);
+	} else if (e->stored != NULL && e->created) {
+		s->stats.accepted++;
+		add_task(s, e->stored, false);
+	} else if (e->owner != NULL) {
+		m.key = e->owner->key;
+		jsl_store__send_to_gateways(s, &m);
+		(void)jsl_store__account(s, m.key); /* updates its share and quotas */
+	} else if (e->revoked != 0) {
+		JSL_STORE_SET(&m, revoked,
+			      ((ProtobufCBinaryData){sizeof(e->hash), e->hash}));
+		jsl_store__send_to_gateways(s, &m);
+		cancel_owner(s, e->revoked);
+	}
+	if (context.account != NULL) { /* the SUBMIT has counted as a task until now */
+		context.account->n_waiting--;
+		context.account->n_tasks--;
+		jsl_store__account_collect(s, context.account);
+	}
+	if (w != NULL && s->error == 0)
+		jsl_store__reply_effect(s, w, e);
+}
+
+/* ---- the whole session ---- */
+
+void jsl_store__session_open(struct jsl_store *s, const struct jsl_service_event *ev)
+{
+	struct jsl_store_session *x = &s->session;
+
+	if (s->outbox.epoch != ev->epoch)
+		jsl_store__outbox_begin(s, ev->epoch);
+	x->number = ev->session;
+	x->opened_at = jsl_store__now(s);
+	/* With the clock, a late Output for an earlier session matches no waiter. */
+	x->rpcs.next_read_number = JSL_STORE_READS_RESERVED + s->time.now_us;
+	jsl_map_init(&x->rpcs.by_number, s->opts.seed);
+	jsl_list_init(&x->rpcs.woken);
+	jsl_list_init(&x->rpcs.for_ends);
+	jsl_list_init(&x->rpcs.for_inventories);
+	jsl_list_init(&x->rpcs.for_gateways);
+	jsl_list_init(&x->accounts.busy);
+	jsl_map_init(&x->tasks.by_id, s->opts.seed);
+	jsl_list_init(&x->tasks.all);
+	jsl_map_init(&x->runs.by_id, s->opts.seed);
+	jsl_list_init(&x->runs.orphans);
+	jsl_store__update_slack(s);
+	if (ev->epoch > 1)
+		jsl_store__expect_stale_keys(s);
+	for (size_t i = 0; s->error == 0 && i < s->state.unfinished.n; i++)
+		add_task(s, jsl_order_at(&s->state.unfinished, i), true);
+}
+
+void jsl_store__session_close(struct jsl_store *s)
+{
+	struct jsl_store_session *x = &s->session;
+
+	if (x->number == 0)
+		return;
+	while (x->nodes.by_id.n > 0)
+		remove_node(s, jsl_order_key(&x->nodes.by_id, 0));
+	jsl_store__runs_deinit(s);
+	for (size_t i = 0; i < x->accounts.by_owner.n; i++)
+		free(jsl_order_at(&x->accounts.by_owner, i));
+	jsl_order_deinit(&x->accounts.by_owner);
+	jsl_map_deinit(&x->rpcs.by_number);
+	*x = (struct jsl_store_session){0};
+}
+
+void jsl_store__session_advance(struct jsl_store *s)
+{
+	if (s->session.number == 0 || s->error != 0)
+		return;
+	jsl_store__update_slack(s);
+	if (jsl_store__new_keys_due(s) <= jsl_store__now(s))
+		jsl_store__wake(s, &s->session.rpcs.for_gateways);
+	do {
+		jsl_store__serve_woken(s);
+		jsl_store__runs_advance(s);
+	} while (s->error == 0 && !jsl_list_empty(&s->session.rpcs.woken));
+	jsl_store__sweep(s);
+	jsl_store__outbox_advance(s);
+}
+
+uint64_t jsl_store__session_due(const struct jsl_store *s)
+{
+	if (s->session.number == 0 || s->error != 0)
+		return UINT64_MAX;
+	return jsl_min(jsl_min(jsl_store__runs_due(s), jsl_store__sweep_due(s)),
+		       jsl_min(jsl_store__outbox_due(s), jsl_store__new_keys_due(s)));
+}
+
+void jsl_store__session_check(const struct jsl_store *s)
+{
+	const struct jsl_store_session *x = &s->session;
+	size_t jobs = 0, running = 0, ready = 0, timers = 0;
+
+	jsl_list_foreach (it, &x->tasks.all) {
+		const struct jsl_store_task *t = jsl_store__task_of(it);
+
+		jobs += !jsl_store__is_call(t);
+		ready += t->ready;
+		timers += t->timer_at != 0;
+		jsl_list_foreach (run, &t->runs)
+			running += !jsl_store__run_of(run)->ended;
+	}
+	jsl_list_foreach (it, &x->accounts.busy) {
+		const struct jsl_store_account *a =
+			jsl_container_of(it, struct jsl_store_account, list);
+
+		assert(a->n_waiting <= a->n_tasks);
+		running -= a->n_running;
+		ready -= a->ready.n;
+	}
+	assert(jobs == s->state.unfinished.n && timers == x->tasks.timers.n);
+	assert(running == 0 && ready == 0 && jsl_list_empty(&x->rpcs.woken));
+}

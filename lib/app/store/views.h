@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_STORE_VIEWS_H
+#define JSL_STORE_VIEWS_H
+
+/*
+ * Jobs as users see them. A view borrows from the state.
+ *
+ * S13. The leader serves reads from its state, within its lease (L18). A LIST with
+ * `since` has the jobs in the order of their ends. It also reports whether a job after
+ * `since` has expired or was evicted, so a reader always knows of a gap.
+ */
+
+#include "app/store/rpc.h"
+
+void jsl_store__serve_list(struct jsl_store *s, struct jsl_store_waiter *w);
+/**
+ * Replies with a stored job. With @after, it has only the cases that have ended after
+ * that cursor. @after and the live @output may be NULL.
+ */
+void jsl_store__reply_job(struct jsl_store *s, struct jsl_store_waiter *w,
+			  const struct jsl_state_job *stored, const Store__Cursor *after,
+			  Store__Output *output);
+/** Replies with a job that is not stored, and with its @result. */
+void jsl_store__reply_call(struct jsl_store *s, struct jsl_store_waiter *w,
+			   const Store__Job *job, const struct jsl_blob *result);
+
+#endif
