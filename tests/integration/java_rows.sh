@@ -333,6 +333,14 @@ client 0 $'^in\r\n\n\\.$' '^$' run "$dir/Cat.java" "$dir/Tail.java"
 client 0 $'^in\r\n\nx\\.$' '^$' run "$dir/Cat.java" "$dir/Tail.java" -- x
 input=/dev/null
 client 126 '^$' 'cannot find symbol' run "$dir/Cat.java"
+client 126 '^$' '^Syntax.java:1:31: error: cannot find' run "$dir/Ok.java" "$dir/Syntax.java"
+# Another class or another file is another program, also for the cache.
+program Reads "class Reads { $m { new java.io.FileInputStream(a[0]).transferTo(System.out); } }"
+client 0 '^out$' '^err$' run "$dir/Ok.java" "$dir/Reads.java" --main Ok -- in
+for text in first second; do
+	echo $text >"$dir/in"
+	client 0 "^$text\$" '^$' run "$dir/Ok.java" "$dir/Reads.java" --main Reads --file "$dir/in" -- in
+done
 client 125 '^$' 'jsl-client: http://127.0.0.1:1: ' -g http://127.0.0.1:1 run "$dir/Ok.java"
 client 2 '^$' 'nowhere.java: No such file' run "$dir/nowhere.java"
 client 2 '^$' 'frob' --frob status

@@ -123,21 +123,23 @@ static int add_source(struct client_body *b, const char *path)
 {
 	json_t *sources = list(b, "sources");
 	jsl_autofree char *data = NULL;
-	jsl_autofree char *converted = NULL;
 	struct jsl_bytes text;
+	char *converted;
+	int r = client_body_read(b, path, &data, &text.len);
 
-	if (client_body_read(b, path, &data, &text.len) != 0)
-		return CLIENT_EXIT_USAGE;
+	if (r != 0)
+		return r;
 	text.data = data;
-	if (!b->is_form) {
-		converted = client_decode(&text);
-		if (!jsl_utf8_is_valid(text))
-			return refuse_encoding(path, text);
-	}
-	json_array_append_new(
-		sources, json_pack("{s:o*,s:o}", "name", source_name(sources, path),
-				   "text", json_stringn_nocheck(text.data, text.len)));
-	return 0;
+	converted = b->is_form ? NULL : client_decode(&text);
+	if (b->is_form || jsl_utf8_is_valid(text))
+		json_array_append_new(
+			sources,
+			json_pack("{s:o*,s:o}", "name", source_name(sources, path),
+				  "text", json_stringn_nocheck(text.data, text.len)));
+	else
+		r = refuse_encoding(path, text);
+	free(converted);
+	return r;
 }
 
 /* A further word that is no file, and is not called .java, probably belongs behind "--".

@@ -1,7 +1,7 @@
 # What the daemons share: options, configuration, log files, metrics, health.
 noinst_LTLIBRARIES += %D%/libjsl-daemon.la
 
-%C%_libjsl_daemon_la_CFLAGS = $(AM_CFLAGS) $(EVENT_CFLAGS) $(CRYPTO_CFLAGS)
+%C%_libjsl_daemon_la_CFLAGS = $(AM_CFLAGS) $(EVENT_CFLAGS)
 %C%_libjsl_daemon_la_LIBADD = lib/base/libjsl-base.la lib/app/store/libjsl-store.la \
 	lib/app/http/libjsl-http.la
 %C%_libjsl_daemon_la_SOURCES = \

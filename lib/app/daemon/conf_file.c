@@ -240,7 +240,7 @@ int jsl_conf_http_tokens(struct jsl_http_tokens *tokens, const char *path, char 
 	struct jsl_conf_secrets file = {0};
 	int r = jsl_conf_read_tokens(&file, path, errmsg, errmsg_size);
 
-	if (r < 0)
+	if (r != 0)
 		return r;
 	tokens->n = file.n;
 	for (size_t i = 0; i < file.n; i++)
