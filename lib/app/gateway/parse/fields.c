@@ -34,13 +34,11 @@ bool jsl_fields_is_name(const char *text)
 
 bool jsl_fields_is_label(const char *text)
 {
-	size_t n = 0;
+	size_t n = jsl_utf8_count(text);
 
-	for (const unsigned char *p = (const unsigned char *)text; *p != '\0'; p++) {
+	for (const unsigned char *p = (const unsigned char *)text; *p != '\0'; p++)
 		if (*p < 0x20 || *p == 0x7f || (*p == 0xc2 && p[1] < 0xa0))
 			return false;
-		n += (*p & 0xc0) != 0x80;
-	}
 	return n > 0 && n <= LABEL_MAX &&
 	       jsl_utf8_is_valid((struct jsl_bytes){text, strlen(text)});
 }
