@@ -18,7 +18,7 @@ dist_check_SCRIPTS =
 BUILT_SOURCES =
 CLEANFILES =
 SUFFIXES =
-EXTRA_DIST = README COPYING NEWS .clang-format bootstrap check.sh demo.sh \
+EXTRA_DIST = README COPYING NEWS .clang-format .prettierrc.json bootstrap check.sh demo.sh \
 	.containerignore deploy/Containerfile deploy/jsl-node.sh deploy/kubernetes/jsl.yaml \
 	deploy/nginx.conf \
 	deploy/prometheus-rules.yml doc/architecture.dot doc/architecture.md \

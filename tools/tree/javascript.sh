@@ -1,12 +1,17 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
-# All JavaScript passes eslint, and the web page passes tsc. Both tools come from npm, into a
-# temporary directory. They check copies there, with the page laid out as the gateway serves it.
+# usage: javascript.sh [--write]
+# The web page and openapi.json have the format of prettier; --write gives it to them. All
+# JavaScript passes eslint, and the page passes tsc. The tools come from npm, into a temporary
+# directory. eslint and tsc check copies there, with the page laid out as the gateway serves it.
 . "$(dirname "$0")/tree.sh"
 . tests/lib/npm.sh
 
 dir=$tmp
 npm_install tools/tree/javascript
+"$dir/node_modules/.bin/prettier" --log-level warn "${1:---check}" lib/app/gateway/openapi.json \
+	lib/app/gateway/page/*.{css,html,js} >>"$tmp/bad" 2>&1 ||
+	echo "prettier failed; $0 --write formats the files" >>"$tmp/bad"
 cp -f tools/tree/javascript/* "$dir"
 files '*.js' '*.mjs' >"$dir/files"
 xargs cp --parents --no-preserve=mode -t "$dir" <"$dir/files"
@@ -17,5 +22,5 @@ mv served/ui/ui.js served
 {
 	xargs node_modules/.bin/eslint --max-warnings 0 <files || echo "eslint failed"
 	node_modules/.bin/tsc || echo "tsc failed; served/ is lib/app/gateway/page/"
-} >"$tmp/bad"
-finish "eslint and tsc on $(wc -l <files) files"
+} >>"$tmp/bad"
+finish "prettier, eslint and tsc on $(wc -l <files) files"

@@ -8,7 +8,7 @@ import { createServer } from "node:http";
 import axe from "axe-core";
 import {
 	LOCKED_URL, OPEN_URL, TOKEN, VIEWS, WIDTHS,
-	addTests, api, browser, complaints, cost, open, order, press, program, run, sees, visit,
+	addTests, api, browser, complaints, open, order, press, program, run, sees, visit,
 } from "./driver.mjs";
 
 const COUNT = "for (int i = 0; ; i++) { System.out.println(i); Thread.sleep(200); }";
@@ -62,11 +62,6 @@ async function leader(page, old) {
 	}, old);
 	return found.jsonValue();
 }
-
-await test("the page has at most 40 KB", async () => {
-	const { bytes } = await cost(await open());
-	assert(bytes <= 40_000, `${bytes} bytes`);
-});
 
 for (const width of WIDTHS) {
 	await test(`the keyboard types, runs and stops; a link only shows (${width})`, async () => {

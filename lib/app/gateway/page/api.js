@@ -2,55 +2,75 @@
 // Requests to the gateway, their retries, and the key.
 import { $ } from "./dom.js";
 
-let key = sessionStorage.jsl_key ?? "", asked = false;
+const PAUSE_MS = 1000;
+const TIMEOUT_MS = 20_000;
+const TIMEOUT_WITH_BODY_MS = 120_000;
+const NO_ANSWER = 0; // in place of a status
+
+let key = sessionStorage.jsl_key ?? "";
+let asked = false; // The dialog opens by itself only once for each key.
 
 function askKey(why) {
 	$("why").textContent = why;
 	$("key").value = "";
 	$("ask").showModal();
 }
-$("login").onclick = () => askKey("Use another key");
-$("close").onclick = () => $("ask").close();
-$("ask").onsubmit = () => {
-	sessionStorage.jsl_key = key = $("key").value.trim();
-	asked = false;
-};
 
 export const hasKey = () => key !== "";
-export const pause = () => new Promise(done => setTimeout(done, 1000));
-const isTemporary = error => [0, 401, 503].includes(error.status);
+export const pause = () => new Promise(done => setTimeout(done, PAUSE_MS));
+const isTemporary = error => [NO_ANSWER, 401, 503].includes(error.status);
 const failure = (status, text) => Object.assign(new Error(text), { status });
 
 /** @returns {never} */
 export function lost() {
-	throw failure(0, "The gateway does not answer. The page keeps trying.");
+	throw failure(NO_ANSWER, "The gateway does not answer. The page keeps trying.");
 }
 
-/** Throws an error with a status unless the answer is 2xx or wanted. @param {RequestInit} init */
-export async function request(path, init = {}, wanted = 200) {
-	const sent = key, headers = new Headers(init.headers);
-	if (key) headers.set("Authorization", `Bearer ${key}`);
-	if (init.body) headers.set("Content-Type", "application/json");
-	const signal = init.signal ?? AbortSignal.timeout(init.body ? 120_000 : 20_000);
-	const answer = await fetch(path,
-		{ ...init, headers, signal, cache: "no-store", referrerPolicy: "same-origin" }).catch(lost);
-	if (answer.ok || answer.status === wanted) return answer;
-	const { status } = answer, { detail } = await answer.json().catch(() => ({}));
+/** Throws the error for a refused request. The user may have changed the key in the meantime. */
+async function refused(answer, sentKey) {
+	const { status } = answer;
+	const { detail } = await answer.json().catch(() => ({}));
 	if (status === 401) {
-		const why = sent ? "The key is unknown or revoked" : "This cluster needs a key";
-		if (sent === key && !asked) askKey(why);
-		asked ||= sent === key;
+		const why = sentKey ? "The key is unknown or revoked" : "This cluster needs a key";
+		if (sentKey === key && !asked) {
+			askKey(why);
+			asked = true;
+		}
 		throw failure(status, `${why}. Choose Key to enter one.`);
 	}
 	if (!detail && status > 501) lost(); // A proxy has answered.
 	throw failure(status, detail ?? `The gateway answers with status ${status}.`);
 }
 
-export const json = async (path, init, wanted) => (await request(path, init, wanted)).json().catch(lost);
+/**
+ * Throws an error with a status, unless the status of the answer is 2xx or wanted.
+ * @param {RequestInit} init
+ */
+export async function request(path, init = {}, wanted = 200) {
+	const sentKey = key;
+	const headers = new Headers(init.headers);
+	if (key) headers.set("Authorization", `Bearer ${key}`);
+	if (init.body) headers.set("Content-Type", "application/json");
+	const timeout = init.body ? TIMEOUT_WITH_BODY_MS : TIMEOUT_MS;
+	const answer = await fetch(path, {
+		...init,
+		headers,
+		signal: init.signal ?? AbortSignal.timeout(timeout),
+		cache: "no-store",
+		referrerPolicy: "same-origin",
+	}).catch(lost);
+	if (!answer.ok && answer.status !== wanted) await refused(answer, sentKey);
+	return answer;
+}
+
+export async function json(path, init, wanted) {
+	const answer = await request(path, init, wanted);
+	return answer.json().catch(lost);
+}
 
 /** Repeats work while the gateway, the leader or the key is missing. */
 export async function retry(work, signal, report) {
-	for (;; await pause()) {
+	while (true) {
 		signal.throwIfAborted();
 		try {
 			return await work();
@@ -58,5 +78,14 @@ export async function retry(work, signal, report) {
 			if (!isTemporary(error)) throw error;
 			if (!signal.aborted) report(error);
 		}
+		await pause();
 	}
 }
+
+$("login").onclick = () => askKey("Use another key");
+$("close").onclick = () => $("ask").close();
+$("ask").onsubmit = () => {
+	key = $("key").value.trim();
+	sessionStorage.jsl_key = key;
+	asked = false;
+};

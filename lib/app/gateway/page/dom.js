@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Builds elements. Strings always become text, never markup.
 
+const COLUMNS_MAX = 8;
+const NEAR_END_PX = 30;
+
 export const $ = /** @type {ById} */ (id => document.getElementById(id));
 
 /** @type {Builder} */
@@ -11,39 +14,58 @@ export function el(tag, props, ...children) {
 }
 
 export const small = text => el("small", "", text);
-export const wide = text => el("td", "wide", text);
-export const row = (...cells) =>
-	el("tr", "", ...cells.map(cell => cell?.tagName === "TD" ? cell : el("td", "", ...[cell].flat())));
+
+/** A cell that narrow screens hide. */
+export const wide = content => el("td", "wide", content);
+
+function asCell(content) {
+	if (content?.tagName === "TD") return content;
+	return Array.isArray(content) ? el("td", "", ...content) : el("td", "", content);
+}
+
+/** Each argument is a cell, the child of a cell, or an array of its children. */
+export const row = (...cells) => el("tr", "", ...cells.map(asCell));
 
 /** Replaces only the children that differ, and keeps the focus. */
 export function fill(parent, nodes) {
-	const focus = document.activeElement, old = [...parent.children];
+	const focused = document.activeElement;
+	const old = [...parent.children];
 	nodes.forEach((node, i) => {
 		if (!old[i]) parent.append(node);
 		else if (!node.isEqualNode(old[i])) old[i].replaceWith(node);
 	});
 	for (const node of old.slice(nodes.length)) node.remove();
-	if (!focus?.isConnected)
-		[...parent.querySelectorAll("a, button")].find(node => node.isEqualNode(focus))?.focus();
+	if (!focused?.isConnected) {
+		const controls = [...parent.querySelectorAll("a, button")];
+		controls.find(control => control.isEqualNode(focused))?.focus();
+	}
 }
 
-export const fillRows = (body, rows, none) =>
-	fill(body, rows.length ? rows : [row(el("td", { colSpan: 8 }, small(none)))]);
+/** Fills the body of a table. Without rows, it shows the text. */
+export function fillRows(body, rows, textIfEmpty) {
+	if (rows.length) fill(body, rows);
+	else fill(body, [row(el("td", { colSpan: COLUMNS_MAX }, small(textIfEmpty)))]);
+}
 
 /** Follows the end, unless the reader has scrolled away. */
 export function fillTail(box, nodes) {
-	const atEnd = box.scrollHeight - box.scrollTop - box.clientHeight < 30;
+	const atEnd = box.scrollHeight - box.scrollTop - box.clientHeight < NEAR_END_PX;
 	fill(box, nodes);
 	if (atEnd) box.scrollTop = box.scrollHeight;
 }
 
-export const notice = text => fill($("notice"), text ? [el("span", "", text)] : []);
+/** Without text the element is empty, and ui.css hides it. */
+export const fillText = (parent, text) => fill(parent, text ? [el("span", "", text)] : []);
 
-/** Makes a handler that shows its failure. */
-export const action = work => () => {
-	notice("");
-	work().catch(error => notice(error.message));
-};
+export const notice = text => fillText($("notice"), text);
+
+/** Makes a handler that shows the failure of the asynchronous work. */
+export function action(work) {
+	return () => {
+		notice("");
+		work().catch(error => notice(error.message));
+	};
+}
 
 /** Keeps one button of a group pressed. Returns a function that presses one. */
 export function choice(group, changed) {

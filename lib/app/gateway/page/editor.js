@@ -1,39 +1,37 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The source files, edited in a textarea over a coloured copy of its text.
 import { $, el, fill } from "./dom.js";
+import { highlight } from "./highlight.js";
 
-const COLOURED_MAX = 50_000;
-const WORDS = `abstract assert boolean break byte case catch char class continue default do double else
-enum extends false final finally float for if implements import instanceof int interface long new null
-package private protected public record return sealed short static super switch synchronized this throw
-throws true try var void volatile while yield`.replace(/\s/g, "|");
-const KINDS = {
-	comment: /\/\/.*|\/\*[^]*?(?:\*\/|$)/,
-	string: /"""[^]*?(?:"""|$)|"(?:\\.|[^"\\\n])*"?|'(?:\\.|[^'\\\n])*'?/,
-	word: RegExp(`\\b(?:${WORDS})\\b`),
-	number: /\b\d[\w.]*/,
-	type: /\b[A-Z]\w*|@\w+/,
-};
-const TOKENS = RegExp(Object.values(KINDS).map(kind => `(${kind.source})`).join("|"), "g");
-const source = $("source"), colours = $("colours");
-let files = [{ text: source.value }], current = 0, leaving = false;
+const DECLARATION = /^[a-z ]{0,40}(?:class|record|enum|interface) (\w+)/m;
+const INDENT = "    ";
+const LABEL_CHARS_MAX = 100;
+const LINE_PX = 20; // as --mono in ui.css
+const JUMP_ROW = 5; // A jump scrolls its line to this row.
 
-const nameOf = file => file.name ??
-	`${/^[a-z ]{0,40}(?:class|record|enum|interface) (\w+)/m.exec(file.text)?.[1] ?? "New"}.java`;
+const source = $("source");
+const colours = $("colours");
+let files = [{ text: source.value }];
+let current = 0;
+let tabLeaves = false;
+
+function nameByContent(text) {
+	const type = DECLARATION.exec(text)?.[1] ?? "New";
+	return `${type}.java`;
+}
+
+const nameOf = file => file.name ?? nameByContent(file.text);
+
+function fileButton(file, index) {
+	const props = { ariaPressed: String(index === current), onclick: () => edit(index) };
+	return el("button", props, nameOf(file));
+}
 
 function paint() {
-	const text = source.value;
-	let at = 0;
-	colours.replaceChildren();
-	for (const match of text.length < COLOURED_MAX ? text.matchAll(TOKENS) : []) {
-		const kind = Object.keys(KINDS)[match.indexOf(match[0], 1) - 1];
-		colours.append(text.slice(at, match.index), el("span", kind, match[0]));
-		at = match.index + match[0].length;
-	}
-	colours.append(text.slice(at));
-	$("lines").textContent = text.split("\n").map((_, i) => i + 1).join("\n");
-	fill($("files"), files.map((file, i) =>
-		el("button", { ariaPressed: `${i === current}`, onclick: () => edit(i) }, nameOf(file))));
+	const numbers = source.value.split("\n").map((_, i) => i + 1);
+	highlight(colours, source.value);
+	$("lines").textContent = numbers.join("\n");
+	fill($("files"), files.map(fileButton));
 	$("drop-file").hidden = files.length < 2;
 }
 
@@ -48,19 +46,44 @@ function edit(index) {
 	source.focus();
 }
 
+/** The files that are not blank. */
 export const sources = () => files.filter(file => file.text.trim());
-export const title = () => sources()[0] && nameOf({ text: sources()[0].text }).slice(-100);
+
+/** The label of a job with these sources; undefined without any. */
+export function title() {
+	const [first] = sources();
+	return first && nameByContent(first.text).slice(-LABEL_CHARS_MAX);
+}
 
 export function setSources(list) {
 	files = list;
 	select(0);
 }
 
-export function jump(line) {
-	edit(Math.max(0, files.indexOf(sources()[0])));
-	const lines = source.value.split("\n", line), end = lines.join("\n").length;
-	source.setSelectionRange(end - lines[lines.length - 1].length, end);
-	source.scrollTop = (line - 5) * 20;
+/** Selects a line of a file. */
+export function jump(file, line) {
+	edit(Math.max(0, files.indexOf(file)));
+	const lines = source.value.split("\n", line);
+	const end = lines.join("\n").length;
+	const start = end - lines[lines.length - 1].length;
+	source.setSelectionRange(start, end);
+	source.scrollTop = (line - JUMP_ROW) * LINE_PX;
+}
+
+/** A new line has the indent of the line before it, and one more after a brace. */
+function newLine() {
+	const before = source.value.slice(0, source.selectionStart);
+	const line = before.slice(before.lastIndexOf("\n") + 1);
+	const indent = line.slice(0, line.length - line.trimStart().length);
+	return "\n" + indent + (line.endsWith("{") ? INDENT : "");
+}
+
+/** The text that a key inserts, or "" if the browser handles the key. */
+function textOfKey(event) {
+	if (event.shiftKey || event.ctrlKey || event.metaKey || event.isComposing) return "";
+	if (event.key === "Enter") return newLine();
+	const selects = source.selectionStart !== source.selectionEnd;
+	return event.key === "Tab" && !tabLeaves && !selects ? INDENT : "";
 }
 
 source.oninput = () => {
@@ -68,24 +91,28 @@ source.oninput = () => {
 	paint();
 };
 source.onscroll = () => {
-	colours.scrollTop = $("lines").scrollTop = source.scrollTop;
+	$("lines").scrollTop = source.scrollTop;
+	colours.scrollTop = source.scrollTop;
 	colours.scrollLeft = source.scrollLeft;
 };
 // Tab also leaves if it has just led here, so passing through changes nothing.
-source.onfocus = () => { leaving = true; };
-source.onclick = () => { leaving = false; };
+source.onfocus = () => {
+	tabLeaves = true;
+};
+source.onclick = () => {
+	tabLeaves = false;
+};
 source.onkeydown = event => {
-	const line = source.value.slice(0, source.selectionStart).split("\n").pop() ?? "";
-	const text = {
-		Tab: !leaving && source.selectionStart === source.selectionEnd && "    ",
-		Enter: "\n" + /^\s*/.exec(line) + (line.endsWith("{") ? "    " : ""),
-	}[event.key];
-	leaving = event.key === "Escape";
-	if (!text || event.shiftKey || event.ctrlKey || event.metaKey || event.isComposing) return;
+	const text = textOfKey(event);
+	tabLeaves = event.key === "Escape";
+	if (!text) return;
 	event.preventDefault();
 	document.execCommand("insertText", false, text); // This keeps the undo history.
 };
-$("add-file").onclick = () => edit(files.push({ text: "" }) - 1);
+$("add-file").onclick = () => {
+	files.push({ text: "" });
+	edit(files.length - 1);
+};
 $("drop-file").onclick = () => {
 	if (source.value && !confirm(`Remove ${nameOf(files[current])}?`)) return;
 	files.splice(current, 1);

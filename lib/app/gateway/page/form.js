@@ -3,29 +3,43 @@
 import { $, choice, el, row } from "./dom.js";
 import { setSources, sources, title } from "./editor.js";
 
-let cases = [], extras = {}; // Extras are fields of an opened request that have no control.
+const ARGUMENT = /"(\\.|[^"\\])*"|\S+/g; // a string of JSON, or a word
+
+let cases = [];
+let extras = {}; // the fields of an opened request that have no control
 
 const setMode = choice($("mode"), mode => {
 	$("stdin").hidden = mode === "tests";
 	$("tests").hidden = mode !== "tests";
 });
 
-function caseRow(test, i) {
-	const field = (name, label) => el("textarea", {
+/** Edits test[name]. Typing replaces binary content. */
+function caseField(test, name, ariaLabel) {
+	const binary = `${name}_base64`;
+	const field = el("textarea", {
 		value: test[name] ?? "",
-		ariaLabel: `${label} of test ${i + 1}`,
-		placeholder: test[`${name}_base64`] ? "binary" : "",
-		oninput() {
-			test[name] = /** @type {HTMLTextAreaElement} */ (this).value;
-			delete test[`${name}_base64`];
-		},
+		ariaLabel,
+		placeholder: test[binary] ? "binary" : "",
 	});
-	const onclick = () => {
+	field.oninput = () => {
+		test[name] = field.value;
+		delete test[binary];
+	};
+	return field;
+}
+
+function caseRow(test, index) {
+	const number = index + 1;
+	const remove = () => {
 		setCases(cases.filter(other => other !== test));
 		$("add-case").focus();
 	};
-	return row(test.name ?? i + 1, field("stdin", "Input"), field("expected", "Expected output"),
-		el("button", { ariaLabel: `Remove test ${i + 1}`, onclick }, "×"));
+	return row(
+		test.name ?? number,
+		caseField(test, "stdin", `Input of test ${number}`),
+		caseField(test, "expected", `Expected output of test ${number}`),
+		el("button", { ariaLabel: `Remove test ${number}`, onclick: remove }, "×"),
+	);
 }
 
 function setCases(list) {
@@ -33,45 +47,53 @@ function setCases(list) {
 	$("cases").replaceChildren(...list.map(caseRow));
 }
 
-$("add-case").onclick = () => {
-	setCases([...cases, { stdin: "", expected: "" }]);
-	$("cases").lastElementChild?.querySelector("textarea")?.focus();
-};
-
 function setExtras(fields) {
-	const names = Object.keys(extras = fields).join(", ");
-	$("extras").textContent = names && `The request also has: ${names}.`;
-	if (names) $("extras").append(el("button", { onclick: () => setExtras({}) }, "Remove"));
+	extras = fields;
+	const names = Object.keys(fields).join(", ");
+	$("extras").replaceChildren();
+	if (names) {
+		const remove = el("button", { onclick: () => setExtras({}) }, "Remove");
+		$("extras").append(`The request also has: ${names}.`, remove);
+	}
 }
 
+/** The default JDK has the name "", and is shown with its major version. */
 export function addJdk(name, version) {
-	if (![...$("jdk").options].some(option => option.value === name))
-		$("jdk").add(new Option(`Java ${name || version.split(".")[0]}`, name));
+	if ([...$("jdk").options].some(option => option.value === name)) return;
+	$("jdk").add(new Option(`Java ${name || version.split(".")[0]}`, name));
 }
 
-const quote = arg => /^[^\s"]+$/.test(arg) ? arg : JSON.stringify(arg);
+function quote(arg) {
+	return /^[^\s"]+$/.test(arg) ? arg : JSON.stringify(arg);
+}
+
 function unquote(word) {
+	if (!word.startsWith('"')) return word;
 	try {
-		return word[0] === '"' ? JSON.parse(word) : word;
+		return JSON.parse(word);
 	} catch {
 		throw Error(`The argument ${word} needs a closing quote, and \\\\ for a backslash.`);
 	}
 }
 
+/** Returns the request as JSON. The gateway takes null for a missing field. */
 export function readForm(label) {
-	const stdin = $("stdin").value;
-	return JSON.stringify({
+	const request = {
 		label,
 		...extras,
-		...stdin && { stdin, stdin_base64: null },
 		sources: sources().length ? sources() : null,
-		args: $("args").value.match(/"(\\.|[^"\\])*"|\S+/g)?.map(unquote),
+		args: $("args").value.match(ARGUMENT)?.map(unquote),
 		cases: cases.length && !$("tests").hidden ? cases : null,
 		jdk: $("jdk").value || null,
-	});
+	};
+	const stdin = $("stdin").value;
+	// Typed input replaces the binary input of an opened request.
+	if (stdin) Object.assign(request, { stdin, stdin_base64: null });
+	return JSON.stringify(request);
 }
 
-export function writeForm({ source = "", sources, stdin = "", args = [], cases = [], jdk = "", ...rest }) {
+export function writeForm(request) {
+	const { source = "", sources, stdin = "", args = [], cases = [], jdk = "", ...rest } = request;
 	setSources(sources ?? [{ text: source }]);
 	setCases(cases);
 	setMode(cases.length ? "tests" : "");
@@ -79,6 +101,12 @@ export function writeForm({ source = "", sources, stdin = "", args = [], cases =
 	$("jdk").value = jdk;
 	$("stdin").value = stdin;
 	$("args").value = args.map(quote).join(" ");
+	// A label that the page has chosen follows the name of the class.
 	if (rest.label === title()) delete rest.label;
 	setExtras(rest);
 }
+
+$("add-case").onclick = () => {
+	setCases([...cases, { stdin: "", expected: "" }]);
+	$("cases").lastElementChild?.querySelector("textarea")?.focus();
+};

@@ -4,14 +4,37 @@
 const WORDS = { compile_error: "does not compile", internal: "cluster error" };
 const TONES = { ok: "good", running: "busy", waiting: "", skipped: "", cancelled: "" };
 
+// Control characters and marks of direction, apart from tabs and the ends of lines.
+const INVISIBLE = /(?![\t\n]|\r\n)[\p{Cc}\p{Bidi_C}]/gu;
+const CONTROL_PICTURES = 0x2400; // Unicode has a symbol for each character below the space.
+const FIRST_LINE_CHARS = 100;
+
 export const words = status => WORDS[status] ?? status.replaceAll("_", " ");
+
+/** The class in ui.css that colours a status. */
 export const tone = status => TONES[status] ?? "bad";
-export const duration = ms => ms < 1000 ? `${Math.round(ms)} ms` : `${(ms / 1000).toFixed(1)} s`;
-export const megabytes = bytes => `${Math.round(bytes / 2 ** 20)} MB`;
-export const date = text => new Date(text).toLocaleString([], { dateStyle: "short", timeStyle: "medium" });
+
+export function duration(ms) {
+	return ms < 1000 ? `${Math.round(ms)} ms` : `${(ms / 1000).toFixed(1)} s`;
+}
+
+export function megabytes(bytes) {
+	return `${Math.round(bytes / 2 ** 20)} MB`;
+}
+
+export function date(text) {
+	return new Date(text).toLocaleString([], { dateStyle: "short", timeStyle: "medium" });
+}
+
+function symbolOf(char) {
+	return char < " " ? String.fromCharCode(CONTROL_PICTURES + char.charCodeAt(0)) : "\ufffd";
+}
 
 /** Shows control characters as symbols, so that they cannot hide or reorder text. */
-export const visible = text => text.replace(/(?![\t\n]|\r\n)[\p{Cc}\p{Bidi_C}]/gu,
-	c => c < " " ? String.fromCharCode(0x2400 + c.charCodeAt(0)) : "\ufffd");
+export const visible = text => text.replace(INVISIBLE, symbolOf);
 
-export const firstLine = text => visible((text ?? "").slice(0, 100).split(/:?\n/)[0]);
+/** The start of a message, without the colon that announces its next line. */
+export function firstLine(text) {
+	const [line] = (text ?? "").slice(0, FIRST_LINE_CHARS).split(/:?\n/);
+	return visible(line);
+}

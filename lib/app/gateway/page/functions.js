@@ -7,31 +7,59 @@ import { date } from "./format.js";
 import { poll } from "./poll.js";
 import { reset } from "./run.js";
 
-let lastName = "";
+let lastName = ""; // the suggestion for the next save
 
-function functionRow({ name, version, key, created }) {
-	const path = `functions/${name}`, header = hasKey() ? '--oauth2-bearer "$KEY" ' : "";
-	const open = action(async () => {
-		// Only the owner gets the source. Other keys run the function by its name.
-		writeForm((await json(path)).request ?? { function: name });
-		reset(`Function ${lastName = name}`);
-	});
-	const onclick = action(async () =>
-		confirm(`Delete all versions of ${name}?`) && request(path, { method: "DELETE" }));
-	return row(el("a", { href: "#run", onclick: open }, name), ...[version, key, date(created)].map(wide),
-		el("code", "", `curl ${header}-d INPUT ${new URL(path, location.href)}`),
-		el("button", { ariaLabel: `Delete ${name}`, onclick }, "Delete"));
+const pathOf = name => `functions/${encodeURIComponent(name)}`;
+
+async function open(name) {
+	const stored = await json(pathOf(name));
+	// Only the owner gets the source. Other keys run the function by its name.
+	writeForm(stored.request ?? { function: name });
+	lastName = name;
+	reset(`Function ${name}`);
 }
 
-export const functions = poll($("view-functions"), () => json("functions"),
-	list => fillRows($("function-rows"), list.functions.map(functionRow),
-		"No functions yet. Choose Save as function in the Run view."),
-	error => fillRows($("function-rows"), [], error.message));
+async function remove(name) {
+	if (!confirm(`Delete all versions of ${name}?`)) return;
+	await request(pathOf(name), { method: "DELETE" });
+}
 
-$("deploy").onclick = action(async () => {
+async function save() {
 	const name = prompt("Name of the function", lastName);
 	if (!name) return;
 	notice("Compiling…");
-	const saved = await json(`functions/${encodeURIComponent(name)}`, { method: "PUT", body: readForm() });
-	notice(`Saved ${lastName = name} as version ${saved.version}.`);
-});
+	const saved = await json(pathOf(name), { method: "PUT", body: readForm() });
+	lastName = name;
+	notice(`Saved ${name} as version ${saved.version}.`);
+}
+
+function curlCommand(name) {
+	const keyOption = hasKey() ? '--oauth2-bearer "$KEY" ' : "";
+	return `curl ${keyOption}-d INPUT ${new URL(pathOf(name), location.href)}`;
+}
+
+function functionRow({ name, version, key, created }) {
+	const onOpen = action(() => open(name));
+	const onDelete = action(() => remove(name));
+	return row(
+		el("a", { href: "#run", onclick: onOpen }, name),
+		wide(version),
+		wide(key),
+		wide(date(created)),
+		el("code", "", curlCommand(name)),
+		el("button", { ariaLabel: `Delete ${name}`, onclick: onDelete }, "Delete"),
+	);
+}
+
+function show(list) {
+	const textIfEmpty = "No functions yet. Choose Save as function in the Run view.";
+	fillRows($("function-rows"), list.functions.map(functionRow), textIfEmpty);
+}
+
+function showError(error) {
+	fillRows($("function-rows"), [], error.message);
+}
+
+export const functions = poll($("view-functions"), () => json("functions"), show, showError);
+
+$("deploy").onclick = action(save);

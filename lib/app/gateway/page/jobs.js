@@ -5,42 +5,67 @@ import { $, action, choice, el, fillRows, row, small, wide } from "./dom.js";
 import { date, duration, firstLine, megabytes, tone, words } from "./format.js";
 import { poll } from "./poll.js";
 
-let status = "", pages = [], next = null;
+let status = "";
+let pages = []; // the parameter "before" of each page from the second to the shown one
+let next = null; // that of the following page
+
+async function runAgain(id) {
+	const body = JSON.stringify(await json(`jobs/${id}/request`));
+	const job = await json("jobs", { method: "POST", body });
+	location.hash = `run/${job.id}`;
+}
+
+const cancel = id => json(`jobs/${id}/cancel`, { method: "POST" });
 
 /** @param {Job} job */
 function jobRow(job) {
 	const { id, ended, timing } = job;
-	const onclick = action(async () => {
-		const body = ended && JSON.stringify(await json(`jobs/${id}/request`));
-		const made = await json(ended ? "jobs" : `jobs/${id}/cancel`, { method: "POST", body });
-		if (ended) location.hash = `run/${made.id}`;
-	});
-	return row(el("span", `mark ${tone(job.status)}`, words(job.status)),
-		[el("a", { href: `#run/${id}` }, job.label ?? job.function ?? id.slice(0, 8)), " ",
-			small(job.ahead ? `${job.ahead} before it` : firstLine(job.message))],
-		...[job.key, ended && duration(timing.compile_ms + timing.run_ms),
-			job.memory_bytes ? megabytes(job.memory_bytes) : "", job.worker, date(job.created)].map(wide),
-		el("button", { value: id, onclick }, ended ? "Run again" : "Cancel"));
+	const link = el("a", { href: `#run/${id}` }, job.label ?? job.function ?? id.slice(0, 8));
+	const note = job.ahead ? `${job.ahead} before it` : firstLine(job.message);
+	const onclick = action(() => (ended ? runAgain(id) : cancel(id)));
+	return row(
+		el("span", `mark ${tone(job.status)}`, words(job.status)),
+		[link, " ", small(note)],
+		wide(job.key),
+		wide(ended ? duration(timing.compile_ms + timing.run_ms) : ""),
+		wide(job.memory_bytes ? megabytes(job.memory_bytes) : ""),
+		wide(job.worker),
+		wide(date(job.created)),
+		// By the value, fill() finds the button of this job again.
+		el("button", { value: id, onclick }, ended ? "Run again" : "Cancel"),
+	);
 }
 
-export const jobs = poll($("view-jobs"), () => {
-	const query = Object.entries({ status, label: $("label").value, before: pages.at(-1) });
-	return json(`jobs?${query.flatMap(([k, v]) => v ? `${k}=${encodeURIComponent(v)}` : []).join("&")}`);
-}, list => {
+function load() {
+	const filters = { status, label: $("label").value, before: pages.at(-1) };
+	const query = Object.entries(filters)
+		.filter(([, value]) => value)
+		.map(([name, value]) => `${name}=${encodeURIComponent(value)}`);
+	return json(`jobs?${query.join("&")}`);
+}
+
+function show(list) {
 	next = list.next;
 	fillRows($("job-rows"), list.jobs.map(jobRow), "No jobs here.");
 	$("older").disabled = !next;
 	$("newer").disabled = !pages.length;
-}, error => fillRows($("job-rows"), [], error.message));
+}
 
-function turn(to) {
-	pages = to;
+function showError(error) {
+	fillRows($("job-rows"), [], error.message);
+}
+
+export const jobs = poll($("view-jobs"), load, show, showError);
+
+function turnTo(newPages) {
+	pages = newPages;
 	jobs();
 }
+
 choice($("filter"), value => {
 	status = value;
-	turn([]);
+	turnTo([]);
 });
-$("label").oninput = () => turn([]);
-$("older").onclick = () => turn([...pages, next]);
-$("newer").onclick = () => turn(pages.slice(0, -1));
+$("label").oninput = () => turnTo([]);
+$("older").onclick = () => turnTo([...pages, next]);
+$("newer").onclick = () => turnTo(pages.slice(0, -1));

@@ -3,26 +3,32 @@
 import { $, el, fillTail, small } from "./dom.js";
 import { visible } from "./format.js";
 
-const SHOWN_CHARS = 30_000, SHOWN_PARTS = 3000, DRAW_MS = 100;
-let parts = [], timer = 0;
+const SHOWN_CHARS = 30_000;
+const SHOWN_PARTS = 3000;
+const DRAW_MS = 100;
+
+let parts = [];
+let timer = 0;
 
 export function draw() {
 	const nodes = [];
-	let room = SHOWN_CHARS, i = parts.length;
-	while (i > 0 && room > 0 && nodes.length < SHOWN_PARTS) {
-		const { kind, text } = parts[--i];
+	let room = SHOWN_CHARS;
+	for (let i = parts.length - 1; i >= 0 && room > 0 && nodes.length < SHOWN_PARTS; i--) {
+		const { kind, text } = parts[i];
 		nodes.push(el("span", kind, visible(text.slice(-room))));
 		room -= text.length;
 	}
+	const cut = nodes.length < parts.length || room < 0;
 	nodes.reverse();
-	if (i > 0 || room < 0) nodes.push(small("\nOnly the end is shown. Save output has the rest."));
+	if (cut) nodes.push(small("\nOnly the end is shown. Save output has the rest."));
 	fillTail($("out"), nodes);
 	timer = 0;
 }
 
+/** Adds text, which is drawn soon. The kind is its class in ui.css. */
 export function print(kind, text) {
 	if (text) parts.push({ kind, text });
-	timer ||= setTimeout(draw, DRAW_MS);
+	if (!timer) timer = setTimeout(draw, DRAW_MS);
 }
 
 export function clear() {
@@ -31,7 +37,8 @@ export function clear() {
 }
 
 $("download").onclick = () => {
-	const href = URL.createObjectURL(new Blob(parts.map(part => part.text), { type: "text/plain" }));
+	const texts = parts.map(part => part.text);
+	const href = URL.createObjectURL(new Blob(texts, { type: "text/plain" }));
 	el("a", { href, download: "output.txt" }).click();
 	URL.revokeObjectURL(href);
 };

@@ -6,10 +6,16 @@ import { pause } from "./api.js";
 export function poll(element, load, show, fail) {
 	let newest = 0;
 	return async () => {
-		for (const mine = ++newest; mine === newest && !element.hidden; await pause()) {
-			if (document.hidden) continue;
-			await load().then(data => mine === newest && show(data),
-				error => mine === newest && fail(error));
+		const mine = ++newest;
+		const isNewest = () => mine === newest;
+		while (isNewest() && !element.hidden) {
+			if (!document.hidden) {
+				await load().then(
+					data => isNewest() && show(data),
+					error => isNewest() && fail(error),
+				);
+			}
+			await pause();
 		}
 	};
 }

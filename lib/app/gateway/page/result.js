@@ -6,51 +6,73 @@ import { duration, firstLine, megabytes, tone, words } from "./format.js";
 import { clear, draw, print } from "./output.js";
 
 const PREAMBLE = /^Code did not compile:\n(Error on line .*\n)*/; // The diagnostics repeat it.
-let started;
 
+let started; // of the run whose output is shown
+
+/** Sets the verdict. Details that are empty, null, 0 or false are left out. */
 export function say(kind, head, ...details) {
+	const heading = el("b", "", head[0].toUpperCase() + head.slice(1));
 	$("verdict").className = `verdict ${kind}`;
-	fill($("verdict"), [el("b", "", head[0].toUpperCase() + head.slice(1)),
-		...details.filter(Boolean).map(small)]);
+	fill($("verdict"), [heading, ...details.filter(Boolean).map(small)]);
 }
 
-function printCase(test, index = test.index) {
+function printCase(test, index) {
 	print(tone(test.status), `Test ${test.name ?? index + 1}: ${words(test.status)}\n`);
 	if (test.status === "ok") return;
-	for (const name of ["message", "result", "stdout", "stderr"])
+	for (const name of ["message", "result", "stdout", "stderr"]) {
 		if (test[name]) print(name, test[name].trimEnd() + "\n");
+	}
+}
+
+/** A button that selects the line of a diagnostic, or null. Diagnostics name no file. */
+function jumpButton({ line }) {
+	if (!line || sources().length !== 1) return null;
+	return el("button", { onclick: () => jump(sources()[0], line) }, `Go to line ${line}`);
 }
 
 /** @param {Job} job */
-function end(job) {
-	const { status, timing, message } = job, error = job.diagnostics.find(d => d.severity === "error");
+function showProgress(job) {
+	// A job that starts again also begins its output again.
+	if (job.started !== started) clear();
+	started = job.started;
+	say(
+		"busy",
+		`${job.ended ? "Loading" : job.status}…`,
+		job.ahead && `${job.ahead} before it`,
+		job.worker && `on server ${job.worker}`,
+	);
+}
+
+/** @param {Job} job */
+function showEnd(job) {
+	const { status, timing, message } = job;
+	const compileError = job.diagnostics.find(({ severity }) => severity === "error");
 	if (job.cases.length) {
+		// The events came in the order in which the cases ended.
 		clear();
-		if (!error) job.cases.forEach(printCase);
+		if (!compileError) job.cases.forEach(printCase);
 	}
 	print("", job.result);
 	if (message?.includes("\n")) print("stderr", message.replace(PREAMBLE, ""));
 	draw();
-	if (error) $("out").scrollTop = 0;
-	say(tone(status), status === "ok" ? "Done" : words(status), !error && firstLine(message),
+	if (compileError) $("out").scrollTop = 0;
+	say(
+		tone(status),
+		status === "ok" ? "Done" : words(status),
+		!compileError && firstLine(message),
 		timing.run_ms && `ran ${duration(timing.run_ms)}`,
-		!error && timing.compile_ms && `compiled in ${duration(timing.compile_ms)}`,
-		job.memory_bytes && megabytes(job.memory_bytes), job.truncated && "the stored output is cut",
-		// Diagnostics name no file.
-		error?.line && sources().length === 1 &&
-			el("button", { onclick: () => jump(error.line) }, `Go to line ${error.line}`));
+		!compileError && timing.compile_ms && `compiled in ${duration(timing.compile_ms)}`,
+		job.memory_bytes && megabytes(job.memory_bytes),
+		job.truncated && "the stored output is cut",
+		compileError && jumpButton(compileError),
+	);
 }
 
+/** By the name of the event. */
 export const handlers = {
-	/** @param {Job} job */
-	job(job) {
-		if (job.started !== started) clear();
-		started = job.started;
-		say("busy", `${job.ended ? "Loading" : job.status}…`, job.ahead && `${job.ahead} before it`,
-			job.worker && `on server ${job.worker}`);
-	},
+	job: showProgress,
 	stdout: text => print("", text),
 	stderr: text => print("stderr", text),
-	case: printCase,
-	end,
+	case: test => printCase(test, test.index),
+	end: showEnd,
 };

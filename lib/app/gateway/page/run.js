@@ -8,7 +8,9 @@ import { readForm, writeForm } from "./form.js";
 import { clear } from "./output.js";
 import { handlers, say } from "./result.js";
 
-let id = "", busy = false, control = new AbortController();
+let id = ""; // of the job that is shown; "" until the gateway has named it
+let busy = false;
+let control = new AbortController();
 
 const report = error => say("busy", "Waiting…", error.message);
 const cancel = job => json(`jobs/${job}/cancel`, { method: "POST" });
@@ -21,6 +23,7 @@ function setState(job, active) {
 	$("link").disabled = !id;
 }
 
+/** Stops following the job, and shows a text in place of its verdict. */
 export function reset(head, detail) {
 	control.abort();
 	control = new AbortController();
@@ -34,17 +37,21 @@ async function watch(find) {
 	reset("Waiting…");
 	setState("", true);
 	const { signal } = control;
-	await retry(() => find(signal), signal, report).then(job => {
+	try {
+		const job = await retry(() => find(signal), signal, report);
 		signal.throwIfAborted();
 		setState(job, true);
 		if (!$("view-run").hidden) history.replaceState(null, "", `#run/${id}`);
-		return follow(id, handlers, signal, report);
-	}).catch(error => signal.aborted || say("bad", "Refused", error.message,
-		error.status === 404 && "It may have expired, or belong to another key."));
+		await follow(id, handlers, signal, report);
+	} catch (error) {
+		const hint = error.status === 404 && "It may have expired, or belong to another key.";
+		if (!signal.aborted) say("bad", "Refused", error.message, hint);
+	}
 	if (!signal.aborted) setState(id, false);
 }
 
 function start() {
+	// With this header, a retry after a lost answer gets the same job.
 	const headers = { "Idempotency-Key": crypto.getRandomValues(new Uint32Array(4)).join("-") };
 	const body = readForm(title());
 	$("out").scrollIntoView({ block: "nearest" });
@@ -55,18 +62,26 @@ function start() {
 	});
 }
 
+async function stop() {
+	if (id) await retry(() => cancel(id), control.signal, report);
+	else reset("Stopped waiting", "If the job has reached the cluster, Jobs lists it.");
+}
+
+/** Shows the request and the output of a job. Without a job, the view stays as it is. */
 export function openJob(job) {
-	if (job !== id) watch(async signal => {
-		if (!/^[0-9a-f]{32}$/.test(job)) throw Error("The link is broken: an ID has 32 hexadecimal digits.");
+	if (!job || job === id) return;
+	watch(async signal => {
+		if (!/^[0-9a-f]{32}$/.test(job)) {
+			throw Error("The link is broken: an ID has 32 hexadecimal digits.");
+		}
 		writeForm(await json(`jobs/${job}/request`, { signal }));
 		return job;
 	});
 }
 
 $("go").onclick = action(async () => {
-	if (!busy) await start();
-	else if (!id) reset("Stopped waiting", "If the job has reached the cluster, Jobs lists it.");
-	else await retry(() => cancel(id), control.signal, report);
+	if (busy) await stop();
+	else await start();
 });
 $("link").onclick = async () => {
 	const link = new URL(`#run/${id}`, location.href).href;
@@ -78,8 +93,8 @@ $("link").onclick = async () => {
 	}
 };
 addEventListener("keydown", event => {
-	if (event.key !== "Enter" || !(event.ctrlKey || event.metaKey)) return;
-	if ($("view-run").hidden || $("ask").open) return;
+	const isShortcut = event.key === "Enter" && (event.ctrlKey || event.metaKey);
+	if (!isShortcut || $("view-run").hidden || $("ask").open) return;
 	event.preventDefault();
 	if (!event.repeat) $("go").click();
 });

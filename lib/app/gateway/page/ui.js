@@ -8,28 +8,34 @@ import { log } from "./ui/log.js";
 import { openJob } from "./ui/run.js";
 
 const systemDark = matchMedia("(prefers-color-scheme: dark)");
-const views = { run: job => job && openJob(job), jobs, functions, cluster, log };
+const views = { run: openJob, jobs, functions, cluster, log };
 
+/** Shows the view that an address like #jobs or #run/ID names. */
 function route() {
 	const [name, job] = location.hash.slice(1).split("/");
 	const view = Object.hasOwn(views, name) ? name : "run";
 	for (const link of document.querySelectorAll("nav a")) {
 		const target = link.getAttribute("href")?.slice(1);
-		$(`view-${target}`).hidden = target !== view;
-		link.ariaCurrent = target === view ? "page" : null;
-		if (target === view) document.title = $("title").textContent = `${link.textContent} - jsl`;
+		const current = target === view;
+		$(`view-${target}`).hidden = !current;
+		link.ariaCurrent = current ? "page" : null;
+		if (current) {
+			document.title = `${link.textContent} - jsl`;
+			$("title").textContent = document.title;
+		}
 	}
 	notice("");
 	views[view](job);
 }
 
-function theme() {
-	const chosen = document.documentElement.style.colorScheme = localStorage.jsl_theme ?? "";
+function applyTheme() {
+	const chosen = localStorage.jsl_theme ?? "";
 	const dark = chosen ? chosen === "dark" : systemDark.matches;
+	document.documentElement.style.colorScheme = chosen;
 	$("theme").textContent = dark ? "Light" : "Dark";
 	$("theme").onclick = () => {
 		localStorage.jsl_theme = dark ? "light" : "dark";
-		theme();
+		applyTheme();
 	};
 }
 
@@ -37,8 +43,8 @@ addEventListener("hashchange", () => {
 	route();
 	$("title").focus();
 });
-systemDark.onchange = theme;
-theme();
+systemDark.onchange = applyTheme;
+applyTheme();
 route();
-cluster();
+cluster(); // The header shows the state of the cluster in every view.
 performance.mark("usable");
