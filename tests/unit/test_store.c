@@ -164,6 +164,28 @@ START_TEST(s4_a_job_keeps_the_version_of_its_function)
 }
 END_TEST
 
+START_TEST(s4_a_copy_of_a_function_has_its_limits)
+{
+	struct sim_draft *d;
+
+	begin();
+	d = named(KIND(PUT_FUNCTION), NULL, "base");
+	d->limits.wall_ms = 5000;
+	d->limits.output_kb = 7;
+	EXPECT(d, OK);
+	d = named(KIND(PUT_FUNCTION), NULL, "copy");
+	d->request.function = (char *)"base";
+	d->limits.output_kb = 9;
+	EXPECT(d, OK);
+	d = sim_draft_job(NULL, NULL, "1 1 x");
+	d->request.function = (char *)"copy";
+	ended(submit(d));
+	ck_assert_uint_eq(sim.runs[0].limits.wall_ms, 5000);
+	ck_assert_uint_eq(sim.runs[0].limits.output_kb, 9);
+	sim_deinit();
+}
+END_TEST
+
 START_TEST(s5_jobs_expire_and_are_deleted_by_store_time)
 {
 	struct jsl_queue_id id;
@@ -892,6 +914,7 @@ SUITE_MAIN("store", l14_reads_and_calls_write_nothing,
 	   s2_a_cancelled_job_has_its_output_so_far,
 	   s3_cases_share_the_output_and_are_compared_whole,
 	   s4_a_job_keeps_the_version_of_its_function,
+	   s4_a_copy_of_a_function_has_its_limits,
 	   s5_jobs_expire_and_are_deleted_by_store_time,
 	   s5_a_delay_goes_on_at_the_next_leader,
 	   s5_a_delay_goes_on_at_a_leader_that_restarts_at_once,

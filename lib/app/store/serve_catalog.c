@@ -61,8 +61,7 @@ bool jsl_store__plan(struct jsl_store *s, struct jsl_store_waiter *w,
 	return true;
 }
 
-/* If the new function names a base function, it gets a copy of the fields of that
- * base. */
+/* A function that names a base function gets a copy of its fields and limits. */
 static void put_function(struct jsl_store *s, struct jsl_store_waiter *w)
 {
 	Store__RpcRequest *rpc = w->rpc;
@@ -70,6 +69,7 @@ static void put_function(struct jsl_store *s, struct jsl_store_waiter *w)
 		jsl_store_unpack(&store__request__descriptor, rpc->request);
 	jsl_autounref struct jsl_blob *flat = NULL;
 	Store__Command c = STORE__COMMAND__INIT;
+	Store__Limits limits, no_ceiling = STORE__LIMITS__INIT;
 	const struct jsl_state_version *base;
 	struct jsl_plan plan;
 
@@ -77,6 +77,8 @@ static void put_function(struct jsl_store *s, struct jsl_store_waiter *w)
 		return;
 	plan.request.function = NULL;
 	plan.request.has_version = false;
+	limits = jsl_plan_limits(&plan, &no_ceiling, NULL);
+	plan.request.limits = &limits;
 	if (base != NULL)
 		flat = jsl_store__need(s, jsl_store_pack(&plan.request.base));
 	c.kind = STORE__COMMAND__KIND__PUT_FUNCTION;
