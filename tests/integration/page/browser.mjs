@@ -120,6 +120,20 @@ await test("errors of programs and links are explained", async () => {
 	assert.equal((await page.textContent("#out")).match(/by zero/g).length, 1);
 });
 
+await test("an error leads to its line in another file", async () => {
+	const page = await open();
+	for (const text of ["package a;\nclass Bar {}", "package b;\n\nclass Bar { int n }"]) {
+		await press(page, "Add a file");
+		await page.keyboard.insertText(text);
+	}
+	await press(page, "Main.java");
+	await run(page, "Does not compile");
+	await press(page, "Go to line 3");
+	await page.keyboard.insertText("class Bar {}");
+	assert.equal(await page.inputValue("#source"), "package b;\n\nclass Bar {}");
+	await run(page, "Done");
+});
+
 await test("a function keeps its files and arguments", async () => {
 	const page = await open();
 	page.on("dialog", dialog => dialog.accept("join"));

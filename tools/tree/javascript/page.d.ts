@@ -32,7 +32,7 @@ interface Job extends Outcome, Record<"label" | "function" | "key" | "started" |
 	id: string;
 	created: string;
 	ahead: number | null;
-	diagnostics: { line: number; severity: "error" | "warning" }[];
+	diagnostics: { file?: string; line: number; severity: "error" | "warning" }[];
 	cases: Outcome[];
 }
 

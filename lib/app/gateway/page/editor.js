@@ -4,6 +4,8 @@ import { $, el, fill } from "./dom.js";
 import { highlight } from "./highlight.js";
 
 const DECLARATION = /^[a-z ]{0,40}(?:class|record|enum|interface) (\w+)/m;
+const DECLARATIONS = /^[a-z @]{0,40}(?:class|record|enum|interface)\s+([^\s<({]+)/gm;
+const PACKAGE = /^\s*package\s+([^\s;]+)/m;
 const INDENT = "    ";
 const LABEL_CHARS_MAX = 100;
 const LINE_PX = 20; // as --mono in ui.css
@@ -58,6 +60,21 @@ export function title() {
 export function setSources(list) {
 	files = list;
 	select(0);
+}
+
+/** The compiler names a file by its package and one of its types, as in "app/Main.java". */
+function possiblePaths({ text }) {
+	const folders = PACKAGE.exec(text)?.[1].split(".") ?? [];
+	return [...text.matchAll(DECLARATIONS)].map(([, type]) =>
+		[...folders, `${type}.java`].join("/"),
+	);
+}
+
+/** The file that the compiler calls by this path, or null if that is uncertain. */
+export function fileAt(path) {
+	const all = sources();
+	const matching = all.length > 1 ? all.filter(file => possiblePaths(file).includes(path)) : all;
+	return matching.length === 1 ? matching[0] : null;
 }
 
 /** Selects a line of a file. */

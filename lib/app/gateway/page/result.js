@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Shows the events of a job as a verdict and output.
 import { $, el, fill, small } from "./dom.js";
-import { jump, sources } from "./editor.js";
+import { fileAt, jump } from "./editor.js";
 import { duration, firstLine, megabytes, tone, words } from "./format.js";
 import { clear, draw, print } from "./output.js";
 
@@ -24,10 +24,12 @@ function printCase(test, index) {
 	}
 }
 
-/** A button that selects the line of a diagnostic, or null. Diagnostics name no file. */
-function jumpButton({ line }) {
-	if (!line || sources().length !== 1) return null;
-	return el("button", { onclick: () => jump(sources()[0], line) }, `Go to line ${line}`);
+/** A button that selects the line of a diagnostic, or null. */
+function jumpButton(diagnostic) {
+	const { line } = diagnostic;
+	const file = fileAt(diagnostic.file);
+	if (!file || !line) return null;
+	return el("button", { onclick: () => jump(file, line) }, `Go to line ${line}`);
 }
 
 /** @param {Job} job */
