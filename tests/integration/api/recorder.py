@@ -22,7 +22,7 @@ MASKS = [
     (r'("(?:cpu_time|wall_time|this_minute)":)\d+', r"\1<n>"),
     (r'("(?:memory_bytes|memory|bytes|epoch)":|JSL-Epoch: )[1-9]\d*', r"\1<n>"),
     (r"Reached: [\w ,]*MB", lambda reached: re.sub(r"\d+", "<n>", reached[0])),
-    (r"jsl_[\w-]{43}\b", "<secret>"),
+    (r"jsl_[\w-]{43}(?![\w-])", "<secret>"),
     (r"127(\.\d+){3}:\d+", "<address>"),
     (r"(?m)^id: [1-9]\d*\.", "id: <started>."),
     (r"try again in \d+ s", "try again in <n> s"),
@@ -38,7 +38,7 @@ class Recording:
     ids: dict[str, int] = field(default_factory=dict)  # the first answer with each id of a job
 
     def mask(self, text: str) -> str:
-        """Equal ids get equal masks, so a repeated job differs from a new one."""
+        """Equal ids get equal masks, so a repeated job differs from a new one. ETags too."""
         text = re.sub(r"\b[0-9a-f]{32}\b(?<!0{32})",
                       lambda m: f"<id of {self.ids.setdefault(m[0], len(self.answers))}>", text)
         for pattern, mask in MASKS:

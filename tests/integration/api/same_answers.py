@@ -51,8 +51,6 @@ INTENDED = [
              r"\(open\)"),
     Intended("the 403 for a foreign Host names origins", r"Host: example.org",
              r'(?<=Forbidden: ).*|(?<="detail":).*|(?<="message":).*', "origins"),
-    Intended("the files of the page have changed", r"(GET|HEAD) /(ui\S*)?( |$)",
-             r'ETag: ".*"\n'),
     Intended("0.3 has /health and /backup", r" /(health|backup)( |$)", ALL,
              r"^HTTP/1.1 (200|401|403|405) "),
     Intended("0.3 reports missed jobs", r"GET /jobs\?.*since=", r',"missed":(true|false)'),
@@ -107,7 +105,10 @@ def main() -> int:
     for row in INTENDED:
         print(f"{seen[row.reason]:4} intended: {row.reason}")
     print(f"{len(new.answers)} requests, {failures} answers differ otherwise")
-    return 1 if failures else 0
+    unseen = [row.reason for row in INTENDED if not groups and not seen[row.reason]]
+    for reason in unseen:
+        print(f"no answer shows this intended difference: {reason}")
+    return 1 if failures or unseen else 0
 
 
 sys.exit(main())
