@@ -293,10 +293,10 @@ static void check_client(struct jsl_http__conn *c)
 {
 	struct jsl_http_req *req = &c->req;
 
-	if (c->eof || (socket_events(c) & POLLRDHUP) != 0) {
-		/* An incomplete body may still need a 100 Continue before the answer. */
-		if ((req->checks & (req->checks - 1)) == 0 &&
-		    (!req->head.expects_continue || req->streams))
+	/* An incomplete request may get no answer, or first a 100 Continue. */
+	if (req->body.state == JSL_HTTP__COMPLETE &&
+	    (c->eof || (socket_events(c) & POLLRDHUP) != 0)) {
+		if ((req->checks & (req->checks - 1)) == 0)
 			jsl_http__add_probe(req);
 		req->checks++;
 		flush(c);

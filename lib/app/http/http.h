@@ -199,7 +199,8 @@ void jsl_http_drop_body(struct jsl_http_req *req);
  *
  * A piece has JSL_HTTP_PIECE_BYTES, or less at the end, and must arrive within
  * request_ms. If the body is late, cut, malformed or too large, the request is gone. The
- * handler may answer before the end of the body; the connection is then closed.
+ * handler may answer before the end of the body; the connection is then closed. Until
+ * that end, a client that has closed may be noticed only when the handler reads on.
  */
 void jsl_http_read_body(struct jsl_http_req *req, jsl_http_piece_fn fn);
 
