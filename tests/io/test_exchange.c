@@ -66,6 +66,22 @@ START_TEST(only_a_complete_upload_reaches_the_leader)
 }
 END_TEST
 
+START_TEST(a_half_closed_client_learns_that_its_job_is_stored)
+{
+	const Store__RpcRequest *q;
+	struct client c;
+
+	begin(PATIENT_MS);
+	c = request("POST /jobs", ADMIN ONE_BYTE, "x");
+	shutdown(c.fd, SHUT_WR);
+	q = ASKED(SUBMIT);
+	client_pause(f.base, 20);
+	answer(q, "");
+	EXPECT(c, "HTTP/1.1 202 ", "Location: " JOB);
+	finish();
+}
+END_TEST
+
 START_TEST(without_a_leader_it_tells_what_it_knows)
 {
 	struct jsl_service_event lost = {.type = JSL_SERVICE_LEADER_LOST};
@@ -366,6 +382,7 @@ END_TEST
 
 SUITE_MAIN("exchange", the_server_refuses_before_the_body,
 	   only_a_complete_upload_reaches_the_leader,
+	   a_half_closed_client_learns_that_its_job_is_stored,
 	   without_a_leader_it_tells_what_it_knows,
 	   an_accepted_job_is_reported_if_the_wait_fails,
 	   a_call_ends_with_its_client_or_expires, keys_share_no_answers,
