@@ -46,7 +46,7 @@ ask 202 /jsl/jobs -H "$token" -H "Origin: $site" --data-binary "@$dir/Nap.java"
 job=$(header "$dir/a" Location)
 [[ $job =~ ^/jsl/jobs/[0-9a-f]{32}$ ]] || fail "Location is '$job'"
 start events "${curl[@]}" -N -H "$token" -H 'Accept: text/event-stream' "$site$job"
-wait_for "the output of the running job" grep -q early "$dir/events.out"
+wait_for "the output of the running job" grep -qs early "$dir/events.out"
 ask 200 "$job" -H "$token"
 says '"status":"running"'
 ask 200 "$job/cancel" -X POST -H "$token"
