@@ -206,7 +206,30 @@ START_TEST(only_an_ended_job_has_times)
 }
 END_TEST
 
+START_TEST(the_leader_reports_stored_jobs_for_the_metrics)
+{
+	Store__Message m = STORE__MESSAGE__INIT;
+	struct client c;
+
+	begin_with_key();
+	c = request("GET " JOB, ADMIN, "");
+	answer(ASKED(JOB), "");
+	EXPECT(c, " 200 ");
+	expect_metric("jsl_gateway_verdicts_total{status=\"ok\"} 0\n");
+	whole.has_result = false;
+	m.ended = &view;
+	job.status = JSL_STORE_WRONG_ANSWER;
+	tell(&m);
+	job.status = JSL_STATUS_EXPIRED;
+	tell(&m);
+	expect_metric("jsl_gateway_verdicts_total{status=\"wrong_answer\"} 1\n");
+	expect_metric("jsl_gateway_verdicts_total{status=\"expired\"} 1\n");
+	finish();
+}
+END_TEST
+
 SUITE_MAIN("run", every_route_is_timed_and_counted, every_route_obeys_an_idempotency_key,
 	   a_failure_of_the_cluster_is_not_remembered, identical_calls_run_apart,
 	   the_main_class_is_obeyed_and_in_the_cache_key,
-	   compileandrun_has_no_fields_of_stored_jobs, only_an_ended_job_has_times)
+	   compileandrun_has_no_fields_of_stored_jobs, only_an_ended_job_has_times,
+	   the_leader_reports_stored_jobs_for_the_metrics)

@@ -908,6 +908,29 @@ START_TEST(about_tells_why_a_worker_is_unfit)
 }
 END_TEST
 
+START_TEST(s21_one_gateway_learns_of_each_end)
+{
+	struct sim_node *first = &sim.nodes[PEERS], *second = first + 1;
+	struct jsl_queue_id id;
+
+	begin();
+	sim_send(second, sim_draft_job(NULL, "plain", "10 1 x"), 0, ignore, NULL);
+	PASS(3000);
+	ck_assert(first->reported == 0 && second->reported == 1);
+	sim_send(second, sim_draft_job(NULL, "plain", "5000 1 x"), 0, ignore, NULL);
+	PASS(1000);
+	sim_crash(second);
+	PASS(10000);
+	ck_assert_uint_eq(first->reported, 1);
+	id = run(NULL, "5000 1 x");
+	sim_crash(sim_leader());
+	ended(id);
+	ended(id);
+	ck_assert_uint_eq(first->reported, 2);
+	sim_deinit();
+}
+END_TEST
+
 SUITE_MAIN("store", l14_reads_and_calls_write_nothing,
 	   s1_an_idempotency_key_names_one_job_of_one_owner,
 	   s1_a_deposed_leader_brings_no_deleted_key_back,
@@ -939,4 +962,4 @@ SUITE_MAIN("store", l14_reads_and_calls_write_nothing,
 	   s17_new_fields_wait_for_the_last_voter,
 	   s19_rpcs_and_calls_wait_longer_with_a_long_lease,
 	   s19_rpcs_wait_longer_after_a_slow_commit, r18_jobs_run_once_on_slow_machines,
-	   about_tells_why_a_worker_is_unfit)
+	   about_tells_why_a_worker_is_unfit, s21_one_gateway_learns_of_each_end)

@@ -101,9 +101,7 @@ void jsl_outcome_deinit(struct jsl_outcome *o)
 
 bool jsl_outcome_has_times(const struct jsl_outcome *o)
 {
-	/* A job with cases has no worker of its own. */
-	return o->decoded != NULL &&
-	       (o->execution.ran || (o->view != NULL && o->view->job->started != 0));
+	return o->decoded != NULL && o->execution.ran;
 }
 
 int jsl_outcome_code(uint32_t status)

@@ -49,10 +49,27 @@ void jsl_gateway_service(struct jsl_gateway *g, const struct jsl_service_event *
 	arm(g);
 }
 
+static void send_to_leader(void *arg, struct jsl_blob *data)
+{
+	struct jsl_gateway *g = arg;
+
+	g->cluster.ask(g->cluster.arg, data);
+}
+
+static void on_ended(void *arg, const Store__JobView *view)
+{
+	struct jsl_outcome o;
+
+	jsl_outcome_of_store(&o, view, view->whole);
+	jsl_gateway__job_ended(arg, &o, jsl_outcome_code(o.status));
+	jsl_outcome_deinit(&o);
+}
+
 int jsl_gateway__store_init(struct jsl_gateway *g)
 {
-	struct jsl_store_client_opts opts = {.send = g->cluster.ask,
-					     .arg = g->cluster.arg,
+	struct jsl_store_client_opts opts = {.send = send_to_leader,
+					     .on_ended = on_ended,
+					     .arg = g,
 					     .max_bytes = ASKED_BYTES_MAX};
 
 	if (RAND_bytes((unsigned char *)&opts.seed, sizeof(opts.seed)) == 1)

@@ -356,6 +356,9 @@ void jsl_store_client_event(struct jsl_store_client *c, uint64_t now_us,
 		drop_key(c, find_key(c, m->revoked.data));
 	else if (m->rpc_reply != NULL)
 		take_reply(c, now_us, m->rpc_reply);
+	else if (m->ended != NULL && m->ended->job->id.len == JSL_STORE_ID_LEN &&
+		 c->opts.on_ended != NULL)
+		c->opts.on_ended(c->opts.arg, m->ended);
 }
 
 /* ---- time ---- */

@@ -29,6 +29,8 @@ struct jsl_store_client_opts {
 	void *arg;
 	uint64_t max_bytes; /* of the requests of all open RPCs */
 	uint64_t seed;	    /* random at each start */
+	/* A stored job has ended (S21); @view is borrowed. May be NULL. */
+	void (*on_ended)(void *arg, const Store__JobView *view);
 };
 
 /**

@@ -8,6 +8,7 @@
 #include "app/store/plan.h"
 #include "app/store/results.h"
 #include "app/store/store_int.h"
+#include "app/store/views.h"
 
 #define ORPHAN_MS  10000
 #define OUTPUT_MAX (6u << 20) /* bytes of all outputs of a job */
@@ -127,6 +128,7 @@ void jsl_store__job_changed(struct jsl_store *s, struct jsl_store_task *t)
 		return;
 	}
 	s->stats.ended++;
+	jsl_store__report_end(s, t->job, t->gateway);
 	jsl_store__wake(s, &s->session.rpcs.for_ends);
 	jsl_store__task_free(s, t);
 }

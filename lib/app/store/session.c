@@ -110,13 +110,17 @@ void jsl_store__session_event(struct jsl_store *s, const struct jsl_service_even
 
 /* ---- applied commands ---- */
 
-static void add_task(struct jsl_store *s, struct jsl_state_job *stored, bool inherited)
+static void add_task(struct jsl_store *s, struct jsl_state_job *stored, bool inherited,
+		     uint64_t gateway)
 {
 	struct jsl_store_task *t = jsl_store__task_new(s, stored, stored->job, inherited);
 
-	if (t != NULL && jsl_state_is_revoked(stored->owner))
+	if (t == NULL)
+		return;
+	t->gateway = gateway;
+	if (jsl_state_is_revoked(stored->owner))
 		jsl_store__end_task(s, t, JSL_STATUS_CANCELLED);
-	else if (t != NULL)
+	else
 		jsl_store__schedule(s, t);
 }
 
@@ -153,7 +157,7 @@ void jsl_store__session_applied(struct jsl_store *s, struct jsl_state_effect *e,
 		jsl_store__job_changed(s, t);
 	} else if (e->stored != NULL && e->created) {
 		s->stats.accepted++;
-		add_task(s, e->stored, false);
+		add_task(s, e->stored, false, w != NULL ? w->from->node.id : 0);
 	} else if (e->owner != NULL) {
 		m.key = e->owner->key;
 		jsl_store__send_to_gateways(s, &m);
@@ -199,7 +203,7 @@ void jsl_store__session_open(struct jsl_store *s, const struct jsl_service_event
 	if (ev->epoch > 1)
 		jsl_store__expect_stale_keys(s);
 	for (size_t i = 0; s->error == 0 && i < s->state.unfinished.n; i++)
-		add_task(s, jsl_order_at(&s->state.unfinished, i), true);
+		add_task(s, jsl_order_at(&s->state.unfinished, i), true, 0);
 }
 
 void jsl_store__session_close(struct jsl_store *s)

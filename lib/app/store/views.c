@@ -7,7 +7,8 @@
 #include "app/store/store_int.h"
 #include "app/store/views.h"
 
-#define SCAN_MAX 10000 /* jobs that one LIST looks at */
+#define SCAN_MAX       10000 /* jobs that one LIST looks at */
+#define REPORTS_WINDOW (4 * JSL_STORE_WINDOW)
 
 struct view {
 	Store__JobView view;
@@ -97,6 +98,28 @@ void jsl_store__reply_job(struct jsl_store *s, struct jsl_store_waiter *w,
 	v.view.cases = pointers;
 	v.view.n_cases = n;
 	reply_with(s, w, &v.view, output);
+}
+
+/* Reports wait for no window, so a gateway that stalls must not collect them. */
+static bool takes_reports(const struct jsl_store_node *n)
+{
+	return n != NULL && !n->worker && n->unacked_bytes < REPORTS_WINDOW;
+}
+
+void jsl_store__report_end(struct jsl_store *s, const Store__Job *job, uint64_t preferred)
+{
+	const struct jsl_order *nodes = &s->session.nodes.by_id;
+	struct jsl_store_node *to = jsl_order_get(nodes, preferred);
+	Store__Message m = STORE__MESSAGE__INIT;
+	struct view v;
+
+	for (size_t i = 0; !takes_reports(to) && i < nodes->n; i++)
+		to = jsl_order_at(nodes, i);
+	if (!takes_reports(to))
+		return;
+	m.ended = summarize(s, &v, job);
+	to->unacked_bytes += store__message__get_packed_size(&m);
+	jsl_store__send(s, to->node.id, &m);
 }
 
 /* ---- lists ---- */

@@ -8,6 +8,9 @@
  * S13. The leader serves reads from its state, within its lease (L18). A LIST with
  * `since` has the jobs in the order of their ends. It also reports whether a job after
  * `since` has expired or was evicted, so a reader always knows of a gap.
+ *
+ * S21. The leader reports the end of each stored job to one gateway, which counts and
+ * logs it. It prefers the gateway that has submitted the job. A report is not repeated.
  */
 
 #include "app/store/rpc.h"
@@ -23,5 +26,9 @@ void jsl_store__reply_job(struct jsl_store *s, struct jsl_store_waiter *w,
 /** Replies with a job that is not stored, and with its @result. */
 void jsl_store__reply_call(struct jsl_store *s, struct jsl_store_waiter *w,
 			   const Store__Job *job, const struct jsl_blob *result);
+
+/** Reports the ended @job to the gateway @preferred, or else to another one (S21). */
+void jsl_store__report_end(struct jsl_store *s, const Store__Job *job,
+			   uint64_t preferred);
 
 #endif

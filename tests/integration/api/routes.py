@@ -203,6 +203,26 @@ class Keys(unittest.TestCase):
                              '"minute";r=0;t=' + answer.headers["Retry-After"])
 
 
+class Metrics(unittest.TestCase):
+    def count(self, status: str) -> int:
+        line = rb'jsl_gateway_verdicts_total\{status="%s"\} (\d+)' % status.encode()
+        return int(re.findall(line, api.expect(200, "GET", "/metrics"))[0])
+
+    def test_every_route_counts(self) -> None:
+        source = "class A { public static void main(String[] a) { System.exit(3); } }"
+        api.expect(201, "PUT", "/functions/exits", source)
+        before = self.count("nonzero_exit")
+        api.expect(400, "POST", "/compileandrun", source, Content_Type=JAVA)
+        api.expect(502, "POST", "/functions/exits", "")
+        api.expect(200, "POST", "/api/v2/execute",
+                   {"language": "java", "files": [{"content": source}]})
+        answer = api.send("POST", "/jobs", source, Prefer="wait=120")
+        self.assertIn("run;dur=", answer.headers["Server-Timing"])
+        api.expect(200, "GET", answer.headers["Location"])
+        self.assertEqual(self.count("nonzero_exit"), before + 4)
+        api.expect(204, "DELETE", "/functions/exits")
+
+
 class Piston(unittest.TestCase):
     """piston_clients.mjs has the outcomes of programs."""
     PATH = "/api/v2/execute"

@@ -46,6 +46,7 @@ struct sim_node {
 	uint64_t clock_us, wall_ms; /* at time 0 */
 	uint64_t wake_at, paused_until, cut_until;
 	uint64_t appends, saves;
+	uint64_t reported; /* ends of jobs (S21) */
 	struct sim_disk {
 		struct jsl_election_record record; /* boot_count 0: none */
 		struct jsl_journal_flags journal;

@@ -379,6 +379,15 @@ static void new_cluster(struct sim_node *n)
 		abort();
 }
 
+static void count_end(void *arg, const Store__JobView *view)
+{
+	struct sim_node *n = arg;
+
+	if (view->job->ended == 0)
+		sim_fail("S21: the reported job has not ended");
+	n->reported++;
+}
+
 void sim_start(struct sim_node *n)
 {
 	uint64_t seed = jsl_rng_next(&sim.rng);
@@ -387,7 +396,8 @@ void sim_start(struct sim_node *n)
 				       .max_bytes = sim.max_bytes,
 				       .keep_ms = DAY_MS + n->id,
 				       .seed = seed};
-	struct jsl_store_client_opts client = {send_to_leader, n, 64 << 20, seed};
+	struct jsl_store_client_opts client = {send_to_leader, n, 64 << 20, seed,
+					       count_end};
 
 	if (n->cluster != NULL)
 		return;
