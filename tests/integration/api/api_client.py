@@ -7,6 +7,8 @@ import re
 from dataclasses import dataclass
 from typing import Any, Iterator
 
+# Only some machines have the types of jsonschema.
+# mypy: no-warn-unused-ignores
 from jsonschema import Draft202012Validator  # type: ignore
 
 JSON = "application/json"
