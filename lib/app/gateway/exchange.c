@@ -22,8 +22,8 @@
 
 void jsl_exchange_free(struct jsl_exchange *x)
 {
-	if (x->question != NULL)
-		jsl_store_client_forget(x->gateway->store_client, x->question);
+	if (x->rpc != NULL)
+		jsl_store_client_forget(x->gateway->store_client, x->rpc);
 	if (x->flight != NULL)
 		jsl_run_leave(x);
 	jsl_list_remove(&x->node);
@@ -46,8 +46,8 @@ static void no_memory(struct jsl_http_req *req)
 	jsl_http_reply(req, 503, JSL_HTTP_PROBLEM, text, sizeof(text) - 1);
 }
 
-void jsl_exchange_reply_as(struct jsl_exchange *x, int status, const char *type,
-			   json_t *body)
+void jsl_exchange_answer_as(struct jsl_exchange *x, int status, const char *type,
+			    json_t *body)
 {
 	jsl_autounref struct jsl_blob *blob = jsl_json_body(body);
 
@@ -58,9 +58,9 @@ void jsl_exchange_reply_as(struct jsl_exchange *x, int status, const char *type,
 	jsl_exchange_free(x);
 }
 
-void jsl_exchange_reply(struct jsl_exchange *x, int status, json_t *body)
+void jsl_exchange_answer(struct jsl_exchange *x, int status, json_t *body)
 {
-	jsl_exchange_reply_as(x, status, JSL_HTTP_JSON, body);
+	jsl_exchange_answer_as(x, status, JSL_HTTP_JSON, body);
 }
 
 void jsl_exchange_problem(struct jsl_exchange *x, int status, const char *code,
@@ -68,12 +68,12 @@ void jsl_exchange_problem(struct jsl_exchange *x, int status, const char *code,
 {
 	switch (x->route->errors) {
 	case JSL_ERRORS_PROBLEM:
-		jsl_exchange_reply_as(x, status, JSL_HTTP_PROBLEM,
-				      jsl_json_problem(status, code, detail, NULL));
+		jsl_exchange_answer_as(x, status, JSL_HTTP_PROBLEM,
+				       jsl_json_problem(status, code, detail, NULL));
 		break;
 	case JSL_ERRORS_PISTON:
-		jsl_exchange_reply(x, status,
-				   json_pack("{s:o}", "message", jsl_json_text(detail)));
+		jsl_exchange_answer(x, status,
+				    json_pack("{s:o}", "message", jsl_json_text(detail)));
 		break;
 	case JSL_ERRORS_TEXT:
 		jsl_http_set(x->req, "Cached-Response", "false");
@@ -99,44 +99,43 @@ static const struct refusal {
 	[STORE__CODE__NO_LEADER] = {503, "no_leader"},
 };
 
-void jsl_exchange_refuse(struct jsl_exchange *x, const Store__RpcReply *answer)
+void jsl_exchange_refuse(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
-	uint32_t retry_s = answer->retry_after_s > 0 ? answer->retry_after_s : 1;
+	uint32_t retry_s = reply->retry_after_s > 0 ? reply->retry_after_s : 1;
 	struct refusal refusal = {502, "failed"}; /* the code of a newer leader */
 	char text[64];
 
-	if ((size_t)answer->code < JSL_COUNT(refusals))
-		refusal = refusals[answer->code];
+	if ((size_t)reply->code < JSL_COUNT(refusals))
+		refusal = refusals[reply->code];
 	if (refusal.status == 401)
 		jsl_http_set(x->req, "WWW-Authenticate", "Bearer");
 	if (refusal.status == 429 || refusal.status == 503) {
 		snprintf(text, sizeof(text), "%u", retry_s);
 		jsl_http_set(x->req, "Retry-After", text);
 	}
-	if (answer->quota != NULL) {
-		snprintf(text, sizeof(text), "\"%.32s\";r=0;t=%u", answer->quota,
-			 retry_s);
+	if (reply->quota != NULL) {
+		snprintf(text, sizeof(text), "\"%.32s\";r=0;t=%u", reply->quota, retry_s);
 		jsl_http_set(x->req, "RateLimit", text);
 	}
-	jsl_exchange_problem(x, refusal.status, refusal.code, answer->detail);
+	jsl_exchange_problem(x, refusal.status, refusal.code, reply->detail);
 }
 
 /* The gateway's own refusals take the same way as those of the store. */
 static void refuse_here(struct jsl_exchange *x, int status, const char *detail)
 {
-	Store__RpcReply answer = STORE__RPC_REPLY__INIT;
+	Store__RpcReply reply = STORE__RPC_REPLY__INIT;
 
-	answer.code = STORE__CODE__BAD_REQUEST;
+	reply.code = STORE__CODE__BAD_REQUEST;
 	for (size_t i = JSL_COUNT(refusals); i-- > 0;)
 		if (refusals[i].status == status)
-			answer.code = (Store__Code)i;
-	answer.detail = (char *)detail;
-	x->refused(x, &answer);
+			reply.code = (Store__Code)i;
+	reply.detail = (char *)detail;
+	x->on_refusal(x, &reply);
 }
 
-void jsl_exchange_no_content(struct jsl_exchange *x, const Store__RpcReply *answer)
+void jsl_exchange_no_content(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
-	(void)answer;
+	(void)reply;
 	jsl_http_reply(x->req, 204, NULL, "", 0);
 	jsl_exchange_free(x);
 }
@@ -155,36 +154,35 @@ bool jsl_exchange_has_room(struct jsl_exchange *x, size_t bytes)
 	return false;
 }
 
-/* ---- questions ---- */
+/* ---- RPCs ---- */
 
-static void on_answer(void *arg, const Store__RpcReply *answer)
+static void take_reply(void *arg, const Store__RpcReply *reply)
 {
 	struct jsl_exchange *x = arg;
 
-	x->question = NULL;
+	x->rpc = NULL;
 	jsl_blob_unref(jsl_steal(&x->waiting));
-	if (answer->code != STORE__CODE__OK)
-		x->refused(x, answer);
+	if (reply->code != STORE__CODE__OK)
+		x->on_refusal(x, reply);
 	else if (jsl_exchange_has_room(x,
-				       protobuf_c_message_get_packed_size(&answer->base)))
-		x->answered(x, answer);
+				       protobuf_c_message_get_packed_size(&reply->base)))
+		x->on_reply(x, reply);
 }
 
-void jsl_exchange_ask(struct jsl_exchange *x, const Store__RpcRequest *q, uint32_t wait_s,
+void jsl_exchange_rpc(struct jsl_exchange *x, const Store__RpcRequest *q, uint32_t wait_s,
 		      jsl_exchange_fn fn)
 {
 	if (x->gateway->draining)
 		wait_s = 0;
 	if (wait_s > 0)
 		x->waiting = jsl_store_pack(&q->base);
-	x->answered = fn;
-	x->question = jsl_gateway__send(x, q, wait_s, on_answer, x);
+	x->on_reply = fn;
+	x->rpc = jsl_gateway__send(x, q, wait_s, take_reply, x);
 	jsl_http_drop_body(x->req);
-	if (x->question == NULL)
+	if (x->rpc == NULL)
 		jsl_exchange_unavailable(x, JSL_GATEWAY__BUSY);
 	else if (x->backup.wanted)
-		jsl_store_rpc_read_pieces(x->question, jsl_backup_copy_add,
-					  &x->backup.copy);
+		jsl_store_rpc_read_pieces(x->rpc, jsl_backup_copy_add, &x->backup.copy);
 }
 
 static void stop_waiting(struct jsl_exchange *x)
@@ -194,8 +192,8 @@ static void stop_waiting(struct jsl_exchange *x)
 
 	if (q == NULL)
 		return;
-	jsl_store_client_forget(x->gateway->store_client, x->question);
-	jsl_exchange_ask(x, q, 0, x->answered);
+	jsl_store_client_forget(x->gateway->store_client, x->rpc);
+	jsl_exchange_rpc(x, q, 0, x->on_reply);
 }
 
 void jsl_exchange_drain(struct jsl_gateway *g)
@@ -362,7 +360,7 @@ void jsl_exchange_begin(void *arg, struct jsl_http_req *req)
 	x->req = req;
 	x->route = b->route;
 	x->name = jsl_steal(&name);
-	x->refused = jsl_exchange_refuse;
+	x->on_refusal = jsl_exchange_refuse;
 	jsl_list_push_back(&x->gateway->exchanges, &x->node);
 	jsl_http_on_gone(req, on_gone, x);
 	if (x->route->errors != JSL_ERRORS_TEXT)

@@ -7,8 +7,8 @@
  * thing at a time: a reply of the store, or a run (run.h). It ends with its answer, or
  * when its client leaves.
  *
- * A handler leaves a refusal in its reader, asks a question, or answers. Asking can fail
- * and end the exchange, so nothing may use an exchange after asking or answering.
+ * A handler leaves a refusal in its reader, sends an RPC, or answers. Sending can fail
+ * and end the exchange, so nothing may use an exchange after sending or answering.
  */
 
 #include "app/gateway/gateway_int.h"
@@ -18,7 +18,7 @@
 #define JSL_EXCHANGE_BODY_MAX	(8u << 20)
 #define JSL_EXCHANGE_SECRET_LEN 47 /* "jsl_" and 43 characters */
 
-typedef void (*jsl_exchange_fn)(struct jsl_exchange *x, const Store__RpcReply *answer);
+typedef void (*jsl_exchange_fn)(struct jsl_exchange *x, const Store__RpcReply *reply);
 
 /** How much of stdout or stderr a stream has. */
 struct jsl_events_output {
@@ -53,15 +53,14 @@ struct jsl_exchange {
 	uint64_t version;	      /* of that function; 0: the newest */
 	uint8_t id[JSL_STORE_ID_LEN]; /* of the job */
 	uint32_t wait_s;	      /* from Prefer */
-	struct jsl_store_rpc *question;
-	struct jsl_blob *waiting;  /* that question if it waits, for a drain */
+	struct jsl_store_rpc *rpc;
+	struct jsl_blob *waiting;  /* its request if it waits, for a drain */
 	struct jsl_flight *flight; /* that it waits for, or NULL */
 	struct jsl_list in_flight;
-	jsl_exchange_fn answered;
-	jsl_exchange_fn
-		refused; /* jsl_exchange_refuse(), unless a handler sets another */
-	struct jsl_blob *request;  /* packed, until it is sent for the last time */
-	struct jsl_blob *accepted; /* the new job, while its client waits */
+	jsl_exchange_fn on_reply;
+	jsl_exchange_fn on_refusal; /* by default jsl_exchange_refuse() */
+	struct jsl_blob *request;   /* packed, until it is sent for the last time */
+	struct jsl_blob *accepted;  /* the new job, while its client waits */
 	char secret[JSL_EXCHANGE_SECRET_LEN + 1];
 	struct jsl_events events;
 	struct jsl_exchange_backup backup;
@@ -73,22 +72,22 @@ void jsl_exchange_begin(void *arg, struct jsl_http_req *req);
 /** End all streams and waits, now and from now on. */
 void jsl_exchange_drain(struct jsl_gateway *g);
 
-/** Ask @q (copied) and free the body. @fn gets an answer OK, x->refused any other. */
-void jsl_exchange_ask(struct jsl_exchange *x, const Store__RpcRequest *q, uint32_t wait_s,
+/** Send @q (copied) and free the body. @fn gets a reply OK, x->on_refusal any other. */
+void jsl_exchange_rpc(struct jsl_exchange *x, const Store__RpcRequest *q, uint32_t wait_s,
 		      jsl_exchange_fn fn);
 
 /** Free @x after its request was answered. */
 void jsl_exchange_free(struct jsl_exchange *x);
 
 /* These answer and end @x. They take the JSON; a @body of NULL means "out of memory". */
-void jsl_exchange_reply(struct jsl_exchange *x, int status, json_t *body);
-void jsl_exchange_reply_as(struct jsl_exchange *x, int status, const char *type,
-			   json_t *body);
+void jsl_exchange_answer(struct jsl_exchange *x, int status, json_t *body);
+void jsl_exchange_answer_as(struct jsl_exchange *x, int status, const char *type,
+			    json_t *body);
 void jsl_exchange_problem(struct jsl_exchange *x, int status, const char *code,
 			  const char *detail);
-void jsl_exchange_refuse(struct jsl_exchange *x, const Store__RpcReply *answer);
+void jsl_exchange_refuse(struct jsl_exchange *x, const Store__RpcReply *reply);
 void jsl_exchange_unavailable(struct jsl_exchange *x, const char *detail);
-void jsl_exchange_no_content(struct jsl_exchange *x, const Store__RpcReply *answer);
+void jsl_exchange_no_content(struct jsl_exchange *x, const Store__RpcReply *reply);
 
 /** Whether an answer of @bytes may be sent now. If not, this refuses and ends @x. */
 bool jsl_exchange_has_room(struct jsl_exchange *x, size_t bytes);
@@ -102,17 +101,16 @@ bool jsl_exchange_text(struct jsl_exchange *x, struct jsl_reader *r,
 /** Fills @request from the body and the headers, and bounds its limits. */
 bool jsl_exchange_request(struct jsl_exchange *x, struct jsl_reader *r,
 			  Store__Request *request);
-/** Lowers or refuses limits that are too high, as the route says. *@limits may be NULL.
- */
+/** Lowers or refuses high *@limits, which may be NULL, as the route says. */
 bool jsl_exchange_bound_limits(struct jsl_exchange *x, struct jsl_reader *r,
 			       Store__Limits **limits);
 
 /** Read a Last-Event-ID into @e. Returns false if no event has such an id. */
 bool jsl_events_resume(struct jsl_events *e, const char *id);
 
-/** Answer with the events of the job x->id: after a question, or from @answer on. */
+/** Answer with the events of the job x->id: after an RPC, or from @reply on. */
 void jsl_events_watch(struct jsl_exchange *x);
-void jsl_events_send(struct jsl_exchange *x, const Store__RpcReply *answer);
+void jsl_events_send(struct jsl_exchange *x, const Store__RpcReply *reply);
 
 /* The handlers; routes.c has their methods and paths. */
 void jsl_api_compile_and_run(struct jsl_exchange *x, struct jsl_reader *r);

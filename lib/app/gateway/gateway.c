@@ -271,7 +271,7 @@ static int node_change(void *arg, enum jsl_node_change change, uint64_t id,
 	return jsl_node_change(arg, change, id, addr, done, done_arg);
 }
 
-/* Without a link, the asker repeats the question to the next leader. */
+/* Without a link, the store's client repeats the RPC to the next leader. */
 static void node_ask(void *arg, struct jsl_blob *data)
 {
 	(void)jsl_service_ask(arg, data);

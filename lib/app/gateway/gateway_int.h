@@ -78,7 +78,7 @@ struct jsl_gateway {
 	struct jsl_gateway__binding bindings[JSL_HTTP_ROUTES_MAX];
 };
 
-/** Make and free the asker with its timer. Returns 0 or -ENOMEM. */
+/** Make and free the store's client with its timer. Returns 0 or -ENOMEM. */
 int jsl_gateway__store_init(struct jsl_gateway *g);
 void jsl_gateway__store_deinit(struct jsl_gateway *g);
 

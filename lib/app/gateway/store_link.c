@@ -15,9 +15,9 @@
 #include "app/store/limits.h"
 #include "base/clock.h"
 
-#define ASKED_BYTES_MAX (128u << 20) /* of the questions that wait */
-#define JOB_WAIT_MS	86400000
-#define US_PER_S	UINT64_C(1000000)
+#define RPC_BYTES_MAX (128u << 20) /* of the requests of open RPCs */
+#define JOB_WAIT_MS   86400000
+#define US_PER_S      UINT64_C(1000000)
 
 static void arm(struct jsl_gateway *g)
 {
@@ -42,7 +42,7 @@ static void on_timer(evutil_socket_t fd, short what, void *arg)
 
 void jsl_gateway_service(struct jsl_gateway *g, const struct jsl_service_event *event)
 {
-	/* The asker drops the keys. */
+	/* The store's client drops the keys. */
 	if (event->type == JSL_SERVICE_NEW_HISTORY)
 		jsl_gateway__clear_cache(g, "the cluster has a new history");
 	jsl_store_client_event(g->store_client, jsl_now_us(), event);
@@ -70,7 +70,7 @@ int jsl_gateway__store_init(struct jsl_gateway *g)
 	struct jsl_store_client_opts opts = {.send = send_to_leader,
 					     .on_ended = on_ended,
 					     .arg = g,
-					     .max_bytes = ASKED_BYTES_MAX};
+					     .max_bytes = RPC_BYTES_MAX};
 
 	if (RAND_bytes((unsigned char *)&opts.seed, sizeof(opts.seed)) == 1)
 		g->store_client = jsl_store_client_new(&opts);
@@ -85,7 +85,7 @@ void jsl_gateway__store_deinit(struct jsl_gateway *g)
 	jsl_store_client_free(g->store_client);
 }
 
-/* ---- questions ---- */
+/* ---- RPCs ---- */
 
 const Store__ApiKey *jsl_gateway__key(const struct jsl_gateway *g,
 				      const struct jsl_http_req *req)

@@ -43,10 +43,10 @@ static struct jsl_answer *render_failure(const struct jsl_outcome *o)
 
 /* ---- storing ---- */
 
-static void on_stored(struct jsl_exchange *x, const Store__RpcReply *answer)
+static void on_stored(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
-	jsl_exchange_reply(x, answer->created ? 201 : 200,
-			   jsl_render_function(answer->functions[0]));
+	jsl_exchange_answer(x, reply->created ? 201 : 200,
+			    jsl_render_function(reply->functions[0]));
 }
 
 static void store(struct jsl_exchange *x)
@@ -57,7 +57,7 @@ static void store(struct jsl_exchange *x)
 	q.kind = STORE__RPC_REQUEST__KIND__PUT_FUNCTION;
 	q.name = x->name;
 	JSL_STORE_SET(&q, request, jsl_store_bytes(packed));
-	jsl_exchange_ask(x, &q, 0, on_stored);
+	jsl_exchange_rpc(x, &q, 0, on_stored);
 }
 
 static struct jsl_answer *render_compilation(struct jsl_gateway *g,
@@ -147,18 +147,18 @@ void jsl_api_call(struct jsl_exchange *x, struct jsl_reader *r)
 
 /* ---- reading and deleting ---- */
 
-static json_t *all_of(const Store__RpcReply *answer)
+static json_t *all_of(const Store__RpcReply *reply)
 {
 	json_t *array = json_array();
 
-	for (size_t i = 0; i < answer->n_functions; i++)
-		jsl_json_append(&array, jsl_render_function(answer->functions[i]));
+	for (size_t i = 0; i < reply->n_functions; i++)
+		jsl_json_append(&array, jsl_render_function(reply->functions[i]));
 	return array;
 }
 
-static void show_all(struct jsl_exchange *x, const Store__RpcReply *answer)
+static void show_all(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
-	jsl_exchange_reply(x, 200, json_pack("{s:o}", "functions", all_of(answer)));
+	jsl_exchange_answer(x, 200, json_pack("{s:o}", "functions", all_of(reply)));
 }
 
 void jsl_api_functions(struct jsl_exchange *x, struct jsl_reader *r)
@@ -167,21 +167,21 @@ void jsl_api_functions(struct jsl_exchange *x, struct jsl_reader *r)
 
 	(void)r;
 	q.kind = STORE__RPC_REQUEST__KIND__FUNCTIONS;
-	jsl_exchange_ask(x, &q, 0, show_all);
+	jsl_exchange_rpc(x, &q, 0, show_all);
 }
 
-static void show_one(struct jsl_exchange *x, const Store__RpcReply *answer)
+static void show_one(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
-	size_t i = answer->n_functions - 1;
+	size_t i = reply->n_functions - 1;
 	json_t *o;
 
-	while (i > 0 && answer->functions[i]->version->version != x->version)
+	while (i > 0 && reply->functions[i]->version->version != x->version)
 		i--;
-	o = jsl_render_function(answer->functions[i]);
-	jsl_json_set(&o, "versions", all_of(answer));
-	if (answer->has_request)
-		jsl_json_set(&o, "request", jsl_render_request(answer->request));
-	jsl_exchange_reply(x, 200, o);
+	o = jsl_render_function(reply->functions[i]);
+	jsl_json_set(&o, "versions", all_of(reply));
+	if (reply->has_request)
+		jsl_json_set(&o, "request", jsl_render_request(reply->request));
+	jsl_exchange_answer(x, 200, o);
 }
 
 void jsl_api_function(struct jsl_exchange *x, struct jsl_reader *r)
@@ -194,7 +194,7 @@ void jsl_api_function(struct jsl_exchange *x, struct jsl_reader *r)
 	q.name = x->name;
 	if (x->version != 0)
 		JSL_STORE_SET(&q, version, x->version);
-	jsl_exchange_ask(x, &q, 0, show_one);
+	jsl_exchange_rpc(x, &q, 0, show_one);
 }
 
 void jsl_api_delete_function(struct jsl_exchange *x, struct jsl_reader *r)
@@ -204,5 +204,5 @@ void jsl_api_delete_function(struct jsl_exchange *x, struct jsl_reader *r)
 	q.kind = STORE__RPC_REQUEST__KIND__DELETE_FUNCTION;
 	q.name = x->name;
 	if (read_name(x, r, false))
-		jsl_exchange_ask(x, &q, 0, jsl_exchange_no_content);
+		jsl_exchange_rpc(x, &q, 0, jsl_exchange_no_content);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The routes below /jobs. A POST that waits asks twice: SUBMIT, then JOB. The job exists
- * after the first answer, so the client gets it even if the second question fails.
+ * The routes below /jobs. A POST that waits sends two RPCs: SUBMIT, then JOB. The job
+ * exists after the first reply, so the client gets it even if the second RPC fails.
  */
 
 #include "config.h"
@@ -61,14 +61,14 @@ static bool read_id(struct jsl_exchange *x, struct jsl_reader *r)
 				 "there is no such job: an id has 32 hexadecimal digits");
 }
 
-static void ask_about_job(struct jsl_exchange *x, Store__RpcRequest__Kind kind,
-			  jsl_exchange_fn fn)
+static void rpc_for_job(struct jsl_exchange *x, Store__RpcRequest__Kind kind,
+			jsl_exchange_fn fn)
 {
 	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
 
 	q.kind = kind;
 	JSL_STORE_SET(&q, id, ((ProtobufCBinaryData){sizeof(x->id), x->id}));
-	jsl_exchange_ask(x, &q, kind == STORE__RPC_REQUEST__KIND__JOB ? x->wait_s : 0,
+	jsl_exchange_rpc(x, &q, kind == STORE__RPC_REQUEST__KIND__JOB ? x->wait_s : 0,
 			 fn);
 }
 
@@ -81,7 +81,7 @@ static void note_wait(struct jsl_exchange *x)
 		jsl_http_set(x->req, "Preference-Applied", text);
 }
 
-static void reply_job(struct jsl_exchange *x, int status, const Store__JobView *view)
+static void answer_job(struct jsl_exchange *x, int status, const Store__JobView *view)
 {
 	char timing[JSL_ANSWER_TIMING_MAX];
 	struct jsl_outcome whole;
@@ -89,35 +89,35 @@ static void reply_job(struct jsl_exchange *x, int status, const Store__JobView *
 	jsl_outcome_of_store(&whole, view, view->whole);
 	if (jsl_answer_timing(&whole, timing))
 		jsl_http_set(x->req, "Server-Timing", timing);
-	jsl_exchange_reply(x, status, jsl_render_job(&whole));
+	jsl_exchange_answer(x, status, jsl_render_job(&whole));
 	jsl_outcome_deinit(&whole);
 }
 
 /* ---- a new job ---- */
 
-static void show_new(struct jsl_exchange *x, const Store__RpcReply *answer)
+static void show_new(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
-	bool ended = x->wait_s > 0 && jsl_render_has_ended(answer->jobs[0]);
+	bool ended = x->wait_s > 0 && jsl_render_has_ended(reply->jobs[0]);
 
 	note_wait(x);
-	reply_job(x, ended ? 200 : 202, answer->jobs[0]);
+	answer_job(x, ended ? 200 : 202, reply->jobs[0]);
 }
 
-static void show_accepted(struct jsl_exchange *x, const Store__RpcReply *answer)
+static void show_accepted(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
 	jsl_autorelease Store__JobView *view = jsl_store_unpack(
 		&store__job_view__descriptor, jsl_store_bytes(x->accepted));
 
-	(void)answer;
+	(void)reply;
 	if (view != NULL)
-		reply_job(x, 202, view);
+		answer_job(x, 202, view);
 	else
-		jsl_exchange_reply(x, 202, NULL);
+		jsl_exchange_answer(x, 202, NULL);
 }
 
-static void on_submitted(struct jsl_exchange *x, const Store__RpcReply *answer)
+static void on_submitted(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
-	const Store__JobView *view = answer->jobs[0];
+	const Store__JobView *view = reply->jobs[0];
 	char location[sizeof("/jobs/") + JSL_OUTCOME_ID_MAX] = "/jobs/";
 
 	/* A repeated request gets the job of the first one, with another id. */
@@ -126,13 +126,13 @@ static void on_submitted(struct jsl_exchange *x, const Store__RpcReply *answer)
 	jsl_hex(x->id, sizeof(x->id), location + strlen(location));
 	jsl_http_set(x->req, "Location", location);
 	if (x->events.wanted) {
-		jsl_events_send(x, answer);
+		jsl_events_send(x, reply);
 	} else if (x->wait_s == 0 || jsl_render_has_ended(view)) {
-		show_new(x, answer);
+		show_new(x, reply);
 	} else {
 		x->accepted = jsl_store_pack(&view->base);
-		x->refused = show_accepted;
-		ask_about_job(x, STORE__RPC_REQUEST__KIND__JOB, show_new);
+		x->on_refusal = show_accepted;
+		rpc_for_job(x, STORE__RPC_REQUEST__KIND__JOB, show_new);
 	}
 }
 
@@ -159,15 +159,15 @@ void jsl_api_submit(struct jsl_exchange *x, struct jsl_reader *r)
 	if (key != NULL)
 		JSL_STORE_SET(&q, idempotency,
 			      ((ProtobufCBinaryData){sizeof(hash), hash}));
-	jsl_exchange_ask(x, &q, 0, on_submitted);
+	jsl_exchange_rpc(x, &q, 0, on_submitted);
 }
 
 /* ---- a stored job ---- */
 
-static void show(struct jsl_exchange *x, const Store__RpcReply *answer)
+static void show(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
 	note_wait(x);
-	reply_job(x, 200, answer->jobs[0]);
+	answer_job(x, 200, reply->jobs[0]);
 }
 
 void jsl_api_job(struct jsl_exchange *x, struct jsl_reader *r)
@@ -177,61 +177,60 @@ void jsl_api_job(struct jsl_exchange *x, struct jsl_reader *r)
 	if (x->events.wanted)
 		jsl_events_watch(x);
 	else
-		ask_about_job(x, STORE__RPC_REQUEST__KIND__JOB, show);
+		rpc_for_job(x, STORE__RPC_REQUEST__KIND__JOB, show);
 }
 
 void jsl_api_cancel(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	if (read_id(x, r) && read_wishes(x, r))
-		ask_about_job(x, STORE__RPC_REQUEST__KIND__CANCEL,
-			      x->events.wanted ? jsl_events_send : show);
+		rpc_for_job(x, STORE__RPC_REQUEST__KIND__CANCEL,
+			    x->events.wanted ? jsl_events_send : show);
 }
 
-static void show_request(struct jsl_exchange *x, const Store__RpcReply *answer)
+static void show_request(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
-	jsl_exchange_reply(x, 200, jsl_render_request(answer->request));
+	jsl_exchange_answer(x, 200, jsl_render_request(reply->request));
 }
 
 void jsl_api_request(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	if (read_id(x, r))
-		ask_about_job(x, STORE__RPC_REQUEST__KIND__REQUEST, show_request);
+		rpc_for_job(x, STORE__RPC_REQUEST__KIND__REQUEST, show_request);
 }
 
 void jsl_api_delete_job(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	if (read_id(x, r))
-		ask_about_job(x, STORE__RPC_REQUEST__KIND__DELETE,
-			      jsl_exchange_no_content);
+		rpc_for_job(x, STORE__RPC_REQUEST__KIND__DELETE, jsl_exchange_no_content);
 }
 
 /* ---- lists ---- */
 
-static json_t *list_json(const Store__RpcReply *answer)
+static json_t *list_json(const Store__RpcReply *reply)
 {
 	json_t *o = json_object(), *jobs = json_array();
 
-	for (size_t i = 0; i < answer->n_jobs; i++)
-		jsl_json_append(&jobs, jsl_render_summary(answer->jobs[i]));
+	for (size_t i = 0; i < reply->n_jobs; i++)
+		jsl_json_append(&jobs, jsl_render_summary(reply->jobs[i]));
 	jsl_json_set(&o, "jobs", jobs);
 	jsl_json_set(&o, "next",
-		     answer->has_next ? jsl_json_integer(answer->next) : json_null());
+		     reply->has_next ? jsl_json_integer(reply->next) : json_null());
 	return o;
 }
 
-static void show_list(struct jsl_exchange *x, const Store__RpcReply *answer)
+static void show_list(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
 	note_wait(x);
-	jsl_exchange_reply(x, 200, list_json(answer));
+	jsl_exchange_answer(x, 200, list_json(reply));
 }
 
-static void show_since(struct jsl_exchange *x, const Store__RpcReply *answer)
+static void show_since(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
-	json_t *o = list_json(answer);
+	json_t *o = list_json(reply);
 
-	jsl_json_set(&o, "missed", json_boolean(answer->missed));
+	jsl_json_set(&o, "missed", json_boolean(reply->missed));
 	note_wait(x);
-	jsl_exchange_reply(x, 200, o);
+	jsl_exchange_answer(x, 200, o);
 }
 
 void jsl_api_list(struct jsl_exchange *x, struct jsl_reader *r)
@@ -246,5 +245,5 @@ void jsl_api_list(struct jsl_exchange *x, struct jsl_reader *r)
 	if (q.has_since && q.has_before)
 		jsl_reader_refuse(r, 400, "since cannot be given together with before");
 	else
-		jsl_exchange_ask(x, &q, x->wait_s, q.has_since ? show_since : show_list);
+		jsl_exchange_rpc(x, &q, x->wait_s, q.has_since ? show_since : show_list);
 }

@@ -56,27 +56,27 @@ static json_t *store(const Store__About *about)
 	return o;
 }
 
-static json_t *own_key(struct jsl_exchange *x, const Store__RpcReply *answer)
+static json_t *own_key(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
 	const Store__ApiKey *key = jsl_gateway__key(x->gateway, x->req);
 
-	if (answer->n_keys > 0)
-		return jsl_render_key(answer->keys[0]->key, answer->keys[0]);
+	if (reply->n_keys > 0)
+		return jsl_render_key(reply->keys[0]->key, reply->keys[0]);
 	return key != NULL ? jsl_render_key(key, NULL) : json_null();
 }
 
-static void show(struct jsl_exchange *x, const Store__RpcReply *answer)
+static void show(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
 	struct jsl_gateway *g = x->gateway;
 	struct jsl_election_leader leader = g->cluster.leader(g->cluster.arg);
 	Store__Limits bounds = jsl_gateway__bounds(g, x->req);
-	const Store__About *about = answer->about;
+	const Store__About *about = reply->about;
 	size_t n;
 	jsl_autofree struct jsl_node_info *infos = jsl_gateway__infos(g, &n);
 	json_t *o;
 
 	if (infos == NULL) {
-		jsl_exchange_reply(x, 503, NULL);
+		jsl_exchange_answer(x, 503, NULL);
 		return;
 	}
 	o = json_object();
@@ -88,21 +88,21 @@ static void show(struct jsl_exchange *x, const Store__RpcReply *answer)
 		     jsl_json_integer(g->body_max < JSL_EXCHANGE_BODY_MAX
 					      ? g->body_max
 					      : JSL_EXCHANGE_BODY_MAX));
-	jsl_json_set(&o, "key", own_key(x, answer));
+	jsl_json_set(&o, "key", own_key(x, reply));
 	jsl_json_set(&o, "queue", about != NULL ? queue(about) : json_null());
 	jsl_json_set(&o, "store", about != NULL ? store(about) : json_null());
 	jsl_json_set(&o, "leader",
 		     leader.epoch != 0 ? jsl_json_integer(leader.id) : json_null());
 	jsl_json_set(&o, "nodes", nodes(infos, n, about));
-	jsl_exchange_reply(x, 200, o);
+	jsl_exchange_answer(x, 200, o);
 }
 
-static void on_refused(struct jsl_exchange *x, const Store__RpcReply *answer)
+static void on_refused(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
-	if (answer->code == STORE__CODE__NO_KEY)
-		jsl_exchange_refuse(x, answer);
+	if (reply->code == STORE__CODE__NO_KEY)
+		jsl_exchange_refuse(x, reply);
 	else
-		show(x, answer);
+		show(x, reply);
 }
 
 void jsl_api_about(struct jsl_exchange *x, struct jsl_reader *r)
@@ -112,9 +112,9 @@ void jsl_api_about(struct jsl_exchange *x, struct jsl_reader *r)
 
 	(void)r;
 	q.kind = STORE__RPC_REQUEST__KIND__ABOUT;
-	x->refused = on_refused;
+	x->on_refusal = on_refused;
 	if (jsl_store_client_has_leader(x->gateway->store_client))
-		jsl_exchange_ask(x, &q, 0, show);
+		jsl_exchange_rpc(x, &q, 0, show);
 	else
 		show(x, &nothing);
 }

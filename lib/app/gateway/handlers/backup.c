@@ -36,9 +36,9 @@ static void send_piece(void *arg)
 		evbuffer_free(buf);
 }
 
-static void on_complete(struct jsl_exchange *x, const Store__RpcReply *answer)
+static void on_complete(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
-	(void)answer;
+	(void)reply;
 	x->backup.file = jsl_backup_copy_finish(&x->backup.copy, &x->backup.len);
 	if (x->backup.file == NULL) {
 		jsl_exchange_unavailable(x, "the gateway has no memory for the backup");
@@ -50,13 +50,13 @@ static void on_complete(struct jsl_exchange *x, const Store__RpcReply *answer)
 	send_piece(x);
 }
 
-/* A leader of 0.2 calls the question a bad request, but the client has done no wrong. */
-static void on_refused(struct jsl_exchange *x, const Store__RpcReply *answer)
+/* A leader of 0.2 calls this RPC a bad request, but the client has done no wrong. */
+static void on_refused(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
-	if (answer->code == STORE__CODE__BAD_REQUEST)
-		jsl_exchange_problem(x, 501, "too_old", answer->detail);
+	if (reply->code == STORE__CODE__BAD_REQUEST)
+		jsl_exchange_problem(x, 501, "too_old", reply->detail);
 	else
-		jsl_exchange_refuse(x, answer);
+		jsl_exchange_refuse(x, reply);
 }
 
 static size_t count_backups(struct jsl_gateway *g)
@@ -81,7 +81,7 @@ void jsl_api_backup(struct jsl_exchange *x, struct jsl_reader *r)
 	} else {
 		q.kind = STORE__RPC_REQUEST__KIND__BACKUP;
 		x->backup.wanted = true;
-		x->refused = on_refused;
-		jsl_exchange_ask(x, &q, 0, on_complete);
+		x->on_refusal = on_refused;
+		jsl_exchange_rpc(x, &q, 0, on_complete);
 	}
 }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * A job as Server-Sent Events (S11). The id of an event is the cursor after it,
- * STARTED.STDOUT.STDERR.CASES, so any gateway can continue from it. The next question is
- * asked when the client has taken the last answer: a stream holds one answer at most.
+ * STARTED.STDOUT.STDERR.CASES, so any gateway can continue from it. The next RPC is
+ * sent when the client has taken the last events: a stream holds one reply at most.
  */
 
 #include "config.h"
@@ -148,9 +148,9 @@ static void add_cases(struct batch *b, const Store__JobView *view)
 	}
 }
 
-static void add_all(struct batch *b, const Store__RpcReply *answer)
+static void add_all(struct batch *b, const Store__RpcReply *reply)
 {
-	const Store__JobView *view = answer->jobs[0];
+	const Store__JobView *view = reply->jobs[0];
 	struct jsl_events *e = b->events;
 	bool anew = view->job->started != e->started;
 
@@ -163,9 +163,9 @@ static void add_all(struct batch *b, const Store__RpcReply *answer)
 	e->over = jsl_render_has_ended(view);
 	if (view->job->with_cases) {
 		add_cases(b, view);
-	} else if (!e->over && answer->output != NULL && !anew) {
-		add_live(b, 0, answer->output->output);
-		add_live(b, 1, answer->output->error_output);
+	} else if (!e->over && reply->output != NULL && !anew) {
+		add_live(b, 0, reply->output->output);
+		add_live(b, 1, reply->output->error_output);
 	}
 	if (e->over)
 		add_end(b, view);
@@ -176,9 +176,9 @@ static void add_all(struct batch *b, const Store__RpcReply *answer)
 /* ---- the stream ---- */
 
 /* Without the event `end` the client reconnects, and then gets the problem document. */
-static void close_stream(struct jsl_exchange *x, const Store__RpcReply *answer)
+static void close_stream(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
-	(void)answer;
+	(void)reply;
 	jsl_http_stream_end(x->req);
 	jsl_exchange_free(x);
 }
@@ -188,30 +188,30 @@ static void on_taken(void *arg)
 	jsl_events_watch(arg);
 }
 
-void jsl_events_send(struct jsl_exchange *x, const Store__RpcReply *answer)
+void jsl_events_send(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
 	struct batch b = {.events = &x->events};
 
 	if (x->events.over) {
-		jsl_exchange_no_content(x, answer);
+		jsl_exchange_no_content(x, reply);
 		return;
 	}
 	if (!x->events.begun) {
 		x->events.begun = true;
-		x->refused = close_stream;
+		x->on_refusal = close_stream;
 		jsl_http_set(x->req, "X-Accel-Buffering", "no"); /* for nginx */
 		jsl_http_stream_begin(x->req, JSL_HTTP_EVENTS, on_taken);
 	}
 	b.out = evbuffer_new();
 	b.failed = b.out == NULL;
 	if (b.out != NULL) {
-		add_all(&b, answer);
+		add_all(&b, reply);
 		if (!b.failed)
 			jsl_http_stream_send(x->req, b.out);
 		evbuffer_free(b.out);
 	}
 	if (b.failed || x->events.over || x->gateway->draining)
-		close_stream(x, answer);
+		close_stream(x, reply);
 }
 
 void jsl_events_watch(struct jsl_exchange *x)
@@ -231,5 +231,5 @@ void jsl_events_watch(struct jsl_exchange *x)
 	q.kind = STORE__RPC_REQUEST__KIND__WATCH;
 	q.cursor = &cursor;
 	JSL_STORE_SET(&q, id, ((ProtobufCBinaryData){sizeof(x->id), x->id}));
-	jsl_exchange_ask(x, &q, e->begun ? IDLE_S : 0, jsl_events_send);
+	jsl_exchange_rpc(x, &q, e->begun ? IDLE_S : 0, jsl_events_send);
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * GET /health: the list of service/problems.h as JSON. The gateway asks no leader, so it
+ * GET /health: the list of daemon/problems.h as JSON. The gateway needs no leader, so it
  * also answers while the cluster is down.
  */
 
@@ -58,5 +58,6 @@ void jsl_api_health(struct jsl_exchange *x, struct jsl_reader *r)
 	jsl_json_set(&o, "leader", id_or_null(facts->leader));
 	jsl_json_set(&o, "voters", voters(facts));
 	jsl_json_set(&o, "problems", problems);
-	jsl_exchange_reply_as(x, status == JSL_HEALTH_DOWN ? 503 : 200, JSL_HTTP_JSON, o);
+	jsl_exchange_answer_as(x, status == JSL_HEALTH_DOWN ? 503 : 200, JSL_HTTP_JSON,
+			       o);
 }

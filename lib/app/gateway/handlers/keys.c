@@ -60,13 +60,13 @@ static bool check_name(struct jsl_exchange *x, struct jsl_reader *r)
 				 "the name of a key must be " JSL_FIELDS_NAME_RULE);
 }
 
-static void show_one(struct jsl_exchange *x, const Store__RpcReply *answer)
+static void show_one(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
-	json_t *o = jsl_render_key(answer->keys[0]->key, answer->keys[0]);
+	json_t *o = jsl_render_key(reply->keys[0]->key, reply->keys[0]);
 
-	if (answer->created)
+	if (reply->created)
 		jsl_json_set(&o, "secret", json_string(x->secret));
-	jsl_exchange_reply(x, answer->created ? 201 : 200, o);
+	jsl_exchange_answer(x, reply->created ? 201 : 200, o);
 }
 
 static bool read_key(struct jsl_exchange *x, struct jsl_reader *r, Store__ApiKey *key)
@@ -96,42 +96,44 @@ void jsl_api_put_key(struct jsl_exchange *x, struct jsl_reader *r)
 	JSL_STORE_SET(&key, hash, ((ProtobufCBinaryData){sizeof(hash), hash}));
 	q.kind = STORE__RPC_REQUEST__KIND__PUT_KEY;
 	q.key = &key;
-	jsl_exchange_ask(x, &q, 0, show_one);
+	jsl_exchange_rpc(x, &q, 0, show_one);
 }
 
-static void ask(struct jsl_exchange *x, Store__RpcRequest__Kind kind, jsl_exchange_fn fn)
+static void send_rpc(struct jsl_exchange *x, Store__RpcRequest__Kind kind,
+		     jsl_exchange_fn fn)
 {
 	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
 
 	q.kind = kind;
 	q.name = x->name[0] != '\0' ? x->name : NULL;
-	jsl_exchange_ask(x, &q, 0, fn);
+	jsl_exchange_rpc(x, &q, 0, fn);
 }
 
 void jsl_api_key(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	if (check_name(x, r))
-		ask(x, STORE__RPC_REQUEST__KIND__KEYS, show_one);
+		send_rpc(x, STORE__RPC_REQUEST__KIND__KEYS, show_one);
 }
 
-static void show_all(struct jsl_exchange *x, const Store__RpcReply *answer)
+static void show_all(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
 	json_t *keys = json_array();
 
-	for (size_t i = 0; i < answer->n_keys; i++)
+	for (size_t i = 0; i < reply->n_keys; i++)
 		jsl_json_append(&keys,
-				jsl_render_key(answer->keys[i]->key, answer->keys[i]));
-	jsl_exchange_reply(x, 200, json_pack("{s:o}", "keys", keys));
+				jsl_render_key(reply->keys[i]->key, reply->keys[i]));
+	jsl_exchange_answer(x, 200, json_pack("{s:o}", "keys", keys));
 }
 
 void jsl_api_keys(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	(void)r;
-	ask(x, STORE__RPC_REQUEST__KIND__KEYS, show_all);
+	send_rpc(x, STORE__RPC_REQUEST__KIND__KEYS, show_all);
 }
 
 void jsl_api_delete_key(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	if (check_name(x, r))
-		ask(x, STORE__RPC_REQUEST__KIND__DELETE_KEY, jsl_exchange_no_content);
+		send_rpc(x, STORE__RPC_REQUEST__KIND__DELETE_KEY,
+			 jsl_exchange_no_content);
 }
