@@ -28,7 +28,7 @@ lib/app/http         | base                                        | libc event 
 lib/app/daemon       | base store http                             | libc event
 lib/app/peer         | base store http daemon                      | libc event
 lib/app/gateway      | base store http daemon peer                 | libc event jansson openssl
-lib/app/client       | base store                                  | libc jansson curl
+lib/app/client       | base store                                  | libc jansson curl openssl
 bin                  | base daemon peer gateway client             | libc
 examples             |                                             | libc event
 TABLE

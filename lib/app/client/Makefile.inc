@@ -1,9 +1,9 @@
 # The parts of jsl-client.
 noinst_LTLIBRARIES += %D%/libjsl-client.la
 
-%C%_libjsl_client_la_CFLAGS = $(AM_CFLAGS) $(CURL_CFLAGS) $(JANSSON_CFLAGS)
+%C%_libjsl_client_la_CFLAGS = $(AM_CFLAGS) $(CRYPTO_CFLAGS) $(CURL_CFLAGS) $(JANSSON_CFLAGS)
 %C%_libjsl_client_la_LIBADD = lib/base/libjsl-base.la \
-	lib/app/store/backup/libjsl-backup.la $(CURL_LIBS) $(JANSSON_LIBS)
+	lib/app/store/backup/libjsl-backup.la $(CRYPTO_LIBS) $(CURL_LIBS) $(JANSSON_LIBS)
 %C%_libjsl_client_la_SOURCES = \
 	%D%/base64.c \
 	%D%/body.c %D%/body.h \

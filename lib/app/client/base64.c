@@ -6,70 +6,35 @@
 
 #include "config.h"
 
+#include <ctype.h>
 #include <errno.h>
-#include <stdlib.h>
+#include <openssl/evp.h>
 
 #include "app/client/client.h"
-#include "base/cleanup.h"
-
-static int digit(char c)
-{
-	if (c >= 'A' && c <= 'Z')
-		return c - 'A';
-	if (c >= 'a' && c <= 'z')
-		return c - 'a' + 26;
-	if (c >= '0' && c <= '9')
-		return c - '0' + 52;
-	if (c == '+')
-		return 62;
-	return c == '/' ? 63 : -1;
-}
 
 int client_base64_decode(const char *text, size_t len, char **ret_data, size_t *ret_len)
 {
-	size_t pad = 0, n = 0;
-	jsl_autofree char *data = malloc(len / 4 * 3 + 1);
+	size_t pad = 0;
 
-	if (data == NULL)
-		return -ENOMEM;
-	while (pad < 2 && pad < len && text[len - 1 - pad] == '=')
-		pad++;
 	if (len % 4 != 0)
 		return -EINVAL;
-	for (size_t i = 0; i < len; i += 4) {
-		uint32_t group = 0;
-
-		for (size_t j = i; j < i + 4; j++) {
-			int value = j >= len - pad ? 0 : digit(text[j]);
-
-			if (value < 0)
-				return -EINVAL;
-			group = group << 6 | (uint32_t)value;
-		}
-		data[n++] = (char)(group >> 16);
-		data[n++] = (char)(group >> 8);
-		data[n++] = (char)group;
-	}
-	*ret_len = n - pad;
-	*ret_data = jsl_steal(&data);
+	while (pad < 2 && pad < len && text[len - 1 - pad] == '=')
+		pad++;
+	/* OpenSSL would also accept white space at the ends, and '=' in the middle. */
+	for (size_t i = 0; i < len - pad; i++)
+		if (!isalnum((unsigned char)text[i]) && text[i] != '+' && text[i] != '/')
+			return -EINVAL;
+	*ret_data = client_alloc(len / 4 * 3 + 1);
+	*ret_len = len / 4 * 3 - pad;
+	EVP_DecodeBlock((unsigned char *)*ret_data, (const unsigned char *)text,
+			(int)len);
 	return 0;
 }
 
 char *client_base64_encode(const void *data, size_t len)
 {
-	static const char digits[] =
-		"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-	const unsigned char *bytes = data;
-	char *text = client_alloc(len / 3 * 4 + 5), *at = text;
+	char *text = client_alloc(len / 3 * 4 + 5);
 
-	for (size_t i = 0; i < len; i += 3) {
-		uint32_t group = 0;
-
-		for (size_t j = i; j < i + 3; j++)
-			group = group << 8 | (j < len ? bytes[j] : 0);
-		for (size_t j = 0; j < 4; j++)
-			*at++ = i + j <= len ? digits[group >> (18 - 6 * j) & 63] : '=';
-	}
-	*at = '\0';
+	EVP_EncodeBlock((unsigned char *)text, data, (int)len);
 	return text;
 }

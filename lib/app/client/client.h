@@ -221,11 +221,7 @@ const char *client_string(const json_t *object, const char *key, const char *oth
 /** Encode @data (of @len). The string is given. */
 char *client_base64_encode(const void *data, size_t len);
 
-/**
- * Decode @text (of @len) into *@ret_data (given).
- *
- * Returns 0; -EINVAL when it is not base64; -ENOMEM.
- */
+/** Decode @text (of @len) into *@ret_data (given). Returns 0, or -EINVAL. */
 int client_base64_decode(const char *text, size_t len, char **ret_data, size_t *ret_len);
 
 #endif

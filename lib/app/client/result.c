@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "app/client/api/http.h"
+#include "app/client/api/request.h"
 #include "base/cleanup.h"
 
 #define EXIT_SIGNAL_BASE 128 /* like a shell */
@@ -178,15 +178,9 @@ int client_result_print_rest(const struct client *c, const json_t *result,
 int client_result_print(const struct client *c, const struct client_reply *reply,
 			const char *path)
 {
-	/* Output may hold NUL bytes. */
-	json_t *result = json_loadb(reply->data, reply->len, JSON_ALLOW_NUL, NULL);
-	const char *status = json_string_value(json_object_get(result, "status"));
-	int code;
+	json_auto_t *result = client_reply_json(reply);
 
-	if (status != NULL)
-		code = client_result_print_rest(c, result, path, 0, 0);
-	else
-		code = client_reply_complain(c, reply);
-	json_decref(result);
-	return code;
+	if (client_string(result, "status", NULL) == NULL)
+		return client_reply_complain(c, reply);
+	return client_result_print_rest(c, result, path, 0, 0);
 }

@@ -23,25 +23,18 @@ struct transfer {
 	CURL *curl;
 	const struct client_request *req;
 	struct client_reply *reply;
+	struct curl_slist *headers;
 	curl_mime *form;
 	struct client_buffer kept; /* the reply owns its data */
 	time_t heard_s;		   /* when the last piece of the body was handled */
 	bool too_large;		   /* replaces the vague error text of libcurl */
 };
 
-static void easy_cleanup(CURL **curl)
-{
-	curl_easy_cleanup(*curl);
-}
-
-static void slist_free(struct curl_slist **list)
-{
-	curl_slist_free_all(*list);
-}
-
-static void form_free(struct transfer *t)
+static void transfer_deinit(struct transfer *t)
 {
 	curl_mime_free(t->form);
+	curl_slist_free_all(t->headers);
+	curl_easy_cleanup(t->curl);
 }
 
 static int keep(struct transfer *t, const char *data, size_t len)
@@ -94,8 +87,8 @@ static size_t on_body(char *data, size_t size, size_t n, void *arg)
 	return err == 0 ? len : 0;
 }
 
-/* Append "NAME: VALUE". Returns 0 or -1. The caller owns the list. */
-static int add_header(struct curl_slist **list, const char *name, const char *value)
+/* Append "NAME: VALUE". Returns 0 or -1. */
+static int add_header(struct transfer *t, const char *name, const char *value)
 {
 	char line[CLIENT_TOKEN_MAX + 64];
 	struct curl_slist *grown;
@@ -103,26 +96,25 @@ static int add_header(struct curl_slist **list, const char *name, const char *va
 
 	if (n < 0 || (size_t)n >= sizeof(line))
 		return -1;
-	grown = curl_slist_append(*list, line);
+	grown = curl_slist_append(t->headers, line);
 	if (grown == NULL)
 		return -1;
-	*list = grown;
+	t->headers = grown;
 	return 0;
 }
 
-static int set_body(struct transfer *t, struct curl_slist **list, const char *type,
-		    const void *data, size_t len)
+static int set_body(struct transfer *t, const char *type, const void *data, size_t len)
 {
 	curl_easy_setopt(t->curl, CURLOPT_POST, 1L);
 	curl_easy_setopt(t->curl, CURLOPT_POSTFIELDS, data);
 	curl_easy_setopt(t->curl, CURLOPT_POSTFIELDSIZE_LARGE, (curl_off_t)len);
-	return add_header(list, "Content-Type: ", type);
+	return add_header(t, "Content-Type: ", type);
 }
 
 /* ---- a request as a form ---- */
 
 /* The header for a limit such as wall_ms is JSL-Wall-Ms. */
-static int add_limit(struct curl_slist **list, const char *field, const json_t *value)
+static int add_limit(struct transfer *t, const char *field, const json_t *value)
 {
 	jsl_autofree char *line = client_format("JSL_%s: %lld", field,
 						(long long)json_integer_value(value));
@@ -131,7 +123,7 @@ static int add_limit(struct curl_slist **list, const char *field, const json_t *
 		at[0] = '-';
 		at[1] = (char)toupper((unsigned char)at[1]);
 	}
-	return add_header(list, line, "");
+	return add_header(t, line, "");
 }
 
 /* The name of @source, or NULL if a form would have to escape it. */
@@ -159,7 +151,7 @@ static int add_part(curl_mime *form, const char *name, const json_t *text,
 }
 
 /* A single source without arguments and input needs no parts: it is the body. */
-static int set_form(struct transfer *t, struct curl_slist **list)
+static int set_form(struct transfer *t)
 {
 	const json_t *sources = json_object_get(t->req->form, "sources");
 	const json_t *args = json_object_get(t->req->form, "args");
@@ -170,12 +162,12 @@ static int set_form(struct transfer *t, struct curl_slist **list)
 
 	json_object_foreach(limits, field, value)
 	{
-		r |= add_limit(list, field, value);
+		r |= add_limit(t, field, value);
 	}
 	if (json_array_size(sources) == 1 && args == NULL && input == NULL) {
 		value = json_object_get(json_array_get(sources, 0), "text");
-		return r | set_body(t, list, "text/x-java-source",
-				    json_string_value(value), json_string_length(value));
+		return r | set_body(t, "text/x-java-source", json_string_value(value),
+				    json_string_length(value));
 	}
 	t->form = curl_mime_init(t->curl);
 	for (size_t i = 0; i < json_array_size(sources); i++) {
@@ -193,44 +185,40 @@ static int set_form(struct transfer *t, struct curl_slist **list)
 
 /* ---- the transfer ---- */
 
-static int set_headers(struct transfer *t, const struct client *c,
-		       struct curl_slist **list)
+static int set_headers(struct transfer *t, const struct client *c)
 {
 	const struct client_request *req = t->req;
 
-	if (req->accept != NULL && add_header(list, "Accept: ", req->accept) != 0)
+	if (req->accept != NULL && add_header(t, "Accept: ", req->accept) != 0)
 		return -1;
-	if (c->token != NULL && add_header(list, "Authorization: Bearer ", c->token) != 0)
+	if (c->token != NULL && add_header(t, "Authorization: Bearer ", c->token) != 0)
 		return -1;
-	if (c->jdk != NULL && add_header(list, "JSL-JDK: ", c->jdk) != 0)
+	if (c->jdk != NULL && add_header(t, "JSL-JDK: ", c->jdk) != 0)
 		return -1;
 	for (size_t i = 0; i < req->n_headers; i++)
-		if (add_header(list, req->headers[i].name, req->headers[i].value) != 0)
+		if (add_header(t, req->headers[i].name, req->headers[i].value) != 0)
 			return -1;
 	/* Leave out "Expect: 100-continue" to save a round trip. */
 	if ((req->content_type != NULL || req->form != NULL) &&
-	    add_header(list, "Expect:", "") != 0)
+	    add_header(t, "Expect:", "") != 0)
 		return -1;
-	if (req->form != NULL && set_form(t, list) != 0)
+	if (req->form != NULL && set_form(t) != 0)
 		return -1;
 	if (req->content_type != NULL &&
-	    set_body(t, list, req->content_type, req->body, req->body_len) != 0)
+	    set_body(t, req->content_type, req->body, req->body_len) != 0)
 		return -1;
-	curl_easy_setopt(t->curl, CURLOPT_HTTPHEADER, *list);
+	curl_easy_setopt(t->curl, CURLOPT_HTTPHEADER, t->headers);
 	return 0;
 }
 
 static int set_url(CURL *curl, const struct client *c, const char *path)
 {
 	size_t len = strlen(c->gateway);
-	size_t size = len + strlen(path) + 1;
-	jsl_autofree char *url = malloc(size);
+	jsl_autofree char *url = NULL;
 
-	if (url == NULL)
-		return -1;
 	while (len > 0 && c->gateway[len - 1] == '/')
 		len--;
-	snprintf(url, size, "%.*s%s", (int)len, c->gateway, path);
+	url = client_format("%.*s%s", (int)len, c->gateway, path);
 	return curl_easy_setopt(curl, CURLOPT_URL, url) == CURLE_OK ? 0 : -1;
 }
 
@@ -280,16 +268,15 @@ static void note_for_retry(CURL *curl, struct client_reply *reply)
 int client_fetch(const struct client *c, const struct client_request *req,
 		 struct client_reply *ret_reply)
 {
-	__attribute__((cleanup(easy_cleanup))) CURL *curl = curl_easy_init();
-	__attribute__((cleanup(slist_free))) struct curl_slist *headers = NULL;
-	__attribute__((cleanup(form_free))) struct transfer t = {
+	CURL *curl = curl_easy_init();
+	__attribute__((cleanup(transfer_deinit))) struct transfer t = {
 		.curl = curl, .req = req, .reply = ret_reply};
 	char text[CURL_ERROR_SIZE] = "";
 	CURLcode code;
 
 	*ret_reply = (struct client_reply){0};
 	if (curl == NULL || keep(&t, "", 0) != 0 || set_url(curl, c, req->path) != 0 ||
-	    set_headers(&t, c, &headers) != 0) {
+	    set_headers(&t, c) != 0) {
 		set_error(ret_reply, "out of memory", "");
 		return -1;
 	}

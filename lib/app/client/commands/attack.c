@@ -16,7 +16,7 @@
 #include <sys/random.h>
 #include <time.h>
 
-#include "app/client/api/http.h"
+#include "app/client/api/request.h"
 #include "app/client/hostile_case.h"
 #include "base/cleanup.h"
 #include "base/clock.h"
@@ -64,7 +64,7 @@ static json_t *send_case(struct attack *a, const struct hostile_case *it)
 		(void)client_reply_complain(a->c, &reply);
 		return NULL;
 	}
-	result = json_loadb(reply.data, reply.len, JSON_ALLOW_NUL, NULL);
+	result = client_reply_json(&reply);
 	if (json_is_string(json_object_get(result, "status")))
 		return result;
 	json_decref(result);
@@ -152,14 +152,12 @@ static int is_unharmed(struct attack *a)
 				    .source = (char *)harmless,
 				    .len = sizeof(harmless) - 1};
 	long long start_ms = now_ms(), took_ms;
-	json_t *result = send_case(a, &fine);
-	int right = result == NULL ? -1 : is_right(&fine, result);
+	json_auto_t *result = send_case(a, &fine);
 
 	took_ms = now_ms() - start_ms;
 	if (took_ms > a->slowest_ms)
 		a->slowest_ms = took_ms;
-	json_decref(result);
-	return right;
+	return result == NULL ? -1 : is_right(&fine, result);
 }
 
 /* Returns 0, or -1 if there was no answer. */
@@ -167,7 +165,7 @@ static int attack_with(struct attack *a, const struct hostile_case *it)
 {
 	char expected[SHOWN_MAX], got[SHOWN_MAX], ms[16];
 	long long start_ms = now_ms(), took_ms;
-	json_t *result = send_case(a, it);
+	json_auto_t *result = send_case(a, it);
 	const char *plain = json_string_value(result);
 	bool right = result != NULL && is_right(it, result);
 	bool in_time = result != NULL && are_in_time(it, result);
@@ -182,7 +180,6 @@ static int attack_with(struct attack *a, const struct hostile_case *it)
 		 plain != NULL ? plain : client_string(result, "status", ""),
 		 client_string(result, "message", ""),
 		 *it->output != '\0' ? client_string(result, "stdout", "") : "");
-	json_decref(result);
 	if (unharmed < 0)
 		return -1;
 	a->n++;
@@ -205,16 +202,11 @@ static int is_java(const struct dirent *entry)
 
 static int attack_file(struct attack *a, const char *dir, const char *name)
 {
-	jsl_autofree char *path = NULL;
-	struct hostile_case it = {0};
-	const char *wrong;
+	jsl_autofree char *path = client_format("%s/%s", dir, name);
+	struct hostile_case it;
+	const char *wrong = hostile_case_init(&it, path);
 	int r = CLIENT_EXIT_USAGE;
 
-	if (asprintf(&path, "%s/%s", dir, name) < 0) {
-		path = NULL;
-		return r;
-	}
-	wrong = hostile_case_init(&it, path);
 	if (wrong != NULL)
 		client_complain("%s: %s", path, wrong);
 	else
@@ -226,11 +218,9 @@ static int attack_file(struct attack *a, const char *dir, const char *name)
 /* The live nodes (given), or NULL after a line on stderr. */
 static json_t *list_nodes(const struct client *c)
 {
-	json_t *info = client_cluster_info(c);
-	json_t *nodes = json_incref(json_object_get(info, "nodes"));
+	json_auto_t *info = client_cluster_info(c);
 
-	json_decref(info);
-	return nodes;
+	return json_incref(json_object_get(info, "nodes"));
 }
 
 static bool has_node(const json_t *nodes, const json_t *id)
@@ -244,7 +234,7 @@ static bool has_node(const json_t *nodes, const json_t *id)
 /* Check that the nodes of the start are still alive. Returns 0 or an exit code. */
 static int check_nodes(const struct attack *a)
 {
-	json_t *nodes = list_nodes(a->c);
+	json_auto_t *nodes = list_nodes(a->c);
 	char text[CLIENT_ID_MAX];
 	int r = nodes == NULL ? CLIENT_EXIT_CLUSTER : 0;
 
@@ -256,7 +246,6 @@ static int check_nodes(const struct attack *a)
 		printf("node %s is not alive any more\n", client_id_text(id, text));
 		r = EXIT_FAILURE;
 	}
-	json_decref(nodes);
 	return r;
 }
 

@@ -26,13 +26,11 @@ const char *client_id_text(const json_t *id, char text[CLIENT_ID_MAX])
 
 static void print_node(struct client_out *out, const json_t *node)
 {
-	const char *role = json_string_value(json_object_get(node, "role"));
-	const char *address = json_string_value(json_object_get(node, "address"));
 	char line[256], id[CLIENT_ID_MAX];
 
 	snprintf(line, sizeof(line), "%20s  %-9s  %s%s\n",
 		 client_id_text(json_object_get(node, "id"), id),
-		 role != NULL ? role : "?", address != NULL ? address : "?",
+		 client_string(node, "role", "?"), client_string(node, "address", "?"),
 		 json_is_true(json_object_get(node, "unfit")) ? "  unfit" : "");
 	print_line(out, line);
 }
