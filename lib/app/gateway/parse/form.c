@@ -6,7 +6,7 @@
 
 #include "config.h"
 
-#include <assert.h>
+#include <openssl/crypto.h>
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
@@ -55,14 +55,6 @@ bool jsl_form_is_path(struct jsl_bytes name)
 	}
 }
 
-static int hex_digit(char c)
-{
-	static const char digits[] = "0123456789abcdef0123456789ABCDEF";
-	const char *at = c != '\0' ? strchr(digits, c) : NULL;
-
-	return at != NULL ? (int)((at - digits) % 16) : -1;
-}
-
 /*
  * Decode "UTF-8'en'caf%C3%A9" (RFC 8187) to @name. Returns the length, or -1 if it is
  * malformed, too long or in another charset.
@@ -83,8 +75,8 @@ static int decode(struct jsl_bytes value, char name[JSL_FORM_NAME_MAX + 1])
 		char c = *at;
 
 		if (c == '%') {
-			int high = end - at > 2 ? hex_digit(at[1]) : -1;
-			int low = high >= 0 ? hex_digit(at[2]) : -1;
+			int high = end - at > 2 ? OPENSSL_hexchar2int(at[1]) : -1;
+			int low = high >= 0 ? OPENSSL_hexchar2int(at[2]) : -1;
 
 			if (low < 0)
 				return -1;
