@@ -3,10 +3,6 @@
  * jsl-gateway: the HTTP side of a cluster; with --dev a whole cluster in one process.
  */
 
-#include <inttypes.h>
-#include <stdio.h>
-#include <stdlib.h>
-
 #include "app/gateway/dev.h"
 #include "app/gateway/node.h"
 
@@ -48,49 +44,30 @@ static void leave(struct daemon *d)
 	gateway_node_leave(&g->gateway);
 }
 
-static int serve(struct gateway_daemon *g, const struct options *o,
-		 const struct jsl_conf *conf, const struct jsl_conf_node *self)
-{
-	size_t n;
-	struct jsl_node_peer *peers = daemon_peers(conf, &n);
-	struct daemon_paths paths;
-	char name[32];
-	int r = 1;
-
-	snprintf(name, sizeof(name), "gateway-%" PRIu64, self->id);
-	if (peers == NULL)
-		(void)daemon_fail(program.name, "out of memory");
-	else if (daemon_paths(&paths, program.name, o) == 0 &&
-		 daemon_node_init(&g->node, &g->daemon, name, self->id, paths.log, conf,
-				  o->verbose) == 0 &&
-		 gateway_node_init(&g->gateway, &g->node, conf, self, peers, n,
-				   paths.data) == 0)
-		r = daemon_run(&g->daemon);
-	gateway_node_deinit(&g->gateway);
-	daemon_node_deinit(&g->node);
-	free(peers);
-	return r;
-}
-
 static int run(const struct options *o, const struct jsl_conf *conf)
 {
-	char errmsg[JSL_CONF_ERRMSG_MAX];
-	const struct jsl_conf_node *self;
-	struct gateway_daemon g = {0};
-	int r = 1;
+	struct gateway_daemon g = {
+		.daemon = {.program = program.name,
+			   .options = o,
+			   .conf = conf,
+			   .leave = leave},
+	};
+	struct jsl_node_opts opts;
+	int r = daemon_init_configured(&g.daemon, &g.node, true);
 
-	if (jsl_conf_pick(conf, true, o->id, &self, errmsg, sizeof(errmsg)) < 0)
-		return daemon_fail(program.name, "%s", errmsg);
-	if (daemon_init(&g.daemon, program.name, leave) == 0 &&
-	    daemon_secrets(&g.daemon, conf->cluster.secret_file) == 0)
-		r = serve(&g, o, conf, self);
+	if (r == 0) {
+		daemon_node_opts(&g.node, &opts);
+		r = gateway_node_init(&g.gateway, &g.node, &opts);
+	}
+	if (r == 0)
+		r = daemon_run(&g.daemon);
+	gateway_node_deinit(&g.gateway);
 	daemon_deinit(&g.daemon);
 	return r;
 }
 
 int main(int argc, char **argv)
 {
-	char errmsg[JSL_CONF_ERRMSG_MAX];
 	struct jsl_conf *conf;
 	struct options o;
 	int r = options_parse(&program, argc, argv, &o);
@@ -109,9 +86,8 @@ int main(int argc, char **argv)
 				     "address is in the configuration");
 	if (o.dev)
 		return dev_run(&program, &o);
-	if (jsl_conf_load(&conf, o.config, errmsg, sizeof(errmsg)) < 0)
-		return daemon_fail(program.name, "%s", errmsg);
-	r = run(&o, conf);
+	conf = daemon_load_conf(program.name, o.config);
+	r = conf != NULL ? run(&o, conf) : 1;
 	jsl_conf_free(conf);
 	return r;
 }

@@ -66,17 +66,6 @@ static int check_usage(const struct options *o)
 	return 0;
 }
 
-static int load(const struct options *o, struct jsl_conf **ret_conf, struct join *ret_j)
-{
-	char errmsg[JSL_CONF_ERRMSG_MAX];
-
-	if (o->n_join > 0)
-		return join_conf(ret_j, ret_conf, program.name, o);
-	if (jsl_conf_load(ret_conf, o->config, errmsg, sizeof(errmsg)) < 0)
-		return daemon_fail(program.name, "%s", errmsg);
-	return 0;
-}
-
 int main(int argc, char **argv)
 {
 	struct join join = {0};
@@ -89,12 +78,17 @@ int main(int argc, char **argv)
 	if (o.check && o.restore == NULL)
 		return java_check(&program, &o);
 	r = check_usage(&o);
-	if (r == 0)
-		r = load(&o, &conf, &join);
 	if (r != 0)
 		return r;
-	r = o.restore != NULL ? peer_restore(program.name, &o, conf)
-			      : peer_run(program.name, &o, conf, &join);
+	conf = daemon_load_conf(program.name, o.config);
+	if (conf == NULL)
+		return 1;
+	if (o.restore != NULL)
+		r = peer_restore(program.name, &o, conf);
+	else if (o.n_join > 0 && join_conf(&join, conf, program.name, &o) != 0)
+		r = 1;
+	else
+		r = peer_run(program.name, &o, conf, &join);
 	jsl_conf_free(conf);
 	return r;
 }

@@ -181,14 +181,15 @@ static int take_key(struct jsl_conf *conf, const struct jsl_conf__items *items,
 	return jsl_conf__set(key, object_of(conf, s), item, err);
 }
 
-static unsigned int line_of(const struct jsl_conf__items *items, const char *section,
-			    const char *name)
+/* The line of @key in a top-level section, or @unset if the file lacks the key. */
+static unsigned int key_line(const struct jsl_conf__items *items, const char *section,
+			     const char *title, const char *key, unsigned int unset)
 {
-	size_t at = jsl_conf__find(items, JSL_CONF__ROOT, section, "");
+	size_t at = jsl_conf__find(items, JSL_CONF__ROOT, section, title);
 
 	if (at != JSL_CONF__ROOT)
-		at = jsl_conf__find(items, at, name, NULL);
-	return at != JSL_CONF__ROOT ? items->list[at].line : 1;
+		at = jsl_conf__find(items, at, key, NULL);
+	return at != JSL_CONF__ROOT ? items->list[at].line : unset;
 }
 
 static unsigned int node_line(const struct jsl_conf__items *items,
@@ -196,22 +197,17 @@ static unsigned int node_line(const struct jsl_conf__items *items,
 			      const char *key)
 {
 	char id[24];
-	size_t at;
 
 	snprintf(id, sizeof(id), "%llu", (unsigned long long)node->id);
-	at = jsl_conf__find(items, JSL_CONF__ROOT, kind, id);
-	if (at != JSL_CONF__ROOT)
-		at = jsl_conf__find(items, at, key, NULL);
-	return at != JSL_CONF__ROOT ? items->list[at].line : node->line;
+	return key_line(items, kind, id, key, node->line);
 }
 
-/* Peers and gateways as one list, peers first. */
 static size_t n_nodes(const struct jsl_conf *conf)
 {
 	return conf->n_peers + conf->n_gateways;
 }
 
-static struct jsl_conf_node *node_at(struct jsl_conf *conf, size_t i)
+struct jsl_conf_node *jsl_conf_node_at(const struct jsl_conf *conf, size_t i)
 {
 	return i < conf->n_peers ? &conf->peers[i] : &conf->gateways[i - conf->n_peers];
 }
@@ -270,7 +266,8 @@ static bool on_one_machine(const struct jsl_conf_node *a, const struct jsl_conf_
 static int check_pair(struct jsl_conf *conf, size_t i, size_t j,
 		      const struct jsl_conf__items *items, struct jsl_conf__error *err)
 {
-	const struct jsl_conf_node *a = node_at(conf, i), *b = node_at(conf, j);
+	const struct jsl_conf_node *a = jsl_conf_node_at(conf, i),
+				   *b = jsl_conf_node_at(conf, j);
 	const struct jsl_addr *theirs[] = {&a->addr, &a->http};
 	const struct jsl_addr *ours[] = {&b->addr, &b->http};
 	char text[JSL_ADDR_STR_MAX];
@@ -318,7 +315,7 @@ static int check_listen(const struct jsl_conf *conf, const struct jsl_conf_node 
 static int check_open(struct jsl_conf *conf, size_t i,
 		      const struct jsl_conf__items *items, struct jsl_conf__error *err)
 {
-	const struct jsl_conf_node *node = node_at(conf, i);
+	const struct jsl_conf_node *node = jsl_conf_node_at(conf, i);
 	const char *kind = kind_at(conf, i);
 	char text[JSL_ADDR_STR_MAX];
 
@@ -357,15 +354,15 @@ static int check_nodes(struct jsl_conf *conf, const struct jsl_conf__items *item
 	int r = 0;
 
 	for (size_t i = 0; r == 0 && i < n_nodes(conf); i++)
-		r = fill_http(node_at(conf, i), kind_at(conf, i), items, err);
+		r = fill_http(jsl_conf_node_at(conf, i), kind_at(conf, i), items, err);
 	for (size_t j = 0; r == 0 && j < n_nodes(conf); j++) {
 		for (size_t i = 0; r == 0 && i < j; i++)
 			r = check_pair(conf, i, j, items, err);
 		if (r == 0)
 			r = check_open(conf, j, items, err);
 		if (r == 0)
-			r = check_listen(conf, node_at(conf, j), kind_at(conf, j), items,
-					 err);
+			r = check_listen(conf, jsl_conf_node_at(conf, j),
+					 kind_at(conf, j), items, err);
 	}
 	if (r < 0)
 		return r;
@@ -401,32 +398,23 @@ static int check_jdks(const struct jsl_conf *conf, const struct jsl_conf__items 
 	return 0;
 }
 
-static bool is_set(const struct jsl_conf__items *items, const char *section,
-		   const char *name)
-{
-	size_t at = jsl_conf__find(items, JSL_CONF__ROOT, section, "");
-
-	return at != JSL_CONF__ROOT &&
-	       jsl_conf__find(items, at, name, NULL) != JSL_CONF__ROOT;
-}
-
 static int check_election(struct jsl_conf *conf, const struct jsl_conf__items *items,
 			  struct jsl_conf__error *err)
 {
 	if (conf->election.lease_ms < 3 * conf->election.heartbeat_ms)
 		return jsl_conf__fail(
-			err, line_of(items, "election", "lease-ms"),
+			err, key_line(items, "election", "", "lease-ms", 1),
 			"lease-ms = %llu: must be at least 3 x heartbeat-ms, which is "
 			"%llu",
 			(unsigned long long)conf->election.lease_ms,
 			(unsigned long long)conf->election.heartbeat_ms);
 	/* R18: a lease that the operator has chosen stays as it is. */
-	if (is_set(items, "election", "lease-ms") &&
-	    !is_set(items, "election", "lease-max-ms"))
+	if (key_line(items, "election", "", "lease-ms", 0) != 0 &&
+	    key_line(items, "election", "", "lease-max-ms", 0) == 0)
 		conf->election.lease_max_ms = conf->election.lease_ms;
 	if (conf->election.lease_max_ms < conf->election.lease_ms)
 		return jsl_conf__fail(
-			err, line_of(items, "election", "lease-max-ms"),
+			err, key_line(items, "election", "", "lease-max-ms", 1),
 			"lease-max-ms = %llu: must be at least lease-ms, which is %llu",
 			(unsigned long long)conf->election.lease_max_ms,
 			(unsigned long long)conf->election.lease_ms);
@@ -442,11 +430,12 @@ static int check(struct jsl_conf *conf, const struct jsl_conf__items *items,
 	if (check_election(conf, items, err) < 0)
 		return -EINVAL;
 	if (conf->gossip.probe_timeout_ms >= conf->gossip.probe_interval_ms)
-		return jsl_conf__fail(err, line_of(items, "gossip", "probe-timeout-ms"),
-				      "probe-timeout-ms = %llu: must be less than "
-				      "probe-interval-ms, which is %llu",
-				      (unsigned long long)conf->gossip.probe_timeout_ms,
-				      (unsigned long long)conf->gossip.probe_interval_ms);
+		return jsl_conf__fail(
+			err, key_line(items, "gossip", "", "probe-timeout-ms", 1),
+			"probe-timeout-ms = %llu: must be less than "
+			"probe-interval-ms, which is %llu",
+			(unsigned long long)conf->gossip.probe_timeout_ms,
+			(unsigned long long)conf->gossip.probe_interval_ms);
 	if (check_jdks(conf, items, err) < 0)
 		return -EINVAL;
 	return check_nodes(conf, items, err);
@@ -495,7 +484,8 @@ int jsl_conf_load(struct jsl_conf **ret_conf, const char *path, char *errmsg,
 	int r = -ENOMEM;
 
 	if (conf != NULL)
-		r = jsl_conf__read_file(path, JSL_CONF_BYTES_MAX, &text, &len, &err);
+		r = jsl_conf__read_file(path, false, JSL_CONF_BYTES_MAX, &text, &len,
+					&err);
 	if (r == 0)
 		r = jsl_conf__parse(text, len, &items, &err);
 	if (r == 0)

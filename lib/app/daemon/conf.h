@@ -124,6 +124,9 @@ void jsl_conf_free(struct jsl_conf *conf);
 /** Remove all nodes from @conf. */
 void jsl_conf_drop_nodes(struct jsl_conf *conf);
 
+/** The node @i of all peers and gateways, peers first. */
+struct jsl_conf_node *jsl_conf_node_at(const struct jsl_conf *conf, size_t i);
+
 /**
  * Find the peer @id, or with @gateway the gateway @id. *@ret_node is borrowed.
  *

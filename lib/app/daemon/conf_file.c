@@ -19,14 +19,14 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "base/cleanup.h"
 #include "app/daemon/conf_int.h"
 #include "app/http/http.h"
+#include "base/cleanup.h"
+#include "base/utf8.h"
 
 static_assert(JSL_NODE_SECRETS_MAX <= JSL_HTTP_TOKENS_MAX &&
 		      JSL_CONF_TOKEN_MAX <= JSL_HTTP_TOKEN_MAX,
 	      "the server has room for every file of tokens");
-#include "base/utf8.h"
 
 static int read_all(const char *path, bool private, size_t max, char **ret_text,
 		    size_t *ret_len)
@@ -107,9 +107,8 @@ int jsl_conf__decode(char **text, size_t *len, struct jsl_conf__error *err)
 	return 0;
 }
 
-/* Read the file as text. On error *@ret_text may be set all the same. */
-static int read_text(const char *path, bool private, size_t max, char **ret_text,
-		     size_t *ret_len, struct jsl_conf__error *err)
+int jsl_conf__read_file(const char *path, bool private, size_t max, char **ret_text,
+			size_t *ret_len, struct jsl_conf__error *err)
 {
 	int r = read_all(path, private, max, ret_text, ret_len);
 
@@ -127,12 +126,6 @@ static int read_text(const char *path, bool private, size_t max, char **ret_text
 	else
 		jsl_conf__fail(err, 0, "cannot be read: %s", strerror(-r));
 	return r;
-}
-
-int jsl_conf__read_file(const char *path, size_t max, char **ret_text, size_t *ret_len,
-			struct jsl_conf__error *err)
-{
-	return read_text(path, false, max, ret_text, ret_len, err);
 }
 
 /* All that is allowed, and room for comments. */
@@ -200,7 +193,8 @@ static int read_lines(struct jsl_conf_secrets *ret_s, const struct kind *kind,
 {
 	struct jsl_conf__error err = {.path = path, .text = errmsg, .size = errmsg_size};
 	struct jsl_conf_secrets s = {0};
-	int r = read_text(path, kind->private, SECRETS_FILE_MAX, &s.text, &s.len, &err);
+	int r = jsl_conf__read_file(path, kind->private, SECRETS_FILE_MAX, &s.text,
+				    &s.len, &err);
 
 	if (r == 0 && strlen(s.text) != s.len)
 		r = jsl_conf__fail(&err, 0,

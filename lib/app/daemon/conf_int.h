@@ -48,13 +48,13 @@ __attribute__((format(printf, 3, 4))) int
 jsl_conf__fail(struct jsl_conf__error *err, unsigned int line, const char *fmt, ...);
 
 /**
- * Read a regular file of at most @max bytes. *@ret_text is given and has a NUL
- * behind its *@ret_len bytes.
+ * Read a regular file of at most @max bytes as text. Only its owner may have access to a
+ * @private file. *@ret_text (given, also on error) has a NUL behind its *@ret_len bytes.
  *
  * Returns 0, -errno (with a line in @err), -ENOMEM.
  */
-int jsl_conf__read_file(const char *path, size_t max, char **ret_text, size_t *ret_len,
-			struct jsl_conf__error *err);
+int jsl_conf__read_file(const char *path, bool private, size_t max, char **ret_text,
+			size_t *ret_len, struct jsl_conf__error *err);
 
 /**
  * Turn the *@len bytes of a file at *@text (and a NUL) into UTF-8 without a byte-order

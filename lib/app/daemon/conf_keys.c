@@ -50,10 +50,6 @@
 #define ADDR(name_, field) \
 	{.name = name_, .kind = JSL_CONF__ADDR, .offset = offsetof(OBJ, field)}
 #define HOST(name_) {.name = name_, .kind = JSL_CONF__HOST}
-#define END        \
-	{          \
-		0, \
-	}
 
 #define PATH_BYTES 4095
 #define NAME_BYTES 253
@@ -88,7 +84,7 @@ static const struct jsl_conf__key peer_keys[] = {
 	BOOL("vote", vote, 1),
 	BOOL("open", open, 0),
 	STR("token-file", token_file, PATH_BYTES, NULL),
-	END,
+	{0},
 };
 static const struct jsl_conf__key gateway_keys[] = {
 	HOST("address"),
@@ -101,7 +97,7 @@ static const struct jsl_conf__key gateway_keys[] = {
 	STR("tls-key", tls_key, PATH_BYTES, NULL),
 	BOOL("page", page, 1),
 	LIST("origins", origins, JSL_HTTP_ORIGINS_MAX, jsl_http_check_origin),
-	END,
+	{0},
 };
 #undef OBJ
 
@@ -109,7 +105,7 @@ static const struct jsl_conf__key gateway_keys[] = {
 static const struct jsl_conf__key jdk_keys[] = {
 	STR("home", home, PATH_BYTES, NULL),
 	BOOL("preview", preview, 0),
-	END,
+	{0},
 };
 #undef OBJ
 
@@ -118,7 +114,7 @@ static const struct jsl_conf__key cluster_keys[] = {
 	STR("name", cluster.name, 64, "jsl"),
 	STR("secret-file", cluster.secret_file, PATH_BYTES, NULL),
 	BOOL("bootstrap", cluster.bootstrap, 1),
-	END,
+	{0},
 };
 /* The returned string and the written output must fit into one result, together with its
  * other fields. Otherwise a program could produce a result that cannot be delivered. */
@@ -133,14 +129,14 @@ static const struct jsl_conf__key election_keys[] = {
 	U64("finalize-ms", election.finalize_ms, 1, 60000, 50),
 	U64("prepare-ms", election.prepare_ms, 1, 60000, 200),
 	WORD("trust-refused", election.trust_refused, trust_words, JSL_CONF_TRUST_AUTO),
-	END,
+	{0},
 };
 static const struct jsl_conf__key gossip_keys[] = {
 	U64("probe-interval-ms", gossip.probe_interval_ms, 2, 600000, 1000),
 	U64("probe-timeout-ms", gossip.probe_timeout_ms, 1, 600000, 500),
 	U32("suspicion-mult", gossip.suspicion_mult, 1, 100, 4),
 	U64("cleanup-ms", gossip.cleanup_ms, 1, DAY_MS, 30000),
-	END,
+	{0},
 };
 static const struct jsl_conf__key queue_keys[] = {
 	U32("max-jobs", queue.max_jobs, 1, 10000000, 10000),
@@ -151,7 +147,7 @@ static const struct jsl_conf__key queue_keys[] = {
 	U64("drain-ms", queue.drain_ms, 1, DAY_MS, 10000),
 	U64("result-keep-ms", queue.result_keep_ms, 1, DAY_MS, 600000),
 	WORD("policy", queue.policy, policy_words, JSL_QUEUE_ROUND_ROBIN),
-	END,
+	{0},
 };
 static const struct jsl_conf__key runner_keys[] = {
 	U32("slots", runner.slots, 0, 4096, 0),
@@ -170,29 +166,29 @@ static const struct jsl_conf__key runner_keys[] = {
 	WORD("isolation", runner.isolation, isolation_words, JSL_ISOLATION_SANDBOX),
 	WORD("cgroup", runner.cgroup, cgroup_words, JSL_CGROUP_AUTO),
 	BOOL("archive", runner.archive, 1),
-	END,
+	{0},
 };
 static const struct jsl_conf__key limits_keys[] = {
 	U32("body-kb", gateway.body_kb, 1, 49152, 4096),
 	U64("queue-wait-ms", gateway.queue_wait_ms, 1, DAY_MS, 60000),
 	U32("connections", gateway.connections, 1, 1000000, 1000),
 	U64("request-ms", gateway.request_ms, 1, DAY_MS, 30000),
-	END,
+	{0},
 };
 static const struct jsl_conf__key log_keys[] = {
 	U32("size-mb", log.size_mb, 1, 1048576, 16),
 	U32("keep", log.keep, 1, 1000, 4),
-	END,
+	{0},
 };
 static const struct jsl_conf__key jobs_keys[] = {
 	U32("journal-mb", jobs.journal_mb, 1, 1000, 256),
 	U32("keep-ms", jobs.keep_ms, 0, 604800000, 86400000),
-	END,
+	{0},
 };
 static const struct jsl_conf__key cache_keys[] = {
 	U32("size-mb", cache.size_mb, 1, 1048576, 64),
 	BOOL("invalidate-on-leader-change", cache.invalidate_on_leader_change, 1),
-	END,
+	{0},
 };
 #undef OBJ
 

@@ -38,6 +38,18 @@ int daemon_fail(const char *program, const char *fmt, ...)
 	return EXIT_FAILURE;
 }
 
+struct jsl_conf *daemon_load_conf(const char *program, const char *path)
+{
+	char errmsg[JSL_CONF_ERRMSG_MAX] = "out of memory";
+	struct jsl_conf *conf = path == NULL ? jsl_conf_new() : NULL;
+
+	if (path != NULL)
+		(void)jsl_conf_load(&conf, path, errmsg, sizeof(errmsg));
+	if (conf == NULL)
+		(void)daemon_fail(program, "%s", errmsg);
+	return conf;
+}
+
 /* The first signal makes the nodes leave. The second one ends the process at once. */
 static void stop_signal(evutil_socket_t fd, short what, void *arg)
 {
@@ -57,18 +69,19 @@ static void stop_signal(evutil_socket_t fd, short what, void *arg)
 /* If the file cannot be used, the nodes keep their secrets. */
 static void reload_secrets(struct daemon *d, struct daemon_node *n)
 {
+	const char *path = d->conf->cluster.secret_file;
 	char text[JSL_CONF_ERRMSG_MAX];
 	struct jsl_conf_secrets s;
 	int r;
 
-	if (d->secret_file == NULL || n->node == NULL)
+	if (path == NULL || n->node == NULL)
 		return;
-	if (jsl_conf_read_secrets(&s, d->secret_file, text, sizeof(text)) < 0) {
+	if (jsl_conf_read_secrets(&s, path, text, sizeof(text)) < 0) {
 		daemon_log(n, JSL_LOG_ERROR, text);
 		return;
 	}
 	r = jsl_node_set_secrets(n->node, s.items, s.n);
-	snprintf(text, sizeof(text), "%s: %s, %zu accepted", d->secret_file,
+	snprintf(text, sizeof(text), "%s: %s, %zu accepted", path,
 		 r == 0 ? "read anew" : jsl_strerror(r), s.n);
 	jsl_conf_secrets_deinit(&s);
 	daemon_log(n, r == 0 ? JSL_LOG_INFO : JSL_LOG_ERROR, text);
@@ -86,17 +99,6 @@ static void reload_signal(evutil_socket_t fd, short what, void *arg)
 		if (n->on_reload != NULL)
 			n->on_reload(n);
 	}
-}
-
-int daemon_secrets(struct daemon *d, const char *path)
-{
-	char errmsg[JSL_CONF_ERRMSG_MAX] = "out of memory";
-
-	d->secret_file = path;
-	if (path != NULL &&
-	    jsl_conf_read_secrets(&d->secrets, path, errmsg, sizeof(errmsg)) < 0)
-		return daemon_fail(d->program, "%s", errmsg);
-	return 0;
 }
 
 /* Leases are in milliseconds, so the timers of the loop must be precise. */
@@ -124,35 +126,67 @@ static void raise_descriptors(void)
 	(void)setrlimit(RLIMIT_NOFILE, &limit);
 }
 
-int daemon_init(struct daemon *d, const char *program, void (*leave)(struct daemon *d))
+int daemon_init(struct daemon *d)
 {
 	static const int signals[3] = {SIGTERM, SIGINT, SIGHUP};
 
-	*d = (struct daemon){.program = program, .leave = leave};
 	signal(SIGPIPE, SIG_IGN);
 	raise_descriptors();
 	setvbuf(stdout, NULL, _IOLBF, 0);
 	d->base = new_base();
 	if (d->base == NULL)
-		return daemon_fail(program, "cannot make an event loop");
+		return daemon_fail(d->program, "cannot make an event loop");
 	for (int i = 0; i < 3; i++) {
 		d->signals[i] = evsignal_new(
 			d->base, signals[i],
 			signals[i] == SIGHUP ? reload_signal : stop_signal, d);
 		if (d->signals[i] == NULL || event_add(d->signals[i], NULL) < 0)
-			return daemon_fail(program, "cannot catch signals");
+			return daemon_fail(d->program, "cannot catch signals");
 	}
 	return 0;
 }
 
+static int list_nodes(struct daemon *d)
+{
+	d->peers = daemon_peers(d->conf, &d->n_peers);
+	d->names = calloc(d->n_peers + 1, sizeof(*d->names));
+	if (d->peers == NULL || d->names == NULL)
+		return daemon_fail(d->program, "out of memory");
+	for (size_t i = 0; i < d->n_peers; i++)
+		d->names[i] = jsl_conf_node_at(d->conf, i)->name;
+	return 0;
+}
+
+int daemon_init_configured(struct daemon *d, struct daemon_node *n, bool gateway)
+{
+	const char *secret_file = d->conf->cluster.secret_file;
+	char errmsg[JSL_CONF_ERRMSG_MAX] = "out of memory";
+	const struct jsl_conf_node *self;
+	int r = jsl_conf_pick(d->conf, gateway, d->options->id, &self, errmsg,
+			      sizeof(errmsg));
+
+	if (r == 0 && secret_file != NULL)
+		r = jsl_conf_read_secrets(&d->secrets, secret_file, errmsg,
+					  sizeof(errmsg));
+	if (r < 0)
+		return daemon_fail(d->program, "%s", errmsg);
+	if (daemon_init(d) != 0 || list_nodes(d) != 0 ||
+	    daemon_paths(&d->paths, d->program, d->options) != 0)
+		return 1;
+	return daemon_node_init(n, d, gateway, self, d->paths.log);
+}
+
 void daemon_deinit(struct daemon *d)
 {
+	for (struct daemon_node *n = d->nodes; n != NULL; n = n->next)
+		jsl_logfile_free(n->logfile);
 	for (int i = 0; i < 3; i++)
 		if (d->signals[i] != NULL)
 			event_free(d->signals[i]);
 	if (d->base != NULL)
 		event_base_free(d->base);
 	jsl_conf_secrets_deinit(&d->secrets);
+	free(d->peers);
 	free(d->names);
 }
 
@@ -230,8 +264,8 @@ static void write_log(void *arg, enum jsl_log_level level, const char *module,
 	struct daemon_node *n = arg;
 
 	n->file_sink.fn(n->file_sink.arg, level, module, text);
-	if (n->echo)
-		fprintf(stderr, "%" PRIu64 ": %s: %s\n", n->id, module, text);
+	if (n->daemon->options->verbose)
+		fprintf(stderr, "%" PRIu64 ": %s: %s\n", n->self->id, module, text);
 }
 
 void daemon_log(struct daemon_node *n, enum jsl_log_level level, const char *text)
@@ -239,20 +273,21 @@ void daemon_log(struct daemon_node *n, enum jsl_log_level level, const char *tex
 	write_log(n, level, "node", text);
 }
 
-int daemon_node_init(struct daemon_node *n, struct daemon *d, const char *name,
-		     uint64_t id, const char *log_dir, const struct jsl_conf *conf,
-		     bool echo)
+int daemon_node_init(struct daemon_node *n, struct daemon *d, bool gateway,
+		     const struct jsl_conf_node *self, const char *log_dir)
 {
 	struct jsl_logfile_opts opts = JSL_LOGFILE_OPTS_INIT;
-	char errmsg[JSL_CONF_ERRMSG_MAX];
+	char errmsg[JSL_CONF_ERRMSG_MAX], name[32];
 
-	*n = (struct daemon_node){.daemon = d, .id = id, .echo = echo};
+	*n = (struct daemon_node){.daemon = d, .self = self};
+	snprintf(name, sizeof(name), "%s-%" PRIu64, gateway ? "gateway" : "peer",
+		 self->id);
 	opts.base = d->base;
 	opts.dir = log_dir;
 	opts.name = name;
-	opts.id = id;
-	opts.max_bytes = (uint64_t)conf->log.size_mb << 20;
-	opts.keep = conf->log.keep;
+	opts.id = self->id;
+	opts.max_bytes = (uint64_t)d->conf->log.size_mb << 20;
+	opts.keep = d->conf->log.keep;
 	opts.out_fd = STDOUT_FILENO;
 	if (jsl_logfile_new(&n->logfile, &opts, errmsg, sizeof(errmsg)) < 0)
 		return daemon_fail(d->program, "%s", errmsg);
@@ -261,12 +296,6 @@ int daemon_node_init(struct daemon_node *n, struct daemon *d, const char *name,
 	n->next = d->nodes;
 	d->nodes = n;
 	return 0;
-}
-
-void daemon_node_deinit(struct daemon_node *n)
-{
-	jsl_logfile_free(n->logfile);
-	n->logfile = NULL;
 }
 
 static void role(void *arg, enum jsl_election_role from, enum jsl_election_role to)
@@ -333,23 +362,7 @@ static void fatal(void *arg, int err, const char *text)
 	daemon_quit(n->daemon, daemon_fail(n->daemon->program, "%s", text));
 }
 
-static const struct jsl_conf_node *node_at(const struct jsl_conf *conf, size_t i)
-{
-	return i < conf->n_peers ? &conf->peers[i] : &conf->gateways[i - conf->n_peers];
-}
-
-/* The names in the order of daemon_peers(), or NULL. */
-static const char **list_names(const struct jsl_conf *conf)
-{
-	size_t n = conf->n_peers + conf->n_gateways;
-	const char **names = calloc(n + 1, sizeof(*names));
-
-	for (size_t i = 0; names != NULL && i < n; i++)
-		names[i] = node_at(conf, i)->name;
-	return names;
-}
-
-static void take_election(const struct jsl_conf *conf, struct jsl_node_opts *opts)
+static void take_settings(const struct jsl_conf *conf, struct jsl_node_opts *opts)
 {
 	opts->heartbeat_ms = conf->election.heartbeat_ms;
 	opts->lease_ms = conf->election.lease_ms;
@@ -357,11 +370,25 @@ static void take_election(const struct jsl_conf *conf, struct jsl_node_opts *opt
 	opts->finalize_ms = conf->election.finalize_ms;
 	opts->prepare_ms = conf->election.prepare_ms;
 	opts->trust_refused = (enum jsl_node_trust)conf->election.trust_refused;
+	opts->probe_interval_ms = conf->gossip.probe_interval_ms;
+	opts->probe_timeout_ms = conf->gossip.probe_timeout_ms;
+	opts->cleanup_ms = conf->gossip.cleanup_ms;
+	opts->suspicion_mult = conf->gossip.suspicion_mult;
+	opts->max_jobs = conf->queue.max_jobs;
+	opts->max_mb = conf->queue.max_mb;
+	opts->max_deaths = conf->queue.max_deaths;
+	opts->inventory_wait_ms = conf->queue.inventory_wait_ms;
+	opts->resume_ms = conf->queue.resume_ms;
+	opts->drain_ms = conf->queue.drain_ms;
+	opts->result_keep_ms = conf->queue.result_keep_ms;
+	opts->policy = (enum jsl_queue_policy)conf->queue.policy;
 }
 
-void daemon_node_opts(struct daemon_node *n, const struct jsl_conf *conf,
-		      const struct jsl_conf_node *self, struct jsl_node_opts *ret_opts)
+void daemon_node_opts(struct daemon_node *n, struct jsl_node_opts *ret_opts)
 {
+	const struct jsl_conf *conf = n->daemon->conf;
+	const struct jsl_conf_node *self = n->self;
+
 	*ret_opts = (struct jsl_node_opts)JSL_NODE_OPTS_INIT;
 	ret_opts->base = n->daemon->base;
 	ret_opts->log = n->log;
@@ -376,26 +403,15 @@ void daemon_node_opts(struct daemon_node *n, const struct jsl_conf *conf,
 	ret_opts->id = self->id;
 	if (self->name == NULL)
 		ret_opts->addr = self->addr;
-	if (n->daemon->names == NULL && conf->n_peers > 0)
-		n->daemon->names = list_names(conf);
+	ret_opts->data_dir = n->daemon->paths.data;
+	ret_opts->peers = n->daemon->peers;
+	ret_opts->n_peers = n->daemon->n_peers;
 	ret_opts->peer_names = n->daemon->names;
 	if (self->listen.port != 0)
 		ret_opts->listen = &self->listen;
 	ret_opts->secrets = n->daemon->secrets.items;
 	ret_opts->n_secrets = n->daemon->secrets.n;
-	take_election(conf, ret_opts);
-	ret_opts->probe_interval_ms = conf->gossip.probe_interval_ms;
-	ret_opts->probe_timeout_ms = conf->gossip.probe_timeout_ms;
-	ret_opts->cleanup_ms = conf->gossip.cleanup_ms;
-	ret_opts->suspicion_mult = conf->gossip.suspicion_mult;
-	ret_opts->max_jobs = conf->queue.max_jobs;
-	ret_opts->max_mb = conf->queue.max_mb;
-	ret_opts->max_deaths = conf->queue.max_deaths;
-	ret_opts->inventory_wait_ms = conf->queue.inventory_wait_ms;
-	ret_opts->resume_ms = conf->queue.resume_ms;
-	ret_opts->drain_ms = conf->queue.drain_ms;
-	ret_opts->result_keep_ms = conf->queue.result_keep_ms;
-	ret_opts->policy = (enum jsl_queue_policy)conf->queue.policy;
+	take_settings(conf, ret_opts);
 }
 
 struct jsl_node_peer *daemon_peers(const struct jsl_conf *conf, size_t *ret_n)
@@ -404,7 +420,7 @@ struct jsl_node_peer *daemon_peers(const struct jsl_conf *conf, size_t *ret_n)
 	struct jsl_node_peer *peers = calloc(n, sizeof(*peers));
 
 	for (size_t i = 0; peers != NULL && i < n; i++) {
-		const struct jsl_conf_node *node = node_at(conf, i);
+		const struct jsl_conf_node *node = jsl_conf_node_at(conf, i);
 
 		peers[i] = (struct jsl_node_peer){
 			.id = node->id, .addr = node->addr, .vote = node->vote};

@@ -20,18 +20,28 @@ struct event;
 
 #define DAEMON_PATH_MAX 4096
 
+/** The directories of a node, from the options and the defaults. */
+struct daemon_paths {
+	char data[DAEMON_PATH_MAX];
+	char log[DAEMON_PATH_MAX];
+};
+
+/** The caller sets the first four members, which are borrowed, and zeroes the others. */
 struct daemon {
 	const char *program;
+	const struct options *options;
+	const struct jsl_conf *conf;
+	/* Called on SIGTERM and SIGINT. The loop ends when all nodes have left. */
+	void (*leave)(struct daemon *d);
 	struct event_base *base;
 	struct event *signals[3];
 	bool stopping;
 	int status;
-	/* Asked for by SIGTERM and SIGINT: leave, and call daemon_quit() when it is done.
-	 */
-	void (*leave)(struct daemon *d);
-	struct daemon_node *nodes;	 /* SIGHUP reopens their logs */
-	const char **names;		 /* of the configured nodes, NULL: by address */
-	const char *secret_file;	 /* borrowed; SIGHUP reloads it; NULL: none */
+	struct daemon_paths paths;
+	struct daemon_node *nodes;   /* SIGHUP reopens their logs */
+	struct jsl_node_peer *peers; /* the configured nodes */
+	size_t n_peers;
+	const char **names;		 /* of those nodes; NULL: by address */
 	struct jsl_conf_secrets secrets; /* wiped when the loop starts */
 };
 
@@ -40,8 +50,7 @@ struct daemon_node {
 	struct daemon *daemon;
 	struct daemon_node *next;
 	void *arg; /* the owner, for the hooks */
-	uint64_t id;
-	bool echo; /* write the log to stderr, too (-v) */
+	const struct jsl_conf_node *self;
 	struct jsl_logfile *logfile;
 	struct jsl_log file_sink;
 	struct jsl_log log; /* for the library */
@@ -58,8 +67,20 @@ struct daemon_node {
 __attribute__((format(printf, 2, 3))) int daemon_fail(const char *program,
 						      const char *fmt, ...);
 
+/** Load @path (NULL: the defaults). Returns it (given), or NULL after a line on stderr.
+ */
+struct jsl_conf *daemon_load_conf(const char *program, const char *path);
+
 /** Make the loop and catch the signals. Returns 0, or 1 after a line on stderr. */
-int daemon_init(struct daemon *d, const char *program, void (*leave)(struct daemon *d));
+int daemon_init(struct daemon *d);
+
+/**
+ * Like daemon_init(), for the peer or @gateway that --id selects. Also read the secrets,
+ * make the directories and open the logs of @n.
+ */
+int daemon_init_configured(struct daemon *d, struct daemon_node *n, bool gateway);
+
+/** Also closes the logs of the nodes. Call it whether the start has succeeded or not. */
 void daemon_deinit(struct daemon *d);
 
 /** Announce that the daemon is ready, and run until daemon_quit(). Returns the exit
@@ -67,34 +88,20 @@ void daemon_deinit(struct daemon *d);
 int daemon_run(struct daemon *d);
 void daemon_quit(struct daemon *d, int status);
 
-/** The directories of a node, from the options and the defaults. */
-struct daemon_paths {
-	char data[DAEMON_PATH_MAX];
-	char log[DAEMON_PATH_MAX];
-};
-
 /** Make the directories. Returns 0, or 1 after a line on stderr. */
 int daemon_paths(struct daemon_paths *ret_p, const char *program,
 		 const struct options *o);
 
-/** Open the logs of a node called @name ("peer-3"). Returns 0, or 1 after a line. */
-int daemon_node_init(struct daemon_node *n, struct daemon *d, const char *name,
-		     uint64_t id, const char *log_dir, const struct jsl_conf *conf,
-		     bool echo);
-void daemon_node_deinit(struct daemon_node *n);
+/** Open the logs of the peer or @gateway @self (borrowed). Returns 0, or 1 after a line.
+ */
+int daemon_node_init(struct daemon_node *n, struct daemon *d, bool gateway,
+		     const struct jsl_conf_node *self, const char *log_dir);
 
 /** Write a line of the module "node" to the logs. */
 void daemon_log(struct daemon_node *n, enum jsl_log_level level, const char *text);
 
 /** Fill in the options, with callbacks that log the events of the node. */
-void daemon_node_opts(struct daemon_node *n, const struct jsl_conf *conf,
-		      const struct jsl_conf_node *self, struct jsl_node_opts *ret_opts);
-
-/**
- * Read the secrets of the cluster from @path (borrowed; NULL: none). daemon_run() wipes
- * them, because the nodes have copies by then. Returns 0, or 1 after a line on stderr.
- */
-int daemon_secrets(struct daemon *d, const char *path);
+void daemon_node_opts(struct daemon_node *n, struct jsl_node_opts *ret_opts);
 
 /** The configured nodes, for jsl_node_opts. Returns an array of *@ret_n (given), or NULL.
  */

@@ -9,12 +9,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include <jsl/peer.h>
-
 #include "app/gateway/dev.h"
 #include "app/gateway/dev_dir.h"
 #include "app/gateway/node.h"
-#include "app/peer/java.h"
 #include "app/peer/store.h"
 
 #define PEER_ID	     1
@@ -23,11 +20,10 @@
 
 struct dev {
 	struct daemon daemon;
+	struct jsl_conf_node peer_conf, gateway_conf;
 	struct daemon_node peer_node, gateway_owner;
-	struct jsl_peer *peer;
 	struct peer_store store;
 	struct gateway_node gateway;
-	struct jsl_conf *conf;
 	struct dev_dir dir;
 };
 
@@ -43,97 +39,73 @@ static void gateway_left(struct daemon_node *n)
 {
 	struct dev *v = (struct dev *)n->daemon;
 
-	jsl_node_leave(jsl_peer_node(v->peer));
+	jsl_node_leave(v->peer_node.node);
 }
 
-static int loopback(const char *text, struct jsl_addr *ret_addr)
+/* The options of a node in a cluster whose only voter is @peer. */
+static void node_opts(struct dev *v, struct daemon_node *n,
+		      const struct jsl_node_peer *peer, struct jsl_node_opts *ret_opts)
 {
-	if (jsl_addr_parse(ret_addr, text) < 0 || !jsl_addr_is_loopback(ret_addr))
-		return -1;
-	return 0;
+	daemon_node_opts(n, ret_opts);
+	ret_opts->data_dir = v->dir.path;
+	ret_opts->peers = peer;
+	ret_opts->n_peers = 1;
 }
 
-static int start_peer(struct dev *v, struct jsl_node_peer *ret_peer)
+static int start_nodes(struct dev *v)
 {
-	struct jsl_conf_node self = {.id = PEER_ID, .vote = true};
-	struct jsl_node_peer table = {.id = PEER_ID, .vote = true};
-	char errmsg[JSL_CONF_ERRMSG_MAX] = "out of memory";
-	struct jsl_runner_opts runner;
-	struct java_parts parts;
-	struct jsl_node_opts node;
+	struct jsl_node_peer peer = {
+		.id = PEER_ID, .addr = v->peer_conf.addr, .vote = true};
+	char text[JSL_ADDR_STR_MAX];
+	struct jsl_node_opts opts;
+	struct jsl_addr http;
 
-	(void)loopback("127.0.0.1:0", &self.addr);
-	table.addr = self.addr;
-	java_opts(v->conf, &parts, v->dir.path, &runner);
-	daemon_node_opts(&v->peer_node, v->conf, &self, &node);
-	node.data_dir = v->dir.path;
-	node.peers = &table;
-	node.n_peers = 1;
-	if (peer_store_init(&v->store, &v->peer_node, v->conf, &node) < 0 ||
-	    jsl_peer_new(&v->peer, &node, &runner, errmsg, sizeof(errmsg)) < 0)
-		return daemon_fail(v->daemon.program, "%s", errmsg);
-	peer_store_attach(&v->store, v->peer);
-	table.addr = jsl_node_addr(jsl_peer_node(v->peer));
-	*ret_peer = table;
-	return 0;
-}
-
-static int start_gateway(struct dev *v, const struct jsl_node_peer *peer,
-			 const struct jsl_addr *http)
-{
-	struct jsl_conf_node self = {.id = GATEWAY_ID, .http = *http, .page = true};
-	int r;
-
-	(void)loopback("127.0.0.1:0", &self.addr);
-	v->gateway_owner.on_left = gateway_left;
-	r = gateway_node_init(&v->gateway, &v->gateway_owner, v->conf, &self, peer, 1,
-			      v->dir.path);
-	if (r == 0) {
-		char addr[JSL_ADDR_STR_MAX];
-		struct jsl_addr bound = jsl_gateway_addr(v->gateway.gateway);
-
-		printf("serving on http://%s\n", jsl_addr_str(&bound, addr));
-		printf("the web page is at http://%s/\n", addr);
-	}
-	return r;
-}
-
-static int open_logs(struct dev *v, const struct options *o)
-{
-	const char *dir = o->log_dir != NULL ? o->log_dir : v->dir.path;
-
-	if (daemon_node_init(&v->peer_node, &v->daemon, "peer-1", PEER_ID, dir, v->conf,
-			     o->verbose) != 0)
+	node_opts(v, &v->peer_node, &peer, &opts);
+	if (peer_store_init(&v->store, &v->peer_node, &opts) != 0)
 		return 1;
-	return daemon_node_init(&v->gateway_owner, &v->daemon, "gateway-2", GATEWAY_ID,
-				dir, v->conf, o->verbose);
+	peer.addr = jsl_node_addr(v->peer_node.node);
+	node_opts(v, &v->gateway_owner, &peer, &opts);
+	v->gateway_owner.on_left = gateway_left;
+	if (gateway_node_init(&v->gateway, &v->gateway_owner, &opts) != 0)
+		return 1;
+	http = jsl_gateway_addr(v->gateway.gateway);
+	printf("serving on http://%s\n", jsl_addr_str(&http, text));
+	printf("the web page is at http://%s/\n", text);
+	return 0;
 }
 
-static int serve(struct dev *v, const struct options *o, const struct jsl_addr *http)
+static int serve(struct dev *v, const struct options *o)
 {
-	struct jsl_node_peer peer;
+	const char *logs = o->log_dir != NULL ? o->log_dir : v->dir.path;
+	struct daemon *d = &v->daemon;
 	int r = 1;
 
-	if (daemon_init(&v->daemon, v->daemon.program, leave) == 0 &&
-	    open_logs(v, o) == 0 && start_peer(v, &peer) == 0 &&
-	    start_gateway(v, &peer, http) == 0)
-		r = daemon_run(&v->daemon);
+	(void)jsl_addr_parse(&v->peer_conf.addr, "127.0.0.1:0");
+	v->gateway_conf.addr = v->peer_conf.addr;
+	if (daemon_init(d) == 0 &&
+	    daemon_node_init(&v->peer_node, d, false, &v->peer_conf, logs) == 0 &&
+	    daemon_node_init(&v->gateway_owner, d, true, &v->gateway_conf, logs) == 0 &&
+	    start_nodes(v) == 0)
+		r = daemon_run(d);
 	gateway_node_deinit(&v->gateway);
-	jsl_peer_free(v->peer);
 	peer_store_deinit(&v->store);
-	daemon_node_deinit(&v->gateway_owner);
-	daemon_node_deinit(&v->peer_node);
-	daemon_deinit(&v->daemon);
+	daemon_deinit(d);
 	return r;
 }
 
 int dev_run(const struct program *p, const struct options *o)
 {
-	struct dev v = {.daemon = {.program = p->name}};
-	struct jsl_addr http;
-	int r = 1;
+	struct dev v = {
+		.daemon = {.program = p->name, .options = o, .leave = leave},
+		.peer_conf = {.id = PEER_ID, .vote = true},
+		.gateway_conf = {.id = GATEWAY_ID, .page = true},
+	};
+	struct jsl_addr *http = &v.gateway_conf.http;
+	struct jsl_conf *conf;
+	int r;
 
-	if (loopback(o->http != NULL ? o->http : DEFAULT_HTTP, &http) < 0)
+	if (jsl_addr_parse(http, o->http != NULL ? o->http : DEFAULT_HTTP) < 0 ||
+	    !jsl_addr_is_loopback(http))
 		return daemon_fail(
 			p->name,
 			"--http %s: must be a loopback address and port, as in "
@@ -143,13 +115,9 @@ int dev_run(const struct program *p, const struct options *o)
 	if (r < 0)
 		return daemon_fail(p->name, "cannot make the directory %s: %s",
 				   v.dir.path, strerror(-r));
-	r = 1;
-	v.conf = jsl_conf_new();
-	if (v.conf == NULL)
-		(void)daemon_fail(p->name, "out of memory");
-	else
-		r = serve(&v, o, &http);
-	jsl_conf_free(v.conf);
+	v.daemon.conf = conf = daemon_load_conf(p->name, NULL);
+	r = conf != NULL ? serve(&v, o) : 1;
+	jsl_conf_free(conf);
 	dev_dir_deinit(&v.dir);
 	return r;
 }

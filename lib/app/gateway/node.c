@@ -3,8 +3,6 @@
  * The gateway of a process; see node.h.
  */
 
-#include <stdlib.h>
-
 #include <event2/event.h>
 
 #include "app/gateway/node.h"
@@ -41,13 +39,12 @@ static int fail(struct gateway_node *n, const char *errmsg)
 	return daemon_fail(n->owner->daemon->program, "%s", errmsg);
 }
 
-static int listen_http(struct gateway_node *n, const struct jsl_conf *conf,
-		       const struct jsl_conf_node *self)
+static int listen_http(struct gateway_node *n)
 {
 	struct jsl_gateway_opts opts = JSL_GATEWAY_OPTS_INIT;
 	char errmsg[JSL_CONF_ERRMSG_MAX] = "out of memory";
 
-	jsl_gateway_opts_conf(&opts, conf, self);
+	jsl_gateway_opts_conf(&opts, n->owner->daemon->conf, n->owner->self);
 	opts.base = n->owner->daemon->base;
 	opts.log = n->owner->log;
 	opts.logfile = n->owner->logfile;
@@ -58,33 +55,24 @@ static int listen_http(struct gateway_node *n, const struct jsl_conf *conf,
 }
 
 int gateway_node_init(struct gateway_node *n, struct daemon_node *owner,
-		      const struct jsl_conf *conf, const struct jsl_conf_node *self,
-		      const struct jsl_node_peer *peers, size_t n_peers,
-		      const char *data_dir)
+		      struct jsl_node_opts *opts)
 {
 	char errmsg[JSL_CONF_ERRMSG_MAX];
-	struct jsl_node_opts opts;
 
-	*n = (struct gateway_node){.owner = owner, .drain_ms = conf->queue.drain_ms};
+	*n = (struct gateway_node){.owner = owner};
 	owner->arg = n;
 	owner->on_change = changed;
 	owner->on_reload = reload;
-	daemon_node_opts(owner, conf, self, &opts);
-	opts.peers = peers;
-	opts.n_peers = n_peers;
-	opts.data_dir = data_dir;
-	opts.on_service = on_service;
-	opts.service_arg = n;
-	if (jsl_node_new(&n->node, &opts, errmsg, sizeof(errmsg)) < 0)
+	opts->on_service = on_service;
+	opts->service_arg = n;
+	if (jsl_node_new(&n->node, opts, errmsg, sizeof(errmsg)) < 0)
 		return fail(n, errmsg);
 	owner->node = n->node;
-	return listen_http(n, conf, self);
+	return listen_http(n);
 }
 
 void gateway_node_deinit(struct gateway_node *n)
 {
-	if (n->overdue != NULL)
-		event_free(n->overdue);
 	jsl_gateway_free(n->gateway);
 	n->gateway = NULL;
 	jsl_node_free(n->node);
@@ -106,11 +94,12 @@ static void overdue(evutil_socket_t fd, short what, void *arg)
 
 void gateway_node_leave(struct gateway_node *n)
 {
-	struct timeval limit = {.tv_sec = (time_t)(n->drain_ms / 1000),
-				.tv_usec = (suseconds_t)(n->drain_ms % 1000 * 1000)};
+	struct daemon *d = n->owner->daemon;
+	uint64_t ms = d->conf->queue.drain_ms;
+	struct timeval limit = {.tv_sec = (time_t)(ms / 1000),
+				.tv_usec = (suseconds_t)(ms % 1000 * 1000)};
 
 	jsl_gateway_drain(n->gateway, drained, n);
-	n->overdue = evtimer_new(n->owner->daemon->base, overdue, n);
-	if (n->overdue == NULL || event_add(n->overdue, &limit) < 0)
+	if (event_base_once(d->base, -1, EV_TIMEOUT, overdue, n, &limit) < 0)
 		drained(n);
 }

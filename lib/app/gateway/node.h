@@ -12,21 +12,17 @@
 
 struct gateway_node {
 	struct daemon_node *owner;
-	uint64_t drain_ms;
-	struct event *overdue;
 	struct jsl_node *node;
 	struct jsl_gateway *gateway;
 };
 
 /**
- * Join the cluster of @peers and listen. @data_dir: NULL for none.
+ * Make the node of @owner from @opts, which gets the service, and listen.
  *
  * Returns 0, or 1 after a line on stderr; gateway_node_deinit() in either case.
  */
 int gateway_node_init(struct gateway_node *n, struct daemon_node *owner,
-		      const struct jsl_conf *conf, const struct jsl_conf_node *self,
-		      const struct jsl_node_peer *peers, size_t n_peers,
-		      const char *data_dir);
+		      struct jsl_node_opts *opts);
 void gateway_node_deinit(struct gateway_node *n);
 
 /** Finish the requests in progress, for drain-ms at most; then the node leaves. */

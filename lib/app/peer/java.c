@@ -52,18 +52,14 @@ static void print_line(void *arg, const char *name, bool ok, bool required,
 
 int java_check(const struct program *p, const struct options *o)
 {
-	char errmsg[JSL_CONF_ERRMSG_MAX], state_dir[DAEMON_PATH_MAX];
-	struct jsl_conf *conf = NULL;
+	struct jsl_conf *conf = daemon_load_conf(p->name, o->config);
+	char state_dir[DAEMON_PATH_MAX];
 	struct jsl_runner_opts opts;
 	struct java_parts parts;
 	int r;
 
-	if (o->config == NULL)
-		conf = jsl_conf_new();
-	else if (jsl_conf_load(&conf, o->config, errmsg, sizeof(errmsg)) < 0)
-		return daemon_fail(p->name, "%s", errmsg);
 	if (conf == NULL)
-		return daemon_fail(p->name, "out of memory");
+		return EXIT_FAILURE;
 	java_opts(conf, &parts,
 		  o->data_dir != NULL ? o->data_dir
 				      : options_state_dir(state_dir, sizeof(state_dir)),

@@ -6,7 +6,6 @@
 #include "config.h"
 
 #include <netdb.h>
-#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
@@ -127,7 +126,6 @@ static int take_listen(struct jsl_addr *ret_addr, const char *program, const cha
 static int fill_self(struct jsl_conf_node *self, const char *program,
 		     const struct options *o)
 {
-	assert(self != NULL);
 	self->id = o->id;
 	if (take_listen(&self->addr, program, o->listen) != 0)
 		return 1;
@@ -158,37 +156,12 @@ static int fill_self(struct jsl_conf_node *self, const char *program,
 	return 0;
 }
 
-static int load(struct jsl_conf **ret_conf, const char *program, const struct options *o)
+static bool has_node(const struct jsl_conf *conf, uint64_t id)
 {
-	char errmsg[JSL_CONF_ERRMSG_MAX];
-	const struct jsl_conf_node *node;
-
-	if (o->config == NULL) {
-		*ret_conf = jsl_conf_new();
-		return *ret_conf != NULL ? 0 : daemon_fail(program, "out of memory");
-	}
-	if (jsl_conf_load(ret_conf, o->config, errmsg, sizeof(errmsg)) < 0)
-		return daemon_fail(program, "%s", errmsg);
-	if (jsl_conf_pick(*ret_conf, false, o->id, &node, errmsg, sizeof(errmsg)) == 0 ||
-	    jsl_conf_pick(*ret_conf, true, o->id, &node, errmsg, sizeof(errmsg)) == 0)
-		return daemon_fail(program,
-				   "--join: %s has node %llu already, so give another "
-				   "--id or remove --join",
-				   o->config, (unsigned long long)o->id);
-	return 0;
-}
-
-/* Gossip finds the other nodes, so those of the file are dropped. */
-static int replace_nodes(struct jsl_conf *conf, struct jsl_conf_node **ret_self)
-{
-	struct jsl_conf_node *self = calloc(1, sizeof(*self));
-
-	if (self == NULL)
-		return -1;
-	jsl_conf_drop_nodes(conf);
-	conf->peers = *ret_self = self;
-	conf->n_peers = 1;
-	return 0;
+	for (size_t i = 0; i < conf->n_peers + conf->n_gateways; i++)
+		if (jsl_conf_node_at(conf, i)->id == id)
+			return true;
+	return false;
 }
 
 static int set_string(char **where, const char *text)
@@ -204,22 +177,26 @@ static int set_string(char **where, const char *text)
 	return 0;
 }
 
-int join_conf(struct join *ret_j, struct jsl_conf **ret_conf, const char *program,
+int join_conf(struct join *ret_j, struct jsl_conf *conf, const char *program,
 	      const struct options *o)
 {
-	struct jsl_conf *conf = NULL;
-	struct jsl_conf_node *self = NULL;
-	int r = load(&conf, program, o);
+	int r;
 
 	*ret_j = (struct join){0};
-	if (r == 0 &&
-	    (set_string(&conf->cluster.name, o->cluster) < 0 ||
-	     set_string(&conf->cluster.secret_file, o->secret_file) < 0 ||
-	     set_string(&conf->path, o->config != NULL ? o->config : "--listen") < 0 ||
-	     replace_nodes(conf, &self) < 0))
-		r = daemon_fail(program, "out of memory");
-	if (r == 0)
-		r = fill_self(self, program, o);
+	if (has_node(conf, o->id))
+		return daemon_fail(program,
+				   "--join: %s has node %llu already, so give another "
+				   "--id or remove --join",
+				   o->config, (unsigned long long)o->id);
+	/* Gossip finds the other nodes, so those of the file are dropped. */
+	jsl_conf_drop_nodes(conf);
+	conf->peers = calloc(1, sizeof(*conf->peers));
+	if (conf->peers == NULL || set_string(&conf->cluster.name, o->cluster) < 0 ||
+	    set_string(&conf->cluster.secret_file, o->secret_file) < 0 ||
+	    set_string(&conf->path, o->config != NULL ? o->config : "--listen") < 0)
+		return daemon_fail(program, "out of memory");
+	conf->n_peers = 1;
+	r = fill_self(conf->peers, program, o);
 	for (size_t i = 0; r == 0 && i < o->n_join; i++) {
 		size_t at = ret_j->n_addrs;
 
@@ -228,15 +205,10 @@ int join_conf(struct join *ret_j, struct jsl_conf **ret_conf, const char *progra
 			ret_j->names[at] = o->join[i];
 	}
 	if (r == 0)
-		r = check_addr(program, "--listen", &self->addr,
+		r = check_addr(program, "--listen", &conf->peers->addr,
 			       conf->cluster.secret_file);
 	for (size_t i = 0; r == 0 && i < ret_j->n_addrs; i++)
 		r = check_addr(program, "--join", &ret_j->addrs[i],
 			       conf->cluster.secret_file);
-	if (r != 0) {
-		jsl_conf_free(conf);
-		return r;
-	}
-	*ret_conf = conf;
-	return 0;
+	return r;
 }

@@ -24,14 +24,12 @@ struct join {
 };
 
 /**
- * Look up the addresses of --join, and make the configuration of this node. It has the
- * settings of --config without its nodes, or the defaults. Its only peer is the one that
- * joins, without a vote.
+ * Look up the addresses of --join, and turn @conf into the configuration of this node. It
+ * keeps its settings. Its only peer is then the one that joins, without a vote.
  *
- * Returns 0 with *@ret_conf (given; free with jsl_conf_free()), or 1 after a line on
- * stderr.
+ * Returns 0, or 1 after a line on stderr.
  */
-int join_conf(struct join *ret_j, struct jsl_conf **ret_conf, const char *program,
+int join_conf(struct join *ret_j, struct jsl_conf *conf, const char *program,
 	      const struct options *o);
 
 #endif

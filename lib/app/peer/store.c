@@ -10,6 +10,7 @@
 
 #include <jsl/err.h>
 
+#include "app/peer/java.h"
 #include "app/peer/store.h"
 #include "base/clock.h"
 
@@ -217,9 +218,9 @@ static uint64_t lease_ms(void *arg)
 	return stats.lease_ms;
 }
 
-int peer_store_init(struct peer_store *p, struct daemon_node *owner,
-		    const struct jsl_conf *conf, struct jsl_node_opts *node)
+static int make_store(struct peer_store *p, struct daemon_node *owner)
 {
+	const struct jsl_conf *conf = owner->daemon->conf;
 	static const struct jsl_store_io io = {append, ask,	   tell,
 					       claim,  queue,	   queue_stats,
 					       output, use_format, lease_ms};
@@ -227,7 +228,7 @@ int peer_store_init(struct peer_store *p, struct daemon_node *owner,
 				      .arg = p,
 				      .max_bytes = (uint64_t)conf->jobs.journal_mb << 20,
 				      .keep_ms = conf->jobs.keep_ms,
-				      .clock = name_clock(owner->id)};
+				      .clock = name_clock(owner->self->id)};
 
 	evutil_secure_rng_get_bytes(&opts.seed, sizeof(opts.seed));
 	*p = (struct peer_store){.owner = owner,
@@ -242,21 +243,35 @@ int peer_store_init(struct peer_store *p, struct daemon_node *owner,
 	p->journal.load = load;
 	p->journal.format = JSL_STORE_FORMAT;
 	p->journal.writer = daemon_part("JSL_WRITER", "jsl-writer", p->writer);
-	node->journal = &p->journal;
-	node->on_service = on_service;
-	node->service_arg = p;
+	p->journal.accept_loss = owner->daemon->options->accept_loss;
 	return p->store != NULL && p->timer != NULL ? 0 : -ENOMEM;
 }
 
-void peer_store_attach(struct peer_store *p, struct jsl_peer *peer)
+int peer_store_init(struct peer_store *p, struct daemon_node *owner,
+		    struct jsl_node_opts *node)
 {
+	char errmsg[JSL_CONF_ERRMSG_MAX] = "out of memory";
+	struct jsl_runner_opts runner;
+	struct java_parts parts;
+	struct jsl_peer *peer;
+
+	node->journal = &p->journal;
+	node->on_service = on_service;
+	node->service_arg = p;
+	java_opts(owner->daemon->conf, &parts, node->data_dir, &runner);
+	if (make_store(p, owner) < 0 ||
+	    jsl_peer_new(&peer, node, &runner, errmsg, sizeof(errmsg)) < 0)
+		return daemon_fail(owner->daemon->program, "%s", errmsg);
 	p->peer = peer;
+	owner->node = jsl_peer_node(peer);
 	require_format(p);
 	jsl_peer_observe(peer, on_output, on_fit, p);
+	return 0;
 }
 
 void peer_store_deinit(struct peer_store *p)
 {
+	jsl_peer_free(p->peer);
 	if (p->timer != NULL)
 		event_free(p->timer);
 	jsl_store_free(p->store);

@@ -20,12 +20,14 @@ struct peer_store {
 	char writer[DAEMON_PATH_MAX];
 };
 
-/** Sets the journal and the service in @node. Returns 0 or -ENOMEM. */
+/**
+ * Make a store, and a peer with it from @node, which gets the journal and the service.
+ *
+ * Returns 0, or 1 after a line on stderr.
+ */
 int peer_store_init(struct peer_store *p, struct daemon_node *owner,
-		    const struct jsl_conf *conf, struct jsl_node_opts *node);
-/** Call this before the loop runs, with the peer that was made from those options. */
-void peer_store_attach(struct peer_store *p, struct jsl_peer *peer);
-/** Also for one that is all zero. */
+		    struct jsl_node_opts *node);
+/** Also after a failure, and for one that is all zero. */
 void peer_store_deinit(struct peer_store *p);
 
 #endif
