@@ -60,8 +60,6 @@ model:
 mutants: all
 	JSL_SRC=$(abs_top_srcdir) JSL_BUILD=$(abs_top_builddir) CC='$(CC)' \
 		$(srcdir)/tests/sim/mutants.sh
-	$(MAKE) tests/sim/store/test_sim_store tests/unit/test_store tests/unit/test_store_parts
-	$(test_env) $(srcdir)/tests/sim/store/mutants.sh
 netns-long: all tests/integration/netns_hub$(EXEEXT)
 	for t in netns_faults netns_partition; do \
 		JSL_SRC=$(abs_top_srcdir) JSL_BUILD=$(abs_top_builddir) \

@@ -95,10 +95,60 @@ enum jsl_rule {
 	JSL_RULE_Q4,               /* a worker does not start a job that it has */
 	JSL_RULE_Q7,               /* the first result wins */
 	JSL_RULE_Q13,              /* a run is given up if its worker is silent */
+	JSL_RULE_Q6_LIMIT,         /* unseen deaths have a limit */
+	JSL_RULE_Q6_ALONE,         /* an unseen death makes a job run alone */
+	JSL_RULE_Q14,              /* the service leaves slots to others */
 	JSL_RULE_KEYS,             /* jobs of one key share a run */
 
 	JSL_RULE_G1,               /* a failed (id, boot, incarnation) is final */
 	JSL_RULE_G2,               /* failed members are probed again */
+
+	JSL_RULE_S1_COMMIT,        /* the reply follows the commit */
+	JSL_RULE_S1_REPEAT,        /* an Idempotency-Key names one job */
+	JSL_RULE_S1_END,           /* the first END is the only one */
+	JSL_RULE_S1_EPOCH,         /* a deposed leader's command is void */
+	JSL_RULE_S3,               /* half a command stops the voter */
+	JSL_RULE_S4,               /* a job keeps its function */
+	JSL_RULE_S5_WALL,          /* the time of day decides nothing */
+	JSL_RULE_S5_AGE,           /* a new leader adds the lost time */
+	JSL_RULE_S5_RESTART,       /* a restarted leader adds it too */
+	JSL_RULE_S5_CLOCK,         /* another machine's clock is ignored */
+	JSL_RULE_S5_JOIN,          /* a restarted voter gets the time */
+	JSL_RULE_S5_OUTAGE,        /* time stands still in an outage */
+	JSL_RULE_S6_ADOPTED,       /* adopted runs go on */
+	JSL_RULE_S6_CALL,          /* a call outlasts its reply */
+	JSL_RULE_S7_DELIVERED,     /* DELIVERED follows the commit (L24) */
+	JSL_RULE_S7_RUNS,          /* started runs wait for inventories */
+	JSL_RULE_S7_JOBS,          /* inherited jobs wait for inventories */
+	JSL_RULE_S7_DEATHS,        /* a new leader knows the deaths */
+	JSL_RULE_S9,               /* slots go by shares */
+	JSL_RULE_S11,              /* output follows the applied STARTED */
+	JSL_RULE_S12,              /* replies have a window */
+	JSL_RULE_S13_ORDER,        /* end_seq is the order of ends */
+	JSL_RULE_S13_MISSED,       /* a reader learns of missed jobs */
+	JSL_RULE_S13_SNAPSHOT,     /* a snapshot has a key's missed jobs */
+	JSL_RULE_S14_NEW_KEY,      /* a new key waits for late gateways */
+	JSL_RULE_S14_OWNER,        /* a key sees only its own jobs */
+	JSL_RULE_S14_REPEAT,       /* quotas hold for repeated RPCs */
+	JSL_RULE_S14_RUNNING,      /* a running call is never refused */
+	JSL_RULE_S14_OUTBOX,       /* a job in the outbox is never refused */
+	JSL_RULE_S14_REFUND,       /* a repeated call counts once */
+	JSL_RULE_S15,              /* the outbox counts against capacity */
+	JSL_RULE_S16,              /* a changed job is packed again */
+	JSL_RULE_S17_CONFIG,       /* applying reads no configuration */
+	JSL_RULE_S17_UNKNOWN,      /* an unknown command stops the voter */
+	JSL_RULE_S17_FORMAT,       /* a format waits for the last voter */
+	JSL_RULE_S17_DEATHS,       /* unseen deaths wait for the format */
+	JSL_RULE_S18_STATE,        /* a backup is one state */
+	JSL_RULE_S18_AGAIN,        /* a new leader begins the backup again */
+	JSL_RULE_S18_WINDOW,       /* a backup uses half of the window */
+	JSL_RULE_S18_ADMIN,        /* only administrators get a backup */
+	JSL_RULE_S18_TIMEOUT,      /* each piece renews the timeout */
+	JSL_RULE_S19_CLIENT,       /* gateways wait longer with slack */
+	JSL_RULE_S19_ORPHAN,       /* orphans stay longer with slack */
+	JSL_RULE_S19_COMMIT,       /* slow disks give slack */
+	JSL_RULE_S20_RUNS,         /* restored runs lose their workers */
+	JSL_RULE_S20_END_SEQ,      /* end_seq goes on above the old ones */
 };
 /* clang-format on */
 

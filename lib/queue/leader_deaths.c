@@ -5,6 +5,7 @@
  * apart. They still have a limit: a job may take down the only voter of its cluster.
  */
 
+#include "base/rule.h"
 #include "base/util.h"
 #include "queue/leader_int.h"
 
@@ -62,12 +63,12 @@ void jsl_queue__deaths_clamp(const struct jsl_queue_leader *l, struct jsl_queue_
 
 bool jsl_queue__is_suspect(const struct jsl_queue_entry *e)
 {
-	return e->deaths.seen > 0 || e->deaths.unseen > 0;
+	return e->deaths.seen > 0 || (e->deaths.unseen > 0 && JSL_RULE(Q6_ALONE));
 }
 
 bool jsl_queue__is_deadly(const struct jsl_queue_leader *l,
 			  const struct jsl_queue_entry *e)
 {
 	return e->deaths.seen >= l->opts.max_deaths ||
-	       e->deaths.unseen >= unseen_limit(l);
+	       (e->deaths.unseen >= unseen_limit(l) && JSL_RULE(Q6_LIMIT));
 }

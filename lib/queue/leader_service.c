@@ -6,6 +6,7 @@
  * the service while that credit, one second ahead, is not negative.
  */
 
+#include "base/rule.h"
 #include "queue/leader_int.h"
 
 #define AHEAD_US 1e6
@@ -29,8 +30,9 @@ void jsl_queue__service_charge(struct jsl_queue_leader *l, uint64_t passed_us)
 
 bool jsl_queue__service_has_turn(const struct jsl_queue_leader *l)
 {
-	return l->service.share > 0 && (jsl_list_empty(&l->new_jobs) ||
-					l->service.credit + rate(l) * AHEAD_US >= 0);
+	return l->service.share > 0 &&
+	       (jsl_list_empty(&l->new_jobs) ||
+		l->service.credit + rate(l) * AHEAD_US >= 0 || !JSL_RULE(Q14));
 }
 
 void jsl_queue_leader__claim(struct jsl_queue_leader *l, uint32_t share)

@@ -12,6 +12,13 @@ world_sources() {
 	echo "$src"/tests/sim/{conn,events,history,net,reruns,rules,world}.c
 }
 
+# store_sources: the store and its simulated cluster. JSL_BUILD has the generated messages.
+store_sources() {
+	echo "$src"/lib/{base,cluster,election,gossip,journal,queue,wire}/*.c "$src"/lib/legacy/spec.c
+	echo "$src"/lib/app/store/{,backup/}*.c "$src"/tests/sim/store/sim_*.c
+	echo "${JSL_BUILD:-.}"/proto/*.pb-c.c
+}
+
 # sources SIMULATOR: the files that it is made of
 sources() {
 	case $1 in
@@ -34,17 +41,20 @@ sources() {
 	gossip) echo "$src"/lib/gossip/*.c "$src"/tests/sim/gossip_*.c ;;
 	cluster) world_sources && echo "$src"/tests/sim/{cluster_stories,faults}.c ;;
 	operator) world_sources && echo "$src"/tests/sim/{operator_*,options}.c ;;
+	store) store_sources && echo "$src"/tests/sim/{store/test_sim_store,options}.c && return ;;
+	store_rules) store_sources && echo "$src"/tests/unit/test_store.c && return ;;
+	store_*) store_sources && echo "$src/tests/unit/test_$1.c" && return ;;
 	esac
 	echo "$src"/lib/base/*.c "$src/tests/sim/test_sim_$1.c"
 }
 
-libraries="check libcrypto libevent_core"
+libraries="check libcrypto libevent_core libprotobuf-c"
 
 # run_cc ARGS...
 run_cc() {
 	# shellcheck disable=SC2046,SC2086
 	$CC -std=gnu11 -D_GNU_SOURCE -w -I"$src/include" -I"$src/lib" -I"${JSL_BUILD:-.}" \
-		$(pkg-config --cflags $libraries) "$@"
+		-I"${JSL_BUILD:-.}/proto" $(pkg-config --cflags $libraries) "$@"
 }
 
 # build_sim SIMULATOR OUT FLAGS...
@@ -59,6 +69,7 @@ build_sim() {
 # compiled for it. The others are compiled once, into the directory OBJECTS.
 build_mutant() {
 	local flags=(-O2 -DNDEBUG) parts=() file object
+	[ "$1" != record ] || parts=(-Xlinker --wrap=nanosleep) # as in tests/io/Makefile.inc
 	for file in $(sources "$1"); do
 		object=${file#"$src"/}
 		object=$4/${object//\//-}.o

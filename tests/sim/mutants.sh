@@ -16,6 +16,7 @@ JOBS=$(nproc)
 # one that is not R13_TRUST, that a refusal is of this leader and newer than its
 # heartbeat, is not missed alone while refusals are true.
 # "files", "disk" and "record" are the suites that tear and damage files; they have no seeds.
+# Neither have "store_rules", "store_backup" and "store_parts", the unit suites of the store.
 rows() {
 	cat <<'ROWS'
 none|election|1000|nothing
@@ -28,6 +29,10 @@ none|operator|1000|nothing
 none|files|0|nothing
 none|disk|0|nothing
 none|record|0|nothing
+none|store|300|nothing
+none|store_rules|0|nothing
+none|store_backup|0|nothing
+none|store_parts|0|nothing
 R1|election|10000|an epoch is promised once
 R2|election|10000|a quorum of promises
 R3_SENT|election|10000|the lease counts from the send time
@@ -111,6 +116,55 @@ R18_STORE|operator|1000|a longer lease is stored first
 R18_LOWER|operator|1000|a stored lease outlasts its grants
 G1|gossip|100|a failed incarnation is final
 G2|gossip|100|the dead are looked for
+S1_COMMIT|store|3000|the reply follows the commit
+S1_REPEAT|store|3000|an Idempotency-Key names one job
+S1_END|store_parts|0|the first END is the only one
+S1_EPOCH|store_rules|0|a deposed leader's command is void
+S3|store_parts|0|half a command stops the voter
+S4|store_rules|0|a job keeps its function
+S5_WALL|store|3000|the time of day decides nothing
+S5_AGE|store_rules|0|a new leader adds the lost time
+S5_RESTART|store_rules|0|a restarted leader adds it too
+S5_CLOCK|store|3000|another machine's clock is ignored
+S5_JOIN|store_rules|0|a restarted voter gets the time
+S5_OUTAGE|store_rules|0|time stands still in an outage
+S6_ADOPTED|store|3000|adopted runs go on
+S6_CALL|store_rules|0|a call outlasts its reply
+S7_DELIVERED|store|3000|DELIVERED follows the commit (L24)
+S7_RUNS|store|3000|started runs wait for inventories
+S7_JOBS|store|3000|inherited jobs wait for inventories
+S7_DEATHS|store_rules|0|a new leader knows the deaths
+S9|store_rules|0|slots go by shares
+S11|store|3000|output follows the applied STARTED
+S12|store_rules|0|replies have a window
+S13_ORDER|store|3000|end_seq is the order of ends
+S13_MISSED|store|3000|a reader learns of missed jobs
+S13_SNAPSHOT|store_rules|0|a snapshot has a key's missed jobs
+S14_NEW_KEY|store_rules|0|a new key waits for late gateways
+S14_OWNER|store_rules|0|a key sees only its own jobs
+S14_REPEAT|store_rules|0|quotas hold for repeated RPCs
+S14_RUNNING|store_rules|0|a running call is never refused
+S14_OUTBOX|store_rules|0|a job in the outbox is never refused
+S14_REFUND|store_rules|0|a repeated call counts once
+S15|store|3000|the outbox counts against capacity
+S16|store|3000|a changed job is packed again
+S17_CONFIG|store|3000|applying reads no configuration
+S17_UNKNOWN|store_parts|0|an unknown command stops the voter
+S17_FORMAT|store_rules|0|a format waits for the last voter
+S17_DEATHS|store_rules|0|unseen deaths wait for the format
+S18_STATE|store_backup|0|a backup is one state
+S18_AGAIN|store|3000|a new leader begins the backup again
+S18_WINDOW|store_backup|0|a backup uses half of the window
+S18_ADMIN|store_backup|0|only administrators get a backup
+S18_TIMEOUT|store_backup|0|each piece renews the timeout
+S19_CLIENT|store_rules|0|gateways wait longer with slack
+S19_ORPHAN|store_rules|0|orphans stay longer with slack
+S19_COMMIT|store_rules|0|slow disks give slack
+S20_RUNS|store_backup|0|restored runs lose their workers
+S20_END_SEQ|store_backup|0|end_seq goes on above the old ones
+Q6_LIMIT|store_rules|0|unseen deaths have a limit
+Q6_ALONE|store_rules|0|an unseen death makes a job run alone
+Q14|store_rules|0|the service leaves slots to others
 ROWS
 }
 
@@ -137,7 +191,7 @@ run_row() {
 	if [ $rc -gt 128 ]; then
 		caught=$(first_crash "$exe" "$3" 2>/dev/null) what="the simulator ends with signal $((rc - 128))"
 	elif [ $rc != 0 ] && [ "$3" = 0 ]; then
-		caught=suite what=$(sed -nE 's/^.*:[FE]:([a-z_]+):.*/\1/p' "$log" | head -1)
+		caught=suite what=$(sed -nE 's/^.*:[FE]:([a-z0-9_]+):.*/\1/p' "$log" | head -1)
 	elif [ $rc != 0 ]; then
 		caught=$(sed -nE 's/.*\bseed ([0-9]+).*/\1/p' "$log" | head -1)
 		# The line that names the seed says what failed, after the first colon.
@@ -153,7 +207,7 @@ run_row() {
 		[ "${caught:--}" != - ] || verdict=BAD
 		what=${what:-"survives $3 seeds"}
 	fi
-	printf '%-3s %-16s %-37s %-9s %6s  %s\n' "$verdict" "$1" "$4" "$2" "${caught:-?}" \
+	printf '%-3s %-16s %-37s %-12s %6s  %s\n' "$verdict" "$1" "$4" "$2" "${caught:-?}" \
 		"$what"
 	rm -f "$exe"
 	[ $verdict = ok ]
@@ -161,7 +215,7 @@ run_row() {
 
 rm -rf "$out/objects"
 mkdir -p "$out/objects" || exit 1
-printf '%-3s %-16s %-37s %-9s %6s  %s\n' "" rule removed simulator seed "what failed"
+printf '%-3s %-16s %-37s %-12s %6s  %s\n' "" rule removed simulator seed "what failed"
 {
 	if [ $# -eq 0 ]; then rows; else
 		for rule; do rows | grep "^$rule|"; done

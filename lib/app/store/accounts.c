@@ -61,7 +61,9 @@ void jsl_store__account_collect(struct jsl_store *s, struct jsl_store_account *a
 /* The virtual time of @a at @at_us, if its runs go on until then. */
 static uint64_t vtime_at(const struct jsl_store_account *a, uint64_t at_us)
 {
-	return a->vtime + (at_us - a->vtime_us) * a->n_running / a->share;
+	uint32_t share = JSL_RULE(S9) ? a->share : 1;
+
+	return a->vtime + (at_us - a->vtime_us) * a->n_running / share;
 }
 
 void jsl_store__account_charge(struct jsl_store *s, struct jsl_store_account *a,
@@ -137,7 +139,7 @@ bool jsl_store__check_quota(struct jsl_store *s, struct jsl_store_waiter *w,
 		return true;
 	}
 	if (w->rpc->kind == JSL_STORE_RPC(CALL) && w->rpc->repeated &&
-	    !s->session.has_inventories) {
+	    !s->session.has_inventories && JSL_RULE(S14_RUNNING)) {
 		jsl_store__park(w, &s->session.rpcs.for_inventories);
 		return false;
 	}

@@ -10,6 +10,7 @@
 #include "app/store/results.h"
 #include "app/store/state.h"
 #include "base/cleanup.h"
+#include "base/rule.h"
 #include "base/util.h"
 
 static int refuse(struct jsl_state_effect *e, Store__Code code)
@@ -65,6 +66,8 @@ static struct jsl_state_job *find_unfinished(const struct jsl_state *st,
 
 	if (stored == NULL || (c->run != NULL && c->run->index >= stored->job->n_runs))
 		return NULL;
+	if (!JSL_RULE(S1_END))
+		return stored;
 	if (c->run != NULL && jsl_state_run_ended(stored->job->runs[c->run->index]))
 		return NULL;
 	return jsl_state_job_ended(stored->job) ? NULL : stored;
@@ -110,7 +113,7 @@ static int end_runs(struct jsl_state_job *stored, size_t from, size_t to, uint32
 	for (size_t i = from; i < to; i++) {
 		Store__Run *run = stored->job->runs[i];
 
-		if (jsl_state_run_ended(run))
+		if (jsl_state_run_ended(run) && JSL_RULE(S1_END))
 			continue;
 		run->status = status;
 		run->order = ++stored->n_ended;
@@ -137,6 +140,10 @@ static int end_job(struct jsl_state *st, struct jsl_state_job *stored,
 	for (size_t i = 0; i < job->n_runs && job->status == JSL_STATUS_OK; i++)
 		job->status = job->runs[i]->status;
 	job->end_seq = ++st->last_end_seq;
+	if (!JSL_RULE(S13_ORDER)) {
+		job->end_seq = job->number;
+		st->last_end_seq = st->last_number;
+	}
 	job->ended = jsl_max(c->wall, job->started);
 	job->ended_at = c->now_at;
 	return 0;
@@ -160,7 +167,7 @@ static int end(struct jsl_state *st, const Store__Command *c, struct jsl_state_e
 	if (r == 0 && c->has_rest)
 		r = end_runs(stored, rest, stored->job->n_runs, c->rest,
 			     jsl_results_encode_status(c->rest));
-	if (r == 0 && stored->n_ended == stored->job->n_runs)
+	if (r == 0 && stored->n_ended >= stored->job->n_runs)
 		r = end_job(st, stored, c);
 	return r < 0 ? r : jsl_state_changed(st, stored, jsl_order_add);
 }
@@ -177,7 +184,7 @@ static int delete_jobs(struct jsl_state *st, const Store__Command *c)
 
 		if (stored == NULL || !jsl_state_job_ended(stored->job))
 			continue;
-		if (c->automatic) {
+		if (c->automatic && JSL_RULE(S13_MISSED)) {
 			note_missed(&st->jobs, stored);
 			note_missed(&stored->owner->jobs, stored);
 		}
@@ -355,6 +362,6 @@ int jsl_state_apply(struct jsl_state *st, Store__Command *c,
 	case STORE__COMMAND__KIND__PUT_KEY: return put_key(st, c, ret_effect);
 	case STORE__COMMAND__KIND__DELETE_KEY: return delete_key(st, c, ret_effect);
 	case STORE__COMMAND__KIND__FORMAT: return raise_format(st, c);
-	default: return JSL_E_VERSION;
+	default: return JSL_RULE(S17_UNKNOWN) ? JSL_E_VERSION : 0;
 	}
 }

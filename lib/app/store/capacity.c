@@ -85,8 +85,9 @@ static uint64_t percent(const struct jsl_store *s, unsigned n)
 /* The size of the state after all commands of the outbox. */
 static uint64_t used(const struct jsl_store *s)
 {
-	return jsl_state_bytes(&s->state) - s->state.jobs.pending_delete_bytes +
-	       s->outbox.reserved;
+	uint64_t bytes = jsl_state_bytes(&s->state) - s->state.jobs.pending_delete_bytes;
+
+	return JSL_RULE(S15) ? bytes + s->outbox.reserved : bytes;
 }
 
 static uint64_t evictable(const struct jsl_state_jobs *jobs)

@@ -10,6 +10,7 @@
 #include "base/cleanup.h"
 #include "base/list.h"
 #include "base/map.h"
+#include "base/rule.h"
 #include "base/util.h"
 
 struct jsl_store_rpc {
@@ -266,7 +267,8 @@ static bool take_piece(struct jsl_store_client *c, uint64_t now_us,
 	    piece->data.len > rpc->pieces.size - rpc->pieces.offset)
 		return false;
 	rpc->pieces.offset += piece->data.len;
-	rpc->due_us = now_us;
+	if (JSL_RULE(S18_TIMEOUT))
+		rpc->due_us = now_us;
 	if (rpc->pieces.fn != NULL)
 		rpc->pieces.fn(rpc->pieces.arg, piece);
 	return find(c, number) != NULL && rpc->pieces.offset == rpc->pieces.size;
@@ -313,7 +315,7 @@ static void take_welcome(struct jsl_store_client *c, Store__Welcome *welcome)
 /* S19. The timeout of an open RPC never shrinks. */
 static void take_slack(struct jsl_store_client *c, uint64_t slack_ms)
 {
-	slack_ms = jsl_min(slack_ms, JSL_STORE_SLACK_MAX_MS);
+	slack_ms = JSL_RULE(S19_CLIENT) ? jsl_min(slack_ms, JSL_STORE_SLACK_MAX_MS) : 0;
 	c->timeout_us = JSL_STORE_CLIENT_TIMEOUT_US + 4 * slack_ms * 1000;
 	jsl_list_foreach (it, &c->rpcs)
 		rpc_of(it)->timeout_us = jsl_max(rpc_of(it)->timeout_us, c->timeout_us);

@@ -30,7 +30,7 @@ static const struct kind {
 	[JSL_STORE_RPC(PUT_KEY)] = {jsl_store__serve_catalog, KEY, true},
 	[JSL_STORE_RPC(KEYS)] = {jsl_store__serve_catalog, 0, true},
 	[JSL_STORE_RPC(DELETE_KEY)] = {jsl_store__serve_catalog, NAME, true},
-	[JSL_STORE_RPC(BACKUP)] = {jsl_store__serve_backup, 0, true},
+	[JSL_STORE_RPC(BACKUP)] = {jsl_store__serve_backup, 0, JSL_RULE(S18_ADMIN)},
 };
 
 static bool is_valid_key(const Store__ApiKey *key)
@@ -61,7 +61,7 @@ static const struct kind *kind_of(const Store__RpcRequest *rpc)
 	return (kinds[rpc->kind].needs & ~has) == 0 ? &kinds[rpc->kind] : NULL;
 }
 
-/* The owner for whom @w acts; NULL if its API key is unknown or deleted. */
+/* The owner that has sent @w; NULL if its API key is unknown or deleted. */
 static struct jsl_state_owner *find_caller(const struct jsl_store *s,
 					   const struct jsl_store_waiter *w)
 {
@@ -110,7 +110,7 @@ static void drop(struct jsl_store *s, struct jsl_store_waiter *w, bool will_repe
 	jsl_list_remove(&w->list);
 	jsl_map_remove(&s->session.rpcs.by_number, &w->by_number);
 	if (w->call != NULL) {
-		if (will_repeat)
+		if (will_repeat && JSL_RULE(S14_REFUND))
 			refund(w->call);
 		jsl_store__drop_task(s, w->call, !will_repeat);
 	}
@@ -135,9 +135,9 @@ void jsl_store__serve_woken(struct jsl_store *s)
 
 		if (w->replied) {
 			/* A call stays until FORGET, in case its reply is lost (Q3). */
-			if (w->call == NULL)
+			if (w->call == NULL || !JSL_RULE(S6_CALL))
 				drop(s, w, false);
-		} else if (w->from->unacked_bytes > JSL_STORE_WINDOW) {
+		} else if (w->from->unacked_bytes > JSL_STORE_WINDOW && JSL_RULE(S12)) {
 			jsl_store__park(w, &w->from->held);
 		} else {
 			serve(s, w);

@@ -134,12 +134,13 @@ static void end_cancelled(struct jsl_store *s, struct jsl_store_run *run,
 	jsl_store__end_run(s, run, result);
 }
 
-/* Replies to the WATCH that has asked for @o. @visible: readers may see this
- * execution. */
-static void pass_on(struct jsl_store *s, struct jsl_store_task *t, Store__Output *o,
-		    bool visible)
+/* Replies to the WATCH that has asked for @o. @current: see is_current(). */
+static void pass_on(struct jsl_store *s, const struct jsl_store_run *run,
+		    Store__Output *o, bool current)
 {
+	bool visible = current && (jsl_store__start_is_applied(run) || !JSL_RULE(S11));
 	bool has_news = visible && o->output.len + o->error_output.len > 0;
+	struct jsl_store_task *t = run->task;
 
 	jsl_list_foreach (it, &t->waiters) {
 		struct jsl_store_waiter *w =
@@ -185,8 +186,6 @@ void jsl_store__take_output(struct jsl_store *s, struct jsl_queue_node from,
 		if (is_current(run, from, o) && run->task->cancel_at != 0)
 			end_cancelled(s, run, o);
 		break;
-	default:
-		pass_on(s, run->task, o,
-			is_current(run, from, o) && jsl_store__start_is_applied(run));
+	default: pass_on(s, run, o, is_current(run, from, o)); break;
 	}
 }

@@ -62,7 +62,9 @@ void jsl_store__update_slack(struct jsl_store *s)
 	if (jsl_store__now(s) < nodes->slack_at)
 		return;
 	nodes->slack_at = jsl_store__now(s) + PERIOD_MS;
-	ms = jsl_max(s->opts.io->lease_ms(s->opts.arg), nodes->commit_ms);
+	ms = s->opts.io->lease_ms(s->opts.arg);
+	if (JSL_RULE(S19_COMMIT))
+		ms = jsl_max(ms, nodes->commit_ms);
 	ms = ms > USUAL_MS ? jsl_min(ms - USUAL_MS, JSL_STORE_SLACK_MAX_MS) : 0;
 	if (ms == nodes->slack_ms)
 		return;

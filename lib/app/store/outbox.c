@@ -74,14 +74,17 @@ static bool has_submit(const struct jsl_list *list, const uint8_t *id)
 
 bool jsl_store__is_submitting(const struct jsl_store *s, const uint8_t *id)
 {
-	return has_submit(&s->outbox.sent, id) || has_submit(&s->outbox.unsent, id);
+	return JSL_RULE(S14_OUTBOX) &&
+	       (has_submit(&s->outbox.sent, id) || has_submit(&s->outbox.unsent, id));
 }
 
 /* The latest time at which @c can have been made. A command has the exact time only for
  * the clock of its leader. That voter can use it after a restart, too. */
 static uint64_t made_us(const struct jsl_store *s, const Store__Command *c)
 {
-	if (c->clock == 0 || c->clock != s->opts.clock)
+	bool same_clock = c->clock == s->opts.clock || !JSL_RULE(S5_CLOCK);
+
+	if (c->clock == 0 || !same_clock || !JSL_RULE(S5_RESTART))
 		return s->time.now_us;
 	return jsl_min(c->clock_us, s->time.now_us);
 }
@@ -124,12 +127,16 @@ void jsl_store__outbox_begin(struct jsl_store *s, uint64_t epoch)
 	uint64_t age_ms = 0;
 
 	/* One millisecond less, so that rounding never makes store time gain. */
-	if (s->last_command_us != 0 && s->time.now_us > s->last_command_us + 1000)
+	if (s->last_command_us != 0 && s->time.now_us > s->last_command_us + 1000 &&
+	    JSL_RULE(S5_AGE))
 		age_ms = (s->time.now_us - s->last_command_us) / 1000 - 1;
-	age_ms = jsl_min(age_ms, AGE_MAX_MS);
+	if (JSL_RULE(S5_OUTAGE))
+		age_ms = jsl_min(age_ms, AGE_MAX_MS);
 	jsl_store__outbox_clear(s);
 	s->outbox.epoch = epoch;
 	s->outbox.zero_ms = s->time.now_us / 1000 - s->state.now_at - age_ms;
+	if (!JSL_RULE(S5_WALL))
+		s->outbox.zero_ms = s->time.now_us / 1000 - s->time.wall_ms - age_ms;
 	s->outbox.appended_at = s->state.now_at;
 }
 
@@ -152,7 +159,8 @@ static void raise_format(struct jsl_store *s)
 
 	if (s->state.format == JSL_STORE_FORMAT || s->outbox.format_appended || unused)
 		return;
-	if (!s->opts.io->use_format(s->opts.arg, JSL_STORE_FORMAT))
+	if (JSL_RULE(S17_FORMAT) &&
+	    !s->opts.io->use_format(s->opts.arg, JSL_STORE_FORMAT))
 		return;
 	c.kind = STORE__COMMAND__KIND__FORMAT;
 	JSL_STORE_SET(&c, format, JSL_STORE_FORMAT);

@@ -10,6 +10,7 @@
 
 #include "app/store/restore.h"
 #include "app/store/state.h"
+#include "base/rule.h"
 #include "base/util.h"
 
 /* No real time or counter gets this high. Sums of lower values cannot overflow. */
@@ -70,7 +71,8 @@ static int renew(struct jsl_state *st, uint64_t wall_us)
 	    jsl_max(st->last_number, st->last_end_seq) >= COUNT_MAX)
 		return JSL_E_CORRUPT;
 	st->format = JSL_STORE_FORMAT;
-	st->last_end_seq = jsl_max(wall_us, st->last_end_seq + 1);
+	st->last_end_seq =
+		jsl_max(JSL_RULE(S20_END_SEQ) ? wall_us : 0, st->last_end_seq + 1);
 	/* S13: each reader may have missed jobs that ended after the backup. */
 	st->jobs.missed_seq = st->last_end_seq;
 	for (size_t i = 0; i < st->owners.n; i++) {
@@ -83,7 +85,7 @@ static int renew(struct jsl_state *st, uint64_t wall_us)
 
 		if (!is_sound(stored))
 			r = JSL_E_CORRUPT;
-		else if (!jsl_state_job_ended(stored->job))
+		else if (!jsl_state_job_ended(stored->job) && JSL_RULE(S20_RUNS))
 			r = run_again(st, stored);
 	}
 	return r;

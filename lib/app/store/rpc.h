@@ -43,7 +43,7 @@ struct jsl_store_rpcs {
 struct jsl_store_waiter *jsl_store__waiter(const struct jsl_store *s, struct jsl_key key);
 
 void jsl_store__park(struct jsl_store_waiter *w, struct jsl_list *place);
-/** Has all waiters of @place served again in this step. */
+/** Moves the waiters of @place to `woken`. They are served again in this step. */
 void jsl_store__wake(struct jsl_store *s, struct jsl_list *place);
 
 /** Sends the last reply. @w is freed later in this step, unless it has a call. */

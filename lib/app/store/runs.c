@@ -332,9 +332,10 @@ static void submit(struct jsl_store *s, struct jsl_store_run *run, bool may_have
 	}
 	m.kind = JSL_QUEUE_SUBMIT;
 	m.payload = payload;
-	if (!jsl_store__is_call(t) && s->state.format >= JSL_STORE_FORMAT_0_3)
+	if (!jsl_store__is_call(t) &&
+	    (s->state.format >= JSL_STORE_FORMAT_0_3 || !JSL_RULE(S17_DEATHS)))
 		m.deaths |= JSL_SERVICE_DEATHS_APART;
-	m.first_epoch = may_have ? s->outbox.epoch : 0;
+	m.first_epoch = may_have && JSL_RULE(S7_RUNS) ? s->outbox.epoch : 0;
 	m.limit_ms = (uint64_t)limits->compile_wall_ms + limits->wall_ms;
 	s->opts.io->queue(s->opts.arg, s->session.number, &m);
 }
@@ -359,6 +360,8 @@ static void take_result(struct jsl_store *s, struct jsl_store_run *run)
 		return; /* the gateway may lose the reply and repeat the call */
 	jsl_blob_unref(payload);
 	run->last.payload = NULL;
+	if (!JSL_RULE(S7_DELIVERED))
+		send(s, JSL_QUEUE_DELIVERED, run->last.job);
 }
 
 /* Acts on run->last. A call has no commands, so its start is noted here. */
@@ -401,7 +404,7 @@ void jsl_store__from_queue(struct jsl_store *s, const struct jsl_queue_message *
 
 	if (m->kind == JSL_QUEUE_PROGRESS)
 		return;
-	if (is_obsolete(s, t, m->job)) {
+	if (is_obsolete(s, t, m->job) || (adopted && !JSL_RULE(S6_ADOPTED))) {
 		send(s, JSL_QUEUE_CANCEL, m->job);
 		return;
 	}
@@ -431,7 +434,7 @@ static void resume_run(struct jsl_store *s, struct jsl_store_task *t, uint32_t i
 	run->last.node = (struct jsl_queue_node){start->worker, start->boot};
 	run->last.epoch = start->epoch;
 	run->last.attempt = start->attempt;
-	run->last.deaths = start->deaths;
+	run->last.deaths = JSL_RULE(S7_DEATHS) ? start->deaths : 0;
 	submit(s, run, true);
 }
 
@@ -487,7 +490,8 @@ static uint64_t orphan_due(const struct jsl_store *s, const struct jsl_list *orp
 {
 	if (orphan == NULL)
 		return UINT64_MAX;
-	return jsl_store__run_of(orphan)->orphaned_at + jsl_store__timeout(s, ORPHAN_MS);
+	return jsl_store__run_of(orphan)->orphaned_at +
+	       (JSL_RULE(S19_ORPHAN) ? jsl_store__timeout(s, ORPHAN_MS) : ORPHAN_MS);
 }
 
 uint64_t jsl_store__runs_due(const struct jsl_store *s)

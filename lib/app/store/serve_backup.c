@@ -6,7 +6,7 @@
 
 #define PIECE_MAX (256u << 10)
 /* Half of the window stays free, so that other replies never wait for a backup (S12). */
-#define UNACKED_MAX (JSL_STORE_WINDOW / 2)
+#define UNACKED_MAX (JSL_RULE(S18_WINDOW) ? JSL_STORE_WINDOW / 2 : JSL_STORE_WINDOW * 2)
 #define BACKUPS_MAX 4 /* at a time; each keeps deleted jobs in memory */
 
 void jsl_store__drop_backup(struct jsl_store *s, struct jsl_store_waiter *w)
@@ -60,6 +60,12 @@ static void send_piece(struct jsl_store *s, struct jsl_store_waiter *w, uint8_t 
 	if (piece.offset == 0) {
 		backup = describe(s, w->backup->size);
 		piece.begins = &backup;
+	}
+	if (!JSL_RULE(S18_STATE)) { /* takes this piece from the present state */
+		jsl_state_snapshot_deinit(w->backup);
+		(void)jsl_state_snapshot_begin(w->backup, &s->state);
+		for (size_t i = 0; i < piece.offset / PIECE_MAX; i++)
+			(void)jsl_state_snapshot_write(w->backup, buffer, PIECE_MAX);
 	}
 	piece.data.data = buffer;
 	piece.data.len = jsl_state_snapshot_write(w->backup, buffer, PIECE_MAX);

@@ -235,7 +235,7 @@ static bool all_gateways_have(const struct jsl_store *s, const struct jsl_store_
 		if (!n->worker && n != w->from && n->known_key < key->number)
 			return false;
 	}
-	return s->session.nodes.stale_keys_until_at == 0;
+	return s->session.nodes.stale_keys_until_at == 0 || !JSL_RULE(S14_NEW_KEY);
 }
 
 /* S14: after the reply, the user may use the new key at once and at any gateway. */

@@ -83,6 +83,8 @@ static void submit(struct jsl_store *s, struct jsl_store_waiter *w, struct draft
 	JSL_STORE_SET(&c, request, w->rpc->request);
 	jsl_store__account_add_task(a);
 	jsl_store__append(s, &c, &context);
+	if (!JSL_RULE(S1_COMMIT))
+		jsl_store__reply_call(s, w, &d->job, NULL);
 }
 
 static void call(struct jsl_store *s, struct jsl_store_waiter *w, struct draft *d)
@@ -123,6 +125,8 @@ static bool is_admitted(const struct jsl_store *s, const Store__RpcRequest *rpc)
 {
 	if (!rpc->repeated)
 		return false;
+	if (!JSL_RULE(S14_REPEAT))
+		return true;
 	return jsl_store__run(s, jsl_store_run_id(rpc->id.data, 0)) != NULL ||
 	       jsl_store__is_submitting(s, rpc->id.data);
 }
@@ -169,7 +173,7 @@ void jsl_store__serve_new(struct jsl_store *s, struct jsl_store_waiter *w)
 	store__job__init(&d.job);
 	d.job.id = rpc->id;
 	d.job.owner = w->caller->key->number;
-	d.job.has_idempotency = rpc->has_idempotency;
+	d.job.has_idempotency = rpc->has_idempotency && JSL_RULE(S1_REPEAT);
 	d.job.idempotency = rpc->idempotency;
 	if (w->call != NULL && w->call->result != NULL)
 		jsl_store__reply_call(s, w, w->call->job, w->call->result);
@@ -212,7 +216,8 @@ void jsl_store__serve_job(struct jsl_store *s, struct jsl_store_waiter *w)
 	struct jsl_store_task *t = jsl_store__task(s, rpc->id.data);
 	Store__RpcReply reply = STORE__RPC_REPLY__INIT;
 
-	if (stored != NULL && !jsl_state_may_read(w->caller, stored->owner))
+	if (stored != NULL && !jsl_state_may_read(w->caller, stored->owner) &&
+	    JSL_RULE(S14_OWNER))
 		stored = NULL;
 	if (stored == NULL && rpc->kind == JSL_STORE_RPC(DELETE) && rpc->repeated) {
 		jsl_store__reply(s, w, &reply); /* its first copy has deleted the job */

@@ -37,7 +37,7 @@ static void add_node(struct jsl_store *s, const struct jsl_service_event *ev)
 	n->known_key = s->state.last_number;
 	jsl_list_init(&n->waiters);
 	jsl_list_init(&n->held);
-	s->outbox.node_joined = true;
+	s->outbox.node_joined = JSL_RULE(S5_JOIN);
 	jsl_store__welcome(s, n);
 	read_runs_again(s, ev->node.id);
 }

@@ -60,7 +60,7 @@ int jsl_state_snapshot_begin(struct jsl_state_snapshot *s, const struct jsl_stat
 	head.last_end_seq = st->last_end_seq;
 	head.has_missed_seq = st->jobs.missed_seq != 0;
 	head.missed_seq = st->jobs.missed_seq;
-	head.keys = st->owners.n - 1; /* without the administrators, who come first */
+	head.keys = st->owners.n - 1; /* owner 0 is not stored */
 	head.versions = st->versions.n;
 	head.jobs = st->jobs.by_number.n;
 	ok = put_message(s, &head.base);

@@ -11,8 +11,10 @@
 
 #include <jsl/err.h>
 
-#include "base/list.h"
 #include "app/store/state.h"
+#include "base/cleanup.h"
+#include "base/list.h"
+#include "base/rule.h"
 #include "base/util.h"
 
 enum { JOB_COST = 896, RUN_COST = 320, VERSION_COST = 2048 };
@@ -89,7 +91,7 @@ int jsl_state_add_key(struct jsl_state *st, Store__ApiKey *key)
 		return -ENOMEM;
 	}
 	owner->key = key;
-	owner->jobs.missed_seq = key->missed_seq;
+	owner->jobs.missed_seq = JSL_RULE(S13_SNAPSHOT) ? key->missed_seq : 0;
 	if (key->share == 0 || jsl_order_get(&st->owners, key->number) != owner ||
 	    (key->has_hash && key->hash.len != JSL_STORE_HASH_LEN))
 		return JSL_E_CORRUPT;
@@ -194,7 +196,7 @@ int jsl_state_add_version(struct jsl_state *st, Store__Version *meta,
 /* Frees @v if it is deleted and no unfinished job uses it (S4). */
 static void collect_version(struct jsl_state *st, struct jsl_state_version *v)
 {
-	if (v->meta->listed || v->n_jobs > 0)
+	if (v->meta->listed || (v->n_jobs > 0 && JSL_RULE(S4)))
 		return;
 	jsl_order_remove(&st->versions, v->meta->number, v);
 	st->catalog_bytes -= jsl_state_version_cost(jsl_blob_len(v->packed));
@@ -336,9 +338,10 @@ int jsl_state_changed(struct jsl_state *st, struct jsl_state_job *stored,
 	st->jobs.bytes += cost - stored->cost;
 	stored->owner->jobs.bytes += cost - stored->cost;
 	stored->cost = cost;
-	jsl_blob_unref(stored->packed);
-	stored->packed =
-		job->status != JSL_STORE_RUNNING ? jsl_store_pack(&job->base) : NULL;
+	if (JSL_RULE(S16))
+		jsl_blob_unref(jsl_steal(&stored->packed));
+	if (stored->packed == NULL && job->status != JSL_STORE_RUNNING)
+		stored->packed = jsl_store_pack(&job->base);
 	if (!jsl_state_job_ended(job))
 		return 0;
 	st->jobs.ended_bytes += cost;

@@ -85,7 +85,7 @@ void jsl_store_apply(struct jsl_store *s, struct jsl_store_time t,
 	struct jsl_store_context context;
 	struct jsl_state_effect effect;
 
-	if (c == NULL)
+	if (c == NULL && JSL_RULE(S3))
 		(void)jsl_store__ok(s, JSL_E_CORRUPT);
 	if (c == NULL || s->error != 0)
 		return;
@@ -95,8 +95,10 @@ void jsl_store_apply(struct jsl_store *s, struct jsl_store_time t,
 	/* S1: the journal passes the appends of a deposed leader on to the next one
 	 * (L25). Such a command may be very late, and could bring back a deleted API
 	 * key. */
-	if (c->epoch != entry->epoch)
+	if (c->epoch != entry->epoch && JSL_RULE(S1_EPOCH))
 		return;
+	if (!JSL_RULE(S17_CONFIG) && c->job != NULL)
+		c->job->keep_ms = s->opts.keep_ms;
 	if (!jsl_store__ok(s, jsl_state_apply(&s->state, c, &effect)))
 		return;
 	context = jsl_store__applied(s, c);

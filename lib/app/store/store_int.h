@@ -40,6 +40,7 @@
 #include "app/store/store.h"
 #include "app/store/tasks.h"
 #include "base/cleanup.h"
+#include "base/rule.h"
 #include "base/util.h"
 
 struct jsl_store_session {
@@ -68,7 +69,7 @@ struct jsl_store {
 	char unfit[256]; /* why this worker can run no programs; "": it can */
 };
 
-/** Store time in ms (S5). It is valid in a session. Times that end in _at are such. */
+/** Store time in ms (S5), valid in a session. Names that end in _at hold store time. */
 static inline uint64_t jsl_store__now(const struct jsl_store *s)
 {
 	return s->time.now_us / 1000 - s->outbox.zero_ms;

@@ -73,7 +73,8 @@ void jsl_store__task_update(struct jsl_store *s, struct jsl_store_task *t)
 {
 	const Store__Job *job = t->job;
 	bool delayed = t->waiting && jsl_store__now(s) < job->ready_at;
-	bool may_be_running = t->inherited && !s->session.has_inventories;
+	bool may_be_running =
+		t->inherited && !s->session.has_inventories && JSL_RULE(S7_JOBS);
 	bool has_next;
 
 	while (t->next_index < t->end_index && has_started(s, t, t->next_index))

@@ -33,7 +33,8 @@ static Store__JobView *summarize(const struct jsl_store *s, struct view *v,
 	v->view.job = &v->job;
 	v->view.whole = &v->whole;
 	v->view.key_name = owner->key->name;
-	if (job->status == JSL_STORE_WAITING)
+	/* By S1, a job is shown only after its commit, so a waiting job has a task. */
+	if (job->status == JSL_STORE_WAITING && JSL_RULE(S1_COMMIT))
 		JSL_STORE_SET(&v->view, ahead,
 			      jsl_store__task_ahead(jsl_store__task(s, job->id.data)));
 	return &v->view;

@@ -11,4 +11,4 @@ store_ldadd = lib/app/store/libjsl-store.la lib/app/store/backup/libjsl-backup.l
 sim_tests += %D%/test_sim_store
 %C%_test_sim_store_SOURCES = %D%/test_sim_store.c tests/sim/options.c $(store_sim)
 %C%_test_sim_store_LDADD = $(store_ldadd)
-EXTRA_DIST += %D%/mutants.sh %D%/steps.h
+EXTRA_DIST += %D%/steps.h

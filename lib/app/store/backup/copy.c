@@ -8,6 +8,7 @@
 
 #include "app/store/backup/copy.h"
 #include "base/cleanup.h"
+#include "base/rule.h"
 
 void jsl_backup_copy_deinit(struct jsl_backup_copy *c)
 {
@@ -50,9 +51,11 @@ static void begin(struct jsl_backup_copy *c, const Store__Backup *about)
 
 void jsl_backup_copy_add(void *copy, const Store__Piece *piece)
 {
-	if (piece->begins != NULL)
-		begin(copy, piece->begins);
-	add(copy, piece->data.data, piece->data.len);
+	struct jsl_backup_copy *c = copy;
+
+	if (piece->begins != NULL && (c->len == 0 || JSL_RULE(S18_AGAIN)))
+		begin(c, piece->begins);
+	add(c, piece->data.data, piece->data.len);
 }
 
 uint8_t *jsl_backup_copy_finish(struct jsl_backup_copy *c, size_t *ret_len)
