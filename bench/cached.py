@@ -10,8 +10,8 @@ is allowed; needs a JDK, as jsl-gateway --dev does. A request is a POST of a sou
 
     hello GET, POST   bench/hello, which looks at nothing; POST with the same source
     gateway           jsl-gateway --dev; they take turns, a figure is the median of the
-                      rounds; the ratio is that of a round to hello GET, the most that
-                      evhttp does
+                      rounds; the ratio is that to the figure of hello GET, the most
+                      that evhttp does
     leader killed     the gateway of a cluster of three peers, -k seconds long; the
                       leader's process is killed after a quarter of that. With
                       cache { invalidate-on-leader-change } false, and true: then what
@@ -120,8 +120,7 @@ def wrk(seconds, url, script=None):
 def show(name, results, base):
     """base: the results of hello in the same rounds"""
     mid = {k: lab.percentile([r[k] for r in results], 50) for k in results[0]}
-    mid["ratio"] = lab.percentile(
-        [r["rate"] / b["rate"] for r, b in zip(results, base)], 50)
+    mid["ratio"] = mid["rate"] / lab.percentile([b["rate"] for b in base], 50)
     lab.row(name, f"{mid['rate']:.0f}", f"{mid['p99']:.2f}", f"{mid['worst']:.1f}",
             sum(r["failed"] for r in results), f"{mid['ratio']:.2f}")
     return mid

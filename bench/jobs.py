@@ -156,7 +156,11 @@ def accept(args: argparse.Namespace) -> None:
     """Jobs of 600 bytes until a majority has them on disk. Nothing takes them out: jsl's have a
     delay, and RabbitMQ's quorum queue has no consumer. jsl's client has a connection for each
     request on its way; RabbitMQ's has one for all. Figures are the medians of the rounds."""
-    systems: list[served.Served] = [Jsl("jobs { journal-mb = 1000 }", '"delay_ms":86400000')]
+    conf, fields = "jobs { journal-mb = 1000 }", '"delay_ms":86400000'
+    systems: list[served.Served] = [Jsl(conf, fields)]
+    if args.before:
+        systems.append(Jsl(conf, fields, os.path.abspath(args.before), 27200))
+        systems[-1].name = "before"
     if why := RabbitMq.missing():
         print(f"rabbitmq: skipped: {why}")
     else:
