@@ -14,6 +14,7 @@
 #include <errno.h>
 #include <event2/event.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -32,6 +33,7 @@
 #define BUFFER_BYTES   (64u << 10)
 #define LINE_BYTES     (JSL_LOG_LINE_MAX + 128)
 #define LINE_OUT_BYTES 128
+#define ROTATED_MAX    (PATH_MAX + 16) /* a path that open() accepts, and ".N" */
 
 struct file {
 	char *path;
@@ -75,33 +77,15 @@ static int file_reopen(struct file *f)
 	return 0;
 }
 
-static int file_init(struct file *f, const char *path, uint64_t max_bytes, uint32_t keep)
-{
-	*f = (struct file){.fd = -1, .max_bytes = max_bytes, .keep = keep};
-	f->path = strdup(path);
-	f->buf = malloc(BUFFER_BYTES);
-	if (f->path == NULL || f->buf == NULL)
-		return -ENOMEM;
-	return file_reopen(f);
-}
-
 /* PATH becomes PATH.1, PATH.1 becomes PATH.2 …; the oldest is overwritten. */
 static void rotate(struct file *f)
 {
 	for (uint32_t i = f->keep; i > 0; i--) {
-		jsl_autofree char *from = NULL, *to = NULL;
-		int n = i > 1 ? asprintf(&from, "%s.%u", f->path, i - 1)
-			      : asprintf(&from, "%s", f->path);
+		char from[ROTATED_MAX], to[ROTATED_MAX];
 
-		if (n < 0) {
-			from = NULL;
-			return;
-		}
-		if (asprintf(&to, "%s.%u", f->path, i) < 0) {
-			to = NULL;
-			return;
-		}
-		(void)rename(from, to);
+		snprintf(from, sizeof(from), "%s.%u", f->path, i - 1);
+		snprintf(to, sizeof(to), "%s.%u", f->path, i);
+		(void)rename(i > 1 ? from : f->path, to);
 	}
 	if (file_reopen(f) < 0)
 		f->size = 0; /* go on in the same file until it has this size again */
@@ -158,7 +142,6 @@ static void file_deinit(struct file *f)
 		close(f->fd);
 	free(f->path);
 	free(f->buf);
-	*f = (struct file){.fd = -1};
 }
 
 static const char *level_str(enum jsl_log_level level)
@@ -335,15 +318,18 @@ static int open_file(struct jsl_logfile *lf, enum jsl_logfile_kind kind,
 		     const struct jsl_logfile_opts *opts, char *errmsg,
 		     size_t errmsg_size)
 {
-	jsl_autofree char *path = NULL;
+	struct file *f = &lf->files[kind];
+	char *path;
 	int r;
 
 	if (asprintf(&path, "%s/%s.%s.log", opts->dir, opts->name,
-		     kind == JSL_LOGFILE_SUMMARY ? "summary" : "verbose") < 0) {
-		path = NULL;
+		     kind == JSL_LOGFILE_SUMMARY ? "summary" : "verbose") < 0)
 		return -ENOMEM;
-	}
-	r = file_init(&lf->files[kind], path, opts->max_bytes, opts->keep);
+	f->path = path;
+	f->max_bytes = opts->max_bytes;
+	f->keep = opts->keep;
+	f->buf = malloc(BUFFER_BYTES);
+	r = f->buf != NULL ? file_reopen(f) : -ENOMEM;
 	if (r < 0 && r != -ENOMEM)
 		snprintf(errmsg, errmsg_size, "cannot open the log %s: %s", path,
 			 strerror(-r));

@@ -7,16 +7,17 @@
 #include "config.h"
 
 #include <event2/buffer.h>
+#include <string.h>
 
 #include "app/daemon/metrics.h"
 #include "app/store/store.h"
 #include "base/util.h"
 
+/* A counter if its name has "_total", as Prometheus names them; else a gauge. */
 struct row {
 	const char *name;
 	const char *help;
 	uint64_t value;
-	bool gauge;
 };
 
 static void put(struct evbuffer *out, const char *name, const char *help,
@@ -95,7 +96,8 @@ void jsl_metrics_histogram(struct evbuffer *out, const char *name, const char *h
 static void put_rows(struct evbuffer *out, const struct row *rows, size_t n)
 {
 	for (size_t i = 0; i < n; i++)
-		put(out, rows[i].name, rows[i].help, rows[i].gauge ? "gauge" : "counter",
+		put(out, rows[i].name, rows[i].help,
+		    strstr(rows[i].name, "_total") != NULL ? "counter" : "gauge",
 		    rows[i].value);
 }
 
@@ -104,22 +106,19 @@ static void put_rows(struct evbuffer *out, const struct row *rows, size_t n)
 static void put_traffic(struct evbuffer *out, const struct jsl_node_stats *s)
 {
 	const struct row rows[] = {
-		{"datagrams_received_total", "UDP messages received", s->datagrams_in,
-		 false},
-		{"datagrams_sent_total", "UDP messages sent", s->datagrams_out, false},
-		{"frames_received_total", "TCP messages received", s->frames_in, false},
-		{"frames_sent_total", "TCP messages sent", s->frames_out, false},
-		{"frames_malformed_total", "Malformed TCP messages", s->frames_malformed,
-		 false},
+		{"datagrams_received_total", "UDP messages received", s->datagrams_in},
+		{"datagrams_sent_total", "UDP messages sent", s->datagrams_out},
+		{"frames_received_total", "TCP messages received", s->frames_in},
+		{"frames_sent_total", "TCP messages sent", s->frames_out},
+		{"frames_malformed_total", "Malformed TCP messages", s->frames_malformed},
 		{"progress_dropped_total",
 		 "Progress reports dropped because a connection is slow",
-		 s->progress_dropped, false},
-		{"links", "Open TCP connections that were accepted", s->links, true},
+		 s->progress_dropped},
+		{"links", "Open TCP connections that were accepted", s->links},
 		{"links_strangers", "Accepted connections from nodes not identified yet",
-		 s->strangers, true},
-		{"elections_total", "Changes of the known leader", s->elections, false},
-		{"members_failed_total", "Members declared failed", s->members_failed,
-		 false},
+		 s->strangers},
+		{"elections_total", "Changes of the known leader", s->elections},
+		{"members_failed_total", "Members declared failed", s->members_failed},
 	};
 
 	PUT_ROWS(out, rows);
@@ -128,34 +127,33 @@ static void put_traffic(struct evbuffer *out, const struct jsl_node_stats *s)
 static void put_jobs(struct evbuffer *out, const struct jsl_node_stats *s)
 {
 	const struct row rows[] = {
-		{"jobs_submitted_total", "Jobs submitted at this node", s->jobs_submitted,
-		 false},
+		{"jobs_submitted_total", "Jobs submitted at this node",
+		 s->jobs_submitted},
 		{"jobs_done_total", "Jobs submitted at this node that ended",
-		 s->jobs_done, false},
+		 s->jobs_done},
 		{"jobs_requeued_total", "Jobs reassigned to another worker, as leader",
-		 s->jobs_requeued, false},
+		 s->jobs_requeued},
 		{"jobs_adopted_total", "Running jobs taken over as leader",
-		 s->jobs_adopted, false},
+		 s->jobs_adopted},
 		{"jobs_quarantined_total", "Jobs given up after too many workers failed",
-		 s->jobs_quarantined, false},
+		 s->jobs_quarantined},
 		{"jobs_refused_total", "Jobs refused because the queue is full",
-		 s->jobs_refused, false},
+		 s->jobs_refused},
 		{"results_duplicate_total", "Results received twice",
-		 s->results_duplicate, false},
+		 s->results_duplicate},
 		{"orders_stale_total", "Refused orders of a former leader",
-		 s->orders_stale, false},
+		 s->orders_stale},
 		{"queue_waiting", "Jobs accepted and not assigned, as leader",
-		 s->queue.waiting, true},
-		{"queue_running", "Jobs assigned, as leader", s->queue.running, true},
+		 s->queue.waiting},
+		{"queue_running", "Jobs assigned, as leader", s->queue.running},
 		{"queue_finished", "Results not yet delivered, as leader",
-		 s->queue.finished, true},
-		{"queue_workers", "Workers that accept jobs, as leader", s->queue.workers,
-		 true},
-		{"queue_slots", "Slots of those workers", s->queue.slots, true},
-		{"queue_bytes", "Bytes of payloads held, as leader", s->queue.bytes,
-		 true},
-		{"jobs_running", "Jobs running on this node", s->running, true},
-		{"jobs_held", "Unfinished jobs submitted at this node", s->held, true},
+		 s->queue.finished},
+		{"queue_workers", "Workers that accept jobs, as leader",
+		 s->queue.workers},
+		{"queue_slots", "Slots of those workers", s->queue.slots},
+		{"queue_bytes", "Bytes of payloads held, as leader", s->queue.bytes},
+		{"jobs_running", "Jobs running on this node", s->running},
+		{"jobs_held", "Unfinished jobs submitted at this node", s->held},
 	};
 
 	PUT_ROWS(out, rows);
@@ -179,15 +177,15 @@ static void put_journal(struct evbuffer *out, const struct jsl_node_stats *s)
 		      s->journal == JSL_NODE_JOURNAL_OPEN;
 	const struct row rows[] = {
 		{"journal_current", "1 while this voter has caught up with the journal",
-		 usable && !lacking, true},
-		{"journal_lacking", "1 while this voter may lack entries", lacking, true},
+		 usable && !lacking},
+		{"journal_lacking", "1 while this voter may lack entries", lacking},
 		{"journal_disk_full", "1 while writes of this voter wait for room",
-		 (s->conditions & JSL_NODE_DISK_FULL) != 0, true},
-		{"journal_last_index", "Index of the last entry", s->journal_last, true},
+		 (s->conditions & JSL_NODE_DISK_FULL) != 0},
+		{"journal_last_index", "Index of the last entry", s->journal_last},
 		{"journal_durable_index", "Index of the last entry on this disk",
-		 s->journal_durable, true},
+		 s->journal_durable},
 		{"journal_committed_index", "Index of the last applied entry",
-		 s->journal_committed, true},
+		 s->journal_committed},
 	};
 	const char *states[STATES];
 	uint64_t now[STATES];
@@ -238,61 +236,18 @@ void jsl_metrics_election(struct evbuffer *out, enum jsl_election_role role,
 			  struct jsl_election_leader leader, bool ready)
 {
 	const struct row rows[] = {
-		{"leading", "1 while this node leads", role == JSL_ELECTION_LEADING,
-		 true},
+		{"leading", "1 while this node leads", role == JSL_ELECTION_LEADING},
 		{"leader_id", "Id of the known leader, 0 for none",
-		 leader.epoch != 0 ? leader.id : 0, true},
-		{"leader_epoch", "Epoch of the known leader, 0 for none", leader.epoch,
-		 true},
-		{"ready", "1 while there is a leader with a worker", ready, true},
+		 leader.epoch != 0 ? leader.id : 0},
+		{"leader_epoch", "Epoch of the known leader, 0 for none", leader.epoch},
+		{"ready", "1 while there is a leader with a worker", ready},
 	};
 
 	PUT_ROWS(out, rows);
 }
 
-static void put_archives(struct evbuffer *out, const struct jsl_runner_stats *s)
+static void put_runner_times(struct evbuffer *out, const struct jsl_runner_stats *s)
 {
-	const struct row rows[] = {
-		{"runner_archived_starts_total",
-		 "Compilers and JVMs started with a class archive", s->archived_starts,
-		 false},
-		{"runner_archive_builds_total", "Class archives built", s->archive_builds,
-		 false},
-	};
-
-	PUT_ROWS(out, rows);
-}
-
-void jsl_metrics_runner(struct evbuffer *out, const struct jsl_runner_stats *s)
-{
-	const struct row rows[] = {
-		{"runner_jobs_total", "Programs run here", s->jobs, false},
-		{"runner_compiles_total", "Programs compiled here", s->compiles, false},
-		{"runner_class_hits_total", "Programs whose compiled classes were cached",
-		 s->class_hits, false},
-		{"runner_class_bytes", "Bytes of cached classes", s->class_bytes, true},
-		{"runner_compiler_starts_total", "Compilers started", s->compiler_starts,
-		 false},
-		{"runner_compiler_recycles_total", "Compilers replaced",
-		 s->compiler_recycles, false},
-		{"runner_pool_starts_total", "JVMs started for programs", s->pool_starts,
-		 false},
-		{"runner_starts_failed_total", "Compilers and JVMs that did not start",
-		 s->starts_failed, false},
-		{"runner_pool_hits_total", "Programs that found a waiting JVM",
-		 s->pool_hits, false},
-		{"runner_pool_misses_total", "Programs that had to wait for a JVM",
-		 s->pool_misses, false},
-		{"runner_pool_ready", "JVMs waiting for a program", s->pool_ready, true},
-		{"runner_pool_rehearsed", "Waiting JVMs that have loaded common classes",
-		 s->pool_rehearsed, true},
-		{"runner_compilers_ready", "Warm compilers", s->compilers_ready, true},
-		{"runner_running", "Programs running", s->running, true},
-		{"runner_fit", "1 while JVMs can be started", s->fit, true},
-	};
-
-	PUT_ROWS(out, rows);
-	put_archives(out, s);
 	jsl_metrics_seconds(out, "runner_compiler_start_seconds_total",
 			    "Time until compilers were ready", s->compiler_start_us);
 	jsl_metrics_seconds(out, "runner_pool_start_seconds_total",
@@ -305,22 +260,55 @@ void jsl_metrics_runner(struct evbuffer *out, const struct jsl_runner_stats *s)
 			    s->cpu_us);
 }
 
+void jsl_metrics_runner(struct evbuffer *out, const struct jsl_runner_stats *s)
+{
+	const struct row rows[] = {
+		{"runner_jobs_total", "Programs run here", s->jobs},
+		{"runner_compiles_total", "Programs compiled here", s->compiles},
+		{"runner_class_hits_total", "Programs whose compiled classes were cached",
+		 s->class_hits},
+		{"runner_class_bytes", "Bytes of cached classes", s->class_bytes},
+		{"runner_compiler_starts_total", "Compilers started", s->compiler_starts},
+		{"runner_compiler_recycles_total", "Compilers replaced",
+		 s->compiler_recycles},
+		{"runner_pool_starts_total", "JVMs started for programs", s->pool_starts},
+		{"runner_starts_failed_total", "Compilers and JVMs that did not start",
+		 s->starts_failed},
+		{"runner_pool_hits_total", "Programs that found a waiting JVM",
+		 s->pool_hits},
+		{"runner_pool_misses_total", "Programs that had to wait for a JVM",
+		 s->pool_misses},
+		{"runner_pool_ready", "JVMs waiting for a program", s->pool_ready},
+		{"runner_pool_rehearsed", "Waiting JVMs that have loaded common classes",
+		 s->pool_rehearsed},
+		{"runner_compilers_ready", "Warm compilers", s->compilers_ready},
+		{"runner_running", "Programs running", s->running},
+		{"runner_fit", "1 while JVMs can be started", s->fit},
+		{"runner_archived_starts_total",
+		 "Compilers and JVMs started with a class archive", s->archived_starts},
+		{"runner_archive_builds_total", "Class archives built",
+		 s->archive_builds},
+	};
+
+	PUT_ROWS(out, rows);
+	put_runner_times(out, s);
+}
+
 void jsl_metrics_http(struct evbuffer *out, const struct jsl_http_stats *s)
 {
 	const struct row rows[] = {
-		{"http_requests_total", "Requests that were served", s->requests, false},
-		{"http_refused_total", "Requests that were refused", s->refused, false},
+		{"http_requests_total", "Requests that were served", s->requests},
+		{"http_refused_total", "Requests that were refused", s->refused},
 		{"http_malformed_total", "Refused requests that were malformed",
-		 s->malformed, false},
+		 s->malformed},
 		{"http_timeouts_total", "Requests that did not arrive in time",
-		 s->timeouts, false},
-		{"http_gone_total", "Clients that left before their answer", s->gone,
-		 false},
+		 s->timeouts},
+		{"http_gone_total", "Clients that left before their answer", s->gone},
 		{"http_response_bytes_total", "Bytes sent in the bodies of answers",
-		 s->bytes_out, false},
+		 s->bytes_out},
 		{"http_accept_errors_total", "Connections that could not be accepted",
-		 s->accept_errors, false},
-		{"http_connections", "Open connections", s->connections, true},
+		 s->accept_errors},
+		{"http_connections", "Open connections", s->connections},
 	};
 
 	PUT_ROWS(out, rows);
