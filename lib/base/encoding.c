@@ -43,11 +43,6 @@ static const struct signature compressions[] = {
 	{"deflate", "x\x9c", 2},  {"deflate", "x\xda", 2},
 };
 
-void jsl_encoding_init(struct jsl_encoding *e)
-{
-	*e = (struct jsl_encoding){.opened = 0};
-}
-
 void jsl_encoding_deinit(struct jsl_encoding *e)
 {
 	if (e->charset[0] != '\0')

@@ -15,14 +15,13 @@
 #define JSL_ENCODING_TEXT_MAX	  320 /* bytes of a refusal */
 #define JSL_ENCODING_CHARSETS_MAX 8   /* of one request: opening a charset takes time */
 
-/** Converts the texts of one request. */
+/** Converts the texts of one request. All zero is a new one. */
 struct jsl_encoding {
 	iconv_t converter; /* from @charset; unused while @opened is 0 */
 	char charset[JSL_ENCODING_NAME_MAX + 1];
 	unsigned int opened; /* charsets so far */
 };
 
-void jsl_encoding_init(struct jsl_encoding *e);
 void jsl_encoding_deinit(struct jsl_encoding *e);
 
 /**

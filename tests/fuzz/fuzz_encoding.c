@@ -85,14 +85,13 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	const uint8_t *eol = memchr(data, '\n', size);
 	struct jsl_bytes charset, text;
-	struct jsl_encoding e;
+	struct jsl_encoding e = {0};
 
 	if (eol == NULL)
 		return 0;
 	charset = jsl_encoding_charset((struct jsl_bytes){data, (size_t)(eol - data)});
 	text = (struct jsl_bytes){eol + 1, (size_t)(data + size - eol - 1)};
 	check_repair(text);
-	jsl_encoding_init(&e);
 	check_read(&e, text, charset);
 	text.len = jsl_utf8_valid(text);
 	check_utf16(&e, text, charset);

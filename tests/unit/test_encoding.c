@@ -81,9 +81,8 @@ static const struct {
 
 START_TEST(becomes_utf8)
 {
-	struct jsl_encoding e;
+	struct jsl_encoding e = {0};
 
-	jsl_encoding_init(&e);
 	e.opened = 0;
 	for (size_t i = 0; i < JSL_COUNT(texts); i++) {
 		struct jsl_bytes got = texts[i].sent;
@@ -134,9 +133,8 @@ static const struct {
 
 START_TEST(says_what_does_not_fit)
 {
-	struct jsl_encoding e;
+	struct jsl_encoding e = {0};
 
-	jsl_encoding_init(&e);
 	for (size_t i = 0; i < JSL_COUNT(refused); i++) {
 		struct jsl_bytes got = refused[i].sent;
 		char why[JSL_ENCODING_TEXT_MAX];
@@ -157,12 +155,11 @@ END_TEST
 /* Opening a charset loads a file, which takes the time of all other requests. */
 START_TEST(charsets_of_a_request_are_bounded)
 {
-	struct jsl_encoding e;
+	struct jsl_encoding e = {0};
 	struct jsl_bytes got;
 	char why[JSL_ENCODING_TEXT_MAX], name[16];
 	char *memory;
 
-	jsl_encoding_init(&e);
 	for (int i = 1; i <= JSL_ENCODING_CHARSETS_MAX + 1; i++) {
 		int want = i <= JSL_ENCODING_CHARSETS_MAX ? 0 : 400;
 
@@ -183,10 +180,9 @@ END_TEST
 START_TEST(converts_text_of_any_length)
 {
 	static char sent[100000];
-	struct jsl_encoding e;
+	struct jsl_encoding e = {0};
 
 	memset(sent, 0xa4, sizeof(sent));
-	jsl_encoding_init(&e);
 	for (size_t len = 1; len <= sizeof(sent); len *= 10) {
 		struct jsl_bytes got = {.data = sent, .len = len};
 		char why[JSL_ENCODING_TEXT_MAX];

@@ -56,9 +56,8 @@ void client_set_bytes(json_t *object, const char *name, struct jsl_bytes bytes)
 char *client_decode(struct jsl_bytes *text)
 {
 	char why[JSL_ENCODING_TEXT_MAX], *memory = NULL;
-	struct jsl_encoding e;
+	struct jsl_encoding e = {0};
 
-	jsl_encoding_init(&e);
 	(void)jsl_encoding_read(&e, text, (struct jsl_bytes){.data = ""}, &memory, why);
 	jsl_encoding_deinit(&e);
 	return memory;
@@ -89,8 +88,7 @@ static json_t *list(struct client_body *b, const char *field)
 
 static json_t *base_name(const char *path)
 {
-	const char *slash = strrchr(path, '/');
-	const char *name = slash != NULL ? slash + 1 : path;
+	const char *name = basename(path);
 
 	return client_file_name(name, strlen(name));
 }

@@ -54,6 +54,7 @@ struct client_out {
 /** Show control characters if @file is a terminal, unless the user wants them raw. */
 void client_out_init(struct client_out *out, FILE *file, const struct client *c);
 void client_out_write(struct client_out *out, const char *data, size_t len);
+void client_out_text(struct client_out *out, const char *text);
 
 /** Write the bytes that are held back, and flush. Returns 0 or -errno. */
 int client_out_finish(struct client_out *out);
@@ -64,8 +65,9 @@ __attribute__((format(printf, 1, 2))) void client_complain(const char *fmt, ...)
 /** The text of the latest client_complain(), valid until the next one. */
 const char *client_last_complaint(void);
 
-/** Write @text to stdout as a part of a line: all control characters are shown. */
-void client_print_inline(const char *text, size_t len);
+/** Write @text to stdout with all its control characters shown, and then @end as it is.
+ */
+void client_print_inline(const char *text, const char *end);
 
 /** Write @value to stdout as one line. */
 void client_print_json(const struct client *c, const json_t *value);

@@ -115,8 +115,7 @@ static const char *read_case(struct hostile_case *c, FILE *in)
 
 const char *hostile_case_init(struct hostile_case *c, const char *path)
 {
-	const char *slash = strrchr(path, '/');
-	const char *name = slash != NULL ? slash + 1 : path, *wrong;
+	const char *name = basename(path), *wrong;
 	FILE *in = fopen(path, "re");
 
 	memset(c, 0, sizeof(*c));

@@ -57,6 +57,11 @@ void client_out_write(struct client_out *out, const char *data, size_t len)
 	}
 }
 
+void client_out_text(struct client_out *out, const char *text)
+{
+	client_out_write(out, text, strlen(text));
+}
+
 int client_out_finish(struct client_out *out)
 {
 	show_held(out, out->n_held);
@@ -97,16 +102,17 @@ void client_complain(const char *fmt, ...)
 	(void)client_out_finish(&out);
 }
 
-void client_print_inline(const char *text, size_t len)
+void client_print_inline(const char *text, const char *end)
 {
 	struct client_out out = {.file = stdout, .visible = true};
 
-	for (size_t i = 0; i < len; i++)
-		if (text[i] == '\n' || text[i] == '\t')
-			client_out_write(&out, text[i] == '\n' ? "^J" : "^I", 2);
+	for (; *text != '\0'; text++)
+		if (*text == '\n' || *text == '\t')
+			client_out_text(&out, *text == '\n' ? "^J" : "^I");
 		else
-			client_out_write(&out, text + i, 1);
+			client_out_write(&out, text, 1);
 	show_held(&out, out.n_held);
+	fputs(end, stdout);
 }
 
 static void *or_exit(void *memory)
@@ -125,7 +131,7 @@ void client_print_json(const struct client *c, const json_t *value)
 	struct client_out out;
 
 	client_out_init(&out, stdout, c);
-	client_out_write(&out, text, strlen(text));
+	client_out_text(&out, text);
 	client_out_write(&out, "\n", 1);
 }
 

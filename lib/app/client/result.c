@@ -110,9 +110,9 @@ static void print_diagnostics(struct client_out *err, const json_t *diagnostics,
 			 (long long)json_integer_value(json_object_get(d, "line")),
 			 (long long)json_integer_value(json_object_get(d, "column")),
 			 client_string(d, "severity", "error"));
-		client_out_write(err, file, strlen(file));
-		client_out_write(err, where, strlen(where));
-		client_out_write(err, message, strlen(message));
+		client_out_text(err, file);
+		client_out_text(err, where);
+		client_out_text(err, message);
 		client_out_write(err, "\n", 1);
 	}
 }

@@ -83,7 +83,7 @@ static void print_row(const struct client_table *t, const json_t *row)
 		const char *text = row == NULL ? col->title : made != NULL ? made : "-";
 		size_t width = jsl_utf8_count(text);
 
-		client_print_inline(text, strlen(text));
+		client_print_inline(text, "");
 		if (col[1].title != NULL)
 			printf("%*s", (int)(jsl_max(col->width, width) - width + 2), "");
 	}

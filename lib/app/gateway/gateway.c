@@ -86,12 +86,8 @@ static json_t *file_names(const struct jsl_conf_list *paths)
 {
 	json_t *names = json_array();
 
-	for (size_t i = 0; i < paths->n; i++) {
-		const char *slash = strrchr(paths->items[i], '/');
-
-		jsl_json_append(&names, jsl_json_text(slash != NULL ? slash + 1
-								    : paths->items[i]));
-	}
+	for (size_t i = 0; i < paths->n; i++)
+		jsl_json_append(&names, jsl_json_text(basename(paths->items[i])));
 	return names;
 }
 

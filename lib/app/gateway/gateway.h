@@ -50,7 +50,6 @@ struct jsl_gateway_cluster {
 struct jsl_gateway_cluster jsl_gateway_cluster_node(struct jsl_node *node);
 
 struct jsl_gateway_opts {
-	size_t size;
 	struct event_base *base; /* borrowed; outlives the gateway */
 	struct jsl_log log;
 	struct jsl_logfile *logfile; /* borrowed, for /logs/…; NULL: none */
@@ -72,18 +71,17 @@ struct jsl_gateway_opts {
 	struct jsl_conf_list origins; /* copied; see struct jsl_http_opts */
 };
 
-#define JSL_GATEWAY_OPTS_INIT                            \
-	{                                                \
-		.size = sizeof(struct jsl_gateway_opts), \
-		.limits = JSL_LIMITS_INIT,               \
-		.body_max = 4u << 20,                    \
-		.queue_wait_ms = 60000,                  \
-		.request_ms = 30000,                     \
-		.connections = 1000,                     \
-		.stack_mb = 1,                           \
-		.cache_bytes = 64u << 20,                \
-		.invalidate_on_leader_change = true,     \
-		.page = true,                            \
+#define JSL_GATEWAY_OPTS_INIT                        \
+	{                                            \
+		.limits = JSL_LIMITS_INIT,           \
+		.body_max = 4u << 20,                \
+		.queue_wait_ms = 60000,              \
+		.request_ms = 30000,                 \
+		.connections = 1000,                 \
+		.stack_mb = 1,                       \
+		.cache_bytes = 64u << 20,            \
+		.invalidate_on_leader_change = true, \
+		.page = true,                        \
 	}
 
 /** Set the options of the gateway @self from the configuration. */

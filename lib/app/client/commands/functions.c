@@ -26,8 +26,7 @@ static int print_version(const struct client *c, const json_t *function, bool is
 	}
 	if (!is_new)
 		client_complain("%s is up to date", name);
-	client_print_inline(name, strlen(name));
-	putchar('\n');
+	client_print_inline(name, "\n");
 	return client_flush();
 }
 

@@ -40,22 +40,16 @@ json_t *client_health_fetch(const struct client *c, struct client_reply *ret_rep
 	return json_incref(health);
 }
 
-static void print_text(const char *text, const char *end)
-{
-	client_print_inline(text, strlen(text));
-	fputs(end, stdout);
-}
-
 static void print_health(const json_t *health)
 {
 	const json_t *problems = json_object_get(health, "problems");
 
-	print_text(client_string(health, "status", ""), "\n");
+	client_print_inline(client_string(health, "status", ""), "\n");
 	for (size_t i = 0; i < json_array_size(problems); i++) {
 		const json_t *problem = json_array_get(problems, i);
 
-		print_text(client_string(problem, "code", "?"), ": ");
-		print_text(client_string(problem, "detail", ""), "\n");
+		client_print_inline(client_string(problem, "code", "?"), ": ");
+		client_print_inline(client_string(problem, "detail", ""), "\n");
 	}
 }
 

@@ -35,8 +35,7 @@ static int print_secret(const struct client *c, const json_t *key, const char *n
 	} else {
 		client_complain("created the key %s; its secret is shown only once",
 				name);
-		client_print_inline(secret, strlen(secret));
-		putchar('\n');
+		client_print_inline(secret, "\n");
 	}
 	return client_flush();
 }

@@ -164,6 +164,8 @@ static void print_first_failure(const struct show *s, const json_t *cases)
 static int end_cases(struct show *s, const json_t *job, const json_t *cases)
 {
 	const char *message = client_string(job, "message", "");
+	jsl_autofree char *line =
+		client_format("%.*s", (int)strcspn(message, "\n"), message);
 
 	if (s->c->json) {
 		client_print_json(s->c, job);
@@ -173,8 +175,7 @@ static int end_cases(struct show *s, const json_t *job, const json_t *cases)
 		if (print_next_case(s, json_array_get(cases, s->cases_printed)) != 0)
 			return CLIENT_EXIT_CLUSTER;
 	print_first_failure(s, cases);
-	client_print_inline(message, strcspn(message, "\n"));
-	putchar('\n');
+	client_print_inline(line, "\n");
 	return client_flush();
 }
 

@@ -7,14 +7,8 @@
 #include "config.h"
 
 #include <jansson.h>
-#include <string.h>
 
 #include "app/client/api/http.h"
-
-static void print_line(struct client_out *out, const char *line)
-{
-	client_out_write(out, line, strlen(line));
-}
 
 const char *client_id_text(const json_t *id, char text[CLIENT_ID_MAX])
 {
@@ -32,7 +26,7 @@ static void print_node(struct client_out *out, const json_t *node)
 		 client_id_text(json_object_get(node, "id"), id),
 		 client_string(node, "role", "?"), client_string(node, "address", "?"),
 		 json_is_true(json_object_get(node, "unfit")) ? "  unfit" : "");
-	print_line(out, line);
+	client_out_text(out, line);
 }
 
 static int print_table(const struct client *c, const json_t *info)
@@ -49,9 +43,9 @@ static int print_table(const struct client *c, const json_t *info)
 			 (long long)json_integer_value(json_object_get(info, "epoch")));
 	else
 		snprintf(line, sizeof(line), "no leader\n");
-	print_line(&out, line);
+	client_out_text(&out, line);
 	snprintf(line, sizeof(line), "%20s  %-9s  %s\n", "ID", "ROLE", "ADDRESS");
-	print_line(&out, line);
+	client_out_text(&out, line);
 	for (size_t i = 0; i < json_array_size(nodes); i++)
 		print_node(&out, json_array_get(nodes, i));
 	return client_out_finish(&out) == 0 ? 0 : CLIENT_EXIT_CLUSTER;

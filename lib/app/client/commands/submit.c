@@ -33,14 +33,10 @@ static int choose_key(const struct client_line *line, struct client_header *head
 
 static int print_id(const struct client *c, const json_t *job)
 {
-	const char *id = client_string(job, "id", "");
-
-	if (c->json) {
+	if (c->json)
 		client_print_json(c, job);
-	} else {
-		client_print_inline(id, strlen(id));
-		putchar('\n');
-	}
+	else
+		client_print_inline(client_string(job, "id", ""), "\n");
 	return client_flush();
 }
 

@@ -61,7 +61,7 @@ static void print_configuration(const struct client *c, char **words, size_t n_w
 
 	client_complain("now change the configuration of every node");
 	client_out_init(&out, stderr, c);
-	client_out_write(&out, lines, strlen(lines));
+	client_out_text(&out, lines);
 	(void)client_out_finish(&out);
 }
 

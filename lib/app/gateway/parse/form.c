@@ -252,13 +252,12 @@ static void fill(struct form *f, Store__Request *request)
 bool jsl_form_read(struct jsl_reader *r, const char *type, struct jsl_bytes body,
 		   Store__Request *request)
 {
-	struct jsl_encoding e;
+	struct jsl_encoding e = {0};
 	struct form f; /* its arrays are too large to be zeroed for each request */
 
 	f.reader = r;
 	f.n_sources = f.n_args = 0;
 	f.cases = NULL;
-	jsl_encoding_init(&e);
 	if (read_parts(&f, type, body) && convert(&f, &e))
 		fill(&f, request);
 	jsl_encoding_deinit(&e);

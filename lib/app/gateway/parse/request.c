@@ -73,9 +73,8 @@ bool jsl_request_text(struct jsl_reader *r, const char *type, const char *what,
 		      struct jsl_bytes *text)
 {
 	struct jsl_bytes parameters = {type, type != NULL ? strlen(type) : 0};
-	struct jsl_encoding e;
+	struct jsl_encoding e = {0};
 
-	jsl_encoding_init(&e);
 	jsl_reader_source(r, &e, parameters, what, text);
 	jsl_encoding_deinit(&e);
 	return r->status == 0;
