@@ -163,7 +163,7 @@ static int is_unharmed(struct attack *a)
 /* Returns 0, or -1 if there was no answer. */
 static int attack_with(struct attack *a, const struct hostile_case *it)
 {
-	char expected[SHOWN_MAX], got[SHOWN_MAX], ms[16];
+	char expected[SHOWN_MAX], got[SHOWN_MAX], ms[24];
 	long long start_ms = now_ms(), took_ms;
 	json_auto_t *result = send_case(a, it);
 	const char *plain = json_string_value(result);

@@ -94,7 +94,8 @@ static int decode(struct jsl_bytes value, char name[JSL_FORM_NAME_MAX + 1])
 
 static bool refuse(struct form *f, const char *why)
 {
-	return jsl_reader_refuse(f->reader, 400, IN "%s", why);
+	jsl_reader_refuse(f->reader, 400, IN "%s", why);
+	return false;
 }
 
 static bool read_name(struct form *f, const struct jsl_part *part, char **ret_name)
