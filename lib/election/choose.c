@@ -164,12 +164,13 @@ static struct jsl_election_vote choose(const struct jsl_election *e)
 {
 	struct jsl_election_vote best = {0};
 
-	size_t heir = jsl_election__index(e, e->heir);
+	size_t transfer_target = jsl_election__index(e, e->transfer_target);
 
 	if (!may_vote(e))
 		return best;
-	if (e->now_us < e->heir_until_us && heir < e->n_voters && is_eligible(e, heir))
-		return (struct jsl_election_vote){.id = e->heir}; /* R9 */
+	if (e->now_us < e->transfer_target_until_us && transfer_target < e->n_voters &&
+	    is_eligible(e, transfer_target))
+		return (struct jsl_election_vote){.id = e->transfer_target}; /* R9 */
 	for (size_t i = 0; i < e->n_voters; i++) {
 		struct jsl_election_vote vote = {.id = e->voters[i].id};
 
@@ -396,8 +397,8 @@ static uint64_t vote_changes_at(const struct jsl_election *e)
 
 	if (e->silent_until_us > e->now_us)
 		at = jsl_min(at, e->silent_until_us);
-	if (e->heir != 0 && e->heir_until_us > e->now_us)
-		at = jsl_min(at, e->heir_until_us);
+	if (e->transfer_target != 0 && e->transfer_target_until_us > e->now_us)
+		at = jsl_min(at, e->transfer_target_until_us);
 	if (lost_lease_end(e) > e->now_us && jsl_election__is_fresh(e) &&
 	    !jsl_election__may_begin(e, e->max_epoch + 1, e->id))
 		at = jsl_min(at, lost_lease_end(e)); /* R12a */

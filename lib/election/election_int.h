@@ -197,9 +197,9 @@ struct jsl_election {
 		bool stands;
 	} told;	       /* what all voters were told last */
 	uint32_t tell; /* mask: voters to notify at the end of the step */
-	/* R9: the successor that the last leader named; preferred until heir_until_us */
-	uint64_t heir;
-	uint64_t heir_until_us;
+	/* R9: the successor that the last leader named, and until when it is preferred */
+	uint64_t transfer_target;
+	uint64_t transfer_target_until_us;
 
 	/* phase 2 */
 	struct jsl_election__attempt attempt;

@@ -296,7 +296,7 @@ static void follow(struct jsl_election *e, const struct jsl_election_message *m)
 	e->phase = JSL_ELECTION__FOLLOW;
 	e->vote = (struct jsl_election_vote){.id = m->from};
 	e->voters[jsl_election__index(e, m->from)].gone = false;
-	e->heir = 0;
+	e->transfer_target = 0;
 	jsl_election__settled(e, m->seq);
 }
 
@@ -384,7 +384,7 @@ bool jsl_election__needs_no_save(const struct jsl_election *e,
 
 /* Releases the epoch that the leader leads, and a higher one that it has asked for
  * (R10). */
-static void release_to_all(struct jsl_election *e, uint64_t heir)
+static void release_to_all(struct jsl_election *e, uint64_t transfer_target)
 {
 	assert(e->phase == JSL_ELECTION__LEAD);
 	for (size_t i = 0; i <= e->n_voters; i++) {
@@ -394,7 +394,7 @@ static void release_to_all(struct jsl_election *e, uint64_t heir)
 			continue;
 		m = jsl_election__message(e, JSL_ELECTION_RELEASE, listener(e, i));
 		m->epoch = e->record.promised_epoch;
-		m->vote.id = heir;
+		m->vote.id = transfer_target;
 	}
 	lease_free(e);
 	if (JSL_RULE(R9))
@@ -417,10 +417,10 @@ int jsl_election__transfer_check(const struct jsl_election *e, uint64_t to,
 										: -EAGAIN;
 }
 
-static void prefer(struct jsl_election *e, uint64_t heir)
+static void prefer(struct jsl_election *e, uint64_t transfer_target)
 {
-	e->heir = heir;
-	e->heir_until_us = e->now_us + jsl_election__patience(e);
+	e->transfer_target = transfer_target;
+	e->transfer_target_until_us = e->now_us + jsl_election__patience(e);
 }
 
 void jsl_election__transfer(struct jsl_election *e, uint64_t to)
