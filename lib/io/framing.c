@@ -10,30 +10,18 @@
 
 #include <jsl/err.h>
 
+#include "base/big_endian.h"
 #include "io/framing.h"
 
 /* Bytes of the head length, which the total includes. */
 #define COUNTED 4
 
-static uint32_t get_u32(const uint8_t *p)
-{
-	return (uint32_t)p[0] << 24 | (uint32_t)p[1] << 16 | (uint32_t)p[2] << 8 | p[3];
-}
-
-static void put_u32(uint8_t *p, uint32_t n)
-{
-	p[0] = (uint8_t)(n >> 24);
-	p[1] = (uint8_t)(n >> 16);
-	p[2] = (uint8_t)(n >> 8);
-	p[3] = (uint8_t)n;
-}
-
 void jsl_io_frame_header(uint8_t ret_header[JSL_IO_FRAME_HEADER], size_t head_len,
 			 size_t payload_len)
 {
 	assert(head_len > 0 && head_len + payload_len <= UINT32_MAX - COUNTED);
-	put_u32(ret_header, (uint32_t)(COUNTED + head_len + payload_len));
-	put_u32(ret_header + 4, (uint32_t)head_len);
+	jsl_put_be32(ret_header, (uint32_t)(COUNTED + head_len + payload_len));
+	jsl_put_be32(ret_header + 4, (uint32_t)head_len);
 }
 
 void jsl_io_framer_init(struct jsl_io_framer *f, uint32_t max, uint32_t head_max)
@@ -74,8 +62,8 @@ bool jsl_io_framer_partial(const struct jsl_io_framer *f)
 /* The header is complete: checks the lengths, then allocates memory. */
 static int start_frame(struct jsl_io_framer *f)
 {
-	uint32_t total = get_u32(f->header);
-	uint32_t head_len = get_u32(f->header + 4);
+	uint32_t total = jsl_get_be32(f->header);
+	uint32_t head_len = jsl_get_be32(f->header + 4);
 
 	if (total < COUNTED || head_len == 0 || head_len > total - COUNTED)
 		return JSL_E_MALFORMED;

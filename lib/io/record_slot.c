@@ -9,6 +9,7 @@
 
 #include <jsl/err.h>
 
+#include "base/big_endian.h"
 #include "io/hash.h"
 #include "io/record_slot.h"
 
@@ -44,8 +45,7 @@ static void put_u64(struct cursor *c, uint64_t n)
 {
 	uint8_t bytes[8];
 
-	for (int i = 7; i >= 0; i--, n >>= 8)
-		bytes[i] = (uint8_t)n;
+	jsl_put_be64(bytes, n);
 	put_bytes(c, bytes, sizeof(bytes));
 }
 
@@ -59,12 +59,9 @@ static void get_bytes(struct cursor *c, void *bytes, size_t len)
 static uint64_t get_u64(struct cursor *c)
 {
 	uint8_t bytes[8];
-	uint64_t n = 0;
 
 	get_bytes(c, bytes, sizeof(bytes));
-	for (int i = 0; i < 8; i++)
-		n = n << 8 | bytes[i];
-	return n;
+	return jsl_get_be64(bytes);
 }
 
 /* The oldest version whose programs can use the record. */

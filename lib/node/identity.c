@@ -10,6 +10,7 @@
 
 #include <jsl/err.h>
 
+#include "base/big_endian.h"
 #include "base/clock.h"
 #include "election/election_int.h"
 #include "io/hash.h"
@@ -27,8 +28,8 @@ static int configured_voters(const struct jsl_node_opts *opts, struct jsl_voter_
 
 	jsl_voter_list_configured(l, opts->peers, opts->n_peers);
 	parts[1].len = l->n * 8;
-	for (size_t i = 0; i < l->n * 8; i++)
-		ids[i] = (uint8_t)(l->of[i / 8].id >> (56 - 8 * (i % 8)));
+	for (size_t i = 0; i < l->n; i++)
+		jsl_put_be64(ids + 8 * i, l->of[i].id);
 	return l->n > 0 ? jsl_io_sha256_parts(parts, 2, l->config_hash) : 0;
 }
 

@@ -258,16 +258,14 @@ int jsl_runner__job_compile(struct jsl_runner_job *job, struct jsl_runner__vm *v
 
 int jsl_runner__job_run(struct jsl_runner_job *job, struct jsl_runner__vm *vm)
 {
-	uint32_t max = job->limits.output_kb << 10;
-	uint8_t max_be[4] = {(uint8_t)(max >> 24), (uint8_t)(max >> 16),
-			     (uint8_t)(max >> 8), (uint8_t)max};
+	uint32_t max_be = htobe32(job->limits.output_kb << 10);
 	size_t len = evbuffer_get_length(job->program);
 	const void *fields = evbuffer_pullup(job->program, -1);
 
 	if (fields == NULL ||
 	    jsl_runner__frame_begin(vm->to_vm, JSL_FRAME_RUN,
 				    len + JSL_RUNNER__FIELD_HEAD + sizeof(max_be)) != 0 ||
-	    jsl_runner__frame_put(vm->to_vm, JSL_TAG_RETURN_MAX, max_be,
+	    jsl_runner__frame_put(vm->to_vm, JSL_TAG_RETURN_MAX, &max_be,
 				  sizeof(max_be)) != 0 ||
 	    evbuffer_add(vm->to_vm, fields, len) < 0 ||
 	    evbuffer_add(vm->to_vm, job->input, job->input_len) < 0)

@@ -14,6 +14,7 @@
 #include <string.h>
 #include <sys/wait.h>
 
+#include "base/big_endian.h"
 #include "base/run_numbers.h"
 #include "runner/result.h"
 
@@ -354,8 +355,8 @@ int jsl_runner__result_add_diagnostic(struct jsl_runner__result *res,
 		return -ENOMEM;
 	res->value.diagnostics = res->diagnostics;
 	d = &res->diagnostics[res->value.n_diagnostics];
-	d->line = jsl_runner__get_u32(f->data);
-	d->column = jsl_runner__get_u32(f->data + 4);
+	d->line = jsl_get_be32(f->data);
+	d->column = jsl_get_be32(f->data + 4);
 	d->warning = f->data[8] != 0;
 	d->file = copy_text(f->data + FIXED, name_len);
 	d->message = copy_text(f->data + FIXED + name_len, f->len - FIXED - name_len);

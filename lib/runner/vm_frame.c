@@ -11,15 +11,13 @@
 
 #include <jsl/err.h>
 
+#include "base/big_endian.h"
 #include "runner/vm_frame.h"
 
-static void put_u32(uint8_t *p, size_t n)
+static void put_length(uint8_t *p, size_t n)
 {
 	assert(n <= UINT32_MAX);
-	p[0] = (uint8_t)(n >> 24);
-	p[1] = (uint8_t)(n >> 16);
-	p[2] = (uint8_t)(n >> 8);
-	p[3] = (uint8_t)n;
+	jsl_put_be32(p, (uint32_t)n);
 }
 
 bool jsl_runner__frame_next(struct jsl_runner__reader *r,
@@ -29,7 +27,7 @@ bool jsl_runner__frame_next(struct jsl_runner__reader *r,
 
 	if ((size_t)(r->end - r->at) < JSL_RUNNER__FIELD_HEAD)
 		return false;
-	len = jsl_runner__get_u32(r->at + 1);
+	len = jsl_get_be32(r->at + 1);
 	if ((size_t)(r->end - r->at) - JSL_RUNNER__FIELD_HEAD < len)
 		return false;
 	ret_field->tag = r->at[0];
@@ -43,7 +41,7 @@ int jsl_runner__frame_begin(struct evbuffer *to, uint8_t type, size_t payload)
 {
 	uint8_t head[JSL_RUNNER__FRAME_HEAD];
 
-	put_u32(head, payload + 1);
+	put_length(head, payload + 1);
 	head[4] = type;
 	return evbuffer_add(to, head, sizeof(head)) < 0 ? -ENOMEM : 0;
 }
@@ -53,7 +51,7 @@ int jsl_runner__frame_put(struct evbuffer *to, uint8_t tag, const void *data, si
 	uint8_t head[JSL_RUNNER__FIELD_HEAD];
 
 	head[0] = tag;
-	put_u32(head + 1, len);
+	put_length(head + 1, len);
 	if (evbuffer_add(to, head, sizeof(head)) < 0 || evbuffer_add(to, data, len) < 0)
 		return -ENOMEM;
 	return 0;
@@ -67,7 +65,7 @@ int jsl_runner__frame_peek(struct evbuffer *from, size_t max, uint8_t *ret_type,
 
 	if (evbuffer_copyout(from, head, sizeof(head)) < (ssize_t)sizeof(head))
 		return 0;
-	len = jsl_runner__get_u32(head);
+	len = jsl_get_be32(head);
 	if (len < 1 || len - 1 > max)
 		return JSL_E_MALFORMED;
 	if (evbuffer_get_length(from) < 4 + len)

@@ -81,11 +81,6 @@ struct jsl_runner__reader {
 	const uint8_t *at, *end;
 };
 
-static inline uint32_t jsl_runner__get_u32(const uint8_t *p)
-{
-	return (uint32_t)p[0] << 24 | (uint32_t)p[1] << 16 | (uint32_t)p[2] << 8 | p[3];
-}
-
 /** Read the next field. Returns false at the end, or if the rest is malformed. */
 bool jsl_runner__frame_next(struct jsl_runner__reader *r,
 			    struct jsl_runner__field *ret_field);

@@ -10,6 +10,7 @@
 #include <stdalign.h>
 #include <stdlib.h>
 
+#include "base/big_endian.h"
 #include "base/cleanup.h"
 #include "link.pb-c.h"
 #include "wire/datagram.h"
@@ -23,43 +24,28 @@ struct items {
 	Jsl__Pb__Item *items;
 };
 
-static uint64_t get_u64(const uint8_t *p)
-{
-	uint64_t n = 0;
-
-	for (int i = 0; i < 8; i++)
-		n = n << 8 | p[i];
-	return n;
-}
-
-static void put_u64(uint8_t *p, uint64_t n)
-{
-	for (int i = 7; i >= 0; i--, n >>= 8)
-		p[i] = (uint8_t)n;
-}
-
 static struct jsl_queue_id read_id(uint64_t high, uint64_t low)
 {
 	struct jsl_queue_id id;
 
-	put_u64(id.bytes, high);
-	put_u64(id.bytes + 8, low);
+	jsl_put_be64(id.bytes, high);
+	jsl_put_be64(id.bytes + 8, low);
 	return id;
 }
 
 static void item_fill(Jsl__Pb__Item *pb, const struct jsl_queue_item *it)
 {
 	jsl__pb__item__init(pb);
-	pb->job_high = get_u64(it->job.bytes);
-	pb->job_low = get_u64(it->job.bytes + 8);
+	pb->job_high = jsl_get_be64(it->job.bytes);
+	pb->job_low = jsl_get_be64(it->job.bytes + 8);
 	pb->submitter_id = it->submitter.id;
 	pb->submitter_boot = it->submitter.boot;
 	pb->attempt = it->attempt;
 	pb->deaths = it->deaths;
 	pb->epoch = it->epoch;
 	pb->finished = it->finished;
-	pb->key_high = get_u64(it->key.bytes);
-	pb->key_low = get_u64(it->key.bytes + 8);
+	pb->key_high = jsl_get_be64(it->key.bytes);
+	pb->key_low = jsl_get_be64(it->key.bytes + 8);
 	pb->tag = it->tag;
 }
 
@@ -93,8 +79,8 @@ static void queue_fill(Jsl__Pb__Queue *pb, struct items *items,
 {
 	jsl__pb__queue__init(pb);
 	pb->kind = m->kind;
-	pb->job_high = get_u64(m->job.bytes);
-	pb->job_low = get_u64(m->job.bytes + 8);
+	pb->job_high = jsl_get_be64(m->job.bytes);
+	pb->job_low = jsl_get_be64(m->job.bytes + 8);
 	pb->attempt = m->attempt;
 	pb->deaths = m->deaths;
 	pb->node_id = m->node.id;
@@ -115,8 +101,8 @@ static void queue_fill(Jsl__Pb__Queue *pb, struct items *items,
 	pb->tried = (uint64_t *)m->tried;
 	pb->n_tried = m->n_tried;
 	pb->more = m->more;
-	pb->key_high = get_u64(m->key.bytes);
-	pb->key_low = get_u64(m->key.bytes + 8);
+	pb->key_high = jsl_get_be64(m->key.bytes);
+	pb->key_low = jsl_get_be64(m->key.bytes + 8);
 	pb->tag = m->tag;
 	items_fill(pb, items, m);
 }

@@ -19,6 +19,7 @@
 
 #include <jsl/err.h>
 
+#include "base/big_endian.h"
 #include "base/list.h"
 #include "base/map.h"
 #include "wire/seal.h"
@@ -287,19 +288,10 @@ static int life_take(struct jsl_wire_seal *s, uint64_t now_us, const struct head
 
 /* ---- peers ---- */
 
-static uint64_t get_u64(const uint8_t *p)
-{
-	uint64_t n = 0;
-
-	for (int i = 0; i < 8; i++)
-		n = n << 8 | p[i];
-	return n;
-}
-
 static struct jsl_key key_of(const struct jsl_addr *addr)
 {
-	return (struct jsl_key){.hi = get_u64(addr->ip) ^ (uint64_t)addr->port << 48,
-				.lo = get_u64(addr->ip + 8)};
+	return (struct jsl_key){.hi = jsl_get_be64(addr->ip) ^ (uint64_t)addr->port << 48,
+				.lo = jsl_get_be64(addr->ip + 8)};
 }
 
 static struct peer *peer_new(struct jsl_wire_seal *s, const struct jsl_addr *addr)
@@ -361,9 +353,9 @@ static bool hello_due(struct jsl_wire_seal *s, uint64_t now_us,
 		      const struct jsl_addr *addr, const struct header *h)
 {
 	struct jsl_key key = key_of(addr);
-	uint64_t mix =
-		(key.hi ^ key.lo * UINT64_C(0x9e3779b97f4a7c15) ^ get_u64(h->random)) *
-		UINT64_C(0xff51afd7ed558ccd);
+	uint64_t mix = (key.hi ^ key.lo * UINT64_C(0x9e3779b97f4a7c15) ^
+			jsl_get_be64(h->random)) *
+		       UINT64_C(0xff51afd7ed558ccd);
 	uint64_t *last = &s->hello_us[mix >> 56];
 
 	if (*last != 0 && now_us - *last < JSL_WIRE_SEAL_HELLO_US)
@@ -374,25 +366,18 @@ static bool hello_due(struct jsl_wire_seal *s, uint64_t now_us,
 
 /* ---- the header ---- */
 
-static uint8_t *put_u64(uint8_t *p, uint64_t n)
-{
-	for (int i = 0; i < 8; i++)
-		p[i] = (uint8_t)(n >> (56 - 8 * i));
-	return p + 8;
-}
-
 static void put_header(const struct jsl_wire_seal *s, const struct header *h, uint8_t *p)
 {
 	memcpy(p, magic, sizeof(magic));
 	p[2] = JSL_WIRE_VERSION_MIN;
 	p[3] = h->key;
 	memcpy(p + 4, s->cluster, sizeof(s->cluster));
-	p = put_u64(p + 12, h->id);
-	p = put_u64(p, h->boot);
-	memcpy(p, h->random, sizeof(h->random));
-	p = put_u64(p + sizeof(h->random), h->counter);
-	p = put_u64(p, h->token);
-	(void)put_u64(p, h->to);
+	jsl_put_be64(p + 12, h->id);
+	jsl_put_be64(p + 20, h->boot);
+	memcpy(p + 28, h->random, sizeof(h->random));
+	jsl_put_be64(p + 44, h->counter);
+	jsl_put_be64(p + 52, h->token);
+	jsl_put_be64(p + 60, h->to);
 }
 
 static int get_header(const struct jsl_wire_seal *s, const uint8_t *p, size_t len,
@@ -411,12 +396,12 @@ static int get_header(const struct jsl_wire_seal *s, const uint8_t *p, size_t le
 	if (len < JSL_WIRE_SEAL_MIN)
 		return JSL_E_MALFORMED;
 	ret_h->key = p[3];
-	ret_h->id = get_u64(p + 12);
-	ret_h->boot = get_u64(p + 20);
+	ret_h->id = jsl_get_be64(p + 12);
+	ret_h->boot = jsl_get_be64(p + 20);
 	memcpy(ret_h->random, p + 28, sizeof(ret_h->random));
-	ret_h->counter = get_u64(p + 44);
-	ret_h->token = get_u64(p + 52);
-	ret_h->to = get_u64(p + 60);
+	ret_h->counter = jsl_get_be64(p + 44);
+	ret_h->token = jsl_get_be64(p + 52);
+	ret_h->to = jsl_get_be64(p + 60);
 	if (ret_h->id == 0 || ret_h->boot == 0 || ret_h->token == 0 ||
 	    ret_h->counter == 0 || ret_h->counter > JSL_WIRE_SEAL_COUNTER_MAX)
 		return JSL_E_MALFORMED;
@@ -426,7 +411,7 @@ static int get_header(const struct jsl_wire_seal *s, const uint8_t *p, size_t le
 static void make_nonce(uint64_t counter, uint8_t nonce[NONCE_LEN])
 {
 	memset(nonce, 0, NONCE_LEN - 8);
-	(void)put_u64(nonce + NONCE_LEN - 8, counter);
+	jsl_put_be64(nonce + NONCE_LEN - 8, counter);
 }
 
 /* ---- keys ---- */
@@ -438,7 +423,8 @@ static int set_key(const struct jsl_wire_seal *s, EVP_CIPHER_CTX *ctx,
 	uint8_t context[8 + JSL_WIRE_RANDOM_LEN], bytes[JSL_WIRE_KEY_LEN];
 	int r;
 
-	memcpy(put_u64(context, h->id), h->random, sizeof(h->random));
+	jsl_put_be64(context, h->id);
+	memcpy(context + 8, h->random, sizeof(h->random));
 	r = jsl_wire_key_derive(key, LABEL, context, sizeof(context), bytes);
 	if (r == 0 && EVP_CipherInit_ex2(ctx, s->cipher, bytes, NULL, encrypt, NULL) != 1)
 		r = -EIO;
@@ -481,8 +467,8 @@ int jsl_wire_seal_new(struct jsl_wire_seal **ret_s, const struct jsl_wire_seal_o
 	s->self.id = opts->id;
 	s->self.boot = opts->boot;
 	memcpy(s->self.random, opts->random, sizeof(s->self.random));
-	s->self.token = get_u64(opts->random) | 1; /* not 0; public */
-	tables_init(s, get_u64(opts->random + 8));
+	s->self.token = jsl_get_be64(opts->random) | 1; /* not 0; public */
+	tables_init(s, jsl_get_be64(opts->random + 8));
 	s->cipher = EVP_CIPHER_fetch(NULL, "AES-256-GCM", NULL);
 	s->spare = EVP_CIPHER_CTX_new();
 	if (s->cipher != NULL && s->spare != NULL)
