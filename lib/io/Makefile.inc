@@ -16,6 +16,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/random.c %D%/random.h \
 	%D%/record.c %D%/record.h \
 	%D%/record_slot.c %D%/record_slot.h \
+	%D%/release.h \
 	%D%/sock.c %D%/sock.h \
 	%D%/timer.c %D%/timer.h \
 	%D%/tls.c %D%/tls.h %D%/tls_int.h \

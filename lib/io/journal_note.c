@@ -14,6 +14,7 @@
 
 #include "base/clock.h"
 #include "io/journal_disk_int.h"
+#include "io/release.h"
 
 enum { WRITE_US = 20000, SYNC_US = 500000, RETRY_US = 999999, CLOSE_MS = 5000 };
 
@@ -134,6 +135,5 @@ void jsl_io_journal__note_deinit(struct jsl_io_journal *j)
 	if (n->channel.pending > 0)
 		jsl_io_writer_wait(n->channel.writer, CLOSE_MS);
 	jsl_io_writer_free(n->channel.writer);
-	if (n->timer != NULL)
-		event_free(n->timer);
+	jsl_io_event_free(n->timer);
 }

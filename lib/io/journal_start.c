@@ -20,6 +20,7 @@
 #include "io/damaged.h"
 #include "io/file.h"
 #include "io/journal_disk_int.h"
+#include "io/release.h"
 
 #define UNREADABLE "it cannot be read"
 
@@ -215,8 +216,7 @@ void jsl_io_journal_close(struct jsl_io_journal *j)
 	jsl_journal_scan_deinit(&j->found);
 	jsl_blob_unref(j->snapshot.data);
 	jsl_io_lock_release(&j->lock);
-	if (j->dir_fd >= 0)
-		(void)close(j->dir_fd);
+	jsl_io_close(&j->dir_fd);
 	free(j->writer_path);
 	free(j);
 }

@@ -24,6 +24,7 @@
 #include "base/clock.h"
 #include "base/util.h"
 #include "io/link_int.h"
+#include "io/release.h"
 #include "io/sock.h"
 
 const char *jsl_io_link_end_str(enum jsl_io_link_end end)
@@ -62,8 +63,7 @@ static void shut_down(struct jsl_io_link *l)
 	(void)event_del(l->defer);
 	(void)jsl_io_timer_set(l->timer, UINT64_MAX);
 	jsl_io__tls_close(&l->tls);
-	close(l->fd);
-	l->fd = -1;
+	jsl_io_close(&l->fd);
 	if (l->tally == NULL)
 		return;
 	count_out_stranger(l);
@@ -78,12 +78,9 @@ static void destroy(struct jsl_io_link *l)
 	jsl_io_framer_deinit(&l->framer);
 	jsl_io__tls_close(&l->tls);
 	jsl_io_timer_free(l->timer);
-	if (l->readable != NULL)
-		event_free(l->readable);
-	if (l->writable != NULL)
-		event_free(l->writable);
-	if (l->defer != NULL)
-		event_free(l->defer);
+	jsl_io_event_free(l->readable);
+	jsl_io_event_free(l->writable);
+	jsl_io_event_free(l->defer);
 	if (l->out != NULL)
 		evbuffer_free(l->out);
 	free(l);

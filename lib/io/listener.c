@@ -18,6 +18,7 @@
 #include "base/clock.h"
 #include "io/link_int.h"
 #include "io/listener.h"
+#include "io/release.h"
 #include "io/sock.h"
 
 #define ACCEPTS_MAX 64	   /* per wake-up, so that other events get their turn */
@@ -181,10 +182,8 @@ void jsl_io_listener_free(struct jsl_io_listener *li)
 	if (li == NULL)
 		return;
 	jsl_io_timer_free(li->pause);
-	if (li->ev != NULL)
-		event_free(li->ev);
-	if (li->fd >= 0)
-		close(li->fd);
+	jsl_io_event_free(li->ev);
+	jsl_io_close(&li->fd);
 	if (li->tally != NULL && --li->tally->refs == 0)
 		free(li->tally);
 	li->freed = true;

@@ -13,6 +13,7 @@
 
 #include "base/cleanup.h"
 #include "io/lock.h"
+#include "io/release.h"
 
 #define NAME	 "writer.lock"
 #define NAME_0_2 "record"
@@ -73,8 +74,7 @@ void jsl_io_lock_prepare(int dir_fd)
 {
 	int fd = openat(dir_fd, NAME, FLAGS | O_CREAT, 0600);
 
-	if (fd >= 0)
-		(void)close(fd);
+	jsl_io_close(&fd);
 }
 
 int jsl_io_lock_writer(int dir_fd, struct jsl_io_lock *ret_lock)
@@ -84,11 +84,8 @@ int jsl_io_lock_writer(int dir_fd, struct jsl_io_lock *ret_lock)
 
 void jsl_io_lock_release(struct jsl_io_lock *lock)
 {
-	if (lock->fd >= 0)
-		(void)close(lock->fd);
-	if (lock->record_fd >= 0)
-		(void)close(lock->record_fd);
-	*lock = JSL_IO_LOCK_INIT;
+	jsl_io_close(&lock->fd);
+	jsl_io_close(&lock->record_fd);
 }
 
 int jsl_io_lock_wait(int dir_fd)

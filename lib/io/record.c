@@ -21,6 +21,7 @@
 #include "io/lock.h"
 #include "io/record.h"
 #include "io/record_slot.h"
+#include "io/release.h"
 
 #define RECORD_NAME "record"
 #define RECORD_TEMP "record.new"
@@ -239,12 +240,9 @@ void jsl_io_record_close(struct jsl_io_record *r)
 {
 	if (r == NULL)
 		return;
-	if (r->fd >= 0)
-		close(r->fd);
-	if (r->lock_fd >= 0)
-		close(r->lock_fd);
-	if (r->dir_fd >= 0)
-		close(r->dir_fd);
+	jsl_io_close(&r->fd);
+	jsl_io_close(&r->lock_fd);
+	jsl_io_close(&r->dir_fd);
 	free(r);
 }
 
@@ -323,8 +321,7 @@ static int create(struct jsl_io_record *r, const uint8_t *slot)
 		(void)unlinkat(r->dir_fd, RECORD_TEMP, 0);
 		return err;
 	}
-	if (r->fd >= 0)
-		close(r->fd);
+	jsl_io_close(&r->fd);
 	r->fd = jsl_steal_fd(&fd);
 	r->slot = 0;
 	if (fsync(r->dir_fd) < 0)

@@ -15,6 +15,7 @@
 #include <event2/event.h>
 
 #include "base/cleanup.h"
+#include "io/release.h"
 #include "io/sock.h"
 #include "io/udp.h"
 
@@ -120,8 +121,7 @@ int jsl_io_udp_new(struct jsl_io_udp **ret_u, struct event_base *base,
 		return -ENOMEM;
 	u->ev = event_new(base, fd, EV_READ | EV_PERSIST, on_readable, u);
 	if (u->ev == NULL || event_add(u->ev, NULL) < 0) {
-		if (u->ev != NULL)
-			event_free(u->ev);
+		jsl_io_event_free(u->ev);
 		free(u);
 		return -ENOMEM;
 	}

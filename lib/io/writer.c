@@ -17,6 +17,7 @@
 #include <event2/buffer.h>
 #include <event2/event.h>
 
+#include "io/release.h"
 #include "io/sock.h"
 #include "io/writer.h"
 
@@ -167,8 +168,7 @@ int jsl_io_writer_new(struct jsl_io_writer **ret_w, struct event_base *base,
 	if (r == 0)
 		r = start(path, (const int[JSL_WRITER_FDS]){-1, -1, -1, ends[1], dir_fd,
 							    lock->fd, lock->record_fd});
-	if (ends[1] >= 0)
-		(void)close(ends[1]);
+	jsl_io_close(&ends[1]);
 	if (r == 0 && fcntl(w->fd, F_SETFL, O_NONBLOCK) < 0)
 		r = -errno;
 	if (r == 0)
@@ -195,16 +195,13 @@ void jsl_io_writer_free(struct jsl_io_writer *w)
 {
 	if (w == NULL)
 		return;
-	if (w->readable != NULL)
-		event_free(w->readable);
-	if (w->writable != NULL)
-		event_free(w->writable);
+	jsl_io_event_free(w->readable);
+	jsl_io_event_free(w->writable);
 	if (w->out != NULL && w->owner == getpid())
 		(void)flush(w);
 	if (w->out != NULL)
 		evbuffer_free(w->out);
-	if (w->fd >= 0)
-		(void)close(w->fd);
+	jsl_io_close(&w->fd);
 	free(w);
 }
 

@@ -14,6 +14,7 @@
 
 #include <event2/event.h>
 
+#include "io/release.h"
 #include "node/node_int.h"
 
 #define CALLS 32 /* per wake-up, so that other events get their turn */
@@ -52,8 +53,7 @@ int jsl_node__calls_init(struct jsl_node *n)
 
 void jsl_node__calls_deinit(struct jsl_node *n)
 {
-	if (n->call_event != NULL)
-		event_free(n->call_event);
+	jsl_io_event_free(n->call_event);
 	for (int i = 0; n->has_pipe && i < 2; i++)
 		close(n->call_fds[i]);
 }

@@ -15,6 +15,7 @@
 #include <jsl/err.h>
 
 #include "base/log.h"
+#include "io/release.h"
 #include "node/disk.h"
 
 #define LOG(n, level, ...) jsl_log_write(&(n)->log, level, "journal", __VA_ARGS__)
@@ -378,9 +379,7 @@ void jsl_node__disk_close(struct jsl_node *n)
 	jsl_io_journal_close(n->disk);
 	if (d == NULL)
 		return;
-	if (d->event != NULL)
-		event_free(d->event);
-	if (d->poll != NULL)
-		event_free(d->poll);
+	jsl_io_event_free(d->event);
+	jsl_io_event_free(d->poll);
 	free(d);
 }

@@ -10,6 +10,7 @@
 
 #include <event2/event.h>
 
+#include "io/release.h"
 #include "node/node_int.h"
 
 static void send_now(struct jsl_node *n, const struct jsl_addr *to,
@@ -67,6 +68,5 @@ int jsl_node__looks_init(struct jsl_node *n)
 
 void jsl_node__looks_deinit(struct jsl_node *n)
 {
-	if (n->looks.event != NULL)
-		event_free(n->looks.event);
+	jsl_io_event_free(n->looks.event);
 }

@@ -25,6 +25,7 @@
 #include "cluster/recovery.h"
 #include "base/clock.h"
 #include "io/random.h"
+#include "io/release.h"
 #include "node/disk.h"
 #include "node/node_int.h"
 
@@ -348,8 +349,7 @@ void jsl_node__journal_deinit(struct jsl_node *n)
 		s->appends = a->next;
 		free(a);
 	}
-	if (s->fill_event != NULL)
-		event_free(s->fill_event);
+	jsl_io_event_free(s->fill_event);
 	jsl_blob_unref(s->snapshot);
 	free(s);
 }

@@ -10,6 +10,7 @@
 
 #include <jsl/err.h>
 
+#include "io/release.h"
 #include "node/node_int.h"
 
 void jsl_node__notice_free(struct jsl_node_notice *it)
@@ -83,6 +84,5 @@ void jsl_node__notices_deinit(struct jsl_node *n)
 	for (size_t i = 0; i < n->n_notices; i++)
 		jsl_node__notice_free(&n->notices[i]);
 	free(n->notices);
-	if (n->notify_event != NULL)
-		event_free(n->notify_event);
+	jsl_io_event_free(n->notify_event);
 }

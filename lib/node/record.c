@@ -11,6 +11,7 @@
 #include <event2/event.h>
 
 #include "io/journal_disk.h"
+#include "io/release.h"
 #include "node/node_int.h"
 
 static void begin(struct jsl_node *n)
@@ -107,6 +108,5 @@ int jsl_node__record_init(struct jsl_node *n)
 
 void jsl_node__record_deinit(struct jsl_node *n)
 {
-	if (n->save.event != NULL)
-		event_free(n->save.event);
+	jsl_io_event_free(n->save.event);
 }

@@ -21,6 +21,7 @@
 
 #include <event2/event.h>
 
+#include "io/release.h"
 #include "node/resolve.h"
 
 /* What the thread uses. */
@@ -154,8 +155,7 @@ static int new_request(struct request **ret_r, const char *name,
 	if (err == 0)
 		err = start_thread(r);
 	if (err < 0) {
-		if (r->done >= 0)
-			close(r->done);
+		jsl_io_close(&r->done);
 		free(r);
 		return err;
 	}
@@ -202,8 +202,7 @@ void jsl_node__lookup_free(struct jsl_node_lookup *l)
 {
 	if (l == NULL)
 		return;
-	if (l->ev != NULL)
-		event_free(l->ev);
+	jsl_io_event_free(l->ev);
 	unref(l->request);
 	free(l);
 }

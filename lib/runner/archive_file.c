@@ -20,6 +20,7 @@
 #include "base/cleanup.h"
 #include "base/util.h"
 #include "io/hash.h"
+#include "io/release.h"
 #include "runner/archive_file.h"
 #include "runner/classpath.h"
 #include "runner/jdk.h"
@@ -249,12 +250,9 @@ static void new_name(const struct jsl_runner__archive_key *key, char name[NAME_L
 
 static void close_file(struct jsl_runner__archive_file *f)
 {
-	if (f->fd >= 0)
-		close(f->fd);
-	if (f->dir >= 0)
-		close(f->dir);
+	jsl_io_close(&f->fd);
+	jsl_io_close(&f->dir);
 	jsl_io_sha256_free(f->hash);
-	f->dir = f->fd = -1;
 	f->hash = NULL;
 }
 

@@ -23,6 +23,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "io/release.h"
 #include "runner/child.h"
 
 #define TRIAL_OK "ok"
@@ -309,7 +310,6 @@ bool jsl_runner__child_reap(struct jsl_runner__child *c, int wait_ms)
 		return false;
 	/* ECHILD is fine: the application collects or ignores all children. */
 	(void)waitid(P_PIDFD, (id_t)c->pidfd, &info, WEXITED | WNOHANG | __WALL);
-	(void)close(c->pidfd);
-	c->pidfd = -1;
+	jsl_io_close(&c->pidfd);
 	return true;
 }

@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "base/cleanup.h"
+#include "io/release.h"
 #include "runner/pid_ns.h"
 
 unsigned long jsl_runner__pid_ns_flags(enum jsl_runner__pid_ns kind)
@@ -77,10 +78,8 @@ int jsl_runner__start_pipe_release(const struct jsl_runner__start_pipe *p, pid_t
 
 void jsl_runner__start_pipe_deinit(struct jsl_runner__start_pipe *p)
 {
-	for (int i = 0; i < 2; i++)
-		if (p->ends[i] >= 0)
-			(void)close(p->ends[i]);
-	p->ends[0] = p->ends[1] = -1;
+	jsl_io_close(&p->ends[0]);
+	jsl_io_close(&p->ends[1]);
 }
 
 bool jsl_runner__start_pipe_wait(struct jsl_runner__start_pipe *p)
@@ -89,8 +88,7 @@ bool jsl_runner__start_pipe_wait(struct jsl_runner__start_pipe *p)
 
 	if (p->ends[0] < 0)
 		return true;
-	(void)close(p->ends[1]); /* so that read() returns if the parent dies */
-	p->ends[1] = -1;
+	jsl_io_close(&p->ends[1]); /* so that read() returns if the parent dies */
 	/*
 	 * AppArmor may let a process make a user namespace, but deny all capabilities in
 	 * it. What this takes away means nothing in there.

@@ -32,6 +32,7 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/util.h"
+#include "io/release.h"
 #include "runner/box/box_proto.h"
 #include "runner/runner_int.h"
 
@@ -156,8 +157,7 @@ static void close_stream(struct jsl_runner__stream *s)
 	if (s->fd < 0)
 		return;
 	event_del(&s->ev);
-	close(s->fd);
-	s->fd = -1;
+	jsl_io_close(&s->fd);
 }
 
 /** Handle complete frames. After a malformed frame the rest is ignored. */
@@ -258,8 +258,7 @@ static void close_control(struct jsl_runner__vm *vm)
 	if (vm->control < 0)
 		return;
 	event_del(&vm->control_ev);
-	close(vm->control);
-	vm->control = -1;
+	jsl_io_close(&vm->control);
 }
 
 /** Receive a message with the sender's pid, as the kernel reports it. */
@@ -371,9 +370,8 @@ static void close_stdin(struct jsl_runner__vm *vm)
 	if (vm->stdin_fd < 0)
 		return;
 	event_del(&vm->stdin_ev);
-	close(vm->stdin_fd);
-	close(vm->stdin_reader);
-	vm->stdin_fd = vm->stdin_reader = -1;
+	jsl_io_close(&vm->stdin_fd);
+	jsl_io_close(&vm->stdin_reader);
 }
 
 static void vm_write(struct jsl_runner__vm *vm)
@@ -642,8 +640,7 @@ static int vm_spawn(struct jsl_runner__vm *vm)
 		err = spawn(vm, &e);
 	jsl_runner__cgroup_close(&vm->group);
 	for (int i = 0; i < CHILD_FDS; i++)
-		if (e.theirs[i] >= 0)
-			close(e.theirs[i]);
+		jsl_io_close(&e.theirs[i]);
 	/* Also after an error: the clean-up removes these events. */
 	vm_watch(vm);
 	return err;
