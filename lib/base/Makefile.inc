@@ -5,6 +5,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/cleanup.h \
 	%D%/clock.h \
 	%D%/err.c \
+	%D%/format.c %D%/format.h \
 	%D%/job_names.c \
 	%D%/layout.c \
 	%D%/list.h \

@@ -189,34 +189,30 @@ static int start_cluster(struct jsl_node *n, const struct jsl_node_opts *opts,
 	return n->fatal_err != 0 ? n->fatal_err : r;
 }
 
-static int set_errmsg(char *errmsg, size_t size, const char *context, int r)
+static int explain(const struct jsl_node_errmsg *to, int err, const char *context)
 {
-	if (errmsg != NULL && size > 0)
-		snprintf(errmsg, size, "%s: %s", context, jsl_strerror(r));
-	return r;
+	return jsl_node__refuse(to, err, "%s: %s", context, jsl_strerror(err));
 }
 
-/* Writes why start_cluster() returned the error @r, unless @errmsg says so already. */
-static void explain_start(const struct jsl_node *n, const struct jsl_node_opts *opts,
-			  int r, char *errmsg, size_t errmsg_size)
+/* Writes why start_cluster() returned the error @r, unless @to says so already. */
+static int explain_start(const struct jsl_node *n, const struct jsl_node_opts *opts,
+			 int r, const struct jsl_node_errmsg *to)
 {
-	if (errmsg == NULL || errmsg_size == 0 || errmsg[0] != '\0')
-		return;
+	if (to->text == NULL || to->size == 0 || to->text[0] != '\0')
+		return r;
 	if (n->fatal_err != 0)
-		snprintf(errmsg, errmsg_size, "%s", n->fatal);
-	else if (r == JSL_E_CLUSTER)
-		snprintf(errmsg, errmsg_size,
-			 "%s/peer-%" PRIu64 " belongs to another cluster. To join this "
-			 "one, stop the node and delete it.",
-			 opts->data_dir, opts->id);
-	else
-		set_errmsg(errmsg, errmsg_size, "cluster", r);
+		return jsl_node__refuse(to, r, "%s", n->fatal);
+	if (r == JSL_E_CLUSTER)
+		return jsl_node__refuse(to, r,
+					"%s/peer-%" PRIu64 " belongs to another cluster. "
+					"To join this one, stop the node and delete it.",
+					opts->data_dir, opts->id);
+	return explain(to, r, "cluster");
 }
 
-static int new_parts(struct jsl_node *n, const struct jsl_node_opts *opts, char *errmsg,
-		     size_t errmsg_size)
+static int new_parts(struct jsl_node *n, const struct jsl_node_opts *opts,
+		     const struct jsl_node_errmsg *to)
 {
-	const struct jsl_node_errmsg to = {errmsg, errmsg_size};
 	int r = jsl_node__callbacks_init(n);
 
 	n->empty = jsl_blob_new(NULL, 0);
@@ -231,22 +227,20 @@ static int new_parts(struct jsl_node *n, const struct jsl_node_opts *opts, char 
 	if (r == 0)
 		r = jsl_node__looks_init(n);
 	if (r < 0)
-		return set_errmsg(errmsg, errmsg_size, "node", r);
-	r = jsl_node__open_record(n, opts, &to);
+		return explain(to, r, "node");
+	r = jsl_node__open_record(n, opts, to);
 	if (r < 0)
 		return r;
 	r = jsl_node__secrets_init(n, opts);
 	if (r < 0)
-		return set_errmsg(errmsg, errmsg_size, "secrets", r);
-	r = open_port(n, opts, &to);
+		return explain(to, r, "secrets");
+	r = open_port(n, opts, to);
 	if (r < 0)
 		return r;
-	if (errmsg != NULL && errmsg_size > 0)
-		errmsg[0] = '\0';
-	r = start_cluster(n, opts, &to);
-	if (r < 0)
-		explain_start(n, opts, r, errmsg, errmsg_size);
-	return r;
+	if (to->text != NULL && to->size > 0)
+		to->text[0] = '\0';
+	r = start_cluster(n, opts, to);
+	return r < 0 ? explain_start(n, opts, r, to) : r;
 }
 
 int jsl_node_new(struct jsl_node **ret_n, const struct jsl_node_opts *given, char *errmsg,
@@ -264,7 +258,7 @@ int jsl_node_new(struct jsl_node **ret_n, const struct jsl_node_opts *given, cha
 		return r;
 	n = calloc(1, sizeof(*n));
 	if (n == NULL)
-		return set_errmsg(errmsg, errmsg_size, "node", -ENOMEM);
+		return explain(&to, -ENOMEM, "node");
 	n->base = opts->base;
 	n->pid = getpid();
 	n->log = opts->log;
@@ -276,15 +270,13 @@ int jsl_node_new(struct jsl_node **ret_n, const struct jsl_node_opts *given, cha
 	n->stretch = 1;
 	jsl_map_init(&n->links, 0);
 	jsl_map_init(&n->jobs, 0);
-	r = new_parts(n, opts, errmsg, errmsg_size);
-	if (r < 0)
-		goto fail;
+	r = new_parts(n, opts, &to);
+	if (r < 0) {
+		jsl_node_free(n);
+		return r;
+	}
 	*ret_n = n;
 	return 0;
-
-fail:
-	jsl_node_free(n);
-	return r;
 }
 
 /*

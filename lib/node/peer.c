@@ -13,6 +13,7 @@
 #include <jsl/err.h>
 #include <jsl/peer.h>
 
+#include "base/format.h"
 #include "base/list.h"
 #include "base/map.h"
 #include "base/sized.h"
@@ -162,13 +163,6 @@ static void set_fit(void *arg, bool fit, const char *why)
 		p->on_fit(p->observer, why);
 }
 
-static int set_errmsg(char *errmsg, size_t size, int err, const char *text)
-{
-	if (errmsg != NULL && size > 0)
-		snprintf(errmsg, size, "%s", text);
-	return err;
-}
-
 /* Returns the name of a callback that is set and belongs to the peer, or NULL. */
 static const char *find_taken(const struct jsl_node_opts *node,
 			      const struct jsl_runner_opts *runner)
@@ -191,7 +185,6 @@ static int take_opts(struct jsl_node_opts *node, const struct jsl_node_opts *giv
 {
 	int r = jsl_opts_in(node, given_node);
 	const char *taken;
-	char text[128];
 
 	if (r == JSL_E_HEADERS)
 		return jsl_opts_refuse(errmsg, errmsg_size, node->headers);
@@ -200,15 +193,14 @@ static int take_opts(struct jsl_node_opts *node, const struct jsl_node_opts *giv
 	if (r == JSL_E_HEADERS)
 		return jsl_opts_refuse(errmsg, errmsg_size, runner->headers);
 	if (r != 0)
-		return set_errmsg(errmsg, errmsg_size, r,
+		return jsl_refuse(errmsg, errmsg_size, r,
 				  "options: start from JSL_NODE_OPTS_INIT and "
 				  "JSL_RUNNER_OPTS_INIT");
 	taken = find_taken(node, runner);
 	if (taken == NULL)
 		return 0;
-	snprintf(text, sizeof(text), "%s is set: leave it NULL, the peer runs the jobs",
-		 taken);
-	return set_errmsg(errmsg, errmsg_size, -EINVAL, text);
+	return jsl_refuse(errmsg, errmsg_size, -EINVAL,
+			  "%s is set: leave it NULL, the peer runs the jobs", taken);
 }
 
 int jsl_peer_new(struct jsl_peer **ret_p, const struct jsl_node_opts *node,
@@ -223,7 +215,7 @@ int jsl_peer_new(struct jsl_peer **ret_p, const struct jsl_node_opts *node,
 		return r;
 	p = calloc(1, sizeof(*p));
 	if (p == NULL)
-		return set_errmsg(errmsg, errmsg_size, -ENOMEM, "peer: out of memory");
+		return jsl_refuse(errmsg, errmsg_size, -ENOMEM, "peer: out of memory");
 	p->pid = getpid();
 	jsl_map_init(&p->running, 0);
 	runner_opts.base = node_opts.base;

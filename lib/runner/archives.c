@@ -23,6 +23,7 @@
 
 #include "base/cleanup.h"
 #include "base/clock.h"
+#include "base/format.h"
 #include "base/log.h"
 #include "runner/box/box_proto.h"
 #include "runner/runner_int.h"
@@ -161,10 +162,8 @@ static void go_without(struct jsl_runner *r, struct which w, const char *why)
 static int use(struct jsl_runner *r, struct which w, const char *name)
 {
 	forget(w);
-	if (asprintf(&archive_of(w)->path, "%s/%s", r->archives.dir, name) >= 0)
-		return 0;
-	archive_of(w)->path = NULL;
-	return -ENOMEM;
+	archive_of(w)->path = jsl_format("%s/%s", r->archives.dir, name);
+	return archive_of(w)->path != NULL ? 0 : -ENOMEM;
 }
 
 /** Use an archive from the directory. Returns 1, 0 if there is none, or -errno. */

@@ -16,6 +16,7 @@
 #include <unistd.h>
 
 #include "base/cleanup.h"
+#include "base/format.h"
 #include "runner/runner_int.h"
 
 enum {
@@ -26,9 +27,7 @@ enum {
 
 static int refuse(char *errmsg, size_t size, int err, const char *jar, const char *why)
 {
-	if (errmsg != NULL)
-		snprintf(errmsg, size, "runner: %s in classpath %s", jar, why);
-	return err;
+	return jsl_refuse(errmsg, size, err, "runner: %s in classpath %s", jar, why);
 }
 
 /** True if the last bytes of a file have the record that ends each jar (and zip). */
@@ -116,15 +115,14 @@ static int add(struct jsl_runner *r, const char *path)
 {
 	struct jsl_runner__classpath *cp = &r->host.classpath;
 	struct jsl_runner__jar *jar = &cp->jars[cp->n];
-	int n;
 
 	jar->path = strdup(path);
 	if (jar->path == NULL)
 		return -ENOMEM;
-	n = r->host.isolation == JSL_ISOLATION_NONE
-		    ? asprintf(&jar->place, "%s", path)
-		    : asprintf(&jar->place, "/jsl/lib/%zu%s", cp->n, strrchr(path, '/'));
-	if (n < 0) {
+	jar->place = r->host.isolation == JSL_ISOLATION_NONE
+			     ? strdup(path)
+			     : jsl_format("/jsl/lib/%zu%s", cp->n, strrchr(path, '/'));
+	if (jar->place == NULL) {
 		free(jsl_steal(&jar->path));
 		return -ENOMEM;
 	}

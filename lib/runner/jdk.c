@@ -16,6 +16,7 @@
 #include <jsl/err.h>
 
 #include "base/cleanup.h"
+#include "base/format.h"
 #include "base/log.h"
 #include "base/util.h"
 #include "runner/runner_int.h"
@@ -41,12 +42,10 @@ char *jsl_runner__which(const char *program)
 
 static int no_jdk(char *errmsg, size_t size, const char *program, const char *where)
 {
-	if (errmsg != NULL)
-		snprintf(errmsg, size,
-			 "no usable JDK: %s is not in %s "
-			 "(Debian: default-jdk-headless)",
-			 program, where);
-	return JSL_E_NO_JDK;
+	return jsl_refuse(errmsg, size, JSL_E_NO_JDK,
+			  "no usable JDK: %s is not in %s "
+			  "(Debian: default-jdk-headless)",
+			  program, where);
 }
 
 /** Find the home of the `java` in PATH: the directory above its bin. */
@@ -67,11 +66,11 @@ static char *default_home(void)
 /** Read the line JAVA_VERSION="17.0.15" of the file `release`. */
 static char *read_version(const char *home)
 {
-	jsl_autofree char *path = NULL;
+	jsl_autofree char *path = jsl_format("%s/release", home);
 	char line[256], version[64] = "unknown";
 	FILE *f;
 
-	if (asprintf(&path, "%s/release", home) < 0)
+	if (path == NULL)
 		return NULL;
 	f = fopen(path, "re");
 	while (f != NULL && fgets(line, sizeof(line), f) != NULL)
@@ -84,11 +83,8 @@ static char *read_version(const char *home)
 
 static bool has_program(const char *home, const char *name, char **ret_path)
 {
-	if (asprintf(ret_path, "%s/bin/%s", home, name) < 0) {
-		*ret_path = NULL;
-		return false;
-	}
-	return access(*ret_path, X_OK) == 0;
+	*ret_path = jsl_format("%s/bin/%s", home, name);
+	return *ret_path != NULL && access(*ret_path, X_OK) == 0;
 }
 
 static int add_paths(struct jsl_runner__jdk *jdk, char *errmsg, size_t size)
@@ -97,11 +93,9 @@ static int add_paths(struct jsl_runner__jdk *jdk, char *errmsg, size_t size)
 
 	if (err != -E2BIG)
 		return err;
-	if (errmsg != NULL)
-		snprintf(errmsg, size,
-			 "no usable JDK: links in %s lead to more than %d places",
-			 jdk->home, JSL_RUNNER__JDK_PATHS_MAX);
-	return JSL_E_NO_JDK;
+	return jsl_refuse(errmsg, size, JSL_E_NO_JDK,
+			  "no usable JDK: links in %s lead to more than %d places",
+			  jdk->home, JSL_RUNNER__JDK_PATHS_MAX);
 }
 
 /**
@@ -125,13 +119,9 @@ static bool is_another(const char *path, struct jsl_runner__jdk_stamp *stamp)
 static bool is_another_part(const struct jsl_runner__jdk *jdk, const char *name,
 			    struct jsl_runner__jdk_stamp *stamp)
 {
-	jsl_autofree char *path = NULL;
+	jsl_autofree char *path = jsl_format("%s/%s", jdk->home, name);
 
-	if (asprintf(&path, "%s/%s", jdk->home, name) < 0) {
-		path = NULL;
-		return false;
-	}
-	return is_another(path, stamp);
+	return path != NULL && is_another(path, stamp);
 }
 
 static bool has_other_jars(struct jsl_runner__jdk *jdk)
@@ -230,13 +220,11 @@ static int check_name(struct jsl_runner *r, const char *name, char *errmsg, size
 
 	if (ok && jsl_runner__jdks_pick(r, name, &twin) != 0)
 		return 0;
-	if (errmsg != NULL)
-		snprintf(errmsg, size,
-			 ok ? "runner: two JDKs have the name \"%s\""
-			    : "runner: \"%s\" is not a valid name of a JDK: use 1 to 32 "
-			      "letters, digits or ._+-",
-			 name != NULL ? name : "");
-	return -EINVAL;
+	return jsl_refuse(errmsg, size, -EINVAL,
+			  ok ? "runner: two JDKs have the name \"%s\""
+			     : "runner: \"%s\" is not a valid name of a JDK: use 1 to 32 "
+			       "letters, digits or ._+-",
+			  name != NULL ? name : "");
 }
 
 /* Make the text "17.0.15 21=21.0.3 …". */
@@ -248,13 +236,10 @@ static int describe(struct jsl_runner *r, char *errmsg, size_t size)
 	for (size_t i = 0; i < r->host.n_jdks && len < (int)sizeof(text); i++)
 		len += snprintf(text + len, sizeof(text) - (size_t)len, " %s=%s",
 				r->host.jdks[i].name, r->host.jdks[i].version);
-	if (len >= (int)sizeof(text)) {
-		if (errmsg != NULL)
-			snprintf(errmsg, size,
-				 "runner: the names and versions of the JDKs are too "
-				 "long together");
-		return -EINVAL;
-	}
+	if (len >= (int)sizeof(text))
+		return jsl_refuse(errmsg, size, -EINVAL,
+				  "runner: the names and versions of the JDKs are too "
+				  "long together");
 	r->host.jdks_text = strdup(text);
 	return r->host.jdks_text != NULL ? 0 : -ENOMEM;
 }

@@ -29,6 +29,7 @@
 #include <jsl/err.h>
 
 #include "base/cleanup.h"
+#include "base/format.h"
 #include "base/util.h"
 #include "runner/jdk.h"
 
@@ -183,12 +184,10 @@ static int add_links(struct jsl_runner__jdk *jdk)
 	int err = 0;
 
 	for (size_t i = 0; err == 0 && i < JSL_COUNT(names); i++) {
-		jsl_autofree char *root = NULL;
+		jsl_autofree char *root = jsl_format("%s/%s", jdk->home, names[i]);
 
-		if (asprintf(&root, "%s/%s", jdk->home, names[i]) < 0) {
-			root = NULL;
+		if (root == NULL)
 			return -ENOMEM;
-		}
 		err = add_links_in(jdk, (char *const[]){root, NULL}, 0);
 	}
 	/* These parts may have links, too. The list grows meanwhile. */

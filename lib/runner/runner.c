@@ -14,21 +14,10 @@
 
 #include <jsl/err.h>
 
+#include "base/format.h"
 #include "base/log.h"
 #include "base/util.h"
 #include "runner/runner_int.h"
-
-__attribute__((format(printf, 4, 5))) static int refuse(char *errmsg, size_t size,
-							int err, const char *fmt, ...)
-{
-	va_list ap;
-
-	va_start(ap, fmt);
-	if (errmsg != NULL)
-		vsnprintf(errmsg, size, fmt, ap);
-	va_end(ap);
-	return err;
-}
 
 static uint32_t or_default(uint32_t n, uint32_t otherwise)
 {
@@ -65,15 +54,16 @@ static int find_user(struct jsl_runner *r, const char *user, char *errmsg, size_
 		return 0;
 	pw = user != NULL ? getpwnam(user) : NULL;
 	if (pw == NULL)
-		return refuse(
+		return jsl_refuse(
 			errmsg, size, -EINVAL,
 			"runner: user \"%s\", who should run programs, does not exist",
 			user != NULL ? user : "");
 	if (pw->pw_uid == 0 || pw->pw_gid == 0)
-		return refuse(errmsg, size, -EINVAL,
-			      "runner: user \"%s\" must not run programs: it has the uid "
-			      "or gid of root",
-			      user);
+		return jsl_refuse(
+			errmsg, size, -EINVAL,
+			"runner: user \"%s\" must not run programs: it has the uid "
+			"or gid of root",
+			user);
 	r->drop = true;
 	r->uid = pw->pw_uid;
 	r->gid = pw->pw_gid;
@@ -89,8 +79,8 @@ static int find_file(char **ret_path, const char *given, const char *installed,
 	if (access(*ret_path, R_OK) < 0) {
 		int err = -errno;
 
-		return refuse(errmsg, size, err, "runner: %s: %s", *ret_path,
-			      jsl_strerror(err));
+		return jsl_refuse(errmsg, size, err, "runner: %s: %s", *ret_path,
+				  jsl_strerror(err));
 	}
 	return 0;
 }
@@ -104,7 +94,7 @@ static int find_groups(struct jsl_runner *r, enum jsl_cgroup wanted, char *errms
 		return 0;
 	err = jsl_runner__cgroups_claim(&r->groups);
 	if (err != 0 && wanted == JSL_CGROUP_REQUIRED)
-		return refuse(
+		return jsl_refuse(
 			errmsg, size, JSL_E_SANDBOX,
 			"runner: control groups are required, but not available: %s",
 			r->groups.why);
@@ -204,12 +194,12 @@ int jsl_runner_new(struct jsl_runner **ret_r, const struct jsl_runner_opts *give
 	if (err != 0 || opts->base == NULL || opts->cgroup > JSL_CGROUP_REQUIRED ||
 	    (opts->isolation != JSL_ISOLATION_SANDBOX &&
 	     opts->isolation != JSL_ISOLATION_NONE))
-		return refuse(errmsg, errmsg_size, -EINVAL, "runner: bad options");
+		return jsl_refuse(errmsg, errmsg_size, -EINVAL, "runner: bad options");
 	if (opts->stack_mb > JSL_RUNNER_STACK_MB_MAX)
-		return refuse(errmsg, errmsg_size, -EINVAL,
-			      "runner: stack_mb = %llu: must be at most %d",
-			      (unsigned long long)opts->stack_mb,
-			      JSL_RUNNER_STACK_MB_MAX);
+		return jsl_refuse(errmsg, errmsg_size, -EINVAL,
+				  "runner: stack_mb = %llu: must be at most %d",
+				  (unsigned long long)opts->stack_mb,
+				  JSL_RUNNER_STACK_MB_MAX);
 	r = calloc(1, sizeof(*r));
 	if (r == NULL)
 		return -ENOMEM;
