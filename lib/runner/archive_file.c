@@ -19,6 +19,7 @@
 
 #include "base/cleanup.h"
 #include "base/util.h"
+#include "io/file.h"
 #include "io/hash.h"
 #include "io/release.h"
 #include "runner/archive_file.h"
@@ -302,19 +303,13 @@ int jsl_runner__archive_begin(struct jsl_runner__archive_file *f, int dir,
 int jsl_runner__archive_add(struct jsl_runner__archive_file *f, const void *data,
 			    size_t len)
 {
-	const char *at = data;
-	size_t left = len;
+	int err;
 
 	if (len > JSL_RUNNER__ARCHIVE_BYTES_MAX - f->bytes)
 		return -EFBIG;
-	while (left > 0) {
-		ssize_t n = write(f->fd, at, left);
-
-		if (n < 0 && errno != EINTR)
-			return -errno;
-		at += n > 0 ? n : 0;
-		left -= n > 0 ? (size_t)n : 0;
-	}
+	err = jsl_io_file_write(f->fd, data, len, f->bytes);
+	if (err < 0)
+		return err;
 	f->bytes += len;
 	return jsl_io_sha256_add(f->hash, data, len);
 }

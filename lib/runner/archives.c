@@ -377,9 +377,8 @@ static int set_dir(struct jsl_runner *r, const char *path)
 {
 	struct jsl_runner__archives *a = &r->archives;
 	jsl_autoclose int dir = jsl_runner__archive_open(path);
-	char *jar =
-		realpath(r->host.jar,
-			 NULL); /* absolute, as the box is built from another directory */
+	/* An absolute path, because the box is built from another directory. */
+	char *jar = realpath(r->host.jar, NULL);
 
 	if (jar == NULL)
 		return -errno;

@@ -125,9 +125,8 @@ bool jsl_runner__cgroup_dir(const char *groups, const char *mounts,
 		return false;
 	if (memchr(point.at, '\\', point.len) != NULL)
 		return false; /* a blank in the path, which is not supported */
-	if (!is_word(
-		    root,
-		    "/")) { /* only part of the hierarchy is mounted, as in a container */
+	/* Only part of the hierarchy may be mounted, as in a container. */
+	if (!is_word(root, "/")) {
 		if (path.len < root.len || memcmp(path.at, root.at, root.len) != 0 ||
 		    (path.len > root.len && path.at[root.len] != '/'))
 			return false;
@@ -154,10 +153,18 @@ enum {
 	NOT_DELEGATED = 4096 /* beyond all values of errno */
 };
 
-/** Read the start of a file and add a NUL. Returns false with errno. */
-static bool read_text(const char *path, char *text, size_t size)
+static int open_in(const char *dir, const char *file, int flags)
 {
-	jsl_autoclose int fd = open(path, O_RDONLY | O_CLOEXEC);
+	char path[PATH_SIZE];
+
+	snprintf(path, sizeof(path), "%s/%s", dir, file);
+	return open(path, flags | O_CLOEXEC);
+}
+
+/** Read the start of a file and add a NUL. Returns false with errno. */
+static bool read_text(const char *dir, const char *file, char *text, size_t size)
+{
+	jsl_autoclose int fd = open_in(dir, file, O_RDONLY);
 	size_t len = 0;
 	ssize_t n = 1;
 
@@ -172,11 +179,8 @@ static bool read_text(const char *path, char *text, size_t size)
 
 static int write_text(const char *dir, const char *file, const char *text)
 {
-	char path[PATH_SIZE];
-	jsl_autoclose int fd = -1;
+	jsl_autoclose int fd = open_in(dir, file, O_WRONLY);
 
-	snprintf(path, sizeof(path), "%s/%s", dir, file);
-	fd = open(path, O_WRONLY | O_CLOEXEC);
 	if (fd < 0 || write(fd, text, strlen(text)) < 0)
 		return -errno;
 	return 0;
@@ -206,10 +210,9 @@ static void box_dir(const struct jsl_runner__cgroup_parent *p, uint32_t number, 
 /** True if this process is the only one in @dir. */
 static bool is_ours_alone(const char *dir)
 {
-	char path[PATH_SIZE], text[1024], *end;
+	char text[1024], *end;
 
-	snprintf(path, sizeof(path), "%s/cgroup.procs", dir);
-	return read_text(path, text, sizeof(text)) &&
+	return read_text(dir, "cgroup.procs", text, sizeof(text)) &&
 	       strtol(text, &end, 10) == (long)getpid() && strcmp(end, "\n") == 0;
 }
 
@@ -218,8 +221,8 @@ static int step_aside(const char *dir)
 {
 	char path[PATH_SIZE];
 
-	if (!has_file(dir, "cgroup.type")) /* the root group may have both processes and
-					      limits */
+	/* The root group may have both processes and limits. */
+	if (!has_file(dir, "cgroup.type"))
 		return 0;
 	if (!is_ours_alone(dir))
 		return -EBUSY;
@@ -265,13 +268,12 @@ bool jsl_runner__cgroup_is_delegated(const char *dir)
 
 static int claim_v2(struct jsl_runner__cgroup_parent *p)
 {
-	char path[PATH_SIZE], text[1024];
+	char text[1024];
 	int err;
 
 	if (!jsl_runner__cgroup_is_delegated(p->dir))
 		return -NOT_DELEGATED;
-	snprintf(path, sizeof(path), "%s/cgroup.controllers", p->dir);
-	if (!read_text(path, text, sizeof(text)))
+	if (!read_text(p->dir, "cgroup.controllers", text, sizeof(text)))
 		return -errno;
 	p->memory = strstr(text, "memory") != NULL;
 	p->pids = strstr(text, "pids") != NULL;
@@ -349,8 +351,8 @@ int jsl_runner__cgroups_claim(struct jsl_runner__cgroups *g)
 	int err;
 
 	*g = (struct jsl_runner__cgroups){0};
-	if (!read_text("/proc/self/cgroup", groups, sizeof(groups)) ||
-	    !read_text("/proc/self/mountinfo", mounts, sizeof(mounts))) {
+	if (!read_text("/proc/self", "cgroup", groups, sizeof(groups)) ||
+	    !read_text("/proc/self", "mountinfo", mounts, sizeof(mounts))) {
 		snprintf(g->why, sizeof(g->why), "/proc: %s", strerrordesc_np(errno));
 		return -ENOENT;
 	}
@@ -418,7 +420,7 @@ static int make(struct jsl_runner__cgroup *c, const struct jsl_runner__cgroups *
 		const struct jsl_runner__cgroup_parent *p, uint64_t memory_bytes,
 		uint64_t pids)
 {
-	char dir[DIR_SIZE], path[PATH_SIZE];
+	char dir[DIR_SIZE];
 	int err, fd;
 
 	box_dir(p, c->number, dir);
@@ -430,8 +432,7 @@ static int make(struct jsl_runner__cgroup *c, const struct jsl_runner__cgroups *
 	err = limit(p, g->v2, dir, memory_bytes, pids);
 	if (err != 0)
 		return err;
-	snprintf(path, sizeof(path), "%s/cgroup.procs", dir);
-	fd = open(path, O_WRONLY | O_CLOEXEC);
+	fd = open_in(dir, "cgroup.procs", O_WRONLY);
 	if (fd < 0)
 		return -errno;
 	c->procs[c->n_procs++] = fd;
@@ -482,15 +483,14 @@ void jsl_runner__cgroup_close(struct jsl_runner__cgroup *c)
 bool jsl_runner__cgroup_overran(const struct jsl_runner__cgroup *c,
 				const struct jsl_runner__cgroups *g)
 {
-	char dir[DIR_SIZE], path[PATH_SIZE], text[1024];
+	char dir[DIR_SIZE], text[1024];
 	const char *line;
 
 	if (c->number == 0 || !g->parents[0].memory)
 		return false;
 	box_dir(&g->parents[0], c->number, dir);
-	snprintf(path, sizeof(path), "%s/%s", dir,
-		 g->v2 ? "memory.events" : "memory.oom_control");
-	if (!read_text(path, text, sizeof(text)))
+	if (!read_text(dir, g->v2 ? "memory.events" : "memory.oom_control", text,
+		       sizeof(text)))
 		return false;
 	line = strstr(text, "oom_kill ");
 	return line != NULL && strtoull(line + strlen("oom_kill "), NULL, 10) > 0;

@@ -332,11 +332,6 @@ int jsl_runner__result_ran(struct jsl_runner__result *res,
 	return over ? exceeded(res, f, limits) : judge(res, f, limits);
 }
 
-static char *copy_text(const uint8_t *data, size_t len)
-{
-	return strndup((const char *)data, len);
-}
-
 int jsl_runner__result_add_diagnostic(struct jsl_runner__result *res,
 				      const struct jsl_runner__field *f)
 {
@@ -358,8 +353,9 @@ int jsl_runner__result_add_diagnostic(struct jsl_runner__result *res,
 	d->line = jsl_get_be32(f->data);
 	d->column = jsl_get_be32(f->data + 4);
 	d->warning = f->data[8] != 0;
-	d->file = copy_text(f->data + FIXED, name_len);
-	d->message = copy_text(f->data + FIXED + name_len, f->len - FIXED - name_len);
+	d->file = strndup((const char *)f->data + FIXED, name_len);
+	d->message = strndup((const char *)f->data + FIXED + name_len,
+			     f->len - FIXED - name_len);
 	res->value.n_diagnostics++; /* also if a copy failed, so that the other one is
 				      freed */
 	return d->file == NULL || d->message == NULL ? -ENOMEM : 0;

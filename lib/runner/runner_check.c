@@ -153,8 +153,7 @@ static void on_done(void *arg, const struct jsl_result *result)
 	} else {
 		snprintf(text, sizeof(text), "%s%s%.*s", result->message,
 			 result->error_output.len > 0 ? ": " : "",
-			 (int)(result->error_output.len < 200 ? result->error_output.len
-							      : 200),
+			 (int)jsl_min(result->error_output.len, 200),
 			 (const char *)result->error_output.data);
 		say(c, "trial", false, true, text);
 		say_unseen(c, result->message);

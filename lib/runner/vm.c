@@ -451,11 +451,6 @@ static void vm_watch(struct jsl_runner__vm *vm)
 
 enum { CHILD_FDS = JSL_BOX_FD_SELF + 1 };
 
-/** The child's ends of the descriptors; theirs[i] becomes its descriptor i. */
-struct ends {
-	int theirs[CHILD_FDS];
-};
-
 static int set_nonblocking(int fd)
 {
 	return fcntl(fd, F_SETFL, O_NONBLOCK) < 0 ? -errno : 0;
@@ -532,9 +527,9 @@ static void give_pipes(const struct jsl_runner *r, const int *theirs)
 		(void)!fchown(theirs[fd], r->uid, r->gid);
 }
 
-static int make_ends(struct jsl_runner__vm *vm, struct ends *e)
+/** Open all descriptors. theirs[i] becomes the child's descriptor i. */
+static int make_ends(struct jsl_runner__vm *vm, int *theirs)
 {
-	int *theirs = e->theirs;
 	int err = open_file("/dev/null", &theirs[0]);
 
 	if (err == 0)
@@ -594,11 +589,11 @@ static enum jsl_runner__pid_ns pid_ns(struct jsl_runner *r)
 	return r->pid_ns;
 }
 
-static int spawn(struct jsl_runner__vm *vm, struct ends *e)
+static int spawn(struct jsl_runner__vm *vm, int *theirs)
 {
 	struct jsl_runner *r = vm->r;
 	struct jsl_runner__child_opts o = {
-		.fds = e->theirs,
+		.fds = theirs,
 		.n_fds = CHILD_FDS,
 		.drop = r->drop,
 		.uid = r->uid,
@@ -609,16 +604,15 @@ static int spawn(struct jsl_runner__vm *vm, struct ends *e)
 		.pid_ns = pid_ns(r),
 	};
 	struct jsl_runner__command c;
-	int stdout_fd = e->theirs[1], err;
+	int stdout_fd = theirs[1], err;
 
 	err = jsl_runner__command_init(&c, &r->host, &vm->profile);
 	if (err == 0) {
 		o.path = c.argv[0];
 		o.argv = c.argv;
-		e->theirs[1] =
-			e->theirs[2]; /* bwrap writes nothing but errors of the set-up */
+		theirs[1] = theirs[2]; /* bwrap writes nothing but errors of the set-up */
 		err = jsl_runner__child_spawn(&vm->child, &o);
-		e->theirs[1] = stdout_fd;
+		theirs[1] = stdout_fd;
 	}
 	jsl_runner__command_deinit(&c);
 	return err;
@@ -626,21 +620,21 @@ static int spawn(struct jsl_runner__vm *vm, struct ends *e)
 
 static int vm_spawn(struct jsl_runner__vm *vm)
 {
-	struct ends e;
+	int theirs[CHILD_FDS];
 	int err;
 
 	if (!jsl_runner__host_find_bwrap(&vm->r->host))
 		return -ENOPKG;
 	for (int i = 0; i < CHILD_FDS; i++)
-		e.theirs[i] = -1;
-	err = make_ends(vm, &e);
+		theirs[i] = -1;
+	err = make_ends(vm, theirs);
 	if (err == 0)
 		err = make_group(vm);
 	if (err == 0)
-		err = spawn(vm, &e);
+		err = spawn(vm, theirs);
 	jsl_runner__cgroup_close(&vm->group);
 	for (int i = 0; i < CHILD_FDS; i++)
-		jsl_io_close(&e.theirs[i]);
+		jsl_io_close(&theirs[i]);
 	/* Also after an error: the clean-up removes these events. */
 	vm_watch(vm);
 	return err;
