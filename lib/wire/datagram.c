@@ -249,6 +249,14 @@ static void gossip_read(const Jsl__Pb__Gossip *pb, struct jsl_gossip_message *m,
 
 static const uint8_t magic[2] = {'J', 'S'};
 
+void jsl_wire__put_header(uint8_t *buf, uint8_t key, const uint8_t *cluster)
+{
+	memcpy(buf, magic, sizeof(magic));
+	buf[HEADER_VERSION] = JSL_WIRE_VERSION_MIN;
+	buf[HEADER_KEY] = key;
+	memcpy(buf + HEADER_CLUSTER, cluster, JSL_WIRE_CLUSTER_LEN);
+}
+
 static int pack(const struct jsl_wire_datagram *d, const Jsl__Pb__Datagram *pb,
 		uint8_t *buf, size_t size, size_t *ret_len)
 {
@@ -256,10 +264,7 @@ static int pack(const struct jsl_wire_datagram *d, const Jsl__Pb__Datagram *pb,
 
 	if (len > jsl_min(size, JSL_WIRE_DATAGRAM_MAX))
 		return JSL_E_LIMIT;
-	memcpy(buf, magic, sizeof(magic));
-	buf[HEADER_VERSION] = JSL_WIRE_VERSION_MIN;
-	buf[HEADER_KEY] = 0;
-	memcpy(buf + HEADER_CLUSTER, d->cluster, JSL_WIRE_CLUSTER_LEN);
+	jsl_wire__put_header(buf, 0, d->cluster);
 	jsl__pb__datagram__pack(pb, buf + JSL_WIRE_DATAGRAM_HEADER);
 	*ret_len = len;
 	return 0;
@@ -317,7 +322,7 @@ size_t jsl_wire_gossip_fit(const struct jsl_gossip_message *m)
 	return n;
 }
 
-static int check_header(const uint8_t *data, size_t len, const uint8_t *cluster)
+int jsl_wire__check_header(const uint8_t *data, size_t len, const uint8_t *cluster)
 {
 	if (len > JSL_WIRE_DATAGRAM_RECEIVE_MAX)
 		return JSL_E_LIMIT;
@@ -328,7 +333,7 @@ static int check_header(const uint8_t *data, size_t len, const uint8_t *cluster)
 		return JSL_E_VERSION;
 	if (memcmp(data + HEADER_CLUSTER, cluster, JSL_WIRE_CLUSTER_LEN) != 0)
 		return JSL_E_CLUSTER;
-	return data[HEADER_KEY] == 0 ? 0 : JSL_E_SEALED;
+	return 0;
 }
 
 static int check_body(const Jsl__Pb__Datagram *pb)
@@ -372,9 +377,11 @@ int jsl_wire_datagram_decode(const void *data, size_t len,
 	const Jsl__Pb__Datagram *pb;
 	int r;
 
-	r = check_header(data, len, cluster);
+	r = jsl_wire__check_header(data, len, cluster);
 	if (r < 0)
 		return r;
+	if (((const uint8_t *)data)[HEADER_KEY] != 0)
+		return JSL_E_SEALED;
 	jsl_wire__arena_init(&arena, mem, sizeof(mem));
 	r = jsl_wire__unpack(&arena, &jsl__pb__datagram__descriptor,
 			     (const uint8_t *)data + JSL_WIRE_DATAGRAM_HEADER,

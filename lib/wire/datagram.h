@@ -85,4 +85,8 @@ int jsl_wire_datagram_decode(const void *data, size_t len,
 			     const uint8_t cluster[JSL_WIRE_CLUSTER_LEN],
 			     struct jsl_wire_datagram *ret_d);
 
+/* The first bytes, which sealed datagrams share. The check accepts any key. */
+void jsl_wire__put_header(uint8_t *buf, uint8_t key, const uint8_t *cluster);
+int jsl_wire__check_header(const uint8_t *data, size_t len, const uint8_t *cluster);
+
 #endif

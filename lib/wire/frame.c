@@ -280,16 +280,13 @@ static int encode_journal(const struct jsl_journal_message *m,
 			  struct jsl_wire_head *ret_head)
 {
 	Jsl__Pb__Link pb = JSL__PB__LINK__INIT;
-	struct jsl_wire__journal *journal = jsl_wire__journal_fill(m);
-	int r;
+	jsl_autofree struct jsl_wire__journal *journal = jsl_wire__journal_fill(m);
 
 	if (journal == NULL)
 		return -ENOMEM;
 	pb.body_case = JSL__PB__LINK__BODY_JOURNAL;
 	pb.journal = &journal->pb;
-	r = pack_head(&pb, ret_head);
-	free(journal);
-	return r;
+	return pack_head(&pb, ret_head);
 }
 
 static void reconfig_fill(Jsl__Pb__Reconfig *pb, const struct jsl_reconfig *a)

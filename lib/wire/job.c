@@ -132,7 +132,7 @@ static struct jsl_bytes *list_read(struct jsl_wire__arena *a,
 	struct jsl_bytes *bytes = jsl_wire__arena_alloc(a, n * sizeof(*bytes));
 
 	for (size_t i = 0; bytes != NULL && i < n; i++)
-		bytes[i] = (struct jsl_bytes){.data = pb[i].data, .len = pb[i].len};
+		bytes[i] = bytes_read(pb[i]);
 	return bytes;
 }
 
@@ -159,7 +159,7 @@ static int spec_read(struct spec_box *box, Jsl__Pb__Spec *pb)
 		.n_sources = pb->n_sources,
 		.args = list_read(&box->arena, pb->args, pb->n_args),
 		.n_args = pb->n_args,
-		.input = {.data = pb->input.data, .len = pb->input.len},
+		.input = bytes_read(pb->input),
 		.limits = limits_read(pb->limits),
 		.jdk = pb->jdk,
 		.stack_mb = pb->stack_mb,

@@ -36,8 +36,6 @@
  * has held it back, this node sends one datagram in vain and is greeted. */
 #define LATELY_US UINT64_C(5000000)
 
-static const uint8_t magic[2] = {'J', 'S'};
-
 _Static_assert(HELLO_SLOTS == 256, "a slot is picked by a byte");
 _Static_assert(JSL_WIRE_SEAL_MAX <= 1200, "fits through any path, RFC 9000, 14");
 
@@ -368,10 +366,7 @@ static bool hello_due(struct jsl_wire_seal *s, uint64_t now_us,
 
 static void put_header(const struct jsl_wire_seal *s, const struct header *h, uint8_t *p)
 {
-	memcpy(p, magic, sizeof(magic));
-	p[2] = JSL_WIRE_VERSION_MIN;
-	p[3] = h->key;
-	memcpy(p + 4, s->cluster, sizeof(s->cluster));
+	jsl_wire__put_header(p, h->key, s->cluster);
 	jsl_put_be64(p + 12, h->id);
 	jsl_put_be64(p + 20, h->boot);
 	memcpy(p + 28, h->random, sizeof(h->random));
@@ -383,14 +378,10 @@ static void put_header(const struct jsl_wire_seal *s, const struct header *h, ui
 static int get_header(const struct jsl_wire_seal *s, const uint8_t *p, size_t len,
 		      struct header *ret_h)
 {
-	if (len > JSL_WIRE_DATAGRAM_RECEIVE_MAX)
-		return JSL_E_LIMIT;
-	if (len < JSL_WIRE_DATAGRAM_HEADER || memcmp(p, magic, sizeof(magic)) != 0)
-		return JSL_E_MALFORMED;
-	if (p[2] < JSL_WIRE_VERSION_MIN || p[2] > JSL_WIRE_VERSION_MAX)
-		return JSL_E_VERSION;
-	if (memcmp(p + 4, s->cluster, sizeof(s->cluster)) != 0)
-		return JSL_E_CLUSTER;
+	int r = jsl_wire__check_header(p, len, s->cluster);
+
+	if (r < 0)
+		return r;
 	if (p[3] == 0)
 		return JSL_E_CLEAR;
 	if (len < JSL_WIRE_SEAL_MIN)
