@@ -3,7 +3,7 @@
 #define JSL_IO_SOCK_H
 
 /*
- * Addresses and sockets, for the files of this directory. Every socket is non-blocking
+ * Addresses and sockets, for lib/io and lib/node. Every socket is non-blocking
  * and closed on exec. An IPv4 address gets an IPv4 socket. A socket that is bound to [::]
  * accepts both families.
  */

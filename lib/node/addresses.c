@@ -12,6 +12,7 @@
 #include <jsl/err.h>
 
 #include "base/log.h"
+#include "io/sock.h"
 #include "node/node_int.h"
 #include "node/resolve.h"
 
@@ -92,7 +93,6 @@ static int check_peers(const struct jsl_node_opts *o, const struct jsl_node_errm
 /* Prefers IPv4: a node there reaches all others that have IPv4, too. */
 static const struct jsl_addr *choose(const struct jsl_node_found *found, bool local)
 {
-	static const uint8_t v4[12] = {[10] = 0xff, [11] = 0xff};
 	const struct jsl_addr *best = NULL;
 
 	for (size_t i = 0; i < found->n; i++) {
@@ -100,7 +100,7 @@ static const struct jsl_addr *choose(const struct jsl_node_found *found, bool lo
 
 		if (local && !jsl_io_udp_is_local(addr))
 			continue;
-		if (memcmp(addr->ip, v4, sizeof(v4)) == 0)
+		if (jsl_io__family(addr) == AF_INET)
 			return addr;
 		if (best == NULL)
 			best = addr;

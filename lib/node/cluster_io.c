@@ -63,11 +63,6 @@ static void send_gossip(void *arg, const struct jsl_gossip_message *m)
 	} while (left > 0);
 }
 
-static void connect_to(void *arg, uint64_t link, const struct jsl_addr *to)
-{
-	jsl_node__connect(arg, link, to);
-}
-
 static void send_hello(void *arg, uint64_t link, const struct jsl_cluster_hello *hello)
 {
 	struct jsl_node *n = arg;
@@ -132,11 +127,6 @@ static void set_voters(void *arg, const struct jsl_voter_list *l)
 	memcpy(n->config_hash, l->config_hash, sizeof(n->config_hash));
 	jsl_log_write(&n->log, JSL_LOG_INFO, "election", "the voters are now %s",
 		      jsl_node__write_voters(l, text));
-}
-
-static void close_link(void *arg, uint64_t link, bool goodbye)
-{
-	jsl_node__close(arg, link, goodbye);
 }
 
 static void notify_message(struct jsl_node *n, enum jsl_node_notice_type type,
@@ -341,10 +331,10 @@ const struct jsl_cluster_io jsl_node__cluster_io = {
 	.persist = persist,
 	.send_election = jsl_node__election_send,
 	.send_gossip = send_gossip,
-	.connect = connect_to,
+	.connect = jsl_node__connect,
 	.send_hello = send_hello,
 	.send_queue = send_queue,
-	.close = close_link,
+	.close = jsl_node__close,
 	.start = start,
 	.stop = stop,
 	.wanted = wanted,

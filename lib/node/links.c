@@ -317,8 +317,9 @@ int jsl_node__listen(struct jsl_node *n, const struct jsl_addr *addr)
  * If the connection cannot be started, the cluster's own time limit for it runs out. A
  * peer whose name has not been looked up yet has no port.
  */
-void jsl_node__connect(struct jsl_node *n, uint64_t id, const struct jsl_addr *to)
+void jsl_node__connect(void *arg, uint64_t id, const struct jsl_addr *to)
 {
+	struct jsl_node *n = arg;
 	struct jsl_io_link_opts opts = link_opts(n);
 	struct jsl_node_link *l;
 
@@ -397,8 +398,9 @@ void jsl_node__send(struct jsl_node *n, uint64_t id, const struct jsl_wire_frame
 	jsl_io_link_finish(l->link);
 }
 
-void jsl_node__close(struct jsl_node *n, uint64_t id, bool goodbye)
+void jsl_node__close(void *arg, uint64_t id, bool goodbye)
 {
+	struct jsl_node *n = arg;
 	struct jsl_wire_frame frame = {.type = JSL_WIRE_GOODBYE};
 	struct jsl_node_link *l = find_link(n, id);
 

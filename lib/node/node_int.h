@@ -344,12 +344,12 @@ void jsl_node__replaced(struct jsl_node *n, uint64_t by);
 
 /* links.c */
 int jsl_node__listen(struct jsl_node *n, const struct jsl_addr *addr);
-void jsl_node__connect(struct jsl_node *n, uint64_t id, const struct jsl_addr *to);
+void jsl_node__connect(void *arg, uint64_t id, const struct jsl_addr *to);
 void jsl_node__send(struct jsl_node *n, uint64_t id, const struct jsl_wire_frame *frame);
 
 /** Bytes that are queued on link @id. */
 size_t jsl_node__pending(const struct jsl_node *n, uint64_t id);
-void jsl_node__close(struct jsl_node *n, uint64_t id, bool goodbye);
+void jsl_node__close(void *arg, uint64_t id, bool goodbye);
 /** Close the connections whose secret was removed. The cluster reconnects, and jobs go on
  * (Q1, Q5). */
 void jsl_node__links_revoke(struct jsl_node *n);
