@@ -11,7 +11,6 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sys/socket.h>
 #include <sys/uio.h>
 #include <unistd.h>
@@ -143,8 +142,7 @@ static uint64_t distance_of(int fd)
 
 	if (getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &len) < 0)
 		return 0;
-	return (uint64_t)ROUND_TRIPS *
-	       (info.tcpi_rtt < RTT_MAX_US ? info.tcpi_rtt : RTT_MAX_US);
+	return ROUND_TRIPS * jsl_min(info.tcpi_rtt, RTT_MAX_US);
 }
 
 static uint64_t silence_limit(const struct jsl_io_link *l)
@@ -648,11 +646,8 @@ static void on_timer(void *arg)
 	struct jsl_io_link *l = arg;
 	uint64_t now = jsl_now_us();
 
-	if (earliest(UINT64_MAX, l->phase_us, phase_limit(l)) <= now) {
-		jsl_io_link__fail(l, JSL_IO_LINK_TIMEOUT, -ETIMEDOUT);
-		return;
-	}
-	if (l->open && earliest(UINT64_MAX, l->read_us, silence_limit(l)) <= now) {
+	if (earliest(UINT64_MAX, l->phase_us, phase_limit(l)) <= now ||
+	    (l->open && earliest(UINT64_MAX, l->read_us, silence_limit(l)) <= now)) {
 		jsl_io_link__fail(l, JSL_IO_LINK_TIMEOUT, -ETIMEDOUT);
 		return;
 	}

@@ -6,7 +6,6 @@
  */
 
 #include <string.h>
-#include <time.h>
 
 #include <jsl/err.h>
 

@@ -8,10 +8,7 @@
  */
 
 #include <errno.h>
-#include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -24,7 +21,6 @@
 #include "cluster/setters.h"
 #include "cluster/recovery.h"
 #include "base/clock.h"
-#include "io/random.h"
 #include "io/release.h"
 #include "node/disk.h"
 #include "node/node_int.h"

@@ -7,11 +7,8 @@
  */
 
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-
-#include <jsl/err.h>
 
 #include "base/log.h"
 #include "base/clock.h"

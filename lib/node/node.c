@@ -4,10 +4,8 @@
  * Each call becomes one event of the cluster.
  */
 
-#include <assert.h>
 #include <errno.h>
 #include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>

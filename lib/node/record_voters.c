@@ -4,7 +4,6 @@
  * the node does not start, unless the program asks it to move the record (R15).
  */
 
-#include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>

@@ -17,7 +17,6 @@
 
 #include "base/cleanup.h"
 #include "base/format.h"
-#include "base/log.h"
 #include "base/util.h"
 #include "runner/runner_int.h"
 

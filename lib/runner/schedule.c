@@ -11,16 +11,8 @@
 
 #include "config.h"
 
-#include <assert.h>
-#include <errno.h>
-#include <event2/buffer.h>
-#include <stdio.h>
-#include <string.h>
-#include <unistd.h>
-
 #include <jsl/err.h>
 
-#include "base/log.h"
 #include "runner/runner_int.h"
 
 static uint32_t count(const struct jsl_runner *r, const struct jsl_runner__profile *p,

@@ -14,9 +14,7 @@
 #include <errno.h>
 #include <event2/buffer.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include <jsl/err.h>
 

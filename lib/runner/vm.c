@@ -28,7 +28,6 @@
 
 #include <jsl/err.h>
 
-#include "base/cleanup.h"
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/util.h"
