@@ -47,7 +47,7 @@ EXTRA_DIST += $(bench_peers)
 %C%_dispatch_beanstalk_LDADD =
 %C%_jobs_jsl_LDADD =
 %C%_hello_CFLAGS = $(AM_CFLAGS) $(EVHTTP_CFLAGS)
-%C%_hello_LDADD = $(EVHTTP_LIBS)
+%C%_hello_LDADD = $(EVHTTP_LIBS) $(EVENT_LIBS)
 
 bench: all $(bench_programs)
 	@$(AM_TESTS_ENVIRONMENT) \
