@@ -165,6 +165,44 @@ START_TEST(the_main_class_is_obeyed_and_in_the_cache_key)
 }
 END_TEST
 
+START_TEST(no_cache_gets_a_run_of_its_own)
+{
+	const char *fresh = BEARER("A") "Cache-Control: max-age=0, No-Cache\r\n";
+	const Store__RpcRequest *q[2];
+	struct client c[2];
+
+	begin_with_key();
+	for (int round = 0; round < 2; round++) {
+		for (int i = 0; i < 2; i++) {
+			c[i] = post("POST /compileandrun", fresh, "dice");
+			q[i] = ASKED(CALL);
+		}
+		answer(q[0], "one");
+		answer(q[1], "two");
+		EXPECT(c[0], "Cached-Response: false", "one");
+		EXPECT(c[1], "Cached-Response: false", "two");
+	}
+	EXPECT(post("POST /compileandrun", BEARER("A") "Cache-Control: no-caches\r\n",
+		    "dice"),
+	       "Cached-Response: true", "two");
+	finish();
+}
+END_TEST
+
+START_TEST(no_cache_shares_no_job_at_the_leader)
+{
+	static const struct jsl_queue_id none;
+	struct client c;
+
+	begin_with_key();
+	c = post("POST /compileandrun", ADMIN "Cache-Control: no-cache\r\n", "dice");
+	fixture_until(&f, 1, 0);
+	ck_assert_mem_eq(&f.cluster.jobs[0].key, &none, sizeof(none));
+	client_close(&c);
+	finish();
+}
+END_TEST
+
 START_TEST(compileandrun_has_no_fields_of_stored_jobs)
 {
 	jsl_autorelease Store__Request *sent = NULL;
@@ -230,6 +268,7 @@ END_TEST
 
 SUITE_MAIN("run", every_route_is_timed_and_counted, every_route_obeys_an_idempotency_key,
 	   a_failure_of_the_cluster_is_not_remembered, identical_calls_run_apart,
-	   the_main_class_is_obeyed_and_in_the_cache_key,
+	   the_main_class_is_obeyed_and_in_the_cache_key, no_cache_gets_a_run_of_its_own,
+	   no_cache_shares_no_job_at_the_leader,
 	   compileandrun_has_no_fields_of_stored_jobs, only_an_ended_job_has_times,
 	   the_leader_reports_stored_jobs_for_the_metrics)

@@ -7,7 +7,6 @@
 
 #include "config.h"
 
-#include <assert.h>
 #include <errno.h>
 #include <string.h>
 
@@ -38,8 +37,9 @@ struct run {
 	const struct jsl_run_kind *kind;
 	const Store__Request *request;
 	const char *context;
-	bool idempotent;		      /* it has an Idempotency-Key */
-	struct jsl_cache_key hash;	      /* if it is idempotent or shared */
+	bool shared;		   /* it may get the answer of an identical request */
+	bool idempotent;	   /* it has an Idempotency-Key */
+	struct jsl_cache_key hash; /* if it is idempotent, or its kind shared */
 	struct jsl_cache_key idempotency_key; /* if it is idempotent */
 };
 
@@ -155,7 +155,8 @@ static int submit_to_queue(struct jsl_flight *f, const struct run *run)
 	r = jsl_plan_payload(&plan, NULL, own, f->kind->compile_only, &opts.payload);
 	opts.wait_ms = g->queue_wait_ms;
 	opts.limit_ms = (uint64_t)limits.compile_wall_ms + limits.wall_ms; /* Q13 */
-	memcpy(opts.key.bytes, f->hash.bytes, sizeof(opts.key.bytes));
+	if (run->shared) /* the leader joins identical jobs of several gateways */
+		memcpy(opts.key.bytes, f->hash.bytes, sizeof(opts.key.bytes));
 	opts.result = on_queue_end;
 	opts.arg = f;
 	if (r == 0)
@@ -201,10 +202,10 @@ static int call_store(struct jsl_flight *f, const struct run *run)
 
 /* ---- the start of a flight ---- */
 
-/* Without a shared kind, only a repetition with the same Idempotency-Key may join. */
+/* Unless a run is shared, only a repetition with its Idempotency-Key may join. */
 static const struct jsl_cache_key *flight_key(const struct run *run)
 {
-	if (run->kind->shared)
+	if (run->shared)
 		return &run->hash;
 	return run->idempotent ? &run->idempotency_key : NULL;
 }
@@ -230,8 +231,6 @@ static int start(struct jsl_gateway *g, const struct run *run, struct jsl_flight
 	bool direct = run->kind->direct && jsl_http_key(run->x->req) == NULL;
 	int r;
 
-	assert(!run->kind->direct ||
-	       run->kind->shared); /* the leader joins by the hash */
 	if (f == NULL || (key != NULL &&
 			  jsl_map_put(&g->flights, jsl_cache_map_key(key), &f->node) < 0))
 		return -ENOMEM;
@@ -348,13 +347,14 @@ int jsl_run(struct jsl_exchange *x, struct jsl_reader *r, const struct jsl_run_k
 		.kind = kind,
 		.request = request,
 		.context = context != NULL ? context : "",
+		.shared = kind->shared && !x->head.no_cache,
 		.idempotent = x->head.idempotency_key != NULL && kind->then == NULL,
 	};
 
-	if (flight_key(&run) != NULL && !hash(g, &run))
+	if ((kind->shared || run.idempotent) && !hash(g, &run))
 		return -EINVAL;
 	if ((run.idempotent && serve_replay(g, &run)) ||
-	    (kind->shared && serve_cached(g, &run)))
+	    (run.shared && serve_cached(g, &run)))
 		return r->status == 0 ? 0 : -EINVAL;
 	return serve_by_flight(g, &run);
 }

@@ -14,8 +14,9 @@
  *  3. An identical request is in flight: both wait for the same job.
  *  4. A new job runs.
  *
- * Steps 2 and 3 are an option. When the last client of a job leaves, the job is
- * cancelled. Clients with different API keys share no answers and no jobs.
+ * Steps 2 and 3 are an option, and Cache-Control: no-cache skips them. When the last
+ *client of a job leaves, the job is cancelled. Clients with different API keys share no
+ *answers and no jobs.
  */
 
 #include "app/gateway/answer.h"

@@ -27,6 +27,18 @@ static bool is_printable(const char *text, size_t max)
 	return len > 0 && len <= max;
 }
 
+/* Whether the list @value, whose items are separated by commas, has @word. */
+static bool lists(const char *value, const char *word)
+{
+	for (size_t n; *value != '\0'; value += n) {
+		value += strspn(value, ", \t");
+		n = strcspn(value, ", \t");
+		if (n == strlen(word) && strncasecmp(value, word, n) == 0)
+			return true;
+	}
+	return false;
+}
+
 void jsl_request_note(struct jsl_reader *r, struct jsl_request_head *head,
 		      const char *name, const char *value)
 {
@@ -44,6 +56,8 @@ void jsl_request_note(struct jsl_reader *r, struct jsl_request_head *head,
 		for (size_t i = 0; i < JSL_COUNT(compressions); i++)
 			if (strcasecmp(value, compressions[i]) == 0)
 				head->compression = compressions[i];
+	} else if (strcasecmp(name, "Cache-Control") == 0) {
+		head->no_cache |= lists(value, "no-cache");
 	} else if (strcasecmp(name, "Idempotency-Key") == 0) {
 		if (head->idempotency_key != NULL)
 			jsl_reader_refuse(r, 400, "Idempotency-Key must be given once");

@@ -16,6 +16,7 @@ struct jsl_request_head {
 	const char *type;	     /* the Content-Type, or NULL */
 	const char *compression;     /* a Content-Encoding that compresses, or NULL */
 	const char *idempotency_key; /* or NULL */
+	bool no_cache;		     /* the client wants a run of its own */
 };
 
 /** Note a header in @head, if it is one of those. */
