@@ -25,6 +25,8 @@ extern "C" {
 #define JSL_RESULT_DIAGS_MAX 100	 /**< Most compiler messages of a result. */
 /** Most isolation layers, and most denied system calls, of a result. */
 #define JSL_RESULT_NAMES_MAX 32
+/** Most turns of a result: see jsl_result.turns. */
+#define JSL_RESULT_TURNS_MAX 8192
 /** Most bytes of the name of a struct jsl_file. */
 #define JSL_FILE_NAME_MAX 255
 
@@ -94,6 +96,12 @@ struct jsl_spec {
 	size_t n_files; /**< At most JSL_SPEC_FILES_MAX. */
 	/** Not 0: compile and run nothing. JSL_STATUS_OK then means that it compiles. */
 	uint64_t compile_only;
+	/**
+	 * Not 0: only stdout can exceed output_kb. The result keeps the first output_kb
+	 * of stderr, 6 MiB at most. Further bytes set `truncated`, and the program goes
+	 * on.
+	 */
+	uint64_t cut_error_output;
 };
 
 /** The ways in which a job can end. */
@@ -176,6 +184,24 @@ struct jsl_result {
 	size_t n_isolation;	      /**< At most JSL_RESULT_NAMES_MAX. */
 	const char *const *denied;    /**< The names of denied system calls. */
 	size_t n_denied;	      /**< At most JSL_RESULT_NAMES_MAX. */
+	/**
+	 * The order in which the output arrived: so many bytes of stdout, then of stderr,
+	 * then of stdout, and so on. The rest of stdout follows, and then that of stderr.
+	 * A turn may be 0, and may reach beyond its output. Of bytes that arrive
+	 * together, those of stdout come first.
+	 */
+	const uint32_t *turns;
+	size_t n_turns; /**< At most JSL_RESULT_TURNS_MAX. */
+	/**
+	 * Not 0: a void run() threw an exception. The status is JSL_STATUS_OK even so,
+	 * and the trace is at the end of stderr.
+	 */
+	uint64_t run_threw;
+	/**
+	 * The first uncaught exception of a thread that the program started, as one line
+	 * with the name of the thread; NULL or "": none. It does not change the status.
+	 */
+	const char *thread_exception;
 };
 
 /**
@@ -218,8 +244,8 @@ JSL_API void jsl_spec_free(struct jsl_spec *spec);
  * @param[out] ret_payload the payload (given: release it with jsl_blob_unref())
  * @param result           borrowed for the call; a text that is NULL counts as ""
  * @return 0, or an error:
- *  - #JSL_E_LIMIT: there are more compiler messages, names or bytes than a result may
- *    have;
+ *  - #JSL_E_LIMIT: there are more compiler messages, names, turns or bytes than a result
+ *    may have;
  *  - #JSL_E_HEADERS: the result has a field that this library does not know;
  *  - -ENOMEM
  */

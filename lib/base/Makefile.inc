@@ -27,4 +27,5 @@ noinst_LTLIBRARIES += %D%/libjsl-base.la
 	%D%/encoding.c %D%/encoding.h \
 	%D%/log.c \
 	%D%/map.c \
+	%D%/turns.c %D%/turns.h \
 	%D%/utf8.c %D%/utf8.h

@@ -120,6 +120,7 @@ int jsl_spec_encode_sized(struct jsl_blob **ret_payload, const struct jsl_spec *
 	pb.stack_mb = spec->stack_mb;
 	pb.main = text_fill(spec->main);
 	pb.compile_only = spec->compile_only != 0;
+	pb.cut_error_output = spec->cut_error_output != 0;
 	files_fill(&pb, &files, spec);
 	jsl_legacy_guard_spec(&pb);
 	return jsl_wire__pack_blob(&pb.base, JSL_SPEC_BYTES_MAX, ret_payload);
@@ -167,6 +168,7 @@ static int spec_read(struct spec_box *box, Jsl__Pb__Spec *pb)
 		.files = files_read(&box->arena, pb),
 		.n_files = pb->n_files,
 		.compile_only = pb->compile_only,
+		.cut_error_output = pb->cut_error_output,
 	};
 	if (box->spec.sources == NULL || box->spec.args == NULL ||
 	    box->spec.files == NULL)
@@ -202,7 +204,7 @@ void jsl_spec_free(struct jsl_spec *spec)
 }
 
 /* The memory for a decoded result, beside its bytes. */
-#define RESULT_SLACK (64u << 10)
+#define RESULT_SLACK ((64u << 10) + JSL_RESULT_TURNS_MAX * sizeof(uint32_t))
 
 struct result_box {
 	struct jsl_result result; /* must be first: jsl_result_free() frees the whole */
@@ -253,6 +255,10 @@ static void result_fill(Jsl__Pb__Result *pb, const struct jsl_result *r)
 	pb->n_isolation = r->n_isolation;
 	pb->denied = (char **)r->denied;
 	pb->n_denied = r->n_denied;
+	pb->turns = (uint32_t *)r->turns;
+	pb->n_turns = r->n_turns;
+	pb->run_threw = r->run_threw != 0;
+	pb->thread_exception = text_fill(r->thread_exception);
 }
 
 int jsl_result_encode_sized(struct jsl_blob **ret_payload, const struct jsl_result *given,
@@ -268,7 +274,8 @@ int jsl_result_encode_sized(struct jsl_blob **ret_payload, const struct jsl_resu
 		return r;
 	if (result->n_diagnostics > JSL_RESULT_DIAGS_MAX ||
 	    result->n_isolation > JSL_RESULT_NAMES_MAX ||
-	    result->n_denied > JSL_RESULT_NAMES_MAX)
+	    result->n_denied > JSL_RESULT_NAMES_MAX ||
+	    result->n_turns > JSL_RESULT_TURNS_MAX)
 		return JSL_E_LIMIT;
 	result_fill(&pb, result);
 	for (size_t i = 0; i < result->n_diagnostics; i++) {
@@ -286,7 +293,8 @@ static int result_check(const Jsl__Pb__Result *pb)
 	    pb->entry > JSL_ENTRY_RUN_VOID)
 		return JSL_E_MALFORMED;
 	if (pb->n_diagnostics > JSL_RESULT_DIAGS_MAX ||
-	    pb->n_isolation > JSL_RESULT_NAMES_MAX || pb->n_denied > JSL_RESULT_NAMES_MAX)
+	    pb->n_isolation > JSL_RESULT_NAMES_MAX ||
+	    pb->n_denied > JSL_RESULT_NAMES_MAX || pb->n_turns > JSL_RESULT_TURNS_MAX)
 		return JSL_E_LIMIT;
 	return 0;
 }
@@ -310,6 +318,10 @@ static void result_read(const Jsl__Pb__Result *pb, struct jsl_result *r)
 		.n_isolation = pb->n_isolation,
 		.denied = (const char *const *)pb->denied,
 		.n_denied = pb->n_denied,
+		.turns = pb->turns,
+		.n_turns = pb->n_turns,
+		.run_threw = pb->run_threw,
+		.thread_exception = pb->thread_exception,
 	};
 #define READ(member, ...) r->member = pb->member;
 	JSL_RUN_NUMBERS(READ)

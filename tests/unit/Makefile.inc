@@ -2,6 +2,8 @@
 unit_tests += %D%/test_base %D%/test_journal_files %D%/test_journal_flags %D%/test_sized %D%/test_voter_list
 unit_tests += %D%/test_utf8
 %C%_test_utf8_LDADD = lib/base/libjsl-base.la $(LDADD)
+unit_tests += %D%/test_turns
+%C%_test_turns_LDADD = lib/base/libjsl-base.la $(LDADD)
 unit_tests += %D%/test_cluster %D%/test_cluster_evidence %D%/test_cluster_fit \
 	%D%/test_cluster_meta
 EXTRA_DIST += tests/lib/build.sh tests/lib/link.sh tests/lib/run.sh tests/lib/suite.h \

@@ -58,6 +58,7 @@ static void spec_round_trip(uint64_t seed)
 	in.input = any_part(&rng);
 	in.jdk = any_bool(&rng) ? "21" : NULL;
 	in.stack_mb = any_bool(&rng) ? 64 : 0;
+	in.cut_error_output = any_bool(&rng);
 	for (size_t i = 0; i < sizeof(in.limits) / sizeof(uint32_t); i++)
 		((uint32_t *)&in.limits)[i] = (uint32_t)any_u64(&rng);
 	ck_assert_int_eq(jsl_spec_encode(&payload, &in), 0);
@@ -74,6 +75,7 @@ static void spec_round_trip(uint64_t seed)
 	same_limits(&in.limits, &out->limits);
 	ck_assert_str_eq(out->jdk, in.jdk != NULL ? in.jdk : "");
 	ck_assert_uint_eq(out->stack_mb, in.stack_mb);
+	SAME(out, &in, cut_error_output);
 	jsl_spec_free(out);
 }
 
@@ -211,6 +213,7 @@ static const struct jsl_diagnostic diags[] = {
 };
 static const char *const layers[] = {"bwrap", "seccomp", "cgroup"};
 static const char *const calls[] = {"socket"};
+static const uint32_t turns[JSL_RESULT_TURNS_MAX + 1] = {0, 7, UINT32_MAX};
 
 static struct jsl_result any_result(struct jsl_rng *rng)
 {
@@ -233,6 +236,10 @@ static struct jsl_result any_result(struct jsl_rng *rng)
 		.n_isolation = jsl_rng_below(rng, 4),
 		.denied = calls,
 		.n_denied = jsl_rng_below(rng, 2),
+		.turns = turns,
+		.n_turns = jsl_rng_below(rng, 4),
+		.run_threw = any_bool(rng),
+		.thread_exception = any_bool(rng) ? "Exception in thread" : NULL,
 	};
 
 #define SET(member, ...) r.member = any_u64(rng);
@@ -277,6 +284,11 @@ static void same_result(const struct jsl_result *a, const struct jsl_result *b)
 	SAME(a, b, n_denied);
 	for (size_t i = 0; i < a->n_denied; i++)
 		ck_assert_str_eq(a->denied[i], b->denied[i]);
+	same_bytes((struct jsl_bytes){a->turns, a->n_turns * sizeof(*a->turns)},
+		   (struct jsl_bytes){b->turns, b->n_turns * sizeof(*b->turns)});
+	SAME(a, b, run_threw);
+	ck_assert_str_eq(a->thread_exception != NULL ? a->thread_exception : "",
+			 b->thread_exception);
 }
 
 START_TEST(result_comes_out_as_it_went_in)
@@ -317,6 +329,8 @@ START_TEST(largest_result_within_its_limits_is_decoded)
 	in.n_diagnostics = JSL_RESULT_DIAGS_MAX;
 	in.isolation = in.denied = names;
 	in.n_isolation = in.n_denied = JSL_RESULT_NAMES_MAX;
+	in.turns = turns;
+	in.n_turns = JSL_RESULT_TURNS_MAX;
 	ck_assert_int_eq(jsl_result_encode(&payload, &in), 0);
 	ck_assert_int_eq(
 		jsl_result_decode(&out, jsl_blob_data(payload), jsl_blob_len(payload)),
@@ -327,6 +341,9 @@ START_TEST(largest_result_within_its_limits_is_decoded)
 	in.n_denied++;
 	ck_assert_int_eq(jsl_result_encode(&payload, &in), JSL_E_LIMIT);
 	in.n_denied--;
+	in.n_turns++;
+	ck_assert_int_eq(jsl_result_encode(&payload, &in), JSL_E_LIMIT);
+	in.n_turns--;
 	in.n_diagnostics++;
 	ck_assert_int_eq(jsl_result_encode(&payload, &in), JSL_E_LIMIT);
 }
