@@ -162,6 +162,31 @@ class Calls(unittest.TestCase):
         self.assertTrue(result["isError"])
         self.assertIn(text, result["content"][0]["text"])
 
+    def test_arrays_as_strings_and_lone_surrogates(self) -> None:
+        cases = json.dumps([{"args": '["c"]', "stdin": "\ud83d"}])
+        stdin = "\udc00 \ud83d\ud83d\ude00 \\ud83d \ud83d"
+        self.send(call(args='["a", "b"]', cases=cases, stdin=stdin, source='["x"]'))
+        sent = self.serve("POST /jobs", job("waiting")).json()
+        self.serve("GET /jobs/j", job("ok"))
+        self.receive()
+        self.assertEqual((sent["source"], sent["args"]), ('["x"]', ["a", "b"]))
+        self.assertEqual(sent["cases"], [{"args": ["c"], "stdin": "\ufffd"}])
+        self.assertEqual(sent["stdin"], "\ufffd \ufffd\U0001f600 \\ud83d \ufffd")
+
+    def test_a_long_call_reports_progress_if_asked(self) -> None:
+        asking: Any = call(2)
+        asking["params"]["_meta"] = {**META, "progressToken": "t"}
+        waits = self.start(call(1), "i"), self.start(asking)
+        note = self.receive()
+        self.assertEqual((note["method"], note["params"]["progressToken"], "id" in note),
+                         ("notifications/progress", "t", False))
+        for id, wait in enumerate(waits, 1):
+            wait.sendall(job("ok"))
+            while "method" in (later := self.receive()):
+                self.assertGreater(later["params"]["progress"], note["params"]["progress"])
+                note = later
+            self.assertEqual(later["id"], id)
+
     def test_call_is_one_job_despite_lost_answers(self) -> None:
         self.send(call(stdin="a\0", args=["b"], cases=[]))
         first, second = (self.serve("POST /jobs", data) for data in [LOST, job("waiting")])

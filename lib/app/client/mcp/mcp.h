@@ -33,6 +33,12 @@ struct mcp_action {
 	const json_t *cancel; /* cancel the call with this id (part of the message) */
 };
 
+/**
+ * Parse @len bytes of JSON, whose escapes of lone surrogates become those of U+FFFD.
+ * Returns NULL and sets *@ret_at to the offset of an error.
+ */
+json_t *mcp_parse(const char *text, size_t len, int *ret_at);
+
 struct mcp_action mcp_receive(struct mcp_session *session, const json_t *message);
 
 /** True if the version of @session allows arrays of messages. */
@@ -43,6 +49,9 @@ json_t *mcp_param(const json_t *request, const char *name);
 
 /** The response to @request with @result (taken). */
 json_t *mcp_response(const json_t *request, json_t *result);
+
+/** The notification that @request has run for @seconds; NULL if it asks for none. */
+json_t *mcp_progress(const json_t *request, uint64_t seconds);
 
 /** An error response. @request is NULL if it could not be read. */
 json_t *mcp_error(const struct mcp_session *session, const json_t *request,

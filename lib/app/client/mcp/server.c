@@ -15,16 +15,21 @@
 
 #include "app/client/buffer.h"
 #include "app/client/mcp/mcp.h"
+#include "base/clock.h"
 
 #define LINE_BYTES (16u << 20) /* twice the largest body that a gateway accepts */
 #define READ_BYTES 65536
-#define CALLS_MAX  32  /* at the same time */
+#define CALLS_MAX  32 /* at the same time */
+#define PROGRESS_S 2  /* between two notifications of a call */
+#define US_PER_S   1000000
 #define BATCH_MAX  100 /* messages */
 
 struct call {
 	struct mcp_run run;
 	json_t *request; /* NULL after a cancellation */
 	json_t *batch;	 /* collects the responses of a batch; NULL without one */
+	uint64_t started_us;
+	uint64_t reported_s; /* its age at the last notification */
 };
 
 struct server {
@@ -96,8 +101,8 @@ static json_t *start_call(struct server *s, json_t *request, json_t *batch)
 		client_complain("%d calls are running; wait for one of them", CALLS_MAX);
 	if (body == NULL || mcp_run_start(&run, s->c, body) != 0)
 		return mcp_response(request, mcp_tool_failure(client_last_complaint()));
-	s->calls[s->n_calls++] =
-		(struct call){run, json_incref(request), json_incref(batch)};
+	s->calls[s->n_calls++] = (struct call){run, json_incref(request),
+					       json_incref(batch), jsl_now_us(), 0};
 	return NULL;
 }
 
@@ -118,6 +123,20 @@ static void finish_call(struct server *s, struct call *call)
 	if (request != NULL)
 		respond(s, batch, mcp_response(request, json_incref(result)));
 	send_if_complete(s, batch);
+}
+
+/* Agents extend their timeout at each notification. */
+static void report_progress(struct server *s, struct call *call)
+{
+	uint64_t seconds = (jsl_now_us() - call->started_us) / US_PER_S;
+	json_t *notification;
+
+	if (seconds < call->reported_s + PROGRESS_S)
+		return;
+	call->reported_s = seconds;
+	notification = mcp_progress(call->request, seconds);
+	if (notification != NULL)
+		respond(s, NULL, notification);
 }
 
 /* ---- input ---- */
@@ -153,14 +172,12 @@ static void on_batch(struct server *s, const json_t *messages)
 
 static void parse_line(struct server *s)
 {
-	json_error_t error;
-	json_auto_t *value = json_loadb(s->line.data, s->line.len,
-					JSON_DECODE_ANY | JSON_ALLOW_NUL, &error);
+	int at;
+	json_auto_t *value = mcp_parse(s->line.data, s->line.len, &at);
 
 	if (value == NULL)
 		refuse_line(s, MCP_PARSE_ERROR,
-			    client_format("invalid JSON or Unicode at byte %d",
-					  error.position));
+			    client_format("invalid JSON or Unicode at byte %d", at));
 	else if (json_is_array(value) && mcp_has_batches(&s->session))
 		on_batch(s, value);
 	else
@@ -213,13 +230,15 @@ static void step(struct server *s)
 
 	for (size_t i = 0; i < s->n_calls; i++)
 		fds[1 + i] = (struct pollfd){.fd = s->calls[i].run.fd, .events = POLLIN};
-	if (poll(fds, 1 + s->n_calls, -1) < 0) {
+	if (poll(fds, 1 + s->n_calls, s->n_calls > 0 ? 1000 : -1) < 0) {
 		on_errno(s, "poll");
 		return;
 	}
 	for (size_t i = s->n_calls; i > 0; i--)
 		if (fds[i].revents != 0)
 			finish_call(s, &s->calls[i - 1]);
+		else
+			report_progress(s, &s->calls[i - 1]);
 	if (fds[0].revents != 0)
 		read_input(s);
 }

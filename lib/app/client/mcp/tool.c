@@ -108,6 +108,31 @@ static bool is_argument(const char *name)
 	return false;
 }
 
+/* Some agents send an array as a string that holds its JSON. */
+static void unwrap_array(json_t *object, const char *name)
+{
+	const json_t *string = json_object_get(object, name);
+	json_auto_t *value = NULL;
+	int at;
+
+	if (!json_is_string(string))
+		return;
+	value = mcp_parse(json_string_value(string), json_string_length(string), &at);
+	if (json_is_array(value))
+		json_object_set(object, name, value);
+}
+
+static void unwrap_arrays(json_t *arguments)
+{
+	const json_t *cases;
+
+	unwrap_array(arguments, "args");
+	unwrap_array(arguments, "cases");
+	cases = json_object_get(arguments, "cases");
+	for (size_t i = 0; i < json_array_size(cases); i++)
+		unwrap_array(json_array_get(cases, i), "args");
+}
+
 /* The gateway checks the values. Other fields would override the user's options. */
 json_t *mcp_tool_request(const struct client_line *line, json_t *arguments)
 {
@@ -117,6 +142,7 @@ json_t *mcp_tool_request(const struct client_line *line, json_t *arguments)
 	const char *name;
 	json_t *value;
 
+	unwrap_arrays(arguments);
 	json_object_update_recursive(body, options);
 	json_object_foreach(arguments, name, value)
 	{
