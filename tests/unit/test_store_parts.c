@@ -6,6 +6,7 @@
 #include <jsl/err.h>
 
 #include "../lib/suite.h"
+#include "app/store/plan.h"
 #include "base/rng.h"
 #include "app/store/compare.h"
 #include "app/store/results.h"
@@ -74,6 +75,30 @@ START_TEST(outputs_are_compared_in_three_ways)
 					  text(comparisons[i].expected)) ==
 				      comparisons[i].line,
 			      "row %zu", i);
+}
+END_TEST
+
+static Store__Compare way_of(const Store__Request *own, const Store__Request *function)
+{
+	struct jsl_plan plan;
+
+	jsl_plan_init(&plan, own, function);
+	return plan.request.compare;
+}
+
+START_TEST(a_tolerance_selects_words)
+{
+	Store__Request plain = STORE__REQUEST__INIT, zero = plain, loose = plain,
+		       exact = plain;
+
+	JSL_STORE_SET(&zero, tolerance, 0);
+	JSL_STORE_SET(&loose, tolerance, 1e-6);
+	JSL_STORE_SET(&exact, compare, STORE__COMPARE__EXACT);
+	ck_assert_int_eq(way_of(&zero, NULL), STORE__COMPARE__LINES);
+	ck_assert_int_eq(way_of(&loose, NULL), STORE__COMPARE__WORDS);
+	ck_assert_int_eq(way_of(&plain, &loose), STORE__COMPARE__WORDS);
+	ck_assert_int_eq(way_of(&loose, &exact), STORE__COMPARE__WORDS);
+	ck_assert_int_eq(way_of(&exact, &loose), STORE__COMPARE__EXACT);
 }
 END_TEST
 
@@ -225,7 +250,7 @@ START_TEST(s16_a_snapshot_has_the_state_of_its_beginning_or_is_refused)
 END_TEST
 
 SUITE_MAIN("parts of the store", an_order_knows_each_rank,
-	   outputs_are_compared_in_three_ways,
+	   outputs_are_compared_in_three_ways, a_tolerance_selects_words,
 	   s10_the_id_of_a_run_has_its_job_and_its_case, s15_a_result_fits_any_size,
 	   s1_the_first_end_is_the_only_one,
 	   s17_half_a_command_or_an_unknown_one_stops_the_voter,

@@ -19,17 +19,26 @@
 	if (!r->has_##field && function->has_##field) \
 		JSL_STORE_SET(r, field, function->field);
 
+/* Only words can be numbers, so a tolerance without a way to compare selects them. */
+static void imply_words(Store__Request *r)
+{
+	if (!r->has_compare && r->tolerance > 0)
+		JSL_STORE_SET(r, compare, STORE__COMPARE__WORDS);
+}
+
 void jsl_plan_init(struct jsl_plan *p, const Store__Request *own,
 		   const Store__Request *function)
 {
 	Store__Request *r = &p->request;
 
 	*r = *own;
+	imply_words(r);
 	p->function_limits = function != NULL ? function->limits : NULL;
 	if (function == NULL)
 		return;
 	POINTERS(TAKE_POINTER)
 	VALUES(TAKE_VALUE)
+	imply_words(r);
 }
 
 static bool is_short(const char *text)
