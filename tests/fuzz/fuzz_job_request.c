@@ -10,6 +10,7 @@
 
 #include <string.h>
 
+#include "app/gateway/parse/semver.h"
 #include "base/cleanup.h"
 #include "fuzz.h"
 #include "app/gateway/exchange.h"
@@ -111,6 +112,7 @@ static void check_line(char *line)
 
 	MUST(!jsl_events_resume(&events, line) || events.cases <= JSL_STORE_CASES_MAX);
 	finish(&r, jsl_reader_query(&r, jsl_fields_query, &q.base, line));
+	MUST(!jsl_semver_satisfies("17", line) || jsl_semver_satisfies("17.0.0", line));
 	MUST(q.limit > 0 && q.limit <= JSL_STORE_LIST_MAX);
 	name = strsep(&line, ":");
 	ok = jsl_reader_header(&r, jsl_fields_request, &request.base, name,

@@ -60,3 +60,5 @@ unit_tests += %D%/test_store %D%/test_store_backup %D%/test_store_parts
 %C%_test_store_backup_SOURCES = %D%/test_store_backup.c $(store_sim)
 %C%_test_store_backup_LDADD = $(store_ldadd)
 %C%_test_store_parts_LDADD = $(store_ldadd)
+unit_tests += %D%/test_semver
+%C%_test_semver_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)

@@ -40,6 +40,7 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/parse/multipart.c %D%/parse/multipart.h \
 	%D%/parse/piston_body.c %D%/parse/piston_body.h \
 	%D%/parse/request.c %D%/parse/request.h \
+	%D%/parse/semver.c %D%/parse/semver.h \
 	%D%/render/json.c %D%/render/json.h \
 	%D%/render/piston.c \
 	%D%/render/render.h \

@@ -240,8 +240,26 @@ class Piston(unittest.TestCase):
         with api.open("GET", "/api/v2/piston/runtimes/", None, {}) as runtimes:
             self.assertIn(f'"{answer["version"]}"', runtimes.read().decode())
 
+    def test_data_files_and_arguments(self) -> None:
+        source = """import java.nio.file.*;
+            class A extends B { public static void main(String[] a) throws Exception {
+                System.out.print(Files.readString(Path.of("in/marks.csv")) + String.join("|", a)
+                    + Files.readAllBytes(Path.of("raw"))[0]); } }"""
+        files = [{"name": "file0.code", "content": source},
+                 {"name": "./in/marks.csv", "content": "\ufeffeva,2\n"},
+                 {"name": "B.java", "content": "class B {}"},
+                 {"name": "raw", "content": "ff", "encoding": "hex"}]
+        for args, shown in ([7, "b", -0.5, True], "7|b|-0.5|true"), ("", ""):
+            run = api.expect(200, "POST", self.PATH, {
+                **self.BODY, "files": files, "args": args, "version": ">=8"})["run"]
+            self.assertEqual((run["stdout"], run["stderr"]), (f"\ufeffeva,2\n{shown}-1", ""))
+
     def test_bad_input_is_named(self) -> None:
+        first = self.BODY["files"][0]
         rows: list[tuple[Any, str]] = [
+            ({"files": [first, {"name": "../d", "content": ""}]}, "files[1].name must be a rel"),
+            ({"files": [first, *[{"name": "d", "content": ""}] * 2]}, "collides with 'd'"),
+            ({"args": "a b"}, "args must be an array"),
             ({"language": "java\0"}, "only java"),
             ({"files": []}, "at least one"),
             ({"files": [{}]}, "files[0] needs the field content"),
@@ -267,6 +285,7 @@ class Piston(unittest.TestCase):
         run = api.expect(200, "POST", self.PATH, body, Authorization=bare)["run"]
         self.assertEqual((run["code"], run["signal"], run["status"]), (None, "SIGKILL", "TO"))
         self.assertIn(": 7 ms", run["message"])
+        self.assertEqual(run["stderr"], "")
         for _ in range(10):  # a new election resets the count
             api.send("POST", "/jobs", {**LATER, "cases": [{}] * 20}, Authorization=key)
             answer = api.send("POST", self.PATH, body, Authorization=key)

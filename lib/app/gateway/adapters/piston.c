@@ -6,9 +6,12 @@
 
 #include "config.h"
 
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "app/gateway/parse/piston_body.h"
+#include "app/gateway/parse/semver.h"
 #include "app/gateway/render/json.h"
 #include "app/gateway/render/render.h"
 #include "app/gateway/run.h"
@@ -17,19 +20,42 @@
 static const struct jsl_run_kind execution = {.name = "piston",
 					      .render = jsl_render_piston};
 
-/* The JDK with that version, or else with its first number, or else the default. */
-static size_t choose_jdk(const json_t *jdks, const char *version)
+/* The newest JDK in @range, or the number of JDKs. */
+static size_t newest_in(const json_t *jdks, const char *range)
 {
-	size_t exact = jsl_worker_jdks_find(jdks, "version", version);
-	unsigned long feature = strtoul(version, NULL, 10);
+	size_t best = json_array_size(jdks);
+	uint64_t best_rank = 0;
 
-	if (exact < json_array_size(jdks))
-		return exact;
-	for (size_t i = 0; i < json_array_size(jdks); i++)
-		if (strtoul(jsl_worker_jdks_field(jdks, i, "version"), NULL, 10) ==
-		    feature)
-			return i;
-	return 0;
+	for (size_t i = 0; i < json_array_size(jdks); i++) {
+		const char *version = jsl_worker_jdks_field(jdks, i, "version");
+
+		if (jsl_semver_rank(version) > best_rank &&
+		    jsl_semver_satisfies(version, range)) {
+			best = i;
+			best_rank = jsl_semver_rank(version);
+		}
+	}
+	return best;
+}
+
+/*
+ * Many clients name the version of Piston's own Java, or any version. They get the
+ * default JDK, unless another one has the first number of that version.
+ */
+static size_t choose_jdk(const json_t *jdks, const char *range)
+{
+	size_t n = json_array_size(jdks),
+	       i = jsl_worker_jdks_find(jdks, "version", range);
+	char feature[24];
+
+	if (range[strspn(range, "xX*. ")] == '\0')
+		return 0;
+	snprintf(feature, sizeof(feature), "%llu", strtoull(range, NULL, 10));
+	if (i == n)
+		i = newest_in(jdks, range);
+	if (i == n)
+		i = newest_in(jdks, feature);
+	return i < n ? i : 0;
 }
 
 void jsl_api_runtimes(struct jsl_exchange *x, struct jsl_reader *r)

@@ -557,6 +557,27 @@ bool jsl_reader_real(struct jsl_reader *r, double *ret_n)
 	return true;
 }
 
+bool jsl_reader_scalar(struct jsl_reader *r, struct jsl_bytes *text)
+{
+	int first = peek(r);
+	const char *start = r->at;
+	double n;
+
+	if (!take(r, "true") && !take(r, "false")) {
+		if (first != '-' && (first < '0' || first > '9'))
+			return jsl_reader_string(r, text);
+		if (!jsl_reader_real(r, &n))
+			return false;
+	}
+	*text = (struct jsl_bytes){start, (size_t)(r->at - start)};
+	return true;
+}
+
+bool jsl_reader_skip_empty(struct jsl_reader *r)
+{
+	return take(r, "\"\"");
+}
+
 static bool count_value(struct jsl_reader *r)
 {
 	return (++r->values <= VALUES_MAX && r->depth <= DEPTH_MAX) ||

@@ -92,6 +92,10 @@ bool jsl_reader_string(struct jsl_reader *r, struct jsl_bytes *text);
 /** A string as a C string. One with a null byte becomes "". */
 bool jsl_reader_word(struct jsl_reader *r, const char **ret_word);
 bool jsl_reader_real(struct jsl_reader *r, double *ret_n);
+/** A string, or a number or a Boolean as it is written. */
+bool jsl_reader_scalar(struct jsl_reader *r, struct jsl_bytes *text);
+/** Skips the next value if it is "". False is no refusal here. */
+bool jsl_reader_skip_empty(struct jsl_reader *r);
 bool jsl_reader_skip(struct jsl_reader *r);
 
 /** Replace *@b by the bytes that it encodes. */

@@ -90,9 +90,7 @@ bool jsl_fields_function(char *text, uint64_t *ret_version)
 /* ---- tables ---- */
 
 #define LABEL .is_ok = jsl_fields_is_label, .rule = "1 to 100 printable characters"
-#define PATH              \
-	.is_ok = is_path, \
-	.rule = "a relative path of 1 to 255 bytes, without empty parts, . and .."
+#define PATH  .is_ok = is_path, .rule = JSL_FIELDS_PATH_RULE
 
 const char *const jsl_fields_compare[] = {"lines", "exact", "words"};
 

@@ -15,6 +15,8 @@
 #define JSL_FIELDS_NAME_MAX 64 /* bytes of the name of a function or a key */
 #define JSL_FIELDS_NAME_RULE \
 	"1 to 64 letters, digits, '.', '_' or '-', beginning with a letter or digit"
+#define JSL_FIELDS_PATH_RULE \
+	"a relative path of 1 to 255 bytes, without empty parts, . and .."
 
 enum jsl_field_kind {
 	JSL_FIELD_NUMBER, /* from min to max */

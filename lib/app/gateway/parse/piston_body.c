@@ -2,6 +2,7 @@
 /*
  * Reads a request for Piston; see piston_body.h. As in Piston, unknown fields are
  * ignored, the last of a repeated field counts, and the input always ends with a newline.
+ * The first file is a source. A further one is data if it has a name without ".java".
  */
 
 #include "config.h"
@@ -10,6 +11,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "app/gateway/parse/form.h"
 #include "app/gateway/parse/piston_body.h"
 #include "app/gateway/parse/request.h"
 #include "base/util.h"
@@ -18,13 +20,15 @@
 
 struct file {
 	struct jsl_bytes content;
-	const char *encoding;
+	const char *name, *encoding;
 };
 
 struct body {
 	const char *language, *version;
 	struct jsl_bytes sources[JSL_SPEC_FILES_MAX], args[JSL_SPEC_ARGS_MAX], input;
-	size_t n_sources, n_args;
+	struct jsl_bytes data[JSL_SPEC_FILES_MAX];
+	const char *data_names[JSL_SPEC_FILES_MAX];
+	size_t n_sources, n_args, n_data;
 	double run_ms, run_cpu_ms, compile_ms, compile_cpu_ms, memory_bytes;
 };
 
@@ -55,14 +59,36 @@ static bool read_file_field(struct jsl_reader *r, const char *name, void *arg)
 
 	if (strcmp(name, "content") == 0)
 		return jsl_reader_string(r, &f->content);
+	if (strcmp(name, "name") == 0)
+		return jsl_reader_word(r, &f->name);
 	if (strcmp(name, "encoding") == 0)
 		return jsl_reader_word(r, &f->encoding);
 	return jsl_reader_skip(r);
 }
 
+static bool is_data(const struct body *b, const char *name)
+{
+	const char *suffix = strrchr(name, '.');
+
+	return b->n_sources > 0 && name[0] != '\0' &&
+	       (suffix == NULL || strcasecmp(suffix, ".java") != 0);
+}
+
+static bool add_data(struct jsl_reader *r, struct body *b, const struct file *f)
+{
+	const char *name = strncmp(f->name, "./", 2) == 0 ? f->name + 2 : f->name;
+
+	if (!jsl_form_is_path((struct jsl_bytes){name, strlen(name)}))
+		return jsl_reader_refuse(r, 400, "%s.name must be " JSL_FIELDS_PATH_RULE,
+					 r->path);
+	b->data_names[b->n_data] = name;
+	b->data[b->n_data++] = f->content;
+	return true;
+}
+
 static bool read_file(struct jsl_reader *r, const char *name, void *arg)
 {
-	struct file f = {.encoding = "utf8"};
+	struct file f = {.name = "", .encoding = "utf8"};
 	struct body *b = arg;
 
 	(void)name;
@@ -71,8 +97,11 @@ static bool read_file(struct jsl_reader *r, const char *name, void *arg)
 	if (f.content.data == NULL)
 		return jsl_reader_refuse(r, 400, "%s needs the field content", r->path);
 	if ((strcmp(f.encoding, "base64") == 0 && !jsl_reader_base64(r, &f.content)) ||
-	    (strcmp(f.encoding, "hex") == 0 && !decode_hex(r, &f.content)) ||
-	    !jsl_request_text(r, NULL, "the body", &f.content))
+	    (strcmp(f.encoding, "hex") == 0 && !decode_hex(r, &f.content)))
+		return false;
+	if (is_data(b, f.name))
+		return add_data(r, b, &f);
+	if (!jsl_request_text(r, NULL, "the body", &f.content))
 		return false;
 	b->sources[b->n_sources++] = f.content;
 	return true;
@@ -83,7 +112,7 @@ static bool read_arg(struct jsl_reader *r, const char *name, void *arg)
 	struct body *b = arg;
 
 	(void)name;
-	return jsl_reader_string(r, &b->args[b->n_args++]);
+	return jsl_reader_scalar(r, &b->args[b->n_args++]);
 }
 
 static bool read_field(struct jsl_reader *r, const char *name, void *arg)
@@ -107,12 +136,13 @@ static bool read_field(struct jsl_reader *r, const char *name, void *arg)
 	if (strcmp(name, "stdin") == 0)
 		return jsl_reader_string(r, &b->input);
 	if (strcmp(name, "files") == 0) {
-		b->n_sources = 0;
+		b->n_sources = b->n_data = 0;
 		return jsl_reader_array(r, JSL_SPEC_FILES_MAX, read_file, b);
 	}
 	if (strcmp(name, "args") == 0) {
 		b->n_args = 0;
-		return jsl_reader_array(r, JSL_SPEC_ARGS_MAX, read_arg, b);
+		return jsl_reader_skip_empty(r) ||
+		       jsl_reader_array(r, JSL_SPEC_ARGS_MAX, read_arg, b);
 	}
 	for (size_t i = 0; i < JSL_COUNT(limits); i++)
 		if (strcmp(name, limits[i].name) == 0)
@@ -167,8 +197,12 @@ bool jsl_piston_body_read(struct jsl_reader *r, struct jsl_bytes body,
 		return jsl_reader_refuse(r, 400, "files must have at least one file");
 	request->sources = jsl_reader_files(r, b.sources, b.n_sources);
 	request->args = jsl_reader_args(r, b.args, b.n_args);
+	if (b.n_data > 0)
+		request->files = jsl_reader_files(r, b.data, b.n_data);
+	for (size_t i = 0; request->files != NULL && i < b.n_data; i++)
+		request->files->of[i]->name = (char *)b.data_names[i];
 	request->limits = limits_of(r, &b);
 	JSL_STORE_SET(request, input, with_newline(r, b.input));
 	*ret_version = b.version;
-	return r->status == 0;
+	return r->status == 0 && jsl_request_check_names(r, "data files", request->files);
 }

@@ -10,8 +10,8 @@
 #include "app/gateway/parse/field_reader.h"
 
 /**
- * Read the JSON @body into the empty @request, whose limits stay within @bounds.
- * *@ret_version is the version of Java that the client names, or "".
+ * Read the JSON @body into the empty @request. *@ret_version is the version of Java that
+ * the client names, or a range of them, or "".
  */
 bool jsl_piston_body_read(struct jsl_reader *r, struct jsl_bytes body,
 			  Store__Request *request, const char **ret_version);

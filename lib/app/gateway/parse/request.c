@@ -148,8 +148,8 @@ static bool covers(const char *a, const char *b)
 	return n > 0 && strncmp(a, b, n) == 0 && (b[n] == '\0' || b[n] == '/');
 }
 
-static bool check_names(struct jsl_reader *r, const char *field,
-			const Store__Files *files)
+bool jsl_request_check_names(struct jsl_reader *r, const char *field,
+			     const Store__Files *files)
 {
 	for (size_t i = 0; files != NULL && i < files->n_of; i++)
 		for (size_t k = 0; k < files->n_of; k++)
@@ -186,8 +186,8 @@ bool jsl_request_read(struct jsl_reader *r, const char *type, struct jsl_bytes b
 		return false;
 	for (size_t i = 0; request->sources != NULL && i < request->sources->n_of; i++)
 		drop_boms(&request->sources->of[i]->text);
-	return (r->lenient || check_names(r, "sources", request->sources)) &&
-	       check_names(r, "files", request->files);
+	return (r->lenient || jsl_request_check_names(r, "sources", request->sources)) &&
+	       jsl_request_check_names(r, "files", request->files);
 }
 
 struct jsl_blob *jsl_request_pack(struct jsl_reader *r, const Store__Request *request)

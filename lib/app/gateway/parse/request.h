@@ -31,6 +31,10 @@ bool jsl_request_read(struct jsl_reader *r, const char *type, struct jsl_bytes b
 bool jsl_request_text(struct jsl_reader *r, const char *type, const char *what,
 		      struct jsl_bytes *text);
 
+/** Refuse @files, the list @field or NULL, if a name is also that of a file or folder. */
+bool jsl_request_check_names(struct jsl_reader *r, const char *field,
+			     const Store__Files *files);
+
 /** Returns the packed @request (given), or NULL: it is too large for the store. */
 struct jsl_blob *jsl_request_pack(struct jsl_reader *r, const Store__Request *request);
 

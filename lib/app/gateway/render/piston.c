@@ -54,14 +54,17 @@ static json_t *joined(json_t *a, json_t *b)
 	return both;
 }
 
-/* The text that `java Main.java` would add to stderr: diagnostics, or a stack trace. */
+/*
+ * The text that `java Main.java` would add to stderr: diagnostics, or the trace of an
+ * exception that the JVM has not printed itself. Words about limits stay out of it.
+ */
 static const char *complaint(const struct jsl_result *r)
 {
-	if (r->status == JSL_STATUS_OK)
-		return "";
-	if (r->detail[0] != '\0')
+	if (r->status == JSL_STATUS_COMPILE_ERROR)
+		return r->detail[0] != '\0' ? r->detail : r->message;
+	if (r->status == JSL_STATUS_EXCEPTION && r->entry != JSL_ENTRY_MAIN)
 		return r->detail;
-	return r->status == JSL_STATUS_COMPILE_ERROR ? r->message : "";
+	return "";
 }
 
 static json_t *run_json(const struct jsl_result *r)
