@@ -241,8 +241,9 @@ wrong run missing.java
 has err 'missing.java: No such file'
 wrong run A.java 12
 is err 'jsl-client: 12: No such file or directory (arguments of the program go behind --, as in: run A.java -- 12)\n'
-wrong run A.java other
-has err 'other: Is a directory (arguments of the program go behind --'
+mkdir data
+wrong run A.java data
+has err 'data: the directory has no .java files (arguments of the program go behind --'
 wrong run A.java -5
 is err 'jsl-client: wrong option -5 (options of the program go behind --; see --help)\n'
 wrong run A.java --count=5

@@ -6,9 +6,7 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	lib/app/store/backup/libjsl-backup.la $(CRYPTO_LIBS) $(CURL_LIBS) $(JANSSON_LIBS)
 %C%_libjsl_client_la_SOURCES = \
 	%D%/base64.c \
-	%D%/body.c %D%/body.h \
 	%D%/buffer.c %D%/buffer.h \
-	%D%/cases.c \
 	%D%/client.h \
 	%D%/command.c \
 	%D%/file.c \
@@ -32,6 +30,10 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/commands/status.c \
 	%D%/commands/submit.c \
 	%D%/commands/voters.c \
+	%D%/input/body.c %D%/input/body.h \
+	%D%/input/cases.c \
+	%D%/input/project.c %D%/input/project.h \
+	%D%/input/walk.c %D%/input/walk.h \
 	%D%/mcp/mcp.h \
 	%D%/mcp/rpc.c \
 	%D%/mcp/run.c \

@@ -39,6 +39,7 @@ struct client {
 	unsigned retry_s;    /* how long a failed request is repeated */
 };
 
+struct client_project;
 struct client_reply;
 
 /* ---- print.c ---- */
@@ -82,6 +83,8 @@ void *client_alloc(size_t size);
 __attribute__((format(printf, 1, 2))) char *client_format(const char *fmt, ...);
 
 /* ---- file.c ---- */
+
+bool client_ends_with(const char *text, const char *end);
 
 /**
  * Read the file @path into *@ret_data (given), and add a NUL.
@@ -199,15 +202,13 @@ const char *client_id_text(const json_t *id, char text[CLIENT_ID_MAX]);
 
 /* ---- result.c ---- */
 
-/** Print the result in @reply (JSON) of the program @path, NULL if it has several files.
- * Returns the exit code.
+/**
+ * Print @result, without the bytes of its outputs that are printed. @project has the
+ * local sources, or is NULL. Returns the exit code.
  */
-int client_result_print(const struct client *c, const struct client_reply *reply,
-			const char *path);
-
-/** Likewise for a parsed result, without the bytes of its outputs that are printed. */
-int client_result_print_rest(const struct client *c, const json_t *result,
-			     const char *path, size_t out_printed, size_t err_printed);
+int client_result_print(const struct client *c, const json_t *result,
+			const struct client_project *project, size_t out_printed,
+			size_t err_printed);
 
 /** The status of @result, or 0 if it is one that libjsl lacks, such as wrong_answer. */
 enum jsl_status client_result_status(const json_t *result);

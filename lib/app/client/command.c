@@ -18,14 +18,14 @@
 
 static const char overview[] =
 	"Usage: jsl-client [OPTION...] COMMAND\n"
-	"Run Java programs on a jsl cluster, or look at the cluster.\n"
+	"Run Java programs on a jsl cluster. A SOURCE is a .java file or a directory.\n"
 	"\n"
-	"  run FILE.java... [-- ARG...]      run a program and print its output\n"
-	"  submit FILE.java... [-- ARG...]   store it as a job and print the job's ID\n"
-	"  test FILE.java... -- DIR          run DIR/*.in and compare with DIR/*.out\n"
+	"  run SOURCE... [-- ARG...]         run a program and print its output\n"
+	"  submit SOURCE... [-- ARG...]      store it as a job and print the job's ID\n"
+	"  test SOURCE... -- DIR             run DIR/*.in and compare with DIR/*.out\n"
 	"  show ID                           print the output of a job as it comes\n"
 	"  jobs [-f] | cancel ID...          list jobs, or cancel them\n"
-	"  deploy NAME FILE.java...          store a program as a function\n"
+	"  deploy NAME SOURCE...             store a program as a function\n"
 	"  call NAME | functions [NAME]      call a function, or list functions\n"
 	"  key NAME | keys | revoke NAME     create or change, list, or delete keys\n"
 	"  status | health | logs [-f]       print the nodes, their problems, or the "
@@ -86,17 +86,17 @@ static const struct command {
 	const char *form, *wrong, *help;
 } commands[] = {
 	{"run", client_run, 1, ANY, ANY, PROGRAM,
-	 " FILE.java... [-- ARG...]", "run needs a file, as in: run Hello.java",
+	 " SOURCE... [-- ARG...]", "run needs a file, as in: run Hello.java",
 	 "Run a program, print its output and exit as it does. The program gets the\n"
 	 "ARGs, and standard input unless that is a terminal."},
 	{"submit", client_submit, 0, ANY, ANY, JOB | CLIENT_CASES | CLIENT_FOLLOW,
-	 " FILE.java... [-- ARG...]", NULL,
+	 " SOURCE... [-- ARG...]", NULL,
 	 "Store a job and print its ID; with -f, print its output instead. The program\n"
 	 "gets the ARGs, and standard input unless that is a terminal."},
 	{"test", client_test, 0, ANY, 1, JOB,
-	 " FILE.java... -- DIR", "test takes one directory behind --",
-	 "Run the program on each DIR/NAME.in and compare its output with NAME.out.\n"
-	 "Exit with 1 if a case fails. With --function, DIR or the files are optional."},
+	 " SOURCE... -- DIR", "test takes one directory behind --",
+	 "Run the program on each NAME.in below DIR and compare its output with NAME.out.\n"
+	 "Exit with 1 if a case fails. With --function, DIR or SOURCE is optional."},
 	{"show", client_show, 1, 1, 0, READS,
 	 " ID", "show takes the ID of one job",
 	 "Print the output of a job as it comes, and exit as its program does."},
@@ -108,7 +108,7 @@ static const struct command {
 	 " ID...", "cancel takes the IDs of jobs",
 	 "Cancel jobs. A job that has ended stays as it is."},
 	{"deploy", client_deploy, 2, ANY, ANY, PROGRAM | CLIENT_COMPARE | CLIENT_CASES,
-	 " NAME FILE.java... [-- ARG...]",
+	 " NAME SOURCE... [-- ARG...]",
 	 "deploy needs a name and a file, as in: deploy tax Tax.java",
 	 "Compile a program, store it as the function NAME, and print NAME@VERSION."},
 	{"call", client_call, 1, 1, 0, 0,

@@ -16,6 +16,13 @@
 
 #define READ_STEP 65536u
 
+bool client_ends_with(const char *text, const char *end)
+{
+	size_t len = strlen(text), n = strlen(end);
+
+	return len >= n && strcmp(text + len - n, end) == 0;
+}
+
 int client_fd_read(int fd, size_t max, char **ret_data, size_t *ret_len)
 {
 	jsl_autofree char *data = NULL;

@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "app/client/api/request.h"
+#include "app/client/input/project.h"
 #include "base/cleanup.h"
 
 #define EXIT_SIGNAL_BASE 128 /* like a shell */
@@ -78,16 +78,34 @@ const char *client_string(const json_t *object, const char *key, const char *oth
 	return value != NULL ? value : other;
 }
 
+/* The local path of the only source, or NULL. */
+static const char *only_source(const struct client_project *project)
+{
+	if (project == NULL || json_array_size(project->sources) != 1)
+		return NULL;
+	return client_string(json_array_get(project->sources, 0), "path", NULL);
+}
+
+static const char *file_of(const json_t *diagnostic, const struct client_project *project)
+{
+	const char *file = client_string(diagnostic, "file", "");
+
+	if (only_source(project) != NULL)
+		return only_source(project);
+	return project != NULL ? client_project_path(project, file) : file;
+}
+
 /*
- * The diagnostics to print, or NULL. A program of several files (@path is NULL) shows
+ * The diagnostics to print, or NULL. A program of several files shows
  * only its compile errors, and only if they name their files. A gateway before 0.3 has
  * those names in the message alone.
  */
-static const json_t *diagnostics_of(const json_t *result, const char *path)
+static const json_t *diagnostics_of(const json_t *result,
+				    const struct client_project *project)
 {
 	const json_t *diagnostics = json_object_get(result, "diagnostics");
 
-	if (path != NULL)
+	if (only_source(project) != NULL)
 		return diagnostics;
 	for (size_t i = 0; i < json_array_size(diagnostics); i++)
 		if (client_string(json_array_get(diagnostics, i), "file", NULL) == NULL)
@@ -96,13 +114,13 @@ static const json_t *diagnostics_of(const json_t *result, const char *path)
 									: NULL;
 }
 
-/* In the format of compilers. A single file has the @path that the user gave. */
+/* In the format of compilers. */
 static void print_diagnostics(struct client_out *err, const json_t *diagnostics,
-			      const char *path)
+			      const struct client_project *project)
 {
 	for (size_t i = 0; i < json_array_size(diagnostics); i++) {
 		const json_t *d = json_array_get(diagnostics, i);
-		const char *file = path != NULL ? path : client_string(d, "file", "");
+		const char *file = file_of(d, project);
 		const char *message = client_string(d, "message", "");
 		char where[64];
 
@@ -121,7 +139,8 @@ static void print_diagnostics(struct client_out *err, const json_t *diagnostics,
  * True if the message adds nothing to the program's own output. If the program did not
  * print a stack trace itself, the message has it after the first line.
  */
-static bool speaks_for_itself(const json_t *result, const char *message, const char *path)
+static bool speaks_for_itself(const json_t *result, const char *message,
+			      const struct client_project *project)
 {
 	enum jsl_status status = client_result_status(result);
 
@@ -131,11 +150,12 @@ static bool speaks_for_itself(const json_t *result, const char *message, const c
 		return strchr(message, '\n') == NULL &&
 		       *client_string(result, "stderr", "") != '\0';
 	return status == JSL_STATUS_COMPILE_ERROR &&
-	       json_array_size(diagnostics_of(result, path)) > 0;
+	       json_array_size(diagnostics_of(result, project)) > 0;
 }
 
-static int print(const struct client *c, const json_t *result, const char *path,
-		 size_t out_printed, size_t err_printed)
+static int print(const struct client *c, const json_t *result,
+		 const struct client_project *project, size_t out_printed,
+		 size_t err_printed)
 {
 	const char *status = client_string(result, "status", "");
 	struct client_out out, err;
@@ -147,8 +167,8 @@ static int print(const struct client *c, const json_t *result, const char *path,
 	print_bytes(&out, result, "stdout", "stdout_base64", out_printed);
 	print_bytes(&out, result, "result", "result_base64", 0);
 	print_bytes(&err, result, "stderr", "stderr_base64", err_printed);
-	print_diagnostics(&err, diagnostics_of(result, path), path);
-	if (!speaks_for_itself(result, message, path)) {
+	print_diagnostics(&err, diagnostics_of(result, project), project);
+	if (!speaks_for_itself(result, message, project)) {
 		size_t len = strlen(message);
 
 		client_out_write(&err, message, len);
@@ -166,21 +186,12 @@ static int print(const struct client *c, const json_t *result, const char *path,
 	return client_result_code(result);
 }
 
-int client_result_print_rest(const struct client *c, const json_t *result,
-			     const char *path, size_t out_printed, size_t err_printed)
+int client_result_print(const struct client *c, const json_t *result,
+			const struct client_project *project, size_t out_printed,
+			size_t err_printed)
 {
 	if (!c->json)
-		return print(c, result, path, out_printed, err_printed);
+		return print(c, result, project, out_printed, err_printed);
 	client_print_json(c, result);
 	return client_flush() != 0 ? CLIENT_EXIT_CLUSTER : client_result_code(result);
-}
-
-int client_result_print(const struct client *c, const struct client_reply *reply,
-			const char *path)
-{
-	json_auto_t *result = client_reply_json(reply);
-
-	if (client_string(result, "status", NULL) == NULL)
-		return client_reply_complain(c, reply);
-	return client_result_print_rest(c, result, path, 0, 0);
 }

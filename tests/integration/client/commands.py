@@ -158,6 +158,78 @@ class Run(InFolder):
         client("run A.java --retry 60", answer({"status": "quarantined"}, 400), code=125)
 
 
+def write(*paths: str) -> None:
+    for path in paths:
+        Path(path).parent.mkdir(parents=True, exist_ok=True)
+        Path(path).write_bytes(os.fsencode(path))
+
+
+class Directories(InFolder):
+    def sent(self, words: str) -> tuple[list[str], list[str], str]:
+        """The local paths of the sources, the names of the files, and the warnings."""
+        run = client(f"submit {words}", CREATED)
+        body = run.requests[0].json()
+        return ([s["text"] for s in body["sources"]], [f["name"] for f in body.get("files", [])],
+                run.err)
+
+    def test_a_plain_directory_gives_its_sources_with_main_first(self) -> None:
+        wanted = ["p/a/Main.java", "p/B.java", "p/a/build/C.java", "p/src/D.java", "p/test/E.java"]
+        write(*wanted, "p/notes", "p/.F.java", "p/.git/G.java", "p/src/test/H.java", "p/target/x")
+        self.assertEqual(self.sent("p"), (wanted, [], ""))
+        write("p/build/I.java", "p/target/made/J.java")
+        sources, _, err = self.sent("p/")
+        self.assertEqual(sources, wanted)
+        self.assertRegex(err, "p/build/ is left out.*\n.*p/target/ is left out")
+        self.assertEqual(self.sent("p/B.java p p/build p/src/D.java")[0],
+                         [wanted[1], wanted[0], *wanted[2:], "p/build/I.java"])
+
+    def test_maven_gives_its_main_sources_and_resources(self) -> None:
+        write("p/m/src/main/java/target/A.java", "p/m/src/main/resources/a/b.txt", "p/m/pom.xml",
+              "p/m/src/main/resources/.env", "p/m/src/test/java/T.java", "p/m/target/G.java",
+              "p/m/src/test/resources/t")
+        Path("p/m/src/main/resources/raw").write_bytes(b"\xff\0\r\n")
+        for top in "p", "p/m", "p/m/src", "p/m/src/main":
+            self.assertEqual(self.sent(top),
+                             (["p/m/src/main/java/target/A.java"], ["raw", "a/b.txt"], ""))
+        for words, answers in [("run p/m", [OK]), ("deploy f p/m", [answer({"version": 1})]),
+                               ("test p/m --function f", [CREATED, stream(end())])]:
+            body = client(words, *answers).requests[0].json()
+            self.assertEqual(body["sources"][0]["name"], "target/A.java")
+            self.assertEqual(field_bytes(body["files"][0], "text"), b"\xff\0\r\n")
+
+    def test_only_files_inside_the_directory_are_sent(self) -> None:
+        write("p/src/main/java/A.java", "p/src/main/resources/r", "p2/secret", "p2/B.java")
+        for name, to in [("java/Same.java", "A.java"), ("java/loop", "."), ("resources/s", "r"),
+                         ("java/Gone.java", "nowhere"), ("java/out", "../../../../p2"),
+                         ("resources/key", "../../../../p2/secret")]:
+            os.symlink(to, f"p/src/main/{name}")
+        os.mkfifo("p/src/main/resources/pipe")
+        os.symlink("p", "link")
+        sources, files, err = self.sent("link")
+        self.assertEqual((sources, files), (["p/src/main/java/A.java"], ["r", "s"]))
+        self.assertRegex(err, r"\A.*Gone.java is left out.*\n.*out/ .* leads out of link\n"
+                              r".*key .* leads out of link\n.*pipe is left out.*\n\Z")
+
+    def test_file_takes_a_directory(self) -> None:
+        write("t/data/a/b")
+        self.assertEqual(self.sent("A.java --file t/data/ --file t/data/.")[1], ["data/a/b", "a/b"])
+
+    def test_numbers_are_bounded(self) -> None:
+        self.assertIn("t: the directory has no .java files", client("run t", code=2).err)
+        write(*(f"t/src/main/{folder}/A{n}.java" for n in range(64)
+                for folder in ["java", "resources"]))
+        self.assertEqual([len(found) for found in self.sent("t")], [64, 64, 0])
+        self.assertIn("65 sources, and may have 64", client("run t A.java", code=2).err)
+        self.assertIn("65 resources and files", client("run t --file A.java", code=2).err)
+
+    def test_errors_name_local_paths(self) -> None:
+        write("t/src/app/B.java", "t/B.java")
+        named = [dict(DIAGNOSTICS[0], file=name) for name in ["app/B.java", "B.java", "C.java"]]
+        run = client("run t", answer({"status": "compile_error", "diagnostics": named}), code=126)
+        self.assertEqual([line.split(":")[0] for line in run.err.splitlines()],
+                         ["t/src/app/B.java", "t/B.java", "C.java"])
+
+
 class Show(unittest.TestCase):
     def test_resumes_after_the_last_complete_event(self) -> None:
         run = client("show j1", stream(RUNNING, ("stdout", "a\0"), ("stdout", "b"))[:-1], NO_LEADER,
@@ -243,6 +315,17 @@ class Cases(InFolder):
             ("10", "10.in", "10.ans")])
         self.assertEqual((body["compare"], body["tolerance"], body["stop"]), ("words", 1e-6, True))
         self.assertRegex(run.err, "t/1.in has no .out.*\n.*t/3.out has no .in")
+
+    def test_folders_have_cases_named_by_their_paths(self) -> None:
+        long = "ä" * 60 + "/" + "ö" * 60
+        write("t/z.in", "t/z.ans", "t/g10/1.in", "t/g2/a/1.in", "t/g2/z.out", "t/.git/1.in",
+              "other/1.in", f"t/{long}.in", f"t/{long[:100]}.in", "t/x\x85\udcff.in")
+        os.symlink("../other", "t/link")
+        os.symlink("..", "t/g2/up")
+        run = client("test A.java -- t", CREATED, stream(end()))
+        self.assertEqual([c["name"] for c in run.requests[0].json()["cases"]], [
+            "x___", "z", "g2/a/1", "g10/1", "link/1", long[:100], "ä" * 39 + "…" + "ö" * 60])
+        self.assertIn("t/g2/z.out has no .in", run.err)
 
     def test_text_is_the_same_from_every_editor(self) -> None:
         for data in [*("\ufeff1 ä\r\n\r\n".encode(e) for e in MARKED),
@@ -459,6 +542,18 @@ class AllCommands(InFolder):
             screen = client(words, given, code=code, terminal=True).out.decode()
             self.assertIn("\\x9b^?", screen, words)
             self.assertNotRegex(screen, "[\x1b\x9b\x7f\x07]", words)
+
+    def test_reading_from_a_terminal_gets_a_hint(self) -> None:
+        Path("In.java").write_text("new Scanner(System.in)")
+        Path("Other.java").write_text("System.inheritedChannel()")
+        threw = problem(502, "failed", "", job={"status": "exception", "exit_code": 0})
+        for words, given, code, hint in [("run A.java In.java", OK, 0, True),
+                                         ("submit In.java", CREATED, 0, True),
+                                         ("call f", threw, 1, True), ("call f", OK, 0, False),
+                                         ("run Other.java", OK, 0, False)]:
+            screen = client(words, given, code=code, terminal=True).out
+            self.assertEqual(b"add <FILE" in screen, hint, words)
+            self.assertNotIn("<FILE", client(words, given, code=code).err)
 
     def test_a_row_is_one_line(self) -> None:
         run = client("jobs", answer({"jobs": [{"label": "a\nb\tc"}]}))

@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "app/client/api/request.h"
-#include "app/client/body.h"
+#include "app/client/input/body.h"
 #include "app/client/table.h"
 #include "base/cleanup.h"
 
@@ -32,14 +32,14 @@ static int print_version(const struct client *c, const json_t *function, bool is
 
 /* Print the problem does_not_compile like the result of `run`. */
 static int print_compile_error(const struct client *c, const json_t *problem,
-			       const char *source)
+			       const struct client_project *project)
 {
 	json_auto_t *result = json_pack(
 		"{s:s,s:O*,s:O*}", "status", jsl_status_str(JSL_STATUS_COMPILE_ERROR),
 		"message", json_object_get(problem, "detail"), "diagnostics",
 		json_object_get(problem, "diagnostics"));
 
-	return client_result_print_rest(c, result, source, 0, 0);
+	return client_result_print(c, result, project, 0, 0);
 }
 
 int client_deploy(const struct client *c, const struct client_line *line)
@@ -48,12 +48,11 @@ int client_deploy(const struct client *c, const struct client_line *line)
 	client_autobody struct client_body body = {0};
 	jsl_autofree char *path = client_path("/functions/", line->words[1], "");
 	struct client_request req = {.method = "PUT", .path = path};
-	const char *suffix = strrchr(line->words[1], '.');
 	struct client_retry retry = {0};
 	json_auto_t *problem = NULL;
 	json_auto_t *function = NULL;
 
-	if (suffix != NULL && strcmp(suffix, ".java") == 0) {
+	if (client_ends_with(line->words[1], ".java")) {
 		client_complain(
 			"deploy needs a name before the files, as in: deploy tax %s",
 			line->words[1]);
@@ -65,8 +64,7 @@ int client_deploy(const struct client *c, const struct client_line *line)
 	client_send(c, req, body.json, &retry, &reply);
 	problem = client_reply_json(&reply);
 	if (strcmp(client_string(problem, "code", ""), "does_not_compile") == 0)
-		return print_compile_error(c, problem,
-					   line->n_words == 3 ? line->words[2] : NULL);
+		return print_compile_error(c, problem, &body.project);
 	function = client_answer(c, &reply, line->words[1], "version");
 	if (function == NULL)
 		return CLIENT_EXIT_CLUSTER;
@@ -78,10 +76,14 @@ static int print_failed_call(const struct client *c, const struct client_reply *
 {
 	json_auto_t *problem = client_reply_json(reply);
 	const json_t *job = json_object_get(problem, "job");
+	int code;
 
-	if (client_string(job, "status", NULL) != NULL)
-		return client_result_print_rest(c, job, NULL, 0, 0);
-	return client_problem(c, reply, name);
+	if (client_string(job, "status", NULL) == NULL)
+		return client_problem(c, reply, name);
+	code = client_result_print(c, job, NULL, 0, 0);
+	if (client_result_status(job) == JSL_STATUS_EXCEPTION)
+		client_hint_at_input();
+	return code;
 }
 
 int client_call(const struct client *c, const struct client_line *line)

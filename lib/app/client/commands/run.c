@@ -14,7 +14,7 @@
 #include <string.h>
 
 #include "app/client/api/request.h"
-#include "app/client/body.h"
+#include "app/client/input/body.h"
 
 static bool refuses_json(const struct client_reply *reply)
 {
@@ -27,12 +27,10 @@ static bool refuses_json(const struct client_reply *reply)
 int client_run(const struct client *c, const struct client_line *line)
 {
 	client_autoreply struct client_reply reply = {0};
-	client_autobody struct client_body body = {
-		.is_form = client_option(line, "main") == NULL &&
-			   client_option(line, "file") == NULL,
-	};
+	client_autobody struct client_body body = {.is_form = true};
 	struct client_request req = {.path = "/compileandrun"};
 	struct client_retry retry = {0};
+	json_auto_t *result = NULL;
 
 	if (client_body_init(&body, line, 1) != 0 ||
 	    client_body_add_args(&body, line) != 0 || client_body_add_stdin(&body) != 0)
@@ -47,5 +45,8 @@ int client_run(const struct client *c, const struct client_line *line)
 				c->gateway);
 		return CLIENT_EXIT_CLUSTER;
 	}
-	return client_result_print(c, &reply, line->n_words == 2 ? line->words[1] : NULL);
+	result = client_reply_json(&reply);
+	if (client_string(result, "status", NULL) == NULL)
+		return client_reply_complain(c, &reply);
+	return client_result_print(c, result, &body.project, 0, 0);
 }

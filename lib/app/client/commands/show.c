@@ -28,7 +28,8 @@ struct output {
 
 struct show {
 	const struct client *c;
-	const char *id, *source;
+	const char *id;
+	const struct client_project *project; /* NULL: the sources are not known */
 	struct client_events events;
 	struct client_retry retry;
 	bool heard;  /* an event came */
@@ -191,8 +192,8 @@ static int on_end(struct show *s, const json_t *job)
 	on_job(s, job);
 	if (json_array_size(cases) == 0 ||
 	    (code == CLIENT_EXIT_COMPILE && !program_chose))
-		return client_result_print_rest(s->c, job, s->source, s->out.printed,
-						s->err.printed);
+		return client_result_print(s->c, job, s->project, s->out.printed,
+					   s->err.printed);
 	if (end_cases(s, job, cases) != 0 ||
 	    (code == CLIENT_EXIT_CLUSTER && !program_chose))
 		return CLIENT_EXIT_CLUSTER;
@@ -269,15 +270,15 @@ static bool read_stream(struct show *s, const char *path)
 }
 
 /* @job: as the gateway has just described it, or NULL. */
-static int follow(const struct client *c, const char *id, const char *source,
-		  const json_t *job)
+static int follow(const struct client *c, const char *id,
+		  const struct client_project *project, const json_t *job)
 {
 	jsl_autofree char *path = client_path("/jobs/", id, "");
 	json_auto_t *ended_cases = json_object();
 	struct show s = {
 		.c = c,
 		.id = id,
-		.source = source,
+		.project = project,
 		.events = {.on_event = on_event, .arg = &s, .max_bytes = CLIENT_BODY_MAX},
 		.retry = {.reached = job != NULL},
 		.table = case_table,
@@ -297,9 +298,10 @@ static int follow(const struct client *c, const char *id, const char *source,
 	return CLIENT_EXIT_CLUSTER;
 }
 
-int client_follow(const struct client *c, const json_t *job, const char *source)
+int client_follow(const struct client *c, const json_t *job,
+		  const struct client_project *project)
 {
-	return follow(c, client_string(job, "id", ""), source, job);
+	return follow(c, client_string(job, "id", ""), project, job);
 }
 
 int client_show(const struct client *c, const struct client_line *line)

@@ -7,9 +7,10 @@
 #include "app/client/client.h"
 
 /**
- * Print the new @job like `show`. @source is its only source file, or NULL. Returns the
+ * Print the new @job like `show`. @project has its local sources. Returns the
  * exit code.
  */
-int client_follow(const struct client *c, const json_t *job, const char *source);
+int client_follow(const struct client *c, const json_t *job,
+		  const struct client_project *project);
 
 #endif

@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "app/client/api/request.h"
-#include "app/client/body.h"
+#include "app/client/input/body.h"
 #include "app/client/commands/show.h"
 
 static int choose_key(const struct client_line *line, struct client_header *header)
@@ -41,7 +41,7 @@ static int print_id(const struct client *c, const json_t *job)
 }
 
 static int create(const struct client *c, const struct client_line *line,
-		  const json_t *body, bool follow)
+		  const struct client_body *body, bool follow)
 {
 	client_autoreply struct client_reply reply = {0};
 	struct client_header key = {.name = "Idempotency-Key: "};
@@ -52,7 +52,7 @@ static int create(const struct client *c, const struct client_line *line,
 
 	if (r != 0)
 		return r;
-	client_send(c, req, body, &retry, &reply);
+	client_send(c, req, body->json, &retry, &reply);
 	job = client_answer(c, &reply, line->words[0], "id");
 	if (job == NULL) {
 		if (retry.failures > 0)
@@ -69,7 +69,7 @@ static int create(const struct client *c, const struct client_line *line,
 		return CLIENT_EXIT_USAGE;
 	}
 	if (follow)
-		return client_follow(c, job, line->n_words == 2 ? line->words[1] : NULL);
+		return client_follow(c, job, &body->project);
 	return print_id(c, job);
 }
 
@@ -87,7 +87,7 @@ int client_submit(const struct client *c, const struct client_line *line)
 		return CLIENT_EXIT_USAGE;
 	if (client_option(line, "cases") == NULL && client_body_add_stdin(&body) != 0)
 		return CLIENT_EXIT_USAGE;
-	return create(c, line, body.json, client_option(line, "follow") != NULL);
+	return create(c, line, &body, client_option(line, "follow") != NULL);
 }
 
 int client_test(const struct client *c, const struct client_line *line)
@@ -105,5 +105,5 @@ int client_test(const struct client *c, const struct client_line *line)
 		return CLIENT_EXIT_USAGE;
 	if (line->n_args > 0 && client_body_add_cases(&body, line->args[0], binary) != 0)
 		return CLIENT_EXIT_USAGE;
-	return create(c, line, body.json, true);
+	return create(c, line, &body, true);
 }

@@ -6,14 +6,15 @@
 
 #include "config.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <string.h>
-#include <sys/stat.h>
 
-#include "app/client/body.h"
+#include "app/client/input/body.h"
 #include "base/cleanup.h"
 #include "base/encoding.h"
 #include "base/utf8.h"
+#include "base/util.h"
 
 #define JSON_MB 8 /* no gateway accepts more in JSON */
 #define FORM_MB (JSL_SPEC_BYTES_MAX >> 20)
@@ -63,20 +64,6 @@ char *client_decode(struct jsl_bytes *text)
 	return memory;
 }
 
-json_t *client_file_name(const char *name, size_t len)
-{
-	struct jsl_bytes bytes = {.data = name, .len = len};
-	jsl_autofree char *clean = client_format("%.*s", (int)len, name);
-
-	for (size_t i = 0; i < len; i++)
-		if ((unsigned char)clean[i] < ' ' || clean[i] == 0x7f || clean[i] == '\\')
-			clean[i] = '_';
-	bytes.data = clean;
-	while (!jsl_utf8_is_valid(bytes))
-		clean[jsl_utf8_valid(bytes)] = '_';
-	return json_string(clean);
-}
-
 /* The list @field of the request (borrowed). A function supplies lists that are missing.
  */
 static json_t *list(struct client_body *b, const char *field)
@@ -86,23 +73,27 @@ static json_t *list(struct client_body *b, const char *field)
 	return json_object_get(b->json, field);
 }
 
-static json_t *base_name(const char *path)
+/* NULL if the name is too long, or another source has it. The compiler needs no names. */
+static json_t *source_name(const json_t *sources, const json_t *source)
 {
-	const char *name = basename(path);
+	json_t *name = json_object_get(source, "name");
 
-	return client_file_name(name, strlen(name));
-}
-
-/* NULL if a source from another folder has this name. The compiler needs no names. */
-static json_t *source_name(const json_t *sources, const char *path)
-{
-	json_auto_t *name = base_name(path);
-	size_t n = json_array_size(sources);
-
-	for (size_t i = 0; i < n; i++)
+	for (size_t i = 0; i < json_array_size(sources); i++)
 		if (json_equal(json_object_get(json_array_get(sources, i), "name"), name))
 			return NULL;
-	return json_incref(name);
+	return json_string_length(name) <= JSL_FILE_NAME_MAX ? name : NULL;
+}
+
+/* A guess, which only decides about a hint. */
+static bool reads_input(const char *source)
+{
+	static const char *const ways[] = {"System.in", "System.console", "IO.readln"};
+
+	for (size_t i = 0; i < JSL_COUNT(ways); i++)
+		for (const char *at = source; (at = strstr(at, ways[i])) != NULL; at++)
+			if (!isalnum((unsigned char)at[strlen(ways[i])]))
+				return true;
+	return false;
 }
 
 static int refuse_encoding(const char *path, struct jsl_bytes text)
@@ -117,8 +108,9 @@ static int refuse_encoding(const char *path, struct jsl_bytes text)
 	return CLIENT_EXIT_USAGE;
 }
 
-static int add_source(struct client_body *b, const char *path)
+static int add_source(struct client_body *b, const json_t *source)
 {
+	const char *path = client_string(source, "path", "");
 	json_t *sources = list(b, "sources");
 	jsl_autofree char *data = NULL;
 	struct jsl_bytes text;
@@ -128,11 +120,12 @@ static int add_source(struct client_body *b, const char *path)
 	if (r != 0)
 		return r;
 	text.data = data;
+	b->reads_input |= reads_input(data);
 	converted = b->is_form ? NULL : client_decode(&text);
 	if (b->is_form || jsl_utf8_is_valid(text))
 		json_array_append_new(
 			sources,
-			json_pack("{s:o*,s:o}", "name", source_name(sources, path),
+			json_pack("{s:O*,s:o}", "name", source_name(sources, source),
 				  "text", json_stringn_nocheck(text.data, text.len)));
 	else
 		r = refuse_encoding(path, text);
@@ -140,29 +133,10 @@ static int add_source(struct client_body *b, const char *path)
 	return r;
 }
 
-/* A further word that is no file, and is not called .java, probably belongs behind "--".
- */
-static int refuse_stray(const struct client_line *line, const char *word)
+static int add_file(struct client_body *b, const json_t *local)
 {
-	const char *command = line->words[0], *suffix = strrchr(word, '.');
-	struct stat st;
-	int err = stat(word, &st) != 0 ? -errno : S_ISDIR(st.st_mode) ? -EISDIR : 0;
-
-	if (err == 0 || (suffix != NULL && strcmp(suffix, ".java") == 0))
-		return 0;
-	if (strcmp(command, "run") == 0 || strcmp(command, "submit") == 0)
-		client_complain("%s: %s (arguments of the program go behind --, as in: "
-				"%s %s -- %s)",
-				word, jsl_strerror(err), command, line->words[1], word);
-	else
-		client_complain("%s: %s (words that are no sources go behind --)", word,
-				jsl_strerror(err));
-	return CLIENT_EXIT_USAGE;
-}
-
-static int add_file(struct client_body *b, const char *path)
-{
-	json_auto_t *file = json_pack("{s:o}", "name", base_name(path));
+	json_auto_t *file = json_pack("{s:O}", "name", json_object_get(local, "name"));
+	const char *path = client_string(local, "path", "");
 	jsl_autofree char *data = NULL;
 	size_t len;
 
@@ -173,21 +147,26 @@ static int add_file(struct client_body *b, const char *path)
 	return 0;
 }
 
+/* Whether the request has only what the form of every gateway can carry. */
+static bool fits_form(const struct client_body *b)
+{
+	size_t limits = json_object_get(b->json, "limits") != NULL;
+
+	return json_object_size(b->json) == limits &&
+	       json_array_size(b->project.files) == 0;
+}
+
 int client_body_init(struct client_body *b, const struct client_line *line, size_t first)
 {
-	const json_t *files = client_option(line, "file");
 	const char *dir = client_string(line->options, "cases", NULL);
-	int r = 0;
+	int r = client_project_init(&b->project, line, first);
 
 	b->json = client_option_fields(line);
-	for (size_t i = first; r == 0 && i < line->n_words; i++) {
-		if (i > first)
-			r = refuse_stray(line, line->words[i]);
-		if (r == 0)
-			r = add_source(b, line->words[i]);
-	}
-	for (size_t i = 0; r == 0 && i < json_array_size(files); i++)
-		r = add_file(b, json_string_value(json_array_get(files, i)));
+	b->is_form = b->is_form && fits_form(b);
+	for (size_t i = 0; r == 0 && i < json_array_size(b->project.sources); i++)
+		r = add_source(b, json_array_get(b->project.sources, i));
+	for (size_t i = 0; r == 0 && i < json_array_size(b->project.files); i++)
+		r = add_file(b, json_array_get(b->project.files, i));
 	if (r == 0 && dir != NULL)
 		r = client_body_add_cases(b, dir, client_option(line, "binary") != NULL);
 	return r;
@@ -196,6 +175,7 @@ int client_body_init(struct client_body *b, const struct client_line *line, size
 void client_body_deinit(struct client_body *b)
 {
 	json_decref(b->json);
+	client_project_deinit(&b->project);
 }
 
 int client_body_add_args(struct client_body *b, const struct client_line *line)
@@ -214,6 +194,14 @@ int client_body_add_args(struct client_body *b, const struct client_line *line)
 	return 0;
 }
 
+void client_hint_at_input(void)
+{
+	if (isatty(STDIN_FILENO))
+		client_complain(
+			"the program cannot read from a terminal, so its input is "
+			"empty: use a pipe, or add <FILE");
+}
+
 int client_body_add_stdin(struct client_body *b)
 {
 	jsl_autofree char *data = NULL;
@@ -221,6 +209,8 @@ int client_body_add_stdin(struct client_body *b)
 
 	if (client_body_read(b, NULL, &data, &len) != 0)
 		return CLIENT_EXIT_USAGE;
+	if (b->reads_input)
+		client_hint_at_input();
 	if (len > 0 && b->is_form)
 		json_object_set_new(b->json, "stdin", json_stringn_nocheck(data, len));
 	else if (len > 0)

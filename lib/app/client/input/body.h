@@ -1,22 +1,25 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_CLIENT_BODY_H
-#define JSL_CLIENT_BODY_H
+#ifndef JSL_CLIENT_INPUT_BODY_H
+#define JSL_CLIENT_INPUT_BODY_H
 
 /*
  * Builds the request of a run, a job or a function from the command line and local files.
  * Functions that return int return 0, or CLIENT_EXIT_USAGE after an error message.
  */
 
-#include "app/client/client.h"
+#include "app/client/input/project.h"
 
 /** Start with zeros, apart from @is_form. */
 struct client_body {
 	/*
 	 * The request will be sent as a form. Sources, arguments and input then keep
 	 * their bytes, also those that JSON cannot carry, and the gateway checks them.
+	 * client_body_init() clears this for a request with more than those and limits.
 	 */
 	bool is_form;
-	json_t *json;	   /* the fields of POST /jobs */
+	json_t *json; /* the fields of POST /jobs */
+	struct client_project project;
+	bool reads_input;  /* a source seems to read standard input */
 	size_t read_bytes; /* of all files so far */
 };
 
@@ -29,7 +32,7 @@ void client_body_deinit(struct client_body *b);
 /** Add the words behind "--" as arguments. */
 int client_body_add_args(struct client_body *b, const struct client_line *line);
 
-/** Add standard input, unless it is a terminal or empty. */
+/** Add standard input, unless it is empty or a terminal, which may get a hint. */
 int client_body_add_stdin(struct client_body *b);
 
 /** Add the cases in @dir (cases.c). @binary: leave the files as they are. */
@@ -49,7 +52,8 @@ void client_set_bytes(json_t *object, const char *name, struct jsl_bytes bytes);
  */
 char *client_decode(struct jsl_bytes *text);
 
-/** A JSON string (given) for the name of a file, with "_" for unprintable bytes. */
-json_t *client_file_name(const char *name, size_t len);
+/** If standard input is a terminal, say that the program gets no input, and how it would.
+ */
+void client_hint_at_input(void);
 
 #endif

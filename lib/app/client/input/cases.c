@@ -1,0 +1,239 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Reads the test cases of a directory and its folders: NAME.in, with NAME.out or NAME.ans
+ * as its expected output. A program should get the same result whichever editor saved
+ * these files. So text becomes UTF-8 with the line ends of Unix, and other data stays as
+ * it is.
+ */
+
+#include "config.h"
+
+#include <string.h>
+#include <strings.h>
+
+#include "app/client/input/body.h"
+#include "app/client/input/walk.h"
+#include "base/cleanup.h"
+#include "base/utf8.h"
+
+#define CASES_MAX  1000
+#define NAME_CHARS 100 /* the most that a gateway accepts */
+#define NAME_HEAD  39  /* the characters that a longer name keeps of its beginning */
+
+struct cases {
+	struct client_body *body;
+	const char *dir;
+	bool binary;
+	json_t *list;
+	struct client_folder folder; /* the current one, with the files of cases only */
+};
+
+/* ---- the content of a file ---- */
+
+static bool is_text(struct jsl_bytes bytes)
+{
+	const unsigned char *p = bytes.data;
+
+	for (size_t i = 0; i < bytes.len; i++)
+		if (p[i] == 0 || (p[i] < ' ' && strchr("\t\n\f\r\033", p[i]) == NULL))
+			return false;
+	return true;
+}
+
+/* Whether data that is UTF-16 or UTF-32 begins with a byte-order mark. */
+static bool has_mark(struct jsl_bytes wide)
+{
+	return memcmp(wide.data, "\xff\xfe", 2) == 0 ||
+	       memcmp(wide.data, "\xfe\xff", 2) == 0 ||
+	       (wide.len >= 4 && memcmp(wide.data, "\0\0\xfe\xff", 4) == 0);
+}
+
+/* A CR alone ends a line only in a text that has no LF. */
+static void set_lines(json_t *object, const char *field, struct jsl_bytes text)
+{
+	const char *from = text.data;
+	char end = memchr(from, '\n', text.len) != NULL ? '\n' : '\r';
+	jsl_autofree char *to = client_alloc(text.len + 1);
+	size_t n = 0;
+
+	for (size_t i = 0; i < text.len; i++) {
+		while (from[i] == '\n' && n > 0 && to[n - 1] == '\r')
+			n--;
+		to[n++] = from[i] == end ? '\n' : from[i];
+	}
+	client_set_bytes(object, field, (struct jsl_bytes){.data = to, .len = n});
+}
+
+/* Returns false, and sets nothing, if @raw is no text. */
+static bool set_text(json_t *object, const char *field, struct jsl_bytes raw,
+		     const char *path)
+{
+	struct jsl_bytes text = raw;
+	jsl_autofree char *converted = client_decode(&text);
+
+	if (!is_text(text))
+		return false;
+	/* A row of small binary numbers looks the same. */
+	if (converted != NULL && !has_mark(raw)) {
+		client_complain(
+			"%s may be UTF-16 or UTF-32 without a byte-order mark, and is "
+			"sent unchanged: save it as UTF-8, or use --binary",
+			path);
+		return false;
+	}
+	if (!jsl_utf8_is_valid(text))
+		client_complain("%s is not UTF-8, which programs read and write: save it "
+				"as UTF-8, or use --binary",
+				path);
+	set_lines(object, field, text);
+	return true;
+}
+
+static char *path_of(const struct cases *all, const char *name)
+{
+	return client_format("%s%s", all->folder.path, name);
+}
+
+static int set_file(const struct cases *all, json_t *object, const char *field,
+		    const char *name)
+{
+	jsl_autofree char *path = path_of(all, name);
+	jsl_autofree char *data = NULL;
+	struct jsl_bytes raw;
+
+	if (client_body_read(all->body, path, &data, &raw.len) != 0)
+		return CLIENT_EXIT_USAGE;
+	raw.data = data;
+	if (all->binary || !set_text(object, field, raw, path))
+		client_set_bytes(object, field, raw);
+	return 0;
+}
+
+/* ---- the files of a directory ---- */
+
+static bool has_suffix(const char *name, const char *suffix)
+{
+	const char *dot = strrchr(name, '.');
+
+	return dot != NULL && strcasecmp(dot, suffix) == 0;
+}
+
+static bool belongs_to_case(const char *name)
+{
+	return has_suffix(name, ".in") || has_suffix(name, ".out") ||
+	       has_suffix(name, ".ans");
+}
+
+static size_t stem_len(const char *name)
+{
+	return (size_t)(strrchr(name, '.') - name);
+}
+
+static int by_stem(const void *a, const void *b)
+{
+	const char *x = *(char *const *)a, *y = *(char *const *)b;
+	jsl_autofree char *x_stem = client_format("%.*s", (int)stem_len(x), x);
+	jsl_autofree char *y_stem = client_format("%.*s", (int)stem_len(y), y);
+
+	return strverscmp(x_stem, y_stem);
+}
+
+/* The file that is called like @name but has @suffix, or NULL. */
+static const char *partner(const struct cases *all, const char *name, const char *suffix)
+{
+	size_t len = stem_len(name);
+
+	for (size_t i = 0; i < all->folder.n_files; i++) {
+		const char *other = all->folder.files[i];
+
+		if (strncmp(other, name, len) == 0 &&
+		    strcasecmp(other + len, suffix) == 0)
+			return other;
+	}
+	return NULL;
+}
+
+/* The text after the first @n characters of @text. */
+static const char *skip_chars(const char *text, size_t n)
+{
+	for (; n > 0; n--)
+		do
+			text++;
+		while (jsl_utf8_is_tail((unsigned char)*text));
+	return text;
+}
+
+/* The path of @file below the directory (given). A long one loses its middle. */
+static json_t *case_name(const struct cases *all, const char *file)
+{
+	jsl_autofree char *path = client_format("%s%s", all->folder.inner, file);
+	json_auto_t *name = client_file_name(path, stem_len(path));
+	const char *text = json_string_value(name), *cut;
+	size_t chars = jsl_utf8_count(text);
+
+	if (chars <= NAME_CHARS)
+		return json_incref(name);
+	cut = skip_chars(text, NAME_HEAD);
+	return json_sprintf("%.*s…%s", (int)(cut - text), text,
+			    skip_chars(cut, chars - NAME_CHARS + 1));
+}
+
+static int add_case(const struct cases *all, const char *name)
+{
+	json_auto_t *one = json_pack("{s:o}", "name", case_name(all, name));
+	const char *out = partner(all, name, ".out"), *ans = partner(all, name, ".ans");
+	jsl_autofree char *path = path_of(all, name);
+
+	if (json_array_size(all->list) == CASES_MAX) {
+		client_complain("%s: a job has at most %d cases: split the directory",
+				all->dir, CASES_MAX);
+		return CLIENT_EXIT_USAGE;
+	}
+	json_array_append(all->list, one);
+	if (set_file(all, one, "stdin", name) != 0)
+		return CLIENT_EXIT_USAGE;
+	if (out != NULL && ans != NULL)
+		client_complain("%s is compared with %s, and %s is ignored", path, out,
+				ans);
+	if (out != NULL || ans != NULL)
+		return set_file(all, one, "expected", out != NULL ? out : ans);
+	client_complain("%s has no .out file: its output is not compared", path);
+	return 0;
+}
+
+static int add_folder(void *arg, const struct client_folder *folder)
+{
+	struct cases *all = arg;
+
+	all->folder = *folder;
+	all->folder.n_files = 0;
+	for (size_t i = 0; i < folder->n_files; i++)
+		if (belongs_to_case(folder->files[i]))
+			all->folder.files[all->folder.n_files++] = folder->files[i];
+	qsort(all->folder.files, all->folder.n_files, sizeof(char *), by_stem);
+	for (size_t i = 0; i < all->folder.n_files; i++) {
+		const char *name = all->folder.files[i];
+		jsl_autofree char *path = path_of(all, name);
+
+		if (partner(all, name, ".in") == NULL)
+			client_complain("%s has no .in file and is ignored", path);
+		else if (has_suffix(name, ".in") && add_case(all, name) != 0)
+			return CLIENT_EXIT_USAGE;
+	}
+	return 0;
+}
+
+int client_body_add_cases(struct client_body *b, const char *dir, bool binary)
+{
+	json_auto_t *list = json_array();
+	struct cases all = {.body = b, .dir = dir, .binary = binary, .list = list};
+	const struct client_walk walk = {.visit = add_folder, .arg = &all};
+
+	json_object_set(b->json, "cases", list);
+	if (client_walk(&walk, dir) != 0)
+		return CLIENT_EXIT_USAGE;
+	if (json_array_size(list) > 0)
+		return 0;
+	client_complain("%s has no cases: name the files like 1.in and 1.out", dir);
+	return CLIENT_EXIT_USAGE;
+}

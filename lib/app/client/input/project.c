@@ -1,0 +1,330 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The local files of a program; see project.h. A directory may be somebody else's, such
+ * as a student's. So a link that leads out of it is left out: the program could print the
+ * file behind it.
+ */
+
+#include "config.h"
+
+#include <errno.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "app/client/input/project.h"
+#include "app/client/input/walk.h"
+#include "base/cleanup.h"
+#include "base/util.h"
+
+#define MAIN_FILE "Main.java"
+
+/* The search in one directory of the command line. */
+struct search {
+	struct client_project *project;
+	const char *dir;
+	const char *real;    /* of @dir */
+	const char *prefix;  /* of the names of files */
+	size_t first_source; /* the sources before it come from other words */
+	bool has_source;
+};
+
+json_t *client_file_name(const char *name, size_t len)
+{
+	jsl_autofree char *clean = client_format("%.*s", (int)len, name);
+	const unsigned char *at = (const unsigned char *)clean;
+	struct jsl_bytes bytes = {.data = clean, .len = len};
+
+	for (size_t i = 0; i < len; i++)
+		if (at[i] < ' ' || at[i] == 0x7f || at[i] == '\\' ||
+		    (at[i] == 0xc2 && at[i + 1] < 0xa0))
+			clean[i] = '_';
+	while (!jsl_utf8_is_valid(bytes))
+		clean[jsl_utf8_valid(bytes)] = '_';
+	return json_string(clean);
+}
+
+/* An element (given) of the two lists. @real may be NULL. */
+static json_t *entry(const char *path, const char *name, const char *real, bool found)
+{
+	return json_pack("{s:o,s:o,s:o*,s:b}", "path", json_string_nocheck(path), "name",
+			 client_file_name(name, strlen(name)), "real",
+			 json_string_nocheck(real), "found", found);
+}
+
+static bool is_found(const json_t *file)
+{
+	return json_is_true(json_object_get(file, "found"));
+}
+
+static bool is_directory(const char *path)
+{
+	struct stat st;
+
+	return stat(path, &st) == 0 && S_ISDIR(st.st_mode);
+}
+
+/* ---- the files of a directory ---- */
+
+/* @path without links (given). NULL, after a warning, if it cannot be sent. */
+static char *resolve(const struct search *s, const char *path)
+{
+	jsl_autofree char *real = realpath(path, NULL);
+	size_t len = strlen(s->real);
+	struct stat st;
+
+	if (real == NULL || stat(real, &st) != 0)
+		client_complain("%s is left out: %s", path, jsl_strerror(-errno));
+	else if (len > 1 && (strncmp(real, s->real, len) != 0 ||
+			     (real[len] != '/' && real[len] != '\0')))
+		client_complain("%s is left out: the link leads out of %s", path, s->dir);
+	else if (!S_ISREG(st.st_mode) && !S_ISDIR(st.st_mode))
+		client_complain("%s is left out: it is no regular file", path);
+	else
+		return jsl_steal(&real);
+	return NULL;
+}
+
+static int enter_inside(void *arg, const struct client_folder *f)
+{
+	jsl_autofree char *real = resolve(arg, f->path);
+
+	return real != NULL ? 0 : CLIENT_WALK_SKIP;
+}
+
+/* The entry (given) for @file of @f, or NULL. */
+static json_t *entry_in(const struct search *s, const struct client_folder *f,
+			const char *file)
+{
+	jsl_autofree char *path = client_format("%s%s", f->path, file);
+	jsl_autofree char *name = client_format("%s%s%s", s->prefix, f->inner, file);
+	jsl_autofree char *real = resolve(s, path);
+
+	return real != NULL ? entry(path, name, real, true) : NULL;
+}
+
+static int take_files(void *arg, const struct client_folder *f)
+{
+	const struct search *s = arg;
+
+	for (size_t i = 0; i < f->n_files; i++) {
+		json_auto_t *file = entry_in(s, f, f->files[i]);
+
+		if (file != NULL)
+			json_array_append(s->project->files, file);
+	}
+	return 0;
+}
+
+/* A directory may supply a source that a link or another word leads to as well. */
+static bool is_known(const json_t *sources, const json_t *source)
+{
+	size_t n = jsl_min(json_array_size(sources), (size_t)JSL_SPEC_FILES_MAX);
+
+	for (size_t i = 0; i < n; i++) {
+		const json_t *other = json_array_get(sources, i);
+
+		if ((is_found(source) || is_found(other)) &&
+		    json_equal(json_object_get(other, "real"),
+			       json_object_get(source, "real")))
+			return true;
+	}
+	return false;
+}
+
+/* The first class with an entry point is started, so Main.java comes first. */
+static int take_sources(void *arg, const struct client_folder *f)
+{
+	struct search *s = arg;
+	json_t *sources = s->project->sources;
+
+	for (size_t i = 0; i < f->n_files; i++) {
+		const char *file = f->files[i];
+		json_auto_t *source =
+			client_ends_with(file, ".java") ? entry_in(s, f, file) : NULL;
+
+		s->has_source |= source != NULL;
+		if (source == NULL || is_known(sources, source))
+			continue;
+		if (strcmp(file, MAIN_FILE) == 0)
+			json_array_insert(sources, s->first_source++, source);
+		else
+			json_array_append(sources, source);
+	}
+	return 0;
+}
+
+/* ---- layouts ---- */
+
+/* Maven and Gradle keep a program in src/main. @real may be a part of that path. */
+static int take_maven(struct search *s, const struct client_folder *f, const char *real)
+{
+	const char *rest = client_ends_with(real, "/src/main") ? ""
+			   : client_ends_with(real, "/src")    ? "main/"
+							       : "src/main/";
+	jsl_autofree char *java = client_format("%s%sjava", f->path, rest);
+	jsl_autofree char *resources = client_format("%s%sresources", f->path, rest);
+	const struct client_walk sources = {enter_inside, take_sources, s};
+	const struct client_walk files = {enter_inside, take_files, s};
+
+	if (!is_directory(java))
+		return 0;
+	if (client_walk(&sources, java) != 0 ||
+	    (is_directory(resources) && client_walk(&files, resources) != 0))
+		return CLIENT_EXIT_USAGE;
+	return CLIENT_WALK_SKIP;
+}
+
+static int find_source(void *arg, const struct client_folder *f)
+{
+	bool *has_source = arg;
+
+	for (size_t i = 0; i < f->n_files; i++)
+		*has_source |= client_ends_with(f->files[i], ".java");
+	return *has_source ? CLIENT_WALK_SKIP : 0;
+}
+
+/* Below the top, these names are those of packages. At the top they might be, too. */
+static bool is_output(const struct client_folder *f)
+{
+	bool has_source = false;
+	const struct client_walk walk = {.visit = find_source, .arg = &has_source};
+
+	if (strcmp(f->inner, "target/") != 0 && strcmp(f->inner, "build/") != 0)
+		return false;
+	(void)client_walk(&walk, f->path);
+	if (has_source)
+		client_complain("%s is left out as the output of a build; if it is a "
+				"package, name it, too",
+				f->path);
+	return true;
+}
+
+static int enter_project(void *arg, const struct client_folder *f)
+{
+	jsl_autofree char *real = resolve(arg, f->path);
+
+	if (real == NULL || is_output(f) ||
+	    (*f->inner != '\0' && client_ends_with(real, "/src/test")))
+		return CLIENT_WALK_SKIP;
+	return take_maven(arg, f, real);
+}
+
+/* ---- the command line ---- */
+
+/* A further word without sources probably belongs behind "--". */
+static int refuse_word(const struct client_line *line, size_t i, size_t first,
+		       const char *why)
+{
+	const char *command = line->words[0], *word = line->words[i];
+
+	if (i == first)
+		client_complain("%s: %s", word, why);
+	else if (strcmp(command, "run") == 0 || strcmp(command, "submit") == 0)
+		client_complain("%s: %s (arguments of the program go behind --, as in: "
+				"%s %s -- %s)",
+				word, why, command, line->words[1], word);
+	else
+		client_complain("%s: %s (words that are no sources go behind --)", word,
+				why);
+	return CLIENT_EXIT_USAGE;
+}
+
+static int add_word(struct client_project *p, const struct client_line *line, size_t i,
+		    size_t first)
+{
+	const char *word = line->words[i];
+	jsl_autofree char *real = realpath(word, NULL);
+	struct search s = {p, word, real, "", json_array_size(p->sources), false};
+	const struct client_walk walk = {enter_project, take_sources, &s};
+
+	if (access(word, F_OK) != 0 && !client_ends_with(word, ".java"))
+		return refuse_word(line, i, first, jsl_strerror(-errno));
+	if (real == NULL || !is_directory(word)) {
+		json_auto_t *source = entry(word, basename(word), real, false);
+
+		return is_known(p->sources, source)
+			       ? 0
+			       : json_array_append(p->sources, source);
+	}
+	if (client_walk(&walk, word) != 0)
+		return CLIENT_EXIT_USAGE;
+	return s.has_source
+		       ? 0
+		       : refuse_word(line, i, first, "the directory has no .java files");
+}
+
+/* As with cp -r, a directory keeps its name, unless the path ends with ".". */
+static int add_file(struct client_project *p, const char *path)
+{
+	jsl_autofree char *real = realpath(path, NULL);
+	jsl_autofree char *copy = client_format("%s", path);
+	jsl_autofree char *prefix = NULL;
+	struct search s = {.project = p, .dir = path, .real = real, .prefix = ""};
+	const struct client_walk walk = {enter_inside, take_files, &s};
+	const char *name;
+
+	if (real == NULL || !is_directory(path))
+		return json_array_append_new(p->files,
+					     entry(path, basename(path), real, false));
+	while (client_ends_with(copy, "/"))
+		copy[strlen(copy) - 1] = '\0';
+	name = basename(copy);
+	if (name[strspn(name, ".")] != '\0')
+		s.prefix = prefix = client_format("%s/", name);
+	return client_walk(&walk, path);
+}
+
+static int check_number(const json_t *list, const char *what, const char *remedy)
+{
+	if (json_array_size(list) <= JSL_SPEC_FILES_MAX)
+		return 0;
+	client_complain("the program has %zu %s, and may have %d: %s",
+			json_array_size(list), what, JSL_SPEC_FILES_MAX, remedy);
+	return CLIENT_EXIT_USAGE;
+}
+
+int client_project_init(struct client_project *p, const struct client_line *line,
+			size_t first)
+{
+	const json_t *files = client_option(line, "file");
+	int r = 0;
+
+	*p = (struct client_project){.sources = json_array(), .files = json_array()};
+	for (size_t i = first; r == 0 && i < line->n_words; i++)
+		r = add_word(p, line, i, first);
+	for (size_t i = 0; r == 0 && i < json_array_size(files); i++)
+		r = add_file(p, json_string_value(json_array_get(files, i)));
+	if (r == 0)
+		r = check_number(p->sources, "sources",
+				 "name only the files and folders that it needs");
+	if (r == 0)
+		r = check_number(p->files, "resources and files",
+				 "leave some out, or pack them into a zip file");
+	return r;
+}
+
+void client_project_deinit(struct client_project *p)
+{
+	json_decref(p->sources);
+	json_decref(p->files);
+}
+
+/* The compiler calls a source after its package and class, as in app/Util.java. */
+const char *client_project_path(const struct client_project *p, const char *file)
+{
+	jsl_autofree char *end = client_format("/%s", file);
+	const char *match = NULL;
+
+	for (size_t i = 0; i < json_array_size(p->sources); i++) {
+		const json_t *source = json_array_get(p->sources, i);
+		const char *path = client_string(source, "path", "");
+
+		if (!is_found(source))
+			continue;
+		if (strcmp(client_string(source, "name", ""), file) == 0)
+			return path;
+		if (match == NULL && client_ends_with(path, end))
+			match = path;
+	}
+	return match != NULL ? match : file;
+}

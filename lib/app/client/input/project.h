@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_CLIENT_INPUT_PROJECT_H
+#define JSL_CLIENT_INPUT_PROJECT_H
+
+/*
+ * Finds the local files of a program, without reading them. The command line names files
+ * and directories; jsl-client(1) says what a directory contributes.
+ */
+
+#include "app/client/client.h"
+
+/**
+ * Two lists of objects {"path","name","real","found"}: where a file is, what the request
+ * calls it, its path without links if it has one, and whether a directory supplied it.
+ */
+struct client_project {
+	json_t *sources, *files;
+};
+
+/**
+ * Find the sources in the words of @line from @first on, and the files of --file. Returns
+ * 0, or CLIENT_EXIT_USAGE after an error message. Deinitialise @p in both cases.
+ */
+int client_project_init(struct client_project *p, const struct client_line *line,
+			size_t first);
+void client_project_deinit(struct client_project *p);
+
+/** The local path (borrowed) of the source that the compiler calls @file, or else @file.
+ */
+const char *client_project_path(const struct client_project *p, const char *file);
+
+/** A JSON string (given) for the name of a file, with "_" for unprintable bytes. */
+json_t *client_file_name(const char *name, size_t len);
+
+#endif

@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_CLIENT_INPUT_WALK_H
+#define JSL_CLIENT_INPUT_WALK_H
+
+/*
+ * Visits a directory and then its folders, in natural order: 2 before 10. Links are
+ * followed. Hidden names are left out, such as .git, or the ._1.in that macOS puts into
+ * archives.
+ */
+
+#include <stddef.h>
+
+#define CLIENT_WALK_SKIP 1
+
+struct client_folder {
+	const char *path;  /* ends with "/" */
+	const char *inner; /* the end of @path below the directory: "" or "a/b/" */
+	char **files;	   /* the names that are no folders; visit() may reorder them */
+	size_t n_files;
+};
+
+/**
+ * The callbacks return 0, CLIENT_WALK_SKIP to leave out the rest of the folder, or
+ * CLIENT_EXIT_USAGE after an error message.
+ */
+struct client_walk {
+	/* Gets a folder before its files are known. May be NULL. */
+	int (*enter)(void *arg, const struct client_folder *folder);
+	int (*visit)(void *arg, const struct client_folder *folder);
+	void *arg;
+};
+
+/** Returns 0, or CLIENT_EXIT_USAGE after an error message. */
+int client_walk(const struct client_walk *walk, const char *dir);
+
+#endif
