@@ -28,7 +28,8 @@ enum jsl_runner__frame_type {
 	JSL_FRAME_COMPILED = 17,
 	JSL_FRAME_ENTERED = 18,
 	JSL_FRAME_ENDED = 19,
-	JSL_FRAME_ARCHIVE = 20
+	JSL_FRAME_ARCHIVE = 20,
+	JSL_FRAME_THREAD_THREW = 21 /* NAME of the thread, TEXT of its exception */
 };
 
 enum jsl_runner__tag {
@@ -46,7 +47,9 @@ enum jsl_runner__tag {
 	JSL_TAG_WORN = 12,
 	JSL_TAG_PART = 13,
 	JSL_TAG_MAIN = 14,
-	JSL_TAG_FILE = 15
+	JSL_TAG_FILE = 15,
+	JSL_TAG_THREW = 16, /* the outcome of the exception of a void run() */
+	JSL_TAG_ASSERTIONS = 17
 };
 
 enum jsl_runner__compile_outcome {

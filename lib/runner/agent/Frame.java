@@ -27,6 +27,7 @@ final class Frame {
 	static final int ENTERED = 18;
 	static final int ENDED = 19;
 	static final int ARCHIVE = 20;
+	static final int THREAD_THREW = 21; /* NAME of the thread, TEXT of its exception */
 
 	/* tags */
 	static final int SOURCE = 1; /* bytes of one source file */
@@ -44,6 +45,8 @@ final class Frame {
 	static final int PART = 13; /* the next bytes of the archive */
 	static final int MAIN = 14; /* the binary name of the class to start */
 	static final int FILE = 15; /* u32 size, name; the content follows the frame */
+	static final int THREW = 16; /* u8: the outcome of the exception of a void run() */
+	static final int ASSERTIONS = 17; /* empty: as java -ea */
 
 	/* outcomes of COMPILED */
 	static final int COMPILE_OK = 0;

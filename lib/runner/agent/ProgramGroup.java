@@ -2,11 +2,14 @@
 package jsl.agent;
 
 /**
- * The threads of a program. If one of them fails because there are too many, the program
- * ends at once. Otherwise the threads that did start could keep the JVM alive for ever.
+ * The threads of a program. The runner learns the first exception that ends one of them
+ * without a handler. If one of them fails because there are too many, the program ends at
+ * once. Otherwise the threads that did start could keep the JVM alive for ever.
  */
 final class ProgramGroup extends ThreadGroup {
 	private final Runner runner;
+	private final Object lock = new Object(); /* the program can lock the group itself */
+	private boolean reported;
 
 	ProgramGroup(ThreadGroup parent, Runner runner) {
 		super(parent, "main");
@@ -15,9 +18,19 @@ final class ProgramGroup extends ThreadGroup {
 
 	@Override
 	public void uncaughtException(Thread thread, Throwable thrown) {
+		if (!(thread instanceof MainThread) && Thread.getDefaultUncaughtExceptionHandler() == null)
+			reportFirst(thread, thrown);
 		super.uncaughtException(thread, thrown);
 		if (Outcome.of(thrown) == Frame.RUN_NO_THREADS)
 			runner.endForThreads(thrown);
+	}
+
+	private void reportFirst(Thread thread, Throwable thrown) {
+		synchronized (lock) {
+			if (!reported)
+				runner.threadThrew(thread, thrown);
+			reported = true;
+		}
 	}
 
 	/** As Java's own group. */

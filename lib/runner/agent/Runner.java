@@ -22,6 +22,7 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 	private static final int RELAXED_FEATURE = 25;
 	/** The first Java that does so with its preview features. */
 	private static final int PREVIEW_FEATURE = 21;
+	private static final int THREAD_NAME_MAX = 100; /* characters */
 
 	private final OutputStream out;
 	private final boolean relaxed;
@@ -114,6 +115,9 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 			break;
 		case Frame.MAIN:
 			mainClass = new String(value, StandardCharsets.UTF_8);
+			break;
+		case Frame.ASSERTIONS:
+			loader.setDefaultAssertionStatus(true);
 			break;
 		case Frame.FILE:
 			files.add(value);
@@ -276,6 +280,17 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 	public void uncaughtException(Thread thread, Throwable again) {
 	}
 
+	/** The first of the program's other threads has ended with an exception. */
+	void threadThrew(Thread thread, Throwable thrown) {
+		try {
+			new Frame(Frame.THREAD_THREW)
+				.put(Frame.NAME, Traces.clip(thread.getName(), THREAD_NAME_MAX))
+				.put(Frame.TEXT, Traces.headline(thrown)).send(out);
+		} catch (IOException | VirtualMachineError e) {
+			/* the pipe is closed or the heap is full: Java still prints the exception */
+		}
+	}
+
 	/** A thread of the program failed with @thrown because there are too many. */
 	void endForThreads(Throwable thrown) {
 		try {
@@ -314,12 +329,17 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 		end(frame.put(Frame.OUTCOME, Frame.RUN_RETURNED));
 	}
 
-	/** The exception of a void run() is printed to standard error. */
+	/**
+	 * The exception of a void run() is printed to standard error. The caller of the runner
+	 * decides whether it is a failure.
+	 */
 	private void printed(Throwable thrown) throws IOException {
+		String trace = Traces.text(thrown);
+
 		System.err.flush();
-		new PrintStream(new FileOutputStream(FileDescriptor.err), true)
-			.print(Traces.text(thrown));
-		end(new Frame(Frame.ENDED).put(Frame.OUTCOME, Frame.RUN_RETURNED));
+		new PrintStream(new FileOutputStream(FileDescriptor.err), true).print(trace);
+		end(new Frame(Frame.ENDED).put(Frame.OUTCOME, Frame.RUN_RETURNED)
+			.put(Frame.THREW, Outcome.of(thrown)).put(Frame.TEXT, trace));
 	}
 
 	private void failed(Throwable thrown) throws IOException {

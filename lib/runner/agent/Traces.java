@@ -11,6 +11,7 @@ import java.util.Arrays;
  */
 final class Traces {
 	static final int TEXT_MAX = 64 << 10; /* characters */
+	private static final int HEADLINE_MAX = 500; /* characters */
 	private static final int DEPTH_MAX = 64; /* of causes: they may be cyclic */
 
 	/** Keeps the beginning, and throws when it is full, which stops the printing. */
@@ -59,6 +60,29 @@ final class Traces {
 			className.startsWith("java.lang.reflect.") ||
 			/* hidden, but the JVM shows them in the errors that it keeps ready */
 			className.contains(CallerClass.PREFIX);
+	}
+
+	/** At most @max characters of @text. */
+	static String clip(String text, int max) {
+		return text.length() <= max ? text : text.substring(0, max - 3) + "...";
+	}
+
+	/**
+	 * The class and the message of @thrown. A message that the program computes is left out,
+	 * because a second call of its code could change its output.
+	 */
+	static String headline(Throwable thrown) {
+		String name = thrown.getClass().getName();
+		String message = null;
+
+		try {
+			if (thrown.getClass().getMethod("getMessage").getDeclaringClass().getModule().isNamed())
+				message = thrown.getMessage();
+		} catch (NoSuchMethodException | RuntimeException | LinkageError e) {
+			/* the name must do */
+		}
+		return clip(message == null ? name : name + ": " + clip(message, HEADLINE_MAX),
+			HEADLINE_MAX);
 	}
 
 	/**
