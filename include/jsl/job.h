@@ -102,6 +102,8 @@ struct jsl_spec {
 	 * on.
 	 */
 	uint64_t cut_error_output;
+	/** Not 0: check `assert` statements, as `java -ea`. Older workers refuse it. */
+	uint64_t assertions;
 };
 
 /** The ways in which a job can end. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Guards a spec against workers of 0.1; see spec.h.
+ * Guards a spec against workers of 0.1 and 0.2; see spec.h.
  */
 
 #include <jsl/err.h>
@@ -9,21 +9,34 @@
 
 void jsl_legacy_guard_spec(Jsl__Pb__Spec *pb)
 {
-	if (pb->main[0] == '\0' && pb->n_files == 0 && !pb->compile_only)
-		return;
-	pb->guarded_sources = pb->sources;
-	pb->n_guarded_sources = pb->n_sources;
-	pb->n_sources = 0;
+	if (pb->assertions) {
+		pb->guarded_sources_0_3 = pb->sources;
+		pb->n_guarded_sources_0_3 = pb->n_sources;
+		pb->n_sources = 0;
+	} else if (pb->main[0] != '\0' || pb->n_files > 0 || pb->compile_only) {
+		pb->guarded_sources = pb->sources;
+		pb->n_guarded_sources = pb->n_sources;
+		pb->n_sources = 0;
+	}
+}
+
+static int move_back(Jsl__Pb__Spec *pb, ProtobufCBinaryData *guarded, size_t *n_guarded)
+{
+	if (*n_guarded == 0)
+		return 0;
+	if (pb->n_sources > 0)
+		return JSL_E_MALFORMED;
+	pb->sources = guarded;
+	pb->n_sources = *n_guarded;
+	*n_guarded = 0;
+	return 0;
 }
 
 int jsl_legacy_unguard_spec(Jsl__Pb__Spec *pb)
 {
-	if (pb->n_guarded_sources == 0)
-		return 0;
-	if (pb->n_sources > 0)
-		return JSL_E_MALFORMED;
-	pb->sources = pb->guarded_sources;
-	pb->n_sources = pb->n_guarded_sources;
-	pb->n_guarded_sources = 0;
-	return 0;
+	int r = move_back(pb, pb->guarded_sources, &pb->n_guarded_sources);
+
+	if (r < 0)
+		return r;
+	return move_back(pb, pb->guarded_sources_0_3, &pb->n_guarded_sources_0_3);
 }

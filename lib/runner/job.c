@@ -140,6 +140,8 @@ static int copy_spec(struct jsl_runner_job *job, const struct jsl_spec *spec)
 	if (spec->main != NULL && spec->main[0] != '\0')
 		err = jsl_runner__frame_put(job->program, JSL_TAG_MAIN, spec->main,
 					    strlen(spec->main));
+	if (err == 0 && spec->assertions != 0)
+		err = jsl_runner__frame_put(job->program, JSL_TAG_ASSERTIONS, "", 0);
 	for (size_t i = 0; err == 0 && i < spec->n_files; i++)
 		err = add_file(job, &spec->files[i]);
 	add_input(job, spec->input);

@@ -121,6 +121,7 @@ int jsl_spec_encode_sized(struct jsl_blob **ret_payload, const struct jsl_spec *
 	pb.main = text_fill(spec->main);
 	pb.compile_only = spec->compile_only != 0;
 	pb.cut_error_output = spec->cut_error_output != 0;
+	pb.assertions = spec->assertions != 0;
 	files_fill(&pb, &files, spec);
 	jsl_legacy_guard_spec(&pb);
 	return jsl_wire__pack_blob(&pb.base, JSL_SPEC_BYTES_MAX, ret_payload);
@@ -169,6 +170,7 @@ static int spec_read(struct spec_box *box, Jsl__Pb__Spec *pb)
 		.n_files = pb->n_files,
 		.compile_only = pb->compile_only,
 		.cut_error_output = pb->cut_error_output,
+		.assertions = pb->assertions,
 	};
 	if (box->spec.sources == NULL || box->spec.args == NULL ||
 	    box->spec.files == NULL)

@@ -122,6 +122,7 @@ static void expect_bytes(struct jsl_spec spec, const char *bytes, size_t len)
 	same_bytes(out->sources[0], letter);
 	ck_assert_str_eq(out->main, spec.main != NULL ? spec.main : "");
 	SAME(out, &spec, compile_only);
+	SAME(out, &spec, assertions);
 	SAME(out, &spec, n_files);
 	for (size_t i = 0; i < spec.n_files; i++) {
 		ck_assert_str_eq(out->files[i].name, spec.files[i].name);
@@ -141,6 +142,18 @@ START_TEST(older_workers_cannot_ignore_main_files_or_compile_only)
 	expect_bytes((struct jsl_spec){.files = files, .n_files = 1},
 		     "\x22\0\x3a\1S\x4a\6\x0a\1f\x12\1\0", 13);
 	ck_assert_int_eq(jsl_spec_decode(&out, "\x0a\1S\x3a\1S", 6), JSL_E_MALFORMED);
+}
+END_TEST
+
+/* A worker of 0.2 knows sources only in the fields 1 and 7. */
+START_TEST(older_workers_cannot_ignore_assertions)
+{
+	struct jsl_spec *out;
+
+	expect_bytes((struct jsl_spec){.assertions = 1}, "\x22\0\x5a\1S\x60\1", 7);
+	expect_bytes((struct jsl_spec){.main = "M", .assertions = 1},
+		     "\x22\0\x42\1M\x5a\1S\x60\1", 10);
+	ck_assert_int_eq(jsl_spec_decode(&out, "\x3a\1S\x5a\1S", 6), JSL_E_MALFORMED);
 }
 END_TEST
 
@@ -416,7 +429,8 @@ END_TEST
 SUITE_MAIN("wire job", spec_comes_out_as_it_went_in,
 	   spec_of_megabytes_comes_out_as_it_went_in, spec_limits_hold_when_encoding,
 	   older_workers_cannot_ignore_main_files_or_compile_only,
-	   files_of_a_spec_are_limited, spec_limits_hold_when_decoding,
-	   result_comes_out_as_it_went_in, largest_result_within_its_limits_is_decoded,
-	   result_that_is_none_is_refused, truncated_anywhere_does_no_harm,
-	   every_status_has_its_name, limits_are_found_by_name)
+	   older_workers_cannot_ignore_assertions, files_of_a_spec_are_limited,
+	   spec_limits_hold_when_decoding, result_comes_out_as_it_went_in,
+	   largest_result_within_its_limits_is_decoded, result_that_is_none_is_refused,
+	   truncated_anywhere_does_no_harm, every_status_has_its_name,
+	   limits_are_found_by_name)
