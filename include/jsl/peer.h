@@ -74,6 +74,8 @@ struct jsl_peer_output {
 	bool compiled;		       /**< True once the sources have compiled. */
 	struct jsl_bytes output;       /**< All of stdout so far. */
 	struct jsl_bytes error_output; /**< All of stderr so far. */
+	const uint32_t *turns;	       /**< Their order, as in struct jsl_result. */
+	size_t n_turns;		       /**< At most JSL_RESULT_TURNS_MAX. */
 };
 
 /**

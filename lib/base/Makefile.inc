@@ -18,6 +18,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/siphash.c %D%/siphash.h \
 	%D%/sized.c %D%/sized.h \
 	%D%/stamp.h \
+	%D%/turns.c %D%/turns.h \
 	%D%/util.h \
 	%D%/voter_list.c %D%/voter_list.h
 
@@ -27,5 +28,5 @@ noinst_LTLIBRARIES += %D%/libjsl-base.la
 	%D%/encoding.c %D%/encoding.h \
 	%D%/log.c \
 	%D%/map.c \
-	%D%/turns.c %D%/turns.h \
+	%D%/turns.c \
 	%D%/utf8.c %D%/utf8.h

@@ -5,7 +5,7 @@
 /*
  * Reads stdout and stderr in the order of their arrival; see jsl_result.turns. Any turns
  * fit any outputs: a reader gets each byte once. So an output may be cut, and turns may
- * be lost, without a change of the other. The functions are in libjsl-base.
+ * be lost, without a change of the other.
  */
 
 #include <jsl/job.h>

@@ -290,6 +290,8 @@ const struct jsl_peer_output *jsl_peer_output(struct jsl_peer *p, struct jsl_que
 		.compiled = now->compiled,
 		.output = now->output,
 		.error_output = now->error_output,
+		.turns = now->turns,
+		.n_turns = now->n_turns,
 	};
 	return &p->output;
 }

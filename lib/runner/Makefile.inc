@@ -12,6 +12,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/jdk_paths.c \
 	%D%/job.c \
 	%D%/live.c %D%/live.h \
+	%D%/output.c %D%/output.h \
 	%D%/pid_ns.c %D%/pid_ns.h \
 	%D%/result.c %D%/result.h \
 	%D%/runner.c %D%/runner_int.h \

@@ -128,6 +128,7 @@ static int copy_spec(struct jsl_runner_job *job, const struct jsl_spec *spec)
 	int err = 0;
 
 	job->compile_only = spec->compile_only != 0;
+	job->cuts_errors = spec->cut_error_output != 0;
 	job->has_files = spec->n_files > 0;
 	for (size_t i = 0; i < spec->n_files; i++)
 		job->files_len += spec->files[i].data.len;
@@ -201,6 +202,7 @@ void jsl_runner__job_free(struct jsl_runner_job *job)
 	if (job->program != NULL)
 		evbuffer_free(job->program);
 	free(job->input);
+	jsl_runner__output_deinit(&job->output);
 	jsl_runner__live_deinit(&job->live);
 	jsl_runner__result_deinit(&job->result);
 	free(job);
@@ -278,6 +280,8 @@ int jsl_runner__job_run(struct jsl_runner_job *job, struct jsl_runner__vm *vm)
 	/* Drop the JVM's own output during its start. */
 	evbuffer_drain(vm->out.buf, evbuffer_get_length(vm->out.buf));
 	evbuffer_drain(vm->err.buf, evbuffer_get_length(vm->err.buf));
+	jsl_runner__output_begin(&job->output, (size_t)job->limits.output_kb << 10,
+				 job->cuts_errors);
 	jsl_runner__vm_go(vm, job);
 	return 0;
 }
@@ -431,6 +435,8 @@ static void on_run_frame(struct jsl_runner_job *job, uint8_t type,
 		} else if (f.tag == JSL_TAG_OUTCOME && f.len == 1 &&
 			   f.data[0] <= JSL_RUN_NO_FILE) {
 			facts->outcome = (enum jsl_runner__run_outcome)f.data[0];
+		} else if (f.tag == JSL_TAG_THREW) {
+			facts->threw = true;
 		} else if (f.tag == JSL_TAG_TEXT && res->trace == NULL) {
 			res->trace = text_of(&f);
 		} else if (f.tag == JSL_TAG_NAME && res->type_name == NULL) {
@@ -450,7 +456,9 @@ static void on_run_frame(struct jsl_runner_job *job, uint8_t type,
 void jsl_runner__job_frame(struct jsl_runner_job *job, uint8_t type,
 			   struct jsl_runner__reader fields)
 {
-	if (job->state == JSL_JOB_RUNNING)
+	if (job->state == JSL_JOB_RUNNING && type == JSL_FRAME_THREAD_THREW)
+		jsl_runner__result_thread_threw(&job->result, fields);
+	else if (job->state == JSL_JOB_RUNNING)
 		on_run_frame(job, type, fields);
 	else if (job->state == JSL_JOB_COMPILING && type == JSL_FRAME_COMPILED)
 		on_compiled(job, fields);
@@ -488,6 +496,8 @@ static void try_again(struct jsl_runner_job *job, bool compiling)
 	free(res->trace);
 	free(res->type_name);
 	free(res->returned);
+	free(res->thread_exception);
+	res->value.thread_exception = res->thread_exception = NULL;
 	res->trace = res->type_name = NULL;
 	res->returned = NULL;
 	res->value.has_returned = false;
@@ -515,6 +525,8 @@ void jsl_runner__job_vm_ended(struct jsl_runner_job *job, struct jsl_runner__vm 
 		if (rc == 0)
 			rc = take_output(vm->err.buf, &res->error_output,
 					 &res->value.error_output);
+		if (rc == 0)
+			rc = jsl_runner__result_printed(res, &job->output);
 	}
 	if (rc > 0)
 		try_again(job, job->state == JSL_JOB_COMPILING);

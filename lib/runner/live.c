@@ -77,6 +77,8 @@ const struct jsl_runner_output *jsl_runner_output(struct jsl_runner *r,
 		.compiled = job->compiled,
 		.output = done ? result->output : bytes_of(&live->out),
 		.error_output = done ? result->error_output : bytes_of(&live->err),
+		.turns = job->output.turns,
+		.n_turns = job->output.n_turns,
 	};
 	return &live->view;
 }

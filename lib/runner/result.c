@@ -16,9 +16,11 @@
 
 #include "base/big_endian.h"
 #include "base/run_numbers.h"
+#include "base/utf8.h"
 #include "runner/result.h"
 
 enum { EXIT_NO_MEMORY = 3 /* of a JVM with -XX:+ExitOnOutOfMemoryError */ };
+enum { THREAD_NAME_MAX = 100, THREAD_EXCEPTION_MAX = 500 }; /* bytes */
 
 static const char cannot_run[] = "Could not create and run instance of class";
 
@@ -202,6 +204,7 @@ static int ended_by_itself(struct jsl_runner__result *res,
 
 	switch (f->outcome) {
 	case JSL_RUN_RETURNED:
+		res->value.run_threw = f->threw;
 		return jsl_runner__result_set(res, JSL_STATUS_OK, "%s", "");
 	case JSL_RUN_TOO_LONG:
 		return jsl_runner__result_set(res, JSL_STATUS_OUTPUT_LIMIT,
@@ -332,6 +335,49 @@ int jsl_runner__result_ran(struct jsl_runner__result *res,
 	return over ? exceeded(res, f, limits) : judge(res, f, limits);
 }
 
+int jsl_runner__result_printed(struct jsl_runner__result *res,
+			       const struct jsl_runner__output *o)
+{
+	struct jsl_bytes tail = jsl_runner__output_tail(o);
+	struct jsl_result *r = &res->value;
+	char text[JSL_RUNNER__TAIL_MAX + 64];
+
+	r->turns = o->turns;
+	r->n_turns = o->n_turns;
+	r->truncated |= tail.len > 0;
+	if (tail.len == 0 || r->detail[0] != '\0' ||
+	    (r->status == JSL_STATUS_OK && !r->run_threw))
+		return 0;
+	/* The reason of the failure is in the part that was cut off. */
+	snprintf(text, sizeof(text), "stderr was cut. It ends with:\n%.*s", (int)tail.len,
+		 (const char *)tail.data);
+	return set_detail(res, text);
+}
+
+void jsl_runner__result_thread_threw(struct jsl_runner__result *res,
+				     struct jsl_runner__reader fields)
+{
+	struct jsl_bytes name = {"", 0}, thrown = {"", 0};
+	struct jsl_runner__field f;
+	char *text;
+
+	while (jsl_runner__frame_next(&fields, &f))
+		if (f.tag == JSL_TAG_NAME)
+			name = (struct jsl_bytes){f.data, f.len};
+		else if (f.tag == JSL_TAG_TEXT)
+			thrown = (struct jsl_bytes){f.data, f.len};
+	if (res->thread_exception != NULL ||
+	    asprintf(&text, "Exception in thread \"%.*s\" %.*s",
+		     (int)jsl_utf8_cut(name, THREAD_NAME_MAX), (const char *)name.data,
+		     (int)jsl_utf8_cut(thrown, THREAD_EXCEPTION_MAX),
+		     (const char *)thrown.data) < 0)
+		return;
+	for (char *c = text; *c != '\0'; c++)
+		if ((unsigned char)*c < ' ')
+			*c = ' ';
+	res->value.thread_exception = res->thread_exception = text;
+}
+
 int jsl_runner__result_add_diagnostic(struct jsl_runner__result *res,
 				      const struct jsl_runner__field *f)
 {
@@ -375,6 +421,7 @@ void jsl_runner__result_deinit(struct jsl_runner__result *res)
 	free(res->type_name);
 	free(res->message);
 	free(res->detail);
+	free(res->thread_exception);
 	free(res->returned);
 	free(res->output);
 	free(res->error_output);

@@ -11,6 +11,7 @@
 #include <jsl/job.h>
 
 #include "runner/box/box_proto.h"
+#include "runner/output.h"
 #include "runner/vm_frame.h"
 
 /** Why the runner ended a JVM. */
@@ -28,6 +29,7 @@ struct jsl_runner__facts {
 	bool reported;	 /* jsl-box reported the end; if false, the box was lost */
 	bool entered;	 /* the program was entered, through @entry */
 	bool ended;	 /* … and the agent reported @outcome */
+	bool threw;	 /* … which is RETURNED, although a void run() threw */
 	int wait_status; /* of java */
 	uint64_t wall_us;
 	struct jsl_box_usage used;
@@ -44,7 +46,7 @@ struct jsl_runner__result {
 	char *trace;	 /* from the agent; NULL: none */
 	char *type_name; /* the type or file that an error is about; NULL: none */
 	struct jsl_diagnostic *diagnostics;
-	char *message, *detail;
+	char *message, *detail, *thread_exception;
 	char **denied; /* JSL_BOX_DENIED_MAX, NULL for none */
 	void *returned, *output, *error_output;
 };
@@ -75,6 +77,18 @@ int jsl_runner__result_compiler_ended(struct jsl_runner__result *res,
 int jsl_runner__result_ran(struct jsl_runner__result *res,
 			   const struct jsl_runner__facts *f,
 			   const struct jsl_limits *limits);
+
+/**
+ * Complete the result of a program by the account @o of its output, which must live as
+ * long as the result. Returns 0 or -ENOMEM.
+ */
+int jsl_runner__result_printed(struct jsl_runner__result *res,
+			       const struct jsl_runner__output *o);
+
+/** Take the @fields of a THREAD_THREW frame, unless one came before or memory is short.
+ */
+void jsl_runner__result_thread_threw(struct jsl_runner__result *res,
+				     struct jsl_runner__reader fields);
 
 /** Set status and message. Returns 0 or -ENOMEM. */
 int jsl_runner__result_set(struct jsl_runner__result *res, enum jsl_status status,

@@ -133,6 +133,8 @@ struct jsl_runner_job {
 	size_t files_len;
 	char *input; /* the contents of the files, then the standard input */
 	size_t input_len;
+	bool cuts_errors;		  /* see jsl_spec.cut_error_output */
+	struct jsl_runner__output output; /* of the last try */
 	struct jsl_runner__live live;
 	struct jsl_runner__result result;
 };

@@ -36,6 +36,7 @@
 #include "runner/runner_int.h"
 
 enum { LOG_KEEP = 4096, IOVECS = 16, READ_MAX = 1 << 16 };
+enum { OUTPUT_READ_MAX = 1 << 14, PIPE_BYTES = 1 << 16 };
 
 void jsl_runner__vm_tell(struct jsl_runner__vm *vm, uint32_t type, uint32_t cpu_ms)
 {
@@ -213,22 +214,69 @@ static void cut_tail(struct evbuffer *buf, size_t excess)
 
 /**
  * Keep the output of a program up to its limit. Of other JVMs keep a little for the log.
+ * Returns 0, or -1 without memory.
  */
-static void bound_output(struct jsl_runner__vm *vm, struct jsl_runner__stream *s)
+static int keep_output(struct jsl_runner__stream *s, struct jsl_bytes bytes)
 {
+	struct jsl_runner__vm *vm = s->vm;
+	struct jsl_runner_job *job = vm->profile.kind == JSL_VM_RUN ? vm->job : NULL;
 	size_t total =
 		evbuffer_get_length(vm->out.buf) + evbuffer_get_length(vm->err.buf);
-	size_t max = LOG_KEEP;
+	size_t len = jsl_min(bytes.len, LOG_KEEP - jsl_min(total, (size_t)LOG_KEEP));
 
-	if (vm->profile.kind == JSL_VM_RUN && vm->job != NULL) {
-		max = (size_t)vm->job->limits.output_kb << 10;
-		jsl_runner__live_note(vm->job);
+	if (job != NULL) {
+		len = jsl_runner__output_add(
+			&job->output, s == &vm->out ? JSL_STDOUT : JSL_STDERR, bytes);
+		if (len > 0)
+			jsl_runner__live_note(job);
+		if (job->output.exceeded)
+			jsl_runner__vm_stop(vm, JSL_STOP_OUTPUT);
 	}
-	if (total <= max)
-		return;
-	cut_tail(s->buf, total - max);
-	if (vm->profile.kind == JSL_VM_RUN && vm->job != NULL)
-		jsl_runner__vm_stop(vm, JSL_STOP_OUTPUT);
+	return evbuffer_add(s->buf, bytes.data, len);
+}
+
+/** Returns true if the stream has more. */
+static bool after_read(struct jsl_runner__stream *s, const char *data, ssize_t n)
+{
+	if (n < 0 && (errno == EAGAIN || errno == EINTR))
+		return false;
+	if (n <= 0 || keep_output(s, (struct jsl_bytes){data, (size_t)n}) < 0)
+		close_stream(s);
+	return s->fd >= 0 && n == OUTPUT_READ_MAX;
+}
+
+/** Read all that the pipe of stdout holds now. */
+static void read_stdout(struct jsl_runner__stream *s)
+{
+	char data[OUTPUT_READ_MAX];
+	bool more = s->fd >= 0;
+
+	for (int i = 0; more && i < PIPE_BYTES / OUTPUT_READ_MAX; i++)
+		more = after_read(s, data, read(s->fd, data, sizeof(data)));
+}
+
+/** Bytes of stderr follow all bytes that the program wrote to stdout before them. */
+static void read_stderr(struct jsl_runner__stream *s)
+{
+	char data[OUTPUT_READ_MAX];
+	ssize_t n = read(s->fd, data, sizeof(data));
+
+	if (n > 0)
+		read_stdout(&s->vm->out);
+	(void)after_read(s, data, n);
+}
+
+static void on_output(evutil_socket_t fd, short what, void *arg)
+{
+	struct jsl_runner__stream *s = arg;
+
+	(void)fd;
+	(void)what;
+	if (s == &s->vm->out)
+		read_stdout(s);
+	else
+		read_stderr(s);
+	check_end(s->vm);
 }
 
 static void on_stream(evutil_socket_t fd, short what, void *arg)
@@ -244,8 +292,6 @@ static void on_stream(evutil_socket_t fd, short what, void *arg)
 		close_stream(s);
 	else if (s == &vm->frames)
 		take_frames(vm);
-	else if (s != &vm->setup)
-		bound_output(vm, s);
 	else if (evbuffer_get_length(s->buf) > JSL_RUNNER__SETUP_TEXT_MAX)
 		cut_tail(s->buf,
 			 evbuffer_get_length(s->buf) - JSL_RUNNER__SETUP_TEXT_MAX);
@@ -417,11 +463,12 @@ static void vm_io_deinit(struct jsl_runner__vm *vm)
 		event_del(&vm->ended_ev);
 }
 
-static void watch_stream(struct jsl_runner__stream *s, struct event_base *base)
+static void watch_stream(struct jsl_runner__stream *s, struct event_base *base,
+			 event_callback_fn fn)
 {
 	if (s->fd < 0)
 		return;
-	event_assign(&s->ev, base, s->fd, EV_READ | EV_PERSIST, on_stream, s);
+	event_assign(&s->ev, base, s->fd, EV_READ | EV_PERSIST, fn, s);
 	(void)event_add(&s->ev, NULL);
 }
 
@@ -429,10 +476,10 @@ static void vm_watch(struct jsl_runner__vm *vm)
 {
 	struct event_base *base = vm->r->base;
 
-	watch_stream(&vm->frames, base);
-	watch_stream(&vm->out, base);
-	watch_stream(&vm->err, base);
-	watch_stream(&vm->setup, base);
+	watch_stream(&vm->frames, base, on_stream);
+	watch_stream(&vm->out, base, on_output);
+	watch_stream(&vm->err, base, on_output);
+	watch_stream(&vm->setup, base, on_stream);
 	if (vm->control >= 0) {
 		event_assign(&vm->control_ev, base, vm->control, EV_READ | EV_PERSIST,
 			     on_control, vm);

@@ -3,7 +3,6 @@ unit_tests += %D%/test_base %D%/test_journal_files %D%/test_journal_flags %D%/te
 unit_tests += %D%/test_utf8
 %C%_test_utf8_LDADD = lib/base/libjsl-base.la $(LDADD)
 unit_tests += %D%/test_turns
-%C%_test_turns_LDADD = lib/base/libjsl-base.la $(LDADD)
 unit_tests += %D%/test_cluster %D%/test_cluster_evidence %D%/test_cluster_fit \
 	%D%/test_cluster_meta
 EXTRA_DIST += tests/lib/build.sh tests/lib/link.sh tests/lib/run.sh tests/lib/suite.h \
@@ -41,7 +40,7 @@ unit_tests += %D%/test_gossip %D%/test_gossip_heard %D%/test_gossip_id_conflict 
 EXTRA_DIST += %D%/gossip_one.h
 unit_tests += %D%/test_runner_archive %D%/test_runner_archive_key \
 	%D%/test_runner_cgroup %D%/test_runner_classes \
-	%D%/test_runner_frame %D%/test_runner_result
+	%D%/test_runner_frame %D%/test_runner_output %D%/test_runner_result
 unit_tests += %D%/test_queue_memory
 %C%_test_queue_memory_LDFLAGS = $(AM_LDFLAGS) $(WRAP_MALLOC)
 %C%_test_wire_seal_CFLAGS = $(AM_CFLAGS) $(CRYPTO_CFLAGS)
