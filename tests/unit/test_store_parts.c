@@ -117,6 +117,7 @@ END_TEST
 
 START_TEST(s15_a_result_fits_any_size)
 {
+	static uint32_t turns[JSL_RESULT_TURNS_MAX + 1];
 	static char x[3000];
 	const char *names[] = {x + 2700, x + 2700};
 	struct jsl_result r = {.status = JSL_STATUS_EXCEPTION,
@@ -125,9 +126,12 @@ START_TEST(s15_a_result_fits_any_size)
 			       .output = {x, 2000},
 			       .error_output = {x, 2000},
 			       .denied = names,
-			       .n_denied = 2};
+			       .n_denied = 2,
+			       .turns = turns,
+			       .n_turns = JSL_COUNT(turns)};
 
 	memset(x, 'x', sizeof(x) - 1);
+	memset(turns, 0xff, sizeof(turns));
 	for (size_t max = JSL_STATE_RESULT_MIN; max < 12000; max += 7) {
 		jsl_autounref struct jsl_blob *b = jsl_results_fit(r, max);
 		struct jsl_result *back;
@@ -137,6 +141,7 @@ START_TEST(s15_a_result_fits_any_size)
 			jsl_result_decode(&back, jsl_blob_data(b), jsl_blob_len(b)), 0);
 		ck_assert(back->truncated ==
 			  (back->output.len + back->error_output.len < 4000));
+		ck_assert(back->n_turns > 0 || back->output.len == 0);
 		jsl_result_free(back);
 	}
 	r = (struct jsl_result){.output = text("€€")};

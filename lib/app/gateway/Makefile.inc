@@ -10,6 +10,7 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/cache.c %D%/cache.h \
 	%D%/dev.c %D%/dev.h \
 	%D%/dev_dir.c %D%/dev_dir.h \
+	%D%/events.c %D%/events.h \
 	%D%/exchange.c %D%/exchange.h \
 	%D%/gateway.c %D%/gateway.h \
 	%D%/gateway_int.h \
@@ -20,6 +21,7 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/outcome.c %D%/outcome.h \
 	%D%/routes.c %D%/routes.h \
 	%D%/run.c %D%/run.h \
+	%D%/run_events.c %D%/run_events.h \
 	%D%/store_link.c \
 	%D%/worker_jdks.c %D%/worker_jdks.h \
 	%D%/adapters/compileandrun.c \
@@ -29,8 +31,8 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/handlers/about.c \
 	%D%/handlers/backup.c \
 	%D%/handlers/cluster_info.c \
-	%D%/handlers/events.c \
 	%D%/handlers/health.c \
+	%D%/handlers/job_events.c \
 	%D%/handlers/keys.c \
 	%D%/handlers/page.c %D%/handlers/page.h \
 	%D%/handlers/voters.c \

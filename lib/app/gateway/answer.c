@@ -80,25 +80,36 @@ size_t jsl_answer_bytes(const struct jsl_answer *a)
 	return sizeof(*a) + jsl_blob_len(a->body) + jsl_blob_len(a->result);
 }
 
-static void send_json(const struct jsl_answer *a, struct jsl_http_req *req, bool cached)
+struct jsl_result *jsl_answer_result(const struct jsl_answer *a)
 {
 	ProtobufCBinaryData encoded = jsl_store_bytes(a->result);
-	jsl_autounref struct jsl_blob *body = NULL;
 	struct jsl_result *result;
 
-	if (jsl_result_decode(&result, encoded.data, encoded.len) == 0) {
-		body = jsl_json_body(jsl_json_result(
-			a->id, result->status, &a->execution, result,
-			JSL_JSON_OUTPUTS | (cached ? JSL_JSON_CACHED : 0)));
-		jsl_result_free(result);
-	}
+	return jsl_result_decode(&result, encoded.data, encoded.len) == 0 ? result : NULL;
+}
+
+json_t *jsl_answer_json(const struct jsl_answer *a, const struct jsl_result *result,
+			bool cached)
+{
+	return jsl_json_result(a->id, result->status, &a->execution, result,
+			       JSL_JSON_OUTPUTS | (cached ? JSL_JSON_CACHED : 0));
+}
+
+static void send_json(const struct jsl_answer *a, struct jsl_http_req *req, bool cached)
+{
+	struct jsl_result *result = jsl_answer_result(a);
+	jsl_autounref struct jsl_blob *body =
+		result != NULL ? jsl_json_body(jsl_answer_json(a, result, cached)) : NULL;
+
+	jsl_result_free(result);
 	if (body == NULL)
 		jsl_http_reply_text(req, 503, "Out of memory");
 	else
 		jsl_http_reply_blob(req, a->code, JSL_HTTP_JSON, body);
 }
 
-void jsl_answer_send(const struct jsl_answer *a, struct jsl_http_req *req, bool cached)
+void jsl_answer_set_headers(const struct jsl_answer *a, struct jsl_http_req *req,
+			    bool cached)
 {
 	const char *value = a->values;
 
@@ -106,6 +117,11 @@ void jsl_answer_send(const struct jsl_answer *a, struct jsl_http_req *req, bool 
 		jsl_http_set(req, "Cached-Response", cached ? "true" : "false");
 	for (unsigned int i = 0; i < a->n_headers; i++, value += strlen(value) + 1)
 		jsl_http_set(req, a->names[i], value);
+}
+
+void jsl_answer_send(const struct jsl_answer *a, struct jsl_http_req *req, bool cached)
+{
+	jsl_answer_set_headers(a, req, cached);
 	if (a->result != NULL && jsl_http_wants_json(req))
 		send_json(a, req, cached);
 	else

@@ -7,6 +7,8 @@
  * Identical requests, the cache and the Idempotency-Keys share it by reference.
  */
 
+#include <jansson.h>
+
 #include <jsl/blob.h>
 
 #include "app/gateway/outcome.h"
@@ -54,5 +56,13 @@ size_t jsl_answer_bytes(const struct jsl_answer *a);
 
 /** Send @a to the client of @req. @cached: no program was run for this request. */
 void jsl_answer_send(const struct jsl_answer *a, struct jsl_http_req *req, bool cached);
+/** Give @req only the headers of @a. */
+void jsl_answer_set_headers(const struct jsl_answer *a, struct jsl_http_req *req,
+			    bool cached);
+
+/** For /compileandrun: the result of @a, and its JSON. Both are given, or NULL. */
+struct jsl_result *jsl_answer_result(const struct jsl_answer *a);
+json_t *jsl_answer_json(const struct jsl_answer *a, const struct jsl_result *result,
+			bool cached);
 
 #endif

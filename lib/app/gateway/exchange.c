@@ -202,7 +202,7 @@ void jsl_exchange_drain(struct jsl_gateway *g)
 	jsl_list_foreach_safe (it, &g->exchanges) {
 		struct jsl_exchange *x = jsl_container_of(it, struct jsl_exchange, node);
 
-		if (x->events.begun ||
+		if ((x->events.begun && !x->events.of_run) ||
 		    (x->waiting != NULL && !jsl_store_client_has_leader(g->store_client)))
 			jsl_exchange_unavailable(x, "this gateway is stopping");
 		else if (x->waiting != NULL)

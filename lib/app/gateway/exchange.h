@@ -3,14 +3,15 @@
 #define JSL_GATEWAY_EXCHANGE_H
 
 /*
- * An exchange is a request to the API, from its arrival to its answer. It waits for one
- * thing at a time: a reply of the store, or a run (run.h). It ends with its answer, or
- * when its client leaves.
+ * An exchange is a request to the API, from its arrival to its answer. It waits for a
+ * reply of the store or for a run (run.h); for both only while it watches that run. It
+ * ends with its answer, or when its client leaves.
  *
  * A handler leaves a refusal in its reader, sends an RPC, or answers. Sending can fail
  * and end the exchange, so nothing may use an exchange after sending or answering.
  */
 
+#include "app/gateway/events.h"
 #include "app/gateway/gateway_int.h"
 #include "app/gateway/parse/request.h"
 #include "app/store/backup/copy.h"
@@ -19,22 +20,6 @@
 #define JSL_EXCHANGE_SECRET_LEN 47 /* "jsl_" and 43 characters */
 
 typedef void (*jsl_exchange_fn)(struct jsl_exchange *x, const Store__RpcReply *reply);
-
-/** How much of stdout or stderr a stream has. */
-struct jsl_events_output {
-	uint64_t sent;	 /* bytes */
-	uint8_t held[3]; /* the start of the next character */
-	size_t n_held;
-};
-
-struct jsl_events {
-	bool wanted, begun;
-	bool over; /* the client has had the event `end` */
-	uint32_t status;
-	uint64_t started;
-	struct jsl_events_output outputs[2];
-	uint32_t cases; /* the order of the last one */
-};
 
 struct jsl_exchange_backup {
 	bool wanted;
@@ -69,7 +54,7 @@ struct jsl_exchange {
 /** The jsl_http_fn of these routes; @arg: a struct jsl_gateway__binding. */
 void jsl_exchange_begin(void *arg, struct jsl_http_req *req);
 
-/** End all streams and waits, now and from now on. */
+/** End all waits and the streams of jobs, now and from now on. */
 void jsl_exchange_drain(struct jsl_gateway *g);
 
 /** Send @q (copied) and free the body. @fn gets a reply OK, x->on_refusal any other. */

@@ -80,14 +80,18 @@ void jsl_outcome_of_queue(struct jsl_outcome *o, struct jsl_queue_id job,
 	o->status = o->result.status;
 }
 
-void jsl_outcome_of_store(struct jsl_outcome *o, const Store__JobView *view,
-			  const Store__Run *run)
+struct jsl_execution jsl_execution_of(const Store__Run *run)
 {
 	const Store__Start *s = run->start;
 
-	begin(o, view->job->id.data,
-	      (struct jsl_execution){s->worker != 0, s->worker, s->epoch, s->attempt,
-				     run->queued_ms * 1000});
+	return (struct jsl_execution){s->worker != 0, s->worker, s->epoch, s->attempt,
+				      run->queued_ms * 1000};
+}
+
+void jsl_outcome_of_store(struct jsl_outcome *o, const Store__JobView *view,
+			  const Store__Run *run)
+{
+	begin(o, view->job->id.data, jsl_execution_of(run));
 	o->view = view;
 	o->status = run == view->whole ? view->job->status : run->status;
 	if (run->result.len > 0)

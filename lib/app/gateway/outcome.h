@@ -23,6 +23,8 @@ struct jsl_execution {
 	uint64_t queued_us;
 };
 
+struct jsl_execution jsl_execution_of(const Store__Run *run);
+
 /** It points into itself: do not copy it. */
 struct jsl_outcome {
 	char id[JSL_OUTCOME_ID_MAX]; /* of the job, in hex */

@@ -12,8 +12,10 @@
 
 #include "app/gateway/hash.h"
 #include "app/gateway/run.h"
+#include "app/gateway/run_events.h"
 #include "app/store/limits.h"
 #include "app/store/plan.h"
+#include "app/store/results.h"
 #include "base/cleanup.h"
 
 struct jsl_flight {
@@ -98,6 +100,9 @@ static void deliver(struct jsl_exchange *x, const struct jsl_run_kind *kind,
 {
 	if (a == NULL) {
 		jsl_exchange_unavailable(x, "Out of memory");
+	} else if (x->events.begun || (x->events.wanted && a->code < 500)) {
+		if (jsl_exchange_has_room(x, jsl_blob_len(a->result)))
+			jsl_run_events_end(x, a, cached);
 	} else if (kind->shared || jsl_exchange_has_room(x, jsl_blob_len(a->body))) {
 		jsl_answer_send(a, x->req, cached);
 		jsl_exchange_free(x);
@@ -152,7 +157,7 @@ static int submit_to_queue(struct jsl_flight *f, const struct run *run)
 
 	/* The worker supplies the limits that the request lacks. */
 	jsl_plan_init(&plan, run->request, NULL);
-	r = jsl_plan_payload(&plan, NULL, own, f->kind->compile_only, &opts.payload);
+	r = jsl_plan_payload(&plan, NULL, own, JSL_PLAN_LIMIT_ERRORS, &opts.payload);
 	opts.wait_ms = g->queue_wait_ms;
 	opts.limit_ms = (uint64_t)limits.compile_wall_ms + limits.wall_ms; /* Q13 */
 	if (run->shared) /* the leader joins identical jobs of several gateways */
@@ -168,11 +173,14 @@ static int submit_to_queue(struct jsl_flight *f, const struct run *run)
 static void on_store_reply(void *arg, const Store__RpcReply *reply)
 {
 	struct jsl_flight *f = arg;
+	char message[JSL_RESULTS_MESSAGE_MAX];
 	struct jsl_exchange *x;
 	struct jsl_outcome o;
 
 	if (reply->code == STORE__CODE__OK) {
 		jsl_outcome_of_store(&o, reply->jobs[0], reply->jobs[0]->whole);
+		if (!f->kind->lenient)
+			o.status = jsl_results_judge(o.status, &o.result, message);
 		finish(f, &o);
 		jsl_outcome_deinit(&o);
 		return;
@@ -180,7 +188,7 @@ static void on_store_reply(void *arg, const Store__RpcReply *reply)
 	f->gateway->full += reply->code == STORE__CODE__FULL;
 	land(f, NULL);
 	while ((x = pop_waiter(f)) != NULL)
-		jsl_exchange_refuse(x, reply);
+		x->on_refusal(x, reply);
 	free(f);
 }
 
@@ -197,6 +205,7 @@ static int call_store(struct jsl_flight *f, const struct run *run)
 	if (f->kind->compile_only)
 		JSL_STORE_SET(&q, compile_only, true);
 	f->call = jsl_gateway__send(run->x, &q, 0, on_store_reply, f);
+	memcpy(f->job.bytes, run->x->id, sizeof(f->job.bytes));
 	return f->call != NULL ? 0 : -ENOBUFS;
 }
 
@@ -223,12 +232,21 @@ static struct jsl_flight *find(struct jsl_gateway *g, const struct run *run)
 	return memcmp(&f->hash, &run->hash, sizeof(f->hash)) == 0 ? f : NULL;
 }
 
+/* A client that wants events gives up the direct way if the store can take its job now.
+ */
+static bool goes_direct(const struct jsl_gateway *g, const struct run *run)
+{
+	if (!run->kind->direct || jsl_http_key(run->x->req) != NULL)
+		return false;
+	return !run->x->events.wanted || !jsl_store_client_has_leader(g->store_client) ||
+	       store__request__get_packed_size(run->request) > JSL_STORE_REQUEST_MAX;
+}
+
 static int start(struct jsl_gateway *g, const struct run *run, struct jsl_flight **ret_f)
 {
 	jsl_autofree struct jsl_flight *f =
 		calloc(1, sizeof(*f) + strlen(run->context) + 1);
 	const struct jsl_cache_key *key = flight_key(run);
-	bool direct = run->kind->direct && jsl_http_key(run->x->req) == NULL;
 	int r;
 
 	if (f == NULL || (key != NULL &&
@@ -243,7 +261,7 @@ static int start(struct jsl_gateway *g, const struct run *run, struct jsl_flight
 	jsl_list_init(&f->keys);
 	strcpy(f->context, run->context);
 	g->n_flights++;
-	r = direct ? submit_to_queue(f, run) : call_store(f, run);
+	r = goes_direct(g, run) ? submit_to_queue(f, run) : call_store(f, run);
 	if (r < 0) {
 		land(f, NULL);
 		return r;
@@ -266,9 +284,10 @@ static void remember_key(struct jsl_gateway *g, const struct run *run,
 static int serve_by_flight(struct jsl_gateway *g, const struct run *run)
 {
 	struct jsl_flight *f = find(g, run);
+	bool joins = f != NULL;
 	int r = 0;
 
-	if (f != NULL)
+	if (joins)
 		g->joined++;
 	else
 		r = start(g, run, &f);
@@ -282,6 +301,8 @@ static int serve_by_flight(struct jsl_gateway *g, const struct run *run)
 	run->x->flight = f;
 	jsl_list_push_back(&f->waiters, &run->x->in_flight);
 	jsl_http_drop_body(run->x->req);
+	if (run->x->events.wanted && f->call != NULL)
+		jsl_run_events_watch(run->x, f->job, joins);
 	return 0;
 }
 

@@ -15,8 +15,8 @@
  *  4. A new job runs.
  *
  * Steps 2 and 3 are an option, and Cache-Control: no-cache skips them. When the last
- *client of a job leaves, the job is cancelled. Clients with different API keys share no
- *answers and no jobs.
+ * client of a job leaves, the job is cancelled. Clients with different API keys share no
+ * answers and no jobs. A client may take the answer as events (run_events.h).
  */
 
 #include "app/gateway/answer.h"
@@ -28,9 +28,12 @@ struct jsl_run_kind {
 	bool shared;	  /* identical requests share a job and the cache */
 	/* An administrator's job goes straight to the work queue. That way needs no
 	 * journal, and joins identical jobs of several gateways. Every other job is a
-	 * CALL to the store, which applies functions, quotas and shares. */
+	 * CALL to the store, which applies functions, quotas and shares, and has live
+	 * output. */
 	bool direct;
 	bool compile_only;
+	bool lenient; /* the result stays as the worker made it: see jsl_results_judge()
+		       */
 	/* Returns the answer (given), or NULL without memory. @context is that of
 	 * jsl_run(). */
 	struct jsl_answer *(*render)(struct jsl_gateway *g, const struct jsl_outcome *o,

@@ -125,3 +125,11 @@ bool jsl_http_wants_events(const struct jsl_http_req *req)
 	return !req->head.is_head &&
 	       jsl_http_choose_type(req, types, JSL_COUNT(types)) == 1;
 }
+
+bool jsl_http_wants_events_over_text(const struct jsl_http_req *req)
+{
+	static const char *const types[] = {JSL_HTTP_TEXT, JSL_HTTP_JSON,
+					    JSL_HTTP_EVENTS};
+
+	return jsl_http_choose_type(req, types, JSL_COUNT(types)) == 2;
+}

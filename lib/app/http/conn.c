@@ -518,5 +518,5 @@ void jsl_http__conn_free(struct jsl_http__conn *c)
 bool jsl_http__conn_is_busy(const struct jsl_http__conn *c)
 {
 	return c->phase >= JSL_HTTP__READING_BODY && c->phase <= JSL_HTTP__WRITING &&
-	       !c->req.streams;
+	       (!c->req.streams || c->req.awaited);
 }

@@ -251,6 +251,9 @@ bool jsl_http_wants_json(const struct jsl_http_req *req);
 /** True if it prefers text/event-stream to JSON, and the method is not HEAD. */
 bool jsl_http_wants_events(const struct jsl_http_req *req);
 
+/** The same on a route whose default is plain text: it must prefer events to both. */
+bool jsl_http_wants_events_over_text(const struct jsl_http_req *req);
+
 /** True while clients have yet to take more than JSL_HTTP_UNSENT_MAX bytes of answers. */
 bool jsl_http_is_congested(const struct jsl_http *h);
 
@@ -300,6 +303,9 @@ void jsl_http_reply_stream(struct jsl_http_req *req, int code, const char *type,
 /** Begin a stream with the status 200 and an unknown length. */
 void jsl_http_stream_begin(struct jsl_http_req *req, const char *type,
 			   void (*taken)(void *arg));
+
+/** Let a drain wait for the stream of @req, which ends by itself. Call this first. */
+void jsl_http_stream_await(struct jsl_http_req *req);
 
 /** Send the content of @buf, which must have some and is empty afterwards. */
 void jsl_http_stream_send(struct jsl_http_req *req, struct evbuffer *buf);

@@ -101,6 +101,7 @@ struct jsl_http_req {
 	bool keep_alive;     /* another request may follow */
 	bool ends_early;     /* the server closes although the client may send more */
 	bool streams;	     /* the answer is a stream, and has begun */
+	bool awaited;	     /* a drain waits for that stream */
 	bool chunked;	     /* its end is the last chunk */
 	bool ends_by_close;  /* its end is that of the connection (HTTP/1.0) */
 	uint64_t unstreamed; /* bytes that it may still get */

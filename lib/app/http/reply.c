@@ -309,6 +309,11 @@ void jsl_http_stream_begin(struct jsl_http_req *req, const char *type,
 	jsl_http_reply_stream(req, 200, type, JSL_HTTP_UNKNOWN_LEN, taken);
 }
 
+void jsl_http_stream_await(struct jsl_http_req *req)
+{
+	req->awaited = true;
+}
+
 void jsl_http_stream_send(struct jsl_http_req *req, struct evbuffer *buf)
 {
 	struct evbuffer *out = req->conn->out;

@@ -200,6 +200,8 @@ static void output(void *arg, struct jsl_queue_id run, Store__Output *to)
 	to->output.len = o->output.len;
 	to->error_output.data = (uint8_t *)o->error_output.data;
 	to->error_output.len = o->error_output.len;
+	to->turns = (uint32_t *)o->turns;
+	to->n_turns = o->n_turns;
 }
 
 static bool use_format(void *arg, uint32_t format)

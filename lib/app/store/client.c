@@ -234,6 +234,7 @@ static bool is_complete(const Store__RpcRequest *request, const Store__RpcReply 
 	case JSL_STORE_RPC(JOB):
 	case JSL_STORE_RPC(CANCEL):
 	case JSL_STORE_RPC(WATCH):
+	case JSL_STORE_RPC(WATCH_CALL):
 	case JSL_STORE_RPC(CALL): return reply->n_jobs == 1;
 	case JSL_STORE_RPC(PUT_FUNCTION):
 	case JSL_STORE_RPC(FUNCTIONS):

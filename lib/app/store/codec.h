@@ -14,6 +14,7 @@
 #include <jsl/queue.h>
 
 #include "app/store/id.h"
+#include "base/turns.h"
 #include "store.pb-c.h"
 
 /* The formats of commands and snapshots (S17). A new state has the first one. */
@@ -83,5 +84,16 @@ static inline ProtobufCBinaryData jsl_store_bytes(const struct jsl_blob *blob)
 }
 
 bool jsl_store_same(ProtobufCBinaryData a, ProtobufCBinaryData b);
+
+/** A reader at the start of the bytes of @o. */
+static inline struct jsl_turns jsl_store_turns(const Store__Output *o)
+{
+	return (struct jsl_turns){
+		.outputs = {{o->output.data, o->output.len},
+			    {o->error_output.data, o->error_output.len}},
+		.turns = o->turns,
+		.n_turns = o->n_turns,
+	};
+}
 
 #endif

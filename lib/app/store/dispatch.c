@@ -22,6 +22,7 @@ static const struct kind {
 	[JSL_STORE_RPC(CANCEL)] = {jsl_store__serve_job, ID, false},
 	[JSL_STORE_RPC(DELETE)] = {jsl_store__serve_job, ID, false},
 	[JSL_STORE_RPC(WATCH)] = {jsl_store__serve_job, ID | CURSOR, false},
+	[JSL_STORE_RPC(WATCH_CALL)] = {jsl_store__serve_call, ID | CURSOR, false},
 	[JSL_STORE_RPC(LIST)] = {jsl_store__serve_list, 0, false},
 	[JSL_STORE_RPC(PUT_FUNCTION)] = {jsl_store__serve_catalog, ID | NAME, false},
 	[JSL_STORE_RPC(FUNCTIONS)] = {jsl_store__serve_catalog, 0, false},

@@ -8,7 +8,7 @@
 #include "app/store/store_int.h"
 #include "app/store/views.h"
 
-/* Bytes of each stream that one Read asks for. */
+/* Bytes of output that one Read asks for. */
 #define WATCH_MAX  (64u << 10)
 #define CANCEL_MAX (6u << 20)
 
@@ -16,17 +16,43 @@
 
 /* ---- at the worker ---- */
 
-static ProtobufCBinaryData piece(ProtobufCBinaryData all, uint64_t from, uint64_t max)
+/* The turns of a result, and those for the rest of both outputs. */
+#define TURNS_MAX (JSL_RESULT_TURNS_MAX + 2 * JSL_STREAMS)
+
+/* Reduces all output @o to the bytes that @read asks for. They get the new @turns. */
+static void select_bytes(Store__Output *o, const Store__Read *read,
+			 uint32_t turns[TURNS_MAX])
 {
-	if (from >= all.len)
-		return (ProtobufCBinaryData){0};
-	return (ProtobufCBinaryData){jsl_min(all.len - from, max), all.data + from};
+	ProtobufCBinaryData *selected[] = {&o->output, &o->error_output};
+	struct jsl_turns all = jsl_store_turns(o);
+	uint64_t room = read->max;
+	enum jsl_stream stream;
+	struct jsl_bytes turn;
+	size_t last = 0;
+
+	all.read[JSL_STDOUT] = read->output;
+	all.read[JSL_STDERR] = read->error_output;
+	o->output.len = o->error_output.len = turns[0] = 0;
+	while (room > 0 && jsl_turns_next(&all, &stream, &turn)) {
+		size_t len = jsl_min(turn.len, room);
+
+		if (last % JSL_STREAMS != stream)
+			turns[++last] = 0;
+		if (selected[stream]->len == 0)
+			selected[stream]->data = (uint8_t *)turn.data;
+		selected[stream]->len += len;
+		turns[last] += (uint32_t)len;
+		room -= len;
+	}
+	o->turns = turns;
+	o->n_turns = last; /* the last turn is the rest */
 }
 
 void jsl_store__serve_read(struct jsl_store *s, const Store__Read *read)
 {
 	Store__Message m = STORE__MESSAGE__INIT;
 	Store__Output o = STORE__OUTPUT__INIT;
+	uint32_t turns[TURNS_MAX];
 	struct jsl_queue_id id;
 
 	if (read->run.len != sizeof(id))
@@ -35,8 +61,7 @@ void jsl_store__serve_read(struct jsl_store *s, const Store__Read *read)
 	s->opts.io->output(s->opts.arg, id, &o);
 	o.run = read->run;
 	o.number = read->number;
-	o.output = piece(o.output, read->output, read->max);
-	o.error_output = piece(o.error_output, read->error_output, read->max);
+	select_bytes(&o, read, turns);
 	m.output = &o;
 	jsl_store__send_to_leader(s, &m);
 }
@@ -83,19 +108,28 @@ static struct jsl_store_run *only_run(const struct jsl_store *s,
 	return jsl_store__run(s, jsl_store_run_id(t->job->id.data, 0));
 }
 
+static void reply_to_watch(struct jsl_store *s, struct jsl_store_waiter *w,
+			   const struct jsl_store_task *t, Store__Output *news)
+{
+	if (jsl_store__is_call(t))
+		jsl_store__reply_call(s, w, t->job, NULL, news);
+	else
+		jsl_store__reply_job(s, w, t->stored, w->rpc->cursor, news);
+}
+
 void jsl_store__watch(struct jsl_store *s, struct jsl_store_waiter *w,
 		      struct jsl_store_task *t)
 {
 	const Store__Cursor *at = w->rpc->cursor;
-	bool state_has_news =
-		t->job->started != at->started || t->stored->n_ended > at->cases;
+	bool state_has_news = t->job->started != at->started ||
+			      (t->job->with_cases && t->stored->n_ended > at->cases);
 	bool reads = !state_has_news &&
 		     send_read(s, only_run(s, t), w->read_number, at, WATCH_MAX);
 
 	if (reads || (!state_has_news && w->rpc->wait))
 		jsl_store__park(w, &t->waiters);
 	else
-		jsl_store__reply_job(s, w, t->stored, at, NULL);
+		reply_to_watch(s, w, t, NULL);
 }
 
 void jsl_store__cancel(struct jsl_store *s, struct jsl_store_task *t)
@@ -131,6 +165,8 @@ static void end_cancelled(struct jsl_store *s, struct jsl_store_run *run,
 	result.output = (struct jsl_bytes){o->output.data, o->output.len};
 	result.error_output =
 		(struct jsl_bytes){o->error_output.data, o->error_output.len};
+	result.turns = o->turns;
+	result.n_turns = o->n_turns;
 	jsl_store__end_run(s, run, result);
 }
 
@@ -146,11 +182,10 @@ static void pass_on(struct jsl_store *s, const struct jsl_store_run *run,
 		struct jsl_store_waiter *w =
 			jsl_container_of(it, struct jsl_store_waiter, place);
 
-		if (w->read_number != o->number || w->rpc->kind != JSL_STORE_RPC(WATCH))
+		if (w->read_number != o->number || w->rpc->cursor == NULL)
 			continue;
 		if (has_news || !w->rpc->wait)
-			jsl_store__reply_job(s, w, t->stored, w->rpc->cursor,
-					     has_news ? o : NULL);
+			reply_to_watch(s, w, t, has_news ? o : NULL);
 		return;
 	}
 }

@@ -25,7 +25,7 @@ enum {
 	JSL_STORE_READS_RESERVED
 };
 
-/** Serves the WATCH of @w for the job of @t. */
+/** Serves the WATCH or WATCH_CALL of @w for @t. */
 void jsl_store__watch(struct jsl_store *s, struct jsl_store_waiter *w,
 		      struct jsl_store_task *t);
 void jsl_store__cancel(struct jsl_store *s, struct jsl_store_task *t);

@@ -88,7 +88,7 @@ static struct jsl_bytes bytes_of(ProtobufCBinaryData b)
 }
 
 int jsl_plan_payload(const struct jsl_plan *p, const Store__Case *c,
-		     const Store__Limits *limits, bool compile_only,
+		     const Store__Limits *limits, enum jsl_plan_mode mode,
 		     struct jsl_blob **ret_payload)
 {
 	const Store__Request *r = &p->request;
@@ -104,7 +104,8 @@ int jsl_plan_payload(const struct jsl_plan *p, const Store__Case *c,
 		.stack_mb = limits->stack_mb,
 		.main = r->main,
 		.files = files,
-		.compile_only = compile_only,
+		.compile_only = mode == JSL_PLAN_COMPILE_ONLY,
+		.cut_error_output = mode == JSL_PLAN_CUT_ERRORS,
 	};
 
 	if (r->sources == NULL || !jsl_plan_is_bounded(p))

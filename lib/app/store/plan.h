@@ -29,9 +29,15 @@ Store__Limits jsl_plan_limits(const struct jsl_plan *p, const Store__Limits *cei
 /** Case @index, or NULL if the plan has no such case. */
 const Store__Case *jsl_plan_case(const struct jsl_plan *p, size_t index);
 
+enum jsl_plan_mode {
+	JSL_PLAN_COMPILE_ONLY,
+	JSL_PLAN_LIMIT_ERRORS, /* stderr counts for output_kb */
+	JSL_PLAN_CUT_ERRORS    /* see jsl_spec.cut_error_output */
+};
+
 /** Encodes the spec for @c, which may be NULL. Returns what jsl_spec_encode() does. */
 int jsl_plan_payload(const struct jsl_plan *p, const Store__Case *c,
-		     const Store__Limits *limits, bool compile_only,
+		     const Store__Limits *limits, enum jsl_plan_mode mode,
 		     struct jsl_blob **ret_payload);
 
 #endif

@@ -10,6 +10,7 @@
 
 #define MESSAGE_MIN 256 /* bytes of a message that always stay */
 #define FLAG_BYTES  8	/* the flag `truncated` may add this much */
+#define TURN_BYTES  16	/* of room for each turn that stays; a turn takes 5 at most */
 
 static const char *message_of(uint32_t status)
 {
@@ -38,6 +39,25 @@ struct jsl_result jsl_results_from_status(uint32_t status)
 struct jsl_blob *jsl_results_encode_status(uint32_t status)
 {
 	return jsl_results_fit(jsl_results_from_status(status), SIZE_MAX);
+}
+
+uint32_t jsl_results_judge(uint32_t status, struct jsl_result *r,
+			   char text[JSL_RESULTS_MESSAGE_MAX])
+{
+	if (status == JSL_STATUS_OK && r->run_threw) {
+		status = r->status = JSL_STATUS_EXCEPTION;
+		r->message = "Uncaught exception";
+	}
+	if (status != JSL_STATUS_OK && r->thread_exception != NULL &&
+	    r->thread_exception[0] != '\0') {
+		snprintf(text, JSL_RESULTS_MESSAGE_MAX, "%s\n%s", r->message,
+			 r->thread_exception);
+		r->message = text;
+	}
+	/* Voters of 0.2 lack these facts, and must compute the same summary. */
+	r->run_threw = 0;
+	r->thread_exception = NULL;
+	return status;
 }
 
 size_t jsl_results_cut(struct jsl_result *r, size_t max)
@@ -70,6 +90,7 @@ struct jsl_blob *jsl_results_fit(struct jsl_result r, size_t max)
 	struct jsl_blob *blob = NULL;
 	char message[MESSAGE_MIN];
 
+	r.n_turns = jsl_min(r.n_turns, jsl_min(max / TURN_BYTES, JSL_RESULT_TURNS_MAX));
 	excess = encode(&blob, &r, max);
 	if (excess > 0 &&
 	    excess + FLAG_BYTES > outputs) { /* the texts alone are too long */
@@ -85,7 +106,7 @@ struct jsl_blob *jsl_results_fit(struct jsl_result r, size_t max)
 	(void)jsl_results_cut(
 		&r, outputs > excess + FLAG_BYTES ? outputs - excess - FLAG_BYTES : 0);
 	if (encode(&blob, &r, max) > 0) {
-		r.n_isolation = r.n_denied = 0;
+		r.n_isolation = r.n_denied = r.n_turns = 0;
 		(void)encode(&blob, &r, max);
 	}
 	return blob;
@@ -125,6 +146,7 @@ struct jsl_blob *jsl_results_summary(const Store__Job *job,
 	sum = first != NULL ? *first : jsl_results_from_status(JSL_STATUS_INTERNAL);
 	sum.returned.len = sum.output.len = sum.error_output.len = sum.n_diagnostics = 0;
 	sum.has_returned = false;
+	sum.n_turns = 0;
 	for (size_t i = 1; ok && i < job->n_runs; i++) {
 		n_ok += job->runs[i]->status == JSL_STATUS_OK;
 		ok = add_case(&sum, results[i]);

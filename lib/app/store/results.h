@@ -9,6 +9,8 @@
 
 #include "app/store/codec.h"
 
+#define JSL_RESULTS_MESSAGE_MAX 1024
+
 static inline bool jsl_results_is_compile_failure(uint32_t status)
 {
 	return status == JSL_STATUS_COMPILE_ERROR || status == JSL_STATUS_COMPILE_LIMIT;
@@ -17,6 +19,14 @@ static inline bool jsl_results_is_compile_failure(uint32_t status)
 /** The result of a run that the leader ends with @status, in place of its worker. */
 struct jsl_result jsl_results_from_status(uint32_t status);
 struct jsl_blob *jsl_results_encode_status(uint32_t status);
+
+/**
+ * Applies the rules of every route except /compileandrun to @r, whose run has @status.
+ * Returns the new status: a void run() that threw has failed. The message of a failure
+ * names the exception of another thread; that message is then in @text.
+ */
+uint32_t jsl_results_judge(uint32_t status, struct jsl_result *r,
+			   char text[JSL_RESULTS_MESSAGE_MAX]);
 
 /** Cuts the outputs of @r to @max bytes together. Returns their new length. */
 size_t jsl_results_cut(struct jsl_result *r, size_t max);

@@ -233,6 +233,8 @@ static struct jsl_blob *fit(struct jsl_store *s, struct jsl_store_task *t,
 
 	if (is_case && t->job->limits->output_kb != 0)
 		limit = jsl_min(limit, (uint64_t)t->job->limits->output_kb << 10);
+	if (is_case)
+		result.n_turns = 0; /* a case has no events that could show them */
 	if (as_expected)
 		limit /= 2;
 	limit = limit > t->output_bytes ? limit - t->output_bytes : 0;
@@ -255,7 +257,7 @@ static bool is_as_expected(const struct jsl_plan *plan, uint32_t index,
 {
 	const Store__Case *c = jsl_plan_case(plan, index);
 
-	if (r->status != JSL_STATUS_OK || c == NULL || !c->has_expected)
+	if (r->status != JSL_STATUS_OK || r->run_threw || c == NULL || !c->has_expected)
 		return false;
 	*ret_line = jsl_compare(plan->request.compare, plan->request.tolerance,
 				r->has_returned ? r->returned : r->output,
@@ -280,7 +282,7 @@ static void append_end(struct jsl_store *s, const struct jsl_store_run *run,
 	uint32_t status = result.status;
 	size_t wrong_line = 0;
 	bool as_expected = is_as_expected(plan, run->index, &result, &wrong_line);
-	char message[80];
+	char message[80], judged[JSL_RESULTS_MESSAGE_MAX];
 
 	if (wrong_line != 0) {
 		snprintf(message, sizeof(message),
@@ -288,6 +290,7 @@ static void append_end(struct jsl_store *s, const struct jsl_store_run *run,
 		result.message = message;
 		status = JSL_STORE_WRONG_ANSWER;
 	}
+	status = jsl_results_judge(status, &result, judged);
 	c.kind = STORE__COMMAND__KIND__END;
 	if (skips_later_cases(plan, status))
 		JSL_STORE_SET(&c, rest, JSL_STORE_SKIPPED);
@@ -325,7 +328,7 @@ static void submit(struct jsl_store *s, struct jsl_store_run *run, bool may_have
 
 	if (payload == NULL && plan_of(s, t, &plan))
 		(void)jsl_plan_payload(&plan, jsl_plan_case(&plan, run->index), limits,
-				       false, &payload);
+				       JSL_PLAN_CUT_ERRORS, &payload);
 	if (payload == NULL) {
 		jsl_store__end_run(s, run, jsl_results_from_status(JSL_STATUS_INTERNAL));
 		return;
@@ -373,7 +376,7 @@ static void take_report(struct jsl_store *s, struct jsl_store_run *run)
 	if (jsl_store__is_call(run->task) && !jsl_store__start_is_applied(run)) {
 		*job->runs[0]->start = start_of(run);
 		job->runs[0]->queued_ms = jsl_store__now(s) - job->ready_at;
-		job->started = s->time.wall_ms;
+		job->started = jsl_max(s->time.wall_ms, job->started + 1); /* S11 */
 	}
 	started.kind = STORE__COMMAND__KIND__STARTED;
 	if (run->last.kind != JSL_QUEUE_STARTED)

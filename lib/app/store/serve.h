@@ -37,6 +37,8 @@ void jsl_store__drop_waiters(struct jsl_store *s, struct jsl_store_node *of);
 
 /** SUBMIT and CALL. */
 void jsl_store__serve_new(struct jsl_store *s, struct jsl_store_waiter *w);
+/** WATCH_CALL. */
+void jsl_store__serve_call(struct jsl_store *s, struct jsl_store_waiter *w);
 /** The RPCs about one stored job. */
 void jsl_store__serve_job(struct jsl_store *s, struct jsl_store_waiter *w);
 

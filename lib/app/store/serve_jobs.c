@@ -84,7 +84,15 @@ static void submit(struct jsl_store *s, struct jsl_store_waiter *w, struct draft
 	jsl_store__account_add_task(a);
 	jsl_store__append(s, &c, &context);
 	if (!JSL_RULE(S1_COMMIT))
-		jsl_store__reply_call(s, w, &d->job, NULL);
+		jsl_store__reply_call(s, w, &d->job, NULL, NULL);
+}
+
+/* A call without a function is of /compileandrun or Piston, which promise the limit. */
+static enum jsl_plan_mode mode_of(const struct jsl_store_waiter *w, const struct draft *d)
+{
+	if (w->rpc->compile_only)
+		return JSL_PLAN_COMPILE_ONLY;
+	return d->function != NULL ? JSL_PLAN_CUT_ERRORS : JSL_PLAN_LIMIT_ERRORS;
 }
 
 static void call(struct jsl_store *s, struct jsl_store_waiter *w, struct draft *d)
@@ -99,7 +107,7 @@ static void call(struct jsl_store *s, struct jsl_store_waiter *w, struct draft *
 				  "too many calls wait for a slot");
 		return;
 	}
-	r = jsl_plan_payload(&d->plan, NULL, &d->limits, w->rpc->compile_only, &payload);
+	r = jsl_plan_payload(&d->plan, NULL, &d->limits, mode_of(w, d), &payload);
 	if (r < 0) {
 		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
 				  "no worker can take this program");
@@ -176,7 +184,7 @@ void jsl_store__serve_new(struct jsl_store *s, struct jsl_store_waiter *w)
 	d.job.has_idempotency = rpc->has_idempotency && JSL_RULE(S1_REPEAT);
 	d.job.idempotency = rpc->idempotency;
 	if (w->call != NULL && w->call->result != NULL)
-		jsl_store__reply_call(s, w, w->call->job, w->call->result);
+		jsl_store__reply_call(s, w, w->call->job, w->call->result, NULL);
 	else if (w->call != NULL)
 		jsl_store__park(w, &w->call->waiters);
 	else if (jsl_state_is_repeat(&s->state, &d.job, rpc->request, &repeat))
@@ -188,6 +196,18 @@ void jsl_store__serve_new(struct jsl_store *s, struct jsl_store_waiter *w)
 		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST, "a job has this id");
 	else
 		begin(s, w, &d);
+}
+
+void jsl_store__serve_call(struct jsl_store *s, struct jsl_store_waiter *w)
+{
+	struct jsl_store_task *t = jsl_store__task(s, w->rpc->id.data);
+
+	if (t == NULL || !jsl_store__is_call(t) || t->result != NULL ||
+	    t->job->owner != w->caller->key->number)
+		jsl_store__refuse(s, w, STORE__CODE__NOT_FOUND,
+				  "there is no such call; it may have ended");
+	else
+		jsl_store__watch(s, w, t);
 }
 
 /* ---- a stored job ---- */

@@ -52,13 +52,14 @@ static void reply_with(struct jsl_store *s, struct jsl_store_waiter *w,
 }
 
 void jsl_store__reply_call(struct jsl_store *s, struct jsl_store_waiter *w,
-			   const Store__Job *job, const struct jsl_blob *result)
+			   const Store__Job *job, const struct jsl_blob *result,
+			   Store__Output *output)
 {
 	struct view v;
 
 	summarize(s, &v, job);
 	JSL_STORE_SET(&v.whole, result, jsl_store_bytes(result));
-	reply_with(s, w, &v.view, NULL);
+	reply_with(s, w, &v.view, output);
 }
 
 static int by_order(const void *a, const void *b)

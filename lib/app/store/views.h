@@ -23,9 +23,10 @@ void jsl_store__serve_list(struct jsl_store *s, struct jsl_store_waiter *w);
 void jsl_store__reply_job(struct jsl_store *s, struct jsl_store_waiter *w,
 			  const struct jsl_state_job *stored, const Store__Cursor *after,
 			  Store__Output *output);
-/** Replies with a job that is not stored, and with its @result. */
+/** Replies with a job that is not stored. @result and @output may be NULL. */
 void jsl_store__reply_call(struct jsl_store *s, struct jsl_store_waiter *w,
-			   const Store__Job *job, const struct jsl_blob *result);
+			   const Store__Job *job, const struct jsl_blob *result,
+			   Store__Output *output);
 
 /** Reports the ended @job to the gateway @preferred, or else to another one (S21). */
 void jsl_store__report_end(struct jsl_store *s, const Store__Job *job,

@@ -90,7 +90,8 @@ class Client:
     def events(self, method: str, path: str, body: Any = None,
                last: str = "") -> Iterator[tuple[str, str, Any]]:
         """Yields the name, the id and the data of each event."""
-        headers = {"Accept": "text/event-stream", "Last-Event-ID": last}
+        headers = {"Accept": "text/event-stream", "Last-Event-ID": last, "Content-Type": JSON}
+        schemas = {"job": "JobSummary", "end": "Result" if path == "/compileandrun" else "Job"}
         event = {}
         with self.open(method, path, body, headers) as response:
             assert response.status == 200, response.read()
@@ -99,5 +100,5 @@ class Client:
                 event[field] = value
                 if field == "data":
                     name, data = event.pop("event"), json.loads(value)
-                    self.check(data, {"job": "JobSummary", "end": "Job"}.get(name, {}))
-                    yield name, event.pop("id"), data
+                    self.check(data, schemas.get(name, {}))
+                    yield name, event.pop("id", ""), data

@@ -147,6 +147,103 @@ class Jobs(unittest.TestCase):
                 self.assertRegex(problem["detail"], detail)
 
 
+class Results(unittest.TestCase):
+    """One program, so that it is compiled once. Its input has one letter for each step."""
+    SOURCE = """public class Steps { public void run() throws Exception {
+        for (byte step : System.in.readAllBytes()) switch (step) {
+            case 'o' -> System.out.print("out ");
+            case 'e' -> System.err.print("err ");
+            case 'b' -> System.out.write(new byte[] {(byte)0xff, '\\n'});
+            case 'E' -> System.err.print("debug\\n".repeat(50000));
+            case 'O' -> System.out.print("x".repeat(2000));
+            case '.' -> Thread.sleep(150);
+            case 'w' -> Thread.sleep(600000);
+            case '!' -> throw new IllegalStateException("boom");
+            case 't' -> {
+                Thread t = new Thread(null, () -> { throw new Error("a\\nb"); }, "solver");
+                t.start();
+                t.join();
+            }
+        } } }"""
+    SMALL = {"output_kb": 1}
+
+    def body(self, steps, **fields):
+        return {"source": self.SOURCE, "stdin": steps, **fields}
+
+    def cases(self, cases, **fields):
+        cases = [{"stdin": steps, "expected": expected} for steps, expected in cases]
+        return api.expect(200, "POST", "/jobs", self.body("", cases=cases, **fields),
+                          Prefer="wait=600")["cases"]
+
+    def run_events(self, steps):
+        for name, _, data in api.events("POST", "/compileandrun", self.body(steps)):
+            if name in ("stdout", "stderr"):
+                data = data["text"].encode() if "text" in data else base64.b64decode(data["base64"])
+            yield name, data
+
+    def test_void_run_that_throws_fails_except_at_compileandrun(self):
+        case, = self.cases([("o!", "out")])
+        self.assertEqual((case["status"], case["message"]), ("exception", "Uncaught exception"))
+        self.assertIn("IllegalStateException: boom", case["stderr"])
+        api.expect(201, "PUT", "/functions/steps", self.body("", limits=self.SMALL))
+        job = api.expect(502, "POST", "/functions/steps", "!")["job"]
+        self.assertEqual(job["status"], "exception")
+        self.assertEqual(api.expect(200, "POST", "/functions/steps", "Eo"), b"out ")
+        api.expect(204, "DELETE", "/functions/steps")
+        piston = {"language": "java", "version": "*", "files": [{"content": self.SOURCE}]}
+        run = api.expect(200, "POST", "/api/v2/execute", {**piston, "stdin": "!"})["run"]
+        self.assertEqual((run["code"], run["status"]), (1, "RE"))
+        self.assertEqual(run["stderr"].count("boom"), 1)
+        for headers in {}, {"Authorization": new_key("void")}:
+            text = api.expect(200, "POST", "/compileandrun", self.body("!"), Content_Type=JSON,
+                              Accept="*/*", **headers)
+            self.assertRegex(text, rb"^System.err:\n\[java.lang.IllegalStateException: boom")
+            result = api.expect(400, "POST", "/compileandrun", self.body("E", limits=self.SMALL),
+                                Content_Type=JSON, Accept=JSON, **headers)
+            self.assertEqual(result["status"], "output_limit")
+        api.expect(204, "DELETE", "/keys/void")
+
+    def test_stderr_is_cut_and_only_stdout_has_a_limit(self):
+        right, failed, long = self.cases([("Eo", "out"), ("E!", ""), ("O", "")], limits=self.SMALL)
+        self.assertEqual((right["status"], right["truncated"]), ("ok", True))
+        self.assertRegex(failed["message"], "(?s)^Uncaught exception\nstderr was cut.*boom")
+        self.assertEqual(long["status"], "output_limit")
+
+    def test_wrong_answer_names_the_crash_of_a_thread(self):
+        wrong, right = self.cases([("t", "out"), ("to", "out")])
+        self.assertEqual((wrong["status"], wrong["message"].splitlines()[1:]),
+                         ("wrong_answer", ['Exception in thread "solver" java.lang.Error: a b']))
+        self.assertEqual((right["status"], right["message"]), ("ok", ""))
+
+    def test_run_sends_exact_bytes_while_it_runs(self):
+        events = self.run_events("ebw")
+        self.assertEqual({next(events), next(events)}, {("stderr", b"err "), ("stdout", b"\xff\n")})
+        self.assertEqual(api.expect(200, "GET", "/about")["queue"]["running"], 1)
+        events.close()
+        for _ in range(10000):  # the program ends with its client
+            if api.expect(200, "GET", "/about")["queue"]["running"] == 0:
+                return
+        self.fail("the program goes on")
+
+    def test_stored_output_keeps_its_order(self):
+        """The pauses only make it likely that the worker sees several turns."""
+        first, cached = (list(self.run_events("o.e.o.!")) for _ in range(2))
+        self.assertEqual([end[-1][1]["cached"] for end in (first, cached)], [False, True])
+        live = list(api.events("POST", "/jobs", self.body("o.e.o.!")))
+        stored = list(api.events("GET", "/jobs/" + live[-1][2]["id"]))
+        for pair in (first, cached), (live, stored):
+            orders = [[event[0] for event in events if event[0].startswith("std")
+                       for _ in event[-1]] for events in pair]
+            self.assertEqual(*orders)
+            self.assertEqual((orders[0][0], orders[0][-1]), ("stdout", "stderr"))
+
+    def test_refusal_is_no_stream_and_a_compile_error_is_one(self):
+        self.assertIn(b"source", api.expect(400, "POST", "/compileandrun", {}, Content_Type=JSON,
+                                            Accept="text/event-stream"))
+        (name, _, end), = api.events("POST", "/compileandrun", {"source": "class A {"})
+        self.assertEqual((name, end["status"]), ("end", "compile_error"))
+
+
 class Functions(unittest.TestCase):
     def test_versions_and_failures(self) -> None:
         path = "/functions/f"

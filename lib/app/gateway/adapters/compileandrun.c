@@ -19,6 +19,7 @@ static const struct jsl_run_kind program = {
 	.name = "program",
 	.shared = true,
 	.direct = true,
+	.lenient = true,
 	.render = jsl_render_program,
 };
 
@@ -45,6 +46,7 @@ void jsl_api_compile_and_run(struct jsl_exchange *x, struct jsl_reader *r)
 		return;
 	}
 	normalize(&request);
+	x->events.wanted = x->events.of_run = jsl_http_wants_events_over_text(x->req);
 	error = jsl_run(x, r, &program, &request, r->warning);
 	/* This route has words of its own for two refusals. */
 	if (error == -E2BIG || error == -ENOBUFS)

@@ -63,8 +63,9 @@ function showEnd(job) {
 		status === "ok" ? "Done" : words(status),
 		!compileError && firstLine(message),
 		timing.run_ms && `ran ${duration(timing.run_ms)}`,
+		timing.cpu_ms && `CPU ${duration(timing.cpu_ms)}`,
 		!compileError && timing.compile_ms && `compiled in ${duration(timing.compile_ms)}`,
-		job.memory_bytes && megabytes(job.memory_bytes),
+		job.memory_bytes && `JVM ${megabytes(job.memory_bytes)}`,
 		job.truncated && "the stored output is cut",
 		compileError && jumpButton(compileError),
 	);
