@@ -34,6 +34,7 @@ static int run(const struct client_line *line)
 	    client_token_read(token_file, &token) != 0)
 		return CLIENT_EXIT_USAGE;
 	c.token = token;
+	c.token_file = token != NULL ? token_file : NULL;
 	return client_command(&c, line);
 }
 
@@ -44,9 +45,10 @@ int main(int argc, char **argv)
 	json_set_alloc_funcs(client_alloc, free);
 	if (client_line_parse(&line, argc, argv) != 0)
 		return CLIENT_EXIT_USAGE;
-	if (client_option(&line, "help") != NULL)
+	if (client_option(&line, "help") != NULL || client_command_is(&line, "help"))
 		return client_help(&line);
-	if (client_option(&line, "version") != NULL)
+	if (client_option(&line, "version") != NULL ||
+	    client_command_is(&line, "version"))
 		return puts("jsl-client " PACKAGE_VERSION) < 0 || fflush(stdout) != 0;
 	return run(&line);
 }

@@ -42,7 +42,7 @@ _jsl_client_options() {
 	local own=
 
 	case $command in
-	run) own=$run ;;
+	run) own="$run --cache" ;;
 	submit) own="$job --cases --follow" ;;
 	test) own=$job ;;
 	deploy) own="$program --cases" ;;
@@ -81,7 +81,7 @@ _jsl_client() {
 	local commands='run submit test show jobs cancel deploy call functions key keys revoke'
 	local command='' words=0
 
-	commands+=' mcp status health backup logs attack voters lead'
+	commands+=' mcp status health backup logs attack voters lead undeploy help version'
 	_jsl_client_command
 	[[ " ${COMP_WORDS[*]:0:COMP_CWORD} " != *' -- '* ]] || words=args
 	case $command,$words,$cur in
@@ -98,7 +98,7 @@ _jsl_client() {
 	attack,*) mapfile -t COMPREPLY < <(compgen -d -- "$cur") ;;
 	backup,0,*) mapfile -t COMPREPLY < <(compgen -f -- "$cur") ;;
 	voters,0,*) _jsl_words add remove ;;
-	,*) _jsl_words "$commands" ;;
+	help,0,* | ,*) _jsl_words "$commands" ;;
 	esac
 }
 

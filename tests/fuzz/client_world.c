@@ -57,12 +57,6 @@ time_t client_now_s(void)
 	return now += 1000;
 }
 
-int client_reply_complain(const struct client *c, const struct client_reply *reply)
-{
-	client_complain("%s: %ld", c->gateway, reply->status);
-	return CLIENT_EXIT_CLUSTER;
-}
-
 /* ---- in place of run.c ---- */
 
 int mcp_run_start(struct mcp_run *run, const struct client *c, const json_t *body)

@@ -55,7 +55,8 @@ verdict 200 '{"status":"ok","result":null,"stdout":"hi\nthere","stderr":"warn"}'
 client 0 run A.java
 is out 'hi\nthere'
 is err 'warn'
-is request 'POST /compileandrun\nContent-Type: text/x-java-source\nAccept: application/json
+is request 'POST /compileandrun\nContent-Type: text/x-java-source
+Accept: text/event-stream, application/json;q=0.9
 Authorization: none\nclass A {}\n'
 echo 's3cret' >token
 client 0 --token-file token run A.java
@@ -97,7 +98,8 @@ grep -qaz 'typed' request || fail "the input was not sent"
 printf 'piped' | "$client" run A.java >out 2>err
 part '"stdin"' 'piped\n'
 "$client" run A.java <&- >out 2>err
-is request 'POST /compileandrun\nContent-Type: text/x-java-source\nAccept: application/json
+is request 'POST /compileandrun\nContent-Type: text/x-java-source
+Accept: text/event-stream, application/json;q=0.9
 Authorization: none\nclass A {}\n'
 client 0 run A.java --
 has request 'Content-Type: text/x-java-source'
@@ -263,7 +265,7 @@ client 0 --version
 kill $gateway
 wait $gateway || true
 trap 'rm -rf "$tmp"' EXIT
-client 125 run A.java
+client 125 run A.java --retry 1
 has err "$JSL_GATEWAY"
 client 125 -g http://127.0.0.1:1 status
 mkdir logs

@@ -68,6 +68,7 @@ same "run's --jdk" --jdk "$(completed jsl-client run Hello.java --jd)"
 same "arguments" notes.txt "$(completed jsl-client run Hello.java -- n)"
 same "voters" "$(printf '%s\n' add remove)" "$(completed jsl-client voters '')"
 same "attack" src "$(completed jsl-client attack '')"
+same "help" undeploy "$(completed jsl-client help u)"
 same "mcp" mcp "$(completed jsl-client m)"
 same "options of mcp" --queue-wait-ms "$(completed jsl-client mcp --q)"
 [ $rc != 0 ] || echo ok

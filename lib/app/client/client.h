@@ -30,13 +30,14 @@
 
 /** Options for all commands. The strings are borrowed from main(). */
 struct client {
-	const char *gateway; /* URL without a path */
-	const char *token;   /* NULL for none */
-	const char *ca_file; /* trusted authorities; NULL: those of the system */
-	const char *jdk;     /* NULL: the default one */
-	bool raw;	     /* pass control characters to a terminal */
-	bool json;	     /* print answers as JSON */
-	unsigned retry_s;    /* how long a failed request is repeated */
+	const char *gateway;	/* URL without a path */
+	const char *token;	/* NULL for none */
+	const char *token_file; /* where it is from */
+	const char *ca_file;	/* trusted authorities; NULL: those of the system */
+	const char *jdk;	/* NULL: the default one */
+	bool raw;		/* pass control characters to a terminal */
+	bool json;		/* print answers as JSON */
+	unsigned retry_s;	/* how long a failed request is repeated */
 };
 
 struct client_project;
@@ -48,6 +49,7 @@ struct client_reply;
 struct client_out {
 	FILE *file;
 	bool visible;			       /* show control characters */
+	bool marks;			       /* also show marks of direction */
 	unsigned char held[JSL_UTF8_CHAR_MAX]; /* the start of an incomplete character */
 	size_t n_held;
 };
@@ -63,11 +65,17 @@ int client_out_finish(struct client_out *out);
 /** "jsl-client: …" on stderr, one line, control characters shown. */
 __attribute__((format(printf, 1, 2))) void client_complain(const char *fmt, ...);
 
+/** From now on, complain like this when SIGINT ends the program. */
+__attribute__((format(printf, 1, 2))) void client_complain_at_interrupt(const char *fmt,
+									...);
+
 /** The text of the latest client_complain(), valid until the next one. */
 const char *client_last_complaint(void);
 
-/** Write @text to stdout with all its control characters shown, and then @end as it is.
- */
+/** @text for one line of stdout (given), with all its control characters shown. */
+char *client_inline(const char *text);
+
+/** Write @text to stdout in that form, and then @end as it is. */
 void client_print_inline(const char *text, const char *end);
 
 /** Write @value to stdout as one line. */
@@ -120,6 +128,7 @@ enum client_group {
 	CLIENT_QUOTA = 1 << 12,
 	CLIENT_WAIT = 1 << 13,
 	CLIENT_COMPARE = 1 << 14,
+	CLIENT_CACHE = 1 << 15,
 };
 
 /** The command line. The words are borrowed from main(). */
@@ -155,6 +164,9 @@ void client_options_help(unsigned groups);
 /** Print the help of the command, or the general one. Returns the exit code. */
 int client_help(const struct client_line *line);
 
+/** Whether the command of @line is @name. */
+bool client_command_is(const struct client_line *line, const char *name);
+
 /** Run the command. Returns the exit code. */
 int client_command(const struct client *c, const struct client_line *line);
 
@@ -168,6 +180,7 @@ int client_jobs(const struct client *c, const struct client_line *line);
 int client_cancel(const struct client *c, const struct client_line *line);
 int client_deploy(const struct client *c, const struct client_line *line);
 int client_call(const struct client *c, const struct client_line *line);
+int client_undeploy(const struct client *c, const struct client_line *line);
 int client_functions(const struct client *c, const struct client_line *line);
 int client_key(const struct client *c, const struct client_line *line);
 int client_keys(const struct client *c, const struct client_line *line);
@@ -215,6 +228,13 @@ enum jsl_status client_result_status(const json_t *result);
 
 /** The exit code for @result. */
 int client_result_code(const json_t *result);
+
+/**
+ * The string @key of @object, or the exact bytes in @key_base64 if there are any. They
+ * lie in @object or in *@ret_memory (given).
+ */
+struct jsl_bytes client_get_bytes(const json_t *object, const char *key,
+				  const char *key_base64, char **ret_memory);
 
 /** The string @key of @object (borrowed), or @other. */
 const char *client_string(const json_t *object, const char *key, const char *other);

@@ -23,16 +23,16 @@ static const char overview[] =
 	"  run SOURCE... [-- ARG...]         run a program and print its output\n"
 	"  submit SOURCE... [-- ARG...]      store it as a job and print the job's ID\n"
 	"  test SOURCE... -- DIR             run DIR/*.in and compare with DIR/*.out\n"
-	"  show ID                           print the output of a job as it comes\n"
-	"  jobs [-f] | cancel ID...          list jobs, or cancel them\n"
+	"  show ID | jobs | cancel ID...     print a job's output, list or cancel jobs\n"
 	"  deploy NAME SOURCE...             store a program as a function\n"
-	"  call NAME | functions [NAME]      call a function, or list functions\n"
+	"  call | functions | undeploy NAME  call, list or delete functions\n"
 	"  key NAME | keys | revoke NAME     create or change, list, or delete keys\n"
 	"  status | health | logs [-f]       print the nodes, their problems, or the "
 	"log\n"
 	"  voters [...] | lead ID            list or change the voters, or the leader\n"
 	"  backup FILE | mcp | attack [DIR]  save the store, serve agents, test "
 	"sandboxes\n"
+	"  help [COMMAND] | version          describe a command, or print the version\n"
 	"\n";
 
 static const char exit_codes[] =
@@ -85,10 +85,10 @@ static const struct command {
 	unsigned groups; /* of options */
 	const char *form, *wrong, *help;
 } commands[] = {
-	{"run", client_run, 1, ANY, ANY, PROGRAM,
+	{"run", client_run, 1, ANY, ANY, PROGRAM | CLIENT_CACHE,
 	 " SOURCE... [-- ARG...]", "run needs a file, as in: run Hello.java",
-	 "Run a program, print its output and exit as it does. The program gets the\n"
-	 "ARGs, and standard input unless that is a terminal."},
+	 "Run a program, print its output as it comes, and exit as it does. The program\n"
+	 "gets the ARGs, and standard input unless that is a terminal."},
 	{"submit", client_submit, 0, ANY, ANY, JOB | CLIENT_CASES | CLIENT_FOLLOW,
 	 " SOURCE... [-- ARG...]", NULL,
 	 "Store a job and print its ID; with -f, print its output instead. The program\n"
@@ -111,6 +111,9 @@ static const struct command {
 	 " NAME SOURCE... [-- ARG...]",
 	 "deploy needs a name and a file, as in: deploy tax Tax.java",
 	 "Compile a program, store it as the function NAME, and print NAME@VERSION."},
+	{"undeploy", client_undeploy, 1, 1, 0, 0,
+	 " NAME", "undeploy takes the name of one function",
+	 "Delete a function with all its versions."},
 	{"call", client_call, 1, 1, 0, 0,
 	 " NAME[@VERSION]", "call takes one name, as in: echo 100 | jsl-client call tax",
 	 "Call a function, print its output and exit as it does. The function gets\n"
@@ -155,18 +158,34 @@ static const struct command {
 };
 /* clang-format on */
 
-static const struct command *find(const struct client_line *line)
+static const struct command *find(const char *name)
 {
-	for (size_t i = 0; line->n_words > 0 && i < JSL_COUNT(commands); i++)
-		if (strcmp(commands[i].name, line->words[0]) == 0)
+	for (size_t i = 0; i < JSL_COUNT(commands); i++)
+		if (strcmp(commands[i].name, name) == 0)
 			return &commands[i];
 	return NULL;
 }
 
+static int unknown(const char *name)
+{
+	client_complain("unknown command '%s' (see --help)", name);
+	return CLIENT_EXIT_USAGE;
+}
+
+bool client_command_is(const struct client_line *line, const char *name)
+{
+	return line->n_words > 0 && strcmp(line->words[0], name) == 0;
+}
+
 int client_help(const struct client_line *line)
 {
-	const struct command *command = find(line);
+	size_t at = client_command_is(line, "help");
+	const char *name = at < line->n_words ? line->words[at] : "help";
+	const struct command *command = find(name);
 
+	if (at > 0 && command == NULL && strcmp(name, "help") != 0 &&
+	    strcmp(name, "version") != 0)
+		return unknown(name);
 	if (command == NULL) {
 		fputs(overview, stdout);
 		client_options_help(CLIENT_COMMON);
@@ -182,15 +201,14 @@ int client_help(const struct client_line *line)
 
 int client_command(const struct client *c, const struct client_line *line)
 {
-	const struct command *command = find(line);
+	const struct command *command;
 	const char *option;
 
 	if (line->n_words == 0)
 		return usage("a command is missing, as in: run Hello.java");
-	if (command == NULL) {
-		client_complain("unknown command '%s' (see --help)", line->words[0]);
-		return CLIENT_EXIT_USAGE;
-	}
+	command = find(line->words[0]);
+	if (command == NULL)
+		return unknown(line->words[0]);
 	option = client_option_outside(line, command->groups | CLIENT_COMMON);
 	if (option != NULL) {
 		client_complain("%s has no option --%s (see %s --help)", command->name,

@@ -45,7 +45,7 @@ static const struct row {
 	{CLIENT_COMMON, "cacert", BYTES, "FILE",
 	 .help = "for https: trust the authorities in FILE"},
 	{CLIENT_COMMON, "raw", FLAG, .help = "pass control characters to the terminal"},
-	{CLIENT_COMMON, "help", FLAG, .help = "behind a command: its own options"},
+	{CLIENT_COMMON, "help", FLAG, .help = "behind a command: its own options", .letter = 'h'},
 	{CLIENT_COMMON, "version", FLAG, .help = "print the version"},
 	{CLIENT_FOLLOW, "follow", FLAG, .help = "keep printing as more comes", .letter = 'f'},
 	{CLIENT_VERBOSE, "verbose", FLAG, .help = "print the detailed log"},
@@ -68,6 +68,7 @@ static const struct row {
 	{CLIENT_PROGRAM, "main", TEXT, "CLASS", "the class to start", .field = "main"},
 	{CLIENT_PROGRAM, "file", FILES, "FILE",
 	 .help = "put a file or folder into the working directory"},
+	{CLIENT_CACHE, "cache", FLAG, .help = "accept the result of an earlier, identical run"},
 	{CLIENT_CASES, "cases", BYTES, "DIR", .help = "run once for each *.in below DIR"},
 	{CLIENT_COMPARE, "compare", TEXT, "HOW",
 	 "compare outputs by lines (default), words or exact", .field = "compare"},
@@ -100,14 +101,14 @@ static const struct row {
 /* clang-format on */
 
 /*
- * Legacy of 0.1, where getopt_long() accepted these abbreviations. Scripts may use them,
- * although several options now begin like them.
+ * Legacy of 0.1 and 0.2, where getopt_long() accepted these abbreviations. Scripts may
+ * use them, although several options now begin like them.
  */
 static const struct {
 	const char *name, *of;
 } abbreviations[] = {
-	{"c", "cacert"}, {"ca", "cacert"},    {"f", "follow"},	    {"j", "jdk"},
-	{"r", "raw"},	 {"t", "token-file"}, {"to", "token-file"},
+	{"c", "cacert"}, {"ca", "cacert"}, {"cac", "cacert"},	{"f", "follow"},
+	{"j", "jdk"},	 {"r", "raw"},	   {"t", "token-file"}, {"to", "token-file"},
 };
 
 #define N_OPTIONS (JSL_COUNT(rows) + JSL_COUNT(abbreviations))
@@ -250,7 +251,7 @@ int client_line_parse(struct client_line *line, int argc, char **argv)
 
 	list_options(options);
 	line->options = json_object();
-	while ((opt = getopt_long(n, argv, ":g:f", options, NULL)) != -1) {
+	while ((opt = getopt_long(n, argv, ":g:fh", options, NULL)) != -1) {
 		bool answered = client_option(line, "help") != NULL ||
 				client_option(line, "version") != NULL;
 

@@ -1,13 +1,15 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Prints text from outside. A terminal would obey escape sequences, so control characters
- * are made visible there: C0 and DEL as ^X, C1 and invalid UTF-8 as \xNN. Newlines and
- * tabs stay as they are. Files and pipes get everything unchanged.
+ * are made visible there: C0 and DEL as ^X, C1 and invalid UTF-8 as \xNN. Marks of
+ * direction would reorder the text around them, and become \uNNNN. Newlines and tabs stay
+ * as they are. Files and pipes get everything unchanged.
  */
 
 #include "config.h"
 
 #include <errno.h>
+#include <signal.h>
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
@@ -16,12 +18,38 @@
 #include "app/client/client.h"
 #include "base/cleanup.h"
 
+#define COMPLAINT_MAX 1024
+
+static char complaint[COMPLAINT_MAX];
+static char *at_interrupt; /* ready to be written */
+
+static void *or_exit(void *memory)
+{
+	if (memory == NULL) {
+		client_complain("out of memory");
+		exit(CLIENT_EXIT_CLUSTER);
+	}
+	return memory;
+}
+
 void client_out_init(struct client_out *out, FILE *file, const struct client *c)
 {
-	*out = (struct client_out){
-		.file = file,
-		.visible = !c->raw && isatty(fileno(file)) == 1,
-	};
+	bool visible = !c->raw && isatty(fileno(file)) == 1;
+
+	*out = (struct client_out){.file = file, .visible = visible, .marks = visible};
+}
+
+/* The character @at of @len bytes if it has Unicode's property Bidi_Control, else 0. */
+static unsigned mark_of_direction(const unsigned char *at, size_t len)
+{
+	unsigned c = at[0] & (0x7fu >> len);
+
+	for (size_t i = 1; i < len; i++)
+		c = c << 6 | (at[i] & 0x3fu);
+	if (c == 0x061c || c == 0x200e || c == 0x200f || (c >= 0x202a && c <= 0x202e) ||
+	    (c >= 0x2066 && c <= 0x2069))
+		return c;
+	return 0;
 }
 
 /* Show the first @len bytes that are held. */
@@ -37,6 +65,8 @@ static void show_held(struct client_out *out, size_t len)
 			fprintf(out->file, "\\x%02x", at[1]);
 		else if ((at[0] < ' ' && at[0] != '\n' && at[0] != '\t') || at[0] == 0x7f)
 			fprintf(out->file, "^%c", at[0] ^ 0x40);
+		else if (out->marks && mark_of_direction(at, n) != 0)
+			fprintf(out->file, "\\u%04x", mark_of_direction(at, n));
 		else
 			fwrite(at, 1, n, out->file);
 	}
@@ -71,40 +101,84 @@ int client_out_finish(struct client_out *out)
 	return 0;
 }
 
-static char complaint[1024];
-
 const char *client_last_complaint(void)
 {
 	return complaint;
 }
 
-void client_complain(const char *fmt, ...)
+/* Write the line for stderr to @file, and its plain text to @text. */
+__attribute__((format(printf, 3, 0))) static void
+complain(FILE *file, char text[COMPLAINT_MAX], const char *fmt, va_list ap)
 {
-	char text[sizeof(complaint)];
-	struct client_out out = {.file = stderr, .visible = true};
-	va_list ap;
-	int n;
+	struct client_out out = {
+		.file = file, .visible = true, .marks = isatty(STDERR_FILENO) == 1};
 
-	va_start(ap, fmt);
-	n = vsnprintf(text, sizeof(text), fmt, ap);
-	va_end(ap);
-	if (n < 0)
-		return;
-	if ((size_t)n >= sizeof(text))
-		n = sizeof(text) - 1;
-	for (int i = 0; i < n; i++)
-		if (text[i] == '\n')
-			text[i] = ' ';
-	memcpy(complaint, text, (size_t)n + 1);
-	fputs("jsl-client: ", stderr);
-	client_out_write(&out, text, (size_t)n);
-	fputs("\n", stderr);
+	if (vsnprintf(text, COMPLAINT_MAX, fmt, ap) < 0)
+		*text = '\0';
+	for (char *at = text; (at = strchr(at, '\n')) != NULL;)
+		*at = ' ';
+	fputs("jsl-client: ", file);
+	client_out_text(&out, text);
+	client_out_text(&out, "\n");
 	(void)client_out_finish(&out);
 }
 
-void client_print_inline(const char *text, const char *end)
+void client_complain(const char *fmt, ...)
 {
-	struct client_out out = {.file = stdout, .visible = true};
+	char text[COMPLAINT_MAX]; /* an argument may be the last complaint */
+	va_list ap;
+
+	va_start(ap, fmt);
+	complain(stderr, text, fmt, ap);
+	va_end(ap);
+	memcpy(complaint, text, strlen(text) + 1);
+}
+
+/* The signal then ends the program, so that a calling script stops, too. */
+static void on_interrupt(int number)
+{
+	ssize_t written = write(STDERR_FILENO, at_interrupt, strlen(at_interrupt));
+
+	(void)written;
+	raise(number);
+}
+
+void client_complain_at_interrupt(const char *fmt, ...)
+{
+	struct sigaction catch = {.sa_handler = on_interrupt,
+				  .sa_flags = (int)SA_RESETHAND};
+	char text[COMPLAINT_MAX], *line = NULL;
+	size_t len;
+	FILE *file = or_exit(open_memstream(&line, &len));
+	struct sigaction was;
+	sigset_t blocked, mask;
+	va_list ap;
+
+	if (isatty(STDERR_FILENO) == 1)
+		fputc('\n', file); /* behind the echo ^C */
+	va_start(ap, fmt);
+	complain(file, text, fmt, ap);
+	va_end(ap);
+	(void)fclose(file);
+	sigemptyset(&blocked);
+	sigaddset(&blocked, SIGINT);
+	sigprocmask(SIG_BLOCK, &blocked, &mask);
+	free(at_interrupt);
+	at_interrupt = or_exit(line);
+	if (sigaction(SIGINT, NULL, &was) == 0 && was.sa_handler == SIG_DFL)
+		sigaction(SIGINT, &catch, NULL);
+	sigprocmask(SIG_SETMASK, &mask, NULL);
+}
+
+char *client_inline(const char *text)
+{
+	char *line = NULL;
+	size_t len;
+	struct client_out out = {
+		.file = or_exit(open_memstream(&line, &len)),
+		.visible = true,
+		.marks = isatty(STDOUT_FILENO) == 1,
+	};
 
 	for (; *text != '\0'; text++)
 		if (*text == '\n' || *text == '\t')
@@ -112,16 +186,15 @@ void client_print_inline(const char *text, const char *end)
 		else
 			client_out_write(&out, text, 1);
 	show_held(&out, out.n_held);
-	fputs(end, stdout);
+	(void)fclose(out.file);
+	return or_exit(line);
 }
 
-static void *or_exit(void *memory)
+void client_print_inline(const char *text, const char *end)
 {
-	if (memory == NULL) {
-		client_complain("out of memory");
-		exit(CLIENT_EXIT_CLUSTER);
-	}
-	return memory;
+	jsl_autofree char *line = client_inline(text);
+
+	printf("%s%s", line, end);
 }
 
 void client_print_json(const struct client *c, const json_t *value)

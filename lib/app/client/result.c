@@ -48,27 +48,28 @@ int client_result_code(const json_t *result)
 	return EXIT_FAILURE;
 }
 
-static void print_from(struct client_out *out, const char *data, size_t len, size_t from)
+struct jsl_bytes client_get_bytes(const json_t *object, const char *key,
+				  const char *key_base64, char **ret_memory)
 {
-	if (from < len)
-		client_out_write(out, data + from, len - from);
-}
-
-/* Print the string @key. If it was not valid UTF-8, use the bytes in @key_base64. */
-static void print_bytes(struct client_out *out, const json_t *result, const char *key,
-			const char *key_base64, size_t from)
-{
-	const json_t *text = json_object_get(result, key);
-	const json_t *base64 = json_object_get(result, key_base64);
-	jsl_autofree char *data = NULL;
+	const json_t *text = json_object_get(object, key);
+	const json_t *base64 = json_object_get(object, key_base64);
 	size_t len;
 
 	if (json_is_string(base64) &&
 	    client_base64_decode(json_string_value(base64), json_string_length(base64),
-				 &data, &len) == 0)
-		print_from(out, data, len, from);
-	else if (json_is_string(text))
-		print_from(out, json_string_value(text), json_string_length(text), from);
+				 ret_memory, &len) == 0)
+		return (struct jsl_bytes){*ret_memory, len};
+	return (struct jsl_bytes){json_string_value(text), json_string_length(text)};
+}
+
+static void print_bytes(struct client_out *out, const json_t *result, const char *key,
+			const char *key_base64, size_t from)
+{
+	jsl_autofree char *memory = NULL;
+	struct jsl_bytes all = client_get_bytes(result, key, key_base64, &memory);
+
+	if (from < all.len)
+		client_out_write(out, (const char *)all.data + from, all.len - from);
 }
 
 const char *client_string(const json_t *object, const char *key, const char *other)
@@ -166,6 +167,7 @@ static int print(const struct client *c, const json_t *result,
 	client_out_init(&err, stderr, c);
 	print_bytes(&out, result, "stdout", "stdout_base64", out_printed);
 	print_bytes(&out, result, "result", "result_base64", 0);
+	(void)fflush(stdout); /* both streams may lead to one file */
 	print_bytes(&err, result, "stderr", "stderr_base64", err_printed);
 	print_diagnostics(&err, diagnostics_of(result, project), project);
 	if (!speaks_for_itself(result, message, project)) {

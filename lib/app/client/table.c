@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Tables; see table.h. An empty cell is "-", so scripts can count the columns.
+ * Tables; see table.h. An empty cell is "-", so scripts can count the columns. Only the
+ * rows with a remark have a cell for it.
  */
 
 #include "config.h"
@@ -13,7 +14,6 @@
 #include "base/util.h"
 
 #define WIDTH_MAX 40 /* a longer cell moves only the rest of its own row */
-#define DATE_LEN  19 /* 2026-12-18T02:05:11 */
 
 static char *numbers(json_t *object)
 {
@@ -35,8 +35,27 @@ static char *numbers(json_t *object)
 	return text;
 }
 
-/* The text of a cell (given); NULL if it is empty. */
-static char *cell(const struct client_column *column, const json_t *row)
+/* A program that has run has both times, even if one is below a millisecond. */
+static char *seconds(const json_t *timing, const char *field)
+{
+	if (json_number_value(json_object_get(timing, "run_ms")) <= 0)
+		return NULL;
+	return client_format("%.3fs",
+			     json_number_value(json_object_get(timing, field)) / 1000);
+}
+
+static char *message(const char *text)
+{
+	const char *crash = strstr(text, "\nException in thread ");
+	int len = (int)strcspn(text, "\n");
+
+	if (crash == NULL)
+		return client_format("%.*s", len, text);
+	return client_format("%.*s; %.*s", len, text, (int)strcspn(crash + 1, "\n"),
+			     crash + 1);
+}
+
+static char *plain_cell(const struct client_column *column, const json_t *row)
 {
 	json_t *value = json_object_get(row, column->field);
 	const char *text = client_string(row, column->field, "");
@@ -44,21 +63,30 @@ static char *cell(const struct client_column *column, const json_t *row)
 
 	switch (column->kind) {
 	case CLIENT_CELL_DATE:
-		return *text != '\0' ? client_format("%.*sZ", DATE_LEN, text) : NULL;
-	case CLIENT_CELL_RUN_TIME:
-		n = json_number_value(json_object_get(value, "run_ms"));
-		return n > 0 ? client_format("%.3fs", n / 1000) : NULL;
+		return *text != '\0' ? client_format("%.*sZ", CLIENT_DATE_LEN, text)
+				     : NULL;
+	case CLIENT_CELL_DELAY:
+		return *text != '\0' ? client_format("(delayed until %.*sZ)",
+						     CLIENT_DATE_LEN, text)
+				     : NULL;
+	case CLIENT_CELL_CPU_TIME: return seconds(value, "cpu_ms");
+	case CLIENT_CELL_WALL_TIME: return seconds(value, "run_ms");
 	case CLIENT_CELL_MB: return n > 0 ? client_format("%.0fMB", n / (1 << 20)) : NULL;
-	case CLIENT_CELL_FIRST_LINE:
-		return *text != '\0'
-			       ? client_format("%.*s", (int)strcspn(text, "\n"), text)
-			       : NULL;
+	case CLIENT_CELL_MESSAGE: return *text != '\0' ? message(text) : NULL;
 	case CLIENT_CELL_NUMBERS: return numbers(value);
 	case CLIENT_CELL_PLAIN: break;
 	}
 	if (json_is_integer(value))
 		return client_format("%lld", (long long)json_integer_value(value));
 	return *text != '\0' ? client_format("%s", text) : NULL;
+}
+
+/* The text of a cell as it is printed (given); NULL if it is empty. */
+static char *cell(const struct client_column *column, const json_t *row)
+{
+	jsl_autofree char *text = plain_cell(column, row);
+
+	return text != NULL ? client_inline(text) : NULL;
 }
 
 void client_table_fit(struct client_table *t, const json_t *rows)
@@ -78,14 +106,17 @@ void client_table_fit(struct client_table *t, const json_t *rows)
 /* @row: NULL for the titles. */
 static void print_row(const struct client_table *t, const json_t *row)
 {
+	size_t gap = 0;
+
 	for (const struct client_column *col = t->columns; col->title != NULL; col++) {
 		jsl_autofree char *made = cell(col, row);
 		const char *text = row == NULL ? col->title : made != NULL ? made : "-";
 		size_t width = jsl_utf8_count(text);
 
-		client_print_inline(text, "");
-		if (col[1].title != NULL)
-			printf("%*s", (int)(jsl_max(col->width, width) - width + 2), "");
+		if (*col->title == '\0' && made == NULL)
+			break;
+		printf("%*s%s", (int)gap, "", text);
+		gap = jsl_max(col->width, width) - width + 2;
 	}
 	putchar('\n');
 }

@@ -9,23 +9,27 @@
 
 #include "app/client/client.h"
 
+#define CLIENT_DATE_LEN 19 /* 2026-12-18T02:05:11 */
+
 enum client_cell {
 	CLIENT_CELL_PLAIN,
 	CLIENT_CELL_DATE,
-	CLIENT_CELL_RUN_TIME, /* of the object "timing" */
-	CLIENT_CELL_MB,	      /* of a number of bytes */
-	CLIENT_CELL_FIRST_LINE,
-	CLIENT_CELL_NUMBERS, /* of an object, as name=value */
+	CLIENT_CELL_DELAY,     /* a date, as a remark */
+	CLIENT_CELL_CPU_TIME,  /* of the object "timing" */
+	CLIENT_CELL_WALL_TIME, /* likewise */
+	CLIENT_CELL_MB,	       /* of a number of bytes */
+	CLIENT_CELL_MESSAGE,   /* its first line, and one that names a crashed thread */
+	CLIENT_CELL_NUMBERS,   /* of an object, as name=value */
 };
 
 struct client_column {
-	const char *title; /* NULL ends the columns */
+	const char *title; /* NULL ends the columns; "" is a last one for remarks */
 	const char *field;
 	enum client_cell kind;
 	size_t width; /* in characters; grows with the cells */
 };
 
-#define CLIENT_COLUMNS_MAX 8
+#define CLIENT_COLUMNS_MAX 10
 
 struct client_table {
 	struct client_column columns[CLIENT_COLUMNS_MAX + 1];

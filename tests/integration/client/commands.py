@@ -5,6 +5,7 @@ import base64
 import hashlib
 import json
 import os
+import re
 import resource
 import signal
 import socket
@@ -15,7 +16,8 @@ import unittest
 from pathlib import Path
 from typing import Any
 
-from scripted import CLIENT, ENV, LOST, WAIT_S, answer, client, problem, stream
+from scripted import (CLIENT, ENV, LOST, WAIT_S, answer, client, launched, problem, read_request,
+                      stream)
 
 SOURCE = "class A { int größe; }\n"
 CREATED = answer({"id": "j1", "status": "waiting", "cases": [{}]}, 202)
@@ -158,6 +160,87 @@ class Run(InFolder):
         client("run A.java --retry 60", answer({"status": "quarantined"}, 400), code=125)
 
 
+def out(text: str) -> tuple[str, object]:
+    return "stdout", {"text": text}
+
+
+class RunAnew(InFolder):
+    CACHED = answer({"status": "ok", "cached": True, "stdout": "old"})
+
+    def test_only_cache_accepts_an_earlier_result(self) -> None:
+        self.assertEqual(client("run A.java", OK).requests[0].headers["Cache-Control"], "no-cache")
+        run = client("run A.java --cache", self.CACHED)
+        self.assertEqual((run.requests[0].headers["Cache-Control"], run.out), (None, b"old"))
+        client("run A.java --cac /dev/null", OK)
+
+    def test_an_old_gateway_gets_a_program_that_it_has_never_seen(self) -> None:
+        new = answer({"status": "ok", "stdout": "new"})
+        runs = [client("run A.java", self.CACHED, new) for _ in range(2)]
+        self.assertEqual([(run.out, run.err) for run in runs], [(b"new", "")] * 2)
+        comments = {re.findall(rb"\n// \w+", run.requests[1].body)[0] for run in runs}
+        self.assertEqual(len(comments), 2)
+        self.assertIn("an earlier run", client("run" + " A.java" * 64, self.CACHED).err)
+        client("run A.java", answer({"status": "compile_error", "cached": True}, 400), code=126)
+
+
+class RunLive(InFolder):
+    def test_each_piece_is_printed_before_the_next_comes(self) -> None:
+        with socket.create_server(("127.0.0.1", 0)) as listener, \
+                launched("run A.java", listener) as child, listener.accept()[0] as gateway:
+            assert child.stdout and child.stderr
+            read_request(gateway)
+            gateway.sendall(stream())
+            for event, file, data in [(out("a"), child.stdout, b"a"),
+                                      (("stderr", {"text": "E"}), child.stderr, b"E"),
+                                      (("stdout", {"base64": "/w=="}), child.stdout, b"\xff")]:
+                gateway.sendall(stream(event).removeprefix(stream()))
+                self.assertEqual(file.read(1), data)
+            result = end("nonzero_exit", exit_code=3, stdout_base64="Yf8=", stderr="E", result="r")
+            gateway.sendall(stream(result).removeprefix(stream()))
+            self.assertEqual((child.stdout.read(), child.stderr.read()), (b"r", b""))
+            self.assertEqual(child.wait(), 3)
+
+    def test_a_reader_that_stalls_does_not_stall_the_gateway(self) -> None:
+        piece = "x" * 16000
+        with socket.create_server(("127.0.0.1", 0)) as listener, \
+                launched("run A.java", listener) as child, listener.accept()[0] as gateway:
+            read_request(gateway)
+            gateway.sendall(stream(*[out(piece)] * 20, end(stdout=piece * 20)))
+            self.assertEqual(gateway.recv(1), b"")
+            self.assertEqual((child.communicate(), child.wait()), ((piece.encode() * 20, b""), 0))
+
+    def test_repeated_output_is_printed_once(self) -> None:
+        again = [out("a"), out("bc"), end(stdout="abc")]
+        run = client("run A.java", stream(out("ab"), ("restart", {}), *again))
+        self.assertEqual((run.out, run.err), (b"abc", ""))
+        run = client("run A.java --retry 9", stream(out("ab")), stream(out("a"), end("cancelled")),
+                     stream(*again))
+        self.assertEqual(run.out, b"abc")
+        for old in "ax", "abcd":
+            run = client("run A.java", stream(out(old), ("restart", {}), *again))
+            self.assertEqual(run.out, old.encode() + b"abc")
+            self.assertIn("stdout starts from the beginning", run.err)
+        run = client("run A.java", stream(out("a"), end("internal")), code=125)
+        self.assertEqual((run.out, run.err), (b"a", "internal\n"))
+
+    def test_a_stream_without_a_result_is_an_error(self) -> None:
+        for tail, why in [(b"", "ended before"), (b"data: {\n\n", "cannot read")]:
+            run = client("run A.java", stream(out("a")) + tail, code=125)
+            self.assertEqual(run.out, b"a")
+            self.assertIn(why, run.err)
+
+    def test_waits_for_a_gateway_that_starts(self) -> None:
+        with socket.socket() as listener:
+            listener.bind(("127.0.0.1", 0))
+            with launched("run A.java", listener) as child:
+                self.assertRaises(subprocess.TimeoutExpired, child.wait, 0.3)
+                listener.listen()
+                with listener.accept()[0] as gateway:
+                    read_request(gateway)
+                    gateway.sendall(OK)
+                self.assertEqual((child.communicate(), child.wait()), ((b"", b""), 0))
+
+
 def write(*paths: str) -> None:
     for path in paths:
         Path(path).parent.mkdir(parents=True, exist_ok=True)
@@ -258,6 +341,15 @@ class Show(unittest.TestCase):
             run = client("show j1 --json", stream(RUNNING, ("stdout", "a"), last), code=code)
             self.assertEqual(json.loads(run.out), last[1])
 
+    def test_a_prefix_is_used_only_once(self) -> None:
+        run = client("show abcd", stream(("job", {"id": "abcdef"})), stream(end()))
+        self.assertEqual([r.line for r in run.requests], ["GET /jobs/abcd", "GET /jobs/abcdef"])
+
+    def test_a_delay_is_told_once(self) -> None:
+        job = "job", {"delayed_until": "2026-12-18T02:05:11.120Z"}
+        self.assertEqual(client("show j1", stream(job, job, end())).err,
+                         "jsl-client: the job is delayed until 2026-12-18T02:05:11Z\n")
+
     def test_a_stream_without_an_end_is_an_error(self) -> None:
         run = client("show j1 --retry 0", stream(RUNNING, ("stdout", "a")), code=125)
         self.assertEqual(run.out, b"a")
@@ -287,6 +379,11 @@ class Jobs(unittest.TestCase):
                  for missed in [True, True, False, True, True, False, True]]
         self.assertEqual(client("jobs -f --limit 3", *pages[:3]).err, "")
         self.assertEqual(client("jobs -f --limit 7", *pages).err.count("jobs are missing"), 2)
+
+    def test_only_a_delayed_job_has_a_remark(self) -> None:
+        jobs = [{"label": "a", "delayed_until": "2026-12-18T02:05:11.120Z"}, {"label": "b"}]
+        self.assertRegex(client("jobs", answer({"jobs": jobs})).out.decode(),
+                         r"WALL .*LABEL\n.* a +\(delayed until 2026-12-18T02:05:11Z\)\n.* b\n")
 
     def test_cancel_goes_on_after_an_error(self) -> None:
         run = client("cancel a/b c d", problem(404, "not_found", "no such job"),
@@ -357,6 +454,14 @@ class Cases(InFolder):
         self.assertIn("case b:\ntrace\n", run.err)
         self.assertRegex(run.err, "stdout of case b:\n(x\n){20}.*show --json j1")
 
+    def test_the_table_names_its_figures_and_a_crashed_thread(self) -> None:
+        case = {"timing": {"run_ms": 1500, "cpu_ms": 20}, "memory_bytes": 40 << 20, "status": "ok",
+                "message": 'Wrong\nmore\nException in thread "t" E\nat'}
+        lines = client("show j1", stream(end(cases=[case]))).out.decode().splitlines()
+        self.assertEqual([" ".join(line.split()) for line in lines[:2]], [
+            "CASE STATUS CPU WALL JVM-MEMORY MESSAGE",
+            '#1 ok 0.020s 1.500s 40MB Wrong; Exception in thread "t" E'])
+
     def test_only_the_compiler_and_the_cluster_give_other_codes(self) -> None:
         case = {"index": 0, "status": "compile_error"}
         run = client("test A.java --function f", CREATED, stream(
@@ -385,6 +490,12 @@ class FunctionsAndKeys(InFolder):
         self.assertEqual(list(run.requests[1].json()), ["sources"])
         refusal = problem(422, "does_not_compile", "no", diagnostics=DIAGNOSTICS)
         self.assertIn("A.java:3:9: error: bad", client("deploy f A.java", refusal, code=126).err)
+
+    def test_undeploy(self) -> None:
+        run = client("undeploy f", answer(b"", 204))
+        self.assertEqual((run.requests[0].line, run.out, run.err), ("DELETE /functions/f", b"", ""))
+        client("undeploy f", problem(404, "not_found", "no such function"), code=125)
+        self.assertIn("all versions", client("undeploy f@2", code=2).err)
 
     def test_call(self) -> None:
         run = client("call f@2", answer(b"\0\xff"), stdin=b"\xfe\0\r\n")
@@ -554,6 +665,49 @@ class AllCommands(InFolder):
             screen = client(words, given, code=code, terminal=True).out
             self.assertEqual(b"add <FILE" in screen, hint, words)
             self.assertNotIn("<FILE", client(words, given, code=code).err)
+
+    def test_marks_of_direction_are_shown_on_a_terminal(self) -> None:
+        marks = "\u061c\u200e\u200f\u202a\u202b\u202c\u202d\u202e\u2066\u2067\u2068\u2069"
+        text = marks + "א\u200d\u202f"
+        jobs = answer({"jobs": [{"label": text}]})
+        for words, given, code in [("jobs", jobs, 0), ("jobs --json", jobs, 0),
+                                   ("run A.java", stream(out(text), end(stdout=text)), 0),
+                                   ("revoke k", problem(403, "forbidden", text), 125)]:
+            screen = client(words, given, code=code, terminal=True).out.decode()
+            self.assertIn(ascii(marks).strip("'") + "א\u200d\u202f", screen, words)
+            run = client(words, given, code=code)
+            self.assertIn(text, run.out.decode() + run.err, words)
+
+    def test_an_interrupt_names_the_job(self) -> None:
+        for words, answers, text in [("submit A.java --idempotency-key k", [], "-key k\n"),
+                                     ("submit -f A.java", [CREATED], "or cancel j1\n"),
+                                     ("show j2", [], "the job goes on; use show j2,")]:
+            with socket.create_server(("127.0.0.1", 0)) as listener, \
+                    launched(words, listener) as child:
+                for data in answers:
+                    with listener.accept()[0] as gateway:
+                        read_request(gateway)
+                        gateway.sendall(data)
+                with listener.accept()[0]:
+                    child.send_signal(signal.SIGINT)
+                    self.assertIn(text, child.communicate()[1].decode())
+                self.assertEqual(child.wait(), -signal.SIGINT)
+
+    def test_a_401_names_the_token_file(self) -> None:
+        Path("old").write_text("secret")
+        for words, refusal in [("run A.java", answer(b"Unauthorized", 401)),
+                               ("logs", answer(b"<html>", 401)), ("voters", answer(b"", 401)),
+                               ("call f", problem(401, "no_key", "unknown"))]:
+            self.assertIn("use --token-file", client(words, refusal, code=125).err)
+            self.assertRegex(client(f"{words} --token-file old", refusal, code=125).err,
+                             "the token in old .*--token-file")
+
+    def test_help_and_version_have_several_spellings(self) -> None:
+        for words, same in [("-h", "--help"), ("help --token-file missing", "--help"),
+                            ("help help", "--help"), ("help run", "run --help"),
+                            ("run -h", "run --help"), ("version", "--version")]:
+            self.assertEqual(client(words).out, client(same).out, words)
+        self.assertIn("unknown command 'frob'", client("help frob", code=2).err)
 
     def test_a_row_is_one_line(self) -> None:
         run = client("jobs", answer({"jobs": [{"label": "a\nb\tc"}]}))

@@ -6,11 +6,12 @@ import http.client
 import json
 import os
 import pty
+import signal
 import socket
 import subprocess
 import threading
 from dataclasses import dataclass
-from typing import Any, Sequence
+from typing import Any, Iterator, Sequence
 
 CLIENT = os.path.abspath(os.path.join(os.environ["JSL_BIN"], "jsl-client"))
 ENV = {**os.environ, "JSL_TOKEN_FILE": "", "no_proxy": "*"}
@@ -96,3 +97,20 @@ def client(words: str, *answers: bytes, code: int = 0, stdin: bytes = b"",
     assert b"Sanitizer" not in done.stdout + done.stderr, done
     assert (done.returncode, len(requests)) == (code, len(answers)), (done, requests)
     return Run(done.stdout, done.stderr.decode(errors="replace"), requests)
+
+
+@contextlib.contextmanager
+def launched(words: str, listener: socket.socket) -> Iterator[subprocess.Popen[bytes]]:
+    """Starts the client, for a test that plays the gateway step by step."""
+    url = f"http://127.0.0.1:{listener.getsockname()[1]}"
+    listener.settimeout(WAIT_S)
+    with subprocess.Popen([CLIENT, "-g", url, *words.split(" ")], env=ENV, stdin=subprocess.DEVNULL,
+                          stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+                          preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL)) as child:
+        watchdog = threading.Timer(WAIT_S, child.kill)
+        watchdog.start()
+        try:
+            yield child
+        finally:
+            watchdog.cancel()
+            child.kill()

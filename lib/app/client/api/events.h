@@ -13,6 +13,7 @@
 
 #include "app/client/buffer.h"
 
+#define CLIENT_EVENTS_TYPE    "text/event-stream"
 #define CLIENT_EVENT_WORD_MAX 255 /* bytes of an id, and of the name of an event */
 
 /** Set the first three fields, and the others to zero. */

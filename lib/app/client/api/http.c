@@ -71,15 +71,27 @@ static int on_progress(void *arg, curl_off_t to_get, curl_off_t got, curl_off_t 
 	return client_now_s() - t->heard_s > limit_s(t->req);
 }
 
+static bool is_for_sink(const struct transfer *t)
+{
+	const char *wanted = t->req->sink_type;
+	char *type = NULL;
+	long status = 0;
+
+	curl_easy_getinfo(t->curl, CURLINFO_RESPONSE_CODE, &status);
+	curl_easy_getinfo(t->curl, CURLINFO_CONTENT_TYPE, &type);
+	if (t->req->sink == NULL || status != 200)
+		return false;
+	return wanted == NULL ||
+	       (type != NULL && strncasecmp(type, wanted, strlen(wanted)) == 0);
+}
+
 static size_t on_body(char *data, size_t size, size_t n, void *arg)
 {
 	struct transfer *t = arg;
 	size_t len = size * n;
-	long status = 0;
 	int err;
 
-	curl_easy_getinfo(t->curl, CURLINFO_RESPONSE_CODE, &status);
-	if (t->req->sink != NULL && status == 200)
+	if (is_for_sink(t))
 		err = t->req->sink(t->req->arg, data, len);
 	else
 		err = keep(t, data, len);
@@ -288,13 +300,14 @@ int client_fetch(const struct client *c, const struct client_request *req,
 		curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &ret_reply->status);
 		return 0;
 	}
+	ret_reply->refused = code == CURLE_COULDNT_CONNECT;
 	if (t.too_large)
 		set_error(ret_reply, "the answer is too large", "");
 	else if (code == CURLE_ABORTED_BY_CALLBACK)
 		set_error(ret_reply, "the gateway has gone silent", "");
 	else
 		set_error(ret_reply, *text != '\0' ? text : curl_easy_strerror(code),
-			  code == CURLE_COULDNT_CONNECT
+			  ret_reply->refused
 				  ? " (is the gateway running? -g URL selects another)"
 				  : "");
 	return -1;
@@ -304,20 +317,4 @@ void client_reply_free(struct client_reply *reply)
 {
 	free(reply->data);
 	reply->data = NULL;
-}
-
-int client_reply_complain(const struct client *c, const struct client_reply *reply)
-{
-	size_t line = reply->data != NULL ? strcspn(reply->data, "\r\n") : 0;
-
-	if (reply->status == 0)
-		client_complain("%s: %s", c->gateway, reply->error);
-	else if (line == 0 || reply->data[0] == '<')
-		client_complain("%s: the gateway answered %ld", c->gateway,
-				reply->status);
-	else
-		client_complain("%s: the gateway answered %ld: %.*s", c->gateway,
-				reply->status, (int)(line < 500 ? line : 500),
-				reply->data);
-	return CLIENT_EXIT_CLUSTER;
 }

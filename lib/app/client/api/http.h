@@ -36,7 +36,8 @@ struct client_request {
 	const json_t *form;
 	const struct client_header *headers; /* additional ones */
 	size_t n_headers;
-	client_sink_fn sink; /* gets the body of a 200; NULL: it goes into the reply */
+	client_sink_fn sink;   /* gets the body of a 200; NULL: it goes into the reply */
+	const char *sink_type; /* if not NULL, only a body of this Content-Type */
 	void *arg;
 	bool stream;	    /* CLIENT_SILENCE_S applies instead of CLIENT_TIMEOUT_S */
 	unsigned timeout_s; /* if not 0, it replaces that limit */
@@ -49,6 +50,7 @@ struct client_reply {
 	char *data;  /* the body, with a NUL behind it; never NULL */
 	size_t len;
 	bool sent;	    /* the gateway may have got the request */
+	bool refused;	    /* nothing listens at its address */
 	long retry_after_s; /* 0: the answer names no time */
 	char error[CLIENT_ERROR_MAX];
 };
@@ -62,8 +64,5 @@ void client_reply_free(struct client_reply *reply);
 
 /** Seconds on a monotonic clock. */
 time_t client_now_s(void);
-
-/** Print why @reply is no result. Returns CLIENT_EXIT_CLUSTER. */
-int client_reply_complain(const struct client *c, const struct client_reply *reply);
 
 #endif

@@ -86,7 +86,8 @@ void client_send(const struct client *c, struct client_request req, const json_t
 {
 	jsl_autofree char *text = body != NULL ? json_dumps(body, JSON_COMPACT) : NULL;
 
-	req.accept = "application/json";
+	if (req.accept == NULL)
+		req.accept = "application/json";
 	if (text != NULL) {
 		req.content_type = "application/json";
 		req.body = text;
@@ -102,18 +103,45 @@ void client_send(const struct client *c, struct client_request req, const json_t
 	}
 }
 
+/* What the user can do about @reply, with "; " before it (given); or "". */
+static char *remedy(const struct client *c, const struct client_reply *reply)
+{
+	if (reply->status != 401)
+		return client_format("%s", "");
+	if (c->token_file == NULL)
+		return client_format("; use --token-file FILE");
+	return client_format("; the token in %s is not valid, see --token-file",
+			     c->token_file);
+}
+
+int client_reply_complain(const struct client *c, const struct client_reply *reply)
+{
+	size_t line = reply->data != NULL ? strcspn(reply->data, "\r\n") : 0;
+	jsl_autofree char *hint = remedy(c, reply);
+
+	if (reply->status == 0)
+		client_complain("%s: %s", c->gateway, reply->error);
+	else if (line == 0 || reply->data[0] == '<')
+		client_complain("%s: the gateway answered %ld%s", c->gateway,
+				reply->status, hint);
+	else
+		client_complain("%s: the gateway answered %ld: %.*s%s", c->gateway,
+				reply->status, (int)(line < 500 ? line : 500),
+				reply->data, hint);
+	return CLIENT_EXIT_CLUSTER;
+}
+
 int client_problem(const struct client *c, const struct client_reply *reply,
 		   const char *subject)
 {
 	json_auto_t *problem = client_reply_json(reply);
 	const char *code = client_string(problem, "code", NULL);
 	const char *title = client_string(problem, "title", "refused");
-	bool needs_token = reply->status == 401 && c->token == NULL;
+	jsl_autofree char *hint = remedy(c, reply);
 
 	if (code != NULL)
 		client_complain("%s: %s (%s%s)", subject,
-				client_string(problem, "detail", title), code,
-				needs_token ? "; use --token-file FILE" : "");
+				client_string(problem, "detail", title), code, hint);
 	else if (reply->status == 404)
 		client_complain("%s: the server answered 404: it is no gateway, or one "
 				"that is too old to store jobs",
@@ -156,6 +184,18 @@ json_t *client_get(const struct client *c, const char *path, const char *subject
 
 	client_send(c, (struct client_request){.path = path}, NULL, &retry, &reply);
 	return client_answer(c, &reply, subject, field);
+}
+
+int client_delete(const struct client *c, const char *before, const char *name)
+{
+	client_autoreply struct client_reply reply = {0};
+	jsl_autofree char *path = client_path(before, name, "");
+	struct client_request req = {.method = "DELETE", .path = path};
+
+	if (path == NULL)
+		return CLIENT_EXIT_USAGE;
+	client_send(c, req, NULL, NULL, &reply);
+	return reply.status == 204 ? 0 : client_problem(c, &reply, name);
 }
 
 char *client_escape(const char *text)

@@ -29,8 +29,8 @@ bool client_retry(const struct client *c, struct client_retry *retry,
 int client_random_key(struct client_header *header);
 
 /**
- * Send @req with @body (NULL: that of @req). With @retry, repeat it after failures that
- * may pass. Free the reply in any case.
+ * Send @req with @body (NULL: that of @req). It accepts JSON by default. With @retry,
+ * repeat it after failures that may pass. Free the reply in any case.
  */
 void client_send(const struct client *c, struct client_request req, const json_t *body,
 		 struct client_retry *retry, struct client_reply *ret_reply);
@@ -49,6 +49,9 @@ json_t *client_answer(const struct client *c, const struct client_reply *reply,
 json_t *client_get(const struct client *c, const char *path, const char *subject,
 		   const char *field);
 
+/** Print why @reply is no result. Returns CLIENT_EXIT_CLUSTER. */
+int client_reply_complain(const struct client *c, const struct client_reply *reply);
+
 /** Print why the request about @subject failed. Returns CLIENT_EXIT_CLUSTER. */
 int client_problem(const struct client *c, const struct client_reply *reply,
 		   const char *subject);
@@ -56,6 +59,9 @@ int client_problem(const struct client *c, const struct client_reply *reply,
 /** Likewise, for a route that gateways have from @version on. */
 int client_problem_since(const struct client *c, const struct client_reply *reply,
 			 const char *subject, const char *version);
+
+/** DELETE @name below the path @before, once. Returns the exit code. */
+int client_delete(const struct client *c, const char *before, const char *name);
 
 /** @text with percent-encoding (given). */
 char *client_escape(const char *text);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * jsl-client deploy, call and functions. Storing the same program again changes nothing,
- * so deploy may repeat its request. A call is sent once.
+ * jsl-client deploy, undeploy, call and functions. Storing the same program again changes
+ * nothing, so deploy may repeat its request. A call is sent once.
  */
 
 #include "config.h"
@@ -69,6 +69,16 @@ int client_deploy(const struct client *c, const struct client_line *line)
 	if (function == NULL)
 		return CLIENT_EXIT_CLUSTER;
 	return print_version(c, function, reply.status == 201);
+}
+
+int client_undeploy(const struct client *c, const struct client_line *line)
+{
+	if (strchr(line->words[1], '@') == NULL)
+		return client_delete(c, "/functions/", line->words[1]);
+	client_complain(
+		"%s: undeploy deletes all versions, so name the function without one",
+		line->words[1]);
+	return CLIENT_EXIT_USAGE;
 }
 
 static int print_failed_call(const struct client *c, const struct client_reply *reply,

@@ -33,10 +33,11 @@ static const struct client_table job_table = {
 		{"ID", "id", CLIENT_CELL_PLAIN, 32},
 		{"STATUS", "status", CLIENT_CELL_PLAIN, 13},
 		{"CREATED", "created", CLIENT_CELL_DATE, 20},
-		{"TIME", "timing", CLIENT_CELL_RUN_TIME, 7},
+		{"WALL", "timing", CLIENT_CELL_WALL_TIME, 7},
 		{"KEY", "key", CLIENT_CELL_PLAIN, 0},
 		{"FUNCTION", "function", CLIENT_CELL_PLAIN, 0},
 		{"LABEL", "label", CLIENT_CELL_PLAIN, 0},
+		{"", "delayed_until", CLIENT_CELL_DELAY, 0},
 	}};
 
 /* @value: a string, a number, or NULL to add nothing. */

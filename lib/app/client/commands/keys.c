@@ -121,12 +121,5 @@ int client_keys(const struct client *c, const struct client_line *line)
 
 int client_revoke(const struct client *c, const struct client_line *line)
 {
-	client_autoreply struct client_reply reply = {0};
-	jsl_autofree char *path = client_path("/keys/", line->words[1], "");
-	struct client_request req = {.method = "DELETE", .path = path};
-
-	if (path == NULL)
-		return CLIENT_EXIT_USAGE;
-	client_send(c, req, NULL, NULL, &reply);
-	return reply.status == 204 ? 0 : client_problem(c, &reply, line->words[1]);
+	return client_delete(c, "/keys/", line->words[1]);
 }

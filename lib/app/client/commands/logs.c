@@ -10,7 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "app/client/api/http.h"
+#include "app/client/api/request.h"
 
 #define HEAD_BYTES 128 /* two logs differ within these bytes */
 #define POLL_S	   1

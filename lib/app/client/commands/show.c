@@ -28,7 +28,7 @@ struct output {
 
 struct show {
 	const struct client *c;
-	const char *id;
+	char *id; /* the whole one, once the gateway has named it */
 	const struct client_project *project; /* NULL: the sources are not known */
 	struct client_events events;
 	struct client_retry retry;
@@ -36,6 +36,7 @@ struct show {
 	int stopped; /* 0, FINISHED, or an error of the parser */
 	int exit_code;
 
+	bool told_delay;
 	json_t *started; /* of the execution whose output is printed */
 	struct output out, err;
 
@@ -48,17 +49,39 @@ static const struct client_table case_table = {
 	.columns = {
 		{"CASE", "name", CLIENT_CELL_PLAIN, 0},
 		{"STATUS", "status", CLIENT_CELL_PLAIN, 13},
-		{"TIME", "timing", CLIENT_CELL_RUN_TIME, 7},
-		{"MEMORY", "memory_bytes", CLIENT_CELL_MB, 0},
-		{"MESSAGE", "message", CLIENT_CELL_FIRST_LINE, 0},
+		{"CPU", "timing", CLIENT_CELL_CPU_TIME, 7},
+		{"WALL", "timing", CLIENT_CELL_WALL_TIME, 7},
+		{"JVM-MEMORY", "memory_bytes", CLIENT_CELL_MB, 0},
+		{"MESSAGE", "message", CLIENT_CELL_MESSAGE, 0},
 	}};
 
 /* ---- output ---- */
+
+/* A prefix of the id could become ambiguous before the next connection. */
+static void set_id(struct show *s, const char *id)
+{
+	jsl_autofree char *before = s->id;
+
+	s->id = client_format("%s", id);
+	client_complain_at_interrupt("the job goes on; use show %s, or cancel %s", s->id,
+				     s->id);
+}
+
+static void tell_delay(struct show *s, const json_t *job)
+{
+	const char *until = client_string(job, "delayed_until", NULL);
+
+	if (until != NULL && !s->told_delay)
+		client_complain("the job is delayed until %.*sZ", CLIENT_DATE_LEN, until);
+	s->told_delay |= until != NULL;
+}
 
 static void on_job(struct show *s, const json_t *job)
 {
 	json_t *started = json_object_get(job, "started");
 
+	if (!s->c->json)
+		tell_delay(s, job);
 	if (!s->table.begun)
 		client_table_fit(&s->table, json_object_get(job, "cases"));
 	if (!json_is_string(started) || json_equal(started, s->started))
@@ -214,6 +237,8 @@ static int on_event(void *arg, const char *name, const char *data, size_t len)
 		s->exit_code = on_end(s, value);
 		return FINISHED;
 	}
+	if (strcmp(name, "job") == 0)
+		set_id(s, client_string(value, "id", s->id));
 	if (s->c->json)
 		return 0;
 	if (strcmp(name, "job") == 0)
@@ -236,13 +261,14 @@ static int on_piece(void *arg, const char *data, size_t len)
 }
 
 /* Read the events of one connection. Returns true if another one should follow. */
-static bool read_stream(struct show *s, const char *path)
+static bool read_stream(struct show *s)
 {
+	jsl_autofree char *path = client_path("/jobs/", s->id, "");
 	client_autoreply struct client_reply reply = {0};
 	struct client_header last = {.name = "Last-Event-ID: "};
 	const struct client_request req = {
 		.path = path,
-		.accept = "text/event-stream",
+		.accept = CLIENT_EVENTS_TYPE,
 		.headers = &last,
 		.n_headers = s->events.last_id[0] != '\0',
 		.sink = on_piece,
@@ -250,6 +276,10 @@ static bool read_stream(struct show *s, const char *path)
 		.stream = true,
 	};
 
+	if (path == NULL) {
+		s->exit_code = CLIENT_EXIT_USAGE;
+		return false;
+	}
 	snprintf(last.value, sizeof(last.value), "%s", s->events.last_id);
 	(void)client_fetch(s->c, &req, &reply);
 	client_events_reset(&s->events);
@@ -273,11 +303,9 @@ static bool read_stream(struct show *s, const char *path)
 static int follow(const struct client *c, const char *id,
 		  const struct client_project *project, const json_t *job)
 {
-	jsl_autofree char *path = client_path("/jobs/", id, "");
 	json_auto_t *ended_cases = json_object();
 	struct show s = {
 		.c = c,
-		.id = id,
 		.project = project,
 		.events = {.on_event = on_event, .arg = &s, .max_bytes = CLIENT_BODY_MAX},
 		.retry = {.reached = job != NULL},
@@ -285,12 +313,12 @@ static int follow(const struct client *c, const char *id,
 		.ended_cases = ended_cases,
 	};
 
-	if (path == NULL)
-		return CLIENT_EXIT_USAGE;
+	set_id(&s, id);
 	on_job(&s, job);
-	while (read_stream(&s, path))
+	while (read_stream(&s))
 		continue;
 	json_decref(s.started);
+	free(s.id);
 	if (s.stopped >= 0)
 		return s.exit_code;
 	client_complain("%s: cannot read an event: %s", c->gateway,

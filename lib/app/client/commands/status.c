@@ -8,7 +8,7 @@
 
 #include <jansson.h>
 
-#include "app/client/api/http.h"
+#include "app/client/api/request.h"
 
 const char *client_id_text(const json_t *id, char text[CLIENT_ID_MAX])
 {

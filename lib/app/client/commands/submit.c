@@ -12,6 +12,10 @@
 #include "app/client/input/body.h"
 #include "app/client/commands/show.h"
 
+#define MAY_EXIST                                                            \
+	"the job may exist; to avoid a second one, repeat the command with " \
+	"--idempotency-key %s"
+
 static int choose_key(const struct client_line *line, struct client_header *header)
 {
 	const char *key = client_string(line->options, "idempotency-key", NULL);
@@ -52,16 +56,15 @@ static int create(const struct client *c, const struct client_line *line,
 
 	if (r != 0)
 		return r;
+	client_complain_at_interrupt(MAY_EXIST, key.value);
 	client_send(c, req, body->json, &retry, &reply);
 	job = client_answer(c, &reply, line->words[0], "id");
 	if (job == NULL) {
 		if (retry.failures > 0)
-			client_complain("the job may exist; to avoid a second one, "
-					"repeat the command with --idempotency-key %s",
-					key.value);
+			client_complain(MAY_EXIST, key.value);
 		return CLIENT_EXIT_CLUSTER;
 	}
-	if (strcmp(line->words[0], "test") == 0 &&
+	if (client_command_is(line, "test") &&
 	    json_array_size(json_object_get(job, "cases")) == 0) {
 		client_complain(
 			"the function %s has no cases: name a directory behind --",

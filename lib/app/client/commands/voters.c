@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-#include "app/client/api/http.h"
+#include "app/client/api/request.h"
 #include "base/cleanup.h"
 
 #define LINE_BYTES 300

@@ -219,7 +219,7 @@ static int refuse_word(const struct client_line *line, size_t i, size_t first,
 
 	if (i == first)
 		client_complain("%s: %s", word, why);
-	else if (strcmp(command, "run") == 0 || strcmp(command, "submit") == 0)
+	else if (client_command_is(line, "run") || client_command_is(line, "submit"))
 		client_complain("%s: %s (arguments of the program go behind --, as in: "
 				"%s %s -- %s)",
 				word, why, command, line->words[1], word);
