@@ -107,6 +107,8 @@ enum jsl_rule {
 	JSL_RULE_S1_REPEAT,        /* an Idempotency-Key names one job */
 	JSL_RULE_S1_END,           /* the first END is the only one */
 	JSL_RULE_S1_EPOCH,         /* a deposed leader's command is void */
+	JSL_RULE_S1_SECRET,        /* a repeated secret is not revoked */
+	JSL_RULE_S2_OWNER,         /* a key cancels only its own jobs */
 	JSL_RULE_S3,               /* half a command stops the voter */
 	JSL_RULE_S4,               /* a job keeps its function */
 	JSL_RULE_S5_WALL,          /* the time of day decides nothing */
@@ -127,18 +129,25 @@ enum jsl_rule {
 	JSL_RULE_S13_ORDER,        /* end_seq is the order of ends */
 	JSL_RULE_S13_MISSED,       /* a reader learns of missed jobs */
 	JSL_RULE_S13_SNAPSHOT,     /* a snapshot has a key's missed jobs */
+	JSL_RULE_S13_PREFIX,       /* a prefix names only own jobs */
 	JSL_RULE_S14_NEW_KEY,      /* a new key waits for late gateways */
+	JSL_RULE_S14_NEW_SECRET,   /* a new secret waits for gateways */
+	JSL_RULE_S14_OLD_SECRET,   /* an old secret stops working */
+	JSL_RULE_S14_PROBE,        /* a probe counts from its sending */
 	JSL_RULE_S14_OWNER,        /* a key sees only its own jobs */
 	JSL_RULE_S14_REPEAT,       /* quotas hold for repeated RPCs */
 	JSL_RULE_S14_RUNNING,      /* a running call is never refused */
 	JSL_RULE_S14_OUTBOX,       /* a job in the outbox is never refused */
 	JSL_RULE_S14_REFUND,       /* a repeated call counts once */
+	JSL_RULE_S14_DELAYED,      /* Retry-After counts delayed jobs */
 	JSL_RULE_S15,              /* the outbox counts against capacity */
 	JSL_RULE_S16,              /* a changed job is packed again */
 	JSL_RULE_S17_CONFIG,       /* applying reads no configuration */
 	JSL_RULE_S17_UNKNOWN,      /* an unknown command stops the voter */
 	JSL_RULE_S17_FORMAT,       /* a format waits for the last voter */
 	JSL_RULE_S17_DEATHS,       /* unseen deaths wait for the format */
+	JSL_RULE_S17_KEYS,         /* new fields of keys wait for it */
+	JSL_RULE_S17_NAMES,        /* reserved names wait for it */
 	JSL_RULE_S18_STATE,        /* a backup is one state */
 	JSL_RULE_S18_AGAIN,        /* a new leader begins the backup again */
 	JSL_RULE_S18_WINDOW,       /* a backup uses half of the window */
@@ -149,6 +158,19 @@ enum jsl_rule {
 	JSL_RULE_S19_COMMIT,       /* slow disks give slack */
 	JSL_RULE_S20_RUNS,         /* restored runs lose their workers */
 	JSL_RULE_S20_END_SEQ,      /* end_seq goes on above the old ones */
+	JSL_RULE_S22_JOBS,         /* a key's jobs have a room */
+	JSL_RULE_S22_FUNCTIONS,    /* a key's functions have a room */
+	JSL_RULE_S22_OUTBOX,       /* the outbox counts against rooms */
+	JSL_RULE_S22_RESULTS,      /* results beyond a room go first */
+	JSL_RULE_S22_RESERVE,      /* administrators have a reserve */
+	JSL_RULE_S22_KEPT,         /* others' jobs fill no key's room */
+	JSL_RULE_S22_CALLS,        /* a key's calls have a bound */
+	JSL_RULE_S22_OPEN,         /* a key's waiting RPCs have a bound */
+	JSL_RULE_S22_BACKLOG,      /* a key's backlog has a bound */
+	JSL_RULE_S22_TURNS,        /* owners take turns in the window */
+	JSL_RULE_S23,              /* a deleted name stays reserved */
+	JSL_RULE_S23_VERSION,      /* its versions go on counting */
+	JSL_RULE_S23_SNAPSHOT,     /* a snapshot has the reserved names */
 };
 /* clang-format on */
 

@@ -286,22 +286,27 @@ START_TEST(has_the_headers_of_jobs_and_functions)
 }
 END_TEST
 
-START_TEST(has_the_query_of_lists)
+static void check_query(const struct jsl_field *fields, json_t *op)
 {
-	json_t *query;
+	json_t *query = parameters(op, "query", "");
 
-	load();
-	query = parameters(operation("get", "/jobs"), "query", "");
-	for (const struct jsl_field *f = jsl_fields_query; f->name != NULL; f++) {
+	for (const struct jsl_field *f = fields; f->name != NULL; f++) {
 		check_field(f, json_object_get(query, f->name));
 		json_object_del(query, f->name);
 	}
 	ck_assert_msg(json_object_size(query) == 0, "a parameter has no field");
 	json_decref(query);
+}
+
+START_TEST(has_the_queries)
+{
+	load();
+	check_query(jsl_fields_query, operation("get", "/jobs"));
+	check_query(jsl_fields_cancel, operation("post", "/jobs/cancel"));
 	json_decref(document);
 }
 END_TEST
 
 SUITE_MAIN("openapi", has_each_route_with_its_access, has_the_version_of_the_package,
 	   has_the_fields_of_bodies, has_the_headers_of_jobs_and_functions,
-	   has_the_query_of_lists)
+	   has_the_queries)

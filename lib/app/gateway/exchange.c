@@ -14,6 +14,7 @@
 #include "app/gateway/render/json.h"
 #include "app/gateway/run.h"
 #include "app/gateway/worker_jdks.h"
+#include "app/store/limits.h"
 #include "base/util.h"
 
 #define SMALL_BYTES (16u << 10) /* of an answer that a congested server still sends */
@@ -97,6 +98,8 @@ static const struct refusal {
 	[STORE__CODE__QUOTA] = {429, "quota"},
 	[STORE__CODE__FULL] = {503, "full"},
 	[STORE__CODE__NO_LEADER] = {503, "no_leader"},
+	[STORE__CODE__TOO_OLD] = {501, "too_old"},
+	[STORE__CODE__AMBIGUOUS] = {409, "ambiguous"},
 };
 
 void jsl_exchange_refuse(struct jsl_exchange *x, const Store__RpcReply *reply)
@@ -273,7 +276,7 @@ static void lower_limits(Store__Limits **limits, Store__Limits *bounds)
 bool jsl_exchange_bound_limits(struct jsl_exchange *x, struct jsl_reader *r,
 			       Store__Limits **limits)
 {
-	Store__Limits bounds;
+	Store__Limits bounds, configured;
 
 	if (*limits == NULL)
 		return true;
@@ -282,7 +285,9 @@ bool jsl_exchange_bound_limits(struct jsl_exchange *x, struct jsl_reader *r,
 		lower_limits(limits, &bounds);
 		return true;
 	}
+	configured = jsl_limits_bounds(&x->gateway->ceiling, NULL);
 	for (const struct jsl_field *f = jsl_fields_limits; f->name != NULL; f++) {
+		const uint32_t *highest = jsl_field_at(f, &configured.base);
 		const uint32_t *value = jsl_field_at(f, &(*limits)->base);
 		const uint32_t *bound = jsl_field_at(f, &bounds.base);
 
@@ -290,8 +295,7 @@ bool jsl_exchange_bound_limits(struct jsl_exchange *x, struct jsl_reader *r,
 			return jsl_reader_refuse(
 				r, 400, "limits.%s is %u, and %s allows %u at most",
 				f->name, *value,
-				jsl_http_key(x->req) != NULL ? "the key"
-							     : "the configuration",
+				*bound != *highest ? "the key" : "the configuration",
 				*bound);
 	}
 	return true;

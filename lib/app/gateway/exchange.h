@@ -33,11 +33,12 @@ struct jsl_exchange {
 	struct jsl_gateway *gateway;
 	const struct jsl_route *route;
 	struct jsl_http_req *req;
-	struct jsl_request_head head; /* once the body has been read */
-	char *name;		      /* from the path, or ""; owned */
-	uint64_t version;	      /* of that function; 0: the newest */
-	uint8_t id[JSL_STORE_ID_LEN]; /* of the job */
-	uint32_t wait_s;	      /* from Prefer */
+	struct jsl_request_head head;	       /* once the body has been read */
+	char *name;			       /* from the path, or ""; owned */
+	uint64_t version;		       /* of that function; 0: the newest */
+	uint8_t id[JSL_STORE_ID_LEN];	       /* of the job */
+	uint32_t wait_s;		       /* from Prefer */
+	void (*on_id)(struct jsl_exchange *x); /* goes on when a prefix is resolved */
 	struct jsl_store_rpc *rpc;
 	struct jsl_blob *waiting;  /* its request if it waits, for a drain */
 	struct jsl_flight *flight; /* that it waits for, or NULL */
@@ -103,6 +104,7 @@ void jsl_api_submit(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_job(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_request(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_cancel(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_cancel_many(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_delete_job(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_list(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_put_function(struct jsl_exchange *x, struct jsl_reader *r);
@@ -111,6 +113,7 @@ void jsl_api_function(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_functions(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_delete_function(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_put_key(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_new_secret(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_key(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_keys(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_delete_key(struct jsl_exchange *x, struct jsl_reader *r);

@@ -26,6 +26,7 @@ noinst_LTLIBRARIES += %D%/libjsl-store.la
 	%D%/serve_backup.c \
 	%D%/serve_catalog.c \
 	%D%/serve_jobs.c \
+	%D%/serve_lists.c \
 	%D%/session.c %D%/session.h \
 	%D%/snapshot.c \
 	%D%/state.c %D%/state.h \

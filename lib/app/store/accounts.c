@@ -2,7 +2,6 @@
 /* Shares and quotas; see accounts.h. */
 
 #include <inttypes.h>
-#include <stdio.h>
 
 #include "app/store/store_int.h"
 
@@ -10,6 +9,12 @@
 /* While `running` holds an owner back, it saves up at most this much time of one slot. */
 #define CREDIT_MAX_US UINT64_C(600000000)
 #define MINUTE_MS     60000
+
+/* Bytes of the payloads of calls that wait or run: of all, and the part for one key and
+ * for the administrators. */
+#define CALLS_MAX  (128u << 20)
+#define CALLS_PART (CALLS_MAX / 4)
+#define OPEN_MAX   1000 /* RPCs of a key that wait for news, beyond its quota `waiting` */
 
 /* Runs above the quota of one minute count against the next minutes. */
 static void pass_minutes(struct jsl_store_account *a, uint64_t now_at,
@@ -110,43 +115,107 @@ struct jsl_store_account *jsl_store__next_account(struct jsl_store *s,
 
 /* ---- quotas ---- */
 
+/* The time until fewer than `waiting` jobs of @a are delayed. */
+static uint64_t delayed_ms(const struct jsl_store *s, const struct jsl_store_account *a,
+			   const Store__ApiKey *key)
+{
+	uint64_t now = jsl_store__now(s);
+
+	if (a->delayed.n < key->waiting || key->waiting == 0 || !JSL_RULE(S14_DELAYED))
+		return 0;
+	return jsl_max(jsl_order_key(&a->delayed, a->delayed.n - key->waiting), now) -
+	       now;
+}
+
+/* The time until @a is below `per_minute`. */
+static uint64_t minute_ms(const struct jsl_store *s, const struct jsl_store_account *a,
+			  const Store__ApiKey *key)
+{
+	if (a->this_minute < key->per_minute || key->per_minute == 0)
+		return 0;
+	return a->minute_at + a->this_minute / key->per_minute * MINUTE_MS -
+	       jsl_store__now(s);
+}
+
 bool jsl_store__check_quota(struct jsl_store *s, struct jsl_store_waiter *w,
 			    struct jsl_store_account *a)
 {
 	const Store__ApiKey *key = w->caller->key;
-	Store__RpcReply reply = STORE__RPC_REPLY__INIT;
-	char detail[128];
+	uint64_t minute = minute_ms(s, a, key), delayed = delayed_ms(s, a, key);
 
-	if (jsl_state_is_admin(w->caller))
+	if (jsl_state_is_admin(w->caller) || (minute == 0 && a->n_waiting < key->waiting))
 		return true;
-	if (a->this_minute >= key->per_minute && key->per_minute > 0) {
-		uint64_t free_at =
-			a->minute_at + a->this_minute / key->per_minute * MINUTE_MS;
-
-		reply.retry_after_s =
-			(uint32_t)((free_at - jsl_store__now(s) + 999) / 1000);
-		reply.quota = (char *)"minute";
-		snprintf(detail, sizeof(detail),
-			 "%" PRIu32 " jobs a minute; try again in %" PRIu32 " s",
-			 key->per_minute, reply.retry_after_s);
-	} else if (a->n_waiting >= key->waiting) {
-		reply.retry_after_s = 1;
-		reply.quota = (char *)"waiting";
-		snprintf(detail, sizeof(detail),
-			 "%" PRIu32 " jobs may wait; try again when one has started",
-			 key->waiting);
-	} else {
-		return true;
-	}
 	if (w->rpc->kind == JSL_STORE_RPC(CALL) && w->rpc->repeated &&
-	    !s->session.has_inventories && JSL_RULE(S14_RUNNING)) {
+	    !s->session.has_inventories && JSL_RULE(S14_RUNNING))
 		jsl_store__park(w, &s->session.rpcs.for_inventories);
-		return false;
-	}
-	reply.code = STORE__CODE__QUOTA;
-	reply.has_retry_after_s = true;
-	reply.detail = detail;
-	s->stats.refused_quota++;
-	jsl_store__reply(s, w, &reply);
+	else if (delayed > minute)
+		jsl_store__refuse_quota(s, w, "waiting", delayed,
+					"%" PRIu32
+					" jobs may wait, and they are delayed; "
+					"cancel one, or try again in %" PRIu32 " s",
+					key->waiting, jsl_store__retry_s(delayed));
+	else if (minute > 0)
+		jsl_store__refuse_quota(s, w, "minute", minute,
+					"%" PRIu32 " jobs a minute; try again in %" PRIu32
+					" s",
+					key->per_minute, jsl_store__retry_s(minute));
+	else
+		jsl_store__refuse_quota(s, w, "waiting", 0,
+					"%" PRIu32
+					" jobs may wait; try again when one has started",
+					key->waiting);
 	return false;
+}
+
+/* ---- the leader's memory ---- */
+
+bool jsl_store__admit_call(struct jsl_store *s, struct jsl_store_waiter *w,
+			   const struct jsl_store_account *a, uint64_t bytes,
+			   bool admitted)
+{
+	uint64_t bound = jsl_max((uint64_t)w->caller->key->jobs_mb << 20, CALLS_PART);
+	bool bounded = !jsl_state_is_admin(w->caller) && !admitted && JSL_RULE(S22_CALLS);
+
+	if (bounded && a->call_bytes + bytes > bound)
+		jsl_store__refuse_quota(s, w, "calls", 0,
+					"the calls of this key may hold %" PRIu64
+					" MiB; try again when one has ended, or ask an "
+					"administrator to raise jobs_mb",
+					bound >> 20);
+	else if (s->session.tasks.call_bytes + (bounded ? bytes + CALLS_PART : 0) >
+		 CALLS_MAX)
+		jsl_store__refuse(s, w, STORE__CODE__FULL,
+				  "too many calls wait for a slot");
+	return !w->replied;
+}
+
+void jsl_store__await_news(struct jsl_store *s, struct jsl_store_waiter *w,
+			   struct jsl_list *place)
+{
+	uint64_t bound = OPEN_MAX + (uint64_t)w->caller->key->waiting;
+	struct jsl_store_account *a = jsl_store__account(s, w->caller->key);
+
+	if (a == NULL)
+		return;
+	if (!w->open && a->n_open >= bound && !jsl_state_is_admin(w->caller) &&
+	    JSL_RULE(S22_OPEN)) {
+		jsl_store__refuse_quota(s, w, "open", 0,
+					"%" PRIu64
+					" requests of this key wait for news; close "
+					"some, or follow all jobs with GET /jobs?since=",
+					bound);
+		return;
+	}
+	a->n_open += !w->open;
+	w->open = true;
+	jsl_store__park(w, place);
+}
+
+void jsl_store__stop_awaiting(struct jsl_store *s, const struct jsl_store_waiter *w)
+{
+	struct jsl_store_account *a =
+		jsl_order_get(&s->session.accounts.by_owner, w->owner);
+
+	if (a != NULL && w->open)
+		a->n_open--;
 }

@@ -13,6 +13,9 @@
  * S14. The leader checks the quotas `per_minute` and `waiting` at each submission, and
  * `running` at each start. A repeated call may be running already. If it is over a quota,
  * the leader refuses it only after all workers have reported their runs.
+ *
+ * S22. The leader also bounds the memory for the calls of a key, and the number of its
+ * RPCs that wait for news.
  */
 
 #include "app/store/rpc.h"
@@ -21,9 +24,12 @@ struct jsl_store_account {
 	uint64_t owner; /* the number of its API key */
 	uint32_t share, max_running;
 	struct jsl_order ready;	     /* tasks with a run to start, the next one first */
+	struct jsl_order delayed;    /* jobs that may not start yet, by ready_at */
 	struct jsl_list list;	     /* in `busy`, or in no list */
 	uint64_t n_tasks, n_waiting; /* both count jobs whose SUBMIT is not applied yet */
 	uint64_t n_running;	     /* runs */
+	uint64_t n_open;	     /* RPCs that wait for news */
+	uint64_t call_bytes;	     /* the payloads of its calls */
 	uint64_t vtime, vtime_us;    /* its virtual time at the time vtime_us */
 	uint64_t this_minute;	     /* runs that count against `per_minute` */
 	uint64_t minute_at;	     /* when that minute began */
@@ -62,5 +68,20 @@ struct jsl_store_account *jsl_store__next_account(struct jsl_store *s,
 /** True if the caller of @w may have one more task. Otherwise refuses or parks @w. */
 bool jsl_store__check_quota(struct jsl_store *s, struct jsl_store_waiter *w,
 			    struct jsl_store_account *a);
+
+/**
+ * True if the leader has memory for a call of @bytes. Otherwise refuses @w. @admitted:
+ * the call runs already, so the bound of its key does not count.
+ */
+bool jsl_store__admit_call(struct jsl_store *s, struct jsl_store_waiter *w,
+			   const struct jsl_store_account *a, uint64_t bytes,
+			   bool admitted);
+
+/** Parks @w in @place until there is news. Refuses it if its key has too many such RPCs.
+ */
+void jsl_store__await_news(struct jsl_store *s, struct jsl_store_waiter *w,
+			   struct jsl_list *place);
+/** Call this before @w is freed. */
+void jsl_store__stop_awaiting(struct jsl_store *s, const struct jsl_store_waiter *w);
 
 #endif

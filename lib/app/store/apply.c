@@ -40,6 +40,7 @@ bool jsl_state_is_repeat(const struct jsl_state *st, const Store__Job *job,
 
 static int submit(struct jsl_state *st, Store__Command *c, struct jsl_state_effect *e)
 {
+	const struct jsl_state_version *v;
 	int r;
 
 	if (c->job == NULL || jsl_state_job_ended(c->job) || c->job->ended_at != 0)
@@ -48,8 +49,8 @@ static int submit(struct jsl_state *st, Store__Command *c, struct jsl_state_effe
 		return refuse(e, STORE__CODE__NO_KEY);
 	if (jsl_state_is_repeat(st, c->job, c->request, e))
 		return 0;
-	if (c->job->function_number != 0 &&
-	    jsl_order_get(&st->versions, c->job->function_number) == NULL)
+	v = jsl_order_get(&st->versions, c->job->function_number);
+	if (c->job->function_number != 0 && (v == NULL || !jsl_state_is_usable(v)))
 		return refuse(e, STORE__CODE__NOT_FOUND);
 	c->job->number = ++st->last_number;
 	r = jsl_state_add_job(st, jsl_steal(&c->job), c->request, &e->stored);
@@ -200,8 +201,8 @@ static bool is_foreign(const struct jsl_state_version *v, uint64_t owner)
 	return v != NULL && owner != JSL_STATE_ADMIN && v->meta->owner != owner;
 }
 
-static int add_version(struct jsl_state *st, Store__Command *c,
-		       const struct jsl_state_version *last)
+static int add_version(struct jsl_state *st, Store__Command *c, uint64_t version,
+		       uint64_t owner)
 {
 	Store__Version *v = malloc(sizeof(*v));
 
@@ -209,9 +210,9 @@ static int add_version(struct jsl_state *st, Store__Command *c,
 		return -ENOMEM;
 	store__version__init(v);
 	v->name = jsl_steal(&c->name);
-	v->version = last != NULL ? last->meta->version + 1 : 1;
+	v->version = version;
 	v->number = ++st->last_number;
-	v->owner = last != NULL ? last->meta->owner : c->owner;
+	v->owner = owner;
 	v->created = c->wall;
 	v->id = c->ids[0];
 	c->n_ids = 0; /* the version has taken the id */
@@ -232,32 +233,70 @@ static struct jsl_state_version *find_repeat(const struct jsl_state *st,
 	return v;
 }
 
+bool jsl_state_is_settled(const struct jsl_state *st, const Store__Command *c,
+			  struct jsl_state_effect *ret_effect)
+{
+	struct jsl_state_version *last = jsl_state_function(st, c->name, 0);
+	struct jsl_state_version *same = find_repeat(st, c);
+
+	if (is_foreign(last != NULL ? last
+				    : jsl_state_reservation(st, c->name, c->now_at),
+		       c->owner))
+		*ret_effect = (struct jsl_state_effect){.code = STORE__CODE__FORBIDDEN};
+	else if (same != NULL)
+		*ret_effect = (struct jsl_state_effect){.version = same, .created = true};
+	else if (last != NULL &&
+		 jsl_store_same(jsl_store_bytes(last->packed), c->request))
+		*ret_effect = (struct jsl_state_effect){.version = last};
+	else
+		return false;
+	return true;
+}
+
+/* S23: the function belongs to the caller, also if an administrator takes over the name.
+ */
+static int add_first_version(struct jsl_state *st, Store__Command *c)
+{
+	struct jsl_state_version *deleted =
+		jsl_state_reservation(st, c->name, st->now_at);
+	uint64_t version = 1;
+
+	if (deleted != NULL) {
+		version += JSL_RULE(S23_VERSION) ? deleted->meta->version : 0;
+		jsl_state_release(st, deleted);
+	}
+	return add_version(st, c, version, c->owner);
+}
+
+static int add_next_version(struct jsl_state *st, Store__Command *c,
+			    const Store__Version *last)
+{
+	struct jsl_state_version *oldest = NULL;
+	int r;
+
+	if (last->version >= JSL_STORE_VERSIONS_MAX)
+		oldest = jsl_state_function(st, c->name,
+					    last->version + 1 - JSL_STORE_VERSIONS_MAX);
+	r = add_version(st, c, last->version + 1, last->owner);
+	if (r == 0 && oldest != NULL)
+		jsl_state_unlist(st, oldest);
+	return r;
+}
+
 static int put_function(struct jsl_state *st, Store__Command *c,
 			struct jsl_state_effect *e)
 {
-	struct jsl_state_version *last, *oldest = NULL;
+	const struct jsl_state_version *last;
 	int r;
 
 	if (c->name == NULL || c->n_ids != 1)
 		return JSL_E_CORRUPT;
 	if (!jsl_state_may_act(st, c->owner))
 		return refuse(e, STORE__CODE__NO_KEY);
-	last = jsl_state_function(st, c->name, 0);
-	if (is_foreign(last, c->owner))
-		return refuse(e, STORE__CODE__FORBIDDEN);
-	e->version = find_repeat(st, c);
-	e->created = e->version != NULL;
-	if (!e->created && last != NULL &&
-	    jsl_store_same(jsl_store_bytes(last->packed), c->request))
-		e->version = last;
-	if (e->version != NULL)
+	if (jsl_state_is_settled(st, c, e))
 		return 0;
-	if (last != NULL && last->meta->version >= JSL_STORE_VERSIONS_MAX)
-		oldest = jsl_state_function(
-			st, c->name, last->meta->version + 1 - JSL_STORE_VERSIONS_MAX);
-	r = add_version(st, c, last);
-	if (r == 0 && oldest != NULL)
-		jsl_state_unlist(st, oldest);
+	last = jsl_state_function(st, c->name, 0);
+	r = last != NULL ? add_next_version(st, c, last->meta) : add_first_version(st, c);
 	e->version = jsl_order_get(&st->versions, st->last_number);
 	e->created = true;
 	return r;
@@ -267,14 +306,19 @@ static int delete_function(struct jsl_state *st, const Store__Command *c,
 			   struct jsl_state_effect *e)
 {
 	struct jsl_state_version *v;
+	int r = 0;
 
 	if (c->name == NULL)
 		return JSL_E_CORRUPT;
-	if (is_foreign(jsl_state_function(st, c->name, 0), c->owner))
+	v = jsl_state_function(st, c->name, 0);
+	if (is_foreign(v, c->owner))
 		return refuse(e, STORE__CODE__FORBIDDEN);
+	if (v != NULL && JSL_RULE(S23) &&
+	    (st->format >= JSL_STORE_FORMAT_0_3 || !JSL_RULE(S17_NAMES)))
+		r = jsl_state_reserve(st, v, st->now_at + JSL_STATE_RESERVED_MS);
 	while ((v = jsl_state_function(st, c->name, 0)) != NULL)
 		jsl_state_unlist(st, v);
-	return 0;
+	return r;
 }
 
 /* ---- API keys ---- */
@@ -289,6 +333,10 @@ static void change_key(Store__ApiKey *key, Store__ApiKey *by)
 		JSL_STORE_SET(key, waiting, by->waiting);
 	if (by->has_per_minute)
 		JSL_STORE_SET(key, per_minute, by->per_minute);
+	if (by->has_jobs_mb)
+		JSL_STORE_SET(key, jobs_mb, by->jobs_mb);
+	if (by->has_functions_mb)
+		JSL_STORE_SET(key, functions_mb, by->functions_mb);
 	if (by->limits != NULL) {
 		jsl_store_release(key->limits);
 		key->limits = jsl_steal(&by->limits);
@@ -300,7 +348,7 @@ static int put_key(struct jsl_state *st, Store__Command *c, struct jsl_state_eff
 	int r;
 
 	if (c->key == NULL || c->key->share == 0 || !c->key->has_hash ||
-	    c->key->has_missed_seq)
+	    c->key->has_missed_seq || c->key->has_secret_number)
 		return JSL_E_CORRUPT;
 	e->owner = jsl_state_key_named(st, c->key->name);
 	if (e->owner != NULL) {
@@ -316,6 +364,27 @@ static int put_key(struct jsl_state *st, Store__Command *c, struct jsl_state_eff
 	return r;
 }
 
+static void note_revoked(struct jsl_state_effect *e, const Store__ApiKey *key)
+{
+	e->revoked = key->number;
+	memcpy(e->hash, key->hash.data, sizeof(e->hash));
+}
+
+static int new_secret(struct jsl_state *st, const Store__Command *c,
+		      struct jsl_state_effect *e)
+{
+	if (c->key == NULL || c->key->hash.len != JSL_STORE_HASH_LEN)
+		return JSL_E_CORRUPT;
+	e->owner = jsl_state_key_named(st, c->key->name);
+	if (e->owner == NULL)
+		return refuse(e, STORE__CODE__NOT_FOUND);
+	e->created = true;
+	if (jsl_store_same(e->owner->key->hash, c->key->hash) && JSL_RULE(S1_SECRET))
+		return 0;
+	note_revoked(e, e->owner->key);
+	return jsl_state_set_secret(st, e->owner, c->key->hash);
+}
+
 static int delete_key(struct jsl_state *st, const Store__Command *c,
 		      struct jsl_state_effect *e)
 {
@@ -326,8 +395,7 @@ static int delete_key(struct jsl_state *st, const Store__Command *c,
 	owner = jsl_state_key_named(st, c->name);
 	if (owner == NULL)
 		return 0;
-	e->revoked = owner->key->number;
-	memcpy(e->hash, owner->key->hash.data, sizeof(e->hash));
+	note_revoked(e, owner->key);
 	jsl_state_revoke(st, owner);
 	return 0;
 }
@@ -350,6 +418,8 @@ int jsl_state_apply(struct jsl_state *st, Store__Command *c,
 	if (c->now_at > INT64_MAX)
 		return JSL_E_CORRUPT;
 	st->now_at = jsl_max(st->now_at, c->now_at);
+	while (jsl_order_key(&st->releases, 0) <= st->now_at)
+		jsl_state_release(st, jsl_order_at(&st->releases, 0));
 	switch (c->kind) {
 	case STORE__COMMAND__KIND__TIME: return 0;
 	case STORE__COMMAND__KIND__SUBMIT: return submit(st, c, ret_effect);
@@ -362,6 +432,7 @@ int jsl_state_apply(struct jsl_state *st, Store__Command *c,
 	case STORE__COMMAND__KIND__PUT_KEY: return put_key(st, c, ret_effect);
 	case STORE__COMMAND__KIND__DELETE_KEY: return delete_key(st, c, ret_effect);
 	case STORE__COMMAND__KIND__FORMAT: return raise_format(st, c);
+	case STORE__COMMAND__KIND__NEW_SECRET: return new_secret(st, c, ret_effect);
 	default: return JSL_RULE(S17_UNKNOWN) ? JSL_E_VERSION : 0;
 	}
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Eviction and expiry of jobs; see capacity.h. */
+/* Expiry, eviction and admission; see capacity.h. */
 
 #include <inttypes.h>
 
@@ -8,6 +8,17 @@
 
 /* Percent of the capacity. */
 enum { EVICT_AT = 90, UNFINISHED_MAX = 75, CATALOG_MAX = 25 };
+enum { UNFINISHED_RESERVE = 10, CATALOG_RESERVE = 5 };
+
+/* The default rooms of a key are these fractions of the capacity. */
+enum { JOBS_PART = 8, FUNCTIONS_PART = 16 };
+
+/* With more bytes than these in the outbox, one key and all keys have to wait. A further
+ * request of the largest size still leaves space for the others. */
+#define KEY_BACKLOG_MAX	 (JSL_STORE_BACKLOG_MAX / 2)
+#define KEYS_BACKLOG_MAX (JSL_STORE_BACKLOG_MAX / 4 * 3)
+
+#define FUTILE_MS 3600000 /* the Retry-After of a request that waiting does not help */
 
 #define BATCH_MAX 1000 /* ids of one DELETE */
 /* A job stays so long after its keep_ms and after the start of a session, so that its
@@ -95,21 +106,37 @@ static uint64_t evictable(const struct jsl_state_jobs *jobs)
 	return jobs->ended_bytes - jobs->pending_delete_bytes;
 }
 
-/* The jobs of the owner with the most bytes for its share. NULL: no job is evictable. */
-static const struct jsl_state_jobs *find_victim(const struct jsl_state *st)
+uint64_t jsl_store__jobs_room(const Store__ApiKey *key, uint64_t max_bytes)
+{
+	return key->jobs_mb != 0 ? (uint64_t)key->jobs_mb << 20 : max_bytes / JOBS_PART;
+}
+
+uint64_t jsl_store__functions_room(const Store__ApiKey *key, uint64_t max_bytes)
+{
+	return key->functions_mb != 0 ? (uint64_t)key->functions_mb << 20
+				      : max_bytes / FUNCTIONS_PART;
+}
+
+/* The jobs of the owner with the most bytes for its share. Owners whose results exceed
+ * their room come first. NULL: no job is evictable. */
+static const struct jsl_state_jobs *find_victim(const struct jsl_store *s)
 {
 	const struct jsl_state_jobs *victim = NULL;
 	uint64_t most = 0;
 
-	for (size_t i = 0; i < st->owners.n; i++) {
-		const struct jsl_state_owner *owner = jsl_order_at(&st->owners, i);
+	for (size_t i = 0; i < s->state.owners.n; i++) {
+		const struct jsl_state_owner *owner = jsl_order_at(&s->state.owners, i);
 		const struct jsl_state_jobs *jobs = &owner->jobs;
-		uint64_t bytes =
+		uint64_t weight =
 			(jobs->bytes - jobs->pending_delete_bytes) / owner->key->share;
 
-		if (evictable(jobs) > 0 && bytes >= most) {
+		if (evictable(jobs) >
+			    jsl_store__jobs_room(owner->key, s->opts.max_bytes) &&
+		    JSL_RULE(S22_RESULTS))
+			weight += s->opts.max_bytes;
+		if (evictable(jobs) > 0 && weight >= most) {
 			victim = jobs;
-			most = bytes;
+			most = weight;
 		}
 	}
 	return victim;
@@ -124,7 +151,7 @@ static void evict(struct jsl_store *s, uint64_t wanted)
 
 	b.n = 0;
 	while (used(s) + wanted > percent(s, EVICT_AT) &&
-	       (jobs = find_victim(&s->state)) != NULL) {
+	       (jobs = find_victim(s)) != NULL) {
 		uint64_t enough = jobs->pending_delete_bytes + s->opts.max_bytes / 1000;
 
 		for (size_t i = 0;
@@ -142,31 +169,139 @@ uint64_t jsl_store__evict_for_result(struct jsl_store *s, uint64_t wanted)
 					   : 0;
 }
 
-bool jsl_store__admit(struct jsl_store *s, struct jsl_store_waiter *w, uint64_t cost,
-		      bool catalog)
-{
-	uint64_t pinned = used(s) - evictable(&s->state.jobs);
-	uint64_t catalog_bytes = s->state.catalog_bytes + s->outbox.catalog_reserved;
-	uint64_t most = percent(s, catalog ? CATALOG_MAX : UNFINISHED_MAX);
+/* ---- admission ---- */
 
-	if (cost > most)
-		jsl_store__refuse(s, w, STORE__CODE__TOO_LARGE,
-				  "the request needs %" PRIu64
-				  " bytes in the store; journal-mb allows %" PRIu64,
-				  cost, most);
-	else if (s->outbox.bytes > JSL_STORE_BACKLOG_MAX)
+/* The time until the delayed jobs of @a leave @cost bytes of @room. */
+static uint64_t delayed_ms(const struct jsl_store *s, const struct jsl_store_account *a,
+			   uint64_t cost, uint64_t room)
+{
+	uint64_t now = jsl_store__now(s);
+
+	if (cost > room)
+		return FUTILE_MS;
+	for (size_t i = a->delayed.n; i-- > 0;) {
+		const struct jsl_store_task *t = jsl_order_at(&a->delayed, i);
+
+		cost += t->stored->cost;
+		if (cost > room)
+			return jsl_max(t->job->ready_at, now) - now;
+	}
+	return 0;
+}
+
+/* Refuses @w if its key meets a bound of its own. */
+static void check_key(struct jsl_store *s, struct jsl_store_waiter *w,
+		      const struct jsl_store_context *c)
+{
+	const struct jsl_state_owner *o = w->caller;
+	uint64_t jobs = jsl_state_unfinished_bytes(&o->jobs) + o->pending.job_cost;
+	uint64_t functions = o->function_bytes + o->pending.catalog_cost;
+	uint64_t jobs_room = jsl_store__jobs_room(o->key, s->opts.max_bytes);
+	uint64_t functions_room = jsl_store__functions_room(o->key, s->opts.max_bytes);
+
+	if (c->catalog && functions + c->reserved > functions_room &&
+	    JSL_RULE(S22_FUNCTIONS))
+		jsl_store__refuse_quota(
+			s, w, "functions_mb", FUTILE_MS,
+			"the functions of this key use %" PRIu64 " of %" PRIu64
+			" bytes, and this one needs %" PRIu64
+			"; delete some, or ask an administrator to raise functions_mb",
+			functions, functions_room, c->reserved);
+	else if (!c->catalog && jobs + c->reserved > jobs_room && JSL_RULE(S22_JOBS))
+		jsl_store__refuse_quota(
+			s, w, "jobs_mb",
+			delayed_ms(s, c->account, c->reserved, jobs_room),
+			"the unfinished jobs of this key use %" PRIu64 " of %" PRIu64
+			" bytes, and this one needs %" PRIu64
+			"; wait or cancel some, or ask an administrator to raise jobs_mb",
+			jobs, jobs_room, c->reserved);
+	else if (o->pending.bytes > KEY_BACKLOG_MAX && JSL_RULE(S22_BACKLOG))
+		jsl_store__refuse_quota(
+			s, w, "backlog", 0,
+			"over %u MiB of this key are on their way to the disks; send "
+			"fewer large requests at a time",
+			KEY_BACKLOG_MAX >> 20);
+}
+
+/* A part of the capacity that keys share. Its sizes include the new command. */
+struct pool {
+	unsigned max, reserve; /* percent */
+	uint64_t used;
+	uint64_t own; /* the part of `used` that the caller has, if it is an administrator
+		       */
+};
+
+/* The reserve holds even if keys have filled the pool under an earlier release. */
+static bool fits(const struct jsl_store *s, bool admin, struct pool p)
+{
+	if (!admin)
+		return p.used <=
+		       percent(s, p.max - (JSL_RULE(S22_RESERVE) ? p.reserve : 0));
+	return p.used <= percent(s, p.max) ||
+	       (p.own <= percent(s, p.reserve) && JSL_RULE(S22_RESERVE));
+}
+
+static struct pool catalog_pool(const struct jsl_store *s,
+				const struct jsl_state_owner *o, uint64_t cost)
+{
+	uint64_t keys = (s->state.owners.n - 1) * JSL_STATE_KEY_COST;
+
+	return (struct pool){CATALOG_MAX, CATALOG_RESERVE,
+			     s->state.catalog_bytes + s->outbox.catalog_reserved + cost,
+			     keys + o->function_bytes + o->pending.catalog_cost + cost};
+}
+
+/* All that cannot be evicted. */
+static struct pool pinned_pool(const struct jsl_store *s, const struct jsl_state_owner *o,
+			       uint64_t cost)
+{
+	return (struct pool){UNFINISHED_MAX, UNFINISHED_RESERVE,
+			     used(s) - evictable(&s->state.jobs) + cost,
+			     jsl_state_unfinished_bytes(&o->jobs) + o->pending.job_cost +
+				     cost};
+}
+
+/* Refuses @w if all owners together leave no space for it. */
+static void check_store(struct jsl_store *s, struct jsl_store_waiter *w,
+			const struct jsl_store_context *c)
+{
+	struct pool pinned = pinned_pool(s, w->caller, c->reserved);
+	bool admin = jsl_state_is_admin(w->caller);
+
+	if (s->outbox.bytes > (admin ? JSL_STORE_BACKLOG_MAX : KEYS_BACKLOG_MAX))
 		jsl_store__refuse(s, w, STORE__CODE__FULL,
 				  "the disks of the voters are behind");
-	else if (catalog && catalog_bytes + cost > most)
+	else if (c->catalog && !fits(s, admin, catalog_pool(s, w->caller, c->reserved)))
 		jsl_store__refuse(s, w, STORE__CODE__FULL,
 				  "functions and keys may use %" PRIu64
-				  " bytes, a quarter of journal-mb; delete some",
-				  most);
-	else if (pinned + cost > percent(s, catalog ? EVICT_AT : UNFINISHED_MAX))
+				  " bytes, a %s of journal-mb; delete some",
+				  percent(s, CATALOG_MAX - (admin ? 0 : CATALOG_RESERVE)),
+				  admin ? "quarter" : "fifth");
+	else if (pinned.used > percent(s, EVICT_AT) ||
+		 (!(admin && c->catalog) && !fits(s, admin, pinned)))
 		jsl_store__refuse(s, w, STORE__CODE__FULL,
 				  "unfinished jobs fill the store (journal-mb); try "
 				  "again when some have ended");
-	else
-		evict(s, cost);
+}
+
+bool jsl_store__admit(struct jsl_store *s, struct jsl_store_waiter *w,
+		      const struct jsl_store_context *context)
+{
+	uint64_t most = percent(s, context->catalog ? CATALOG_MAX : UNFINISHED_MAX);
+	/* S14: the first copy of a repeated RPC has passed the bounds of its key. */
+	bool passed = w->rpc->repeated && w->rpc->id.len == JSL_STORE_ID_LEN &&
+		      jsl_store__is_submitting(s, w->rpc->id.data);
+
+	if (context->reserved > most)
+		jsl_store__refuse(s, w, STORE__CODE__TOO_LARGE,
+				  "the request needs %" PRIu64
+				  " bytes in the store; journal-mb allows %" PRIu64,
+				  context->reserved, most);
+	else if (!jsl_state_is_admin(w->caller) && !passed)
+		check_key(s, w, context);
+	if (!w->replied)
+		check_store(s, w, context);
+	if (!w->replied)
+		evict(s, context->reserved);
 	return !w->replied;
 }

@@ -11,18 +11,26 @@
  * 75 %. The rest is for results, which would otherwise be evicted before anybody reads
  * them.
  *
+ * S22. Keys leave 5 of those 25 % and 10 of those 75 % to the administrators. Each key
+ * has a room for its functions, and one for its unfinished jobs. Results may fill free
+ * space, but owners whose results exceed the room for their jobs lose them first.
+ *
  * The sums include the commands in the outbox. A DELETE is appended before the command
  * that needs its space, so the bound holds after each entry.
  */
 
-#include "app/store/rpc.h"
+#include "app/store/outbox.h"
+
+/** The rooms of @key in bytes, in a store of @max_bytes. */
+uint64_t jsl_store__jobs_room(const Store__ApiKey *key, uint64_t max_bytes);
+uint64_t jsl_store__functions_room(const Store__ApiKey *key, uint64_t max_bytes);
 
 /**
- * Evicts jobs to admit @cost more bytes. If those cannot fit, refuses @w and returns
- * false. @catalog: they are for a function or an API key.
+ * Evicts jobs to admit the command that @context describes. If it cannot fit, refuses @w
+ * and returns false.
  */
-bool jsl_store__admit(struct jsl_store *s, struct jsl_store_waiter *w, uint64_t cost,
-		      bool catalog);
+bool jsl_store__admit(struct jsl_store *s, struct jsl_store_waiter *w,
+		      const struct jsl_store_context *context);
 
 /** Evicts jobs for @wanted bytes of a result. Returns how many of them fit. */
 uint64_t jsl_store__evict_for_result(struct jsl_store *s, uint64_t wanted);

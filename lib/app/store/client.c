@@ -13,6 +13,9 @@
 #include "base/rule.h"
 #include "base/util.h"
 
+#define KEYS_LEASE_US (JSL_STORE_KEYS_LEASE_MS * UINT64_C(1000))
+#define PROBE_US      (KEYS_LEASE_US / 4) /* between two probes */
+
 struct jsl_store_rpc {
 	struct jsl_map_node by_number;
 	struct jsl_list list;
@@ -38,8 +41,11 @@ struct key {
 struct jsl_store_client {
 	struct jsl_store_client_opts opts;
 	bool has_leader;
-	uint64_t lost_us;  /* when the last leader was lost */
-	uint64_t timer_us; /* no RPC has an earlier deadline */
+	bool old_leader;   /* it runs 0.2 */
+	uint64_t probe_us; /* when the next probe is due; UINT64_MAX: one is on its way */
+	uint64_t keys_until_us; /* no user has a secret that the copy lacks until then */
+	uint64_t lost_us;	/* when the last leader was lost */
+	uint64_t timer_us;	/* no RPC has an earlier deadline */
 	uint64_t last_number;
 	uint64_t timeout_us;	/* of a new RPC */
 	uint64_t bytes;		/* of the requests of all open RPCs */
@@ -116,6 +122,22 @@ static bool send_message(struct jsl_store_client *c, const Store__Message *m)
 	if (data != NULL)
 		c->opts.send(c->opts.arg, data);
 	return data != NULL;
+}
+
+static void probe(struct jsl_store_client *c, uint64_t now_us)
+{
+	Store__Message m = STORE__MESSAGE__INIT;
+
+	JSL_STORE_SET(&m, probe, now_us);
+	c->probe_us = send_message(c, &m) ? UINT64_MAX : now_us + PROBE_US;
+}
+
+/* The lease counts from the time of sending, because the answer may have waited here. */
+static void take_probe(struct jsl_store_client *c, uint64_t now_us, uint64_t sent_us)
+{
+	sent_us = JSL_RULE(S14_PROBE) ? jsl_min(sent_us, now_us) : now_us;
+	c->keys_until_us = sent_us + KEYS_LEASE_US;
+	c->probe_us = jsl_max(sent_us + PROBE_US, now_us);
 }
 
 static void acknowledge(struct jsl_store_client *c, size_t bytes)
@@ -239,6 +261,9 @@ static bool is_complete(const Store__RpcRequest *request, const Store__RpcReply 
 	case JSL_STORE_RPC(PUT_FUNCTION):
 	case JSL_STORE_RPC(FUNCTIONS):
 		return request->name == NULL || reply->n_functions > 0;
+	case JSL_STORE_RPC(FIND): return reply->id.len == JSL_STORE_ID_LEN;
+	case JSL_STORE_RPC(NEW_SECRET):
+	case JSL_STORE_RPC(PUT_KEY_WITH_ROOM):
 	case JSL_STORE_RPC(PUT_KEY): return reply->n_keys == 1;
 	case JSL_STORE_RPC(KEYS): return request->name == NULL || reply->n_keys == 1;
 	case JSL_STORE_RPC(ABOUT): return reply->about != NULL;
@@ -283,13 +308,15 @@ static void take_reply(struct jsl_store_client *c, uint64_t now_us,
 
 	if (rpc == NULL || !is_complete(rpc->request, &reply))
 		return;
-	if (rpc->request->kind == JSL_STORE_RPC(BACKUP)) {
-		if (reply.code == STORE__CODE__OK &&
-		    !take_piece(c, now_us, rpc, reply.piece))
-			return;
-		if (reply.code == STORE__CODE__BAD_REQUEST)
-			reply.detail = (char *)"the leader runs a release without "
-					       "backups; upgrade all voters";
+	if (rpc->request->kind == JSL_STORE_RPC(BACKUP) &&
+	    reply.code == STORE__CODE__OK && !take_piece(c, now_us, rpc, reply.piece))
+		return;
+	/* A leader of 0.2 calls each newer kind a bad request. */
+	if (c->old_leader && rpc->request->kind > JSL_STORE_RPC(FORGET) &&
+	    reply.code == STORE__CODE__BAD_REQUEST) {
+		reply.code = STORE__CODE__TOO_OLD;
+		reply.detail = (char *)"the leader runs 0.2, which does not know this "
+				       "request; upgrade all voters";
 	}
 	was = *rpc;
 	if (rpc->request->kind == JSL_STORE_RPC(CALL))
@@ -299,12 +326,17 @@ static void take_reply(struct jsl_store_client *c, uint64_t now_us,
 	was.fn(was.arg, &reply);
 }
 
-static void take_welcome(struct jsl_store_client *c, Store__Welcome *welcome)
+static void take_welcome(struct jsl_store_client *c, uint64_t now_us,
+			 Store__Welcome *welcome)
 {
 	drop_keys(c);
 	for (size_t i = 0; i < welcome->n_keys; i++)
 		take_key(c, &welcome->keys[i]);
 	c->has_leader = true;
+	c->old_leader = !welcome->has_format;
+	c->probe_us = UINT64_MAX;
+	if (!c->old_leader)
+		probe(c, now_us);
 	jsl_list_foreach (it, &c->rpcs) {
 		struct jsl_store_rpc *rpc = rpc_of(it);
 
@@ -326,7 +358,7 @@ static void confirm_key(struct jsl_store_client *c, Store__ApiKey **key)
 {
 	Store__Message m = STORE__MESSAGE__INIT;
 
-	JSL_STORE_SET(&m, known_key, (*key)->number);
+	JSL_STORE_SET(&m, known_key, jsl_store_secret_number(*key));
 	take_key(c, key);
 	(void)send_message(c, &m);
 }
@@ -340,6 +372,8 @@ void jsl_store_client_event(struct jsl_store_client *c, uint64_t now_us,
 			      ev->type == JSL_SERVICE_NEW_HISTORY)) {
 		c->has_leader = false;
 		c->lost_us = c->timer_us = now_us;
+		c->probe_us = UINT64_MAX;
+		c->keys_until_us = 0;
 	}
 	if (ev->type == JSL_SERVICE_NEW_HISTORY)
 		drop_keys(c);
@@ -352,7 +386,9 @@ void jsl_store_client_event(struct jsl_store_client *c, uint64_t now_us,
 	if (m->has_slack_ms || m->welcome != NULL)
 		take_slack(c, m->slack_ms);
 	if (m->welcome != NULL)
-		take_welcome(c, m->welcome);
+		take_welcome(c, now_us, m->welcome);
+	else if (m->has_probe)
+		take_probe(c, now_us, m->probe);
 	else if (m->key != NULL)
 		confirm_key(c, &m->key);
 	else if (m->revoked.len == JSL_STORE_HASH_LEN)
@@ -390,6 +426,8 @@ void jsl_store_client_timer(struct jsl_store_client *c, uint64_t now_us)
 {
 	struct jsl_list late, *first;
 
+	if (now_us >= c->probe_us)
+		probe(c, now_us);
 	jsl_list_init(&late);
 	c->timer_us = UINT64_MAX;
 	jsl_list_foreach_safe (it, &c->rpcs) {
@@ -413,12 +451,17 @@ void jsl_store_client_timer(struct jsl_store_client *c, uint64_t now_us)
 
 uint64_t jsl_store_client_deadline(const struct jsl_store_client *c)
 {
-	return c->timer_us;
+	return jsl_min(c->timer_us, c->probe_us);
 }
 
 bool jsl_store_client_has_leader(const struct jsl_store_client *c)
 {
 	return c->has_leader;
+}
+
+bool jsl_store_client_has_all_keys(const struct jsl_store_client *c, uint64_t now_us)
+{
+	return c->has_leader && (c->old_leader || now_us < c->keys_until_us);
 }
 
 struct jsl_store_client *jsl_store_client_new(const struct jsl_store_client_opts *opts)
@@ -430,7 +473,7 @@ struct jsl_store_client *jsl_store_client_new(const struct jsl_store_client_opts
 	c->opts = *opts;
 	/* A random start, so that a reply to an earlier process matches no RPC. */
 	c->last_number = opts->seed;
-	c->timer_us = UINT64_MAX;
+	c->timer_us = c->probe_us = UINT64_MAX;
 	c->timeout_us = JSL_STORE_CLIENT_TIMEOUT_US;
 	jsl_map_init(&c->by_number, opts->seed);
 	jsl_map_init(&c->by_hash, opts->seed);

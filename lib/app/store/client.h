@@ -10,7 +10,9 @@
  * leader. It acknowledges the bytes of replies, which opens the leader's window again.
  *
  * S14. The client has a copy of the API keys, so that the gateway refuses strangers
- * early.
+ * early. It sends probes, which the leader returns behind all keys so far. The leader
+ * holds back a new secret for 2 s unless the client confirms it. So the copy lacks no
+ * secret of a user for 2 s after a returned probe was sent.
  */
 
 #include <jsl/service.h>
@@ -79,8 +81,12 @@ void jsl_store_client_event(struct jsl_store_client *c, uint64_t now_us,
 uint64_t jsl_store_client_deadline(const struct jsl_store_client *c);
 void jsl_store_client_timer(struct jsl_store_client *c, uint64_t now_us);
 
-/** True while a leader takes RPCs. The copy of the API keys is then current. */
+/** True while a leader takes RPCs. */
 bool jsl_store_client_has_leader(const struct jsl_store_client *c);
+
+/** True if a secret that the copy lacks is invalid. A leader of 0.2 returns no probes, so
+ * its link has to do. */
+bool jsl_store_client_has_all_keys(const struct jsl_store_client *c, uint64_t now_us);
 
 /** The API key whose secret has @hash, or NULL. Borrowed until the next event. */
 const Store__ApiKey *jsl_store_client_api_key(const struct jsl_store_client *c,

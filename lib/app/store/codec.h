@@ -35,6 +35,11 @@
  * readers of a large job would keep the leader copying for longer than its lease. */
 #define JSL_STORE_WINDOW (4u << 20)
 
+#define JSL_STORE_PREFIX_MIN 4 /* hexadecimal digits that may stand for an id */
+
+/* For so long after a probe, a gateway calls the keys that it lacks unknown (S14). */
+#define JSL_STORE_KEYS_LEASE_MS 2000
+
 #define JSL_STORE_SLACK_MAX_MS 30000 /* S19 */
 
 #define JSL_STORE_RPC(kind) STORE__RPC_REQUEST__KIND__##kind
@@ -81,6 +86,12 @@ static inline void jsl_store__unrefp(struct jsl_blob **p)
 static inline ProtobufCBinaryData jsl_store_bytes(const struct jsl_blob *blob)
 {
 	return (ProtobufCBinaryData){jsl_blob_len(blob), (uint8_t *)jsl_blob_data(blob)};
+}
+
+/** The number of the present secret of @key. A later secret has a higher one. */
+static inline uint64_t jsl_store_secret_number(const Store__ApiKey *key)
+{
+	return key->has_secret_number ? key->secret_number : key->number;
 }
 
 bool jsl_store_same(ProtobufCBinaryData a, ProtobufCBinaryData b);

@@ -5,10 +5,9 @@
 
 #include "app/store/serve.h"
 #include "app/store/store_int.h"
-#include "app/store/views.h"
 
 /* The fields that a kind of RPC needs. */
-enum { ID = 1, NEW_ID = 2, NAME = 4, CEILING = 8, CURSOR = 16, KEY = 32 };
+enum { ID = 1, NEW_ID = 2, NAME = 4, CEILING = 8, CURSOR = 16, KEY = 32, DIGITS = 64 };
 
 static const struct kind {
 	void (*serve)(struct jsl_store *s, struct jsl_store_waiter *w);
@@ -24,11 +23,16 @@ static const struct kind {
 	[JSL_STORE_RPC(WATCH)] = {jsl_store__serve_job, ID | CURSOR, false},
 	[JSL_STORE_RPC(WATCH_CALL)] = {jsl_store__serve_call, ID | CURSOR, false},
 	[JSL_STORE_RPC(LIST)] = {jsl_store__serve_list, 0, false},
+	[JSL_STORE_RPC(LIST_OF_KEY)] = {jsl_store__serve_list, 0, false},
+	[JSL_STORE_RPC(CANCEL_MANY)] = {jsl_store__serve_cancel_many, 0, false},
+	[JSL_STORE_RPC(FIND)] = {jsl_store__serve_find, ID | DIGITS, false},
 	[JSL_STORE_RPC(PUT_FUNCTION)] = {jsl_store__serve_catalog, ID | NAME, false},
 	[JSL_STORE_RPC(FUNCTIONS)] = {jsl_store__serve_catalog, 0, false},
 	[JSL_STORE_RPC(DELETE_FUNCTION)] = {jsl_store__serve_catalog, NAME, false},
 	[JSL_STORE_RPC(ABOUT)] = {jsl_store__serve_catalog, 0, false},
 	[JSL_STORE_RPC(PUT_KEY)] = {jsl_store__serve_catalog, KEY, true},
+	[JSL_STORE_RPC(PUT_KEY_WITH_ROOM)] = {jsl_store__serve_catalog, KEY, true},
+	[JSL_STORE_RPC(NEW_SECRET)] = {jsl_store__serve_catalog, KEY, true},
 	[JSL_STORE_RPC(KEYS)] = {jsl_store__serve_catalog, 0, true},
 	[JSL_STORE_RPC(DELETE_KEY)] = {jsl_store__serve_catalog, NAME, true},
 	[JSL_STORE_RPC(BACKUP)] = {jsl_store__serve_backup, 0, JSL_RULE(S18_ADMIN)},
@@ -38,6 +42,7 @@ static bool is_valid_key(const Store__ApiKey *key)
 {
 	return key != NULL && key->hash.len == JSL_STORE_HASH_LEN && key->share > 0 &&
 	       key->share <= JSL_STORE_SHARE_MAX && !key->has_missed_seq &&
+	       !key->has_secret_number &&
 	       store__api_key__get_packed_size(key) <= JSL_STATE_KEY_COST / 2;
 }
 
@@ -58,35 +63,32 @@ static const struct kind *kind_of(const Store__RpcRequest *rpc)
 	has |= rpc->name != NULL ? NAME : 0;
 	has |= rpc->ceiling != NULL ? CEILING : 0;
 	has |= rpc->cursor != NULL ? CURSOR : 0;
+	has |= rpc->digits >= JSL_STORE_PREFIX_MIN && rpc->digits <= 2 * JSL_STORE_ID_LEN
+		       ? DIGITS
+		       : 0;
 	has |= is_valid_key(rpc->key) ? KEY : 0;
 	return (kinds[rpc->kind].needs & ~has) == 0 ? &kinds[rpc->kind] : NULL;
 }
 
-/* The owner that has sent @w; NULL if its API key is unknown or deleted. */
+/* The owner that has sent @rpc; NULL if its secret is unknown or revoked. */
 static struct jsl_state_owner *find_caller(const struct jsl_store *s,
-					   const struct jsl_store_waiter *w)
+					   const Store__RpcRequest *rpc)
 {
-	struct jsl_state_owner *owner;
-
-	if (!w->rpc->has_api_key_hash)
-		return jsl_order_get(&s->state.owners, JSL_STATE_ADMIN);
-	owner = jsl_state_key_hashed(&s->state, w->rpc->api_key_hash);
-	/* The key of a call may have been deleted, and a new key may have its secret. */
-	if (owner != NULL && w->call != NULL && owner->key->number != w->call->job->owner)
-		return NULL;
-	return owner;
+	return rpc->has_api_key_hash ? jsl_state_key_hashed(&s->state, rpc->api_key_hash)
+				     : jsl_order_get(&s->state.owners, JSL_STATE_ADMIN);
 }
 
 static void serve(struct jsl_store *s, struct jsl_store_waiter *w)
 {
 	const struct kind *kind = kind_of(w->rpc);
 
-	w->caller = find_caller(s, w);
+	w->caller = find_caller(s, w->rpc);
 	if (kind == NULL)
 		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
 				  "the leader does not know this request; it may run an "
 				  "older release");
-	else if (w->caller == NULL)
+	/* The key may have been deleted, and a new key may have its secret. */
+	else if (w->caller == NULL || w->caller->key->number != w->owner)
 		jsl_store__refuse(s, w, STORE__CODE__NO_KEY,
 				  "the key is unknown or deleted");
 	else if (kind->admin_only && w->rpc->has_api_key_hash)
@@ -116,6 +118,8 @@ static void drop(struct jsl_store *s, struct jsl_store_waiter *w, bool will_repe
 		jsl_store__drop_task(s, w->call, !will_repeat);
 	}
 	jsl_store__drop_backup(s, w);
+	jsl_store__stop_awaiting(s, w);
+	free(w->cancels);
 	jsl_store_release(w->rpc);
 	free(w);
 }
@@ -139,7 +143,9 @@ void jsl_store__serve_woken(struct jsl_store *s)
 			if (w->call == NULL || !JSL_RULE(S6_CALL))
 				drop(s, w, false);
 		} else if (w->from->unacked_bytes > JSL_STORE_WINDOW && JSL_RULE(S12)) {
-			jsl_store__park(w, &w->from->held);
+			bool last = w->owner == w->from->filled_by && JSL_RULE(S22_TURNS);
+
+			jsl_store__park(w, last ? &w->from->held_last : &w->from->held);
 		} else {
 			serve(s, w);
 		}
@@ -150,6 +156,7 @@ void jsl_store__take_rpc(struct jsl_store *s, struct jsl_store_node *from,
 			 Store__RpcRequest *rpc)
 {
 	struct jsl_store_rpcs *rpcs = &s->session.rpcs;
+	const struct jsl_state_owner *caller = find_caller(s, rpc);
 	bool forget = rpc->kind == JSL_STORE_RPC(FORGET);
 	struct jsl_key key = {from->node.id, rpc->number};
 	struct jsl_store_waiter *w = jsl_store__waiter(s, key);
@@ -165,6 +172,7 @@ void jsl_store__take_rpc(struct jsl_store *s, struct jsl_store_node *from,
 	}
 	w->rpc = rpc;
 	w->from = from;
+	w->owner = caller != NULL ? caller->key->number : JSL_STORE_NOBODY;
 	w->read_number = rpcs->next_read_number++;
 	jsl_list_push_back(&from->waiters, &w->list);
 	jsl_list_push_back(&rpcs->woken, &w->place);

@@ -127,7 +127,7 @@ void jsl_store__watch(struct jsl_store *s, struct jsl_store_waiter *w,
 		     send_read(s, only_run(s, t), w->read_number, at, WATCH_MAX);
 
 	if (reads || (!state_has_news && w->rpc->wait))
-		jsl_store__park(w, &t->waiters);
+		jsl_store__await_news(s, w, &t->waiters);
 	else
 		reply_to_watch(s, w, t, NULL);
 }

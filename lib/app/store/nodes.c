@@ -48,6 +48,7 @@ void jsl_store__welcome(struct jsl_store *s, const struct jsl_store_node *n)
 		keys[welcome.n_keys++] = owner->key;
 	}
 	welcome.keys = keys;
+	JSL_STORE_SET(&welcome, format, JSL_STORE_FORMAT);
 	m.welcome = &welcome;
 	JSL_STORE_SET(&m, slack_ms, s->session.nodes.slack_ms);
 	jsl_store__send(s, n->node.id, &m);

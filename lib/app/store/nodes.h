@@ -17,12 +17,14 @@
 
 struct jsl_store_node {
 	struct jsl_queue_node node;
-	bool worker;		 /* false: a gateway */
-	Store__Unfit *unfit;	 /* the last report of a worker, or NULL */
-	struct jsl_list waiters; /* the open RPCs of a gateway */
-	struct jsl_list held;	 /* those that wait for space in its window (S12) */
-	uint64_t unacked_bytes;	 /* of replies that it has not acknowledged */
-	uint64_t known_key;	 /* it has the API keys up to this number (S14) */
+	bool worker;		   /* false: a gateway */
+	Store__Unfit *unfit;	   /* the last report of a worker, or NULL */
+	struct jsl_list waiters;   /* the open RPCs of a gateway */
+	struct jsl_list held;	   /* those that wait for space in its window (S12) */
+	struct jsl_list held_last; /* those of `filled_by`, which wait behind them */
+	uint64_t filled_by;	   /* the owner whose reply has filled the window (S22) */
+	uint64_t unacked_bytes;	   /* of replies that it has not acknowledged */
+	uint64_t known_key;	   /* it has the secrets up to this number (S14) */
 };
 
 struct jsl_store_nodes {

@@ -27,6 +27,26 @@ static struct pending *pending_of(const struct jsl_list *it)
 	return it != NULL ? jsl_container_of(it, struct pending, list) : NULL;
 }
 
+/* Adds @p to the sums of the outbox and of its owner; with a @sign of -1, subtracts it.
+ */
+static void count(struct jsl_store *s, const struct pending *p, int sign)
+{
+	struct jsl_state_owner *owner = jsl_order_get(&s->state.owners, p->context.owner);
+	uint64_t bytes = (uint64_t)sign * jsl_blob_len(p->data);
+	uint64_t cost = (uint64_t)sign * p->context.reserved;
+
+	s->outbox.bytes += bytes;
+	s->outbox.reserved += cost;
+	s->outbox.catalog_reserved += p->context.catalog ? cost : 0;
+	if (owner == NULL || !JSL_RULE(S22_OUTBOX))
+		return;
+	owner->pending.bytes += bytes;
+	if (p->context.catalog)
+		owner->pending.catalog_cost += cost;
+	else
+		owner->pending.job_cost += cost;
+}
+
 void jsl_store__append(struct jsl_store *s, Store__Command *c,
 		       const struct jsl_store_context *context)
 {
@@ -47,18 +67,12 @@ void jsl_store__append(struct jsl_store *s, Store__Command *c,
 	p->data = jsl_store__need(s, jsl_store_pack(&c->base));
 	jsl_list_push_back(&o->unsent, &p->list);
 	o->node_joined = false;
-	o->bytes += jsl_blob_len(p->data);
-	o->reserved += p->context.reserved;
-	if (p->context.catalog)
-		o->catalog_reserved += p->context.reserved;
+	count(s, p, 1);
 }
 
-static void drop(struct jsl_store_outbox *o, struct pending *p)
+static void drop(struct jsl_store *s, struct pending *p)
 {
-	o->bytes -= jsl_blob_len(p->data);
-	o->reserved -= p->context.reserved;
-	if (p->context.catalog)
-		o->catalog_reserved -= p->context.reserved;
+	count(s, p, -1);
 	jsl_list_remove(&p->list);
 	jsl_blob_unref(p->data);
 	free(p);
@@ -67,7 +81,7 @@ static void drop(struct jsl_store_outbox *o, struct pending *p)
 static bool has_submit(const struct jsl_list *list, const uint8_t *id)
 {
 	jsl_list_foreach (it, list)
-		if (jsl_key_equal(pending_of(it)->context.job, jsl_key_bytes(id)))
+		if (jsl_key_equal(pending_of(it)->context.id, jsl_key_bytes(id)))
 			return true;
 	return false;
 }
@@ -102,7 +116,7 @@ struct jsl_store_context jsl_store__applied(struct jsl_store *s, const Store__Co
 		context = p->context;
 	s->session.nodes.commit_ms = jsl_store__now(s) - c->now_at;
 	o->sent_bytes -= jsl_blob_len(p->data);
-	drop(o, p);
+	drop(s, p);
 	return context;
 }
 
@@ -112,9 +126,9 @@ void jsl_store__outbox_clear(struct jsl_store *s)
 	struct jsl_state_jobs *jobs = &s->state.jobs;
 
 	jsl_list_foreach_safe (it, &o->sent)
-		drop(o, pending_of(it));
+		drop(s, pending_of(it));
 	jsl_list_foreach_safe (it, &o->unsent)
-		drop(o, pending_of(it));
+		drop(s, pending_of(it));
 	o->sent_bytes = 0;
 	o->format_appended = false;
 	for (size_t i = 0; i < jobs->by_end_seq.n && jobs->pending_delete_bytes > 0; i++)
@@ -146,26 +160,25 @@ uint64_t jsl_store__outbox_due(const struct jsl_store *s)
 
 	if (o->bytes > 0)
 		return o->sent_bytes == 0 ? jsl_store__now(s) + RETRY_MS : UINT64_MAX;
-	if (s->state.jobs.by_number.n == 0)
+	if (s->state.jobs.by_number.n == 0 && s->state.reserved.n == 0)
 		return UINT64_MAX;
 	return o->appended_at + (o->node_joined ? TICK_AFTER_JOIN_MS : TICK_MS);
 }
 
-/* An unused store keeps its format, so that the journal stays unused (L14). */
-static void raise_format(struct jsl_store *s)
+bool jsl_store__raise_format(struct jsl_store *s)
 {
-	bool unused = s->state.last_number == 0 && s->outbox.bytes == 0;
 	Store__Command c = STORE__COMMAND__INIT;
 
-	if (s->state.format == JSL_STORE_FORMAT || s->outbox.format_appended || unused)
-		return;
+	if (s->state.format == JSL_STORE_FORMAT || s->outbox.format_appended)
+		return true;
 	if (JSL_RULE(S17_FORMAT) &&
 	    !s->opts.io->use_format(s->opts.arg, JSL_STORE_FORMAT))
-		return;
+		return false;
 	c.kind = STORE__COMMAND__KIND__FORMAT;
 	JSL_STORE_SET(&c, format, JSL_STORE_FORMAT);
 	s->outbox.format_appended = true;
 	jsl_store__append(s, &c, NULL);
+	return true;
 }
 
 void jsl_store__outbox_advance(struct jsl_store *s)
@@ -174,7 +187,9 @@ void jsl_store__outbox_advance(struct jsl_store *s)
 	Store__Command tick = STORE__COMMAND__INIT;
 	struct pending *p;
 
-	raise_format(s);
+	/* An unused store keeps its format, so that the journal stays unused (L14). */
+	if (s->state.last_number != 0 || o->bytes > 0)
+		(void)jsl_store__raise_format(s);
 	tick.kind = STORE__COMMAND__KIND__TIME;
 	if (jsl_store__outbox_due(s) <= jsl_store__now(s))
 		jsl_store__append(s, &tick, NULL);

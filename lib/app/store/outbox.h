@@ -12,10 +12,11 @@
  *
  * S5. Store time runs with the leader's monotonic clock. A new leader continues from the
  * time of the last command, plus the age of that command. So no delay and no keep_ms ends
- * early. While jobs are stored, the leader appends a command at least once a minute.
+ * early. While jobs or reserved names are stored, the leader appends a command at least
+ * once a minute.
  *
  * S17. When all voters know a newer format, the leader appends FORMAT. It uses the fields
- * of that format only after the command is applied.
+ * of that format only in later commands.
  */
 
 #include "app/store/accounts.h"
@@ -28,8 +29,9 @@ struct jsl_store_context {
 	struct jsl_key waiter; /* the RPC that gets the reply; zero: none */
 	uint64_t reserved;     /* bytes by which the command may grow the state (S15) */
 	bool catalog;	       /* those bytes are for a function or an API key */
+	uint64_t owner;	       /* whose room they need (S22) */
 	struct jsl_store_account *account; /* SUBMIT: the account that counts the job */
-	struct jsl_key job;		   /* SUBMIT: the id of the job */
+	struct jsl_key id;		   /* SUBMIT, PUT_FUNCTION: the id in the RPC */
 };
 
 struct jsl_store_outbox {
@@ -54,7 +56,7 @@ void jsl_store__outbox_clear(struct jsl_store *s);
 void jsl_store__append(struct jsl_store *s, Store__Command *c,
 		       const struct jsl_store_context *context);
 
-/** True if the outbox has a SUBMIT of the job @id. */
+/** True if the outbox has a SUBMIT or a PUT_FUNCTION with @id. */
 bool jsl_store__is_submitting(const struct jsl_store *s, const uint8_t *id);
 
 /**
@@ -62,6 +64,9 @@ bool jsl_store__is_submitting(const struct jsl_store *s, const uint8_t *id);
  * not of this session.
  */
 struct jsl_store_context jsl_store__applied(struct jsl_store *s, const Store__Command *c);
+
+/** True if the next command may have the newest format. Appends FORMAT if need be. */
+bool jsl_store__raise_format(struct jsl_store *s);
 
 /** Appends FORMAT and TIME when they are due, and passes commands to the journal. */
 void jsl_store__outbox_advance(struct jsl_store *s);

@@ -32,6 +32,8 @@ void jsl_store__reply_part(struct jsl_store *s, struct jsl_store_waiter *w,
 
 	reply->number = w->rpc->number;
 	m.rpc_reply = reply;
+	if (w->from->unacked_bytes <= JSL_STORE_WINDOW)
+		w->from->filled_by = w->owner;
 	w->from->unacked_bytes += store__message__get_packed_size(&m);
 	jsl_store__send(s, w->from->node.id, &m);
 }
@@ -60,5 +62,23 @@ void jsl_store__refuse(struct jsl_store *s, struct jsl_store_waiter *w, Store__C
 		JSL_STORE_SET(&reply, retry_after_s, 1);
 		s->stats.refused_full++;
 	}
+	jsl_store__reply(s, w, &reply);
+}
+
+void jsl_store__refuse_quota(struct jsl_store *s, struct jsl_store_waiter *w,
+			     const char *quota, uint64_t wait_ms, const char *fmt, ...)
+{
+	Store__RpcReply reply = STORE__RPC_REPLY__INIT;
+	char detail[JSL_STORE_TEXT_MAX];
+	va_list args;
+
+	va_start(args, fmt);
+	vsnprintf(detail, sizeof(detail), fmt, args);
+	va_end(args);
+	reply.code = STORE__CODE__QUOTA;
+	reply.detail = detail;
+	reply.quota = (char *)quota;
+	JSL_STORE_SET(&reply, retry_after_s, jsl_store__retry_s(wait_ms));
+	s->stats.refused_quota++;
 	jsl_store__reply(s, w, &reply);
 }

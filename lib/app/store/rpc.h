@@ -10,10 +10,13 @@
  * S12. A gateway repeats its open RPCs to each new leader, so a session stores none of
  * them. A request with the number of an open RPC replaces that RPC. The leader serves no
  * RPC of a gateway that has more than JSL_STORE_WINDOW bytes of unacknowledged replies.
+ * The owner whose reply has filled that window goes to the end of the line (S22).
  */
 
 #include "app/store/nodes.h"
 #include "app/store/state.h"
+
+#define JSL_STORE_NOBODY UINT64_MAX /* the number of no owner */
 
 struct jsl_store_waiter {
 	struct jsl_map_node by_number; /* with the id of its gateway */
@@ -22,19 +25,22 @@ struct jsl_store_waiter {
 	Store__RpcRequest *rpc;	       /* owned */
 	struct jsl_store_node *from;
 	struct jsl_state_owner *caller; /* set only while the RPC is being served */
+	uint64_t owner; /* the number of the caller, or JSL_STORE_NOBODY */
 	bool replied;
+	bool open;			   /* it counts in n_open of its account */
 	struct jsl_store_task *call;	   /* CALL: its task (owned) */
 	struct jsl_state_snapshot *backup; /* BACKUP: its state (owned) */
 	uint64_t read_number;		   /* WATCH: identifies its Reads (S11) */
-	uint64_t new_key_until_at;	   /* an applied PUT_KEY: when it stops waiting */
+	struct jsl_store_cancels *cancels; /* CANCEL_MANY: its jobs (owned) */
+	uint64_t new_key_until_at; /* with an applied secret: when it stops waiting */
 };
 
 struct jsl_store_rpcs {
 	struct jsl_map by_number;
 	struct jsl_list woken;		 /* to be served again or freed in this step */
-	struct jsl_list for_ends;	 /* LISTs that wait until a job ends (S13) */
+	struct jsl_list for_ends;	 /* RPCs that wait until a job ends (S13) */
 	struct jsl_list for_inventories; /* repeated CALLs over a quota (S14) */
-	struct jsl_list for_gateways;	 /* PUT_KEYs whose key a gateway lacks (S14) */
+	struct jsl_list for_gateways;	 /* RPCs whose secret a gateway lacks (S14) */
 	uint64_t next_read_number;
 	uint32_t n_backups;
 };
@@ -57,5 +63,9 @@ __attribute__((format(printf, 4, 5))) void jsl_store__refuse(struct jsl_store *s
 							     struct jsl_store_waiter *w,
 							     Store__Code code,
 							     const char *fmt, ...);
+/** Replies that the key has met its bound @quota, and may try again in @wait_ms. */
+__attribute__((format(printf, 5, 6))) void
+jsl_store__refuse_quota(struct jsl_store *s, struct jsl_store_waiter *w,
+			const char *quota, uint64_t wait_ms, const char *fmt, ...);
 
 #endif

@@ -204,7 +204,10 @@ void jsl_store__end_task(struct jsl_store *s, struct jsl_store_task *t, uint32_t
 static void append_run(struct jsl_store *s, const struct jsl_store_run *run,
 		       Store__Command c, uint32_t status, const struct jsl_blob *result)
 {
-	struct jsl_store_context context = {0};
+	const Store__Job *job = run->task->job;
+	/* S22: only the result of a case can stay in an unfinished job. */
+	struct jsl_store_context context = {.owner = job->with_cases ? job->owner
+								     : JSL_STORE_NOBODY};
 	Store__Start start = start_of(run);
 	Store__Run pb = STORE__RUN__INIT;
 

@@ -14,8 +14,11 @@
  * needs no configuration and no clock.
  *
  * S14. An API key sees only its own jobs. The key is checked each time that an RPC is
- * served, so a deleted key reads nothing more. The reply with a new key waits until each
- * gateway has confirmed the key, or for 2 s.
+ * served, so a deleted key reads nothing more. The reply with a new secret waits until
+ * each gateway has confirmed it, or for 2 s.
+ *
+ * S13. A list looks at a bounded number of jobs. With `since` it follows end_seq, and
+ * tells the reader if a job after its mark is gone.
  *
  * S18. A backup is a snapshot that belongs to one RPC. It is one state, whatever is
  * applied while its pieces are sent. A repeated RPC begins a new backup.
@@ -41,6 +44,13 @@ void jsl_store__serve_new(struct jsl_store *s, struct jsl_store_waiter *w);
 void jsl_store__serve_call(struct jsl_store *s, struct jsl_store_waiter *w);
 /** The RPCs about one stored job. */
 void jsl_store__serve_job(struct jsl_store *s, struct jsl_store_waiter *w);
+void jsl_store__serve_find(struct jsl_store *s, struct jsl_store_waiter *w);
+
+/* ---- serve_lists.c ---- */
+
+void jsl_store__serve_list(struct jsl_store *s, struct jsl_store_waiter *w);
+/** Replies when the jobs that it has cancelled have ended. */
+void jsl_store__serve_cancel_many(struct jsl_store *s, struct jsl_store_waiter *w);
 
 /* ---- serve_catalog.c ---- */
 

@@ -9,17 +9,23 @@
 #include "app/store/store_int.h"
 #include "app/store/views.h"
 
+#define HOUR_MS 3600000
+
 /* Appends @c, which may grow the state by @cost bytes. @w gets its reply after the
  * commit. */
 static void append_for(struct jsl_store *s, struct jsl_store_waiter *w, Store__Command *c,
 		       uint64_t cost)
 {
-	struct jsl_store_context context = {
-		.waiter = w->by_number.key, .reserved = cost, .catalog = true};
+	struct jsl_store_context context = {.waiter = w->by_number.key,
+					    .reserved = cost,
+					    .catalog = true,
+					    .owner = w->owner};
 
+	if (c->n_ids == 1)
+		context.id = jsl_key_bytes(c->ids[0].data);
 	c->name = w->rpc->name;
-	JSL_STORE_SET(c, owner, w->caller->key->number);
-	if (cost == 0 || jsl_store__admit(s, w, cost, true))
+	JSL_STORE_SET(c, owner, w->owner);
+	if (cost == 0 || jsl_store__admit(s, w, &context))
 		jsl_store__append(s, c, &context);
 }
 
@@ -61,6 +67,36 @@ bool jsl_store__plan(struct jsl_store *s, struct jsl_store_waiter *w,
 	return true;
 }
 
+/* A request that stores nothing needs no room, so it gets its reply at once. */
+static void store_version(struct jsl_store *s, struct jsl_store_waiter *w,
+			  ProtobufCBinaryData request)
+{
+	Store__Command c = STORE__COMMAND__INIT;
+	const struct jsl_state_version *deleted;
+	struct jsl_state_effect effect;
+
+	c.kind = STORE__COMMAND__KIND__PUT_FUNCTION;
+	c.name = w->rpc->name;
+	c.owner = w->owner;
+	c.now_at = jsl_store__now(s);
+	c.ids = &w->rpc->id;
+	c.n_ids = 1;
+	JSL_STORE_SET(&c, request, request);
+	deleted = jsl_state_reservation(&s->state, c.name, c.now_at);
+	if (!jsl_state_is_settled(&s->state, &c, &effect))
+		append_for(s, w, &c, jsl_state_version_cost(request.len));
+	else if (deleted != NULL)
+		jsl_store__refuse(
+			s, w, STORE__CODE__FORBIDDEN,
+			"the name %s is reserved for the owner of a deleted function "
+			"for %" PRIu64 " more hours; choose another name",
+			c.name,
+			(deleted->meta->reserved_until_at - c.now_at + HOUR_MS - 1) /
+				HOUR_MS);
+	else
+		jsl_store__reply_effect(s, w, &effect);
+}
+
 /* A function that names a base function gets a copy of its fields and limits. */
 static void put_function(struct jsl_store *s, struct jsl_store_waiter *w)
 {
@@ -68,7 +104,7 @@ static void put_function(struct jsl_store *s, struct jsl_store_waiter *w)
 	jsl_autorelease Store__Request *own =
 		jsl_store_unpack(&store__request__descriptor, rpc->request);
 	jsl_autounref struct jsl_blob *flat = NULL;
-	Store__Command c = STORE__COMMAND__INIT;
+	ProtobufCBinaryData request = rpc->request;
 	Store__Limits limits, no_ceiling = STORE__LIMITS__INIT;
 	const struct jsl_state_version *base;
 	struct jsl_plan plan;
@@ -79,21 +115,19 @@ static void put_function(struct jsl_store *s, struct jsl_store_waiter *w)
 	plan.request.has_version = false;
 	limits = jsl_plan_limits(&plan, &no_ceiling, NULL);
 	plan.request.limits = &limits;
-	if (base != NULL)
+	if (base != NULL) {
 		flat = jsl_store__need(s, jsl_store_pack(&plan.request.base));
-	c.kind = STORE__COMMAND__KIND__PUT_FUNCTION;
-	c.ids = &rpc->id;
-	c.n_ids = 1;
-	JSL_STORE_SET(&c, request, base != NULL ? jsl_store_bytes(flat) : rpc->request);
+		request = jsl_store_bytes(flat);
+	}
 	if (base != NULL && !jsl_state_may_read(w->caller, base->owner))
 		jsl_store__refuse(s, w, STORE__CODE__FORBIDDEN,
 				  "function: only its owner may copy %s", own->function);
-	else if (c.request.len > JSL_STORE_REQUEST_MAX)
+	else if (request.len > JSL_STORE_REQUEST_MAX)
 		jsl_store__refuse(s, w, STORE__CODE__TOO_LARGE,
 				  "a function has at most %u bytes",
 				  JSL_STORE_REQUEST_MAX);
 	else
-		append_for(s, w, &c, jsl_state_version_cost(c.request.len));
+		store_version(s, w, request);
 }
 
 static Store__FunctionView function_view(const struct jsl_state_version *v)
@@ -156,8 +190,6 @@ static void delete_function(struct jsl_store *s, struct jsl_store_waiter *w)
 
 /* ---- API keys ---- */
 
-#define NEW_KEY_WAIT_MS 2000 /* for a gateway that does not confirm a new key */
-
 static Store__ApiKeyView key_view(struct jsl_store *s,
 				  const struct jsl_state_owner *owner)
 {
@@ -166,7 +198,10 @@ static Store__ApiKeyView key_view(struct jsl_store *s,
 
 	view.key = owner->key;
 	view.jobs = owner->jobs.by_number.n;
-	view.bytes = owner->jobs.bytes;
+	view.bytes = owner->jobs.bytes + owner->function_bytes;
+	JSL_STORE_SET(&view, functions, owner->n_functions);
+	JSL_STORE_SET(&view, function_bytes, owner->function_bytes);
+	JSL_STORE_SET(&view, unfinished_bytes, jsl_state_unfinished_bytes(&owner->jobs));
 	if (a != NULL) {
 		view.running = a->n_running;
 		view.waiting = a->n_waiting;
@@ -175,12 +210,12 @@ static Store__ApiKeyView key_view(struct jsl_store *s,
 	return view;
 }
 
-/* Refuses @w if there is no key with its name. */
-static bool has_key(struct jsl_store *s, struct jsl_store_waiter *w)
+/* Refuses @w if there is no key with @name. */
+static bool has_key(struct jsl_store *s, struct jsl_store_waiter *w, const char *name)
 {
-	if (jsl_state_key_named(&s->state, w->rpc->name) == NULL)
+	if (jsl_state_key_named(&s->state, name) == NULL)
 		jsl_store__refuse(s, w, STORE__CODE__NOT_FOUND, "there is no key %s",
-				  w->rpc->name);
+				  name);
 	return !w->replied;
 }
 
@@ -199,7 +234,7 @@ static void list_keys(struct jsl_store *s, struct jsl_store_waiter *w)
 	jsl_autofree Store__ApiKeyView **list = jsl_store__alloc(s, o->n, sizeof(void *));
 	Store__RpcReply reply = STORE__RPC_REPLY__INIT;
 
-	if (views == NULL || list == NULL || (name != NULL && !has_key(s, w)))
+	if (views == NULL || list == NULL || (name != NULL && !has_key(s, w, name)))
 		return;
 	for (size_t i = 0; i < o->n; i++) {
 		const struct jsl_state_owner *owner = jsl_order_at(o, i);
@@ -216,7 +251,7 @@ static void list_keys(struct jsl_store *s, struct jsl_store_waiter *w)
 
 static uint64_t new_key_deadline(const struct jsl_store *s)
 {
-	return jsl_store__now(s) + jsl_store__timeout(s, NEW_KEY_WAIT_MS);
+	return jsl_store__now(s) + jsl_store__timeout(s, JSL_STORE_KEYS_LEASE_MS);
 }
 
 void jsl_store__expect_stale_keys(struct jsl_store *s)
@@ -232,13 +267,16 @@ static bool all_gateways_have(const struct jsl_store *s, const struct jsl_store_
 	for (size_t i = 0; i < s->session.nodes.by_id.n; i++) {
 		const struct jsl_store_node *n = jsl_order_at(&s->session.nodes.by_id, i);
 
-		if (!n->worker && n != w->from && n->known_key < key->number)
+		if (!n->worker && n != w->from &&
+		    n->known_key < (JSL_RULE(S14_NEW_SECRET)
+					    ? jsl_store_secret_number(key)
+					    : key->number))
 			return false;
 	}
 	return s->session.nodes.stale_keys_until_at == 0 || !JSL_RULE(S14_NEW_KEY);
 }
 
-/* S14: after the reply, the user may use the new key at once and at any gateway. */
+/* S14: after the reply, the user may use the new secret at once and at any gateway. */
 static void reply_new_key(struct jsl_store *s, struct jsl_store_waiter *w)
 {
 	const struct jsl_state_owner *owner =
@@ -248,7 +286,10 @@ static void reply_new_key(struct jsl_store *s, struct jsl_store_waiter *w)
 
 	if (owner == NULL) {
 		jsl_store__refuse(s, w, STORE__CODE__NOT_FOUND,
-				  "the key has just been deleted");
+				  jsl_state_key_named(&s->state, w->rpc->key->name) ==
+						  NULL
+					  ? "the key has just been deleted"
+					  : "the key has just got another secret");
 		return;
 	}
 	if (s->session.nodes.stale_keys_until_at <= jsl_store__now(s))
@@ -276,22 +317,38 @@ uint64_t jsl_store__new_keys_due(const struct jsl_store *s)
 	return stale_until_at != 0 ? jsl_min(at, stale_until_at) : at;
 }
 
+/* S17: refuses @w if a voter may not know the newest format. */
+static bool has_format(struct jsl_store *s, struct jsl_store_waiter *w)
+{
+	if (!jsl_store__raise_format(s) && JSL_RULE(S17_KEYS))
+		jsl_store__refuse(s, w, STORE__CODE__TOO_OLD,
+				  "this needs the store's format of 0.3; upgrade and "
+				  "start all voters");
+	return !w->replied;
+}
+
 /* A change of a key costs nothing, so an administrator can stop a key that fills the
  * store. */
 static void put_key(struct jsl_store *s, struct jsl_store_waiter *w)
 {
 	Store__Command c = STORE__COMMAND__INIT;
+	bool is_new = jsl_state_key_named(&s->state, w->rpc->key->name) == NULL;
 
-	if (w->new_key_until_at != 0) {
-		reply_new_key(s, w);
-		return;
-	}
 	c.kind = STORE__COMMAND__KIND__PUT_KEY;
 	c.key = w->rpc->key;
-	append_for(s, w, &c,
-		   jsl_state_key_named(&s->state, c.key->name) == NULL
-			   ? JSL_STATE_KEY_COST
-			   : 0);
+	if (!(c.key->has_jobs_mb || c.key->has_functions_mb) || has_format(s, w))
+		append_for(s, w, &c, is_new ? JSL_STATE_KEY_COST : 0);
+}
+
+/* S1: nobody knows the secret before the reply, so a repetition may set it again. */
+static void new_secret(struct jsl_store *s, struct jsl_store_waiter *w)
+{
+	Store__Command c = STORE__COMMAND__INIT;
+
+	c.kind = STORE__COMMAND__KIND__NEW_SECRET;
+	c.key = w->rpc->key;
+	if (has_key(s, w, c.key->name) && has_format(s, w))
+		append_for(s, w, &c, 0);
 }
 
 static void delete_key(struct jsl_store *s, struct jsl_store_waiter *w)
@@ -299,7 +356,7 @@ static void delete_key(struct jsl_store *s, struct jsl_store_waiter *w)
 	Store__Command c = STORE__COMMAND__INIT;
 
 	c.kind = STORE__COMMAND__KIND__DELETE_KEY;
-	if (w->rpc->repeated || has_key(s, w))
+	if (w->rpc->repeated || has_key(s, w, w->rpc->name))
 		append_for(s, w, &c, 0);
 }
 
@@ -343,11 +400,17 @@ static void serve_about(struct jsl_store *s, struct jsl_store_waiter *w)
 
 void jsl_store__serve_catalog(struct jsl_store *s, struct jsl_store_waiter *w)
 {
+	if (w->new_key_until_at != 0) {
+		reply_new_key(s, w);
+		return;
+	}
 	switch (w->rpc->kind) {
 	case JSL_STORE_RPC(PUT_FUNCTION): put_function(s, w); break;
 	case JSL_STORE_RPC(FUNCTIONS): list_functions(s, w); break;
 	case JSL_STORE_RPC(DELETE_FUNCTION): delete_function(s, w); break;
-	case JSL_STORE_RPC(PUT_KEY): put_key(s, w); break;
+	case JSL_STORE_RPC(PUT_KEY):
+	case JSL_STORE_RPC(PUT_KEY_WITH_ROOM): put_key(s, w); break;
+	case JSL_STORE_RPC(NEW_SECRET): new_secret(s, w); break;
 	case JSL_STORE_RPC(KEYS): list_keys(s, w); break;
 	case JSL_STORE_RPC(DELETE_KEY): delete_key(s, w); break;
 	default: serve_about(s, w); break;
@@ -356,9 +419,9 @@ void jsl_store__serve_catalog(struct jsl_store *s, struct jsl_store_waiter *w)
 
 /* ---- after the commit ---- */
 
-static const char *explain(Store__Code code)
+static const char *explain(const struct jsl_store_waiter *w, Store__Code code)
 {
-	switch (code) {
+	switch (w->rpc->kind == JSL_STORE_RPC(NEW_SECRET) ? STORE__CODE__NO_KEY : code) {
 	case STORE__CODE__NO_KEY: return "the key has just been deleted";
 	case STORE__CODE__NOT_FOUND: return "the function has just been deleted";
 	case STORE__CODE__FORBIDDEN: return "the function belongs to another client";
@@ -388,7 +451,7 @@ void jsl_store__reply_effect(struct jsl_store *s, struct jsl_store_waiter *w,
 	reply.n_keys = e->owner != NULL;
 	JSL_STORE_SET(&reply, created, e->created);
 	if (e->code != STORE__CODE__OK)
-		jsl_store__refuse(s, w, e->code, "%s", explain(e->code));
+		jsl_store__refuse(s, w, e->code, "%s", explain(w, e->code));
 	else if (e->stored != NULL)
 		jsl_store__reply_job(s, w, e->stored, NULL, NULL);
 	else

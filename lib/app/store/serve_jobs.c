@@ -7,7 +7,7 @@
 #include "app/store/store_int.h"
 #include "app/store/views.h"
 
-#define CALLS_BYTES_MAX (128u << 20) /* the payloads of all calls that wait or run */
+#define NO_SUCH_JOB "there is no such job; it may have been deleted"
 
 /* A new job or call. It points into itself. */
 struct draft {
@@ -72,11 +72,12 @@ static void submit(struct jsl_store *s, struct jsl_store_waiter *w, struct draft
 	struct jsl_store_context context = {
 		.waiter = w->by_number.key,
 		.reserved = jsl_state_job_cost(&d->job, w->rpc->request.len, NULL),
+		.owner = w->owner,
 		.account = a,
-		.job = jsl_key_bytes(d->job.id.data)};
+		.id = jsl_key_bytes(d->job.id.data)};
 	Store__Command c = STORE__COMMAND__INIT;
 
-	if (!jsl_store__admit(s, w, context.reserved, false))
+	if (!jsl_store__admit(s, w, &context))
 		return;
 	c.kind = STORE__COMMAND__KIND__SUBMIT;
 	c.job = &d->job;
@@ -95,24 +96,22 @@ static enum jsl_plan_mode mode_of(const struct jsl_store_waiter *w, const struct
 	return d->function != NULL ? JSL_PLAN_CUT_ERRORS : JSL_PLAN_LIMIT_ERRORS;
 }
 
-static void call(struct jsl_store *s, struct jsl_store_waiter *w, struct draft *d)
+static void call(struct jsl_store *s, struct jsl_store_waiter *w, struct draft *d,
+		 struct jsl_store_account *a, bool admitted)
 {
 	jsl_autounref struct jsl_blob *packed = NULL;
 	jsl_autounref struct jsl_blob *payload = NULL;
 	Store__Job *copy;
 	int r;
 
-	if (s->session.tasks.call_bytes > CALLS_BYTES_MAX) {
-		jsl_store__refuse(s, w, STORE__CODE__FULL,
-				  "too many calls wait for a slot");
-		return;
-	}
 	r = jsl_plan_payload(&d->plan, NULL, &d->limits, mode_of(w, d), &payload);
 	if (r < 0) {
 		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
 				  "no worker can take this program");
 		return;
 	}
+	if (!jsl_store__admit_call(s, w, a, jsl_blob_len(payload), admitted))
+		return;
 	d->job.number = s->state.last_number; /* it starts after the jobs so far */
 	packed = jsl_store_pack(&d->job.base);
 	copy = jsl_store__need(
@@ -122,6 +121,7 @@ static void call(struct jsl_store *s, struct jsl_store_waiter *w, struct draft *
 	if (w->call == NULL)
 		return;
 	s->session.tasks.call_bytes += jsl_blob_len(payload);
+	a->call_bytes += jsl_blob_len(payload);
 	s->stats.calls++;
 	w->call->payload = jsl_blob_ref(payload);
 	jsl_store__park(w, &w->call->waiters);
@@ -165,7 +165,7 @@ static void begin(struct jsl_store *s, struct jsl_store_waiter *w, struct draft 
 	if (runs == NULL || (!admitted && !jsl_store__check_quota(s, w, a)))
 		return;
 	if (is_call)
-		call(s, w, d);
+		call(s, w, d, a, admitted);
 	else
 		submit(s, w, d, a);
 	if (!admitted && !w->replied)
@@ -242,8 +242,7 @@ void jsl_store__serve_job(struct jsl_store *s, struct jsl_store_waiter *w)
 	if (stored == NULL && rpc->kind == JSL_STORE_RPC(DELETE) && rpc->repeated) {
 		jsl_store__reply(s, w, &reply); /* its first copy has deleted the job */
 	} else if (stored == NULL) {
-		jsl_store__refuse(s, w, STORE__CODE__NOT_FOUND,
-				  "there is no such job; it may have been deleted");
+		jsl_store__refuse(s, w, STORE__CODE__NOT_FOUND, NO_SUCH_JOB);
 	} else if (rpc->kind == JSL_STORE_RPC(DELETE)) {
 		delete_job(s, w, stored);
 	} else if (rpc->kind == JSL_STORE_RPC(REQUEST)) {
@@ -253,9 +252,30 @@ void jsl_store__serve_job(struct jsl_store *s, struct jsl_store_waiter *w)
 		jsl_store__reply_job(s, w, stored, NULL, NULL);
 	} else if (rpc->kind == JSL_STORE_RPC(WATCH)) {
 		jsl_store__watch(s, w, t);
-	} else {
+	} else if (rpc->kind == JSL_STORE_RPC(CANCEL)) {
 		jsl_store__park(w, &t->waiters);
-		if (rpc->kind == JSL_STORE_RPC(CANCEL))
-			jsl_store__cancel(s, t);
+		jsl_store__cancel(s, t);
+	} else {
+		jsl_store__await_news(s, w, &t->waiters);
+	}
+}
+
+void jsl_store__serve_find(struct jsl_store *s, struct jsl_store_waiter *w)
+{
+	Store__RpcReply reply = STORE__RPC_REPLY__INIT;
+	const struct jsl_state_job *stored = NULL;
+	size_t n = jsl_state_find_prefix(&s->state, w->caller, w->rpc->id.data,
+					 w->rpc->digits, &stored);
+
+	if (n == 0) {
+		jsl_store__refuse(s, w, STORE__CODE__NOT_FOUND, NO_SUCH_JOB);
+	} else if (n > 1) {
+		jsl_store__refuse(
+			s, w, STORE__CODE__AMBIGUOUS,
+			"the ids of %zu jobs begin with these digits; give more of them",
+			n);
+	} else {
+		JSL_STORE_SET(&reply, id, stored->job->id);
+		jsl_store__reply(s, w, &reply);
 	}
 }

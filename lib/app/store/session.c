@@ -37,6 +37,7 @@ static void add_node(struct jsl_store *s, const struct jsl_service_event *ev)
 	n->known_key = s->state.last_number;
 	jsl_list_init(&n->waiters);
 	jsl_list_init(&n->held);
+	jsl_list_init(&n->held_last);
 	s->outbox.node_joined = JSL_RULE(S5_JOIN);
 	jsl_store__welcome(s, n);
 	read_runs_again(s, ev->node.id);
@@ -73,6 +74,9 @@ static void from_node(struct jsl_store *s, const struct jsl_service_event *ev)
 	} else if (m->has_acked_bytes) {
 		n->unacked_bytes -= jsl_min(n->unacked_bytes, m->acked_bytes);
 		jsl_store__wake(s, &n->held);
+		jsl_store__wake(s, &n->held_last);
+	} else if (m->has_probe) {
+		jsl_store__send(s, n->node.id, m);
 	} else if (m->known_key > n->known_key) {
 		n->known_key = m->known_key;
 		jsl_store__wake(s, &s->session.rpcs.for_gateways);
@@ -124,11 +128,16 @@ static void add_task(struct jsl_store *s, struct jsl_state_job *stored, bool inh
 		jsl_store__schedule(s, t);
 }
 
-/* Cancels the tasks of a deleted API key. Its RPCs are woken, and so refused. */
-static void cancel_owner(struct jsl_store *s, uint64_t owner)
+/* Wakes the RPCs of a key that has lost its secret, so that they are refused. Cancels the
+ * tasks of a deleted key. */
+static void revoke_secret(struct jsl_store *s, struct jsl_state_effect *e)
 {
-	struct jsl_store_account *a = jsl_order_get(&s->session.accounts.by_owner, owner);
+	struct jsl_store_account *a =
+		jsl_order_get(&s->session.accounts.by_owner, e->revoked);
+	Store__Message m = STORE__MESSAGE__INIT;
 
+	JSL_STORE_SET(&m, revoked, ((ProtobufCBinaryData){sizeof(e->hash), e->hash}));
+	jsl_store__send_to_gateways(s, &m);
 	jsl_store__wake(s, &s->session.rpcs.for_ends);
 	if (a == NULL)
 		return;
@@ -137,7 +146,8 @@ static void cancel_owner(struct jsl_store *s, uint64_t owner)
 
 		if (t->account != a)
 			continue;
-		jsl_store__end_task(s, t, JSL_STATUS_CANCELLED);
+		if (e->owner == NULL)
+			jsl_store__end_task(s, t, JSL_STATUS_CANCELLED);
 		jsl_store__wake(s, &t->waiters);
 	}
 	jsl_store__account_collect(s, a);
@@ -162,12 +172,9 @@ void jsl_store__session_applied(struct jsl_store *s, struct jsl_state_effect *e,
 		m.key = e->owner->key;
 		jsl_store__send_to_gateways(s, &m);
 		(void)jsl_store__account(s, m.key); /* updates its share and quotas */
-	} else if (e->revoked != 0) {
-		JSL_STORE_SET(&m, revoked,
-			      ((ProtobufCBinaryData){sizeof(e->hash), e->hash}));
-		jsl_store__send_to_gateways(s, &m);
-		cancel_owner(s, e->revoked);
 	}
+	if (e->revoked != 0 && (e->owner == NULL || JSL_RULE(S14_OLD_SECRET)))
+		revoke_secret(s, e);
 	if (context.account != NULL) { /* the SUBMIT has counted as a task until now */
 		context.account->n_waiting--;
 		context.account->n_tasks--;

@@ -171,7 +171,7 @@ static int load_key(struct jsl_state *st, ProtobufCBinaryData *rest)
 	Store__ApiKey *key = take_message(rest, &store__api_key__descriptor, NULL);
 
 	if (key == NULL || key->number > st->last_number ||
-	    key->missed_seq > st->jobs.missed_seq)
+	    key->secret_number > st->last_number || key->missed_seq > st->jobs.missed_seq)
 		return corrupt(key);
 	return jsl_state_add_key(st, key);
 }
@@ -181,7 +181,9 @@ static int load_version(struct jsl_state *st, ProtobufCBinaryData *rest)
 	ProtobufCBinaryData request = {0};
 	Store__Version *v = take_message(rest, &store__version__descriptor, &request);
 
-	if (v == NULL || v->number > st->last_number)
+	if (v == NULL || v->number > st->last_number ||
+	    (v->has_reserved_until_at &&
+	     (v->listed || v->reserved_until_at > st->now_at + JSL_STATE_RESERVED_MS)))
 		return corrupt(v);
 	return jsl_state_add_version(st, v, request);
 }

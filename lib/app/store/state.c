@@ -126,12 +126,24 @@ void jsl_state_revoke(struct jsl_state *st, struct jsl_state_owner *owner)
 	collect_owner(st, owner);
 }
 
+int jsl_state_set_secret(struct jsl_state *st, struct jsl_state_owner *owner,
+			 ProtobufCBinaryData hash)
+{
+	Store__ApiKey *key = owner->key;
+
+	jsl_order_remove(&st->by_key_hash, hash_of(st, key->hash.data, key->hash.len),
+			 owner);
+	memcpy(key->hash.data, hash.data, JSL_STORE_HASH_LEN);
+	JSL_STORE_SET(key, secret_number, ++st->last_number);
+	return jsl_order_add(&st->by_key_hash, hash_of(st, hash.data, hash.len), owner);
+}
+
 /* ---- functions ---- */
 
-struct jsl_state_version *jsl_state_function(const struct jsl_state *st, const char *name,
-					     uint64_t version)
+static struct jsl_state_version *find_version(const struct jsl_state *st,
+					      const struct jsl_order *o, const char *name,
+					      uint64_t version)
 {
-	const struct jsl_order *o = &st->listed;
 	struct jsl_state_version *found = NULL;
 	uint64_t key = name_key(st, name);
 
@@ -143,6 +155,20 @@ struct jsl_state_version *jsl_state_function(const struct jsl_state *st, const c
 			found = v;
 	}
 	return found;
+}
+
+struct jsl_state_version *jsl_state_function(const struct jsl_state *st, const char *name,
+					     uint64_t version)
+{
+	return find_version(st, &st->listed, name, version);
+}
+
+struct jsl_state_version *jsl_state_reservation(const struct jsl_state *st,
+						const char *name, uint64_t at)
+{
+	struct jsl_state_version *v = find_version(st, &st->reserved, name, 0);
+
+	return v != NULL && at < v->meta->reserved_until_at ? v : NULL;
 }
 
 size_t jsl_state_count_functions(const struct jsl_state *st)
@@ -170,6 +196,28 @@ static void free_version(struct jsl_state_version *v)
 	free(v);
 }
 
+/* S22: an owner pays for a deleted version only while its own jobs use it. Otherwise
+ * another key could keep its room full. */
+static void update_charge(struct jsl_state_version *v)
+{
+	uint64_t charge = v->meta->has_reserved_until_at ? VERSION_COST : 0;
+
+	if (v->meta->listed || (JSL_RULE(S22_KEPT) ? v->n_own_jobs : v->n_jobs) > 0)
+		charge = jsl_state_version_cost(jsl_blob_len(v->packed));
+	v->owner->function_bytes += charge - v->charge;
+	v->charge = charge;
+}
+
+int jsl_state_reserve(struct jsl_state *st, struct jsl_state_version *v,
+		      uint64_t until_at)
+{
+	JSL_STORE_SET(v->meta, reserved_until_at, until_at);
+	update_charge(v);
+	if (jsl_order_add(&st->reserved, name_key(st, v->meta->name), v) < 0)
+		return -ENOMEM;
+	return jsl_order_add(&st->releases, until_at, v);
+}
+
 int jsl_state_add_version(struct jsl_state *st, Store__Version *meta,
 			  ProtobufCBinaryData request)
 {
@@ -190,16 +238,29 @@ int jsl_state_add_version(struct jsl_state *st, Store__Version *meta,
 		return JSL_E_CORRUPT;
 	v->owner->n_versions++;
 	st->catalog_bytes += jsl_state_version_cost(request.len);
-	return meta->listed ? jsl_order_add(&st->listed, name_key(st, meta->name), v) : 0;
+	if (meta->has_reserved_until_at && JSL_RULE(S23_SNAPSHOT))
+		return jsl_state_reserve(st, v, meta->reserved_until_at);
+	update_charge(v);
+	if (!meta->listed)
+		return 0;
+	v->owner->n_functions += jsl_state_function(st, meta->name, 0) == NULL;
+	return jsl_order_add(&st->listed, name_key(st, meta->name), v);
 }
 
-/* Frees @v if it is deleted and no unfinished job uses it (S4). */
+/* Frees the parts of @v that neither a job (S4) nor a reservation (S23) needs. */
 static void collect_version(struct jsl_state *st, struct jsl_state_version *v)
 {
+	update_charge(v);
 	if (v->meta->listed || (v->n_jobs > 0 && JSL_RULE(S4)))
 		return;
-	jsl_order_remove(&st->versions, v->meta->number, v);
 	st->catalog_bytes -= jsl_state_version_cost(jsl_blob_len(v->packed));
+	if (v->meta->has_reserved_until_at) {
+		st->catalog_bytes += VERSION_COST;
+		jsl_blob_unref(jsl_steal(&v->packed));
+		jsl_store_release(jsl_steal(&v->request));
+		return;
+	}
+	jsl_order_remove(&st->versions, v->meta->number, v);
 	v->owner->n_versions--;
 	collect_owner(st, v->owner);
 	free_version(v);
@@ -209,6 +270,15 @@ void jsl_state_unlist(struct jsl_state *st, struct jsl_state_version *v)
 {
 	jsl_order_remove(&st->listed, name_key(st, v->meta->name), v);
 	v->meta->listed = false;
+	v->owner->n_functions -= jsl_state_function(st, v->meta->name, 0) == NULL;
+	collect_version(st, v);
+}
+
+void jsl_state_release(struct jsl_state *st, struct jsl_state_version *v)
+{
+	jsl_order_remove(&st->reserved, name_key(st, v->meta->name), v);
+	jsl_order_remove(&st->releases, v->meta->reserved_until_at, v);
+	v->meta->has_reserved_until_at = false;
 	collect_version(st, v);
 }
 
@@ -221,6 +291,40 @@ struct jsl_state_job *jsl_state_job(const struct jsl_state *st, ProtobufCBinaryD
 	if (id.len == JSL_STORE_ID_LEN)
 		n = jsl_map_get(&st->by_id, jsl_key_bytes(id.data));
 	return n != NULL ? jsl_container_of(n, struct jsl_state_job, by_id) : NULL;
+}
+
+static size_t prefix_index(const uint8_t *id)
+{
+	static_assert(JSL_STORE_PREFIX_MIN >= 4, "each prefix has these two bytes");
+	return ((size_t)id[0] << 8 | id[1]) % JSL_STATE_PREFIXES;
+}
+
+static bool has_prefix(const uint8_t *id, const uint8_t *prefix, size_t digits)
+{
+	size_t len = digits / 2;
+
+	return memcmp(id, prefix, len) == 0 &&
+	       (digits % 2 == 0 || id[len] >> 4 == prefix[len] >> 4);
+}
+
+size_t jsl_state_find_prefix(const struct jsl_state *st,
+			     const struct jsl_state_owner *caller, const uint8_t *id,
+			     size_t digits, const struct jsl_state_job **ret_stored)
+{
+	size_t n = 0;
+
+	jsl_list_foreach (it, &st->by_prefix[prefix_index(id)]) {
+		const struct jsl_state_job *stored =
+			jsl_container_of(it, struct jsl_state_job, by_prefix);
+
+		if (has_prefix(stored->job->id.data, id, digits) &&
+		    (jsl_state_may_read(caller, stored->owner) ||
+		     !JSL_RULE(S13_PREFIX))) {
+			*ret_stored = stored;
+			n++;
+		}
+	}
+	return n;
 }
 
 /* Each owner has Idempotency-Keys of its own. */
@@ -308,12 +412,17 @@ int jsl_state_add_job(struct jsl_state *st, Store__Job *job, ProtobufCBinaryData
 	stored->owner = jsl_order_get(&st->owners, job->owner);
 	if (!jsl_state_job_ended(job))
 		stored->function = jsl_order_get(&st->versions, job->function_number);
-	if (stored->function != NULL)
+	if (stored->function != NULL) {
 		stored->function->n_jobs++;
+		stored->function->n_own_jobs += stored->function->owner == stored->owner;
+		update_charge(stored->function);
+	}
 	for (size_t i = 0; i < job->n_runs; i++)
 		stored->n_ended += jsl_state_run_ended(job->runs[i]);
 	if (!is_sound(st, stored))
 		return JSL_E_CORRUPT;
+	jsl_list_push_back(&st->by_prefix[prefix_index(job->id.data)],
+			   &stored->by_prefix);
 	stored->request = jsl_blob_new(request.data, request.len);
 	if (stored->request == NULL ||
 	    jsl_map_put(&st->by_id, jsl_key_bytes(job->id.data), &stored->by_id) < 0 ||
@@ -349,6 +458,7 @@ int jsl_state_changed(struct jsl_state *st, struct jsl_state_job *stored,
 	jsl_order_remove(&st->unfinished, job->number, stored);
 	if (stored->function != NULL) {
 		stored->function->n_jobs--;
+		stored->function->n_own_jobs -= stored->function->owner == stored->owner;
 		collect_version(st, stored->function);
 		stored->function = NULL;
 	}
@@ -389,6 +499,7 @@ void jsl_state_remove_job(struct jsl_state *st, struct jsl_state_job *stored)
 	unlink_job(&stored->owner->jobs, stored);
 	jsl_order_remove(&st->expiries, job->ended_at + job->keep_ms, stored);
 	jsl_map_remove(&st->by_id, &stored->by_id);
+	jsl_list_remove(&stored->by_prefix);
 	if (job->idempotency.len == JSL_STORE_HASH_LEN)
 		jsl_map_remove(&st->by_idempotency, &stored->by_idempotency);
 	collect_owner(st, stored->owner);
@@ -404,6 +515,8 @@ int jsl_state_init(struct jsl_state *st, uint64_t seed)
 	*st = (struct jsl_state){.format = JSL_STORE_FORMAT_0_2, .seed = seed};
 	jsl_map_init(&st->by_id, seed);
 	jsl_map_init(&st->by_idempotency, seed);
+	for (size_t i = 0; i < JSL_STATE_PREFIXES; i++)
+		jsl_list_init(&st->by_prefix[i]);
 	if (admin == NULL)
 		return -ENOMEM;
 	store__api_key__init(admin);
@@ -415,7 +528,8 @@ void jsl_state_deinit(struct jsl_state *st)
 	struct jsl_order *orders[] = {
 		&st->jobs.by_number, &st->jobs.by_end_seq, &st->unfinished,
 		&st->expiries,	     &st->owners,	   &st->by_key_name,
-		&st->by_key_hash,    &st->versions,	   &st->listed};
+		&st->by_key_hash,    &st->versions,	   &st->listed,
+		&st->reserved,	     &st->releases};
 
 	for (size_t i = 0; i < st->jobs.by_number.n; i++)
 		free_job(jsl_order_at(&st->jobs.by_number, i));
@@ -451,8 +565,28 @@ static void check_jobs(const struct jsl_state_jobs *jobs)
 	assert(pending_delete == jobs->pending_delete_bytes);
 }
 
+static void check_catalog(const struct jsl_state *st)
+{
+	uint64_t bytes = (st->owners.n - 1) * JSL_STATE_KEY_COST, charges = 0;
+
+	for (size_t i = 0; i < st->versions.n; i++) {
+		const struct jsl_state_version *v = jsl_order_at(&st->versions, i);
+
+		bytes += jsl_state_version_cost(jsl_blob_len(v->packed));
+		charges += v->charge;
+	}
+	for (size_t i = 0; i < st->owners.n; i++) {
+		const struct jsl_state_owner *owner = jsl_order_at(&st->owners, i);
+
+		charges -= owner->function_bytes;
+	}
+	assert(bytes == st->catalog_bytes && charges == 0);
+	assert(st->reserved.n == st->releases.n);
+}
+
 void jsl_state_check(const struct jsl_state *st)
 {
+	check_catalog(st);
 	check_jobs(&st->jobs);
 	for (size_t i = 0; i < st->owners.n; i++) {
 		const struct jsl_state_owner *owner = jsl_order_at(&st->owners, i);

@@ -14,6 +14,9 @@
  * S13. A job gets the next end sequence number, end_seq, when it ends. The state also has
  * the highest end_seq of a job that has expired or was evicted.
  *
+ * S23. The newest version of a deleted function stays for seven days without its request.
+ * It keeps the name for its owner, and the next version continues its numbers.
+ *
  * S16. Requests, results, and jobs that do not run are immutable blobs. A snapshot takes
  * references to them in one step. It copies the bytes later, while the state goes on.
  *
@@ -26,12 +29,16 @@
 
 #include "app/store/codec.h"
 #include "app/store/order.h"
+#include "base/list.h"
 #include "base/map.h"
 
 /* Bytes that are reserved for the result of each run, and for a job's summary (S15). */
 #define JSL_STATE_RESULT_MIN  512
 #define JSL_STATE_SUMMARY_MAX 1536
 #define JSL_STATE_KEY_COST    2048
+
+#define JSL_STATE_RESERVED_MS UINT64_C(604800000) /* S23 */
+#define JSL_STATE_PREFIXES    1024 /* lists of jobs whose ids begin alike */
 
 /* The number of the owner that stands for all administrators. */
 #define JSL_STATE_ADMIN 0
@@ -49,20 +56,29 @@ struct jsl_state_jobs {
 struct jsl_state_owner {
 	Store__ApiKey *key;
 	struct jsl_state_jobs jobs;
-	size_t n_versions;
+	size_t n_versions, n_functions;
+	uint64_t function_bytes; /* the sum of the charges of its versions */
+	/* Its requests in the leader's outbox; not stored. */
+	struct jsl_state_pending {
+		uint64_t bytes;			 /* of the commands */
+		uint64_t job_cost, catalog_cost; /* by which they may grow the state */
+	} pending;
 };
 
 /* A version of a function. */
 struct jsl_state_version {
 	Store__Version *meta;
 	struct jsl_state_owner *owner;
-	struct jsl_blob *packed; /* its request */
+	struct jsl_blob *packed; /* its request; NULL if it only reserves its name */
 	Store__Request *request; /* the same, unpacked */
 	size_t n_jobs;		 /* unfinished jobs that use it */
+	size_t n_own_jobs;	 /* those of its owner */
+	uint64_t charge; /* the part of its cost that counts against its owner (S22) */
 };
 
 struct jsl_state_job {
 	struct jsl_map_node by_id, by_idempotency;
+	struct jsl_list by_prefix;
 	Store__Job *job;	 /* its runs have no result; see `results` */
 	struct jsl_blob *packed; /* the same, packed; NULL while the job runs */
 	struct jsl_blob *request;
@@ -83,13 +99,15 @@ struct jsl_state {
 	/* jobs */
 	struct jsl_state_jobs jobs;
 	struct jsl_map by_id, by_idempotency;
+	struct jsl_list by_prefix[JSL_STATE_PREFIXES];
 	struct jsl_order unfinished; /* by number */
 	struct jsl_order expiries;   /* ended jobs, by the end of their keep_ms */
 	/* the catalog: API keys and functions */
 	struct jsl_order owners;		   /* by number */
 	struct jsl_order by_key_name, by_key_hash; /* owners whose key is not deleted */
 	struct jsl_order versions;		   /* by number */
-	struct jsl_order listed; /* undeleted versions, by name and age */
+	struct jsl_order listed;	     /* undeleted versions, by name and age */
+	struct jsl_order reserved, releases; /* reserving versions, by name and by time */
 	uint64_t catalog_bytes;
 };
 
@@ -99,8 +117,9 @@ struct jsl_state_effect {
 	bool created;
 	struct jsl_state_job *stored;
 	struct jsl_state_version *version;
-	struct jsl_state_owner *owner; /* PUT_KEY */
-	uint64_t revoked; /* DELETE_KEY: the number and the hash of the key */
+	struct jsl_state_owner *owner; /* PUT_KEY, NEW_SECRET */
+	/* DELETE_KEY, NEW_SECRET: the number of the key, and the hash that it has lost */
+	uint64_t revoked;
 	uint8_t hash[JSL_STORE_HASH_LEN];
 };
 
@@ -145,6 +164,17 @@ static inline bool jsl_state_may_read(const struct jsl_state_owner *caller,
 	return caller == owner || jsl_state_is_admin(caller);
 }
 
+/** True if new jobs can still use the request of @v (S4). */
+static inline bool jsl_state_is_usable(const struct jsl_state_version *v)
+{
+	return v->meta->listed || v->n_jobs > 0;
+}
+
+static inline uint64_t jsl_state_unfinished_bytes(const struct jsl_state_jobs *jobs)
+{
+	return jobs->bytes - jobs->ended_bytes;
+}
+
 /** The size that counts against the capacity (S15). */
 static inline uint64_t jsl_state_bytes(const struct jsl_state *st)
 {
@@ -168,6 +198,18 @@ struct jsl_state_owner *jsl_state_key_hashed(const struct jsl_state *st,
 /** @version 0: the newest. */
 struct jsl_state_version *jsl_state_function(const struct jsl_state *st, const char *name,
 					     uint64_t version);
+
+/** The version that reserves @name at the store time @at (S23). */
+struct jsl_state_version *jsl_state_reservation(const struct jsl_state *st,
+						const char *name, uint64_t at);
+
+/**
+ * Counts the jobs that @caller may read and whose ids begin with the first @digits
+ * hexadecimal digits of @id. *@ret_stored is one of them.
+ */
+size_t jsl_state_find_prefix(const struct jsl_state *st,
+			     const struct jsl_state_owner *caller, const uint8_t *id,
+			     size_t digits, const struct jsl_state_job **ret_stored);
 
 /** True if the owner with @number exists, and its API key is not deleted. */
 bool jsl_state_may_act(const struct jsl_state *st, uint64_t number);
@@ -205,6 +247,15 @@ void jsl_state_remove_job(struct jsl_state *st, struct jsl_state_job *stored);
 void jsl_state_unlist(struct jsl_state *st, struct jsl_state_version *v);
 void jsl_state_revoke(struct jsl_state *st, struct jsl_state_owner *owner);
 
+/** Gives @owner the secret with @hash, which has JSL_STORE_HASH_LEN bytes. */
+int jsl_state_set_secret(struct jsl_state *st, struct jsl_state_owner *owner,
+			 ProtobufCBinaryData hash);
+
+/* These begin and end the reservation of the name of @v (S23). */
+int jsl_state_reserve(struct jsl_state *st, struct jsl_state_version *v,
+		      uint64_t until_at);
+void jsl_state_release(struct jsl_state *st, struct jsl_state_version *v);
+
 /* ---- apply.c ---- */
 
 /** May take parts out of @c. Also returns JSL_E_VERSION for an unknown kind (S17). */
@@ -214,6 +265,11 @@ int jsl_state_apply(struct jsl_state *st, Store__Command *c,
 bool jsl_state_is_repeat(const struct jsl_state *st, const Store__Job *job,
 			 ProtobufCBinaryData request,
 			 struct jsl_state_effect *ret_effect);
+
+/** True if the PUT_FUNCTION @c would store nothing: it is refused, or its version exists.
+ */
+bool jsl_state_is_settled(const struct jsl_state *st, const Store__Command *c,
+			  struct jsl_state_effect *ret_effect);
 
 /* ---- snapshot.c ---- */
 

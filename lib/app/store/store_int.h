@@ -15,7 +15,7 @@
  *	session.h      opens and closes the session, and acts on applied commands
  *	serve.h        carries out the RPCs of gateways
  *	live_output.h  reads the output of unfinished runs from their workers
- *	views.h        replies with jobs and lists of jobs
+ *	views.h        replies with jobs
  *	runs.h         submits runs to the work queue, and stores their results
  *	tasks.h        decides which jobs and calls may start
  *	capacity.h     bounds the size of the state, and deletes expired jobs
@@ -79,6 +79,12 @@ static inline uint64_t jsl_store__now(const struct jsl_store *s)
 static inline uint64_t jsl_store__timeout(const struct jsl_store *s, uint64_t ms)
 {
 	return ms + 2 * s->session.nodes.slack_ms;
+}
+
+/** @wait_ms as the value of Retry-After: rounded up, and at least 1. */
+static inline uint32_t jsl_store__retry_s(uint64_t wait_ms)
+{
+	return (uint32_t)jsl_max((wait_ms + 999) / 1000, 1);
 }
 
 /** Returns true if @r is no error. Otherwise the store fails with @r. */

@@ -52,6 +52,19 @@ static void set_ready(struct jsl_store *s, struct jsl_store_task *t, bool ready)
 	jsl_store__account_charge(s, a, 0);
 }
 
+static void set_delayed(struct jsl_store *s, struct jsl_store_task *t, bool delayed)
+{
+	uint64_t at = t->job->ready_at;
+
+	if (delayed == (t->delayed_until != 0))
+		return;
+	t->delayed_until = delayed ? s->time.wall_ms + (at - jsl_store__now(s)) : 0;
+	if (delayed)
+		(void)jsl_store__ok(s, jsl_order_add(&t->account->delayed, at, t));
+	else
+		jsl_order_remove(&t->account->delayed, at, t);
+}
+
 static void set_timer(struct jsl_store *s, struct jsl_store_task *t, uint64_t at)
 {
 	if (at == t->timer_at)
@@ -83,6 +96,7 @@ void jsl_store__task_update(struct jsl_store *s, struct jsl_store_task *t)
 		t->compiled = true;
 	has_next = t->next_index < t->end_index && (t->next_index == 0 || t->compiled);
 	set_ready(s, t, has_next && !delayed && !may_be_running);
+	set_delayed(s, t, delayed);
 	if (delayed)
 		set_timer(s, t, job->ready_at);
 	else if (t->waiting && job->limits->queue_wait_ms != 0)
@@ -137,7 +151,9 @@ void jsl_store__task_free(struct jsl_store *s, struct jsl_store_task *t)
 	jsl_store__wake(s, &t->waiters);
 	jsl_store__task_stop_waiting(t);
 	set_ready(s, t, false);
+	set_delayed(s, t, false);
 	set_timer(s, t, 0);
+	t->account->call_bytes -= jsl_blob_len(t->payload);
 	t->account->n_tasks--;
 	jsl_store__account_collect(s, t->account);
 	jsl_map_remove(&s->session.tasks.by_id, &t->by_id);

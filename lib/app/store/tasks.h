@@ -34,6 +34,7 @@ struct jsl_store_task {
 	bool waiting;  /* no run has started, so it counts against the quota `waiting` */
 	bool compiled; /* the first case has compiled or ended */
 	/* only for a job */
+	uint64_t delayed_until;	 /* a time of day while it is in `delayed`; else 0 */
 	uint64_t gateway;	 /* that has submitted it in this session, or 0 */
 	Store__Request *request; /* unpacked at the first start */
 	uint64_t output_bytes; /* that its results keep, also those in the outbox (S3) */

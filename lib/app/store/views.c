@@ -1,13 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Replies with jobs; see views.h. */
 
-#include <string.h>
-
 #include "app/store/results.h"
 #include "app/store/store_int.h"
 #include "app/store/views.h"
 
-#define SCAN_MAX       10000 /* jobs that one LIST looks at */
 #define REPORTS_WINDOW (4 * JSL_STORE_WINDOW)
 
 struct view {
@@ -34,9 +31,13 @@ static Store__JobView *summarize(const struct jsl_store *s, struct view *v,
 	v->view.whole = &v->whole;
 	v->view.key_name = owner->key->name;
 	/* By S1, a job is shown only after its commit, so a waiting job has a task. */
-	if (job->status == JSL_STORE_WAITING && JSL_RULE(S1_COMMIT))
-		JSL_STORE_SET(&v->view, ahead,
-			      jsl_store__task_ahead(jsl_store__task(s, job->id.data)));
+	if (job->status == JSL_STORE_WAITING && JSL_RULE(S1_COMMIT)) {
+		const struct jsl_store_task *t = jsl_store__task(s, job->id.data);
+
+		JSL_STORE_SET(&v->view, ahead, jsl_store__task_ahead(t));
+		if (t->delayed_until != 0)
+			JSL_STORE_SET(&v->view, delayed_until, t->delayed_until);
+	}
 	return &v->view;
 }
 
@@ -102,6 +103,21 @@ void jsl_store__reply_job(struct jsl_store *s, struct jsl_store_waiter *w,
 	reply_with(s, w, &v.view, output);
 }
 
+void jsl_store__reply_list(struct jsl_store *s, struct jsl_store_waiter *w,
+			   const Store__Job *const *jobs, size_t n, Store__RpcReply reply)
+{
+	jsl_autofree struct view *views = jsl_store__alloc(s, n, sizeof(*views));
+	Store__JobView *pointers[JSL_STORE_LIST_MAX];
+
+	if (views == NULL)
+		return;
+	for (size_t i = 0; i < n; i++)
+		pointers[i] = summarize(s, &views[i], jobs[i]);
+	reply.jobs = pointers;
+	reply.n_jobs = n;
+	jsl_store__reply(s, w, &reply);
+}
+
 /* Reports wait for no window, so a gateway that stalls must not collect them. */
 static bool takes_reports(const struct jsl_store_node *n)
 {
@@ -122,91 +138,4 @@ void jsl_store__report_end(struct jsl_store *s, const Store__Job *job, uint64_t 
 	m.ended = summarize(s, &v, job);
 	to->unacked_bytes += store__message__get_packed_size(&m);
 	jsl_store__send(s, to->node.id, &m);
-}
-
-/* ---- lists ---- */
-
-static bool is_like(const char *wanted, const char *text)
-{
-	return wanted == NULL || (text != NULL && strcmp(wanted, text) == 0);
-}
-
-static bool matches(const Store__RpcRequest *rpc, const Store__Job *job)
-{
-	bool failed = jsl_state_job_ended(job) && job->status != JSL_STATUS_OK;
-
-	return (is_like(rpc->status, jsl_store_status_str(job->status)) ||
-		(failed && is_like(rpc->status, "failed"))) &&
-	       is_like(rpc->label, job->label) && is_like(rpc->name, job->function) &&
-	       (rpc->version == 0 || rpc->version == job->version);
-}
-
-struct page {
-	const Store__Job *jobs[JSL_STORE_LIST_MAX];
-	size_t n;
-	uint64_t last; /* the number or end_seq of the last job that was looked at */
-	bool more, missed;
-};
-
-/* With `since`, reads upwards by end_seq. Otherwise reads downwards by number. */
-static void scan(const struct jsl_state_jobs *jobs, const Store__RpcRequest *rpc,
-		 struct page *p)
-{
-	const struct jsl_order *o = rpc->has_since ? &jobs->by_end_seq : &jobs->by_number;
-	uint64_t limit = jsl_min(rpc->limit, JSL_STORE_LIST_MAX);
-	size_t left = rpc->has_before ? jsl_order_rank(o, rpc->before) : o->n;
-
-	if (rpc->has_since)
-		left = o->n - jsl_order_rank(o, rpc->since + 1);
-	p->n = 0;
-	p->last = rpc->since;
-	for (size_t seen = 0; left > 0 && p->n < limit && seen < SCAN_MAX;
-	     seen++, left--) {
-		size_t rank = rpc->has_since ? o->n - left : left - 1;
-		const struct jsl_state_job *stored = jsl_order_at(o, rank);
-
-		p->last = jsl_order_key(o, rank);
-		if (matches(rpc, stored->job))
-			p->jobs[p->n++] = stored->job;
-	}
-	p->more = left > 0;
-	p->missed = rpc->has_since && rpc->since < jobs->missed_seq;
-	/* Skips the missed jobs at the end, so that they are reported only once. */
-	if (p->missed && !p->more)
-		p->last = jsl_max(p->last, jobs->missed_seq);
-}
-
-void jsl_store__serve_list(struct jsl_store *s, struct jsl_store_waiter *w)
-{
-	Store__JobView *pointers[JSL_STORE_LIST_MAX];
-	jsl_autofree struct view *views = NULL;
-	Store__RpcReply reply = STORE__RPC_REPLY__INIT;
-	Store__RpcRequest *rpc = w->rpc;
-	struct page p;
-
-	/* Such a reader would miss jobs and never learn of it. */
-	if (rpc->since > s->state.last_end_seq) {
-		jsl_store__refuse(
-			s, w, STORE__CODE__BAD_REQUEST,
-			"since: this cluster has not given that mark; start with 0");
-		return;
-	}
-	scan(jsl_state_is_admin(w->caller) ? &s->state.jobs : &w->caller->jobs, rpc, &p);
-	if (rpc->has_since && rpc->wait && p.n == 0 && !p.more && !p.missed) {
-		rpc->since = p.last;
-		jsl_store__park(w, &s->session.rpcs.for_ends);
-		return;
-	}
-	views = jsl_store__alloc(s, p.n, sizeof(*views));
-	if (views == NULL)
-		return;
-	for (size_t i = 0; i < p.n; i++)
-		pointers[i] = summarize(s, &views[i], p.jobs[i]);
-	reply.jobs = pointers;
-	reply.n_jobs = p.n;
-	reply.has_next = rpc->has_since || p.more;
-	reply.next = p.last;
-	reply.has_missed = rpc->has_since;
-	reply.missed = p.missed;
-	jsl_store__reply(s, w, &reply);
 }

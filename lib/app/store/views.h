@@ -5,9 +5,7 @@
 /*
  * Jobs as users see them. A view borrows from the state.
  *
- * S13. The leader serves reads from its state, within its lease (L18). A LIST with
- * `since` has the jobs in the order of their ends. It also reports whether a job after
- * `since` has expired or was evicted, so a reader always knows of a gap.
+ * S13. The leader serves reads from its state, within its lease (L18).
  *
  * S21. The leader reports the end of each stored job to one gateway, which counts and
  * logs it. It prefers the gateway that has submitted the job. A report is not repeated.
@@ -15,7 +13,10 @@
 
 #include "app/store/rpc.h"
 
-void jsl_store__serve_list(struct jsl_store *s, struct jsl_store_waiter *w);
+/** Sends @reply with the summaries of @n @jobs, at most JSL_STORE_LIST_MAX. */
+void jsl_store__reply_list(struct jsl_store *s, struct jsl_store_waiter *w,
+			   const Store__Job *const *jobs, size_t n,
+			   Store__RpcReply reply);
 /**
  * Replies with a stored job. With @after, it has only the cases that have ended after
  * that cursor. @after and the live @output may be NULL.

@@ -8,6 +8,7 @@ import base64
 import re
 import sys
 import unittest
+from datetime import datetime
 from typing import Any
 
 from api_client import FORM, JSON, Client, form
@@ -38,6 +39,8 @@ class Examples(unittest.TestCase):
             api.check(example, parameter["schema"])
             if parameter["in"] == "path":
                 path = path.replace("{%s}" % name, self.job if name == "id" else example)
+            elif parameter["in"] == "query":
+                path += f"?{name}={example}"
             else:
                 headers[name] = example
         for media, content in operation.get("requestBody", {}).get("content", {"": {}}).items():
@@ -90,6 +93,45 @@ class Jobs(unittest.TestCase):
         api.expect(204, "DELETE", path)
         api.expect(404, "GET", path)
 
+    def test_a_delayed_job_says_when_it_may_start(self) -> None:
+        key = new_key("night", waiting=1)
+        job = api.expect(202, "POST", "/jobs", LATER, Authorization=key)
+        until, created = (datetime.fromisoformat(job[f][:-1]) for f in ("delayed_until", "created"))
+        self.assertAlmostEqual((until - created).total_seconds(), 3600, delta=60)
+        refusal = api.send("POST", "/jobs", LATER, Authorization=key)
+        self.assertAlmostEqual(int(refusal.headers["Retry-After"]), 3600, delta=60)
+        self.assertIsNone(api.expect(200, "POST", f"/jobs/{job['id']}/cancel")["delayed_until"])
+
+    def test_a_prefix_stands_for_an_id(self) -> None:
+        key = new_key("brief")
+        job = api.expect(202, "POST", "/jobs", LATER, Authorization=key)["id"]
+        for digits in 4, 5, 31:
+            found = api.expect(200, "GET", "/jobs/" + job[:digits], Authorization=key)
+            self.assertEqual(found["id"], job)
+        for wrong in job[:3], job + "0", job[:30] + "1":
+            api.expect(404, "GET", "/jobs/" + wrong, Authorization=key)
+        path = "/jobs/" + job[:12]
+        self.assertEqual(api.expect(200, "GET", path + "/request"), LATER)
+        self.assertEqual(api.expect(200, "POST", path + "/cancel")["status"], "cancelled")
+        self.assertEqual(list(api.events("GET", path))[-1][2]["id"], job)
+        api.expect(204, "DELETE", path)
+        api.expect(404, "GET", path)
+
+    def test_filters_list_and_cancel_the_jobs_of_a_key(self) -> None:
+        one, two = new_key("one"), new_key("two")
+        for key, label in (one, "typo"), (one, "typo"), (one, "good"), (two, "typo"):
+            api.expect(202, "POST", "/jobs", {**LATER, "label": label}, Authorization=key)
+        for method, path in ("GET", "/jobs"), ("POST", "/jobs/cancel"):
+            api.expect(403, method, path + "?key=two", Authorization=one)
+            api.expect(404, method, path + "?key=three")
+        for count in 2, 0:
+            self.assertEqual(api.expect(200, "POST", "/jobs/cancel?label=typo", Authorization=one),
+                             {"cancelled": count, "next": None})
+        self.assertEqual([j["status"] for j in api.expect(200, "GET", "/jobs?key=one")["jobs"]],
+                         ["waiting", "cancelled", "cancelled"])
+        answer = api.expect(200, "POST", "/jobs/cancel?key=two&status=waiting")
+        self.assertEqual(answer["cancelled"], 1)
+
     def test_live_output_continues_after_any_event(self) -> None:
         source = ECHO.replace("out);", "out); System.out.flush(); Thread.sleep(600000);")
         text = "€\n\0😀" * 20000
@@ -134,6 +176,10 @@ class Jobs(unittest.TestCase):
             (400, "GET /jobs?limit=1001", None, {}, "limit .* 1 to 1000"),
             (400, "GET /jobs?status=good", None, {}, "status"),
             (400, "GET /jobs?since=1&before=1", None, {}, "since"),
+            (400, "POST /jobs/cancel?before=9", None, {}, "must have status, label"),
+            (400, "POST /jobs/cancel?status=ok", None, {}, "waiting or running"),
+            (400, "POST /jobs/cancel?status=waiting", {"label": "x"}, {}, "no body"),
+            (404, "POST /keys/nobody/secret", None, {}, "no key nobody"),
             (404, "GET /jobs/17", None, {}, "32 hex"),
             (400, "GET /keys/a%00b", None, {}, "1 to 64"),
             (400, "PUT /keys/k", {"share": 0}, {}, "share .* 1 to 1000"),
@@ -283,6 +329,33 @@ class Keys(unittest.TestCase):
         self.assertIn(b"administrators", api.expect(403, "POST", "/voters", Authorization=bob))
         api.expect(204, "DELETE", "/keys/ann")
         self.assertEqual(api.expect(401, "GET", path, Authorization=ann)["code"], "no_key")
+
+    def test_a_key_keeps_all_that_it_has_with_a_new_secret(self) -> None:
+        old = new_key("leaked", waiting=7, functions_mb=1)
+        path = "/jobs/" + api.expect(202, "POST", "/jobs", LATER, Authorization=old)["id"]
+        api.expect(201, "PUT", "/functions/kept", {"cases": [{}]}, Authorization=old)
+        api.expect(403, "POST", "/keys/leaked/secret", Authorization=old)
+        key = api.expect(200, "POST", "/keys/leaked/secret")
+        new, usage = "Bearer " + key["secret"], key["usage"]
+        self.assertEqual((key["waiting"], key["functions_mb"], usage["functions"]), (7, 1, 1))
+        self.assertEqual(usage["bytes"], usage["function_bytes"] + usage["unfinished_bytes"])
+        api.expect(401, "GET", path, Authorization=old)
+        self.assertEqual(api.expect(200, "GET", path, Authorization=new)["status"], "waiting")
+        api.expect(204, "DELETE", "/functions/kept", Authorization=new)
+
+    def test_a_refusal_names_the_source_of_its_limit(self) -> None:
+        key = new_key("limited", running=1, limits={"cpu_ms": 50000, "queue_wait_ms": 50})
+        for header, source in ("JSL_Cpu_Ms", "the key"), ("JSL_Wall_Ms", "the configuration"):
+            problem = api.expect(400, "POST", "/jobs", ECHO, Authorization=key, **{header: "99999"})
+            self.assertIn(source + " allows", problem["detail"])
+        api.expect(200, "PUT", "/keys/limited", {"limits": {}})
+        sleeper = re.sub("System.*;", "Thread.sleep(600000);", ECHO)
+        path = "/jobs/" + api.expect(202, "POST", "/jobs", sleeper, Authorization=key)["id"]
+        next(e for e in api.events("GET", path) if e[2]["status"] == "running")
+        api.expect(200, "PUT", "/keys/limited", {"limits": {"queue_wait_ms": 50}})
+        self.assertIn(b"within 50 ms, the queue_wait_ms of the key", api.expect(
+            504, "POST", "/compileandrun", ECHO, Authorization=key, Content_Type=JAVA))
+        api.expect(204, "DELETE", "/keys/limited")
 
     def test_quotas_hold_on_every_route(self) -> None:
         key = new_key("hasty", per_minute=2)

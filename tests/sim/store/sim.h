@@ -9,7 +9,7 @@
  * seed.
  *
  *	sim_rpc.c       RPCs as a gateway sends them
- *	sim_node.c      stands in for lib/node and the daemons; disks; T4 and T7
+ *	sim_node.c      stands in for lib/node and the daemons; disks; T4, T7 and T10
  *	sim_programs.c  stands in for the runner; T3
  *	sim_net.c       datagrams and connections
  *	sim_loop.c      events and time

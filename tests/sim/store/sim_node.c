@@ -10,6 +10,7 @@
 
 #include "election/election_int.h"
 #include "sim.h"
+#include "app/store/capacity.h"
 #include "app/store/store_int.h"
 
 #define DAY_MS UINT64_C(86400000)
@@ -96,11 +97,33 @@ static void compare_state(const struct sim_node *n, uint64_t index)
 	jsl_store_check(n->store);
 }
 
+/* Only the newest job or version can have taken its owner beyond a room. */
+static void check_rooms(const struct jsl_state *st)
+{
+	const struct jsl_state_job *stored =
+		jsl_order_get(&st->unfinished, st->last_number);
+	const struct jsl_state_version *v = jsl_order_get(&st->versions, st->last_number);
+
+	if (stored != NULL && !jsl_state_is_admin(stored->owner) &&
+	    jsl_state_unfinished_bytes(&stored->owner->jobs) >
+		    jsl_store__jobs_room(stored->owner->key, sim.max_bytes))
+		sim_fail("T10: the jobs of %s exceed their room",
+			 stored->owner->key->name);
+	if (v != NULL && !jsl_state_is_admin(v->owner) &&
+	    v->owner->function_bytes >
+		    jsl_store__functions_room(v->owner->key, sim.max_bytes))
+		sim_fail("T10: the functions of %s exceed their room",
+			 v->owner->key->name);
+}
+
 static void apply(struct sim_node *n, const struct sim_event *ev)
 {
 	struct jsl_node_entry entry = {.index = ev->a, .data = ev->blob, .epoch = ev->b};
+	uint64_t last_number = n->store->state.last_number;
 
 	jsl_store_apply(n->store, sim_time(n), &entry);
+	if (n->store->state.last_number != last_number)
+		check_rooms(&n->store->state);
 	if (jsl_store_error(n->store) != 0)
 		sim_fail("the store has failed with %d", jsl_store_error(n->store));
 	else if (jsl_store_stats(n->store).bytes > sim.max_bytes)

@@ -4,6 +4,7 @@
  * gateways, leaders, workers and all at once. Odd seeds also cut off and pause nodes,
  * and each fifth has a store that is too small. Each third begins with a voter of 0.2.
  * The clients check T1, T2, T5, T6 and S5, and an administrator checks backups (T9).
+ * In the small store a key floods its rooms (T10), and keys contend for names (T11).
  *
  *	test_sim_store [--seeds N | --seed N [--trace]]
  */
@@ -24,7 +25,15 @@
 #define SEEDS 50
 #endif
 
-enum { JOBS = 100, CASES = 4, LINES = 40, BALLAST = 3 << 20 };
+enum {
+	JOBS = 100,
+	CASES = 4,
+	LINES = 40,
+	BALLAST = 3 << 20,
+	RIVALS = 6,
+	NAMES = 6,
+	VERSIONS = 1024
+};
 
 #define FAULTS_US MS(30000)
 #define HEAL_US	  MS(120000)
@@ -60,6 +69,18 @@ static struct {
 	struct jsl_backup_copy copy;
 	uint64_t from;
 } keeper;
+
+/* It floods the store with delayed jobs, and stores and deletes functions. */
+static struct rival {
+	struct line line;
+	const char *key;
+	uint64_t name, code; /* of its open RPC */
+} rivals[RIVALS];
+
+static struct name {
+	const char *owner;
+	uint64_t codes[VERSIONS];
+} names[NAMES];
 
 static bool tight, upgrades;
 static uint64_t faults, accepted, backups, restarted_backups;
@@ -138,7 +159,8 @@ static void on_reply(void *arg, const Store__RpcReply *a)
 	struct client *c = arg;
 
 	c->line.gateway = NULL;
-	if (a->code == STORE__CODE__NO_LEADER || a->code == STORE__CODE__FULL)
+	if (a->code == STORE__CODE__NO_LEADER || a->code == STORE__CODE__FULL ||
+	    (tight && a->code == STORE__CODE__QUOTA))
 		return;
 	if (a->code != STORE__CODE__OK) {
 		c->gone = true;
@@ -177,6 +199,24 @@ static void on_list(void *arg, const Store__RpcReply *a)
 		sim_fail("T5: no job is missed, but the reply says so");
 	if (a->has_next)
 		follower.end_seq = a->next;
+}
+
+static void on_rival(void *arg, const Store__RpcReply *a)
+{
+	struct rival *r = arg;
+	struct name *name = &names[r->name];
+	uint64_t *code;
+
+	r->line.gateway = NULL;
+	if (a->n_functions == 0 || upgrades)
+		return;
+	code = &name->codes[a->functions[0]->version->version % VERSIONS];
+	if (name->owner != NULL && name->owner != r->key)
+		sim_fail("T11: the function %" PRIu64 " has a second owner", r->name);
+	if (*code != 0 && *code != r->code)
+		sim_fail("T11: a version of %" PRIu64 " has a second code", r->name);
+	name->owner = r->key;
+	*code = r->code;
 }
 
 /* ---- backups ---- */
@@ -282,6 +322,28 @@ static struct sim_draft *draft_for(struct client *c)
 	return d;
 }
 
+static void contend(struct rival *r)
+{
+	static const char *const keys[] = {"flood", "one"};
+	uint64_t what = sim_between(0, 3);
+	struct sim_draft *d;
+	char name[8];
+
+	if (sim_between(0, 15) != 0 || !take_line(&r->line))
+		return;
+	r->key = keys[what != 0 && sim_between(0, 3) == 0];
+	r->name = sim_between(0, NAMES - 1);
+	r->code = sim_between(1, 1000);
+	snprintf(name, sizeof(name), "%" PRIu64, r->name);
+	d = sim_draft_job(r->key, "plain", NULL);
+	JSL_STORE_SET(&d->request, delay_ms, 86400000 + (uint32_t)r->code);
+	if (what != 0) {
+		d->rpc.kind = what == 1 ? KIND(DELETE_FUNCTION) : KIND(PUT_FUNCTION);
+		d->rpc.name = name;
+	}
+	sim_send(r->line.gateway, d, 0, on_rival, r);
+}
+
 static void request_backup(void)
 {
 	if (sim.now < keeper.from || !take_line(&keeper.line))
@@ -338,6 +400,8 @@ static void draw_clients(void)
 
 	memset(&follower, 0, sizeof(follower));
 	memset(&keeper, 0, sizeof(keeper));
+	memset(rivals, 0, sizeof(rivals));
+	memset(names, 0, sizeof(names));
 	for (unsigned i = 0; i < JOBS; i++) {
 		struct client *c = &clients[i];
 		uint64_t kind = sim_between(0, 9),
@@ -409,6 +473,8 @@ static void fault(void)
 
 static void check_history(void)
 {
+	if (sim_await(sim_draft_key("last"), 0)->code != STORE__CODE__OK)
+		sim_fail("T10: an administrator cannot create a key");
 	for (const struct client *c = clients; c < clients + JOBS; c++)
 		if (c->accepted && c->listed == 0 && !tight)
 			sim_fail("T5: %s is missing", text_of(c, 0));
@@ -430,6 +496,7 @@ static void play(bool with_ballast)
 	sim_start_all();
 	sim_await(sim_draft_key("one"), 0);
 	sim_await(sim_draft_key("two"), 0);
+	sim_await(sim_draft_key("flood"), 0);
 	if (with_ballast)
 		store_ballast();
 	sim_run_for(MS(2000));
@@ -442,6 +509,8 @@ static void play(bool with_ballast)
 			sim.format = JSL_STORE_FORMAT;
 		act(1);
 		request_backup();
+		for (size_t i = 0; tight && i < RIVALS; i++)
+			contend(&rivals[i]);
 	}
 	for (uint64_t until = sim.now + HEAL_US; sim.now < until && sim_run_for(MS(20));)
 		if ((open = act(2)) == NULL)

@@ -2,6 +2,9 @@
 /*
  * The routes below /jobs. A POST that waits sends two RPCs: SUBMIT, then JOB. The job
  * exists after the first reply, so the client gets it even if the second RPC fails.
+ *
+ * The prefix of an id is resolved by an RPC of its own. So a repeated RPC always means
+ * the same job.
  */
 
 #include "config.h"
@@ -51,14 +54,43 @@ static bool read_wishes(struct jsl_exchange *x, struct jsl_reader *r)
 	return jsl_reader_refuse(r, 400, "Last-Event-ID must be the id of an event");
 }
 
+/* Reads an id, or a prefix that zeros complete. */
 static bool read_id(struct jsl_exchange *x, struct jsl_reader *r)
 {
-	if (strlen(x->name) == 2 * sizeof(x->id) &&
-	    strspn(x->name, "0123456789abcdef") == 2 * sizeof(x->id) &&
-	    OPENSSL_hexstr2buf_ex(x->id, sizeof(x->id), NULL, x->name, '\0') == 1)
-		return true;
-	return jsl_reader_refuse(r, 404,
-				 "there is no such job: an id has 32 hexadecimal digits");
+	char text[JSL_OUTCOME_ID_MAX] = "";
+	size_t digits = strspn(x->name, "0123456789abcdef");
+
+	if (x->name[digits] != '\0' || digits < JSL_STORE_PREFIX_MIN ||
+	    digits >= sizeof(text))
+		return jsl_reader_refuse(r, 404,
+					 "there is no such job: an id has 32 hexadecimal "
+					 "digits, and a prefix at least %d",
+					 JSL_STORE_PREFIX_MIN);
+	memset(text, '0', sizeof(text) - 1);
+	memcpy(text, x->name, digits);
+	return OPENSSL_hexstr2buf_ex(x->id, sizeof(x->id), NULL, text, '\0') == 1 ||
+	       jsl_reader_refuse(r, 503, "out of memory");
+}
+
+static void on_found(struct jsl_exchange *x, const Store__RpcReply *reply)
+{
+	memcpy(x->id, reply->id.data, sizeof(x->id));
+	x->on_id(x);
+}
+
+/* Calls @fn when x->id is complete. */
+static void with_id(struct jsl_exchange *x, void (*fn)(struct jsl_exchange *x))
+{
+	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
+
+	q.kind = JSL_STORE_RPC(FIND);
+	JSL_STORE_SET(&q, id, ((ProtobufCBinaryData){sizeof(x->id), x->id}));
+	JSL_STORE_SET(&q, digits, (uint32_t)strlen(x->name));
+	x->on_id = fn;
+	if (q.digits < 2 * sizeof(x->id))
+		jsl_exchange_rpc(x, &q, 0, on_found);
+	else
+		fn(x);
 }
 
 static void rpc_for_job(struct jsl_exchange *x, Store__RpcRequest__Kind kind,
@@ -170,21 +202,27 @@ static void show(struct jsl_exchange *x, const Store__RpcReply *reply)
 	answer_job(x, 200, reply->jobs[0]);
 }
 
+static void get_job(struct jsl_exchange *x)
+{
+	rpc_for_job(x, STORE__RPC_REQUEST__KIND__JOB, show);
+}
+
 void jsl_api_job(struct jsl_exchange *x, struct jsl_reader *r)
 {
-	if (!read_id(x, r) || !read_wishes(x, r))
-		return;
-	if (x->events.wanted)
-		jsl_events_watch(x);
-	else
-		rpc_for_job(x, STORE__RPC_REQUEST__KIND__JOB, show);
+	if (read_id(x, r) && read_wishes(x, r))
+		with_id(x, x->events.wanted ? jsl_events_watch : get_job);
+}
+
+static void cancel_job(struct jsl_exchange *x)
+{
+	rpc_for_job(x, STORE__RPC_REQUEST__KIND__CANCEL,
+		    x->events.wanted ? jsl_events_send : show);
 }
 
 void jsl_api_cancel(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	if (read_id(x, r) && read_wishes(x, r))
-		rpc_for_job(x, STORE__RPC_REQUEST__KIND__CANCEL,
-			    x->events.wanted ? jsl_events_send : show);
+		with_id(x, cancel_job);
 }
 
 static void show_request(struct jsl_exchange *x, const Store__RpcReply *reply)
@@ -192,19 +230,34 @@ static void show_request(struct jsl_exchange *x, const Store__RpcReply *reply)
 	jsl_exchange_answer(x, 200, jsl_render_request(reply->request));
 }
 
+static void get_request(struct jsl_exchange *x)
+{
+	rpc_for_job(x, STORE__RPC_REQUEST__KIND__REQUEST, show_request);
+}
+
 void jsl_api_request(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	if (read_id(x, r))
-		rpc_for_job(x, STORE__RPC_REQUEST__KIND__REQUEST, show_request);
+		with_id(x, get_request);
+}
+
+static void delete_job(struct jsl_exchange *x)
+{
+	rpc_for_job(x, STORE__RPC_REQUEST__KIND__DELETE, jsl_exchange_no_content);
 }
 
 void jsl_api_delete_job(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	if (read_id(x, r))
-		rpc_for_job(x, STORE__RPC_REQUEST__KIND__DELETE, jsl_exchange_no_content);
+		with_id(x, delete_job);
 }
 
 /* ---- lists ---- */
+
+static json_t *next_json(const Store__RpcReply *reply)
+{
+	return reply->has_next ? jsl_json_integer(reply->next) : json_null();
+}
 
 static json_t *list_json(const Store__RpcReply *reply)
 {
@@ -213,8 +266,7 @@ static json_t *list_json(const Store__RpcReply *reply)
 	for (size_t i = 0; i < reply->n_jobs; i++)
 		jsl_json_append(&jobs, jsl_render_summary(reply->jobs[i]));
 	jsl_json_set(&o, "jobs", jobs);
-	jsl_json_set(&o, "next",
-		     reply->has_next ? jsl_json_integer(reply->next) : json_null());
+	jsl_json_set(&o, "next", next_json(reply));
 	return o;
 }
 
@@ -237,13 +289,41 @@ void jsl_api_list(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
 
-	q.kind = STORE__RPC_REQUEST__KIND__LIST;
 	if (!jsl_reader_query(r, jsl_fields_query, &q.base, jsl_http_query(x->req)))
 		return;
+	q.kind = q.key_name != NULL ? JSL_STORE_RPC(LIST_OF_KEY) : JSL_STORE_RPC(LIST);
 	if (q.has_since)
 		jsl_http_headers(x->req, read_prefer, &x->wait_s);
 	if (q.has_since && q.has_before)
 		jsl_reader_refuse(r, 400, "since cannot be given together with before");
 	else
 		jsl_exchange_rpc(x, &q, x->wait_s, q.has_since ? show_since : show_list);
+}
+
+/* ---- cancelling by filters ---- */
+
+static void show_cancelled(struct jsl_exchange *x, const Store__RpcReply *reply)
+{
+	jsl_exchange_answer(x, 200,
+			    json_pack("{s:o,s:o}", "cancelled",
+				      jsl_json_integer(reply->cancelled), "next",
+				      next_json(reply)));
+}
+
+void jsl_api_cancel_many(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
+
+	q.kind = JSL_STORE_RPC(CANCEL_MANY);
+	if (!jsl_reader_query(r, jsl_fields_cancel, &q.base, jsl_http_query(x->req)))
+		return;
+	if (q.status == NULL && q.label == NULL && q.name == NULL && q.key_name == NULL)
+		jsl_reader_refuse(r, 400,
+				  "the query must have status, label, function or key");
+	else if (jsl_http_body(x->req).len > 0) /* a filter in it would be ignored */
+		jsl_reader_refuse(
+			r, 400,
+			"this request takes no body; put all filters into the query");
+	else
+		jsl_exchange_rpc(x, &q, 0, show_cancelled);
 }

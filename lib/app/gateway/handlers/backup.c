@@ -50,15 +50,6 @@ static void on_complete(struct jsl_exchange *x, const Store__RpcReply *reply)
 	send_piece(x);
 }
 
-/* A leader of 0.2 calls this RPC a bad request, but the client has done no wrong. */
-static void on_refused(struct jsl_exchange *x, const Store__RpcReply *reply)
-{
-	if (reply->code == STORE__CODE__BAD_REQUEST)
-		jsl_exchange_problem(x, 501, "too_old", reply->detail);
-	else
-		jsl_exchange_refuse(x, reply);
-}
-
 static size_t count_backups(struct jsl_gateway *g)
 {
 	size_t n = 0;
@@ -81,7 +72,6 @@ void jsl_api_backup(struct jsl_exchange *x, struct jsl_reader *r)
 	} else {
 		q.kind = STORE__RPC_REQUEST__KIND__BACKUP;
 		x->backup.wanted = true;
-		x->on_refusal = on_refused;
 		jsl_exchange_rpc(x, &q, 0, on_complete);
 	}
 }

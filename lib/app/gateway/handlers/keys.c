@@ -14,6 +14,7 @@
 
 #include "app/gateway/exchange.h"
 #include "app/gateway/render/store.h"
+#include "base/clock.h"
 
 #define PREFIX	   "jsl_"
 #define PREFIX_LEN (sizeof(PREFIX) - 1)
@@ -50,7 +51,7 @@ int jsl_gateway__judge_key(void *arg, struct jsl_bytes bearer,
 		return 503;
 	if (jsl_store_client_api_key(g->store_client, ret_hash) != NULL)
 		return 200;
-	return jsl_store_client_has_leader(g->store_client) ? 401 : 503;
+	return jsl_store_client_has_all_keys(g->store_client, jsl_now_us()) ? 401 : 503;
 }
 
 static bool check_name(struct jsl_exchange *x, struct jsl_reader *r)
@@ -62,11 +63,28 @@ static bool check_name(struct jsl_exchange *x, struct jsl_reader *r)
 
 static void show_one(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
+	jsl_exchange_answer(x, 200, jsl_render_key(reply->keys[0]->key, reply->keys[0]));
+}
+
+static void show_secret(struct jsl_exchange *x, int status, const Store__RpcReply *reply)
+{
 	json_t *o = jsl_render_key(reply->keys[0]->key, reply->keys[0]);
 
+	jsl_json_set(&o, "secret", json_string(x->secret));
+	jsl_exchange_answer(x, status, o);
+}
+
+static void on_put(struct jsl_exchange *x, const Store__RpcReply *reply)
+{
 	if (reply->created)
-		jsl_json_set(&o, "secret", json_string(x->secret));
-	jsl_exchange_answer(x, reply->created ? 201 : 200, o);
+		show_secret(x, 201, reply);
+	else
+		show_one(x, reply);
+}
+
+static void on_new_secret(struct jsl_exchange *x, const Store__RpcReply *reply)
+{
+	show_secret(x, 200, reply);
 }
 
 static bool read_key(struct jsl_exchange *x, struct jsl_reader *r, Store__ApiKey *key)
@@ -80,23 +98,42 @@ static bool read_key(struct jsl_exchange *x, struct jsl_reader *r, Store__ApiKey
 	return jsl_exchange_bound_limits(x, r, &key->limits);
 }
 
-void jsl_api_put_key(struct jsl_exchange *x, struct jsl_reader *r)
+/* Sends @key with its name and the hash of a new secret. */
+static void send_key(struct jsl_exchange *x, struct jsl_reader *r,
+		     Store__RpcRequest__Kind kind, Store__ApiKey key, jsl_exchange_fn fn)
 {
 	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
-	Store__ApiKey key = STORE__API_KEY__INIT;
 	uint8_t hash[JSL_STORE_HASH_LEN];
 
-	if (!check_name(x, r) || !read_key(x, r, &key))
-		return;
 	if (!make_secret(x->secret, hash)) {
 		jsl_reader_refuse(r, 503, "the gateway has no random numbers");
 		return;
 	}
 	key.name = x->name;
 	JSL_STORE_SET(&key, hash, ((ProtobufCBinaryData){sizeof(hash), hash}));
-	q.kind = STORE__RPC_REQUEST__KIND__PUT_KEY;
+	q.kind = kind;
 	q.key = &key;
-	jsl_exchange_rpc(x, &q, 0, show_one);
+	jsl_exchange_rpc(x, &q, 0, fn);
+}
+
+void jsl_api_put_key(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	Store__ApiKey key = STORE__API_KEY__INIT;
+
+	if (!check_name(x, r) || !read_key(x, r, &key))
+		return;
+	if (key.has_jobs_mb || key.has_functions_mb)
+		send_key(x, r, JSL_STORE_RPC(PUT_KEY_WITH_ROOM), key, on_put);
+	else
+		send_key(x, r, JSL_STORE_RPC(PUT_KEY), key, on_put);
+}
+
+void jsl_api_new_secret(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	Store__ApiKey key = STORE__API_KEY__INIT;
+
+	if (check_name(x, r))
+		send_key(x, r, JSL_STORE_RPC(NEW_SECRET), key, on_new_secret);
 }
 
 static void send_rpc(struct jsl_exchange *x, Store__RpcRequest__Kind kind,

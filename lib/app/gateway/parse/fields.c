@@ -18,6 +18,7 @@
 
 #define WEEK_MS	  604800000
 #define JOBS_MAX  1000000 /* in a quota */
+#define ROOM_MAX  1000	  /* MiB; the highest journal-mb */
 #define LABEL_MAX 100	  /* characters */
 #define CLASS_MAX 255	  /* bytes */
 #define DIGITS	  "0123456789"
@@ -65,6 +66,12 @@ static bool is_status(const char *text)
 		if (strcmp(text, jsl_store_status_str(i)) == 0)
 			return true;
 	return strcmp(text, "failed") == 0;
+}
+
+static bool is_unfinished(const char *text)
+{
+	return strcmp(text, jsl_store_status_str(JSL_STORE_WAITING)) == 0 ||
+	       strcmp(text, jsl_store_status_str(JSL_STORE_RUNNING)) == 0;
 }
 
 bool jsl_fields_number(const char *text, uint64_t *ret_n)
@@ -171,18 +178,35 @@ const struct jsl_field jsl_fields_key[] = {
 	{"running", .kind = JSL_FIELD_NUMBER, .max = JOBS_MAX},
 	{"waiting", .kind = JSL_FIELD_NUMBER, .min = 1, .max = JOBS_MAX},
 	{"per_minute", .kind = JSL_FIELD_NUMBER, .min = 1, .max = 100000},
+	{"jobs_mb", .kind = JSL_FIELD_NUMBER, .max = ROOM_MAX},
+	{"functions_mb", .kind = JSL_FIELD_NUMBER, .max = ROOM_MAX},
 	{"limits", .kind = JSL_FIELD_OBJECT, .of = jsl_fields_limits},
 	{0},
 };
 
+/* clang-format off */
+#define FILTERS                                                                    \
+	{"label", .kind = JSL_FIELD_TEXT, LABEL},                                  \
+	{"function", .kind = JSL_FIELD_FUNCTION, .member = "name"},                \
+	{"key", .kind = JSL_FIELD_TEXT, .member = "key_name",                      \
+	 .is_ok = jsl_fields_is_name, .rule = JSL_FIELDS_NAME_RULE}
+/* clang-format on */
+
 const struct jsl_field jsl_fields_query[] = {
 	{"status", .kind = JSL_FIELD_TEXT, .is_ok = is_status,
 	 .rule = "the status of a job, or failed"},
-	{"label", .kind = JSL_FIELD_TEXT, LABEL},
-	{"function", .kind = JSL_FIELD_FUNCTION, .member = "name"},
+	FILTERS,
 	{"limit", .kind = JSL_FIELD_NUMBER, .min = 1, .max = JSL_STORE_LIST_MAX},
 	{"before", .kind = JSL_FIELD_NUMBER, .max = INT64_MAX},
 	{"since", .kind = JSL_FIELD_NUMBER, .max = INT64_MAX},
+	{0},
+};
+
+const struct jsl_field jsl_fields_cancel[] = {
+	{"status", .kind = JSL_FIELD_TEXT, .is_ok = is_unfinished,
+	 .rule = "waiting or running"},
+	FILTERS,
+	{"before", .kind = JSL_FIELD_NUMBER, .max = INT64_MAX},
 	{0},
 };
 

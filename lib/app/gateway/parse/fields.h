@@ -50,7 +50,8 @@ struct jsl_field {
 extern const struct jsl_field jsl_fields_request[]; /* of a Store__Request */
 extern const struct jsl_field jsl_fields_limits[];  /* of a Store__Limits */
 extern const struct jsl_field jsl_fields_key[];	    /* of a Store__ApiKey */
-extern const struct jsl_field jsl_fields_query[]; /* of a Store__RpcRequest for a list */
+extern const struct jsl_field jsl_fields_query[];  /* of a Store__RpcRequest for a list */
+extern const struct jsl_field jsl_fields_cancel[]; /* of one that cancels jobs */
 extern const char *const jsl_fields_compare[STORE__COMPARE__WORDS + 1];
 
 bool jsl_fields_is_name(const char *text);

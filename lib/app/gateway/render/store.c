@@ -54,6 +54,7 @@ static json_t *job_json(const struct jsl_outcome *whole, unsigned int flags)
 	jsl_json_set(&o, "key", text_or_null(view->key_name));
 	jsl_json_set(&o, "priority", json_integer(job->priority));
 	jsl_json_set(&o, "created", time_or_null(job->created));
+	jsl_json_set(&o, "delayed_until", time_or_null(view->delayed_until));
 	jsl_json_set(&o, "started", time_or_null(job->started));
 	jsl_json_set(&o, "ended", time_or_null(job->ended));
 	jsl_json_set(&o, "expires",
@@ -114,6 +115,11 @@ static json_t *usage_json(const Store__ApiKeyView *usage)
 	jsl_json_set(&o, "this_minute", jsl_json_integer(usage->this_minute));
 	jsl_json_set(&o, "jobs", jsl_json_integer(usage->jobs));
 	jsl_json_set(&o, "bytes", jsl_json_integer(usage->bytes));
+	if (!usage->has_functions) /* the leader runs 0.2 */
+		return o;
+	jsl_json_set(&o, "unfinished_bytes", jsl_json_integer(usage->unfinished_bytes));
+	jsl_json_set(&o, "functions", jsl_json_integer(usage->functions));
+	jsl_json_set(&o, "function_bytes", jsl_json_integer(usage->function_bytes));
 	return o;
 }
 
@@ -126,6 +132,8 @@ json_t *jsl_render_key(const Store__ApiKey *key, const Store__ApiKeyView *usage)
 	jsl_json_set(&o, "running", json_integer(key->running));
 	jsl_json_set(&o, "waiting", json_integer(key->waiting));
 	jsl_json_set(&o, "per_minute", json_integer(key->per_minute));
+	jsl_json_set(&o, "jobs_mb", json_integer(key->jobs_mb));
+	jsl_json_set(&o, "functions_mb", json_integer(key->functions_mb));
 	jsl_json_set(&o, "limits",
 		     key->limits != NULL
 			     ? jsl_fields_json(jsl_fields_limits, &key->limits->base)

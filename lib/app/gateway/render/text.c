@@ -134,13 +134,17 @@ static struct jsl_answer *answer_of(const struct jsl_outcome *o,
 static struct jsl_answer *expired(struct jsl_gateway *g, const struct jsl_outcome *o)
 {
 	bool led = g->cluster.leader(g->cluster.arg).epoch != 0;
+	uint64_t ms = o->view != NULL ? o->view->job->limits->queue_wait_ms : 0;
+	bool of_key = ms != 0 && ms < g->queue_wait_ms;
 	char text[JSL_OUTCOME_MESSAGE_MAX];
 	struct jsl_result result = {
 		.status = JSL_STATUS_EXPIRED, .message = text, .exit_code = -1};
 	struct jsl_answer *a;
 
-	snprintf(text, sizeof(text), "%sNot started within %llu ms",
-		 led ? "" : "There is no leader: ", (unsigned long long)g->queue_wait_ms);
+	snprintf(text, sizeof(text), "%sNot started within %llu ms%s",
+		 led ? "" : "There is no leader: ",
+		 (unsigned long long)(of_key ? ms : g->queue_wait_ms),
+		 of_key ? ", the queue_wait_ms of the key" : "");
 	a = answer_of(o, &result, led ? 504 : 503);
 	jsl_answer_set_number(a, "Retry-After", led ? 0 : RETRY_S);
 	return a;
