@@ -20,7 +20,7 @@ _jsl_argument() {
 	--id | --join | --listen | --http | --cluster | --gateway | -g | --jdk) ;;
 	--*-ms | --*-[km]b | --processes | --label | --function | --limit | --priority) ;;
 	--delay | --keep | --idempotency-key | --main | --tolerance | --retry) ;;
-	--share | --running | --waiting | --per-minute) ;;
+	--key | --share | --running | --waiting | --per-minute) ;;
 	--compare) _jsl_words lines words exact ;;
 	--status)
 		_jsl_words waiting running ok failed wrong_answer compile_error compile_limit \
@@ -39,6 +39,8 @@ _jsl_client_options() {
 	local program="$run --compare --tolerance --stop --binary"
 	local job="$program --label --function --priority --delay --keep --idempotency-key
 		--queue-wait-ms"
+	local select='--json --retry --label --function --status --key'
+	local quotas='--share --running --waiting --per-minute --jobs-mb --functions-mb'
 	local own=
 
 	case $command in
@@ -46,9 +48,10 @@ _jsl_client_options() {
 	submit) own="$job --cases --follow" ;;
 	test) own=$job ;;
 	deploy) own="$program --cases" ;;
-	show | cancel | functions | keys) own='--json --retry' ;;
-	jobs) own='--json --retry --follow --label --function --status --limit' ;;
-	key) own="$limits --json --share --running --waiting --per-minute" ;;
+	show | functions | keys) own='--json --retry' ;;
+	jobs) own="$select --follow --limit" ;;
+	cancel) own=$select ;;
+	key) own="$limits $quotas --json --new-secret" ;;
 	mcp) own="$limits --jdk --queue-wait-ms --retry" ;;
 	status | health) own=--json ;;
 	backup) own=--retry ;;

@@ -129,6 +129,7 @@ enum client_group {
 	CLIENT_WAIT = 1 << 13,
 	CLIENT_COMPARE = 1 << 14,
 	CLIENT_CACHE = 1 << 15,
+	CLIENT_FILTER = 1 << 16,
 };
 
 /** The command line. The words are borrowed from main(). */

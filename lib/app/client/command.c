@@ -13,6 +13,7 @@
 
 #define ANY	SIZE_MAX
 #define READS	(CLIENT_JSON | CLIENT_RETRY)
+#define SELECTS (READS | CLIENT_NAMES | CLIENT_FILTER)
 #define PROGRAM (READS | CLIENT_JDK | CLIENT_LIMITS | CLIENT_PROGRAM)
 #define JOB	(PROGRAM | CLIENT_COMPARE | CLIENT_NAMES | CLIENT_QUEUE | CLIENT_WAIT)
 
@@ -99,14 +100,16 @@ static const struct command {
 	 "Exit with 1 if a case fails. With --function, DIR or SOURCE is optional."},
 	{"show", client_show, 1, 1, 0, READS,
 	 " ID", "show takes the ID of one job",
-	 "Print the output of a job as it comes, and exit as its program does."},
-	{"jobs", client_jobs, 0, 0, 0, READS | CLIENT_NAMES | CLIENT_LIST | CLIENT_FOLLOW,
+	 "Print the output of a job as it comes, and exit as its program does.\n"
+	 "The first four or more digits of an ID are enough if no other job has them."},
+	{"jobs", client_jobs, 0, 0, 0, SELECTS | CLIENT_LIST | CLIENT_FOLLOW,
 	 "", "jobs takes no arguments; show ID prints one job",
 	 "List the newest 50 jobs. With -f, list all ended jobs in the order of their\n"
 	 "ends, and then each job that ends."},
-	{"cancel", client_cancel, 1, ANY, 0, READS,
-	 " ID...", "cancel takes the IDs of jobs",
-	 "Cancel jobs. A job that has ended stays as it is."},
+	{"cancel", client_cancel, 0, ANY, 0, SELECTS,
+	 " [ID...]", "cancel takes the IDs of jobs",
+	 "Cancel the jobs with these IDs, or all that match --label, --function, --key\n"
+	 "and --status (waiting or running). A job that has ended stays as it is."},
 	{"deploy", client_deploy, 2, ANY, ANY, PROGRAM | CLIENT_COMPARE | CLIENT_CASES,
 	 " NAME SOURCE... [-- ARG...]",
 	 "deploy needs a name and a file, as in: deploy tax Tax.java",

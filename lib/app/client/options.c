@@ -52,8 +52,9 @@ static const struct row {
 	{CLIENT_NAMES, "label", TEXT, "TEXT", "the label of the job", .field = "label"},
 	{CLIENT_NAMES, "function", TEXT, "NAME",
 	 "the function that the job is based on", .field = "function"},
-	{CLIENT_LIST, "status", TEXT, "STATUS",
+	{CLIENT_FILTER, "status", TEXT, "STATUS",
 	 .help = "waiting, running, ok, failed, time_limit, ..."},
+	{CLIENT_FILTER, "key", TEXT, "NAME", .help = "only the jobs of this key"},
 	{CLIENT_LIST, "limit", WHOLE, "N", .help = "print at most N jobs; 0 prints all"},
 	{CLIENT_QUEUE, "priority", WHOLE, "N",
 	 "0 to 9, higher first (default: 5)", .field = "priority"},
@@ -85,6 +86,11 @@ static const struct row {
 	 "jobs that may wait (default: 100)", .field = "waiting"},
 	{CLIENT_QUOTA, "per-minute", WHOLE, "N",
 	 "new jobs and calls a minute (default: 600)", .field = "per_minute"},
+	{CLIENT_QUOTA, "jobs-mb", WHOLE, "N",
+	 "room for its unfinished jobs; 0: the default", .field = "jobs_mb"},
+	{CLIENT_QUOTA, "functions-mb", WHOLE, "N",
+	 "room for its functions; 0: the default", .field = "functions_mb"},
+	{CLIENT_QUOTA, "new-secret", FLAG, .help = "replace its secret, and keep all else"},
 	{CLIENT_JSON, "json", FLAG, .help = "print JSON, one object per line"},
 	{CLIENT_RETRY, "retry", WHOLE, "S",
 	 .help = "wait S seconds for a lost gateway (60; for run: 0)"},
@@ -107,8 +113,12 @@ static const struct row {
 static const struct {
 	const char *name, *of;
 } abbreviations[] = {
-	{"c", "cacert"}, {"ca", "cacert"}, {"cac", "cacert"},	{"f", "follow"},
-	{"j", "jdk"},	 {"r", "raw"},	   {"t", "token-file"}, {"to", "token-file"},
+	{"c", "cacert"},	 {"ca", "cacert"},	{"cac", "cacert"},
+	{"f", "follow"},	 {"fu", "function"},	{"fun", "function"},
+	{"func", "function"},	 {"funct", "function"}, {"functi", "function"},
+	{"functio", "function"}, {"j", "jdk"},		{"k", "keep"},
+	{"ke", "keep"},		 {"r", "raw"},		{"t", "token-file"},
+	{"to", "token-file"},
 };
 
 #define N_OPTIONS (JSL_COUNT(rows) + JSL_COUNT(abbreviations))

@@ -385,6 +385,21 @@ class Jobs(unittest.TestCase):
         self.assertRegex(client("jobs", answer({"jobs": jobs})).out.decode(),
                          r"WALL .*LABEL\n.* a +\(delayed until 2026-12-18T02:05:11Z\)\n.* b\n")
 
+    def test_key_selects_jobs(self) -> None:
+        self.assertEqual(client("jobs --key k", page("a", None)).requests[0].line,
+                         "GET /jobs?limit=50&key=k")
+
+    def test_cancel_adds_up_the_pages_of_a_selection(self) -> None:
+        first, last = answer({"cancelled": 1000, "next": 7}), answer({"cancelled": 2, "next": None})
+        run = client("cancel --label a& --status waiting", first, LOST, last)
+        path = "POST /jobs/cancel?status=waiting&label=a%26"
+        self.assertEqual([r.line for r in run.requests], [path] + [path + "&before=7"] * 2)
+        self.assertIn("cancelled 1002 jobs", run.err)
+        self.assertEqual(client("cancel --key k --json", last).out, b'{"cancelled":2}\n')
+        run = client("cancel --function f --retry 0", first, NO_LEADER, code=125)
+        self.assertRegex(run.err, "no leader.*\n.*cancelled 1000 jobs")
+        self.assertIn("older than 0.3", client("cancel --label a", answer(b"", 405), code=125).err)
+
     def test_cancel_goes_on_after_an_error(self) -> None:
         run = client("cancel a/b c d", problem(404, "not_found", "no such job"),
                      answer({"status": "ok"}), answer({"status": "cancelled"}), code=125)
@@ -511,8 +526,24 @@ class FunctionsAndKeys(InFolder):
         self.assertEqual((run.requests[0].line, run.out), ("PUT /keys/k", b"s\n"))
         self.assertEqual(run.requests[0].json(), {"per_minute": 2})
         self.assertEqual(client("key k", answer({"name": "k"})).out, b"")
-        self.assertIn("revoke it", client("key k", LOST, code=125).err)
+        self.assertIn("--new-secret", client("key k", LOST, code=125).err)
         self.assertEqual(client("revoke k", answer(b"", 204)).requests[0].line, "DELETE /keys/k")
+
+    def test_a_new_secret(self) -> None:
+        run = client("key k --new-secret", answer({"name": "k", "secret": "s"}))
+        self.assertEqual((run.requests[0].line, run.out), ("POST /keys/k/secret", b"s\n"))
+        for given, text in [(LOST, "may no longer work"), (answer(b"", 404), "older than 0.3"),
+                            (problem(404, "not_found", "there is no such route;"), "older than"),
+                            (problem(404, "not_found", "no such key"), "k: no such key")]:
+            self.assertIn(text, client("key k --new-secret", given, code=125).err)
+
+    def test_keys_show_their_room(self) -> None:
+        usage = {"unfinished_bytes": 3 << 19, "function_bytes": 0, "functions": 2}
+        keys = answer({"keys": [{"jobs_mb": 8, "functions_mb": 0, "usage": usage}, {"name": "old"}]})
+        self.assertEqual([line.split()[7:] for line in client("keys", keys).out.splitlines()[1:]],
+                         [[b"1.5/8", b"0.0/default", b"2"], [b"-"] * 3])
+        run = client("key k --jobs-mb 8 --functions-mb 0", answer({"name": "k"}))
+        self.assertEqual(run.requests[0].json(), {"jobs_mb": 8, "functions_mb": 0})
 
     def test_key_changes_only_the_given_limits(self) -> None:
         stored = answer({"name": "k", "limits": {"wall_ms": 1, "cpu_ms": 2, "processes": 3}})
@@ -720,12 +751,13 @@ class AllCommands(InFolder):
                       "test A.java t", "test A.java -- t t", "test A.java -- missing", "call f x",
                       "test A.java --tolerance 0,1 -- t", "deploy A.java", "deploy A.java A.java",
                       "key", "key k --share 4294967296", "keys --share 1", "run A.java --label a",
-                      "run A.java --stop", "run A.java --cases t", "run A.java --file missing"]:
+                      "run A.java --stop", "run A.java --cases t", "run A.java --file missing",
+                      "cancel j --label a", "cancel --limit 1", "key k --new-secret --share 1"]:
             run = client(words, code=2)
             self.assertEqual((run.out, run.err.count("\n")), (b"", 1), words)
 
     def test_each_help_fits_a_screen(self) -> None:
-        for command in ["", "run", "submit", "test", "jobs", "deploy", "key", "mcp"]:
+        for command in ["", "run", "submit", "test", "show", "jobs", "cancel", "deploy", "key", "mcp"]:
             lines = client(f"{command} --help").out.splitlines()
             self.assertLessEqual(len(lines), 24, command)
             self.assertLessEqual(max(map(len, lines)), 80, command)
@@ -735,6 +767,8 @@ class AllCommands(InFolder):
         run = client("run A.java --wall-ms 5 --j 21 --to token --r", answer({"status": "ok"}))
         sent = [run.requests[0].headers[n] for n in ["JSL-Wall-Ms", "JSL-JDK", "Authorization"]]
         self.assertEqual(sent, ["5", "21", "Bearer secret"])
+        self.assertEqual(client("submit --func f --ke 1", CREATED).requests[0].json(),
+                         {"function": "f", "keep_ms": 1000})
 
 
 if __name__ == "__main__":

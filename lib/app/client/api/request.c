@@ -154,7 +154,11 @@ int client_problem(const struct client *c, const struct client_reply *reply,
 int client_problem_since(const struct client *c, const struct client_reply *reply,
 			 const char *subject, const char *version)
 {
-	if (reply->status != 404)
+	static const char no_route[] = "there is no such route";
+	json_auto_t *problem = client_reply_json(reply);
+	const char *detail = client_string(problem, "detail", no_route);
+
+	if (reply->status != 404 || strncmp(detail, no_route, strlen(no_route)) != 0)
 		return client_problem(c, reply, subject);
 	client_complain("%s: the server answered 404: it is no gateway, or one that is "
 			"older than %s",

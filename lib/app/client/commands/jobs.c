@@ -49,14 +49,26 @@ static void add_parameter(char **path, const char *name, const json_t *value)
 		jsl_autofree char *before = *path;
 		jsl_autofree char *text = client_escape(client_id_text(value, number));
 
-		*path = client_format("%s&%s=%s", before, name, text);
+		*path = client_format("%s%c%s=%s", before,
+				      strchr(before, '?') != NULL ? '&' : '?', name,
+				      text);
 	}
+}
+
+/* Returns false if @line has no filter. */
+static bool add_filters(char **path, const struct client_line *line)
+{
+	static const char *const filters[] = {"status", "label", "function", "key"};
+	size_t len = strlen(*path);
+
+	for (size_t i = 0; i < JSL_COUNT(filters); i++)
+		add_parameter(path, filters[i], client_option(line, filters[i]));
+	return strlen(*path) > len;
 }
 
 /* The next page (given); NULL after an error message. */
 static json_t *fetch_page(struct listing *l)
 {
-	static const char *const filters[] = {"status", "label", "function"};
 	static const struct client_header wait = {"Prefer: ", "wait=60"};
 	client_autoreply struct client_reply reply = {0};
 	jsl_autofree char *path =
@@ -66,8 +78,7 @@ static json_t *fetch_page(struct listing *l)
 				     .n_headers = l->follow && l->table.begun,
 				     .stream = true};
 
-	for (size_t i = 0; i < JSL_COUNT(filters); i++)
-		add_parameter(&path, filters[i], client_option(l->line, filters[i]));
+	(void)add_filters(&path, l->line);
 	add_parameter(&path, l->follow ? "since" : "before", l->next);
 	req.path = path;
 	l->retry.failures = 0;
@@ -155,11 +166,65 @@ static int cancel(const struct client *c, const char *id, struct client_retry *r
 	return client_flush();
 }
 
+/* One answer (given) for the jobs at @selection before @mark; NULL after a message. */
+static json_t *cancel_page(const struct client *c, const char *selection,
+			   const json_t *mark)
+{
+	client_autoreply struct client_reply reply = {0};
+	jsl_autofree char *path = client_format("%s", selection);
+	struct client_request req = {.content_type = "text/plain", .body = ""};
+	struct client_retry retry = {.reached = mark != NULL};
+
+	add_parameter(&path, "before", mark);
+	req.path = path;
+	client_send(c, req, NULL, &retry, &reply);
+	/* An older gateway takes "cancel" for an id. */
+	if (reply.status != 405)
+		return client_answer(c, &reply, "cancel", "cancelled");
+	client_complain(
+		"%s: the gateway is older than 0.3, and cancels jobs only by their IDs",
+		c->gateway);
+	return NULL;
+}
+
+static int cancel_matching(const struct client *c, const char *selection)
+{
+	json_auto_t *page = NULL;
+	json_auto_t *sum = NULL;
+	const json_t *mark = NULL;
+	size_t n = 0;
+
+	do {
+		json_auto_t *before = page; /* it holds the mark */
+
+		page = cancel_page(c, selection, mark);
+		n += (size_t)json_integer_value(json_object_get(page, "cancelled"));
+		mark = json_object_get(page, "next");
+	} while (mark != NULL && !json_is_null(mark));
+	if (page == NULL && n == 0)
+		return CLIENT_EXIT_CLUSTER;
+	sum = json_pack("{s:I}", "cancelled", (json_int_t)n);
+	if (c->json)
+		client_print_json(c, sum);
+	else
+		client_complain("cancelled %zu job%s", n, n == 1 ? "" : "s");
+	return page != NULL ? client_flush() : CLIENT_EXIT_CLUSTER;
+}
+
 int client_cancel(const struct client *c, const struct client_line *line)
 {
+	jsl_autofree char *selection = client_format("/jobs/cancel");
+	bool has_filter = add_filters(&selection, line);
 	struct client_retry retry = {0}; /* shared: a lost gateway is awaited once */
 	int code = 0;
 
+	if (has_filter == (line->n_words > 1)) {
+		client_complain("cancel takes either the IDs of jobs, or --label, "
+				"--function, --key and --status");
+		return CLIENT_EXIT_USAGE;
+	}
+	if (has_filter)
+		return cancel_matching(c, selection);
 	for (size_t i = 1; i < line->n_words; i++) {
 		int r = cancel(c, line->words[i], &retry);
 

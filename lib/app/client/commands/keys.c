@@ -11,6 +11,7 @@
 #include "app/client/api/request.h"
 #include "app/client/table.h"
 #include "base/cleanup.h"
+#include "base/util.h"
 
 static const struct client_table key_table = {
 	.columns = {
@@ -21,10 +22,14 @@ static const struct client_table key_table = {
 		{"PER-MINUTE", "per_minute", CLIENT_CELL_PLAIN, 0},
 		{"CREATED", "created", CLIENT_CELL_DATE, 0},
 		{"LIMITS", "limits", CLIENT_CELL_NUMBERS, 0},
+		{"JOBS-MB", "jobs_mb", CLIENT_CELL_PLAIN, 0},
+		{"FUNCTIONS-MB", "functions_mb", CLIENT_CELL_PLAIN, 0},
+		{"FUNCTIONS", "functions", CLIENT_CELL_PLAIN, 0},
 	}};
 
 /* Standard output gets only the secret, so it can become a file for --token-file. */
-static int print_secret(const struct client *c, const json_t *key, const char *name)
+static int print_secret(const struct client *c, const json_t *key, const char *name,
+			const char *done)
 {
 	const char *secret = client_string(key, "secret", NULL);
 
@@ -33,7 +38,7 @@ static int print_secret(const struct client *c, const json_t *key, const char *n
 	} else if (secret == NULL) {
 		client_complain("updated the key %s; its secret stays the same", name);
 	} else {
-		client_complain("created the key %s; its secret is shown only once",
+		client_complain("%s the key %s; its secret is shown only once", done,
 				name);
 		client_print_inline(secret, "\n");
 	}
@@ -66,13 +71,11 @@ static int merge_limits(const struct client *c, const char *path, const char *na
 	return 0;
 }
 
-int client_key(const struct client *c, const struct client_line *line)
+static int put_key(const struct client *c, const char *name, const json_t *body)
 {
 	client_autoreply struct client_reply reply = {0};
-	const char *name = line->words[1];
 	jsl_autofree char *path = client_path("/keys/", name, "");
 	struct client_request req = {.method = "PUT", .path = path};
-	json_auto_t *body = client_option_fields(line);
 	json_t *limits = json_object_get(body, "limits");
 	json_auto_t *key = NULL;
 
@@ -83,24 +86,82 @@ int client_key(const struct client *c, const struct client_line *line)
 	client_send(c, req, body, NULL, &reply);
 	key = client_answer(c, &reply, name, "name");
 	if (key != NULL)
-		return print_secret(c, key, name);
+		return print_secret(c, key, name, "created");
 	if (client_in_doubt(&reply))
-		client_complain("the key %s may be stored; if it is new, revoke it and "
-				"create it again to get a secret",
-				name);
+		client_complain(
+			"the key %s may be stored; if it is new, get its secret with "
+			"--new-secret",
+			name);
 	return CLIENT_EXIT_CLUSTER;
 }
 
-/* Turn the cell of a quota into "used/allowed". A quota of 0 allows all slots. */
-static void add_usage(json_t *key, const char *quota, const char *usage)
+static int renew_secret(const struct client *c, const char *name)
 {
-	long long used =
-		json_integer_value(json_object_get(json_object_get(key, "usage"), usage));
-	long long allowed = json_integer_value(json_object_get(key, quota));
+	client_autoreply struct client_reply reply = {0};
+	jsl_autofree char *path = client_path("/keys/", name, "/secret");
+	struct client_request req = {
+		.path = path, .content_type = "text/plain", .body = ""};
+	json_auto_t *key = NULL;
 
-	json_object_set_new(key, quota,
-			    allowed > 0 ? json_sprintf("%lld/%lld", used, allowed)
-					: json_sprintf("%lld/all", used));
+	if (path == NULL)
+		return CLIENT_EXIT_USAGE;
+	client_send(c, req, NULL, NULL, &reply);
+	if (reply.status == 404)
+		return client_problem_since(c, &reply, name, "0.3");
+	key = client_answer(c, &reply, name, "secret");
+	if (key != NULL)
+		return print_secret(c, key, name, "renewed");
+	if (client_in_doubt(&reply))
+		client_complain(
+			"the old secret of %s may no longer work; repeat the command",
+			name);
+	return CLIENT_EXIT_CLUSTER;
+}
+
+int client_key(const struct client *c, const struct client_line *line)
+{
+	json_auto_t *fields = client_option_fields(line);
+
+	if (client_option(line, "new-secret") == NULL)
+		return put_key(c, line->words[1], fields);
+	if (json_object_size(fields) == 0)
+		return renew_secret(c, line->words[1]);
+	client_complain("--new-secret keeps all quotas and limits; change them with a "
+			"command of their own");
+	return CLIENT_EXIT_USAGE;
+}
+
+/* The cells that become "used/allowed". */
+static const struct quota {
+	const char *field, *usage;
+	double unit;	  /* of the quota, in those of the usage */
+	const char *zero; /* what a quota of 0 means */
+} quotas[] = {
+	{"running", "running", 1, "all"},
+	{"waiting", "waiting", 1, "all"},
+	{"per_minute", "this_minute", 1, "all"},
+	{"jobs_mb", "unfinished_bytes", 1 << 20, "default"},
+	{"functions_mb", "function_bytes", 1 << 20, "default"},
+};
+
+static void add_usage(json_t *key)
+{
+	const json_t *usage = json_object_get(key, "usage");
+
+	for (const struct quota *q = quotas; q < quotas + JSL_COUNT(quotas); q++) {
+		const json_t *allowed = json_object_get(key, q->field);
+		double used = json_number_value(json_object_get(usage, q->usage));
+		char number[CLIENT_ID_MAX];
+
+		if (allowed == NULL) /* the gateway is older than the quota */
+			continue;
+		json_object_set_new(key, q->field,
+				    json_sprintf("%.*f/%s", q->unit > 1, used / q->unit,
+						 json_integer_value(allowed) > 0
+							 ? client_id_text(allowed, number)
+							 : q->zero));
+	}
+	json_object_set(key, "functions", json_object_get(usage, "functions"));
 }
 
 int client_keys(const struct client *c, const struct client_line *line)
@@ -111,11 +172,8 @@ int client_keys(const struct client *c, const struct client_line *line)
 
 	if (answer == NULL)
 		return CLIENT_EXIT_CLUSTER;
-	for (size_t i = 0; !c->json && i < json_array_size(keys); i++) {
-		add_usage(json_array_get(keys, i), "running", "running");
-		add_usage(json_array_get(keys, i), "waiting", "waiting");
-		add_usage(json_array_get(keys, i), "per_minute", "this_minute");
-	}
+	for (size_t i = 0; !c->json && i < json_array_size(keys); i++)
+		add_usage(json_array_get(keys, i));
 	return client_table_print(c, &table, keys);
 }
 

@@ -166,10 +166,10 @@ static int fetch_result(struct run *r)
 		client_complain("%s: cannot read an event: %s", r->c->gateway,
 				jsl_strerror(r->stopped < 0 ? r->stopped : -EBADMSG));
 	else if (refuses_json(r, &reply))
-		client_complain(
-			"%s: run needs a gateway of 0.3 or later for resources, "
-			"--main, --file and --assertions; with 0.2, try submit -f",
-			r->c->gateway);
+		client_complain("%s: run needs a gateway of 0.3 or later for resources, "
+				"--main, --file and --assertions; with 0.2, submit -f "
+				"takes --main and --file",
+				r->c->gateway);
 	else
 		(void)client_reply_complain(r->c, &reply);
 	return CLIENT_EXIT_CLUSTER;
