@@ -172,6 +172,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is close to its limit of connections."
           description: Raise "connections", or add a gateway.
+      - alert: JslKeyAtItsBound
+        expr: rate(jsl_gateway_over_bound_total[5m]) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "A key is at its bound for {{ $labels.bound }} at {{ $labels.instance }}."
+          description: The summary log names the key. Repair its client, or add a gateway.
       - alert: JslSlowStarts
         expr: rate(jsl_runner_pool_misses_total[10m]) > rate(jsl_runner_pool_hits_total[10m])
         for: 15m

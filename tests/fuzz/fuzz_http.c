@@ -259,7 +259,8 @@ static char *converse(const char *data, size_t len, size_t piece_max)
 	(void)shutdown(fds[0], SHUT_WR);
 	settle(fds[0], received);
 	MUST(jsl_list_empty(&http->conns) && open_request.req == NULL);
-	MUST(http->stats.connections == 0 && http->n_lingering == 0 && http->unsent == 0);
+	for (size_t i = 0; i < JSL_RESOURCES; i++)
+		MUST(http->ledger->total[i] == 0);
 	close(fds[0]);
 	MUST(evbuffer_add(received, "", 1) == 0);
 	text = (char *)evbuffer_pullup(received, -1);

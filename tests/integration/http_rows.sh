@@ -281,17 +281,16 @@ source_of Ran 'System.out.println("ran");'
 raw 200 'Cached-Response: false' '^ran
 HTTP/1.1 200 OK.*ok$' "${P}Content-Length: $(wc -c <"$dir/Ran.java")\r\n\r\n$(sed 's/[\\%]/&&/g' "$dir/Ran.java")\nGET /healthz HTTP/1.1\r\nHost: $big\r\nConnection: close\r\n\r\n"
 
-# A connection is closed if its request is not complete within request-ms. A connection above the
-# limit is answered with 503.
+# A connection is closed if its request is not complete within request-ms. At the limit, the
+# oldest silent connection gets 503 and makes room.
 at "$small"
 raw closed '' '=' ''
 raw closed '' '=' 'GET /heal'
 raw closed '' '=' "POST /compileandrun HTTP/1.1\r\nHost: $small\r\n$TYPE\r\nContent-Length: 10\r\n\r\nx"
 for fd in 11 12 13 14 15 16 17 18; do eval "exec $fd<>/dev/tcp/$here/${small#*:}"; done
-row 503 'Retry-After: 1' '=Service Unavailable' /healthz
+row 200 '' '=ok' /healthz
+grep -q '^HTTP/1.1 503 ' <&11 || fail "the oldest silent connection got no 503"
 for fd in 11 12 13 14 15 16 17 18; do eval "exec $fd>&-"; done
-healthy() { [ "$(curl -s -m 5 "$url/healthz")" = ok ]; }
-wait_for "room for connections" healthy
 
 # ---- The queue. The job of a client that disconnects is cancelled.
 at "$big"

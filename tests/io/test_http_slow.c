@@ -328,16 +328,18 @@ START_TEST(refuses_more_connections_than_allowed)
 
 	server_new(&s, NULL, 1);
 	a = client_open(s.base, s.port);
-	client_say(&a, "GET /hello HTTP/1.1\r\n" HOST "\r\n");
-	client_hear(&a, 1);
-	ck_assert_int_eq(client_status(&a), 200);
+	client_say(&a, SLOW);
+	ck_assert(client_until(s.base, is_held, &s));
 	b = client_open(s.base, s.port);
 	client_hear(&b, 0);
 	ck_assert_int_eq(client_status(&b), 503);
 	ck_assert_ptr_nonnull(strstr(b.text, "Retry-After: "));
 	client_close(&b);
-	client_close(&a);
+	jsl_http_reply_text(s.held, 200, "slow");
+	client_hear(&a, 1);
+	/* An idle connection gives way. */
 	ck_assert_int_eq(ask(&s, "GET /nowhere HTTP/1.1\r\n" HOST "\r\n"), 404);
+	client_close(&a);
 	server_free(&s);
 }
 END_TEST

@@ -13,6 +13,15 @@
 #include "base/util.h"
 #include "../lib/suite.h"
 
+static struct jsl_ledger ledger;
+
+static void init(struct jsl_cache *c, uint64_t bytes)
+{
+	jsl_ledger_init(&ledger);
+	ledger.capacity[JSL_RESOURCE_CACHE] = bytes;
+	jsl_cache_init(c);
+}
+
 static struct jsl_cache_key key_of(unsigned int n)
 {
 	struct jsl_cache_key key = {{0}};
@@ -37,7 +46,7 @@ static void put(struct jsl_cache *c, unsigned int n, size_t len)
 	struct jsl_cache_key key = key_of(n);
 	struct jsl_answer *a = answer_of(len);
 
-	jsl_cache_put(c, &key, a);
+	jsl_cache_put(c, &key, a, &ledger.admins);
 	jsl_answer_unref(a);
 }
 
@@ -51,17 +60,19 @@ static bool has(struct jsl_cache *c, unsigned int n)
 START_TEST(bytes_are_bounded_and_the_least_recently_used_goes)
 {
 	struct jsl_cache c;
+	uint64_t bytes;
 
-	jsl_cache_init(&c, 10000);
+	init(&c, 10000);
 	for (unsigned int i = 0; i < 100; i++) {
 		put(&c, i, 1000);
-		ck_assert_uint_le(c.bytes, 10000);
+		ck_assert_uint_le(ledger.total[JSL_RESOURCE_CACHE], 10000);
 		ck_assert(has(&c, i));
 		ck_assert_msg(has(&c, 0), "%u", i); /* the most recently used one stays */
 	}
 	ck_assert(!has(&c, 50));
 	ck_assert(has(&c, 98));
-	ck_assert_uint_ge(c.map.count, 7);
+	bytes = ledger.total[JSL_RESOURCE_CACHE];
+	ck_assert_uint_gt(bytes + bytes / c.map.count, 10000); /* no further one fits */
 	jsl_cache_deinit(&c);
 }
 END_TEST
@@ -70,14 +81,14 @@ START_TEST(too_large_answers_are_not_kept)
 {
 	struct jsl_cache c;
 
-	jsl_cache_init(&c, 10000);
+	init(&c, 10000);
 	put(&c, 1, 1000);
 	put(&c, 2, 10000);
 	ck_assert(has(&c, 1));
 	ck_assert(!has(&c, 2));
 	put(&c, 1, 10000); /* the old answer is removed, too */
 	ck_assert(!has(&c, 1));
-	ck_assert_uint_eq(c.bytes, 0);
+	ck_assert_uint_eq(ledger.total[JSL_RESOURCE_CACHE], 0);
 	jsl_cache_deinit(&c);
 }
 END_TEST
@@ -87,7 +98,7 @@ START_TEST(one_key_has_one_answer)
 	struct jsl_cache_key key = key_of(1), twin = key;
 	struct jsl_cache c;
 
-	jsl_cache_init(&c, 10000);
+	init(&c, 10000);
 	put(&c, 1, 10);
 	put(&c, 1, 20);
 	ck_assert_uint_eq(c.map.count, 1);
@@ -96,7 +107,7 @@ START_TEST(one_key_has_one_answer)
 	ck_assert_ptr_null(jsl_cache_get(&c, &twin));
 	jsl_cache_clear(&c);
 	ck_assert(!has(&c, 1));
-	ck_assert_uint_eq(c.bytes, 0);
+	ck_assert_uint_eq(ledger.total[JSL_RESOURCE_CACHE], 0);
 	ck_assert_uint_eq(c.generation, 1);
 	jsl_cache_deinit(&c);
 }

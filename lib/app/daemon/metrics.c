@@ -308,6 +308,8 @@ void jsl_metrics_http(struct evbuffer *out, const struct jsl_http_stats *s)
 		 s->bytes_out},
 		{"http_accept_errors_total", "Connections that could not be accepted",
 		 s->accept_errors},
+		{"http_displaced_total",
+		 "Idle or anonymous connections closed for new ones", s->displaced},
 		{"http_connections", "Open connections", s->connections},
 	};
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The cache; see cache.h. c->bytes is the sum of the entries and never exceeds
- * c->max_bytes.
+ * The cache; see cache.h. The charges of the entries have their sizes, and the order of
+ * their use.
  */
 
 #include "config.h"
@@ -14,10 +14,10 @@
 
 struct entry {
 	struct jsl_map_node map;
-	struct jsl_list lru;
+	struct jsl_list list;
 	struct jsl_cache_key key;
 	struct jsl_answer *answer;
-	uint64_t bytes;
+	struct jsl_charge charge;
 };
 
 struct jsl_key jsl_cache_map_key(const struct jsl_cache_key *key)
@@ -29,28 +29,40 @@ struct jsl_key jsl_cache_map_key(const struct jsl_cache_key *key)
 	return k;
 }
 
-void jsl_cache_init(struct jsl_cache *c, uint64_t max_bytes)
+void jsl_cache_init(struct jsl_cache *c)
 {
-	*c = (struct jsl_cache){.max_bytes = max_bytes};
+	*c = (struct jsl_cache){0};
 	jsl_map_init(&c->map, 0);
-	jsl_list_init(&c->lru);
+	jsl_list_init(&c->entries);
 }
 
 static void drop(struct jsl_cache *c, struct entry *e)
 {
-	assert(c->bytes >= e->bytes);
-	c->bytes -= e->bytes;
+	jsl_charge_release(&e->charge);
 	jsl_map_remove(&c->map, &e->map);
-	jsl_list_remove(&e->lru);
+	jsl_list_remove(&e->list);
 	jsl_answer_unref(e->answer);
 	free(e);
 }
 
+static void evict(void *arg, struct jsl_charge *charge)
+{
+	drop(arg, jsl_container_of(charge, struct entry, charge));
+}
+
+void jsl_cache_forget(struct jsl_cache *c, const struct jsl_account *account)
+{
+	struct jsl_charge *charge;
+
+	while ((charge = jsl_account_oldest(account, JSL_RESOURCE_CACHE)) != NULL)
+		evict(c, charge);
+}
+
 void jsl_cache_clear(struct jsl_cache *c)
 {
-	jsl_list_foreach_safe (it, &c->lru)
-		drop(c, jsl_container_of(it, struct entry, lru));
-	assert(c->bytes == 0 && c->map.count == 0);
+	jsl_list_foreach_safe (it, &c->entries)
+		drop(c, jsl_container_of(it, struct entry, list));
+	assert(c->map.count == 0);
 	c->generation++;
 }
 
@@ -77,23 +89,20 @@ struct jsl_answer *jsl_cache_get(struct jsl_cache *c, const struct jsl_cache_key
 		return NULL;
 	}
 	c->hits++;
-	jsl_list_remove(&e->lru);
-	jsl_list_push_front(&c->lru, &e->lru);
+	jsl_charge_touch(&e->charge);
 	return e->answer;
 }
 
 void jsl_cache_put(struct jsl_cache *c, const struct jsl_cache_key *key,
-		   struct jsl_answer *a)
+		   struct jsl_answer *a, struct jsl_account *account)
 {
 	uint64_t bytes = sizeof(struct entry) + jsl_answer_bytes(a);
 	struct entry *e = find(c, key);
 
 	if (e != NULL)
 		drop(c, e);
-	if (bytes > c->max_bytes)
+	if (!jsl_account_make_room(account, JSL_RESOURCE_CACHE, bytes, evict, c))
 		return;
-	while (c->bytes > c->max_bytes - bytes)
-		drop(c, jsl_container_of(c->lru.prev, struct entry, lru));
 	e = calloc(1, sizeof(*e));
 	if (e == NULL)
 		return;
@@ -103,7 +112,6 @@ void jsl_cache_put(struct jsl_cache *c, const struct jsl_cache_key *key,
 	}
 	e->key = *key;
 	e->answer = jsl_answer_ref(a);
-	e->bytes = bytes;
-	c->bytes += bytes;
-	jsl_list_push_front(&c->lru, &e->lru);
+	jsl_charge_set(&e->charge, account, JSL_RESOURCE_CACHE, bytes);
+	jsl_list_push_back(&c->entries, &e->list);
 }

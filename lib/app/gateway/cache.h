@@ -4,7 +4,8 @@
 
 /*
  * Answers of programs, by a hash of everything that can change them. Their bytes are
- * bounded; the least recently used answer goes first.
+ * bounded. The ledger chooses the client that gives way, and its least recently used
+ * answer goes first.
  */
 
 #include <stdint.h>
@@ -23,13 +24,12 @@ struct jsl_key jsl_cache_map_key(const struct jsl_cache_key *key);
 
 struct jsl_cache {
 	struct jsl_map map;
-	struct jsl_list lru; /* the most recently used first */
-	uint64_t bytes, max_bytes;
+	struct jsl_list entries;
 	uint64_t hits, misses;
 	uint64_t generation; /* grows each time the cache is emptied */
 };
 
-void jsl_cache_init(struct jsl_cache *c, uint64_t max_bytes);
+void jsl_cache_init(struct jsl_cache *c);
 void jsl_cache_deinit(struct jsl_cache *c);
 
 /** The answer for @key (borrowed), which becomes the most recently used; or NULL. */
@@ -37,10 +37,13 @@ struct jsl_answer *jsl_cache_get(struct jsl_cache *c, const struct jsl_cache_key
 
 /**
  * Store @a for @key, in place of an older answer; takes a reference. Without memory, or
- * if @a is larger than the cache, nothing is stored.
+ * if @account gets no room for @a, nothing is stored. Another charge must keep @account.
  */
 void jsl_cache_put(struct jsl_cache *c, const struct jsl_cache_key *key,
-		   struct jsl_answer *a);
+		   struct jsl_answer *a, struct jsl_account *account);
+
+/** Remove the answers of @account, which another charge must keep meanwhile. */
+void jsl_cache_forget(struct jsl_cache *c, const struct jsl_account *account);
 
 /** Remove all answers. */
 void jsl_cache_clear(struct jsl_cache *c);

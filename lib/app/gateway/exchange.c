@@ -17,7 +17,7 @@
 #include "app/store/limits.h"
 #include "base/util.h"
 
-#define SMALL_BYTES (16u << 10) /* of an answer that a congested server still sends */
+#define JSON_GROWTH 8 /* the most bytes of JSON for one of output, with its base64 */
 
 /* ---- answers ---- */
 
@@ -28,6 +28,7 @@ void jsl_exchange_free(struct jsl_exchange *x)
 	if (x->flight != NULL)
 		jsl_run_leave(x);
 	jsl_list_remove(&x->node);
+	jsl_charge_release(&x->charge);
 	jsl_blob_unref(x->waiting);
 	jsl_blob_unref(x->request);
 	jsl_blob_unref(x->accepted);
@@ -124,7 +125,8 @@ void jsl_exchange_refuse(struct jsl_exchange *x, const Store__RpcReply *reply)
 }
 
 /* The gateway's own refusals take the same way as those of the store. */
-static void refuse_here(struct jsl_exchange *x, int status, const char *detail)
+static void refuse_for(struct jsl_exchange *x, int status, const char *quota,
+		       const char *detail)
 {
 	Store__RpcReply reply = STORE__RPC_REPLY__INIT;
 
@@ -132,8 +134,14 @@ static void refuse_here(struct jsl_exchange *x, int status, const char *detail)
 	for (size_t i = JSL_COUNT(refusals); i-- > 0;)
 		if (refusals[i].status == status)
 			reply.code = (Store__Code)i;
+	reply.quota = (char *)quota;
 	reply.detail = (char *)detail;
 	x->on_refusal(x, &reply);
+}
+
+static void refuse_here(struct jsl_exchange *x, int status, const char *detail)
+{
+	refuse_for(x, status, NULL, detail);
 }
 
 void jsl_exchange_no_content(struct jsl_exchange *x, const Store__RpcReply *reply)
@@ -148,9 +156,22 @@ void jsl_exchange_unavailable(struct jsl_exchange *x, const char *detail)
 	refuse_here(x, 503, detail);
 }
 
+bool jsl_exchange_may_take(struct jsl_exchange *x, enum jsl_resource resource,
+			   uint64_t amount)
+{
+	struct jsl_http_shortage shortage;
+
+	if (jsl_http_may_take(x->req, resource, amount, &shortage))
+		return true;
+	refuse_for(x, shortage.status, shortage.bound, shortage.detail);
+	return false;
+}
+
 bool jsl_exchange_has_room(struct jsl_exchange *x, size_t bytes)
 {
-	if (bytes <= SMALL_BYTES || !jsl_http_is_congested(x->gateway->http))
+	if (jsl_http_key(x->req) != NULL)
+		return jsl_exchange_may_take(x, JSL_RESOURCE_ANSWERS, bytes);
+	if (bytes <= JSL_HTTP_SMALL_BYTES || !jsl_http_is_congested(x->gateway->http))
 		return true;
 	jsl_exchange_unavailable(
 		x, "clients have yet to read over 128 MiB from this gateway");
@@ -159,22 +180,35 @@ bool jsl_exchange_has_room(struct jsl_exchange *x, size_t bytes)
 
 /* ---- RPCs ---- */
 
+/* A large reply counts with its worst size, so that none is rendered in vain. */
+static size_t answer_bytes(const Store__RpcReply *reply)
+{
+	size_t bytes = protobuf_c_message_get_packed_size(&reply->base);
+
+	return bytes > JSL_HTTP_SMALL_BYTES ? bytes * JSON_GROWTH : bytes;
+}
+
 static void take_reply(void *arg, const Store__RpcReply *reply)
 {
 	struct jsl_exchange *x = arg;
 
 	x->rpc = NULL;
+	jsl_charge_release(&x->charge);
 	jsl_blob_unref(jsl_steal(&x->waiting));
 	if (reply->code != STORE__CODE__OK)
 		x->on_refusal(x, reply);
-	else if (jsl_exchange_has_room(x,
-				       protobuf_c_message_get_packed_size(&reply->base)))
+	else if (jsl_exchange_has_room(x, answer_bytes(reply)))
 		x->on_reply(x, reply);
 }
 
 void jsl_exchange_rpc(struct jsl_exchange *x, const Store__RpcRequest *q, uint32_t wait_s,
 		      jsl_exchange_fn fn)
 {
+	/* An RPC without a request is small, so the bound of connections covers it. */
+	if (!jsl_exchange_may_take(x, JSL_RESOURCE_REQUESTS, q->request.len))
+		return;
+	jsl_charge_set(&x->charge, jsl_http_account(x->req), JSL_RESOURCE_REQUESTS,
+		       q->request.len);
 	if (x->gateway->draining)
 		wait_s = 0;
 	if (wait_s > 0)
@@ -210,6 +244,16 @@ void jsl_exchange_drain(struct jsl_gateway *g)
 			jsl_exchange_unavailable(x, "this gateway is stopping");
 		else if (x->waiting != NULL)
 			stop_waiting(x);
+	}
+}
+
+void jsl_exchange_revoke(struct jsl_gateway *g, const struct jsl_account *account)
+{
+	jsl_list_foreach_safe (it, &g->exchanges) {
+		struct jsl_exchange *x = jsl_container_of(it, struct jsl_exchange, node);
+
+		if (jsl_http_account(x->req) == account)
+			refuse_here(x, 401, "the key is unknown or deleted");
 	}
 }
 

@@ -40,6 +40,7 @@ struct jsl_exchange {
 	uint32_t wait_s;		       /* from Prefer */
 	void (*on_id)(struct jsl_exchange *x); /* goes on when a prefix is resolved */
 	struct jsl_store_rpc *rpc;
+	struct jsl_charge charge;  /* for the bytes of its request */
 	struct jsl_blob *waiting;  /* its request if it waits, for a drain */
 	struct jsl_flight *flight; /* that it waits for, or NULL */
 	struct jsl_list in_flight;
@@ -58,6 +59,9 @@ void jsl_exchange_begin(void *arg, struct jsl_http_req *req);
 /** End all waits and the streams of jobs, now and from now on. */
 void jsl_exchange_drain(struct jsl_gateway *g);
 
+/** Refuse the exchanges of a key that is no longer valid. */
+void jsl_exchange_revoke(struct jsl_gateway *g, const struct jsl_account *account);
+
 /** Send @q (copied) and free the body. @fn gets a reply OK, x->on_refusal any other. */
 void jsl_exchange_rpc(struct jsl_exchange *x, const Store__RpcRequest *q, uint32_t wait_s,
 		      jsl_exchange_fn fn);
@@ -74,6 +78,10 @@ void jsl_exchange_problem(struct jsl_exchange *x, int status, const char *code,
 void jsl_exchange_refuse(struct jsl_exchange *x, const Store__RpcReply *reply);
 void jsl_exchange_unavailable(struct jsl_exchange *x, const char *detail);
 void jsl_exchange_no_content(struct jsl_exchange *x, const Store__RpcReply *reply);
+
+/** Whether the client may take @amount of @resource. If not, this refuses and ends @x. */
+bool jsl_exchange_may_take(struct jsl_exchange *x, enum jsl_resource resource,
+			   uint64_t amount);
 
 /** Whether an answer of @bytes may be sent now. If not, this refuses and ends @x. */
 bool jsl_exchange_has_room(struct jsl_exchange *x, size_t bytes);

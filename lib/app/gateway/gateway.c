@@ -68,7 +68,9 @@ static int start_http(struct jsl_gateway *g, const struct jsl_gateway_opts *opts
 	http.routes = routes;
 	http.n_routes = jsl_routes_bind(g, routes);
 	http.judge_key = jsl_gateway__judge_key;
+	http.on_bound = jsl_gateway__on_bound;
 	http.key_arg = g;
+	http.ledger = &g->ledger;
 	http.token_file = opts->token_file;
 	http.read_tokens = jsl_conf_http_tokens;
 	http.origins = opts->origins.items;
@@ -102,6 +104,15 @@ static struct jsl_health_source health_source(const struct jsl_gateway_cluster *
 	};
 }
 
+static void init_memory(struct jsl_gateway *g, uint64_t cache_bytes)
+{
+	jsl_ledger_init(&g->ledger);
+	g->ledger.capacity[JSL_RESOURCE_CACHE] = cache_bytes;
+	g->ledger.capacity[JSL_RESOURCE_IDEMPOTENCY] = cache_bytes / IDEMPOTENCY_SHARE;
+	jsl_cache_init(&g->cache);
+	jsl_idempotency_init(&g->idempotency);
+}
+
 int jsl_gateway_new(struct jsl_gateway **ret_g, const struct jsl_gateway_opts *opts,
 		    char *errmsg, size_t errmsg_size)
 {
@@ -122,8 +133,7 @@ int jsl_gateway_new(struct jsl_gateway **ret_g, const struct jsl_gateway_opts *o
 	g->invalidate_on_leader_change = opts->invalidate_on_leader_change;
 	jsl_list_init(&g->exchanges);
 	jsl_map_init(&g->flights, 0);
-	jsl_cache_init(&g->cache, opts->cache_bytes);
-	jsl_idempotency_init(&g->idempotency, opts->cache_bytes / IDEMPOTENCY_SHARE);
+	init_memory(g, opts->cache_bytes);
 	g->hash = EVP_MD_CTX_new();
 	g->health = jsl_health_new(g->base, health_source(&g->cluster));
 	if (g->hash != NULL && g->jars != NULL && g->health != NULL &&
@@ -150,6 +160,7 @@ void jsl_gateway_free(struct jsl_gateway *g)
 	jsl_map_deinit(&g->flights);
 	jsl_idempotency_deinit(&g->idempotency);
 	jsl_cache_deinit(&g->cache);
+	jsl_ledger_deinit(&g->ledger);
 	EVP_MD_CTX_free(g->hash);
 	free(g);
 }

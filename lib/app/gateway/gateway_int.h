@@ -49,6 +49,7 @@ struct jsl_gateway {
 	struct jsl_log log;
 	struct jsl_gateway_cluster cluster;
 	struct jsl_http *http;
+	struct jsl_ledger ledger;
 	struct jsl_monitoring monitoring;
 	struct jsl_health *health;
 	bool change_voters;    /* allowed */
@@ -102,6 +103,10 @@ const Store__ApiKey *jsl_gateway__key(const struct jsl_gateway *g,
 /** A jsl_http_key_fn; @arg: the gateway. */
 int jsl_gateway__judge_key(void *arg, struct jsl_bytes bearer,
 			   uint8_t ret_hash[JSL_HTTP_KEY_LEN]);
+
+/** A jsl_http_bound_fn that logs the name of the key; @arg: the gateway. */
+void jsl_gateway__on_bound(void *arg, const uint8_t hash[JSL_HTTP_KEY_LEN],
+			   enum jsl_resource resource);
 
 /** Empty the cache, and log @why. */
 void jsl_gateway__clear_cache(struct jsl_gateway *g, const char *why);

@@ -7,9 +7,8 @@
  * request with the same key gets the same answer, even after a failure or a change of
  * the leader.
  *
- * Answered keys are bounded by bytes; the least recently used go first. A key without an
- * answer belongs to a request whose client still waits, so the number of connections
- * bounds those.
+ * Answered keys are bounded by bytes, and give way as in the cache. A key without an
+ * answer belongs to a job in flight, and counts as a waiting request of its client.
  */
 
 #include <stdint.h>
@@ -21,19 +20,19 @@
 
 struct jsl_idempotency_key {
 	struct jsl_map_node map;
-	struct jsl_list list;	      /* the owner's until the answer is set, then lru */
+	struct jsl_list list;	      /* the owner's until the answer is set */
 	struct jsl_cache_key hash;    /* of the header */
 	struct jsl_cache_key request; /* hash of the request that it came with */
 	struct jsl_answer *answer;    /* owned; NULL while the job runs */
+	struct jsl_charge charge;
 };
 
 struct jsl_idempotency {
 	struct jsl_map map;
-	struct jsl_list lru; /* answered keys, the most recently used first */
-	uint64_t bytes, max_bytes;
+	struct jsl_list answered;
 };
 
-void jsl_idempotency_init(struct jsl_idempotency *i, uint64_t max_bytes);
+void jsl_idempotency_init(struct jsl_idempotency *i);
 
 /** Every key must have its answer. */
 void jsl_idempotency_deinit(struct jsl_idempotency *i);
@@ -50,13 +49,17 @@ struct jsl_idempotency_key *jsl_idempotency_get(struct jsl_idempotency *i,
 struct jsl_idempotency_key *jsl_idempotency_add(struct jsl_idempotency *i,
 						const struct jsl_cache_key *hash,
 						const struct jsl_cache_key *request,
-						struct jsl_list *owner);
+						struct jsl_list *owner,
+						struct jsl_account *account);
 
 /**
- * Set the answer of @key; takes a reference. NULL, or an answer larger than max_bytes,
- * removes the key.
+ * Set the answer of @key; takes a reference. NULL, or an answer for which its client
+ * gets no room, removes the key.
  */
 void jsl_idempotency_settle(struct jsl_idempotency *i, struct jsl_idempotency_key *key,
 			    struct jsl_answer *answer);
+
+/** Remove the answered keys of @account, which another charge must keep meanwhile. */
+void jsl_idempotency_forget(struct jsl_idempotency *i, const struct jsl_account *account);
 
 #endif

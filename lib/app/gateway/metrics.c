@@ -53,6 +53,20 @@ static void write_ended(const struct jsl_gateway__ended *e, struct evbuffer *out
 			      e->took, JSL_GATEWAY__BOUNDS, e->took_us);
 }
 
+static void write_bounds(const struct jsl_http_stats *http, struct evbuffer *out)
+{
+	const char *names[JSL_RESOURCES_BOUNDED];
+
+	for (int i = 0; i < JSL_RESOURCES_BOUNDED; i++)
+		names[i] = jsl_http_bound_str((enum jsl_resource)i);
+	jsl_metrics_counters(out, "gateway_over_bound_total",
+			     "Requests refused because their key was at a bound", "bound",
+			     names, http->over_bound, JSL_RESOURCES_BOUNDED);
+	jsl_metrics_counter(out, "gateway_crowded_out_total",
+			    "Requests of keys refused because others had left no room",
+			    http->crowded_out);
+}
+
 void jsl_gateway__metrics(void *arg, struct evbuffer *out)
 {
 	struct jsl_gateway *g = arg;
@@ -69,7 +83,7 @@ void jsl_gateway__metrics(void *arg, struct evbuffer *out)
 	jsl_metrics_gauge(out, "cache_entries", "Answers in the cache",
 			  g->cache.map.count);
 	jsl_metrics_gauge(out, "cache_bytes", "Bytes of the cache in use",
-			  g->cache.bytes);
+			  g->ledger.total[JSL_RESOURCE_CACHE]);
 	jsl_metrics_counter(out, "flights_joined_total",
 			    "Requests that waited for the job of an identical one",
 			    g->joined);
@@ -85,6 +99,7 @@ void jsl_gateway__metrics(void *arg, struct evbuffer *out)
 	jsl_metrics_counter(out, "gateway_full_total",
 			    "Jobs refused by a full queue, here or at the leader",
 			    g->full);
+	write_bounds(&http, out);
 	write_ended(&g->ended, out);
 	jsl_metrics_health(out, g->health);
 	if (g->cluster.metrics != NULL)

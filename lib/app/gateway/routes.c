@@ -48,8 +48,8 @@ const struct jsl_route jsl_routes[] = {
 	{JSL_HTTP_GET, "/logs/verbose", JSL_HTTP_ADMINS, .fn = NULL},
 	{JSL_HTTP_GET, "/metrics", JSL_HTTP_ADMINS, .fn = NULL},
 	{JSL_HTTP_GET, "/health", JSL_HTTP_ADMINS, .api = jsl_api_health},
-	{JSL_HTTP_GET, "/healthz", JSL_HTTP_KEYS, .fn = NULL},
-	{JSL_HTTP_GET, "/readyz", JSL_HTTP_KEYS, .fn = NULL},
+	{JSL_HTTP_GET, "/healthz", JSL_HTTP_KEYS, .fn = NULL, .is_probe = true},
+	{JSL_HTTP_GET, "/readyz", JSL_HTTP_KEYS, .fn = NULL, .is_probe = true},
 	/* Piston's own server and its public service have different paths. */
 	{JSL_HTTP_POST, "/api/v2/execute", JSL_HTTP_KEYS, .api = jsl_api_execute,
 	 .errors = JSL_ERRORS_PISTON, .lowers_limits = true},
@@ -112,6 +112,7 @@ size_t jsl_routes_bind(struct jsl_gateway *g, struct jsl_http_route *ret_routes)
 			.refuse = piston ? refuse_as_piston : NULL,
 			.optional_slash = piston,
 			.optional_bearer = piston,
+			.is_probe = route->is_probe,
 		};
 		if (route->api != NULL) {
 			g->bindings[i] = (struct jsl_gateway__binding){g, route};

@@ -30,6 +30,7 @@ struct jsl_route {
 	jsl_http_fn fn; /* its argument is the gateway */
 	enum jsl_route_errors errors;
 	bool lowers_limits; /* a limit that is too high is lowered; else it is refused */
+	bool is_probe;	    /* see struct jsl_http_route */
 };
 
 extern const struct jsl_route jsl_routes[];

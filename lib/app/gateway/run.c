@@ -29,6 +29,7 @@ struct jsl_flight {
 	struct jsl_list keys;	 /* of struct jsl_idempotency_key, without an answer */
 	struct jsl_queue_id job;
 	struct jsl_store_rpc *call; /* NULL: the job is in the queue */
+	struct jsl_charge charge;   /* for the bytes of the call */
 	char context[];
 };
 
@@ -63,6 +64,7 @@ static void land(struct jsl_flight *f, struct jsl_answer *final)
 	if (f->joinable)
 		jsl_map_remove(&f->gateway->flights, &f->node);
 	f->gateway->n_flights--;
+	jsl_charge_release(&f->charge);
 	settle_keys(f->gateway, &f->keys, final);
 }
 
@@ -94,7 +96,8 @@ void jsl_run_leave(struct jsl_exchange *x)
 	free(f);
 }
 
-/* Clients share the memory of a shared answer, so it adds nothing to a congestion. */
+/* A shared answer adds nothing to a congestion. The server still holds a key to its
+ * bound. */
 static void deliver(struct jsl_exchange *x, const struct jsl_run_kind *kind,
 		    const struct jsl_answer *a, bool cached)
 {
@@ -114,13 +117,14 @@ static void finish(struct jsl_flight *f, const struct jsl_outcome *o)
 	struct jsl_gateway *g = f->gateway;
 	bool goes_on = f->kind->then != NULL && o->status == JSL_STATUS_OK;
 	struct jsl_answer *a = goes_on ? NULL : f->kind->render(g, o, f->context);
+	struct jsl_account *account = f->charge.account; /* its waiters keep it */
 	struct jsl_exchange *x;
 
 	jsl_gateway__job_ended(g, o, a != NULL ? a->code : jsl_outcome_code(o->status));
 	land(f, jsl_outcome_is_final(o) ? a : NULL);
 	if (a != NULL && f->kind->shared && jsl_outcome_is_cacheable(o) &&
 	    f->generation == g->cache.generation)
-		jsl_cache_put(&g->cache, &f->hash, a);
+		jsl_cache_put(&g->cache, &f->hash, a, account);
 	for (bool cached = false; (x = pop_waiter(f)) != NULL; cached = true)
 		if (goes_on)
 			f->kind->then(x);
@@ -200,6 +204,10 @@ static int call_store(struct jsl_flight *f, const struct run *run)
 
 	if (packed == NULL)
 		return run->reader->status == 413 ? -E2BIG : -ENOMEM;
+	if (!jsl_exchange_may_take(run->x, JSL_RESOURCE_REQUESTS, jsl_blob_len(packed)))
+		return -EDQUOT;
+	jsl_charge_set(&f->charge, f->charge.account, JSL_RESOURCE_REQUESTS,
+		       jsl_blob_len(packed));
 	q.kind = STORE__RPC_REQUEST__KIND__CALL;
 	JSL_STORE_SET(&q, request, jsl_store_bytes(packed));
 	if (f->kind->compile_only)
@@ -260,6 +268,8 @@ static int start(struct jsl_gateway *g, const struct run *run, struct jsl_flight
 	jsl_list_init(&f->waiters);
 	jsl_list_init(&f->keys);
 	strcpy(f->context, run->context);
+	jsl_charge_set(&f->charge, jsl_http_account(run->x->req), JSL_RESOURCE_REQUESTS,
+		       0);
 	g->n_flights++;
 	r = goes_direct(g, run) ? submit_to_queue(f, run) : call_store(f, run);
 	if (r < 0) {
@@ -278,7 +288,8 @@ static void remember_key(struct jsl_gateway *g, const struct run *run,
 	if (run->idempotent &&
 	    jsl_idempotency_get(&g->idempotency, &run->idempotency_key) == NULL)
 		(void)jsl_idempotency_add(&g->idempotency, &run->idempotency_key,
-					  &run->hash, owner);
+					  &run->hash, owner,
+					  jsl_http_account(run->x->req));
 }
 
 static int serve_by_flight(struct jsl_gateway *g, const struct run *run)
@@ -287,10 +298,17 @@ static int serve_by_flight(struct jsl_gateway *g, const struct run *run)
 	bool joins = f != NULL;
 	int r = 0;
 
+	/* The Idempotency-Key of a request stays with the flight if its client leaves. */
+	if (joins && run->idempotent &&
+	    !jsl_exchange_may_take(run->x, JSL_RESOURCE_REQUESTS,
+				   sizeof(struct jsl_idempotency_key)))
+		return -EDQUOT;
 	if (joins)
 		g->joined++;
 	else
 		r = start(g, run, &f);
+	if (r == -EDQUOT)
+		return r;
 	if (r < 0) {
 		g->full += r == -ENOBUFS;
 		jsl_reader_refuse(run->reader, 503, "%s",

@@ -48,7 +48,8 @@ struct jsl_run_kind {
  * for the renderer, and may be NULL.
  *
  * Returns 0, or the cause of the refusal: -E2BIG, the request is too large for the store;
- * -ENOBUFS, too many requests wait; another negative number.
+ * -ENOBUFS, too many requests wait; -EDQUOT, the key is at a bound and @x has been
+ * answered; another negative number.
  */
 int jsl_run(struct jsl_exchange *x, struct jsl_reader *r, const struct jsl_run_kind *kind,
 	    const Store__Request *request, const char *context);

@@ -14,6 +14,7 @@
 #include "app/gateway/exchange.h"
 #include "app/store/limits.h"
 #include "base/clock.h"
+#include "base/log.h"
 
 #define RPC_BYTES_MAX (128u << 20) /* of the requests of open RPCs */
 #define JOB_WAIT_MS   86400000
@@ -65,13 +66,48 @@ static void on_ended(void *arg, const Store__JobView *view)
 	jsl_outcome_deinit(&o);
 }
 
+/* Free all that the secrets hold which are no longer valid. */
+static void on_revoked(void *arg)
+{
+	struct jsl_gateway *g = arg;
+
+	jsl_list_foreach_safe (it, &g->ledger.accounts) {
+		struct jsl_account *a = jsl_container_of(it, struct jsl_account, list);
+		struct jsl_charge keep = {0};
+
+		if (!a->is_key ||
+		    jsl_store_client_api_key(g->store_client, a->key) != NULL)
+			continue;
+		jsl_charge_set(&keep, a, JSL_RESOURCE_REQUESTS, 0);
+		jsl_http_dismiss(g->http, a);
+		jsl_exchange_revoke(g, a);
+		jsl_cache_forget(&g->cache, a);
+		jsl_idempotency_forget(&g->idempotency, a);
+		jsl_charge_release(&keep);
+	}
+}
+
+void jsl_gateway__on_bound(void *arg, const uint8_t hash[JSL_HTTP_KEY_LEN],
+			   enum jsl_resource resource)
+{
+	struct jsl_gateway *g = arg;
+	const Store__ApiKey *key = jsl_store_client_api_key(g->store_client, hash);
+
+	if (key != NULL)
+		jsl_log_write(&g->log, JSL_LOG_WARN, "gateway",
+			      "the key %s is at its bound for %s, and gets 429",
+			      key->name, jsl_http_bound_str(resource));
+}
+
 int jsl_gateway__store_init(struct jsl_gateway *g)
 {
 	struct jsl_store_client_opts opts = {.send = send_to_leader,
 					     .on_ended = on_ended,
+					     .on_revoked = on_revoked,
 					     .arg = g,
 					     .max_bytes = RPC_BYTES_MAX};
 
+	g->ledger.capacity[JSL_RESOURCE_REQUESTS] = RPC_BYTES_MAX;
 	if (RAND_bytes((unsigned char *)&opts.seed, sizeof(opts.seed)) == 1)
 		g->store_client = jsl_store_client_new(&opts);
 	g->store_timer = evtimer_new(g->base, on_timer, g);

@@ -5,10 +5,12 @@ noinst_LTLIBRARIES += %D%/libjsl-http.la
 %C%_libjsl_http_la_LIBADD = $(EVENT_LIBS) $(CRYPTO_LIBS)
 %C%_libjsl_http_la_SOURCES = \
 	%D%/accept.c \
+	%D%/bounds.c \
 	%D%/conn.c \
 	%D%/cors.c \
 	%D%/http.h \
 	%D%/http_int.h \
+	%D%/ledger.c %D%/ledger.h \
 	%D%/parser.c %D%/parser.h \
 	%D%/range.c \
 	%D%/refusal.c \

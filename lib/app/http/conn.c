@@ -23,7 +23,6 @@
 #include "base/util.h"
 
 #define CHECK_MS       200 /* between two checks of a socket that is not read */
-#define LINGERING_MAX  64  /* connections at once; others are closed immediately */
 #define LINGER_QUIET_S 2   /* without input, after which lingering ends */
 
 static_assert(JSL_HTTP__LINE_MAX <= JSL_HTTP_HEAD_MAX, "the input holds a whole line");
@@ -38,6 +37,21 @@ static void stop_timer(struct jsl_http__conn *c)
 	if (c->running != JSL_HTTP__NO_TIMER)
 		event_del(c->timer);
 	c->running = JSL_HTTP__NO_TIMER;
+}
+
+/* The connection stays with its client. */
+static void set_place(struct jsl_http__conn *c, enum jsl_resource place)
+{
+	jsl_charge_set(&c->place, c->place.account, place, 1);
+}
+
+/* The connection that has to give up its @place for another one, or NULL. */
+static struct jsl_http__conn *victim(struct jsl_http *h, enum jsl_resource place)
+{
+	struct jsl_charge *charge = jsl_ledger_victim(h->ledger, place);
+
+	return charge != NULL ? jsl_container_of(charge, struct jsl_http__conn, place)
+			      : NULL;
 }
 
 /* ---- the request ---- */
@@ -63,6 +77,19 @@ static void call_handler(struct jsl_http__conn *c)
 	route->fn(route->arg, &c->req);
 }
 
+/* Give the connection to the client of its request. Returns false without memory. */
+static bool change_hands(struct jsl_http__conn *c)
+{
+	struct jsl_ledger *ledger = c->http->ledger;
+	const uint8_t *key = jsl_http_key(&c->req);
+	struct jsl_account *a =
+		key != NULL ? jsl_ledger_account(ledger, key) : &ledger->admins;
+
+	if (a != NULL && a != c->place.account)
+		jsl_charge_set(&c->place, a, JSL_RESOURCE_SPARE, 1);
+	return a != NULL;
+}
+
 /* Take a head of @len bytes from the input. Returns 0, or the status of the refusal. */
 static int take_head(struct jsl_http__conn *c, size_t len)
 {
@@ -78,18 +105,52 @@ static int take_head(struct jsl_http__conn *c, size_t len)
 	}
 	status = jsl_http__route(&c->http->rules, &req->head, &req->match);
 	req->body = jsl_http__body_start(&req->head, req->match.body_max);
+	if (req->match.is_known && !change_hands(c))
+		return 503;
 	return status == 0 && c->http->draining ? 503 : status;
+}
+
+/* Returns false after a refusal. The connection of a stranger or a probe stays spare. */
+static bool charge_request(struct jsl_http__conn *c)
+{
+	struct jsl_http_req *req = &c->req;
+
+	if (!req->match.is_known ||
+	    (req->match.route->is_probe && !jsl_http__has_body(&req->head)))
+		return true;
+	if (!jsl_http__take_or_refuse(req, JSL_RESOURCE_CONNECTIONS, 1))
+		return false;
+	set_place(c, JSL_RESOURCE_CONNECTIONS);
+	return true;
+}
+
+/* Returns false after a refusal. Each chunk announces more of the body. */
+static bool charge_body(struct jsl_http__conn *c)
+{
+	uint64_t announced = c->req.body.announced;
+
+	if (announced == c->upload.amount || !c->req.match.is_known)
+		return true;
+	if (!jsl_http__take_or_refuse(&c->req, JSL_RESOURCE_UPLOADS,
+				      announced - c->upload.amount))
+		return false;
+	jsl_charge_set(&c->upload, c->place.account, JSL_RESOURCE_UPLOADS, announced);
+	return true;
 }
 
 static void begin_request(struct jsl_http__conn *c, size_t head_len)
 {
 	int status = take_head(c, head_len);
 
-	if (status != 0)
+	if (status != 0) {
 		jsl_http__refuse(&c->req, status);
-	else if (c->req.match.route->streams_body)
+		return;
+	}
+	if (!charge_request(c))
+		return;
+	if (c->req.match.route->streams_body)
 		call_handler(c);
-	else
+	else if (charge_body(c))
 		c->phase = JSL_HTTP__READING_BODY;
 }
 
@@ -125,7 +186,6 @@ static void refuse_body(struct jsl_http__conn *c, int status)
 		c->closing = true;
 		return;
 	}
-	jsl_http__clear(c->headers);
 	jsl_http__refuse(req, status);
 	if (req->gone != NULL)
 		req->gone(req->arg);
@@ -171,6 +231,14 @@ static bool read_content(struct jsl_http__conn *c, size_t max)
 	return false;
 }
 
+static void read_body(struct jsl_http__conn *c)
+{
+	bool complete = read_content(c, SIZE_MAX);
+
+	if (is_in(c, JSL_HTTP__READING_BODY) && charge_body(c) && complete)
+		call_handler(c);
+}
+
 static void deliver_piece(struct jsl_http__conn *c)
 {
 	struct jsl_bytes piece = jsl_http_body(&c->req);
@@ -189,8 +257,8 @@ static void read_request(struct jsl_http__conn *c)
 {
 	if (is_in(c, JSL_HTTP__READING_HEAD))
 		read_head(c);
-	if (is_in(c, JSL_HTTP__READING_BODY) && read_content(c, SIZE_MAX))
-		call_handler(c);
+	if (is_in(c, JSL_HTTP__READING_BODY))
+		read_body(c);
 	while (is_in(c, JSL_HTTP__HANDLING) && c->req.on_piece != NULL &&
 	       read_content(c, JSL_HTTP_PIECE_BYTES))
 		deliver_piece(c);
@@ -216,6 +284,8 @@ static void reset(struct jsl_http__conn *c)
 	c->req = (struct jsl_http_req){.conn = c};
 	c->phase = JSL_HTTP__READING_HEAD;
 	jsl_http__clear(c->content);
+	jsl_charge_release(&c->upload);
+	set_place(c, JSL_RESOURCE_SPARE);
 	stop_timer(c);
 }
 
@@ -228,23 +298,24 @@ static void linger(struct jsl_http__conn *c)
 {
 	const struct timeval quiet = {.tv_sec = LINGER_QUIET_S};
 
+	if (c->http->ledger->total[JSL_RESOURCE_LINGERING] == JSL_HTTP__LINGERING_MAX)
+		jsl_http__conn_free(victim(c->http, JSL_RESOURCE_LINGERING));
 	jsl_http__transport_deinit(c, true);
 	(void)shutdown(c->fd, SHUT_WR);
 	jsl_http__clear(c->in);
 	c->phase = JSL_HTTP__LINGERING;
-	c->http->stats.connections--;
-	c->http->n_lingering++;
+	set_place(c, JSL_RESOURCE_LINGERING);
 	c->closing = event_add(c->reader, &quiet) < 0;
 }
 
 /* The whole answer is in the socket. */
 static void end_request(struct jsl_http__conn *c)
 {
-	bool keep_alive = c->req.keep_alive;
+	bool keep_alive = c->req.keep_alive && !c->dismissed;
 	bool sends_more = c->req.ends_early || evbuffer_get_length(c->in) > 0;
 
 	reset(c);
-	if (!keep_alive && sends_more && !c->eof && c->http->n_lingering < LINGERING_MAX)
+	if (!keep_alive && sends_more && !c->eof)
 		linger(c);
 	else if (!keep_alive)
 		c->closing = true;
@@ -260,7 +331,8 @@ static bool write_answer(struct jsl_http__conn *c)
 	flush(c);
 	if (evbuffer_get_length(c->out) > 0)
 		return false;
-	jsl_http__set_unsent(c, 0);
+	c->unsent = 0;
+	jsl_charge_release(&c->answer);
 	if (is_in(c, JSL_HTTP__WRITING)) {
 		end_request(c);
 		return is_in(c, JSL_HTTP__READING_HEAD);
@@ -361,7 +433,7 @@ static int set_events(struct jsl_http__conn *c)
 	return set_timer(c, timer_of(c));
 }
 
-static void serve(struct jsl_http__conn *c)
+static void work(struct jsl_http__conn *c)
 {
 	c->serving = true;
 	do
@@ -370,6 +442,12 @@ static void serve(struct jsl_http__conn *c)
 	if (timer_of(c) == JSL_HTTP__CHECK_TIMER && c->running != JSL_HTTP__CHECK_TIMER)
 		check_client(c);
 	c->serving = false;
+}
+
+static void serve(struct jsl_http__conn *c)
+{
+	work(c);
+	c->closing |= c->dismissed && c->phase != JSL_HTTP__LINGERING;
 	if (c->closing || set_events(c) < 0)
 		jsl_http__conn_free(c);
 }
@@ -422,14 +500,51 @@ static void on_timer(evutil_socket_t fd, short what, void *arg)
 	serve(c);
 }
 
+/* ---- a full server ---- */
+
+static void turn_away(struct jsl_http__conn *c)
+{
+	jsl_http__refuse(&c->req, 503);
+	c->closing |= c->ssl != NULL; /* the answer might need a handshake */
+}
+
+/* Close a spare connection, unless a request that has just arrived makes it busy. */
+static void displace(struct jsl_http__conn *c)
+{
+	if (wants_input(c))
+		receive(c);
+	work(c);
+	if (c->place.resource == JSL_RESOURCE_SPARE && !c->closing) {
+		c->http->stats.displaced++;
+		c->dismissed = true;
+		if (c->phase != JSL_HTTP__READING_HEAD)
+			c->closing = true;
+		else if (c->place.account == &c->http->ledger->strangers)
+			turn_away(c);
+	}
+	serve(c);
+}
+
+static bool is_full(const struct jsl_http *h)
+{
+	return jsl_http__count_connections(h) >=
+	       h->ledger->capacity[JSL_RESOURCE_CONNECTIONS];
+}
+
 /* A connection is counted after those that ended in the same pass of the loop. */
 static void admit(struct jsl_http__conn *c)
 {
+	struct jsl_http *h = c->http;
+	struct jsl_http__conn *spare;
+	bool refused;
+
+	while (is_full(h) && (spare = victim(h, JSL_RESOURCE_SPARE)) != NULL)
+		displace(spare);
+	refused = is_full(h);
 	c->phase = JSL_HTTP__READING_HEAD;
-	if (++c->http->stats.connections <= c->http->max_conns)
-		return;
-	jsl_http__refuse(&c->req, 503);
-	c->closing |= c->ssl != NULL; /* the answer would need a handshake */
+	jsl_charge_set(&c->place, &h->ledger->strangers, JSL_RESOURCE_SPARE, 1);
+	if (refused)
+		turn_away(c);
 }
 
 static void on_wake(evutil_socket_t fd, short what, void *arg)
@@ -493,16 +608,14 @@ void jsl_http__conn_free(struct jsl_http__conn *c)
 	struct jsl_http *h = c->http;
 
 	jsl_list_remove(&c->node);
-	jsl_http__set_unsent(c, 0);
-	if (c->phase == JSL_HTTP__LINGERING)
-		h->n_lingering--;
-	else if (c->phase != JSL_HTTP__ACCEPTED)
-		h->stats.connections--;
 	if (c->phase == JSL_HTTP__HANDLING) {
 		h->stats.gone++;
 		if (c->req.gone != NULL)
 			c->req.gone(c->req.arg);
 	}
+	jsl_charge_release(&c->upload);
+	jsl_charge_release(&c->answer);
+	jsl_charge_release(&c->place);
 	for (size_t i = 0; i < JSL_COUNT(events); i++)
 		if (events[i] != NULL)
 			event_free(events[i]);
@@ -519,4 +632,20 @@ bool jsl_http__conn_is_busy(const struct jsl_http__conn *c)
 {
 	return c->phase >= JSL_HTTP__READING_BODY && c->phase <= JSL_HTTP__WRITING &&
 	       (!c->req.streams || c->req.awaited);
+}
+
+void jsl_http_dismiss(struct jsl_http *h, const struct jsl_account *account)
+{
+	jsl_list_foreach (it, &h->conns) {
+		struct jsl_http__conn *c =
+			jsl_container_of(it, struct jsl_http__conn, node);
+
+		if (c->place.account != account)
+			continue;
+		c->dismissed = true;
+		c->closing |= c->phase == JSL_HTTP__READING_HEAD;
+		if (c->phase == JSL_HTTP__READING_BODY)
+			jsl_http__refuse(&c->req, 401);
+		jsl_http__conn_wake(c);
+	}
 }

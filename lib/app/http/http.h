@@ -10,6 +10,10 @@
  * callback, which reports a client that leaves before the answer. A client that only
  * shuts down its sending side has not left.
  *
+ * Clients share connections and memory by the rules of ledger.h. The server refuses a
+ * key that is at a bound, also in place of a handler's large answer. A full server closes
+ * a connection that is idle or has shown no credential, to let a new one in.
+ *
  * Callbacks come from the loop, never from a function that takes a request. A program
  * that uses TLS must ignore SIGPIPE.
  */
@@ -21,6 +25,8 @@
 #include <jsl/job.h>
 #include <jsl/log.h>
 
+#include "app/http/ledger.h"
+
 struct event_base;
 struct evbuffer;
 struct jsl_http;
@@ -29,13 +35,17 @@ struct jsl_http_req;
 #define JSL_HTTP_HEAD_MAX    16384 /* bytes of a request's head */
 #define JSL_HTTP_ROUTES_MAX  64
 #define JSL_HTTP_ORIGINS_MAX 64
-#define JSL_HTTP_KEY_LEN     32 /* bytes of a key's hash */
+#define JSL_HTTP_KEY_LEN     JSL_LEDGER_KEY_LEN
 #define JSL_HTTP_TOKENS_MAX  4
 #define JSL_HTTP_TOKEN_MAX   1024	  /* bytes */
 #define JSL_HTTP_DETAIL_MAX  384	  /* bytes that explain a refusal */
 #define JSL_HTTP_PIECE_BYTES (64u << 10)  /* see jsl_http_read_body() */
 #define JSL_HTTP_UNKNOWN_LEN UINT64_MAX	  /* see jsl_http_reply_stream() */
 #define JSL_HTTP_UNSENT_MAX  (128u << 20) /* see jsl_http_is_congested() */
+#define JSL_HTTP_UPLOADS_MAX                                                          \
+	(256u << 20)			 /* bytes of bodies; only keys are held to it \
+					  */
+#define JSL_HTTP_SMALL_BYTES (16u << 10) /* of an answer that counts for no bound */
 
 /**
  * @req: borrowed until it is answered or gone, whichever comes first
@@ -72,6 +82,10 @@ enum jsl_http_access {
 typedef int (*jsl_http_key_fn)(void *arg, struct jsl_bytes bearer,
 			       uint8_t ret_hash[JSL_HTTP_KEY_LEN]);
 
+/** The key with @hash has met its bound. This is told once a minute at most. */
+typedef void (*jsl_http_bound_fn)(void *arg, const uint8_t hash[JSL_HTTP_KEY_LEN],
+				  enum jsl_resource resource);
+
 /** A request must have one of these tokens, unless there are none. */
 struct jsl_http_tokens {
 	size_t n;
@@ -101,6 +115,7 @@ struct jsl_http_route {
 	bool streams_body;
 	bool optional_slash;  /* the path may have a final "/" */
 	bool optional_bearer; /* Authorization may have a token or key without "Bearer" */
+	bool is_probe;	      /* without a body, it counts for no bound of a key */
 };
 
 struct jsl_http_opts {
@@ -118,9 +133,11 @@ struct jsl_http_opts {
 	/* For a connection to be idle, for a request to arrive in full from its start,
 	 * and for an answer to make progress. */
 	uint64_t request_ms;
-	uint32_t connections;	   /* at once; more get 503 */
-	jsl_http_key_fn judge_key; /* NULL: there are no keys */
-	void *key_arg;
+	uint32_t connections;	    /* at once */
+	jsl_http_key_fn judge_key;  /* NULL: there are no keys */
+	jsl_http_bound_fn on_bound; /* may be NULL */
+	void *key_arg;		    /* of both */
+	struct jsl_ledger *ledger;  /* borrowed; outlives the server. NULL: its own */
 	char *const *origins; /* copied: other sites whose pages may send requests */
 	size_t n_origins;
 };
@@ -173,7 +190,10 @@ struct jsl_http_stats {
 	uint64_t gone;		/* the client left before its answer */
 	uint64_t bytes_out;	/* of bodies */
 	uint64_t accept_errors; /* no descriptor or no memory for a connection */
-	uint32_t connections;	/* now */
+	uint64_t displaced;	/* connections that were closed for a new one */
+	uint64_t over_bound[JSL_RESOURCES_BOUNDED]; /* a key was at its bound */
+	uint64_t crowded_out; /* others had left no room for a key */
+	uint32_t connections; /* now */
 };
 
 void jsl_http_stats(const struct jsl_http *h, struct jsl_http_stats *ret_stats);
@@ -254,8 +274,37 @@ bool jsl_http_wants_events(const struct jsl_http_req *req);
 /** The same on a route whose default is plain text: it must prefer events to both. */
 bool jsl_http_wants_events_over_text(const struct jsl_http_req *req);
 
-/** True while clients have yet to take more than JSL_HTTP_UNSENT_MAX bytes of answers. */
+/**
+ * True while clients have yet to take more than JSL_HTTP_UNSENT_MAX bytes of answers, and
+ * administrators more than their reserve.
+ */
 bool jsl_http_is_congested(const struct jsl_http *h);
+
+/** The account of the client (borrowed). */
+struct jsl_account *jsl_http_account(const struct jsl_http_req *req);
+
+/** Why a key gets no more of a resource. */
+struct jsl_http_shortage {
+	int status;	   /* 429 or 503 */
+	const char *bound; /* with 429: its name for the header RateLimit */
+	char detail[JSL_HTTP_DETAIL_MAX];
+};
+
+/**
+ * True if the client may take @amount more of a bounded @resource. Otherwise the refusal
+ * is counted, and the caller must make it from *@ret_shortage.
+ */
+bool jsl_http_may_take(struct jsl_http_req *req, enum jsl_resource resource,
+		       uint64_t amount, struct jsl_http_shortage *ret_shortage);
+
+/** The name of a bounded @resource, like "uploads". */
+const char *jsl_http_bound_str(enum jsl_resource resource);
+
+/**
+ * Close the connections of a key that is no longer valid. An upload gets 401. A handler
+ * may still answer before the loop goes on, but nothing waits for a slow client.
+ */
+void jsl_http_dismiss(struct jsl_http *h, const struct jsl_account *account);
 
 /** The phrase of a status, like "Not Found", or "" for an unusual status. */
 const char *jsl_http_phrase(int status);
@@ -307,7 +356,10 @@ void jsl_http_stream_begin(struct jsl_http_req *req, const char *type,
 /** Let a drain wait for the stream of @req, which ends by itself. Call this first. */
 void jsl_http_stream_await(struct jsl_http_req *req);
 
-/** Send the content of @buf, which must have some and is empty afterwards. */
+/**
+ * Send the content of @buf, which must have some and is empty afterwards. If a key has no
+ * room for it, the stream is closed instead, and the request is gone.
+ */
 void jsl_http_stream_send(struct jsl_http_req *req, struct evbuffer *buf);
 
 /** Close the connection after the last byte. This ends @req. */

@@ -13,6 +13,8 @@
  *	request.c   a request as its handler sees it
  *	reply.c     answers
  *	refusal.c   the server's own answers
+ *	ledger.c    what each client holds
+ *	bounds.c    whether a key may take more
  *	accept.c, cors.c, range.c   these headers
  */
 
@@ -22,7 +24,8 @@
 #include "app/http/parser.h"
 #include "base/list.h"
 
-#define JSL_HTTP__READ_BYTES (64u << 10) /* at a time; more than a record of TLS */
+#define JSL_HTTP__READ_BYTES	(64u << 10) /* at a time; more than a record of TLS */
+#define JSL_HTTP__LINGERING_MAX 64	    /* connections at once */
 
 /** The options of a server that decide about a request. */
 struct jsl_http__rules {
@@ -46,7 +49,8 @@ struct jsl_http__route_match {
 	bool problems;	      /* a refusal is a problem document */
 	uint64_t body_max;
 	const char *origin; /* the one of the rules that the request has, or NULL */
-	int key_status;	    /* from judge_key */
+	bool is_known;	/* the client has shown that it is an administrator or a key */
+	int key_status; /* from judge_key */
 	uint8_t key[JSL_HTTP_KEY_LEN];
 };
 
@@ -69,11 +73,10 @@ struct jsl_http {
 	struct jsl_http__rules rules;
 	struct timeval request_tv; /* as libevent wants it for a common timeout */
 	char keep_alive[32];	   /* the value of that header */
-	uint32_t max_conns;
-	struct jsl_list conns; /* of struct jsl_http__conn, all */
-	uint32_t n_lingering;  /* stats.connections does not count these */
-	uint64_t unsent;       /* the sum over the connections */
-	struct jsl_http_stats stats;
+	struct jsl_list conns;	   /* of struct jsl_http__conn, all */
+	struct jsl_ledger *ledger, own_ledger;
+	jsl_http_bound_fn on_bound;
+	struct jsl_http_stats stats; /* the ledger has the number of connections */
 	time_t date_s;
 	char date[32]; /* date_s as text, or "" */
 };
@@ -144,14 +147,19 @@ struct jsl_http__conn {
 	bool serving;		  /* serve() is running */
 	bool woken;		  /* and the handler has given it more work */
 	bool closing;		  /* serve() will free it, and write nothing more */
+	bool dismissed;		  /* serve() will write once more, and then close it */
 	uint64_t unsent;	  /* bytes of the answer, until all of them are written */
+	/* Its last known client holds it as one of CONNECTIONS, SPARE or LINGERING. */
+	struct jsl_charge place;
+	struct jsl_charge upload, answer;
 	struct jsl_http_req req;
 };
 
-static inline void jsl_http__set_unsent(struct jsl_http__conn *c, uint64_t bytes)
+static inline uint32_t jsl_http__count_connections(const struct jsl_http *h)
 {
-	c->http->unsent = c->http->unsent - c->unsent + bytes;
-	c->unsent = bytes;
+	const uint64_t *total = h->ledger->total;
+
+	return (uint32_t)(total[JSL_RESOURCE_CONNECTIONS] + total[JSL_RESOURCE_SPARE]);
 }
 
 static inline void jsl_http__clear(struct evbuffer *buf)
@@ -216,6 +224,10 @@ void jsl_http__add_probe(struct jsl_http_req *req);
 
 /** Answer in place of a handler. The connection is closed afterwards. */
 void jsl_http__refuse(struct jsl_http_req *req, int status);
+
+/** As jsl_http_may_take(), but this also makes the refusal. */
+bool jsl_http__take_or_refuse(struct jsl_http_req *req, enum jsl_resource resource,
+			      uint64_t amount);
 
 /* ---- cors.c and range.c ---- */
 

@@ -102,7 +102,7 @@ static void set_headers(struct jsl_http_req *req, int status)
 		jsl_http_set(req, "WWW-Authenticate", "Bearer");
 	else if (status == 405)
 		set_allow(req);
-	else if (status == 503)
+	else if (status == 429 || status == 503)
 		jsl_http_set(req, "Retry-After", "1");
 	if (route != NULL && route->refused != NULL)
 		jsl_http__add(req, req->conn->headers, route->refused);
@@ -116,6 +116,7 @@ static const char *problem_code(const struct jsl_http_req *req, int status)
 	case 404: return "not_found";
 	case 405: return "method";
 	case 413: return "too_large";
+	case 429: return "quota";
 	case 503: return req->match.key_status == 503 ? "no_leader" : "full";
 	default: return "bad_request";
 	}
@@ -139,23 +140,23 @@ static void reply_problem(struct jsl_http_req *req, int status, char *detail)
 	jsl_http_reply(req, status, JSL_HTTP_PROBLEM, body, strlen(body));
 }
 
-void jsl_http__refuse(struct jsl_http_req *req, int status)
+/* @bound may be NULL. The headers that a handler has set are dropped. */
+static void refuse(struct jsl_http_req *req, int status, const char *bound, char *detail)
 {
 	struct jsl_http *h = req->conn->http;
-	char detail[JSL_HTTP_DETAIL_MAX], line[BODY_MAX];
+	char line[BODY_MAX];
 
 	h->stats.refused++;
 	h->stats.malformed += status == 400 || status == 431;
 	jsl_log_write(&h->log, JSL_LOG_VERBOSE, "http", "refused: %d", status);
-	if (status == 403 && req->match.key_status == 0)
-		explain_403(req, detail);
-	else if (status == 413)
-		explain_413(req, detail);
-	else
-		snprintf(detail, sizeof(detail), "%s", reason(req, status));
 	req->conn->phase = JSL_HTTP__HANDLING;
 	req->refused = true;
+	jsl_http__clear(req->conn->headers);
 	set_headers(req, status);
+	if (bound != NULL) {
+		snprintf(line, sizeof(line), "\"%s\";r=0;t=1", bound);
+		jsl_http_set(req, "RateLimit", line);
+	}
 	if (req->match.problems) {
 		reply_problem(req, status, detail);
 		return;
@@ -163,4 +164,28 @@ void jsl_http__refuse(struct jsl_http_req *req, int status)
 	snprintf(line, sizeof(line), "%s%s%s", jsl_http_phrase(status),
 		 detail[0] != '\0' ? ": " : "", detail);
 	jsl_http_reply_text(req, status, line);
+}
+
+void jsl_http__refuse(struct jsl_http_req *req, int status)
+{
+	char detail[JSL_HTTP_DETAIL_MAX];
+
+	if (status == 403 && req->match.key_status == 0)
+		explain_403(req, detail);
+	else if (status == 413)
+		explain_413(req, detail);
+	else
+		snprintf(detail, sizeof(detail), "%s", reason(req, status));
+	refuse(req, status, NULL, detail);
+}
+
+bool jsl_http__take_or_refuse(struct jsl_http_req *req, enum jsl_resource resource,
+			      uint64_t amount)
+{
+	struct jsl_http_shortage shortage;
+
+	if (jsl_http_may_take(req, resource, amount, &shortage))
+		return true;
+	refuse(req, shortage.status, shortage.bound, shortage.detail);
+	return false;
 }

@@ -114,7 +114,7 @@ static void set_connection(struct jsl_http_req *req)
 	const struct jsl_http__head *head = &req->head;
 
 	req->ends_early = req->refused || req->streams || head->chunked ||
-			  req->body.state != JSL_HTTP__COMPLETE;
+			  req->conn->dismissed || req->body.state != JSL_HTTP__COMPLETE;
 	req->keep_alive =
 		!req->ends_early && !head->close && (head->minor > 0 || head->keep_alive);
 	if (req->keep_alive) {
@@ -175,11 +175,15 @@ void jsl_http__add_probe(struct jsl_http_req *req)
 	req->probes++;
 }
 
+/* Public files and small answers are bounded by the number of connections. */
 static void count_content(struct jsl_http_req *req, uint64_t len)
 {
 	struct jsl_http__conn *c = req->conn;
 
-	jsl_http__set_unsent(c, c->unsent + len);
+	c->unsent += len;
+	if (c->unsent > JSL_HTTP_SMALL_BYTES && req->match.is_known)
+		jsl_charge_set(&c->answer, c->place.account, JSL_RESOURCE_ANSWERS,
+			       c->unsent);
 	if (!req->refused)
 		c->http->stats.bytes_out += len;
 }
@@ -198,6 +202,9 @@ static void finish(struct jsl_http_req *req)
 static bool answer(struct jsl_http_req *req, int code, const char *type, uint64_t len)
 {
 	assert(!req->streams);
+	if (req->match.is_known && !req->head.is_head &&
+	    !jsl_http__take_or_refuse(req, JSL_RESOURCE_ANSWERS, len))
+		return false;
 	add_head(req, code, type, len);
 	finish(req);
 	if (req->has_content)
@@ -314,12 +321,29 @@ void jsl_http_stream_await(struct jsl_http_req *req)
 	req->awaited = true;
 }
 
+/* A stream that has lost a piece gets no later one. */
+static bool takes_piece(struct jsl_http_req *req, size_t len)
+{
+	struct jsl_http__conn *c = req->conn;
+	struct jsl_http_shortage shortage;
+
+	if (!c->dismissed &&
+	    !jsl_http_may_take(req, JSL_RESOURCE_ANSWERS, len, &shortage))
+		c->dismissed = true;
+	return !c->dismissed;
+}
+
 void jsl_http_stream_send(struct jsl_http_req *req, struct evbuffer *buf)
 {
 	struct evbuffer *out = req->conn->out;
 	size_t len = evbuffer_get_length(buf);
 
 	assert(req->streams && len > 0 && len <= req->unstreamed);
+	jsl_http__conn_wake(req->conn);
+	if (!takes_piece(req, len)) {
+		jsl_http__clear(buf);
+		return;
+	}
 	req->unstreamed -= len;
 	req->owes_taken = true;
 	req->probes = 0;
@@ -332,7 +356,6 @@ void jsl_http_stream_send(struct jsl_http_req *req, struct evbuffer *buf)
 	if (req->chunked)
 		jsl_http__add(req, out, "\r\n");
 	jsl_http__clear(buf);
-	jsl_http__conn_wake(req->conn);
 }
 
 void jsl_http_stream_end(struct jsl_http_req *req)

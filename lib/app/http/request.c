@@ -42,8 +42,10 @@ struct jsl_bytes jsl_http_body(struct jsl_http_req *req)
 
 void jsl_http_drop_body(struct jsl_http_req *req)
 {
-	if (!req->match.route->streams_body)
-		jsl_http__clear(req->conn->content);
+	if (req->match.route->streams_body)
+		return;
+	jsl_http__clear(req->conn->content);
+	jsl_charge_release(&req->conn->upload);
 }
 
 void jsl_http_read_body(struct jsl_http_req *req, jsl_http_piece_fn fn)

@@ -207,8 +207,6 @@ static bool is_preflight(const struct jsl_http__head *head)
 int jsl_http__route(const struct jsl_http__rules *rules,
 		    const struct jsl_http__head *head, struct jsl_http__route_match *m)
 {
-	int status = 0;
-
 	*m = (struct jsl_http__route_match){.body_max = rules->body_max};
 	find_route(rules, head, m);
 	if (!origin_ok(rules, head, m) || !jsl_http__host_ok(rules, head))
@@ -217,10 +215,13 @@ int jsl_http__route(const struct jsl_http__rules *rules,
 		m->route = &jsl_http__preflight;
 		return 0;
 	}
-	if (m->route == NULL || m->route->access != JSL_HTTP_PUBLIC)
-		status = identify(rules, head, m);
-	if (status != 0)
-		return status;
+	if (m->route == NULL || m->route->access != JSL_HTTP_PUBLIC) {
+		int status = identify(rules, head, m);
+
+		if (status != 0)
+			return status;
+		m->is_known = true;
+	}
 	if (m->route == NULL)
 		return 404;
 	if (!takes(m->route, head))

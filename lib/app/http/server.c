@@ -179,7 +179,12 @@ static int set_options(struct jsl_http *h, const struct jsl_http_opts *opts)
 	h->base = opts->base;
 	h->log = opts->log;
 	h->addr = opts->addr;
-	h->max_conns = opts->connections;
+	h->ledger->capacity[JSL_RESOURCE_CONNECTIONS] = opts->connections;
+	h->ledger->capacity[JSL_RESOURCE_SPARE] = opts->connections;
+	h->ledger->capacity[JSL_RESOURCE_LINGERING] = JSL_HTTP__LINGERING_MAX;
+	h->ledger->capacity[JSL_RESOURCE_UPLOADS] = JSL_HTTP_UPLOADS_MAX;
+	h->ledger->capacity[JSL_RESOURCE_ANSWERS] = JSL_HTTP_UNSENT_MAX;
+	h->on_bound = opts->on_bound;
 	h->request_tv.tv_sec = (time_t)(opts->request_ms / 1000);
 	h->request_tv.tv_usec = (suseconds_t)(opts->request_ms % 1000 * 1000);
 	snprintf(h->keep_alive, sizeof(h->keep_alive), "timeout=%llu",
@@ -245,6 +250,8 @@ int jsl_http_new(struct jsl_http **ret_h, const struct jsl_http_opts *opts, char
 	if (h == NULL)
 		return -ENOMEM;
 	jsl_list_init(&h->conns);
+	jsl_ledger_init(&h->own_ledger);
+	h->ledger = opts->ledger != NULL ? opts->ledger : &h->own_ledger;
 	r = set_options(h, opts);
 	if (r == 0)
 		r = load_tokens(h, errmsg, errmsg_size);
@@ -271,6 +278,7 @@ void jsl_http_free(struct jsl_http *h)
 		evconnlistener_free(h->listener);
 	jsl_list_foreach_safe (it, &h->conns)
 		jsl_http__conn_free(jsl_container_of(it, struct jsl_http__conn, node));
+	jsl_ledger_deinit(&h->own_ledger);
 	if (h->retry != NULL)
 		event_free(h->retry);
 	if (h->idle != NULL)
@@ -298,12 +306,8 @@ struct jsl_addr jsl_http_addr(const struct jsl_http *h)
 	return h->addr;
 }
 
-bool jsl_http_is_congested(const struct jsl_http *h)
-{
-	return h->unsent > JSL_HTTP_UNSENT_MAX;
-}
-
 void jsl_http_stats(const struct jsl_http *h, struct jsl_http_stats *ret_stats)
 {
 	*ret_stats = h->stats;
+	ret_stats->connections = jsl_http__count_connections(h);
 }

@@ -398,6 +398,8 @@ void jsl_store_client_event(struct jsl_store_client *c, uint64_t now_us,
 	else if (m->ended != NULL && m->ended->job->id.len == JSL_STORE_ID_LEN &&
 		 c->opts.on_ended != NULL)
 		c->opts.on_ended(c->opts.arg, m->ended);
+	if ((m->welcome != NULL || m->has_revoked) && c->opts.on_revoked != NULL)
+		c->opts.on_revoked(c->opts.arg);
 }
 
 /* ---- time ---- */

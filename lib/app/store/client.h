@@ -33,6 +33,9 @@ struct jsl_store_client_opts {
 	uint64_t seed;	    /* random at each start */
 	/* A stored job has ended (S21); @view is borrowed. May be NULL. */
 	void (*on_ended)(void *arg, const Store__JobView *view);
+	/* The copy of the API keys may have lost some. This may forget RPCs, or be NULL.
+	 */
+	void (*on_revoked)(void *arg);
 };
 
 /**

@@ -2,6 +2,9 @@
 integration_tests += %D%/browsers.sh %D%/health.sh %D%/routes.sh
 # This one builds the previous version.
 long_tests += %D%/same_answers.sh
+# This one opens thousands of connections, and needs 1 GB of memory.
+long_tests += %D%/neighbours.sh
+EXTRA_DIST += %D%/neighbours.py %D%/neighbours.sh
 # These install packages from npm, so they need the network.
 long_tests += %D%/generated_client.sh %D%/openapi_valid.sh %D%/piston_clients.sh
 EXTRA_DIST += %D%/api_client.py %D%/openapi_valid.sh %D%/routes.py %D%/routes.sh \
