@@ -16,7 +16,7 @@ JOBS=$(nproc)
 # one that is not R13_TRUST, that a refusal is of this leader and newer than its
 # heartbeat, is not missed alone while refusals are true.
 # "files", "disk" and "record" are the suites that tear and damage files; they have no seeds.
-# Neither have "store_rules", "store_backup" and "store_parts", the unit suites of the store.
+# Neither have the unit suites of the store, whose names begin with "store_".
 rows() {
 	cat <<'ROWS'
 none|election|1000|nothing
@@ -32,6 +32,7 @@ none|record|0|nothing
 none|store|300|nothing
 none|store_rules|0|nothing
 none|store_backup|0|nothing
+none|store_keys|0|nothing
 none|store_parts|0|nothing
 R1|election|10000|an epoch is promised once
 R2|election|10000|a quorum of promises
@@ -120,6 +121,8 @@ S1_COMMIT|store|3000|the reply follows the commit
 S1_REPEAT|store|3000|an Idempotency-Key names one job
 S1_END|store_parts|0|the first END is the only one
 S1_EPOCH|store_rules|0|a deposed leader's command is void
+S1_SECRET|store_keys|0|a repeated secret is not revoked
+S2_OWNER|store_keys|0|a key cancels only its own jobs
 S3|store_parts|0|half a command stops the voter
 S4|store_rules|0|a job keeps its function
 S5_WALL|store|3000|the time of day decides nothing
@@ -140,18 +143,25 @@ S12|store_rules|0|replies have a window
 S13_ORDER|store|3000|end_seq is the order of ends
 S13_MISSED|store|3000|a reader learns of missed jobs
 S13_SNAPSHOT|store_rules|0|a snapshot has a key's missed jobs
+S13_PREFIX|store_keys|0|a prefix names only own jobs
 S14_NEW_KEY|store_rules|0|a new key waits for late gateways
+S14_NEW_SECRET|store_keys|0|a new secret waits for gateways
+S14_OLD_SECRET|store_keys|0|an old secret stops working
+S14_PROBE|store_keys|0|a probe counts from its sending
 S14_OWNER|store_rules|0|a key sees only its own jobs
 S14_REPEAT|store_rules|0|quotas hold for repeated RPCs
 S14_RUNNING|store_rules|0|a running call is never refused
 S14_OUTBOX|store_rules|0|a job in the outbox is never refused
 S14_REFUND|store_rules|0|a repeated call counts once
+S14_DELAYED|store_keys|0|Retry-After counts delayed jobs
 S15|store|3000|the outbox counts against capacity
 S16|store|3000|a changed job is packed again
 S17_CONFIG|store|3000|applying reads no configuration
 S17_UNKNOWN|store_parts|0|an unknown command stops the voter
 S17_FORMAT|store_rules|0|a format waits for the last voter
 S17_DEATHS|store_rules|0|unseen deaths wait for the format
+S17_KEYS|store_keys|0|new fields of keys wait for it
+S17_NAMES|store_keys|0|reserved names wait for it
 S18_STATE|store_backup|0|a backup is one state
 S18_AGAIN|store|3000|a new leader begins the backup again
 S18_WINDOW|store_backup|0|a backup uses half of the window
@@ -162,6 +172,19 @@ S19_ORPHAN|store_rules|0|orphans stay longer with slack
 S19_COMMIT|store_rules|0|slow disks give slack
 S20_RUNS|store_backup|0|restored runs lose their workers
 S20_END_SEQ|store_backup|0|end_seq goes on above the old ones
+S22_JOBS|store|3000|a key's jobs have a room
+S22_FUNCTIONS|store|3000|a key's functions have a room
+S22_OUTBOX|store|3000|the outbox counts against rooms
+S22_RESULTS|store_keys|0|results beyond a room go first
+S22_RESERVE|store_keys|0|administrators have a reserve
+S22_KEPT|store_keys|0|others' jobs fill no key's room
+S22_CALLS|store_keys|0|a key's calls have a bound
+S22_OPEN|store_keys|0|a key's waiting RPCs have a bound
+S22_BACKLOG|store_keys|0|a key's backlog has a bound
+S22_TURNS|store_keys|0|owners take turns in the window
+S23|store|3000|a deleted name stays reserved
+S23_VERSION|store|3000|its versions go on counting
+S23_SNAPSHOT|store_keys|0|a snapshot has the reserved names
 Q6_LIMIT|store_rules|0|unseen deaths have a limit
 Q6_ALONE|store_rules|0|an unseen death makes a job run alone
 Q14|store_rules|0|the service leaves slots to others

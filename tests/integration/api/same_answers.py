@@ -56,6 +56,17 @@ INTENDED = [
     Intended("0.3 has /health and /backup", r" /(health|backup)( |$)", ALL,
              r"^HTTP/1.1 (200|401|403|405) "),
     Intended("0.3 reports missed jobs", r"GET /jobs\?.*since=", r',"missed":(true|false)'),
+    Intended("jobs show their delay", "", r',"delayed_until":(null|"[^"]*")'),
+    Intended("keys have rooms", "", r',"jobs_mb":\d+,"functions_mb":\d+'),
+    Intended("functions count in the usage of a key", "",
+             r',"unfinished_bytes":[^,]+,"functions":[^,]+,"function_bytes":[^}]+'),
+    Intended("an id may be a prefix", r" /jobs/", r", and a prefix at least 4"),
+    Intended("lists and keys have more fields", r"GET /jobs\?|PUT /keys/",
+             r" key(?= limit before)| jobs_mb functions_mb"),
+    Intended("Retry-After counts delayed jobs", "key crowded",
+             r"(?<=;t=)\d+|(?<=Retry-After: )\d+|(?<=jobs may wait)[^\"\n]*", "are delayed"),
+    Intended("an expiry names the limit of the key", "key impatient",
+             r"(?<=Not started within )[^\"\n]*", "50 ms, the queue_wait_ms of the key"),
     Intended("the version", r"GET /about", r'(?<=\n\{"version":)"[\d.]+"'),
 ]
 
