@@ -32,6 +32,7 @@ interface Job extends Outcome, Record<"label" | "function" | "key" | "started" |
 	id: string;
 	created: string;
 	ahead: number | null;
+	delayed_until: string | null;
 	diagnostics: { file?: string; line: number; severity: "error" | "warning" }[];
 	cases: Outcome[];
 }

@@ -38,3 +38,9 @@ export function firstLine(text) {
 	const [line] = (text ?? "").slice(0, FIRST_LINE_CHARS).split(/:?\n/);
 	return visible(line);
 }
+
+/** @param {Job} job */
+export function waitsFor(job) {
+	if (job.delayed_until) return `delayed until ${date(job.delayed_until)}`;
+	return job.ahead ? `${job.ahead} before it` : "";
+}

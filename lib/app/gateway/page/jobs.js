@@ -2,7 +2,7 @@
 // The Jobs view.
 import { json } from "./api.js";
 import { $, action, choice, el, fillRows, row, small, wide } from "./dom.js";
-import { date, duration, firstLine, megabytes, tone, words } from "./format.js";
+import { date, duration, firstLine, megabytes, tone, waitsFor, words } from "./format.js";
 import { poll } from "./poll.js";
 
 let status = "";
@@ -21,7 +21,7 @@ const cancel = id => json(`jobs/${id}/cancel`, { method: "POST" });
 function jobRow(job) {
 	const { id, ended, timing } = job;
 	const link = el("a", { href: `#run/${id}` }, job.label ?? job.function ?? id.slice(0, 8));
-	const note = job.ahead ? `${job.ahead} before it` : firstLine(job.message);
+	const note = waitsFor(job) || firstLine(job.message);
 	const onclick = action(() => (ended ? runAgain(id) : cancel(id)));
 	return row(
 		el("span", `mark ${tone(job.status)}`, words(job.status)),

@@ -2,7 +2,7 @@
 // Shows the events of a job as a verdict and output.
 import { $, el, fill, small } from "./dom.js";
 import { fileAt, jump } from "./editor.js";
-import { duration, firstLine, megabytes, tone, words } from "./format.js";
+import { duration, firstLine, megabytes, tone, waitsFor, words } from "./format.js";
 import { clear, draw, print } from "./output.js";
 
 const PREAMBLE = /^Code did not compile:\n(Error on line .*\n)*/; // The diagnostics repeat it.
@@ -40,7 +40,7 @@ function showProgress(job) {
 	say(
 		"busy",
 		`${job.ended ? "Loading" : job.status}…`,
-		job.ahead && `${job.ahead} before it`,
+		waitsFor(job),
 		job.worker && `on server ${job.worker}`,
 	);
 }
