@@ -245,7 +245,8 @@ static char *converse(const char *data, size_t len, size_t piece_max)
 
 	MUST(socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0, fds) ==
 	     0);
-	MUST(received != NULL && jsl_http__conn_new(http, fds[1]) == 0);
+	MUST(received != NULL &&
+	     jsl_http__conn_new(http, fds[1], (struct jsl_addr){0}) == 0);
 	for (size_t at = 0; at < len;) {
 		size_t n = piece_max > 0 ? 1 + (size_t)rand_r(&seed) % piece_max : len;
 		ssize_t sent;

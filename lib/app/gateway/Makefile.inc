@@ -7,6 +7,7 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	lib/app/store/backup/libjsl-backup.la $(JANSSON_LIBS)
 %C%_libjsl_gateway_la_SOURCES = \
 	%D%/answer.c %D%/answer.h \
+	%D%/audit.c %D%/audit.h \
 	%D%/cache.c %D%/cache.h \
 	%D%/dev.c %D%/dev.h \
 	%D%/dev_dir.c %D%/dev_dir.h \

@@ -10,6 +10,7 @@
 #include <strings.h>
 
 #include "base/cleanup.h"
+#include "app/gateway/audit.h"
 #include "app/gateway/exchange.h"
 #include "app/gateway/render/json.h"
 #include "app/gateway/run.h"
@@ -27,6 +28,7 @@ void jsl_exchange_free(struct jsl_exchange *x)
 		jsl_store_client_forget(x->gateway->store_client, x->rpc);
 	if (x->flight != NULL)
 		jsl_run_leave(x);
+	jsl_audit_end(x);
 	jsl_list_remove(&x->node);
 	jsl_charge_release(&x->charge);
 	jsl_blob_unref(x->waiting);

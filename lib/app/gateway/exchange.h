@@ -49,6 +49,7 @@ struct jsl_exchange {
 	struct jsl_blob *request;   /* packed, until it is sent for the last time */
 	struct jsl_blob *accepted;  /* the new job, while its client waits */
 	char secret[JSL_EXCHANGE_SECRET_LEN + 1];
+	struct jsl_audit *audit; /* while it changes a key or a function; owned */
 	struct jsl_events events;
 	struct jsl_exchange_backup backup;
 };

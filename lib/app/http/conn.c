@@ -560,7 +560,7 @@ static void on_wake(evutil_socket_t fd, short what, void *arg)
 
 /* ---- the object ---- */
 
-int jsl_http__conn_new(struct jsl_http *h, int fd)
+int jsl_http__conn_new(struct jsl_http *h, int fd, struct jsl_addr from)
 {
 	struct jsl_http__conn *c = calloc(1, sizeof(*c));
 
@@ -570,6 +570,7 @@ int jsl_http__conn_new(struct jsl_http *h, int fd)
 	}
 	c->http = h;
 	c->fd = fd;
+	c->from = from;
 	c->req.conn = c;
 	jsl_list_push_back(&h->conns, &c->node);
 	c->reader = event_new(h->base, fd, EV_READ | EV_PERSIST, on_socket, c);

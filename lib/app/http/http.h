@@ -236,6 +236,12 @@ bool jsl_http_is_head(const struct jsl_http_req *req);
 /** The hash of the client's key (borrowed), or NULL for an administrator. */
 const uint8_t *jsl_http_key(const struct jsl_http_req *req);
 
+/** The position of the client's token among the valid ones, from 1; 0: it has none. */
+unsigned int jsl_http_token(const struct jsl_http_req *req);
+
+/** The address from which the client has connected. */
+struct jsl_addr jsl_http_client(const struct jsl_http_req *req);
+
 /**
  * The decoded segment that matches the "{word}" of the route (given). It is "" if the
  * route has none or the segment has a null byte, and NULL without memory.

@@ -49,6 +49,7 @@ struct jsl_http__route_match {
 	bool problems;	      /* a refusal is a problem document */
 	uint64_t body_max;
 	const char *origin; /* the one of the rules that the request has, or NULL */
+	unsigned int token; /* the position of the client's token, from 1; 0: none */
 	bool is_known;	/* the client has shown that it is an administrator or a key */
 	int key_status; /* from judge_key */
 	uint8_t key[JSL_HTTP_KEY_LEN];
@@ -134,6 +135,7 @@ struct jsl_http__conn {
 	struct jsl_list node;
 	struct jsl_http *http;
 	int fd;
+	struct jsl_addr from;
 	struct ssl_st *ssl;   /* NULL: no TLS */
 	bool tls_wants_write; /* before it can read on */
 	struct event *reader, *writer, *timer;
@@ -175,7 +177,7 @@ void jsl_http__check_drain(struct jsl_http *h);
 /* ---- conn.c ---- */
 
 /** Serve the socket @fd, which is closed on error. Returns 0 or -ENOMEM. */
-int jsl_http__conn_new(struct jsl_http *h, int fd);
+int jsl_http__conn_new(struct jsl_http *h, int fd, struct jsl_addr from);
 
 /** Close the connection. A request that its handler still has is reported as gone. */
 void jsl_http__conn_free(struct jsl_http__conn *c);

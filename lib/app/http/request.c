@@ -83,6 +83,16 @@ const uint8_t *jsl_http_key(const struct jsl_http_req *req)
 	return req->match.key_status != 0 ? req->match.key : NULL;
 }
 
+unsigned int jsl_http_token(const struct jsl_http_req *req)
+{
+	return req->match.token;
+}
+
+struct jsl_addr jsl_http_client(const struct jsl_http_req *req)
+{
+	return req->conn->from;
+}
+
 const char *jsl_http_path(const struct jsl_http_req *req)
 {
 	return req->head.path;

@@ -101,7 +101,6 @@ static int identify(const struct jsl_http__rules *rules,
 	size_t n = sizeof(scheme) - 1;
 	struct jsl_http__str given = head->auth;
 	int stranger = rules->tokens.n > 0 ? 401 : 0;
-	bool ok = false;
 
 	if (head->n_auth != 1)
 		return stranger;
@@ -110,8 +109,9 @@ static int identify(const struct jsl_http__rules *rules,
 	else if (m->route == NULL || !m->route->optional_bearer)
 		return stranger;
 	for (size_t i = 0; i < rules->tokens.n; i++)
-		ok |= is_same(given, rules->tokens.items[i]);
-	if (ok)
+		if (is_same(given, rules->tokens.items[i]))
+			m->token = (unsigned int)i + 1;
+	if (m->token != 0)
 		return 0;
 	if (rules->judge_key != NULL)
 		m->key_status = rules->judge_key(

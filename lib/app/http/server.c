@@ -43,15 +43,32 @@ static socklen_t to_sockaddr(const struct jsl_addr *addr, struct sockaddr_storag
 	return sizeof(*in6);
 }
 
+static struct jsl_addr from_sockaddr(const struct sockaddr_storage *ss)
+{
+	const struct sockaddr_in *in4 = (const struct sockaddr_in *)ss;
+	const struct sockaddr_in6 *in6 = (const struct sockaddr_in6 *)ss;
+	struct jsl_addr addr = {0};
+
+	if (ss->ss_family == AF_INET) {
+		addr.port = ntohs(in4->sin_port);
+		memcpy(addr.ip, mapped, sizeof(mapped));
+		memcpy(addr.ip + sizeof(mapped), &in4->sin_addr, 4);
+	} else {
+		addr.port = ntohs(in6->sin6_port);
+		memcpy(addr.ip, &in6->sin6_addr, sizeof(addr.ip));
+	}
+	return addr;
+}
+
 static void on_accept(struct evconnlistener *listener, evutil_socket_t fd,
 		      struct sockaddr *addr, int len, void *arg)
 {
+	struct sockaddr_storage ss = {0};
 	struct jsl_http *h = arg;
 
 	(void)listener;
-	(void)addr;
-	(void)len;
-	if (jsl_http__conn_new(h, fd) < 0)
+	memcpy(&ss, addr, (size_t)len);
+	if (jsl_http__conn_new(h, fd, from_sockaddr(&ss)) < 0)
 		h->stats.accept_errors++;
 	h->shortage_logged = false;
 }
@@ -123,7 +140,6 @@ static int start_listening(struct jsl_http *h, char *errmsg, size_t errmsg_size)
 	char text[JSL_ADDR_STR_MAX];
 	struct sockaddr_storage ss;
 	socklen_t len = to_sockaddr(&h->addr, &ss);
-	struct sockaddr_in *in4 = (struct sockaddr_in *)&ss;
 	int fd, on = 1;
 
 	if (ss.ss_family == AF_INET6)
@@ -145,9 +161,8 @@ static int start_listening(struct jsl_http *h, char *errmsg, size_t errmsg_size)
 	/* Connections inherit this. No write waits for another one to complete it. */
 	(void)setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
 	len = sizeof(ss);
-	/* The port has the same offset in IPv4 and IPv6. */
 	if (getsockname(fd, (struct sockaddr *)&ss, &len) == 0)
-		h->addr.port = ntohs(in4->sin_port);
+		h->addr.port = from_sockaddr(&ss).port;
 	return 0;
 }
 

@@ -7,6 +7,7 @@ Sends every example of /openapi.json to a real gateway, and uses its jobs, funct
 import base64
 import re
 import sys
+import time
 import unittest
 from datetime import datetime
 from typing import Any
@@ -342,6 +343,28 @@ class Keys(unittest.TestCase):
         api.expect(401, "GET", path, Authorization=old)
         self.assertEqual(api.expect(200, "GET", path, Authorization=new)["status"], "waiting")
         api.expect(204, "DELETE", "/functions/kept", Authorization=new)
+
+    def test_changes_are_logged_with_their_client(self) -> None:
+        key = new_key("audited", share=7)
+        for status in 201, 200:
+            api.expect(status, "PUT", "/functions/audited", {"cases": [{}]}, Authorization=key)
+        api.expect(204, "DELETE", "/functions/audited", Authorization=key)
+        api.expect(404, "DELETE", "/functions/audited", Authorization=key)
+        api.expect(200, "PUT", "/keys/audited", {"limits": {"cpu_ms": 5}})
+        api.expect(200, "POST", "/keys/audited/secret")
+        api.expect(204, "DELETE", "/keys/audited")
+        log, end = "", time.monotonic() + 120
+        while "key audited deleted" not in log and time.monotonic() < end:
+            log = api.expect(200, "GET", "/logs/summary").decode()
+        log = re.sub(r"from 127\.[\d.]+:\d+", "from HERE", log)
+        admin = "by an administrator without a token from HERE"
+        self.assertEqual(re.findall(r"audit\W+(\w.* audited.*)", log), [
+            f'key audited created {admin}: {{"share":7}}',
+            "function audited@1 stored by the key audited from HERE",
+            "function audited deleted by the key audited from HERE",
+            f'key audited changed {admin}: {{"limits":{{"cpu_ms":5}}}}',
+            f"secret of the key audited replaced {admin}",
+            f"key audited deleted {admin}"])
 
     def test_a_refusal_names_the_source_of_its_limit(self) -> None:
         key = new_key("limited", running=1, limits={"cpu_ms": 50000, "queue_wait_ms": 50})

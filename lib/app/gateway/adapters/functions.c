@@ -9,6 +9,7 @@
 #include <strings.h>
 
 #include "base/cleanup.h"
+#include "app/gateway/audit.h"
 #include "app/gateway/render/store.h"
 #include "app/gateway/run.h"
 
@@ -57,7 +58,7 @@ static void store(struct jsl_exchange *x)
 	q.kind = STORE__RPC_REQUEST__KIND__PUT_FUNCTION;
 	q.name = x->name;
 	JSL_STORE_SET(&q, request, jsl_store_bytes(packed));
-	jsl_exchange_rpc(x, &q, 0, on_stored);
+	jsl_audit_rpc(x, &q, on_stored);
 }
 
 static struct jsl_answer *render_compilation(struct jsl_gateway *g,
@@ -204,5 +205,5 @@ void jsl_api_delete_function(struct jsl_exchange *x, struct jsl_reader *r)
 	q.kind = STORE__RPC_REQUEST__KIND__DELETE_FUNCTION;
 	q.name = x->name;
 	if (read_name(x, r, false))
-		jsl_exchange_rpc(x, &q, 0, jsl_exchange_no_content);
+		jsl_audit_rpc(x, &q, jsl_exchange_no_content);
 }

@@ -12,7 +12,7 @@
 #include <openssl/sha.h>
 #include <string.h>
 
-#include "app/gateway/exchange.h"
+#include "app/gateway/audit.h"
 #include "app/gateway/render/store.h"
 #include "base/clock.h"
 
@@ -113,7 +113,7 @@ static void send_key(struct jsl_exchange *x, struct jsl_reader *r,
 	JSL_STORE_SET(&key, hash, ((ProtobufCBinaryData){sizeof(hash), hash}));
 	q.kind = kind;
 	q.key = &key;
-	jsl_exchange_rpc(x, &q, 0, fn);
+	jsl_audit_rpc(x, &q, fn);
 }
 
 void jsl_api_put_key(struct jsl_exchange *x, struct jsl_reader *r)
@@ -136,20 +136,19 @@ void jsl_api_new_secret(struct jsl_exchange *x, struct jsl_reader *r)
 		send_key(x, r, JSL_STORE_RPC(NEW_SECRET), key, on_new_secret);
 }
 
-static void send_rpc(struct jsl_exchange *x, Store__RpcRequest__Kind kind,
-		     jsl_exchange_fn fn)
+static void get_keys(struct jsl_exchange *x, char *name, jsl_exchange_fn fn)
 {
 	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
 
-	q.kind = kind;
-	q.name = x->name[0] != '\0' ? x->name : NULL;
+	q.kind = STORE__RPC_REQUEST__KIND__KEYS;
+	q.name = name;
 	jsl_exchange_rpc(x, &q, 0, fn);
 }
 
 void jsl_api_key(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	if (check_name(x, r))
-		send_rpc(x, STORE__RPC_REQUEST__KIND__KEYS, show_one);
+		get_keys(x, x->name, show_one);
 }
 
 static void show_all(struct jsl_exchange *x, const Store__RpcReply *reply)
@@ -165,12 +164,15 @@ static void show_all(struct jsl_exchange *x, const Store__RpcReply *reply)
 void jsl_api_keys(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	(void)r;
-	send_rpc(x, STORE__RPC_REQUEST__KIND__KEYS, show_all);
+	get_keys(x, NULL, show_all);
 }
 
 void jsl_api_delete_key(struct jsl_exchange *x, struct jsl_reader *r)
 {
+	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
+
+	q.kind = STORE__RPC_REQUEST__KIND__DELETE_KEY;
+	q.name = x->name;
 	if (check_name(x, r))
-		send_rpc(x, STORE__RPC_REQUEST__KIND__DELETE_KEY,
-			 jsl_exchange_no_content);
+		jsl_audit_rpc(x, &q, jsl_exchange_no_content);
 }

@@ -14,9 +14,8 @@
 
 #include <jsl/voters.h>
 
-#include "app/gateway/gateway_int.h"
-
-#define LINE_MAX_BYTES 300 /* a name has at most 253 */
+#include "app/gateway/audit.h"
+#include "base/log.h"
 
 static void list(struct jsl_gateway *g, struct jsl_http_req *req)
 {
@@ -59,18 +58,21 @@ static void done(void *arg, enum jsl_node_change_end end)
 {
 	struct jsl_gateway__change *c = arg;
 
+	jsl_log_write(&c->gateway->log, JSL_LOG_INFO, "audit", "voters: \"%s\" by %s: %s",
+		      c->line, c->client, jsl_node_change_str(end));
 	if (c->req != NULL)
 		jsl_http_reply_text(c->req, code_of(end), jsl_node_change_str(end));
 	*c = (struct jsl_gateway__change){0};
 }
 
+static const char *const words[] = {[JSL_NODE_ADD_VOTER] = "add",
+				    [JSL_NODE_REMOVE_VOTER] = "remove",
+				    [JSL_NODE_LEAD] = "lead"};
+
 /* Reads the line. Returns false if it is no change. */
 static bool parse(const char *line, enum jsl_node_change *ret_change, uint64_t *ret_id,
-		  char addr[LINE_MAX_BYTES])
+		  char addr[JSL_GATEWAY__CHANGE_MAX])
 {
-	static const char *const words[] = {[JSL_NODE_ADD_VOTER] = "add",
-					    [JSL_NODE_REMOVE_VOTER] = "remove",
-					    [JSL_NODE_LEAD] = "lead"};
 	char word[8] = "", digits[21] = "", rest[2];
 	int n;
 
@@ -90,7 +92,7 @@ static bool parse(const char *line, enum jsl_node_change *ret_change, uint64_t *
 static void take_change(struct jsl_gateway *g, struct jsl_http_req *req)
 {
 	struct jsl_bytes body = jsl_http_body(req);
-	char line[LINE_MAX_BYTES] = "", addr[LINE_MAX_BYTES];
+	char line[JSL_GATEWAY__CHANGE_MAX] = "", addr[JSL_GATEWAY__CHANGE_MAX];
 	enum jsl_node_change change;
 	struct jsl_gateway__change *c = NULL;
 	uint64_t id;
@@ -105,13 +107,16 @@ static void take_change(struct jsl_gateway *g, struct jsl_http_req *req)
 		return;
 	}
 	for (size_t i = 0; i < JSL_GATEWAY__CHANGES_MAX; i++)
-		if (!g->changes[i].used)
+		if (g->changes[i].gateway == NULL)
 			c = &g->changes[i];
 	if (c != NULL)
 		r = g->cluster.change(g->cluster.arg, change, id,
 				      addr[0] != '\0' ? addr : NULL, done, c);
 	if (r == 0) {
-		*c = (struct jsl_gateway__change){.used = true, .req = req};
+		*c = (struct jsl_gateway__change){.gateway = g, .req = req};
+		snprintf(c->line, sizeof(c->line), "%s %llu%s%.260s", words[change],
+			 (unsigned long long)id, addr[0] != '\0' ? " " : "", addr);
+		jsl_audit_client(g, req, c->client);
 		jsl_http_on_gone(req, on_gone, c);
 		return;
 	}
