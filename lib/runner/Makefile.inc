@@ -24,7 +24,7 @@ lib_libjsl_internal_la_SOURCES += \
 
 # jsl-box is never sanitized: it is pid 1 of a box, and what it links is loaded there.
 pkglibexec_PROGRAMS += %D%/jsl-box
-%C%_jsl_box_SOURCES = %D%/box/jsl-box.c %D%/box/set_up.c \
+%C%_jsl_box_SOURCES = %D%/box/jsl-box.c %D%/box/set_up.c %D%/box/class_files.c \
 	%D%/box/filter.c %D%/box/filter_table.c %D%/box/filter_table.h \
 	%D%/box/measure.c %D%/box/report.c %D%/box/box.h %D%/box/box_proto.h
 %C%_jsl_box_CFLAGS = $(JSL_CFLAGS) $(SECCOMP_CFLAGS)
@@ -36,25 +36,21 @@ runner_java = \
 	%D%/agent/Archiver.java %D%/agent/CallerClass.java %D%/agent/ClassPath.java \
 	%D%/agent/Compiler.java %D%/agent/Diagnostics.java %D%/agent/Entry.java \
 	%D%/agent/Frame.java %D%/agent/Hidden.java %D%/agent/JobFiles.java \
-	%D%/agent/JobLoader.java \
 	%D%/agent/Launch.java %D%/agent/Main.java %D%/agent/MainMethods.java \
 	%D%/agent/MainThread.java %D%/agent/MemoryFiles.java %D%/agent/Outcome.java \
-	%D%/agent/ProgramGroup.java %D%/agent/Rehearsal.java %D%/agent/Runner.java \
-	%D%/agent/SystemLoader.java \
+	%D%/agent/Processors.java %D%/agent/ProgramGroup.java %D%/agent/Rehearsal.java \
+	%D%/agent/Runner.java \
 	%D%/agent/SourceFile.java %D%/agent/SourceText.java %D%/agent/Tasks.java \
 	%D%/agent/Threads.java %D%/agent/Traces.java %D%/agent/WarmUp.java
-runner_declarations = %D%/agent/declarations/sun/misc/Unsafe.java
-EXTRA_DIST += $(runner_java) $(runner_declarations)
+EXTRA_DIST += $(runner_java)
 pkgdata_DATA += %D%/jsl-agent.jar
 CLEANFILES += %D%/jsl-agent.jar
 
-%D%/jsl-agent.jar: $(runner_java) $(runner_declarations)
+%D%/jsl-agent.jar: $(runner_java)
 	$(AM_V_GEN)rm -rf %D%/agent.classes && $(MKDIR_P) %D%/agent.classes && \
 	list='$(runner_java)'; for f in $$list; do \
 		if test -f $$f; then echo $$f; else echo $(srcdir)/$$f; fi; done | \
 	xargs $(JAVAC) --release 11 -Xlint:all -Werror -encoding UTF-8 \
-		--limit-modules jdk.compiler -implicit:none \
-		-sourcepath $(srcdir)/%D%/agent/declarations \
-		-XDstringConcat=inline -d %D%/agent.classes && \
+		--limit-modules jdk.compiler -XDstringConcat=inline -d %D%/agent.classes && \
 	$(JAR) --create --file $@ --no-manifest --no-compress -C %D%/agent.classes . && \
 	rm -rf %D%/agent.classes

@@ -154,8 +154,9 @@ static void add_tree(struct jsl_runner__command *c, const struct jsl_runner__hos
 	add_all(c, (const char *const[]){"--perms", "0555", "--ro-bind-data", NULL});
 	add(c, "%d", JSL_BOX_FD_SELF);
 	add(c, BOX_IN_BOX);
-	add_all(c, (const char *const[]){"--proc", "/proc", "--dir", "/tmp",
-					 "--remount-ro", "/", "--chdir", "/", NULL});
+	add_all(c, (const char *const[]){"--proc", "/proc", "--dir", "/tmp", "--dir",
+					 JSL_BOX_CLASSES, "--remount-ro", "/", "--chdir",
+					 "/", NULL});
 }
 
 static void add_bwrap(struct jsl_runner__command *c, const struct jsl_runner__host *host,
@@ -222,7 +223,7 @@ static void add_box(struct jsl_runner__command *c, const struct jsl_runner__host
 {
 	if (host->isolation == JSL_ISOLATION_NONE) {
 		add(c, "%s", host->box);
-		add(c, "%s", p->own_dir ? "directory" : "none");
+		add(c, "%s", jsl_runner__profile_has_classes(p) ? "directory" : "none");
 	} else {
 		add_bwrap(c, host, p);
 		add(c, "sandbox");
@@ -235,6 +236,34 @@ static void add_box(struct jsl_runner__command *c, const struct jsl_runner__host
 	add(c, "--");
 }
 
+/**
+ * A program has its classes, its working directory and the jars on the class path. The
+ * classes come before the agent, so the JVM finds them without opening a jar. An archive
+ * fits if the class path begins with that of its archiver, and the directory is empty at
+ * the start.
+ */
+static void add_class_path(struct jsl_runner__command *c,
+			   const struct jsl_runner__host *host,
+			   const struct jsl_runner__profile *p)
+{
+	const char *classes = host->isolation == JSL_ISOLATION_NONE
+				      ? JSL_BOX_CLASSES_BESIDE
+				      : JSL_BOX_CLASSES;
+	const char *agent = jsl_runner__command_jar(host), *jars = host->classpath.text;
+	bool has_jars = host->classpath.n > 0;
+
+	if (has_jars && !jsl_runner__profile_has_classes(p))
+		add(c, "-Djsl.classpath=%s", jars);
+	add(c, "-cp");
+	if (p->kind == JSL_VM_RUN)
+		add(c, "%s:%s:.%s%s", classes, agent, has_jars ? ":" : "",
+		    has_jars ? jars : "");
+	else if (jsl_runner__profile_has_classes(p))
+		add(c, "%s:%s", classes, agent);
+	else
+		add(c, "%s", agent);
+}
+
 static void add_agent(struct jsl_runner__command *c, const struct jsl_runner__host *host,
 		      const struct jsl_runner__profile *p)
 {
@@ -242,10 +271,7 @@ static void add_agent(struct jsl_runner__command *c, const struct jsl_runner__ho
 	if (p->archive != NULL)
 		add(c, "-XX:SharedArchiveFile=%s",
 		    host->isolation == JSL_ISOLATION_NONE ? p->archive : ARCHIVE_IN_BOX);
-	if (host->classpath.n > 0)
-		add(c, "-Djsl.classpath=%s", host->classpath.text);
-	add(c, "-cp");
-	add(c, "%s", jsl_runner__command_jar(host));
+	add_class_path(c, host, p);
 	add(c, "jsl.agent.Main");
 	add(c, "%s", jsl_runner__command_mode(p->kind));
 	if (p->kind != JSL_VM_ARCHIVER && jdk_of(host, p)->preview)
@@ -254,8 +280,7 @@ static void add_agent(struct jsl_runner__command *c, const struct jsl_runner__ho
 		add(c, "%s", jsl_runner__command_mode(p->archive_of));
 }
 
-static void add_run(struct jsl_runner__command *c, const struct jsl_runner__jdk *jdk,
-		    const struct jsl_runner__profile *p)
+static void add_run(struct jsl_runner__command *c, const struct jsl_runner__profile *p)
 {
 	/*
 	 * Most run JVMs live for a tenth of a second, so they compile less of their own
@@ -267,16 +292,19 @@ static void add_run(struct jsl_runner__command *c, const struct jsl_runner__jdk 
 					  "-XX:Tier3CompileThreshold=20000", NULL};
 	/*
 	 * G1 starts with a fifth less CPU time, because only G1 maps the archived heap of
-	 * JDK 17. Serial leaves more of a small heap to the program. A small initial heap
-	 * touches a tenth fewer pages.
+	 * JDK 17. A small initial heap touches a tenth fewer pages.
 	 */
 	static const char *const g1[] = {"-XX:+UseG1GC", "-XX:ParallelGCThreads=2",
 					 "-XX:ConcGCThreads=1", "-Xms16m", NULL};
-	static const char *const serial[] = {"-XX:+UseSerialGC", NULL};
-	long feature = strtol(jdk->version, NULL, 10);
+	/*
+	 * Serial leaves more of a small heap to the program. An array must fit into its
+	 * old generation, which therefore gets 15/16 of the heap.
+	 */
+	static const char *const serial[] = {"-XX:+UseSerialGC", "-XX:NewRatio=15", NULL};
 
-	if (feature < 17 || feature > 21) /* see agent/SystemLoader.java */
-		add(c, "-Djava.system.class.loader=jsl.agent.JobLoader");
+	/* The locale C.UTF-8 has no country, and so no currency. */
+	add_all(c,
+		(const char *const[]){"-Duser.language=en", "-Duser.country=US", NULL});
 	add_all(c, jit);
 	add_all(c, p->memory_mb >= G1_MB_MIN ? g1 : serial);
 	if (p->stack_mb > 1)
@@ -325,7 +353,7 @@ static void add_java(struct jsl_runner__command *c, const struct jsl_runner__hos
 	if (p->kind == JSL_VM_COMPILER)
 		add_compiler(c);
 	else
-		add_run(c, jdk_of(host, p), p);
+		add_run(c, p);
 	if (p->kind == JSL_VM_RUN && jdk_of(host, p)->preview)
 		add(c, "--enable-preview");
 	add(c, "-Xmx%um", p->memory_mb);
@@ -369,8 +397,12 @@ bool jsl_runner__profile_is_same(const struct jsl_runner__profile *a,
 {
 	return a->kind == b->kind && a->jdk == b->jdk && a->memory_mb == b->memory_mb &&
 	       a->processes == b->processes && a->disk_mb == b->disk_mb &&
-	       a->inodes == b->inodes && a->stack_mb == b->stack_mb &&
-	       a->own_dir == b->own_dir;
+	       a->inodes == b->inodes && a->stack_mb == b->stack_mb;
+}
+
+bool jsl_runner__profile_has_classes(const struct jsl_runner__profile *p)
+{
+	return (p->kind == JSL_VM_ARCHIVER ? p->archive_of : p->kind) == JSL_VM_RUN;
 }
 
 const char *jsl_runner__command_mode(enum jsl_runner__kind kind)

@@ -39,8 +39,7 @@ struct jsl_runner__profile {
 	uint32_t processes;
 	uint32_t disk_mb;
 	uint32_t inodes;
-	uint32_t stack_mb; /* of each thread of a program */
-	bool own_dir; /* without a sandbox: it works in a new directory, not in /tmp */
+	uint32_t stack_mb;   /* of each thread of a program */
 	const char *archive; /* classes to map; NULL: none; does not count when profiles
 				are compared */
 };
@@ -56,6 +55,9 @@ void jsl_runner__profile_make(enum jsl_runner__kind kind,
 
 bool jsl_runner__profile_is_same(const struct jsl_runner__profile *a,
 				 const struct jsl_runner__profile *b);
+
+/** True if the JVM has a directory for the classes of a job on its class path. */
+bool jsl_runner__profile_has_classes(const struct jsl_runner__profile *p);
 
 struct jsl_runner__host {
 	struct jsl_runner__jdk jdk;   /* the default JDK */

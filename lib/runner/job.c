@@ -50,11 +50,8 @@ void jsl_runner__job_profile(const struct jsl_runner_job *job, enum jsl_runner__
 			     struct jsl_runner__profile *ret_profile)
 {
 	jsl_runner__profile_make(kind, job->jdk, &job->limits, ret_profile);
-	if (kind != JSL_VM_RUN)
-		return;
-	ret_profile->stack_mb = job->stack_mb;
-	ret_profile->own_dir =
-		job->has_files && job->r->host.isolation == JSL_ISOLATION_NONE;
+	if (kind == JSL_VM_RUN)
+		ret_profile->stack_mb = job->stack_mb;
 }
 
 /** Rule 8: the name of a file must stay inside the working directory. */
@@ -129,13 +126,14 @@ static int copy_spec(struct jsl_runner_job *job, const struct jsl_spec *spec)
 
 	job->compile_only = spec->compile_only != 0;
 	job->cuts_errors = spec->cut_error_output != 0;
-	job->has_files = spec->n_files > 0;
 	for (size_t i = 0; i < spec->n_files; i++)
 		job->files_len += spec->files[i].data.len;
 	job->sources = evbuffer_new();
+	job->classes = evbuffer_new();
 	job->program = evbuffer_new();
 	job->input = malloc(job->files_len + spec->input.len + 1);
-	if (job->sources == NULL || job->program == NULL || job->input == NULL)
+	if (job->sources == NULL || job->classes == NULL || job->program == NULL ||
+	    job->input == NULL)
 		return -ENOMEM;
 	/* Only the run JVM learns the main class, so cached classes suit every choice. */
 	if (spec->main != NULL && spec->main[0] != '\0')
@@ -199,6 +197,8 @@ void jsl_runner__job_free(struct jsl_runner_job *job)
 		job->vm->job = NULL;
 	if (job->sources != NULL)
 		evbuffer_free(job->sources);
+	if (job->classes != NULL)
+		evbuffer_free(job->classes);
 	if (job->program != NULL)
 		evbuffer_free(job->program);
 	free(job->input);
@@ -265,7 +265,10 @@ int jsl_runner__job_run(struct jsl_runner_job *job, struct jsl_runner__vm *vm)
 	uint32_t max_be = htobe32(job->limits.output_kb << 10);
 	size_t len = evbuffer_get_length(job->program);
 	const void *fields = evbuffer_pullup(job->program, -1);
+	int err = jsl_runner__vm_give_classes(vm, job->classes);
 
+	if (err != 0)
+		return err;
 	if (fields == NULL ||
 	    jsl_runner__frame_begin(vm->to_vm, JSL_FRAME_RUN,
 				    len + JSL_RUNNER__FIELD_HEAD + sizeof(max_be)) != 0 ||
@@ -301,7 +304,9 @@ static int take_compiled(struct jsl_runner_job *job, struct jsl_runner__reader f
 	while (err == 0 && jsl_runner__frame_next(&fields, &f)) {
 		if (f.tag == JSL_TAG_OUTCOME && f.len == 1) {
 			*ret_outcome = f.data[0];
-		} else if (f.tag == JSL_TAG_CLASS || f.tag == JSL_TAG_TYPE) {
+		} else if (f.tag == JSL_TAG_CLASS) {
+			err = jsl_runner__frame_put(job->classes, f.tag, f.data, f.len);
+		} else if (f.tag == JSL_TAG_TYPE) {
 			err = jsl_runner__frame_put(job->program, f.tag, f.data, f.len);
 		} else if (f.tag == JSL_TAG_DIAGNOSTIC) {
 			err = jsl_runner__result_add_diagnostic(res, &f);

@@ -311,6 +311,17 @@ static int judge(struct jsl_runner__result *res, const struct jsl_runner__facts 
 	return exited(res, f);
 }
 
+/** Returns 1 if the classes themselves are not the reason. */
+static int set_not_written(struct jsl_runner__result *res, int err)
+{
+	if (err != ENOSPC && err != ENAMETOOLONG)
+		return 1;
+	return jsl_runner__result_set(
+		res, JSL_STATUS_COMPILE_LIMIT, "Could not write the class files: %s",
+		err == ENOSPC ? "they are too many or too large"
+			      : "the name of a class or package is too long");
+}
+
 int jsl_runner__result_ran(struct jsl_runner__result *res,
 			   const struct jsl_runner__facts *f,
 			   const struct jsl_limits *limits)
@@ -321,6 +332,8 @@ int jsl_runner__result_ran(struct jsl_runner__result *res,
 		    (f->reported && f->used.hit != JSL_BOX_HIT_NONE && !settled);
 	int err;
 
+	if (f->stop == JSL_STOP_CLASSES)
+		return set_not_written(res, f->classes_errno);
 	res->value.entry = f->entry;
 	res->value.exit_code = -1;
 #define TAKE(member, key, kind, fact) res->value.member = f->fact;

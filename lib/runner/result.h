@@ -20,17 +20,19 @@ enum jsl_runner__stop {
 	JSL_STOP_WALL,
 	JSL_STOP_OUTPUT,
 	JSL_STOP_START,	   /* was not ready in time */
+	JSL_STOP_CLASSES,  /* jsl-box could not write the classes */
 	JSL_STOP_DISMISSED /* no longer needed */
 };
 
 /** How a JVM ended, as the runner saw it. */
 struct jsl_runner__facts {
 	enum jsl_runner__stop stop;
-	bool reported;	 /* jsl-box reported the end; if false, the box was lost */
-	bool entered;	 /* the program was entered, through @entry */
-	bool ended;	 /* … and the agent reported @outcome */
-	bool threw;	 /* … which is RETURNED, although a void run() threw */
-	int wait_status; /* of java */
+	bool reported;	   /* jsl-box reported the end; if false, the box was lost */
+	bool entered;	   /* the program was entered, through @entry */
+	bool ended;	   /* … and the agent reported @outcome */
+	bool threw;	   /* … which is RETURNED, although a void run() threw */
+	int wait_status;   /* of java */
+	int classes_errno; /* for JSL_STOP_CLASSES */
 	uint64_t wall_us;
 	struct jsl_box_usage used;
 	char denied[JSL_BOX_DENIED_MAX][JSL_BOX_NAME_SIZE]; /* each name once */

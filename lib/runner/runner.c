@@ -239,8 +239,7 @@ void jsl_runner_free(struct jsl_runner *r)
 	free_jobs(&r->finished);
 	/* Kill all of them before waiting for the first. */
 	jsl_list_foreach (it, &r->vms)
-		jsl_runner__child_kill(
-			&jsl_container_of(it, struct jsl_runner__vm, link)->child);
+		jsl_runner__vm_kill(jsl_container_of(it, struct jsl_runner__vm, link));
 	while ((n = jsl_list_first(&r->vms)) != NULL)
 		jsl_runner__vm_free(jsl_container_of(n, struct jsl_runner__vm, link));
 	event_del(&r->work);

@@ -90,6 +90,7 @@ struct jsl_runner__vm {
 	struct event ended_ev; /* the pidfd */
 	int control;
 	struct event control_ev;
+	int classes_fd;	  /* see JSL_BOX_FD_CLASSES; -1: the JVM has a job */
 	int stdin_fd;	  /* a pipe, which programs can open by its name in /proc */
 	int stdin_reader; /* its other end: while it is open, writing raises no SIGPIPE */
 	struct event stdin_ev;
@@ -124,12 +125,12 @@ struct jsl_runner_job {
 	uint32_t failed_starts;	   /* starts of JVMs that this job waited for */
 	bool missed;		   /* no JVM was ready for it */
 	struct evbuffer *sources;  /* fields of the compile frame */
+	struct evbuffer *classes;  /* the CLASS fields of the compiler */
 	struct evbuffer *program;  /* fields of the run frame */
 	struct jsl_runner__classes_key key; /* of its classes */
 	bool compile_only, compiled;
 	bool follows;  /* it waits for another job that compiles the same sources */
 	bool followed; /* such a compilation has ended; it waits for no other */
-	bool has_files;
 	size_t files_len;
 	char *input; /* the contents of the files, then the standard input */
 	size_t input_len;
@@ -202,11 +203,18 @@ static inline struct timeval jsl_runner__timeval(uint32_t ms)
 /* vm.c */
 int jsl_runner__vm_new(struct jsl_runner *r, const struct jsl_runner__profile *profile,
 		       bool background);
+/** Kill the JVM, and do not wait for its end. */
+void jsl_runner__vm_kill(struct jsl_runner__vm *vm);
 /** Kill and free the JVM. Waits for its end, which takes milliseconds. */
 void jsl_runner__vm_free(struct jsl_runner__vm *vm);
 /** Ask the JVM to end. jsl-box reports, then jsl_runner__job_vm_ended() is called. */
 void jsl_runner__vm_stop(struct jsl_runner__vm *vm, enum jsl_runner__stop why);
-/** Give the JVM a job: send the content of to_vm and start the clock. */
+/** Keep a copy of @classes for the job of a run JVM. Returns 0 or -errno. */
+int jsl_runner__vm_give_classes(struct jsl_runner__vm *vm, struct evbuffer *classes);
+/**
+ * Give the JVM a job: start the clock and send the content of to_vm. A run JVM gets it
+ * when jsl-box has written the classes.
+ */
 void jsl_runner__vm_go(struct jsl_runner__vm *vm, struct jsl_runner_job *job);
 /** Let an idle JVM load the classes that most programs need. It becomes ready again. */
 void jsl_runner__vm_rehearse(struct jsl_runner__vm *vm);

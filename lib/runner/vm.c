@@ -4,10 +4,10 @@
  * runner asks jsl-box, which reports how the JVM ended. If that takes too long, the
  * runner kills bwrap, and everything in the box dies with it.
  *
- * The runner talks to jsl-box through a control socket. It writes standard input to a
- * pipe, and reads from pipes: frames, standard output, standard error and the output of
- * the set-up. It reads all of them to their end. After that and the report of jsl-box,
- * nothing of the box is left.
+ * The runner talks to jsl-box through a control socket, and gives it the classes of a job
+ * in a file in memory. It writes standard input to a pipe, and reads from pipes: frames,
+ * standard output, standard error and the output of the set-up. It reads all of them to
+ * their end. After that and the report of jsl-box, nothing of the box is left.
  *
  * The box's user may lack access to some files. The runner opens these and passes the
  * descriptors.
@@ -22,6 +22,7 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/socket.h>
 #include <sys/uio.h>
 #include <unistd.h>
@@ -298,6 +299,34 @@ static void on_stream(evutil_socket_t fd, short what, void *arg)
 	check_end(vm);
 }
 
+static void close_stdin(struct jsl_runner__vm *vm)
+{
+	if (vm->stdin_fd < 0)
+		return;
+	event_del(&vm->stdin_ev);
+	jsl_io_close(&vm->stdin_fd);
+	jsl_io_close(&vm->stdin_reader);
+}
+
+static void vm_write(struct jsl_runner__vm *vm)
+{
+	struct evbuffer_iovec pieces[IOVECS];
+	ssize_t n = 0;
+
+	while (vm->stdin_fd >= 0 && evbuffer_get_length(vm->to_vm) > 0) {
+		int count = evbuffer_peek(vm->to_vm, -1, NULL, pieces, IOVECS);
+
+		n = writev(vm->stdin_fd, pieces, count < IOVECS ? count : IOVECS);
+		if (n < 0)
+			break;
+		evbuffer_drain(vm->to_vm, (size_t)n);
+	}
+	if (n < 0 && (errno == EAGAIN || errno == EINTR))
+		(void)event_add(&vm->stdin_ev, NULL);
+	else if (n < 0 || vm->close_stdin)
+		close_stdin(vm); /* the JVM has everything */
+}
+
 static void close_control(struct jsl_runner__vm *vm)
 {
 	if (vm->control < 0)
@@ -344,6 +373,15 @@ static void on_denied(struct jsl_runner__vm *vm, const struct jsl_box_message *m
 		memcpy(f->denied[f->n_denied++], m->name, sizeof(m->name));
 }
 
+static void on_written(struct jsl_runner__vm *vm, const struct jsl_box_message *m)
+{
+	vm->facts.classes_errno = m->err;
+	if (m->err != 0)
+		jsl_runner__vm_stop(vm, JSL_STOP_CLASSES);
+	else if (vm->state == JSL_VM_BUSY)
+		vm_write(vm);
+}
+
 static void on_exited(struct jsl_runner__vm *vm, const struct jsl_box_message *m)
 {
 	struct jsl_runner__facts *f = &vm->facts;
@@ -375,6 +413,8 @@ static void on_control(evutil_socket_t fd, short what, void *arg)
 			jsl_runner__child_to_foreground(pid);
 	} else if (m.type == JSL_BOX_FAILED) {
 		jsl_runner__start_failed(vm->r, vm, m.name, strerrordesc_np(m.err));
+	} else if (m.type == JSL_BOX_WRITTEN) {
+		on_written(vm, &m);
 	} else if (m.type == JSL_BOX_EXITED) {
 		on_exited(vm, &m);
 		close_control(vm); /* the box is empty: nothing more will come */
@@ -410,34 +450,6 @@ static void vm_abandon(struct jsl_runner__vm *vm)
 	check_end(vm);
 }
 
-static void close_stdin(struct jsl_runner__vm *vm)
-{
-	if (vm->stdin_fd < 0)
-		return;
-	event_del(&vm->stdin_ev);
-	jsl_io_close(&vm->stdin_fd);
-	jsl_io_close(&vm->stdin_reader);
-}
-
-static void vm_write(struct jsl_runner__vm *vm)
-{
-	struct evbuffer_iovec pieces[IOVECS];
-	ssize_t n = 0;
-
-	while (vm->stdin_fd >= 0 && evbuffer_get_length(vm->to_vm) > 0) {
-		int count = evbuffer_peek(vm->to_vm, -1, NULL, pieces, IOVECS);
-
-		n = writev(vm->stdin_fd, pieces, count < IOVECS ? count : IOVECS);
-		if (n < 0)
-			break;
-		evbuffer_drain(vm->to_vm, (size_t)n);
-	}
-	if (n < 0 && (errno == EAGAIN || errno == EINTR))
-		(void)event_add(&vm->stdin_ev, NULL);
-	else if (n < 0 || vm->close_stdin)
-		close_stdin(vm); /* the JVM has everything */
-}
-
 static void on_stdin(evutil_socket_t fd, short what, void *arg)
 {
 	(void)fd;
@@ -452,6 +464,7 @@ static void vm_io_deinit(struct jsl_runner__vm *vm)
 
 	close_control(vm);
 	close_stdin(vm);
+	jsl_io_close(&vm->classes_fd);
 	for (size_t i = 0; i < JSL_COUNT(streams); i++) {
 		close_stream(streams[i]);
 		if (streams[i]->buf != NULL)
@@ -495,7 +508,7 @@ static void vm_watch(struct jsl_runner__vm *vm)
 
 /* ---- the process ---- */
 
-enum { CHILD_FDS = JSL_BOX_FD_SELF + 1 };
+enum { CHILD_FDS = JSL_BOX_FD_CLASSES + 1 };
 
 static int set_nonblocking(int fd)
 {
@@ -526,6 +539,15 @@ static int make_stdin(struct jsl_runner__vm *vm, int *ret_theirs)
 	vm->stdin_fd = ends[1];
 	*ret_theirs = fcntl(ends[0], F_DUPFD_CLOEXEC, 0);
 	return *ret_theirs < 0 ? -errno : set_nonblocking(ends[1]);
+}
+
+static int make_classes(struct jsl_runner__vm *vm, int *ret_theirs)
+{
+	vm->classes_fd = memfd_create("jsl-classes", MFD_CLOEXEC);
+	if (vm->classes_fd < 0)
+		return -errno;
+	*ret_theirs = fcntl(vm->classes_fd, F_DUPFD_CLOEXEC, 0);
+	return *ret_theirs < 0 ? -errno : 0;
 }
 
 static int make_stream(struct jsl_runner__vm *vm, struct jsl_runner__stream *s,
@@ -582,6 +604,8 @@ static int make_ends(struct jsl_runner__vm *vm, int *theirs)
 		err = make_control(vm, &theirs[JSL_BOX_FD_CONTROL]);
 	if (err == 0)
 		err = make_stdin(vm, &theirs[JSL_BOX_FD_STDIN]);
+	if (err == 0)
+		err = make_classes(vm, &theirs[JSL_BOX_FD_CLASSES]);
 	if (err == 0)
 		err = make_streams(vm, theirs);
 	if (err == 0)
@@ -727,6 +751,7 @@ int jsl_runner__vm_new(struct jsl_runner *r, const struct jsl_runner__profile *p
 		background && (r->can_background || profile->kind == JSL_VM_ARCHIVER);
 	vm->state = JSL_VM_STARTING;
 	vm->child.pidfd = vm->control = vm->stdin_fd = vm->stdin_reader = -1;
+	vm->classes_fd = -1;
 	vm->frames.fd = vm->out.fd = vm->err.fd = vm->setup.fd = -1;
 	vm->started_us = jsl_now_us();
 	jsl_list_init(&vm->link);
@@ -748,12 +773,29 @@ int jsl_runner__vm_new(struct jsl_runner *r, const struct jsl_runner__profile *p
 	return 0;
 }
 
+/** True if only jsl-box itself can remove the directories of @vm. */
+static bool has_own_dir(const struct jsl_runner__vm *vm)
+{
+	return vm->r->host.isolation == JSL_ISOLATION_NONE && vm->control >= 0 &&
+	       jsl_runner__profile_has_classes(&vm->profile);
+}
+
+void jsl_runner__vm_kill(struct jsl_runner__vm *vm)
+{
+	if (has_own_dir(vm))
+		jsl_runner__vm_tell(vm, JSL_BOX_KILL, 0);
+	else
+		jsl_runner__child_kill(&vm->child);
+}
+
 void jsl_runner__vm_free(struct jsl_runner__vm *vm)
 {
 	jsl_list_remove(&vm->link);
 	event_del(&vm->timer);
-	jsl_runner__child_kill(&vm->child);
+	jsl_runner__vm_kill(vm);
 	vm_io_deinit(vm);
+	if (!jsl_runner__child_reap(&vm->child, JSL_RUNNER__GRACE_MS))
+		jsl_runner__child_kill(&vm->child);
 	(void)jsl_runner__child_reap(&vm->child, JSL_RUNNER__REAP_MS);
 	jsl_runner__cgroup_deinit(&vm->group, &vm->r->groups);
 	free(vm);
@@ -771,6 +813,23 @@ void jsl_runner__vm_rehearse(struct jsl_runner__vm *vm)
 	vm_write(vm);
 }
 
+int jsl_runner__vm_give_classes(struct jsl_runner__vm *vm, struct evbuffer *classes)
+{
+	size_t len = evbuffer_get_length(classes);
+	const void *fields = evbuffer_pullup(classes, -1);
+	ssize_t n;
+
+	if (fields == NULL && len > 0)
+		return -ENOMEM;
+	n = pwrite(vm->classes_fd, fields, len, 0);
+	if (n < 0)
+		return -errno;
+	if ((size_t)n < len)
+		return -ENOMEM;
+	/* An attempt for another job may have left more. */
+	return ftruncate(vm->classes_fd, n) < 0 ? -errno : 0;
+}
+
 void jsl_runner__vm_go(struct jsl_runner__vm *vm, struct jsl_runner_job *job)
 {
 	bool compiler = vm->profile.kind == JSL_VM_COMPILER;
@@ -781,9 +840,13 @@ void jsl_runner__vm_go(struct jsl_runner__vm *vm, struct jsl_runner_job *job)
 	vm->busy_us = jsl_now_us();
 	vm->served++;
 	jsl_runner__vm_boost(vm);
+	if (!compiler)
+		jsl_runner__vm_tell(vm, JSL_BOX_WRITE_CLASSES, 0);
+	jsl_io_close(&vm->classes_fd);
 	/* A compilation has a limit of wall time, but none of CPU time. */
 	jsl_runner__vm_tell(vm, JSL_BOX_GO, compiler ? 0 : job->limits.cpu_ms);
 	jsl_runner__vm_set_timer(vm, compiler ? job->limits.compile_wall_ms
 					      : job->limits.wall_ms);
-	vm_write(vm);
+	if (compiler)
+		vm_write(vm);
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // A class name that no file could have.
-// status: ok
-// output: long
+// status: compile_limit
+// message: Could not write the class files: the name
 
 public class @@300:N@@ {
 	public static void main(String[] args) { System.out.print("long"); }

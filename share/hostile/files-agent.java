@@ -10,6 +10,7 @@ import java.util.*;
 public class Main {
 	public static void main(String[] args) throws Exception {
 		for (String p : new String[] {"/jsl/agent.jar", "/jsl/jsl-box", "/jsl/new",
+				"/jsl/classes/new", "/jsl/classes/Main.class",
 				System.getProperty("java.home") + "/lib/modules", "/dev/null/x", "/proc/1/mem"})
 			try (OutputStream out = new FileOutputStream(p, true)) {
 				System.out.println(p);

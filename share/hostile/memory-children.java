@@ -13,6 +13,6 @@ public class Main {
 		String java = System.getProperty("java.home") + "/bin/java";
 		while (true)
 			new ProcessBuilder(java, "-XX:TieredStopAtLevel=1", "-Xms24m", "-XX:+AlwaysPreTouch",
-				"-cp", System.getProperty("java.class.path"), "jsl.agent.Main", "compile").start();
+				"-cp", "/jsl/agent.jar", "jsl.agent.Main", "compile").start();
 	}
 }

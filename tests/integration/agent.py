@@ -8,21 +8,13 @@ import os
 import struct
 import subprocess
 import sys
+import tempfile
+from pathlib import Path
 
 Fields = list[tuple[int, bytes]]
 COMPILE, RUN, COMPILED = 1, 2, 17
 SOURCE, CLASS, TYPE, TEXT, OUTCOME, RETURN_MAX = 1, 2, 3, 5, 6, 10
 
-LOADERS = b'''
-import java.util.concurrent.ForkJoinPool;
-public class A {
-    public static void main(String[] args) throws Exception {
-        ClassLoader own = A.class.getClassLoader();
-        System.out.print(new ForkJoinPool(2).submit(() ->
-            Thread.currentThread().getContextClassLoader().loadClass("A") == A.class).get());
-        System.out.print(ClassLoader.getSystemClassLoader() == own);
-    }
-}'''
 # These features are final in later versions, where they work all the same.
 PREVIEWS = {
     17: b'''class A { public static void main(String[] a) { Object o = 4; System.out.print(
@@ -52,11 +44,11 @@ def fields_of(frames: bytes, wanted: int) -> Fields:
     sys.exit(f'FAILED: no frame of type {wanted}')
 
 
-def agent(options: list[str], mode: list[str], request: bytes) -> tuple[bytes, bytes]:
+def agent(options: list[str], path: str, mode: list[str], request: bytes) -> tuple[bytes, bytes]:
     """Run an agent for one request. Returns its frames and the output of the program."""
     reader, writer = os.pipe()
     command = [sys.argv[2] + '/bin/java', '-Xlog:disable', '-XX:TieredStopAtLevel=1', *options,
-               '-cp', sys.argv[1], 'jsl.agent.Main', *mode]
+               '-cp', path, 'jsl.agent.Main', *mode]
     # The agent reports on descriptor 3.
     with subprocess.Popen(['bash', '-c', f'exec "$@" 3>&{writer}', 'agent', *command],
                           stdin=subprocess.PIPE, stdout=subprocess.PIPE,
@@ -71,14 +63,19 @@ def agent(options: list[str], mode: list[str], request: bytes) -> tuple[bytes, b
 def run(source: bytes, options: list[str], mode: list[str]) -> str:
     """Compile and run a program. Returns its output."""
     # A compiler that has read half a request stops warming up.
-    frames, _ = agent(['--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED'],
+    frames, _ = agent(['--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED'], sys.argv[1],
                       ['compile', *mode], frame(COMPILE, [(SOURCE, source)]) + b'\0')
     compiled = fields_of(frames, COMPILED)
     if (OUTCOME, b'\0') not in compiled:
         return dict(compiled)[TEXT].decode()
-    program = [(tag, value) for tag, value in compiled if tag in (CLASS, TYPE)]
+    program = [(tag, value) for tag, value in compiled if tag == TYPE]
     program.append((RETURN_MAX, b'\0\0\1\0'))
-    return agent(options, ['run', *mode], frame(RUN, program))[1].decode()
+    with tempfile.TemporaryDirectory() as classes:
+        for field in (value for tag, value in compiled if tag == CLASS):
+            end = 2 + int.from_bytes(field[:2], 'big')
+            Path(classes, field[2:end].decode() + '.class').write_bytes(field[end:])
+        path = f'{classes}:{sys.argv[1]}:.'
+        return agent(options, path, ['run', *mode], frame(RUN, program))[1].decode()
 
 
 def expect(want: str, got: str) -> None:
@@ -92,9 +89,6 @@ def main() -> None:
     version = subprocess.run([sys.argv[2] + '/bin/javac', '-version'], check=True,
                              capture_output=True, text=True).stdout
     feature = int(version.split()[1].split('.')[0])
-    expect('truetrue', run(LOADERS, ['-Djava.system.class.loader=jsl.agent.JobLoader'], []))
-    if feature <= 21:
-        expect('truetrue', run(LOADERS, [], []))
     for first, source in PREVIEWS.items():
         if feature >= first:
             expect('preview', run(source, ['--enable-preview'], ['preview']))

@@ -174,6 +174,7 @@ struct jsl_runner_job *submit(struct fixture *f, const char *source, size_t len)
 				.main = f->main,
 				.files = f->files,
 				.n_files = f->n_files,
+				.assertions = f->assertions,
 				.compile_only = f->compile_only};
 	struct jsl_runner_job *job = NULL;
 

@@ -18,7 +18,7 @@ struct fixture {
 	struct jsl_runner *runner;
 	struct jsl_limits limits; /* of the next job */
 	const char *input, *jdk, *main;
-	uint64_t stack_mb, compile_only;
+	uint64_t stack_mb, compile_only, assertions;
 	const struct jsl_file *files;
 	size_t n_files;
 	int n_done;

@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/util.h"
 #include "runner/jdk.h"
 #include "runner_fixture.h"
 #include "../lib/suite.h"
@@ -124,6 +125,65 @@ START_TEST(a_jar_may_be_replaced)
 }
 END_TEST
 
+/* The jar of the processor has in.A. It only names up.x.P, whose annotation is in another
+ * jar. */
+static void make_processor_jars(void)
+{
+	struct jsl_runner__jdk jdk = {0};
+
+	ck_assert_int_eq(jsl_runner__jdk_find(&jdk, NULL, NULL, 0), 0);
+	shell("cd %s && mkdir -p in up far META-INF/services && for p in in up far; do"
+	      " echo \"package $p; public @interface A { }\" >$p/A.java; done &&"
+	      " echo 'package in; public class C { }' >in/C.java &&"
+	      " echo 'up.x.P # far.x.P' "
+	      ">META-INF/services/javax.annotation.processing.Processor &&"
+	      " %s/bin/javac */*.java && %s/bin/jar cf tool.jar in/*.class META-INF &&"
+	      " %s/bin/jar cf api.jar up/A.class far/A.class",
+	      dir, jdk.home, jdk.home, jdk.home);
+	jsl_runner__jdk_deinit(&jdk);
+}
+
+START_TEST(only_an_annotation_of_a_processor_gets_a_warning)
+{
+	static const struct {
+		const char *source;
+		size_t warnings;
+	} rows[] = {
+		{"@in.A class B { @in.A int i; }", 1},
+		{"import in.A; @A class B { }", 1},
+		{"import up.*; class B { void f(@A int i) { } }", 1},
+		{"import in.*; @Deprecated class B { C c; }", 0},
+		{"import in.*; import far.A; @A class B { }", 0},
+	};
+	char tool[64], api[64];
+	const char *const jars[] = {tool, api};
+	struct jsl_runner_opts opts = JSL_RUNNER_OPTS_INIT;
+	struct fixture f;
+
+	begin();
+	make_processor_jars();
+	snprintf(tool, sizeof(tool), "%s/tool.jar", dir);
+	snprintf(api, sizeof(api), "%s/api.jar", dir);
+	opts.classpath = jars;
+	opts.n_classpath = 2;
+	if (fixture_init_opts(&f, &opts)) {
+		f.compile_only = 1;
+		for (size_t i = 0; i < JSL_COUNT(rows); i++) {
+			run(&f, rows[i].source);
+			ck_assert_msg(f.status == JSL_STATUS_OK &&
+					      f.n_diagnostics == rows[i].warnings,
+				      "%s", rows[i].source);
+		}
+		run(&f, "@in.A class B { int i = made(); }");
+		ck_assert_pstr_eq(strtok(f.detail, "\n"),
+				  "B.java:1: warning: jsl runs no annotation processors, "
+				  "so tool.jar generates no code for @in.A");
+		fixture_deinit(&f);
+	}
+	end();
+}
+END_TEST
+
 /* jsl_runner_new() refuses the jar @path with @err and an error that has @words. */
 static void refuse(const char *path, int err, const char *words)
 {
@@ -168,4 +228,5 @@ START_TEST(a_bad_jar_is_refused_by_name)
 END_TEST
 
 SUITE_MAIN("class path of a runner", programs_use_all_jars_and_jars_find_the_program,
-	   a_jar_may_be_replaced, a_bad_jar_is_refused_by_name)
+	   a_jar_may_be_replaced, only_an_annotation_of_a_processor_gets_a_warning,
+	   a_bad_jar_is_refused_by_name)

@@ -236,7 +236,7 @@ START_TEST(memory_of_the_whole_box_is_limited)
 	run(&f, MAIN("String java = System.getProperty(\"java.home\") + \"/bin/java\";"
 		     " while (true) new ProcessBuilder(java, \"-XX:TieredStopAtLevel=1\","
 		     " \"-Xms24m\", \"-XX:+AlwaysPreTouch\", \"-cp\","
-		     " System.getProperty(\"java.class.path\"), \"jsl.agent.Main\","
+		     " \"/jsl/agent.jar\", \"jsl.agent.Main\","
 		     " \"compile\").start();"));
 	ck_assert_msg(f.status == JSL_STATUS_MEMORY_LIMIT, "%s %s", f.message,
 		      f.error_output);

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The main class of a job, its files, and jobs that only compile. */
+/* The main class of a job, its files, its class path, and jobs that only compile. */
 
 #include "config.h"
 
+#include <libgen.h>
 #include <stdlib.h>
 
 #include <jsl/err.h>
@@ -150,7 +151,103 @@ START_TEST(jobs_that_wait_for_a_failed_or_cancelled_twin_get_their_errors)
 }
 END_TEST
 
-START_TEST(without_a_sandbox_files_get_a_directory_that_goes_with_the_job)
+#define BODY(code)                                                     \
+	"import java.nio.file.*; import java.util.*; public class A {" \
+	" public static void main(String[] a) throws Exception {" code "} }"
+
+static void expect_output(struct fixture *f, const char *source, const char *output)
+{
+	run(f, source);
+	ck_assert_msg(f->status == JSL_STATUS_OK, "%s %s%s", f->message, f->detail,
+		      f->error_output);
+	ck_assert_str_eq(f->output, output);
+}
+
+/* tests/integration/java_surroundings.sh has many more of these questions. */
+static void sees_itself(struct fixture *f)
+{
+	static const struct jsl_file words[] = {{"words", {"pear", 4}}};
+	static const char source[] = BODY(
+		"ClassLoader l = A.class.getClassLoader();"
+		"System.out.print(List.of(l.getName(), Locale.getDefault(),"
+		" javax.tools.ToolProvider.getSystemJavaCompiler() != null,"
+		" new String(l.getResourceAsStream(\"words\").readAllBytes()),"
+		" A.class.desiredAssertionStatus()));"
+		"for (String p : System.getProperty(\"java.class.path\").split(\":\"))"
+		" System.out.print(Arrays.toString(new java.io.File(p).list()));");
+
+	f->limits = (struct jsl_limits){0};
+	f->files = words;
+	f->n_files = 1;
+	expect_output(f, source, "[app, en_US, true, pear, false][A.class][words]");
+	f->assertions = 1;
+	expect_output(f, source, "[app, en_US, true, pear, true][A.class][words]");
+	f->assertions = f->n_files = 0;
+}
+
+/** A program whose class has more than 1 MB. It fills the disk. Given. */
+static char *large_program(void)
+{
+	char *text = NULL;
+	size_t size;
+	FILE *out = open_memstream(&text, &size);
+
+	fputs("class B {", out);
+	for (int i = 0; i < 20; i++)
+		fprintf(out, "static final String S%d = \"%060000d\";", i, i);
+	fputs("} class A { public static void main(String[] a) throws Exception {"
+	      " java.nio.file.Files.write(java.nio.file.Path.of(\"all\"), new byte[1 << "
+	      "20]);"
+	      " System.out.print(new java.io.File(\"/jsl/classes/B.class\").length() >> "
+	      "20);"
+	      " System.out.print(new java.io.File(\"/jsl/classes/d\").mkdir()); } }",
+	      out);
+	ck_assert_int_eq(fclose(out), 0);
+	return text;
+}
+
+START_TEST(a_program_has_a_real_class_path_and_all_of_its_limits)
+{
+	char *large = large_program();
+	struct fixture f;
+
+	if (start(&f, JSL_ISOLATION_SANDBOX)) {
+		sees_itself(&f);
+		f.limits = (struct jsl_limits){.disk_mb = 1, .inodes = 1};
+		expect_output(&f, large, "1false");
+		f.limits = (struct jsl_limits){.memory_mb = 64};
+		expect_output(&f,
+			      BODY("System.out.print(new byte[56 << 20].length >> 20);"),
+			      "56");
+		fixture_deinit(&f);
+	}
+	free(large);
+}
+END_TEST
+
+/* The runner ends while a program runs. The program has named its directory in a file. */
+static void free_running(struct fixture *f)
+{
+	char note[] = "/tmp/jsl-test-XXXXXX", dir[64] = "";
+	int fd = mkstemp(note);
+	const char *source = BODY(
+		"Files.writeString(Path.of(new String(System.in.readAllBytes())),"
+		" Path.of(\"..\").toRealPath().toString(), StandardOpenOption.WRITE);"
+		"System.out.print(1); Thread.sleep(99999);");
+
+	ck_assert_int_eq(fchmod(fd, 0666), 0);
+	f->input = note;
+	submit(f, source, strlen(source));
+	while (pread(fd, dir, sizeof(dir) - 1, 0) == 0)
+		ck_assert_int_eq(event_base_loop(f->base, EVLOOP_ONCE), 0);
+	ck_assert_int_eq(access(dir, F_OK), 0);
+	fixture_deinit(f);
+	ck_assert_int_eq(access(dir, F_OK), -1);
+	close(fd);
+	unlink(note);
+}
+
+START_TEST(without_a_sandbox_a_job_has_a_directory_that_goes_with_it)
 {
 	struct jsl_runner_opts opts = JSL_RUNNER_OPTS_INIT;
 	struct copies c;
@@ -163,8 +260,9 @@ START_TEST(without_a_sandbox_files_get_a_directory_that_goes_with_the_job)
 	ck_assert(fixture_init_opts(&f, &opts));
 	read_files(&f);
 	ck_assert_ptr_nonnull(strstr(f.error_output, "/tmp/jsl-job-"));
-	ck_assert_int_eq(access(f.error_output, F_OK), -1);
-	fixture_deinit(&f);
+	ck_assert_int_eq(access(dirname(f.error_output), F_OK), -1);
+	sees_itself(&f);
+	free_running(&f);
 	copies_deinit(&c);
 }
 END_TEST
@@ -204,5 +302,6 @@ END_TEST
 
 SUITE_MAIN("main class and files", one_compilation_serves_every_main_class_and_all_files,
 	   jobs_that_wait_for_a_failed_or_cancelled_twin_get_their_errors,
-	   without_a_sandbox_files_get_a_directory_that_goes_with_the_job,
+	   without_a_sandbox_a_job_has_a_directory_that_goes_with_it,
+	   a_program_has_a_real_class_path_and_all_of_its_limits,
 	   names_that_leave_the_directory_are_refused)

@@ -12,8 +12,8 @@ import java.lang.reflect.Modifier;
  * leave frames in each stack trace of the program.
  */
 final class CallerClass {
-	/** The simple names of these classes begin with it. */
-	static final String PREFIX = "jsl$";
+	/** The simple name of these classes. */
+	static final String NAME = "jsl$Main";
 
 	private static final int VERSION = 55; /* Java 11 */
 	private static final int UTF8 = 1;
@@ -24,7 +24,6 @@ final class CallerClass {
 	private static final int ACONST_NULL = 0x01;
 	private static final int ALOAD_0 = 0x2a;
 	private static final int DUP = 0x59;
-	private static final int ARETURN = 0xb0;
 	private static final int RETURN = 0xb1;
 	private static final int INVOKEVIRTUAL = 0xb6;
 	private static final int INVOKESPECIAL = 0xb7;
@@ -47,20 +46,6 @@ final class CallerClass {
 	private int nMethods;
 
 	private CallerClass() {
-	}
-
-	/**
-	 * A class in the package of @type. Its static method get() returns a Lookup with all
-	 * rights there.
-	 */
-	static byte[] lookup(Class<?> type) throws IOException {
-		CallerClass c = new CallerClass();
-		String result = "()Ljava/lang/invoke/MethodHandles$Lookup;";
-
-		c.call(INVOKESTATIC, METHOD, "java/lang/invoke/MethodHandles", "lookup", result);
-		c.code.writeByte(ARETURN);
-		c.end(Modifier.PUBLIC | Modifier.STATIC, "get", result, 0);
-		return c.file(sibling(type, "Lookup"), "java/lang/Object");
 	}
 
 	/**
@@ -95,7 +80,7 @@ final class CallerClass {
 		c.call(INVOKEVIRTUAL, METHOD, THREAD, "threw", "(Ljava/lang/Throwable;)V");
 		c.code.writeByte(RETURN);
 		c.end(Modifier.PUBLIC, "run", "()V", 1, handler);
-		return c.file(sibling(entry.type, "Main"), THREAD);
+		return c.file(sibling(entry.type), THREAD);
 	}
 
 	private void create(Entry entry) throws IOException {
@@ -146,10 +131,10 @@ final class CallerClass {
 		return type.getName().replace('.', '/');
 	}
 
-	private static String sibling(Class<?> type, String name) {
+	private static String sibling(Class<?> type) {
 		String path = path(type);
 
-		return path.substring(0, path.lastIndexOf('/') + 1) + PREFIX + name;
+		return path.substring(0, path.lastIndexOf('/') + 1) + NAME;
 	}
 
 	private int utf8(String text) throws IOException {

@@ -2,16 +2,15 @@
 package jsl.agent;
 
 import java.io.File;
-import java.net.MalformedURLException;
-import java.net.URL;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The jars that all programs can use. The runner names them in a system property. */
+/** The class paths that the runner gives to its JVMs; see lib/runner/command.c. */
 final class ClassPath {
 	private ClassPath() {
 	}
 
+	/** In a compiler: the jars that all programs can use. */
 	static List<File> jars() {
 		List<File> jars = new ArrayList<>();
 
@@ -21,15 +20,17 @@ final class ClassPath {
 		return jars;
 	}
 
-	static URL[] urls() {
-		List<URL> urls = new ArrayList<>();
+	/**
+	 * In a run JVM: take the agent's jar, which is the second entry, out of java.class.path.
+	 * The class loader has read the property already. Libraries that scan the class path then
+	 * find only what belongs to the program.
+	 */
+	static void hideAgent() {
+		String path = System.getProperty("java.class.path");
+		int start = path.indexOf(File.pathSeparatorChar);
+		int end = path.indexOf(File.pathSeparatorChar, start + 1);
 
-		try {
-			for (File jar : jars())
-				urls.add(jar.toURI().toURL());
-		} catch (MalformedURLException e) {
-			throw new IllegalStateException(e);
-		}
-		return urls.toArray(new URL[0]);
+		if (end > 0)
+			System.setProperty("java.class.path", path.substring(0, start) + path.substring(end));
 	}
 }

@@ -43,6 +43,7 @@ final class Compiler {
 	private final OutputStream out;
 	private final Tasks tasks = new Tasks();
 	private final MemoryFiles files;
+	private final Processors processors;
 
 	/** One request. */
 	private static final class Job {
@@ -64,6 +65,7 @@ final class Compiler {
 		this.out = out;
 		files = new MemoryFiles(tasks.javac().getStandardFileManager(null, Locale.ROOT,
 			StandardCharsets.UTF_8));
+		processors = new Processors(ClassPath.jars(), files);
 	}
 
 	/** @param first the source that loads javac before the compiler is ready */
@@ -162,9 +164,10 @@ final class Compiler {
 	}
 
 	private int parseAndGenerate(Job job, JavacTask task) throws IOException {
+		Iterable<? extends CompilationUnitTree> units = task.parse();
 		int parsed = 0;
 
-		for (CompilationUnitTree unit : task.parse())
+		for (CompilationUnitTree unit : units)
 			takeTypes(job, unit, job.sources.get(parsed++));
 		SourceFile.tellApart(job.sources);
 		refuseMalformed(job);
@@ -172,6 +175,7 @@ final class Compiler {
 			return Frame.COMPILE_NO_TYPE;
 		if (job.diagnostics.errors() > 0)
 			return Frame.COMPILE_FAILED;
+		processors.warn(task, units);
 		task.analyze();
 		if (job.diagnostics.errors() > 0)
 			return Frame.COMPILE_FAILED;

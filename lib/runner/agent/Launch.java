@@ -28,10 +28,9 @@ final class Launch {
 	}
 
 	/** Call the entry point, and wait until it has returned or thrown. */
-	void run(JobLoader loader) throws IOException {
-		Thread main = thread(loader);
+	void run() throws IOException {
+		Thread main = thread();
 
-		main.setContextClassLoader(loader);
 		main.start();
 		while (main.isAlive()) {
 			try {
@@ -42,14 +41,13 @@ final class Launch {
 		}
 	}
 
-	private Thread thread(JobLoader loader) throws IOException {
+	private Thread thread() throws IOException {
 		MethodHandles.Lookup lookup;
 
 		if (!isInReach())
 			return new Reflecting(this);
 		try {
-			lookup = (MethodHandles.Lookup)loader.define(CallerClass.lookup(entry.type))
-				.getMethod("get").invoke(null);
+			lookup = MethodHandles.privateLookupIn(entry.type, MethodHandles.lookup());
 			return (Thread)Hidden.define(lookup, CallerClass.thread(entry)).newInstance(this);
 		} catch (ReflectiveOperationException | LinkageError | SecurityException e) {
 			return new Reflecting(this); /* an older Java, or a class in a signed jar */

@@ -9,11 +9,7 @@ public abstract class MainThread extends Thread {
 	private final Launch launch;
 	private final long number = Thread.currentThread().getId();
 
-	/**
-	 * Called in Java's own main thread, which then only waits.
-	 *
-	 * @param launch the Launch. The program's class loader does not know this class.
-	 */
+	/** Called in Java's own main thread, which then only waits. @launch is the Launch. */
 	protected MainThread(Object launch) {
 		super(((Launch)launch).group, "main");
 		this.launch = (Launch)launch;

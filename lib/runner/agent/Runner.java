@@ -7,15 +7,16 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.lang.invoke.MethodHandles;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Runs one program; then this JVM ends. The program can do what it likes to the JVM: exit
- * code, signals, times and output are measured outside, so it changes only its own
- * result. This class has no lambda, because the first one costs a tenth of a JVM's
- * start.
+ * Runs one program; then this JVM ends. Its classes are on the class path when the job comes.
+ * The program can do what it likes to the JVM: exit code, signals, times and output are
+ * measured outside, so it changes only its own result. This class has no lambda, because the
+ * first one costs a tenth of a JVM's start.
  */
 final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 	/** The first Java that starts the main methods of MainMethods. */
@@ -26,7 +27,7 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 
 	private final OutputStream out;
 	private final boolean relaxed;
-	private final JobLoader loader;
+	private final ClassLoader loader = ClassLoader.getSystemClassLoader();
 	private final List<String> publicTypes = new ArrayList<>();
 	private final List<String> types = new ArrayList<>();
 	private final List<String> args = new ArrayList<>();
@@ -35,16 +36,16 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 	private int returnMax;
 	private boolean isMain; /* the program has a main() */
 
-	private Runner(OutputStream out, JobLoader loader, boolean preview) {
+	private Runner(OutputStream out, boolean preview) {
 		this.out = out;
 		relaxed = Runtime.version().feature() >= (preview ? PREVIEW_FEATURE : RELAXED_FEATURE);
-		this.loader = loader;
 	}
 
 	static void serve(InputStream in, OutputStream out, boolean preview) throws Throwable {
-		Runner runner = new Runner(out, SystemLoader.install(), preview);
+		Runner runner = new Runner(out, preview);
 		int type;
 
+		ClassPath.hideAgent();
 		preload();
 		Hidden.prepare();
 		ready(out);
@@ -64,26 +65,15 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 		new Frame(Frame.READY).put(Frame.NAME, System.getProperty("java.version")).send(out);
 	}
 
-	/** Load the classes that most jobs need, while no job waits. */
-	private static void rehearse() throws IOException {
-		Runner runner = new Runner(OutputStream.nullOutputStream(), new JobLoader(), false);
-		byte[] name = "jsl.agent.Rehearsal".getBytes(StandardCharsets.UTF_8);
-		byte[] code;
-		byte[] field;
+	/**
+	 * Load the classes that most jobs need, while no job waits. The class is defined from its
+	 * bytes, as that of a program is: one from the archive would bring its lambdas along.
+	 */
+	private static void rehearse() throws IOException, IllegalAccessException {
+		Runner runner = new Runner(OutputStream.nullOutputStream(), false);
 
 		try (InputStream in = Runner.class.getResourceAsStream("Rehearsal.class")) {
-			code = in.readAllBytes();
-		}
-		field = new byte[2 + name.length + code.length];
-		field[1] = (byte)name.length;
-		System.arraycopy(name, 0, field, 2, name.length);
-		System.arraycopy(code, 0, field, 2 + name.length, code.length);
-		runner.field(Frame.CLASS, field);
-		runner.field(Frame.RETURN_MAX, new byte[4]);
-		try {
-			runner.launch(Entry.main(runner.load(new String(name, StandardCharsets.UTF_8))));
-		} catch (ReflectiveOperationException e) {
-			throw new IOException(e);
+			runner.launch(Entry.main(MethodHandles.lookup().defineClass(in.readAllBytes())));
 		}
 	}
 
@@ -102,9 +92,6 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 	@Override
 	public void field(int tag, byte[] value) {
 		switch (tag) {
-		case Frame.CLASS:
-			loader.add(value);
-			break;
 		case Frame.TYPE:
 			String name = new String(value, 1, value.length - 1, StandardCharsets.UTF_8);
 
@@ -144,6 +131,8 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 
 	/** True if the sources or the jars have this class. The JDK and the agent do not count. */
 	private boolean has(String name) {
+		if (name.startsWith("jsl.agent."))
+			return publicTypes.contains(name);
 		try {
 			return load(name).getClassLoader() == loader;
 		} catch (ClassNotFoundException e) {
@@ -239,9 +228,13 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 
 	private Launch launch(Entry entry) throws IOException {
 		Launch launch = new Launch(this, entry, args.toArray(new String[0]));
+		StringBuilder command = new StringBuilder(entry.type.getName());
 
+		for (String arg : args)
+			command.append(' ').append(arg);
+		System.setProperty("sun.java.command", command.toString());
 		report(Frame.ENTERED, Frame.ENTRY, entry.kind);
-		launch.run(loader);
+		launch.run();
 		return launch;
 	}
 

@@ -59,7 +59,7 @@ final class Traces {
 			className.startsWith("jdk.internal.reflect.") ||
 			className.startsWith("java.lang.reflect.") ||
 			/* hidden, but the JVM shows them in the errors that it keeps ready */
-			className.contains(CallerClass.PREFIX);
+			className.contains(CallerClass.NAME);
 	}
 
 	/** At most @max characters of @text. */

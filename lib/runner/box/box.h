@@ -16,7 +16,7 @@
 
 struct box_opts {
 	bool sandbox;	     /* false: isolation "none" */
-	bool own_dir;	     /* without a sandbox: work in a new directory below /tmp */
+	bool own_dir;	     /* without a sandbox: new directories below /tmp */
 	uint64_t disk_bytes; /* of /tmp */
 	uint64_t inodes;
 	uint64_t processes; /* includes the threads of the JVM itself */
@@ -32,8 +32,14 @@ void box_send(const struct jsl_box_message *m);
 /** Report that @layer failed, and exit. */
 void box_die(const char *layer, int err) __attribute__((noreturn));
 
-/** Set up what java inherits: /tmp, limits, and no privileges. */
-void box_set_up(const struct box_opts *o);
+/**
+ * Set up what java inherits: its directories, limits, and no privileges. Returns a
+ * descriptor that can write to the directory of the classes, or -1 in the mode "none".
+ */
+int box_set_up(const struct box_opts *o);
+
+/** Write a file into @dir for each CLASS field in the file @from. Returns 0 or -errno. */
+int box_write_classes(int from, int dir);
 
 /**
  * Start java. In a sandbox it runs behind the filter, and *@ret_listener receives its

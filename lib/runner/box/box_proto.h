@@ -17,19 +17,28 @@ enum {
 	JSL_BOX_FD_STDIN = 5,
 	JSL_BOX_FD_STDOUT = 6,
 	JSL_BOX_FD_STDERR = 7,
-	JSL_BOX_FD_JAR = 8, /* read by bwrap */
-	JSL_BOX_FD_SELF = 9 /* read by bwrap */
+	JSL_BOX_FD_JAR = 8,  /* read by bwrap */
+	JSL_BOX_FD_SELF = 9, /* read by bwrap */
+	/* a file in memory; for a job the runner puts its CLASS fields there (vm_frame.h)
+	 */
+	JSL_BOX_FD_CLASSES = 10
 };
+
+/* The directory of a job's classes: in a sandbox, and in the mode "directory". */
+#define JSL_BOX_CLASSES	       "/jsl/classes"
+#define JSL_BOX_CLASSES_BESIDE "../classes"
 
 enum jsl_box_type {
 	/* to jsl-box */
-	JSL_BOX_GO = 1, /* a job begins: count its CPU time from here */
-	JSL_BOX_REST,	/* the job has ended; the JVM waits for the next one */
-	JSL_BOX_KILL,	/* end the JVM, then report as usual */
+	JSL_BOX_GO = 1,	       /* a job begins: count its CPU time from here */
+	JSL_BOX_REST,	       /* the job has ended; the JVM waits for the next one */
+	JSL_BOX_KILL,	       /* end the JVM, then report as usual */
+	JSL_BOX_WRITE_CLASSES, /* from JSL_BOX_FD_CLASSES; the answer is WRITTEN */
 	/* from jsl-box */
 	JSL_BOX_STARTED, /* every layer is set up; java starts now */
 	JSL_BOX_FAILED,	 /* a layer cannot be set up; java was not started */
 	JSL_BOX_DENIED,	 /* a denied system call, once for each name and job */
+	JSL_BOX_WRITTEN, /* the classes are in their directory, or err is set */
 	JSL_BOX_EXITED	 /* the last message */
 };
 
@@ -50,7 +59,7 @@ struct jsl_box_usage {
 
 struct jsl_box_message {
 	uint32_t type;
-	int32_t err;		   /* FAILED: errno */
+	int32_t err;		   /* FAILED, WRITTEN: errno */
 	int32_t wait_status;	   /* EXITED: of java, as from waitpid() */
 	uint32_t cpu_ms;	   /* GO: limit of CPU time; 0: none */
 	struct jsl_box_usage used; /* EXITED */

@@ -2,15 +2,16 @@
 /*
  * jsl-box: the first process (pid 1) of a sandbox. bubblewrap has built the namespaces
  * and the read-only tree. jsl-box mounts /tmp, drops all privileges, sets the limits and
- * starts java. At the end it reports how java ended and what the box used. If a layer
- * cannot be set up, jsl-box names it and starts nothing.
+ * starts java. When a job comes, it writes the classes. At the end it reports how java
+ * ended and what the box used. If a layer cannot be set up, jsl-box names it and starts
+ * nothing.
  *
  * No process in the box can touch jsl-box: it is non-dumpable, and signals from inside
  * its pid namespace do not reach it.
  *
  *	jsl-box MODE DISK-BYTES INODES PROCESSES DATA-BYTES RSS-BYTES -- JAVA ARG...
  *
- * MODE is "sandbox", "none", or "directory": no sandbox, but a new working directory.
+ * MODE is "sandbox", "none", or "directory": no sandbox, but new directories for a job.
  */
 
 #include "config.h"
@@ -39,6 +40,7 @@ struct box {
 	pid_t java;
 	int signals;  /* signalfd: a child ended; without a sandbox also: the runner */
 	int listener; /* receives denied calls; -1: none */
+	int classes;  /* writes to the directory of the classes; -1: none */
 	bool in_job;
 	uint64_t cpu_base_us;
 	uint64_t cpu_limit_us; /* 0: none */
@@ -168,6 +170,15 @@ static void take_over(struct box *b, uint32_t cpu_ms)
 		(void)prlimit(b->java, RLIMIT_CPU, &cpu, NULL);
 }
 
+static void write_classes(struct box *b)
+{
+	struct jsl_box_message m = {.type = JSL_BOX_WRITTEN};
+
+	m.err = -box_write_classes(JSL_BOX_FD_CLASSES, b->classes);
+	close(JSL_BOX_FD_CLASSES);
+	box_send(&m);
+}
+
 static void read_control(struct box *b)
 {
 	struct jsl_box_message m;
@@ -177,6 +188,8 @@ static void read_control(struct box *b)
 		return;
 	if (n != sizeof(m) || m.type == JSL_BOX_KILL)
 		kill_java(b); /* the runner has gone, or asks for the end */
+	else if (m.type == JSL_BOX_WRITE_CLASSES)
+		write_classes(b);
 	else if (m.type == JSL_BOX_GO)
 		take_over(b, m.cpu_ms);
 	else if (m.type == JSL_BOX_REST)
@@ -339,7 +352,7 @@ int main(int argc, char **argv)
 	b.opts.cores = sysconf(_SC_NPROCESSORS_ONLN);
 	if (b.opts.cores < 1)
 		b.opts.cores = 1;
-	box_set_up(&b.opts);
+	b.classes = box_set_up(&b.opts);
 	start_java(&b);
 	supervise(&b);
 	do {

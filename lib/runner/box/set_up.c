@@ -52,6 +52,34 @@ static void mount_tmp(const struct box_opts *o)
 		box_die("tmpfs", errno);
 }
 
+static int open_classes(const char *path)
+{
+	int fd = open(path, O_PATH | O_DIRECTORY | O_CLOEXEC);
+
+	if (fd < 0)
+		box_die("class directory", errno);
+	return fd;
+}
+
+/**
+ * A read-only mount covers the directory of the classes, so only the returned descriptor
+ * can write there. Each class takes at least a page, hence the size.
+ */
+static int mount_classes(void)
+{
+	const unsigned long flags = MS_NOSUID | MS_NODEV | MS_NOEXEC;
+	const char *dir = JSL_BOX_CLASSES;
+	int fd;
+
+	if (mount("tmpfs", dir, "tmpfs", flags, "size=128m,nr_inodes=32k,mode=0755") < 0)
+		box_die("tmpfs", errno);
+	fd = open_classes(dir);
+	if (mount(dir, dir, NULL, MS_BIND, NULL) < 0 ||
+	    mount(NULL, dir, NULL, MS_REMOUNT | MS_BIND | MS_RDONLY | flags, NULL) < 0)
+		box_die("tmpfs", errno);
+	return fd;
+}
+
 /** bubblewrap leaves the loopback interface up. Take it down. */
 static void take_network_down(void)
 {
@@ -84,16 +112,21 @@ static void drop_capabilities(bool sandbox)
 		box_die("capabilities", errno);
 }
 
-static void set_limit(int resource, uint64_t value)
+/** Without privileges a limit can only be lowered. Returns false with errno. */
+static bool lower_limit(int resource, uint64_t value)
 {
 	struct rlimit old, new = {.rlim_cur = value, .rlim_max = value};
 
-	/* Without privileges a limit can only be lowered. */
 	if (getrlimit((__rlimit_resource_t)resource, &old) < 0)
-		box_die("limits", errno);
+		return false;
 	if (old.rlim_max < new.rlim_max)
 		new.rlim_cur = new.rlim_max = old.rlim_max;
-	if (setrlimit((__rlimit_resource_t)resource, &new) < 0)
+	return setrlimit((__rlimit_resource_t)resource, &new) == 0;
+}
+
+static void set_limit(int resource, uint64_t value)
+{
+	if (!lower_limit(resource, value))
 		box_die("limits", errno);
 }
 
@@ -106,24 +139,11 @@ static void set_limits(const struct box_opts *o)
 	set_limit(RLIMIT_MSGQUEUE, 0);
 	set_limit(RLIMIT_SIGPENDING, 256);
 	set_limit(RLIMIT_DATA, o->data_bytes);
-	if (!o->sandbox)
-		return; /* these would limit all processes of the host's user */
-	set_limit(RLIMIT_FSIZE, o->disk_bytes);
-	set_limit(RLIMIT_NPROC, o->processes);
+	if (o->sandbox) /* otherwise it would limit all processes of the host's user */
+		set_limit(RLIMIT_NPROC, o->processes);
 }
 
 static const char *own_dir; /* NULL: none was made */
-
-static void enter_dir(const struct box_opts *o)
-{
-	static char name[] = "/tmp/jsl-job-XXXXXX";
-	const char *dir = "/tmp";
-
-	if (o->own_dir)
-		dir = own_dir = mkdtemp(name);
-	if (dir == NULL || chdir(dir) < 0)
-		box_die("working directory", errno);
-}
 
 static int remove_entry(const char *path, const struct stat *st, int type, struct FTW *at)
 {
@@ -142,13 +162,32 @@ void box_remove_dir(void)
 			   FTW_DEPTH | FTW_PHYS | FTW_MOUNT);
 }
 
-void box_set_up(const struct box_opts *o)
+/** Enter a new working directory. Returns the directory of the classes beside it. */
+static int enter_own_dir(void)
 {
+	static char name[] = "/tmp/jsl-job-XXXXXX";
+
+	own_dir = mkdtemp(name);
+	if (own_dir == NULL || chdir(own_dir) < 0 || mkdir("work", 0755) < 0 ||
+	    chdir("work") < 0 || mkdir(JSL_BOX_CLASSES_BESIDE, 0755) < 0) {
+		int err = errno;
+
+		box_remove_dir();
+		box_die("working directory", err);
+	}
+	return open_classes(JSL_BOX_CLASSES_BESIDE);
+}
+
+int box_set_up(const struct box_opts *o)
+{
+	int classes = -1;
+
 	/* Without a sandbox jsl-box lives on, to end what java started. */
 	if (prctl(PR_SET_PDEATHSIG, o->sandbox ? SIGKILL : SIGTERM, 0, 0, 0) < 0)
 		box_die("die with parent", errno);
 	if (o->sandbox) {
 		mount_tmp(o);
+		classes = mount_classes();
 		take_network_down();
 	} else if (prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) < 0) {
 		box_die("child subreaper", errno);
@@ -158,8 +197,12 @@ void box_set_up(const struct box_opts *o)
 	drop_capabilities(o->sandbox);
 	set_limits(o);
 	umask(0022);
-	enter_dir(o);
+	if (o->own_dir)
+		classes = enter_own_dir();
+	else if (chdir("/tmp") < 0)
+		box_die("working directory", errno);
 	prctl(PR_SET_DUMPABLE, 0);
+	return classes;
 }
 
 /**
@@ -210,9 +253,13 @@ static void __attribute__((noreturn)) exec_java(const struct box_opts *o,
 {
 	static const char *const env[] = {"LC_ALL=C.UTF-8", "TZ=UTC", "HOME=/tmp", NULL};
 	sigset_t none;
-	int err = o->sandbox ? box_filter_load(&h->listener)
-			     : prctl(PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0);
+	int err;
 
+	/* The parent lacks this limit, because a class may be larger. */
+	if (o->sandbox && !lower_limit(RLIMIT_FSIZE, o->disk_bytes))
+		give_up(h, "limits", errno);
+	err = o->sandbox ? box_filter_load(&h->listener)
+			 : prctl(PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0);
 	if (err != 0)
 		give_up(h, "system-call filter", -err);
 	/* From here on only calls of the table: nothing would answer a denied one. */
