@@ -35,7 +35,7 @@ _jsl_argument() {
 _jsl_client_options() {
 	local limits='--wall-ms --cpu-ms --memory-mb --stack-mb --output-kb --processes
 		--compile-wall-ms'
-	local run="$limits --json --retry --jdk --main --file"
+	local run="$limits --json --retry --jdk --main --assertions --file"
 	local program="$run --compare --tolerance --stop --binary"
 	local job="$program --label --function --priority --delay --keep --idempotency-key
 		--queue-wait-ms"

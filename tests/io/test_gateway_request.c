@@ -424,6 +424,24 @@ START_TEST(a_jdk_that_some_workers_lack_is_refused)
 }
 END_TEST
 
+START_TEST(a_header_turns_assertions_on)
+{
+	static const char *const headers[] = {JAVA "JSL-Assertions: false\r\n",
+					      JAVA "JSL-Assertions: true\r\n"};
+
+	for (size_t on = 0; on < JSL_COUNT(headers); on++) {
+		struct jsl_spec *spec;
+		struct fixture f;
+
+		fixture_init(&f);
+		spec = post_spec(&f, headers[on], "x");
+		ck_assert_uint_eq(spec->assertions, on);
+		jsl_spec_free(spec);
+		fixture_deinit(&f);
+	}
+}
+END_TEST
+
 START_TEST(a_larger_stack_can_be_asked_for)
 {
 	static const struct {
@@ -465,8 +483,9 @@ END_TEST
 
 SUITE_MAIN("gateway requests", a_jdk_is_chosen_by_its_name,
 	   a_jdk_that_some_workers_lack_is_refused, without_workers_any_jdk_is_accepted,
-	   a_larger_stack_can_be_asked_for, each_limit_can_be_lowered_and_none_raised,
-	   a_limit_is_a_positive_whole_number, a_form_has_files_arguments_and_input,
-	   a_form_of_one_source_is_that_source, refuses_a_wrong_form,
-	   a_form_has_a_charset_for_each_part, an_encoding_does_not_change_a_program,
-	   refuses_an_encoding_that_it_cannot_read, bytes_that_are_no_utf8_are_explained)
+	   a_header_turns_assertions_on, a_larger_stack_can_be_asked_for,
+	   each_limit_can_be_lowered_and_none_raised, a_limit_is_a_positive_whole_number,
+	   a_form_has_files_arguments_and_input, a_form_of_one_source_is_that_source,
+	   refuses_a_wrong_form, a_form_has_a_charset_for_each_part,
+	   an_encoding_does_not_change_a_program, refuses_an_encoding_that_it_cannot_read,
+	   bytes_that_are_no_utf8_are_explained)

@@ -137,7 +137,8 @@ static void make_processor_jars(void)
 	      " echo 'package in; public class C { }' >in/C.java &&"
 	      " echo 'up.x.P # far.x.P' "
 	      ">META-INF/services/javax.annotation.processing.Processor &&"
-	      " %s/bin/javac */*.java && %s/bin/jar cf tool.jar in/*.class META-INF &&"
+	      " %s/bin/javac -proc:none */*.java && %s/bin/jar cf tool.jar in/*.class "
+	      "META-INF &&"
 	      " %s/bin/jar cf api.jar up/A.class far/A.class",
 	      dir, jdk.home, jdk.home, jdk.home);
 	jsl_runner__jdk_deinit(&jdk);

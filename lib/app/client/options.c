@@ -67,6 +67,8 @@ static const struct row {
 	{CLIENT_JDK, "jdk", BYTES, "NAME",
 	 .help = "use the JDK that the cluster calls NAME"},
 	{CLIENT_PROGRAM, "main", TEXT, "CLASS", "the class to start", .field = "main"},
+	{CLIENT_PROGRAM, "assertions", FLAG,
+	 .help = "check assert statements, as java -ea", .field = "assertions"},
 	{CLIENT_PROGRAM, "file", FILES, "FILE",
 	 .help = "put a file or folder into the working directory"},
 	{CLIENT_CACHE, "cache", FLAG, .help = "accept the result of an earlier, identical run"},

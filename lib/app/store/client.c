@@ -20,6 +20,7 @@ struct jsl_store_rpc {
 	struct jsl_map_node by_number;
 	struct jsl_list list;
 	Store__RpcRequest *request; /* owned */
+	bool too_new;		    /* for the leader; the next timer refuses it */
 	size_t bytes;
 	uint64_t due_us; /* when its reply is due */
 	uint64_t sent_us, timeout_us;
@@ -165,6 +166,8 @@ static void send(struct jsl_store_client *c, Store__RpcRequest *request)
 static uint64_t give_up_us(const struct jsl_store_client *c,
 			   const struct jsl_store_rpc *rpc)
 {
+	if (rpc->too_new)
+		return rpc->sent_us;
 	if (!rpc->request->wait)
 		return rpc->due_us + rpc->timeout_us;
 	if (c->has_leader)
@@ -177,6 +180,26 @@ static void arm(struct jsl_store_client *c, const struct jsl_store_rpc *rpc)
 	c->timer_us = jsl_min(c->timer_us, give_up_us(c, rpc));
 	if (rpc->request->wait)
 		c->timer_us = jsl_min(c->timer_us, rpc->due_us);
+}
+
+/* S17: a leader of 0.2 would ignore the assertions of a request. */
+static bool is_too_new(const struct jsl_store_client *c, const Store__RpcRequest *rpc)
+{
+	jsl_autorelease Store__Request *request = NULL;
+
+	if (!c->has_leader || !c->old_leader || !rpc->has_request)
+		return false;
+	request = jsl_store_unpack(&store__request__descriptor, rpc->request);
+	return request == NULL || request->assertions;
+}
+
+/* Sends @rpc to the present leader for the first time. */
+static void offer(struct jsl_store_client *c, struct jsl_store_rpc *rpc)
+{
+	rpc->too_new = is_too_new(c, rpc->request);
+	arm(c, rpc);
+	if (!rpc->too_new)
+		send(c, rpc->request);
 }
 
 static void drop(struct jsl_store_client *c, struct jsl_store_rpc *rpc)
@@ -221,8 +244,7 @@ struct jsl_store_rpc *jsl_store_client_send(struct jsl_store_client *c, uint64_t
 	rpc->arg = arg;
 	c->bytes += rpc->bytes;
 	jsl_list_push_back(&c->rpcs, &rpc->list);
-	arm(c, rpc);
-	send(c, rpc->request);
+	offer(c, rpc);
 	return rpc;
 }
 
@@ -300,6 +322,13 @@ static bool take_piece(struct jsl_store_client *c, uint64_t now_us,
 	return find(c, number) != NULL && rpc->pieces.offset == rpc->pieces.size;
 }
 
+static void refuse_as_too_old(Store__RpcReply *reply)
+{
+	reply->code = STORE__CODE__TOO_OLD;
+	reply->detail = (char *)"the leader runs 0.2, which does not know this request; "
+				"upgrade all voters";
+}
+
 static void take_reply(struct jsl_store_client *c, uint64_t now_us,
 		       const Store__RpcReply *given)
 {
@@ -313,11 +342,8 @@ static void take_reply(struct jsl_store_client *c, uint64_t now_us,
 		return;
 	/* A leader of 0.2 calls each newer kind a bad request. */
 	if (c->old_leader && rpc->request->kind > JSL_STORE_RPC(FORGET) &&
-	    reply.code == STORE__CODE__BAD_REQUEST) {
-		reply.code = STORE__CODE__TOO_OLD;
-		reply.detail = (char *)"the leader runs 0.2, which does not know this "
-				       "request; upgrade all voters";
-	}
+	    reply.code == STORE__CODE__BAD_REQUEST)
+		refuse_as_too_old(&reply);
 	was = *rpc;
 	if (rpc->request->kind == JSL_STORE_RPC(CALL))
 		jsl_store_client_forget(c, rpc); /* its worker may drop the result now */
@@ -341,7 +367,7 @@ static void take_welcome(struct jsl_store_client *c, uint64_t now_us,
 		struct jsl_store_rpc *rpc = rpc_of(it);
 
 		rpc->pieces.offset = rpc->pieces.size = 0;
-		send(c, rpc->request);
+		offer(c, rpc);
 	}
 }
 
@@ -419,7 +445,10 @@ static void give_up(struct jsl_store_client *c, struct jsl_store_rpc *rpc)
 		 rpc->timeout_us / 1000000);
 	reply.code = STORE__CODE__NO_LEADER;
 	reply.detail = detail;
-	JSL_STORE_SET(&reply, retry_after_s, 1);
+	if (rpc->too_new)
+		refuse_as_too_old(&reply);
+	else
+		JSL_STORE_SET(&reply, retry_after_s, 1);
 	jsl_store_client_forget(c, rpc);
 	was.fn(was.arg, &reply);
 }

@@ -10,7 +10,8 @@
 
 #define POINTERS(X) X(sources) X(main) X(args) X(files) X(cases) X(jdk) X(label)
 #define VALUES(X) \
-	X(input) X(compare) X(tolerance) X(stop) X(priority) X(delay_ms) X(keep_ms)
+	X(input)  \
+	X(assertions) X(compare) X(tolerance) X(stop) X(priority) X(delay_ms) X(keep_ms)
 
 #define TAKE_POINTER(field)   \
 	if (r->field == NULL) \
@@ -103,6 +104,7 @@ int jsl_plan_payload(const struct jsl_plan *p, const Store__Case *c,
 		.jdk = r->jdk,
 		.stack_mb = limits->stack_mb,
 		.main = r->main,
+		.assertions = r->assertions,
 		.files = files,
 		.compile_only = mode == JSL_PLAN_COMPILE_ONLY,
 		.cut_error_output = mode == JSL_PLAN_CUT_ERRORS,

@@ -47,6 +47,16 @@ static const struct jsl_state_version *find_function(struct jsl_store *s,
 	return v;
 }
 
+/* S17: refuses @w if a voter may not know the newest format. */
+static bool has_format(struct jsl_store *s, struct jsl_store_waiter *w)
+{
+	if (!jsl_store__raise_format(s) && JSL_RULE(S17_KEYS))
+		jsl_store__refuse(s, w, STORE__CODE__TOO_OLD,
+				  "this needs the store's format of 0.3; upgrade and "
+				  "start all voters");
+	return !w->replied;
+}
+
 bool jsl_store__plan(struct jsl_store *s, struct jsl_store_waiter *w,
 		     const Store__Request *own, struct jsl_plan *ret_plan,
 		     const struct jsl_state_version **ret_function)
@@ -64,7 +74,9 @@ bool jsl_store__plan(struct jsl_store *s, struct jsl_store_waiter *w,
 		return false;
 	}
 	*ret_function = v;
-	return true;
+	/* A later leader of 0.2 would run a stored request without its assertions. */
+	return !own->assertions || w->rpc->kind == JSL_STORE_RPC(CALL) ||
+	       has_format(s, w);
 }
 
 /* A request that stores nothing needs no room, so it gets its reply at once. */
@@ -315,16 +327,6 @@ uint64_t jsl_store__new_keys_due(const struct jsl_store *s)
 		return UINT64_MAX;
 	at = jsl_container_of(first, struct jsl_store_waiter, place)->new_key_until_at;
 	return stale_until_at != 0 ? jsl_min(at, stale_until_at) : at;
-}
-
-/* S17: refuses @w if a voter may not know the newest format. */
-static bool has_format(struct jsl_store *s, struct jsl_store_waiter *w)
-{
-	if (!jsl_store__raise_format(s) && JSL_RULE(S17_KEYS))
-		jsl_store__refuse(s, w, STORE__CODE__TOO_OLD,
-				  "this needs the store's format of 0.3; upgrade and "
-				  "start all voters");
-	return !w->replied;
 }
 
 /* A change of a key costs nothing, so an administrator can stop a key that fills the

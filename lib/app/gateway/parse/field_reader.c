@@ -212,6 +212,12 @@ static bool set_number(struct jsl_reader *r, const struct jsl_field *f,
 	return true;
 }
 
+static bool set_bool(struct jsl_reader *r, protobuf_c_boolean *at, const char *text)
+{
+	*at = strcmp(text, "true") == 0;
+	return *at || strcmp(text, "false") == 0 || must_be(r, "true or false");
+}
+
 static bool set_compare(struct jsl_reader *r, Store__Compare *at, const char *text)
 {
 	for (int i = 0; i <= STORE__COMPARE__WORDS; i++) {
@@ -236,6 +242,8 @@ static bool set_text(struct jsl_reader *r, const struct jsl_field *f, ProtobufCM
 	if (f->kind == JSL_FIELD_NUMBER)
 		return jsl_fields_number(text, &n) ? set_number(r, f, m, n)
 						   : out_of_range(r, f);
+	if (f->kind == JSL_FIELD_BOOL)
+		return set_bool(r, place(f, m), text);
 	if (f->kind == JSL_FIELD_COMPARE)
 		return set_compare(r, place(f, m), text);
 	*(char **)place(f, m) = text;
