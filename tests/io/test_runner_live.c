@@ -4,6 +4,7 @@
 #include "config.h"
 
 #include <event2/buffer.h>
+#include <poll.h>
 #include <signal.h>
 
 #include "processes.h"
@@ -98,6 +99,27 @@ static void second_run_differs(struct fixture *f)
 	ck_assert_str_eq(f->output, seen);
 }
 
+/** The loop stands still until both pipes have bytes; those of stderr are the older ones.
+ */
+static void stdout_comes_first_if_both_are_ready(struct fixture *f)
+{
+	static const char both[] =
+		MAIN("System.err.print('e'); System.out.print(\"out\");"
+		     "Thread.sleep(600000);");
+	struct jsl_runner_job *job = submit(f, both, strlen(both));
+	struct pollfd out = {.events = POLLIN};
+
+	while (job->state != JSL_JOB_RUNNING || job->vm->stdin_fd >= 0)
+		turn(f);
+	out.fd = job->vm->out.fd;
+	ck_assert_int_eq(poll(&out, 1, -1), 1);
+	while (job->output.kept[JSL_STDERR] == 0)
+		turn(f);
+	ck_assert_uint_eq(job->output.n_turns, 1);
+	ck_assert_uint_eq(job->output.turns[0], 3);
+	jsl_runner_cancel(f->runner, job);
+}
+
 static void free_runner(void *arg)
 {
 	struct fixture *f = arg;
@@ -113,6 +135,7 @@ START_TEST(output_arrives_as_it_is_printed_and_is_never_taken_back)
 
 	if (!fixture_init_opts(&f, &opts))
 		return;
+	stdout_comes_first_if_both_are_ready(&f);
 	second_run_repeats_the_output(&f);
 	f.input = "x";
 	second_run_differs(&f);

@@ -42,6 +42,8 @@ INTENDED = [
              r"POST /compileandrun.*JSL-Cpu-Ms: x.*Content-Encoding", ALL, r"^HTTP/1.1 415 "),
     Intended("Piston's stderr has no words about limits", r"POST /api/v2/execute",
              r"Reached: wall time [^\\]*\\n"),
+    Intended("/compileandrun has events", r"POST /compileandrun.*Accept: text/event-stream", ALL,
+             r"^HTTP/1.1 200 [\s\S]*\nevent: end\n"),
     Intended("Accept counts order and q", r"Accept: .*;q=0", ALL, r"^HTTP/1.1 200 "),
     Intended("a size of a chunk has only hexadecimal digits", r"chunked \| '(\+5|0x5)", ALL,
              r"^HTTP/1.1 400 "),
