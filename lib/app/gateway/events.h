@@ -51,7 +51,7 @@ struct jsl_batch {
 void jsl_events_begin(struct jsl_events *e, struct jsl_http_req *req,
 		      void (*taken)(void *arg));
 
-/** What the client has, or is about to get. */
+/** The position of the client, with the bytes that are held back for it. */
 Store__Cursor jsl_events_cursor(const struct jsl_events *e);
 
 struct jsl_batch jsl_batch_begin(struct jsl_events *e);

@@ -10,7 +10,7 @@ import sys
 import time
 import unittest
 from datetime import datetime
-from typing import Any
+from typing import Any, Generator
 
 from api_client import FORM, JSON, Client, form
 
@@ -214,21 +214,21 @@ class Results(unittest.TestCase):
         } } }"""
     SMALL = {"output_kb": 1}
 
-    def body(self, steps, **fields):
+    def body(self, steps: str, **fields: Any) -> dict[str, Any]:
         return {"source": self.SOURCE, "stdin": steps, **fields}
 
-    def cases(self, cases, **fields):
-        cases = [{"stdin": steps, "expected": expected} for steps, expected in cases]
+    def cases(self, pairs: list[tuple[str, str]], **fields: Any) -> Any:
+        cases = [{"stdin": steps, "expected": expected} for steps, expected in pairs]
         return api.expect(200, "POST", "/jobs", self.body("", cases=cases, **fields),
                           Prefer="wait=600")["cases"]
 
-    def run_events(self, steps):
+    def run_events(self, steps: str) -> Generator[tuple[str, Any], None, None]:
         for name, _, data in api.events("POST", "/compileandrun", self.body(steps)):
             if name in ("stdout", "stderr"):
                 data = data["text"].encode() if "text" in data else base64.b64decode(data["base64"])
             yield name, data
 
-    def test_void_run_that_throws_fails_except_at_compileandrun(self):
+    def test_void_run_that_throws_fails_except_at_compileandrun(self) -> None:
         case, = self.cases([("o!", "out")])
         self.assertEqual((case["status"], case["message"]), ("exception", "Uncaught exception"))
         self.assertIn("IllegalStateException: boom", case["stderr"])
@@ -241,7 +241,7 @@ class Results(unittest.TestCase):
         run = api.expect(200, "POST", "/api/v2/execute", {**piston, "stdin": "!"})["run"]
         self.assertEqual((run["code"], run["status"]), (1, "RE"))
         self.assertEqual(run["stderr"].count("boom"), 1)
-        for headers in {}, {"Authorization": new_key("void")}:
+        for headers in dict[str, str](), {"Authorization": new_key("void")}:
             text = api.expect(200, "POST", "/compileandrun", self.body("!"), Content_Type=JSON,
                               Accept="*/*", **headers)
             self.assertRegex(text, rb"^System.err:\n\[java.lang.IllegalStateException: boom")
@@ -250,19 +250,19 @@ class Results(unittest.TestCase):
             self.assertEqual(result["status"], "output_limit")
         api.expect(204, "DELETE", "/keys/void")
 
-    def test_stderr_is_cut_and_only_stdout_has_a_limit(self):
+    def test_stderr_is_cut_and_only_stdout_has_a_limit(self) -> None:
         right, failed, long = self.cases([("Eo", "out"), ("E!", ""), ("O", "")], limits=self.SMALL)
         self.assertEqual((right["status"], right["truncated"]), ("ok", True))
         self.assertRegex(failed["message"], "(?s)^Uncaught exception\nstderr was cut.*boom")
         self.assertEqual(long["status"], "output_limit")
 
-    def test_wrong_answer_names_the_crash_of_a_thread(self):
+    def test_wrong_answer_names_the_crash_of_a_thread(self) -> None:
         wrong, right = self.cases([("t", "out"), ("to", "out")])
         self.assertEqual((wrong["status"], wrong["message"].splitlines()[1:]),
                          ("wrong_answer", ['Exception in thread "solver" java.lang.Error: a b']))
         self.assertEqual((right["status"], right["message"]), ("ok", ""))
 
-    def test_run_sends_exact_bytes_while_it_runs(self):
+    def test_run_sends_exact_bytes_while_it_runs(self) -> None:
         events = self.run_events("ebw")
         self.assertEqual({next(events), next(events)}, {("stderr", b"err "), ("stdout", b"\xff\n")})
         self.assertEqual(api.expect(200, "GET", "/about")["queue"]["running"], 1)
@@ -272,7 +272,7 @@ class Results(unittest.TestCase):
                 return
         self.fail("the program goes on")
 
-    def test_stored_output_keeps_its_order(self):
+    def test_stored_output_keeps_its_order(self) -> None:
         """The pauses only make it likely that the worker sees several turns."""
         first, cached = (list(self.run_events("o.e.o.!")) for _ in range(2))
         self.assertEqual([end[-1][1]["cached"] for end in (first, cached)], [False, True])
@@ -284,7 +284,7 @@ class Results(unittest.TestCase):
             self.assertEqual(*orders)
             self.assertEqual((orders[0][0], orders[0][-1]), ("stdout", "stderr"))
 
-    def test_refusal_is_no_stream_and_a_compile_error_is_one(self):
+    def test_refusal_is_no_stream_and_a_compile_error_is_one(self) -> None:
         self.assertIn(b"source", api.expect(400, "POST", "/compileandrun", {}, Content_Type=JSON,
                                             Accept="text/event-stream"))
         (name, _, end), = api.events("POST", "/compileandrun", {"source": "class A {"})

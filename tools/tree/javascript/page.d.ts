@@ -23,7 +23,7 @@ interface Outcome {
 	message: string | null;
 	result: string | null;
 	truncated: boolean;
-	timing: Record<"compile_ms" | "run_ms", number>;
+	timing: Record<"compile_ms" | "run_ms" | "cpu_ms", number>;
 	memory_bytes: number;
 	worker: NodeId | null;
 }
