@@ -447,6 +447,18 @@ class Piston(unittest.TestCase):
                 **self.BODY, "files": files, "args": args, "version": ">=8"})["run"]
             self.assertEqual((run["stdout"], run["stderr"]), (f"\ufeffeva,2\n{shown}-1", ""))
 
+    def test_output_is_in_the_order_of_arrival(self) -> None:
+        # The program goes on when its pipe is empty, so the runner has read each line.
+        source = """class A { public static void main(String[] a) throws Exception {
+            for (var to : java.util.List.of(System.err, System.out, System.err)) {
+                to.println(to == System.out ? "out" : "err");
+                var path = "/proc/self/fd/" + (to == System.out ? 1 : 2);
+                try (var pipe = new java.io.FileInputStream(path)) {
+                    while (pipe.available() > 0) Thread.sleep(1);
+                } } } }"""
+        run = api.expect(200, "POST", self.PATH, {**self.BODY, "files": [{"content": source}]})
+        self.assertEqual(run["run"]["output"], "err\nout\nerr\n")
+
     def test_bad_input_is_named(self) -> None:
         first = self.BODY["files"][0]
         rows: list[tuple[Any, str]] = [

@@ -9,6 +9,7 @@
 #include "app/gateway/render/json.h"
 #include "app/gateway/render/render.h"
 #include "app/gateway/worker_jdks.h"
+#include "base/turns.h"
 
 /* Piston's status for a run that was killed, or NULL. */
 static const char *killed_as(enum jsl_status status)
@@ -67,14 +68,26 @@ static const char *complaint(const struct jsl_result *r)
 	return "";
 }
 
+/* Both outputs in the order of their arrival, and then the texts that come at the end. */
+static json_t *output(const struct jsl_result *r)
+{
+	jsl_autounref struct jsl_blob *both = jsl_turns_join(r);
+
+	if (both == NULL)
+		return NULL;
+	return joined(jsl_json_bytes((struct jsl_bytes){jsl_blob_data(both),
+							jsl_blob_len(both)}),
+		      joined(jsl_json_bytes(r->returned), jsl_json_text(complaint(r))));
+}
+
 static json_t *run_json(const struct jsl_result *r)
 {
 	json_t *out = joined(jsl_json_bytes(r->output), jsl_json_bytes(r->returned));
 	json_t *err =
 		joined(jsl_json_bytes(r->error_output), jsl_json_text(complaint(r)));
-	json_t *o = json_pack("{s:O,s:O}", "stdout", out, "stderr", err);
+	json_t *o = json_pack("{s:o,s:o,s:o}", "stdout", out, "stderr", err, "output",
+			      output(r));
 
-	jsl_json_set(&o, "output", joined(out, err));
 	jsl_json_merge(&o, ending(r));
 	jsl_json_set(&o, "cpu_time", jsl_json_integer(r->cpu_us / 1000));
 	jsl_json_set(&o, "wall_time", jsl_json_integer(r->run_us / 1000));
