@@ -175,7 +175,7 @@ class Calls(unittest.TestCase):
 
     def test_a_long_call_reports_progress_if_asked(self) -> None:
         asking: Any = call(2)
-        asking["params"]["_meta"] = {**META, "progressToken": "t"}
+        asking["params"]["_meta"] = dict(META, progressToken="t")
         waits = self.start(call(1), "i"), self.start(asking)
         note = self.receive()
         self.assertEqual((note["method"], note["params"]["progressToken"], "id" in note),
