@@ -278,7 +278,8 @@ class Results(unittest.TestCase):
         self.assertEqual([end[-1][1]["cached"] for end in (first, cached)], [False, True])
         live = list(api.events("POST", "/jobs", self.body("o.e.o.!")))
         stored = list(api.events("GET", "/jobs/" + live[-1][2]["id"]))
-        for pair in (first, cached), (live, stored):
+        pairs: list[Any] = [(first, cached), (live, stored)]
+        for pair in pairs:
             orders = [[event[0] for event in events if event[0].startswith("std")
                        for _ in event[-1]] for events in pair]
             self.assertEqual(*orders)
