@@ -341,7 +341,16 @@ for text in first second; do
 	echo $text >"$dir/in"
 	client 0 "^$text\$" '^$' run "$dir/Ok.java" "$dir/Reads.java" --main Reads --file "$dir/in" -- in
 done
-client 125 '^$' 'jsl-client: http://127.0.0.1:1: ' -g http://127.0.0.1:1 run "$dir/Ok.java"
+# A run is a new one unless --cache is given, and its two outputs keep their order.
+program Dice "class Dice { $m { System.out.print(System.nanoTime()); } }"
+roll() { "$JSL_BIN/jsl-client" run "$dir/Dice.java" "$@" </dev/null; }
+rolled=$(roll --cache)
+same "run --cache" "$rolled" "$(roll --cache)"
+[ "$rolled" != "$(roll)" ] || fail "run repeats an earlier result"
+program Both "class Both { $m { System.out.print(1); System.exit(2 / a.length); } }"
+[[ $("$JSL_BIN/jsl-client" run "$dir/Both.java" </dev/null 2>&1) = 1Exception* ]] ||
+	fail "run does not print stdout before the later exception"
+client 125 '^$' 'jsl-client: http://127.0.0.1:1: ' -g http://127.0.0.1:1 --retry 0 run "$dir/Ok.java"
 client 2 '^$' 'nowhere.java: No such file' run "$dir/nowhere.java"
 client 2 '^$' 'frob' --frob status
 client 0 '^leader 1, epoch [0-9]+

@@ -4,8 +4,7 @@
 
 /*
  * Prints the output of a run as it comes. A program that starts again usually repeats
- * its output, and that part is printed only once. Whatever is left unprinted at the end
- * is in the result.
+ * its output, and that part is printed only once. The result has the rest.
  */
 
 #include "app/client/buffer.h"

@@ -10,8 +10,8 @@
 #include "app/client/client.h"
 
 /**
- * Two lists of objects {"path","name","real","found"}: where a file is, what the request
- * calls it, its path without links if it has one, and whether a directory supplied it.
+ * Two lists of objects. "path" is the local file, and "name" its name in the request.
+ * "real" is the path without links, if there is one. "found" marks a directory's file.
  */
 struct client_project {
 	json_t *sources, *files;
