@@ -539,7 +539,7 @@ class FunctionsAndKeys(InFolder):
 
     def test_keys_show_their_room(self) -> None:
         usage = {"unfinished_bytes": 3 << 19, "function_bytes": 0, "functions": 2}
-        keys = answer({"keys": [{"jobs_mb": 8, "functions_mb": 0, "usage": usage}, {"name": "old"}]})
+        keys = answer({"keys": [{"jobs_mb": 8, "functions_mb": 0, "usage": usage}, {"name": "o"}]})
         self.assertEqual([line.split()[7:] for line in client("keys", keys).out.splitlines()[1:]],
                          [[b"1.5/8", b"0.0/default", b"2"], [b"-"] * 3])
         run = client("key k --jobs-mb 8 --functions-mb 0", answer({"name": "k"}))
@@ -710,15 +710,15 @@ class AllCommands(InFolder):
             self.assertIn(text, run.out.decode() + run.err, words)
 
     def test_an_interrupt_names_the_job(self) -> None:
-        for words, answers, text in [("submit A.java --idempotency-key k", [], "-key k\n"),
-                                     ("submit -f A.java", [CREATED], "or cancel j1\n"),
-                                     ("show j2", [], "the job goes on; use show j2,")]:
+        for words, created, text in [("submit A.java --idempotency-key k", False, "-key k\n"),
+                                     ("submit -f A.java", True, "or cancel j1\n"),
+                                     ("show j2", False, "the job goes on; use show j2,")]:
             with socket.create_server(("127.0.0.1", 0)) as listener, \
                     launched(words, listener) as child:
-                for data in answers:
+                if created:
                     with listener.accept()[0] as gateway:
                         read_request(gateway)
-                        gateway.sendall(data)
+                        gateway.sendall(CREATED)
                 with listener.accept()[0]:
                     child.send_signal(signal.SIGINT)
                     self.assertIn(text, child.communicate()[1].decode())
@@ -757,7 +757,7 @@ class AllCommands(InFolder):
             self.assertEqual((run.out, run.err.count("\n")), (b"", 1), words)
 
     def test_each_help_fits_a_screen(self) -> None:
-        for command in ["", "run", "submit", "test", "show", "jobs", "cancel", "deploy", "key", "mcp"]:
+        for command in ["", *"run submit test show jobs cancel deploy key mcp".split()]:
             lines = client(f"{command} --help").out.splitlines()
             self.assertLessEqual(len(lines), 24, command)
             self.assertLessEqual(max(map(len, lines)), 80, command)

@@ -259,7 +259,7 @@ static int add_file(struct client_project *p, const char *path)
 	jsl_autofree char *real = realpath(path, NULL);
 	jsl_autofree char *copy = client_format("%s", path);
 	jsl_autofree char *prefix = NULL;
-	struct search s = {.project = p, .dir = path, .real = real, .prefix = ""};
+	struct search s = {.project = p, .dir = path, .real = real};
 	const struct client_walk walk = {enter_inside, take_files, &s};
 	const char *name;
 
@@ -270,7 +270,8 @@ static int add_file(struct client_project *p, const char *path)
 		copy[strlen(copy) - 1] = '\0';
 	name = basename(copy);
 	if (name[strspn(name, ".")] != '\0')
-		s.prefix = prefix = client_format("%s/", name);
+		prefix = client_format("%s/", name);
+	s.prefix = prefix != NULL ? prefix : "";
 	return client_walk(&walk, path);
 }
 
