@@ -92,8 +92,7 @@ static const struct command {
 	 "gets the ARGs, and standard input unless that is a terminal."},
 	{"submit", client_submit, 0, ANY, ANY, JOB | CLIENT_CASES | CLIENT_FOLLOW,
 	 " SOURCE... [-- ARG...]", NULL,
-	 "Store a job and print its ID; with -f, print its output instead. The program\n"
-	 "gets the ARGs, and standard input unless that is a terminal."},
+	 "Like run, but store a job and print its ID; with -f, print its output instead."},
 	{"test", client_test, 0, ANY, 1, JOB,
 	 " SOURCE... -- DIR", "test takes one directory behind --",
 	 "Run the program on each NAME.in below DIR and compare its output with NAME.out.\n"
