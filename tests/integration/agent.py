@@ -63,8 +63,9 @@ def agent(options: list[str], path: str, mode: list[str], request: bytes) -> tup
 def run(source: bytes, options: list[str], mode: list[str]) -> str:
     """Compile and run a program. Returns its output."""
     # A compiler that has read half a request stops warming up.
-    frames, _ = agent(['--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED'], sys.argv[1],
-                      ['compile', *mode], frame(COMPILE, [(SOURCE, source)]) + b'\0')
+    frames, _ = agent(['--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED'],
+                      sys.argv[1], ['compile', *mode],
+                      frame(COMPILE, [(SOURCE, source)]) + b'\0')
     compiled = fields_of(frames, COMPILED)
     if (OUTCOME, b'\0') not in compiled:
         return dict(compiled)[TEXT].decode()

@@ -118,13 +118,14 @@ alike() {
 	n_alike=$((n_alike + 1))
 }
 
-# differs ROW: the first column of the table has ROW.
+# differs ROW TEXT: the first column of the table has ROW, and jsl prints TEXT on either stream.
 differs() {
 	write_program
 	grep -q "^| $1 |" "$manual" || fail "doc/runner.md has no row '$1'"
 	for feature in "${!homes[@]}"; do
 		run_both "$feature"
 		! cmp -s want got || fail "$1 is no difference with Java $feature: $(cat got)"
+		grep -qF -- "$2" got got.err || fail "$1 with Java $feature: $(cat got got.err)"
 	done
 	n_different=$((n_different + 1))
 }
@@ -219,20 +220,32 @@ alike 'no assertions' <<<"$asserts"
 assertions=yes alike 'assertions' <<<"$asserts"
 
 # ---- differences ----
-differs 'annotation processors' <<<'@lib.Make class B { } p(LOADER.getResource("Made.class") != null);'
-differs 'file locks' <<<'p(new RandomAccessFile("lock", "rw").getChannel().lock().isValid());'
-differs 'watching files' <<<'p(FileSystems.getDefault().newWatchService() != null);'
-differs 'network' <<<'p(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()).isBound());'
-differs 'other programs' <<<'p(new ProcessBuilder("/bin/true").start().waitFor());'
-differs 'class files' <<<'p(new File(A.class.getResource("A.class").toURI()).canWrite());'
-differs 'user and environment' <<<'p(System.getProperty("user.name"), System.getProperty("user.home"));'
-differs 'the agent' <<<'p(LOADER.getResource("jsl/agent/Main.class") != null);'
-differs 'threads' <<<'p(Thread.currentThread().getClass(), Thread.getAllStackTraces().keySet().stream()
+differs 'annotation processors' 'lib.jar generates no code for @lib.Make' <<<'
+	p(LOADER.getResource("Made.class") != null); } @lib.Make void other() {'
+differs 'file locks' 'Denied system call: fcntl' <<<'
+	p(new RandomAccessFile("lock", "rw").getChannel().lock().isValid());'
+differs 'watching files' 'Denied system call: inotify' <<<'
+	p(FileSystems.getDefault().newWatchService() != null);'
+differs 'network' 'Denied system call: socket' <<<'
+	p(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()).isBound());'
+differs 'other programs' 'Cannot run program' <<<'
+	p(new ProcessBuilder("/bin/true").start().waitFor());'
+differs 'class files' '[false]' <<<'
+	p(new File(A.class.getResource("A.class").toURI()).canWrite());'
+differs 'user and environment' '[?, /tmp]' <<<'
+	p(System.getProperty("user.name"), System.getProperty("user.home"));'
+differs 'the agent' '[true]' <<<'
+	p(LOADER.getResource("jsl/agent/Main.class") != null);'
+differs 'threads' ', true]' <<<'
+	p(Thread.currentThread().getClass(), Thread.getAllStackTraces().keySet().stream()
 	.anyMatch(t -> t.getName().equals("jsl")));'
-differs 'options of the JVM' <<<'p(ManagementFactory.getRuntimeMXBean().getInputArguments());'
-differs 'options of the compiler' <<<'p(text(A.class.getResource("A.class")).contains("makeConcat" + args[0]
+differs 'options of the JVM' '-Xmx' <<<'
+	p(ManagementFactory.getRuntimeMXBean().getInputArguments());'
+differs 'options of the compiler' '[false]' <<<'
+	p(text(A.class.getResource("A.class")).contains("makeConcat" + args[0]
 	.substring(3) + "WithConstants"));'
-assertions=yes differs 'assertions' <<<'URL own = A.class.getProtectionDomain().getCodeSource().getLocation();
+assertions=yes differs 'assertions' '[false]' <<<'
+	URL own = A.class.getProtectionDomain().getCodeSource().getLocation();
 	p(new URLClassLoader(new URL[] {own}, null).loadClass("A").desiredAssertionStatus());'
 
 echo "java_surroundings: with Java ${!homes[*]}, $n_alike programs print the same and" \

@@ -19,8 +19,7 @@ enum {
 	JSL_BOX_FD_STDERR = 7,
 	JSL_BOX_FD_JAR = 8,  /* read by bwrap */
 	JSL_BOX_FD_SELF = 9, /* read by bwrap */
-	/* a file in memory; for a job the runner puts its CLASS fields there (vm_frame.h)
-	 */
+	/* a file in memory, which gets the CLASS fields of a job (vm_frame.h) */
 	JSL_BOX_FD_CLASSES = 10
 };
 
