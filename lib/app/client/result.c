@@ -97,9 +97,9 @@ static const char *file_of(const json_t *diagnostic, const struct client_project
 }
 
 /*
- * The diagnostics to print, or NULL. A program of several files shows
- * only its compile errors, and only if they name their files. A gateway before 0.3 has
- * those names in the message alone.
+ * The diagnostics to print, or NULL. Several sources show them only if they name their
+ * files; a gateway before 0.3 has those names in the message alone. A list of files shows
+ * only compile errors, so that its stderr is the same as in 0.2.
  */
 static const json_t *diagnostics_of(const json_t *result,
 				    const struct client_project *project)
@@ -111,6 +111,8 @@ static const json_t *diagnostics_of(const json_t *result,
 	for (size_t i = 0; i < json_array_size(diagnostics); i++)
 		if (client_string(json_array_get(diagnostics, i), "file", NULL) == NULL)
 			return NULL;
+	if (project != NULL && project->has_directory)
+		return diagnostics;
 	return client_result_status(result) == JSL_STATUS_COMPILE_ERROR ? diagnostics
 									: NULL;
 }

@@ -311,6 +311,8 @@ class Directories(InFolder):
         run = client("run t", answer({"status": "compile_error", "diagnostics": named}), code=126)
         self.assertEqual([line.split(":")[0] for line in run.err.splitlines()],
                          ["t/src/app/B.java", "t/B.java", "C.java"])
+        warned = client("run t", answer({"status": "ok", "diagnostics": named}))
+        self.assertEqual(warned.err, run.err)
 
 
 class Show(unittest.TestCase):

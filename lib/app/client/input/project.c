@@ -246,6 +246,7 @@ static int add_word(struct client_project *p, const struct client_line *line, si
 			       ? 0
 			       : json_array_append(p->sources, source);
 	}
+	p->has_directory = true;
 	if (client_walk(&walk, word) != 0)
 		return CLIENT_EXIT_USAGE;
 	return s.has_source

@@ -15,6 +15,7 @@
  */
 struct client_project {
 	json_t *sources, *files;
+	bool has_directory; /* of sources */
 };
 
 /**
