@@ -18,7 +18,7 @@ function askKey(why) {
 
 export const hasKey = () => key !== "";
 export const pause = () => new Promise(done => setTimeout(done, PAUSE_MS));
-const isTemporary = error => [NO_ANSWER, 401, 503].includes(error.status);
+const isTemporary = error => [NO_ANSWER, 401, 429, 503].includes(error.status);
 const failure = (status, text) => Object.assign(new Error(text), { status });
 
 /** @returns {never} */
@@ -68,7 +68,7 @@ export async function json(path, init, wanted) {
 	return answer.json().catch(lost);
 }
 
-/** Repeats work while the gateway, the leader or the key is missing. */
+/** Repeats work while the gateway, the leader or the key is missing, or the key is at a bound. */
 export async function retry(work, signal, report) {
 	while (true) {
 		signal.throwIfAborted();
