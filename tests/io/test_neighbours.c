@@ -12,13 +12,14 @@
 #include "app/gateway/gateway_int.h"
 #include "base/util.h"
 
-#define PATIENT_MS  600000
-#define A	    BEARER("A")
-#define B	    BEARER("B")
-#define ONE_BYTE    JAVA "Content-Length: 1\r\n"
-#define STREAM	    "Accept: text/event-stream\r\n"
-#define LARGE	    (8u << 20) /* more than the buffers of two sockets hold */
-#define OVER(bound) " 429 ", "Retry-After: 1\r\n", "RateLimit: \"" bound "\";r=0;t=1\r\n"
+#define PATIENT_MS 600000
+#define A	   BEARER("A")
+#define B	   BEARER("B")
+#define ONE_BYTE   JAVA "Content-Length: 1\r\n"
+#define STREAM	   "Accept: text/event-stream\r\n"
+#define LARGE	   (8u << 20) /* more than the buffers of two sockets hold */
+#define OVER(bound) \
+	" 429 ", "Retry-After: 1\r\n", "RateLimit: \"", bound, "\";r=0;t=1\r\n"
 
 static struct client held[128];
 static size_t n_held;

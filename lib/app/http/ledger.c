@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The accounts of clients; see ledger.h. What an account holds is the sum of its charges,
- * and a total is the sum over the accounts.
+ * The accounts of clients; see ledger.h. The amounts of an account are the sums of its
+ * charges, and a total is the sum over the accounts.
  */
 
 #include "config.h"
