@@ -55,5 +55,7 @@ public final class Main {
 		for (Class<?> type : new Class<?>[] {JobFiles.class, MainMethods.class,
 				Outcome.class, Threads.class, Traces.class})
 			Class.forName(type.getName());
+		/* The loader needs one more class to read from a directory. */
+		ClassLoader.getSystemResource("");
 	}
 }
