@@ -476,8 +476,8 @@ class Cases(InFolder):
                 "message": 'Wrong\nmore\nException in thread "t" E\nat'}
         lines = client("show j1", stream(end(cases=[case]))).out.decode().splitlines()
         self.assertEqual([" ".join(line.split()) for line in lines[:2]], [
-            "CASE STATUS CPU WALL JVM-MEMORY MESSAGE",
-            '#1 ok 0.020s 1.500s 40MB Wrong; Exception in thread "t" E'])
+            "CASE STATUS CPU JVM-MEMORY MESSAGE",
+            '#1 ok 0.020s 40MB Wrong; Exception in thread "t" E'])
 
     def test_only_the_compiler_and_the_cluster_give_other_codes(self) -> None:
         case = {"index": 0, "status": "compile_error"}

@@ -50,7 +50,6 @@ static const struct client_table case_table = {
 		{"CASE", "name", CLIENT_CELL_PLAIN, 0},
 		{"STATUS", "status", CLIENT_CELL_PLAIN, 13},
 		{"CPU", "timing", CLIENT_CELL_CPU_TIME, 7},
-		{"WALL", "timing", CLIENT_CELL_WALL_TIME, 7},
 		{"JVM-MEMORY", "memory_bytes", CLIENT_CELL_MB, 0},
 		{"MESSAGE", "message", CLIENT_CELL_MESSAGE, 0},
 	}};
