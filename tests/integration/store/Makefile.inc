@@ -1,4 +1,5 @@
-# Backups and full disks, with the real programs.
+# Backups, full disks and floods, with the real programs.
 integration_tests += %D%/restore.sh
-long_tests += %D%/backup.sh %D%/full_disk.sh
-EXTRA_DIST += %D%/backup.sh %D%/backups %D%/contents.py %D%/full_disk.sh %D%/restore.sh
+long_tests += %D%/backup.sh %D%/floods.sh %D%/full_disk.sh
+EXTRA_DIST += %D%/backup.sh %D%/backups %D%/contents.py %D%/floods.py %D%/floods.sh \
+	%D%/full_disk.sh %D%/restore.sh
