@@ -90,6 +90,14 @@ class Submit(InFolder):
         run = client(f"submit A.java --idempotency-key {key}", CREATED)
         self.assertEqual(run.requests[0].headers["Idempotency-Key"], key)
 
+    def test_a_busy_key_retries_and_a_quota_is_final(self) -> None:
+        def bound(name: bytes) -> bytes:
+            header = b'\r\nRateLimit: "%s";r=0;t=1\r\n' % name
+            return problem(429, "quota", "full").replace(b"\r\n", header, 1)
+
+        self.assertEqual(client("submit A.java", bound(b"answers"), CREATED).out, b"j1\n")
+        self.assertNotIn("trying again", client("submit A.java", bound(b"minute"), code=125).err)
+
     def test_refusals_are_explained_and_final(self) -> None:
         for refusal, text in [(problem(429, "quota", "try later"), "submit: try later (quota)\n"),
                               (problem(401, "no_key", "no key"), "--token-file"),

@@ -18,6 +18,7 @@
 #include "app/client/buffer.h"
 #include "base/cleanup.h"
 #include "base/clock.h"
+#include "base/util.h"
 
 struct transfer {
 	CURL *curl;
@@ -266,6 +267,22 @@ static void set_error(struct client_reply *reply, const char *text, const char *
 	snprintf(reply->error, sizeof(reply->error), "%s%s", text, hint);
 }
 
+/* Quotas are not among these bounds: a user should learn of them at once. */
+static bool is_busy(CURL *curl)
+{
+	static const char *const bounds[] = {
+		"\"connections\"", "\"uploads\"", "\"requests\"", "\"answers\"",
+		"\"calls\"",	   "\"open\"",	  "\"backlog\""};
+	struct curl_header *h;
+
+	if (curl_easy_header(curl, "RateLimit", 0, CURLH_HEADER, -1, &h) != CURLHE_OK)
+		return false;
+	for (size_t i = 0; i < JSL_COUNT(bounds); i++)
+		if (strncmp(h->value, bounds[i], strlen(bounds[i])) == 0)
+			return true;
+	return false;
+}
+
 static void note_for_retry(CURL *curl, struct client_reply *reply)
 {
 	curl_off_t after_s = 0;
@@ -274,6 +291,7 @@ static void note_for_retry(CURL *curl, struct client_reply *reply)
 	curl_easy_getinfo(curl, CURLINFO_REQUEST_SIZE, &bytes);
 	curl_easy_getinfo(curl, CURLINFO_RETRY_AFTER, &after_s);
 	reply->sent = bytes > 0;
+	reply->busy = is_busy(curl);
 	reply->retry_after_s = (long)after_s;
 }
 

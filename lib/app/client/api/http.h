@@ -49,8 +49,9 @@ struct client_reply {
 	long status; /* 0: there was no answer, see error */
 	char *data;  /* the body, with a NUL behind it; never NULL */
 	size_t len;
-	bool sent;	    /* the gateway may have got the request */
-	bool refused;	    /* nothing listens at its address */
+	bool sent;    /* the gateway may have got the request */
+	bool refused; /* nothing listens at its address */
+	bool busy;    /* a 429 that ends when other requests of the key have ended */
 	long retry_after_s; /* 0: the answer names no time */
 	char error[CLIENT_ERROR_MAX];
 };

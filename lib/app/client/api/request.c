@@ -25,10 +25,11 @@ json_t *client_reply_json(const struct client_reply *reply)
 	return json_loadb(reply->data, reply->len, JSON_ALLOW_NUL, NULL);
 }
 
-/* No answer, or one of a gateway without a leader or of a proxy without a gateway. */
+/* No answer, or one of a gateway that is busy or has no leader, or of a proxy. */
 static bool may_pass(const struct client_reply *reply)
 {
-	return reply->status == 0 || (reply->status >= 502 && reply->status <= 504);
+	return reply->status == 0 || reply->busy ||
+	       (reply->status >= 502 && reply->status <= 504);
 }
 
 bool client_in_doubt(const struct client_reply *reply)
