@@ -26,7 +26,7 @@ from soak_census import Census
 from soak_cluster import (DIR, GATEWAYS, NODES, VOTER, configure, note, now, start, stop,
                           wait_for)
 from soak_faults import Faults, is_whole, lead
-from soak_http import ask, counts, disturbed, metrics
+from soak_http import ask, counts, metrics
 from soak_ledger import ledger
 from soak_uses import USES, prepare
 
@@ -94,7 +94,6 @@ class Soak:
     def suffer(self, fault: Callable[[], None]) -> None:
         """One fault, the recovery, and a calm time in which the lasting voter leads."""
         note(fault.__name__)
-        disturbed.set()
         fault()
         note('  over')
         wait_for(f'a whole cluster after {fault.__name__}', is_whole)
@@ -102,7 +101,6 @@ class Soak:
         wait_for('a whole cluster', is_whole)
         for gateway in GATEWAYS:  # an answer of the leader shows that its link is alive
             ask('GET /keys', None, gateway)
-        disturbed.clear()
         note('  whole')
         self.suffered[fault.__name__] += 1
         soak_census.reap_orphans()

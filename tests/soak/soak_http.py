@@ -7,7 +7,6 @@ import http.client
 import json
 import random
 import sys
-import threading
 import time
 from dataclasses import dataclass
 from typing import Any, Iterator
@@ -16,7 +15,6 @@ from jobs_client import LOST, WAIT_S, parse_events
 from soak_cluster import GATEWAY, GATEWAYS, LASTING, Node, in_use, note
 
 counts: collections.Counter[str] = collections.Counter()
-disturbed = threading.Event()  # from the start of a fault until the cluster is whole
 
 
 @dataclass
@@ -78,12 +76,8 @@ def exchange(request: str, statuses: tuple[int, ...], body: Any = None, node: No
     """The answer to a request, which must have one of these statuses."""
     for turn, target in enumerate(tries(request, node)):
         with connection(target) as link:
-            was_disturbed = disturbed.is_set()
             response = send(link, request, body, headers)
             text = response.read().decode()
-            if (response.status == 401 and 401 not in statuses and 'Authorization' in headers and
-                    (was_disturbed or disturbed.is_set())):
-                raise Retry(f'{request}: the gateway has not heard of a new key (S14)')
             if response.status not in statuses:
                 sys.exit(f'FAILED: {request} at {target.name}: {response.status} {text[:2000]}')
             is_json = text and response.headers.get_content_type().endswith('json')

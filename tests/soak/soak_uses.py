@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """The load of the soak. Each use of a feature has its own input, and checks every answer."""
+import threading
 import time
 from random import Random
 from typing import Any, Callable
@@ -166,14 +167,14 @@ def bulk(rng: Random, size: int = BULK_BYTES) -> str:
 
 
 def function(rng: Random) -> None:
-    """Two versions of a function, a call and a job."""
-    name, text = word(rng), word(rng)
+    """Two versions of a function, a call and a job. Deleted names take room, so they recur."""
+    name, text = f'f{threading.get_ident()}', word(rng)
     source = program('System.out.print(a[0]); System.in.transferTo(System.out);')
-    for version in (1, 2):
-        stored = ask(f'PUT /functions/{name}', {'source': source, 'args': [str(version)]})
-        same(f'version of {name}', version, stored['version'])
+    first, second = (ask(f'PUT /functions/{name}', {'source': source, 'args': [arg]})['version']
+                     for arg in '12')
+    same(f'version of {name}', first + 1, second)
     same(f'call of {name}', f'2{text}', ask(f'POST /functions/{name}', text))
-    job = ended(submit(rng, {'function': f'{name}@1', 'stdin': text}), 'ok')
+    job = ended(submit(rng, {'function': f'{name}@{first}', 'stdin': text}), 'ok')
     same(f'job of {name}', f'1{text}', job['stdout'])
     delete(f'/functions/{name}')
 
