@@ -224,8 +224,8 @@ START_TEST(s13_a_prefix_counts_among_the_jobs_of_the_caller)
 	ck_assert_int_eq(find("a", ids[0], 4)->code, CODE(AMBIGUOUS));
 	ck_assert_int_eq(find(NULL, ids[0], 5)->code, CODE(AMBIGUOUS));
 	ck_assert_int_eq(find("a", ids[2], 6)->code, CODE(NOT_FOUND));
-	ck_assert_mem_eq(find("a", ids[2], 5)->id.data, &ids[0], sizeof(ids[0]));
-	ck_assert_mem_eq(find("b", ids[0], 4)->id.data, &ids[2], sizeof(ids[0]));
+	ck_assert(memcmp(find("a", ids[2], 5)->id.data, &ids[0], sizeof(ids[0])) == 0);
+	ck_assert(memcmp(find("b", ids[0], 4)->id.data, &ids[2], sizeof(ids[0])) == 0);
 	sim_deinit();
 }
 END_TEST

@@ -31,9 +31,10 @@ struct jsl_gateway__ended {
 };
 
 #define JSL_GATEWAY__CHANGES_MAX 8
-#define JSL_GATEWAY__CHANGE_MAX	 300 /* bytes of its line; a host's name has at most 253 \
-				      */
-#define JSL_GATEWAY__CLIENT_MAX 160  /* bytes that describe a client in the log */
+#define JSL_GATEWAY__CHANGE_MAX                                                         \
+	300			    /* bytes of its line; a host's name has at most 253 \
+				     */
+#define JSL_GATEWAY__CLIENT_MAX 160 /* bytes that describe a client in the log */
 
 /* A request to change the voters, until the cluster has answered. */
 struct jsl_gateway__change {

@@ -20,8 +20,8 @@ from typing import Any, Iterable, Iterator, NamedTuple
 
 GATEWAYS, (ADMIN, EXAM), PIDS = sys.argv[1:3], sys.argv[3:5], [int(pid) for pid in sys.argv[5:]]
 SOURCE = "public class A { public static void main(String[] a) throws Exception { %s } }"
-HELLO = {"source": SOURCE % 'System.out.print("hello");'}
-LATER = {**HELLO, "delay_ms": 86400000}
+HELLO: dict[str, Any] = {"source": SOURCE % 'System.out.print("hello");'}
+LATER: dict[str, Any] = {**HELLO, "delay_ms": 86400000}
 MB = "x" * 1000000
 WAIT_S = 200
 numbers = itertools.count()
