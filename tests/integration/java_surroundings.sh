@@ -43,8 +43,8 @@ make_jar() {
 }
 
 make_files() {
-	mkdir -p "$dir"/work/{data,META-INF/services}
-	cd "$dir/work"
+	mkdir -p "$dir"/program/{data,META-INF/services}
+	cd "$dir/program"
 	echo 'of the job' >both.txt
 	printf 'apple\npear\n' >data/words.txt
 	echo "A\$Inner" >META-INF/services/java.lang.Runnable
@@ -91,14 +91,14 @@ run_both() {
 	local home=${homes[$1]} processors=()
 	[ "$1" -lt 21 ] || processors=(-proc:full)
 	rm -rf "$dir/classes" "$dir/copy"
-	cp -r "$dir/work" "$dir/copy"
+	cp -r "$dir/program" "$dir/copy"
 	cd "$dir/copy"
 	"$home/bin/javac" -J-XX:TieredStopAtLevel=1 "${processors[@]}" -d ../classes -cp "$jar" \
 		../A.java 2>../want.err || fail "$(cat ../want.err)"
 	env -i LC_ALL=C.UTF-8 TZ=UTC "$home/bin/java" -Duser.language=en -Duser.country=US \
 		${assertions:+-ea} -cp "../classes:.:$jar" A one 'and two' \
 		</dev/null >../want 2>../want.err || fail "$(cat ../A.java ../want.err)"
-	cd "$dir/work"
+	cd "$dir/program"
 	"$JSL_BIN/jsl-client" -g "$url" --jdk "v$1" run ${assertions:+--assertions} \
 		--file both.txt --file data --file META-INF --file Texts.properties \
 		--file Texts_en_US.properties ../A.java -- one 'and two' \

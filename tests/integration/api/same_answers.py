@@ -44,6 +44,8 @@ INTENDED = [
              r"Reached: wall time [^\\]*\\n"),
     Intended("/compileandrun has events", r"POST /compileandrun.*Accept: text/event-stream", ALL,
              r"^HTTP/1.1 200 [\s\S]*\nevent: end\n"),
+    Intended("a request has the field assertions", r" /(jobs|functions/)",
+             r"(?<= sources main) assertions"),
     Intended("Accept counts order and q", r"Accept: .*;q=0", ALL, r"^HTTP/1.1 200 "),
     Intended("a size of a chunk has only hexadecimal digits", r"chunked \| '(\+5|0x5)", ALL,
              r"^HTTP/1.1 400 "),
