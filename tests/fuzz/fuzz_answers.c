@@ -30,7 +30,9 @@ static const char *const commands[] = {"show 1",
 				       "run /dev/stdin",
 				       "health",
 				       "status --json",
-				       "voters add 4", "cancel --label a", "key k --new-secret"};
+				       "voters add 4",
+				       "cancel --label a",
+				       "key k --new-secret"};
 static const long statuses[] = {200, 201, 202, 400, 404, 422, 429, 503};
 
 static void check_base64(const uint8_t *data, size_t size)
