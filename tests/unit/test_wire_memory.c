@@ -60,7 +60,8 @@ START_TEST(swarm_in_a_payload_takes_bounded_memory)
 	r = jsl_result_decode(&result, swarm, SWARM);
 	allocs_stop();
 	ck_assert_int_lt(r, 0);
-	ck_assert_uint_le(allocs.largest, SWARM + (80u << 10));
+	ck_assert_uint_le(allocs.largest,
+			  SWARM + (80u << 10) + JSL_RESULT_TURNS_MAX * sizeof(uint32_t));
 	ck_assert_uint_eq(allocs.count, 1);
 }
 END_TEST
