@@ -195,9 +195,10 @@ static int cancel_matching(const struct client *c, const char *selection)
 	size_t n = 0;
 
 	do {
-		json_auto_t *before = page; /* it holds the mark */
+		json_t *before = page; /* it holds the mark */
 
 		page = cancel_page(c, selection, mark);
+		json_decref(before);
 		n += (size_t)json_integer_value(json_object_get(page, "cancelled"));
 		mark = json_object_get(page, "next");
 	} while (mark != NULL && !json_is_null(mark));

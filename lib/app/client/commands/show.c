@@ -59,9 +59,10 @@ static const struct client_table case_table = {
 /* A prefix of the id could become ambiguous before the next connection. */
 static void set_id(struct show *s, const char *id)
 {
-	jsl_autofree char *before = s->id;
+	char *before = s->id;
 
 	s->id = client_format("%s", id);
+	free(before);
 	client_complain_at_interrupt("the job goes on; use show %s, or cancel %s", s->id,
 				     s->id);
 }
