@@ -34,6 +34,8 @@ make_jar() {
 			} catch (java.io.IOException e) { throw new Error(e); }
 			return true; } }' >lib/tool/Maker.java
 	javac --release 17 lib/*.java lib/tool/*.java
+	# javac would compile a source in the jar again if it looked newer than its class.
+	rm lib/*.java lib/tool/*.java
 	echo lib.Greeter >META-INF/services/java.lang.Runnable
 	echo lib.tool.Maker >META-INF/services/javax.annotation.processing.Processor
 	echo 'of the jar' >both.txt

@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """The load of the soak. Each use of a feature has its own input, and checks every answer."""
-import threading
 import time
+from queue import SimpleQueue
 from random import Random
 from typing import Any, Callable
 
-from jobs_client import same
+from jobs_client import WAIT_S, same
 from soak_cluster import GATEWAY, NODES, wait_for
 from soak_http import ask, connection, delete, events, exchange, send
 from soak_ledger import KEEP_MS, LABEL, ledger
@@ -166,9 +166,21 @@ def bulk(rng: Random, size: int = BULK_BYTES) -> str:
     return job_id
 
 
+# A deleted name keeps some room in the store (S23), so the soak has a fixed set of them.
+function_names: SimpleQueue[str] = SimpleQueue()
+
+
+def reserve_names() -> None:
+    """Use each name once, so that the first census counts all of them."""
+    for name in 'abcdefgh':
+        ask(f'PUT /functions/{name}', {'cases': [{}]})
+        delete(f'/functions/{name}')
+        function_names.put(name)
+
+
 def function(rng: Random) -> None:
-    """Two versions of a function, a call and a job. Deleted names take room, so they recur."""
-    name, text = f'f{threading.get_ident()}', word(rng)
+    """Two versions of a function, a call and a job."""
+    name, text = function_names.get(timeout=WAIT_S), word(rng)
     source = program('System.out.print(a[0]); System.in.transferTo(System.out);')
     first, second = (ask(f'PUT /functions/{name}', {'source': source, 'args': [arg]})['version']
                      for arg in '12')
@@ -177,6 +189,7 @@ def function(rng: Random) -> None:
     job = ended(submit(rng, {'function': f'{name}@{first}', 'stdin': text}), 'ok')
     same(f'job of {name}', f'1{text}', job['stdout'])
     delete(f'/functions/{name}')
+    function_names.put(name)
 
 
 def key_change(rng: Random) -> None:
@@ -229,6 +242,7 @@ def prepare() -> None:
     """Store the key and the function that stay for the whole soak."""
     bulk_client.update(new_key('bulk', {'per_minute': 100_000}))
     ask('PUT /functions/endless', {'source': ENDLESS})
+    reserve_names()
 
 
 # The weight of each use. Those that start no JVM are cheap, so they come more often.
