@@ -131,7 +131,7 @@ void jsl_gateway__on_info(void *arg, struct jsl_http_req *req);
 /** The handler of GET and POST /voters; @arg: the gateway. */
 void jsl_gateway__on_voters(void *arg, struct jsl_http_req *req);
 
-/** Count and log the end of a job, of whatever route. @code is its HTTP status. */
+/** Count and log the end of a job from any route. @code is its HTTP status. */
 void jsl_gateway__job_ended(struct jsl_gateway *g, const struct jsl_outcome *o, int code);
 
 /** The gateway's part of GET /metrics; @arg: the gateway. */

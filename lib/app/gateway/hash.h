@@ -4,8 +4,8 @@
 
 /*
  * The hashes by which the gateway recognises a request and an Idempotency-Key. Both
- * include the @client, who is an administrator if it is NULL. So clients share nothing,
- * and a client with new limits starts afresh. Each function returns false without memory.
+ * include the key @client, or NULL for an administrator. So clients share nothing, and a
+ * client with new limits starts afresh. Each function returns false without memory.
  */
 
 #include <openssl/evp.h>

@@ -104,7 +104,7 @@ void client_send(const struct client *c, struct client_request req, const json_t
 	}
 }
 
-/* What the user can do about @reply, with "; " before it (given); or "". */
+/* The remedy for @reply, with "; " before it (given); or "". */
 static char *remedy(const struct client *c, const struct client_reply *reply)
 {
 	if (reply->status != 401)

@@ -135,7 +135,7 @@ int client_key(const struct client *c, const struct client_line *line)
 static const struct quota {
 	const char *field, *usage;
 	double unit;	  /* of the quota, in those of the usage */
-	const char *zero; /* what a quota of 0 means */
+	const char *zero; /* the meaning of a quota of 0 */
 } quotas[] = {
 	{"running", "running", 1, "all"},
 	{"waiting", "waiting", 1, "all"},
