@@ -5,6 +5,8 @@
  */
 
 #include <errno.h>
+#include <assert.h>
+#include <errno.h>
 #include <stdlib.h>
 
 #include "base/rule.h"
@@ -129,10 +131,13 @@ static void raise_floor(struct jsl_cluster *c, uint64_t promised)
 static void start_leading(struct jsl_cluster *c)
 {
 	struct jsl_queue_event ev = {.type = JSL_QUEUE_EV_LEAD, .leader = c->leader};
+	int r;
 
 	if (!c->leading)
 		jsl_cluster__report_members(c);
-	(void)jsl_cluster__step_leader(c, &ev);
+	r = jsl_cluster__step_leader(c, &ev);
+	assert(r != -EINVAL); /* the queue would refuse every link of this leadership */
+	(void)r;
 	jsl_cluster__journal_lead(c, true);
 	if (c->leading)
 		return; /* the leader raised its epoch (R10): it is still the same */

@@ -16,6 +16,7 @@
 #include "base/rule.h"
 #include "cluster/cluster_int.h"
 #include "election/election_int.h"
+#include "queue/queue_int.h"
 
 static uint64_t own_list(const struct jsl_cluster *c)
 {
@@ -213,6 +214,7 @@ void jsl_cluster__start_over(struct jsl_cluster *c, const struct jsl_voter_list 
 	c->io->voters(c->arg, &c->voters);
 	jsl_election__start_over(c->election, c->now_us, &c->voters, &up);
 	jsl_cluster__stop_leading(c);
+	jsl_queue_leader__forget_epoch(c->queue_leader);
 	(void)jsl_cluster__step_journal(c, &journal);
 	/* Without memory the worker keeps its floor, and refuses lower epochs. */
 	if (c->worker != NULL && jsl_cluster__step_worker(c, &hand_back) == 0)

@@ -622,3 +622,9 @@ void jsl_queue_leader__set_resume(struct jsl_queue_leader *l, uint64_t resume_us
 	l->stretch_us += (int64_t)(resume_us - l->opts.resume_us);
 	l->opts.resume_us = resume_us;
 }
+
+void jsl_queue_leader__forget_epoch(struct jsl_queue_leader *l)
+{
+	assert(!l->leading);
+	l->leader.epoch = 0;
+}

@@ -131,6 +131,9 @@ void jsl_queue_worker__set_voter(struct jsl_queue_worker *w, bool voter);
 /* R18: replaces the option resume_us. silence_us grows by as much. */
 void jsl_queue_leader__set_resume(struct jsl_queue_leader *l, uint64_t resume_us);
 
+/* L29: the next leadership may have any epoch. Call this only after RESIGN. */
+void jsl_queue_leader__forget_epoch(struct jsl_queue_leader *l);
+
 /* For jsl_service_claim(), JSL_SERVICE_SLOT and JSL_SERVICE_RECOVERED. Step after a
  * claim. */
 void jsl_queue_leader__claim(struct jsl_queue_leader *l, uint32_t share);

@@ -68,6 +68,25 @@ static void unused_second_founder_starts_over(void)
 	remedy_all();
 }
 
+/* It leads the first cluster in a lower epoch than it has led the second one. */
+static void second_founder_leads_again(void)
+{
+	grow_from_one();
+	restart_first_voter_empty();
+	for (int i = 0; i < 6; i++) {
+		act_wait(SECONDS(2));
+		act_stop(BIT(0));
+		act_start(BIT(0));
+	}
+	act_wait(SECONDS(2));
+	weather_calm();
+	act_wait(SECONDS(15));
+	if (act_change(JSL_NODE_LEAD, 0) != JSL_NODE_CHANGE_DONE)
+		fail("voter 1 does not become the leader");
+	run_load(SECONDS(3));
+	remedy_all();
+}
+
 static bool has_written_once(struct world *w)
 {
 	const struct disk *d = &op.machines[0].disk;
@@ -339,6 +358,7 @@ static const struct {
 } stories[] = {
 	STORY(second_founder_stops),
 	STORY(unused_second_founder_starts_over),
+	STORY(second_founder_leads_again),
 	STORY(second_founder_drops_its_open),
 	STORY(leader_mixes_no_histories),
 	STORY(no_bootstrap_founds_nothing),

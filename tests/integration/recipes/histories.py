@@ -85,9 +85,10 @@ def split_prevented(s: Scenario, origin: str, gateway: str) -> None:
 def split_unused(s: Scenario, origin: str, gateway: str) -> None:
     """Voter 1 founds a second cluster, which stores nothing. It then joins the first one."""
     lose_first_disk(s, origin, gateway, bootstrap=True)
-    for _ in range(6):  # Its epoch becomes higher than that of the others.
+    for restarts in range(7):  # Its epoch becomes higher than that of the others.
+        if restarts > 0:
+            s.peer(1).systemctl(["restart", PEER])
         wait_for("voter 1 to lead alone", lambda: "to LEADING" in s.peer(1).output())
-        s.peer(1).systemctl(["restart", PEER])
     for machine in s.peers("23"):
         machine.start()
     s.check("321")
