@@ -8,6 +8,25 @@
  * tags. The other side is agent/Frame.java.
  *
  * The submitted program controls its run JVM, so a frame from there may be forged.
+ *
+ * Handlers
+ *
+ * COMPILE with HANDLER asks the compiler to check that class, or to look for a handler if
+ * the field is empty. COMPILED then has HANDLER, which is empty for a program. Or it has
+ * the outcome NO_HANDLER and a MESSAGE.
+ *
+ * START turns a waiting run JVM into an instance. The agent answers STARTED, or it sends
+ * ENDED and exits. CALL frames may follow START at once. Each gets one ANSWER or one
+ * FAILED, in any order, unless the handler never ends the call. Calls beyond CONCURRENCY
+ * wait in the pipe. The JVM exits at once when its input ends. System.out and System.err
+ * become LOG frames; only bytes that bypass them arrive on descriptors 1 and 2.
+ *
+ * RUN with HANDLER is a job: one POST / with the rest of the input as its body, or with
+ * TRY_START only the start. The output is that of a program. ENDED has the answer in CODE
+ * and RETURNED.
+ *
+ * If a handler fails, FAILED or ENDED has OUTCOME and MESSAGE, and perhaps a trace in
+ * TEXT.
  */
 
 #include <stdbool.h>
@@ -19,17 +38,27 @@ struct evbuffer;
 #define JSL_RUNNER__FRAME_HEAD	5	    /* length and type */
 #define JSL_RUNNER__FIELD_HEAD	5	    /* tag and length */
 #define JSL_RUNNER__CLASSES_MAX (16u << 20) /* all class files of a job */
+#define JSL_RUNNER__BODY_MAX	(6u << 20)  /* of an ANSWER */
+#define JSL_RUNNER__HEADERS_MAX (64u << 10) /* of an ANSWER */
+#define JSL_RUNNER__LINE_MAX	(8u << 10)  /* of a LOG; the agent splits longer lines */
 
 enum jsl_runner__frame_type {
 	JSL_FRAME_COMPILE = 1,
 	JSL_FRAME_RUN = 2,
 	JSL_FRAME_REHEARSE = 3, /* no fields; the answer is READY */
+	JSL_FRAME_START = 4,	/* HANDLER, CONCURRENCY; FILE and ASSERTIONS as in RUN */
+	JSL_FRAME_CALL = 5,	/* ID first; REQUEST_ID, METHOD, TARGET, HEADERS, BODY */
 	JSL_FRAME_READY = 16,
 	JSL_FRAME_COMPILED = 17,
 	JSL_FRAME_ENTERED = 18,
 	JSL_FRAME_ENDED = 19,
 	JSL_FRAME_ARCHIVE = 20,
-	JSL_FRAME_THREAD_THREW = 21 /* NAME of the thread, TEXT of its exception */
+	JSL_FRAME_THREAD_THREW = 21, /* NAME of the thread, TEXT of its exception */
+	JSL_FRAME_STARTED = 22,	     /* no fields: the constructor has returned */
+	JSL_FRAME_ANSWER = 23,	     /* ID, CODE, HEADERS, BODY */
+	JSL_FRAME_FAILED = 24,	     /* ID, OUTCOME, MESSAGE, TEXT */
+	JSL_FRAME_LOG = 25,    /* STREAM, REQUEST_ID (empty: unknown), TEXT: one line */
+	JSL_FRAME_DAMAGED = 26 /* MESSAGE: a VirtualMachineError; precedes its FAILED */
 };
 
 enum jsl_runner__tag {
@@ -49,14 +78,27 @@ enum jsl_runner__tag {
 	JSL_TAG_MAIN = 14,
 	JSL_TAG_FILE = 15,
 	JSL_TAG_THREW = 16, /* the outcome of the exception of a void run() */
-	JSL_TAG_ASSERTIONS = 17
+	JSL_TAG_ASSERTIONS = 17,
+	JSL_TAG_HANDLER = 18,	  /* the name of its class */
+	JSL_TAG_CONCURRENCY = 19, /* u32 */
+	JSL_TAG_TRY_START = 20,	  /* empty */
+	JSL_TAG_ID = 21,	  /* u32: the runner's number for a call */
+	JSL_TAG_REQUEST_ID = 22,
+	JSL_TAG_METHOD = 23,
+	JSL_TAG_TARGET = 24,  /* /PATH?QUERY */
+	JSL_TAG_HEADERS = 25, /* name NUL value NUL ... */
+	JSL_TAG_BODY = 26,
+	JSL_TAG_CODE = 27,    /* u32: the HTTP status, unchecked */
+	JSL_TAG_MESSAGE = 28, /* a sentence that names the cause of a failure */
+	JSL_TAG_STREAM = 29   /* u8: 1 for System.out, 2 for System.err */
 };
 
 enum jsl_runner__compile_outcome {
 	JSL_COMPILE_OK,
 	JSL_COMPILE_FAILED,
 	JSL_COMPILE_NO_TYPE,
-	JSL_COMPILE_TOO_LARGE
+	JSL_COMPILE_TOO_LARGE,
+	JSL_COMPILE_NO_HANDLER
 };
 
 enum jsl_runner__run_outcome {
@@ -70,7 +112,8 @@ enum jsl_runner__run_outcome {
 	JSL_RUN_NOT_PERMITTED,
 	JSL_RUN_DISK_FULL,
 	JSL_RUN_NO_CLASS,
-	JSL_RUN_NO_FILE
+	JSL_RUN_NO_FILE,
+	JSL_RUN_NO_ANSWER /* a handler ended its call without a whole answer */
 };
 
 struct jsl_runner__field {

@@ -21,6 +21,8 @@ final class Frame {
 	static final int COMPILE = 1;
 	static final int RUN = 2;
 	static final int REHEARSE = 3; /* no fields; the answer is READY */
+	static final int START = 4; /* become an instance of HANDLER */
+	static final int CALL = 5; /* ID first; REQUEST_ID, METHOD, TARGET, HEADERS, BODY */
 	/* types, from the agent */
 	static final int READY = 16;
 	static final int COMPILED = 17;
@@ -28,6 +30,11 @@ final class Frame {
 	static final int ENDED = 19;
 	static final int ARCHIVE = 20;
 	static final int THREAD_THREW = 21; /* NAME of the thread, TEXT of its exception */
+	static final int STARTED = 22; /* no fields: the constructor has returned */
+	static final int ANSWER = 23; /* ID, CODE, HEADERS, BODY */
+	static final int FAILED = 24; /* ID, OUTCOME, MESSAGE, TEXT */
+	static final int LOG = 25; /* STREAM, REQUEST_ID (empty: unknown), TEXT: one line */
+	static final int DAMAGED = 26; /* MESSAGE: a VirtualMachineError; precedes its FAILED */
 
 	/* tags */
 	static final int SOURCE = 1; /* bytes of one source file */
@@ -47,13 +54,26 @@ final class Frame {
 	static final int FILE = 15; /* u32 size, name; the content follows the frame */
 	static final int THREW = 16; /* u8: the outcome of the exception of a void run() */
 	static final int ASSERTIONS = 17; /* empty: as java -ea */
+	static final int HANDLER = 18; /* the name of its class */
+	static final int CONCURRENCY = 19; /* u32 */
+	static final int TRY_START = 20; /* empty: start the handler, and do not call it */
+	static final int ID = 21; /* u32: the runner's number for a call */
+	static final int REQUEST_ID = 22;
+	static final int METHOD = 23;
+	static final int TARGET = 24; /* /PATH?QUERY */
+	static final int HEADERS = 25; /* name NUL value NUL ... */
+	static final int BODY = 26;
+	static final int CODE = 27; /* u32: the HTTP status */
+	static final int MESSAGE = 28; /* a sentence that names the cause of a failure */
+	static final int STREAM = 29; /* u8: 1 for System.out, 2 for System.err */
 
 	/* outcomes of COMPILED */
 	static final int COMPILE_OK = 0;
 	static final int COMPILE_FAILED = 1;
 	static final int COMPILE_NO_TYPE = 2;
 	static final int COMPILE_TOO_LARGE = 3;
-	/* outcomes of ENDED */
+	static final int COMPILE_NO_HANDLER = 4;
+	/* outcomes of ENDED and FAILED */
 	static final int RUN_RETURNED = 0;
 	static final int RUN_THREW = 1; /* run() or main() threw */
 	static final int RUN_NO_MEMORY = 2; /* … an OutOfMemoryError */
@@ -65,6 +85,7 @@ final class Frame {
 	static final int RUN_DISK_FULL = 8; /* … because /tmp is full */
 	static final int RUN_NO_CLASS = 9; /* the class of MAIN does not exist */
 	static final int RUN_NO_FILE = 10; /* a FILE could not be created */
+	static final int RUN_NO_ANSWER = 11; /* a handler ended its call without a whole answer */
 
 	private final ByteArrayOutputStream bytes = new ByteArrayOutputStream(512);
 	private final DataOutputStream out = new DataOutputStream(bytes);
