@@ -104,6 +104,24 @@ struct jsl_spec {
 	uint64_t cut_error_output;
 	/** Not 0: check `assert` statements, as `java -ea`. Older workers refuse it. */
 	uint64_t assertions;
+	/**
+	 * The class of an HTTP handler; NULL or "": this is a program. The job is one
+	 * `POST /` with the input as its body. The result has the answer's body in
+	 * `returned`, and its status in `http_status`. Older workers refuse this field
+	 * and the next two.
+	 */
+	const char *handler;
+	/**
+	 * Not 0, with compile_only: report the handler in jsl_result.handler. If
+	 * `handler` names a class that is no handler, the status is
+	 * JSL_STATUS_COMPILE_ERROR.
+	 */
+	uint64_t find_handler;
+	/**
+	 * Not 0, with handler: only load the class and run its constructor, within
+	 * wall_ms. JSL_STATUS_OK then means that the handler starts.
+	 */
+	uint64_t try_start;
 };
 
 /** The ways in which a job can end. */
@@ -146,7 +164,7 @@ JSL_API const char *jsl_status_str(enum jsl_status status);
 enum jsl_entry {
 	JSL_ENTRY_NONE,	      /**< It was not started, or the method is unknown. */
 	JSL_ENTRY_MAIN,	      /**< public static void main(String[]) */
-	JSL_ENTRY_RUN_STRING, /**< public String run() */
+	JSL_ENTRY_RUN_STRING, /**< public String run(), or the method of a handler */
 	JSL_ENTRY_RUN_VOID    /**< public void run() */
 };
 
@@ -204,6 +222,14 @@ struct jsl_result {
 	 * with the name of the thread; NULL or "": none. It does not change the status.
 	 */
 	const char *thread_exception;
+	/**
+	 * After jsl_spec.find_handler: the class that the spec names, or else the only
+	 * class that implements a handler's interface in sources without main() and
+	 * run(). NULL or "": the sources are a program.
+	 */
+	const char *handler;
+	/** The HTTP status with which a handler answered; 0: there is no answer. */
+	uint64_t http_status;
 };
 
 /**

@@ -9,7 +9,8 @@
 
 void jsl_legacy_guard_spec(Jsl__Pb__Spec *pb)
 {
-	if (pb->assertions) {
+	if (pb->assertions || pb->handler[0] != '\0' || pb->find_handler ||
+	    pb->try_start) {
 		pb->guarded_sources_0_3 = pb->sources;
 		pb->n_guarded_sources_0_3 = pb->n_sources;
 		pb->n_sources = 0;

@@ -89,6 +89,18 @@ static void files_fill(Jsl__Pb__Spec *pb, struct files *files,
 	pb->n_files = spec->n_files;
 }
 
+/* What the job does with the compiled classes. */
+static void choices_fill(Jsl__Pb__Spec *pb, const struct jsl_spec *spec)
+{
+	pb->main = text_fill(spec->main);
+	pb->compile_only = spec->compile_only != 0;
+	pb->cut_error_output = spec->cut_error_output != 0;
+	pb->assertions = spec->assertions != 0;
+	pb->handler = text_fill(spec->handler);
+	pb->find_handler = spec->find_handler != 0;
+	pb->try_start = spec->try_start != 0;
+}
+
 int jsl_spec_encode_sized(struct jsl_blob **ret_payload, const struct jsl_spec *given,
 			  size_t size)
 {
@@ -118,10 +130,7 @@ int jsl_spec_encode_sized(struct jsl_blob **ret_payload, const struct jsl_spec *
 	if (spec->jdk != NULL)
 		pb.jdk = (char *)spec->jdk;
 	pb.stack_mb = spec->stack_mb;
-	pb.main = text_fill(spec->main);
-	pb.compile_only = spec->compile_only != 0;
-	pb.cut_error_output = spec->cut_error_output != 0;
-	pb.assertions = spec->assertions != 0;
+	choices_fill(&pb, spec);
 	files_fill(&pb, &files, spec);
 	jsl_legacy_guard_spec(&pb);
 	return jsl_wire__pack_blob(&pb.base, JSL_SPEC_BYTES_MAX, ret_payload);
@@ -171,6 +180,9 @@ static int spec_read(struct spec_box *box, Jsl__Pb__Spec *pb)
 		.compile_only = pb->compile_only,
 		.cut_error_output = pb->cut_error_output,
 		.assertions = pb->assertions,
+		.handler = pb->handler,
+		.find_handler = pb->find_handler,
+		.try_start = pb->try_start,
 	};
 	if (box->spec.sources == NULL || box->spec.args == NULL ||
 	    box->spec.files == NULL)
@@ -261,6 +273,8 @@ static void result_fill(Jsl__Pb__Result *pb, const struct jsl_result *r)
 	pb->n_turns = r->n_turns;
 	pb->run_threw = r->run_threw != 0;
 	pb->thread_exception = text_fill(r->thread_exception);
+	pb->handler = text_fill(r->handler);
+	pb->http_status = r->http_status;
 }
 
 int jsl_result_encode_sized(struct jsl_blob **ret_payload, const struct jsl_result *given,
@@ -324,6 +338,8 @@ static void result_read(const Jsl__Pb__Result *pb, struct jsl_result *r)
 		.n_turns = pb->n_turns,
 		.run_threw = pb->run_threw,
 		.thread_exception = pb->thread_exception,
+		.handler = pb->handler,
+		.http_status = pb->http_status,
 	};
 #define READ(member, ...) r->member = pb->member;
 	JSL_RUN_NUMBERS(READ)

@@ -123,6 +123,9 @@ static void expect_bytes(struct jsl_spec spec, const char *bytes, size_t len)
 	ck_assert_str_eq(out->main, spec.main != NULL ? spec.main : "");
 	SAME(out, &spec, compile_only);
 	SAME(out, &spec, assertions);
+	ck_assert_str_eq(out->handler, spec.handler != NULL ? spec.handler : "");
+	SAME(out, &spec, find_handler);
+	SAME(out, &spec, try_start);
 	SAME(out, &spec, n_files);
 	for (size_t i = 0; i < spec.n_files; i++) {
 		ck_assert_str_eq(out->files[i].name, spec.files[i].name);
@@ -154,6 +157,14 @@ START_TEST(older_workers_cannot_ignore_assertions)
 	expect_bytes((struct jsl_spec){.main = "M", .assertions = 1},
 		     "\x22\0\x42\1M\x5a\1S\x60\1", 10);
 	ck_assert_int_eq(jsl_spec_decode(&out, "\x3a\1S\x5a\1S", 6), JSL_E_MALFORMED);
+}
+END_TEST
+
+START_TEST(w10_older_workers_cannot_ignore_handlers)
+{
+	expect_bytes((struct jsl_spec){.handler = "H"}, "\x22\0\x5a\1S\x72\1H", 8);
+	expect_bytes((struct jsl_spec){.find_handler = 1}, "\x22\0\x5a\1S\x78\1", 7);
+	expect_bytes((struct jsl_spec){.try_start = 1}, "\x22\0\x5a\1S\x80\1\1", 8);
 }
 END_TEST
 
@@ -253,6 +264,8 @@ static struct jsl_result any_result(struct jsl_rng *rng)
 		.n_turns = jsl_rng_below(rng, 4),
 		.run_threw = any_bool(rng),
 		.thread_exception = any_bool(rng) ? "Exception in thread" : NULL,
+		.handler = any_bool(rng) ? "a.Hello" : "",
+		.http_status = jsl_rng_below(rng, 600),
 	};
 
 #define SET(member, ...) r.member = any_u64(rng);
@@ -302,6 +315,8 @@ static void same_result(const struct jsl_result *a, const struct jsl_result *b)
 	SAME(a, b, run_threw);
 	ck_assert_str_eq(a->thread_exception != NULL ? a->thread_exception : "",
 			 b->thread_exception);
+	ck_assert_str_eq(a->handler != NULL ? a->handler : "", b->handler);
+	SAME(a, b, http_status);
 }
 
 START_TEST(result_comes_out_as_it_went_in)
@@ -429,7 +444,8 @@ END_TEST
 SUITE_MAIN("wire job", spec_comes_out_as_it_went_in,
 	   spec_of_megabytes_comes_out_as_it_went_in, spec_limits_hold_when_encoding,
 	   older_workers_cannot_ignore_main_files_or_compile_only,
-	   older_workers_cannot_ignore_assertions, files_of_a_spec_are_limited,
+	   older_workers_cannot_ignore_assertions,
+	   w10_older_workers_cannot_ignore_handlers, files_of_a_spec_are_limited,
 	   spec_limits_hold_when_decoding, result_comes_out_as_it_went_in,
 	   largest_result_within_its_limits_is_decoded, result_that_is_none_is_refused,
 	   truncated_anywhere_does_no_harm, every_status_has_its_name,
