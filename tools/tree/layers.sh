@@ -24,10 +24,11 @@ lib/runner           | base io runner                              | libc event
 lib/node             | base legacy election gossip cluster wire io | libc event openssl
 lib/app/store        | base                                        | pure protobuf
 lib/app/store/backup | base store                                  | libc openssl
+lib/app/functions    | base store                                  | pure protobuf
 lib/app/http         | base                                        | libc event openssl
 lib/app/daemon       | base store http                             | libc event
-lib/app/peer         | base store http daemon                      | libc event
-lib/app/gateway      | base store http daemon peer                 | libc event jansson openssl
+lib/app/peer         | base store functions http daemon            | libc event
+lib/app/gateway      | base store functions http daemon peer       | libc event jansson openssl
 lib/app/client       | base store                                  | libc jansson curl openssl
 bin                  | base daemon peer gateway client             | libc
 examples             |                                             | libc event
@@ -123,7 +124,7 @@ FILENAME ~ /\/files$/ { known[$0] = 1; next }
 # Functions that a core must not call, although it may include their headers.
 # shellcheck disable=SC2046
 awk '/^[ \t]*(\/\*|\*)/ { next }
-FILENAME ~ /^lib\/(election|gossip|queue|journal|cluster|app\/store)\// &&
+FILENAME ~ /^lib\/(election|gossip|queue|journal|cluster|app\/store|app\/functions)\// &&
 /(^|[^_a-zA-Z0-9>.])(rand|random|srand|drand48|getenv|system|time|clock|printf)\(/ {
 	print FILENAME ":" FNR ": a core may not call this:" $0
 }' $(cat "$tmp/files") >>"$tmp/bad"
