@@ -18,6 +18,8 @@ bench_peers = \
 	%D%/dispatch_gearman.c \
 	%D%/failover.py \
 	%D%/failover_systems.py \
+	%D%/functions.py \
+	%D%/functions_systems.py \
 	%D%/hosts.py \
 	%D%/idle.py \
 	%D%/java.py \
@@ -30,7 +32,8 @@ bench_peers = \
 	%D%/members_systems.py \
 	%D%/served.py \
 	%D%/slow.py \
-	%D%/slow_systems.py
+	%D%/slow_systems.py \
+	%D%/wrk.py
 EXTRA_PROGRAMS = $(bench_programs) $(bench_node) $(bench_append) $(bench_dispatch) $(bench_http) \
 	$(bench_jobs)
 CLEANFILES += $(bench_programs) $(bench_node) $(bench_append) $(bench_dispatch) $(bench_http) \
@@ -58,15 +61,15 @@ bench: all $(bench_programs)
 bench-failover bench-idle bench-members: all $(bench_node)
 bench-append: all $(bench_append)
 bench-dispatch: all $(bench_dispatch)
-bench-java: all
+bench-functions bench-java: all
 bench-jobs: all $(bench_jobs)
 bench-slow: all tests/integration/netns_hub$(EXEEXT)
 bench-http: all $(bench_http)
 # Not http.py, which would hide python's own module.
 bench-http: BENCH_SCRIPT = cached
 BENCH_SCRIPT = $(@:bench-%=%)
-bench-append bench-dispatch bench-failover bench-http bench-idle bench-java bench-jobs \
-bench-members bench-slow:
+bench-append bench-dispatch bench-failover bench-functions bench-http bench-idle bench-java \
+bench-jobs bench-members bench-slow:
 	@$(AM_TESTS_ENVIRONMENT) \
 	command -v python3 >/dev/null || { echo "skipped: no python3"; exit 0; }; \
 	PYTHONDONTWRITEBYTECODE=1 python3 $(srcdir)/bench/$(BENCH_SCRIPT).py $(BENCH_ARGS)
@@ -75,5 +78,5 @@ clean-local: clean-bench
 clean-bench:
 	rm -rf %D%/go-cache %D%/memberlist
 
-.PHONY: bench bench-append bench-dispatch bench-failover bench-http bench-idle bench-java \
-	bench-jobs bench-members bench-slow clean-bench
+.PHONY: bench bench-append bench-dispatch bench-failover bench-functions bench-http \
+	bench-idle bench-java bench-jobs bench-members bench-slow clean-bench

@@ -23,15 +23,14 @@ Times in ms, of wrk's own. A failed request is one without a 2xx answer, or with
 import argparse
 import http.client
 import os
-import re
 import shutil
 import signal
-import subprocess
 import sys
 import threading
 import time
 
 import lab
+import wrk
 
 WAIT_S = 60
 HELLO, DEV, CLUSTER = 29601, 29602, 29700
@@ -96,25 +95,8 @@ class Daemons:
         self.lab.stop()
 
 
-def wrk(seconds, url, script=None):
-    """answers/s, p99 and worst in ms, failed requests"""
-    out = subprocess.run(["wrk", "-t1", "-c32", f"-d{seconds}s", "--latency",
-                          "--timeout", "10s", *(["-s", script] if script else []), url],
-                         capture_output=True, text=True, check=True).stdout
-    unit = {"us": 1e-3, "ms": 1, "s": 1e3, "m": 6e4}
-
-    def time_ms(m):
-        return float(m[1]) * unit[m[2]]
-
-    failed = re.search(r"Non-2xx or 3xx responses: (\d+)", out)
-    errors = re.search(r"errors: connect (\d+), read (\d+), write (\d+), timeout (\d+)",
-                       out)
-    return {"rate": float(re.search(r"Requests/sec:\s+([\d.]+)", out)[1]),
-            "p99": time_ms(re.search(r"99%\s+([\d.]+)(us|ms|s|m)", out)),
-            "worst": time_ms(re.search(
-                r"Latency\s+\S+\s+\S+\s+([\d.]+)(us|ms|s|m)", out)),
-            "failed": int(failed[1] if failed else 0) +
-            sum(int(n) for n in (errors.groups() if errors else ()))}
+def load(seconds, url, script=None):
+    return wrk.run(seconds, 32, url, *(["-s", script] if script else []))
 
 
 def show(name, results, base):
@@ -136,7 +118,7 @@ def steady(args):
     results = {name: [] for name in runs}
     for _ in range(args.n):
         for name, run in runs.items():
-            results[name].append(wrk(args.i, *run))
+            results[name].append(load(args.i, *run))
     daemons.close()
     return results
 
@@ -157,11 +139,11 @@ def killed(seconds, invalidate):
     peers = {i: daemons.lab.start(i, [os.path.join(BIN, "jsl-peer"), *rest, str(i)])
              for i in ports}
     daemons.gateway("gateway", CLUSTER + 1, *rest, "100")
-    hello = wrk(seconds, f"http://127.0.0.1:{HELLO}/")
+    hello = load(seconds, f"http://127.0.0.1:{HELLO}/")
     old = daemons.leader
     timer = threading.Timer(seconds / 4, lambda: peers[old].send(signal.SIGKILL))
     timer.start()
-    result = wrk(seconds, f"http://127.0.0.1:{CLUSTER + 1}/compileandrun", daemons.script)
+    result = load(seconds, f"http://127.0.0.1:{CLUSTER + 1}/compileandrun", daemons.script)
     timer.join()
     if not daemons.lab.wait(lambda: daemons.leader != old, WAIT_S):
         raise SystemExit("cached.py: no next leader")

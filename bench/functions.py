@@ -1,0 +1,179 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: BSD-2-Clause
+"""Calls of a handler through a gateway, a peer and a sandbox, beside the JDK's own server
+with the same handler, and beside workerd if that is in PATH.
+
+    functions.py [-n ROUNDS] [-i SECONDS] [PART...]      (5 rounds of 2 s; all parts)
+
+Run by make bench-functions; needs wrk and a JDK. The systems take turns, and a figure is the
+median of the rounds. The parts:
+
+    warm   wrk with 64 connections and with one, after a warm-up. One peer
+    cold   the first call of a new function, beside a new source through /compileandrun.
+           Three peers that have built their class archives, so most first calls find a
+           worker that has not compiled the function
+    idle   100 different functions that were called once. The memory is what all processes
+           of the cluster have gained: their proportional share (PSS), and their private pages
+"""
+
+import argparse
+import glob
+import shutil
+import sys
+import time
+from typing import Callable
+
+import lab
+import wrk
+from functions_systems import HANDLER, Bare, Cluster, Server, Workerd
+
+BARE = "JDK HttpServer"
+WARM_UP_S, REST_S, ARCHIVES_S = 10, 2, 300
+COLD_CALLS, IDLE_FUNCTIONS, IDLE_S = 15, 100, 30
+PROGRAM = """public class Fresh {
+    public static void main(String[] args) {
+        System.out.println("hello, " + args.length);
+    }
+}
+"""
+Figures = dict[str, float]
+
+
+def verdict(what: str, value: float, must: float, goal: float | None, most: bool = False) -> None:
+    """@most: the targets are upper bounds."""
+    for kind, target in ("must", must), ("goal", goal):
+        if target is not None:
+            met = value <= target if most else value >= target
+            print(f"  {'met' if met else 'NOT MET':<8} {kind}: {what} "
+                  f"{'<=' if most else '>='} {target} ({value:.2f})")
+
+
+def load(server: Server, path: str, seconds: int) -> Figures:
+    before = server.cpu_s()
+    many = wrk.run(seconds, 64, server.url(path))
+    cpu_us = (server.cpu_s() - before) / (many["rate"] * seconds) * 1e6
+    one = wrk.run(seconds, 1, server.url(path))
+    return {"rate": many["rate"], "p99": many["p99"], "cpu": cpu_us, "p50": one["p50"] * 1000,
+            "failed": many["failed"] + one["failed"]}
+
+
+def warm(args: argparse.Namespace) -> None:
+    plain, sealed = Cluster(29800, 1), Cluster(29850, 1, secret=True)
+    runs: dict[str, tuple[Server, str]] = {
+        BARE: (Bare(29601), "/?world"),
+        "jsl, concurrency 16": (plain, plain.deploy("many", concurrency=16)),
+        "jsl, default settings": (plain, plain.deploy("one")),
+        "jsl, concurrency 16, a secret": (sealed, sealed.deploy("many", concurrency=16))}
+    if shutil.which("workerd"):
+        runs["workerd"] = Workerd(29602), "/?world"
+    for server, path in runs.values():
+        if server.expect("GET", path) != "hello, world\n":
+            raise SystemExit(f"{server.url(path)}: a wrong answer")
+        wrk.run(WARM_UP_S, 64, server.url(path))
+    rounds = [{name: load(*run, args.i) for name, run in runs.items()} for _ in range(args.n)]
+    for server in {server for server, _ in runs.values()}:
+        server.close()
+    mid = {name: {key: lab.percentile([r[name][key] for r in rounds], 50)
+                  for key in rounds[0][name]} for name in runs}
+    lab.row("64 connections", "calls/s", "p99 ms", "CPU us", "one: p50 us", "failed")
+    for name, m in mid.items():
+        lab.row(name, f"{m['rate']:.0f}", f"{m['p99']:.2f}", f"{m['cpu']:.1f}", f"{m['p50']:.0f}",
+                f"{sum(r[name]['failed'] for r in rounds):.0f}")
+    many, one = mid["jsl, concurrency 16"], mid["jsl, default settings"]
+    verdict("rate with concurrency 16 / bare", many["rate"] / mid[BARE]["rate"], 0.5, 0.75)
+    verdict("rate with the defaults / bare", one["rate"] / mid[BARE]["rate"], 0.3, 0.5)
+    verdict("p50 / bare", max(one["p50"], many["p50"]) / mid[BARE]["p50"], 5, 3, most=True)
+
+
+def fresh(source: str) -> str:
+    """A source that differs from all before, also in its classes."""
+    return source.replace("hello, ", f"hello {time.time_ns()}, ")
+
+
+def wait_for_archives(cluster: Cluster) -> None:
+    """The peers build them after a minute of rest."""
+    cluster.expect("GET", cluster.deploy("first", idle_ms=1000))
+    end, seen, since = time.monotonic() + ARCHIVES_S, 0, time.monotonic()
+    while time.monotonic() < end and (seen == 0 or time.monotonic() < since + 20):
+        found = len(glob.glob(f"{cluster.dir}/**/*.jsa", recursive=True))
+        if found != seen:
+            seen, since = found, time.monotonic()
+        time.sleep(1)
+    if seen == 0:
+        lab.say("the peers have built no class archives")
+
+
+def timed_ms(action: Callable[[], object]) -> float:
+    """After a rest, in which the workers replace the JVMs that they have used."""
+    time.sleep(REST_S)
+    begin_us = lab.now_us()
+    action()
+    return (lab.now_us() - begin_us) / 1000
+
+
+def cold(_args: argparse.Namespace) -> None:
+    cluster = Cluster(29800, 3)
+    wait_for_archives(cluster)
+    calls, sources = [], []
+    for i in range(COLD_CALLS):
+        path = cluster.deploy(f"cold{i}", fresh(HANDLER))
+        calls.append(timed_ms(lambda: cluster.expect("GET", path)))
+        sources.append(timed_ms(lambda: cluster.expect(
+            "POST", "/compileandrun", fresh(PROGRAM), "text/x-java-source")))
+    cluster.close()
+    lab.row("", "p50 ms", "worst ms")
+    for name, times in ("first call of a function", calls), ("a new source", sources):
+        lab.row(name, f"{lab.percentile(times, 50):.1f}", f"{max(times):.1f}")
+    verdict("first call / new source", lab.percentile(calls, 50) / lab.percentile(sources, 50),
+            2, 1.2, most=True)
+
+
+def idle(_args: argparse.Namespace) -> None:
+    private = "Private_Clean", "Private_Dirty"
+    cluster = Cluster(29800, 1)
+    paths = [cluster.deploy(f"idle{i}", fresh(HANDLER)) for i in range(IDLE_FUNCTIONS)]
+    wait_for_archives(cluster)
+    before = cluster.memory_mb("Pss"), cluster.memory_mb(*private), len(cluster.pids())
+    for path in paths:
+        cluster.expect("GET", path)
+    time.sleep(5 * REST_S)
+    cpu_s = cluster.cpu_s()
+    time.sleep(IDLE_S)
+    percent = (cluster.cpu_s() - cpu_s) / IDLE_S * 100
+    shared_mb = (cluster.memory_mb("Pss") - before[0]) / IDLE_FUNCTIONS
+    private_mb = (cluster.memory_mb(*private) - before[1]) / IDLE_FUNCTIONS
+    if len(cluster.pids()) < before[2] + IDLE_FUNCTIONS:
+        raise SystemExit("functions.py: not all instances are alive")
+    cluster.close()
+    lab.row("", "PSS MB", "private MB", "% of a core")
+    lab.row("an idle instance; all of them", f"{shared_mb:.1f}", f"{private_mb:.1f}",
+            f"{percent:.2f}")
+    verdict("MB for each", shared_mb, 60, None, most=True)
+    verdict("private MB for each", private_mb, 60, 25, most=True)
+    verdict("% of a core, with the gateway and the peer", percent, 2, None, most=True)
+
+
+PARTS = {"warm": warm, "cold": cold, "idle": idle}
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description="see the head of this file")
+    parser.add_argument("-n", type=int, default=5)
+    parser.add_argument("-i", type=int, default=2)
+    parser.add_argument("parts", nargs="*", default=list(PARTS))
+    args = parser.parse_args()
+    if min(args.n, args.i) < 1 or not set(args.parts) <= set(PARTS):
+        parser.error(f"-n and -i must be at least 1, and the parts are {', '.join(PARTS)}")
+    lab.tidy_on_signals()
+    if not shutil.which("wrk"):
+        print("skipped: no wrk")
+        return 0
+    if not lab.own_network():
+        lab.say("no network namespace of its own: ports 29601 to 29883 have to be free")
+    for part in args.parts:
+        PARTS[part](args)
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
