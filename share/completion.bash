@@ -21,6 +21,8 @@ _jsl_argument() {
 	--*-ms | --*-[km]b | --processes | --label | --function | --limit | --priority) ;;
 	--delay | --keep | --idempotency-key | --main | --tolerance | --retry) ;;
 	--key | --share | --running | --waiting | --per-minute) ;;
+	--handler | --concurrency | --*instances | --calls) ;;
+	--access) _jsl_words owner keys public ;;
 	--compare) _jsl_words lines words exact ;;
 	--status)
 		_jsl_words waiting running ok failed wrong_answer compile_error compile_limit \
@@ -40,14 +42,17 @@ _jsl_client_options() {
 	local job="$program --label --function --priority --delay --keep --idempotency-key
 		--queue-wait-ms"
 	local select='--json --retry --label --function --status --key'
-	local quotas='--share --running --waiting --per-minute --jobs-mb --functions-mb'
+	local quotas='--share --running --waiting --per-minute --jobs-mb --functions-mb
+		--instances --calls --hosting'
+	local handler='--handler --concurrency --max-instances --min-instances --idle-ms
+		--start-ms --repeat'
 	local own=
 
 	case $command in
 	run) own="$run --cache" ;;
 	submit) own="$job --cases --follow" ;;
 	test) own=$job ;;
-	deploy) own="$program --cases" ;;
+	deploy) own="$program --cases --access --private $handler --queue-wait-ms" ;;
 	show | functions | keys) own='--json --retry' ;;
 	jobs) own="$select --follow --limit" ;;
 	cancel) own=$select ;;
@@ -55,7 +60,7 @@ _jsl_client_options() {
 	mcp) own="$limits --jdk --queue-wait-ms --retry" ;;
 	status | health) own=--json ;;
 	backup) own=--retry ;;
-	logs) own='--verbose --follow' ;;
+	logs) own='--verbose --follow --json --retry' ;;
 	attack) own=--jdk ;;
 	'') own='--jdk --verbose --follow' ;;
 	esac

@@ -41,7 +41,7 @@ commands=$("$client" --help | grep -oE '(^  |\| )[a-z]+' | tr -d ' |' | LC_ALL=C
 same "commands" "$commands" "$(completed jsl-client '')"
 same "jsl-client --verb" --verbose "$(completed /usr/bin/jsl-client --verb)"
 for command in $commands; do
-	long=$({ "$client" --help && "$client" "$command" --help; } | grep -E '^( +-|Limits:)' |
+	long=$({ "$client" --help && "$client" "$command" --help; } | grep -E '^( +-|[A-Z][a-z]+:  -)' |
 		grep -oE -- '--[a-z-]+' | LC_ALL=C sort -u)
 	same "$command --" "$long" "$(completed jsl-client "$command" --)"
 	for option in $long; do

@@ -5,6 +5,7 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 %C%_libjsl_client_la_LIBADD = lib/base/libjsl-base.la \
 	lib/app/store/backup/libjsl-backup.la $(CRYPTO_LIBS) $(CURL_LIBS) $(JANSSON_LIBS)
 %C%_libjsl_client_la_SOURCES = \
+	%D%/abbreviations.c %D%/abbreviations.h \
 	%D%/base64.c \
 	%D%/buffer.c %D%/buffer.h \
 	%D%/client.h \
@@ -21,6 +22,7 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/api/request.c %D%/api/request.h \
 	%D%/commands/attack.c \
 	%D%/commands/backup.c \
+	%D%/commands/function_logs.c \
 	%D%/commands/functions.c \
 	%D%/commands/health.c \
 	%D%/commands/jobs.c \

@@ -130,6 +130,7 @@ enum client_group {
 	CLIENT_COMPARE = 1 << 14,
 	CLIENT_CACHE = 1 << 15,
 	CLIENT_FILTER = 1 << 16,
+	CLIENT_FUNCTION = 1 << 17,
 };
 
 /** The command line. The words are borrowed from main(). */
@@ -183,6 +184,7 @@ int client_deploy(const struct client *c, const struct client_line *line);
 int client_call(const struct client *c, const struct client_line *line);
 int client_undeploy(const struct client *c, const struct client_line *line);
 int client_functions(const struct client *c, const struct client_line *line);
+int client_function_logs(const struct client *c, const struct client_line *line);
 int client_key(const struct client *c, const struct client_line *line);
 int client_keys(const struct client *c, const struct client_line *line);
 int client_revoke(const struct client *c, const struct client_line *line);

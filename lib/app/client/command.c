@@ -25,11 +25,10 @@ static const char overview[] =
 	"  submit SOURCE... [-- ARG...]      store it as a job and print the job's ID\n"
 	"  test SOURCE... -- DIR             run DIR/*.in and compare with DIR/*.out\n"
 	"  show ID | jobs | cancel ID...     print a job's output, list or cancel jobs\n"
-	"  deploy NAME SOURCE...             store a program as a function\n"
+	"  deploy NAME SOURCE...             store a program or handler as a function\n"
 	"  call | functions | undeploy NAME  call, list or delete functions\n"
 	"  key NAME | keys | revoke NAME     create or change, list, or delete keys\n"
-	"  status | health | logs [-f]       print the nodes, their problems, or the "
-	"log\n"
+	"  status | health | logs [NAME]     print the nodes, their problems, or a log\n"
 	"  voters [...] | lead ID            list or change the voters, or the leader\n"
 	"  backup FILE | mcp | attack [DIR]  save the store, serve agents, test "
 	"sandboxes\n"
@@ -52,6 +51,18 @@ static int usage(const char *what)
 
 static int logs(const struct client *c, const struct client_line *line)
 {
+	bool is_function = line->n_words == 2;
+	const char *option = client_option_outside(
+		line,
+		CLIENT_COMMON | CLIENT_FOLLOW | (is_function ? READS : CLIENT_VERBOSE));
+
+	if (option != NULL) {
+		client_complain("--%s is only for the log of %s (see logs --help)",
+				option, is_function ? "the gateway" : "a function");
+		return CLIENT_EXIT_USAGE;
+	}
+	if (is_function)
+		return client_function_logs(c, line);
 	return client_logs(c, client_option(line, "verbose") != NULL,
 			   client_option(line, "follow") != NULL);
 }
@@ -109,10 +120,11 @@ static const struct command {
 	 " [ID...]", "cancel takes the IDs of jobs",
 	 "Cancel the jobs with these IDs, or all that match --label, --function, --key\n"
 	 "and --status (waiting or running). A job that has ended stays as it is."},
-	{"deploy", client_deploy, 2, ANY, ANY, PROGRAM | CLIENT_COMPARE | CLIENT_CASES,
+	{"deploy", client_deploy, 1, ANY, ANY,
+	 PROGRAM | CLIENT_COMPARE | CLIENT_CASES | CLIENT_FUNCTION | CLIENT_WAIT,
 	 " NAME SOURCE... [-- ARG...]",
 	 "deploy needs a name and a file, as in: deploy tax Tax.java",
-	 "Compile a program, store it as the function NAME, and print NAME@VERSION."},
+	 "Store a program or an HttpHandler as the function NAME, and print NAME@VERSION."},
 	{"undeploy", client_undeploy, 1, 1, 0, 0,
 	 " NAME", "undeploy takes the name of one function",
 	 "Delete a function with all its versions."},
@@ -148,8 +160,9 @@ static const struct command {
 	 " FILE", "backup takes one file, or - for standard output",
 	 "Save all jobs, functions and keys in FILE, for jsl-peer --restore. A failed\n"
 	 "backup leaves FILE as it is. With - for FILE, write to standard output."},
-	{"logs", logs, 0, 0, 0, CLIENT_VERBOSE | CLIENT_FOLLOW,
-	 "", "logs takes no arguments", "Print the log of the gateway."},
+	{"logs", logs, 0, 1, 0, READS | CLIENT_VERBOSE | CLIENT_FOLLOW,
+	 " [NAME[@VERSION]]", "logs takes the name of one function at most",
+	 "Print the log of the gateway, or the recent output of the function NAME."},
 	{"attack", attack, 0, 1, 0, CLIENT_JDK,
 	 " [DIR]", "attack takes one directory at most",
 	 "Test the sandboxes with the hostile programs in DIR, or the installed ones."},

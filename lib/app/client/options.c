@@ -6,26 +6,29 @@
 
 #include "config.h"
 
-#include <getopt.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "app/client/abbreviations.h"
 #include "app/client/client.h"
 #include "base/cleanup.h"
 #include "base/util.h"
 
-#define FIRST_LONG 256 /* the code of the first row in getopt_long() */
+#define FIRST_LONG   256 /* the code of the first row in getopt_long() */
+#define HELP_COLUMNS 80
 
 enum kind {
 	FLAG,
-	BYTES, /* never becomes part of a JSON text */
-	FILES, /* a list of BYTES: the option may be repeated */
+	SWITCH, /* a stored flag, which --NAME=no turns off */
+	BYTES,	/* never becomes part of a JSON text */
+	FILES,	/* a list of BYTES: the option may be repeated */
 	TEXT,
 	WHOLE,
 	REAL,
 	SECONDS, /* the value is in ms */
 };
 
+/* The rows of lists come last. */
 /* clang-format off */
 static const struct row {
 	enum client_group group;
@@ -33,11 +36,16 @@ static const struct row {
 	enum kind kind;
 	const char *value; /* its name in the help */
 	const char *help;
+	const char *list; /* in place of a help: the title of a list that names it */
 	const char *field; /* in JSON; a limit stands in the object "limits" */
 	bool limit;
 	char letter;
 } rows[] = {
-#define LIMIT(name, json) {CLIENT_LIMITS, name, WHOLE, .field = (json), .limit = true}
+#define LISTED(title, group, name, kind, value, json) \
+	group, name, kind, value, .list = (title), .field = (json)
+#define HANDLER(...) {LISTED("Handlers:", CLIENT_FUNCTION, __VA_ARGS__)}
+#define LIMIT(group, name, json) \
+	{LISTED("Limits:", group, name, WHOLE, "N", json), .limit = true}
 	{CLIENT_COMMON, "gateway", BYTES, "URL",
 	 "default: $JSL_GATEWAY, or http://127.0.0.1:8888", .letter = 'g'},
 	{CLIENT_COMMON, "token-file", BYTES, "FILE",
@@ -80,6 +88,10 @@ static const struct row {
 	{CLIENT_COMPARE, "stop", FLAG,
 	 .help = "skip the other cases after a failure", .field = "stop"},
 	{CLIENT_COMPARE, "binary", FLAG, .help = "send *.in and *.out byte for byte"},
+	{CLIENT_FUNCTION, "access", TEXT, "WHO",
+	 "who may call it: owner, keys (default) or public", .field = "access"},
+	{CLIENT_FUNCTION, "private", SWITCH,
+	 .help = "other clients may give it only their input", .field = "private"},
 	{CLIENT_QUOTA, "share", WHOLE, "N",
 	 "its weight when slots are short (default: 10)", .field = "share"},
 	{CLIENT_QUOTA, "running", WHOLE, "N",
@@ -92,60 +104,59 @@ static const struct row {
 	 "room for its unfinished jobs; 0: the default", .field = "jobs_mb"},
 	{CLIENT_QUOTA, "functions-mb", WHOLE, "N",
 	 "room for its functions; 0: the default", .field = "functions_mb"},
+	{CLIENT_QUOTA, "instances", WHOLE, "N",
+	 "its instances on each worker (default: 8)", .field = "instances"},
+	{CLIENT_QUOTA, "calls", WHOLE, "N",
+	 "its open calls at each gateway (default: 128)", .field = "calls"},
+	{CLIENT_QUOTA, "hosting", SWITCH,
+	 .help = "allow public functions and a minimum of instances", .field = "hosting"},
 	{CLIENT_QUOTA, "new-secret", FLAG, .help = "replace its secret, and keep all else"},
 	{CLIENT_JSON, "json", FLAG, .help = "print JSON, one object per line"},
 	{CLIENT_RETRY, "retry", WHOLE, "S",
 	 .help = "wait S seconds for a lost gateway (60; for run: 0)"},
-	LIMIT("wall-ms", "wall_ms"),
-	LIMIT("cpu-ms", "cpu_ms"),
-	LIMIT("memory-mb", "memory_mb"),
-	LIMIT("stack-mb", "stack_mb"),
-	LIMIT("output-kb", "output_kb"),
-	LIMIT("processes", "processes"),
-	LIMIT("compile-wall-ms", "compile_wall_ms"),
-	{CLIENT_WAIT, "queue-wait-ms", WHOLE, .field = "queue_wait_ms", .limit = true},
+	HANDLER("handler", TEXT, "CLASS", "handler"),
+	HANDLER("concurrency", WHOLE, "N", "concurrency"),
+	HANDLER("max-instances", WHOLE, "N", "max_instances"),
+	HANDLER("min-instances", WHOLE, "N", "min_instances"),
+	HANDLER("idle-ms", WHOLE, "N", "idle_ms"),
+	HANDLER("start-ms", WHOLE, "N", "start_ms"),
+	HANDLER("repeat", FLAG, NULL, "repeat"),
+	LIMIT(CLIENT_LIMITS, "wall-ms", "wall_ms"),
+	LIMIT(CLIENT_LIMITS, "cpu-ms", "cpu_ms"),
+	LIMIT(CLIENT_LIMITS, "memory-mb", "memory_mb"),
+	LIMIT(CLIENT_LIMITS, "stack-mb", "stack_mb"),
+	LIMIT(CLIENT_LIMITS, "output-kb", "output_kb"),
+	LIMIT(CLIENT_LIMITS, "processes", "processes"),
+	LIMIT(CLIENT_LIMITS, "compile-wall-ms", "compile_wall_ms"),
+	LIMIT(CLIENT_WAIT, "queue-wait-ms", "queue_wait_ms"),
 #undef LIMIT
+#undef HANDLER
+#undef LISTED
 };
 /* clang-format on */
-
-/*
- * Legacy of 0.1 and 0.2, where getopt_long() accepted these abbreviations. Scripts may
- * use them, although several options now begin like them.
- */
-static const struct {
-	const char *name, *of;
-} abbreviations[] = {
-	{"c", "cacert"},	 {"ca", "cacert"},	{"cac", "cacert"},
-	{"f", "follow"},	 {"fu", "function"},	{"fun", "function"},
-	{"func", "function"},	 {"funct", "function"}, {"functi", "function"},
-	{"functio", "function"}, {"j", "jdk"},		{"k", "keep"},
-	{"ke", "keep"},		 {"r", "raw"},		{"t", "token-file"},
-	{"to", "token-file"},
-};
-
-#define N_OPTIONS (JSL_COUNT(rows) + JSL_COUNT(abbreviations))
 
 static int code_of(const struct row *row)
 {
 	return row->letter != 0 ? row->letter : FIRST_LONG + (int)(row - rows);
 }
 
-static void list_options(struct option *to)
+static int argument_of(const struct row *row)
 {
-	for (size_t i = 0; i < JSL_COUNT(rows); i++) {
-		struct option o = {
-			.name = rows[i].name,
-			.has_arg = rows[i].kind == FLAG ? no_argument : required_argument,
-			.val = code_of(&rows[i]),
-		};
+	if (row->kind == SWITCH)
+		return optional_argument;
+	return row->kind == FLAG ? no_argument : required_argument;
+}
 
-		*to++ = o;
-		for (size_t j = 0; j < JSL_COUNT(abbreviations); j++) {
-			o.name = abbreviations[j].name;
-			if (strcmp(abbreviations[j].of, rows[i].name) == 0)
-				*to++ = o;
-		}
-	}
+/* The table for getopt_long() (given). */
+static struct option *list_options(void)
+{
+	struct option options[JSL_COUNT(rows)];
+
+	for (size_t i = 0; i < JSL_COUNT(rows); i++)
+		options[i] = (struct option){.name = rows[i].name,
+					     .has_arg = argument_of(&rows[i]),
+					     .val = code_of(&rows[i])};
+	return client_with_abbreviations(options, JSL_COUNT(rows));
 }
 
 /* ---- values ---- */
@@ -181,6 +192,15 @@ static json_t *number(enum kind kind, const char *text)
 	return kind == REAL ? json_real(n) : json_integer((json_int_t)n);
 }
 
+/* NULL if @text is neither yes nor no. */
+static json_t *yes_or_no(const char *text)
+{
+	if (text == NULL || strcmp(text, "yes") == 0 || strcmp(text, "true") == 0)
+		return json_true();
+	return strcmp(text, "no") == 0 || strcmp(text, "false") == 0 ? json_false()
+								     : NULL;
+}
+
 static json_t *value_of(const struct client_line *line, const struct row *row,
 			const char *text)
 {
@@ -188,6 +208,7 @@ static json_t *value_of(const struct client_line *line, const struct row *row,
 
 	switch (row->kind) {
 	case FLAG: return json_true();
+	case SWITCH: return yes_or_no(text);
 	case BYTES: return json_string_nocheck(text);
 	case TEXT: return json_string(text);
 	case FILES:
@@ -228,6 +249,7 @@ static int wrong_option(char **argv, int opt)
 static int take(struct client_line *line, char **argv, int opt)
 {
 	static const char *const forms[] = {
+		[SWITCH] = "yes or no",
 		[TEXT] = "text in UTF-8",
 		[WHOLE] = "a whole number from 0 to 4294967295",
 		[REAL] = "a number such as 0.001 or 1e-6",
@@ -258,10 +280,9 @@ static int split_args(int argc, char **argv)
 
 int client_line_parse(struct client_line *line, int argc, char **argv)
 {
-	struct option options[N_OPTIONS + 1] = {{0}};
+	jsl_autofree struct option *options = list_options();
 	int opt, n = split_args(argc, argv);
 
-	list_options(options);
 	line->options = json_object();
 	while ((opt = getopt_long(n, argv, ":g:fh", options, NULL)) != -1) {
 		bool answered = client_option(line, "help") != NULL ||
@@ -332,33 +353,54 @@ json_t *client_limit_fields(struct jsl_limits limits)
 	return fields;
 }
 
-static void print_help(const struct row *row)
-{
-	jsl_autofree char *form =
-		client_format("--%s %s", row->name, row->kind != FLAG ? row->value : "");
+/* ---- the help ---- */
 
-	if (row->letter != 0)
-		printf("  -%c, %-21s%s\n", row->letter, form, row->help);
-	else
-		printf("      %-21s%s\n", form, row->help);
+/* The option with its value, such as "--main CLASS" (given). */
+static char *form_of(const struct row *row)
+{
+	if (row->kind == FLAG || row->kind == SWITCH)
+		return client_format("--%s%s", row->name,
+				     row->kind == FLAG ? "" : "[=no]");
+	return client_format("--%s %s", row->name, row->value);
+}
+
+/* Prints the list that begins with @first, if that has options of @groups. Returns the
+ * row behind it. */
+static const struct row *print_list(const struct row *first, unsigned groups)
+{
+	size_t indent = strlen(first->list), column = 0;
+	const struct row *row = first;
+
+	for (; row < rows + JSL_COUNT(rows) && row->list != NULL &&
+	       strcmp(row->list, first->list) == 0;
+	     row++) {
+		jsl_autofree char *form = form_of(row);
+
+		if ((row->group & groups) == 0)
+			continue;
+		if (column == 0)
+			column = (size_t)printf("%s", first->list);
+		else if (column + 2 + strlen(form) > HELP_COLUMNS)
+			column = (size_t)printf("\n%*s", (int)indent, "") - 1;
+		column += (size_t)printf("  %s", form);
+	}
+	if (column > 0)
+		putchar('\n');
+	return row;
 }
 
 void client_options_help(unsigned groups)
 {
-	size_t limits = 0;
+	const struct row *row = rows;
 
-	for (const struct row *row = rows; row < rows + JSL_COUNT(rows); row++) {
-		if ((row->group & groups) == 0)
-			continue;
-		if (!row->limit) {
-			print_help(row);
-			continue;
-		}
-		if (limits % 4 == 0)
-			fputs(limits == 0 ? "Limits:" : "\n       ", stdout);
-		printf("  --%s N", row->name);
-		limits++;
+	for (; row->list == NULL; row++) {
+		jsl_autofree char *form = form_of(row);
+
+		if ((row->group & groups) != 0 && row->letter != 0)
+			printf("  -%c, %-21s%s\n", row->letter, form, row->help);
+		else if ((row->group & groups) != 0)
+			printf("      %-21s%s\n", form, row->help);
 	}
-	if (limits > 0)
-		putchar('\n');
+	while (row < rows + JSL_COUNT(rows))
+		row = print_list(row, groups);
 }

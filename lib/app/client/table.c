@@ -76,6 +76,8 @@ static char *plain_cell(const struct client_column *column, const json_t *row)
 	case CLIENT_CELL_NUMBERS: return numbers(value);
 	case CLIENT_CELL_PLAIN: break;
 	}
+	if (json_is_boolean(value))
+		return client_format("%s", json_is_true(value) ? "yes" : "no");
 	if (json_is_integer(value))
 		return client_format("%lld", (long long)json_integer_value(value));
 	return *text != '\0' ? client_format("%s", text) : NULL;

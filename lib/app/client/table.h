@@ -29,7 +29,7 @@ struct client_column {
 	size_t width; /* in characters; grows with the cells */
 };
 
-#define CLIENT_COLUMNS_MAX 10
+#define CLIENT_COLUMNS_MAX 16
 
 struct client_table {
 	struct client_column columns[CLIENT_COLUMNS_MAX + 1];

@@ -550,7 +550,7 @@ class FunctionsAndKeys(InFolder):
     def test_keys_show_their_room(self) -> None:
         usage = {"unfinished_bytes": 3 << 19, "function_bytes": 0, "functions": 2}
         keys = answer({"keys": [{"jobs_mb": 8, "functions_mb": 0, "usage": usage}, {"name": "o"}]})
-        self.assertEqual([line.split()[7:] for line in client("keys", keys).out.splitlines()[1:]],
+        self.assertEqual([line.split()[7:10] for line in client("keys", keys).out.splitlines()[1:]],
                          [[b"1.5/8", b"0.0/default", b"2"], [b"-"] * 3])
         run = client("key k --jobs-mb 8 --functions-mb 0", answer({"name": "k"}))
         self.assertEqual(run.requests[0].json(), {"jobs_mb": 8, "functions_mb": 0})
@@ -561,6 +561,66 @@ class FunctionsAndKeys(InFolder):
         self.assertEqual(run.requests[1].json(), {"limits": {"wall_ms": 9, "cpu_ms": 2}})
         client("key k --wall-ms 9", problem(404, "not_found", "no such key"), stored)
         client("key k --wall-ms 9", LOST, code=125)
+
+
+def log_page(*texts: str, **more: object) -> bytes:
+    entry = {"time": "T", "version": 2, "worker": 1, "instance": 7, "kind": "stdout"}
+    return answer({"lines": [entry | {"text": text} for text in texts], "next": "1.a"} | more)
+
+
+class Handlers(InFolder):
+    STORED = {"name": "f", "version": 1, "kind": "handler", "path": "/fn/f/"}
+
+    def test_options_become_fields(self) -> None:
+        run = client("deploy f A.java --handler A --access public --private=no --concurrency 4 "
+                     "--max-instances 3 --min-instances 2 --idle-ms 5 --start-ms 6 --repeat",
+                     answer(self.STORED, 201))
+        self.assertEqual(run.requests[0].json() | {"sources": 0}, {
+            "sources": 0, "handler": "A", "access": "public", "private": False, "concurrency": 4,
+            "max_instances": 3, "min_instances": 2, "idle_ms": 5, "start_ms": 6, "repeat": True})
+        self.assertEqual(run.out, b"f@1\n")
+        self.assertRegex(run.err, r"^jsl-client: it answers at http://127.0.0.1:\d+/fn/f/\n$")
+        run = client("key k --instances 2 --calls 3 --hosting", answer({"name": "k"}))
+        self.assertEqual(run.requests[0].json(), {"instances": 2, "calls": 3, "hosting": True})
+        self.assertIn("yes or no", client("key k --hosting=maybe", code=2).err)
+
+    def test_access_changes_without_a_source(self) -> None:
+        run = client("deploy f --access owner", answer(self.STORED))
+        self.assertEqual(run.requests[0].json(), {"access": "owner"})
+        self.assertIn("needs a file", client("deploy f", code=2).err)
+
+    def test_a_failed_start_shows_its_output(self) -> None:
+        trial = {"status": "exception", "message": "no database", "stderr": "at A.<init>\n"}
+        run = client("deploy f A.java", problem(422, "does_not_start", "no", job=trial), code=1)
+        self.assertRegex(run.err, "(?s)at A.<init>.*nothing was stored")
+
+    def test_call_tells_the_handlers_errors_from_those_of_jsl(self) -> None:
+        own = "JSL-Request-Id: 1"
+        self.assertEqual(client("call f", answer(b"made", 201, own)).out, b"made")
+        run = client("call f", answer({"code": "timeout"}, 504, own), code=1)
+        self.assertEqual(run.out, b'{"code": "timeout"}')
+        self.assertIn("status 504", run.err)
+        for name, code in [("failed", 1), ("timeout", 124), ("lost", 125)]:
+            body = {"code": name, "detail": "why", "trace": "at A.handle"}
+            run = client("call f", answer(body, 502, own, f"JSL-Error: {name}"), code=code)
+            self.assertEqual((run.out, run.err),
+                             (b"", f"at A.handle\njsl-client: f: why ({name})\n"))
+
+    def test_each_line_of_a_log_has_its_origin(self) -> None:
+        run = client("logs f@2", log_page("a\nb", "", unreachable=1))
+        self.assertEqual(run.requests[0].line, "GET /functions/f@2/logs?limit=1000")
+        self.assertEqual(run.out.decode().splitlines(),
+                         [f"T @2 1/7 - stdout: {text}" for text in ("a", "b", "")])
+        self.assertIn("not all workers", run.err)
+        self.assertNotIn(b"\x1b", client("logs f", log_page("\x1b"), terminal=True).out)
+        self.assertEqual(json.loads(client("logs f --json", log_page("a")).out)["text"], "a")
+
+    def test_following_a_log_survives_a_lost_gateway(self) -> None:
+        run = client("logs -f f", log_page("a"), LOST, log_page("b", missed=True),
+                     problem(404, "not_found", "no such function"), code=125)
+        self.assertEqual([r.line.partition("&")[2] for r in run.requests], [""] + ["since=1.a"] * 3)
+        self.assertEqual(re.findall(b": (.)", run.out), [b"a", b"b"])
+        self.assertIn("lines are missing", run.err)
 
 
 def health(status: str, *codes: str) -> bytes:
@@ -762,6 +822,7 @@ class AllCommands(InFolder):
                       "test A.java --tolerance 0,1 -- t", "deploy A.java", "deploy A.java A.java",
                       "key", "key k --share 4294967296", "keys --share 1", "run A.java --label a",
                       "run A.java --stop", "run A.java --cases t", "run A.java --file missing",
+                      "logs f --verbose", "logs --json", "logs f g",
                       "cancel j --label a", "cancel --limit 1", "key k --new-secret --share 1"]:
             run = client(words, code=2)
             self.assertEqual((run.out, run.err.count("\n")), (b"", 1), words)
@@ -779,6 +840,9 @@ class AllCommands(InFolder):
         self.assertEqual(sent, ["5", "21", "Bearer secret"])
         self.assertEqual(client("submit --func f --ke 1", CREATED).requests[0].json(),
                          {"function": "f", "keep_ms": 1000})
+        run = client("submit --fu f --ma M --pri 1 --i k --re 0", CREATED)
+        self.assertEqual(run.requests[0].json(), {"function": "f", "main": "M", "priority": 1})
+        self.assertEqual(client("--h").out, client("--help").out)
 
 
 if __name__ == "__main__":

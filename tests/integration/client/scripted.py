@@ -19,9 +19,10 @@ WAIT_S = 120
 LOST = b""  # the gateway reads the request and closes the connection
 
 
-def answer(body: object, status: int = 200) -> bytes:
+def answer(body: object, status: int = 200, *headers: str) -> bytes:
     data = body if isinstance(body, bytes) else json.dumps(body).encode()
-    return b"HTTP/1.1 %d X\r\nContent-Length: %d\r\n\r\n%s" % (status, len(data), data)
+    head = [f"HTTP/1.1 {status} X", f"Content-Length: {len(data)}", *headers, "", ""]
+    return "\r\n".join(head).encode() + data
 
 
 def problem(status: int, code: str, detail: str, **more: object) -> bytes:

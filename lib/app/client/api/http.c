@@ -283,6 +283,13 @@ static bool is_busy(CURL *curl)
 	return false;
 }
 
+static bool has_header(CURL *curl, const char *name)
+{
+	struct curl_header *h;
+
+	return curl_easy_header(curl, name, 0, CURLH_HEADER, -1, &h) == CURLHE_OK;
+}
+
 static void note_for_retry(CURL *curl, struct client_reply *reply)
 {
 	curl_off_t after_s = 0;
@@ -316,6 +323,8 @@ int client_fetch(const struct client *c, const struct client_request *req,
 	note_for_retry(curl, ret_reply);
 	if (code == CURLE_OK) {
 		curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &ret_reply->status);
+		ret_reply->is_own = has_header(curl, "JSL-Request-Id") &&
+				    !has_header(curl, "JSL-Error");
 		return 0;
 	}
 	ret_reply->refused = code == CURLE_COULDNT_CONNECT;

@@ -52,6 +52,7 @@ struct client_reply {
 	bool sent;    /* the gateway may have got the request */
 	bool refused; /* nothing listens at its address */
 	bool busy;    /* a 429 that ends when other requests of the key have ended */
+	bool is_own;  /* a handler has set the status */
 	long retry_after_s; /* 0: the answer names no time */
 	char error[CLIENT_ERROR_MAX];
 };

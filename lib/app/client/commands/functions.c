@@ -6,12 +6,26 @@
 
 #include "config.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "app/client/api/request.h"
 #include "app/client/input/body.h"
 #include "app/client/table.h"
 #include "base/cleanup.h"
+
+/* Says where a handler answers. A program is mostly called through `call`. */
+static void print_address(const struct client *c, const json_t *function)
+{
+	const char *path = client_string(function, "path", NULL);
+	size_t len = strlen(c->gateway);
+
+	if (path == NULL || strcmp(client_string(function, "kind", ""), "handler") != 0)
+		return;
+	while (len > 0 && c->gateway[len - 1] == '/')
+		len--;
+	client_complain("it answers at %.*s%s", (int)len, c->gateway, path);
+}
 
 static int print_version(const struct client *c, const json_t *function, bool is_new)
 {
@@ -27,19 +41,31 @@ static int print_version(const struct client *c, const json_t *function, bool is
 	if (!is_new)
 		client_complain("%s is up to date", name);
 	client_print_inline(name, "\n");
-	return client_flush();
+	if (client_flush() != 0)
+		return CLIENT_EXIT_CLUSTER;
+	print_address(c, function);
+	return 0;
 }
 
-/* Print the problem does_not_compile like the result of `run`. */
-static int print_compile_error(const struct client *c, const json_t *problem,
-			       const struct client_project *project)
+/* Print a program that does not compile, or a handler that does not start, as `run`
+ * would. */
+static int print_refusal(const struct client *c, const struct client_reply *reply,
+			 const char *name, const struct client_project *project)
 {
-	json_auto_t *result = json_pack(
+	json_auto_t *problem = client_reply_json(reply);
+	const json_t *trial = json_object_get(problem, "job");
+	json_auto_t *compiled = json_pack(
 		"{s:s,s:O*,s:O*}", "status", jsl_status_str(JSL_STATUS_COMPILE_ERROR),
 		"message", json_object_get(problem, "detail"), "diagnostics",
 		json_object_get(problem, "diagnostics"));
 
-	return client_result_print(c, result, project, 0, 0);
+	if (strcmp(client_string(problem, "code", ""), "does_not_compile") == 0)
+		return client_result_print(c, compiled, project, 0, 0);
+	if (trial == NULL)
+		return client_problem(c, reply, name);
+	(void)client_result_print(c, trial, project, 0, 0);
+	client_complain("%s: the handler does not start, so nothing was stored", name);
+	return EXIT_FAILURE;
 }
 
 int client_deploy(const struct client *c, const struct client_line *line)
@@ -49,7 +75,6 @@ int client_deploy(const struct client *c, const struct client_line *line)
 	jsl_autofree char *path = client_path("/functions/", line->words[1], "");
 	struct client_request req = {.method = "PUT", .path = path};
 	struct client_retry retry = {0};
-	json_auto_t *problem = NULL;
 	json_auto_t *function = NULL;
 
 	if (client_ends_with(line->words[1], ".java")) {
@@ -61,10 +86,15 @@ int client_deploy(const struct client *c, const struct client_line *line)
 	if (path == NULL || client_body_init(&body, line, 2) != 0 ||
 	    client_body_add_args(&body, line) != 0)
 		return CLIENT_EXIT_USAGE;
+	if (json_object_size(body.json) == 0) {
+		client_complain(
+			"deploy needs a file behind the name, as in: deploy %s Tax.java",
+			line->words[1]);
+		return CLIENT_EXIT_USAGE;
+	}
 	client_send(c, req, body.json, &retry, &reply);
-	problem = client_reply_json(&reply);
-	if (strcmp(client_string(problem, "code", ""), "does_not_compile") == 0)
-		return print_compile_error(c, problem, &body.project);
+	if (reply.status == 422)
+		return print_refusal(c, &reply, line->words[1], &body.project);
 	function = client_answer(c, &reply, line->words[1], "version");
 	if (function == NULL)
 		return CLIENT_EXIT_CLUSTER;
@@ -81,6 +111,31 @@ int client_undeploy(const struct client *c, const struct client_line *line)
 	return CLIENT_EXIT_USAGE;
 }
 
+/* The owner of a handler gets the trace of its failure. */
+static void print_trace(const struct client *c, const json_t *problem)
+{
+	const char *trace = client_string(problem, "trace", "");
+	struct client_out err;
+
+	client_out_init(&err, stderr, c);
+	client_out_text(&err, trace);
+	if (*trace != '\0' && !client_ends_with(trace, "\n"))
+		client_out_text(&err, "\n");
+	(void)client_out_finish(&err);
+}
+
+static int print_failed_handler(const struct client *c, const struct client_reply *reply,
+				const json_t *problem, const char *name)
+{
+	const char *code = client_string(problem, "code", "");
+
+	print_trace(c, problem);
+	(void)client_problem(c, reply, name);
+	if (strcmp(code, "timeout") == 0)
+		return CLIENT_EXIT_TIME;
+	return strcmp(code, "failed") == 0 ? EXIT_FAILURE : CLIENT_EXIT_CLUSTER;
+}
+
 static int print_failed_call(const struct client *c, const struct client_reply *reply,
 			     const char *name)
 {
@@ -89,7 +144,7 @@ static int print_failed_call(const struct client *c, const struct client_reply *
 	int code;
 
 	if (client_string(job, "status", NULL) == NULL)
-		return client_problem(c, reply, name);
+		return print_failed_handler(c, reply, problem, name);
 	code = client_result_print(c, job, NULL, 0, 0);
 	if (client_result_status(job) == JSL_STATUS_EXCEPTION)
 		client_hint_at_input();
@@ -109,12 +164,18 @@ int client_call(const struct client *c, const struct client_line *line)
 	if (path == NULL || client_body_read(&body, NULL, &input, &req.body_len) != 0)
 		return CLIENT_EXIT_USAGE;
 	req.body = input;
-	if (client_fetch(c, &req, &reply) != 0 || reply.status != 200)
+	if (client_fetch(c, &req, &reply) != 0 || (reply.status != 200 && !reply.is_own))
 		return print_failed_call(c, &reply, line->words[1]);
 	client_out_init(&out, stdout, c);
 	client_out_write(&out, reply.data, reply.len);
 	(void)client_out_finish(&out);
-	return client_flush();
+	if (client_flush() != 0)
+		return CLIENT_EXIT_CLUSTER;
+	if (reply.status < 300)
+		return 0;
+	client_complain("%s has answered with the status %ld", line->words[1],
+			reply.status);
+	return EXIT_FAILURE;
 }
 
 static const struct client_table function_table = {
@@ -123,7 +184,26 @@ static const struct client_table function_table = {
 		{"VERSION", "version", CLIENT_CELL_PLAIN, 0},
 		{"CREATED", "created", CLIENT_CELL_DATE, 0},
 		{"KEY", "key", CLIENT_CELL_PLAIN, 0},
+		{"KIND", "kind", CLIENT_CELL_PLAIN, 0},
+		{"ACCESS", "access", CLIENT_CELL_PLAIN, 0},
 	}};
+
+/* Standard output has only the table. */
+static void print_counts(const json_t *counts)
+{
+	const json_t *latency = json_object_get(counts, "latency_ms");
+
+	if (latency == NULL || json_is_null(latency))
+		return;
+	client_complain(
+		"%.0f instances; at this gateway %.0f calls, %.0f errors, %.0f cold "
+		"starts, p99 within %g ms",
+		json_number_value(json_object_get(counts, "instances")),
+		json_number_value(json_object_get(counts, "calls")),
+		json_number_value(json_object_get(counts, "errors")),
+		json_number_value(json_object_get(counts, "cold_starts")),
+		json_number_value(json_object_get(latency, "p99")));
+}
 
 static int list_versions(const struct client *c, const char *name)
 {
@@ -140,7 +220,10 @@ static int list_versions(const struct client *c, const char *name)
 		client_print_json(c, function);
 		return client_flush();
 	}
-	return client_table_print(c, &table, json_object_get(function, "versions"));
+	if (client_table_print(c, &table, json_object_get(function, "versions")) != 0)
+		return CLIENT_EXIT_CLUSTER;
+	print_counts(json_object_get(function, "counts"));
+	return 0;
 }
 
 int client_functions(const struct client *c, const struct client_line *line)

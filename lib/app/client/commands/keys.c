@@ -25,6 +25,9 @@ static const struct client_table key_table = {
 		{"JOBS-MB", "jobs_mb", CLIENT_CELL_PLAIN, 0},
 		{"FUNCTIONS-MB", "functions_mb", CLIENT_CELL_PLAIN, 0},
 		{"FUNCTIONS", "functions", CLIENT_CELL_PLAIN, 0},
+		{"INSTANCES", "instances", CLIENT_CELL_PLAIN, 0},
+		{"CALLS", "calls", CLIENT_CELL_PLAIN, 0},
+		{"HOSTING", "hosting", CLIENT_CELL_PLAIN, 0},
 	}};
 
 /* Standard output gets only the secret, so it can become a file for --token-file. */

@@ -1,0 +1,69 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* The abbreviations of released versions; see abbreviations.h. */
+
+#include "config.h"
+
+#include <string.h>
+
+#include "app/client/abbreviations.h"
+#include "app/client/client.h"
+#include "base/util.h"
+
+#define NAME_BYTES 16 /* of the longest name below, with its NUL */
+
+/* clang-format off */
+static const char released[][NAME_BYTES] = {
+	/* 0.1 */
+	"cacert", "follow", "gateway", "help", "jdk", "raw", "token-file", "verbose",
+	"version",
+	/* 0.2 */
+	"binary", "cases", "compare", "compile-wall-ms", "cpu-ms", "delay", "file",
+	"function", "idempotency-key", "json", "keep", "label", "limit", "main",
+	"memory-mb", "output-kb", "per-minute", "priority", "processes", "queue-wait-ms",
+	"retry", "running", "share", "stack-mb", "status", "stop", "tolerance", "waiting",
+	"wall-ms",
+};
+/* clang-format on */
+
+#define IN_0_1 9
+
+#define ABBREVIATIONS_MAX (JSL_COUNT(released) * NAME_BYTES)
+
+/* True if the first @len letters of option @i selected it in its first release. */
+static bool was_unique(size_t i, size_t len)
+{
+	size_t n = i < IN_0_1 ? IN_0_1 : JSL_COUNT(released);
+
+	for (size_t other = 0; other < n; other++)
+		if (other != i && strncmp(released[other], released[i], len) == 0)
+			return false;
+	return true;
+}
+
+static struct option find(const struct option *options, const char *name)
+{
+	while (strcmp(options->name, name) != 0)
+		options++;
+	return *options;
+}
+
+struct option *client_with_abbreviations(const struct option *options, size_t n)
+{
+	size_t table_bytes = (n + ABBREVIATIONS_MAX + 1) * sizeof(*options);
+	struct option *table = client_alloc(table_bytes + ABBREVIATIONS_MAX * NAME_BYTES);
+	char *name = (char *)table + table_bytes; /* the names follow the table */
+
+	memcpy(table, options, n * sizeof(*options));
+	for (size_t i = 0; i < JSL_COUNT(released); i++) {
+		for (size_t len = 1; len < strlen(released[i]); len++) {
+			if (!was_unique(i, len))
+				continue;
+			snprintf(name, NAME_BYTES, "%.*s", (int)len, released[i]);
+			table[n] = find(options, released[i]);
+			table[n++].name = name;
+			name += NAME_BYTES;
+		}
+	}
+	table[n] = (struct option){0};
+	return table;
+}
