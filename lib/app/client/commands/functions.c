@@ -196,8 +196,8 @@ static void print_counts(const json_t *counts)
 	if (latency == NULL || json_is_null(latency))
 		return;
 	client_complain(
-		"%.0f instances; at this gateway %.0f calls, %.0f errors, %.0f cold "
-		"starts, p99 within %g ms",
+		"instances: %.0f; at this gateway calls: %.0f, errors: %.0f, cold "
+		"starts: %.0f, p99: within %g ms",
 		json_number_value(json_object_get(counts, "instances")),
 		json_number_value(json_object_get(counts, "calls")),
 		json_number_value(json_object_get(counts, "errors")),
