@@ -14,12 +14,19 @@ median of the rounds. The parts:
            worker that has not compiled the function
     idle   100 different functions that were called once. The memory is what all processes
            of the cluster have gained: their proportional share (PSS), and their private pages
+    neighbours
+           the times of one key's calls and stored jobs, one after another. First it is alone.
+           Then another key keeps 16 calls open at a handler that spins, and 4 at one that
+           fills its heap
 """
 
 import argparse
+import collections
 import glob
+import json
 import shutil
 import sys
+import threading
 import time
 from typing import Callable
 
@@ -36,6 +43,14 @@ PROGRAM = """public class Fresh {
     }
 }
 """
+BAD_HANDLER = """import com.sun.net.httpserver.*;
+
+public class Bad implements HttpHandler {
+    static final java.util.List<byte[]> kept = new java.util.ArrayList<>();
+    public void handle(HttpExchange x) { for (;;) { %s } }
+}
+"""
+NEIGHBOURS_S = 20
 Figures = dict[str, float]
 
 
@@ -103,9 +118,9 @@ def wait_for_archives(cluster: Cluster) -> None:
         lab.say("the peers have built no class archives")
 
 
-def timed_ms(action: Callable[[], object]) -> float:
+def timed_ms(action: Callable[[], object], rest_s: float = REST_S) -> float:
     """After a rest, in which the workers replace the JVMs that they have used."""
-    time.sleep(REST_S)
+    time.sleep(rest_s)
     begin_us = lab.now_us()
     action()
     return (lab.now_us() - begin_us) / 1000
@@ -153,7 +168,45 @@ def idle(_args: argparse.Namespace) -> None:
     verdict("% of a core, with the gateway and the peer", percent, 2, None, most=True)
 
 
-PARTS = {"warm": warm, "cold": cold, "idle": idle}
+def good_client(client: Cluster, path: str, label: str) -> None:
+    """Calls a hundred times a second, and runs a stored job each second."""
+    calls, jobs = [], []
+    job = json.dumps({"source": PROGRAM})
+    for _ in range(NEIGHBOURS_S):
+        calls += [timed_ms(lambda: client.expect("GET", path), 0.01) for _ in range(100)]
+        jobs.append(timed_ms(lambda: client.expect("POST", "/jobs", job), 0))
+    lab.row(label, *(f"{lab.percentile(times, p):.2f}" for times in (calls, jobs)
+                     for p in (50, 99)))
+
+
+def neighbours(_args: argparse.Namespace) -> None:
+    cluster = Cluster(29800, 1)
+    good, bad = cluster.with_key("good"), cluster.with_key("bad")
+    path, done = good.deploy("hello"), threading.Event()
+    spins = bad.deploy("spins", BAD_HANDLER % "", limits={"wall_ms": 10000})
+    leaks = bad.deploy("leaks", BAD_HANDLER % "kept.add(new byte[1 << 20]);")
+    statuses = collections.Counter[int]()
+
+    def harm(target: str) -> None:
+        while not done.wait(0.01):
+            statuses[bad.ask("GET", target)[0]] += 1
+
+    good.expect("GET", path)
+    lab.row("ms", "call p50", "call p99", "job p50", "job p99")
+    good_client(good, path, "alone")
+    threads = [threading.Thread(target=harm, args=(p,)) for p in [spins] * 16 + [leaks] * 4]
+    for thread in threads:
+        thread.start()
+    good_client(good, path, "beside spinning and leaking")
+    done.set()
+    cluster.expect("DELETE", "/keys/bad")
+    for thread in threads:
+        thread.join()
+    cluster.close()
+    print(f"  the other key got the statuses {dict(statuses)}")
+
+
+PARTS = {"warm": warm, "cold": cold, "idle": idle, "neighbours": neighbours}
 
 
 def main() -> int:

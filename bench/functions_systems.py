@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """The servers that functions.py compares. Each one answers "hello, " and the query."""
 
+import copy
 import glob
 import http.client
 import json
@@ -53,15 +54,17 @@ class Server:
         self.lab = lab.Lab(lambda *_: None)
         self.dir = Path(self.lab.dir)
         self.port = port
+        self.key = ""  # the secret that requests show
 
     def url(self, path: str) -> str:
         return f"http://127.0.0.1:{self.port}{path}"
 
     def ask(self, method: str, path: str, body: str | None = None,
             kind: str = "application/json") -> tuple[int, str]:
+        key = {"Authorization": f"Bearer {self.key}"} if self.key else {}
         link = http.client.HTTPConnection("127.0.0.1", self.port, timeout=WAIT_S)
         try:
-            link.request(method, path, body, {"Content-Type": kind})
+            link.request(method, path, body, {"Content-Type": kind, "Prefer": "wait=60"} | key)
             answer = link.getresponse()
             return answer.status, answer.read().decode()
         except OSError as error:
@@ -156,6 +159,12 @@ class Cluster(Server):
             self.lab.start(i, [os.path.join(BIN, "jsl-peer"), *rest, str(i)])
         self.lab.start(100, [os.path.join(BIN, "jsl-gateway"), *rest, "100"])
         self.wait_for("/readyz")
+
+    def with_key(self, name: str) -> "Cluster":
+        """The same cluster, as the client with a new key sees it."""
+        client = copy.copy(self)
+        client.key = json.loads(self.expect("PUT", f"/keys/{name}", "{}"))["secret"]
+        return client
 
     def deploy(self, name: str, source: str = HANDLER, **fields: object) -> str:
         """Returns the path of a call."""
