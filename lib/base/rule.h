@@ -171,6 +171,11 @@ enum jsl_rule {
 	JSL_RULE_S23,              /* a deleted name stays reserved */
 	JSL_RULE_S23_VERSION,      /* its versions go on counting */
 	JSL_RULE_S23_SNAPSHOT,     /* a snapshot has the reserved names */
+	JSL_RULE_W1_SWEEP,         /* a pass drops the endpoints it lacks */
+	JSL_RULE_W1_BEHIND,        /* a catalog that lags is not complete */
+	JSL_RULE_W1_VALID,         /* a catalog expires without a leader */
+	JSL_RULE_W1_HISTORY,       /* a new history empties the catalog */
+	JSL_RULE_W1_FETCH,         /* a fetch goes to the next leader */
 };
 /* clang-format on */
 

@@ -7,10 +7,12 @@ noinst_LTLIBRARIES += %D%/libjsl-store.la
 	%D%/accounts.c %D%/accounts.h \
 	%D%/apply.c \
 	%D%/capacity.c %D%/capacity.h \
+	%D%/catalog.c %D%/catalog.h \
 	%D%/client.c %D%/client.h \
 	%D%/codec.c %D%/codec.h \
 	%D%/compare.c %D%/compare.h \
 	%D%/dispatch.c \
+	%D%/features.h \
 	%D%/id.h \
 	%D%/limits.c %D%/limits.h \
 	%D%/live_output.c %D%/live_output.h \

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "app/store/client.h"
+#include "app/store/order.h"
 #include "base/cleanup.h"
 #include "base/list.h"
 #include "base/map.h"
@@ -35,7 +36,6 @@ struct jsl_store_rpc {
 
 struct key {
 	struct jsl_map_node by_hash;
-	struct jsl_list list;
 	Store__ApiKey *key; /* owned */
 };
 
@@ -52,7 +52,9 @@ struct jsl_store_client {
 	uint64_t bytes;		/* of the requests of all open RPCs */
 	uint64_t unacked_bytes; /* of messages from the leader */
 	struct jsl_map by_number, by_hash;
-	struct jsl_list rpcs, keys;
+	struct jsl_list rpcs;
+	struct jsl_order keys; /* by number */
+	struct jsl_catalog *catalog;
 };
 
 /* ---- the copy of the API keys ---- */
@@ -69,15 +71,15 @@ static void drop_key(struct jsl_store_client *c, struct key *k)
 	if (k == NULL)
 		return;
 	jsl_map_remove(&c->by_hash, &k->by_hash);
-	jsl_list_remove(&k->list);
+	jsl_order_remove(&c->keys, k->key->number, k);
 	jsl_store_release(k->key);
 	free(k);
 }
 
 static void drop_keys(struct jsl_store_client *c)
 {
-	jsl_list_foreach_safe (it, &c->keys)
-		drop_key(c, jsl_container_of(it, struct key, list));
+	while (c->keys.n > 0)
+		drop_key(c, jsl_order_at(&c->keys, c->keys.n - 1));
 }
 
 /* Takes *@key out of its message. Without memory the key stays unknown. */
@@ -86,7 +88,7 @@ static void take_key(struct jsl_store_client *c, Store__ApiKey **key)
 	ProtobufCBinaryData hash = (*key)->hash;
 	struct key *k;
 
-	if (hash.len != JSL_STORE_HASH_LEN)
+	if (hash.len != JSL_STORE_HASH_LEN || (*key)->number > INT64_MAX)
 		return;
 	drop_key(c, find_key(c, hash.data));
 	k = calloc(1, sizeof(*k));
@@ -95,8 +97,9 @@ static void take_key(struct jsl_store_client *c, Store__ApiKey **key)
 		free(k);
 		return;
 	}
-	jsl_list_push_back(&c->keys, &k->list);
 	k->key = jsl_steal(key);
+	if (jsl_order_add(&c->keys, k->key->number, k) < 0)
+		drop_key(c, k);
 }
 
 const Store__ApiKey *jsl_store_client_api_key(const struct jsl_store_client *c,
@@ -107,6 +110,14 @@ const Store__ApiKey *jsl_store_client_api_key(const struct jsl_store_client *c,
 	if (k == NULL || memcmp(k->key->hash.data, hash, JSL_STORE_HASH_LEN) != 0)
 		return NULL;
 	return k->key;
+}
+
+const Store__ApiKey *jsl_store_client_owner(const struct jsl_store_client *c,
+					    uint64_t number)
+{
+	const struct key *k = jsl_order_get(&c->keys, number);
+
+	return k != NULL ? k->key : NULL;
 }
 
 /* ---- RPCs ---- */
@@ -389,26 +400,17 @@ static void confirm_key(struct jsl_store_client *c, Store__ApiKey **key)
 	(void)send_message(c, &m);
 }
 
-void jsl_store_client_event(struct jsl_store_client *c, uint64_t now_us,
-			    const struct jsl_service_event *ev)
+static void take_message(struct jsl_store_client *c, uint64_t now_us,
+			 const struct jsl_blob *data)
 {
-	jsl_autorelease Store__Message *m = NULL;
+	jsl_autorelease Store__Message *m =
+		jsl_store_unpack(&store__message__descriptor, jsl_store_bytes(data));
 
-	if (c->has_leader && (ev->type == JSL_SERVICE_LEADER_LOST ||
-			      ev->type == JSL_SERVICE_NEW_HISTORY)) {
-		c->has_leader = false;
-		c->lost_us = c->timer_us = now_us;
-		c->probe_us = UINT64_MAX;
-		c->keys_until_us = 0;
-	}
-	if (ev->type == JSL_SERVICE_NEW_HISTORY)
-		drop_keys(c);
-	if (ev->type != JSL_SERVICE_FROM_LEADER)
-		return;
-	acknowledge(c, jsl_blob_len(ev->data));
-	m = jsl_store_unpack(&store__message__descriptor, jsl_store_bytes(ev->data));
+	acknowledge(c, jsl_blob_len(data));
 	if (m == NULL)
 		return;
+	jsl_catalog_take(c->catalog, now_us,
+			 m); /* it subscribes before the first probe */
 	if (m->has_slack_ms || m->welcome != NULL)
 		take_slack(c, m->slack_ms);
 	if (m->welcome != NULL)
@@ -426,6 +428,24 @@ void jsl_store_client_event(struct jsl_store_client *c, uint64_t now_us,
 		c->opts.on_ended(c->opts.arg, m->ended);
 	if ((m->welcome != NULL || m->has_revoked) && c->opts.on_revoked != NULL)
 		c->opts.on_revoked(c->opts.arg);
+}
+
+void jsl_store_client_event(struct jsl_store_client *c, uint64_t now_us,
+			    const struct jsl_service_event *ev)
+{
+	if (c->has_leader && (ev->type == JSL_SERVICE_LEADER_LOST ||
+			      ev->type == JSL_SERVICE_NEW_HISTORY)) {
+		c->has_leader = false;
+		c->lost_us = c->timer_us = now_us;
+		c->probe_us = UINT64_MAX;
+		c->keys_until_us = 0;
+	}
+	if (ev->type == JSL_SERVICE_NEW_HISTORY)
+		drop_keys(c);
+	if (ev->type == JSL_SERVICE_FROM_LEADER)
+		take_message(c, now_us, ev->data);
+	else
+		jsl_catalog_event(c->catalog, now_us, ev->type);
 }
 
 /* ---- time ---- */
@@ -490,6 +510,16 @@ bool jsl_store_client_has_leader(const struct jsl_store_client *c)
 	return c->has_leader;
 }
 
+bool jsl_store_client_has_old_leader(const struct jsl_store_client *c)
+{
+	return c->has_leader && c->old_leader;
+}
+
+struct jsl_catalog *jsl_store_client_catalog(const struct jsl_store_client *c)
+{
+	return c->catalog;
+}
+
 bool jsl_store_client_has_all_keys(const struct jsl_store_client *c, uint64_t now_us)
 {
 	return c->has_leader && (c->old_leader || now_us < c->keys_until_us);
@@ -509,8 +539,12 @@ struct jsl_store_client *jsl_store_client_new(const struct jsl_store_client_opts
 	jsl_map_init(&c->by_number, opts->seed);
 	jsl_map_init(&c->by_hash, opts->seed);
 	jsl_list_init(&c->rpcs);
-	jsl_list_init(&c->keys);
-	return c;
+	c->catalog = jsl_catalog_new(
+		&(struct jsl_catalog_opts){opts->send, opts->arg, opts->seed});
+	if (c->catalog != NULL)
+		return c;
+	jsl_store_client_free(c);
+	return NULL;
 }
 
 void jsl_store_client_free(struct jsl_store_client *c)
@@ -520,6 +554,8 @@ void jsl_store_client_free(struct jsl_store_client *c)
 	jsl_list_foreach_safe (it, &c->rpcs)
 		drop(c, rpc_of(it));
 	drop_keys(c);
+	jsl_catalog_free(c->catalog);
+	jsl_order_deinit(&c->keys);
 	jsl_map_deinit(&c->by_number);
 	jsl_map_deinit(&c->by_hash);
 	free(c);

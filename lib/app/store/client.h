@@ -17,7 +17,7 @@
 
 #include <jsl/service.h>
 
-#include "app/store/codec.h"
+#include "app/store/catalog.h"
 
 /* How long an RPC waits for a leader, or for a reply that is due. The slack extends it
  * (S19). */
@@ -87,6 +87,12 @@ void jsl_store_client_timer(struct jsl_store_client *c, uint64_t now_us);
 /** True while a leader takes RPCs. */
 bool jsl_store_client_has_leader(const struct jsl_store_client *c);
 
+/** True while the leader runs 0.2. It sends no endpoints, and has only programs. */
+bool jsl_store_client_has_old_leader(const struct jsl_store_client *c);
+
+/** The gateway's copy of the endpoints (W1), borrowed for the life of @c. */
+struct jsl_catalog *jsl_store_client_catalog(const struct jsl_store_client *c);
+
 /** True if a secret that the copy lacks is invalid. A leader of 0.2 returns no probes, so
  * its link has to do. */
 bool jsl_store_client_has_all_keys(const struct jsl_store_client *c, uint64_t now_us);
@@ -94,5 +100,8 @@ bool jsl_store_client_has_all_keys(const struct jsl_store_client *c, uint64_t no
 /** The API key whose secret has @hash, or NULL. Borrowed until the next event. */
 const Store__ApiKey *jsl_store_client_api_key(const struct jsl_store_client *c,
 					      const uint8_t hash[JSL_STORE_HASH_LEN]);
+/** Likewise, the API key with @number, such as the owner of an endpoint. */
+const Store__ApiKey *jsl_store_client_owner(const struct jsl_store_client *c,
+					    uint64_t number);
 
 #endif

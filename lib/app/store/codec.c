@@ -37,6 +37,16 @@ void jsl_store_release(void *message)
 		protobuf_c_message_free_unpacked(message, NULL);
 }
 
+uint64_t jsl_store_hash(uint64_t seed, const void *data, size_t len)
+{
+	const uint8_t *bytes = data;
+	uint64_t hash = seed;
+
+	for (size_t i = 0; i < len; i++)
+		hash = (hash ^ bytes[i]) * UINT64_C(0x100000001b3);
+	return hash >> 1;
+}
+
 bool jsl_store_same(ProtobufCBinaryData a, ProtobufCBinaryData b)
 {
 	return a.len == b.len && (a.len == 0 || memcmp(a.data, b.data, a.len) == 0);

@@ -35,6 +35,8 @@
  * readers of a large job would keep the leader copying for longer than its lease. */
 #define JSL_STORE_WINDOW (4u << 20)
 
+#define JSL_STORE_INSTANCES_DEFAULT 8 /* of a key on each worker */
+
 #define JSL_STORE_PREFIX_MIN 4 /* hexadecimal digits that may stand for an id */
 
 /* For so long after a probe, a gateway calls the keys that it lacks unknown (S14). */
@@ -93,6 +95,17 @@ static inline uint64_t jsl_store_secret_number(const Store__ApiKey *key)
 {
 	return key->has_secret_number ? key->secret_number : key->number;
 }
+
+/** The most instances that the functions of @key have on each worker. */
+static inline uint32_t jsl_store_key_instances(const Store__ApiKey *key)
+{
+	if (key->instances != 0)
+		return key->instances;
+	return key->running != 0 ? key->running : JSL_STORE_INSTANCES_DEFAULT;
+}
+
+/** FNV-1a in 63 bits, because the key of an order must be below UINT64_MAX. */
+uint64_t jsl_store_hash(uint64_t seed, const void *data, size_t len);
 
 bool jsl_store_same(ProtobufCBinaryData a, ProtobufCBinaryData b);
 

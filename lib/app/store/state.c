@@ -19,20 +19,9 @@
 
 enum { JOB_COST = 896, RUN_COST = 320, VERSION_COST = 2048 };
 
-/* FNV-1a in 63 bits, because the key of an order must be below UINT64_MAX. */
-static uint64_t hash_of(const struct jsl_state *st, const void *data, size_t len)
-{
-	const uint8_t *bytes = data;
-	uint64_t hash = st->seed;
-
-	for (size_t i = 0; i < len; i++)
-		hash = (hash ^ bytes[i]) * UINT64_C(0x100000001b3);
-	return hash >> 1;
-}
-
 static uint64_t name_key(const struct jsl_state *st, const char *name)
 {
-	return hash_of(st, name, strlen(name));
+	return jsl_store_hash(st->seed, name, strlen(name));
 }
 
 /* ---- owners and their API keys ---- */
@@ -55,7 +44,7 @@ struct jsl_state_owner *jsl_state_key_hashed(const struct jsl_state *st,
 					     ProtobufCBinaryData hash)
 {
 	const struct jsl_order *o = &st->by_key_hash;
-	uint64_t key = hash_of(st, hash.data, hash.len);
+	uint64_t key = jsl_store_hash(st->seed, hash.data, hash.len);
 
 	for (size_t i = jsl_order_rank(o, key); jsl_order_key(o, i) == key; i++) {
 		struct jsl_state_owner *owner = jsl_order_at(o, i);
@@ -100,7 +89,8 @@ int jsl_state_add_key(struct jsl_state *st, Store__ApiKey *key)
 		return 0;
 	if (jsl_order_add(&st->by_key_name, name_key(st, key->name), owner) < 0)
 		return -ENOMEM;
-	return jsl_order_add(&st->by_key_hash, hash_of(st, key->hash.data, key->hash.len),
+	return jsl_order_add(&st->by_key_hash,
+			     jsl_store_hash(st->seed, key->hash.data, key->hash.len),
 			     owner);
 }
 
@@ -120,8 +110,8 @@ void jsl_state_revoke(struct jsl_state *st, struct jsl_state_owner *owner)
 	Store__ApiKey *key = owner->key;
 
 	jsl_order_remove(&st->by_key_name, name_key(st, key->name), owner);
-	jsl_order_remove(&st->by_key_hash, hash_of(st, key->hash.data, key->hash.len),
-			 owner);
+	jsl_order_remove(&st->by_key_hash,
+			 jsl_store_hash(st->seed, key->hash.data, key->hash.len), owner);
 	key->has_hash = false;
 	collect_owner(st, owner);
 }
@@ -131,11 +121,12 @@ int jsl_state_set_secret(struct jsl_state *st, struct jsl_state_owner *owner,
 {
 	Store__ApiKey *key = owner->key;
 
-	jsl_order_remove(&st->by_key_hash, hash_of(st, key->hash.data, key->hash.len),
-			 owner);
+	jsl_order_remove(&st->by_key_hash,
+			 jsl_store_hash(st->seed, key->hash.data, key->hash.len), owner);
 	memcpy(key->hash.data, hash.data, JSL_STORE_HASH_LEN);
 	JSL_STORE_SET(key, secret_number, ++st->last_number);
-	return jsl_order_add(&st->by_key_hash, hash_of(st, hash.data, hash.len), owner);
+	return jsl_order_add(&st->by_key_hash,
+			     jsl_store_hash(st->seed, hash.data, hash.len), owner);
 }
 
 /* ---- functions ---- */

@@ -33,10 +33,25 @@ static void from_leader(struct jsl_store *s, const struct jsl_service_event *ev)
 	jsl_autorelease Store__Message *m =
 		jsl_store_unpack(&store__message__descriptor, jsl_store_bytes(ev->data));
 
-	if (m != NULL && m->read != NULL)
+	if (m == NULL)
+		return;
+	if (m->read != NULL)
 		jsl_store__serve_read(s, m->read);
-	else if (m != NULL && m->welcome != NULL && s->unfit[0] != '\0')
+	else if (m->welcome != NULL && s->unfit[0] != '\0')
 		send_unfit(s);
+	jsl_catalog_take(s->catalog, s->time.now_us, m);
+}
+
+static void send_for_catalog(void *arg, struct jsl_blob *data)
+{
+	const struct jsl_store *s = arg;
+
+	s->opts.io->send_to_leader(s->opts.arg, data);
+}
+
+struct jsl_catalog *jsl_store_catalog(const struct jsl_store *s)
+{
+	return s->catalog;
 }
 
 /* ---- events and time ---- */
@@ -47,6 +62,7 @@ void jsl_store_event(struct jsl_store *s, struct jsl_store_time t,
 	if (s->error != 0)
 		return;
 	s->time = t;
+	jsl_catalog_event(s->catalog, t.now_us, ev->type);
 	if (ev->type == JSL_SERVICE_FROM_LEADER)
 		from_leader(s, ev);
 	else if (ev->type == JSL_SERVICE_OPEN)
@@ -152,7 +168,9 @@ struct jsl_store *jsl_store_new(const struct jsl_store_opts *opts)
 	s->opts = *opts;
 	jsl_list_init(&s->outbox.sent);
 	jsl_list_init(&s->outbox.unsent);
-	if (jsl_state_init(&s->state, opts->seed) == 0)
+	s->catalog = jsl_catalog_new(
+		&(struct jsl_catalog_opts){send_for_catalog, s, opts->seed});
+	if (jsl_state_init(&s->state, opts->seed) == 0 && s->catalog != NULL)
 		return s;
 	jsl_store_free(s);
 	return NULL;
@@ -165,6 +183,7 @@ void jsl_store_free(struct jsl_store *s)
 	stop_leading(s);
 	jsl_state_deinit(&s->state);
 	jsl_state_snapshot_deinit(&s->snapshot);
+	jsl_catalog_free(s->catalog);
 	free(s);
 }
 

@@ -18,7 +18,7 @@
 #include <jsl/journal.h>
 #include <jsl/service.h>
 
-#include "app/store/codec.h"
+#include "app/store/catalog.h"
 
 struct jsl_store;
 
@@ -86,6 +86,8 @@ void jsl_store_event(struct jsl_store *s, struct jsl_store_time t,
 uint64_t jsl_store_deadline(const struct jsl_store *s);
 void jsl_store_timer(struct jsl_store *s, struct jsl_store_time t);
 
+/** At a worker: its copy of the endpoints (W1), borrowed for the life of @s. */
+struct jsl_catalog *jsl_store_catalog(const struct jsl_store *s);
 /** At a worker: see jsl_store_io.output. */
 void jsl_store_output_changed(struct jsl_store *s, struct jsl_queue_id run);
 /** At a worker: reports why it cannot run programs (copied); "" means that it can. */

@@ -66,7 +66,8 @@ struct jsl_store {
 	struct jsl_store_outbox outbox;
 	struct jsl_store_session session;
 	struct jsl_store_stats stats;
-	char unfit[256]; /* why this worker can run no programs; "": it can */
+	struct jsl_catalog *catalog; /* as a worker */
+	char unfit[256];	     /* why this worker can run no programs; "": it can */
 };
 
 /** Store time in ms (S5), valid in a session. Names that end in _at hold store time. */

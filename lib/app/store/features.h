@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_STORE_FEATURES_H
+#define JSL_STORE_FEATURES_H
+
+/*
+ * The bits of jsl_node_opts.features in a cluster of jsl-peer and jsl-gateway. Only a
+ * worker that announces a feature gets the work that needs it (W10). Nodes of 0.2
+ * announce none. A bit never changes its meaning.
+ */
+
+#include <stdint.h>
+
+/* The worker finds handlers in sources, runs them as jobs, and keeps instances. */
+#define JSL_FEATURE_HANDLERS UINT64_C(1)
+
+#endif
