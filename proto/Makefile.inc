@@ -31,3 +31,11 @@ nodist_%C%_libjsl_store_proto_la_SOURCES = %D%/store.pb-c.c %D%/store.pb-c.h
 BUILT_SOURCES += %D%/store.pb-c.h
 CLEANFILES += %D%/store.pb-c.c %D%/store.pb-c.h
 EXTRA_DIST += %D%/store.proto
+
+# The logs and counts of functions, from workers to gateways.
+noinst_LTLIBRARIES += %D%/libjsl-functions-proto.la
+nodist_%C%_libjsl_functions_proto_la_SOURCES = %D%/functions.pb-c.c %D%/functions.pb-c.h
+%C%_libjsl_functions_proto_la_CFLAGS = $(%C%_libjsl_proto_la_CFLAGS)
+BUILT_SOURCES += %D%/functions.pb-c.h
+CLEANFILES += %D%/functions.pb-c.c %D%/functions.pb-c.h
+EXTRA_DIST += %D%/functions.proto

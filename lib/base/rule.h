@@ -176,6 +176,21 @@ enum jsl_rule {
 	JSL_RULE_W1_VALID,         /* a catalog expires without a leader */
 	JSL_RULE_W1_HISTORY,       /* a new history empties the catalog */
 	JSL_RULE_W1_FETCH,         /* a fetch goes to the next leader */
+
+	JSL_RULE_W2_POOL,          /* a worker keeps to its part of max_instances */
+	JSL_RULE_W3_LAZY,          /* a short wait starts no instance */
+	JSL_RULE_W3_CORES,         /* one start for each core */
+	JSL_RULE_W3_FULL,          /* full cores get no further instance */
+	JSL_RULE_W3_TURNS,         /* owners take turns to start */
+	JSL_RULE_W3_PAUSE,         /* a failed start is followed by a pause */
+	JSL_RULE_W8_RESERVE,       /* a start reserves its memory */
+	JSL_RULE_W8_SHARE,         /* only a key above its share loses a used instance */
+	JSL_RULE_W8_MINIMUM,       /* a minimum never evicts */
+	JSL_RULE_W8_GROWTH,        /* instances that grow are evicted */
+	JSL_RULE_W8_KEY,           /* a key's instances have a bound */
+	JSL_RULE_W8_QUEUE,         /* a key leaves room for others' waiting calls */
+	JSL_RULE_W9_RUNNING,       /* an instance stops after its calls */
+	JSL_RULE_W9_REVISION,      /* a new revision replaces the instances */
 };
 /* clang-format on */
 

@@ -2,5 +2,12 @@
 noinst_LTLIBRARIES += %D%/libjsl-functions.la
 
 %C%_libjsl_functions_la_CFLAGS = $(AM_CFLAGS) $(PROTOBUF_C_CFLAGS)
+%C%_libjsl_functions_la_LIBADD = proto/libjsl-functions-proto.la $(PROTOBUF_C_LIBS)
 %C%_libjsl_functions_la_SOURCES = \
-	%D%/placement.c %D%/placement.h
+	%D%/placement.c %D%/placement.h \
+	%D%/pool.c %D%/pool.h %D%/pool_int.h \
+	%D%/pool_calls.c \
+	%D%/pool_check.c \
+	%D%/pool_evict.c \
+	%D%/pool_instances.c \
+	%D%/pool_plan.c
