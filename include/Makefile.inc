@@ -12,6 +12,7 @@ jslinclude_HEADERS = \
 	%D%/jsl/node.h \
 	%D%/jsl/peer.h \
 	%D%/jsl/queue.h \
+	%D%/jsl/request.h \
 	%D%/jsl/runner.h \
 	%D%/jsl/service.h \
 	%D%/jsl/voters.h

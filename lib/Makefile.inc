@@ -11,6 +11,7 @@ include $(srcdir)/lib/election/Makefile.inc
 include $(srcdir)/lib/gossip/Makefile.inc
 include $(srcdir)/lib/queue/Makefile.inc
 include $(srcdir)/lib/journal/Makefile.inc
+include $(srcdir)/lib/request/Makefile.inc
 include $(srcdir)/lib/cluster/Makefile.inc
 include $(srcdir)/lib/wire/Makefile.inc
 include $(srcdir)/lib/io/Makefile.inc

@@ -41,6 +41,7 @@ extern "C" {
 
 struct event_base;
 struct jsl_node_journal;
+struct jsl_node_request;
 struct jsl_service_event;
 
 /**
@@ -265,6 +266,19 @@ struct jsl_node_opts {
 	 * times with it (R18). 0: lease_ms, so that nothing is stretched.
 	 */
 	uint64_t lease_max_ms;
+	/**
+	 * What this node can do, as bits that the program defines. Other nodes see them
+	 * in jsl_node_info, and a worker gets only jobs whose needs are among them.
+	 */
+	uint64_t features;
+	/** Takes the requests of members, borrowed for the call; see jsl/request.h. */
+	void (*on_request)(void *arg, const struct jsl_node_request *request);
+	/**
+	 * The sender of request id has given up, has timed out or is gone, so no reply
+	 * is needed. May be NULL.
+	 */
+	void (*on_request_cancelled)(void *arg, uint64_t id);
+	void *request_arg; /**< For those two; borrowed, must outlive the node. */
 };
 
 /** Default options. Set base, cluster and id, and addr or peers as well. */
@@ -528,6 +542,8 @@ struct jsl_node_stats {
 	uint64_t journal_durable;   /**< The index of the last entry on this disk. */
 	uint64_t journal_committed; /**< The index of the last applied entry. */
 	uint64_t lease_ms;	    /**< The lease that the timing follows now (R18). */
+	uint32_t requests_open;	    /**< Requests of this node that have not ended. */
+	uint32_t requests_served;   /**< Requests to it whose replies are not sent yet. */
 };
 
 /**
@@ -563,6 +579,8 @@ struct jsl_node_info {
 	enum jsl_node_journal_state journal; /**< The state of its journal. */
 	uint32_t conditions;		     /**< Bits of enum jsl_node_condition. */
 	uint64_t history;		     /**< As in struct jsl_node_stats. */
+	uint64_t features;   /**< features of its options; 0 before version 0.3. */
+	bool takes_requests; /**< True if it has on_request (jsl/request.h). */
 };
 
 /**

@@ -100,6 +100,19 @@ enum jsl_rule {
 	JSL_RULE_Q14,              /* the service leaves slots to others */
 	JSL_RULE_KEYS,             /* jobs of one key share a run */
 
+	JSL_RULE_D1_SENT,          /* a request that has left counts as sent */
+	JSL_RULE_D1_REFUSED,       /* a dropped reply is no refused request */
+	JSL_RULE_D2_PEER,          /* a link must reach the member that was asked */
+	JSL_RULE_D2_IDLE,          /* a link with requests is not idle */
+	JSL_RULE_D3_LANES,         /* small payloads pass large ones */
+	JSL_RULE_D3_WINDOW,        /* a lane has a window */
+	JSL_RULE_D3_TURNS,         /* large payloads take turns */
+	JSL_RULE_D4_EACH,          /* each link has bounds */
+	JSL_RULE_D4_ALL,           /* all links together have bounds */
+	JSL_RULE_D5,               /* the server hears that a request has ended */
+	JSL_RULE_D6,               /* the links of a failed member end */
+	JSL_RULE_D6_BOOT,          /* those of its next life stay */
+
 	JSL_RULE_G1,               /* a failed (id, boot, incarnation) is final */
 	JSL_RULE_G2,               /* failed members are probed again */
 

@@ -102,6 +102,8 @@ static void take_meta(struct jsl_cluster *c, const struct jsl_cluster_opts *opts
 {
 	c->meta.voter = c->voter;
 	c->meta.slots = opts->slots;
+	c->meta.features = opts->features;
+	c->meta.takes_requests = opts->takes_requests;
 	c->meta.app_len = (uint16_t)opts->app_meta_len;
 	if (opts->app_meta_len > 0)
 		memcpy(c->meta.app, opts->app_meta, opts->app_meta_len);
@@ -560,6 +562,17 @@ bool jsl_cluster_is_leader(const struct jsl_cluster *c, uint64_t now_us,
 uint64_t jsl_cluster_lease_end(const struct jsl_cluster *c)
 {
 	return jsl_election_lease_end(c->election);
+}
+
+struct jsl_queue_node jsl_cluster_self(const struct jsl_cluster *c)
+{
+	return c->self;
+}
+
+bool jsl_cluster_addr_of(const struct jsl_cluster *c, uint64_t id,
+			 struct jsl_addr *ret_addr)
+{
+	return jsl_cluster__find_addr(c, id, ret_addr);
 }
 
 uint64_t jsl_cluster_app_hash(const struct jsl_cluster *c)

@@ -181,6 +181,8 @@ struct jsl_cluster_opts {
 	const void *app_meta; /* copied */
 	size_t app_meta_len;
 	uint32_t slots; /* 0: not a worker */
+	uint64_t features;
+	bool takes_requests;
 	uint64_t drain_us;
 	enum jsl_node_trust trust_refused; /* R13 */
 	uint64_t seed;
@@ -235,6 +237,12 @@ size_t jsl_cluster_infos(const struct jsl_cluster *c, uint64_t now_us,
 			 struct jsl_node_info *infos, size_t max, size_t info_size);
 bool jsl_cluster_ready(const struct jsl_cluster *c, uint64_t now_us);
 uint64_t jsl_cluster_app_hash(const struct jsl_cluster *c);
+
+/** This node, with its present boot number. */
+struct jsl_queue_node jsl_cluster_self(const struct jsl_cluster *c);
+/** Finds the address of node @id. Its port is 0 until its name has been looked up. */
+bool jsl_cluster_addr_of(const struct jsl_cluster *c, uint64_t id,
+			 struct jsl_addr *ret_addr);
 
 /** The voters, as this node knows them. Borrowed until the next step. */
 const struct jsl_voter_list *jsl_cluster_voters(const struct jsl_cluster *c);

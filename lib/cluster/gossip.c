@@ -421,6 +421,8 @@ size_t jsl_cluster_infos(const struct jsl_cluster *c, uint64_t now_us,
 			.journal = meta.report.journal,
 			.conditions = meta.report.conditions,
 			.history = meta.report.stamp.history,
+			.features = meta.features,
+			.takes_requests = meta.takes_requests,
 		};
 		if (n < max)
 			jsl_sized_out((char *)infos + n * info_size, info_size, &info,

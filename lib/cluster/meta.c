@@ -2,10 +2,10 @@
 /*
  * Metadata of a member; see meta.h.
  *
- *	0 version = 1   1 flags (bit 0: voter, 1: unfit)   2 role   3 unused
+ *	0 version = 1   1 flags (META_VOTER and so on)   2 role   3 unused
  *	4 slots (4)   8 leader epoch (8)   16 leader id (8)   24 app length (2)   26 app
  *
- * A report may follow:
+ * With META_FEATURES, the features (8) come next. A report may follow:
  *
  *	0 flags (bit 0: bound)   1 journal   2 voters   3 conditions (4)   7 history (8)
  *	15 list (8)
@@ -17,12 +17,15 @@
 
 #include "cluster/meta.h"
 
-#define META_VERSION 1
-#define META_VOTER   0x01
-#define META_UNFIT   0x02 /* a node of an older version takes the worker for fit */
-#define META_FIXED   26
-#define REPORT_BOUND 0x01
-#define REPORT_LEN   23
+#define META_VERSION  1
+#define META_VOTER    0x01
+#define META_UNFIT    0x02 /* a node of an older version takes the worker for fit */
+#define META_REQUESTS 0x04
+#define META_FEATURES 0x08
+#define FEATURES_LEN  8
+#define META_FIXED    26
+#define REPORT_BOUND  0x01
+#define REPORT_LEN    23
 
 static void put(uint8_t *buf, uint64_t value, int bytes)
 {
@@ -70,8 +73,12 @@ static struct jsl_cluster_report decode_report(const uint8_t *buf, size_t len)
 
 size_t jsl_cluster_meta_encode(const struct jsl_cluster_meta *m, uint8_t *buf)
 {
+	size_t len = META_FIXED + m->app_len;
+
 	buf[0] = META_VERSION;
-	buf[1] = (uint8_t)((m->voter ? META_VOTER : 0) | (m->unfit ? META_UNFIT : 0));
+	buf[1] = (uint8_t)((m->voter ? META_VOTER : 0) | (m->unfit ? META_UNFIT : 0) |
+			   (m->takes_requests ? META_REQUESTS : 0) |
+			   (m->features != 0 ? META_FEATURES : 0));
 	buf[2] = (uint8_t)m->role;
 	buf[3] = 0;
 	put(buf + 4, m->slots, 4);
@@ -79,19 +86,24 @@ size_t jsl_cluster_meta_encode(const struct jsl_cluster_meta *m, uint8_t *buf)
 	put(buf + 16, m->leader.id, 8);
 	put(buf + 24, m->app_len, 2);
 	memcpy(buf + META_FIXED, m->app, m->app_len);
-	return META_FIXED + m->app_len +
-	       encode_report(&m->report, buf + META_FIXED + m->app_len);
+	if (m->features != 0) {
+		put(buf + len, m->features, FEATURES_LEN);
+		len += FEATURES_LEN;
+	}
+	return len + encode_report(&m->report, buf + len);
 }
 
 int jsl_cluster_meta_decode(struct jsl_cluster_meta *ret_m, const void *data, size_t len)
 {
 	struct jsl_cluster_meta m = {0};
 	const uint8_t *buf = data;
+	size_t used;
 
 	if (len < META_FIXED || buf[0] < META_VERSION || buf[2] > JSL_ELECTION_OBSERVING)
 		return JSL_E_MALFORMED;
 	m.voter = buf[1] & META_VOTER;
 	m.unfit = buf[1] & META_UNFIT;
+	m.takes_requests = buf[1] & META_REQUESTS;
 	m.role = (enum jsl_election_role)buf[2];
 	m.slots = (uint32_t)get(buf + 4, 4);
 	m.leader.epoch = get(buf + 8, 8);
@@ -100,8 +112,12 @@ int jsl_cluster_meta_decode(struct jsl_cluster_meta *ret_m, const void *data, si
 	if (m.app_len > sizeof(m.app) || m.app_len > len - META_FIXED)
 		return JSL_E_MALFORMED;
 	memcpy(m.app, buf + META_FIXED, m.app_len);
-	m.report =
-		decode_report(buf + META_FIXED + m.app_len, len - META_FIXED - m.app_len);
+	used = META_FIXED + m.app_len;
+	if ((buf[1] & META_FEATURES) != 0 && len - used >= FEATURES_LEN) {
+		m.features = get(buf + used, FEATURES_LEN);
+		used += FEATURES_LEN;
+	}
+	m.report = decode_report(buf + used, len - used);
 	*ret_m = m;
 	return 0;
 }

@@ -35,6 +35,8 @@ struct jsl_cluster_meta {
 	uint32_t slots; /* 0: not a worker */
 	bool unfit;	/* a worker that cannot run jobs at present */
 	struct jsl_election_leader leader;
+	bool takes_requests;
+	uint64_t features;
 	uint16_t app_len;
 	uint8_t app[JSL_CLUSTER_APP_META_MAX];
 	struct jsl_cluster_report report;

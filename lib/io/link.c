@@ -772,6 +772,11 @@ void jsl_io_link_established(struct jsl_io_link *l)
 	schedule(l);
 }
 
+void jsl_io_link_limit_frames(struct jsl_io_link *l, uint32_t max)
+{
+	l->framer.max = max;
+}
+
 void jsl_io_link_set_clean(struct jsl_io_link *l)
 {
 	l->clean = true;
@@ -780,6 +785,12 @@ void jsl_io_link_set_clean(struct jsl_io_link *l)
 bool jsl_io_link_clean(const struct jsl_io_link *l)
 {
 	return l->clean;
+}
+
+void jsl_io_link_flush(struct jsl_io_link *l)
+{
+	if (is_alive(l))
+		flush(l);
 }
 
 size_t jsl_io_link_pending(const struct jsl_io_link *l)

@@ -124,6 +124,9 @@ struct jsl_addr jsl_io_link_peer(const struct jsl_io_link *l);
 /** The other side has identified itself: from now on the limits of an open link hold. */
 void jsl_io_link_established(struct jsl_io_link *l);
 
+/** An open link receives frames of at most @max bytes, in place of frame_max. */
+void jsl_io_link_limit_frames(struct jsl_io_link *l, uint32_t max);
+
 /**
  * True if the key of the TLS connection has been removed since. The link stays connected
  * until it is closed.
@@ -150,6 +153,9 @@ int jsl_io_link_send(struct jsl_io_link *l, const void *head, size_t head_len,
  * 0 they wait for the next pass of the loop.
  */
 void jsl_io_link_hold(struct jsl_io_link *l, uint32_t us);
+
+/** Write the queued data now, as far as the socket takes it. */
+void jsl_io_link_flush(struct jsl_io_link *l);
 
 /** Queued bytes. */
 size_t jsl_io_link_pending(const struct jsl_io_link *l);

@@ -18,6 +18,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/election_send.c \
 	%D%/notices.c \
 	%D%/record.c \
+	%D%/requests.c \
 	%D%/service.c \
 	%D%/step.c \
 	%D%/voters.c \

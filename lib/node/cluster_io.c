@@ -219,6 +219,7 @@ static void member(void *arg, const struct jsl_gossip_change *change)
 	if (change->type == JSL_GOSSIP_CONFLICT)
 		report_id_conflict(n, &change->entry.addr);
 	jsl_node__names_member(n, change);
+	jsl_node__requests_member(n, change);
 	if (n->callbacks.member == NULL)
 		return;
 	what.change = malloc(sizeof(*what.change));
@@ -322,11 +323,6 @@ static void take_boot(void *arg, uint64_t boot)
 	}
 }
 
-static void left(void *arg)
-{
-	jsl_node__notify(arg, (struct jsl_node_notice){.type = JSL_NODE_NOTICE_LEFT});
-}
-
 const struct jsl_cluster_io jsl_node__cluster_io = {
 	.persist = persist,
 	.send_election = jsl_node__election_send,
@@ -346,7 +342,7 @@ const struct jsl_cluster_io jsl_node__cluster_io = {
 	.note = note,
 	.alarm = on_alarm,
 	.history = jsl_node__history,
-	.left = left,
+	.left = jsl_node__requests_left,
 	.boot = take_boot,
 	.send_journal = send_journal,
 	.journal = jsl_node__journal_update,

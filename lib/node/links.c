@@ -1,13 +1,16 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The connections of a node. The cluster refers to a connection by its number. After the
- * cluster has closed it, the connection stays until its queued data is written.
+ * The connections of a node. Each belongs to the cluster or to the requests, as its first
+ * frame says. They refer to a connection by its number. After they have closed it, the
+ * connection stays until its queued data is written.
  */
 
 #include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
 
 #include <jsl/err.h>
 
@@ -23,6 +26,8 @@
 #define CONNECT_US UINT64_C(60000000)
 /* So long a worker may keep a result that nobody needs any more. */
 #define FORGET_US 10000
+/* A piece of a request, and room for its head. */
+#define REQUEST_FRAME_MAX (JSL_REQUEST_PIECE_BYTES + JSL_WIRE_FRAME_MAX_HELLO)
 
 static void remove_link(struct jsl_node_link *l)
 {
@@ -40,16 +45,18 @@ static enum jsl_cluster_close close_reason(const struct jsl_node_link *l,
 					  : JSL_CLUSTER_CLOSE_LOST;
 }
 
-/* Removes the link, and tells the cluster unless the cluster has closed it. */
+/* Removes the link, and tells its user unless that has closed it. */
 static void end_link(struct jsl_node_link *l, enum jsl_cluster_close close)
 {
 	struct jsl_node *n = l->owner;
 	struct jsl_cluster_event ev = {
 		.type = JSL_CLUSTER_EV_LINK_CLOSED, .link = l->id, .close = close};
-	bool known = !l->closing;
+	bool known = !l->closing, requests = l->requests;
 
 	remove_link(l);
-	if (known)
+	if (known && requests)
+		jsl_node__requests_link_down(n, ev.link);
+	else if (known)
 		(void)jsl_node__step(n, &ev);
 }
 
@@ -77,13 +84,27 @@ static void on_closed(void *arg, struct jsl_io_link *link, enum jsl_io_link_end 
 	end_link(l, close_reason(l, end));
 }
 
+static void greet_for_requests(const struct jsl_node_link *l)
+{
+	struct jsl_queue_node self = jsl_cluster_self(l->owner->cluster);
+	struct jsl_wire_frame frame = {.type = JSL_WIRE_REQUEST_HELLO};
+
+	jsl_wire_hello_init(&frame.hello);
+	memcpy(frame.hello.cluster, l->owner->tag, sizeof(frame.hello.cluster));
+	frame.hello.id = self.id;
+	frame.hello.boot = self.boot;
+	jsl_node__send(l->owner, l->id, &frame);
+}
+
 static void on_connected(void *arg, struct jsl_io_link *link)
 {
 	struct jsl_node_link *l = arg;
 	struct jsl_cluster_event ev = {.type = JSL_CLUSTER_EV_LINK_OPEN, .link = l->id};
 
 	(void)link;
-	if (!l->closing)
+	if (l->requests)
+		greet_for_requests(l);
+	else if (!l->closing)
 		(void)jsl_node__step(l->owner, &ev);
 }
 
@@ -97,14 +118,15 @@ static void reject_link(struct jsl_node_link *l, int err)
 
 /* The sender must have this cluster's name and its voters (R12), which may have changed
  * (L22), and an id of its own. */
-static int check_hello(const struct jsl_node *n, const struct jsl_wire_hello *hello)
+static int check_hello(const struct jsl_node_link *l, const struct jsl_wire_hello *hello)
 {
 	static const uint8_t none[sizeof(hello->config_hash)];
+	const struct jsl_node *n = l->owner;
 	int r = jsl_wire_hello_check(hello, n->tag);
 
 	if (r < 0)
 		return r;
-	if (hello->id == n->id)
+	if (hello->id == n->id && !l->own)
 		return JSL_E_BUSY;
 	if (hello->id == 0 || hello->boot == 0)
 		return JSL_E_MALFORMED;
@@ -128,7 +150,7 @@ static void receive_hello(struct jsl_node_link *l, const struct jsl_wire_hello *
 	};
 	struct jsl_cluster_event ev = {
 		.type = JSL_CLUSTER_EV_LINK_HELLO, .link = l->id, .hello = &plain};
-	int r = check_hello(l->owner, hello);
+	int r = check_hello(l, hello);
 
 	if (r < 0) {
 		reject_link(l, r);
@@ -137,6 +159,38 @@ static void receive_hello(struct jsl_node_link *l, const struct jsl_wire_hello *
 	jsl_io_link_established(l->link);
 	l->stranger = false;
 	(void)jsl_node__step(l->owner, &ev);
+}
+
+static void receive_request_hello(struct jsl_node_link *l,
+				  const struct jsl_wire_hello *hello)
+{
+	bool accepted = l->stranger;
+	int r = check_hello(l, hello);
+
+	if (r < 0) {
+		reject_link(l, r);
+		return;
+	}
+	jsl_io_link_established(l->link);
+	jsl_io_link_limit_frames(l->link, REQUEST_FRAME_MAX);
+	l->stranger = false;
+	l->requests = true;
+	if (accepted)
+		greet_for_requests(l);
+	jsl_node__requests_link_up(l->owner, l->id,
+				   (struct jsl_queue_node){hello->id, hello->boot},
+				   accepted);
+}
+
+static void receive_request(struct jsl_node_link *l, const struct jsl_request_message *m)
+{
+	struct jsl_addr addr;
+
+	if (jsl_node__requests_receive(l->owner, l->id, m) == 0)
+		return;
+	addr = jsl_io_link_peer(l->link);
+	l->owner->stats.frames_malformed++;
+	jsl_node__refuse_link(l->owner, JSL_NODE_MALFORMED, &addr);
 }
 
 /* True if @m has a payload. One of 0 bytes is not transmitted as such. */
@@ -216,6 +270,16 @@ static void reject_frame(struct jsl_node_link *l, int why)
 	reject_link(l, why);
 }
 
+/* The first frame of an accepted link decides whether it is for requests. */
+static bool belongs_on(const struct jsl_node_link *l, enum jsl_wire_frame_type type)
+{
+	if (type == JSL_WIRE_KEEPALIVE)
+		return true;
+	if (type == JSL_WIRE_REQUEST_HELLO)
+		return l->requests || l->stranger;
+	return l->requests == (type == JSL_WIRE_REQUEST);
+}
+
 static void on_frame(void *arg, struct jsl_io_link *link, const void *head, size_t len,
 		     struct jsl_blob *payload)
 {
@@ -227,12 +291,18 @@ static void on_frame(void *arg, struct jsl_io_link *link, const void *head, size
 		return;
 	l->owner->stats.frames_in++;
 	r = jsl_wire_frame_decode(head, len, payload, &frame);
+	if (r == 0 && !belongs_on(l, frame.type)) {
+		jsl_wire_frame_deinit(&frame);
+		r = JSL_E_MALFORMED;
+	}
 	if (r != 0) {
 		reject_frame(l, r);
 		return;
 	}
 	switch (frame.type) {
 	case JSL_WIRE_HELLO: receive_hello(l, &frame.hello); break;
+	case JSL_WIRE_REQUEST_HELLO: receive_request_hello(l, &frame.hello); break;
+	case JSL_WIRE_REQUEST: receive_request(l, &frame.request); break;
 	case JSL_WIRE_GOODBYE: jsl_io_link_set_clean(link); break;
 	case JSL_WIRE_KEEPALIVE: break;
 	case JSL_WIRE_QUEUE: receive_queue(l, &frame.queue); break;
@@ -313,25 +383,91 @@ int jsl_node__listen(struct jsl_node *n, const struct jsl_addr *addr)
 	return jsl_io_listener_new(&n->listener, &opts);
 }
 
+static int connect_link(struct jsl_node *n, uint64_t id, const struct jsl_addr *to,
+			bool requests)
+{
+	struct jsl_io_link_opts opts = link_opts(n);
+	struct jsl_node_link *l;
+	int r = add_link(n, id, &l);
+
+	if (r < 0)
+		return r;
+	l->requests = requests;
+	opts.arg = l;
+	if (requests)
+		opts.connect_timeout_us = SILENCE_US;
+	r = jsl_io_link_connect(&l->link, to, &opts);
+	if (r < 0) {
+		remove_link(l);
+		return r;
+	}
+	jsl_io_link_set_stretch(l->link, n->stretch);
+	return 0;
+}
+
 /*
  * If the connection cannot be started, the cluster's own time limit for it runs out. A
  * peer whose name has not been looked up yet has no port.
  */
 void jsl_node__connect(void *arg, uint64_t id, const struct jsl_addr *to)
 {
-	struct jsl_node *n = arg;
+	if (to->port != 0)
+		(void)connect_link(arg, id, to, false);
+}
+
+int jsl_node__open_for_requests(struct jsl_node *n, const struct jsl_addr *to,
+				uint64_t *ret_id)
+{
+	*ret_id = jsl_cluster_accept(n->cluster);
+	return connect_link(n, *ret_id, to, true);
+}
+
+/* Takes @fd, also after an error. */
+static int add_own_end(struct jsl_node *n, int fd, struct jsl_node_link **ret_l)
+{
 	struct jsl_io_link_opts opts = link_opts(n);
 	struct jsl_node_link *l;
+	int r = add_link(n, jsl_cluster_accept(n->cluster), &l);
 
-	if (to->port == 0 || add_link(n, id, &l) < 0)
-		return;
-	opts.arg = l;
-	if (jsl_io_link_connect(&l->link, to, &opts) < 0) {
-		l->link = NULL;
-		remove_link(l);
-		return;
+	if (r == 0) {
+		l->own = true;
+		opts.tls = NULL;
+		opts.silence_us = opts.keepalive_us = 0;
+		opts.arg = l;
+		r = jsl_io_link_accept(&l->link, fd, &opts);
+		if (r < 0)
+			remove_link(l);
 	}
-	jsl_io_link_set_stretch(l->link, n->stretch);
+	if (r < 0)
+		(void)close(fd);
+	else
+		*ret_l = l;
+	return r;
+}
+
+/* A pair of sockets, because the address of this node may be that of a NAT. */
+int jsl_node__open_self(struct jsl_node *n, uint64_t *ret_id)
+{
+	struct jsl_node_link *server, *asker;
+	int fds[2], r;
+
+	if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0, fds) < 0)
+		return -errno;
+	r = add_own_end(n, fds[0], &server);
+	if (r < 0) {
+		(void)close(fds[1]);
+		return r;
+	}
+	server->stranger = true;
+	r = add_own_end(n, fds[1], &asker);
+	if (r < 0) {
+		remove_link(server);
+		return r;
+	}
+	asker->requests = true;
+	greet_for_requests(asker);
+	*ret_id = asker->id;
+	return 0;
 }
 
 static struct jsl_node_link *find_link(const struct jsl_node *n, uint64_t id)
@@ -439,7 +575,14 @@ void jsl_node__links_deinit(struct jsl_node *n)
 {
 	struct jsl_map_node *it;
 
-	while ((it = jsl_map_next(&n->links, NULL)) != NULL)
-		remove_link(jsl_container_of(it, struct jsl_node_link, node));
+	while ((it = jsl_map_next(&n->links, NULL)) != NULL) {
+		struct jsl_node_link *l =
+			jsl_container_of(it, struct jsl_node_link, node);
+
+		/* The last replies. A child of fork() leaves them to its parent. */
+		if (l->requests && n->pid == getpid())
+			jsl_io_link_flush(l->link);
+		remove_link(l);
+	}
 	jsl_map_deinit(&n->links);
 }

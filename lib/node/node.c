@@ -77,6 +77,14 @@ static void fill_identity(struct jsl_cluster_opts *c, const struct jsl_node_opts
 	memcpy(c->election.cluster_id, who->cluster_id, sizeof(who->cluster_id));
 }
 
+static void fill_roles(struct jsl_cluster_opts *c, const struct jsl_node_opts *opts)
+{
+	c->slots = opts->slots;
+	c->features = opts->features;
+	c->takes_requests = opts->on_request != NULL;
+	c->service = opts->on_service != NULL;
+}
+
 static int new_cluster(struct jsl_node *n, const struct jsl_node_opts *opts,
 		       const struct jsl_node_errmsg *to)
 {
@@ -90,8 +98,6 @@ static int new_cluster(struct jsl_node *n, const struct jsl_node_opts *opts,
 		.n_seeds = opts->n_join,
 		.app_meta = opts->app_meta,
 		.app_meta_len = opts->app_meta_len,
-		.slots = opts->slots,
-		.service = opts->on_service != NULL,
 		.trust_refused = opts->trust_refused,
 		.election = JSL_ELECTION_OPTS_INIT,
 		.gossip = JSL_GOSSIP_OPTS_INIT,
@@ -113,6 +119,7 @@ static int new_cluster(struct jsl_node *n, const struct jsl_node_opts *opts,
 		return r;
 	}
 	fill_identity(&c, opts, &who);
+	fill_roles(&c, opts);
 	fill_timing(&c, opts);
 	n->heartbeat_us = c.election.heartbeat_us;
 	fill_queue(&c, opts);
@@ -224,6 +231,8 @@ static int new_parts(struct jsl_node *n, const struct jsl_node_opts *opts,
 		r = jsl_node__calls_init(n);
 	if (r == 0)
 		r = jsl_node__looks_init(n);
+	if (r == 0)
+		r = jsl_node__requests_init(n, opts);
 	if (r < 0)
 		return explain(to, r, "node");
 	r = jsl_node__open_record(n, opts, to);
@@ -296,6 +305,7 @@ void jsl_node_free(struct jsl_node *n)
 	jsl_node__calls_deinit(n);
 	jsl_node__names_deinit(n);
 	jsl_node__links_deinit(n);
+	jsl_node__requests_deinit(n);
 	jsl_node__looks_deinit(n);
 	jsl_io_udp_free(n->udp);
 	jsl_io_listener_free(n->listener); /* R13: after the node's last message */
@@ -435,6 +445,7 @@ void jsl_node_stats_sized(const struct jsl_node *n, struct jsl_node_stats *ret_s
 {
 	const struct jsl_queue_worker *worker = jsl_cluster_queue_worker(n->cluster);
 	struct jsl_node_stats stats = n->stats;
+	struct jsl_requests_stats requests = jsl_requests_stats(n->requests.core);
 	struct jsl_io_listener_stats listener;
 	struct jsl_io_udp_stats udp;
 
@@ -449,6 +460,8 @@ void jsl_node_stats_sized(const struct jsl_node *n, struct jsl_node_stats *ret_s
 	stats.running = worker != NULL ? (uint32_t)jsl_queue_worker_running(worker) : 0;
 	stats.held = (uint32_t)jsl_queue_submitter_count(
 		jsl_cluster_queue_submitter(n->cluster));
+	stats.requests_open = requests.asked;
+	stats.requests_served = requests.served;
 	fill_health(n, &stats);
 	jsl_sized_out(ret_stats, size, &stats, sizeof(stats));
 }

@@ -23,6 +23,7 @@
  *	resolve.c        looks up names
  *	record.c         saves the record
  *	jobs.c           jobs that the owner submits and runs
+ *	requests.c       requests to and from other nodes
  *	service.c        calls of a service
  *	call.c           calls from other threads
  *	step.c           steps the cluster, then sets the timer
@@ -31,7 +32,8 @@
  *	notices.c        callbacks that wait for the end of the step
  *	log.c            log lines about other nodes
  *
- * Calls go down this list. The cluster calls back through struct jsl_cluster_io.
+ * Calls go down this list. The cluster calls back through struct jsl_cluster_io, and the
+ * requests through struct jsl_requests_io.
  */
 
 #include <sys/types.h>
@@ -49,6 +51,7 @@
 #include "io/timer.h"
 #include "io/tls.h"
 #include "io/udp.h"
+#include "request/requests.h"
 #include "wire/datagram.h"
 #include "wire/frame.h"
 #include "wire/seal.h"
@@ -67,6 +70,8 @@ struct jsl_node_link {
 	struct jsl_io_link *link;
 	bool closing;  /* the cluster has closed it; queued data is still written */
 	bool stranger; /* accepted, but the other side has not identified itself */
+	bool requests; /* it belongs to the requests, and the cluster does not know it */
+	bool own;      /* its other end is this node */
 };
 
 /* A job that was submitted at this node. */
@@ -159,6 +164,17 @@ struct jsl_node_looks {
 	struct jsl_election_message messages[JSL_ELECTION_VOTERS_MAX];
 };
 
+/* The requests that this node sends and serves. */
+struct jsl_node_requests {
+	struct jsl_requests *core;
+	struct jsl_io_timer *timer;
+	struct event *event; /* makes the callbacks */
+	void (*on_request)(void *arg, const struct jsl_node_request *request);
+	void (*on_cancelled)(void *arg, uint64_t id);
+	void *arg;
+	bool left; /* the node has left; callbacks.left waits for the replies */
+};
+
 struct jsl_node {
 	struct event_base *base;
 	pid_t pid; /* of the process that made the node */
@@ -201,6 +217,7 @@ struct jsl_node {
 
 	struct jsl_map links;
 	struct jsl_map jobs;
+	struct jsl_node_requests requests;
 	struct jsl_blob *empty;		       /* a payload of 0 bytes */
 	struct jsl_queue_id ids[JSL_NODE_IDS]; /* random ids for the next jobs */
 	size_t n_ids;
@@ -345,6 +362,11 @@ void jsl_node__replaced(struct jsl_node *n, uint64_t by);
 /* links.c */
 int jsl_node__listen(struct jsl_node *n, const struct jsl_addr *addr);
 void jsl_node__connect(void *arg, uint64_t id, const struct jsl_addr *to);
+/** Open a link for requests. Returns 0, -ENOMEM, or the error of a socket. */
+int jsl_node__open_for_requests(struct jsl_node *n, const struct jsl_addr *to,
+				uint64_t *ret_id);
+/** The same to this node itself. */
+int jsl_node__open_self(struct jsl_node *n, uint64_t *ret_id);
 void jsl_node__send(struct jsl_node *n, uint64_t id, const struct jsl_wire_frame *frame);
 
 /** Bytes that are queued on link @id. */
@@ -371,6 +393,21 @@ void jsl_node__journal_deinit(struct jsl_node *n);
 
 /* jobs.c */
 void jsl_node__jobs_deinit(struct jsl_node *n);
+
+/* requests.c */
+int jsl_node__requests_init(struct jsl_node *n, const struct jsl_node_opts *opts);
+void jsl_node__requests_deinit(struct jsl_node *n);
+/** Node @peer has identified itself on @link. */
+void jsl_node__requests_link_up(struct jsl_node *n, uint64_t link,
+				struct jsl_queue_node peer, bool accepted);
+void jsl_node__requests_link_down(struct jsl_node *n, uint64_t link);
+/** Returns the error of jsl_requests_receive(). */
+int jsl_node__requests_receive(struct jsl_node *n, uint64_t link,
+			       const struct jsl_request_message *m);
+void jsl_node__requests_member(struct jsl_node *n,
+			       const struct jsl_gossip_change *change);
+/** The cluster has left: tell the owner once the waiting replies are sent. */
+void jsl_node__requests_left(void *arg);
 
 /* election_send.c */
 int jsl_node__looks_init(struct jsl_node *n);

@@ -321,6 +321,23 @@ static int reconfig_read(const Jsl__Pb__Reconfig *pb, struct jsl_reconfig *a)
 	return 0;
 }
 
+static int encode_request(const struct jsl_request_message *m,
+			  struct jsl_wire_head *ret_head)
+{
+	Jsl__Pb__Link pb = JSL__PB__LINK__INIT;
+	Jsl__Pb__Request request = JSL__PB__REQUEST__INIT;
+
+	request.kind = m->kind;
+	request.number = m->number;
+	request.size = m->size;
+	request.offset = m->offset;
+	request.large = m->large;
+	request.refusal = m->refusal;
+	pb.body_case = JSL__PB__LINK__BODY_REQUEST;
+	pb.request = &request;
+	return pack_head(&pb, ret_head);
+}
+
 int jsl_wire_frame_encode(const struct jsl_wire_frame *f, struct jsl_wire_head *ret_head)
 {
 	Jsl__Pb__Goodbye goodbye = JSL__PB__GOODBYE__INIT;
@@ -335,6 +352,11 @@ int jsl_wire_frame_encode(const struct jsl_wire_frame *f, struct jsl_wire_head *
 		hello_fill(&hello, &f->hello);
 		pb.body_case = JSL__PB__LINK__BODY_HELLO;
 		pb.hello = &hello;
+		break;
+	case JSL_WIRE_REQUEST_HELLO:
+		hello_fill(&hello, &f->hello);
+		pb.body_case = JSL__PB__LINK__BODY_REQUEST_HELLO;
+		pb.request_hello = &hello;
 		break;
 	case JSL_WIRE_GOODBYE:
 		pb.body_case = JSL__PB__LINK__BODY_GOODBYE;
@@ -353,6 +375,7 @@ int jsl_wire_frame_encode(const struct jsl_wire_frame *f, struct jsl_wire_head *
 		pb.body_case = JSL__PB__LINK__BODY_SERVICE;
 		pb.service = &service;
 		break;
+	case JSL_WIRE_REQUEST: return encode_request(&f->request, ret_head);
 	case JSL_WIRE_QUEUE: return encode_queue(&f->queue, ret_head);
 	case JSL_WIRE_JOURNAL: return encode_journal(&f->journal, ret_head);
 	}
@@ -388,6 +411,41 @@ static int decode_queue(const Jsl__Pb__Queue *pb, struct jsl_blob *payload,
 	return 0;
 }
 
+static int decode_request(const Jsl__Pb__Request *pb, struct jsl_blob *payload,
+			  struct jsl_wire_frame *ret_f)
+{
+	struct jsl_request_message m = {.kind = pb->kind,
+					.number = pb->number,
+					.size = pb->size,
+					.offset = pb->offset,
+					.large = pb->large,
+					.refusal = pb->refusal};
+
+	if (pb->kind < JSL_REQUEST_WHOLE || pb->kind > JSL_REQUEST_REFUSE)
+		return JSL_WIRE_UNKNOWN;
+	if (pb->kind == JSL_REQUEST_WHOLE)
+		m.data = payload;
+	else if (pb->kind == JSL_REQUEST_PIECE)
+		m.piece =
+			(struct jsl_bytes){jsl_blob_data(payload), jsl_blob_len(payload)};
+	else if (jsl_blob_len(payload) > 0)
+		return JSL_E_MALFORMED;
+	*ret_f = (struct jsl_wire_frame){.type = JSL_WIRE_REQUEST, .request = m};
+	return 0;
+}
+
+static int decode_hello(const Jsl__Pb__Hello *pb, enum jsl_wire_frame_type type,
+			struct jsl_wire_frame *ret_f)
+{
+	int r = hello_check(pb);
+
+	if (r < 0)
+		return r;
+	*ret_f = (struct jsl_wire_frame){.type = type};
+	hello_read(pb, &ret_f->hello);
+	return 0;
+}
+
 static int decode_body(const Jsl__Pb__Link *pb, struct jsl_blob *payload,
 		       struct jsl_wire_frame *ret_f)
 {
@@ -395,6 +453,8 @@ static int decode_body(const Jsl__Pb__Link *pb, struct jsl_blob *payload,
 
 	if (pb->body_case == JSL__PB__LINK__BODY__NOT_SET)
 		return JSL_WIRE_UNKNOWN;
+	if (pb->body_case == JSL__PB__LINK__BODY_REQUEST)
+		return decode_request(pb->request, payload, ret_f);
 	if (pb->body_case == JSL__PB__LINK__BODY_QUEUE)
 		return decode_queue(pb->queue, payload, ret_f);
 	if (pb->body_case == JSL__PB__LINK__BODY_JOURNAL) {
@@ -415,17 +475,13 @@ static int decode_body(const Jsl__Pb__Link *pb, struct jsl_blob *payload,
 		*ret_f = (struct jsl_wire_frame){.type = JSL_WIRE_RECONFIG};
 		return reconfig_read(pb->reconfig, &ret_f->reconfig);
 	}
-	if (pb->body_case == JSL__PB__LINK__BODY_HELLO) {
-		r = hello_check(pb->hello);
-		if (r < 0)
-			return r;
-		*ret_f = (struct jsl_wire_frame){.type = JSL_WIRE_HELLO};
-		hello_read(pb->hello, &ret_f->hello);
-	} else if (pb->body_case == JSL__PB__LINK__BODY_GOODBYE) {
-		*ret_f = (struct jsl_wire_frame){.type = JSL_WIRE_GOODBYE};
-	} else {
-		*ret_f = (struct jsl_wire_frame){.type = JSL_WIRE_KEEPALIVE};
-	}
+	if (pb->body_case == JSL__PB__LINK__BODY_HELLO)
+		return decode_hello(pb->hello, JSL_WIRE_HELLO, ret_f);
+	if (pb->body_case == JSL__PB__LINK__BODY_REQUEST_HELLO)
+		return decode_hello(pb->request_hello, JSL_WIRE_REQUEST_HELLO, ret_f);
+	*ret_f = (struct jsl_wire_frame){.type = JSL_WIRE_KEEPALIVE};
+	if (pb->body_case == JSL__PB__LINK__BODY_GOODBYE)
+		ret_f->type = JSL_WIRE_GOODBYE;
 	return 0;
 }
 

@@ -16,6 +16,7 @@
 
 #include "base/reconfig.h"
 #include "journal/journal.h"
+#include "request/message.h"
 #include "wire/datagram.h"
 
 #define JSL_WIRE_HEAD_MAX	 (448u << 10) /* a full inventory, and room to grow */
@@ -30,6 +31,8 @@ enum jsl_wire_frame_type {
 	JSL_WIRE_QUEUE,
 	JSL_WIRE_JOURNAL,
 	JSL_WIRE_RECONFIG,
+	JSL_WIRE_REQUEST_HELLO, /* uses hello */
+	JSL_WIRE_REQUEST,
 	JSL_WIRE_SERVICE
 };
 
@@ -56,6 +59,7 @@ struct jsl_wire_frame {
 		struct jsl_queue_message queue;
 		struct jsl_journal_message journal;
 		struct jsl_reconfig reconfig;
+		struct jsl_request_message request;
 		struct jsl_blob *service; /* borrowed */
 	};
 	/* after decoding: owned; queue.items points to it */

@@ -14,6 +14,7 @@ io_tests += \
 	%D%/test_node_names \
 	%D%/test_node_opts \
 	%D%/test_node_quorum \
+	%D%/test_node_requests \
 	%D%/test_node_restore \
 	%D%/test_node_service \
 	%D%/test_node_snapshot \

@@ -15,13 +15,14 @@ lib/election         | base                                        | pure
 lib/gossip           | base                                        | pure
 lib/queue            | base                                        | pure
 lib/journal          | base                                        | pure
+lib/request          | base                                        | pure
 lib/cluster          | base election gossip journal queue          | pure
-lib/wire             | base legacy journal                         | libc protobuf openssl
+lib/wire             | base legacy journal request                 | libc protobuf openssl
 lib/io/writer        | base io                                     | libc
 lib/io               | base journal                                | libc event openssl
 lib/runner/box       | base                                        | libc seccomp
 lib/runner           | base io runner                              | libc event
-lib/node             | base legacy election gossip cluster wire io | libc event openssl
+lib/node             | base legacy election gossip request cluster wire io | libc event openssl
 lib/app/store        | base                                        | pure protobuf
 lib/app/store/backup | base store                                  | libc openssl
 lib/app/functions    | base store                                  | pure protobuf
@@ -124,7 +125,7 @@ FILENAME ~ /\/files$/ { known[$0] = 1; next }
 # Functions that a core must not call, although it may include their headers.
 # shellcheck disable=SC2046
 awk '/^[ \t]*(\/\*|\*)/ { next }
-FILENAME ~ /^lib\/(election|gossip|queue|journal|cluster|app\/store|app\/functions)\// &&
+FILENAME ~ /^lib\/(election|gossip|queue|journal|request|cluster|app\/store|app\/functions)\// &&
 /(^|[^_a-zA-Z0-9>.])(rand|random|srand|drand48|getenv|system|time|clock|printf)\(/ {
 	print FILENAME ":" FNR ": a core may not call this:" $0
 }' $(cat "$tmp/files") >>"$tmp/bad"

@@ -1,0 +1,9 @@
+# Requests between nodes: a pure core, no clock, no socket.
+lib_libjsl_internal_la_SOURCES += \
+	%D%/asking.c \
+	%D%/calls.c \
+	%D%/deadlines.c %D%/deadlines.h \
+	%D%/lanes.c \
+	%D%/message.h \
+	%D%/requests.c %D%/requests.h %D%/requests_int.h \
+	%D%/serving.c

@@ -1,0 +1,174 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Payloads on a link (D3). Small ones travel whole in one lane, large ones in pieces in
+ * another. Each lane sends only while less than its window is unconfirmed. So the buffers
+ * of a connection hold little of the large payloads, and a small one soon passes them.
+ */
+
+#include <errno.h>
+#include <string.h>
+
+#include <jsl/err.h>
+
+#include "base/rule.h"
+#include "base/util.h"
+#include "request/requests_int.h"
+
+/* Bytes that a message counts beside its payload, so that empty ones fill a window. */
+#define OVERHEAD 32
+
+static uint32_t cost_of(const struct jsl_request_message *m)
+{
+	return (uint32_t)(OVERHEAD + jsl_blob_len(m->data) + m->piece.len);
+}
+
+/* ---- sending ---- */
+
+static struct jsl_request_message next_message(const struct jsl_requests *r,
+					       const struct jsl_requests_call *c)
+{
+	size_t size = jsl_blob_len(c->data);
+
+	if (!jsl_requests__is_large(r, size))
+		return (struct jsl_request_message){
+			.kind = JSL_REQUEST_WHOLE, .number = c->number, .data = c->data};
+	return (struct jsl_request_message){
+		.kind = JSL_REQUEST_PIECE,
+		.number = c->number,
+		.size = (uint32_t)size,
+		.offset = c->offset,
+		.piece = {(const uint8_t *)jsl_blob_data(c->data) + c->offset,
+			  jsl_min(size - c->offset, r->opts.piece_bytes)},
+	};
+}
+
+/* Only the first few payloads take turns, because the receiver holds each begun one. */
+static void end_turn(struct jsl_requests_lane *lane, struct jsl_requests_call *c)
+{
+	struct jsl_list *before = &lane->queue;
+
+	jsl_list_remove(&c->in_queue);
+	for (int i = 1; i < JSL_REQUESTS_TURNS && before->next != &lane->queue; i++)
+		before = before->next;
+	jsl_list_push_front(before, &c->in_queue);
+}
+
+static void finish_sending(struct jsl_requests *r, struct jsl_requests_call *c)
+{
+	if (c->serving) {
+		jsl_requests__call_free(r, c);
+		return;
+	}
+	c->sent = JSL_RULE(D1_SENT);
+	jsl_requests__set_data(c, NULL);
+	(void)jsl_requests__hold(r, c, 0);
+	jsl_requests__set_state(r, c, JSL_REQUESTS_CALL_AWAITED);
+}
+
+static void pump_lane(struct jsl_requests *r, struct jsl_requests_link *l, bool large)
+{
+	struct jsl_requests_lane *lane = &l->lanes[large];
+
+	while (!jsl_list_empty(&lane->queue) &&
+	       (lane->unconfirmed < r->opts.window_bytes[large] ||
+		!JSL_RULE(D3_WINDOW))) {
+		struct jsl_requests_call *c = jsl_container_of(
+			lane->queue.next, struct jsl_requests_call, in_queue);
+		struct jsl_request_message m = next_message(r, c);
+
+		jsl_requests__send(r, l, m);
+		lane->unconfirmed += cost_of(&m);
+		c->offset += (uint32_t)m.piece.len;
+		if (c->offset == m.size)
+			finish_sending(r, c);
+		else if (JSL_RULE(D3_TURNS))
+			end_turn(lane, c);
+	}
+}
+
+void jsl_requests__pump(struct jsl_requests *r, struct jsl_requests_link *l)
+{
+	if (!l->open)
+		return;
+	if (JSL_RULE(D3_LANES) || jsl_list_empty(&l->lanes[true].queue))
+		pump_lane(r, l, false);
+	pump_lane(r, l, true);
+}
+
+void jsl_requests__transmit(struct jsl_requests *r, struct jsl_requests_call *c,
+			    struct jsl_blob *data)
+{
+	struct jsl_requests_link *l = c->link;
+	bool large = jsl_requests__is_large(r, jsl_blob_len(data));
+
+	jsl_requests__set_data(c, data);
+	jsl_requests__set_state(r, c, JSL_REQUESTS_CALL_SENDING);
+	jsl_list_push_back(&l->lanes[large].queue, &c->in_queue);
+	jsl_requests__pump(r, l);
+}
+
+bool jsl_requests__take_credit(struct jsl_requests *r, struct jsl_requests_link *l,
+			       const struct jsl_request_message *m)
+{
+	struct jsl_requests_lane *lane = &l->lanes[m->large];
+
+	if (m->size > lane->unconfirmed)
+		return false;
+	lane->unconfirmed -= m->size;
+	jsl_requests__pump(r, l);
+	return true;
+}
+
+/* ---- receiving ---- */
+
+static bool is_valid(const struct jsl_requests *r, const struct jsl_request_message *m)
+{
+	if (m->kind == JSL_REQUEST_WHOLE)
+		return !jsl_requests__is_large(r, jsl_blob_len(m->data));
+	return jsl_requests__is_large(r, m->size) && m->size <= JSL_NODE_PAYLOAD_MAX &&
+	       m->piece.len > 0 && m->piece.len <= r->opts.piece_bytes &&
+	       (uint64_t)m->offset + m->piece.len <= m->size;
+}
+
+bool jsl_requests__confirm(struct jsl_requests *r, struct jsl_requests_link *l,
+			   const struct jsl_request_message *m)
+{
+	bool large = m->kind == JSL_REQUEST_PIECE;
+	struct jsl_requests_lane *lane = &l->lanes[large];
+
+	if (!is_valid(r, m))
+		return false;
+	lane->received += cost_of(m);
+	if (lane->received < r->opts.window_bytes[large] / 4)
+		return true;
+	jsl_requests__send(r, l,
+			   (struct jsl_request_message){.kind = JSL_REQUEST_CREDIT,
+							.large = large,
+							.size = lane->received});
+	lane->received = 0;
+	return true;
+}
+
+size_t jsl_requests__size(const struct jsl_request_message *m)
+{
+	return m->kind == JSL_REQUEST_PIECE ? m->size : jsl_blob_len(m->data);
+}
+
+int jsl_requests__assemble(struct jsl_requests_call *c,
+			   const struct jsl_request_message *m)
+{
+	if (m->offset != c->offset || jsl_requests__size(m) != c->held)
+		return JSL_E_MALFORMED;
+	if (m->kind == JSL_REQUEST_WHOLE) {
+		jsl_requests__set_data(c, m->data);
+		return 1;
+	}
+	if (c->data == NULL)
+		c->data = jsl_blob_new(NULL, m->size);
+	if (c->data == NULL)
+		return -ENOMEM;
+	memcpy((uint8_t *)jsl_blob_fill(c->data) + c->offset, m->piece.data,
+	       m->piece.len);
+	c->offset += (uint32_t)m->piece.len;
+	return c->offset == m->size;
+}
