@@ -33,13 +33,19 @@ pkglibexec_PROGRAMS += %D%/jsl-box
 
 # The agent runs on every JDK from 11 on.
 runner_java = \
-	%D%/agent/Archiver.java %D%/agent/CallerClass.java %D%/agent/ClassPath.java \
-	%D%/agent/Compiler.java %D%/agent/Diagnostics.java %D%/agent/Entry.java \
-	%D%/agent/Frame.java %D%/agent/Hidden.java %D%/agent/JobFiles.java \
-	%D%/agent/Launch.java %D%/agent/Main.java %D%/agent/MainMethods.java \
-	%D%/agent/MainThread.java %D%/agent/MemoryFiles.java %D%/agent/Outcome.java \
+	%D%/agent/Answer.java %D%/agent/Archiver.java %D%/agent/Call.java \
+	%D%/agent/CallReader.java %D%/agent/CallerClass.java %D%/agent/ClassPath.java \
+	%D%/agent/Compiler.java %D%/agent/Context.java %D%/agent/Crew.java \
+	%D%/agent/Diagnostics.java %D%/agent/Entry.java %D%/agent/Exchange.java \
+	%D%/agent/Failure.java %D%/agent/Frame.java %D%/agent/FrameWriter.java \
+	%D%/agent/Handler.java %D%/agent/HandlerClass.java %D%/agent/HandlerJob.java \
+	%D%/agent/HandlerKind.java %D%/agent/HandlerRehearsal.java \
+	%D%/agent/HandlerSearch.java %D%/agent/Hidden.java %D%/agent/Instance.java \
+	%D%/agent/JobFiles.java %D%/agent/Launch.java %D%/agent/Log.java \
+	%D%/agent/Main.java %D%/agent/MainMethods.java %D%/agent/MainThread.java \
+	%D%/agent/MemoryFiles.java %D%/agent/NoHandler.java %D%/agent/Outcome.java \
 	%D%/agent/Processors.java %D%/agent/ProgramGroup.java %D%/agent/Rehearsal.java \
-	%D%/agent/Runner.java \
+	%D%/agent/RequestBody.java %D%/agent/RequestHeaders.java %D%/agent/Runner.java \
 	%D%/agent/SourceFile.java %D%/agent/SourceText.java %D%/agent/Tasks.java \
 	%D%/agent/Threads.java %D%/agent/Traces.java %D%/agent/WarmUp.java
 EXTRA_DIST += $(runner_java)
@@ -51,6 +57,7 @@ CLEANFILES += %D%/jsl-agent.jar
 	list='$(runner_java)'; for f in $$list; do \
 		if test -f $$f; then echo $$f; else echo $(srcdir)/$$f; fi; done | \
 	xargs $(JAVAC) --release 11 -Xlint:all -Werror -encoding UTF-8 \
-		--limit-modules jdk.compiler -XDstringConcat=inline -d %D%/agent.classes && \
+		--limit-modules jdk.compiler,jdk.httpserver \
+		-XDstringConcat=inline -d %D%/agent.classes && \
 	$(JAR) --create --file $@ --no-manifest --no-compress -C %D%/agent.classes . && \
 	rm -rf %D%/agent.classes

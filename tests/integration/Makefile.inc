@@ -17,9 +17,9 @@ journal_tests = %D%/journal_kills.sh %D%/journal_lost.sh %D%/journal_new_disks.s
 integration_tests += $(journal_tests)
 EXTRA_DIST += $(journal_tests) %D%/journal_cluster.sh %D%/journal_entries.sh
 
-client_tests = %D%/agent.sh %D%/client.sh %D%/completion.sh
+client_tests = %D%/client.sh %D%/completion.sh
 integration_tests += $(client_tests)
-EXTRA_DIST += $(client_tests) %D%/agent.py
+EXTRA_DIST += $(client_tests)
 
 cluster_tests = \
 	%D%/attack.sh \
@@ -60,6 +60,7 @@ integration_tests += $(netns_tests)
 long_tests += %D%/netns_slow.sh
 EXTRA_DIST += %D%/netns.sh %D%/netns_slow.sh $(netns_tests)
 
+include $(srcdir)/tests/integration/agent/Makefile.inc
 include $(srcdir)/tests/integration/disk/Makefile.inc
 include $(srcdir)/tests/integration/recipes/Makefile.inc
 include $(srcdir)/tests/integration/api/Makefile.inc

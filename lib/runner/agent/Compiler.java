@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import javax.lang.model.SourceVersion;
+import javax.lang.model.element.Element;
 import javax.lang.model.element.Modifier;
 
 /**
@@ -53,6 +54,9 @@ final class Compiler {
 		boolean worn; /* javac failed: the next job should get a new compiler */
 		boolean plain = true; /* only types in the unnamed package */
 		boolean hasType; /* perhaps one without a name */
+		String wanted; /* the handler's class; "": look for one; null: do not */
+		String handler; /* what the search has found, or null */
+		String refusal; /* why there is no handler, or null */
 	}
 
 	/** @param preview accept preview features */
@@ -87,6 +91,8 @@ final class Compiler {
 			type = Frame.read(in, (tag, value) -> {
 				if (tag == Frame.SOURCE)
 					job.sources.add(new SourceFile(value, job.sources.size()));
+				else if (tag == Frame.HANDLER)
+					job.wanted = new String(value, StandardCharsets.UTF_8);
 			});
 			if (type < 0)
 				return;
@@ -103,6 +109,10 @@ final class Compiler {
 			for (MemoryFiles.ClassFile c : files.classes())
 				frame.put(Frame.CLASS, encode(c));
 		}
+		if (job.handler != null)
+			frame.put(Frame.HANDLER, job.handler);
+		if (job.refusal != null)
+			frame.put(Frame.MESSAGE, job.refusal);
 		if (job.worn)
 			frame.put(Frame.WORN, new byte[0]);
 		job.diagnostics.put(frame);
@@ -165,6 +175,7 @@ final class Compiler {
 
 	private int parseAndGenerate(Job job, JavacTask task) throws IOException {
 		Iterable<? extends CompilationUnitTree> units = task.parse();
+		Iterable<? extends Element> analyzed;
 		int parsed = 0;
 
 		for (CompilationUnitTree unit : units)
@@ -176,13 +187,24 @@ final class Compiler {
 		if (job.diagnostics.errors() > 0)
 			return Frame.COMPILE_FAILED;
 		processors.warn(task, units);
-		task.analyze();
+		analyzed = task.analyze();
 		if (job.diagnostics.errors() > 0)
 			return Frame.COMPILE_FAILED;
+		if (job.wanted != null && !findHandler(job, new HandlerSearch(task, analyzed)))
+			return Frame.COMPILE_NO_HANDLER;
 		task.generate();
 		if (files.isFull())
 			return Frame.COMPILE_TOO_LARGE;
 		return job.diagnostics.errors() > 0 ? Frame.COMPILE_FAILED : Frame.COMPILE_OK;
+	}
+
+	private static boolean findHandler(Job job, HandlerSearch search) {
+		try {
+			job.handler = search.find(job.wanted);
+		} catch (NoHandler e) {
+			job.refusal = e.getMessage();
+		}
+		return job.handler != null;
 	}
 
 	/**

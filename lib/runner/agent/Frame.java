@@ -17,6 +17,9 @@ import java.nio.charset.StandardCharsets;
  * tags. The other side is lib/runner/vm_frame.h, with the same numbers.
  */
 final class Frame {
+	/** Of a frame: length and type. Of a field: tag and length. */
+	static final int HEAD_BYTES = 5;
+
 	/* types, to the agent */
 	static final int COMPILE = 1;
 	static final int RUN = 2;
@@ -35,6 +38,7 @@ final class Frame {
 	static final int FAILED = 24; /* ID, OUTCOME, MESSAGE, TEXT */
 	static final int LOG = 25; /* STREAM, REQUEST_ID (empty: unknown), TEXT: one line */
 	static final int DAMAGED = 26; /* MESSAGE: a VirtualMachineError; precedes its FAILED */
+	static final int SKIPPED = 27; /* ID of a call that will never run */
 
 	/* tags */
 	static final int SOURCE = 1; /* bytes of one source file */
@@ -66,6 +70,7 @@ final class Frame {
 	static final int CODE = 27; /* u32: the HTTP status */
 	static final int MESSAGE = 28; /* a sentence that names the cause of a failure */
 	static final int STREAM = 29; /* u8: 1 for System.out, 2 for System.err */
+	static final int START_BY = 30; /* u64: the last System.nanoTime() to start a call */
 
 	/* outcomes of COMPILED */
 	static final int COMPILE_OK = 0;
@@ -124,6 +129,12 @@ final class Frame {
 		frame[3] = (byte)length;
 		to.write(frame);
 		to.flush();
+	}
+
+	/** The number in a field of four bytes. */
+	static int u32(byte[] value) {
+		return (value[0] & 255) << 24 | (value[1] & 255) << 16 | (value[2] & 255) << 8 |
+			value[3] & 255;
 	}
 
 	/** Takes the fields of a frame, in their order. */

@@ -51,9 +51,10 @@ public final class Main {
 			return;
 		}
 		Runner.serve(in, out, false);
-		/* Only jobs use these. Without them in the archive, each JVM would open the jar. */
-		for (Class<?> type : new Class<?>[] {JobFiles.class, MainMethods.class,
-				Outcome.class, Threads.class, Traces.class})
+		/* No rehearsal uses these. Without them in the archive, each JVM would open the jar. */
+		for (Class<?> type : new Class<?>[] {Crew.Member.class, HandlerClass.class,
+				HandlerJob.class, Instance.Flusher.class, JobFiles.class, MainMethods.class,
+				NoHandler.class, Outcome.class, Traces.class})
 			Class.forName(type.getName());
 		/* The loader needs one more class to read from a directory. */
 		ClassLoader.getSystemResource("");

@@ -13,10 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Runs one program; then this JVM ends. Its classes are on the class path when the job comes.
- * The program can do what it likes to the JVM: exit code, signals, times and output are
- * measured outside, so it changes only its own result. This class has no lambda, because the
- * first one costs a tenth of a JVM's start.
+ * Runs one program or handler; then this JVM ends. Its classes are on the class path when the
+ * job comes. The program can do what it likes to the JVM: exit code, signals, times and output
+ * are measured outside, so it changes only its own result. This class has no lambda, because
+ * the first one costs a tenth of a JVM's start.
  */
 final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 	/** The first Java that starts the main methods of MainMethods. */
@@ -33,6 +33,10 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 	private final List<String> args = new ArrayList<>();
 	private final List<byte[]> files = new ArrayList<>();
 	private String mainClass; /* null: look for one */
+	private String handler; /* null: a program */
+	private int concurrency = 1;
+	private boolean triesStart;
+	private byte[] headers = new byte[0];
 	private int returnMax;
 	private boolean isMain; /* the program has a main() */
 
@@ -53,12 +57,18 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 			rehearse();
 			ready(out);
 		}
-		if (type != Frame.RUN)
+		if (type != Frame.RUN && type != Frame.START)
 			return;
 		Thread.currentThread().setName("jsl");
 		Threads.countFromHere();
 		runner.writeFiles(in);
-		runner.run();
+		if (type == Frame.START)
+			new Instance(in, out, runner.concurrency).serve(runner.handler);
+		else if (runner.handler != null)
+			new HandlerJob(out, runner.returnMax)
+				.run(runner.handler, runner.headers, runner.triesStart ? null : in);
+		else
+			runner.run();
 	}
 
 	private static void ready(OutputStream out) throws IOException {
@@ -74,6 +84,11 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 
 		try (InputStream in = Runner.class.getResourceAsStream("Rehearsal.class")) {
 			runner.launch(Entry.main(MethodHandles.lookup().defineClass(in.readAllBytes())));
+		}
+		try {
+			HandlerRehearsal.run();
+		} catch (NoClassDefFoundError e) {
+			/* a JDK without the module jdk.httpserver still runs programs */
 		}
 	}
 
@@ -110,8 +125,19 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 			files.add(value);
 			break;
 		case Frame.RETURN_MAX:
-			returnMax = (value[0] & 255) << 24 | (value[1] & 255) << 16 |
-				(value[2] & 255) << 8 | value[3] & 255;
+			returnMax = Frame.u32(value);
+			break;
+		case Frame.HANDLER:
+			handler = new String(value, StandardCharsets.UTF_8);
+			break;
+		case Frame.CONCURRENCY:
+			concurrency = Frame.u32(value);
+			break;
+		case Frame.TRY_START:
+			triesStart = true;
+			break;
+		case Frame.HEADERS:
+			headers = value;
 			break;
 		default:
 			break;

@@ -7,8 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Tells why a thread could not be started. The JVM gives the same error for too many threads
- * and for a stack that is too large.
+ * Counts threads, mainly to tell why one could not be started. The JVM gives the same error for
+ * too many threads and for a stack that is too large.
  */
 final class Threads {
 	private static long before;
@@ -31,6 +31,15 @@ final class Threads {
 		long max = max();
 
 		return nextId() - before < max / 4 && running() < max / 2;
+	}
+
+	/** The threads that Java code can see, those of the JDK included. */
+	static int alive() {
+		ThreadGroup group = Thread.currentThread().getThreadGroup();
+
+		while (group.getParent() != null)
+			group = group.getParent();
+		return group.activeCount();
 	}
 
 	/** The threads of all processes in the box. */

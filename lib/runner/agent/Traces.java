@@ -3,7 +3,9 @@ package jsl.agent;
 
 import java.io.PrintWriter;
 import java.io.Writer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * Stack traces as the program would print them, but without the frames of this agent. A
@@ -52,6 +54,42 @@ final class Traces {
 			if (keep < frames.length)
 				t.setStackTrace(Arrays.copyOf(frames, keep));
 		}
+	}
+
+	/**
+	 * For a handler, which also calls the agent: remove the agent's frames wherever they are,
+	 * in causes and suppressed exceptions too. Returns normally even if the methods of @thrown
+	 * fail.
+	 */
+	static void hideAgent(Throwable thrown) {
+		List<Throwable> all = new ArrayList<>(List.of(thrown));
+
+		try {
+			for (int i = 0; i < all.size() && i < DEPTH_MAX; i++) {
+				Throwable t = all.get(i);
+				Throwable cause = t.getCause();
+
+				t.setStackTrace(withoutAgent(t.getStackTrace()));
+				if (cause != null)
+					all.add(cause);
+				all.addAll(Arrays.asList(t.getSuppressed()));
+			}
+		} catch (Throwable e) {
+			/* the rest is printed as it is */
+		}
+	}
+
+	private static StackTraceElement[] withoutAgent(StackTraceElement[] frames) {
+		List<StackTraceElement> kept = new ArrayList<>();
+		int end = frames.length;
+
+		while (end > 0 && (isOurs(frames[end - 1].getClassName()) ||
+				frames[end - 1].getClassName().equals("java.lang.Class")))
+			end--;
+		for (int i = 0; i < end; i++)
+			if (!frames[i].getClassName().startsWith("jsl.agent."))
+				kept.add(frames[i]);
+		return kept.toArray(new StackTraceElement[0]);
 	}
 
 	private static boolean isOurs(String className) {

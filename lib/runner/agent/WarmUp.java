@@ -56,6 +56,10 @@ final class WarmUp {
 			"			fib(1);",
 			"		}",
 			"	}",
+			"}"),
+		String.join("\n",
+			"class Service implements com.sun.net.httpserver.HttpHandler {",
+			"	public void handle(com.sun.net.httpserver.HttpExchange x) { x.close(); }",
 			"}")};
 	/** All parts, and a class that uses imports. */
 	static final String SOURCE = String.join("\n",

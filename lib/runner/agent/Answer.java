@@ -1,0 +1,229 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+package jsl.agent;
+
+import com.sun.net.httpserver.Headers;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Collects the answer of an HttpHandler, and is the stream of its body. The exceptions have the
+ * texts of the JDK's server. The monitor of the call guards all fields.
+ *
+ * The call ends at close(). It also ends when the body has its announced length and the
+ * handler has returned. An incomplete answer fails the call only after the handler has
+ * returned: try-with-resources closes first, and the exception that follows is the cause.
+ */
+final class Answer extends OutputStream {
+	static final int NO_CODE = -1;
+	private static final int HEADERS_MAX = 64 << 10; /* JSL_RUNNER__HEADERS_MAX */
+	private static final int ANY_LENGTH = -1;
+	private static final int FIRST_BYTES = 256; /* of a body of any length */
+
+	private final Call call;
+	private int code = NO_CODE;
+	private byte[] headers; /* null until begin() */
+	private int announced;
+	private byte[] body = Call.EMPTY;
+	private int length;
+	private volatile boolean closed;
+	private boolean isSent;
+	private boolean hasReturned;
+
+	/** A write to the answer to HEAD. */
+	static final class NoBody extends IOException {
+		private static final long serialVersionUID = 1;
+
+		NoBody() {
+			super("stream closed");
+		}
+
+		@Override
+		public String toString() {
+			return "java.io.IOException: " + getMessage();
+		}
+	}
+
+	Answer(Call call) {
+		this.call = call;
+	}
+
+	int code() {
+		synchronized (call) {
+			return code;
+		}
+	}
+
+	boolean isClosed() {
+		return closed;
+	}
+
+	/**
+	 * As HttpExchange.sendResponseHeaders().
+	 *
+	 * @param fields may be null
+	 */
+	void begin(int status, Headers fields, long size) throws IOException {
+		boolean hasBody = size != -1 && status >= 200 && status != 204 && status != 304 &&
+			!call.method.equals("HEAD");
+
+		synchronized (call) {
+			if (headers != null)
+				throw new IOException("headers already sent");
+			checkOpen();
+			if (hasBody && size < 0)
+				throw new IllegalArgumentException("Content-Length: " + size);
+			if (hasBody)
+				checkLimit(size);
+			headers = fields == null ? Call.EMPTY : encode(fields);
+			code = status;
+			announced = !hasBody ? 0 : size == 0 ? ANY_LENGTH : (int)size;
+			if (!hasBody)
+				close();
+		}
+	}
+
+	/** The gateway checks the text. Only NUL cannot get there. */
+	private byte[] encode(Headers fields) throws IOException {
+		StringBuilder block = new StringBuilder(FIRST_BYTES);
+
+		for (Map.Entry<String, List<String>> field : fields.entrySet()) {
+			for (String value : field.getValue()) {
+				String name = field.getKey();
+
+				if (name.indexOf(0) >= 0 || value.indexOf(0) >= 0)
+					throw refuse(Frame.RUN_NO_ANSWER, "A header of the answer contains NUL");
+				if (name.length() + value.length() + 2 > HEADERS_MAX - block.length())
+					throw refuse(Frame.RUN_TOO_LONG,
+						"The headers of the answer exceed " + (HEADERS_MAX >> 10) + " KB");
+				block.append(name).append('\0').append(value).append('\0');
+			}
+		}
+		return block.toString().getBytes(StandardCharsets.ISO_8859_1);
+	}
+
+	private void checkLimit(long size) throws IOException {
+		int max = call.host.bodyMax();
+
+		if (size > max)
+			throw refuse(Frame.RUN_TOO_LONG,
+				"The body of the answer exceeds " + (max >> 10) + " KB");
+	}
+
+	/** Fail the call. Returns the exception for the handler. */
+	private IOException refuse(int outcome, String message) {
+		closed = true;
+		call.fail(new Failure(outcome, message));
+		return new IOException(message);
+	}
+
+	private void checkBegun() throws IOException {
+		if (headers == null)
+			throw new IOException("response headers not sent yet");
+	}
+
+	private void checkOpen() throws IOException {
+		if (closed)
+			throw isSent && call.method.equals("HEAD") ? new NoBody()
+				: new IOException("stream closed");
+	}
+
+	@Override
+	public void write(int b) throws IOException {
+		synchronized (call) {
+			checkBegun();
+			makeRoom(1);
+			body[length++] = (byte)b;
+			settle();
+		}
+	}
+
+	@Override
+	public void write(byte[] bytes, int from, int count) throws IOException {
+		synchronized (call) {
+			checkBegun();
+			Objects.checkFromIndexSize(from, count, bytes.length);
+			if (count == 0)
+				return;
+			makeRoom(count);
+			System.arraycopy(bytes, from, body, length, count);
+			length += count;
+			settle();
+		}
+	}
+
+	private void makeRoom(int count) throws IOException {
+		checkOpen();
+		if (announced != ANY_LENGTH && count > announced - length)
+			throw new IOException("too many bytes to write to stream");
+		if (count <= body.length - length)
+			return;
+		checkLimit((long)length + count);
+		body = Arrays.copyOf(body, announced != ANY_LENGTH ? announced
+			: Math.min(Math.max(length + count, 2 * length + FIRST_BYTES), call.host.bodyMax()));
+	}
+
+	@Override
+	public void flush() throws IOException {
+		synchronized (call) {
+			checkBegun();
+		}
+	}
+
+	@Override
+	public void close() throws IOException {
+		synchronized (call) {
+			checkBegun();
+			if (closed)
+				return;
+			if (length < announced) {
+				giveUp();
+				throw new IOException("insufficient bytes written to stream");
+			}
+			send();
+			closed = true;
+		}
+	}
+
+	/** The exchange is closed: an answer that is incomplete now stays so. */
+	void giveUp() {
+		synchronized (call) {
+			closed = true;
+			settle();
+		}
+	}
+
+	/** The handler has returned without an exception. */
+	void returned() {
+		synchronized (call) {
+			hasReturned = true;
+			settle();
+		}
+	}
+
+	private void settle() {
+		if (!hasReturned || isSent)
+			return;
+		if (headers != null && length == announced)
+			send();
+		else if (closed)
+			call.fail(new Failure(Frame.RUN_NO_ANSWER, defect()));
+	}
+
+	private void send() {
+		call.answer(code, headers, body, length);
+		isSent = true;
+	}
+
+	private String defect() {
+		if (headers == null)
+			return "The handler closed the exchange without calling sendResponseHeaders()";
+		if (announced == ANY_LENGTH)
+			return "The handler's own output stream did not close the body";
+		return "The handler announced a body of " + announced + " bytes, and wrote " + length;
+	}
+}

@@ -1,0 +1,107 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+package jsl.agent;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * One call of a handler: the request, and whether it has ended. It ends exactly once, with an
+ * answer or a failure, and from any thread. A handler never sees this object, so the agent
+ * can use its monitor.
+ */
+final class Call {
+	static final byte[] EMPTY = new byte[0];
+
+	/** An instance or a job: it takes the end of its calls. */
+	interface Host {
+		/** The limit for the body of an answer, in bytes. */
+		int bodyMax();
+
+		void answered(Call call, int code, byte[] headers, byte[] body, int length);
+
+		void failed(Call call, Failure failure);
+
+		/** The handler has returned, and @call is still open. */
+		void leftOpen(Call call);
+	}
+
+	final Host host;
+	int id;
+	byte[] requestId = EMPTY;
+	String method = "GET";
+	String target = "/";
+	byte[] headers = EMPTY; /* name NUL value NUL ... */
+	byte[] body = EMPTY;
+	boolean hasDeadline; /* the runner has sent it ahead, while all places were taken */
+	long startByNs;
+	private volatile boolean ended;
+	private volatile boolean failed;
+
+	Call(Host host) {
+		this.host = host;
+	}
+
+	/** Take a field of the frame CALL. */
+	void field(int tag, byte[] value) {
+		switch (tag) {
+		case Frame.REQUEST_ID:
+			requestId = value;
+			break;
+		case Frame.METHOD:
+			method = new String(value, StandardCharsets.ISO_8859_1);
+			break;
+		case Frame.TARGET:
+			target = new String(value, StandardCharsets.ISO_8859_1);
+			break;
+		case Frame.HEADERS:
+			headers = value;
+			break;
+		case Frame.BODY:
+			body = value;
+			break;
+		case Frame.START_BY:
+			hasDeadline = true;
+			startByNs = ByteBuffer.wrap(value).getLong();
+			break;
+		default:
+			break;
+		}
+	}
+
+	/** Let @handler serve this call in the current thread. */
+	void run(Handler handler) throws Throwable {
+		handler.serve(this);
+		if (!ended)
+			host.leftOpen(this);
+	}
+
+	/** run() has thrown. If the call has its answer already, only the output tells. */
+	void threw(Throwable thrown) {
+		Failure failure = Failure.of(thrown);
+
+		fail(failure);
+		if (!failed)
+			failure.print();
+	}
+
+	synchronized void answer(int code, byte[] headers, byte[] body, int length) {
+		if (ended)
+			return;
+		host.answered(this, code, headers, body, length);
+		ended = true;
+	}
+
+	synchronized void fail(Failure failure) {
+		if (ended)
+			return;
+		host.failed(this, failure);
+		failed = true;
+		ended = true;
+	}
+
+	/** Fail the call because no thread is left that could end it. */
+	void abandon() {
+		fail(new Failure(Frame.RUN_NO_ANSWER, "The handler returned without a whole answer. " +
+			"It must call sendResponseHeaders() and close()"));
+	}
+}

@@ -1,0 +1,11 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+package jsl.agent;
+
+/** The object of a function, adapted to calls. Each HandlerKind has its own adapter. */
+interface Handler {
+	/**
+	 * Run the function's code for @call. The adapter ends the call with answer() or fail(),
+	 * now or later from any thread. An exception fails the call.
+	 */
+	void serve(Call call) throws Throwable;
+}

@@ -1,0 +1,119 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+package jsl.agent;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * A job that names a handler: one POST / with the input as its body. The job ends when the
+ * call has ended and the handler has returned, even if other threads still run.
+ */
+final class HandlerJob implements Call.Host {
+	private final FrameWriter out;
+	private final int bodyMax;
+	private final int threadsBefore = Threads.alive();
+	/* The end of the call; the monitor guards it. */
+	private boolean ended;
+	private Failure failure;
+	private int code;
+	private byte[] body;
+	private int length;
+
+	HandlerJob(OutputStream to, int returnMax) {
+		out = new FrameWriter(to);
+		bodyMax = Math.min(returnMax, Instance.BODY_MAX);
+		Failure.prepare();
+	}
+
+	/**
+	 * Run the job and end the JVM.
+	 *
+	 * @param headers those of the call, without Content-Length
+	 * @param in the body; null: only start the handler
+	 */
+	void run(String name, byte[] headers, InputStream in) {
+		Call call = new Call(this);
+
+		try {
+			if (in != null)
+				prepare(call, headers, in);
+			Handler handler = HandlerClass.start(name);
+
+			if (in != null) {
+				call.run(handler);
+				awaitEnd();
+			}
+		} catch (Throwable e) {
+			call.threw(e);
+		}
+		System.out.flush();
+		System.err.flush();
+		report();
+		Runtime.getRuntime().halt(0);
+	}
+
+	private static void prepare(Call call, byte[] headers, InputStream in) throws IOException {
+		call.method = "POST";
+		call.body = new BufferedInputStream(in).readAllBytes(); /* the file's own would seek */
+		call.headers = (new String(headers, StandardCharsets.ISO_8859_1) + "Content-Length\0" +
+			call.body.length + "\0").getBytes(StandardCharsets.ISO_8859_1);
+	}
+
+	private synchronized void awaitEnd() {
+		while (!ended) {
+			try {
+				wait();
+			} catch (InterruptedException e) {
+				/* only the handler can have done this */
+			}
+		}
+	}
+
+	private synchronized void report() {
+		synchronized (out) {
+			out.begin(Frame.ENDED);
+			if (failure != null) {
+				failure.finish(out);
+				return;
+			}
+			out.putByte(Frame.OUTCOME, Frame.RUN_RETURNED);
+			if (!ended) {
+				out.end();
+				return;
+			}
+			out.putInt(Frame.CODE, code);
+			out.end(Frame.RETURNED, body, length);
+		}
+	}
+
+	@Override
+	public int bodyMax() {
+		return bodyMax;
+	}
+
+	@Override
+	public synchronized void answered(Call call, int status, byte[] headers, byte[] bytes,
+			int count) {
+		code = status;
+		body = bytes;
+		length = count;
+		ended = true;
+		notifyAll();
+	}
+
+	@Override
+	public synchronized void failed(Call call, Failure why) {
+		failure = why;
+		ended = true;
+		notifyAll();
+	}
+
+	@Override
+	public void leftOpen(Call call) {
+		if (Threads.alive() <= threadsBefore)
+			call.abandon();
+	}
+}

@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+package jsl.agent;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+
+/**
+ * Serves one call in a waiting JVM, without a thread and without output. It loads the classes
+ * that the first call of an instance needs.
+ */
+final class HandlerRehearsal implements HttpHandler {
+	private HandlerRehearsal() {
+	}
+
+	static void run() throws IOException {
+		ByteArrayOutputStream input = new ByteArrayOutputStream();
+		Instance instance;
+
+		new Frame(Frame.CALL).put(Frame.ID, new byte[Integer.BYTES]).put(Frame.METHOD, "POST")
+			.put(Frame.TARGET, "/a?b").put(Frame.HEADERS, "Host\0a\0").send(input);
+		instance = new Instance(new ByteArrayInputStream(input.toByteArray()),
+			OutputStream.nullOutputStream(), 1);
+		instance.start(HandlerKind.HTTP.adapt(new HandlerRehearsal()));
+		instance.run(instance.next());
+	}
+
+	@Override
+	public void handle(HttpExchange exchange) throws IOException {
+		exchange.getResponseHeaders().set("Host", exchange.getRequestHeaders().getFirst("Host"));
+		exchange.sendResponseHeaders(200, 0);
+		exchange.getRequestBody().transferTo(exchange.getResponseBody());
+		exchange.getResponseBody().write(exchange.getRequestURI().getQuery().getBytes());
+		exchange.close();
+	}
+}

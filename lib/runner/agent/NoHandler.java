@@ -1,0 +1,48 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+package jsl.agent;
+
+/** A class cannot be the handler. The compiler and the run JVM use the same messages. */
+final class NoHandler extends Exception {
+	private static final long serialVersionUID = 1;
+	private static final int NAME_MAX = 200; /* characters */
+
+	/** True if the class does not exist. */
+	final boolean isMissing;
+
+	private NoHandler(String message, boolean isMissing) {
+		super(message);
+		this.isMissing = isMissing;
+	}
+
+	private static NoHandler of(String name, String defect) {
+		return new NoHandler("The handler " + Traces.clip(name, NAME_MAX) + " " + defect, false);
+	}
+
+	/** @param others the names of the handlers that exist; may be empty */
+	static NoHandler missing(String name, String others) {
+		return new NoHandler("Handler class not found: " + Traces.clip(name, NAME_MAX) +
+			(others.isEmpty() ? "" : ". The sources have " + Traces.clip(others, NAME_MAX)),
+			true);
+	}
+
+	static NoHandler several(String names) {
+		return new NoHandler("The sources have several handlers: " +
+			Traces.clip(names, NAME_MAX) + ". Name one in the field \"handler\"", false);
+	}
+
+	static NoHandler noInterface(String name) {
+		return of(name, "does not implement " + HandlerKind.interfaces());
+	}
+
+	static NoHandler isAbstract(String name) {
+		return of(name, "is abstract");
+	}
+
+	static NoHandler isInner(String name) {
+		return of(name, "is an inner class. Declare it static");
+	}
+
+	static NoHandler noConstructor(String name) {
+		return of(name, "has no constructor without parameters");
+	}
+}

@@ -1,0 +1,7 @@
+#!/bin/bash
+# SPDX-License-Identifier: BSD-2-Clause
+# The agent's side of handlers, with the JDKs that agent.sh leaves out.
+set -eu
+. "$(dirname "$0")/homes.sh"
+
+try_agent handlers.py "${homes[@]:1}"
