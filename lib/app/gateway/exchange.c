@@ -254,7 +254,7 @@ void jsl_exchange_revoke(struct jsl_gateway *g, const struct jsl_account *accoun
 	jsl_list_foreach_safe (it, &g->exchanges) {
 		struct jsl_exchange *x = jsl_container_of(it, struct jsl_exchange, node);
 
-		if (jsl_http_account(x->req) == account)
+		if (jsl_http_account(x->req) == account && !jsl_http_is_stranger(x->req))
 			refuse_here(x, 401, "the key is unknown or deleted");
 	}
 }

@@ -6,6 +6,7 @@ noinst_LTLIBRARIES += %D%/libjsl-http.la
 %C%_libjsl_http_la_SOURCES = \
 	%D%/accept.c \
 	%D%/bounds.c \
+	%D%/call.c %D%/call.h \
 	%D%/conn.c \
 	%D%/cors.c \
 	%D%/http.h \

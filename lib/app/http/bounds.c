@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Applies the bounds of ledger.h to requests, and explains them to the client. A key at
- * its bound gets 429. A key that holds nothing is not at fault, and gets 503.
+ * its bound gets 429. A key that holds nothing is not at fault, and gets 503. So do other
+ * clients, which have bounds only for calls.
  */
 
 #include "config.h"
@@ -27,6 +28,13 @@ static const struct {
 				   "wait for their answers, or send fewer at once"},
 	[JSL_RESOURCE_ANSWERS] = {"answers", "bytes of unread answers",
 				  "read them, or close their connections"},
+	[JSL_RESOURCE_CALLS] =
+		{"calls", "open calls",
+		 "send fewer at once, or raise connections in gateway-limits"},
+	[JSL_RESOURCE_CALL_UPLOADS] = {"call_uploads", "bytes in open calls",
+				       "wait for their answers, or send fewer at once"},
+	[JSL_RESOURCE_CALL_ANSWERS] = {"call_answers", "bytes of unread answers to calls",
+				       "read them, or close their connections"},
 };
 
 const char *jsl_http_bound_str(enum jsl_resource resource)
@@ -45,7 +53,7 @@ static void report(struct jsl_http *h, struct jsl_account *a, enum jsl_resource 
 	uint64_t now_us = jsl_now_us();
 
 	h->stats.over_bound[resource]++;
-	if (h->on_bound == NULL || now_us < a->quiet_until_us)
+	if (h->on_bound == NULL || !a->is_key || now_us < a->quiet_until_us)
 		return;
 	a->quiet_until_us = now_us + QUIET_US;
 	h->on_bound(h->rules.key_arg, a->key, resource);
@@ -55,10 +63,12 @@ static void report(struct jsl_http *h, struct jsl_account *a, enum jsl_resource 
 static bool fits(const struct jsl_account *a, enum jsl_resource resource, uint64_t amount)
 {
 	uint64_t held = a->held[resource], bound = jsl_account_bound(a, resource);
+	bool is_answer =
+		resource == JSL_RESOURCE_ANSWERS || resource == JSL_RESOURCE_CALL_ANSWERS;
 
-	if (resource == JSL_RESOURCE_ANSWERS && amount <= JSL_HTTP_SMALL_BYTES)
+	if (is_answer && amount <= JSL_HTTP_SMALL_BYTES)
 		return true;
-	if (resource == JSL_RESOURCE_ANSWERS && held == 0)
+	if (is_answer && held == 0)
 		return bound > 0;
 	return amount == 0 || (held <= bound && amount <= bound - held);
 }
@@ -70,9 +80,9 @@ bool jsl_http_may_take(struct jsl_http_req *req, enum jsl_resource resource,
 	struct jsl_http_shortage *s = ret_shortage;
 
 	assert(resource < JSL_RESOURCES_BOUNDED);
-	if (!a->is_key || fits(a, resource, amount))
+	if (fits(a, resource, amount))
 		return true;
-	if (a->held[resource] == 0) {
+	if (a->held[resource] == 0 || !a->is_key) {
 		req->conn->http->stats.crowded_out++;
 		*s = (struct jsl_http_shortage){.status = 503};
 		snprintf(s->detail, sizeof(s->detail),
@@ -89,6 +99,24 @@ bool jsl_http_may_take(struct jsl_http_req *req, enum jsl_resource resource,
 		 " now: %s",
 		 a->held[resource], bounds[resource].unit, jsl_account_bound(a, resource),
 		 bounds[resource].remedy);
+	return false;
+}
+
+bool jsl_http__may_call(struct jsl_http_req *req, uint32_t calls_max,
+			struct jsl_http_shortage *ret_shortage)
+{
+	struct jsl_account *a = jsl_http_account(req);
+	struct jsl_http_shortage *s = ret_shortage;
+
+	if (calls_max == 0 || a->held[JSL_RESOURCE_CALLS] < calls_max)
+		return jsl_http_may_take(req, JSL_RESOURCE_CALLS, 1, s);
+	report(req->conn->http, a, JSL_RESOURCE_CALLS);
+	*s = (struct jsl_http_shortage){.status = 429,
+					.bound = bounds[JSL_RESOURCE_CALLS].name};
+	snprintf(s->detail, sizeof(s->detail),
+		 "the %s may have %" PRIu32 " open calls at this gateway: send fewer at "
+					    "once, or raise the key's field calls",
+		 req->is_stranger ? "key of the function's owner" : "key", calls_max);
 	return false;
 }
 

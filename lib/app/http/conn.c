@@ -6,7 +6,8 @@
  * Every event ends in serve(), which does all the work that is possible and then chooses
  * the next events. Only serve() calls handlers, and it frees the connection only as its
  * last step. The socket stays in epoll between requests, and an answer is written at
- * once. So a small request costs one read and one write.
+ * once. So a small request costs one read and one write. The timer stays pending, too,
+ * and finds out when it fires whether its time has come.
  */
 
 #include "config.h"
@@ -20,6 +21,7 @@
 #include <unistd.h>
 
 #include "app/http/http_int.h"
+#include "base/clock.h"
 #include "base/util.h"
 
 #define CHECK_MS       200 /* between two checks of a socket that is not read */
@@ -34,8 +36,6 @@ static bool is_in(const struct jsl_http__conn *c, enum jsl_http__phase phase)
 
 static void stop_timer(struct jsl_http__conn *c)
 {
-	if (c->running != JSL_HTTP__NO_TIMER)
-		event_del(c->timer);
 	c->running = JSL_HTTP__NO_TIMER;
 }
 
@@ -77,13 +77,12 @@ static void call_handler(struct jsl_http__conn *c)
 	route->fn(route->arg, &c->req);
 }
 
-/* Give the connection to the client of its request. Returns false without memory. */
-static bool change_hands(struct jsl_http__conn *c)
+/* Give the connection to @key, or else to @other. Returns false without memory. */
+static bool change_hands(struct jsl_http__conn *c, const uint8_t *key,
+			 struct jsl_account *other)
 {
-	struct jsl_ledger *ledger = c->http->ledger;
-	const uint8_t *key = jsl_http_key(&c->req);
 	struct jsl_account *a =
-		key != NULL ? jsl_ledger_account(ledger, key) : &ledger->admins;
+		key != NULL ? jsl_ledger_account(c->http->ledger, key) : other;
 
 	if (a != NULL && a != c->place.account)
 		jsl_charge_set(&c->place, a, JSL_RESOURCE_SPARE, 1);
@@ -94,7 +93,6 @@ static bool change_hands(struct jsl_http__conn *c)
 static int take_head(struct jsl_http__conn *c, size_t len)
 {
 	struct jsl_http_req *req = &c->req;
-	int status;
 
 	req->text = malloc(len);
 	if (req->text == NULL || evbuffer_remove(c->in, req->text, len) != (int)len)
@@ -103,11 +101,49 @@ static int take_head(struct jsl_http__conn *c, size_t len)
 		req->head = (struct jsl_http__head){0};
 		return 400;
 	}
-	status = jsl_http__route(&c->http->rules, &req->head, &req->match);
+	jsl_http__match(&c->http->rules, &req->head, &c->last_key, &req->match);
 	req->body = jsl_http__body_start(&req->head, req->match.body_max);
-	if (req->match.is_known && !change_hands(c))
+	return 0;
+}
+
+/* Returns true if the gate of the route claims the request as a call. */
+static bool ask_gate(struct jsl_http_req *req, struct jsl_http_pass *ret_pass)
+{
+	const struct jsl_http__route_match *m = &req->match;
+
+	return m->host_ok && m->takes_method && m->route->gate != NULL &&
+	       m->route->gate(m->route->arg, req, ret_pass);
+}
+
+/* Returns 0, or the status of the refusal. */
+static int check_request(struct jsl_http__conn *c, const struct jsl_http_pass *pass)
+{
+	struct jsl_ledger *ledger = c->http->ledger;
+	struct jsl_http_req *req = &c->req;
+	int status = req->is_call ? jsl_http__check_body(&req->head, &req->match)
+				  : jsl_http__check(&req->head, &req->match);
+
+	req->match.is_known |= req->is_call;
+	req->is_stranger = pass->is_stranger;
+	if (req->is_stranger && !change_hands(c, pass->sponsor, &ledger->strangers))
+		return 503;
+	if (!req->is_stranger && req->match.is_known &&
+	    !change_hands(c, jsl_http_key(req), &ledger->admins))
 		return 503;
 	return status == 0 && c->http->draining ? 503 : status;
+}
+
+/* Returns false after a refusal. */
+static bool charge_call(struct jsl_http__conn *c, uint32_t calls_max)
+{
+	struct jsl_http_shortage shortage;
+
+	if (!jsl_http__may_call(&c->req, calls_max, &shortage)) {
+		jsl_http__refuse_shortage(&c->req, &shortage);
+		return false;
+	}
+	jsl_charge_set(&c->call, c->place.account, JSL_RESOURCE_CALLS, 1);
+	return true;
 }
 
 /* Returns false after a refusal. The connection of a stranger or a probe stays spare. */
@@ -125,27 +161,59 @@ static bool charge_request(struct jsl_http__conn *c)
 }
 
 /* Returns false after a refusal. Each chunk announces more of the body. */
-static bool charge_body(struct jsl_http__conn *c)
+static bool charge_upload(struct jsl_http__conn *c, struct jsl_charge *charge,
+			  enum jsl_resource resource)
 {
 	uint64_t announced = c->req.body.announced;
 
-	if (announced == c->upload.amount || !c->req.match.is_known)
+	if (announced == charge->amount)
 		return true;
-	if (!jsl_http__take_or_refuse(&c->req, JSL_RESOURCE_UPLOADS,
-				      announced - c->upload.amount))
+	if (!jsl_http__take_or_refuse(&c->req, resource, announced - charge->amount))
 		return false;
-	jsl_charge_set(&c->upload, c->place.account, JSL_RESOURCE_UPLOADS, announced);
+	jsl_charge_set(charge, c->place.account, resource, announced);
 	return true;
+}
+
+static bool charge_body(struct jsl_http__conn *c)
+{
+	if (c->req.is_call &&
+	    !charge_upload(c, &c->call_upload, JSL_RESOURCE_CALL_UPLOADS))
+		return false;
+	return !c->req.match.is_known ||
+	       charge_upload(c, &c->upload, JSL_RESOURCE_UPLOADS);
+}
+
+static void release_request(struct jsl_http__conn *c)
+{
+	jsl_charge_release(&c->upload);
+	jsl_charge_release(&c->call_upload);
+	jsl_charge_release(&c->call);
+}
+
+static void release_answer(struct jsl_http__conn *c)
+{
+	jsl_charge_release(&c->answer);
+	jsl_charge_release(&c->call_answer);
 }
 
 static void begin_request(struct jsl_http__conn *c, size_t head_len)
 {
+	struct jsl_http_pass pass = {0};
 	int status = take_head(c, head_len);
 
+	c->req.is_call = status == 0 && ask_gate(&c->req, &pass);
+	if (pass.status != 0) {
+		jsl_http__refuse_call(&c->req, &pass);
+		return;
+	}
+	if (status == 0)
+		status = check_request(c, &pass);
 	if (status != 0) {
 		jsl_http__refuse(&c->req, status);
 		return;
 	}
+	if (c->req.is_call && !charge_call(c, pass.calls_max))
+		return;
 	if (!charge_request(c))
 		return;
 	if (c->req.match.route->streams_body)
@@ -284,7 +352,7 @@ static void reset(struct jsl_http__conn *c)
 	c->req = (struct jsl_http_req){.conn = c};
 	c->phase = JSL_HTTP__READING_HEAD;
 	jsl_http__clear(c->content);
-	jsl_charge_release(&c->upload);
+	release_request(c);
 	set_place(c, JSL_RESOURCE_SPARE);
 	stop_timer(c);
 }
@@ -332,7 +400,7 @@ static bool write_answer(struct jsl_http__conn *c)
 	if (evbuffer_get_length(c->out) > 0)
 		return false;
 	c->unsent = 0;
-	jsl_charge_release(&c->answer);
+	release_answer(c);
 	if (is_in(c, JSL_HTTP__WRITING)) {
 		end_request(c);
 		return is_in(c, JSL_HTTP__READING_HEAD);
@@ -402,17 +470,28 @@ static enum jsl_http__timer timer_of(const struct jsl_http__conn *c)
 	}
 }
 
+static int arm(struct jsl_http__conn *c, uint64_t now_us)
+{
+	uint64_t us = c->due_us - now_us;
+	const struct timeval tv = {(time_t)(us / 1000000), (suseconds_t)(us % 1000000)};
+
+	c->armed_us = c->due_us;
+	return event_add(c->timer, &tv);
+}
+
 static int set_timer(struct jsl_http__conn *c, enum jsl_http__timer timer)
 {
-	const struct timeval check = {.tv_usec = CHECK_MS * 1000};
+	uint64_t now_us;
 
 	if (timer == c->running)
 		return 0;
 	c->running = timer;
 	if (timer == JSL_HTTP__NO_TIMER)
-		return event_del(c->timer);
-	return event_add(c->timer,
-			 timer == JSL_HTTP__CHECK_TIMER ? &check : &c->http->request_tv);
+		return 0;
+	now_us = jsl_now_us();
+	c->due_us = now_us + (timer == JSL_HTTP__CHECK_TIMER ? CHECK_MS * 1000
+							     : c->http->request_us);
+	return c->armed_us != 0 && c->armed_us <= c->due_us ? 0 : arm(c, now_us);
 }
 
 static int set_event(struct event *ev, bool wanted, const struct timeval *timeout)
@@ -490,9 +569,14 @@ static void on_socket(evutil_socket_t fd, short what, void *arg)
 static void on_timer(evutil_socket_t fd, short what, void *arg)
 {
 	struct jsl_http__conn *c = arg;
+	uint64_t now_us = jsl_now_us();
 
 	(void)fd;
 	(void)what;
+	c->armed_us = 0;
+	if (c->running == JSL_HTTP__NO_TIMER ||
+	    (now_us < c->due_us && arm(c, now_us) == 0))
+		return;
 	if (c->running == JSL_HTTP__IDLE_TIMER || c->running == JSL_HTTP__REQUEST_TIMER)
 		c->http->stats.timeouts++;
 	c->closing |= c->running != JSL_HTTP__CHECK_TIMER;
@@ -614,8 +698,8 @@ void jsl_http__conn_free(struct jsl_http__conn *c)
 		if (c->req.gone != NULL)
 			c->req.gone(c->req.arg);
 	}
-	jsl_charge_release(&c->upload);
-	jsl_charge_release(&c->answer);
+	release_request(c);
+	release_answer(c);
 	jsl_charge_release(&c->place);
 	for (size_t i = 0; i < JSL_COUNT(events); i++)
 		if (events[i] != NULL)
@@ -625,6 +709,7 @@ void jsl_http__conn_free(struct jsl_http__conn *c)
 			evbuffer_free(buffers[i]);
 	close_socket(c);
 	free(c->req.text);
+	explicit_bzero(&c->last_key, sizeof(c->last_key));
 	free(c);
 	jsl_http__check_drain(h);
 }
@@ -641,7 +726,7 @@ void jsl_http_dismiss(struct jsl_http *h, const struct jsl_account *account)
 		struct jsl_http__conn *c =
 			jsl_container_of(it, struct jsl_http__conn, node);
 
-		if (c->place.account != account)
+		if (c->place.account != account || c->req.is_stranger)
 			continue;
 		c->dismissed = true;
 		c->closing |= c->phase == JSL_HTTP__READING_HEAD;

@@ -61,16 +61,22 @@ const char *jsl_http_check_origin(const char *text)
 static void on_preflight(void *arg, struct jsl_http_req *req)
 {
 	const char *headers = jsl_http_header(req, "Access-Control-Request-Headers");
+	const char *methods = "GET, HEAD, POST, PUT, DELETE";
 
 	(void)arg;
-	jsl_http_set(req, "Access-Control-Allow-Methods", "GET, HEAD, POST, PUT, DELETE");
+	if (req->match.has_own_host || (req->match.allowed & (1u << JSL_HTTP_ANY)) != 0)
+		methods = jsl_http_header(req, "Access-Control-Request-Method");
+	jsl_http_set(req, "Access-Control-Allow-Methods", methods);
 	if (headers != NULL)
 		jsl_http_set(req, "Access-Control-Allow-Headers", headers);
 	jsl_http_set(req, "Access-Control-Max-Age", PREFLIGHT_KEEP_S);
 	jsl_http_reply(req, 204, NULL, "", 0);
 }
 
-const struct jsl_http_route jsl_http__preflight = {.path = "", .fn = on_preflight};
+const struct jsl_http_route jsl_http__preflight = {.method = JSL_HTTP_ANY,
+						   .path = "",
+						   .fn = on_preflight,
+						   .access = JSL_HTTP_PUBLIC};
 
 void jsl_http__cors_set(struct jsl_http_req *req)
 {

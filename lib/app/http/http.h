@@ -14,6 +14,8 @@
  * key that is at a bound, also in place of a handler's large answer. A full server closes
  * a connection that is idle or has shown no credential, to let a new one in.
  *
+ * A call is a request that foreign code answers; call.h has its rules.
+ *
  * Callbacks come from the loop, never from a function that takes a request. A program
  * that uses TLS must ignore SIGPIPE.
  */
@@ -30,6 +32,7 @@
 struct event_base;
 struct evbuffer;
 struct jsl_http;
+struct jsl_http_pass;
 struct jsl_http_req;
 
 #define JSL_HTTP_HEAD_MAX    16384 /* bytes of a request's head */
@@ -60,6 +63,10 @@ typedef void (*jsl_http_piece_fn)(void *arg, struct jsl_bytes piece);
 typedef void (*jsl_http_refuse_fn)(struct jsl_http_req *req, int status,
 				   const char *detail);
 
+/** Returns true with *@ret_pass if @req is a call; see call.h. It must not answer. */
+typedef bool (*jsl_http_gate_fn)(void *arg, const struct jsl_http_req *req,
+				 struct jsl_http_pass *ret_pass);
+
 enum jsl_http_method {
 	JSL_HTTP_GET, /* and HEAD */
 	JSL_HTTP_POST,
@@ -81,6 +88,9 @@ enum jsl_http_access {
  */
 typedef int (*jsl_http_key_fn)(void *arg, struct jsl_bytes bearer,
 			       uint8_t ret_hash[JSL_HTTP_KEY_LEN]);
+
+/** True if the key with @hash, which was valid before, is still valid. */
+typedef bool (*jsl_http_has_key_fn)(void *arg, const uint8_t hash[JSL_HTTP_KEY_LEN]);
 
 /** The key with @hash has met its bound. This is told once a minute at most. */
 typedef void (*jsl_http_bound_fn)(void *arg, const uint8_t hash[JSL_HTTP_KEY_LEN],
@@ -116,6 +126,8 @@ struct jsl_http_route {
 	bool optional_slash;  /* the path may have a final "/" */
 	bool optional_bearer; /* Authorization may have a token or key without "Bearer" */
 	bool is_probe;	      /* without a body, it counts for no bound of a key */
+	jsl_http_gate_fn gate; /* NULL: no request is a call */
+	bool has_hosts; /* it gets all requests for hosts below the server's domain */
 };
 
 struct jsl_http_opts {
@@ -133,13 +145,16 @@ struct jsl_http_opts {
 	/* For a connection to be idle, for a request to arrive in full from its start,
 	 * and for an answer to make progress. */
 	uint64_t request_ms;
-	uint32_t connections;	    /* at once */
-	jsl_http_key_fn judge_key;  /* NULL: there are no keys */
+	uint32_t connections;	   /* at once */
+	jsl_http_key_fn judge_key; /* NULL: there are no keys */
+	jsl_http_has_key_fn
+		has_key;	    /* spares judge_key for a repeated key; may be NULL */
 	jsl_http_bound_fn on_bound; /* may be NULL */
-	void *key_arg;		    /* of both */
+	void *key_arg;		    /* of these three */
 	struct jsl_ledger *ledger;  /* borrowed; outlives the server. NULL: its own */
 	char *const *origins; /* copied: other sites whose pages may send requests */
 	size_t n_origins;
+	const char *domain; /* copied: for the route that has_hosts; NULL: none */
 };
 
 #define JSL_HTTP_OPTS_INIT                            \
@@ -233,8 +248,15 @@ bool jsl_http_is_post(const struct jsl_http_req *req);
 /** True for a HEAD. Only a handler that would begin a stream needs to know. */
 bool jsl_http_is_head(const struct jsl_http_req *req);
 
-/** The hash of the client's key (borrowed), or NULL for an administrator. */
+/** The hash of the client's key (borrowed), or NULL for an administrator or a stranger.
+ */
 const uint8_t *jsl_http_key(const struct jsl_http_req *req);
+
+/** True for a call that was admitted without a credential. */
+bool jsl_http_is_stranger(const struct jsl_http_req *req);
+
+/** The status of the answer, once that has begun; else 0. */
+int jsl_http_status(const struct jsl_http_req *req);
 
 /** The position of the client's token among the valid ones, from 1; 0: it has none. */
 unsigned int jsl_http_token(const struct jsl_http_req *req);

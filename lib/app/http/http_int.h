@@ -11,6 +11,7 @@
  *	parser.c    the syntax of a request
  *	route.c     the route of a request, and who may use it
  *	request.c   a request as its handler sees it
+ *	call.c      requests that foreign code answers
  *	reply.c     answers
  *	refusal.c   the server's own answers
  *	ledger.c    what each client holds
@@ -21,11 +22,13 @@
 #include <event2/buffer.h>
 #include <event2/event.h>
 
+#include "app/http/call.h"
 #include "app/http/parser.h"
 #include "base/list.h"
 
 #define JSL_HTTP__READ_BYTES	(64u << 10) /* at a time; more than a record of TLS */
 #define JSL_HTTP__LINGERING_MAX 64	    /* connections at once */
+#define JSL_HTTP__BEARER_MAX	64 /* bytes of a key that a connection remembers */
 
 /** The options of a server that decide about a request. */
 struct jsl_http__rules {
@@ -35,9 +38,18 @@ struct jsl_http__rules {
 	const struct jsl_http_route *routes;
 	size_t n_routes;
 	jsl_http_key_fn judge_key;
+	jsl_http_has_key_fn has_key;
 	void *key_arg;
+	char *domain;			     /* owned; NULL: none */
 	char *origins[JSL_HTTP_ORIGINS_MAX]; /* owned */
 	size_t n_origins;
+};
+
+/** The last valid key of a connection, so that it is hashed only once. */
+struct jsl_http__last_key {
+	size_t len; /* 0: none */
+	char bearer[JSL_HTTP__BEARER_MAX];
+	uint8_t hash[JSL_HTTP_KEY_LEN];
 };
 
 /** The route of a request, and the facts about its client. */
@@ -46,12 +58,16 @@ struct jsl_http__route_match {
 	struct jsl_http__str segment;	    /* for its "{word}" */
 	const char *suffix;		    /* for its "*" */
 	unsigned int allowed; /* a bit for each enum jsl_http_method of the path */
+	bool takes_method;    /* the route takes the method of the request */
 	bool problems;	      /* a refusal is a problem document */
 	uint64_t body_max;
 	const char *origin; /* the one of the rules that the request has, or NULL */
 	unsigned int token; /* the position of the client's token, from 1; 0: none */
-	bool is_known;	/* the client has shown that it is an administrator or a key */
-	int key_status; /* from judge_key */
+	bool has_own_host;  /* its host is below the domain */
+	bool host_ok, origin_ok;
+	int credential_status; /* of the refusal, if the route needs a credential; or 0 */
+	bool is_known;	       /* the request is charged to an account */
+	int key_status;	       /* from judge_key */
 	uint8_t key[JSL_HTTP_KEY_LEN];
 };
 
@@ -72,6 +88,8 @@ struct jsl_http {
 	struct ssl_ctx_st *tls;
 	struct jsl_http_route routes[JSL_HTTP_ROUTES_MAX];
 	struct jsl_http__rules rules;
+	uint64_t search_base; /* random and odd; see jsl_http_has_token() */
+	uint64_t request_us;
 	struct timeval request_tv; /* as libevent wants it for a common timeout */
 	char keep_alive[32];	   /* the value of that header */
 	struct jsl_list conns;	   /* of struct jsl_http__conn, all */
@@ -92,6 +110,8 @@ struct jsl_http_req {
 	struct jsl_http__head head;
 	struct jsl_http__route_match match;
 	struct jsl_http__body body;
+	bool is_call;	  /* the gate of its route has claimed it */
+	bool is_stranger; /* and admitted it without a credential */
 
 	/* The callbacks of the handler count only in the phase HANDLING. */
 	jsl_http_gone_fn gone;
@@ -100,6 +120,7 @@ struct jsl_http_req {
 	void (*taken)(void *arg);
 	bool owes_taken; /* the stream got bytes after the last call of taken */
 
+	int status;	     /* 0: the answer has not begun */
 	bool refused;	     /* the answer is the server's own */
 	bool has_content;    /* the method and the status allow a body */
 	bool keep_alive;     /* another request may follow */
@@ -141,6 +162,8 @@ struct jsl_http__conn {
 	struct event *reader, *writer, *timer;
 	struct event *wake; /* serves the connection later in this pass of the loop */
 	enum jsl_http__timer running;
+	uint64_t due_us;   /* of the running timer */
+	uint64_t armed_us; /* when the event of the timer fires; 0: it is not pending */
 	enum jsl_http__phase phase;
 	struct evbuffer *in, *out;
 	struct evbuffer *content; /* of the request's body, or of its next piece */
@@ -154,6 +177,8 @@ struct jsl_http__conn {
 	/* Its last known client holds it as one of CONNECTIONS, SPARE or LINGERING. */
 	struct jsl_charge place;
 	struct jsl_charge upload, answer;
+	struct jsl_charge call, call_upload, call_answer; /* in addition, for a call */
+	struct jsl_http__last_key last_key;
 	struct jsl_http_req req;
 };
 
@@ -208,13 +233,28 @@ int jsl_http__send(struct jsl_http__conn *c);
 
 /* ---- route.c ---- */
 
-/** Check a request and fill *@m. Returns 0, or the status of the refusal. */
-int jsl_http__route(const struct jsl_http__rules *rules,
-		    const struct jsl_http__head *head, struct jsl_http__route_match *m);
+/** Find the route of a request, and the facts about its client. This refuses nothing. */
+void jsl_http__match(const struct jsl_http__rules *rules,
+		     const struct jsl_http__head *head,
+		     struct jsl_http__last_key *last_key,
+		     struct jsl_http__route_match *m);
 
-/** True unless the server is on loopback and the host is a name outside the origins. */
-bool jsl_http__host_ok(const struct jsl_http__rules *rules,
-		       const struct jsl_http__head *head);
+/** Check a request that is no call. Returns 0, or the status of the refusal. */
+int jsl_http__check(const struct jsl_http__head *head, struct jsl_http__route_match *m);
+
+/** The last of these checks, which also holds for a call: the size and Expect. */
+int jsl_http__check_body(const struct jsl_http__head *head,
+			 const struct jsl_http__route_match *m);
+
+/* ---- call.c and bounds.c ---- */
+
+/** True if @host is *@ret_name, a dot and @domain. */
+bool jsl_http__is_below_domain(const char *domain, struct jsl_http__str host,
+			       struct jsl_http__str *ret_name);
+
+/** As jsl_http_may_take() for one more call, with @calls_max of its pass. */
+bool jsl_http__may_call(struct jsl_http_req *req, uint32_t calls_max,
+			struct jsl_http_shortage *ret_shortage);
 
 /* ---- reply.c and refusal.c ---- */
 
@@ -226,6 +266,10 @@ void jsl_http__add_probe(struct jsl_http_req *req);
 
 /** Answer in place of a handler. The connection is closed afterwards. */
 void jsl_http__refuse(struct jsl_http_req *req, int status);
+
+/** The same with the refusal of a gate, or for a shortage. */
+void jsl_http__refuse_call(struct jsl_http_req *req, const struct jsl_http_pass *pass);
+void jsl_http__refuse_shortage(struct jsl_http_req *req, struct jsl_http_shortage *s);
 
 /** As jsl_http_may_take(), but this also makes the refusal. */
 bool jsl_http__take_or_refuse(struct jsl_http_req *req, enum jsl_resource resource,

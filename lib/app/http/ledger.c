@@ -113,14 +113,22 @@ uint64_t jsl_ledger_reserve(const struct jsl_ledger *l, enum jsl_resource resour
 	return capacity > 1 ? (capacity - 1) / RESERVE_PART + 1 : 0;
 }
 
+static bool is_of_calls(enum jsl_resource resource)
+{
+	return resource >= JSL_RESOURCE_CALLS && resource <= JSL_RESOURCE_CALL_ANSWERS;
+}
+
 uint64_t jsl_account_bound(const struct jsl_account *a, enum jsl_resource resource)
 {
 	const struct jsl_ledger *l = a->ledger;
 	uint64_t others = l->total[resource] - a->held[resource], room;
 
-	if (!a->is_key)
+	if (!a->is_key && !is_of_calls(resource))
 		return UINT64_MAX;
-	room = l->capacity[resource] - jsl_ledger_reserve(l, resource);
+	room = l->capacity[resource];
+	if (a == &l->admins)
+		return room - jsl_min(room, others);
+	room -= jsl_ledger_reserve(l, resource);
 	room -= jsl_min(room, others);
 	return room - room / LEFT_PART;
 }

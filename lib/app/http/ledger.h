@@ -11,6 +11,9 @@
  * and the other clients leave of them. So one key can use most of a server, and still
  * leaves room for the next. The other resources are taken back from their largest holder.
  *
+ * Calls of functions may use half of the connections, uploads and answers. Each of these
+ * halves is a further resource, whose bounds also hold for strangers and administrators.
+ *
  * The ledger does no I/O, and allocates only accounts.
  */
 
@@ -24,10 +27,13 @@
 
 enum jsl_resource {
 	/* These have a bound for each key. */
-	JSL_RESOURCE_CONNECTIONS, /* with an open request */
-	JSL_RESOURCE_UPLOADS,	  /* bytes of bodies, as they are announced */
-	JSL_RESOURCE_REQUESTS,	  /* bytes that wait for a reply of the leader */
-	JSL_RESOURCE_ANSWERS,	  /* bytes that clients have yet to read */
+	JSL_RESOURCE_CONNECTIONS,  /* with an open request */
+	JSL_RESOURCE_UPLOADS,	   /* bytes of bodies, as they are announced */
+	JSL_RESOURCE_REQUESTS,	   /* bytes that wait for a reply of the leader */
+	JSL_RESOURCE_ANSWERS,	   /* bytes that clients have yet to read */
+	JSL_RESOURCE_CALLS,	   /* the part of CONNECTIONS that calls have */
+	JSL_RESOURCE_CALL_UPLOADS, /* that of UPLOADS, until the call ends */
+	JSL_RESOURCE_CALL_ANSWERS, /* that of ANSWERS */
 	JSL_RESOURCES_BOUNDED,
 	/* These are taken back. */
 	JSL_RESOURCE_SPARE = JSL_RESOURCES_BOUNDED, /* all other open connections */
@@ -81,7 +87,7 @@ uint64_t jsl_ledger_reserve(const struct jsl_ledger *l, enum jsl_resource resour
 /** The oldest charge of the largest holder of @resource, or NULL if nobody holds any. */
 struct jsl_charge *jsl_ledger_victim(struct jsl_ledger *l, enum jsl_resource resource);
 
-/** The most of @resource that @a may hold now. Only keys have a bound. */
+/** The most of @resource that @a may hold now, or UINT64_MAX. */
 uint64_t jsl_account_bound(const struct jsl_account *a, enum jsl_resource resource);
 
 /** The oldest charge of @a for @resource, or NULL. */

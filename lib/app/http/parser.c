@@ -12,6 +12,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "app/http/call.h"
 #include "app/http/parser.h"
 #include "base/util.h"
 
@@ -55,6 +56,12 @@ static bool is_text(struct jsl_http__str s)
 		if (((unsigned char)s.p[i] < 0x20 && s.p[i] != '\t') || s.p[i] == 0x7f)
 			return false;
 	return true;
+}
+
+bool jsl_http_is_field(struct jsl_bytes name, struct jsl_bytes value)
+{
+	return is_token((struct jsl_http__str){name.data, name.len}) &&
+	       is_text((struct jsl_http__str){value.data, value.len});
 }
 
 /* The length of the quoted string at the start of @s; 0 if there is no complete one. */
@@ -185,6 +192,7 @@ static int parse_target(struct jsl_http__head *head, char *target, size_t len)
 	if (target[0] != '/')
 		return 0; /* no path, or the authority or asterisk form: has no route */
 	head->path = strsep(&target, "?");
+	head->has_query = target != NULL;
 	if (target != NULL)
 		head->query = strsep(&target, "#");
 	return 0;
@@ -256,6 +264,7 @@ static int take_header(struct jsl_http__head *head, struct jsl_http__str name,
 		head->auth = value;
 	} else if (jsl_http__str_is(name, "Sec-Fetch-Site")) {
 		head->own_page = jsl_http__str_is(value, "same-origin");
+		head->other_site |= !head->own_page && !jsl_http__str_is(value, "none");
 	} else if (jsl_http__str_is(name, "Access-Control-Request-Method")) {
 		head->asks_method = true;
 	}

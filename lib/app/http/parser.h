@@ -31,6 +31,7 @@ struct jsl_http__head {
 	const char *method;
 	const char *path; /* without the query; "" if the target is no path */
 	const char *query;
+	bool has_query;			/* the target has a "?" */
 	struct jsl_http__str authority; /* of the target; empty if it has none */
 	int minor;			/* of HTTP/1.x */
 	bool is_head;			/* the method is HEAD */
@@ -42,6 +43,7 @@ struct jsl_http__head {
 	struct jsl_http__str host; /* of the target if that has one, else the header */
 	struct jsl_http__str origin, auth;
 	bool own_page;	  /* Sec-Fetch-Site is same-origin */
+	bool other_site;  /* a Sec-Fetch-Site is neither same-origin nor none */
 	bool asks_method; /* it has Access-Control-Request-Method */
 	size_t n_headers;
 	struct {

@@ -35,7 +35,7 @@ static void explain_403(const struct jsl_http_req *req, char detail[JSL_HTTP_DET
 	char host[SHOWN_MAX + 1], origin[SHOWN_MAX + 1];
 
 	shown(req->head.host, host);
-	if (!jsl_http__host_ok(&req->conn->http->rules, &req->head))
+	if (!req->match.host_ok)
 		snprintf(detail, JSL_HTTP_DETAIL_MAX,
 			 "the Host '%s' is no name of this server, which listens on "
 			 "loopback: use localhost or 127.0.0.1, or add the origin of "
@@ -123,7 +123,8 @@ static const char *problem_code(const struct jsl_http_req *req, int status)
 }
 
 /* @detail is printable ASCII, so JSON minds only two of its characters. */
-static void reply_problem(struct jsl_http_req *req, int status, char *detail)
+static void reply_problem(struct jsl_http_req *req, int status, const char *code,
+			  char *detail)
 {
 	const struct jsl_http_route *route = req->match.route;
 	char body[BODY_MAX];
@@ -134,14 +135,17 @@ static void reply_problem(struct jsl_http_req *req, int status, char *detail)
 		route->refuse(req, status, detail);
 		return;
 	}
+	if (req->is_call)
+		jsl_http_set(req, "JSL-Error", code);
 	snprintf(body, sizeof(body),
 		 "{\"status\":%d,\"title\":\"%s\",\"code\":\"%s\",\"detail\":\"%s\"}\n",
-		 status, jsl_http_phrase(status), problem_code(req, status), detail);
+		 status, jsl_http_phrase(status), code, detail);
 	jsl_http_reply(req, status, JSL_HTTP_PROBLEM, body, strlen(body));
 }
 
 /* @bound may be NULL. The headers that a handler has set are dropped. */
-static void refuse(struct jsl_http_req *req, int status, const char *bound, char *detail)
+static void refuse(struct jsl_http_req *req, int status, const char *code,
+		   const char *bound, char *detail)
 {
 	struct jsl_http *h = req->conn->http;
 	char line[BODY_MAX];
@@ -158,7 +162,7 @@ static void refuse(struct jsl_http_req *req, int status, const char *bound, char
 		jsl_http_set(req, "RateLimit", line);
 	}
 	if (req->match.problems) {
-		reply_problem(req, status, detail);
+		reply_problem(req, status, code, detail);
 		return;
 	}
 	snprintf(line, sizeof(line), "%s%s%s", jsl_http_phrase(status),
@@ -170,13 +174,26 @@ void jsl_http__refuse(struct jsl_http_req *req, int status)
 {
 	char detail[JSL_HTTP_DETAIL_MAX];
 
-	if (status == 403 && req->match.key_status == 0)
+	if (status == 403 && (!req->match.origin_ok || !req->match.host_ok))
 		explain_403(req, detail);
 	else if (status == 413)
 		explain_413(req, detail);
 	else
 		snprintf(detail, sizeof(detail), "%s", reason(req, status));
-	refuse(req, status, NULL, detail);
+	refuse(req, status, problem_code(req, status), NULL, detail);
+}
+
+void jsl_http__refuse_call(struct jsl_http_req *req, const struct jsl_http_pass *pass)
+{
+	char detail[JSL_HTTP_DETAIL_MAX];
+
+	snprintf(detail, sizeof(detail), "%s", pass->detail);
+	refuse(req, pass->status, pass->code, NULL, detail);
+}
+
+void jsl_http__refuse_shortage(struct jsl_http_req *req, struct jsl_http_shortage *s)
+{
+	refuse(req, s->status, problem_code(req, s->status), s->bound, s->detail);
 }
 
 bool jsl_http__take_or_refuse(struct jsl_http_req *req, enum jsl_resource resource,
@@ -186,6 +203,6 @@ bool jsl_http__take_or_refuse(struct jsl_http_req *req, enum jsl_resource resour
 
 	if (jsl_http_may_take(req, resource, amount, &shortage))
 		return true;
-	refuse(req, shortage.status, shortage.bound, shortage.detail);
+	jsl_http__refuse_shortage(req, &shortage);
 	return false;
 }

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Answers. These functions only fill the output buffer; conn.c writes it. Every body has
- * a type and nosniff. A value with control characters never becomes a header. If memory
- * is short, the connection is closed without the rest of its answer.
+ * a type and nosniff, unless it comes from foreign code (call.h). A value with control
+ * characters never becomes a header. If memory is short, the connection is closed without
+ * the rest of its answer.
  */
 
 #include "config.h"
@@ -15,9 +16,13 @@
 
 #include "app/http/http_int.h"
 #include "base/cleanup.h"
+#include "base/util.h"
 
 /* The start of every answer. */
 #define PROTOCOL "HTTP/1."
+
+/* Without allow-same-origin, the page has an origin that equals no other. */
+#define SANDBOX "Content-Security-Policy: sandbox allow-scripts allow-forms\r\n"
 
 const char *jsl_http_phrase(int status)
 {
@@ -26,14 +31,23 @@ const char *jsl_http_phrase(int status)
 	case 201: return "Created";
 	case 202: return "Accepted";
 	case 204: return "No Content";
+	case 205: return "Reset Content";
 	case 206: return "Partial Content";
+	case 301: return "Moved Permanently";
+	case 302: return "Found";
+	case 303: return "See Other";
 	case 304: return "Not Modified";
+	case 307: return "Temporary Redirect";
+	case 308: return "Permanent Redirect";
 	case 400: return "Bad Request";
 	case 401: return "Unauthorized";
 	case 403: return "Forbidden";
 	case 404: return "Not Found";
 	case 405: return "Method Not Allowed";
+	case 406: return "Not Acceptable";
 	case 409: return "Conflict";
+	case 410: return "Gone";
+	case 412: return "Precondition Failed";
 	case 413: return "Content Too Large";
 	case 415: return "Unsupported Media Type";
 	case 416: return "Range Not Satisfiable";
@@ -80,15 +94,27 @@ void jsl_http__add(struct jsl_http_req *req, struct evbuffer *to, const char *te
 
 void jsl_http_set(struct jsl_http_req *req, const char *name, const char *value)
 {
-	struct evbuffer *headers = req->conn->headers;
+	struct evbuffer_iovec line;
+	size_t len = 0;
+	char *end;
 
-	for (const unsigned char *p = (const unsigned char *)value; *p != '\0'; p++)
-		if (*p < 0x20 || *p == 0x7f)
+	for (; value[len] != '\0'; len++)
+		if ((unsigned char)value[len] < 0x20 || value[len] == 0x7f)
 			return;
-	jsl_http__add(req, headers, name);
-	jsl_http__add(req, headers, ": ");
-	jsl_http__add(req, headers, value);
-	jsl_http__add(req, headers, "\r\n");
+	if (evbuffer_reserve_space(req->conn->headers,
+				   (ev_ssize_t)(strlen(name) + len + 4), &line, 1) != 1) {
+		check(req, -1);
+		return;
+	}
+	end = mempcpy(stpcpy(line.iov_base, name), ": ", 2);
+	end = mempcpy(mempcpy(end, value, len), "\r\n", 2);
+	line.iov_len = (size_t)(end - (char *)line.iov_base);
+	check(req, evbuffer_commit_space(req->conn->headers, &line, 1));
+}
+
+void jsl_http_set_lines(struct jsl_http_req *req, struct jsl_bytes lines)
+{
+	check(req, evbuffer_add(req->conn->headers, lines.data, lines.len));
 }
 
 /* RFC 9110, 6.6.1. Formatting is slow, so all answers of a second share the text. */
@@ -107,14 +133,16 @@ static const char *date(struct jsl_http *h)
 
 /*
  * A connection serves another request only if the end of this one is beyond doubt. A
- * proxy could disagree about the end of a chunked body.
+ * proxy could disagree about the end of a chunked body. A server that stops sends its
+ * callers elsewhere, because it would refuse their next call (W9).
  */
 static void set_connection(struct jsl_http_req *req)
 {
 	const struct jsl_http__head *head = &req->head;
 
 	req->ends_early = req->refused || req->streams || head->chunked ||
-			  req->conn->dismissed || req->body.state != JSL_HTTP__COMPLETE;
+			  req->conn->dismissed || req->body.state != JSL_HTTP__COMPLETE ||
+			  (req->is_call && req->conn->http->draining);
 	req->keep_alive =
 		!req->ends_early && !head->close && (head->minor > 0 || head->keep_alive);
 	if (req->keep_alive) {
@@ -128,10 +156,10 @@ static void set_connection(struct jsl_http_req *req)
 
 static void set_length(struct jsl_http_req *req, uint64_t len)
 {
-	char text[24];
+	char text[JSL_DECIMAL_MAX];
 
 	if (len != JSL_HTTP_UNKNOWN_LEN) {
-		snprintf(text, sizeof(text), "%" PRIu64, len);
+		(void)jsl_decimal(len, text);
 		jsl_http_set(req, "Content-Length", text);
 	} else if (req->has_content && req->head.minor > 0) {
 		req->chunked = true;
@@ -139,29 +167,40 @@ static void set_length(struct jsl_http_req *req, uint64_t len)
 	}
 }
 
+static void add_status_line(struct jsl_http_req *req, int code)
+{
+	char line[64];
+	char *end = stpcpy(line, req->refused || req->head.minor > 0 ? PROTOCOL "1 "
+								     : PROTOCOL "0 ");
+
+	end = stpcpy(jsl_decimal((uint64_t)code, end), " ");
+	strcpy(stpcpy(end, phrase_of(req, code)), "\r\n");
+	jsl_http__add(req, req->conn->out, line + req->probes);
+	req->probes = 0;
+}
+
 /* @len is the length of the body, which the answer to a HEAD leaves out. */
 static void add_head(struct jsl_http_req *req, int code, const char *type, uint64_t len)
 {
 	struct jsl_http__conn *c = req->conn;
 	bool has_length = code != 204 && code != 304;
-	char line[64];
 
 	assert(c->phase == JSL_HTTP__HANDLING && code >= 200 && code <= 999);
+	req->status = code;
 	req->has_content = has_length && !req->head.is_head;
 	jsl_http_set(req, "Date", date(c->http));
 	if (type != NULL)
 		jsl_http_set(req, "Content-Type", type);
 	if (has_length)
 		set_length(req, len);
-	jsl_http_set(req, "X-Content-Type-Options", "nosniff");
+	if (type != NULL || !req->match.has_own_host)
+		jsl_http__add(req, c->headers, "X-Content-Type-Options: nosniff\r\n");
+	if (req->is_call && !req->match.has_own_host)
+		jsl_http__add(req, c->headers, SANDBOX);
 	jsl_http__cors_set(req);
 	set_connection(req);
 	jsl_http__add(req, c->headers, "\r\n");
-
-	snprintf(line, sizeof(line), PROTOCOL "%d %d %s\r\n",
-		 req->refused ? 1 : req->head.minor, code, phrase_of(req, code));
-	jsl_http__add(req, c->out, line + req->probes);
-	req->probes = 0;
+	add_status_line(req, code);
 	check(req, evbuffer_add_buffer(c->out, c->headers));
 }
 
@@ -184,6 +223,9 @@ static void count_content(struct jsl_http_req *req, uint64_t len)
 	if (c->unsent > JSL_HTTP_SMALL_BYTES && req->match.is_known)
 		jsl_charge_set(&c->answer, c->place.account, JSL_RESOURCE_ANSWERS,
 			       c->unsent);
+	if (c->unsent > JSL_HTTP_SMALL_BYTES && req->is_call)
+		jsl_charge_set(&c->call_answer, c->place.account,
+			       JSL_RESOURCE_CALL_ANSWERS, c->unsent);
 	if (!req->refused)
 		c->http->stats.bytes_out += len;
 }
@@ -198,12 +240,21 @@ static void finish(struct jsl_http_req *req)
 	jsl_http__conn_wake(req->conn);
 }
 
+/* Returns false after a refusal. */
+static bool has_room(struct jsl_http_req *req, uint64_t len)
+{
+	if (!req->match.is_known || req->head.is_head)
+		return true;
+	return jsl_http__take_or_refuse(req, JSL_RESOURCE_ANSWERS, len) &&
+	       (!req->is_call ||
+		jsl_http__take_or_refuse(req, JSL_RESOURCE_CALL_ANSWERS, len));
+}
+
 /* Returns true if the caller has to add the @len bytes of the body to the output. */
 static bool answer(struct jsl_http_req *req, int code, const char *type, uint64_t len)
 {
 	assert(!req->streams);
-	if (req->match.is_known && !req->head.is_head &&
-	    !jsl_http__take_or_refuse(req, JSL_RESOURCE_ANSWERS, len))
+	if (!has_room(req, len))
 		return false;
 	add_head(req, code, type, len);
 	finish(req);
@@ -217,6 +268,17 @@ void jsl_http_reply(struct jsl_http_req *req, int code, const char *type,
 {
 	if (answer(req, code, type, len))
 		check(req, evbuffer_add(req->conn->out, data, len));
+}
+
+void jsl_http_reply_call(struct jsl_http_req *req, int code, struct jsl_bytes body,
+			 uint64_t head_len)
+{
+	assert(req->is_call);
+	/* RFC 9110, 15.3.6 */
+	if (code == 205)
+		body.len = head_len = 0;
+	if (answer(req, code, NULL, req->head.is_head ? head_len : body.len))
+		check(req, evbuffer_add(req->conn->out, body.data, body.len));
 }
 
 void jsl_http_reply_text(struct jsl_http_req *req, int code, const char *text)

@@ -83,6 +83,16 @@ const uint8_t *jsl_http_key(const struct jsl_http_req *req)
 	return req->match.key_status != 0 ? req->match.key : NULL;
 }
 
+bool jsl_http_is_stranger(const struct jsl_http_req *req)
+{
+	return req->is_stranger;
+}
+
+int jsl_http_status(const struct jsl_http_req *req)
+{
+	return req->status;
+}
+
 unsigned int jsl_http_token(const struct jsl_http_req *req)
 {
 	return req->match.token;
@@ -134,9 +144,8 @@ char *jsl_http_unescape(struct jsl_bytes text, bool is_query, size_t *ret_len)
 
 char *jsl_http_segment(const struct jsl_http_req *req)
 {
-	struct jsl_bytes raw = {req->match.segment.p, req->match.segment.len};
 	size_t len = 0;
-	char *text = jsl_http_unescape(raw, false, &len);
+	char *text = jsl_http_unescape(jsl_http_raw_segment(req), false, &len);
 
 	if (text != NULL && strlen(text) != len)
 		text[0] = '\0';

@@ -9,6 +9,7 @@
 
 #include "config.h"
 
+#include <openssl/crypto.h>
 #include <string.h>
 #include <strings.h>
 
@@ -79,6 +80,21 @@ static void find_route(const struct jsl_http__rules *rules,
 	}
 }
 
+/* A target without a path has no route on such a host either. */
+static bool find_host(const struct jsl_http__rules *rules,
+		      const struct jsl_http__head *head, struct jsl_http__route_match *m)
+{
+	if (rules->domain == NULL || head->n_host == 0 ||
+	    !jsl_http__is_below_domain(rules->domain, head->host, &m->segment))
+		return false;
+	for (size_t i = 0; i < rules->n_routes && m->route == NULL; i++)
+		if (rules->routes[i].has_hosts && head->path[0] == '/')
+			m->route = &rules->routes[i];
+	m->suffix = head->path;
+	m->problems = true;
+	return true;
+}
+
 /* ---- credentials ---- */
 
 /* The time does not depend on the position of the first difference. */
@@ -93,9 +109,33 @@ static bool is_same(struct jsl_http__str given, const char *token)
 	return diff == 0;
 }
 
+/* A proxy sends the keys of many clients over one connection, so the time is constant. */
+static int judge_key(const struct jsl_http__rules *rules, struct jsl_http__str given,
+		     struct jsl_http__last_key *last, uint8_t ret_hash[JSL_HTTP_KEY_LEN])
+{
+	int status;
+
+	if (last->len > 0 && given.len == last->len &&
+	    CRYPTO_memcmp(given.p, last->bearer, given.len) == 0 &&
+	    rules->has_key(rules->key_arg, last->hash)) {
+		memcpy(ret_hash, last->hash, JSL_HTTP_KEY_LEN);
+		return 200;
+	}
+	status = rules->judge_key(rules->key_arg, (struct jsl_bytes){given.p, given.len},
+				  ret_hash);
+	if (status == 200 && rules->has_key != NULL &&
+	    given.len <= sizeof(last->bearer)) {
+		last->len = given.len;
+		memcpy(last->bearer, given.p, given.len);
+		memcpy(last->hash, ret_hash, JSL_HTTP_KEY_LEN);
+	}
+	return status;
+}
+
 /* Returns 0 for an administrator or a valid key, or the status of the refusal. */
 static int identify(const struct jsl_http__rules *rules,
-		    const struct jsl_http__head *head, struct jsl_http__route_match *m)
+		    const struct jsl_http__head *head,
+		    struct jsl_http__last_key *last_key, struct jsl_http__route_match *m)
 {
 	static const char scheme[] = "Bearer ";
 	size_t n = sizeof(scheme) - 1;
@@ -114,8 +154,7 @@ static int identify(const struct jsl_http__rules *rules,
 	if (m->token != 0)
 		return 0;
 	if (rules->judge_key != NULL)
-		m->key_status = rules->judge_key(
-			rules->key_arg, (struct jsl_bytes){given.p, given.len}, m->key);
+		m->key_status = judge_key(rules, given, last_key, m->key);
 	if (m->key_status == 0)
 		return stranger;
 	return m->key_status == 200 ? 0 : m->key_status;
@@ -163,8 +202,9 @@ static bool same_origin(struct jsl_http__str origin, struct jsl_http__str host)
 	return false;
 }
 
-bool jsl_http__host_ok(const struct jsl_http__rules *rules,
-		       const struct jsl_http__head *head)
+/* False if the server is on loopback and the host is a name outside the origins. */
+static bool host_ok(const struct jsl_http__rules *rules,
+		    const struct jsl_http__head *head)
 {
 	if (!rules->loopback || head->n_host == 0 || is_loopback_host(head->host))
 		return true;
@@ -204,34 +244,51 @@ static bool is_preflight(const struct jsl_http__head *head)
 
 /* ---- all checks, in their order ---- */
 
-int jsl_http__route(const struct jsl_http__rules *rules,
-		    const struct jsl_http__head *head, struct jsl_http__route_match *m)
+static bool needs_credential(const struct jsl_http__route_match *m)
+{
+	return m->route == NULL || m->route->access != JSL_HTTP_PUBLIC;
+}
+
+void jsl_http__match(const struct jsl_http__rules *rules,
+		     const struct jsl_http__head *head,
+		     struct jsl_http__last_key *last_key, struct jsl_http__route_match *m)
 {
 	*m = (struct jsl_http__route_match){.body_max = rules->body_max};
-	find_route(rules, head, m);
-	if (!origin_ok(rules, head, m) || !jsl_http__host_ok(rules, head))
-		return 403;
-	if (m->origin != NULL && is_preflight(head)) {
+	m->has_own_host = find_host(rules, head, m);
+	if (!m->has_own_host)
+		find_route(rules, head, m);
+	m->origin_ok = origin_ok(rules, head, m);
+	m->host_ok = m->has_own_host || host_ok(rules, head);
+	if (m->host_ok && m->origin != NULL && is_preflight(head))
 		m->route = &jsl_http__preflight;
-		return 0;
-	}
-	if (m->route == NULL || m->route->access != JSL_HTTP_PUBLIC) {
-		int status = identify(rules, head, m);
-
-		if (status != 0)
-			return status;
-		m->is_known = true;
-	}
-	if (m->route == NULL)
-		return 404;
-	if (!takes(m->route, head))
-		return 405;
-	if (m->key_status != 0 && m->route->access == JSL_HTTP_ADMINS)
-		return 403;
-	if (m->route->body_max > 0 &&
+	m->takes_method = m->route != NULL && takes(m->route, head);
+	if (needs_credential(m))
+		m->credential_status = identify(rules, head, last_key, m);
+	if (m->route != NULL && m->route->body_max > 0 &&
 	    (m->route->body_max < m->body_max || m->route->streams_body))
 		m->body_max = m->route->body_max;
+}
+
+int jsl_http__check_body(const struct jsl_http__head *head,
+			 const struct jsl_http__route_match *m)
+{
 	if (head->length > m->body_max)
 		return 413;
 	return head->expects_other && jsl_http__has_body(head) ? 417 : 0;
+}
+
+int jsl_http__check(const struct jsl_http__head *head, struct jsl_http__route_match *m)
+{
+	if (!m->origin_ok || !m->host_ok)
+		return 403;
+	if (m->credential_status != 0)
+		return m->credential_status;
+	m->is_known = needs_credential(m);
+	if (m->route == NULL)
+		return 404;
+	if (!m->takes_method)
+		return 405;
+	if (m->key_status != 0 && m->route->access == JSL_HTTP_ADMINS)
+		return 403;
+	return jsl_http__check_body(head, m);
 }

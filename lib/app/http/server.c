@@ -11,6 +11,7 @@
 #include <event2/listener.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <openssl/rand.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -18,6 +19,7 @@
 #include <jsl/err.h>
 
 #include "base/log.h"
+#include "base/util.h"
 #include "app/http/http_int.h"
 
 #define ACCEPT_RETRY_MS 100
@@ -184,6 +186,36 @@ static int set_origins(struct jsl_http__rules *rules, const struct jsl_http_opts
 	return 0;
 }
 
+static void set_capacities(uint64_t *capacity, uint32_t connections)
+{
+	capacity[JSL_RESOURCE_CONNECTIONS] = connections;
+	capacity[JSL_RESOURCE_SPARE] = connections;
+	capacity[JSL_RESOURCE_LINGERING] = JSL_HTTP__LINGERING_MAX;
+	capacity[JSL_RESOURCE_UPLOADS] = JSL_HTTP_UPLOADS_MAX;
+	capacity[JSL_RESOURCE_ANSWERS] = JSL_HTTP_UNSENT_MAX;
+	capacity[JSL_RESOURCE_CALLS] = jsl_max(connections / 2, 1);
+	capacity[JSL_RESOURCE_CALL_UPLOADS] = JSL_HTTP_UPLOADS_MAX / 2;
+	capacity[JSL_RESOURCE_CALL_ANSWERS] = JSL_HTTP_UNSENT_MAX / 2;
+}
+
+static int set_rules(struct jsl_http *h, const struct jsl_http_opts *opts)
+{
+	h->rules = (struct jsl_http__rules){
+		.loopback = jsl_addr_is_loopback(&opts->addr),
+		.body_max = opts->body_max,
+		.routes = h->routes,
+		.n_routes = opts->n_routes,
+		.judge_key = opts->judge_key,
+		.has_key = opts->has_key,
+		.key_arg = opts->key_arg,
+	};
+	if (opts->domain != NULL && jsl_http_check_domain(opts->domain) != NULL)
+		return -EINVAL;
+	if (copy(&h->rules.domain, opts->domain) < 0)
+		return -ENOMEM;
+	return set_origins(&h->rules, opts);
+}
+
 static int set_options(struct jsl_http *h, const struct jsl_http_opts *opts)
 {
 	if (opts->n_routes > JSL_HTTP_ROUTES_MAX || opts->request_ms == 0 ||
@@ -194,12 +226,9 @@ static int set_options(struct jsl_http *h, const struct jsl_http_opts *opts)
 	h->base = opts->base;
 	h->log = opts->log;
 	h->addr = opts->addr;
-	h->ledger->capacity[JSL_RESOURCE_CONNECTIONS] = opts->connections;
-	h->ledger->capacity[JSL_RESOURCE_SPARE] = opts->connections;
-	h->ledger->capacity[JSL_RESOURCE_LINGERING] = JSL_HTTP__LINGERING_MAX;
-	h->ledger->capacity[JSL_RESOURCE_UPLOADS] = JSL_HTTP_UPLOADS_MAX;
-	h->ledger->capacity[JSL_RESOURCE_ANSWERS] = JSL_HTTP_UNSENT_MAX;
+	set_capacities(h->ledger->capacity, opts->connections);
 	h->on_bound = opts->on_bound;
+	h->request_us = opts->request_ms * 1000;
 	h->request_tv.tv_sec = (time_t)(opts->request_ms / 1000);
 	h->request_tv.tv_usec = (suseconds_t)(opts->request_ms % 1000 * 1000);
 	snprintf(h->keep_alive, sizeof(h->keep_alive), "timeout=%llu",
@@ -211,15 +240,7 @@ static int set_options(struct jsl_http *h, const struct jsl_http_opts *opts)
 	    copy(&h->tls_cert, opts->tls_cert) < 0 ||
 	    copy(&h->tls_key, opts->tls_key) < 0)
 		return -ENOMEM;
-	h->rules = (struct jsl_http__rules){
-		.loopback = jsl_addr_is_loopback(&opts->addr),
-		.body_max = opts->body_max,
-		.routes = h->routes,
-		.n_routes = opts->n_routes,
-		.judge_key = opts->judge_key,
-		.key_arg = opts->key_arg,
-	};
-	return set_origins(&h->rules, opts);
+	return set_rules(h, opts);
 }
 
 static int make_events(struct jsl_http *h)
@@ -248,6 +269,9 @@ static int load_tokens(struct jsl_http *h, char *errmsg, size_t size)
 	if (r < 0)
 		return r;
 	assert(tokens.n > 0);
+	/* If this fails, the search for tokens is still right. */
+	(void)RAND_bytes((unsigned char *)&h->search_base, sizeof(h->search_base));
+	h->search_base |= 1;
 	if (old->n > 0 && memcmp(old->items, tokens.items, sizeof(tokens.items)) != 0)
 		jsl_log_write(&h->log, JSL_LOG_INFO, "http", "%s: %zu tokens now",
 			      h->token_file, tokens.n);
@@ -301,6 +325,7 @@ void jsl_http_free(struct jsl_http *h)
 	jsl_http__tls_drop(h);
 	for (size_t i = 0; i < h->rules.n_origins; i++)
 		free(h->rules.origins[i]);
+	free(h->rules.domain);
 	free(h->tls_cert);
 	free(h->tls_key);
 	free(h->token_file);
