@@ -688,6 +688,16 @@ JSL_API uint64_t jsl_node_view(const struct jsl_node *n);
 JSL_API bool jsl_node_ready(const struct jsl_node *n);
 
 /**
+ * Tells whether a worker that gets jobs has certain features. It may be busy. The leader
+ * and unfit workers count only while they get jobs (Q2, Q12).
+ *
+ * @param n     the node
+ * @param needs the features, as bits; 0: any worker
+ * @return true if gossip knows such a worker
+ */
+JSL_API bool jsl_node_has_worker(const struct jsl_node *n, uint64_t needs);
+
+/**
  * Returns a hash over all different app_meta of live workers. It changes when a worker
  * with other metadata comes, or the last one with some metadata goes.
  *
@@ -710,7 +720,10 @@ JSL_API uint64_t jsl_node_app_hash(const struct jsl_node *n);
 struct jsl_node_job_end {
 	struct jsl_queue_id job;	/**< The id of the job. */
 	enum jsl_queue_outcome outcome; /**< How it ended. */
-	/** REJECTED: why. CONFLICT: another job has the same key and other content. */
+	/**
+	 * REJECTED: why. CONFLICT: another job has the same key, and other content or
+	 * needs. EXPIRED: NO_WORKER if no worker fits its needs; otherwise 0.
+	 */
 	enum jsl_queue_reason reason;
 	uint64_t retry_after_ms; /**< REJECTED: when to submit it again. */
 	/** DONE: the result; otherwise NULL. Borrowed: take a reference to keep it. */
@@ -787,6 +800,11 @@ struct jsl_node_job_opts {
 	 * borrowed for the call.
 	 */
 	void (*on_progress)(void *arg, const struct jsl_node_job_progress *progress);
+	/**
+	 * Only a worker with all these features gets the job (Q15). Other jobs pass it
+	 * while it waits. Set wait_ms too, or it waits until such a worker comes.
+	 */
+	uint64_t needs;
 };
 
 /** Default options: no deadline, limit or key. Set payload and on_end as well. */

@@ -21,7 +21,7 @@
  *
  * Like an election, the state machines do no I/O, read no clock and draw no random
  * number: see jsl/election.h. They belong to one thread. doc/protocols.md explains the
- * rules Q1 to Q13. Most programs use the queue through a node: see jsl_node_submit() in
+ * rules Q1 to Q15. Most programs use the queue through a node: see jsl_node_submit() in
  * jsl/node.h.
  */
 
@@ -60,7 +60,7 @@ struct jsl_queue_node {
 enum jsl_queue_kind {
 	/**
 	 * Submitter to leader: run this job. Uses job, payload, key, first_epoch,
-	 * attempt, deaths, node, tried, remaining_ms, limit_ms.
+	 * attempt, deaths, node, tried, remaining_ms, limit_ms, tag.
 	 */
 	JSL_QUEUE_SUBMIT = 1,
 	/** Submitter to leader: I have the result of job. Also for unknown jobs (Q3). */
@@ -125,7 +125,12 @@ enum jsl_queue_reason {
 	 * this epoch yet (I3).
 	 */
 	JSL_QUEUE_STALE,
-	JSL_QUEUE_NO_SLOT /**< The worker has no free slot, or takes no new jobs. */
+	JSL_QUEUE_NO_SLOT, /**< The worker has no free slot, or takes no new jobs. */
+	/**
+	 * Why a job of a node has EXPIRED: no worker has the features that it needs, or
+	 * the leader is older than 0.3 (Q15). No message has this reason.
+	 */
+	JSL_QUEUE_NO_WORKER
 };
 
 /** The ways in which a job can end for its submitter. */
@@ -160,7 +165,11 @@ struct jsl_queue_message {
 	struct jsl_queue_node node; /**< The worker that runs it or ran it last. */
 	struct jsl_queue_node submitter; /**< SUBMIT, ASSIGN: the node that waits. */
 	struct jsl_queue_id key; /**< Jobs of one key share a run; all zero: none. */
-	uint64_t tag; /**< ASSIGN: a hash of the payload, for the inventory; 0: none. */
+	/**
+	 * ASSIGN: a hash of the payload, for the inventory; 0: none. SUBMIT, and RESULT
+	 * that is EXPIRED: the features that the job needs (Q15).
+	 */
+	uint64_t tag;
 	/**
 	 * ASSIGN, CANCEL: the leader that orders it. REFUSED: the highest known epoch.
 	 */
@@ -287,7 +296,7 @@ struct jsl_queue_update {
  */
 enum jsl_queue_event_type {
 	JSL_QUEUE_EV_TIMER = 1, /**< The deadline has come. Allowed at any time. */
-	/** Link link to node is up. Leader: also worker, submitter. */
+	/** Link link to node is up. Leader: also worker, submitter, features. */
 	JSL_QUEUE_EV_LINK_UP,
 	/** Link link is down. clean: the other node closed it deliberately (Q12). */
 	JSL_QUEUE_EV_LINK_DOWN,
@@ -305,7 +314,7 @@ enum jsl_queue_event_type {
 	 * wait for all workers (Q2).
 	 */
 	JSL_QUEUE_EV_MEMBER,
-	/** Submitter: submit a job. Uses job, payload, wait_us, limit_us, key. */
+	/** Submitter: submit a job. Uses job, payload, wait_us, limit_us, key, needs. */
 	JSL_QUEUE_EV_SUBMIT,
 	JSL_QUEUE_EV_CANCEL,   /**< Submitter: cancel job. */
 	JSL_QUEUE_EV_FINISHED, /**< Worker: the run of job ended with payload. */
@@ -361,6 +370,10 @@ struct jsl_queue_event {
 	struct jsl_queue_id key; /**< SUBMIT: jobs of one key share a run; zero: none. */
 	uint32_t slots;		 /**< SLOTS: how many jobs may run at the same time. */
 	const struct jsl_queue_message *message; /**< MESSAGE: borrowed for the call. */
+	uint64_t needs;	   /**< SUBMIT: the features that its worker must have (Q15). */
+	uint64_t features; /**< Leader's LINK_UP: the features of the worker, as bits. */
+	/** Submitter's LINK_UP: not 0 for a leader before 0.3. Jobs with needs wait. */
+	uint64_t ignores_needs;
 };
 
 /** @} */

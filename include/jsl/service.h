@@ -32,6 +32,9 @@ extern "C" {
 /** The share of the jobs of jsl_node_submit(), beside that of jsl_service_claim(). */
 #define JSL_SERVICE_OTHERS_SHARE 10
 
+/** The most kinds of jobs in one call of jsl_service_claim_for(). */
+#define JSL_SERVICE_KINDS_MAX 32
+
 /**
  * A flag for the field deaths of a SUBMIT. Deaths that no leader saw, as in a power cut,
  * then have a limit of their own: five times max_deaths (Q6). In all messages of such a
@@ -116,8 +119,25 @@ JSL_API int jsl_service_tell(struct jsl_node *n, uint64_t session, uint64_t to,
 JSL_API bool jsl_service_claim(struct jsl_node *n, uint64_t session, uint32_t share);
 
 /**
+ * Asks for a free slot as jsl_service_claim() does, for jobs that need features of their
+ * workers (Q15). Slots are held only at workers that fit one of these kinds of jobs.
+ *
+ * @param n       the leader
+ * @param session from JSL_SERVICE_OPEN
+ * @param share   the share of the service
+ * @param needs   for each kind of job that waits, the features that it needs (copied)
+ * @param n_kinds the number of kinds; those beyond JSL_SERVICE_KINDS_MAX are ignored
+ * @return bit i is set if a job of kind i would start now: submit one job of such a kind,
+ * and call this again. 0: JSL_SERVICE_SLOT follows when there is a slot
+ */
+JSL_API uint32_t jsl_service_claim_for(struct jsl_node *n, uint64_t session,
+				       uint32_t share, const uint64_t *needs,
+				       size_t n_kinds);
+
+/**
  * Sends a message to the work queue, as a submitter does (jsl/queue.h). The bounds of the
- * queue do not apply. Send DELIVERED only when the journal has the result.
+ * queue do not apply. Send DELIVERED only when the journal has the result. Each SUBMIT of
+ * a job has its needs in the field tag.
  *
  * @param n       the leader
  * @param session from JSL_SERVICE_OPEN

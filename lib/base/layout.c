@@ -22,7 +22,7 @@
 		       #name ": padding at the end, or " #last " is not the last field")
 
 OPTIONS(jsl_node_opts, policy, request_arg);
-OPTIONS(jsl_node_job_opts, arg, on_progress);
+OPTIONS(jsl_node_job_opts, arg, needs);
 OPTIONS(jsl_runner_opts, fit_arg, jdks_preview);
 OPTIONS(jsl_election_opts, granularity_us, lease_max_us);
 OPTIONS(jsl_gossip_opts, budget_bytes, headers);

@@ -98,6 +98,10 @@ enum jsl_rule {
 	JSL_RULE_Q6_LIMIT,         /* unseen deaths have a limit */
 	JSL_RULE_Q6_ALONE,         /* an unseen death makes a job run alone */
 	JSL_RULE_Q14,              /* the service leaves slots to others */
+	JSL_RULE_Q15,              /* a worker has the features that its job needs */
+	JSL_RULE_Q15_PASS,         /* a job without such a worker holds up no other */
+	JSL_RULE_Q15_KEYS,         /* jobs with other needs share no run */
+	JSL_RULE_Q15_OLD,          /* a leader of 0.2 gets no job with needs */
 	JSL_RULE_KEYS,             /* jobs of one key share a run */
 
 	JSL_RULE_D1_SENT,          /* a request that has left counts as sent */

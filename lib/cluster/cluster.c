@@ -362,7 +362,8 @@ static int step_queue(struct jsl_cluster *c, const struct jsl_cluster_event *ev)
 					.payload = ev->payload,
 					.wait_us = ev->wait_us,
 					.limit_us = ev->limit_us,
-					.key = ev->key};
+					.key = ev->key,
+					.needs = ev->needs};
 
 	switch (ev->type) {
 	case JSL_CLUSTER_EV_SUBMIT:

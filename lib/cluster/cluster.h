@@ -39,7 +39,9 @@ struct jsl_cluster_hello {
 	/* The sender has a journal. From the side that connected, this means that the
 	 * link is for the journal only. */
 	bool journal;
-	bool service; /* the sender takes messages of a service */
+	bool service;	  /* the sender takes messages of a service */
+	bool knows_needs; /* as a leader (Q15) */
+	uint64_t features;
 };
 
 enum jsl_cluster_close {
@@ -122,7 +124,7 @@ enum jsl_cluster_event_type {
 	JSL_CLUSTER_EV_LINK_HELLO,  /* link, hello */
 	JSL_CLUSTER_EV_LINK_QUEUE,  /* link (in queue), queue */
 	JSL_CLUSTER_EV_LINK_CLOSED, /* link, close */
-	JSL_CLUSTER_EV_SUBMIT,	    /* job, payload, wait_us, limit_us, key */
+	JSL_CLUSTER_EV_SUBMIT,	    /* job, payload, wait_us, limit_us, key, needs */
 	JSL_CLUSTER_EV_CANCEL,	    /* job */
 	JSL_CLUSTER_EV_FINISHED,    /* job, payload */
 	JSL_CLUSTER_EV_PROGRESS,    /* job, payload */
@@ -139,8 +141,16 @@ enum jsl_cluster_event_type {
 	/* The calls of jsl/service.h, with their results; link is the session. */
 	JSL_CLUSTER_EV_SERVICE_ASK,   /* payload */
 	JSL_CLUSTER_EV_SERVICE_TELL,  /* link, id, payload */
-	JSL_CLUSTER_EV_SERVICE_CLAIM, /* link, share; returns 1 for true */
+	JSL_CLUSTER_EV_SERVICE_CLAIM, /* link, share, claim; returns 1 if a slot is held
+				       */
 	JSL_CLUSTER_EV_SERVICE_QUEUE  /* link, queue */
+};
+
+/** The kinds of jobs of jsl_service_claim_for(), and its result. */
+struct jsl_cluster_claim {
+	const uint64_t *needs;
+	size_t n_kinds;
+	uint32_t held; /* the step sets it */
 };
 
 struct jsl_cluster_event {
@@ -160,11 +170,13 @@ struct jsl_cluster_event {
 	uint64_t wait_us;
 	uint64_t limit_us;	 /* 0: none */
 	struct jsl_queue_id key; /* all zero: none */
+	uint64_t needs;
 	const struct jsl_journal_event *journal;
 	struct jsl_journal_message *journal_message; /* its from and to are set here */
 	const struct jsl_reconfig *reconfig;
 	int err;
 	uint32_t share;
+	struct jsl_cluster_claim *claim; /* NULL: jobs without needs */
 };
 
 struct jsl_cluster_opts {
@@ -236,6 +248,7 @@ uint64_t jsl_cluster_lease_end(const struct jsl_cluster *c);
 size_t jsl_cluster_infos(const struct jsl_cluster *c, uint64_t now_us,
 			 struct jsl_node_info *infos, size_t max, size_t info_size);
 bool jsl_cluster_ready(const struct jsl_cluster *c, uint64_t now_us);
+bool jsl_cluster_has_worker(const struct jsl_cluster *c, uint64_t needs);
 uint64_t jsl_cluster_app_hash(const struct jsl_cluster *c);
 
 /** This node, with its present boot number. */

@@ -62,6 +62,7 @@ struct jsl_cluster_uplink {
 	uint64_t retry_us;    /* the next pause */
 	bool journal;	      /* the leader has a journal */
 	bool service;	      /* and a service */
+	bool ignores_needs;   /* it is of 0.2 (Q15) */
 };
 
 /* A check whether the leader's process has ended (R13). */

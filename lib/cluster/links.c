@@ -134,6 +134,8 @@ struct jsl_cluster_hello jsl_cluster__make_hello(const struct jsl_cluster *c,
 		.leader = jsl_election_leader(c->election, c->now_us),
 		.journal = c->journal != NULL,
 		.service = c->service,
+		.knows_needs = true,
+		.features = c->meta.features,
 	};
 }
 
@@ -150,6 +152,7 @@ static int uplink_event(struct jsl_cluster *c, bool up, bool clean)
 		.link = c->uplink.id,
 		.node = {.id = c->uplink.to.id},
 		.leader = c->uplink.to,
+		.ignores_needs = c->uplink.ignores_needs,
 		.clean = clean,
 	};
 
@@ -234,6 +237,7 @@ static void uplink_hello(struct jsl_cluster *c, const struct jsl_cluster_hello *
 		abandon_uplink(c);
 		return;
 	}
+	c->uplink.ignores_needs = !hello->knows_needs;
 	if (uplink_event(c, true, false) < 0) {
 		(void)uplink_event(c, false, false);
 		abandon_uplink(c);
@@ -268,6 +272,7 @@ static int incoming_event(struct jsl_cluster *c, const struct jsl_cluster_link *
 		.node = l->peer,
 		.worker = hello != NULL && hello->worker,
 		.submitter = hello != NULL && hello->submitter,
+		.features = hello != NULL ? hello->features : 0,
 		.clean = clean,
 	};
 

@@ -5,6 +5,7 @@
  */
 
 #include <errno.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -111,6 +112,7 @@ void jsl_cluster__local_connect(struct jsl_cluster *c, bool up)
 		.node = c->self,
 		.worker = c->worker != NULL,
 		.submitter = true,
+		.features = c->meta.features,
 		.leader = c->leader,
 	};
 
@@ -144,6 +146,15 @@ static void send(struct jsl_cluster *c, bool to_leader, const struct jsl_queue_m
 		c->io->send_queue(c->arg, m);
 }
 
+/* Q15: only gossip can tell why a job with needs has expired. */
+static void report_result(struct jsl_cluster *c, struct jsl_queue_message end)
+{
+	if (end.outcome == JSL_QUEUE_EXPIRED && end.tag != 0 &&
+	    (c->uplink.ignores_needs || !jsl_cluster_has_worker(c, end.tag)))
+		end.reason = JSL_QUEUE_NO_WORKER;
+	c->io->result(c->arg, &end);
+}
+
 static void apply(struct jsl_cluster *c, bool to_leader,
 		  const struct jsl_queue_update *up)
 {
@@ -160,7 +171,7 @@ static void apply(struct jsl_cluster *c, bool to_leader,
 	for (size_t i = 0; i < up->n_progress; i++)
 		c->io->progress(c->arg, &up->progress[i]);
 	for (size_t i = 0; i < up->n_results; i++)
-		c->io->result(c->arg, &up->results[i]);
+		report_result(c, up->results[i]);
 }
 
 /* Outside its lease the queue's leader gives no orders (R4). */
@@ -253,6 +264,30 @@ static bool yields_to_others(const struct jsl_cluster *c)
 	if (c->unfit || c->leading)
 		return has_other_worker(c, !(c->unfit && c->leading));
 	return false;
+}
+
+/* By yields_to_others(), only the workers of the lowest rank accept jobs. */
+bool jsl_cluster_has_worker(const struct jsl_cluster *c, uint64_t needs)
+{
+	unsigned lowest = UINT_MAX, lowest_fitting = UINT_MAX;
+	const struct jsl_gossip_entry *it;
+
+	for (it = jsl_gossip_next(c->gossip, 0); it != NULL;
+	     it = jsl_gossip_next(c->gossip, it->id)) {
+		struct jsl_cluster_meta meta;
+		unsigned rank;
+
+		if (!jsl_cluster__is_live(it) ||
+		    jsl_cluster_meta_decode(&meta, it->meta, it->meta_len) < 0 ||
+		    meta.slots == 0)
+			continue;
+		rank = 2 * meta.unfit + (c->leader.epoch != 0 && it->id == c->leader.id);
+		if (rank < lowest)
+			lowest = rank;
+		if (rank < lowest_fitting && (needs & ~meta.features) == 0)
+			lowest_fitting = rank;
+	}
+	return lowest != UINT_MAX && lowest_fitting == lowest;
 }
 
 /*

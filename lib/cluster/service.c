@@ -49,7 +49,7 @@ static void close_session(struct jsl_cluster *c)
 	struct jsl_queue_event down = {.type = JSL_QUEUE_EV_LINK_DOWN,
 				       .link = c->session.link};
 
-	jsl_queue_leader__claim(c->queue_leader, 0);
+	jsl_queue_leader__claim(c->queue_leader, 0, NULL, 0);
 	(void)jsl_cluster__step_leader(c, &down);
 	c->session = (struct jsl_cluster_session){0};
 	report(c, JSL_SERVICE_CLOSE);
@@ -101,7 +101,7 @@ void jsl_cluster__service_advance(struct jsl_cluster *c)
 		s->recovered = true;
 		report(c, JSL_SERVICE_RECOVERED);
 	}
-	if (!s->offered && jsl_queue_leader__holds_slot(c->queue_leader)) {
+	if (!s->offered && jsl_queue_leader__held_kinds(c->queue_leader) != 0) {
 		s->offered = true;
 		report(c, JSL_SERVICE_SLOT);
 	}
@@ -143,13 +143,17 @@ static int tell(struct jsl_cluster *c, uint64_t to, struct jsl_blob *data)
 	return 0;
 }
 
-static int claim(struct jsl_cluster *c, uint32_t share)
+static int claim(struct jsl_cluster *c, uint32_t share, struct jsl_cluster_claim *kinds)
 {
+	struct jsl_cluster_claim plain = {.needs = &(uint64_t){0}, .n_kinds = 1};
 	struct jsl_queue_event timer = {.type = JSL_QUEUE_EV_TIMER};
 
-	jsl_queue_leader__claim(c->queue_leader, share);
+	if (kinds == NULL)
+		kinds = &plain;
+	jsl_queue_leader__claim(c->queue_leader, share, kinds->needs, kinds->n_kinds);
 	(void)jsl_cluster__step_leader(c, &timer); /* a held slot may go to others now */
-	c->session.offered = jsl_queue_leader__holds_slot(c->queue_leader);
+	kinds->held = jsl_queue_leader__held_kinds(c->queue_leader);
+	c->session.offered = kinds->held != 0;
 	return c->session.offered;
 }
 
@@ -178,6 +182,6 @@ int jsl_cluster__service_step(struct jsl_cluster *c, const struct jsl_cluster_ev
 	if (ev->type == JSL_CLUSTER_EV_SERVICE_TELL)
 		return tell(c, ev->id, ev->payload);
 	if (ev->type == JSL_CLUSTER_EV_SERVICE_CLAIM)
-		return claim(c, ev->share);
+		return claim(c, ev->share, ev->claim);
 	return enqueue(c, *ev->queue);
 }

@@ -78,6 +78,8 @@ static void send_hello(void *arg, uint64_t link, const struct jsl_cluster_hello 
 	frame.hello.leading = hello->leading;
 	frame.hello.journal = hello->journal;
 	frame.hello.service = hello->service;
+	frame.hello.knows_needs = hello->knows_needs;
+	frame.hello.features = hello->features;
 	frame.hello.leader = hello->leader;
 	jsl_node__send(n, link, &frame);
 }

@@ -64,6 +64,7 @@ int jsl_node_submit(struct jsl_node *n, const struct jsl_node_job_opts *given,
 	ev.wait_us = ms_to_us(opts.wait_ms);
 	ev.limit_us = ms_to_us(opts.limit_ms);
 	ev.key = opts.key;
+	ev.needs = opts.needs;
 	job = calloc(1, sizeof(*job));
 	if (job == NULL)
 		return -ENOMEM;

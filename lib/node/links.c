@@ -146,6 +146,8 @@ static void receive_hello(struct jsl_node_link *l, const struct jsl_wire_hello *
 		.leading = hello->leading,
 		.journal = hello->journal,
 		.service = hello->service,
+		.knows_needs = hello->knows_needs,
+		.features = hello->features,
 		.leader = hello->leader,
 	};
 	struct jsl_cluster_event ev = {

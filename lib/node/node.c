@@ -420,6 +420,11 @@ bool jsl_node_ready(const struct jsl_node *n)
 	return jsl_cluster_ready(n->cluster, jsl_now_us());
 }
 
+bool jsl_node_has_worker(const struct jsl_node *n, uint64_t needs)
+{
+	return jsl_cluster_has_worker(n->cluster, needs);
+}
+
 uint64_t jsl_node_app_hash(const struct jsl_node *n)
 {
 	return jsl_cluster_app_hash(n->cluster);

@@ -3,6 +3,7 @@
 
 #include <errno.h>
 
+#include "base/util.h"
 #include "node/node_int.h"
 
 static int step(struct jsl_node *n, struct jsl_cluster_event ev)
@@ -27,11 +28,22 @@ int jsl_service_tell(struct jsl_node *n, uint64_t session, uint64_t to,
 						  .payload = data});
 }
 
+uint32_t jsl_service_claim_for(struct jsl_node *n, uint64_t session, uint32_t share,
+			       const uint64_t *needs, size_t n_kinds)
+{
+	struct jsl_cluster_claim claim = {
+		.needs = needs, .n_kinds = jsl_min(n_kinds, JSL_SERVICE_KINDS_MAX)};
+
+	(void)step(n, (struct jsl_cluster_event){.type = JSL_CLUSTER_EV_SERVICE_CLAIM,
+						 .link = session,
+						 .share = n_kinds > 0 ? share : 0,
+						 .claim = &claim});
+	return claim.held;
+}
+
 bool jsl_service_claim(struct jsl_node *n, uint64_t session, uint32_t share)
 {
-	return step(n, (struct jsl_cluster_event){.type = JSL_CLUSTER_EV_SERVICE_CLAIM,
-						  .link = session,
-						  .share = share}) > 0;
+	return jsl_service_claim_for(n, session, share, &(uint64_t){0}, 1) != 0;
 }
 
 int jsl_service_queue(struct jsl_node *n, uint64_t session,

@@ -4,6 +4,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/leader_int.h \
 	%D%/leader_deaths.c \
 	%D%/leader_job.c \
+	%D%/leader_lines.c \
 	%D%/leader_schedule.c \
 	%D%/leader_service.c \
 	%D%/leader_state.c \

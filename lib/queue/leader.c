@@ -101,7 +101,7 @@ static int link_up(struct jsl_queue_leader *l, const struct jsl_queue_event *ev)
 	p->member = JSL_QUEUE_MEMBER_ALIVE;
 	p->member_is_worker = p->member_is_worker || k->worker;
 	if (k->worker)
-		jsl_queue__worker_up(l, k);
+		jsl_queue__worker_up(l, k, ev->features);
 	if (k->submitter)
 		jsl_queue__submitter_up(l, k);
 	return 0;
@@ -361,6 +361,7 @@ static void follow_up(struct jsl_queue_leader *l)
 	jsl_queue__sweep_watched(l);
 	jsl_queue__deliver_due(l);
 	jsl_queue__assign(l);
+	jsl_queue__lines_sweep(l);
 }
 
 /* ---- invariants ---- */
@@ -411,7 +412,9 @@ static void check_entry(const struct jsl_queue_leader *l, const struct jsl_queue
 	       (jsl_queue__has_key(e) && e->state != JSL_QUEUE_JOB_JOINED));
 	assert(!jsl_queue__is_abandoned(e) || e->n_joined > 0);
 	assert(e->payload == NULL ||
-	       e->tag == (jsl_queue__has_key(e) ? jsl_queue__tag(e->payload) : 0));
+	       e->tag == (jsl_queue__has_key(e)
+				  ? jsl_queue__tag(e->payload, e->line->needs)
+				  : 0));
 	switch (e->state) {
 	case JSL_QUEUE_JOB_ORPHANED:
 		assert(e->worker == NULL && e->payload == NULL && e->n_joined == 0);
@@ -479,6 +482,23 @@ static size_t count(const struct jsl_list *list)
 	return n;
 }
 
+static void check_lines(const struct jsl_queue_leader *l)
+{
+	size_t waiting = count(&l->suspects), in_lines = 0, with_payload = 0;
+
+	jsl_list_foreach (it, &l->lines) {
+		const struct jsl_queue_line *line = jsl_queue__line_at(it);
+
+		waiting += count(&line->retries) + count(&line->new_jobs);
+		in_lines += line->n_jobs;
+	}
+	jsl_map_foreach (it, &l->entries)
+		with_payload +=
+			jsl_container_of(it, struct jsl_queue_entry, by_id)->payload !=
+			NULL;
+	assert(waiting == l->n_state[JSL_QUEUE_JOB_WAITING] && in_lines == with_payload);
+}
+
 void jsl_queue_leader__check(const struct jsl_queue_leader *l)
 {
 	size_t n = 0, silent = 0, mapped = 0;
@@ -507,8 +527,7 @@ void jsl_queue_leader__check(const struct jsl_queue_leader *l)
 	assert(silent == l->n_awaited);
 	assert(count(&l->orphans) == l->n_state[JSL_QUEUE_JOB_ORPHANED]);
 	assert(count(&l->recovering_jobs) == l->n_state[JSL_QUEUE_JOB_RECOVERING]);
-	assert(count(&l->suspects) + count(&l->retries) + count(&l->new_jobs) ==
-	       l->n_state[JSL_QUEUE_JOB_WAITING]);
+	check_lines(l);
 	assert(l->leading || n == 0);
 }
 
@@ -589,8 +608,7 @@ int jsl_queue_leader_new(struct jsl_queue_leader **ret_l,
 	jsl_list_init(&l->recovering_jobs);
 	jsl_list_init(&l->orphans);
 	jsl_list_init(&l->suspects);
-	jsl_list_init(&l->retries);
-	jsl_list_init(&l->new_jobs);
+	jsl_queue__lines_init(l);
 	jsl_list_init(&l->deliveries);
 	jsl_list_init(&l->ready_workers);
 	jsl_list_init(&l->free_workers);
@@ -608,6 +626,7 @@ void jsl_queue_leader_free(struct jsl_queue_leader *l)
 	if (l == NULL)
 		return;
 	clear(l, true);
+	jsl_queue__lines_sweep(l);
 	assert(l->bytes == 0);
 	jsl_map_deinit(&l->entries);
 	jsl_map_deinit(&l->keys);

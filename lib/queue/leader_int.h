@@ -59,6 +59,21 @@ struct jsl_queue_deaths {
 	bool apart;	 /* false: all count as seen */
 };
 
+/* The jobs with the same needs (Q15). */
+struct jsl_queue_line {
+	struct jsl_list node; /* in lines */
+	uint64_t needs;
+	size_t n_jobs; /* in any state */
+	/* WAITING and no suspects, in the order of assignment */
+	struct jsl_list retries; /* an earlier leader had it, or it ran before */
+	struct jsl_list new_jobs;
+};
+
+static inline struct jsl_queue_line *jsl_queue__line_at(const struct jsl_list *node)
+{
+	return jsl_container_of(node, struct jsl_queue_line, node);
+}
+
 struct jsl_queue_entry {
 	struct jsl_map_node by_id, by_key;
 	struct jsl_list queue;	     /* in the list of its state, or in deliveries */
@@ -75,12 +90,14 @@ struct jsl_queue_entry {
 	struct jsl_queue_peer *reserved; /* a worker that is kept free for it */
 	struct jsl_queue_entry *primary; /* JOINED: the job whose run it shares */
 	struct jsl_blob *payload;	 /* owned; NULL until its submitter sends it */
+	struct jsl_queue_line *line;	 /* of its needs, which come with the payload */
+	int64_t place;			 /* WAITING: orders the new jobs of all lines */
 	enum jsl_queue_state state;
 	enum jsl_queue_delivery delivery;
 	uint32_t attempt; /* number of the last run; 0: none yet */
 	struct jsl_queue_deaths deaths;
 	struct jsl_queue_node last_worker; /* RECOVERING, JOINED: as its submitter says */
-	uint64_t tag; /* with a key: hash of the payload; 0: unknown */
+	uint64_t tag; /* with a key: hash of the payload and the needs; 0: unknown */
 	uint32_t n_joined;
 	bool holds_key;	      /* it is in the map of keys: other jobs join it */
 	bool fetching;	      /* FETCH was sent, the result has not come */
@@ -137,6 +154,7 @@ struct jsl_queue_peer {
 	bool reported; /* this leader has had an inventory of this boot */
 	bool awaited;  /* alive, and its inventory is missing (Q2) */
 	uint32_t slots, used;
+	uint64_t features;		     /* as its last link said */
 	uint32_t n_alone;		     /* its jobs that must run alone (Q6) */
 	struct jsl_queue_entry *reserved;    /* the only job that it may get */
 	struct jsl_list jobs;		     /* RUNNING and FINISHED, the oldest first */
@@ -169,10 +187,10 @@ struct jsl_queue_leader {
 	struct jsl_map entries, keys, peers, links;
 	struct jsl_list orphans; /* the oldest first */
 	struct jsl_list recovering_jobs;
-	/* WAITING, in the order of assignment */
-	struct jsl_list suspects; /* a worker died of it: must run alone (Q6) */
-	struct jsl_list retries;  /* an earlier leader had it, or it ran before */
-	struct jsl_list new_jobs;
+	struct jsl_list suspects; /* WAITING; a worker died of it: must run alone (Q6) */
+	struct jsl_list lines;	  /* of the other jobs that are WAITING */
+	struct jsl_queue_line plain_line; /* for jobs without needs */
+	int64_t first_place, last_place;
 	struct jsl_list deliveries; /* outcomes to be fetched or sent */
 	struct jsl_list
 		watched_jobs; /* RUNNING: with a limit, or without payload (Q13) */
@@ -191,6 +209,8 @@ struct jsl_queue_leader {
 	struct jsl_queue_entry *reserving; /* the suspect that has a worker reserved */
 	struct {
 		uint32_t share; /* that it claims; 0: it has no job to start */
+		uint64_t needs[JSL_SERVICE_KINDS_MAX]; /* of the kinds of its jobs */
+		size_t n_kinds;
 		size_t running;
 		double credit;
 		bool recovering; /* inventories are missing since it was linked */
@@ -210,6 +230,7 @@ static inline bool jsl_queue__is_recovering(const struct jsl_queue_leader *l)
  * Functions that the files of the leader share. A file calls only files above it:
  *
  *	leader_deaths.c	   the counts of a job's deaths, and their limits
+ *	leader_lines.c	   the lines in which jobs wait, by their needs
  *	leader_state.c	   the tables of nodes, jobs and keys; the states of a job
  *	leader_job.c	   joining, requeuing, quarantine and end of a job; messages
  *	leader_service.c   the share of the service
@@ -234,6 +255,18 @@ void jsl_queue__deaths_clamp(const struct jsl_queue_leader *l, struct jsl_queue_
 bool jsl_queue__is_suspect(const struct jsl_queue_entry *e);
 bool jsl_queue__is_deadly(const struct jsl_queue_leader *l,
 			  const struct jsl_queue_entry *e);
+
+/* ---- leader_lines.c ---- */
+
+void jsl_queue__lines_init(struct jsl_queue_leader *l);
+/** Find or create a line. Returns NULL without memory. */
+struct jsl_queue_line *jsl_queue__line_make(struct jsl_queue_leader *l, uint64_t needs);
+/** Free the lines without jobs. Only this frees one, so loops over lines are safe. */
+void jsl_queue__lines_sweep(struct jsl_queue_leader *l);
+bool jsl_queue__fits(const struct jsl_queue_peer *w, uint64_t needs);
+/** True if a new job waits that @w could run. */
+bool jsl_queue__new_job_fits(const struct jsl_queue_leader *l,
+			     const struct jsl_queue_peer *w);
 
 /* ---- leader_state.c: nodes ---- */
 
@@ -261,7 +294,7 @@ void jsl_queue__entry_free(struct jsl_queue_leader *l, struct jsl_queue_entry *e
 void jsl_queue__entry_note(struct jsl_queue_leader *l, enum jsl_queue_note_type type,
 			   const struct jsl_queue_entry *e, struct jsl_queue_node node);
 void jsl_queue__entry_set_payload(struct jsl_queue_leader *l, struct jsl_queue_entry *e,
-				  struct jsl_blob *payload);
+				  struct jsl_blob *payload, struct jsl_queue_line *line);
 /** Record that @node had the job. */
 struct jsl_queue_try *jsl_queue__entry_add_try(struct jsl_queue_entry *e,
 					       struct jsl_queue_node node);
@@ -335,9 +368,9 @@ enum jsl_queue_match {
 	JSL_QUEUE_MATCH_UNKNOWN
 };
 
-uint64_t jsl_queue__tag(const struct jsl_blob *payload);
+uint64_t jsl_queue__tag(const struct jsl_blob *payload, uint64_t needs);
 bool jsl_queue__same_content(const struct jsl_blob *a, const struct jsl_blob *b);
-/** Compare the payload of @e with @payload, or the tags if one payload is missing. */
+/** Compare the tag of @e with @tag, and the payloads if both are there. */
 enum jsl_queue_match jsl_queue__match(const struct jsl_queue_entry *e,
 				      const struct jsl_blob *payload, uint64_t tag);
 /** A worker has @e: jobs that wait with the same key and payload join it. */
@@ -373,8 +406,9 @@ void jsl_queue__entry_discard(struct jsl_queue_leader *l, struct jsl_queue_entry
 /* ---- leader_service.c ---- */
 
 void jsl_queue__service_charge(struct jsl_queue_leader *l, uint64_t passed_us);
-/** True if the next free slot is held for the service. */
-bool jsl_queue__service_has_turn(const struct jsl_queue_leader *l);
+/** True if a free slot of @w is held for the service, although new jobs wait for it. */
+bool jsl_queue__service_has_turn(const struct jsl_queue_leader *l,
+				 const struct jsl_queue_peer *w);
 
 /* ---- leader_schedule.c ---- */
 
@@ -410,7 +444,8 @@ enum jsl_queue_gone { JSL_QUEUE_GONE_CLEAN, JSL_QUEUE_GONE_SILENT, JSL_QUEUE_GON
 int jsl_queue__leader_worker_message(struct jsl_queue_leader *l, struct jsl_queue_link *k,
 				     const struct jsl_queue_message *m);
 void jsl_queue__probe(struct jsl_queue_leader *l);
-void jsl_queue__worker_up(struct jsl_queue_leader *l, struct jsl_queue_link *k);
+void jsl_queue__worker_up(struct jsl_queue_leader *l, struct jsl_queue_link *k,
+			  uint64_t features);
 void jsl_queue__worker_down(struct jsl_queue_leader *l, struct jsl_queue_peer *p,
 			    bool clean);
 void jsl_queue__unlink_worker(struct jsl_queue_leader *l, struct jsl_queue_peer *p);

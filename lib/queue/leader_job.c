@@ -103,11 +103,13 @@ void jsl_queue__group_delivery_start(struct jsl_queue_leader *l,
 /* ---- jobs of one key ---- */
 
 /* Each leader computes the same tag: workers report the tags of an earlier leader. */
-uint64_t jsl_queue__tag(const struct jsl_blob *payload)
+uint64_t jsl_queue__tag(const struct jsl_blob *payload, uint64_t needs)
 {
 	static const uint8_t key[16] = "jsl payload tag";
 	uint64_t tag = jsl_siphash(key, jsl_blob_data(payload), jsl_blob_len(payload));
 
+	if (JSL_RULE(Q15_KEYS))
+		tag ^= needs;
 	return tag != 0 ? tag : 1;
 }
 
@@ -124,7 +126,7 @@ enum jsl_queue_match jsl_queue__match(const struct jsl_queue_entry *e,
 	bool same = e->tag == tag;
 
 	if (e->payload != NULL && payload != NULL)
-		same = jsl_queue__same_content(e->payload, payload);
+		same = same && jsl_queue__same_content(e->payload, payload);
 	else if (e->tag == 0 || tag == 0)
 		return JSL_QUEUE_MATCH_UNKNOWN;
 	return same ? JSL_QUEUE_MATCH_SAME : JSL_QUEUE_MATCH_OTHER;
@@ -182,11 +184,12 @@ static struct jsl_queue_entry *hand_over(struct jsl_queue_leader *l,
 
 void jsl_queue__borrow_payload(struct jsl_queue_leader *l, struct jsl_queue_entry *e)
 {
-	if (e->payload == NULL && e->n_joined > 0)
-		jsl_queue__entry_set_payload(
-			l, e,
-			jsl_container_of(e->group.next, struct jsl_queue_entry, group)
-				->payload);
+	const struct jsl_queue_entry *other;
+
+	if (e->payload != NULL || e->n_joined == 0)
+		return;
+	other = jsl_container_of(e->group.next, struct jsl_queue_entry, group);
+	jsl_queue__entry_set_payload(l, e, other->payload, other->line);
 }
 
 static void drop_expired_submitters(struct jsl_queue_leader *l, struct jsl_queue_entry *e)
@@ -425,7 +428,7 @@ static void promote(struct jsl_queue_leader *l, struct jsl_queue_entry *e)
  */
 void jsl_queue__key_check_content(struct jsl_queue_leader *l, struct jsl_queue_entry *e)
 {
-	uint64_t tag = jsl_queue__tag(e->payload);
+	uint64_t tag = jsl_queue__tag(e->payload, e->line->needs);
 	bool other = e->tag != 0 && e->tag != tag;
 
 	if (!jsl_queue__has_key(e))

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Which job runs next, and where (Q6, Q9). The order is: suspects, which run alone
+ * Which job runs next, and where (Q6, Q9, Q15). The order is: suspects, which run alone
  * because a worker died of them; retries; new jobs. Free workers take turns, so a slow
  * worker never holds up another.
  *
@@ -13,6 +13,7 @@
 
 #include <assert.h>
 
+#include "base/rule.h"
 #include "base/util.h"
 #include "queue/leader_int.h"
 
@@ -30,24 +31,43 @@ static struct jsl_queue_peer *less_loaded(struct jsl_queue_peer *a,
 	return (uint64_t)b->used * a->slots < (uint64_t)a->used * b->slots ? b : a;
 }
 
-static bool has_elsewhere(const struct jsl_queue_leader *l,
-			  const struct jsl_queue_entry *e)
-{
-	if (e->n_tries == 0)
-		return false;
-	jsl_list_foreach (it, &l->ready_workers) {
-		const struct jsl_queue_peer *w =
-			jsl_container_of(it, struct jsl_queue_peer, ready_node);
+/* The workers that a job may go to, beside having the features that it needs. */
+enum choice {
+	ANY,
+	ELSEWHERE, /* one that has not had the job */
+	NOT_HELD   /* one that is not held for the service (Q14) */
+};
 
-		if (!jsl_queue__entry_was_at(e, w->node.id))
+static bool may_take(const struct jsl_queue_leader *l, const struct jsl_queue_peer *w,
+		     const struct jsl_queue_entry *e, enum choice choice)
+{
+	if (!jsl_queue__fits(w, e->line->needs))
+		return false;
+	if (choice == ELSEWHERE)
+		return !jsl_queue__entry_was_at(e, w->node.id);
+	return choice == ANY || !jsl_queue__service_has_turn(l, w);
+}
+
+static bool has_ready(const struct jsl_queue_leader *l, const struct jsl_queue_entry *e,
+		      enum choice choice)
+{
+	jsl_list_foreach (it, &l->ready_workers)
+		if (may_take(l, jsl_container_of(it, struct jsl_queue_peer, ready_node),
+			     e, choice))
 			return true;
-	}
 	return false;
 }
 
-/* The next free worker; with @elsewhere one that has not had @e. */
+/* Q6: a job that ran before goes to another worker, if there is one. */
+static enum choice choice_for_retry(const struct jsl_queue_leader *l,
+				    const struct jsl_queue_entry *e)
+{
+	return e->n_tries > 0 && has_ready(l, e, ELSEWHERE) ? ELSEWHERE : ANY;
+}
+
 static struct jsl_queue_peer *next_free(const struct jsl_queue_leader *l,
-					const struct jsl_queue_entry *e, bool elsewhere)
+					const struct jsl_queue_entry *e,
+					enum choice choice)
 {
 	struct jsl_queue_peer *best = NULL;
 
@@ -55,7 +75,7 @@ static struct jsl_queue_peer *next_free(const struct jsl_queue_leader *l,
 		struct jsl_queue_peer *w =
 			jsl_container_of(it, struct jsl_queue_peer, free_node);
 
-		if (elsewhere && jsl_queue__entry_was_at(e, w->node.id))
+		if (!may_take(l, w, e, choice))
 			continue;
 		if (l->opts.policy != JSL_QUEUE_LEAST_LOADED)
 			return w;
@@ -117,7 +137,7 @@ static struct jsl_queue_entry *first(const struct jsl_list *list)
 static struct jsl_queue_peer *idle_worker(struct jsl_queue_leader *l,
 					  struct jsl_queue_entry *e)
 {
-	bool elsewhere = has_elsewhere(l, e);
+	enum choice choice = choice_for_retry(l, e);
 	struct jsl_queue_peer *least = NULL;
 
 	jsl_list_foreach (it, &l->ready_workers) {
@@ -125,7 +145,7 @@ static struct jsl_queue_peer *idle_worker(struct jsl_queue_leader *l,
 			jsl_container_of(it, struct jsl_queue_peer, ready_node);
 
 		if (w->n_alone > 0 || !jsl_list_empty(&w->blocked_node) ||
-		    (elsewhere && jsl_queue__entry_was_at(e, w->node.id)))
+		    !may_take(l, w, e, choice))
 			continue;
 		if (w->used == 0)
 			return w;
@@ -141,12 +161,26 @@ static struct jsl_queue_peer *idle_worker(struct jsl_queue_leader *l,
 	return NULL;
 }
 
+/* The first suspect that some worker fits, or NULL. */
+static struct jsl_queue_entry *next_suspect(struct jsl_queue_leader *l)
+{
+	jsl_list_foreach (it, &l->suspects) {
+		struct jsl_queue_entry *e =
+			jsl_container_of(it, struct jsl_queue_entry, queue);
+
+		if (l->now_us >= e->expire_us || has_ready(l, e, ANY) ||
+		    !JSL_RULE(Q15_PASS))
+			return e;
+	}
+	return NULL;
+}
+
 static void assign_suspects(struct jsl_queue_leader *l)
 {
 	struct jsl_queue_entry *e;
 	struct jsl_queue_peer *w;
 
-	while ((e = first(&l->suspects)) != NULL) {
+	while ((e = next_suspect(l)) != NULL) {
 		if (drop_expired(l, e))
 			continue;
 		if (l->reserving != NULL &&
@@ -159,20 +193,20 @@ static void assign_suspects(struct jsl_queue_leader *l)
 	}
 }
 
-static void assign_urgent(struct jsl_queue_leader *l)
+static void assign_retries(struct jsl_queue_leader *l, struct jsl_queue_line *line)
 {
 	unsigned skipped = 0;
 
-	jsl_list_foreach_safe (it, &l->retries) {
+	jsl_list_foreach_safe (it, &line->retries) {
 		struct jsl_queue_entry *e =
 			jsl_container_of(it, struct jsl_queue_entry, queue);
 		struct jsl_queue_peer *w;
 
 		if (drop_expired(l, e))
 			continue;
-		if (jsl_list_empty(&l->free_workers) || skipped == SKIP_MAX)
+		if (next_free(l, e, ANY) == NULL || skipped == SKIP_MAX)
 			return;
-		w = next_free(l, e, has_elsewhere(l, e));
+		w = next_free(l, e, choice_for_retry(l, e));
 		if (w == NULL) {
 			skipped++;
 			continue;
@@ -183,24 +217,39 @@ static void assign_urgent(struct jsl_queue_leader *l)
 	}
 }
 
+/* The oldest new job that a free worker may take now, or NULL. */
+static struct jsl_queue_entry *next_fresh(struct jsl_queue_leader *l)
+{
+	struct jsl_queue_entry *oldest = NULL;
+
+	jsl_list_foreach (it, &l->lines) {
+		struct jsl_queue_entry *e;
+
+		while ((e = first(&jsl_queue__line_at(it)->new_jobs)) != NULL &&
+		       drop_expired(l, e))
+			;
+		if (e != NULL && (oldest == NULL || e->place < oldest->place) &&
+		    (next_free(l, e, NOT_HELD) != NULL || !JSL_RULE(Q15_PASS)))
+			oldest = e;
+	}
+	return oldest;
+}
+
 static void assign_fresh(struct jsl_queue_leader *l)
 {
 	struct jsl_queue_entry *e;
+	struct jsl_queue_peer *w;
 
-	while ((e = first(&l->new_jobs)) != NULL) {
-		if (drop_expired(l, e))
-			continue;
-		if (jsl_list_empty(&l->free_workers) || jsl_queue__service_has_turn(l) ||
-		    !jsl_queue__out_room_for(&l->out, e->n_joined))
-			return;
-		give(l, e, next_free(l, e, false));
-	}
+	while ((e = next_fresh(l)) != NULL && (w = next_free(l, e, NOT_HELD)) != NULL &&
+	       jsl_queue__out_room_for(&l->out, e->n_joined))
+		give(l, e, w);
 }
 
 void jsl_queue__assign(struct jsl_queue_leader *l)
 {
 	assign_suspects(l);
-	assign_urgent(l);
+	jsl_list_foreach (it, &l->lines)
+		assign_retries(l, jsl_queue__line_at(it));
 	assign_fresh(l);
 }
 

@@ -248,9 +248,19 @@ void jsl_queue__entry_set_limit(struct jsl_queue_leader *l, struct jsl_queue_ent
 	jsl_queue__entry_watch(l, e);
 }
 
-void jsl_queue__entry_set_payload(struct jsl_queue_leader *l, struct jsl_queue_entry *e,
-				  struct jsl_blob *payload)
+static void set_line(struct jsl_queue_entry *e, struct jsl_queue_line *line)
 {
+	if (e->line != NULL)
+		e->line->n_jobs--;
+	e->line = line;
+	if (line != NULL)
+		line->n_jobs++;
+}
+
+void jsl_queue__entry_set_payload(struct jsl_queue_leader *l, struct jsl_queue_entry *e,
+				  struct jsl_blob *payload, struct jsl_queue_line *line)
+{
+	set_line(e, line);
 	jsl_blob_ref(payload);
 	l->bytes += jsl_blob_len(payload);
 	l->bytes -= jsl_blob_len(e->payload);
@@ -380,13 +390,14 @@ void jsl_queue__entry_enqueue(struct jsl_queue_leader *l, struct jsl_queue_entry
 	/* A job of the service has had its turn (Q14). */
 	bool is_retry = e->inherited || e->attempt > 0 || jsl_queue__is_service(e->owner);
 	struct jsl_list *list = jsl_queue__is_suspect(e) ? &l->suspects
-				: is_retry		 ? &l->retries
-							 : &l->new_jobs;
+				: is_retry		 ? &e->line->retries
+							 : &e->line->new_jobs;
 
 	assert(e->payload != NULL);
 	set_state(l, e, JSL_QUEUE_JOB_WAITING);
 	if (list != &l->suspects)
 		jsl_queue__entry_unreserve(l, e);
+	e->place = front ? --l->first_place : ++l->last_place;
 	if (front)
 		jsl_list_push_front(list, &e->queue);
 	else
@@ -462,6 +473,7 @@ void jsl_queue__entry_free(struct jsl_queue_leader *l, struct jsl_queue_entry *e
 	jsl_queue__entry_unreserve(l, e);
 	jsl_queue__entry_detach(l, e);
 	l->n_state[e->state]--;
+	set_line(e, NULL);
 	l->bytes -= jsl_blob_len(e->payload);
 	jsl_blob_unref(e->payload);
 	jsl_list_remove(&e->queue);

@@ -130,11 +130,12 @@ static void answer(struct jsl_queue_leader *l, struct jsl_queue_entry *e,
 	}
 }
 
-/* An adopted job gets its payload and key from its submitter. */
+/* An adopted job gets its payload, needs and key from its submitter. */
 static void complete_adopted(struct jsl_queue_leader *l, struct jsl_queue_entry *e,
-			     const struct jsl_queue_message *m)
+			     const struct jsl_queue_message *m,
+			     struct jsl_queue_line *line)
 {
-	jsl_queue__entry_set_payload(l, e, m->payload);
+	jsl_queue__entry_set_payload(l, e, m->payload, line);
 	if (!jsl_queue__has_key(e))
 		e->key = m->key;
 	jsl_queue__key_check_content(l, e);
@@ -143,14 +144,14 @@ static void complete_adopted(struct jsl_queue_leader *l, struct jsl_queue_entry 
 
 /* The leader has this job already (Q1). */
 static void resubmitted(struct jsl_queue_leader *l, struct jsl_queue_entry *e,
-			const struct jsl_queue_message *m)
+			const struct jsl_queue_message *m, struct jsl_queue_line *line)
 {
 	if (jsl_queue__is_abandoned(e)) { /* its submitter is back */
 		jsl_list_push_back(&e->owner->submitted, &e->owner_node);
 	}
 	jsl_queue__entry_note(l, JSL_QUEUE_NOTE_RESUBMITTED, e, e->submitter);
 	if (e->payload == NULL)
-		complete_adopted(l, e, m);
+		complete_adopted(l, e, m, line);
 	if (e->state == JSL_QUEUE_JOB_ORPHANED) {
 		jsl_queue__entry_set_limit(l, e, m->limit_ms);
 		if (jsl_queue__key_join(l, e))
@@ -194,11 +195,11 @@ static void accept(struct jsl_queue_leader *l, struct jsl_queue_entry *e,
 }
 
 static int submit_new(struct jsl_queue_leader *l, struct jsl_queue_peer *p,
-		      const struct jsl_queue_message *m)
+		      const struct jsl_queue_message *m, struct jsl_queue_line *line)
 {
 	struct jsl_queue_entry *e, *run = jsl_queue__key_get(l, m->key);
 	bool keyed = !jsl_queue__is_zero(m->key);
-	uint64_t tag = keyed ? jsl_queue__tag(m->payload) : 0;
+	uint64_t tag = keyed ? jsl_queue__tag(m->payload, line->needs) : 0;
 	enum jsl_queue_match match = JSL_QUEUE_MATCH_UNKNOWN;
 
 	if (run != NULL)
@@ -220,7 +221,7 @@ static int submit_new(struct jsl_queue_leader *l, struct jsl_queue_peer *p,
 		jsl_queue__entry_free(l, e);
 		return -ENOMEM;
 	}
-	jsl_queue__entry_set_payload(l, e, m->payload);
+	jsl_queue__entry_set_payload(l, e, m->payload, line);
 	set_deadline(l, e, m->remaining_ms);
 	jsl_queue__entry_set_limit(l, e, m->limit_ms);
 	accept(l, e, match == JSL_QUEUE_MATCH_SAME ? run : NULL, m);
@@ -231,16 +232,20 @@ int jsl_queue__leader_submit(struct jsl_queue_leader *l, struct jsl_queue_peer *
 			     const struct jsl_queue_message *m)
 {
 	struct jsl_queue_entry *e = jsl_queue__entry_get(l, m->job);
+	struct jsl_queue_line *line;
 
 	if (m->payload == NULL || m->n_tried > JSL_QUEUE_TRIED_MAX)
 		return -EPROTO;
+	line = jsl_queue__line_make(l, m->tag);
+	if (line == NULL)
+		return -ENOMEM;
 	if (e == NULL)
-		return submit_new(l, p, m);
+		return submit_new(l, p, m, line);
 	if (!jsl_queue__same_node(e->submitter, p->node) ||
 	    (e->payload != NULL && !jsl_queue__same_content(e->payload, m->payload)))
 		refuse(l, p, m, JSL_QUEUE_CONFLICT);
 	else
-		resubmitted(l, e, m);
+		resubmitted(l, e, m, line);
 	return 0;
 }
 
@@ -466,7 +471,7 @@ void jsl_queue__submitter_expired(struct jsl_queue_leader *l, struct jsl_queue_p
 			continue;
 		if (run->state == JSL_QUEUE_JOB_FINISHED && run->worker != NULL) {
 			if (e == run)
-				jsl_queue__entry_set_payload(l, e, NULL);
+				jsl_queue__entry_set_payload(l, e, NULL, NULL);
 			continue;
 		}
 		jsl_queue__entry_note(l, JSL_QUEUE_NOTE_CANCELLED, e, p->node);

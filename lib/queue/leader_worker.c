@@ -485,12 +485,14 @@ void jsl_queue__unlink_worker(struct jsl_queue_leader *l, struct jsl_queue_peer 
 	jsl_queue__peer_unblock(l, p);
 }
 
-void jsl_queue__worker_up(struct jsl_queue_leader *l, struct jsl_queue_link *k)
+void jsl_queue__worker_up(struct jsl_queue_leader *l, struct jsl_queue_link *k,
+			  uint64_t features)
 {
 	struct jsl_queue_peer *p = k->peer;
 
 	jsl_queue__unlink_worker(l, p);
 	p->worker_link = k;
+	p->features = features;
 	p->slots = 0;
 	jsl_list_remove(&p->worker_away_node);
 	jsl_queue__peer_refresh(l, p);

@@ -134,10 +134,11 @@ void jsl_queue_leader__set_resume(struct jsl_queue_leader *l, uint64_t resume_us
 /* L29: the next leadership may have any epoch. Call this only after RESIGN. */
 void jsl_queue_leader__forget_epoch(struct jsl_queue_leader *l);
 
-/* For jsl_service_claim(), JSL_SERVICE_SLOT and JSL_SERVICE_RECOVERED. Step after a
+/* For jsl_service_claim_for(), JSL_SERVICE_SLOT and JSL_SERVICE_RECOVERED. Step after a
  * claim. */
-void jsl_queue_leader__claim(struct jsl_queue_leader *l, uint32_t share);
-bool jsl_queue_leader__holds_slot(const struct jsl_queue_leader *l);
+void jsl_queue_leader__claim(struct jsl_queue_leader *l, uint32_t share,
+			     const uint64_t *needs, size_t n_kinds);
+uint32_t jsl_queue_leader__held_kinds(const struct jsl_queue_leader *l);
 bool jsl_queue_leader__has_recovered(const struct jsl_queue_leader *l);
 
 /* Check the invariants by assert(), in linear time. Simulators and debug builds call

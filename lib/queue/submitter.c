@@ -7,6 +7,7 @@
  * it (Q3).
  *
  * Invariant: the jobs before the cursor, and only those, were sent on the present link.
+ * A leader that ignores needs is not sent the jobs that have some (Q15).
  */
 
 #include <assert.h>
@@ -29,8 +30,9 @@ struct job {
 	struct jsl_queue_id key;
 	struct jsl_blob *payload; /* owned; NULL for a tombstone */
 	uint64_t submitted_us;
-	uint64_t expire_us;   /* UINT64_MAX: no limit, or it has started */
-	uint64_t limit_us;    /* 0: none */
+	uint64_t expire_us; /* UINT64_MAX: no limit, or it has started */
+	uint64_t limit_us;  /* 0: none */
+	uint64_t needs;
 	uint64_t first_epoch; /* 0: never sent */
 	uint64_t queued_us;   /* time from its submission to its start */
 	uint32_t attempt;
@@ -49,7 +51,8 @@ struct jsl_queue_submitter {
 	uint64_t now_us;
 	bool linked;
 	uint64_t link;
-	uint64_t epoch; /* of the linked leader */
+	uint64_t epoch;	    /* of the linked leader */
+	bool ignores_needs; /* that leader does */
 	struct jsl_map map;
 	struct jsl_list jobs;	 /* in the order of submission */
 	struct jsl_list *cursor; /* in jobs: the next to send; &jobs at the end */
@@ -118,6 +121,7 @@ static void give_up(struct jsl_queue_submitter *s, struct job *j,
 		.deaths = j->deaths,
 		.node = j->node,
 		.outcome = outcome,
+		.tag = j->needs,
 	};
 	bool sent = j->first_epoch != 0;
 
@@ -172,6 +176,7 @@ static int submit(struct jsl_queue_submitter *s, const struct jsl_queue_event *e
 	j->id = ev->job;
 	j->key = ev->key;
 	j->limit_us = ev->limit_us;
+	j->needs = ev->needs;
 	j->payload = jsl_blob_ref(ev->payload);
 	j->submitted_us = ev->now_us;
 	j->expire_us =
@@ -313,6 +318,7 @@ static int link_up(struct jsl_queue_submitter *s, const struct jsl_queue_event *
 	s->linked = true;
 	s->link = ev->link;
 	s->epoch = ev->leader.epoch;
+	s->ignores_needs = ev->ignores_needs != 0;
 	s->cursor = s->jobs.next;
 	while ((it = jsl_list_pop_front(&s->tombstones)) != NULL) {
 		struct job *j = jsl_container_of(it, struct job, list);
@@ -339,6 +345,7 @@ static void send_submit(struct jsl_queue_submitter *s, struct job *j)
 
 	assert(m != NULL);
 	m->key = j->key;
+	m->tag = j->needs;
 	m->limit_ms = j->limit_us / 1000 + (j->limit_us % 1000 != 0);
 	m->first_epoch = j->first_epoch;
 	m->attempt = j->attempt;
@@ -358,10 +365,18 @@ static void send_submit(struct jsl_queue_submitter *s, struct job *j)
 		j->first_epoch = s->epoch;
 }
 
+static bool is_held_back(const struct jsl_queue_submitter *s, const struct job *j)
+{
+	return j->needs != 0 && s->ignores_needs && JSL_RULE(Q15_OLD);
+}
+
 static void send_jobs(struct jsl_queue_submitter *s)
 {
 	while (s->linked && s->cursor != &s->jobs && jsl_queue__out_room(&s->out)) {
-		send_submit(s, jsl_container_of(s->cursor, struct job, list));
+		struct job *j = jsl_container_of(s->cursor, struct job, list);
+
+		if (!is_held_back(s, j))
+			send_submit(s, j);
 		s->cursor = s->cursor->next;
 	}
 }
@@ -399,7 +414,8 @@ void jsl_queue_submitter__check(const struct jsl_queue_submitter *s)
 		assert(j->payload != NULL && job_get(s, j->id) == j);
 		assert(j->expire_us >= s->expire_us);
 		assert(!j->started || j->expire_us == UINT64_MAX);
-		assert(!s->linked || pending || j->first_epoch != 0);
+		assert(!s->linked || pending || j->first_epoch != 0 ||
+		       is_held_back(s, j));
 		bytes += jsl_blob_len(j->payload);
 		n++;
 	}

@@ -184,6 +184,8 @@ static void hello_fill(Jsl__Pb__Hello *pb, const struct jsl_wire_hello *h)
 	pb->leading = h->leading;
 	pb->journal = h->journal;
 	pb->service = h->service;
+	pb->knows_needs = h->knows_needs;
+	pb->features = h->features;
 	pb->config_hash = jsl_wire__fixed(h->config_hash, sizeof(h->config_hash));
 }
 
@@ -210,6 +212,8 @@ static void hello_read(const Jsl__Pb__Hello *pb, struct jsl_wire_hello *h)
 		.leading = pb->leading,
 		.journal = pb->journal,
 		.service = pb->service,
+		.knows_needs = pb->knows_needs,
+		.features = pb->features,
 		.leader = {.epoch = pb->leader_epoch, .id = pb->leader_id},
 	};
 	jsl_wire__fixed_read(pb->cluster, h->cluster, sizeof(h->cluster));

@@ -47,8 +47,10 @@ struct jsl_wire_hello {
 	bool leading;			   /* considers itself the leader */
 	struct jsl_election_leader leader; /* as the sender knows it; epoch 0: none */
 	uint8_t config_hash[32];	   /* all zero: none */
-	bool journal; /* has a journal; or: the link is for the journal only */
-	bool service; /* takes messages of a service */
+	bool journal;	  /* has a journal; or: the link is for the journal only */
+	bool service;	  /* takes messages of a service */
+	bool knows_needs; /* as a leader */
+	uint64_t features;
 };
 
 /** One frame. */

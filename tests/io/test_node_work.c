@@ -29,6 +29,7 @@ static struct {
 	struct jsl_node_job_start first, second;
 	unsigned starts, ends;
 	unsigned polls;
+	struct jsl_node_job_end end; /* its pointers are not valid */
 } w;
 static bool no_busy_poll;
 
@@ -72,6 +73,7 @@ static void start(size_t i)
 		opts.data_dir = w.dir;
 	} else {
 		opts.slots = 1;
+		opts.features = i; /* 1 and 2 */
 		opts.callbacks.work_arg = &w.nodes[i];
 		opts.on_start = start_job;
 		opts.app_meta = "old";
@@ -186,5 +188,45 @@ START_TEST(others_see_new_metadata)
 }
 END_TEST
 
+static void keep_end(void *arg, const struct jsl_node_job_end *end)
+{
+	(void)arg;
+	w.end = *end;
+	w.ends++;
+}
+
+static void run_needing(uint64_t needs, uint64_t wait_ms)
+{
+	struct jsl_node_job_opts opts = JSL_NODE_JOB_OPTS_INIT;
+	unsigned before = w.ends;
+
+	opts.payload = jsl_blob_new("x", 1);
+	opts.on_end = keep_end;
+	opts.needs = needs;
+	opts.wait_ms = wait_ms;
+	ck_assert_int_eq(jsl_node_submit(w.nodes[1], &opts, NULL), 0);
+	jsl_blob_unref(opts.payload);
+	RUN_UNTIL(w.base, w.ends > before);
+}
+
+START_TEST(a_job_gets_a_worker_with_its_features_or_a_reason)
+{
+	init();
+	w.starts = 1; /* no worker dies */
+	for (uint64_t i = 0; i < 6; i++) {
+		run_needing(1 + i / 3, 0);
+		ck_assert_int_eq(w.end.outcome, JSL_QUEUE_DONE);
+		ck_assert_uint_eq(w.end.worker, 2 + i / 3);
+	}
+	RUN_UNTIL(w.base, jsl_node_has_worker(w.nodes[1], 2));
+	ck_assert(!jsl_node_has_worker(w.nodes[1], 3));
+	run_needing(3, 20);
+	ck_assert_int_eq(w.end.outcome, JSL_QUEUE_EXPIRED);
+	ck_assert_int_eq(w.end.reason, JSL_QUEUE_NO_WORKER);
+	deinit();
+}
+END_TEST
+
 SUITE_MAIN("node_work", a_later_run_has_a_higher_epoch_or_attempt,
-	   busy_polling_can_be_turned_off, others_see_new_metadata)
+	   busy_polling_can_be_turned_off, others_see_new_metadata,
+	   a_job_gets_a_worker_with_its_features_or_a_reason)

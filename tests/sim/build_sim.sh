@@ -25,6 +25,7 @@ sources() {
 	election) echo "$src"/lib/election/*.c "$src"/tests/sim/{election_*,options}.c ;;
 	voters) sources election | sed 's/test_sim_election/test_sim_voters/' && return ;;
 	queue) echo "$src"/lib/queue/*.c "$src"/tests/sim/sim_queue*.c ;;
+	needs) echo "$src"/lib/{base,queue}/*.c "$src"/tests/unit/test_queue_needs.c && return ;;
 	journal) echo "$src"/lib/journal/*.c "$src"/tests/sim/{journal_*,options}.c ;;
 	files) echo "$src"/lib/{base,journal}/*.c "$src"/tests/unit/test_journal_files.c && return ;;
 	disk)

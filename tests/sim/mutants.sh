@@ -16,11 +16,12 @@ JOBS=$(nproc)
 # one that is not R13_TRUST, that a refusal is of this leader and newer than its
 # heartbeat, is not missed alone while refusals are true.
 # "files", "disk" and "record" are the suites that tear and damage files; they have no seeds.
-# Neither have the unit suites of the store, whose names begin with "store_".
+# Neither have the unit suites of the store, whose names begin with "store_", and "needs".
 rows() {
 	cat <<'ROWS'
 none|election|1000|nothing
 none|queue|200|nothing
+none|needs|0|nothing
 none|gossip|30|nothing
 none|cluster|1000|nothing
 none|journal|1000|nothing
@@ -49,6 +50,10 @@ Q2|queue|200|what may run waits for inventories
 Q3|queue|200|results are kept until acknowledged
 Q4|queue|200|what is here is not started again
 Q7|queue|200|the first result wins
+Q15|queue|200|a worker has the needed features
+Q15_PASS|queue|200|a job without a worker holds up none
+Q15_KEYS|queue|2000|other needs share no run
+Q15_OLD|needs|0|a leader of 0.2 gets no needs
 R12|election|10000|a fresh voter is admitted first
 R12_CONTRADICTED|election|10000|a lost record's promise is void
 R13|election|10000|what evidence of death may free

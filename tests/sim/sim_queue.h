@@ -34,6 +34,7 @@
 #define FAULTS_UNTIL   (20 * SECOND)
 #define FINISH_WITHIN  (60 * SECOND) /* after the end of the faults */
 #define MAX_DEATHS     2
+#define RARE	       4	  /* a feature that no worker has */
 #define LIE	       UINT64_MAX /* value of queued_us that marks a lie */
 
 enum sim_core { LEADER, WORKER, SUBMITTER, N_CORES };
@@ -92,6 +93,7 @@ struct sim_node {
 	bool peer, electable, alive, stopping, leading; /* electable: a voter */
 	uint64_t cut_until, lease_end, lead_epoch;
 	uint32_t slots;
+	uint64_t features;
 	struct jsl_queue_leader *leader;
 	struct jsl_queue_worker *worker;
 	struct jsl_queue_submitter *submitter;
@@ -121,6 +123,7 @@ struct sim_job {
 	/* The first job with this key; -1: no key. Jobs of a key have the content of the
 	 * first one, except those that must be refused. */
 	int key, content;
+	uint64_t needs;
 	uint64_t boot, duration, submitted;
 	uint64_t accepted;     /* by the first leader that did */
 	uint64_t limit;	       /* 0: none; else runs may hang */
@@ -213,6 +216,7 @@ void sim_progress(struct sim *s, int node, const struct jsl_queue_message *m);
 void sim_started(struct sim *s, int node, const struct jsl_queue_message *m);
 void sim_ended(struct sim *s, int node, const struct jsl_queue_message *m);
 void sim_sent(struct sim *s, const struct jsl_queue_message *m);
+void sim_check_waiting(struct sim *s, int node);
 void sim_noted(struct sim *s, int node, const struct jsl_queue_note *note);
 bool sim_is_done(const struct sim *s);
 void sim_check_end(struct sim *s);

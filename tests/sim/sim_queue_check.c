@@ -11,6 +11,7 @@
 #include "sim_queue.h"
 
 #include "base/util.h"
+#include "queue/leader_int.h"
 
 /* Time until all nodes know of a crash. */
 #define CALM_US (8 * SECOND)
@@ -124,6 +125,8 @@ void sim_started(struct sim *s, int node, const struct jsl_queue_message *m)
 	if (job < 0 || job >= s->n_jobs ||
 	    memcmp(jsl_blob_data(m->payload), &j->content, sizeof(int)) != 0)
 		sim_fail(s, "node %d starts what nobody submitted", node);
+	if ((j->needs & ~n->features) != 0)
+		sim_fail(s, "Q15: node %d lacks a feature that job %d needs", node, job);
 	if (n->running[job] != 0)
 		sim_fail(s, "Q4: job %d runs twice on node %d", job, node);
 	if (m->leader.epoch < n->floor.epoch ||
@@ -151,7 +154,8 @@ static int runs_since(const struct sim *s, const struct sim_job *j, uint64_t sin
 		const struct sim_job *other = &s->jobs[i];
 
 		if (other != j &&
-		    (j->key < 0 || other->key != j->key || other->content != j->content))
+		    (j->key < 0 || other->key != j->key || other->content != j->content ||
+		     other->needs != j->needs))
 			continue;
 		for (int k = 0; k < other->n_execs; k++)
 			n += other->execs[k].start >= since;
@@ -166,7 +170,8 @@ static void check_refused(struct sim *s, int job, const struct jsl_queue_message
 	if (m->reason != JSL_QUEUE_CONFLICT)
 		return;
 	for (int i = 0; j->key >= 0 && i < s->n_jobs; i++)
-		if (s->jobs[i].key == j->key && s->jobs[i].content != j->content)
+		if (s->jobs[i].key == j->key &&
+		    (s->jobs[i].content != j->content || s->jobs[i].needs != j->needs))
 			return;
 	sim_fail(s, "job %d is refused for nothing", job);
 }
@@ -230,6 +235,9 @@ void sim_ended(struct sim *s, int node, const struct jsl_queue_message *m)
 		return;
 	if (runs_since(s, j, 0) == 0 || j->poison)
 		sim_fail(s, "job %d has a result and never finished", job);
+	if ((j->needs & ~s->nodes[m->node.id - 1].features) != 0)
+		sim_fail(s, "Q15: job %d has the result of a worker that it does not fit",
+			 job);
 	if (memcmp(jsl_blob_data(m->payload), &j->content, sizeof(int)) != 0)
 		sim_fail(s, "job %d has the result of another", job);
 	/* Each key has one run among those that one leader knows. A new leader starts
@@ -272,6 +280,31 @@ void sim_sent(struct sim *s, const struct jsl_queue_message *m)
 		note_surplus(s, m);
 	else if (m->kind == JSL_QUEUE_ASSIGN)
 		s->jobs[sim_job_of(m->job)].given[s->conns[m->link].client] = true;
+}
+
+/* Q15: after a step of the leader, no free worker fits a new job that waits. */
+void sim_check_waiting(struct sim *s, int node)
+{
+	const struct jsl_queue_leader *l = s->nodes[node].leader;
+
+	if (!l->acting || l->out.more || l->n_state[JSL_QUEUE_JOB_WAITING] == 0)
+		return;
+	jsl_list_foreach (at, &l->free_workers) {
+		uint64_t id =
+			jsl_container_of(at, struct jsl_queue_peer, free_node)->node.id;
+
+		jsl_map_foreach (it, &l->entries) {
+			const struct jsl_queue_entry *e =
+				jsl_container_of(it, struct jsl_queue_entry, by_id);
+			int job = sim_job_of(e->id);
+
+			if (e->state == JSL_QUEUE_JOB_WAITING && e->n_tries == 0 &&
+			    e->attempt == 0 && !e->inherited &&
+			    (s->jobs[job].needs & ~s->nodes[id - 1].features) == 0)
+				sim_fail(s, "Q15: job %d waits beside a free worker",
+					 job);
+		}
+	}
 }
 
 void sim_noted(struct sim *s, int node, const struct jsl_queue_note *note)

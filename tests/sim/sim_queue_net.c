@@ -160,6 +160,7 @@ void sim_connect(struct sim *s, int node)
 	up.link = conn;
 	up.node = (struct jsl_queue_node){n->id, n->boot};
 	up.worker = n->peer;
+	up.features = n->features;
 	up.submitter = !n->peer;
 	n->conn = conn;
 	push_on(s, conn, false, SIM_CLIENT_UP); /* before any message of the leader */

@@ -174,6 +174,8 @@ int sim_step(struct sim *s, int node, enum sim_core core, struct jsl_queue_event
 		n->wake[core] = deadline < s->now ? s->now : deadline;
 		sim_push(s, n->wake[core], SIM_WAKE, node)->core = core;
 	}
+	if (r == 0 && core == LEADER)
+		sim_check_waiting(s, node);
 	if (r == 0)
 		apply(s, node, core, &up);
 	return r;
@@ -271,9 +273,10 @@ static void submit(struct sim *s, int job)
 		return;
 	}
 	j->boot = n->boot;
-	if (sim_chance(s, 15))
+	if (sim_chance(s, 15) || j->needs == RARE)
 		ev.wait_us = sim_rand(s, 4 * SECOND) + 1;
 	ev.limit_us = j->limit;
+	ev.needs = j->needs;
 	if (j->key >= 0) {
 		ev.key = sim_job_id(j->key);
 		ev.key.bytes[15] = 1;

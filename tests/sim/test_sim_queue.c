@@ -58,6 +58,23 @@ static void share(struct sim *s, int job)
 	j->limit = s->jobs[of].limit;
 }
 
+/*
+ * Q15. Two peers have both common features, so that one of them takes jobs while the
+ * other leads. The jobs of a key mostly have the same needs.
+ */
+static void add_needs(struct sim *s)
+{
+	for (int i = 0; i < s->n_peers; i++)
+		s->nodes[i].features = i < 2 ? RARE - 1 : sim_rand(s, RARE);
+	for (int i = 0; i < s->n_jobs; i++) {
+		struct sim_job *j = &s->jobs[i];
+
+		j->needs = sim_chance(s, 50) ? 0 : sim_rand(s, RARE + 1);
+		if (j->key >= 0 && sim_chance(s, 90))
+			j->needs = s->jobs[j->key].needs;
+	}
+}
+
 static void make_jobs(struct sim *s)
 {
 	s->n_jobs = 1 + (int)sim_rand(s, JOBS_MAX);
@@ -76,6 +93,8 @@ static void make_jobs(struct sim *s)
 			sim_push(s, at + sim_rand(s, 3 * SECOND), SIM_CANCEL, -1)->job =
 				i;
 	}
+	if (s->seed % 5 == 2)
+		add_needs(s);
 }
 
 static void run(struct sim *s)

@@ -32,8 +32,9 @@ unit_tests += %D%/test_ledger
 %C%_test_cache_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 %C%_test_render_CFLAGS = $(AM_CFLAGS) $(EVENT_CFLAGS) $(JANSSON_CFLAGS)
 %C%_test_render_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
-unit_tests += %D%/test_queue_keys %D%/test_queue_leader %D%/test_queue_progress \
-	%D%/test_queue_recover %D%/test_queue_submitter %D%/test_queue_worker
+unit_tests += %D%/test_queue_keys %D%/test_queue_leader %D%/test_queue_needs \
+	%D%/test_queue_progress %D%/test_queue_recover %D%/test_queue_submitter \
+	%D%/test_queue_worker
 EXTRA_DIST += %D%/test_queue.h %D%/test_queue_leader.h
 unit_tests += %D%/test_gossip %D%/test_gossip_heard %D%/test_gossip_id_conflict \
 	%D%/test_gossip_limits %D%/test_gossip_memory %D%/test_gossip_probe \

@@ -46,7 +46,7 @@ static struct jsl_queue_item keyed_item(uint8_t n, int from, bool finished)
 
 	it.submitter.id = S + (uint64_t)from;
 	it.key = key;
-	it.tag = jsl_queue__tag(b);
+	it.tag = jsl_queue__tag(b, 0);
 	jsl_blob_unref(b);
 	return it;
 }
@@ -514,7 +514,7 @@ START_TEST(payload_hash_of_a_worker_does_not_bind_the_submitter)
 
 	make();
 	submitters(2);
-	lie.tag = jsl_queue__tag(b);
+	lie.tag = jsl_queue__tag(b, 0);
 	jsl_blob_unref(b);
 	ck_assert_int_eq(link_node(5, 5, 1, true), 0);
 	ck_assert_int_eq(report(5, 2, &lie, 1), 0);
