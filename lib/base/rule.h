@@ -188,6 +188,24 @@ enum jsl_rule {
 	JSL_RULE_S23,              /* a deleted name stays reserved */
 	JSL_RULE_S23_VERSION,      /* its versions go on counting */
 	JSL_RULE_S23_SNAPSHOT,     /* a snapshot has the reserved names */
+	JSL_RULE_S1_HISTORY,       /* a new history empties the outbox */
+	JSL_RULE_S24_KEPT,         /* settings outlive a PUT */
+	JSL_RULE_S24_DELETED,      /* settings end with their function */
+	JSL_RULE_S24_SNAPSHOT,     /* a snapshot has the settings */
+	JSL_RULE_S24_OWNER,        /* access: owner keeps other keys out */
+	JSL_RULE_S24_PUBLIC,       /* only a public function needs no key */
+	JSL_RULE_S24_HOSTING,      /* public and minimums need hosting */
+	JSL_RULE_S25_FIELDS,       /* others give a private function stdin */
+	JSL_RULE_S25_RESULT,       /* others get only its answer */
+	JSL_RULE_S25_LIVE,         /* others get no live output of it */
+	JSL_RULE_W10_NEEDS,        /* a handler's run names its feature */
+	JSL_RULE_W10_GATEWAY,      /* an old gateway stores no handler */
+	JSL_RULE_W1_REPLY,         /* a change waits for the gateways */
+	JSL_RULE_W1_OWNER,         /* a changed key changes its endpoints */
+	JSL_RULE_W1_EDITION,       /* another edition gets a pass */
+	JSL_RULE_W1_LOG,           /* a subscriber beyond the log gets one */
+	JSL_RULE_W1_WINDOW,        /* pages have a window */
+	JSL_RULE_W1_CODE,          /* only workers get code */
 	JSL_RULE_W1_SWEEP,         /* a pass drops the endpoints it lacks */
 	JSL_RULE_W1_BEHIND,        /* a catalog that lags is not complete */
 	JSL_RULE_W1_VALID,         /* a catalog expires without a leader */

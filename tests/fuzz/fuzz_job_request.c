@@ -43,7 +43,7 @@ static void check_body(const char *type, struct jsl_bytes body)
 {
 	Store__Request request = STORE__REQUEST__INIT;
 	Store__ApiKey key = STORE__API_KEY__INIT;
-	struct jsl_reader r = {0};
+	struct jsl_reader r = {.of_function = true};
 	bool ok = jsl_request_read(&r, type, body, &request);
 
 	if (ok && r.start != NULL) {
@@ -59,7 +59,7 @@ static void check_body(const char *type, struct jsl_bytes body)
 	finish(&r, jsl_reader_json(&r, jsl_fields_key, &key.base, body));
 }
 
-/* The request of /compileandrun has no field of a stored job. */
+/* The request of /compileandrun has no field of a stored job or a function. */
 static void check_lenient(const char *type, struct jsl_bytes body)
 {
 	Store__Request request = STORE__REQUEST__INIT;
@@ -67,7 +67,8 @@ static void check_lenient(const char *type, struct jsl_bytes body)
 	bool ok = jsl_request_read(&r, type, body, &request);
 
 	for (const struct jsl_field *f = jsl_fields_request; ok && f->name != NULL; f++)
-		MUST(!f->stored || !jsl_field_is_set(f, &request.base));
+		MUST(!(f->stored || f->of_function) ||
+		     !jsl_field_is_set(f, &request.base));
 	finish(&r, ok);
 }
 

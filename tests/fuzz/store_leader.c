@@ -109,6 +109,11 @@ static uint64_t lease_ms(void *arg)
 	return 500 * ((struct leader *)arg)->epoch;
 }
 
+static bool has_worker(void *arg, uint64_t needs)
+{
+	return needs == 0 || use_format(arg, JSL_STORE_FORMAT);
+}
+
 /* ---- events ---- */
 
 static void check(const struct jsl_store *s)
@@ -230,9 +235,9 @@ void leader_act(void *arg, struct fuzz_row row)
 
 void leader_init(struct leader *l)
 {
-	static const struct jsl_store_io io = {append, send_to_leader, send_to,
-					       claim,  queue,	       queue_stats,
-					       output, use_format,     lease_ms};
+	static const struct jsl_store_io io = {
+		append,	     send_to_leader, send_to,	 claim,	   queue,
+		queue_stats, output,	     use_format, lease_ms, has_worker};
 	struct jsl_store_opts opts = {
 		.io = &io, .arg = l, .max_bytes = MAX_BYTES, .keep_ms = KEEP_MS};
 

@@ -160,12 +160,12 @@ static void check_bound(const struct jsl_field *f, const json_t *schema, const c
 		      "%s: %s must be %llu", f->name, name, (unsigned long long)expected);
 }
 
-static void check_ways_to_compare(const json_t *ways)
+static void check_words(const struct jsl_field *f, const json_t *words)
 {
-	ck_assert_uint_eq(json_array_size(ways), JSL_COUNT(jsl_fields_compare));
-	for (size_t i = 0; i < json_array_size(ways); i++)
-		ck_assert_pstr_eq(json_string_value(json_array_get(ways, i)),
-				  jsl_fields_compare[i]);
+	ck_assert_uint_eq(json_array_size(words), f->max + 1);
+	for (size_t i = 0; i < json_array_size(words); i++)
+		ck_assert_pstr_eq(json_string_value(json_array_get(words, i)),
+				  f->words[i]);
 }
 
 static void check_field(const struct jsl_field *f, json_t *schema_or_ref)
@@ -182,9 +182,9 @@ static void check_field(const struct jsl_field *f, json_t *schema_or_ref)
 	check_bound(f, schema, list ? "minItems" : "minimum", f->min);
 	/* The format implies this maximum, and JavaScript cannot hold it. */
 	check_bound(f, schema, list ? "maxItems" : "maximum",
-		    f->max < INT64_MAX ? f->max : 0);
-	if (f->kind == JSL_FIELD_COMPARE)
-		check_ways_to_compare(json_object_get(schema, "enum"));
+		    f->max < INT64_MAX && f->words == NULL ? f->max : 0);
+	if (f->kind == JSL_FIELD_WORD)
+		check_words(f, json_object_get(schema, "enum"));
 	if (f->of != NULL)
 		check_object(f->of, list ? items : schema);
 	else if (list)
@@ -256,23 +256,23 @@ static json_t *parameters(const json_t *op, const char *in, const char *prefix)
 }
 
 /* Check the header of each field, and remove it from @headers. */
-static void take_headers(const struct jsl_field *f, json_t *headers)
+static void take_headers(const struct jsl_field *f, json_t *headers, bool of_function)
 {
 	for (; f->name != NULL; f++) {
 		if (f->kind == JSL_FIELD_OBJECT)
-			take_headers(f->of, headers);
-		if (f->header == NULL)
+			take_headers(f->of, headers, of_function);
+		if (f->header == NULL || (f->of_function && !of_function))
 			continue;
 		check_field(f, json_object_get(headers, f->header));
 		json_object_del(headers, f->header);
 	}
 }
 
-static void check_headers(const json_t *op)
+static void check_headers(const json_t *op, bool of_function)
 {
 	json_auto_t *headers = parameters(op, "header", "JSL-");
 
-	take_headers(jsl_fields_request, headers);
+	take_headers(jsl_fields_request, headers, of_function);
 	ck_assert_msg(json_object_size(headers) == 0, "a header of %s has no field",
 		      text_of(op, "operationId"));
 }
@@ -280,8 +280,8 @@ static void check_headers(const json_t *op)
 START_TEST(has_the_headers_of_jobs_and_functions)
 {
 	load();
-	check_headers(operation("post", "/jobs"));
-	check_headers(operation("put", "/functions/{name}"));
+	check_headers(operation("post", "/jobs"), false);
+	check_headers(operation("put", "/functions/{name}"), true);
 	json_decref(document);
 }
 END_TEST

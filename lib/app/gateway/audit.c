@@ -18,7 +18,8 @@
 struct jsl_audit {
 	const char *subject, *verb;
 	char client[JSL_GATEWAY__CLIENT_MAX];
-	char *fields; /* of a key, as JSON (owned); or NULL */
+	char *fields; /* of a key, or the settings of a function, as JSON (owned); or NULL
+		       */
 	jsl_exchange_fn on_reply;
 };
 
@@ -68,9 +69,12 @@ static void on_reply(struct jsl_exchange *x, const Store__RpcReply *reply)
 	if (reply->n_functions > 0)
 		snprintf(text, sizeof(text), "@%" PRIu64,
 			 reply->functions[0]->version->version);
-	if (x->audit->fields != NULL)
-		verb = reply->created ? "created" : "changed";
-	if (reply->n_functions == 0 || reply->created) /* else that version was there */
+	if (x->audit->fields != NULL && !reply->created)
+		verb = "changed";
+	else if (x->audit->fields != NULL && reply->n_functions == 0)
+		verb = "created";
+	/* Otherwise that version was there, and nothing has changed. */
+	if (reply->n_functions == 0 || reply->created || x->audit->fields != NULL)
 		write_line(x, text, verb);
 	forget(x);
 	fn(x, reply);
@@ -84,6 +88,24 @@ static void on_refusal(struct jsl_exchange *x, const Store__RpcReply *reply)
 	jsl_exchange_refuse(x, reply);
 }
 
+/* The settings in the @packed request of a function as JSON (given), or NULL. */
+static char *settings_of(ProtobufCBinaryData packed)
+{
+	jsl_autorelease Store__Request *request =
+		jsl_store_unpack(&store__request__descriptor, packed);
+	Store__Request settings = STORE__REQUEST__INIT;
+	json_auto_t *fields = NULL;
+
+	if (request == NULL || !(request->has_access || request->has_is_private))
+		return NULL;
+	settings.has_access = request->has_access;
+	settings.access = request->access;
+	settings.has_is_private = request->has_is_private;
+	settings.is_private = request->is_private;
+	fields = jsl_fields_json(jsl_fields_request, &settings.base);
+	return json_dumps(fields, JSL_JSON_FLAGS);
+}
+
 static struct jsl_audit describe(const Store__RpcRequest *q)
 {
 	json_auto_t *fields = NULL;
@@ -91,6 +113,10 @@ static struct jsl_audit describe(const Store__RpcRequest *q)
 	switch (q->kind) {
 	case JSL_STORE_RPC(PUT_FUNCTION):
 		return (struct jsl_audit){.subject = "function", .verb = "stored"};
+	case JSL_STORE_RPC(DEPLOY):
+		return (struct jsl_audit){.subject = "function",
+					  .verb = "stored",
+					  .fields = settings_of(q->request)};
 	case JSL_STORE_RPC(DELETE_FUNCTION):
 		return (struct jsl_audit){.subject = "function", .verb = "deleted"};
 	case JSL_STORE_RPC(DELETE_KEY):

@@ -103,6 +103,7 @@ static const struct refusal {
 	[STORE__CODE__NO_LEADER] = {503, "no_leader"},
 	[STORE__CODE__TOO_OLD] = {501, "too_old"},
 	[STORE__CODE__AMBIGUOUS] = {409, "ambiguous"},
+	[STORE__CODE__UPGRADING] = {503, "upgrading"},
 };
 
 void jsl_exchange_refuse(struct jsl_exchange *x, const Store__RpcReply *reply)
@@ -395,12 +396,22 @@ static void refuse_request(struct jsl_exchange *x, const struct jsl_reader *r)
 	jsl_exchange_problem(x, 415, "type", r->why);
 }
 
+void jsl_exchange_resume(struct jsl_exchange *x,
+			 void (*fn)(struct jsl_exchange *x, struct jsl_reader *r))
+{
+	struct jsl_reader r = {0};
+
+	fn(x, &r);
+	if (r.status != 0)
+		refuse_request(x, &r);
+	jsl_reader_deinit(&r);
+}
+
 void jsl_exchange_begin(void *arg, struct jsl_http_req *req)
 {
 	const struct jsl_gateway__binding *b = arg;
 	jsl_autofree char *name = jsl_http_segment(req);
 	struct jsl_exchange *x = name != NULL ? calloc(1, sizeof(*x)) : NULL;
-	struct jsl_reader r = {0};
 
 	if (x == NULL) {
 		no_memory(req);
@@ -415,8 +426,5 @@ void jsl_exchange_begin(void *arg, struct jsl_http_req *req)
 	jsl_http_on_gone(req, on_gone, x);
 	if (x->route->errors != JSL_ERRORS_TEXT)
 		jsl_http_set(req, "Cache-Control", "no-store");
-	x->route->api(x, &r);
-	if (r.status != 0)
-		refuse_request(x, &r);
-	jsl_reader_deinit(&r);
+	jsl_exchange_resume(x, x->route->api);
 }

@@ -63,6 +63,10 @@ void jsl_exchange_drain(struct jsl_gateway *g);
 /** Refuse the exchanges of a key that is no longer valid. */
 void jsl_exchange_revoke(struct jsl_gateway *g, const struct jsl_account *account);
 
+/** Go on with @x in a later step: call @fn as a handler, with a new reader. */
+void jsl_exchange_resume(struct jsl_exchange *x,
+			 void (*fn)(struct jsl_exchange *x, struct jsl_reader *r));
+
 /** Send @q (copied) and free the body. @fn gets a reply OK, x->on_refusal any other. */
 void jsl_exchange_rpc(struct jsl_exchange *x, const Store__RpcRequest *q, uint32_t wait_s,
 		      jsl_exchange_fn fn);
@@ -106,6 +110,9 @@ bool jsl_events_resume(struct jsl_events *e, const char *id);
 /** Answer with the events of the job x->id: after an RPC, or from @reply on. */
 void jsl_events_watch(struct jsl_exchange *x);
 void jsl_events_send(struct jsl_exchange *x, const Store__RpcReply *reply);
+
+/** Call the program x->name, x->version with the body, by way of the leader. */
+void jsl_api_call_program(struct jsl_exchange *x, struct jsl_reader *r);
 
 /* The handlers; routes.c has their methods and paths. */
 void jsl_api_compile_and_run(struct jsl_exchange *x, struct jsl_reader *r);

@@ -127,7 +127,7 @@ static void finish(struct jsl_flight *f, const struct jsl_outcome *o)
 		jsl_cache_put(&g->cache, &f->hash, a, account);
 	for (bool cached = false; (x = pop_waiter(f)) != NULL; cached = true)
 		if (goes_on)
-			f->kind->then(x);
+			f->kind->then(x, o);
 		else
 			deliver(x, f->kind, a, cached);
 	jsl_answer_unref(a);
@@ -208,7 +208,7 @@ static int call_store(struct jsl_flight *f, const struct run *run)
 		return -EDQUOT;
 	jsl_charge_set(&f->charge, f->charge.account, JSL_RESOURCE_REQUESTS,
 		       jsl_blob_len(packed));
-	q.kind = STORE__RPC_REQUEST__KIND__CALL;
+	q.kind = f->kind->rpc != 0 ? f->kind->rpc : JSL_STORE_RPC(CALL);
 	JSL_STORE_SET(&q, request, jsl_store_bytes(packed));
 	if (f->kind->compile_only)
 		JSL_STORE_SET(&q, compile_only, true);

@@ -32,6 +32,7 @@ struct jsl_run_kind {
 	 * output. */
 	bool direct;
 	bool compile_only;
+	Store__RpcRequest__Kind rpc; /* of a call to the store; 0: CALL */
 	bool lenient; /* the result stays as the worker made it: see jsl_results_judge()
 		       */
 	/* Returns the answer (given), or NULL without memory. @context is that of
@@ -40,7 +41,7 @@ struct jsl_run_kind {
 				     const char *context);
 	/* If this is set, an exchange whose job is ok goes on here, without an answer.
 	 * Its Idempotency-Key is ignored. */
-	void (*then)(struct jsl_exchange *x);
+	void (*then)(struct jsl_exchange *x, const struct jsl_outcome *o);
 };
 
 /**

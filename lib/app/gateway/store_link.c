@@ -144,7 +144,7 @@ struct jsl_store_rpc *jsl_gateway__send(struct jsl_exchange *x,
 					jsl_store_reply_fn fn, void *arg)
 {
 	ProtobufCBinaryData key = {JSL_STORE_HASH_LEN, (uint8_t *)jsl_http_key(x->req)};
-	bool is_call = request->kind == STORE__RPC_REQUEST__KIND__CALL;
+	bool is_call = jsl_store_is_call(request);
 	struct jsl_gateway *g = x->gateway;
 	Store__Limits ceiling = g->ceiling;
 	Store__RpcRequest q = *request;

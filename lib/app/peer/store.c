@@ -220,12 +220,19 @@ static uint64_t lease_ms(void *arg)
 	return stats.lease_ms;
 }
 
+static bool has_worker(void *arg, uint64_t needs)
+{
+	(void)arg;
+	(void)needs;
+	return true;
+}
+
 static int make_store(struct peer_store *p, struct daemon_node *owner)
 {
 	const struct jsl_conf *conf = owner->daemon->conf;
-	static const struct jsl_store_io io = {append, ask,	   tell,
-					       claim,  queue,	   queue_stats,
-					       output, use_format, lease_ms};
+	static const struct jsl_store_io io = {append,	 ask,	      tell,   claim,
+					       queue,	 queue_stats, output, use_format,
+					       lease_ms, has_worker};
 	struct jsl_store_opts opts = {.io = &io,
 				      .arg = p,
 				      .max_bytes = (uint64_t)conf->jobs.journal_mb << 20,

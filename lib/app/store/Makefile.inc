@@ -12,6 +12,7 @@ noinst_LTLIBRARIES += %D%/libjsl-store.la
 	%D%/codec.c %D%/codec.h \
 	%D%/compare.c %D%/compare.h \
 	%D%/dispatch.c \
+	%D%/endpoint.c %D%/endpoint.h \
 	%D%/features.h \
 	%D%/id.h \
 	%D%/limits.c %D%/limits.h \
@@ -20,6 +21,7 @@ noinst_LTLIBRARIES += %D%/libjsl-store.la
 	%D%/order.c %D%/order.h \
 	%D%/outbox.c %D%/outbox.h \
 	%D%/plan.c %D%/plan.h \
+	%D%/publisher.c %D%/publisher.h \
 	%D%/restore.c %D%/restore.h \
 	%D%/results.c %D%/results.h \
 	%D%/rpc.c %D%/rpc.h \
@@ -27,6 +29,7 @@ noinst_LTLIBRARIES += %D%/libjsl-store.la
 	%D%/serve.h \
 	%D%/serve_backup.c \
 	%D%/serve_catalog.c \
+	%D%/serve_functions.c \
 	%D%/serve_jobs.c \
 	%D%/serve_lists.c \
 	%D%/session.c %D%/session.h \

@@ -145,7 +145,7 @@ bool jsl_store__check_quota(struct jsl_store *s, struct jsl_store_waiter *w,
 
 	if (jsl_state_is_admin(w->caller) || (minute == 0 && a->n_waiting < key->waiting))
 		return true;
-	if (w->rpc->kind == JSL_STORE_RPC(CALL) && w->rpc->repeated &&
+	if (jsl_store_is_call(w->rpc) && w->rpc->repeated &&
 	    !s->session.has_inventories && JSL_RULE(S14_RUNNING))
 		jsl_store__park(w, &s->session.rpcs.for_inventories);
 	else if (delayed > minute)

@@ -7,6 +7,7 @@
 
 #include <jsl/err.h>
 
+#include "app/store/limits.h"
 #include "app/store/results.h"
 #include "app/store/state.h"
 #include "base/cleanup.h"
@@ -220,6 +221,14 @@ static int add_version(struct jsl_state *st, Store__Command *c, uint64_t version
 	return jsl_state_add_version(st, v, c->request);
 }
 
+static struct jsl_state_version *version_before(const struct jsl_state *st,
+						const struct jsl_state_version *v)
+{
+	if (v->meta->version <= 1)
+		return NULL;
+	return jsl_state_function(st, v->meta->name, v->meta->version - 1);
+}
+
 /* The version that an earlier copy of the same RPC has stored, or NULL. */
 static struct jsl_state_version *find_repeat(const struct jsl_state *st,
 					     const Store__Command *c)
@@ -227,10 +236,55 @@ static struct jsl_state_version *find_repeat(const struct jsl_state *st,
 	struct jsl_state_version *v = jsl_state_function(st, c->name, 0);
 
 	while (v != NULL && !jsl_store_same(v->meta->id, c->ids[0]))
-		v = v->meta->version > 1
-			    ? jsl_state_function(st, c->name, v->meta->version - 1)
-			    : NULL;
+		v = version_before(st, v);
 	return v;
+}
+
+static bool has_only_settings(const Store__Command *c)
+{
+	return c->kind == STORE__COMMAND__KIND__DEPLOY && !c->has_request;
+}
+
+bool jsl_state_adds_version(const struct jsl_state *st, const Store__Command *c)
+{
+	const struct jsl_state_version *last = jsl_state_function(st, c->name, 0);
+
+	return !has_only_settings(c) &&
+	       (last == NULL ||
+		!jsl_store_same(jsl_store_bytes(last->packed), c->request));
+}
+
+static bool changes_settings(const struct jsl_state *st, const Store__Command *c)
+{
+	const Store__Settings *now = jsl_state_settings(st, c->name), *by = c->settings;
+
+	return by != NULL && ((by->has_access && by->access != now->access) ||
+			      (by->has_is_private && by->is_private != now->is_private));
+}
+
+/* Takes the settings out of @c, and completes them by the present ones. */
+static int change_settings(struct jsl_state *st, Store__Command *c)
+{
+	const Store__Settings *now = jsl_state_settings(st, c->settings->name);
+	Store__Settings *settings = jsl_steal(&c->settings);
+
+	if (!settings->has_access && JSL_RULE(S24_KEPT))
+		JSL_STORE_SET(settings, access, now->access);
+	if (!settings->has_is_private && JSL_RULE(S24_KEPT))
+		JSL_STORE_SET(settings, is_private, now->is_private);
+	return jsl_state_set_settings(st, settings);
+}
+
+/* Notes that the endpoints of all versions of @name may change. */
+static void touch_function(const struct jsl_state *st, const char *name,
+			   struct jsl_state_effect *e)
+{
+	const struct jsl_state_version *v = jsl_state_function(st, name, 0);
+
+	while (v != NULL && e->n_touched < JSL_STORE_VERSIONS_MAX) {
+		e->touched[e->n_touched++] = v->meta->number;
+		v = version_before(st, v);
+	}
 }
 
 bool jsl_state_is_settled(const struct jsl_state *st, const Store__Command *c,
@@ -245,8 +299,9 @@ bool jsl_state_is_settled(const struct jsl_state *st, const Store__Command *c,
 		*ret_effect = (struct jsl_state_effect){.code = STORE__CODE__FORBIDDEN};
 	else if (same != NULL)
 		*ret_effect = (struct jsl_state_effect){.version = same, .created = true};
-	else if (last != NULL &&
-		 jsl_store_same(jsl_store_bytes(last->packed), c->request))
+	else if (last == NULL && has_only_settings(c))
+		*ret_effect = (struct jsl_state_effect){.code = STORE__CODE__NOT_FOUND};
+	else if (!jsl_state_adds_version(st, c) && !changes_settings(st, c))
 		*ret_effect = (struct jsl_state_effect){.version = last};
 	else
 		return false;
@@ -283,23 +338,38 @@ static int add_next_version(struct jsl_state *st, Store__Command *c,
 	return r;
 }
 
+static int put_version(struct jsl_state *st, Store__Command *c,
+		       struct jsl_state_effect *e)
+{
+	const struct jsl_state_version *last = e->version;
+	int r = last != NULL ? add_next_version(st, c, last->meta)
+			     : add_first_version(st, c);
+
+	e->version = jsl_order_get(&st->versions, st->last_number);
+	e->created = true;
+	e->touched[e->n_touched++] = st->last_number;
+	return r;
+}
+
 static int put_function(struct jsl_state *st, Store__Command *c,
 			struct jsl_state_effect *e)
 {
-	const struct jsl_state_version *last;
-	int r;
+	int r = 0;
 
 	if (c->name == NULL || c->n_ids != 1)
+		return JSL_E_CORRUPT;
+	if (c->settings != NULL && (c->kind != STORE__COMMAND__KIND__DEPLOY ||
+				    strcmp(c->settings->name, c->name) != 0))
 		return JSL_E_CORRUPT;
 	if (!jsl_state_may_act(st, c->owner))
 		return refuse(e, STORE__CODE__NO_KEY);
 	if (jsl_state_is_settled(st, c, e))
 		return 0;
-	last = jsl_state_function(st, c->name, 0);
-	r = last != NULL ? add_next_version(st, c, last->meta) : add_first_version(st, c);
-	e->version = jsl_order_get(&st->versions, st->last_number);
-	e->created = true;
-	return r;
+	touch_function(st, c->name, e);
+	e->version = jsl_state_function(st, c->name, 0);
+	if (jsl_state_adds_version(st, c))
+		r = put_version(st, c, e);
+	return r == 0 && c->settings != NULL ? change_settings(st, c) : r;
 }
 
 static int delete_function(struct jsl_state *st, const Store__Command *c,
@@ -313,6 +383,7 @@ static int delete_function(struct jsl_state *st, const Store__Command *c,
 	v = jsl_state_function(st, c->name, 0);
 	if (is_foreign(v, c->owner))
 		return refuse(e, STORE__CODE__FORBIDDEN);
+	touch_function(st, c->name, e);
 	if (v != NULL && JSL_RULE(S23) &&
 	    (st->format >= JSL_STORE_FORMAT_0_3 || !JSL_RULE(S17_NAMES)))
 		r = jsl_state_reserve(st, v, st->now_at + JSL_STATE_RESERVED_MS);
@@ -322,6 +393,12 @@ static int delete_function(struct jsl_state *st, const Store__Command *c,
 }
 
 /* ---- API keys ---- */
+
+static void touch_owner(const struct jsl_state_owner *owner, struct jsl_state_effect *e)
+{
+	if (owner->n_functions > 0)
+		e->touched_owner = owner->key->number;
+}
 
 static void change_key(Store__ApiKey *key, Store__ApiKey *by)
 {
@@ -337,10 +414,25 @@ static void change_key(Store__ApiKey *key, Store__ApiKey *by)
 		JSL_STORE_SET(key, jobs_mb, by->jobs_mb);
 	if (by->has_functions_mb)
 		JSL_STORE_SET(key, functions_mb, by->functions_mb);
+	if (by->has_instances)
+		JSL_STORE_SET(key, instances, by->instances);
+	if (by->has_calls)
+		JSL_STORE_SET(key, calls, by->calls);
+	if (by->has_hosting)
+		JSL_STORE_SET(key, hosting, by->hosting);
 	if (by->limits != NULL) {
 		jsl_store_release(key->limits);
 		key->limits = jsl_steal(&by->limits);
 	}
+}
+
+/* The running instances of @key must get its new @limits, which may be NULL. */
+static void revise_key(const struct jsl_state *st, Store__ApiKey *key,
+		       const Store__Limits *limits)
+{
+	if (st->format >= JSL_STORE_FORMAT_0_3 && limits != NULL &&
+	    !jsl_limits_equal(key->limits, limits))
+		JSL_STORE_SET(key, revision, key->revision + 1);
 }
 
 static int put_key(struct jsl_state *st, Store__Command *c, struct jsl_state_effect *e)
@@ -348,12 +440,14 @@ static int put_key(struct jsl_state *st, Store__Command *c, struct jsl_state_eff
 	int r;
 
 	if (c->key == NULL || c->key->share == 0 || !c->key->has_hash ||
-	    c->key->has_missed_seq || c->key->has_secret_number)
+	    c->key->has_missed_seq || c->key->has_secret_number || c->key->has_revision)
 		return JSL_E_CORRUPT;
 	e->owner = jsl_state_key_named(st, c->key->name);
 	if (e->owner != NULL) {
 		e->created = jsl_store_same(e->owner->key->hash, c->key->hash);
+		revise_key(st, e->owner->key, c->key->limits);
 		change_key(e->owner->key, c->key);
+		touch_owner(e->owner, e);
 		return 0;
 	}
 	c->key->number = ++st->last_number;
@@ -396,6 +490,7 @@ static int delete_key(struct jsl_state *st, const Store__Command *c,
 	if (owner == NULL)
 		return 0;
 	note_revoked(e, owner->key);
+	touch_owner(owner, e);
 	jsl_state_revoke(st, owner);
 	return 0;
 }
@@ -408,31 +503,45 @@ static int raise_format(struct jsl_state *st, const Store__Command *c)
 		return JSL_E_VERSION;
 	if (c->format > st->format)
 		st->format = c->format;
+	if (st->format >= JSL_STORE_FORMAT_0_3)
+		st->edition++;
 	return 0;
+}
+
+static int apply(struct jsl_state *st, Store__Command *c, struct jsl_state_effect *e)
+{
+	switch (c->kind) {
+	case STORE__COMMAND__KIND__TIME: return 0;
+	case STORE__COMMAND__KIND__SUBMIT: return submit(st, c, e);
+	case STORE__COMMAND__KIND__STARTED: return started(st, c, e);
+	case STORE__COMMAND__KIND__END: return end(st, c, e);
+	case STORE__COMMAND__KIND__DELETE: return delete_jobs(st, c);
+	case STORE__COMMAND__KIND__PUT_FUNCTION:
+	case STORE__COMMAND__KIND__DEPLOY: return put_function(st, c, e);
+	case STORE__COMMAND__KIND__DELETE_FUNCTION: return delete_function(st, c, e);
+	case STORE__COMMAND__KIND__PUT_KEY:
+	case STORE__COMMAND__KIND__PUT_KEY_WITH_HOSTING: return put_key(st, c, e);
+	case STORE__COMMAND__KIND__DELETE_KEY: return delete_key(st, c, e);
+	case STORE__COMMAND__KIND__FORMAT: return raise_format(st, c);
+	case STORE__COMMAND__KIND__NEW_SECRET: return new_secret(st, c, e);
+	default: return JSL_RULE(S17_UNKNOWN) ? JSL_E_VERSION : 0;
+	}
 }
 
 int jsl_state_apply(struct jsl_state *st, Store__Command *c,
 		    struct jsl_state_effect *ret_effect)
 {
+	int r;
+
 	*ret_effect = (struct jsl_state_effect){0};
 	if (c->now_at > INT64_MAX)
 		return JSL_E_CORRUPT;
 	st->now_at = jsl_max(st->now_at, c->now_at);
 	while (jsl_order_key(&st->releases, 0) <= st->now_at)
 		jsl_state_release(st, jsl_order_at(&st->releases, 0));
-	switch (c->kind) {
-	case STORE__COMMAND__KIND__TIME: return 0;
-	case STORE__COMMAND__KIND__SUBMIT: return submit(st, c, ret_effect);
-	case STORE__COMMAND__KIND__STARTED: return started(st, c, ret_effect);
-	case STORE__COMMAND__KIND__END: return end(st, c, ret_effect);
-	case STORE__COMMAND__KIND__DELETE: return delete_jobs(st, c);
-	case STORE__COMMAND__KIND__PUT_FUNCTION: return put_function(st, c, ret_effect);
-	case STORE__COMMAND__KIND__DELETE_FUNCTION:
-		return delete_function(st, c, ret_effect);
-	case STORE__COMMAND__KIND__PUT_KEY: return put_key(st, c, ret_effect);
-	case STORE__COMMAND__KIND__DELETE_KEY: return delete_key(st, c, ret_effect);
-	case STORE__COMMAND__KIND__FORMAT: return raise_format(st, c);
-	case STORE__COMMAND__KIND__NEW_SECRET: return new_secret(st, c, ret_effect);
-	default: return JSL_RULE(S17_UNKNOWN) ? JSL_E_VERSION : 0;
-	}
+	r = apply(st, c, ret_effect);
+	if (st->edition != 0 &&
+	    (ret_effect->n_touched > 0 || ret_effect->touched_owner != 0))
+		st->edition++;
+	return r;
 }

@@ -228,7 +228,7 @@ struct jsl_store_rpc *jsl_store_client_send(struct jsl_store_client *c, uint64_t
 					    void *arg)
 {
 	jsl_autounref struct jsl_blob *packed = jsl_store_pack(&request->base);
-	bool is_call = request->kind == JSL_STORE_RPC(CALL);
+	bool is_call = jsl_store_is_call(request);
 	struct jsl_store_rpc *rpc;
 
 	if (packed == NULL || c->bytes + jsl_blob_len(packed) > c->opts.max_bytes)
@@ -290,13 +290,17 @@ static bool is_complete(const Store__RpcRequest *request, const Store__RpcReply 
 	case JSL_STORE_RPC(CANCEL):
 	case JSL_STORE_RPC(WATCH):
 	case JSL_STORE_RPC(WATCH_CALL):
+	case JSL_STORE_RPC(FIND_HANDLER):
+	case JSL_STORE_RPC(TRY_HANDLER):
 	case JSL_STORE_RPC(CALL): return reply->n_jobs == 1;
 	case JSL_STORE_RPC(PUT_FUNCTION):
+	case JSL_STORE_RPC(DEPLOY):
 	case JSL_STORE_RPC(FUNCTIONS):
 		return request->name == NULL || reply->n_functions > 0;
 	case JSL_STORE_RPC(FIND): return reply->id.len == JSL_STORE_ID_LEN;
 	case JSL_STORE_RPC(NEW_SECRET):
 	case JSL_STORE_RPC(PUT_KEY_WITH_ROOM):
+	case JSL_STORE_RPC(PUT_KEY_WITH_HOSTING):
 	case JSL_STORE_RPC(PUT_KEY): return reply->n_keys == 1;
 	case JSL_STORE_RPC(KEYS): return request->name == NULL || reply->n_keys == 1;
 	case JSL_STORE_RPC(ABOUT): return reply->about != NULL;
@@ -333,9 +337,9 @@ static bool take_piece(struct jsl_store_client *c, uint64_t now_us,
 	return find(c, number) != NULL && rpc->pieces.offset == rpc->pieces.size;
 }
 
-static void refuse_as_too_old(Store__RpcReply *reply)
+static void refuse_as_too_old(const Store__RpcRequest *request, Store__RpcReply *reply)
 {
-	reply->code = STORE__CODE__TOO_OLD;
+	reply->code = jsl_store_too_old(request);
 	reply->detail = (char *)"the leader runs 0.2, which does not know this request; "
 				"upgrade all voters";
 }
@@ -354,9 +358,9 @@ static void take_reply(struct jsl_store_client *c, uint64_t now_us,
 	/* A leader of 0.2 calls each newer kind a bad request. */
 	if (c->old_leader && rpc->request->kind > JSL_STORE_RPC(FORGET) &&
 	    reply.code == STORE__CODE__BAD_REQUEST)
-		refuse_as_too_old(&reply);
+		refuse_as_too_old(rpc->request, &reply);
 	was = *rpc;
-	if (rpc->request->kind == JSL_STORE_RPC(CALL))
+	if (jsl_store_is_call(rpc->request))
 		jsl_store_client_forget(c, rpc); /* its worker may drop the result now */
 	else
 		drop(c, rpc);
@@ -466,7 +470,7 @@ static void give_up(struct jsl_store_client *c, struct jsl_store_rpc *rpc)
 	reply.code = STORE__CODE__NO_LEADER;
 	reply.detail = detail;
 	if (rpc->too_new)
-		refuse_as_too_old(&reply);
+		refuse_as_too_old(rpc->request, &reply);
 	else
 		JSL_STORE_SET(&reply, retry_after_s, 1);
 	jsl_store_client_forget(c, rpc);

@@ -35,6 +35,11 @@
  * readers of a large job would keep the leader copying for longer than its lease. */
 #define JSL_STORE_WINDOW (4u << 20)
 
+/* The highest values of the fields of a handler. */
+#define JSL_STORE_CONCURRENCY_MAX 256
+#define JSL_STORE_INSTANCES_MAX	  4096
+#define JSL_STORE_START_MS_MAX	  600000
+
 #define JSL_STORE_INSTANCES_DEFAULT 8 /* of a key on each worker */
 
 #define JSL_STORE_PREFIX_MIN 4 /* hexadecimal digits that may stand for an id */
@@ -94,6 +99,34 @@ static inline ProtobufCBinaryData jsl_store_bytes(const struct jsl_blob *blob)
 static inline uint64_t jsl_store_secret_number(const Store__ApiKey *key)
 {
 	return key->has_secret_number ? key->secret_number : key->number;
+}
+
+/** True if @rpc runs a program without storing it. It has no timeout, and needs FORGET.
+ */
+static inline bool jsl_store_is_call(const Store__RpcRequest *rpc)
+{
+	return rpc->kind == JSL_STORE_RPC(CALL) ||
+	       rpc->kind == JSL_STORE_RPC(FIND_HANDLER) ||
+	       rpc->kind == JSL_STORE_RPC(TRY_HANDLER);
+}
+
+/** True if the caller of @rpc has neither an API key nor a token. */
+static inline bool jsl_store_is_keyless(const Store__RpcRequest *rpc)
+{
+	return rpc->has_api_key_hash && rpc->api_key_hash.len == 0;
+}
+
+/** The code for @rpc while a node that it needs runs 0.2 (S17, W10). */
+static inline Store__Code jsl_store_too_old(const Store__RpcRequest *rpc)
+{
+	return rpc->kind >= JSL_STORE_RPC(DEPLOY) ? STORE__CODE__UPGRADING
+						  : STORE__CODE__TOO_OLD;
+}
+
+/** True if @key sets a field that needs PUT_KEY_WITH_HOSTING. */
+static inline bool jsl_store_key_has_hosting_fields(const Store__ApiKey *key)
+{
+	return key->has_instances || key->has_calls || key->has_hosting;
 }
 
 /** The most instances that the functions of @key have on each worker. */

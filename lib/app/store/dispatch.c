@@ -16,6 +16,8 @@ static const struct kind {
 } kinds[] = {
 	[JSL_STORE_RPC(SUBMIT)] = {jsl_store__serve_new, NEW_ID | CEILING, false},
 	[JSL_STORE_RPC(CALL)] = {jsl_store__serve_new, NEW_ID | CEILING, false},
+	[JSL_STORE_RPC(FIND_HANDLER)] = {jsl_store__serve_new, NEW_ID | CEILING, false},
+	[JSL_STORE_RPC(TRY_HANDLER)] = {jsl_store__serve_new, NEW_ID | CEILING, false},
 	[JSL_STORE_RPC(JOB)] = {jsl_store__serve_job, ID, false},
 	[JSL_STORE_RPC(REQUEST)] = {jsl_store__serve_job, ID, false},
 	[JSL_STORE_RPC(CANCEL)] = {jsl_store__serve_job, ID, false},
@@ -26,12 +28,15 @@ static const struct kind {
 	[JSL_STORE_RPC(LIST_OF_KEY)] = {jsl_store__serve_list, 0, false},
 	[JSL_STORE_RPC(CANCEL_MANY)] = {jsl_store__serve_cancel_many, 0, false},
 	[JSL_STORE_RPC(FIND)] = {jsl_store__serve_find, ID | DIGITS, false},
-	[JSL_STORE_RPC(PUT_FUNCTION)] = {jsl_store__serve_catalog, ID | NAME, false},
-	[JSL_STORE_RPC(FUNCTIONS)] = {jsl_store__serve_catalog, 0, false},
-	[JSL_STORE_RPC(DELETE_FUNCTION)] = {jsl_store__serve_catalog, NAME, false},
+	[JSL_STORE_RPC(PUT_FUNCTION)] = {jsl_store__serve_put_function, ID | NAME, false},
+	[JSL_STORE_RPC(DEPLOY)] = {jsl_store__serve_put_function, ID | NAME, false},
+	[JSL_STORE_RPC(FUNCTIONS)] = {jsl_store__serve_functions, 0, false},
+	[JSL_STORE_RPC(DELETE_FUNCTION)] = {jsl_store__serve_delete_function, NAME,
+					    false},
 	[JSL_STORE_RPC(ABOUT)] = {jsl_store__serve_catalog, 0, false},
 	[JSL_STORE_RPC(PUT_KEY)] = {jsl_store__serve_catalog, KEY, true},
 	[JSL_STORE_RPC(PUT_KEY_WITH_ROOM)] = {jsl_store__serve_catalog, KEY, true},
+	[JSL_STORE_RPC(PUT_KEY_WITH_HOSTING)] = {jsl_store__serve_catalog, KEY, true},
 	[JSL_STORE_RPC(NEW_SECRET)] = {jsl_store__serve_catalog, KEY, true},
 	[JSL_STORE_RPC(KEYS)] = {jsl_store__serve_catalog, 0, true},
 	[JSL_STORE_RPC(DELETE_KEY)] = {jsl_store__serve_catalog, NAME, true},
@@ -42,7 +47,7 @@ static bool is_valid_key(const Store__ApiKey *key)
 {
 	return key != NULL && key->hash.len == JSL_STORE_HASH_LEN && key->share > 0 &&
 	       key->share <= JSL_STORE_SHARE_MAX && !key->has_missed_seq &&
-	       !key->has_secret_number &&
+	       !key->has_secret_number && !key->has_revision &&
 	       store__api_key__get_packed_size(key) <= JSL_STATE_KEY_COST / 2;
 }
 
@@ -70,19 +75,38 @@ static const struct kind *kind_of(const Store__RpcRequest *rpc)
 	return (kinds[rpc->kind].needs & ~has) == 0 ? &kinds[rpc->kind] : NULL;
 }
 
-/* The owner that has sent @rpc; NULL if its secret is unknown or revoked. */
+/* The owner that has sent @rpc; NULL if its secret is unknown or revoked. A call without
+ * a key counts for the owner of its function, whose access is checked with the request.
+ */
 static struct jsl_state_owner *find_caller(const struct jsl_store *s,
 					   const Store__RpcRequest *rpc)
 {
-	return rpc->has_api_key_hash ? jsl_state_key_hashed(&s->state, rpc->api_key_hash)
-				     : jsl_order_get(&s->state.owners, JSL_STATE_ADMIN);
+	const struct jsl_state_version *v = NULL;
+
+	if (!rpc->has_api_key_hash)
+		return jsl_order_get(&s->state.owners, JSL_STATE_ADMIN);
+	if (!jsl_store_is_keyless(rpc))
+		return jsl_state_key_hashed(&s->state, rpc->api_key_hash);
+	if (rpc->kind == JSL_STORE_RPC(CALL) && rpc->name != NULL)
+		v = jsl_state_function(&s->state, rpc->name, 0);
+	return v != NULL && !jsl_state_is_revoked(v->owner) ? v->owner : NULL;
+}
+
+/* A running call without a key outlasts the deletion of its function, like any other. */
+static struct jsl_state_owner *find_caller_again(const struct jsl_store *s,
+						 const struct jsl_store_waiter *w)
+{
+	if (w->call != NULL && jsl_store_is_keyless(w->rpc) &&
+	    jsl_state_may_act(&s->state, w->owner))
+		return jsl_order_get(&s->state.owners, w->owner);
+	return find_caller(s, w->rpc);
 }
 
 static void serve(struct jsl_store *s, struct jsl_store_waiter *w)
 {
 	const struct kind *kind = kind_of(w->rpc);
 
-	w->caller = find_caller(s, w->rpc);
+	w->caller = find_caller_again(s, w);
 	if (kind == NULL)
 		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
 				  "the leader does not know this request; it may run an "
@@ -94,6 +118,8 @@ static void serve(struct jsl_store *s, struct jsl_store_waiter *w)
 	else if (kind->admin_only && w->rpc->has_api_key_hash)
 		jsl_store__refuse(s, w, STORE__CODE__FORBIDDEN,
 				  "only administrators may do this");
+	else if (w->held != NULL)
+		jsl_store__serve_held(s, w);
 	else
 		kind->serve(s, w);
 	w->caller = NULL;
@@ -120,6 +146,7 @@ static void drop(struct jsl_store *s, struct jsl_store_waiter *w, bool will_repe
 	jsl_store__drop_backup(s, w);
 	jsl_store__stop_awaiting(s, w);
 	free(w->cancels);
+	jsl_store_release(w->held);
 	jsl_store_release(w->rpc);
 	free(w);
 }

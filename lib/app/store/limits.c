@@ -13,7 +13,8 @@
 #define LOWER(field)                                        \
 	if (bounds->field != 0 && l->field > bounds->field) \
 		l->field = bounds->field;
-#define COPY(field) to.field = limits->field;
+#define COMPARE(field) equal = equal && x.field == y.field;
+#define COPY(field)    to.field = limits->field;
 
 static void complete(Store__Limits *l, const Store__Limits *from)
 {
@@ -54,6 +55,17 @@ Store__Limits jsl_limits_resolve(const Store__Limits *request,
 	complete(&l, &defaults);
 	lower(&l, &bounds);
 	return l;
+}
+
+bool jsl_limits_equal(const Store__Limits *a, const Store__Limits *b)
+{
+	Store__Limits x = STORE__LIMITS__INIT, y = STORE__LIMITS__INIT;
+	bool equal = true;
+
+	complete(&x, a);
+	complete(&y, b);
+	LIMITS(COMPARE)
+	return equal;
 }
 
 Store__Limits jsl_limits_of_runner(const struct jsl_limits *limits, uint32_t stack_mb)

@@ -23,6 +23,8 @@ Store__Limits jsl_limits_resolve(const Store__Limits *request,
 				 const Store__Limits *ceiling,
 				 const Store__Limits *api_key);
 
+bool jsl_limits_equal(const Store__Limits *a, const Store__Limits *b);
+
 /** Conversions. Only the store's form has stack_mb and queue_wait_ms. */
 Store__Limits jsl_limits_of_runner(const struct jsl_limits *limits, uint32_t stack_mb);
 struct jsl_limits jsl_limits_for_runner(const Store__Limits *limits);

@@ -99,11 +99,12 @@ static bool send_read(struct jsl_store *s, struct jsl_store_run *run, uint64_t n
 	return true;
 }
 
-/* The run of a job without cases, if the queue has it. Cases have no live output. */
+/* The run of a job with live output, if the queue has it. Cases have none. Neither has a
+ * private function for another client, because its stdout may be a log (S25). */
 static struct jsl_store_run *only_run(const struct jsl_store *s,
 				      const struct jsl_store_task *t)
 {
-	if (t->job->with_cases)
+	if (t->job->with_cases || (t->job->answer_only && JSL_RULE(S25_LIVE)))
 		return NULL;
 	return jsl_store__run(s, jsl_store_run_id(t->job->id.data, 0));
 }

@@ -15,6 +15,15 @@
 #include "app/store/store.h"
 #include "base/list.h"
 
+/* What the leader knows of the catalog of a node; see publisher.h. */
+struct jsl_store_subscriber {
+	bool active;
+	bool in_pass;
+	uint64_t passed;	      /* the number of the last version of that pass */
+	uint64_t sent_seq, known_seq; /* of the last change that it was sent, and has */
+	uint32_t n_pages;	      /* that it has not acknowledged */
+};
+
 struct jsl_store_node {
 	struct jsl_queue_node node;
 	bool worker;		   /* false: a gateway */
@@ -25,6 +34,7 @@ struct jsl_store_node {
 	uint64_t filled_by;	   /* the owner whose reply has filled the window (S22) */
 	uint64_t unacked_bytes;	   /* of replies that it has not acknowledged */
 	uint64_t known_key;	   /* it has the secrets up to this number (S14) */
+	struct jsl_store_subscriber subscriber;
 };
 
 struct jsl_store_nodes {

@@ -5,13 +5,17 @@
 
 #include <jsl/err.h>
 
+#include "app/store/features.h"
 #include "app/store/limits.h"
 #include "app/store/plan.h"
+#include "base/rule.h"
 
 #define POINTERS(X) X(sources) X(main) X(args) X(files) X(cases) X(jdk) X(label)
 #define VALUES(X) \
 	X(input)  \
 	X(assertions) X(compare) X(tolerance) X(stop) X(priority) X(delay_ms) X(keep_ms)
+#define HANDLER_VALUES(X) \
+	X(concurrency) X(max_instances) X(min_instances) X(idle_ms) X(start_ms) X(repeat)
 
 #define TAKE_POINTER(field)   \
 	if (r->field == NULL) \
@@ -27,6 +31,18 @@ static void imply_words(Store__Request *r)
 		JSL_STORE_SET(r, compare, STORE__COMPARE__WORDS);
 }
 
+static void take_handler(Store__Request *r, const Store__Request *own,
+			 const Store__Request *function)
+{
+	if (own->sources == NULL && own->main == NULL) {
+		TAKE_POINTER(handler)
+	}
+	if (r->handler == NULL)
+		return;
+	r->main = own->main;
+	HANDLER_VALUES(TAKE_VALUE)
+}
+
 void jsl_plan_init(struct jsl_plan *p, const Store__Request *own,
 		   const Store__Request *function)
 {
@@ -39,6 +55,7 @@ void jsl_plan_init(struct jsl_plan *p, const Store__Request *own,
 		return;
 	POINTERS(TAKE_POINTER)
 	VALUES(TAKE_VALUE)
+	take_handler(r, own, function);
 	imply_words(r);
 }
 
@@ -50,6 +67,16 @@ static bool is_short(const char *text)
 static bool are_few(const Store__Args *args)
 {
 	return args == NULL || args->n_of <= JSL_SPEC_ARGS_MAX;
+}
+
+static bool has_sound_function_fields(const Store__Request *r)
+{
+	if (r->handler != NULL && (r->handler[0] == '\0' || !is_short(r->handler)))
+		return false;
+	return r->concurrency > 0 && r->concurrency <= JSL_STORE_CONCURRENCY_MAX &&
+	       r->max_instances > 0 && r->max_instances <= JSL_STORE_INSTANCES_MAX &&
+	       r->start_ms > 0 && r->start_ms <= JSL_STORE_START_MS_MAX &&
+	       r->idle_ms > 0 && (unsigned)r->access <= STORE__ACCESS__ACCESS_PUBLIC;
 }
 
 bool jsl_plan_is_bounded(const struct jsl_plan *p)
@@ -65,7 +92,7 @@ bool jsl_plan_is_bounded(const struct jsl_plan *p)
 			return false;
 	return (r->sources == NULL || r->sources->n_of <= JSL_SPEC_FILES_MAX) &&
 	       (r->files == NULL || r->files->n_of <= JSL_SPEC_FILES_MAX) &&
-	       are_few(r->args) && is_short(r->label) &&
+	       are_few(r->args) && is_short(r->label) && has_sound_function_fields(r) &&
 	       r->priority <= JSL_STORE_PRIORITY_MAX;
 }
 
@@ -106,8 +133,13 @@ int jsl_plan_payload(const struct jsl_plan *p, const Store__Case *c,
 		.main = r->main,
 		.assertions = r->assertions,
 		.files = files,
-		.compile_only = mode == JSL_PLAN_COMPILE_ONLY,
-		.cut_error_output = mode == JSL_PLAN_CUT_ERRORS,
+		.handler = r->handler,
+		.compile_only =
+			mode == JSL_PLAN_COMPILE_ONLY || mode == JSL_PLAN_FIND_HANDLER,
+		.find_handler = mode == JSL_PLAN_FIND_HANDLER,
+		.try_start = mode == JSL_PLAN_TRY_HANDLER,
+		.cut_error_output =
+			mode == JSL_PLAN_CUT_ERRORS || mode == JSL_PLAN_TRY_HANDLER,
 	};
 
 	if (r->sources == NULL || !jsl_plan_is_bounded(p))
@@ -120,4 +152,124 @@ int jsl_plan_payload(const struct jsl_plan *p, const Store__Case *c,
 		files[spec.n_files++] = (struct jsl_file){
 			r->files->of[i]->name, bytes_of(r->files->of[i]->text)};
 	return jsl_spec_encode(ret_payload, &spec);
+}
+
+uint64_t jsl_plan_needs(const struct jsl_plan *p, enum jsl_plan_mode mode)
+{
+	bool for_handler = p->request.handler != NULL || mode == JSL_PLAN_FIND_HANDLER;
+
+	return for_handler && JSL_RULE(W10_NEEDS) ? JSL_FEATURE_HANDLERS : 0;
+}
+
+/* ---- the fields of a request ---- */
+
+bool jsl_plan_is_private(const Store__Request *r)
+{
+	return r->handler != NULL;
+}
+
+/* The name of the first field that @r has, or NULL. All its fields are optional. */
+static const char *first_field(const Store__Request *r)
+{
+	const ProtobufCMessageDescriptor *type = r->base.descriptor;
+	const char *at = (const char *)r;
+
+	for (const ProtobufCFieldDescriptor *d = type->fields;
+	     d < type->fields + type->n_fields; d++) {
+		protobuf_c_boolean has = false;
+		void *pointer = NULL;
+
+		if (d->quantifier_offset != 0)
+			memcpy(&has, at + d->quantifier_offset, sizeof(has));
+		else
+			memcpy(&pointer, at + d->offset, sizeof(pointer));
+		if (has || pointer != NULL)
+			return d->name;
+	}
+	return r->base.n_unknown_fields > 0 ? "a field of a later release" : NULL;
+}
+
+/* This removes the permitted fields, so that a new field belongs to the owner. */
+const char *jsl_plan_owners_field(const Store__Request *r)
+{
+	Store__Limits limits = STORE__LIMITS__INIT;
+	Store__Request rest = *r;
+
+	rest.function = rest.label = NULL;
+	rest.has_version = rest.has_input = false;
+	rest.has_priority = rest.has_delay_ms = rest.has_keep_ms = false;
+	if (r->limits != NULL)
+		limits = *r->limits;
+	limits.queue_wait_ms = 0;
+	if (jsl_limits_equal(&limits, NULL))
+		rest.limits = NULL;
+	return first_field(&rest);
+}
+
+#define RETURN_NAME(field)  \
+	if (r->has_##field) \
+		return #field;
+
+const char *jsl_plan_handlers_field(const Store__Request *r)
+{
+	HANDLER_VALUES(RETURN_NAME)
+	return NULL;
+}
+
+bool jsl_plan_has_function_fields(const Store__Request *r)
+{
+	return r->handler != NULL || jsl_plan_handlers_field(r) != NULL ||
+	       r->has_access || r->has_is_private;
+}
+
+bool jsl_plan_is_only_settings(const Store__Request *r)
+{
+	Store__Request rest = *r;
+
+	rest.has_access = rest.has_is_private = false;
+	return (r->has_access || r->has_is_private) && first_field(&rest) == NULL;
+}
+
+/* The length of @letter at the start of @text, also as a Unicode escape of Java; or 0. */
+static size_t letter_len(const uint8_t *text, size_t len, char letter)
+{
+	static const char digits[] = "0123456789abcdef";
+	size_t n = 1;
+
+	if (len == 0 || text[0] != '\\')
+		return len > 0 && text[0] == letter;
+	while (n < len && text[n] == 'u')
+		n++;
+	if (n == 1 || len - n < 4 || text[n] != '0' || text[n + 1] != '0' ||
+	    text[n + 2] != digits[letter >> 4] ||
+	    (text[n + 3] | 0x20) != digits[letter & 15])
+		return 0;
+	return n + 4;
+}
+
+static bool has_word(ProtobufCBinaryData text, const char *word)
+{
+	for (size_t start = 0; start < text.len; start++) {
+		const char *letter = word;
+		size_t at = start, n;
+
+		while (*letter != '\0' &&
+		       (n = letter_len(text.data + at, text.len - at, *letter)) > 0) {
+			at += n;
+			letter++;
+		}
+		if (*letter == '\0')
+			return true;
+	}
+	return false;
+}
+
+/* The JDK exports no class that implements the interface, so some source must name it. */
+bool jsl_plan_may_be_handler(const Store__Request *r)
+{
+	for (size_t i = 0; r->sources != NULL && r->main == NULL && i < r->sources->n_of;
+	     i++)
+		if (has_word(r->sources->of[i]->text, "HttpHandler"))
+			return true;
+	return r->handler != NULL;
 }

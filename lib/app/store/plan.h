@@ -15,7 +15,7 @@ struct jsl_plan {
 	const Store__Limits *function_limits; /* or NULL */
 };
 
-/** @function may be NULL. */
+/** @function may be NULL. Its handler counts only if @own has no sources and no main. */
 void jsl_plan_init(struct jsl_plan *p, const Store__Request *own,
 		   const Store__Request *function);
 
@@ -31,6 +31,8 @@ const Store__Case *jsl_plan_case(const struct jsl_plan *p, size_t index);
 
 enum jsl_plan_mode {
 	JSL_PLAN_COMPILE_ONLY,
+	JSL_PLAN_FIND_HANDLER, /* see jsl_spec.find_handler */
+	JSL_PLAN_TRY_HANDLER,  /* see jsl_spec.try_start */
 	JSL_PLAN_LIMIT_ERRORS, /* stderr counts for output_kb */
 	JSL_PLAN_CUT_ERRORS    /* see jsl_spec.cut_error_output */
 };
@@ -39,5 +41,31 @@ enum jsl_plan_mode {
 int jsl_plan_payload(const struct jsl_plan *p, const Store__Case *c,
 		     const Store__Limits *limits, enum jsl_plan_mode mode,
 		     struct jsl_blob **ret_payload);
+
+/** The features that a worker needs for that spec (W10). */
+uint64_t jsl_plan_needs(const struct jsl_plan *p, enum jsl_plan_mode mode);
+
+/* ---- the fields of a request ---- */
+
+/** True if a version with the request @r is private, whatever its settings are (S25). */
+bool jsl_plan_is_private(const Store__Request *r);
+
+/** The first field of @r that only its owner may give a private function, or NULL. */
+const char *jsl_plan_owners_field(const Store__Request *r);
+
+/** The first field of @r that counts only together with `handler`, or NULL. */
+const char *jsl_plan_handlers_field(const Store__Request *r);
+
+/** True if @r has a field that no job has. Nodes of 0.2 would ignore it (W10). */
+bool jsl_plan_has_function_fields(const Store__Request *r);
+
+/** True if @r has settings and no other field (S24). */
+bool jsl_plan_is_only_settings(const Store__Request *r);
+
+/**
+ * False if the sources of @r are a program for sure: it names `main`, or no source names
+ * the interface of a handler. Any worker can compile such a program, also one of 0.2.
+ */
+bool jsl_plan_may_be_handler(const Store__Request *r);
 
 #endif

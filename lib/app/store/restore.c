@@ -71,6 +71,7 @@ static int renew(struct jsl_state *st, uint64_t wall_us)
 	    jsl_max(st->last_number, st->last_end_seq) >= COUNT_MAX)
 		return JSL_E_CORRUPT;
 	st->format = JSL_STORE_FORMAT;
+	st->edition = jsl_max(wall_us, 1); /* no catalog of the old history has it (W1) */
 	st->last_end_seq =
 		jsl_max(JSL_RULE(S20_END_SEQ) ? wall_us : 0, st->last_end_seq + 1);
 	/* S13: each reader may have missed jobs that ended after the backup. */

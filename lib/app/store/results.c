@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "app/store/results.h"
+#include "base/run_numbers.h"
 #include "base/utf8.h"
 #include "base/util.h"
 
@@ -58,6 +59,38 @@ uint32_t jsl_results_judge(uint32_t status, struct jsl_result *r,
 	r->run_threw = 0;
 	r->thread_exception = NULL;
 	return status;
+}
+
+#define COPY_NUMBER(member, key, kind, fact) answer.member = r->member;
+
+/* This copies the permitted members, so that a new member stays with the owner. */
+struct jsl_result jsl_results_answer_only(const struct jsl_result *r)
+{
+	bool ok = r->status == JSL_STATUS_OK && !r->run_threw;
+	struct jsl_result answer = {
+		.status = r->status == JSL_STATUS_OK && !ok ? JSL_STATUS_EXCEPTION
+							    : r->status,
+		.entry = r->entry,
+		.message = ok ? ""
+			      : "The function is private, so its trace and stderr are "
+				"not shown",
+		.has_returned = r->has_returned,
+		.returned = r->returned,
+		.truncated = r->truncated,
+		.exit_code = r->exit_code,
+		.signal = r->signal,
+		.compile_us = r->compile_us,
+		.isolation = r->isolation,
+		.n_isolation = r->n_isolation,
+		.http_status = r->http_status,
+	};
+
+	JSL_RUN_NUMBERS(COPY_NUMBER)
+	if (r->entry == JSL_ENTRY_MAIN || (ok && r->entry == JSL_ENTRY_RUN_VOID))
+		answer.output = r->output;
+	if (r->status == JSL_STATUS_CANCELLED)
+		answer.message = message_of(r->status);
+	return answer;
 }
 
 size_t jsl_results_cut(struct jsl_result *r, size_t max)

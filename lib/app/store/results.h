@@ -28,6 +28,12 @@ struct jsl_blob *jsl_results_encode_status(uint32_t status);
 uint32_t jsl_results_judge(uint32_t status, struct jsl_result *r,
 			   char text[JSL_RESULTS_MESSAGE_MAX]);
 
+/**
+ * Reduces @r to its status, its numbers and its answer (S25). The answer is the returned
+ * value, or else the stdout of main() or of a run() that has succeeded.
+ */
+struct jsl_result jsl_results_answer_only(const struct jsl_result *r);
+
 /** Cuts the outputs of @r to @max bytes together. Returns their new length. */
 size_t jsl_results_cut(struct jsl_result *r, size_t max);
 

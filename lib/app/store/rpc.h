@@ -32,7 +32,10 @@ struct jsl_store_waiter {
 	struct jsl_state_snapshot *backup; /* BACKUP: its state (owned) */
 	uint64_t read_number;		   /* WATCH: identifies its Reads (S11) */
 	struct jsl_store_cancels *cancels; /* CANCEL_MANY: its jobs (owned) */
-	uint64_t new_key_until_at; /* with an applied secret: when it stops waiting */
+	/* After a change that all gateways must have before the reply (S14, W1): */
+	uint64_t held_until_at; /* when it stops waiting for them */
+	Store__RpcReply *held;	/* that reply (owned); NULL for a new secret */
+	uint64_t held_seq;	/* of the last change of an endpoint */
 };
 
 struct jsl_store_rpcs {
@@ -40,7 +43,7 @@ struct jsl_store_rpcs {
 	struct jsl_list woken;		 /* to be served again or freed in this step */
 	struct jsl_list for_ends;	 /* RPCs that wait until a job ends (S13) */
 	struct jsl_list for_inventories; /* repeated CALLs over a quota (S14) */
-	struct jsl_list for_gateways;	 /* RPCs whose secret a gateway lacks (S14) */
+	struct jsl_list for_gateways;	 /* RPCs whose change a gateway lacks (S14) */
 	uint64_t next_read_number;
 	uint32_t n_backups;
 };

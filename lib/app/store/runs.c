@@ -312,6 +312,8 @@ void jsl_store__end_run(struct jsl_store *s, struct jsl_store_run *run,
 	free_slot(s, run);
 	if (run->index >= t->end_index)
 		return; /* an earlier END covers this run */
+	if (t->job->answer_only && JSL_RULE(S25_RESULT))
+		result = jsl_results_answer_only(&result);
 	if (jsl_store__is_call(t))
 		end_call(s, t, result);
 	else if (plan_of(s, t, &plan))
@@ -329,15 +331,18 @@ static void submit(struct jsl_store *s, struct jsl_store_run *run, bool may_have
 	struct jsl_queue_message m = run->last;
 	struct jsl_plan plan;
 
-	if (payload == NULL && plan_of(s, t, &plan))
+	if (payload == NULL && plan_of(s, t, &plan)) {
 		(void)jsl_plan_payload(&plan, jsl_plan_case(&plan, run->index), limits,
 				       JSL_PLAN_CUT_ERRORS, &payload);
+		t->needs = jsl_plan_needs(&plan, JSL_PLAN_CUT_ERRORS);
+	}
 	if (payload == NULL) {
 		jsl_store__end_run(s, run, jsl_results_from_status(JSL_STATUS_INTERNAL));
 		return;
 	}
 	m.kind = JSL_QUEUE_SUBMIT;
 	m.payload = payload;
+	m.tag = t->needs;
 	if (!jsl_store__is_call(t) &&
 	    (s->state.format >= JSL_STORE_FORMAT_0_3 || !JSL_RULE(S17_DEATHS)))
 		m.deaths |= JSL_SERVICE_DEATHS_APART;

@@ -16,6 +16,9 @@
  * for the next leader until the voters have it. A new leader submits each run with a
  * STARTED at once, with its attempt and deaths (Q2, Q6).
  *
+ * S25. The result of a private function for another client loses its trace and its log
+ * before anything else sees it. So no reply, list, report or backup can have them.
+ *
  * S10. The leader compares the output of a case with `expected`. After a compile error, a
  * quarantine, or a failure with `stop`, the same END skips all later cases.
  */

@@ -17,6 +17,9 @@
  * served, so a deleted key reads nothing more. The reply with a new secret waits until
  * each gateway has confirmed it, or for 2 s.
  *
+ * S24, S25. Each request that names a function passes jsl_store__plan(), which checks its
+ * access and its privacy.
+ *
  * S13. A list looks at a bounded number of jobs. With `since` it follows end_seq, and
  * tells the reader if a job after its mark is gone.
  *
@@ -24,6 +27,7 @@
  * applied while its pieces are sent. A repeated RPC begins a new backup.
  */
 
+#include "app/store/endpoint.h"
 #include "app/store/plan.h"
 #include "app/store/rpc.h"
 
@@ -38,7 +42,7 @@ void jsl_store__drop_waiters(struct jsl_store *s, struct jsl_store_node *of);
 
 /* ---- serve_jobs.c ---- */
 
-/** SUBMIT and CALL. */
+/** SUBMIT, and the kinds of calls. */
 void jsl_store__serve_new(struct jsl_store *s, struct jsl_store_waiter *w);
 /** WATCH_CALL. */
 void jsl_store__serve_call(struct jsl_store *s, struct jsl_store_waiter *w);
@@ -52,24 +56,55 @@ void jsl_store__serve_list(struct jsl_store *s, struct jsl_store_waiter *w);
 /** Replies when the jobs that it has cancelled have ended. */
 void jsl_store__serve_cancel_many(struct jsl_store *s, struct jsl_store_waiter *w);
 
-/* ---- serve_catalog.c ---- */
+/* ---- serve_functions.c ---- */
 
-/** The RPCs about functions and API keys, and ABOUT. */
-void jsl_store__serve_catalog(struct jsl_store *s, struct jsl_store_waiter *w);
-/** Replies after the command of @w has been applied. */
-void jsl_store__reply_effect(struct jsl_store *s, struct jsl_store_waiter *w,
-			     const struct jsl_state_effect *e);
+/** PUT_FUNCTION and DEPLOY. */
+void jsl_store__serve_put_function(struct jsl_store *s, struct jsl_store_waiter *w);
+void jsl_store__serve_delete_function(struct jsl_store *s, struct jsl_store_waiter *w);
+void jsl_store__serve_functions(struct jsl_store *s, struct jsl_store_waiter *w);
+
 /** Completes @own by its function. If that fails, refuses @w and returns false. */
 bool jsl_store__plan(struct jsl_store *s, struct jsl_store_waiter *w,
 		     const Store__Request *own, struct jsl_plan *ret_plan,
 		     const struct jsl_state_version **ret_function);
+/** True if the caller of @w may see no trace and no log of @v (S25). */
+bool jsl_store__gets_answer_only(const struct jsl_store *s,
+				 const struct jsl_store_waiter *w,
+				 const struct jsl_state_version *v);
+
+/* A view with its parts. It points into itself and into the state. */
+struct jsl_store_function_view {
+	Store__FunctionView view;
+	struct jsl_endpoint endpoint;
+};
+
+/** Fills @draft with @v as the caller of @w may see it, and returns its view. */
+Store__FunctionView *jsl_store__function_view(struct jsl_store_function_view *draft,
+					      const struct jsl_store *s,
+					      const struct jsl_store_waiter *w,
+					      const struct jsl_state_version *v);
+
+/* ---- serve_catalog.c ---- */
+
+/** The RPCs about API keys, and ABOUT. */
+void jsl_store__serve_catalog(struct jsl_store *s, struct jsl_store_waiter *w);
+/** S17: refuses @w if a voter may not know the newest format. */
+bool jsl_store__has_format(struct jsl_store *s, struct jsl_store_waiter *w);
+/** Appends @c, which may grow the catalog by @cost bytes. @w waits for the commit. */
+void jsl_store__append_for(struct jsl_store *s, struct jsl_store_waiter *w,
+			   Store__Command *c, uint64_t cost);
+/** Replies after the command of @w has been applied. */
+void jsl_store__reply_effect(struct jsl_store *s, struct jsl_store_waiter *w,
+			     const struct jsl_state_effect *e);
+/** Sends the reply w->held when the gateways have its change (W1). */
+void jsl_store__serve_held(struct jsl_store *s, struct jsl_store_waiter *w);
 /**
- * Call this when a gateway may have lost its link without noticing. New keys then wait
- * for it.
+ * Call this when a gateway may have lost its link without noticing. New keys and
+ * changes of functions then wait for it.
  */
 void jsl_store__expect_stale_keys(struct jsl_store *s);
 /** When the first waiter in `for_gateways` must be served again; UINT64_MAX: never. */
-uint64_t jsl_store__new_keys_due(const struct jsl_store *s);
+uint64_t jsl_store__held_due(const struct jsl_store *s);
 
 /* ---- serve_backup.c ---- */
 

@@ -2,6 +2,7 @@
 /* The RPCs about jobs and calls; see serve.h. */
 
 #include "app/store/capacity.h"
+#include "app/store/features.h"
 #include "app/store/live_output.h"
 #include "app/store/serve.h"
 #include "app/store/store_int.h"
@@ -12,6 +13,7 @@
 /* A new job or call. It points into itself. */
 struct draft {
 	struct jsl_plan plan;
+	enum jsl_plan_mode mode;
 	const struct jsl_state_version *function;
 	Store__Job job;
 	Store__Limits limits;
@@ -27,6 +29,11 @@ static void describe(const struct jsl_store *s, const struct jsl_store_waiter *w
 	Store__Job *job = &d->job;
 
 	d->limits = jsl_plan_limits(&d->plan, w->rpc->ceiling, w->caller->key->limits);
+	if (w->rpc->kind ==
+	    JSL_STORE_RPC(TRY_HANDLER)) { /* as the start of an instance */
+		d->limits.wall_ms = request->start_ms;
+		d->limits.cpu_ms = 0;
+	}
 	job->limits = &d->limits;
 	job->status = JSL_STORE_WAITING;
 	job->label = request->label;
@@ -43,6 +50,8 @@ static void describe(const struct jsl_store *s, const struct jsl_store_waiter *w
 	job->function = d->function->meta->name;
 	job->version = d->function->meta->version;
 	job->function_number = d->function->meta->number;
+	if (jsl_store__gets_answer_only(s, w, d->function))
+		JSL_STORE_SET(job, answer_only, true);
 }
 
 /* Returns the memory of the runs (given), or NULL. */
@@ -88,12 +97,62 @@ static void submit(struct jsl_store *s, struct jsl_store_waiter *w, struct draft
 		jsl_store__reply_call(s, w, &d->job, NULL, NULL);
 }
 
-/* A call without a function is of /compileandrun or Piston, which promise the limit. */
-static enum jsl_plan_mode mode_of(const struct jsl_store_waiter *w, const struct draft *d)
+/* W10: a gateway of 0.2 only compiles a function, and would store a handler as a program.
+ * So the leader looks for a handler, and refuses the compilation if there is one. */
+static bool may_hide_handler(const struct jsl_store *s, const struct draft *d)
 {
+	return d->plan.request.handler == NULL &&
+	       jsl_plan_may_be_handler(&d->plan.request) &&
+	       s->opts.io->has_worker(s->opts.arg, JSL_FEATURE_HANDLERS) &&
+	       JSL_RULE(W10_GATEWAY);
+}
+
+static bool names_handler(const struct jsl_blob *encoded)
+{
+	struct jsl_result *r = NULL;
+	bool found = jsl_result_decode(&r, jsl_blob_data(encoded),
+				       jsl_blob_len(encoded)) == 0 &&
+		     r->handler != NULL && r->handler[0] != '\0';
+
+	jsl_result_free(r);
+	return found;
+}
+
+static void reply_to_call(struct jsl_store *s, struct jsl_store_waiter *w)
+{
+	if (w->rpc->compile_only && names_handler(w->call->result))
+		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
+				  "this function is a handler, and the gateway runs 0.2; "
+				  "upgrade the gateway");
+	else
+		jsl_store__reply_call(s, w, w->call->job, w->call->result, NULL);
+}
+
+/* A call without a function is of /compileandrun or Piston, which promise the limit. */
+static enum jsl_plan_mode mode_of(const struct jsl_store *s,
+				  const struct jsl_store_waiter *w, const struct draft *d)
+{
+	if (w->rpc->kind == JSL_STORE_RPC(FIND_HANDLER))
+		return JSL_PLAN_FIND_HANDLER;
+	if (w->rpc->kind == JSL_STORE_RPC(TRY_HANDLER))
+		return JSL_PLAN_TRY_HANDLER;
 	if (w->rpc->compile_only)
-		return JSL_PLAN_COMPILE_ONLY;
+		return may_hide_handler(s, d) ? JSL_PLAN_FIND_HANDLER
+					      : JSL_PLAN_COMPILE_ONLY;
 	return d->function != NULL ? JSL_PLAN_CUT_ERRORS : JSL_PLAN_LIMIT_ERRORS;
+}
+
+/* W10: refuses @w if there are workers, and none of them can run @d. */
+static bool has_worker(struct jsl_store *s, struct jsl_store_waiter *w,
+		       const struct draft *d)
+{
+	uint64_t needs = jsl_plan_needs(&d->plan, d->mode);
+
+	if (needs != 0 && !s->opts.io->has_worker(s->opts.arg, needs) &&
+	    s->opts.io->has_worker(s->opts.arg, 0))
+		jsl_store__refuse(s, w, jsl_store_too_old(w->rpc),
+				  "handlers need a worker of 0.3; upgrade the peers");
+	return !w->replied;
 }
 
 static void call(struct jsl_store *s, struct jsl_store_waiter *w, struct draft *d,
@@ -104,7 +163,7 @@ static void call(struct jsl_store *s, struct jsl_store_waiter *w, struct draft *
 	Store__Job *copy;
 	int r;
 
-	r = jsl_plan_payload(&d->plan, NULL, &d->limits, mode_of(w, d), &payload);
+	r = jsl_plan_payload(&d->plan, NULL, &d->limits, d->mode, &payload);
 	if (r < 0) {
 		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
 				  "no worker can take this program");
@@ -124,6 +183,7 @@ static void call(struct jsl_store *s, struct jsl_store_waiter *w, struct draft *
 	a->call_bytes += jsl_blob_len(payload);
 	s->stats.calls++;
 	w->call->payload = jsl_blob_ref(payload);
+	w->call->needs = jsl_plan_needs(&d->plan, d->mode);
 	jsl_store__park(w, &w->call->waiters);
 	jsl_store__schedule(s, w->call);
 }
@@ -143,7 +203,7 @@ static void begin(struct jsl_store *s, struct jsl_store_waiter *w, struct draft 
 {
 	jsl_autorelease Store__Request *own =
 		jsl_store_unpack(&store__request__descriptor, w->rpc->request);
-	bool is_call = w->rpc->kind == JSL_STORE_RPC(CALL);
+	bool is_call = jsl_store_is_call(w->rpc);
 	bool admitted = is_admitted(s, w->rpc);
 	struct jsl_store_account *a = jsl_store__account(s, w->caller->key);
 	Store__Request *request = &d->plan.request;
@@ -160,9 +220,11 @@ static void begin(struct jsl_store *s, struct jsl_store_waiter *w, struct draft 
 		request->cases = NULL;
 		request->delay_ms = 0;
 	}
+	d->mode = mode_of(s, w, d);
 	describe(s, w, d);
 	runs = jsl_store__need(s, add_runs(d));
-	if (runs == NULL || (!admitted && !jsl_store__check_quota(s, w, a)))
+	if (runs == NULL ||
+	    (!admitted && !(has_worker(s, w, d) && jsl_store__check_quota(s, w, a))))
 		return;
 	if (is_call)
 		call(s, w, d, a, admitted);
@@ -184,15 +246,14 @@ void jsl_store__serve_new(struct jsl_store *s, struct jsl_store_waiter *w)
 	d.job.has_idempotency = rpc->has_idempotency && JSL_RULE(S1_REPEAT);
 	d.job.idempotency = rpc->idempotency;
 	if (w->call != NULL && w->call->result != NULL)
-		jsl_store__reply_call(s, w, w->call->job, w->call->result, NULL);
+		reply_to_call(s, w);
 	else if (w->call != NULL)
 		jsl_store__park(w, &w->call->waiters);
 	else if (jsl_state_is_repeat(&s->state, &d.job, rpc->request, &repeat))
 		jsl_store__reply_effect(s, w, &repeat);
 	else if (jsl_store__task(s, rpc->id.data) != NULL)
 		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST, "a call has this id");
-	else if (rpc->kind == JSL_STORE_RPC(CALL) &&
-		 jsl_store__is_submitting(s, rpc->id.data))
+	else if (jsl_store_is_call(rpc) && jsl_store__is_submitting(s, rpc->id.data))
 		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST, "a job has this id");
 	else
 		begin(s, w, &d);

@@ -76,7 +76,14 @@ static void from_node(struct jsl_store *s, const struct jsl_service_event *ev)
 		jsl_store__wake(s, &n->held);
 		jsl_store__wake(s, &n->held_last);
 	} else if (m->has_probe) {
+		JSL_STORE_SET(m, behind, jsl_store__is_behind(s, n));
 		jsl_store__send(s, n->node.id, m);
+	} else if (m->has_subscribe) {
+		jsl_store__subscribe(s, n, m->subscribe);
+	} else if (m->has_known_seq) {
+		jsl_store__take_known_seq(s, n, m->known_seq);
+	} else if (m->has_fetch) {
+		jsl_store__serve_fetch(s, n, m->fetch);
 	} else if (m->known_key > n->known_key) {
 		n->known_key = m->known_key;
 		jsl_store__wake(s, &s->session.rpcs.for_gateways);
@@ -175,6 +182,7 @@ void jsl_store__session_applied(struct jsl_store *s, struct jsl_state_effect *e,
 	}
 	if (e->revoked != 0 && (e->owner == NULL || JSL_RULE(S14_OLD_SECRET)))
 		revoke_secret(s, e);
+	jsl_store__publish(s, e);
 	if (context.account != NULL) { /* the SUBMIT has counted as a task until now */
 		context.account->n_waiting--;
 		context.account->n_tasks--;
@@ -196,6 +204,7 @@ void jsl_store__session_open(struct jsl_store *s, const struct jsl_service_event
 	x->opened_at = jsl_store__now(s);
 	/* With the clock, a late Output for an earlier session matches no waiter. */
 	x->rpcs.next_read_number = JSL_STORE_READS_RESERVED + s->time.now_us;
+	x->publisher.seq = 1;
 	jsl_map_init(&x->rpcs.by_number, s->opts.seed);
 	jsl_list_init(&x->rpcs.woken);
 	jsl_list_init(&x->rpcs.for_ends);
@@ -234,7 +243,7 @@ void jsl_store__session_advance(struct jsl_store *s)
 	if (s->session.number == 0 || s->error != 0)
 		return;
 	jsl_store__update_slack(s);
-	if (jsl_store__new_keys_due(s) <= jsl_store__now(s))
+	if (jsl_store__held_due(s) <= jsl_store__now(s))
 		jsl_store__wake(s, &s->session.rpcs.for_gateways);
 	do {
 		jsl_store__serve_woken(s);
@@ -249,7 +258,7 @@ uint64_t jsl_store__session_due(const struct jsl_store *s)
 	if (s->session.number == 0 || s->error != 0)
 		return UINT64_MAX;
 	return jsl_min(jsl_min(jsl_store__runs_due(s), jsl_store__sweep_due(s)),
-		       jsl_min(jsl_store__outbox_due(s), jsl_store__new_keys_due(s)));
+		       jsl_min(jsl_store__outbox_due(s), jsl_store__held_due(s)));
 }
 
 void jsl_store__session_check(const struct jsl_store *s)

@@ -7,6 +7,7 @@
 #include <jsl/err.h>
 
 #include "app/store/state.h"
+#include "base/rule.h"
 #include "base/util.h"
 
 #define LENGTH_LEN 4
@@ -49,6 +50,23 @@ static bool put_job(struct jsl_state_snapshot *s, const struct jsl_state_job *st
 	return ok;
 }
 
+/* The order of st->settings depends on the voter's seed, so the versions give the order.
+ */
+static bool put_settings(struct jsl_state_snapshot *s, const struct jsl_state *st)
+{
+	bool ok = true;
+
+	for (size_t i = 0; ok && st->settings.n > 0 && i < st->versions.n; i++) {
+		const struct jsl_state_version *v = jsl_order_at(&st->versions, i);
+		const Store__Settings *settings = jsl_state_settings(st, v->meta->name);
+
+		if (settings->name != NULL &&
+		    jsl_state_function(st, v->meta->name, 0) == v)
+			ok = put_message(s, &settings->base);
+	}
+	return ok;
+}
+
 int jsl_state_snapshot_begin(struct jsl_state_snapshot *s, const struct jsl_state *st)
 {
 	Store__Snapshot head = STORE__SNAPSHOT__INIT;
@@ -63,6 +81,10 @@ int jsl_state_snapshot_begin(struct jsl_state_snapshot *s, const struct jsl_stat
 	head.keys = st->owners.n - 1; /* owner 0 is not stored */
 	head.versions = st->versions.n;
 	head.jobs = st->jobs.by_number.n;
+	head.has_settings = st->settings.n != 0;
+	head.settings = st->settings.n;
+	head.has_edition = st->edition != 0;
+	head.edition = st->edition;
 	ok = put_message(s, &head.base);
 	for (size_t i = 1; ok && i < st->owners.n; i++)
 		ok = put_key(s, jsl_order_at(&st->owners, i));
@@ -71,6 +93,7 @@ int jsl_state_snapshot_begin(struct jsl_state_snapshot *s, const struct jsl_stat
 
 		ok = put_message(s, &v->meta->base) && put(s, v->packed);
 	}
+	ok = ok && put_settings(s, st);
 	for (size_t i = 0; ok && i < st->jobs.by_number.n; i++)
 		ok = put_job(s, jsl_order_at(&st->jobs.by_number, i));
 	return ok ? 0 : -ENOMEM;
@@ -188,6 +211,18 @@ static int load_version(struct jsl_state *st, ProtobufCBinaryData *rest)
 	return jsl_state_add_version(st, v, request);
 }
 
+static int load_settings(struct jsl_state *st, ProtobufCBinaryData *rest)
+{
+	Store__Settings *settings =
+		take_message(rest, &store__settings__descriptor, NULL);
+
+	if (settings == NULL)
+		return JSL_E_CORRUPT;
+	if (!JSL_RULE(S24_SNAPSHOT))
+		settings->access = STORE__ACCESS__ACCESS_KEYS;
+	return jsl_state_set_settings(st, settings);
+}
+
 static int load_job(struct jsl_state *st, ProtobufCBinaryData *rest)
 {
 	ProtobufCBinaryData piece = {0};
@@ -244,10 +279,13 @@ int jsl_state_load(struct jsl_state *st, ProtobufCBinaryData bytes)
 	st->now_at = head->now_at;
 	st->last_number = head->last_number;
 	st->last_end_seq = head->last_end_seq;
+	st->edition = head->edition;
 	for (uint64_t i = 0; r == 0 && i < head->keys; i++)
 		r = load_key(st, &bytes);
 	for (uint64_t i = 0; r == 0 && i < head->versions; i++)
 		r = load_version(st, &bytes);
+	for (uint64_t i = 0; r == 0 && i < head->settings; i++)
+		r = load_settings(st, &bytes);
 	for (uint64_t i = 0; r == 0 && i < head->jobs; i++)
 		r = load_job(st, &bytes);
 	sort_ended(st);

@@ -162,6 +162,50 @@ struct jsl_state_version *jsl_state_reservation(const struct jsl_state *st,
 	return v != NULL && at < v->meta->reserved_until_at ? v : NULL;
 }
 
+static Store__Settings *find_settings(const struct jsl_state *st, const char *name)
+{
+	const struct jsl_order *o = &st->settings;
+	uint64_t key = name_key(st, name);
+
+	for (size_t i = jsl_order_rank(o, key); jsl_order_key(o, i) == key; i++) {
+		Store__Settings *settings = jsl_order_at(o, i);
+
+		if (strcmp(settings->name, name) == 0)
+			return settings;
+	}
+	return NULL;
+}
+
+const Store__Settings *jsl_state_settings(const struct jsl_state *st, const char *name)
+{
+	static const Store__Settings defaults = STORE__SETTINGS__INIT;
+	const Store__Settings *settings = find_settings(st, name);
+
+	return settings != NULL ? settings : &defaults;
+}
+
+static void drop_settings(struct jsl_state *st, const char *name)
+{
+	Store__Settings *settings = find_settings(st, name);
+
+	jsl_order_remove(&st->settings, name_key(st, name), settings);
+	jsl_store_release(settings);
+}
+
+/* The cost of a version covers the settings of its function. */
+int jsl_state_set_settings(struct jsl_state *st, Store__Settings *settings)
+{
+	int r = JSL_E_CORRUPT;
+
+	drop_settings(st, settings->name);
+	if (jsl_state_function(st, settings->name, 0) != NULL &&
+	    (unsigned)settings->access <= STORE__ACCESS__ACCESS_PUBLIC)
+		r = jsl_order_add(&st->settings, name_key(st, settings->name), settings);
+	if (r < 0)
+		jsl_store_release(settings);
+	return r;
+}
+
 size_t jsl_state_count_functions(const struct jsl_state *st)
 {
 	size_t n = 0;
@@ -261,7 +305,11 @@ void jsl_state_unlist(struct jsl_state *st, struct jsl_state_version *v)
 {
 	jsl_order_remove(&st->listed, name_key(st, v->meta->name), v);
 	v->meta->listed = false;
-	v->owner->n_functions -= jsl_state_function(st, v->meta->name, 0) == NULL;
+	if (jsl_state_function(st, v->meta->name, 0) == NULL) {
+		v->owner->n_functions--;
+		if (JSL_RULE(S24_DELETED))
+			drop_settings(st, v->meta->name);
+	}
 	collect_version(st, v);
 }
 
@@ -520,7 +568,7 @@ void jsl_state_deinit(struct jsl_state *st)
 		&st->jobs.by_number, &st->jobs.by_end_seq, &st->unfinished,
 		&st->expiries,	     &st->owners,	   &st->by_key_name,
 		&st->by_key_hash,    &st->versions,	   &st->listed,
-		&st->reserved,	     &st->releases};
+		&st->reserved,	     &st->releases,	   &st->settings};
 
 	for (size_t i = 0; i < st->jobs.by_number.n; i++)
 		free_job(jsl_order_at(&st->jobs.by_number, i));
@@ -528,6 +576,8 @@ void jsl_state_deinit(struct jsl_state *st)
 		free_version(jsl_order_at(&st->versions, i));
 	for (size_t i = 0; i < st->owners.n; i++)
 		free_owner(jsl_order_at(&st->owners, i));
+	for (size_t i = 0; i < st->settings.n; i++)
+		jsl_store_release(jsl_order_at(&st->settings, i));
 	for (size_t i = 0; i < JSL_COUNT(orders); i++)
 		jsl_order_deinit(orders[i]);
 	jsl_map_deinit(&st->by_id);
@@ -570,6 +620,11 @@ static void check_catalog(const struct jsl_state *st)
 		const struct jsl_state_owner *owner = jsl_order_at(&st->owners, i);
 
 		charges -= owner->function_bytes;
+	}
+	for (size_t i = 0; i < st->settings.n; i++) {
+		const Store__Settings *settings = jsl_order_at(&st->settings, i);
+
+		assert(jsl_state_function(st, settings->name, 0) != NULL);
 	}
 	assert(bytes == st->catalog_bytes && charges == 0);
 	assert(st->reserved.n == st->releases.n);

@@ -17,6 +17,9 @@
  * S23. The newest version of a deleted function stays for seven days without its request.
  * It keeps the name for its owner, and the next version continues its numbers.
  *
+ * S24. The settings of a function hold for all its versions. They stay until a command
+ * names them, and end with the function.
+ *
  * S16. Requests, results, and jobs that do not run are immutable blobs. A snapshot takes
  * references to them in one step. It copies the bytes later, while the state goes on.
  *
@@ -108,7 +111,10 @@ struct jsl_state {
 	struct jsl_order versions;		   /* by number */
 	struct jsl_order listed;	     /* undeleted versions, by name and age */
 	struct jsl_order reserved, releases; /* reserving versions, by name and by time */
+	struct jsl_order settings; /* of listed functions, by name; most have none */
 	uint64_t catalog_bytes;
+	/* Grows with each change of an endpoint (W1). It stays 0 in the first format. */
+	uint64_t edition;
 };
 
 /* The effect of a command. Pointers are borrowed until the next command. */
@@ -121,6 +127,11 @@ struct jsl_state_effect {
 	/* DELETE_KEY, NEW_SECRET: the number of the key, and the hash that it has lost */
 	uint64_t revoked;
 	uint8_t hash[JSL_STORE_HASH_LEN];
+	/* The endpoints that may have changed: those with these numbers, and all of the
+	 * API key with the number touched_owner. */
+	uint64_t touched[JSL_STORE_VERSIONS_MAX + 1];
+	size_t n_touched;
+	uint64_t touched_owner;
 };
 
 /* A snapshot that is being written. */
@@ -199,6 +210,9 @@ struct jsl_state_owner *jsl_state_key_hashed(const struct jsl_state *st,
 struct jsl_state_version *jsl_state_function(const struct jsl_state *st, const char *name,
 					     uint64_t version);
 
+/** The settings of the function @name, or else the defaults. */
+const Store__Settings *jsl_state_settings(const struct jsl_state *st, const char *name);
+
 /** The version that reserves @name at the store time @at (S23). */
 struct jsl_state_version *jsl_state_reservation(const struct jsl_state *st,
 						const char *name, uint64_t at);
@@ -226,6 +240,8 @@ uint64_t jsl_state_version_cost(size_t request_len);
 int jsl_state_add_key(struct jsl_state *st, Store__ApiKey *key);
 int jsl_state_add_version(struct jsl_state *st, Store__Version *meta,
 			  ProtobufCBinaryData request);
+/** Replaces the settings of a listed function. */
+int jsl_state_set_settings(struct jsl_state *st, Store__Settings *settings);
 /** jsl_state_changed() must follow. */
 int jsl_state_add_job(struct jsl_state *st, Store__Job *job, ProtobufCBinaryData request,
 		      struct jsl_state_job **ret_stored);
@@ -266,8 +282,9 @@ bool jsl_state_is_repeat(const struct jsl_state *st, const Store__Job *job,
 			 ProtobufCBinaryData request,
 			 struct jsl_state_effect *ret_effect);
 
-/** True if the PUT_FUNCTION @c would store nothing: it is refused, or its version exists.
- */
+/** True if the PUT_FUNCTION or DEPLOY @c has another request than the newest version. */
+bool jsl_state_adds_version(const struct jsl_state *st, const Store__Command *c);
+/** True if such a command would change nothing: it is refused, or the state has it. */
 bool jsl_state_is_settled(const struct jsl_state *st, const Store__Command *c,
 			  struct jsl_state_effect *ret_effect);
 

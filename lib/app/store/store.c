@@ -56,6 +56,21 @@ struct jsl_catalog *jsl_store_catalog(const struct jsl_store *s)
 
 /* ---- events and time ---- */
 
+static void stop_leading(struct jsl_store *s)
+{
+	jsl_store__session_close(s);
+	jsl_store__outbox_clear(s);
+}
+
+/* L29: the new history has epochs of its own, so this voter may lead the same one again.
+ */
+static void start_over(struct jsl_store *s)
+{
+	stop_leading(s);
+	s->outbox.epoch = 0;
+	s->last_command_us = 0;
+}
+
 void jsl_store_event(struct jsl_store *s, struct jsl_store_time t,
 		     const struct jsl_service_event *ev)
 {
@@ -65,6 +80,8 @@ void jsl_store_event(struct jsl_store *s, struct jsl_store_time t,
 	jsl_catalog_event(s->catalog, t.now_us, ev->type);
 	if (ev->type == JSL_SERVICE_FROM_LEADER)
 		from_leader(s, ev);
+	else if (ev->type == JSL_SERVICE_NEW_HISTORY && JSL_RULE(S1_HISTORY))
+		start_over(s);
 	else if (ev->type == JSL_SERVICE_OPEN)
 		jsl_store__session_open(s, ev);
 	else if (s->session.number != 0)
@@ -86,12 +103,6 @@ void jsl_store_timer(struct jsl_store *s, struct jsl_store_time t)
 }
 
 /* ---- as a voter ---- */
-
-static void stop_leading(struct jsl_store *s)
-{
-	jsl_store__session_close(s);
-	jsl_store__outbox_clear(s);
-}
 
 void jsl_store_apply(struct jsl_store *s, struct jsl_store_time t,
 		     const struct jsl_node_entry *entry)

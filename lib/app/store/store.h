@@ -38,7 +38,8 @@ struct jsl_store_io {
 	void (*output)(void *arg, struct jsl_queue_id run, Store__Output *ret_output);
 	/* True if all voters know @format. From then on, no older voter can be added. */
 	bool (*use_format)(void *arg, uint32_t format);
-	uint64_t (*lease_ms)(void *arg); /* the present lease (R18) */
+	uint64_t (*lease_ms)(void *arg);	       /* the present lease (R18) */
+	bool (*has_worker)(void *arg, uint64_t needs); /* like jsl_node_has_worker() */
 };
 
 struct jsl_store_opts {

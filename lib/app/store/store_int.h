@@ -21,6 +21,7 @@
  *	capacity.h     bounds the size of the state, and deletes expired jobs
  *	outbox.h       appends commands to the journal, and keeps store time
  *	accounts.h     shares the slots among the owners, and checks their quotas
+ *	publisher.h    sends endpoints and code to the catalogs of the nodes
  *	rpc.h          keeps RPCs while they wait, and sends their replies
  *	nodes.h        sends messages to workers and gateways
  *
@@ -34,6 +35,7 @@
 #include "app/store/accounts.h"
 #include "app/store/nodes.h"
 #include "app/store/outbox.h"
+#include "app/store/publisher.h"
 #include "app/store/rpc.h"
 #include "app/store/runs.h"
 #include "app/store/state.h"
@@ -53,6 +55,7 @@ struct jsl_store_session {
 	struct jsl_store_accounts accounts;
 	struct jsl_store_tasks tasks;
 	struct jsl_store_runs runs;
+	struct jsl_store_publisher publisher;
 };
 
 struct jsl_store {

@@ -71,6 +71,11 @@ INTENDED = [
              r"(?<=;t=)\d+|(?<=Retry-After: )\d+|(?<=jobs may wait)[^\"\n]*", "are delayed"),
     Intended("an expiry names the limit of the key", "key impatient",
              r"(?<=Not started within )[^\"\n]*", "50 ms, the queue_wait_ms of the key"),
+    Intended("functions have a kind and settings", r" /functions",
+             r',"kind":"program","access":"keys","private":false'),
+    Intended("keys have bounds for handlers", "", r',"instances":\d+,"calls":\d+,"hosting":\w+'),
+    Intended("functions and keys have fields for handlers", r"PUT /(functions|keys)/",
+             r" handler access private[ a-z_]*| instances calls hosting"),
     Intended("the version", r"GET /about", r'(?<=\n\{"version":)"[\d.]+"'),
 ]
 

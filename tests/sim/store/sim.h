@@ -102,6 +102,7 @@ extern struct sim {
 	uint32_t format;     /* that all voters know */
 	uint32_t max_deaths;
 	bool silent_faults; /* cuts or pauses: a live worker's job may run again */
+	bool old_workers;   /* the store hears that no worker has a feature */
 	bool trace;
 	char failure[200];
 } sim;

@@ -314,9 +314,15 @@ static uint64_t lease_ms(void *arg)
 	return jsl_election__lease(jsl_cluster_election(n->cluster)) / 1000;
 }
 
-static struct jsl_store_io store_io = {append, send_to_leader, send_to,
-				       claim,  queue,	       queue_stats,
-				       NULL,   use_format,     lease_ms};
+static bool has_worker(void *arg, uint64_t needs)
+{
+	(void)arg;
+	return needs == 0 || !sim.old_workers;
+}
+
+static struct jsl_store_io store_io = {append,	 send_to_leader, send_to, claim,
+				       queue,	 queue_stats,	 NULL,	  use_format,
+				       lease_ms, has_worker};
 
 /* ---- events that only the trace shows ---- */
 

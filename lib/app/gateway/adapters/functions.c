@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The routes below /functions. A PUT begins with a run that only compiles, and stores
- * the function if that run is ok.
+ * The routes below /functions. A PUT has up to three steps, and each must be ok:
+ *
+ *  1. A run compiles the sources, and finds their handler.
+ *  2. A run starts that handler. Every new handler gets this trial, so that the answer to
+ *     a PUT does not depend on whether the old version has an instance just then.
+ *  3. The leader stores the function.
  */
 
 #include "config.h"
@@ -12,6 +16,8 @@
 #include "app/gateway/audit.h"
 #include "app/gateway/render/store.h"
 #include "app/gateway/run.h"
+#include "app/store/plan.h"
+#include "app/store/results.h"
 
 static bool read_name(struct jsl_exchange *x, struct jsl_reader *r, bool with_version)
 {
@@ -50,15 +56,37 @@ static void on_stored(struct jsl_exchange *x, const Store__RpcReply *reply)
 			    jsl_render_function(reply->functions[0]));
 }
 
-static void store(struct jsl_exchange *x)
+/* x->request has the request for all steps. Returns it (given), or NULL with a refusal.
+ */
+static Store__Request *unpack(const struct jsl_exchange *x, struct jsl_reader *r)
 {
+	Store__Request *request = jsl_store_unpack(&store__request__descriptor,
+						   jsl_store_bytes(x->request));
+
+	if (request == NULL)
+		jsl_reader_refuse(r, 503, "out of memory");
+	return request;
+}
+
+static void store(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	jsl_autorelease Store__Request *request = unpack(x, r);
 	jsl_autounref struct jsl_blob *packed = jsl_steal(&x->request);
 	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
 
-	q.kind = STORE__RPC_REQUEST__KIND__PUT_FUNCTION;
+	if (request == NULL)
+		return;
+	q.kind = jsl_plan_has_function_fields(request) ? JSL_STORE_RPC(DEPLOY)
+						       : JSL_STORE_RPC(PUT_FUNCTION);
 	q.name = x->name;
 	JSL_STORE_SET(&q, request, jsl_store_bytes(packed));
 	jsl_audit_rpc(x, &q, on_stored);
+}
+
+static void then_store(struct jsl_exchange *x, const struct jsl_outcome *o)
+{
+	(void)o;
+	jsl_exchange_resume(x, store);
 }
 
 static struct jsl_answer *render_compilation(struct jsl_gateway *g,
@@ -79,29 +107,132 @@ static struct jsl_answer *render_compilation(struct jsl_gateway *g,
 		json_pack("{s:O}", "diagnostics", json_object_get(job, "diagnostics")));
 }
 
+static struct jsl_answer *render_trial(struct jsl_gateway *g, const struct jsl_outcome *o,
+				       const char *context)
+{
+	char detail[120];
+
+	if (jsl_results_is_compile_failure(o->status) ||
+	    jsl_outcome_code(o->status) >= 500)
+		return render_compilation(g, o, context);
+	snprintf(
+		detail, sizeof(detail),
+		"the start of the handler ended with the status %s, so it was not stored",
+		jsl_store_status_str(o->status));
+	return problem(o, 422, "does_not_start", detail,
+		       json_pack("{s:o}", "job", jsl_render_job(o)));
+}
+
+static const struct jsl_run_kind trial = {
+	.name = "trial",
+	.rpc = JSL_STORE_RPC(TRY_HANDLER),
+	.render = render_trial,
+	.then = then_store,
+};
+
+static void try_handler(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	jsl_autorelease Store__Request *request = unpack(x, r);
+
+	if (request != NULL && request->handler != NULL)
+		jsl_run(x, r, &trial, request, NULL);
+	else if (request != NULL)
+		store(x, r);
+}
+
+/* Adds the class that the search has found to x->request. With `main` it does not count.
+ * Without memory x->request becomes NULL. */
+static void name_handler(struct jsl_exchange *x, const char *found)
+{
+	jsl_autounref struct jsl_blob *packed = jsl_steal(&x->request);
+	jsl_autorelease Store__Request *own =
+		jsl_store_unpack(&store__request__descriptor, jsl_store_bytes(packed));
+	Store__Request request;
+
+	if (own == NULL)
+		return;
+	request = *own;
+	if (found != NULL && found[0] != '\0' && own->main == NULL)
+		request.handler = (char *)found;
+	x->request = jsl_store_pack(&request.base);
+}
+
+static void then_try(struct jsl_exchange *x, const struct jsl_outcome *o)
+{
+	name_handler(x, o->result.handler);
+	if (x->request != NULL)
+		jsl_exchange_resume(x, try_handler);
+	else
+		jsl_exchange_unavailable(x, "out of memory");
+}
+
+static const struct jsl_run_kind search = {
+	.name = "search",
+	.rpc = JSL_STORE_RPC(FIND_HANDLER),
+	.render = render_compilation,
+	.then = then_try,
+};
+
+/* For sources that are a program for sure. Nodes of 0.2 can do this, too (W10). */
 static const struct jsl_run_kind compilation = {
 	.name = "compilation",
 	.compile_only = true,
 	.render = render_compilation,
-	.then = store,
+	.then = then_store,
 };
+
+static bool copies_handler(const struct jsl_gateway *g, const Store__Request *request)
+{
+	const Store__Endpoint *base;
+
+	if (request->function == NULL || request->sources != NULL ||
+	    request->main != NULL)
+		return false;
+	base = jsl_catalog_find(jsl_store_client_catalog(g->store_client),
+				request->function, request->version);
+	return base != NULL && base->kind == STORE__ENDPOINT__KIND__HANDLER;
+}
+
+/* The first run for @request, or NULL if it needs none. */
+static const struct jsl_run_kind *first_run(const struct jsl_gateway *g,
+					    const Store__Request *request)
+{
+	if (jsl_plan_may_be_handler(request) || copies_handler(g, request))
+		return &search;
+	/* The source of another function has been compiled, but only by its own JDK. */
+	if (request->sources == NULL &&
+	    (request->function == NULL || request->jdk == NULL))
+		return NULL;
+	return jsl_plan_has_function_fields(request) ? &search : &compilation;
+}
+
+static bool check_function(struct jsl_reader *r, const Store__Request *request)
+{
+	if (request->handler != NULL && request->main != NULL)
+		return jsl_reader_refuse(r, 400,
+					 "handler cannot be given together with main");
+	if (request->sources == NULL && request->cases == NULL &&
+	    request->function == NULL && !jsl_plan_is_only_settings(request))
+		return jsl_reader_refuse(r, 400,
+					 "a function needs source, sources or cases");
+	return true;
+}
 
 void jsl_api_put_function(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	Store__Request request = STORE__REQUEST__INIT;
+	const struct jsl_run_kind *kind;
 
-	if (!read_name(x, r, false) || !jsl_exchange_request(x, r, &request))
+	r->of_function = true;
+	if (!read_name(x, r, false) || !jsl_exchange_request(x, r, &request) ||
+	    !check_function(r, &request) ||
+	    (x->request = jsl_request_pack(r, &request)) == NULL)
 		return;
-	x->request = jsl_request_pack(r, &request);
-	if (x->request == NULL)
-		return;
-	/* The source of another function has been compiled, but only by its own JDK. */
-	if (request.sources != NULL || (request.function != NULL && request.jdk != NULL))
-		jsl_run(x, r, &compilation, &request, NULL);
-	else if (request.cases != NULL || request.function != NULL)
-		store(x);
+	kind = first_run(x->gateway, &request);
+	if (kind != NULL)
+		jsl_run(x, r, kind, &request, NULL);
 	else
-		jsl_reader_refuse(r, 400, "a function needs source, sources or cases");
+		store(x, r);
 }
 
 /* ---- calling ---- */
@@ -132,18 +263,24 @@ static void refuse_header(void *arg, const char *name, const char *value)
 				  name);
 }
 
-void jsl_api_call(struct jsl_exchange *x, struct jsl_reader *r)
+void jsl_api_call_program(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	Store__Request request = STORE__REQUEST__INIT;
 	struct jsl_bytes body;
 
-	jsl_http_headers(x->req, refuse_header, r);
-	if (r->status != 0 || !read_name(x, r, true) || !jsl_exchange_body(x, r, &body))
+	if (!jsl_exchange_body(x, r, &body))
 		return;
 	request.function = x->name;
 	JSL_STORE_SET(&request, version, x->version);
 	JSL_STORE_SET(&request, input, jsl_reader_binary(body));
 	jsl_run(x, r, &call, &request, NULL);
+}
+
+void jsl_api_call(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	jsl_http_headers(x->req, refuse_header, r);
+	if (r->status == 0 && read_name(x, r, true))
+		jsl_api_call_program(x, r);
 }
 
 /* ---- reading and deleting ---- */

@@ -122,7 +122,9 @@ void jsl_api_put_key(struct jsl_exchange *x, struct jsl_reader *r)
 
 	if (!check_name(x, r) || !read_key(x, r, &key))
 		return;
-	if (key.has_jobs_mb || key.has_functions_mb)
+	if (jsl_store_key_has_hosting_fields(&key))
+		send_key(x, r, JSL_STORE_RPC(PUT_KEY_WITH_HOSTING), key, on_put);
+	else if (key.has_jobs_mb || key.has_functions_mb)
 		send_key(x, r, JSL_STORE_RPC(PUT_KEY_WITH_ROOM), key, on_put);
 	else
 		send_key(x, r, JSL_STORE_RPC(PUT_KEY), key, on_put);

@@ -218,14 +218,15 @@ static bool set_bool(struct jsl_reader *r, protobuf_c_boolean *at, const char *t
 	return *at || strcmp(text, "false") == 0 || must_be(r, "true or false");
 }
 
-static bool set_compare(struct jsl_reader *r, Store__Compare *at, const char *text)
+static bool set_word(struct jsl_reader *r, const struct jsl_field *f, uint32_t *at,
+		     const char *text)
 {
-	for (int i = 0; i <= STORE__COMPARE__WORDS; i++) {
-		*at = (Store__Compare)i;
-		if (strcmp(text, jsl_fields_compare[i]) == 0)
+	for (uint32_t i = 0; i <= f->max; i++) {
+		*at = i;
+		if (strcmp(text, f->words[i]) == 0)
 			return true;
 	}
-	return must_be(r, "lines, exact or words");
+	return must_be(r, f->rule);
 }
 
 static bool set_text(struct jsl_reader *r, const struct jsl_field *f, ProtobufCMessage *m,
@@ -244,8 +245,8 @@ static bool set_text(struct jsl_reader *r, const struct jsl_field *f, ProtobufCM
 						   : out_of_range(r, f);
 	if (f->kind == JSL_FIELD_BOOL)
 		return set_bool(r, place(f, m), text);
-	if (f->kind == JSL_FIELD_COMPARE)
-		return set_compare(r, place(f, m), text);
+	if (f->kind == JSL_FIELD_WORD)
+		return set_word(r, f, place(f, m), text);
 	*(char **)place(f, m) = text;
 	if (f->kind == JSL_FIELD_TEXT)
 		return f->is_ok(text) || must_be(r, f->rule);
@@ -291,6 +292,11 @@ static bool set_string(struct jsl_reader *r, const struct jsl_field *f,
 	return true;
 }
 
+static bool is_of_function(struct jsl_reader *r)
+{
+	return complain(r, "is a field of functions:", "use PUT /functions/NAME");
+}
+
 /* Appends @name to the path, and returns its row. */
 static const struct jsl_field *enter(struct jsl_reader *r, const struct jsl_field *fields,
 				     struct jsl_bytes name)
@@ -307,7 +313,8 @@ static const struct jsl_field *enter(struct jsl_reader *r, const struct jsl_fiel
 	jsl_reader_refuse(r, 400, "the field '%s' is unknown; there are:", r->path);
 	for (const struct jsl_field *f = fields; f->name != NULL; f++) {
 		len = strlen(r->why);
-		snprintf(r->why + len, sizeof(r->why) - len, " %s", f->name);
+		if (!f->of_function || r->of_function)
+			snprintf(r->why + len, sizeof(r->why) - len, " %s", f->name);
 	}
 	return NULL;
 }
@@ -483,6 +490,8 @@ static bool read_field(struct jsl_reader *r, const struct jsl_field *fields,
 	f = enter(r, fields, name);
 	if (f == NULL)
 		return false;
+	if (f->of_function && !r->of_function)
+		return is_of_function(r);
 	if (f->stored && r->lenient)
 		return complain(r, "is a field of stored jobs:", "use POST /jobs");
 	if ((seen->rows & (UINT64_C(1) << (f - fields))) != 0)
@@ -698,7 +707,7 @@ bool jsl_reader_header(struct jsl_reader *r, const struct jsl_field *fields,
 {
 	const struct jsl_field *f = with_header(fields, name);
 
-	if (r->lenient && (f == NULL || f->stored))
+	if (r->lenient && (f == NULL || f->stored || f->of_function))
 		return true;
 	if (m == NULL || f == NULL)
 		return jsl_reader_refuse(r, 400, "the header %.*s is unknown", SHOWN_MAX,
@@ -706,6 +715,8 @@ bool jsl_reader_header(struct jsl_reader *r, const struct jsl_field *fields,
 	if (f->kind == JSL_FIELD_OBJECT)
 		return jsl_reader_header(r, f->of, inner(r, f, m), name, value);
 	snprintf(r->path, sizeof(r->path), "%s", f->header);
+	if (f->of_function && !r->of_function)
+		return is_of_function(r);
 	if (r->lenient && f->kind == JSL_FIELD_NUMBER)
 		return set_lenient_limit(r, f, m, value);
 	if (r->lenient && jsl_field_is_set(f, m))

@@ -19,6 +19,7 @@ struct jsl_reader {
 	 * bytes. Without this flag, every request can be shown as JSON and sent again.
 	 */
 	bool lenient;
+	bool of_function;    /* it reads a function, which has more fields than a job */
 	const char *warning; /* about the first source that is no UTF-8, or NULL */
 	int status;	     /* of HTTP; 0: nothing is refused */
 	char why[512];	     /* it names the field and its limit */

@@ -99,7 +99,10 @@ bool jsl_fields_function(char *text, uint64_t *ret_version)
 #define LABEL .is_ok = jsl_fields_is_label, .rule = "1 to 100 printable characters"
 #define PATH  .is_ok = is_path, .rule = JSL_FIELDS_PATH_RULE
 
-const char *const jsl_fields_compare[] = {"lines", "exact", "words"};
+#define CLASS .is_ok = is_class, .rule = "the name of a class, of at most 255 bytes"
+
+static const char *const ways_to_compare[] = {"lines", "exact", "words"};
+const char *const jsl_fields_access[] = {"keys", "owner", "public"};
 
 static const struct jsl_field source_fields[] = {
 	{"name", .kind = JSL_FIELD_TEXT, PATH},
@@ -148,8 +151,7 @@ const struct jsl_field jsl_fields_request[] = {
 	{"source", .kind = JSL_FIELD_SOURCE, .member = "sources"},
 	{"sources", .kind = JSL_FIELD_LIST, .min = 1, .max = JSL_SPEC_FILES_MAX,
 	 .of = source_fields},
-	{"main", .kind = JSL_FIELD_TEXT, .header = "JSL-Main", .is_ok = is_class,
-	 .rule = "the name of a class, of at most 255 bytes"},
+	{"main", .kind = JSL_FIELD_TEXT, .header = "JSL-Main", CLASS},
 	{"assertions", .kind = JSL_FIELD_BOOL, .header = "JSL-Assertions"},
 	{"function", .kind = JSL_FIELD_FUNCTION, .stored = true},
 	{"args", .kind = JSL_FIELD_LIST, .max = JSL_SPEC_ARGS_MAX},
@@ -158,7 +160,8 @@ const struct jsl_field jsl_fields_request[] = {
 	{"files", .kind = JSL_FIELD_LIST, .max = JSL_SPEC_FILES_MAX, .of = file_fields},
 	{"cases", .kind = JSL_FIELD_LIST, .stored = true, .min = 1,
 	 .max = JSL_STORE_CASES_MAX, .of = case_fields},
-	{"compare", .kind = JSL_FIELD_COMPARE, .stored = true},
+	{"compare", .kind = JSL_FIELD_WORD, .stored = true, .words = ways_to_compare,
+	 .max = STORE__COMPARE__WORDS, .rule = "lines, exact or words"},
 	{"tolerance", .kind = JSL_FIELD_REAL, .stored = true},
 	{"stop", .kind = JSL_FIELD_BOOL, .stored = true},
 	{"limits", .kind = JSL_FIELD_OBJECT, .of = jsl_fields_limits},
@@ -171,6 +174,24 @@ const struct jsl_field jsl_fields_request[] = {
 	 .max = WEEK_MS},
 	{"keep_ms", .kind = JSL_FIELD_NUMBER, .stored = true, .header = "JSL-Keep-Ms",
 	 .max = WEEK_MS},
+	{"handler", .kind = JSL_FIELD_TEXT, .of_function = true, .header = "JSL-Handler",
+	 CLASS},
+	{"access", .kind = JSL_FIELD_WORD, .of_function = true, .header = "JSL-Access",
+	 .words = jsl_fields_access, .max = STORE__ACCESS__ACCESS_PUBLIC,
+	 .rule = "owner, keys or public"},
+	{"private", .kind = JSL_FIELD_BOOL, .of_function = true, .member = "is_private",
+	 .header = "JSL-Private"},
+	{"concurrency", .kind = JSL_FIELD_NUMBER, .of_function = true,
+	 .header = "JSL-Concurrency", .min = 1, .max = JSL_STORE_CONCURRENCY_MAX},
+	{"max_instances", .kind = JSL_FIELD_NUMBER, .of_function = true,
+	 .header = "JSL-Max-Instances", .min = 1, .max = JSL_STORE_INSTANCES_MAX},
+	{"min_instances", .kind = JSL_FIELD_NUMBER, .of_function = true,
+	 .header = "JSL-Min-Instances", .max = JSL_STORE_INSTANCES_MAX},
+	{"idle_ms", .kind = JSL_FIELD_NUMBER, .of_function = true,
+	 .header = "JSL-Idle-Ms", .min = 1, .max = WEEK_MS},
+	{"start_ms", .kind = JSL_FIELD_NUMBER, .of_function = true,
+	 .header = "JSL-Start-Ms", .min = 1, .max = JSL_STORE_START_MS_MAX},
+	{"repeat", .kind = JSL_FIELD_BOOL, .of_function = true, .header = "JSL-Repeat"},
 	{0},
 };
 
@@ -181,6 +202,9 @@ const struct jsl_field jsl_fields_key[] = {
 	{"per_minute", .kind = JSL_FIELD_NUMBER, .min = 1, .max = 100000},
 	{"jobs_mb", .kind = JSL_FIELD_NUMBER, .max = ROOM_MAX},
 	{"functions_mb", .kind = JSL_FIELD_NUMBER, .max = ROOM_MAX},
+	{"instances", .kind = JSL_FIELD_NUMBER, .max = JOBS_MAX},
+	{"calls", .kind = JSL_FIELD_NUMBER, .min = 1, .max = JOBS_MAX},
+	{"hosting", .kind = JSL_FIELD_BOOL},
 	{"limits", .kind = JSL_FIELD_OBJECT, .of = jsl_fields_limits},
 	{0},
 };
@@ -262,8 +286,8 @@ static bool can_hold(const struct jsl_field *f, const void *at)
 
 		return files->n_of == 1 && !jsl_field_is_set(&name, &files->of[0]->base);
 	}
-	if (f->kind == JSL_FIELD_COMPARE)
-		return *(const uint32_t *)at <= STORE__COMPARE__WORDS;
+	if (f->kind == JSL_FIELD_WORD)
+		return *(const uint32_t *)at <= f->max;
 	return f->kind != JSL_FIELD_BYTES || jsl_utf8_is_valid(bytes_of(at));
 }
 
@@ -303,7 +327,7 @@ static json_t *value_json(const struct jsl_field *f, const ProtobufCMessage *m)
 	case JSL_FIELD_REAL: return json_real(*(double *)at);
 	case JSL_FIELD_BOOL: return json_boolean(*(protobuf_c_boolean *)at);
 	case JSL_FIELD_TEXT: return jsl_json_text(*(char **)at);
-	case JSL_FIELD_COMPARE: return json_string(jsl_fields_compare[*(uint32_t *)at]);
+	case JSL_FIELD_WORD: return json_string(f->words[*(uint32_t *)at]);
 	case JSL_FIELD_FUNCTION:
 		return jsl_fields_function_json(*(char **)at,
 						*(uint64_t *)jsl_field_at(&version, m));

@@ -23,7 +23,7 @@ enum jsl_field_kind {
 	JSL_FIELD_REAL,	  /* 0 or more */
 	JSL_FIELD_BOOL,
 	JSL_FIELD_TEXT,	    /* that passes is_ok() */
-	JSL_FIELD_COMPARE,  /* one of jsl_fields_compare */
+	JSL_FIELD_WORD,	    /* one of `words`; the member is its index */
 	JSL_FIELD_FUNCTION, /* NAME or NAME@3; it also sets the member `version` */
 	JSL_FIELD_BYTES,
 	JSL_FIELD_BASE64,
@@ -40,10 +40,12 @@ struct jsl_field {
 	const char *member; /* NULL: as the name */
 	const char *header; /* NULL: none */
 	uint64_t min, max;
-	bool required; /* this row, or another with its member */
-	bool stored;   /* only a stored job or function has it */
+	bool required;	  /* this row, or another with its member */
+	bool stored;	  /* only a stored job or function has it */
+	bool of_function; /* only a function has it */
 	bool (*is_ok)(const char *text);
-	const char *rule; /* of is_ok(); it follows "must be" */
+	const char *const *words; /* from 0 to max */
+	const char *rule;	  /* of is_ok() or of the words; it follows "must be" */
 	const struct jsl_field *of;
 };
 
@@ -52,7 +54,7 @@ extern const struct jsl_field jsl_fields_limits[];  /* of a Store__Limits */
 extern const struct jsl_field jsl_fields_key[];	    /* of a Store__ApiKey */
 extern const struct jsl_field jsl_fields_query[];  /* of a Store__RpcRequest for a list */
 extern const struct jsl_field jsl_fields_cancel[]; /* of one that cancels jobs */
-extern const char *const jsl_fields_compare[STORE__COMPARE__WORDS + 1];
+extern const char *const jsl_fields_access[STORE__ACCESS__ACCESS_PUBLIC + 1];
 
 bool jsl_fields_is_name(const char *text);
 bool jsl_fields_is_label(const char *text);

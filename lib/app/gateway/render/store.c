@@ -9,6 +9,7 @@
 
 #include "app/gateway/parse/fields.h"
 #include "app/gateway/render/store.h"
+#include "base/util.h"
 
 static json_t *text_or_null(const char *text)
 {
@@ -27,6 +28,13 @@ static json_t *time_or_null(uint64_t ms)
 	return json_sprintf("%s.%03uZ", text, (unsigned int)(ms % 1000));
 }
 
+/* Only the result of a handler that has answered has this field. */
+static void set_http_status(json_t **o, const struct jsl_result *r)
+{
+	if (r->http_status != 0)
+		jsl_json_set(o, "http_status", jsl_json_integer(r->http_status));
+}
+
 json_t *jsl_render_case(const Store__JobView *view, const Store__Run *run)
 {
 	json_t *o = json_pack("{s:o}", "name", text_or_null(run->name));
@@ -35,6 +43,7 @@ json_t *jsl_render_case(const Store__JobView *view, const Store__Run *run)
 	jsl_outcome_of_store(&c, view, run);
 	jsl_json_merge(&o, jsl_json_result(NULL, c.status, &c.execution, &c.result,
 					   JSL_JSON_OUTPUTS));
+	set_http_status(&o, &c.result);
 	jsl_outcome_deinit(&c);
 	return o;
 }
@@ -46,6 +55,8 @@ static json_t *job_json(const struct jsl_outcome *whole, unsigned int flags)
 	json_t *o = jsl_json_result(whole->id, whole->status, &whole->execution,
 				    &whole->result, flags);
 
+	if (!job->with_cases)
+		set_http_status(&o, &whole->result);
 	jsl_json_set(&o, "label", text_or_null(job->label));
 	jsl_json_set(&o, "function",
 		     job->function != NULL
@@ -95,14 +106,42 @@ json_t *jsl_render_request(ProtobufCBinaryData packed)
 			       : NULL;
 }
 
+static void set_handler(json_t **o, const Store__FunctionView *view)
+{
+	const Store__Endpoint *e = view->endpoint;
+
+	jsl_json_set(o, "handler", text_or_null(view->handler));
+	jsl_json_set(o, "concurrency", json_integer(e->concurrency));
+	jsl_json_set(o, "max_instances", json_integer(e->max_instances));
+	jsl_json_set(o, "min_instances", json_integer(e->min_instances));
+	jsl_json_set(o, "idle_ms", json_integer(e->idle_ms));
+	jsl_json_set(o, "start_ms", json_integer(e->start_ms));
+	jsl_json_set(o, "repeat", json_boolean(e->repeat));
+}
+
+static const char *access_str(Store__Access access)
+{
+	return (size_t)access < JSL_COUNT(jsl_fields_access) ? jsl_fields_access[access]
+							     : NULL;
+}
+
 json_t *jsl_render_function(const Store__FunctionView *view)
 {
+	/* A leader of 0.2 sends no endpoint. Its functions have the defaults. */
+	static const Store__Endpoint program = STORE__ENDPOINT__INIT;
+	const Store__Endpoint *e = view->endpoint != NULL ? view->endpoint : &program;
+	bool is_handler = e->kind == STORE__ENDPOINT__KIND__HANDLER;
 	json_t *o = json_object();
 
 	jsl_json_set(&o, "name", jsl_json_text(view->version->name));
 	jsl_json_set(&o, "version", jsl_json_integer(view->version->version));
 	jsl_json_set(&o, "created", time_or_null(view->version->created));
 	jsl_json_set(&o, "key", text_or_null(view->key_name));
+	jsl_json_set(&o, "kind", json_string(is_handler ? "handler" : "program"));
+	jsl_json_set(&o, "access", text_or_null(access_str(e->access)));
+	jsl_json_set(&o, "private", json_boolean(e->is_private));
+	if (is_handler)
+		set_handler(&o, view);
 	return o;
 }
 
@@ -134,6 +173,9 @@ json_t *jsl_render_key(const Store__ApiKey *key, const Store__ApiKeyView *usage)
 	jsl_json_set(&o, "per_minute", json_integer(key->per_minute));
 	jsl_json_set(&o, "jobs_mb", json_integer(key->jobs_mb));
 	jsl_json_set(&o, "functions_mb", json_integer(key->functions_mb));
+	jsl_json_set(&o, "instances", json_integer(jsl_store_key_instances(key)));
+	jsl_json_set(&o, "calls", json_integer(key->calls));
+	jsl_json_set(&o, "hosting", json_boolean(key->hosting));
 	jsl_json_set(&o, "limits",
 		     key->limits != NULL
 			     ? jsl_fields_json(jsl_fields_limits, &key->limits->base)

@@ -1,0 +1,336 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* The RPCs about functions, and who may use a function (S4, S24, S25); see serve.h. */
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "app/store/endpoint.h"
+#include "app/store/serve.h"
+#include "app/store/store_int.h"
+
+#define HOUR_MS 3600000
+
+/* Refuses @w if there is no such function. */
+static const struct jsl_state_version *find_function(struct jsl_store *s,
+						     struct jsl_store_waiter *w,
+						     const char *name, uint64_t version)
+{
+	const struct jsl_state_version *v = jsl_state_function(&s->state, name, version);
+
+	if (v == NULL && version == 0)
+		jsl_store__refuse(s, w, STORE__CODE__NOT_FOUND, "there is no function %s",
+				  name);
+	else if (v == NULL)
+		jsl_store__refuse(s, w, STORE__CODE__NOT_FOUND,
+				  "there is no function %s@%" PRIu64, name, version);
+	return v;
+}
+
+/* ---- using a function ---- */
+
+bool jsl_store__gets_answer_only(const struct jsl_store *s,
+				 const struct jsl_store_waiter *w,
+				 const struct jsl_state_version *v)
+{
+	return jsl_store_is_keyless(w->rpc) ||
+	       (!jsl_state_may_read(w->caller, v->owner) &&
+		jsl_endpoint_is_private(&s->state, v));
+}
+
+/* True if the caller of @w may use @v with the request @own. Otherwise refuses @w. */
+static bool may_use(struct jsl_store *s, struct jsl_store_waiter *w,
+		    const Store__Request *own, const struct jsl_state_version *v)
+{
+	Store__Access access = jsl_endpoint_access(&s->state, v);
+	const char *field = jsl_plan_owners_field(own);
+
+	if (jsl_store_is_keyless(w->rpc) && access != STORE__ACCESS__ACCESS_PUBLIC &&
+	    JSL_RULE(S24_PUBLIC))
+		jsl_store__refuse(s, w, STORE__CODE__NO_KEY,
+				  "the function %s is not public; send a key",
+				  own->function);
+	else if (access == STORE__ACCESS__ACCESS_OWNER &&
+		 !jsl_state_may_read(w->caller, v->owner) && JSL_RULE(S24_OWNER))
+		jsl_store__refuse(s, w, STORE__CODE__FORBIDDEN,
+				  "only its owner may call the function %s",
+				  own->function);
+	else if (field != NULL && jsl_store__gets_answer_only(s, w, v) &&
+		 JSL_RULE(S25_FIELDS))
+		jsl_store__refuse(
+			s, w, STORE__CODE__FORBIDDEN,
+			"%s: the function %s is private; other clients may give only "
+			"stdin, label, priority, delay_ms, keep_ms and "
+			"limits.queue_wait_ms",
+			field, own->function);
+	return !w->replied;
+}
+
+/* The fields of a function must not reach a job, and need a kind that 0.2 refuses. A
+ * caller without a key is charged to the owner of the function that its RPC names. */
+static bool fits_its_rpc(const Store__RpcRequest *rpc, const Store__Request *own)
+{
+	if (jsl_store_is_keyless(rpc) &&
+	    (own->function == NULL || strcmp(own->function, rpc->name) != 0))
+		return false;
+	return !jsl_plan_has_function_fields(own) || rpc->kind == JSL_STORE_RPC(DEPLOY) ||
+	       rpc->kind == JSL_STORE_RPC(FIND_HANDLER) ||
+	       rpc->kind == JSL_STORE_RPC(TRY_HANDLER);
+}
+
+bool jsl_store__plan(struct jsl_store *s, struct jsl_store_waiter *w,
+		     const Store__Request *own, struct jsl_plan *ret_plan,
+		     const struct jsl_state_version **ret_function)
+{
+	const struct jsl_state_version *v = NULL;
+
+	if (own != NULL && own->function != NULL &&
+	    (v = find_function(s, w, own->function, own->version)) == NULL)
+		return false;
+	if (own != NULL)
+		jsl_plan_init(ret_plan, own, v != NULL ? v->request : NULL);
+	if (own == NULL || !jsl_plan_is_bounded(ret_plan) || !fits_its_rpc(w->rpc, own)) {
+		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
+				  "the leader cannot read the request");
+		return false;
+	}
+	if (v != NULL && !may_use(s, w, own, v))
+		return false;
+	*ret_function = v;
+	/* A later leader of 0.2 would run a stored request without its assertions. */
+	return !own->assertions || jsl_store_is_call(w->rpc) ||
+	       jsl_store__has_format(s, w);
+}
+
+/* ---- storing ---- */
+
+/* A request that stores nothing needs no room, so it gets its reply at once. */
+static void store(struct jsl_store *s, struct jsl_store_waiter *w, Store__Command *c)
+{
+	const struct jsl_state_version *deleted;
+	struct jsl_state_effect effect;
+
+	c->name = w->rpc->name;
+	c->owner = w->owner;
+	c->now_at = jsl_store__now(s);
+	c->ids = &w->rpc->id;
+	c->n_ids = 1;
+	deleted = jsl_state_reservation(&s->state, c->name, c->now_at);
+	if (!jsl_state_is_settled(&s->state, c, &effect))
+		jsl_store__append_for(s, w, c,
+				      jsl_state_adds_version(&s->state, c)
+					      ? jsl_state_version_cost(c->request.len)
+					      : 0);
+	else if (deleted != NULL)
+		jsl_store__refuse(
+			s, w, STORE__CODE__FORBIDDEN,
+			"the name %s is reserved for the owner of a deleted function "
+			"for %" PRIu64 " more hours; choose another name",
+			c->name,
+			(deleted->meta->reserved_until_at - c->now_at + HOUR_MS - 1) /
+				HOUR_MS);
+	else
+		jsl_store__reply_effect(s, w, &effect);
+}
+
+/* Moves the settings out of @request. Returns @settings, or NULL if there are none. A new
+ * function that copies @base keeps out the clients that @base keeps out. */
+static Store__Settings *take_settings(const struct jsl_state *st, const char *name,
+				      Store__Request *request,
+				      const struct jsl_state_version *base,
+				      Store__Settings *settings)
+{
+	store__settings__init(settings);
+	if (base != NULL && jsl_state_function(st, name, 0) == NULL) {
+		*settings = *jsl_state_settings(st, base->meta->name);
+		settings->has_access = settings->access == STORE__ACCESS__ACCESS_OWNER;
+		settings->has_is_private = settings->is_private;
+	}
+	settings->name = (char *)name;
+	if (request->has_access)
+		JSL_STORE_SET(settings, access, request->access);
+	if (request->has_is_private)
+		JSL_STORE_SET(settings, is_private, request->is_private);
+	request->has_access = request->has_is_private = false;
+	return settings->has_access || settings->has_is_private ? settings : NULL;
+}
+
+/* Refuses @w if @owner lacks `hosting` for a field of @request. */
+static bool check_hosting(struct jsl_store *s, struct jsl_store_waiter *w,
+			  const Store__Request *request,
+			  const struct jsl_state_owner *owner)
+{
+	bool is_public = request->access == STORE__ACCESS__ACCESS_PUBLIC;
+
+	if ((is_public || request->min_instances > 0) && !jsl_endpoint_has_hosting(owner))
+		jsl_store__refuse(s, w, STORE__CODE__FORBIDDEN,
+				  "%s needs the field hosting of the key %s, which an "
+				  "administrator can set",
+				  is_public ? "access: public" : "min_instances",
+				  owner->key->name);
+	return !w->replied;
+}
+
+/* Refuses @w if the fields of @r contradict each other. @code is the request of the
+ * version that will be the newest. */
+static bool check_fields(struct jsl_store *s, struct jsl_store_waiter *w,
+			 const Store__Request *r, const Store__Request *code)
+{
+	const char *field = jsl_plan_handlers_field(r);
+
+	if (field != NULL && r->handler == NULL)
+		jsl_store__refuse(
+			s, w, STORE__CODE__BAD_REQUEST,
+			"%s: only a handler has this field, and this function is a "
+			"program; implement HttpHandler, and name the class with "
+			"handler",
+			field);
+	else if (r->handler != NULL && r->sources == NULL)
+		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
+				  "handler: the function has no source");
+	else if (r->min_instances > r->max_instances)
+		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
+				  "min_instances is %" PRIu32
+				  ", and max_instances allows %" PRIu32 " at most",
+				  r->min_instances, r->max_instances);
+	else if (r->has_is_private && !r->is_private && jsl_plan_is_private(code))
+		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
+				  "private: a handler is always private");
+	return !w->replied;
+}
+
+/* True if the caller of @w may store @request. Otherwise refuses @w. A function of
+ * another client is refused later, when the command is checked. */
+static bool may_store(struct jsl_store *s, struct jsl_store_waiter *w,
+		      const Store__Request *request)
+{
+	const struct jsl_state_version *last =
+		jsl_state_function(&s->state, w->rpc->name, 0);
+	const struct jsl_state_owner *owner = last != NULL ? last->owner : w->caller;
+
+	if (!jsl_state_may_read(w->caller, owner))
+		return true;
+	if (!jsl_plan_is_only_settings(request))
+		return check_fields(s, w, request, request) &&
+		       check_hosting(s, w, request, owner);
+	return find_function(s, w, w->rpc->name, 0) != NULL &&
+	       check_fields(s, w, request, last->request) &&
+	       check_hosting(s, w, request, owner);
+}
+
+/* Makes the command for @request, which it changes. */
+static void store_request(struct jsl_store *s, struct jsl_store_waiter *w,
+			  Store__Request *request, const struct jsl_state_version *base)
+{
+	jsl_autounref struct jsl_blob *packed = NULL;
+	Store__Command c = STORE__COMMAND__INIT;
+	Store__Settings settings;
+
+	c.has_request = !jsl_plan_is_only_settings(request);
+	c.settings = take_settings(&s->state, w->rpc->name, request, base, &settings);
+	c.kind = c.settings != NULL || request->handler != NULL
+			 ? STORE__COMMAND__KIND__DEPLOY
+			 : STORE__COMMAND__KIND__PUT_FUNCTION;
+	c.request = w->rpc->request;
+	if (base != NULL || c.settings != NULL) {
+		packed = jsl_store__need(s, jsl_store_pack(&request->base));
+		c.request = jsl_store_bytes(packed);
+	}
+	if (c.request.len > JSL_STORE_REQUEST_MAX)
+		jsl_store__refuse(s, w, STORE__CODE__TOO_LARGE,
+				  "a function has at most %u bytes",
+				  JSL_STORE_REQUEST_MAX);
+	else if (c.kind == STORE__COMMAND__KIND__PUT_FUNCTION ||
+		 jsl_store__has_format(s, w))
+		store(s, w, &c);
+}
+
+/* A function that names a base function gets a copy of its fields and limits. */
+void jsl_store__serve_put_function(struct jsl_store *s, struct jsl_store_waiter *w)
+{
+	jsl_autorelease Store__Request *own =
+		jsl_store_unpack(&store__request__descriptor, w->rpc->request);
+	Store__Limits limits, no_ceiling = STORE__LIMITS__INIT;
+	const struct jsl_state_version *base;
+	struct jsl_plan plan;
+
+	if (!jsl_store__plan(s, w, own, &plan, &base))
+		return;
+	plan.request.function = NULL;
+	plan.request.has_version = false;
+	limits = jsl_plan_limits(&plan, &no_ceiling, NULL);
+	plan.request.limits = &limits;
+	if (base != NULL && !jsl_state_may_read(w->caller, base->owner))
+		jsl_store__refuse(s, w, STORE__CODE__FORBIDDEN,
+				  "function: only its owner may copy %s", own->function);
+	else if (may_store(s, w, base != NULL ? &plan.request : own))
+		store_request(s, w, base != NULL ? &plan.request : own, base);
+}
+
+/* The first copy of a repeated RPC may have deleted the function already. */
+void jsl_store__serve_delete_function(struct jsl_store *s, struct jsl_store_waiter *w)
+{
+	Store__Command c = STORE__COMMAND__INIT;
+
+	c.kind = STORE__COMMAND__KIND__DELETE_FUNCTION;
+	if (w->rpc->repeated || find_function(s, w, w->rpc->name, 0) != NULL)
+		jsl_store__append_for(s, w, &c, 0);
+}
+
+/* ---- showing ---- */
+
+Store__FunctionView *jsl_store__function_view(struct jsl_store_function_view *draft,
+					      const struct jsl_store *s,
+					      const struct jsl_store_waiter *w,
+					      const struct jsl_state_version *v)
+{
+	Store__FunctionView *view = &draft->view;
+
+	store__function_view__init(view);
+	view->version = v->meta;
+	view->key_name = v->owner->key->name;
+	view->endpoint = jsl_endpoint_init(&draft->endpoint, &s->state, v);
+	if (w->owner == v->meta->owner || w->owner == JSL_STATE_ADMIN)
+		view->handler = v->request->handler;
+	return view;
+}
+
+/* By name, and the newest version first. */
+static int compare_functions(const void *a, const void *b)
+{
+	const Store__Version *x = (*(Store__FunctionView *const *)a)->version;
+	const Store__Version *y = (*(Store__FunctionView *const *)b)->version;
+	int r = strcmp(x->name, y->name);
+
+	return r != 0 ? r : (x->version < y->version) - (x->version > y->version);
+}
+
+void jsl_store__serve_functions(struct jsl_store *s, struct jsl_store_waiter *w)
+{
+	const struct jsl_order *o = &s->state.listed;
+	const char *name = w->rpc->name;
+	size_t max = name != NULL ? JSL_STORE_VERSIONS_MAX : o->n, n = 0;
+	jsl_autofree struct jsl_store_function_view *views =
+		jsl_store__alloc(s, max, sizeof(*views));
+	jsl_autofree Store__FunctionView **list =
+		jsl_store__alloc(s, max, sizeof(void *));
+	const struct jsl_state_version *v = NULL;
+	Store__RpcReply reply = STORE__RPC_REPLY__INIT;
+
+	if (views == NULL || list == NULL ||
+	    (name != NULL && (v = find_function(s, w, name, w->rpc->version)) == NULL))
+		return;
+	if (v != NULL && jsl_state_may_read(w->caller, v->owner))
+		JSL_STORE_SET(&reply, request, jsl_store_bytes(v->packed));
+	for (size_t i = 0; i < o->n && n < max; i++) {
+		v = jsl_order_at(o, i);
+		if (name != NULL ? strcmp(name, v->meta->name) != 0
+				 : jsl_state_function(&s->state, v->meta->name, 0) != v)
+			continue;
+		list[n] = jsl_store__function_view(&views[n], s, w, v);
+		n++;
+	}
+	qsort(list, n, sizeof(void *), compare_functions);
+	reply.functions = list;
+	reply.n_functions = n;
+	jsl_store__reply(s, w, &reply);
+}
