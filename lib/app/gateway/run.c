@@ -363,7 +363,11 @@ static bool serve_cached(struct jsl_gateway *g, const struct run *run)
 static bool hash(struct jsl_gateway *g, struct run *run)
 {
 	const Store__ApiKey *client = jsl_gateway__key(g, run->x->req);
+	Store__ApiKey strangers = STORE__API_KEY__INIT;
 
+	/* Callers without a key share no answers with the administrators. */
+	if (jsl_http_is_stranger(run->x->req))
+		client = &strangers;
 	/* The key may have been deleted while the body arrived. */
 	if (client == NULL && jsl_http_key(run->x->req) != NULL)
 		return jsl_reader_refuse(run->reader, 401, "Unauthorized");
