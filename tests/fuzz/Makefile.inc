@@ -18,6 +18,7 @@ fuzz_targets = \
 	%D%/fuzz_mcp \
 	%D%/fuzz_queue \
 	%D%/fuzz_record \
+	%D%/fuzz_records \
 	%D%/fuzz_result \
 	%D%/fuzz_schedule \
 	%D%/fuzz_seal \
@@ -75,6 +76,8 @@ $(fuzz_targets): private AM_LDFLAGS += $(fuzz_ldflags)
 %C%_fuzz_mcp_LDADD = lib/app/client/libjsl-client.la $(LDADD)
 %C%_fuzz_queue_SOURCES = %D%/fuzz_queue.c $(fuzz_replay)
 %C%_fuzz_record_SOURCES = %D%/fuzz_record.c $(fuzz_replay)
+%C%_fuzz_records_SOURCES = %D%/fuzz_records.c $(fuzz_replay)
+%C%_fuzz_records_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
 %C%_fuzz_result_SOURCES = %D%/fuzz_result.c $(fuzz_replay)
 %C%_fuzz_schedule_SOURCES = %D%/fuzz_schedule.c $(fuzz_replay) $(election_world)
 %C%_fuzz_seal_SOURCES = %D%/fuzz_seal.c $(fuzz_replay)

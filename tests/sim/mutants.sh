@@ -17,6 +17,7 @@ JOBS=$(nproc)
 # heartbeat, is not missed alone while refusals are true.
 # "files", "disk" and "record" are the suites that tear and damage files; they have no seeds.
 # Neither have the unit suites of the store, whose names begin with "store_", and "needs".
+# Neither have "pool" and the unit suites of the store, whose names begin with "store_".
 rows() {
 	cat <<'ROWS'
 none|election|1000|nothing
@@ -35,6 +36,7 @@ none|store_rules|0|nothing
 none|store_backup|0|nothing
 none|store_keys|0|nothing
 none|store_parts|0|nothing
+none|pool|0|nothing
 R1|election|10000|an epoch is promised once
 R2|election|10000|a quorum of promises
 R3_SENT|election|10000|the lease counts from the send time
@@ -193,6 +195,20 @@ S23_SNAPSHOT|store_keys|0|a snapshot has the reserved names
 Q6_LIMIT|store_rules|0|unseen deaths have a limit
 Q6_ALONE|store_rules|0|an unseen death makes a job run alone
 Q14|store_rules|0|the service leaves slots to others
+W2_POOL|pool|0|a worker keeps to its part
+W3_LAZY|pool|0|a short wait starts no instance
+W3_CORES|pool|0|one start for each core
+W3_FULL|pool|0|full cores get no further instance
+W3_TURNS|pool|0|owners take turns to start
+W3_PAUSE|pool|0|a pause follows a failed start
+W8_RESERVE|pool|0|a start reserves its memory
+W8_SHARE|pool|0|a key within its share is safe
+W8_MINIMUM|pool|0|a minimum never evicts
+W8_GROWTH|pool|0|instances that grow are evicted
+W8_KEY|pool|0|a key's instances have a bound
+W8_QUEUE|pool|0|a key leaves room in the queue
+W9_RUNNING|pool|0|an instance stops after its calls
+W9_REVISION|pool|0|a new revision replaces instances
 ROWS
 }
 

@@ -10,4 +10,5 @@ noinst_LTLIBRARIES += %D%/libjsl-functions.la
 	%D%/pool_check.c \
 	%D%/pool_evict.c \
 	%D%/pool_instances.c \
-	%D%/pool_plan.c
+	%D%/pool_plan.c \
+	%D%/records.c %D%/records.h

@@ -223,6 +223,21 @@ int jsl_pool_describe(struct jsl_pool *p, uint64_t now_us,
 	return 0;
 }
 
+static void end_fetch(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_version *v)
+{
+	v->fetching = false;
+	v->fetch_us = now_us + REFETCH_US;
+	pool_plan_at(p, now_us);
+}
+
+void jsl_pool_fetch_failed(struct jsl_pool *p, uint64_t now_us, uint64_t number)
+{
+	struct jsl_pool_version *v = jsl_pool__find(p, number);
+
+	if (v != NULL)
+		end_fetch(p, now_us, v);
+}
+
 int jsl_pool_loaded(struct jsl_pool *p, uint64_t now_us,
 		    const struct jsl_pool_settings *s)
 {
@@ -230,9 +245,7 @@ int jsl_pool_loaded(struct jsl_pool *p, uint64_t now_us,
 
 	if (v == NULL)
 		return 0;
-	v->fetching = false;
-	v->fetch_us = now_us + REFETCH_US;
-	pool_plan_at(p, 0);
+	end_fetch(p, now_us, v);
 	if (jsl_pool_describe(p, now_us, s) < 0)
 		return -ENOMEM;
 	if (v->loaded && s->revision <= v->revision)
@@ -252,8 +265,7 @@ void jsl_pool_remove(struct jsl_pool *p, uint64_t now_us, uint64_t number)
 	if (v == NULL)
 		return;
 	v->gone = true;
-	v->fetching = false;
-	pool_plan_at(p, now_us);
+	end_fetch(p, now_us, v);
 }
 
 void jsl_pool_set_cores_full(struct jsl_pool *p, bool full)

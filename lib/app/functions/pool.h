@@ -155,6 +155,8 @@ int jsl_pool_describe(struct jsl_pool *p, uint64_t now_us,
 /** The same, and the code of s->revision has come. Ignores a version that it lacks. */
 int jsl_pool_loaded(struct jsl_pool *p, uint64_t now_us,
 		    const struct jsl_pool_settings *s);
+/** A FETCH could not be carried out. Another one follows. */
+void jsl_pool_fetch_failed(struct jsl_pool *p, uint64_t now_us, uint64_t number);
 /** The version is deleted. Its waiting calls still run if its code is here (W9). */
 void jsl_pool_remove(struct jsl_pool *p, uint64_t now_us, uint64_t number);
 

@@ -187,6 +187,21 @@ bool jsl_pool_cancel(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *
 	return true;
 }
 
+/* True if only starting instances can take @c, and the first began within its time. */
+static bool awaits_first_start(const struct jsl_pool_version *v,
+			       const struct jsl_pool_call *c)
+{
+	if (v->in_state[POOL_SERVING] > 0)
+		return false;
+	jsl_list_foreach (it, &v->instances) {
+		const struct jsl_pool_instance *i = pool_instance_of(it);
+
+		if (i->state == POOL_STARTING)
+			return i->started_us <= c->since_us + (uint64_t)c->wait_ms * 1000;
+	}
+	return false;
+}
+
 /* Why @c waits no longer, or 0. @place counts the calls before it. */
 static enum jsl_pool_rejection verdict(uint64_t now_us, const struct jsl_pool_version *v,
 				       const struct jsl_pool_call *c, uint32_t place)
@@ -197,7 +212,7 @@ static enum jsl_pool_rejection verdict(uint64_t now_us, const struct jsl_pool_ve
 	bool has_code = has_code_for(v, c);
 
 	/* start_ms bounds the wait of the calls that a first instance will take. */
-	if (has_code && instance < starting && v->in_state[POOL_SERVING] == 0)
+	if (has_code && instance < starting && awaits_first_start(v, c))
 		return 0;
 	if (waited_us > (uint64_t)c->wait_ms * 1000)
 		return JSL_POOL_WAITED;

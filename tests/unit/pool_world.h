@@ -1,0 +1,319 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_TESTS_POOL_WORLD_H
+#define JSL_TESTS_POOL_WORLD_H
+
+/*
+ * One pool in virtual time, with a leader and JVMs that take the times that a test sets.
+ * The invariants of the pool are checked after each event. Times are in milliseconds.
+ */
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "app/functions/pool.h"
+#include "base/util.h"
+
+#define MB	 (UINT64_C(1) << 20)
+#define VERSIONS 16
+#define JVMS	 64
+#define CALLS	 4096
+#define END_MS	 10 /* from a STOP to the end */
+#define NEVER	 UINT64_MAX
+
+struct version {
+	struct jsl_pool_settings settings;
+	uint64_t start_ms, used_bytes;
+	bool fails, unable, exits, deleted;
+	uint64_t code_at;
+	unsigned starts, fetches, stops[JSL_POOL_STOP_END];
+	uint64_t started_at; /* the last start */
+};
+
+struct jvm {
+	struct jsl_pool_instance *instance; /* NULL: unused */
+	uint64_t number, revision;
+	uint64_t ready_at, end_at;
+	unsigned calls;
+};
+
+enum outcome { WAITS = -1, RUNS = -2, ANSWERED = -3, CANCELLED = -4 };
+
+struct call {
+	struct jsl_pool_call pooled;
+	int outcome; /* or an enum jsl_pool_rejection */
+	uint64_t run_ms, ends_at;
+	struct jvm *jvm;
+	uint64_t revision; /* that ran it */
+};
+
+static struct {
+	struct jsl_pool *pool;
+	uint64_t now;
+	bool has_leader;
+	struct version versions[VERSIONS];
+	struct jvm jvms[JVMS];
+	struct call calls[CALLS];
+	size_t n_calls;
+	uint32_t patience_ms, wait_ms; /* of new calls */
+} w;
+
+/* ck_assert() makes a system call for each success, which is too slow here. */
+static void demand(bool ok, const char *what)
+{
+	if (!ok)
+		ck_abort_msg("at %llu ms: %s", (unsigned long long)w.now, what);
+}
+
+static uint64_t now_us(void)
+{
+	return w.now * 1000;
+}
+
+static struct jsl_pool_opts usual_opts(void)
+{
+	return (struct jsl_pool_opts){.memory_bytes = 10000 * MB,
+				      .cores = 2,
+				      .waiting_calls = 1000,
+				      .waiting_bytes = 100 * MB};
+}
+
+/* Version N belongs to owner N. It starts in 300 ms, reserves 100 MB and uses as much. */
+static void begin_with(struct jsl_pool_opts opts)
+{
+	jsl_pool_free(w.pool);
+	memset(&w, 0, sizeof(w));
+	w.pool = jsl_pool_new(&opts);
+	w.now = 1000000;
+	w.has_leader = true;
+	w.wait_ms = 60000;
+	for (uint64_t n = 1; n < VERSIONS; n++)
+		w.versions[n] = (struct version){.settings = {.number = n,
+							      .revision = 1,
+							      .owner = n,
+							      .concurrency = 1,
+							      .max_instances = 8,
+							      .idle_ms = 600000,
+							      .memory_bytes = 100 * MB,
+							      .newest = true},
+						 .start_ms = 300,
+						 .used_bytes = 100 * MB,
+						 .code_at = NEVER};
+}
+
+static void start_jvm(const struct jsl_pool_action *a)
+{
+	struct version *v = &w.versions[a->number];
+	struct jvm *j = w.jvms;
+
+	while (j->instance != NULL)
+		demand(++j < w.jvms + JVMS, "too many JVMs");
+	*j = (struct jvm){.instance = a->instance,
+			  .number = a->number,
+			  .revision = v->settings.revision,
+			  .ready_at = v->fails ? NEVER : w.now + v->start_ms,
+			  .end_at = v->fails || v->exits ? w.now + v->start_ms : NEVER};
+	jsl_pool_set_arg(a->instance, j);
+	v->starts++;
+	v->started_at = w.now;
+}
+
+static void run_call(const struct jsl_pool_action *a)
+{
+	struct call *c = jsl_container_of(a->call, struct call, pooled);
+
+	demand(c->outcome == WAITS, "a call runs twice");
+	c->outcome = RUNS;
+	c->jvm = jsl_pool_arg(a->instance);
+	c->revision = c->jvm->revision;
+	c->ends_at = w.now + c->run_ms;
+	c->jvm->calls++;
+	demand(c->jvm->number == a->call->number, "a call runs in another version");
+}
+
+static void carry_out(const struct jsl_pool_action *a)
+{
+	struct version *v = &w.versions[a->number];
+	struct call *c;
+	struct jvm *j;
+
+	switch (a->kind) {
+	case JSL_POOL_RUN: run_call(a); break;
+	case JSL_POOL_START: start_jvm(a); break;
+	case JSL_POOL_FORGET: v->code_at = NEVER; break;
+	case JSL_POOL_FETCH:
+		v->fetches++;
+		v->code_at = w.now + 1;
+		break;
+	case JSL_POOL_REJECT:
+		c = jsl_container_of(a->call, struct call, pooled);
+		demand(c->outcome == WAITS, "a call ends twice");
+		c->outcome = (int)a->rejection;
+		c->ends_at = w.now;
+		break;
+	case JSL_POOL_STOP:
+		j = jsl_pool_arg(a->instance);
+		demand(j->calls == 0, "W9: an instance is stopped during a call");
+		j->end_at = w.now + END_MS;
+		v->stops[a->stop]++;
+		break;
+	}
+}
+
+static void act(void)
+{
+	struct jsl_pool_action a;
+	const char *broken;
+
+	while (jsl_pool_next(w.pool, now_us(), &a))
+		carry_out(&a);
+	broken = jsl_pool_check(w.pool);
+	demand(broken == NULL, broken);
+	demand(jsl_pool_deadline(w.pool) > now_us(), "the deadline has passed");
+}
+
+static void describe(uint64_t number)
+{
+	demand(jsl_pool_describe(w.pool, now_us(), &w.versions[number].settings) == 0,
+	       "no memory");
+	act();
+}
+
+static struct call *call(uint64_t number, uint64_t run_ms)
+{
+	const struct version *v = &w.versions[number];
+	struct call *c = &w.calls[w.n_calls++];
+
+	demand(w.n_calls <= CALLS, "too many calls");
+	*c = (struct call){.pooled = {.number = number,
+				      .revision = v->settings.revision,
+				      .part = v->settings.max_instances,
+				      .wait_ms = w.wait_ms,
+				      .patience_ms = w.patience_ms,
+				      .bytes = 1000},
+			   .outcome = WAITS,
+			   .run_ms = run_ms};
+	if (!jsl_pool_has(w.pool, number) && !v->deleted)
+		(void)jsl_pool_describe(w.pool, now_us(), &v->settings);
+	jsl_pool_call(w.pool, now_us(), &c->pooled);
+	act();
+	return c;
+}
+
+static void put_back(struct call *c)
+{
+	c->outcome = WAITS;
+	c->jvm->calls--;
+	jsl_pool_put_back(w.pool, now_us(), &c->pooled);
+}
+
+static void measure(void)
+{
+	for (struct jvm *j = w.jvms; j < w.jvms + JVMS; j++) {
+		if (j->instance != NULL)
+			jsl_pool_measured(w.pool, now_us(), j->instance,
+					  w.versions[j->number].used_bytes);
+	}
+}
+
+/* The calls of a JVM that ends have not started. */
+static void step_jvm(struct jvm *j)
+{
+	if (j->ready_at <= w.now) {
+		j->ready_at = NEVER;
+		jsl_pool_ready(w.pool, now_us(), j->instance);
+		measure();
+		act();
+	}
+	if (j->end_at > w.now)
+		return;
+	jsl_pool_draining(w.pool, now_us(), j->instance);
+	for (size_t i = 0; i < w.n_calls && j->calls > 0; i++) {
+		if (w.calls[i].outcome == RUNS && w.calls[i].jvm == j)
+			put_back(&w.calls[i]);
+	}
+	jsl_pool_ended(w.pool, now_us(), j->instance, w.versions[j->number].unable);
+	j->instance = NULL;
+	act();
+}
+
+static void send_code(struct version *v)
+{
+	v->code_at = NEVER;
+	if (v->deleted)
+		jsl_pool_remove(w.pool, now_us(), v->settings.number);
+	else
+		(void)jsl_pool_loaded(w.pool, now_us(), &v->settings);
+	act();
+}
+
+static void step(void)
+{
+	for (struct version *v = w.versions + 1; v < w.versions + VERSIONS; v++) {
+		if (v->code_at <= w.now && w.has_leader)
+			send_code(v);
+	}
+	for (struct jvm *j = w.jvms; j < w.jvms + JVMS; j++) {
+		if (j->instance != NULL)
+			step_jvm(j);
+	}
+	for (struct call *c = w.calls; c < w.calls + w.n_calls; c++) {
+		if (c->outcome != RUNS || c->ends_at > w.now)
+			continue;
+		c->outcome = ANSWERED;
+		c->jvm->calls--;
+		jsl_pool_answered(w.pool, now_us(), &c->pooled, c->run_ms * 1000);
+		act();
+	}
+	if (jsl_pool_deadline(w.pool) <= now_us())
+		act();
+}
+
+static uint64_t next_event(void)
+{
+	uint64_t deadline_us = jsl_pool_deadline(w.pool);
+	uint64_t at = deadline_us / 1000 + (deadline_us % 1000 != 0);
+
+	for (size_t n = 1; n < VERSIONS && w.has_leader; n++)
+		at = jsl_min(at, w.versions[n].code_at);
+	for (const struct jvm *j = w.jvms; j < w.jvms + JVMS; j++) {
+		if (j->instance != NULL)
+			at = jsl_min(at, jsl_min(j->ready_at, j->end_at));
+	}
+	for (size_t i = 0; i < w.n_calls; i++) {
+		if (w.calls[i].outcome == RUNS)
+			at = jsl_min(at, w.calls[i].ends_at);
+	}
+	return jsl_max(at, w.now);
+}
+
+static void pass(uint64_t ms)
+{
+	uint64_t until = w.now + ms;
+
+	for (uint64_t at; (at = next_event()) <= until; step())
+		w.now = at;
+	w.now = until;
+}
+
+/* Returns the outcome of @c, at the time of its end. */
+static int finish(const struct call *c)
+{
+	uint64_t limit = w.now + 1000000;
+
+	while (c->outcome == WAITS || c->outcome == RUNS) {
+		w.now = next_event();
+		demand(w.now < limit, "a call never ends");
+		step();
+	}
+	return c->outcome;
+}
+
+/* Of all versions if @number is 0. */
+static uint32_t instances(uint64_t number)
+{
+	struct jsl_pool_stats s = jsl_pool_stats(w.pool, number);
+
+	return s.starting + s.busy + s.idle + s.ending;
+}
+
+#endif
