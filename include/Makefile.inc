@@ -6,6 +6,7 @@ jslinclude_HEADERS = \
 	%D%/jsl/election.h \
 	%D%/jsl/err.h \
 	%D%/jsl/gossip.h \
+	%D%/jsl/instance.h \
 	%D%/jsl/job.h \
 	%D%/jsl/journal.h \
 	%D%/jsl/log.h \

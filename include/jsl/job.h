@@ -118,8 +118,9 @@ struct jsl_spec {
 	 */
 	uint64_t find_handler;
 	/**
-	 * Not 0, with handler: only load the class and run its constructor, within
-	 * wall_ms. JSL_STATUS_OK then means that the handler starts.
+	 * Not 0, with handler: only load the class and run its constructor. JSL_STATUS_OK
+	 * then means that the handler starts. wall_ms then acts as
+	 * jsl_instance_opts.start_ms, and is the only limit of time.
 	 */
 	uint64_t try_start;
 };

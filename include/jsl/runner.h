@@ -241,6 +241,7 @@ struct jsl_runner_job;
  * @return 0, or an error, and then @p done is not called:
  *  - #JSL_E_LIMIT: there is no source file, or there is more than a spec may have;
  *  - -EINVAL: the name of a file is too long, or has a part that is empty, "." or "..";
+ *    or the spec has try_start without a handler;
  *  - #JSL_E_NO_JDK: this runner has no JDK of that name;
  *  - #JSL_E_HEADERS: the spec has a field that this library does not know;
  *  - -ENOMEM

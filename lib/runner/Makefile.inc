@@ -3,14 +3,18 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/apparmor.c %D%/apparmor.h \
 	%D%/archive_file.c %D%/archive_file.h \
 	%D%/archives.c %D%/archives.h \
+	%D%/call_frame.c %D%/call_frame.h \
+	%D%/calls.c %D%/calls.h \
 	%D%/cgroup.c %D%/cgroup.h \
 	%D%/child.c %D%/child.h \
 	%D%/classes.c %D%/classes.h \
 	%D%/classpath.c %D%/classpath.h \
 	%D%/command.c %D%/command.h \
+	%D%/instance.c \
 	%D%/jdk.c %D%/jdk.h \
 	%D%/jdk_paths.c \
 	%D%/job.c \
+	%D%/lines.c %D%/lines.h \
 	%D%/live.c %D%/live.h \
 	%D%/output.c %D%/output.h \
 	%D%/pid_ns.c %D%/pid_ns.h \
@@ -20,13 +24,16 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/schedule.c \
 	%D%/start.c \
 	%D%/vm.c \
-	%D%/vm_frame.c %D%/vm_frame.h
+	%D%/vm_frame.c %D%/vm_frame.h \
+	%D%/vm_serve.c \
+	%D%/vm_spawn.c
 
 # jsl-box is never sanitized: it is pid 1 of a box, and what it links is loaded there.
 pkglibexec_PROGRAMS += %D%/jsl-box
 %C%_jsl_box_SOURCES = %D%/box/jsl-box.c %D%/box/set_up.c %D%/box/class_files.c \
 	%D%/box/filter.c %D%/box/filter_table.c %D%/box/filter_table.h \
-	%D%/box/measure.c %D%/box/report.c %D%/box/box.h %D%/box/box_proto.h
+	%D%/box/instance.c %D%/box/measure.c %D%/box/report.c \
+	%D%/box/box.h %D%/box/box_proto.h
 %C%_jsl_box_CFLAGS = $(JSL_CFLAGS) $(SECCOMP_CFLAGS)
 %C%_jsl_box_LDFLAGS =
 %C%_jsl_box_LDADD = $(SECCOMP_LIBS)

@@ -210,7 +210,7 @@ static int build(struct jsl_runner *r, struct which w, int dir,
 /** True if no job waits or runs and no JVM is starting. */
 static bool is_at_rest(const struct jsl_runner *r)
 {
-	if (r->n_active > 0 || !jsl_list_empty(&r->waiting) ||
+	if (!jsl_list_empty(&r->active) || !jsl_list_empty(&r->waiting) ||
 	    jsl_now_us() < r->not_before_us)
 		return false;
 	jsl_list_foreach (it, &r->vms)

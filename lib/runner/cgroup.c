@@ -19,6 +19,7 @@
 #include <unistd.h>
 
 #include "base/cleanup.h"
+#include "base/util.h"
 #include "runner/cgroup.h"
 
 struct text {
@@ -345,14 +346,19 @@ static int claim(struct jsl_runner__cgroups *g)
 	return err;
 }
 
+static bool read_own_groups(char groups[TEXT_MAX], char mounts[TEXT_MAX])
+{
+	return read_text("/proc/self", "cgroup", groups, TEXT_MAX) &&
+	       read_text("/proc/self", "mountinfo", mounts, TEXT_MAX);
+}
+
 int jsl_runner__cgroups_claim(struct jsl_runner__cgroups *g)
 {
 	char groups[TEXT_MAX], mounts[TEXT_MAX];
 	int err;
 
 	*g = (struct jsl_runner__cgroups){0};
-	if (!read_text("/proc/self", "cgroup", groups, sizeof(groups)) ||
-	    !read_text("/proc/self", "mountinfo", mounts, sizeof(mounts))) {
+	if (!read_own_groups(groups, mounts)) {
 		snprintf(g->why, sizeof(g->why), "/proc: %s", strerrordesc_np(errno));
 		return -ENOENT;
 	}
@@ -378,6 +384,39 @@ int jsl_runner__cgroups_claim(struct jsl_runner__cgroups *g)
 		g->n_parents = 0;
 	}
 	return err == -NOT_DELEGATED ? -EPERM : err;
+}
+
+static void claim_cpu_v1(struct jsl_runner__cgroups *g, struct jsl_runner__cgroups *apart)
+{
+	struct jsl_runner__cgroup_parent *p = &apart->parents[0];
+	char groups[TEXT_MAX], mounts[TEXT_MAX];
+
+	if (!read_own_groups(groups, mounts) ||
+	    !jsl_runner__cgroup_dir(groups, mounts, "cpu", p->dir, sizeof(p->dir)))
+		return;
+	for (size_t i = 0; i < g->n_parents; i++) {
+		g->parents[i].cpu = strcmp(g->parents[i].dir, p->dir) == 0;
+		if (g->parents[i].cpu)
+			return;
+	}
+	p->cpu = true;
+	apart->n_parents = 1;
+	if (claim(apart) != 0)
+		apart->n_parents = 0;
+}
+
+void jsl_runner__cgroups_claim_cpu(struct jsl_runner__cgroups *g,
+				   struct jsl_runner__cgroups *ret_apart)
+{
+	struct jsl_runner__cgroup_parent *p = &g->parents[0];
+
+	*ret_apart = (struct jsl_runner__cgroups){0};
+	if (g->n_parents == 0 || g->lost)
+		return;
+	if (g->v2)
+		p->cpu = write_text(p->dir, "cgroup.subtree_control", "+cpu") == 0;
+	else
+		claim_cpu_v1(g, ret_apart);
 }
 
 static int limit(const struct jsl_runner__cgroup_parent *p, bool v2, const char *dir,
@@ -472,6 +511,36 @@ int jsl_runner__cgroup_init(struct jsl_runner__cgroup *c, struct jsl_runner__cgr
 	/* systemd has removed our group, or has taken its controllers away. */
 	g->lost = !g->required && (err == -ENOENT || err == -ENODEV);
 	return g->lost ? 0 : err;
+}
+
+int jsl_runner__cgroup_set_pids(const struct jsl_runner__cgroup *c,
+				const struct jsl_runner__cgroups *g, uint64_t pids)
+{
+	char dir[DIR_SIZE];
+
+	for (size_t i = 0; c->number != 0 && i < g->n_parents; i++) {
+		box_dir(&g->parents[i], c->number, dir);
+		if (g->parents[i].pids)
+			return write_number(dir, "pids.max", pids);
+	}
+	return 0;
+}
+
+void jsl_runner__cgroup_set_weight(const struct jsl_runner__cgroup *c,
+				   const struct jsl_runner__cgroups *g, uint32_t weight)
+{
+	enum { V2_USUAL = 100, V2_MIN = 1, V1_MIN = 2 };
+	uint64_t value =
+		g->v2 ? jsl_max(weight * V2_USUAL / JSL_RUNNER__CGROUP_WEIGHT, V2_MIN)
+		      : jsl_max(weight, V1_MIN);
+	char dir[DIR_SIZE];
+
+	for (size_t i = 0; c->number != 0 && i < g->n_parents; i++) {
+		if (!g->parents[i].cpu)
+			continue;
+		box_dir(&g->parents[i], c->number, dir);
+		(void)write_number(dir, g->v2 ? "cpu.weight" : "cpu.shares", value);
+	}
 }
 
 void jsl_runner__cgroup_close(struct jsl_runner__cgroup *c)

@@ -18,12 +18,13 @@
 #define JSL_RUNNER__CGROUP_DIR_MAX    512
 #define JSL_RUNNER__CGROUP_PARENTS    2 /* version 1: one for memory, one for pids */
 #define JSL_RUNNER__CGROUP_LEFT_MAX   64
+#define JSL_RUNNER__CGROUP_WEIGHT     1024 /* of a new group, and of the peer */
 #define JSL_RUNNER__CGROUP_SUPERVISOR "jsl-supervisor"
 
 /** Our own group, below which the groups of boxes are made. */
 struct jsl_runner__cgroup_parent {
 	char dir[JSL_RUNNER__CGROUP_DIR_MAX];
-	bool memory, pids; /* the limits that it can set */
+	bool memory, pids, cpu; /* the limits that it can set */
 };
 
 struct jsl_runner__cgroups {
@@ -73,6 +74,14 @@ bool jsl_runner__cgroup_is_delegated(const char *dir);
  */
 int jsl_runner__cgroups_claim(struct jsl_runner__cgroups *g);
 
+/**
+ * Let groups have a weight for the CPU, if the system allows it. Either the groups of @g
+ * get one, or @ret_apart gets the parent in a hierarchy of version 1 that only shares the
+ * CPU. Otherwise @ret_apart has no parents.
+ */
+void jsl_runner__cgroups_claim_cpu(struct jsl_runner__cgroups *g,
+				   struct jsl_runner__cgroups *ret_apart);
+
 /** Remove the groups that are left. Waits up to ten seconds for their last processes. */
 void jsl_runner__cgroups_deinit(struct jsl_runner__cgroups *g);
 
@@ -82,6 +91,14 @@ void jsl_runner__cgroups_deinit(struct jsl_runner__cgroups *g);
  */
 int jsl_runner__cgroup_init(struct jsl_runner__cgroup *c, struct jsl_runner__cgroups *g,
 			    uint64_t memory_bytes, uint64_t pids);
+
+/** Change the limit of processes. Returns 0 or -errno. */
+int jsl_runner__cgroup_set_pids(const struct jsl_runner__cgroup *c,
+				const struct jsl_runner__cgroups *g, uint64_t pids);
+
+/** Set the weight for the CPU, if groups have one. */
+void jsl_runner__cgroup_set_weight(const struct jsl_runner__cgroup *c,
+				   const struct jsl_runner__cgroups *g, uint32_t weight);
 
 /** Close the descriptors of @c: no further process joins the group. */
 void jsl_runner__cgroup_close(struct jsl_runner__cgroup *c);

@@ -278,6 +278,7 @@ static void set_session_nice(pid_t leader, int nice)
 
 void jsl_runner__child_to_background(pid_t leader)
 {
+	(void)setpriority(PRIO_PGRP, (id_t)leader, JSL_RUNNER__BACKGROUND_NICE);
 	set_session_nice(leader, JSL_RUNNER__BACKGROUND_NICE);
 }
 

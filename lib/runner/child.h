@@ -62,7 +62,7 @@ enum jsl_runner__pid_ns jsl_runner__child_pid_ns(bool drop, uid_t uid, gid_t gid
  */
 bool jsl_runner__child_can_background(void);
 
-/** @leader comes from a background child, and has begun a session. Lower that, too. */
+/** Lower the priority of the session and the process group of @leader. */
 void jsl_runner__child_to_background(pid_t leader);
 
 /** Return the session and the process group of @leader to normal priority. */

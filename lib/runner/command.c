@@ -28,6 +28,8 @@ enum {
 		128,	/* beside heap, metaspace and buffers: code, GC, stacks, files */
 	KERNEL_MB = 64, /* page tables, stacks of threads, pipes, bwrap and jsl-box */
 	BOX_PIDS = 8,	/* bwrap and jsl-box */
+	SERVER_THREADS = 4, /* of the agent in an instance, beside one for each call */
+	CALL_FILES = 4,	    /* further descriptors for each call */
 	/*
 	 * Times its size that a full stack may take: the JVM needs memory to unwind it.
 	 * Measured with 64 MB: two threads that overflow use 430 to 690 MB.
@@ -216,6 +218,19 @@ uint64_t jsl_runner__group_memory(const struct jsl_runner__profile *p)
 uint64_t jsl_runner__group_pids(const struct jsl_runner__profile *p)
 {
 	return (uint64_t)p->processes + JVM_THREADS + BOX_PIDS;
+}
+
+void jsl_runner__instance_room(const struct jsl_runner__profile *p, uint32_t concurrency,
+			       struct jsl_box_room *ret_room, uint64_t *ret_pids)
+{
+	uint64_t threads = (uint64_t)concurrency + SERVER_THREADS;
+
+	*ret_room = (struct jsl_box_room){
+		.processes = (uint64_t)p->processes + JVM_THREADS + threads,
+		.files = JSL_BOX_FILES + (uint64_t)concurrency * CALL_FILES,
+		.data_bytes = (data_max_mb(p) + threads * p->stack_mb) << 20,
+	};
+	*ret_pids = jsl_runner__group_pids(p) + threads;
 }
 
 static void add_box(struct jsl_runner__command *c, const struct jsl_runner__host *host,

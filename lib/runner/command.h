@@ -10,6 +10,7 @@
 #include <jsl/job.h>
 #include <jsl/runner.h>
 
+#include "runner/box/box_proto.h"
 #include "runner/classpath.h"
 #include "runner/jdk.h"
 
@@ -96,5 +97,13 @@ void jsl_runner__command_deinit(struct jsl_runner__command *c);
  */
 uint64_t jsl_runner__group_memory(const struct jsl_runner__profile *profile);
 uint64_t jsl_runner__group_pids(const struct jsl_runner__profile *profile);
+
+/**
+ * W6: the limits of a box of @profile that serves @concurrency calls at once. @ret_pids
+ * is for its control group.
+ */
+void jsl_runner__instance_room(const struct jsl_runner__profile *profile,
+			       uint32_t concurrency, struct jsl_box_room *ret_room,
+			       uint64_t *ret_pids);
 
 #endif

@@ -18,6 +18,7 @@
 
 #include "base/clock.h"
 #include "base/log.h"
+#include "runner/call_frame.h"
 #include "runner/runner_int.h"
 
 static uint32_t lower(uint32_t asked, uint32_t configured, uint32_t floor)
@@ -44,6 +45,13 @@ static void set_limits(struct jsl_limits *l, const struct jsl_limits *asked,
 	l->processes = lower(asked->processes, configured->processes, 1);
 	l->disk_mb = lower(asked->disk_mb, configured->disk_mb, 1);
 	l->inodes = lower(asked->inodes, configured->inodes, 1);
+}
+
+uint32_t jsl_runner__start_ms(uint32_t asked_ms)
+{
+	enum { USUAL_MS = 60000 };
+
+	return lower(asked_ms != 0 ? asked_ms : USUAL_MS, JSL_INSTANCE_START_MS_MAX, 1);
 }
 
 void jsl_runner__job_profile(const struct jsl_runner_job *job, enum jsl_runner__kind kind,
@@ -79,6 +87,11 @@ static bool take_room(size_t *room, size_t len)
 	return true;
 }
 
+static size_t text_len(const char *text)
+{
+	return text != NULL ? strlen(text) : 0;
+}
+
 static int check_spec(const struct jsl_spec *spec)
 {
 	size_t room = JSL_SPEC_BYTES_MAX;
@@ -86,8 +99,11 @@ static int check_spec(const struct jsl_spec *spec)
 		    spec->n_args <= JSL_SPEC_ARGS_MAX &&
 		    spec->n_files <= JSL_SPEC_FILES_MAX &&
 		    take_room(&room, spec->input.len) &&
-		    (spec->main == NULL || take_room(&room, strlen(spec->main)));
+		    take_room(&room, text_len(spec->main)) &&
+		    take_room(&room, text_len(spec->handler));
 
+	if (spec->try_start != 0 && !jsl_runner__names_handler(spec))
+		return -EINVAL;
 	for (size_t i = 0; fits && i < spec->n_sources; i++)
 		fits = take_room(&room, spec->sources[i].len);
 	for (size_t i = 0; fits && i < spec->n_args; i++)
@@ -120,9 +136,34 @@ static int add_file(struct jsl_runner_job *job, const struct jsl_file *file)
 				     sizeof(size) + len);
 }
 
-static int copy_spec(struct jsl_runner_job *job, const struct jsl_spec *spec)
+static int put_text(struct evbuffer *to, uint8_t tag, const char *text)
+{
+	return jsl_runner__frame_put(to, tag, text != NULL ? text : "", text_len(text));
+}
+
+/** Only the run JVM learns the class to start, so cached classes suit every choice. */
+static int copy_entry(struct jsl_runner_job *job, const struct jsl_spec *spec)
 {
 	int err = 0;
+
+	job->has_handler = jsl_runner__names_handler(spec);
+	job->try_start = spec->try_start != 0;
+	if (job->has_handler)
+		err = put_text(job->program, JSL_TAG_HANDLER, spec->handler);
+	else if (text_len(spec->main) > 0)
+		err = put_text(job->program, JSL_TAG_MAIN, spec->main);
+	if (err == 0 && job->try_start)
+		err = put_text(job->program, JSL_TAG_TRY_START, "");
+	if (err == 0 && spec->assertions != 0)
+		err = put_text(job->program, JSL_TAG_ASSERTIONS, "");
+	if (err == 0 && spec->find_handler != 0)
+		err = put_text(job->sources, JSL_TAG_HANDLER, spec->handler);
+	return err;
+}
+
+static int copy_spec(struct jsl_runner_job *job, const struct jsl_spec *spec)
+{
+	int err;
 
 	job->compile_only = spec->compile_only != 0;
 	job->cuts_errors = spec->cut_error_output != 0;
@@ -135,12 +176,7 @@ static int copy_spec(struct jsl_runner_job *job, const struct jsl_spec *spec)
 	if (job->sources == NULL || job->classes == NULL || job->program == NULL ||
 	    job->input == NULL)
 		return -ENOMEM;
-	/* Only the run JVM learns the main class, so cached classes suit every choice. */
-	if (spec->main != NULL && spec->main[0] != '\0')
-		err = jsl_runner__frame_put(job->program, JSL_TAG_MAIN, spec->main,
-					    strlen(spec->main));
-	if (err == 0 && spec->assertions != 0)
-		err = jsl_runner__frame_put(job->program, JSL_TAG_ASSERTIONS, "", 0);
+	err = copy_entry(job, spec);
 	for (size_t i = 0; err == 0 && i < spec->n_files; i++)
 		err = add_file(job, &spec->files[i]);
 	add_input(job, spec->input);
@@ -173,6 +209,10 @@ int jsl_runner__job_new(struct jsl_runner_job **ret_job, struct jsl_runner *r,
 		jdk->used = true;
 	jsl_list_init(&job->link);
 	set_limits(&job->limits, &spec->limits, &r->limits);
+	if (spec->try_start != 0) { /* the bounds of an instance's start */
+		job->limits.wall_ms = jsl_runner__start_ms(spec->limits.wall_ms);
+		job->limits.cpu_ms = 0;
+	}
 	job->stack_mb = spec->stack_mb == 0	       ? 1
 			: spec->stack_mb > r->stack_mb ? r->stack_mb
 						       : (uint32_t)spec->stack_mb;
@@ -208,6 +248,19 @@ void jsl_runner__job_free(struct jsl_runner_job *job)
 	free(job);
 }
 
+bool jsl_runner__job_has_slot(const struct jsl_runner_job *job)
+{
+	return job->instance == NULL && job->state != JSL_JOB_WAITING &&
+	       job->state != JSL_JOB_DONE;
+}
+
+void jsl_runner__job_serves(struct jsl_runner_job *job)
+{
+	jsl_list_remove(&job->link);
+	jsl_list_push_back(&job->r->serving, &job->link);
+	jsl_runner__kick(job->r);
+}
+
 void jsl_runner__job_finish(struct jsl_runner_job *job, enum jsl_status status)
 {
 	struct jsl_runner *r = job->r;
@@ -218,15 +271,16 @@ void jsl_runner__job_finish(struct jsl_runner_job *job, enum jsl_status status)
 	job->vm = NULL;
 	job->result.value.status = status;
 	jsl_runner__live_settle(job);
-	if (job->state != JSL_JOB_WAITING)
-		r->n_active--;
+	r->n_active -= jsl_runner__job_has_slot(job);
 	job->state = JSL_JOB_DONE;
 	jsl_list_remove(&job->link);
 	jsl_list_push_back(&r->finished, &job->link);
+	jsl_runner__kick(r);
+	if (job->instance != NULL)
+		return;
 	r->stats.jobs++;
 	r->stats.run_us += job->result.value.run_us;
 	r->stats.cpu_us += job->result.value.cpu_us;
-	jsl_runner__kick(r);
 }
 
 void jsl_runner__job_fail(struct jsl_runner_job *job, enum jsl_status status,
@@ -260,7 +314,8 @@ int jsl_runner__job_compile(struct jsl_runner_job *job, struct jsl_runner__vm *v
 	return 0;
 }
 
-int jsl_runner__job_run(struct jsl_runner_job *job, struct jsl_runner__vm *vm)
+/** Give the JVM the classes, and queue the frame of @type with the input behind it. */
+static int load(struct jsl_runner_job *job, struct jsl_runner__vm *vm, uint8_t type)
 {
 	uint32_t max_be = htobe32(job->limits.output_kb << 10);
 	size_t len = evbuffer_get_length(job->program);
@@ -270,28 +325,54 @@ int jsl_runner__job_run(struct jsl_runner_job *job, struct jsl_runner__vm *vm)
 	if (err != 0)
 		return err;
 	if (fields == NULL ||
-	    jsl_runner__frame_begin(vm->to_vm, JSL_FRAME_RUN,
+	    jsl_runner__frame_begin(vm->to_vm, type,
 				    len + JSL_RUNNER__FIELD_HEAD + sizeof(max_be)) != 0 ||
 	    jsl_runner__frame_put(vm->to_vm, JSL_TAG_RETURN_MAX, &max_be,
 				  sizeof(max_be)) != 0 ||
 	    evbuffer_add(vm->to_vm, fields, len) < 0 ||
 	    evbuffer_add(vm->to_vm, job->input, job->input_len) < 0)
 		return -ENOMEM;
-	vm->close_stdin = true;
-	job->state = JSL_JOB_RUNNING;
-	job->vm = vm;
 	/* Drop the JVM's own output during its start. */
 	evbuffer_drain(vm->out.buf, evbuffer_get_length(vm->out.buf));
 	evbuffer_drain(vm->err.buf, evbuffer_get_length(vm->err.buf));
-	jsl_runner__output_begin(&job->output, (size_t)job->limits.output_kb << 10,
-				 job->cuts_errors);
-	jsl_runner__vm_go(vm, job);
+	/* Even a handler whose start fails ends as a handler. */
+	vm->facts.entered = job->has_handler;
+	vm->facts.entry = job->has_handler ? JSL_ENTRY_RUN_STRING : JSL_ENTRY_NONE;
+	vm->facts.owes_answer = job->has_handler && !job->try_start;
 	return 0;
+}
+
+int jsl_runner__job_run(struct jsl_runner_job *job, struct jsl_runner__vm *vm)
+{
+	int err = load(job, vm, job->instance != NULL ? JSL_FRAME_START : JSL_FRAME_RUN);
+
+	job->state = JSL_JOB_RUNNING;
+	job->vm = vm;
+	if (err == 0 && job->instance != NULL) {
+		err = jsl_runner__instance_start(job->instance, vm);
+	} else if (err == 0) {
+		vm->close_stdin = true;
+		jsl_runner__output_begin(&job->output,
+					 (size_t)job->limits.output_kb << 10,
+					 job->cuts_errors);
+		jsl_runner__vm_go(vm, job);
+	}
+	if (err != 0)
+		jsl_runner__vm_dismiss(vm); /* it may have a part of the job */
+	return err;
 }
 
 static char *text_of(const struct jsl_runner__field *f)
 {
 	return strndup((const char *)f->data, f->len);
+}
+
+/** Keep the text of @f, unless *@text has one. */
+static int keep_text(char **text, const struct jsl_runner__field *f)
+{
+	if (*text == NULL)
+		*text = text_of(f);
+	return *text != NULL ? 0 : -ENOMEM;
 }
 
 static int take_compiled(struct jsl_runner_job *job, struct jsl_runner__reader fields,
@@ -310,9 +391,13 @@ static int take_compiled(struct jsl_runner_job *job, struct jsl_runner__reader f
 			err = jsl_runner__frame_put(job->program, f.tag, f.data, f.len);
 		} else if (f.tag == JSL_TAG_DIAGNOSTIC) {
 			err = jsl_runner__result_add_diagnostic(res, &f);
-		} else if (f.tag == JSL_TAG_TEXT && res->trace == NULL) {
-			res->trace = text_of(&f);
-			err = res->trace == NULL ? -ENOMEM : 0;
+		} else if (f.tag == JSL_TAG_TEXT) {
+			err = keep_text(&res->trace, &f);
+		} else if (f.tag == JSL_TAG_MESSAGE) {
+			err = keep_text(&res->cause, &f);
+		} else if (f.tag == JSL_TAG_HANDLER) {
+			err = keep_text(&res->handler, &f);
+			res->value.handler = res->handler;
 		} else if (f.tag == JSL_TAG_WORN && job->vm != NULL) {
 			job->vm->served = JSL_RUNNER__COMPILER_JOBS;
 		}
@@ -420,6 +505,20 @@ static void on_compiled(struct jsl_runner_job *job, struct jsl_runner__reader fi
 	finish(job, err);
 }
 
+static void keep_returned(struct jsl_runner_job *job, const struct jsl_runner__field *f)
+{
+	struct jsl_runner__result *res = &job->result;
+
+	if (res->returned != NULL || f->len > job->limits.output_kb << 10)
+		return;
+	res->returned = malloc(f->len > 0 ? f->len : 1);
+	if (res->returned == NULL)
+		return;
+	memcpy(res->returned, f->data, f->len);
+	res->value.returned = (struct jsl_bytes){res->returned, f->len};
+	res->value.has_returned = true;
+}
+
 /** A frame from the agent in the run JVM. Only the first report of each fact counts. */
 static void on_run_frame(struct jsl_runner_job *job, uint8_t type,
 			 struct jsl_runner__reader fields)
@@ -438,22 +537,20 @@ static void on_run_frame(struct jsl_runner_job *job, uint8_t type,
 			facts->entered = true;
 			facts->entry = (enum jsl_entry)f.data[0];
 		} else if (f.tag == JSL_TAG_OUTCOME && f.len == 1 &&
-			   f.data[0] <= JSL_RUN_NO_FILE) {
+			   f.data[0] <= JSL_RUN_NO_ANSWER) {
 			facts->outcome = (enum jsl_runner__run_outcome)f.data[0];
 		} else if (f.tag == JSL_TAG_THREW) {
 			facts->threw = true;
-		} else if (f.tag == JSL_TAG_TEXT && res->trace == NULL) {
-			res->trace = text_of(&f);
-		} else if (f.tag == JSL_TAG_NAME && res->type_name == NULL) {
-			res->type_name = text_of(&f);
-		} else if (f.tag == JSL_TAG_RETURNED && res->returned == NULL &&
-			   f.len <= job->limits.output_kb << 10) {
-			res->returned = malloc(f.len > 0 ? f.len : 1);
-			if (res->returned == NULL)
-				continue;
-			memcpy(res->returned, f.data, f.len);
-			res->value.returned = (struct jsl_bytes){res->returned, f.len};
-			res->value.has_returned = true;
+		} else if (f.tag == JSL_TAG_TEXT) {
+			(void)keep_text(&res->trace, &f);
+		} else if (f.tag == JSL_TAG_NAME) {
+			(void)keep_text(&res->type_name, &f);
+		} else if (f.tag == JSL_TAG_MESSAGE && job->has_handler) {
+			(void)keep_text(&res->cause, &f);
+		} else if (f.tag == JSL_TAG_CODE && job->has_handler) {
+			res->value.http_status = jsl_runner__http_status(&f);
+		} else if (f.tag == JSL_TAG_RETURNED) {
+			keep_returned(job, &f);
 		}
 	}
 }
@@ -503,7 +600,9 @@ static void try_again(struct jsl_runner_job *job, bool compiling)
 	free(res->returned);
 	free(res->thread_exception);
 	res->value.thread_exception = res->thread_exception = NULL;
-	res->trace = res->type_name = NULL;
+	free(res->cause);
+	res->trace = res->type_name = res->cause = NULL;
+	res->value.http_status = 0;
 	res->returned = NULL;
 	res->value.has_returned = false;
 	res->value.returned = (struct jsl_bytes){NULL, 0};
@@ -522,6 +621,8 @@ void jsl_runner__job_vm_ended(struct jsl_runner_job *job, struct jsl_runner__vm 
 		release_followers(job);
 		res->value.compile_us = vm->facts.wall_us;
 		rc = jsl_runner__result_compiler_ended(res, &vm->facts, &job->limits);
+	} else if (job->instance != NULL) {
+		rc = jsl_runner__instance_vm_ended(job->instance, vm);
 	} else {
 		assert(job->state == JSL_JOB_RUNNING);
 		rc = jsl_runner__result_ran(res, &vm->facts, &job->limits);

@@ -20,7 +20,7 @@
 #include "runner/result.h"
 
 enum { EXIT_NO_MEMORY = 3 /* of a JVM with -XX:+ExitOnOutOfMemoryError */ };
-enum { THREAD_NAME_MAX = 100, THREAD_EXCEPTION_MAX = 500 }; /* bytes */
+enum { THREAD_NAME_MAX = 100, THREAD_EXCEPTION_MAX = 500, CAUSE_MAX = 500 }; /* bytes */
 
 static const char cannot_run[] = "Could not create and run instance of class";
 
@@ -41,6 +41,28 @@ int jsl_runner__result_set(struct jsl_runner__result *res, enum jsl_status statu
 	res->value.message = text;
 	res->value.status = status;
 	return 0;
+}
+
+/** Replace the control characters of @text by blanks. */
+static void make_one_line(char *text)
+{
+	for (char *c = text; *c != '\0'; c++)
+		if ((unsigned char)*c < ' ')
+			*c = ' ';
+}
+
+/** Set a message of @prefix and the first @len bytes of the agent's cause. */
+static int set_cause(struct jsl_runner__result *res, enum jsl_status status,
+		     const char *prefix, size_t len)
+{
+	int err = jsl_runner__result_set(
+		res, status, "%s%.*s", prefix,
+		(int)jsl_utf8_cut((struct jsl_bytes){res->cause, len}, CAUSE_MAX),
+		res->cause);
+
+	if (err == 0)
+		make_one_line(res->message);
+	return err;
 }
 
 static int set_detail(struct jsl_runner__result *res, const char *text)
@@ -124,6 +146,9 @@ int jsl_runner__result_compiled(struct jsl_runner__result *res,
 		return jsl_runner__result_set(res, JSL_STATUS_COMPILE_LIMIT,
 					      "Compiled size limit exceeded: %u MB",
 					      JSL_RUNNER__CLASSES_MAX >> 20);
+	case JSL_COMPILE_NO_HANDLER:
+		return jsl_runner__result_set(res, JSL_STATUS_COMPILE_ERROR, "%s",
+					      res->cause != NULL ? res->cause : "");
 	case JSL_COMPILE_OK:
 	case JSL_COMPILE_FAILED:
 	default: err = set_compile_error(res); return err != 0 ? err : set_trace(res);
@@ -177,9 +202,13 @@ static int set_not_started(struct jsl_runner__result *res, const char *why)
 				      res->type_name != NULL ? res->type_name : "?");
 }
 
+/** Other clients see the message of a handler, so it omits the exception's own text. */
 static int set_exception(struct jsl_runner__result *res,
 			 const struct jsl_runner__facts *f)
 {
+	if (res->cause != NULL)
+		return set_cause(res, JSL_STATUS_EXCEPTION,
+				 "Uncaught exception: ", strcspn(res->cause, ": \n"));
 	return jsl_runner__result_set(res, JSL_STATUS_EXCEPTION, "%s",
 				      f->entry == JSL_ENTRY_MAIN ? "Uncaught exception"
 								 : cannot_run);
@@ -195,6 +224,24 @@ static int set_not_permitted(struct jsl_runner__result *res,
 				      f->denied_last);
 }
 
+/** True if the agent has a sentence of its own for the failure of a handler. */
+static bool is_explained(const struct jsl_runner__result *res,
+			 enum jsl_runner__run_outcome outcome)
+{
+	return res->cause != NULL &&
+	       (outcome == JSL_RUN_NO_CLASS || outcome == JSL_RUN_NO_ENTRY ||
+		outcome == JSL_RUN_NO_ANSWER || outcome == JSL_RUN_TOO_LONG);
+}
+
+static int set_returned(struct jsl_runner__result *res, const struct jsl_runner__facts *f)
+{
+	if (f->owes_answer && res->value.http_status == 0)
+		return jsl_runner__result_set(res, JSL_STATUS_EXCEPTION,
+					      JSL_RUNNER__BAD_STATUS);
+	res->value.run_threw = f->threw;
+	return jsl_runner__result_set(res, JSL_STATUS_OK, "%s", "");
+}
+
 /** The agent reported the end of the program, and nothing contradicts it. */
 static int ended_by_itself(struct jsl_runner__result *res,
 			   const struct jsl_runner__facts *f,
@@ -202,10 +249,13 @@ static int ended_by_itself(struct jsl_runner__result *res,
 {
 	int err;
 
+	if (is_explained(res, f->outcome))
+		return set_cause(res,
+				 f->outcome == JSL_RUN_TOO_LONG ? JSL_STATUS_OUTPUT_LIMIT
+								: JSL_STATUS_EXCEPTION,
+				 "", strlen(res->cause));
 	switch (f->outcome) {
-	case JSL_RUN_RETURNED:
-		res->value.run_threw = f->threw;
-		return jsl_runner__result_set(res, JSL_STATUS_OK, "%s", "");
+	case JSL_RUN_RETURNED: return set_returned(res, f);
 	case JSL_RUN_TOO_LONG:
 		return jsl_runner__result_set(res, JSL_STATUS_OUTPUT_LIMIT,
 					      "Output limit exceeded: %u KB",
@@ -232,6 +282,7 @@ static int ended_by_itself(struct jsl_runner__result *res,
 	case JSL_RUN_NO_FILE: err = set_not_started(res, "Could not create file"); break;
 	case JSL_RUN_THREW:
 	case JSL_RUN_NO_ENTRY:
+	case JSL_RUN_NO_ANSWER:
 	default: err = set_exception(res, f); break;
 	}
 	return err != 0 ? err : set_trace(res);
@@ -254,6 +305,10 @@ static int exceeded(struct jsl_runner__result *res, const struct jsl_runner__fac
 		err = jsl_runner__result_set(res, JSL_STATUS_MEMORY_LIMIT,
 					     "Memory limit exceeded: %u MB",
 					     limits->memory_mb);
+	else if (f->used.hit == JSL_BOX_HIT_FROZEN)
+		err = jsl_runner__result_set(
+			res, JSL_STATUS_TIME_LIMIT,
+			"The instance used CPU time while it was frozen");
 	else
 		err = jsl_runner__result_set(res, JSL_STATUS_TIME_LIMIT,
 					     "CPU time limit exceeded: %u ms",
@@ -348,6 +403,33 @@ int jsl_runner__result_ran(struct jsl_runner__result *res,
 	return over ? exceeded(res, f, limits) : judge(res, f, limits);
 }
 
+int jsl_runner__result_instance_ended(struct jsl_runner__result *res,
+				      const struct jsl_runner__facts *f,
+				      const struct jsl_limits *limits)
+{
+	struct jsl_runner__facts own = *f;
+
+	/* An instance never ends well by itself, whatever its handler claims. */
+	own.ended = f->ended && f->outcome != JSL_RUN_RETURNED;
+	return jsl_runner__result_ran(res, &own, limits);
+}
+
+int jsl_runner__result_call_failed(struct jsl_runner__result *res,
+				   enum jsl_runner__run_outcome outcome,
+				   struct jsl_bytes cause, const char *denied,
+				   const struct jsl_limits *limits)
+{
+	struct jsl_runner__facts f = {.outcome = outcome};
+
+	if (outcome == JSL_RUN_DISK_FULL) /* only the end of a box tells which it was */
+		return jsl_runner__result_set(res, JSL_STATUS_DISK_LIMIT,
+					      "Disk limit exceeded: %u MB or %u inodes",
+					      limits->disk_mb, limits->inodes);
+	snprintf(f.denied_last, sizeof(f.denied_last), "%s", denied);
+	res->cause = strndup(cause.len > 0 ? cause.data : "", cause.len);
+	return res->cause != NULL ? ended_by_itself(res, &f, limits) : -ENOMEM;
+}
+
 int jsl_runner__result_printed(struct jsl_runner__result *res,
 			       const struct jsl_runner__output *o)
 {
@@ -385,9 +467,7 @@ void jsl_runner__result_thread_threw(struct jsl_runner__result *res,
 		     (int)jsl_utf8_cut(thrown, THREAD_EXCEPTION_MAX),
 		     (const char *)thrown.data) < 0)
 		return;
-	for (char *c = text; *c != '\0'; c++)
-		if ((unsigned char)*c < ' ')
-			*c = ' ';
+	make_one_line(text);
 	res->value.thread_exception = res->thread_exception = text;
 }
 
@@ -432,6 +512,8 @@ void jsl_runner__result_deinit(struct jsl_runner__result *res)
 	free(res->denied);
 	free(res->trace);
 	free(res->type_name);
+	free(res->cause);
+	free(res->handler);
 	free(res->message);
 	free(res->detail);
 	free(res->thread_exception);

@@ -14,6 +14,8 @@
 #include "runner/output.h"
 #include "runner/vm_frame.h"
 
+#define JSL_RUNNER__BAD_STATUS "The handler answered with a status outside 100 to 999"
+
 /** Why the runner ended a JVM. */
 enum jsl_runner__stop {
 	JSL_STOP_NONE,
@@ -31,6 +33,7 @@ struct jsl_runner__facts {
 	bool entered;	   /* the program was entered, through @entry */
 	bool ended;	   /* … and the agent reported @outcome */
 	bool threw;	   /* … which is RETURNED, although a void run() threw */
+	bool owes_answer;  /* it is a handler that gets a call */
 	int wait_status;   /* of java */
 	int classes_errno; /* for JSL_STOP_CLASSES */
 	uint64_t wall_us;
@@ -47,8 +50,9 @@ struct jsl_runner__result {
 	struct jsl_result value;
 	char *trace;	 /* from the agent; NULL: none */
 	char *type_name; /* the type or file that an error is about; NULL: none */
+	char *cause; /* why a handler failed, or a class is none; NULL: no such report */
 	struct jsl_diagnostic *diagnostics;
-	char *message, *detail, *thread_exception;
+	char *message, *detail, *thread_exception, *handler;
 	char **denied; /* JSL_BOX_DENIED_MAX, NULL for none */
 	void *returned, *output, *error_output;
 };
@@ -79,6 +83,20 @@ int jsl_runner__result_compiler_ended(struct jsl_runner__result *res,
 int jsl_runner__result_ran(struct jsl_runner__result *res,
 			   const struct jsl_runner__facts *f,
 			   const struct jsl_limits *limits);
+
+/** The same for an instance that the runner has not ended. */
+int jsl_runner__result_instance_ended(struct jsl_runner__result *res,
+				      const struct jsl_runner__facts *f,
+				      const struct jsl_limits *limits);
+
+/**
+ * Set status and message of a call, for which the agent reports @outcome and @cause.
+ * @denied is the last denied system call of the instance, or "". Returns 0 or -ENOMEM.
+ */
+int jsl_runner__result_call_failed(struct jsl_runner__result *res,
+				   enum jsl_runner__run_outcome outcome,
+				   struct jsl_bytes cause, const char *denied,
+				   const struct jsl_limits *limits);
 
 /**
  * Complete the result of a program by the account @o of its output, which must live as

@@ -177,6 +177,9 @@ static void init(struct jsl_runner *r, const struct jsl_runner_opts *opts)
 	jsl_list_init(&r->waiting);
 	jsl_list_init(&r->active);
 	jsl_list_init(&r->finished);
+	jsl_list_init(&r->instances);
+	jsl_list_init(&r->serving);
+	evtimer_assign(&r->reweigh, r->base, jsl_runner__reweigh, r);
 	evtimer_assign(&r->work, r->base, jsl_runner__work, r);
 	evtimer_assign(&r->retry, r->base, jsl_runner__retry, r);
 }
@@ -234,6 +237,7 @@ void jsl_runner_free(struct jsl_runner *r)
 		return;
 	if (r->gone != NULL)
 		*r->gone = true;
+	jsl_runner__instances_detach(r);
 	free_jobs(&r->waiting);
 	free_jobs(&r->active);
 	free_jobs(&r->finished);
@@ -244,11 +248,13 @@ void jsl_runner_free(struct jsl_runner *r)
 		jsl_runner__vm_free(jsl_container_of(n, struct jsl_runner__vm, link));
 	event_del(&r->work);
 	event_del(&r->retry);
+	event_del(&r->reweigh);
 	jsl_runner__jdks_deinit(r);
 	jsl_runner__classpath_deinit(&r->host.classpath);
 	jsl_runner__classes_deinit(&r->classes);
 	jsl_runner__archives_deinit(r);
 	jsl_runner__cgroups_deinit(&r->groups);
+	jsl_runner__cgroups_deinit(&r->cpu_groups);
 	free(r->host.bwrap);
 	free(r->host.box);
 	free(r->host.jar);
@@ -289,8 +295,7 @@ void jsl_runner_cancel(struct jsl_runner *r, struct jsl_runner_job *job)
 	assert(job->r == r);
 	if (job->state == JSL_JOB_RUNNING)
 		jsl_runner__vm_stop(job->vm, JSL_STOP_DISMISSED);
-	if (job->state != JSL_JOB_WAITING && job->state != JSL_JOB_DONE)
-		r->n_active--;
+	r->n_active -= jsl_runner__job_has_slot(job);
 	jsl_runner__job_free(job);
 	jsl_runner__kick(r);
 }

@@ -3,17 +3,19 @@
 #define JSL_RUNNER_INT_H
 
 /*
- * What the parts of the runner share. Calls go in one direction: runner -> job -> vm.
- * Reports go back through the jsl_runner__job_… and jsl_runner__vm_… functions below,
- * which only record an event and wake the schedule. Only the work event (schedule.c)
- * decides what happens, and it calls the application last. So no object is freed while a
- * function still uses it.
+ * What the parts of the runner share. Calls go in one direction: runner and instance ->
+ * job -> vm. Reports go back through the jsl_runner__job_… and jsl_runner__vm_… functions
+ * below, which only record an event and wake the schedule. Only the work event
+ * (schedule.c) decides what happens, and it calls the application last. So no object is
+ * freed while a function still uses it. An instance has an event of its own for its
+ * callbacks.
  */
 
 #include <event2/event.h>
 #include <event2/event_struct.h>
 #include <sys/types.h>
 
+#include <jsl/instance.h>
 #include <jsl/runner.h>
 
 #include "base/list.h"
@@ -69,6 +71,16 @@ enum jsl_runner__vm_state {
 	JSL_VM_ENDED	 /* all streams are closed; only bwrap has not ended yet */
 };
 
+/** The state of a run JVM that is an instance; see vm_serve.c. */
+struct jsl_runner__service {
+	struct jsl_box_gauges *gauges; /* mapped; NULL: the JVM is no instance */
+	bool frozen;
+	uint64_t owner, share;
+	double part;			 /* of its owner's share */
+	uint32_t weight;		 /* as its control group has it */
+	struct jsl_runner__cgroup group; /* in r->cpu_groups */
+};
+
 /** A JVM in a box. */
 struct jsl_runner__vm {
 	struct jsl_list link; /* in r->vms */
@@ -100,6 +112,7 @@ struct jsl_runner__vm {
 	struct event timer;
 	uint64_t started_us, busy_us;	/* CLOCK_BOOTTIME */
 	struct jsl_runner__facts facts; /* how it ended */
+	struct jsl_runner__service service;
 };
 
 enum jsl_runner__job_state {
@@ -112,8 +125,9 @@ enum jsl_runner__job_state {
 };
 
 struct jsl_runner_job {
-	struct jsl_list link; /* in r->waiting, r->active or r->finished */
+	struct jsl_list link; /* in r->waiting, r->active, r->serving or r->finished */
 	struct jsl_runner *r;
+	struct jsl_instance *instance; /* its owner; NULL: a usual job, in a slot */
 	enum jsl_runner__job_state state;
 	struct jsl_limits limits;	   /* of this job */
 	uint32_t stack_mb;		   /* of each thread */
@@ -129,6 +143,7 @@ struct jsl_runner_job {
 	struct evbuffer *program;  /* fields of the run frame */
 	struct jsl_runner__classes_key key; /* of its classes */
 	bool compile_only, compiled;
+	bool has_handler, try_start;
 	bool follows;  /* it waits for another job that compiles the same sources */
 	bool followed; /* such a compilation has ended; it waits for no other */
 	size_t files_len;
@@ -166,7 +181,7 @@ struct jsl_runner {
 	uid_t uid;
 	gid_t gid;
 	bool can_background;
-	enum jsl_runner__pid_ns pid_ns; /* of boxes; see vm.c */
+	enum jsl_runner__pid_ns pid_ns; /* of boxes; see vm_spawn.c */
 	bool warm;
 	struct event work;	/* the schedule */
 	struct event retry;	/* a failed start may be repeated */
@@ -174,10 +189,15 @@ struct jsl_runner {
 	uint64_t not_before_us; /* no start in the background before this time */
 	bool lost;		/* a JVM was killed from outside during a job */
 	struct jsl_list vms, waiting, active, finished;
-	uint32_t n_active;
+	uint32_t n_active; /* jobs that have a slot */
+	struct jsl_list instances;
+	struct jsl_list serving; /* the jobs of instances that have started */
 	struct jsl_runner__classes classes;
 	struct jsl_runner__archives archives;
 	struct jsl_runner__cgroups groups;
+	struct jsl_runner__cgroups cpu_groups; /* see jsl_runner__cgroups_claim_cpu() */
+	bool cpu_claimed;
+	struct event reweigh; /* the instances that are awake have changed */
 	const char *layers[JSL_RUNNER__LAYERS_MAX]; /* the names of the layers that boxes
 						       have */
 	size_t n_layers;
@@ -200,6 +220,11 @@ static inline struct timeval jsl_runner__timeval(uint32_t ms)
 	return (struct timeval){.tv_sec = ms / 1000, .tv_usec = ms % 1000 * 1000};
 }
 
+static inline bool jsl_runner__names_handler(const struct jsl_spec *spec)
+{
+	return spec->handler != NULL && spec->handler[0] != '\0';
+}
+
 /* vm.c */
 int jsl_runner__vm_new(struct jsl_runner *r, const struct jsl_runner__profile *profile,
 		       bool background);
@@ -211,6 +236,8 @@ void jsl_runner__vm_free(struct jsl_runner__vm *vm);
 void jsl_runner__vm_stop(struct jsl_runner__vm *vm, enum jsl_runner__stop why);
 /** Keep a copy of @classes for the job of a run JVM. Returns 0 or -errno. */
 int jsl_runner__vm_give_classes(struct jsl_runner__vm *vm, struct evbuffer *classes);
+/** Make the ready JVM busy with @job. */
+void jsl_runner__vm_occupy(struct jsl_runner__vm *vm, struct jsl_runner_job *job);
 /**
  * Give the JVM a job: start the clock and send the content of to_vm. A run JVM gets it
  * when jsl-box has written the classes.
@@ -226,8 +253,52 @@ void jsl_runner__vm_set_timer(struct jsl_runner__vm *vm, uint32_t ms);
 void jsl_runner__vm_boost(struct jsl_runner__vm *vm);
 /** Send a message to jsl-box. */
 void jsl_runner__vm_tell(struct jsl_runner__vm *vm, uint32_t type, uint32_t cpu_ms);
+/**
+ * The same, with @n_fds descriptors (borrowed). Returns 0, also if jsl-box has ended, or
+ * -errno.
+ */
+int jsl_runner__vm_send(struct jsl_runner__vm *vm, const struct jsl_box_message *m,
+			const int *fds, size_t n_fds);
+/** Give the box the priority that suits the JVM's role. */
+void jsl_runner__vm_set_priority(struct jsl_runner__vm *vm);
+/** Write to_vm to the JVM. The rest follows when the pipe has room. */
+void jsl_runner__vm_write(struct jsl_runner__vm *vm);
+/** Count the bytes of its input that the JVM has not read. */
+size_t jsl_runner__vm_unread(const struct jsl_runner__vm *vm);
+/** Handle all frames that the JVM has written so far. Its job may end meanwhile. */
+void jsl_runner__vm_catch_up(struct jsl_runner__vm *vm);
+
+/* vm_spawn.c */
+/** Open the descriptors of @vm and start its process. Returns 0 or an error. */
+int jsl_runner__vm_spawn(struct jsl_runner__vm *vm);
+
+/* vm_serve.c */
+/** As jsl_runner__vm_go(), for the job of an instance. Returns 0 or -errno. */
+int jsl_runner__vm_serve(struct jsl_runner__vm *vm, struct jsl_runner_job *job,
+			 const struct jsl_instance_opts *opts);
+void jsl_runner__vm_freeze(struct jsl_runner__vm *vm, bool frozen);
+void jsl_runner__service_deinit(struct jsl_runner__vm *vm);
+void jsl_runner__reweigh(evutil_socket_t fd, short what, void *arg);
+
+/* instance.c */
+/** Let @vm run the handler. Returns 0 or -errno. */
+int jsl_runner__instance_start(struct jsl_instance *i, struct jsl_runner__vm *vm);
+/** Take a frame of its JVM. Returns false if the agent cannot have sent it. */
+bool jsl_runner__instance_frame(struct jsl_instance *i, uint8_t type,
+				struct jsl_runner__reader fields);
+/** Its JVM sent a malformed frame: end it. */
+void jsl_runner__instance_forged(struct jsl_instance *i);
+/** Take @bytes from descriptor 1 or 2 of its JVM. */
+void jsl_runner__instance_output(struct jsl_instance *i, enum jsl_instance_stream stream,
+				 struct jsl_bytes bytes);
+/** Set the result of its job. Returns 0; -ENOMEM; 1: its box was lost, try again. */
+int jsl_runner__instance_vm_ended(struct jsl_instance *i, struct jsl_runner__vm *vm);
+/** @r is about to be freed: kill its instances, without callbacks. */
+void jsl_runner__instances_detach(struct jsl_runner *r);
 
 /* job.c */
+/** The time for the start of a handler that has asked for @asked_ms. */
+uint32_t jsl_runner__start_ms(uint32_t asked_ms);
 int jsl_runner__job_new(struct jsl_runner_job **ret_job, struct jsl_runner *r,
 			const struct jsl_spec *spec);
 void jsl_runner__job_free(struct jsl_runner_job *job);
@@ -241,6 +312,10 @@ void jsl_runner__job_profile(const struct jsl_runner_job *job, enum jsl_runner__
 void jsl_runner__job_recall(struct jsl_runner_job *job);
 int jsl_runner__job_compile(struct jsl_runner_job *job, struct jsl_runner__vm *vm);
 int jsl_runner__job_run(struct jsl_runner_job *job, struct jsl_runner__vm *vm);
+/** The instance of @job has started, so the schedule needs the job no longer. */
+void jsl_runner__job_serves(struct jsl_runner_job *job);
+/** True if the job counts in n_active. */
+bool jsl_runner__job_has_slot(const struct jsl_runner_job *job);
 void jsl_runner__job_frame(struct jsl_runner_job *job, uint8_t type,
 			   struct jsl_runner__reader fields);
 void jsl_runner__job_vm_ended(struct jsl_runner_job *job, struct jsl_runner__vm *vm);

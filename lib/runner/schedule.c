@@ -268,7 +268,7 @@ static bool refill_jdk(struct jsl_runner *r, const struct jsl_runner__jdk *jdk)
  */
 static void rehearse(struct jsl_runner *r)
 {
-	if (r->n_active > 0)
+	if (!jsl_list_empty(&r->active))
 		return;
 	jsl_list_foreach (it, &r->vms) {
 		struct jsl_runner__vm *vm =
@@ -313,7 +313,7 @@ static bool is_wanted(struct jsl_runner *r, const struct jsl_runner__vm *vm)
 /** True if no JVM is needed, not even to learn whether one starts. */
 static bool is_resting(const struct jsl_runner *r)
 {
-	return !r->warm && r->n_active == 0 && jsl_runner__fit_is(r);
+	return !r->warm && jsl_list_empty(&r->active) && jsl_runner__fit_is(r);
 }
 
 static void let_go(struct jsl_runner *r)

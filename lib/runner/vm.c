@@ -8,9 +8,6 @@
  * in a file in memory. It writes standard input to a pipe, and reads from pipes: frames,
  * standard output, standard error and the output of the set-up. It reads all of them to
  * their end. After that and the report of jsl-box, nothing of the box is left.
- *
- * The box's user may lack access to some files. The runner opens these and passes the
- * descriptors.
  */
 
 #include "config.h"
@@ -18,11 +15,10 @@
 #include <assert.h>
 #include <errno.h>
 #include <event2/buffer.h>
-#include <fcntl.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <sys/uio.h>
 #include <unistd.h>
@@ -34,17 +30,42 @@
 #include "base/util.h"
 #include "io/release.h"
 #include "runner/box/box_proto.h"
+#include "runner/call_frame.h"
 #include "runner/runner_int.h"
 
 enum { LOG_KEEP = 4096, IOVECS = 16, READ_MAX = 1 << 16 };
-enum { OUTPUT_READ_MAX = 1 << 14, PIPE_BYTES = 1 << 16 };
+enum { OUTPUT_READ_MAX = 1 << 14, PIPE_BYTES = 1 << 16, PIPE_PAGES = 16 };
+
+int jsl_runner__vm_send(struct jsl_runner__vm *vm, const struct jsl_box_message *m,
+			const int *fds, size_t n_fds)
+{
+	union {
+		struct cmsghdr head;
+		char buf[CMSG_SPACE(JSL_BOX_SERVE_FDS * sizeof(int))];
+	} control = {.buf = {0}};
+	struct iovec iov = {(void *)m, sizeof(*m)};
+	struct msghdr msg = {.msg_iov = &iov, .msg_iovlen = 1};
+
+	assert(n_fds <= JSL_BOX_SERVE_FDS);
+	if (n_fds > 0) {
+		control.head.cmsg_level = SOL_SOCKET;
+		control.head.cmsg_type = SCM_RIGHTS;
+		control.head.cmsg_len = CMSG_LEN(n_fds * sizeof(int));
+		memcpy(CMSG_DATA(&control.head), fds, n_fds * sizeof(int));
+		msg.msg_control = control.buf;
+		msg.msg_controllen = CMSG_SPACE(n_fds * sizeof(int));
+	}
+	if (vm->control < 0 ||
+	    sendmsg(vm->control, &msg, MSG_NOSIGNAL | MSG_DONTWAIT) >= 0)
+		return 0;
+	return errno == EPIPE || errno == ECONNRESET ? 0 : -errno;
+}
 
 void jsl_runner__vm_tell(struct jsl_runner__vm *vm, uint32_t type, uint32_t cpu_ms)
 {
 	struct jsl_box_message m = {.type = type, .cpu_ms = cpu_ms};
 
-	if (vm->control >= 0)
-		(void)send(vm->control, &m, sizeof(m), MSG_NOSIGNAL | MSG_DONTWAIT);
+	(void)jsl_runner__vm_send(vm, &m, NULL, 0);
 }
 
 void jsl_runner__vm_set_timer(struct jsl_runner__vm *vm, uint32_t ms)
@@ -73,6 +94,23 @@ void jsl_runner__vm_dismiss(struct jsl_runner__vm *vm)
 		jsl_runner__vm_stop(vm, JSL_STOP_DISMISSED);
 }
 
+void jsl_runner__vm_set_priority(struct jsl_runner__vm *vm)
+{
+	bool serves = vm->service.gauges != NULL;
+
+	if (vm->box_pid <= 0)
+		return; /* it is set when jsl-box reports its pid */
+	if (vm->background || serves)
+		jsl_runner__child_to_background(vm->box_pid);
+	else if (vm->r->can_background)
+		jsl_runner__child_to_foreground(vm->box_pid);
+	/* Between groups that have a weight, the nice value has no effect. */
+	if (!serves)
+		jsl_runner__cgroup_set_weight(&vm->group, &vm->r->groups,
+					      JSL_RUNNER__CGROUP_WEIGHT /
+						      (vm->background ? 3 : 1));
+}
+
 void jsl_runner__vm_boost(struct jsl_runner__vm *vm)
 {
 	if (!vm->background)
@@ -80,8 +118,7 @@ void jsl_runner__vm_boost(struct jsl_runner__vm *vm)
 	vm->background = false;
 	if (vm->state == JSL_VM_STARTING)
 		jsl_runner__vm_set_timer(vm, JSL_RUNNER__START_MS);
-	if (vm->box_pid > 0) /* otherwise as soon as jsl-box reports its pid */
-		jsl_runner__child_to_foreground(vm->box_pid);
+	jsl_runner__vm_set_priority(vm);
 }
 
 static void vm_ready(struct jsl_runner__vm *vm)
@@ -161,41 +198,104 @@ static void close_stream(struct jsl_runner__stream *s)
 	jsl_io_close(&s->fd);
 }
 
-/** Handle complete frames. After a malformed frame the rest is ignored. */
-static void take_frames(struct jsl_runner__vm *vm)
+/** Returns the instance that @vm runs, or NULL. */
+static struct jsl_instance *instance_of(const struct jsl_runner__vm *vm)
+{
+	return vm->profile.kind == JSL_VM_RUN && vm->job != NULL ? vm->job->instance
+								 : NULL;
+}
+
+static size_t frame_max(const struct jsl_runner__vm *vm)
+{
+	if (vm->profile.kind != JSL_VM_RUN)
+		return JSL_RUNNER__CLASSES_MAX + (4u << 20);
+	if (instance_of(vm) != NULL)
+		return JSL_RUNNER__REPORT_MAX;
+	return ((size_t)vm->r->limits.output_kb << 10) + (1u << 20);
+}
+
+/** Returns false if the frame is malformed. */
+static bool take_frame(struct jsl_runner__vm *vm, uint8_t type,
+		       struct jsl_runner__reader fields)
+{
+	if (vm->profile.kind == JSL_VM_ARCHIVER) {
+		jsl_runner__archives_frame(vm, type, fields);
+	} else if (type == JSL_FRAME_READY && vm->state == JSL_VM_STARTING) {
+		vm_ready(vm);
+	} else if (instance_of(vm) != NULL && type != JSL_FRAME_ENDED) {
+		return jsl_runner__instance_frame(instance_of(vm), type, fields);
+	} else if (vm->job != NULL) {
+		jsl_runner__job_frame(vm->job, type, fields);
+	} else if (type == JSL_FRAME_COMPILED && vm->state == JSL_VM_BUSY) {
+		jsl_runner__vm_rest(vm); /* the job was cancelled */
+		jsl_runner__kick(vm->r);
+	}
+	return true;
+}
+
+/** Handle complete frames. Returns false at a malformed one. */
+static bool take_frames(struct jsl_runner__vm *vm)
 {
 	struct evbuffer *buf = vm->frames.buf;
-	size_t max = vm->profile.kind != JSL_VM_RUN
-			     ? JSL_RUNNER__CLASSES_MAX + (4u << 20)
-			     : ((size_t)vm->r->limits.output_kb << 10) + (1u << 20);
 	size_t len;
 	uint8_t type;
-	int rc = 0;
+	int rc;
 
-	while (!vm->frames_bad &&
-	       (rc = jsl_runner__frame_peek(buf, max, &type, &len)) > 0) {
-		struct jsl_runner__reader fields;
+	while ((rc = jsl_runner__frame_peek(buf, frame_max(vm), &type, &len)) > 0) {
+		const size_t size = JSL_RUNNER__FRAME_HEAD + len;
+		const uint8_t *frame = evbuffer_pullup(buf, (ev_ssize_t)size);
 
-		evbuffer_drain(buf, JSL_RUNNER__FRAME_HEAD);
-		fields.at = evbuffer_pullup(buf, (ev_ssize_t)len);
-		if (fields.at == NULL && len > 0)
-			break;
-		fields.end = fields.at + len;
-		if (vm->profile.kind == JSL_VM_ARCHIVER) {
-			jsl_runner__archives_frame(vm, type, fields);
-		} else if (type == JSL_FRAME_READY && vm->state == JSL_VM_STARTING) {
-			vm_ready(vm);
-		} else if (vm->job != NULL) {
-			jsl_runner__job_frame(vm->job, type, fields);
-		} else if (type == JSL_FRAME_COMPILED && vm->state == JSL_VM_BUSY) {
-			jsl_runner__vm_rest(vm); /* the job was cancelled */
-			jsl_runner__kick(vm->r);
-		}
-		evbuffer_drain(buf, len);
+		if (frame == NULL)
+			return true; /* no memory: try again with the next bytes */
+		if (!take_frame(vm, type,
+				(struct jsl_runner__reader){
+					frame + JSL_RUNNER__FRAME_HEAD, frame + size}))
+			return false;
+		evbuffer_drain(buf, size);
 	}
-	vm->frames_bad = vm->frames_bad || rc < 0;
-	if (vm->frames_bad)
-		evbuffer_drain(buf, evbuffer_get_length(buf));
+	return rc == 0;
+}
+
+/**
+ * Read from the pipe of frames once. After a malformed frame the rest is ignored. Returns
+ * true if the pipe may have more.
+ */
+static bool read_frames(struct jsl_runner__vm *vm)
+{
+	struct jsl_runner__stream *s = &vm->frames;
+	char data[READ_MAX];
+	ssize_t n = read(s->fd, data, sizeof(data));
+
+	if (n == 0 || (n < 0 && errno != EAGAIN && errno != EINTR))
+		close_stream(s);
+	if (n <= 0 || vm->frames_bad)
+		return false;
+	if (evbuffer_add(s->buf, data, (size_t)n) == 0 && take_frames(vm))
+		return n == READ_MAX;
+	vm->frames_bad = true;
+	evbuffer_drain(s->buf, evbuffer_get_length(s->buf));
+	if (instance_of(vm) != NULL)
+		jsl_runner__instance_forged(instance_of(vm));
+	return false;
+}
+
+static void on_frames(evutil_socket_t fd, short what, void *arg)
+{
+	struct jsl_runner__stream *s = arg;
+
+	(void)fd;
+	(void)what;
+	(void)read_frames(s->vm);
+	check_end(s->vm);
+}
+
+void jsl_runner__vm_catch_up(struct jsl_runner__vm *vm)
+{
+	bool more = vm->frames.fd >= 0;
+
+	for (int i = 0; more && i < PIPE_PAGES; i++) /* a page has 64 KB at most */
+		more = read_frames(vm);
+	check_end(vm);
 }
 
 /** Remove the last @excess bytes of @buf. */
@@ -225,6 +325,12 @@ static int keep_output(struct jsl_runner__stream *s, struct jsl_bytes bytes)
 		evbuffer_get_length(vm->out.buf) + evbuffer_get_length(vm->err.buf);
 	size_t len = jsl_min(bytes.len, LOG_KEEP - jsl_min(total, (size_t)LOG_KEEP));
 
+	if (instance_of(vm) != NULL) {
+		jsl_runner__instance_output(
+			instance_of(vm),
+			s == &vm->out ? JSL_INSTANCE_STDOUT : JSL_INSTANCE_STDERR, bytes);
+		return 0;
+	}
 	if (job != NULL) {
 		len = jsl_runner__output_add(
 			&job->output, s == &vm->out ? JSL_STDOUT : JSL_STDERR, bytes);
@@ -280,7 +386,7 @@ static void on_output(evutil_socket_t fd, short what, void *arg)
 	check_end(s->vm);
 }
 
-static void on_stream(evutil_socket_t fd, short what, void *arg)
+static void on_setup(evutil_socket_t fd, short what, void *arg)
 {
 	struct jsl_runner__stream *s = arg;
 	struct jsl_runner__vm *vm = s->vm;
@@ -291,8 +397,6 @@ static void on_stream(evutil_socket_t fd, short what, void *arg)
 		return;
 	if (n <= 0)
 		close_stream(s);
-	else if (s == &vm->frames)
-		take_frames(vm);
 	else if (evbuffer_get_length(s->buf) > JSL_RUNNER__SETUP_TEXT_MAX)
 		cut_tail(s->buf,
 			 evbuffer_get_length(s->buf) - JSL_RUNNER__SETUP_TEXT_MAX);
@@ -308,7 +412,7 @@ static void close_stdin(struct jsl_runner__vm *vm)
 	jsl_io_close(&vm->stdin_reader);
 }
 
-static void vm_write(struct jsl_runner__vm *vm)
+void jsl_runner__vm_write(struct jsl_runner__vm *vm)
 {
 	struct evbuffer_iovec pieces[IOVECS];
 	ssize_t n = 0;
@@ -325,6 +429,15 @@ static void vm_write(struct jsl_runner__vm *vm)
 		(void)event_add(&vm->stdin_ev, NULL);
 	else if (n < 0 || vm->close_stdin)
 		close_stdin(vm); /* the JVM has everything */
+}
+
+size_t jsl_runner__vm_unread(const struct jsl_runner__vm *vm)
+{
+	int in_pipe = 0;
+
+	if (vm->stdin_reader < 0 || ioctl(vm->stdin_reader, FIONREAD, &in_pipe) < 0)
+		return 0;
+	return evbuffer_get_length(vm->to_vm) + (size_t)in_pipe;
 }
 
 static void close_control(struct jsl_runner__vm *vm)
@@ -379,7 +492,7 @@ static void on_written(struct jsl_runner__vm *vm, const struct jsl_box_message *
 	if (m->err != 0)
 		jsl_runner__vm_stop(vm, JSL_STOP_CLASSES);
 	else if (vm->state == JSL_VM_BUSY)
-		vm_write(vm);
+		jsl_runner__vm_write(vm);
 }
 
 static void on_exited(struct jsl_runner__vm *vm, const struct jsl_box_message *m)
@@ -407,10 +520,7 @@ static void on_control(evutil_socket_t fd, short what, void *arg)
 		close_control(vm);
 	} else if (m.type == JSL_BOX_STARTED) {
 		vm->box_pid = pid;
-		if (vm->background && pid > 0)
-			jsl_runner__child_to_background(pid);
-		else if (pid > 0 && vm->r->can_background)
-			jsl_runner__child_to_foreground(pid);
+		jsl_runner__vm_set_priority(vm);
 	} else if (m.type == JSL_BOX_FAILED) {
 		jsl_runner__start_failed(vm->r, vm, m.name, strerrordesc_np(m.err));
 	} else if (m.type == JSL_BOX_WRITTEN) {
@@ -443,6 +553,7 @@ static void on_child(evutil_socket_t fd, short what, void *arg)
 
 static void vm_abandon(struct jsl_runner__vm *vm)
 {
+	vm->frames_bad |= vm->frames.fd >= 0;
 	close_control(vm);
 	close_stream(&vm->frames);
 	close_stream(&vm->out);
@@ -454,7 +565,7 @@ static void on_stdin(evutil_socket_t fd, short what, void *arg)
 {
 	(void)fd;
 	(void)what;
-	vm_write(arg);
+	jsl_runner__vm_write(arg);
 }
 
 static void vm_io_deinit(struct jsl_runner__vm *vm)
@@ -489,10 +600,10 @@ static void vm_watch(struct jsl_runner__vm *vm)
 {
 	struct event_base *base = vm->r->base;
 
-	watch_stream(&vm->frames, base, on_stream);
+	watch_stream(&vm->frames, base, on_frames);
 	watch_stream(&vm->out, base, on_output);
 	watch_stream(&vm->err, base, on_output);
-	watch_stream(&vm->setup, base, on_stream);
+	watch_stream(&vm->setup, base, on_setup);
 	if (vm->control >= 0) {
 		event_assign(&vm->control_ev, base, vm->control, EV_READ | EV_PERSIST,
 			     on_control, vm);
@@ -504,210 +615,6 @@ static void vm_watch(struct jsl_runner__vm *vm)
 		event_assign(&vm->ended_ev, base, vm->child.pidfd, EV_READ, on_child, vm);
 		(void)event_add(&vm->ended_ev, NULL);
 	}
-}
-
-/* ---- the process ---- */
-
-enum { CHILD_FDS = JSL_BOX_FD_CLASSES + 1 };
-
-static int set_nonblocking(int fd)
-{
-	return fcntl(fd, F_SETFL, O_NONBLOCK) < 0 ? -errno : 0;
-}
-
-/** The pair of sockets to jsl-box. The kernel adds the sender's pid to each message. */
-static int make_control(struct jsl_runner__vm *vm, int *ret_theirs)
-{
-	int pair[2], on = 1;
-
-	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair) < 0)
-		return -errno;
-	vm->control = pair[0];
-	*ret_theirs = pair[1];
-	if (setsockopt(vm->control, SOL_SOCKET, SO_PASSCRED, &on, sizeof(on)) < 0)
-		return -errno;
-	return set_nonblocking(vm->control);
-}
-
-static int make_stdin(struct jsl_runner__vm *vm, int *ret_theirs)
-{
-	int ends[2];
-
-	if (pipe2(ends, O_CLOEXEC) < 0)
-		return -errno;
-	vm->stdin_reader = ends[0];
-	vm->stdin_fd = ends[1];
-	*ret_theirs = fcntl(ends[0], F_DUPFD_CLOEXEC, 0);
-	return *ret_theirs < 0 ? -errno : set_nonblocking(ends[1]);
-}
-
-static int make_classes(struct jsl_runner__vm *vm, int *ret_theirs)
-{
-	vm->classes_fd = memfd_create("jsl-classes", MFD_CLOEXEC);
-	if (vm->classes_fd < 0)
-		return -errno;
-	*ret_theirs = fcntl(vm->classes_fd, F_DUPFD_CLOEXEC, 0);
-	return *ret_theirs < 0 ? -errno : 0;
-}
-
-static int make_stream(struct jsl_runner__vm *vm, struct jsl_runner__stream *s,
-		       int *ret_theirs)
-{
-	int ends[2];
-
-	s->vm = vm;
-	s->buf = evbuffer_new();
-	if (s->buf == NULL)
-		return -ENOMEM;
-	if (pipe2(ends, O_CLOEXEC) < 0)
-		return -errno;
-	s->fd = ends[0];
-	*ret_theirs = ends[1];
-	return set_nonblocking(ends[0]);
-}
-
-static int open_file(const char *path, int *ret_fd)
-{
-	*ret_fd = open(path, O_RDONLY | O_CLOEXEC);
-	return *ret_fd < 0 ? -errno : 0;
-}
-
-static int make_streams(struct jsl_runner__vm *vm, int *theirs)
-{
-	int err = make_stream(vm, &vm->frames, &theirs[JSL_BOX_FD_REPORT]);
-
-	if (err == 0)
-		err = make_stream(vm, &vm->out, &theirs[JSL_BOX_FD_STDOUT]);
-	if (err == 0)
-		err = make_stream(vm, &vm->err, &theirs[JSL_BOX_FD_STDERR]);
-	if (err == 0)
-		err = make_stream(vm, &vm->setup, &theirs[2]);
-	return err;
-}
-
-/**
- * The agent and programs open these pipes by their names in /proc, so the box's user must
- * own them. If fchown() fails, changing the user fails too, and that error is reported.
- */
-static void give_pipes(const struct jsl_runner *r, const int *theirs)
-{
-	for (int fd = JSL_BOX_FD_REPORT; r->drop && fd <= JSL_BOX_FD_STDERR; fd++)
-		(void)!fchown(theirs[fd], r->uid, r->gid);
-}
-
-/** Open all descriptors. theirs[i] becomes the child's descriptor i. */
-static int make_ends(struct jsl_runner__vm *vm, int *theirs)
-{
-	int err = open_file("/dev/null", &theirs[0]);
-
-	if (err == 0)
-		err = make_control(vm, &theirs[JSL_BOX_FD_CONTROL]);
-	if (err == 0)
-		err = make_stdin(vm, &theirs[JSL_BOX_FD_STDIN]);
-	if (err == 0)
-		err = make_classes(vm, &theirs[JSL_BOX_FD_CLASSES]);
-	if (err == 0)
-		err = make_streams(vm, theirs);
-	if (err == 0)
-		give_pipes(vm->r, theirs);
-	if (err == 0)
-		err = open_file(vm->r->host.jar, &theirs[JSL_BOX_FD_JAR]);
-	if (err == 0)
-		err = open_file(vm->r->host.box, &theirs[JSL_BOX_FD_SELF]);
-	vm->to_vm = evbuffer_new();
-	return err == 0 && vm->to_vm == NULL ? -ENOMEM : err;
-}
-
-/** Results no longer list the layers of control groups. They are the last ones. */
-static void lose_groups(struct jsl_runner *r)
-{
-	while (r->n_layers > 0 && strstr(r->layers[r->n_layers - 1], "-cgroup") != NULL)
-		r->n_layers--;
-	jsl_log_write(&r->log, JSL_LOG_WARN, "runner",
-		      "%s has vanished or lost its controllers: programs run on without "
-		      "control groups until the next start",
-		      r->groups.parents[0].dir);
-}
-
-static int make_group(struct jsl_runner__vm *vm)
-{
-	bool lost = vm->r->groups.lost;
-	int err = jsl_runner__cgroup_init(&vm->group, &vm->r->groups,
-					  jsl_runner__group_memory(&vm->profile),
-					  jsl_runner__group_pids(&vm->profile));
-
-	if (!lost && vm->r->groups.lost)
-		lose_groups(vm->r);
-	if (err == 0)
-		return 0;
-	jsl_log_write(&vm->r->log, JSL_LOG_WARN, "runner",
-		      "cannot create a control group for a box: %s", jsl_strerror(err));
-	return JSL_E_SANDBOX;
-}
-
-/**
- * For some milliseconds bubblewrap's child does not notice that bwrap has died. So the
- * first start looks for a PID namespace that ends both. Without one the next start looks
- * again, since the system may allow it later.
- */
-static enum jsl_runner__pid_ns pid_ns(struct jsl_runner *r)
-{
-	if (r->host.isolation == JSL_ISOLATION_NONE)
-		return JSL_PID_NS_NONE; /* jsl-box ends its processes */
-	if (r->pid_ns == JSL_PID_NS_NONE)
-		r->pid_ns = jsl_runner__child_pid_ns(r->drop, r->uid, r->gid);
-	return r->pid_ns;
-}
-
-static int spawn(struct jsl_runner__vm *vm, int *theirs)
-{
-	struct jsl_runner *r = vm->r;
-	struct jsl_runner__child_opts o = {
-		.fds = theirs,
-		.n_fds = CHILD_FDS,
-		.drop = r->drop,
-		.uid = r->uid,
-		.gid = r->gid,
-		.background = vm->background,
-		.groups = vm->group.procs,
-		.n_groups = vm->group.n_procs,
-		.pid_ns = pid_ns(r),
-	};
-	struct jsl_runner__command c;
-	int stdout_fd = theirs[1], err;
-
-	err = jsl_runner__command_init(&c, &r->host, &vm->profile);
-	if (err == 0) {
-		o.path = c.argv[0];
-		o.argv = c.argv;
-		theirs[1] = theirs[2]; /* bwrap writes nothing but errors of the set-up */
-		err = jsl_runner__child_spawn(&vm->child, &o);
-		theirs[1] = stdout_fd;
-	}
-	jsl_runner__command_deinit(&c);
-	return err;
-}
-
-static int vm_spawn(struct jsl_runner__vm *vm)
-{
-	int theirs[CHILD_FDS];
-	int err;
-
-	if (!jsl_runner__host_find_bwrap(&vm->r->host))
-		return -ENOPKG;
-	for (int i = 0; i < CHILD_FDS; i++)
-		theirs[i] = -1;
-	err = make_ends(vm, theirs);
-	if (err == 0)
-		err = make_group(vm);
-	if (err == 0)
-		err = spawn(vm, theirs);
-	jsl_runner__cgroup_close(&vm->group);
-	for (int i = 0; i < CHILD_FDS; i++)
-		jsl_io_close(&theirs[i]);
-	/* Also after an error: the clean-up removes these events. */
-	vm_watch(vm);
-	return err;
 }
 
 /* ---- its life ---- */
@@ -757,7 +664,8 @@ int jsl_runner__vm_new(struct jsl_runner *r, const struct jsl_runner__profile *p
 	jsl_list_init(&vm->link);
 	evtimer_assign(&vm->timer, r->base, on_timer, vm);
 	vm->archived = profile->archive != NULL;
-	err = vm_spawn(vm);
+	err = jsl_runner__vm_spawn(vm);
+	vm_watch(vm); /* also after an error: the clean-up removes these events */
 	vm->profile.archive = NULL; /* borrowed for the start */
 	if (err != 0) {
 		jsl_runner__vm_free(vm);
@@ -798,6 +706,7 @@ void jsl_runner__vm_free(struct jsl_runner__vm *vm)
 		jsl_runner__child_kill(&vm->child);
 	(void)jsl_runner__child_reap(&vm->child, JSL_RUNNER__REAP_MS);
 	jsl_runner__cgroup_deinit(&vm->group, &vm->r->groups);
+	jsl_runner__service_deinit(vm);
 	free(vm);
 }
 
@@ -810,7 +719,7 @@ void jsl_runner__vm_rehearse(struct jsl_runner__vm *vm)
 	vm->state = JSL_VM_STARTING;
 	vm->started_us = jsl_now_us();
 	jsl_runner__vm_set_timer(vm, JSL_RUNNER__START_MS);
-	vm_write(vm);
+	jsl_runner__vm_write(vm);
 }
 
 int jsl_runner__vm_give_classes(struct jsl_runner__vm *vm, struct evbuffer *classes)
@@ -830,23 +739,28 @@ int jsl_runner__vm_give_classes(struct jsl_runner__vm *vm, struct evbuffer *clas
 	return ftruncate(vm->classes_fd, n) < 0 ? -errno : 0;
 }
 
-void jsl_runner__vm_go(struct jsl_runner__vm *vm, struct jsl_runner_job *job)
+void jsl_runner__vm_occupy(struct jsl_runner__vm *vm, struct jsl_runner_job *job)
 {
-	bool compiler = vm->profile.kind == JSL_VM_COMPILER;
-
 	assert(vm->state == JSL_VM_READY && vm->job == NULL);
 	vm->state = JSL_VM_BUSY;
 	vm->job = job;
 	vm->busy_us = jsl_now_us();
 	vm->served++;
+	jsl_io_close(&vm->classes_fd);
+}
+
+void jsl_runner__vm_go(struct jsl_runner__vm *vm, struct jsl_runner_job *job)
+{
+	bool compiler = vm->profile.kind == JSL_VM_COMPILER;
+
+	jsl_runner__vm_occupy(vm, job);
 	jsl_runner__vm_boost(vm);
 	if (!compiler)
 		jsl_runner__vm_tell(vm, JSL_BOX_WRITE_CLASSES, 0);
-	jsl_io_close(&vm->classes_fd);
 	/* A compilation has a limit of wall time, but none of CPU time. */
 	jsl_runner__vm_tell(vm, JSL_BOX_GO, compiler ? 0 : job->limits.cpu_ms);
 	jsl_runner__vm_set_timer(vm, compiler ? job->limits.compile_wall_ms
 					      : job->limits.wall_ms);
 	if (compiler)
-		vm_write(vm);
+		jsl_runner__vm_write(vm);
 }

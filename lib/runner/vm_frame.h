@@ -57,8 +57,9 @@ enum jsl_runner__frame_type {
 	JSL_FRAME_STARTED = 22,	     /* no fields: the constructor has returned */
 	JSL_FRAME_ANSWER = 23,	     /* ID, CODE, HEADERS, BODY */
 	JSL_FRAME_FAILED = 24,	     /* ID, OUTCOME, MESSAGE, TEXT */
-	JSL_FRAME_LOG = 25,    /* STREAM, REQUEST_ID (empty: unknown), TEXT: one line */
-	JSL_FRAME_DAMAGED = 26 /* MESSAGE: a VirtualMachineError; precedes its FAILED */
+	JSL_FRAME_LOG = 25,	/* STREAM, REQUEST_ID (empty: unknown), TEXT: one line */
+	JSL_FRAME_DAMAGED = 26, /* MESSAGE: a VirtualMachineError; precedes its FAILED */
+	JSL_FRAME_SKIPPED = 27	/* ID: the call was not started */
 };
 
 enum jsl_runner__tag {
@@ -90,7 +91,8 @@ enum jsl_runner__tag {
 	JSL_TAG_BODY = 26,
 	JSL_TAG_CODE = 27,    /* u32: the HTTP status, unchecked */
 	JSL_TAG_MESSAGE = 28, /* a sentence that names the cause of a failure */
-	JSL_TAG_STREAM = 29   /* u8: 1 for System.out, 2 for System.err */
+	JSL_TAG_STREAM = 29,  /* u8: 1 for System.out, 2 for System.err */
+	JSL_TAG_START_BY = 30 /* u64: nanoseconds of CLOCK_MONOTONIC; see calls.h */
 };
 
 enum jsl_runner__compile_outcome {

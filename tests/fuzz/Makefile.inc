@@ -12,6 +12,7 @@ fuzz_targets = \
 	%D%/fuzz_frame \
 	%D%/fuzz_gateway \
 	%D%/fuzz_http \
+	%D%/fuzz_instance \
 	%D%/fuzz_job_request \
 	%D%/fuzz_journal \
 	%D%/fuzz_journal_files \
@@ -68,6 +69,7 @@ $(fuzz_targets): private AM_LDFLAGS += $(fuzz_ldflags)
 %C%_fuzz_gateway_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 %C%_fuzz_http_SOURCES = %D%/fuzz_http.c $(fuzz_replay) %D%/http_answers.c %D%/http_answers.h
 %C%_fuzz_http_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
+%C%_fuzz_instance_SOURCES = %D%/fuzz_instance.c $(fuzz_replay)
 %C%_fuzz_job_request_SOURCES = %D%/fuzz_job_request.c $(fuzz_replay)
 %C%_fuzz_job_request_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 %C%_fuzz_journal_SOURCES = %D%/fuzz_journal.c $(fuzz_replay) $(fuzz_rows)

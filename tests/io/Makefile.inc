@@ -88,6 +88,7 @@ io_tests += %D%/test_runner %D%/test_runner_again %D%/test_runner_apparmor \
 # minutes beside other tests.
 io_long = %D%/test_runner_archive %D%/test_runner_archive_bad \
 	%D%/test_runner_archive_more %D%/test_runner_classpath %D%/test_runner_jdks \
+	%D%/test_runner_instance_idle %D%/test_runner_instance_limits \
 	%D%/test_runner_preview %D%/test_runner_stacks %D%/test_runner_upgrade
 check_PROGRAMS += $(io_long)
 long_tests += $(io_long)
@@ -130,6 +131,13 @@ io_tests += %D%/test_runner_home
 %C%_test_runner_preview_SOURCES = %D%/test_runner_preview.c $(runner_fixture)
 %C%_test_runner_stacks_SOURCES = %D%/test_runner_stacks.c $(runner_fixture)
 # The main class, files, compiling alone, and live output.
+instance_fixture = %D%/instance_fixture.c %D%/instance_fixture.h $(runner_processes)
+io_tests += %D%/test_runner_instance
+%C%_test_runner_instance_SOURCES = %D%/test_runner_instance.c $(instance_fixture)
+%C%_test_runner_instance_idle_SOURCES = %D%/test_runner_instance_idle.c $(instance_fixture)
+%C%_test_runner_instance_limits_SOURCES = %D%/test_runner_instance_limits.c \
+	$(instance_fixture)
+
 io_tests += %D%/test_runner_live %D%/test_runner_spec
 %C%_test_runner_live_SOURCES = %D%/test_runner_live.c $(runner_processes)
 %C%_test_runner_spec_SOURCES = %D%/test_runner_spec.c $(runner_processes)

@@ -152,6 +152,8 @@ static void on_done(void *arg, const struct jsl_result *r)
 		f->exit_codes |= (uint64_t)1 << (r->exit_code & 63);
 	f->signal = r->signal;
 	f->numbers = *r;
+	snprintf(f->found_handler, sizeof(f->found_handler), "%s",
+		 r->handler != NULL ? r->handler : "");
 	f->n_diagnostics = r->n_diagnostics;
 	f->line = r->n_diagnostics > 0 ? r->diagnostics[0].line : 0;
 	f->column = r->n_diagnostics > 0 ? r->diagnostics[0].column : 0;
@@ -174,6 +176,9 @@ struct jsl_runner_job *submit(struct fixture *f, const char *source, size_t len)
 				.main = f->main,
 				.files = f->files,
 				.n_files = f->n_files,
+				.handler = f->handler,
+				.find_handler = f->find_handler,
+				.try_start = f->try_start,
 				.assertions = f->assertions,
 				.compile_only = f->compile_only};
 	struct jsl_runner_job *job = NULL;

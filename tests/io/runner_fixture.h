@@ -17,8 +17,8 @@ struct fixture {
 	struct event_base *base;
 	struct jsl_runner *runner;
 	struct jsl_limits limits; /* of the next job */
-	const char *input, *jdk, *main;
-	uint64_t stack_mb, compile_only, assertions;
+	const char *input, *jdk, *main, *handler;
+	uint64_t stack_mb, compile_only, assertions, find_handler, try_start;
 	const struct jsl_file *files;
 	size_t n_files;
 	int n_done;
@@ -35,7 +35,8 @@ struct fixture {
 	uint32_t line, column; /* of the first diagnostic */
 	char *isolation;       /* all layers, each followed by a space */
 	char *denied;	       /* all denied calls, likewise */
-	char log[1024];	       /* the last line */
+	char found_handler[64];
+	char log[1024]; /* the last line */
 };
 
 /** Returns false, after printing the reason, if boxes cannot be built here. */

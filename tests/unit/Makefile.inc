@@ -42,7 +42,7 @@ unit_tests += %D%/test_gossip %D%/test_gossip_heard %D%/test_gossip_id_conflict 
 %C%_test_gossip_memory_LDFLAGS = $(AM_LDFLAGS) $(WRAP_MALLOC)
 EXTRA_DIST += %D%/gossip_one.h
 unit_tests += %D%/test_runner_archive %D%/test_runner_archive_key \
-	%D%/test_runner_cgroup %D%/test_runner_classes \
+	%D%/test_runner_calls %D%/test_runner_cgroup %D%/test_runner_classes \
 	%D%/test_runner_frame %D%/test_runner_output %D%/test_runner_result
 unit_tests += %D%/test_queue_memory
 %C%_test_queue_memory_LDFLAGS = $(AM_LDFLAGS) $(WRAP_MALLOC)

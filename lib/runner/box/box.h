@@ -14,6 +14,8 @@
 
 #include "box_proto.h"
 
+enum { BOX_WATCH_MS = 50 }; /* interval of the memory checks during a job */
+
 struct box_opts {
 	bool sandbox;	     /* false: isolation "none" */
 	bool own_dir;	     /* without a sandbox: new directories below /tmp */
@@ -29,6 +31,12 @@ struct box_opts {
 /** Send @m to the runner. */
 void box_send(const struct jsl_box_message *m);
 
+/**
+ * Receive a message of the runner without waiting. @ret_fds gets its descriptors (given),
+ * and -1 for each that is missing. Returns as recv() does.
+ */
+ssize_t box_receive(struct jsl_box_message *ret_m, int ret_fds[JSL_BOX_SERVE_FDS]);
+
 /** Report that @layer failed, and exit. */
 void box_die(const char *layer, int err) __attribute__((noreturn));
 
@@ -37,6 +45,10 @@ void box_die(const char *layer, int err) __attribute__((noreturn));
  * descriptor that can write to the directory of the classes, or -1 in the mode "none".
  */
 int box_set_up(const struct box_opts *o);
+
+/** Give @java its final limits, which it cannot raise. */
+void box_fix_limits(const struct box_opts *o, pid_t java,
+		    const struct jsl_box_room *room);
 
 /** Write a file into @dir for each CLASS field in the file @from. Returns 0 or -errno. */
 int box_write_classes(int from, int dir);
@@ -53,8 +65,11 @@ pid_t box_start(const struct box_opts *o, int *ret_listener);
  */
 int box_filter_load(int *ret_listener);
 
-/** Answer the denied call that waits. Returns false if its caller has ended. */
-bool box_filter_answer(int listener, int *ret_nr);
+/** Take the denied call that waits. Returns false if its caller has ended. */
+bool box_filter_take(int listener, uint64_t *ret_id, int *ret_nr);
+
+/** Let the call @id fail. */
+void box_filter_answer(int listener, uint64_t id);
 
 /** Write the name of a system call, or its number if it has none. */
 void box_filter_name(int nr, char *name, size_t size);
@@ -64,6 +79,35 @@ void box_filter_name(int nr, char *name, size_t size);
  * of @java alone. Returns false, with errno, if the processes cannot be seen.
  */
 bool box_measure(const struct box_opts *o, pid_t java, struct jsl_box_usage *ret_usage);
+
+/** Add up the pages that these processes share with no other box. */
+uint64_t box_private_bytes(const struct box_opts *o, pid_t java);
+
+/** One measurement of the CPU time of a box. */
+struct box_look {
+	uint64_t now_us;
+	uint64_t cpu_us; /* of all processes that the box has had, and of jsl-box */
+	uint64_t living_cpu_us; /* as box_measure() reports it */
+};
+
+struct box_instance {
+	struct jsl_box_gauges *gauges; /* NULL: the box is no instance */
+	uint64_t cpu_limit_us;
+	uint64_t ends;	      /* the gauge at the last look */
+	struct box_look mark; /* the CPU time counts from here */
+	int frozen_look_ms;   /* the pause before the next look; 0: not frozen */
+	uint64_t frozen_cpu_us, seen_cpu_us; /* at the freeze, and at the last look */
+};
+
+/** Make the box an instance. @fds are those of SERVE (taken). */
+void box_instance_init(struct box_instance *in, pid_t java, const int *fds,
+		       uint32_t cpu_ms);
+void box_instance_freeze(struct box_instance *in, const struct box_opts *o, pid_t java);
+void box_instance_thaw(struct box_instance *in, const struct box_opts *o, pid_t java);
+
+/** Update the gauges. Returns the limit that the instance has reached, if any. */
+enum jsl_box_hit box_instance_look(struct box_instance *in, const struct box_opts *o,
+				   pid_t java, const struct box_look *look);
 
 /** Kill all processes that java left behind. The caller reaps them. */
 void box_kill_rest(const struct box_opts *o);

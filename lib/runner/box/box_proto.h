@@ -33,6 +33,9 @@ enum jsl_box_type {
 	JSL_BOX_REST,	       /* the job has ended; the JVM waits for the next one */
 	JSL_BOX_KILL,	       /* end the JVM, then report as usual */
 	JSL_BOX_WRITE_CLASSES, /* from JSL_BOX_FD_CLASSES; the answer is WRITTEN */
+	JSL_BOX_SERVE,	       /* as GO, for an instance; it has the descriptors below */
+	JSL_BOX_FREEZE,	       /* stop all processes of the instance */
+	JSL_BOX_THAW,	       /* let them go on */
 	/* from jsl-box */
 	JSL_BOX_STARTED, /* every layer is set up; java starts now */
 	JSL_BOX_FAILED,	 /* a layer cannot be set up; java was not started */
@@ -41,8 +44,33 @@ enum jsl_box_type {
 	JSL_BOX_EXITED	 /* the last message */
 };
 
+/* The descriptors that come with SERVE. */
+enum {
+	JSL_BOX_SERVE_GAUGES, /* a file in memory with struct jsl_box_gauges */
+	JSL_BOX_SERVE_GROUP,  /* optional: cgroup.procs of a group that java shall join */
+	JSL_BOX_SERVE_FDS
+};
+
 /** The limit for which jsl-box killed the JVM. */
-enum jsl_box_hit { JSL_BOX_HIT_NONE, JSL_BOX_HIT_CPU, JSL_BOX_HIT_MEMORY };
+enum jsl_box_hit {
+	JSL_BOX_HIT_NONE,
+	JSL_BOX_HIT_CPU,
+	JSL_BOX_HIT_MEMORY,
+	JSL_BOX_HIT_FROZEN /* a frozen instance used CPU time */
+};
+
+#define JSL_BOX_FILES	  256  /* open files of a process; a JVM needs about ten */
+#define JSL_BOX_FILES_MAX 1280 /* the most that jsl_box_room.files may ask for */
+
+/**
+ * The limits that grow with the concurrency of an instance. A waiting JVM may still get
+ * higher ones; the first WRITE_CLASSES or GO fixes them. 0 is the limit of a job.
+ */
+struct jsl_box_room {
+	uint64_t processes;
+	uint64_t files;
+	uint64_t data_bytes;
+};
 
 /** What all processes of a box used together. */
 struct jsl_box_usage {
@@ -60,7 +88,8 @@ struct jsl_box_message {
 	uint32_t type;
 	int32_t err;		   /* FAILED, WRITTEN: errno */
 	int32_t wait_status;	   /* EXITED: of java, as from waitpid() */
-	uint32_t cpu_ms;	   /* GO: limit of CPU time; 0: none */
+	uint32_t cpu_ms;	   /* GO, SERVE: limit of CPU time; 0: none */
+	struct jsl_box_room room;  /* WRITE_CLASSES */
 	struct jsl_box_usage used; /* EXITED */
 	uint32_t in_job;	   /* DENIED: after GO */
 	uint32_t reserved;
@@ -70,5 +99,29 @@ struct jsl_box_message {
 	 */
 	char name[JSL_BOX_NAME_SIZE];
 };
+
+/**
+ * Memory that the runner shares with the jsl-box of an instance, so that a call needs no
+ * message (W11). java never maps it. Each field has one writer.
+ */
+struct jsl_box_gauges {
+	/* from the runner */
+	uint64_t ends;	/* 0 during the start; then it grows with each end of a call */
+	uint64_t calls; /* that run now */
+	/* from jsl-box */
+	uint64_t memory_bytes; /* private pages and files */
+	uint64_t peak_bytes;
+	char denied_last[JSL_BOX_NAME_SIZE]; /* written before the call fails; "": none */
+};
+
+static inline uint64_t jsl_box_gauge(const uint64_t *gauge)
+{
+	return __atomic_load_n(gauge, __ATOMIC_RELAXED);
+}
+
+static inline void jsl_box_gauge_set(uint64_t *gauge, uint64_t value)
+{
+	__atomic_store_n(gauge, value, __ATOMIC_RELAXED);
+}
 
 #endif

@@ -79,26 +79,32 @@ int box_filter_load(int *ret_listener)
 				 : 0; /* otherwise nothing would report the call */
 }
 
-bool box_filter_answer(int listener, int *ret_nr)
+bool box_filter_take(int listener, uint64_t *ret_id, int *ret_nr)
 {
 	union {
 		struct seccomp_notif notif;
 		char room[KERNEL_ROOM];
 	} call;
+
+	memset(&call, 0, sizeof(call));
+	if (ioctl(listener, SECCOMP_IOCTL_NOTIF_RECV, &call.notif) < 0)
+		return false; /* the caller was killed meanwhile */
+	*ret_id = call.notif.id;
+	*ret_nr = call.notif.data.nr;
+	return true;
+}
+
+void box_filter_answer(int listener, uint64_t id)
+{
 	union {
 		struct seccomp_notif_resp resp;
 		char room[KERNEL_ROOM];
 	} answer;
 
-	memset(&call, 0, sizeof(call));
 	memset(&answer, 0, sizeof(answer));
-	if (ioctl(listener, SECCOMP_IOCTL_NOTIF_RECV, &call.notif) < 0)
-		return false; /* the caller was killed meanwhile */
-	answer.resp.id = call.notif.id;
+	answer.resp.id = id;
 	answer.resp.error = -EPERM;
 	(void)ioctl(listener, SECCOMP_IOCTL_NOTIF_SEND, &answer.resp);
-	*ret_nr = call.notif.data.nr;
-	return true;
 }
 
 void box_filter_name(int nr, char *name, size_t size)

@@ -27,13 +27,10 @@
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/signalfd.h>
-#include <sys/socket.h>
 #include <sys/statvfs.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
-
-enum { WATCH_MS = 50 }; /* interval of the memory checks during a job */
 
 struct box {
 	struct box_opts opts;
@@ -42,6 +39,9 @@ struct box {
 	int listener; /* receives denied calls; -1: none */
 	int classes;  /* writes to the directory of the classes; -1: none */
 	bool in_job;
+	bool limits_fixed;
+	struct box_instance instance;
+	uint64_t looked_us; /* the time of the last watch() */
 	uint64_t cpu_base_us;
 	uint64_t cpu_limit_us; /* 0: none */
 	struct jsl_box_usage used;
@@ -179,21 +179,51 @@ static void write_classes(struct box *b)
 	box_send(&m);
 }
 
+static void fix_limits(struct box *b, const struct jsl_box_room *room)
+{
+	if (!b->limits_fixed && !b->java_dead)
+		box_fix_limits(&b->opts, b->java, room);
+	b->limits_fixed = true;
+}
+
+static void obey(struct box *b, const struct jsl_box_message *m, const int *fds)
+{
+	switch (m->type) {
+	case JSL_BOX_WRITE_CLASSES:
+		fix_limits(b, &m->room);
+		write_classes(b);
+		break;
+	case JSL_BOX_GO:
+		fix_limits(b, &m->room);
+		take_over(b, m->cpu_ms);
+		break;
+	case JSL_BOX_SERVE:
+		take_over(b, 0); /* W6: no limit for its whole life */
+		box_instance_init(&b->instance, b->java, fds, m->cpu_ms);
+		break;
+	case JSL_BOX_FREEZE: box_instance_freeze(&b->instance, &b->opts, b->java); break;
+	case JSL_BOX_THAW:
+		box_instance_thaw(&b->instance, &b->opts, b->java);
+		b->looked_us = clock_us(CLOCK_BOOTTIME); /* the call comes first */
+		break;
+	case JSL_BOX_REST: b->in_job = false; break;
+	case JSL_BOX_KILL: kill_java(b); break;
+	default: break;
+	}
+}
+
 static void read_control(struct box *b)
 {
 	struct jsl_box_message m;
-	ssize_t n = recv(JSL_BOX_FD_CONTROL, &m, sizeof(m), MSG_DONTWAIT);
+	int fds[JSL_BOX_SERVE_FDS];
+	ssize_t n = box_receive(&m, fds);
 
 	if (n < 0 && (errno == EAGAIN || errno == EINTR))
 		return;
-	if (n != sizeof(m) || m.type == JSL_BOX_KILL)
-		kill_java(b); /* the runner has gone, or asks for the end */
-	else if (m.type == JSL_BOX_WRITE_CLASSES)
-		write_classes(b);
-	else if (m.type == JSL_BOX_GO)
-		take_over(b, m.cpu_ms);
-	else if (m.type == JSL_BOX_REST)
-		b->in_job = false;
+	if (n == sizeof(m))
+		obey(b, &m, fds);
+	else
+		kill_java(b); /* the runner has gone */
 	if (n <= 0)
 		b->orphan = true;
 }
@@ -203,6 +233,8 @@ static void note_denied(struct box *b, int nr)
 {
 	struct jsl_box_message m = {.type = JSL_BOX_DENIED, .in_job = b->in_job};
 
+	if (b->instance.gauges != NULL && b->last_denied != nr)
+		box_filter_name(nr, b->instance.gauges->denied_last, JSL_BOX_NAME_SIZE);
 	b->last_denied = nr;
 	for (size_t i = 0; i < b->n_denied; i++)
 		if (b->denied[i] == nr)
@@ -216,13 +248,16 @@ static void note_denied(struct box *b, int nr)
 
 static void read_denied(struct box *b)
 {
+	uint64_t id;
 	int nr;
 
 	/* The runner sends GO before the job starts, so read that first. */
 	if (!b->orphan)
 		read_control(b);
-	if (box_filter_answer(b->listener, &nr))
-		note_denied(b, nr);
+	if (!box_filter_take(b->listener, &id, &nr))
+		return;
+	note_denied(b, nr);
+	box_filter_answer(b->listener, id);
 }
 
 /** Collect one ended process. Returns false if there is none. */
@@ -241,8 +276,9 @@ static bool reap(struct box *b, int flags)
 /** Check the memory and the CPU time of all processes. */
 static void watch(struct box *b)
 {
+	struct box_look look = {.now_us = b->looked_us};
+	enum jsl_box_hit hit = JSL_BOX_HIT_NONE;
 	struct jsl_box_usage u;
-	uint64_t cpu_us;
 
 	if (!box_measure(&b->opts, b->java, &u))
 		return; /* the limits of the kernel still hold */
@@ -250,9 +286,20 @@ static void watch(struct box *b)
 		b->used.memory_bytes = u.memory_bytes;
 	if (u.memory_bytes > b->opts.rss_bytes)
 		kill_for(b, JSL_BOX_HIT_MEMORY);
-	cpu_us = u.cpu_us + children_cpu_us() + own_cpu_us();
-	if (b->cpu_limit_us != 0 && cpu_us >= b->cpu_base_us + b->cpu_limit_us)
-		kill_for(b, JSL_BOX_HIT_CPU);
+	look.living_cpu_us = u.cpu_us;
+	look.cpu_us = u.cpu_us + children_cpu_us() + own_cpu_us();
+	if (b->instance.gauges != NULL)
+		hit = box_instance_look(&b->instance, &b->opts, b->java, &look);
+	else if (b->cpu_limit_us != 0 && look.cpu_us >= b->cpu_base_us + b->cpu_limit_us)
+		hit = JSL_BOX_HIT_CPU;
+	if (hit != JSL_BOX_HIT_NONE)
+		kill_for(b, hit);
+}
+
+static int watch_ms(const struct box *b)
+{
+	return b->instance.frozen_look_ms != 0 ? b->instance.frozen_look_ms
+					       : BOX_WATCH_MS;
 }
 
 /** How long the next check can wait; -1: for ever. */
@@ -263,14 +310,14 @@ static int next_look_ms(struct box *b)
 	if (!b->in_job)
 		return -1;
 	if (b->cpu_limit_us == 0)
-		return WATCH_MS;
+		return watch_ms(b);
 	used = java_cpu_us(b) - b->cpu_base_us;
 	if (used >= b->cpu_limit_us) {
 		kill_for(b, JSL_BOX_HIT_CPU);
 		return -1;
 	}
 	left_us = (b->cpu_limit_us - used) / (uint64_t)b->opts.cores;
-	return left_us / 1000 >= WATCH_MS ? WATCH_MS : (int)(left_us / 1000) + 1;
+	return left_us / 1000 >= BOX_WATCH_MS ? BOX_WATCH_MS : (int)(left_us / 1000) + 1;
 }
 
 static void read_signals(struct box *b)
@@ -289,14 +336,13 @@ static void supervise(struct box *b)
 	struct pollfd fds[] = {{.fd = JSL_BOX_FD_CONTROL, .events = POLLIN},
 			       {.fd = b->signals, .events = POLLIN},
 			       {.fd = b->listener, .events = POLLIN}};
-	uint64_t looked_us = 0;
 
 	while (!b->java_dead) {
 		uint64_t now_us = clock_us(CLOCK_BOOTTIME);
 
-		if (b->in_job && now_us - looked_us >= WATCH_MS * 1000) {
+		if (b->in_job && now_us - b->looked_us >= (uint64_t)watch_ms(b) * 1000) {
+			b->looked_us = now_us;
 			watch(b);
-			looked_us = now_us;
 		}
 		if (poll(fds, 3, next_look_ms(b)) < 0 && errno != EINTR)
 			_exit(127);

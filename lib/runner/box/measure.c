@@ -16,23 +16,35 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { STAT_MAX = 1024 };
+#include "base/util.h"
 
-/** Add one process. A process that has ended meanwhile counts as nothing. */
-static void add(pid_t pid, struct jsl_box_usage *u)
+enum { STAT_MAX = 1024, STATUS_MAX = 4096 };
+
+/** Adds one process. A process that has ended meanwhile counts as nothing. */
+typedef void (*add_fn)(pid_t pid, struct jsl_box_usage *u);
+
+/** Read the start of a file of the process @pid. The text is empty after an error. */
+static void read_text(pid_t pid, const char *file, char *text, size_t size)
 {
-	char text[STAT_MAX], path[32], *at;
-	uint64_t user, system, dead_user, dead_system, pages;
-	ssize_t n;
+	char path[32];
+	ssize_t n = 0;
 	int fd;
 
-	snprintf(path, sizeof(path), "/proc/%d/stat", (int)pid);
+	snprintf(path, sizeof(path), "/proc/%d/%s", (int)pid, file);
 	fd = open(path, O_RDONLY | O_CLOEXEC);
-	if (fd < 0)
-		return;
-	n = read(fd, text, sizeof(text) - 1);
-	close(fd);
+	if (fd >= 0) {
+		n = read(fd, text, size - 1);
+		close(fd);
+	}
 	text[n > 0 ? n : 0] = '\0';
+}
+
+static void add_usage(pid_t pid, struct jsl_box_usage *u)
+{
+	uint64_t user, system, dead_user, dead_system, pages;
+	char text[STAT_MAX], *at;
+
+	read_text(pid, "stat", text, sizeof(text));
 	at = strrchr(text, ')'); /* the name before it can contain anything */
 	/* Fields 14 to 17 and 24 of proc(5); the state is the third. */
 	if (at == NULL ||
@@ -46,7 +58,23 @@ static void add(pid_t pid, struct jsl_box_usage *u)
 	u->memory_bytes += pages * (uint64_t)sysconf(_SC_PAGESIZE);
 }
 
-bool box_measure(const struct box_opts *o, pid_t java, struct jsl_box_usage *ret_usage)
+static void add_private(pid_t pid, struct jsl_box_usage *u)
+{
+	/* The kernel escapes a newline in the name of the process. */
+	static const char *const rows[] = {"\nRssAnon:", "\nRssShmem:", "\nVmPTE:"};
+	char text[STATUS_MAX];
+
+	read_text(pid, "status", text, sizeof(text));
+	for (size_t i = 0; i < JSL_COUNT(rows); i++) {
+		const char *at = strstr(text, rows[i]);
+
+		if (at != NULL)
+			u->memory_bytes += strtoull(at + strlen(rows[i]), NULL, 10) << 10;
+	}
+}
+
+static bool add_all(const struct box_opts *o, pid_t java, add_fn add,
+		    struct jsl_box_usage *ret_usage)
 {
 	const struct dirent *entry;
 	DIR *proc;
@@ -67,4 +95,17 @@ bool box_measure(const struct box_opts *o, pid_t java, struct jsl_box_usage *ret
 	}
 	closedir(proc);
 	return true;
+}
+
+bool box_measure(const struct box_opts *o, pid_t java, struct jsl_box_usage *ret_usage)
+{
+	return add_all(o, java, add_usage, ret_usage);
+}
+
+uint64_t box_private_bytes(const struct box_opts *o, pid_t java)
+{
+	struct jsl_box_usage u;
+
+	(void)add_all(o, java, add_private, &u);
+	return u.memory_bytes;
 }

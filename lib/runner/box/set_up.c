@@ -33,13 +33,10 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "base/util.h"
 #include "box.h"
 
-enum {
-	NOFILE = 256, /* open files of a process; a JVM needs about ten */
-	STACK_BYTES = 8 << 20,
-	MEMLOCK_BYTES = 64 << 10
-};
+enum { STACK_BYTES = 8 << 20, MEMLOCK_BYTES = 64 << 10 };
 
 /** /tmp has a size and a number of files, and no file in it can be executed. */
 static void mount_tmp(const struct box_opts *o)
@@ -112,35 +109,55 @@ static void drop_capabilities(bool sandbox)
 		box_die("capabilities", errno);
 }
 
-/** Without privileges a limit can only be lowered. Returns false with errno. */
-static bool lower_limit(int resource, uint64_t value)
+/**
+ * Set a limit of the process @pid; 0 is this one. Without privileges a hard limit can
+ * only be lowered. Returns false with errno.
+ */
+static bool lower_limit(pid_t pid, int resource, uint64_t soft, uint64_t hard)
 {
-	struct rlimit old, new = {.rlim_cur = value, .rlim_max = value};
+	struct rlimit limit;
 
-	if (getrlimit((__rlimit_resource_t)resource, &old) < 0)
+	if (prlimit(pid, (__rlimit_resource_t)resource, NULL, &limit) < 0)
 		return false;
-	if (old.rlim_max < new.rlim_max)
-		new.rlim_cur = new.rlim_max = old.rlim_max;
-	return setrlimit((__rlimit_resource_t)resource, &new) == 0;
+	limit.rlim_max = jsl_min(hard, limit.rlim_max);
+	limit.rlim_cur = jsl_min(soft, limit.rlim_max);
+	return prlimit(pid, (__rlimit_resource_t)resource, &limit, NULL) == 0;
 }
 
-static void set_limit(int resource, uint64_t value)
+static void set_own_limit(int resource, uint64_t soft, uint64_t hard)
 {
-	if (!lower_limit(resource, value))
+	if (!lower_limit(0, resource, soft, hard))
 		box_die("limits", errno);
 }
 
 static void set_limits(const struct box_opts *o)
 {
-	set_limit(RLIMIT_CORE, 0);
-	set_limit(RLIMIT_NOFILE, NOFILE);
-	set_limit(RLIMIT_STACK, STACK_BYTES);
-	set_limit(RLIMIT_MEMLOCK, MEMLOCK_BYTES);
-	set_limit(RLIMIT_MSGQUEUE, 0);
-	set_limit(RLIMIT_SIGPENDING, 256);
-	set_limit(RLIMIT_DATA, o->data_bytes);
+	set_own_limit(RLIMIT_CORE, 0, 0);
+	set_own_limit(RLIMIT_STACK, STACK_BYTES, STACK_BYTES);
+	set_own_limit(RLIMIT_MEMLOCK, MEMLOCK_BYTES, MEMLOCK_BYTES);
+	set_own_limit(RLIMIT_MSGQUEUE, 0, 0);
+	set_own_limit(RLIMIT_SIGPENDING, 256, 256);
+	/* box_fix_limits() lowers these hard limits before any submitted code runs. */
+	set_own_limit(RLIMIT_NOFILE, JSL_BOX_FILES, JSL_BOX_FILES_MAX);
+	set_own_limit(RLIMIT_DATA, o->data_bytes, RLIM_INFINITY);
 	if (o->sandbox) /* otherwise it would limit all processes of the host's user */
-		set_limit(RLIMIT_NPROC, o->processes);
+		set_own_limit(RLIMIT_NPROC, o->processes, RLIM_INFINITY);
+}
+
+static void fix_limit(pid_t java, int resource, uint64_t asked, uint64_t otherwise)
+{
+	uint64_t value = asked != 0 ? asked : otherwise;
+
+	if (!lower_limit(java, resource, value, value) && errno != ESRCH)
+		box_die("limits", errno);
+}
+
+void box_fix_limits(const struct box_opts *o, pid_t java, const struct jsl_box_room *room)
+{
+	fix_limit(java, RLIMIT_NOFILE, room->files, JSL_BOX_FILES);
+	fix_limit(java, RLIMIT_DATA, room->data_bytes, o->data_bytes);
+	if (o->sandbox)
+		fix_limit(java, RLIMIT_NPROC, room->processes, o->processes);
 }
 
 static const char *own_dir; /* NULL: none was made */
@@ -158,7 +175,7 @@ static int remove_entry(const char *path, const struct stat *st, int type, struc
 void box_remove_dir(void)
 {
 	if (own_dir != NULL)
-		(void)nftw(own_dir, remove_entry, NOFILE / 2,
+		(void)nftw(own_dir, remove_entry, JSL_BOX_FILES / 2,
 			   FTW_DEPTH | FTW_PHYS | FTW_MOUNT);
 }
 
@@ -169,12 +186,8 @@ static int enter_own_dir(void)
 
 	own_dir = mkdtemp(name);
 	if (own_dir == NULL || chdir(own_dir) < 0 || mkdir("work", 0755) < 0 ||
-	    chdir("work") < 0 || mkdir(JSL_BOX_CLASSES_BESIDE, 0755) < 0) {
-		int err = errno;
-
-		box_remove_dir();
-		box_die("working directory", err);
-	}
+	    chdir("work") < 0 || mkdir(JSL_BOX_CLASSES_BESIDE, 0755) < 0)
+		box_die("working directory", errno);
 	return open_classes(JSL_BOX_CLASSES_BESIDE);
 }
 
@@ -256,7 +269,7 @@ static void __attribute__((noreturn)) exec_java(const struct box_opts *o,
 	int err;
 
 	/* The parent lacks this limit, because a class may be larger. */
-	if (o->sandbox && !lower_limit(RLIMIT_FSIZE, o->disk_bytes))
+	if (o->sandbox && !lower_limit(0, RLIMIT_FSIZE, o->disk_bytes, o->disk_bytes))
 		give_up(h, "limits", errno);
 	err = o->sandbox ? box_filter_load(&h->listener)
 			 : prctl(PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0);
@@ -292,10 +305,8 @@ pid_t box_start(const struct box_opts *o, int *ret_listener)
 		box_die("fork", errno);
 	if (pid == 0)
 		exec_java(o, h);
-	if (h->failed != NULL) {
-		box_remove_dir();
+	if (h->failed != NULL)
 		box_die(h->failed, h->err);
-	}
 	*ret_listener = h->listener;
 	munmap(h, sizeof(*h));
 	return (pid_t)pid;

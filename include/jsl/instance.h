@@ -1,0 +1,219 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_INSTANCE_H
+#define JSL_INSTANCE_H
+
+/**
+ * @file
+ * An instance is a JVM in a sandbox that keeps one handler loaded and answers many HTTP
+ * calls. The runner compiles the handler, starts it and enforces its limits:
+ *
+ *	new -> on_ready -> call, on_answer, ... -> on_draining -> on_end -> free
+ *
+ * An instance takes no slot of its runner. After a second without a call it is frozen,
+ * and the next call wakes it. Each call gets exactly one on_answer, before on_end.
+ *
+ * An instance belongs to the thread of its runner. Callbacks come from the loop, never
+ * from inside a call. They may call any function of the runner and its instances.
+ */
+
+#include <stdbool.h>
+
+#include <jsl/api.h>
+#include <jsl/job.h>
+#include <jsl/runner.h>
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+#define JSL_INSTANCE_CONCURRENCY_MAX 256    /**< Most calls that run at once. */
+#define JSL_INSTANCE_AHEAD_MAX	     32	    /**< Most calls that wait in an instance. */
+#define JSL_INSTANCE_AHEAD_MS	     20	    /**< How long such a call waits, in ms. */
+#define JSL_INSTANCE_START_MS_MAX    600000 /**< Most time for a start, in ms. */
+#define JSL_INSTANCE_LINE_MAX	     8192   /**< Most bytes of a line of output. */
+
+#define JSL_CALL_BYTES_MAX	(64u << 20) /**< Most bytes of all parts of a call. */
+#define JSL_CALL_REQUEST_ID_MAX 128	    /**< Most bytes of a request's id. */
+#define JSL_ANSWER_BODY_MAX	(6u << 20)  /**< Most bytes of an answer's body. */
+#define JSL_ANSWER_HEADERS_MAX	(64u << 10) /**< Most bytes of an answer's headers. */
+
+/** One HTTP request for a handler. All pointers are borrowed. */
+struct jsl_call {
+	const char *method; /**< Such as "GET". */
+	const char *target; /**< "/PATH" or "/PATH?QUERY", as the client sent it. */
+	/** Names and values in turn, each with a NUL at its end. */
+	struct jsl_bytes headers;
+	struct jsl_bytes body;	/**< The whole body. */
+	const char *request_id; /**< Marks the output of this call; may be NULL. */
+};
+
+/**
+ * The outcome of a call. All pointers are borrowed. Later versions may add fields at the
+ * end.
+ */
+struct jsl_call_result {
+	/**
+	 * JSL_STATUS_OK: the handler answered. JSL_STATUS_TIME_LIMIT: the call reached
+	 * wall_ms or cpu_ms. Any other status names the reason of a failure.
+	 */
+	enum jsl_status status;
+	/**
+	 * False if the handler never saw the call, so that it can go to another instance.
+	 * The status is then JSL_STATUS_CANCELLED.
+	 */
+	bool started;
+	uint32_t code; /**< The HTTP status from 100 to 999; 0 after a failure. */
+	/**
+	 * Pairs as in struct jsl_call. The handler chose their bytes: check them before
+	 * they go into an HTTP answer.
+	 */
+	struct jsl_bytes headers;
+	struct jsl_bytes body; /**< At most JSL_ANSWER_BODY_MAX bytes. */
+	const char *message;   /**< The cause of a failure in one line, or "". */
+	const char *detail;    /**< The stack trace, or "". Only for the owner's eyes. */
+	uint64_t run_us;       /**< Time from the start of the call to its end, in µs. */
+};
+
+/** The sources of an instance's log. */
+enum jsl_instance_stream {
+	JSL_INSTANCE_STDOUT = 1, /**< The handler's standard output. */
+	JSL_INSTANCE_STDERR,	 /**< The handler's standard error. */
+	JSL_INSTANCE_NOTE /**< A remark of the runner, such as on dropped output. */
+};
+
+/** The options of an instance. Start from JSL_INSTANCE_OPTS_INIT. */
+struct jsl_instance_opts {
+	size_t size; /**< Set by JSL_INSTANCE_OPTS_INIT. */
+	/**
+	 * The program, with jsl_spec.handler set (copied). Its wall_ms bounds each call.
+	 * Its cpu_ms bounds the CPU time between two ends of calls. Its input and its
+	 * output_kb have no effect.
+	 */
+	const struct jsl_spec *spec;
+	size_t spec_size; /**< Set by JSL_INSTANCE_OPTS_INIT. */
+	size_t call_size; /**< Set by JSL_INSTANCE_OPTS_INIT. */
+	/** Calls that run at once, at most JSL_INSTANCE_CONCURRENCY_MAX; 0: 1. */
+	uint32_t concurrency;
+	/**
+	 * Time to load the class and run its constructor, in ms; 0: a minute. The runner
+	 * lowers it to JSL_INSTANCE_START_MS_MAX.
+	 */
+	uint32_t start_ms;
+	/**
+	 * Any number that stands for the owner. With control groups, the busy owners
+	 * share the CPU time of all instances by their shares.
+	 */
+	uint64_t owner;
+	uint64_t share; /**< The owner's weight among the owners; 0: 1. */
+	void *arg;	/**< Passed to the callbacks; borrowed. */
+	/** The instance takes calls now. It is not called if the start fails. */
+	void (*on_ready)(void *arg);
+	/** A call has ended. tag is that of jsl_instance_call(). Not NULL. */
+	void (*on_answer)(void *arg, void *tag, const struct jsl_call_result *result);
+	/**
+	 * A ready instance takes no more calls, and on_end follows when its calls have
+	 * ended. This comes before the on_answer of the call that caused it. It is not
+	 * called after jsl_instance_stop(). May be NULL.
+	 */
+	void (*on_draining)(void *arg);
+	/**
+	 * The handler has printed a line. It comes without its newline, and may have any
+	 * bytes. Longer lines come in pieces of JSL_INSTANCE_LINE_MAX. request_id is NULL
+	 * if the call is unknown. Of a flood only the beginning comes, and then a note.
+	 * May be NULL.
+	 */
+	void (*on_log)(void *arg, enum jsl_instance_stream stream, const char *request_id,
+		       struct jsl_bytes line);
+	/**
+	 * The instance has ended; this is the last callback. The status of why is
+	 * JSL_STATUS_OK after jsl_instance_stop(). Otherwise status, message and detail
+	 * name the cause, such as a compile error. Not NULL.
+	 */
+	void (*on_end)(void *arg, const struct jsl_result *why);
+};
+
+/** Default options. Set spec and the callbacks as well. */
+#define JSL_INSTANCE_OPTS_INIT                            \
+	{                                                 \
+		.size = sizeof(struct jsl_instance_opts), \
+		.spec_size = sizeof(struct jsl_spec),     \
+		.call_size = sizeof(struct jsl_call),     \
+	}
+
+/** An opaque instance. */
+struct jsl_instance;
+
+/**
+ * Starts an instance. Then on_ready or on_end is called.
+ *
+ * @param[out] ret_i the instance (given: free it with jsl_instance_free(), also after
+ *                   on_end)
+ * @param r          the runner. If it is freed first, the instance is killed without a
+ *                   callback, and can only be freed
+ * @param opts       borrowed for the call
+ * @return 0; an error of jsl_runner_run(); -EINVAL: an option is missing or out of range,
+ * or the spec has no handler, compile_only or try_start
+ */
+JSL_API int jsl_instance_new(struct jsl_instance **ret_i, struct jsl_runner *r,
+			     const struct jsl_instance_opts *opts);
+
+/**
+ * Kills an instance if it still lives, and frees it. No callback follows.
+ *
+ * @param i the instance (taken), or NULL
+ */
+JSL_API void jsl_instance_free(struct jsl_instance *i);
+
+/**
+ * Gives a call to a ready instance. The calls of one pass of the loop reach the JVM in
+ * one write.
+ *
+ * Up to JSL_INSTANCE_AHEAD_MAX calls beyond the concurrency may wait inside the JVM,
+ * which so needs no wake-up between two calls. Their wall_ms counts from their real
+ * start. A call that has waited there for JSL_INSTANCE_AHEAD_MS comes back as not
+ * started. So send calls ahead only while calls are short.
+ *
+ * @param i    the instance
+ * @param call the call (copied)
+ * @param tag  passed to on_answer
+ * @return 0, or an error, and then on_answer is not called:
+ *  - -EAGAIN: the instance is not ready yet, or has no room for another call;
+ *  - -ESHUTDOWN: it drains or has ended; the callback that says so may still be due;
+ *  - -EINVAL: method or target is missing, or the headers are not pairs;
+ *  - #JSL_E_LIMIT: the call or the request's id is too large;
+ *  - #JSL_E_HEADERS: the call has a field that this library does not know;
+ *  - -ENOMEM
+ */
+JSL_API int jsl_instance_call(struct jsl_instance *i, const struct jsl_call *call,
+			      void *tag);
+
+/**
+ * Lets an instance finish its calls and end. It takes no new calls, and on_end follows.
+ * Calling this again, or after on_end, does nothing.
+ *
+ * @param i the instance
+ */
+JSL_API void jsl_instance_stop(struct jsl_instance *i);
+
+/**
+ * Returns the memory that an instance really uses: the private pages of its processes,
+ * its classes and its files. This makes no system call. The number is 50 ms old at most.
+ *
+ * @param i the instance
+ * @return bytes; 0 before it has a JVM, and after its end
+ */
+JSL_API uint64_t jsl_instance_memory(const struct jsl_instance *i);
+
+/**
+ * Returns the highest jsl_instance_memory() so far, also after the end.
+ *
+ * @param i the instance
+ * @return bytes
+ */
+JSL_API uint64_t jsl_instance_peak_memory(const struct jsl_instance *i);
+
+#ifdef __cplusplus
+}
+#endif
+
+#endif

@@ -1,0 +1,181 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * A run JVM as an instance. Any waiting JVM can become one: its limits, its priority and
+ * its share of the CPU are set when it gets this role.
+ *
+ * W8: instances have a lower priority than the peer. With control groups, all that are
+ * awake together weigh less than one job. Their owners divide that weight by their
+ * shares, and an owner's instances get equal parts. Weights do this without a tree of
+ * groups, which a JVM that started ahead could not enter with its memory.
+ */
+
+#include "config.h"
+
+#include <assert.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <sys/mman.h>
+
+#include "base/cleanup.h"
+#include "base/util.h"
+#include "runner/runner_int.h"
+
+enum {
+	ALL_WEIGHT = JSL_RUNNER__CGROUP_WEIGHT * 3 / 4,
+	REWEIGH_MS = 50 /* keeps the control groups out of the way of a call */
+};
+
+static bool is_awake(const struct jsl_runner__vm *vm)
+{
+	return vm->service.gauges != NULL && !vm->service.frozen &&
+	       vm->state == JSL_VM_BUSY;
+}
+
+/** Count the instances of @owner that are awake. */
+static uint32_t count_awake(const struct jsl_runner *r, uint64_t owner)
+{
+	uint32_t n = 0;
+
+	jsl_list_foreach (it, &r->vms) {
+		const struct jsl_runner__vm *vm =
+			jsl_container_of(it, struct jsl_runner__vm, link);
+
+		n += is_awake(vm) && vm->service.owner == owner;
+	}
+	return n;
+}
+
+static void set_weight(struct jsl_runner__vm *vm, uint32_t weight)
+{
+	if (vm->service.weight == weight)
+		return;
+	vm->service.weight = weight;
+	jsl_runner__cgroup_set_weight(&vm->group, &vm->r->groups, weight);
+	jsl_runner__cgroup_set_weight(&vm->service.group, &vm->r->cpu_groups, weight);
+}
+
+void jsl_runner__reweigh(evutil_socket_t fd, short what, void *arg)
+{
+	struct jsl_runner *r = arg;
+	double sum = 0;
+
+	(void)fd;
+	(void)what;
+	jsl_list_foreach (it, &r->vms) {
+		struct jsl_runner__vm *vm =
+			jsl_container_of(it, struct jsl_runner__vm, link);
+		struct jsl_runner__service *s = &vm->service;
+
+		s->part = is_awake(vm) ? (double)s->share / count_awake(r, s->owner) : 0;
+		sum += s->part;
+	}
+	jsl_list_foreach (it, &r->vms) {
+		struct jsl_runner__vm *vm =
+			jsl_container_of(it, struct jsl_runner__vm, link);
+
+		if (is_awake(vm))
+			set_weight(vm, (uint32_t)(ALL_WEIGHT * vm->service.part / sum));
+	}
+}
+
+static void reweigh_soon(struct jsl_runner *r)
+{
+	struct timeval tv = jsl_runner__timeval(REWEIGH_MS);
+
+	if (r->groups.n_parents > 0 && !evtimer_pending(&r->reweigh, NULL))
+		(void)event_add(&r->reweigh, &tv);
+}
+
+/** Returns 0 with the file of the gauges (given), or -errno. */
+static int make_gauges(struct jsl_runner__service *s, int *ret_fd)
+{
+	jsl_autoclose int fd =
+		memfd_create("jsl-gauges", MFD_CLOEXEC | MFD_ALLOW_SEALING);
+	void *page;
+
+	/* A file that shrinks would end this process with SIGBUS. */
+	if (fd < 0 || ftruncate(fd, sizeof(*s->gauges)) < 0 ||
+	    fcntl(fd, F_ADD_SEALS, F_SEAL_SHRINK) < 0)
+		return -errno;
+	page = mmap(NULL, sizeof(*s->gauges), PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+	if (page == MAP_FAILED)
+		return -errno;
+	s->gauges = page;
+	*ret_fd = fd;
+	fd = -1;
+	return 0;
+}
+
+/** A runner without instances leaves the CPU controller alone. */
+static int prepare_groups(struct jsl_runner__vm *vm, uint64_t pids)
+{
+	struct jsl_runner *r = vm->r;
+	int err;
+
+	if (!r->cpu_claimed)
+		jsl_runner__cgroups_claim_cpu(&r->groups, &r->cpu_groups);
+	r->cpu_claimed = true;
+	err = jsl_runner__cgroup_set_pids(&vm->group, &r->groups, pids);
+	if (err != 0)
+		return err;
+	return jsl_runner__cgroup_init(&vm->service.group, &r->cpu_groups, 0, 0);
+}
+
+int jsl_runner__vm_serve(struct jsl_runner__vm *vm, struct jsl_runner_job *job,
+			 const struct jsl_instance_opts *opts)
+{
+	struct jsl_box_message serve = {.type = JSL_BOX_SERVE,
+					.cpu_ms = job->limits.cpu_ms};
+	struct jsl_box_message classes = {.type = JSL_BOX_WRITE_CLASSES};
+	struct jsl_runner__service *s = &vm->service;
+	int fds[JSL_BOX_SERVE_FDS] = {-1, -1};
+	uint64_t pids;
+	int err;
+
+	jsl_runner__instance_room(&vm->profile, opts->concurrency, &classes.room, &pids);
+	s->owner = opts->owner;
+	s->share = jsl_max(opts->share, 1);
+	s->weight = JSL_RUNNER__CGROUP_WEIGHT;
+	err = prepare_groups(vm, pids);
+	if (err == 0)
+		err = make_gauges(s, &fds[JSL_BOX_SERVE_GAUGES]);
+	if (err != 0)
+		return err;
+	if (s->group.n_procs > 0)
+		fds[JSL_BOX_SERVE_GROUP] = s->group.procs[0];
+	/* The classes come first, so that the handler starts while java changes groups.
+	 */
+	err = jsl_runner__vm_send(vm, &classes, NULL, 0);
+	if (err == 0)
+		err = jsl_runner__vm_send(vm, &serve, fds, 1 + s->group.n_procs);
+	close(fds[JSL_BOX_SERVE_GAUGES]);
+	jsl_runner__cgroup_close(&s->group);
+	if (err != 0)
+		return err;
+	jsl_runner__vm_occupy(vm, job);
+	vm->background = false; /* it stays low, whoever waits for it */
+	jsl_runner__vm_set_priority(vm);
+	reweigh_soon(vm->r);
+	return 0;
+}
+
+void jsl_runner__vm_freeze(struct jsl_runner__vm *vm, bool frozen)
+{
+	assert(vm->service.gauges != NULL);
+	if (vm->service.frozen == frozen)
+		return;
+	vm->service.frozen = frozen;
+	jsl_runner__vm_tell(vm, frozen ? JSL_BOX_FREEZE : JSL_BOX_THAW, 0);
+	reweigh_soon(vm->r);
+}
+
+void jsl_runner__service_deinit(struct jsl_runner__vm *vm)
+{
+	struct jsl_runner__service *s = &vm->service;
+
+	jsl_runner__cgroup_deinit(&s->group, &vm->r->cpu_groups);
+	if (s->gauges == NULL)
+		return;
+	(void)munmap(s->gauges, sizeof(*s->gauges));
+	reweigh_soon(vm->r);
+}

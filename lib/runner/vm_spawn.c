@@ -1,0 +1,224 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Starts the process of a JVM's box, with its descriptors and its control group.
+ *
+ * The box's user may lack access to some files. The runner opens these and passes the
+ * descriptors.
+ */
+
+#include "config.h"
+
+#include <errno.h>
+#include <event2/buffer.h>
+#include <fcntl.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <jsl/err.h>
+
+#include "base/log.h"
+#include "io/release.h"
+#include "runner/box/box_proto.h"
+#include "runner/runner_int.h"
+
+enum { CHILD_FDS = JSL_BOX_FD_CLASSES + 1 };
+
+static int set_nonblocking(int fd)
+{
+	return fcntl(fd, F_SETFL, O_NONBLOCK) < 0 ? -errno : 0;
+}
+
+/** The pair of sockets to jsl-box. The kernel adds the sender's pid to each message. */
+static int make_control(struct jsl_runner__vm *vm, int *ret_theirs)
+{
+	int pair[2], on = 1;
+
+	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair) < 0)
+		return -errno;
+	vm->control = pair[0];
+	*ret_theirs = pair[1];
+	if (setsockopt(vm->control, SOL_SOCKET, SO_PASSCRED, &on, sizeof(on)) < 0)
+		return -errno;
+	return set_nonblocking(vm->control);
+}
+
+static int make_stdin(struct jsl_runner__vm *vm, int *ret_theirs)
+{
+	int ends[2];
+
+	if (pipe2(ends, O_CLOEXEC) < 0)
+		return -errno;
+	vm->stdin_reader = ends[0];
+	vm->stdin_fd = ends[1];
+	*ret_theirs = fcntl(ends[0], F_DUPFD_CLOEXEC, 0);
+	return *ret_theirs < 0 ? -errno : set_nonblocking(ends[1]);
+}
+
+static int make_classes(struct jsl_runner__vm *vm, int *ret_theirs)
+{
+	vm->classes_fd = memfd_create("jsl-classes", MFD_CLOEXEC);
+	if (vm->classes_fd < 0)
+		return -errno;
+	*ret_theirs = fcntl(vm->classes_fd, F_DUPFD_CLOEXEC, 0);
+	return *ret_theirs < 0 ? -errno : 0;
+}
+
+static int make_stream(struct jsl_runner__vm *vm, struct jsl_runner__stream *s,
+		       int *ret_theirs)
+{
+	int ends[2];
+
+	s->vm = vm;
+	s->buf = evbuffer_new();
+	if (s->buf == NULL)
+		return -ENOMEM;
+	if (pipe2(ends, O_CLOEXEC) < 0)
+		return -errno;
+	s->fd = ends[0];
+	*ret_theirs = ends[1];
+	return set_nonblocking(ends[0]);
+}
+
+static int open_file(const char *path, int *ret_fd)
+{
+	*ret_fd = open(path, O_RDONLY | O_CLOEXEC);
+	return *ret_fd < 0 ? -errno : 0;
+}
+
+static int make_streams(struct jsl_runner__vm *vm, int *theirs)
+{
+	int err = make_stream(vm, &vm->frames, &theirs[JSL_BOX_FD_REPORT]);
+
+	if (err == 0)
+		err = make_stream(vm, &vm->out, &theirs[JSL_BOX_FD_STDOUT]);
+	if (err == 0)
+		err = make_stream(vm, &vm->err, &theirs[JSL_BOX_FD_STDERR]);
+	if (err == 0)
+		err = make_stream(vm, &vm->setup, &theirs[2]);
+	return err;
+}
+
+/**
+ * The agent and programs open these pipes by their names in /proc, so the box's user must
+ * own them. If fchown() fails, changing the user fails too, and that error is reported.
+ */
+static void give_pipes(const struct jsl_runner *r, const int *theirs)
+{
+	for (int fd = JSL_BOX_FD_REPORT; r->drop && fd <= JSL_BOX_FD_STDERR; fd++)
+		(void)!fchown(theirs[fd], r->uid, r->gid);
+}
+
+/** Open all descriptors. theirs[i] becomes the child's descriptor i. */
+static int make_ends(struct jsl_runner__vm *vm, int *theirs)
+{
+	int err = open_file("/dev/null", &theirs[0]);
+
+	if (err == 0)
+		err = make_control(vm, &theirs[JSL_BOX_FD_CONTROL]);
+	if (err == 0)
+		err = make_stdin(vm, &theirs[JSL_BOX_FD_STDIN]);
+	if (err == 0)
+		err = make_classes(vm, &theirs[JSL_BOX_FD_CLASSES]);
+	if (err == 0)
+		err = make_streams(vm, theirs);
+	if (err == 0)
+		give_pipes(vm->r, theirs);
+	if (err == 0)
+		err = open_file(vm->r->host.jar, &theirs[JSL_BOX_FD_JAR]);
+	if (err == 0)
+		err = open_file(vm->r->host.box, &theirs[JSL_BOX_FD_SELF]);
+	vm->to_vm = evbuffer_new();
+	return err == 0 && vm->to_vm == NULL ? -ENOMEM : err;
+}
+
+/** Results no longer list the layers of control groups. They are the last ones. */
+static void lose_groups(struct jsl_runner *r)
+{
+	while (r->n_layers > 0 && strstr(r->layers[r->n_layers - 1], "-cgroup") != NULL)
+		r->n_layers--;
+	jsl_log_write(&r->log, JSL_LOG_WARN, "runner",
+		      "%s has vanished or lost its controllers: programs run on without "
+		      "control groups until the next start",
+		      r->groups.parents[0].dir);
+}
+
+static int make_group(struct jsl_runner__vm *vm)
+{
+	bool lost = vm->r->groups.lost;
+	int err = jsl_runner__cgroup_init(&vm->group, &vm->r->groups,
+					  jsl_runner__group_memory(&vm->profile),
+					  jsl_runner__group_pids(&vm->profile));
+
+	if (!lost && vm->r->groups.lost)
+		lose_groups(vm->r);
+	if (err == 0)
+		return 0;
+	jsl_log_write(&vm->r->log, JSL_LOG_WARN, "runner",
+		      "cannot create a control group for a box: %s", jsl_strerror(err));
+	return JSL_E_SANDBOX;
+}
+
+/**
+ * For some milliseconds bubblewrap's child does not notice that bwrap has died. So the
+ * first start looks for a PID namespace that ends both. Without one the next start looks
+ * again, since the system may allow it later.
+ */
+static enum jsl_runner__pid_ns pid_ns(struct jsl_runner *r)
+{
+	if (r->host.isolation == JSL_ISOLATION_NONE)
+		return JSL_PID_NS_NONE; /* jsl-box ends its processes */
+	if (r->pid_ns == JSL_PID_NS_NONE)
+		r->pid_ns = jsl_runner__child_pid_ns(r->drop, r->uid, r->gid);
+	return r->pid_ns;
+}
+
+static int spawn(struct jsl_runner__vm *vm, int *theirs)
+{
+	struct jsl_runner *r = vm->r;
+	struct jsl_runner__child_opts o = {
+		.fds = theirs,
+		.n_fds = CHILD_FDS,
+		.drop = r->drop,
+		.uid = r->uid,
+		.gid = r->gid,
+		.background = vm->background,
+		.groups = vm->group.procs,
+		.n_groups = vm->group.n_procs,
+		.pid_ns = pid_ns(r),
+	};
+	struct jsl_runner__command c;
+	int stdout_fd = theirs[1], err;
+
+	err = jsl_runner__command_init(&c, &r->host, &vm->profile);
+	if (err == 0) {
+		o.path = c.argv[0];
+		o.argv = c.argv;
+		theirs[1] = theirs[2]; /* bwrap writes nothing but errors of the set-up */
+		err = jsl_runner__child_spawn(&vm->child, &o);
+		theirs[1] = stdout_fd;
+	}
+	jsl_runner__command_deinit(&c);
+	return err;
+}
+
+int jsl_runner__vm_spawn(struct jsl_runner__vm *vm)
+{
+	int theirs[CHILD_FDS];
+	int err;
+
+	if (!jsl_runner__host_find_bwrap(&vm->r->host))
+		return -ENOPKG;
+	for (int i = 0; i < CHILD_FDS; i++)
+		theirs[i] = -1;
+	err = make_ends(vm, theirs);
+	if (err == 0)
+		err = make_group(vm);
+	if (err == 0)
+		err = spawn(vm, theirs);
+	jsl_runner__cgroup_close(&vm->group);
+	for (int i = 0; i < CHILD_FDS; i++)
+		jsl_io_close(&theirs[i]);
+	return err;
+}

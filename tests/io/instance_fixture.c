@@ -1,0 +1,172 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * An instance for tests; see instance_fixture.h. The callbacks check their order.
+ */
+
+#include "config.h"
+
+#include <check.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/util.h"
+#include "instance_fixture.h"
+
+static void on_ready(void *arg)
+{
+	struct instance *t = arg;
+
+	ck_assert(!t->ready && !t->ended);
+	t->ready = true;
+}
+
+static void on_draining(void *arg)
+{
+	struct instance *t = arg;
+
+	ck_assert(t->ready && !t->draining && !t->ended);
+	t->draining = true;
+}
+
+static void copy_bytes(char *to, size_t size, struct jsl_bytes bytes)
+{
+	if (bytes.len > 0)
+		memcpy(to, bytes.data, jsl_min(bytes.len, size - 1));
+}
+
+static void on_answer(void *arg, void *tag, const struct jsl_call_result *result)
+{
+	struct instance *t = arg;
+	struct answer *a = tag;
+
+	ck_assert(!t->ended && a->n == 0);
+	t->n_open--;
+	*a = (struct answer){.n = 1, .result = *result, .after_draining = t->draining};
+	snprintf(a->message, sizeof(a->message), "%s", result->message);
+	snprintf(a->detail, sizeof(a->detail), "%s", result->detail);
+	copy_bytes(a->headers, sizeof(a->headers), result->headers);
+	copy_bytes(a->body, sizeof(a->body), result->body);
+	if (t->after_answer != NULL)
+		t->after_answer(t);
+}
+
+static void on_log(void *arg, enum jsl_instance_stream stream, const char *request_id,
+		   struct jsl_bytes line)
+{
+	struct instance *t = arg;
+	size_t len = strlen(t->log);
+
+	t->n_notes += stream == JSL_INSTANCE_NOTE;
+	snprintf(t->log + len, sizeof(t->log) - len, "%d %s %.*s\n", stream,
+		 request_id != NULL ? request_id : "-", (int)line.len,
+		 (const char *)line.data);
+}
+
+static void on_end(void *arg, const struct jsl_result *why)
+{
+	struct instance *t = arg;
+
+	ck_assert(!t->ended && t->n_open == 0);
+	t->ended = true;
+	t->status = why->status;
+	snprintf(t->message, sizeof(t->message), "%s", why->message);
+	snprintf(t->detail, sizeof(t->detail), "%s", why->detail);
+}
+
+void instance_begin(struct instance *t, struct fixture *f, const char *source)
+{
+	struct jsl_instance_opts opts = JSL_INSTANCE_OPTS_INIT;
+	struct jsl_bytes file = {source, strlen(source)};
+	struct jsl_spec spec = {.sources = &file,
+				.n_sources = 1,
+				.limits = f->limits,
+				.files = f->files,
+				.n_files = f->n_files,
+				.handler = "H"};
+
+	opts.spec = &spec;
+	opts.concurrency = t->opts.concurrency;
+	opts.start_ms = t->opts.start_ms;
+	opts.owner = t->opts.owner;
+	opts.share = t->opts.share;
+	opts.arg = t;
+	opts.on_ready = on_ready;
+	opts.on_answer = on_answer;
+	opts.on_draining = on_draining;
+	opts.on_log = on_log;
+	opts.on_end = on_end;
+	jsl_instance_free(t->i);
+	*t = (struct instance){.f = f, .opts = t->opts};
+	ck_assert_int_eq(jsl_instance_new(&t->i, f->runner, &opts), 0);
+}
+
+void turn(struct fixture *f)
+{
+	if (event_base_loop(f->base, EVLOOP_ONCE) != 0)
+		ck_abort_msg("the loop has no events");
+}
+
+void instance_start(struct instance *t, struct fixture *f, const char *source)
+{
+	instance_begin(t, f, source);
+	while (!t->ready && !t->ended)
+		turn(f);
+	ck_assert_msg(t->ready, "%s\n%s\n%s", t->message, t->detail, t->log);
+}
+
+void wait_end(struct instance *t)
+{
+	while (!t->ended)
+		turn(t->f);
+}
+
+void send_call(struct instance *t, const struct jsl_call *call, struct answer *a)
+{
+	*a = (struct answer){0};
+	ck_assert_int_eq(jsl_instance_call(t->i, call, a), 0);
+	t->n_open++;
+}
+
+void send_get(struct instance *t, const char *target, struct answer *a)
+{
+	send_call(t, &(struct jsl_call){.method = "GET", .target = target}, a);
+}
+
+void wait_answer(struct instance *t, const struct answer *a)
+{
+	while (a->n == 0)
+		turn(t->f);
+}
+
+struct answer get(struct instance *t, const char *target)
+{
+	struct answer a;
+
+	send_get(t, target, &a);
+	wait_answer(t, &a);
+	return a;
+}
+
+void expect_body(struct instance *t, const char *target, const char *body)
+{
+	struct answer a = get(t, target);
+
+	ck_assert_msg(a.result.status == JSL_STATUS_OK, "%s\n%s", a.message, a.detail);
+	ck_assert_str_eq(a.body, body);
+}
+
+void expect_failure(const struct answer *a, enum jsl_status status, const char *message)
+{
+	ck_assert_int_eq(a->n, 1);
+	ck_assert_str_eq(a->message, message);
+	ck_assert_int_eq(a->result.status, status);
+	ck_assert(a->result.started);
+	ck_assert_uint_eq(a->result.code, 0);
+}
+
+void expect_end(struct instance *t, enum jsl_status status, const char *message)
+{
+	wait_end(t);
+	ck_assert_str_eq(t->message, message);
+	ck_assert_int_eq(t->status, status);
+}

@@ -1,0 +1,75 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_TESTS_INSTANCE_FIXTURE_H
+#define JSL_TESTS_INSTANCE_FIXTURE_H
+
+/*
+ * An instance on the runner of a fixture, with a copy of all that its callbacks got.
+ */
+
+#include <jsl/instance.h>
+
+#include "runner_fixture.h"
+
+/**
+ * A handler H with @members. @body may use the exchange `x` and its `path`, and sets the
+ * text `answer`.
+ */
+#define HANDLER_WITH(members, body)                                              \
+	"import com.sun.net.httpserver.*; import java.io.*; import java.util.*;" \
+	"import java.nio.file.*;"                                                \
+	"public class H implements HttpHandler {" members                        \
+	"public void handle(HttpExchange x) throws IOException {"                \
+	"String path = x.getRequestURI().getPath(), answer = \"fine\";"          \
+	"try {" body "} catch (InterruptedException e) { throw new Error(e); }"  \
+	"byte[] bytes = answer.getBytes();"                                      \
+	"x.sendResponseHeaders(200, bytes.length);"                              \
+	"try (OutputStream out = x.getResponseBody()) { out.write(bytes); } } }"
+
+/** The statements @code, for calls of the path @name. */
+#define AT(name, code) "if (path.equals(\"" name "\")) {" code "}"
+#define HANDLER(body)  HANDLER_WITH("", AT("/hang", "Thread.sleep(1000000);") body)
+
+struct answer {
+	int n; /* callbacks; never more than one */
+	bool after_draining;
+	struct jsl_call_result result; /* use only its numbers */
+	char message[256], detail[1024], headers[256], body[2048];
+};
+
+struct instance {
+	struct fixture *f;
+	struct jsl_instance *i;
+	struct jsl_instance_opts opts; /* of the next start */
+	bool ready, draining, ended;
+	int n_open;
+	enum jsl_status status; /* of the end */
+	char message[256], detail[1024];
+	char log[4096]; /* the first lines, as "STREAM REQUEST TEXT" */
+	size_t n_notes;
+	void (*after_answer)(struct instance *t); /* may be NULL */
+};
+
+/** Start @source with t->opts and the limits of @f, without waiting. */
+void instance_begin(struct instance *t, struct fixture *f, const char *source);
+
+/** The same, and wait until it is ready. */
+void instance_start(struct instance *t, struct fixture *f, const char *source);
+
+/** Run one pass of the loop. */
+void turn(struct fixture *f);
+
+void wait_end(struct instance *t);
+
+/** Give @call to the instance; its result goes to @a. */
+void send_call(struct instance *t, const struct jsl_call *call, struct answer *a);
+void send_get(struct instance *t, const char *target, struct answer *a);
+void wait_answer(struct instance *t, const struct answer *a);
+
+/** Call @target, and wait for its result. */
+struct answer get(struct instance *t, const char *target);
+
+void expect_body(struct instance *t, const char *target, const char *body);
+void expect_failure(const struct answer *a, enum jsl_status status, const char *message);
+void expect_end(struct instance *t, enum jsl_status status, const char *message);
+
+#endif
