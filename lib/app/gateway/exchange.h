@@ -111,9 +111,6 @@ bool jsl_events_resume(struct jsl_events *e, const char *id);
 void jsl_events_watch(struct jsl_exchange *x);
 void jsl_events_send(struct jsl_exchange *x, const Store__RpcReply *reply);
 
-/** Call the program x->name, x->version with the body, by way of the leader. */
-void jsl_api_call_program(struct jsl_exchange *x, struct jsl_reader *r);
-
 /* The handlers; routes.c has their methods and paths. */
 void jsl_api_compile_and_run(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_submit(struct jsl_exchange *x, struct jsl_reader *r);

@@ -210,6 +210,8 @@ static int call_store(struct jsl_flight *f, const struct run *run)
 		       jsl_blob_len(packed));
 	q.kind = f->kind->rpc != 0 ? f->kind->rpc : JSL_STORE_RPC(CALL);
 	JSL_STORE_SET(&q, request, jsl_store_bytes(packed));
+	if (jsl_http_is_stranger(run->x->req))
+		q.name = run->request->function; /* its owner pays */
 	if (f->kind->compile_only)
 		JSL_STORE_SET(&q, compile_only, true);
 	f->call = jsl_gateway__send(run->x, &q, 0, on_store_reply, f);

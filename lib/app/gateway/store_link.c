@@ -152,11 +152,9 @@ struct jsl_store_rpc *jsl_gateway__send(struct jsl_exchange *x,
 
 	if (key.data != NULL)
 		JSL_STORE_SET(&q, api_key_hash, key);
-	if (jsl_http_is_stranger(
-		    x->req)) { /* without a hash it would be an administrator */
+	/* Without a hash, a caller without a key would be an administrator. */
+	if (jsl_http_is_stranger(x->req))
 		JSL_STORE_SET(&q, api_key_hash, ((ProtobufCBinaryData){0}));
-		q.name = x->name;
-	}
 	if (q.has_request) {
 		if (RAND_bytes(x->id, JSL_STORE_ID_RANDOM_LEN) != 1)
 			return NULL;

@@ -222,9 +222,7 @@ static uint64_t lease_ms(void *arg)
 
 static bool has_worker(void *arg, uint64_t needs)
 {
-	(void)arg;
-	(void)needs;
-	return true;
+	return jsl_node_has_worker(node_of(arg), needs);
 }
 
 static int make_store(struct peer_store *p, struct daemon_node *owner)

@@ -37,7 +37,7 @@ static struct jsl_answer *problem(const struct jsl_outcome *o, int status,
 		jsl_json_body(jsl_json_problem(status, code, detail, more)));
 }
 
-static struct jsl_answer *failure(const struct jsl_outcome *o, json_t *more)
+static struct jsl_answer *render_failure(const struct jsl_outcome *o)
 {
 	bool expired = o->status == JSL_STATUS_EXPIRED;
 	char detail[80];
@@ -45,12 +45,7 @@ static struct jsl_answer *failure(const struct jsl_outcome *o, json_t *more)
 	snprintf(detail, sizeof(detail), "the function ended with the status %s",
 		 jsl_store_status_str(o->status));
 	return problem(o, expired ? 504 : 502, expired ? "expired" : "failed", detail,
-		       more);
-}
-
-static struct jsl_answer *render_failure(const struct jsl_outcome *o)
-{
-	return failure(o, json_pack("{s:o}", "job", jsl_render_job(o)));
+		       json_pack("{s:o}", "job", jsl_render_job(o)));
 }
 
 /* ---- storing ---- */
@@ -257,17 +252,6 @@ static struct jsl_answer *render_call(struct jsl_gateway *g, const struct jsl_ou
 
 static const struct jsl_run_kind call = {.name = "call", .render = render_call};
 
-/* The job would show the name of the owner's key. */
-static struct jsl_answer *render_public_call(struct jsl_gateway *g,
-					     const struct jsl_outcome *o,
-					     const char *context)
-{
-	return o->status == JSL_STATUS_OK ? render_call(g, o, context) : failure(o, NULL);
-}
-
-static const struct jsl_run_kind public_call = {.name = "public",
-						.render = render_public_call};
-
 /* A caller must not believe that it has set a limit. */
 static void refuse_header(void *arg, const char *name, const char *value)
 {
@@ -279,25 +263,18 @@ static void refuse_header(void *arg, const char *name, const char *value)
 				  name);
 }
 
-void jsl_api_call_program(struct jsl_exchange *x, struct jsl_reader *r)
+void jsl_api_call(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	Store__Request request = STORE__REQUEST__INIT;
 	struct jsl_bytes body;
 
-	if (!jsl_exchange_body(x, r, &body))
+	jsl_http_headers(x->req, refuse_header, r);
+	if (r->status != 0 || !read_name(x, r, true) || !jsl_exchange_body(x, r, &body))
 		return;
 	request.function = x->name;
 	JSL_STORE_SET(&request, version, x->version);
 	JSL_STORE_SET(&request, input, jsl_reader_binary(body));
-	jsl_run(x, r, jsl_http_is_stranger(x->req) ? &public_call : &call, &request,
-		NULL);
-}
-
-void jsl_api_call(struct jsl_exchange *x, struct jsl_reader *r)
-{
-	jsl_http_headers(x->req, refuse_header, r);
-	if (r->status == 0 && read_name(x, r, true))
-		jsl_api_call_program(x, r);
+	jsl_run(x, r, &call, &request, NULL);
 }
 
 /* ---- reading and deleting ---- */
