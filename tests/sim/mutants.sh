@@ -37,6 +37,8 @@ none|store_backup|0|nothing
 none|store_keys|0|nothing
 none|store_parts|0|nothing
 none|pool|0|nothing
+none|store_catalog|0|nothing
+none|store_functions|0|nothing
 R1|election|10000|an epoch is promised once
 R2|election|10000|a quorum of promises
 R3_SENT|election|10000|the lease counts from the send time
@@ -192,6 +194,29 @@ S22_TURNS|store_keys|0|owners take turns in the window
 S23|store|3000|a deleted name stays reserved
 S23_VERSION|store|3000|its versions go on counting
 S23_SNAPSHOT|store_keys|0|a snapshot has the reserved names
+S1_HISTORY|store_catalog|0|a new history empties the outbox
+S24_KEPT|store_functions|0|settings outlive a PUT
+S24_DELETED|store_functions|0|settings end with their function
+S24_SNAPSHOT|store_functions|0|a snapshot has the settings
+S24_OWNER|store_functions|0|access: owner keeps other keys out
+S24_PUBLIC|store_functions|0|only a public function needs no key
+S24_HOSTING|store_functions|0|public and minimums need hosting
+S25_FIELDS|store_functions|0|others give a private function stdin
+S25_RESULT|store_functions|0|others get only its answer
+S25_LIVE|store_functions|0|others get no live output of it
+W10_NEEDS|store_functions|0|a handler's run names its feature
+W10_GATEWAY|store_functions|0|an old gateway stores no handler
+W1_REPLY|store|3000|a change waits for the gateways
+W1_OWNER|store_catalog|0|a changed key changes its endpoints
+W1_EDITION|store|3000|another edition gets a pass
+W1_LOG|store_catalog|0|a subscriber beyond the log gets one
+W1_WINDOW|store_catalog|0|pages have a window
+W1_CODE|store_catalog|0|only workers get code
+W1_SWEEP|store|3000|a pass drops the endpoints it lacks
+W1_BEHIND|store_catalog|0|a catalog that lags is not complete
+W1_VALID|store_catalog|0|a catalog expires without a leader
+W1_HISTORY|store_catalog|0|a new history empties the catalog
+W1_FETCH|store_catalog|0|a fetch goes to the next leader
 Q6_LIMIT|store_rules|0|unseen deaths have a limit
 Q6_ALONE|store_rules|0|an unseen death makes a job run alone
 Q14|store_rules|0|the service leaves slots to others

@@ -9,14 +9,14 @@
  * seed.
  *
  *	sim_rpc.c       RPCs as a gateway sends them
- *	sim_node.c      stands in for lib/node and the daemons; disks; T4, T7 and T10
+ *	sim_node.c      stands in for lib/node and the daemons; disks; T4, T7, T10, T13
  *	sim_programs.c  stands in for the runner; T3
  *	sim_net.c       datagrams and connections
  *	sim_loop.c      events and time
  *
  * The input of a program is "MS LINES TEXT": it prints TEXT so often within that time.
- * Its source is "plain"; "salted", to print the number of its execution too; or
- * "broken".
+ * Its source is "plain"; "salted", to print the number of its execution too; "broken"; or
+ * SIM_HANDLER, which also returns that output, and has stderr and a trace.
  */
 
 #include <inttypes.h>
@@ -25,6 +25,8 @@
 #include "cluster/cluster.h"
 #include "app/store/client.h"
 #include "app/store/store.h"
+
+#define SIM_HANDLER "handler that implements HttpHandler"
 
 #define MS(n) ((uint64_t)(n) * 1000)
 
@@ -40,6 +42,7 @@ enum {
 
 struct sim_node {
 	uint64_t id, life;
+	bool is_old;		     /* it announces no features */
 	struct jsl_cluster *cluster; /* NULL: down */
 	struct jsl_store *store;
 	struct jsl_store_client *store_client;
@@ -76,7 +79,7 @@ struct sim_run {
 	char *output;
 	size_t len, all;
 	struct jsl_limits limits;
-	bool broken, over, watched;
+	bool broken, is_handler, finds_handler, over, watched;
 };
 
 extern struct sim {
@@ -102,7 +105,6 @@ extern struct sim {
 	uint32_t format;     /* that all voters know */
 	uint32_t max_deaths;
 	bool silent_faults; /* cuts or pauses: a live worker's job may run again */
-	bool old_workers;   /* the store hears that no worker has a feature */
 	bool trace;
 	char failure[200];
 } sim;
@@ -137,6 +139,9 @@ void sim_crash(struct sim_node *n);
 void sim_cut_power(struct sim_node *n);
 struct sim_node *sim_leader(void);
 uint64_t sim_state_hash(const struct sim_node *n);
+struct jsl_catalog *sim_catalog(const struct sim_node *n);
+/* T13: each node that runs has the endpoints of the leader's state. */
+void sim_check_catalogs(void);
 
 /* sim_rpc.c    */
 #define KIND(name) STORE__RPC_REQUEST__KIND__##name
@@ -160,6 +165,7 @@ ProtobufCBinaryData sim_text(const char *text);
 /* Resets the only draft and gives it a new id. @key is a name and a secret, or NULL. */
 struct sim_draft *sim_draft(Store__RpcRequest__Kind kind, const char *key);
 struct sim_draft *sim_draft_job(const char *key, const char *source, const char *input);
+struct sim_draft *sim_draft_handler(const char *key, const char *name);
 struct sim_draft *sim_draft_key(const char *name);
 void sim_add_case(struct sim_draft *d, const char *input, const char *expected);
 void sim_set_idempotency(struct sim_draft *d, uint64_t number);

@@ -11,6 +11,8 @@
 #include "election/election_int.h"
 #include "sim.h"
 #include "app/store/capacity.h"
+#include "app/store/endpoint.h"
+#include "app/store/features.h"
 #include "app/store/store_int.h"
 
 #define DAY_MS UINT64_C(86400000)
@@ -316,8 +318,7 @@ static uint64_t lease_ms(void *arg)
 
 static bool has_worker(void *arg, uint64_t needs)
 {
-	(void)arg;
-	return needs == 0 || !sim.old_workers;
+	return jsl_cluster_has_worker(((struct sim_node *)arg)->cluster, needs);
 }
 
 static struct jsl_store_io store_io = {append,	 send_to_leader, send_to, claim,
@@ -391,6 +392,7 @@ static void new_cluster(struct sim_node *n)
 					.submitter = JSL_QUEUE_SUBMITTER_OPTS_INIT,
 					.leader = JSL_QUEUE_LEADER_OPTS_INIT,
 					.worker = JSL_QUEUE_WORKER_OPTS_INIT,
+					.features = n->is_old ? 0 : JSL_FEATURE_HANDLERS,
 					.service = true};
 
 	for (size_t i = 0; i < NODES; i++)
@@ -476,6 +478,48 @@ struct sim_node *sim_leader(void)
 		    jsl_cluster_is_leader(n->cluster, sim_time(n).now_us, NULL))
 			return n;
 	return NULL;
+}
+
+struct jsl_catalog *sim_catalog(const struct sim_node *n)
+{
+	return n->store != NULL ? jsl_store_catalog(n->store)
+				: jsl_store_client_catalog(n->store_client);
+}
+
+static uint64_t endpoint_hash(const Store__Endpoint *e)
+{
+	jsl_autounref struct jsl_blob *packed = jsl_store_pack(&e->base);
+
+	return sim_hash(jsl_store_bytes(packed));
+}
+
+static bool has_endpoints_of(const struct jsl_catalog *c, const struct jsl_state *st)
+{
+	const Store__Endpoint *e = jsl_catalog_next(c, 0);
+
+	for (size_t i = 0; i < st->versions.n; i++) {
+		const struct jsl_state_version *v = jsl_order_at(&st->versions, i);
+		struct jsl_endpoint draft;
+
+		if (!v->meta->listed)
+			continue;
+		if (e == NULL || jsl_catalog_find(c, e->name, e->version) != e ||
+		    endpoint_hash(e) != endpoint_hash(jsl_endpoint_init(&draft, st, v)))
+			return false;
+		e = jsl_catalog_next(c, e->number);
+	}
+	return e == NULL;
+}
+
+void sim_check_catalogs(void)
+{
+	const struct sim_node *leader = sim_leader();
+
+	for (const struct sim_node *n = sim.nodes; n < sim.nodes + NODES; n++)
+		if (n->cluster != NULL &&
+		    (leader == NULL ||
+		     !has_endpoints_of(sim_catalog(n), &leader->store->state)))
+			sim_fail("T13: node %" PRIu64 " has other endpoints", n->id);
 }
 
 void sim_init(uint64_t seed)

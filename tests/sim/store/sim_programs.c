@@ -28,6 +28,14 @@ static void finish(struct sim_run *run)
 				    .output = {run->output, run->len},
 				    .run_us = sim.now - run->began};
 
+	if (run->is_handler) {
+		result.entry = JSL_ENTRY_RUN_STRING;
+		result.has_returned = true;
+		result.returned = result.error_output = result.output;
+		result.detail = "trace";
+		result.http_status = 200;
+		result.handler = run->finds_handler ? "Handler" : NULL;
+	}
 	run->over = true;
 	if (jsl_result_encode(&ev.payload, &result) == 0)
 		(void)sim_step(run->node, ev);
@@ -70,6 +78,8 @@ static void interpret(struct sim_run *run, const struct jsl_spec *spec)
 		snprintf(line, sizeof(line), "%s\n", run->text);
 	len = strlen(line);
 	run->broken = kind == 'b';
+	run->is_handler = kind == 'h';
+	run->finds_handler = spec->find_handler != 0;
 	run->limits = spec->limits;
 	run->all = lines * len;
 	run->output = malloc(run->all + 1);
@@ -95,6 +105,9 @@ static void start(void *arg, const struct jsl_queue_message *m)
 				.epoch = m->leader.epoch,
 				.attempt = m->attempt};
 	interpret(run, spec);
+	if (n->is_old &&
+	    (run->finds_handler || (spec->handler != NULL && spec->handler[0] != '\0')))
+		sim_fail("W10: the old worker %" PRIu64 " gets a handler", n->id);
 	jsl_spec_free(spec);
 	sim_note("%" PRIu64 " runs %s, attempt %" PRIu32, n->id, run->text, m->attempt);
 	if (before != NULL && !sim.silent_faults && before->node->cluster != NULL &&

@@ -60,6 +60,16 @@ struct sim_draft *sim_draft_job(const char *key, const char *source, const char 
 	return d;
 }
 
+struct sim_draft *sim_draft_handler(const char *key, const char *name)
+{
+	struct sim_draft *d = sim_draft_job(key, SIM_HANDLER, NULL);
+
+	d->rpc.kind = KIND(DEPLOY);
+	d->rpc.name = (char *)name;
+	d->request.handler = (char *)"Handler";
+	return d;
+}
+
 struct sim_draft *sim_draft_key(const char *name)
 {
 	struct sim_draft *d = sim_draft(KIND(PUT_KEY), NULL);

@@ -4,7 +4,9 @@
  * gateways, leaders, workers and all at once. Odd seeds also cut off and pause nodes,
  * and each fifth has a store that is too small. Each third begins with a voter of 0.2.
  * The clients check T1, T2, T5, T6 and S5, and an administrator checks backups (T9).
- * In the small store a key floods its rooms (T10), and keys contend for names (T11).
+ * In the small store a key floods its rooms (T10), and keys contend for names (T11). In
+ * the others a key deploys and deletes handlers, which the catalogs must follow (T12,
+ *T13).
  *
  *	test_sim_store [--seeds N | --seed N [--trace]]
  */
@@ -82,8 +84,17 @@ static struct name {
 	uint64_t codes[VERSIONS];
 } names[NAMES];
 
+/* It stores versions of one function, deletes it, and goes on with another name. */
+static struct deployer {
+	struct line line;
+	unsigned names;
+	char name[16];
+	bool deletes;	 /* it has sent the DELETE of that name */
+	uint64_t number; /* of the last version of which it knows */
+} deployer;
+
 static bool tight, upgrades;
-static uint64_t faults, accepted, backups, restarted_backups;
+static uint64_t faults, accepted, deploys, backups, restarted_backups;
 
 static const char *text_of(const struct client *c, size_t index)
 {
@@ -219,6 +230,33 @@ static void on_rival(void *arg, const Store__RpcReply *a)
 	*code = r->code;
 }
 
+static bool lacks_change(const struct sim_node *gateway)
+{
+	const Store__Endpoint *e =
+		jsl_catalog_find(sim_catalog(gateway), deployer.name, 0);
+
+	/* A DEPLOY without a reply may have been applied later. */
+	if (deployer.deletes)
+		return e != NULL && e->number <= deployer.number;
+	return e == NULL || e->number < deployer.number;
+}
+
+static void on_deployed(void *arg, const Store__RpcReply *a)
+{
+	(void)arg;
+	deployer.line.gateway = NULL;
+	if (a->code != STORE__CODE__OK)
+		return;
+	if (!deployer.deletes)
+		deployer.number = a->functions[0]->version->number;
+	deploys++;
+	for (const struct sim_node *n = sim.nodes + PEERS; n < sim.nodes + NODES; n++)
+		if (n->cluster != NULL && lacks_change(n) &&
+		    jsl_catalog_is_complete(sim_catalog(n), sim_time(n).now_us))
+			sim_fail("T12: gateway %" PRIu64 " lacks a change of %s", n->id,
+				 deployer.name);
+}
+
 /* ---- backups ---- */
 
 static void fault(void);
@@ -344,6 +382,23 @@ static void contend(struct rival *r)
 	sim_send(r->line.gateway, d, 0, on_rival, r);
 }
 
+static void deploy(void)
+{
+	struct sim_draft *d;
+
+	if (tight || sim_between(0, 15) != 0 || !take_line(&deployer.line))
+		return;
+	if (deployer.deletes || deployer.names == 0)
+		snprintf(deployer.name, sizeof(deployer.name), "f%u", ++deployer.names);
+	deployer.deletes = sim_between(0, 5) == 0;
+	d = sim_draft_handler("one", deployer.name);
+	JSL_STORE_SET(&d->request, idle_ms, (uint32_t)sim_between(1, 3));
+	JSL_STORE_SET(&d->request, access, (Store__Access)sim_between(0, 1));
+	if (deployer.deletes)
+		d->rpc.kind = KIND(DELETE_FUNCTION);
+	sim_send(deployer.line.gateway, d, 0, on_deployed, NULL);
+}
+
 static void request_backup(void)
 {
 	if (sim.now < keeper.from || !take_line(&keeper.line))
@@ -402,6 +457,7 @@ static void draw_clients(void)
 	memset(&keeper, 0, sizeof(keeper));
 	memset(rivals, 0, sizeof(rivals));
 	memset(names, 0, sizeof(names));
+	memset(&deployer, 0, sizeof(deployer));
 	for (unsigned i = 0; i < JOBS; i++) {
 		struct client *c = &clients[i];
 		uint64_t kind = sim_between(0, 9),
@@ -473,6 +529,7 @@ static void fault(void)
 
 static void check_history(void)
 {
+	sim_check_catalogs();
 	if (sim_await(sim_draft_key("last"), 0)->code != STORE__CODE__OK)
 		sim_fail("T10: an administrator cannot create a key");
 	for (const struct client *c = clients; c < clients + JOBS; c++)
@@ -509,6 +566,7 @@ static void play(bool with_ballast)
 			sim.format = JSL_STORE_FORMAT;
 		act(1);
 		request_backup();
+		deploy();
 		for (size_t i = 0; tight && i < RIVALS; i++)
 			contend(&rivals[i]);
 	}
@@ -562,8 +620,9 @@ int main(int argc, char **argv)
 	}
 	printf("%" PRIu64 " seeds in %.1f s: %" PRIu64 " events, %" PRIu64
 	       " faults, %" PRIu64 " jobs, %" PRIu64 " runs, %" PRIu64
-	       " snapshots loaded, %" PRIu64 " backups (%" PRIu64 " begun again)\n",
+	       " changes of functions, %" PRIu64 " snapshots loaded, %" PRIu64
+	       " backups (%" PRIu64 " begun again)\n",
 	       last - first + 1, options_seconds() - began, events, faults, accepted,
-	       runs, loads, backups, restarted_backups);
+	       runs, deploys, loads, backups, restarted_backups);
 	return EXIT_SUCCESS;
 }
