@@ -226,6 +226,29 @@ enum jsl_rule {
 	JSL_RULE_W8_QUEUE,         /* a key leaves room for others' waiting calls */
 	JSL_RULE_W9_RUNNING,       /* an instance stops after its calls */
 	JSL_RULE_W9_REVISION,      /* a new revision replaces the instances */
+
+	JSL_RULE_W2_PART,          /* a call carries its worker's part of the maximum */
+	JSL_RULE_W2_JDK,           /* only workers with the JDK get a part */
+	JSL_RULE_W2_PASS,          /* a worker without room passes its part on */
+	JSL_RULE_W2_AGAIN,         /* it is asked again later */
+	JSL_RULE_W2_CLOSE,         /* a worker that is unable passes its part on */
+	JSL_RULE_W2_PATIENCE,      /* a call that waits tries another worker */
+	JSL_RULE_W2_BUSY,          /* a busy worker is avoided */
+	JSL_RULE_W2_ROOM,          /* calls go where answers tell of room */
+	JSL_RULE_W2_QUIET,         /* a quiet version stays on one worker */
+	JSL_RULE_W2_HOT,           /* a hot version spreads */
+	JSL_RULE_W5_REFUSED,       /* a refused call goes elsewhere */
+	JSL_RULE_W5_UNSENT,        /* so does a call that was not delivered */
+	JSL_RULE_W5_REPEAT,        /* a lost GET runs again */
+	JSL_RULE_W5_METHOD,        /* a lost POST does not */
+	JSL_RULE_W5_ONCE,          /* there is no third run */
+	JSL_RULE_W5_OWN,           /* a call whose instance fails is not repeated */
+	JSL_RULE_W5_HEARD,         /* a second run needs a worker that replies */
+	JSL_RULE_W5_PING,          /* a silent worker gets a ping */
+	JSL_RULE_W5_DOUBT,         /* a silent worker gets no new calls */
+	JSL_RULE_W5_SILENT,        /* the calls of a silent worker are lost */
+	JSL_RULE_W5_TICKS,         /* a stopped gateway blames no worker */
+	JSL_RULE_W9_LEFT,          /* a worker that has left finishes its calls */
 };
 /* clang-format on */
 

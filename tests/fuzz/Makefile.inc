@@ -3,6 +3,7 @@
 fuzz_targets = \
 	%D%/fuzz_answers \
 	%D%/fuzz_backup \
+	%D%/fuzz_call \
 	%D%/fuzz_compare \
 	%D%/fuzz_conf \
 	%D%/fuzz_datagram \
@@ -52,6 +53,8 @@ $(fuzz_targets): private AM_LDFLAGS += $(fuzz_ldflags)
 %C%_fuzz_answers_LDADD = lib/app/client/libjsl-client.la $(LDADD)
 %C%_fuzz_backup_SOURCES = %D%/fuzz_backup.c $(fuzz_replay) $(fuzz_rows) $(fuzz_leader)
 %C%_fuzz_backup_LDADD = lib/app/store/libjsl-store.la lib/app/store/backup/libjsl-backup.la $(LDADD)
+%C%_fuzz_call_SOURCES = %D%/fuzz_call.c $(fuzz_replay)
+%C%_fuzz_call_LDADD = lib/app/functions/libjsl-functions.la $(LDADD)
 %C%_fuzz_compare_SOURCES = %D%/fuzz_compare.c $(fuzz_replay)
 %C%_fuzz_compare_LDADD = lib/app/store/libjsl-store.la $(LDADD)
 %C%_fuzz_conf_SOURCES = %D%/fuzz_conf.c $(fuzz_replay)

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "app/functions/placement.h"
+#include "app/store/features.h"
 
 /* The finalizer of splitmix64. It is a bijection, so different workers never tie. */
 static uint64_t mix(uint64_t n)
@@ -56,4 +57,13 @@ bool jsl_placement_has_jdk(struct jsl_bytes jdks, const char *jdk)
 		    memcmp(text + at, jdk, len) == 0)
 			return true;
 	return false;
+}
+
+bool jsl_placement_can_host(const struct jsl_node_info *info, const char *jdk)
+{
+	struct jsl_bytes jdks = {info->app_meta, info->app_meta_len};
+
+	return info->slots > 0 && !info->unfit &&
+	       (info->features & JSL_FEATURE_HANDLERS) != 0 &&
+	       jsl_placement_has_jdk(jdks, jdk);
 }

@@ -17,6 +17,9 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/gateway_int.h \
 	%D%/hash.c %D%/hash.h \
 	%D%/idempotency.c %D%/idempotency.h \
+	%D%/inquiry.c \
+	%D%/invoker.c %D%/invoker.h \
+	%D%/invoker_int.h \
 	%D%/metrics.c \
 	%D%/node.c %D%/node.h \
 	%D%/outcome.c %D%/outcome.h \

@@ -18,7 +18,7 @@ void jsl_answer_set(struct jsl_answer *a, const char *name, const char *value)
 
 	if (a == NULL)
 		return;
-	assert(a->n_headers < JSL_ANSWER_HEADERS_MAX &&
+	assert(a->n_headers < JSL_ANSWER_FIELDS_MAX &&
 	       size <= sizeof(a->values) - a->values_len);
 	a->names[a->n_headers++] = name;
 	memcpy(a->values + a->values_len, value, size);

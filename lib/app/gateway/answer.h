@@ -14,7 +14,7 @@
 #include "app/gateway/outcome.h"
 #include "app/http/http.h"
 
-#define JSL_ANSWER_HEADERS_MAX 6
+#define JSL_ANSWER_FIELDS_MAX 6
 #define JSL_ANSWER_TIMING_MAX  100 /* bytes of a Server-Timing */
 
 struct jsl_answer {
@@ -24,7 +24,7 @@ struct jsl_answer {
 	struct jsl_blob *body;
 	/* The values are formatted once, because a cached answer is sent often. They
 	 * follow each other in @values, each with its null byte. */
-	const char *names[JSL_ANSWER_HEADERS_MAX];
+	const char *names[JSL_ANSWER_FIELDS_MAX];
 	char values[200];
 	unsigned int n_headers, values_len;
 	/* Only for /compileandrun: the facts for its JSON, which says whether it is

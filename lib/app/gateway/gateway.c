@@ -113,6 +113,14 @@ static void init_memory(struct jsl_gateway *g, uint64_t cache_bytes)
 	jsl_idempotency_init(&g->idempotency);
 }
 
+static int start_invoker(struct jsl_gateway *g)
+{
+	struct jsl_invoker_opts opts = {g->base, g->log, g->cluster, g->ceiling};
+
+	opts.ceiling.queue_wait_ms = (uint32_t)g->queue_wait_ms;
+	return jsl_invoker_new(&g->invoker, &opts);
+}
+
 int jsl_gateway_new(struct jsl_gateway **ret_g, const struct jsl_gateway_opts *opts,
 		    char *errmsg, size_t errmsg_size)
 {
@@ -137,7 +145,7 @@ int jsl_gateway_new(struct jsl_gateway **ret_g, const struct jsl_gateway_opts *o
 	g->hash = EVP_MD_CTX_new();
 	g->health = jsl_health_new(g->base, health_source(&g->cluster));
 	if (g->hash != NULL && g->jars != NULL && g->health != NULL &&
-	    jsl_gateway__store_init(g) == 0)
+	    jsl_gateway__store_init(g) == 0 && start_invoker(g) == 0)
 		r = start_http(g, opts, errmsg, errmsg_size);
 	if (r < 0) {
 		jsl_gateway_free(g);
@@ -154,6 +162,7 @@ void jsl_gateway_free(struct jsl_gateway *g)
 		return;
 	jsl_http_free(g->http); /* this ends all requests and with them all flights */
 	assert(g->n_flights == 0 && jsl_list_empty(&g->exchanges));
+	jsl_invoker_free(g->invoker);
 	jsl_gateway__store_deinit(g);
 	jsl_health_free(g->health);
 	json_decref(g->jars);
@@ -233,6 +242,7 @@ void jsl_gateway_changed(struct jsl_gateway *g)
 	uint64_t app_hash = g->cluster.app_hash(g->cluster.arg);
 	const char *why = NULL;
 
+	jsl_invoker_changed(g->invoker);
 	if (leader.epoch != 0 &&
 	    (leader.since != g->leader.since || leader.id != g->leader.id)) {
 		if (g->leader.epoch != 0 && g->invalidate_on_leader_change)
@@ -284,6 +294,19 @@ static void node_ask(void *arg, struct jsl_blob *data)
 	(void)jsl_service_ask(arg, data);
 }
 
+static int node_request(void *arg, uint64_t to, struct jsl_blob *data,
+			uint64_t timeout_ms,
+			void (*done)(void *arg, const struct jsl_node_reply *reply),
+			void *done_arg, uint64_t *ret_id)
+{
+	return jsl_node_request(arg, to, data, timeout_ms, done, done_arg, ret_id);
+}
+
+static void node_cancel_request(void *arg, uint64_t id)
+{
+	jsl_node_cancel_request(arg, id);
+}
+
 static void node_metrics(void *arg, struct evbuffer *out)
 {
 	struct jsl_node_stats stats;
@@ -311,5 +334,7 @@ struct jsl_gateway_cluster jsl_gateway_cluster_node(struct jsl_node *node)
 		.lease_ms = source.lease_ms,
 		.change = node_change,
 		.ask = node_ask,
+		.request = node_request,
+		.cancel_request = node_cancel_request,
 	};
 }

@@ -16,6 +16,7 @@
 #include <jsl/job.h>
 #include <jsl/log.h>
 #include <jsl/node.h>
+#include <jsl/request.h>
 #include <jsl/service.h>
 #include <jsl/voters.h>
 
@@ -44,6 +45,10 @@ struct jsl_gateway_cluster {
 		      void (*done)(void *arg, enum jsl_node_change_end end),
 		      void *done_arg);
 	void (*ask)(void *arg, struct jsl_blob *data); /* jsl_service_ask() */
+	int (*request)(void *arg, uint64_t to, struct jsl_blob *data, uint64_t timeout_ms,
+		       void (*done)(void *arg, const struct jsl_node_reply *reply),
+		       void *done_arg, uint64_t *ret_id);
+	void (*cancel_request)(void *arg, uint64_t id);
 };
 
 /** The cluster of @node, which is borrowed while the result is used. */

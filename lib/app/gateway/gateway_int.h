@@ -10,6 +10,7 @@
 #include "app/gateway/cache.h"
 #include "app/gateway/gateway.h"
 #include "app/gateway/idempotency.h"
+#include "app/gateway/invoker.h"
 #include "app/gateway/routes.h"
 #include "app/daemon/monitoring.h"
 #include "app/daemon/health.h"
@@ -79,6 +80,7 @@ struct jsl_gateway {
 	json_t *jars; /* their file names */
 	struct jsl_store_client *store_client;
 	struct event *store_timer;
+	struct jsl_invoker *invoker;
 	struct jsl_list exchanges; /* of struct jsl_exchange */
 	bool draining;
 	struct jsl_gateway__binding bindings[JSL_HTTP_ROUTES_MAX];
