@@ -20,6 +20,28 @@
 #define JSL_VERSION \
 	(JSL_VERSION_MAJOR * 1000000 + JSL_VERSION_MINOR * 1000 + JSL_VERSION_PATCH)
 
+/** @cond */
+/*
+ * The initializer of a struct of options: its size, the fields that JSL_SET() names, and
+ * zeros. C++ gets a lambda, because it warns about fields that an initializer omits.
+ */
+/* clang-format off */
+#ifdef __cplusplus
+#define JSL_SET(field, value) (void)(jsl_o.field = (value))
+#define JSL_OPTS(type, ...) \
+	([] { \
+		struct type jsl_o = {}; \
+		jsl_o.size = sizeof(jsl_o); \
+		__VA_ARGS__; \
+		return jsl_o; \
+	}())
+#else
+#define JSL_SET(field, value) .field = (value)
+#define JSL_OPTS(type, ...) {.size = sizeof(struct type), __VA_ARGS__}
+#endif
+/* clang-format on */
+/** @endcond */
+
 #ifdef __cplusplus
 extern "C" {
 #endif

@@ -384,18 +384,12 @@ struct jsl_election_opts {
 };
 
 /** Default options. Set id, voters, boot, seed and the hashes as well. */
-#define JSL_ELECTION_OPTS_INIT                            \
-	{                                                 \
-		.size = sizeof(struct jsl_election_opts), \
-		.heartbeat_us = 100000,                   \
-		.lease_us = 500000,                       \
-		.finalize_us = 50000,                     \
-		.prepare_us = 200000,                     \
-		.settle_us = 750000,                      \
-		.rate_error_ppm = 1000,                   \
-		.granularity_us = 2000,                   \
-		.headers = JSL_VERSION,                   \
-	}
+#define JSL_ELECTION_OPTS_INIT                                                 \
+	JSL_OPTS(jsl_election_opts, JSL_SET(heartbeat_us, 100000),             \
+		 JSL_SET(lease_us, 500000), JSL_SET(finalize_us, 50000),       \
+		 JSL_SET(prepare_us, 200000), JSL_SET(settle_us, 750000),      \
+		 JSL_SET(rate_error_ppm, 1000), JSL_SET(granularity_us, 2000), \
+		 JSL_SET(headers, JSL_VERSION))
 
 /**
  * Makes an election.

@@ -255,16 +255,11 @@ struct jsl_gossip_opts {
 };
 
 /** Default options. Set id, boot and addr as well. */
-#define JSL_GOSSIP_OPTS_INIT                            \
-	{                                               \
-		.size = sizeof(struct jsl_gossip_opts), \
-		.probe_interval_us = 1000000,           \
-		.probe_timeout_us = 500000,             \
-		.suspicion_mult = 4,                    \
-		.cleanup_us = 30000000,                 \
-		.budget_bytes = 65536,                  \
-		.headers = JSL_VERSION,                 \
-	}
+#define JSL_GOSSIP_OPTS_INIT                                                    \
+	JSL_OPTS(jsl_gossip_opts, JSL_SET(probe_interval_us, 1000000),          \
+		 JSL_SET(probe_timeout_us, 500000), JSL_SET(suspicion_mult, 4), \
+		 JSL_SET(cleanup_us, 30000000), JSL_SET(budget_bytes, 65536),   \
+		 JSL_SET(headers, JSL_VERSION))
 
 /**
  * Makes a gossip.

@@ -83,11 +83,7 @@ struct jsl_node_journal {
 };
 
 /** Default options. Set apply, save and load as well. */
-#define JSL_NODE_JOURNAL_INIT                            \
-	{                                                \
-		.size = sizeof(struct jsl_node_journal), \
-		.headers = JSL_VERSION,                  \
-	}
+#define JSL_NODE_JOURNAL_INIT JSL_OPTS(jsl_node_journal, JSL_SET(headers, JSL_VERSION))
 
 /**
  * Appends an entry to the journal. It is applied exactly once, also if the leader changes

@@ -282,11 +282,7 @@ struct jsl_node_opts {
 };
 
 /** Default options. Set base, cluster and id, and addr or peers as well. */
-#define JSL_NODE_OPTS_INIT                            \
-	{                                             \
-		.size = sizeof(struct jsl_node_opts), \
-		.headers = JSL_VERSION,               \
-	}
+#define JSL_NODE_OPTS_INIT JSL_OPTS(jsl_node_opts, JSL_SET(headers, JSL_VERSION))
 
 /** @} */
 
@@ -808,11 +804,7 @@ struct jsl_node_job_opts {
 };
 
 /** Default options: no deadline, limit or key. Set payload and on_end as well. */
-#define JSL_NODE_JOB_OPTS_INIT                            \
-	{                                                 \
-		.size = sizeof(struct jsl_node_job_opts), \
-		.headers = JSL_VERSION,                   \
-	}
+#define JSL_NODE_JOB_OPTS_INIT JSL_OPTS(jsl_node_job_opts, JSL_SET(headers, JSL_VERSION))
 
 /**
  * Submits a job. This node keeps it until it has the result, also when the leader changes
@@ -894,22 +886,6 @@ JSL_API size_t jsl_node_infos_sized(const struct jsl_node *n, struct jsl_node_in
 
 #ifdef __cplusplus
 }
-
-/** @cond */
-/* Older C++ warns about initializers with names, and about fields without one. */
-template <class Opts> inline Opts jsl_opts_init()
-{
-	Opts opts = Opts();
-
-	opts.size = sizeof(Opts);
-	opts.headers = JSL_VERSION;
-	return opts;
-}
-#undef JSL_NODE_OPTS_INIT
-#define JSL_NODE_OPTS_INIT jsl_opts_init<struct jsl_node_opts>()
-#undef JSL_NODE_JOB_OPTS_INIT
-#define JSL_NODE_JOB_OPTS_INIT jsl_opts_init<struct jsl_node_job_opts>()
-/** @endcond */
 #endif
 
 #endif

@@ -398,13 +398,9 @@ struct jsl_queue_submitter_opts {
 };
 
 /** Default options. Set self as well. */
-#define JSL_QUEUE_SUBMITTER_OPTS_INIT                            \
-	{                                                        \
-		.size = sizeof(struct jsl_queue_submitter_opts), \
-		.max_jobs = 10000,                               \
-		.max_bytes = UINT64_C(256) << 20,                \
-		.headers = JSL_VERSION,                          \
-	}
+#define JSL_QUEUE_SUBMITTER_OPTS_INIT                                \
+	JSL_OPTS(jsl_queue_submitter_opts, JSL_SET(max_jobs, 10000), \
+		 JSL_SET(max_bytes, UINT64_C(256) << 20), JSL_SET(headers, JSL_VERSION))
 
 /**
  * Makes a submitter.
@@ -507,18 +503,12 @@ struct jsl_queue_leader_opts {
 #define JSL_QUEUE_SILENCE_US UINT64_C(10000000)
 
 /** Default options. Set self as well. */
-#define JSL_QUEUE_LEADER_OPTS_INIT                            \
-	{                                                     \
-		.size = sizeof(struct jsl_queue_leader_opts), \
-		.max_jobs = 10000,                            \
-		.max_bytes = UINT64_C(256) << 20,             \
-		.max_deaths = 2,                              \
-		.inventory_wait_us = 500000,                  \
-		.resume_us = 2000000,                         \
-		.silence_us = JSL_QUEUE_SILENCE_US,           \
-		.policy = JSL_QUEUE_ROUND_ROBIN,              \
-		.headers = JSL_VERSION,                       \
-	}
+#define JSL_QUEUE_LEADER_OPTS_INIT                                                \
+	JSL_OPTS(jsl_queue_leader_opts, JSL_SET(max_jobs, 10000),                 \
+		 JSL_SET(max_bytes, UINT64_C(256) << 20), JSL_SET(max_deaths, 2), \
+		 JSL_SET(inventory_wait_us, 500000), JSL_SET(resume_us, 2000000), \
+		 JSL_SET(silence_us, JSL_QUEUE_SILENCE_US),                       \
+		 JSL_SET(policy, JSL_QUEUE_ROUND_ROBIN), JSL_SET(headers, JSL_VERSION))
 
 /**
  * Makes a leader.
@@ -622,14 +612,11 @@ struct jsl_queue_worker_opts {
 };
 
 /** Default options. Set self as well. */
-#define JSL_QUEUE_WORKER_OPTS_INIT                            \
-	{                                                     \
-		.size = sizeof(struct jsl_queue_worker_opts), \
-		.slots = 1,                                   \
-		.result_keep_us = UINT64_C(600000000),        \
-		.result_max_bytes = UINT64_C(256) << 20,      \
-		.headers = JSL_VERSION,                       \
-	}
+#define JSL_QUEUE_WORKER_OPTS_INIT                               \
+	JSL_OPTS(jsl_queue_worker_opts, JSL_SET(slots, 1),       \
+		 JSL_SET(result_keep_us, UINT64_C(600000000)),   \
+		 JSL_SET(result_max_bytes, UINT64_C(256) << 20), \
+		 JSL_SET(headers, JSL_VERSION))
 
 /**
  * Makes a worker.

@@ -149,14 +149,10 @@ struct jsl_runner_opts {
  * Default options: a sandbox, the user "nobody", and 16 MiB for compiled classes. Set
  * base as well.
  */
-#define JSL_RUNNER_OPTS_INIT                            \
-	{                                               \
-		.size = sizeof(struct jsl_runner_opts), \
-		.isolation = JSL_ISOLATION_SANDBOX,     \
-		.user = "nobody",                       \
-		.class_cache_bytes = 16 << 20,          \
-		.headers = JSL_VERSION,                 \
-	}
+#define JSL_RUNNER_OPTS_INIT                                                    \
+	JSL_OPTS(jsl_runner_opts, JSL_SET(isolation, JSL_ISOLATION_SANDBOX),    \
+		 JSL_SET(user, "nobody"), JSL_SET(class_cache_bytes, 16 << 20), \
+		 JSL_SET(headers, JSL_VERSION))
 
 /** The default limits of a job. */
 #define JSL_LIMITS_INIT                   \
