@@ -298,7 +298,8 @@ struct jsl_node;
  *                     may be NULL
  * @param errmsg_size  the size of @p errmsg in bytes
  * @return 0, or an error:
- *  - -EINVAL: an option is missing or out of range, or a voter has no data_dir;
+ *  - -EINVAL: an option is missing or out of range; or a voter has no data_dir, or has
+ *    on_service and no journal;
  *  - #JSL_E_CONFIG: there are too many voters, or others than in the record; or lease_ms
  *    is below 3 heartbeat_ms, or too short for its own timers;
  *  - #JSL_E_CLUSTER: the record is of another cluster;

@@ -8,10 +8,10 @@
  * answers the other nodes, and has jobs that outlive every node. The stored jobs of
  * jsl-peer are such a service.
  *
- * Each node that takes part sets the option on_service. The leader serves in sessions. A
- * session opens when the leader has applied all that was committed, and closes at the
- * latest with its lease or its epoch. The leader's calls name the session and fail once
- * it is closed, so no answer comes from an outdated state.
+ * Each node that takes part sets the option on_service, and each voter needs a journal.
+ * The leader serves in sessions. A session opens when the leader has applied all that was
+ * committed, and closes at the latest with its lease or its epoch. The leader's calls
+ * name the session and fail once it is closed, so no answer comes from an outdated state.
  *
  * Messages between a node and the leader arrive once and in order, until their link is
  * down. A node repeats its requests when the next session greets it.
@@ -42,7 +42,10 @@ extern "C" {
  */
 #define JSL_SERVICE_DEATHS_APART UINT32_C(0x80000000)
 
-/** The types of events, with their fields. Those from OPEN to SLOT come at the leader. */
+/**
+ * The types of events, with their fields. Those from OPEN to SLOT come at the leader, and
+ * all of them have session and epoch.
+ */
 enum jsl_service_event_type {
 	JSL_SERVICE_FROM_LEADER = 1, /**< data has come from the leader. */
 	JSL_SERVICE_LEADER_LOST,     /**< The link to the leader is down. */
@@ -85,7 +88,7 @@ struct jsl_service_event {
  * @param n    the node, which may be the leader itself
  * @param data borrowed: the node takes its own reference
  * @return 0, or an error:
- *  - -ENOTCONN: there is no link to a leader with a service;
+ *  - -ENOTCONN: there is no link to a leader with a service and a journal;
  *  - -EMSGSIZE: it has more than JSL_NODE_PAYLOAD_MAX bytes
  */
 JSL_API int jsl_service_ask(struct jsl_node *n, struct jsl_blob *data);

@@ -326,6 +326,8 @@ void jsl_cluster__start_over(struct jsl_cluster *c, const struct jsl_voter_list 
 struct jsl_cluster_report jsl_cluster__report(const struct jsl_cluster *c);
 
 /* service.c */
+/* Passes @ev to the service. An event of the leader gets the open session. */
+void jsl_cluster__service_report(struct jsl_cluster *c, struct jsl_service_event ev);
 int jsl_cluster__service_step(struct jsl_cluster *c, const struct jsl_cluster_event *ev);
 void jsl_cluster__service_link(struct jsl_cluster *c, const struct jsl_cluster_link *l,
 			       bool up);

@@ -140,8 +140,9 @@ static void send(struct jsl_cluster *c, bool to_leader, const struct jsl_queue_m
 	if (m->link == JSL_CLUSTER_LINK_LOCAL)
 		local_push(c, to_leader, m);
 	else if (m->link == c->session.link)
-		c->io->service(c->arg, &(struct jsl_service_event){
-					       .type = JSL_SERVICE_QUEUE, .message = m});
+		jsl_cluster__service_report(
+			c, (struct jsl_service_event){.type = JSL_SERVICE_QUEUE,
+						      .message = m});
 	else
 		c->io->send_queue(c->arg, m);
 }

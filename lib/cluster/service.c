@@ -11,16 +11,25 @@
 #include "cluster/cluster_int.h"
 #include "queue/queue_int.h"
 
+void jsl_cluster__service_report(struct jsl_cluster *c, struct jsl_service_event ev)
+{
+	if (ev.type >= JSL_SERVICE_OPEN && ev.type <= JSL_SERVICE_SLOT) {
+		ev.session = c->session.link;
+		ev.epoch = c->session.epoch;
+	}
+	c->io->service(c->arg, &ev);
+}
+
 static void report(struct jsl_cluster *c, enum jsl_service_event_type type)
 {
-	c->io->service(c->arg, &(struct jsl_service_event){.type = type});
+	jsl_cluster__service_report(c, (struct jsl_service_event){.type = type});
 }
 
 static void report_data(struct jsl_cluster *c, enum jsl_service_event_type type,
 			struct jsl_queue_node from, struct jsl_blob *data)
 {
-	c->io->service(c->arg, &(struct jsl_service_event){
-				       .type = type, .node = from, .data = data});
+	jsl_cluster__service_report(
+		c, (struct jsl_service_event){.type = type, .node = from, .data = data});
 }
 
 void jsl_cluster__service_link(struct jsl_cluster *c, const struct jsl_cluster_link *l,
@@ -33,7 +42,7 @@ void jsl_cluster__service_link(struct jsl_cluster *c, const struct jsl_cluster_l
 	};
 
 	if (c->session.link != 0 && l->service)
-		c->io->service(c->arg, &ev);
+		jsl_cluster__service_report(c, ev);
 }
 
 void jsl_cluster__service_lost(struct jsl_cluster *c)
@@ -51,26 +60,23 @@ static void close_session(struct jsl_cluster *c)
 
 	jsl_queue_leader__claim(c->queue_leader, 0, NULL, 0);
 	(void)jsl_cluster__step_leader(c, &down);
-	c->session = (struct jsl_cluster_session){0};
 	report(c, JSL_SERVICE_CLOSE);
+	c->session = (struct jsl_cluster_session){0};
 	report(c, JSL_SERVICE_LEADER_LOST);
 }
 
 static void open_session(struct jsl_cluster *c)
 {
-	struct jsl_service_event open = {.type = JSL_SERVICE_OPEN,
-					 .session = c->next_link++,
-					 .epoch = c->leader.epoch};
 	struct jsl_queue_event up = {.type = JSL_QUEUE_EV_LINK_UP,
-				     .link = open.session,
+				     .link = c->next_link++,
 				     .node = {JSL_SERVICE_ID, 1},
 				     .submitter = true};
 	struct jsl_cluster_link self = {
 		.peer = c->self, .worker = c->worker != NULL, .service = true};
 
 	c->session =
-		(struct jsl_cluster_session){.link = open.session, .epoch = open.epoch};
-	c->io->service(c->arg, &open);
+		(struct jsl_cluster_session){.link = up.link, .epoch = c->leader.epoch};
+	report(c, JSL_SERVICE_OPEN);
 	jsl_cluster__service_link(c, &self, true);
 	jsl_map_foreach (it, &c->links)
 		jsl_cluster__service_link(
@@ -123,7 +129,7 @@ static int ask(struct jsl_cluster *c, struct jsl_blob *data)
 {
 	if (c->session.link != 0)
 		report_data(c, JSL_SERVICE_FROM_NODE, c->self, data);
-	else if (c->uplink.up && c->uplink.service)
+	else if (c->uplink.up && c->uplink.service && c->uplink.journal)
 		c->io->send_service(c->arg, c->uplink.id, data);
 	else
 		return -ENOTCONN;

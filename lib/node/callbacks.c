@@ -80,6 +80,15 @@ static void notify_start(struct jsl_node *n, const struct jsl_queue_message *m)
 		n->callbacks.start(n->callbacks.work_arg, m->job, m->payload);
 }
 
+static void notify_service(struct jsl_node *n, const struct jsl_node_notice *it)
+{
+	struct jsl_service_event event = it->service.event;
+
+	if (event.type == JSL_SERVICE_QUEUE)
+		event.message = &it->service.message;
+	n->on_service(n->service_arg, &event);
+}
+
 static void notify_owner(struct jsl_node *n, const struct jsl_node_notice *it)
 {
 	struct jsl_node_callbacks *cb = &n->callbacks;
@@ -103,11 +112,7 @@ static void notify_owner(struct jsl_node *n, const struct jsl_node_notice *it)
 	else if (it->type == JSL_NODE_NOTICE_LEFT && cb->left != NULL)
 		cb->left(cb->arg);
 	else if (it->type == JSL_NODE_NOTICE_SERVICE)
-		n->on_service(n->service_arg, &it->service);
-	else if (it->type == JSL_NODE_NOTICE_SERVICE_QUEUE)
-		n->on_service(n->service_arg,
-			      &(struct jsl_service_event){.type = JSL_SERVICE_QUEUE,
-							  .message = &it->message});
+		notify_service(n, it);
 	else if (it->type == JSL_NODE_NOTICE_RECONFIG)
 		jsl_node__reconfig_notice(n, &it->reconfig);
 	else if (it->type >= JSL_NODE_NOTICE_LOAD)

@@ -206,6 +206,22 @@ static int check_work(const struct jsl_node_opts *o, const struct jsl_node_errms
 	return 0;
 }
 
+/* Programs of 0.2 could start like this, and still can: jsl_service_ask() fails then. */
+static int check_service(const struct jsl_node_opts *o, const struct jsl_node_errmsg *to)
+{
+	enum { VERSION_0_3 = 3000 };
+	const struct jsl_node_peer *self = find_self(o);
+
+	if (o->on_service == NULL || o->journal != NULL || self == NULL || !self->vote ||
+	    o->headers < VERSION_0_3)
+		return 0;
+	return jsl_node__refuse(
+		to, -EINVAL,
+		"on_service is set, but voter %" PRIu64
+		" has no journal, so it could not serve as the leader: set journal",
+		o->id);
+}
+
 static int check_maxima(const struct jsl_node_opts *o, const struct jsl_node_errmsg *to)
 {
 	const struct {
@@ -308,7 +324,7 @@ int jsl_node__take_opts(struct jsl_node_taken *ret_t, const struct jsl_node_opts
 {
 	static int (*const checks[])(const struct jsl_node_opts *,
 				     const struct jsl_node_errmsg *) = {
-		check_base, check_work, check_maxima, check_pairs};
+		check_base, check_work, check_service, check_maxima, check_pairs};
 	int r = jsl_node__take_voter_opts(&ret_t->opts, given, to);
 
 	for (size_t i = 0; r == 0 && i < JSL_COUNT(checks); i++)

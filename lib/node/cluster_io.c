@@ -142,13 +142,14 @@ static void notify_message(struct jsl_node *n, enum jsl_node_notice_type type,
 
 static void service(void *arg, const struct jsl_service_event *ev)
 {
-	struct jsl_node_notice what = {.type = JSL_NODE_NOTICE_SERVICE, .service = *ev};
+	struct jsl_node_notice what = {.type = JSL_NODE_NOTICE_SERVICE,
+				       .service.event = *ev};
 
+	what.service.message =
+		ev->message != NULL ? *ev->message : (struct jsl_queue_message){0};
 	jsl_blob_ref(ev->data);
-	if (ev->type == JSL_SERVICE_QUEUE)
-		notify_message(arg, JSL_NODE_NOTICE_SERVICE_QUEUE, ev->message);
-	else
-		jsl_node__notify(arg, what);
+	jsl_blob_ref(what.service.message.payload);
+	jsl_node__notify(arg, what);
 }
 
 static void start(void *arg, const struct jsl_queue_message *job)

@@ -91,7 +91,6 @@ enum jsl_node_notice_type {
 	JSL_NODE_NOTICE_PROGRESS,
 	JSL_NODE_NOTICE_LEFT,
 	JSL_NODE_NOTICE_SERVICE,
-	JSL_NODE_NOTICE_SERVICE_QUEUE, /* message */
 	/* The notices of the journal use `entry`. */
 	JSL_NODE_NOTICE_LOAD,
 	JSL_NODE_NOTICE_APPLY,
@@ -114,7 +113,10 @@ struct jsl_node_notice {
 		bool wanted;
 		struct jsl_node_entry entry; /* owns its data */
 		struct jsl_reconfig reconfig;
-		struct jsl_service_event service; /* owns its data */
+		struct {
+			struct jsl_service_event event;	  /* owns its data */
+			struct jsl_queue_message message; /* owns its payload */
+		} service;
 	};
 };
 

@@ -16,8 +16,10 @@
 void jsl_node__notice_free(struct jsl_node_notice *it)
 {
 	switch (it->type) {
-	case JSL_NODE_NOTICE_SERVICE: jsl_blob_unref(it->service.data); break;
-	case JSL_NODE_NOTICE_SERVICE_QUEUE:
+	case JSL_NODE_NOTICE_SERVICE:
+		jsl_blob_unref(it->service.event.data);
+		jsl_blob_unref(it->service.message.payload);
+		break;
 	case JSL_NODE_NOTICE_START:
 	case JSL_NODE_NOTICE_STOP:
 	case JSL_NODE_NOTICE_PROGRESS:

@@ -72,6 +72,10 @@ static void on_service(void *arg, const struct jsl_service_event *ev)
 	(void)arg;
 	if (ev->type == JSL_SERVICE_OPEN)
 		t.session = ev->session;
+	if (ev->type >= JSL_SERVICE_OPEN && ev->type <= JSL_SERVICE_SLOT) {
+		ck_assert(ev->session != 0 && ev->epoch != 0);
+		ck_assert_uint_eq(ev->session, t.session);
+	}
 	if (ev->type == JSL_SERVICE_FROM_NODE) {
 		ck_assert(jsl_service_claim(t.node, t.session, 1));
 		ck_assert_int_eq(jsl_service_queue(t.node, t.session, &m), 0);
@@ -181,6 +185,48 @@ START_TEST(a_snapshot_in_parts_is_loaded_whole)
 }
 END_TEST
 
+static size_t workers_of_leader(void)
+{
+	struct jsl_node_stats stats;
+
+	jsl_node_stats(t.node, &stats);
+	return stats.queue.workers;
+}
+
+START_TEST(a_voter_without_a_journal_cannot_serve)
+{
+	struct jsl_node_peer voter = {.id = 1, .vote = true};
+	struct jsl_node_opts opts = JSL_NODE_OPTS_INIT;
+	struct jsl_node *other;
+	char text[256] = "";
+
+	strcpy(t.dir, "/tmp/jsl-service-XXXXXX");
+	jsl_addr_parse(&voter.addr, "127.0.0.1:0");
+	opts.addr = voter.addr;
+	opts.base = t.base = event_base_new();
+	opts.cluster = "service";
+	opts.id = opts.n_peers = 1;
+	opts.peers = &voter;
+	opts.data_dir = mkdtemp(t.dir);
+	opts.lease_max_ms = 30000;
+	opts.on_service = on_service;
+	ck_assert_int_eq(jsl_node_new(&t.node, &opts, text, sizeof(text)), -EINVAL);
+	ck_assert_ptr_nonnull(strstr(text, "voter 1 has no journal"));
+
+	opts.headers = 2000; /* such a program still starts */
+	ck_assert_int_eq(jsl_node_new(&t.node, &opts, NULL, 0), 0);
+	voter.addr = jsl_node_addr(t.node);
+	opts.id = 2;
+	opts.slots = 1;
+	opts.on_start = on_start;
+	ck_assert_int_eq(jsl_node_new(&other, &opts, NULL, 0), 0);
+	RUN_UNTIL(t.base, workers_of_leader() == 1);
+	ck_assert_int_eq(jsl_service_ask(other, NULL), -ENOTCONN);
+	jsl_node_free(other);
+	end();
+}
+END_TEST
+
 SUITE_MAIN("node_service", a_service_runs_a_job_and_answers_in_its_session,
 	   a_leader_is_current_before_and_long_after_an_append,
-	   a_snapshot_in_parts_is_loaded_whole)
+	   a_snapshot_in_parts_is_loaded_whole, a_voter_without_a_journal_cannot_serve)
