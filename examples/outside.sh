@@ -48,4 +48,14 @@ for example in cksum_files cksum_worker java_dir own_loop singleton table watch;
 		exit 1
 	fi
 done
+# libjsl.pc names all that the static library needs. Without --enable-static, the archive that
+# libjsl is made of takes its place.
+[ -e "$libdir/libjsl.a" ] || cp "$JSL_BUILD/lib/.libs/libjsl-internal.a" "$libdir/libjsl.a"
+# shellcheck disable=SC2046
+$CC -o static watch.c $(pkg-config --static --cflags --libs libjsl |
+	sed 's/-ljsl/-Wl,--whole-archive -l:libjsl.a -Wl,--no-whole-archive/')
+if readelf -d static | grep -q libjsl || ! ./static 2>&1 | grep -q '^usage: watch '; then
+	echo "FAIL: a program with the static library"
+	exit 1
+fi
 echo ok
