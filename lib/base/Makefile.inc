@@ -11,6 +11,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/list.h \
 	%D%/log.c %D%/log.h \
 	%D%/map.c %D%/map.h \
+	%D%/pending.c %D%/pending.h \
 	%D%/reconfig.h \
 	%D%/rng.c %D%/rng.h \
 	%D%/rule.h \

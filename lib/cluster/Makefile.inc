@@ -7,6 +7,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/journal.c \
 	%D%/links.c \
 	%D%/meta.c %D%/meta.h \
+	%D%/outbox.c %D%/outbox.h \
 	%D%/peers.c \
 	%D%/queue.c \
 	%D%/reconfig.c \

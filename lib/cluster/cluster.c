@@ -149,6 +149,7 @@ int jsl_cluster_new(struct jsl_cluster **ret_c, const struct jsl_cluster_opts *o
 	c->next_link = JSL_CLUSTER_LINK_LOCAL + 1;
 	jsl_map_init(&c->links, opts->seed);
 	jsl_rng_init(&c->rng, opts->seed + 2);
+	jsl_cluster__reconfig_init(c);
 	r = copy_peers(c, opts);
 	if (r < 0)
 		goto fail;
@@ -173,6 +174,7 @@ void jsl_cluster_free(struct jsl_cluster *c)
 		return;
 	jsl_cluster__local_deinit(c);
 	jsl_cluster__links_deinit(c);
+	jsl_cluster__reconfig_deinit(c);
 	free(c->waiting);
 	jsl_queue_worker_free(c->worker);
 	jsl_queue_leader_free(c->queue_leader);

@@ -224,7 +224,7 @@ void jsl_cluster_free(struct jsl_cluster *c);
  *  - SUBMIT: that of jsl_queue_submitter_step(), or -ESHUTDOWN while the node leaves;
  *  - TRANSFER: that of jsl_election_step(), or -ESHUTDOWN while the node leaves;
  *  - FIT: -EINVAL if the node is not a worker;
- *  - RECONFIG: -EBUSY: too many requests are pending; -ESHUTDOWN;
+ *  - RECONFIG: -EBUSY: too many requests are pending; -ESHUTDOWN; -ENOMEM;
  *  - ELECTION, GOSSIP: why the message, or a part of it, was refused;
  *  - LINK_QUEUE: the other side broke the protocol, and the link was closed.
  */

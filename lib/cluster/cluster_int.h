@@ -19,6 +19,7 @@
 #include "base/rng.h"
 #include "cluster/cluster.h"
 #include "cluster/meta.h"
+#include "cluster/outbox.h"
 
 /* The link from a node's own worker and submitter to its own queue leader. */
 #define JSL_CLUSTER_LINK_LOCAL 1
@@ -78,13 +79,6 @@ struct jsl_cluster_check {
 /* How many reconfig requests of this node may wait for their replies, and how long. */
 #define JSL_CLUSTER_RECONFIGS_MAX 8
 #define JSL_CLUSTER_RECONFIG_US	  UINT64_C(60000000)
-
-/* A reconfig request of this node that waits for its reply. */
-struct jsl_cluster_pending {
-	struct jsl_reconfig request; /* number 0: the slot is free */
-	uint64_t link;		     /* the link that it was sent on; 0: not sent */
-	uint64_t until_us;	     /* when it fails */
-};
 
 /* The reconfig request that this leader is carrying out. */
 struct jsl_cluster_reconfig {
@@ -189,7 +183,7 @@ struct jsl_cluster {
 
 	struct jsl_voter_list committed; /* L20: to be adopted; n is 0: none */
 	bool hearsay;			 /* that list came from another voter */
-	struct jsl_cluster_pending pending[JSL_CLUSTER_RECONFIGS_MAX];
+	struct jsl_cluster_outbox reconfigs;
 	struct jsl_cluster_reconfig reconfig;
 	struct jsl_cluster_check check;
 	uint64_t next_link;
@@ -342,7 +336,9 @@ void jsl_cluster__set_voters(struct jsl_cluster *c, const struct jsl_voter_list 
 void jsl_cluster__voters_advance(struct jsl_cluster *c);
 
 /* reconfig.c */
-/* Takes a request of this node. Returns 0, -EBUSY or -ESHUTDOWN. */
+void jsl_cluster__reconfig_init(struct jsl_cluster *c);
+void jsl_cluster__reconfig_deinit(struct jsl_cluster *c);
+/* Takes a request of this node. Returns 0, -EBUSY, -ESHUTDOWN or -ENOMEM. */
 int jsl_cluster__reconfig_submit(struct jsl_cluster *c,
 				 const struct jsl_reconfig *request);
 /* A request or a reply has arrived on @link. */

@@ -9,7 +9,9 @@
  */
 
 #include <errno.h>
+#include <stdlib.h>
 
+#include "base/util.h"
 #include "cluster/cluster_int.h"
 #include "election/election_int.h"
 
@@ -20,44 +22,61 @@
 
 /* ---- the node that sends a request ---- */
 
-static void complete(struct jsl_cluster *c, struct jsl_cluster_pending *p,
-		     enum jsl_node_change_end end)
-{
-	struct jsl_reconfig done = p->request;
+struct request {
+	struct jsl_pending pending;
+	struct jsl_reconfig message;
+};
 
-	*p = (struct jsl_cluster_pending){0};
-	done.end = end;
-	c->io->reconfig_done(c->arg, &done);
+static struct request *request_of(struct jsl_pending *p)
+{
+	return jsl_container_of(p, struct request, pending);
 }
 
-static struct jsl_cluster_pending *find_pending(struct jsl_cluster *c, uint64_t number)
+static void free_request(void *arg, struct jsl_pending *p)
 {
-	for (size_t i = 0; i < JSL_CLUSTER_RECONFIGS_MAX; i++)
-		if (c->pending[i].request.number == number)
-			return &c->pending[i];
-	return NULL;
+	(void)arg;
+	free(request_of(p));
+}
+
+static void complete(struct jsl_cluster *c, struct jsl_pending *p,
+		     enum jsl_node_change_end end)
+{
+	request_of(p)->message.end = end;
+	c->io->reconfig_done(c->arg, &request_of(p)->message);
+	free(request_of(p));
+}
+
+static void expire(void *arg, struct jsl_pending *p)
+{
+	complete(arg, p, JSL_NODE_CHANGE_NO_LEADER);
+}
+
+static void take_reply(struct jsl_cluster *c, uint64_t link, const struct jsl_reconfig *m)
+{
+	struct jsl_pending *p = jsl_cluster__outbox_take(&c->reconfigs, link, m->number);
+
+	if (p != NULL)
+		complete(c, p, m->end);
 }
 
 int jsl_cluster__reconfig_submit(struct jsl_cluster *c,
 				 const struct jsl_reconfig *request)
 {
-	struct jsl_cluster_pending *p = find_pending(c, 0);
+	struct request *r;
 
 	if (c->leaving)
 		return -ESHUTDOWN;
-	if (p == NULL)
+	if (c->reconfigs.queue.count == JSL_CLUSTER_RECONFIGS_MAX)
 		return -EBUSY;
-	*p = (struct jsl_cluster_pending){
-		.request = *request, .until_us = c->now_us + JSL_CLUSTER_RECONFIG_US};
+	r = malloc(sizeof(*r));
+	if (r == NULL)
+		return -ENOMEM;
+	r->pending =
+		(struct jsl_pending){.number = request->number,
+				     .until_us = c->now_us + JSL_CLUSTER_RECONFIG_US};
+	r->message = *request;
+	jsl_pending_push(&c->reconfigs.queue, &r->pending);
 	return 0;
-}
-
-/* The link to a leader; the local one if this node leads. */
-static uint64_t leader_link(const struct jsl_cluster *c)
-{
-	if (c->leading)
-		return JSL_CLUSTER_LINK_LOCAL;
-	return c->uplink.up ? c->uplink.id : 0;
 }
 
 /* ---- the leader ---- */
@@ -65,14 +84,13 @@ static uint64_t leader_link(const struct jsl_cluster *c)
 static void reply(struct jsl_cluster *c, uint64_t link,
 		  const struct jsl_reconfig *request, enum jsl_node_change_end end)
 {
-	struct jsl_cluster_pending *p = find_pending(c, request->number);
 	struct jsl_reconfig back = *request;
 
 	back.end = end;
-	if (link != JSL_CLUSTER_LINK_LOCAL)
+	if (link == JSL_CLUSTER_LINK_LOCAL)
+		take_reply(c, link, &back);
+	else
 		c->io->send_reconfig(c->arg, link, &back);
-	else if (p != NULL)
-		complete(c, p, end);
 }
 
 /* Sends the journal to node @id, which has no vote yet; 0: to no such node. */
@@ -197,14 +215,13 @@ static void take_request(struct jsl_cluster *c, uint64_t link,
 void jsl_cluster__reconfig_receive(struct jsl_cluster *c, uint64_t link,
 				   const struct jsl_reconfig *m)
 {
-	struct jsl_cluster_pending *p = find_pending(c, m->number);
 	const struct jsl_cluster_link *l = jsl_cluster__find_link(c, link);
 
 	if (m->number == 0)
 		return;
-	if (m->end != 0 && p != NULL && link == p->link)
-		complete(c, p, m->end);
-	else if (m->end == 0 && c->leading && l != NULL && l->up)
+	if (m->end != 0)
+		take_reply(c, link, m);
+	else if (c->leading && l != NULL && l->up)
 		take_request(c, link, m);
 }
 
@@ -260,10 +277,6 @@ static void leader_advance(struct jsl_cluster *c)
 	if (rc->request.number == 0)
 		return;
 	if (!c->leading) { /* the sender repeats the request to the next leader */
-		struct jsl_cluster_pending *p = find_pending(c, rc->request.number);
-
-		if (p != NULL)
-			p->link = 0;
 		*rc = (struct jsl_cluster_reconfig){0};
 		return;
 	}
@@ -279,38 +292,42 @@ static void leader_advance(struct jsl_cluster *c)
 		end_reconfig(c, end);
 }
 
+/* ---- both ---- */
+
+static void send_request(struct jsl_cluster *c, struct jsl_pending *p, bool repeated)
+{
+	struct jsl_reconfig m = request_of(p)->message;
+
+	m.repeated = repeated;
+	if (c->reconfigs.link == JSL_CLUSTER_LINK_LOCAL)
+		take_request(c, JSL_CLUSTER_LINK_LOCAL, &m);
+	else
+		c->io->send_reconfig(c->arg, c->reconfigs.link, &m);
+}
+
+void jsl_cluster__reconfig_init(struct jsl_cluster *c)
+{
+	c->reconfigs =
+		(struct jsl_cluster_outbox){.send = send_request, .expire = expire};
+	jsl_pending_init(&c->reconfigs.queue);
+}
+
+void jsl_cluster__reconfig_deinit(struct jsl_cluster *c)
+{
+	jsl_pending_clear(&c->reconfigs.queue, free_request, NULL);
+}
+
 void jsl_cluster__reconfig_advance(struct jsl_cluster *c)
 {
-	for (size_t i = 0; i < JSL_CLUSTER_RECONFIGS_MAX; i++) {
-		struct jsl_cluster_pending *p = &c->pending[i];
-		uint64_t link = leader_link(c);
-
-		if (p->request.number == 0)
-			continue;
-		if (c->now_us >= p->until_us) {
-			complete(c, p, JSL_NODE_CHANGE_NO_LEADER);
-			continue;
-		}
-		if (link == 0 || link == p->link)
-			continue;
-		p->link = link;
-		if (link == JSL_CLUSTER_LINK_LOCAL)
-			take_request(c, link, &p->request);
-		else
-			c->io->send_reconfig(c->arg, link, &p->request);
-		p->request.repeated = true;
-	}
+	jsl_cluster__outbox_advance(c, &c->reconfigs);
 	leader_advance(c);
 }
 
 uint64_t jsl_cluster__reconfig_deadline(const struct jsl_cluster *c)
 {
-	uint64_t at = c->reconfig.request.number != 0 && !c->reconfig.appended
-			      ? c->reconfig.retry_us
-			      : UINT64_MAX;
+	uint64_t at = c->reconfigs.queue.deadline_us;
 
-	for (size_t i = 0; i < JSL_CLUSTER_RECONFIGS_MAX; i++)
-		if (c->pending[i].request.number != 0 && c->pending[i].until_us < at)
-			at = c->pending[i].until_us;
+	if (c->reconfig.request.number != 0 && !c->reconfig.appended)
+		return jsl_min(at, c->reconfig.retry_us);
 	return at;
 }

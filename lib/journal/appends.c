@@ -8,13 +8,23 @@
 #include "base/rule.h"
 #include "journal/journal_int.h"
 
+struct append {
+	struct jsl_pending pending;
+	struct jsl_blob *data;
+};
+
+static struct append *append_of(const struct jsl_pending *p)
+{
+	return jsl_container_of(p, struct append, pending);
+}
+
 int jsl_journal__appends_push(struct jsl_journal *j, uint64_t number,
 			      struct jsl_blob *data)
 {
-	struct jsl_journal__appends *q = &j->appends;
-	struct jsl_journal__append *a;
+	struct jsl_pending_queue *q = &j->appends.queue;
+	struct append *a;
 
-	assert(number > q->last_number);
+	assert(number > j->appends.last_number);
 	if (!jsl_journal__is_voter(j))
 		return -EPERM;
 	if (jsl_blob_len(data) > JSL_JOURNAL_ENTRY_MAX)
@@ -24,15 +34,14 @@ int jsl_journal__appends_push(struct jsl_journal *j, uint64_t number,
 	a = calloc(1, sizeof(*a));
 	if (a == NULL)
 		return -ENOMEM;
-	a->number = q->last_number = number;
+	j->appends.last_number = number;
+	a->pending = (struct jsl_pending){.number = number,
+					  .bytes = jsl_journal__cost(data),
+					  .until_us = UINT64_MAX};
 	a->data = jsl_blob_ref(data);
-	*q->tail = a;
-	q->tail = &a->next;
-	q->bytes += jsl_journal__cost(data);
-	if (q->unsent == NULL)
-		q->unsent = a;
+	jsl_pending_push(q, &a->pending);
 	/* L14: the leader opens an unused journal only when a STATE says has_appends. */
-	if (!j->flags.used && a == q->head)
+	if (!j->flags.used && q->count == 1)
 		j->follower.state_sent = false;
 	return 0;
 }
@@ -42,59 +51,41 @@ int jsl_journal__appends_push(struct jsl_journal *j, uint64_t number,
 bool jsl_journal__appends_peek(const struct jsl_journal *j,
 			       struct jsl_journal_entry *ret_e)
 {
-	const struct jsl_journal__append *a = j->appends.unsent;
+	const struct jsl_pending *p = j->appends.queue.unsent;
 	uint64_t epoch = j->follower.promise.epoch;
 
-	if (a == NULL || epoch == 0 || j->open_epoch != epoch)
+	if (p == NULL || epoch == 0 || j->open_epoch != epoch)
 		return false;
 	*ret_e = (struct jsl_journal_entry){.kind = JSL_JOURNAL_DATA,
 					    .origin = j->id,
 					    .boot = j->boot,
-					    .number = a->number,
-					    .data = a->data};
+					    .number = p->number,
+					    .data = append_of(p)->data};
 	return true;
 }
 
-void jsl_journal__appends_sent(struct jsl_journal *j)
+static void free_append(void *arg, struct jsl_pending *p)
 {
-	j->appends.sent_bytes += jsl_journal__cost(j->appends.unsent->data);
-	j->appends.unsent = j->appends.unsent->next;
-}
-
-void jsl_journal__appends_rewind(struct jsl_journal *j)
-{
-	j->appends.unsent = j->appends.head;
-	j->appends.sent_bytes = 0;
-}
-
-static void pop(struct jsl_journal__appends *q)
-{
-	struct jsl_journal__append *a = q->head;
-
-	q->head = a->next;
-	if (a->next == NULL)
-		q->tail = &q->head;
-	if (q->unsent == a)
-		q->unsent = a->next;
-	else
-		q->sent_bytes -= jsl_journal__cost(a->data);
-	q->bytes -= jsl_journal__cost(a->data);
-	jsl_blob_unref(a->data);
-	free(a);
+	(void)arg;
+	jsl_blob_unref(append_of(p)->data);
+	free(append_of(p));
 }
 
 void jsl_journal__appends_settle(struct jsl_journal *j)
 {
+	struct jsl_pending_queue *q = &j->appends.queue;
 	uint64_t number = jsl_journal_appended(j);
+	struct jsl_pending *p;
 
-	while (j->appends.head != NULL && j->appends.head->number <= number)
-		pop(&j->appends);
+	while ((p = jsl_pending_next(q, NULL)) != NULL && p->number <= number) {
+		jsl_pending_remove(q, p);
+		free_append(NULL, p);
+	}
 }
 
 void jsl_journal__appends_deinit(struct jsl_journal *j)
 {
-	while (j->appends.head != NULL)
-		pop(&j->appends);
+	jsl_pending_clear(&j->appends.queue, free_append, NULL);
 }
 
 /* ---- L25: duplicates ---- */

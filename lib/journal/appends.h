@@ -13,20 +13,11 @@
  * L17: A voter refuses new appends while limits.uncommitted bytes of them wait.
  */
 
+#include "base/pending.h"
 #include "journal/journal.h"
 
-struct jsl_journal__append {
-	struct jsl_journal__append *next;
-	uint64_t number;
-	struct jsl_blob *data;
-};
-
-/* A queue in the order of the numbers. */
 struct jsl_journal__appends {
-	struct jsl_journal__append *head, **tail;
-	struct jsl_journal__append *unsent; /* the first that this leader has not got */
-	uint64_t bytes;			    /* of the whole queue */
-	uint64_t sent_bytes;		    /* of the appends before `unsent` */
+	struct jsl_pending_queue queue; /* in the order of the numbers */
 	uint64_t last_number;
 };
 
@@ -36,15 +27,10 @@ void jsl_journal__appends_deinit(struct jsl_journal *j);
 int jsl_journal__appends_push(struct jsl_journal *j, uint64_t number,
 			      struct jsl_blob *data);
 
-/* Returns true and the entry of the first unsent append, if it may be sent now. */
+/* Returns true and the entry of the first unsent append, if it may be sent now. The
+ * caller then marks it as sent. */
 bool jsl_journal__appends_peek(const struct jsl_journal *j,
 			       struct jsl_journal_entry *ret_e);
-
-/* The entry from jsl_journal__appends_peek() has been submitted. */
-void jsl_journal__appends_sent(struct jsl_journal *j);
-
-/* The leader or its link is new, so all appends count as unsent. */
-void jsl_journal__appends_rewind(struct jsl_journal *j);
 
 /* Notes the DATA entry @e in last_applied. Returns false for a duplicate. */
 bool jsl_journal__appends_apply(struct jsl_journal *j, const struct jsl_journal_entry *e);

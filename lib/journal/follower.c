@@ -110,13 +110,13 @@ static void send_state(struct jsl_journal *j)
 	m->loss_accepted = j->flags.loss_accepted;
 	m->restored = j->flags.restored;
 	m->bound = j->flags.bound;
-	m->has_appends = j->appends.head != NULL;
+	m->has_appends = j->appends.queue.count > 0;
 	m->knows_ids = true;
 	m->format = j->format;
 	f->state_sent = true;
 	f->sent.last_index = f->sent.received_index = 0;
 	j->more |= jsl_journal__ackable_index(j) > 0; /* the next step sends an ACK */
-	jsl_journal__appends_rewind(j);
+	jsl_pending_rewind(&j->appends.queue);
 }
 
 /* ---- L7: ACK ---- */
@@ -184,7 +184,7 @@ static void reply(struct jsl_journal *j)
 
 static bool fits_window(const struct jsl_journal *j, const struct jsl_journal_entry *e)
 {
-	uint64_t sent = j->appends.sent_bytes;
+	uint64_t sent = j->appends.queue.sent_bytes;
 
 	return sent == 0 || sent + jsl_journal__cost(e->data) <= j->limits.window;
 }
@@ -199,7 +199,7 @@ static void forward_appends(struct jsl_journal *j)
 	while (n < JSL_JOURNAL_APPENDS_MAX && jsl_journal__appends_peek(j, &e) &&
 	       fits_window(j, &e)) {
 		f->forwarded[n++] = e;
-		jsl_journal__appends_sent(j);
+		jsl_pending_mark_sent(&j->appends.queue);
 	}
 	if (n == 0)
 		return;

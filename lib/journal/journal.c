@@ -30,7 +30,7 @@ int jsl_journal_new(struct jsl_journal **ret_j, const struct jsl_journal_opts *o
 	j->recovery.accepted_at_start = opts->flags.loss_accepted;
 	j->follower.promise = opts->promise;
 	j->follower.promised_epoch = opts->promise.epoch;
-	j->appends.tail = &j->appends.head;
+	jsl_pending_init(&j->appends.queue);
 	j->voters = *opts->voters;
 	jsl_journal__peers_arrange(j);
 	*ret_j = j;

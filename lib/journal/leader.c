@@ -27,7 +27,7 @@ void jsl_journal__leader_begin(struct jsl_journal *j, uint64_t epoch)
 		p->progress.unused_sent = p->progress.loss_accepted = false;
 	}
 	jsl_journal__peers_stop(j);
-	jsl_journal__appends_rewind(j);
+	jsl_pending_rewind(&j->appends.queue);
 }
 
 void jsl_journal__leader_resign(struct jsl_journal *j)
@@ -79,7 +79,7 @@ static void append_own(struct jsl_journal *j)
 
 	while (jsl_journal__appends_peek(j, &e) &&
 	       waiting_bytes(j) < j->limits.uncommitted && append(j, e) == 0)
-		jsl_journal__appends_sent(j);
+		jsl_pending_mark_sent(&j->appends.queue);
 }
 
 /* ---- L5: committing ---- */
