@@ -72,8 +72,9 @@ void jsl_pending_rewind(struct jsl_pending_queue *q)
 	q->sent_bytes = 0;
 }
 
-void jsl_pending_expire(struct jsl_pending_queue *q, uint64_t now_us,
-			void (*fn)(void *arg, struct jsl_pending *p), void *arg)
+void jsl_pending_expire_if(struct jsl_pending_queue *q, uint64_t now_us,
+			   bool (*has_room)(void *arg),
+			   void (*fn)(void *arg, struct jsl_pending *p), void *arg)
 {
 	if (now_us < q->deadline_us)
 		return;
@@ -81,7 +82,7 @@ void jsl_pending_expire(struct jsl_pending_queue *q, uint64_t now_us,
 	jsl_list_foreach_safe (it, &q->list) {
 		struct jsl_pending *p = jsl_container_of(it, struct jsl_pending, list);
 
-		if (now_us < p->until_us) {
+		if (now_us < p->until_us || (has_room != NULL && !has_room(arg))) {
 			q->deadline_us = jsl_min(q->deadline_us, p->until_us);
 			continue;
 		}

@@ -21,7 +21,7 @@ struct jsl_pending {
 	/* The owner sets these before the push. */
 	uint64_t number;
 	uint64_t bytes;	   /* its cost in memory */
-	uint64_t until_us; /* when it expires; UINT64_MAX: never */
+	uint64_t until_us; /* when it expires; UINT64_MAX: never. It may rise later */
 
 	bool was_sent; /* to any receiver, so it may have been carried out */
 	bool is_sent;  /* since the last rewind */
@@ -54,9 +54,18 @@ void jsl_pending_mark_sent(struct jsl_pending_queue *q);
 /** The receiver is new, so all requests count as unsent. */
 void jsl_pending_rewind(struct jsl_pending_queue *q);
 
-/** Removes each request that has expired at @now_us, and passes it to @fn. */
-void jsl_pending_expire(struct jsl_pending_queue *q, uint64_t now_us,
-			void (*fn)(void *arg, struct jsl_pending *p), void *arg);
+/** Removes each request that has expired at @now_us, and passes it to @fn. A request
+ * stays if @has_room is given and returns false. */
+void jsl_pending_expire_if(struct jsl_pending_queue *q, uint64_t now_us,
+			   bool (*has_room)(void *arg),
+			   void (*fn)(void *arg, struct jsl_pending *p), void *arg);
+
+static inline void jsl_pending_expire(struct jsl_pending_queue *q, uint64_t now_us,
+				      void (*fn)(void *arg, struct jsl_pending *p),
+				      void *arg)
+{
+	jsl_pending_expire_if(q, now_us, NULL, fn, arg);
+}
 
 /** Removes all requests, and passes each to @fn. */
 static inline void jsl_pending_clear(struct jsl_pending_queue *q,

@@ -6,7 +6,6 @@
  * caller gets a result once (Q7). Each copy is acknowledged, so that the worker can drop
  * it (Q3).
  *
- * Invariant: the jobs before the cursor, and only those, were sent on the present link.
  * A leader that ignores needs is not sent the jobs that have some (Q15).
  */
 
@@ -15,6 +14,7 @@
 #include <stdlib.h>
 
 #include "base/list.h"
+#include "base/pending.h"
 #include "base/rule.h"
 #include "base/sized.h"
 #include "base/util.h"
@@ -25,13 +25,13 @@
 
 struct job {
 	struct jsl_map_node by_id;
-	struct jsl_list list; /* in jobs or tombstones */
+	struct jsl_pending pending; /* a job that has started never expires */
+	struct jsl_list tombstone;
 	struct jsl_queue_id id;
 	struct jsl_queue_id key;
 	struct jsl_blob *payload; /* owned; NULL for a tombstone */
 	uint64_t submitted_us;
-	uint64_t expire_us; /* UINT64_MAX: no limit, or it has started */
-	uint64_t limit_us;  /* 0: none */
+	uint64_t limit_us; /* 0: none */
 	uint64_t needs;
 	uint64_t first_epoch; /* 0: never sent */
 	uint64_t queued_us;   /* time from its submission to its start */
@@ -54,12 +54,9 @@ struct jsl_queue_submitter {
 	uint64_t epoch;	    /* of the linked leader */
 	bool ignores_needs; /* that leader does */
 	struct jsl_map map;
-	struct jsl_list jobs;	 /* in the order of submission */
-	struct jsl_list *cursor; /* in jobs: the next to send; &jobs at the end */
+	struct jsl_pending_queue jobs; /* sent: on the present link */
 	struct jsl_list tombstones;
 	size_t n_tombstones;
-	uint64_t bytes;
-	uint64_t expire_us; /* no job expires before this */
 	struct jsl_queue_out out;
 };
 
@@ -68,6 +65,11 @@ static struct job *job_get(const struct jsl_queue_submitter *s, struct jsl_queue
 	struct jsl_map_node *n = jsl_map_get(&s->map, jsl_queue__key(id));
 
 	return n != NULL ? jsl_container_of(n, struct job, by_id) : NULL;
+}
+
+static struct job *job_of(const struct jsl_pending *p)
+{
+	return jsl_container_of(p, struct job, pending);
 }
 
 static void job_note(struct jsl_queue_submitter *s, enum jsl_queue_note_type type,
@@ -82,25 +84,28 @@ static void job_note(struct jsl_queue_submitter *s, enum jsl_queue_note_type typ
 				     });
 }
 
-/* Remove @j from all lists. The caller must free it. */
-static void job_remove(struct jsl_queue_submitter *s, struct job *j)
+/* @j has left s->jobs. The caller must free it. */
+static void job_release(struct jsl_queue_submitter *s, struct job *j)
 {
-	if (s->cursor == &j->list)
-		s->cursor = j->list.next;
-	jsl_list_remove(&j->list);
 	jsl_map_remove(&s->map, &j->by_id);
-	s->bytes -= jsl_blob_len(j->payload);
 	jsl_blob_unref(j->payload);
 	j->payload = NULL;
+}
+
+static void job_free(struct jsl_queue_submitter *s, struct job *j)
+{
+	jsl_pending_remove(&s->jobs, &j->pending);
+	job_release(s, j);
+	free(j);
 }
 
 /* Remember to cancel @j at the next leader. */
 static void add_tombstone(struct jsl_queue_submitter *s, struct job *j)
 {
-	jsl_list_push_back(&s->tombstones, &j->list);
+	jsl_list_push_back(&s->tombstones, &j->tombstone);
 	if (++s->n_tombstones <= TOMBSTONES_MAX)
 		return;
-	free(jsl_container_of(jsl_list_pop_front(&s->tombstones), struct job, list));
+	free(jsl_container_of(jsl_list_pop_front(&s->tombstones), struct job, tombstone));
 	s->n_tombstones--;
 }
 
@@ -110,7 +115,8 @@ static void send_cancel(struct jsl_queue_submitter *s, struct jsl_queue_id job)
 		assert(!"no room was reserved");
 }
 
-/* End @j without a result and cancel it at the leader. Needs room for one result. */
+/* End @j, which has left s->jobs, without a result, and cancel it at the leader. Needs
+ * room for one result. */
 static void give_up(struct jsl_queue_submitter *s, struct job *j,
 		    enum jsl_queue_outcome outcome)
 {
@@ -130,7 +136,7 @@ static void give_up(struct jsl_queue_submitter *s, struct job *j,
 		 outcome == JSL_QUEUE_EXPIRED ? JSL_QUEUE_NOTE_EXPIRED
 					      : JSL_QUEUE_NOTE_CANCELLED,
 		 j->id, j->attempt);
-	job_remove(s, j);
+	job_release(s, j);
 	if (sent && !s->linked) {
 		add_tombstone(s, j);
 		return;
@@ -140,8 +146,10 @@ static void give_up(struct jsl_queue_submitter *s, struct job *j,
 	free(j);
 }
 
-static bool result_room(struct jsl_queue_submitter *s)
+static bool result_room(void *arg)
 {
+	struct jsl_queue_submitter *s = arg;
+
 	if (!jsl_queue__out_room(&s->out))
 		return false;
 	if (jsl_queue__vec_reserve(&s->out.results, 1,
@@ -163,7 +171,7 @@ static int submit(struct jsl_queue_submitter *s, const struct jsl_queue_event *e
 		return -EINVAL;
 	if (job_get(s, ev->job) != NULL)
 		return -EEXIST;
-	if (s->map.count >= s->max_jobs || len > s->max_bytes - s->bytes)
+	if (s->map.count >= s->max_jobs || len > s->max_bytes - s->jobs.bytes)
 		return -ENOBUFS;
 	j = calloc(1, sizeof(*j));
 	if (j == NULL)
@@ -179,13 +187,10 @@ static int submit(struct jsl_queue_submitter *s, const struct jsl_queue_event *e
 	j->needs = ev->needs;
 	j->payload = jsl_blob_ref(ev->payload);
 	j->submitted_us = ev->now_us;
-	j->expire_us =
+	j->pending.until_us =
 		ev->wait_us > 0 ? jsl_queue__after(ev->now_us, ev->wait_us) : UINT64_MAX;
-	s->expire_us = jsl_min(s->expire_us, j->expire_us);
-	s->bytes += len;
-	jsl_list_push_back(&s->jobs, &j->list);
-	if (s->cursor == &s->jobs)
-		s->cursor = &j->list;
+	j->pending.bytes = len;
+	jsl_pending_push(&s->jobs, &j->pending);
 	return 0;
 }
 
@@ -199,6 +204,7 @@ static int cancel(struct jsl_queue_submitter *s, struct jsl_queue_id job)
 	    jsl_queue__vec_reserve(&s->out.results, 1, sizeof(struct jsl_queue_message)) <
 		    0)
 		return -ENOMEM;
+	jsl_pending_remove(&s->jobs, &j->pending);
 	give_up(s, j, JSL_QUEUE_CANCELLED);
 	return 0;
 }
@@ -225,7 +231,7 @@ static void started(struct jsl_queue_submitter *s, const struct jsl_queue_messag
 		add_tried(j, m->node.id);
 	}
 	j->started = true;
-	j->expire_us = UINT64_MAX;
+	j->pending.until_us = UINT64_MAX;
 	j->attempt = m->attempt;
 	j->deaths = m->deaths;
 	j->node = m->node;
@@ -247,8 +253,7 @@ static int refused(struct jsl_queue_submitter *s, const struct jsl_queue_message
 	end.payload = NULL;
 	jsl_queue__out_result(&s->out, &end);
 	job_note(s, JSL_QUEUE_NOTE_REFUSED, j->id, j->attempt);
-	job_remove(s, j);
-	free(j);
+	job_free(s, j);
 	return 0;
 }
 
@@ -273,8 +278,7 @@ static int result(struct jsl_queue_submitter *s, const struct jsl_queue_message 
 	if (j->started)
 		end->queued_us = j->queued_us;
 	job_note(s, JSL_QUEUE_NOTE_DONE, m->job, m->attempt);
-	job_remove(s, j);
-	free(j);
+	job_free(s, j);
 	return 0;
 }
 
@@ -319,9 +323,9 @@ static int link_up(struct jsl_queue_submitter *s, const struct jsl_queue_event *
 	s->link = ev->link;
 	s->epoch = ev->leader.epoch;
 	s->ignores_needs = ev->ignores_needs != 0;
-	s->cursor = s->jobs.next;
+	jsl_pending_rewind(&s->jobs);
 	while ((it = jsl_list_pop_front(&s->tombstones)) != NULL) {
-		struct job *j = jsl_container_of(it, struct job, list);
+		struct job *j = jsl_container_of(it, struct job, tombstone);
 
 		send_cancel(s, j->id);
 		free(j);
@@ -354,10 +358,10 @@ static void send_submit(struct jsl_queue_submitter *s, struct job *j)
 	m->submitter = s->self;
 	m->n_tried = j->n_tried;
 	memcpy(m->tried, j->tried, sizeof(m->tried));
-	if (j->expire_us !=
+	if (j->pending.until_us !=
 	    UINT64_MAX) /* rounded up: the leader must not expire it first */
-		m->remaining_ms = j->expire_us > s->now_us
-					  ? (j->expire_us - s->now_us + 999) / 1000
+		m->remaining_ms = j->pending.until_us > s->now_us
+					  ? (j->pending.until_us - s->now_us + 999) / 1000
 					  : 1;
 	jsl_queue__set_payload(m, j->payload);
 	j->resent = j->first_epoch != 0;
@@ -372,31 +376,18 @@ static bool is_held_back(const struct jsl_queue_submitter *s, const struct job *
 
 static void send_jobs(struct jsl_queue_submitter *s)
 {
-	while (s->linked && s->cursor != &s->jobs && jsl_queue__out_room(&s->out)) {
-		struct job *j = jsl_container_of(s->cursor, struct job, list);
+	while (s->linked && s->jobs.unsent != NULL && jsl_queue__out_room(&s->out)) {
+		struct job *j = job_of(s->jobs.unsent);
 
 		if (!is_held_back(s, j))
 			send_submit(s, j);
-		s->cursor = s->cursor->next;
+		jsl_pending_mark_sent(&s->jobs);
 	}
 }
 
-/* Q8. This runs before jobs are sent, so that no expired job is sent. */
-static void expire(struct jsl_queue_submitter *s)
+static void expire(void *arg, struct jsl_pending *p)
 {
-	uint64_t next = UINT64_MAX;
-
-	if (s->now_us < s->expire_us)
-		return;
-	jsl_list_foreach_safe (it, &s->jobs) {
-		struct job *j = jsl_container_of(it, struct job, list);
-
-		if (j->expire_us <= s->now_us && result_room(s))
-			give_up(s, j, JSL_QUEUE_EXPIRED);
-		else
-			next = jsl_min(next, j->expire_us);
-	}
-	s->expire_us = next;
+	give_up(arg, job_of(p), JSL_QUEUE_EXPIRED);
 }
 
 /* ---- public ---- */
@@ -407,21 +398,21 @@ void jsl_queue_submitter__check(const struct jsl_queue_submitter *s)
 	uint64_t bytes = 0;
 	bool pending = false;
 
-	jsl_list_foreach (it, &s->jobs) {
-		const struct job *j = jsl_container_of(it, struct job, list);
+	jsl_list_foreach (it, &s->jobs.list) {
+		const struct job *j = jsl_container_of(it, struct job, pending.list);
 
-		pending = pending || it == s->cursor;
+		pending = pending || &j->pending == s->jobs.unsent;
 		assert(j->payload != NULL && job_get(s, j->id) == j);
-		assert(j->expire_us >= s->expire_us);
-		assert(!j->started || j->expire_us == UINT64_MAX);
+		assert(j->pending.until_us >= s->jobs.deadline_us);
+		assert(!j->started || j->pending.until_us == UINT64_MAX);
 		assert(!s->linked || pending || j->first_epoch != 0 ||
 		       is_held_back(s, j));
 		bytes += jsl_blob_len(j->payload);
 		n++;
 	}
 	assert(n == s->map.count && n <= s->max_jobs);
-	assert(bytes == s->bytes && bytes <= s->max_bytes);
-	assert(pending || s->cursor == &s->jobs);
+	assert(bytes == s->jobs.bytes && bytes <= s->max_bytes);
+	assert(pending || s->jobs.unsent == NULL);
 	assert(s->n_tombstones <= TOMBSTONES_MAX);
 }
 
@@ -445,7 +436,8 @@ static int step(struct jsl_queue_submitter *s, const struct jsl_queue_event *ev,
 	}
 	if (r < 0)
 		return r;
-	expire(s);
+	/* Q8: first, so that no expired job is sent */
+	jsl_pending_expire_if(&s->jobs, s->now_us, result_room, expire, s);
 	send_jobs(s);
 	JSL_QUEUE_CHECK(jsl_queue_submitter__check(s));
 	jsl_queue__out_publish(&s->out, ret_up);
@@ -459,7 +451,7 @@ uint64_t jsl_queue_submitter_deadline(const struct jsl_queue_submitter *s)
 	uint64_t rest = jsl_queue__out_deadline(&s->out);
 
 	/* After a shortage of memory an expired job is retried later, not at once. */
-	return rest != UINT64_MAX ? rest : s->expire_us;
+	return rest != UINT64_MAX ? rest : s->jobs.deadline_us;
 }
 
 size_t jsl_queue_submitter_count(const struct jsl_queue_submitter *s)
@@ -485,11 +477,9 @@ int jsl_queue_submitter_new(struct jsl_queue_submitter **ret_s,
 	s->self = opts->self;
 	s->max_jobs = opts->max_jobs;
 	s->max_bytes = opts->max_bytes;
-	s->expire_us = UINT64_MAX;
 	jsl_map_init(&s->map, opts->seed);
-	jsl_list_init(&s->jobs);
+	jsl_pending_init(&s->jobs);
 	jsl_list_init(&s->tombstones);
-	s->cursor = &s->jobs;
 	*ret_s = s;
 	return 0;
 }
@@ -500,14 +490,10 @@ void jsl_queue_submitter_free(struct jsl_queue_submitter *s)
 
 	if (s == NULL)
 		return;
-	while ((it = jsl_list_first(&s->jobs)) != NULL) {
-		struct job *j = jsl_container_of(it, struct job, list);
-
-		job_remove(s, j);
-		free(j);
-	}
+	while (s->jobs.count > 0)
+		job_free(s, job_of(jsl_pending_next(&s->jobs, NULL)));
 	while ((it = jsl_list_pop_front(&s->tombstones)) != NULL)
-		free(jsl_container_of(it, struct job, list));
+		free(jsl_container_of(it, struct job, tombstone));
 	jsl_map_deinit(&s->map);
 	jsl_queue__out_deinit(&s->out);
 	free(s);
