@@ -43,7 +43,10 @@ enum jsl_err {
 	JSL_E_HEADERS = -1016,
 	/** The node's files belong to another history than the cluster, or were replaced.
 	 */
-	JSL_E_HISTORY = -1017
+	JSL_E_HISTORY = -1017,
+	/** A write may have been applied, may be applied later, or never. */
+	JSL_E_UNKNOWN = -1020,
+	JSL_E_TOO_OLD = -1021 /**< A voter runs a version that lacks this function. */
 };
 
 /**

@@ -5,25 +5,27 @@
 /**
  * @file
  * A state that survives the death of every process. The voters of a cluster keep a
- * journal together. Each voter appends entries to it, and all voters apply the same
+ * journal together. Nodes add entries to it, and all voters apply the same
  * entries in the same order to a state of their own. An entry that was applied anywhere
  * is on the disks of a majority, so it survives the loss of all others.
  *
  *	struct jsl_node_journal journal = JSL_NODE_JOURNAL_INIT;
  *
- *	journal.apply = apply; // changes the state by an entry
+ *	journal.write = write; // changes the state by an entry, and returns a result
+ *	journal.read = read;   // answers a query from the state
  *	journal.save = save;   // writes the whole state into a blob
  *	journal.load = load;   // replaces the state by such a blob
  *	...
- *	jsl_node_append(node, entry, done, arg);
+ *	jsl_node_write(node, entry, timeout_ms, done, arg); // at any node
+ *	jsl_node_read(node, query, timeout_ms, done, arg);
  *
  * The option journal of each voter points to it. Applying must give the same state
  * everywhere: it uses only the state and the entry, no clock, no file and no random
  * number. The state has to fit into memory.
  *
- * An append needs a majority of the voters. Nothing is written before the first one. A
+ * An entry needs a majority of the voters. Nothing is written before the first one. A
  * node without a vote may have a journal, too: then it can become a voter (jsl/voters.h).
- * examples/table.c is a program with a journal.
+ * examples/counter.c is a program with a journal.
  */
 
 #include <jsl/node.h>
@@ -33,11 +35,14 @@ extern "C" {
 #endif
 
 #define JSL_NODE_ENTRY_MAX (8u << 20) /**< Most bytes of an entry. */
+#define JSL_NODE_WRITE_MAX                                          \
+	(4u << 20) /**< Most bytes of a write, a query or a result. \
+		    */
 
 /** An entry that all voters apply. */
 struct jsl_node_entry {
 	uint64_t index;	       /**< Its place in the journal; grows, with gaps. */
-	uint64_t origin;       /**< The id of the voter that appended it. */
+	uint64_t origin;       /**< The id of the node that wrote or appended it. */
 	struct jsl_blob *data; /**< Borrowed: take a reference to keep it. */
 	/** The epoch of the leader that put it into the journal. An append may wait for a
 	 * later leader than the one at the time of its call. */
@@ -49,7 +54,8 @@ struct jsl_node_journal {
 	size_t size;	  /**< Set by JSL_NODE_JOURNAL_INIT. */
 	uint64_t headers; /**< Set by JSL_NODE_JOURNAL_INIT. */
 	void *arg; /**< Passed to the callbacks; borrowed, must outlive the node. */
-	/** Change the state by an entry, which has data. Borrowed for the call. */
+	/** Change the state by an entry, which has data. Borrowed for the call. Not used
+	 * if `write` is set. */
 	void (*apply)(void *arg, const struct jsl_node_entry *entry);
 	/**
 	 * Write the whole state into a blob, and return it (taken). NULL: there is no
@@ -80,15 +86,94 @@ struct jsl_node_journal {
 	 * chooses the numbers; nodes of 0.2 count as 0. See jsl_node_common_format().
 	 */
 	uint64_t format;
+	/**
+	 * Takes the place of apply, for appends too, and returns the result (taken) for
+	 * jsl_node_write(). NULL is an empty result. Like the state, the result must be
+	 * the same at all voters, so set this at all of them before the first write. A
+	 * leader without it refuses writes.
+	 */
+	struct jsl_blob *(*write)(void *arg, const struct jsl_node_entry *entry);
+	/**
+	 * Answer the query (borrowed) of jsl_node_read(), and leave the state as it is.
+	 * Returns the result (taken); NULL is an empty one. Only the leader is asked. May
+	 * be NULL.
+	 */
+	struct jsl_blob *(*read)(void *arg, struct jsl_blob *query);
 };
 
-/** Default options. Set apply, save and load as well. */
+/** Default options. Set write or apply, save and load as well. */
 #define JSL_NODE_JOURNAL_INIT JSL_OPTS(jsl_node_journal, JSL_SET(headers, JSL_VERSION))
 
 /**
- * Appends an entry to the journal. It is applied exactly once, also if the leader changes
- * meanwhile, unless this process ends first. The entries of a node are applied in the
- * order of their calls.
+ * Takes the end of a write or a read.
+ *
+ * @param arg    as given with the call
+ * @param err    0, or an error that the call documents
+ * @param result borrowed: take a reference to keep it. NULL after an error
+ */
+typedef void (*jsl_node_done_fn)(void *arg, int err, struct jsl_blob *result);
+
+/**
+ * Changes the state by an entry, and gets the result of the callback `write`. The entry
+ * is applied at most once, also if the leader changes. The writes of a process are
+ * applied in the order of their calls. Writes and reads are linearizable: each takes
+ * effect at one moment between its call and its successful end.
+ *
+ * The result comes from the leader, so this node's own state may get the entry later.
+ * jsl_node_leave() waits for open writes and reads, for up to drain_ms.
+ *
+ * @p done gets 0 if the write was applied. #JSL_E_UNKNOWN means that it may have been
+ * applied, or may be applied later: the time ran out, or the result was too large or is
+ * gone (L36). After the other errors the write is never applied:
+ *  - -ENOTCONN: there was no leader in time;
+ *  - #JSL_E_TOO_OLD: a voter runs 0.2;
+ *  - -ENOTSUP: the leader has no journal, or no callback `write`;
+ *  - -ENOBUFS: 64 MiB of writes wait at the leader.
+ *
+ * @param n          any node; it needs no vote and no journal
+ * @param data       the entry, not empty. Borrowed: the node takes its own reference
+ * @param timeout_ms how long the node waits for leaders and the result; 1 ms to one day
+ * @param done       called once from the loop, unless the node is freed; may be NULL
+ * @param arg        passed to @p done; borrowed until then
+ * @return 0, or an error, and then nothing is written and @p done is not called:
+ *  - -EINVAL: the entry is empty, or the timeout is out of range;
+ *  - -EMSGSIZE: the entry has more than JSL_NODE_WRITE_MAX bytes;
+ *  - -ENOBUFS: 1024 writes and reads of this node are open, or 16 MiB;
+ *  - -ESHUTDOWN: this node leaves the cluster;
+ *  - -ENOMEM
+ */
+JSL_API int jsl_node_write(struct jsl_node *n, struct jsl_blob *data, uint64_t timeout_ms,
+			   jsl_node_done_fn done, void *arg);
+
+/**
+ * Gets the answer of the leader's callback `read` to a query. The state has all that was
+ * applied anywhere before this call. It may lack writes that are still open, also those
+ * of this node. A read writes nothing: it relies on the leader's lease (L38).
+ *
+ * @p done gets 0, or an error:
+ *  - -ENOTCONN: there was no leader in time;
+ *  - -ETIMEDOUT: no leader has answered in time;
+ *  - #JSL_E_TOO_OLD: the leader runs 0.2;
+ *  - -ENOTSUP: the leader has no journal, or no callback `read`;
+ *  - -ENOBUFS: 64 MiB of reads wait at the leader, or as many bytes for this node;
+ *  - -EMSGSIZE: the result has more than JSL_NODE_WRITE_MAX bytes.
+ *
+ * @param n          any node; it needs no vote and no journal
+ * @param query      may be NULL. Borrowed: the node takes its own reference
+ * @param timeout_ms how long the node waits for leaders and the result; 1 ms to one day
+ * @param done       called once from the loop, unless the node is freed
+ * @param arg        passed to @p done; borrowed until then
+ * @return 0, or an error, and then @p done is not called:
+ *  - -EINVAL: @p done is NULL, or the timeout is out of range;
+ *  - -EMSGSIZE, -ENOBUFS, -ESHUTDOWN, -ENOMEM: as for jsl_node_write()
+ */
+JSL_API int jsl_node_read(struct jsl_node *n, struct jsl_blob *query, uint64_t timeout_ms,
+			  jsl_node_done_fn done, void *arg);
+
+/**
+ * Appends an entry to the journal, without a result and without a timeout. It is applied
+ * exactly once, also if the leader changes meanwhile, unless this process ends first. The
+ * entries of a node are applied in the order of their calls.
  *
  * @param n    the node, a voter with a journal
  * @param data the entry. Borrowed: the node takes its own reference. An empty one changes
@@ -110,7 +195,7 @@ JSL_API int jsl_node_append(struct jsl_node *n, struct jsl_blob *data,
 /**
  * Tells whether the state of this node has everything that was applied anywhere. Only a
  * leader can know that, and only while its lease lasts (R4). To read at another node,
- * append an empty entry and wait until it is applied.
+ * use jsl_node_read().
  *
  * @param n the node
  * @return true if reads from the state are current now

@@ -1,7 +1,7 @@
 lib_libjsl_internal_la_SOURCES += \
 	%D%/addr.c \
 	%D%/big_endian.h \
-	%D%/blob.c \
+	%D%/blob.c %D%/blob.h \
 	%D%/cleanup.h \
 	%D%/clock.h \
 	%D%/err.c \
@@ -11,6 +11,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/list.h \
 	%D%/log.c %D%/log.h \
 	%D%/map.c %D%/map.h \
+	%D%/op.h \
 	%D%/pending.c %D%/pending.h \
 	%D%/reconfig.h \
 	%D%/rng.c %D%/rng.h \

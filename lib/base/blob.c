@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include <jsl/blob.h>
+#include "base/blob.h"
 
 struct jsl_blob {
 	unsigned refs;
@@ -64,4 +64,24 @@ void *jsl_blob_fill(struct jsl_blob *b)
 {
 	assert(b->refs == 1);
 	return b->data;
+}
+
+struct jsl_blob *jsl_blob__join(struct jsl_blob *a, const struct jsl_blob *b)
+{
+	struct jsl_blob *joined;
+
+	if (a->refs > 1) {
+		a->refs--;
+		a = jsl_blob_new(a->data, a->len);
+		if (a == NULL)
+			return NULL;
+	}
+	joined = realloc(a, sizeof(*a) + a->len + b->len);
+	if (joined == NULL) {
+		free(a);
+		return NULL;
+	}
+	memcpy(joined->data + joined->len, b->data, b->len);
+	joined->len += b->len;
+	return joined;
 }

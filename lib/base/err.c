@@ -33,6 +33,8 @@ static const struct {
 	{JSL_E_UNBOUND, "meant for another node, or for this one before its restart"},
 	{JSL_E_HEADERS, "this program needs a newer libjsl than " PACKAGE_VERSION},
 	{JSL_E_HISTORY, "belongs to another history"},
+	{JSL_E_UNKNOWN, "no result in time: the outcome of the write is unknown"},
+	{JSL_E_TOO_OLD, "a voter runs libjsl 0.2 or older: upgrade all voters"},
 };
 
 const char *jsl_strerror(int err)

@@ -89,6 +89,13 @@ enum jsl_rule {
 	JSL_RULE_L31,              /* a bad batch up to the note is damage */
 	JSL_RULE_L32,              /* damaged files are kept */
 	JSL_RULE_L33,              /* a restored journal needs the states of all voters */
+	JSL_RULE_L35_ONCE,         /* a repeated write is not applied again */
+	JSL_RULE_L35_SNAPSHOT,     /* a snapshot has the table of results */
+	JSL_RULE_L36_FLOOR,        /* a result stays while its caller waits */
+	JSL_RULE_L36_FORGOTTEN,    /* a forgotten caller's old write is not applied */
+	JSL_RULE_L37_TIMEOUT,      /* a timeout leaves the outcome unknown */
+	JSL_RULE_L37_REFUSED,      /* so does the refusal of a repeated write */
+	JSL_RULE_L38,              /* a read waits until the state is current */
 
 	JSL_RULE_Q2,               /* a job that may run already waits for inventories */
 	JSL_RULE_Q3,               /* a result is kept until it is acknowledged */

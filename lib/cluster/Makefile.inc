@@ -7,6 +7,8 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/journal.c \
 	%D%/links.c \
 	%D%/meta.c %D%/meta.h \
+	%D%/op_caller.c \
+	%D%/op_leader.c \
 	%D%/outbox.c %D%/outbox.h \
 	%D%/peers.c \
 	%D%/queue.c \

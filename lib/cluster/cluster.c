@@ -122,6 +122,13 @@ static void take_times(struct jsl_cluster *c, const struct jsl_cluster_opts *opt
 	c->check.again_us = c->publish_us = UINT64_MAX;
 }
 
+static void init_requests(struct jsl_cluster *c, const struct jsl_cluster_opts *opts)
+{
+	jsl_cluster__reconfig_init(c);
+	jsl_cluster__caller_init(c);
+	jsl_cluster__server_init(c, opts);
+}
+
 static bool check_opts(const struct jsl_cluster_opts *opts)
 {
 	return opts->app_meta_len <= JSL_CLUSTER_APP_META_MAX &&
@@ -149,7 +156,7 @@ int jsl_cluster_new(struct jsl_cluster **ret_c, const struct jsl_cluster_opts *o
 	c->next_link = JSL_CLUSTER_LINK_LOCAL + 1;
 	jsl_map_init(&c->links, opts->seed);
 	jsl_rng_init(&c->rng, opts->seed + 2);
-	jsl_cluster__reconfig_init(c);
+	init_requests(c, opts);
 	r = copy_peers(c, opts);
 	if (r < 0)
 		goto fail;
@@ -175,6 +182,8 @@ void jsl_cluster_free(struct jsl_cluster *c)
 	jsl_cluster__local_deinit(c);
 	jsl_cluster__links_deinit(c);
 	jsl_cluster__reconfig_deinit(c);
+	jsl_cluster__caller_deinit(c);
+	jsl_cluster__server_clear(c);
 	free(c->waiting);
 	jsl_queue_worker_free(c->worker);
 	jsl_queue_leader_free(c->queue_leader);
@@ -191,10 +200,10 @@ void jsl_cluster_free(struct jsl_cluster *c)
 /*
  * Leaving cleanly (Q12, R9). A leader releases its lease at once if the other voters can
  * elect a new leader; otherwise it leads until it is drained. A submitter waits for the
- * results of its jobs. A worker accepts no new jobs, finishes the running ones or hands
- * them back at the end of the drain, and delivers its results. Then the node says goodbye
- * on its link and in gossip. It is gone when gossip has sent the goodbye often enough to
- * survive lost datagrams.
+ * results of its jobs, writes and reads. A worker accepts no new jobs, finishes the
+ * running ones or hands them back at the end of the drain, and delivers its results. Then
+ * the node says goodbye on its link and in gossip. It is gone when gossip has sent the
+ * goodbye often enough to survive lost datagrams.
  */
 
 static void release_lease(struct jsl_cluster *c)
@@ -251,7 +260,10 @@ static bool has_delivered_results(struct jsl_cluster *c)
 
 static bool is_drained(struct jsl_cluster *c)
 {
-	if (jsl_queue_submitter_count(c->submitter) > 0 && c->now_us < c->leave_by_us)
+	size_t open =
+		jsl_queue_submitter_count(c->submitter) + c->caller.outbox.queue.count;
+
+	if (open > 0 && c->now_us < c->leave_by_us)
 		return false;
 	if (c->worker == NULL)
 		return true;
@@ -270,6 +282,7 @@ static void continue_leaving(struct jsl_cluster *c)
 	if (!c->leaving || c->left || !is_drained(c))
 		return;
 	c->left = true;
+	jsl_cluster__caller_give_up(c);
 	jsl_cluster__disconnect_leader(c, true);
 	release_lease(c);
 	jsl_cluster__step_gossip(c, &goodbye);
@@ -470,6 +483,9 @@ static int dispatch(struct jsl_cluster *c, const struct jsl_cluster_event *ev)
 	case JSL_CLUSTER_EV_RECONFIG:
 		return jsl_cluster__reconfig_submit(c, ev->reconfig);
 	case JSL_CLUSTER_EV_RECORD: jsl_cluster__record_saved(c, ev->err); break;
+	case JSL_CLUSTER_EV_LINK_OP: jsl_cluster__op_receive(c, ev->link, ev->op); break;
+	case JSL_CLUSTER_EV_OP: return jsl_cluster__op_submit(c, ev->op);
+	case JSL_CLUSTER_EV_OP_RESULT: jsl_cluster__op_result(c, ev->op); break;
 	case JSL_CLUSTER_EV_LINK_SERVICE:
 	case JSL_CLUSTER_EV_SERVICE_ASK:
 	case JSL_CLUSTER_EV_SERVICE_TELL:
@@ -485,6 +501,8 @@ static void finish_step(struct jsl_cluster *c)
 	jsl_cluster__pace_advance(c);
 	jsl_cluster__voters_advance(c);
 	jsl_cluster__reconfig_advance(c);
+	jsl_cluster__outbox_advance(c, &c->caller.outbox);
+	jsl_cluster__server_advance(c);
 	leave_bad_disk(c);
 	jsl_cluster__journal_advance(c);
 	jsl_cluster__run_probes(c);
@@ -508,7 +526,7 @@ int jsl_cluster_step(struct jsl_cluster *c, const struct jsl_cluster_event *ev)
 	} else if (ev->type == JSL_CLUSTER_EV_SUBMIT ||
 		   ev->type == JSL_CLUSTER_EV_TRANSFER ||
 		   ev->type == JSL_CLUSTER_EV_JOURNAL ||
-		   ev->type == JSL_CLUSTER_EV_RECONFIG) {
+		   ev->type == JSL_CLUSTER_EV_RECONFIG || ev->type == JSL_CLUSTER_EV_OP) {
 		r = -ESHUTDOWN;
 	} else if (ev->type >= JSL_CLUSTER_EV_SERVICE_ASK) {
 		r = jsl_cluster__service_step(c, ev); /* it has no session and no link */
@@ -534,6 +552,7 @@ uint64_t jsl_cluster_deadline(const struct jsl_cluster *c)
 	at = jsl_min(at, c->check.again_us);
 	at = jsl_min(at, jsl_cluster__journal_deadline(c));
 	at = jsl_min(at, jsl_cluster__reconfig_deadline(c));
+	at = jsl_min(at, c->caller.outbox.queue.deadline_us);
 	at = jsl_min(at, c->publish_us);
 	return jsl_min(at, leave_deadline(c));
 }

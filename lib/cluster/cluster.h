@@ -42,6 +42,8 @@ struct jsl_cluster_hello {
 	bool service;	  /* the sender takes messages of a service */
 	bool knows_needs; /* as a leader (Q15) */
 	uint64_t features;
+	bool ops;	  /* it answers writes and reads */
+	uint64_t applied; /* L36: the last entry of its journal that it has applied */
 };
 
 enum jsl_cluster_close {
@@ -109,6 +111,12 @@ struct jsl_cluster_io {
 	void (*send_reconfig)(void *arg, uint64_t link, const struct jsl_reconfig *m);
 	/* The reply to a request of this node. */
 	void (*reconfig_done)(void *arg, const struct jsl_reconfig *reply);
+	void (*send_op)(void *arg, uint64_t link, const struct jsl_op *m);
+	/* The answer to a write or a read of this node. */
+	void (*op_done)(void *arg, const struct jsl_op *answer);
+	/* Read from the state, once it has the entries of all updates so far. Then step
+	 * with OP_RESULT. A leader also does that for each WRITE that it applies. */
+	void (*read)(void *arg, const struct jsl_op *op);
 	/* With a service only. Pass its events on after the step, in their order with the
 	 * entries of the journal. */
 	void (*send_service)(void *arg, uint64_t link, struct jsl_blob *data);
@@ -137,7 +145,10 @@ enum jsl_cluster_event_type {
 	JSL_CLUSTER_EV_LINK_RECONFIG, /* link, reconfig: a request or a reply */
 	JSL_CLUSTER_EV_RECONFIG,      /* reconfig: a request of this node */
 	JSL_CLUSTER_EV_RECORD,	      /* err: the record is durable, or cannot be saved */
-	JSL_CLUSTER_EV_LINK_SERVICE,  /* link, payload */
+	JSL_CLUSTER_EV_LINK_OP,	      /* link, op: a request or an answer */
+	JSL_CLUSTER_EV_OP,	  /* op: kind, number, timeout_ms and data of a request */
+	JSL_CLUSTER_EV_OP_RESULT, /* op: the answer of the program's state */
+	JSL_CLUSTER_EV_LINK_SERVICE, /* link, payload */
 	/* The calls of jsl/service.h, with their results; link is the session. */
 	JSL_CLUSTER_EV_SERVICE_ASK,   /* payload */
 	JSL_CLUSTER_EV_SERVICE_TELL,  /* link, id, payload */
@@ -174,6 +185,7 @@ struct jsl_cluster_event {
 	const struct jsl_journal_event *journal;
 	struct jsl_journal_message *journal_message; /* its from and to are set here */
 	const struct jsl_reconfig *reconfig;
+	const struct jsl_op *op;
 	int err;
 	uint32_t share;
 	struct jsl_cluster_claim *claim; /* NULL: jobs without needs */
@@ -211,6 +223,8 @@ struct jsl_cluster_opts {
 	bool no_bootstrap; /* L29 */
 	/* L30: the time in seconds if the record has an accepted loss; else 0 */
 	uint64_t accept_loss_epoch;
+	bool takes_writes, takes_reads; /* the program of the journal serves them */
+	uint64_t ops_max_bytes; /* of the writes that wait at a leader; 0: the default */
 };
 
 /** Returns 0; -EINVAL; -ENOMEM; or the error of a core's constructor. */
@@ -225,6 +239,7 @@ void jsl_cluster_free(struct jsl_cluster *c);
  *  - TRANSFER: that of jsl_election_step(), or -ESHUTDOWN while the node leaves;
  *  - FIT: -EINVAL if the node is not a worker;
  *  - RECONFIG: -EBUSY: too many requests are pending; -ESHUTDOWN; -ENOMEM;
+ *  - OP: those of jsl_node_write();
  *  - ELECTION, GOSSIP: why the message, or a part of it, was refused;
  *  - LINK_QUEUE: the other side broke the protocol, and the link was closed.
  */

@@ -64,6 +64,7 @@ struct jsl_cluster_uplink {
 	bool journal;	      /* the leader has a journal */
 	bool service;	      /* and a service */
 	bool ignores_needs;   /* it is of 0.2 (Q15) */
+	bool ops;	      /* it answers writes and reads */
 };
 
 /* A check whether the leader's process has ended (R13). */
@@ -88,6 +89,21 @@ struct jsl_cluster_reconfig {
 	uint64_t follow_us;	     /* how long to wait for a majority of followers */
 	uint64_t until_us;	     /* when it fails, unless the list is appended */
 	uint64_t retry_us;	     /* when to try again */
+};
+
+/* The writes and reads of this node. */
+struct jsl_cluster_caller {
+	struct jsl_cluster_outbox outbox;
+	uint64_t boot;	/* that of the start; R16 may raise the node's */
+	uint64_t index; /* L36: a leader has applied this entry */
+};
+
+/* The writes and reads that this leader serves. */
+struct jsl_cluster_server {
+	struct jsl_pending_queue writes; /* sent: appended */
+	struct jsl_pending_queue reads;	 /* sent: passed to the program */
+	uint64_t max_bytes;		 /* of each queue */
+	bool takes_writes, takes_reads;
 };
 
 /* Messages of the election that may wait for the record (L10). */
@@ -185,6 +201,8 @@ struct jsl_cluster {
 	bool hearsay;			 /* that list came from another voter */
 	struct jsl_cluster_outbox reconfigs;
 	struct jsl_cluster_reconfig reconfig;
+	struct jsl_cluster_caller caller;
+	struct jsl_cluster_server server;
 	struct jsl_cluster_check check;
 	uint64_t next_link;
 	bool service;
@@ -347,6 +365,26 @@ void jsl_cluster__reconfig_receive(struct jsl_cluster *c, uint64_t link,
 /* Sends the pending requests, and goes on with the one that this leader carries out. */
 void jsl_cluster__reconfig_advance(struct jsl_cluster *c);
 uint64_t jsl_cluster__reconfig_deadline(const struct jsl_cluster *c);
+
+/* op_caller.c */
+void jsl_cluster__caller_init(struct jsl_cluster *c);
+void jsl_cluster__caller_deinit(struct jsl_cluster *c);
+int jsl_cluster__op_submit(struct jsl_cluster *c, const struct jsl_op *op);
+void jsl_cluster__op_answered(struct jsl_cluster *c, uint64_t link,
+			      const struct jsl_op *m);
+/* Ends all operations of this node, as their timeouts would. */
+void jsl_cluster__caller_give_up(struct jsl_cluster *c);
+
+/* op_leader.c */
+void jsl_cluster__server_init(struct jsl_cluster *c, const struct jsl_cluster_opts *opts);
+void jsl_cluster__server_clear(struct jsl_cluster *c);
+/* A request or an answer has arrived on @link. */
+void jsl_cluster__op_receive(struct jsl_cluster *c, uint64_t link,
+			     const struct jsl_op *m);
+/* This leader takes the request @op, which has its caller. */
+void jsl_cluster__op_serve(struct jsl_cluster *c, uint64_t link, const struct jsl_op *op);
+void jsl_cluster__op_result(struct jsl_cluster *c, const struct jsl_op *m);
+void jsl_cluster__server_advance(struct jsl_cluster *c);
 
 /* links.c */
 struct jsl_cluster_hello jsl_cluster__make_hello(const struct jsl_cluster *c,

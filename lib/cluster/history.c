@@ -222,6 +222,8 @@ void jsl_cluster__start_over(struct jsl_cluster *c, const struct jsl_voter_list 
 	(void)jsl_cluster__apply_election(c, &up);
 	c->list_waits = true;
 	c->committed.n = 0;
+	/* L37: a restored state may have a write, and lacks its row in the results. */
+	jsl_cluster__caller_give_up(c);
 	c->histories.followed = (struct jsl_stamp){0};
 	c->histories.founder = (struct jsl_election_leader){0};
 	c->histories.changed = true;

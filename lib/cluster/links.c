@@ -136,6 +136,8 @@ struct jsl_cluster_hello jsl_cluster__make_hello(const struct jsl_cluster *c,
 		.service = c->service,
 		.knows_needs = true,
 		.features = c->meta.features,
+		.ops = true,
+		.applied = c->journal != NULL ? jsl_journal_applied(c->journal) : 0,
 	};
 }
 
@@ -248,6 +250,8 @@ static void uplink_hello(struct jsl_cluster *c, const struct jsl_cluster_hello *
 	c->connect_waits = 2 * (c->now_us - c->uplink.begun_us) / JSL_CLUSTER_CONNECT_US;
 	c->uplink.journal = hello->journal;
 	c->uplink.service = hello->service;
+	c->uplink.ops = hello->ops;
+	c->caller.index = hello->applied;
 }
 
 static void uplink_closed(struct jsl_cluster *c, enum jsl_cluster_close close)

@@ -11,6 +11,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/progress.c %D%/progress.h \
 	%D%/recovery.c %D%/recovery.h \
 	%D%/replication.c %D%/replication.h \
+	%D%/results.c %D%/results.h \
 	%D%/scan.c %D%/scan.h \
 	%D%/snapshot.c %D%/snapshot.h \
 	%D%/status.c \

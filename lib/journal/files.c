@@ -14,6 +14,7 @@
 
 #define VERSION	     1
 #define WITH_HISTORY 2 /* the version of a snapshot whose history has an id */
+#define WITH_RESULTS 3 /* and of one that ends with results; its id may be 0 */
 #define BATCH_HEAD   32
 #define ENTRY_HEAD   40
 #define CHECK_LEN    8
@@ -246,15 +247,22 @@ uint64_t jsl_journal_snapshot_check_all(const uint8_t salt[JSL_JOURNAL_SALT_LEN]
 	return check;
 }
 
+static uint64_t version_of(const struct jsl_journal_snapshot *s)
+{
+	if (s->has_results)
+		return WITH_RESULTS;
+	return s->history != 0 ? WITH_HISTORY : VERSION;
+}
+
 /* The checksum covers the history as one more piece. Returns the tail's length. */
-static size_t put_tail(uint8_t *tail, const uint8_t *salt, uint64_t history,
-		       uint64_t check)
+static size_t put_tail(uint8_t *tail, const uint8_t *salt,
+		       const struct jsl_journal_snapshot *s, uint64_t check)
 {
 	uint8_t *to = tail;
 
-	if (history != 0) {
-		to = put(to, history);
-		check = jsl_journal_snapshot_check(salt, check, tail, sizeof(history));
+	if (version_of(s) != VERSION) {
+		to = put(to, s->history);
+		check = jsl_journal_snapshot_check(salt, check, tail, sizeof(s->history));
 	}
 	return (size_t)(put(to, check) - tail);
 }
@@ -268,7 +276,7 @@ size_t jsl_journal_snapshot_encode(const struct jsl_journal_snapshot *s,
 	uint8_t *to = ret_head;
 
 	memcpy(to, snapshot_magic, sizeof(snapshot_magic));
-	to = put(to + sizeof(snapshot_magic), s->history != 0 ? WITH_HISTORY : VERSION);
+	to = put(to + sizeof(snapshot_magic), version_of(s));
 	memcpy(to, salt, JSL_JOURNAL_SALT_LEN);
 	to = put(to + JSL_JOURNAL_SALT_LEN, s->at.epoch);
 	to = put(to, s->at.index);
@@ -285,7 +293,7 @@ size_t jsl_journal_snapshot_encode(const struct jsl_journal_snapshot *s,
 	to = put(to, jsl_blob_len(s->data));
 	to = put(to, jsl_siphash(salt, ret_head, (size_t)(to - ret_head)));
 	assert(to == ret_head + JSL_JOURNAL_SNAPSHOT_HEAD);
-	return put_tail(ret_tail, salt, s->history, check);
+	return put_tail(ret_tail, salt, s, check);
 }
 
 /* Reads the part of a head after its salt. Returns false if it is invalid. */
@@ -310,14 +318,14 @@ static bool get_head(const uint8_t *from, struct jsl_journal_snapshot *s,
 
 /* Reads the tail after @size bytes of @state. Returns false for a wrong checksum. */
 static bool get_tail(const uint8_t *salt, const uint8_t *state, size_t size,
-		     size_t tail_len, uint64_t *ret_history)
+		     size_t tail_len, struct jsl_journal_snapshot *s)
 {
 	uint64_t check = jsl_journal_snapshot_check_all(salt, state, size);
 	uint8_t tail[JSL_JOURNAL_SNAPSHOT_TAIL];
 	const uint8_t *from = state + size;
 
-	*ret_history = tail_len > CHECK_LEN ? get(&from) : 0;
-	return put_tail(tail, salt, *ret_history, check) == tail_len &&
+	s->history = tail_len > CHECK_LEN ? get(&from) : 0;
+	return put_tail(tail, salt, s, check) == tail_len &&
 	       memcmp(tail, state + size, tail_len) == 0;
 }
 
@@ -337,15 +345,15 @@ int jsl_journal_snapshot_decode(const uint8_t *data, size_t len,
 	salt = from;
 	if (!is_checked(salt, data, JSL_JOURNAL_SNAPSHOT_HEAD - CHECK_LEN))
 		return JSL_E_CORRUPT;
-	if (version != VERSION && version != WITH_HISTORY)
+	if (version < VERSION || version > WITH_RESULTS)
 		return JSL_E_VERSION;
+	s.has_results = version == WITH_RESULTS;
 	tail_len = version == VERSION ? CHECK_LEN : JSL_JOURNAL_SNAPSHOT_TAIL;
 	state = data + JSL_JOURNAL_SNAPSHOT_HEAD;
 	len -= JSL_JOURNAL_SNAPSHOT_HEAD;
 	if (!get_head(salt + JSL_JOURNAL_SALT_LEN, &s, &size) || len < tail_len ||
 	    size != len - tail_len ||
-	    (!get_tail(salt, state, (size_t)size, tail_len, &s.history) &&
-	     JSL_RULE(L16_HASH)))
+	    (!get_tail(salt, state, (size_t)size, tail_len, &s) && JSL_RULE(L16_HASH)))
 		return JSL_E_CORRUPT;
 	s.data = jsl_blob_new(state, (size_t)size);
 	if (s.data == NULL)

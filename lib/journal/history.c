@@ -33,6 +33,7 @@ void jsl_journal__start_at(struct jsl_journal *j, const struct jsl_journal_snaps
 	j->open_epoch = s->at.epoch;
 	j->applied_voters = s->voters;
 	j->last_applied = s->last_applied;
+	j->has_results = s->has_results;
 }
 
 /* ---- the start ---- */

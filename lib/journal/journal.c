@@ -118,6 +118,7 @@ static int dispatch(struct jsl_journal *j, const struct jsl_journal_event *ev)
 	case JSL_JOURNAL_EV_MESSAGE: return receive(j, ev->message);
 	case JSL_JOURNAL_EV_APPEND:
 		return jsl_journal__appends_push(j, ev->number, ev->data);
+	case JSL_JOURNAL_EV_WRITE: return jsl_journal__leader_write(j, ev->op);
 	case JSL_JOURNAL_EV_RECORD_SAVED: jsl_journal__flags_saved(j); break;
 	case JSL_JOURNAL_EV_ENTRIES_WRITTEN: jsl_journal__entries_written(j); break;
 	case JSL_JOURNAL_EV_SNAPSHOT_WRITTEN: jsl_journal__snapshot_written(j); break;

@@ -44,6 +44,7 @@
 #include <jsl/election.h>
 #include <jsl/voters.h>
 
+#include "base/op.h"
 #include "base/voter_list.h"
 
 struct jsl_journal;
@@ -67,7 +68,8 @@ static inline bool jsl_journal_is_position(struct jsl_journal_position p)
 enum jsl_journal_entry_kind {
 	JSL_JOURNAL_OPEN = 1, /* the first entry of each epoch */
 	JSL_JOURNAL_DATA,
-	JSL_JOURNAL_VOTERS /* data: an encoded list of voters (L19) */
+	JSL_JOURNAL_VOTERS, /* data: an encoded list of voters (L19) */
+	JSL_JOURNAL_WRITE   /* a write of any node (L35); results.h has its fields */
 };
 
 struct jsl_journal_entry {
@@ -76,7 +78,7 @@ struct jsl_journal_entry {
 	/* DATA: the voter that appended it, the boot number of that voter, and the number
 	 * of the append. OPEN: number is the id of the history (L26). */
 	uint64_t origin, boot, number;
-	struct jsl_blob *data; /* DATA, VOTERS */
+	struct jsl_blob *data; /* all but OPEN */
 	/* The journal sets the rest in memory. It is neither sent nor written. */
 	uint64_t end;	/* bytes of the log up to and including this entry */
 	bool duplicate; /* L25: an earlier entry has the same append; do not apply it */
@@ -96,7 +98,8 @@ struct jsl_journal_snapshot {
 	uint64_t history; /* L26 */
 	struct jsl_journal_last_applied last_applied;
 	struct jsl_voter_list voters; /* of the last VOTERS entry; n is 0: none */
-	struct jsl_blob *data;	      /* NULL: no snapshot */
+	bool has_results; /* L35: a WRITE was applied, so data ends with the results */
+	struct jsl_blob *data; /* NULL: no snapshot */
 };
 
 /* ENTRIES and SNAPSHOT go from the leader to a voter, and ACK goes back. After a FETCH
@@ -166,6 +169,7 @@ enum jsl_journal_event_type {
 	JSL_JOURNAL_EV_LINK_DOWN, /* id */
 	JSL_JOURNAL_EV_MESSAGE,	  /* message */
 	JSL_JOURNAL_EV_APPEND,	  /* data; number: higher than for the last append */
+	JSL_JOURNAL_EV_WRITE,	  /* op: this leader appends it */
 
 	JSL_JOURNAL_EV_RECORD_SAVED,	 /* the record with update.flags is durable */
 	JSL_JOURNAL_EV_ENTRIES_WRITTEN,	 /* the entries of an update are durable */
@@ -189,6 +193,7 @@ struct jsl_journal_event {
 	struct jsl_blob *data; /* borrowed: the journal takes a reference */
 	const struct jsl_journal_message *message;
 	const struct jsl_voter_list *voters; /* borrowed */
+	const struct jsl_op *op;	     /* borrowed */
 };
 
 /** The actions of a step. 0 and NULL mean nothing. Borrowed until the next step. */
@@ -196,7 +201,8 @@ struct jsl_journal_update {
 	const struct jsl_journal_message *messages;
 	size_t n_messages;
 	struct jsl_blob *load; /* the program's new state */
-	/* Apply the DATA entries in this range, apart from duplicates. */
+	bool load_has_results; /* as in its snapshot */
+	/* Apply the DATA and WRITE entries in this range, apart from duplicates. */
 	uint64_t apply_from, apply_to;
 	bool save_flags; /* save the record with these flags: */
 	struct jsl_journal_flags flags;
@@ -258,6 +264,7 @@ int jsl_journal_restore_entry(struct jsl_journal *j, const struct jsl_journal_en
  * Returns 0, -ENOMEM, or:
  *  - MESSAGE: -EINVAL or -EAGAIN. After any error the link must be closed.
  *  - APPEND: -ENOBUFS: too much waits already (L17); -EMSGSIZE; -EPERM: no voter.
+ *  - WRITE: -EAGAIN: this node cannot append now; JSL_E_TOO_OLD (L39).
  *  - RECONFIG: -EAGAIN: this node cannot append, or the last change is not over (L21).
  */
 int jsl_journal_step(struct jsl_journal *j, const struct jsl_journal_event *ev,

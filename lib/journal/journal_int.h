@@ -23,6 +23,7 @@
  *	log.c          the log in memory
  *
  * files.c and scan.c define the files on the disk. The core does not call them.
+ * results.c has the table of results, which the program keeps with its state.
  */
 
 #include "journal/appends.h"
@@ -59,6 +60,7 @@ struct jsl_journal {
 	uint64_t open_epoch; /* of the last OPEN */
 	struct jsl_voter_list applied_voters;
 	struct jsl_journal_last_applied last_applied;
+	bool has_results; /* a WRITE is among them */
 
 	struct jsl_voter_list voters; /* L20: the list that this node has adopted */
 	uint64_t learner;	      /* L19: a node that may become a voter; 0: none */
@@ -105,6 +107,13 @@ static inline uint64_t jsl_journal__adopted_list(const struct jsl_journal *j)
 static inline uint64_t jsl_journal__applied_list(const struct jsl_journal *j)
 {
 	return jsl_voter_list_number(j->applied_voters.config_hash);
+}
+
+/* True while the list of voters that this leader has adopted may not be the newest. */
+static inline bool jsl_journal__voters_change(const struct jsl_journal *j)
+{
+	return j->leader.reconfig_index > j->commit_index ||
+	       jsl_journal__applied_list(j) != jsl_journal__adopted_list(j);
 }
 
 /* True if the invariants of one node hold. */

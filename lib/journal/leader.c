@@ -4,9 +4,12 @@
 #include <assert.h>
 #include <errno.h>
 
+#include <jsl/err.h>
+
 #include "base/rule.h"
 #include "base/util.h"
 #include "journal/journal_int.h"
+#include "journal/results.h"
 
 /* L11: a leader hands over at most once in this time. */
 #define HAND_OVER_US UINT64_C(10000000)
@@ -80,6 +83,51 @@ static void append_own(struct jsl_journal *j)
 	while (jsl_journal__appends_peek(j, &e) &&
 	       waiting_bytes(j) < j->limits.uncommitted && append(j, e) == 0)
 		jsl_pending_mark_sent(&j->appends.queue);
+}
+
+/* ---- L39: writes ---- */
+
+bool jsl_journal__needs_ids(const struct jsl_journal *j)
+{
+	return j->history.id != 0 || j->has_results || j->leader.has_written;
+}
+
+/* Returns 0 if all voters know WRITE entries, which came with the ids of histories. */
+static int check_versions(const struct jsl_journal *j)
+{
+	int r = jsl_journal__voters_change(j) ? -EAGAIN : 0;
+
+	for (size_t i = 0; i < j->n_voters; i++) {
+		const struct jsl_journal__peer *p = &j->peers[i];
+
+		if (i == j->self)
+			continue;
+		if (!jsl_journal__has_reported(j, p))
+			r = -EAGAIN;
+		else if (!p->knows_ids)
+			return JSL_E_TOO_OLD;
+	}
+	return r;
+}
+
+/* Like the leader's own appends, writes leave half of the room to the followers. */
+int jsl_journal__leader_write(struct jsl_journal *j, const struct jsl_op *op)
+{
+	struct jsl_journal_entry e;
+	int r;
+
+	j->leader.is_wanted = true;
+	if (!may_append(j) || waiting_bytes(j) >= j->limits.uncommitted)
+		return -EAGAIN;
+	r = jsl_journal__needs_ids(j) ? 0 : check_versions(j);
+	if (r == 0)
+		r = jsl_results_entry(op, &e);
+	if (r < 0)
+		return r;
+	r = append(j, e);
+	jsl_blob_unref(e.data);
+	j->leader.has_written |= r == 0;
+	return r;
 }
 
 /* ---- L5: committing ---- */
@@ -161,7 +209,7 @@ int jsl_journal__leader_reconfig(struct jsl_journal *j, const struct jsl_voter_l
 {
 	uint64_t number = jsl_journal__adopted_list(j);
 
-	j->leader.has_reconfig = true;
+	j->leader.is_wanted = true;
 	if (jsl_voter_list_number(l->config_hash) != number + 1 ||
 	    jsl_journal__applied_list(j) != number || !is_previous_list_over(j))
 		return -EAGAIN;

@@ -37,7 +37,8 @@ struct jsl_journal__leader {
 	uint64_t epoch;
 	uint64_t open_index;	 /* of its OPEN */
 	uint64_t reconfig_index; /* of the last VOTERS entry of this epoch; 0: none */
-	bool has_reconfig; /* a change was requested; it counts as a first use (L14) */
+	bool is_wanted;	       /* a change or a write was requested: a first use (L14) */
+	bool has_written;      /* it has appended a WRITE */
 	uint64_t hand_over_us; /* L11: the earliest time of the next hand-over */
 };
 
@@ -52,6 +53,12 @@ int jsl_journal__leader_receive(struct jsl_journal *j, struct jsl_journal__peer 
 
 /* Appends @l, the next list of voters. Returns 0, -EAGAIN or -ENOMEM. */
 int jsl_journal__leader_reconfig(struct jsl_journal *j, const struct jsl_voter_list *l);
+
+/* Appends the write @op. Returns 0, -EAGAIN, JSL_E_TOO_OLD or -ENOMEM. */
+int jsl_journal__leader_write(struct jsl_journal *j, const struct jsl_op *op);
+
+/* L34, L39: true if this open leader accepts only voters that know ids. */
+bool jsl_journal__needs_ids(const struct jsl_journal *j);
 
 /* Goes on with the takeover, commits, and moves this voter's appends into the log. */
 void jsl_journal__leader_advance(struct jsl_journal *j);

@@ -100,7 +100,7 @@ int jsl_journal__entries_receive(struct jsl_journal *j,
 
 /* ---- L8: applying ---- */
 
-/* The journal's part of applying an entry. The program applies DATA later. */
+/* The journal's part of applying an entry. The program applies its data later. */
 static void apply(struct jsl_journal *j, uint64_t index)
 {
 	const struct jsl_journal_entry *e = jsl_journal__log_get(&j->log, index);
@@ -109,6 +109,8 @@ static void apply(struct jsl_journal *j, uint64_t index)
 		j->open_epoch = e->epoch;
 	else if (e->kind == JSL_JOURNAL_VOTERS)
 		(void)jsl_voter_list_decode(&j->applied_voters, jsl_blob_data(e->data));
+	else if (e->kind == JSL_JOURNAL_WRITE)
+		j->has_results = true;
 	else if (!jsl_journal__appends_apply(j, e))
 		jsl_journal__log_set_duplicate(&j->log, index);
 }

@@ -52,7 +52,8 @@ static bool is_sound(const struct jsl_journal_entry *e)
 {
 	if (e->kind == JSL_JOURNAL_VOTERS)
 		return jsl_blob_len(e->data) == JSL_VOTER_LIST_BYTES;
-	return e->kind == JSL_JOURNAL_OPEN || e->kind == JSL_JOURNAL_DATA;
+	return e->kind == JSL_JOURNAL_OPEN || e->kind == JSL_JOURNAL_DATA ||
+	       e->kind == JSL_JOURNAL_WRITE;
 }
 
 static int take_batch(struct jsl_journal_scan *s, struct jsl_journal_batch *b)

@@ -36,6 +36,7 @@ void jsl_journal__snapshot_take(struct jsl_journal *j, bool needed)
 		.history = j->history.id,
 		.last_applied = j->last_applied,
 		.voters = j->applied_voters,
+		.has_results = j->has_results,
 	};
 	j->up.take_snapshot = index;
 }

@@ -131,9 +131,7 @@ uint64_t jsl_journal_common_format(const struct jsl_journal *j)
 {
 	uint64_t format = j->format;
 
-	if (jsl_journal_current_epoch(j) == 0 ||
-	    j->leader.reconfig_index > j->commit_index ||
-	    jsl_journal__applied_list(j) != jsl_journal__adopted_list(j))
+	if (jsl_journal_current_epoch(j) == 0 || jsl_journal__voters_change(j))
 		return 0;
 	for (size_t i = 0; i < j->n_peers; i++) {
 		const struct jsl_journal__peer *p = &j->peers[i];
@@ -156,7 +154,7 @@ enum jsl_node_change_end jsl_journal_misfit(const struct jsl_journal *j, uint64_
 	if (i == j->n_peers || j->leader.phase != JSL_JOURNAL__OPENED ||
 	    !jsl_journal__has_reported(j, p))
 		return 0;
-	if (p->format < format || (!p->knows_ids && j->history.id != 0))
+	if (p->format < format || (!p->knows_ids && jsl_journal__needs_ids(j)))
 		return JSL_NODE_CHANGE_TOO_OLD;
 	return jsl_journal__has_state(j, p) ? 0 : JSL_NODE_CHANGE_OTHER_HISTORY;
 }

@@ -200,7 +200,7 @@ static bool is_unused(const struct jsl_journal *j)
 
 bool jsl_journal__awaits_first_use(const struct jsl_journal *j)
 {
-	if (!is_unused(j) || j->appends.queue.count > 0 || j->leader.has_reconfig)
+	if (!is_unused(j) || j->appends.queue.count > 0 || j->leader.is_wanted)
 		return false;
 	for (size_t i = 0; i < j->n_voters; i++)
 		if (jsl_journal__has_state(j, &j->peers[i]) && j->peers[i].has_appends)

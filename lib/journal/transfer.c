@@ -135,6 +135,7 @@ static void replace_log(struct jsl_journal *j, const struct jsl_journal_snapshot
 	j->snapshots.taking = (struct jsl_journal_snapshot){0};
 	jsl_journal__snapshot_write(j, s, true);
 	j->up.load = s->data;
+	j->up.load_has_results = s->has_results;
 	j->up.apply_from = j->up.apply_to = 0; /* the snapshot includes these entries */
 	jsl_journal__appends_settle(j);
 }

@@ -22,6 +22,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/service.c \
 	%D%/step.c \
 	%D%/voters.c \
+	%D%/ops.c \
 	%D%/peer.c \
 	%D%/resolve.c %D%/resolve.h \
 	%D%/restore.c \

@@ -16,6 +16,8 @@
 
 /* Queued bytes at which a connection counts as slow, and gets no progress messages. */
 #define PROGRESS_PENDING_MAX (1u << 20)
+/* Queued bytes at which a connection gets no more results of reads. */
+#define READS_PENDING_MAX (64u << 20)
 
 static int save(struct jsl_node *n, const struct jsl_election_record *record)
 {
@@ -80,6 +82,8 @@ static void send_hello(void *arg, uint64_t link, const struct jsl_cluster_hello 
 	frame.hello.service = hello->service;
 	frame.hello.knows_needs = hello->knows_needs;
 	frame.hello.features = hello->features;
+	frame.hello.ops = hello->ops;
+	frame.hello.applied = hello->applied;
 	frame.hello.leader = hello->leader;
 	jsl_node__send(n, link, &frame);
 }
@@ -109,6 +113,18 @@ static void send_reconfig(void *arg, uint64_t link, const struct jsl_reconfig *r
 {
 	struct jsl_wire_frame frame = {.type = JSL_WIRE_RECONFIG, .reconfig = *reconfig};
 
+	jsl_node__send(arg, link, &frame);
+}
+
+static void send_op(void *arg, uint64_t link, const struct jsl_op *op)
+{
+	struct jsl_wire_frame frame = {.type = JSL_WIRE_OP, .op = *op};
+
+	if (op->kind == JSL_OP_READ && op->end == JSL_OP_DONE &&
+	    jsl_node__pending(arg, link) >= READS_PENDING_MAX) {
+		frame.op.end = JSL_OP_FULL;
+		frame.op.data = NULL;
+	}
 	jsl_node__send(arg, link, &frame);
 }
 
@@ -352,6 +368,9 @@ const struct jsl_cluster_io jsl_node__cluster_io = {
 	.voters = set_voters,
 	.send_reconfig = send_reconfig,
 	.reconfig_done = jsl_node__reconfig_done,
+	.send_op = send_op,
+	.op_done = jsl_node__op_done,
+	.read = jsl_node__journal_read,
 	.send_service = send_service,
 	.service = service,
 };

@@ -17,11 +17,13 @@
 #include <jsl/err.h>
 #include <jsl/journal.h>
 
+#include "base/blob.h"
 #include "base/log.h"
 #include "cluster/setters.h"
 #include "cluster/recovery.h"
 #include "base/clock.h"
 #include "io/release.h"
+#include "journal/results.h"
 #include "node/disk.h"
 #include "node/node_int.h"
 
@@ -38,8 +40,11 @@ struct jsl_node_state {
 	uint64_t waiting; /* notices of the journal that are still in the queue */
 	uint64_t number;  /* of the last append */
 	struct append *appends, **appends_end;
+	struct jsl_results results;
+	bool broken; /* the state has missed an entry or a snapshot */
 	/* the snapshot that the program fills; NULL: none */
 	struct jsl_blob *snapshot;
+	struct jsl_blob *snapshot_results; /* they follow it; NULL: none */
 	uint64_t snapshot_index;
 	struct event *fill_event;
 };
@@ -49,11 +54,24 @@ _Static_assert(JSL_NODE_ENTRY_MAX == JSL_JOURNAL_ENTRY_MAX, "an entry fits");
 /* ---- an update of the core ---- */
 
 static void notify(struct jsl_node *n, enum jsl_node_notice_type type,
-		   struct jsl_node_entry entry)
+		   struct jsl_node_applied what)
 {
-	jsl_blob_ref(entry.data);
+	jsl_blob_ref(what.entry.data);
 	n->state->waiting++;
-	jsl_node__notify(n, (struct jsl_node_notice){.type = type, .entry = entry});
+	jsl_node__notify(n, (struct jsl_node_notice){.type = type, .journal = what});
+}
+
+static void notify_load(struct jsl_node *n, struct jsl_blob *data, bool has_results)
+{
+	notify(n, JSL_NODE_NOTICE_LOAD,
+	       (struct jsl_node_applied){.entry.data = data, .has_results = has_results});
+}
+
+static bool is_for_program(const struct jsl_journal_entry *e)
+{
+	return e->kind == JSL_JOURNAL_WRITE ||
+	       (e->kind == JSL_JOURNAL_DATA && !e->duplicate &&
+		jsl_blob_len(e->data) > 0);
 }
 
 static void notify_entries(struct jsl_node *n, const struct jsl_journal_update *up)
@@ -63,14 +81,13 @@ static void notify_entries(struct jsl_node *n, const struct jsl_journal_update *
 	for (uint64_t i = up->apply_from; i != 0 && i <= up->apply_to; i++) {
 		const struct jsl_journal_entry *e = jsl_journal_entry(j, i);
 
-		if (e->kind == JSL_JOURNAL_DATA && !e->duplicate &&
-		    jsl_blob_len(e->data) > 0)
+		if (is_for_program(e))
 			notify(n, JSL_NODE_NOTICE_APPLY,
-			       (struct jsl_node_entry){i, e->origin, e->data, e->epoch});
+			       (struct jsl_node_applied){.index = i, .entry = *e});
 	}
 	if (up->apply_from != 0 || up->load != NULL)
 		notify(n, JSL_NODE_NOTICE_APPENDED,
-		       (struct jsl_node_entry){.index = jsl_journal_appended(j)});
+		       (struct jsl_node_applied){.index = jsl_journal_appended(j)});
 }
 
 void jsl_node__journal_update(void *arg, const struct jsl_journal_update *up)
@@ -82,16 +99,111 @@ void jsl_node__journal_update(void *arg, const struct jsl_journal_update *up)
 				"the journal of this voter differs from that of the "
 				"others: stop it and delete its directory");
 	if (up->load != NULL)
-		notify(n, JSL_NODE_NOTICE_LOAD,
-		       (struct jsl_node_entry){.data = up->load});
+		notify_load(n, up->load, up->load_has_results);
 	notify_entries(n, up);
 	jsl_node__disk_update(n, up);
 	if (up->take_snapshot != 0)
 		notify(n, JSL_NODE_NOTICE_SAVE,
-		       (struct jsl_node_entry){.index = up->take_snapshot});
+		       (struct jsl_node_applied){.index = up->take_snapshot});
+}
+
+void jsl_node__journal_read(void *arg, const struct jsl_op *op)
+{
+	struct jsl_node *n = arg;
+
+	jsl_blob_ref(op->data);
+	jsl_node__notify(
+		n, (struct jsl_node_notice){.type = JSL_NODE_NOTICE_READ, .op = *op});
 }
 
 /* ---- to the program ---- */
+
+static void give_up(struct jsl_node *n, int err)
+{
+	n->state->broken = true;
+	jsl_node__fatal(n, err, "cannot keep the results of writes");
+}
+
+static void load_state(struct jsl_node *n, const struct jsl_node_applied *it)
+{
+	struct jsl_node_state *s = n->state;
+	struct jsl_blob *state;
+	int r = jsl_results_load(&s->results, it->entry.data, it->has_results, &state);
+
+	if (r < 0) {
+		give_up(n, r);
+		return;
+	}
+	s->opts.load(s->opts.arg, state);
+	jsl_blob_unref(state);
+}
+
+/* Passes the entry with @data to the program. Returns its result (given), or NULL. */
+static struct jsl_blob *run(const struct jsl_node_journal *o,
+			    const struct jsl_node_applied *it, struct jsl_blob *data)
+{
+	struct jsl_node_entry entry = {it->index, it->entry.origin, data,
+				       it->entry.epoch};
+
+	if (o->write != NULL)
+		return o->write(o->arg, &entry);
+	o->apply(o->arg, &entry);
+	return NULL;
+}
+
+static void send_answer(struct jsl_node *n, const struct jsl_op *answer)
+{
+	struct jsl_cluster_event ev = {.type = JSL_CLUSTER_EV_OP_RESULT, .op = answer};
+
+	if (jsl_cluster_role(n->cluster) == JSL_ELECTION_LEADING)
+		(void)jsl_node__step(n, &ev);
+}
+
+static void apply_write(struct jsl_node *n, const struct jsl_node_applied *it)
+{
+	const bool *freed = n->freed;
+	struct jsl_blob *result = NULL;
+	struct jsl_op op;
+	int r = jsl_results_admit(&n->state->results, &it->entry, it->index, &op);
+
+	if (r < 0) {
+		give_up(n, r);
+		return;
+	}
+	if (r > 0)
+		result = run(&n->state->opts, it, op.data);
+	if (*freed) {
+		jsl_blob_unref(result);
+	} else {
+		if (r > 0)
+			jsl_results_keep(&n->state->results, &op, result);
+		send_answer(n, &op);
+	}
+	jsl_blob_unref(op.data);
+}
+
+static void apply_entry(struct jsl_node *n, const struct jsl_node_applied *it)
+{
+	if (it->entry.kind == JSL_JOURNAL_WRITE)
+		apply_write(n, it);
+	else
+		jsl_blob_unref(run(&n->state->opts, it, it->entry.data));
+}
+
+void jsl_node__read_notice(struct jsl_node *n, const struct jsl_op *op)
+{
+	const struct jsl_node_journal *o = &n->state->opts;
+	const bool *freed = n->freed;
+	struct jsl_op answer = *op;
+
+	if (n->state->broken)
+		return;
+	answer.end = JSL_OP_DONE;
+	answer.data = o->read(o->arg, op->data != NULL ? op->data : n->empty);
+	if (!*freed)
+		send_answer(n, &answer);
+	jsl_blob_unref(answer.data);
+}
 
 /* Fills the snapshot in parts. A timer of 0 s lets the loop serve sockets between
  * them. */
@@ -110,7 +222,10 @@ static void fill(evutil_socket_t fd, short what, void *arg)
 	       !s->opts.fill(s->opts.arg, ev.data))
 		if (event_add(s->fill_event, &(struct timeval){0}) == 0)
 			return;
-	s->snapshot = NULL;
+	if (ev.data != NULL && s->snapshot_results != NULL)
+		ev.data = jsl_blob__join(ev.data, s->snapshot_results);
+	jsl_blob_unref(s->snapshot_results);
+	s->snapshot = s->snapshot_results = NULL;
 	(void)jsl_node__step(n, &step);
 	jsl_blob_unref(ev.data);
 }
@@ -121,7 +236,12 @@ static void notify_save(struct jsl_node *n, uint64_t index)
 
 	(void)event_del(s->fill_event);
 	jsl_blob_unref(s->snapshot);
-	s->snapshot = s->opts.save(s->opts.arg);
+	jsl_blob_unref(s->snapshot_results);
+	s->snapshot = s->snapshot_results = NULL;
+	if (s->results.used)
+		s->snapshot_results = jsl_results_save(&s->results);
+	if (!s->results.used || s->snapshot_results != NULL)
+		s->snapshot = s->opts.save(s->opts.arg);
 	s->snapshot_index = index;
 	fill(-1, 0, n);
 }
@@ -150,14 +270,14 @@ static void notify_appended(struct jsl_node *n, uint64_t number)
 
 void jsl_node__journal_notice(struct jsl_node *n, const struct jsl_node_notice *it)
 {
-	const struct jsl_node_journal *o = &n->state->opts;
-
 	n->state->waiting--;
+	if (n->state->broken)
+		return;
 	switch (it->type) {
-	case JSL_NODE_NOTICE_LOAD: o->load(o->arg, it->entry.data); break;
-	case JSL_NODE_NOTICE_APPLY: o->apply(o->arg, &it->entry); break;
-	case JSL_NODE_NOTICE_SAVE: notify_save(n, it->entry.index); break;
-	default: notify_appended(n, it->entry.index); break;
+	case JSL_NODE_NOTICE_LOAD: load_state(n, &it->journal); break;
+	case JSL_NODE_NOTICE_APPLY: apply_entry(n, &it->journal); break;
+	case JSL_NODE_NOTICE_SAVE: notify_save(n, it->journal.index); break;
+	default: notify_appended(n, it->journal.index); break;
 	}
 }
 
@@ -191,7 +311,7 @@ int jsl_node_append(struct jsl_node *n, struct jsl_blob *data, void (*done)(void
 
 bool jsl_node_is_current(const struct jsl_node *n)
 {
-	return n->state != NULL && n->state->waiting == 0 &&
+	return n->state != NULL && n->state->waiting == 0 && !n->state->broken &&
 	       jsl_journal_may_read(jsl_cluster_journal(n->cluster), jsl_now_us(),
 				    jsl_cluster_lease_end(n->cluster));
 }
@@ -218,7 +338,8 @@ static int take_opts(struct jsl_node *n, const struct jsl_node_journal *given,
 
 	if (r < 0)
 		return jsl_node__refuse(to, r, "journal: %s", jsl_strerror(r));
-	if (s->opts.apply == NULL || s->opts.save == NULL || s->opts.load == NULL)
+	if ((s->opts.apply == NULL && s->opts.write == NULL) || s->opts.save == NULL ||
+	    s->opts.load == NULL)
 		return jsl_node__refuse(
 			to, -EINVAL,
 			"journal: a callback is missing: set apply, save and load");
@@ -300,7 +421,7 @@ static int accept_loss(struct jsl_node *n, struct jsl_node_identity *who)
 }
 
 int jsl_node__journal_init(struct jsl_node *n, const struct jsl_node_opts *opts,
-			   struct jsl_node_identity *who, struct jsl_journal **ret_j,
+			   struct jsl_node_identity *who, struct jsl_cluster_opts *c,
 			   const struct jsl_node_errmsg *to)
 {
 	struct jsl_io_journal_found found;
@@ -310,12 +431,15 @@ int jsl_node__journal_init(struct jsl_node *n, const struct jsl_node_opts *opts,
 	if (n->state == NULL)
 		return -ENOMEM;
 	n->state->appends_end = &n->state->appends;
+	jsl_results_init(&n->state->results, who->seed);
 	n->state->fill_event = evtimer_new(n->base, fill, n);
 	if (n->state->fill_event == NULL)
 		return -ENOMEM;
 	r = take_opts(n, opts->journal, to);
 	if (r < 0)
 		return r;
+	c->takes_writes = n->state->opts.write != NULL;
+	c->takes_reads = n->state->opts.read != NULL;
 	r = jsl_node__disk_open(n, n->state->opts.writer, &found, to);
 	if (r == 0)
 		r = check_history(n, who, &found, to);
@@ -324,10 +448,9 @@ int jsl_node__journal_init(struct jsl_node *n, const struct jsl_node_opts *opts,
 	if (r == 0)
 		r = accept_loss(n, who);
 	if (r == 0)
-		r = new_journal(n, who, &found, ret_j);
+		r = new_journal(n, who, &found, &c->journal);
 	if (r == 0 && found.snapshot.data != NULL)
-		notify(n, JSL_NODE_NOTICE_LOAD,
-		       (struct jsl_node_entry){.data = found.snapshot.data});
+		notify_load(n, found.snapshot.data, found.snapshot.has_results);
 	jsl_io_journal_found_deinit(&found);
 	return r;
 }
@@ -347,5 +470,7 @@ void jsl_node__journal_deinit(struct jsl_node *n)
 	}
 	jsl_io_event_free(s->fill_event);
 	jsl_blob_unref(s->snapshot);
+	jsl_blob_unref(s->snapshot_results);
+	jsl_results_deinit(&s->results);
 	free(s);
 }

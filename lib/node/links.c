@@ -148,6 +148,8 @@ static void receive_hello(struct jsl_node_link *l, const struct jsl_wire_hello *
 		.service = hello->service,
 		.knows_needs = hello->knows_needs,
 		.features = hello->features,
+		.ops = hello->ops,
+		.applied = hello->applied,
 		.leader = hello->leader,
 	};
 	struct jsl_cluster_event ev = {
@@ -251,6 +253,14 @@ static void receive_reconfig(struct jsl_node_link *l, const struct jsl_reconfig 
 	(void)jsl_node__step(l->owner, &ev);
 }
 
+static void receive_op(struct jsl_node_link *l, const struct jsl_op *op)
+{
+	struct jsl_cluster_event ev = {
+		.type = JSL_CLUSTER_EV_LINK_OP, .link = l->id, .op = op};
+
+	(void)jsl_node__step(l->owner, &ev);
+}
+
 static void receive_service(struct jsl_node_link *l, struct jsl_blob *data)
 {
 	struct jsl_cluster_event ev = {
@@ -310,6 +320,7 @@ static void on_frame(void *arg, struct jsl_io_link *link, const void *head, size
 	case JSL_WIRE_QUEUE: receive_queue(l, &frame.queue); break;
 	case JSL_WIRE_JOURNAL: receive_journal(l, &frame.journal); break;
 	case JSL_WIRE_RECONFIG: receive_reconfig(l, &frame.reconfig); break;
+	case JSL_WIRE_OP: receive_op(l, &frame.op); break;
 	case JSL_WIRE_SERVICE: receive_service(l, frame.service); break;
 	}
 	jsl_wire_frame_deinit(&frame);

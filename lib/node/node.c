@@ -113,7 +113,7 @@ static int new_cluster(struct jsl_node *n, const struct jsl_node_opts *opts,
 	if (r < 0)
 		return r;
 	if (opts->journal != NULL)
-		r = jsl_node__journal_init(n, opts, &who, &c.journal, to);
+		r = jsl_node__journal_init(n, opts, &who, &c, to);
 	if (r < 0) {
 		jsl_journal_free(c.journal);
 		return r;
@@ -277,6 +277,7 @@ int jsl_node_new(struct jsl_node **ret_n, const struct jsl_node_opts *given, cha
 	n->stretch = 1;
 	jsl_map_init(&n->links, 0);
 	jsl_map_init(&n->jobs, 0);
+	jsl_map_init(&n->ops, 0);
 	r = new_parts(n, opts, &to);
 	if (r < 0) {
 		jsl_node_free(n);
@@ -319,6 +320,7 @@ void jsl_node_free(struct jsl_node *n)
 	jsl_node__notices_deinit(n);
 	jsl_node__jobs_deinit(n);
 	jsl_node__changes_deinit(n);
+	jsl_node__ops_deinit(n);
 	jsl_blob_unref(n->empty);
 	free(n);
 }

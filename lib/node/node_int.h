@@ -18,6 +18,7 @@
  *	datagram.c       UDP datagrams
  *	links.c          TCP connections
  *	voters.c         reconfig requests of the owner
+ *	ops.c            writes and reads of the owner
  *	names.c          peers that are given by name
  *	addresses.c      checks the addresses, and looks up the name of this node
  *	resolve.c        looks up names
@@ -91,12 +92,21 @@ enum jsl_node_notice_type {
 	JSL_NODE_NOTICE_PROGRESS,
 	JSL_NODE_NOTICE_LEFT,
 	JSL_NODE_NOTICE_SERVICE,
-	/* The notices of the journal use `entry`. */
+	JSL_NODE_NOTICE_OP_DONE, /* op */
+	JSL_NODE_NOTICE_READ,	 /* op */
+	/* The notices of the journal use `journal`. */
 	JSL_NODE_NOTICE_LOAD,
 	JSL_NODE_NOTICE_APPLY,
 	JSL_NODE_NOTICE_SAVE,
 	JSL_NODE_NOTICE_APPENDED,
 	JSL_NODE_NOTICE_RECONFIG /* reconfig */
+};
+
+/* An entry or a snapshot on its way to the program. */
+struct jsl_node_applied {
+	uint64_t index;			/* APPENDED: the number of the append */
+	struct jsl_journal_entry entry; /* owns its data. LOAD has only that */
+	bool has_results;		/* LOAD */
 };
 
 /* A callback to the owner that waits for the end of the step. */
@@ -111,7 +121,8 @@ struct jsl_node_notice {
 		struct jsl_queue_message
 			message; /* START, STOP, RESULT, PROGRESS: owns its payload */
 		bool wanted;
-		struct jsl_node_entry entry; /* owns its data */
+		struct jsl_node_applied journal;
+		struct jsl_op op; /* owns its data */
 		struct jsl_reconfig reconfig;
 		struct {
 			struct jsl_service_event event;	  /* owns its data */
@@ -212,6 +223,8 @@ struct jsl_node {
 	struct jsl_node_save save;
 	struct jsl_node_names *names;	      /* NULL: all addresses are IP addresses */
 	struct jsl_node_change_call *changes; /* that wait for the leader */
+	struct jsl_map ops;		      /* writes and reads that wait, by number */
+	uint64_t last_op;
 
 	bool has_pipe;
 	int call_fds[2]; /* a pipe for calls from other threads */
@@ -384,12 +397,14 @@ int jsl_node__calls_init(struct jsl_node *n);
 void jsl_node__calls_deinit(struct jsl_node *n);
 
 /* journal.c */
-/** Open the journal of opts->journal. *@ret_j is for the cluster (given), also after an
- * error. */
+/** Open the journal of opts->journal. Sets its options in @c; c->journal is given, also
+ * after an error. */
 int jsl_node__journal_init(struct jsl_node *n, const struct jsl_node_opts *opts,
-			   struct jsl_node_identity *who, struct jsl_journal **ret_j,
+			   struct jsl_node_identity *who, struct jsl_cluster_opts *c,
 			   const struct jsl_node_errmsg *to);
 void jsl_node__journal_update(void *arg, const struct jsl_journal_update *up);
+void jsl_node__journal_read(void *arg, const struct jsl_op *op);
+void jsl_node__read_notice(struct jsl_node *n, const struct jsl_op *op);
 void jsl_node__journal_notice(struct jsl_node *n, const struct jsl_node_notice *it);
 void jsl_node__journal_deinit(struct jsl_node *n);
 
@@ -437,6 +452,11 @@ void jsl_node__record_done(struct jsl_node *n, int err);
 void jsl_node__reconfig_done(void *arg, const struct jsl_reconfig *reconfig);
 void jsl_node__reconfig_notice(struct jsl_node *n, const struct jsl_reconfig *reconfig);
 void jsl_node__changes_deinit(struct jsl_node *n);
+
+/* ops.c */
+void jsl_node__op_done(void *arg, const struct jsl_op *answer);
+void jsl_node__op_notice(struct jsl_node *n, const struct jsl_op *answer);
+void jsl_node__ops_deinit(struct jsl_node *n);
 
 /* step.c */
 /** Pass an event to the cluster, then set the timer. */

@@ -26,7 +26,9 @@ void jsl_node__notice_free(struct jsl_node_notice *it)
 	case JSL_NODE_NOTICE_RESULT: jsl_blob_unref(it->message.payload); break;
 	case JSL_NODE_NOTICE_MEMBER: free(it->change); break;
 	case JSL_NODE_NOTICE_LOAD:
-	case JSL_NODE_NOTICE_APPLY: jsl_blob_unref(it->entry.data); break;
+	case JSL_NODE_NOTICE_APPLY: jsl_blob_unref(it->journal.entry.data); break;
+	case JSL_NODE_NOTICE_READ:
+	case JSL_NODE_NOTICE_OP_DONE: jsl_blob_unref(it->op.data); break;
 	default: break;
 	}
 }

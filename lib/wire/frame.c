@@ -186,6 +186,8 @@ static void hello_fill(Jsl__Pb__Hello *pb, const struct jsl_wire_hello *h)
 	pb->service = h->service;
 	pb->knows_needs = h->knows_needs;
 	pb->features = h->features;
+	pb->ops = h->ops;
+	pb->applied = h->applied;
 	pb->config_hash = jsl_wire__fixed(h->config_hash, sizeof(h->config_hash));
 }
 
@@ -214,6 +216,8 @@ static void hello_read(const Jsl__Pb__Hello *pb, struct jsl_wire_hello *h)
 		.service = pb->service,
 		.knows_needs = pb->knows_needs,
 		.features = pb->features,
+		.ops = pb->ops,
+		.applied = pb->applied,
 		.leader = {.epoch = pb->leader_epoch, .id = pb->leader_id},
 	};
 	jsl_wire__fixed_read(pb->cluster, h->cluster, sizeof(h->cluster));
@@ -342,6 +346,48 @@ static int encode_request(const struct jsl_request_message *m,
 	return pack_head(&pb, ret_head);
 }
 
+static int encode_op(const struct jsl_op *m, struct jsl_wire_head *ret_head)
+{
+	Jsl__Pb__Link pb = JSL__PB__LINK__INIT;
+	Jsl__Pb__Op op = JSL__PB__OP__INIT;
+
+	op.kind = m->kind;
+	op.end = m->end;
+	op.boot = m->boot;
+	op.number = m->number;
+	op.floor = m->floor;
+	op.index = m->index;
+	op.timeout_ms = m->timeout_ms;
+	op.repeated = m->repeated;
+	pb.body_case = JSL__PB__LINK__BODY_OP;
+	pb.op = &op;
+	return pack_head(&pb, ret_head);
+}
+
+static int decode_op(const Jsl__Pb__Op *pb, struct jsl_blob *payload,
+		     struct jsl_wire_frame *ret_f)
+{
+	if (pb->kind < JSL_OP_WRITE || pb->kind > JSL_OP_READ ||
+	    pb->end > JSL_OP_TOO_LARGE)
+		return JSL_WIRE_UNKNOWN;
+	if (jsl_blob_len(payload) > JSL_OP_DATA_MAX ||
+	    pb->timeout_ms > JSL_OP_TIMEOUT_MAX_MS)
+		return JSL_E_LIMIT;
+	*ret_f = (struct jsl_wire_frame){.type = JSL_WIRE_OP};
+	ret_f->op = (struct jsl_op){
+		.kind = pb->kind,
+		.end = pb->end,
+		.boot = pb->boot,
+		.number = pb->number,
+		.floor = pb->floor,
+		.index = pb->index,
+		.timeout_ms = pb->timeout_ms,
+		.repeated = pb->repeated,
+		.data = payload,
+	};
+	return 0;
+}
+
 int jsl_wire_frame_encode(const struct jsl_wire_frame *f, struct jsl_wire_head *ret_head)
 {
 	Jsl__Pb__Goodbye goodbye = JSL__PB__GOODBYE__INIT;
@@ -380,6 +426,7 @@ int jsl_wire_frame_encode(const struct jsl_wire_frame *f, struct jsl_wire_head *
 		pb.service = &service;
 		break;
 	case JSL_WIRE_REQUEST: return encode_request(&f->request, ret_head);
+	case JSL_WIRE_OP: return encode_op(&f->op, ret_head);
 	case JSL_WIRE_QUEUE: return encode_queue(&f->queue, ret_head);
 	case JSL_WIRE_JOURNAL: return encode_journal(&f->journal, ret_head);
 	}
@@ -461,6 +508,8 @@ static int decode_body(const Jsl__Pb__Link *pb, struct jsl_blob *payload,
 		return decode_request(pb->request, payload, ret_f);
 	if (pb->body_case == JSL__PB__LINK__BODY_QUEUE)
 		return decode_queue(pb->queue, payload, ret_f);
+	if (pb->body_case == JSL__PB__LINK__BODY_OP)
+		return decode_op(pb->op, payload, ret_f);
 	if (pb->body_case == JSL__PB__LINK__BODY_JOURNAL) {
 		*ret_f = (struct jsl_wire_frame){.type = JSL_WIRE_JOURNAL};
 		r = jsl_wire__journal_read(pb->journal, payload, ret_f);

@@ -33,6 +33,7 @@ enum jsl_wire_frame_type {
 	JSL_WIRE_RECONFIG,
 	JSL_WIRE_REQUEST_HELLO, /* uses hello */
 	JSL_WIRE_REQUEST,
+	JSL_WIRE_OP,
 	JSL_WIRE_SERVICE
 };
 
@@ -51,6 +52,8 @@ struct jsl_wire_hello {
 	bool service;	  /* takes messages of a service */
 	bool knows_needs; /* as a leader */
 	uint64_t features;
+	bool ops;	  /* answers writes and reads */
+	uint64_t applied; /* the last entry of its journal that it has applied */
 };
 
 /** One frame. */
@@ -62,6 +65,7 @@ struct jsl_wire_frame {
 		struct jsl_journal_message journal;
 		struct jsl_reconfig reconfig;
 		struct jsl_request_message request;
+		struct jsl_op op;	  /* its data is borrowed */
 		struct jsl_blob *service; /* borrowed */
 	};
 	/* after decoding: owned; queue.items points to it */

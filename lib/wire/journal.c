@@ -13,6 +13,9 @@
 
 #include "wire/journal.h"
 
+/* A kind of its own, because 0.2 would skip a flag and load the results as a state. */
+#define SNAPSHOT_WITH_RESULTS 64
+
 /* ---- encoding ---- */
 
 static void position_fill(Jsl__Pb__Position *pb, struct jsl_journal_position p)
@@ -86,7 +89,7 @@ struct jsl_wire__journal *jsl_wire__journal_fill(const struct jsl_journal_messag
 	if (j == NULL)
 		return NULL;
 	jsl__pb__journal__init(&j->pb);
-	j->pb.kind = m->kind;
+	j->pb.kind = m->snapshot.has_results ? SNAPSHOT_WITH_RESULTS : m->kind;
 	j->pb.leader_epoch = m->leader.epoch;
 	j->pb.leader_id = m->leader.id;
 	position_fill(&j->prev,
@@ -158,6 +161,8 @@ int jsl_wire_frame_payload(const struct jsl_wire_frame *f, struct jsl_blob **ret
 		*ret_payload = jsl_blob_ref(f->queue.payload);
 	if (f->type == JSL_WIRE_SERVICE)
 		*ret_payload = jsl_blob_ref(f->service);
+	if (f->type == JSL_WIRE_OP)
+		*ret_payload = jsl_blob_ref(f->op.data);
 	if (f->type != JSL_WIRE_JOURNAL)
 		return 0;
 	if (f->journal.kind != JSL_JOURNAL_SNAPSHOT)
@@ -211,7 +216,8 @@ static int entries_read(const Jsl__Pb__Journal *pb, struct jsl_blob *payload,
 
 static int check(const Jsl__Pb__Journal *pb)
 {
-	if (pb->kind < JSL_JOURNAL_STATE || pb->kind > JSL_JOURNAL_UNUSED)
+	if ((pb->kind < JSL_JOURNAL_STATE || pb->kind > JSL_JOURNAL_UNUSED) &&
+	    pb->kind != SNAPSHOT_WITH_RESULTS)
 		return JSL_WIRE_UNKNOWN;
 	if (pb->n_epoch_ends > JSL_JOURNAL_EPOCHS_MAX ||
 	    pb->n_last_applied > JSL_ELECTION_VOTERS_MAX ||
@@ -219,7 +225,7 @@ static int check(const Jsl__Pb__Journal *pb)
 		return JSL_E_LIMIT;
 	for (size_t i = 0; i < pb->n_entries; i++)
 		if (pb->entries[i]->kind < JSL_JOURNAL_OPEN ||
-		    pb->entries[i]->kind > JSL_JOURNAL_VOTERS)
+		    pb->entries[i]->kind > JSL_JOURNAL_WRITE)
 			return JSL_E_MALFORMED;
 	return pb->voters.len == 0 || pb->voters.len == JSL_VOTER_LIST_BYTES
 		       ? 0
@@ -269,7 +275,8 @@ int jsl_wire__journal_read(const Jsl__Pb__Journal *pb, struct jsl_blob *payload,
 
 	if (r != 0)
 		return r;
-	m->kind = pb->kind;
+	m->snapshot.has_results = pb->kind == SNAPSHOT_WITH_RESULTS;
+	m->kind = m->snapshot.has_results ? JSL_JOURNAL_SNAPSHOT : pb->kind;
 	m->leader = (struct jsl_election_leader){.epoch = pb->leader_epoch,
 						 .id = pb->leader_id};
 	m->prev = position_read(pb->prev);

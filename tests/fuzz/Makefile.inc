@@ -22,6 +22,7 @@ fuzz_targets = \
 	%D%/fuzz_record \
 	%D%/fuzz_records \
 	%D%/fuzz_result \
+	%D%/fuzz_results \
 	%D%/fuzz_schedule \
 	%D%/fuzz_seal \
 	%D%/fuzz_spec \
@@ -84,6 +85,7 @@ $(fuzz_targets): private AM_LDFLAGS += $(fuzz_ldflags)
 %C%_fuzz_records_SOURCES = %D%/fuzz_records.c $(fuzz_replay)
 %C%_fuzz_records_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
 %C%_fuzz_result_SOURCES = %D%/fuzz_result.c $(fuzz_replay)
+%C%_fuzz_results_SOURCES = %D%/fuzz_results.c $(fuzz_replay)
 %C%_fuzz_schedule_SOURCES = %D%/fuzz_schedule.c $(fuzz_replay) $(election_world)
 %C%_fuzz_seal_SOURCES = %D%/fuzz_seal.c $(fuzz_replay)
 %C%_fuzz_spec_SOURCES = %D%/fuzz_spec.c $(fuzz_replay)

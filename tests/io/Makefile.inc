@@ -20,6 +20,7 @@ io_tests += \
 	%D%/test_node_snapshot \
 	%D%/test_node_view \
 	%D%/test_node_work \
+	%D%/test_node_write \
 	%D%/test_record \
 	%D%/test_tcp \
 	%D%/test_tcp_life \

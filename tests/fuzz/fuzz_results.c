@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Loads the input as a snapshot with a table of results. A table that loads must save to
+ * the same bytes. It must then take the state as the data of a write, once, and stay
+ * within its bounds.
+ */
+
+#include <string.h>
+
+#include "fuzz.h"
+#include "journal/results.h"
+
+static void write_twice(struct jsl_results *t, struct jsl_blob *data)
+{
+	struct jsl_journal_entry e = {.kind = JSL_JOURNAL_WRITE,
+				      .origin = 1,
+				      .boot = 1,
+				      .number = 9,
+				      .data = data};
+
+	for (uint64_t i = 0; i < 2; i++) {
+		struct jsl_op op;
+		int r = jsl_results_admit(t, &e, 100 + i, &op);
+
+		MUST(r == 0 || (r == 1 && i == 0));
+		if (r == 1)
+			jsl_results_keep(t, &op, jsl_blob_ref(data));
+		jsl_blob_unref(op.data);
+		MUST(t->by_id.count <= t->max_callers && t->bytes <= t->max_bytes);
+	}
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+	struct jsl_blob *snapshot = jsl_blob_new(data, size), *state;
+	struct jsl_results t;
+
+	jsl_results_init(&t, 1);
+	t.max_callers = 4;
+	t.max_bytes = 1000;
+	if (jsl_results_load(&t, snapshot, true, &state) == 0) {
+		struct jsl_blob *again = jsl_results_save(&t);
+		size_t len = jsl_blob_len(state);
+
+		MUST(len + jsl_blob_len(again) == size);
+		MUST(memcmp(data + len, jsl_blob_data(again), size - len) == 0);
+		write_twice(&t, state);
+		jsl_blob_unref(again);
+		jsl_blob_unref(state);
+	}
+	jsl_results_deinit(&t);
+	jsl_blob_unref(snapshot);
+	return 0;
+}
