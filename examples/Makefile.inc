@@ -3,22 +3,26 @@
 examples_programs = \
 	%D%/cksum_files \
 	%D%/cksum_worker \
+	%D%/counter \
 	%D%/java_dir \
+	%D%/lock \
 	%D%/own_loop \
 		%D%/singleton \
 	%D%/table \
 	%D%/watch
 examples_scripts = \
 	%D%/cksum.sh \
+	%D%/counter.sh \
 	%D%/java_dir.sh \
 	%D%/outside.sh \
 		%D%/run.sh \
 	%D%/table.sh
-EXTRA_DIST += %D%/example.sh $(examples_scripts)
+EXTRA_DIST += %D%/example.sh %D%/lock.sh $(examples_scripts)
 
 if ENABLE_TESTS
 check_PROGRAMS += $(examples_programs)
 integration_tests += $(examples_scripts)
+long_tests += %D%/lock.sh
 endif
 
 %C%_cksum_files_CPPFLAGS = -I$(top_srcdir)/include
@@ -31,10 +35,20 @@ endif
 %C%_cksum_worker_LDADD = lib/libjsl.la $(EVENT_LIBS)
 %C%_cksum_worker_SOURCES = %D%/cksum_worker.c
 
+%C%_counter_CPPFLAGS = -I$(top_srcdir)/include
+%C%_counter_CFLAGS = $(AM_CFLAGS) $(EVENT_CFLAGS)
+%C%_counter_LDADD = lib/libjsl.la $(EVENT_LIBS)
+%C%_counter_SOURCES = %D%/counter.c
+
 %C%_java_dir_CPPFLAGS = -I$(top_srcdir)/include
 %C%_java_dir_CFLAGS = $(AM_CFLAGS) $(EVENT_CFLAGS)
 %C%_java_dir_LDADD = lib/libjsl.la $(EVENT_LIBS)
 %C%_java_dir_SOURCES = %D%/java_dir.c
+
+%C%_lock_CPPFLAGS = -I$(top_srcdir)/include
+%C%_lock_CFLAGS = $(AM_CFLAGS) $(EVENT_CFLAGS)
+%C%_lock_LDADD = lib/libjsl.la $(EVENT_LIBS)
+%C%_lock_SOURCES = %D%/lock.c
 
 %C%_own_loop_CPPFLAGS = -I$(top_srcdir)/include
 %C%_own_loop_CFLAGS = $(AM_CFLAGS) $(EVENT_CFLAGS)

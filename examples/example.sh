@@ -52,3 +52,13 @@ start() {
 	"$examples/${1%-*}" "${@:2}" >>"$dir/$1.out" 2>&1 </dev/null &
 	pids[$1]=$!
 }
+
+# crash NAME...: kills examples that were started.
+crash() {
+	local name
+	for name; do
+		kill -KILL "${pids[$name]}"
+		wait "${pids[$name]}" 2>/dev/null || true
+		unset "pids[$name]"
+	done
+}

@@ -6,18 +6,18 @@
  * value NEW if it has the value OLD, or none and OLD is "-". The answer is its value
  * then. A new table answers once all three processes have started.
  *
- * apply() prints nothing, because a start applies old entries again, and a voter that
- * gets a snapshot skips entries. So the state keeps the last answer for each voter. A
- * process appends one line at a time, and prints that answer when its append is done.
+ * write_row() prints nothing, because a start applies old entries again, and a voter that
+ * gets a snapshot skips entries. Its result goes to the process that wrote the line.
  */
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <event2/event.h>
+#include <jsl/err.h>
 #include <jsl/journal.h>
 
-enum { VOTERS = 3, ROWS = 1000, WORD = 32, LINE = 3 * WORD };
+enum { VOTERS = 3, ROWS = 1000, WORD = 32, LINE = 3 * WORD, TIMEOUT_MS = 600000 };
 
 struct row {
 	char key[WORD], value[WORD];
@@ -28,10 +28,7 @@ struct request {
 };
 
 /* The same at all voters, since it changes only by entries of the journal. */
-static struct {
-	struct row rows[ROWS];
-	struct row answers[VOTERS]; /* an empty value: the table was full */
-} state;
+static struct row rows[ROWS];
 
 static struct event_base *base;
 static struct event *input;
@@ -51,7 +48,7 @@ static bool parse(const char *line, struct request *ret_r)
 /* The row of a key, which is new if the key is. NULL if the table is full. */
 static struct row *find_row(const char *key)
 {
-	for (struct row *row = state.rows; row < state.rows + ROWS; row++) {
+	for (struct row *row = rows; row < rows + ROWS; row++) {
 		if (row->key[0] == '\0') {
 			strcpy(row->key, key);
 			strcpy(row->value, "-");
@@ -62,28 +59,28 @@ static struct row *find_row(const char *key)
 	return NULL;
 }
 
-static void apply(void *arg, const struct jsl_node_entry *entry)
+/* Returns the row, or an empty result if the table is full. */
+static struct jsl_blob *write_row(void *arg, const struct jsl_node_entry *entry)
 {
-	struct row *row, *answer = &state.answers[entry->origin - 1];
 	char line[LINE + 1];
 	struct request r;
+	struct row *row;
 
 	(void)arg;
 	snprintf(line, sizeof(line), "%.*s", (int)jsl_blob_len(entry->data),
 		 (const char *)jsl_blob_data(entry->data));
-	if (!parse(line, &r))
-		return;
-	row = find_row(r.key);
-	if (row != NULL && strcmp(row->value, r.old) == 0)
+	row = parse(line, &r) ? find_row(r.key) : NULL;
+	if (row == NULL)
+		return NULL;
+	if (strcmp(row->value, r.old) == 0)
 		strcpy(row->value, r.new);
-	strcpy(answer->key, r.key);
-	strcpy(answer->value, row != NULL ? row->value : "");
+	return jsl_blob_new(row, sizeof(*row));
 }
 
 static struct jsl_blob *save(void *arg)
 {
 	(void)arg;
-	return jsl_blob_new(&state, sizeof(state));
+	return jsl_blob_new(rows, sizeof(rows));
 }
 
 static void load(void *arg, struct jsl_blob *saved)
@@ -91,25 +88,25 @@ static void load(void *arg, struct jsl_blob *saved)
 	size_t len = jsl_blob_len(saved);
 
 	(void)arg;
-	memset(&state, 0, sizeof(state));
-	memcpy(&state, jsl_blob_data(saved), len < sizeof(state) ? len : sizeof(state));
+	memset(rows, 0, sizeof(rows));
+	memcpy(rows, jsl_blob_data(saved), len < sizeof(rows) ? len : sizeof(rows));
 }
 
-/* The state has the entry of this process now, from apply() or from load(). */
-static void on_done(void *arg)
+static void on_result(void *arg, int err, struct jsl_blob *result)
 {
-	const struct row *answer = &state.answers[self - 1];
+	const struct row *row = jsl_blob_data(result);
 
 	(void)arg;
-	if (answer->value[0] != '\0')
-		printf("%s=%s\n", answer->key, answer->value);
+	if (err < 0)
+		fprintf(stderr, "%s\n", jsl_strerror(err));
+	else if (jsl_blob_len(result) == sizeof(*row))
+		printf("%s=%s\n", row->key, row->value);
 	else
-		fprintf(stderr, "%s: the table is full, with %d keys\n", answer->key,
-			ROWS);
+		fprintf(stderr, "the table is full, with %d keys\n", ROWS);
 	event_add(input, NULL);
 }
 
-static void append(const char *line)
+static void write_line(const char *line)
 {
 	struct jsl_blob *data;
 	char text[LINE + 1];
@@ -122,10 +119,10 @@ static void append(const char *line)
 	}
 	snprintf(text, sizeof(text), "%s %s %s", r.key, r.old, r.new);
 	data = jsl_blob_new(text, strlen(text));
-	if (data != NULL && jsl_node_append(node, data, on_done, NULL) == 0)
-		event_del(input); /* until on_done() */
+	if (jsl_node_write(node, data, TIMEOUT_MS, on_result, NULL) == 0)
+		event_del(input); /* until on_result() */
 	else
-		fprintf(stderr, "%s: cannot append the line: try again\n", r.key);
+		fprintf(stderr, "%s: cannot write the line: try again\n", r.key);
 	jsl_blob_unref(data);
 }
 
@@ -140,7 +137,7 @@ static void on_line(evutil_socket_t fd, short what, void *arg)
 	if (getline(&line, &size, stdin) < 0)
 		event_base_loopbreak(base);
 	else
-		append(line);
+		write_line(line);
 	free(line);
 }
 
@@ -170,7 +167,7 @@ static bool start_node(const struct jsl_node_peer peers[VOTERS], const char *dir
 	struct jsl_node_opts opts = JSL_NODE_OPTS_INIT;
 	char error[256];
 
-	journal.apply = apply;
+	journal.write = write_row;
 	journal.save = save;
 	journal.load = load;
 	journal.writer = getenv("JSL_WRITER");

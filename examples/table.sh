@@ -35,7 +35,7 @@ writers() {
 	find /proc/[0-9]*/fd -lname "$dir/data/peer-$1" 2>/dev/null | cut -d / -f 3 | sort -u |
 		grep -vx "${pids[$1]}"
 }
-# fill: processes 1 and 2 append until 2 has written another snapshot.
+# fill: processes 1 and 2 write until 2 has written another snapshot.
 snapshot() { stat -c %y "$dir/data/peer-2/snapshot" 2>/dev/null || true; }
 fill() {
 	local before long
@@ -59,7 +59,7 @@ start_tables 1 2 3
 ask 3 "apples 4 9" apples=9
 [ "$(cat "$dir"/table-?.out)" = apples=9 ] || fail "old answers were printed again"
 
-# Process 3 appends a line, and sleeps before it is committed. The others go on for so long that
+# Process 3 writes a line, and sleeps before it is committed. The others go on for so long that
 # they have only a snapshot for it.
 kill_tables 1
 ask 3 "pears - 1" pears=1
