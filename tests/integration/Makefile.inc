@@ -4,6 +4,13 @@ check_PROGRAMS += %D%/canned_gateway
 %C%_canned_gateway_LDADD = $(EVHTTP_LIBS) $(EVENT_LIBS)
 %C%_canned_gateway_SOURCES = %D%/canned_gateway.c
 
+check_PROGRAMS += %D%/linear_node
+%C%_linear_node_SOURCES = %D%/linear_node.c tests/sim/linear.c
+%C%_linear_node_CFLAGS = $(AM_CFLAGS) $(EVENT_CFLAGS)
+%C%_linear_node_LDADD = $(LDADD) $(EVENT_LIBS)
+long_tests += %D%/linearizable.sh %D%/write_upgrade.sh
+EXTRA_DIST += %D%/linearizable.sh %D%/write_upgrade.sh
+
 check_PROGRAMS += %D%/notify_socket
 %C%_notify_socket_SOURCES = %D%/notify_socket.c
 %C%_notify_socket_LDADD =

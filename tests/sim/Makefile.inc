@@ -62,9 +62,10 @@ sim_tests += %D%/test_sim_cluster
 	%D%/test_sim_cluster.c \
 	$(cluster_world)
 # The same with journals, disks of bytes and an operator.
-sim_tests += %D%/test_sim_operator
-%C%_test_sim_operator_SOURCES = \
+operator_world = \
+	%D%/linear.c %D%/linear.h \
 	%D%/operator_acts.c \
+	%D%/operator_callers.c \
 	%D%/operator_disk.c \
 	%D%/operator_episodes.c \
 	%D%/operator_files.c %D%/operator_files.h \
@@ -77,8 +78,11 @@ sim_tests += %D%/test_sim_operator
 	%D%/operator_weather.c \
 	%D%/operator_world.h \
 	%D%/options.c %D%/options.h \
-	%D%/test_sim_operator.c \
 	$(cluster_world)
+sim_tests += %D%/test_sim_operator
+%C%_test_sim_operator_SOURCES = %D%/test_sim_operator.c $(operator_world)
+sim_tests += %D%/test_sim_linear
+%C%_test_sim_linear_SOURCES = %D%/test_sim_linear.c $(operator_world)
 
 sim_tests += %D%/test_sim_queue
 %C%_test_sim_queue_SOURCES = %D%/event_heap.h \

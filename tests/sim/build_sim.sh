@@ -41,8 +41,8 @@ sources() {
 		;;
 	gossip) echo "$src"/lib/gossip/*.c "$src"/tests/sim/gossip_*.c ;;
 	cluster) world_sources && echo "$src"/tests/sim/{cluster_stories,faults}.c ;;
-	operator) world_sources && echo "$src"/tests/sim/{operator_*,options}.c ;;
 	pool) echo "$src"/lib/{base/*,app/functions/pool*}.c "$src"/tests/unit/test_pool.c && return ;;
+	operator | linear) world_sources && echo "$src"/tests/sim/{linear,operator_*,options}.c ;;
 	store) store_sources && echo "$src"/tests/sim/{store/test_sim_store,options}.c && return ;;
 	store_rules) store_sources && echo "$src"/tests/unit/test_store.c && return ;;
 	store_*) store_sources && echo "$src/tests/unit/test_$1.c" && return ;;

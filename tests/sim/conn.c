@@ -19,6 +19,7 @@ static int index_of(struct world_node *n)
 static void free_frame(struct world_frame *f)
 {
 	jsl_blob_unref(f->queue.payload);
+	jsl_blob_unref(f->op.data);
 	free((void *)f->queue.items);
 	if (f->journal != NULL) {
 		for (size_t i = 0; i < f->journal->n_entries; i++)
@@ -214,6 +215,20 @@ void conn_send_reconfig(void *arg, uint64_t link, const struct jsl_reconfig *rec
 						.reconfig = *reconfig});
 }
 
+void conn_send_op(void *arg, uint64_t link, const struct jsl_op *m)
+{
+	struct world *w = net_world(arg);
+	struct world_frame f = {.kind = FRAME_OP, .op = *m};
+	int side;
+	struct world_conn *c = find_conn(w, index_of(arg), link, &side);
+
+	if (c == NULL)
+		return;
+	f.op.caller = 0; /* the wire does not carry it */
+	jsl_blob_ref(m->data);
+	push_frame(w, c, side, f);
+}
+
 /* One side has lost its link. For the leader, the other node is away from now on. */
 static void unlink_side(struct world *w, struct world_conn *c, int side)
 {
@@ -313,6 +328,10 @@ static void deliver(struct world *w, struct world_conn *c, int side,
 	case FRAME_RECONFIG:
 		ev.type = JSL_CLUSTER_EV_LINK_RECONFIG;
 		ev.reconfig = &f->reconfig;
+		break;
+	case FRAME_OP:
+		ev.type = JSL_CLUSTER_EV_LINK_OP;
+		ev.op = &f->op;
 		break;
 	case FRAME_CLOSE: tell_closed(w, c, side, f->close); return;
 	}

@@ -28,6 +28,7 @@ none|cluster|1000|nothing
 none|journal|1000|nothing
 none|voters|3000|nothing
 none|operator|1000|nothing
+none|linear|300|nothing
 none|files|0|nothing
 none|disk|0|nothing
 none|record|0|nothing
@@ -120,6 +121,15 @@ L31|files|0|a file without its end is damaged
 L32|disk|0|damaged files are kept
 R19|record|0|one damaged slot loses no promise
 L33|operator|300|a restore needs all states
+L35_ONCE|linear|300|a write is applied once
+L35_SNAPSHOT|linear|300|a snapshot has the results
+L36_FLOOR|linear|300|a result stays for its caller
+L36_FORGOTTEN|linear|300|no old write of a forgotten caller
+L37_TIMEOUT|linear|300|a timeout is an unknown outcome
+L37_REFUSED|linear|1000|so is a refused repetition
+L38|linear|300|a read needs a current state
+L18_OPEN|linear|1000|reads need an open journal
+L18_LEASE|linear|1000|reads need a lease
 R18|operator|1000|the lease grows
 R18_OWN|operator|300|an ack counts with its own lease
 R18_STORE|operator|1000|a longer lease is stored first

@@ -416,3 +416,24 @@ void episodes_run(void)
 	for (int i = 0; i < 5 && !has_failed(); i++)
 		episodes[below(JSL_COUNT(episodes))]();
 }
+
+/* With bootstrap = no, the successors found no second cluster. */
+static void lose_minority_carefully(void)
+{
+	site.no_bootstrap = true;
+	for_each_in (i, ALL_VOTERS)
+		op.machines[i].config.no_bootstrap = true;
+	lose_minority();
+}
+
+void episodes_run_without_loss(void)
+{
+	static void (*const episodes[])(void) = {storm_only, storm_only,
+						 storm_only, grow,
+						 shrink,     lose_minority_carefully};
+
+	draw_settings();
+	found_cluster();
+	for (int i = 0; i < 5 && !has_failed(); i++)
+		episodes[below(JSL_COUNT(episodes))]();
+}

@@ -92,12 +92,32 @@ static void on_save(struct world *w, const struct world_event *ev)
 	struct jsl_journal_event saved = {
 		.type = JSL_JOURNAL_EV_SNAPSHOT_TAKEN,
 		.number = ev->index,
-		.data = jsl_blob_new(&ev->serial, sizeof(ev->serial))};
+		.data = jsl_blob_new(ev->data, (size_t)ev->serial)};
 
 	(void)world_step(w, ev->node,
 			 (struct jsl_cluster_event){.type = JSL_CLUSTER_EV_JOURNAL,
 						    .journal = &saved});
 	jsl_blob_unref(saved.data);
+}
+
+/* The event has a copy of the snapshot as its data, and the length as its serial. */
+static void take_snapshot(int machine, uint64_t index)
+{
+	const uint64_t *hash = &op.machines[machine].state;
+	struct jsl_blob *data = callers_save(machine, jsl_blob_new(hash, sizeof(*hash)));
+	struct world_event ev = {.at = op.w->now + below(MS(20)),
+				 .what = WORLD_OWN,
+				 .own = on_save,
+				 .node = machine,
+				 .life = op.w->nodes[machine].life,
+				 .index = index,
+				 .serial = jsl_blob_len(data),
+				 .data = malloc(jsl_blob_len(data))};
+
+	assert(ev.data != NULL);
+	memcpy(ev.data, jsl_blob_data(data), jsl_blob_len(data));
+	jsl_blob_unref(data);
+	world_push(op.w, ev);
 }
 
 static void journal(void *arg, const struct jsl_journal_update *up)
@@ -107,16 +127,10 @@ static void journal(void *arg, const struct jsl_journal_update *up)
 	if (up->diverged)
 		stop(machine, "its journal differs");
 	ledger_update(machine, up);
+	callers_update(machine, up);
 	disk_update(machine, up);
 	if (up->take_snapshot != 0)
-		world_push(op.w,
-			   (struct world_event){.at = op.w->now + below(MS(20)),
-						.what = WORLD_OWN,
-						.own = on_save,
-						.node = machine,
-						.life = op.w->nodes[machine].life,
-						.index = up->take_snapshot,
-						.serial = op.machines[machine].state});
+		take_snapshot(machine, up->take_snapshot);
 }
 
 static void voters(void *arg, const struct jsl_voter_list *l)
@@ -288,8 +302,10 @@ static bool open_directory(int machine, struct jsl_cluster_opts *opts,
 	starts = starts && new_journal(machine, opts, &found) == 0;
 	if (!starts)
 		ledger_stopped(machine, "it refuses its directory");
-	else if (s->data != NULL)
+	if (starts && s->data != NULL) {
 		ledger_load(machine, s->history, s->at.index, s->data);
+		callers_load(machine, s->data, s->has_results);
+	}
 	found_deinit(&found);
 	return starts;
 }
@@ -305,6 +321,7 @@ static void create(struct world *w, int machine, struct jsl_cluster_opts *opts)
 	m->applied = m->state = m->appended = m->answered = 0;
 	m->stopped = m->followed.bound = false;
 	leases_started(machine);
+	callers_started(machine, opts);
 	for (int i = 0; i < VOTERS_MAX; i++)
 		seeds[i] = (struct jsl_addr){.port = (uint16_t)(i + 1)};
 	node_list(m->config, &list);
@@ -387,6 +404,9 @@ static void init_io(void)
 	io.voters = voters;
 	io.send_reconfig = conn_send_reconfig;
 	io.reconfig_done = reconfig_done;
+	io.send_op = conn_send_op;
+	io.op_done = callers_done;
+	io.read = callers_read;
 	io.service = service;
 }
 

@@ -14,6 +14,7 @@
  *	operator_acts.c      single acts: start, wipe, restore, change the voters
  *	operator_weather.c   the load, and faults that need no operator
  *	operator_node.c      the process around lib/cluster, as in lib/node
+ *	operator_callers.c   writes and reads, and their state (J7)
  *	operator_disk.c      the order of writes, as in lib/io and jsl-writer
  *	operator_files.c     directories as bytes
  *	operator_ledger.c    checks the applied entries (J1 to J3, J6, L30)
@@ -132,6 +133,7 @@ struct operation {
 	size_t file_bytes;
 	uint64_t sync_us, lease_max_us;
 	bool no_ids;	   /* histories have the id 0, as those of 0.2 */
+	bool has_callers;  /* the machines write and read */
 	uint64_t load_us;  /* between two appends; 0: no load */
 	uint64_t storm_us; /* between two faults; 0: no faults */
 
@@ -154,6 +156,7 @@ struct operation {
 	enum jsl_node_change_end answer;
 	struct operator_counts {
 		uint64_t answered, given_up, stops, damages, accepted, restores, changes;
+		uint64_t reads, writes, unknown, failed, repeated, loads;
 	} counts;
 };
 
@@ -189,6 +192,8 @@ static inline bool has_failed(void)
 
 /* operator_episodes.c, operator_slow.c, operator_stories.c */
 void episodes_run(void);
+/* Only episodes in which the cluster keeps its history and all its entries. */
+void episodes_run_without_loss(void);
 void slow_run(uint64_t seed);
 /* The name of story @i; NULL: there are fewer. */
 const char *story_name(size_t i);
@@ -253,6 +258,18 @@ void node_list(struct config config, struct jsl_voter_list *ret_l);
 uint32_t node_set_of(const struct jsl_voter_list *l);
 /* Returns the append; 0: the node has not taken it. */
 size_t node_append(int machine);
+
+/* operator_callers.c */
+void callers_begin(void);
+/* Checks the history of the writes and reads. */
+void callers_end(void);
+void callers_started(int machine, struct jsl_cluster_opts *opts);
+void callers_update(int machine, const struct jsl_journal_update *up);
+void callers_load(int machine, struct jsl_blob *data, bool has_results);
+/* Returns a snapshot (given) that begins with @hash (taken). */
+struct jsl_blob *callers_save(int machine, struct jsl_blob *hash);
+void callers_read(void *arg, const struct jsl_op *read);
+void callers_done(void *arg, const struct jsl_op *answer);
 
 /* operator_disk.c */
 /* Reads the directory and writes its entries again, as each start does (L12). */

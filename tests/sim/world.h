@@ -94,6 +94,7 @@ struct world_frame {
 		FRAME_QUEUE,
 		FRAME_JOURNAL,
 		FRAME_RECONFIG,
+		FRAME_OP,
 		FRAME_CLOSE
 	} kind;
 	enum jsl_cluster_close close;
@@ -101,6 +102,7 @@ struct world_frame {
 	struct jsl_queue_message queue;	     /* owns payload and items */
 	struct jsl_journal_message *journal; /* owned, with its entries and its part */
 	struct jsl_reconfig reconfig;
+	struct jsl_op op; /* owns its data */
 };
 
 /* Side 0 connected to side 1. */
@@ -285,6 +287,7 @@ void conn_send_hello(void *arg, uint64_t link, const struct jsl_cluster_hello *h
 void conn_send_queue(void *arg, const struct jsl_queue_message *m);
 void conn_send_journal(void *arg, uint64_t link, const struct jsl_journal_message *m);
 void conn_send_reconfig(void *arg, uint64_t link, const struct jsl_reconfig *reconfig);
+void conn_send_op(void *arg, uint64_t link, const struct jsl_op *m);
 void conn_close(void *arg, uint64_t link, bool goodbye);
 void conn_event(struct world *w, const struct world_event *ev);
 void conn_crashed(struct world *w, int node);

@@ -3,6 +3,8 @@ unit_tests += %D%/test_base %D%/test_journal_files %D%/test_journal_flags %D%/te
 unit_tests += %D%/test_utf8
 %C%_test_utf8_LDADD = lib/base/libjsl-base.la $(LDADD)
 unit_tests += %D%/test_turns
+unit_tests += %D%/test_journal_results %D%/test_linear
+%C%_test_linear_SOURCES = %D%/test_linear.c tests/sim/linear.c
 unit_tests += %D%/test_cluster %D%/test_cluster_evidence %D%/test_cluster_fit \
 	%D%/test_cluster_meta
 EXTRA_DIST += tests/lib/build.sh tests/lib/link.sh tests/lib/run.sh tests/lib/suite.h \

@@ -22,7 +22,7 @@ lib/io/writer        | base io                                     | libc
 lib/io               | base journal                                | libc event openssl
 lib/runner/box       | base                                        | libc seccomp
 lib/runner           | base io runner                              | libc event
-lib/node             | base legacy election gossip request cluster wire io | libc event openssl
+lib/node             | base legacy election gossip request journal cluster wire io | libc event openssl
 lib/app/store        | base                                        | pure protobuf
 lib/app/store/backup | base store                                  | libc openssl
 lib/app/functions    | base store                                  | pure protobuf
