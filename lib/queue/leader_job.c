@@ -520,6 +520,13 @@ static void discard_shared(struct jsl_queue_leader *l, struct jsl_queue_entry *e
 	jsl_queue__entry_watch(l, e);
 }
 
+/* True if no inventory of @w on its present link is going to list @e. */
+static bool has_reported(const struct jsl_queue_peer *w, const struct jsl_queue_entry *e)
+{
+	return w->ready ||
+	       (w->worker_link != NULL && e->listed_link == w->worker_link->serial);
+}
+
 void jsl_queue__entry_discard(struct jsl_queue_leader *l, struct jsl_queue_entry *e)
 {
 	struct jsl_queue_peer *w = e->worker;
@@ -531,7 +538,7 @@ void jsl_queue__entry_discard(struct jsl_queue_leader *l, struct jsl_queue_entry
 	}
 	if (w != NULL && e->state == JSL_QUEUE_JOB_RUNNING)
 		jsl_queue__send_cancel(l, w, e->id);
-	else if (w != NULL && w->ready)
+	else if (w != NULL && has_reported(w, e))
 		jsl_queue__send(l, JSL_QUEUE_FORGET, w->worker_link, e->id);
 	jsl_queue__entry_free(l, e);
 	if (p != NULL && jsl_queue__is_abandoned(p) && p->n_joined == 0)

@@ -466,6 +466,23 @@ START_TEST(q2_run_of_a_submitter_that_is_gone_is_kept_for_others)
 }
 END_TEST
 
+START_TEST(q3_result_for_nobody_is_forgotten_during_an_inventory)
+{
+	const struct jsl_queue_item both[] = {keyed_item(1, 0, true),
+					      keyed_item(2, 1, true)};
+
+	make();
+	member(S, 2, JSL_QUEUE_MEMBER_ALIVE); /* it has restarted */
+	member(5, 1, JSL_QUEUE_MEMBER_ALIVE);
+	ck_assert_int_eq(link_node(S + 1, S + 1, 1, false), 0);
+	resubmit_keyed(1, 2, 5, 1);
+	ck_assert_int_eq(link_node(5, 5, 1, true), 0);
+	ck_assert_int_eq(report(5, 1, both, 2), 0);
+	ck_assert_ptr_nonnull(find_message(&up, JSL_QUEUE_FORGET, 5, 1));
+	jsl_queue_leader_free(l);
+}
+END_TEST
+
 START_TEST(q2_of_two_runs_both_are_kept)
 {
 	const struct jsl_queue_item a = keyed_item(1, 0, false);
@@ -544,6 +561,7 @@ SUITE_MAIN("queue, keys", one_key_is_one_run_and_everybody_gets_its_result,
 	   q2_waiting_jobs_join_a_run_of_an_inventory, q2_joins_an_adopted_run_by_its_tag,
 	   q2_lost_adopted_run_is_repeated_for_known_submitters,
 	   q2_run_of_a_submitter_that_is_gone_is_kept_for_others,
+	   q3_result_for_nobody_is_forgotten_during_an_inventory,
 	   q2_of_two_runs_both_are_kept,
 	   q2_joined_job_waits_for_the_worker_that_its_submitter_named,
 	   payload_hash_of_a_worker_does_not_bind_the_submitter)
