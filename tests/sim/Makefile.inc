@@ -84,6 +84,15 @@ sim_tests += %D%/test_sim_operator
 sim_tests += %D%/test_sim_linear
 %C%_test_sim_linear_SOURCES = %D%/test_sim_linear.c $(operator_world)
 
+sim_tests += %D%/test_sim_request
+%C%_test_sim_request_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=malloc
+%C%_test_sim_request_SOURCES = \
+	%D%/options.c %D%/options.h \
+	%D%/request_net.c \
+	%D%/request_programs.c \
+	%D%/request_world.h \
+	%D%/test_sim_request.c
+
 sim_tests += %D%/test_sim_queue
 %C%_test_sim_queue_SOURCES = %D%/event_heap.h \
 	%D%/test_sim_queue.c %D%/sim_queue.h %D%/sim_queue_check.c \

@@ -26,6 +26,7 @@ sources() {
 	voters) sources election | sed 's/test_sim_election/test_sim_voters/' && return ;;
 	queue) echo "$src"/lib/queue/*.c "$src"/tests/sim/sim_queue*.c ;;
 	needs) echo "$src"/lib/{base,queue}/*.c "$src"/tests/unit/test_queue_needs.c && return ;;
+	request) echo "$src"/lib/request/*.c "$src"/tests/sim/{request_*,options}.c ;;
 	journal) echo "$src"/lib/journal/*.c "$src"/tests/sim/{journal_*,options}.c ;;
 	files) echo "$src"/lib/{base,journal}/*.c "$src"/tests/unit/test_journal_files.c && return ;;
 	disk)
@@ -72,6 +73,7 @@ build_sim() {
 build_mutant() {
 	local flags=(-O2 -DNDEBUG) parts=() file object
 	[ "$1" != record ] || parts=(-Xlinker --wrap=nanosleep) # as in tests/io/Makefile.inc
+	[ "$1" != request ] || parts=(-Xlinker --wrap=malloc)
 	for file in $(sources "$1"); do
 		object=${file#"$src"/}
 		object=$4/${object//\//-}.o

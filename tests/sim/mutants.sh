@@ -23,6 +23,7 @@ rows() {
 none|election|1000|nothing
 none|queue|200|nothing
 none|needs|0|nothing
+none|request|2000|nothing
 none|gossip|30|nothing
 none|cluster|1000|nothing
 none|journal|1000|nothing
@@ -134,6 +135,18 @@ R18|operator|1000|the lease grows
 R18_OWN|operator|300|an ack counts with its own lease
 R18_STORE|operator|1000|a longer lease is stored first
 R18_LOWER|operator|1000|a stored lease outlasts its grants
+D1_SENT|request|100|a request that has left is sent
+D1_REFUSED|request|100|a dropped reply is no refusal
+D2_PEER|request|100|a link reaches the right member
+D2_IDLE|request|100|a link with requests is not idle
+D3_LANES|request|100|small payloads pass large ones
+D3_WINDOW|request|100|a lane has a window
+D3_TURNS|request|100|large payloads take turns
+D4_EACH|request|100|each link has bounds
+D4_ALL|request|100|all links have bounds
+D5|request|100|the server hears of an end
+D6|request|100|a failed member's links end
+D6_BOOT|request|100|those of its next life stay
 G1|gossip|100|a failed incarnation is final
 G2|gossip|100|the dead are looked for
 S1_COMMIT|store|3000|the reply follows the commit
