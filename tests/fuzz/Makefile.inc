@@ -21,6 +21,7 @@ fuzz_targets = \
 	%D%/fuzz_queue \
 	%D%/fuzz_record \
 	%D%/fuzz_records \
+	%D%/fuzz_request \
 	%D%/fuzz_result \
 	%D%/fuzz_results \
 	%D%/fuzz_schedule \
@@ -84,6 +85,7 @@ $(fuzz_targets): private AM_LDFLAGS += $(fuzz_ldflags)
 %C%_fuzz_record_SOURCES = %D%/fuzz_record.c $(fuzz_replay)
 %C%_fuzz_records_SOURCES = %D%/fuzz_records.c $(fuzz_replay)
 %C%_fuzz_records_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
+%C%_fuzz_request_SOURCES = %D%/fuzz_request.c $(fuzz_replay)
 %C%_fuzz_result_SOURCES = %D%/fuzz_result.c $(fuzz_replay)
 %C%_fuzz_results_SOURCES = %D%/fuzz_results.c $(fuzz_replay)
 %C%_fuzz_schedule_SOURCES = %D%/fuzz_schedule.c $(fuzz_replay) $(election_world)
