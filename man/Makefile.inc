@@ -15,6 +15,7 @@ header_mans = \
 	%D%/jsl_node.3 \
 	%D%/jsl_peer.3 \
 	%D%/jsl_queue.3 \
+	%D%/jsl_request.3 \
 	%D%/jsl_runner.3 \
 	%D%/jsl_service.3 \
 	%D%/jsl_voters.3

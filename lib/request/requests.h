@@ -7,7 +7,7 @@
  * no I/O: it calls struct jsl_requests_io. It knows nothing of leaders, so a request
  * costs no step of the cluster.
  *
- * Whatever the program has to be told waits in a queue of notices. The owner takes them
+ * The callbacks of the program wait in a queue of notices. The owner takes them
  * with jsl_requests_pop() when no call of this core is running.
  */
 

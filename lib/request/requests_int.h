@@ -40,7 +40,7 @@ enum jsl_requests_state {
 	JSL_REQUESTS_CALL_CANCELLED
 };
 
-/* What counts against the bounds (D4). */
+/* The amounts that count against the bounds (D4). */
 struct jsl_requests_load {
 	uint32_t calls;
 	uint64_t bytes[2]; /* of small and of large payloads */
