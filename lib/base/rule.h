@@ -229,6 +229,7 @@ enum jsl_rule {
 	JSL_RULE_W8_SHARE,         /* only a key above its share loses a used instance */
 	JSL_RULE_W8_MINIMUM,       /* a minimum never evicts */
 	JSL_RULE_W8_GROWTH,        /* instances that grow are evicted */
+	JSL_RULE_W8_STARTING,      /* slow starts above a share give way */
 	JSL_RULE_W8_KEY,           /* a key's instances have a bound */
 	JSL_RULE_W8_QUEUE,         /* a key leaves room for others' waiting calls */
 	JSL_RULE_W9_RUNNING,       /* an instance stops after its calls */

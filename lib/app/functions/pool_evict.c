@@ -118,6 +118,20 @@ static bool may_go(const struct search *s, const struct jsl_pool_instance *i,
 	       (head != NULL && s->now_us - head->since_us >= TURN_US);
 }
 
+/*
+ * Sleeping constructors must not hold all of the memory for start_ms. Their owner keeps
+ * one instance, so that two owners cannot end each other's starts in turn.
+ */
+static bool may_abort(const struct search *s, const struct jsl_pool_instance *i)
+{
+	const struct pool_owner *o = i->version->owner;
+
+	return s->claimant != NULL && s->claimant->owner != o &&
+	       s->now_us - i->started_us >= TURN_US &&
+	       o->usage.bytes - o->usage.leaving_bytes > i->bytes && must_yield(s, o) &&
+	       JSL_RULE(W8_STARTING);
+}
+
 /* The least harm decides, and then the longest time without a call. */
 static struct jsl_pool_instance *find_victim(const struct search *s)
 {
@@ -133,10 +147,11 @@ static struct jsl_pool_instance *find_victim(const struct search *s)
 			struct jsl_pool_instance *i = pool_instance_of(it);
 			enum harm harm;
 
-			if (i->state != POOL_SERVING || !jsl_list_empty(&i->victim))
+			if (i->state > POOL_SERVING || !jsl_list_empty(&i->victim))
 				continue;
-			harm = harm_of(s, i);
-			if (!may_go(s, i, harm))
+			harm = i->state == POOL_STARTING ? IDLE : harm_of(s, i);
+			if (i->state == POOL_STARTING ? !may_abort(s, i)
+						      : !may_go(s, i, harm))
 				continue;
 			if (best == NULL || harm < least ||
 			    (harm == least && i->used_us < best->used_us)) {
