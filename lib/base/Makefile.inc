@@ -28,6 +28,7 @@ lib_libjsl_internal_la_SOURCES += \
 noinst_LTLIBRARIES += %D%/libjsl-base.la
 %C%_libjsl_base_la_SOURCES = \
 	%D%/encoding.c %D%/encoding.h \
+	%D%/format.c \
 	%D%/log.c \
 	%D%/map.c \
 	%D%/turns.c \

@@ -102,6 +102,9 @@ struct jsl_conf {
 	struct {
 		uint32_t journal_mb, keep_ms;
 	} jobs;
+	struct {
+		uint32_t memory_mb; /* 0: a quarter of the machine's memory */
+	} functions;
 };
 
 /**

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * All keys of the configuration with their types, defaults and ranges. A limit of 0 never
- * means "unlimited", so the ranges start at 1. The exception is runner.slots, where 0
- * means the number of cores.
+ * means "unlimited", so the ranges start at 1. In runner.slots and functions.memory-mb,
+ * 0 leaves the value to the size of the machine.
  */
 
 #include "config.h"
@@ -185,6 +185,10 @@ static const struct jsl_conf__key jobs_keys[] = {
 	U32("keep-ms", jobs.keep_ms, 0, 604800000, 86400000),
 	{0},
 };
+static const struct jsl_conf__key functions_keys[] = {
+	U32("memory-mb", functions.memory_mb, 0, 16777216, 0),
+	{0},
+};
 static const struct jsl_conf__key cache_keys[] = {
 	U32("size-mb", cache.size_mb, 1, 1048576, 64),
 	BOOL("invalidate-on-leader-change", cache.invalidate_on_leader_change, 1),
@@ -193,12 +197,19 @@ static const struct jsl_conf__key cache_keys[] = {
 #undef OBJ
 
 const struct jsl_conf__section jsl_conf__sections[] = {
-	{"cluster", false, cluster_keys}, {"peer", true, peer_keys},
-	{"gateway", true, gateway_keys},  {"election", false, election_keys},
-	{"gossip", false, gossip_keys},	  {"queue", false, queue_keys},
-	{"runner", false, runner_keys},	  {"gateway-limits", false, limits_keys},
-	{"log", false, log_keys},	  {"cache", false, cache_keys},
-	{"jobs", false, jobs_keys},	  {0},
+	{"cluster", false, cluster_keys},
+	{"peer", true, peer_keys},
+	{"gateway", true, gateway_keys},
+	{"election", false, election_keys},
+	{"gossip", false, gossip_keys},
+	{"queue", false, queue_keys},
+	{"runner", false, runner_keys},
+	{"gateway-limits", false, limits_keys},
+	{"log", false, log_keys},
+	{"cache", false, cache_keys},
+	{"jobs", false, jobs_keys},
+	{"functions", false, functions_keys},
+	{0},
 };
 
 const struct jsl_conf__section jsl_conf__jdk = {"jdk", true, jdk_keys};

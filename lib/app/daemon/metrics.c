@@ -73,6 +73,13 @@ void jsl_metrics_counters(struct evbuffer *out, const char *name, const char *he
 	put_labelled(out, name, help, "counter", label, values, counts, n);
 }
 
+void jsl_metrics_gauges(struct evbuffer *out, const char *name, const char *help,
+			const char *label, const char *const *values,
+			const uint64_t *counts, size_t n)
+{
+	put_labelled(out, name, help, "gauge", label, values, counts, n);
+}
+
 void jsl_metrics_histogram(struct evbuffer *out, const char *name, const char *help,
 			   const uint32_t *bounds_ms, const uint64_t *counts, size_t n,
 			   uint64_t sum_us)

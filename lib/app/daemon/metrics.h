@@ -37,6 +37,11 @@ void jsl_metrics_counters(struct evbuffer *out, const char *name, const char *he
 			  const char *label, const char *const *values,
 			  const uint64_t *counts, size_t n);
 
+/** The same for gauges. */
+void jsl_metrics_gauges(struct evbuffer *out, const char *name, const char *help,
+			const char *label, const char *const *values,
+			const uint64_t *counts, size_t n);
+
 /**
  * A histogram of seconds. @bounds_ms has @n upper bounds in ascending order. @counts has
  * the number of values up to each bound, and then that of larger values. @sum_us is the

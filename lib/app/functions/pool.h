@@ -24,7 +24,7 @@ struct jsl_pool_version;
 struct jsl_pool_opts {
 	uint64_t memory_bytes; /* of all instances (W8) */
 	uint32_t cores;	       /* at least 1 (W3) */
-	/* Of all waiting calls. An owner gets half of what the others leave. */
+	/* Of all waiting calls. An owner gets half of the room that others leave. */
 	uint32_t waiting_calls;
 	uint64_t waiting_bytes;
 	/* Calls beyond its concurrency that an instance gets while its calls are short.
@@ -33,7 +33,7 @@ struct jsl_pool_opts {
 	uint64_t seed;
 };
 
-/** What the pool needs to know of a version. */
+/** The settings of a version. */
 struct jsl_pool_settings {
 	uint64_t number, revision;
 	uint64_t owner;

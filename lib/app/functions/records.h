@@ -3,7 +3,7 @@
 #define JSL_FUNCTIONS_RECORDS_H
 
 /*
- * What a worker remembers of each function: the tail of its log, and its counts. This has
+ * A worker's record of each function: the tail of its log, and its counts. This has
  * no I/O and no clock. proto/functions.proto describes the queries and their replies.
  *
  * Each tail has a bound of its own. When all tails together reach their bound, the

@@ -39,7 +39,7 @@ static void gateway_left(struct daemon_node *n)
 {
 	struct dev *v = (struct dev *)n->daemon;
 
-	jsl_node_leave(v->peer_node.node);
+	host_leave(v->store.host);
 }
 
 /* The options of a node in a cluster whose only voter is @peer. */

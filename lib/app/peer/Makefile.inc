@@ -5,7 +5,13 @@ noinst_LTLIBRARIES += %D%/libjsl-peer.la
 %C%_libjsl_peer_la_LIBADD = $(EVENT_LIBS)
 %C%_libjsl_peer_la_SOURCES = \
 	%D%/daemon.c %D%/daemon.h \
+	%D%/host.c %D%/host.h %D%/host_int.h \
+	%D%/host_calls.c \
+	%D%/host_instances.c \
+	%D%/host_metrics.c \
+	%D%/host_versions.c \
 	%D%/java.c %D%/java.h \
 	%D%/join.c %D%/join.h \
+	%D%/machine.c %D%/machine.h \
 	%D%/restore.c %D%/restore.h \
 	%D%/store.c %D%/store.h

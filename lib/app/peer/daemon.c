@@ -41,6 +41,7 @@ static void metrics(void *arg, struct evbuffer *out)
 			     jsl_node_ready(node));
 	jsl_metrics_node(out, &node_stats);
 	jsl_metrics_runner(out, &runner_stats);
+	host_metrics(p->store.host, out);
 	jsl_metrics_store(out, p->store.store, jsl_node_role(node));
 	jsl_metrics_health(out, p->health);
 	jsl_metrics_http(out, &http_stats);
@@ -80,7 +81,7 @@ static int listen_http(struct peer_daemon *p)
 
 static void leave(struct daemon *d)
 {
-	jsl_node_leave(((struct peer_daemon *)d)->node.node);
+	host_leave(((struct peer_daemon *)d)->store.host);
 }
 
 static int start(struct peer_daemon *p, const struct join *join)

@@ -141,8 +141,11 @@ static void on_output(void *arg, struct jsl_queue_id run)
 
 static void on_fit(void *arg, const char *why)
 {
-	jsl_store_set_unfit(((struct peer_store *)arg)->store, why);
-	follow_up(arg);
+	struct peer_store *p = arg;
+
+	jsl_store_set_unfit(p->store, why);
+	host_members_changed(p->host);
+	follow_up(p);
 }
 
 /* ---- from the store. After a failed call, an event tells that link or session is gone
@@ -266,18 +269,22 @@ int peer_store_init(struct peer_store *p, struct daemon_node *owner,
 	node->on_service = on_service;
 	node->service_arg = p;
 	java_opts(owner->daemon->conf, &parts, node->data_dir, &runner);
-	if (make_store(p, owner) < 0 ||
+	if (make_store(p, owner) == 0)
+		p->host = host_new(owner, jsl_store_catalog(p->store), node);
+	if (p->host == NULL ||
 	    jsl_peer_new(&peer, node, &runner, errmsg, sizeof(errmsg)) < 0)
 		return daemon_fail(owner->daemon->program, "%s", errmsg);
 	p->peer = peer;
 	owner->node = jsl_peer_node(peer);
 	require_format(p);
+	host_start(p->host, peer);
 	jsl_peer_observe(peer, on_output, on_fit, p);
 	return 0;
 }
 
 void peer_store_deinit(struct peer_store *p)
 {
+	host_free(p->host);
 	jsl_peer_free(p->peer);
 	if (p->timer != NULL)
 		event_free(p->timer);

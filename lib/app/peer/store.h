@@ -7,12 +7,14 @@
 #include <jsl/peer.h>
 
 #include "app/daemon/daemon.h"
+#include "app/peer/host.h"
 #include "app/store/store.h"
 
 struct peer_store {
 	struct daemon_node *owner;
 	struct jsl_store *store;
 	struct jsl_peer *peer;
+	struct host *host;
 	struct jsl_node_journal journal;
 	struct event *timer;
 	uint64_t timer_us; /* when it fires; UINT64_MAX: never */
@@ -21,7 +23,8 @@ struct peer_store {
 };
 
 /**
- * Make a store, and a peer with it from @node, which gets the journal and the service.
+ * Make a store, a host, and a peer with them from @node, which gets the journal, the
+ * service and the requests. host_leave() stops the peer.
  *
  * Returns 0, or 1 after a line on stderr.
  */

@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_PEER_HOST_H
+#define JSL_PEER_HOST_H
+
+/*
+ * The host keeps the instances of handlers on a peer, and answers the requests of
+ * gateways. It connects the pool (lib/app/functions) to the node, the runner and the
+ * catalog. It needs the leader only for the code of a version (W1), and it works on the
+ * leader too.
+ */
+
+#include <jsl/peer.h>
+
+#include "app/daemon/daemon.h"
+#include "app/store/catalog.h"
+
+struct evbuffer;
+struct host;
+
+/**
+ * Make a host, and give @node its feature and its callbacks. @owner and @catalog are
+ * borrowed. Returns the host (given), or NULL without memory.
+ */
+struct host *host_new(struct daemon_node *owner, struct jsl_catalog *catalog,
+		      struct jsl_node_opts *node);
+/** Call this with the new peer (borrowed), before the loop runs. */
+void host_start(struct host *h, struct jsl_peer *peer);
+/** Kills the instances. Call it before the peer and the catalog are freed. NULL is fine.
+ */
+void host_free(struct host *h);
+
+/** The members or their fitness have changed, and with them this worker's parts (W2). */
+void host_members_changed(struct host *h);
+
+/**
+ * Refuse new calls, and call jsl_node_leave() when the running ones are answered, or
+ * after drain-ms (W9).
+ */
+void host_leave(struct host *h);
+
+void host_metrics(const struct host *h, struct evbuffer *out);
+
+#endif
