@@ -4,7 +4,7 @@
  * serves them (op_leader.c). Each gets exactly one answer.
  *
  * L37: A write fails for certain only if no leader has appended it, and none will. So a
- * write that was sent before ends with an unknown outcome, whatever else went wrong.
+ * write that was sent before ends with an unknown outcome after any failure.
  */
 
 #include <errno.h>

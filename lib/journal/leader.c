@@ -122,7 +122,7 @@ int jsl_journal__leader_write(struct jsl_journal *j, const struct jsl_op *op)
 	r = jsl_journal__needs_ids(j) ? 0 : check_versions(j);
 	if (r == 0)
 		r = jsl_results_entry(op, &e);
-	if (r < 0)
+	if (r != 0)
 		return r;
 	r = append(j, e);
 	jsl_blob_unref(e.data);

@@ -130,7 +130,6 @@ L37_TIMEOUT|linear|300|a timeout is an unknown outcome
 L37_REFUSED|linear|1000|so is a refused repetition
 L38|linear|300|a read needs a current state
 L18_OPEN|linear|1000|reads need an open journal
-L18_LEASE|linear|1000|reads need a lease
 R18|operator|1000|the lease grows
 R18_OWN|operator|300|an ack counts with its own lease
 R18_STORE|operator|1000|a longer lease is stored first
