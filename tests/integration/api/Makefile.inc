@@ -1,7 +1,9 @@
 # Tests of the HTTP API for jobs, functions and keys.
 integration_tests += %D%/browsers.sh %D%/health.sh %D%/routes.sh
-# This one builds the previous version.
-long_tests += %D%/same_answers.sh
+integration_tests += %D%/deploy.sh
+EXTRA_DIST += %D%/deploy.py %D%/deploy.sh %D%/deploy_mixed.sh
+# These build the previous version.
+long_tests += %D%/deploy_mixed.sh %D%/same_answers.sh
 # This one opens thousands of connections, and needs 1 GB of memory.
 long_tests += %D%/neighbours.sh
 EXTRA_DIST += %D%/neighbours.py %D%/neighbours.sh

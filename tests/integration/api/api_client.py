@@ -89,9 +89,10 @@ class Client:
         return answer.body
 
     def events(self, method: str, path: str, body: Any = None,
-               last: str = "") -> Iterator[tuple[str, str, Any]]:
+               last: str = "", **more: str) -> Iterator[tuple[str, str, Any]]:
         """Yields the name, the id and the data of each event."""
-        headers = {"Accept": "text/event-stream", "Last-Event-ID": last, "Content-Type": JSON}
+        headers = {"Accept": "text/event-stream", "Last-Event-ID": last, "Content-Type": JSON,
+                   **more}
         schemas = {"job": "JobSummary", "end": "Result" if path == "/compileandrun" else "Job"}
         event = {}
         with self.open(method, path, body, headers) as response:

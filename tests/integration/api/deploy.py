@@ -1,0 +1,114 @@
+# SPDX-License-Identifier: BSD-2-Clause
+"""usage: deploy.py HOST:PORT [TEST...]
+
+Stores handlers at a real gateway, and checks who may use a function and what they see of it.
+"""
+
+import json
+import sys
+import unittest
+from typing import Any
+
+from api_client import Client
+
+api = Client(sys.argv.pop(1))
+HANDLER = """import com.sun.net.httpserver.*;
+public class Hello implements HttpHandler {
+    public Hello() { %s }
+    public void handle(HttpExchange x) throws java.io.IOException {
+        byte[] body = x.getRequestBody().readAllBytes();
+        System.out.println("SECRET log");
+        System.err.println("SECRET error");
+        if (body.length == 0)
+            throw new IllegalStateException("SECRET trace");
+        x.sendResponseHeaders(201, body.length);
+        try (var out = x.getResponseBody()) { out.write(body); }
+    }
+}"""
+HELLO = HANDLER % ""
+TASK: dict[str, Any] = {"cases": [{"stdin": "1"}]}  # a function that needs no JVM
+
+
+def new_key(name: str, **fields: Any) -> dict[str, str]:
+    return {"Authorization": "Bearer " + api.expect(201, "PUT", "/keys/" + name, fields)["secret"]}
+
+
+def refusal(status: int, method: str, path: str, body: Any, **headers: str) -> str:
+    problem = api.expect(status, method, path, body, **headers)
+    return f"{problem['code']}: {problem['detail']}"
+
+
+class Handlers(unittest.TestCase):
+    def test_life_of_a_handler(self) -> None:
+        owner, other = new_key("owner"), new_key("other")
+        path = "/functions/hello"
+        first = api.expect(201, "PUT", path, HELLO, JSL_Concurrency="4", **owner)
+        self.assertLessEqual({
+            "kind": "handler", "handler": "Hello", "access": "keys", "private": True,
+            "concurrency": 4, "max_instances": 8, "min_instances": 0, "idle_ms": 600000,
+            "start_ms": 60000, "repeat": False}.items(), first.items())
+        self.assertEqual(api.expect(200, "GET", path, **owner)["request"],
+                         {"source": HELLO, "handler": "Hello", "concurrency": 4})
+        self.assertIsNone(api.expect(200, "GET", path, **other)["handler"])
+
+        broken = api.expect(422, "PUT", path, HANDLER % 'throw new Error("no database");', **owner)
+        self.assertEqual(broken["code"], "does_not_start")
+        self.assertIn("no database", broken["job"]["message"])
+        self.assertIn("does_not_compile", refusal(422, "PUT", path, HELLO, JSL_Handler="Absent"))
+        self.assertEqual(api.expect(200, "GET", path)["version"], 1)
+
+        job = api.expect(200, "POST", "/jobs", {"function": "hello", "stdin": "hi"},
+                         Prefer="wait=120", **other)
+        self.assertEqual((job["status"], job["http_status"], job["result"]), ("ok", 201, "hi"))
+        events = list(api.events("POST", "/jobs", {"function": "hello"}, **other))
+        self.assertEqual(events[-1][2]["status"], "exception")
+        seen = [job, events, api.expect(200, "GET", "/jobs", **other)]
+        self.assertNotIn("SECRET", json.dumps(seen))
+        own = api.expect(200, "POST", "/jobs", {"function": "hello"}, Prefer="wait=120", **owner)
+        self.assertIn("SECRET trace", own["message"])
+        self.assertIn("args: the function hello is private",
+                      refusal(403, "POST", "/jobs", {"function": "hello", "args": []}, **other))
+
+    def test_fields_that_would_not_count_are_refused(self) -> None:
+        for body, text in [
+                ({**TASK, "concurrency": 2}, "concurrency: only a handler has this field"),
+                ({**TASK, "access": "all"}, "access must be owner, keys or public"),
+                ({"source": HELLO, "concurrency": 257}, "256"),
+                ({"source": HELLO, "handler": "Hello", "main": "Hello"}, "together with main"),
+                ({"repeat": True}, "a function needs source")]:
+            self.assertIn(text, refusal(400, "PUT", "/functions/refused", body))
+        self.assertIn("use PUT /functions/NAME",
+                      refusal(400, "POST", "/jobs", {"source": HELLO, "handler": "Hello"}))
+        self.assertIn("use PUT /functions/NAME",
+                      refusal(400, "POST", "/jobs", HELLO, JSL_Private="true"))
+
+
+class Settings(unittest.TestCase):
+    def test_they_belong_to_the_function(self) -> None:
+        owner, other = new_key("teacher"), new_key("pupil")
+        path = "/functions/task"
+        api.expect(404, "PUT", path, {"access": "owner"}, **owner)
+        api.expect(201, "PUT", path, {**TASK, "private": True}, **owner)
+        self.assertEqual(api.expect(200, "PUT", path, {"access": "owner"}, **owner)["version"], 1)
+        api.expect(201, "PUT", path, {**TASK, "label": "second"}, **owner)
+        self.assertEqual([(v["kind"], v["access"], v["private"])
+                          for v in api.expect(200, "GET", path)["versions"]],
+                         2 * [("program", "owner", True)])
+        api.expect(403, "POST", path, "", **other)
+        api.expect(403, "POST", "/jobs", {"function": "task@1"}, **other)
+        api.expect(403, "PUT", path, {"access": "keys"}, **other)
+
+    def test_public_needs_hosting(self) -> None:
+        owner = new_key("host", running=3)
+        path, body = "/functions/site", {**TASK, "access": "public"}
+        key = api.expect(200, "GET", "/keys/host")
+        self.assertEqual((key["instances"], key["calls"], key["hosting"]), (3, 128, False))
+        self.assertIn("hosting of the key host", refusal(403, "PUT", path, body, **owner))
+        key = api.expect(200, "PUT", "/keys/host", {"hosting": True, "instances": 5, "calls": 9})
+        self.assertEqual((key["instances"], key["calls"], key["hosting"]), (5, 9, True))
+        self.assertEqual(api.expect(201, "PUT", path, body, **owner)["access"], "public")
+        api.expect(200, "PUT", "/keys/host", {"hosting": False})
+        self.assertEqual(api.expect(200, "GET", path)["access"], "keys")
+
+
+unittest.main()

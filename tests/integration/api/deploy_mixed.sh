@@ -1,0 +1,65 @@
+#!/bin/bash
+# SPDX-License-Identifier: BSD-2-Clause
+# W10: functions are stored while three voters are upgraded one at a time, at a gateway of each
+# version. A program is always stored. A handler, a setting and a key's hosting get 503 until the
+# last voter is upgraded. The old gateway then stores no handler, and cannot open a private function.
+# JSL_PREVIOUS may name an existing build of the previous version.
+
+if [ -z "${JSL_PREVIOUS:-}" ]; then
+	"${JSL_SRC:?}/tools/release/previous.sh" || exit
+	JSL_PREVIOUS=${JSL_BUILD:?}/previous
+fi
+. "$(dirname "$0")/../cluster.sh"
+
+cluster_init 3 'runner { slots = 1 }'
+cluster_second_gateway
+program='public class A { public static void main(String[] args) {} }'
+handler='import com.sun.net.httpserver.*;
+public class H implements HttpHandler { public void handle(HttpExchange x) {} }'
+
+# launch ID PROGRAM
+launch() {
+	start "node-$1" "$2" --config "$conf" --id "$1" --data-dir "$dir/data"
+}
+stop() {
+	kill -TERM "${pids[node-$1]}"
+	wait "${pids[node-$1]}" || fail "node $1 did not stop cleanly"
+	unset "pids[node-$1]"
+}
+# answers STATUS TEXT CURL-ARGUMENT...
+answers() {
+	local status
+	status=$(curl -s -m "$WAIT_S" -o "$dir/answer" -w '%{http_code}' "${@:3}")
+	[ "$status" = "$1" ] && grep -qF "$2" "$dir/answer"
+}
+expect() {
+	answers "$@" || fail "curl ${*:3}: expected $1 $2, got $(cat "$dir/answer")"
+}
+all_vote() {
+	[ "$(curl -s -m 5 "http://$http/cluster-info" | grep -cE '^Server [123] - (LEAD|FOLLOW)ING$')" = 3 ] &&
+		answers 200 functions "http://$http/functions"
+}
+
+for node in 1 2 3; do launch $node "$JSL_PREVIOUS/bin/jsl-peer"; done
+launch 100 "$JSL_BIN/jsl-gateway"
+launch 101 "$JSL_PREVIOUS/bin/jsl-gateway"
+
+for node in 1 2 3; do
+	wait_for "all voters" all_vote
+	expect 201 '"kind":"program"' -X PUT -d "$program" "http://$http/functions/p$node"
+	expect 503 upgrading -X PUT -d "$handler" "http://$http/functions/h"
+	expect 503 upgrading -X PUT -d '{"private":true}' "http://$http/functions/p$node"
+	expect 503 upgrading -X PUT -d '{"hosting":true}' "http://$http/keys/k"
+	stop $node
+	launch $node "$JSL_BIN/jsl-peer"
+done
+
+wait_for "the new format" answers 200 '"private":true' -X PUT -d '{"private":true}' \
+	"http://$http/functions/p1"
+expect 201 '"kind":"handler"' -X PUT -d "$handler" "http://$http/functions/h"
+expect 400 'upgrade the gateway' -X PUT -d "$handler" "http://$other/functions/h"
+expect 201 '"version":1' -X PUT -d "$program" "http://$other/functions/p4"
+expect 201 secret -X PUT "http://$other/keys/k"
+expect 403 'is private' -H "Authorization: Bearer $(jq -r .secret "$dir/answer")" \
+	-d '{"function":"p1","args":["x"]}' "http://$other/jobs"
+for node in 100 101 1 2 3; do stop $node; done
