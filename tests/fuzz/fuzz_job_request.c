@@ -16,6 +16,7 @@
 #include "app/gateway/exchange.h"
 #include "app/gateway/parse/piston_body.h"
 #include "app/http/http_int.h"
+#include "app/store/plan.h"
 
 static void check_round_trip(struct jsl_reader *r, const Store__Request *request)
 {
@@ -26,6 +27,7 @@ static void check_round_trip(struct jsl_reader *r, const Store__Request *request
 	Store__Request again = STORE__REQUEST__INIT;
 
 	MUST(text != NULL);
+	MUST(!jsl_plan_may_be_handler(request) || jsl_plan_owners_field(request) != NULL);
 	MUST(jsl_request_read(r, JSL_HTTP_JSON, (struct jsl_bytes){text, strlen(text)},
 			      &again));
 	after = jsl_store_pack(&again.base);

@@ -529,7 +529,6 @@ static void fault(void)
 
 static void check_history(void)
 {
-	sim_check_catalogs();
 	if (sim_await(sim_draft_key("last"), 0)->code != STORE__CODE__OK)
 		sim_fail("T10: an administrator cannot create a key");
 	for (const struct client *c = clients; c < clients + JOBS; c++)
@@ -544,6 +543,7 @@ static void check_history(void)
 	for (const struct sim_node *n = sim.nodes; n < sim.nodes + PEERS; n++)
 		if (jsl_queue_worker_finished(jsl_cluster_queue_worker(n->cluster)) > 0)
 			sim_fail("S7: worker %" PRIu64 " still keeps a result", n->id);
+	sim_check_catalogs();
 }
 
 static void play(bool with_ballast)
