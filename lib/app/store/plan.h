@@ -47,7 +47,7 @@ uint64_t jsl_plan_needs(const struct jsl_plan *p, enum jsl_plan_mode mode);
 
 /* ---- the fields of a request ---- */
 
-/** True if a version with the request @r is private, whatever its settings are (S25). */
+/** True if the request @r makes its version private, also without that setting (S25). */
 bool jsl_plan_is_private(const Store__Request *r);
 
 /** The first field of @r that only its owner may give a private function, or NULL. */
