@@ -231,9 +231,9 @@ bool jsl_plan_is_only_settings(const Store__Request *r)
 }
 
 /* The length of @letter at the start of @text, also as a Unicode escape of Java; or 0. */
-static size_t letter_len(const uint8_t *text, size_t len, char letter)
+static size_t letter_len(const uint8_t *text, size_t len, uint8_t letter)
 {
-	static const char digits[] = "0123456789abcdef";
+	static const uint8_t digits[] = "0123456789abcdef";
 	size_t n = 1;
 
 	if (len == 0 || text[0] != '\\')
@@ -253,8 +253,8 @@ static bool has_word(ProtobufCBinaryData text, const char *word)
 		const char *letter = word;
 		size_t at = start, n;
 
-		while (*letter != '\0' &&
-		       (n = letter_len(text.data + at, text.len - at, *letter)) > 0) {
+		while (*letter != '\0' && (n = letter_len(text.data + at, text.len - at,
+							  (uint8_t)*letter)) > 0) {
 			at += n;
 			letter++;
 		}

@@ -212,8 +212,8 @@ static bool may_store(struct jsl_store *s, struct jsl_store_waiter *w,
 	if (!jsl_plan_is_only_settings(request))
 		return check_fields(s, w, request, request) &&
 		       check_hosting(s, w, request, owner);
-	return find_function(s, w, w->rpc->name, 0) != NULL &&
-	       check_fields(s, w, request, last->request) &&
+	last = find_function(s, w, w->rpc->name, 0);
+	return last != NULL && check_fields(s, w, request, last->request) &&
 	       check_hosting(s, w, request, owner);
 }
 
