@@ -102,4 +102,5 @@ sim_tests += %D%/test_sim_queue
 long_tests += %D%/seeds.sh %D%/two_builds.sh
 EXTRA_DIST += %D%/build_sim.sh %D%/mutants.sh %D%/seeds.sh %D%/two_builds.sh
 
+include $(srcdir)/tests/sim/functions/Makefile.inc
 include $(srcdir)/tests/sim/store/Makefile.inc

@@ -42,6 +42,11 @@ sources() {
 		;;
 	gossip) echo "$src"/lib/gossip/*.c "$src"/tests/sim/gossip_*.c ;;
 	cluster) world_sources && echo "$src"/tests/sim/{cluster_stories,faults}.c ;;
+	functions)
+		echo "$src"/lib/{base/*,app/functions/{placement,pool*,router*}}.c
+		echo "$src"/tests/sim/{functions/*,options}.c
+		return
+		;;
 	pool) echo "$src"/lib/{base/*,app/functions/pool*}.c "$src"/tests/unit/test_pool.c && return ;;
 	operator | linear) world_sources && echo "$src"/tests/sim/{linear,operator_*,options}.c ;;
 	store) store_sources && echo "$src"/tests/sim/{store/test_sim_store,options}.c && return ;;

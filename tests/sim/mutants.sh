@@ -3,7 +3,7 @@
 # Each safety rule removed in turn (lib/base/rule.h): a simulator must catch it. Prints
 # the table, with the seed, or "story" where only one of those finds it; exits 1 if a
 # rule can go unnoticed, or the simulators are not quiet with all rules in place.
-# `mutants.sh RULE...` runs those rows.
+# `mutants.sh RULE...` runs those rows, and `mutants.sh SIMULATOR` the rows of a simulator.
 set -u
 
 . "$(dirname "$0")/build_sim.sh"
@@ -39,6 +39,7 @@ none|store_backup|0|nothing
 none|store_keys|0|nothing
 none|store_parts|0|nothing
 none|pool|0|nothing
+none|functions|200|nothing
 none|store_catalog|0|nothing
 none|store_functions|0|nothing
 R1|election|10000|an epoch is promised once
@@ -256,6 +257,43 @@ W8_KEY|pool|0|a key's instances have a bound
 W8_QUEUE|pool|0|a key leaves room in the queue
 W9_RUNNING|pool|0|an instance stops after its calls
 W9_REVISION|pool|0|a new revision replaces instances
+W2_PART|functions|200|a call carries its worker's part
+W2_JDK|functions|200|only workers with the JDK get calls
+W2_PASS|functions|1|a worker without room passes its part
+W2_AGAIN|functions|1|it is asked again later
+W2_CLOSE|functions|1|an unable worker passes its part
+W2_PATIENCE|functions|1|a waiting call tries another worker
+W2_BUSY|functions|1|a busy worker is avoided
+W2_ROOM|functions|1|calls go where there is room
+W2_QUIET|functions|1|a quiet version stays on one worker
+W2_HOT|functions|1|a hot version spreads
+W5_REFUSED|functions|200|a refused call goes elsewhere
+W5_UNSENT|functions|200|an undelivered call goes elsewhere
+W5_REPEAT|functions|200|a lost GET runs again
+W5_METHOD|functions|200|a lost POST does not
+W5_ONCE|functions|200|there is no third run
+W5_OWN|functions|200|a failed call is not repeated
+W5_HEARD|functions|200|a second run needs a live worker
+W5_PING|functions|200|a silent worker gets a ping
+W5_DOUBT|functions|200|a silent worker gets no new calls
+W5_SILENT|functions|200|a silent worker's calls are lost
+W5_TICKS|functions|200|a stopped gateway blames no worker
+W9_LEFT|functions|1|a worker that left ends its calls
+W2_POOL|functions|200|a worker keeps to its part
+W3_LAZY|functions|1|a short wait starts no instance
+W3_CORES|functions|200|one start for each core
+W3_FULL|functions|1|full cores get no further instance
+W3_TURNS|functions|1|owners take turns to start
+W3_PAUSE|functions|200|a pause follows a failed start
+W8_RESERVE|functions|200|a start reserves its memory
+W8_SHARE|functions|1|a key within its share is safe
+W8_MINIMUM|functions|1|a minimum never evicts
+W8_GROWTH|functions|200|instances that grow are evicted
+W8_STARTING|functions|1|slow starts above a share give way
+W8_KEY|functions|200|a key's instances have a bound
+W8_QUEUE|functions|1|a key leaves room in the queue
+W9_RUNNING|functions|200|an instance stops after its calls
+W9_REVISION|functions|200|a new revision replaces instances
 ROWS
 }
 
@@ -287,7 +325,7 @@ run_row() {
 		caught=$(sed -nE 's/.*\bseed ([0-9]+).*/\1/p' "$log" | head -1)
 		# The line that names the seed says what failed, after the first colon.
 		what=$(sed -nE 's/^.*\bseed [0-9]+[^:]*: //p' "$log" | head -1)
-	elif [[ $2 =~ ^(election|cluster|journal|operator)$ ]] && ! "$exe" --stories >"$log" 2>&1; then
+	elif [[ $2 =~ ^(election|cluster|journal|operator|functions)$ ]] && ! "$exe" --stories >"$log" 2>&1; then
 		caught=story
 		what=$(sed -nE 's/^([a-z_0-9 ]+, [0-9] voters|story [a-z_]+): //p' "$log" | grep -vx ok | head -1)
 	fi
@@ -309,7 +347,7 @@ mkdir -p "$out/objects" || exit 1
 printf '%-3s %-16s %-37s %-12s %6s  %s\n' "" rule removed simulator seed "what failed"
 {
 	if [ $# -eq 0 ]; then rows; else
-		for rule; do rows | grep "^$rule|"; done
+		for rule; do rows | grep -E "^([^|]*\|)?$rule\|"; done
 	fi
 } >"$out/rows"
 bad=0 n=0

@@ -8,3 +8,4 @@ tests/sim/test_sim_gossip --seeds 100
 tests/sim/test_sim_queue --seeds 20000
 tests/sim/test_sim_journal --seeds 3000
 tests/sim/test_sim_operator --seed 1001 --seeds 1000
+tests/sim/functions/test_sim_functions --seeds 500

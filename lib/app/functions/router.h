@@ -31,7 +31,7 @@ struct jsl_router;
 struct jsl_seating;
 struct jsl_seat;
 
-/** What the router needs to know of a version. */
+/** The settings of a version that concern the router. */
 struct jsl_router_version {
 	uint64_t number;
 	const char *jdk; /* NULL or "": the default. It never changes. */

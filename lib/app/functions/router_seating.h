@@ -4,7 +4,7 @@
 
 /*
  * The workers of one version, as one gateway sees them (W2). A seat is a worker with its
- * part of max_instances, and with what its answers have told. A call takes the seat where
+ * part of max_instances, and with the room from its answers. A call takes the seat where
  * it is likely to start soonest; a tie goes to the lower load, then to the order.
  *
  * The seats are the leaves of a tournament tree. So a warm call costs one step for each
@@ -14,7 +14,7 @@
 #include "app/functions/router.h"
 #include "app/functions/router_roster.h"
 
-/* What the router takes the start of an instance to cost. */
+/* The assumed time for the start of an instance. */
 #define JSL_SEATING_START_US UINT64_C(500000)
 
 struct jsl_seat {

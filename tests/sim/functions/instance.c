@@ -1,0 +1,156 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The model of jsl/instance.h, with the handlers of enum handler. An instance works on
+ * `concurrency` calls at once. It holds further calls ahead, and gives them back
+ * unstarted when it drains or ends.
+ */
+
+#include <inttypes.h>
+
+#include "world.h"
+
+#define request_of(it) jsl_container_of(it, struct request, running)
+
+static const struct function *function_of(const struct instance *i)
+{
+	return i->version->function;
+}
+
+static void end(struct world *w, struct instance *i, bool unable)
+{
+	if (i->pooled == NULL)
+		return;
+	jsl_pool_ended(i->worker->pool, w->now_us, i->pooled, unable);
+	i->pooled = NULL;
+	i->version->instances--;
+	jsl_list_remove(&i->link);
+}
+
+static void on_started(struct world *w, struct node *n, void *arg)
+{
+	struct instance *i = arg;
+
+	if (i->stopping)
+		return;
+	if (n->broken || function_of(i)->handler == FAILS) {
+		n->failed_us[i->version->number] = w->now_us;
+		end(w, i, n->broken);
+		return;
+	}
+	i->ready = true;
+	n->failed_us[i->version->number] = 0;
+	jsl_pool_ready(n->pool, w->now_us, i->pooled);
+}
+
+void instance_start(struct world *w, struct node *n, const struct jsl_pool_action *a)
+{
+	struct instance *i = world_alloc(w, sizeof(*i));
+
+	trace(w, "worker %" PRIu64 " starts an instance of %" PRIu64, n->id, a->number);
+	*i = (struct instance){.worker = n,
+			       .version = &w->versions[a->number],
+			       .pooled = a->instance,
+			       .revision = n->revisions[a->number],
+			       .started_us = w->now_us,
+			       .bytes = BASE_BYTES,
+			       .measured_bytes = BASE_BYTES};
+	jsl_list_init(&i->running);
+	jsl_list_init(&i->ahead);
+	jsl_list_push_back(&n->instances, &i->link);
+	jsl_pool_set_arg(a->instance, i);
+	i->version->instances++;
+	i->version->starts++;
+	rules_start(w, i);
+	after(w, between(w, function_of(i)->start_us / 2, function_of(i)->start_us), n,
+	      on_started, i);
+}
+
+static void on_stopped(struct world *w, struct node *n, void *i)
+{
+	(void)n;
+	end(w, i, false);
+}
+
+void instance_stop(struct world *w, struct instance *i)
+{
+	expect(w, i->n_running == 0, "W9: an instance is stopped during a call");
+	i->stopping = true;
+	after(w, between(w, MS, 50 * MS), i->worker, on_stopped, i);
+}
+
+/* ---- calls ---- */
+
+static void conclude(struct world *w, struct request *q)
+{
+	jsl_list_remove(&q->running);
+	q->instance->n_running--;
+	q->instance = NULL;
+	jsl_pool_answered(q->worker->pool, w->now_us, &q->pooled,
+			  q->answer.result.run_us);
+	worker_answer(w, q);
+}
+
+static void drain(struct world *w, struct instance *i)
+{
+	i->draining = true;
+	jsl_pool_draining(i->worker->pool, w->now_us, i->pooled);
+	for (struct jsl_list *it; (it = jsl_list_pop_front(&i->ahead)) != NULL;) {
+		jsl_pool_put_back(i->worker->pool, w->now_us, &request_of(it)->pooled);
+		if (request_of(it)->cancelled)
+			worker_abandon(w, request_of(it));
+	}
+}
+
+static void crash(struct world *w, struct instance *i)
+{
+	drain(w, i);
+	jsl_list_foreach_safe (it, &i->running) {
+		request_of(it)->answer.kind = JSL_ANSWER_FAILED;
+		conclude(w, request_of(it));
+	}
+	end(w, i, false);
+}
+
+static void on_done(struct world *w, struct node *n, void *arg)
+{
+	struct request *q = arg;
+	struct instance *i = q->instance;
+	struct jsl_list *next;
+
+	(void)n;
+	if (i == NULL)
+		return;
+	if (function_of(i)->handler == LEAKS)
+		i->bytes += 4 * MB;
+	if (i->bytes > LIMIT_BYTES ||
+	    (function_of(i)->handler == EXITS && chance(w, 12))) {
+		crash(w, i);
+		return;
+	}
+	if (q->answer.kind == JSL_ANSWER_TIMEOUT)
+		drain(w, i);
+	conclude(w, q);
+	next = jsl_list_pop_front(&i->ahead);
+	if (next != NULL)
+		instance_run(w, i, request_of(next));
+}
+
+void instance_run(struct world *w, struct instance *i, struct request *q)
+{
+	const struct function *f = function_of(i);
+	bool spins = f->handler == SPINS && chance(w, 25);
+
+	if (i->n_running == f->settings.concurrency) {
+		jsl_list_push_back(&i->ahead, &q->running);
+		return;
+	}
+	q->call->runs++;
+	i->version->runs[i->worker->index]++;
+	rules_run(w, i, q);
+	q->instance = i;
+	i->n_running++;
+	jsl_list_push_back(&i->running, &q->running);
+	q->answer.kind = spins ? JSL_ANSWER_TIMEOUT : JSL_ANSWER_ANSWERED;
+	q->answer.result.run_us = spins ? WALL_US : between(w, f->run_us / 2, f->run_us);
+	after(w, q->answer.result.run_us, i->worker, on_done, q);
+}

@@ -1,0 +1,256 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The invariants of warm functions. They use only what the model knows, never the state
+ * of a core. A failed call needs an excuse: a fault that the world has really caused.
+ */
+
+#include <inttypes.h>
+
+#include "base/util.h"
+#include "world.h"
+
+/* The router's ticks, and the resending after a cut. */
+#define MARGIN_US SECONDS
+/* After this time a start no longer counts against another key's only start (W3). */
+#define SLOW_START_US (5 * SECONDS)
+/* Without faults, a modest call waits at most for the other keys' starts and an eviction.
+ */
+#define MODEST_US ((KEYS - 1) * SLOW_START_US + WALL_US + 2 * SECONDS)
+
+#define instance_of(it) jsl_container_of(it, struct instance, link)
+
+static bool needs_jdk(const struct version *v)
+{
+	return v->function->settings.jdk != NULL;
+}
+
+static const struct link *link_of(const struct request *q)
+{
+	return &q->gateway->links[q->worker->index];
+}
+
+/* For how long the gateway has been running while it heard nothing of @q's worker. */
+static uint64_t silence_us(const struct world *w, const struct request *q)
+{
+	uint64_t since_us = jsl_max(q->sent_us, q->gateway->resumed_us);
+
+	if (link_of(q)->faults == 0 || q->gateway->stopped)
+		return 0;
+	since_us = jsl_max(since_us, jsl_max(link_of(q)->since_us, link_of(q)->heard_us));
+	return w->now_us - since_us;
+}
+
+/* ---- calls ---- */
+
+void rules_send(struct world *w, const struct call *c, const struct node *worker)
+{
+	expect(w, !c->ended && c->request == NULL, "W5: a call is sent out of turn");
+	expect(w, !c->answered, "W5: a call is repeated after its answer");
+	expect(w, c->taken == 0 || c->repeatable, "W5: a POST is sent again");
+	expect(w, c->taken <= 1, "W5: a call is sent for a third run");
+	expect(w, c->gateway->view[worker->index].fit, "W2: an unfit worker gets a call");
+	expect(w, worker->has_jdk || !needs_jdk(c->version),
+	       "W2: a worker without the JDK gets a call");
+	if (c->gateway->links[worker->index].faults == 0)
+		return;
+	jsl_list_foreach (it, &c->gateway->requests) {
+		const struct request *q = jsl_container_of(it, struct request, link);
+
+		if (q->worker == worker && q->call != NULL)
+			expect(w, silence_us(w, q) < JSL_ROUTER_DOUBT_US + MARGIN_US,
+			       "W5: a silent worker still gets calls");
+	}
+}
+
+/* Replies that were on their way, or that a stopped gateway has not read, may mislead. */
+void rules_loss(struct world *w, const struct request *q)
+{
+	const struct link *l = link_of(q);
+	const struct call *c = q->call;
+
+	expect(w,
+	       l->faults > 0 || l->healed_us + MARGIN_US >= q->sent_us ||
+		       q->worker_boot != q->worker->boot,
+	       "W5: a call is lost at a sound worker");
+	if (c->losses > 0 && q->gateway->resumed_us < c->began_us)
+		expect(w, l->struck_us + 50 * MS >= c->lost_us,
+		       "W5: one fault takes both runs of a call");
+}
+
+/* True if @c has had no worker at some time, or no leader to give it the code. */
+static bool was_helpless(const struct call *c)
+{
+	return c->gateway->helpless_us[needs_jdk(c->version)] + MARGIN_US >= c->began_us;
+}
+
+static bool may_lack_a_place(const struct call *c)
+{
+	return !c->version->function->modest || was_helpless(c) || c->backlogged;
+}
+
+void rules_end(struct world *w, const struct call *c, enum jsl_answer_kind kind)
+{
+	const struct function *f = c->version->function;
+	bool calm = w->struck_us == 0;
+
+	expect(w, !c->ended, "W5: a call ends twice");
+	expect(w, kind != JSL_ANSWER_REFUSED, "W5: a refusal reaches the client");
+	if (kind == JSL_ANSWER_FULL || kind == JSL_ANSWER_GONE)
+		expect(w, c->runs == 0 && c->losses == 0,
+		       "W5: the answer denies a run that may have happened");
+	if (kind == JSL_ANSWER_GONE)
+		expect(w, c->version->deleted != 0, "W9: a listed version is gone");
+	if (kind == JSL_ANSWER_FAILED || kind == JSL_ANSWER_TIMEOUT)
+		expect(w, f->handler != SOUND, "W9: a call of a sound handler fails");
+	if (kind == JSL_ANSWER_LOST)
+		expect(w, c->losses > 0, "W5: a call is lost without a loss");
+	if (kind == JSL_ANSWER_LOST && c->repeatable && c->losses == 1)
+		expect(w, may_lack_a_place(c) || c->version->deleted != 0,
+		       "W5: a GET fails while an instance can run");
+	if (kind == JSL_ANSWER_FULL)
+		expect(w, may_lack_a_place(c), "W8: a modest function finds no place");
+	if (f->modest && calm)
+		expect(w, w->now_us - c->began_us <= MODEST_US + f->run_us,
+		       "W8: other keys hold up a modest function");
+}
+
+void rules_run(struct world *w, const struct instance *i, const struct request *q)
+{
+	const struct call *c = q->call;
+
+	expect(w, c->runs <= (c->repeatable ? 2 : 1), "W5: a call runs too often");
+	expect(w, i->version == c->version, "W4: a call runs in another version");
+	expect(w, i->revision >= c->revision, "W9: a call runs in an old revision");
+	expect(w, i->ready && !i->draining && !i->stopping,
+	       "W6: a call runs in an instance that takes none");
+}
+
+/* ---- instances ---- */
+
+static void check_starts_at_once(struct world *w, const struct instance *started)
+{
+	unsigned all = 0, fresh = 0, own = 0;
+
+	jsl_list_foreach (it, &started->worker->instances) {
+		const struct instance *i = instance_of(it);
+
+		if (i->ready || i->stopping)
+			continue;
+		all++;
+		fresh += w->now_us - i->started_us < SLOW_START_US;
+		own += i->version->function->key == started->version->function->key;
+	}
+	expect(w, all <= w->pool_opts.cores || (own == 1 && fresh <= w->pool_opts.cores),
+	       "W3: more starts at once than cores");
+}
+
+void rules_start(struct world *w, const struct instance *started)
+{
+	const struct version *v = started->version;
+	const struct function *f = v->function;
+	const struct node *n = started->worker;
+	uint64_t bytes = 0, of_key = 0;
+
+	jsl_list_foreach (it, &n->instances) {
+		bytes += instance_of(it)->measured_bytes;
+		of_key += instance_of(it)->version->function->key == f->key;
+	}
+	check_starts_at_once(w, started);
+	expect(w, bytes <= w->pool_opts.memory_bytes, "W8: a start exceeds the memory");
+	expect(w, w->key_instances[f->key] == 0 || of_key <= w->key_instances[f->key],
+	       "W8: a key has too many instances");
+	expect(w, w->now_us - n->failed_us[v->number] >= SECONDS,
+	       "W3: no pause after a failed start");
+	if (w->struck_us == 0 && !v->refused)
+		expect(w, v->instances <= f->settings.max_instances,
+		       "W2: more instances than max_instances");
+}
+
+/* ---- the state ---- */
+
+static void watch_worker(struct world *w, struct node *n)
+{
+	const char *broken = jsl_pool_check(n->pool);
+	uint64_t bytes = 0;
+
+	expect(w, broken == NULL, "pool: %s", broken != NULL ? broken : "");
+	jsl_list_foreach (it, &n->instances)
+		bytes += instance_of(it)->ready ? instance_of(it)->bytes : 0;
+	if (bytes <= w->pool_opts.memory_bytes || n->stopped)
+		n->over_us = 0;
+	else if (n->over_us == 0)
+		n->over_us = w->now_us;
+	else
+		expect(w, w->now_us - n->over_us <= 3 * WALL_US,
+		       "W8: the instances stay above the memory");
+}
+
+static bool can_serve(const struct node *g, const struct node *n)
+{
+	return g->links[n->index].faults == 0 && g->view[n->index].listed && !n->broken &&
+	       !n->leaving;
+}
+
+static void watch_gateway(struct world *w, struct node *g)
+{
+	const char *broken = jsl_router_check(g->router);
+	bool any = false, with_jdk = false;
+
+	expect(w, broken == NULL, "router: %s", broken != NULL ? broken : "");
+	each_worker (n, w) {
+		any |= can_serve(g, n);
+		with_jdk |= can_serve(g, n) && n->has_jdk;
+	}
+	if (!any || w->leader == NULL || g->stopped)
+		g->helpless_us[0] = w->now_us;
+	if (!with_jdk || w->leader == NULL || g->stopped)
+		g->helpless_us[1] = w->now_us;
+	jsl_list_foreach (it, &g->requests) {
+		const struct request *q = jsl_container_of(it, struct request, link);
+
+		if (q->call != NULL && g->view[q->worker->index].listed)
+			expect(w, silence_us(w, q) < JSL_ROUTER_LOST_US + MARGIN_US,
+			       "W5: a silent worker holds a call");
+	}
+}
+
+void rules_watch(struct world *w, struct node *none, void *arg)
+{
+	each_node (n, w)
+		if (n->up)
+			(n->is_worker ? watch_worker : watch_gateway)(w, n);
+	after(w, 100 * MS, none, rules_watch, arg);
+}
+
+/* Without room for all minimums, some may lack their instances. */
+static void check_at_rest(struct world *w, const struct version *v)
+{
+	const struct function *f = v->function;
+	bool listed = v->replaced == 0 && v->deleted == 0;
+	bool roomy =
+		w->pool_opts.memory_bytes >= 4096 * MB && w->key_instances[f->key] == 0;
+	unsigned minimum = listed ? f->settings.min_instances : 0;
+
+	expect(w, v->instances <= minimum, "W2: version %" PRIu64 " keeps idle instances",
+	       v->number);
+	if (roomy && f->handler != FAILS)
+		expect(w, v->instances == minimum,
+		       "W2: version %" PRIu64 " lacks its minimum", v->number);
+}
+
+bool rules_settle(struct world *w)
+{
+	w->calling = w->striking = false;
+	if (!world_run(w, 150 * SECONDS))
+		return false;
+	each_gateway (g, w) {
+		expect(w, jsl_list_empty(&g->calls), "W5: a call never ends");
+		expect(w, jsl_router_deadline(g->router) == NEVER,
+		       "W7: an idle router has a timer");
+		expect(w, jsl_router_stats(g->router).doubted == 0,
+		       "W5: a sound worker stays in doubt");
+	}
+	for (unsigned i = 0; i < w->n_versions; i++)
+		check_at_rest(w, &w->versions[i]);
+	return w->failure[0] == '\0';
+}

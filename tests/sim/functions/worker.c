@@ -1,0 +1,264 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* A worker around a real pool, as the host in lib/app/peer is. */
+
+#include <assert.h>
+#include <inttypes.h>
+#include <string.h>
+
+#include "app/functions/placement.h"
+#include "world.h"
+
+#define BACKLOG                                                                \
+	8 /* waiting calls; a modest function has as many only after an outage \
+	   */
+
+/* The answers for enum jsl_pool_rejection. */
+static const struct {
+	enum jsl_answer_kind kind;
+	enum jsl_refusal refusal;
+} rejections[] = {
+	[JSL_POOL_WAITED] = {JSL_ANSWER_FULL, 0},
+	[JSL_POOL_START_FAILED] = {JSL_ANSWER_FAILED, 0},
+	[JSL_POOL_GONE] = {JSL_ANSWER_GONE, 0},
+	[JSL_POOL_STOPPING] = {JSL_ANSWER_REFUSED, JSL_REFUSAL_UNABLE},
+	[JSL_POOL_UNABLE] = {JSL_ANSWER_REFUSED, JSL_REFUSAL_UNABLE},
+	[JSL_POOL_NO_CODE] = {JSL_ANSWER_REFUSED, JSL_REFUSAL_UNKNOWN},
+	[JSL_POOL_NO_PART] = {JSL_ANSWER_REFUSED, JSL_REFUSAL_BUSY},
+	[JSL_POOL_BUSY] = {JSL_ANSWER_REFUSED, JSL_REFUSAL_BUSY},
+	[JSL_POOL_NO_MEMORY] = {JSL_ANSWER_REFUSED, JSL_REFUSAL_NO_ROOM},
+	[JSL_POOL_OWNER_LIMIT] = {JSL_ANSWER_REFUSED, JSL_REFUSAL_NO_ROOM},
+	[JSL_POOL_QUEUE_FULL] = {JSL_ANSWER_REFUSED, JSL_REFUSAL_BUSY},
+};
+
+#define instance_of(it) jsl_container_of(it, struct instance, link)
+
+/* Reports the memory and the load, as the host does four times a second. */
+static void on_sample(struct world *w, struct node *n, void *arg)
+{
+	unsigned spinning = 0;
+
+	jsl_list_foreach (it, &n->instances) {
+		struct instance *i = instance_of(it);
+
+		if (i->version->function->handler == SPINS)
+			spinning += i->n_running;
+		if (!i->ready)
+			continue;
+		i->measured_bytes = i->bytes;
+		jsl_pool_measured(n->pool, w->now_us, i->pooled, i->bytes);
+	}
+	jsl_pool_set_cores_full(n->pool, spinning >= w->pool_opts.cores);
+	after(w, 250 * MS, n, on_sample, arg);
+}
+
+void worker_start(struct world *w, struct node *n)
+{
+	n->pool = jsl_pool_new(&w->pool_opts);
+	assert(n->pool != NULL);
+	jsl_list_init(&n->instances);
+	memset(n->failed_us, 0, sizeof(n->failed_us));
+	n->over_us = 0;
+	after(w, 0, n, on_sample, NULL);
+}
+
+void worker_end(struct world *w, struct node *n)
+{
+	(void)w;
+	jsl_list_foreach (it, &n->instances)
+		instance_of(it)->version->instances--;
+	jsl_list_init(&n->instances);
+	jsl_pool_free(n->pool);
+}
+
+/* ---- versions ---- */
+
+static uint32_t own_part(const struct world *w, const struct node *n,
+			 const struct version *v, uint32_t total)
+{
+	struct jsl_node_info infos[WORKERS_MAX];
+	uint64_t ids[WORKERS_MAX];
+	size_t n_infos = node_members(w, n, infos), n_ids = 0;
+
+	for (size_t i = 0; i < n_infos; i++)
+		if (jsl_placement_can_host(&infos[i], v->function->settings.jdk))
+			ids[n_ids++] = infos[i].id;
+	return jsl_placement_part_of(total, v->number, n->id, ids, n_ids);
+}
+
+static struct jsl_pool_settings settings_of(const struct world *w, const struct node *n,
+					    const struct version *v, uint64_t edition)
+{
+	const struct function *f = v->function;
+	bool newest = !has_happened(v->replaced, edition);
+
+	return (struct jsl_pool_settings){
+		.number = v->number,
+		.revision = has_happened(v->revised, edition),
+		.owner = f->key,
+		.owner_instances = w->key_instances[f->key],
+		.concurrency = f->settings.concurrency,
+		.min_instances =
+			own_part(w, n, v, newest ? f->settings.min_instances : 0),
+		.max_instances = own_part(w, n, v, f->settings.max_instances),
+		.idle_ms = f->settings.idle_ms,
+		.memory_bytes = LIMIT_BYTES,
+		.newest = newest,
+	};
+}
+
+static void describe(struct world *w, struct node *n, const struct version *v)
+{
+	struct jsl_pool_settings s = settings_of(w, n, v, n->edition);
+
+	if (has_happened(v->deleted, n->edition))
+		jsl_pool_remove(n->pool, w->now_us, v->number);
+	else if (has_happened(v->created, n->edition))
+		expect(w, jsl_pool_describe(n->pool, w->now_us, &s) == 0,
+		       "out of memory");
+}
+
+void worker_survey(struct world *w, struct node *n)
+{
+	for (struct version *v = w->versions; v < w->versions + w->n_versions; v++)
+		if (jsl_pool_has(n->pool, v->number) ||
+		    (v->function->settings.min_instances > 0 &&
+		     !has_happened(v->replaced, n->edition)))
+			describe(w, n, v);
+}
+
+/* A fetch waits for a leader, and brings the leader's settings. */
+static void on_code(struct world *w, struct node *n, void *arg)
+{
+	const struct version *v = arg;
+	struct jsl_pool_settings s = settings_of(w, n, v, w->edition);
+
+	if (w->leader == NULL) {
+		after(w, 100 * MS, n, on_code, arg);
+	} else if (v->deleted != 0) {
+		jsl_pool_remove(n->pool, w->now_us, v->number);
+	} else {
+		n->revisions[v->number] = s.revision;
+		n->failed_us[v->number] = 0;
+		expect(w, jsl_pool_loaded(n->pool, w->now_us, &s) == 0, "out of memory");
+	}
+}
+
+/* ---- calls ---- */
+
+static void reject(struct world *w, struct request *q, enum jsl_pool_rejection why)
+{
+	trace(w, "call %p: worker %" PRIu64 " rejects it for reason %d", (void *)q->call,
+	      q->worker->id, why);
+	if (why == JSL_POOL_QUEUE_FULL)
+		q->call->backlogged |=
+			jsl_pool_stats(q->worker->pool, q->pooled.number).waiting >=
+			BACKLOG;
+	q->answer.kind = rejections[why].kind;
+	q->answer.refusal = rejections[why].refusal;
+	if (q->answer.refusal > JSL_REFUSAL_BUSY)
+		q->call->version->refused = true;
+	worker_answer(w, q);
+}
+
+void worker_take(struct world *w, struct request *q)
+{
+	const struct version *v = q->call->version;
+	struct node *n = q->worker;
+
+	q->pooled = (struct jsl_pool_call){.number = v->number,
+					   .revision = q->call->revision,
+					   .part = q->terms.part,
+					   .wait_ms = q->terms.queue_wait_ms,
+					   .patience_ms = q->terms.patience_ms,
+					   .bytes = 1000};
+	if (n->edition == 0) { /* it has had no leader since its start (W1) */
+		reject(w, q, JSL_POOL_NO_CODE);
+		return;
+	}
+	q->pooled_now = true;
+	if (!jsl_pool_has(n->pool, v->number))
+		describe(w, n, v);
+	jsl_pool_call(n->pool, w->now_us, &q->pooled);
+}
+
+void worker_abandon(struct world *w, struct request *q)
+{
+	q->cancelled = true;
+	if (q->pooled_now && jsl_pool_cancel(q->worker->pool, w->now_us, &q->pooled))
+		q->pooled_now = false;
+}
+
+void worker_answer(struct world *w, struct request *q)
+{
+	struct jsl_pool_room room = jsl_pool_room(q->worker->pool, q->pooled.number);
+
+	q->pooled_now = false;
+	q->answer.cold = q->pooled.cold;
+	q->answer.queue_us = q->pooled.queue_us;
+	q->answer.start_us = q->pooled.start_us;
+	q->answer.instances = room.instances;
+	q->answer.room = room.places;
+	if (!q->cancelled)
+		request_reply(w, q);
+}
+
+void worker_act(struct world *w, struct node *n)
+{
+	struct jsl_pool_action a;
+
+	while (w->failure[0] == '\0' && jsl_pool_next(n->pool, w->now_us, &a)) {
+		switch (a.kind) {
+		case JSL_POOL_RUN:
+			instance_run(w, jsl_pool_arg(a.instance),
+				     jsl_container_of(a.call, struct request, pooled));
+			break;
+		case JSL_POOL_REJECT:
+			reject(w, jsl_container_of(a.call, struct request, pooled),
+			       a.rejection);
+			break;
+		case JSL_POOL_FETCH:
+			after(w, between(w, MS, 20 * MS), n, on_code,
+			      &w->versions[a.number]);
+			break;
+		case JSL_POOL_START: instance_start(w, n, &a); break;
+		case JSL_POOL_STOP:
+			trace(w,
+			      "worker %" PRIu64 " stops an instance of %" PRIu64
+			      " for reason %d",
+			      n->id, a.number, a.stop);
+			instance_stop(w, jsl_pool_arg(a.instance));
+			break;
+		case JSL_POOL_FORGET: n->failed_us[a.number] = 0; break;
+		}
+	}
+}
+
+/* ---- leaving ---- */
+
+static void on_back(struct world *w, struct node *none, void *worker)
+{
+	(void)none;
+	node_start(w, worker);
+}
+
+/* It says goodbye at once, which is harder for gateways, and exits after its last call.
+ */
+static void on_drain(struct world *w, struct node *n, void *arg)
+{
+	if (!jsl_list_empty(&n->instances)) {
+		after(w, SECONDS, n, on_drain, arg);
+		return;
+	}
+	node_kill(w, n);
+	after(w, between(w, 100 * MS, 5 * SECONDS), NULL, on_back, n);
+}
+
+void worker_leave(struct world *w, struct node *n)
+{
+	n->leaving = true;
+	w->struck_us = w->now_us;
+	jsl_pool_stop(n->pool, w->now_us);
+	worker_say_goodbye(w, n);
+	after(w, SECONDS, n, on_drain, NULL);
+	node_act(w, n);
+}

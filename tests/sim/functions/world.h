@@ -1,0 +1,308 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef SIM_FUNCTIONS_WORLD_H
+#define SIM_FUNCTIONS_WORLD_H
+
+/*
+ * Gateways with real routers and workers with real pools, in virtual time. The rest is a
+ * model: instances, requests between nodes, gossip, the leader and its catalog.
+ *
+ * Each node has its own view of the members and of the catalog, which follows the truth
+ * late. A stopped node keeps its events until it goes on. All that a world allocates for
+ * its model stays until its end, so that a late event never finds a freed object.
+ */
+
+#include "app/functions/pool.h"
+#include "app/functions/router.h"
+#include "base/rng.h"
+
+#define MS	UINT64_C(1000)
+#define SECONDS UINT64_C(1000000)
+#define MB	(UINT64_C(1) << 20)
+#define NEVER	UINT64_MAX
+
+#define WORKERS_MAX   6
+#define GATEWAYS_MAX  3
+#define NODES_MAX     (WORKERS_MAX + GATEWAYS_MAX)
+#define KEYS	      3
+#define FUNCTIONS_MAX 12
+#define VERSIONS_MAX  128
+
+#define WALL_US	    (3 * SECONDS) /* of a call, unless its function says more */
+#define BASE_BYTES  (40 * MB)	  /* that an instance uses */
+#define LIMIT_BYTES (128 * MB)	  /* that it may use */
+#define OTHER_JDK   "25"
+
+struct world;
+struct node;
+
+enum handler {
+	SOUND,
+	SPINS, /* one call in four runs until its timeout */
+	LEAKS, /* each call adds memory, until the limit ends the instance */
+	EXITS, /* one call in eight ends the instance, with all its calls */
+	FAILS, /* it does not start */
+	HANDLERS
+};
+
+struct function {
+	struct jsl_router_version settings; /* without a number */
+	unsigned key;
+	enum handler handler;
+	uint64_t start_us, run_us;
+	uint32_t wait_ms;
+	bool repeat;
+	bool modest; /* its load is light, so each call must find a place */
+	/* Its clients, from clients_start() on. */
+	uint64_t gap_us; /* the mean time between calls */
+	unsigned get_percent, leave_percent;
+	struct version *newest;
+	unsigned calls, ends[JSL_ANSWER_LOST + 1];
+	uint64_t slowest_us; /* of the calls that ended */
+};
+
+/* The times are editions of the catalog; 0: it has not happened. */
+struct version {
+	struct function *function;
+	struct version *older;
+	uint64_t number;
+	uint64_t created, replaced, revised, deleted;
+	bool refused; /* by a worker that passed its part on */
+	unsigned instances, starts, runs[WORKERS_MAX];
+};
+
+struct call {
+	struct jsl_router_call routed;
+	struct node *gateway;
+	struct version *version;
+	uint64_t revision;
+	struct request *request; /* the open one */
+	bool repeatable, ended;
+	unsigned runs, losses;
+	unsigned taken;	 /* requests that a worker may have taken, and did not refuse */
+	bool answered;	 /* by a worker, with more than a refusal */
+	bool backlogged; /* it was refused while many calls of its version waited */
+	uint64_t began_us, lost_us;
+	struct jsl_list link; /* in its gateway */
+};
+
+struct request {
+	struct node *gateway, *worker;
+	uint64_t worker_boot;
+	struct call *call; /* NULL: a ping */
+	struct jsl_message_terms terms;
+	uint64_t sent_us;
+	bool delivered;
+	bool closed;	      /* at the gateway */
+	struct jsl_list link; /* in the gateway's open requests */
+
+	/* At the worker. */
+	struct jsl_pool_call pooled;
+	bool pooled_now, cancelled;
+	struct instance *instance;
+	struct jsl_list running; /* in its instance */
+	struct jsl_message_answer answer;
+};
+
+struct instance {
+	struct node *worker;
+	struct version *version;
+	struct jsl_pool_instance *pooled; /* NULL: it has ended */
+	struct jsl_list link;		  /* in its worker */
+	uint64_t revision, started_us, bytes;
+	uint64_t measured_bytes; /* as the pool was last told */
+	bool ready, draining, stopping;
+	struct jsl_list running, ahead; /* of requests */
+	unsigned n_running;
+};
+
+struct member {
+	bool listed, fit;
+	uint64_t boot;
+};
+
+/* The faults between a gateway and a worker. */
+struct link {
+	unsigned cuts, faults;	       /* that last now; the cuts are among the faults */
+	uint64_t since_us;	       /* when `faults` last became 1 */
+	uint64_t heard_us;	       /* when the gateway last got a reply */
+	uint64_t struck_us, healed_us; /* the last beginning and end of a fault */
+};
+
+struct event {
+	uint64_t at_us, seq;
+	struct node *node; /* NULL: an event of the world */
+	uint64_t boot;
+	void (*fn)(struct world *w, struct node *n, void *arg);
+	void *arg;
+};
+
+struct node {
+	unsigned index;
+	uint64_t id, boot;
+	bool is_worker, up, stopped;
+	uint64_t resumed_us;
+	uint64_t timer_us;
+	struct event *held; /* while it is stopped */
+	size_t n_held, held_cap;
+	struct member view[WORKERS_MAX];
+	uint64_t edition; /* of its catalog */
+
+	/* A gateway. */
+	struct jsl_router *router;
+	struct jsl_list calls, requests;
+	struct link links[WORKERS_MAX];
+	uint64_t helpless_us[2]; /* when no worker could last serve it, for each JDK */
+
+	/* A worker. */
+	struct jsl_pool *pool;
+	struct jsl_list instances;
+	bool has_jdk, broken; /* broken: its starts fail, and it is to blame */
+	bool leaving, left;
+	uint64_t revisions[VERSIONS_MAX]; /* of the code that it has */
+	uint64_t failed_us[VERSIONS_MAX]; /* when a start last failed */
+	uint64_t over_us;		  /* since when it uses too much memory; or 0 */
+};
+
+struct world {
+	struct jsl_rng rng;
+	uint64_t now_us, seq, n_events, hash;
+	struct event *heap;
+	size_t n_heap, heap_cap;
+	void **blocks;
+	size_t n_blocks, blocks_cap;
+	bool trace;
+	char failure[200];
+
+	unsigned n_workers, n_gateways;
+	struct node nodes[NODES_MAX]; /* the workers come first */
+	struct jsl_pool_opts pool_opts;
+	uint32_t key_instances[KEYS];
+	struct node *leader; /* NULL: none */
+	uint64_t edition;
+	struct function functions[FUNCTIONS_MAX];
+	struct version versions[VERSIONS_MAX];
+	unsigned n_functions, n_versions;
+
+	bool calling, striking; /* clients call, and faults begin */
+	uint64_t struck_us; /* when a fault or a change last ended; 0: there was none */
+	unsigned n_faults, repeats;
+};
+
+#define each_node(n, w)                   \
+	for (struct node *n = (w)->nodes; \
+	     n < (w)->nodes + (w)->n_workers + (w)->n_gateways; n++)
+#define each_worker(n, w) \
+	for (struct node *n = (w)->nodes; n < (w)->nodes + (w)->n_workers; n++)
+#define each_gateway(n, w)                                 \
+	for (struct node *n = (w)->nodes + (w)->n_workers; \
+	     n < (w)->nodes + (w)->n_workers + (w)->n_gateways; n++)
+
+typedef void (*event_fn)(struct world *w, struct node *n, void *arg);
+
+/* world.c */
+/** The caller may change the options and the nodes, and then calls cluster_start(). */
+struct world *world_new(uint64_t seed, unsigned n_workers, unsigned n_gateways);
+void world_free(struct world *w);
+/** Returns false after a failure. */
+bool world_run(struct world *w, uint64_t for_us);
+/** The event is dropped if @n dies before. */
+void after(struct world *w, uint64_t us, struct node *n, event_fn fn, void *arg);
+void node_resume(struct world *w, struct node *n);
+/** Let the core of @n act, and set its timer. */
+void node_act(struct world *w, struct node *n);
+void *world_alloc(struct world *w, size_t size);
+uint64_t between(struct world *w, uint64_t low, uint64_t high);
+bool chance(struct world *w, unsigned percent);
+__attribute__((format(printf, 2, 3))) void trace(struct world *w, const char *fmt, ...);
+/** Returns @ok. The first failure stays. */
+__attribute__((format(printf, 3, 4))) bool expect(struct world *w, bool ok,
+						  const char *fmt, ...);
+
+/* cluster.c: the members, the leader and the catalog */
+void cluster_start(struct world *w);
+void node_start(struct world *w, struct node *n);
+/** A worker's links break at once, unless they are cut. */
+void node_kill(struct world *w, struct node *n);
+void node_stop(struct world *w, struct node *n);
+void node_continue(struct world *w, struct node *n);
+/** @worker tells the cluster that it has left. */
+void worker_say_goodbye(struct world *w, struct node *worker);
+/** For @us, @gateway wrongly takes @worker for dead. */
+void gateway_suspect(struct world *w, struct node *gateway, struct node *worker,
+		     uint64_t us);
+/** The members as @n sees them. Returns their number. */
+size_t node_members(const struct world *w, const struct node *n,
+		    struct jsl_node_info *ret);
+struct function *function_add(struct world *w, const struct function *f);
+void function_deploy(struct world *w, struct function *f);
+void function_revise(struct world *w, struct function *f);
+void version_delete(struct world *w, struct version *v);
+static inline bool has_happened(uint64_t at, uint64_t edition)
+{
+	return at != 0 && at <= edition;
+}
+
+/* network.c */
+void link_strike(struct world *w, struct link *l);
+void link_heal(struct world *w, struct link *l);
+void link_cut(struct world *w, struct node *gateway, struct node *worker, uint64_t us);
+/** Returns NULL if @gateway does not list @worker. */
+struct request *request_send(struct world *w, struct node *gateway, struct node *worker,
+			     struct call *call);
+void request_cancel(struct world *w, struct request *q);
+void request_reply(struct world *w, struct request *q);
+/** End the requests of @gateway to @worker, except those to the boot @spared. */
+void requests_fail(struct world *w, struct node *gateway, struct node *worker,
+		   uint64_t spared);
+/** Reset the connections of @n, which has died. */
+void requests_reset(struct world *w, struct node *n);
+
+/* gateway.c */
+void gateway_start(struct world *w, struct node *g);
+void gateway_end(struct world *w, struct node *g);
+void gateway_act(struct world *w, struct node *g);
+void gateway_members_changed(struct world *w, struct node *g);
+void gateway_replied(struct world *w, struct request *q);
+void gateway_failed(struct world *w, struct request *q, bool sent);
+/** Returns NULL if @g is down or does not know @f. */
+struct call *gateway_call(struct world *w, struct node *g, struct function *f, bool get);
+void clients_start(struct world *w, struct function *f);
+
+/* worker.c */
+void worker_start(struct world *w, struct node *n);
+void worker_end(struct world *w, struct node *n);
+void worker_act(struct world *w, struct node *n);
+/** Tell the pool what the members and the catalog of @n mean for it. */
+void worker_survey(struct world *w, struct node *n);
+void worker_take(struct world *w, struct request *q);
+void worker_abandon(struct world *w, struct request *q);
+/** @q has left the pool: send q->answer. */
+void worker_answer(struct world *w, struct request *q);
+/** Refuse new calls, finish the others, and exit (W9). */
+void worker_leave(struct world *w, struct node *n);
+
+/* instance.c */
+void instance_start(struct world *w, struct node *n, const struct jsl_pool_action *a);
+void instance_run(struct world *w, struct instance *i, struct request *q);
+void instance_stop(struct world *w, struct instance *i);
+
+/* rules.c: each function checks the rules that concern one event */
+void rules_send(struct world *w, const struct call *c, const struct node *worker);
+void rules_loss(struct world *w, const struct request *q);
+void rules_end(struct world *w, const struct call *c, enum jsl_answer_kind kind);
+void rules_run(struct world *w, const struct instance *i, const struct request *q);
+void rules_start(struct world *w, const struct instance *i);
+/** Check the state ten times a second, from now on. */
+void rules_watch(struct world *w, struct node *n, void *arg);
+/** End the calls and the faults, wait, and check that all has come to rest. */
+bool rules_settle(struct world *w);
+
+/* faults.c */
+/** A world with random nodes, functions, clients and faults. */
+struct world *world_draw(uint64_t seed);
+
+/* stories.c */
+/** Tell the story @name, or all if it is NULL. */
+bool stories(const char *name, bool trace);
+
+#endif
