@@ -31,5 +31,6 @@ noinst_LTLIBRARIES += %D%/libjsl-base.la
 	%D%/format.c \
 	%D%/log.c \
 	%D%/map.c \
+	%D%/siphash.c \
 	%D%/turns.c \
 	%D%/utf8.c %D%/utf8.h

@@ -4,6 +4,7 @@ fuzz_targets = \
 	%D%/fuzz_answers \
 	%D%/fuzz_backup \
 	%D%/fuzz_call \
+	%D%/fuzz_call_http \
 	%D%/fuzz_compare \
 	%D%/fuzz_conf \
 	%D%/fuzz_datagram \
@@ -57,6 +58,8 @@ $(fuzz_targets): private AM_LDFLAGS += $(fuzz_ldflags)
 %C%_fuzz_backup_LDADD = lib/app/store/libjsl-store.la lib/app/store/backup/libjsl-backup.la $(LDADD)
 %C%_fuzz_call_SOURCES = %D%/fuzz_call.c $(fuzz_replay)
 %C%_fuzz_call_LDADD = lib/app/functions/libjsl-functions.la $(LDADD)
+%C%_fuzz_call_http_SOURCES = %D%/fuzz_call_http.c $(fuzz_replay)
+%C%_fuzz_call_http_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 %C%_fuzz_compare_SOURCES = %D%/fuzz_compare.c $(fuzz_replay)
 %C%_fuzz_compare_LDADD = lib/app/store/libjsl-store.la $(LDADD)
 %C%_fuzz_conf_SOURCES = %D%/fuzz_conf.c $(fuzz_replay)

@@ -13,17 +13,18 @@ site=https://proxy.test:$port
 token='Authorization: Bearer token-of-the-test'
 cluster_init 1 'runner { slots = 1 archive = no } gateway-limits { body-kb = 2048 }'
 (umask 077 && echo "${token##* }" >"$dir/token")
-sed -i "s|^gateway 100 {|& token-file = \"$dir/token\" origins = {\"$site\"}|" "$conf"
+sed -i "s|^gateway 100 {|& token-file = \"$dir/token\" origins = {\"$site\"} functions-domain = \"fn.test\"|" "$conf"
 peer_start 1
 gateway_start
 
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=proxy.test \
-	-addext "subjectAltName=DNS:proxy.test,IP:$here" -keyout "$dir/key" -out "$dir/cert" \
+	-addext "subjectAltName=DNS:proxy.test,DNS:*.fn.test,IP:$here" -keyout "$dir/key" -out "$dir/cert" \
 	2>"$dir/openssl.log" || fail "openssl: $(cat "$dir/openssl.log")"
 sed -e "s|server 127.0.0.1:8888;|server $http;|" -e "s|listen 443 |listen $here:$port |" \
 	-e "s|/etc/ssl/certs/[^;]*|$dir/cert|" -e "s|/etc/ssl/private/[^;]*|$dir/key|" \
-	-e 's|server_name [^;]*|server_name proxy.test|' "$JSL_SRC/deploy/nginx.conf" >"$dir/site.conf"
-same "changed lines" 5 "$(diff "$JSL_SRC/deploy/nginx.conf" "$dir/site.conf" | grep -c '^>')"
+	-e 's|server_name example.org|server_name proxy.test|' -e '/server_name/s|example.net|test|' \
+	"$JSL_SRC/deploy/nginx.conf" >"$dir/site.conf"
+same "changed lines" 9 "$(diff "$JSL_SRC/deploy/nginx.conf" "$dir/site.conf" | grep -c '^>')"
 {
 	echo "daemon off; master_process off; pid $dir/nginx.pid; events {} http { access_log off;"
 	for kind in client_body proxy fastcgi uwsgi scgi; do echo "${kind}_temp_path $dir/$kind;"; done
@@ -74,3 +75,13 @@ says origins
 head -c 3M /dev/zero >"$dir/large"
 ask 413 /jsl/jobs -H "$token" --data-binary "@$dir/large"
 says body-kb
+
+# ---- The host of a function has none of the gateway's routes.
+ask 201 /jsl/functions/a -X PUT -H "$token" --data-binary "@$dir/A.java"
+ask 200 /jsl/fn/a/ -H "$token"
+says proxied
+site=https://a.fn.test:$port
+curl+=(--resolve "a.fn.test:$port:$here")
+ask 200 /keys -H "$token"
+says proxied
+ask 401 /keys

@@ -182,6 +182,19 @@ START_TEST(refuses_bad_lists)
 }
 END_TEST
 
+#define FUNCTIONS_AT(text) PEER "gateway 2 {\n functions-domain = \"" text "\" }"
+
+START_TEST(refuses_domains_that_are_no_names)
+{
+	refuse(FUNCTIONS_AT("*.example.org"), 3,
+	       "functions-domain is \"*.example.org\": write");
+	refuse(FUNCTIONS_AT("Fn.example.org"), 3, "lower-case");
+	refuse(FUNCTIONS_AT("fn.example.org:443"), 3, "a port");
+	refuse(FUNCTIONS_AT("fn.example.org."), 3, "write a name");
+	refuse(FUNCTIONS_AT("0.0.1"), 3, "not an address");
+}
+END_TEST
+
 #define ORIGIN(text) PEER "gateway 2 {\n origins = {\"http://a:81\", \"" text "\"} }"
 
 START_TEST(refuses_origins_that_no_browser_sends)
@@ -493,8 +506,8 @@ END_TEST
 
 SUITE_MAIN("conf", every_key_has_a_default, a_chosen_lease_grows_only_with_a_chosen_limit,
 	   reads_every_section, reads_lists, refuses_bad_lists,
-	   refuses_origins_that_no_browser_sends, refuses_what_could_be_meant_otherwise,
-	   takes_the_text_files_of_windows, takes_utf_16,
-	   names_the_character_that_is_out_of_place, refuses_unknown_names,
+	   refuses_domains_that_are_no_names, refuses_origins_that_no_browser_sends,
+	   refuses_what_could_be_meant_otherwise, takes_the_text_files_of_windows,
+	   takes_utf_16, names_the_character_that_is_out_of_place, refuses_unknown_names,
 	   refuses_bad_values, refuses_bad_nodes, loopback_is_of_each_machine,
 	   refuses_to_be_open_by_accident, refuses_what_is_no_file, picks_a_node_by_id)

@@ -93,6 +93,21 @@ static bool is_page(const char *path)
 	return strcmp(path, "/") == 0 || strncmp(path, "/ui", 3) == 0;
 }
 
+/* Returns the number of operations that it has checked. */
+static size_t check_route(const struct jsl_route *route, const char *method)
+{
+	char path[64];
+	json_t *op;
+
+	snprintf(path, sizeof(path), "%.*s", (int)strcspn(route->path, "*"), route->path);
+	op = operation(method, path);
+	ck_assert_msg(op != NULL, "%s %s is missing", method, path);
+	ck_assert_msg(access_of(op) == route->access, "%s %s has other clients", method,
+		      path);
+	return 1;
+}
+
+/* OpenAPI has no word for any method or any path, so GET and POST stand for them. */
 START_TEST(has_each_route_with_its_access)
 {
 	static const char *const methods[] = {[JSL_HTTP_GET] = "get",
@@ -104,15 +119,11 @@ START_TEST(has_each_route_with_its_access)
 	load();
 	for (size_t i = 0; i < jsl_routes_count; i++) {
 		const struct jsl_route *route = &jsl_routes[i];
-		const char *method = methods[route->method];
-		json_t *op = operation(method, route->path);
 
-		if (is_page(route->path))
-			continue;
-		ck_assert_msg(op != NULL, "%s %s is missing", method, route->path);
-		ck_assert_msg(access_of(op) == route->access, "%s %s has other clients",
-			      method, route->path);
-		n++;
+		if (route->method == JSL_HTTP_ANY)
+			n += check_route(route, "get") + check_route(route, "post");
+		else if (!is_page(route->path))
+			n += check_route(route, methods[route->method]);
 	}
 	ck_assert_msg(count_operations() == n, "an operation has no route");
 	json_decref(document);
@@ -303,6 +314,7 @@ START_TEST(has_the_queries)
 	load();
 	check_query(jsl_fields_query, operation("get", "/jobs"));
 	check_query(jsl_fields_cancel, operation("post", "/jobs/cancel"));
+	check_query(jsl_fields_logs, operation("get", "/functions/{name}/logs"));
 	json_decref(document);
 }
 END_TEST

@@ -41,6 +41,7 @@ struct jsl_conf_node {
 	char *tls_cert, *tls_key;     /* of a gateway: both, or NULL */
 	bool page;		      /* a gateway serves the web page */
 	struct jsl_conf_list origins; /* sites whose pages may use a gateway */
+	char *functions_domain;	      /* of a gateway; NULL: none */
 	unsigned int line;	      /* of its section */
 };
 

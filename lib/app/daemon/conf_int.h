@@ -109,7 +109,7 @@ struct jsl_conf__key {
 	uint64_t value;			    /* the default of a number or word */
 	const char *text;		    /* the default of a string; NULL: none */
 	const struct jsl_conf__word *words; /* ends with a NULL word */
-	/* For each text of a list: returns the remedy, or NULL if it is good. */
+	/* For a text, or each of a list: returns the remedy, or NULL if it is good. */
 	const char *(*check)(const char *text);
 };
 

@@ -13,7 +13,7 @@
 #include <string.h>
 
 #include "app/daemon/conf_int.h"
-#include "app/http/http.h"
+#include "app/http/call.h"
 #include "base/util.h"
 
 #define DAY_MS UINT64_C(86400000)
@@ -35,6 +35,13 @@
 	 .min = 1,                       \
 	 .max = hi,                      \
 	 .text = def}
+#define TEXT(name_, field, hi, check_)   \
+	{.name = name_,                  \
+	 .kind = JSL_CONF__STR,          \
+	 .offset = offsetof(OBJ, field), \
+	 .min = 1,                       \
+	 .max = hi,                      \
+	 .check = check_}
 #define LIST(name_, field, hi, check_)   \
 	{.name = name_,                  \
 	 .kind = JSL_CONF__LIST,         \
@@ -97,6 +104,7 @@ static const struct jsl_conf__key gateway_keys[] = {
 	STR("tls-key", tls_key, PATH_BYTES, NULL),
 	BOOL("page", page, 1),
 	LIST("origins", origins, JSL_HTTP_ORIGINS_MAX, jsl_http_check_origin),
+	TEXT("functions-domain", functions_domain, NAME_BYTES, jsl_http_check_domain),
 	{0},
 };
 #undef OBJ
@@ -427,5 +435,8 @@ int jsl_conf__set(const struct jsl_conf__key *key, void *object,
 			err, line, "%s has %zu bytes: must have %llu to %llu bytes",
 			key->name, strlen(text), (unsigned long long)key->min,
 			(unsigned long long)key->max);
+	if (key->check != NULL && key->check(text) != NULL)
+		return jsl_conf__fail(err, line, "%s is \"%.80s\": %s", key->name, text,
+				      key->check(text));
 	return store_text(key, object, text);
 }

@@ -50,7 +50,7 @@ static void on_verbose(void *arg, struct jsl_http_req *req)
 	serve_log(arg, req, JSL_LOGFILE_VERBOSE);
 }
 
-static void on_metrics(void *arg, struct jsl_http_req *req)
+void jsl_monitoring_on_metrics(void *arg, struct jsl_http_req *req)
 {
 	struct jsl_monitoring *monitoring = arg;
 	struct evbuffer *out = evbuffer_new();
@@ -90,8 +90,10 @@ void jsl_monitoring_routes(struct jsl_monitoring *monitoring,
 		const char *path;
 		jsl_http_fn fn;
 	} table[JSL_MONITORING_ROUTES] = {
-		{"/logs/summary", on_summary}, {"/logs/verbose", on_verbose},
-		{"/metrics", on_metrics},      {"/healthz", on_health},
+		{"/logs/summary", on_summary},
+		{"/logs/verbose", on_verbose},
+		{"/metrics", jsl_monitoring_on_metrics},
+		{"/healthz", on_health},
 		{"/readyz", on_ready},
 	};
 

@@ -31,4 +31,7 @@ struct jsl_monitoring {
 void jsl_monitoring_routes(struct jsl_monitoring *monitoring,
 			   struct jsl_http_route *ret_routes);
 
+/** The handler of /metrics; @arg: the struct jsl_monitoring. */
+void jsl_monitoring_on_metrics(void *arg, struct jsl_http_req *req);
+
 #endif

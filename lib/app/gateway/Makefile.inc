@@ -28,13 +28,22 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/run_events.c %D%/run_events.h \
 	%D%/store_link.c \
 	%D%/worker_jdks.c %D%/worker_jdks.h \
+	%D%/adapters/call.c \
 	%D%/adapters/compileandrun.c \
 	%D%/adapters/functions.c \
 	%D%/adapters/jobs.c \
 	%D%/adapters/piston.c \
+	%D%/calls/access.c %D%/calls/access.h \
+	%D%/calls/call.c %D%/calls/call.h \
+	%D%/calls/counts.c %D%/calls/counts.h \
+	%D%/calls/headers.c %D%/calls/headers.h \
+	%D%/calls/log_merge.c %D%/calls/log_merge.h \
+	%D%/calls/survey.c %D%/calls/survey.h \
 	%D%/handlers/about.c \
 	%D%/handlers/backup.c \
 	%D%/handlers/cluster_info.c \
+	%D%/handlers/function_counts.c \
+	%D%/handlers/function_logs.c \
 	%D%/handlers/health.c \
 	%D%/handlers/job_events.c \
 	%D%/handlers/keys.c \

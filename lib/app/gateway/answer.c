@@ -54,7 +54,8 @@ struct jsl_answer *jsl_answer_new(const struct jsl_outcome *o, int code, const c
 		return NULL;
 	}
 	*a = (struct jsl_answer){.refs = 1, .code = code, .type = type, .body = body};
-	if (jsl_answer_timing(o, timing))
+	a->ran = jsl_answer_timing(o, timing);
+	if (a->ran)
 		jsl_answer_set(a, "Server-Timing", timing);
 	return a;
 }

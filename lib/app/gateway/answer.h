@@ -19,6 +19,7 @@
 
 struct jsl_answer {
 	unsigned int refs;
+	bool ran;	  /* a JVM has run for it */
 	int code;	  /* the HTTP status */
 	const char *type; /* a constant */
 	struct jsl_blob *body;

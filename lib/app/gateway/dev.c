@@ -14,9 +14,10 @@
 #include "app/gateway/node.h"
 #include "app/peer/store.h"
 
-#define PEER_ID	     1
-#define GATEWAY_ID   2
-#define DEFAULT_HTTP "127.0.0.1:8888"
+#define PEER_ID		 1
+#define GATEWAY_ID	 2
+#define FUNCTIONS_DOMAIN "fn.localhost"
+#define DEFAULT_HTTP	 "127.0.0.1:8888"
 
 struct dev {
 	struct daemon daemon;
@@ -98,7 +99,9 @@ int dev_run(const struct program *p, const struct options *o)
 	struct dev v = {
 		.daemon = {.program = p->name, .options = o, .leave = leave},
 		.peer_conf = {.id = PEER_ID, .vote = true},
-		.gateway_conf = {.id = GATEWAY_ID, .page = true},
+		.gateway_conf = {.id = GATEWAY_ID,
+				 .page = true,
+				 .functions_domain = (char *)FUNCTIONS_DOMAIN},
 	};
 	struct jsl_addr *http = &v.gateway_conf.http;
 	struct jsl_conf *conf;

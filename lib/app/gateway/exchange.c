@@ -11,10 +11,12 @@
 
 #include "base/cleanup.h"
 #include "app/gateway/audit.h"
+#include "app/gateway/calls/survey.h"
 #include "app/gateway/exchange.h"
 #include "app/gateway/render/json.h"
 #include "app/gateway/run.h"
 #include "app/gateway/worker_jdks.h"
+#include "app/http/call.h"
 #include "app/store/limits.h"
 #include "base/util.h"
 
@@ -29,6 +31,10 @@ void jsl_exchange_free(struct jsl_exchange *x)
 	if (x->flight != NULL)
 		jsl_run_leave(x);
 	jsl_audit_end(x);
+	jsl_call_end(x);
+	jsl_survey_free(x->survey);
+	jsl_store_release(x->parameters);
+	json_decref(x->json);
 	jsl_list_remove(&x->node);
 	jsl_charge_release(&x->charge);
 	jsl_blob_unref(x->waiting);
@@ -67,13 +73,27 @@ void jsl_exchange_answer(struct jsl_exchange *x, int status, json_t *body)
 	jsl_exchange_answer_as(x, status, JSL_HTTP_JSON, body);
 }
 
+/* The caller of a function must be able to tell jsl's errors from the function's. */
+void jsl_exchange_problem_with(struct jsl_exchange *x, int status, const char *code,
+			       const char *detail, json_t *more)
+{
+	json_t *problem = jsl_json_problem(status, code, detail, more);
+
+	if (jsl_http_is_call(x->req)) {
+		jsl_http_set(x->req, "JSL-Error", code);
+		jsl_http_set(x->req, "Cache-Control", "no-store");
+	}
+	if (x->call.id[0] != '\0')
+		jsl_json_set(&problem, "request_id", json_string(x->call.id));
+	jsl_exchange_answer_as(x, status, JSL_HTTP_PROBLEM, problem);
+}
+
 void jsl_exchange_problem(struct jsl_exchange *x, int status, const char *code,
 			  const char *detail)
 {
 	switch (x->route->errors) {
 	case JSL_ERRORS_PROBLEM:
-		jsl_exchange_answer_as(x, status, JSL_HTTP_PROBLEM,
-				       jsl_json_problem(status, code, detail, NULL));
+		jsl_exchange_problem_with(x, status, code, detail, NULL);
 		break;
 	case JSL_ERRORS_PISTON:
 		jsl_exchange_answer(x, status,
@@ -424,7 +444,7 @@ void jsl_exchange_begin(void *arg, struct jsl_http_req *req)
 	x->on_refusal = jsl_exchange_refuse;
 	jsl_list_push_back(&x->gateway->exchanges, &x->node);
 	jsl_http_on_gone(req, on_gone, x);
-	if (x->route->errors != JSL_ERRORS_TEXT)
+	if (x->route->errors != JSL_ERRORS_TEXT && !jsl_http_is_call(req))
 		jsl_http_set(req, "Cache-Control", "no-store");
 	jsl_exchange_resume(x, x->route->api);
 }

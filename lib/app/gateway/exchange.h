@@ -11,6 +11,7 @@
  * and end the exchange, so nothing may use an exchange after sending or answering.
  */
 
+#include "app/gateway/calls/call.h"
 #include "app/gateway/events.h"
 #include "app/gateway/gateway_int.h"
 #include "app/gateway/parse/request.h"
@@ -52,6 +53,10 @@ struct jsl_exchange {
 	struct jsl_audit *audit; /* while it changes a key or a function; owned */
 	struct jsl_events events;
 	struct jsl_exchange_backup backup;
+	struct jsl_exchange_call call;
+	struct jsl_survey *survey; /* owned; or NULL */
+	void *parameters;	   /* an unpacked message that its end needs; owned */
+	json_t *json;		   /* the answer so far, during the survey; owned */
 };
 
 /** The jsl_http_fn of these routes; @arg: a struct jsl_gateway__binding. */
@@ -80,6 +85,11 @@ void jsl_exchange_answer_as(struct jsl_exchange *x, int status, const char *type
 			    json_t *body);
 void jsl_exchange_problem(struct jsl_exchange *x, int status, const char *code,
 			  const char *detail);
+/** A problem document on any route, with the further fields @more, which may be NULL. */
+void jsl_exchange_problem_with(struct jsl_exchange *x, int status, const char *code,
+			       const char *detail, json_t *more);
+/** With 200: @function and the counts of the function x->name. */
+void jsl_exchange_answer_with_counts(struct jsl_exchange *x, json_t *function);
 void jsl_exchange_refuse(struct jsl_exchange *x, const Store__RpcReply *reply);
 void jsl_exchange_unavailable(struct jsl_exchange *x, const char *detail);
 void jsl_exchange_no_content(struct jsl_exchange *x, const Store__RpcReply *reply);
@@ -122,7 +132,10 @@ void jsl_api_delete_job(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_list(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_put_function(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_call(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_post_function(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_fn(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_function(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_function_logs(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_functions(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_delete_function(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_put_key(struct jsl_exchange *x, struct jsl_reader *r);

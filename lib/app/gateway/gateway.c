@@ -7,6 +7,7 @@
 
 #include <assert.h>
 #include <errno.h>
+#include <openssl/rand.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -30,6 +31,7 @@ void jsl_gateway_opts_conf(struct jsl_gateway_opts *opts, const struct jsl_conf 
 	opts->change_voters = self->change_voters;
 	opts->page = self->page;
 	opts->origins = self->origins;
+	opts->functions_domain = self->functions_domain;
 	opts->tls_cert = self->tls_cert;
 	opts->tls_key = self->tls_key;
 	opts->limits = conf->runner.limits;
@@ -68,6 +70,7 @@ static int start_http(struct jsl_gateway *g, const struct jsl_gateway_opts *opts
 	http.routes = routes;
 	http.n_routes = jsl_routes_bind(g, routes);
 	http.judge_key = jsl_gateway__judge_key;
+	http.has_key = jsl_gateway__has_key;
 	http.on_bound = jsl_gateway__on_bound;
 	http.key_arg = g;
 	http.ledger = &g->ledger;
@@ -75,6 +78,7 @@ static int start_http(struct jsl_gateway *g, const struct jsl_gateway_opts *opts
 	http.read_tokens = jsl_conf_http_tokens;
 	http.origins = opts->origins.items;
 	http.n_origins = opts->origins.n;
+	http.domain = opts->functions_domain;
 	http.tls_cert = opts->tls_cert;
 	http.tls_key = opts->tls_key;
 	http.body_max = opts->body_max;
@@ -121,6 +125,18 @@ static int start_invoker(struct jsl_gateway *g)
 	return jsl_invoker_new(&g->invoker, &opts);
 }
 
+static bool init_calls(struct jsl_gateway *g, const char *domain)
+{
+	uint8_t seed[16];
+
+	if (RAND_bytes(seed, sizeof(seed)) != 1 ||
+	    RAND_bytes(g->id_key, sizeof(g->id_key)) != 1)
+		return false;
+	jsl_counts_init(&g->counts, jsl_store_client_catalog(g->store_client), seed);
+	g->functions_domain = domain != NULL ? strdup(domain) : NULL;
+	return domain == NULL || g->functions_domain != NULL;
+}
+
 int jsl_gateway_new(struct jsl_gateway **ret_g, const struct jsl_gateway_opts *opts,
 		    char *errmsg, size_t errmsg_size)
 {
@@ -145,7 +161,8 @@ int jsl_gateway_new(struct jsl_gateway **ret_g, const struct jsl_gateway_opts *o
 	g->hash = EVP_MD_CTX_new();
 	g->health = jsl_health_new(g->base, health_source(&g->cluster));
 	if (g->hash != NULL && g->jars != NULL && g->health != NULL &&
-	    jsl_gateway__store_init(g) == 0 && start_invoker(g) == 0)
+	    jsl_gateway__store_init(g) == 0 && start_invoker(g) == 0 &&
+	    init_calls(g, opts->functions_domain))
 		r = start_http(g, opts, errmsg, errmsg_size);
 	if (r < 0) {
 		jsl_gateway_free(g);
@@ -163,6 +180,8 @@ void jsl_gateway_free(struct jsl_gateway *g)
 	jsl_http_free(g->http); /* this ends all requests and with them all flights */
 	assert(g->n_flights == 0 && jsl_list_empty(&g->exchanges));
 	jsl_invoker_free(g->invoker);
+	jsl_counts_deinit(&g->counts);
+	free(g->functions_domain);
 	jsl_gateway__store_deinit(g);
 	jsl_health_free(g->health);
 	json_decref(g->jars);

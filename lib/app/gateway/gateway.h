@@ -74,6 +74,7 @@ struct jsl_gateway_opts {
 	bool invalidate_on_leader_change;
 	bool page;		      /* serve the web page */
 	struct jsl_conf_list origins; /* copied; see struct jsl_http_opts */
+	const char *functions_domain; /* copied; NULL: functions have no hosts */
 };
 
 #define JSL_GATEWAY_OPTS_INIT                        \

@@ -8,6 +8,7 @@
 #include <openssl/evp.h>
 
 #include "app/gateway/cache.h"
+#include "app/gateway/calls/counts.h"
 #include "app/gateway/gateway.h"
 #include "app/gateway/idempotency.h"
 #include "app/gateway/invoker.h"
@@ -83,6 +84,10 @@ struct jsl_gateway {
 	struct jsl_invoker *invoker;
 	struct jsl_list exchanges; /* of struct jsl_exchange */
 	bool draining;
+	char *functions_domain; /* owned; NULL: none */
+	struct jsl_counts counts;
+	uint8_t id_key[16]; /* random; for the ids of calls */
+	uint64_t id_counter;
 	struct jsl_gateway__binding bindings[JSL_HTTP_ROUTES_MAX];
 };
 
@@ -111,6 +116,12 @@ const Store__ApiKey *jsl_gateway__key(const struct jsl_gateway *g,
 int jsl_gateway__judge_key(void *arg, struct jsl_bytes bearer,
 			   uint8_t ret_hash[JSL_HTTP_KEY_LEN]);
 
+/** A jsl_http_has_key_fn; @arg: the gateway. */
+bool jsl_gateway__has_key(void *arg, const uint8_t hash[JSL_HTTP_KEY_LEN]);
+
+/** True if a part of @text has the form of a key's secret. */
+bool jsl_gateway__has_secret(struct jsl_bytes text);
+
 /** A jsl_http_bound_fn that logs the name of the key; @arg: the gateway. */
 void jsl_gateway__on_bound(void *arg, const uint8_t hash[JSL_HTTP_KEY_LEN],
 			   enum jsl_resource resource);
@@ -135,6 +146,9 @@ void jsl_gateway__on_voters(void *arg, struct jsl_http_req *req);
 
 /** Count and log the end of a job from any route. @code is its HTTP status. */
 void jsl_gateway__job_ended(struct jsl_gateway *g, const struct jsl_outcome *o, int code);
+
+/** The handler of GET /metrics; @arg: the gateway. */
+void jsl_gateway__on_metrics(void *arg, struct jsl_http_req *req);
 
 /** The gateway's part of GET /metrics; @arg: the gateway. */
 void jsl_gateway__metrics(void *arg, struct evbuffer *out);

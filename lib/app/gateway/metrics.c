@@ -101,6 +101,7 @@ void jsl_gateway__metrics(void *arg, struct evbuffer *out)
 			    g->full);
 	write_bounds(&http, out);
 	write_ended(&g->ended, out);
+	jsl_counts_metrics(&g->counts, out);
 	jsl_metrics_health(out, g->health);
 	if (g->cluster.metrics != NULL)
 		g->cluster.metrics(g->cluster.arg, out);

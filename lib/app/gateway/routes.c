@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "app/gateway/calls/access.h"
 #include "app/gateway/exchange.h"
 #include "app/gateway/handlers/page.h"
 #include "base/util.h"
@@ -17,6 +18,8 @@
 #define PUBLIC_BODY_MAX 1024 /* bytes, so that strangers cannot fill the memory */
 
 const struct jsl_route jsl_routes[] = {
+	{JSL_HTTP_ANY, "/fn/{name}*", JSL_HTTP_KEYS, .api = jsl_api_fn,
+	 .gate = jsl_access_gate, .has_hosts = true},
 	{JSL_HTTP_POST, "/compileandrun", JSL_HTTP_KEYS, .api = jsl_api_compile_and_run,
 	 .errors = JSL_ERRORS_TEXT, .lowers_limits = true},
 	{JSL_HTTP_POST, "/jobs", JSL_HTTP_KEYS, .api = jsl_api_submit},
@@ -28,8 +31,11 @@ const struct jsl_route jsl_routes[] = {
 	{JSL_HTTP_DELETE, "/jobs/{id}", JSL_HTTP_KEYS, .api = jsl_api_delete_job},
 	{JSL_HTTP_GET, "/functions", JSL_HTTP_KEYS, .api = jsl_api_functions},
 	{JSL_HTTP_PUT, "/functions/{name}", JSL_HTTP_KEYS, .api = jsl_api_put_function},
-	{JSL_HTTP_POST, "/functions/{name}", JSL_HTTP_KEYS, .api = jsl_api_call},
+	{JSL_HTTP_POST, "/functions/{name}", JSL_HTTP_KEYS, .api = jsl_api_post_function,
+	 .gate = jsl_access_gate_post},
 	{JSL_HTTP_GET, "/functions/{name}", JSL_HTTP_KEYS, .api = jsl_api_function},
+	{JSL_HTTP_GET, "/functions/{name}/logs", JSL_HTTP_KEYS,
+	 .api = jsl_api_function_logs},
 	{JSL_HTTP_DELETE, "/functions/{name}", JSL_HTTP_KEYS,
 	 .api = jsl_api_delete_function},
 	{JSL_HTTP_GET, "/keys", JSL_HTTP_ADMINS, .api = jsl_api_keys},
@@ -46,7 +52,7 @@ const struct jsl_route jsl_routes[] = {
 	{JSL_HTTP_POST, "/voters", JSL_HTTP_ADMINS, .fn = jsl_gateway__on_voters},
 	{JSL_HTTP_GET, "/logs/summary", JSL_HTTP_ADMINS, .fn = NULL},
 	{JSL_HTTP_GET, "/logs/verbose", JSL_HTTP_ADMINS, .fn = NULL},
-	{JSL_HTTP_GET, "/metrics", JSL_HTTP_ADMINS, .fn = NULL},
+	{JSL_HTTP_GET, "/metrics", JSL_HTTP_ADMINS, .fn = jsl_gateway__on_metrics},
 	{JSL_HTTP_GET, "/health", JSL_HTTP_ADMINS, .api = jsl_api_health},
 	{JSL_HTTP_GET, "/healthz", JSL_HTTP_KEYS, .fn = NULL, .is_probe = true},
 	{JSL_HTTP_GET, "/readyz", JSL_HTTP_KEYS, .fn = NULL, .is_probe = true},
@@ -91,6 +97,17 @@ static void bind_common(struct jsl_gateway *g, struct jsl_http_route *to)
 	assert(to->fn != NULL);
 }
 
+static void bind_api(struct jsl_gateway__binding *binding, struct jsl_http_route *to)
+{
+	to->fn = jsl_exchange_begin;
+	to->arg = binding;
+	to->problems = binding->route->errors != JSL_ERRORS_TEXT;
+	if (to->problems)
+		to->body_max = JSL_EXCHANGE_BODY_MAX;
+	else
+		to->refused = "Cached-Response: false\r\n";
+}
+
 size_t jsl_routes_bind(struct jsl_gateway *g, struct jsl_http_route *ret_routes)
 {
 	size_t n = 0;
@@ -113,16 +130,12 @@ size_t jsl_routes_bind(struct jsl_gateway *g, struct jsl_http_route *ret_routes)
 			.optional_slash = piston,
 			.optional_bearer = piston,
 			.is_probe = route->is_probe,
+			.has_hosts = route->has_hosts,
+			.gate = route->gate,
 		};
 		if (route->api != NULL) {
 			g->bindings[i] = (struct jsl_gateway__binding){g, route};
-			to->fn = jsl_exchange_begin;
-			to->arg = &g->bindings[i];
-			to->problems = route->errors != JSL_ERRORS_TEXT;
-			if (to->problems)
-				to->body_max = JSL_EXCHANGE_BODY_MAX;
-			else
-				to->refused = "Cached-Response: false\r\n";
+			bind_api(&g->bindings[i], to);
 		} else if (route->fn == NULL) {
 			bind_common(g, to);
 		}

@@ -30,7 +30,9 @@ struct jsl_route {
 	jsl_http_fn fn; /* its argument is the gateway */
 	enum jsl_route_errors errors;
 	bool lowers_limits; /* a limit that is too high is lowered; else it is refused */
-	bool is_probe;	    /* see struct jsl_http_route */
+	/* See struct jsl_http_route. */
+	bool is_probe, has_hosts;
+	jsl_http_gate_fn gate;
 };
 
 extern const struct jsl_route jsl_routes[];

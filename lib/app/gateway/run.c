@@ -107,6 +107,7 @@ static void deliver(struct jsl_exchange *x, const struct jsl_run_kind *kind,
 		if (jsl_exchange_has_room(x, jsl_blob_len(a->result)))
 			jsl_run_events_end(x, a, cached);
 	} else if (kind->shared || jsl_exchange_has_room(x, jsl_blob_len(a->body))) {
+		x->call.cold = a->ran && !cached;
 		jsl_answer_send(a, x->req, cached);
 		jsl_exchange_free(x);
 	}

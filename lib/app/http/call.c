@@ -153,6 +153,18 @@ bool jsl_http_is_tls(const struct jsl_http_req *req)
 	return req->conn->ssl != NULL;
 }
 
+const char *jsl_http_client_ip(const struct jsl_http_req *req)
+{
+	char *text = req->conn->from_ip;
+
+	if (text[0] == '\0') {
+		(void)jsl_addr_str(&req->conn->from, text);
+		*strrchr(text, ':') = '\0';
+		text[strcspn(text, "]")] = '\0';
+	}
+	return text[0] == '[' ? text + 1 : text;
+}
+
 bool jsl_http_has_query(const struct jsl_http_req *req)
 {
 	return req->head.has_query;

@@ -66,6 +66,9 @@ bool jsl_http_is_foreign(const struct jsl_http_req *req);
 bool jsl_http_is_call(const struct jsl_http_req *req);
 bool jsl_http_is_tls(const struct jsl_http_req *req);
 
+/** The address of the client without its port (borrowed). */
+const char *jsl_http_client_ip(const struct jsl_http_req *req);
+
 /** True if the target has a "?", even if the query is empty. */
 bool jsl_http_has_query(const struct jsl_http_req *req);
 

@@ -157,8 +157,9 @@ struct jsl_http__conn {
 	struct jsl_http *http;
 	int fd;
 	struct jsl_addr from;
-	struct ssl_st *ssl;   /* NULL: no TLS */
-	bool tls_wants_write; /* before it can read on */
+	char from_ip[JSL_ADDR_STR_MAX]; /* "" until a call needs it */
+	struct ssl_st *ssl;		/* NULL: no TLS */
+	bool tls_wants_write;		/* before it can read on */
 	struct event *reader, *writer, *timer;
 	struct event *wake; /* serves the connection later in this pass of the loop */
 	enum jsl_http__timer running;

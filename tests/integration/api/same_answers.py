@@ -73,6 +73,8 @@ INTENDED = [
              r"(?<=Not started within )[^\"\n]*", "50 ms, the queue_wait_ms of the key"),
     Intended("functions have a kind and settings", r" /functions",
              r',"kind":"program","access":"keys","private":false'),
+    Intended("functions say where they answer", r" /functions/", r',"path":"/fn/[^"]*","host":[^,}]+'),
+    Intended("functions have counts", r"GET /functions/", r',"counts":\{.*?"instances":0\}'),
     Intended("keys have bounds for handlers", "", r',"instances":\d+,"calls":\d+,"hosting":\w+'),
     Intended("functions and keys have fields for handlers", r"PUT /(functions|keys)/",
              r" handler access private[ a-z_]*| instances calls hosting"),

@@ -8,27 +8,12 @@ import { createServer } from "node:http";
 import axe from "axe-core";
 import {
 	LOCKED_URL, OPEN_URL, TOKEN, VIEWS, WIDTHS,
-	addTests, api, browser, complaints, open, order, press, program, run, sees, visit,
+	addTests, api, browser, open, order, press, program, run, sees, test, visit,
 } from "./driver.mjs";
 
 const COUNT = "for (int i = 0; ; i++) { System.out.println(i); Thread.sleep(200); }";
 const newestJob = async () => (await api("GET", "jobs?limit=1")).jobs[0]?.id;
 const focused = page => page.evaluate(() => document.activeElement.id);
-
-async function test(name, body) {
-	if (!name.match(process.argv[2])) return;
-	try {
-		await body();
-		assert.deepEqual(complaints, []);
-		console.log(`ok: ${name}`);
-	} catch (error) {
-		process.exitCode = 1;
-		console.log(`FAILED: ${name}\n${error.stack}`, complaints.splice(0));
-		for (const page of browser.contexts().flatMap(context => context.pages()))
-			console.log(JSON.stringify((await page.innerText("body")).slice(0, 1500)));
-	}
-	for (const context of browser.contexts()) await context.close();
-}
 
 /** Fails on any finding of axe-core, and if the page is wider than the window. */
 async function audit(page) {

@@ -17,8 +17,24 @@ export const browser = await chromium.launch({
 	timeout,
 	args: ["--disable-gpu", "--disable-quic", "--disable-background-networking", "--disable-sync",
 		"--disable-component-update", "--disable-lcd-text", "--no-proxy-server",
-		"--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.*"],
+		`--host-resolver-rules=MAP *.fn.localhost ${new URL(OPEN_URL).hostname}, MAP * ~NOTFOUND, EXCLUDE 127.*`],
 });
+
+/** Runs the test if the first argument of the script matches its name. */
+export async function test(name, body) {
+	if (!name.match(process.argv[2])) return;
+	try {
+		await body();
+		assert.deepEqual(complaints, []);
+		console.log(`ok: ${name}`);
+	} catch (error) {
+		process.exitCode = 1;
+		console.log(`FAILED: ${name}\n${error.stack}`, complaints.splice(0));
+		for (const page of browser.contexts().flatMap(context => context.pages()))
+			console.log(JSON.stringify((await page.innerText("body")).slice(0, 1500)));
+	}
+	for (const context of browser.contexts()) await context.close();
+}
 
 export const order = text => writeSync(3, `${text}\n`);
 

@@ -12,6 +12,7 @@ page_cluster() {
 	token=$(printf '%032d' $$)
 	(umask 077 && echo "$token" >"$dir/token")
 	sed -i "/^gateway 101/s|}|token-file = \"$dir/token\" }|" "$conf"
+	sed -i '/^gateway /s|}$|functions-domain = "fn.localhost" }|' "$conf"
 	for id in 1 2 3; do peer_start $id; done
 	gateway_start
 	start locked "$JSL_BIN/jsl-gateway" --config "$conf" --id 101 --data-dir "$dir/data" \

@@ -10,12 +10,14 @@
 
 #include "config.h"
 
+#include <string.h>
 #include <strings.h>
 
 #include "base/cleanup.h"
 #include "app/gateway/audit.h"
 #include "app/gateway/render/store.h"
 #include "app/gateway/run.h"
+#include "app/http/call.h"
 #include "app/store/plan.h"
 #include "app/store/results.h"
 
@@ -50,10 +52,24 @@ static struct jsl_answer *render_failure(const struct jsl_outcome *o)
 
 /* ---- storing ---- */
 
+/* The function with the places where it answers. */
+static json_t *with_places(const struct jsl_exchange *x, const Store__FunctionView *view)
+{
+	const char *domain = x->gateway->functions_domain;
+	bool has_host = domain != NULL &&
+			jsl_http_is_label((struct jsl_bytes){x->name, strlen(x->name)});
+	json_t *o = jsl_render_function(view);
+
+	jsl_json_set(&o, "path", json_sprintf("/fn/%s/", x->name));
+	jsl_json_set(&o, "host",
+		     has_host ? json_sprintf("%s.%s", x->name, domain) : json_null());
+	return o;
+}
+
 static void on_stored(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
 	jsl_exchange_answer(x, reply->created ? 201 : 200,
-			    jsl_render_function(reply->functions[0]));
+			    with_places(x, reply->functions[0]));
 }
 
 /* x->request has the request for all steps. Returns it (given), or NULL with a refusal.
@@ -309,11 +325,15 @@ static void show_one(struct jsl_exchange *x, const Store__RpcReply *reply)
 
 	while (i > 0 && reply->functions[i]->version->version != x->version)
 		i--;
-	o = jsl_render_function(reply->functions[i]);
+	o = with_places(x, reply->functions[i]);
 	jsl_json_set(&o, "versions", all_of(reply));
-	if (reply->has_request)
-		jsl_json_set(&o, "request", jsl_render_request(reply->request));
-	jsl_exchange_answer(x, 200, o);
+	/* Only the owner and administrators get the request. */
+	if (!reply->has_request) {
+		jsl_exchange_answer(x, 200, o);
+		return;
+	}
+	jsl_json_set(&o, "request", jsl_render_request(reply->request));
+	jsl_exchange_answer_with_counts(x, o);
 }
 
 void jsl_api_function(struct jsl_exchange *x, struct jsl_reader *r)

@@ -35,21 +35,43 @@ static bool make_secret(char *secret, uint8_t hash[JSL_STORE_HASH_LEN])
 	return SHA256(bytes, JSL_EXCHANGE_SECRET_LEN, hash) != NULL;
 }
 
+/* @text has JSL_EXCHANGE_SECRET_LEN bytes. */
+static bool is_secret(const uint8_t *text)
+{
+	if (memcmp(text, PREFIX, PREFIX_LEN) != 0)
+		return false;
+	for (size_t i = PREFIX_LEN; i < JSL_EXCHANGE_SECRET_LEN; i++)
+		if (!isalnum(text[i]) && text[i] != '-' && text[i] != '_')
+			return false;
+	return true;
+}
+
+bool jsl_gateway__has_secret(struct jsl_bytes text)
+{
+	for (size_t i = 0; i + JSL_EXCHANGE_SECRET_LEN <= text.len; i++)
+		if (is_secret((const uint8_t *)text.data + i))
+			return true;
+	return false;
+}
+
+bool jsl_gateway__has_key(void *arg, const uint8_t hash[JSL_HTTP_KEY_LEN])
+{
+	const struct jsl_gateway *g = arg;
+
+	return jsl_store_client_api_key(g->store_client, hash) != NULL;
+}
+
 int jsl_gateway__judge_key(void *arg, struct jsl_bytes bearer,
 			   uint8_t ret_hash[JSL_HTTP_KEY_LEN])
 {
 	const struct jsl_gateway *g = arg;
 	const uint8_t *text = bearer.data;
 
-	if (bearer.len != JSL_EXCHANGE_SECRET_LEN ||
-	    memcmp(text, PREFIX, PREFIX_LEN) != 0)
+	if (bearer.len != JSL_EXCHANGE_SECRET_LEN || !is_secret(text))
 		return 0;
-	for (size_t i = PREFIX_LEN; i < bearer.len; i++)
-		if (!isalnum(text[i]) && text[i] != '-' && text[i] != '_')
-			return 0;
 	if (SHA256(text, bearer.len, ret_hash) == NULL)
 		return 503;
-	if (jsl_store_client_api_key(g->store_client, ret_hash) != NULL)
+	if (jsl_gateway__has_key(arg, ret_hash))
 		return 200;
 	return jsl_store_client_has_all_keys(g->store_client, jsl_now_us()) ? 401 : 503;
 }

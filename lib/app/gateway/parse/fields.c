@@ -11,6 +11,7 @@
 
 #include <jsl/runner.h>
 
+#include "app/gateway/calls/log_merge.h"
 #include "app/gateway/parse/fields.h"
 #include "app/gateway/parse/form.h"
 #include "app/gateway/render/json.h"
@@ -232,6 +233,20 @@ const struct jsl_field jsl_fields_cancel[] = {
 	 .rule = "waiting or running"},
 	FILTERS,
 	{"before", .kind = JSL_FIELD_NUMBER, .max = INT64_MAX},
+	{0},
+};
+
+static bool is_cursor(const char *text)
+{
+	struct jsl_log_cursor cursor;
+
+	return jsl_log_cursor_parse(text, &cursor);
+}
+
+const struct jsl_field jsl_fields_logs[] = {
+	{"since", .kind = JSL_FIELD_TEXT, .is_ok = is_cursor,
+	 .rule = "the field next of an earlier answer"},
+	{"limit", .kind = JSL_FIELD_NUMBER, .min = 1, .max = JSL_LOG_LINES_MAX},
 	{0},
 };
 

@@ -54,6 +54,7 @@ extern const struct jsl_field jsl_fields_limits[];  /* of a Store__Limits */
 extern const struct jsl_field jsl_fields_key[];	    /* of a Store__ApiKey */
 extern const struct jsl_field jsl_fields_query[];  /* of a Store__RpcRequest for a list */
 extern const struct jsl_field jsl_fields_cancel[]; /* of one that cancels jobs */
+extern const struct jsl_field jsl_fields_logs[];   /* of a Functions__LogsParameters */
 extern const char *const jsl_fields_access[STORE__ACCESS__ACCESS_PUBLIC + 1];
 
 bool jsl_fields_is_name(const char *text);

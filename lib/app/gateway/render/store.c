@@ -16,7 +16,7 @@ static json_t *text_or_null(const char *text)
 	return text != NULL && text[0] != '\0' ? jsl_json_text(text) : json_null();
 }
 
-static json_t *time_or_null(uint64_t ms)
+json_t *jsl_render_time(uint64_t ms)
 {
 	time_t seconds = (time_t)(ms / 1000);
 	char text[40];
@@ -64,12 +64,12 @@ static json_t *job_json(const struct jsl_outcome *whole, unsigned int flags)
 			     : json_null());
 	jsl_json_set(&o, "key", text_or_null(view->key_name));
 	jsl_json_set(&o, "priority", json_integer(job->priority));
-	jsl_json_set(&o, "created", time_or_null(job->created));
-	jsl_json_set(&o, "delayed_until", time_or_null(view->delayed_until));
-	jsl_json_set(&o, "started", time_or_null(job->started));
-	jsl_json_set(&o, "ended", time_or_null(job->ended));
+	jsl_json_set(&o, "created", jsl_render_time(job->created));
+	jsl_json_set(&o, "delayed_until", jsl_render_time(view->delayed_until));
+	jsl_json_set(&o, "started", jsl_render_time(job->started));
+	jsl_json_set(&o, "ended", jsl_render_time(job->ended));
 	jsl_json_set(&o, "expires",
-		     time_or_null(job->ended != 0 ? job->ended + job->keep_ms : 0));
+		     jsl_render_time(job->ended != 0 ? job->ended + job->keep_ms : 0));
 	jsl_json_set(&o, "ahead",
 		     view->has_ahead ? jsl_json_integer(view->ahead) : json_null());
 	return o;
@@ -135,7 +135,7 @@ json_t *jsl_render_function(const Store__FunctionView *view)
 
 	jsl_json_set(&o, "name", jsl_json_text(view->version->name));
 	jsl_json_set(&o, "version", jsl_json_integer(view->version->version));
-	jsl_json_set(&o, "created", time_or_null(view->version->created));
+	jsl_json_set(&o, "created", jsl_render_time(view->version->created));
 	jsl_json_set(&o, "key", text_or_null(view->key_name));
 	jsl_json_set(&o, "kind", json_string(is_handler ? "handler" : "program"));
 	jsl_json_set(&o, "access", text_or_null(access_str(e->access)));
@@ -180,7 +180,7 @@ json_t *jsl_render_key(const Store__ApiKey *key, const Store__ApiKeyView *usage)
 		     key->limits != NULL
 			     ? jsl_fields_json(jsl_fields_limits, &key->limits->base)
 			     : json_object());
-	jsl_json_set(&o, "created", time_or_null(key->created));
+	jsl_json_set(&o, "created", jsl_render_time(key->created));
 	jsl_json_set(&o, "usage", usage != NULL ? usage_json(usage) : json_null());
 	return o;
 }

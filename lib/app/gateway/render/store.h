@@ -16,6 +16,9 @@ static inline bool jsl_render_has_ended(const Store__JobView *view)
 	       view->job->status != JSL_STORE_RUNNING;
 }
 
+/** @ms: since 1970; 0 gives null. */
+json_t *jsl_render_time(uint64_t ms);
+
 /** @whole: the outcome of the whole of a view. */
 json_t *jsl_render_job(const struct jsl_outcome *whole);
 /** A job without outputs and cases. */

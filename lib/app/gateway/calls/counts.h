@@ -1,0 +1,65 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_GATEWAY_CALLS_COUNTS_H
+#define JSL_GATEWAY_CALLS_COUNTS_H
+
+/*
+ * The calls of each function at this gateway, with all its versions. A function has
+ * counts from its first call until it leaves the catalog. In the metrics, the first
+ * JSL_COUNTS_LABELS functions have a label of their own, and all others share one.
+ */
+
+#include <jansson.h>
+
+#include "app/store/catalog.h"
+#include "base/map.h"
+
+#define JSL_COUNTS_LABELS 100
+#define JSL_COUNTS_BOUNDS 18 /* of the histogram of latencies */
+
+struct evbuffer;
+struct jsl_function_counts;
+
+struct jsl_tally {
+	uint64_t calls, errors, cold_starts;
+	uint64_t took[JSL_COUNTS_BOUNDS + 1], took_us, longest_us;
+};
+
+struct jsl_counts {
+	const struct jsl_catalog *catalog;
+	struct jsl_catalog_observer observer;
+	uint8_t seed[16];
+	struct jsl_map by_id;
+	struct jsl_list all;
+	struct jsl_function_counts *labelled[JSL_COUNTS_LABELS];
+	struct jsl_tally others;
+	/* Of the cluster, by label, for the next metrics. */
+	uint64_t instances[JSL_COUNTS_LABELS + 1];
+};
+
+/** @catalog is borrowed. @seed is random. */
+void jsl_counts_init(struct jsl_counts *c, struct jsl_catalog *catalog,
+		     const uint8_t seed[16]);
+
+/** Call this before the catalog is freed. Counts that are all zero are fine. */
+void jsl_counts_deinit(struct jsl_counts *c);
+
+/**
+ * The id of the counts of @e's function, which this makes if they are missing. Without
+ * memory, or after the function is deleted, the id leads to nothing.
+ */
+struct jsl_key jsl_counts_open(struct jsl_counts *c, const Store__Endpoint *e);
+
+/** The label of @id; JSL_COUNTS_LABELS is the shared one. */
+size_t jsl_counts_label(const struct jsl_counts *c, struct jsl_key id);
+
+/** Count a call that was answered with @status after @us. */
+void jsl_counts_add(struct jsl_counts *c, struct jsl_key id, int status, bool cold,
+		    uint64_t us);
+
+/** The counts of the function of @e, which may be NULL (given); or NULL. */
+json_t *jsl_counts_json(const struct jsl_counts *c, const Store__Endpoint *e,
+			uint64_t instances);
+
+void jsl_counts_metrics(const struct jsl_counts *c, struct evbuffer *out);
+
+#endif
