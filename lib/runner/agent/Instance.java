@@ -16,6 +16,7 @@ import java.util.concurrent.locks.LockSupport;
 final class Instance implements Call.Host {
 	/** JSL_RUNNER__BODY_MAX */
 	static final int BODY_MAX = 6 << 20;
+	private static final InputStream NO_INPUT = InputStream.nullInputStream();
 	private static final byte[] NO_MEMORY = bytes("java.lang.OutOfMemoryError");
 	private static final byte[] STACK_OVERFLOW = bytes("java.lang.StackOverflowError");
 	private static final byte[] OTHER_ERROR = bytes("java.lang.VirtualMachineError");
@@ -63,7 +64,7 @@ final class Instance implements Call.Host {
 
 	/** Start the handler of this name, and serve its calls. It never returns. */
 	void serve(String name) {
-		System.setIn(InputStream.nullInputStream());
+		System.setIn(NO_INPUT);
 		System.setOut(log.out);
 		System.setErr(log.err);
 		if (concurrency > 1)

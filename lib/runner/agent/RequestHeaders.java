@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -90,8 +91,13 @@ final class RequestHeaders extends Headers {
 		return Collections.unmodifiableCollection(super.values());
 	}
 
+	/** The entries of the map itself would allow setValue(). */
 	@Override
 	public Set<Map.Entry<String, List<String>>> entrySet() {
-		return Collections.unmodifiableSet(super.entrySet());
+		Map<String, List<String>> copy = new LinkedHashMap<>();
+
+		for (Map.Entry<String, List<String>> entry : super.entrySet())
+			copy.put(entry.getKey(), entry.getValue());
+		return Collections.unmodifiableMap(copy).entrySet();
 	}
 }

@@ -9,8 +9,11 @@ import struct
 import subprocess
 import sys
 import tempfile
+from collections.abc import Sequence
 from pathlib import Path
+from typing import IO, Self
 
+Field = tuple[int, bytes]
 COMPILE, RUN, REHEARSE, START, CALL = range(1, 6)
 READY, COMPILED, ENTERED, ENDED = range(16, 20)
 STARTED, ANSWER, FAILED, LOG, DAMAGED, SKIPPED = range(22, 28)
@@ -20,12 +23,12 @@ SOURCE, CLASS, TYPE, TEXT, OUTCOME, RETURNED, RETURN_MAX = 1, 2, 3, 5, 6, 8, 10
 JAR, HOME = sys.argv[1:3]
 
 
-def u32(number):
+def u32(number: int) -> bytes:
     """The value of a field with a number."""
     return struct.pack('>I', number)
 
 
-def encode(kind, fields):
+def encode(kind: int, fields: Sequence[Field]) -> bytes:
     """A frame of this type."""
     body = b''.join(struct.pack('>BI', tag, len(value)) + value for tag, value in fields)
     return struct.pack('>IB', len(body) + 1, kind) + body
@@ -34,9 +37,9 @@ def encode(kind, fields):
 class Frame:
     """A frame from the agent."""
 
-    def __init__(self, data):
+    def __init__(self, data: bytes) -> None:
         self.kind = data[0]
-        self.fields = []
+        self.fields: list[Field] = []
         at = 1
         while at < len(data):
             tag, size = struct.unpack_from('>BI', data, at)
@@ -44,28 +47,35 @@ class Frame:
             at += 5 + size
         assert at == len(data), 'a field is longer than its frame'
 
-    def all(self, wanted):
+    def all(self, wanted: int) -> list[bytes]:
         """The values of all fields with this tag."""
         return [value for tag, value in self.fields if tag == wanted]
 
-    def text(self, tag):
-        """The field as text, or None."""
-        return next((value.decode() for value in self.all(tag)), None)
+    def one(self, tag: int) -> bytes:
+        """The value of the only field with this tag."""
+        values = self.all(tag)
+        if len(values) != 1:
+            sys.exit(f'FAILED: {len(values)} fields with the tag {tag} in {self}')
+        return values[0]
 
-    def number(self, tag):
-        """The field as a number, or None."""
-        return next((int.from_bytes(value, 'big') for value in self.all(tag)), None)
+    def text(self, tag: int) -> str:
+        """The field as text; it must be there."""
+        return self.one(tag).decode()
 
-    def __repr__(self):
+    def number(self, tag: int) -> int:
+        """The field as a number; it must be there."""
+        return int.from_bytes(self.one(tag), 'big')
+
+    def __repr__(self) -> str:
         return f'{self.kind} {[(tag, value[:300]) for tag, value in self.fields]}'
 
 
 class Agent:
     """A JVM with the agent. Leaving the context ends it."""
 
-    def __init__(self, mode, options=(), classes=None):
+    def __init__(self, mode: list[str], options: list[str], classes: str = '') -> None:
         reader, writer = os.pipe()
-        path = JAR if classes is None else f'{classes}:{JAR}:.'
+        path = f'{classes}:{JAR}:.' if classes else JAR
         command = [HOME + '/bin/java', '-Xlog:disable', '-XX:TieredStopAtLevel=1',
                    '-XX:-UsePerfData', *options, '-cp', path, 'jsl.agent.Main', *mode]
         # The agent reports on descriptor 3.
@@ -73,49 +83,52 @@ class Agent:
                                      stdin=subprocess.PIPE, stdout=subprocess.PIPE,
                                      stderr=subprocess.STDOUT, pass_fds=[writer])
         os.close(writer)
+        assert self.java.stdin is not None and self.java.stdout is not None
+        self.stdin: IO[bytes] = self.java.stdin
+        self.stdout: IO[bytes] = self.java.stdout
         self.frames = open(reader, 'rb')
 
-    def __enter__(self):
+    def __enter__(self) -> Self:
         return self
 
-    def __exit__(self, *_):
+    def __exit__(self, *_: object) -> None:
         self.java.kill()
         self.java.wait()
         self.frames.close()
 
-    def send(self, data):
+    def send(self, data: bytes) -> None:
         """Write to its input."""
-        self.java.stdin.write(data)
-        self.java.stdin.flush()
+        self.stdin.write(data)
+        self.stdin.flush()
 
-    def read(self):
+    def read(self) -> Frame:
         """The next frame."""
         head = self.frames.read(4)
         if not head:
-            sys.exit(f'FAILED: the agent has ended: {self.java.stdout.read()}')
+            sys.exit(f'FAILED: the agent has ended: {self.stdout.read()!r}')
         return Frame(self.frames.read(int.from_bytes(head, 'big')))
 
-    def await_frame(self, kind):
+    def await_frame(self, kind: int) -> Frame:
         """The next frame of this type."""
         while (frame := self.read()).kind != kind:
             pass
         return frame
 
-    def output(self):
+    def output(self) -> str:
         """End its input, and return all that it prints."""
-        self.java.stdin.close()
-        return self.java.stdout.read().decode()
+        self.stdin.close()
+        return self.stdout.read().decode()
 
 
-def compiler(mode=()):
+def compiler(*mode: str) -> Agent:
     """A compiler."""
     return Agent(['compile', *mode],
                  ['--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED'])
 
 
-def class_files(compiled):
+def class_files(compiled: Frame) -> tempfile.TemporaryDirectory[str]:
     """A temporary directory with the classes of a frame COMPILED."""
-    same('the compilation: ' + compiled.text(TEXT), 0, compiled.number(OUTCOME))
+    same(f'the compilation {compiled.all(TEXT)}', 0, compiled.number(OUTCOME))
     classes = tempfile.TemporaryDirectory()
     for field in compiled.all(CLASS):
         end = 2 + int.from_bytes(field[:2], 'big')
@@ -123,7 +136,7 @@ def class_files(compiled):
     return classes
 
 
-def same(what, want, got):
+def same(what: str, want: object, got: object) -> None:
     """End the test if the values differ."""
     if got != want:
         sys.exit(f'FAILED: {what}: {got!r:.2000} instead of {want!r:.2000}')

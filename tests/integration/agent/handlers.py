@@ -38,7 +38,7 @@ SEARCHES = [
 ]
 
 
-def check_searches(javac):
+def check_searches(javac: f.Agent) -> None:
     for source, name, want in SEARCHES:
         if not source.startswith('package'):
             source = 'import com.sun.net.httpserver.*; ' + source
@@ -52,16 +52,17 @@ def check_searches(javac):
 class Instance(f.Agent):
     """An instance. It collects the log, and the ends of calls in their order."""
 
-    def __init__(self, classes, concurrency=1, name='Cases', collector='G1'):
+    def __init__(self, classes: str, concurrency: int = 1, name: str = 'Cases',
+                 collector: str = 'G1') -> None:
         super().__init__(['run'], ['-Xmx32m', f'-XX:+Use{collector}GC'], classes)
         self.ids = itertools.count()
-        self.ends = {}
-        self.log = []
-        self.damage = None
+        self.ends: dict[int, f.Frame] = {}
+        self.log: list[tuple[int, str, str]] = []
+        self.damage = ''
         self.send(f.encode(f.REHEARSE, []) + f.encode(
             f.START, [(f.HANDLER, name.encode()), (f.CONCURRENCY, f.u32(concurrency))]))
 
-    def begin(self, *targets, more=()):
+    def begin(self, *targets: str, more: tuple[f.Field, ...] = ()) -> list[int]:
         """Send calls in one write. Returns their numbers."""
         ids = [next(self.ids) for _ in targets]
         self.send(b''.join(
@@ -70,7 +71,7 @@ class Instance(f.Agent):
             for n, target in zip(ids, targets)))
         return ids
 
-    def end(self, number):
+    def end(self, number: int) -> f.Frame:
         """Wait for the frame that ends a call."""
         while number not in self.ends:
             frame = self.read()
@@ -86,22 +87,22 @@ class Instance(f.Agent):
                 assert frame.kind in (f.READY, f.STARTED), frame
         return self.ends[number]
 
-    def call(self, target, *more):
+    def call(self, target: str, *more: f.Field) -> f.Frame:
         """The end of one call."""
         return self.end(self.begin(target, more=more)[0])
 
-    def body(self, target, *more):
+    def body(self, target: str, *more: f.Field) -> str:
         """The body of the answer to one call."""
         return self.call(target, *more).text(f.BODY)
 
-    def printed(self, target):
+    def printed(self, target: str) -> list[tuple[int, str, str]]:
         """The log of one call. The next call begins when the handler has returned."""
         self.log.clear()
         self.call(target)
         self.call('/echo')
         return self.log
 
-    def fails(self, target, outcome, message):
+    def fails(self, target: str, outcome: int, message: str) -> str:
         """Check that a call fails like this. Returns its trace."""
         got = self.call(target)
         same(target, (f.FAILED, outcome, message),
@@ -109,7 +110,7 @@ class Instance(f.Agent):
         return got.text(f.TEXT)
 
 
-def check_requests(java):
+def check_requests(java: Instance) -> None:
     for size in (0, 1, 16 << 10, (16 << 10) + 1, 100000, BODY_MAX):
         body = random.randbytes(size)
         same(f'an echo of {size} bytes', [body], java.call('/echo', (f.BODY, body)).all(f.BODY))
@@ -122,7 +123,7 @@ def check_requests(java):
         same(sent, want, java.body('/address', (f.HEADERS, headers)))
 
 
-def check_failures(java):
+def check_failures(java: Instance) -> None:
     java.fails('/none', NO_ANSWER, 'The handler returned without a whole answer. It must call '
                'sendResponseHeaders() and close()')
     java.fails('/close', NO_ANSWER,
@@ -136,10 +137,10 @@ def check_failures(java):
          java.call('/echo', (f.BODY, bytes(BODY_MAX + 1))).text(f.MESSAGE))
     trace = java.fails('/resource', THREW, 'java.lang.IllegalStateException: the cause')
     same('the frames of a trace', {'Cases.handle'}, set(re.findall(r'\tat ([^(]*)', trace)))
-    same('damage by exceptions', None, java.damage)
+    same('damage by exceptions', '', java.damage)
 
 
-def check_log(java):
+def check_log(java: Instance) -> None:
     log = java.printed('/print')
     request = log[0][1]
     same('the log', [(1, request, 'one'), (1, request, '\u20ac' * 2730),
@@ -157,24 +158,24 @@ def check_log(java):
     assert dropped > 0
 
 
-def start_by(seconds):
-    return [(f.START_BY, (time.monotonic_ns() + seconds * 10**9).to_bytes(8, 'big'))]
+def start_by(seconds: int) -> f.Field:
+    return f.START_BY, (time.monotonic_ns() + seconds * 10**9).to_bytes(8, 'big')
 
 
-def check_places(java):
+def check_places(java: Instance) -> None:
     later, behind = java.begin('/later', '/echo')
     java.end(behind)
     same('an open call keeps its place', 'later', java.ends[later].text(f.BODY))
-    same('a late call', f.SKIPPED, java.call('/echo', *start_by(-1)).kind)
-    same('a call in time', f.ANSWER, java.call('/echo', *start_by(600)).kind)
+    same('a late call', f.SKIPPED, java.call('/echo', start_by(-1)).kind)
+    same('a call in time', f.ANSWER, java.call('/echo', start_by(600)).kind)
     java.fails('/recurse', THREW, 'java.lang.StackOverflowError')
     same('damage', 'java.lang.StackOverflowError', java.damage)
-    same('a waiting call after damage', f.SKIPPED, java.call('/echo', *start_by(600)).kind)
+    same('a waiting call after damage', f.SKIPPED, java.call('/echo', start_by(600)).kind)
     first, _ = java.begin('/echo', '/block')
     java.end(first)
 
 
-def check_full_heap(classes, concurrency, collector):
+def check_full_heap(classes: str, concurrency: int, collector: str) -> None:
     with Instance(classes, concurrency, collector=collector) as java:
         same('a leak', NO_MEMORY, java.call('/leak').number(f.OUTCOME))
         same('damage', 'java.lang.OutOfMemoryError', java.damage)
@@ -182,21 +183,21 @@ def check_full_heap(classes, concurrency, collector):
              java.call('/echo', (f.BODY, bytes(1 << 20))).number(f.OUTCOME))
 
 
-def switches(java):
+def switches(java: Instance) -> list[str]:
     """The context switches of the instance's threads."""
     return [line for task in Path(f'/proc/{java.java.pid}/task').iterdir()
             if is_handler(task) for line in (task / 'status').read_text().splitlines()
             if 'ctxt_switches' in line]
 
 
-def is_handler(task):
+def is_handler(task: Path) -> bool:
     try:
         return (task / 'comm').read_text().startswith('handler')
     except OSError:
         return False
 
 
-def check_crew(java):
+def check_crew(java: Instance) -> None:
     """Eight calls at once."""
     for _ in range(40):
         for number in java.begin(*['/echo'] * 50):  # short calls: the leader stops handing over
@@ -216,7 +217,7 @@ def check_crew(java):
         java.call('/echo')
     java.call('/wake')
     same('a call that a later one ends', 'woken', java.end(parked).text(f.BODY))
-    before = None
+    before: list[str] = []
     while before != (before := switches(java)):  # a timer would keep this loop going
         time.sleep(0.1)
     assert 0 < len(before) <= 2 * 8
@@ -224,7 +225,7 @@ def check_crew(java):
     java.end(first)
 
 
-def job(classes, name, *more, body=b''):
+def job(classes: str, name: str, *more: f.Field, body: bytes = b'') -> tuple[f.Frame, str]:
     """The frame ENDED of a job, and its output."""
     with f.Agent(['run'], [], classes) as java:
         java.send(f.encode(f.RUN, [(f.HANDLER, name.encode()), (f.RETURN_MAX, f.u32(1024)),
@@ -233,7 +234,7 @@ def job(classes, name, *more, body=b''):
         return java.await_frame(f.ENDED), output
 
 
-def check_jobs(classes):
+def check_jobs(classes: str) -> None:
     ended, output = job(classes, 'Cases', body=b'input')
     same('a job', (0, 200, 'POST [5] input', 'constructor and after'),
          (ended.number(f.OUTCOME), ended.number(f.CODE), ended.text(f.RETURNED), output))
@@ -249,7 +250,7 @@ def check_jobs(classes):
         same(name, (outcome, True), (ended.number(f.OUTCOME), words in ended.text(f.MESSAGE)))
 
 
-def check_failed_start(classes):
+def check_failed_start(classes: str) -> None:
     with Instance(classes, name='Cases.Throwing') as java:
         ended = java.await_frame(f.ENDED)
         same('a failed start', 'java.lang.NumberFormatException: For input string: "none"',
@@ -258,7 +259,7 @@ def check_failed_start(classes):
              ended.text(f.TEXT).splitlines()[-1].split('(')[0])
 
 
-def main():
+def main() -> None:
     with f.compiler() as javac:
         check_searches(javac)
         source = Path(__file__).with_name('Cases.java').read_bytes()

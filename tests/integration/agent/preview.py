@@ -12,7 +12,7 @@ PREVIEWS = {
 }
 
 
-def run(javac, source):
+def run(javac: f.Agent, source: bytes) -> str:
     """Compile and run a program. Returns its output."""
     javac.send(f.encode(f.COMPILE, [(f.SOURCE, source)]))
     compiled = javac.await_frame(f.COMPILED)
@@ -23,12 +23,12 @@ def run(javac, source):
         return java.output()
 
 
-def main():
+def main() -> None:
     """Run all programs."""
     version = subprocess.run([f.HOME + '/bin/javac', '-version'], check=True,
                              capture_output=True, text=True).stdout
     feature = int(version.split()[1].split('.')[0])
-    with f.compiler(['preview']) as javac:
+    with f.compiler('preview') as javac:
         for first, source in PREVIEWS.items():
             if feature >= first:
                 f.same('the output', 'preview', run(javac, source))

@@ -1,0 +1,30 @@
+#!/bin/bash
+# SPDX-License-Identifier: BSD-2-Clause
+# HttpExchange beside the JDK's own server, with each JDK of this machine from 17 on. A call gives
+# the same in both, or it has a row in the table of differences in doc/runner.md. See beside.py.
+tests=$(dirname "$0")
+. "$tests/../cluster.sh"
+. "$tests/homes.sh"
+
+jdks=
+for i in "${!homes[@]}"; do
+	feature=$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "${homes[i]}/release")
+	if [ "${feature:-0}" -ge 17 ]; then
+		jdks+=" jdk j$i { home = \"${homes[i]}\" }"
+	else
+		unset "homes[i]"
+	fi
+done
+cluster_init 1 "runner { slots = 1 $jdks }"
+peer_start 1
+gateway_start
+wait_for "readiness" is_ready
+
+for i in "${!homes[@]}"; do
+	"${homes[i]}/bin/javac" -J-XX:TieredStopAtLevel=1 -d "$dir/classes$i" "$tests/Rows.java"
+	# One instance gets all calls, since it keeps the notes.
+	"$JSL_BIN/jsl-client" -g "$url" --jdk "j$i" deploy --max-instances 1 "rows$i" \
+		"$tests/Rows.java" >"$dir/deploy.out" 2>&1 || fail "cannot deploy the rows"
+	python3 "$tests/beside.py" "$http" "rows$i" "${homes[i]}" "$dir/classes$i" \
+		"$tests/../../../doc/runner.md" || fail "the rows with ${homes[i]}"
+done
