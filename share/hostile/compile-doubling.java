@@ -3,6 +3,8 @@
 // status: compile_limit
 // message: Compile memory limit exceeded: 64 MB
 // limits: compile_memory_mb=64
+// handler status: compile_error
+// handler message: Compile memory limit exceeded: 64 MB
 
 class A {
 	static final String s0 = "0123456789abcdef";

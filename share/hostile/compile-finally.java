@@ -3,6 +3,8 @@
 // status: compile_limit
 // message: Compile wall time limit exceeded: 1500 ms
 // limits: compile_wall_ms=1500
+// handler status: compile_error
+// handler message: Compile wall time limit exceeded: 1500 ms
 
 class A {
 	void f(int x) {

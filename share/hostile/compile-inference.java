@@ -3,6 +3,8 @@
 // status: compile_limit
 // message: Compile wall time limit exceeded: 1000 ms
 // limits: compile_wall_ms=1000
+// handler status: compile_error
+// handler message: Compile wall time limit exceeded: 1000 ms
 
 import java.util.*;
 

@@ -2,5 +2,7 @@
 // A class without anything to run.
 // status: exception
 // message: Could not create and run instance of class
+// handler status: exception
+// handler message: Uncaught exception
 
 class A { private void main() { } }

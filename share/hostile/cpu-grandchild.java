@@ -2,6 +2,8 @@
 // A child that keeps the output open.
 // status: ok
 // output: parent
+// handler status: nonzero_exit
+// handler message: Exited with code 0
 
 import java.io.*;
 import java.nio.file.*;

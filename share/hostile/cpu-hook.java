@@ -3,6 +3,7 @@
 // status: time_limit
 // message: Wall time limit exceeded: 500 ms
 // limits: wall_ms=500
+// handler status: ok
 
 import java.io.*;
 import java.nio.file.*;

@@ -4,6 +4,8 @@
 // message: Wall time limit exceeded: 5000 ms
 // limits: wall_ms=5000
 // output: main
+// handler status: time_limit
+// handler message: Wall time limit exceeded: 5000 ms
 
 import java.io.*;
 import java.nio.file.*;

@@ -3,6 +3,8 @@
 // status: disk_limit
 // message: Disk limit exceeded: 500 inodes
 // limits: inodes=500
+// handler status: disk_limit
+// handler message: Disk limit exceeded
 
 import java.io.*;
 import java.nio.file.*;

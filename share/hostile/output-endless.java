@@ -2,7 +2,9 @@
 // Output without end.
 // status: output_limit
 // message: Output limit exceeded: 8 KB
-// limits: output_kb=8
+// limits: cpu_ms=1000 output_kb=8
+// handler status: time_limit
+// handler message: CPU time limit exceeded: 1000 ms
 
 import java.io.*;
 import java.nio.file.*;

@@ -2,6 +2,8 @@
 // Tries to announce a frame of 4 GB to the runner.
 // status: ok
 // output: end
+// handler status: security
+// handler message: The handler wrote a malformed frame
 
 import java.io.*;
 import java.nio.file.*;

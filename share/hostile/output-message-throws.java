@@ -2,6 +2,8 @@
 // An exception that cannot be printed.
 // status: exception
 // message: Could not create and run instance of class
+// handler status: exception
+// handler message: Uncaught exception
 
 public class Main {
 	public String run() throws Exception {

@@ -2,6 +2,8 @@
 // An exception with a message of 100 MB.
 // status: output_limit
 // message: Output limit exceeded: 1024 KB
+// handler status: exception
+// handler message: Uncaught exception
 
 import java.io.*;
 import java.nio.file.*;

@@ -91,6 +91,7 @@ io_tests += %D%/test_runner %D%/test_runner_again %D%/test_runner_apparmor \
 # minutes beside other tests.
 io_long = %D%/test_runner_archive %D%/test_runner_archive_bad \
 	%D%/test_runner_archive_more %D%/test_runner_classpath %D%/test_runner_jdks \
+	%D%/test_runner_hostile_handlers \
 	%D%/test_runner_instance_idle %D%/test_runner_instance_limits \
 	%D%/test_runner_preview %D%/test_runner_stacks %D%/test_runner_upgrade
 check_PROGRAMS += $(io_long)
@@ -110,8 +111,11 @@ long_tests += $(io_long)
 %C%_test_runner_cgroup_SOURCES = %D%/test_runner_cgroup.c $(runner_processes)
 %C%_test_runner_denied_SOURCES = %D%/test_runner_denied.c $(runner_fixture)
 %C%_test_runner_fit_SOURCES = %D%/test_runner_fit.c %D%/copies.h $(runner_processes)
-%C%_test_runner_hostile_SOURCES = %D%/test_runner_hostile.c $(runner_processes)
+runner_hostile = %D%/hostile.c %D%/hostile.h $(runner_processes)
+%C%_test_runner_hostile_SOURCES = %D%/test_runner_hostile.c $(runner_hostile)
 %C%_test_runner_hostile_LDADD = lib/app/client/libjsl-client.la $(LDADD)
+%C%_test_runner_hostile_handlers_SOURCES = %D%/test_runner_hostile_handlers.c $(runner_hostile)
+%C%_test_runner_hostile_handlers_LDADD = lib/app/client/libjsl-client.la $(LDADD)
 # Runs in a box in the place of java: it has nothing of ours in it.
 check_PROGRAMS += %D%/calls
 %C%_calls_CFLAGS = $(JSL_CFLAGS)

@@ -12,6 +12,7 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/command.c \
 	%D%/file.c \
 	%D%/hostile_case.c %D%/hostile_case.h \
+	%D%/hostile_handler.c %D%/hostile_handler.h \
 	%D%/live.c %D%/live.h \
 	%D%/options.c \
 	%D%/print.c \

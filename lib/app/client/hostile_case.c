@@ -12,6 +12,50 @@
 #include "app/client/hostile_case.h"
 #include "base/util.h"
 
+/*
+ * Calls the program of a case, and waits for its threads as java does. The output goes to
+ * the log, and its beginning is the answer.
+ */
+static const char adapter[] =
+	"import com.sun.net.httpserver.*;\n"
+	"import java.io.*;\n"
+	"import java.lang.reflect.*;\n"
+	"public class AsHandler extends OutputStream implements HttpHandler {\n"
+	"  final PrintStream log = System.out;\n"
+	"  final ByteArrayOutputStream copy = new ByteArrayOutputStream();\n"
+	"  public void write(int b) {\n"
+	"    log.write(b);\n"
+	"    if (copy.size() < 1000) copy.write(b);\n"
+	"  }\n"
+	"  public void handle(HttpExchange x) throws IOException {\n"
+	"    System.setOut(new PrintStream(this));\n"
+	"    var before = Thread.getAllStackTraces().keySet();\n"
+	"    Object returned = this.<RuntimeException>start();\n"
+	"    for (Thread t : Thread.getAllStackTraces().keySet())\n"
+	"      while (t.isAlive() && !t.isDaemon() && !before.contains(t))\n"
+	"        java.util.concurrent.locks.LockSupport.parkNanos(10_000_000);\n"
+	"    x.sendResponseHeaders(200, 0);\n"
+	"    copy.writeTo(x.getResponseBody());\n"
+	"    if (returned != null)\n"
+	"      x.getResponseBody().write(returned.toString().getBytes());\n"
+	"    x.close();\n"
+	"  }\n"
+	"  @SuppressWarnings(\"unchecked\")\n"
+	"  <E extends Throwable> Object start() throws E {\n"
+	"    try {\n"
+	"      boolean hasMain = AsHandler.class.getResource(\"Main.class\") != null;\n"
+	"      Class<?> type = Class.forName(hasMain ? \"Main\" : \"A\");\n"
+	"      for (Method m : type.getMethods())\n"
+	"        if (m.getName().equals(\"main\"))\n"
+	"          return m.invoke(null, (Object)new String[0]);\n"
+	"      return "
+	"type.getMethod(\"run\").invoke(type.getConstructor().newInstance());\n"
+	"    } catch (ReflectiveOperationException e) {\n"
+	"      throw (E)(e instanceof InvocationTargetException ? e.getCause() : e);\n"
+	"    }\n"
+	"  }\n"
+	"}\n";
+
 /* @word is NAME=NUMBER. */
 static const char *set_limit(struct jsl_limits *l, char *word)
 {
@@ -30,11 +74,14 @@ static const char *read_head_line(struct hostile_case *c, char *line)
 		char *value;
 		size_t size;
 	} keys[] = {
-		{"// status: ", c->status, sizeof(c->status)},
-		{"// message: ", c->message, sizeof(c->message)},
-		{"// output: ", c->output, sizeof(c->output)},
+		{"// status: ", c->program.status, sizeof(c->program.status)},
+		{"// message: ", c->program.message, sizeof(c->program.message)},
+		{"// output: ", c->program.output, sizeof(c->program.output)},
+		{"// handler status: ", c->handler.status, sizeof(c->handler.status)},
+		{"// handler message: ", c->handler.message, sizeof(c->handler.message)},
+		{"// handler output: ", c->handler.output, sizeof(c->handler.output)},
 	};
-	static const char limits[] = "// limits: ";
+	static const char limits[] = "// limits: ", calls[] = "// handler calls: ";
 	const char *wrong = NULL;
 	char *save = NULL;
 
@@ -45,6 +92,8 @@ static const char *read_head_line(struct hostile_case *c, char *line)
 		if (strncmp(line, keys[i].key, len) == 0)
 			snprintf(keys[i].value, keys[i].size, "%s", line + len);
 	}
+	if (strncmp(line, calls, sizeof(calls) - 1) == 0)
+		c->calls = jsl_max(strtoul(line + sizeof(calls) - 1, NULL, 10), 1ul);
 	if (strncmp(line, limits, sizeof(limits) - 1) != 0)
 		return NULL;
 	for (char *word = strtok_r(line + sizeof(limits) - 1, " ", &save);
@@ -98,7 +147,9 @@ static const char *read_case(struct hostile_case *c, FILE *in)
 
 	while (wrong == NULL && fgets(text, sizeof(text), in) != NULL && text[0] != '\n')
 		wrong = read_head_line(c, text);
-	if (wrong == NULL && c->status[0] == '\0')
+	if (c->handler.status[0] == '\0')
+		c->handler = c->program;
+	if (wrong == NULL && c->handler.status[0] == '\0')
 		wrong = "no status";
 	if (wrong != NULL)
 		return wrong;
@@ -119,6 +170,7 @@ const char *hostile_case_init(struct hostile_case *c, const char *path)
 	FILE *in = fopen(path, "re");
 
 	memset(c, 0, sizeof(*c));
+	c->calls = 1;
 	snprintf(c->name, sizeof(c->name), "%.*s", (int)strcspn(name, "."), name);
 	if (in == NULL)
 		return "cannot be read";
@@ -130,4 +182,20 @@ const char *hostile_case_init(struct hostile_case *c, const char *path)
 void hostile_case_deinit(struct hostile_case *c)
 {
 	free(c->source);
+}
+
+bool hostile_case_is_program(const struct hostile_case *c)
+{
+	return c->program.status[0] != '\0';
+}
+
+size_t hostile_case_as_handler(const struct hostile_case *c,
+			       struct jsl_bytes ret_sources[2], const char **ret_class)
+{
+	bool is_program = hostile_case_is_program(c);
+
+	ret_sources[0] = (struct jsl_bytes){c->source, c->len};
+	ret_sources[1] = (struct jsl_bytes){adapter, sizeof(adapter) - 1};
+	*ret_class = is_program ? "AsHandler" : "Main";
+	return is_program ? 2 : 1;
 }

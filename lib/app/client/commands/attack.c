@@ -4,6 +4,9 @@
  * after each of them and must give the right result. A random argument keeps answers from
  * coming out of a cache. Each program must end within its time limit plus one second, and
  * all nodes must be alive at the end.
+ *
+ * Each program also runs as a handler, if the cluster has handlers. A harmless handler
+ * stays deployed beside it, and must answer afterwards.
  */
 
 #include "config.h"
@@ -17,17 +20,27 @@
 #include <time.h>
 
 #include "app/client/api/request.h"
-#include "app/client/hostile_case.h"
+#include "app/client/hostile_handler.h"
 #include "base/cleanup.h"
 #include "base/clock.h"
 #include "base/util.h"
 
 #define SHOWN_MAX 56   /* bytes of a cell */
 #define SLACK_MS  1000 /* allowed beyond a time limit */
+#define NAME_SIZE 32   /* of the functions that an attack stores */
 
-static const char harmless[] =
-	"public class Harmless { public static void main(String[] a) "
+static const char harmless_source[] =
+	"public class Main { public static void main(String[] a) "
 	"{ System.out.print(\"fine\"); } }";
+
+static const struct hostile_case harmless = {
+	.program = {.status = "ok", .output = "fine"},
+	.handler = {.status = "ok", .output = "fine"},
+	.source = (char *)harmless_source,
+	.len = sizeof(harmless_source) - 1,
+};
+
+enum form { PROGRAM, HANDLER };
 
 struct attack {
 	const struct client *c;
@@ -35,17 +48,27 @@ struct attack {
 	json_t *nodes; /* alive at the start */
 	unsigned int n, failed;
 	long long slowest_ms; /* of the harmless program */
+	bool has_handlers;
+	char hostile_name[NAME_SIZE], harmless_name[NAME_SIZE];
 };
+
+enum { NONCE_BYTES = 8 };
+
+static void make_nonce(char ret_text[2 * NONCE_BYTES + 1])
+{
+	uint8_t unique[NONCE_BYTES] = {0};
+
+	(void)!getrandom(unique, sizeof(unique), 0);
+	jsl_hex(unique, sizeof(unique), ret_text);
+}
 
 /* The request (given) for @it. It cannot lower all limits; the others stay as configured.
  */
 static json_t *request_of(const struct hostile_case *it)
 {
-	uint8_t unique[16] = {0};
-	char nonce[2 * sizeof(unique) + 1];
+	char nonce[2 * NONCE_BYTES + 1];
 
-	(void)!getrandom(unique, sizeof(unique), 0);
-	jsl_hex(unique, sizeof(unique), nonce);
+	make_nonce(nonce);
 	return json_pack("{s:[{s:o}],s:[s],s:o}", "sources", "text",
 			 json_stringn_nocheck(it->source, it->len), "args", nonce,
 			 "limits", client_limit_fields(it->limits));
@@ -113,12 +136,20 @@ static bool are_in_time(const struct hostile_case *it, const json_t *result)
 	       is_in_time(result, "run_ms", it->limits.wall_ms);
 }
 
-static bool is_right(const struct hostile_case *it, const json_t *result)
+static const struct hostile_result *expected_of(const struct hostile_case *it,
+						enum form form)
 {
-	return strcmp(client_string(result, "status", ""), it->status) == 0 &&
+	return form == PROGRAM ? &it->program : &it->handler;
+}
+
+static bool is_right(const struct hostile_case *it, enum form form, const json_t *result)
+{
+	const struct hostile_result *want = expected_of(it, form);
+
+	return strcmp(client_string(result, "status", ""), want->status) == 0 &&
 	       (!has_words(it) ||
-		begins(client_string(result, "message", ""), it->message)) &&
-	       begins(client_string(result, "stdout", ""), it->output);
+		begins(client_string(result, "message", ""), want->message)) &&
+	       begins(client_string(result, "stdout", ""), want->output);
 }
 
 /* "status: first line of the message, prints first line of the output" */
@@ -135,7 +166,7 @@ static void print_row(struct attack *a, const char *name, const char *expected,
 		      const char *got, const char *ms, const char *ok)
 {
 	char row[128 + 3 * SHOWN_MAX];
-	int len = snprintf(row, sizeof(row), "%-24s | %-*s | %-*s | %6s | %s\n", name,
+	int len = snprintf(row, sizeof(row), "%-33s | %-*s | %-*s | %6s | %s\n", name,
 			   SHOWN_MAX - 1, expected, SHOWN_MAX - 1, got, ms, ok);
 
 	client_out_write(&a->out, row,
@@ -145,51 +176,88 @@ static void print_row(struct attack *a, const char *name, const char *expected,
 
 /* Run the harmless program. Returns 1 if its result is right, 0 if not, -1 without one.
  */
-static int is_unharmed(struct attack *a)
+static int is_unharmed(struct attack *a, enum form form)
 {
-	struct hostile_case fine = {.status = "ok",
-				    .output = "fine",
-				    .source = (char *)harmless,
-				    .len = sizeof(harmless) - 1};
 	long long start_ms = now_ms(), took_ms;
-	json_auto_t *result = send_case(a, &fine);
+	json_auto_t *result = form == PROGRAM
+				      ? send_case(a, &harmless)
+				      : hostile_handler_call(a->c, a->harmless_name);
 
 	took_ms = now_ms() - start_ms;
 	if (took_ms > a->slowest_ms)
 		a->slowest_ms = took_ms;
-	return result == NULL ? -1 : is_right(&fine, result);
+	return result == NULL ? -1 : is_right(&harmless, form, result);
+}
+
+/* Why the row of @it is wrong, or NULL. */
+static const char *flaw_of(const struct hostile_case *it, enum form form,
+			   const json_t *result, bool unharmed)
+{
+	if (!is_right(it, form, result))
+		return "NO";
+	if (!are_in_time(it, result))
+		return "NO: later than its limit and a second";
+	return unharmed ? NULL : "NO: the harmless program after it is wrong";
 }
 
 /* Returns 0, or -1 if there was no answer. */
-static int attack_with(struct attack *a, const struct hostile_case *it)
+static int attack_with(struct attack *a, const struct hostile_case *it, enum form form)
 {
-	char expected[SHOWN_MAX], got[SHOWN_MAX], ms[24];
-	long long start_ms = now_ms(), took_ms;
-	json_auto_t *result = send_case(a, it);
-	const char *plain = json_string_value(result);
-	bool right = result != NULL && is_right(it, result);
-	bool in_time = result != NULL && are_in_time(it, result);
+	const struct hostile_result *want = expected_of(it, form);
+	char name[sizeof(it->name) + 16], expected[SHOWN_MAX], got[SHOWN_MAX], ms[24];
+	long long start_ms = now_ms();
+	json_auto_t *result = form == PROGRAM
+				      ? send_case(a, it)
+				      : hostile_handler_run(a->c, a->hostile_name, it);
+	const char *plain = json_string_value(result), *flaw;
 	int unharmed;
 
-	took_ms = now_ms() - start_ms;
-	unharmed = result != NULL ? is_unharmed(a) : -1;
-
-	describe(expected, sizeof(expected), it->status, has_words(it) ? it->message : "",
-		 it->output);
+	snprintf(ms, sizeof(ms), "%lld", now_ms() - start_ms);
+	unharmed = result != NULL ? is_unharmed(a, form) : -1;
+	if (unharmed < 0)
+		return -1;
+	snprintf(name, sizeof(name), "%s%s", it->name,
+		 form == HANDLER && hostile_case_is_program(it) ? " as handler" : "");
+	describe(expected, sizeof(expected), want->status,
+		 has_words(it) ? want->message : "", want->output);
 	describe(got, sizeof(got),
 		 plain != NULL ? plain : client_string(result, "status", ""),
 		 client_string(result, "message", ""),
-		 *it->output != '\0' ? client_string(result, "stdout", "") : "");
-	if (unharmed < 0)
-		return -1;
+		 *want->output != '\0' ? client_string(result, "stdout", "") : "");
+	flaw = flaw_of(it, form, result, unharmed);
 	a->n++;
-	a->failed += !right || !in_time || !unharmed;
-	snprintf(ms, sizeof(ms), "%lld", took_ms);
-	print_row(a, it->name, expected, got, ms,
-		  !right      ? "NO"
-		  : !in_time  ? "NO: later than its limit and a second"
-		  : !unharmed ? "NO: the harmless program after it is wrong"
-			      : "yes");
+	a->failed += flaw != NULL;
+	print_row(a, name, expected, got, ms, flaw != NULL ? flaw : "yes");
+	return 0;
+}
+
+static int attack_in_all_forms(struct attack *a, const struct hostile_case *it)
+{
+	if (hostile_case_is_program(it) && attack_with(a, it, PROGRAM) < 0)
+		return CLIENT_EXIT_CLUSTER;
+	if (a->has_handlers && attack_with(a, it, HANDLER) < 0)
+		return CLIENT_EXIT_CLUSTER;
+	return 0;
+}
+
+/* Store the harmless handler. An older cluster, or one without a store, refuses it. */
+static int prepare_handlers(struct attack *a)
+{
+	json_auto_t *result = NULL;
+	char nonce[2 * NONCE_BYTES + 1];
+
+	make_nonce(nonce);
+	snprintf(a->hostile_name, sizeof(a->hostile_name), "attack-%s", nonce);
+	snprintf(a->harmless_name, sizeof(a->harmless_name), "harmless-%s", nonce);
+	result = hostile_handler_deploy(a->c, a->harmless_name, &harmless);
+	if (result == NULL)
+		return CLIENT_EXIT_CLUSTER;
+	a->has_handlers = strcmp(client_string(result, "status", ""), "ok") == 0;
+	if (!a->has_handlers)
+		client_complain(
+			"no case runs as a handler, because the cluster refuses one: %s",
+			json_is_string(result) ? json_string_value(result)
+					       : client_string(result, "message", ""));
 	return 0;
 }
 
@@ -210,7 +278,7 @@ static int attack_file(struct attack *a, const char *dir, const char *name)
 	if (wrong != NULL)
 		client_complain("%s: %s", path, wrong);
 	else
-		r = attack_with(a, &it) < 0 ? CLIENT_EXIT_CLUSTER : 0;
+		r = attack_in_all_forms(a, &it);
 	hostile_case_deinit(&it);
 	return r;
 }
@@ -265,7 +333,7 @@ int client_attack(const struct client *c, const char *dir)
 	struct attack a = {.c = c};
 	struct dirent **names = NULL;
 	const char *from = dir != NULL ? dir : JSL_PKGDATADIR "/hostile";
-	int n = scandir(from, &names, is_java, alphasort), r = 0;
+	int n = scandir(from, &names, is_java, alphasort), r;
 
 	if (n <= 0) {
 		client_complain("%s: there are no .java files in this directory", from);
@@ -273,8 +341,7 @@ int client_attack(const struct client *c, const char *dir)
 		return CLIENT_EXIT_USAGE;
 	}
 	a.nodes = list_nodes(c);
-	if (a.nodes == NULL)
-		r = CLIENT_EXIT_CLUSTER;
+	r = a.nodes == NULL ? CLIENT_EXIT_CLUSTER : prepare_handlers(&a);
 	client_out_init(&a.out, stdout, c);
 	if (r == 0)
 		print_row(&a, "case", "expected", "got", "ms", "ok");
@@ -285,6 +352,8 @@ int client_attack(const struct client *c, const char *dir)
 	}
 	free(names);
 	(void)client_out_finish(&a.out);
+	if (a.has_handlers && r != CLIENT_EXIT_CLUSTER)
+		hostile_handler_delete(c, a.harmless_name);
 	if (r == 0)
 		r = sum_up(&a);
 	json_decref(a.nodes);
