@@ -197,11 +197,24 @@ def is_handler(task: Path) -> bool:
         return False
 
 
+def await_rest(java: Instance) -> None:
+    """Wait until the instance's threads sleep. With a timer they never would."""
+    before: list[str] = []
+    while before != (before := switches(java)):
+        time.sleep(0.05)
+    assert 0 < len(before) <= 2 * 8
+
+
+def call_briefly(java: Instance, times: int) -> None:
+    """After short calls the leader stops handing over, and its deputy watches it."""
+    for number in java.begin(*['/echo'] * times):
+        java.end(number)
+
+
 def check_crew(java: Instance) -> None:
     """Eight calls at once."""
     for _ in range(40):
-        for number in java.begin(*['/echo'] * 50):  # short calls: the leader stops handing over
-            java.end(number)
+        call_briefly(java, 50)
         n = random.randrange(1, 8)
         ids = java.begin('/echo', *['/block'] * n, '/echo')
         java.end(ids[0])
@@ -217,10 +230,9 @@ def check_crew(java: Instance) -> None:
         java.call('/echo')
     java.call('/wake')
     same('a call that a later one ends', 'woken', java.end(parked).text(f.BODY))
-    before: list[str] = []
-    while before != (before := switches(java)):  # a timer would keep this loop going
-        time.sleep(0.1)
-    assert 0 < len(before) <= 2 * 8
+    for _ in range(3):
+        call_briefly(java, 500)
+        await_rest(java)
     first, *_ = java.begin('/echo', '/exit', '/echo')
     java.end(first)
 
