@@ -104,6 +104,9 @@ static void set_headers(struct jsl_http_req *req, int status)
 		set_allow(req);
 	else if (status == 429 || status == 503)
 		jsl_http_set(req, "Retry-After", "1");
+	/* A browser that shows the refusal would call the function for its icon. */
+	if (req->match.has_own_host)
+		jsl_http_set(req, "Content-Security-Policy", "default-src 'none'");
 	if (route != NULL && route->refused != NULL)
 		jsl_http__add(req, req->conn->headers, route->refused);
 }

@@ -412,6 +412,7 @@ class Stopping(Case):
             return answer.read() and answer.status == 503
         self.assertFalse(refuses())
         os.kill(int(os.environ["OPEN_PID"]), signal.SIGTERM)
+        Path(os.environ["STOPPED"]).touch()
         until("the stop", refuses)
         control("release=1", OPEN)
         answer = finish(held)

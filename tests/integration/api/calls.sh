@@ -16,10 +16,12 @@ wait_for "readiness" is_ready
 wait_for "the second gateway" curl -sf -m 5 -o /dev/null -H "Authorization: Bearer $token" \
 	"http://$other/readyz"
 
-OPEN=$http LOCKED=$other TOKEN=$token OPEN_PID=${pids[gateway]} WAIT_S=$WAIT_S \
+OPEN=$http LOCKED=$other TOKEN=$token OPEN_PID=${pids[gateway]} STOPPED=$dir/stopped WAIT_S=$WAIT_S \
 	python3 -B "$(dirname "$0")/calls.py" "$@" || fail "calls.py"
+# A second signal would end the gateway at once.
+[ -e "$dir/stopped" ] || kill -TERM "${pids[gateway]}"
 for name in gateway locked peer-1; do
-	kill -TERM "${pids[$name]}" 2>/dev/null || true
+	[ $name = gateway ] || kill -TERM "${pids[$name]}"
 	wait "${pids[$name]}" || fail "$name did not stop cleanly"
 	unset "pids[$name]"
 done
