@@ -6,6 +6,7 @@
 #include "config.h"
 
 #include <errno.h>
+#include <string.h>
 
 #include "app/gateway/exchange.h"
 #include "base/cleanup.h"
@@ -17,13 +18,16 @@
 void jsl_call_name(struct jsl_exchange *x)
 {
 	struct jsl_gateway *g = x->gateway;
-	uint64_t id[JSL_CALL_ID_LEN / 16];
 
-	for (size_t i = 0; i < JSL_COUNT(id); i++) {
+	for (size_t at = 0; at < JSL_CALL_ID_LEN; at += 2 * sizeof(uint64_t)) {
+		uint64_t hash =
+			jsl_siphash(g->id_key, &g->id_counter, sizeof(g->id_counter));
+		uint8_t bytes[sizeof(hash)];
+
 		g->id_counter++;
-		id[i] = jsl_siphash(g->id_key, &g->id_counter, sizeof(g->id_counter));
+		memcpy(bytes, &hash, sizeof(bytes));
+		jsl_hex(bytes, sizeof(bytes), x->call.id + at);
 	}
-	jsl_hex((const uint8_t *)id, sizeof(id), x->call.id);
 	jsl_http_set(x->req, "JSL-Request-Id", x->call.id);
 }
 
