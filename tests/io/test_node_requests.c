@@ -329,8 +329,8 @@ START_TEST(a_full_house_of_requests_is_answered)
 	start_two(true);
 	members[SERVER].echoes = true;
 	n_ends = 0;
-	while (ask_from(ASKER, SERVER, 100, 600000, &ends[n]) == 0 &&
-	       n < JSL_NODE_REQUESTS_EACH_MAX)
+	while (n <= JSL_NODE_REQUESTS_EACH_MAX &&
+	       ask_from(ASKER, SERVER, 100, 600000, &ends[n]) == 0)
 		n++;
 	ck_assert_uint_eq(stats(ASKER).requests_open, JSL_NODE_REQUESTS_EACH_MAX);
 	RUN_UNTIL(base, n_ends == n);
