@@ -133,12 +133,9 @@ struct jsl_instance_opts {
 };
 
 /** Default options. Set spec and the callbacks as well. */
-#define JSL_INSTANCE_OPTS_INIT                            \
-	{                                                 \
-		.size = sizeof(struct jsl_instance_opts), \
-		.spec_size = sizeof(struct jsl_spec),     \
-		.call_size = sizeof(struct jsl_call),     \
-	}
+#define JSL_INSTANCE_OPTS_INIT                                                   \
+	JSL_OPTS(jsl_instance_opts, JSL_SET(spec_size, sizeof(struct jsl_spec)), \
+		 JSL_SET(call_size, sizeof(struct jsl_call)))
 
 /** An opaque instance. */
 struct jsl_instance;
