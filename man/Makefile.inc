@@ -9,6 +9,7 @@ header_mans = \
 	%D%/jsl_election.3 \
 	%D%/jsl_err.3 \
 	%D%/jsl_gossip.3 \
+	%D%/jsl_instance.3 \
 	%D%/jsl_job.3 \
 	%D%/jsl_journal.3 \
 	%D%/jsl_log.3 \

@@ -256,6 +256,11 @@ bool jsl_runner__job_has_slot(const struct jsl_runner_job *job)
 
 void jsl_runner__job_serves(struct jsl_runner_job *job)
 {
+	/* It gets no second attempt. */
+	evbuffer_drain(job->sources, evbuffer_get_length(job->sources));
+	evbuffer_drain(job->classes, evbuffer_get_length(job->classes));
+	free(job->input);
+	job->input = NULL;
 	jsl_list_remove(&job->link);
 	jsl_list_push_back(&job->r->serving, &job->link);
 	jsl_runner__kick(job->r);

@@ -86,11 +86,9 @@ static void reweigh_soon(struct jsl_runner *r)
 		(void)event_add(&r->reweigh, &tv);
 }
 
-/** Returns 0 with the file of the gauges (given), or -errno. */
-static int make_gauges(struct jsl_runner__service *s, int *ret_fd)
+/** Map the gauges from the new file in memory @fd, which may be -1 with errno. */
+static int map_gauges(struct jsl_runner__service *s, int fd)
 {
-	jsl_autoclose int fd =
-		memfd_create("jsl-gauges", MFD_CLOEXEC | MFD_ALLOW_SEALING);
 	void *page;
 
 	/* A file that shrinks would end this process with SIGBUS. */
@@ -101,8 +99,6 @@ static int make_gauges(struct jsl_runner__service *s, int *ret_fd)
 	if (page == MAP_FAILED)
 		return -errno;
 	s->gauges = page;
-	*ret_fd = fd;
-	fd = -1;
 	return 0;
 }
 
@@ -121,14 +117,24 @@ static int prepare_groups(struct jsl_runner__vm *vm, uint64_t pids)
 	return jsl_runner__cgroup_init(&vm->service.group, &r->cpu_groups, 0, 0);
 }
 
+static int send_serve(struct jsl_runner__vm *vm, uint32_t cpu_ms)
+{
+	const struct jsl_box_message m = {.type = JSL_BOX_SERVE, .cpu_ms = cpu_ms};
+	const struct jsl_runner__cgroup *group = &vm->service.group;
+	jsl_autoclose int gauges =
+		memfd_create("jsl-gauges", MFD_CLOEXEC | MFD_ALLOW_SEALING);
+	const int fds[] = {
+		[JSL_BOX_SERVE_GAUGES] = gauges, [JSL_BOX_SERVE_GROUP] = group->procs[0]};
+	int err = map_gauges(&vm->service, gauges);
+
+	return err != 0 ? err : jsl_runner__vm_send(vm, &m, fds, 1 + group->n_procs);
+}
+
 int jsl_runner__vm_serve(struct jsl_runner__vm *vm, struct jsl_runner_job *job,
 			 const struct jsl_instance_opts *opts)
 {
-	struct jsl_box_message serve = {.type = JSL_BOX_SERVE,
-					.cpu_ms = job->limits.cpu_ms};
 	struct jsl_box_message classes = {.type = JSL_BOX_WRITE_CLASSES};
 	struct jsl_runner__service *s = &vm->service;
-	int fds[JSL_BOX_SERVE_FDS] = {-1, -1};
 	uint64_t pids;
 	int err;
 
@@ -137,23 +143,17 @@ int jsl_runner__vm_serve(struct jsl_runner__vm *vm, struct jsl_runner_job *job,
 	s->share = jsl_max(opts->share, 1);
 	s->weight = JSL_RUNNER__CGROUP_WEIGHT;
 	err = prepare_groups(vm, pids);
-	if (err == 0)
-		err = make_gauges(s, &fds[JSL_BOX_SERVE_GAUGES]);
-	if (err != 0)
-		return err;
-	if (s->group.n_procs > 0)
-		fds[JSL_BOX_SERVE_GROUP] = s->group.procs[0];
 	/* The classes come first, so that the handler starts while java changes groups.
 	 */
-	err = jsl_runner__vm_send(vm, &classes, NULL, 0);
 	if (err == 0)
-		err = jsl_runner__vm_send(vm, &serve, fds, 1 + s->group.n_procs);
-	close(fds[JSL_BOX_SERVE_GAUGES]);
+		err = jsl_runner__vm_send(vm, &classes, NULL, 0);
+	if (err == 0)
+		err = send_serve(vm, job->limits.cpu_ms);
 	jsl_runner__cgroup_close(&s->group);
 	if (err != 0)
 		return err;
 	jsl_runner__vm_occupy(vm, job);
-	vm->background = false; /* it stays low, whoever waits for it */
+	vm->background = false; /* its role now keeps the priority low */
 	jsl_runner__vm_set_priority(vm);
 	reweigh_soon(vm->r);
 	return 0;

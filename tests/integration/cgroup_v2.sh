@@ -31,7 +31,8 @@ outside() {
 	expect '^alone: ok +trial'
 	expect '^alone: /sys/fs/cgroup/alone/jsl-supervisor$'
 	expect '^tests: 100%: Checks: [1-9][0-9]*, Failures: 0, Errors: 0'
-	refuse '^tests: SKIPPED'
+	expect '^shares: 100%: Checks: 1,'
+	refuse '^(tests|shares): SKIPPED'
 	refuse '^left: .*jsl-box-'
 	expect '^end$'
 	exit $rc
@@ -85,13 +86,15 @@ inside() {
 	mount -t tmpfs tmpfs /run # not on /tmp, which may have the build tree
 	export TMPDIR=/run TEMP=/run
 	mount -t cgroup2 cgroup2 /sys/fs/cgroup
-	echo "+memory +pids" >/sys/fs/cgroup/cgroup.subtree_control
+	echo "+memory +pids +cpu" >/sys/fs/cgroup/cgroup.subtree_control
 	within shared sh -c "$peer --check; true" | sed 's/^/shared: /'
 	check plain.service plain
 	find /sys/fs/cgroup/plain.service -mindepth 1 -type d | sed 's/^/plain: /'
 	check alone alone
 	find /sys/fs/cgroup/alone -mindepth 1 -type d | sed 's/^/alone: /'
 	"$JSL_BUILD/tests/io/test_runner_cgroup" 2>&1 | sed 's/^/tests: /'
+	CK_RUN_CASE=w8_owners_share_the_cpu_by_their_shares \
+		"$JSL_BUILD/tests/io/test_runner_instance_idle" 2>&1 | sed "s/^/shares: /"
 	find /sys/fs/cgroup -type d | sed 's/^/left: /'
 	echo end
 	halt -f -p 2>/dev/null

@@ -11,27 +11,17 @@
 #include "instance_fixture.h"
 #include "processes.h"
 
-static const char echo[] =
-	HANDLER_WITH(
-		"int n;",
-		AT("/hang", "Thread.sleep(1000000);") AT("/count", "answer = \"\" + ++n;")
-			AT("/throw", "throw new IllegalStateException(\"secret\");") AT(
-				"/print",
-				"System.out.println(\"out\"); "
-				"System.err.println(\"err\");") "if "
-								"(x.getRequestMethod()."
-								"equals(\"POST\")) {"
-								"  answer = "
-								"x.getRequestURI() + \" "
-								"\" + "
-								"x.getRequestHeaders()."
-								"getFirst(\"A\") + \" \""
-								"    + new "
-								"String(x.getRequestBody("
-								").readAllBytes());"
-								"  "
-								"x.getResponseHeaders()."
-								"add(\"B\", \"c\"); }");
+/* clang-format off */
+static const char echo[] = HANDLER_WITH("int n;",
+	AT("/hang", "Thread.sleep(1000000);")
+	AT("/count", "answer = \"\" + ++n;")
+	AT("/throw", "throw new IllegalStateException(\"secret\");")
+	AT("/print", "System.out.println(\"out\"); System.err.println(\"err\");")
+	"if (x.getRequestMethod().equals(\"POST\")) {"
+	"  answer = x.getRequestURI() + \" \" + x.getRequestHeaders().getFirst(\"A\")"
+	"    + \" \" + new String(x.getRequestBody().readAllBytes());"
+	"  x.getResponseHeaders().add(\"B\", \"c\"); }");
+/* clang-format on */
 
 static void answers_with_all_parts(struct instance *t)
 {

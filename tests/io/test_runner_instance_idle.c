@@ -119,6 +119,36 @@ START_TEST(w7_an_idle_instance_is_frozen_without_a_sandbox)
 }
 END_TEST
 
+START_TEST(w7_child_processes_freeze_and_end_with_their_instance)
+{
+	struct instance t = {0};
+	pid_t pids[PIDS_MAX];
+	struct fixture f;
+
+	if (!fixture_init(&f))
+		return;
+	instance_start(
+		&t, &f,
+		HANDLER_WITH(
+			"public static class Child { public static void main(String[] a)"
+			"  throws Exception { System.out.println(); "
+			"Thread.sleep(1000000); } }",
+			"new ProcessBuilder(System.getProperty(\"java.home\") + "
+			"\"/bin/java\","
+			"  \"-Xmx16m\", \"-XX:+UseSerialGC\", \"-cp\", \"/jsl/classes\", "
+			"\"H$Child\")"
+			".start().getInputStream().read(); Thread.sleep(0);"));
+	expect_body(&t, "/", "fine");
+	ck_assert_int_eq(descendants(vm_of(&t)->box_pid, pids, 0), 2);
+	wait_frozen(&t, pids[1]);
+	jsl_instance_stop(t.i);
+	expect_end(&t, JSL_STATUS_OK, "");
+	expect_gone(pids, 2);
+	jsl_instance_free(t.i);
+	fixture_deinit(&f);
+}
+END_TEST
+
 START_TEST(w5_a_call_that_a_killed_jvm_never_read_is_given_back)
 {
 	struct instance t = {0};
@@ -209,5 +239,6 @@ END_TEST
 SUITE_MAIN("runner instance idle", w7_an_idle_instance_is_frozen,
 	   w7_an_idle_instance_is_frozen_in_a_control_group,
 	   w7_an_idle_instance_is_frozen_without_a_sandbox,
+	   w7_child_processes_freeze_and_end_with_their_instance,
 	   w5_a_call_that_a_killed_jvm_never_read_is_given_back,
 	   w8_owners_share_the_cpu_by_their_shares)

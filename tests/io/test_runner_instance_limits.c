@@ -14,38 +14,33 @@
 #define FORGED "The handler wrote a malformed frame to descriptor 3"
 
 /* forge() writes a frame of one field with a number, beside those of the agent. */
+/* clang-format off */
 static const char unruly[] = HANDLER_WITH(
 	"static List<Object> kept = new ArrayList<>(); static volatile long spins;"
-	"static void forge(int length, int type, int tag, int number) throws IOException "
-	"{"
+	"static void forge(int length, int type, int tag, int n) throws IOException {"
 	"  try (var o = new FileOutputStream(\"/dev/fd/3\")) {"
 	"    o.write(java.nio.ByteBuffer.allocate(14).putInt(length).put((byte)type)"
-	"      .put((byte)tag).putInt(4).putInt(number).array()); } }"
+	"      .put((byte)tag).putInt(4).putInt(n).array()); } }"
 	"static void burn(long ms) { long end = System.nanoTime() + ms * 1000000;"
 	"  while (System.nanoTime() < end) spins++; }",
-	AT("/exit", "System.exit(0);") AT("/spin", "burn(1000000);") AT("/work",
-									"burn(100);")
-		AT("/leak", "while (spins >= 0) kept.add(new byte[1 << 16]);") AT(
-			"/large",
-			"answer = "
-			"\"x\".repeat(Integer.parseInt(x.getRequestURI().getQuery()));")
-			AT("/socket", "new java.net.Socket().setSoTimeout(1);") AT(
-				"/disk",
-				"Files.write(Path.of(\"f\"), new byte[9 << 20]);"
-				"Files.write(Path.of(\"g\"), new byte[9 << 20]);")
-				AT("/flood",
-				   "var o = new FileOutputStream(FileDescriptor.out);"
-				   "byte[] b = \"x\\n\".repeat(1 << 19).getBytes();"
-				   "for (int i = 0; i < 20; i++) o.write(b);")
-					AT("/unknown", "forge(10, 23, 21, 7);") AT(
-						"/huge", "forge(8 << 20, 23, 21, 7);")
-						AT("/repeat", "forge(10, 23, 21, 1 << "
-							      "9);") "if "
-								     "(path.matches(\"/"
-								     "(hang|unknown|huge|"
-								     "repeat)\")) "
-								     "Thread.sleep("
-								     "1000000);");
+	AT("/exit", "System.exit(0);")
+	AT("/spin", "burn(1000000);")
+	AT("/work", "burn(100);")
+	AT("/leak", "while (spins >= 0) kept.add(new byte[1 << 16]);")
+	AT("/large", "answer = \"x\".repeat(Integer.valueOf("
+		     "  x.getRequestURI().getQuery()));")
+	AT("/status", "x.sendResponseHeaders(1000, -1); x.close(); return;")
+	AT("/socket", "new java.net.Socket().setSoTimeout(1);")
+	AT("/disk", "Files.write(Path.of(\"f\"), new byte[9 << 20]);"
+		    "Files.write(Path.of(\"g\"), new byte[9 << 20]);")
+	AT("/flood", "var o = new FileOutputStream(FileDescriptor.out);"
+		     "byte[] b = \"x\\n\".repeat(1 << 19).getBytes();"
+		     "for (int i = 0; i < 20; i++) o.write(b);")
+	AT("/unknown", "forge(10, 23, 21, 7);")
+	AT("/huge", "forge(8 << 20, 23, 21, 7);")
+	AT("/repeat", "forge(10, 23, 21, 1 << 9);")
+	"if (path.matches(\"/(hang|unknown|huge|repeat)\")) Thread.sleep(1000000);");
+/* clang-format on */
 
 static bool init(struct fixture *f)
 {
@@ -172,6 +167,9 @@ START_TEST(w6_some_failures_leave_the_instance_alive)
 	ck_assert_uint_eq(get(&t, "/large?6291456").result.body.len, JSL_ANSWER_BODY_MAX);
 	ck_assert_int_eq(get(&t, "/large?6291457").result.status,
 			 JSL_STATUS_OUTPUT_LIMIT);
+	a = get(&t, "/status");
+	expect_failure(&a, JSL_STATUS_EXCEPTION,
+		       "The handler answered with a status outside 100 to 999");
 	a = get(&t, "/socket");
 	expect_failure(&a, JSL_STATUS_SECURITY, "Denied system call: socket");
 	a = get(&t, "/disk");
