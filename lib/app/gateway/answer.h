@@ -15,7 +15,7 @@
 #include "app/http/http.h"
 
 #define JSL_ANSWER_FIELDS_MAX 6
-#define JSL_ANSWER_TIMING_MAX  100 /* bytes of a Server-Timing */
+#define JSL_ANSWER_TIMING_MAX 100 /* bytes of a Server-Timing */
 
 struct jsl_answer {
 	unsigned int refs;

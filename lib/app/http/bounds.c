@@ -115,7 +115,7 @@ bool jsl_http__may_call(struct jsl_http_req *req, uint32_t calls_max,
 					.bound = bounds[JSL_RESOURCE_CALLS].name};
 	snprintf(s->detail, sizeof(s->detail),
 		 "the %s may have %" PRIu32 " open calls at this gateway: send fewer at "
-					    "once, or raise the key's field calls",
+		 "once, or raise the key's field calls",
 		 req->is_stranger ? "key of the function's owner" : "key", calls_max);
 	return false;
 }
