@@ -75,7 +75,7 @@ class Server:
     def expect(self, method: str, path: str, body: str | None = None,
                kind: str = "application/json") -> str:
         status, text = self.ask(method, path, body, kind)
-        if status not in (200, 201):
+        if status // 100 != 2:
             raise SystemExit(f"{method} {path}: {status} {text}")
         return text
 
