@@ -3,6 +3,7 @@
 # The events of weeks in a short time: all features in use, under random faults. This script
 # prepares the network and the folders for soak.py, which describes the test and its options.
 soak=$(dirname "$0")
+script=$soak/${SOAK_SCRIPT:-soak.py}
 export PYTHONPATH=$soak/../integration PYTHONDONTWRITEBYTECODE=1
 # JVMs start ahead at a low priority, which can take minutes beside a build.
 export JSL_TEST_WAIT_S=${JSL_TEST_WAIT_S:-400}
@@ -35,11 +36,11 @@ grep -q '^JSL_SANITIZE = .*-fsanitize' "${JSL_BUILD:?}/Makefile" ||
 
 if [ -z "$why" ]; then
 	netns_make 8 # seven nodes and the clients
-	nsenter "--net=/run/netns/$space-8" python3 -u "$soak/soak.py" "$@" \
+	nsenter "--net=/run/netns/$space-8" python3 -u "$script" "$@" \
 		3<"/proc/$$/fd/${hub[0]}" 4>"/proc/$$/fd/${hub[1]}" &
 else
 	echo "without cuts: $why"
-	python3 -u "$soak/soak.py" "$@" &
+	python3 -u "$script" "$@" &
 fi
 pids[soak]=$!
 status=0
