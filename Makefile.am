@@ -24,7 +24,7 @@ EXTRA_DIST = README COPYING NEWS .clang-format .prettierrc.json bootstrap check.
 	deploy/prometheus-rules.yml doc/architecture.dot doc/architecture.md \
 	doc/architecture.svg doc/contributing.md doc/embedding.md doc/http.md \
 	doc/operating.md doc/performance.md doc/proofs.md doc/protocols.md doc/runner.md \
-	doc/jobs.md doc/security.md
+	doc/functions.md doc/jobs.md doc/security.md
 
 # make dist gives the same bytes each time: files in one order, of one owner and
 # mode, and of the time of the commit, or of the tarball that they came from (which may

@@ -2,9 +2,10 @@
 # SPDX-License-Identifier: BSD-2-Clause
 # Shows how a cluster survives failures, with real processes on this machine: seven peers and a
 # gateway. Nine programs run. Then a follower is killed, and then the leader, while nine more
-# programs are sent. At last a stored job survives its gateway and the next leader. The output goes
-# to the screen and to output.log. The exit status is 0 only if every answer was right. The script
-# waits for events, each with a time limit, and never for a fixed time.
+# programs are sent. Then a stored job survives its gateway and the next leader. At last a function
+# goes live and stays warm. The output goes to the screen and to output.log. The exit status is 0
+# only if every answer was right. The script waits for events, each with a time limit, and never for
+# a fixed time.
 #
 # If ports are taken, set JSL_DEMO_BASE (8000) or JSL_DEMO_HTTP (8888). Peer N uses port
 # JSL_DEMO_BASE + 10 N, and the gateway answers HTTP at port JSL_DEMO_HTTP.
@@ -264,7 +265,30 @@ client show "$job" >"$dir/answer.21" || die "job $job has no result"
 echo "job $job: $(cat "$dir/answer.21")"
 cmp -s "$dir/want.21" "$dir/answer.21" || die "job $job: not $(cat "$dir/want.21")"
 
-say "11. The gossip logs, and shut down"
+say "11. Deploy a function, and call it five times"
+cat >"$dir/Hello.java" <<'JAVA'
+import com.sun.net.httpserver.*;
+
+public class Hello implements HttpHandler {
+    int calls;
+
+    public void handle(HttpExchange x) throws java.io.IOException {
+        byte[] body = ("call " + ++calls + " of this JVM").getBytes();
+        x.sendResponseHeaders(200, body.length);
+        try (var out = x.getResponseBody()) { out.write(body); }
+    }
+}
+JAVA
+cat "$dir/Hello.java"
+client deploy hello "$dir/Hello.java" || die "the function was refused"
+for n in 1 2 3 4 5; do
+	seconds=$(curl --noproxy '*' -sS --max-time 60 -o "$dir/answer.fn" -w '%{time_total}' \
+		"$url/fn/hello/") || die "call $n has no answer"
+	echo "$(cat "$dir/answer.fn")   ($seconds s)"
+	[ "$(cat "$dir/answer.fn")" = "call $n of this JVM" ] || die "call $n met another JVM"
+done
+
+say "12. The gossip logs, and shut down"
 for id in $peers $gateway; do
 	ls "$logs"/*-"$id".verbose.log
 done

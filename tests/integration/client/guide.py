@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """guide.py PAGE: runs the console blocks of a page in one shell, and compares their output.
 
-The Java block becomes Main.java. In an expected output, an ellipsis matches any part of a line, or
-any lines if it stands alone. The width of columns does not count.
+Each Java block becomes a file with the name of its public class. In an expected output, an ellipsis
+matches any part of a line, or any lines if it stands alone. The width of columns does not count.
 """
 
 import re
@@ -13,8 +13,8 @@ from pathlib import Path
 LIMIT_S = 900
 
 
-def blocks(page: str, language: str) -> str:
-    return "".join(re.findall(rf"^```{language}\n(.*?)^```$", page, re.M | re.S))
+def blocks(page: str, language: str) -> list[str]:
+    return re.findall(rf"^```{language}\n(.*?)^```$", page, re.M | re.S)
 
 
 def matches(expected: str, got: str) -> bool:
@@ -26,8 +26,11 @@ def matches(expected: str, got: str) -> bool:
 
 def main() -> int:
     page = Path(sys.argv[1]).read_text(encoding="utf-8")
-    Path("Main.java").write_text(blocks(page, "java"), encoding="utf-8")
-    steps = re.findall(r"^\$ ((?:.*\\\n)*.*\n)((?:(?!\$ ).*\n)*)", blocks(page, "console"), re.M)
+    for source in blocks(page, "java"):
+        name = re.findall(r"public class (\w+)", source)[0]
+        Path(f"{name}.java").write_text(source, encoding="utf-8")
+    console = "".join(blocks(page, "console"))
+    steps = re.findall(r"^\$ ((?:.*\\\n)*.*\n)((?:(?!\$ ).*\n)*)", console, re.M)
     assert len(steps) == page.count("\n$ ") > 0, "a command stands outside of a console block"
     script = "".join(f"{command}printf '\\0%d\\0' $?\n" for command, _ in steps)
     parts = subprocess.check_output(

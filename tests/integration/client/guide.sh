@@ -1,6 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
-# The commands of doc/jobs.md give the answers of that page against jsl-gateway --dev; see guide.py.
+# The commands of the users' guides give the answers of their pages against jsl-gateway --dev; see
+# guide.py.
 . "$(dirname "$0")/../cluster.sh"
 
 command -v jq >/dev/null || skip "jq is not installed"
@@ -9,7 +10,9 @@ start dev "$JSL_BIN/jsl-gateway" --dev --http "$http"
 wait_for "readiness" is_ready
 mkdir "$dir/user"
 cd "$dir/user"
-PATH=$JSL_BIN:$PATH JSL_GATEWAY=$url JSL_TOKEN_FILE='' no_proxy='*' \
-	python3 "$JSL_SRC/tests/integration/client/guide.py" "$JSL_SRC/doc/jobs.md" ||
-	fail "doc/jobs.md differs from the programs"
+for page in doc/jobs.md doc/functions.md; do
+	PATH=$JSL_BIN:$PATH JSL_GATEWAY=$url JSL_TOKEN_FILE='' no_proxy='*' \
+		python3 "$JSL_SRC/tests/integration/client/guide.py" "$JSL_SRC/$page" ||
+		fail "$page differs from the programs"
+done
 node_kill dev TERM
