@@ -196,7 +196,7 @@ def compileandrun(args: argparse.Namespace) -> None:
     for jsl in both * 2 * args.rounds:
         cached.wait("cached answer", lambda: cached.ask(jsl.port, "POST", "/compileandrun")[1])
         rest()
-        hits[jsl].append(cached.wrk(1, f"http://127.0.0.1:{jsl.port}/compileandrun", script))
+        hits[jsl].append(cached.load(1, f"http://127.0.0.1:{jsl.port}/compileandrun", script))
     stored = []
     for _ in range(12 * args.rounds):
         for jsl in both:

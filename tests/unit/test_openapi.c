@@ -173,6 +173,7 @@ static void check_bound(const struct jsl_field *f, const json_t *schema, const c
 
 static void check_words(const struct jsl_field *f, const json_t *words)
 {
+	ck_assert_ptr_nonnull(f->words);
 	ck_assert_uint_eq(json_array_size(words), f->max + 1);
 	for (size_t i = 0; i < json_array_size(words); i++)
 		ck_assert_pstr_eq(json_string_value(json_array_get(words, i)),

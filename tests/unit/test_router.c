@@ -88,7 +88,7 @@ START_TEST(a_call_keeps_its_fields_and_takes_new_terms)
 	jsl_message_call_set_terms(blob, &terms);
 	ck_assert_int_eq(jsl_message_call_decode(blob, &m), 0);
 	ck_assert(m.number == 7 && m.revision == 2);
-	ck_assert_mem_eq(&m.terms, &terms, sizeof(terms));
+	ck_assert(memcmp(&m.terms, &terms, sizeof(terms)) == 0);
 	ck_assert_str_eq(m.call.method, "POST");
 	ck_assert_str_eq(m.call.target, "/a?b");
 	ck_assert_str_eq(m.call.request_id, "");

@@ -114,7 +114,8 @@ static void send_call(struct world *w, struct call *c, const struct jsl_router_a
 	      a->terms.patience_ms);
 	rules_send(w, c, worker);
 	c->request = request_send(w, c->gateway, worker, c);
-	if (!expect(w, c->request != NULL, "W2: a call goes to a node that is no member"))
+	expect(w, c->request != NULL, "W2: a call goes to a node that is no member");
+	if (c->request == NULL)
 		return;
 	c->request->terms = a->terms;
 	c->taken++;

@@ -170,7 +170,8 @@ class Calls:
         views = {peer: metrics(peer) for peer in PEERS}
         if role == 'leader':
             return max(PEERS, key=lambda peer: views[peer]['leading'])
-        return self.rng.choice([peer for peer in PEERS if views[peer]['instances']] or PEERS)
+        return self.rng.choice([peer for peer in PEERS if views[peer]['instance_memory_bytes']]
+                               or PEERS)
 
     def suffer(self, fault: Callable[[Node], None], role: str) -> None:
         episode = Episode(self.victim(role), fault == self.clean_stop, time.monotonic())
