@@ -67,6 +67,15 @@ JSL_API struct jsl_node *jsl_peer_node(struct jsl_peer *p);
  */
 JSL_API struct jsl_runner *jsl_peer_runner(struct jsl_peer *p);
 
+/**
+ * Keeps the runner warm also while the node expects no jobs, as a leader does. Use this
+ * if the peer may have to start instances (jsl/instance.h).
+ *
+ * @param p  the peer
+ * @param on false, as at first: the runner is warm only while the node expects jobs
+ */
+JSL_API void jsl_peer_keep_warm(struct jsl_peer *p, bool on);
+
 /** The progress of a job on this peer. Later versions may add fields at the end. */
 struct jsl_peer_output {
 	uint64_t epoch;		       /**< Of this run: see struct jsl_node_job_start. */

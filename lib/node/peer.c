@@ -24,6 +24,7 @@ struct jsl_peer {
 	struct jsl_node *node;
 	struct jsl_runner *runner;
 	struct jsl_map running;
+	bool wanted, kept_warm;	       /* each of them keeps the runner warm */
 	struct jsl_peer_output output; /* the last answer of jsl_peer_output() */
 	void (*on_output)(void *arg, struct jsl_queue_id job);
 	void (*on_fit)(void *arg, const char *why);
@@ -149,7 +150,16 @@ static void wanted(void *arg, bool yes)
 {
 	struct jsl_peer *p = arg;
 
-	jsl_runner_warm(p->runner, yes);
+	p->wanted = yes;
+	jsl_runner_warm(p->runner, p->wanted || p->kept_warm);
+}
+
+void jsl_peer_keep_warm(struct jsl_peer *p, bool on)
+{
+	if (p->kept_warm == on)
+		return;
+	p->kept_warm = on;
+	jsl_runner_warm(p->runner, p->wanted || p->kept_warm);
 }
 
 /* The runner reports whether it can run jobs. */

@@ -251,6 +251,7 @@ struct host *host_new(struct daemon_node *owner, struct jsl_catalog *catalog,
 
 void host_start(struct host *h, struct jsl_peer *peer)
 {
+	h->peer = peer;
 	h->node = jsl_peer_node(peer);
 	h->runner = jsl_peer_runner(peer);
 	h->owner->arg = h;

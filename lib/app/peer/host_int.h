@@ -53,6 +53,7 @@ struct host_instance {
 
 struct host {
 	struct daemon_node *owner;
+	struct jsl_peer *peer;
 	struct jsl_node *node;
 	struct jsl_runner *runner;
 	struct jsl_catalog *catalog;

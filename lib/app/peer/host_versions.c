@@ -203,12 +203,15 @@ void host__survey(struct host *h, uint64_t now_us)
 	const Store__Endpoint *e = jsl_catalog_next(h->catalog, 0);
 	struct view view;
 	int r = view_init(&view, h);
+	bool has_handlers = false;
 
 	for (; e != NULL && r == 0; e = jsl_catalog_next(h->catalog, e->number)) {
+		has_handlers |= is_handler(e);
 		if (concerns_pool(h, e))
 			r = describe(h, now_us, &view, e);
 	}
 	view_deinit(&view);
+	jsl_peer_keep_warm(h->peer, has_handlers);
 	h->survey_us = r < 0 ? now_us + RETRY_US : UINT64_MAX;
 }
 
@@ -218,6 +221,12 @@ static void on_change(void *arg, uint64_t number)
 	const Store__Endpoint *e = jsl_catalog_get(h->catalog, number);
 	uint64_t now_us = jsl_now_us();
 
+	/* A leader gets no jobs, but first calls: it needs warm JVMs while handlers
+	 * exist. */
+	if (is_handler(e))
+		jsl_peer_keep_warm(h->peer, true);
+	else if (e == NULL)
+		h->survey_us = jsl_min(h->survey_us, now_us + RETRY_US);
 	if (!is_handler(e))
 		jsl_pool_remove(h->pool, now_us, number);
 	else if (concerns_pool(h, e))
