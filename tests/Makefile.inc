@@ -33,7 +33,9 @@ check_tests = $(integration_tests) $(io_tests) $(sim_tests) $(fuzz_tests) $(unit
 	$(tree_tests)
 
 # One at a time, after the others: these compare times that they measure, or run a slow kernel.
-alone_tests = tests/io/test_failover tests/integration/cgroup_v2.sh
+# Hostile handlers have a low priority, and must reach their CPU limit before their time limit.
+alone_tests = tests/io/test_failover tests/io/test_runner_hostile_handlers \
+	tests/integration/cgroup_v2.sh
 
 test_env = JSL_BIN=$(abs_top_builddir)/bin JSL_SRC=$(abs_top_srcdir) \
 	JSL_BUILD=$(abs_top_builddir) CC='$(CC)' CXX='$(CXX)'
