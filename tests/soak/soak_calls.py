@@ -24,8 +24,8 @@ from typing import Callable, Iterator
 import soak_census
 from jobs_client import WAIT_S, same
 from soak import failure_ends_all, listing
-from soak_cluster import (GATEWAYS, NODES, PEERS, SPACE, Node, configure, in_use, note, start, stop,
-                          wait_for)
+from soak_cluster import (GATEWAYS, LASTING, NODES, PEERS, SPACE, Node, configure, in_use, note,
+                          start, stop, wait_for)
 from soak_faults import Faults, is_whole
 from soak_http import ask, metrics
 
@@ -201,6 +201,7 @@ class Calls:
 
     @failure_ends_all()
     def run(self, seconds: int) -> None:
+        LASTING.clear()  # any node may be killed
         soak_census.adopt_orphans()
         configure()
         start(NODES)

@@ -115,7 +115,7 @@ PEERS = [Node('peer', i, '' if i <= 3 else 'vote = false') for i in range(1, 6)]
 GATEWAYS = [Node('gateway', i, 'change-voters = true') for i in (6, 7)]
 NODES = PEERS + GATEWAYS
 # A restart would hide a leak, so these three are only paused and cut off.
-LASTING = VOTER, WORKER, GATEWAY = PEERS[0], PEERS[4], GATEWAYS[0]
+LASTING = VOTER, WORKER, GATEWAY = [PEERS[0], PEERS[4], GATEWAYS[0]]
 MORTAL_PEERS = PEERS[1:4]
 in_use: dict[str, str] = {}  # the first line of the files "secret" and "token"
 
