@@ -12,8 +12,8 @@ median of the rounds. The parts:
     cold   the first call of a new function, beside a new source through /compileandrun.
            Three peers that have built their class archives, so most first calls find a
            worker that has not compiled the function
-    idle   100 different functions that were called once. The memory is what all processes
-           of the cluster have gained: their proportional share (PSS), and their private pages
+    idle   100 different functions that were called once. The memory is a hundredth of what
+           all processes of the cluster have: their proportional share (PSS), and private pages
     neighbours
            the times of one key's calls and stored jobs, one after another. First it is alone.
            Then another key keeps 16 calls open at a handler that spins, and 4 at one that
@@ -64,9 +64,9 @@ def verdict(what: str, value: float, must: float, goal: float | None, most: bool
 
 
 def load(server: Server, path: str, seconds: int) -> Figures:
-    before = server.cpu_s()
+    before = server.cpu_times()
     many = wrk.run(seconds, 64, server.url(path))
-    cpu_us = (server.cpu_s() - before) / (many["rate"] * seconds) * 1e6
+    cpu_us = server.cpu_s_since(before) / (many["rate"] * seconds) * 1e6
     one = wrk.run(seconds, 1, server.url(path))
     return {"rate": many["rate"], "p99": many["p99"], "cpu": cpu_us, "p50": one["p50"] * 1000,
             "failed": many["failed"] + one["failed"]}
@@ -144,21 +144,21 @@ def cold(_args: argparse.Namespace) -> None:
 
 
 def idle(_args: argparse.Namespace) -> None:
-    private = "Private_Clean", "Private_Dirty"
     cluster = Cluster(29800, 1)
     paths = [cluster.deploy(f"idle{i}", fresh(HANDLER)) for i in range(IDLE_FUNCTIONS)]
     wait_for_archives(cluster)
-    before = cluster.memory_mb("Pss"), cluster.memory_mb(*private), len(cluster.pids())
     for path in paths:
         cluster.expect("GET", path)
     time.sleep(5 * REST_S)
-    cpu_s = cluster.cpu_s()
+    before = cluster.cpu_times()
     time.sleep(IDLE_S)
-    percent = (cluster.cpu_s() - cpu_s) / IDLE_S * 100
-    shared_mb = (cluster.memory_mb("Pss") - before[0]) / IDLE_FUNCTIONS
-    private_mb = (cluster.memory_mb(*private) - before[1]) / IDLE_FUNCTIONS
-    if len(cluster.pids()) < before[2] + IDLE_FUNCTIONS:
-        raise SystemExit("functions.py: not all instances are alive")
+    percent = cluster.cpu_s_since(before) / IDLE_S * 100
+    shared_mb = cluster.memory_mb("Pss") / IDLE_FUNCTIONS
+    private_mb = cluster.memory_mb("Private_Clean", "Private_Dirty") / IDLE_FUNCTIONS
+    alive = sum(json.loads(cluster.expect("GET", f"/functions/idle{i}"))["counts"]["instances"]
+                for i in range(IDLE_FUNCTIONS))
+    if alive != IDLE_FUNCTIONS:
+        raise SystemExit(f"functions.py: {alive} of {IDLE_FUNCTIONS} instances are alive")
     cluster.close()
     lab.row("", "PSS MB", "private MB", "% of a core")
     lab.row("an idle instance; all of them", f"{shared_mb:.1f}", f"{private_mb:.1f}",

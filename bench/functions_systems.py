@@ -94,9 +94,14 @@ class Server:
                 pids += [int(child) for child in read(children).split()]
         return pids
 
-    def cpu_s(self) -> float:
-        paths = [path for pid in self.pids() for path in glob.glob(f"/proc/{pid}/task/*/schedstat")]
-        return sum(int(read(path).partition(" ")[0] or 0) for path in paths) / 1e9
+    def cpu_times(self) -> dict[str, int]:
+        """The ns of each thread."""
+        return {path: int(read(path).partition(" ")[0] or 0) for pid in self.pids()
+                for path in glob.glob(f"/proc/{pid}/task/*/schedstat")}
+
+    def cpu_s_since(self, before: dict[str, int]) -> float:
+        """Threads that have ended meanwhile do not count."""
+        return sum(max(0, ns - before.get(path, 0)) for path, ns in self.cpu_times().items()) / 1e9
 
     def memory_mb(self, *fields: str) -> float:
         """The sum of these fields of smaps_rollup."""
