@@ -3,7 +3,7 @@
 # Shows how a cluster survives failures, with real processes on this machine: seven peers and a
 # gateway. Nine programs run. Then a follower is killed, and then the leader, while nine more
 # programs are sent. Then a stored job survives its gateway and the next leader. At last a function
-# goes live and stays warm. The output goes to the screen and to output.log. The exit status is 0
+# answers from a warm JVM. The output goes to the screen and to output.log. The exit status is 0
 # only if every answer was right. The script waits for events, each with a time limit, and never for
 # a fixed time.
 #
@@ -206,7 +206,22 @@ wait_for 20 "a leader that lists all nodes" everybody_is_listed
 echo "the leader is $(leader_of_info)"
 cat "$dir/info"
 
-say "4. Nine programs, one after another"
+say "4. Deploy a function, and run nine programs one after another"
+cat >"$dir/Hello.java" <<'JAVA'
+import com.sun.net.httpserver.*;
+
+public class Hello implements HttpHandler {
+    int calls;
+
+    public void handle(HttpExchange x) throws java.io.IOException {
+        byte[] body = ("call " + ++calls + " of this JVM").getBytes();
+        x.sendResponseHeaders(200, body.length);
+        try (var out = x.getResponseBody()) { out.write(body); }
+    }
+}
+JAVA
+cat "$dir/Hello.java"
+client deploy hello "$dir/Hello.java" || die "the function was refused"
 for n in 1 2 3 4 5 6 7 8 9; do
 	send $n
 	show $n
@@ -265,22 +280,7 @@ client show "$job" >"$dir/answer.21" || die "job $job has no result"
 echo "job $job: $(cat "$dir/answer.21")"
 cmp -s "$dir/want.21" "$dir/answer.21" || die "job $job: not $(cat "$dir/want.21")"
 
-say "11. Deploy a function, and call it five times"
-cat >"$dir/Hello.java" <<'JAVA'
-import com.sun.net.httpserver.*;
-
-public class Hello implements HttpHandler {
-    int calls;
-
-    public void handle(HttpExchange x) throws java.io.IOException {
-        byte[] body = ("call " + ++calls + " of this JVM").getBytes();
-        x.sendResponseHeaders(200, body.length);
-        try (var out = x.getResponseBody()) { out.write(body); }
-    }
-}
-JAVA
-cat "$dir/Hello.java"
-client deploy hello "$dir/Hello.java" || die "the function was refused"
+say "11. Call the function five times"
 for n in 1 2 3 4 5; do
 	seconds=$(curl --noproxy '*' -sS --max-time 60 -o "$dir/answer.fn" -w '%{time_total}' \
 		"$url/fn/hello/") || die "call $n has no answer"
