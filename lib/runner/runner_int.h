@@ -102,7 +102,7 @@ struct jsl_runner__vm {
 	struct event ended_ev; /* the pidfd */
 	int control;
 	struct event control_ev;
-	int classes_fd;	  /* see JSL_BOX_FD_CLASSES; -1: the JVM has a job */
+	int classes_fd;	  /* see JSL_BOX_FD_CLASSES; -1: it has a job, or compiles */
 	int stdin_fd;	  /* a pipe, which programs can open by its name in /proc */
 	int stdin_reader; /* its other end: while it is open, writing raises no SIGPIPE */
 	struct event stdin_ev;

@@ -62,7 +62,11 @@ static int make_classes(struct jsl_runner__vm *vm, int *ret_theirs)
 	if (vm->classes_fd < 0)
 		return -errno;
 	*ret_theirs = fcntl(vm->classes_fd, F_DUPFD_CLOEXEC, 0);
-	return *ret_theirs < 0 ? -errno : 0;
+	if (*ret_theirs < 0)
+		return -errno;
+	if (vm->profile.kind == JSL_VM_COMPILER) /* it never gets classes */
+		jsl_io_close(&vm->classes_fd);
+	return 0;
 }
 
 static int make_stream(struct jsl_runner__vm *vm, struct jsl_runner__stream *s,
