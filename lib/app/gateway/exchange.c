@@ -124,6 +124,7 @@ static const struct refusal {
 	[STORE__CODE__TOO_OLD] = {501, "too_old"},
 	[STORE__CODE__AMBIGUOUS] = {409, "ambiguous"},
 	[STORE__CODE__UPGRADING] = {503, "upgrading"},
+	[STORE__CODE__NO_FILE] = {404, "no_file"},
 };
 
 void jsl_exchange_refuse(struct jsl_exchange *x, const Store__RpcReply *reply)

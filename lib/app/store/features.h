@@ -12,5 +12,7 @@
 
 /* The worker finds handlers in sources, runs them as jobs, and keeps instances. */
 #define JSL_FEATURE_HANDLERS UINT64_C(1)
+/* The worker fetches the stored files of a spec, and shows them to its sandboxes. */
+#define JSL_FEATURE_FILES UINT64_C(2)
 
 #endif
