@@ -503,6 +503,11 @@ int jsl_conf_load(struct jsl_conf **ret_conf, const char *path, char *errmsg,
 	return r;
 }
 
+uint64_t jsl_conf_disk_reserve(const struct jsl_conf *conf)
+{
+	return (4 * (uint64_t)conf->jobs.journal_mb + 64) << 20;
+}
+
 static const struct jsl_conf_node *find_node(const struct jsl_conf *conf, bool gateway,
 					     uint64_t id)
 {

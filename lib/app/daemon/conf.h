@@ -81,6 +81,7 @@ struct jsl_conf {
 		uint32_t slots; /* 0: the number of cores */
 		struct jsl_limits limits;
 		uint32_t stack_mb;
+		uint32_t file_cache_mb, unpacked_mb;
 		struct jsl_conf_list classpath;
 		char *user;
 		uint32_t isolation; /* enum jsl_isolation */
@@ -102,9 +103,11 @@ struct jsl_conf {
 	} cache;
 	struct {
 		uint32_t journal_mb, keep_ms;
+		uint32_t file_mb, files_mb;
 	} jobs;
 	struct {
 		uint32_t memory_mb; /* 0: a quarter of the machine's memory */
+		bool native;
 	} functions;
 };
 
@@ -124,6 +127,9 @@ struct jsl_conf *jsl_conf_new(void);
 
 /** NULL is fine. */
 void jsl_conf_free(struct jsl_conf *conf);
+
+/** The bytes that files leave free on a disk, so that the journal can go on. */
+uint64_t jsl_conf_disk_reserve(const struct jsl_conf *conf);
 
 /** Remove all nodes from @conf. */
 void jsl_conf_drop_nodes(struct jsl_conf *conf);

@@ -174,6 +174,8 @@ static const struct jsl_conf__key runner_keys[] = {
 	WORD("isolation", runner.isolation, isolation_words, JSL_ISOLATION_SANDBOX),
 	WORD("cgroup", runner.cgroup, cgroup_words, JSL_CGROUP_AUTO),
 	BOOL("archive", runner.archive, 1),
+	U32("file-cache-mb", runner.file_cache_mb, 1, 16777216, 2048),
+	U32("unpacked-mb", runner.unpacked_mb, 1, 16777216, 2048),
 	{0},
 };
 static const struct jsl_conf__key limits_keys[] = {
@@ -191,10 +193,13 @@ static const struct jsl_conf__key log_keys[] = {
 static const struct jsl_conf__key jobs_keys[] = {
 	U32("journal-mb", jobs.journal_mb, 1, 1000, 256),
 	U32("keep-ms", jobs.keep_ms, 0, 604800000, 86400000),
+	U32("file-mb", jobs.file_mb, 1, 65536, 256),
+	U32("files-mb", jobs.files_mb, 1, 16777216, 10240),
 	{0},
 };
 static const struct jsl_conf__key functions_keys[] = {
 	U32("memory-mb", functions.memory_mb, 0, 16777216, 0),
+	BOOL("native", functions.native, 0),
 	{0},
 };
 static const struct jsl_conf__key cache_keys[] = {
