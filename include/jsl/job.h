@@ -18,8 +18,8 @@
 extern "C" {
 #endif
 
-#define JSL_SPEC_FILES_MAX   64		 /**< Most sources, and most files, of a spec. */
-#define JSL_SPEC_ARGS_MAX    256	 /**< Most arguments of a spec. */
+#define JSL_SPEC_FILES_MAX   64	 /**< Most items of each list of files of a spec. */
+#define JSL_SPEC_ARGS_MAX    256 /**< Most arguments of a spec. */
 #define JSL_SPEC_BYTES_MAX   (64u << 20) /**< Most bytes of an encoded spec. */
 #define JSL_RESULT_BYTES_MAX (64u << 20) /**< Most bytes of an encoded result. */
 #define JSL_RESULT_DIAGS_MAX 100	 /**< Most compiler messages of a result. */
@@ -27,8 +27,10 @@ extern "C" {
 #define JSL_RESULT_NAMES_MAX 32
 /** Most turns of a result: see jsl_result.turns. */
 #define JSL_RESULT_TURNS_MAX 8192
-/** Most bytes of the name of a struct jsl_file. */
+/** Most bytes of the name of a struct jsl_file or a struct jsl_stored_file. */
 #define JSL_FILE_NAME_MAX 255
+/** Bytes of the hash that names a struct jsl_stored_file. */
+#define JSL_SHA256_LEN 32
 
 /** Borrowed bytes, without a final NUL. */
 struct jsl_bytes {
@@ -72,15 +74,43 @@ struct jsl_file {
 	struct jsl_bytes data; /**< Its content. */
 };
 
+/**
+ * A file that a spec names by its hash, so that it may have any size. The runner gets its
+ * bytes from jsl_runner_opts.get_file.
+ */
+struct jsl_stored_file {
+	/**
+	 * In jsl_spec.stored_files: a path as in struct jsl_file. Elsewhere it only
+	 * appears in messages, and may be NULL or "". Borrowed.
+	 */
+	const char *name;
+	uint8_t sha256[JSL_SHA256_LEN]; /**< The SHA-256 of its content. */
+	uint64_t size;			/**< The size of its content, in bytes. */
+};
+
+/** The ways to compare the output with jsl_spec.expected_file. */
+enum jsl_compare {
+	JSL_COMPARE_LINES, /**< Line by line; spaces at the end of a line do not count. */
+	JSL_COMPARE_EXACT, /**< Byte by byte. */
+	JSL_COMPARE_WORDS  /**< Word by word, and numbers with a tolerance. */
+};
+
+/** What a handler for AWS Lambda gets from an HTTP call, unless its type decides. */
+enum jsl_event {
+	JSL_EVENT_JSON,	    /**< The body as it is. */
+	JSL_EVENT_HTTP_1_0, /**< An event of API Gateway in the format 1.0. */
+	JSL_EVENT_HTTP_2_0  /**< An event of API Gateway in the format 2.0. */
+};
+
 /** One Java program. All pointers are borrowed. */
 struct jsl_spec {
-	const struct jsl_bytes *sources; /**< The source files, in order; at least one. */
-	size_t n_sources;		 /**< At most JSL_SPEC_FILES_MAX. */
-	const struct jsl_bytes *args;	 /**< The arguments of main(). */
-	size_t n_args;			 /**< At most JSL_SPEC_ARGS_MAX. */
-	struct jsl_bytes input;		 /**< The standard input. */
-	struct jsl_limits limits;	 /**< Limits below those of the worker, or 0. */
-	const char *jdk; /**< The name of a JDK; NULL or "": the default. */
+	const struct jsl_bytes *sources; /**< The source files, in order. */
+	size_t n_sources; /**< From 1 to JSL_SPEC_FILES_MAX; 0 with an archive. */
+	const struct jsl_bytes *args; /**< The arguments of main(). */
+	size_t n_args;		      /**< At most JSL_SPEC_ARGS_MAX. */
+	struct jsl_bytes input;	      /**< The standard input. */
+	struct jsl_limits limits;     /**< Limits below those of the worker, or 0. */
+	const char *jdk;	      /**< The name of a JDK; NULL or "": the default. */
 	/**
 	 * The stack of each thread of the run, in MiB; 0: 1. The worker lowers it to its
 	 * own limit: see jsl_runner_opts.stack_mb.
@@ -88,7 +118,8 @@ struct jsl_spec {
 	uint64_t stack_mb;
 	/**
 	 * The class to start, as `java` names it: one of the sources or of the class
-	 * path. NULL or "": the runner looks for one in the sources.
+	 * path. NULL or "": the runner looks for one in the sources, or takes the
+	 * Main-Class of the archive.
 	 */
 	const char *main;
 	/** Files for the working directory. They count for disk_mb and inodes. */
@@ -123,6 +154,33 @@ struct jsl_spec {
 	 * jsl_instance_opts.start_ms, and is the only limit of time.
 	 */
 	uint64_t try_start;
+	/**
+	 * A jar or zip that is the program, in place of sources; NULL: none. If it cannot
+	 * be opened, or lacks the class to start, the status is JSL_STATUS_COMPILE_ERROR.
+	 * Older workers refuse this field and all that follow.
+	 */
+	const struct jsl_stored_file *archive;
+	/** Libraries for the compiler and the program, in the order of the class path. */
+	const struct jsl_stored_file *jars;
+	size_t n_jars; /**< At most JSL_SPEC_FILES_MAX. */
+	/** Read-only files for the working directory. They do not count for disk_mb. */
+	const struct jsl_stored_file *stored_files;
+	size_t n_stored_files; /**< At most JSL_SPEC_FILES_MAX. */
+	/** The standard input; NULL: none. With it, input must be empty. */
+	const struct jsl_stored_file *input_file;
+	/**
+	 * The runner compares stdout, or the returned text, with this file; NULL: none.
+	 * stdout may exceed output_kb while it matches. The result keeps its beginning.
+	 */
+	const struct jsl_stored_file *expected_file;
+	uint64_t compare; /**< With expected_file: an enum jsl_compare. */
+	/** With JSL_COMPARE_WORDS: the absolute or relative error that a number may have.
+	 */
+	double tolerance;
+	uint64_t event; /**< With handler: an enum jsl_event. */
+	/** With handler: the function's name for Lambda's Context; may be NULL or "". */
+	const char *function_name;
+	uint64_t function_version; /**< The function's version, from 1; 0: none. */
 };
 
 /** The ways in which a job can end. */
@@ -231,6 +289,11 @@ struct jsl_result {
 	const char *handler;
 	/** The HTTP status with which a handler answered; 0: there is no answer. */
 	uint64_t http_status;
+	/** Not 0: the output was compared with jsl_spec.expected_file, whatever the
+	 * status. */
+	uint64_t compared;
+	/** The line of the output with the first difference, from 1; 0: there is none. */
+	uint64_t wrong_line;
 };
 
 /**
@@ -239,8 +302,10 @@ struct jsl_result {
  * @param[out] ret_payload the payload (given: release it with jsl_blob_unref())
  * @param spec             borrowed for the call
  * @return 0, or an error:
- *  - #JSL_E_LIMIT: there is no source file, or there are more files, arguments or bytes
- *    than a spec may have;
+ *  - #JSL_E_LIMIT: there is neither a source file nor an archive, or there are more
+ *    files, arguments or bytes than a spec may have;
+ *  - -EINVAL: there are sources beside an archive, or input beside input_file; or
+ *    compare or event is unknown;
  *  - #JSL_E_HEADERS: the spec has a field that this library does not know;
  *  - -ENOMEM
  */

@@ -69,6 +69,19 @@ enum jsl_cgroup {
 	JSL_CGROUP_REQUIRED /**< As AUTO, but without them there is no runner. */
 };
 
+/**
+ * Receives the answer to jsl_runner_opts.get_file. It only notes the answer, so it may be
+ * called at any time in the runner's thread, also from inside get_file.
+ *
+ * @param tag  from get_file
+ * @param err  0, or a negative error; then the job ends as JSL_STATUS_INTERNAL
+ * @param path after success, the absolute path of the file (copied). The file must keep
+ *             its content until release_file. The user who runs the programs must be able
+ *             to read it by this path
+ * @param why  after an error, the cause in one line; may be NULL; borrowed for the call
+ */
+typedef void (*jsl_runner_file_fn)(void *tag, int err, const char *path, const char *why);
+
 /** The options of a runner. Start from JSL_RUNNER_OPTS_INIT and set base. */
 struct jsl_runner_opts {
 	size_t size;		  /**< Set by JSL_RUNNER_OPTS_INIT. */
@@ -143,6 +156,36 @@ struct jsl_runner_opts {
 	 * (copied); NULL: none may.
 	 */
 	const bool *jdks_preview;
+	/**
+	 * Gets a file that a spec names, and checks its hash; NULL: see files_dir. It
+	 * returns 0, sets *ret_handle, and calls done with tag once, unless the handle is
+	 * released before. Or it returns a negative error, and then nothing follows.
+	 *
+	 * arg is files_arg, and file is borrowed for the call. The wait counts for no
+	 * limit of the job. Neither this nor release_file may call the runner.
+	 */
+	int (*get_file)(void *arg, const struct jsl_stored_file *file,
+			jsl_runner_file_fn done, void *tag, void **ret_handle);
+	/** The runner needs the file of a handle no longer. Required with get_file. */
+	void (*release_file)(void *arg, void *handle);
+	void *files_arg; /**< Passed to both; borrowed, must outlive the runner. */
+	/**
+	 * Without get_file: a directory in which each file has its SHA-256 in lower-case
+	 * hex as its name (copied). The runner checks only the size. NULL: jobs that name
+	 * a stored file end as JSL_STATUS_INTERNAL.
+	 */
+	const char *files_dir;
+	/**
+	 * A directory for unpacked archives (copied); NULL: a new one in /tmp. The runner
+	 * makes it, but not the one above it, and empties it. No other runner may use it.
+	 * The user who runs the programs must be able to reach it by its path.
+	 */
+	const char *unpack_dir;
+	/** Room for unpacked archives that are not in use, in MiB; 0: 1024. */
+	uint64_t unpack_mb;
+	/** Not 0: programs may load native libraries from /tmp, and execute files there.
+	 */
+	uint64_t native;
 };
 
 /**
@@ -235,7 +278,7 @@ struct jsl_runner_job;
  * @param[out] ret_job the job, for jsl_runner_cancel(); borrowed until @p done is called
  *                     or the job is cancelled; not NULL
  * @return 0, or an error, and then @p done is not called:
- *  - #JSL_E_LIMIT: there is no source file, or there is more than a spec may have;
+ *  - #JSL_E_LIMIT, -EINVAL: as for jsl_spec_encode();
  *  - -EINVAL: the name of a file is too long, or has a part that is empty, "." or "..";
  *    or the spec has try_start without a handler;
  *  - #JSL_E_NO_JDK: this runner has no JDK of that name;

@@ -19,6 +19,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/run_numbers.h \
 	%D%/siphash.c %D%/siphash.h \
 	%D%/sized.c %D%/sized.h \
+	%D%/spec.h \
 	%D%/stamp.h \
 	%D%/turns.c %D%/turns.h \
 	%D%/util.h \

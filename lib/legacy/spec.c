@@ -3,14 +3,23 @@
  * Guards a spec against workers of 0.1 and 0.2; see spec.h.
  */
 
+#include <stdbool.h>
+
 #include <jsl/err.h>
 
 #include "legacy/spec.h"
 
+/* The other new fields have no effect without one of these. An archive has no sources. */
+static bool needs_0_3(const Jsl__Pb__Spec *pb)
+{
+	return pb->assertions || pb->handler[0] != '\0' || pb->find_handler ||
+	       pb->try_start || pb->n_jars > 0 || pb->n_stored_files > 0 ||
+	       pb->input_file != NULL || pb->expected_file != NULL;
+}
+
 void jsl_legacy_guard_spec(Jsl__Pb__Spec *pb)
 {
-	if (pb->assertions || pb->handler[0] != '\0' || pb->find_handler ||
-	    pb->try_start) {
+	if (needs_0_3(pb)) {
 		pb->guarded_sources_0_3 = pb->sources;
 		pb->n_guarded_sources_0_3 = pb->n_sources;
 		pb->n_sources = 0;

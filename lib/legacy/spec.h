@@ -6,8 +6,8 @@
  * A worker of 0.1 ignores the fields main, files and compile_only of a spec, and would
  * run the wrong program. A spec with one of them therefore has its sources in
  * guarded_sources. That worker finds no sources, and refuses the spec. Likewise,
- * guarded_sources_0_3 keeps workers of 0.1 and 0.2 from ignoring assertions and
- * handlers.
+ * guarded_sources_0_3 keeps workers of 0.1 and 0.2 from ignoring assertions, handlers
+ * and stored files.
  */
 
 #include "job.pb-c.h"

@@ -6,18 +6,20 @@
 
 #include <errno.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include <jsl/job.h>
 
 #include "base/cleanup.h"
 #include "base/run_numbers.h"
 #include "base/sized.h"
+#include "base/spec.h"
 #include "job.pb-c.h"
 #include "legacy/spec.h"
 #include "wire/wire_int.h"
 
 /* The memory for a decoded spec, beside its bytes. */
-#define SPEC_SLACK (64u << 10)
+#define SPEC_SLACK (96u << 10)
 
 struct spec_box {
 	struct jsl_spec spec; /* must be first: jsl_spec_free() frees the whole */
@@ -89,6 +91,49 @@ static void files_fill(Jsl__Pb__Spec *pb, struct files *files,
 	pb->n_files = spec->n_files;
 }
 
+/* Room for the stored files of a spec: two lists and three single ones. */
+struct stored_files {
+	Jsl__Pb__StoredFile of[2 * JSL_SPEC_FILES_MAX + 3];
+	Jsl__Pb__StoredFile *ptrs[2 * JSL_SPEC_FILES_MAX + 3];
+	size_t n;
+};
+
+static Jsl__Pb__StoredFile **
+stored_list_fill(struct stored_files *room, const struct jsl_stored_file *files, size_t n)
+{
+	Jsl__Pb__StoredFile **list = &room->ptrs[room->n];
+
+	for (size_t i = 0; i < n; i++) {
+		list[i] = &room->of[room->n++];
+		jsl__pb__stored_file__init(list[i]);
+		list[i]->name = text_fill(files[i].name);
+		list[i]->sha256 =
+			bytes_fill((struct jsl_bytes){files[i].sha256, JSL_SHA256_LEN});
+		list[i]->size = files[i].size;
+	}
+	return list;
+}
+
+static Jsl__Pb__StoredFile *stored_fill(struct stored_files *room,
+					const struct jsl_stored_file *file)
+{
+	return file != NULL ? *stored_list_fill(room, file, 1) : NULL;
+}
+
+static void stored_files_fill(Jsl__Pb__Spec *pb, struct stored_files *room,
+			      const struct jsl_spec *spec)
+{
+	room->n = 0;
+	pb->archive = stored_fill(room, spec->archive);
+	pb->jars = stored_list_fill(room, spec->jars, spec->n_jars);
+	pb->n_jars = spec->n_jars;
+	pb->stored_files =
+		stored_list_fill(room, spec->stored_files, spec->n_stored_files);
+	pb->n_stored_files = spec->n_stored_files;
+	pb->input_file = stored_fill(room, spec->input_file);
+	pb->expected_file = stored_fill(room, spec->expected_file);
+}
+
 /* What the job does with the compiled classes. */
 static void choices_fill(Jsl__Pb__Spec *pb, const struct jsl_spec *spec)
 {
@@ -99,6 +144,11 @@ static void choices_fill(Jsl__Pb__Spec *pb, const struct jsl_spec *spec)
 	pb->handler = text_fill(spec->handler);
 	pb->find_handler = spec->find_handler != 0;
 	pb->try_start = spec->try_start != 0;
+	pb->compare = (uint32_t)spec->compare;
+	pb->tolerance = spec->tolerance;
+	pb->event = (uint32_t)spec->event;
+	pb->function_name = text_fill(spec->function_name);
+	pb->function_version = spec->function_version;
 }
 
 int jsl_spec_encode_sized(struct jsl_blob **ret_payload, const struct jsl_spec *given,
@@ -109,13 +159,13 @@ int jsl_spec_encode_sized(struct jsl_blob **ret_payload, const struct jsl_spec *
 	struct jsl_spec own, *spec = &own;
 	Jsl__Pb__Limits limits;
 	struct files files;
+	struct stored_files stored;
 	int r = jsl_sized_in(spec, given, size, jsl_spec);
 
+	if (r == 0)
+		r = jsl_spec__check(spec);
 	if (r < 0)
 		return r;
-	if (spec->n_sources == 0 || spec->n_sources > JSL_SPEC_FILES_MAX ||
-	    spec->n_args > JSL_SPEC_ARGS_MAX || spec->n_files > JSL_SPEC_FILES_MAX)
-		return JSL_E_LIMIT;
 	for (size_t i = 0; i < spec->n_sources; i++)
 		sources[i] = bytes_fill(spec->sources[i]);
 	for (size_t i = 0; i < spec->n_args; i++)
@@ -132,6 +182,7 @@ int jsl_spec_encode_sized(struct jsl_blob **ret_payload, const struct jsl_spec *
 	pb.stack_mb = spec->stack_mb;
 	choices_fill(&pb, spec);
 	files_fill(&pb, &files, spec);
+	stored_files_fill(&pb, &stored, spec);
 	jsl_legacy_guard_spec(&pb);
 	return jsl_wire__pack_blob(&pb.base, JSL_SPEC_BYTES_MAX, ret_payload);
 }
@@ -158,13 +209,78 @@ static struct jsl_file *files_read(struct jsl_wire__arena *a, const Jsl__Pb__Spe
 	return files;
 }
 
+/* Does nothing after an error in *@err. Returns NULL for an empty list. */
+static const struct jsl_stored_file *stored_list_read(struct jsl_wire__arena *a,
+						      Jsl__Pb__StoredFile *const *pb,
+						      size_t n, int *err)
+{
+	struct jsl_stored_file *files;
+
+	if (*err < 0 || n == 0)
+		return NULL;
+	files = jsl_wire__arena_alloc(a, n * sizeof(*files));
+	if (files == NULL) {
+		*err = JSL_E_LIMIT;
+		return NULL;
+	}
+	for (size_t i = 0; i < n; i++) {
+		if (pb[i]->sha256.len != JSL_SHA256_LEN) {
+			*err = JSL_E_MALFORMED;
+			return NULL;
+		}
+		files[i].name = pb[i]->name;
+		memcpy(files[i].sha256, pb[i]->sha256.data, JSL_SHA256_LEN);
+		files[i].size = pb[i]->size;
+	}
+	return files;
+}
+
+static const struct jsl_stored_file *stored_read(struct jsl_wire__arena *a,
+						 Jsl__Pb__StoredFile *pb, int *err)
+{
+	return stored_list_read(a, &pb, pb != NULL, err);
+}
+
+static int stored_files_read(struct spec_box *box, const Jsl__Pb__Spec *pb)
+{
+	struct jsl_wire__arena *a = &box->arena;
+	struct jsl_spec *spec = &box->spec;
+	int err = 0;
+
+	spec->archive = stored_read(a, pb->archive, &err);
+	spec->jars = stored_list_read(a, pb->jars, pb->n_jars, &err);
+	spec->n_jars = pb->n_jars;
+	spec->stored_files =
+		stored_list_read(a, pb->stored_files, pb->n_stored_files, &err);
+	spec->n_stored_files = pb->n_stored_files;
+	spec->input_file = stored_read(a, pb->input_file, &err);
+	spec->expected_file = stored_read(a, pb->expected_file, &err);
+	return err;
+}
+
+static void choices_read(const Jsl__Pb__Spec *pb, struct jsl_spec *spec)
+{
+	spec->main = pb->main;
+	spec->compile_only = pb->compile_only;
+	spec->cut_error_output = pb->cut_error_output;
+	spec->assertions = pb->assertions;
+	spec->handler = pb->handler;
+	spec->find_handler = pb->find_handler;
+	spec->try_start = pb->try_start;
+	spec->compare = pb->compare;
+	spec->tolerance = pb->tolerance;
+	spec->event = pb->event;
+	spec->function_name = pb->function_name;
+	spec->function_version = pb->function_version;
+}
+
 static int spec_read(struct spec_box *box, Jsl__Pb__Spec *pb)
 {
-	if (jsl_legacy_unguard_spec(pb) < 0 || pb->n_sources == 0)
+	int r;
+
+	if (jsl_legacy_unguard_spec(pb) < 0 ||
+	    (pb->n_sources == 0 && pb->archive == NULL))
 		return JSL_E_MALFORMED;
-	if (pb->n_sources > JSL_SPEC_FILES_MAX || pb->n_files > JSL_SPEC_FILES_MAX ||
-	    pb->n_args > JSL_SPEC_ARGS_MAX)
-		return JSL_E_LIMIT;
 	box->spec = (struct jsl_spec){
 		.sources = list_read(&box->arena, pb->sources, pb->n_sources),
 		.n_sources = pb->n_sources,
@@ -174,20 +290,17 @@ static int spec_read(struct spec_box *box, Jsl__Pb__Spec *pb)
 		.limits = limits_read(pb->limits),
 		.jdk = pb->jdk,
 		.stack_mb = pb->stack_mb,
-		.main = pb->main,
 		.files = files_read(&box->arena, pb),
 		.n_files = pb->n_files,
-		.compile_only = pb->compile_only,
-		.cut_error_output = pb->cut_error_output,
-		.assertions = pb->assertions,
-		.handler = pb->handler,
-		.find_handler = pb->find_handler,
-		.try_start = pb->try_start,
 	};
 	if (box->spec.sources == NULL || box->spec.args == NULL ||
 	    box->spec.files == NULL)
 		return JSL_E_LIMIT;
-	return 0;
+	choices_read(pb, &box->spec);
+	r = stored_files_read(box, pb);
+	if (r == 0)
+		r = jsl_spec__check(&box->spec);
+	return r == -EINVAL ? JSL_E_MALFORMED : r;
 }
 
 int jsl_spec_decode(struct jsl_spec **ret_spec, const void *data, size_t len)
@@ -275,6 +388,8 @@ static void result_fill(Jsl__Pb__Result *pb, const struct jsl_result *r)
 	pb->thread_exception = text_fill(r->thread_exception);
 	pb->handler = text_fill(r->handler);
 	pb->http_status = r->http_status;
+	pb->compared = r->compared != 0;
+	pb->wrong_line = r->wrong_line;
 }
 
 int jsl_result_encode_sized(struct jsl_blob **ret_payload, const struct jsl_result *given,
@@ -340,6 +455,8 @@ static void result_read(const Jsl__Pb__Result *pb, struct jsl_result *r)
 		.thread_exception = pb->thread_exception,
 		.handler = pb->handler,
 		.http_status = pb->http_status,
+		.compared = pb->compared,
+		.wrong_line = pb->wrong_line,
 	};
 #define READ(member, ...) r->member = pb->member;
 	JSL_RUN_NUMBERS(READ)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Specs and results as payloads. */
 
+#include <errno.h>
 #include <string.h>
 
 #include <jsl/err.h>
@@ -168,6 +169,99 @@ START_TEST(w10_older_workers_cannot_ignore_handlers)
 }
 END_TEST
 
+static void same_stored(const struct jsl_stored_file *a, const struct jsl_stored_file *b)
+{
+	ck_assert_str_eq(a->name, b->name != NULL ? b->name : "");
+	ck_assert_mem_eq(a->sha256, b->sha256, sizeof(a->sha256));
+	SAME(a, b, size);
+}
+
+static struct jsl_spec *through_the_wire(const struct jsl_spec *in, uint8_t *ret_first)
+{
+	struct jsl_blob *payload;
+	struct jsl_spec *out;
+
+	ck_assert_int_eq(jsl_spec_encode(&payload, in), 0);
+	ck_assert_int_eq(
+		jsl_spec_decode(&out, jsl_blob_data(payload), jsl_blob_len(payload)), 0);
+	*ret_first = *(const uint8_t *)jsl_blob_data(payload);
+	jsl_blob_unref(payload);
+	return out;
+}
+
+static const struct jsl_stored_file stored[JSL_SPEC_FILES_MAX + 1] = {
+	{"a", {1}, 1}, {NULL, {[31] = 2}, UINT64_MAX}, {"c/d", {3}, 0}};
+
+START_TEST(stored_files_come_out_as_they_went_in)
+{
+	const struct jsl_spec in = {.archive = &stored[1],
+				    .jars = stored,
+				    .n_jars = JSL_SPEC_FILES_MAX,
+				    .stored_files = stored + 1,
+				    .n_stored_files = JSL_SPEC_FILES_MAX,
+				    .input_file = &stored[0],
+				    .expected_file = &stored[2],
+				    .compare = JSL_COMPARE_WORDS,
+				    .tolerance = 0.5,
+				    .event = JSL_EVENT_HTTP_2_0,
+				    .function_name = "f",
+				    .function_version = 7};
+	uint8_t first;
+	struct jsl_spec *out = through_the_wire(&in, &first);
+
+	same_stored(out->archive, in.archive);
+	SAME(out, &in, n_jars);
+	SAME(out, &in, n_stored_files);
+	for (size_t i = 0; i < JSL_SPEC_FILES_MAX; i++) {
+		same_stored(&out->jars[i], &in.jars[i]);
+		same_stored(&out->stored_files[i], &in.stored_files[i]);
+	}
+	same_stored(out->input_file, in.input_file);
+	same_stored(out->expected_file, in.expected_file);
+	SAME(out, &in, compare);
+	ck_assert(out->tolerance == in.tolerance);
+	SAME(out, &in, event);
+	ck_assert_str_eq(out->function_name, "f");
+	SAME(out, &in, function_version);
+	jsl_spec_free(out);
+}
+END_TEST
+
+START_TEST(older_workers_cannot_ignore_stored_files)
+{
+	struct jsl_spec specs[] = {{.jars = stored, .n_jars = 1},
+				   {.stored_files = stored, .n_stored_files = 1},
+				   {.input_file = stored},
+				   {.expected_file = stored}};
+
+	for (size_t i = 0; i < sizeof(specs) / sizeof(specs[0]); i++) {
+		uint8_t first;
+
+		specs[i].sources = &letter;
+		specs[i].n_sources = 1;
+		jsl_spec_free(through_the_wire(&specs[i], &first));
+		ck_assert_uint_ne(first, 0x0a);
+	}
+}
+END_TEST
+
+START_TEST(refuses_wrong_stored_files)
+{
+	struct jsl_spec spec = {.archive = stored, .sources = &letter, .n_sources = 1},
+			*out;
+	struct jsl_blob *payload;
+
+	ck_assert_int_eq(jsl_spec_encode(&payload, &spec), -EINVAL);
+	spec = (struct jsl_spec){.archive = stored, .event = JSL_EVENT_HTTP_2_0 + 1};
+	ck_assert_int_eq(jsl_spec_encode(&payload, &spec), -EINVAL);
+	spec = (struct jsl_spec){
+		.archive = stored, .jars = stored, .n_jars = JSL_SPEC_FILES_MAX + 1};
+	ck_assert_int_eq(jsl_spec_encode(&payload, &spec), JSL_E_LIMIT);
+	/* an archive whose hash has one byte */
+	ck_assert_int_eq(jsl_spec_decode(&out, "\x8a\1\3\x12\1x", 6), JSL_E_MALFORMED);
+}
+END_TEST
+
 START_TEST(files_of_a_spec_are_limited)
 {
 	struct jsl_spec spec = {.sources = &letter, .n_sources = 1, .files = files}, *out;
@@ -266,6 +360,8 @@ static struct jsl_result any_result(struct jsl_rng *rng)
 		.thread_exception = any_bool(rng) ? "Exception in thread" : NULL,
 		.handler = any_bool(rng) ? "a.Hello" : "",
 		.http_status = jsl_rng_below(rng, 600),
+		.compared = any_bool(rng),
+		.wrong_line = any_u64(rng),
 	};
 
 #define SET(member, ...) r.member = any_u64(rng);
@@ -317,6 +413,8 @@ static void same_result(const struct jsl_result *a, const struct jsl_result *b)
 			 b->thread_exception);
 	ck_assert_str_eq(a->handler != NULL ? a->handler : "", b->handler);
 	SAME(a, b, http_status);
+	SAME(a, b, compared);
+	SAME(a, b, wrong_line);
 }
 
 START_TEST(result_comes_out_as_it_went_in)
@@ -445,8 +543,10 @@ SUITE_MAIN("wire job", spec_comes_out_as_it_went_in,
 	   spec_of_megabytes_comes_out_as_it_went_in, spec_limits_hold_when_encoding,
 	   older_workers_cannot_ignore_main_files_or_compile_only,
 	   older_workers_cannot_ignore_assertions,
-	   w10_older_workers_cannot_ignore_handlers, files_of_a_spec_are_limited,
-	   spec_limits_hold_when_decoding, result_comes_out_as_it_went_in,
-	   largest_result_within_its_limits_is_decoded, result_that_is_none_is_refused,
-	   truncated_anywhere_does_no_harm, every_status_has_its_name,
-	   limits_are_found_by_name)
+	   w10_older_workers_cannot_ignore_handlers,
+	   stored_files_come_out_as_they_went_in,
+	   older_workers_cannot_ignore_stored_files, refuses_wrong_stored_files,
+	   files_of_a_spec_are_limited, spec_limits_hold_when_decoding,
+	   result_comes_out_as_it_went_in, largest_result_within_its_limits_is_decoded,
+	   result_that_is_none_is_refused, truncated_anywhere_does_no_harm,
+	   every_status_has_its_name, limits_are_found_by_name)

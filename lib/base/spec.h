@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_BASE_SPEC_H
+#define JSL_BASE_SPEC_H
+
+/* The checks of a spec that its encoding and the runner share. */
+
+#include <errno.h>
+
+#include <jsl/err.h>
+#include <jsl/job.h>
+
+/* Returns 0, JSL_E_LIMIT or -EINVAL, as jsl_spec_encode() describes them. */
+static inline int jsl_spec__check(const struct jsl_spec *spec)
+{
+	if ((spec->n_sources == 0 && spec->archive == NULL) ||
+	    spec->n_sources > JSL_SPEC_FILES_MAX || spec->n_args > JSL_SPEC_ARGS_MAX ||
+	    spec->n_files > JSL_SPEC_FILES_MAX || spec->n_jars > JSL_SPEC_FILES_MAX ||
+	    spec->n_stored_files > JSL_SPEC_FILES_MAX)
+		return JSL_E_LIMIT;
+	if ((spec->n_sources > 0 && spec->archive != NULL) ||
+	    (spec->input.len > 0 && spec->input_file != NULL) ||
+	    spec->compare > JSL_COMPARE_WORDS || spec->event > JSL_EVENT_HTTP_2_0)
+		return -EINVAL;
+	return 0;
+}
+
+#endif
