@@ -11,7 +11,7 @@ _jsl_words() {
 # What may follow @prev, an option of any of the three; 1 if that is not for us to say.
 _jsl_argument() {
 	case $prev in
-	--config | --secret-file | --token-file | --cacert | --file | --restore)
+	--config | --secret-file | --token-file | --cacert | --file | --jar | --restore)
 		mapfile -t COMPREPLY < <(compgen -f -- "$cur")
 		;;
 	--data-dir | --log-dir | --cases)
@@ -23,6 +23,7 @@ _jsl_argument() {
 	--key | --share | --running | --waiting | --per-minute) ;;
 	--handler | --concurrency | --*instances | --calls) ;;
 	--access) _jsl_words owner keys public ;;
+	--event) _jsl_words json http-1.0 http-2.0 ;;
 	--compare) _jsl_words lines words exact ;;
 	--status)
 		_jsl_words waiting running ok failed wrong_answer compile_error compile_limit \
@@ -37,7 +38,7 @@ _jsl_argument() {
 _jsl_client_options() {
 	local limits='--wall-ms --cpu-ms --memory-mb --stack-mb --output-kb --processes
 		--compile-wall-ms'
-	local run="$limits --json --retry --jdk --main --assertions --file"
+	local run="$limits --json --retry --jdk --main --assertions --file --jar"
 	local program="$run --compare --tolerance --stop --binary"
 	local job="$program --label --function --priority --delay --keep --idempotency-key
 		--queue-wait-ms"
@@ -45,7 +46,7 @@ _jsl_client_options() {
 	local quotas='--share --running --waiting --per-minute --jobs-mb --functions-mb
 		--instances --calls --hosting'
 	local handler='--handler --concurrency --max-instances --min-instances --idle-ms
-		--start-ms --repeat'
+		--start-ms --repeat --event'
 	local own=
 
 	case $command in
@@ -100,6 +101,8 @@ _jsl_client() {
 	run,* | submit,* | test,* | deploy,*)
 		mapfile -t COMPREPLY < <(
 			compgen -f -X '!*.java' -- "$cur"
+			compgen -f -X '!*.jar' -- "$cur"
+			compgen -f -X '!*.zip' -- "$cur"
 			compgen -d -- "$cur"
 		)
 		;;

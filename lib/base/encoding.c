@@ -77,6 +77,14 @@ static const struct signature *find(const struct signature *list, size_t n,
 	return NULL;
 }
 
+const char *jsl_encoding_mark(struct jsl_bytes text, size_t *ret_len)
+{
+	const struct signature *mark = find(marks, JSL_COUNT(marks), text);
+
+	*ret_len = mark != NULL ? mark->len : 0;
+	return mark != NULL ? mark->name : NULL;
+}
+
 /* ---- the parameter charset ---- */
 
 /* The next parameter of a header's value: from *@at to a semicolon outside quotes. */

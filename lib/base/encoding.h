@@ -31,6 +31,9 @@ void jsl_encoding_deinit(struct jsl_encoding *e);
  */
 struct jsl_bytes jsl_encoding_charset(struct jsl_bytes type);
 
+/** The charset whose byte-order mark begins @text, or NULL. Sets the mark's length. */
+const char *jsl_encoding_mark(struct jsl_bytes text, size_t *ret_len);
+
 /**
  * Convert *@text, which the client calls @charset (length 0: it does not say), to UTF-8
  * without a byte-order mark. *@text may then lie in *@ret_memory (given; NULL if nothing

@@ -21,6 +21,7 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/api/events.c %D%/api/events.h \
 	%D%/api/http.c %D%/api/http.h \
 	%D%/api/request.c %D%/api/request.h \
+	%D%/api/upload.c %D%/api/upload.h \
 	%D%/commands/attack.c \
 	%D%/commands/backup.c \
 	%D%/commands/function_logs.c \
@@ -34,9 +35,11 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/commands/status.c \
 	%D%/commands/submit.c \
 	%D%/commands/voters.c \
+	%D%/input/attachments.c %D%/input/attachments.h \
 	%D%/input/body.c %D%/input/body.h \
 	%D%/input/cases.c \
 	%D%/input/project.c %D%/input/project.h \
+	%D%/input/text.c %D%/input/text.h \
 	%D%/input/walk.c %D%/input/walk.h \
 	%D%/mcp/mcp.h \
 	%D%/mcp/rpc.c \

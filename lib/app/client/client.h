@@ -13,6 +13,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
+#include <sys/types.h>
 
 #include <jsl/err.h>
 #include <jsl/job.h>
@@ -86,6 +87,7 @@ int client_flush(void);
 
 /** Like malloc(), but a failure ends the program. All JSON values come from here. */
 void *client_alloc(size_t size);
+void *client_realloc(void *memory, size_t size);
 
 /** Like asprintf(), but a failure ends the program. The string is given. */
 __attribute__((format(printf, 1, 2))) char *client_format(const char *fmt, ...);
@@ -93,6 +95,9 @@ __attribute__((format(printf, 1, 2))) char *client_format(const char *fmt, ...);
 /* ---- file.c ---- */
 
 bool client_ends_with(const char *text, const char *end);
+
+/** Whether @name has the @suffix such as ".in", in any case. */
+bool client_has_suffix(const char *name, const char *suffix);
 
 /**
  * Read the file @path into *@ret_data (given), and add a NUL.
@@ -103,6 +108,23 @@ int client_file_read(const char *path, size_t max, char **ret_data, size_t *ret_
 
 /** Likewise read @fd (borrowed) to its end. A closed descriptor counts as empty. */
 int client_fd_read(int fd, size_t max, char **ret_data, size_t *ret_len);
+
+/** A part of a regular file. The descriptor is borrowed. */
+struct client_range {
+	int fd;
+	uint64_t offset, size;
+};
+
+/**
+ * Read @max bytes of @range from @at on, or fewer at its end.
+ *
+ * Returns their number; -ENODATA if the file has shrunk; -errno.
+ */
+ssize_t client_range_read(struct client_range range, uint64_t at, char *ret_data,
+			  size_t max);
+
+/** The text for such an error (a constant). */
+const char *client_range_error(int err);
 
 /** Read the token in @path into *@ret_token (given). Returns 0, or -1 after an error
  * message.

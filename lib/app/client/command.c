@@ -19,7 +19,7 @@
 
 static const char overview[] =
 	"Usage: jsl-client [OPTION...] COMMAND\n"
-	"Run Java programs on a jsl cluster. A SOURCE is a .java file or a directory.\n"
+	"Run Java on a jsl cluster. A SOURCE is a .java file, a folder, a jar or a zip.\n"
 	"\n"
 	"  run SOURCE... [-- ARG...]         run a program and print its output\n"
 	"  submit SOURCE... [-- ARG...]      store it as a job and print the job's ID\n"
@@ -124,7 +124,7 @@ static const struct command {
 	 PROGRAM | CLIENT_COMPARE | CLIENT_CASES | CLIENT_FUNCTION | CLIENT_WAIT,
 	 " NAME SOURCE... [-- ARG...]",
 	 "deploy needs a name and a file, as in: deploy tax Tax.java",
-	 "Store a program or an HttpHandler as the function NAME, and print NAME@VERSION."},
+	 "Store a program or a handler as the function NAME, and print NAME@VERSION."},
 	{"undeploy", client_undeploy, 1, 1, 0, 0,
 	 " NAME", "undeploy takes the name of one function",
 	 "Delete a function with all its versions."},
@@ -206,7 +206,7 @@ int client_help(const struct client_line *line)
 		client_options_help(CLIENT_COMMON);
 		fputs(exit_codes, stdout);
 	} else {
-		printf("Usage: jsl-client [OPTION...] %s%s\n%s\n\n", command->name,
+		printf("Usage: jsl-client [OPTION...] %s%s\n%s\n", command->name,
 		       command->form, command->help);
 		client_options_help(command->groups);
 		puts("jsl-client --help lists the options that all commands have.");

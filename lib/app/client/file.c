@@ -10,9 +10,11 @@
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "app/client/client.h"
 #include "base/cleanup.h"
+#include "base/util.h"
 
 #define READ_STEP 65536u
 
@@ -21,6 +23,13 @@ bool client_ends_with(const char *text, const char *end)
 	size_t len = strlen(text), n = strlen(end);
 
 	return len >= n && strcmp(text + len - n, end) == 0;
+}
+
+bool client_has_suffix(const char *name, const char *suffix)
+{
+	const char *dot = strrchr(name, '.');
+
+	return dot != NULL && strcasecmp(dot, suffix) == 0;
 }
 
 int client_fd_read(int fd, size_t max, char **ret_data, size_t *ret_len)
@@ -59,6 +68,31 @@ int client_file_read(const char *path, size_t max, char **ret_data, size_t *ret_
 	if (fd < 0)
 		return -errno;
 	return client_fd_read(fd, max, ret_data, ret_len);
+}
+
+ssize_t client_range_read(struct client_range range, uint64_t at, char *ret_data,
+			  size_t max)
+{
+	size_t len = jsl_min(max, range.size - at), done = 0;
+
+	while (done < len) {
+		ssize_t n = pread(range.fd, ret_data + done, len - done,
+				  (off_t)(range.offset + at + done));
+
+		if (n == 0)
+			return -ENODATA;
+		if (n > 0)
+			done += (size_t)n;
+		else if (errno != EINTR)
+			return -errno;
+	}
+	return (ssize_t)len;
+}
+
+const char *client_range_error(int err)
+{
+	return err == -ENODATA ? "the file has changed while it was read"
+			       : jsl_strerror(err);
 }
 
 int client_token_read(const char *path, char **ret_token)

@@ -219,6 +219,11 @@ int client_flush(void)
 	return CLIENT_EXIT_CLUSTER;
 }
 
+void *client_realloc(void *memory, size_t size)
+{
+	return or_exit(realloc(memory, size));
+}
+
 void *client_alloc(size_t size)
 {
 	return or_exit(malloc(size));

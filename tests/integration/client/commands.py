@@ -503,9 +503,6 @@ class Cases(InFolder):
         client("submit A.java --cases t", CREATED)
         Path("t/1000.in").touch()
         self.assertIn("at most 1000 cases", client("test A.java -- t", code=2).err)
-        os.truncate("t/0.in", 1 << 10)
-        os.truncate("t/1.in", (8 << 20) - 100)
-        self.assertRegex(client("test A.java -- t", code=2).err, "t/1.in: too large.* 8 MiB")
 
 
 class FunctionsAndKeys(InFolder):

@@ -59,6 +59,8 @@ def read_request(connection: socket.socket) -> Request:
     with connection.makefile("rb") as file:
         line = file.readline().decode().removesuffix(" HTTP/1.1\r\n")
         headers = http.client.parse_headers(file)
+        if headers["Expect"] == "100-continue":
+            connection.sendall(b"HTTP/1.1 100 Continue\r\n\r\n")
         return Request(line, headers, file.read(int(headers.get("Content-Length", 0))))
 
 

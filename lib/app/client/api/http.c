@@ -27,7 +27,9 @@ struct transfer {
 	struct curl_slist *headers;
 	curl_mime *form;
 	struct client_buffer kept; /* the reply owns its data */
-	time_t heard_s;		   /* when the last piece of the body was handled */
+	time_t heard_s;		   /* when the last piece of a body was handled */
+	uint64_t sent;		   /* of the request's range */
+	int read_err;		   /* of that range */
 	bool too_large;		   /* replaces the vague error text of libcurl */
 };
 
@@ -124,6 +126,35 @@ static int set_body(struct transfer *t, const char *type, const void *data, size
 	return add_header(t, "Content-Type: ", type);
 }
 
+/* ---- a file as the body ---- */
+
+static size_t on_read(char *data, size_t size, size_t n, void *arg)
+{
+	struct transfer *t = arg;
+	ssize_t len = client_range_read(*t->req->range, t->sent, data, size * n);
+
+	if (len < 0) {
+		t->read_err = (int)len;
+		return CURL_READFUNC_ABORT;
+	}
+	t->sent += (uint64_t)len;
+	t->heard_s = client_now_s();
+	if (t->req->progress != NULL)
+		t->req->progress(t->req->arg, t->sent, false);
+	return (size_t)len;
+}
+
+/* For a large file libcurl sends "Expect: 100-continue", so a refusal comes first. */
+static int set_range(struct transfer *t)
+{
+	curl_easy_setopt(t->curl, CURLOPT_POST, 1L);
+	curl_easy_setopt(t->curl, CURLOPT_POSTFIELDSIZE_LARGE,
+			 (curl_off_t)t->req->range->size);
+	curl_easy_setopt(t->curl, CURLOPT_READFUNCTION, on_read);
+	curl_easy_setopt(t->curl, CURLOPT_READDATA, t);
+	return add_header(t, "Content-Type: ", t->req->content_type);
+}
+
 /* ---- a request as a form ---- */
 
 /* The header for a limit such as wall_ms is JSL-Wall-Ms. */
@@ -198,6 +229,22 @@ static int set_form(struct transfer *t)
 
 /* ---- the transfer ---- */
 
+static int set_content(struct transfer *t)
+{
+	const struct client_request *req = t->req;
+
+	if (req->range != NULL)
+		return set_range(t);
+	if (req->content_type == NULL && req->form == NULL)
+		return 0;
+	/* Leave out "Expect: 100-continue" to save a round trip. */
+	if (add_header(t, "Expect:", "") != 0)
+		return -1;
+	if (req->form != NULL)
+		return set_form(t);
+	return set_body(t, req->content_type, req->body, req->body_len);
+}
+
 static int set_headers(struct transfer *t, const struct client *c)
 {
 	const struct client_request *req = t->req;
@@ -211,14 +258,7 @@ static int set_headers(struct transfer *t, const struct client *c)
 	for (size_t i = 0; i < req->n_headers; i++)
 		if (add_header(t, req->headers[i].name, req->headers[i].value) != 0)
 			return -1;
-	/* Leave out "Expect: 100-continue" to save a round trip. */
-	if ((req->content_type != NULL || req->form != NULL) &&
-	    add_header(t, "Expect:", "") != 0)
-		return -1;
-	if (req->form != NULL && set_form(t) != 0)
-		return -1;
-	if (req->content_type != NULL &&
-	    set_body(t, req->content_type, req->body, req->body_len) != 0)
+	if (set_content(t) != 0)
 		return -1;
 	curl_easy_setopt(t->curl, CURLOPT_HTTPHEADER, t->headers);
 	return 0;
@@ -246,6 +286,8 @@ static void set_options(struct transfer *t, const struct client *c)
 	curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
 	curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT, 10L);
 	curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, t->req->method);
+	if (t->req->method != NULL && strcmp(t->req->method, "HEAD") == 0)
+		curl_easy_setopt(curl, CURLOPT_NOBODY, 1L);
 	if (t->req->stream) {
 		t->heard_s = client_now_s();
 		curl_easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, on_progress);
@@ -302,6 +344,25 @@ static void note_for_retry(CURL *curl, struct client_reply *reply)
 	reply->retry_after_s = (long)after_s;
 }
 
+static void explain(const struct transfer *t, CURLcode code, const char *text)
+{
+	struct client_reply *reply = t->reply;
+
+	reply->refused = code == CURLE_COULDNT_CONNECT;
+	reply->is_final = t->read_err != 0;
+	if (t->too_large)
+		set_error(reply, "the answer is too large", "");
+	else if (t->read_err != 0)
+		set_error(reply, "the upload failed: ", client_range_error(t->read_err));
+	else if (code == CURLE_ABORTED_BY_CALLBACK)
+		set_error(reply, "the gateway has gone silent", "");
+	else
+		set_error(reply, *text != '\0' ? text : curl_easy_strerror(code),
+			  reply->refused
+				  ? " (is the gateway running? -g URL selects another)"
+				  : "");
+}
+
 int client_fetch(const struct client *c, const struct client_request *req,
 		 struct client_reply *ret_reply)
 {
@@ -320,6 +381,8 @@ int client_fetch(const struct client *c, const struct client_request *req,
 	set_options(&t, c);
 	curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, text);
 	code = curl_easy_perform(curl);
+	if (req->progress != NULL)
+		req->progress(req->arg, t.sent, true);
 	note_for_retry(curl, ret_reply);
 	if (code == CURLE_OK) {
 		curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &ret_reply->status);
@@ -327,16 +390,7 @@ int client_fetch(const struct client *c, const struct client_request *req,
 				    !has_header(curl, "JSL-Error");
 		return 0;
 	}
-	ret_reply->refused = code == CURLE_COULDNT_CONNECT;
-	if (t.too_large)
-		set_error(ret_reply, "the answer is too large", "");
-	else if (code == CURLE_ABORTED_BY_CALLBACK)
-		set_error(ret_reply, "the gateway has gone silent", "");
-	else
-		set_error(ret_reply, *text != '\0' ? text : curl_easy_strerror(code),
-			  ret_reply->refused
-				  ? " (is the gateway running? -g URL selects another)"
-				  : "");
+	explain(&t, code, text);
 	return -1;
 }
 

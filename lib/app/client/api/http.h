@@ -32,6 +32,9 @@ struct client_request {
 	const char *content_type; /* NULL: no body, unless there is a form */
 	const void *body;
 	size_t body_len;
+	const struct client_range *range; /* the body, in place of those two; or NULL */
+	/* Follows the sending of @range, with @arg; may be NULL. */
+	void (*progress)(void *arg, uint64_t sent, bool has_ended);
 	/* A request of body.h, to POST as a form with limits in headers; NULL: none. */
 	const json_t *form;
 	const struct client_header *headers; /* additional ones */
@@ -49,10 +52,11 @@ struct client_reply {
 	long status; /* 0: there was no answer, see error */
 	char *data;  /* the body, with a NUL behind it; never NULL */
 	size_t len;
-	bool sent;    /* the gateway may have got the request */
-	bool refused; /* nothing listens at its address */
-	bool busy;    /* a 429 that ends when other requests of the key have ended */
-	bool is_own;  /* a handler has set the status */
+	bool sent;     /* the gateway may have got the request */
+	bool refused;  /* nothing listens at its address */
+	bool is_final; /* a local file has failed, so a retry would not help */
+	bool busy;     /* a 429 that ends when other requests of the key have ended */
+	bool is_own;   /* a handler has set the status */
 	long retry_after_s; /* 0: the answer names no time */
 	char error[CLIENT_ERROR_MAX];
 };

@@ -54,7 +54,7 @@ bool client_retry(const struct client *c, struct client_retry *retry,
 	time_t left_s;
 
 	retry->reached |= reply->sent;
-	if (!may_pass(reply) || !retry->reached)
+	if (!may_pass(reply) || reply->is_final || !retry->reached)
 		return false;
 	if (retry->failures++ == 0)
 		retry->since_s = client_now_s();

@@ -68,6 +68,26 @@ static int print_refusal(const struct client *c, const struct client_reply *repl
 	return EXIT_FAILURE;
 }
 
+static int read_function(struct client_body *body, const struct client_line *line)
+{
+	const char *name = line->words[1];
+
+	if (client_ends_with(name, ".java") ||
+	    (line->n_words == 2 && client_is_archive(name))) {
+		client_complain(
+			"deploy needs a name before the files, as in: deploy tax %s",
+			name);
+		return CLIENT_EXIT_USAGE;
+	}
+	if (client_body_init(body, line, 2) != 0 || client_body_add_args(body, line) != 0)
+		return CLIENT_EXIT_USAGE;
+	if (json_object_size(body->json) > 0 || body->project.has_archive)
+		return 0;
+	client_complain("deploy needs a file behind the name, as in: deploy %s Tax.java",
+			name);
+	return CLIENT_EXIT_USAGE;
+}
+
 int client_deploy(const struct client *c, const struct client_line *line)
 {
 	client_autoreply struct client_reply reply = {0};
@@ -76,23 +96,14 @@ int client_deploy(const struct client *c, const struct client_line *line)
 	struct client_request req = {.method = "PUT", .path = path};
 	struct client_retry retry = {0};
 	json_auto_t *function = NULL;
+	int r;
 
-	if (client_ends_with(line->words[1], ".java")) {
-		client_complain(
-			"deploy needs a name before the files, as in: deploy tax %s",
-			line->words[1]);
+	if (path == NULL || read_function(&body, line) != 0)
 		return CLIENT_EXIT_USAGE;
-	}
-	if (path == NULL || client_body_init(&body, line, 2) != 0 ||
-	    client_body_add_args(&body, line) != 0)
-		return CLIENT_EXIT_USAGE;
-	if (json_object_size(body.json) == 0) {
-		client_complain(
-			"deploy needs a file behind the name, as in: deploy %s Tax.java",
-			line->words[1]);
-		return CLIENT_EXIT_USAGE;
-	}
-	client_send(c, req, body.json, &retry, &reply);
+	r = client_body_upload(&body, c);
+	if (r != 0)
+		return r;
+	client_body_send(&body, c, req, &retry, &reply);
 	if (reply.status == 422)
 		return print_refusal(c, &reply, line->words[1], &body.project);
 	function = client_answer(c, &reply, line->words[1], "version");
@@ -158,10 +169,9 @@ int client_call(const struct client *c, const struct client_line *line)
 	jsl_autofree char *input = NULL;
 	struct client_request req = {.path = path,
 				     .content_type = "application/octet-stream"};
-	struct client_body body = {0};
 	struct client_out out;
 
-	if (path == NULL || client_body_read(&body, NULL, &input, &req.body_len) != 0)
+	if (path == NULL || client_read_stdin(&input, &req.body_len) != 0)
 		return CLIENT_EXIT_USAGE;
 	req.body = input;
 	if (client_fetch(c, &req, &reply) != 0 || (reply.status != 200 && !reply.is_own))

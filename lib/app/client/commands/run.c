@@ -131,6 +131,8 @@ static bool again(struct run *r, struct client_reply *reply)
 		(void)poll(NULL, 0, START_PAUSE_MS);
 		return true;
 	}
+	if (client_body_mend(&r->body, r->c, reply))
+		return true;
 	/* A stream is a 200 even with these results, which JSON has with 503 and 504. */
 	if (status == JSL_STATUS_CANCELLED || status == JSL_STATUS_EXPIRED)
 		reply->status = 503;
@@ -225,7 +227,9 @@ int client_run(const struct client *c, const struct client_line *line)
 	    client_body_add_args(&r.body, line) != 0 ||
 	    client_body_add_stdin(&r.body) != 0)
 		return CLIENT_EXIT_USAGE;
-	code = fetch_result(&r);
+	code = client_body_upload(&r.body, c);
+	if (code == 0)
+		code = fetch_result(&r);
 	if (code == 0 && is_stale(&r))
 		code = pass_cache(&r);
 	if (code != 0)

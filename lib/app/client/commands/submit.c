@@ -45,7 +45,7 @@ static int print_id(const struct client *c, const json_t *job)
 }
 
 static int create(const struct client *c, const struct client_line *line,
-		  const struct client_body *body, bool follow)
+		  struct client_body *body, bool follow)
 {
 	client_autoreply struct client_reply reply = {0};
 	struct client_header key = {.name = "Idempotency-Key: "};
@@ -54,10 +54,12 @@ static int create(const struct client *c, const struct client_line *line,
 	json_auto_t *job = NULL;
 	int r = choose_key(line, &key);
 
+	if (r == 0)
+		r = client_body_upload(body, c);
 	if (r != 0)
 		return r;
 	client_complain_at_interrupt(MAY_EXIST, key.value);
-	client_send(c, req, body->json, &retry, &reply);
+	client_body_send(body, c, req, &retry, &reply);
 	job = client_answer(c, &reply, line->words[0], "id");
 	if (job == NULL) {
 		if (retry.failures > 0)

@@ -11,57 +11,38 @@
 #include <string.h>
 
 #include "app/client/input/body.h"
+#include "app/client/input/text.h"
 #include "base/cleanup.h"
-#include "base/encoding.h"
 #include "base/utf8.h"
 #include "base/util.h"
 
-#define JSON_MB 8 /* no gateway accepts more in JSON */
-#define FORM_MB (JSL_SPEC_BYTES_MAX >> 20)
+#define JSON_MB	   8 /* no gateway accepts more in JSON */
+#define FORM_MB	   (JSL_SPEC_BYTES_MAX >> 20)
+#define STDIN_NAME "standard input"
 
-int client_body_read(struct client_body *b, const char *path, char **ret_data,
-		     size_t *ret_len)
+static int input_fd(void)
 {
-	unsigned max_mb = b->is_form ? FORM_MB : JSON_MB;
-	size_t max = ((size_t)max_mb << 20) - b->read_bytes;
-	const char *name = path != NULL ? path : "standard input";
-	int input = isatty(STDIN_FILENO) ? -1 : STDIN_FILENO;
-	int err = path != NULL ? client_file_read(path, max, ret_data, ret_len)
-			       : client_fd_read(input, max, ret_data, ret_len);
+	return isatty(STDIN_FILENO) ? -1 : STDIN_FILENO;
+}
 
-	if (err == 0) {
-		b->read_bytes += *ret_len;
-		return 0;
-	}
+static int check_read(int err, const char *name, const char *what, unsigned max_mb)
+{
 	if (err == -EFBIG)
-		client_complain(
-			"%s: too large: all files of a request together may have %u MiB",
-			name, max_mb);
-	else
+		client_complain("%s: too large: %s may have %u MiB", name, what, max_mb);
+	else if (err != 0)
 		client_complain("%s: %s", name, jsl_strerror(err));
-	return CLIENT_EXIT_USAGE;
+	return err != 0 ? CLIENT_EXIT_USAGE : 0;
 }
 
-void client_set_bytes(json_t *object, const char *name, struct jsl_bytes bytes)
+int client_read_stdin(char **ret_data, size_t *ret_len)
 {
-	if (jsl_utf8_is_valid(bytes) && memchr(bytes.data, '\0', bytes.len) == NULL) {
-		json_object_set_new(object, name, json_stringn(bytes.data, bytes.len));
-	} else {
-		jsl_autofree char *field = client_format("%s_base64", name);
-		jsl_autofree char *text = client_base64_encode(bytes.data, bytes.len);
-
-		json_object_set_new(object, field, json_string(text));
-	}
+	return check_read(client_fd_read(input_fd(), JSON_MB << 20, ret_data, ret_len),
+			  STDIN_NAME, "the input of a call", JSON_MB);
 }
 
-char *client_decode(struct jsl_bytes *text)
+static unsigned max_mb(const struct client_body *b)
 {
-	char why[JSL_ENCODING_TEXT_MAX], *memory = NULL;
-	struct jsl_encoding e = {0};
-
-	(void)jsl_encoding_read(&e, text, (struct jsl_bytes){.data = ""}, &memory, why);
-	jsl_encoding_deinit(&e);
-	return memory;
+	return b->is_form ? FORM_MB : JSON_MB;
 }
 
 /* The list @field of the request (borrowed). A function supplies lists that are missing.
@@ -108,43 +89,69 @@ static int refuse_encoding(const char *path, struct jsl_bytes text)
 	return CLIENT_EXIT_USAGE;
 }
 
-static int add_source(struct client_body *b, const json_t *source)
+/* Source @i of the request has its bytes as they were read. */
+static int convert_source(struct client_body *b, size_t i)
 {
-	const char *path = client_string(source, "path", "");
-	json_t *sources = list(b, "sources");
-	jsl_autofree char *data = NULL;
-	struct jsl_bytes text;
-	char *converted;
-	int r = client_body_read(b, path, &data, &text.len);
+	json_t *source = json_array_get(json_object_get(b->json, "sources"), i);
+	const json_t *raw = json_object_get(source, "text");
+	struct jsl_bytes text = {json_string_value(raw), json_string_length(raw)};
+	char *converted = client_decode(&text);
+	int r;
 
-	if (r != 0)
-		return r;
-	text.data = data;
-	b->reads_input |= reads_input(data);
-	converted = b->is_form ? NULL : client_decode(&text);
-	if (b->is_form || jsl_utf8_is_valid(text))
-		json_array_append_new(
-			sources,
-			json_pack("{s:O*,s:o}", "name", source_name(sources, source),
-				  "text", json_stringn_nocheck(text.data, text.len)));
+	if (!jsl_utf8_is_valid(text))
+		r = refuse_encoding(
+			client_string(json_array_get(b->project.sources, i), "path", ""),
+			text);
 	else
-		r = refuse_encoding(path, text);
+		r = json_object_set_new(source, "text",
+					json_stringn(text.data, text.len));
 	free(converted);
 	return r;
 }
 
-static int add_file(struct client_body *b, const json_t *local)
+static int add_source(struct client_body *b, size_t i)
 {
-	json_auto_t *file = json_pack("{s:O}", "name", json_object_get(local, "name"));
-	const char *path = client_string(local, "path", "");
+	const json_t *source = json_array_get(b->project.sources, i);
+	const char *path = client_string(source, "path", "");
+	json_t *sources = list(b, "sources");
 	jsl_autofree char *data = NULL;
-	size_t len;
+	size_t len = 0;
 
-	if (client_body_read(b, path, &data, &len) != 0)
+	if (check_read(client_file_read(path, b->data.room, &data, &len), path,
+		       "all sources together", max_mb(b)) != 0)
 		return CLIENT_EXIT_USAGE;
-	client_set_bytes(file, "text", (struct jsl_bytes){.data = data, .len = len});
-	json_array_append(list(b, "files"), file);
-	return 0;
+	b->data.room -= len;
+	b->reads_input |= reads_input(data);
+	json_array_append_new(sources, json_pack("{s:O*,s:o}", "name",
+						 source_name(sources, source), "text",
+						 json_stringn_nocheck(data, len)));
+	return b->is_form ? 0 : convert_source(b, i);
+}
+
+/* Adds {"name"} to the list @field, and attaches @local there. */
+static int add_named(struct client_body *b, const char *field, const json_t *local,
+		     struct client_place place)
+{
+	place.object = json_pack("{s:O}", "name", json_object_get(local, "name"));
+	json_array_append_new(list(b, field), place.object);
+	return client_attach_path(&b->data, place, client_string(local, "path", ""));
+}
+
+static int add_file(struct client_body *b, size_t i)
+{
+	return add_named(b, "files", json_array_get(b->project.files, i),
+			 (struct client_place){NULL, "text", "text_base64", "file"});
+}
+
+static int add_jar(struct client_body *b, size_t i)
+{
+	const json_t *jar = json_array_get(b->project.jars, i);
+	const struct client_place archive = {.object = b->json, .file = "archive"};
+
+	if (i == 0 && b->project.has_archive)
+		return client_attach_path(&b->data, archive,
+					  client_string(jar, "path", ""));
+	return add_named(b, "jars", jar, (struct client_place){.file = "file"});
 }
 
 /* Whether the request has only what the form of every gateway can carry. */
@@ -153,7 +160,8 @@ static bool fits_form(const struct client_body *b)
 	size_t limits = json_object_get(b->json, "limits") != NULL;
 
 	return json_object_size(b->json) == limits &&
-	       json_array_size(b->project.files) == 0;
+	       json_array_size(b->project.files) == 0 &&
+	       json_array_size(b->project.jars) == 0;
 }
 
 int client_body_init(struct client_body *b, const struct client_line *line, size_t first)
@@ -163,10 +171,14 @@ int client_body_init(struct client_body *b, const struct client_line *line, size
 
 	b->json = client_option_fields(line);
 	b->is_form = b->is_form && fits_form(b);
+	b->data.raw = b->is_form;
+	b->data.room = (size_t)max_mb(b) << 20;
 	for (size_t i = 0; r == 0 && i < json_array_size(b->project.sources); i++)
-		r = add_source(b, json_array_get(b->project.sources, i));
+		r = add_source(b, i);
+	for (size_t i = 0; r == 0 && i < json_array_size(b->project.jars); i++)
+		r = add_jar(b, i);
 	for (size_t i = 0; r == 0 && i < json_array_size(b->project.files); i++)
-		r = add_file(b, json_array_get(b->project.files, i));
+		r = add_file(b, i);
 	if (r == 0 && dir != NULL)
 		r = client_body_add_cases(b, dir, client_option(line, "binary") != NULL);
 	return r;
@@ -175,23 +187,32 @@ int client_body_init(struct client_body *b, const struct client_line *line, size
 void client_body_deinit(struct client_body *b)
 {
 	json_decref(b->json);
+	client_attachments_deinit(&b->data);
 	client_project_deinit(&b->project);
+}
+
+static int check_args(const struct client_body *b)
+{
+	const json_t *args = json_object_get(b->json, "args");
+
+	for (size_t i = 0; i < json_array_size(args); i++) {
+		const char *arg = json_string_value(json_array_get(args, i));
+
+		if (jsl_utf8_is_valid((struct jsl_bytes){arg, strlen(arg)}))
+			continue;
+		client_complain("argument %zu of the program must be text in UTF-8",
+				i + 1);
+		return CLIENT_EXIT_USAGE;
+	}
+	return 0;
 }
 
 int client_body_add_args(struct client_body *b, const struct client_line *line)
 {
-	for (size_t i = 0; i < line->n_args; i++) {
-		json_t *arg = b->is_form ? json_string_nocheck(line->args[i])
-					 : json_string(line->args[i]);
-
-		if (json_array_append_new(list(b, "args"), arg) != 0) {
-			client_complain(
-				"argument %zu of the program must be text in UTF-8",
-				i + 1);
-			return CLIENT_EXIT_USAGE;
-		}
-	}
-	return 0;
+	for (size_t i = 0; i < line->n_args; i++)
+		json_array_append_new(list(b, "args"),
+				      json_string_nocheck(line->args[i]));
+	return b->is_form ? 0 : check_args(b);
 }
 
 void client_hint_at_input(void)
@@ -204,17 +225,51 @@ void client_hint_at_input(void)
 
 int client_body_add_stdin(struct client_body *b)
 {
-	jsl_autofree char *data = NULL;
-	size_t len;
-
-	if (client_body_read(b, NULL, &data, &len) != 0)
-		return CLIENT_EXIT_USAGE;
 	if (b->reads_input)
 		client_hint_at_input();
-	if (len > 0 && b->is_form)
-		json_object_set_new(b->json, "stdin", json_stringn_nocheck(data, len));
-	else if (len > 0)
-		client_set_bytes(b->json, "stdin",
-				 (struct jsl_bytes){.data = data, .len = len});
-	return 0;
+	return client_attach_fd(&b->data, CLIENT_STDIN_OF(b->json), STDIN_NAME,
+				input_fd());
+}
+
+/* ---- sending ---- */
+
+/* A form cannot name files. */
+static int leave_form(struct client_body *b)
+{
+	int r = check_args(b);
+
+	b->is_form = false;
+	client_attachments_encode(&b->data);
+	for (size_t i = 0; r == 0 && i < json_array_size(b->project.sources); i++)
+		r = convert_source(b, i);
+	return r;
+}
+
+int client_body_upload(struct client_body *b, const struct client *c)
+{
+	if (b->is_form && client_attachments_have_files(&b->data) && leave_form(b) != 0)
+		return CLIENT_EXIT_USAGE;
+	return client_attachments_upload(&b->data, c);
+}
+
+bool client_body_mend(struct client_body *b, const struct client *c,
+		      const struct client_reply *reply)
+{
+	bool has_changed = false;
+
+	if (reply->status == 413)
+		has_changed = client_attachments_shrink(&b->data);
+	else if (reply->status == 404)
+		has_changed = client_attachments_renew(&b->data, reply->data);
+	return has_changed && client_body_upload(b, c) == 0;
+}
+
+void client_body_send(struct client_body *b, const struct client *c,
+		      struct client_request req, struct client_retry *retry,
+		      struct client_reply *ret_reply)
+{
+	do {
+		client_reply_free(ret_reply);
+		client_send(c, req, b->json, retry, ret_reply);
+	} while (client_body_mend(b, c, ret_reply));
 }

@@ -7,6 +7,8 @@
  * Functions that return int return 0, or CLIENT_EXIT_USAGE after an error message.
  */
 
+#include "app/client/api/request.h"
+#include "app/client/input/attachments.h"
 #include "app/client/input/project.h"
 
 /** Start with zeros, apart from @is_form. */
@@ -14,13 +16,13 @@ struct client_body {
 	/*
 	 * The request will be sent as a form. Sources, arguments and input then keep
 	 * their bytes, also those that JSON cannot carry, and the gateway checks them.
-	 * client_body_init() clears this for a request with more than those and limits.
+	 * It is cleared for a request with more than those and limits, or with uploads.
 	 */
 	bool is_form;
 	json_t *json; /* the fields of POST /jobs */
 	struct client_project project;
-	bool reads_input;  /* a source seems to read standard input */
-	size_t read_bytes; /* of all files so far */
+	bool reads_input; /* a source seems to read standard input */
+	struct client_attachments data;
 };
 
 #define client_autobody __attribute__((cleanup(client_body_deinit)))
@@ -38,19 +40,23 @@ int client_body_add_stdin(struct client_body *b);
 /** Add the cases in @dir (cases.c). @binary: leave the files as they are. */
 int client_body_add_cases(struct client_body *b, const char *dir, bool binary);
 
-/** Read @path into *@ret_data (given). NULL is standard input; a terminal is empty. */
-int client_body_read(struct client_body *b, const char *path, char **ret_data,
-		     size_t *ret_len);
-
-/** Set the field @name of @object, or NAME_base64 if @bytes are not UTF-8 or have a NUL.
- */
-void client_set_bytes(json_t *object, const char *name, struct jsl_bytes bytes);
+/** Upload what is not in the request. Returns 0, or an exit code after a message. */
+int client_body_upload(struct client_body *b, const struct client *c);
 
 /**
- * Convert *@text from UTF-16 or UTF-32, and remove its byte-order mark. It may then lie
- * in the returned memory (given, or NULL). Data in other encodings stays as it is.
+ * Mend a request that @reply refuses as too large, or for a file that has gone. Returns
+ * true if it should be sent again.
  */
-char *client_decode(struct jsl_bytes *text);
+bool client_body_mend(struct client_body *b, const struct client *c,
+		      const struct client_reply *reply);
+
+/** Like client_send(), for an uploaded request that may need mending. */
+void client_body_send(struct client_body *b, const struct client *c,
+		      struct client_request req, struct client_retry *retry,
+		      struct client_reply *ret_reply);
+
+/** Read standard input into *@ret_data (given), for a call. A terminal is empty. */
+int client_read_stdin(char **ret_data, size_t *ret_len);
 
 /** If standard input is a terminal, say that the program gets no input, and how it would.
  */

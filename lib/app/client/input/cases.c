@@ -1,17 +1,19 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Reads the test cases of a directory and its folders: NAME.in, with NAME.out or NAME.ans
- * as its expected output. A program should get the same result whichever editor saved
- * these files. So text becomes UTF-8 with the line ends of Unix, and other data stays as
- * it is.
+ * as its expected output. Text among them is converted; see text.h.
  */
 
 #include "config.h"
 
+#include <errno.h>
+#include <fcntl.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/stat.h>
 
 #include "app/client/input/body.h"
+#include "app/client/input/text.h"
 #include "app/client/input/walk.h"
 #include "base/cleanup.h"
 #include "base/utf8.h"
@@ -30,63 +32,17 @@ struct cases {
 
 /* ---- the content of a file ---- */
 
-static bool is_text(struct jsl_bytes bytes)
+static void warn(const char *path, const struct client_text *text)
 {
-	const unsigned char *p = bytes.data;
-
-	for (size_t i = 0; i < bytes.len; i++)
-		if (p[i] == 0 || (p[i] < ' ' && strchr("\t\n\f\r\033", p[i]) == NULL))
-			return false;
-	return true;
-}
-
-/* Whether data that is UTF-16 or UTF-32 begins with a byte-order mark. */
-static bool has_mark(struct jsl_bytes wide)
-{
-	return memcmp(wide.data, "\xff\xfe", 2) == 0 ||
-	       memcmp(wide.data, "\xfe\xff", 2) == 0 ||
-	       (wide.len >= 4 && memcmp(wide.data, "\0\0\xfe\xff", 4) == 0);
-}
-
-/* A CR alone ends a line only in a text that has no LF. */
-static void set_lines(json_t *object, const char *field, struct jsl_bytes text)
-{
-	const char *from = text.data;
-	char end = memchr(from, '\n', text.len) != NULL ? '\n' : '\r';
-	jsl_autofree char *to = client_alloc(text.len + 1);
-	size_t n = 0;
-
-	for (size_t i = 0; i < text.len; i++) {
-		while (from[i] == '\n' && n > 0 && to[n - 1] == '\r')
-			n--;
-		to[n++] = from[i] == end ? '\n' : from[i];
-	}
-	client_set_bytes(object, field, (struct jsl_bytes){.data = to, .len = n});
-}
-
-/* Returns false, and sets nothing, if @raw is no text. */
-static bool set_text(json_t *object, const char *field, struct jsl_bytes raw,
-		     const char *path)
-{
-	struct jsl_bytes text = raw;
-	jsl_autofree char *converted = client_decode(&text);
-
-	if (!is_text(text))
-		return false;
-	/* A row of small binary numbers looks the same. */
-	if (converted != NULL && !has_mark(raw)) {
+	if (text->may_be_wide)
 		client_complain(
 			"%s may be UTF-16 or UTF-32 without a byte-order mark, and is "
 			"sent unchanged: save it as UTF-8, or use --binary",
 			path);
-		return false;
-	}
-	if (!jsl_utf8_is_valid(text))
+	else if (text->is_text && !text->is_utf8)
 		client_complain("%s is not UTF-8, which programs read and write: save it "
 				"as UTF-8, or use --binary",
 				path);
-	set_lines(object, field, text);
-	return true;
 }
 
 static char *path_of(const struct cases *all, const char *name)
@@ -94,34 +50,36 @@ static char *path_of(const struct cases *all, const char *name)
 	return client_format("%s%s", all->folder.path, name);
 }
 
-static int set_file(const struct cases *all, json_t *object, const char *field,
-		    const char *name)
+static int set_file(const struct cases *all, struct client_place place, const char *name)
 {
 	jsl_autofree char *path = path_of(all, name);
-	jsl_autofree char *data = NULL;
-	struct jsl_bytes raw;
+	struct client_intake in = {.to = &all->body->data, .place = place, .name = path};
+	jsl_autoclose int fd = -1;
+	struct client_range file;
+	struct client_text text;
+	struct stat st;
+	int err;
 
-	if (client_body_read(all->body, path, &data, &raw.len) != 0)
-		return CLIENT_EXIT_USAGE;
-	raw.data = data;
-	if (all->binary || !set_text(object, field, raw, path))
-		client_set_bytes(object, field, raw);
-	return 0;
+	if (all->binary || stat(path, &st) != 0 || !S_ISREG(st.st_mode))
+		return client_attach_path(in.to, place, path);
+	fd = open(path, O_RDONLY | O_CLOEXEC);
+	file = (struct client_range){.fd = fd, .size = (uint64_t)st.st_size};
+	err = fd < 0 ? -errno : client_text_survey(file, &text);
+	if (err != 0)
+		return client_intake_end(&in, err);
+	warn(path, &text);
+	if (!client_text_needs_conversion(&text))
+		return client_attach_path(in.to, place, path);
+	return client_intake_end(
+		&in, client_text_convert(file, &text, client_intake_add, &in));
 }
 
 /* ---- the files of a directory ---- */
 
-static bool has_suffix(const char *name, const char *suffix)
-{
-	const char *dot = strrchr(name, '.');
-
-	return dot != NULL && strcasecmp(dot, suffix) == 0;
-}
-
 static bool belongs_to_case(const char *name)
 {
-	return has_suffix(name, ".in") || has_suffix(name, ".out") ||
-	       has_suffix(name, ".ans");
+	return client_has_suffix(name, ".in") || client_has_suffix(name, ".out") ||
+	       client_has_suffix(name, ".ans");
 }
 
 static size_t stem_len(const char *name)
@@ -182,6 +140,8 @@ static int add_case(const struct cases *all, const char *name)
 {
 	json_auto_t *one = json_pack("{s:o}", "name", case_name(all, name));
 	const char *out = partner(all, name, ".out"), *ans = partner(all, name, ".ans");
+	const struct client_place expected = {one, "expected", "expected_base64",
+					      "expected_file"};
 	jsl_autofree char *path = path_of(all, name);
 
 	if (json_array_size(all->list) == CASES_MAX) {
@@ -190,13 +150,13 @@ static int add_case(const struct cases *all, const char *name)
 		return CLIENT_EXIT_USAGE;
 	}
 	json_array_append(all->list, one);
-	if (set_file(all, one, "stdin", name) != 0)
+	if (set_file(all, CLIENT_STDIN_OF(one), name) != 0)
 		return CLIENT_EXIT_USAGE;
 	if (out != NULL && ans != NULL)
 		client_complain("%s is compared with %s, and %s is ignored", path, out,
 				ans);
 	if (out != NULL || ans != NULL)
-		return set_file(all, one, "expected", out != NULL ? out : ans);
+		return set_file(all, expected, out != NULL ? out : ans);
 	client_complain("%s has no .out file: its output is not compared", path);
 	return 0;
 }
@@ -217,7 +177,7 @@ static int add_folder(void *arg, const struct client_folder *folder)
 
 		if (partner(all, name, ".in") == NULL)
 			client_complain("%s has no .in file and is ignored", path);
-		else if (has_suffix(name, ".in") && add_case(all, name) != 0)
+		else if (client_has_suffix(name, ".in") && add_case(all, name) != 0)
 			return CLIENT_EXIT_USAGE;
 	}
 	return 0;

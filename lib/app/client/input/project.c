@@ -8,6 +8,7 @@
 #include "config.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -43,7 +44,7 @@ json_t *client_file_name(const char *name, size_t len)
 	return json_string(clean);
 }
 
-/* An element (given) of the two lists. @real may be NULL. */
+/* An element (given) of the lists. @real may be NULL. */
 static json_t *entry(const char *path, const char *name, const char *real, bool found)
 {
 	return json_pack("{s:o,s:o,s:o*,s:b}", "path", json_string_nocheck(path), "name",
@@ -209,6 +210,58 @@ static int enter_project(void *arg, const struct client_folder *f)
 	return take_maven(arg, f, real);
 }
 
+/* ---- jars ---- */
+
+/* A pipe is not read here, because its bytes would be gone. */
+bool client_is_archive(const char *path)
+{
+	static const char zip[] = "PK\3\4";
+	jsl_autoclose int fd = -1;
+	char head[sizeof(zip) - 1];
+	struct stat st;
+
+	if (stat(path, &st) != 0 || S_ISDIR(st.st_mode))
+		return false;
+	if (client_has_suffix(path, ".jar") || client_has_suffix(path, ".zip"))
+		return true;
+	if (S_ISREG(st.st_mode))
+		fd = open(path, O_RDONLY | O_CLOEXEC);
+	return fd >= 0 && read(fd, head, sizeof(head)) == sizeof(head) &&
+	       memcmp(head, zip, sizeof(head)) == 0;
+}
+
+static int take_jars(void *arg, const struct client_folder *f)
+{
+	const struct search *s = arg;
+
+	for (size_t i = 0; i < f->n_files; i++) {
+		jsl_autofree char *path = client_format("%s%s", f->path, f->files[i]);
+
+		if (client_has_suffix(path, ".jar"))
+			json_array_append_new(s->project->jars,
+					      entry(path, f->files[i], NULL, true));
+	}
+	return CLIENT_WALK_SKIP;
+}
+
+/* A directory gives its own jars, as a wildcard does in a class path. */
+static int add_jar(struct client_project *p, const char *path)
+{
+	struct search s = {.project = p};
+	const struct client_walk walk = {.visit = take_jars, .arg = &s};
+	size_t before = json_array_size(p->jars);
+
+	if (!is_directory(path))
+		return json_array_append_new(p->jars,
+					     entry(path, basename(path), NULL, false));
+	if (client_walk(&walk, path) != 0)
+		return CLIENT_EXIT_USAGE;
+	if (json_array_size(p->jars) > before)
+		return 0;
+	client_complain("--jar %s: the directory has no .jar files", path);
+	return CLIENT_EXIT_USAGE;
+}
+
 /* ---- the command line ---- */
 
 /* A further word without sources probably belongs behind "--". */
@@ -239,6 +292,8 @@ static int add_word(struct client_project *p, const struct client_line *line, si
 
 	if (access(word, F_OK) != 0 && !client_ends_with(word, ".java"))
 		return refuse_word(line, i, first, jsl_strerror(-errno));
+	if (client_is_archive(word))
+		return add_jar(p, word);
 	if (real == NULL || !is_directory(word)) {
 		json_auto_t *source = entry(word, basename(word), real, false);
 
@@ -276,12 +331,12 @@ static int add_file(struct client_project *p, const char *path)
 	return client_walk(&walk, path);
 }
 
-static int check_number(const json_t *list, const char *what, const char *remedy)
+static int check_number(size_t n, const char *what, const char *remedy)
 {
-	if (json_array_size(list) <= JSL_SPEC_FILES_MAX)
+	if (n <= JSL_SPEC_FILES_MAX)
 		return 0;
-	client_complain("the program has %zu %s, and may have %d: %s",
-			json_array_size(list), what, JSL_SPEC_FILES_MAX, remedy);
+	client_complain("the program has %zu %s, and may have %d: %s", n, what,
+			JSL_SPEC_FILES_MAX, remedy);
 	return CLIENT_EXIT_USAGE;
 }
 
@@ -289,19 +344,27 @@ int client_project_init(struct client_project *p, const struct client_line *line
 			size_t first)
 {
 	const json_t *files = client_option(line, "file");
+	const json_t *jars = client_option(line, "jar");
 	int r = 0;
 
-	*p = (struct client_project){.sources = json_array(), .files = json_array()};
+	*p = (struct client_project){
+		.sources = json_array(), .files = json_array(), .jars = json_array()};
 	for (size_t i = first; r == 0 && i < line->n_words; i++)
 		r = add_word(p, line, i, first);
+	p->has_archive = json_array_size(p->sources) == 0 && json_array_size(p->jars) > 0;
 	for (size_t i = 0; r == 0 && i < json_array_size(files); i++)
 		r = add_file(p, json_string_value(json_array_get(files, i)));
+	for (size_t i = 0; r == 0 && i < json_array_size(jars); i++)
+		r = add_jar(p, json_string_value(json_array_get(jars, i)));
 	if (r == 0)
-		r = check_number(p->sources, "sources",
-				 "name only the files and folders that it needs");
+		r = check_number(json_array_size(p->sources), "sources",
+				 "name only what it needs, or build a jar");
 	if (r == 0)
-		r = check_number(p->files, "resources and files",
+		r = check_number(json_array_size(p->files), "resources and files",
 				 "leave some out, or pack them into a zip file");
+	if (r == 0)
+		r = check_number(json_array_size(p->jars) - p->has_archive, "libraries",
+				 "build one jar, or a zip with them in lib/");
 	return r;
 }
 
@@ -309,6 +372,7 @@ void client_project_deinit(struct client_project *p)
 {
 	json_decref(p->sources);
 	json_decref(p->files);
+	json_decref(p->jars);
 }
 
 /* The compiler calls a source after its package and class, as in app/Util.java. */

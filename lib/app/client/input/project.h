@@ -10,17 +10,20 @@
 #include "app/client/client.h"
 
 /**
- * Two lists of objects. "path" is the local file, and "name" its name in the request.
+ * Three lists of objects. "path" is the local file, and "name" its name in the request.
  * "real" is the path without links, if there is one. "found" marks a directory's file.
  */
 struct client_project {
 	json_t *sources, *files;
+	json_t *jars;	    /* without sources, the first of the words is the program */
+	bool has_archive;   /* there is such a one */
 	bool has_directory; /* of sources */
 };
 
 /**
- * Find the sources in the words of @line from @first on, and the files of --file. Returns
- * 0, or CLIENT_EXIT_USAGE after an error message. Deinitialise @p in both cases.
+ * Find the sources in the words of @line from @first on, and the files of --file and
+ * --jar. Returns 0, or CLIENT_EXIT_USAGE after an error message. Deinitialise @p in both
+ * cases.
  */
 int client_project_init(struct client_project *p, const struct client_line *line,
 			size_t first);
@@ -29,6 +32,9 @@ void client_project_deinit(struct client_project *p);
 /** The local path (borrowed) of the source that the compiler calls @file, or else @file.
  */
 const char *client_project_path(const struct client_project *p, const char *file);
+
+/** Whether @path is a jar or a zip, by its name or its first bytes. */
+bool client_is_archive(const char *path);
 
 /** A JSON string (given) for the name of a file, with "_" for unprintable bytes. */
 json_t *client_file_name(const char *name, size_t len);
