@@ -59,6 +59,10 @@ io_tests += %D%/test_backup_route %D%/test_exchange %D%/test_health %D%/test_run
 EXTRA_DIST += %D%/fake_cluster.h %D%/gateway_fixture.h %D%/scripted_leader.h
 %C%_test_backup_route_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 %C%_test_exchange_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
+io_tests += %D%/test_disk
+%C%_test_disk_LDADD = lib/app/disk/libjsl-disk.la $(LDADD)
+%C%_test_disk_LDFLAGS = $(AM_LDFLAGS) \
+	-Wl,--wrap=fsync,--wrap=rename,--wrap=sync_file_range
 io_tests += %D%/test_neighbours
 io_tests += %D%/test_invoker
 %C%_test_invoker_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)

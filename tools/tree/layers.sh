@@ -26,6 +26,7 @@ lib/node             | base legacy election gossip request journal cluster wire 
 lib/app/store        | base                                        | pure protobuf
 lib/app/store/backup | base store                                  | libc openssl
 lib/app/functions    | base store                                  | pure protobuf
+lib/app/disk         | base                                        | libc event openssl
 lib/app/http         | base                                        | libc event openssl
 lib/app/daemon       | base store http                             | libc event
 lib/app/peer         | base store functions http daemon            | libc event
