@@ -27,10 +27,12 @@ lib/app/store        | base                                        | pure protob
 lib/app/store/backup | base store                                  | libc openssl
 lib/app/functions    | base store                                  | pure protobuf
 lib/app/disk         | base                                        | libc event openssl
+lib/app/transfer/core | base store                                 | pure
+lib/app/transfer     | base files disk transfer                    | libc event openssl
 lib/app/http         | base                                        | libc event openssl
 lib/app/daemon       | base store http                             | libc event
-lib/app/peer         | base store functions http daemon            | libc event
-lib/app/gateway      | base store functions http daemon peer       | libc event jansson openssl
+lib/app/peer         | base store functions files disk transfer http daemon | libc event
+lib/app/gateway      | base store functions transfer http daemon peer | libc event jansson openssl
 lib/app/client       | base store                                  | libc jansson curl openssl
 bin                  | base daemon peer gateway client             | libc
 examples             |                                             | libc event
@@ -126,7 +128,7 @@ FILENAME ~ /\/files$/ { known[$0] = 1; next }
 # Functions that a core must not call, although it may include their headers.
 # shellcheck disable=SC2046
 awk '/^[ \t]*(\/\*|\*)/ { next }
-FILENAME ~ /^lib\/(election|gossip|queue|journal|request|cluster|app\/store|app\/functions)\// &&
+FILENAME ~ /^lib\/(election|gossip|queue|journal|request|cluster|app\/store|app\/functions|app\/transfer\/core)\// &&
 /(^|[^_a-zA-Z0-9>.])(rand|random|srand|drand48|getenv|system|time|clock|printf)\(/ {
 	print FILENAME ":" FNR ": a core may not call this:" $0
 }' $(cat "$tmp/files") >>"$tmp/bad"

@@ -22,7 +22,7 @@ enum jsl_message_kind {
 	JSL_MESSAGE_CALL = 1, /* the reply is an answer */
 	JSL_MESSAGE_PING,     /* the worker gives an empty reply at once */
 	JSL_MESSAGE_LOGS,     /* protobuf follows, and the reply is protobuf */
-	JSL_MESSAGE_COUNTS,   /* likewise */
+	JSL_MESSAGE_COUNTS,   /* likewise; enum jsl_transfer_kind has the next values */
 };
 
 /** The fields of a call that the router sets each time that it sends the call. */
