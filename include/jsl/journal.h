@@ -99,6 +99,11 @@ struct jsl_node_journal {
 	 * be NULL.
 	 */
 	struct jsl_blob *(*read)(void *arg, struct jsl_blob *query);
+	/**
+	 * Not 0: as the leader, this node changes the voters only after its service has
+	 * called jsl_service_approve_change(). Without on_service it has no effect.
+	 */
+	uint64_t approves_changes;
 };
 
 /** Default options. Set write or apply, save and load as well. */

@@ -43,8 +43,8 @@ extern "C" {
 #define JSL_SERVICE_DEATHS_APART UINT32_C(0x80000000)
 
 /**
- * The types of events, with their fields. Those from OPEN to SLOT come at the leader, and
- * all of them have session and epoch.
+ * The types of events, with their fields. VOTERS and those from OPEN to SLOT come at the
+ * leader, and all of them have session and epoch.
  */
 enum jsl_service_event_type {
 	JSL_SERVICE_FROM_LEADER = 1, /**< data has come from the leader. */
@@ -68,7 +68,21 @@ enum jsl_service_event_type {
 	 * At a node without a vote: the next leader has another history, for example
 	 * after a restore. Forget all that earlier leaders have said (L28).
 	 */
-	JSL_SERVICE_NEW_HISTORY
+	JSL_SERVICE_NEW_HISTORY,
+	/**
+	 * Only with the journal's option approves_changes. voters has the lists: after
+	 * OPEN, and whenever a change begins or ends.
+	 */
+	JSL_SERVICE_VOTERS
+};
+
+/** The voters, and the change of them that is under way. Ids ascend. */
+struct jsl_service_voters {
+	uint64_t voters[JSL_ELECTION_VOTERS_MAX]; /**< The present list. */
+	size_t n_voters;			  /**< Its length. */
+	uint64_t next[JSL_ELECTION_VOTERS_MAX];	  /**< The list after the change. */
+	size_t n_next;				  /**< Its length; 0: no change. */
+	uint64_t change; /**< For jsl_service_approve_change(); 0: no change. */
 };
 
 /** An event. Fields that its type does not use are zero, and pointers are borrowed. */
@@ -80,6 +94,7 @@ struct jsl_service_event {
 	bool worker;				 /**< True if that node runs jobs. */
 	struct jsl_blob *data;			 /**< The message; NULL if it is empty. */
 	const struct jsl_queue_message *message; /**< The message of the work queue. */
+	const struct jsl_service_voters *voters; /**< The lists of voters. */
 };
 
 /**
@@ -150,6 +165,20 @@ JSL_API uint32_t jsl_service_claim_for(struct jsl_node *n, uint64_t session,
  */
 JSL_API int jsl_service_queue(struct jsl_node *n, uint64_t session,
 			      const struct jsl_queue_message *message);
+
+/**
+ * Lets a change of the voters go on (jsl/voters.h). A service that keeps data beside the
+ * journal calls this when the next voters have that data. If the leader cannot append the
+ * list within a second, JSL_SERVICE_VOTERS comes again with a new number. A change that
+ * is not approved within 30 s ends with JSL_NODE_CHANGE_HELD_BACK.
+ *
+ * @param n       the leader
+ * @param session from JSL_SERVICE_OPEN
+ * @param change  from JSL_SERVICE_VOTERS; the number of an earlier event is ignored
+ * @return 0; -ESTALE: the session is closed
+ */
+JSL_API int jsl_service_approve_change(struct jsl_node *n, uint64_t session,
+				       uint64_t change);
 
 #ifdef __cplusplus
 }

@@ -1,5 +1,6 @@
 # One node: the three cores wired to each other, pure.
 lib_libjsl_internal_la_SOURCES += \
+	%D%/approval.c \
 	%D%/cluster.c %D%/cluster.h %D%/cluster_int.h \
 	%D%/election.c \
 	%D%/gossip.c \

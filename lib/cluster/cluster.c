@@ -150,6 +150,7 @@ int jsl_cluster_new(struct jsl_cluster **ret_c, const struct jsl_cluster_opts *o
 	c->self = opts->self;
 	c->addr = opts->addr;
 	c->service = opts->service;
+	c->approval.needed = opts->service && opts->approves_changes;
 	c->slots = c->slots_now = opts->slots;
 	c->trust = opts->trust_refused;
 	take_times(c, opts);
@@ -490,6 +491,7 @@ static int dispatch(struct jsl_cluster *c, const struct jsl_cluster_event *ev)
 	case JSL_CLUSTER_EV_SERVICE_ASK:
 	case JSL_CLUSTER_EV_SERVICE_TELL:
 	case JSL_CLUSTER_EV_SERVICE_CLAIM:
+	case JSL_CLUSTER_EV_SERVICE_APPROVE:
 	case JSL_CLUSTER_EV_SERVICE_QUEUE: return jsl_cluster__service_step(c, ev);
 	}
 	return 0;

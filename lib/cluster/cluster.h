@@ -150,11 +150,12 @@ enum jsl_cluster_event_type {
 	JSL_CLUSTER_EV_OP_RESULT, /* op: the answer of the program's state */
 	JSL_CLUSTER_EV_LINK_SERVICE, /* link, payload */
 	/* The calls of jsl/service.h, with their results; link is the session. */
-	JSL_CLUSTER_EV_SERVICE_ASK,   /* payload */
-	JSL_CLUSTER_EV_SERVICE_TELL,  /* link, id, payload */
-	JSL_CLUSTER_EV_SERVICE_CLAIM, /* link, share, claim; returns 1 if a slot is held
-				       */
-	JSL_CLUSTER_EV_SERVICE_QUEUE  /* link, queue */
+	JSL_CLUSTER_EV_SERVICE_ASK,    /* payload */
+	JSL_CLUSTER_EV_SERVICE_TELL,   /* link, id, payload */
+	JSL_CLUSTER_EV_SERVICE_CLAIM,  /* link, share, claim; returns 1 if a slot is held
+					*/
+	JSL_CLUSTER_EV_SERVICE_QUEUE,  /* link, queue */
+	JSL_CLUSTER_EV_SERVICE_APPROVE /* link, id: the number of the change */
 };
 
 /** The kinds of jobs of jsl_service_claim_for(), and its result. */
@@ -219,8 +220,9 @@ struct jsl_cluster_opts {
 	/* The journal, with what was on the disk: taken by jsl_cluster_new(), also if
 	 * that fails. NULL: none. */
 	struct jsl_journal *journal;
-	bool service;	   /* this node takes part in one (jsl/service.h) */
-	bool no_bootstrap; /* L29 */
+	bool service;	       /* this node takes part in one (jsl/service.h) */
+	bool approves_changes; /* that service does */
+	bool no_bootstrap;     /* L29 */
 	/* L30: the time in seconds if the record has an accepted loss; else 0 */
 	uint64_t accept_loss_epoch;
 	bool takes_writes, takes_reads; /* the program of the journal serves them */

@@ -86,9 +86,24 @@ struct jsl_cluster_reconfig {
 	struct jsl_reconfig request; /* number 0: none */
 	uint64_t link;		     /* for the reply; may be JSL_CLUSTER_LINK_LOCAL */
 	bool appended;		     /* the new list is in the journal */
+	bool held;		     /* the last try lacked only the service's approval */
 	uint64_t follow_us;	     /* how long to wait for a majority of followers */
 	uint64_t until_us;	     /* when it fails, unless the list is appended */
 	uint64_t retry_us;	     /* when to try again */
+};
+
+/* What an approval is for. Each field is a number, or 0 for none. */
+struct jsl_cluster_attempt {
+	uint64_t session;
+	uint64_t list, committed; /* the adopted list, and one that waits for that */
+	uint64_t request;
+};
+
+struct jsl_cluster_approval {
+	bool needed;
+	struct jsl_cluster_attempt attempt; /* as last announced to the service */
+	uint64_t number;		    /* of that announcement */
+	uint64_t until_us;		    /* when its approval lapses; 0: it has none */
 };
 
 /* The writes and reads of this node. */
@@ -201,6 +216,7 @@ struct jsl_cluster {
 	bool hearsay;			 /* that list came from another voter */
 	struct jsl_cluster_outbox reconfigs;
 	struct jsl_cluster_reconfig reconfig;
+	struct jsl_cluster_approval approval;
 	struct jsl_cluster_caller caller;
 	struct jsl_cluster_server server;
 	struct jsl_cluster_check check;
@@ -365,6 +381,16 @@ void jsl_cluster__reconfig_receive(struct jsl_cluster *c, uint64_t link,
 /* Sends the pending requests, and goes on with the one that this leader carries out. */
 void jsl_cluster__reconfig_advance(struct jsl_cluster *c);
 uint64_t jsl_cluster__reconfig_deadline(const struct jsl_cluster *c);
+/* Sets *@next to the requested list. Returns 0, or why that list is impossible. */
+enum jsl_node_change_end jsl_cluster__next_list(const struct jsl_cluster *c,
+						const struct jsl_reconfig *request,
+						struct jsl_voter_list *next);
+
+/* approval.c */
+/* Tells the service if the voters or their change differ from what it knows. */
+void jsl_cluster__approval_advance(struct jsl_cluster *c);
+void jsl_cluster__approve(struct jsl_cluster *c, uint64_t change);
+bool jsl_cluster__is_approved(const struct jsl_cluster *c);
 
 /* op_caller.c */
 void jsl_cluster__caller_init(struct jsl_cluster *c);

@@ -142,10 +142,9 @@ static enum jsl_node_change_end try_lead(struct jsl_cluster *c, uint64_t id)
 	return end == JSL_NODE_CHANGE_NOT_FOLLOWING ? 0 : end;
 }
 
-/* Sets *@next to the requested list. Returns 0, or why that list is impossible. */
-static enum jsl_node_change_end next_list(const struct jsl_cluster *c,
-					  const struct jsl_reconfig *request,
-					  struct jsl_voter_list *next)
+enum jsl_node_change_end jsl_cluster__next_list(const struct jsl_cluster *c,
+						const struct jsl_reconfig *request,
+						struct jsl_voter_list *next)
 {
 	struct jsl_voter v = {.id = request->id, .addr = request->addr};
 
@@ -166,7 +165,7 @@ static enum jsl_node_change_end check_reconfig(const struct jsl_cluster *c,
 					       const struct jsl_reconfig *request)
 {
 	struct jsl_voter_list next;
-	enum jsl_node_change_end end = next_list(c, request, &next);
+	enum jsl_node_change_end end = jsl_cluster__next_list(c, request, &next);
 
 	if (end != 0 && request->repeated &&
 	    (end == JSL_NODE_CHANGE_IS_VOTER || end == JSL_NODE_CHANGE_NO_VOTER))
@@ -242,6 +241,7 @@ static enum jsl_node_change_end try_reconfig(struct jsl_cluster *c)
 	enum jsl_node_change_end misfit;
 	struct jsl_voter_list next;
 
+	rc->held = false;
 	if (rc->request.change == JSL_NODE_LEAD)
 		return try_lead(c, rc->request.id);
 	if (jsl_voter_list_has(&c->voters, rc->request.id) == adds)
@@ -260,13 +260,23 @@ static enum jsl_node_change_end try_reconfig(struct jsl_cluster *c)
 		return misfit;
 	if (adds && jsl_journal_behind(c->journal, rc->request.id) > WINDOW_BYTES)
 		return 0;
-	(void)next_list(c, &rc->request, &next);
+	(void)jsl_cluster__next_list(c, &rc->request, &next);
 	if (!has_majority(c, &next))
 		return c->now_us < rc->follow_us ? 0 : JSL_NODE_CHANGE_NO_MAJORITY;
 	ev.voters = &next;
-	if (jsl_election__rests_on_list(c->election))
+	rc->held = !jsl_cluster__is_approved(c);
+	if (!rc->held && jsl_election__rests_on_list(c->election))
 		rc->appended = jsl_cluster__step_journal(c, &ev) == 0;
 	return 0;
+}
+
+static enum jsl_node_change_end why_late(const struct jsl_cluster_reconfig *rc)
+{
+	if (rc->held)
+		return JSL_NODE_CHANGE_HELD_BACK;
+	return rc->request.change == JSL_NODE_REMOVE_VOTER
+		       ? JSL_NODE_CHANGE_NO_MAJORITY
+		       : JSL_NODE_CHANGE_NOT_FOLLOWING;
 }
 
 static void leader_advance(struct jsl_cluster *c)
@@ -285,9 +295,7 @@ static void leader_advance(struct jsl_cluster *c)
 	rc->retry_us = c->now_us + RETRY_US;
 	end = try_reconfig(c);
 	if (end == 0 && c->now_us >= rc->until_us && !rc->appended)
-		end = rc->request.change == JSL_NODE_REMOVE_VOTER
-			      ? JSL_NODE_CHANGE_NO_MAJORITY
-			      : JSL_NODE_CHANGE_NOT_FOLLOWING;
+		end = why_late(rc);
 	if (end != 0)
 		end_reconfig(c, end);
 }

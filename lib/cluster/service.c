@@ -13,7 +13,8 @@
 
 void jsl_cluster__service_report(struct jsl_cluster *c, struct jsl_service_event ev)
 {
-	if (ev.type >= JSL_SERVICE_OPEN && ev.type <= JSL_SERVICE_SLOT) {
+	if ((ev.type >= JSL_SERVICE_OPEN && ev.type <= JSL_SERVICE_SLOT) ||
+	    ev.type == JSL_SERVICE_VOTERS) {
 		ev.session = c->session.link;
 		ev.epoch = c->session.epoch;
 	}
@@ -77,6 +78,7 @@ static void open_session(struct jsl_cluster *c)
 	c->session =
 		(struct jsl_cluster_session){.link = up.link, .epoch = c->leader.epoch};
 	report(c, JSL_SERVICE_OPEN);
+	jsl_cluster__approval_advance(c);
 	jsl_cluster__service_link(c, &self, true);
 	jsl_map_foreach (it, &c->links)
 		jsl_cluster__service_link(
@@ -103,6 +105,7 @@ void jsl_cluster__service_advance(struct jsl_cluster *c)
 	jsl_cluster__local_deliver(c);
 	if (s->link == 0)
 		return;
+	jsl_cluster__approval_advance(c);
 	if (!s->recovered && jsl_queue_leader__has_recovered(c->queue_leader)) {
 		s->recovered = true;
 		report(c, JSL_SERVICE_RECOVERED);
@@ -189,5 +192,8 @@ int jsl_cluster__service_step(struct jsl_cluster *c, const struct jsl_cluster_ev
 		return tell(c, ev->id, ev->payload);
 	if (ev->type == JSL_CLUSTER_EV_SERVICE_CLAIM)
 		return claim(c, ev->share, ev->claim);
-	return enqueue(c, *ev->queue);
+	if (ev->type == JSL_CLUSTER_EV_SERVICE_QUEUE)
+		return enqueue(c, *ev->queue);
+	jsl_cluster__approve(c, ev->id);
+	return 0;
 }

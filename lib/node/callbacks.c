@@ -86,6 +86,7 @@ static void notify_service(struct jsl_node *n, const struct jsl_node_notice *it)
 
 	if (event.type == JSL_SERVICE_QUEUE)
 		event.message = &it->service.message;
+	event.voters = jsl_blob_data(it->service.voters);
 	n->on_service(n->service_arg, &event);
 }
 

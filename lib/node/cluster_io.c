@@ -4,6 +4,7 @@
  * tells the owner about changes.
  */
 
+#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -161,6 +162,13 @@ static void service(void *arg, const struct jsl_service_event *ev)
 	struct jsl_node_notice what = {.type = JSL_NODE_NOTICE_SERVICE,
 				       .service.event = *ev};
 
+	if (ev->voters != NULL) {
+		what.service.voters = jsl_blob_new(ev->voters, sizeof(*ev->voters));
+		if (what.service.voters == NULL) {
+			jsl_node__fatal(arg, -ENOMEM, "out of memory");
+			return;
+		}
+	}
 	what.service.message =
 		ev->message != NULL ? *ev->message : (struct jsl_queue_message){0};
 	jsl_blob_ref(ev->data);

@@ -125,7 +125,8 @@ struct jsl_node_notice {
 		struct jsl_op op; /* owns its data */
 		struct jsl_reconfig reconfig;
 		struct {
-			struct jsl_service_event event;	  /* owns its data */
+			struct jsl_service_event event; /* owns its data */
+			struct jsl_blob *voters;	/* owned: a copy of the event's */
 			struct jsl_queue_message message; /* owns its payload */
 		} service;
 	};

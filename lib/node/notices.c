@@ -18,6 +18,7 @@ void jsl_node__notice_free(struct jsl_node_notice *it)
 	switch (it->type) {
 	case JSL_NODE_NOTICE_SERVICE:
 		jsl_blob_unref(it->service.event.data);
+		jsl_blob_unref(it->service.voters);
 		jsl_blob_unref(it->service.message.payload);
 		break;
 	case JSL_NODE_NOTICE_START:

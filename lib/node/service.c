@@ -54,3 +54,10 @@ int jsl_service_queue(struct jsl_node *n, uint64_t session,
 						  .queue = message,
 						  .payload = message->payload});
 }
+
+int jsl_service_approve_change(struct jsl_node *n, uint64_t session, uint64_t change)
+{
+	return step(n, (struct jsl_cluster_event){.type = JSL_CLUSTER_EV_SERVICE_APPROVE,
+						  .link = session,
+						  .id = change});
+}

@@ -43,6 +43,7 @@ const char *jsl_node_change_str(enum jsl_node_change_end end)
 			"its version is too old for the stored state: upgrade it",
 		[JSL_NODE_CHANGE_OTHER_HISTORY] =
 			"its directory belongs to another history: move that away",
+		[JSL_NODE_CHANGE_HELD_BACK] = "the next voters lack some data: try again",
 	};
 
 	return (size_t)end < JSL_COUNT(texts) && texts[end] != NULL ? texts[end]

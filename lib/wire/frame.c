@@ -306,7 +306,8 @@ static void reconfig_fill(Jsl__Pb__Reconfig *pb, const struct jsl_reconfig *a)
 	pb->ip = jsl_wire__fixed(a->addr.ip, sizeof(a->addr.ip));
 	pb->port = a->addr.port;
 	pb->repeated = a->repeated;
-	pb->end = a->end;
+	pb->held_back = a->end == JSL_NODE_CHANGE_HELD_BACK;
+	pb->end = pb->held_back ? JSL_NODE_CHANGE_BUSY : a->end;
 }
 
 static int reconfig_read(const Jsl__Pb__Reconfig *pb, struct jsl_reconfig *a)
@@ -323,7 +324,7 @@ static int reconfig_read(const Jsl__Pb__Reconfig *pb, struct jsl_reconfig *a)
 		.id = pb->id,
 		.addr = {.port = (uint16_t)pb->port},
 		.repeated = pb->repeated,
-		.end = pb->end,
+		.end = pb->held_back ? JSL_NODE_CHANGE_HELD_BACK : pb->end,
 	};
 	jsl_wire__fixed_read(pb->ip, a->addr.ip, sizeof(a->addr.ip));
 	return 0;

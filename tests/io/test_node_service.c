@@ -12,6 +12,7 @@
 
 #include <jsl/journal.h>
 #include <jsl/service.h>
+#include <jsl/voters.h>
 
 #include "loop.h"
 #include "remove_dir.h"
@@ -26,6 +27,9 @@ static struct {
 	uint64_t session, epoch, applied;
 	unsigned parts, answers;
 	bool loaded;
+	bool approves_changes, approves_at_once;
+	struct jsl_service_voters voters;
+	enum jsl_node_change_end change_end;
 	char dir[32];
 } t;
 
@@ -84,18 +88,31 @@ static void on_service(void *arg, const struct jsl_service_event *ev)
 	if (ev->type == JSL_SERVICE_QUEUE && ev->message->kind == JSL_QUEUE_RESULT)
 		ck_assert_int_eq(
 			jsl_service_tell(t.node, t.session, 1, ev->message->payload), 0);
+	if (ev->type == JSL_SERVICE_VOTERS) {
+		ck_assert(t.approves_changes && ev->session == t.session);
+		t.voters = *ev->voters;
+		if (t.approves_at_once)
+			jsl_service_approve_change(t.node, t.session, t.voters.change);
+	}
 	t.answers += ev->type == JSL_SERVICE_FROM_LEADER && jsl_blob_len(ev->data) == 4;
 }
 
-static void start(uint64_t lease_ms)
+/* Voter 1 is the only one. Any other node joins it. */
+static struct jsl_node *new_node(uint64_t id, uint64_t lease_ms)
 {
 	struct jsl_node_journal journal = JSL_NODE_JOURNAL_INIT;
-	struct jsl_node_peer self = {.id = 1, .vote = true};
+	struct jsl_node_peer voter = {.id = 1, .vote = true};
 	struct jsl_node_opts opts = JSL_NODE_OPTS_INIT;
 	char text[256] = "", writer[512];
+	struct jsl_node *node;
 
 	snprintf(writer, sizeof(writer), "%s/lib/io/jsl-writer", getenv("JSL_BUILD"));
-	jsl_addr_parse(&self.addr, "127.0.0.1:0");
+	jsl_addr_parse(&voter.addr, "127.0.0.1:0");
+	if (id != 1) {
+		opts.addr = voter.addr;
+		voter.addr = jsl_node_addr(t.node);
+	}
+	journal.approves_changes = t.approves_changes;
 	journal.apply = apply;
 	journal.save = save;
 	journal.fill = fill;
@@ -103,14 +120,16 @@ static void start(uint64_t lease_ms)
 	journal.writer = writer;
 	opts.base = t.base;
 	opts.cluster = "service";
-	opts.id = opts.n_peers = opts.slots = 1;
-	opts.peers = &self;
+	opts.id = id;
+	opts.n_peers = opts.slots = 1;
+	opts.peers = &voter;
 	opts.data_dir = t.dir;
 	opts.lease_ms = lease_ms;
 	opts.journal = &journal;
 	opts.on_start = on_start;
 	opts.on_service = on_service;
-	ck_assert_msg(jsl_node_new(&t.node, &opts, text, sizeof(text)) == 0, "%s", text);
+	ck_assert_msg(jsl_node_new(&node, &opts, text, sizeof(text)) == 0, "%s", text);
+	return node;
 }
 
 static void begin(uint64_t lease_ms)
@@ -118,7 +137,7 @@ static void begin(uint64_t lease_ms)
 	strcpy(t.dir, "/tmp/jsl-service-XXXXXX");
 	ck_assert_ptr_nonnull(mkdtemp(t.dir));
 	t.base = event_base_new();
-	start(lease_ms);
+	t.node = new_node(1, lease_ms);
 	RUN_UNTIL(t.base, t.session != 0);
 }
 
@@ -179,8 +198,48 @@ START_TEST(a_snapshot_in_parts_is_loaded_whole)
 		append(1 << 20);
 	RUN_UNTIL(t.base, access(path, F_OK) == 0);
 	jsl_node_free(t.node);
-	start(LEASE_MS);
+	t.node = new_node(1, LEASE_MS);
 	RUN_UNTIL(t.base, t.loaded);
+	end();
+}
+END_TEST
+
+static void on_change(void *arg, enum jsl_node_change_end change_end)
+{
+	(void)arg;
+	t.change_end = change_end;
+}
+
+START_TEST(l19_a_change_waits_for_a_fresh_approval)
+{
+	struct jsl_node *learner;
+	uint64_t lapsed, later_us;
+
+	t.approves_changes = true;
+	begin(10000);
+	append(1);
+	ck_assert(t.voters.n_voters == 1 && t.voters.n_next == 0 && t.voters.change == 0);
+	ck_assert_int_eq(
+		jsl_node_change(t.node, JSL_NODE_ADD_VOTER, 2, NULL, on_change, NULL), 0);
+	RUN_UNTIL(t.base, t.voters.n_next == 2);
+	ck_assert(t.voters.next[0] == 1 && t.voters.next[1] == 2);
+	lapsed = t.voters.change;
+	ck_assert_int_eq(jsl_service_approve_change(t.node, t.session, lapsed), 0);
+	RUN_UNTIL(t.base, t.voters.change != lapsed);
+
+	learner = new_node(2, 10000);
+	RUN_UNTIL(t.base, t.applied == 2);
+	ck_assert_int_eq(jsl_service_approve_change(t.node, t.session, lapsed), 0);
+	ck_assert_int_eq(jsl_service_approve_change(t.node, 0, t.voters.change), -ESTALE);
+	later_us = jsl_now_us() + 200000;
+	RUN_UNTIL(t.base, jsl_now_us() > later_us);
+	ck_assert(t.change_end == 0 && t.voters.n_voters == 1);
+
+	t.approves_at_once = true;
+	jsl_service_approve_change(t.node, t.session, t.voters.change);
+	RUN_UNTIL(t.base, t.change_end == JSL_NODE_CHANGE_DONE && t.voters.n_voters == 2);
+	ck_assert_uint_eq(t.voters.n_next, 0);
+	jsl_node_free(learner);
 	end();
 }
 END_TEST
@@ -227,6 +286,7 @@ START_TEST(a_voter_without_a_journal_cannot_serve)
 }
 END_TEST
 
-SUITE_MAIN("node_service", a_service_runs_a_job_and_answers_in_its_session,
+SUITE_MAIN("node_service", l19_a_change_waits_for_a_fresh_approval,
+	   a_service_runs_a_job_and_answers_in_its_session,
 	   a_leader_is_current_before_and_long_after_an_append,
 	   a_snapshot_in_parts_is_loaded_whole, a_voter_without_a_journal_cannot_serve)

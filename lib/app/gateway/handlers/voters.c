@@ -49,9 +49,19 @@ static int code_of(enum jsl_node_change_end end)
 	switch (end) {
 	case JSL_NODE_CHANGE_DONE: return 200;
 	case JSL_NODE_CHANGE_NO_LEADER:
+	case JSL_NODE_CHANGE_HELD_BACK:
 	case JSL_NODE_CHANGE_BUSY: return 503;
 	default: return 409; /* the voters or the node do not allow it */
 	}
+}
+
+/* F3 is the only reason for which the store holds a change back. */
+static const char *text_of(enum jsl_node_change_end end)
+{
+	return end == JSL_NODE_CHANGE_HELD_BACK
+		       ? "too few of the next voters have all files yet: they are "
+			 "copying them, so try again, or see jsl-client health"
+		       : jsl_node_change_str(end);
 }
 
 static void done(void *arg, enum jsl_node_change_end end)
@@ -59,9 +69,9 @@ static void done(void *arg, enum jsl_node_change_end end)
 	struct jsl_gateway__change *c = arg;
 
 	jsl_log_write(&c->gateway->log, JSL_LOG_INFO, "audit", "voters: \"%s\" by %s: %s",
-		      c->line, c->client, jsl_node_change_str(end));
+		      c->line, c->client, text_of(end));
 	if (c->req != NULL)
-		jsl_http_reply_text(c->req, code_of(end), jsl_node_change_str(end));
+		jsl_http_reply_text(c->req, code_of(end), text_of(end));
 	*c = (struct jsl_gateway__change){0};
 }
 
