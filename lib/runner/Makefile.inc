@@ -43,18 +43,49 @@ runner_java = \
 	%D%/agent/Answer.java %D%/agent/Archiver.java %D%/agent/Call.java \
 	%D%/agent/CallReader.java %D%/agent/CallerClass.java %D%/agent/ClassPath.java \
 	%D%/agent/Compiler.java %D%/agent/Context.java %D%/agent/Crew.java \
-	%D%/agent/Diagnostics.java %D%/agent/Entry.java %D%/agent/Exchange.java \
-	%D%/agent/Failure.java %D%/agent/Frame.java %D%/agent/FrameWriter.java \
-	%D%/agent/Handler.java %D%/agent/HandlerClass.java %D%/agent/HandlerJob.java \
-	%D%/agent/HandlerKind.java %D%/agent/HandlerRehearsal.java \
-	%D%/agent/HandlerSearch.java %D%/agent/Hidden.java %D%/agent/Instance.java \
-	%D%/agent/JobFiles.java %D%/agent/Launch.java %D%/agent/Log.java \
-	%D%/agent/Main.java %D%/agent/MainMethods.java %D%/agent/MainThread.java \
-	%D%/agent/MemoryFiles.java %D%/agent/NoHandler.java %D%/agent/Outcome.java \
-	%D%/agent/Processors.java %D%/agent/ProgramGroup.java %D%/agent/Rehearsal.java \
-	%D%/agent/RequestBody.java %D%/agent/RequestHeaders.java %D%/agent/Runner.java \
-	%D%/agent/SourceFile.java %D%/agent/SourceText.java %D%/agent/Tasks.java \
-	%D%/agent/Threads.java %D%/agent/Traces.java %D%/agent/WarmUp.java
+	%D%/agent/Deployment.java %D%/agent/Diagnostics.java %D%/agent/Entry.java \
+	%D%/agent/Environment.java %D%/agent/Exchange.java %D%/agent/Failure.java \
+	%D%/agent/Frame.java %D%/agent/FrameWriter.java %D%/agent/Handler.java \
+	%D%/agent/HandlerClass.java %D%/agent/HandlerJob.java %D%/agent/HandlerKind.java \
+	%D%/agent/HandlerName.java %D%/agent/HandlerRehearsal.java \
+	%D%/agent/HandlerSearch.java %D%/agent/Hidden.java %D%/agent/HttpEvent.java \
+	%D%/agent/HttpResult.java %D%/agent/Instance.java %D%/agent/JobFiles.java \
+	%D%/agent/LambdaClient.java %D%/agent/LambdaContext.java \
+	%D%/agent/LambdaHandler.java %D%/agent/LambdaLog.java \
+	%D%/agent/LambdaMapping.java %D%/agent/LambdaMethod.java \
+	%D%/agent/LambdaRehearsal.java %D%/agent/LambdaType.java \
+	%D%/agent/LambdaVariables.java %D%/agent/Launch.java %D%/agent/Log.java \
+	%D%/agent/Log4j.java %D%/agent/Main.java %D%/agent/MainMethods.java \
+	%D%/agent/MainThread.java %D%/agent/MemoryFiles.java %D%/agent/NoHandler.java \
+	%D%/agent/Outcome.java %D%/agent/Processors.java %D%/agent/ProgramGroup.java \
+	%D%/agent/Rehearsal.java %D%/agent/RequestBody.java \
+	%D%/agent/RequestHeaders.java %D%/agent/Runner.java %D%/agent/SourceFile.java \
+	%D%/agent/SourceText.java %D%/agent/Tasks.java %D%/agent/Threads.java \
+	%D%/agent/Traces.java %D%/agent/WarmUp.java
+# The types that AWS Lambda gives to its handlers.
+runner_java += \
+	%D%/agent/aws/Client.java %D%/agent/aws/ClientContext.java \
+	%D%/agent/aws/CognitoIdentity.java %D%/agent/aws/Context.java \
+	%D%/agent/aws/CustomPojoSerializer.java \
+	%D%/agent/aws/LambdaEventSerializers.java %D%/agent/aws/LambdaLogger.java \
+	%D%/agent/aws/LambdaRuntime.java %D%/agent/aws/LambdaRuntimeInternal.java \
+	%D%/agent/aws/LogFormat.java %D%/agent/aws/LogLevel.java \
+	%D%/agent/aws/PojoSerializer.java %D%/agent/aws/RequestHandler.java \
+	%D%/agent/aws/RequestStreamHandler.java %D%/agent/aws/S3EventSerializer.java
+# JSON for these handlers.
+runner_java += \
+	%D%/agent/json/AnyCodec.java %D%/agent/json/BeanCodec.java \
+	%D%/agent/json/BooleanCodec.java %D%/agent/json/Buffer.java \
+	%D%/agent/json/BytesCodec.java %D%/agent/json/Codec.java \
+	%D%/agent/json/Codecs.java %D%/agent/json/DateCodec.java \
+	%D%/agent/json/EnumCodec.java %D%/agent/json/Events.java \
+	%D%/agent/json/JavaType.java %D%/agent/json/Json.java \
+	%D%/agent/json/JsonException.java %D%/agent/json/JsonReader.java \
+	%D%/agent/json/JsonWriter.java %D%/agent/json/MapCodec.java \
+	%D%/agent/json/NumberCodec.java %D%/agent/json/OptionalCodec.java \
+	%D%/agent/json/Property.java %D%/agent/json/ScalarCodec.java \
+	%D%/agent/json/SequenceCodec.java %D%/agent/json/Serializer.java \
+	%D%/agent/json/TextCodec.java %D%/agent/json/TimeCodec.java
 EXTRA_DIST += $(runner_java)
 pkgdata_DATA += %D%/jsl-agent.jar
 CLEANFILES += %D%/jsl-agent.jar

@@ -19,7 +19,6 @@
 
 #include <jsl/err.h>
 
-#include "base/big_endian.h"
 #include "base/utf8.h"
 #include "base/util.h"
 #include "runner/call_frame.h"
@@ -487,7 +486,6 @@ static int take_opts(const struct jsl_instance_opts *given,
 
 static int make_job(struct jsl_instance *i, const struct jsl_spec *spec)
 {
-	uint8_t concurrency[sizeof(uint32_t)];
 	int err = jsl_runner__job_new(&i->job, i->r, spec);
 
 	if (err != 0)
@@ -499,9 +497,8 @@ static int make_job(struct jsl_instance *i, const struct jsl_spec *spec)
 	i->job->state = JSL_JOB_TO_COMPILE;
 	snprintf(i->timeout, sizeof(i->timeout), "Wall time limit exceeded: %u ms",
 		 i->job->limits.wall_ms);
-	jsl_put_be32(concurrency, i->opts.concurrency);
-	return jsl_runner__frame_put(i->job->program, JSL_TAG_CONCURRENCY, concurrency,
-				     sizeof(concurrency));
+	return jsl_runner__job_put_number(i->job, JSL_TAG_CONCURRENCY,
+					  i->opts.concurrency);
 }
 
 int jsl_instance_new(struct jsl_instance **ret_i, struct jsl_runner *r,

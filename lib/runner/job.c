@@ -18,6 +18,7 @@
 
 #include "base/clock.h"
 #include "base/log.h"
+#include "base/util.h"
 #include "runner/call_frame.h"
 #include "runner/runner_int.h"
 
@@ -141,6 +142,33 @@ static int put_text(struct evbuffer *to, uint8_t tag, const char *text)
 	return jsl_runner__frame_put(to, tag, text != NULL ? text : "", text_len(text));
 }
 
+int jsl_runner__job_put_number(struct jsl_runner_job *job, uint8_t tag, uint32_t number)
+{
+	uint32_t be = htobe32(number);
+
+	return jsl_runner__frame_put(job->program, tag, &be, sizeof(be));
+}
+
+/** What a handler for Lambda learns about its function. */
+static int copy_deployment(struct jsl_runner_job *job, const struct jsl_spec *spec)
+{
+	char version[JSL_DECIMAL_MAX];
+	int err = jsl_runner__job_put_number(job, JSL_TAG_EVENT, (uint32_t)spec->event);
+
+	if (err == 0)
+		err = jsl_runner__job_put_number(job, JSL_TAG_MEMORY_MB,
+						 job->limits.memory_mb);
+	if (err == 0)
+		err = jsl_runner__job_put_number(job, JSL_TAG_WALL_MS,
+						 job->limits.wall_ms);
+	if (err == 0 && text_len(spec->function_name) > 0)
+		err = put_text(job->program, JSL_TAG_FUNCTION_NAME, spec->function_name);
+	(void)jsl_decimal(spec->function_version, version);
+	if (err == 0 && spec->function_version != 0)
+		err = put_text(job->program, JSL_TAG_FUNCTION_VERSION, version);
+	return err;
+}
+
 /** Only the run JVM learns the class to start, so cached classes suit every choice. */
 static int copy_entry(struct jsl_runner_job *job, const struct jsl_spec *spec)
 {
@@ -152,6 +180,8 @@ static int copy_entry(struct jsl_runner_job *job, const struct jsl_spec *spec)
 		err = put_text(job->program, JSL_TAG_HANDLER, spec->handler);
 	else if (text_len(spec->main) > 0)
 		err = put_text(job->program, JSL_TAG_MAIN, spec->main);
+	if (err == 0 && job->has_handler)
+		err = copy_deployment(job, spec);
 	if (err == 0 && job->try_start)
 		err = put_text(job->program, JSL_TAG_TRY_START, "");
 	if (err == 0 && spec->assertions != 0)

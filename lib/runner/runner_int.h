@@ -302,6 +302,8 @@ uint32_t jsl_runner__start_ms(uint32_t asked_ms);
 int jsl_runner__job_new(struct jsl_runner_job **ret_job, struct jsl_runner *r,
 			const struct jsl_spec *spec);
 void jsl_runner__job_free(struct jsl_runner_job *job);
+/** Add a u32 to the frame that starts the program. Returns 0 or -ENOMEM. */
+int jsl_runner__job_put_number(struct jsl_runner_job *job, uint8_t tag, uint32_t number);
 /** Make the profile of the JVM of @kind that the job needs. */
 void jsl_runner__job_profile(const struct jsl_runner_job *job, enum jsl_runner__kind kind,
 			     struct jsl_runner__profile *ret_profile);

@@ -25,6 +25,9 @@
  * TRY_START only the start. The output is that of a program. ENDED has the answer in CODE
  * and RETURNED.
  *
+ * With HANDLER, both frames have EVENT, MEMORY_MB and WALL_MS, and may have FUNCTION_NAME
+ * and FUNCTION_VERSION. Only a handler for Lambda sees them.
+ *
  * If a handler fails, FAILED or ENDED has OUTCOME and MESSAGE, and perhaps a trace in
  * TEXT.
  */
@@ -80,7 +83,7 @@ enum jsl_runner__tag {
 	JSL_TAG_FILE = 15,
 	JSL_TAG_THREW = 16, /* the outcome of the exception of a void run() */
 	JSL_TAG_ASSERTIONS = 17,
-	JSL_TAG_HANDLER = 18,	  /* the name of its class */
+	JSL_TAG_HANDLER = 18,	  /* CLASS or CLASS::METHOD */
 	JSL_TAG_CONCURRENCY = 19, /* u32 */
 	JSL_TAG_TRY_START = 20,	  /* empty */
 	JSL_TAG_ID = 21,	  /* u32: the runner's number for a call */
@@ -89,10 +92,15 @@ enum jsl_runner__tag {
 	JSL_TAG_TARGET = 24,  /* /PATH?QUERY */
 	JSL_TAG_HEADERS = 25, /* name NUL value NUL ... */
 	JSL_TAG_BODY = 26,
-	JSL_TAG_CODE = 27,    /* u32: the HTTP status, unchecked */
-	JSL_TAG_MESSAGE = 28, /* a sentence that names the cause of a failure */
-	JSL_TAG_STREAM = 29,  /* u8: 1 for System.out, 2 for System.err */
-	JSL_TAG_START_BY = 30 /* u64: nanoseconds of CLOCK_MONOTONIC; see calls.h */
+	JSL_TAG_CODE = 27,     /* u32: the HTTP status, unchecked */
+	JSL_TAG_MESSAGE = 28,  /* a sentence that names the cause of a failure */
+	JSL_TAG_STREAM = 29,   /* u8: 1 for System.out, 2 for System.err */
+	JSL_TAG_START_BY = 30, /* u64: nanoseconds of CLOCK_MONOTONIC; see calls.h */
+	JSL_TAG_EVENT = 31,    /* u32: enum jsl_event */
+	JSL_TAG_FUNCTION_NAME = 32,
+	JSL_TAG_FUNCTION_VERSION = 33, /* in decimal */
+	JSL_TAG_MEMORY_MB = 34,	       /* u32 */
+	JSL_TAG_WALL_MS = 35	       /* u32 */
 };
 
 enum jsl_runner__compile_outcome {

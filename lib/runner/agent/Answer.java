@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 package jsl.agent;
 
-import com.sun.net.httpserver.Headers;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -67,7 +66,7 @@ final class Answer extends OutputStream {
 	 *
 	 * @param fields may be null
 	 */
-	void begin(int status, Headers fields, long size) throws IOException {
+	void begin(int status, Map<String, List<String>> fields, long size) throws IOException {
 		boolean hasBody = size != -1 && status >= 200 && status != 204 && status != 304 &&
 			!call.method.equals("HEAD");
 
@@ -88,7 +87,7 @@ final class Answer extends OutputStream {
 	}
 
 	/** The gateway checks the text. Only NUL cannot get there. */
-	private byte[] encode(Headers fields) throws IOException {
+	private byte[] encode(Map<String, List<String>> fields) throws IOException {
 		StringBuilder block = new StringBuilder(FIRST_BYTES);
 
 		for (Map.Entry<String, List<String>> field : fields.entrySet()) {
@@ -107,11 +106,12 @@ final class Answer extends OutputStream {
 	}
 
 	private void checkLimit(long size) throws IOException {
-		int max = call.host.bodyMax();
+		if (size > call.host.bodyMax())
+			throw refuse(Frame.RUN_TOO_LONG, tooLong(call));
+	}
 
-		if (size > max)
-			throw refuse(Frame.RUN_TOO_LONG,
-				"The body of the answer exceeds " + (max >> 10) + " KB");
+	static String tooLong(Call call) {
+		return "The body of the answer exceeds " + (call.host.bodyMax() >> 10) + " KB";
 	}
 
 	/** Fail the call. Returns the exception for the handler. */

@@ -17,6 +17,12 @@ final class Call {
 		/** The limit for the body of an answer, in bytes. */
 		int bodyMax();
 
+		/** The System.nanoTime() from which the time counts for a call that begins now. */
+		long limitBeganNs();
+
+		/** Send what the current thread has printed, so that it arrives before an answer. */
+		void settleOutput();
+
 		void answered(Call call, int code, byte[] headers, byte[] body, int length);
 
 		void failed(Call call, Failure failure);
@@ -32,6 +38,7 @@ final class Call {
 	String target = "/";
 	byte[] headers = EMPTY; /* name NUL value NUL ... */
 	byte[] body = EMPTY;
+	boolean isJob;
 	boolean hasDeadline; /* the runner has sent it ahead, while all places were taken */
 	long startByNs;
 	private volatile boolean ended;
@@ -66,6 +73,30 @@ final class Call {
 		default:
 			break;
 		}
+	}
+
+	/** The headers: name, value, name, value and so on. */
+	String[] fields() {
+		return new String(headers, StandardCharsets.ISO_8859_1).split("\0", -1);
+	}
+
+	/** The last value of a header among @fields, or null. */
+	static String header(String[] fields, String name) {
+		String value = null;
+
+		for (int i = 0; i + 1 < fields.length; i += 2)
+			if (fields[i].equalsIgnoreCase(name))
+				value = fields[i + 1];
+		return value;
+	}
+
+	String header(String name) {
+		return header(fields(), name);
+	}
+
+	/** True if the body is a payload for Lambda, and there is no HTTP request to describe. */
+	boolean isInvoke() {
+		return isJob || header("JSL-Invoke") != null;
 	}
 
 	/** Let @handler serve this call in the current thread. */

@@ -58,7 +58,7 @@ final class Frame {
 	static final int FILE = 15; /* u32 size, name; the content follows the frame */
 	static final int THREW = 16; /* u8: the outcome of the exception of a void run() */
 	static final int ASSERTIONS = 17; /* empty: as java -ea */
-	static final int HANDLER = 18; /* the name of its class */
+	static final int HANDLER = 18; /* CLASS or CLASS::METHOD */
 	static final int CONCURRENCY = 19; /* u32 */
 	static final int TRY_START = 20; /* empty: start the handler, and do not call it */
 	static final int ID = 21; /* u32: the runner's number for a call */
@@ -71,6 +71,11 @@ final class Frame {
 	static final int MESSAGE = 28; /* a sentence that names the cause of a failure */
 	static final int STREAM = 29; /* u8: 1 for System.out, 2 for System.err */
 	static final int START_BY = 30; /* u64: the last System.nanoTime() to start a call */
+	static final int EVENT = 31; /* u32: enum jsl_event */
+	static final int FUNCTION_NAME = 32;
+	static final int FUNCTION_VERSION = 33; /* in decimal */
+	static final int MEMORY_MB = 34; /* u32 */
+	static final int WALL_MS = 35; /* u32 */
 
 	/* outcomes of COMPILED */
 	static final int COMPILE_OK = 0;

@@ -7,23 +7,47 @@ import java.lang.reflect.Modifier;
 
 /** In a run JVM: checks the class of a handler, and creates its only object. */
 final class HandlerClass {
-	private HandlerClass() {
+	private final Class<?> type;
+	private final String name; /* with the binary name of the class */
+	private final LambdaMethod method; /* null for an HttpHandler */
+	private final Constructor<?> constructor; /* null for a static method */
+
+	/** It runs no code of the class. */
+	private HandlerClass(String given) throws NoHandler {
+		HandlerName parts = new HandlerName(given);
+
+		type = load(parts.type);
+		name = parts.in(type.getName());
+		method = parts.method != null ? LambdaMethod.named(type, parts.method) : methodOf(type);
+		constructor = method != null && method.isStatic() ? null : constructorOf(type);
+	}
+
+	/** Check a handler without running its code. Returns its name with that of its class file. */
+	static String check(String name) throws NoHandler {
+		return new HandlerClass(name).name;
 	}
 
 	/** Throws NoHandler, or the exception of the class's own code. */
-	static Handler start(String name) throws Throwable {
-		Class<?> type = load(name);
-		HandlerKind kind = kindOf(type);
-		Constructor<?> constructor;
+	static Handler start(String name, Deployment deployment) throws Throwable {
+		HandlerClass found = new HandlerClass(name);
+		LambdaVariables variables;
 
-		if (kind == null)
-			throw NoHandler.noInterface(name);
-		constructor = constructorOf(type);
-		constructor.setAccessible(true);
+		if (found.method == null)
+			return new Context(found.create());
+		variables = new LambdaVariables(deployment);
+		Environment.add(variables.all(found.name));
+		return new LambdaHandler(found.method, found.create(), variables);
+	}
+
+	/** Initialize the class. Returns its object, or null if the handler needs none. */
+	private Object create() throws Throwable {
 		try {
 			/* newInstance() would add frames to the trace of a static initializer. */
 			Class.forName(type.getName(), true, type.getClassLoader());
-			return kind.adapt(constructor.newInstance());
+			if (constructor == null)
+				return null;
+			constructor.setAccessible(true);
+			return constructor.newInstance();
 		} catch (InvocationTargetException | ExceptionInInitializerError e) {
 			throw e.getCause() != null ? e.getCause() : e;
 		}
@@ -52,13 +76,15 @@ final class HandlerClass {
 		throw NoHandler.missing(name, "");
 	}
 
-	private static HandlerKind kindOf(Class<?> type) {
-		HandlerKind kind = HandlerKind.named(type.getName());
+	private static LambdaMethod methodOf(Class<?> type) throws NoHandler {
+		HandlerKind kind = HandlerKind.of(type);
 
-		for (Class<?> implemented : type.getInterfaces())
-			if (kind == null)
-				kind = kindOf(implemented);
-		return kind != null || type.getSuperclass() == null ? kind : kindOf(type.getSuperclass());
+		if (kind == null)
+			throw NoHandler.noInterface(type.getName());
+		if (kind == HandlerKind.HTTP)
+			return null;
+		return kind == HandlerKind.STREAMS ? LambdaMethod.ofStreams(type)
+			: LambdaMethod.ofRequests(type);
 	}
 
 	private static Constructor<?> constructorOf(Class<?> type) throws NoHandler {

@@ -15,6 +15,7 @@ final class HandlerJob implements Call.Host {
 	private final FrameWriter out;
 	private final int bodyMax;
 	private final int threadsBefore = Threads.alive();
+	private final long beganNs = System.nanoTime();
 	/* The end of the call; the monitor guards it. */
 	private boolean ended;
 	private Failure failure;
@@ -34,13 +35,13 @@ final class HandlerJob implements Call.Host {
 	 * @param headers those of the call, without Content-Length
 	 * @param in the body; null: only start the handler
 	 */
-	void run(String name, byte[] headers, InputStream in) {
+	void run(String name, Deployment deployment, byte[] headers, InputStream in) {
 		Call call = new Call(this);
 
 		try {
 			if (in != null)
 				prepare(call, headers, in);
-			Handler handler = HandlerClass.start(name);
+			Handler handler = HandlerClass.start(name, deployment);
 
 			if (in != null) {
 				call.run(handler);
@@ -49,13 +50,13 @@ final class HandlerJob implements Call.Host {
 		} catch (Throwable e) {
 			call.threw(e);
 		}
-		System.out.flush();
-		System.err.flush();
+		settleOutput();
 		report();
 		Runtime.getRuntime().halt(0);
 	}
 
 	private static void prepare(Call call, byte[] headers, InputStream in) throws IOException {
+		call.isJob = true;
 		call.method = "POST";
 		call.body = new BufferedInputStream(in).readAllBytes(); /* the file's own would seek */
 		call.headers = (new String(headers, StandardCharsets.ISO_8859_1) + "Content-Length\0" +
@@ -92,6 +93,17 @@ final class HandlerJob implements Call.Host {
 	@Override
 	public int bodyMax() {
 		return bodyMax;
+	}
+
+	@Override
+	public long limitBeganNs() {
+		return beganNs;
+	}
+
+	@Override
+	public void settleOutput() {
+		System.out.flush();
+		System.err.flush();
 	}
 
 	@Override

@@ -1,28 +1,20 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 package jsl.agent;
 
-import java.util.StringJoiner;
-
 /**
  * The interfaces that make a class a handler. They are known by name, because a compiler
- * loads no class of a program.
+ * loads no class of a program. If a class has several, the first one counts.
  */
 enum HandlerKind {
-	HTTP("com.sun.net.httpserver.HttpHandler") {
-		@Override
-		Handler adapt(Object target) {
-			return new Context(target);
-		}
-	};
+	HTTP("com.sun.net.httpserver.HttpHandler"),
+	STREAMS("com.amazonaws.services.lambda.runtime.RequestStreamHandler"),
+	REQUESTS("com.amazonaws.services.lambda.runtime.RequestHandler");
 
 	private final String interfaceName;
 
 	HandlerKind(String interfaceName) {
 		this.interfaceName = interfaceName;
 	}
-
-	/** @param target implements the interface of this kind */
-	abstract Handler adapt(Object target);
 
 	/** The kind whose interface has this binary name, or null. */
 	static HandlerKind named(String name) {
@@ -32,12 +24,19 @@ enum HandlerKind {
 		return null;
 	}
 
-	/** The interfaces, for a message. */
-	static String interfaces() {
-		StringJoiner names = new StringJoiner(" or ");
-
+	/** The kind of @type, or null. */
+	static HandlerKind of(Class<?> type) {
 		for (HandlerKind kind : values())
-			names.add(kind.interfaceName);
-		return names.toString();
+			if (kind.isAbove(type))
+				return kind;
+		return null;
+	}
+
+	private boolean isAbove(Class<?> type) {
+		for (Class<?> implemented : type.getInterfaces())
+			if (isAbove(implemented))
+				return true;
+		return type.getName().equals(interfaceName) ||
+			type.getSuperclass() != null && isAbove(type.getSuperclass());
 	}
 }

@@ -17,6 +17,10 @@ final class HandlerRehearsal implements HttpHandler {
 	}
 
 	static void run() throws IOException {
+		serve(new Context(new HandlerRehearsal()));
+	}
+
+	static void serve(Handler handler) throws IOException {
 		ByteArrayOutputStream input = new ByteArrayOutputStream();
 		Instance instance;
 
@@ -24,7 +28,7 @@ final class HandlerRehearsal implements HttpHandler {
 			.put(Frame.TARGET, "/a?b").put(Frame.HEADERS, "Host\0a\0").send(input);
 		instance = new Instance(new ByteArrayInputStream(input.toByteArray()),
 			OutputStream.nullOutputStream(), 1);
-		instance.start(HandlerKind.HTTP.adapt(new HandlerRehearsal()));
+		instance.start(handler);
 		instance.run(instance.next());
 	}
 

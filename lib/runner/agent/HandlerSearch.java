@@ -19,7 +19,7 @@ import javax.lang.model.util.Types;
 
 /**
  * In a compiler: finds the handler among the types that javac has analyzed. HandlerClass
- * makes the same checks in the run JVM.
+ * makes the same checks in the run JVM, and is the one that checks a method.
  */
 final class HandlerSearch {
 	private final Elements elements;
@@ -42,14 +42,17 @@ final class HandlerSearch {
 	/**
 	 * The binary name of the handler, or "" if the sources are a program.
 	 *
-	 * @param wanted the class that the user has named, or ""
+	 * @param wanted the handler that the user has named, or ""
 	 */
 	String find(String wanted) throws NoHandler {
-		TypeElement type = wanted.isEmpty() ? theOnlyOne() : named(wanted);
+		HandlerName name = wanted.isEmpty() ? null : new HandlerName(wanted);
+		TypeElement type = name == null ? theOnlyOne() : named(name.type);
 		NoHandler defect;
 
 		if (type == null)
 			return "";
+		if (name != null && name.method != null)
+			return name.in(nameOf(type));
 		defect = defectOf(type);
 		if (defect != null)
 			throw defect;

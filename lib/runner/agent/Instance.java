@@ -63,14 +63,14 @@ final class Instance implements Call.Host {
 	}
 
 	/** Start the handler of this name, and serve its calls. It never returns. */
-	void serve(String name) {
+	void serve(String name, Deployment deployment) {
 		System.setIn(NO_INPUT);
 		System.setOut(log.out);
 		System.setErr(log.err);
 		if (concurrency > 1)
 			Runtime.getRuntime().addShutdownHook(new Flusher(out));
 		try {
-			start(HandlerClass.start(name));
+			start(HandlerClass.start(name, deployment));
 			crew.start();
 		} catch (Throwable e) {
 			end(e);
@@ -194,6 +194,16 @@ final class Instance implements Call.Host {
 	@Override
 	public int bodyMax() {
 		return BODY_MAX;
+	}
+
+	@Override
+	public long limitBeganNs() {
+		return System.nanoTime();
+	}
+
+	@Override
+	public void settleOutput() {
+		log.settle();
 	}
 
 	@Override

@@ -8,6 +8,7 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import javax.tools.FileObject;
 import javax.tools.ForwardingJavaFileManager;
 import javax.tools.JavaFileManager;
@@ -17,8 +18,8 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.StandardLocation;
 
 /**
- * The files of javac: the modules of the JDK, the jars of the runner, and files in memory.
- * Without a source path, a source can use nothing else.
+ * The files of javac: the modules of the JDK, Lambda's types, the jars of the runner, and files
+ * in memory. Without a source path, a source can use nothing else.
  */
 final class MemoryFiles extends ForwardingJavaFileManager<StandardJavaFileManager> {
 	/** Limit for all class files of a job: JSL_RUNNER__CLASSES_MAX. */
@@ -73,6 +74,26 @@ final class MemoryFiles extends ForwardingJavaFileManager<StandardJavaFileManage
 
 		classes.add(file);
 		return file;
+	}
+
+	/** javac takes the first class of a name, so Lambda's types win over a copy in a jar. */
+	@Override
+	public Iterable<JavaFileObject> list(JavaFileManager.Location location, String packageName,
+			Set<JavaFileObject.Kind> kinds, boolean recurse) throws IOException {
+		Iterable<JavaFileObject> others = super.list(location, packageName, kinds, recurse);
+		List<JavaFileObject> all;
+
+		if (location != StandardLocation.CLASS_PATH || !packageName.startsWith(LambdaType.PACKAGE))
+			return others;
+		all = LambdaType.allIn(packageName);
+		others.forEach(all::add);
+		return all;
+	}
+
+	@Override
+	public String inferBinaryName(JavaFileManager.Location location, JavaFileObject file) {
+		return file instanceof LambdaType ? ((LambdaType)file).binaryName
+			: super.inferBinaryName(location, file);
 	}
 
 	@Override

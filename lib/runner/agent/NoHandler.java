@@ -31,7 +31,32 @@ final class NoHandler extends Exception {
 	}
 
 	static NoHandler noInterface(String name) {
-		return of(name, "does not implement " + HandlerKind.interfaces());
+		return of(name, "does not implement HttpHandler, RequestHandler or " +
+			"RequestStreamHandler. To call another method, name it as CLASS::METHOD");
+	}
+
+	static NoHandler badName(String name) {
+		return of(name, "has neither the form CLASS nor CLASS::METHOD");
+	}
+
+	/** @param others the names of the methods that could be handlers; may be empty */
+	static NoHandler noMethod(String name, String method, String others) {
+		return of(name, "has no public method " + Traces.clip(method, NAME_MAX) +
+			(others.isEmpty() ? "" : ". It has " + Traces.clip(others, NAME_MAX)));
+	}
+
+	static NoHandler badParameters(String name, String method) {
+		return of(name + "::" + method, "has parameters that Lambda does not pass. It may take " +
+			"a value, or an InputStream and an OutputStream, and then a Context");
+	}
+
+	static NoHandler isRaw(String name) {
+		return of(name, "implements RequestHandler without type arguments");
+	}
+
+	static NoHandler twoSerializers(String first, String second) {
+		return new NoHandler("META-INF/services names more than one CustomPojoSerializer: " +
+			Traces.clip(first + ", " + second, NAME_MAX), false);
 	}
 
 	static NoHandler isAbstract(String name) {

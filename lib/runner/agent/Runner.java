@@ -32,6 +32,7 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 	private final List<String> types = new ArrayList<>();
 	private final List<String> args = new ArrayList<>();
 	private final List<byte[]> files = new ArrayList<>();
+	private final Deployment deployment = new Deployment();
 	private String mainClass; /* null: look for one */
 	private String handler; /* null: a program */
 	private int concurrency = 1;
@@ -63,10 +64,10 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 		Threads.countFromHere();
 		runner.writeFiles(in);
 		if (type == Frame.START)
-			new Instance(in, out, runner.concurrency).serve(runner.handler);
+			new Instance(in, out, runner.concurrency).serve(runner.handler, runner.deployment);
 		else if (runner.handler != null)
-			new HandlerJob(out, runner.returnMax)
-				.run(runner.handler, runner.headers, runner.triesStart ? null : in);
+			new HandlerJob(out, runner.returnMax).run(runner.handler, runner.deployment,
+				runner.headers, runner.triesStart ? null : in);
 		else
 			runner.run();
 	}
@@ -140,6 +141,7 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 			headers = value;
 			break;
 		default:
+			deployment.field(tag, value);
 			break;
 		}
 	}

@@ -14,6 +14,7 @@ from frames import same
 THREW, NO_MEMORY, NO_ENTRY, TOO_LONG, NO_CLASS, NO_ANSWER = 1, 2, 4, 6, 9, 11
 BODY_MAX = 6 << 20
 IS = 'implements HttpHandler { public void handle(HttpExchange x) { } }'
+LAMBDA = 'import com.amazonaws.services.lambda.runtime.*;'
 MAIN = 'class M { public static void main(String... a) { } }'
 # sources, the class that is named, and the handler or the message
 SEARCHES = [
@@ -30,7 +31,14 @@ SEARCHES = [
     (f'package p; import com.sun.net.httpserver.*; class A {{ static class B {IS} }}', 'p.A.B',
      'p.A$B'),
     (f'class A {IS}', 'a b', 'Handler class not found: a b. The sources have A'),
-    ('class A { }', 'A', 'The handler A does not implement com.sun.net.httpserver.HttpHandler'),
+    ('class A { }', 'A', 'The handler A does not implement HttpHandler, RequestHandler or '
+     'RequestStreamHandler. To call another method, name it as CLASS::METHOD'),
+    (f'{LAMBDA} class A implements RequestHandler<Void, Void> {{ '
+     'public Void handleRequest(Void v, Context c) { return v; } }', '', 'A'),
+    (f'{LAMBDA} interface A extends RequestStreamHandler {{ }}', '', 'The handler A is abstract'),
+    ('class A { interface B { } }', 'A.B::m', 'A$B::m'),
+    ('class A { }', 'B::m', 'Handler class not found: B'),
+    ('class A { }', 'A::', 'The handler A:: has neither the form CLASS nor CLASS::METHOD'),
     ('interface A extends HttpHandler { }', '', 'The handler A is abstract'),
     (f'class A {{ class B {IS} }}', '', 'The handler A$B is an inner class. Declare it static'),
     (f'abstract class A {IS} class B extends A {{ B(int i) {{ }} }}', '',

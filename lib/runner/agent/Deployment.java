@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+package jsl.agent;
+
+import java.nio.charset.StandardCharsets;
+
+/** What the runner says about the function that a handler belongs to. */
+final class Deployment {
+	/* enum jsl_event */
+	static final int EVENT_JSON = 0;
+	static final int EVENT_HTTP_1_0 = 1;
+	static final int EVENT_HTTP_2_0 = 2;
+	/** The gateway shows the same region and account to AWS's clients. */
+	static final String REGION = "us-east-1";
+	static final String ACCOUNT = "000000000000";
+
+	int event = EVENT_JSON;
+	String name = "function"; /* a job may run a handler that is not stored */
+	String version = "$LATEST";
+	int memoryMb;
+	int wallMs; /* of each call */
+
+	/** Take a field of the frame RUN or START. */
+	void field(int tag, byte[] value) {
+		switch (tag) {
+		case Frame.EVENT:
+			event = Frame.u32(value);
+			break;
+		case Frame.FUNCTION_NAME:
+			name = new String(value, StandardCharsets.UTF_8);
+			break;
+		case Frame.FUNCTION_VERSION:
+			version = new String(value, StandardCharsets.UTF_8);
+			break;
+		case Frame.MEMORY_MB:
+			memoryMb = Frame.u32(value);
+			break;
+		case Frame.WALL_MS:
+			wallMs = Frame.u32(value);
+			break;
+		default:
+			break;
+		}
+	}
+}

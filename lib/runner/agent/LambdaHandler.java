@@ -1,0 +1,88 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+package jsl.agent;
+
+import com.amazonaws.services.lambda.runtime.LambdaRuntimeInternal;
+import java.io.ByteArrayInputStream;
+import java.lang.reflect.InvocationTargetException;
+import java.nio.charset.StandardCharsets;
+import jsl.agent.json.Buffer;
+import jsl.agent.json.JsonWriter;
+
+/**
+ * The adapter for a handler of AWS Lambda. Its payload is the body of the call, or an HTTP event
+ * that describes the call. The call ends when the method returns.
+ */
+final class LambdaHandler implements Handler {
+	private static final int OK = 200;
+	private static final byte[] JSON_HEADERS =
+		"Content-Type\0application/json\0".getBytes(StandardCharsets.ISO_8859_1);
+
+	private final LambdaMethod method;
+	private final Object target; /* null for a static method */
+	private final LambdaVariables variables;
+	private final LambdaMapping mapping; /* null if the method needs none */
+	private final int event;
+
+	LambdaHandler(LambdaMethod method, Object target, LambdaVariables variables)
+			throws NoHandler {
+		this.method = method;
+		this.target = target;
+		this.variables = variables;
+		mapping = method.input == null && method.output == null ? null
+			: new LambdaMapping(ClassLoader.getSystemClassLoader());
+		event = HttpEvent.formatFor(method.input == null ? null : method.input.raw,
+			variables.deployment.event);
+	}
+
+	@Override
+	public void serve(Call call) throws Throwable {
+		LambdaContext context = new LambdaContext(call, variables);
+		boolean isHttp = event != Deployment.EVENT_JSON && !call.isInvoke();
+		Buffer result = new Buffer(call.host.bodyMax());
+
+		try {
+			invoke(isHttp ? new HttpEvent(call, context).toJson(event) : call.body, context,
+				result);
+		} catch (Exception e) {
+			if (!result.hasOverflowed())
+				throw e;
+		}
+		call.host.settleOutput();
+		if (result.hasOverflowed())
+			call.fail(new Failure(Frame.RUN_TOO_LONG, Answer.tooLong(call)));
+		else if (!isHttp || !HttpResult.answer(call, result))
+			call.answer(OK, JSON_HEADERS, result.bytes(), result.length());
+	}
+
+	private void invoke(byte[] payload, LambdaContext context, Buffer result) throws Throwable {
+		Object[] arguments = new Object[method.shape.length()];
+		Object returned;
+
+		if (LambdaRuntimeInternal.getUseLog4jAppender())
+			Log4j.begin(context.getAwsRequestId());
+		for (int i = 0; i < arguments.length; i++)
+			arguments[i] = argument(method.shape.charAt(i), payload, context, result);
+		try {
+			returned = method.method.invoke(target, arguments);
+		} catch (InvocationTargetException e) {
+			throw e.getCause();
+		}
+		if (method.output != null)
+			mapping.write(result, returned, method.output);
+		else if (!method.has(LambdaMethod.OUTPUT))
+			new JsonWriter(result).value(null);
+	}
+
+	private Object argument(char letter, byte[] payload, LambdaContext context, Buffer result) {
+		switch (letter) {
+		case LambdaMethod.VALUE:
+			return method.input.raw == Void.class ? null : mapping.read(payload, method.input);
+		case LambdaMethod.INPUT:
+			return new ByteArrayInputStream(payload);
+		case LambdaMethod.OUTPUT:
+			return result;
+		default:
+			return context;
+		}
+	}
+}

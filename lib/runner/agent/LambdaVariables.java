@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+package jsl.agent;
+
+import java.time.LocalDate;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** The variables that Lambda gives to a function, and the names that are made up for them. */
+final class LambdaVariables {
+	final Deployment deployment;
+	final String arn;
+	final String logGroup;
+	final String logStream; /* differs for each instance */
+
+	LambdaVariables(Deployment deployment) {
+		LocalDate today = LocalDate.ofEpochDay(
+			TimeUnit.MILLISECONDS.toDays(System.currentTimeMillis()));
+
+		this.deployment = deployment;
+		arn = "arn:aws:lambda:" + Deployment.REGION + ":" + Deployment.ACCOUNT + ":function:" +
+			deployment.name;
+		logGroup = "/aws/lambda/" + deployment.name;
+		logStream = today.toString().replace('-', '/') + "/[" + deployment.version + "]" +
+			LambdaContext.newId().replace("-", "");
+	}
+
+	/** AWS_LAMBDA_RUNTIME_API is absent, because frameworks would try to connect to it. */
+	Map<String, String> all(String handler) {
+		Map<String, String> all = new HashMap<>();
+
+		all.put("_HANDLER", handler);
+		all.put("AWS_DEFAULT_REGION", Deployment.REGION);
+		all.put("AWS_EXECUTION_ENV", "AWS_Lambda_java" + Runtime.version().feature());
+		all.put("AWS_LAMBDA_FUNCTION_MEMORY_SIZE", String.valueOf(deployment.memoryMb));
+		all.put("AWS_LAMBDA_FUNCTION_NAME", deployment.name);
+		all.put("AWS_LAMBDA_FUNCTION_VERSION", deployment.version);
+		all.put("AWS_LAMBDA_INITIALIZATION_TYPE", "on-demand");
+		all.put("AWS_LAMBDA_LOG_GROUP_NAME", logGroup);
+		all.put("AWS_LAMBDA_LOG_STREAM_NAME", logStream);
+		all.put("AWS_REGION", Deployment.REGION);
+		all.put("LAMBDA_TASK_ROOT", System.getProperty("user.dir"));
+		all.put("LANG", "en_US.UTF-8");
+		return all;
+	}
+}

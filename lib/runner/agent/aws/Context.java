@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+package com.amazonaws.services.lambda.runtime;
+
+/** What a handler can learn about its call and its function. */
+public interface Context {
+	String getAwsRequestId();
+
+	String getLogGroupName();
+
+	String getLogStreamName();
+
+	String getFunctionName();
+
+	String getFunctionVersion();
+
+	String getInvokedFunctionArn();
+
+	/** May be null. */
+	CognitoIdentity getIdentity();
+
+	/** Null unless the client has sent one. */
+	ClientContext getClientContext();
+
+	/** Never negative. */
+	int getRemainingTimeInMillis();
+
+	int getMemoryLimitInMB();
+
+	LambdaLogger getLogger();
+
+	default String getTenantId() {
+		return null;
+	}
+
+	default String getXrayTraceId() {
+		return null;
+	}
+}
