@@ -4,6 +4,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/blob.c %D%/blob.h \
 	%D%/cleanup.h \
 	%D%/clock.h \
+	%D%/compare.c %D%/compare.h \
 	%D%/err.c \
 	%D%/format.c %D%/format.h \
 	%D%/job_names.c \
@@ -28,6 +29,7 @@ lib_libjsl_internal_la_SOURCES += \
 # For the programs. libjsl.so hides these functions, so the programs get a copy.
 noinst_LTLIBRARIES += %D%/libjsl-base.la
 %C%_libjsl_base_la_SOURCES = \
+	%D%/compare.c \
 	%D%/encoding.c %D%/encoding.h \
 	%D%/format.c \
 	%D%/log.c \

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The parts of the store that stand alone: orders, comparisons, results and the state. */
+/* The parts of the store that stand alone: orders, results and the state. */
 
 #include <string.h>
 
@@ -8,7 +8,6 @@
 #include "../lib/suite.h"
 #include "app/store/plan.h"
 #include "base/rng.h"
-#include "app/store/compare.h"
 #include "app/store/results.h"
 #include "app/store/store_int.h"
 #include "base/util.h"
@@ -38,45 +37,10 @@ START_TEST(an_order_knows_each_rank)
 }
 END_TEST
 
-static const struct {
-	Store__Compare how;
-	double tolerance;
-	const char *output, *expected;
-	size_t line;
-} comparisons[] = {
-	{STORE__COMPARE__LINES, 0, "a \nb\t\n\n\n", "a\nb", 0},
-	{STORE__COMPARE__LINES, 0, "x\ny\n", "\xef\xbb\xbfx\r\ny\r\n", 0},
-	{STORE__COMPARE__LINES, 0, "a\n b\n", "a\nb\n", 2},
-	{STORE__COMPARE__LINES, 0, "a\n\nb\n", "a\nb\n", 2},
-	{STORE__COMPARE__LINES, 0, "", "a", 1},
-	{STORE__COMPARE__LINES, 1, "1.5", "1", 1},
-	{STORE__COMPARE__EXACT, 0, "a\n", "a\n", 0},
-	{STORE__COMPARE__EXACT, 0, "a\n", "a", 1},
-	{STORE__COMPARE__WORDS, 0, " a\n\n b ", "a b", 0},
-	{STORE__COMPARE__WORDS, 0, "ab", "a b", 1},
-	{STORE__COMPARE__WORDS, 0, "a\nb\nc", "a b", 3},
-	{STORE__COMPARE__WORDS, 0, "9007199254740993", "9007199254740992", 1},
-	{STORE__COMPARE__WORDS, 1e-3, "0.0005 1.0005E6", "0 1000000", 0},
-	{STORE__COMPARE__WORDS, 1e-3, "1.002", "1", 1},
-	{STORE__COMPARE__WORDS, 1e-3, "NaN", "1", 1},
-	{STORE__COMPARE__WORDS, 1e-3, "5", "1e999", 1},
-};
-
 static struct jsl_bytes text(const char *s)
 {
 	return (struct jsl_bytes){s, strlen(s)};
 }
-
-START_TEST(outputs_are_compared_in_three_ways)
-{
-	for (size_t i = 0; i < JSL_COUNT(comparisons); i++)
-		ck_assert_msg(jsl_compare(comparisons[i].how, comparisons[i].tolerance,
-					  text(comparisons[i].output),
-					  text(comparisons[i].expected)) ==
-				      comparisons[i].line,
-			      "row %zu", i);
-}
-END_TEST
 
 static Store__Compare way_of(const Store__Request *own, const Store__Request *function)
 {
@@ -254,8 +218,7 @@ START_TEST(s16_a_snapshot_has_the_state_of_its_beginning_or_is_refused)
 }
 END_TEST
 
-SUITE_MAIN("parts of the store", an_order_knows_each_rank,
-	   outputs_are_compared_in_three_ways, a_tolerance_selects_words,
+SUITE_MAIN("parts of the store", an_order_knows_each_rank, a_tolerance_selects_words,
 	   s10_the_id_of_a_run_has_its_job_and_its_case, s15_a_result_fits_any_size,
 	   s1_the_first_end_is_the_only_one,
 	   s17_half_a_command_or_an_unknown_one_stops_the_voter,

@@ -10,7 +10,6 @@ noinst_LTLIBRARIES += %D%/libjsl-store.la
 	%D%/catalog.c %D%/catalog.h \
 	%D%/client.c %D%/client.h \
 	%D%/codec.c %D%/codec.h \
-	%D%/compare.c %D%/compare.h \
 	%D%/dispatch.c \
 	%D%/endpoint.c %D%/endpoint.h \
 	%D%/features.h \

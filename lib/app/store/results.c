@@ -83,6 +83,8 @@ struct jsl_result jsl_results_answer_only(const struct jsl_result *r)
 		.isolation = r->isolation,
 		.n_isolation = r->n_isolation,
 		.http_status = r->http_status,
+		.compared = r->compared,
+		.wrong_line = r->wrong_line,
 	};
 
 	JSL_RUN_NUMBERS(COPY_NUMBER)

@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Runs in the work queue, and their results; see runs.h. */
 
+#include <inttypes.h>
 #include <stdio.h>
 
 #include "app/store/capacity.h"
-#include "app/store/compare.h"
 #include "app/store/plan.h"
 #include "app/store/results.h"
 #include "app/store/store_int.h"
 #include "app/store/views.h"
+#include "base/compare.h"
 
 #define ORPHAN_MS  10000
 #define OUTPUT_MAX (6u << 20) /* bytes of all outputs of a job */
@@ -253,18 +254,28 @@ static struct jsl_blob *fit(struct jsl_store *s, struct jsl_store_task *t,
 	return jsl_results_fit(result, space);
 }
 
-/* Returns true if the case @index expects an output and @r has it. If @r has another one,
- * *@ret_line is the first line that differs. */
+/* S10. Returns true if the case @index expects an output and @r has it. If @r has another
+ * one, *@ret_line is the first line that differs. */
 static bool is_as_expected(const struct jsl_plan *plan, uint32_t index,
-			   const struct jsl_result *r, size_t *ret_line)
+			   struct jsl_result *r, uint64_t *ret_line)
 {
 	const Store__Case *c = jsl_plan_case(plan, index);
 
-	if (r->status != JSL_STATUS_OK || r->run_threw || c == NULL || !c->has_expected)
+	if (r->status != JSL_STATUS_OK || r->run_threw || c == NULL)
 		return false;
-	*ret_line = jsl_compare(plan->request.compare, plan->request.tolerance,
-				r->has_returned ? r->returned : r->output,
-				(struct jsl_bytes){c->expected.data, c->expected.len});
+	if (c->has_expected_file && r->compared == 0) {
+		*r = jsl_results_from_status(JSL_STATUS_INTERNAL);
+		return false;
+	}
+	if (c->has_expected_file)
+		*ret_line = r->wrong_line;
+	else if (c->has_expected)
+		*ret_line = jsl_compare(
+			(enum jsl_compare)plan->request.compare, plan->request.tolerance,
+			r->has_returned ? r->returned : r->output,
+			(struct jsl_bytes){c->expected.data, c->expected.len});
+	else
+		return false;
 	return *ret_line == 0;
 }
 
@@ -282,14 +293,14 @@ static void append_end(struct jsl_store *s, const struct jsl_store_run *run,
 	jsl_autounref struct jsl_blob *kept = NULL;
 	Store__Command c = STORE__COMMAND__INIT;
 	struct jsl_store_task *t = run->task;
-	uint32_t status = result.status;
-	size_t wrong_line = 0;
+	uint64_t wrong_line = 0;
 	bool as_expected = is_as_expected(plan, run->index, &result, &wrong_line);
+	uint32_t status = result.status;
 	char message[80], judged[JSL_RESULTS_MESSAGE_MAX];
 
 	if (wrong_line != 0) {
 		snprintf(message, sizeof(message),
-			 "Line %zu of the output is not as expected", wrong_line);
+			 "Line %" PRIu64 " of the output is not as expected", wrong_line);
 		result.message = message;
 		status = JSL_STORE_WRONG_ANSWER;
 	}

@@ -1,15 +1,13 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/*
- * Compares the output of a case with `expected`; see compare.h. Except in an exact
- * comparison, a carriage return is a space and a byte-order mark is skipped. So a file
- * from Windows works as `expected`.
- */
+/* A comparison that has both texts in memory; see plain_compare.h. */
 
 #include <stdlib.h>
 #include <string.h>
 
-#include "app/store/compare.h"
+#include "base/rng.h"
 #include "base/utf8.h"
+#include "base/util.h"
+#include "plain_compare.h"
 
 #define NUMBER_MAX 400 /* characters; printf's %f of the largest double fits */
 
@@ -90,10 +88,10 @@ static bool agree(struct text got, struct text wanted, double tolerance)
 	return error <= tolerance || error <= tolerance * (y < 0 ? -y : y);
 }
 
-size_t jsl_compare(Store__Compare how, double tolerance, struct jsl_bytes output,
-		   struct jsl_bytes expected)
+size_t plain_compare(enum jsl_compare how, double tolerance, struct jsl_bytes output,
+		     struct jsl_bytes expected)
 {
-	bool exact = how == STORE__COMPARE__EXACT, words = how == STORE__COMPARE__WORDS;
+	bool exact = how == JSL_COMPARE_EXACT, words = how == JSL_COMPARE_WORDS;
 	struct text a = text_of(output, exact), b = text_of(expected, exact);
 
 	while (a.at < a.end || b.at < b.end) {
@@ -104,4 +102,38 @@ size_t jsl_compare(Store__Compare how, double tolerance, struct jsl_bytes output
 			return got.line;
 	}
 	return 0;
+}
+
+static void refill(struct jsl_compare_text *t, struct jsl_bytes all, size_t *given,
+		   size_t len)
+{
+	len = jsl_min(len, all.len - *given);
+	t->at = (all.len > 0 ? (const char *)all.data : "") + *given;
+	t->end = t->at + len;
+	t->ends = *given == all.len;
+	*given += len;
+}
+
+size_t compare_in_pieces(enum jsl_compare how, double tolerance, struct jsl_bytes output,
+			 struct jsl_bytes expected, uint64_t seed)
+{
+	struct jsl_compare_text a = {0}, b = {0};
+	size_t a_given = 0, b_given = 0, piece_max = (size_t)2 << seed % 10;
+	struct jsl_comparison c;
+	struct jsl_rng rng;
+
+	jsl_rng_init(&rng, seed);
+	jsl_compare_begin(&c, how, tolerance);
+	for (;;) {
+		size_t len = jsl_rng_below(&rng, piece_max);
+
+		switch (jsl_compare_step(&c, &a, &b)) {
+		case JSL_COMPARE_NEEDS_OUTPUT: refill(&a, output, &a_given, len); break;
+		case JSL_COMPARE_NEEDS_EXPECTED:
+			refill(&b, expected, &b_given, len);
+			break;
+		case JSL_COMPARE_AGREES: return 0;
+		case JSL_COMPARE_DIFFERS: return c.line;
+		}
+	}
 }
