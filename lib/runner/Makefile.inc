@@ -10,6 +10,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/classes.c %D%/classes.h \
 	%D%/classpath.c %D%/classpath.h \
 	%D%/command.c %D%/command.h \
+	%D%/feed.c %D%/feed.h \
 	%D%/instance.c \
 	%D%/jdk.c %D%/jdk.h \
 	%D%/jdk_paths.c \
@@ -23,6 +24,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/runner_check.c \
 	%D%/schedule.c \
 	%D%/start.c \
+	%D%/verdict.c %D%/verdict.h \
 	%D%/vm.c \
 	%D%/vm_frame.c %D%/vm_frame.h \
 	%D%/vm_serve.c \
@@ -31,7 +33,7 @@ lib_libjsl_internal_la_SOURCES += \
 # jsl-box is never sanitized: it is pid 1 of a box, and what it links is loaded there.
 pkglibexec_PROGRAMS += %D%/jsl-box
 %C%_jsl_box_SOURCES = %D%/box/jsl-box.c %D%/box/set_up.c %D%/box/class_files.c \
-	%D%/box/filter.c %D%/box/filter_table.c %D%/box/filter_table.h \
+	%D%/box/feed.c %D%/box/filter.c %D%/box/filter_table.c %D%/box/filter_table.h \
 	%D%/box/instance.c %D%/box/measure.c %D%/box/report.c \
 	%D%/box/box.h %D%/box/box_proto.h
 %C%_jsl_box_CFLAGS = $(JSL_CFLAGS) $(SECCOMP_CFLAGS)

@@ -191,12 +191,25 @@ static int copy_entry(struct jsl_runner_job *job, const struct jsl_spec *spec)
 	return err;
 }
 
+static void copy_streams(struct jsl_runner_job *job, const struct jsl_spec *spec)
+{
+	job->cuts = spec->cut_error_output != 0 ? JSL_CUTS_ERRORS : JSL_CUTS_NONE;
+	if (spec->input_file != NULL)
+		job->input_size = spec->input_file->size;
+	if (spec->expected_file == NULL)
+		return;
+	job->cuts = JSL_CUTS_BOTH;
+	job->verdict.size = spec->expected_file->size;
+	job->verdict.how = (enum jsl_compare)spec->compare;
+	job->verdict.tolerance = spec->tolerance;
+}
+
 static int copy_spec(struct jsl_runner_job *job, const struct jsl_spec *spec)
 {
 	int err;
 
 	job->compile_only = spec->compile_only != 0;
-	job->cuts_errors = spec->cut_error_output != 0;
+	copy_streams(job, spec);
 	for (size_t i = 0; i < spec->n_files; i++)
 		job->files_len += spec->files[i].data.len;
 	job->sources = evbuffer_new();
@@ -272,6 +285,7 @@ void jsl_runner__job_free(struct jsl_runner_job *job)
 	if (job->program != NULL)
 		evbuffer_free(job->program);
 	free(job->input);
+	jsl_runner__verdict_drop(&job->verdict);
 	jsl_runner__output_deinit(&job->output);
 	jsl_runner__live_deinit(&job->live);
 	jsl_runner__result_deinit(&job->result);
@@ -304,6 +318,7 @@ void jsl_runner__job_finish(struct jsl_runner_job *job, enum jsl_status status)
 	if (job->vm != NULL)
 		job->vm->job = NULL;
 	job->vm = NULL;
+	jsl_runner__verdict_drop(&job->verdict);
 	job->result.value.status = status;
 	jsl_runner__live_settle(job);
 	r->n_active -= jsl_runner__job_has_slot(job);
@@ -377,21 +392,31 @@ static int load(struct jsl_runner_job *job, struct jsl_runner__vm *vm, uint8_t t
 	return 0;
 }
 
+static int start_program(struct jsl_runner_job *job, struct jsl_runner__vm *vm)
+{
+	int err = jsl_runner__vm_give_input(vm, job->input_path, job->input_size);
+
+	if (err == 0)
+		err = jsl_runner__verdict_begin(job);
+	if (err != 0)
+		return err;
+	vm->close_stdin = true;
+	jsl_runner__output_begin(&job->output, (size_t)job->limits.output_kb << 10,
+				 job->cuts);
+	jsl_runner__vm_go(vm, job);
+	return 0;
+}
+
 int jsl_runner__job_run(struct jsl_runner_job *job, struct jsl_runner__vm *vm)
 {
 	int err = load(job, vm, job->instance != NULL ? JSL_FRAME_START : JSL_FRAME_RUN);
 
 	job->state = JSL_JOB_RUNNING;
 	job->vm = vm;
-	if (err == 0 && job->instance != NULL) {
-		err = jsl_runner__instance_start(job->instance, vm);
-	} else if (err == 0) {
-		vm->close_stdin = true;
-		jsl_runner__output_begin(&job->output,
-					 (size_t)job->limits.output_kb << 10,
-					 job->cuts_errors);
-		jsl_runner__vm_go(vm, job);
-	}
+	if (err == 0)
+		err = job->instance != NULL
+			      ? jsl_runner__instance_start(job->instance, vm)
+			      : start_program(job, vm);
 	if (err != 0)
 		jsl_runner__vm_dismiss(vm); /* it may have a part of the job */
 	return err;
@@ -630,6 +655,7 @@ static void try_again(struct jsl_runner_job *job, bool compiling)
 	jsl_log_write(&job->r->log, JSL_LOG_WARN, "runner",
 		      "lost the %s of a job; trying again",
 		      compiling ? "compiler" : "sandbox");
+	jsl_runner__verdict_drop(&job->verdict);
 	free(res->trace);
 	free(res->type_name);
 	free(res->returned);
@@ -671,6 +697,8 @@ void jsl_runner__job_vm_ended(struct jsl_runner_job *job, struct jsl_runner__vm 
 	}
 	if (rc > 0)
 		try_again(job, job->state == JSL_JOB_COMPILING);
+	else if (rc == 0 && job->verdict.run != NULL)
+		jsl_runner__verdict_settle(job);
 	else
 		finish(job, rc);
 }

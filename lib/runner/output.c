@@ -10,10 +10,11 @@
 #include "base/util.h"
 #include "runner/output.h"
 
-void jsl_runner__output_begin(struct jsl_runner__output *o, size_t max, bool cuts_errors)
+void jsl_runner__output_begin(struct jsl_runner__output *o, size_t max,
+			      enum jsl_runner__cuts cuts)
 {
 	jsl_runner__output_deinit(o);
-	*o = (struct jsl_runner__output){.max = max, .cuts_errors = cuts_errors};
+	*o = (struct jsl_runner__output){.max = max, .cuts = cuts};
 }
 
 void jsl_runner__output_deinit(struct jsl_runner__output *o)
@@ -72,11 +73,14 @@ size_t jsl_runner__output_add(struct jsl_runner__output *o, enum jsl_stream stre
 {
 	size_t room = o->max - o->kept[JSL_STDOUT];
 
-	if (!o->cuts_errors)
+	if (o->cuts == JSL_CUTS_NONE)
 		room -= o->kept[JSL_STDERR];
 	else if (stream == JSL_STDERR)
 		return add_or_cut(o, bytes);
-	o->exceeded |= bytes.len > room;
+	if (bytes.len > room && o->cuts == JSL_CUTS_BOTH)
+		o->output_cut = true;
+	else if (bytes.len > room)
+		o->exceeded = true;
 	return keep(o, stream, jsl_min(bytes.len, room));
 }
 

@@ -14,10 +14,18 @@
 #define JSL_RUNNER__CUT_MAX  (6u << 20) /* bytes of stderr, if it is cut */
 #define JSL_RUNNER__TAIL_MAX 2048	/* enough for a usual stack trace */
 
+/** The streams that are cut at the limit, while the program goes on. */
+enum jsl_runner__cuts {
+	JSL_CUTS_NONE,
+	JSL_CUTS_ERRORS, /* see jsl_spec.cut_error_output */
+	JSL_CUTS_BOTH	 /* see jsl_spec.expected_file */
+};
+
 struct jsl_runner__output {
-	size_t max;	  /* bytes of both streams; with cuts_errors, of each */
-	bool cuts_errors; /* see jsl_spec.cut_error_output */
-	bool exceeded;	  /* the program has reached its limit */
+	size_t max; /* bytes of both streams; of each if one may be cut */
+	enum jsl_runner__cuts cuts;
+	bool exceeded;	 /* the program has reached its limit */
+	bool output_cut; /* stdout lacks its end */
 	size_t kept[JSL_STREAMS];
 	uint32_t *turns;
 	size_t n_turns, capacity;
@@ -28,7 +36,8 @@ struct jsl_runner__output {
 };
 
 /** Begin a run. @o is zeroed, or has the account of an earlier run. */
-void jsl_runner__output_begin(struct jsl_runner__output *o, size_t max, bool cuts_errors);
+void jsl_runner__output_begin(struct jsl_runner__output *o, size_t max,
+			      enum jsl_runner__cuts cuts);
 void jsl_runner__output_deinit(struct jsl_runner__output *o);
 
 /** The program has written @bytes to @stream. Returns how many of them are kept. */

@@ -389,6 +389,9 @@ int jsl_runner__result_ran(struct jsl_runner__result *res,
 
 	if (f->stop == JSL_STOP_CLASSES)
 		return set_not_written(res, f->classes_errno);
+	if (f->stop == JSL_STOP_FILE)
+		return jsl_runner__result_set(res, JSL_STATUS_INTERNAL,
+					      JSL_RUNNER__BAD_FILE);
 	res->value.entry = f->entry;
 	res->value.exit_code = -1;
 #define TAKE(member, key, kind, fact) res->value.member = f->fact;
@@ -439,7 +442,7 @@ int jsl_runner__result_printed(struct jsl_runner__result *res,
 
 	r->turns = o->turns;
 	r->n_turns = o->n_turns;
-	r->truncated |= tail.len > 0;
+	r->truncated |= tail.len > 0 || o->output_cut;
 	if (tail.len == 0 || r->detail[0] != '\0' ||
 	    (r->status == JSL_STATUS_OK && !r->run_threw))
 		return 0;

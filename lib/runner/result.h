@@ -15,6 +15,7 @@
 #include "runner/vm_frame.h"
 
 #define JSL_RUNNER__BAD_STATUS "The handler answered with a status outside 100 to 999"
+#define JSL_RUNNER__BAD_FILE   "The worker could not read the input or the expected output"
 
 /** Why the runner ended a JVM. */
 enum jsl_runner__stop {
@@ -23,6 +24,7 @@ enum jsl_runner__stop {
 	JSL_STOP_OUTPUT,
 	JSL_STOP_START,	   /* was not ready in time */
 	JSL_STOP_CLASSES,  /* jsl-box could not write the classes */
+	JSL_STOP_FILE,	   /* the input or the expected output cannot be read */
 	JSL_STOP_DISMISSED /* no longer needed */
 };
 

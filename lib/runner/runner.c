@@ -177,6 +177,7 @@ static void init(struct jsl_runner *r, const struct jsl_runner_opts *opts)
 	jsl_list_init(&r->waiting);
 	jsl_list_init(&r->active);
 	jsl_list_init(&r->finished);
+	jsl_list_init(&r->feeds);
 	jsl_list_init(&r->instances);
 	jsl_list_init(&r->serving);
 	evtimer_assign(&r->reweigh, r->base, jsl_runner__reweigh, r);
@@ -246,6 +247,7 @@ void jsl_runner_free(struct jsl_runner *r)
 		jsl_runner__vm_kill(jsl_container_of(it, struct jsl_runner__vm, link));
 	while ((n = jsl_list_first(&r->vms)) != NULL)
 		jsl_runner__vm_free(jsl_container_of(n, struct jsl_runner__vm, link));
+	jsl_runner__feeds_deinit(r);
 	event_del(&r->work);
 	event_del(&r->retry);
 	event_del(&r->reweigh);

@@ -27,10 +27,12 @@
 #include "runner/classes.h"
 #include "runner/classpath.h"
 #include "runner/command.h"
+#include "runner/feed.h"
 #include "runner/vm_frame.h"
 #include "runner/jdk.h"
 #include "runner/live.h"
 #include "runner/result.h"
+#include "runner/verdict.h"
 
 /* Time for a JVM to become ready: if a job waits for it, and if none does. */
 #define JSL_RUNNER__START_MS   30000
@@ -107,7 +109,9 @@ struct jsl_runner__vm {
 	int stdin_reader; /* its other end: while it is open, writing raises no SIGPIPE */
 	struct event stdin_ev;
 	struct evbuffer *to_vm;
-	bool close_stdin; /* as soon as to_vm is empty */
+	struct jsl_runner__feed *input; /* refills to_vm; NULL: all is there */
+	bool close_stdin;		/* as soon as it has everything */
+	bool stdout_held;		/* see jsl_runner__vm_hold_stdout() */
 	struct jsl_runner__stream frames, out, err, setup;
 	struct event timer;
 	uint64_t started_us, busy_us;	/* CLOCK_BOOTTIME */
@@ -121,6 +125,7 @@ enum jsl_runner__job_state {
 	JSL_JOB_COMPILING,
 	JSL_JOB_TO_RUN,
 	JSL_JOB_RUNNING,
+	JSL_JOB_COMPARING, /* the rest of its output; its JVM has ended */
 	JSL_JOB_DONE
 };
 
@@ -149,7 +154,10 @@ struct jsl_runner_job {
 	size_t files_len;
 	char *input; /* the contents of the files, then the standard input */
 	size_t input_len;
-	bool cuts_errors;		  /* see jsl_spec.cut_error_output */
+	const char *input_path, *expected_path; /* borrowed; NULL: no such file */
+	uint64_t input_size;
+	struct jsl_runner__verdict verdict;
+	enum jsl_runner__cuts cuts;
 	struct jsl_runner__output output; /* of the last try */
 	struct jsl_runner__live live;
 	struct jsl_runner__result result;
@@ -189,7 +197,8 @@ struct jsl_runner {
 	uint64_t not_before_us; /* no start in the background before this time */
 	bool lost;		/* a JVM was killed from outside during a job */
 	struct jsl_list vms, waiting, active, finished;
-	uint32_t n_active; /* jobs that have a slot */
+	uint32_t n_active;     /* jobs that have a slot */
+	struct jsl_list feeds; /* whose processes have not been collected */
 	struct jsl_list instances;
 	struct jsl_list serving; /* the jobs of instances that have started */
 	struct jsl_runner__classes classes;
@@ -263,6 +272,10 @@ int jsl_runner__vm_send(struct jsl_runner__vm *vm, const struct jsl_box_message 
 void jsl_runner__vm_set_priority(struct jsl_runner__vm *vm);
 /** Write to_vm to the JVM. The rest follows when the pipe has room. */
 void jsl_runner__vm_write(struct jsl_runner__vm *vm);
+/** Let the file @path follow the content of to_vm. Returns 0 or -errno. */
+int jsl_runner__vm_give_input(struct jsl_runner__vm *vm, const char *path, uint64_t size);
+/** Stop reading its stdout, or go on. A box that has ended is always read. */
+void jsl_runner__vm_hold_stdout(struct jsl_runner__vm *vm, bool held);
 /** Count the bytes of its input that the JVM has not read. */
 size_t jsl_runner__vm_unread(const struct jsl_runner__vm *vm);
 /** Handle all frames that the JVM has written so far. Its job may end meanwhile. */

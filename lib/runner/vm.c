@@ -179,6 +179,7 @@ static void check_end(struct jsl_runner__vm *vm)
 	else if (vm->served == 0 && vm->facts.stop != JSL_STOP_DISMISSED)
 		jsl_runner__start_failed(vm->r, vm, NULL, NULL);
 	note_overrun(vm);
+	jsl_runner__feed_end(&vm->input);
 	vm->state = JSL_VM_ENDED;
 	vm->job = NULL;
 	/* bwrap ends after its child; then its CPU time and memory count as ours. */
@@ -338,6 +339,8 @@ static int keep_output(struct jsl_runner__stream *s, struct jsl_bytes bytes)
 			jsl_runner__live_note(job);
 		if (job->output.exceeded)
 			jsl_runner__vm_stop(vm, JSL_STOP_OUTPUT);
+		if (s == &vm->out)
+			jsl_runner__verdict_add(job, bytes);
 	}
 	return evbuffer_add(s->buf, bytes.data, len);
 }
@@ -352,13 +355,23 @@ static bool after_read(struct jsl_runner__stream *s, const char *data, ssize_t n
 	return s->fd >= 0 && n == OUTPUT_READ_MAX;
 }
 
-/** Read all that the pipe of stdout holds now. */
+void jsl_runner__vm_hold_stdout(struct jsl_runner__vm *vm, bool held)
+{
+	held = held && vm->control >= 0;
+	if (held == vm->stdout_held || vm->out.fd < 0)
+		return;
+	vm->stdout_held = held;
+	(void)(held ? event_del(&vm->out.ev) : event_add(&vm->out.ev, NULL));
+}
+
+/** Read all that the pipe of stdout holds now, unless it is held. */
 static void read_stdout(struct jsl_runner__stream *s)
 {
 	char data[OUTPUT_READ_MAX];
 	bool more = s->fd >= 0;
 
-	for (int i = 0; more && i < PIPE_BYTES / OUTPUT_READ_MAX; i++)
+	for (int i = 0; more && !s->vm->stdout_held && i < PIPE_BYTES / OUTPUT_READ_MAX;
+	     i++)
 		more = after_read(s, data, read(s->fd, data, sizeof(data)));
 }
 
@@ -405,6 +418,7 @@ static void on_setup(evutil_socket_t fd, short what, void *arg)
 
 static void close_stdin(struct jsl_runner__vm *vm)
 {
+	jsl_runner__feed_end(&vm->input);
 	if (vm->stdin_fd < 0)
 		return;
 	event_del(&vm->stdin_ev);
@@ -427,8 +441,32 @@ void jsl_runner__vm_write(struct jsl_runner__vm *vm)
 	}
 	if (n < 0 && (errno == EAGAIN || errno == EINTR))
 		(void)event_add(&vm->stdin_ev, NULL);
+	else if (n >= 0 && vm->input != NULL)
+		jsl_runner__feed_next(vm->input);
 	else if (n < 0 || vm->close_stdin)
 		close_stdin(vm); /* the JVM has everything */
+}
+
+/** After a failure the pipe stays open, so that the program never sees a shorter input.
+ */
+static void on_input(void *arg, const struct jsl_bytes *piece)
+{
+	struct jsl_runner__vm *vm = arg;
+
+	if (piece == NULL || evbuffer_add(vm->to_vm, piece->data, piece->len) < 0) {
+		jsl_runner__vm_stop(vm, JSL_STOP_FILE);
+		return;
+	}
+	if (piece->len == 0)
+		jsl_runner__feed_end(&vm->input);
+	jsl_runner__vm_write(vm);
+}
+
+int jsl_runner__vm_give_input(struct jsl_runner__vm *vm, const char *path, uint64_t size)
+{
+	if (path == NULL)
+		return 0;
+	return jsl_runner__feed_new(&vm->input, vm->r, path, size, on_input, vm);
 }
 
 size_t jsl_runner__vm_unread(const struct jsl_runner__vm *vm)
@@ -446,6 +484,7 @@ static void close_control(struct jsl_runner__vm *vm)
 		return;
 	event_del(&vm->control_ev);
 	jsl_io_close(&vm->control);
+	jsl_runner__vm_hold_stdout(vm, false);
 }
 
 /** Receive a message with the sender's pid, as the kernel reports it. */

@@ -19,7 +19,7 @@ START_TEST(a_turn_is_listed_when_the_other_stream_goes_on)
 {
 	struct jsl_runner__output o = {0};
 
-	jsl_runner__output_begin(&o, 1 << 20, false);
+	jsl_runner__output_begin(&o, 1 << 20, JSL_CUTS_NONE);
 	add(&o, JSL_STDERR, "a");
 	add(&o, JSL_STDERR, "bc");
 	add(&o, JSL_STDOUT, "de");
@@ -29,7 +29,7 @@ START_TEST(a_turn_is_listed_when_the_other_stream_goes_on)
 	for (int i = 0; i < 2 * JSL_RESULT_TURNS_MAX; i++)
 		add(&o, i % JSL_STREAMS, "x");
 	ck_assert_uint_eq(o.n_turns, JSL_RESULT_TURNS_MAX);
-	jsl_runner__output_begin(&o, 1 << 20, false);
+	jsl_runner__output_begin(&o, 1 << 20, JSL_CUTS_NONE);
 	ck_assert_uint_eq(o.n_turns, 0);
 	jsl_runner__output_deinit(&o);
 }
@@ -39,7 +39,7 @@ START_TEST(both_streams_share_the_limit)
 {
 	struct jsl_runner__output o = {0};
 
-	jsl_runner__output_begin(&o, 4, false);
+	jsl_runner__output_begin(&o, 4, JSL_CUTS_NONE);
 	ck_assert_uint_eq(add(&o, JSL_STDERR, "ab") + add(&o, JSL_STDOUT, "cd"), 4);
 	ck_assert(!o.exceeded);
 	ck_assert_uint_eq(add(&o, JSL_STDERR, "e"), 0);
@@ -53,7 +53,7 @@ START_TEST(stderr_that_is_cut_leaves_the_limit_to_stdout)
 	struct jsl_runner__output o = {0};
 	struct jsl_bytes tail;
 
-	jsl_runner__output_begin(&o, 4, true);
+	jsl_runner__output_begin(&o, 4, JSL_CUTS_ERRORS);
 	ck_assert_uint_eq(add(&o, JSL_STDERR, "abc\xc3\xa4"), 3);
 	ck_assert_uint_eq(add(&o, JSL_STDERR, "d"),
 			  0); /* no gap, although it would fit */

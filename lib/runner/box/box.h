@@ -109,6 +109,9 @@ void box_instance_thaw(struct box_instance *in, const struct box_opts *o, pid_t 
 enum jsl_box_hit box_instance_look(struct box_instance *in, const struct box_opts *o,
 				   pid_t java, const struct box_look *look);
 
+/** Copy the file @path to standard output. Returns the exit status. */
+int box_feed(const char *path);
+
 /** Kill all processes that java left behind. The caller reaps them. */
 void box_kill_rest(const struct box_opts *o);
 

@@ -23,6 +23,8 @@ enum {
 	JSL_BOX_FD_CLASSES = 10
 };
 
+#define JSL_BOX_FEED "feed" /* the mode of runner/feed.h */
+
 /* The directory of a job's classes: in a sandbox, and in the mode "directory". */
 #define JSL_BOX_CLASSES	       "/jsl/classes"
 #define JSL_BOX_CLASSES_BESIDE "../classes"

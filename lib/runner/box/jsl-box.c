@@ -12,6 +12,7 @@
  *	jsl-box MODE DISK-BYTES INODES PROCESSES DATA-BYTES RSS-BYTES -- JAVA ARG...
  *
  * MODE is "sandbox", "none", or "directory": no sandbox, but new directories for a job.
+ * `jsl-box feed PATH` starts no java; see feed.c.
  */
 
 #include "config.h"
@@ -394,6 +395,8 @@ int main(int argc, char **argv)
 	struct box b = {.signals = -1, .listener = -1, .last_denied = -1};
 
 	prctl(PR_SET_DUMPABLE, 0);
+	if (argc == 3 && strcmp(argv[1], JSL_BOX_FEED) == 0)
+		return box_feed(argv[2]);
 	parse(&b.opts, argc, argv);
 	b.opts.cores = sysconf(_SC_NPROCESSORS_ONLN);
 	if (b.opts.cores < 1)
