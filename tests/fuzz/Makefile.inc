@@ -2,6 +2,7 @@
 # them (run.sh). Otherwise make check replays the corpus.
 fuzz_targets = \
 	%D%/fuzz_answers \
+	%D%/fuzz_aws \
 	%D%/fuzz_backup \
 	%D%/fuzz_call \
 	%D%/fuzz_call_http \
@@ -54,6 +55,8 @@ $(fuzz_targets): private AM_LDFLAGS += $(fuzz_ldflags)
 
 %C%_fuzz_answers_SOURCES = %D%/fuzz_answers.c $(fuzz_replay) $(fuzz_client)
 %C%_fuzz_answers_LDADD = lib/app/client/libjsl-client.la $(LDADD)
+%C%_fuzz_aws_SOURCES = %D%/fuzz_aws.c $(fuzz_replay)
+%C%_fuzz_aws_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 %C%_fuzz_backup_SOURCES = %D%/fuzz_backup.c $(fuzz_replay) $(fuzz_rows) $(fuzz_leader)
 %C%_fuzz_backup_LDADD = lib/app/store/libjsl-store.la lib/app/store/backup/libjsl-backup.la $(LDADD)
 %C%_fuzz_call_SOURCES = %D%/fuzz_call.c $(fuzz_replay)

@@ -30,6 +30,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 					.tail_bytes = 2 * JSL_RECORDS_TEXT_MAX,
 					.total_bytes = 2 * JSL_RECORDS_TEXT_MAX};
 	struct jsl_record_line line = {.stream = FUNCTIONS__STREAM__STDOUT,
+				       .request_id = "id",
 				       .text = {data, size}};
 	struct jsl_records *all = jsl_records_new(&opts);
 	struct jsl_record *r = jsl_record_open(all, "a", 1);

@@ -333,8 +333,8 @@ static void on_done(void *arg, size_t missing)
 static void ask_all(struct jsl_inquiry **cancel)
 {
 	const uint8_t kind = JSL_MESSAGE_LOGS;
-	struct jsl_inquiry_opts opts = {jsl_blob_new(&kind, 1), 1000, on_each, on_done,
-					cancel};
+	struct jsl_inquiry_opts opts = {
+		jsl_blob_new(&kind, 1), 1000, on_each, on_done, cancel, 0};
 	struct jsl_inquiry *inquiry;
 
 	ck_assert_int_eq(jsl_invoker_ask_all(t.invoker, &opts, &inquiry), 0);

@@ -88,9 +88,11 @@ static enum jsl_http_access access_of(const json_t *op)
 	return json_array_size(ways) > 0 ? JSL_HTTP_ADMINS : JSL_HTTP_PUBLIC;
 }
 
-static bool is_page(const char *path)
+/* The page is no operation, and neither is the refusal of the rest of Lambda's API. */
+static bool is_operation(const char *path)
 {
-	return strcmp(path, "/") == 0 || strncmp(path, "/ui", 3) == 0;
+	return strcmp(path, "/") != 0 && strncmp(path, "/ui", 3) != 0 &&
+	       strchr(path, '#') == NULL;
 }
 
 /* Returns the number of operations that it has checked. */
@@ -120,9 +122,11 @@ START_TEST(has_each_route_with_its_access)
 	for (size_t i = 0; i < jsl_routes_count; i++) {
 		const struct jsl_route *route = &jsl_routes[i];
 
+		if (!is_operation(route->path))
+			continue;
 		if (route->method == JSL_HTTP_ANY)
 			n += check_route(route, "get") + check_route(route, "post");
-		else if (!is_page(route->path))
+		else
 			n += check_route(route, methods[route->method]);
 	}
 	ck_assert_msg(count_operations() == n, "an operation has no route");

@@ -89,6 +89,28 @@ static const Functions__Counts *counts(const char *name)
 	return ask(jsl_records_counts, &q.base, &functions__counts__descriptor);
 }
 
+START_TEST(a_call_gets_its_own_last_lines)
+{
+	Functions__LogsQuery q = FUNCTIONS__LOGS_QUERY__INIT;
+	const Functions__Logs *l;
+
+	begin();
+	print(jsl_record_open(all, "a", 1), 10);
+	q.name = (char *)"a";
+	q.owner = 1;
+	q.request_id = (char *)"id";
+	JSL_STORE_SET(&q, max_bytes, 3);
+	l = ask(jsl_records_logs, &q.base, &functions__logs__descriptor);
+	ck_assert_uint_eq(l->n_lines, 2);
+	ck_assert_mem_eq(l->lines[0]->text.data, "6", 1);
+	ck_assert_mem_eq(l->lines[1]->text.data, "8", 1);
+	q.request_id = (char *)"other";
+	l = ask(jsl_records_logs, &q.base, &functions__logs__descriptor);
+	ck_assert_uint_eq(l->n_lines, 0);
+	jsl_records_free(all);
+}
+END_TEST
+
 START_TEST(a_new_reader_gets_the_last_lines)
 {
 	const Functions__Logs *l;
@@ -195,7 +217,7 @@ START_TEST(a_malformed_query_has_no_reply)
 }
 END_TEST
 
-SUITE_MAIN("records", a_new_reader_gets_the_last_lines, a_follower_gets_each_line_once,
-	   another_owner_of_the_name_reads_nothing, floods_push_out_only_their_own_lines,
-	   a_long_line_is_cut, open_records_and_the_last_closed_ones_stay,
-	   a_malformed_query_has_no_reply)
+SUITE_MAIN("records", a_call_gets_its_own_last_lines, a_new_reader_gets_the_last_lines,
+	   a_follower_gets_each_line_once, another_owner_of_the_name_reads_nothing,
+	   floods_push_out_only_their_own_lines, a_long_line_is_cut,
+	   open_records_and_the_last_closed_ones_stay, a_malformed_query_has_no_reply)

@@ -269,6 +269,27 @@ static void fill_logs(const struct jsl_records *all, const struct jsl_record *r,
 		JSL_STORE_SET(logs, missed, true);
 }
 
+/* Fills the end of logs->lines, which has room for a whole reply. */
+static void fill_call(const struct jsl_record *r, const Functions__LogsQuery *q,
+		      Functions__Logs *logs)
+{
+	size_t bytes = 0;
+
+	logs->lines += JSL_RECORDS_LINES_MAX;
+	for (struct jsl_list *it = r->lines.prev; it != &r->lines; it = it->prev) {
+		Functions__Line *line = &line_of(it)->message;
+
+		if (bytes >= q->max_bytes || logs->n_lines == JSL_RECORDS_LINES_MAX)
+			return;
+		if (line->request_id == NULL ||
+		    strcmp(line->request_id, q->request_id) != 0)
+			continue;
+		*--logs->lines = line;
+		logs->n_lines++;
+		bytes += line->text.len + 1;
+	}
+}
+
 struct jsl_blob *jsl_records_logs(const struct jsl_records *all, struct jsl_bytes query)
 {
 	jsl_autorelease Functions__LogsQuery *q =
@@ -282,7 +303,9 @@ struct jsl_blob *jsl_records_logs(const struct jsl_records *all, struct jsl_byte
 	logs.lines = lines;
 	logs.after = all->seq;
 	r = find(all, q->name, q->owner);
-	if (r != NULL)
+	if (r != NULL && q->request_id != NULL)
+		fill_call(r, q, &logs);
+	else if (r != NULL)
 		fill_logs(all, r, q, &logs);
 	return jsl_store_pack(&logs.base);
 }

@@ -33,6 +33,13 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/adapters/functions.c \
 	%D%/adapters/jobs.c \
 	%D%/adapters/piston.c \
+	%D%/aws/failure.c %D%/aws/failure.h \
+	%D%/aws/functions.c \
+	%D%/aws/invoke.c %D%/aws/invoke.h \
+	%D%/aws/invoke_end.c \
+	%D%/aws/log_tail.c %D%/aws/log_tail.h \
+	%D%/aws/names.c %D%/aws/names.h \
+	%D%/aws/service.c %D%/aws/service.h \
 	%D%/calls/access.c %D%/calls/access.h \
 	%D%/calls/call.c %D%/calls/call.h \
 	%D%/calls/counts.c %D%/calls/counts.h \

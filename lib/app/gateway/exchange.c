@@ -11,6 +11,7 @@
 
 #include "base/cleanup.h"
 #include "app/gateway/audit.h"
+#include "app/gateway/aws/service.h"
 #include "app/gateway/calls/survey.h"
 #include "app/gateway/exchange.h"
 #include "app/gateway/render/json.h"
@@ -40,6 +41,7 @@ void jsl_exchange_free(struct jsl_exchange *x)
 	jsl_blob_unref(x->waiting);
 	jsl_blob_unref(x->request);
 	jsl_blob_unref(x->accepted);
+	jsl_blob_unref(x->invoke.payload);
 	jsl_backup_copy_deinit(&x->backup.copy);
 	free(x->backup.file);
 	OPENSSL_cleanse(x->secret, sizeof(x->secret));
@@ -98,6 +100,12 @@ void jsl_exchange_problem(struct jsl_exchange *x, int status, const char *code,
 	case JSL_ERRORS_PISTON:
 		jsl_exchange_answer(x, status,
 				    json_pack("{s:o}", "message", jsl_json_text(detail)));
+		break;
+	case JSL_ERRORS_AWS:
+		if (jsl_http_is_call(x->req))
+			jsl_http_set(x->req, "JSL-Error", code);
+		jsl_aws_refuse(x->req, status, detail);
+		jsl_exchange_free(x);
 		break;
 	case JSL_ERRORS_TEXT:
 		jsl_http_set(x->req, "Cached-Response", "false");
@@ -398,6 +406,16 @@ bool jsl_exchange_request(struct jsl_exchange *x, struct jsl_reader *r,
 		jsl_http_headers(x->req, read_header, &to);
 	return r->status == 0 && jsl_exchange_bound_limits(x, r, &request->limits) &&
 	       check_jdk(x, r, request->jdk);
+}
+
+bool jsl_exchange_keep(struct jsl_exchange *x, struct jsl_reader *r,
+		       const ProtobufCMessage *m)
+{
+	jsl_autounref struct jsl_blob *packed = jsl_store_pack(m);
+
+	if (packed != NULL)
+		x->parameters = jsl_store_unpack(m->descriptor, jsl_store_bytes(packed));
+	return x->parameters != NULL || jsl_reader_refuse(r, 503, "out of memory");
 }
 
 static void on_gone(void *arg)

@@ -11,6 +11,7 @@
  * and end the exchange, so nothing may use an exchange after sending or answering.
  */
 
+#include "app/gateway/aws/invoke.h"
 #include "app/gateway/calls/call.h"
 #include "app/gateway/events.h"
 #include "app/gateway/gateway_int.h"
@@ -54,6 +55,7 @@ struct jsl_exchange {
 	struct jsl_events events;
 	struct jsl_exchange_backup backup;
 	struct jsl_exchange_call call;
+	struct jsl_exchange_invoke invoke;
 	struct jsl_survey *survey; /* owned; or NULL */
 	void *parameters;	   /* an unpacked message that its end needs; owned */
 	json_t *json;		   /* the answer so far, during the survey; owned */
@@ -114,6 +116,17 @@ bool jsl_exchange_request(struct jsl_exchange *x, struct jsl_reader *r,
 bool jsl_exchange_bound_limits(struct jsl_exchange *x, struct jsl_reader *r,
 			       Store__Limits **limits);
 
+/** Copy the message @m to x->parameters. */
+bool jsl_exchange_keep(struct jsl_exchange *x, struct jsl_reader *r,
+		       const ProtobufCMessage *m);
+
+/** Store @request as a job, or leave a refusal in @r. @idempotency_key may be NULL. */
+void jsl_exchange_submit(struct jsl_exchange *x, struct jsl_reader *r,
+			 const Store__Request *request, const char *idempotency_key,
+			 jsl_exchange_fn fn);
+/** The reply has the job @view: count it, and set x->id and the header Location. */
+void jsl_exchange_note_job(struct jsl_exchange *x, const Store__JobView *view);
+
 /** Read a Last-Event-ID into @e. Returns false if no event has such an id. */
 bool jsl_events_resume(struct jsl_events *e, const char *id);
 
@@ -145,6 +158,11 @@ void jsl_api_keys(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_delete_key(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_execute(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_runtimes(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_aws_invoke(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_aws_function(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_aws_configuration(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_aws_functions(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_aws_versions(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_about(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_backup(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_health(struct jsl_exchange *x, struct jsl_reader *r);

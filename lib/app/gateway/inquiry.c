@@ -103,7 +103,8 @@ int jsl_invoker_ask_all(struct jsl_invoker *v, const struct jsl_inquiry_opts *op
 	q->opts = *opts;
 	jsl_list_push_back(&v->inquiries, &q->list);
 	for (size_t i = 0; i < n; i++)
-		if ((infos[i].features & JSL_FEATURE_HANDLERS) != 0)
+		if ((infos[i].features & JSL_FEATURE_HANDLERS) != 0 &&
+		    (opts->worker == 0 || opts->worker == infos[i].id))
 			ask(q, infos[i].id);
 	if (q->open == 0)
 		event_active(q->end, EV_TIMEOUT, 0);

@@ -76,6 +76,7 @@ struct jsl_inquiry_opts {
 	/* The end. @missing workers gave no reply. */
 	void (*done)(void *arg, size_t missing);
 	void *arg;
+	uint64_t worker; /* the only one to ask; 0: all */
 };
 
 /**

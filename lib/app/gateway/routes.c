@@ -10,16 +10,21 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "app/gateway/aws/service.h"
 #include "app/gateway/calls/access.h"
 #include "app/gateway/exchange.h"
 #include "app/gateway/handlers/page.h"
 #include "base/util.h"
 
 #define PUBLIC_BODY_MAX 1024 /* bytes, so that strangers cannot fill the memory */
+#define LAMBDA		"/2015-03-31/functions"
 
 const struct jsl_route jsl_routes[] = {
 	{JSL_HTTP_ANY, "/fn/{name}*", JSL_HTTP_KEYS, .api = jsl_api_fn,
 	 .gate = jsl_access_gate, .has_hosts = true},
+	{JSL_HTTP_POST, LAMBDA "/{name}/invocations", JSL_HTTP_KEYS,
+	 .api = jsl_api_aws_invoke, .errors = JSL_ERRORS_AWS,
+	 .gate = jsl_aws_gate_invoke},
 	{JSL_HTTP_POST, "/compileandrun", JSL_HTTP_KEYS, .api = jsl_api_compile_and_run,
 	 .errors = JSL_ERRORS_TEXT, .lowers_limits = true},
 	{JSL_HTTP_POST, "/jobs", JSL_HTTP_KEYS, .api = jsl_api_submit},
@@ -65,6 +70,17 @@ const struct jsl_route jsl_routes[] = {
 	 .errors = JSL_ERRORS_PISTON},
 	{JSL_HTTP_GET, "/api/v2/piston/runtimes", JSL_HTTP_PUBLIC,
 	 .api = jsl_api_runtimes, .errors = JSL_ERRORS_PISTON},
+	{JSL_HTTP_GET, LAMBDA, JSL_HTTP_KEYS, .api = jsl_api_aws_functions,
+	 .errors = JSL_ERRORS_AWS},
+	{JSL_HTTP_GET, LAMBDA "/{name}", JSL_HTTP_KEYS, .api = jsl_api_aws_function,
+	 .errors = JSL_ERRORS_AWS},
+	{JSL_HTTP_GET, LAMBDA "/{name}/configuration", JSL_HTTP_KEYS,
+	 .api = jsl_api_aws_configuration, .errors = JSL_ERRORS_AWS},
+	{JSL_HTTP_GET, LAMBDA "/{name}/versions", JSL_HTTP_KEYS,
+	 .api = jsl_api_aws_versions, .errors = JSL_ERRORS_AWS},
+	/* Each path of Lambda's API begins with a date. */
+	{JSL_HTTP_ANY, "/####-##-##*", JSL_HTTP_KEYS, .errors = JSL_ERRORS_AWS,
+	 .gate = jsl_aws_gate_others},
 	{JSL_HTTP_GET, "/", JSL_HTTP_PUBLIC, .fn = jsl_page_serve},
 	{JSL_HTTP_GET, "/ui.css", JSL_HTTP_PUBLIC, .fn = jsl_page_serve},
 	{JSL_HTTP_GET, "/ui.js", JSL_HTTP_PUBLIC, .fn = jsl_page_serve},
@@ -83,6 +99,19 @@ static void refuse_as_piston(struct jsl_http_req *req, int status, const char *d
 
 	snprintf(body, sizeof(body), "{\"message\":\"%s\"}\n", detail);
 	jsl_http_reply(req, status, JSL_HTTP_JSON, body, strlen(body));
+}
+
+/* The routes for the clients of another service have its habits. */
+static void bind_dialect(enum jsl_route_errors errors, struct jsl_http_route *to)
+{
+	if (errors == JSL_ERRORS_PISTON) {
+		to->refuse = refuse_as_piston;
+		to->optional_slash = to->optional_bearer = true;
+	} else if (errors == JSL_ERRORS_AWS) {
+		to->refuse = jsl_aws_refuse;
+		to->optional_slash = true;
+		to->bearer_header = JSL_AWS_TOKEN_HEADER;
+	}
 }
 
 static void bind_common(struct jsl_gateway *g, struct jsl_http_route *to)
@@ -115,7 +144,6 @@ size_t jsl_routes_bind(struct jsl_gateway *g, struct jsl_http_route *ret_routes)
 	for (size_t i = 0; i < COUNT; i++) {
 		const struct jsl_route *route = &jsl_routes[i];
 		struct jsl_http_route *to = &ret_routes[n];
-		bool piston = route->errors == JSL_ERRORS_PISTON;
 
 		if (route->fn == jsl_page_serve && !g->page)
 			continue;
@@ -126,14 +154,12 @@ size_t jsl_routes_bind(struct jsl_gateway *g, struct jsl_http_route *ret_routes)
 			.fn = route->fn,
 			.arg = g,
 			.access = route->access,
-			.refuse = piston ? refuse_as_piston : NULL,
-			.optional_slash = piston,
-			.optional_bearer = piston,
 			.is_probe = route->is_probe,
 			.has_hosts = route->has_hosts,
 			.gate = route->gate,
 		};
-		if (route->api != NULL) {
+		bind_dialect(route->errors, to);
+		if (route->api != NULL || route->gate != NULL) {
 			g->bindings[i] = (struct jsl_gateway__binding){g, route};
 			bind_api(&g->bindings[i], to);
 		} else if (route->fn == NULL) {

@@ -17,15 +17,18 @@ struct jsl_reader;
 enum jsl_route_errors {
 	JSL_ERRORS_PROBLEM, /* a problem document (RFC 9457) */
 	JSL_ERRORS_TEXT,    /* one line, with Cached-Response: false */
-	JSL_ERRORS_PISTON   /* {"message"}. As in Piston, a final "/" and "Bearer" are
-			       optional */
+	JSL_ERRORS_AWS,	  /* as in Lambda's API. The credential may be the session token,
+			     and a final "/" is optional */
+	JSL_ERRORS_PISTON /* {"message"}. As in Piston, a final "/" and "Bearer" are
+			     optional */
 };
 
 struct jsl_route {
 	enum jsl_http_method method;
 	const char *path;
 	enum jsl_http_access access;
-	/* One of the handlers; with neither, that of daemon/monitoring.h. */
+	/* One of the handlers; with neither, that of daemon/monitoring.h. A gate that
+	 * refuses every request needs none. */
 	void (*api)(struct jsl_exchange *x, struct jsl_reader *r);
 	jsl_http_fn fn; /* its argument is the gateway */
 	enum jsl_route_errors errors;

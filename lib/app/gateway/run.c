@@ -116,7 +116,8 @@ static void deliver(struct jsl_exchange *x, const struct jsl_run_kind *kind,
 static void finish(struct jsl_flight *f, const struct jsl_outcome *o)
 {
 	struct jsl_gateway *g = f->gateway;
-	bool goes_on = f->kind->then != NULL && o->status == JSL_STATUS_OK;
+	bool goes_on = f->kind->then != NULL &&
+		       (o->status == JSL_STATUS_OK || f->kind->render == NULL);
 	struct jsl_answer *a = goes_on ? NULL : f->kind->render(g, o, f->context);
 	struct jsl_account *account = f->charge.account; /* its waiters keep it */
 	struct jsl_exchange *x;

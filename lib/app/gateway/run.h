@@ -40,7 +40,7 @@ struct jsl_run_kind {
 	struct jsl_answer *(*render)(struct jsl_gateway *g, const struct jsl_outcome *o,
 				     const char *context);
 	/* If this is set, an exchange whose job is ok goes on here, without an answer.
-	 * Its Idempotency-Key is ignored. */
+	 * Without a renderer, every exchange does. Its Idempotency-Key is ignored. */
 	void (*then)(struct jsl_exchange *x, const struct jsl_outcome *o);
 };
 

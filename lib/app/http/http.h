@@ -108,7 +108,8 @@ typedef int (*jsl_http_tokens_fn)(struct jsl_http_tokens *tokens, const char *pa
 
 /**
  * A path has one route for each of its methods. One "{word}" in the path matches any
- * segment. A final "*" matches the end of the path, or a suffix that begins with "/".
+ * segment. A final "*" matches the end of the path, or a suffix that begins with "/". A
+ * "#" matches a digit.
  */
 struct jsl_http_route {
 	enum jsl_http_method method;
@@ -125,8 +126,9 @@ struct jsl_http_route {
 	bool streams_body;
 	bool optional_slash;  /* the path may have a final "/" */
 	bool optional_bearer; /* Authorization may have a token or key without "Bearer" */
-	bool is_probe;	      /* without a body, it counts for no bound of a key */
-	jsl_http_gate_fn gate; /* NULL: no request is a call */
+	const char *bearer_header; /* has the token or key in place of Authorization */
+	bool is_probe;		   /* without a body, it counts for no bound of a key */
+	jsl_http_gate_fn gate;	   /* NULL: no request is a call */
 	bool has_hosts; /* it gets all requests for hosts below the server's domain */
 };
 

@@ -134,12 +134,12 @@ static void reply_problem(struct jsl_http_req *req, int status, const char *code
 
 	for (char *at = detail; (at = strpbrk(at, "\"\\")) != NULL;)
 		*at = '?';
+	if (req->is_call)
+		jsl_http_set(req, "JSL-Error", code);
 	if (route != NULL && route->refuse != NULL) {
 		route->refuse(req, status, detail);
 		return;
 	}
-	if (req->is_call)
-		jsl_http_set(req, "JSL-Error", code);
 	snprintf(body, sizeof(body),
 		 "{\"status\":%d,\"title\":\"%s\",\"code\":\"%s\",\"detail\":\"%s\"}\n",
 		 status, jsl_http_phrase(status), code, detail);

@@ -9,6 +9,7 @@
 
 #include "config.h"
 
+#include <ctype.h>
 #include <openssl/crypto.h>
 #include <string.h>
 #include <strings.h>
@@ -31,7 +32,10 @@ static bool match_path(const struct jsl_http_route *route, const char *path,
 			m->segment = (struct jsl_http__str){path, strcspn(path, "/")};
 			path += m->segment.len;
 			pattern += strcspn(pattern, "}");
-		} else if (*pattern != *path++) {
+		} else if (*pattern == '#' ? isdigit((unsigned char)*path)
+					   : *pattern == *path) {
+			path++;
+		} else {
 			return false;
 		}
 	}
@@ -132,21 +136,53 @@ static int judge_key(const struct jsl_http__rules *rules, struct jsl_http__str g
 	return status;
 }
 
+/* Returns the number of the headers @name, and the last one in *@ret_value. */
+static size_t find_header(const struct jsl_http__head *head, const char *name,
+			  struct jsl_http__str *ret_value)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < head->n_headers; i++) {
+		const char *value = head->headers[i].value;
+
+		if (strcasecmp(head->headers[i].name, name) != 0)
+			continue;
+		*ret_value = (struct jsl_http__str){value, strlen(value)};
+		n++;
+	}
+	return n;
+}
+
+/* Returns false unless the request has exactly one token or key. @route may be NULL. */
+static bool find_bearer(const struct jsl_http_route *route,
+			const struct jsl_http__head *head,
+			struct jsl_http__str *ret_bearer)
+{
+	static const char scheme[] = "Bearer ";
+	size_t n = sizeof(scheme) - 1, others = 0;
+	struct jsl_http__str auth = head->auth;
+
+	if (route != NULL && route->bearer_header != NULL)
+		others = find_header(head, route->bearer_header, ret_bearer);
+	if (others > 0 || head->n_auth != 1)
+		return others == 1;
+	if (auth.len > n && strncasecmp(auth.p, scheme, n) == 0) {
+		*ret_bearer = (struct jsl_http__str){auth.p + n, auth.len - n};
+		return true;
+	}
+	*ret_bearer = auth;
+	return route != NULL && route->optional_bearer;
+}
+
 /* Returns 0 for an administrator or a valid key, or the status of the refusal. */
 static int identify(const struct jsl_http__rules *rules,
 		    const struct jsl_http__head *head,
 		    struct jsl_http__last_key *last_key, struct jsl_http__route_match *m)
 {
-	static const char scheme[] = "Bearer ";
-	size_t n = sizeof(scheme) - 1;
-	struct jsl_http__str given = head->auth;
 	int stranger = rules->tokens.n > 0 ? 401 : 0;
+	struct jsl_http__str given;
 
-	if (head->n_auth != 1)
-		return stranger;
-	if (given.len > n && strncasecmp(given.p, scheme, n) == 0)
-		given = (struct jsl_http__str){given.p + n, given.len - n};
-	else if (m->route == NULL || !m->route->optional_bearer)
+	if (!find_bearer(m->route, head, &given))
 		return stranger;
 	for (size_t i = 0; i < rules->tokens.n; i++)
 		if (is_same(given, rules->tokens.items[i]))

@@ -324,7 +324,9 @@ void jsl_store__serve_functions(struct jsl_store *s, struct jsl_store_waiter *w)
 	for (size_t i = 0; i < o->n && n < max; i++) {
 		v = jsl_order_at(o, i);
 		if (name != NULL ? strcmp(name, v->meta->name) != 0
-				 : jsl_state_function(&s->state, v->meta->name, 0) != v)
+				 : !w->rpc->all_versions &&
+					   jsl_state_function(&s->state, v->meta->name,
+							      0) != v)
 			continue;
 		list[n] = jsl_store__function_view(&views[n], s, w, v);
 		n++;

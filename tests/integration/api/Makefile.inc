@@ -2,6 +2,8 @@
 integration_tests += %D%/browsers.sh %D%/health.sh %D%/routes.sh
 integration_tests += %D%/calls.sh %D%/deploy.sh
 EXTRA_DIST += %D%/calls.py %D%/calls.sh %D%/Probe.java
+integration_tests += %D%/invoke.sh
+EXTRA_DIST += %D%/invoke.py %D%/invoke.sh %D%/Orders.java
 EXTRA_DIST += %D%/deploy.py %D%/deploy.sh %D%/deploy_mixed.sh
 # These build the previous version.
 long_tests += %D%/deploy_mixed.sh %D%/same_answers.sh

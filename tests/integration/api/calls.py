@@ -470,4 +470,5 @@ class Stopping(Case):
         self.assertEqual((answer.status, answer.headers["Connection"]), (200, "close"))
 
 
-unittest.main()
+if __name__ == "__main__":
+    unittest.main()

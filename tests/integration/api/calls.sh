@@ -3,6 +3,7 @@
 # calls.sh [TEST...]: calls of functions through a gateway with a token and one without; see calls.py.
 . "$(dirname "$0")/../cluster.sh"
 
+script=${CALLS_SCRIPT:-calls.py}
 token=token-of-the-calls-$$
 cluster_init 1 'runner { slots = 1 archive = no } gateway-limits { body-kb = 1024 connections = 24 }'
 cluster_second_gateway
@@ -17,7 +18,7 @@ wait_for "the second gateway" curl -sf -m 5 -o /dev/null -H "Authorization: Bear
 	"http://$other/readyz"
 
 OPEN=$http LOCKED=$other TOKEN=$token OPEN_PID=${pids[gateway]} STOPPED=$dir/stopped WAIT_S=$WAIT_S \
-	python3 -B "$(dirname "$0")/calls.py" "$@" || fail "calls.py"
+	python3 -B "$(dirname "$0")/$script" "$@" || fail "$script"
 # A second signal would end the gateway at once.
 [ -e "$dir/stopped" ] || kill -TERM "${pids[gateway]}"
 for name in gateway locked peer-1; do

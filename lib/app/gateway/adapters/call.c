@@ -60,27 +60,6 @@ static void fail_by_result(struct jsl_exchange *x, struct error error,
 
 /* ---- the answer of a handler ---- */
 
-static char *put_duration(char *end, const char *name, uint64_t us)
-{
-	end = jsl_decimal(us / 1000, stpcpy(end, name));
-	(void)jsl_decimal(1000 + us % 1000, end);
-	*end = '.';
-	return end + 4;
-}
-
-static void set_facts(struct jsl_exchange *x, const struct jsl_message_answer *a)
-{
-	char lines[256], *end;
-
-	end = jsl_decimal(x->call.version, stpcpy(lines, "JSL-Version: "));
-	end = stpcpy(end, a->cold ? "\r\nJSL-Cold: true" : "\r\nJSL-Cold: false");
-	end = put_duration(end, "\r\nServer-Timing: queue;dur=", a->queue_us);
-	end = put_duration(end, ", start;dur=", a->start_us);
-	end = put_duration(end, ", run;dur=", a->result.run_us);
-	end = stpcpy(end, "\r\n");
-	jsl_http_set_lines(x->req, (struct jsl_bytes){lines, (size_t)(end - lines)});
-}
-
 /* W4. Returns NULL, or why the answer is invalid. */
 static const char *check_answer(const struct jsl_http_req *req,
 				const struct jsl_call_result *result,
@@ -120,12 +99,8 @@ static void call_again(struct jsl_exchange *x)
 	struct jsl_access a;
 
 	jsl_access_judge(x->gateway, x->req, &a);
-	if (a.pass.status == 0 && jsl_endpoint_is_handler(a.endpoint) &&
-	    a.endpoint->number != x->call.number)
+	if (jsl_call_may_follow(x, &a))
 		call_handler(x, &a);
-	else
-		jsl_exchange_problem(x, 404, "not_found",
-				     "the function has been deleted");
 }
 
 static void on_end(struct jsl_exchange *x, const struct jsl_invocation_end *end)
@@ -136,7 +111,7 @@ static void on_end(struct jsl_exchange *x, const struct jsl_invocation_end *end)
 		call_again(x);
 		return;
 	}
-	set_facts(x, a);
+	jsl_call_set_facts(x, a);
 	switch (a->kind) {
 	case JSL_ANSWER_ANSWERED: pass_answer(x, &a->result); break;
 	case JSL_ANSWER_FAILED: fail_by_result(x, failed, &a->result); break;

@@ -147,9 +147,8 @@ static void show_accepted(struct jsl_exchange *x, const Store__RpcReply *reply)
 		jsl_exchange_answer(x, 202, NULL);
 }
 
-static void on_submitted(struct jsl_exchange *x, const Store__RpcReply *reply)
+void jsl_exchange_note_job(struct jsl_exchange *x, const Store__JobView *view)
 {
-	const Store__JobView *view = reply->jobs[0];
 	char location[sizeof("/jobs/") + JSL_OUTCOME_ID_MAX] = "/jobs/";
 
 	/* A repeated request gets the job of the first one, with another id. */
@@ -157,6 +156,13 @@ static void on_submitted(struct jsl_exchange *x, const Store__RpcReply *reply)
 	memcpy(x->id, view->job->id.data, sizeof(x->id));
 	jsl_hex(x->id, sizeof(x->id), location + strlen(location));
 	jsl_http_set(x->req, "Location", location);
+}
+
+static void on_submitted(struct jsl_exchange *x, const Store__RpcReply *reply)
+{
+	const Store__JobView *view = reply->jobs[0];
+
+	jsl_exchange_note_job(x, view);
 	if (x->events.wanted) {
 		jsl_events_send(x, reply);
 	} else if (x->wait_s == 0 || jsl_render_has_ended(view)) {
@@ -168,19 +174,16 @@ static void on_submitted(struct jsl_exchange *x, const Store__RpcReply *reply)
 	}
 }
 
-void jsl_api_submit(struct jsl_exchange *x, struct jsl_reader *r)
+void jsl_exchange_submit(struct jsl_exchange *x, struct jsl_reader *r,
+			 const Store__Request *request, const char *idempotency_key,
+			 jsl_exchange_fn fn)
 {
-	Store__Request request = STORE__REQUEST__INIT;
-	jsl_autounref struct jsl_blob *packed = NULL;
+	jsl_autounref struct jsl_blob *packed = jsl_request_pack(r, request);
 	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
+	const char *key = idempotency_key;
 	uint8_t hash[JSL_STORE_HASH_LEN];
-	const char *key;
 
-	if (!read_wishes(x, r) || !jsl_exchange_request(x, r, &request))
-		return;
-	packed = jsl_request_pack(r, &request);
-	key = x->head.idempotency_key;
-	if (request.sources == NULL && request.function == NULL)
+	if (request->sources == NULL && request->function == NULL)
 		jsl_reader_refuse(r, 400, "a job needs source, sources or function");
 	if (key != NULL && SHA256((const uint8_t *)key, strlen(key), hash) == NULL)
 		jsl_reader_refuse(r, 503, "out of memory");
@@ -191,7 +194,16 @@ void jsl_api_submit(struct jsl_exchange *x, struct jsl_reader *r)
 	if (key != NULL)
 		JSL_STORE_SET(&q, idempotency,
 			      ((ProtobufCBinaryData){sizeof(hash), hash}));
-	jsl_exchange_rpc(x, &q, 0, on_submitted);
+	jsl_exchange_rpc(x, &q, 0, fn);
+}
+
+void jsl_api_submit(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	Store__Request request = STORE__REQUEST__INIT;
+
+	if (read_wishes(x, r) && jsl_exchange_request(x, r, &request))
+		jsl_exchange_submit(x, r, &request, x->head.idempotency_key,
+				    on_submitted);
 }
 
 /* ---- a stored job ---- */

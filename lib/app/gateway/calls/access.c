@@ -6,6 +6,7 @@
 
 #include "config.h"
 
+#include <assert.h>
 #include <ctype.h>
 #include <string.h>
 
@@ -131,18 +132,13 @@ static struct jsl_http_pass pass_of_stranger(const struct jsl_gateway *g,
 	};
 }
 
-void jsl_access_judge(const struct jsl_gateway *g, const struct jsl_http_req *req,
-		      struct jsl_access *ret_access)
+/* @a has the name and the version. */
+static void judge(const struct jsl_gateway *g, const struct jsl_http_req *req,
+		  struct jsl_access *a)
 {
 	bool stranger = is_stranger(req);
-	struct jsl_access *a = ret_access;
 	const struct jsl_http_pass *refusal;
 
-	*a = (struct jsl_access){.key = jsl_gateway__key(g, req)};
-	if (!read_name(req, a)) {
-		a->pass = jsl_http_has_own_host(req) ? not_found : bad_name;
-		return;
-	}
 	a->endpoint = jsl_access_find(g, a->name, a->version);
 	if (jsl_http_key(req) == NULL)
 		a->is_owner = !stranger;
@@ -157,6 +153,27 @@ void jsl_access_judge(const struct jsl_gateway *g, const struct jsl_http_req *re
 		a->pass = pass_of_stranger(g, a->endpoint);
 	else if (a->key != NULL)
 		a->pass.calls_max = a->key->calls;
+}
+
+void jsl_access_judge(const struct jsl_gateway *g, const struct jsl_http_req *req,
+		      struct jsl_access *ret_access)
+{
+	*ret_access = (struct jsl_access){.key = jsl_gateway__key(g, req)};
+	if (read_name(req, ret_access))
+		judge(g, req, ret_access);
+	else
+		ret_access->pass = jsl_http_has_own_host(req) ? not_found : bad_name;
+}
+
+void jsl_access_judge_name(const struct jsl_gateway *g, const struct jsl_http_req *req,
+			   const char *name, uint64_t version,
+			   struct jsl_access *ret_access)
+{
+	assert(strlen(name) < sizeof(ret_access->name));
+	*ret_access =
+		(struct jsl_access){.key = jsl_gateway__key(g, req), .version = version};
+	strcpy(ret_access->name, name);
+	judge(g, req, ret_access);
 }
 
 /* ---- gates ---- */

@@ -29,6 +29,11 @@ struct jsl_access {
 void jsl_access_judge(const struct jsl_gateway *g, const struct jsl_http_req *req,
 		      struct jsl_access *ret_access);
 
+/** Likewise for the valid @name, which the caller has read. @version 0: the newest. */
+void jsl_access_judge_name(const struct jsl_gateway *g, const struct jsl_http_req *req,
+			   const char *name, uint64_t version,
+			   struct jsl_access *ret_access);
+
 /** The endpoint of @name if calls may rely on it, or NULL. @version 0: the newest. */
 const Store__Endpoint *jsl_access_find(const struct jsl_gateway *g, const char *name,
 				       uint64_t version);

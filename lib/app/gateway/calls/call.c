@@ -8,6 +8,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "app/gateway/calls/access.h"
 #include "app/gateway/exchange.h"
 #include "base/cleanup.h"
 #include "base/clock.h"
@@ -54,6 +55,7 @@ void jsl_call_handler(struct jsl_exchange *x, const Store__Endpoint *e,
 
 	x->call.number = e->number;
 	x->call.version = e->version;
+	x->call.owner = e->owner;
 	x->call.on_end = on_end;
 	jsl_call_count(x, e);
 	r = jsl_invoker_call(x->gateway->invoker, e, call, take_end, x,
@@ -65,6 +67,36 @@ void jsl_call_handler(struct jsl_exchange *x, const Store__Endpoint *e,
 		jsl_exchange_unavailable(x, "out of memory");
 }
 
+bool jsl_call_may_follow(struct jsl_exchange *x, const struct jsl_access *a)
+{
+	if (a->pass.status == 0 && jsl_endpoint_is_handler(a->endpoint) &&
+	    a->endpoint->number != x->call.number)
+		return true;
+	jsl_exchange_problem(x, 404, "not_found", "the function has been deleted");
+	return false;
+}
+
+static char *put_duration(char *end, const char *name, uint64_t us)
+{
+	end = jsl_decimal(us / 1000, stpcpy(end, name));
+	(void)jsl_decimal(1000 + us % 1000, end);
+	*end = '.';
+	return end + 4;
+}
+
+void jsl_call_set_facts(struct jsl_exchange *x, const struct jsl_message_answer *a)
+{
+	char lines[256], *end;
+
+	end = jsl_decimal(x->call.version, stpcpy(lines, "JSL-Version: "));
+	end = stpcpy(end, a->cold ? "\r\nJSL-Cold: true" : "\r\nJSL-Cold: false");
+	end = put_duration(end, "\r\nServer-Timing: queue;dur=", a->queue_us);
+	end = put_duration(end, ", start;dur=", a->start_us);
+	end = put_duration(end, ", run;dur=", a->result.run_us);
+	end = stpcpy(end, "\r\n");
+	jsl_http_set_lines(x->req, (struct jsl_bytes){lines, (size_t)(end - lines)});
+}
+
 void jsl_call_end(struct jsl_exchange *x)
 {
 	struct jsl_exchange_call *call = &x->call;
@@ -73,6 +105,7 @@ void jsl_call_end(struct jsl_exchange *x)
 	if (call->invocation != NULL)
 		jsl_invoker_cancel(jsl_steal(&call->invocation));
 	if (call->began_us != 0 && status != 0)
-		jsl_counts_add(&x->gateway->counts, call->counts, status, call->cold,
+		jsl_counts_add(&x->gateway->counts, call->counts,
+			       call->failed ? 502 : status, call->cold,
 			       jsl_now_us() - call->began_us);
 }

@@ -12,6 +12,7 @@
 
 #define JSL_CALL_ID_LEN 32 /* hexadecimal digits */
 
+struct jsl_access;
 struct jsl_exchange;
 
 /** Must answer @x. After GONE it may call the function's new version instead (W9). */
@@ -23,8 +24,9 @@ struct jsl_exchange_call {
 	char id[JSL_CALL_ID_LEN + 1]; /* or "" */
 	bool is_owner;		      /* or an administrator: the caller may see traces */
 	bool cold;
-	uint64_t number, version; /* of the endpoint */
-	uint64_t began_us;	  /* 0: the call is not counted */
+	bool failed;			 /* it counts as an error, whatever its status */
+	uint64_t number, version, owner; /* of the endpoint */
+	uint64_t began_us;		 /* 0: the call is not counted */
 	struct jsl_key counts;
 	struct jsl_invocation *invocation;
 	jsl_call_end_fn on_end;
@@ -39,6 +41,12 @@ void jsl_call_count(struct jsl_exchange *x, const Store__Endpoint *e);
 /** Send @call (copied) to the handler @e. If that fails, this answers and ends @x. */
 void jsl_call_handler(struct jsl_exchange *x, const Store__Endpoint *e,
 		      const struct jsl_call *call, jsl_call_end_fn on_end);
+
+/** After GONE: true if the new verdict @a has a successor (W9). Else this ends @x. */
+bool jsl_call_may_follow(struct jsl_exchange *x, const struct jsl_access *a);
+
+/** Put the version and the times of the handler's call into the answer. */
+void jsl_call_set_facts(struct jsl_exchange *x, const struct jsl_message_answer *a);
 
 /** @x has been answered, or its client has left. */
 void jsl_call_end(struct jsl_exchange *x);

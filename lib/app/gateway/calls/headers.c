@@ -196,10 +196,14 @@ size_t jsl_headers_in(const struct jsl_http_req *req, const struct jsl_headers_i
 	struct copying to = {.req = req, .in = in, .end = ret_pairs};
 	char length[JSL_DECIMAL_MAX];
 
-	jsl_http_headers(req, note_framing, &to);
 	put_client(&to);
-	jsl_http_headers(req, copy_header, &to);
-	if (to.has_length) {
+	if (in->instead == NULL) {
+		jsl_http_headers(req, note_framing, &to);
+		jsl_http_headers(req, copy_header, &to);
+	}
+	for (const char *const *p = in->instead; p != NULL && *p != NULL; p += 2)
+		put_pair(&to, p[0], bytes_of(p[1]));
+	if (to.has_length || in->instead != NULL) {
 		(void)jsl_decimal(in->body_len, length);
 		put_pair(&to, "Content-Length", bytes_of(length));
 	}

@@ -22,6 +22,8 @@ struct jsl_headers_in {
 	const char *prefix;   /* of the path, which the handler does not see; or "" */
 	bool is_public;
 	size_t body_len;
+	/* Names and values up to a NULL, in place of the client's headers; or NULL. */
+	const char *const *instead;
 };
 
 /** Write the headers of a struct jsl_call for @req. Returns their length. */

@@ -76,6 +76,7 @@ struct jsl_survey *jsl_survey_new(struct jsl_gateway *g, const struct jsl_http_r
 		.each = take_reply,
 		.done = take_end,
 		.arg = s,
+		.worker = opts->worker,
 	};
 
 	if (s == NULL || request == NULL ||

@@ -23,6 +23,7 @@ struct jsl_survey_opts {
 	const ProtobufCMessageDescriptor *reply_type;
 	void (*done)(void *arg); /* from the loop; it may free the survey */
 	void *arg;
+	uint64_t worker; /* the only one to ask; 0: all */
 };
 
 struct jsl_survey {

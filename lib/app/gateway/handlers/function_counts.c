@@ -20,8 +20,12 @@ static struct jsl_survey *ask(struct jsl_gateway *g, const struct jsl_http_req *
 			      void *arg)
 {
 	Functions__CountsQuery q = FUNCTIONS__COUNTS_QUERY__INIT;
-	const struct jsl_survey_opts opts = {JSL_MESSAGE_COUNTS, &q.base,
-					     &functions__counts__descriptor, done, arg};
+	const struct jsl_survey_opts opts = {JSL_MESSAGE_COUNTS,
+					     &q.base,
+					     &functions__counts__descriptor,
+					     done,
+					     arg,
+					     0};
 
 	if (e != NULL) {
 		q.name = e->name;

@@ -103,20 +103,16 @@ static bool add_cursors(struct jsl_gateway *g, struct jsl_reader *r, const char 
 static void ask(struct jsl_exchange *x, struct jsl_reader *r, const Store__Endpoint *e,
 		const Functions__LogsParameters *asked)
 {
-	jsl_autounref struct jsl_blob *packed = jsl_store_pack(&asked->base);
 	Functions__LogsQuery q = FUNCTIONS__LOGS_QUERY__INIT;
-	const struct jsl_survey_opts opts = {JSL_MESSAGE_LOGS, &q.base,
-					     &functions__logs__descriptor, show, x};
+	const struct jsl_survey_opts opts = {
+		JSL_MESSAGE_LOGS, &q.base, &functions__logs__descriptor, show, x, 0};
 
 	q.name = e->name;
 	q.owner = e->owner;
 	JSL_STORE_SET(&q, max_lines, x->version == 0 ? asked->limit : JSL_LOG_LINES_MAX);
 	if (asked->since != NULL && !add_cursors(x->gateway, r, asked->since, &q))
 		return;
-	if (packed != NULL)
-		x->parameters =
-			jsl_store_unpack(asked->base.descriptor, jsl_store_bytes(packed));
-	if (x->parameters != NULL)
+	if (jsl_exchange_keep(x, r, &asked->base))
 		x->survey = jsl_survey_new(x->gateway, x->req, &opts);
 	if (x->survey == NULL)
 		jsl_reader_refuse(r, 503, "out of memory");

@@ -1,0 +1,276 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The answer to a synchronous Invoke; see invoke.h.
+ *
+ * AWS's clients repeat a request after 429 and 5xx, and do not tell their caller. So only
+ * a call that has not started may get these (W5). Every other failure is an error of the
+ * function with the status 200: also a lost worker, and an answer that finds no room.
+ */
+
+#include "config.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "app/gateway/answer.h"
+#include "app/gateway/aws/failure.h"
+#include "app/gateway/aws/log_tail.h"
+#include "app/gateway/aws/service.h"
+#include "app/gateway/calls/survey.h"
+#include "app/gateway/exchange.h"
+#include "app/gateway/render/json.h"
+#include "base/cleanup.h"
+
+static struct jsl_bytes bytes_of(const char *text)
+{
+	return (struct jsl_bytes){text, strlen(text)};
+}
+
+static struct jsl_bytes content_of(const struct jsl_blob *blob)
+{
+	return (struct jsl_bytes){jsl_blob_data(blob), jsl_blob_len(blob)};
+}
+
+/* ---- the answer ---- */
+
+/* The server would refuse an answer that lacks this room. */
+static bool has_room(struct jsl_exchange *x, size_t len)
+{
+	struct jsl_http_shortage shortage;
+
+	return jsl_http_may_take(x->req, JSL_RESOURCE_ANSWERS, len, &shortage) &&
+	       jsl_http_may_take(x->req, JSL_RESOURCE_CALL_ANSWERS, len, &shortage);
+}
+
+static void send_payload(struct jsl_exchange *x, struct jsl_bytes payload)
+{
+	char version[JSL_DECIMAL_MAX];
+
+	jsl_http_set(x->req, "X-Amz-Executed-Version",
+		     jsl_aws_qualifier(x->version, version));
+	if (x->invoke.error != NULL)
+		jsl_http_set(x->req, "X-Amz-Function-Error", x->invoke.error);
+	jsl_http_reply(x->req, 200, JSL_HTTP_JSON, payload.data, payload.len);
+	jsl_exchange_free(x);
+}
+
+/* This needs no memory, and a small answer needs no room. */
+static void drop_payload(struct jsl_exchange *x)
+{
+	x->invoke.error = "Unhandled";
+	x->call.failed = true;
+	send_payload(x,
+		     bytes_of("{\"errorMessage\":\"the function has run, but the gateway "
+			      "has no room for its answer: read earlier answers, or "
+			      "send fewer calls at once\",\"errorType\":\"jsl.full\"}"));
+}
+
+static void answer(struct jsl_exchange *x, struct jsl_bytes payload)
+{
+	if (has_room(x, payload.len))
+		send_payload(x, payload);
+	else
+		drop_payload(x);
+}
+
+/* Completes @f. Returns the payload (given), or NULL without memory. */
+static struct jsl_blob *fail(struct jsl_exchange *x, struct jsl_aws_failure f)
+{
+	f.request_id = x->call.id;
+	f.run_us = x->invoke.run_us != 0 ? x->invoke.run_us : x->invoke.start_us;
+	x->invoke.error = "Unhandled";
+	x->call.failed = true;
+	return jsl_json_body(jsl_aws_failure_json(&f));
+}
+
+/* @payload is taken, and is NULL without memory. */
+static void answer_blob(struct jsl_exchange *x, struct jsl_blob *payload)
+{
+	if (payload != NULL)
+		answer(x, content_of(payload));
+	else
+		drop_payload(x);
+	jsl_blob_unref(payload);
+}
+
+/* Lambda throttles a call that finds no place. */
+static void throttle(struct jsl_exchange *x, const char *detail)
+{
+	x->call.failed = true;
+	jsl_http_set(x->req, "Retry-After", "1");
+	jsl_exchange_problem(x, 429, "full", detail);
+}
+
+/* ---- the log ---- */
+
+static void begin_log(const struct jsl_exchange *x, struct jsl_log_tail *tail)
+{
+	char version[JSL_DECIMAL_MAX];
+
+	jsl_log_tail_begin(tail, x->call.id, jsl_aws_qualifier(x->version, version));
+}
+
+static void set_log(struct jsl_exchange *x, struct jsl_log_tail *tail)
+{
+	char text[JSL_LOG_TAIL_TEXT_MAX];
+
+	jsl_log_tail_end(tail, x->invoke.run_us, x->invoke.start_us, text);
+	jsl_http_set(x->req, "X-Amz-Log-Result", text);
+}
+
+static void on_log(void *arg)
+{
+	struct jsl_exchange *x = arg;
+	const Functions__Logs *logs =
+		x->survey->n > 0 ? x->survey->replies[0].message : NULL;
+	struct jsl_log_tail tail;
+
+	begin_log(x, &tail);
+	if (logs == NULL)
+		jsl_log_tail_add(&tail, bytes_of("jsl: the worker has not sent its log"));
+	for (size_t i = 0; logs != NULL && i < logs->n_lines; i++)
+		jsl_log_tail_add(&tail, (struct jsl_bytes){logs->lines[i]->text.data,
+							   logs->lines[i]->text.len});
+	set_log(x, &tail);
+	jsl_charge_release(&x->charge);
+	answer_blob(x, jsl_steal(&x->invoke.payload));
+}
+
+/* @payload is taken. It counts as an unread answer while it waits. */
+static void answer_with_log(struct jsl_exchange *x, uint64_t worker,
+			    struct jsl_blob *payload)
+{
+	Functions__LogsQuery q = FUNCTIONS__LOGS_QUERY__INIT;
+	const struct jsl_survey_opts opts = {
+		JSL_MESSAGE_LOGS, &q.base, &functions__logs__descriptor,
+		on_log,		  x,	   worker};
+
+	q.name = x->name;
+	q.owner = x->call.owner;
+	q.request_id = x->call.id;
+	JSL_STORE_SET(&q, max_bytes, JSL_LOG_TAIL_MAX);
+	if (payload != NULL && has_room(x, jsl_blob_len(payload)))
+		x->survey = jsl_survey_new(x->gateway, x->req, &opts);
+	if (x->survey == NULL) {
+		answer_blob(x, payload);
+		return;
+	}
+	x->invoke.payload = payload;
+	jsl_charge_set(&x->charge, jsl_http_account(x->req), JSL_RESOURCE_CALL_ANSWERS,
+		       jsl_blob_len(payload));
+}
+
+/* ---- handlers ---- */
+
+/* Only the message of FAILED may quote the function. */
+static struct jsl_blob *fail_handler(struct jsl_exchange *x,
+				     const struct jsl_message_answer *a)
+{
+	struct jsl_aws_failure f = {.message = a->result.message};
+
+	if (a->kind == JSL_ANSWER_TIMEOUT)
+		f.status = JSL_STATUS_TIME_LIMIT;
+	if (a->kind == JSL_ANSWER_FAILED) {
+		f.status = a->result.status;
+		f.message = x->call.is_owner ? f.message : NULL;
+		f.trace = a->result.detail;
+	}
+	return fail(x, f);
+}
+
+void jsl_invoke_end_handler(struct jsl_exchange *x, const struct jsl_invocation_end *end)
+{
+	const struct jsl_message_answer *a = &end->answer;
+	bool answered = a->kind == JSL_ANSWER_ANSWERED;
+	bool asks = x->invoke.wants_log && a->kind != JSL_ANSWER_LOST;
+	struct jsl_bytes body = a->result.body;
+
+	jsl_call_set_facts(x, a);
+	x->invoke.run_us = a->result.run_us;
+	x->invoke.start_us = a->start_us;
+	if (answered && a->result.code >= 400)
+		x->invoke.error = "Handled";
+	x->call.failed = answered && a->result.code >= 500;
+	if (a->kind == JSL_ANSWER_FULL)
+		throttle(x, a->result.message);
+	else if (asks)
+		answer_with_log(x, end->worker,
+				answered ? jsl_blob_new(body.data, body.len)
+					 : fail_handler(x, a));
+	else if (answered)
+		answer(x, body);
+	else
+		answer_blob(x, fail_handler(x, a));
+}
+
+/* ---- programs ---- */
+
+static void add_output(struct jsl_log_tail *tail, struct jsl_bytes output)
+{
+	if (output.len > 0)
+		jsl_log_tail_add(tail, output);
+}
+
+/* The log has all output that is not the answer. */
+static void set_program_log(struct jsl_exchange *x, const struct jsl_outcome *o)
+{
+	struct jsl_log_tail tail;
+
+	begin_log(x, &tail);
+	if (o->result.has_returned || o->status != JSL_STATUS_OK)
+		add_output(&tail, o->result.output);
+	add_output(&tail, o->result.error_output);
+	if (o->status != JSL_STATUS_OK) {
+		add_output(&tail, bytes_of(o->result.message));
+		add_output(&tail, bytes_of(o->result.detail));
+	}
+	set_log(x, &tail);
+}
+
+static void set_program_facts(struct jsl_exchange *x, const struct jsl_outcome *o)
+{
+	char text[JSL_ANSWER_TIMING_MAX];
+
+	x->call.cold = jsl_answer_timing(o, text);
+	if (x->call.cold)
+		jsl_http_set(x->req, "Server-Timing", text);
+	(void)jsl_decimal(o->view->job->version, text);
+	jsl_http_set(x->req, "JSL-Version", text);
+	jsl_http_set(x->req, "JSL-Cold", "true");
+}
+
+void jsl_invoke_end_program(struct jsl_exchange *x, const struct jsl_outcome *o)
+{
+	const struct jsl_result *r = &o->result;
+	const struct jsl_aws_failure f = {
+		.status = o->status,
+		.message = x->call.is_owner ? r->message : NULL,
+		.trace = r->detail,
+		.error_output = r->error_output,
+	};
+
+	if (o->status == JSL_STATUS_EXPIRED && !o->execution.ran) {
+		throttle(x, "no slot was free within queue_wait_ms");
+		return;
+	}
+	set_program_facts(x, o);
+	x->invoke.run_us = r->run_us;
+	if (x->invoke.wants_log)
+		set_program_log(x, o);
+	if (o->status == JSL_STATUS_OK)
+		answer(x, r->has_returned ? r->returned : r->output);
+	else
+		answer_blob(x, fail(x, f));
+}
+
+/* A leader may have started the program before it was lost. */
+void jsl_invoke_end_refused(struct jsl_exchange *x, const Store__RpcReply *reply)
+{
+	const struct jsl_aws_failure f = {
+		.message = "no leader has replied, and the call may have run"};
+
+	if (reply->code == STORE__CODE__NO_LEADER)
+		answer_blob(x, fail(x, f));
+	else
+		jsl_exchange_refuse(x, reply);
+}

@@ -1,0 +1,97 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* The names of functions in Lambda's API; see names.h. */
+
+#include "config.h"
+
+#include <string.h>
+
+#include "app/gateway/aws/names.h"
+
+#define PARTS_MAX 8 /* of an ARN with a qualifier */
+#define ARN_PARTS 5 /* before the word "function" */
+#define WORD	  "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz._-$"
+
+static const struct jsl_aws_fault malformed = {
+	400, "bad_request",
+	"FunctionName must be NAME, ACCOUNT:function:NAME or the ARN of a function; "
+	":QUALIFIER may follow"};
+static const struct jsl_aws_fault two_qualifiers = {
+	400, "bad_request", "FunctionName has another qualifier than Qualifier"};
+static const struct jsl_aws_fault no_name = {
+	404, "not_found", "there is no such function: a name is " JSL_FIELDS_NAME_RULE};
+static const struct jsl_aws_fault no_version = {
+	404, "not_found",
+	"there is no such version: a qualifier is " JSL_AWS_LATEST " or a number from 1"};
+
+static bool read_version(const char *qualifier, uint64_t *ret_version)
+{
+	*ret_version = 0;
+	if (strcmp(qualifier, JSL_AWS_LATEST) == 0 ||
+	    strcmp(qualifier, JSL_AWS_LATEST ".PUBLISHED") == 0)
+		return true;
+	return jsl_fields_number(qualifier, ret_version) && *ret_version != 0;
+}
+
+/* Cut @text at its colons. Returns the number of parts, or 0 if they are malformed. */
+static size_t split(char *text, const char *ret_parts[PARTS_MAX])
+{
+	size_t n = 0;
+
+	for (const char *part; (part = strsep(&text, ":")) != NULL;) {
+		if (n == PARTS_MAX || part[0] == '\0' || part[strspn(part, WORD)] != '\0')
+			return 0;
+		ret_parts[n++] = part;
+	}
+	return n;
+}
+
+/* The index of the name among @n parts, or @n. A function may be called "function". */
+static size_t find_name(const char *const *parts, size_t n)
+{
+	uint64_t version;
+	size_t i = 0;
+
+	if (n == 2 && read_version(parts[1], &version))
+		return 0;
+	while (i + 1 < n && strcmp(parts[i], "function") != 0)
+		i++;
+	if (i + 1 >= n)
+		return n <= 2 ? 0 : n;
+	if (i > 2 && (i != ARN_PARTS || strcmp(parts[0], "arn") != 0 ||
+		      strcmp(parts[2], "lambda") != 0))
+		return n;
+	return i + 1;
+}
+
+const struct jsl_aws_fault *jsl_aws_name_parse(const char *text, const char *qualifier,
+					       struct jsl_aws_name *ret_name)
+{
+	char copy[JSL_AWS_NAME_MAX + 1];
+	const char *parts[PARTS_MAX];
+	uint64_t version = 0;
+	size_t n, at;
+
+	if (strlen(text) > JSL_AWS_NAME_MAX)
+		return &malformed;
+	n = split(strcpy(copy, text), parts);
+	at = find_name(parts, n);
+	if (at >= n || n - at > 2)
+		return &malformed;
+	if (at + 1 < n && qualifier != NULL && strcmp(qualifier, parts[at + 1]) != 0)
+		return &two_qualifiers;
+	if (at + 1 < n)
+		qualifier = parts[at + 1];
+	if (!jsl_fields_is_name(parts[at]))
+		return &no_name;
+	if (qualifier != NULL && !read_version(qualifier, &version))
+		return &no_version;
+	strcpy(ret_name->name, parts[at]);
+	ret_name->version = version;
+	return NULL;
+}
+
+const char *jsl_aws_qualifier(uint64_t version, char ret_text[JSL_DECIMAL_MAX])
+{
+	(void)jsl_decimal(version, ret_text);
+	return version != 0 ? ret_text : JSL_AWS_LATEST;
+}

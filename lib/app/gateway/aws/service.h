@@ -1,0 +1,48 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_GATEWAY_AWS_SERVICE_H
+#define JSL_GATEWAY_AWS_SERVICE_H
+
+/*
+ * The parts that all routes of Lambda's API share: the function that a request names, and
+ * errors in the form of AWS.
+ *
+ * A client sends its key or token as its session token. The gateway ignores the
+ * signature, because it has only the hashes of secrets.
+ */
+
+#include "app/gateway/aws/names.h"
+#include "app/gateway/exchange.h"
+#include "app/http/call.h"
+
+#define JSL_AWS_TOKEN_HEADER "X-Amz-Security-Token"
+#define JSL_AWS_ID_HEADER    "x-amzn-RequestId"
+
+/** As jsl_aws_name_parse(), for the path and the query of @req. */
+const struct jsl_aws_fault *jsl_aws_read_name(const struct jsl_http_req *req,
+					      struct jsl_aws_name *ret_name);
+
+/** Give @x a request id, and put it into the answer. */
+void jsl_aws_set_id(struct jsl_exchange *x);
+
+/** Replace x->name, which is any spelling of @name, and set x->version. */
+void jsl_aws_set_function(struct jsl_exchange *x, const char *name, uint64_t version);
+
+/** Ask the store for all versions of that function, as jsl_exchange_rpc() does. */
+void jsl_aws_get_function(struct jsl_exchange *x, jsl_exchange_fn fn);
+
+/** Answer with the error of AWS that stands for jsl's @status. A jsl_http_refuse_fn. */
+void jsl_aws_refuse(struct jsl_http_req *req, int status, const char *detail);
+
+/** Answer with the error @type. */
+void jsl_aws_refuse_as(struct jsl_http_req *req, int status, const char *type,
+		       const char *detail);
+
+/** The gate of Invoke. @arg: a struct jsl_gateway__binding. */
+bool jsl_aws_gate_invoke(void *arg, const struct jsl_http_req *req,
+			 struct jsl_http_pass *ret_pass);
+
+/** Refuses every other operation before its body, which may be a large package. */
+bool jsl_aws_gate_others(void *arg, const struct jsl_http_req *req,
+			 struct jsl_http_pass *ret_pass);
+
+#endif
