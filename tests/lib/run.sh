@@ -41,7 +41,7 @@ reason() {
 	printf '%s\n' "${found:-it printed nothing}" | cut -c 1-300
 }
 
-# ended TEST: prints the verdict on the test, and adds it to the results.
+# ended TEST SECONDS: prints the verdict on the test, and adds it to the results.
 ended() {
 	local rc=none wall=0 user=0 sys=0 verdict text=''
 	if [ -f "$1.end" ]; then read -r rc wall user sys <"$1.end"; fi
@@ -49,7 +49,7 @@ ended() {
 	case $rc in
 	0) verdict=PASS ;;
 	77) verdict=SKIP text=$(tail -n 1 "$1.log") ;;
-	none) verdict=FAIL text="it was ended after $LIMIT_S s" wall=$LIMIT_S ;;
+	none) verdict=FAIL text="it was killed after $2 s; the limit is $LIMIT_S s" wall=$2 ;;
 	*) verdict=FAIL text="exit status $rc" ;;
 	esac
 	echo "$verdict $wall $(awk "BEGIN { print $user + $sys }") $1" >>"$results"
@@ -68,17 +68,20 @@ ended() {
 	} >>"$results.failed"
 }
 
-declare -A running=() # names by pid
+declare -A running=() began=() # names and times, by pid
 trap 'kill "${!running[@]}" 2>/dev/null; wait; exit 130' INT TERM HUP
 
-# next [SECONDS]: waits for the end of a test, but not longer than this time.
+# next [SECONDS]: waits for the end of a test, but not longer than this time. wait does not report
+# a job that a signal has ended earlier, so this looks at all of them.
 next() {
 	local pid
 	if [ $# = 1 ]; then sleep "$1" & fi
-	wait -n -p pid || true
-	[ -n "${running[$pid]:-}" ] || return 0 # a sleep ended
-	ended "${running[$pid]}"
-	unset "running[$pid]"
+	wait -n || true
+	for pid in "${!running[@]}"; do
+		! kill -0 "$pid" 2>/dev/null || continue
+		ended "${running[$pid]}" $((SECONDS - began[$pid]))
+		unset "running[$pid]"
+	done
 }
 
 # are_idle: the processors have been idle for IDLE_PERCENT of the time since the last call. Sets
@@ -112,7 +115,7 @@ run_all() {
 		rm -f "$test.end"
 		# shellcheck disable=SC2016
 		timeout -k 10 $LIMIT_S bash -c 'run_test "$1"' run "$test" &
-		running[$!]=$test
+		running[$!]=$test began[$!]=$SECONDS
 	done
 	while [ ${#running[@]} -gt 0 ]; do next; done
 }
