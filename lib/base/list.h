@@ -53,6 +53,18 @@ static inline void jsl_list_remove(struct jsl_list *n)
 	jsl_list_init(n);
 }
 
+/** Move all nodes of @from to the back of @head. */
+static inline void jsl_list_splice(struct jsl_list *head, struct jsl_list *from)
+{
+	if (jsl_list_empty(from))
+		return;
+	from->next->prev = head->prev;
+	head->prev->next = from->next;
+	from->prev->next = head;
+	head->prev = from->prev;
+	jsl_list_init(from);
+}
+
 static inline struct jsl_list *jsl_list_first(const struct jsl_list *head)
 {
 	return jsl_list_empty(head) ? NULL : head->next;

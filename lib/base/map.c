@@ -37,6 +37,19 @@ void jsl_map_deinit(struct jsl_map *m)
 	*m = (struct jsl_map){0};
 }
 
+void jsl_map_free_all(struct jsl_map *m)
+{
+	struct jsl_map_node *n = jsl_map_next(m, NULL);
+
+	while (n != NULL) {
+		struct jsl_map_node *next = jsl_map_next(m, n);
+
+		free(n);
+		n = next;
+	}
+	jsl_map_deinit(m);
+}
+
 struct jsl_map_node *jsl_map_get(const struct jsl_map *m, struct jsl_key key)
 {
 	struct jsl_map_node *n;

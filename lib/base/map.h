@@ -57,6 +57,9 @@ void jsl_map_init(struct jsl_map *m, uint64_t seed);
 /** Free the table. The objects in it stay. */
 void jsl_map_deinit(struct jsl_map *m);
 
+/** Free the table and its objects. Each is one allocation that begins with its node. */
+void jsl_map_free_all(struct jsl_map *m);
+
 /** The node under @key, or NULL. */
 struct jsl_map_node *jsl_map_get(const struct jsl_map *m, struct jsl_key key);
 

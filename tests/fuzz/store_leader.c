@@ -236,8 +236,8 @@ void leader_act(void *arg, struct fuzz_row row)
 void leader_init(struct leader *l)
 {
 	static const struct jsl_store_io io = {
-		append,	     send_to_leader, send_to,	 claim,	   queue,
-		queue_stats, output,	     use_format, lease_ms, has_worker};
+		append, send_to_leader, send_to,  claim,      queue, queue_stats,
+		output, use_format,	lease_ms, has_worker, NULL};
 	struct jsl_store_opts opts = {
 		.io = &io, .arg = l, .max_bytes = MAX_BYTES, .keep_ms = KEEP_MS};
 

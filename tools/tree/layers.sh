@@ -23,7 +23,8 @@ lib/io               | base journal                                | libc event 
 lib/runner/box       | base                                        | libc seccomp
 lib/runner           | base io runner                              | libc event
 lib/node             | base legacy election gossip request journal cluster wire io | libc event openssl
-lib/app/store        | base                                        | pure protobuf
+lib/app/files        | base                                        | pure protobuf
+lib/app/store        | base files                                  | pure protobuf
 lib/app/store/backup | base store                                  | libc openssl
 lib/app/functions    | base store                                  | pure protobuf
 lib/app/disk         | base                                        | libc event openssl
@@ -40,6 +41,7 @@ TABLE
 
 # Exceptions: a folder, a header of libc outside the pure list that it needs, and the reason.
 cat >"$tmp/exceptions" <<'EXCEPTIONS'
+lib/app/files stdio.h snprintf() for messages
 lib/app/store stdio.h snprintf() for messages
 EXCEPTIONS
 
@@ -128,7 +130,7 @@ FILENAME ~ /\/files$/ { known[$0] = 1; next }
 # Functions that a core must not call, although it may include their headers.
 # shellcheck disable=SC2046
 awk '/^[ \t]*(\/\*|\*)/ { next }
-FILENAME ~ /^lib\/(election|gossip|queue|journal|request|cluster|app\/store|app\/functions|app\/transfer\/core)\// &&
+FILENAME ~ /^lib\/(election|gossip|queue|journal|request|cluster|app\/files|app\/store|app\/functions|app\/transfer\/core)\// &&
 /(^|[^_a-zA-Z0-9>.])(rand|random|srand|drand48|getenv|system|time|clock|printf)\(/ {
 	print FILENAME ":" FNR ": a core may not call this:" $0
 }' $(cat "$tmp/files") >>"$tmp/bad"

@@ -228,17 +228,32 @@ static bool has_worker(void *arg, uint64_t needs)
 	return jsl_node_has_worker(node_of(arg), needs);
 }
 
+static void approve_change(void *arg, uint64_t session, uint64_t change)
+{
+	(void)jsl_service_approve_change(node_of(arg), session, change);
+}
+
+static struct jsl_files_bounds file_bounds(const struct jsl_conf *conf)
+{
+	return (struct jsl_files_bounds){.file_bytes = (uint64_t)conf->jobs.file_mb << 20,
+					 .all_bytes = (uint64_t)conf->jobs.files_mb << 20,
+					 .reserve_bytes = jsl_conf_disk_reserve(conf)};
+}
+
 static int make_store(struct peer_store *p, struct daemon_node *owner)
 {
 	const struct jsl_conf *conf = owner->daemon->conf;
-	static const struct jsl_store_io io = {append,	 ask,	      tell,   claim,
-					       queue,	 queue_stats, output, use_format,
-					       lease_ms, has_worker};
+	static const struct jsl_store_io io = {
+		append, ask,	    tell,     claim,	  queue,	 queue_stats,
+		output, use_format, lease_ms, has_worker, approve_change};
 	struct jsl_store_opts opts = {.io = &io,
 				      .arg = p,
 				      .max_bytes = (uint64_t)conf->jobs.journal_mb << 20,
 				      .keep_ms = conf->jobs.keep_ms,
-				      .clock = name_clock(owner->self->id)};
+				      .clock = name_clock(owner->self->id),
+				      .files = file_bounds(conf),
+				      .accepted_loss =
+					      owner->daemon->options->accept_loss};
 
 	evutil_secure_rng_get_bytes(&opts.seed, sizeof(opts.seed));
 	*p = (struct peer_store){.owner = owner,
@@ -252,6 +267,7 @@ static int make_store(struct peer_store *p, struct daemon_node *owner)
 	p->journal.fill = fill;
 	p->journal.load = load;
 	p->journal.format = JSL_STORE_FORMAT;
+	p->journal.approves_changes = 1;
 	p->journal.writer = daemon_part("JSL_WRITER", "jsl-writer", p->writer);
 	p->journal.accept_loss = owner->daemon->options->accept_loss;
 	return p->store != NULL && p->timer != NULL ? 0 : -ENOMEM;

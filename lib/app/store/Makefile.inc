@@ -4,6 +4,7 @@ noinst_LTLIBRARIES += %D%/libjsl-store.la
 %C%_libjsl_store_la_CFLAGS = $(AM_CFLAGS) $(PROTOBUF_C_CFLAGS)
 %C%_libjsl_store_la_LIBADD = proto/libjsl-store-proto.la $(PROTOBUF_C_LIBS)
 %C%_libjsl_store_la_SOURCES = \
+	$(files_sources) \
 	%D%/accounts.c %D%/accounts.h \
 	%D%/apply.c \
 	%D%/capacity.c %D%/capacity.h \
@@ -13,8 +14,10 @@ noinst_LTLIBRARIES += %D%/libjsl-store.la
 	%D%/dispatch.c \
 	%D%/endpoint.c %D%/endpoint.h \
 	%D%/features.h \
+	%D%/files.c %D%/files.h \
 	%D%/id.h \
 	%D%/limits.c %D%/limits.h \
+	%D%/listings.c %D%/listings.h \
 	%D%/live_output.c %D%/live_output.h \
 	%D%/nodes.c %D%/nodes.h \
 	%D%/order.c %D%/order.h \
@@ -28,6 +31,7 @@ noinst_LTLIBRARIES += %D%/libjsl-store.la
 	%D%/serve.h \
 	%D%/serve_backup.c \
 	%D%/serve_catalog.c \
+	%D%/serve_files.c \
 	%D%/serve_functions.c \
 	%D%/serve_jobs.c \
 	%D%/serve_lists.c \

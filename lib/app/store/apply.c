@@ -495,6 +495,33 @@ static int delete_key(struct jsl_state *st, const Store__Command *c,
 	return 0;
 }
 
+/* ---- files ---- */
+
+static int list_file(struct jsl_state *st, const Store__Command *c,
+		     struct jsl_state_effect *e)
+{
+	const Store__Listing *m = c->n_listings == 1 ? c->listings[0] : NULL;
+	const struct jsl_state_file *f;
+
+	if (m == NULL || m->sha256.len != JSL_FILES_HASH_LEN)
+		return JSL_E_CORRUPT;
+	if (!jsl_state_may_act(st, m->owner))
+		return refuse(e, STORE__CODE__NO_KEY);
+	f = jsl_state_file(st, m->sha256.data);
+	if (f != NULL && f->size != m->size)
+		return refuse(e, STORE__CODE__NO_FILE);
+	return jsl_state_add_listing(st, m, &e->listing);
+}
+
+static int unlist_files(struct jsl_state *st, const Store__Command *c)
+{
+	int r = 0;
+
+	for (size_t i = 0; r == 0 && i < c->n_listings; i++)
+		r = jsl_state_remove_listing(st, c->listings[i]);
+	return r;
+}
+
 /* ---- all commands ---- */
 
 static int raise_format(struct jsl_state *st, const Store__Command *c)
@@ -524,6 +551,8 @@ static int apply(struct jsl_state *st, Store__Command *c, struct jsl_state_effec
 	case STORE__COMMAND__KIND__DELETE_KEY: return delete_key(st, c, e);
 	case STORE__COMMAND__KIND__FORMAT: return raise_format(st, c);
 	case STORE__COMMAND__KIND__NEW_SECRET: return new_secret(st, c, e);
+	case STORE__COMMAND__KIND__FILE: return list_file(st, c, e);
+	case STORE__COMMAND__KIND__UNLIST: return unlist_files(st, c);
 	default: return JSL_RULE(S17_UNKNOWN) ? JSL_E_VERSION : 0;
 	}
 }
@@ -539,6 +568,7 @@ int jsl_state_apply(struct jsl_state *st, Store__Command *c,
 	st->now_at = jsl_max(st->now_at, c->now_at);
 	while (jsl_order_key(&st->releases, 0) <= st->now_at)
 		jsl_state_release(st, jsl_order_at(&st->releases, 0));
+	jsl_state_age_listings(st, st->now_at);
 	r = apply(st, c, ret_effect);
 	if (st->edition != 0 &&
 	    (ret_effect->n_touched > 0 || ret_effect->touched_owner != 0))

@@ -297,7 +297,7 @@ bool jsl_store__admit(struct jsl_store *s, struct jsl_store_waiter *w,
 				  "the request needs %" PRIu64
 				  " bytes in the store; journal-mb allows %" PRIu64,
 				  context->reserved, most);
-	else if (!jsl_state_is_admin(w->caller) && !passed)
+	else if (!jsl_state_is_admin(w->caller) && !passed && context->files.files == 0)
 		check_key(s, w, context);
 	if (!w->replied)
 		check_store(s, w, context);

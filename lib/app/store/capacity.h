@@ -15,6 +15,8 @@
  * has a room for its functions, and one for its unfinished jobs. Results may fill free
  * space, but owners whose results exceed the room for their jobs lose them first.
  *
+ * The listings of files may use an eighth. They have bounds of their own for each key.
+ *
  * The sums include the commands in the outbox. A DELETE is appended before the command
  * that needs its space, so the bound holds after each entry.
  */

@@ -303,6 +303,10 @@ static bool is_complete(const Store__RpcRequest *request, const Store__RpcReply 
 	case JSL_STORE_RPC(PUT_KEY_WITH_HOSTING):
 	case JSL_STORE_RPC(PUT_KEY): return reply->n_keys == 1;
 	case JSL_STORE_RPC(KEYS): return request->name == NULL || reply->n_keys == 1;
+	case JSL_STORE_RPC(ADD_FILE):
+	case JSL_STORE_RPC(FILE_INFO):
+		return reply->file != NULL &&
+		       reply->file->sha256.len == JSL_STORE_HASH_LEN;
 	case JSL_STORE_RPC(ABOUT): return reply->about != NULL;
 	case JSL_STORE_RPC(BACKUP): return reply->piece != NULL;
 	default: return true;

@@ -8,6 +8,7 @@
 
 /* The fields that a kind of RPC needs. */
 enum { ID = 1, NEW_ID = 2, NAME = 4, CEILING = 8, CURSOR = 16, KEY = 32, DIGITS = 64 };
+enum { STORED_FILE = 128 };
 
 static const struct kind {
 	void (*serve)(struct jsl_store *s, struct jsl_store_waiter *w);
@@ -40,6 +41,8 @@ static const struct kind {
 	[JSL_STORE_RPC(NEW_SECRET)] = {jsl_store__serve_catalog, KEY, true},
 	[JSL_STORE_RPC(KEYS)] = {jsl_store__serve_catalog, 0, true},
 	[JSL_STORE_RPC(DELETE_KEY)] = {jsl_store__serve_catalog, NAME, true},
+	[JSL_STORE_RPC(ADD_FILE)] = {jsl_store__serve_add_file, STORED_FILE, false},
+	[JSL_STORE_RPC(FILE_INFO)] = {jsl_store__serve_file_info, STORED_FILE, false},
 	[JSL_STORE_RPC(BACKUP)] = {jsl_store__serve_backup, 0, JSL_RULE(S18_ADMIN)},
 };
 
@@ -70,6 +73,9 @@ static const struct kind *kind_of(const Store__RpcRequest *rpc)
 	has |= rpc->cursor != NULL ? CURSOR : 0;
 	has |= rpc->digits >= JSL_STORE_PREFIX_MIN && rpc->digits <= 2 * JSL_STORE_ID_LEN
 		       ? DIGITS
+		       : 0;
+	has |= rpc->file != NULL && rpc->file->sha256.len == JSL_FILES_HASH_LEN
+		       ? STORED_FILE
 		       : 0;
 	has |= is_valid_key(rpc->key) ? KEY : 0;
 	return (kinds[rpc->kind].needs & ~has) == 0 ? &kinds[rpc->kind] : NULL;
@@ -144,6 +150,7 @@ static void drop(struct jsl_store *s, struct jsl_store_waiter *w, bool will_repe
 		jsl_store__drop_task(s, w->call, !will_repeat);
 	}
 	jsl_store__drop_backup(s, w);
+	jsl_registrar_close(&w->question);
 	jsl_store__stop_awaiting(s, w);
 	free(w->cancels);
 	jsl_store_release(w->held);

@@ -38,8 +38,12 @@ static void count(struct jsl_store *s, const struct pending *p, int sign)
 	s->outbox.bytes += bytes;
 	s->outbox.reserved += cost;
 	s->outbox.catalog_reserved += p->context.catalog ? cost : 0;
+	if (p->context.files.files != 0)
+		jsl_files_count(&s->outbox.files, p->context.files.bytes, sign);
 	if (owner == NULL || !JSL_RULE(S22_OUTBOX))
 		return;
+	if (p->context.files.files != 0)
+		jsl_files_count(&owner->pending.files, p->context.files.bytes, sign);
 	owner->pending.bytes += bytes;
 	if (p->context.catalog)
 		owner->pending.catalog_cost += cost;
@@ -73,6 +77,7 @@ void jsl_store__append(struct jsl_store *s, Store__Command *c,
 static void drop(struct jsl_store *s, struct pending *p)
 {
 	count(s, p, -1);
+	s->outbox.done_ticket = p->ticket;
 	jsl_list_remove(&p->list);
 	jsl_blob_unref(p->data);
 	free(p);
@@ -131,6 +136,7 @@ void jsl_store__outbox_clear(struct jsl_store *s)
 		drop(s, pending_of(it));
 	o->sent_bytes = 0;
 	o->format_appended = false;
+	jsl_state_end_unlisting(&s->state);
 	for (size_t i = 0; i < jobs->by_end_seq.n && jobs->pending_delete_bytes > 0; i++)
 		jsl_state_set_pending_delete(&s->state,
 					     jsl_order_at(&jobs->by_end_seq, i), false);
@@ -160,7 +166,8 @@ uint64_t jsl_store__outbox_due(const struct jsl_store *s)
 
 	if (o->bytes > 0)
 		return o->sent_bytes == 0 ? jsl_store__now(s) + RETRY_MS : UINT64_MAX;
-	if (s->state.jobs.by_number.n == 0 && s->state.reserved.n == 0)
+	if (s->state.jobs.by_number.n == 0 && s->state.reserved.n == 0 &&
+	    s->state.listings.usage.files == 0)
 		return UINT64_MAX;
 	return o->appended_at + (o->node_joined ? TICK_AFTER_JOIN_MS : TICK_MS);
 }

@@ -12,8 +12,8 @@
  *
  * S5. Store time runs with the leader's monotonic clock. A new leader continues from the
  * time of the last command, plus the age of that command. So no delay and no keep_ms ends
- * early. While jobs or reserved names are stored, the leader appends a command at least
- * once a minute.
+ * early. While jobs, files or reserved names are stored, the leader appends a command at
+ * least once a minute.
  *
  * S17. When all voters know a newer format, the leader appends FORMAT. It uses the fields
  * of that format only in later commands.
@@ -32,17 +32,21 @@ struct jsl_store_context {
 	uint64_t owner;	       /* whose room they need (S22) */
 	struct jsl_store_account *account; /* SUBMIT: the account that counts the job */
 	struct jsl_key id;		   /* SUBMIT, PUT_FUNCTION: the id in the RPC */
+	struct jsl_files_usage files;	   /* FILE: its listing, if that is new */
 };
 
 struct jsl_store_outbox {
 	uint64_t epoch;
 	uint64_t last_ticket;
-	uint64_t zero_ms;	/* now_us / 1000 at store time 0; it may wrap */
-	uint64_t appended_at;	/* the time of the last command */
-	struct jsl_list sent;	/* commands that the journal has */
-	struct jsl_list unsent; /* commands that wait for it */
+	uint64_t done_ticket;	   /* no command up to it is in the outbox */
+	uint64_t last_file_ticket; /* of the last FILE */
+	uint64_t zero_ms;	   /* now_us / 1000 at store time 0; it may wrap */
+	uint64_t appended_at;	   /* the time of the last command */
+	struct jsl_list sent;	   /* commands that the journal has */
+	struct jsl_list unsent;	   /* commands that wait for it */
 	uint64_t bytes, sent_bytes;
 	uint64_t reserved, catalog_reserved; /* sums over the contexts */
+	struct jsl_files_usage files;	     /* likewise */
 	bool format_appended;
 	bool node_joined; /* a node has connected since the last command */
 };

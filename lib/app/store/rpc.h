@@ -13,6 +13,7 @@
  * The owner whose reply has filled that window goes to the end of the line (S22).
  */
 
+#include "app/files/registrar.h"
 #include "app/store/nodes.h"
 #include "app/store/state.h"
 
@@ -27,11 +28,12 @@ struct jsl_store_waiter {
 	struct jsl_state_owner *caller; /* set only while the RPC is being served */
 	uint64_t owner; /* the number of the caller, or JSL_STORE_NOBODY */
 	bool replied;
-	bool open;			   /* it counts in n_open of its account */
-	struct jsl_store_task *call;	   /* CALL: its task (owned) */
-	struct jsl_state_snapshot *backup; /* BACKUP: its state (owned) */
-	uint64_t read_number;		   /* WATCH: identifies its Reads (S11) */
-	struct jsl_store_cancels *cancels; /* CANCEL_MANY: its jobs (owned) */
+	bool open;			    /* it counts in n_open of its account */
+	struct jsl_store_task *call;	    /* CALL: its task (owned) */
+	struct jsl_state_snapshot *backup;  /* BACKUP: its state (owned) */
+	uint64_t read_number;		    /* WATCH: identifies its Reads (S11) */
+	struct jsl_store_cancels *cancels;  /* CANCEL_MANY: its jobs (owned) */
+	struct jsl_files_question question; /* ADD_FILE */
 	/* After a change that all gateways must have before the reply (S14, W1): */
 	uint64_t held_until_at; /* when it stops waiting for them */
 	Store__RpcReply *held;	/* that reply (owned); NULL for a new secret */

@@ -240,6 +240,7 @@ static void serve_about(struct jsl_store *s, struct jsl_store_waiter *w)
 	jsl_autofree Store__Unfit **unfit =
 		jsl_store__alloc(s, x->nodes.by_id.n, sizeof(void *));
 	Store__ApiKeyView view = key_view(s, w->caller), *key = &view;
+	struct jsl_store_file_health files;
 	Store__About about = STORE__ABOUT__INIT;
 	Store__RpcReply reply = STORE__RPC_REPLY__INIT;
 
@@ -256,6 +257,7 @@ static void serve_about(struct jsl_store *s, struct jsl_store_waiter *w)
 	about.bytes = jsl_state_bytes(&s->state);
 	about.max_bytes = s->opts.max_bytes;
 	about.keep_ms = s->opts.keep_ms;
+	about.files = jsl_store__file_health(&files, s, w);
 	about.unfit = unfit;
 	for (size_t i = 0; unfit != NULL && i < x->nodes.by_id.n; i++) {
 		const struct jsl_store_node *n = jsl_order_at(&x->nodes.by_id, i);
@@ -331,6 +333,8 @@ void jsl_store__reply_effect(struct jsl_store *s, struct jsl_store_waiter *w,
 	JSL_STORE_SET(&reply, created, e->created);
 	if (e->code != STORE__CODE__OK)
 		jsl_store__refuse(s, w, e->code, "%s", explain(w, e->code));
+	else if (e->listing != NULL)
+		jsl_store__reply_file(s, w, e->listing->file);
 	else if (e->stored != NULL)
 		jsl_store__reply_job(s, w, e->stored, NULL, NULL);
 	else if (concerns_endpoints(w, e) && JSL_RULE(W1_REPLY))

@@ -40,6 +40,7 @@ static void add_node(struct jsl_store *s, const struct jsl_service_event *ev)
 	jsl_list_init(&n->held_last);
 	s->outbox.node_joined = JSL_RULE(S5_JOIN);
 	jsl_store__welcome(s, n);
+	jsl_store__files_link(s, ev->node.id, true);
 	read_runs_again(s, ev->node.id);
 }
 
@@ -52,6 +53,7 @@ static void remove_node(struct jsl_store *s, uint64_t id)
 	if (!n->worker)
 		jsl_store__expect_stale_keys(s);
 	jsl_store__drop_waiters(s, n);
+	jsl_store__files_link(s, id, false);
 	jsl_order_remove(&s->session.nodes.by_id, id, n);
 	jsl_store_release(n->unfit);
 	free(n);
@@ -84,6 +86,8 @@ static void from_node(struct jsl_store *s, const struct jsl_service_event *ev)
 		jsl_store__take_known_seq(s, n, m->known_seq);
 	} else if (m->has_fetch) {
 		jsl_store__serve_fetch(s, n, m->fetch);
+	} else if (m->from_keeper != NULL) {
+		jsl_store__from_keeper(s, n->node.id, m->from_keeper);
 	} else if (m->known_key > n->known_key) {
 		n->known_key = m->known_key;
 		jsl_store__wake(s, &s->session.rpcs.for_gateways);
@@ -113,6 +117,7 @@ void jsl_store__session_event(struct jsl_store *s, const struct jsl_service_even
 		jsl_store__from_queue(s, ev->message);
 		jsl_store__read_again(s, ev->message->job);
 		break;
+	case JSL_SERVICE_VOTERS: jsl_store__files_set_voters(s, ev->voters); break;
 	case JSL_SERVICE_RECOVERED: take_inventories(s); break;
 	case JSL_SERVICE_SLOT: s->session.runs.slot_offered = true; break;
 	default: break;
@@ -215,6 +220,7 @@ void jsl_store__session_open(struct jsl_store *s, const struct jsl_service_event
 	jsl_list_init(&x->tasks.all);
 	jsl_map_init(&x->runs.by_id, s->opts.seed);
 	jsl_list_init(&x->runs.orphans);
+	jsl_store__files_open(s);
 	jsl_store__update_slack(s);
 	if (ev->epoch > 1)
 		jsl_store__expect_stale_keys(s);
@@ -231,6 +237,7 @@ void jsl_store__session_close(struct jsl_store *s)
 	while (x->nodes.by_id.n > 0)
 		remove_node(s, jsl_order_key(&x->nodes.by_id, 0));
 	jsl_store__runs_deinit(s);
+	jsl_store__files_close(s);
 	for (size_t i = 0; i < x->accounts.by_owner.n; i++)
 		free(jsl_order_at(&x->accounts.by_owner, i));
 	jsl_order_deinit(&x->accounts.by_owner);
@@ -245,20 +252,26 @@ void jsl_store__session_advance(struct jsl_store *s)
 	jsl_store__update_slack(s);
 	if (jsl_store__held_due(s) <= jsl_store__now(s))
 		jsl_store__wake(s, &s->session.rpcs.for_gateways);
+	if (!jsl_store__is_unlisting(&s->state))
+		jsl_store__wake(s, &s->session.files.for_unlist);
 	do {
 		jsl_store__serve_woken(s);
 		jsl_store__runs_advance(s);
 	} while (s->error == 0 && !jsl_list_empty(&s->session.rpcs.woken));
 	jsl_store__sweep(s);
+	jsl_store__files_advance(s);
 	jsl_store__outbox_advance(s);
 }
 
 uint64_t jsl_store__session_due(const struct jsl_store *s)
 {
+	uint64_t at;
+
 	if (s->session.number == 0 || s->error != 0)
 		return UINT64_MAX;
-	return jsl_min(jsl_min(jsl_store__runs_due(s), jsl_store__sweep_due(s)),
-		       jsl_min(jsl_store__outbox_due(s), jsl_store__held_due(s)));
+	at = jsl_min(jsl_store__runs_due(s), jsl_store__sweep_due(s));
+	at = jsl_min(at, jsl_min(jsl_store__outbox_due(s), jsl_store__held_due(s)));
+	return jsl_min(at, jsl_store__files_due(s));
 }
 
 void jsl_store__session_check(const struct jsl_store *s)

@@ -67,6 +67,18 @@ static bool put_settings(struct jsl_state_snapshot *s, const struct jsl_state *s
 	return ok;
 }
 
+static bool put_listings(struct jsl_state_snapshot *s, const struct jsl_state *st)
+{
+	jsl_list_foreach (it, &st->listings.by_upload) {
+		Store__Listing m = jsl_state_listing_message(
+			jsl_container_of(it, struct jsl_state_listing, by_upload));
+
+		if (!put_message(s, &m.base))
+			return false;
+	}
+	return true;
+}
+
 int jsl_state_snapshot_begin(struct jsl_state_snapshot *s, const struct jsl_state *st)
 {
 	Store__Snapshot head = STORE__SNAPSHOT__INIT;
@@ -85,9 +97,13 @@ int jsl_state_snapshot_begin(struct jsl_state_snapshot *s, const struct jsl_stat
 	head.settings = st->settings.n;
 	head.has_edition = st->edition != 0;
 	head.edition = st->edition;
+	head.has_listings = head.has_last_listing = st->listings.last_number != 0;
+	head.listings = st->listings.usage.files;
+	head.last_listing = st->listings.last_number;
 	ok = put_message(s, &head.base);
 	for (size_t i = 1; ok && i < st->owners.n; i++)
 		ok = put_key(s, jsl_order_at(&st->owners, i));
+	ok = ok && put_listings(s, st);
 	for (size_t i = 0; ok && i < st->versions.n; i++) {
 		const struct jsl_state_version *v = jsl_order_at(&st->versions, i);
 
@@ -199,6 +215,24 @@ static int load_key(struct jsl_state *st, ProtobufCBinaryData *rest)
 	return jsl_state_add_key(st, key);
 }
 
+static int load_listings(struct jsl_state *st, ProtobufCBinaryData *rest,
+			 const Store__Snapshot *head)
+{
+	int r = head->last_listing > INT64_MAX || head->listings > head->last_listing
+			? JSL_E_CORRUPT
+			: 0;
+
+	for (uint64_t i = 0; r == 0 && i < head->listings; i++) {
+		jsl_autorelease Store__Listing *m =
+			take_message(rest, &store__listing__descriptor, NULL);
+		struct jsl_state_listing *l;
+
+		r = m != NULL ? jsl_state_add_listing(st, m, &l) : JSL_E_CORRUPT;
+	}
+	st->listings.last_number = head->last_listing;
+	return r;
+}
+
 static int load_version(struct jsl_state *st, ProtobufCBinaryData *rest)
 {
 	ProtobufCBinaryData request = {0};
@@ -282,6 +316,8 @@ int jsl_state_load(struct jsl_state *st, ProtobufCBinaryData bytes)
 	st->edition = head->edition;
 	for (uint64_t i = 0; r == 0 && i < head->keys; i++)
 		r = load_key(st, &bytes);
+	if (r == 0)
+		r = load_listings(st, &bytes, head);
 	for (uint64_t i = 0; r == 0 && i < head->versions; i++)
 		r = load_version(st, &bytes);
 	for (uint64_t i = 0; r == 0 && i < head->settings; i++)

@@ -94,11 +94,10 @@ int jsl_state_add_key(struct jsl_state *st, Store__ApiKey *key)
 			     owner);
 }
 
-/* Frees @owner if its key is deleted and it owns nothing. */
-static void collect_owner(struct jsl_state *st, struct jsl_state_owner *owner)
+void jsl_state_collect_owner(struct jsl_state *st, struct jsl_state_owner *owner)
 {
 	if (!jsl_state_is_revoked(owner) || owner->jobs.by_number.n > 0 ||
-	    owner->n_versions > 0)
+	    owner->n_versions > 0 || owner->files.files > 0)
 		return;
 	jsl_order_remove(&st->owners, owner->key->number, owner);
 	st->catalog_bytes -= JSL_STATE_KEY_COST;
@@ -113,7 +112,7 @@ void jsl_state_revoke(struct jsl_state *st, struct jsl_state_owner *owner)
 	jsl_order_remove(&st->by_key_hash,
 			 jsl_store_hash(st->seed, key->hash.data, key->hash.len), owner);
 	key->has_hash = false;
-	collect_owner(st, owner);
+	jsl_state_collect_owner(st, owner);
 }
 
 int jsl_state_set_secret(struct jsl_state *st, struct jsl_state_owner *owner,
@@ -297,7 +296,7 @@ static void collect_version(struct jsl_state *st, struct jsl_state_version *v)
 	}
 	jsl_order_remove(&st->versions, v->meta->number, v);
 	v->owner->n_versions--;
-	collect_owner(st, v->owner);
+	jsl_state_collect_owner(st, v->owner);
 	free_version(v);
 }
 
@@ -541,7 +540,7 @@ void jsl_state_remove_job(struct jsl_state *st, struct jsl_state_job *stored)
 	jsl_list_remove(&stored->by_prefix);
 	if (job->idempotency.len == JSL_STORE_HASH_LEN)
 		jsl_map_remove(&st->by_idempotency, &stored->by_idempotency);
-	collect_owner(st, stored->owner);
+	jsl_state_collect_owner(st, stored->owner);
 	free_job(stored);
 }
 
@@ -556,6 +555,7 @@ int jsl_state_init(struct jsl_state *st, uint64_t seed)
 	jsl_map_init(&st->by_idempotency, seed);
 	for (size_t i = 0; i < JSL_STATE_PREFIXES; i++)
 		jsl_list_init(&st->by_prefix[i]);
+	jsl_state_listings_init(st);
 	if (admin == NULL)
 		return -ENOMEM;
 	store__api_key__init(admin);
@@ -582,6 +582,7 @@ void jsl_state_deinit(struct jsl_state *st)
 		jsl_order_deinit(orders[i]);
 	jsl_map_deinit(&st->by_id);
 	jsl_map_deinit(&st->by_idempotency);
+	jsl_state_listings_deinit(st);
 }
 
 static void check_jobs(const struct jsl_state_jobs *jobs)
@@ -633,6 +634,7 @@ static void check_catalog(const struct jsl_state *st)
 void jsl_state_check(const struct jsl_state *st)
 {
 	check_catalog(st);
+	jsl_state_listings_check(st);
 	check_jobs(&st->jobs);
 	for (size_t i = 0; i < st->owners.n; i++) {
 		const struct jsl_state_owner *owner = jsl_order_at(&st->owners, i);

@@ -31,6 +31,7 @@
  */
 
 #include "app/store/codec.h"
+#include "app/store/listings.h"
 #include "app/store/order.h"
 #include "base/list.h"
 #include "base/map.h"
@@ -60,11 +61,13 @@ struct jsl_state_owner {
 	Store__ApiKey *key;
 	struct jsl_state_jobs jobs;
 	size_t n_versions, n_functions;
-	uint64_t function_bytes; /* the sum of the charges of its versions */
+	uint64_t function_bytes;      /* the sum of the charges of its versions */
+	struct jsl_files_usage files; /* its listings */
 	/* Its requests in the leader's outbox; not stored. */
 	struct jsl_state_pending {
 		uint64_t bytes;			 /* of the commands */
 		uint64_t job_cost, catalog_cost; /* by which they may grow the state */
+		struct jsl_files_usage files;
 	} pending;
 };
 
@@ -115,6 +118,7 @@ struct jsl_state {
 	uint64_t catalog_bytes;
 	/* Grows with each change of an endpoint (W1). It stays 0 in the first format. */
 	uint64_t edition;
+	struct jsl_state_listings listings;
 };
 
 /* The effect of a command. Pointers are borrowed until the next command. */
@@ -123,7 +127,8 @@ struct jsl_state_effect {
 	bool created;
 	struct jsl_state_job *stored;
 	struct jsl_state_version *version;
-	struct jsl_state_owner *owner; /* PUT_KEY, NEW_SECRET */
+	struct jsl_state_listing *listing; /* FILE */
+	struct jsl_state_owner *owner;	   /* PUT_KEY, NEW_SECRET */
 	/* DELETE_KEY, NEW_SECRET: the number of the key, and the hash that it has lost */
 	uint64_t revoked;
 	uint8_t hash[JSL_STORE_HASH_LEN];
@@ -189,7 +194,8 @@ static inline uint64_t jsl_state_unfinished_bytes(const struct jsl_state_jobs *j
 /** The size that counts against the capacity (S15). */
 static inline uint64_t jsl_state_bytes(const struct jsl_state *st)
 {
-	return st->jobs.bytes + st->catalog_bytes;
+	return st->jobs.bytes + st->catalog_bytes +
+	       st->listings.usage.files * JSL_STATE_LISTING_COST;
 }
 
 /* ---- state.c. Functions that return an int return 0, -ENOMEM or JSL_E_CORRUPT ---- */
@@ -262,6 +268,9 @@ void jsl_state_remove_job(struct jsl_state *st, struct jsl_state_job *stored);
 /* These delete a version or an API key. The object stays in memory while it is in use. */
 void jsl_state_unlist(struct jsl_state *st, struct jsl_state_version *v);
 void jsl_state_revoke(struct jsl_state *st, struct jsl_state_owner *owner);
+
+/** Frees @owner if its key is deleted and it owns nothing. */
+void jsl_state_collect_owner(struct jsl_state *st, struct jsl_state_owner *owner);
 
 /** Gives @owner the secret with @hash, which has JSL_STORE_HASH_LEN bytes. */
 int jsl_state_set_secret(struct jsl_state *st, struct jsl_state_owner *owner,

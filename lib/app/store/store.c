@@ -10,6 +10,8 @@
 #include "app/store/session.h"
 #include "app/store/store_int.h"
 
+#define LISTINGS_PART 8 /* the listings of files may use an eighth of the capacity */
+
 /* ---- as a worker ---- */
 
 static void send_unfit(struct jsl_store *s)
@@ -37,6 +39,8 @@ static void from_leader(struct jsl_store *s, const struct jsl_service_event *ev)
 		return;
 	if (m->read != NULL)
 		jsl_store__serve_read(s, m->read);
+	else if (m->to_keeper != NULL)
+		jsl_keeper_take(s->keeper, s->time.now_us, m->to_keeper);
 	else if (m->welcome != NULL && s->unfit[0] != '\0')
 		send_unfit(s);
 	jsl_catalog_take(s->catalog, s->time.now_us, m);
@@ -80,6 +84,8 @@ void jsl_store_event(struct jsl_store *s, struct jsl_store_time t,
 	jsl_catalog_event(s->catalog, t.now_us, ev->type);
 	if (ev->type == JSL_SERVICE_FROM_LEADER)
 		from_leader(s, ev);
+	else if (ev->type == JSL_SERVICE_LEADER_LOST)
+		jsl_keeper_leader_lost(s->keeper);
 	else if (ev->type == JSL_SERVICE_NEW_HISTORY && JSL_RULE(S1_HISTORY))
 		start_over(s);
 	else if (ev->type == JSL_SERVICE_OPEN)
@@ -128,6 +134,8 @@ void jsl_store_apply(struct jsl_store *s, struct jsl_store_time t,
 		c->job->keep_ms = s->opts.keep_ms;
 	if (!jsl_store__ok(s, jsl_state_apply(&s->state, c, &effect)))
 		return;
+	if (c->has_fence)
+		jsl_keeper_take_fence(s->keeper, c->fence);
 	context = jsl_store__applied(s, c);
 	if (s->session.number != 0)
 		jsl_store__session_applied(s, &effect, context);
@@ -166,6 +174,13 @@ void jsl_store_load(struct jsl_store *s, const struct jsl_blob *snapshot)
 	if (jsl_store__ok(s, jsl_state_init(&s->state, s->opts.seed)))
 		(void)jsl_store__ok(s,
 				    jsl_state_load(&s->state, jsl_store_bytes(snapshot)));
+	if (s->error == 0)
+		jsl_store__observe_files(s);
+}
+
+struct jsl_keeper *jsl_store_keeper(const struct jsl_store *s)
+{
+	return s->keeper;
 }
 
 /* ---- the object ---- */
@@ -177,14 +192,23 @@ struct jsl_store *jsl_store_new(const struct jsl_store_opts *opts)
 	if (s == NULL)
 		return NULL;
 	s->opts = *opts;
+	if (opts->files.all_files == 0)
+		s->opts.files.all_files =
+			opts->max_bytes / LISTINGS_PART / JSL_STATE_LISTING_COST;
+	if (opts->files.hour_ms == 0)
+		s->opts.files.hour_ms = JSL_FILES_HOUR_MS;
+	s->keeper = jsl_store__keeper_new(s);
 	jsl_list_init(&s->outbox.sent);
 	jsl_list_init(&s->outbox.unsent);
 	s->catalog = jsl_catalog_new(
 		&(struct jsl_catalog_opts){send_for_catalog, s, opts->seed});
-	if (jsl_state_init(&s->state, opts->seed) == 0 && s->catalog != NULL)
-		return s;
-	jsl_store_free(s);
-	return NULL;
+	if (jsl_state_init(&s->state, opts->seed) < 0 || s->catalog == NULL ||
+	    s->keeper == NULL) {
+		jsl_store_free(s);
+		return NULL;
+	}
+	jsl_store__observe_files(s);
+	return s;
 }
 
 void jsl_store_free(struct jsl_store *s)
@@ -195,12 +219,13 @@ void jsl_store_free(struct jsl_store *s)
 	jsl_state_deinit(&s->state);
 	jsl_state_snapshot_deinit(&s->snapshot);
 	jsl_catalog_free(s->catalog);
+	jsl_keeper_free(s->keeper);
 	free(s);
 }
 
 int jsl_store_error(const struct jsl_store *s)
 {
-	return s->error;
+	return s->error != 0 ? s->error : jsl_keeper_error(s->keeper);
 }
 
 uint32_t jsl_store_format(const struct jsl_store *s)
@@ -221,9 +246,20 @@ struct jsl_store_stats jsl_store_stats(const struct jsl_store *s)
 	return stats;
 }
 
+bool jsl_store_file_health(const struct jsl_store *s, struct jsl_files_health *ret_health)
+{
+	*ret_health = (struct jsl_files_health){0};
+	if (s->session.number == 0)
+		return false;
+	jsl_registrar_health(&s->session.files.registrar, s->time.now_us,
+			     s->state.listings.files.count, ret_health);
+	return true;
+}
+
 void jsl_store_check(const struct jsl_store *s)
 {
 	jsl_state_check(&s->state);
+	jsl_keeper_check(s->keeper);
 	if (s->session.number != 0)
 		jsl_store__session_check(s);
 }

@@ -18,6 +18,8 @@
 #include <jsl/journal.h>
 #include <jsl/service.h>
 
+#include "app/files/keeper.h"
+#include "app/files/registrar.h"
 #include "app/store/catalog.h"
 
 struct jsl_store;
@@ -40,6 +42,8 @@ struct jsl_store_io {
 	bool (*use_format)(void *arg, uint32_t format);
 	uint64_t (*lease_ms)(void *arg);	       /* the present lease (R18) */
 	bool (*has_worker)(void *arg, uint64_t needs); /* like jsl_node_has_worker() */
+	/* Like jsl_service_approve_change(). The files allow that change (F3). */
+	void (*approve_change)(void *arg, uint64_t session, uint64_t change);
 };
 
 struct jsl_store_opts {
@@ -51,6 +55,8 @@ struct jsl_store_opts {
 	/* Identifies the clock of now_us. After a restart of this voter it has the same
 	 * value only if that clock has kept running. 0: unknown. */
 	uint64_t clock;
+	struct jsl_files_bounds files; /* all_files and hour_ms: 0 is the default */
+	bool accepted_loss;	       /* at this start (L30) */
 };
 
 struct jsl_store_time {
@@ -86,6 +92,12 @@ void jsl_store_event(struct jsl_store *s, struct jsl_store_time t,
 /** When to call jsl_store_timer(), as now_us; UINT64_MAX: never. */
 uint64_t jsl_store_deadline(const struct jsl_store *s);
 void jsl_store_timer(struct jsl_store *s, struct jsl_store_time t);
+
+/** The state of the listed files. Returns false, and sets zeros, outside a session. */
+bool jsl_store_file_health(const struct jsl_store *s,
+			   struct jsl_files_health *ret_health);
+/** At a voter: the keeper of its files, borrowed for the life of @s. */
+struct jsl_keeper *jsl_store_keeper(const struct jsl_store *s);
 
 /** At a worker: its copy of the endpoints (W1), borrowed for the life of @s. */
 struct jsl_catalog *jsl_store_catalog(const struct jsl_store *s);

@@ -18,6 +18,7 @@
  *	views.h        replies with jobs
  *	runs.h         submits runs to the work queue, and stores their results
  *	tasks.h        decides which jobs and calls may start
+ *	files.h        lists files that the voters have confirmed, and unlists idle ones
  *	capacity.h     bounds the size of the state, and deletes expired jobs
  *	outbox.h       appends commands to the journal, and keeps store time
  *	accounts.h     shares the slots among the owners, and checks their quotas
@@ -33,6 +34,7 @@
 #include <stdlib.h>
 
 #include "app/store/accounts.h"
+#include "app/store/files.h"
 #include "app/store/nodes.h"
 #include "app/store/outbox.h"
 #include "app/store/publisher.h"
@@ -56,6 +58,7 @@ struct jsl_store_session {
 	struct jsl_store_tasks tasks;
 	struct jsl_store_runs runs;
 	struct jsl_store_publisher publisher;
+	struct jsl_store_files files;
 };
 
 struct jsl_store {
@@ -69,6 +72,7 @@ struct jsl_store {
 	struct jsl_store_outbox outbox;
 	struct jsl_store_session session;
 	struct jsl_store_stats stats;
+	struct jsl_keeper *keeper;
 	struct jsl_catalog *catalog; /* as a worker */
 	char unfit[256];	     /* why this worker can run no programs; "": it can */
 };

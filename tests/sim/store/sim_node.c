@@ -323,7 +323,7 @@ static bool has_worker(void *arg, uint64_t needs)
 
 static struct jsl_store_io store_io = {append,	 send_to_leader, send_to, claim,
 				       queue,	 queue_stats,	 NULL,	  use_format,
-				       lease_ms, has_worker};
+				       lease_ms, has_worker,	 NULL};
 
 /* ---- events that only the trace shows ---- */
 

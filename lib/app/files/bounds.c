@@ -1,0 +1,91 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* The bounds of stored files; see bounds.h. */
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "app/files/bounds.h"
+#include "base/siphash.h"
+
+#define KEY_PART 4 /* a key may use a quarter */
+
+#define UNUSED_GO "Files that no job or function names go an hour after their upload"
+
+static bool exceeds(uint64_t used, uint64_t more, uint64_t max)
+{
+	return more > max || used > max - more;
+}
+
+static bool fits_key(const struct jsl_files_bounds *b, uint64_t size,
+		     struct jsl_files_usage own, struct jsl_files_refusal *r)
+{
+	if (exceeds(own.bytes, size, b->all_bytes / KEY_PART)) {
+		r->setting = "files-mb";
+		snprintf(r->text, sizeof(r->text),
+			 "the files of this key use %" PRIu64 " of %" PRIu64
+			 " bytes, a quarter of files-mb, and this one needs %" PRIu64
+			 ". " UNUSED_GO,
+			 own.bytes, b->all_bytes / KEY_PART, size);
+		return false;
+	}
+	if (own.files >= b->all_files / KEY_PART) {
+		r->setting = "journal-mb";
+		snprintf(r->text, sizeof(r->text),
+			 "this key has %" PRIu64
+			 " files, the most that journal-mb allows "
+			 "for one key. " UNUSED_GO,
+			 own.files);
+		return false;
+	}
+	return true;
+}
+
+/* The texts do not tell how much other keys use. */
+static bool fits_all(const struct jsl_files_bounds *b, uint64_t size,
+		     struct jsl_files_usage all, struct jsl_files_refusal *r)
+{
+	if (exceeds(all.bytes, size, b->all_bytes)) {
+		r->setting = "files-mb";
+		snprintf(r->text, sizeof(r->text),
+			 "all files together may use %" PRIu64 " bytes (files-mb), and "
+			 "there is no room for %" PRIu64 " more. " UNUSED_GO,
+			 b->all_bytes, size);
+		return false;
+	}
+	if (all.files >= b->all_files) {
+		r->setting = "journal-mb";
+		snprintf(r->text, sizeof(r->text),
+			 "the store has %" PRIu64 " files, the most that journal-mb "
+			 "allows. " UNUSED_GO,
+			 b->all_files);
+		return false;
+	}
+	return true;
+}
+
+enum jsl_files_verdict jsl_files_admit(const struct jsl_files_bounds *b, uint64_t owner,
+				       uint64_t size, struct jsl_files_usage own,
+				       struct jsl_files_usage all,
+				       struct jsl_files_refusal *ret_refusal)
+{
+	if (size > b->file_bytes) {
+		ret_refusal->setting = "file-mb";
+		snprintf(ret_refusal->text, sizeof(ret_refusal->text),
+			 "the file has more than %" PRIu64 " bytes, the limit of file-mb",
+			 b->file_bytes);
+		return JSL_FILES_TOO_LARGE;
+	}
+	if (owner != JSL_FILES_ADMIN && !fits_key(b, size, own, ret_refusal))
+		return JSL_FILES_QUOTA;
+	return fits_all(b, size, all, ret_refusal) ? JSL_FILES_ADMITTED : JSL_FILES_FULL;
+}
+
+struct jsl_key jsl_files_key(uint64_t seed, uint64_t owner, const uint8_t *sha256)
+{
+	uint64_t secret[2] = {seed, owner};
+	struct jsl_key key = jsl_key_bytes(sha256);
+
+	key.lo = jsl_siphash((const uint8_t *)secret, sha256, JSL_FILES_HASH_LEN);
+	return key;
+}
