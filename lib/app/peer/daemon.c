@@ -43,6 +43,7 @@ static void metrics(void *arg, struct evbuffer *out)
 	jsl_metrics_runner(out, &runner_stats);
 	host_metrics(p->store.host, out);
 	jsl_metrics_store(out, p->store.store, jsl_node_role(node));
+	peer_files_metrics(p->store.files, out);
 	jsl_metrics_health(out, p->health);
 	jsl_metrics_http(out, &http_stats);
 }

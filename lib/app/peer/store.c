@@ -12,6 +12,7 @@
 
 #include "app/peer/java.h"
 #include "app/peer/store.h"
+#include "base/cleanup.h"
 #include "base/clock.h"
 
 #define FILL_BYTES (1u << 20) /* of a snapshot, in one pass of the loop */
@@ -45,12 +46,15 @@ static uint64_t name_clock(uint64_t id)
 	return hash;
 }
 
-static void stop(struct peer_store *p, int err)
+static void stop(void *arg, int err)
 {
+	struct peer_store *p = arg;
 	struct daemon *d = p->owner->daemon;
 	const char *text =
 		"the store is out of memory: lower journal-mb, or give the peer more";
 
+	if (p->failed)
+		return;
 	if (err == JSL_E_VERSION)
 		text = "the store has data of a later release: upgrade this peer";
 	else if (err != -ENOMEM)
@@ -77,6 +81,8 @@ static void follow_up(struct peer_store *p)
 	int err = jsl_store_error(p->store);
 
 	require_format(p);
+	if (p->files != NULL)
+		peer_files_poll(p->files);
 	if (at < p->timer_us) {
 		uint64_t now_us = jsl_now_us(), us = at > now_us ? at - now_us : 0;
 		struct timeval tv = {(time_t)(us / 1000000), (suseconds_t)(us % 1000000)};
@@ -84,7 +90,7 @@ static void follow_up(struct peer_store *p)
 		p->timer_us = at;
 		err = event_add(p->timer, &tv) < 0 ? -ENOMEM : 0;
 	}
-	if (err < 0 && !p->failed)
+	if (err < 0)
 		stop(p, err);
 }
 
@@ -273,6 +279,21 @@ static int make_store(struct peer_store *p, struct daemon_node *owner)
 	return p->store != NULL && p->timer != NULL ? 0 : -ENOMEM;
 }
 
+static int make_files(struct peer_store *p, const char *data_dir)
+{
+	struct peer_files_opts opts = {.owner = p->owner,
+				       .keeper = jsl_store_keeper(p->store),
+				       .on_error = stop,
+				       .arg = p};
+	int r = peer_files_new(&p->files, &opts, data_dir);
+
+	if (r < 0)
+		return daemon_fail(p->owner->daemon->program,
+				   "cannot keep files in %s: %s", data_dir,
+				   jsl_strerror(r));
+	return 0;
+}
+
 int peer_store_init(struct peer_store *p, struct daemon_node *owner,
 		    struct jsl_node_opts *node)
 {
@@ -293,6 +314,8 @@ int peer_store_init(struct peer_store *p, struct daemon_node *owner,
 	p->peer = peer;
 	owner->node = jsl_peer_node(peer);
 	require_format(p);
+	if (make_files(p, node->data_dir) != 0)
+		return 1;
 	host_start(p->host, peer);
 	jsl_peer_observe(peer, on_output, on_fit, p);
 	return 0;
@@ -301,6 +324,7 @@ int peer_store_init(struct peer_store *p, struct daemon_node *owner,
 void peer_store_deinit(struct peer_store *p)
 {
 	host_free(p->host);
+	peer_files_free(jsl_steal(&p->files));
 	jsl_peer_free(p->peer);
 	if (p->timer != NULL)
 		event_free(p->timer);

@@ -7,6 +7,7 @@
 #include <jsl/peer.h>
 
 #include "app/daemon/daemon.h"
+#include "app/peer/files.h"
 #include "app/peer/host.h"
 #include "app/store/store.h"
 
@@ -15,6 +16,7 @@ struct peer_store {
 	struct jsl_store *store;
 	struct jsl_peer *peer;
 	struct host *host;
+	struct peer_files *files;
 	struct jsl_node_journal journal;
 	struct event *timer;
 	uint64_t timer_us; /* when it fires; UINT64_MAX: never */
