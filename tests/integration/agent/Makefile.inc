@@ -1,5 +1,9 @@
 # Tests of the agent in the JVMs.
-integration_tests += %D%/agent.sh
+integration_tests += %D%/agent.sh %D%/lambda.sh
 long_tests += %D%/beside.sh %D%/other_jdks.sh
 EXTRA_DIST += %D%/agent.sh %D%/other_jdks.sh %D%/homes.sh %D%/frames.py %D%/handlers.py \
-	%D%/preview.py %D%/Cases.java %D%/beside.sh %D%/beside.py %D%/Rows.java
+	%D%/preview.py %D%/Cases.java %D%/beside.sh %D%/beside.py %D%/Rows.java \
+	%D%/lambda.sh %D%/lambdas.py %D%/Lambdas.java %D%/json/table.txt %D%/json/Table.java \
+	%D%/json/Types.java %D%/json/DateTime.java %D%/json/S3EventNotification.java \
+	%D%/json/SNSEvent.java %D%/json/SQSEvent.java %D%/json/ScheduledEvent.java \
+	%D%/json/StreamRecord.java

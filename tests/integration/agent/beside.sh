@@ -8,8 +8,7 @@ tests=$(dirname "$0")
 
 jdks=
 for i in "${!homes[@]}"; do
-	feature=$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "${homes[i]}/release")
-	if [ "${feature:-0}" -ge 17 ]; then
+	if [ "$(feature_of "${homes[i]}")" -ge 17 ]; then
 		jdks+=" jdk j$i { home = \"${homes[i]}\" }"
 	else
 		unset "homes[i]"

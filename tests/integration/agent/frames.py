@@ -20,6 +20,7 @@ STARTED, ANSWER, FAILED, LOG, DAMAGED, SKIPPED = range(22, 28)
 SOURCE, CLASS, TYPE, TEXT, OUTCOME, RETURNED, RETURN_MAX = 1, 2, 3, 5, 6, 8, 10
 (HANDLER, CONCURRENCY, TRY_START, ID, REQUEST_ID, METHOD, TARGET, HEADERS, BODY, CODE, MESSAGE,
  STREAM, START_BY) = range(18, 31)
+EVENT, FUNCTION_NAME, FUNCTION_VERSION, MEMORY_MB, WALL_MS = range(31, 36)
 JAR, HOME = sys.argv[1:3]
 
 
@@ -132,7 +133,9 @@ def class_files(compiled: Frame) -> tempfile.TemporaryDirectory[str]:
     classes = tempfile.TemporaryDirectory()
     for field in compiled.all(CLASS):
         end = 2 + int.from_bytes(field[:2], 'big')
-        Path(classes.name, field[2:end].decode() + '.class').write_bytes(field[end:])
+        path = Path(classes.name, field[2:end].decode().replace('.', '/') + '.class')
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_bytes(field[end:])
     return classes
 
 

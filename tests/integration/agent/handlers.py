@@ -61,14 +61,14 @@ class Instance(f.Agent):
     """An instance. It collects the log, and the ends of calls in their order."""
 
     def __init__(self, classes: str, concurrency: int = 1, name: str = 'Cases',
-                 collector: str = 'G1') -> None:
+                 collector: str = 'G1', more: tuple[f.Field, ...] = ()) -> None:
         super().__init__(['run'], ['-Xmx32m', f'-XX:+Use{collector}GC'], classes)
         self.ids = itertools.count()
         self.ends: dict[int, f.Frame] = {}
         self.log: list[tuple[int, str, str]] = []
         self.damage = ''
         self.send(f.encode(f.REHEARSE, []) + f.encode(
-            f.START, [(f.HANDLER, name.encode()), (f.CONCURRENCY, f.u32(concurrency))]))
+            f.START, [(f.HANDLER, name.encode()), (f.CONCURRENCY, f.u32(concurrency)), *more]))
 
     def begin(self, *targets: str, more: tuple[f.Field, ...] = ()) -> list[int]:
         """Send calls in one write. Returns their numbers."""
@@ -300,4 +300,5 @@ def main() -> None:
     print(f'handlers: all right with {f.HOME}')
 
 
-main()
+if __name__ == '__main__':
+    main()

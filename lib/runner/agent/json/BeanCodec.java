@@ -3,6 +3,7 @@ package jsl.agent.json;
 
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Date;
@@ -16,8 +17,6 @@ import jsl.agent.json.JsonReader.Kind;
  * are not written. Records and the events of S3 get their values through a constructor.
  */
 final class BeanCodec extends Codec {
-	private static final Object[] NO_ARGUMENTS = {};
-
 	private final List<Member> written = new ArrayList<>();
 	private final Map<String, Member> read = new HashMap<>();
 	private final List<Member> parameters = new ArrayList<>();
@@ -49,6 +48,8 @@ final class BeanCodec extends Codec {
 			add(property);
 		if (Property.isRecord(type.raw))
 			constructor = canonical();
+		else if (type.raw.isMemberClass() && !Modifier.isStatic(type.raw.getModifiers()))
+			constructor = constructorOf(type.raw, type.raw.getDeclaringClass());
 		else
 			constructor = names == null ? constructorOf(type.raw) : ofEvent(names);
 		if (!parameters.isEmpty())
@@ -101,13 +102,15 @@ final class BeanCodec extends Codec {
 
 	@Override
 	Object read(JsonReader in, Kind kind) {
+		Object outer = in.owner;
 		Object[] arguments;
 		Object bean;
 
 		if (!beginObject(in, kind))
 			return null;
-		arguments = parameters.isEmpty() ? NO_ARGUMENTS : absentArguments();
-		bean = parameters.isEmpty() ? create(constructor, arguments) : null;
+		arguments = parameters.isEmpty() ? null : absentArguments();
+		bean = parameters.isEmpty() ? createIn(outer) : null;
+		in.owner = bean;
 		for (String name; (name = in.name()) != null;) {
 			try {
 				readMember(in, read.get(name), bean, arguments);
@@ -115,7 +118,17 @@ final class BeanCodec extends Codec {
 				throw e.inside(name);
 			}
 		}
+		in.owner = outer;
 		return bean != null ? bean : create(constructor, arguments);
+	}
+
+	/** An object of an inner class belongs to the object whose property it is. */
+	private Object createIn(Object outer) {
+		if (constructor == null || constructor.getParameterCount() == 0)
+			return create(constructor);
+		if (!type.raw.getDeclaringClass().isInstance(outer))
+			throw new JsonException(type + " is an inner class. Declare it static");
+		return create(constructor, outer);
 	}
 
 	private Object[] absentArguments() {
@@ -124,7 +137,7 @@ final class BeanCodec extends Codec {
 
 		for (Member parameter : parameters)
 			arguments[parameter.position] = isRecord ? parameter.type.codec().absent()
-				: Events.absent(parameter.type.raw);
+				: Events.absent(parameter.type);
 		return arguments;
 	}
 

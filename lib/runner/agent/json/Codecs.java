@@ -19,10 +19,18 @@ final class Codecs {
 	private Codecs() {
 	}
 
+	/** The codec that writes an object of this class, and each element by its own class. */
 	static Codec of(Class<?> raw) {
 		Codec codec = KNOWN.get(raw);
 
-		return codec != null ? codec : keep(raw, of(JavaType.of(raw)));
+		return codec != null ? codec : keep(raw, of(JavaType.of(withAnyElements(raw))));
+	}
+
+	private static Class<?> withAnyElements(Class<?> raw) {
+		for (Class<?> container : new Class<?>[] {Object[].class, Collection.class, Map.class})
+			if (container.isAssignableFrom(raw))
+				return container;
+		return raw;
 	}
 
 	static Codec of(JavaType type) {

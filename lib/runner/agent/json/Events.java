@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 package jsl.agent.json;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -120,8 +121,13 @@ final class Events {
 		}
 	}
 
-	/** The argument for a member that an event of S3 lacks. */
-	static Object absent(Class<?> parameter) {
-		return parameter == String.class ? "" : parameter == Long.class ? (Object)0L : null;
+	/** The argument for a member that an event of S3 lacks: an empty one, never null. */
+	static Object absent(JavaType parameter) {
+		if (parameter.raw == String.class)
+			return "";
+		if (parameter.raw == Long.class)
+			return 0L;
+		return parameter.raw == List.class ? new ArrayList<>()
+			: Json.read(new byte[] {'{', '}'}, parameter);
 	}
 }

@@ -5,10 +5,11 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * Maps JSON to objects and back, by the rules of AWS Lambda's runtime; doc/lambda.md has them.
- * Reflection looks at each type once. A failure throws a JsonException, unless a collection
- * of the function throws its own exception.
+ * Reflection looks at each type once. A failure throws a JsonException.
  */
 public final class Json {
+	private static final JavaType ANY = JavaType.of(Object.class);
+
 	private Json() {
 	}
 
@@ -18,7 +19,7 @@ public final class Json {
 
 	/** Read maps, lists, strings, numbers and booleans. */
 	public static Object read(byte[] text) {
-		return Codecs.of(Object.class).read(new JsonReader(text));
+		return read(text, ANY);
 	}
 
 	/** A string as it is, and any other value as JSON. Null stays null. */
@@ -33,16 +34,11 @@ public final class Json {
 	}
 
 	/**
-	 * Write @value as its declared @type: the further properties of a subclass are left out.
-	 * The values inside it are written by their own classes.
+	 * Write @value and its elements as @type declares them, without the further properties of a
+	 * subclass. The value of a property is written by its own class.
 	 */
 	public static void write(Buffer to, Object value, JavaType type) {
-		JsonWriter out = new JsonWriter(to);
-
-		if (type.raw.isInstance(value))
-			type.codec().write(out, value);
-		else
-			out.value(value);
+		new JsonWriter(to).value(value, type);
 	}
 
 	/** True for the binary name of one of AWS's event classes. */

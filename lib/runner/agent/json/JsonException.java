@@ -23,6 +23,12 @@ public final class JsonException extends RuntimeException {
 			'"';
 	}
 
+	/** The exception for a failure in a member or element. A collection may refuse a value. */
+	static JsonException inside(Object step, RuntimeException thrown) {
+		return (thrown instanceof JsonException ? (JsonException)thrown
+			: new JsonException("the value is refused", thrown)).inside(step);
+	}
+
 	/** Note that the failure was inside this member or element. */
 	JsonException inside(Object step) {
 		if (path.length() < PATH_MAX)

@@ -15,6 +15,8 @@ final class JsonReader {
 
 	enum Kind { OBJECT, ARRAY, STRING, NUMBER, BOOLEAN, NULL }
 
+	/** The object whose property is being read, or null. An inner class needs it. */
+	Object owner;
 	private final byte[] bytes;
 	private int at;
 	private int depth;
@@ -83,10 +85,19 @@ final class JsonReader {
 		}
 	}
 
+	/** Count a level, which the text need not have. */
+	void descend() {
+		if (++depth > DEPTH_MAX)
+			throw new JsonException("the value is nested deeper than " + DEPTH_MAX);
+	}
+
+	void ascend() {
+		depth--;
+	}
+
 	/** Enter the object or array that peek() has found. */
 	void begin() {
-		if (++depth > DEPTH_MAX)
-			throw new JsonException("the text is nested deeper than " + DEPTH_MAX);
+		descend();
 		at++;
 		isFirst = true;
 	}
@@ -97,7 +108,7 @@ final class JsonReader {
 		isFirst = false;
 		if (next() == closing) {
 			at++;
-			depth--;
+			ascend();
 			return false;
 		}
 		if (needsComma && !take(','))

@@ -54,10 +54,26 @@ public final class JsonWriter {
 		return this;
 	}
 
+	/**
+	 * Write @value as its @declared type, without the further properties of a subclass.
+	 *
+	 * @param declared may be null
+	 */
+	JsonWriter value(Object value, JavaType declared) {
+		if (declared == null || declared.raw == Object.class || !declared.raw.isInstance(value))
+			return value(value);
+		declared.codec().write(this, value);
+		return this;
+	}
+
 	/** Write a member of an object, unless @value is null. */
 	public JsonWriter member(String name, Object value) {
+		return member(name, value, null);
+	}
+
+	JsonWriter member(String name, Object value, JavaType declared) {
 		try {
-			return value == null ? this : name(name).value(value);
+			return value == null ? this : name(name).value(value, declared);
 		} catch (JsonException e) {
 			throw e.inside(name);
 		}

@@ -45,8 +45,8 @@ final class MapCodec extends Codec {
 		for (String name; (name = in.name()) != null;) {
 			try {
 				map.put(keys.codec().key(name), values.codec().read(in));
-			} catch (JsonException e) {
-				throw e.inside(name);
+			} catch (RuntimeException e) {
+				throw JsonException.inside(name, e);
 			}
 		}
 		return map;
@@ -64,8 +64,8 @@ final class MapCodec extends Codec {
 		out.end('}');
 	}
 
-	private static void writeEntry(JsonWriter out, Map.Entry<?, ?> entry) {
-		out.member(nameOf(entry.getKey()), entry.getValue());
+	private void writeEntry(JsonWriter out, Map.Entry<?, ?> entry) {
+		out.member(nameOf(entry.getKey()), entry.getValue(), values);
 	}
 
 	private static String nameOf(Object key) {

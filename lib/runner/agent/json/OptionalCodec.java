@@ -54,6 +54,6 @@ final class OptionalCodec extends Codec {
 		else if (value instanceof OptionalDouble)
 			out.value(((OptionalDouble)value).getAsDouble());
 		else
-			out.value(((Optional<?>)value).get());
+			out.value(((Optional<?>)value).get(), content);
 	}
 }

@@ -51,7 +51,9 @@ final class SequenceCodec extends Codec {
 			return null;
 		all = empty();
 		if (kind != Kind.ARRAY) {
+			in.descend(); /* the elements may be of this type again */
 			add(all, in, 0);
+			in.ascend();
 		} else {
 			in.begin();
 			for (int i = 0; in.hasElement(); i++)
@@ -63,8 +65,8 @@ final class SequenceCodec extends Codec {
 	private void add(Collection<Object> all, JsonReader in, int index) {
 		try {
 			all.add(element.codec().read(in));
-		} catch (JsonException e) {
-			throw e.inside(index);
+		} catch (RuntimeException e) {
+			throw JsonException.inside(index, e);
 		}
 	}
 
@@ -81,10 +83,10 @@ final class SequenceCodec extends Codec {
 		out.begin('[');
 		if (type.raw.isArray()) {
 			for (int i = 0; i < Array.getLength(value); i++)
-				out.value(Array.get(value, i));
+				out.value(Array.get(value, i), element);
 		} else {
 			for (Iterator<?> it = iteratorOf(value); it.hasNext();)
-				out.value(it.next());
+				out.value(it.next(), element);
 		}
 		out.end(']');
 	}
