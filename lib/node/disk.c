@@ -23,8 +23,9 @@
 struct jsl_node_disk_state {
 	struct event *event; /* steps the journal with the posted events */
 	uint32_t posted;     /* mask of enum jsl_journal_event_type */
-	struct event *poll;  /* a timer that runs while there are damaged files */
+	struct event *poll;  /* a timer that runs while there may be damaged files */
 	bool has_damaged;
+	bool accepts_loss; /* then the program may set files of its own aside */
 };
 
 static const char *dir_of(const struct jsl_node *n)
@@ -76,9 +77,9 @@ static void poll_damaged(evutil_socket_t fd, short what, void *arg)
 	(void)fd;
 	(void)what;
 	d->has_damaged = jsl_io_journal_has_damaged(n->disk);
-	if (d->has_damaged)
+	if (d->has_damaged || d->accepts_loss)
 		(void)evtimer_add(d->poll, &(struct timeval){.tv_sec = 1});
-	else if (had)
+	if (had != d->has_damaged)
 		post(n, JSL_JOURNAL_EV_TIMER);
 }
 
@@ -254,13 +255,13 @@ static int refuse(const struct jsl_node *n, const char *name, int err,
 				remedy);
 }
 
-int jsl_node__disk_open(struct jsl_node *n, const char *writer,
+int jsl_node__disk_open(struct jsl_node *n, const struct jsl_node_journal *journal,
 			struct jsl_io_journal_found *ret_found,
 			const struct jsl_node_errmsg *to)
 {
 	struct jsl_io_journal_opts opts = {.base = n->base,
 					   .dir = dir_of(n),
-					   .writer = writer,
+					   .writer = journal->writer,
 					   .used = jsl_io_record_flags(n->record).used,
 					   .done = on_disk,
 					   .news = on_news,
@@ -273,6 +274,7 @@ int jsl_node__disk_open(struct jsl_node *n, const char *writer,
 	if (d == NULL)
 		return -ENOMEM;
 	n->disk_state = d;
+	d->accepts_loss = journal->accept_loss;
 	d->event = event_new(n->base, -1, 0, deliver, n);
 	d->poll = evtimer_new(n->base, poll_damaged, n);
 	if (d->event == NULL || d->poll == NULL || jsl_node__record_init(n) < 0)

@@ -16,7 +16,7 @@
 int jsl_node__disk_check(struct jsl_node *n, const struct jsl_node_journal *given,
 			 const struct jsl_node_errmsg *to);
 /** Reads the files, and changes nothing. @ret_found must be freed in any case. */
-int jsl_node__disk_open(struct jsl_node *n, const char *writer,
+int jsl_node__disk_open(struct jsl_node *n, const struct jsl_node_journal *journal,
 			struct jsl_io_journal_found *ret_found,
 			const struct jsl_node_errmsg *to);
 /** Notes damage in the record, and prepares the files for writing. */

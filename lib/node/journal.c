@@ -441,7 +441,7 @@ int jsl_node__journal_init(struct jsl_node *n, const struct jsl_node_opts *opts,
 	c->takes_writes = n->state->opts.write != NULL;
 	c->takes_reads = n->state->opts.read != NULL;
 	c->approves_changes = n->state->opts.approves_changes != 0;
-	r = jsl_node__disk_open(n, n->state->opts.writer, &found, to);
+	r = jsl_node__disk_open(n, &n->state->opts, &found, to);
 	if (r == 0)
 		r = check_history(n, who, &found, to);
 	if (r == 0)
