@@ -3,8 +3,12 @@
  * The options of the runner, and --check; see java.h.
  */
 
+#include <inttypes.h>
+#include <libgen.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
+#include <sys/statvfs.h>
 
 #include "app/daemon/daemon.h"
 #include "app/peer/java.h"
@@ -50,21 +54,41 @@ static void print_line(void *arg, const char *name, bool ok, bool required,
 	       name, text);
 }
 
+/* The directory need not exist yet. */
+static void check_room(const struct jsl_conf *conf, const char *data_dir)
+{
+	uint64_t reserve_mb = jsl_conf_disk_reserve(conf) >> 20, free_mb;
+	char copy[DAEMON_PATH_MAX], text[DAEMON_PATH_MAX + 128], *dir = copy;
+	struct statvfs fs;
+
+	snprintf(copy, sizeof(copy), "%s", data_dir);
+	for (; statvfs(dir, &fs) < 0; dir = dirname(dir))
+		if (strlen(dir) <= 1)
+			return;
+	free_mb = (uint64_t)fs.f_bavail * fs.f_frsize >> 20;
+	snprintf(text, sizeof(text),
+		 "%" PRIu64 " MB are free in %s; files leave %" PRIu64
+		 " MB for the journal",
+		 free_mb, dir, reserve_mb);
+	print_line(NULL, "room for files", free_mb > reserve_mb, false, text);
+}
+
 int java_check(const struct program *p, const struct options *o)
 {
 	struct jsl_conf *conf = daemon_load_conf(p->name, o->config);
 	char state_dir[DAEMON_PATH_MAX];
 	struct jsl_runner_opts opts;
 	struct java_parts parts;
+	const char *data_dir;
 	int r;
 
 	if (conf == NULL)
 		return EXIT_FAILURE;
-	java_opts(conf, &parts,
-		  o->data_dir != NULL ? o->data_dir
-				      : options_state_dir(state_dir, sizeof(state_dir)),
-		  &opts);
+	data_dir = o->data_dir != NULL ? o->data_dir
+				       : options_state_dir(state_dir, sizeof(state_dir));
+	java_opts(conf, &parts, data_dir, &opts);
 	r = jsl_runner_check(&opts, print_line, NULL);
+	check_room(conf, data_dir);
 	jsl_conf_free(conf);
 	return r == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }
