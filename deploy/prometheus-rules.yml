@@ -43,6 +43,30 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "A voter stores nothing for this cluster: {{ $labels.code }}. Run jsl-client health."
+      - alert: JslFilesLost
+        expr: max by (code) (jsl_health_problems{code="files_lost"}) > 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "No live voter has some files: {{ $labels.code }}. Run jsl-client health."
+      - alert: JslFilesAtRisk
+        expr: max by (code) (jsl_health_problems{code=~"files_incomplete|files_no_room"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "A voter lacks files, or room for them: {{ $labels.code }}. Run jsl-client health."
+      - alert: JslFilesDamaged
+        expr: increase(jsl_files_damaged_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has found damaged files. Check its disk."
+      - alert: JslFilesFull
+        expr: max(jsl_files_bytes / jsl_files_max_bytes) > 0.9
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The stored files fill 90 % of files-mb.
+          description: Delete functions and jobs that name large files, or raise files-mb.
       - alert: JslVoterDown
         expr: max by (code) (jsl_health_problems{code="voter_down"}) > 0
         for: 2m

@@ -35,7 +35,8 @@ START_TEST(route_and_metrics_agree)
 	       "\"up\",\"journal\":\"open\"},{\"id\":\"" LARGE "\",\"state\":\"down\","
 	       "\"journal\":null}],\"problems\":[{\"code\":\"voter_down\",\"node\":"
 	       "\"" LARGE "\",\"status\":\"degraded\",\"detail\":\"Voter " LARGE
-	       " is down.\"}]}\n");
+	       " is down.\"}],\"files\":{\"incomplete\":0,\"endangered\":0,\"lost\":0,"
+	       "\"lost_names\":[]}}\n");
 	ck_assert(fixture_metric(&f, "health_status") == 1);
 	ck_assert(fixture_metric(&f, "health_problems{code=\"voter_down\"}") == 1);
 	ck_assert(fixture_metric(&f, "voters") == 2);
@@ -61,7 +62,7 @@ START_TEST(syncing_counts_only_in_one_piece_under_a_leader)
 	struct fake_cluster c;
 	struct jsl_health *h = jsl_health_new(
 		base, (struct jsl_health_source){&c, fake_leader, fake_infos, fake_voters,
-						 fake_lease_ms});
+						 fake_lease_ms, NULL});
 
 	fake_init(&c);
 	c.infos[0].journal = JSL_NODE_JOURNAL_SYNCING;

@@ -39,6 +39,7 @@ static const struct row {
 	struct node nodes[NODES];
 	const char *want; /* the status, then CODE or CODE:NODE for each problem */
 	const char *says, *never;
+	struct jsl_files_health files;
 } rows[] = {
 	{"all is well", 1, {WELL, WELL, WELL}, .want = "ok"},
 	{"one voter", 1, {IS(UNUSED, )}, .want = "ok"},
@@ -107,6 +108,22 @@ static const struct row {
 		 "of data, start voters 2 and 3 once with --accept-loss."},
 	{"damaged files", 1, {WELL, WITH(JSL_NODE_DAMAGE_KEPT), WELL},
 	 .want = "degraded damage_kept:2"},
+	{"a voter copies files", 1, {WELL, WELL, WELL}, .files = {.incomplete = 1},
+	 .want = "degraded files_incomplete", .says = "lacks 1 file. The voters copy"},
+	{"no room for a repair", 1, {WELL, WELL, DOWN},
+	 .files = {.incomplete = 5, .endangered = 2, .no_room = {2, 9}, .n_no_room = 2},
+	 .want = "degraded voter_down:3 files_incomplete files_no_room:2",
+	 .says = "5 files. Of these, 2 are on no majority of the voters. Start voter 3. Make "
+		 "room at voter 2."},
+	{"a lost file", 1, {WELL, WELL, WELL},
+	 .files = {.incomplete = 1, .endangered = 1, .lost = 1, .lost_names = {{[31] = 0xab}},
+		   .n_lost_names = 1},
+	 .want = "degraded files_lost", .says = "000ab. To bring a file back"},
+	{"many lost files", 1, {WELL, WELL, DOWN},
+	 .files = {.incomplete = 12, .endangered = 11, .lost = 11,
+		   .n_lost_names = JSL_FILES_LOST_MAX},
+	 .want = "degraded voter_down:3 files_lost files_incomplete",
+	 .says = "000 and others. Start voter 3.", .never = "no majority"},
 	{"a second founder", 1, {WITH(JSL_NODE_MAY_FOUND), WELL, WELL},
 	 .want = "degraded may_bootstrap:1", .says = "bootstrap = no in the section cluster"},
 	{"a stray voter leads", 1, {OTHER(9), OTHER(7), OTHER(7)},
@@ -164,8 +181,10 @@ static void add_node(struct jsl_health_facts *f, uint64_t id, const struct node 
 static struct jsl_health_summary check_row(const struct row *row)
 {
 	struct jsl_node_info infos[NODES];
-	struct jsl_health_facts f = {
-		.leader = row->leader, .lease_ms = 4000, .nodes = infos};
+	struct jsl_health_facts f = {.leader = row->leader,
+				     .lease_ms = 4000,
+				     .nodes = infos,
+				     .files = row->files};
 	struct jsl_health_summary summary;
 	char got[TEXT + 16];
 	struct seen s = {0};

@@ -31,7 +31,7 @@ lib/app/disk         | base                                        | libc event 
 lib/app/transfer/core | base store                                 | pure
 lib/app/transfer     | base files disk transfer                    | libc event openssl
 lib/app/http         | base                                        | libc event openssl
-lib/app/daemon       | base store http                             | libc event
+lib/app/daemon       | base files store http                       | libc event
 lib/app/peer         | base files store functions disk transfer http daemon | libc event
 lib/app/gateway      | base store functions transfer http daemon peer | libc event jansson openssl
 lib/app/client       | base store                                  | libc jansson curl openssl

@@ -79,6 +79,9 @@ const struct jsl_health_facts *jsl_health_look_at(struct jsl_health *h, uint64_t
 		return NULL;
 	h->facts.leader = leader.epoch != 0 ? leader.id : 0;
 	h->facts.lease_ms = h->source.lease_ms(h->source.arg);
+	h->facts.files = h->facts.leader != 0 && h->source.files != NULL
+				 ? *h->source.files
+				 : (struct jsl_files_health){0};
 	list_voters(h, now_ms);
 	return &h->facts;
 }

@@ -19,6 +19,7 @@ struct jsl_health_source {
 	size_t (*infos)(void *arg, struct jsl_node_info *infos, size_t max);
 	size_t (*voters)(void *arg, uint64_t *ret_ids);
 	uint64_t (*lease_ms)(void *arg);
+	const struct jsl_files_health *files; /* borrowed; NULL: there are none */
 };
 
 /** The source for @node, which is borrowed while the result is used. */

@@ -237,6 +237,12 @@ void jsl_metrics_health(struct evbuffer *out, struct jsl_health *health)
 	jsl_metrics_gauge(out, "voters", "Voters in the current list", s.voters);
 	jsl_metrics_gauge(out, "voters_sound", "Voters that count for a majority",
 			  s.sound_voters);
+	jsl_metrics_gauge(out, "files_incomplete", "Listed files that some voter lacks",
+			  facts->files.incomplete);
+	jsl_metrics_gauge(out, "files_endangered", "Listed files that no majority has",
+			  facts->files.endangered);
+	jsl_metrics_gauge(out, "files_lost", "Listed files that no live voter has",
+			  facts->files.lost);
 }
 
 void jsl_metrics_election(struct evbuffer *out, enum jsl_election_role role,

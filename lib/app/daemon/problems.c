@@ -13,6 +13,7 @@
 #include <string.h>
 
 #include "app/daemon/problems.h"
+#include "base/util.h"
 
 #define DETAIL_MAX 2048 /* bytes: some sentences, and three lists of all voters */
 
@@ -31,6 +32,9 @@ static const char *const code_names[JSL_PROBLEM_CODES] = {
 	[JSL_PROBLEM_VOTER_BEHIND] = "voter_behind",
 	[JSL_PROBLEM_DAMAGE_KEPT] = "damage_kept",
 	[JSL_PROBLEM_MAY_BOOTSTRAP] = "may_bootstrap",
+	[JSL_PROBLEM_FILES_LOST] = "files_lost",
+	[JSL_PROBLEM_FILES_INCOMPLETE] = "files_incomplete",
+	[JSL_PROBLEM_FILES_NO_ROOM] = "files_no_room",
 	[JSL_PROBLEM_TIMING_STRETCHED] = "timing_stretched",
 	[JSL_PROBLEM_WORKER_UNFIT] = "worker_unfit",
 };
@@ -79,6 +83,7 @@ const struct jsl_node_info *jsl_health_node(const struct jsl_health_facts *facts
 struct sets {
 	uint32_t all, leader, down, failed, full, stray;
 	uint32_t restored, waiting, lacking, accepted, behind, damaged, may_found;
+	uint32_t no_room; /* for files */
 };
 
 struct listing {
@@ -168,6 +173,8 @@ static void survey_voter(struct listing *l, size_t i)
 	s->behind |= voter->syncing_ms >= JSL_PROBLEMS_SYNC_MS ? bit : 0;
 	s->damaged |= has(node, JSL_NODE_DAMAGE_KEPT) ? bit : 0;
 	s->may_found |= has(node, JSL_NODE_MAY_FOUND) ? bit : 0;
+	for (size_t k = 0; k < l->facts->files.n_no_room; k++)
+		s->no_room |= l->facts->files.no_room[k] == voter->id ? bit : 0;
 }
 
 static uint32_t sound(const struct sets *s)
@@ -446,6 +453,57 @@ static void check_voters(struct listing *l)
 	report_each(l, JSL_PROBLEM_MAY_BOOTSTRAP, s->may_found, say_may_found);
 }
 
+/* ---- problems of files (F2) ---- */
+
+static void report_lost(struct listing *l)
+{
+	const struct jsl_files_health *h = &l->facts->files;
+	char name[2 * JSL_FILES_HASH_LEN + 1];
+
+	say(l, "No live voter has %" PRIu64 " file%s:", h->lost, h->lost > 1 ? "s" : "");
+	for (size_t i = 0; i < h->n_lost_names; i++) {
+		jsl_hex(h->lost_names[i], JSL_FILES_HASH_LEN, name);
+		say(l, "%s %s", i > 0 ? "," : "", name);
+	}
+	say(l, h->lost > h->n_lost_names ? " and others." : ".");
+	say_set(l, " Start ", l->voters.down, ".");
+	say(l, " To bring a file back, upload the same bytes again.");
+	report(l, JSL_PROBLEM_FILES_LOST, 0);
+}
+
+static void report_incomplete(struct listing *l, uint64_t files, uint64_t endangered)
+{
+	say(l, "Some voter lacks %" PRIu64 " file%s.", files, files > 1 ? "s" : "");
+	if (endangered > 0)
+		say(l, " Of these, %" PRIu64 " %s on no majority of the voters.",
+		    endangered, endangered > 1 ? "are" : "is");
+	say_set(l, " Start ", l->voters.down, ".");
+	say_set(l, " Make room at ", l->voters.no_room, ".");
+	say(l, " The voters copy files by themselves. Replace no disk until then.");
+	report(l, JSL_PROBLEM_FILES_INCOMPLETE, 0);
+}
+
+static void say_no_room(struct listing *l, uint32_t voter)
+{
+	(void)voter;
+	say(l,
+	    "takes no files until you make room. Files leave 4 x journal-mb + 64 MB of "
+	    "its disk free.");
+}
+
+/* The other counts include the lost files. */
+static void check_files(struct listing *l)
+{
+	const struct jsl_files_health *h = &l->facts->files;
+
+	if (h->lost > 0)
+		report_lost(l);
+	if (h->incomplete > h->lost)
+		report_incomplete(l, h->incomplete - h->lost,
+				  h->endangered - jsl_min(h->lost, h->endangered));
+	report_each(l, JSL_PROBLEM_FILES_NO_ROOM, l->voters.no_room, say_no_room);
+}
+
 /* ---- problems of any node ---- */
 
 /* A stray voter may have a list of its own, and be missing from ours (L27). */
@@ -517,6 +575,7 @@ struct jsl_health_summary jsl_problems_list(const struct jsl_health_facts *facts
 	report_each(&l, JSL_PROBLEM_VOTER_DOWN, l.voters.down, say_down);
 	check_histories(&l);
 	check_voters(&l);
+	check_files(&l);
 	check_timing(&l);
 	check_fitness(&l);
 	return l.summary;

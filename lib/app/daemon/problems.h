@@ -5,10 +5,13 @@
 /*
  * The problems of a cluster, as one node sees them. GET /health, jsl-client, the web page
  * and the metrics all show this one list. It is a pure function of facts that gossip
- * spreads, so it needs no leader. doc/monitoring.md has the remedy for each code.
+ * spreads, so it needs no leader. Only the facts about files come from the leader.
+ * doc/monitoring.md has the remedy for each code.
  */
 
 #include <jsl/node.h>
+
+#include "app/files/health.h"
 
 /* Each change of leader makes voters sync. Only a longer time is a problem. */
 #define JSL_PROBLEMS_SYNC_MS 10000
@@ -34,6 +37,9 @@ enum jsl_problem_code {
 	JSL_PROBLEM_VOTER_BEHIND,
 	JSL_PROBLEM_DAMAGE_KEPT,
 	JSL_PROBLEM_MAY_BOOTSTRAP,
+	JSL_PROBLEM_FILES_LOST,
+	JSL_PROBLEM_FILES_INCOMPLETE,
+	JSL_PROBLEM_FILES_NO_ROOM,
 	JSL_PROBLEM_TIMING_STRETCHED,
 	JSL_PROBLEM_WORKER_UNFIT,
 	JSL_PROBLEM_CODES
@@ -58,6 +64,7 @@ struct jsl_health_facts {
 	size_t n_voters;
 	struct jsl_node_info *nodes; /* the live ones */
 	size_t n_nodes;
+	struct jsl_files_health files; /* all zero without a leader */
 };
 
 struct jsl_health_summary {

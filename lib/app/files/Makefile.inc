@@ -3,6 +3,7 @@
 files_sources = \
 	%D%/bounds.c %D%/bounds.h \
 	%D%/census.c \
+	%D%/health.h \
 	%D%/keeper.c %D%/keeper.h %D%/keeper_int.h \
 	%D%/keeper_leader.c \
 	%D%/keeper_room.c \

@@ -242,7 +242,10 @@ void jsl_registrar_health(const struct jsl_registrar *r, uint64_t now_us,
 {
 	uint32_t known = reporting(r, 0);
 
-	*ret_health = (struct jsl_files_health){.files = n_files};
+	*ret_health = (struct jsl_files_health){0};
+	for (size_t i = 0; n_files > 0 && i < JSL_FILES_MEMBERS_MAX; i++)
+		if (r->members[i].no_room && (r->voters >> i & 1) != 0)
+			ret_health->no_room[ret_health->n_no_room++] = r->members[i].id;
 	count(r, known, n_files - r->lacked.count, ret_health);
 	jsl_list_foreach (it, &r->groups) {
 		const struct group *g = group_of(it);

@@ -338,7 +338,7 @@ struct jsl_keeper_stats jsl_keeper_stats(const struct jsl_keeper *k)
 	stats.on_disk = k->sums.on_disk;
 	if (k->started)
 		stats.lacked = k->sums.lacked;
-	stats.no_room &= stats.lacked.files > 0;
+	stats.no_room = jsl_keeper__lacks_room(k);
 	return stats;
 }
 

@@ -102,7 +102,7 @@ void jsl_keeper_abort(struct jsl_keeper *k, struct jsl_keeper_upload *u);
 struct jsl_keeper_stats {
 	struct jsl_files_usage on_disk;
 	struct jsl_files_usage lacked; /* listed, and missing or damaged here */
-	bool no_room;		       /* the last repair did not fit on the disk */
+	bool no_room;		       /* for the last repair, or for any further file */
 	uint64_t fetched, checked, damaged, deleted, set_aside; /* counters of files */
 };
 

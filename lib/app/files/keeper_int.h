@@ -81,19 +81,27 @@ struct jsl_keeper {
 	uint32_t n_fetches, n_checks, n_removals; /* under way */
 	uint64_t fetching_bytes;
 	uint64_t repair_us, check_us; /* no repair and no slow check begins earlier */
-	bool lacking;
+	bool lacking, at_reserve;     /* the last facts */
 	/* keeper_leader.c */
 	uint64_t round; /* of the leader's request for reports; 0: none */
 	struct jsl_list told, untold, asked;
 	uint64_t through, told_through; /* the latter is UINT64_MAX in a new round */
-	bool report_open;		/* the leader has not acknowledged it */
-	uint64_t last_fence, fence_us;	/* when the keeper may ask for a fence again */
+	bool told_no_room;
+	bool report_open;	       /* the leader has not acknowledged it */
+	uint64_t last_fence, fence_us; /* when the keeper may ask for a fence again */
 	/* keeper_room.c */
 	struct jsl_map accounts, claims;
 	struct jsl_list claims_by_age;
 	struct jsl_files_usage unlisted; /* unfinished uploads, and claims */
 	uint64_t unwritten_bytes;	 /* of unfinished uploads */
 };
+
+/* A small disk is no problem while the cluster stores no files. */
+static inline bool jsl_keeper__lacks_room(const struct jsl_keeper *k)
+{
+	return (k->stats.no_room && k->sums.lacked.files > 0) ||
+	       (k->at_reserve && k->sums.on_disk.files > 0);
+}
 
 #define jsl_keeper__entry_of(it, member) \
 	jsl_container_of(it, struct jsl_keeper_entry, member)

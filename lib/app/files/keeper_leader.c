@@ -97,6 +97,7 @@ static void send_report(struct jsl_keeper *k)
 	report.through = k->through;
 	if (report.has_through)
 		k->told_through = k->through;
+	report.has_no_room = report.no_room = k->told_no_room = jsl_keeper__lacks_room(k);
 	k->report_open = true;
 	m.report = &report;
 	send(k, &m);
@@ -149,7 +150,8 @@ void jsl_keeper_take_fence(struct jsl_keeper *k, uint64_t fence)
 void jsl_keeper__tell_leader(struct jsl_keeper *k)
 {
 	if (k->round != 0 && !k->report_open &&
-	    (!jsl_list_empty(&k->untold) || k->told_through != k->through))
+	    (!jsl_list_empty(&k->untold) || k->told_through != k->through ||
+	     k->told_no_room != jsl_keeper__lacks_room(k)))
 		send_report(k);
 	if (jsl_keeper__fence_deadline(k) <= k->now_us)
 		ask_for_fence(k);

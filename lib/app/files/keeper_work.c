@@ -137,6 +137,7 @@ bool jsl_keeper_next(struct jsl_keeper *k, const struct jsl_keeper_facts *facts,
 
 	jsl_keeper__set_time(k, facts->now_us);
 	k->lacking = facts->lacking;
+	k->at_reserve = facts->free_bytes <= k->opts.bounds.reserve_bytes;
 	if (!k->started || k->error != 0)
 		return false;
 	expire(k);

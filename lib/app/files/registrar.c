@@ -221,6 +221,7 @@ int jsl_registrar_take(struct jsl_registrar *r, uint64_t from, const Store__From
 		take_answer(r, bit_of(r, member), m->answer);
 	if (m->report == NULL)
 		return 0;
+	member->no_room = m->report->no_room;
 	if (m->report->has_through) {
 		member->has_reported = true;
 		member->through = m->report->through;

@@ -17,11 +17,10 @@
 
 #include <jsl/service.h>
 
-#include "app/files/bounds.h"
+#include "app/files/health.h"
 #include "base/list.h"
 
 #define JSL_FILES_MEMBERS_MAX (2 * JSL_ELECTION_VOTERS_MAX)
-#define JSL_FILES_LOST_MAX    10 /* names in a health report */
 
 /** A question. Its caller owns it, and zeros it before the first use. */
 struct jsl_files_question {
@@ -38,15 +37,6 @@ enum jsl_files_outcome {
 	JSL_FILES_CONFIRMED,
 	JSL_FILES_MISSING, /* too many voters lack the file, and cannot fetch it */
 	JSL_FILES_NO_ROOM  /* likewise, and the disk of one of them is full */
-};
-
-struct jsl_files_health {
-	uint64_t files;
-	uint64_t incomplete; /* some voter lacks them, or does not report */
-	uint64_t endangered; /* no majority is known to have them */
-	uint64_t lost;	     /* no live voter has them */
-	uint8_t lost_names[JSL_FILES_LOST_MAX][JSL_FILES_HASH_LEN];
-	size_t n_lost_names;
 };
 
 struct jsl_registrar_opts {
@@ -66,7 +56,7 @@ struct jsl_registrar {
 		uint64_t id;	  /* 0: the place is free */
 		uint64_t round;	  /* 0: it has no link */
 		uint64_t lost_us; /* since when it has none */
-		bool has_reported;
+		bool has_reported, no_room;
 		uint64_t through; /* its reports cover the listings up to this number */
 		uint64_t needed;  /* the last listing when its round began */
 	} members[JSL_FILES_MEMBERS_MAX];

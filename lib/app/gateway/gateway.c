@@ -97,15 +97,19 @@ static json_t *file_names(const struct jsl_conf_list *paths)
 	return names;
 }
 
-static struct jsl_health_source health_source(const struct jsl_gateway_cluster *c)
+static bool init_health(struct jsl_gateway *g)
 {
-	return (struct jsl_health_source){
-		.arg = c->arg,
-		.leader = c->leader,
-		.infos = c->infos,
-		.voters = c->voters,
-		.lease_ms = c->lease_ms,
+	struct jsl_health_source source = {
+		.arg = g->cluster.arg,
+		.leader = g->cluster.leader,
+		.infos = g->cluster.infos,
+		.voters = g->cluster.voters,
+		.lease_ms = g->cluster.lease_ms,
+		.files = jsl_store_client_file_health(g->store_client),
 	};
+
+	g->health = jsl_health_new(g->base, source);
+	return g->health != NULL;
 }
 
 static void init_memory(struct jsl_gateway *g, uint64_t cache_bytes)
@@ -159,9 +163,8 @@ int jsl_gateway_new(struct jsl_gateway **ret_g, const struct jsl_gateway_opts *o
 	jsl_map_init(&g->flights, 0);
 	init_memory(g, opts->cache_bytes);
 	g->hash = EVP_MD_CTX_new();
-	g->health = jsl_health_new(g->base, health_source(&g->cluster));
-	if (g->hash != NULL && g->jars != NULL && g->health != NULL &&
-	    jsl_gateway__store_init(g) == 0 && start_invoker(g) == 0 &&
+	if (g->hash != NULL && g->jars != NULL && jsl_gateway__store_init(g) == 0 &&
+	    init_health(g) && start_invoker(g) == 0 &&
 	    init_calls(g, opts->functions_domain))
 		r = start_http(g, opts, errmsg, errmsg_size);
 	if (r < 0) {

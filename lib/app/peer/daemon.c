@@ -87,6 +87,7 @@ static void leave(struct daemon *d)
 
 static int start(struct peer_daemon *p, const struct join *join)
 {
+	struct jsl_health_source source;
 	struct jsl_node_opts node;
 
 	if (daemon_init_configured(&p->daemon, &p->node, false) != 0)
@@ -98,7 +99,9 @@ static int start(struct peer_daemon *p, const struct join *join)
 	node.new_voters = p->daemon.options->new_voters;
 	if (peer_store_init(&p->store, &p->node, &node) != 0)
 		return 1;
-	p->health = jsl_health_new(p->daemon.base, jsl_health_source_node(p->node.node));
+	source = jsl_health_source_node(p->node.node);
+	source.files = jsl_store_known_file_health(p->store.store);
+	p->health = jsl_health_new(p->daemon.base, source);
 	if (p->health == NULL)
 		return daemon_fail(p->daemon.program, "out of memory");
 	p->node.on_reload = reload;

@@ -14,6 +14,7 @@ noinst_LTLIBRARIES += %D%/libjsl-store.la
 	%D%/dispatch.c \
 	%D%/endpoint.c %D%/endpoint.h \
 	%D%/features.h \
+	%D%/file_health.c %D%/file_health.h \
 	%D%/files.c %D%/files.h \
 	%D%/id.h \
 	%D%/limits.c %D%/limits.h \

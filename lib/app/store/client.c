@@ -55,6 +55,7 @@ struct jsl_store_client {
 	struct jsl_list rpcs;
 	struct jsl_order keys; /* by number */
 	struct jsl_catalog *catalog;
+	struct jsl_files_health file_health;
 };
 
 /* ---- the copy of the API keys ---- */
@@ -419,6 +420,7 @@ static void take_message(struct jsl_store_client *c, uint64_t now_us,
 		return;
 	jsl_catalog_take(c->catalog, now_us,
 			 m); /* it subscribes before the first probe */
+	jsl_store_take_file_health(&c->file_health, m);
 	if (m->has_slack_ms || m->welcome != NULL)
 		take_slack(c, m->slack_ms);
 	if (m->welcome != NULL)
@@ -526,6 +528,12 @@ bool jsl_store_client_has_old_leader(const struct jsl_store_client *c)
 struct jsl_catalog *jsl_store_client_catalog(const struct jsl_store_client *c)
 {
 	return c->catalog;
+}
+
+const struct jsl_files_health *
+jsl_store_client_file_health(const struct jsl_store_client *c)
+{
+	return &c->file_health;
 }
 
 bool jsl_store_client_has_all_keys(const struct jsl_store_client *c, uint64_t now_us)

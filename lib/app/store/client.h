@@ -18,6 +18,7 @@
 #include <jsl/service.h>
 
 #include "app/store/catalog.h"
+#include "app/store/file_health.h"
 
 /* How long an RPC waits for a leader, or for a reply that is due. The slack extends it
  * (S19). */
@@ -92,6 +93,11 @@ bool jsl_store_client_has_old_leader(const struct jsl_store_client *c);
 
 /** The gateway's copy of the endpoints (W1), borrowed for the life of @c. */
 struct jsl_catalog *jsl_store_client_catalog(const struct jsl_store_client *c);
+
+/** The health of the files as the leader has last told it, borrowed for the life of @c.
+ */
+const struct jsl_files_health *
+jsl_store_client_file_health(const struct jsl_store_client *c);
 
 /** True if a secret that the copy lacks is invalid. A leader of 0.2 returns no probes, so
  * its link has to do. */

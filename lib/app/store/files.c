@@ -254,7 +254,7 @@ uint64_t jsl_store__files_due(const struct jsl_store *s)
 	const struct jsl_state_listing *l =
 		jsl_state_first_listing(&s->state, JSL_STATE_FRESH);
 	uint64_t at = jsl_min(unlist_due(s), l != NULL ? l->keep_until_at : UINT64_MAX);
-	uint64_t us = f->change.is_open
+	uint64_t us = f->change.is_open || s->state.listings.files.count > 0
 			      ? jsl_registrar_deadline(&f->registrar, s->time.now_us)
 			      : UINT64_MAX;
 

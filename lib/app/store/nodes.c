@@ -39,6 +39,7 @@ void jsl_store__welcome(struct jsl_store *s, const struct jsl_store_node *n)
 	const struct jsl_order *owners = &s->state.by_key_name;
 	jsl_autofree Store__ApiKey **keys =
 		jsl_store__alloc(s, owners->n, sizeof(void *));
+	struct jsl_store_file_health_draft draft;
 	Store__Welcome welcome = STORE__WELCOME__INIT;
 	Store__Message m = STORE__MESSAGE__INIT;
 
@@ -50,6 +51,7 @@ void jsl_store__welcome(struct jsl_store *s, const struct jsl_store_node *n)
 	welcome.keys = keys;
 	JSL_STORE_SET(&welcome, format, JSL_STORE_FORMAT);
 	m.welcome = &welcome;
+	m.file_health = jsl_store__file_health_told(s, &draft);
 	JSL_STORE_SET(&m, slack_ms, s->session.nodes.slack_ms);
 	jsl_store__send(s, n->node.id, &m);
 }

@@ -113,18 +113,6 @@ void jsl_store__serve_file_info(struct jsl_store *s, struct jsl_store_waiter *w)
 void jsl_store__reply_file(struct jsl_store *s, struct jsl_store_waiter *w,
 			   const struct jsl_state_file *f);
 
-/* A message with its parts. It points into itself. */
-struct jsl_store_file_health {
-	Store__FileHealth message;
-	struct jsl_files_health health;
-	ProtobufCBinaryData lost_names[JSL_FILES_LOST_MAX];
-};
-
-/** Fills @draft as the caller of @w may see it, and returns its message. */
-Store__FileHealth *jsl_store__file_health(struct jsl_store_file_health *draft,
-					  const struct jsl_store *s,
-					  const struct jsl_store_waiter *w);
-
 /* ---- serve_backup.c ---- */
 
 void jsl_store__serve_backup(struct jsl_store *s, struct jsl_store_waiter *w);

@@ -240,7 +240,6 @@ static void serve_about(struct jsl_store *s, struct jsl_store_waiter *w)
 	jsl_autofree Store__Unfit **unfit =
 		jsl_store__alloc(s, x->nodes.by_id.n, sizeof(void *));
 	Store__ApiKeyView view = key_view(s, w->caller), *key = &view;
-	struct jsl_store_file_health files;
 	Store__About about = STORE__ABOUT__INIT;
 	Store__RpcReply reply = STORE__RPC_REPLY__INIT;
 
@@ -257,7 +256,6 @@ static void serve_about(struct jsl_store *s, struct jsl_store_waiter *w)
 	about.bytes = jsl_state_bytes(&s->state);
 	about.max_bytes = s->opts.max_bytes;
 	about.keep_ms = s->opts.keep_ms;
-	about.files = jsl_store__file_health(&files, s, w);
 	about.unfit = unfit;
 	for (size_t i = 0; unfit != NULL && i < x->nodes.by_id.n; i++) {
 		const struct jsl_store_node *n = jsl_order_at(&x->nodes.by_id, i);

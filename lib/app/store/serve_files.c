@@ -127,28 +127,3 @@ void jsl_store__serve_add_file(struct jsl_store *s, struct jsl_store_waiter *w)
 		jsl_store__refuse(s, w, STORE__CODE__NO_FILE,
 				  "too few voters have the file; upload it again");
 }
-
-/* ---- ABOUT ---- */
-
-Store__FileHealth *jsl_store__file_health(struct jsl_store_file_health *draft,
-					  const struct jsl_store *s,
-					  const struct jsl_store_waiter *w)
-{
-	Store__FileHealth *m = &draft->message;
-
-	(void)jsl_store_file_health(s, &draft->health);
-	if (!jsl_state_is_admin(w->caller))
-		draft->health.n_lost_names = 0;
-	store__file_health__init(m);
-	m->files = draft->health.files;
-	m->bytes = s->state.listings.usage.bytes;
-	m->max_bytes = s->opts.files.all_bytes;
-	m->incomplete = draft->health.incomplete;
-	m->endangered = draft->health.endangered;
-	m->lost = draft->health.lost;
-	m->lost_names = draft->lost_names;
-	for (; m->n_lost_names < draft->health.n_lost_names; m->n_lost_names++)
-		draft->lost_names[m->n_lost_names] = (ProtobufCBinaryData){
-			JSL_FILES_HASH_LEN, draft->health.lost_names[m->n_lost_names]};
-	return m;
-}

@@ -260,6 +260,7 @@ void jsl_store__session_advance(struct jsl_store *s)
 	} while (s->error == 0 && !jsl_list_empty(&s->session.rpcs.woken));
 	jsl_store__sweep(s);
 	jsl_store__files_advance(s);
+	jsl_store__file_health_advance(s);
 	jsl_store__outbox_advance(s);
 }
 
@@ -271,6 +272,7 @@ uint64_t jsl_store__session_due(const struct jsl_store *s)
 		return UINT64_MAX;
 	at = jsl_min(jsl_store__runs_due(s), jsl_store__sweep_due(s));
 	at = jsl_min(at, jsl_min(jsl_store__outbox_due(s), jsl_store__held_due(s)));
+	at = jsl_min(at, jsl_store__file_health_due(s));
 	return jsl_min(at, jsl_store__files_due(s));
 }
 

@@ -43,6 +43,7 @@ static void from_leader(struct jsl_store *s, const struct jsl_service_event *ev)
 		jsl_keeper_take(s->keeper, s->time.now_us, m->to_keeper);
 	else if (m->welcome != NULL && s->unfit[0] != '\0')
 		send_unfit(s);
+	jsl_store_take_file_health(&s->file_health, m);
 	jsl_catalog_take(s->catalog, s->time.now_us, m);
 }
 
@@ -176,6 +177,11 @@ void jsl_store_load(struct jsl_store *s, const struct jsl_blob *snapshot)
 				    jsl_state_load(&s->state, jsl_store_bytes(snapshot)));
 	if (s->error == 0)
 		jsl_store__observe_files(s);
+}
+
+const struct jsl_files_health *jsl_store_known_file_health(const struct jsl_store *s)
+{
+	return &s->file_health;
 }
 
 struct jsl_keeper *jsl_store_keeper(const struct jsl_store *s)

@@ -96,6 +96,8 @@ void jsl_store_timer(struct jsl_store *s, struct jsl_store_time t);
 /** The state of the listed files. Returns false, and sets zeros, outside a session. */
 bool jsl_store_file_health(const struct jsl_store *s,
 			   struct jsl_files_health *ret_health);
+/** That state as the leader has last told it, borrowed for the life of @s. */
+const struct jsl_files_health *jsl_store_known_file_health(const struct jsl_store *s);
 /** At a voter: the keeper of its files, borrowed for the life of @s. */
 struct jsl_keeper *jsl_store_keeper(const struct jsl_store *s);
 

@@ -19,6 +19,7 @@
  *	runs.h         submits runs to the work queue, and stores their results
  *	tasks.h        decides which jobs and calls may start
  *	files.h        lists files that the voters have confirmed, and unlists idle ones
+ *	file_health.h  tells the nodes how well the voters keep the files
  *	capacity.h     bounds the size of the state, and deletes expired jobs
  *	outbox.h       appends commands to the journal, and keeps store time
  *	accounts.h     shares the slots among the owners, and checks their quotas
@@ -34,6 +35,7 @@
 #include <stdlib.h>
 
 #include "app/store/accounts.h"
+#include "app/store/file_health.h"
 #include "app/store/files.h"
 #include "app/store/nodes.h"
 #include "app/store/outbox.h"
@@ -59,6 +61,7 @@ struct jsl_store_session {
 	struct jsl_store_runs runs;
 	struct jsl_store_publisher publisher;
 	struct jsl_store_files files;
+	struct jsl_store_file_health file_health;
 };
 
 struct jsl_store {
@@ -73,8 +76,9 @@ struct jsl_store {
 	struct jsl_store_session session;
 	struct jsl_store_stats stats;
 	struct jsl_keeper *keeper;
-	struct jsl_catalog *catalog; /* as a worker */
-	char unfit[256];	     /* why this worker can run no programs; "": it can */
+	struct jsl_files_health file_health; /* as the leader has told it */
+	struct jsl_catalog *catalog;	     /* as a worker */
+	char unfit[256]; /* why this worker can run no programs; "": it can */
 };
 
 /** Store time in ms (S5), valid in a session. Names that end in _at hold store time. */

@@ -8,6 +8,7 @@
 
 #include "app/gateway/exchange.h"
 #include "app/gateway/render/json.h"
+#include "base/util.h"
 
 static json_t *id_or_null(uint64_t id)
 {
@@ -30,6 +31,21 @@ static json_t *voters(const struct jsl_health_facts *facts)
 					  "journal", journal));
 	}
 	return array;
+}
+
+static json_t *files(const struct jsl_files_health *h)
+{
+	char name[2 * JSL_FILES_HASH_LEN + 1];
+	json_t *names = json_array();
+
+	for (size_t i = 0; i < h->n_lost_names; i++) {
+		jsl_hex(h->lost_names[i], JSL_FILES_HASH_LEN, name);
+		jsl_json_append(&names, json_string(name));
+	}
+	return json_pack("{s:o,s:o,s:o,s:o}", "incomplete",
+			 jsl_json_integer(h->incomplete), "endangered",
+			 jsl_json_integer(h->endangered), "lost",
+			 jsl_json_integer(h->lost), "lost_names", names);
 }
 
 static void add_problem(void *arg, const struct jsl_problem *p)
@@ -58,6 +74,8 @@ void jsl_api_health(struct jsl_exchange *x, struct jsl_reader *r)
 	jsl_json_set(&o, "leader", id_or_null(facts->leader));
 	jsl_json_set(&o, "voters", voters(facts));
 	jsl_json_set(&o, "problems", problems);
+	jsl_json_set(&o, "files",
+		     facts->leader != 0 ? files(&facts->files) : json_null());
 	jsl_exchange_answer_as(x, status == JSL_HEALTH_DOWN ? 503 : 200, JSL_HTTP_JSON,
 			       o);
 }
