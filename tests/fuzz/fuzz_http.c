@@ -171,12 +171,11 @@ static void start(void)
 		{.method = JSL_HTTP_ANY,
 		 .path = "/upload/{name}*",
 		 .fn = on_upload,
-		 .streams_body = true,
-		 .body_max = 2 * JSL_HTTP_PIECE_BYTES},
+		 .streams = {2 * JSL_HTTP_PIECE_BYTES}},
 		{.method = JSL_HTTP_ANY,
 		 .path = "/unread",
 		 .fn = on_later,
-		 .streams_body = true},
+		 .streams = {2 * FILL_BYTES}},
 		{.method = JSL_HTTP_ANY, .path = "/stream", .fn = on_stream},
 	};
 	struct jsl_http_opts opts = JSL_HTTP_OPTS_INIT;

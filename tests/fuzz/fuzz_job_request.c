@@ -97,7 +97,7 @@ static void check_piston(struct jsl_bytes body)
 
 static void check_http(const char *line, size_t size)
 {
-	struct jsl_http__range part = jsl_http__range(line, size);
+	struct jsl_http_range part = jsl_http__range(line, size);
 
 	MUST(part.first <= size && part.len <= size - part.first);
 	MUST(part.status != 206 || part.len > 0);

@@ -107,8 +107,7 @@ static inline void server_start(struct server *s, struct jsl_http_opts opts)
 		 .method = JSL_HTTP_ANY,
 		 .fn = on_slow,
 		 .arg = s,
-		 .body_max = HELD_BODY_MAX,
-		 .streams_body = true},
+		 .streams = {HELD_BODY_MAX}},
 	};
 	char errmsg[256] = "";
 

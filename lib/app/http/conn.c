@@ -216,7 +216,7 @@ static void begin_request(struct jsl_http__conn *c, size_t head_len)
 		return;
 	if (!charge_request(c))
 		return;
-	if (c->req.match.route->streams_body)
+	if (c->req.match.is_streamed)
 		call_handler(c);
 	else if (charge_body(c))
 		c->phase = JSL_HTTP__READING_BODY;

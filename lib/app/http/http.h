@@ -45,10 +45,11 @@ struct jsl_http_req;
 #define JSL_HTTP_PIECE_BYTES (64u << 10)  /* see jsl_http_read_body() */
 #define JSL_HTTP_UNKNOWN_LEN UINT64_MAX	  /* see jsl_http_reply_stream() */
 #define JSL_HTTP_UNSENT_MAX  (128u << 20) /* see jsl_http_is_congested() */
-#define JSL_HTTP_UPLOADS_MAX                                                          \
-	(256u << 20)			 /* bytes of bodies; only keys are held to it \
-					  */
-#define JSL_HTTP_SMALL_BYTES (16u << 10) /* of an answer that counts for no bound */
+#define JSL_HTTP_UPLOADS_MAX                                                            \
+	(256u << 20)			   /* bytes of bodies; only keys are held to it \
+					    */
+#define JSL_HTTP_DOWNLOADS_MAX 128	   /* of stored files at once; likewise */
+#define JSL_HTTP_SMALL_BYTES   (16u << 10) /* of an answer that counts for no bound */
 
 /**
  * @req: borrowed until it is answered or gone, whichever comes first
@@ -106,6 +107,14 @@ struct jsl_http_tokens {
 typedef int (*jsl_http_tokens_fn)(struct jsl_http_tokens *tokens, const char *path,
 				  char *errmsg, size_t errmsg_size);
 
+/** The handler of a streamed body is called after the head: see jsl_http_read_body(). */
+struct jsl_http_streams {
+	uint64_t body_max; /* replaces the other limits; 0: no body is streamed */
+	/* Constants, which may be NULL: */
+	const char *const *types; /* only these media types, up to a NULL, are streamed */
+	const char *setting;	  /* that raises body_max, for the text of 413 */
+};
+
 /**
  * A path has one route for each of its methods. One "{word}" in the path matches any
  * segment. A final "*" matches the end of the path, or a suffix that begins with "/". A
@@ -121,9 +130,7 @@ struct jsl_http_route {
 	bool problems;		   /* refusals are problem documents (RFC 9457) */
 	jsl_http_refuse_fn refuse; /* renders them in another form; may be NULL */
 	uint64_t body_max;	   /* applies if it is below the server's; 0: none */
-	/* The handler is called after the head, and uses jsl_http_read_body(). Then
-	 * body_max may be above the server's. */
-	bool streams_body;
+	struct jsl_http_streams streams;
 	bool optional_slash;  /* the path may have a final "/" */
 	bool optional_bearer; /* Authorization may have a token or key without "Bearer" */
 	const char *bearer_header; /* has the token or key in place of Authorization */
@@ -218,6 +225,9 @@ void jsl_http_stats(const struct jsl_http *h, struct jsl_http_stats *ret_stats);
 /** The value of a header of the request, or NULL. Borrowed. */
 const char *jsl_http_header(const struct jsl_http_req *req, const char *name);
 
+/** True if the Content-Type @type is @name, in any case and with any parameters. */
+bool jsl_http_is_type(const char *type, const char *name);
+
 /** Call @fn for each header of the request, in their order. */
 void jsl_http_headers(const struct jsl_http_req *req,
 		      void (*fn)(void *arg, const char *name, const char *value),
@@ -229,8 +239,14 @@ struct jsl_bytes jsl_http_body(struct jsl_http_req *req);
 /** Free the body before the answer. */
 void jsl_http_drop_body(struct jsl_http_req *req);
 
+/** True if the body is a stream, also after its end. */
+bool jsl_http_is_streamed(const struct jsl_http_req *req);
+
+/** The bytes of the body, or JSL_HTTP_UNKNOWN_LEN if it comes in chunks. */
+uint64_t jsl_http_body_len(const struct jsl_http_req *req);
+
 /**
- * On a route with streams_body, call @fn once with the next piece of the body. It gets
+ * For a streamed body, call @fn once with its next piece. It gets
  * the argument of the gone callback, which must be set. The server reads no further until
  * the next call, so the client has to wait.
  *
@@ -359,6 +375,19 @@ void jsl_http_reply_blob(struct jsl_http_req *req, int code, const char *type,
 /** Answer with the content of @buf, which is empty afterwards. */
 void jsl_http_reply_buffer(struct jsl_http_req *req, int code, const char *type,
 			   struct evbuffer *buf);
+
+struct jsl_http_range {
+	int status; /* 200: the whole file; 206; 416 */
+	uint64_t first, len;
+};
+
+/** The part of @size bytes that the request selects. @etag has its quotes, or is NULL. */
+struct jsl_http_range jsl_http_range(const struct jsl_http_req *req, uint64_t size,
+				     const char *etag);
+
+/** Add the header Content-Range, unless @part is the whole file. */
+void jsl_http_set_range(struct jsl_http_req *req, struct jsl_http_range part,
+			uint64_t size);
 
 /**
  * Answer with the first @len bytes of the file @fd (taken), without loading it whole. The

@@ -60,6 +60,7 @@ struct jsl_http__route_match {
 	unsigned int allowed; /* a bit for each enum jsl_http_method of the path */
 	bool takes_method;    /* the route takes the method of the request */
 	bool problems;	      /* a refusal is a problem document */
+	bool is_streamed;     /* its body */
 	uint64_t body_max;
 	const char *origin; /* the one of the rules that the request has, or NULL */
 	unsigned int token; /* the position of the client's token, from 1; 0: none */
@@ -247,6 +248,11 @@ int jsl_http__check(const struct jsl_http__head *head, struct jsl_http__route_ma
 int jsl_http__check_body(const struct jsl_http__head *head,
 			 const struct jsl_http__route_match *m);
 
+/* ---- request.c ---- */
+
+/** The value of a header, or NULL. Borrowed. */
+const char *jsl_http__header(const struct jsl_http__head *head, const char *name);
+
 /* ---- call.c and bounds.c ---- */
 
 /** True if @host is *@ret_name, a dot and @domain. */
@@ -284,12 +290,7 @@ extern const struct jsl_http_route jsl_http__preflight;
 /** Add the headers for CORS to an answer. */
 void jsl_http__cors_set(struct jsl_http_req *req);
 
-struct jsl_http__range {
-	int status; /* 200: the whole file; 206; 416 */
-	uint64_t first, len;
-};
-
 /** The part of @size bytes that the header Range selects. @value may be NULL. */
-struct jsl_http__range jsl_http__range(const char *value, uint64_t size);
+struct jsl_http_range jsl_http__range(const char *value, uint64_t size);
 
 #endif

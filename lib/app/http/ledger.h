@@ -27,13 +27,14 @@
 
 enum jsl_resource {
 	/* These have a bound for each key. */
-	JSL_RESOURCE_CONNECTIONS,  /* with an open request */
-	JSL_RESOURCE_UPLOADS,	   /* bytes of bodies, as they are announced */
-	JSL_RESOURCE_REQUESTS,	   /* bytes that wait for a reply of the leader */
-	JSL_RESOURCE_ANSWERS,	   /* bytes that clients have yet to read */
-	JSL_RESOURCE_CALLS,	   /* the part of CONNECTIONS that calls have */
+	JSL_RESOURCE_CONNECTIONS, /* with an open request */
+	JSL_RESOURCE_UPLOADS,  /* bytes of bodies as announced; of a stream's buffers */
+	JSL_RESOURCE_REQUESTS, /* bytes that wait for a reply of the leader */
+	JSL_RESOURCE_ANSWERS,  /* bytes that clients have yet to read */
+	JSL_RESOURCE_CALLS,    /* the part of CONNECTIONS that calls have */
 	JSL_RESOURCE_CALL_UPLOADS, /* that of UPLOADS, until the call ends */
 	JSL_RESOURCE_CALL_ANSWERS, /* that of ANSWERS */
+	JSL_RESOURCE_DOWNLOADS,	   /* stored files that are being sent */
 	JSL_RESOURCES_BOUNDED,
 	/* These are taken back. */
 	JSL_RESOURCE_SPARE = JSL_RESOURCES_BOUNDED, /* all other open connections */

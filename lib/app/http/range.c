@@ -6,6 +6,8 @@
 
 #include "config.h"
 
+#include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -23,10 +25,10 @@ static bool take_number(const char **text, uint64_t *ret_n)
 	return digits > 0;
 }
 
-struct jsl_http__range jsl_http__range(const char *value, uint64_t size)
+struct jsl_http_range jsl_http__range(const char *value, uint64_t size)
 {
 	static const char unit[] = "bytes=";
-	const struct jsl_http__range whole = {200, 0, size};
+	const struct jsl_http_range whole = {200, 0, size};
 	uint64_t first = 0, last = UINT64_MAX;
 	bool has_first, has_last;
 
@@ -44,7 +46,35 @@ struct jsl_http__range jsl_http__range(const char *value, uint64_t size)
 		last = UINT64_MAX;
 	}
 	if (first >= size)
-		return (struct jsl_http__range){416, 0, 0};
-	return (struct jsl_http__range){206, first,
-					(last < size ? last + 1 : size) - first};
+		return (struct jsl_http_range){416, 0, 0};
+	return (struct jsl_http_range){206, first,
+				       (last < size ? last + 1 : size) - first};
+}
+
+/* HEAD has no ranges. */
+struct jsl_http_range jsl_http_range(const struct jsl_http_req *req, uint64_t size,
+				     const char *etag)
+{
+	const char *condition = jsl_http_header(req, "If-Range");
+	bool applies =
+		condition == NULL || (etag != NULL && strcmp(condition, etag) == 0);
+
+	return jsl_http__range(
+		applies && !req->head.is_head ? jsl_http_header(req, "Range") : NULL,
+		size);
+}
+
+void jsl_http_set_range(struct jsl_http_req *req, struct jsl_http_range part,
+			uint64_t size)
+{
+	char text[72];
+
+	if (part.status == 200)
+		return;
+	if (part.status == 206)
+		snprintf(text, sizeof(text), "bytes %" PRIu64 "-%" PRIu64 "/%" PRIu64,
+			 part.first, part.first + part.len - 1, size);
+	else
+		snprintf(text, sizeof(text), "bytes */%" PRIu64, size);
+	jsl_http_set(req, "Content-Range", text);
 }

@@ -9,6 +9,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 
 #include "app/http/http_int.h"
 #include "base/log.h"
@@ -49,15 +50,41 @@ static void explain_403(const struct jsl_http_req *req, char detail[JSL_HTTP_DET
 			 shown(req->head.origin, origin), host);
 }
 
+/* The setting that raises the limit of the body, or NULL. */
+static const char *body_setting(const struct jsl_http_req *req)
+{
+	if (req->match.is_streamed)
+		return req->match.route->streams.setting;
+	if (req->body.max == req->conn->http->rules.body_max)
+		return "body-kb in gateway-limits";
+	return NULL;
+}
+
+/* True if the body may be an archive whose client has not named its type. */
+static bool may_lack_type(const struct jsl_http_req *req)
+{
+	const char *type = jsl_http_header(req, "Content-Type");
+
+	if (req->match.is_streamed || req->match.route->streams.types == NULL)
+		return false;
+	return type == NULL || !(jsl_http_is_type(type, JSL_HTTP_JSON) ||
+				 strncasecmp(type, "text/", strlen("text/")) == 0);
+}
+
 static void explain_413(const struct jsl_http_req *req, char detail[JSL_HTTP_DETAIL_MAX])
 {
-	bool is_configured = req->body.max == req->conn->http->rules.body_max;
+	const char *setting = body_setting(req);
+	int len = snprintf(detail, JSL_HTTP_DETAIL_MAX,
+			   "the body has %s%" PRIu64 " bytes, and the limit is %" PRIu64
+			   ": shorten it%s%s",
+			   req->body.chunked ? "at least " : "", req->body.announced,
+			   req->body.max, setting != NULL ? ", or raise " : "",
+			   setting != NULL ? setting : "");
 
-	snprintf(detail, JSL_HTTP_DETAIL_MAX,
-		 "the body has %s%" PRIu64 " bytes, and the limit is %" PRIu64
-		 ": shorten it%s",
-		 req->body.chunked ? "at least " : "", req->body.announced, req->body.max,
-		 is_configured ? ", or raise body-kb in gateway-limits" : "");
+	if (may_lack_type(req))
+		snprintf(detail + len, JSL_HTTP_DETAIL_MAX - (size_t)len,
+			 ". A body with Content-Type: %s may be larger",
+			 req->match.route->streams.types[0]);
 }
 
 static const char *reason(const struct jsl_http_req *req, int status)

@@ -9,7 +9,6 @@
 #include "config.h"
 
 #include <assert.h>
-#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 #include <time.h>
@@ -322,31 +321,13 @@ void jsl_http_reply_blob(struct jsl_http_req *req, int code, const char *type,
 	check(req, r);
 }
 
-/* Our files have no validator, so no If-Range matches. HEAD has no ranges. */
-static struct jsl_http__range select_range(struct jsl_http_req *req, uint64_t size)
-{
-	bool whole = req->head.is_head || jsl_http_header(req, "If-Range") != NULL;
-	struct jsl_http__range part =
-		jsl_http__range(whole ? NULL : jsl_http_header(req, "Range"), size);
-	char text[72];
-
-	if (part.status == 200)
-		return part;
-	if (part.status == 206)
-		snprintf(text, sizeof(text), "bytes %" PRIu64 "-%" PRIu64 "/%" PRIu64,
-			 part.first, part.first + part.len - 1, size);
-	else
-		snprintf(text, sizeof(text), "bytes */%" PRIu64, size);
-	jsl_http_set(req, "Content-Range", text);
-	return part;
-}
-
 void jsl_http_reply_file(struct jsl_http_req *req, const char *type, int fd, uint64_t len)
 {
-	struct jsl_http__range part = select_range(req, len);
+	struct jsl_http_range part = jsl_http_range(req, len, NULL);
 	jsl_autoclose int file = fd;
 	int r;
 
+	jsl_http_set_range(req, part, len);
 	if (!answer(req, part.status, type, part.len))
 		return;
 	r = evbuffer_add_file(req->conn->out, file, (ev_off_t)part.first,

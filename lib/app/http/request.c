@@ -14,12 +14,27 @@
 
 #include "app/http/http_int.h"
 
+const char *jsl_http__header(const struct jsl_http__head *head, const char *name)
+{
+	for (size_t i = 0; i < head->n_headers; i++)
+		if (strcasecmp(head->headers[i].name, name) == 0)
+			return head->headers[i].value;
+	return NULL;
+}
+
+bool jsl_http_is_type(const char *type, const char *name)
+{
+	size_t n = strlen(name);
+
+	if (strncasecmp(type, name, n) != 0)
+		return false;
+	type += n + strspn(type + n, " \t");
+	return *type == '\0' || *type == ';';
+}
+
 const char *jsl_http_header(const struct jsl_http_req *req, const char *name)
 {
-	for (size_t i = 0; i < req->head.n_headers; i++)
-		if (strcasecmp(req->head.headers[i].name, name) == 0)
-			return req->head.headers[i].value;
-	return NULL;
+	return jsl_http__header(&req->head, name);
 }
 
 void jsl_http_headers(const struct jsl_http_req *req,
@@ -42,15 +57,25 @@ struct jsl_bytes jsl_http_body(struct jsl_http_req *req)
 
 void jsl_http_drop_body(struct jsl_http_req *req)
 {
-	if (req->match.route->streams_body)
+	if (req->match.is_streamed)
 		return;
 	jsl_http__clear(req->conn->content);
 	jsl_charge_release(&req->conn->upload);
 }
 
+bool jsl_http_is_streamed(const struct jsl_http_req *req)
+{
+	return req->match.is_streamed;
+}
+
+uint64_t jsl_http_body_len(const struct jsl_http_req *req)
+{
+	return req->head.chunked ? JSL_HTTP_UNKNOWN_LEN : req->head.length;
+}
+
 void jsl_http_read_body(struct jsl_http_req *req, jsl_http_piece_fn fn)
 {
-	assert(req->match.route->streams_body && req->gone != NULL);
+	assert(req->match.is_streamed && req->gone != NULL);
 	assert(req->conn->phase == JSL_HTTP__HANDLING && req->on_piece == NULL);
 	req->on_piece = fn;
 	jsl_http__conn_wake(req->conn);

@@ -285,6 +285,20 @@ static bool needs_credential(const struct jsl_http__route_match *m)
 	return m->route == NULL || m->route->access != JSL_HTTP_PUBLIC;
 }
 
+static bool is_streamed(const struct jsl_http_streams *streams,
+			const struct jsl_http__head *head)
+{
+	const char *type;
+
+	if (streams->body_max == 0 || streams->types == NULL)
+		return streams->body_max > 0;
+	type = jsl_http__header(head, "Content-Type");
+	for (size_t i = 0; type != NULL && streams->types[i] != NULL; i++)
+		if (jsl_http_is_type(type, streams->types[i]))
+			return true;
+	return false;
+}
+
 void jsl_http__match(const struct jsl_http__rules *rules,
 		     const struct jsl_http__head *head,
 		     struct jsl_http__last_key *last_key, struct jsl_http__route_match *m)
@@ -300,9 +314,11 @@ void jsl_http__match(const struct jsl_http__rules *rules,
 	m->takes_method = m->route != NULL && takes(m->route, head);
 	if (needs_credential(m))
 		m->credential_status = identify(rules, head, last_key, m);
-	if (m->route != NULL && m->route->body_max > 0 &&
-	    (m->route->body_max < m->body_max || m->route->streams_body))
-		m->body_max = m->route->body_max;
+	m->is_streamed = m->route != NULL && is_streamed(&m->route->streams, head);
+	if (m->is_streamed)
+		m->body_max = m->route->streams.body_max;
+	else if (m->route != NULL && m->route->body_max > 0)
+		m->body_max = jsl_min(m->body_max, m->route->body_max);
 }
 
 int jsl_http__check_body(const struct jsl_http__head *head,

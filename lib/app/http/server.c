@@ -193,6 +193,7 @@ static void set_capacities(uint64_t *capacity, uint32_t connections)
 	capacity[JSL_RESOURCE_LINGERING] = JSL_HTTP__LINGERING_MAX;
 	capacity[JSL_RESOURCE_UPLOADS] = JSL_HTTP_UPLOADS_MAX;
 	capacity[JSL_RESOURCE_ANSWERS] = JSL_HTTP_UNSENT_MAX;
+	capacity[JSL_RESOURCE_DOWNLOADS] = JSL_HTTP_DOWNLOADS_MAX;
 	capacity[JSL_RESOURCE_CALLS] = jsl_max(connections / 2, 1);
 	capacity[JSL_RESOURCE_CALL_UPLOADS] = JSL_HTTP_UPLOADS_MAX / 2;
 	capacity[JSL_RESOURCE_CALL_ANSWERS] = JSL_HTTP_UNSENT_MAX / 2;

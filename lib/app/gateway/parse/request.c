@@ -10,6 +10,7 @@
 #include "app/gateway/parse/multipart.h"
 #include "app/gateway/parse/request.h"
 #include "app/http/http.h"
+#include "app/http/http.h"
 #include "base/utf8.h"
 #include "base/util.h"
 
@@ -72,17 +73,6 @@ void jsl_request_note(struct jsl_reader *r, struct jsl_request_head *head,
 
 /* ---- source and JSON ---- */
 
-/* Whether @type is @name, in any case and with any parameters. */
-static bool type_is(const char *type, const char *name)
-{
-	size_t n = strlen(name);
-
-	if (strncasecmp(type, name, n) != 0)
-		return false;
-	type += n + strspn(type + n, " \t");
-	return *type == '\0' || *type == ';';
-}
-
 bool jsl_request_text(struct jsl_reader *r, const char *type, const char *what,
 		      struct jsl_bytes *text)
 {
@@ -107,10 +97,10 @@ static bool begins_with_brace(struct jsl_bytes text)
 static bool read_lenient(struct jsl_reader *r, const char *type, struct jsl_bytes body,
 			 Store__Request *request)
 {
-	if (type_is(type, JSL_HTTP_JSON) && begins_with_brace(body))
+	if (jsl_http_is_type(type, JSL_HTTP_JSON) && begins_with_brace(body))
 		return jsl_request_text(r, type, "the body", &body) &&
 		       jsl_reader_json(r, jsl_fields_request, &request->base, body);
-	if (!type_is(type, JAVA))
+	if (!jsl_http_is_type(type, JAVA))
 		return jsl_reader_refuse(
 			r, 400, "Content-Type must be " JAVA " or multipart/form-data");
 	if (jsl_request_text(r, type, "source", &body))
@@ -121,11 +111,11 @@ static bool read_lenient(struct jsl_reader *r, const char *type, struct jsl_byte
 static bool read_strict(struct jsl_reader *r, const char *type, struct jsl_bytes body,
 			Store__Request *request)
 {
-	bool json = type_is(type, JSL_HTTP_JSON);
-	bool untyped =
-		type[0] == '\0' || type_is(type, "application/x-www-form-urlencoded");
+	bool json = jsl_http_is_type(type, JSL_HTTP_JSON);
+	bool untyped = type[0] == '\0' ||
+		       jsl_http_is_type(type, "application/x-www-form-urlencoded");
 
-	if (!json && !untyped && !type_is(type, JAVA))
+	if (!json && !untyped && !jsl_http_is_type(type, JAVA))
 		return jsl_reader_refuse(r, 415,
 					 "Content-Type must be application/json, " JAVA
 					 " or multipart/form-data");
