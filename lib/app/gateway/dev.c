@@ -40,7 +40,7 @@ static void gateway_left(struct daemon_node *n)
 {
 	struct dev *v = (struct dev *)n->daemon;
 
-	host_leave(v->store.host);
+	peer_store_leave(&v->store);
 }
 
 /* The options of a node in a cluster whose only voter is @peer. */

@@ -16,4 +16,5 @@ noinst_LTLIBRARIES += %D%/libjsl-peer.la
 	%D%/join.c %D%/join.h \
 	%D%/machine.c %D%/machine.h \
 	%D%/restore.c %D%/restore.h \
-	%D%/store.c %D%/store.h
+	%D%/store.c %D%/store.h \
+	%D%/transfers.c %D%/transfers.h

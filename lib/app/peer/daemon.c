@@ -82,7 +82,7 @@ static int listen_http(struct peer_daemon *p)
 
 static void leave(struct daemon *d)
 {
-	host_leave(((struct peer_daemon *)d)->store.host);
+	peer_store_leave(&((struct peer_daemon *)d)->store);
 }
 
 static int start(struct peer_daemon *p, const struct join *join)

@@ -13,7 +13,6 @@
 #include <event2/util.h>
 
 #include "app/peer/host_int.h"
-#include "app/store/features.h"
 #include "base/clock.h"
 #include "base/util.h"
 
@@ -172,9 +171,8 @@ static struct jsl_bytes query_of(const struct jsl_blob *request)
 				  jsl_blob_len(request) - 1};
 }
 
-static void on_request(void *arg, const struct jsl_node_request *request)
+void host_take(struct host *h, const struct jsl_node_request *request)
 {
-	struct host *h = arg;
 	struct jsl_blob *reply = NULL;
 
 	switch (jsl_message_kind(request->data)) {
@@ -222,8 +220,7 @@ static void make_cores(struct host *h)
 	h->records = jsl_records_new(&records);
 }
 
-struct host *host_new(struct daemon_node *owner, struct jsl_catalog *catalog,
-		      struct jsl_node_opts *node)
+struct host *host_new(struct daemon_node *owner, struct jsl_catalog *catalog)
 {
 	struct host *h = calloc(1, sizeof(*h));
 
@@ -242,10 +239,6 @@ struct host *host_new(struct daemon_node *owner, struct jsl_catalog *catalog,
 		host_free(h);
 		return NULL;
 	}
-	node->features |= JSL_FEATURE_HANDLERS;
-	node->on_request = on_request;
-	node->on_request_cancelled = host__cancel;
-	node->request_arg = h;
 	return h;
 }
 

@@ -10,6 +10,7 @@
  */
 
 #include <jsl/peer.h>
+#include <jsl/request.h>
 
 #include "app/daemon/daemon.h"
 #include "app/store/catalog.h"
@@ -17,17 +18,18 @@
 struct evbuffer;
 struct host;
 
-/**
- * Make a host, and give @node its feature and its callbacks. @owner and @catalog are
- * borrowed. Returns the host (given), or NULL without memory.
- */
-struct host *host_new(struct daemon_node *owner, struct jsl_catalog *catalog,
-		      struct jsl_node_opts *node);
+/** Returns a host (given), or NULL without memory. @owner and @catalog are borrowed. */
+struct host *host_new(struct daemon_node *owner, struct jsl_catalog *catalog);
 /** Call this with the new peer (borrowed), before the loop runs. */
 void host_start(struct host *h, struct jsl_peer *peer);
 /** Kills the instances. Call it before the peer and the catalog are freed. NULL is fine.
  */
 void host_free(struct host *h);
+
+/** Take a request. One of an unknown kind gets an empty reply. */
+void host_take(struct host *h, const struct jsl_node_request *request);
+/** The request @id was cancelled. It may be one that the host never got. */
+void host_cancel(struct host *h, uint64_t id);
 
 /** The members or their fitness have changed, and with them this worker's parts (W2). */
 void host_members_changed(struct host *h);

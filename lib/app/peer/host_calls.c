@@ -168,9 +168,8 @@ static void abandon(struct host *h, uint64_t now_us, struct host_call *c)
 		free_call(h, c);
 }
 
-void host__cancel(void *host, uint64_t id)
+void host_cancel(struct host *h, uint64_t id)
 {
-	struct host *h = host;
 	struct jsl_map_node *node = jsl_map_get(&h->calls, jsl_key_u64(id));
 	uint64_t now_us = jsl_now_us();
 

@@ -92,7 +92,6 @@ void host__note_activity(struct host *h, uint64_t now_us);
 
 /* host_calls.c */
 void host__call(struct host *h, const struct jsl_node_request *request);
-void host__cancel(void *host, uint64_t id);
 void host__run(struct host *h, uint64_t now_us, const struct jsl_pool_action *a);
 void host__reject(struct host *h, const struct jsl_pool_action *a);
 /** The on_answer of an instance. */

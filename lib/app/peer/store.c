@@ -12,6 +12,7 @@
 
 #include "app/peer/java.h"
 #include "app/peer/store.h"
+#include "app/store/features.h"
 #include "base/cleanup.h"
 #include "base/clock.h"
 
@@ -154,6 +155,24 @@ static void on_fit(void *arg, const char *why)
 	follow_up(p);
 }
 
+/* ---- direct requests ---- */
+
+static void on_request(void *arg, const struct jsl_node_request *request)
+{
+	struct peer_store *p = arg;
+
+	if (!peer_transfers_take(&p->transfers, request))
+		host_take(p->host, request);
+}
+
+static void on_request_cancelled(void *arg, uint64_t id)
+{
+	struct peer_store *p = arg;
+
+	host_cancel(p->host, id);
+	jsl_receiver_cancel(p->transfers.receiver, id);
+}
+
 /* ---- from the store. After a failed call, an event tells that link or session is gone
  * ---- */
 
@@ -287,6 +306,8 @@ static int make_files(struct peer_store *p, const char *data_dir)
 				       .arg = p};
 	int r = peer_files_new(&p->files, &opts, data_dir);
 
+	if (r == 0)
+		r = peer_transfers_init(&p->transfers, p->owner, data_dir, p->files);
 	if (r < 0)
 		return daemon_fail(p->owner->daemon->program,
 				   "cannot keep files in %s: %s", data_dir,
@@ -305,9 +326,14 @@ int peer_store_init(struct peer_store *p, struct daemon_node *owner,
 	node->journal = &p->journal;
 	node->on_service = on_service;
 	node->service_arg = p;
+	node->features |= JSL_FEATURE_HANDLERS | JSL_FEATURE_FILES;
+	node->on_request = on_request;
+	node->on_request_cancelled = on_request_cancelled;
+	node->request_arg = p;
 	java_opts(owner->daemon->conf, &parts, node->data_dir, &runner);
+	peer_transfers_offer(&p->transfers, &runner);
 	if (make_store(p, owner) == 0)
-		p->host = host_new(owner, jsl_store_catalog(p->store), node);
+		p->host = host_new(owner, jsl_store_catalog(p->store));
 	if (p->host == NULL ||
 	    jsl_peer_new(&peer, node, &runner, errmsg, sizeof(errmsg)) < 0)
 		return daemon_fail(owner->daemon->program, "%s", errmsg);
@@ -321,9 +347,16 @@ int peer_store_init(struct peer_store *p, struct daemon_node *owner,
 	return 0;
 }
 
+void peer_store_leave(struct peer_store *p)
+{
+	jsl_receiver_stop(p->transfers.receiver);
+	host_leave(p->host);
+}
+
 void peer_store_deinit(struct peer_store *p)
 {
 	host_free(p->host);
+	peer_transfers_deinit(&p->transfers);
 	peer_files_free(jsl_steal(&p->files));
 	jsl_peer_free(p->peer);
 	if (p->timer != NULL)

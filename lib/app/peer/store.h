@@ -9,6 +9,7 @@
 #include "app/daemon/daemon.h"
 #include "app/peer/files.h"
 #include "app/peer/host.h"
+#include "app/peer/transfers.h"
 #include "app/store/store.h"
 
 struct peer_store {
@@ -17,6 +18,7 @@ struct peer_store {
 	struct jsl_peer *peer;
 	struct host *host;
 	struct peer_files *files;
+	struct peer_transfers transfers;
 	struct jsl_node_journal journal;
 	struct event *timer;
 	uint64_t timer_us; /* when it fires; UINT64_MAX: never */
@@ -26,12 +28,14 @@ struct peer_store {
 
 /**
  * Make a store, a host, and a peer with them from @node, which gets the journal, the
- * service and the requests. host_leave() stops the peer.
+ * service and the requests. peer_store_leave() stops the peer.
  *
  * Returns 0, or 1 after a line on stderr.
  */
 int peer_store_init(struct peer_store *p, struct daemon_node *owner,
 		    struct jsl_node_opts *node);
+/** End the uploads, and go on as host_leave(). */
+void peer_store_leave(struct peer_store *p);
 /** Also after a failure, and for one that is all zero. */
 void peer_store_deinit(struct peer_store *p);
 
