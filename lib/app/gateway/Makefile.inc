@@ -46,9 +46,12 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/calls/headers.c %D%/calls/headers.h \
 	%D%/calls/log_merge.c %D%/calls/log_merge.h \
 	%D%/calls/survey.c %D%/calls/survey.h \
+	%D%/files/download.c %D%/files/download.h \
+	%D%/files/upload.c %D%/files/upload.h \
 	%D%/handlers/about.c \
 	%D%/handlers/backup.c \
 	%D%/handlers/cluster_info.c \
+	%D%/handlers/files.c \
 	%D%/handlers/function_counts.c \
 	%D%/handlers/function_logs.c \
 	%D%/handlers/health.c \

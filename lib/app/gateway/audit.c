@@ -13,6 +13,7 @@
 #include "app/gateway/render/json.h"
 #include "base/cleanup.h"
 #include "base/log.h"
+#include "base/util.h"
 
 /* A change whose outcome is not known yet. */
 struct jsl_audit {
@@ -144,6 +145,18 @@ void jsl_audit_rpc(struct jsl_exchange *x, const Store__RpcRequest *q, jsl_excha
 	x->audit->on_reply = fn;
 	x->on_refusal = on_refusal;
 	jsl_exchange_rpc(x, q, 0, on_reply);
+}
+
+void jsl_audit_file(const struct jsl_exchange *x, bool is_certain)
+{
+	char name[2 * JSL_SHA256_LEN + 1], client[JSL_GATEWAY__CLIENT_MAX];
+
+	jsl_hex(x->file.sha256, JSL_SHA256_LEN, name);
+	jsl_audit_client(x->gateway, x->req, client);
+	jsl_log_write(&x->gateway->log, JSL_LOG_INFO, "audit",
+		      "file %s %s by %s: %" PRIu64 " bytes", name,
+		      is_certain ? "stored" : "may have been stored", client,
+		      x->file.size);
 }
 
 void jsl_audit_end(struct jsl_exchange *x)

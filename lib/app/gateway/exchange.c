@@ -14,6 +14,8 @@
 #include "app/gateway/aws/service.h"
 #include "app/gateway/calls/survey.h"
 #include "app/gateway/exchange.h"
+#include "app/gateway/files/download.h"
+#include "app/gateway/files/upload.h"
 #include "app/gateway/render/json.h"
 #include "app/gateway/run.h"
 #include "app/gateway/worker_jdks.h"
@@ -33,6 +35,8 @@ void jsl_exchange_free(struct jsl_exchange *x)
 		jsl_run_leave(x);
 	jsl_audit_end(x);
 	jsl_call_end(x);
+	jsl_upload_end(x);
+	jsl_download_end(x);
 	jsl_survey_free(x->survey);
 	jsl_store_release(x->parameters);
 	json_decref(x->json);

@@ -30,6 +30,11 @@ struct jsl_exchange_backup {
 	size_t len, sent;
 };
 
+struct jsl_exchange_file {
+	uint8_t sha256[JSL_SHA256_LEN];
+	uint64_t size;
+};
+
 struct jsl_exchange {
 	struct jsl_list node;
 	struct jsl_gateway *gateway;
@@ -54,6 +59,9 @@ struct jsl_exchange {
 	struct jsl_audit *audit; /* while it changes a key or a function; owned */
 	struct jsl_events events;
 	struct jsl_exchange_backup backup;
+	struct jsl_exchange_file file; /* that was uploaded last, or is asked for */
+	struct jsl_upload *upload;     /* owned; or NULL */
+	struct jsl_download *download; /* likewise */
 	struct jsl_exchange_call call;
 	struct jsl_exchange_invoke invoke;
 	struct jsl_survey *survey; /* owned; or NULL */
@@ -151,6 +159,8 @@ void jsl_api_function(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_function_logs(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_functions(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_delete_function(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_upload(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_download(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_put_key(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_new_secret(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_key(struct jsl_exchange *x, struct jsl_reader *r);

@@ -38,6 +38,7 @@ void jsl_gateway_opts_conf(struct jsl_gateway_opts *opts, const struct jsl_conf 
 	opts->stack_mb = conf->runner.stack_mb;
 	opts->classpath = conf->runner.classpath;
 	opts->body_max = (uint64_t)conf->gateway.body_kb << 10;
+	opts->file_max = (uint64_t)conf->jobs.file_mb << 20;
 	opts->queue_wait_ms = conf->gateway.queue_wait_ms;
 	opts->request_ms = conf->gateway.request_ms;
 	opts->connections = conf->gateway.connections;
@@ -112,6 +113,18 @@ static bool init_health(struct jsl_gateway *g)
 	return g->health != NULL;
 }
 
+static struct jsl_net net_of(const struct jsl_gateway *g)
+{
+	return (struct jsl_net){
+		.base = g->base,
+		.arg = g->cluster.arg,
+		.infos = g->cluster.infos,
+		.voters = g->cluster.voters,
+		.request = g->cluster.request,
+		.cancel_request = g->cluster.cancel_request,
+	};
+}
+
 static void init_memory(struct jsl_gateway *g, uint64_t cache_bytes)
 {
 	jsl_ledger_init(&g->ledger);
@@ -156,6 +169,8 @@ int jsl_gateway_new(struct jsl_gateway **ret_g, const struct jsl_gateway_opts *o
 	g->page = opts->page;
 	g->ceiling = jsl_limits_of_runner(&opts->limits, opts->stack_mb);
 	g->body_max = opts->body_max;
+	g->file_max = opts->file_max;
+	g->net = net_of(g);
 	g->jars = file_names(&opts->classpath);
 	g->queue_wait_ms = opts->queue_wait_ms;
 	g->invalidate_on_leader_change = opts->invalidate_on_leader_change;

@@ -67,6 +67,7 @@ struct jsl_gateway_opts {
 	uint32_t stack_mb;		/* likewise */
 	struct jsl_conf_list classpath; /* copied; for GET /about */
 	uint64_t body_max;
+	uint64_t file_max; /* bytes of a stored file */
 	uint64_t queue_wait_ms;
 	uint64_t request_ms;
 	uint32_t connections;
@@ -81,6 +82,7 @@ struct jsl_gateway_opts {
 	{                                            \
 		.limits = JSL_LIMITS_INIT,           \
 		.body_max = 4u << 20,                \
+		.file_max = 256u << 20,              \
 		.queue_wait_ms = 60000,              \
 		.request_ms = 30000,                 \
 		.connections = 1000,                 \

@@ -16,6 +16,7 @@
 #include "app/daemon/monitoring.h"
 #include "app/daemon/health.h"
 #include "app/store/client.h"
+#include "app/transfer/net.h"
 
 #define JSL_GATEWAY__BOUNDS 12 /* of the histogram of durations */
 
@@ -77,7 +78,9 @@ struct jsl_gateway {
 	uint64_t full;	   /* jobs refused by a full queue, here or at the leader */
 	struct jsl_gateway__ended ended;
 	struct jsl_gateway__change changes[JSL_GATEWAY__CHANGES_MAX];
-	uint64_t body_max;
+	uint64_t body_max, file_max;
+	struct jsl_net net; /* for files */
+	size_t n_uploads;
 	json_t *jars; /* their file names */
 	struct jsl_store_client *store_client;
 	struct event *store_timer;

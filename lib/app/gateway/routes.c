@@ -43,6 +43,9 @@ const struct jsl_route jsl_routes[] = {
 	 .api = jsl_api_function_logs},
 	{JSL_HTTP_DELETE, "/functions/{name}", JSL_HTTP_KEYS,
 	 .api = jsl_api_delete_function},
+	{JSL_HTTP_POST, "/files", JSL_HTTP_KEYS, .api = jsl_api_upload,
+	 .takes_file = true},
+	{JSL_HTTP_GET, "/files/{sha256}", JSL_HTTP_KEYS, .api = jsl_api_download},
 	{JSL_HTTP_GET, "/keys", JSL_HTTP_ADMINS, .api = jsl_api_keys},
 	{JSL_HTTP_PUT, "/keys/{name}", JSL_HTTP_ADMINS, .api = jsl_api_put_key},
 	{JSL_HTTP_GET, "/keys/{name}", JSL_HTTP_ADMINS, .api = jsl_api_key},
@@ -128,6 +131,15 @@ static void bind_common(struct jsl_gateway *g, struct jsl_http_route *to)
 
 static void bind_api(struct jsl_gateway__binding *binding, struct jsl_http_route *to)
 {
+	static const char *const archives[] = {"application/zip",
+					       "application/java-archive", NULL};
+
+	if (binding->route->takes_file || binding->route->takes_archive)
+		to->streams = (struct jsl_http_streams){
+			.body_max = binding->gateway->file_max,
+			.types = binding->route->takes_archive ? archives : NULL,
+			.setting = "file-mb in jobs",
+		};
 	to->fn = jsl_exchange_begin;
 	to->arg = binding;
 	to->problems = binding->route->errors != JSL_ERRORS_TEXT;

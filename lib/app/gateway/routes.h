@@ -33,6 +33,8 @@ struct jsl_route {
 	jsl_http_fn fn; /* its argument is the gateway */
 	enum jsl_route_errors errors;
 	bool lowers_limits; /* a limit that is too high is lowered; else it is refused */
+	bool takes_file;    /* each body is a stream of up to file-mb */
+	bool takes_archive; /* only a body with the type of a jar or zip is */
 	/* See struct jsl_http_route. */
 	bool is_probe, has_hosts;
 	jsl_http_gate_fn gate;

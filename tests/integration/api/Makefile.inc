@@ -5,7 +5,12 @@ EXTRA_DIST += %D%/calls.py %D%/calls.sh %D%/Probe.java
 integration_tests += %D%/invoke.sh
 EXTRA_DIST += %D%/invoke.py %D%/invoke.sh %D%/Orders.java
 EXTRA_DIST += %D%/deploy.py %D%/deploy.sh %D%/deploy_mixed.sh
+integration_tests += %D%/files.sh
+long_tests += %D%/files_faults.sh
+EXTRA_DIST += %D%/file_client.py %D%/files.py %D%/files.sh %D%/files_faults.py \
+	%D%/files_faults.sh %D%/files_mixed.sh
 # These build the previous version.
+long_tests += %D%/files_mixed.sh
 long_tests += %D%/deploy_mixed.sh %D%/same_answers.sh
 # This one opens thousands of connections, and needs 1 GB of memory.
 long_tests += %D%/neighbours.sh

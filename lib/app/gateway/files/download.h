@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_GATEWAY_FILES_DOWNLOAD_H
+#define JSL_GATEWAY_FILES_DOWNLOAD_H
+
+/*
+ * Answers with a stored file, as fast as the client takes it. The answer begins with the
+ * first piece, so a file that no peer delivers gets a refusal. After that, an error cuts
+ * the connection before the last byte (F5).
+ */
+
+#include "app/gateway/exchange.h"
+
+/** Answer a GET or HEAD with x->file, which the client may read. This ends @x. */
+void jsl_download_begin(struct jsl_exchange *x);
+
+/** Call this when @x ends. */
+void jsl_download_end(struct jsl_exchange *x);
+
+#endif
