@@ -176,13 +176,16 @@ struct jsl_runner_opts {
 	 */
 	const char *files_dir;
 	/**
-	 * A directory for unpacked archives (copied); NULL: a new one in /tmp. The runner
-	 * makes it, but not the one above it, and empties it. No other runner may use it.
-	 * The user who runs the programs must be able to reach it by its path.
+	 * A directory for unpacked archives and jars (copied); NULL: /tmp. The runner
+	 * makes it, but not the one above it. Runners may share it. Others must not write
+	 * to it, and the user who runs the programs must be able to read it by its path.
+	 * Otherwise the runner warns, and uses /tmp.
 	 */
 	const char *unpack_dir;
 	/** Room for unpacked archives that are not in use, in MiB; 0: 1024. */
 	uint64_t unpack_mb;
+	/** Room that unpacking leaves free on its disk, in MiB. */
+	uint64_t unpack_reserve_mb;
 	/** Not 0: programs may load native libraries from /tmp, and execute files there.
 	 */
 	uint64_t native;

@@ -3,6 +3,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/apparmor.c %D%/apparmor.h \
 	%D%/archive_file.c %D%/archive_file.h \
 	%D%/archives.c %D%/archives.h \
+	%D%/bundle.c %D%/bundle.h \
 	%D%/call_frame.c %D%/call_frame.h \
 	%D%/calls.c %D%/calls.h \
 	%D%/cgroup.c %D%/cgroup.h \
@@ -11,6 +12,8 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/classpath.c %D%/classpath.h \
 	%D%/command.c %D%/command.h \
 	%D%/feed.c %D%/feed.h \
+	%D%/files.c %D%/files.h \
+	%D%/gather.c \
 	%D%/instance.c \
 	%D%/jdk.c %D%/jdk.h \
 	%D%/jdk_paths.c \
@@ -23,6 +26,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/runner.c %D%/runner_int.h \
 	%D%/runner_check.c \
 	%D%/schedule.c \
+	%D%/shelf.c %D%/shelf.h \
 	%D%/start.c \
 	%D%/verdict.c %D%/verdict.h \
 	%D%/vm.c \
@@ -34,7 +38,7 @@ lib_libjsl_internal_la_SOURCES += \
 pkglibexec_PROGRAMS += %D%/jsl-box
 %C%_jsl_box_SOURCES = %D%/box/jsl-box.c %D%/box/set_up.c %D%/box/class_files.c \
 	%D%/box/feed.c %D%/box/filter.c %D%/box/filter_table.c %D%/box/filter_table.h \
-	%D%/box/instance.c %D%/box/measure.c %D%/box/report.c \
+	%D%/box/instance.c %D%/box/measure.c %D%/box/report.c %D%/box/sweep.c \
 	%D%/box/box.h %D%/box/box_proto.h
 %C%_jsl_box_CFLAGS = $(JSL_CFLAGS) $(SECCOMP_CFLAGS)
 %C%_jsl_box_LDFLAGS =
@@ -64,6 +68,11 @@ runner_java = \
 	%D%/agent/RequestHeaders.java %D%/agent/Runner.java %D%/agent/SourceFile.java \
 	%D%/agent/SourceText.java %D%/agent/Tasks.java %D%/agent/Threads.java \
 	%D%/agent/Traces.java %D%/agent/WarmUp.java
+# Archives and jars.
+runner_java += \
+	%D%/agent/Archive.java %D%/agent/ArchiveSearch.java %D%/agent/JarCopy.java \
+	%D%/agent/NativeCode.java %D%/agent/Refusal.java %D%/agent/Unpacker.java \
+	%D%/agent/Zip.java %D%/agent/ZipItem.java %D%/agent/ZipTree.java
 # The types that AWS Lambda gives to its handlers.
 runner_java += \
 	%D%/agent/aws/Client.java %D%/agent/aws/ClientContext.java \

@@ -67,8 +67,7 @@ static int check_content(const char *path)
 	return has_end(tail, (size_t)n) ? 0 : -EINVAL;
 }
 
-/** Returns 0 if the user who runs programs can read @path, or -errno. */
-static int check_access(const struct jsl_runner *r, const char *path)
+int jsl_runner__may_read(const struct jsl_runner *r, const char *path)
 {
 	jsl_autofree char *real = realpath(path, NULL);
 	int err;
@@ -93,7 +92,7 @@ static int check(const struct jsl_runner *r, const char *path, const char *user,
 	if (strchr(path, ':') != NULL)
 		return refuse(errmsg, size, -EINVAL, path,
 			      "has a ':': give each jar as a value of its own");
-	err = check_access(r, path);
+	err = jsl_runner__may_read(r, path);
 	if (err == -EACCES) {
 		snprintf(why, sizeof(why),
 			 "cannot be read by the user who runs programs (%s): give this "

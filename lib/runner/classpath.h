@@ -23,6 +23,9 @@ struct jsl_runner__classpath {
 	char *text; /* all places, with ':' between them; "": there are none */
 };
 
+/** Returns 0 if the user who runs programs can read the absolute @path, or -errno. */
+int jsl_runner__may_read(const struct jsl_runner *r, const char *path);
+
 /**
  * Check the jars of @opts for the user and the isolation of @r, and put them into
  * @r->host.

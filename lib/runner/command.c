@@ -13,9 +13,15 @@
 #include <string.h>
 #include <unistd.h>
 
+#include <jsl/instance.h>
+
+#include "base/cleanup.h"
+#include "base/format.h"
 #include "base/util.h"
 #include "runner/box/box_proto.h"
+#include "runner/bundle.h"
 #include "runner/command.h"
+#include "runner/files.h"
 
 #define BOX_IN_BOX     "/jsl/jsl-box"
 #define JAR_IN_BOX     "/jsl/agent.jar"
@@ -37,6 +43,11 @@ enum {
 	STACK_COST = 8,
 	G1_MB_MIN = 128
 };
+
+_Static_assert(JSL_BOX_FILES + JSL_RUNNER__BUNDLE_PATH_MAX +
+			       CALL_FILES * JSL_INSTANCE_CONCURRENCY_MAX <=
+		       JSL_BOX_FILES_MAX,
+	       "a waiting JVM must be able to get the descriptors of any instance");
 
 __attribute__((format(printf, 2, 3))) static void add(struct jsl_runner__command *c,
 						      const char *fmt, ...)
@@ -118,6 +129,22 @@ static void add_jar(struct jsl_runner__command *c, const struct jsl_runner__host
 			 host->classpath.jars[i].place);
 }
 
+/** F5: a box sees only the files of its own job. Only an opener can write to a bundle. */
+static void add_files(struct jsl_runner__command *c, const struct jsl_runner__profile *p)
+{
+	const char *how = p->opens ? "--bind" : "--ro-bind";
+
+	if (p->bundle != NULL)
+		add_bind(c, how, p->bundle->jars, JSL_BOX_JARS);
+	if (p->bundle != NULL && p->bundle->has_archive)
+		add_bind(c, how, p->bundle->task, JSL_BOX_TASK);
+	for (size_t i = 0; p->files != NULL && i < p->files->n_shown; i++) {
+		add(c, "--ro-bind");
+		add(c, "%s", p->files->of[i].path);
+		add(c, JSL_BOX_STORED, i);
+	}
+}
+
 /** The files of fontconfig, so that programs can draw text. */
 static void add_fonts(struct jsl_runner__command *c)
 {
@@ -153,6 +180,7 @@ static void add_tree(struct jsl_runner__command *c, const struct jsl_runner__hos
 	for (size_t i = 0; i < JSL_COUNT(links); i++)
 		add_bind(c, "--symlink", links[i][0], links[i][1]);
 	add_jar(c, host, p);
+	add_files(c, p);
 	add_all(c, (const char *const[]){"--perms", "0555", "--ro-bind-data", NULL});
 	add(c, "%d", JSL_BOX_FD_SELF);
 	add(c, BOX_IN_BOX);
@@ -227,7 +255,8 @@ void jsl_runner__instance_room(const struct jsl_runner__profile *p, uint32_t con
 
 	*ret_room = (struct jsl_box_room){
 		.processes = (uint64_t)p->processes + JVM_THREADS + threads,
-		.files = JSL_BOX_FILES + (uint64_t)concurrency * CALL_FILES,
+		.files = jsl_runner__profile_descriptors(p) +
+			 (uint64_t)concurrency * CALL_FILES,
 		.data_bytes = (data_max_mb(p) + threads * p->stack_mb) << 20,
 	};
 	*ret_pids = jsl_runner__group_pids(p) + threads;
@@ -248,14 +277,43 @@ static void add_box(struct jsl_runner__command *c, const struct jsl_runner__host
 	add(c, "%llu", (unsigned long long)p->processes + JVM_THREADS);
 	add(c, "%llu", (unsigned long long)data_max_mb(p) << 20);
 	add(c, "%llu", (unsigned long long)rss_max_mb(p) << 20);
+	if (host->native && p->kind == JSL_VM_RUN && !p->opens)
+		add(c, JSL_BOX_NATIVE);
+	if (p->in_task)
+		add(c, JSL_BOX_CHDIR "%s", jsl_runner__command_task(host, p->bundle));
 	add(c, "--");
+}
+
+/** The bundle on the class path of @p, or NULL. */
+static const struct jsl_runner__bundle *bundle_of(const struct jsl_runner__profile *p)
+{
+	return p->opens ? NULL : p->bundle;
+}
+
+/** The jars of the job and then of the runner, each behind a ':' (given), or NULL. */
+static char *list_jars(const struct jsl_runner__host *host,
+		       const struct jsl_runner__bundle *b)
+{
+	char *text = NULL;
+	size_t size;
+	FILE *out = open_memstream(&text, &size);
+
+	if (out == NULL)
+		return NULL;
+	for (uint32_t i = 0; b != NULL && i < b->path_len; i++)
+		fprintf(out, ":%s/%u.jar", jsl_runner__command_jars(host, b), i);
+	if (host->classpath.n > 0)
+		fprintf(out, ":%s", host->classpath.text);
+	if (fclose(out) != 0)
+		free(jsl_steal(&text));
+	return text;
 }
 
 /**
  * A program has its classes, its working directory and the jars on the class path. The
  * classes come before the agent, so the JVM finds them without opening a jar. An archive
  * fits if the class path begins with that of its archiver, and the directory is empty at
- * the start.
+ * the start. As with `java -jar`, a user's archive comes without the working directory.
  */
 static void add_class_path(struct jsl_runner__command *c,
 			   const struct jsl_runner__host *host,
@@ -264,15 +322,22 @@ static void add_class_path(struct jsl_runner__command *c,
 	const char *classes = host->isolation == JSL_ISOLATION_NONE
 				      ? JSL_BOX_CLASSES_BESIDE
 				      : JSL_BOX_CLASSES;
-	const char *agent = jsl_runner__command_jar(host), *jars = host->classpath.text;
-	bool has_jars = host->classpath.n > 0;
+	const char *agent = jsl_runner__command_jar(host);
+	const struct jsl_runner__bundle *b = bundle_of(p);
+	jsl_autofree char *jars = list_jars(host, b);
 
-	if (has_jars && !jsl_runner__profile_has_classes(p))
-		add(c, "-Djsl.classpath=%s", jars);
+	if (jars == NULL) {
+		c->failed = true;
+		return;
+	}
+	if (jars[0] != '\0' && !jsl_runner__profile_has_classes(p))
+		add(c, "-Djsl.classpath=%s", jars + 1);
+	if (b != NULL && b->grants) /* for agent/Archive.java; it slows the start */
+		add(c, "--add-exports=java.base/jdk.internal.module=ALL-UNNAMED");
 	add(c, "-cp");
 	if (p->kind == JSL_VM_RUN)
-		add(c, "%s:%s:.%s%s", classes, agent, has_jars ? ":" : "",
-		    has_jars ? jars : "");
+		add(c, "%s:%s%s%s", classes, agent,
+		    b != NULL && b->has_archive ? "" : ":.", jars);
 	else if (jsl_runner__profile_has_classes(p))
 		add(c, "%s:%s", classes, agent);
 	else
@@ -412,7 +477,19 @@ bool jsl_runner__profile_is_same(const struct jsl_runner__profile *a,
 {
 	return a->kind == b->kind && a->jdk == b->jdk && a->memory_mb == b->memory_mb &&
 	       a->processes == b->processes && a->disk_mb == b->disk_mb &&
-	       a->inodes == b->inodes && a->stack_mb == b->stack_mb;
+	       a->inodes == b->inodes && a->stack_mb == b->stack_mb &&
+	       a->bundle == b->bundle && a->opens == b->opens &&
+	       a->in_task == b->in_task && a->files_id == b->files_id;
+}
+
+bool jsl_runner__profile_has_files(const struct jsl_runner__profile *p)
+{
+	return p->bundle != NULL || p->files_id != 0;
+}
+
+uint64_t jsl_runner__profile_descriptors(const struct jsl_runner__profile *p)
+{
+	return JSL_BOX_FILES + (bundle_of(p) != NULL ? (uint64_t)p->bundle->path_len : 0);
 }
 
 bool jsl_runner__profile_has_classes(const struct jsl_runner__profile *p)
@@ -432,6 +509,25 @@ const char *jsl_runner__command_mode(enum jsl_runner__kind kind)
 const char *jsl_runner__command_jar(const struct jsl_runner__host *host)
 {
 	return host->isolation == JSL_ISOLATION_NONE ? host->jar : JAR_IN_BOX;
+}
+
+const char *jsl_runner__command_task(const struct jsl_runner__host *host,
+				     const struct jsl_runner__bundle *b)
+{
+	return host->isolation == JSL_ISOLATION_NONE ? b->task : JSL_BOX_TASK;
+}
+
+const char *jsl_runner__command_jars(const struct jsl_runner__host *host,
+				     const struct jsl_runner__bundle *b)
+{
+	return host->isolation == JSL_ISOLATION_NONE ? b->jars : JSL_BOX_JARS;
+}
+
+char *jsl_runner__command_file(const struct jsl_runner__host *host,
+			       const struct jsl_runner__files *files, size_t i)
+{
+	return host->isolation == JSL_ISOLATION_NONE ? strdup(files->of[i].path)
+						     : jsl_format(JSL_BOX_STORED, i);
 }
 
 bool jsl_runner__host_find_bwrap(struct jsl_runner__host *host)

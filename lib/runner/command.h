@@ -4,7 +4,8 @@
 
 /*
  * The command line of a box: [bwrap …] jsl-box … -- java …. It is an argument vector and
- * never passes through a shell. From a job it takes only the limits, as numbers.
+ * never passes through a shell. From a job it takes only numbers: the limits, and the
+ * length of its class path. The paths of its files are those of the runner.
  */
 
 #include <jsl/job.h>
@@ -14,7 +15,10 @@
 #include "runner/classpath.h"
 #include "runner/jdk.h"
 
-#define JSL_RUNNER__ARGS_MAX (240 + 3 * JSL_RUNNER_CLASSPATH_MAX)
+#define JSL_RUNNER__ARGS_MAX (256 + 3 * (JSL_RUNNER_CLASSPATH_MAX + JSL_SPEC_FILES_MAX))
+
+struct jsl_runner__bundle;
+struct jsl_runner__files;
 
 struct jsl_runner__command {
 	char *argv[JSL_RUNNER__ARGS_MAX + 1];
@@ -43,6 +47,12 @@ struct jsl_runner__profile {
 	uint32_t stack_mb;   /* of each thread of a program */
 	const char *archive; /* classes to map; NULL: none; does not count when profiles
 				are compared */
+	struct jsl_runner__bundle *bundle; /* on its class path; NULL: none */
+	bool opens;			   /* it fills the bundle instead */
+	bool in_task;			   /* it works in the task root of the bundle */
+	/* A JVM with stored files serves only the job that has them. */
+	uint64_t files_id;		       /* 0: none */
+	const struct jsl_runner__files *files; /* borrowed for the start */
 };
 
 /**
@@ -57,6 +67,12 @@ void jsl_runner__profile_make(enum jsl_runner__kind kind,
 bool jsl_runner__profile_is_same(const struct jsl_runner__profile *a,
 				 const struct jsl_runner__profile *b);
 
+/** True if the JVM sees files that came from a user. */
+bool jsl_runner__profile_has_files(const struct jsl_runner__profile *p);
+
+/** The limit of open files: each jar of the class path needs one. */
+uint64_t jsl_runner__profile_descriptors(const struct jsl_runner__profile *p);
+
 /** True if the JVM has a directory for the classes of a job on its class path. */
 bool jsl_runner__profile_has_classes(const struct jsl_runner__profile *p);
 
@@ -67,6 +83,7 @@ struct jsl_runner__host {
 	char *jdks_text; /* see jsl_runner_jdks() */
 	struct jsl_runner__classpath classpath;
 	enum jsl_isolation isolation;
+	bool native; /* see jsl_runner_opts */
 	char *bwrap; /* NULL: not installed */
 	char *box;
 	char *jar;
@@ -88,6 +105,16 @@ const char *jsl_runner__command_mode(enum jsl_runner__kind kind);
 
 /** The path of the agent's jar inside the box. Borrowed from @host, or static. */
 const char *jsl_runner__command_jar(const struct jsl_runner__host *host);
+
+/** Where a JVM sees the directories of @b. Borrowed from @b, or static. */
+const char *jsl_runner__command_task(const struct jsl_runner__host *host,
+				     const struct jsl_runner__bundle *b);
+const char *jsl_runner__command_jars(const struct jsl_runner__host *host,
+				     const struct jsl_runner__bundle *b);
+
+/** Where a JVM sees the stored file @i (given), or NULL without memory. */
+char *jsl_runner__command_file(const struct jsl_runner__host *host,
+			       const struct jsl_runner__files *files, size_t i);
 
 void jsl_runner__command_deinit(struct jsl_runner__command *c);
 

@@ -493,8 +493,7 @@ static int make_job(struct jsl_instance *i, const struct jsl_spec *spec)
 	i->job->instance = i;
 	i->job->done = on_job_done;
 	i->job->arg = i;
-	jsl_list_push_back(&i->r->active, &i->job->link);
-	i->job->state = JSL_JOB_TO_COMPILE;
+	jsl_runner__job_admit(i->job);
 	snprintf(i->timeout, sizeof(i->timeout), "Wall time limit exceeded: %u ms",
 		 i->job->limits.wall_ms);
 	return jsl_runner__job_put_number(i->job, JSL_TAG_CONCURRENCY,

@@ -10,6 +10,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/types.h>
 #include <time.h>
@@ -84,6 +85,12 @@ static inline bool jsl_runner__is_below(const char *path, const char *dir)
 	size_t len = strlen(dir);
 
 	return strncmp(path, dir, len) == 0 && (path[len] == '/' || path[len] == '\0');
+}
+
+/** The 17 of "17.0.15"; 0 if the version is unknown. */
+static inline uint32_t jsl_runner__jdk_feature(const struct jsl_runner__jdk *jdk)
+{
+	return (uint32_t)strtoul(jdk->version, NULL, 10);
 }
 
 /** The path of @program in PATH (given), or NULL. */

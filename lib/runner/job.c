@@ -18,6 +18,7 @@
 
 #include "base/clock.h"
 #include "base/log.h"
+#include "base/spec.h"
 #include "base/util.h"
 #include "runner/call_frame.h"
 #include "runner/runner_int.h"
@@ -59,8 +60,14 @@ void jsl_runner__job_profile(const struct jsl_runner_job *job, enum jsl_runner__
 			     struct jsl_runner__profile *ret_profile)
 {
 	jsl_runner__profile_make(kind, job->jdk, &job->limits, ret_profile);
-	if (kind == JSL_VM_RUN)
-		ret_profile->stack_mb = job->stack_mb;
+	ret_profile->bundle = job->bundle;
+	if (kind != JSL_VM_RUN)
+		return;
+	ret_profile->stack_mb = job->stack_mb;
+	ret_profile->opens = job->opens;
+	ret_profile->in_task = job->in_task;
+	ret_profile->files_id = job->files.id;
+	ret_profile->files = &job->files;
 }
 
 /** Rule 8: the name of a file must stay inside the working directory. */
@@ -96,15 +103,19 @@ static size_t text_len(const char *text)
 static int check_spec(const struct jsl_spec *spec)
 {
 	size_t room = JSL_SPEC_BYTES_MAX;
-	bool fits = spec->n_sources > 0 && spec->n_sources <= JSL_SPEC_FILES_MAX &&
-		    spec->n_args <= JSL_SPEC_ARGS_MAX &&
-		    spec->n_files <= JSL_SPEC_FILES_MAX &&
-		    take_room(&room, spec->input.len) &&
+	int err = jsl_spec__check(spec);
+	bool fits = take_room(&room, spec->input.len) &&
+		    take_room(&room, text_len(spec->function_name)) &&
 		    take_room(&room, text_len(spec->main)) &&
 		    take_room(&room, text_len(spec->handler));
 
+	if (err != 0)
+		return err;
 	if (spec->try_start != 0 && !jsl_runner__names_handler(spec))
 		return -EINVAL;
+	for (size_t i = 0; i < spec->n_stored_files; i++)
+		if (!is_file_name(spec->stored_files[i].name))
+			return -EINVAL;
 	for (size_t i = 0; fits && i < spec->n_sources; i++)
 		fits = take_room(&room, spec->sources[i].len);
 	for (size_t i = 0; fits && i < spec->n_args; i++)
@@ -137,11 +148,6 @@ static int add_file(struct jsl_runner_job *job, const struct jsl_file *file)
 				     sizeof(size) + len);
 }
 
-static int put_text(struct evbuffer *to, uint8_t tag, const char *text)
-{
-	return jsl_runner__frame_put(to, tag, text != NULL ? text : "", text_len(text));
-}
-
 int jsl_runner__job_put_number(struct jsl_runner_job *job, uint8_t tag, uint32_t number)
 {
 	uint32_t be = htobe32(number);
@@ -162,33 +168,51 @@ static int copy_deployment(struct jsl_runner_job *job, const struct jsl_spec *sp
 		err = jsl_runner__job_put_number(job, JSL_TAG_WALL_MS,
 						 job->limits.wall_ms);
 	if (err == 0 && text_len(spec->function_name) > 0)
-		err = put_text(job->program, JSL_TAG_FUNCTION_NAME, spec->function_name);
+		err = jsl_runner__frame_put_text(job->program, JSL_TAG_FUNCTION_NAME,
+						 spec->function_name);
 	(void)jsl_decimal(spec->function_version, version);
 	if (err == 0 && spec->function_version != 0)
-		err = put_text(job->program, JSL_TAG_FUNCTION_VERSION, version);
+		err = jsl_runner__frame_put_text(job->program, JSL_TAG_FUNCTION_VERSION,
+						 version);
 	return err;
 }
 
 /** Only the run JVM learns the class to start, so cached classes suit every choice. */
+static int copy_class(struct jsl_runner_job *job, const struct jsl_spec *spec)
+{
+	if (jsl_runner__names_handler(spec))
+		return jsl_runner__frame_put_text(job->program, JSL_TAG_HANDLER,
+						  spec->handler);
+	if (text_len(spec->main) > 0)
+		return jsl_runner__frame_put_text(job->program, JSL_TAG_MAIN, spec->main);
+	return 0;
+}
+
 static int copy_entry(struct jsl_runner_job *job, const struct jsl_spec *spec)
 {
-	int err = 0;
+	int err = copy_class(job, spec);
 
 	job->has_handler = jsl_runner__names_handler(spec);
 	job->try_start = spec->try_start != 0;
-	if (job->has_handler)
-		err = put_text(job->program, JSL_TAG_HANDLER, spec->handler);
-	else if (text_len(spec->main) > 0)
-		err = put_text(job->program, JSL_TAG_MAIN, spec->main);
 	if (err == 0 && job->has_handler)
 		err = copy_deployment(job, spec);
 	if (err == 0 && job->try_start)
-		err = put_text(job->program, JSL_TAG_TRY_START, "");
+		err = jsl_runner__frame_put_text(job->program, JSL_TAG_TRY_START, "");
 	if (err == 0 && spec->assertions != 0)
-		err = put_text(job->program, JSL_TAG_ASSERTIONS, "");
+		err = jsl_runner__frame_put_text(job->program, JSL_TAG_ASSERTIONS, "");
 	if (err == 0 && spec->find_handler != 0)
-		err = put_text(job->sources, JSL_TAG_HANDLER, spec->handler);
+		err = jsl_runner__frame_put_text(job->sources, JSL_TAG_HANDLER,
+						 spec->handler);
 	return err;
+}
+
+static int copy_check(struct jsl_runner_job *job, const struct jsl_spec *spec)
+{
+	uint8_t finds = spec->find_handler != 0;
+	int err =
+		jsl_runner__frame_put(job->program, JSL_TAG_CHECK, &finds, sizeof(finds));
+
+	return err != 0 ? err : copy_class(job, spec);
 }
 
 static void copy_streams(struct jsl_runner_job *job, const struct jsl_spec *spec)
@@ -208,8 +232,8 @@ static int copy_spec(struct jsl_runner_job *job, const struct jsl_spec *spec)
 {
 	int err;
 
-	job->compile_only = spec->compile_only != 0;
-	copy_streams(job, spec);
+	if (spec->compile_only == 0)
+		copy_streams(job, spec);
 	for (size_t i = 0; i < spec->n_files; i++)
 		job->files_len += spec->files[i].data.len;
 	job->sources = evbuffer_new();
@@ -219,7 +243,7 @@ static int copy_spec(struct jsl_runner_job *job, const struct jsl_spec *spec)
 	if (job->sources == NULL || job->classes == NULL || job->program == NULL ||
 	    job->input == NULL)
 		return -ENOMEM;
-	err = copy_entry(job, spec);
+	err = job->checks ? copy_check(job, spec) : copy_entry(job, spec);
 	for (size_t i = 0; err == 0 && i < spec->n_files; i++)
 		err = add_file(job, &spec->files[i]);
 	add_input(job, spec->input);
@@ -232,37 +256,67 @@ static int copy_spec(struct jsl_runner_job *job, const struct jsl_spec *spec)
 	return err;
 }
 
-int jsl_runner__job_new(struct jsl_runner_job **ret_job, struct jsl_runner *r,
-			const struct jsl_spec *spec)
+static void choose_limits(struct jsl_runner_job *job, const struct jsl_spec *spec)
 {
-	struct jsl_runner__jdk *jdk;
-	struct jsl_runner_job *job;
-	int err = check_spec(spec);
+	const struct jsl_runner *r = job->r;
 
-	if (err == 0)
-		err = jsl_runner__jdks_pick(r, spec->jdk, &jdk);
-	if (err != 0)
-		return err;
-	job = calloc(1, sizeof(*job));
-	if (job == NULL)
-		return -ENOMEM;
-	job->r = r;
-	job->jdk = jdk;
-	if (jdk != NULL)
-		jdk->used = true;
-	jsl_list_init(&job->link);
 	set_limits(&job->limits, &spec->limits, &r->limits);
-	if (spec->try_start != 0) { /* the bounds of an instance's start */
+	if (job->checks) { /* it takes the place of a compilation */
+		job->limits.wall_ms = job->limits.compile_wall_ms;
+		job->limits.cpu_ms = 0;
+	} else if (spec->try_start != 0) { /* the bounds of an instance's start */
 		job->limits.wall_ms = jsl_runner__start_ms(spec->limits.wall_ms);
 		job->limits.cpu_ms = 0;
 	}
 	job->stack_mb = spec->stack_mb == 0	       ? 1
 			: spec->stack_mb > r->stack_mb ? r->stack_mb
 						       : (uint32_t)spec->stack_mb;
+}
+
+int jsl_runner__job_make(struct jsl_runner_job **ret_job, struct jsl_runner *r,
+			 const struct jsl_spec *spec, const struct jsl_runner__jdk *jdk)
+{
+	struct jsl_runner_job *job = calloc(1, sizeof(*job));
+	int err;
+
+	if (job == NULL)
+		return -ENOMEM;
+	job->r = r;
+	job->jdk = jdk;
+	job->checks = spec->compile_only != 0 && spec->archive != NULL;
+	job->compile_only = spec->compile_only != 0 && !job->checks;
+	jsl_list_init(&job->link);
+	choose_limits(job, spec);
 	job->result.value.message = job->result.value.detail = "";
 	job->result.value.exit_code = -1;
 	err = copy_spec(job, spec);
 	if (err == 0)
+		err = jsl_runner__gather_files(job, spec);
+	if (err != 0) {
+		jsl_runner__job_free(job);
+		return err;
+	}
+	*ret_job = job;
+	return 0;
+}
+
+int jsl_runner__job_new(struct jsl_runner_job **ret_job, struct jsl_runner *r,
+			const struct jsl_spec *spec)
+{
+	struct jsl_runner__jdk *jdk = NULL;
+	struct jsl_runner_job *job;
+	int err = check_spec(spec);
+
+	if (err == 0)
+		err = jsl_runner__jdks_pick(r, spec->jdk, &jdk);
+	if (err == 0)
+		err = jsl_runner__job_make(&job, r, spec, jdk);
+	if (err != 0)
+		return err;
+	if (jdk != NULL)
+		jdk->used = true;
+	err = jsl_runner__gather_bundle(job, spec);
+	if (err == 0 && spec->n_sources > 0)
 		err = jsl_runner__classes_key(&job->key, jdk != NULL ? jdk : &r->host.jdk,
 					      job->sources);
 	if (err != 0) {
@@ -286,16 +340,32 @@ void jsl_runner__job_free(struct jsl_runner_job *job)
 		evbuffer_free(job->program);
 	free(job->input);
 	jsl_runner__verdict_drop(&job->verdict);
+	jsl_runner__gather_deinit(job);
 	jsl_runner__output_deinit(&job->output);
 	jsl_runner__live_deinit(&job->live);
 	jsl_runner__result_deinit(&job->result);
 	free(job);
 }
 
+/** True for a job of jsl_runner_run(). */
+static bool is_usual(const struct jsl_runner_job *job)
+{
+	return job->instance == NULL && !job->opens;
+}
+
 bool jsl_runner__job_has_slot(const struct jsl_runner_job *job)
 {
-	return job->instance == NULL && job->state != JSL_JOB_WAITING &&
+	return is_usual(job) && job->state != JSL_JOB_WAITING &&
 	       job->state != JSL_JOB_DONE;
+}
+
+void jsl_runner__job_admit(struct jsl_runner_job *job)
+{
+	assert(job->state == JSL_JOB_WAITING);
+	job->state = JSL_JOB_GATHERING;
+	jsl_list_remove(&job->link);
+	jsl_list_push_back(&job->r->active, &job->link);
+	job->r->n_active += jsl_runner__job_has_slot(job);
 }
 
 void jsl_runner__job_serves(struct jsl_runner_job *job)
@@ -326,7 +396,7 @@ void jsl_runner__job_finish(struct jsl_runner_job *job, enum jsl_status status)
 	jsl_list_remove(&job->link);
 	jsl_list_push_back(&r->finished, &job->link);
 	jsl_runner__kick(r);
-	if (job->instance != NULL)
+	if (!is_usual(job))
 		return;
 	r->stats.jobs++;
 	r->stats.run_us += job->result.value.run_us;
@@ -409,7 +479,10 @@ static int start_program(struct jsl_runner_job *job, struct jsl_runner__vm *vm)
 
 int jsl_runner__job_run(struct jsl_runner_job *job, struct jsl_runner__vm *vm)
 {
-	int err = load(job, vm, job->instance != NULL ? JSL_FRAME_START : JSL_FRAME_RUN);
+	int err = load(job, vm,
+		       job->opens	       ? JSL_FRAME_UNPACK
+		       : job->instance != NULL ? JSL_FRAME_START
+					       : JSL_FRAME_RUN);
 
 	job->state = JSL_JOB_RUNNING;
 	job->vm = vm;
@@ -481,6 +554,20 @@ static void is_compiled(struct jsl_runner_job *job)
 	}
 }
 
+/** True if the job's classes come from an archive, or if it needs none. */
+static bool is_packed(const struct jsl_runner_job *job)
+{
+	return job->opens || (job->bundle != NULL && job->bundle->has_archive);
+}
+
+void jsl_runner__job_gathered(struct jsl_runner_job *job)
+{
+	if (is_packed(job))
+		is_compiled(job);
+	else
+		job->state = JSL_JOB_TO_COMPILE;
+}
+
 static bool is_twin(const struct jsl_runner_job *a, const struct jsl_runner_job *b)
 {
 	return memcmp(&a->key, &b->key, sizeof(a->key)) == 0;
@@ -497,7 +584,8 @@ static bool can_follow(const struct jsl_runner_job *job)
 
 		if (other == job)
 			break;
-		if (other->state <= JSL_JOB_COMPILING && is_twin(job, other))
+		if (other->state >= JSL_JOB_TO_COMPILE &&
+		    other->state <= JSL_JOB_COMPILING && is_twin(job, other))
 			return true;
 	}
 	return false;
@@ -579,12 +667,34 @@ static void keep_returned(struct jsl_runner_job *job, const struct jsl_runner__f
 	res->value.has_returned = true;
 }
 
+/** A field of a report of the agent that is no fact about its JVM. */
+static void keep_reported(struct jsl_runner_job *job, const struct jsl_runner__field *f)
+{
+	struct jsl_runner__result *res = &job->result;
+
+	if (f->tag == JSL_TAG_TEXT) {
+		(void)keep_text(&res->trace, f);
+	} else if (f->tag == JSL_TAG_MESSAGE && (job->has_handler || is_packed(job))) {
+		(void)keep_text(&res->cause, f);
+	} else if (job->opens) {
+		jsl_runner__bundle_note(job->bundle, f);
+	} else if (f->tag == JSL_TAG_HANDLER && job->checks) {
+		(void)keep_text(&res->handler, f);
+		res->value.handler = res->handler;
+	} else if (f->tag == JSL_TAG_NAME) {
+		(void)keep_text(&res->type_name, f);
+	} else if (f->tag == JSL_TAG_CODE && job->has_handler) {
+		res->value.http_status = jsl_runner__http_status(f);
+	} else if (f->tag == JSL_TAG_RETURNED) {
+		keep_returned(job, f);
+	}
+}
+
 /** A frame from the agent in the run JVM. Only the first report of each fact counts. */
 static void on_run_frame(struct jsl_runner_job *job, uint8_t type,
 			 struct jsl_runner__reader fields)
 {
 	struct jsl_runner__facts *facts = &job->vm->facts;
-	struct jsl_runner__result *res = &job->result;
 	struct jsl_runner__field f;
 
 	if (facts->ended || (type != JSL_FRAME_ENTERED && type != JSL_FRAME_ENDED))
@@ -597,20 +707,12 @@ static void on_run_frame(struct jsl_runner_job *job, uint8_t type,
 			facts->entered = true;
 			facts->entry = (enum jsl_entry)f.data[0];
 		} else if (f.tag == JSL_TAG_OUTCOME && f.len == 1 &&
-			   f.data[0] <= JSL_RUN_NO_ANSWER) {
+			   f.data[0] <= JSL_RUN_REFUSED) {
 			facts->outcome = (enum jsl_runner__run_outcome)f.data[0];
 		} else if (f.tag == JSL_TAG_THREW) {
 			facts->threw = true;
-		} else if (f.tag == JSL_TAG_TEXT) {
-			(void)keep_text(&res->trace, &f);
-		} else if (f.tag == JSL_TAG_NAME) {
-			(void)keep_text(&res->type_name, &f);
-		} else if (f.tag == JSL_TAG_MESSAGE && job->has_handler) {
-			(void)keep_text(&res->cause, &f);
-		} else if (f.tag == JSL_TAG_CODE && job->has_handler) {
-			res->value.http_status = jsl_runner__http_status(&f);
-		} else if (f.tag == JSL_TAG_RETURNED) {
-			keep_returned(job, &f);
+		} else {
+			keep_reported(job, &f);
 		}
 	}
 }

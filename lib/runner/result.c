@@ -233,6 +233,14 @@ static bool is_explained(const struct jsl_runner__result *res,
 		outcome == JSL_RUN_NO_ANSWER || outcome == JSL_RUN_TOO_LONG);
 }
 
+/** No code of the archive has run, so this is like the refusal of a compiler. */
+static int set_refused(struct jsl_runner__result *res)
+{
+	res->value.entry = JSL_ENTRY_NONE;
+	res->value.exit_code = -1;
+	return set_cause(res, JSL_STATUS_COMPILE_ERROR, "", strlen(res->cause));
+}
+
 static int set_returned(struct jsl_runner__result *res, const struct jsl_runner__facts *f)
 {
 	if (f->owes_answer && res->value.http_status == 0)
@@ -249,6 +257,8 @@ static int ended_by_itself(struct jsl_runner__result *res,
 {
 	int err;
 
+	if (f->outcome == JSL_RUN_REFUSED && res->cause != NULL)
+		return set_refused(res);
 	if (is_explained(res, f->outcome))
 		return set_cause(res,
 				 f->outcome == JSL_RUN_TOO_LONG ? JSL_STATUS_OUTPUT_LIMIT
@@ -283,6 +293,7 @@ static int ended_by_itself(struct jsl_runner__result *res,
 	case JSL_RUN_THREW:
 	case JSL_RUN_NO_ENTRY:
 	case JSL_RUN_NO_ANSWER:
+	case JSL_RUN_REFUSED:
 	default: err = set_exception(res, f); break;
 	}
 	return err != 0 ? err : set_trace(res);

@@ -136,6 +136,18 @@ static void find_layers(struct jsl_runner *r)
 		add_layer(r, "process-cgroup");
 }
 
+static int find_files(struct jsl_runner *r, const struct jsl_runner_opts *opts,
+		      char *errmsg, size_t size)
+{
+	int err = jsl_runner__source_init(&r->source, opts);
+
+	if (err == -EINVAL)
+		return jsl_refuse(
+			errmsg, size, err,
+			"runner: get_file and release_file must be set together");
+	return err != 0 ? err : jsl_runner__shelf_set(&r->shelf, opts->unpack_dir);
+}
+
 static int find_host(struct jsl_runner *r, const struct jsl_runner_opts *opts,
 		     char *errmsg, size_t size)
 {
@@ -151,6 +163,8 @@ static int find_host(struct jsl_runner *r, const struct jsl_runner_opts *opts,
 	if (err == 0)
 		err = find_file(&r->host.box, opts->box, JSL_PKGLIBEXECDIR "/jsl-box",
 				errmsg, size);
+	if (err == 0)
+		err = find_files(r, opts, errmsg, size);
 	if (err == 0)
 		err = find_groups(r, opts->cgroup, errmsg, size);
 	if (err == 0) {
@@ -169,10 +183,13 @@ static void init(struct jsl_runner *r, const struct jsl_runner_opts *opts)
 	r->log = opts->log;
 	r->slots = or_default(opts->slots, cores > 0 ? (uint32_t)cores : 1);
 	r->host.isolation = opts->isolation;
+	r->host.native = opts->native != 0;
 	r->can_background = jsl_runner__child_can_background();
 	set_limits(&r->limits, &opts->limits);
 	r->stack_mb = opts->stack_mb != 0 ? (uint32_t)opts->stack_mb : 1;
 	jsl_runner__classes_init(&r->classes, opts->class_cache_bytes);
+	jsl_runner__bundles_init(&r->bundles, opts);
+	jsl_runner__shelf_init(&r->shelf);
 	jsl_list_init(&r->vms);
 	jsl_list_init(&r->waiting);
 	jsl_list_init(&r->active);
@@ -248,6 +265,9 @@ void jsl_runner_free(struct jsl_runner *r)
 	while ((n = jsl_list_first(&r->vms)) != NULL)
 		jsl_runner__vm_free(jsl_container_of(n, struct jsl_runner__vm, link));
 	jsl_runner__feeds_deinit(r);
+	jsl_runner__bundles_deinit(r);
+	jsl_runner__shelf_deinit(r);
+	jsl_runner__source_deinit(&r->source);
 	event_del(&r->work);
 	event_del(&r->retry);
 	event_del(&r->reweigh);

@@ -22,16 +22,19 @@
 #include "base/sized.h"
 #include "base/clock.h"
 #include "runner/archives.h"
+#include "runner/bundle.h"
 #include "runner/cgroup.h"
 #include "runner/child.h"
 #include "runner/classes.h"
 #include "runner/classpath.h"
 #include "runner/command.h"
 #include "runner/feed.h"
+#include "runner/files.h"
 #include "runner/vm_frame.h"
 #include "runner/jdk.h"
 #include "runner/live.h"
 #include "runner/result.h"
+#include "runner/shelf.h"
 #include "runner/verdict.h"
 
 /* Time for a JVM to become ready: if a job waits for it, and if none does. */
@@ -41,18 +44,20 @@
 #define JSL_RUNNER__GRACE_MS 2000
 #define JSL_RUNNER__REAP_MS  10000
 
-#define JSL_RUNNER__COMPILER_JOBS   2000 /* then a new compiler replaces it */
-#define JSL_RUNNER__COMPILERS_MAX   4
-#define JSL_RUNNER__POOL_MAX	    4
-#define JSL_RUNNER__COMPILER_MB_MIN 64 /* the smallest heap with which it starts */
-#define JSL_RUNNER__RUN_MB_MIN	    16
-#define JSL_RUNNER__TRIES_MAX	    2	/* of a job whose JVM was lost */
-#define JSL_RUNNER__STARTS_MAX	    3	/* failed in a row, for one job or of one kind */
-#define JSL_RUNNER__BACKOFF_MS	    250 /* after a failed start; doubles each time */
-#define JSL_RUNNER__BACKOFF_MAX_MS  10000
-#define JSL_RUNNER__SETUP_TEXT_MAX  4096
-#define JSL_RUNNER__LAYERS_MAX	    20
-#define JSL_RUNNER__NO_BWRAP	    "bubblewrap is not installed"
+#define JSL_RUNNER__COMPILER_JOBS     2000 /* then a new compiler replaces it */
+#define JSL_RUNNER__COMPILERS_MAX     4
+#define JSL_RUNNER__JAR_COMPILERS_MAX 4	     /* with the jars of jobs, that stay warm */
+#define JSL_RUNNER__JAR_COMPILER_MS   600000 /* such a one waits for its next job */
+#define JSL_RUNNER__POOL_MAX	      4
+#define JSL_RUNNER__COMPILER_MB_MIN   64 /* the smallest heap with which it starts */
+#define JSL_RUNNER__RUN_MB_MIN	      16
+#define JSL_RUNNER__TRIES_MAX	      2 /* of a job whose JVM was lost */
+#define JSL_RUNNER__STARTS_MAX	      3 /* failed in a row, for one job or of one kind */
+#define JSL_RUNNER__BACKOFF_MS	      250 /* after a failed start; doubles each time */
+#define JSL_RUNNER__BACKOFF_MAX_MS    10000
+#define JSL_RUNNER__SETUP_TEXT_MAX    4096
+#define JSL_RUNNER__LAYERS_MAX	      20
+#define JSL_RUNNER__NO_BWRAP	      "bubblewrap is not installed"
 
 struct evbuffer;
 struct jsl_runner__vm;
@@ -120,7 +125,8 @@ struct jsl_runner__vm {
 };
 
 enum jsl_runner__job_state {
-	JSL_JOB_WAITING, /* for a slot */
+	JSL_JOB_WAITING,   /* for a slot */
+	JSL_JOB_GATHERING, /* its stored files and its bundle */
 	JSL_JOB_TO_COMPILE,
 	JSL_JOB_COMPILING,
 	JSL_JOB_TO_RUN,
@@ -149,6 +155,12 @@ struct jsl_runner_job {
 	struct jsl_runner__classes_key key; /* of its classes */
 	bool compile_only, compiled;
 	bool has_handler, try_start;
+	struct jsl_runner__files files;
+	bool has_input_file;
+	struct jsl_runner__bundle *bundle; /* NULL: no archive and no jars */
+	bool opens;    /* it is the opener of its bundle, and has no slot */
+	bool in_task;  /* it works in the task root */
+	bool checks;   /* compile_only with an archive: a run JVM does that */
 	bool follows;  /* it waits for another job that compiles the same sources */
 	bool followed; /* such a compilation has ended; it waits for no other */
 	size_t files_len;
@@ -203,6 +215,9 @@ struct jsl_runner {
 	struct jsl_list serving; /* the jobs of instances that have started */
 	struct jsl_runner__classes classes;
 	struct jsl_runner__archives archives;
+	struct jsl_runner__source source;
+	struct jsl_runner__bundles bundles;
+	struct jsl_runner__shelf shelf;
 	struct jsl_runner__cgroups groups;
 	struct jsl_runner__cgroups cpu_groups; /* see jsl_runner__cgroups_claim_cpu() */
 	bool cpu_claimed;
@@ -314,6 +329,13 @@ void jsl_runner__instances_detach(struct jsl_runner *r);
 uint32_t jsl_runner__start_ms(uint32_t asked_ms);
 int jsl_runner__job_new(struct jsl_runner_job **ret_job, struct jsl_runner *r,
 			const struct jsl_spec *spec);
+/** The same for a @spec that needs no check and gets no bundle. @jdk may be NULL. */
+int jsl_runner__job_make(struct jsl_runner_job **ret_job, struct jsl_runner *r,
+			 const struct jsl_spec *spec, const struct jsl_runner__jdk *jdk);
+/** Make the job active. It takes a slot, if it is of a kind that has one. */
+void jsl_runner__job_admit(struct jsl_runner_job *job);
+/** The job has its files, and goes on to a compiler or to a run JVM. */
+void jsl_runner__job_gathered(struct jsl_runner_job *job);
 void jsl_runner__job_free(struct jsl_runner_job *job);
 /** Add a u32 to the frame that starts the program. Returns 0 or -ENOMEM. */
 int jsl_runner__job_put_number(struct jsl_runner_job *job, uint8_t tag, uint32_t number);
@@ -338,6 +360,15 @@ void jsl_runner__job_finish(struct jsl_runner_job *job, enum jsl_status status);
 /** Finish the job with @text as its message. */
 void jsl_runner__job_fail(struct jsl_runner_job *job, enum jsl_status status,
 			  const char *text);
+
+/* gather.c */
+/** Note the stored files, or the bundle, that the job needs. Return 0 or an error. */
+int jsl_runner__gather_files(struct jsl_runner_job *job, const struct jsl_spec *spec);
+int jsl_runner__gather_bundle(struct jsl_runner_job *job, const struct jsl_spec *spec);
+/** Ask for them. The job goes on when all have come, and ends if one cannot be had. */
+void jsl_runner__gather(struct jsl_runner_job *job);
+/** Release them. Calling this again does nothing. */
+void jsl_runner__gather_deinit(struct jsl_runner_job *job);
 
 /* schedule.c */
 void jsl_runner__work(evutil_socket_t fd, short what, void *arg);

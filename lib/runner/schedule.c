@@ -59,13 +59,19 @@ static struct jsl_runner__vm *find_ready(struct jsl_runner *r,
 
 static void admit(struct jsl_runner *r)
 {
-	while (r->n_active < r->slots && !jsl_list_empty(&r->waiting)) {
-		struct jsl_runner_job *job = jsl_container_of(
-			jsl_list_pop_front(&r->waiting), struct jsl_runner_job, link);
+	while (r->n_active < r->slots && !jsl_list_empty(&r->waiting))
+		jsl_runner__job_admit(jsl_container_of(jsl_list_first(&r->waiting),
+						       struct jsl_runner_job, link));
+}
 
-		job->state = JSL_JOB_TO_COMPILE;
-		jsl_list_push_back(&r->active, &job->link);
-		r->n_active++;
+static void gather(struct jsl_runner *r)
+{
+	jsl_list_foreach_safe (it, &r->active) {
+		struct jsl_runner_job *job =
+			jsl_container_of(it, struct jsl_runner_job, link);
+
+		if (job->state == JSL_JOB_GATHERING)
+			jsl_runner__gather(job);
 	}
 }
 
@@ -125,6 +131,8 @@ static void hand_over(struct jsl_runner *r)
 /** True if the job has a compiler or will need one; or if it will need a run JVM. */
 static bool needs(const struct jsl_runner_job *job, enum jsl_runner__kind kind)
 {
+	if (job->state == JSL_JOB_GATHERING) /* its profile is not known yet */
+		return false;
 	if (kind == JSL_VM_COMPILER)
 		return job->state <= JSL_JOB_COMPILING && !job->follows;
 	return job->state <= JSL_JOB_TO_RUN && !job->compile_only;
@@ -297,6 +305,29 @@ static void refill(struct jsl_runner *r)
 	rehearse(r);
 }
 
+static bool has_jars(const struct jsl_runner__vm *vm)
+{
+	return vm->profile.kind == JSL_VM_COMPILER && vm->profile.bundle != NULL;
+}
+
+/**
+ * Many jobs come with the same jars, such as those of a class with its tests. So the
+ * compilers with jars that have worked last stay warm.
+ */
+static bool is_recent(const struct jsl_runner *r, const struct jsl_runner__vm *vm)
+{
+	uint32_t later = 0;
+
+	jsl_list_foreach (it, &r->vms) {
+		const struct jsl_runner__vm *other =
+			jsl_container_of(it, struct jsl_runner__vm, link);
+
+		later += has_jars(other) && other->state <= JSL_VM_BUSY &&
+			 other->busy_us > vm->busy_us;
+	}
+	return vm->served > 0 && later < JSL_RUNNER__JAR_COMPILERS_MAX;
+}
+
 /** True if the idle JVM @vm is still needed. */
 static bool is_wanted(struct jsl_runner *r, const struct jsl_runner__vm *vm)
 {
@@ -304,6 +335,8 @@ static bool is_wanted(struct jsl_runner *r, const struct jsl_runner__vm *vm)
 
 	if (demand(r, &vm->profile, NULL) > 0)
 		return !is_worn(vm) || count(r, &vm->profile, JSL_VM_READY) < 2;
+	if (has_jars(vm))
+		return r->warm && !is_worn(vm) && is_recent(r, vm);
 	jsl_runner__profile_make(vm->profile.kind, vm->profile.jdk, &r->limits, &usual);
 	if (!r->warm || !jsl_runner__profile_is_same(&vm->profile, &usual))
 		return false;
@@ -314,6 +347,13 @@ static bool is_wanted(struct jsl_runner *r, const struct jsl_runner__vm *vm)
 static bool is_resting(const struct jsl_runner *r)
 {
 	return !r->warm && jsl_list_empty(&r->active) && jsl_runner__fit_is(r);
+}
+
+/** True if @vm has the files of a job that has gone. They may vanish during its start. */
+static bool is_orphan(const struct jsl_runner *r, const struct jsl_runner__vm *vm)
+{
+	return jsl_runner__profile_has_files(&vm->profile) &&
+	       demand(r, &vm->profile, NULL) == 0;
 }
 
 static void let_go(struct jsl_runner *r)
@@ -327,7 +367,8 @@ static void let_go(struct jsl_runner *r)
 		} else if (vm->state == JSL_VM_READY && !is_wanted(r, vm)) {
 			r->stats.compiler_recycles += is_worn(vm);
 			jsl_runner__vm_stop(vm, JSL_STOP_DISMISSED);
-		} else if (vm->state == JSL_VM_STARTING && is_resting(r)) {
+		} else if (vm->state == JSL_VM_STARTING &&
+			   (is_resting(r) || is_orphan(r, vm))) {
 			jsl_runner__vm_stop(vm, JSL_STOP_DISMISSED);
 		}
 	}
@@ -379,6 +420,7 @@ static bool deliver(struct jsl_runner *r)
 
 		result->isolation = r->layers;
 		result->n_isolation = r->n_layers;
+		jsl_runner__gather_deinit(job); /* the callback may free the runner */
 		r->gone = &gone;
 		job->done(job->arg, result);
 		if (!gone)
@@ -395,12 +437,14 @@ void jsl_runner__work(evutil_socket_t fd, short what, void *arg)
 	(void)fd;
 	(void)what;
 	admit(r);
+	gather(r);
 	if (r->lost)
 		replace_waiting(r);
 	recall(r);
 	hand_over(r);
 	start_wanted(r);
 	let_go(r);
+	jsl_runner__bundles_tidy(r);
 	/* Fitness comes before the results, because a result brings the next job. */
 	if (jsl_runner__fit_tell(r) && tell_news(r) && deliver(r))
 		refill(r);

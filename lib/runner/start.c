@@ -212,7 +212,8 @@ void jsl_runner__start_failed(struct jsl_runner *r, struct jsl_runner__vm *vm,
 			 layer, text);
 		return;
 	}
-	if (vm->archived && !vm->was_ready && !vm->outdated)
+	if (vm->archived && !vm->was_ready && !vm->outdated &&
+	    !jsl_runner__profile_has_files(&vm->profile)) /* these may be the cause */
 		jsl_runner__archives_doubt(r, &vm->profile);
 	r->stats.starts_failed++;
 	describe(r, vm, layer, text);

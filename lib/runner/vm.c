@@ -63,7 +63,10 @@ int jsl_runner__vm_send(struct jsl_runner__vm *vm, const struct jsl_box_message 
 
 void jsl_runner__vm_tell(struct jsl_runner__vm *vm, uint32_t type, uint32_t cpu_ms)
 {
-	struct jsl_box_message m = {.type = type, .cpu_ms = cpu_ms};
+	struct jsl_box_message m = {
+		.type = type,
+		.cpu_ms = cpu_ms,
+		.room.files = jsl_runner__profile_descriptors(&vm->profile)};
 
 	(void)jsl_runner__vm_send(vm, &m, NULL, 0);
 }
@@ -142,6 +145,8 @@ static void vm_ready(struct jsl_runner__vm *vm)
 void jsl_runner__vm_rest(struct jsl_runner__vm *vm)
 {
 	event_del(&vm->timer);
+	if (vm->profile.bundle != NULL)
+		jsl_runner__vm_set_timer(vm, JSL_RUNNER__JAR_COMPILER_MS);
 	vm->state = JSL_VM_READY;
 	vm->job = NULL;
 	jsl_runner__vm_tell(vm, JSL_BOX_REST, 0);
@@ -678,7 +683,7 @@ static void on_timer(evutil_socket_t fd, short what, void *arg)
 		jsl_runner__child_kill(&vm->child);
 		break;
 	case JSL_VM_ENDED: jsl_runner__child_kill(&vm->child); break;
-	case JSL_VM_READY: break;
+	case JSL_VM_READY: jsl_runner__vm_dismiss(vm); break; /* a compiler with jars */
 	}
 }
 
@@ -692,6 +697,8 @@ int jsl_runner__vm_new(struct jsl_runner *r, const struct jsl_runner__profile *p
 		return -ENOMEM;
 	vm->r = r;
 	vm->profile = *profile;
+	if (profile->bundle != NULL)
+		profile->bundle->n_vms++;
 	/* No job ever waits for an archiver, so it may stay at a low priority. */
 	vm->background =
 		background && (r->can_background || profile->kind == JSL_VM_ARCHIVER);
@@ -705,7 +712,8 @@ int jsl_runner__vm_new(struct jsl_runner *r, const struct jsl_runner__profile *p
 	vm->archived = profile->archive != NULL;
 	err = jsl_runner__vm_spawn(vm);
 	vm_watch(vm); /* also after an error: the clean-up removes these events */
-	vm->profile.archive = NULL; /* borrowed for the start */
+	vm->profile.archive = NULL; /* both are borrowed for the start */
+	vm->profile.files = NULL;
 	if (err != 0) {
 		jsl_runner__vm_free(vm);
 		return err;
@@ -746,6 +754,8 @@ void jsl_runner__vm_free(struct jsl_runner__vm *vm)
 	(void)jsl_runner__child_reap(&vm->child, JSL_RUNNER__REAP_MS);
 	jsl_runner__cgroup_deinit(&vm->group, &vm->r->groups);
 	jsl_runner__service_deinit(vm);
+	if (vm->profile.bundle != NULL)
+		vm->profile.bundle->n_vms--;
 	free(vm);
 }
 

@@ -8,6 +8,7 @@
 #include <assert.h>
 #include <errno.h>
 #include <event2/buffer.h>
+#include <string.h>
 
 #include <jsl/err.h>
 
@@ -55,6 +56,12 @@ int jsl_runner__frame_put(struct evbuffer *to, uint8_t tag, const void *data, si
 	if (evbuffer_add(to, head, sizeof(head)) < 0 || evbuffer_add(to, data, len) < 0)
 		return -ENOMEM;
 	return 0;
+}
+
+int jsl_runner__frame_put_text(struct evbuffer *to, uint8_t tag, const char *text)
+{
+	return text != NULL ? jsl_runner__frame_put(to, tag, text, strlen(text))
+			    : jsl_runner__frame_put(to, tag, "", 0);
 }
 
 int jsl_runner__frame_peek(struct evbuffer *from, size_t max, uint8_t *ret_type,

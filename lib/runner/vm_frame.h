@@ -30,6 +30,17 @@
  *
  * If a handler fails, FAILED or ENDED has OUTCOME and MESSAGE, and perhaps a trace in
  * TEXT.
+ *
+ * Files
+ *
+ * RUN and START have STORED_NAME and STORED_PATH for each stored file. With a bundle they
+ * have JARS and JDKS. With an archive they have TASK and the fields of its manifest; RUN
+ * with CHECK then only checks the class to start, and ENDED has HANDLER.
+ *
+ * UNPACK fills a bundle. It has JARS, RESERVE, perhaps TASK, and the archive and the jars
+ * as stored files. ENDED has the fields of the manifest, NAME and UNPACKED.
+ *
+ * In all these cases ENDED may have the outcome REFUSED with a MESSAGE.
  */
 
 #include <stdbool.h>
@@ -51,6 +62,7 @@ enum jsl_runner__frame_type {
 	JSL_FRAME_REHEARSE = 3, /* no fields; the answer is READY */
 	JSL_FRAME_START = 4,	/* HANDLER, CONCURRENCY; FILE and ASSERTIONS as in RUN */
 	JSL_FRAME_CALL = 5,	/* ID first; REQUEST_ID, METHOD, TARGET, HEADERS, BODY */
+	JSL_FRAME_UNPACK = 8,
 	JSL_FRAME_READY = 16,
 	JSL_FRAME_COMPILED = 17,
 	JSL_FRAME_ENTERED = 18,
@@ -100,7 +112,18 @@ enum jsl_runner__tag {
 	JSL_TAG_FUNCTION_NAME = 32,
 	JSL_TAG_FUNCTION_VERSION = 33, /* in decimal */
 	JSL_TAG_MEMORY_MB = 34,	       /* u32 */
-	JSL_TAG_WALL_MS = 35	       /* u32 */
+	JSL_TAG_WALL_MS = 35,	       /* u32 */
+	JSL_TAG_STORED_NAME = 40,      /* its STORED_PATH follows */
+	JSL_TAG_STORED_PATH = 41,
+	JSL_TAG_TASK = 42, /* the directories of a bundle */
+	JSL_TAG_JARS = 43,
+	JSL_TAG_MAIN_CLASS = 44, /* from the manifest, as the next two */
+	JSL_TAG_OPENS = 45,
+	JSL_TAG_EXPORTS = 46,
+	JSL_TAG_JDKS = 47,    /* the end of a sentence about a newer Java */
+	JSL_TAG_CHECK = 48,   /* u8: 1 to look for a handler */
+	JSL_TAG_RESERVE = 49, /* u64: bytes of the disk that must stay free */
+	JSL_TAG_UNPACKED = 50 /* u64 bytes, u32 links, u32 the Java that NAME needs */
 };
 
 enum jsl_runner__compile_outcome {
@@ -123,7 +146,8 @@ enum jsl_runner__run_outcome {
 	JSL_RUN_DISK_FULL,
 	JSL_RUN_NO_CLASS,
 	JSL_RUN_NO_FILE,
-	JSL_RUN_NO_ANSWER /* a handler ended its call without a whole answer */
+	JSL_RUN_NO_ANSWER, /* a handler ended its call without a whole answer */
+	JSL_RUN_REFUSED /* an archive or a jar cannot be used; never the end of a call */
 };
 
 struct jsl_runner__field {
@@ -146,6 +170,9 @@ int jsl_runner__frame_begin(struct evbuffer *to, uint8_t type, size_t payload);
 
 /** Append one field. Returns 0 or -ENOMEM. */
 int jsl_runner__frame_put(struct evbuffer *to, uint8_t tag, const void *data, size_t len);
+
+/** The same for a @text, which may be NULL. */
+int jsl_runner__frame_put_text(struct evbuffer *to, uint8_t tag, const char *text);
 
 /**
  * Look at the first frame in @from.

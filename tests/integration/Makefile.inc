@@ -72,5 +72,6 @@ include $(srcdir)/tests/integration/disk/Makefile.inc
 include $(srcdir)/tests/integration/recipes/Makefile.inc
 include $(srcdir)/tests/integration/api/Makefile.inc
 include $(srcdir)/tests/integration/client/Makefile.inc
+include $(srcdir)/tests/integration/jars/Makefile.inc
 include $(srcdir)/tests/integration/page/Makefile.inc
 include $(srcdir)/tests/integration/store/Makefile.inc

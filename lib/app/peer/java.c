@@ -13,6 +13,16 @@
 #include "app/daemon/daemon.h"
 #include "app/peer/java.h"
 
+static void set_unpacking(const struct jsl_conf *conf, struct java_parts *parts,
+			  const char *data_dir, struct jsl_runner_opts *opts)
+{
+	snprintf(parts->unpacked, sizeof(parts->unpacked), "%s/unpacked", data_dir);
+	opts->unpack_dir = parts->unpacked;
+	opts->unpack_mb = conf->runner.unpacked_mb;
+	opts->unpack_reserve_mb = jsl_conf_disk_reserve(conf) >> 20;
+	opts->native = conf->functions.native;
+}
+
 void java_opts(const struct jsl_conf *conf, struct java_parts *parts,
 	       const char *data_dir, struct jsl_runner_opts *ret_opts)
 {
@@ -41,6 +51,7 @@ void java_opts(const struct jsl_conf *conf, struct java_parts *parts,
 	snprintf(parts->archive, sizeof(parts->archive), "%s/archive", data_dir);
 	if (conf->runner.archive)
 		ret_opts->cache_dir = parts->archive;
+	set_unpacking(conf, parts, data_dir, ret_opts);
 }
 
 static void print_line(void *arg, const char *name, bool ok, bool required,

@@ -15,13 +15,15 @@ struct java_parts {
 	char agent_jar[DAEMON_PATH_MAX];
 	char box[DAEMON_PATH_MAX];
 	char archive[DAEMON_PATH_MAX + 16];
+	char unpacked[DAEMON_PATH_MAX + 16];
 	struct jsl_runner_jdk_opts jdks[JSL_RUNNER_JDKS_MAX];
 	bool jdks_preview[JSL_RUNNER_JDKS_MAX];
 };
 
 /**
  * Fill in the options of the runner from @conf. $JSL_AGENT_JAR and $JSL_BOX replace the
- * installed parts. The nodes in @data_dir share the class archives there. @ret_opts
+ * installed parts. The nodes in @data_dir share the class archives and the
+ * directory for unpacked archives there. @ret_opts
  * borrows from @conf and @parts.
  */
 void java_opts(const struct jsl_conf *conf, struct java_parts *parts,

@@ -10,7 +10,7 @@ final class ClassPath {
 	private ClassPath() {
 	}
 
-	/** In a compiler: the jars that all programs can use. */
+	/** In a compiler: the jars of its jobs, and then those that all programs can use. */
 	static List<File> jars() {
 		List<File> jars = new ArrayList<>();
 

@@ -26,6 +26,7 @@ final class Frame {
 	static final int REHEARSE = 3; /* no fields; the answer is READY */
 	static final int START = 4; /* become an instance of HANDLER */
 	static final int CALL = 5; /* ID first; REQUEST_ID, METHOD, TARGET, HEADERS, BODY */
+	static final int UNPACK = 8; /* open the STORED files, and answer ENDED */
 	/* types, from the agent */
 	static final int READY = 16;
 	static final int COMPILED = 17;
@@ -76,6 +77,17 @@ final class Frame {
 	static final int FUNCTION_VERSION = 33; /* in decimal */
 	static final int MEMORY_MB = 34; /* u32 */
 	static final int WALL_MS = 35; /* u32 */
+	static final int STORED_NAME = 40; /* of a stored file; its STORED_PATH follows */
+	static final int STORED_PATH = 41;
+	static final int TASK = 42; /* the directory with the files of the archive */
+	static final int JARS = 43; /* the directory with the links of the class path */
+	static final int MAIN_CLASS = 44; /* from the manifest, as the next two */
+	static final int OPENS = 45;
+	static final int EXPORTS = 46;
+	static final int JDKS = 47; /* the end of a sentence about a newer Java */
+	static final int CHECK = 48; /* u8: only check the archive; 1: look for a handler too */
+	static final int RESERVE = 49; /* u64: bytes of the disk that must stay free */
+	static final int UNPACKED = 50; /* u64 bytes, u32 links, u32 the Java that NAME needs */
 
 	/* outcomes of COMPILED */
 	static final int COMPILE_OK = 0;
@@ -96,6 +108,7 @@ final class Frame {
 	static final int RUN_NO_CLASS = 9; /* the class of MAIN does not exist */
 	static final int RUN_NO_FILE = 10; /* a FILE could not be created */
 	static final int RUN_NO_ANSWER = 11; /* a handler ended its call without a whole answer */
+	static final int RUN_REFUSED = 12; /* an archive or a jar cannot be used; see MESSAGE */
 
 	private final ByteArrayOutputStream bytes = new ByteArrayOutputStream(512);
 	private final DataOutputStream out = new DataOutputStream(bytes);

@@ -16,9 +16,20 @@ import java.util.List;
 /**
  * Writes the files of a job into the working directory, which is empty, before any code of
  * the program runs. Their contents follow the run frame, so that they need no room in the
- * program's heap. The runner has checked that no name leaves the directory.
+ * program's heap. A stored file becomes a link to its read-only mount. The runner has checked
+ * that no name leaves the directory.
  */
 final class JobFiles {
+	/** A stored file, and where this JVM sees it. */
+	static final class Stored {
+		final String name;
+		File path;
+
+		Stored(byte[] name) {
+			this.name = new String(name, StandardCharsets.UTF_8);
+		}
+	}
+
 	private JobFiles() {
 	}
 
@@ -30,15 +41,62 @@ final class JobFiles {
 			try {
 				writeOne(ByteBuffer.wrap(field), in, buffer);
 			} catch (IOException | RuntimeException e) {
-				boolean full = Outcome.of(e) == Frame.RUN_DISK_FULL;
-
-				return new Frame(Frame.ENDED)
-					.put(Frame.OUTCOME, full ? Frame.RUN_DISK_FULL : Frame.RUN_NO_FILE)
-					.put(Frame.NAME, new String(field, 4, field.length - 4, StandardCharsets.UTF_8))
-					.put(Frame.TEXT, e + "\n");
+				return failure(new String(field, 4, field.length - 4, StandardCharsets.UTF_8), e);
 			}
 		}
 		return null;
+	}
+
+	/** Make the links to stored files. Returns as write(). */
+	static Frame link(List<Stored> files) throws IOException {
+		for (Stored file : files) {
+			try {
+				File link = new File(file.name);
+
+				makeParent(link);
+				Files.createSymbolicLink(link.toPath(), file.path.toPath());
+			} catch (IOException | RuntimeException e) {
+				return failure(file.name, e);
+			}
+		}
+		return null;
+	}
+
+	/**
+	 * A handler with files cannot work in its task root, which is read-only. So its working
+	 * directory gets links to what is packed there. The job's files win. Returns as write().
+	 */
+	static Frame linkPacked(File task) throws IOException {
+		try {
+			linkAll(task, new File("."));
+		} catch (IOException e) {
+			return failure(task.getPath(), e);
+		}
+		return null;
+	}
+
+	private static void linkAll(File from, File to) throws IOException {
+		for (File packed : from.listFiles()) {
+			File link = new File(to, packed.getName());
+
+			if (!link.exists())
+				Files.createSymbolicLink(link.toPath(), packed.toPath());
+			else if (link.isDirectory() && packed.isDirectory())
+				linkAll(packed, link);
+		}
+	}
+
+	private static Frame failure(String name, Exception e) throws IOException {
+		boolean full = Outcome.of(e) == Frame.RUN_DISK_FULL;
+
+		return new Frame(Frame.ENDED)
+			.put(Frame.OUTCOME, full ? Frame.RUN_DISK_FULL : Frame.RUN_NO_FILE)
+			.put(Frame.NAME, name).put(Frame.TEXT, e + "\n");
+	}
+
+	private static void makeParent(File file) throws IOException {
+		if (file.getParent() != null)
+			Files.createDirectories(file.getParentFile().toPath());
 	}
 
 	private static void writeOne(ByteBuffer field, InputStream in, byte[] buffer)
@@ -47,8 +105,7 @@ final class JobFiles {
 		/* Unlike new String(), a decoder refuses bytes that are not UTF-8. */
 		File file = new File(StandardCharsets.UTF_8.newDecoder().decode(field).toString());
 
-		if (file.getParent() != null)
-			Files.createDirectories(file.getParentFile().toPath());
+		makeParent(file);
 		if (!file.createNewFile())
 			throw new FileAlreadyExistsException(file.getPath());
 		try (OutputStream out = new FileOutputStream(file)) {

@@ -39,7 +39,7 @@ final class LambdaVariables {
 		all.put("AWS_LAMBDA_LOG_GROUP_NAME", logGroup);
 		all.put("AWS_LAMBDA_LOG_STREAM_NAME", logStream);
 		all.put("AWS_REGION", Deployment.REGION);
-		all.put("LAMBDA_TASK_ROOT", System.getProperty("user.dir"));
+		all.put("LAMBDA_TASK_ROOT", Archive.taskRoot());
 		all.put("LANG", "en_US.UTF-8");
 		return all;
 	}

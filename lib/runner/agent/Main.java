@@ -54,7 +54,8 @@ public final class Main {
 		/* No rehearsal uses these. Without them in the archive, each JVM would open the jar. */
 		for (Class<?> type : new Class<?>[] {Crew.Member.class, HandlerClass.class,
 				HandlerJob.class, HandlerKind.class, HandlerName.class, Instance.Flusher.class,
-				JobFiles.class, MainMethods.class, NoHandler.class, Outcome.class, Traces.class})
+				JobFiles.class, JobFiles.Stored.class, MainMethods.class, NativeCode.class,
+				NoHandler.class, Outcome.class, Refusal.class, Traces.class})
 			Class.forName(type.getName());
 		LambdaRehearsal.run();
 		/* The loader needs one more class to read from a directory. */

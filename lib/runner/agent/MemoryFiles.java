@@ -5,6 +5,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -18,8 +20,8 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.StandardLocation;
 
 /**
- * The files of javac: the modules of the JDK, Lambda's types, the jars of the runner, and files
- * in memory. Without a source path, a source can use nothing else.
+ * The files of javac: the modules of the JDK, Lambda's types, the jars, and files in memory.
+ * Without a source path, a source can use nothing else.
  */
 final class MemoryFiles extends ForwardingJavaFileManager<StandardJavaFileManager> {
 	/** Limit for all class files of a job: JSL_RUNNER__CLASSES_MAX. */
@@ -94,6 +96,15 @@ final class MemoryFiles extends ForwardingJavaFileManager<StandardJavaFileManage
 	public String inferBinaryName(JavaFileManager.Location location, JavaFileObject file) {
 		return file instanceof LambdaType ? ((LambdaType)file).binaryName
 			: super.inferBinaryName(location, file);
+	}
+
+	/**
+	 * Even without annotation processors, javac would start the plug-ins that it finds with
+	 * this loader. A compiler serves many jobs, so it must run no code of a jar (rule 3).
+	 */
+	@Override
+	public ClassLoader getClassLoader(JavaFileManager.Location location) {
+		return new URLClassLoader(new URL[0], null);
 	}
 
 	@Override

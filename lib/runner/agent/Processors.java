@@ -27,13 +27,14 @@ import javax.tools.JavaFileObject;
 import javax.tools.StandardLocation;
 
 /**
- * The annotation processors in the runner's jars. They never run, so a source that uses one of
+ * The annotation processors in the jars. They never run, so a source that uses one of
  * their annotations gets a warning. No class of a jar is loaded to find these annotations. An
  * annotation belongs to a processor if its package is in the processor's jar, as with Lombok,
  * or is above the processor's own package, as with MapStruct.
  */
 final class Processors {
 	private static final String SERVICE = "META-INF/services/javax.annotation.processing.Processor";
+	private static final int SERVICE_MAX = 8 << 10; /* bytes */
 
 	private final Map<String, File> jarOfPackage = new HashMap<>();
 	private final JavaFileManager files;
@@ -43,7 +44,7 @@ final class Processors {
 		for (File jar : jars) {
 			try (ZipFile zip = new ZipFile(jar)) {
 				if (zip.getEntry(SERVICE) != null)
-					add(jar, zip);
+					add(jar.getCanonicalFile(), zip);
 			} catch (IOException e) {
 				/* javac reports a damaged jar */
 			}
@@ -54,7 +55,7 @@ final class Processors {
 		String names;
 
 		try (InputStream in = zip.getInputStream(zip.getEntry(SERVICE))) {
-			names = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+			names = new String(in.readNBytes(SERVICE_MAX), StandardCharsets.UTF_8);
 		}
 		for (String name : names.replaceAll("#.*", "").split("\\s+"))
 			for (String p = parent(name); !p.isEmpty(); p = parent(p))

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 package jsl.agent;
 
+import java.io.File;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -32,11 +33,15 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 	private final List<String> types = new ArrayList<>();
 	private final List<String> args = new ArrayList<>();
 	private final List<byte[]> files = new ArrayList<>();
+	private final List<JobFiles.Stored> stored = new ArrayList<>();
+	private final Archive archive = new Archive();
 	private final Deployment deployment = new Deployment();
 	private String mainClass; /* null: look for one */
 	private String handler; /* null: a program */
 	private int concurrency = 1;
 	private boolean triesStart;
+	private boolean onlyChecks; /* the archive; nothing is started */
+	private boolean findsHandler;
 	private byte[] headers = new byte[0];
 	private int returnMax;
 	private boolean isMain; /* the program has a main() */
@@ -58,10 +63,15 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 			rehearse();
 			ready(out);
 		}
+		if (type == Frame.UNPACK)
+			runner.end(Unpacker.run(runner.archive, runner.stored));
 		if (type != Frame.RUN && type != Frame.START)
 			return;
 		Thread.currentThread().setName("jsl");
 		Threads.countFromHere();
+		runner.archive.enter();
+		if (runner.archive.task != null)
+			runner.admit();
 		runner.writeFiles(in);
 		if (type == Frame.START)
 			new Instance(in, out, runner.concurrency).serve(runner.handler, runner.deployment);
@@ -141,8 +151,21 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 			headers = value;
 			break;
 		default:
+			fieldOfFiles(tag, value);
+			archive.field(tag, value);
 			deployment.field(tag, value);
 			break;
+		}
+	}
+
+	private void fieldOfFiles(int tag, byte[] value) {
+		if (tag == Frame.STORED_NAME) {
+			stored.add(new JobFiles.Stored(value));
+		} else if (tag == Frame.STORED_PATH) {
+			stored.get(stored.size() - 1).path = new File(new String(value, StandardCharsets.UTF_8));
+		} else if (tag == Frame.CHECK) {
+			onlyChecks = true;
+			findsHandler = value[0] != 0;
 		}
 	}
 
@@ -153,8 +176,48 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 	private void writeFiles(InputStream in) throws IOException {
 		Frame failure = files.isEmpty() ? null : JobFiles.write(files, in);
 
+		if (failure == null && !stored.isEmpty())
+			failure = JobFiles.link(stored);
+		if (failure == null && handler != null && archive.task != null &&
+				files.size() + stored.size() > 0)
+			failure = JobFiles.linkPacked(archive.task);
 		if (failure != null)
 			end(failure);
+	}
+
+	/** No compiler has seen an archive. So check what is to start, before any of it runs. */
+	private void admit() throws IOException {
+		try {
+			if (findsHandler && handler == null && mainClass == null && archive.mainClass.isEmpty())
+				handler = ArchiveSearch.find(archive);
+			if (handler != null)
+				handler = HandlerClass.check(handler);
+			else
+				admitProgram();
+		} catch (Refusal e) {
+			end(e.frame());
+		} catch (NoHandler e) {
+			end(new Refusal(e.getMessage()).frame());
+		} catch (ClassNotFoundException | LinkageError | RuntimeException e) {
+			end(archive.unloadable(handler != null ? handler : String.valueOf(mainClass), e).frame());
+		}
+		if (onlyChecks)
+			end(new Frame(Frame.ENDED).put(Frame.OUTCOME, Frame.RUN_RETURNED)
+				.put(Frame.HANDLER, handler != null ? handler : ""));
+	}
+
+	private void admitProgram() throws ClassNotFoundException, Refusal {
+		List<Class<?>> loaded = new ArrayList<>();
+		ReflectiveOperationException why;
+
+		mainClass = archive.mainClass(mainClass);
+		if (find(loaded) != null)
+			return;
+		if (loaded.isEmpty())
+			throw new Refusal("Main class not found in the archive: " + Refusal.quote(mainClass));
+		why = MainMethods.nearMiss(loaded.get(0), relaxed);
+		throw new Refusal("The class " + Refusal.quote(mainClass) + " cannot be started: " +
+			(why != null ? why : Entry.whyNot(loaded.get(0))).getMessage());
 	}
 
 	/** True if the sources or the jars have this class. The JDK and the agent do not count. */
@@ -282,7 +345,8 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 	/** Called in the thread of main(), before the exception is printed. */
 	void mainThrew(Throwable thrown) {
 		try {
-			report(Frame.ENDED, Frame.OUTCOME, Outcome.of(thrown));
+			new Frame(Frame.ENDED).put(Frame.OUTCOME, Outcome.of(thrown))
+				.put(Frame.TEXT, NativeCode.advice(thrown)).send(out);
 		} catch (IOException e) {
 			/* the program has closed the pipe: its exit code tells enough */
 		}

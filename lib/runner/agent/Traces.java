@@ -134,6 +134,7 @@ final class Traces {
 		try {
 			trim(thrown);
 			thrown.printStackTrace(new PrintWriter(out));
+			out.text.append(NativeCode.advice(thrown));
 		} catch (IndexOutOfBoundsException e) {
 			out.text.append("...\n");
 		} catch (Throwable e) {

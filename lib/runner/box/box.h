@@ -19,6 +19,8 @@ enum { BOX_WATCH_MS = 50 }; /* interval of the memory checks during a job */
 struct box_opts {
 	bool sandbox;	     /* false: isolation "none" */
 	bool own_dir;	     /* without a sandbox: new directories below /tmp */
+	bool native;	     /* programs may execute their own files */
+	const char *dir;     /* the working directory; NULL: the usual one */
 	uint64_t disk_bytes; /* of /tmp */
 	uint64_t inodes;
 	uint64_t processes; /* includes the threads of the JVM itself */
@@ -111,6 +113,9 @@ enum jsl_box_hit box_instance_look(struct box_instance *in, const struct box_opt
 
 /** Copy the file @path to standard output. Returns the exit status. */
 int box_feed(const char *path);
+
+/** Remove the unpacked archives in @path that have no lock. Returns the exit status. */
+int box_sweep(const char *path);
 
 /** Kill all processes that java left behind. The caller reaps them. */
 void box_kill_rest(const struct box_opts *o);

@@ -23,7 +23,18 @@ enum {
 	JSL_BOX_FD_CLASSES = 10
 };
 
-#define JSL_BOX_FEED "feed" /* the mode of runner/feed.h */
+#define JSL_BOX_FEED	 "feed"		 /* the mode of runner/feed.h */
+#define JSL_BOX_SWEEP	 "sweep"	 /* the mode of runner/shelf.h */
+#define JSL_BOX_UNPACKED "jsl-unpacked-" /* begins the names that it removes */
+
+/* Options of jsl-box. */
+#define JSL_BOX_NATIVE "native" /* /tmp and the mounts below are executable */
+#define JSL_BOX_CHDIR  "dir="	/* and then java's working directory */
+
+/* The places of a bundle (runner/bundle.h) in a sandbox, and of the stored file %zu. */
+#define JSL_BOX_TASK   "/var/task"
+#define JSL_BOX_JARS   "/jsl/jars"
+#define JSL_BOX_STORED "/jsl/files/%zu"
 
 /* The directory of a job's classes: in a sandbox, and in the mode "directory". */
 #define JSL_BOX_CLASSES	       "/jsl/classes"
@@ -62,7 +73,7 @@ enum jsl_box_hit {
 };
 
 #define JSL_BOX_FILES	  256  /* open files of a process; a JVM needs about ten */
-#define JSL_BOX_FILES_MAX 1280 /* the most that jsl_box_room.files may ask for */
+#define JSL_BOX_FILES_MAX 1792 /* the most that jsl_box_room.files may ask for */
 
 /**
  * The limits that grow with the concurrency of an instance. A waiting JVM may still get

@@ -9,10 +9,12 @@
  * No process in the box can touch jsl-box: it is non-dumpable, and signals from inside
  * its pid namespace do not reach it.
  *
- *	jsl-box MODE DISK-BYTES INODES PROCESSES DATA-BYTES RSS-BYTES -- JAVA ARG...
+ *	jsl-box MODE DISK-BYTES INODES PROCESSES DATA-BYTES RSS-BYTES [OPTION...]
+ *		-- JAVA ARG...
  *
  * MODE is "sandbox", "none", or "directory": no sandbox, but new directories for a job.
- * `jsl-box feed PATH` starts no java; see feed.c.
+ * box_proto.h has the options. `jsl-box feed PATH` and `jsl-box sweep PATH` start no
+ *java; see feed.c and sweep.c.
  */
 
 #include "config.h"
@@ -66,9 +68,23 @@ static uint64_t parse_number(const char *text)
 	return n;
 }
 
+static void parse_option(struct box_opts *o, const char *word)
+{
+	if (strcmp(word, JSL_BOX_NATIVE) == 0)
+		o->native = true;
+	else if (strncmp(word, JSL_BOX_CHDIR, strlen(JSL_BOX_CHDIR)) == 0)
+		o->dir = word + strlen(JSL_BOX_CHDIR);
+	else
+		box_die("arguments", EINVAL);
+}
+
 static void parse(struct box_opts *o, int argc, char **argv)
 {
-	if (argc < 9 || strcmp(argv[7], "--") != 0)
+	int at = 7;
+
+	for (; at < argc && strcmp(argv[at], "--") != 0; at++)
+		parse_option(o, argv[at]);
+	if (at + 1 >= argc)
 		box_die("arguments", EINVAL);
 	o->own_dir = strcmp(argv[1], "directory") == 0;
 	o->sandbox = !o->own_dir && strcmp(argv[1], "none") != 0;
@@ -77,7 +93,7 @@ static void parse(struct box_opts *o, int argc, char **argv)
 	o->processes = parse_number(argv[4]);
 	o->data_bytes = parse_number(argv[5]);
 	o->rss_bytes = parse_number(argv[6]);
-	o->command = argv + 8;
+	o->command = argv + at + 1;
 }
 
 static void start_java(struct box *b)
@@ -397,6 +413,8 @@ int main(int argc, char **argv)
 	prctl(PR_SET_DUMPABLE, 0);
 	if (argc == 3 && strcmp(argv[1], JSL_BOX_FEED) == 0)
 		return box_feed(argv[2]);
+	if (argc == 3 && strcmp(argv[1], JSL_BOX_SWEEP) == 0)
+		return box_sweep(argv[2]);
 	parse(&b.opts, argc, argv);
 	b.opts.cores = sysconf(_SC_NPROCESSORS_ONLN);
 	if (b.opts.cores < 1)

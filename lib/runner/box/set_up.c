@@ -30,6 +30,7 @@
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -38,15 +39,43 @@
 
 enum { STACK_BYTES = 8 << 20, MEMLOCK_BYTES = 64 << 10 };
 
-/** /tmp has a size and a number of files, and no file in it can be executed. */
+/** /tmp has a size and a number of files. */
 static void mount_tmp(const struct box_opts *o)
 {
+	unsigned long flags = MS_NOSUID | MS_NODEV | (o->native ? 0 : MS_NOEXEC);
 	char data[96];
 
 	snprintf(data, sizeof(data), "size=%llu,nr_inodes=%llu,mode=0700",
 		 (unsigned long long)o->disk_bytes, (unsigned long long)o->inodes + 1);
-	if (mount("tmpfs", "/tmp", "tmpfs", MS_NOSUID | MS_NODEV | MS_NOEXEC, data) < 0)
+	if (mount("tmpfs", "/tmp", "tmpfs", flags, data) < 0)
 		box_die("tmpfs", errno);
+}
+
+/** bubblewrap cannot do this. Returns false if the box has no such mount. */
+static bool forbid_exec(const char *path)
+{
+	unsigned long flags = MS_REMOUNT | MS_BIND | MS_NOSUID | MS_NODEV | MS_NOEXEC;
+	struct statvfs fs = {.f_flag = ST_RDONLY};
+
+	if (statvfs(path, &fs) < 0 && errno == ENOENT)
+		return false;
+	if (mount(NULL, path, NULL, flags | (fs.f_flag & ST_RDONLY ? MS_RDONLY : 0),
+		  NULL) < 0)
+		box_die("files of the job", errno);
+	return true;
+}
+
+/** Like /tmp, the files that come from a user cannot be executed. */
+static void forbid_exec_of_files(void)
+{
+	char path[sizeof(JSL_BOX_STORED) + 20];
+	size_t i = 0;
+
+	if (forbid_exec(JSL_BOX_JARS))
+		(void)forbid_exec(JSL_BOX_TASK);
+	do
+		snprintf(path, sizeof(path), JSL_BOX_STORED, i++);
+	while (forbid_exec(path));
 }
 
 static int open_classes(const char *path)
@@ -200,6 +229,8 @@ int box_set_up(const struct box_opts *o)
 		box_die("die with parent", errno);
 	if (o->sandbox) {
 		mount_tmp(o);
+		if (!o->native)
+			forbid_exec_of_files();
 		classes = mount_classes();
 		take_network_down();
 	} else if (prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) < 0) {
@@ -213,6 +244,8 @@ int box_set_up(const struct box_opts *o)
 	if (o->own_dir)
 		classes = enter_own_dir();
 	else if (chdir("/tmp") < 0)
+		box_die("working directory", errno);
+	if (o->dir != NULL && chdir(o->dir) < 0)
 		box_die("working directory", errno);
 	prctl(PR_SET_DUMPABLE, 0);
 	return classes;

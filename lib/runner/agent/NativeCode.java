@@ -1,0 +1,48 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+package jsl.agent;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Explains the failure of a library that unpacks native code to /tmp and loads it there. */
+final class NativeCode {
+	private static final String ADVICE = "jsl: A library needs native code, but /tmp and the " +
+		"program's files are not executable. An administrator can allow that with " +
+		"functions { native = true }.\n";
+	/** The text of the C library, and that of SQLite's driver, which hides the first. */
+	private static final String[] SIGNS =
+		{"failed to map segment from shared object", "No native library "};
+	private static final int DEPTH_MAX = 64; /* of causes: they may be cyclic */
+
+	private NativeCode() {
+	}
+
+	/** A line for the end of the trace, or "". Returns normally even if @thrown fails. */
+	static String advice(Throwable thrown) {
+		int depth = 0;
+
+		try {
+			for (Throwable t = thrown; t != null && depth++ < DEPTH_MAX; t = t.getCause())
+				if (hasSign(Traces.headline(t)))
+					return isForbidden() ? ADVICE : "";
+		} catch (Throwable e) {
+			/* the trace must do */
+		}
+		return "";
+	}
+
+	private static boolean hasSign(String headline) {
+		for (String sign : SIGNS)
+			if (headline.contains(sign))
+				return true;
+		return false;
+	}
+
+	private static boolean isForbidden() throws IOException {
+		for (String mount : Files.readAllLines(Path.of("/proc/self/mounts")))
+			if (mount.startsWith("tmpfs /tmp ") && mount.contains("noexec"))
+				return true;
+		return false;
+	}
+}

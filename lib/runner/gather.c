@@ -1,0 +1,196 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The first step of a job: it gets its stored files and its bundle. Then the profile of
+ * its JVMs is known, and its frame says where the agent finds them. This step counts for
+ * no limit of the job.
+ */
+
+#include "config.h"
+
+#include <assert.h>
+#include <errno.h>
+#include <event2/buffer.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include <jsl/err.h>
+
+#include "base/cleanup.h"
+#include "base/format.h"
+#include "runner/runner_int.h"
+
+enum { MESSAGE_MAX = 512 };
+
+int jsl_runner__gather_files(struct jsl_runner_job *job, const struct jsl_spec *spec)
+{
+	int err = 0;
+
+	if (spec->compile_only != 0)
+		return 0;
+	for (size_t i = 0; err == 0 && i < spec->n_stored_files; i++)
+		err = jsl_runner__files_add(&job->files, job->r, &spec->stored_files[i],
+					    true);
+	job->has_input_file = spec->input_file != NULL;
+	if (err == 0 && spec->input_file != NULL)
+		err = jsl_runner__files_add(&job->files, job->r, spec->input_file, false);
+	if (err == 0 && spec->expected_file != NULL)
+		err = jsl_runner__files_add(&job->files, job->r, spec->expected_file,
+					    false);
+	return err;
+}
+
+int jsl_runner__gather_bundle(struct jsl_runner_job *job, const struct jsl_spec *spec)
+{
+	int err;
+
+	if (spec->archive == NULL && spec->n_jars == 0)
+		return 0;
+	err = jsl_runner__bundle_get(&job->bundle, job->r, spec);
+	if (err != 0)
+		return err;
+	job->in_task = spec->archive != NULL && job->has_handler && spec->n_files == 0 &&
+		       spec->n_stored_files == 0;
+	if (spec->archive != NULL)
+		return 0;
+	/* The compiler skips this field. It makes the jars a part of the classes' key. */
+	return jsl_runner__frame_put(job->sources, JSL_TAG_JARS, job->bundle->key,
+				     sizeof(job->bundle->key));
+}
+
+void jsl_runner__gather_deinit(struct jsl_runner_job *job)
+{
+	jsl_runner__files_deinit(&job->files);
+	if (job->bundle == NULL)
+		return;
+	if (job->opens)
+		job->bundle->opener = NULL;
+	else
+		job->bundle->n_jobs--;
+	job->bundle = NULL;
+	jsl_runner__kick(job->r);
+}
+
+/** The rest of a sentence that begins like "app.jar needs Java 21" (given), or NULL. */
+static char *describe_jdks(const struct jsl_runner__host *host,
+			   const struct jsl_runner__jdk *jdk)
+{
+	char *text = NULL;
+	size_t size;
+	FILE *out = open_memstream(&text, &size);
+
+	if (out == NULL)
+		return NULL;
+	fprintf(out, ", but runs on Java %s. Compile it with --release %u", jdk->version,
+		jsl_runner__jdk_feature(jdk));
+	if (host->n_jdks == 0)
+		fputs(": there is no other JDK", out);
+	else
+		fprintf(out, ", or choose a JDK. They are: %s (default)",
+			host->jdk.version);
+	for (size_t i = 0; i < host->n_jdks; i++)
+		fprintf(out, ", %s (\"%s\")", host->jdks[i].version, host->jdks[i].name);
+	if (fclose(out) != 0)
+		free(jsl_steal(&text));
+	return text;
+}
+
+/** Returns 0; -ENOMEM; 1: the job has its result, because its JDK is too old. */
+static int put_jdks(struct jsl_runner_job *job)
+{
+	const struct jsl_runner__bundle *b = job->bundle;
+	const struct jsl_runner__jdk *jdk =
+		job->jdk != NULL ? job->jdk : &job->r->host.jdk;
+	jsl_autofree char *jdks = describe_jdks(&job->r->host, jdk);
+	uint32_t feature = jsl_runner__jdk_feature(jdk);
+	int err;
+
+	if (jdks == NULL)
+		return -ENOMEM;
+	if (feature == 0 || b->java <= feature)
+		return jsl_runner__frame_put_text(job->program, JSL_TAG_JDKS, jdks);
+	err = jsl_runner__result_set(
+		&job->result, JSL_STATUS_COMPILE_ERROR, "%s needs Java %u%s",
+		b->newest != NULL ? b->newest : "A jar", b->java, jdks);
+	return err != 0 ? err : 1;
+}
+
+/** Returns as put_jdks(). */
+static int put_bundle(struct jsl_runner_job *job)
+{
+	const struct jsl_runner__host *host = &job->r->host;
+	const struct jsl_runner__bundle *b = job->bundle;
+	size_t len = evbuffer_get_length(b->manifest);
+	const void *fields = evbuffer_pullup(b->manifest, -1);
+	int err = jsl_runner__frame_put_text(job->program, JSL_TAG_JARS,
+					     jsl_runner__command_jars(host, b));
+
+	if (err == 0 && b->has_archive)
+		err = jsl_runner__frame_put_text(job->program, JSL_TAG_TASK,
+						 jsl_runner__command_task(host, b));
+	if (err != 0 || job->opens)
+		return err;
+	if (len > 0 && (fields == NULL || evbuffer_add(job->program, fields, len) < 0))
+		return -ENOMEM;
+	return put_jdks(job);
+}
+
+static int put_file(struct jsl_runner_job *job, size_t i)
+{
+	const char *name = job->files.of[i].id.name;
+	jsl_autofree char *place =
+		jsl_runner__command_file(&job->r->host, &job->files, i);
+	int err = place != NULL ? 0 : -ENOMEM;
+
+	if (err == 0)
+		err = jsl_runner__frame_put_text(job->program, JSL_TAG_STORED_NAME, name);
+	if (err == 0)
+		err = jsl_runner__frame_put_text(job->program, JSL_TAG_STORED_PATH,
+						 place);
+	return err;
+}
+
+/** All is there. Returns as put_jdks(). */
+static int complete(struct jsl_runner_job *job)
+{
+	const struct jsl_runner__files *files = &job->files;
+	size_t next = files->n_shown;
+	int err = job->bundle != NULL ? put_bundle(job) : 0;
+
+	for (size_t i = 0; err == 0 && i < files->n_shown; i++)
+		err = put_file(job, i);
+	if (job->has_input_file)
+		job->input_path = files->of[next++].path;
+	if (next < files->n)
+		job->expected_path = files->of[next].path;
+	return err;
+}
+
+void jsl_runner__gather(struct jsl_runner_job *job)
+{
+	struct jsl_runner__bundle *b = job->opens ? NULL : job->bundle;
+	char message[MESSAGE_MAX];
+	int rc;
+
+	assert(job->state == JSL_JOB_GATHERING);
+	if (b != NULL)
+		jsl_runner__bundle_open(b);
+	if (b != NULL && b->state > JSL_BUNDLE_OPEN) {
+		jsl_runner__job_fail(job, b->status,
+				     b->message != NULL ? b->message
+							: jsl_strerror(-ENOMEM));
+		return;
+	}
+	rc = jsl_runner__files_get(&job->files, message, sizeof(message));
+	if (rc < 0)
+		jsl_runner__job_fail(job, JSL_STATUS_INTERNAL, message);
+	if (rc <= 0 || (b != NULL && b->state != JSL_BUNDLE_OPEN))
+		return;
+	rc = complete(job);
+	if (rc < 0)
+		jsl_runner__job_fail(job, JSL_STATUS_INTERNAL, jsl_strerror(rc));
+	else if (rc > 0)
+		jsl_runner__job_finish(job, job->result.value.status);
+	else
+		jsl_runner__job_gathered(job);
+}

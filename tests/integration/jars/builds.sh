@@ -1,0 +1,6 @@
+#!/bin/bash
+# SPDX-License-Identifier: BSD-2-Clause
+# Jars and zips as the tools of their users build them.
+. "$(dirname "$0")/run.sh"
+
+run_tests Builds
