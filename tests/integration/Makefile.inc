@@ -69,6 +69,7 @@ EXTRA_DIST += %D%/netns.sh %D%/netns_slow.sh $(netns_tests)
 
 include $(srcdir)/tests/integration/agent/Makefile.inc
 include $(srcdir)/tests/integration/disk/Makefile.inc
+include $(srcdir)/tests/integration/files/Makefile.inc
 include $(srcdir)/tests/integration/recipes/Makefile.inc
 include $(srcdir)/tests/integration/api/Makefile.inc
 include $(srcdir)/tests/integration/client/Makefile.inc
