@@ -205,6 +205,11 @@ enum jsl_rule {
 	JSL_RULE_S25_FIELDS,       /* others give a private function stdin */
 	JSL_RULE_S25_RESULT,       /* others get only its answer */
 	JSL_RULE_S25_LIVE,         /* others get no live output of it */
+	JSL_RULE_S26_OWNER,        /* a request names only its caller's files */
+	JSL_RULE_S26_APPLY,        /* a command checks its files again */
+	JSL_RULE_S26_JOB,          /* a job holds its files */
+	JSL_RULE_S26_CALL,         /* a call pins its files */
+	JSL_RULE_S27,              /* others run no code beside a function's */
 	JSL_RULE_W10_NEEDS,        /* a handler's run names its feature */
 	JSL_RULE_W10_GATEWAY,      /* an old gateway stores no handler */
 	JSL_RULE_W1_REPLY,         /* a change waits for the gateways */

@@ -28,9 +28,12 @@ static void check_request(const Store__Request *request, struct jsl_bytes body)
 	const Store__Files *sources = request->sources;
 	struct jsl_bytes input = {request->input.data, request->input.len};
 
-	MUST(sources->n_of > 0 && sources->n_of <= JSL_SPEC_FILES_MAX);
+	MUST(request->has_archive == (sources == NULL));
+	MUST(sources == NULL ||
+	     (sources->n_of > 0 && sources->n_of <= JSL_SPEC_FILES_MAX));
+	MUST(request->jars == NULL || request->jars->n_of <= JSL_SPEC_FILES_MAX);
 	MUST(request->args == NULL || request->args->n_of <= JSL_SPEC_ARGS_MAX);
-	for (size_t i = 0; i < sources->n_of; i++) {
+	for (size_t i = 0; sources != NULL && i < sources->n_of; i++) {
 		const char *name = sources->of[i]->name;
 
 		MUST(name == NULL || (name[0] != '\0' && name[0] != '/' &&
@@ -48,6 +51,8 @@ static void check_form(const char *type, struct jsl_bytes body)
 		MUST(jsl_multipart_is(type));
 		check_request(&request, body);
 	}
+	for (const struct jsl_enclosure *e = r.enclosures; e != NULL; e = e->next)
+		MUST(lies_in(e->bytes, body));
 	jsl_reader_deinit(&r);
 }
 

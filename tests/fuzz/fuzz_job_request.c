@@ -17,6 +17,7 @@
 #include "app/gateway/parse/piston_body.h"
 #include "app/http/http_int.h"
 #include "app/store/plan.h"
+#include "app/store/references.h"
 
 static void check_round_trip(struct jsl_reader *r, const Store__Request *request)
 {
@@ -27,6 +28,7 @@ static void check_round_trip(struct jsl_reader *r, const Store__Request *request
 	Store__Request again = STORE__REQUEST__INIT;
 
 	MUST(text != NULL);
+	MUST(jsl_references_are_sound(request));
 	MUST(!jsl_plan_may_be_handler(request) || jsl_plan_owners_field(request) != NULL);
 	MUST(jsl_request_read(r, JSL_HTTP_JSON, (struct jsl_bytes){text, strlen(text)},
 			      &again));

@@ -42,6 +42,7 @@ none|pool|0|nothing
 none|functions|200|nothing
 none|store_catalog|0|nothing
 none|store_functions|0|nothing
+none|store_named_files|0|nothing
 R1|election|10000|an epoch is promised once
 R2|election|10000|a quorum of promises
 R3_SENT|election|10000|the lease counts from the send time
@@ -227,6 +228,11 @@ S24_HOSTING|store_functions|0|public and minimums need hosting
 S25_FIELDS|store_functions|0|others give a private function stdin
 S25_RESULT|store_functions|0|others get only its answer
 S25_LIVE|store_functions|0|others get no live output of it
+S26_OWNER|store_named_files|0|a request names only its caller's files
+S26_APPLY|store_named_files|0|a command checks its files again
+S26_JOB|store_named_files|0|a job holds its files
+S26_CALL|store_named_files|0|a call pins its files
+S27|store_named_files|0|others run no code beside a function's
 W10_NEEDS|store_functions|0|a handler's run names its feature
 W10_GATEWAY|store_functions|0|an old gateway stores no handler
 W1_REPLY|store|3000|a change waits for the gateways

@@ -201,6 +201,14 @@ static void check_field(const struct jsl_field *f, json_t *schema_or_ref)
 		    f->max < INT64_MAX && f->words == NULL ? f->max : 0);
 	if (f->kind == JSL_FIELD_WORD)
 		check_words(f, json_object_get(schema, "enum"));
+	if (f->kind == JSL_FIELD_SHA256)
+		ck_assert_ptr_eq(schema, component("schemas", "FileHash"));
+	if (f->abbreviates) {
+		const json_t *forms = json_object_get(items, "oneOf");
+
+		check_field(f->of, json_array_get(forms, 0));
+		items = resolve("schemas", json_array_get(forms, 1));
+	}
 	if (f->of != NULL)
 		check_object(f->of, list ? items : schema);
 	else if (list)

@@ -18,6 +18,10 @@
 #define FORM "multipart/form-data; boundary=b"
 #define PART(name, text) \
 	"--b\r\nContent-Disposition: form-data; name=" name "\r\n\r\n" text "\r\n"
+#define EIGHT(text) text text text text text text text text
+#define HASH	    "'" EIGHT("0123cdef") "'"
+#define UNKNOWN	    "'" EIGHT("00000000") "'" /* of an enclosure that is not stored yet */
+#define ZIP	    "PK\3\4\xff"
 
 static char *swap(char *text, size_t len, char from, char to)
 {
@@ -73,6 +77,37 @@ START_TEST(every_field_comes_back)
 }
 END_TEST
 
+START_TEST(every_stored_file_comes_back)
+{
+	static const char all[] =
+		"{'archive':" HASH ",'jars':[" HASH ",{'file':" HASH ",'name':'h2.jar'}],"
+		"'stdin_file':" HASH ",'files':[{'name':'d','file':" HASH "}],"
+		"'cases':[{'stdin_file':" HASH ",'expected_file':" HASH "}]}";
+
+	expect(JSL_HTTP_JSON, all, 0, all);
+	expect("", "{'jars':[{'file':'" EIGHT("0123CDEF") "'}]}", 0,
+	       "{'jars':[" HASH "]}");
+	expect("", "{'source':null,'archive':" HASH "}", 0, "{'archive':" HASH "}");
+}
+END_TEST
+
+START_TEST(a_zip_is_never_a_source)
+{
+	expect("Application/Zip", "", 0, "{'archive':" UNKNOWN "}");
+	expect("application/java-archive", "#!/bin/sh\n" ZIP, 0, "{'archive':");
+	expect("application/x-www-form-urlencoded", ZIP, 0, "{'archive':");
+	expect("application/octet-stream", ZIP, 0, "{'archive':");
+	expect("text/x-java-source", ZIP, 0, "{'archive':");
+	expect("application/octet-stream", "PK", 415, "application/zip");
+	expect(FORM, PART("source", ZIP) PART("jar; filename=a.jar", "") "--b--", 0,
+	       "{'archive':" UNKNOWN ",'jars':[{'file':" UNKNOWN ",'name':'a.jar'}]}");
+	expect(FORM, PART("archive", "") PART("source", ZIP) "--b--", 400,
+	       "several parts");
+	expect(FORM, PART("source", "") PART("source", ZIP) "--b--", 400,
+	       "together with sources");
+}
+END_TEST
+
 START_TEST(encodings_become_utf8)
 {
 	expect("", "\xef\xbb\xbf\n{'source':'\\ufeffx'}", 0, "{'source':'x'}");
@@ -93,7 +128,7 @@ START_TEST(parts_of_a_form_become_cases)
 	expect(FORM, PART("stdin", "1") PART("stdin", "2") "--b--", 0,
 	       "{'cases':[{'stdin':'1'},{'stdin':'2'}]}");
 	expect(FORM, PART("expected", "") "--b--", 400, "needs a part stdin");
-	expect(FORM, PART("other", "") "--b--", 400, "source, stdin, expected or arg");
+	expect(FORM, PART("other", "") "--b--", 400, "jar, stdin, expected or arg");
 }
 END_TEST
 
@@ -114,6 +149,22 @@ static const char *const refusals[][2] = {
 	{"{'stop':null,'stop':true}", "stop must be given once"},
 	{"{'stdin':'','stdin_base64':''}", "together with stdin"},
 	{"{'sources':[{'text':''}],'source':''}", "together with sources"},
+	{"{'archive':" HASH ",'source':''}",
+	 "source cannot be given together with archive"},
+	{"{'source':'','archive':" HASH "}",
+	 "archive cannot be given together with source"},
+	{"{'stdin_file':" HASH ",'stdin_base64':''}", "together with stdin_file"},
+	{"{'cases':[{'expected':'','expected_file':" HASH "}]}",
+	 "together with expected"},
+	{"{'files':[{'text':'','file':" HASH "}]}", "together with text"},
+	{"{'files':[{'file':" HASH "}]}", "files[0] needs the field name"},
+	{"{'sources':[{'file':" HASH "}]}", "'sources[0].file' is unknown"},
+	{"{'jars':[{'name':'a'}]}", "jars[0] needs the field file"},
+	{"{'jars':[1]}", "jars[0] must be a string"},
+	{"{'jars':['h2.jar']}", "jars[0] must be the SHA-256"},
+	{"{'archive':'" EIGHT("0123cdeg") "'}", "archive must be the SHA-256"},
+	{"{'archive':'" EIGHT("0123cdef") "00'}", "archive must be the SHA-256"},
+	{"{'event':'json'}", "event is a field of functions"},
 	{"{'stdin_base64':'QQ'}", "must be base64"},
 	{"{'stdin_base64':'QUJD-_8='}", "must be base64"},
 	{"{'compare':'x'}", "lines, exact or words"},
@@ -139,6 +190,28 @@ START_TEST(a_refusal_names_the_field)
 }
 END_TEST
 
+static bool is_handler(const char *text)
+{
+	Store__Request request = STORE__REQUEST__INIT;
+	struct jsl_reader r = {.of_function = true};
+	bool ok = jsl_reader_header(&r, jsl_fields_request, &request.base, "JSL-Handler",
+				    text);
+
+	jsl_reader_deinit(&r);
+	return ok;
+}
+
+START_TEST(a_handler_may_name_its_method)
+{
+	static const char *const bad[] = {"",	   "::m",     "A::",	"A:m",
+					  "A:::m", "A::m::n", "A::b.m", "A::m()"};
+
+	ck_assert(is_handler("a.A$B") && is_handler("a.A$B::größe_1"));
+	for (size_t i = 0; i < JSL_COUNT(bad); i++)
+		ck_assert_msg(!is_handler(bad[i]), "%s", bad[i]);
+}
+END_TEST
+
 static void expect_many(const char *start, const char *item, size_t n, const char *end,
 			int status, const char *wanted)
 {
@@ -158,6 +231,10 @@ START_TEST(limits_hold_at_their_edges)
 	expect_many("{'cases':[", "{},", 1000, "{}]}", 400, "1 to 1000 items");
 	expect_many("{'args':[", "'',", 255, "'']}", 0, "args");
 	expect_many("{'args':[", "'',", 256, "'']}", 400, "0 to 256 items");
+	expect_many("{'jars':[", HASH ",", 63, HASH "]}", 0, "jars");
+	expect_many("{'jars':[", HASH ",", 64, HASH "]}", 400, "0 to 64 items");
+	expect_many("", PART("jar", ""), 64, "--b--", 0, "jars");
+	expect_many("", PART("jar", ""), 65, "--b--", 400, "more than 64");
 	expect_many("{'label':'", "😀", 100, "'}", 0, "label");
 	expect_many("{'label':'", "x", 101, "'}", 400, "1 to 100");
 	expect_many("{'function':'", "x", 64, "'}", 0, "function");
@@ -177,6 +254,7 @@ START_TEST(huge_json_is_read_up_to_its_first_fault)
 }
 END_TEST
 
-SUITE_MAIN("job body", every_field_comes_back, encodings_become_utf8,
+SUITE_MAIN("job body", every_field_comes_back, every_stored_file_comes_back,
+	   a_zip_is_never_a_source, a_handler_may_name_its_method, encodings_become_utf8,
 	   parts_of_a_form_become_cases, a_refusal_names_the_field,
 	   limits_hold_at_their_edges, huge_json_is_read_up_to_its_first_fault)

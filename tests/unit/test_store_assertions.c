@@ -5,8 +5,6 @@
 
 #include "app/store/plan.h"
 
-#define GATEWAY (&sim.nodes[PEERS])
-
 static struct sim_draft *asserting(struct sim_draft *d)
 {
 	JSL_STORE_SET(&d->request, assertions, true);
@@ -45,15 +43,8 @@ END_TEST
 
 START_TEST(s17_a_leader_of_0_2_gets_no_assertions)
 {
-	Store__Welcome without_format = STORE__WELCOME__INIT;
-	Store__Message m = STORE__MESSAGE__INIT;
-	struct jsl_service_event ev = {.type = JSL_SERVICE_FROM_LEADER};
-
 	begin();
-	m.welcome = &without_format;
-	ev.data = jsl_store_pack(&m.base);
-	jsl_store_client_event(GATEWAY->store_client, sim_time(GATEWAY).now_us, &ev);
-	jsl_blob_unref(ev.data);
+	welcome_as_0_2();
 	EXPECT(asserting(sim_draft_job(NULL, "plain", "1 1 x")), TOO_OLD);
 	EXPECT(sim_draft_job(NULL, "plain", "1 1 x"), OK);
 	sim_deinit();

@@ -47,6 +47,7 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/calls/log_merge.c %D%/calls/log_merge.h \
 	%D%/calls/survey.c %D%/calls/survey.h \
 	%D%/files/download.c %D%/files/download.h \
+	%D%/files/enclosures.c %D%/files/enclosures.h \
 	%D%/files/upload.c %D%/files/upload.h \
 	%D%/handlers/about.c \
 	%D%/handlers/backup.c \

@@ -15,6 +15,7 @@
 #include "app/gateway/calls/survey.h"
 #include "app/gateway/exchange.h"
 #include "app/gateway/files/download.h"
+#include "app/gateway/files/enclosures.h"
 #include "app/gateway/files/upload.h"
 #include "app/gateway/render/json.h"
 #include "app/gateway/run.h"
@@ -37,6 +38,7 @@ void jsl_exchange_free(struct jsl_exchange *x)
 	jsl_call_end(x);
 	jsl_upload_end(x);
 	jsl_download_end(x);
+	free(x->enclosures);
 	jsl_survey_free(x->survey);
 	jsl_store_release(x->parameters);
 	json_decref(x->json);
@@ -313,6 +315,7 @@ bool jsl_exchange_body(struct jsl_exchange *x, struct jsl_reader *r,
 {
 	struct reading to = {.reader = r, .head = &x->head};
 
+	x->head = (struct jsl_request_head){0};
 	jsl_http_headers(x->req, note_header, &to);
 	*ret_body = jsl_http_body(x->req);
 	if (x->head.compression != NULL)
@@ -409,7 +412,7 @@ bool jsl_exchange_request(struct jsl_exchange *x, struct jsl_reader *r,
 	    jsl_request_read(r, x->head.type, body, request))
 		jsl_http_headers(x->req, read_header, &to);
 	return r->status == 0 && jsl_exchange_bound_limits(x, r, &request->limits) &&
-	       check_jdk(x, r, request->jdk);
+	       check_jdk(x, r, request->jdk) && jsl_enclosures_store(x, r);
 }
 
 bool jsl_exchange_keep(struct jsl_exchange *x, struct jsl_reader *r,

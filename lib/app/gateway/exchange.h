@@ -59,9 +59,10 @@ struct jsl_exchange {
 	struct jsl_audit *audit; /* while it changes a key or a function; owned */
 	struct jsl_events events;
 	struct jsl_exchange_backup backup;
-	struct jsl_exchange_file file; /* that was uploaded last, or is asked for */
-	struct jsl_upload *upload;     /* owned; or NULL */
-	struct jsl_download *download; /* likewise */
+	struct jsl_exchange_file file;	   /* that was uploaded last, or is asked for */
+	struct jsl_upload *upload;	   /* owned; or NULL */
+	struct jsl_download *download;	   /* likewise */
+	struct jsl_enclosures *enclosures; /* likewise */
 	struct jsl_exchange_call call;
 	struct jsl_exchange_invoke invoke;
 	struct jsl_survey *survey; /* owned; or NULL */
@@ -117,7 +118,10 @@ bool jsl_exchange_body(struct jsl_exchange *x, struct jsl_reader *r,
 /** The body in UTF-8. */
 bool jsl_exchange_text(struct jsl_exchange *x, struct jsl_reader *r,
 		       struct jsl_bytes *ret_text);
-/** Fills @request from the body and the headers, and bounds its limits. */
+/**
+ * Fills @request from the body and the headers, and bounds its limits. For a body with
+ * jars it first returns false without a refusal: see files/enclosures.h.
+ */
 bool jsl_exchange_request(struct jsl_exchange *x, struct jsl_reader *r,
 			  Store__Request *request);
 /** Lowers or refuses high *@limits, which may be NULL, as the route says. */

@@ -26,8 +26,9 @@ const struct jsl_route jsl_routes[] = {
 	 .api = jsl_api_aws_invoke, .errors = JSL_ERRORS_AWS,
 	 .gate = jsl_aws_gate_invoke},
 	{JSL_HTTP_POST, "/compileandrun", JSL_HTTP_KEYS, .api = jsl_api_compile_and_run,
-	 .errors = JSL_ERRORS_TEXT, .lowers_limits = true},
-	{JSL_HTTP_POST, "/jobs", JSL_HTTP_KEYS, .api = jsl_api_submit},
+	 .errors = JSL_ERRORS_TEXT, .lowers_limits = true, .takes_archive = true},
+	{JSL_HTTP_POST, "/jobs", JSL_HTTP_KEYS, .api = jsl_api_submit,
+	 .takes_archive = true},
 	{JSL_HTTP_GET, "/jobs", JSL_HTTP_KEYS, .api = jsl_api_list},
 	{JSL_HTTP_POST, "/jobs/cancel", JSL_HTTP_KEYS, .api = jsl_api_cancel_many},
 	{JSL_HTTP_GET, "/jobs/{id}", JSL_HTTP_KEYS, .api = jsl_api_job},
@@ -35,7 +36,8 @@ const struct jsl_route jsl_routes[] = {
 	{JSL_HTTP_POST, "/jobs/{id}/cancel", JSL_HTTP_KEYS, .api = jsl_api_cancel},
 	{JSL_HTTP_DELETE, "/jobs/{id}", JSL_HTTP_KEYS, .api = jsl_api_delete_job},
 	{JSL_HTTP_GET, "/functions", JSL_HTTP_KEYS, .api = jsl_api_functions},
-	{JSL_HTTP_PUT, "/functions/{name}", JSL_HTTP_KEYS, .api = jsl_api_put_function},
+	{JSL_HTTP_PUT, "/functions/{name}", JSL_HTTP_KEYS, .api = jsl_api_put_function,
+	 .takes_archive = true},
 	{JSL_HTTP_POST, "/functions/{name}", JSL_HTTP_KEYS, .api = jsl_api_post_function,
 	 .gate = jsl_access_gate_post},
 	{JSL_HTTP_GET, "/functions/{name}", JSL_HTTP_KEYS, .api = jsl_api_function},
@@ -131,13 +133,11 @@ static void bind_common(struct jsl_gateway *g, struct jsl_http_route *to)
 
 static void bind_api(struct jsl_gateway__binding *binding, struct jsl_http_route *to)
 {
-	static const char *const archives[] = {"application/zip",
-					       "application/java-archive", NULL};
-
 	if (binding->route->takes_file || binding->route->takes_archive)
 		to->streams = (struct jsl_http_streams){
 			.body_max = binding->gateway->file_max,
-			.types = binding->route->takes_archive ? archives : NULL,
+			.types = binding->route->takes_archive ? jsl_request_archive_types
+							       : NULL,
 			.setting = "file-mb in jobs",
 		};
 	to->fn = jsl_exchange_begin;

@@ -15,6 +15,7 @@
 #include "app/gateway/run_events.h"
 #include "app/store/limits.h"
 #include "app/store/plan.h"
+#include "app/store/references.h"
 #include "app/store/results.h"
 #include "base/cleanup.h"
 
@@ -214,6 +215,8 @@ static int call_store(struct jsl_flight *f, const struct run *run)
 	JSL_STORE_SET(&q, request, jsl_store_bytes(packed));
 	if (jsl_http_is_stranger(run->x->req))
 		q.name = run->request->function; /* its owner pays */
+	if (q.kind == JSL_STORE_RPC(TRY_HANDLER))
+		q.name = run->x->name;
 	if (f->kind->compile_only)
 		JSL_STORE_SET(&q, compile_only, true);
 	f->call = jsl_gateway__send(run->x, &q, 0, on_store_reply, f);
@@ -244,11 +247,12 @@ static struct jsl_flight *find(struct jsl_gateway *g, const struct run *run)
 	return memcmp(&f->hash, &run->hash, sizeof(f->hash)) == 0 ? f : NULL;
 }
 
-/* A client that wants events gives up the direct way if the store can take its job now.
- */
+/* Only the leader knows the stored files (S26). A client that wants events gives up the
+ * direct way if the store can take its job now. */
 static bool goes_direct(const struct jsl_gateway *g, const struct run *run)
 {
-	if (!run->kind->direct || jsl_http_key(run->x->req) != NULL)
+	if (!run->kind->direct || jsl_http_key(run->x->req) != NULL ||
+	    jsl_references_exist(run->request))
 		return false;
 	return !run->x->events.wanted || !jsl_store_client_has_leader(g->store_client) ||
 	       store__request__get_packed_size(run->request) > JSL_STORE_REQUEST_MAX;

@@ -29,7 +29,7 @@ struct jsl_run_kind {
 	/* An administrator's job goes straight to the work queue. That way needs no
 	 * journal, and joins identical jobs of several gateways. Every other job is a
 	 * CALL to the store, which applies functions, quotas and shares, and has live
-	 * output. */
+	 * output and stored files. */
 	bool direct;
 	bool compile_only;
 	Store__RpcRequest__Kind rpc; /* of a call to the store; 0: CALL */

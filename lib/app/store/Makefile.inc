@@ -16,15 +16,18 @@ noinst_LTLIBRARIES += %D%/libjsl-store.la
 	%D%/features.h \
 	%D%/file_health.c %D%/file_health.h \
 	%D%/files.c %D%/files.h \
+	%D%/holds.c %D%/holds.h \
 	%D%/id.h \
 	%D%/limits.c %D%/limits.h \
 	%D%/listings.c %D%/listings.h \
 	%D%/live_output.c %D%/live_output.h \
+	%D%/named_files.c %D%/named_files.h \
 	%D%/nodes.c %D%/nodes.h \
 	%D%/order.c %D%/order.h \
 	%D%/outbox.c %D%/outbox.h \
 	%D%/plan.c %D%/plan.h \
 	%D%/publisher.c %D%/publisher.h \
+	%D%/references.c %D%/references.h \
 	%D%/restore.c %D%/restore.h \
 	%D%/results.c %D%/results.h \
 	%D%/rpc.c %D%/rpc.h \

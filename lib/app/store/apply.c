@@ -20,6 +20,25 @@ static int refuse(struct jsl_state_effect *e, Store__Code code)
 	return 0;
 }
 
+/* S26: an UNLIST may have come after the leader's check. Refuses @c unless the owner
+ * @number has the files of its request. With @shares, that owner may get them from
+ * others. */
+static int check_files(struct jsl_state *st, const Store__Command *c, uint64_t number,
+		       bool shares, struct jsl_state_effect *e)
+{
+	jsl_autorelease Store__Request *request =
+		jsl_store_unpack(&store__request__descriptor, c->request);
+	int r = 1;
+
+	if (request == NULL)
+		return JSL_E_CORRUPT;
+	if (jsl_holds_count_lacking(st, number, request) == 0 || !JSL_RULE(S26_APPLY))
+		return 0;
+	if (shares)
+		r = jsl_holds_share(st, number, request);
+	return r > 0 ? refuse(e, STORE__CODE__NO_FILE) : r;
+}
+
 /* ---- jobs ---- */
 
 bool jsl_state_is_repeat(const struct jsl_state *st, const Store__Job *job,
@@ -53,6 +72,9 @@ static int submit(struct jsl_state *st, Store__Command *c, struct jsl_state_effe
 	v = jsl_order_get(&st->versions, c->job->function_number);
 	if (c->job->function_number != 0 && (v == NULL || !jsl_state_is_usable(v)))
 		return refuse(e, STORE__CODE__NOT_FOUND);
+	r = c->job->names_files ? check_files(st, c, c->job->owner, false, e) : 0;
+	if (r < 0 || e->code != STORE__CODE__OK)
+		return r;
 	c->job->number = ++st->last_number;
 	r = jsl_state_add_job(st, jsl_steal(&c->job), c->request, &e->stored);
 	e->created = true;
@@ -351,10 +373,22 @@ static int put_version(struct jsl_state *st, Store__Command *c,
 	return r;
 }
 
+/* An administrator may store its own files for a key, or copy those of a key. */
+static int check_new_version(struct jsl_state *st, const Store__Command *c,
+			     struct jsl_state_effect *e)
+{
+	const struct jsl_state_version *last = jsl_state_function(st, c->name, 0);
+
+	if (c->kind != STORE__COMMAND__KIND__DEPLOY || !jsl_state_adds_version(st, c))
+		return 0;
+	return check_files(st, c, last != NULL ? last->meta->owner : c->owner,
+			   c->owner == JSL_STATE_ADMIN, e);
+}
+
 static int put_function(struct jsl_state *st, Store__Command *c,
 			struct jsl_state_effect *e)
 {
-	int r = 0;
+	int r;
 
 	if (c->name == NULL || c->n_ids != 1)
 		return JSL_E_CORRUPT;
@@ -365,6 +399,9 @@ static int put_function(struct jsl_state *st, Store__Command *c,
 		return refuse(e, STORE__CODE__NO_KEY);
 	if (jsl_state_is_settled(st, c, e))
 		return 0;
+	r = check_new_version(st, c, e);
+	if (r < 0 || e->code != STORE__CODE__OK)
+		return r;
 	touch_function(st, c->name, e);
 	e->version = jsl_state_function(st, c->name, 0);
 	if (jsl_state_adds_version(st, c))

@@ -8,6 +8,7 @@
 
 #include "app/store/client.h"
 #include "app/store/order.h"
+#include "app/store/references.h"
 #include "base/cleanup.h"
 #include "base/list.h"
 #include "base/map.h"
@@ -21,7 +22,8 @@ struct jsl_store_rpc {
 	struct jsl_map_node by_number;
 	struct jsl_list list;
 	Store__RpcRequest *request; /* owned */
-	bool too_new;		    /* for the leader; the next timer refuses it */
+	Store__Code
+		too_new; /* not OK: the leader is too old; the next timer refuses it */
 	size_t bytes;
 	uint64_t due_us; /* when its reply is due */
 	uint64_t sent_us, timeout_us;
@@ -178,7 +180,7 @@ static void send(struct jsl_store_client *c, Store__RpcRequest *request)
 static uint64_t give_up_us(const struct jsl_store_client *c,
 			   const struct jsl_store_rpc *rpc)
 {
-	if (rpc->too_new)
+	if (rpc->too_new != STORE__CODE__OK)
 		return rpc->sent_us;
 	if (!rpc->request->wait)
 		return rpc->due_us + rpc->timeout_us;
@@ -194,23 +196,28 @@ static void arm(struct jsl_store_client *c, const struct jsl_store_rpc *rpc)
 		c->timer_us = jsl_min(c->timer_us, rpc->due_us);
 }
 
-/* S17: a leader of 0.2 would ignore the assertions of a request. */
-static bool is_too_new(const struct jsl_store_client *c, const Store__RpcRequest *rpc)
+/* S17: a leader of 0.2 would ignore the assertions and the stored files of a request.
+ * Returns the code of the refusal, or OK. */
+static Store__Code check_age(const struct jsl_store_client *c,
+			     const Store__RpcRequest *rpc)
 {
 	jsl_autorelease Store__Request *request = NULL;
 
 	if (!c->has_leader || !c->old_leader || !rpc->has_request)
-		return false;
+		return STORE__CODE__OK;
 	request = jsl_store_unpack(&store__request__descriptor, rpc->request);
-	return request == NULL || request->assertions;
+	if (request != NULL && jsl_references_exist(request))
+		return STORE__CODE__UPGRADING;
+	return request == NULL || request->assertions ? jsl_store_too_old(rpc)
+						      : STORE__CODE__OK;
 }
 
 /* Sends @rpc to the present leader for the first time. */
 static void offer(struct jsl_store_client *c, struct jsl_store_rpc *rpc)
 {
-	rpc->too_new = is_too_new(c, rpc->request);
+	rpc->too_new = check_age(c, rpc->request);
 	arm(c, rpc);
-	if (!rpc->too_new)
+	if (rpc->too_new == STORE__CODE__OK)
 		send(c, rpc->request);
 }
 
@@ -342,9 +349,9 @@ static bool take_piece(struct jsl_store_client *c, uint64_t now_us,
 	return find(c, number) != NULL && rpc->pieces.offset == rpc->pieces.size;
 }
 
-static void refuse_as_too_old(const Store__RpcRequest *request, Store__RpcReply *reply)
+static void refuse_as_too_old(Store__Code code, Store__RpcReply *reply)
 {
-	reply->code = jsl_store_too_old(request);
+	reply->code = code;
 	reply->detail = (char *)"the leader runs 0.2, which does not know this request; "
 				"upgrade all voters";
 }
@@ -363,7 +370,7 @@ static void take_reply(struct jsl_store_client *c, uint64_t now_us,
 	/* A leader of 0.2 calls each newer kind a bad request. */
 	if (c->old_leader && rpc->request->kind > JSL_STORE_RPC(FORGET) &&
 	    reply.code == STORE__CODE__BAD_REQUEST)
-		refuse_as_too_old(rpc->request, &reply);
+		refuse_as_too_old(jsl_store_too_old(rpc->request), &reply);
 	was = *rpc;
 	if (jsl_store_is_call(rpc->request))
 		jsl_store_client_forget(c, rpc); /* its worker may drop the result now */
@@ -475,8 +482,8 @@ static void give_up(struct jsl_store_client *c, struct jsl_store_rpc *rpc)
 		 rpc->timeout_us / 1000000);
 	reply.code = STORE__CODE__NO_LEADER;
 	reply.detail = detail;
-	if (rpc->too_new)
-		refuse_as_too_old(rpc->request, &reply);
+	if (rpc->too_new != STORE__CODE__OK)
+		refuse_as_too_old(rpc->too_new, &reply);
 	else
 		JSL_STORE_SET(&reply, retry_after_s, 1);
 	jsl_store_client_forget(c, rpc);

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* What a request means; see plan.h. */
 
+#include <assert.h>
+#include <errno.h>
 #include <string.h>
 
 #include <jsl/err.h>
@@ -8,14 +10,19 @@
 #include "app/store/features.h"
 #include "app/store/limits.h"
 #include "app/store/plan.h"
+#include "app/store/references.h"
 #include "base/rule.h"
 
-#define POINTERS(X) X(sources) X(main) X(args) X(files) X(cases) X(jdk) X(label)
+#define POINTERS(X) X(main) X(jars) X(args) X(files) X(cases) X(jdk) X(label)
 #define VALUES(X) \
-	X(input)  \
 	X(assertions) X(compare) X(tolerance) X(stop) X(priority) X(delay_ms) X(keep_ms)
 #define HANDLER_VALUES(X) \
+	X(event)          \
 	X(concurrency) X(max_instances) X(min_instances) X(idle_ms) X(start_ms) X(repeat)
+
+static_assert((int)STORE__COMPARE__WORDS == (int)JSL_COMPARE_WORDS &&
+		      (int)STORE__EVENT__EVENT_HTTP_2 == (int)JSL_EVENT_HTTP_2_0,
+	      "a spec takes the numbers of a request");
 
 #define TAKE_POINTER(field)   \
 	if (r->field == NULL) \
@@ -31,10 +38,14 @@ static void imply_words(Store__Request *r)
 		JSL_STORE_SET(r, compare, STORE__COMPARE__WORDS);
 }
 
-static void take_handler(Store__Request *r, const Store__Request *own,
-			 const Store__Request *function)
+static void take_code(Store__Request *r, const Store__Request *own,
+		      const Store__Request *function)
 {
-	if (own->sources == NULL && own->main == NULL) {
+	if (!jsl_plan_has_code(own)) {
+		TAKE_POINTER(sources)
+		TAKE_VALUE(archive)
+	}
+	if (!jsl_plan_has_code(own) && own->main == NULL) {
 		TAKE_POINTER(handler)
 	}
 	if (r->handler == NULL)
@@ -48,15 +59,30 @@ void jsl_plan_init(struct jsl_plan *p, const Store__Request *own,
 {
 	Store__Request *r = &p->request;
 
-	*r = *own;
+	*p = (struct jsl_plan){.request = *own};
 	imply_words(r);
 	p->function_limits = function != NULL ? function->limits : NULL;
 	if (function == NULL)
 		return;
 	POINTERS(TAKE_POINTER)
 	VALUES(TAKE_VALUE)
-	take_handler(r, own, function);
+	if (!own->has_input && !own->has_input_file) {
+		TAKE_VALUE(input)
+		TAKE_VALUE(input_file)
+	}
+	take_code(r, own, function);
 	imply_words(r);
+}
+
+void jsl_plan_init_in(struct jsl_plan *p, const struct jsl_state *st,
+		      const Store__Request *own, const struct jsl_state_version *v)
+{
+	jsl_plan_init(p, own, v != NULL ? v->request : NULL);
+	p->state = st;
+	if (v == NULL)
+		return;
+	p->name = v->meta->name;
+	p->version = v->meta->version;
 }
 
 static bool is_short(const char *text)
@@ -69,6 +95,11 @@ static bool are_few(const Store__Args *args)
 	return args == NULL || args->n_of <= JSL_SPEC_ARGS_MAX;
 }
 
+static bool are_few_files(const Store__Files *files)
+{
+	return files == NULL || files->n_of <= JSL_SPEC_FILES_MAX;
+}
+
 static bool has_sound_function_fields(const Store__Request *r)
 {
 	if (r->handler != NULL && (r->handler[0] == '\0' || !is_short(r->handler)))
@@ -76,7 +107,8 @@ static bool has_sound_function_fields(const Store__Request *r)
 	return r->concurrency > 0 && r->concurrency <= JSL_STORE_CONCURRENCY_MAX &&
 	       r->max_instances > 0 && r->max_instances <= JSL_STORE_INSTANCES_MAX &&
 	       r->start_ms > 0 && r->start_ms <= JSL_STORE_START_MS_MAX &&
-	       r->idle_ms > 0 && (unsigned)r->access <= STORE__ACCESS__ACCESS_PUBLIC;
+	       r->idle_ms > 0 && (unsigned)r->access <= STORE__ACCESS__ACCESS_PUBLIC &&
+	       (unsigned)r->event <= STORE__EVENT__EVENT_HTTP_2;
 }
 
 bool jsl_plan_is_bounded(const struct jsl_plan *p)
@@ -90,8 +122,8 @@ bool jsl_plan_is_bounded(const struct jsl_plan *p)
 	for (size_t i = 0; (c = jsl_plan_case(p, i)) != NULL; i++)
 		if (!is_short(c->name) || !are_few(c->args))
 			return false;
-	return (r->sources == NULL || r->sources->n_of <= JSL_SPEC_FILES_MAX) &&
-	       (r->files == NULL || r->files->n_of <= JSL_SPEC_FILES_MAX) &&
+	return are_few_files(r->sources) && are_few_files(r->jars) &&
+	       are_few_files(r->files) && jsl_references_are_sound(r) &&
 	       are_few(r->args) && is_short(r->label) && has_sound_function_fields(r) &&
 	       r->priority <= JSL_STORE_PRIORITY_MAX;
 }
@@ -110,30 +142,126 @@ const Store__Case *jsl_plan_case(const struct jsl_plan *p, size_t index)
 	return cases != NULL && index < cases->n_of ? cases->of[index] : NULL;
 }
 
+/* ---- the spec ---- */
+
+/* A spec with its lists. It points into itself and into a plan. */
+struct draft {
+	struct jsl_spec spec;
+	const struct jsl_plan *plan;
+	struct jsl_bytes sources[JSL_SPEC_FILES_MAX], args[JSL_SPEC_ARGS_MAX];
+	struct jsl_file files[JSL_SPEC_FILES_MAX];
+	struct jsl_stored_file jars[JSL_SPEC_FILES_MAX], stored_files[JSL_SPEC_FILES_MAX];
+	struct jsl_stored_file archive, input_file, expected_file;
+	bool lacks_file;
+};
+
 static struct jsl_bytes bytes_of(ProtobufCBinaryData b)
 {
 	return (struct jsl_bytes){b.data, b.len};
+}
+
+/* Fills and returns @to. The job, its function or the call holds the file (S26). */
+static const struct jsl_stored_file *name_file(struct draft *d, const char *name,
+					       ProtobufCBinaryData sha256,
+					       struct jsl_stored_file *to)
+{
+	const struct jsl_state_file *file = jsl_state_file(d->plan->state, sha256.data);
+
+	d->lacks_file |= file == NULL;
+	to->name = name;
+	memcpy(to->sha256, sha256.data, sizeof(to->sha256));
+	to->size = file != NULL ? file->size : 0;
+	return to;
+}
+
+static void add_code(struct draft *d, const Store__Request *r)
+{
+	struct jsl_spec *spec = &d->spec;
+
+	spec->sources = d->sources;
+	spec->jars = d->jars;
+	for (size_t i = 0; r->sources != NULL && i < r->sources->n_of; i++)
+		d->sources[spec->n_sources++] = bytes_of(r->sources->of[i]->text);
+	if (r->has_archive)
+		spec->archive = name_file(d, NULL, r->archive, &d->archive);
+	for (size_t i = 0; r->jars != NULL && i < r->jars->n_of; i++)
+		name_file(d, r->jars->of[i]->name, r->jars->of[i]->file,
+			  &d->jars[spec->n_jars++]);
+}
+
+static void add_files(struct draft *d, const Store__Files *files)
+{
+	struct jsl_spec *spec = &d->spec;
+
+	spec->files = d->files;
+	spec->stored_files = d->stored_files;
+	for (size_t i = 0; files != NULL && i < files->n_of; i++) {
+		const Store__File *f = files->of[i];
+
+		if (f->has_file)
+			name_file(d, f->name, f->file,
+				  &d->stored_files[spec->n_stored_files++]);
+		else
+			d->files[spec->n_files++] =
+				(struct jsl_file){f->name, bytes_of(f->text)};
+	}
+}
+
+static void add_input(struct draft *d, ProtobufCBinaryData text, ProtobufCBinaryData file)
+{
+	d->spec.input = bytes_of(text);
+	if (file.len > 0)
+		d->spec.input_file = name_file(d, NULL, file, &d->input_file);
+}
+
+static void add_case(struct draft *d, const Store__Request *r, const Store__Case *c)
+{
+	const Store__Args *args = c->args != NULL ? c->args : r->args;
+	struct jsl_spec *spec = &d->spec;
+
+	spec->args = d->args;
+	for (size_t i = 0; args != NULL && i < args->n_of; i++)
+		d->args[spec->n_args++] = bytes_of(args->of[i]);
+	if (c->has_input || c->has_input_file)
+		add_input(d, c->input, c->input_file);
+	else
+		add_input(d, r->input, r->input_file);
+	if (!c->has_expected_file)
+		return;
+	spec->expected_file = name_file(d, NULL, c->expected_file, &d->expected_file);
+	spec->compare = r->compare;
+	spec->tolerance = r->tolerance;
+}
+
+/* Only a handler gets these fields, so that a worker of 0.2 can run a program. */
+static void add_handler(struct jsl_spec *spec, const struct jsl_plan *p)
+{
+	if (p->request.handler == NULL)
+		return;
+	spec->handler = p->request.handler;
+	spec->event = p->request.event;
+	spec->function_name = p->name;
+	spec->function_version = p->version;
 }
 
 int jsl_plan_payload(const struct jsl_plan *p, const Store__Case *c,
 		     const Store__Limits *limits, enum jsl_plan_mode mode,
 		     struct jsl_blob **ret_payload)
 {
+	static const Store__Case plain = STORE__CASE__INIT;
 	const Store__Request *r = &p->request;
-	const Store__Args *given = c != NULL && c->args != NULL ? c->args : r->args;
-	struct jsl_bytes sources[JSL_SPEC_FILES_MAX], args[JSL_SPEC_ARGS_MAX];
-	struct jsl_file files[JSL_SPEC_FILES_MAX];
-	struct jsl_spec spec = {
-		.sources = sources,
-		.args = args,
-		.input = bytes_of(c != NULL && c->has_input ? c->input : r->input),
+	struct draft d; /* its lists are too large to be zeroed for each run */
+
+	if (!jsl_plan_is_bounded(p))
+		return JSL_E_LIMIT;
+	d.plan = p;
+	d.lacks_file = false;
+	d.spec = (struct jsl_spec){
 		.limits = jsl_limits_for_runner(limits),
 		.jdk = r->jdk,
 		.stack_mb = limits->stack_mb,
 		.main = r->main,
 		.assertions = r->assertions,
-		.files = files,
-		.handler = r->handler,
 		.compile_only =
 			mode == JSL_PLAN_COMPILE_ONLY || mode == JSL_PLAN_FIND_HANDLER,
 		.find_handler = mode == JSL_PLAN_FIND_HANDLER,
@@ -141,31 +269,37 @@ int jsl_plan_payload(const struct jsl_plan *p, const Store__Case *c,
 		.cut_error_output =
 			mode == JSL_PLAN_CUT_ERRORS || mode == JSL_PLAN_TRY_HANDLER,
 	};
-
-	if (r->sources == NULL || !jsl_plan_is_bounded(p))
-		return JSL_E_LIMIT;
-	for (size_t i = 0; i < r->sources->n_of; i++)
-		sources[spec.n_sources++] = bytes_of(r->sources->of[i]->text);
-	for (size_t i = 0; given != NULL && i < given->n_of; i++)
-		args[spec.n_args++] = bytes_of(given->of[i]);
-	for (size_t i = 0; r->files != NULL && i < r->files->n_of; i++)
-		files[spec.n_files++] = (struct jsl_file){
-			r->files->of[i]->name, bytes_of(r->files->of[i]->text)};
-	return jsl_spec_encode(ret_payload, &spec);
+	add_code(&d, r);
+	add_files(&d, r->files);
+	add_case(&d, r, c != NULL ? c : &plain);
+	add_handler(&d.spec, p);
+	return d.lacks_file ? -ENOENT : jsl_spec_encode(ret_payload, &d.spec);
 }
 
 uint64_t jsl_plan_needs(const struct jsl_plan *p, enum jsl_plan_mode mode)
 {
-	bool for_handler = p->request.handler != NULL || mode == JSL_PLAN_FIND_HANDLER;
+	uint64_t needs = jsl_references_exist(&p->request) ? JSL_FEATURE_FILES : 0;
 
-	return for_handler && JSL_RULE(W10_NEEDS) ? JSL_FEATURE_HANDLERS : 0;
+	if (p->request.handler != NULL || mode == JSL_PLAN_FIND_HANDLER)
+		needs |= JSL_FEATURE_HANDLERS;
+	return JSL_RULE(W10_NEEDS) ? needs : 0;
 }
 
 /* ---- the fields of a request ---- */
 
+bool jsl_plan_has_code(const Store__Request *r)
+{
+	return r->sources != NULL || r->has_archive;
+}
+
+bool jsl_plan_has_jars(const Store__Request *r)
+{
+	return r->jars != NULL && r->jars->n_of > 0;
+}
+
 bool jsl_plan_is_private(const Store__Request *r)
 {
-	return r->handler != NULL;
+	return r->handler != NULL || jsl_plan_has_jars(r);
 }
 
 /* The name of the first field that @r has, or NULL. All its fields are optional. */
@@ -196,7 +330,7 @@ const char *jsl_plan_owners_field(const Store__Request *r)
 	Store__Request rest = *r;
 
 	rest.function = rest.label = NULL;
-	rest.has_version = rest.has_input = false;
+	rest.has_version = rest.has_input = rest.has_input_file = false;
 	rest.has_priority = rest.has_delay_ms = rest.has_keep_ms = false;
 	if (r->limits != NULL)
 		limits = *r->limits;
@@ -204,6 +338,22 @@ const char *jsl_plan_owners_field(const Store__Request *r)
 	if (jsl_limits_equal(&limits, NULL))
 		rest.limits = NULL;
 	return first_field(&rest);
+}
+
+/* The libraries in an archive may have a `main` that runs any code, such as a shell. They
+ * may also load classes that a resource names. */
+const char *jsl_plan_intruding_field(const Store__Request *own,
+				     const Store__Request *function)
+{
+	if (jsl_plan_has_code(own) || !jsl_plan_has_code(function))
+		return NULL;
+	if (jsl_plan_has_jars(own))
+		return "jars";
+	if (!function->has_archive)
+		return NULL;
+	if (own->main != NULL)
+		return "main";
+	return own->files != NULL && own->files->n_of > 0 ? "files" : NULL;
 }
 
 #define RETURN_NAME(field)  \
@@ -264,12 +414,20 @@ static bool has_word(ProtobufCBinaryData text, const char *word)
 	return false;
 }
 
-/* The JDK exports no class that implements the interface, so some source must name it. */
+/* The JDK exports no class that implements such an interface, so some source must name
+ * it. Lambda's interfaces have common names, but their package does not. */
+static bool names_interface(const Store__Files *sources)
+{
+	for (size_t i = 0; sources != NULL && i < sources->n_of; i++)
+		if (has_word(sources->of[i]->text, "HttpHandler") ||
+		    has_word(sources->of[i]->text, "amazonaws"))
+			return true;
+	return false;
+}
+
 bool jsl_plan_may_be_handler(const Store__Request *r)
 {
-	for (size_t i = 0; r->sources != NULL && r->main == NULL && i < r->sources->n_of;
-	     i++)
-		if (has_word(r->sources->of[i]->text, "HttpHandler"))
-			return true;
-	return r->handler != NULL;
+	if (r->handler != NULL || r->main != NULL)
+		return r->handler != NULL;
+	return r->has_archive || jsl_plan_has_jars(r) || names_interface(r->sources);
 }

@@ -7,17 +7,27 @@
  * gives the limits of a job, and the payload of each run for the work queue.
  */
 
-#include "app/store/codec.h"
+#include "app/store/state.h"
 
-/* It points into both requests. */
+/* It points into both requests, and into the state. */
 struct jsl_plan {
 	Store__Request request;		      /* with its own limits only */
 	const Store__Limits *function_limits; /* or NULL */
+	const struct jsl_state *state; /* has the sizes of its files; NULL in a gateway */
+	const char *name; /* of the function, as its handler sees it; or NULL */
+	uint64_t version;
 };
 
-/** @function may be NULL. Its handler counts only if @own has no sources and no main. */
+/**
+ * @function may be NULL. Its handler counts only if @own has no code and no main. A text
+ * of @own replaces a stored file of @function, and the other way round.
+ */
 void jsl_plan_init(struct jsl_plan *p, const Store__Request *own,
 		   const Store__Request *function);
+
+/** The same at the leader. Only such a plan may name stored files. @v may be NULL. */
+void jsl_plan_init_in(struct jsl_plan *p, const struct jsl_state *st,
+		      const Store__Request *own, const struct jsl_state_version *v);
 
 /** Gateways check requests and name the field. This only keeps the store's own bounds. */
 bool jsl_plan_is_bounded(const struct jsl_plan *p);
@@ -37,7 +47,10 @@ enum jsl_plan_mode {
 	JSL_PLAN_CUT_ERRORS    /* see jsl_spec.cut_error_output */
 };
 
-/** Encodes the spec for @c, which may be NULL. Returns what jsl_spec_encode() does. */
+/**
+ * Encodes the spec for @c, which may be NULL. Returns what jsl_spec_encode() does, or
+ * -ENOENT for a file that is not listed.
+ */
 int jsl_plan_payload(const struct jsl_plan *p, const Store__Case *c,
 		     const Store__Limits *limits, enum jsl_plan_mode mode,
 		     struct jsl_blob **ret_payload);
@@ -47,11 +60,23 @@ uint64_t jsl_plan_needs(const struct jsl_plan *p, enum jsl_plan_mode mode);
 
 /* ---- the fields of a request ---- */
 
+/** True if @r has sources or an archive. */
+bool jsl_plan_has_code(const Store__Request *r);
+
+bool jsl_plan_has_jars(const Store__Request *r);
+
 /** True if the request @r makes its version private, also without that setting (S25). */
 bool jsl_plan_is_private(const Store__Request *r);
 
 /** The first field of @r that only its owner may give a private function, or NULL. */
 const char *jsl_plan_owners_field(const Store__Request *r);
+
+/**
+ * The field of @own that would run code of its choice beside the code of @function, or
+ * NULL. Such code could read that of the function, so only the owner may give it (S27).
+ */
+const char *jsl_plan_intruding_field(const Store__Request *own,
+				     const Store__Request *function);
 
 /** The first field of @r that counts only together with `handler`, or NULL. */
 const char *jsl_plan_handlers_field(const Store__Request *r);
@@ -63,8 +88,8 @@ bool jsl_plan_has_function_fields(const Store__Request *r);
 bool jsl_plan_is_only_settings(const Store__Request *r);
 
 /**
- * False if the sources of @r are a program for sure: it names `main`, or no source names
- * the interface of a handler. Any worker can compile such a program, also one of 0.2.
+ * False if @r is a program for sure: it names `main`, or it has only sources, and none
+ * names the interface of a handler.
  */
 bool jsl_plan_may_be_handler(const Store__Request *r);
 

@@ -196,7 +196,8 @@ void jsl_store__take_known_seq(struct jsl_store *s, struct jsl_store_node *n,
 }
 
 /* Each call brings its own input. */
-static struct jsl_blob *make_spec(const struct jsl_state_version *v,
+static struct jsl_blob *make_spec(const struct jsl_state *st,
+				  const struct jsl_state_version *v,
 				  const Store__Limits *limits)
 {
 	Store__Request own = STORE__REQUEST__INIT;
@@ -204,7 +205,7 @@ static struct jsl_blob *make_spec(const struct jsl_state_version *v,
 	struct jsl_plan plan;
 
 	own.has_input = true;
-	jsl_plan_init(&plan, &own, v->request);
+	jsl_plan_init_in(&plan, st, &own, v);
 	(void)jsl_plan_payload(&plan, NULL, limits, JSL_PLAN_CUT_ERRORS, &spec);
 	return spec;
 }
@@ -220,7 +221,8 @@ void jsl_store__serve_fetch(struct jsl_store *s, const struct jsl_store_node *n,
 
 	program.number = number;
 	if (v != NULL && v->request->handler != NULL && (n->worker || !JSL_RULE(W1_CODE)))
-		spec = make_spec(v, jsl_endpoint_init(&draft, &s->state, v)->limits);
+		spec = make_spec(&s->state, v,
+				 jsl_endpoint_init(&draft, &s->state, v)->limits);
 	if (spec != NULL) {
 		program.endpoint = &draft.endpoint;
 		JSL_STORE_SET(&program, spec, jsl_store_bytes(spec));

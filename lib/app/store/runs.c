@@ -151,14 +151,12 @@ void jsl_store__runs_deinit(struct jsl_store *s)
 static bool plan_of(struct jsl_store *s, struct jsl_store_task *t,
 		    struct jsl_plan *ret_plan)
 {
-	const struct jsl_state_version *function = t->stored->function;
-
 	if (t->request == NULL)
 		t->request = jsl_store_unpack(&store__request__descriptor,
 					      jsl_store_bytes(t->stored->request));
 	if (jsl_store__need(s, t->request) == NULL)
 		return false;
-	jsl_plan_init(ret_plan, t->request, function != NULL ? function->request : NULL);
+	jsl_plan_init_in(ret_plan, &s->state, t->request, t->stored->function);
 	return true;
 }
 

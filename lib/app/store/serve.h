@@ -18,7 +18,8 @@
  * each gateway has confirmed it, or for 2 s.
  *
  * S24, S25. Each request that names a function passes jsl_store__plan(), which checks its
- * access and its privacy.
+ * access and its privacy. It also checks that the caller has the files that it names
+ * (S26).
  *
  * S13. A list looks at a bounded number of jobs. With `since` it follows end_seq, and
  * tells the reader if a job after its mark is gone.

@@ -293,6 +293,8 @@ static const char *explain(const struct jsl_store_waiter *w, Store__Code code)
 	switch (w->rpc->kind == JSL_STORE_RPC(NEW_SECRET) ? STORE__CODE__NO_KEY : code) {
 	case STORE__CODE__NO_KEY: return "the key has just been deleted";
 	case STORE__CODE__NOT_FOUND: return "the function has just been deleted";
+	case STORE__CODE__NO_FILE:
+		return "a file of the request has just been deleted; upload it again";
 	case STORE__CODE__FORBIDDEN: return "the function belongs to another client";
 	default: return "Idempotency-Key was used for another request";
 	}

@@ -5,6 +5,8 @@
 #include <string.h>
 
 #include "app/store/endpoint.h"
+#include "app/store/named_files.h"
+#include "app/store/references.h"
 #include "app/store/serve.h"
 #include "app/store/store_int.h"
 
@@ -43,6 +45,7 @@ static bool may_use(struct jsl_store *s, struct jsl_store_waiter *w,
 {
 	Store__Access access = jsl_endpoint_access(&s->state, v);
 	const char *field = jsl_plan_owners_field(own);
+	const char *intruder = jsl_plan_intruding_field(own, v->request);
 
 	if (jsl_store_is_keyless(w->rpc) && access != STORE__ACCESS__ACCESS_PUBLIC &&
 	    JSL_RULE(S24_PUBLIC))
@@ -59,18 +62,26 @@ static bool may_use(struct jsl_store *s, struct jsl_store_waiter *w,
 		jsl_store__refuse(
 			s, w, STORE__CODE__FORBIDDEN,
 			"%s: the function %s is private; other clients may give only "
-			"stdin, label, priority, delay_ms, keep_ms and "
+			"stdin, stdin_file, label, priority, delay_ms, keep_ms and "
 			"limits.queue_wait_ms",
 			field, own->function);
+	else if (intruder != NULL && !jsl_state_may_read(w->caller, v->owner) &&
+		 JSL_RULE(S27))
+		jsl_store__refuse(s, w, STORE__CODE__FORBIDDEN,
+				  "%s: only the owner of the function %s may give this "
+				  "field beside its code",
+				  intruder, own->function);
 	return !w->replied;
 }
 
 /* The fields of a function must not reach a job, and need a kind that 0.2 refuses. A
- * caller without a key is charged to the owner of the function that its RPC names. */
+ * caller without a key is charged to the owner of the function that its RPC names, and
+ * must not name the files of that owner. */
 static bool fits_its_rpc(const Store__RpcRequest *rpc, const Store__Request *own)
 {
 	if (jsl_store_is_keyless(rpc) &&
-	    (own->function == NULL || strcmp(own->function, rpc->name) != 0))
+	    (own->function == NULL || strcmp(own->function, rpc->name) != 0 ||
+	     jsl_references_exist(own)))
 		return false;
 	return !jsl_plan_has_function_fields(own) || rpc->kind == JSL_STORE_RPC(DEPLOY) ||
 	       rpc->kind == JSL_STORE_RPC(FIND_HANDLER) ||
@@ -87,13 +98,13 @@ bool jsl_store__plan(struct jsl_store *s, struct jsl_store_waiter *w,
 	    (v = find_function(s, w, own->function, own->version)) == NULL)
 		return false;
 	if (own != NULL)
-		jsl_plan_init(ret_plan, own, v != NULL ? v->request : NULL);
+		jsl_plan_init_in(ret_plan, &s->state, own, v);
 	if (own == NULL || !jsl_plan_is_bounded(ret_plan) || !fits_its_rpc(w->rpc, own)) {
 		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
 				  "the leader cannot read the request");
 		return false;
 	}
-	if (v != NULL && !may_use(s, w, own, v))
+	if ((v != NULL && !may_use(s, w, own, v)) || !jsl_store__has_files(s, w, own))
 		return false;
 	*ret_function = v;
 	/* A later leader of 0.2 would run a stored request without its assertions. */
@@ -103,8 +114,29 @@ bool jsl_store__plan(struct jsl_store *s, struct jsl_store_waiter *w,
 
 /* ---- storing ---- */
 
+/* The owner of the version that @w stores. */
+static const struct jsl_state_owner *future_owner(const struct jsl_store *s,
+						  const struct jsl_store_waiter *w)
+{
+	const struct jsl_state_version *last =
+		jsl_state_function(&s->state, w->rpc->name, 0);
+
+	return last != NULL ? last->owner : w->caller;
+}
+
+/* S26: the DEPLOY of an administrator may also list files for that owner. */
+static uint64_t version_cost(const struct jsl_store *s, const struct jsl_store_waiter *w,
+			     const Store__Command *c, const Store__Request *request)
+{
+	return jsl_state_version_cost(c->request.len) +
+	       JSL_STATE_LISTING_COST *
+		       jsl_holds_count_lacking(&s->state, future_owner(s, w)->key->number,
+					       request);
+}
+
 /* A request that stores nothing needs no room, so it gets its reply at once. */
-static void store(struct jsl_store *s, struct jsl_store_waiter *w, Store__Command *c)
+static void store(struct jsl_store *s, struct jsl_store_waiter *w, Store__Command *c,
+		  const Store__Request *request)
 {
 	const struct jsl_state_version *deleted;
 	struct jsl_state_effect effect;
@@ -118,7 +150,7 @@ static void store(struct jsl_store *s, struct jsl_store_waiter *w, Store__Comman
 	if (!jsl_state_is_settled(&s->state, c, &effect))
 		jsl_store__append_for(s, w, c,
 				      jsl_state_adds_version(&s->state, c)
-					      ? jsl_state_version_cost(c->request.len)
+					      ? version_cost(s, w, c, request)
 					      : 0);
 	else if (deleted != NULL)
 		jsl_store__refuse(
@@ -184,7 +216,7 @@ static bool check_fields(struct jsl_store *s, struct jsl_store_waiter *w,
 			"program; implement HttpHandler, and name the class with "
 			"handler",
 			field);
-	else if (r->handler != NULL && r->sources == NULL)
+	else if (r->handler != NULL && !jsl_plan_has_code(r))
 		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
 				  "handler: the function has no source");
 	else if (r->min_instances > r->max_instances)
@@ -193,8 +225,9 @@ static bool check_fields(struct jsl_store *s, struct jsl_store_waiter *w,
 				  ", and max_instances allows %" PRIu32 " at most",
 				  r->min_instances, r->max_instances);
 	else if (r->has_is_private && !r->is_private && jsl_plan_is_private(code))
-		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
-				  "private: a handler is always private");
+		jsl_store__refuse(
+			s, w, STORE__CODE__BAD_REQUEST, "private: a %s is always private",
+			code->handler != NULL ? "handler" : "function with jars");
 	return !w->replied;
 }
 
@@ -203,9 +236,8 @@ static bool check_fields(struct jsl_store *s, struct jsl_store_waiter *w,
 static bool may_store(struct jsl_store *s, struct jsl_store_waiter *w,
 		      const Store__Request *request)
 {
-	const struct jsl_state_version *last =
-		jsl_state_function(&s->state, w->rpc->name, 0);
-	const struct jsl_state_owner *owner = last != NULL ? last->owner : w->caller;
+	const struct jsl_state_owner *owner = future_owner(s, w);
+	const struct jsl_state_version *last;
 
 	if (!jsl_state_may_read(w->caller, owner))
 		return true;
@@ -227,7 +259,8 @@ static void store_request(struct jsl_store *s, struct jsl_store_waiter *w,
 
 	c.has_request = !jsl_plan_is_only_settings(request);
 	c.settings = take_settings(&s->state, w->rpc->name, request, base, &settings);
-	c.kind = c.settings != NULL || request->handler != NULL
+	c.kind = c.settings != NULL || request->handler != NULL ||
+				 jsl_references_exist(request)
 			 ? STORE__COMMAND__KIND__DEPLOY
 			 : STORE__COMMAND__KIND__PUT_FUNCTION;
 	c.request = w->rpc->request;
@@ -241,7 +274,7 @@ static void store_request(struct jsl_store *s, struct jsl_store_waiter *w,
 				  JSL_STORE_REQUEST_MAX);
 	else if (c.kind == STORE__COMMAND__KIND__PUT_FUNCTION ||
 		 jsl_store__has_format(s, w))
-		store(s, w, &c);
+		store(s, w, &c, request);
 }
 
 /* A function that names a base function gets a copy of its fields and limits. */
@@ -278,6 +311,23 @@ void jsl_store__serve_delete_function(struct jsl_store *s, struct jsl_store_wait
 
 /* ---- showing ---- */
 
+static void show_code(Store__FunctionView *view, const struct jsl_state *st,
+		      const Store__Request *r)
+{
+	const Store__Request code = {
+		.has_archive = r->has_archive, .archive = r->archive, .jars = r->jars};
+
+	view->handler = r->handler;
+	JSL_STORE_SET(view, event, r->event);
+	view->has_archive = r->has_archive;
+	view->archive = r->archive;
+	view->has_code_bytes = true;
+	for (size_t i = 0; r->sources != NULL && i < r->sources->n_of; i++)
+		view->code_bytes += r->sources->of[i]->text.len;
+	for (struct jsl_reference ref = {.request = &code}; jsl_reference_next(&ref);)
+		view->code_bytes += jsl_state_file(st, ref.sha256)->size;
+}
+
 Store__FunctionView *jsl_store__function_view(struct jsl_store_function_view *draft,
 					      const struct jsl_store *s,
 					      const struct jsl_store_waiter *w,
@@ -290,7 +340,7 @@ Store__FunctionView *jsl_store__function_view(struct jsl_store_function_view *dr
 	view->key_name = v->owner->key->name;
 	view->endpoint = jsl_endpoint_init(&draft->endpoint, &s->state, v);
 	if (w->owner == v->meta->owner || w->owner == JSL_STATE_ADMIN)
-		view->handler = v->request->handler;
+		show_code(view, &s->state, v->request);
 	return view;
 }
 

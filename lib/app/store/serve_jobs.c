@@ -4,6 +4,8 @@
 #include "app/store/capacity.h"
 #include "app/store/features.h"
 #include "app/store/live_output.h"
+#include "app/store/named_files.h"
+#include "app/store/references.h"
 #include "app/store/serve.h"
 #include "app/store/store_int.h"
 #include "app/store/views.h"
@@ -148,11 +150,16 @@ static bool has_worker(struct jsl_store *s, struct jsl_store_waiter *w,
 {
 	uint64_t needs = jsl_plan_needs(&d->plan, d->mode);
 
-	if (needs != 0 && !s->opts.io->has_worker(s->opts.arg, needs) &&
-	    s->opts.io->has_worker(s->opts.arg, 0))
+	if (needs == 0 || s->opts.io->has_worker(s->opts.arg, needs) ||
+	    !s->opts.io->has_worker(s->opts.arg, 0))
+		return true;
+	if ((needs & JSL_FEATURE_FILES) != 0)
+		jsl_store__refuse(s, w, STORE__CODE__UPGRADING,
+				  "stored files need a worker of 0.3; upgrade the peers");
+	else
 		jsl_store__refuse(s, w, jsl_store_too_old(w->rpc),
 				  "handlers need a worker of 0.3; upgrade the peers");
-	return !w->replied;
+	return false;
 }
 
 static void call(struct jsl_store *s, struct jsl_store_waiter *w, struct draft *d,
@@ -184,6 +191,7 @@ static void call(struct jsl_store *s, struct jsl_store_waiter *w, struct draft *
 	s->stats.calls++;
 	w->call->payload = jsl_blob_ref(payload);
 	w->call->needs = jsl_plan_needs(&d->plan, d->mode);
+	jsl_store__pin_files(s, w->call, &d->plan.request, d->function);
 	jsl_store__park(w, &w->call->waiters);
 	jsl_store__schedule(s, w->call);
 }
@@ -199,6 +207,21 @@ static bool is_admitted(const struct jsl_store *s, const Store__RpcRequest *rpc)
 	       jsl_store__is_submitting(s, rpc->id.data);
 }
 
+/* A handler on trial gets the name and the version that it will have. */
+static void plan_call(const struct jsl_store *s, const struct jsl_store_waiter *w,
+		      struct jsl_plan *plan)
+{
+	const struct jsl_state_version *last;
+
+	plan->request.cases = NULL;
+	plan->request.delay_ms = 0;
+	if (w->rpc->kind != JSL_STORE_RPC(TRY_HANDLER) || w->rpc->name == NULL)
+		return;
+	last = jsl_state_function(&s->state, w->rpc->name, 0);
+	plan->name = w->rpc->name;
+	plan->version = last != NULL ? last->meta->version + 1 : 1;
+}
+
 static void begin(struct jsl_store *s, struct jsl_store_waiter *w, struct draft *d)
 {
 	jsl_autorelease Store__Request *own =
@@ -211,15 +234,16 @@ static void begin(struct jsl_store *s, struct jsl_store_waiter *w, struct draft 
 
 	if (a == NULL || !jsl_store__plan(s, w, own, &d->plan, &d->function))
 		return;
-	if (request->sources == NULL || request->sources->n_of == 0) {
+	if (!request->has_archive &&
+	    (request->sources == NULL || request->sources->n_of == 0)) {
 		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
 				  "source: neither the request nor its function has one");
 		return;
 	}
-	if (is_call) {
-		request->cases = NULL;
-		request->delay_ms = 0;
-	}
+	if (is_call)
+		plan_call(s, w, &d->plan);
+	else if (jsl_references_exist(own))
+		JSL_STORE_SET(&d->job, names_files, true);
 	d->mode = mode_of(s, w, d);
 	describe(s, w, d);
 	runs = jsl_store__need(s, add_runs(d));

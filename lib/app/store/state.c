@@ -227,6 +227,7 @@ static void free_version(struct jsl_state_version *v)
 	jsl_store_release(v->meta);
 	jsl_store_release(v->request);
 	jsl_blob_unref(v->packed);
+	jsl_holds_deinit(&v->holds);
 	free(v);
 }
 
@@ -256,6 +257,7 @@ int jsl_state_add_version(struct jsl_state *st, Store__Version *meta,
 			  ProtobufCBinaryData request)
 {
 	struct jsl_state_version *v = calloc(1, sizeof(*v));
+	int r;
 
 	if (v == NULL || jsl_order_add(&st->versions, meta->number, v) < 0) {
 		jsl_store_release(meta);
@@ -270,6 +272,9 @@ int jsl_state_add_version(struct jsl_state *st, Store__Version *meta,
 		return -ENOMEM;
 	if (v->owner == NULL || v->request == NULL)
 		return JSL_E_CORRUPT;
+	r = jsl_holds_take(&v->holds, st, meta->owner, v->request);
+	if (r < 0)
+		return r;
 	v->owner->n_versions++;
 	st->catalog_bytes += jsl_state_version_cost(request.len);
 	if (meta->has_reserved_until_at && JSL_RULE(S23_SNAPSHOT))
@@ -288,6 +293,7 @@ static void collect_version(struct jsl_state *st, struct jsl_state_version *v)
 	if (v->meta->listed || (v->n_jobs > 0 && JSL_RULE(S4)))
 		return;
 	st->catalog_bytes -= jsl_state_version_cost(jsl_blob_len(v->packed));
+	jsl_holds_release(&v->holds, st);
 	if (v->meta->has_reserved_until_at) {
 		st->catalog_bytes += VERSION_COST;
 		jsl_blob_unref(jsl_steal(&v->packed));
@@ -417,6 +423,7 @@ static void free_job(struct jsl_state_job *stored)
 	jsl_blob_unref(stored->packed);
 	jsl_blob_unref(stored->request);
 	jsl_store_release(stored->job);
+	jsl_holds_deinit(&stored->holds);
 	free(stored);
 }
 
@@ -434,6 +441,30 @@ static bool is_sound(const struct jsl_state *st, const struct jsl_state_job *sto
 	       jsl_state_job_by_idempotency(st, job->owner, job->idempotency) == NULL;
 }
 
+/* Most requests name no file, and stay packed. */
+static int hold_files(struct jsl_state *st, struct jsl_state_job *stored)
+{
+	jsl_autorelease Store__Request *request = NULL;
+
+	if (!stored->job->names_files || !JSL_RULE(S26_JOB))
+		return 0;
+	request = jsl_store_unpack(&store__request__descriptor,
+				   jsl_store_bytes(stored->request));
+	if (request == NULL)
+		return JSL_E_CORRUPT;
+	return jsl_holds_take(&stored->holds, st, stored->job->owner, request);
+}
+
+static void use_function(struct jsl_state *st, struct jsl_state_job *stored)
+{
+	stored->function = jsl_order_get(&st->versions, stored->job->function_number);
+	if (stored->function == NULL)
+		return;
+	stored->function->n_jobs++;
+	stored->function->n_own_jobs += stored->function->owner == stored->owner;
+	update_charge(stored->function);
+}
+
 int jsl_state_add_job(struct jsl_state *st, Store__Job *job, ProtobufCBinaryData request,
 		      struct jsl_state_job **ret_stored)
 {
@@ -449,12 +480,7 @@ int jsl_state_add_job(struct jsl_state *st, Store__Job *job, ProtobufCBinaryData
 	stored->job = job;
 	stored->owner = jsl_order_get(&st->owners, job->owner);
 	if (!jsl_state_job_ended(job))
-		stored->function = jsl_order_get(&st->versions, job->function_number);
-	if (stored->function != NULL) {
-		stored->function->n_jobs++;
-		stored->function->n_own_jobs += stored->function->owner == stored->owner;
-		update_charge(stored->function);
-	}
+		use_function(st, stored);
 	for (size_t i = 0; i < job->n_runs; i++)
 		stored->n_ended += jsl_state_run_ended(job->runs[i]);
 	if (!is_sound(st, stored))
@@ -468,11 +494,12 @@ int jsl_state_add_job(struct jsl_state *st, Store__Job *job, ProtobufCBinaryData
 	    jsl_order_add(&st->unfinished, job->number, stored) < 0)
 		return -ENOMEM;
 	*ret_stored = stored;
-	if (job->idempotency.len != JSL_STORE_HASH_LEN)
-		return 0;
-	return jsl_map_put(&st->by_idempotency,
-			   idempotency_key(job->owner, job->idempotency),
-			   &stored->by_idempotency);
+	if (job->idempotency.len == JSL_STORE_HASH_LEN &&
+	    jsl_map_put(&st->by_idempotency,
+			idempotency_key(job->owner, job->idempotency),
+			&stored->by_idempotency) < 0)
+		return -ENOMEM;
+	return hold_files(st, stored);
 }
 
 int jsl_state_changed(struct jsl_state *st, struct jsl_state_job *stored,
@@ -540,6 +567,7 @@ void jsl_state_remove_job(struct jsl_state *st, struct jsl_state_job *stored)
 	jsl_list_remove(&stored->by_prefix);
 	if (job->idempotency.len == JSL_STORE_HASH_LEN)
 		jsl_map_remove(&st->by_idempotency, &stored->by_idempotency);
+	jsl_holds_release(&stored->holds, st);
 	jsl_state_collect_owner(st, stored->owner);
 	free_job(stored);
 }

@@ -31,6 +31,7 @@
  */
 
 #include "app/store/codec.h"
+#include "app/store/holds.h"
 #include "app/store/listings.h"
 #include "app/store/order.h"
 #include "base/list.h"
@@ -80,6 +81,7 @@ struct jsl_state_version {
 	size_t n_jobs;		 /* unfinished jobs that use it */
 	size_t n_own_jobs;	 /* those of its owner */
 	uint64_t charge; /* the part of its cost that counts against its owner (S22) */
+	struct jsl_holds holds; /* while it is usable (S26) */
 };
 
 struct jsl_state_job {
@@ -90,6 +92,7 @@ struct jsl_state_job {
 	struct jsl_blob *request;
 	struct jsl_state_owner *owner;
 	struct jsl_state_version *function; /* NULL: none, or the job has ended */
+	struct jsl_holds holds;		    /* of its own request (S26) */
 	uint64_t cost;
 	uint32_t n_ended;	    /* runs */
 	bool pending_delete;	    /* the leader's outbox has its DELETE; not stored */

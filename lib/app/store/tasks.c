@@ -3,6 +3,7 @@
 
 #include <assert.h>
 
+#include "app/store/named_files.h"
 #include "app/store/store_int.h"
 
 #define PRIORITY_SHIFT 56 /* above the number of any job */
@@ -159,6 +160,7 @@ void jsl_store__task_free(struct jsl_store *s, struct jsl_store_task *t)
 	jsl_map_remove(&s->session.tasks.by_id, &t->by_id);
 	jsl_list_remove(&t->list);
 	s->session.tasks.call_bytes -= jsl_blob_len(t->payload);
+	jsl_store__unpin_files(s, t);
 	jsl_blob_unref(t->payload);
 	jsl_blob_unref(t->result);
 	jsl_store_release(t->request);

@@ -41,6 +41,7 @@ struct jsl_store_task {
 	uint64_t output_bytes; /* that its results keep, also those in the outbox (S3) */
 	/* only for a call */
 	struct jsl_blob *payload, *result;
+	struct jsl_holds pins; /* S26 */
 };
 
 struct jsl_store_tasks {

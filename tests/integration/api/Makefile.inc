@@ -9,6 +9,9 @@ integration_tests += %D%/files.sh
 long_tests += %D%/files_faults.sh
 EXTRA_DIST += %D%/file_client.py %D%/files.py %D%/files.sh %D%/files_faults.py \
 	%D%/files_faults.sh %D%/files_mixed.sh
+# This one starts about fifty JVMs.
+long_tests += %D%/named_files.sh
+EXTRA_DIST += %D%/named_files.py %D%/named_files.sh
 # These build the previous version.
 long_tests += %D%/files_mixed.sh
 long_tests += %D%/deploy_mixed.sh %D%/same_answers.sh

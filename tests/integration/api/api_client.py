@@ -88,6 +88,15 @@ class Client:
         assert answer.status == status, (method, path, answer)
         return answer.body
 
+    def refusal(self, status: int, method: str, path: str, body: Any, **headers: str) -> str:
+        problem = self.expect(status, method, path, body, **headers)
+        return f"{problem['code']}: {problem['detail']}"
+
+    def new_key(self, name: str, **fields: Any) -> dict[str, str]:
+        """Returns the header with its secret."""
+        secret = self.expect(201, "PUT", "/keys/" + name, fields)["secret"]
+        return {"Authorization": "Bearer " + secret}
+
     def events(self, method: str, path: str, body: Any = None,
                last: str = "", **more: str) -> Iterator[tuple[str, str, Any]]:
         """Yields the name, the id and the data of each event."""

@@ -12,6 +12,7 @@ from typing import Any
 from api_client import Client
 
 api = Client(sys.argv.pop(1))
+new_key, refusal = api.new_key, api.refusal
 HANDLER = """import com.sun.net.httpserver.*;
 public class Hello implements HttpHandler {
     public Hello() { %s }
@@ -27,15 +28,6 @@ public class Hello implements HttpHandler {
 }"""
 HELLO = HANDLER % ""
 TASK: dict[str, Any] = {"cases": [{"stdin": "1"}]}  # a function that needs no JVM
-
-
-def new_key(name: str, **fields: Any) -> dict[str, str]:
-    return {"Authorization": "Bearer " + api.expect(201, "PUT", "/keys/" + name, fields)["secret"]}
-
-
-def refusal(status: int, method: str, path: str, body: Any, **headers: str) -> str:
-    problem = api.expect(status, method, path, body, **headers)
-    return f"{problem['code']}: {problem['detail']}"
 
 
 class Handlers(unittest.TestCase):

@@ -1,8 +1,9 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
 # W10: functions are stored while three voters are upgraded one at a time, at a gateway of each
-# version. A program is always stored. A handler, a setting and a key's hosting get 503 until the
-# last voter is upgraded. The old gateway then stores no handler, and cannot open a private function.
+# version. A program is always stored. A handler, a setting, a key's hosting and a stored file get
+# 503 until the last voter is upgraded. The old gateway then stores no handler, names no file, and
+# cannot open a private function. A worker of the previous version gets no run with a file.
 # JSL_PREVIOUS may name an existing build of the previous version.
 
 if [ -z "${JSL_PREVIOUS:-}" ]; then
@@ -16,6 +17,10 @@ cluster_second_gateway
 program='public class A { public static void main(String[] args) {} }'
 handler='import com.sun.net.httpserver.*;
 public class H implements HttpHandler { public void handle(HttpExchange x) {} }'
+cat='public class C { public static void main(String[] args) throws Exception {
+System.in.transferTo(System.out); } }'
+with_file=$(jq -n --arg source "$cat" --arg file "$(printf stored | sha256sum | cut -c-64)" \
+	'{source: $source, stdin_file: $file}')
 
 # launch ID PROGRAM
 launch() {
@@ -50,6 +55,9 @@ for node in 1 2 3; do
 	expect 503 upgrading -X PUT -d "$handler" "http://$http/functions/h"
 	expect 503 upgrading -X PUT -d '{"private":true}' "http://$http/functions/p$node"
 	expect 503 upgrading -X PUT -d '{"hosting":true}' "http://$http/keys/k"
+	expect 503 upgrading -d "$with_file" "http://$http/jobs"
+	expect 503 upgrading -X PUT -d "$with_file" "http://$http/functions/cat"
+	expect 503 upgrade --json "$with_file" "http://$http/compileandrun"
 	stop $node
 	launch $node "$JSL_BIN/jsl-peer"
 done
@@ -62,4 +70,13 @@ expect 201 '"version":1' -X PUT -d "$program" "http://$other/functions/p4"
 expect 201 secret -X PUT "http://$other/keys/k"
 expect 403 'is private' -H "Authorization: Bearer $(jq -r .secret "$dir/answer")" \
 	-d '{"function":"p1","args":["x"]}' "http://$other/jobs"
-for node in 100 101 1 2 3; do stop $node; done
+
+launch 4 "$JSL_PREVIOUS/bin/jsl-peer"
+wait_for "the old worker" answers 200 'Server 4 - ' "http://$http/cluster-info"
+expect 201 sha256 -d stored "http://$http/files"
+expect 400 "'stdin_file' is unknown" -d "$with_file" "http://$other/jobs"
+expect 201 '"version":1' -X PUT -d "$with_file" "http://$http/functions/cat"
+for _ in 1 2 3 4; do
+	expect 200 '"stdout":"stored"' -H 'Prefer: wait=600' -d '{"function":"cat"}' "http://$other/jobs"
+done
+for node in 100 101 4 1 2 3; do stop $node; done

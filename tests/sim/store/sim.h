@@ -16,7 +16,8 @@
  *
  * The input of a program is "MS LINES TEXT": it prints TEXT so often within that time.
  * Its source is "plain"; "salted", to print the number of its execution too; "broken"; or
- * SIM_HANDLER, which also returns that output, and has stderr and a trace.
+ * SIM_HANDLER, which also returns that output, and has stderr and a trace. An archive
+ * is as "plain".
  */
 
 #include <inttypes.h>
@@ -79,6 +80,7 @@ struct sim_run {
 	char *output;
 	size_t len, all;
 	struct jsl_limits limits;
+	uint64_t file_bytes; /* of the stored files that its spec names */
 	bool broken, is_handler, finds_handler, over, watched;
 };
 

@@ -377,23 +377,24 @@ static void new_cluster(struct sim_node *n)
 {
 	struct jsl_node_peer peers[NODES];
 	struct jsl_voter_list voters;
-	struct jsl_cluster_opts opts = {.io = &io,
-					.arg = n,
-					.self = {n->id, n->life},
-					.addr = {.port = (uint16_t)n->id},
-					.peers = peers,
-					.n_peers = NODES,
-					.voters = &voters,
-					.slots = n->id <= PEERS ? SLOTS : 0,
-					.trust_refused = JSL_NODE_TRUST_YES,
-					.seed = jsl_rng_next(&sim.rng),
-					.election = JSL_ELECTION_OPTS_INIT,
-					.gossip = JSL_GOSSIP_OPTS_INIT,
-					.submitter = JSL_QUEUE_SUBMITTER_OPTS_INIT,
-					.leader = JSL_QUEUE_LEADER_OPTS_INIT,
-					.worker = JSL_QUEUE_WORKER_OPTS_INIT,
-					.features = n->is_old ? 0 : JSL_FEATURE_HANDLERS,
-					.service = true};
+	struct jsl_cluster_opts opts = {
+		.io = &io,
+		.arg = n,
+		.self = {n->id, n->life},
+		.addr = {.port = (uint16_t)n->id},
+		.peers = peers,
+		.n_peers = NODES,
+		.voters = &voters,
+		.slots = n->id <= PEERS ? SLOTS : 0,
+		.trust_refused = JSL_NODE_TRUST_YES,
+		.seed = jsl_rng_next(&sim.rng),
+		.election = JSL_ELECTION_OPTS_INIT,
+		.gossip = JSL_GOSSIP_OPTS_INIT,
+		.submitter = JSL_QUEUE_SUBMITTER_OPTS_INIT,
+		.leader = JSL_QUEUE_LEADER_OPTS_INIT,
+		.worker = JSL_QUEUE_WORKER_OPTS_INIT,
+		.features = n->is_old ? 0 : JSL_FEATURE_HANDLERS | JSL_FEATURE_FILES,
+		.service = true};
 
 	for (size_t i = 0; i < NODES; i++)
 		peers[i] = (struct jsl_node_peer){

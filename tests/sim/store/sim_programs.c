@@ -61,17 +61,26 @@ static void go_on(struct sim_node *n, const struct sim_event *ev)
 	run->watched = false;
 }
 
+static uint64_t sum_sizes(const struct jsl_stored_file *files, size_t n)
+{
+	uint64_t bytes = 0;
+
+	for (size_t i = 0; files != NULL && i < n; i++)
+		bytes += files[i].size;
+	return bytes;
+}
+
 static void interpret(struct sim_run *run, const struct jsl_spec *spec)
 {
 	char input[64], line[80], *at;
-	char kind = *(const char *)spec->sources[0].data;
+	char kind = spec->n_sources > 0 ? *(const char *)spec->sources[0].data : 'p';
 	size_t lines, len;
 
 	snprintf(input, sizeof(input), "%.*s", (int)spec->input.len,
 		 (const char *)spec->input.data);
 	run->step_us = MS(strtoul(input, &at, 10)) / STEPS;
 	lines = strtoul(at, &at, 10);
-	snprintf(run->text, sizeof(run->text), "%s", at + 1);
+	snprintf(run->text, sizeof(run->text), "%s", at + (*at != '\0'));
 	if (kind == 's')
 		snprintf(line, sizeof(line), "%s %zu\n", run->text, sim.n_runs);
 	else
@@ -81,6 +90,10 @@ static void interpret(struct sim_run *run, const struct jsl_spec *spec)
 	run->is_handler = kind == 'h';
 	run->finds_handler = spec->find_handler != 0;
 	run->limits = spec->limits;
+	run->file_bytes =
+		sum_sizes(spec->archive, 1) + sum_sizes(spec->jars, spec->n_jars) +
+		sum_sizes(spec->stored_files, spec->n_stored_files) +
+		sum_sizes(spec->input_file, 1) + sum_sizes(spec->expected_file, 1);
 	run->all = lines * len;
 	run->output = malloc(run->all + 1);
 	for (size_t i = 0; i < lines; i++)
@@ -108,6 +121,8 @@ static void start(void *arg, const struct jsl_queue_message *m)
 	if (n->is_old &&
 	    (run->finds_handler || (spec->handler != NULL && spec->handler[0] != '\0')))
 		sim_fail("W10: the old worker %" PRIu64 " gets a handler", n->id);
+	if (n->is_old && run->file_bytes > 0)
+		sim_fail("W10: the old worker %" PRIu64 " gets a stored file", n->id);
 	jsl_spec_free(spec);
 	sim_note("%" PRIu64 " runs %s, attempt %" PRIu32, n->id, run->text, m->attempt);
 	if (before != NULL && !sim.silent_faults && before->node->cluster != NULL &&

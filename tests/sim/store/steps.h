@@ -97,6 +97,20 @@ static inline void restart_all(void)
 	start();
 }
 
+/* The first gateway then takes the leader for one of 0.2. */
+static inline void welcome_as_0_2(void)
+{
+	Store__Welcome without_format = STORE__WELCOME__INIT;
+	Store__Message m = STORE__MESSAGE__INIT;
+	struct jsl_service_event ev = {.type = JSL_SERVICE_FROM_LEADER};
+	struct sim_node *gateway = &sim.nodes[PEERS];
+
+	m.welcome = &without_format;
+	ev.data = jsl_store_pack(&m.base);
+	jsl_store_client_event(gateway->store_client, sim_time(gateway).now_us, &ev);
+	jsl_blob_unref(ev.data);
+}
+
 static inline void ignore(void *arg, const Store__RpcReply *a)
 {
 	(void)arg;

@@ -12,6 +12,7 @@
 
 #include "app/gateway/render/render.h"
 #include "app/gateway/run.h"
+#include "app/store/plan.h"
 
 static_assert(JSL_STORE_REQUEST_MAX == 7680u << 10, "a text below names this limit");
 
@@ -26,7 +27,7 @@ static const struct jsl_run_kind program = {
 /* The compiler finds a class by the name in its source, not by that of its file. */
 static void normalize(Store__Request *request)
 {
-	for (size_t i = 0; i < request->sources->n_of; i++)
+	for (size_t i = 0; request->sources != NULL && i < request->sources->n_of; i++)
 		request->sources->of[i]->name = NULL;
 	if (request->args != NULL && request->args->n_of == 0)
 		request->args = NULL;
@@ -41,17 +42,18 @@ void jsl_api_compile_and_run(struct jsl_exchange *x, struct jsl_reader *r)
 	r->lenient = true;
 	if (!jsl_exchange_request(x, r, &request))
 		return;
-	if (request.sources == NULL) {
-		jsl_reader_refuse(r, 400, "a program needs source or sources");
+	if (!jsl_plan_has_code(&request)) {
+		jsl_reader_refuse(r, 400, "a program needs source, sources or archive");
 		return;
 	}
 	normalize(&request);
 	x->events.wanted = x->events.of_run = jsl_http_wants_events_over_text(x->req);
 	error = jsl_run(x, r, &program, &request, r->warning);
 	/* This route has words of its own for two refusals. */
-	if (error == -E2BIG || error == -ENOBUFS)
-		snprintf(r->why, sizeof(r->why), "%s",
-			 error == -E2BIG
-				 ? "With a key, a request may have 7.5 MiB at most"
-				 : "The queue is full");
+	if (error == -ENOBUFS)
+		snprintf(r->why, sizeof(r->why), "The queue is full");
+	if (error == -E2BIG)
+		snprintf(r->why, sizeof(r->why),
+			 "With %s, a request may have 7.5 MiB at most",
+			 jsl_http_key(x->req) != NULL ? "a key" : "stored files");
 }

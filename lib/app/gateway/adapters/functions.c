@@ -2,7 +2,7 @@
 /*
  * The routes below /functions. A PUT has up to three steps, and each must be ok:
  *
- *  1. A run compiles the sources, and finds their handler.
+ *  1. A run opens the archive and the jars, compiles the sources, and finds the handler.
  *  2. A run starts that handler. Every new handler gets this trial, so that the answer to
  *     a PUT does not depend on whether the old version has an instance just then.
  *  3. The leader stores the function.
@@ -197,11 +197,18 @@ static const struct jsl_run_kind compilation = {
 	.then = then_store,
 };
 
+static const struct jsl_run_kind opening = {
+	.name = "opening",
+	.rpc = JSL_STORE_RPC(FIND_HANDLER),
+	.render = render_compilation,
+	.then = then_store,
+};
+
 static bool copies_handler(const struct jsl_gateway *g, const Store__Request *request)
 {
 	const Store__Endpoint *base;
 
-	if (request->function == NULL || request->sources != NULL ||
+	if (request->function == NULL || jsl_plan_has_code(request) ||
 	    request->main != NULL)
 		return false;
 	base = jsl_catalog_find(jsl_store_client_catalog(g->store_client),
@@ -213,7 +220,8 @@ static bool copies_handler(const struct jsl_gateway *g, const Store__Request *re
 static const struct jsl_run_kind *first_run(const struct jsl_gateway *g,
 					    const Store__Request *request)
 {
-	if (jsl_plan_may_be_handler(request) || copies_handler(g, request))
+	if (jsl_plan_may_be_handler(request) || copies_handler(g, request) ||
+	    request->has_archive || jsl_plan_has_jars(request))
 		return &search;
 	/* The source of another function has been compiled, but only by its own JDK. */
 	if (request->sources == NULL &&
@@ -227,11 +235,24 @@ static bool check_function(struct jsl_reader *r, const Store__Request *request)
 	if (request->handler != NULL && request->main != NULL)
 		return jsl_reader_refuse(r, 400,
 					 "handler cannot be given together with main");
-	if (request->sources == NULL && request->cases == NULL &&
+	if (!jsl_plan_has_code(request) && request->cases == NULL &&
 	    request->function == NULL && !jsl_plan_is_only_settings(request))
-		return jsl_reader_refuse(r, 400,
-					 "a function needs source, sources or cases");
+		return jsl_reader_refuse(
+			r, 400, "a function needs source, sources, archive or cases");
 	return true;
+}
+
+/* Cases may come with jars and without code. A run needs a source to open the jars. */
+static void open_jars(struct jsl_exchange *x, struct jsl_reader *r,
+		      Store__Request request)
+{
+	static const char source[] = "class Empty {}";
+
+	request.sources =
+		jsl_reader_files(r, &(struct jsl_bytes){source, strlen(source)}, 1);
+	request.main = NULL;
+	if (request.sources != NULL)
+		jsl_run(x, r, &opening, &request, NULL);
 }
 
 void jsl_api_put_function(struct jsl_exchange *x, struct jsl_reader *r)
@@ -245,7 +266,10 @@ void jsl_api_put_function(struct jsl_exchange *x, struct jsl_reader *r)
 	    (x->request = jsl_request_pack(r, &request)) == NULL)
 		return;
 	kind = first_run(x->gateway, &request);
-	if (kind != NULL)
+	if (jsl_plan_has_jars(&request) && !jsl_plan_has_code(&request) &&
+	    request.function == NULL)
+		open_jars(x, r, request);
+	else if (kind != NULL)
 		jsl_run(x, r, kind, &request, NULL);
 	else
 		store(x, r);

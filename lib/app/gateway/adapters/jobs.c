@@ -18,6 +18,7 @@
 #include "base/cleanup.h"
 #include "app/gateway/exchange.h"
 #include "app/gateway/render/store.h"
+#include "app/store/plan.h"
 #include "base/util.h"
 
 #define WAIT_MAX_S 600
@@ -183,8 +184,9 @@ void jsl_exchange_submit(struct jsl_exchange *x, struct jsl_reader *r,
 	const char *key = idempotency_key;
 	uint8_t hash[JSL_STORE_HASH_LEN];
 
-	if (request->sources == NULL && request->function == NULL)
-		jsl_reader_refuse(r, 400, "a job needs source, sources or function");
+	if (!jsl_plan_has_code(request) && request->function == NULL)
+		jsl_reader_refuse(r, 400,
+				  "a job needs source, sources, archive or function");
 	if (key != NULL && SHA256((const uint8_t *)key, strlen(key), hash) == NULL)
 		jsl_reader_refuse(r, 503, "out of memory");
 	if (r->status != 0)

@@ -8,6 +8,7 @@
 
 #include "config.h"
 
+#include <openssl/crypto.h>
 #include <openssl/evp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -140,6 +141,26 @@ Store__Args *jsl_reader_args(struct jsl_reader *r, const struct jsl_bytes *texts
 	args->of = of;
 	args->n_of = n;
 	return args;
+}
+
+/* ---- enclosures ---- */
+
+bool jsl_reader_is_zip(struct jsl_bytes bytes)
+{
+	/* The first entry, or the end of an empty archive. */
+	return bytes.len >= 4 && (memcmp(bytes.data, "PK\3\4", 4) == 0 ||
+				  memcmp(bytes.data, "PK\5\6", 4) == 0);
+}
+
+ProtobufCBinaryData jsl_reader_enclose(struct jsl_reader *r, struct jsl_bytes bytes)
+{
+	struct jsl_enclosure *e = jsl_reader_alloc(r, sizeof(*e));
+
+	if (e == NULL)
+		return (ProtobufCBinaryData){0};
+	*e = (struct jsl_enclosure){.next = r->enclosures, .bytes = bytes};
+	r->enclosures = e;
+	return (ProtobufCBinaryData){sizeof(e->sha256), e->sha256};
 }
 
 /* ---- encodings ---- */
@@ -277,19 +298,38 @@ bool jsl_reader_base64(struct jsl_reader *r, struct jsl_bytes *b)
 	return ok || must_be(r, "base64 with padding (RFC 4648, section 4)");
 }
 
+/* Replaces the digits *@b by their bytes. */
+static bool decode_sha256(struct jsl_reader *r, struct jsl_bytes *b)
+{
+	uint8_t *sha256 = jsl_reader_alloc(r, JSL_STORE_HASH_LEN);
+	const char *text = jsl_reader_copy(r, *b);
+	size_t len = 0;
+
+	if (sha256 == NULL || text == NULL)
+		return false;
+	if (b->len != 2 * JSL_STORE_HASH_LEN ||
+	    strspn(text, "0123456789abcdefABCDEF") != b->len ||
+	    OPENSSL_hexstr2buf_ex(sha256, JSL_STORE_HASH_LEN, &len, text, '\0') != 1)
+		return must_be(r, "the SHA-256 of a file from POST /files: 64 "
+				  "hexadecimal digits");
+	*b = (struct jsl_bytes){sha256, len};
+	return true;
+}
+
 static bool set_string(struct jsl_reader *r, const struct jsl_field *f,
 		       ProtobufCMessage *m, struct jsl_bytes value)
 {
-	if (f->kind == JSL_FIELD_SOURCE) {
+	switch (f->kind) {
+	case JSL_FIELD_SOURCE:
 		*(Store__Files **)place(f, m) = jsl_reader_files(r, &value, 1);
 		return r->status == 0;
+	case JSL_FIELD_BYTES: break;
+	case JSL_FIELD_BASE64: jsl_reader_base64(r, &value); break;
+	case JSL_FIELD_SHA256: decode_sha256(r, &value); break;
+	default: return set_text(r, f, m, value);
 	}
-	if (f->kind != JSL_FIELD_BYTES && f->kind != JSL_FIELD_BASE64)
-		return set_text(r, f, m, value);
-	if (f->kind == JSL_FIELD_BASE64 && !jsl_reader_base64(r, &value))
-		return false;
 	*(ProtobufCBinaryData *)place(f, m) = jsl_reader_binary(value);
-	return true;
+	return r->status == 0;
 }
 
 static bool is_of_function(struct jsl_reader *r)
@@ -415,6 +455,9 @@ static bool read_item(struct jsl_reader *r, const struct jsl_field *f,
 
 	if (f->of != NULL) {
 		objects[i] = jsl_reader_message(r, d->descriptor);
+		if (objects[i] != NULL && f->abbreviates && peek(r) != '{')
+			return jsl_reader_string(r, &text) &&
+			       set_string(r, f->of, objects[i], text);
 		return read_object(r, f->of, objects[i]);
 	}
 	if (!jsl_reader_string(r, &text))
@@ -469,20 +512,33 @@ static bool read_value(struct jsl_reader *r, const struct jsl_field *f,
 	}
 }
 
-/* The rows that an object has named, and the members that it has set, as bits. */
+/* The rows that an object has named, and those with a value, as bits. */
 struct seen {
-	uint64_t rows, members;
+	uint64_t rows, values;
 };
 
-static uint64_t member_bit(const struct jsl_field *f, const ProtobufCMessage *m)
+/* Rows with the same role exclude each other. */
+static const char *role(const struct jsl_field *f)
 {
-	return UINT64_C(1) << jsl_field_member(f, m)->id;
+	if (f->instead_of != NULL)
+		return f->instead_of;
+	return f->member != NULL ? f->member : f->name;
+}
+
+/* The row of @fields that has a value in the role of @f, or NULL. */
+static const struct jsl_field *given(const struct jsl_field *fields,
+				     const struct seen *seen, const struct jsl_field *f)
+{
+	for (uint64_t bits = seen->values; bits != 0; bits >>= 1, fields++)
+		if ((bits & 1) != 0 && strcmp(role(fields), role(f)) == 0)
+			return fields;
+	return NULL;
 }
 
 static bool read_field(struct jsl_reader *r, const struct jsl_field *fields,
 		       ProtobufCMessage *m, struct seen *seen)
 {
-	const struct jsl_field *f;
+	const struct jsl_field *f, *rival;
 	struct jsl_bytes name;
 
 	if (peek(r) != '"' || !jsl_reader_string(r, &name) || !take(r, ":"))
@@ -499,12 +555,10 @@ static bool read_field(struct jsl_reader *r, const struct jsl_field *fields,
 	seen->rows |= UINT64_C(1) << (f - fields);
 	if (take(r, "null"))
 		return true;
-	if ((seen->members & member_bit(f, m)) != 0) {
-		while (fields == f || member_bit(fields, m) != member_bit(f, m))
-			fields++;
-		return complain(r, "cannot be given together with", fields->name);
-	}
-	seen->members |= member_bit(f, m);
+	rival = given(fields, seen, f);
+	if (rival != NULL)
+		return complain(r, "cannot be given together with", rival->name);
+	seen->values |= UINT64_C(1) << (f - fields);
 	return read_value(r, f, m);
 }
 
@@ -524,7 +578,7 @@ static bool read_object(struct jsl_reader *r, const struct jsl_field *fields,
 		r->path[len] = '\0';
 	}
 	for (const struct jsl_field *f = fields; f->name != NULL; f++)
-		if (f->required && (seen.members & member_bit(f, m)) == 0)
+		if (f->required && given(fields, &seen, f) == NULL)
 			return complain(r, "needs the field", f->name);
 	return true;
 }

@@ -11,6 +11,13 @@
 #include "app/gateway/parse/fields.h"
 #include "base/encoding.h"
 
+/** A jar or zip in the body. The request can name it once it is a stored file. */
+struct jsl_enclosure {
+	struct jsl_enclosure *next;
+	struct jsl_bytes bytes;
+	uint8_t sha256[JSL_STORE_HASH_LEN]; /* the request points here; zero at first */
+};
+
 /** All zero is a new reader. */
 struct jsl_reader {
 	/*
@@ -25,6 +32,7 @@ struct jsl_reader {
 	char why[512];	     /* it names the field and its limit */
 	char path[128];	     /* of the field that is being read, like "cases[3].stdin" */
 	const char *start, *at, *end; /* of the JSON */
+	struct jsl_enclosure *enclosures;
 	struct jsl_reader_block *blocks;
 	unsigned int values, depth; /* of JSON without a table */
 };
@@ -57,6 +65,12 @@ const char *jsl_reader_convert(struct jsl_reader *r, struct jsl_encoding *e,
 /** Likewise, but such a text is refused. A lenient reader keeps a warning instead. */
 bool jsl_reader_source(struct jsl_reader *r, struct jsl_encoding *e,
 		       struct jsl_bytes type, const char *what, struct jsl_bytes *text);
+
+/** True if @bytes begin as a jar or zip does. No text begins so. */
+bool jsl_reader_is_zip(struct jsl_bytes bytes);
+
+/** Add @bytes (borrowed) to the enclosures. Returns their future hash, for a request. */
+ProtobufCBinaryData jsl_reader_enclose(struct jsl_reader *r, struct jsl_bytes bytes);
 
 /** A list of @n files without names, and one of @n arguments. They borrow the bytes. */
 Store__Files *jsl_reader_files(struct jsl_reader *r, const struct jsl_bytes *texts,

@@ -16,6 +16,7 @@
 #include "app/gateway/parse/form.h"
 #include "app/gateway/render/json.h"
 #include "base/utf8.h"
+#include "base/util.h"
 
 #define WEEK_MS	  604800000
 #define JOBS_MAX  1000000 /* in a quota */
@@ -50,15 +51,31 @@ static bool is_path(const char *text)
 	return jsl_form_is_path((struct jsl_bytes){text, strlen(text)});
 }
 
-static bool is_class(const char *text)
+/* True if the @len bytes of @text are letters, digits and @signs, or beyond ASCII. */
+static bool is_java_name(const char *text, size_t len, const char *signs)
 {
-	size_t len = strlen(text);
-
 	for (size_t i = 0; i < len && i < CLASS_MAX; i++)
-		if ((unsigned char)text[i] < 0x80 && strchr(ALNUM "._$", text[i]) == NULL)
+		if ((unsigned char)text[i] < 0x80 && strchr(ALNUM, text[i]) == NULL &&
+		    strchr(signs, text[i]) == NULL)
 			return false;
 	return len > 0 && len <= CLASS_MAX &&
 	       jsl_utf8_is_valid((struct jsl_bytes){text, len});
+}
+
+static bool is_class(const char *text)
+{
+	return is_java_name(text, strlen(text), "._$");
+}
+
+static bool is_handler(const char *text)
+{
+	const char *colons = strstr(text, "::");
+
+	if (colons == NULL)
+		return is_class(text);
+	return strlen(text) <= CLASS_MAX &&
+	       is_java_name(text, (size_t)(colons - text), "._$") &&
+	       is_java_name(colons + 2, strlen(colons + 2), "_$");
 }
 
 static bool is_status(const char *text)
@@ -100,10 +117,9 @@ bool jsl_fields_function(char *text, uint64_t *ret_version)
 #define LABEL .is_ok = jsl_fields_is_label, .rule = "1 to 100 printable characters"
 #define PATH  .is_ok = is_path, .rule = JSL_FIELDS_PATH_RULE
 
-#define CLASS .is_ok = is_class, .rule = "the name of a class, of at most 255 bytes"
-
 static const char *const ways_to_compare[] = {"lines", "exact", "words"};
 const char *const jsl_fields_access[] = {"keys", "owner", "public"};
+const char *const jsl_fields_events[] = {"json", "http-1.0", "http-2.0"};
 
 static const struct jsl_field source_fields[] = {
 	{"name", .kind = JSL_FIELD_TEXT, PATH},
@@ -115,6 +131,13 @@ static const struct jsl_field file_fields[] = {
 	{"name", .kind = JSL_FIELD_TEXT, PATH, .required = true},
 	{"text", .kind = JSL_FIELD_BYTES, .required = true},
 	{"text_base64", .kind = JSL_FIELD_BASE64, .member = "text"},
+	{"file", .kind = JSL_FIELD_SHA256, .instead_of = "text"},
+	{0},
+};
+
+static const struct jsl_field jar_fields[] = {
+	{"file", .kind = JSL_FIELD_SHA256, .required = true},
+	{"name", .kind = JSL_FIELD_TEXT, PATH},
 	{0},
 };
 
@@ -123,8 +146,11 @@ static const struct jsl_field case_fields[] = {
 	{"args", .kind = JSL_FIELD_LIST, .max = JSL_SPEC_ARGS_MAX},
 	{"stdin", .kind = JSL_FIELD_BYTES, .member = "input"},
 	{"stdin_base64", .kind = JSL_FIELD_BASE64, .member = "input"},
+	{"stdin_file", .kind = JSL_FIELD_SHA256, .member = "input_file",
+	 .instead_of = "input"},
 	{"expected", .kind = JSL_FIELD_BYTES},
 	{"expected_base64", .kind = JSL_FIELD_BASE64, .member = "expected"},
+	{"expected_file", .kind = JSL_FIELD_SHA256, .instead_of = "expected"},
 	{0},
 };
 
@@ -152,12 +178,18 @@ const struct jsl_field jsl_fields_request[] = {
 	{"source", .kind = JSL_FIELD_SOURCE, .member = "sources"},
 	{"sources", .kind = JSL_FIELD_LIST, .min = 1, .max = JSL_SPEC_FILES_MAX,
 	 .of = source_fields},
-	{"main", .kind = JSL_FIELD_TEXT, .header = "JSL-Main", CLASS},
+	{"archive", .kind = JSL_FIELD_SHA256, .instead_of = "sources"},
+	{"jars", .kind = JSL_FIELD_LIST, .max = JSL_SPEC_FILES_MAX, .of = jar_fields,
+	 .abbreviates = true},
+	{"main", .kind = JSL_FIELD_TEXT, .header = "JSL-Main", .is_ok = is_class,
+	 .rule = "the name of a class, of at most 255 bytes"},
 	{"assertions", .kind = JSL_FIELD_BOOL, .header = "JSL-Assertions"},
 	{"function", .kind = JSL_FIELD_FUNCTION, .stored = true},
 	{"args", .kind = JSL_FIELD_LIST, .max = JSL_SPEC_ARGS_MAX},
 	{"stdin", .kind = JSL_FIELD_BYTES, .member = "input"},
 	{"stdin_base64", .kind = JSL_FIELD_BASE64, .member = "input"},
+	{"stdin_file", .kind = JSL_FIELD_SHA256, .member = "input_file",
+	 .instead_of = "input"},
 	{"files", .kind = JSL_FIELD_LIST, .max = JSL_SPEC_FILES_MAX, .of = file_fields},
 	{"cases", .kind = JSL_FIELD_LIST, .stored = true, .min = 1,
 	 .max = JSL_STORE_CASES_MAX, .of = case_fields},
@@ -176,7 +208,10 @@ const struct jsl_field jsl_fields_request[] = {
 	{"keep_ms", .kind = JSL_FIELD_NUMBER, .stored = true, .header = "JSL-Keep-Ms",
 	 .max = WEEK_MS},
 	{"handler", .kind = JSL_FIELD_TEXT, .of_function = true, .header = "JSL-Handler",
-	 CLASS},
+	 .is_ok = is_handler, .rule = "Class or Class::method, of at most 255 bytes"},
+	{"event", .kind = JSL_FIELD_WORD, .of_function = true, .header = "JSL-Event",
+	 .words = jsl_fields_events, .max = STORE__EVENT__EVENT_HTTP_2,
+	 .rule = "json, http-1.0 or http-2.0"},
 	{"access", .kind = JSL_FIELD_WORD, .of_function = true, .header = "JSL-Access",
 	 .words = jsl_fields_access, .max = STORE__ACCESS__ACCESS_PUBLIC,
 	 .rule = "owner, keys or public"},
@@ -306,6 +341,15 @@ static bool can_hold(const struct jsl_field *f, const void *at)
 	return f->kind != JSL_FIELD_BYTES || jsl_utf8_is_valid(bytes_of(at));
 }
 
+static json_t *item_json(const struct jsl_field *f, const ProtobufCMessage *item)
+{
+	json_auto_t *o = jsl_fields_json(f->of, item);
+
+	if (f->abbreviates && json_object_size(o) == 1)
+		return json_incref(json_object_get(o, f->of->name));
+	return json_incref(o);
+}
+
 static json_t *list_json(const struct jsl_field *f, const ProtobufCMessage *list)
 {
 	const ProtobufCFieldDescriptor *d = list->descriptor->fields;
@@ -320,7 +364,7 @@ static json_t *list_json(const struct jsl_field *f, const ProtobufCMessage *list
 		void *const *objects = items;
 
 		jsl_json_append(&array, f->of != NULL
-						? jsl_fields_json(f->of, objects[i])
+						? item_json(f, objects[i])
 						: jsl_json_bytes(bytes_of(&strings[i])));
 	}
 	return array;
@@ -330,6 +374,16 @@ json_t *jsl_fields_function_json(const char *name, uint64_t version)
 {
 	return version == 0 ? jsl_json_text(name)
 			    : json_sprintf("%s@%llu", name, (unsigned long long)version);
+}
+
+json_t *jsl_fields_sha256_json(ProtobufCBinaryData sha256)
+{
+	char text[2 * JSL_STORE_HASH_LEN + 1];
+
+	if (sha256.len != JSL_STORE_HASH_LEN)
+		return json_null();
+	jsl_hex(sha256.data, sha256.len, text);
+	return json_string(text);
 }
 
 static json_t *value_json(const struct jsl_field *f, const ProtobufCMessage *m)
@@ -348,12 +402,24 @@ static json_t *value_json(const struct jsl_field *f, const ProtobufCMessage *m)
 						*(uint64_t *)jsl_field_at(&version, m));
 	case JSL_FIELD_BYTES: return jsl_json_bytes(bytes_of(at));
 	case JSL_FIELD_BASE64: return jsl_json_base64(bytes_of(at));
+	case JSL_FIELD_SHA256: return jsl_fields_sha256_json(*(ProtobufCBinaryData *)at);
 	case JSL_FIELD_SOURCE:
 		return jsl_json_bytes(bytes_of(&(*(Store__Files **)at)->of[0]->text));
 	case JSL_FIELD_OBJECT: return jsl_fields_json(f->of, *(void **)at);
 	case JSL_FIELD_LIST: return list_json(f, *(void **)at);
 	}
 	return NULL;
+}
+
+/* A required member always has a value, also beside a row that stands instead of it. */
+static bool is_replaced(const struct jsl_field *f, const ProtobufCMessage *m)
+{
+	for (const struct jsl_field *by = f + 1; by->name != NULL; by++)
+		if (by->instead_of != NULL &&
+		    strcmp(by->instead_of, jsl_field_member(f, m)->name) == 0 &&
+		    jsl_field_is_set(by, m))
+			return true;
+	return false;
 }
 
 json_t *jsl_fields_json(const struct jsl_field *fields, const ProtobufCMessage *m)
@@ -364,7 +430,8 @@ json_t *jsl_fields_json(const struct jsl_field *fields, const ProtobufCMessage *
 	for (const struct jsl_field *f = fields; f->name != NULL; f++) {
 		const void *at = jsl_field_at(f, m);
 
-		if (at == written || !jsl_field_is_set(f, m) || !can_hold(f, at))
+		if (at == written || !jsl_field_is_set(f, m) || !can_hold(f, at) ||
+		    is_replaced(f, m))
 			continue;
 		jsl_json_set(&o, f->name, value_json(f, m));
 		written = at;

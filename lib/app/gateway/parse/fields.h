@@ -27,6 +27,7 @@ enum jsl_field_kind {
 	JSL_FIELD_FUNCTION, /* NAME or NAME@3; it also sets the member `version` */
 	JSL_FIELD_BYTES,
 	JSL_FIELD_BASE64,
+	JSL_FIELD_SHA256, /* of a stored file, in hexadecimal digits */
 	JSL_FIELD_SOURCE, /* a string that stands for a list of one file */
 	JSL_FIELD_OBJECT, /* with the fields `of` */
 	JSL_FIELD_LIST /* min to max objects with the fields `of`; without them, strings
@@ -37,8 +38,9 @@ enum jsl_field_kind {
 struct jsl_field {
 	const char *name;
 	enum jsl_field_kind kind;
-	const char *member; /* NULL: as the name */
-	const char *header; /* NULL: none */
+	const char *member;	/* NULL: as the name */
+	const char *instead_of; /* another member: it counts as that one's row */
+	const char *header;	/* NULL: none */
 	uint64_t min, max;
 	bool required;	  /* this row, or another with its member */
 	bool stored;	  /* only a stored job or function has it */
@@ -47,6 +49,7 @@ struct jsl_field {
 	const char *const *words; /* from 0 to max */
 	const char *rule;	  /* of is_ok() or of the words; it follows "must be" */
 	const struct jsl_field *of;
+	bool abbreviates; /* a string stands for an item with only the first of `of` */
 };
 
 extern const struct jsl_field jsl_fields_request[]; /* of a Store__Request */
@@ -56,6 +59,7 @@ extern const struct jsl_field jsl_fields_query[];  /* of a Store__RpcRequest for
 extern const struct jsl_field jsl_fields_cancel[]; /* of one that cancels jobs */
 extern const struct jsl_field jsl_fields_logs[];   /* of a Functions__LogsParameters */
 extern const char *const jsl_fields_access[STORE__ACCESS__ACCESS_PUBLIC + 1];
+extern const char *const jsl_fields_events[STORE__EVENT__EVENT_HTTP_2 + 1];
 
 bool jsl_fields_is_name(const char *text);
 bool jsl_fields_is_label(const char *text);
@@ -74,6 +78,9 @@ bool jsl_field_is_set(const struct jsl_field *f, const ProtobufCMessage *m);
 
 /** The members of @m that are set, as the reader takes them (given); or NULL. */
 json_t *jsl_fields_json(const struct jsl_field *fields, const ProtobufCMessage *m);
+
+/** The digits of @sha256, or null if it is empty (given); or NULL. */
+json_t *jsl_fields_sha256_json(ProtobufCBinaryData sha256);
 
 /** "NAME@3", or "NAME" for version 0 (given); or NULL. */
 json_t *jsl_fields_function_json(const char *name, uint64_t version);

@@ -25,7 +25,9 @@ struct form {
 	size_t n_sources;
 	struct jsl_bytes args[JSL_SPEC_ARGS_MAX], arg_types[JSL_SPEC_ARGS_MAX];
 	size_t n_args;
-	Store__Cases *cases; /* one for each part stdin, or NULL */
+	ProtobufCBinaryData archive; /* its hash; empty: none */
+	Store__Files *jars;	     /* or NULL */
+	Store__Cases *cases;	     /* one for each part stdin, or NULL */
 };
 
 static bool is(struct jsl_bytes b, const char *text)
@@ -117,9 +119,6 @@ static bool read_name(struct form *f, const struct jsl_part *part, char **ret_na
 	if (!jsl_form_is_path(name))
 		return refuse(f, "a filename is 1 to 255 bytes of UTF-8: a name, or a "
 				 "relative path with / and without . and ..");
-	for (size_t i = 0; i < f->n_sources; i++)
-		if (f->names[i] != NULL && is(name, f->names[i]))
-			return refuse(f, "two parts source have the same filename");
 	*ret_name = jsl_reader_copy(f->reader, name);
 	return *ret_name != NULL;
 }
@@ -129,12 +128,49 @@ static bool too_many(struct form *f, int max, const char *name)
 	return jsl_reader_refuse(f->reader, 400, IN "more than %d parts %s", max, name);
 }
 
+static bool add_archive(struct form *f, const struct jsl_part *part)
+{
+	if (f->archive.len > 0)
+		return refuse(f, "several parts are the archive; name the part of a "
+				 "library 'jar'");
+	f->archive = jsl_reader_enclose(f->reader, part->content);
+	return f->archive.len > 0;
+}
+
+static bool add_jar(struct form *f, const struct jsl_part *part)
+{
+	struct jsl_reader *r = f->reader;
+	Store__File *jar = jsl_reader_message(r, &store__file__descriptor);
+
+	if (f->jars == NULL) {
+		f->jars = jsl_reader_message(r, &store__files__descriptor);
+		if (f->jars != NULL)
+			f->jars->of =
+				jsl_reader_alloc(r, JSL_SPEC_FILES_MAX * sizeof(void *));
+	}
+	if (jar == NULL || f->jars == NULL || f->jars->of == NULL)
+		return false;
+	if (f->jars->n_of == JSL_SPEC_FILES_MAX)
+		return too_many(f, JSL_SPEC_FILES_MAX, "jar");
+	JSL_STORE_SET(jar, file, jsl_reader_enclose(r, part->content));
+	f->jars->of[f->jars->n_of++] = jar;
+	return r->status == 0 && read_name(f, part, &jar->name);
+}
+
 static bool add_source(struct form *f, const struct jsl_part *part)
 {
+	char *name;
+
+	if (jsl_reader_is_zip(part->content))
+		return add_archive(f, part);
 	if (f->n_sources == JSL_SPEC_FILES_MAX)
 		return too_many(f, JSL_SPEC_FILES_MAX, "source");
-	if (!read_name(f, part, &f->names[f->n_sources]))
+	if (!read_name(f, part, &name))
 		return false;
+	for (size_t i = 0; name != NULL && i < f->n_sources; i++)
+		if (f->names[i] != NULL && strcmp(name, f->names[i]) == 0)
+			return refuse(f, "two parts source have the same filename");
+	f->names[f->n_sources] = name;
 	f->source_types[f->n_sources] = part->type;
 	f->sources[f->n_sources++] = part->content;
 	return true;
@@ -186,6 +222,10 @@ static bool add(struct form *f, const struct jsl_part *part)
 {
 	if (is(part->name, "source"))
 		return add_source(f, part);
+	if (is(part->name, "archive"))
+		return add_archive(f, part);
+	if (is(part->name, "jar"))
+		return add_jar(f, part);
 	if (is(part->name, "arg"))
 		return add_arg(f, part);
 	if (is(part->name, "stdin"))
@@ -194,7 +234,8 @@ static bool add(struct form *f, const struct jsl_part *part)
 		return refuse(f, "a part is not called source, stdin or arg");
 	if (is(part->name, "expected"))
 		return add_expected(f, part);
-	return refuse(f, "a part is not called source, stdin, expected or arg");
+	return refuse(
+		f, "a part is not called source, archive, jar, stdin, expected or arg");
 }
 
 static bool read_parts(struct form *f, const char *type, struct jsl_bytes body)
@@ -208,7 +249,11 @@ static bool read_parts(struct form *f, const char *type, struct jsl_bytes body)
 			return false;
 	if (refusal != NULL)
 		return jsl_reader_refuse(f->reader, 400, "%s", refusal);
-	return f->n_sources > 0 || !f->reader->lenient || refuse(f, "no part source");
+	if (f->n_sources > 0 && f->archive.len > 0)
+		return refuse(f, "an archive cannot be given together with sources; name "
+				 "the part of a library 'jar'");
+	return f->n_sources > 0 || f->archive.len > 0 || !f->reader->lenient ||
+	       refuse(f, "no part source");
 }
 
 /* ---- the request ---- */
@@ -244,6 +289,9 @@ static void fill(struct form *f, Store__Request *request)
 		request->sources = jsl_reader_files(f->reader, f->sources, f->n_sources);
 	for (size_t i = 0; request->sources != NULL && i < f->n_sources; i++)
 		request->sources->of[i]->name = f->names[i];
+	if (f->archive.len > 0)
+		JSL_STORE_SET(request, archive, f->archive);
+	request->jars = f->jars;
 	if (f->cases != NULL && f->cases->n_of == 1 && !f->cases->of[0]->has_expected)
 		JSL_STORE_SET(request, input, f->cases->of[0]->input);
 	else
@@ -258,6 +306,8 @@ bool jsl_form_read(struct jsl_reader *r, const char *type, struct jsl_bytes body
 
 	f.reader = r;
 	f.n_sources = f.n_args = 0;
+	f.archive = (ProtobufCBinaryData){0};
+	f.jars = NULL;
 	f.cases = NULL;
 	if (read_parts(&f, type, body) && convert(&f, &e))
 		fill(&f, request);

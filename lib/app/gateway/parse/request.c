@@ -16,7 +16,18 @@
 
 #define JAVA "text/x-java-source"
 
+const char *const jsl_request_archive_types[] = {"application/zip",
+						 "application/java-archive", NULL};
+
 /* ---- headers ---- */
+
+static bool is_archive_type(const char *type)
+{
+	for (size_t i = 0; jsl_request_archive_types[i] != NULL; i++)
+		if (jsl_http_is_type(type, jsl_request_archive_types[i]))
+			return true;
+	return false;
+}
 
 static bool is_printable(const char *text, size_t max)
 {
@@ -48,9 +59,11 @@ void jsl_request_note(struct jsl_reader *r, struct jsl_request_head *head,
 		"gzip", "x-gzip", "deflate", "br", "compress", "x-compress", "zstd"};
 
 	if (strcasecmp(name, "Content-Type") == 0) {
-		/* The last one counts. But with a form, a proxy could use the other. */
+		/* The last one counts. But with a form, a proxy could use the other. And
+		 * the server streams an archive by the first one. */
 		if (head->type != NULL &&
-		    (jsl_multipart_is(head->type) || jsl_multipart_is(value)))
+		    (jsl_multipart_is(head->type) || jsl_multipart_is(value) ||
+		     is_archive_type(head->type)))
 			jsl_reader_refuse(r, 400, "Content-Type must be given once");
 		head->type = value;
 	} else if (strcasecmp(name, "Content-Encoding") == 0) {
@@ -79,6 +92,11 @@ bool jsl_request_text(struct jsl_reader *r, const char *type, const char *what,
 	struct jsl_bytes parameters = {type, type != NULL ? strlen(type) : 0};
 	struct jsl_encoding e = {0};
 
+	if (jsl_reader_is_zip(*text))
+		return jsl_reader_refuse(r, 400,
+					 "%s is a jar or zip, which only /compileandrun, "
+					 "POST /jobs and PUT /functions/NAME take",
+					 what);
 	jsl_reader_source(r, &e, parameters, what, text);
 	jsl_encoding_deinit(&e);
 	return r->status == 0;
@@ -118,7 +136,8 @@ static bool read_strict(struct jsl_reader *r, const char *type, struct jsl_bytes
 	if (!json && !untyped && !jsl_http_is_type(type, JAVA))
 		return jsl_reader_refuse(r, 415,
 					 "Content-Type must be application/json, " JAVA
-					 " or multipart/form-data");
+					 ", application/java-archive, application/zip or "
+					 "multipart/form-data");
 	if (!jsl_request_text(r, type, "the body", &body))
 		return false;
 	if (json || (untyped && begins_with_brace(body)))
@@ -168,6 +187,10 @@ bool jsl_request_read(struct jsl_reader *r, const char *type, struct jsl_bytes b
 		type = "";
 	if (jsl_multipart_is(type))
 		jsl_form_read(r, type, body, request);
+	/* curl sends a file with the type of a form, and a zip is never a valid source.
+	 */
+	else if (is_archive_type(type) || jsl_reader_is_zip(body))
+		JSL_STORE_SET(request, archive, jsl_reader_enclose(r, body));
 	else if (r->lenient)
 		read_lenient(r, type, body, request);
 	else

@@ -4,12 +4,16 @@
 
 /*
  * Reads the one type of request from the headers and the body of HTTP. The body is Java
- * source, a form or JSON. Results and refusals are those of field_reader.h.
+ * source, a jar or zip, a form, or JSON. Results, enclosures and refusals are those of
+ * field_reader.h.
  */
 
 #include "app/gateway/parse/field_reader.h"
 
 #define JSL_REQUEST_KEY_MAX 255 /* bytes of an Idempotency-Key */
+
+/** The Content-Types of a body that is a jar or zip; NULL follows the last one. */
+extern const char *const jsl_request_archive_types[];
 
 /** The standard headers that describe a request. The strings are borrowed from it. */
 struct jsl_request_head {

@@ -106,11 +106,19 @@ json_t *jsl_render_request(ProtobufCBinaryData packed)
 			       : NULL;
 }
 
+static json_t *event_json(Store__Event event)
+{
+	return text_or_null((size_t)event < JSL_COUNT(jsl_fields_events)
+				    ? jsl_fields_events[event]
+				    : NULL);
+}
+
 static void set_handler(json_t **o, const Store__FunctionView *view)
 {
 	const Store__Endpoint *e = view->endpoint;
 
 	jsl_json_set(o, "handler", text_or_null(view->handler));
+	jsl_json_set(o, "event", view->has_event ? event_json(view->event) : json_null());
 	jsl_json_set(o, "concurrency", json_integer(e->concurrency));
 	jsl_json_set(o, "max_instances", json_integer(e->max_instances));
 	jsl_json_set(o, "min_instances", json_integer(e->min_instances));
@@ -140,6 +148,8 @@ json_t *jsl_render_function(const Store__FunctionView *view)
 	jsl_json_set(&o, "kind", json_string(is_handler ? "handler" : "program"));
 	jsl_json_set(&o, "access", text_or_null(access_str(e->access)));
 	jsl_json_set(&o, "private", json_boolean(e->is_private));
+	if (view->has_archive)
+		jsl_json_set(&o, "archive", jsl_fields_sha256_json(view->archive));
 	if (is_handler)
 		set_handler(&o, view);
 	return o;

@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_STORE_HOLDS_H
+#define JSL_STORE_HOLDS_H
+
+/*
+ * The listings that a job, a version or a call keeps from being unlisted.
+ *
+ * S26. A job or version holds only listings of its own owner. So the holds follow from
+ * its request, and a snapshot need not store them.
+ */
+
+#include "app/store/listings.h"
+
+/** All zero: it has none. A listing occurs once for each field that names it. */
+struct jsl_holds {
+	struct jsl_state_listing **of;
+	size_t n;
+};
+
+/** The number of the fields of @r that name a file which the owner @number lacks. */
+size_t jsl_holds_count_lacking(const struct jsl_state *st, uint64_t number,
+			       const Store__Request *r);
+
+/**
+ * Lists the files of @r for the owner @number, too. Returns 0; 1, and changes nothing, if
+ * no owner has one of them; -ENOMEM.
+ */
+int jsl_holds_share(struct jsl_state *st, uint64_t number, const Store__Request *r);
+
+/** Makes room for the listings of @r in the empty @h. Returns 0 or -ENOMEM. */
+int jsl_holds_reserve(struct jsl_holds *h, const Store__Request *r);
+
+/** Holds the files of @r. Returns 0; -ENOMEM; JSL_E_CORRUPT if the owner lacks one. */
+int jsl_holds_take(struct jsl_holds *h, struct jsl_state *st, uint64_t number,
+		   const Store__Request *r);
+void jsl_holds_release(struct jsl_holds *h, struct jsl_state *st);
+
+/** Frees @h, and leaves its listings as they are. */
+void jsl_holds_deinit(struct jsl_holds *h);
+
+#endif
