@@ -135,6 +135,10 @@ check_PROGRAMS += %D%/calls
 	$(runner_processes)
 %C%_test_runner_upgrade_SOURCES = %D%/test_runner_upgrade.c \
 	%D%/archive_place.h %D%/copies.h $(runner_processes)
+# Files between nodes, and the cache of a worker.
+io_tests += %D%/test_transfer
+%C%_test_transfer_SOURCES = %D%/test_transfer.c %D%/transfer_world.c %D%/transfer_world.h
+%C%_test_transfer_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
 # What programs get from the configuration and from the machine.
 io_tests += %D%/test_runner_home
 %C%_test_runner_classpath_SOURCES = %D%/test_runner_classpath.c $(runner_fixture)

@@ -93,5 +93,7 @@ unit_tests += %D%/test_router
 %C%_test_router_LDFLAGS = $(AM_LDFLAGS) $(WRAP_MALLOC)
 %C%_test_pool_LDADD = lib/app/functions/libjsl-functions.la $(LDADD)
 %C%_test_records_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
+unit_tests += %D%/test_transfer
+%C%_test_transfer_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
 unit_tests += %D%/test_semver
 %C%_test_semver_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)

@@ -84,6 +84,7 @@ static int make_cache(struct peer_transfers *t, struct daemon_node *owner,
 		.log = owner->log,
 		.capacity_bytes = (uint64_t)conf->runner.file_cache_mb << 20,
 		.reserve_bytes = jsl_conf_disk_reserve(conf),
+		.pause = {.tv_sec = 1},
 		.voter = voter,
 	};
 	int r;

@@ -13,6 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <event2/event.h>
 #include <event2/util.h>
 
 #include "app/files/bounds.h"
@@ -25,6 +26,7 @@
 #include "base/util.h"
 
 #define CHECK_VALID_US UINT64_C(600000000)
+#define FETCHES_MAX    3 /* a worker may get a job before it knows all voters */
 #define WHY_MAX	       640
 
 struct entry {
@@ -36,6 +38,8 @@ struct entry {
 	bool is_preparing;
 	struct jsl_list waiting, served; /* handles, before and after their answer */
 	struct jsl_fetch *fetch;
+	unsigned int n_failures;   /* of the fetches of this preparation */
+	struct event *retry;	   /* NULL unless it waits for the next fetch */
 	uint64_t trusted_until_us; /* 0: the copy is unchecked or bad */
 };
 
@@ -181,6 +185,29 @@ static void on_measured(void *arg, const struct jsl_disk_result *result)
 	fetch(arg);
 }
 
+static void on_retry(evutil_socket_t fd, short what, void *arg)
+{
+	struct entry *e = arg;
+
+	(void)fd;
+	(void)what;
+	event_free(jsl_steal(&e->retry));
+	fetch(e);
+}
+
+/* Returns false if no further fetch follows. */
+static bool retry(struct entry *e)
+{
+	const struct jsl_file_cache_opts *opts = &e->cache->opts;
+
+	if (++e->n_failures == FETCHES_MAX)
+		return false;
+	e->retry = evtimer_new(opts->net->base, on_retry, e);
+	if (e->retry != NULL && event_add(e->retry, &opts->pause) < 0)
+		event_free(jsl_steal(&e->retry));
+	return e->retry != NULL;
+}
+
 /* Users see the cause without the paths in the disk's own text. */
 static void on_fetched(void *arg, int err, const char *why)
 {
@@ -188,6 +215,8 @@ static void on_fetched(void *arg, int err, const char *why)
 	struct jsl_file_cache *c = e->cache;
 
 	e->fetch = NULL;
+	if (err == -ENOENT && retry(e))
+		return;
 	if (err == 0)
 		trust(e);
 	else if (err != -ENOSPC)
@@ -255,6 +284,7 @@ static void prepare(struct entry *e)
 	int err = 0;
 
 	e->is_preparing = true;
+	e->n_failures = 0;
 	(void)jsl_stock_use(&e->cache->stock, &e->item);
 	if (jsl_now_us() >= e->trusted_until_us)
 		e->trusted_until_us = 0;
@@ -290,7 +320,7 @@ static void refuse_for_room(struct handle *h, struct entry *e)
 
 	snprintf(why, sizeof(why),
 		 "it has %" PRIu64 " bytes, and files in use take %" PRIu64
-		 " of the cache's %" PRIu64 ": raise files-mb in runner",
+		 " of the cache's %" PRIu64 ": raise file-cache-mb in runner",
 		 e->file.size, stock->used_bytes, stock->capacity);
 	tell(h, e, -ENOSPC, why);
 	evict(&e->item);
@@ -399,6 +429,8 @@ void jsl_file_cache_free(struct jsl_file_cache *c)
 
 		next = jsl_map_next(&c->entries, node);
 		jsl_fetch_cancel(e->fetch);
+		if (e->retry != NULL)
+			event_free(e->retry);
 		detach_all(&e->waiting);
 		detach_all(&e->served);
 		if (e->is_preparing)

@@ -10,6 +10,8 @@
  * use. It also checks a file whose last check is ten minutes old.
  */
 
+#include <sys/time.h>
+
 #include <jsl/runner.h>
 
 #include "app/transfer/serve.h"
@@ -21,7 +23,8 @@ struct jsl_file_cache_opts {
 	struct jsl_log log;
 	const char *dir; /* copied; an absolute path */
 	uint64_t capacity_bytes;
-	uint64_t reserve_bytes;	       /* of the disk; see struct jsl_disk_opts */
+	uint64_t reserve_bytes; /* of the disk; see struct jsl_disk_opts */
+	struct timeval pause;	/* before it repeats a fetch that no node has served */
 	struct jsl_server_place voter; /* this peer's own files */
 };
 

@@ -9,6 +9,7 @@ import json
 import os
 import sys
 import unittest
+from contextlib import ExitStack
 from pathlib import Path
 
 from api_client import Client
@@ -82,6 +83,16 @@ class Uploads(unittest.TestCase):
         cut.socket.close()
         wait_for("no part", lambda: not parts(files))
         store(os.urandom(2 * MB), Authorization=key)
+
+    def test_refuses_a_file_while_the_store_is_full(self) -> None:
+        with ExitStack() as uploads:
+            for _ in range(9):
+                upload = announce(2 * MB)
+                uploads.enter_context(upload.socket)
+                if upload.first_status() != 100:
+                    break
+            self.refused(upload, 503, "full", "files-mb")
+        wait_for("room", lambda: api.send("POST", "/files", bytes(2 * MB)).status == 201)
 
     def test_ends_with_its_key(self) -> None:
         upload = announce(MB, Authorization=new_key("deleted"))

@@ -36,4 +36,5 @@ node_kill peer-1 TERM
 peer_start 1
 wait_for "an upload" is_stored
 same "the download" data "$(curl -s -m "$WAIT_S" "$url/files/$name")"
+node_kill gateway TERM
 peers_stop

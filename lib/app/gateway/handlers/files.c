@@ -108,10 +108,8 @@ static void on_info(struct jsl_exchange *x, const Store__RpcReply *reply)
 /* A leader of 0.2 has no files. */
 static void on_refusal(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
-	if (reply->code == STORE__CODE__NOT_FOUND ||
-	    reply->code == STORE__CODE__TOO_OLD || reply->code == STORE__CODE__UPGRADING)
-		jsl_exchange_problem(x, 404, "not_found",
-				     "there is no such file: upload it with POST /files");
+	if (reply->code == STORE__CODE__UPGRADING)
+		jsl_exchange_problem(x, 404, "not_found", "the cluster has no files yet");
 	else
 		jsl_exchange_refuse(x, reply);
 }

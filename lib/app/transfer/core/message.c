@@ -92,7 +92,8 @@ void jsl_transfer_decode_reply(const struct jsl_blob *blob,
 	if (!decode(blob, ret_m))
 		*ret_m = (struct jsl_transfer_message){.bytes = {why, sizeof(why) - 1}};
 	if (ret_m->kind < JSL_TRANSFER_OK || ret_m->kind > JSL_TRANSFER_WRONG_HASH)
-		ret_m->kind = JSL_TRANSFER_FAILED;
+		*ret_m = (struct jsl_transfer_message){.kind = JSL_TRANSFER_FAILED,
+						       .bytes = ret_m->bytes};
 }
 
 const char *jsl_transfer_why(const struct jsl_transfer_message *m,
