@@ -11,6 +11,7 @@ set -eu
 WAIT_S=${JSL_TEST_WAIT_S:-120}
 GATEWAY_ID=100
 dir=$(mktemp -d "${TMPDIR:-/tmp}/jsl-test.XXXXXX")
+chmod 711 "$dir" # under root, another user runs the programs and must reach their files
 declare -A pids=()
 
 fail() {

@@ -104,7 +104,8 @@ int dev_dir_init(struct dev_dir *d)
 	snprintf(d->path, sizeof(d->path), "%s/" PREFIX "XXXXXX", parent());
 	if (mkdtemp(d->path) == NULL)
 		return -errno;
-	r = make_lock(d);
+	/* Under root, another user runs the programs, and must reach their files. */
+	r = geteuid() == 0 && chmod(d->path, 0711) < 0 ? -errno : make_lock(d);
 	if (r < 0)
 		dev_dir_deinit(d);
 	return r;
