@@ -21,6 +21,9 @@ struct fixture {
 	uint64_t stack_mb, compile_only, assertions, find_handler, try_start;
 	const struct jsl_file *files;
 	size_t n_files;
+	const struct jsl_stored_file *input_file, *expected_file;
+	enum jsl_compare compare;
+	double tolerance;
 	int n_done;
 	enum jsl_status status;
 	enum jsl_entry entry;
