@@ -176,6 +176,9 @@ enum jsl_rule {
 	JSL_RULE_S18_AGAIN,        /* a new leader begins the backup again */
 	JSL_RULE_S18_WINDOW,       /* a backup uses half of the window */
 	JSL_RULE_S18_ADMIN,        /* only administrators get a backup */
+	JSL_RULE_S18_KEEP,         /* no file is unlisted during a backup */
+	JSL_RULE_S18_LINK,         /* nor while its gateway connects again */
+	JSL_RULE_S18_UNLIST,       /* a backup waits for an UNLIST */
 	JSL_RULE_S18_TIMEOUT,      /* each piece renews the timeout */
 	JSL_RULE_S19_CLIENT,       /* gateways wait longer with slack */
 	JSL_RULE_S19_ORPHAN,       /* orphans stay longer with slack */

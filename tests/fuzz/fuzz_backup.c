@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Restores backups. The input is tried as a file. Its rows (rows.h) also make a state,
- * which gets a head and a checksum as at a gateway. A state that is not refused must
- * serve a leader, which lists its jobs and runs them (store_leader.h).
+ * Restores backups. The input is tried as a file, also with a checksum behind it. Its
+ * rows (rows.h) make a state, which gets a head and a checksum as at a gateway. A state
+ * that is not refused must serve a leader, which lists its jobs and runs them
+ * (store_leader.h).
  */
 
 #include "config.h"
@@ -10,10 +11,12 @@
 #include <endian.h>
 #include <string.h>
 
+#include <openssl/sha.h>
+
 #include <jsl/err.h>
 
 #include "base/cleanup.h"
-#include "app/store/backup/copy.h"
+#include "../lib/whole_backup.h"
 #include "app/store/restore.h"
 #include "store_leader.h"
 
@@ -76,19 +79,21 @@ static void lead(const struct jsl_restored *restored)
 	leader_deinit(&l);
 }
 
-/* Returns the result of jsl_backup_check(). */
+/* Returns the verdict of the reader, which does not depend on the pieces. */
 static int restore(const uint8_t *file, size_t len)
 {
-	char why[JSL_BACKUP_WHY_MAX] = "";
+	char why[JSL_BACKUP_WHY_MAX] = "", again[JSL_BACKUP_WHY_MAX] = "";
 	struct jsl_restored restored;
-	struct jsl_backup b;
-	int r = jsl_backup_check(file, len, &b, why);
+	struct whole_backup b;
+	int r = read_whole_backup(file, len, &b, why);
 
 	MUST((r < 0) == (why[0] != '\0'));
+	MUST(read_backup_in_pieces(file, len, 1 + len % 7, &b, again) == r);
+	MUST(strcmp(why, again) == 0);
 	if (r < 0)
 		return r;
-	r = jsl_store_restore((ProtobufCBinaryData){b.state_len, (uint8_t *)b.state},
-			      WALL_US, 1, &restored);
+	MUST(b.state.len == b.head.state_len && b.state.len + b.file_bytes < len);
+	r = jsl_store_restore(b.state, WALL_US, 1, &restored);
 	MUST(r == 0 || r == JSL_E_CORRUPT || r == JSL_E_VERSION);
 	if (r == 0) {
 		lead(&restored);
@@ -97,25 +102,40 @@ static int restore(const uint8_t *file, size_t len)
 	return 0;
 }
 
+/* Chance would never find the checksum, behind which the parts are judged. */
+static void restore_with_sum(const uint8_t *data, size_t size)
+{
+	jsl_autofree uint8_t *file = malloc(size + JSL_BACKUP_SUM_LEN);
+
+	MUST(file != NULL);
+	if (size < JSL_BACKUP_AT_EPOCH)
+		return;
+	memcpy(file, data, size);
+	jsl_backup_put(file + JSL_BACKUP_AT_LENGTH, 8, size + JSL_BACKUP_SUM_LEN);
+	SHA256(file, size, file + size);
+	(void)restore(file, size + JSL_BACKUP_SUM_LEN);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	Store__Backup about = STORE__BACKUP__INIT;
 	Store__Piece piece = STORE__PIECE__INIT;
-	struct jsl_backup_copy copy = {0};
+	struct jsl_backup_writer writer = {0};
 	jsl_autofree uint8_t *file = NULL;
 	jsl_autofree char *state = NULL;
 	size_t len;
 	FILE *out = open_memstream(&state, &len);
 
 	(void)restore(data, size);
+	restore_with_sum(data, size);
 	MUST(out != NULL);
 	fuzz_rows(data, size, write_state, out);
 	MUST(fclose(out) == 0);
 	about.size = len;
 	piece.begins = &about;
 	piece.data = (ProtobufCBinaryData){len, (uint8_t *)state};
-	jsl_backup_copy_add(&copy, &piece);
-	file = jsl_backup_copy_finish(&copy, &len);
+	jsl_backup_writer_add(&writer, &piece);
+	file = write_whole_backup(&writer, &len);
 	MUST(file != NULL && restore(file, len) == 0);
 	return 0;
 }

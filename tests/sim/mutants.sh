@@ -199,6 +199,9 @@ S18_STATE|store_backup|0|a backup is one state
 S18_AGAIN|store|3000|a new leader begins the backup again
 S18_WINDOW|store_backup|0|a backup uses half of the window
 S18_ADMIN|store_backup|0|only administrators get a backup
+S18_KEEP|store_backup|0|no file is unlisted during a backup
+S18_LINK|store_backup|0|nor while its gateway connects again
+S18_UNLIST|store_backup|0|a backup waits for an UNLIST
 S18_TIMEOUT|store_backup|0|each piece renews the timeout
 S19_CLIENT|store_rules|0|gateways wait longer with slack
 S19_ORPHAN|store_rules|0|orphans stay longer with slack

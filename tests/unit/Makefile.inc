@@ -16,6 +16,10 @@ unit_tests += %D%/test_wire_datagram %D%/test_wire_frame %D%/test_wire_job \
 	%D%/test_wire_journal %D%/test_wire_replay %D%/test_wire_seal \
 	%D%/test_wire_memory
 EXTRA_DIST += %D%/seal_ends.h %D%/wire_same.h %D%/wire_samples.h tests/lib/wrap_malloc.h
+EXTRA_DIST += tests/lib/whole_backup.h
+unit_tests += %D%/test_backup_file
+%C%_test_backup_file_LDADD = lib/app/store/backup/libjsl-backup.la \
+	lib/app/store/libjsl-store.la $(LDADD)
 WRAP_MALLOC = -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc
 %C%_test_wire_memory_LDFLAGS = $(AM_LDFLAGS) $(WRAP_MALLOC)
 unit_tests += %D%/test_election %D%/test_election_admit %D%/test_election_choose \

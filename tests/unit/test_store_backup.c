@@ -1,11 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Backups and their files, in the cluster of sim.h. */
+/* Backups and restores, in the cluster of sim.h. */
 
-#include <openssl/sha.h>
-
-#include <jsl/err.h>
-
-#include "app/store/backup/copy.h"
+#include "../lib/whole_backup.h"
 #include "../sim/store/steps.h"
 #include "app/store/restore.h"
 #include "app/store/store_int.h"
@@ -15,7 +11,7 @@
 
 struct reader {
 	struct jsl_store_rpc *rpc; /* NULL: it has its reply */
-	struct jsl_backup_copy copy;
+	struct jsl_backup_writer writer;
 	unsigned beginnings;
 	Store__Code code;
 	char detail[200];
@@ -28,7 +24,7 @@ static void on_piece(void *arg, const Store__Piece *piece)
 	struct reader *r = arg;
 
 	r->beginnings += piece->begins != NULL;
-	jsl_backup_copy_add(&r->copy, piece);
+	jsl_backup_writer_add(&r->writer, piece);
 }
 
 static void on_end(void *arg, const Store__RpcReply *a)
@@ -38,7 +34,7 @@ static void on_end(void *arg, const Store__RpcReply *a)
 	r->rpc = NULL;
 	r->code = a->code;
 	snprintf(r->detail, sizeof(r->detail), "%s", a->detail != NULL ? a->detail : "");
-	r->file = jsl_backup_copy_finish(&r->copy, &r->len);
+	r->file = write_whole_backup(&r->writer, &r->len);
 }
 
 static void request_backup(struct reader *r)
@@ -50,24 +46,24 @@ static void request_backup(struct reader *r)
 
 static void await_pieces(const struct reader *r, size_t bytes)
 {
-	while (r->rpc != NULL && r->copy.len < bytes)
+	while (r->rpc != NULL && r->writer.len < bytes)
 		ck_assert_msg(sim_run_for(100), "%s", sim.failure);
 }
 
-static struct jsl_backup await_backup(const struct reader *r)
+static struct whole_backup await_backup(const struct reader *r)
 {
 	char why[JSL_BACKUP_WHY_MAX];
-	struct jsl_backup b;
+	struct whole_backup b;
 
 	await_pieces(r, SIZE_MAX);
 	ck_assert_msg(r->code == CODE(OK), "%s", r->detail);
-	ck_assert_msg(jsl_backup_check(r->file, r->len, &b, why) == 0, "%s", why);
+	ck_assert_msg(read_whole_backup(r->file, r->len, &b, why) == 0, "%s", why);
 	return b;
 }
 
-static uint64_t hash_of(struct jsl_backup b)
+static uint64_t hash_of(struct whole_backup b)
 {
-	return sim_hash((ProtobufCBinaryData){b.state_len, (uint8_t *)b.state});
+	return sim_hash(b.state);
 }
 
 /* Returns the last job. */
@@ -93,7 +89,7 @@ START_TEST(s18_a_backup_has_the_state_of_its_beginning)
 	sim_send(GATEWAY + 1, about(KIND(DELETE), NULL, last), 0, ignore, NULL);
 	PASS(100);
 	ck_assert(sim_state_hash(sim_leader()) != before && r.rpc != NULL);
-	ck_assert_uint_eq(await_backup(&r).jobs, LARGE_JOBS);
+	ck_assert_uint_eq(await_backup(&r).head.jobs, LARGE_JOBS);
 	ck_assert_uint_eq(hash_of(await_backup(&r)), before);
 	free(r.file);
 	sim_deinit();
@@ -128,7 +124,7 @@ START_TEST(s18_a_new_leader_begins_the_backup_again)
 	sim_send(GATEWAY + 1, sim_draft_job(NULL, "plain", "50000 1 x"), 0, ignore, NULL);
 	PASS(100);
 	sim_crash(sim_leader());
-	ck_assert_uint_eq(await_backup(&r).jobs, LARGE_JOBS + 1);
+	ck_assert_uint_eq(await_backup(&r).head.jobs, LARGE_JOBS + 1);
 	ck_assert_uint_eq(r.beginnings, 2);
 	free(r.file);
 	sim_deinit();
@@ -163,13 +159,107 @@ START_TEST(s18_backups_are_for_administrators_and_few_at_a_time)
 	await_pieces(&r[4], 1);
 	ck_assert_int_eq(r[4].code, CODE(FULL));
 	jsl_store_client_forget(GATEWAY->store_client, r[0].rpc);
-	jsl_backup_copy_deinit(&r[0].copy);
+	jsl_backup_writer_deinit(&r[0].writer);
 	request_backup(&r[4]);
 	for (size_t i = 1; i < 5; i++) {
-		ck_assert_uint_eq(await_backup(&r[i]).keys, 1);
+		ck_assert_uint_eq(await_backup(&r[i]).head.keys, 1);
 		free(r[i].file);
 	}
 	ck_assert_uint_eq(sim_leader()->store->session.rpcs.n_backups, 0);
+	sim_deinit();
+}
+END_TEST
+
+/* ---- stored files ---- */
+
+#define FILE_BYTES 1000
+#define LONG_MS	   200000 /* an unused file is unlisted long before that */
+
+/* Lists a file for @owner, without asking the voters. Its hour is over at once. */
+static void list_file(uint64_t owner, uint8_t first_byte)
+{
+	Store__Listing listing = STORE__LISTING__INIT, *list = &listing;
+	uint8_t sha256[JSL_FILES_HASH_LEN] = {first_byte};
+	Store__Command c = STORE__COMMAND__INIT;
+
+	listing.owner = owner;
+	listing.sha256 = (ProtobufCBinaryData){sizeof(sha256), sha256};
+	listing.size = FILE_BYTES;
+	listing.keep_until_at = jsl_store__now(sim_leader()->store);
+	c.kind = STORE__COMMAND__KIND__FILE;
+	c.listings = &list;
+	c.n_listings = 1;
+	jsl_store__append(sim_leader()->store, &c, NULL);
+	ended(run(NULL, "1 1 x"));
+}
+
+static size_t count_files(void)
+{
+	return sim_leader()->store->state.listings.files.count;
+}
+
+START_TEST(s18_a_backup_has_each_listed_file_once)
+{
+	struct whole_backup b;
+	struct reader r;
+
+	begin();
+	make_key("a", 1);
+	list_file(JSL_STATE_ADMIN, 1);
+	list_file(JSL_STATE_ADMIN, 2);
+	list_file((uint64_t)jsl_order_key(&sim_leader()->store->state.owners, 1), 2);
+	ck_assert_uint_eq(sim_leader()->store->state.listings.usage.files, 3);
+	request_backup(&r);
+	b = await_backup(&r);
+	ck_assert(b.head.files == 2 && b.file_bytes == 2 * (uint64_t)FILE_BYTES);
+	ck_assert_uint_eq(hash_of(b), sim_state_hash(sim_leader()));
+	free(r.file);
+	sim_deinit();
+}
+END_TEST
+
+static void never(void *arg, const Store__RpcReply *a)
+{
+	(void)arg;
+	ck_abort_msg("KEEP_FILES has ended: %s", a->detail);
+}
+
+START_TEST(s18_no_file_is_unlisted_while_a_backup_reads)
+{
+	struct jsl_store_rpc *keep;
+
+	begin();
+	make_key("a", 1);
+	EXPECT(sim_draft(KIND(KEEP_FILES), "a"), FORBIDDEN);
+	list_file(JSL_STATE_ADMIN, 1);
+	keep = sim_send(GATEWAY, sim_draft(KIND(KEEP_FILES), NULL), MS(10 * LONG_MS),
+			never, NULL);
+	PASS(LONG_MS);
+	sim_disconnect(GATEWAY, 0);
+	PASS(LONG_MS);
+	sim_crash(sim_leader());
+	PASS(LONG_MS);
+	ck_assert_uint_eq(count_files(), 1);
+	jsl_store_client_forget(GATEWAY->store_client, keep);
+	PASS(1000); /* frequent backups must not keep files for ever */
+	ck_assert_uint_eq(count_files(), 0);
+	sim_deinit();
+}
+END_TEST
+
+START_TEST(s18_a_backup_has_no_file_that_is_being_unlisted)
+{
+	struct reader r;
+
+	begin();
+	list_file(JSL_STATE_ADMIN, 1);
+	sim.sync_us = MS(300);
+	while (!jsl_store__is_unlisting(&sim_leader()->store->state) && count_files() > 0)
+		PASS(10);
+	ck_assert_uint_eq(count_files(), 1);
+	request_backup(&r);
+	ck_assert_uint_eq(await_backup(&r).head.files, 0);
+	free(r.file);
 	sim_deinit();
 }
 END_TEST
@@ -182,15 +272,12 @@ END_TEST
 static void restore(void)
 {
 	struct jsl_restored restored;
-	struct jsl_backup b;
+	struct whole_backup b;
 	struct reader r;
 
 	request_backup(&r);
 	b = await_backup(&r);
-	ck_assert_int_eq(
-		jsl_store_restore((ProtobufCBinaryData){b.state_len, (uint8_t *)b.state},
-				  RESTORED_US, 1, &restored),
-		0);
+	ck_assert_int_eq(jsl_store_restore(b.state, RESTORED_US, 1, &restored), 0);
 	sim_deinit();
 	sim_init(2);
 	sim.max_deaths = 1;
@@ -290,50 +377,14 @@ START_TEST(l28_a_gateway_forgets_the_keys_of_another_history)
 }
 END_TEST
 
-/* ---- the file ---- */
-
-static void refuses(const uint8_t *file, size_t len, int err, const char *reason)
-{
-	char why[JSL_BACKUP_WHY_MAX];
-	struct jsl_backup b;
-
-	ck_assert_int_eq(jsl_backup_check(file, len, &b, why), err);
-	ck_assert_msg(strstr(why, reason) != NULL, "%s", why);
-}
-
-START_TEST(s18_each_cut_and_each_flipped_bit_is_refused)
-{
-	struct reader r;
-
-	begin();
-	ended(run(NULL, "1 1 x"));
-	request_backup(&r);
-	await_backup(&r);
-	refuses(r.file, 0, JSL_E_CORRUPT, "is empty");
-	for (size_t len = 1; len < r.len; len++)
-		refuses(r.file, len, JSL_E_CORRUPT, "is cut");
-	for (size_t i = 0; i < 8 * r.len; i++) {
-		r.file[i / 8] ^= (uint8_t)(1 << i % 8);
-		refuses(r.file, r.len, JSL_E_CORRUPT,
-			i / 8 < 12   ? "is not a backup"
-			: i / 8 < 24 ? "is "
-				     : "checksum");
-		r.file[i / 8] ^= (uint8_t)(1 << i % 8);
-	}
-	r.file[12]++;
-	SHA256(r.file, r.len - JSL_BACKUP_SUM_LEN, r.file + r.len - JSL_BACKUP_SUM_LEN);
-	refuses(r.file, r.len, JSL_E_VERSION, "later release");
-	free(r.file);
-	sim_deinit();
-}
-END_TEST
-
 SUITE_MAIN("backups", s18_a_backup_has_the_state_of_its_beginning,
 	   s18_other_replies_overtake_a_backup, s18_a_new_leader_begins_the_backup_again,
 	   s18_a_backup_may_take_longer_than_an_rpc,
 	   s18_backups_are_for_administrators_and_few_at_a_time,
+	   s18_a_backup_has_each_listed_file_once,
+	   s18_no_file_is_unlisted_while_a_backup_reads,
+	   s18_a_backup_has_no_file_that_is_being_unlisted,
 	   s20_unfinished_jobs_run_again_as_new_ones,
 	   s20_end_seqs_go_on_above_those_that_readers_hold,
 	   s20_delays_and_keep_ms_go_on_where_they_were,
-	   l28_a_gateway_forgets_the_keys_of_another_history,
-	   s18_each_cut_and_each_flipped_bit_is_refused)
+	   l28_a_gateway_forgets_the_keys_of_another_history)

@@ -158,8 +158,8 @@ static const struct command {
 	 "2 accordingly, and with 125 without an answer."},
 	{"backup", client_backup, 1, 1, 0, CLIENT_RETRY,
 	 " FILE", "backup takes one file, or - for standard output",
-	 "Save all jobs, functions and keys in FILE, for jsl-peer --restore. A failed\n"
-	 "backup leaves FILE as it is. With - for FILE, write to standard output."},
+	 "Save all jobs, functions, keys and files in FILE, for jsl-peer --restore. A\n"
+	 "failure leaves FILE as it is. With - for FILE, write to standard output."},
 	{"logs", logs, 0, 1, 0, READS | CLIENT_VERBOSE | CLIENT_FOLLOW,
 	 " [NAME[@VERSION]]", "logs takes the name of one function at most",
 	 "Print the log of the gateway, or the recent output of the function NAME."},

@@ -38,6 +38,7 @@ void jsl_exchange_free(struct jsl_exchange *x)
 	jsl_call_end(x);
 	jsl_upload_end(x);
 	jsl_download_end(x);
+	jsl_backup_end(x);
 	free(x->enclosures);
 	jsl_survey_free(x->survey);
 	jsl_store_release(x->parameters);
@@ -48,8 +49,6 @@ void jsl_exchange_free(struct jsl_exchange *x)
 	jsl_blob_unref(x->request);
 	jsl_blob_unref(x->accepted);
 	jsl_blob_unref(x->invoke.payload);
-	jsl_backup_copy_deinit(&x->backup.copy);
-	free(x->backup.file);
 	OPENSSL_cleanse(x->secret, sizeof(x->secret));
 	free(x->name);
 	free(x);
@@ -256,8 +255,6 @@ void jsl_exchange_rpc(struct jsl_exchange *x, const Store__RpcRequest *q, uint32
 	jsl_http_drop_body(x->req);
 	if (x->rpc == NULL)
 		jsl_exchange_unavailable(x, JSL_GATEWAY__BUSY);
-	else if (x->backup.wanted)
-		jsl_store_rpc_read_pieces(x->rpc, jsl_backup_copy_add, &x->backup.copy);
 }
 
 static void stop_waiting(struct jsl_exchange *x)

@@ -16,19 +16,11 @@
 #include "app/gateway/events.h"
 #include "app/gateway/gateway_int.h"
 #include "app/gateway/parse/request.h"
-#include "app/store/backup/copy.h"
 
 #define JSL_EXCHANGE_BODY_MAX	(8u << 20)
 #define JSL_EXCHANGE_SECRET_LEN 47 /* "jsl_" and 43 characters */
 
 typedef void (*jsl_exchange_fn)(struct jsl_exchange *x, const Store__RpcReply *reply);
-
-struct jsl_exchange_backup {
-	bool wanted;
-	struct jsl_backup_copy copy; /* while the leader sends it */
-	uint8_t *file;		     /* afterwards; owned */
-	size_t len, sent;
-};
 
 struct jsl_exchange_file {
 	uint8_t sha256[JSL_SHA256_LEN];
@@ -58,11 +50,11 @@ struct jsl_exchange {
 	char secret[JSL_EXCHANGE_SECRET_LEN + 1];
 	struct jsl_audit *audit; /* while it changes a key or a function; owned */
 	struct jsl_events events;
-	struct jsl_exchange_backup backup;
-	struct jsl_exchange_file file;	   /* that was uploaded last, or is asked for */
-	struct jsl_upload *upload;	   /* owned; or NULL */
-	struct jsl_download *download;	   /* likewise */
-	struct jsl_enclosures *enclosures; /* likewise */
+	struct jsl_exchange_backup *backup; /* owned; or NULL */
+	struct jsl_exchange_file file;	    /* that was uploaded last, or is asked for */
+	struct jsl_upload *upload;	    /* owned; or NULL */
+	struct jsl_download *download;	    /* likewise */
+	struct jsl_enclosures *enclosures;  /* likewise */
 	struct jsl_exchange_call call;
 	struct jsl_exchange_invoke invoke;
 	struct jsl_survey *survey; /* owned; or NULL */
@@ -145,6 +137,9 @@ bool jsl_events_resume(struct jsl_events *e, const char *id);
 /** Answer with the events of the job x->id: after an RPC, or from @reply on. */
 void jsl_events_watch(struct jsl_exchange *x);
 void jsl_events_send(struct jsl_exchange *x, const Store__RpcReply *reply);
+
+/** Free the backup of @x, if it has one. */
+void jsl_backup_end(struct jsl_exchange *x);
 
 /* The handlers; routes.c has their methods and paths. */
 void jsl_api_compile_and_run(struct jsl_exchange *x, struct jsl_reader *r);

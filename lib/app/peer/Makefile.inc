@@ -16,5 +16,6 @@ noinst_LTLIBRARIES += %D%/libjsl-peer.la
 	%D%/join.c %D%/join.h \
 	%D%/machine.c %D%/machine.h \
 	%D%/restore.c %D%/restore.h \
+	%D%/restore_files.c %D%/restore_files.h \
 	%D%/store.c %D%/store.h \
 	%D%/transfers.c %D%/transfers.h

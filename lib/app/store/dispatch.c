@@ -44,6 +44,7 @@ static const struct kind {
 	[JSL_STORE_RPC(ADD_FILE)] = {jsl_store__serve_add_file, STORED_FILE, false},
 	[JSL_STORE_RPC(FILE_INFO)] = {jsl_store__serve_file_info, STORED_FILE, false},
 	[JSL_STORE_RPC(BACKUP)] = {jsl_store__serve_backup, 0, JSL_RULE(S18_ADMIN)},
+	[JSL_STORE_RPC(KEEP_FILES)] = {jsl_store__serve_keep_files, 0, true},
 };
 
 static bool is_valid_key(const Store__ApiKey *key)
@@ -149,7 +150,7 @@ static void drop(struct jsl_store *s, struct jsl_store_waiter *w, bool will_repe
 			refund(w->call);
 		jsl_store__drop_task(s, w->call, !will_repeat);
 	}
-	jsl_store__drop_backup(s, w);
+	jsl_store__drop_backup(s, w, will_repeat);
 	jsl_registrar_close(&w->question);
 	jsl_store__stop_awaiting(s, w);
 	free(w->cancels);

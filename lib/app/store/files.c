@@ -216,6 +216,8 @@ static uint64_t unlist_due(const struct jsl_store *s)
 
 	if (l == NULL || jsl_store__is_unlisting(&s->state) || !JSL_RULE(F4_UNLIST))
 		return UINT64_MAX;
+	if (s->session.rpcs.n_keeping > 0 && JSL_RULE(S18_KEEP))
+		return UINT64_MAX;
 	return unlist_at(s, l->idle_at);
 }
 

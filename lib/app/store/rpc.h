@@ -30,7 +30,8 @@ struct jsl_store_waiter {
 	bool replied;
 	bool open;			    /* it counts in n_open of its account */
 	struct jsl_store_task *call;	    /* CALL: its task (owned) */
-	struct jsl_state_snapshot *backup;  /* BACKUP: its state (owned) */
+	struct jsl_store_backup *backup;    /* BACKUP: its state (owned) */
+	bool keeps_files;		    /* KEEP_FILES: it counts in n_keeping */
 	uint64_t read_number;		    /* WATCH: identifies its Reads (S11) */
 	struct jsl_store_cancels *cancels;  /* CANCEL_MANY: its jobs (owned) */
 	struct jsl_files_question question; /* ADD_FILE */
@@ -47,7 +48,7 @@ struct jsl_store_rpcs {
 	struct jsl_list for_inventories; /* repeated CALLs over a quota (S14) */
 	struct jsl_list for_gateways;	 /* RPCs whose change a gateway lacks (S14) */
 	uint64_t next_read_number;
-	uint32_t n_backups;
+	uint32_t n_backups, n_keeping;
 };
 
 /** The waiter with @key, or NULL. */

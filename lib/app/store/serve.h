@@ -25,7 +25,8 @@
  * tells the reader if a job after its mark is gone.
  *
  * S18. A backup is a snapshot that belongs to one RPC. It is one state, whatever is
- * applied while its pieces are sent. A repeated RPC begins a new backup.
+ * applied while its pieces are sent. A repeated RPC begins a new backup. While
+ * a KEEP_FILES is open, the leader unlists no file.
  */
 
 #include "app/store/endpoint.h"
@@ -117,7 +118,9 @@ void jsl_store__reply_file(struct jsl_store *s, struct jsl_store_waiter *w,
 /* ---- serve_backup.c ---- */
 
 void jsl_store__serve_backup(struct jsl_store *s, struct jsl_store_waiter *w);
-/** Frees the backup of @w, if it has one. */
-void jsl_store__drop_backup(struct jsl_store *s, struct jsl_store_waiter *w);
+void jsl_store__serve_keep_files(struct jsl_store *s, struct jsl_store_waiter *w);
+/** Ends the BACKUP or KEEP_FILES of @w, if it is one. Its gateway @will_repeat it. */
+void jsl_store__drop_backup(struct jsl_store *s, struct jsl_store_waiter *w,
+			    bool will_repeat);
 
 #endif

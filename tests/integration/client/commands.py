@@ -674,6 +674,12 @@ def backup_file(version: int = 1, state: bytes = b"\0\x1bstate" * 50000) -> byte
     return data + hashlib.sha256(data).digest()
 
 
+def backup_with_files(*marks: int) -> bytes:
+    entry = b"\xab" * 32 + struct.pack("<Q", 100000) + bytes(100000)
+    return backup_file(2, struct.pack("<2Q", 5, len(marks)) + b"state" +
+                       b"".join(entry + bytes([mark]) for mark in marks))
+
+
 class Backup(InFolder):
     GOOD = backup_file()
 
@@ -689,8 +695,8 @@ class Backup(InFolder):
         self.assertEqual((os.listdir("to"), Path("to/old").read_bytes()), (["old"], self.GOOD))
         self.assertEqual((os.stat("to/old").st_mode & 0o777, run.out), (0o600, b""))
         self.assertIn(f"link: 30 jobs, 1 function, 0 keys, {len(self.GOOD)} bytes\n", run.err)
-        client("backup to/new", answer(backup_file(version=2)))
-        self.assertEqual(Path("to/new").read_bytes(), backup_file(version=2))
+        client("backup to/new", answer(backup_file(version=3)))
+        self.assertEqual(Path("to/new").read_bytes(), backup_file(version=3))
         self.assertEqual(client("backup -", longer[:-1], answer(self.GOOD)).out, self.GOOD)
 
     def test_a_failure_changes_nothing(self) -> None:
@@ -706,6 +712,25 @@ class Backup(InFolder):
                 self.assertIn(reason, run.err)
                 self.assertEqual((run.out, os.listdir("to")), (b"", ["old"]))
                 self.assertEqual(Path("to/old").read_bytes(), b"old")
+
+    def test_stored_files_pass_through_to_standard_output(self) -> None:
+        whole = backup_with_files(1, 1)
+        run = client("backup -", NO_LEADER, answer(whole))
+        self.assertEqual(run.out, whole)
+        self.assertIn(f"0 keys, 2 files, {len(whole)} bytes\n", run.err)
+        run = client("backup -", answer(whole)[:-1], code=125)
+        self.assertEqual(run.out, whole[:-1])
+        self.assertRegex(run.err, "is cut.*discard the output")
+        client("backup to/old", answer(whole)[:-1], answer(whole))
+        self.assertEqual(Path("to/old").read_bytes(), whole)
+
+    def test_a_backup_that_lacks_a_file_replaces_nothing(self) -> None:
+        lacking = backup_with_files(1, 0)
+        run = client("backup to/old", answer(lacking), code=1)
+        self.assertRegex(run.err, f"(?s)to/old.incomplete: .*missing: {'ab' * 32}.*lacks 1 file ")
+        self.assertEqual(Path("to/old").read_bytes(), b"old")
+        self.assertEqual(Path("to/old.incomplete").read_bytes(), lacking)
+        self.assertEqual(client("backup -", answer(lacking), code=1).out, lacking)
 
     def test_a_full_disk_changes_nothing(self) -> None:
         limits = resource.getrlimit(resource.RLIMIT_FSIZE)

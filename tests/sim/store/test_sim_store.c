@@ -16,7 +16,7 @@
 #include <string.h>
 
 #include "../options.h"
-#include "app/store/backup/copy.h"
+#include "../../lib/whole_backup.h"
 #include "sim.h"
 #include "app/store/restore.h"
 #include "app/store/state.h"
@@ -68,7 +68,7 @@ static struct {
 
 static struct {
 	struct line line;
-	struct jsl_backup_copy copy;
+	struct jsl_backup_writer writer;
 	uint64_t from;
 } keeper;
 
@@ -273,11 +273,11 @@ static void on_piece(void *arg, const Store__Piece *piece)
 {
 	(void)arg;
 	if (piece->begins != NULL && piece->begins->size > BALLAST) {
-		restarted_backups += keeper.copy.len > 0;
+		restarted_backups += keeper.writer.len > 0;
 		if (sim.now < FAULTS_US)
 			sim_later(NULL, (struct sim_event){.fn = fault_now});
 	}
-	jsl_backup_copy_add(&keeper.copy, piece);
+	jsl_backup_writer_add(&keeper.writer, piece);
 }
 
 static void check_restored(const struct jsl_blob *snapshot)
@@ -301,10 +301,10 @@ static void check_restored(const struct jsl_blob *snapshot)
 static void on_backup(void *arg, const Store__RpcReply *a)
 {
 	size_t len = 0;
-	uint8_t *file = jsl_backup_copy_finish(&keeper.copy, &len);
+	uint8_t *file = write_whole_backup(&keeper.writer, &len);
 	struct jsl_restored restored = {0};
 	char why[JSL_BACKUP_WHY_MAX];
-	struct jsl_backup b;
+	struct whole_backup b;
 
 	(void)arg;
 	keeper.line.gateway = NULL;
@@ -312,10 +312,9 @@ static void on_backup(void *arg, const Store__RpcReply *a)
 	if (a->code == STORE__CODE__NO_LEADER)
 		return;
 	backups++;
-	if (file == NULL || jsl_backup_check(file, len, &b, why) < 0 ||
-	    jsl_store_restore((ProtobufCBinaryData){b.state_len, (uint8_t *)b.state}, 1,
-			      1, &restored) < 0 ||
-	    restored.jobs != b.jobs)
+	if (file == NULL || read_whole_backup(file, len, &b, why) < 0 ||
+	    jsl_store_restore(b.state, 1, 1, &restored) < 0 ||
+	    restored.jobs != b.head.jobs)
 		sim_fail("T9: a backup cannot be restored");
 	else
 		check_restored(restored.snapshot);
@@ -407,7 +406,7 @@ static void request_backup(void)
 		c->was_accepted = c->accepted;
 		c->had_ended = c->reads > 0;
 	}
-	jsl_backup_copy_deinit(&keeper.copy);
+	jsl_backup_writer_deinit(&keeper.writer);
 	jsl_store_rpc_read_pieces(sim_send(keeper.line.gateway,
 					   sim_draft(KIND(BACKUP), NULL), 0, on_backup,
 					   NULL),
@@ -579,7 +578,7 @@ static void play(bool with_ballast)
 		act(2);
 	if (sim.failure[0] == '\0')
 		check_history();
-	jsl_backup_copy_deinit(&keeper.copy);
+	jsl_backup_writer_deinit(&keeper.writer);
 }
 
 static void play_seed(uint64_t seed, bool trace)

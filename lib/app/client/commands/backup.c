@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * jsl-client backup. The answer goes into a temporary file beside the target, or into
- * memory for standard output. Only a backup with the right checksum is then renamed or
- * written, so a failure never replaces a good backup.
+ * jsl-client backup. The answer is checked as it arrives, and goes into a temporary file
+ * beside the target. Only a whole backup is then renamed to the target, so a failure
+ * never replaces a good backup.
+ *
+ * For standard output the answer waits in memory, unless it has stored files. Those may
+ * fit into no memory, so such a backup is passed on at once, and cannot be retried.
  */
 
 #include "config.h"
@@ -19,19 +22,21 @@
 #include <jsl/err.h>
 
 #include "app/client/api/request.h"
-#include "app/store/backup/file.h"
+#include "app/store/backup/reader.h"
 #include "base/cleanup.h"
 #include "base/util.h"
+
+#define EXIT_INCOMPLETE 1
+#define INCOMPLETE	".incomplete"
 
 struct download {
 	const char *name; /* of the target, for messages */
 	char *path;	  /* of the target, without symbolic links; NULL: stdout */
 	int fd;		  /* of the temporary file */
-	uint8_t head[JSL_BACKUP_HEAD_LEN];
-	size_t len;
-	int err;      /* of a write */
-	bool foreign; /* the answer is no backup, or goes on behind its end */
-	char summary[JSL_BACKUP_WHY_MAX];
+	bool passing;	  /* the answer goes straight to standard output */
+	struct jsl_backup_reader reader;
+	int err;       /* of a write */
+	bool hopeless; /* the answer is no backup, or goes on behind its end */
 };
 
 static char *temporary; /* the name of that file while it has one; for on_signal() */
@@ -106,35 +111,62 @@ static void download_deinit(struct download *d)
 		unlink(temporary);
 	free(jsl_steal(&temporary));
 	free(d->path);
+	jsl_backup_reader_deinit(&d->reader);
 	if (d->fd >= 0)
 		close(d->fd);
 }
 
 /* ---- the answer ---- */
 
-static int take(void *arg, const char *data, size_t len)
+static int write_all(int fd, const char *data, size_t len)
 {
-	struct download *d = arg;
-
-	if (d->len < sizeof(d->head))
-		memcpy(d->head + d->len, data, jsl_min(len, sizeof(d->head) - d->len));
 	while (len > 0) {
-		ssize_t n = pwrite(d->fd, data, len, (off_t)d->len);
+		ssize_t n = write(fd, data, len);
 
 		if (n < 0)
-			return d->err = -errno;
-		d->len += (size_t)n;
+			return -errno;
 		data += n;
 		len -= (size_t)n;
 	}
-	d->foreign = d->len >= sizeof(d->head) &&
-		     d->len > jsl_backup_length(d->head, sizeof(d->head));
-	return d->foreign;
+	return 0;
+}
+
+/* Writes the bytes that waited in memory. */
+static int begin_passing(struct download *d)
+{
+	char data[1 << 16];
+	ssize_t n = 0;
+	int err = 0;
+
+	d->passing = true;
+	for (off_t at = 0; err == 0 && (n = pread(d->fd, data, sizeof(data), at)) > 0;
+	     at += n)
+		err = write_all(STDOUT_FILENO, data, (size_t)n);
+	return n < 0 ? -errno : err;
+}
+
+static int take(void *arg, const char *data, size_t len)
+{
+	struct download *d = arg;
+	struct jsl_bytes piece = {data, len};
+	enum jsl_backup_event event;
+
+	do
+		event = jsl_backup_read(&d->reader, &piece);
+	while (event != JSL_BACKUP_NEEDS_MORE && event != JSL_BACKUP_HOPELESS);
+	d->hopeless = event == JSL_BACKUP_HOPELESS;
+	if (d->hopeless)
+		return 1;
+	if (d->path == NULL && !d->passing && d->reader.head.layout > JSL_BACKUP_PLAIN)
+		d->err = begin_passing(d);
+	if (d->err == 0)
+		d->err = write_all(d->passing ? STDOUT_FILENO : d->fd, data, len);
+	return d->err;
 }
 
 static int fetch(const struct client *c, struct download *d)
 {
-	/* The gateway is silent until it has the whole file from the leader. */
+	/* The gateway is silent until it has the whole state from the leader. */
 	const struct client_request req = {.path = "/backup",
 					   .sink = take,
 					   .arg = d,
@@ -145,13 +177,13 @@ static int fetch(const struct client *c, struct download *d)
 	for (;;) {
 		client_autoreply struct client_reply reply = {0};
 
-		d->len = 0;
-		if (ftruncate(d->fd, 0) < 0)
+		jsl_backup_reader_deinit(&d->reader);
+		if (ftruncate(d->fd, 0) < 0 || lseek(d->fd, 0, SEEK_SET) < 0)
 			return complain(d, -errno);
 		(void)client_fetch(c, &req, &reply);
 		if (d->err != 0)
 			return complain(d, d->err);
-		if (reply.status == 200 || d->foreign)
+		if (reply.status == 200 || d->hopeless || d->passing)
 			return 0;
 		if (!client_retry(c, &retry, &reply))
 			return client_problem_since(c, &reply, "backup", "0.3");
@@ -164,35 +196,68 @@ static const char *plural(uint64_t n)
 }
 
 /* A newer gateway may send a later layout. Its checksum is still ours to check. */
-static int check(const struct client *c, struct download *d, const uint8_t *file)
+static int check(const struct client *c, const struct download *d)
 {
 	char why[JSL_BACKUP_WHY_MAX];
-	struct jsl_backup b;
-	int r = jsl_backup_check(file, d->len, &b, why);
+	int r = jsl_backup_reader_verdict(&d->reader, why);
 
-	if (r == JSL_E_VERSION) {
-		snprintf(d->summary, sizeof(d->summary), "a backup of a later release");
-	} else if (r == 0) {
-		snprintf(d->summary, sizeof(d->summary),
-			 "%" PRIu64 " job%s, %" PRIu64 " function%s, %" PRIu64 " key%s",
-			 b.jobs, plural(b.jobs), b.functions, plural(b.functions), b.keys,
-			 plural(b.keys));
-	} else {
-		client_complain("%s: the answer %s; no backup was written", c->gateway,
-				why);
-		return CLIENT_EXIT_CLUSTER;
+	if (r == 0 || r == JSL_E_VERSION)
+		return 0;
+	client_complain("%s: the answer %s; %s", c->gateway, why,
+			d->passing ? "discard the output" : "no backup was written");
+	return CLIENT_EXIT_CLUSTER;
+}
+
+static void summarise(const struct download *d, const char *suffix)
+{
+	const struct jsl_backup *b = &d->reader.head;
+	char files[48] = "";
+
+	if (b->layout > JSL_BACKUP_WITH_FILES) {
+		client_complain("%s: a backup of a later release, %" PRIu64 " bytes",
+				d->name, b->length);
+		return;
 	}
-	return 0;
+	if (b->files > 0)
+		snprintf(files, sizeof(files), " %" PRIu64 " file%s,", b->files,
+			 plural(b->files));
+	client_complain("%s%s: %" PRIu64 " job%s, %" PRIu64 " function%s, %" PRIu64
+			" key%s,%s %" PRIu64 " bytes",
+			d->name, suffix, b->jobs, plural(b->jobs), b->functions,
+			plural(b->functions), b->keys, plural(b->keys), files, b->length);
+}
+
+static int report(const struct download *d)
+{
+	const struct jsl_backup_reader *r = &d->reader;
+	char name[2 * sizeof(r->entry.sha256) + 1];
+
+	summarise(d, r->n_missing > 0 && d->path != NULL ? INCOMPLETE : "");
+	if (r->n_missing == 0)
+		return 0;
+	for (size_t i = 0; i < jsl_min(r->n_missing, JSL_COUNT(r->missing)); i++) {
+		jsl_hex(r->missing[i].sha256, sizeof(r->missing[i].sha256), name);
+		client_complain("missing: %s", name);
+	}
+	client_complain("the backup lacks %" PRIu64
+			" file%s that no voter has delivered; "
+			"keep the earlier backups, and see jsl-client health",
+			r->n_missing, plural(r->n_missing));
+	return EXIT_INCOMPLETE;
 }
 
 /* ---- the target ---- */
 
+/* The target may have the last copy of a missing file, so such a backup goes beside it.
+ */
 static int put_in_place(struct download *d)
 {
+	jsl_autofree char *path =
+		client_format("%s%s", d->path, d->reader.n_missing > 0 ? INCOMPLETE : "");
 	jsl_autofree char *copy = client_format("%s", d->path);
 	jsl_autoclose int dir = open(dirname(copy), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 
-	if (fsync(d->fd) < 0 || rename(temporary, d->path) < 0)
+	if (fsync(d->fd) < 0 || rename(temporary, path) < 0)
 		return complain(d, -errno);
 	free(jsl_steal(&temporary));
 	/* Some directories cannot be read, and some file systems sync none. */
@@ -203,21 +268,14 @@ static int put_in_place(struct download *d)
 	return CLIENT_EXIT_CLUSTER;
 }
 
-static int deliver(const struct client *c, struct download *d)
+static int deliver(struct download *d)
 {
-	size_t mapped = jsl_max(d->len, 1);
-	uint8_t *file = mmap(NULL, mapped, PROT_READ, MAP_SHARED, d->fd, 0);
-	int code;
+	int err;
 
-	if (file == MAP_FAILED)
-		return complain(d, -errno);
-	code = check(c, d, file);
-	if (code == 0 && d->path != NULL)
-		code = put_in_place(d);
-	else if (code == 0 && fwrite(file, 1, d->len, stdout) != d->len)
-		code = complain(d, -errno);
-	munmap(file, mapped);
-	return code == 0 ? client_flush() : code;
+	if (d->path != NULL)
+		return put_in_place(d);
+	err = d->passing ? 0 : begin_passing(d);
+	return err == 0 ? 0 : complain(d, err);
 }
 
 int client_backup(const struct client *c, const struct client_line *line)
@@ -229,8 +287,8 @@ int client_backup(const struct client *c, const struct client_line *line)
 	if (code == 0)
 		code = fetch(c, &d);
 	if (code == 0)
-		code = deliver(c, &d);
+		code = check(c, &d);
 	if (code == 0)
-		client_complain("%s: %s, %zu bytes", d.name, d.summary, d.len);
-	return code;
+		code = deliver(&d);
+	return code == 0 ? report(&d) : code;
 }
