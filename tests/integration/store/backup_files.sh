@@ -86,7 +86,7 @@ refused "$dir/bad" "is cut: it has 2000000 of $(stat -c %s "$dir/backup") bytes"
 python3 - "$dir/backup" >"$dir/bad" <<'END'
 import hashlib, sys
 b = bytearray(open(sys.argv[1], "rb").read()[:-32])
-b[1000000] ^= 1
+b[len(b) // 4] ^= 1
 sys.stdout.buffer.write(b + hashlib.sha256(b).digest())
 END
 refused "$dir/bad" "is damaged: a stored file in it does not have its hash"
