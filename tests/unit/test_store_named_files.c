@@ -461,6 +461,28 @@ START_TEST(w10_an_old_worker_gets_no_file)
 }
 END_TEST
 
+/* The simulated worker reports the number behind "verdict" as the wrong line. */
+START_TEST(s10_the_leader_takes_the_verdict_of_the_worker)
+{
+	static const char *const inputs[] = {"1 1 verdict 0", "1 1 verdict 7",
+					     "1 1 none"};
+	const Store__JobView *v;
+	struct sim_draft *d;
+
+	begin_with_files();
+	d = job("alice");
+	for (size_t i = 0; i < JSL_COUNT(inputs); i++)
+		with_expected(d, 'a')->each[i].input = sim_text(inputs[i]);
+	v = ended(submit(d));
+	ck_assert_int_eq(v->cases[0]->status, JSL_STATUS_OK);
+	ck_assert_int_eq(v->cases[1]->status, JSL_STORE_WRONG_ANSWER);
+	ck_assert_str_eq(sim_result(v->cases[1])->message,
+			 "Line 7 of the output is not as expected");
+	ck_assert_int_eq(v->cases[2]->status, JSL_STATUS_INTERNAL);
+	sim_deinit();
+}
+END_TEST
+
 SUITE_MAIN("named files in the store", s26_each_field_names_only_files_of_its_caller,
 	   s26_a_caller_without_a_key_names_no_file, s26_unsound_references_are_refused,
 	   s26_a_command_checks_its_files_again, s26_jobs_and_versions_hold_their_files,
@@ -468,6 +490,7 @@ SUITE_MAIN("named files in the store", s26_each_field_names_only_files_of_its_ca
 	   s26_a_deleted_function_keeps_its_files_for_a_job_and_a_call,
 	   s26_the_owner_of_a_version_gets_its_files,
 	   s4_a_field_replaces_both_forms_of_its_function,
+	   s10_the_leader_takes_the_verdict_of_the_worker,
 	   s25_jars_make_a_function_private,
 	   s27_only_the_owner_runs_code_beside_that_of_a_function,
 	   only_the_owner_sees_the_archive_and_the_size,

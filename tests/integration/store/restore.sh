@@ -77,6 +77,7 @@ if [ "$(id -u)" = 0 ]; then # as for a service, which may not read the backup
 	same "the owners" 4711:4712 "$(find "$dir/data" -printf '%U:%G\n' | sort -u)"
 fi
 
+delivers() { [ "$(curl -sf -m 60 "$url/files/$1" | sha256sum)" = "$1  -" ]; }
 for backup in "$backups"/*.backup; do
 	rm -r "$dir/data"
 	restore "$backup" >/dev/null
@@ -84,6 +85,9 @@ for backup in "$backups"/*.backup; do
 	gateway_start
 	wait_for "the gateway" is_ready
 	python3 "$(dirname "$0")/contents.py" has "$http" "${backup%.backup}.json" || fail "$backup"
+	for hash in $(jq -r '.. | .stdin_file? // empty' "${backup%.backup}.json"); do
+		wait_for "the file $hash of $backup" delivers "$hash"
+	done
 	node_kill gateway
 	node_kill peer-1
 done

@@ -36,6 +36,10 @@ static void finish(struct sim_run *run)
 		result.http_status = 200;
 		result.handler = run->finds_handler ? "Handler" : NULL;
 	}
+	if (strncmp(run->text, "verdict ", strlen("verdict ")) == 0) {
+		result.compared = 1;
+		result.wrong_line = strtoul(run->text + strlen("verdict "), NULL, 10);
+	}
 	run->over = true;
 	if (jsl_result_encode(&ev.payload, &result) == 0)
 		(void)sim_step(run->node, ev);
