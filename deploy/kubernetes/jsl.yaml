@@ -10,6 +10,8 @@
 #  3. For five voters, change replicas and both JSL_VOTERS. Do this before the first start,
 #     because another number of voters makes another cluster.
 #  4. Choose a storage class whose volumes support idmapped mounts. NFS does not.
+#  5. Size the volumes. 2Gi leave less than 1 GB for jars and other files; the default limits
+#     of files and caches need 16Gi.
 ---
 apiVersion: v1
 kind: Namespace

@@ -3,7 +3,7 @@
 #define JSL_DISK_INT_H
 
 /*
- * What the parts of the disk share. An unfinished file is a part, DIR/parts/NUMBER; a
+ * Internals of the disk. An unfinished file is a part, DIR/parts/NUMBER; a
  * complete one is DIR/HASH. All calls use paths, so a directory that an operator has
  * deleted is made again.
  */
