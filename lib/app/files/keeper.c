@@ -10,7 +10,6 @@
 
 #define FETCH_DELAY_US UINT64_C(1000000) /* an upload may be about to bring the file */
 #define AGAIN_DELAY_US UINT64_C(10000000)
-#define QUICK_TRIES    5 /* fetches before the longer delay */
 #define DAY_MINUTES    1440
 
 /* ---- entries ---- */
@@ -76,7 +75,7 @@ void jsl_keeper__arrived(struct jsl_keeper *k, struct jsl_keeper_entry *e, uint6
 {
 	if (!e->listed && e->question == 0)
 		e->size = size;
-	e->present = true;
+	e->present = e->replaced = true;
 	e->damaged = e->suspect = false;
 	e->disk_size = size;
 	e->checked_us = k->now_us;
@@ -122,7 +121,7 @@ static enum jsl_keeper_work work_of(const struct jsl_keeper_entry *e)
 		return asked || e->suspect ? WORK_CHECK_SOON : WORK_CHECK;
 	if (asked)
 		return WORK_FETCH_ASKED;
-	return e->n_failures < QUICK_TRIES ? WORK_FETCH : WORK_FETCH_AGAIN;
+	return e->n_failures < JSL_KEEPER_QUICK_TRIES ? WORK_FETCH : WORK_FETCH_AGAIN;
 }
 
 /* All files of one line have the same delay, so each line is in the order of time. */

@@ -60,8 +60,8 @@ void jsl_keeper_start(struct jsl_keeper *k, uint64_t now_us);
 bool jsl_keeper_next(struct jsl_keeper *k, const struct jsl_keeper_facts *facts,
 		     struct jsl_keeper_action *ret_action);
 /**
- * Ends @action, which may be a copy. @err is 0 or a negative errno. After a CHECK,
- * -ENOENT means that the file is gone, and -EBADMSG and -EIO that it is damaged.
+ * Ends @action, which may be a copy. @err is 0 or a negative errno. A file is damaged
+ * if its CHECK fails, unless memory or descriptors were short.
  */
 void jsl_keeper_done(struct jsl_keeper *k, uint64_t now_us,
 		     const struct jsl_keeper_action *action, int err);

@@ -19,6 +19,9 @@
 #include "base/rule.h"
 #include "base/util.h"
 
+/* After so many failed fetches a question is refused, and a repair waits longer. */
+#define JSL_KEEPER_QUICK_TRIES 3
+
 /* The work that a file waits for, the most urgent first. */
 enum jsl_keeper_work {
 	WORK_NONE,
@@ -53,6 +56,7 @@ struct jsl_keeper_entry {
 	uint32_t n_failures;	   /* of fetches in a row */
 	uint32_t n_claims;
 	bool listed, present, damaged, suspect;
+	bool replaced;	/* by an upload, since its task began */
 	bool inherited; /* it was found after an accepted loss */
 	/* what follows from them */
 	enum jsl_keeper_work work;
@@ -80,8 +84,9 @@ struct jsl_keeper {
 	struct jsl_list work[WORK_KINDS], fate[FATE_KINDS];
 	uint32_t n_fetches, n_checks, n_removals; /* under way */
 	uint64_t fetching_bytes;
-	uint64_t repair_us, check_us; /* no repair and no slow check begins earlier */
-	bool lacking, at_reserve;     /* the last facts */
+	uint64_t repair_us;	  /* no WORK_FETCH_AGAIN begins earlier */
+	uint64_t check_us;	  /* no WORK_CHECK begins earlier */
+	bool lacking, at_reserve; /* the last facts */
 	/* keeper_leader.c */
 	uint64_t round; /* of the leader's request for reports; 0: none */
 	struct jsl_list told, untold, asked;

@@ -16,12 +16,12 @@ enum { REPAIRS_MAX = 4, FETCHES_MAX = 6, CHECKS_MAX = 4, REMOVALS_MAX = 6 };
 static_assert(FETCHES_MAX + CHECKS_MAX + REMOVALS_MAX <= JSL_KEEPER_ACTIONS_MAX,
 	      "the peer has room for each action");
 
-#define ASKED_TRIES 3 /* fetches for a question */
 /* After a repair that will not succeed soon. Many lost files so cause little work. */
 #define REPAIR_PAUSE_US UINT64_C(100000)
 /* After a slow check. This allows 8 MB or 100 files a second. */
 #define CHECK_BYTES_PER_US 8
 #define CHECK_PAUSE_US	   UINT64_C(10000)
+#define VOID_PAUSE_US	   UINT64_C(1000000) /* after a check that says nothing */
 
 /* When the first file of a line may begin; UINT64_MAX: not before another event. */
 static uint64_t work_deadline(const struct jsl_keeper *k, enum jsl_keeper_work work)
@@ -29,17 +29,15 @@ static uint64_t work_deadline(const struct jsl_keeper *k, enum jsl_keeper_work w
 	const struct jsl_list *it = jsl_list_first(&k->work[work]);
 	uint64_t at =
 		it != NULL ? jsl_keeper__entry_of(it, in_work)->work_us : UINT64_MAX;
+	bool may_repair = k->n_fetches < REPAIRS_MAX && JSL_RULE(F2_FETCH);
+	bool may_check = k->n_checks == 0 && JSL_RULE(F2_CHECK);
 
 	switch (work) {
 	case WORK_CHECK_SOON: return k->n_checks < CHECKS_MAX ? at : UINT64_MAX;
 	case WORK_FETCH_ASKED: return k->n_fetches < FETCHES_MAX ? at : UINT64_MAX;
-	case WORK_CHECK:
-		return k->n_checks == 0 && JSL_RULE(F2_CHECK) ? jsl_max(at, k->check_us)
-							      : UINT64_MAX;
-	default:
-		return k->n_fetches < REPAIRS_MAX && JSL_RULE(F2_FETCH)
-			       ? jsl_max(at, k->repair_us)
-			       : UINT64_MAX;
+	case WORK_FETCH: return may_repair ? at : UINT64_MAX;
+	case WORK_FETCH_AGAIN: return may_repair ? jsl_max(at, k->repair_us) : UINT64_MAX;
+	default: return may_check ? jsl_max(at, k->check_us) : UINT64_MAX;
 	}
 }
 
@@ -75,6 +73,7 @@ static void begin(struct jsl_keeper *k, struct jsl_keeper_entry *e,
 	*ret_action = (struct jsl_keeper_action){.task = task, .size = e->size};
 	memcpy(ret_action->sha256, e->sha256, sizeof(e->sha256));
 	e->task = task;
+	e->replaced = false;
 	if (task == JSL_KEEPER_FETCH) {
 		k->n_fetches++;
 		k->fetching_bytes += e->size;
@@ -88,15 +87,20 @@ static void begin(struct jsl_keeper *k, struct jsl_keeper_entry *e,
 
 static void fail_fetch(struct jsl_keeper *k, struct jsl_keeper_entry *e, int err)
 {
-	e->n_failures += e->n_failures < UINT32_MAX;
+	bool no_room = err == -ENOSPC;
+
 	if (e->listed)
-		k->stats.no_room = err == -ENOSPC;
-	if (e->listed && (err == -ENOSPC || e->n_failures >= ASKED_TRIES))
-		k->repair_us = k->now_us + REPAIR_PAUSE_US;
-	if (e->question != 0 && err == -ENOSPC)
-		jsl_keeper__answer(k, e, STORE__FILE_ANSWER__KIND__NO_ROOM);
-	else if (e->question != 0 && e->n_failures >= ASKED_TRIES)
-		jsl_keeper__answer(k, e, STORE__FILE_ANSWER__KIND__MISSING);
+		k->stats.no_room = no_room;
+	if (!no_room && e->n_failures + 1 < JSL_KEEPER_QUICK_TRIES) {
+		e->n_failures++;
+		return;
+	}
+	e->n_failures = JSL_KEEPER_QUICK_TRIES;
+	k->repair_us = k->now_us + REPAIR_PAUSE_US;
+	if (e->question != 0)
+		jsl_keeper__answer(k, e,
+				   no_room ? STORE__FILE_ANSWER__KIND__NO_ROOM
+					   : STORE__FILE_ANSWER__KIND__MISSING);
 }
 
 /* Returns false if the disk has no room for the work of @e. It then waits again. */
@@ -172,23 +176,26 @@ static void end_fetch(struct jsl_keeper *k, struct jsl_keeper_entry *e, uint64_t
 	jsl_keeper__arrived(k, e, size);
 }
 
-/* A damaged file stays until a good copy replaces it, because it may be the last one.
- * Other errors, such as EMFILE, say nothing about the file. */
+/* A damaged file stays until a good copy replaces it, because it may be the last one. */
 static void end_check(struct jsl_keeper *k, struct jsl_keeper_entry *e, int err)
 {
-	bool is_bad = err == -ENOENT || err == -EBADMSG || err == -EIO;
+	bool is_void = err == -ENOMEM || err == -EMFILE || err == -ENFILE;
+	uint64_t pause_us = is_void ? VOID_PAUSE_US : CHECK_PAUSE_US;
 
 	k->n_checks--;
-	k->check_us = k->now_us + jsl_max(e->size / CHECK_BYTES_PER_US, CHECK_PAUSE_US);
+	k->check_us = k->now_us + jsl_max(e->size / CHECK_BYTES_PER_US, pause_us);
 	k->stats.checked++;
-	k->stats.damaged += is_bad;
 	e->suspect = false;
-	if (err == 0)
+	if (e->replaced)
+		return;
+	if (err == 0) {
 		e->checked_us = k->now_us;
-	else if (is_bad)
+	} else if (!is_void) {
 		e->damaged = true;
-	else if (e->question != 0)
+		k->stats.damaged++;
+	} else if (e->question != 0) {
 		jsl_keeper__answer(k, e, STORE__FILE_ANSWER__KIND__MISSING);
+	}
 }
 
 /* After an error the file may be there or not. The keeper tries again in an hour. */

@@ -97,7 +97,15 @@ enum jsl_files_outcome jsl_registrar_poll(struct jsl_registrar *r, uint64_t now_
 	return q->no_room != 0 ? JSL_FILES_NO_ROOM : JSL_FILES_MISSING;
 }
 
-/* An answer holds for all questions about its file up to its number. */
+static void withdraw(struct jsl_files_question *q, uint32_t member)
+{
+	q->confirmed &= ~member;
+	q->refused &= ~member;
+	q->no_room &= ~member;
+}
+
+/* An answer holds for all questions about its file up to its number, in place of earlier
+ * answers. */
 static void take_answer(struct jsl_registrar *r, uint32_t member,
 			const Store__FileAnswer *answer)
 {
@@ -111,6 +119,7 @@ static void take_answer(struct jsl_registrar *r, uint32_t member,
 		if (q->number > answer->number ||
 		    memcmp(q->sha256, file->sha256.data, sizeof(q->sha256)) != 0)
 			continue;
+		withdraw(q, member);
 		if (answer->kind == STORE__FILE_ANSWER__KIND__CONFIRMED &&
 		    file->size == q->size)
 			q->confirmed |= member;
@@ -145,13 +154,8 @@ static int end_round(struct jsl_registrar *r, uint64_t now_us,
 	uint32_t bit = bit_of(r, member);
 
 	*member = (struct jsl_registrar_member){.id = member->id, .lost_us = now_us};
-	jsl_list_foreach (it, &r->questions) {
-		struct jsl_files_question *q = question_of(it);
-
-		q->confirmed &= JSL_RULE(F1_LINK) ? ~bit : UINT32_MAX;
-		q->refused &= ~bit;
-		q->no_room &= ~bit;
-	}
+	jsl_list_foreach (it, &r->questions)
+		withdraw(question_of(it), JSL_RULE(F1_LINK) ? bit : 0);
 	return jsl_registrar__forget(r, bit);
 }
 

@@ -7,8 +7,16 @@
 #include "app/store/store_int.h"
 
 /* The fields that a kind of RPC needs. */
-enum { ID = 1, NEW_ID = 2, NAME = 4, CEILING = 8, CURSOR = 16, KEY = 32, DIGITS = 64 };
-enum { STORED_FILE = 128 };
+enum {
+	ID = 1,
+	NEW_ID = 2,
+	NAME = 4,
+	CEILING = 8,
+	CURSOR = 16,
+	KEY = 32,
+	DIGITS = 64,
+	STORED_FILE = 128
+};
 
 static const struct kind {
 	void (*serve)(struct jsl_store *s, struct jsl_store_waiter *w);
