@@ -267,34 +267,34 @@ enum jsl_rule {
 	JSL_RULE_W9_LEFT,          /* a worker that has left finishes its calls */
 
 	JSL_RULE_F1_MAJORITY,      /* a majority confirms a file */
-	JSL_RULE_F1_CHECKED,       /* a voter checks a file before it confirms it */
+	JSL_RULE_F1_CHECKED,       /* a voter checks before it confirms */
 	JSL_RULE_F1_RECENT,        /* an old question does not count */
 	JSL_RULE_F1_LINK,          /* a confirmation ends with its link */
-	JSL_RULE_F2_FETCH,         /* a voter fetches the files that it lacks */
+	JSL_RULE_F2_FETCH,         /* a voter fetches what it lacks */
 	JSL_RULE_F2_CHECK,         /* a voter checks its files */
-	JSL_RULE_F2_ROUND,         /* a new leader hears of all lacked files */
-	JSL_RULE_F3,               /* a majority of the next list has each file */
+	JSL_RULE_F2_ROUND,         /* a new leader hears of lacked files */
+	JSL_RULE_F3,               /* the next voters have each file */
 	JSL_RULE_F3_BOTH,          /* both lists confirm during a change */
 	JSL_RULE_F3_OUTBOX,        /* a change waits for earlier FILEs */
-	JSL_RULE_F3_THROUGH,       /* the report of a voter that lags does not count */
-	JSL_RULE_F3_LIVE,          /* a file is lost only if all live voters say so */
-	JSL_RULE_F4_HELD,          /* a job or version keeps its files listed */
-	JSL_RULE_F4_PINNED,        /* so does a call */
-	JSL_RULE_F4_SESSION,       /* a new leader waits for repeated calls */
+	JSL_RULE_F3_THROUGH,       /* a lagging report does not count */
+	JSL_RULE_F3_LIVE,          /* a silent voter may have a last copy */
+	JSL_RULE_F4_HELD,          /* a job or version holds its files */
+	JSL_RULE_F4_PINNED,        /* a call pins its files */
+	JSL_RULE_F4_SESSION,       /* a new leader waits for calls */
 	JSL_RULE_F4_HOUR,          /* a file is listed for an hour */
-	JSL_RULE_F4_APPLY,         /* an UNLIST skips a file that is held by then */
-	JSL_RULE_F4_RENEWED,       /* or that was uploaded again */
+	JSL_RULE_F4_APPLY,         /* an UNLIST skips a held file */
+	JSL_RULE_F4_RENEWED,       /* an UNLIST skips a new upload */
 	JSL_RULE_F4_UNLIST,        /* an idle file is unlisted */
-	JSL_RULE_F4_SHARED,        /* a file stays while any owner lists it */
+	JSL_RULE_F4_SHARED,        /* a file stays for its other owners */
 	JSL_RULE_F4_RECEIVED,      /* a voter keeps an upload for an hour */
-	JSL_RULE_F4_CONFIRMED,     /* and a file that it has confirmed */
-	JSL_RULE_F4_STARTED,       /* and all files after a start */
-	JSL_RULE_F4_FENCE,         /* it deletes only after a new command */
-	JSL_RULE_F4_OWN_FENCE,     /* for which it has asked itself */
-	JSL_RULE_F4_RELISTED,      /* and no file that is listed by then */
-	JSL_RULE_F4_LEAVING,       /* it confirms no file that it is deleting */
-	JSL_RULE_F4_DELETE,        /* it deletes unlisted files */
-	JSL_RULE_F4_ASIDE,         /* after an accepted loss it sets them aside */
+	JSL_RULE_F4_CONFIRMED,     /* a confirmed file stays for an hour */
+	JSL_RULE_F4_STARTED,       /* a start keeps all files for an hour */
+	JSL_RULE_F4_FENCE,         /* a deletion waits for a fence */
+	JSL_RULE_F4_OWN_FENCE,     /* only the own fence counts */
+	JSL_RULE_F4_RELISTED,      /* a file that is listed again stays */
+	JSL_RULE_F4_LEAVING,       /* no confirmation during a deletion */
+	JSL_RULE_F4_DELETE,        /* a voter deletes unlisted files */
+	JSL_RULE_F4_ASIDE,         /* an accepted loss sets files aside */
 };
 /* clang-format on */
 

@@ -126,12 +126,15 @@ static void check(const struct jsl_store *s)
 static void step(struct leader *l, enum jsl_service_event_type type, uint64_t node,
 		 struct jsl_blob *data)
 {
+	static const struct jsl_service_voters voters = {.voters = {WORKER},
+							 .n_voters = 1};
 	struct jsl_service_event ev = {.type = type,
 				       .session = l->epoch,
 				       .epoch = l->epoch,
 				       .node = {node, 1},
 				       .worker = node == WORKER,
-				       .data = data};
+				       .data = data,
+				       .voters = &voters};
 
 	jsl_store_event(l->store, l->time, &ev);
 	jsl_blob_unref(data);
@@ -152,12 +155,27 @@ static void report(struct leader *l, struct jsl_blob *result)
 	jsl_store_event(l->store, l->time, &ev);
 }
 
+/* The leader is the only voter, and each action of its keeper succeeds at once. */
+static void keep_files(const struct leader *l)
+{
+	struct jsl_keeper *k = jsl_store_keeper(l->store);
+	struct jsl_keeper_facts facts = {.now_us = l->time.now_us,
+					 .free_bytes = MAX_BYTES};
+	struct jsl_keeper_action action;
+
+	jsl_keeper_start(k, facts.now_us);
+	while (jsl_keeper_next(k, &facts, &action))
+		jsl_keeper_done(k, facts.now_us, &action, 0);
+	MUST(jsl_keeper_deadline(k) > facts.now_us);
+}
+
 static void commit(struct leader *l)
 {
 	step(l, JSL_SERVICE_SLOT, 0, NULL);
 	report(l, NULL);
 	while (l->reads.n > 0)
 		step(l, JSL_SERVICE_FROM_LEADER, 0, leader_pop(&l->reads));
+	keep_files(l);
 	while (l->outputs.n > 0)
 		step(l, JSL_SERVICE_FROM_NODE, WORKER, leader_pop(&l->outputs));
 	while (l->commands.n > 0) {
@@ -195,6 +213,7 @@ static void change(struct leader *l)
 	l->run.kind = 0;
 	l->epoch++;
 	step(l, JSL_SERVICE_OPEN, 0, NULL);
+	step(l, JSL_SERVICE_VOTERS, 0, NULL);
 	step(l, JSL_SERVICE_NODE_UP, GATEWAY, NULL);
 	step(l, JSL_SERVICE_NODE_UP, WORKER, NULL);
 	step(l, JSL_SERVICE_RECOVERED, 0, NULL);
@@ -239,7 +258,11 @@ void leader_init(struct leader *l)
 		append, send_to_leader, send_to,  claim,      queue, queue_stats,
 		output, use_format,	lease_ms, has_worker, NULL};
 	struct jsl_store_opts opts = {
-		.io = &io, .arg = l, .max_bytes = MAX_BYTES, .keep_ms = KEEP_MS};
+		.io = &io,
+		.arg = l,
+		.max_bytes = MAX_BYTES,
+		.keep_ms = KEEP_MS,
+		.files = {.file_bytes = MAX_BYTES, .all_bytes = MAX_BYTES}};
 
 	*l = (struct leader){.store = jsl_store_new(&opts), .time = {1000, 1000}};
 	opts.seed++;

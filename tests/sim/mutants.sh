@@ -40,6 +40,7 @@ none|store_keys|0|nothing
 none|store_parts|0|nothing
 none|pool|0|nothing
 none|functions|200|nothing
+none|uploads|100|nothing
 none|store_catalog|0|nothing
 none|store_functions|0|nothing
 none|store_named_files|0|nothing
@@ -303,6 +304,36 @@ W8_KEY|functions|200|a key's instances have a bound
 W8_QUEUE|functions|1|a key leaves room in the queue
 W9_RUNNING|functions|200|an instance stops after its calls
 W9_REVISION|functions|200|a new revision replaces instances
+F1_MAJORITY|uploads|100|a majority confirms a file
+F1_CHECKED|uploads|1|a voter checks before it confirms
+F1_RECENT|uploads|1|an old question does not count
+F1_LINK|uploads|1|a confirmation ends with its link
+F2_FETCH|uploads|100|a voter fetches what it lacks
+F2_CHECK|uploads|1|a voter checks its files
+F2_ROUND|uploads|100|a new leader hears of lacked files
+F3|uploads|100|the next voters have each file
+F3_BOTH|uploads|100|both lists confirm during a change
+F3_OUTBOX|uploads|1|a change waits for earlier FILEs
+F3_THROUGH|uploads|100|a lagging report does not count
+F3_LIVE|uploads|1|a silent voter may have a last copy
+F4_HELD|uploads|100|a job or version holds its files
+F4_PINNED|uploads|1|a call pins its files
+F4_SESSION|uploads|1|a new leader waits for calls
+S18_KEEP|uploads|1|no file is deleted during a backup
+F4_HOUR|uploads|100|a file is listed for an hour
+F4_APPLY|uploads|100|an UNLIST skips a held file
+F4_RENEWED|uploads|100|an UNLIST skips a new upload
+F4_UNLIST|uploads|100|an idle file is unlisted
+F4_SHARED|uploads|100|a file stays for its other owners
+F4_RECEIVED|uploads|100|a voter keeps an upload for an hour
+F4_CONFIRMED|uploads|100|a confirmed file stays for an hour
+F4_STARTED|uploads|100|a start keeps all files for an hour
+F4_FENCE|uploads|1|a deletion waits for a fence
+F4_OWN_FENCE|uploads|1|only the own fence counts
+F4_RELISTED|uploads|100|a file that is listed again stays
+F4_LEAVING|uploads|100|no confirmation during a deletion
+F4_DELETE|uploads|100|a voter deletes unlisted files
+F4_ASIDE|uploads|1|an accepted loss sets files aside
 ROWS
 }
 
@@ -334,7 +365,7 @@ run_row() {
 		caught=$(sed -nE 's/.*\bseed ([0-9]+).*/\1/p' "$log" | head -1)
 		# The line that names the seed says what failed, after the first colon.
 		what=$(sed -nE 's/^.*\bseed [0-9]+[^:]*: //p' "$log" | head -1)
-	elif [[ $2 =~ ^(election|cluster|journal|operator|functions)$ ]] && ! "$exe" --stories >"$log" 2>&1; then
+	elif [[ $2 =~ ^(election|cluster|journal|operator|functions|uploads)$ ]] && ! "$exe" --stories >"$log" 2>&1; then
 		caught=story
 		what=$(sed -nE 's/^([a-z_0-9 ]+, [0-9] voters|story [a-z_]+): //p' "$log" | grep -vx ok | head -1)
 	fi

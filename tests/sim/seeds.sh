@@ -8,4 +8,5 @@ tests/sim/test_sim_gossip --seeds 100
 tests/sim/test_sim_queue --seeds 20000
 tests/sim/test_sim_journal --seeds 3000
 tests/sim/test_sim_operator --seed 1001 --seeds 1000
+tests/sim/store/test_sim_uploads --seeds 100
 tests/sim/functions/test_sim_functions --seeds 500

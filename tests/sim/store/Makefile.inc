@@ -11,4 +11,12 @@ store_ldadd = lib/app/store/libjsl-store.la lib/app/store/backup/libjsl-backup.l
 sim_tests += %D%/test_sim_store
 %C%_test_sim_store_SOURCES = %D%/test_sim_store.c tests/sim/options.c $(store_sim)
 %C%_test_sim_store_LDADD = $(store_ldadd)
+
+# The same cluster with files on its disks.
+uploads_sim = $(store_sim) %D%/uploads.h %D%/uploads_clients.c %D%/uploads_disks.c %D%/uploads_rules.c
+
+sim_tests += %D%/test_sim_uploads
+%C%_test_sim_uploads_SOURCES = %D%/test_sim_uploads.c %D%/uploads_stories.c tests/sim/options.c \
+	$(uploads_sim)
+%C%_test_sim_uploads_LDADD = $(store_ldadd)
 EXTRA_DIST += %D%/steps.h

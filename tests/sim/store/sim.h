@@ -14,6 +14,8 @@
  *	sim_net.c       datagrams and connections
  *	sim_loop.c      events and time
  *
+ * With sim.files, the fourth peer has a journal too, and the voters may change.
+ *
  * The input of a program is "MS LINES TEXT": it prints TEXT so often within that time.
  * Its source is "plain"; "salted", to print the number of its execution too; "broken"; or
  * SIM_HANDLER, which also returns that output, and has stderr and a trace. An archive
@@ -43,6 +45,7 @@ enum {
 
 struct sim_node {
 	uint64_t id, life;
+	bool accepts_loss;	     /* only its store is told so */
 	bool is_old;		     /* it announces no features */
 	struct jsl_cluster *cluster; /* NULL: down */
 	struct jsl_store *store;
@@ -54,9 +57,10 @@ struct sim_node {
 	struct sim_disk {
 		struct jsl_election_record record; /* boot_count 0: none */
 		struct jsl_journal_flags journal;
+		struct jsl_voter_list voters; /* n 0: the configured ones */
 		struct jsl_journal_snapshot snapshot;
 		struct jsl_journal_entry *entries; /* by index */
-		uint64_t last, idle_at;
+		uint64_t last, highest, idle_at;
 	} disk;
 };
 
@@ -84,6 +88,16 @@ struct sim_run {
 	bool broken, is_handler, finds_handler, over, watched;
 };
 
+/* A scenario that has files on the disks of the peers. */
+struct sim_files {
+	struct jsl_files_bounds bounds;
+	void (*started)(struct sim_node *n);
+	void (*poll)(struct sim_node *n); /* after each event */
+	void (*applied)(struct sim_node *n, uint64_t index);
+	void (*adopted)(const struct jsl_voter_list *voters);
+	void (*changed)(enum jsl_node_change_end end);
+};
+
 extern struct sim {
 	struct jsl_rng rng;
 	uint64_t now, events, next_number;
@@ -106,6 +120,7 @@ extern struct sim {
 	uint64_t net_us;     /* a further delay of all messages */
 	uint32_t format;     /* that all voters know */
 	uint32_t max_deaths;
+	const struct sim_files *files; /* or NULL */
 	bool silent_faults; /* cuts or pauses: a live worker's job may run again */
 	bool trace;
 	char failure[200];
@@ -139,6 +154,8 @@ void sim_start_all(void);
 void sim_crash(struct sim_node *n);
 /* Its machine crashes, too, and begins with another clock. */
 void sim_cut_power(struct sim_node *n);
+/* Likewise, and it loses its record and its journal. */
+void sim_lose_disk(struct sim_node *n);
 struct sim_node *sim_leader(void);
 uint64_t sim_state_hash(const struct sim_node *n);
 struct jsl_catalog *sim_catalog(const struct sim_node *n);

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/util.h"
 #include "sim.h"
 
 struct sim sim;
@@ -86,8 +87,16 @@ int sim_step(struct sim_node *n, struct jsl_cluster_event ev)
 
 static uint64_t owner_deadline(const struct sim_node *n)
 {
-	return n->store != NULL ? jsl_store_deadline(n->store)
-				: jsl_store_client_deadline(n->store_client);
+	if (n->store == NULL)
+		return jsl_store_client_deadline(n->store_client);
+	return jsl_min(jsl_store_deadline(n->store),
+		       jsl_keeper_deadline(jsl_store_keeper(n->store)));
+}
+
+static void poll_files(struct sim_node *n)
+{
+	if (sim.files != NULL && n->store != NULL)
+		sim.files->poll(n);
 }
 
 static void wake(struct sim_node *n, const struct sim_event *ev)
@@ -106,6 +115,7 @@ static void wake(struct sim_node *n, const struct sim_event *ev)
 		jsl_store_timer(n->store, t);
 	else
 		jsl_store_client_timer(n->store_client, t.now_us);
+	poll_files(n);
 	if (owner_deadline(n) <= t.now_us)
 		sim_fail("the timer of node %" PRIu64 " spins", n->id);
 }
@@ -147,8 +157,10 @@ bool sim_run_for(uint64_t us)
 		sim.events++;
 		if (n == NULL || lives)
 			ev.fn(n, &ev);
-		if (lives)
+		if (lives) {
+			poll_files(n);
 			sim_arm(n);
+		}
 		release(ev);
 	}
 	if (sim.failure[0] == '\0')

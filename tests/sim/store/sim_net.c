@@ -195,6 +195,9 @@ static void on_frame(struct sim_node *n, const struct sim_event *ev)
 	} else if (f.type == JSL_WIRE_SERVICE) {
 		step.type = JSL_CLUSTER_EV_LINK_SERVICE;
 		step.payload = f.service;
+	} else if (f.type == JSL_WIRE_RECONFIG) {
+		step.type = JSL_CLUSTER_EV_LINK_RECONFIG;
+		step.reconfig = &f.reconfig;
 	}
 	deliver(n, ev->a, step);
 	jsl_wire_frame_deinit(&f);
@@ -238,6 +241,12 @@ static void send_service(void *arg, uint64_t link, struct jsl_blob *data)
 		   &(struct jsl_wire_frame){.type = JSL_WIRE_SERVICE, .service = data});
 }
 
+static void send_reconfig(void *arg, uint64_t link, const struct jsl_reconfig *m)
+{
+	send_frame(arg, link,
+		   &(struct jsl_wire_frame){.type = JSL_WIRE_RECONFIG, .reconfig = *m});
+}
+
 void sim_net_io(struct jsl_cluster_io *io)
 {
 	io->send_election = send_election;
@@ -248,4 +257,5 @@ void sim_net_io(struct jsl_cluster_io *io)
 	io->send_queue = send_queue;
 	io->send_journal = send_journal;
 	io->send_service = send_service;
+	io->send_reconfig = send_reconfig;
 }

@@ -45,6 +45,7 @@ static void put_entry(struct sim_node *n, const struct sim_event *ev)
 	memcpy(e, jsl_blob_data(ev->copy), sizeof(*e));
 	jsl_blob_ref(e->data);
 	n->disk.last = ev->a;
+	n->disk.highest = jsl_max(n->disk.highest, ev->a);
 	if (ev->a == ev->b)
 		(void)step_journal(n, (struct jsl_journal_event){
 					      .type = JSL_JOURNAL_EV_ENTRIES_WRITTEN});
@@ -77,6 +78,18 @@ static int persist(void *arg, const struct jsl_election_record *record)
 	d->journal.recovering |= d->record.promised_epoch == 0;
 	d->record = *record;
 	return 0;
+}
+
+static void adopt(void *arg, const struct jsl_voter_list *voters)
+{
+	((struct sim_node *)arg)->disk.voters = *voters;
+	sim.files->adopted(voters);
+}
+
+static void reconfig_done(void *arg, const struct jsl_reconfig *reply)
+{
+	(void)arg;
+	sim.files->changed(reply->end);
 }
 
 /* ---- to the store ---- */
@@ -124,6 +137,8 @@ static void apply(struct sim_node *n, const struct sim_event *ev)
 	uint64_t last_number = n->store->state.last_number;
 
 	jsl_store_apply(n->store, sim_time(n), &entry);
+	if (sim.files != NULL)
+		sim.files->applied(n, entry.index);
 	if (n->store->state.last_number != last_number)
 		check_rooms(&n->store->state);
 	if (jsl_store_error(n->store) != 0)
@@ -221,6 +236,7 @@ static void journal_and_disk(void *arg, const struct jsl_journal_update *up)
 struct notice {
 	struct jsl_service_event event;
 	struct jsl_queue_message message;
+	struct jsl_service_voters voters;
 };
 
 static void on_service(struct sim_node *n, const struct sim_event *ev)
@@ -228,6 +244,7 @@ static void on_service(struct sim_node *n, const struct sim_event *ev)
 	struct notice *it = jsl_blob_fill(ev->copy);
 
 	it->event.message = &it->message;
+	it->event.voters = &it->voters;
 	if (n->store != NULL)
 		jsl_store_event(n->store, sim_time(n), &it->event);
 	else
@@ -240,6 +257,8 @@ static void service(void *arg, const struct jsl_service_event *ev)
 
 	if (ev->message != NULL)
 		it.message = *ev->message;
+	if (ev->voters != NULL)
+		it.voters = *ev->voters;
 	sim_later(arg,
 		  (struct sim_event){.fn = on_service,
 				     .copy = jsl_blob_new(&it, sizeof(it)),
@@ -321,9 +340,17 @@ static bool has_worker(void *arg, uint64_t needs)
 	return jsl_cluster_has_worker(((struct sim_node *)arg)->cluster, needs);
 }
 
-static struct jsl_store_io store_io = {append,	 send_to_leader, send_to, claim,
-				       queue,	 queue_stats,	 NULL,	  use_format,
-				       lease_ms, has_worker,	 NULL};
+static void approve_change(void *arg, uint64_t session, uint64_t change)
+{
+	(void)sim_step(arg,
+		       (struct jsl_cluster_event){.type = JSL_CLUSTER_EV_SERVICE_APPROVE,
+						  .link = session,
+						  .id = change});
+}
+
+static struct jsl_store_io store_io = {
+	append, send_to_leader, send_to,  claim,      queue,	     queue_stats,
+	NULL,	use_format,	lease_ms, has_worker, approve_change};
 
 /* ---- events that only the trace shows ---- */
 
@@ -373,6 +400,19 @@ static struct jsl_journal *restore(struct sim_node *n,
 	return j;
 }
 
+/* Fills @peers and @voters. From its first change on, the list is on the disk (L20). */
+static void configure(const struct sim_node *n, struct jsl_node_peer *peers,
+		      struct jsl_voter_list *voters)
+{
+	for (size_t i = 0; i < NODES; i++)
+		peers[i] = (struct jsl_node_peer){
+			i + 1, {.port = (uint16_t)(i + 1)}, i < VOTERS};
+	jsl_voter_list_configured(voters, peers, NODES);
+	voters->config_hash[0] = 7;
+	if (n->disk.voters.n != 0)
+		*voters = n->disk.voters;
+}
+
 static void new_cluster(struct sim_node *n)
 {
 	struct jsl_node_peer peers[NODES];
@@ -396,16 +436,16 @@ static void new_cluster(struct sim_node *n)
 		.features = n->is_old ? 0 : JSL_FEATURE_HANDLERS | JSL_FEATURE_FILES,
 		.service = true};
 
-	for (size_t i = 0; i < NODES; i++)
-		peers[i] = (struct jsl_node_peer){
-			i + 1, {.port = (uint16_t)(i + 1)}, i < VOTERS};
-	jsl_voter_list_configured(&voters, peers, NODES);
-	voters.config_hash[0] = opts.election.cluster_id[0] = 7;
-	opts.election.record = n->disk.record.boot_count != 0 ? &n->disk.record : NULL;
-	opts.election.record_id[0] = (uint8_t)n->id;
+	configure(n, peers, &voters);
+	opts.approves_changes = sim.files != NULL;
+	opts.election.cluster_id[0] = 7;
+	if (memcmp(n->disk.record.config_hash, voters.config_hash,
+		   sizeof(voters.config_hash)) == 0)
+		opts.election.record = &n->disk.record;
+	opts.election.record_id[8] = (uint8_t)n->id;
 	opts.election.lease_max_us = MS(30000); /* as in the programs */
 	opts.leader.max_deaths = sim.max_deaths;
-	if (n->id <= VOTERS)
+	if (n->id <= (sim.files != NULL ? PEERS : VOTERS))
 		opts.journal = restore(n, &voters);
 	if (jsl_cluster_new(&n->cluster, &opts) < 0)
 		abort();
@@ -440,11 +480,15 @@ void sim_start(struct sim_node *n)
 	if (n->clock_us == 0)
 		n->clock_us = sim_between(1, MS(DAY_MS));
 	store.clock = n->clock_us;
+	store.files = sim.files != NULL ? sim.files->bounds : store.files;
+	store.accepted_loss = n->accepts_loss;
 	n->wall_ms = sim_between(100, 110) * DAY_MS;
 	n->store = n->id <= PEERS ? jsl_store_new(&store) : NULL;
 	n->store_client = n->id > PEERS ? jsl_store_client_new(&client) : NULL;
 	new_cluster(n);
 	(void)sim_step(n, (struct jsl_cluster_event){.type = JSL_CLUSTER_EV_START});
+	if (sim.files != NULL && n->store != NULL)
+		sim.files->started(n);
 	sim_arm(n);
 }
 
@@ -458,6 +502,22 @@ void sim_cut_power(struct sim_node *n)
 {
 	sim_crash(n);
 	n->clock_us = 0;
+}
+
+static void empty_disk(struct sim_disk *d)
+{
+	for (size_t i = 0; d->entries != NULL && i <= d->highest; i++)
+		jsl_blob_unref(jsl_steal(&d->entries[i].data));
+	jsl_blob_unref(d->snapshot.data);
+	free(d->entries);
+	*d = (struct sim_disk){0};
+}
+
+void sim_lose_disk(struct sim_node *n)
+{
+	sim_cut_power(n);
+	empty_disk(&n->disk);
+	n->disk.entries = calloc(ENTRIES_MAX, sizeof(*n->disk.entries));
 }
 
 void sim_crash(struct sim_node *n)
@@ -474,7 +534,7 @@ void sim_crash(struct sim_node *n)
 
 struct sim_node *sim_leader(void)
 {
-	for (struct sim_node *n = sim.nodes; n < sim.nodes + VOTERS; n++)
+	for (struct sim_node *n = sim.nodes; n < sim.nodes + PEERS; n++)
 		if (n->cluster != NULL &&
 		    jsl_cluster_is_leader(n->cluster, sim_time(n).now_us, NULL))
 			return n;
@@ -528,6 +588,8 @@ void sim_init(uint64_t seed)
 	io = (struct jsl_cluster_io){.persist = persist,
 				     .journal = journal_and_disk,
 				     .service = service,
+				     .voters = adopt,
+				     .reconfig_done = reconfig_done,
 				     .wanted = wanted,
 				     .result = result,
 				     .role = role,
@@ -547,7 +609,7 @@ void sim_init(uint64_t seed)
 	jsl_rng_init(&sim.rng, seed);
 	for (size_t i = 0; i < NODES; i++)
 		sim.nodes[i].id = i + 1;
-	for (size_t i = 0; i < VOTERS; i++)
+	for (size_t i = 0; i < PEERS; i++)
 		sim.nodes[i].disk.entries =
 			calloc(ENTRIES_MAX, sizeof(struct jsl_journal_entry));
 }
@@ -556,10 +618,7 @@ void sim_deinit(void)
 {
 	for (struct sim_node *n = sim.nodes; n < sim.nodes + NODES; n++) {
 		sim_crash(n);
-		for (size_t i = 0; n->disk.entries != NULL && i < ENTRIES_MAX; i++)
-			jsl_blob_unref(n->disk.entries[i].data);
-		free(n->disk.entries);
-		jsl_blob_unref(n->disk.snapshot.data);
+		empty_disk(&n->disk);
 	}
 	sim_drop_events();
 	for (size_t i = 0; i < sim.n_runs; i++)

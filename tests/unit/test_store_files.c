@@ -1,0 +1,216 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* The RPCs about stored files, and their listings in the state, in the simulated cluster.
+ */
+
+#include <jsl/err.h>
+
+#include "../sim/store/steps.h"
+#include "../sim/store/uploads.h"
+#include "app/store/restore.h"
+#include "app/store/store_int.h"
+
+#define HOUR_MS 60000
+#define MANY	100000
+
+enum { ADMIN, ONE, TWO };
+
+static void begin_files(uint64_t all_bytes)
+{
+	world_init(1, HOUR_MS);
+	world.hooks.bounds.all_bytes = all_bytes;
+	world.hooks.bounds.file_bytes = file_size(9);
+	clients_begin();
+}
+
+/* The voters receive the file for the administrators, so only the leader checks a key. */
+static struct sim_draft *adding(size_t owner, size_t file)
+{
+	for_each_peer(id, world.voters) disk_receive(id, ADMIN, file, 0, false);
+	PASS(1);
+	return draft_file(KIND(ADD_FILE), owner, file);
+}
+
+static const struct jsl_state *state(void)
+{
+	return &sim_leader()->store->state;
+}
+
+START_TEST(a_file_is_only_its_owners)
+{
+	const Store__RpcReply *a;
+
+	begin_files(1 << 20);
+	EXPECT(adding(ONE, 2), OK);
+	EXPECT(adding(ONE, 2), OK);
+	PASS(100);
+	a = sim_await(draft_file(KIND(FILE_INFO), ONE, 2), 0);
+	ck_assert(a->code == CODE(OK) && a->file->size == file_size(2));
+	ck_assert_uint_eq(a->n_holders, VOTERS);
+	EXPECT(draft_file(KIND(FILE_INFO), TWO, 2), NOT_FOUND);
+	EXPECT(draft_file(KIND(FILE_INFO), ADMIN, 2), NOT_FOUND);
+	EXPECT(sim_draft(KIND(FILE_INFO), "one"), BAD_REQUEST);
+	ck_assert_uint_eq(state()->listings.usage.files, 1);
+	sim_deinit();
+}
+END_TEST
+
+START_TEST(the_leader_checks_the_bounds)
+{
+	struct outcome first, second;
+
+	begin_files(4 * file_size(9));
+	EXPECT(draft_file(KIND(ADD_FILE), ONE, 10), TOO_LARGE);
+	EXPECT(adding(TWO, 5), OK);
+	EXPECT(adding(TWO, 4), OK);
+	EXPECT(adding(TWO, 4), OK); /* an upload of a listed file needs no room */
+	EXPECT(adding(TWO, 1), QUOTA);
+	EXPECT(adding(ADMIN, 6), OK);
+
+	/* A FILE in the outbox counts, and so do bytes that another owner has too. */
+	for_each_peer(id, world.voters) PEER(id)->disk.idle_at = sim.now + MS(200);
+	add_file(ONE, 5, &first);
+	add_file(ONE, 6, &second);
+	PASS(1000);
+	ck_assert(first.code == CODE(OK) && second.code == CODE(QUOTA));
+	EXPECT(adding(ADMIN, 4), OK);
+	EXPECT(adding(ADMIN, 5), OK);
+	EXPECT(draft_file(KIND(ADD_FILE), ADMIN, 8), FULL);
+	sim_deinit();
+}
+END_TEST
+
+START_TEST(a_file_that_the_voters_lack_is_refused)
+{
+	struct sim_draft *d;
+
+	begin_files(1 << 20);
+	EXPECT(draft_file(KIND(ADD_FILE), ONE, 1), NO_FILE);
+	EXPECT(adding(ONE, 2), OK);
+	d = adding(TWO, 2);
+	d->rpc.file->size++;
+	EXPECT(d, NO_FILE);
+	DISK(1)->full_until = DISK(2)->full_until = UINT64_MAX;
+	EXPECT(adding(ONE, 3), FULL);
+	ck_assert_uint_eq(state()->listings.usage.files, 1);
+	sim_deinit();
+}
+END_TEST
+
+START_TEST(s17_files_wait_for_the_format)
+{
+	world_init(1, HOUR_MS);
+	sim.format = JSL_STORE_FORMAT_0_2;
+	clients_begin();
+	EXPECT(adding(ONE, 1), UPGRADING);
+	sim.format = JSL_STORE_FORMAT;
+	EXPECT(adding(ONE, 1), OK);
+	sim_deinit();
+}
+END_TEST
+
+/* As if the voters ran 0.2, which reports no files. */
+START_TEST(f3_a_cluster_without_files_waits_for_no_report)
+{
+	world_init(1, HOUR_MS);
+	for_each_peer(id, ALL_PEERS) DISK(id)->busy_until = MS(1000000);
+	clients_begin();
+	change_voters(JSL_NODE_ADD_VOTER, 4);
+	PASS(2000);
+	ck_assert_int_eq(world.change_end, JSL_NODE_CHANGE_DONE);
+	sim_deinit();
+}
+END_TEST
+
+START_TEST(a_deleted_key_goes_with_its_last_file)
+{
+	begin_files(1 << 20);
+	EXPECT(adding(ONE, 1), OK);
+	EXPECT(named(KIND(DELETE_KEY), NULL, "one"), OK);
+	EXPECT(adding(ONE, 1), NO_KEY);
+	ck_assert_ptr_nonnull(jsl_order_get(&state()->owners, world.owners[ONE]));
+	PASS(HOUR_MS + 5000);
+	ck_assert_ptr_null(jsl_order_get(&state()->owners, world.owners[ONE]));
+	ck_assert_ptr_null(rules_unsettled());
+	ck_assert(!is_listed(1));
+	sim_deinit();
+}
+END_TEST
+
+/* ---- the state alone ---- */
+
+static int apply(struct jsl_state *st, Store__Command__Kind kind, uint64_t now_at,
+		 Store__Listing m)
+{
+	Store__Command c = STORE__COMMAND__INIT;
+	struct jsl_state_effect effect;
+	Store__Listing *list = &m;
+
+	c.kind = kind;
+	c.now_at = now_at;
+	c.listings = &list;
+	c.n_listings = 1;
+	return jsl_state_apply(st, &c, &effect);
+}
+
+static Store__Listing listing(uint32_t file)
+{
+	static uint8_t sha256[JSL_FILES_HASH_LEN];
+	Store__Listing m = STORE__LISTING__INIT;
+
+	memcpy(sha256, &file, sizeof(file));
+	m.sha256 = (ProtobufCBinaryData){sizeof(sha256), sha256};
+	m.size = file;
+	m.keep_until_at = file + 10;
+	return m;
+}
+
+START_TEST(many_listings_pass_a_snapshot_and_a_restore)
+{
+	struct jsl_restored restored;
+	struct jsl_state st, copy;
+	struct jsl_blob *snapshot;
+	int r = jsl_state_init(&st, 1) | jsl_state_init(&copy, 2);
+
+	for (uint32_t file = 0; file < MANY; file++)
+		r |= apply(&st, STORE__COMMAND__KIND__FILE, file, listing(file));
+	snapshot = jsl_state_save(&st);
+	r |= jsl_store_restore(jsl_store_bytes(snapshot), 1, 3, &restored);
+	r |= jsl_state_load(&copy, jsl_store_bytes(restored.snapshot));
+	ck_assert_int_eq(r, 0);
+	jsl_state_check(&copy);
+	ck_assert_uint_eq(copy.listings.usage.bytes, st.listings.usage.bytes);
+	ck_assert_uint_eq(copy.listings.last_number, MANY);
+	for (uint32_t file = 0; file < MANY; file++)
+		r |= apply(&copy, STORE__COMMAND__KIND__UNLIST, MANY, listing(file));
+	ck_assert(r == 0 && copy.listings.files.count == 9); /* still in their hour */
+	jsl_blob_unref(snapshot);
+	jsl_blob_unref(restored.snapshot);
+	jsl_state_deinit(&st);
+	jsl_state_deinit(&copy);
+}
+END_TEST
+
+START_TEST(a_malformed_listing_stops_the_voter)
+{
+	Store__Listing bad[] = {listing(1), listing(1), listing(1)};
+	struct jsl_state st;
+
+	bad[0].sha256.len--;
+	bad[1].size = UINT64_MAX;
+	bad[2].keep_until_at = UINT64_MAX;
+	ck_assert_int_eq(jsl_state_init(&st, 1), 0);
+	for (size_t i = 0; i < JSL_COUNT(bad); i++)
+		ck_assert_int_eq(apply(&st, STORE__COMMAND__KIND__FILE, 0, bad[i]),
+				 JSL_E_CORRUPT);
+	ck_assert_int_eq(apply(&st, STORE__COMMAND__KIND__UNLIST, 0, bad[0]),
+			 JSL_E_CORRUPT);
+	jsl_state_deinit(&st);
+}
+END_TEST
+
+SUITE_MAIN("files of the store", a_file_is_only_its_owners, the_leader_checks_the_bounds,
+	   a_file_that_the_voters_lack_is_refused, s17_files_wait_for_the_format,
+	   f3_a_cluster_without_files_waits_for_no_report,
+	   a_deleted_key_goes_with_its_last_file,
+	   many_listings_pass_a_snapshot_and_a_restore,
+	   a_malformed_listing_stops_the_voter)
