@@ -155,7 +155,7 @@ int jsl_runner__job_put_number(struct jsl_runner_job *job, uint8_t tag, uint32_t
 	return jsl_runner__frame_put(job->program, tag, &be, sizeof(be));
 }
 
-/** What a handler for Lambda learns about its function. */
+/** Add the function's name and settings, which a handler for Lambda can read. */
 static int copy_deployment(struct jsl_runner_job *job, const struct jsl_spec *spec)
 {
 	char version[JSL_DECIMAL_MAX];

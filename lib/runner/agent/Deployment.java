@@ -3,7 +3,7 @@ package jsl.agent;
 
 import java.nio.charset.StandardCharsets;
 
-/** What the runner says about the function that a handler belongs to. */
+/** The name and the settings of a handler's function, from the frame that starts it. */
 final class Deployment {
 	/* enum jsl_event */
 	static final int EVENT_JSON = 0;

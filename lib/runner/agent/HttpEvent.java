@@ -74,7 +74,7 @@ final class HttpEvent {
 		return text.toArray();
 	}
 
-	/** Format 1.0 has null for what a request lacks. Its body is text whenever that is possible. */
+	/** Format 1.0 has null for each missing part. Its body is text whenever that is possible. */
 	private void writeFirst() {
 		Map<String, List<String>> headers = headers(false);
 		Map<String, List<String>> parameters = parameters();
@@ -98,7 +98,7 @@ final class HttpEvent {
 		writeBody(true);
 	}
 
-	/** Format 2.0 leaves out what a request lacks. */
+	/** Format 2.0 leaves missing parts out. */
 	private void writeSecond() {
 		Map<String, List<String>> headers = headers(true);
 
@@ -136,7 +136,7 @@ final class HttpEvent {
 		out.end('}');
 	}
 
-	/** Bytes that are not UTF-8 go in base64, whatever their type says. */
+	/** Bytes that are not UTF-8 go in base64, even with a type of text. */
 	private void writeBody(boolean mayBeText) {
 		String body = mayBeText ? new String(call.body, StandardCharsets.UTF_8) : null;
 		boolean isBinary = call.body.length > 0 && (body == null || body.indexOf('\ufffd') >= 0 &&

@@ -55,7 +55,7 @@ public class Lambdas implements RequestHandler<Map<String, Object>, Object> {
 				client.getCustom(), client.getEnvironment()));
 	}
 
-	/** What Spring's adapter does with the classes of the runtime. */
+	/** Use the classes of the runtime as Spring's adapter does. */
 	static String spring() {
 		ByteArrayOutputStream out = new ByteArrayOutputStream();
 		Point point = LambdaEventSerializers.serializerFor(Point.class, null)
@@ -119,13 +119,16 @@ public class Lambdas implements RequestHandler<Map<String, Object>, Object> {
 		static String none() { return "none"; }
 		static void T(int in) { System.out.print(in); }
 		static String C(Context c) { return c.getFunctionName(); }
-		static Void TC(long in, Context c) { System.out.print(in + c.getFunctionName()); return null; }
-		static String I(InputStream in) throws IOException { in.transferTo(System.out); return "a"; }
+		static Void TC(long in, Context c) {
+			System.out.print(in + c.getFunctionName());
+			return null;
+		}
+		static long I(InputStream in) throws IOException { return in.transferTo(System.out); }
 		static String O(OutputStream out) throws IOException { out.write('o'); return "a"; }
 		static void IC(InputStream in, Context c) throws IOException { I(in); }
 		static void OC(OutputStream out, Context c) throws IOException { O(out); }
 		static void IO(InputStream in, OutputStream out) throws IOException { in.transferTo(out); }
-		static void IOC(InputStream in, OutputStream out, Context c) throws IOException { IO(in, out); }
+		static void IOC(InputStream in, OutputStream out, Context c) { }
 
 		static int best() { return 0; }
 		static int best(int in) { return 1; }

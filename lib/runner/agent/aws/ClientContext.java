@@ -3,7 +3,7 @@ package com.amazonaws.services.lambda.runtime;
 
 import java.util.Map;
 
-/** What a client says about itself in the header X-Amz-Client-Context. */
+/** A client describes itself in the header X-Amz-Client-Context. */
 public interface ClientContext {
 	Client getClient();
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 package com.amazonaws.services.lambda.runtime;
 
-/** What a handler can learn about its call and its function. */
+/** The facts about a call and its function. */
 public interface Context {
 	String getAwsRequestId();
 

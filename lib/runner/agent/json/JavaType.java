@@ -33,7 +33,7 @@ public final class JavaType implements ParameterizedType {
 			: new JavaType(raw, NONE);
 	}
 
-	/** What @type means in a member of this type. An unknown variable means its bound. */
+	/** The meaning of @type in a member of this type. An unknown variable means its bound. */
 	public JavaType resolve(Type type) {
 		if (type instanceof Class)
 			return of((Class<?>)type);

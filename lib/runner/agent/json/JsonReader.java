@@ -268,7 +268,7 @@ final class JsonReader {
 		return since(start);
 	}
 
-	/** What the escape behind a backslash means. A character of several bytes is left to run(). */
+	/** Read the escape behind a backslash. A character of several bytes is left to run(). */
 	private String escaped() {
 		int c = current();
 		int known = "bfnrt".indexOf(c);

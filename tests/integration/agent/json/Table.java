@@ -104,7 +104,7 @@ class Table {
 		same("a subclass in a list", "[" + want + "]", write(List.of(derived), typeOf("bases")));
 	}
 
-	/** Only a JsonException may come of any input, and what was written can be read. */
+	/** Only a JsonException may come of any input, and each written text is JSON. */
 	static void change(Random random, byte[] row, Type type) {
 		byte[] text = Arrays.copyOf(row, Math.max(row.length + random.nextInt(5) - 2, 1));
 
