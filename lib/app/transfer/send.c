@@ -298,6 +298,18 @@ static void open_links(struct jsl_send *s, const uint64_t *voters)
 	}
 }
 
+/*
+ * glibc returns the top of its heap to the kernel above twice the largest block that it
+ * has unmapped (mallopt(3)). With only parts, each window would fault all its pages
+ * again. mallopt() itself would stop that threshold from growing for other work.
+ */
+static void keep_windows_mapped(void)
+{
+	void *volatile block = malloc(2 * JSL_SEND_BYTES_MAX);
+
+	free(block);
+}
+
 struct jsl_send *jsl_send_new(const struct jsl_send_opts *opts)
 {
 	struct jsl_send *s = calloc(1, sizeof(*s));
@@ -311,7 +323,8 @@ struct jsl_send *jsl_send_new(const struct jsl_send_opts *opts)
 		return NULL;
 	}
 	s->opts = *opts;
-	++*opts->n_sends;
+	if (++*opts->n_sends == 1)
+		keep_windows_mapped();
 	s->end = (struct jsl_send_end){.kind = JSL_TRANSFER_OK, .why = s->why};
 	strcpy(s->why, "this gateway knows no voter yet");
 	evutil_secure_rng_get_bytes(&s->id, sizeof(s->id));
