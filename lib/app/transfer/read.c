@@ -196,6 +196,7 @@ static void on_read_reply(void *arg, const struct jsl_node_reply *reply)
 	if (m.kind == JSL_TRANSFER_OK) {
 		slot->reply = jsl_blob_ref(reply->data);
 		slot->bytes = (struct jsl_bytes){m.bytes.data, len};
+		r->file.place = m.place;
 		jsl_sources_delivered(&r->sources);
 	} else {
 		leave_source(r, &m);
