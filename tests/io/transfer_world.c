@@ -56,11 +56,12 @@ static struct letter *find(uint64_t id)
 
 static void give_to_peer(struct letter *l)
 {
-	struct jsl_node_request request = {.id = l->id, .data = jsl_steal(&l->data)};
+	struct jsl_node_request request = {.id = l->id, .data = l->data};
 	struct world_peer *p = &peers[l->to];
 	struct jsl_transfer_message m;
 
 	l->state = AT_PEER;
+	l->data = NULL;
 	ck_assert_int_eq(jsl_transfer_decode_request(request.data, &m), 0);
 	p->n_reads += m.kind == JSL_TRANSFER_READ;
 	if (m.kind == JSL_TRANSFER_UPLOAD || m.kind == JSL_TRANSFER_PART)

@@ -26,7 +26,7 @@ def new_key(name: str) -> str:
 def store(data: bytes, **headers: str) -> str:
     answer = api.send("POST", "/files", data, **headers)
     assert (answer.status, answer.body) == (201, {"sha256": name_of(data), "size": len(data)})
-    return answer.headers["Location"]
+    return str(answer.headers["Location"])
 
 
 def announce(size: int, **headers: str) -> Request:
@@ -59,10 +59,11 @@ class Uploads(unittest.TestCase):
 
     def test_checks_an_announced_hash(self) -> None:
         good, bad = b"announced", b"other"
-        digest = f"sha-512=:AA==:, sha-256=:{base64.b64encode(bytes.fromhex(name_of(good))).decode()}:"
-        for path, headers in ((f"/files?sha256={name_of(good)}", {}),
-                              ("/files", {"Content_Digest": digest}),
-                              ("/files", {"Repr_Digest": digest})):
+        encoded = base64.b64encode(bytes.fromhex(name_of(good))).decode()
+        digest = f"sha-512=:AA==:, sha-256=:{encoded}:"
+        for path, header in ((f"/files?sha256={name_of(good)}", "X-Ignored"),
+                             ("/files", "Content-Digest"), ("/files", "Repr-Digest")):
+            headers = {header: digest}
             detail = api.expect(400, "POST", path, bad, **headers)["detail"]
             self.assertRegex(detail, f"{name_of(bad)}.*{name_of(good)}")
             api.expect(201, "POST", path, good, **headers)
@@ -111,7 +112,8 @@ class Downloads(unittest.TestCase):
             self.assertEqual(answer.headers["Content-Range"], f"bytes {first}-{end - 1}/{MB + 10}")
         self.assertEqual(api.expect(200, "GET", path, Range="bytes=0-0", If_Range='"x"'), data)
         answer = api.send("GET", path, Range=f"bytes={MB + 10}-")
-        self.assertEqual((answer.status, answer.headers["Content-Range"]), (416, f"bytes */{MB + 10}"))
+        self.assertEqual(answer.status, 416)
+        self.assertEqual(answer.headers["Content-Range"], f"bytes */{MB + 10}")
         with api.open("HEAD", path, None, {}) as head:
             self.assertEqual((head.status, head.headers["Content-Length"], head.headers["ETag"]),
                              (200, str(len(data)), etag))
