@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The functions of a real node, and what all transfers do with them; see net.h. */
+/* The functions of a real node, and the requests and replies of transfers; see net.h. */
 
 #include "config.h"
 
