@@ -253,6 +253,7 @@ START_TEST(s26_jobs_and_versions_hold_their_files)
 	PASS(IDLE_MS);
 	ck_assert(has("alice", 'a') && has("alice", 'b') && has("alice", 'c'));
 	ck_assert(!has("alice", 'd'));
+	EXPECT(about(KIND(REQUEST), "alice", id), OK);
 	EXPECT(about(KIND(DELETE), "alice", id), OK);
 	EXPECT(named(KIND(DELETE_FUNCTION), "alice", "f"), OK);
 	PASS(IDLE_MS);
@@ -320,6 +321,26 @@ START_TEST(s26_the_owner_of_a_version_gets_its_files)
 	PASS(IDLE_MS);
 	ck_assert(has(NULL, 'a') && has("alice", 'z') && !has("alice", 'x'));
 	ck_assert_uint_eq(bytes_of(using(KIND(SUBMIT), "bob", "copy")), 'a' + 'z');
+	sim_deinit();
+}
+END_TEST
+
+/* A program that outlasts its limit here stands for a slow fetch. */
+START_TEST(q13_a_run_has_time_to_fetch_its_files)
+{
+	static const Store__RpcRequest__Kind kinds[] = {KIND(SUBMIT), KIND(CALL)};
+
+	begin_with_files();
+	for (size_t i = 0; i < JSL_COUNT(kinds); i++) {
+		struct sim_draft *d =
+			with_archive(sim_draft_job("alice", NULL, "30000 1 x"), 'a');
+
+		d->rpc.kind = kinds[i];
+		d->limits.wall_ms = 1000;
+		EXPECT(d, OK);
+	}
+	PASS(30000);
+	ck_assert_uint_eq(sim.n_runs, JSL_COUNT(kinds));
 	sim_deinit();
 }
 END_TEST
@@ -489,6 +510,7 @@ SUITE_MAIN("named files in the store", s26_each_field_names_only_files_of_its_ca
 	   s26_a_snapshot_restores_the_holds,
 	   s26_a_deleted_function_keeps_its_files_for_a_job_and_a_call,
 	   s26_the_owner_of_a_version_gets_its_files,
+	   q13_a_run_has_time_to_fetch_its_files,
 	   s4_a_field_replaces_both_forms_of_its_function,
 	   s10_the_leader_takes_the_verdict_of_the_worker,
 	   s25_jars_make_a_function_private,

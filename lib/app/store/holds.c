@@ -20,6 +20,18 @@ size_t jsl_holds_count_lacking(const struct jsl_state *st, uint64_t number,
 	return n;
 }
 
+uint64_t jsl_holds_sum_sizes(const struct jsl_state *st, const Store__Request *r)
+{
+	uint64_t bytes = 0;
+
+	for (struct jsl_reference ref = {.request = r}; jsl_reference_next(&ref);) {
+		const struct jsl_state_file *file = jsl_state_file(st, ref.sha256);
+
+		bytes += file != NULL ? file->size : 0;
+	}
+	return bytes;
+}
+
 int jsl_holds_share(struct jsl_state *st, uint64_t number, const Store__Request *r)
 {
 	struct jsl_state_owner *owner = jsl_order_get(&st->owners, number);

@@ -21,6 +21,9 @@ struct jsl_holds {
 size_t jsl_holds_count_lacking(const struct jsl_state *st, uint64_t number,
 			       const Store__Request *r);
 
+/** The bytes of the listed files that @r names, once for each field. */
+uint64_t jsl_holds_sum_sizes(const struct jsl_state *st, const Store__Request *r);
+
 /**
  * Lists the files of @r for the owner @number, too. Returns 0; 1, and changes nothing, if
  * no owner has one of them; -ENOMEM.

@@ -13,6 +13,10 @@
 #include "app/store/references.h"
 #include "base/rule.h"
 
+/* Generous, because they only delay the rescue of a run that hangs. */
+#define FETCH_MS	   120000
+#define FETCH_BYTES_PER_MS 1000
+
 #define POINTERS(X) X(main) X(jars) X(args) X(files) X(cases) X(jdk) X(label)
 #define VALUES(X) \
 	X(assertions) X(compare) X(tolerance) X(stop) X(priority) X(delay_ms) X(keep_ms)
@@ -283,6 +287,17 @@ uint64_t jsl_plan_needs(const struct jsl_plan *p, enum jsl_plan_mode mode)
 	if (p->request.handler != NULL || mode == JSL_PLAN_FIND_HANDLER)
 		needs |= JSL_FEATURE_HANDLERS;
 	return JSL_RULE(W10_NEEDS) ? needs : 0;
+}
+
+uint64_t jsl_plan_fetch_ms(const struct jsl_plan *p, const Store__Case *c)
+{
+	Store__Cases one = {.n_of = c != NULL, .of = (Store__Case **)&c};
+	Store__Request run = p->request;
+
+	run.cases = &one;
+	if (!jsl_references_exist(&run))
+		return 0;
+	return FETCH_MS + jsl_holds_sum_sizes(p->state, &run) / FETCH_BYTES_PER_MS;
 }
 
 /* ---- the fields of a request ---- */

@@ -58,6 +58,9 @@ int jsl_plan_payload(const struct jsl_plan *p, const Store__Case *c,
 /** The features that a worker needs for that spec (W10). */
 uint64_t jsl_plan_needs(const struct jsl_plan *p, enum jsl_plan_mode mode);
 
+/** The time that a worker may need to fetch and unpack the files of that spec (Q13). */
+uint64_t jsl_plan_fetch_ms(const struct jsl_plan *p, const Store__Case *c);
+
 /* ---- the fields of a request ---- */
 
 /** True if @r has sources or an archive. */

@@ -341,8 +341,10 @@ static void submit(struct jsl_store *s, struct jsl_store_run *run, bool may_have
 	struct jsl_plan plan;
 
 	if (payload == NULL && plan_of(s, t, &plan)) {
-		(void)jsl_plan_payload(&plan, jsl_plan_case(&plan, run->index), limits,
-				       JSL_PLAN_CUT_ERRORS, &payload);
+		const Store__Case *c = jsl_plan_case(&plan, run->index);
+
+		(void)jsl_plan_payload(&plan, c, limits, JSL_PLAN_CUT_ERRORS, &payload);
+		t->fetch_ms = jsl_plan_fetch_ms(&plan, c);
 		t->needs = jsl_plan_needs(&plan, JSL_PLAN_CUT_ERRORS);
 	}
 	if (payload == NULL) {
@@ -356,7 +358,7 @@ static void submit(struct jsl_store *s, struct jsl_store_run *run, bool may_have
 	    (s->state.format >= JSL_STORE_FORMAT_0_3 || !JSL_RULE(S17_DEATHS)))
 		m.deaths |= JSL_SERVICE_DEATHS_APART;
 	m.first_epoch = may_have && JSL_RULE(S7_RUNS) ? s->outbox.epoch : 0;
-	m.limit_ms = (uint64_t)limits->compile_wall_ms + limits->wall_ms;
+	m.limit_ms = t->fetch_ms + limits->compile_wall_ms + limits->wall_ms;
 	s->opts.io->queue(s->opts.arg, s->session.number, &m);
 }
 

@@ -321,11 +321,9 @@ static void show_code(Store__FunctionView *view, const struct jsl_state *st,
 	JSL_STORE_SET(view, event, r->event);
 	view->has_archive = r->has_archive;
 	view->archive = r->archive;
-	view->has_code_bytes = true;
+	JSL_STORE_SET(view, code_bytes, jsl_holds_sum_sizes(st, &code));
 	for (size_t i = 0; r->sources != NULL && i < r->sources->n_of; i++)
 		view->code_bytes += r->sources->of[i]->text.len;
-	for (struct jsl_reference ref = {.request = &code}; jsl_reference_next(&ref);)
-		view->code_bytes += jsl_state_file(st, ref.sha256)->size;
 }
 
 Store__FunctionView *jsl_store__function_view(struct jsl_store_function_view *draft,
@@ -369,7 +367,8 @@ void jsl_store__serve_functions(struct jsl_store *s, struct jsl_store_waiter *w)
 	if (views == NULL || list == NULL ||
 	    (name != NULL && (v = find_function(s, w, name, w->rpc->version)) == NULL))
 		return;
-	if (v != NULL && jsl_state_may_read(w->caller, v->owner))
+	if (v != NULL && jsl_state_may_read(w->caller, v->owner) &&
+	    (v->holds.n == 0 || jsl_store__knows_files(w->from)))
 		JSL_STORE_SET(&reply, request, jsl_store_bytes(v->packed));
 	for (size_t i = 0; i < o->n && n < max; i++) {
 		v = jsl_order_at(o, i);

@@ -191,6 +191,7 @@ static void call(struct jsl_store *s, struct jsl_store_waiter *w, struct draft *
 	s->stats.calls++;
 	w->call->payload = jsl_blob_ref(payload);
 	w->call->needs = jsl_plan_needs(&d->plan, d->mode);
+	w->call->fetch_ms = jsl_plan_fetch_ms(&d->plan, NULL);
 	jsl_store__pin_files(s, w->call, &d->plan.request, d->function);
 	jsl_store__park(w, &w->call->waiters);
 	jsl_store__schedule(s, w->call);
@@ -314,6 +315,20 @@ static void delete_job(struct jsl_store *s, struct jsl_store_waiter *w,
 	jsl_store__append(s, &c, &(struct jsl_store_context){.waiter = w->by_number.key});
 }
 
+static void show_request(struct jsl_store *s, struct jsl_store_waiter *w,
+			 const struct jsl_state_job *stored)
+{
+	Store__RpcReply reply = STORE__RPC_REPLY__INIT;
+
+	JSL_STORE_SET(&reply, request, jsl_store_bytes(stored->request));
+	if (stored->job->names_files && !jsl_store__knows_files(w->from))
+		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
+				  "this request names stored files, and the gateway runs "
+				  "0.2; upgrade the gateway");
+	else
+		jsl_store__reply(s, w, &reply);
+}
+
 void jsl_store__serve_job(struct jsl_store *s, struct jsl_store_waiter *w)
 {
 	const Store__RpcRequest *rpc = w->rpc;
@@ -331,8 +346,7 @@ void jsl_store__serve_job(struct jsl_store *s, struct jsl_store_waiter *w)
 	} else if (rpc->kind == JSL_STORE_RPC(DELETE)) {
 		delete_job(s, w, stored);
 	} else if (rpc->kind == JSL_STORE_RPC(REQUEST)) {
-		JSL_STORE_SET(&reply, request, jsl_store_bytes(stored->request));
-		jsl_store__reply(s, w, &reply);
+		show_request(s, w, stored);
 	} else if (t == NULL || (rpc->kind == JSL_STORE_RPC(JOB) && !rpc->wait)) {
 		jsl_store__reply_job(s, w, stored, NULL, NULL);
 	} else if (rpc->kind == JSL_STORE_RPC(WATCH)) {

@@ -12,7 +12,8 @@ if [ -z "${JSL_PREVIOUS:-}" ]; then
 fi
 . "$(dirname "$0")/../cluster.sh"
 
-cluster_init 3 'runner { slots = 1 }'
+cluster_init 4 'runner { slots = 1 }'
+sed -i '/^peer 4 /s/ }$/ vote = no }/' "$conf"
 cluster_second_gateway
 program='public class A { public static void main(String[] args) {} }'
 handler='import com.sun.net.httpserver.*;
@@ -76,6 +77,10 @@ wait_for "the old worker" answers 200 'Server 4 - ' "http://$http/cluster-info"
 expect 201 sha256 -d stored "http://$http/files"
 expect 400 "'stdin_file' is unknown" -d "$with_file" "http://$other/jobs"
 expect 201 '"version":1' -X PUT -d "$with_file" "http://$http/functions/cat"
+expect 200 versions "http://$other/functions/cat"
+same "the request at the old gateway" null "$(jq .request "$dir/answer")"
+expect 202 '"id"' -d "$with_file" "http://$http/jobs"
+expect 400 'upgrade the gateway' "http://$other/jobs/$(jq -r .id "$dir/answer")/request"
 for _ in 1 2 3 4; do
 	expect 200 '"stdout":"stored"' -H 'Prefer: wait=600' -d '{"function":"cat"}' "http://$other/jobs"
 done

@@ -45,7 +45,7 @@ INTENDED = [
     Intended("/compileandrun has events", r"POST /compileandrun.*Accept: text/event-stream", ALL,
              r"^HTTP/1.1 200 [\s\S]*\nevent: end\n"),
     Intended("a request has the field assertions", r" /(jobs|functions/)",
-             r"(?<= sources main) assertions"),
+             r"(?<= main) assertions"),
     Intended("Accept counts order and q", r"Accept: .*;q=0", ALL, r"^HTTP/1.1 200 "),
     Intended("a size of a chunk has only hexadecimal digits", r"chunked \| '(\+5|0x5)", ALL,
              r"^HTTP/1.1 400 "),
@@ -78,7 +78,11 @@ INTENDED = [
     Intended("functions have counts", r"GET /functions/", r',"counts":\{.*?"instances":0\}'),
     Intended("keys have bounds for handlers", "", r',"instances":\d+,"calls":\d+,"hosting":\w+'),
     Intended("functions and keys have fields for handlers", r"PUT /(functions|keys)/",
-             r" handler access private[ a-z_]*| instances calls hosting"),
+             r" handler event access private[ a-z_]*| instances calls hosting"),
+    Intended("a request has fields for stored files", r" /(jobs|functions/)",
+             r" archive jars(?= main)| stdin_file| expected_file|, archive(, jar)?(?=,| or)"),
+    Intended("a body may be a jar or zip", r" /(jobs|functions/)",
+             r", application/java-archive, application/zip"),
     Intended("the version", r"GET /about", r'(?<=\n\{"version":)"[\d.]+"'),
 ]
 
