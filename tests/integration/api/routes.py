@@ -45,6 +45,8 @@ class Examples(unittest.TestCase):
             else:
                 headers[name] = example
         for media, content in operation.get("requestBody", {}).get("content", {"": {}}).items():
+            if content.get("schema", {}).get("contentMediaType") == "application/zip":
+                continue  # JSON cannot hold such an example; named_files.py sends jars
             body = example_of(content) if media else None
             api.check(body, content.get("schema", {}))
             if media == "multipart/form-data":
