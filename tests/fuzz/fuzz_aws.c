@@ -21,10 +21,10 @@ static void check_name(const char *text, const char *qualifier)
 {
 	char arn[JSL_AWS_NAME_MAX], number[JSL_DECIMAL_MAX];
 	struct jsl_aws_name name, again;
-	const struct jsl_aws_fault *fault = jsl_aws_name_parse(text, qualifier, &name);
+	const struct jsl_http_pass *refusal = jsl_aws_name_parse(text, qualifier, &name);
 
-	if (fault != NULL) {
-		MUST(fault->status == 400 || fault->status == 404);
+	if (refusal != NULL) {
+		MUST(refusal->status == 400 || refusal->status == 404);
 		return;
 	}
 	MUST(jsl_fields_is_name(name.name) && strstr(text, name.name) != NULL);

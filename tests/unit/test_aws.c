@@ -53,12 +53,12 @@ START_TEST(reads_each_spelling_of_a_name)
 {
 	for (size_t i = 0; i < JSL_COUNT(rows); i++) {
 		struct jsl_aws_name name;
-		const struct jsl_aws_fault *fault =
+		const struct jsl_http_pass *refusal =
 			jsl_aws_name_parse(rows[i].text, rows[i].qualifier, &name);
 		char got[128];
 
-		if (fault != NULL)
-			snprintf(got, sizeof(got), "%d", fault->status);
+		if (refusal != NULL)
+			snprintf(got, sizeof(got), "%d", refusal->status);
 		else
 			snprintf(got, sizeof(got), "%s@%" PRIu64, name.name,
 				 name.version);

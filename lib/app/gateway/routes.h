@@ -17,10 +17,9 @@ struct jsl_reader;
 enum jsl_route_errors {
 	JSL_ERRORS_PROBLEM, /* a problem document (RFC 9457) */
 	JSL_ERRORS_TEXT,    /* one line, with Cached-Response: false */
-	JSL_ERRORS_AWS,	  /* as in Lambda's API. The credential may be the session token,
-			     and a final "/" is optional */
-	JSL_ERRORS_PISTON /* {"message"}. As in Piston, a final "/" and "Bearer" are
-			     optional */
+	JSL_ERRORS_AWS,	    /* as in Lambda's API; see aws/service.h */
+	JSL_ERRORS_PISTON   /* {"message"}. As in Piston, a final "/" and "Bearer" are
+			       optional */
 };
 
 struct jsl_route {

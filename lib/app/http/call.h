@@ -36,6 +36,9 @@ struct jsl_http_pass {
 	uint32_t calls_max; /* the most open calls of the charged key; 0: no such bound */
 };
 
+#define JSL_HTTP_REFUSAL(status_, code_, detail_) \
+	{.status = status_, .code = code_, .detail = detail_}
+
 /** Returns NULL if @text can be the domain of a server, or else the remedy. */
 const char *jsl_http_check_domain(const char *text);
 

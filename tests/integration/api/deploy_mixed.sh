@@ -4,6 +4,7 @@
 # version. A program is always stored. A handler, a setting, a key's hosting and a stored file get
 # 503 until the last voter is upgraded. The old gateway then stores no handler, names no file, and
 # cannot open a private function. A worker of the previous version gets no run with a file.
+# Lambda's routes serve programs all the time.
 # JSL_PREVIOUS may name an existing build of the previous version.
 
 if [ -z "${JSL_PREVIOUS:-}" ]; then
@@ -49,10 +50,15 @@ all_vote() {
 for node in 1 2 3; do launch $node "$JSL_PREVIOUS/bin/jsl-peer"; done
 launch 100 "$JSL_BIN/jsl-gateway"
 launch 101 "$JSL_PREVIOUS/bin/jsl-gateway"
+aws=http://$http/2015-03-31/functions
 
 for node in 1 2 3; do
 	wait_for "all voters" all_vote
 	expect 201 '"kind":"program"' -X PUT -d "$program" "http://$http/functions/p$node"
+	expect 200 'X-Amz-Executed-Version: 1' -i -X POST "$aws/p$node:1/invocations"
+	expect 404 'no ' -X POST -H 'X-Amz-Invocation-Type: DryRun' "$aws/none/invocations"
+	expect 200 "\"FunctionName\":\"p$node\"" "$aws"
+	[ $node != 1 ] || expect 400 'runs 0.2' "$aws?FunctionVersion=ALL"
 	expect 503 upgrading -X PUT -d "$handler" "http://$http/functions/h"
 	expect 503 upgrading -X PUT -d '{"private":true}' "http://$http/functions/p$node"
 	expect 503 upgrading -X PUT -d '{"hosting":true}' "http://$http/keys/k"

@@ -169,7 +169,7 @@ class Calls(Case):
         for answer in first, second:
             self.assertEqual((answer.status, answer.text, answer.headers["Location"]),
                              (202, "", path))
-        until("the job", lambda: api("GET", path, "other")["status"] == "ok")
+        until("the job", lambda: api("GET", path, "other")["ended"] is not None)
         self.assertTrue(api("GET", path, "other")["result"].endswith("\n\nlater"))
 
 
@@ -181,7 +181,7 @@ class Access(Case):
             access(mode, "orders")
             for who, expected in [("admin", ok), ("owner", ok), ("other", other), (None, stranger),
                                   ("foreign", stranger), ("unknown", UNRECOGNIZED)]:
-                for kind in ["DryRun"] if expected == ok else ["DryRun", "Event", "RequestResponse"]:
+                for kind in ["DryRun"] + ([] if expected == ok else ["Event", "RequestResponse"]):
                     self.assertEqual(error(invoke("exit", who, X_Amz_Invocation_Type=kind)),
                                      expected, (mode, who, kind))
         self.assertNotIn("X-Amz-Log-Result", invoke("print a", None, X_Amz_Log_Type="Tail").headers)
@@ -215,7 +215,7 @@ class Bounds(Case):
         self.assertEqual(finish(held).status, 200)
         self.assertEqual(error(answer), (429, "TooManyRequestsException"))
         self.assertEqual((answer.headers["Retry-After"], answer.json["Reason"]),
-                         ("1", "CallerRateLimitExceeded"))
+                         ("1", "ConcurrentInvocationLimitExceeded"))
 
     def test_a_large_body_is_refused_before_it_comes(self) -> None:
         self.assertEqual(error(invoke(Content_Length="2000000")), (413, "RequestTooLargeException"))

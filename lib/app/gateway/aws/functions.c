@@ -130,13 +130,13 @@ static void show_function(struct jsl_exchange *x, const Store__RpcReply *reply)
 		json_pack("{s:o}", "Configuration", named_configuration(x, reply)));
 }
 
-/* Asks the store for the function @name, unless there is a @fault. */
+/* Asks the store for the function @name, unless there is a @refusal. */
 static void get(struct jsl_exchange *x, struct jsl_reader *r,
-		const struct jsl_aws_fault *fault, const struct jsl_aws_name *name,
+		const struct jsl_http_pass *refusal, const struct jsl_aws_name *name,
 		jsl_exchange_fn fn)
 {
-	if (fault != NULL) {
-		jsl_reader_refuse(r, fault->status, "%s", fault->detail);
+	if (refusal != NULL) {
+		jsl_reader_refuse(r, refusal->status, "%s", refusal->detail);
 		return;
 	}
 	jsl_aws_set_function(x, name->name, name->version);

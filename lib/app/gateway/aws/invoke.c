@@ -25,13 +25,12 @@ static void judge(const struct jsl_gateway *g, const struct jsl_http_req *req,
 		  struct jsl_access *ret_access)
 {
 	struct jsl_aws_name name;
-	const struct jsl_aws_fault *fault = jsl_aws_read_name(req, &name);
+	const struct jsl_http_pass *refusal = jsl_aws_read_name(req, &name);
 
-	if (fault == NULL)
+	if (refusal == NULL)
 		jsl_access_judge_name(g, req, name.name, name.version, ret_access);
 	else
-		*ret_access = (struct jsl_access){
-			.pass = {fault->status, fault->code, fault->detail}};
+		*ret_access = (struct jsl_access){.pass = *refusal};
 }
 
 bool jsl_aws_gate_invoke(void *arg, const struct jsl_http_req *req,

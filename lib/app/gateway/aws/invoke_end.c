@@ -142,8 +142,13 @@ static void answer_with_log(struct jsl_exchange *x, uint64_t worker,
 {
 	Functions__LogsQuery q = FUNCTIONS__LOGS_QUERY__INIT;
 	const struct jsl_survey_opts opts = {
-		JSL_MESSAGE_LOGS, &q.base, &functions__logs__descriptor,
-		on_log,		  x,	   worker};
+		.kind = JSL_MESSAGE_LOGS,
+		.query = &q.base,
+		.reply_type = &functions__logs__descriptor,
+		.done = on_log,
+		.arg = x,
+		.worker = worker,
+	};
 
 	q.name = x->name;
 	q.owner = x->call.owner;

@@ -11,17 +11,17 @@
 #define ARN_PARTS 5 /* before the word "function" */
 #define WORD	  "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz._-$"
 
-static const struct jsl_aws_fault malformed = {
+static const struct jsl_http_pass malformed = JSL_HTTP_REFUSAL(
 	400, "bad_request",
 	"FunctionName must be NAME, ACCOUNT:function:NAME or the ARN of a function; "
-	":QUALIFIER may follow"};
-static const struct jsl_aws_fault two_qualifiers = {
-	400, "bad_request", "FunctionName has another qualifier than Qualifier"};
-static const struct jsl_aws_fault no_name = {
-	404, "not_found", "there is no such function: a name is " JSL_FIELDS_NAME_RULE};
-static const struct jsl_aws_fault no_version = {
+	":QUALIFIER may follow");
+static const struct jsl_http_pass two_qualifiers = JSL_HTTP_REFUSAL(
+	400, "bad_request", "FunctionName has another qualifier than Qualifier");
+static const struct jsl_http_pass no_name = JSL_HTTP_REFUSAL(
+	404, "not_found", "there is no such function: a name is " JSL_FIELDS_NAME_RULE);
+static const struct jsl_http_pass no_version = JSL_HTTP_REFUSAL(
 	404, "not_found",
-	"there is no such version: a qualifier is " JSL_AWS_LATEST " or a number from 1"};
+	"there is no such version: a qualifier is " JSL_AWS_LATEST " or a number from 1");
 
 static bool read_version(const char *qualifier, uint64_t *ret_version)
 {
@@ -63,7 +63,7 @@ static size_t find_name(const char *const *parts, size_t n)
 	return i + 1;
 }
 
-const struct jsl_aws_fault *jsl_aws_name_parse(const char *text, const char *qualifier,
+const struct jsl_http_pass *jsl_aws_name_parse(const char *text, const char *qualifier,
 					       struct jsl_aws_name *ret_name)
 {
 	char copy[JSL_AWS_NAME_MAX + 1];

@@ -13,6 +13,7 @@
  */
 
 #include "app/gateway/parse/fields.h"
+#include "app/http/call.h"
 #include "base/util.h"
 
 #define JSL_AWS_NAME_MAX 256 /* bytes of any spelling */
@@ -24,17 +25,12 @@ struct jsl_aws_name {
 	uint64_t version; /* 0: the newest */
 };
 
-/** A refusal, with constants in ASCII. It never depends on the stored functions. */
-struct jsl_aws_fault {
-	int status;
-	const char *code, *detail;
-};
-
 /**
  * Read @text and the parameter @qualifier, which may be NULL. Both are decoded. Returns
- * NULL, or the fault: 404 for a name that only Lambda allows, else 400.
+ * NULL, or the refusal: 404 for a name that only Lambda allows, else 400. It never
+ * depends on the stored functions.
  */
-const struct jsl_aws_fault *jsl_aws_name_parse(const char *text, const char *qualifier,
+const struct jsl_http_pass *jsl_aws_name_parse(const char *text, const char *qualifier,
 					       struct jsl_aws_name *ret_name);
 
 /** The qualifier of @version: a constant, or in @ret_text. */

@@ -14,9 +14,10 @@
 
 /* ---- names ---- */
 
-static const struct jsl_aws_fault bad_query = {
-	400, "bad_request", "the query of this operation may only have one Qualifier"};
-static const struct jsl_aws_fault no_memory = {503, "full", "out of memory"};
+static const struct jsl_http_pass bad_query = JSL_HTTP_REFUSAL(
+	400, "bad_request", "the query of this operation may only have one Qualifier");
+static const struct jsl_http_pass no_memory =
+	JSL_HTTP_REFUSAL(503, "full", "out of memory");
 
 static bool is_given(const char *text)
 {
@@ -29,23 +30,23 @@ static const struct jsl_field parameters[] = {
 	{0},
 };
 
-const struct jsl_aws_fault *jsl_aws_read_name(const struct jsl_http_req *req,
+const struct jsl_http_pass *jsl_aws_read_name(const struct jsl_http_req *req,
 					      struct jsl_aws_name *ret_name)
 {
 	Functions__AwsParameters asked = FUNCTIONS__AWS_PARAMETERS__INIT;
 	jsl_autofree char *text = jsl_http_segment(req);
 	const char *query = jsl_http_query(req);
-	const struct jsl_aws_fault *fault;
+	const struct jsl_http_pass *refusal;
 	struct jsl_reader r = {0};
 
 	if (text == NULL)
 		return &no_memory;
 	if (query[0] != '\0' && !jsl_reader_query(&r, parameters, &asked.base, query))
-		fault = r.status == 503 ? &no_memory : &bad_query;
+		refusal = r.status == 503 ? &no_memory : &bad_query;
 	else
-		fault = jsl_aws_name_parse(text, asked.qualifier, ret_name);
+		refusal = jsl_aws_name_parse(text, asked.qualifier, ret_name);
 	jsl_reader_deinit(&r);
-	return fault;
+	return refusal;
 }
 
 void jsl_aws_set_id(struct jsl_exchange *x)
@@ -101,7 +102,8 @@ void jsl_aws_refuse_as(struct jsl_http_req *req, int status, const char *type,
 	jsl_autounref struct jsl_blob *body = NULL;
 
 	if (status == 429)
-		jsl_json_set(&o, "Reason", json_string("CallerRateLimitExceeded"));
+		jsl_json_set(&o, "Reason",
+			     json_string("ConcurrentInvocationLimitExceeded"));
 	body = jsl_json_body(o);
 	jsl_http_set(req, "x-amzn-ErrorType", type);
 	if (body != NULL)
@@ -122,17 +124,17 @@ void jsl_aws_refuse(struct jsl_http_req *req, int status, const char *detail)
 	jsl_aws_refuse_as(req, e->status, e->type, detail);
 }
 
+static const struct jsl_http_pass unsupported =
+	JSL_HTTP_REFUSAL(501, "unsupported",
+			 "jsl has only Invoke, GetFunction, GetFunctionConfiguration, "
+			 "ListFunctions and ListVersionsByFunction of Lambda's API. "
+			 "Create and change functions with jsl-client deploy");
+
 bool jsl_aws_gate_others(void *arg, const struct jsl_http_req *req,
 			 struct jsl_http_pass *ret_pass)
 {
 	(void)arg;
 	(void)req;
-	*ret_pass = (struct jsl_http_pass){
-		.status = 501,
-		.code = "unsupported",
-		.detail = "jsl has only Invoke, GetFunction, GetFunctionConfiguration, "
-			  "ListFunctions and ListVersionsByFunction of Lambda's API. "
-			  "Create and change functions with jsl-client deploy",
-	};
+	*ret_pass = unsupported;
 	return true;
 }

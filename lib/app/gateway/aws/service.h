@@ -18,7 +18,7 @@
 #define JSL_AWS_ID_HEADER    "x-amzn-RequestId"
 
 /** As jsl_aws_name_parse(), for the path and the query of @req. */
-const struct jsl_aws_fault *jsl_aws_read_name(const struct jsl_http_req *req,
+const struct jsl_http_pass *jsl_aws_read_name(const struct jsl_http_req *req,
 					      struct jsl_aws_name *ret_name);
 
 /** Give @x a request id, and put it into the answer. */

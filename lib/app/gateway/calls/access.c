@@ -13,32 +13,29 @@
 #include "app/gateway/calls/access.h"
 #include "base/clock.h"
 
-#define REFUSAL(status_, code_, detail_) \
-	{.status = status_, .code = code_, .detail = detail_}
-
-static const struct jsl_http_pass bad_name = REFUSAL(
+static const struct jsl_http_pass bad_name = JSL_HTTP_REFUSAL(
 	400, "bad_request",
 	"the name of a function must be " JSL_FIELDS_NAME_RULE "; @VERSION may follow");
-static const struct jsl_http_pass tunnel = REFUSAL(
+static const struct jsl_http_pass tunnel = JSL_HTTP_REFUSAL(
 	400, "bad_request", "a function cannot be called with the method CONNECT");
 static const struct jsl_http_pass no_key =
-	REFUSAL(401, "no_key",
-		"no public function has this name: send a valid key or token as "
-		"Authorization: Bearer");
+	JSL_HTTP_REFUSAL(401, "no_key",
+			 "no public function has this name: send a valid key or token as "
+			 "Authorization: Bearer");
 static const struct jsl_http_pass invalid_key =
-	REFUSAL(401, "no_key", "the key is unknown or deleted");
-static const struct jsl_http_pass foreign =
-	REFUSAL(403, "forbidden",
-		"pages of other sites can call only public functions, unless the site is "
-		"in the gateway's origins");
+	JSL_HTTP_REFUSAL(401, "no_key", "the key is unknown or deleted");
+static const struct jsl_http_pass foreign = JSL_HTTP_REFUSAL(
+	403, "forbidden",
+	"pages of other sites can call only public functions, unless the site is "
+	"in the gateway's origins");
 static const struct jsl_http_pass not_owner =
-	REFUSAL(403, "forbidden", "only the owner of this function may call it");
+	JSL_HTTP_REFUSAL(403, "forbidden", "only the owner of this function may call it");
 static const struct jsl_http_pass not_found =
-	REFUSAL(404, "not_found", "there is no such function or version");
+	JSL_HTTP_REFUSAL(404, "not_found", "there is no such function or version");
 static const struct jsl_http_pass unchecked_key =
-	REFUSAL(503, "no_leader", "the key cannot be checked without a leader");
-static const struct jsl_http_pass unchecked =
-	REFUSAL(503, "no_leader", "the function cannot be looked up without a leader");
+	JSL_HTTP_REFUSAL(503, "no_leader", "the key cannot be checked without a leader");
+static const struct jsl_http_pass unchecked = JSL_HTTP_REFUSAL(
+	503, "no_leader", "the function cannot be looked up without a leader");
 
 /* ---- names ---- */
 

@@ -20,12 +20,13 @@ static struct jsl_survey *ask(struct jsl_gateway *g, const struct jsl_http_req *
 			      void *arg)
 {
 	Functions__CountsQuery q = FUNCTIONS__COUNTS_QUERY__INIT;
-	const struct jsl_survey_opts opts = {JSL_MESSAGE_COUNTS,
-					     &q.base,
-					     &functions__counts__descriptor,
-					     done,
-					     arg,
-					     0};
+	const struct jsl_survey_opts opts = {
+		.kind = JSL_MESSAGE_COUNTS,
+		.query = &q.base,
+		.reply_type = &functions__counts__descriptor,
+		.done = done,
+		.arg = arg,
+	};
 
 	if (e != NULL) {
 		q.name = e->name;

@@ -105,7 +105,12 @@ static void ask(struct jsl_exchange *x, struct jsl_reader *r, const Store__Endpo
 {
 	Functions__LogsQuery q = FUNCTIONS__LOGS_QUERY__INIT;
 	const struct jsl_survey_opts opts = {
-		JSL_MESSAGE_LOGS, &q.base, &functions__logs__descriptor, show, x, 0};
+		.kind = JSL_MESSAGE_LOGS,
+		.query = &q.base,
+		.reply_type = &functions__logs__descriptor,
+		.done = show,
+		.arg = x,
+	};
 
 	q.name = e->name;
 	q.owner = e->owner;
