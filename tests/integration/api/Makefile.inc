@@ -20,6 +20,8 @@ long_tests += %D%/neighbours.sh
 EXTRA_DIST += %D%/neighbours.py %D%/neighbours.sh
 # These install packages from npm, so they need the network.
 long_tests += %D%/generated_client.sh %D%/openapi_valid.sh %D%/piston_clients.sh
+long_tests += %D%/aws_clients.sh
+EXTRA_DIST += %D%/aws %D%/aws_clients.mjs %D%/aws_clients.py %D%/aws_clients.sh %D%/Greeter.java
 EXTRA_DIST += %D%/api_client.py %D%/openapi_valid.sh %D%/routes.py %D%/routes.sh \
 	%D%/browsers.sh %D%/piston %D%/piston_clients.mjs %D%/piston_clients.sh \
 	%D%/health.sh %D%/validator %D%/recorded_requests.py %D%/recorder.py \
