@@ -117,10 +117,30 @@ static int refuse(const struct jsl_runner__file *f, int err, const char *why,
 			  why != NULL ? why : jsl_strerror(err));
 }
 
+/** Without this check, the job would fail as if the worker had no sandbox. */
+static int check_reach(const struct jsl_runner__files *files, char *errmsg, size_t size)
+{
+	static const char denied[] = "the user who runs programs cannot reach it. Give "
+				     "this user access to each directory above it";
+
+	for (size_t i = 0; i < files->n_shown; i++) {
+		const struct jsl_runner__file *f = &files->of[i];
+		int err = jsl_runner__may_read(f->r, f->path);
+
+		if (err != 0)
+			return refuse(f, err, err == -EACCES ? denied : NULL, errmsg,
+				      size);
+	}
+	return 0;
+}
+
 int jsl_runner__files_get(struct jsl_runner__files *files, char *errmsg, size_t size)
 {
-	bool complete = true;
+	size_t n_there = 0;
+	int err;
 
+	if (files->complete)
+		return 1;
 	for (size_t i = 0; !files->asked && i < files->n; i++)
 		ask(&files->of[i]);
 	files->asked = true;
@@ -129,22 +149,13 @@ int jsl_runner__files_get(struct jsl_runner__files *files, char *errmsg, size_t 
 
 		if (f->err != 0)
 			return refuse(f, f->err, f->why, errmsg, size);
-		complete = complete && f->path != NULL;
+		n_there += f->path != NULL;
 	}
-	for (size_t i = 0; complete && i < files->n_shown; i++) {
-		const struct jsl_runner__file *f = &files->of[i];
-		int err = jsl_runner__may_read(f->r, f->path);
-
-		if (err == -EACCES)
-			return refuse(
-				f, err,
-				"the user who runs programs cannot reach it. Give this "
-				"user access to each directory above it",
-				errmsg, size);
-		if (err != 0)
-			return refuse(f, err, NULL, errmsg, size);
-	}
-	return complete;
+	if (n_there < files->n)
+		return 0;
+	err = check_reach(files, errmsg, size);
+	files->complete = err == 0;
+	return err != 0 ? err : 1;
 }
 
 void jsl_runner__files_deinit(struct jsl_runner__files *files)

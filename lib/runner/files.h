@@ -38,7 +38,7 @@ struct jsl_runner__files {
 	size_t n;
 	size_t n_shown; /* the first ones, which the job's sandbox sees */
 	uint64_t id;	/* unique in the runner if n_shown is not 0; otherwise 0 */
-	bool asked;
+	bool asked, complete;
 };
 
 /** Returns 0, -EINVAL or -ENOMEM. Call _deinit() in each case. */

@@ -36,6 +36,9 @@ fuzz_targets = \
 	%D%/fuzz_voters
 check_PROGRAMS += $(fuzz_targets)
 EXTRA_DIST += %D%/fuzz.h %D%/round_trip.h %D%/run.sh %D%/corpus
+# The unpacker is Java, and has a fuzzer of its own.
+long_tests += %D%/fuzz_zip.sh
+EXTRA_DIST += %D%/fuzz_zip.sh %D%/FuzzZip.java
 
 fuzz_rows = %D%/rows.c %D%/rows.h
 fuzz_leader = %D%/store_leader.c %D%/store_leader.h

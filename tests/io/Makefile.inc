@@ -158,3 +158,6 @@ io_tests += %D%/test_runner_live %D%/test_runner_spec
 %C%_test_runner_live_SOURCES = %D%/test_runner_live.c $(runner_processes)
 %C%_test_runner_data_SOURCES = %D%/test_runner_data.c $(runner_processes)
 %C%_test_runner_spec_SOURCES = %D%/test_runner_spec.c $(runner_processes)
+# Stored files from the application.
+io_tests += %D%/test_runner_files
+%C%_test_runner_files_SOURCES = %D%/test_runner_files.c $(runner_fixture)

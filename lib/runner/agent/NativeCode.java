@@ -18,17 +18,13 @@ final class NativeCode {
 	private NativeCode() {
 	}
 
-	/** A line for the end of the trace, or "". Returns normally even if @thrown fails. */
-	static String advice(Throwable thrown) {
+	/** A line for the end of the trace of @thrown, or "". */
+	static String advice(Throwable thrown) throws IOException {
 		int depth = 0;
 
-		try {
-			for (Throwable t = thrown; t != null && depth++ < DEPTH_MAX; t = t.getCause())
-				if (hasSign(Traces.headline(t)))
-					return isForbidden() ? ADVICE : "";
-		} catch (Throwable e) {
-			/* the trace must do */
-		}
+		for (Throwable t = thrown; t != null && depth++ < DEPTH_MAX; t = t.getCause())
+			if (hasSign(Traces.headline(t)))
+				return isForbidden() ? ADVICE : "";
 		return "";
 	}
 

@@ -346,7 +346,7 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 	void mainThrew(Throwable thrown) {
 		try {
 			new Frame(Frame.ENDED).put(Frame.OUTCOME, Outcome.of(thrown))
-				.put(Frame.TEXT, NativeCode.advice(thrown)).send(out);
+				.put(Frame.TEXT, Traces.advice(thrown)).send(out);
 		} catch (IOException e) {
 			/* the program has closed the pipe: its exit code tells enough */
 		}

@@ -123,6 +123,15 @@ final class Traces {
 			HEADLINE_MAX);
 	}
 
+	/** As NativeCode.advice(). Returns normally even if that class cannot be loaded. */
+	static String advice(Throwable thrown) {
+		try {
+			return NativeCode.advice(thrown);
+		} catch (Throwable e) {
+			return "";
+		}
+	}
+
 	/**
 	 * The trace of @thrown with its causes. Returns normally even if the methods of
 	 * @thrown fail.
@@ -134,7 +143,7 @@ final class Traces {
 		try {
 			trim(thrown);
 			thrown.printStackTrace(new PrintWriter(out));
-			out.text.append(NativeCode.advice(thrown));
+			out.text.append(advice(thrown));
 		} catch (IndexOutOfBoundsException e) {
 			out.text.append("...\n");
 		} catch (Throwable e) {

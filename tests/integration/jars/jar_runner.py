@@ -39,8 +39,7 @@ def feature_of(home: str) -> int:
 
 
 def tool(name: str, *args: str | Path) -> None:
-    subprocess.run([f'{HOMES[0]}/bin/{name}', '-J-XX:TieredStopAtLevel=1', *args], check=True,
-                   stdout=subprocess.DEVNULL)
+    subprocess.run([f'{HOMES[0]}/bin/{name}', '-J-XX:TieredStopAtLevel=1', *args], check=True)
 
 
 @functools.cache

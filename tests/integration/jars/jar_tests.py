@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """Archives, jars and stored files in a real runner. The arguments name the classes to run."""
 import json
-import random
 import subprocess
 import unittest
 import zipfile
@@ -247,20 +246,6 @@ class Hostile(Case):
     def test_compiler_runs_no_plugin(self) -> None:
         service = Item('META-INF/services/com.sun.source.util.Plugin', b'app.Samples$Intruder\n')
         self.ok(source=USES_LIBRARY, jars=[store(library(sample('Intruder'), service))])
-
-    def test_damaged_bytes(self) -> None:
-        """Whatever a damaged zip is, it is never the fault of the worker."""
-        rng = random.Random(35)
-        seed = pack([manifest('A: b'), Item('lib/a.jar', pack([Item('a', b'a')]), method=STORED),
-                     Item('d/e', b'e' * 99, flags=DESCRIPTOR)], zip64=True)
-        specs = []
-        for _ in range(16):
-            data = bytearray(seed)
-            for _ in range(3):
-                data[rng.randrange(len(data))] = rng.choice([0, 0x7f, 0x80, 0xff])
-            specs.append({'archive': store(bytes(data))})
-        for result in self.runner.run_all(*specs):
-            self.assertEqual(result['status'], 'compile_error', result)
 
 
 class Cache(Case):
