@@ -76,8 +76,8 @@ enum jsl_cgroup {
  * @param tag  from get_file
  * @param err  0, or a negative error; then the job ends as JSL_STATUS_INTERNAL
  * @param path after success, the absolute path of the file (copied). The file must keep
- *             its content until release_file. The user who runs the programs must be able
- *             to read it by this path
+ *             its content until release_file. If the user who runs the programs cannot
+ *             read it by this path, each job gets a hard link or a copy in unpack_dir
  * @param why  after an error, the cause in one line; may be NULL; borrowed for the call
  */
 typedef void (*jsl_runner_file_fn)(void *tag, int err, const char *path, const char *why);

@@ -27,6 +27,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/runner_check.c \
 	%D%/schedule.c \
 	%D%/shelf.c %D%/shelf.h \
+	%D%/stage.c %D%/stage.h \
 	%D%/start.c \
 	%D%/verdict.c %D%/verdict.h \
 	%D%/vm.c \

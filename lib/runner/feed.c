@@ -70,23 +70,15 @@ void jsl_runner__feed_next(struct jsl_runner__feed *f)
 
 static int spawn(struct jsl_runner__feed *f, const char *path)
 {
-	char *argv[] = {f->r->host.box, (char *)JSL_BOX_FEED, (char *)path, NULL};
-	jsl_autoclose int null = open("/dev/null", O_RDWR | O_CLOEXEC);
-	int ends[2], fds[3], err;
-	struct jsl_runner__child_opts o = {.path = argv[0],
-					   .argv = argv,
-					   .fds = fds,
-					   .n_fds = JSL_COUNT(fds),
-					   .pid_ns = JSL_PID_NS_NONE};
+	int ends[2], err;
 
-	if (null < 0 || pipe2(ends, O_CLOEXEC) < 0)
+	if (pipe2(ends, O_CLOEXEC) < 0)
 		return -errno;
 	f->fd = ends[0];
-	fds[STDIN_FILENO] = fds[STDERR_FILENO] = null;
-	fds[STDOUT_FILENO] = ends[1];
 	err = fcntl(f->fd, F_SETFL, O_NONBLOCK) < 0
 		      ? -errno
-		      : jsl_runner__child_spawn(&f->child, &o);
+		      : jsl_runner__start_helper(f->r, &f->child, JSL_BOX_FEED, path,
+						 ends[1]);
 	(void)close(ends[1]);
 	return err;
 }

@@ -117,27 +117,11 @@ static int refuse(const struct jsl_runner__file *f, int err, const char *why,
 			  why != NULL ? why : jsl_strerror(err));
 }
 
-/** Without this check, the job would fail as if the worker had no sandbox. */
-static int check_reach(const struct jsl_runner__files *files, char *errmsg, size_t size)
-{
-	static const char denied[] = "the user who runs programs cannot reach it. Give "
-				     "this user access to each directory above it";
-
-	for (size_t i = 0; i < files->n_shown; i++) {
-		const struct jsl_runner__file *f = &files->of[i];
-		int err = jsl_runner__may_read(f->r, f->path);
-
-		if (err != 0)
-			return refuse(f, err, err == -EACCES ? denied : NULL, errmsg,
-				      size);
-	}
-	return 0;
-}
-
 int jsl_runner__files_get(struct jsl_runner__files *files, char *errmsg, size_t size)
 {
+	const struct jsl_runner__file *failed = NULL;
 	size_t n_there = 0;
-	int err;
+	int rc;
 
 	if (files->complete)
 		return 1;
@@ -153,13 +137,14 @@ int jsl_runner__files_get(struct jsl_runner__files *files, char *errmsg, size_t 
 	}
 	if (n_there < files->n)
 		return 0;
-	err = check_reach(files, errmsg, size);
-	files->complete = err == 0;
-	return err != 0 ? err : 1;
+	rc = jsl_runner__stage(&files->stage, files->of, files->n_shown, &failed);
+	files->complete = rc > 0;
+	return rc < 0 ? refuse(failed, rc, NULL, errmsg, size) : rc;
 }
 
 void jsl_runner__files_deinit(struct jsl_runner__files *files)
 {
+	jsl_runner__stage_free(files->stage);
 	for (size_t i = 0; i < files->n; i++) {
 		struct jsl_runner__file *f = &files->of[i];
 

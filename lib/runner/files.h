@@ -12,6 +12,7 @@
 #include <jsl/runner.h>
 
 struct jsl_runner;
+struct jsl_runner__stage;
 
 /** Where a runner gets stored files; see jsl_runner_opts. */
 struct jsl_runner__source {
@@ -39,6 +40,7 @@ struct jsl_runner__files {
 	size_t n_shown; /* the first ones, which the job's sandbox sees */
 	uint64_t id;	/* unique in the runner if n_shown is not 0; otherwise 0 */
 	bool asked, complete;
+	struct jsl_runner__stage *stage; /* NULL: no file needs one */
 };
 
 /** Returns 0, -EINVAL or -ENOMEM. Call _deinit() in each case. */

@@ -35,6 +35,7 @@
 #include "runner/live.h"
 #include "runner/result.h"
 #include "runner/shelf.h"
+#include "runner/stage.h"
 #include "runner/verdict.h"
 
 /* Time for a JVM to become ready: if a job waits for it, and if none does. */
@@ -380,6 +381,13 @@ void jsl_runner__start_background(struct jsl_runner *r,
 /** Start a JVM that @job waits for. If this fails at once, the job ends. */
 void jsl_runner__start_for(struct jsl_runner *r, struct jsl_runner_job *job,
 			   const struct jsl_runner__profile *p);
+/**
+ * Start `jsl-box MODE PATH` outside a sandbox, with the rights of the runner. @out is its
+ * standard output (borrowed), or -1. Returns as jsl_runner__child_spawn().
+ */
+int jsl_runner__start_helper(const struct jsl_runner *r,
+			     struct jsl_runner__child *ret_child, const char *mode,
+			     const char *path, int out);
 void jsl_runner__retry(evutil_socket_t fd, short what, void *arg);
 /**
  * A JVM ended before it served a job. @layer of the sandbox failed because of @text; if

@@ -159,27 +159,14 @@ static void on_swept(evutil_socket_t fd, short what, void *arg)
 	jsl_runner__kick(r);
 }
 
-static int start_sweeper(struct jsl_runner *r)
-{
-	jsl_autoclose int null = open("/dev/null", O_RDWR | O_CLOEXEC);
-	const int fds[] = {null, null, null};
-	char *argv[] = {r->host.box, (char *)JSL_BOX_SWEEP, r->shelf.dir, NULL};
-	const struct jsl_runner__child_opts o = {.path = argv[0],
-						 .argv = argv,
-						 .fds = fds,
-						 .n_fds = 3,
-						 .background = true};
-
-	return null < 0 ? -errno : jsl_runner__child_spawn(&r->shelf.sweeper, &o);
-}
-
 void jsl_runner__shelf_sweep(struct jsl_runner *r)
 {
 	struct jsl_runner__shelf *s = &r->shelf;
 
 	if (!s->dirty || s->sweeper.pidfd >= 0)
 		return;
-	if ((s->dir == NULL && choose_dir(r) != 0) || start_sweeper(r) != 0)
+	if ((s->dir == NULL && choose_dir(r) != 0) ||
+	    jsl_runner__start_helper(r, &s->sweeper, JSL_BOX_SWEEP, s->dir, -1) != 0)
 		return; /* the next pass of the schedule tries again */
 	s->dirty = false;
 	event_assign(&s->swept, r->base, s->sweeper.pidfd, EV_READ, on_swept, r);

@@ -3,7 +3,7 @@
 #define JSL_RUNNER_SHELF_H
 
 /*
- * The directories of bundles on the disk. Each is a new directory jsl-unpacked-XXXXXX
+ * The directories of bundles and stages. Each is a new directory jsl-unpacked-XXXXXX
  * that its runner keeps locked. A child process, the sweeper, removes all that have no
  * lock. So the event loop never waits while a large tree is removed, several runners can
  * share a shelf, and the next runner removes what a killed one left.
@@ -24,7 +24,7 @@ struct jsl_runner__shelf {
 	struct event swept;
 };
 
-/* The directories in that of a bundle. Only these belong to the user of the sandbox. */
+/* The parts of each directory. Only these belong to the user of the sandbox. */
 #define JSL_RUNNER__SHELF_TASK "task"
 #define JSL_RUNNER__SHELF_JARS "jars"
 
@@ -37,7 +37,7 @@ int jsl_runner__shelf_set(struct jsl_runner__shelf *s, const char *dir);
 void jsl_runner__shelf_deinit(struct jsl_runner *r);
 
 /**
- * Make the directory of a bundle. Returns the descriptor of its lock, with its path in
+ * Make a directory with its parts. Returns the descriptor of its lock, with its path in
  * *@ret_path (given); or -errno.
  */
 int jsl_runner__shelf_take(struct jsl_runner *r, char **ret_path);

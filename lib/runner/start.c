@@ -13,13 +13,16 @@
 #include <assert.h>
 #include <errno.h>
 #include <event2/buffer.h>
+#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
 
 #include <jsl/err.h>
 
+#include "base/cleanup.h"
 #include "base/clock.h"
 #include "base/log.h"
+#include "base/util.h"
 #include "runner/apparmor.h"
 #include "runner/runner_int.h"
 
@@ -313,4 +316,20 @@ void jsl_runner__start_for(struct jsl_runner *r, struct jsl_runner_job *job,
 {
 	if (start(r, p, false) != 0)
 		jsl_runner__job_fail(job, JSL_STATUS_NO_SANDBOX, r->failure);
+}
+
+int jsl_runner__start_helper(const struct jsl_runner *r,
+			     struct jsl_runner__child *ret_child, const char *mode,
+			     const char *path, int out)
+{
+	jsl_autoclose int null = open("/dev/null", O_RDWR | O_CLOEXEC);
+	const int fds[] = {null, out >= 0 ? out : null, null};
+	char *argv[] = {r->host.box, (char *)mode, (char *)path, NULL};
+	const struct jsl_runner__child_opts o = {.path = argv[0],
+						 .argv = argv,
+						 .fds = fds,
+						 .n_fds = JSL_COUNT(fds),
+						 .pid_ns = JSL_PID_NS_NONE};
+
+	return null < 0 ? -errno : jsl_runner__child_spawn(ret_child, &o);
 }

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """Archives, jars and stored files in a real runner. The arguments name the classes to run."""
 import json
+import shutil
 import subprocess
 import unittest
 import zipfile
@@ -293,6 +294,19 @@ class Cache(Case):
         result = self.start(unpack_reserve_mb=2**31).run(archive=archive)
         self.assertEqual((result['status'], result['message']), (
             'internal', 'The worker could not open the archive: its disk is full'))
+
+    def test_closed_directories(self) -> None:
+        """Under root, the user who runs programs can reach neither the files nor the shelf."""
+        closed, linked, copied = TOP / 'closed', store(b'1', 'a'), store(b'2', 'b')
+        archive = store(program())
+        closed.mkdir(0o700)
+        for file in archive, linked, copied:
+            shutil.copy(FILES / file['sha256'], closed)
+        (closed / copied['sha256']).chmod(0o400)
+        self.runner = self.start(files_dir=closed, unpack_dir=closed / 'unpacked')
+        self.expect({'read a': '1', 'read b': '2'}, archive=archive, stored_files=[linked, copied])
+        self.assertEqual(self.runner.close(), 0)
+        self.assertEqual((closed / linked['sha256']).stat().st_nlink, 1)
 
     def test_compilers_stay_warm(self) -> None:
         runner = self.start(warm=1)
