@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 
 /**
  * In a run JVM: the opened archive and jars of the job. They are on the class path from the
- * start of the JVM. This class does the rest of what `java -jar` does.
+ * start of the JVM. This class applies the manifest, as `java -jar` does.
  */
 final class Archive {
 	/** The major version of class files minus the version of Java. */

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 final class NativeCode {
 	private static final String ADVICE = "jsl: A library needs native code, but /tmp and the " +
 		"program's files are not executable. An administrator can allow that with " +
-		"functions { native = true }.\n";
+		"functions { native = yes }.\n";
 	/** The text of the C library, and that of SQLite's driver, which hides the first. */
 	private static final String[] SIGNS =
 		{"failed to map segment from shared object", "No native library "};

@@ -28,7 +28,7 @@ final class ZipItem implements Comparable<ZipItem> {
 	long packedSize;
 	long size;
 	long offset; /* of its local header */
-	long limit; /* the offset of whatever follows it in the file */
+	long limit; /* the offset of the next entry, or of the central directory */
 	int classVersion; /* the major version of a class file that was read; else 0 */
 	private final int flags;
 	private final int dosTime;

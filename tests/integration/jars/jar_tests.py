@@ -336,7 +336,7 @@ class Native(Case):
                       'stored_files': [store(code.data, 'stored.so')]}
         for way in [{'input': 'copy stored.so\nload /tmp/copy.so'}, {'input': 'load stored.so'},
                     {'input': '["load x.so"]', 'handler': LAMBDA}]:
-            self.assertIn('functions { native = true }', self.runner.run(**spec, **way)['detail'])
+            self.assertIn('functions { native = yes }', self.runner.run(**spec, **way)['detail'])
         self.runner = self.start(native=1)
         self.expect({'copy stored.so': '/tmp/copy.so', 'load /tmp/copy.so': 'loaded',
                      'load /var/task/x.so': 'loaded'}, **spec)
