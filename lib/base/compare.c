@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Compares an output with the expected one; see compare.h. All three ways skip the bytes
- * that both texts have in common, and differ only in what may follow these.
+ * that both texts have in common. Each way has its own rule for a mismatch.
  *
  * Except in an exact comparison, a carriage return is a space and a byte-order mark is
  * skipped. So a file from Windows works as `expected`.

@@ -174,12 +174,14 @@ void jsl_runner__verdict_settle(struct jsl_runner_job *job)
 	struct jsl_runner__verdict *v = &job->verdict;
 
 	job->state = JSL_JOB_COMPARING;
-	if (result->has_returned && jsl_runner__verdict_begin(job) == 0)
-		take(v->run, result->returned);
+	if (result->has_returned)
+		(void)jsl_runner__verdict_begin(job);
 	if (v->run == NULL) {
 		finish(job);
 		return;
 	}
+	if (result->has_returned)
+		take(v->run, result->returned);
 	if (is_open(v->run))
 		compare_ahead(v->run, true);
 	go_on(job);

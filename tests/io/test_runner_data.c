@@ -10,6 +10,7 @@
 #include "base/cleanup.h"
 #include "base/util.h"
 #include "processes.h"
+#include "runner/runner_int.h"
 
 #define ECHO MAIN("System.in.transferTo(System.out); System.out.flush();")
 
@@ -74,7 +75,9 @@ static const struct jsl_stored_file *put(uint8_t index, const char *text)
 {
 	FILE *out = fopen(paths[index], "we");
 
-	ck_assert(out != NULL && fputs(text, out) >= 0 && fclose(out) == 0);
+	ck_assert_ptr_nonnull(out);
+	fputs(text, out);
+	fclose(out);
 	files[index] = (struct jsl_stored_file){.sha256 = {index}, .size = strlen(text)};
 	return &files[index];
 }
@@ -187,15 +190,15 @@ static void make_slow(uint8_t index)
 	ck_assert(unlink(paths[index]) == 0 && mkfifo(paths[index], 0600) == 0);
 }
 
-static void on_output(void *arg)
+/* The runner reads no further output, so its memory is bounded. */
+static void wait_until_held(const struct jsl_runner_job *job)
 {
-	(void)arg;
-}
-
-static void wait_for_output(struct jsl_runner_job *job)
-{
-	while (jsl_runner_output(f.runner, job, on_output)->output.len == 0)
+	while (job->state != JSL_JOB_RUNNING ||
+	       event_pending(&job->vm->out.ev, EV_READ, NULL)) {
 		ck_assert_int_eq(event_base_loop(f.base, EVLOOP_ONCE), 0);
+		ck_assert(f.n_done == 0 && job->state <= JSL_JOB_RUNNING);
+	}
+	ck_assert_int_ge(job->vm->out.fd, 0);
 }
 
 static void answer_late(uint8_t index, const char *text)
@@ -223,13 +226,13 @@ START_TEST(f6_the_loop_never_waits_for_the_disk)
 	give(text, text);
 	make_slow(1);
 	job = submit(&f, ECHO, strlen(ECHO));
-	wait_for_output(job);
+	wait_until_held(job);
 	jsl_runner_cancel(f.runner, job);
 	finish();
 	ck_assert(begin());
 	give(text, text);
 	make_slow(1);
-	wait_for_output(submit(&f, ECHO, strlen(ECHO)));
+	wait_until_held(submit(&f, ECHO, strlen(ECHO)));
 	answer_late(1, text);
 	wait_done(&f, 1);
 	expect(JSL_STATUS_OK, 0);

@@ -14,20 +14,20 @@
 enum { STATE_LEN = sizeof(STATE) - 1, FILES = 3, FILE_BYTES = 10 + 11 + 12 };
 
 /* Returns a backup (given) with @n_files files, of which the first is missing. */
-static uint8_t *make(uint8_t n_files, size_t *ret_len)
+static uint8_t *make(size_t n_files, size_t *ret_len)
 {
 	uint8_t data[STATE_LEN + FILES * JSL_BACKUP_ENTRY_LEN] = STATE;
 	Store__Backup about = STORE__BACKUP__INIT;
 	Store__Piece piece = STORE__PIECE__INIT;
 	struct jsl_backup_writer w = {0};
 
-	for (uint8_t i = 0; i < n_files; i++) {
-		uint8_t *entry = data + STATE_LEN + (size_t)i * JSL_BACKUP_ENTRY_LEN;
+	for (size_t i = 0; i < n_files; i++) {
+		uint8_t *entry = data + STATE_LEN + i * JSL_BACKUP_ENTRY_LEN;
 
-		entry[0] = i;
+		entry[0] = (uint8_t)i;
 		entry[JSL_BACKUP_AT_SIZE] = (uint8_t)(10 + i);
 	}
-	about.size = STATE_LEN + (size_t)n_files * JSL_BACKUP_ENTRY_LEN;
+	about.size = STATE_LEN + n_files * JSL_BACKUP_ENTRY_LEN;
 	about.files = n_files;
 	about.jobs = 7;
 	piece.begins = &about;
@@ -47,7 +47,7 @@ static void refuses(const uint8_t *file, size_t len, int err, const char *reason
 
 START_TEST(s18_a_backup_is_read_in_pieces_of_any_size)
 {
-	for (uint8_t n_files = 0; n_files <= FILES; n_files += FILES) {
+	for (size_t n_files = 0; n_files <= FILES; n_files += FILES) {
 		size_t len;
 		jsl_autofree uint8_t *file = make(n_files, &len);
 		char why[JSL_BACKUP_WHY_MAX];
@@ -66,7 +66,7 @@ START_TEST(s18_a_backup_is_read_in_pieces_of_any_size)
 }
 END_TEST
 
-static void cut_and_flip(uint8_t n_files)
+static void cut_and_flip(size_t n_files)
 {
 	size_t len;
 	jsl_autofree uint8_t *file = make(n_files, &len);
