@@ -195,7 +195,8 @@ class Faults(unittest.TestCase):
         self.assertTrue(download(store(b"small")).read() == b"small")
         finish(upload, self.data)
         self.assertTrue(stalled.read() == large)
-        if "ASAN_OPTIONS" not in os.environ:  # its quarantine keeps freed memory
+        makefile = Path(os.environ["JSL_BUILD"], "Makefile").read_text()
+        if not re.search("^JSL_SANITIZE = .*-fsanitize", makefile, re.M):  # ASan keeps freed memory
             for node in nodes:
                 self.assertLess(peak_mb(node) - before[node], 64, node)
 

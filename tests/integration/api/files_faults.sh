@@ -6,7 +6,7 @@
 
 run() { python3 -B "$(dirname "$0")/files_faults.py" "$http" "$dir" "$@"; }
 
-cluster_init 3
+cluster_init 3 'gateway-limits { request-ms = 600000 }'
 run -k many -k slow -k dead_gateway || fail "without a secret"
 rm -rf "$dir/data"
 cluster_secret
