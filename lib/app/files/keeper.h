@@ -26,7 +26,7 @@ struct jsl_keeper;
 
 /* ---- for the peer ---- */
 
-/** What the keeper must know of its voter at this moment. */
+/** The state of the voter at this moment. */
 struct jsl_keeper_facts {
 	uint64_t now_us;
 	uint64_t free_bytes; /* on the disk, with the reserve */

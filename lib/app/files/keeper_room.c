@@ -2,7 +2,7 @@
 /*
  * The admission of uploads at a voter; see keeper_int.h. An owner pays for its listed
  * files, its unfinished uploads and its claims. A claim is a finished upload that is not
- * listed for its owner. It lasts for an hour, whoever else has the same file.
+ * listed for its owner. It lasts for an hour, even if another owner has the file.
  */
 
 #include <inttypes.h>

@@ -66,7 +66,7 @@ struct jsl_state_listings {
  */
 struct jsl_state_listing *jsl_state_listing(const struct jsl_state *st, uint64_t owner,
 					    const uint8_t *sha256);
-/** The file, whoever lists it. Never answer a client by this. */
+/** The file, if any owner lists it. Never answer a client by this. */
 struct jsl_state_file *jsl_state_file(const struct jsl_state *st, const uint8_t *sha256);
 
 /**

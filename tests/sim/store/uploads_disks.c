@@ -94,6 +94,7 @@ static int carry_out(const struct sim_node *n, enum jsl_keeper_task task, size_t
 	if (task == JSL_KEEPER_CHECK)
 		return d->copies[file] == DAMAGED ? -EBADMSG : -ENOENT;
 	d->copies[file] = NO_COPY;
+	d->kept_until[file] = 0; /* of an upload that came during the removal */
 	d->is_aside[file] |= task == JSL_KEEPER_SET_ASIDE;
 	totals.deleted++;
 	rules_check_copies();

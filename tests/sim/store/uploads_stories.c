@@ -286,6 +286,7 @@ static void a_confirmed_file_stays(void)
 
 static void a_file_waits_an_hour_for_its_commit(void)
 {
+	send_waiting(sim_draft(KIND(KEEP_FILES), NULL), &other); /* so it stays listed */
 	send_to(BIT(3), 2); /* so the fence of another voter comes first */
 	fill(BIT(3));
 	pass(HOUR_MS - 1000);
@@ -294,7 +295,7 @@ static void a_file_waits_an_hour_for_its_commit(void)
 	pass(2000);
 	add_file(0, 1, &added);
 	pass(HOUR_MS + 10000);
-	EXPECT(added.done && added.code == CODE(OK) && !has(3, 2));
+	EXPECT(is_listed(1) && !has(3, 2));
 }
 
 static void a_file_on_its_way_out_is_not_confirmed(void)
