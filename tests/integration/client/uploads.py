@@ -77,6 +77,11 @@ class Jars(InFolder):
         old = problem(404, "not_found", "there is no such route")
         self.assertIn("older than 0.3", client("deploy f app.jar", LACKS, old, code=125).err)
 
+    def test_a_failed_deploy_names_the_cause(self) -> None:
+        failed = problem(502, "failed", "internal", job={"message": "Could not get the file"})
+        run = client("deploy f app.jar --retry 0", HAS, failed, code=125)
+        self.assertIn("f: Could not get the file\n", run.err)
+
     def test_wrong_usage(self) -> None:
         os.mkdir("empty")
         for words, text in [("deploy app.jar", "needs a name"), ("run no.jar", "no.jar: No such"),

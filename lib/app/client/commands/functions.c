@@ -61,7 +61,9 @@ static int print_refusal(const struct client *c, const struct client_reply *repl
 
 	if (strcmp(client_string(problem, "code", ""), "does_not_compile") == 0)
 		return client_result_print(c, compiled, project, 0, 0);
-	if (trial == NULL)
+	if (reply->status != 422 && client_string(trial, "message", NULL) != NULL)
+		client_complain("%s: %s", name, client_string(trial, "message", NULL));
+	if (reply->status != 422 || trial == NULL)
 		return client_problem(c, reply, name);
 	(void)client_result_print(c, trial, project, 0, 0);
 	client_complain("%s: the handler does not start, so nothing was stored", name);
@@ -104,7 +106,7 @@ int client_deploy(const struct client *c, const struct client_line *line)
 	if (r != 0)
 		return r;
 	client_body_send(&body, c, req, &retry, &reply);
-	if (reply.status == 422)
+	if (reply.status >= 400)
 		return print_refusal(c, &reply, line->words[1], &body.project);
 	function = client_answer(c, &reply, line->words[1], "version");
 	if (function == NULL)
