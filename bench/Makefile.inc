@@ -18,6 +18,7 @@ bench_peers = \
 	%D%/dispatch_gearman.c \
 	%D%/failover.py \
 	%D%/failover_systems.py \
+	%D%/files.py \
 	%D%/functions.py \
 	%D%/functions_systems.py \
 	%D%/hosts.py \
@@ -61,15 +62,15 @@ bench: all $(bench_programs)
 bench-failover bench-idle bench-members: all $(bench_node)
 bench-append: all $(bench_append)
 bench-dispatch: all $(bench_dispatch)
-bench-functions bench-java: all
+bench-files bench-functions bench-java: all
 bench-jobs: all $(bench_jobs)
 bench-slow: all tests/integration/netns_hub$(EXEEXT)
 bench-http: all $(bench_http)
 # Not http.py, which would hide python's own module.
 bench-http: BENCH_SCRIPT = cached
 BENCH_SCRIPT = $(@:bench-%=%)
-bench-append bench-dispatch bench-failover bench-functions bench-http bench-idle bench-java \
-bench-jobs bench-members bench-slow:
+bench-append bench-dispatch bench-failover bench-files bench-functions bench-http bench-idle \
+bench-java bench-jobs bench-members bench-slow:
 	@$(AM_TESTS_ENVIRONMENT) \
 	command -v python3 >/dev/null || { echo "skipped: no python3"; exit 0; }; \
 	PYTHONDONTWRITEBYTECODE=1 python3 $(srcdir)/bench/$(BENCH_SCRIPT).py $(BENCH_ARGS)
@@ -78,5 +79,5 @@ clean-local: clean-bench
 clean-bench:
 	rm -rf %D%/go-cache %D%/memberlist
 
-.PHONY: bench bench-append bench-dispatch bench-failover bench-functions bench-http \
-	bench-idle bench-java bench-jobs bench-members bench-slow clean-bench
+.PHONY: bench bench-append bench-dispatch bench-failover bench-files bench-functions \
+	bench-http bench-idle bench-java bench-jobs bench-members bench-slow clean-bench

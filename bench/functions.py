@@ -9,6 +9,8 @@ Run by make bench-functions; needs wrk and a JDK. The systems take turns, and a 
 median of the rounds. The parts:
 
     warm   wrk with 64 connections and with one, after a warm-up. One peer
+    lambda wrk posts a small JSON object to a handler for AWS Lambda, which maps it to a class
+           and back. Beside it, an HttpHandler that reads the body without parsing it
     cold   the first call of a new function, beside a new source through /compileandrun.
            Three peers that have built their class archives, so most first calls find a
            worker that has not compiled the function
@@ -50,6 +52,23 @@ public class Bad implements HttpHandler {
     public void handle(HttpExchange x) { for (;;) { %s } }
 }
 """
+ORDER = '{"item":"tea","count":3,"price":2.5}'
+ECHOES = {"HttpHandler": """import com.sun.net.httpserver.*;
+
+public class Echo implements HttpHandler {
+    public void handle(HttpExchange x) throws java.io.IOException {
+        byte[] body = x.getRequestBody().readAllBytes();
+        x.sendResponseHeaders(200, body.length);
+        try (var out = x.getResponseBody()) { out.write(body); }
+    }
+}
+""", "RequestHandler": """import com.amazonaws.services.lambda.runtime.*;
+
+public class Echo implements RequestHandler<Echo.Order, Echo.Order> {
+    public static class Order { public String item; public int count; public double price; }
+    public Order handleRequest(Order order, Context context) { return order; }
+}
+"""}
 NEIGHBOURS_S = 20
 Figures = dict[str, float]
 
@@ -98,6 +117,29 @@ def warm(args: argparse.Namespace) -> None:
     verdict("rate with concurrency 16 / bare", many["rate"] / mid[BARE]["rate"], 0.5, 0.75)
     verdict("rate with the defaults / bare", one["rate"] / mid[BARE]["rate"], 0.3, 0.5)
     verdict("p50 / bare", max(one["p50"], many["p50"]) / mid[BARE]["p50"], 5, 3, most=True)
+
+
+def lambda_handler(args: argparse.Namespace) -> None:
+    cluster = Cluster(29800, 1)
+    script = cluster.dir / "post.lua"
+    script.write_text(f"wrk.method = 'POST'\nwrk.body = '{ORDER}'\n")
+    paths = {name: cluster.deploy(name, source) for name, source in ECHOES.items()}
+
+    def post(name: str, seconds: int) -> Figures:
+        return wrk.run(seconds, 64, cluster.url(paths[name]), "-s", str(script))
+
+    for name, path in paths.items():
+        if json.loads(cluster.expect("POST", path, ORDER)) != json.loads(ORDER):
+            raise SystemExit(f"{path}: a wrong answer")
+        post(name, WARM_UP_S)
+    rounds = [{name: post(name, args.i) for name in paths} for _ in range(args.n)]
+    cluster.close()
+    rates = {name: lab.percentile([r[name]["rate"] for r in rounds], 50) for name in paths}
+    lab.row("a small JSON object", "calls/s", "failed")
+    for name, rate in rates.items():
+        lab.row(name, f"{rate:.0f}", f"{sum(r[name]['failed'] for r in rounds):.0f}")
+    verdict("RequestHandler / HttpHandler", rates["RequestHandler"] / rates["HttpHandler"], 0.7,
+            None)
 
 
 def fresh(source: str) -> str:
@@ -206,7 +248,8 @@ def neighbours(_args: argparse.Namespace) -> None:
     print(f"  the other key got the statuses {dict(statuses)}")
 
 
-PARTS = {"warm": warm, "cold": cold, "idle": idle, "neighbours": neighbours}
+PARTS = {"warm": warm, "lambda": lambda_handler, "cold": cold, "idle": idle,
+         "neighbours": neighbours}
 
 
 def main() -> int:

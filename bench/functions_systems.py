@@ -13,6 +13,7 @@ from pathlib import Path
 import lab
 
 WAIT_S = 120
+GATEWAY = 100  # its id
 BIN = os.environ.get("JSL_BIN", "bin")
 HANDLER = """import com.sun.net.httpserver.*;
 
@@ -156,14 +157,28 @@ class Cluster(Server):
         secret_file = f'secret-file = "{self.dir}/secret"' if secret else ""
         (self.dir / "jsl.conf").write_text(
             f'cluster {{ name = "bench" {secret_file} }}\n'
-            f'gateway 100 {{ address = "127.0.0.1:{port + 1}" http = "127.0.0.1:{port}" }}\n' +
+            f'gateway {GATEWAY} {{ address = "127.0.0.1:{port + 1}" '
+            f'http = "127.0.0.1:{port}" }}\n' +
             "".join(f'peer {i} {{ address = "127.0.0.1:{port + 10 * i}" }}\n'
                     for i in range(1, peers + 1)))
-        rest = ["--config", f"{self.dir}/jsl.conf", "--data-dir", str(self.dir), "--id"]
-        for i in range(1, peers + 1):
-            self.lab.start(i, [os.path.join(BIN, "jsl-peer"), *rest, str(i)])
-        self.lab.start(100, [os.path.join(BIN, "jsl-gateway"), *rest, "100"])
+        self.nodes: dict[int, lab.Process] = {}
+        for node in *range(1, peers + 1), GATEWAY:
+            self.start(node)
         self.wait_for("/readyz")
+
+    def start(self, node: int) -> None:
+        program = os.path.join(BIN, "jsl-gateway" if node == GATEWAY else "jsl-peer")
+        self.nodes[node] = self.lab.start(node, [program, "--config", f"{self.dir}/jsl.conf",
+                                                 "--data-dir", str(self.dir), "--id", str(node)])
+
+    def kill(self, node: int) -> None:
+        self.lab.processes.remove(self.nodes[node])
+        self.nodes.pop(node).end()
+
+    def metric(self, name: str) -> float:
+        """Of the gateway."""
+        lines = self.expect("GET", "/metrics").splitlines()
+        return next(float(line.split()[1]) for line in lines if line.startswith(f"{name} "))
 
     def with_key(self, name: str) -> "Cluster":
         """The same cluster, as the client with a new key sees it."""
