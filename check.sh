@@ -37,7 +37,11 @@ packages() {
 	case $1 in
 	lint) echo clang-format-19 clang-tidy cppcheck doxygen flake8 libgearman-dev librabbitmq-dev libzookeeper-mt-dev mypy shellcheck "$(command -v npm >/dev/null || echo npm)" ;;
 	sanitize) echo clang libclang-rt-dev ;;
-	long) echo awscli btrfs-progs chromium fonts-dejavu-core git iproute2 python3-boto3 spin strace user-mode-linux "$(command -v npm >/dev/null || echo npm)" ;;
+	long)
+		echo awscli btrfs-progs chromium fonts-dejavu-core git iproute2 libh2-java
+		echo libjackson2-databind-java python3-boto3 spin strace user-mode-linux
+		command -v npm >/dev/null || echo npm
+		;;
 	abi) echo abigail-tools git ;;
 	valgrind) echo valgrind ;;
 	coverage) echo lcov ;;
