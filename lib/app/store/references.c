@@ -7,58 +7,61 @@
 
 /* A field that may name a file. */
 struct place {
-	const char *list;
-	size_t index;
 	const char *field;
 	bool is_set;
 	ProtobufCBinaryData sha256;
 	bool has_text; /* the field that it replaces is set */
+	const char *list;
+	size_t index;
 };
+
+/* The place of the @member of the message @m, which a client calls @name. */
+#define PLACE(name, m, member, text)                 \
+	((struct place){.field = (name),             \
+			.is_set = (m)->has_##member, \
+			.sha256 = (m)->member,       \
+			.has_text = (text)})
 
 static size_t count(const Store__Files *files)
 {
 	return files != NULL ? files->n_of : 0;
 }
 
-static struct place in_list(const char *list, const Store__Files *files, size_t i)
+static struct place within(const char *list, size_t index, struct place p)
 {
-	const Store__File *f = files->of[i];
-
-	return (struct place){list, i, "file", f->has_file, f->file, f->text.len > 0};
+	p.list = list;
+	p.index = index;
+	return p;
 }
 
-/* Each case has two places. */
-static struct place in_cases(const Store__Cases *cases, size_t i)
+static struct place of_file(const Store__File *f)
 {
-	const Store__Case *c = cases->of[i / 2];
+	return PLACE("file", f, file, f->text.len > 0);
+}
 
-	if (i % 2 == 0)
-		return (struct place){"cases",		 i / 2,		"stdin_file",
-				      c->has_input_file, c->input_file, c->has_input};
-	return (struct place){"cases",		i / 2,
-			      "expected_file",	c->has_expected_file,
-			      c->expected_file, c->has_expected};
+static struct place of_case(const Store__Case *c, bool is_input)
+{
+	if (is_input)
+		return PLACE("stdin_file", c, input_file, c->has_input);
+	return PLACE("expected_file", c, expected_file, c->has_expected);
 }
 
 /* The place with the number @i. After the last one, its field is NULL. */
 static struct place place_at(const Store__Request *r, size_t i)
 {
 	if (i == 0)
-		return (struct place){NULL,	      0,	  "archive",
-				      r->has_archive, r->archive, r->sources != NULL};
+		return PLACE("archive", r, archive, r->sources != NULL);
 	if (i == 1)
-		return (struct place){NULL,	     0,
-				      "stdin_file",  r->has_input_file,
-				      r->input_file, r->has_input};
+		return PLACE("stdin_file", r, input_file, r->has_input);
 	i -= 2;
 	if (i < count(r->jars))
-		return in_list("jars", r->jars, i);
+		return within("jars", i, of_file(r->jars->of[i]));
 	i -= count(r->jars);
 	if (i < count(r->files))
-		return in_list("files", r->files, i);
+		return within("files", i, of_file(r->files->of[i]));
 	i -= count(r->files);
 	if (r->cases != NULL && i < 2 * r->cases->n_of)
-		return in_cases(r->cases, i);
+		return within("cases", i / 2, of_case(r->cases->of[i / 2], i % 2 == 0));
 	return (struct place){0};
 }
 

@@ -128,10 +128,10 @@ static const struct jsl_state_owner *future_owner(const struct jsl_store *s,
 static uint64_t version_cost(const struct jsl_store *s, const struct jsl_store_waiter *w,
 			     const Store__Command *c, const Store__Request *request)
 {
-	return jsl_state_version_cost(c->request.len) +
-	       JSL_STATE_LISTING_COST *
-		       jsl_holds_count_lacking(&s->state, future_owner(s, w)->key->number,
-					       request);
+	uint64_t owner = future_owner(s, w)->key->number;
+	size_t listings = jsl_holds_count_lacking(&s->state, owner, request);
+
+	return jsl_state_version_cost(c->request.len) + listings * JSL_STATE_LISTING_COST;
 }
 
 /* A request that stores nothing needs no room, so it gets its reply at once. */
@@ -259,10 +259,10 @@ static void store_request(struct jsl_store *s, struct jsl_store_waiter *w,
 
 	c.has_request = !jsl_plan_is_only_settings(request);
 	c.settings = take_settings(&s->state, w->rpc->name, request, base, &settings);
-	c.kind = c.settings != NULL || request->handler != NULL ||
-				 jsl_references_exist(request)
-			 ? STORE__COMMAND__KIND__DEPLOY
-			 : STORE__COMMAND__KIND__PUT_FUNCTION;
+	c.kind = STORE__COMMAND__KIND__PUT_FUNCTION;
+	if (c.settings != NULL || request->handler != NULL ||
+	    jsl_references_exist(request))
+		c.kind = STORE__COMMAND__KIND__DEPLOY;
 	c.request = w->rpc->request;
 	if (base != NULL || c.settings != NULL) {
 		packed = jsl_store__need(s, jsl_store_pack(&request->base));

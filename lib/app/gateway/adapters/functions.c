@@ -197,6 +197,7 @@ static const struct jsl_run_kind compilation = {
 	.then = then_store,
 };
 
+/* For jars that come with cases, and without code. */
 static const struct jsl_run_kind opening = {
 	.name = "opening",
 	.rpc = JSL_STORE_RPC(FIND_HANDLER),
@@ -220,6 +221,9 @@ static bool copies_handler(const struct jsl_gateway *g, const Store__Request *re
 static const struct jsl_run_kind *first_run(const struct jsl_gateway *g,
 					    const Store__Request *request)
 {
+	if (jsl_plan_has_jars(request) && !jsl_plan_has_code(request) &&
+	    request->function == NULL)
+		return &opening;
 	if (jsl_plan_may_be_handler(request) || copies_handler(g, request) ||
 	    request->has_archive || jsl_plan_has_jars(request))
 		return &search;
@@ -242,7 +246,7 @@ static bool check_function(struct jsl_reader *r, const Store__Request *request)
 	return true;
 }
 
-/* Cases may come with jars and without code. A run needs a source to open the jars. */
+/* A run needs a source to open the jars. */
 static void open_jars(struct jsl_exchange *x, struct jsl_reader *r,
 		      Store__Request request)
 {
@@ -266,8 +270,7 @@ void jsl_api_put_function(struct jsl_exchange *x, struct jsl_reader *r)
 	    (x->request = jsl_request_pack(r, &request)) == NULL)
 		return;
 	kind = first_run(x->gateway, &request);
-	if (jsl_plan_has_jars(&request) && !jsl_plan_has_code(&request) &&
-	    request.function == NULL)
+	if (kind == &opening)
 		open_jars(x, r, request);
 	else if (kind != NULL)
 		jsl_run(x, r, kind, &request, NULL);

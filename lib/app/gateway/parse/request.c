@@ -180,6 +180,7 @@ static void drop_boms(ProtobufCBinaryData *text)
 	}
 }
 
+/* A zip counts with any type: curl sends a file with that of a form. */
 bool jsl_request_read(struct jsl_reader *r, const char *type, struct jsl_bytes body,
 		      Store__Request *request)
 {
@@ -187,8 +188,6 @@ bool jsl_request_read(struct jsl_reader *r, const char *type, struct jsl_bytes b
 		type = "";
 	if (jsl_multipart_is(type))
 		jsl_form_read(r, type, body, request);
-	/* curl sends a file with the type of a form, and a zip is never a valid source.
-	 */
 	else if (is_archive_type(type) || jsl_reader_is_zip(body))
 		JSL_STORE_SET(request, archive, jsl_reader_enclose(r, body));
 	else if (r->lenient)
