@@ -20,6 +20,7 @@ from api_client import FORM, JSON, Client, form
 
 api = Client(sys.argv.pop(1))
 new_key, refusal = api.new_key, api.refusal
+ADMIN: dict[str, str] = {}
 ZIP, WAIT = "application/zip", "wait=120"
 SOURCES = {
     "Lib": 'public class Lib { public static String word() { return "library"; } }',
@@ -150,7 +151,7 @@ class Fields(unittest.TestCase):
                 ("POST", "/jobs", '{"source":"","cases":[{},{"expected_file":"#"}]}'),
                 ("PUT", "/functions/thief", '{"source":"","jars":["#"]}'),
                 ("PUT", "/functions/thief", '{"cases":[{"stdin_file":"#"}]}')]:
-            for headers in other, {}:
+            for headers in other, ADMIN:
                 text = refusal(404, method, path, body.replace("#", file), **headers)
                 self.assertRegex(text, "^no_file: .*" + file)
                 self.assertEqual(text.replace(file, missing), refusal(
@@ -208,13 +209,14 @@ class Functions(unittest.TestCase):
             400, "PUT", "/functions/whoami", {"cases": [{}], "event": "json"}))
 
     def test_a_put_opens_its_archive(self) -> None:
-        for body, headers, cause in [
-                (b"no zip", {}, "zip"),
-                (jar("Echo", main=True, more={"../x": b""}), {}, "../x"),
-                (jar("Lib"), {}, "Main-Class"),
-                (ECHO, {"JSL_Main": "Absent"}, "Absent"),
-                (ECHO, {"JSL_Handler": "Absent"}, "Absent"),
-                (jar("Plain"), {"JSL_Handler": "Plain::absent"}, "absent")]:
+        rows: list[tuple[bytes, dict[str, str], str]] = [
+            (b"no zip", {}, "zip"),
+            (jar("Echo", main=True, more={"../x": b""}), {}, "../x"),
+            (jar("Lib"), {}, "Main-Class"),
+            (ECHO, {"JSL_Main": "Absent"}, "Absent"),
+            (ECHO, {"JSL_Handler": "Absent"}, "Absent"),
+            (jar("Plain"), {"JSL_Handler": "Plain::absent"}, "absent")]
+        for body, headers, cause in rows:
             with self.subTest(cause):
                 self.assertIn(cause, refusal(422, "PUT", "/functions/bad", body,
                                              Content_Type=ZIP, **headers))
