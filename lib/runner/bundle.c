@@ -160,7 +160,7 @@ static void on_opened(void *arg, const struct jsl_result *result)
 		fail(b, JSL_STATUS_COMPILE_LIMIT, result->message);
 		break;
 	default:
-		b->r->bundles.disk_failed = true;
+		b->r->bundles.disk_failed |= result->status == JSL_STATUS_EXCEPTION;
 		fail(b, JSL_STATUS_INTERNAL, result->message);
 		break;
 	}
@@ -169,7 +169,9 @@ static void on_opened(void *arg, const struct jsl_result *result)
 static int make_opener(struct jsl_runner__bundle *b, const struct jsl_stored_file *files,
 		       size_t n)
 {
-	const struct jsl_spec spec = {.stored_files = files, .n_stored_files = n};
+	/* Java prints a warning for each line that a manifest repeats. */
+	const struct jsl_spec spec = {
+		.stored_files = files, .n_stored_files = n, .cut_error_output = 1};
 	uint8_t reserve[sizeof(uint64_t)];
 	int err = jsl_runner__job_make(&b->opener, b->r, &spec, NULL);
 

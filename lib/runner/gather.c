@@ -75,14 +75,18 @@ void jsl_runner__gather_deinit(struct jsl_runner_job *job)
 static char *describe_jdks(const struct jsl_runner__host *host,
 			   const struct jsl_runner__jdk *jdk)
 {
+	uint32_t feature = jsl_runner__jdk_feature(jdk);
 	char *text = NULL;
 	size_t size;
 	FILE *out = open_memstream(&text, &size);
 
 	if (out == NULL)
 		return NULL;
-	fprintf(out, ", but runs on Java %s. Compile it with --release %u", jdk->version,
-		jsl_runner__jdk_feature(jdk));
+	if (feature != 0)
+		fprintf(out, ", but runs on Java %s. Compile it with --release %u",
+			jdk->version, feature);
+	else
+		fputs(", but runs on an older one. Compile it for that Java", out);
 	if (host->n_jdks == 0)
 		fputs(": there is no other JDK", out);
 	else

@@ -131,7 +131,11 @@ final class Archive {
 		return wanted != null ? wanted : mainClass;
 	}
 
-	/** The class @type cannot be used, because loading it or another class threw @thrown. */
+	/**
+	 * Loading a class, or another one that it needs, threw @thrown.
+	 *
+	 * @param type the name of the class; null: a search has not found one yet
+	 */
 	Refusal unloadable(String type, Throwable thrown) {
 		Matcher version = Pattern.compile("^(\\S+) .*class file version (\\d{1,5})\\.0\\)")
 			.matcher(String.valueOf(thrown.getMessage()));
@@ -139,7 +143,7 @@ final class Archive {
 		if (thrown instanceof UnsupportedClassVersionError && version.find())
 			return new Refusal("The class " + Refusal.quote(version.group(1).replace('/', '.')) +
 				" needs Java " + javaOf(Integer.parseInt(version.group(2))) + jdks);
-		return new Refusal("The class " + Refusal.quote(type) + " cannot be loaded: " +
-			Traces.headline(thrown));
+		return new Refusal((type != null ? "The class " + Refusal.quote(type) : "A class") +
+			" cannot be loaded: " + Traces.headline(thrown));
 	}
 }

@@ -84,7 +84,7 @@ final class JarCopy {
 		return entry;
 	}
 
-	/** Java checks an entry while it is read. It also throws IOException for a bad manifest. */
+	/** Java checks an entry while it is read. A malformed signature gives any exception. */
 	private static boolean verifies(File path) {
 		boolean signed = false;
 
@@ -95,7 +95,7 @@ final class JarCopy {
 				}
 				signed = signed || entry.getCodeSigners() != null;
 			}
-		} catch (SecurityException | IOException e) {
+		} catch (IOException | RuntimeException e) {
 			return false;
 		}
 		return signed;

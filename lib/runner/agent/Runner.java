@@ -162,7 +162,8 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 		if (tag == Frame.STORED_NAME) {
 			stored.add(new JobFiles.Stored(value));
 		} else if (tag == Frame.STORED_PATH) {
-			stored.get(stored.size() - 1).path = new File(new String(value, StandardCharsets.UTF_8));
+			stored.get(stored.size() - 1).path =
+				new File(new String(value, StandardCharsets.UTF_8));
 		} else if (tag == Frame.CHECK) {
 			onlyChecks = true;
 			findsHandler = value[0] != 0;
@@ -199,7 +200,7 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 		} catch (NoHandler e) {
 			end(new Refusal(e.getMessage()).frame());
 		} catch (ClassNotFoundException | LinkageError | RuntimeException e) {
-			end(archive.unloadable(handler != null ? handler : String.valueOf(mainClass), e).frame());
+			end(archive.unloadable(handler != null ? handler : mainClass, e).frame());
 		}
 		if (onlyChecks)
 			end(new Frame(Frame.ENDED).put(Frame.OUTCOME, Frame.RUN_RETURNED)

@@ -105,14 +105,17 @@ final class Unpacker {
 	}
 
 	private void open(ZipTree tree, File copy, boolean isArchive) throws IOException, Refusal {
+		Attributes manifest;
+
 		unpacked += tree.zip.bytes;
 		if (unpacked > Zip.BYTES_MAX)
 			throw tree.zip.refusal("and the files before it unpack to more than " +
 				(Zip.BYTES_MAX >> 20) + " MB");
 		if (bundle.jars.getUsableSpace() - bundle.reserve < tree.diskBytes() + tree.zip.bytes)
 			throw new IOException("its disk is full");
+		manifest = manifestOf(tree); /* that of a library could keep a compiler from starting */
 		if (isArchive) {
-			openArchive(tree, copy);
+			openArchive(tree, manifest, copy);
 		} else {
 			if (!JarCopy.writeSigned(tree, copy))
 				JarCopy.writeUnsigned(tree, copy);
@@ -122,8 +125,8 @@ final class Unpacker {
 		need(tree, tree.oldestClass());
 	}
 
-	private void openArchive(ZipTree tree, File copy) throws IOException, Refusal {
-		Attributes manifest = manifestOf(tree);
+	private void openArchive(ZipTree tree, Attributes manifest, File copy)
+			throws IOException, Refusal {
 		boolean isJar = JarCopy.writeSigned(tree, copy);
 		ZipItem start = tree.items.get("BOOT-INF/classes/" +
 			valueOf(manifest, "Start-Class").replace('.', '/') + ".class");

@@ -70,7 +70,7 @@ def store(data: bytes, name: str = '') -> Json:
 class Runner:
     def __init__(self, **options: object) -> None:
         self.shelf = Path(str(options.setdefault('unpack_dir', TOP / f'unpacked{id(self)}')))
-        self.counters: Json = {}
+        self.counters: dict[str, int] = {}
         usual = {'agent_jar': TOP / 'jsl-agent.jar', 'box': TOP / 'jsl-box', 'files_dir': FILES,
                  'java_home': HOMES[0]}
         self.process = subprocess.Popen(
@@ -81,13 +81,14 @@ class Runner:
         """Free the runner. Returns the exit status of its process."""
         if self.process.returncode is None:
             self.process.communicate(timeout=WAIT_S)
-        return self.process.returncode
+        return self.process.wait()
 
     def run_all(self, *specs: Json) -> list[Json]:
         assert self.process.stdin is not None and self.process.stdout is not None
         print(json.dumps(specs), file=self.process.stdin, flush=True)
-        self.counters = json.loads(self.process.stdout.readline())
-        return list(self.counters['results'])
+        answer = json.loads(self.process.stdout.readline())
+        results, self.counters = answer.pop('results'), answer
+        return list(results)
 
     def run(self, **spec: object) -> Json:
         return self.run_all(spec)[0]

@@ -97,9 +97,10 @@ class Builds(Case):
     def test_jar_with_manifest(self) -> None:
         lines = ('Multi-Release: true', 'Implementation-Version: 1.2',
                  'Add-Opens: java.base/java.util no.such/module java.base/no.such')
+        newer = sample('Probe', 99)
         jar = program(sample('Library'), SERVICE, Item('r', b'old'),
                       Item('META-INF/versions/11/r', b'new'), Item('t'),
-                      Item('META-INF/versions/99/app/Samples$Probe.class', sample('Probe', 99).data),
+                      replace(newer, name=f'META-INF/versions/99/{newer.name!s}'),
                       Item('META-INF/LICENSE', b'1'), Item('META-INF/LICENSE', b'2'), lines=lines)
         self.expect({'resources r': 'new', 'version': '1.2', 'service': 'from the library',
                      'open java.util': 'true', 'time /t': '1580688000000',
@@ -127,13 +128,14 @@ class Builds(Case):
     def test_launcher_of_nested_jars(self) -> None:
         jar = pack([manifest('Main-Class: app.Samples$Launcher'), sample('Launcher'), sample(''),
                     Item('BOOT-INF/lib/library.jar', library(), method=STORED)])
-        self.assertEqual(self.ok(archive=store(b'#!/bin/sh\nexec java -jar "$0"\n' + jar))['output'],
-                         'from the library\n')
+        script = b'#!/bin/sh\nexec java -jar "$0"\n'
+        self.assertEqual(self.ok(archive=store(script + jar))['output'], 'from the library\n')
 
     def test_formats(self) -> None:
         items = [*probe(), sample('Lambda'), Item('d/\xe4', b'x'), Item('empty')]
         windows = [replace(item, system=DOS, mode=0, flags=DESCRIPTOR,
-                           name=str(item.name).replace('/', '\\').encode('cp437')) for item in items]
+                           name=str(item.name).replace('/', '\\').encode('cp437'))
+                   for item in items]
         dotted = [Item('./'), *[replace(item, name=f'./{item.name!s}') for item in items]]
         for name, data in {'Windows': pack([Item('d\\', system=DOS), *windows]),
                            'zip64 behind a script': b'#!/bin/sh\n' + pack(items, zip64=True),
@@ -201,11 +203,11 @@ class Builds(Case):
 class Hostile(Case):
     def test_refusals(self) -> None:
         good, bomb = program(), zeros('z', 200)
-        nested = pack([bomb])
+        nested, outer = pack([bomb]), pack([Item('j', good, method=STORED)])
         cases = {
             'is no jar or zip': b'class A { }',
             'is an incomplete zip': good[:-1],
-            'is an incomplete zip: its end': pack([Item('j', good, method=STORED)])[:len(good) + 31],
+            'is an incomplete zip: its end': outer[:outer.index(good) + len(good)],
             'is a damaged zip': good.replace(b'PK\1\2', b'PK\1\1'),
             'unpacks to more than 250 MB': program(bomb, replace(bomb, name='y')),
             'The archive unpacks to more': pack([replace(bomb, size=2**63 - 1)] * 2, zip64=True),
@@ -243,6 +245,12 @@ class Hostile(Case):
         self.refused('jars[1] is no jar or zip', source=USES_LIBRARY, jars=[good, store(b'')])
         self.refused('z.jar and the files before it unpack to more than 250 MB',
                      source=USES_LIBRARY, jars=[bomb, bomb], compile_only=1)
+
+    def test_odd_manifests(self) -> None:
+        self.refused('which has more than 8 MB', source=USES_LIBRARY,
+                     jars=[store(library(zeros('META-INF/MANIFEST.MF', 9)))])
+        self.ok(archive=store(function(manifest(*['Again: x'] * 500))), handler=LAMBDA,
+                compile_only=1)
 
     def test_compiler_runs_no_plugin(self) -> None:
         service = Item('META-INF/services/com.sun.source.util.Plugin', b'app.Samples$Intruder\n')
@@ -347,7 +355,8 @@ class Jdks(Case):
 
     def test_newer_java(self) -> None:
         own = feature_of(HOMES[0])
-        jdks = rf' needs Java 99, but runs on Java {own}\b.* --release {own}, .*\(default\), .*"other"'
+        jdks = (rf' needs Java 99, but runs on Java {own}\b.* --release {own}, or .*'
+                r'\(default\), .*"other"')
         boot = [manifest(MAIN, 'Start-Class: A'), *probe(),
                 Item('BOOT-INF/classes/A.class', sample('', 99).data)]
         cases: dict[str, Json] = {
