@@ -63,7 +63,7 @@ static void on_answer(void *tag, int err, const char *path, const char *why)
 
 	assert(f->path == NULL && f->err == 0 && err <= 0);
 	f->err = err;
-	if (err == 0)
+	if (err == 0 && path != NULL)
 		f->path = strdup(path);
 	else if (why != NULL)
 		f->why = strdup(why);

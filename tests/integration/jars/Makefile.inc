@@ -5,4 +5,4 @@ check_PROGRAMS += %D%/driver
 integration_tests += %D%/quick.sh
 long_tests += %D%/builds.sh %D%/hostile.sh %D%/surroundings.sh
 EXTRA_DIST += %D%/quick.sh %D%/builds.sh %D%/hostile.sh %D%/surroundings.sh %D%/run.sh \
-	%D%/jar_runner.py %D%/jar_tests.py %D%/zips.py %D%/Samples.java
+	%D%/jar_runner.py %D%/jar_tests.py %D%/zips.py %D%/app

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSD-2-Clause
-"""A runner for jar_tests.py, through driver.c, and the classes of Samples.java."""
+"""A runner for jar_tests.py, through driver.c, and the classes of app/."""
 import atexit
 import functools
 import hashlib
@@ -45,13 +45,13 @@ def tool(name: str, *args: str | Path) -> None:
 @functools.cache
 def compiled() -> Path:
     tool('javac', '--release', '11', '-cp', TOP / 'jsl-agent.jar', '-d', TOP / 'classes',
-         Path(__file__).with_name('Samples.java'))
+         *Path(__file__).with_name('app').glob('*.java'))
     return TOP / 'classes'
 
 
 def sample(name: str, java: int = 11) -> Item:
-    """The class Samples.NAME, which says that it needs this Java. '' is Samples itself."""
-    path = f'app/Samples{"$" if name else ""}{name}.class'
+    """The class app.NAME, which says that it needs this Java."""
+    path = f'app/{name}.class'
     code = (compiled() / path).read_bytes()
     return Item(path, code[:7] + bytes([44 + java]) + code[8:])
 

@@ -12,27 +12,23 @@ from jar_runner import (FILES, HOMES, TOP, Json, Runner, feature_of, manifest, s
                         tool)
 from zips import DESCRIPTOR, DOS, ENCRYPTED, STORED, Item, pack, zeros
 
-PROBE, LAMBDA = 'app.Samples$Probe', 'app.Samples$Lambda'
+PROBE, LAMBDA = 'app.Probe', 'app.Lambda'
 MAIN = f'Main-Class: {PROBE}'
 USES_LIBRARY = '''public class A { public static void main(String[] a) {
-    System.out.println(new app.Samples.Library().get()); } } // %s'''
-SERVICE = Item('META-INF/services/java.util.function.Supplier', b'app.Samples$Library\n')
-
-
-def probe() -> list[Item]:
-    return [sample(''), sample('Probe')]
+    System.out.println(new app.Library().get()); } } // %s'''
+SERVICE = Item('META-INF/services/java.util.function.Supplier', b'app.Library\n')
 
 
 def program(*items: Item, lines: tuple[str, ...] = ()) -> bytes:
-    return pack([manifest(MAIN, *lines), *probe(), *items])
+    return pack([manifest(MAIN, *lines), sample('Probe'), *items])
 
 
 def function(*items: Item) -> bytes:
-    return pack([*probe(), sample('Lambda'), *items])
+    return pack([sample('Probe'), sample('Lambda'), *items])
 
 
 def library(*items: Item) -> bytes:
-    return pack([sample('Library'), sample(''), *items])
+    return pack([sample('Library'), *items])
 
 
 class Case(unittest.TestCase):
@@ -109,7 +105,7 @@ class Builds(Case):
 
     def test_main_overrides(self) -> None:
         self.expect({'version': 'null'}, main=PROBE,
-                    archive=store(pack([manifest('Main-Class: Missing'), *probe()])))
+                    archive=store(pack([manifest('Main-Class: Missing'), sample('Probe')])))
 
     def test_signatures(self) -> None:
         path, keys = TOP / 'signed.jar', ['-keystore', str(TOP / 'keys'), '-storepass', 'secret']
@@ -126,13 +122,13 @@ class Builds(Case):
             stdin=subprocess.DEVNULL, capture_output=True, check=False).stderr)
 
     def test_launcher_of_nested_jars(self) -> None:
-        jar = pack([manifest('Main-Class: app.Samples$Launcher'), sample('Launcher'), sample(''),
+        jar = pack([manifest('Main-Class: app.Launcher'), sample('Launcher'),
                     Item('BOOT-INF/lib/library.jar', library(), method=STORED)])
         script = b'#!/bin/sh\nexec java -jar "$0"\n'
         self.assertEqual(self.ok(archive=store(script + jar))['output'], 'from the library\n')
 
     def test_formats(self) -> None:
-        items = [*probe(), sample('Lambda'), Item('d/\xe4', b'x'), Item('empty')]
+        items = [sample('Probe'), sample('Lambda'), Item('d/\xe4', b'x'), Item('empty')]
         windows = [replace(item, system=DOS, mode=0, flags=DESCRIPTOR,
                            name=str(item.name).replace('/', '\\').encode('cp437'))
                    for item in items]
@@ -164,26 +160,26 @@ class Builds(Case):
             self.assertEqual(result['output'], '')
             return str(result['handler'])
 
-        derived = [sample(''), sample('Derived'), Item('lib/base.jar', pack([sample('Base')]))]
+        derived = [sample('Derived'), Item('lib/base.jar', pack([sample('Base')]))]
         self.assertEqual(found(pack([*derived, Item('Bad.class', b'\xca\xfe')])),
-                         'app.Samples$Derived')
+                         'app.Derived')
         self.assertEqual(found(function(manifest('Multi-Release: true'))), LAMBDA)
         self.assertEqual(found(program(sample('Lambda'))), '')
         both = function(sample('Derived'), sample('Base'))
-        self.assertEqual(found(both, handler='app.Samples.Lambda::handleRequest'),
+        self.assertEqual(found(both, handler='app.Lambda::handleRequest'),
                          f'{LAMBDA}::handleRequest')
-        self.refused(f'several handlers: "app.Samples$Derived, {LAMBDA}"', archive=store(both),
+        self.refused(f'several handlers: "app.Derived, {LAMBDA}"', archive=store(both),
                      compile_only=1, find_handler=1)
 
     def test_missing_classes(self) -> None:
-        archive = store(pack([*probe(), sample('Derived')]))
+        archive = store(pack([sample('Probe'), sample('Library'), sample('Derived')]))
         for message, spec in {
                 'The archive has no Main-Class': {},
                 'Main class not found in the archive: "Nope"': {'main': 'Nope'},
-                'The class "app.Samples" cannot be started': {'main': 'app.Samples'},
+                'The class "app.Library" cannot be started': {'main': 'app.Library'},
                 'Handler class not found: Nope': {'handler': 'Nope', 'instance': 1},
                 'has no public method nope': {'handler': f'{PROBE}::nope', 'try_start': 1},
-                'NoClassDefFoundError: app/Samples$Base': {'handler': 'app.Samples$Derived'}
+                'NoClassDefFoundError: app/Base': {'handler': 'app.Derived'}
         }.items():
             with self.subTest(message):
                 self.refused(message, archive=archive, **spec)  # type: ignore[arg-type]
@@ -253,7 +249,7 @@ class Hostile(Case):
                 compile_only=1)
 
     def test_compiler_runs_no_plugin(self) -> None:
-        service = Item('META-INF/services/com.sun.source.util.Plugin', b'app.Samples$Intruder\n')
+        service = Item('META-INF/services/com.sun.source.util.Plugin', b'app.Intruder\n')
         self.ok(source=USES_LIBRARY, jars=[store(library(sample('Intruder'), service))])
 
 
@@ -357,13 +353,13 @@ class Jdks(Case):
         own = feature_of(HOMES[0])
         jdks = (rf' needs Java 99, but runs on Java {own}\b.* --release {own}, or .*'
                 r'\(default\), .*"other"')
-        boot = [manifest(MAIN, 'Start-Class: A'), *probe(),
-                Item('BOOT-INF/classes/A.class', sample('', 99).data)]
+        boot = [manifest(MAIN, 'Start-Class: A'), sample('Probe'),
+                Item('BOOT-INF/classes/A.class', sample('Base', 99).data)]
         cases: dict[str, Json] = {
             'app.jar': {'archive': store(pack([manifest(MAIN), sample('Probe', 99)]), 'app.jar')},
             'The archive': {'archive': store(pack(boot))},
-            r'The class "app.Samples\$Lambda"': {
-                'archive': store(pack([*probe(), sample('Lambda', 99)])), 'handler': LAMBDA},
+            'The class "app.Lambda"': {
+                'archive': store(pack([sample('Probe'), sample('Lambda', 99)])), 'handler': LAMBDA},
             r'jars\[0\]': {'source': USES_LIBRARY, 'jars': [store(pack([sample('Library', 99)]))]}}
         for subject, spec in cases.items():
             result = self.runner.run(**spec)
