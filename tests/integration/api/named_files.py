@@ -5,6 +5,7 @@ Names stored files in the requests to a real gateway, and checks who may use the
 """
 
 import hashlib
+import http.client
 import io
 import json
 import os
@@ -121,7 +122,15 @@ class Bodies(unittest.TestCase):
         key = new_key("careless")
         self.assertIn("JSL-Priority", refusal(400, "POST", "/jobs", ECHO, Content_Type=ZIP,
                                               JSL_Priority="10", **key))
+        self.assertIn("Content-Type must be given once", refusal(
+            400, "POST", "/jobs", ECHO, Content_Type=ZIP, content_type=JSON, **key))
+        self.assertIn("uncompressed", refusal(415, "POST", "/jobs", ECHO, Content_Type=ZIP,
+                                              Content_Encoding="gzip", **key))
+        cut = http.client.HTTPConnection(api.address)
+        cut.request("POST", "/jobs", ECHO, {"Content-Type": ZIP, "Content-Length": "9999", **key})
+        cut.close()
         api.expect(404, "GET", "/files/" + sha256(ECHO), **key)
+        self.assertEqual(api.expect(200, "GET", "/jobs", **key)["jobs"], [])
 
 
 class Fields(unittest.TestCase):

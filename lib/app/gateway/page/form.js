@@ -13,17 +13,19 @@ const setMode = choice($("mode"), mode => {
 	$("tests").hidden = mode !== "tests";
 });
 
-/** Edits test[name]. Typing replaces binary content. */
+/** Edits test[name]. Typing replaces binary content and a stored file. */
 function caseField(test, name, ariaLabel) {
 	const binary = `${name}_base64`;
+	const file = `${name}_file`;
 	const field = el("textarea", {
 		value: test[name] ?? "",
 		ariaLabel,
-		placeholder: test[binary] ? "binary" : "",
+		placeholder: test[binary] ? "binary" : test[file] ? "stored file" : "",
 	});
 	field.oninput = () => {
 		test[name] = field.value;
 		delete test[binary];
+		delete test[file];
 	};
 	return field;
 }
@@ -87,8 +89,8 @@ export function readForm(label) {
 		jdk: $("jdk").value || null,
 	};
 	const stdin = $("stdin").value;
-	// Typed input replaces the binary input of an opened request.
-	if (stdin) Object.assign(request, { stdin, stdin_base64: null });
+	// Typed input replaces the binary or stored input of an opened request.
+	if (stdin) Object.assign(request, { stdin, stdin_base64: null, stdin_file: null });
 	return JSON.stringify(request);
 }
 
