@@ -188,9 +188,10 @@ static void on_scanned(struct sim_node *n, const struct sim_event *ev)
 	for (size_t file = 0; file < FILES; file++) {
 		if (d->copies[file] == VANISHED)
 			d->copies[file] = NO_COPY;
+		if (d->copies[file] == NO_COPY || n->accepts_loss)
+			d->kept_until[file] = 0;
 		if (d->copies[file] == NO_COPY)
 			continue;
-		d->kept_until[file] = n->accepts_loss ? 0 : d->kept_until[file];
 		jsl_keeper_found(keeper_of(n), sim_time(n).now_us, file_hash(file),
 				 file_size(file));
 	}
