@@ -238,15 +238,18 @@ class RunLive(InFolder):
             self.assertIn(why, run.err)
 
     def test_waits_for_a_gateway_that_starts(self) -> None:
-        with socket.socket() as listener:
-            listener.bind(("127.0.0.1", 0))
-            with launched("run A.java", listener) as child:
-                self.assertRaises(subprocess.TimeoutExpired, child.wait, 0.3)
-                listener.listen()
-                with listener.accept()[0] as gateway:
-                    read_request(gateway)
-                    gateway.sendall(OK)
-                self.assertEqual((child.communicate(), child.wait()), ((b"", b""), 0))
+        Path("a.jar").write_bytes(b"jar")
+        for source, answers in ("A.java", [OK]), ("a.jar", [answer({}, 201), OK]):
+            with socket.socket() as listener:
+                listener.bind(("127.0.0.1", 0))
+                with launched(f"run {source}", listener) as child:
+                    self.assertRaises(subprocess.TimeoutExpired, child.wait, 0.3)
+                    listener.listen()
+                    while answers:
+                        with listener.accept()[0] as gateway:
+                            asks = read_request(gateway).line.startswith("HEAD")
+                            gateway.sendall(answer(b"", 404) if asks else answers.pop(0))
+                    self.assertEqual((child.communicate(), child.wait()), ((b"", b""), 0))
 
 
 def write(*paths: str) -> None:

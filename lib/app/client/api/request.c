@@ -19,6 +19,7 @@
 #define PAUSE_MS	  125 /* before the first retry */
 #define DOUBLINGS	  4   /* of that pause */
 #define RETRY_AFTER_MAX_S 30
+#define START_PAUSE_MS	  50
 
 json_t *client_reply_json(const struct client_reply *reply)
 {
@@ -47,12 +48,23 @@ static void announce_retry(const struct client *c, const struct client_reply *re
 			client_string(problem, "detail", why));
 }
 
+bool client_await_start(struct client_retry *retry, const struct client_reply *reply)
+{
+	if (!reply->refused || retry->reached || retry->start_ms < START_PAUSE_MS)
+		return false;
+	retry->start_ms -= START_PAUSE_MS;
+	(void)poll(NULL, 0, START_PAUSE_MS);
+	return true;
+}
+
 bool client_retry(const struct client *c, struct client_retry *retry,
 		  const struct client_reply *reply)
 {
 	long pause_ms = PAUSE_MS << jsl_min(retry->failures, DOUBLINGS);
 	time_t left_s;
 
+	if (client_await_start(retry, reply))
+		return true;
 	retry->reached |= reply->sent;
 	if (!may_pass(reply) || reply->is_final || !retry->reached)
 		return false;

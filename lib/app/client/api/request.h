@@ -13,12 +13,17 @@
 struct client_retry {
 	bool reached; /* the gateway's address is known to be right */
 	bool forever;
+	unsigned start_ms; /* the rest of the wait for a gateway that does not listen yet
+			    */
 	unsigned failures; /* in a row */
 	time_t since_s;	   /* the first of them */
 };
 
 /** True if @reply leaves open whether the cluster has carried out the request. */
 bool client_in_doubt(const struct client_reply *reply);
+
+/** If the gateway may still be starting, wait a moment and return true. */
+bool client_await_start(struct client_retry *retry, const struct client_reply *reply);
 
 /** If the request that got @reply should be repeated, wait for that time and return true.
  */

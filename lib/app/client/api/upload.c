@@ -92,7 +92,7 @@ static int post(const struct client *c, const struct client_upload *upload,
 	jsl_autofree char *path = client_format("/files?sha256=%s", sha256);
 	jsl_autofree char *name = client_inline(basename(upload->name));
 	struct progress progress = {name, upload->range.size, -1};
-	struct client_retry retry = {0};
+	struct client_retry retry = {.start_ms = upload->start_ms};
 	const struct client_request req = {
 		.path = path,
 		.content_type = "application/octet-stream",

@@ -14,7 +14,8 @@
 struct client_upload {
 	const char *name; /* for messages */
 	struct client_range range;
-	bool is_gone; /* the cluster is known to lack it, so do not ask */
+	bool is_gone;	   /* the cluster is known to lack it, so do not ask */
+	unsigned start_ms; /* see struct client_retry */
 };
 
 /** Returns 0, or an exit code after an error message. */

@@ -12,7 +12,6 @@
 #include "config.h"
 
 #include <errno.h>
-#include <poll.h>
 #include <string.h>
 
 #include "app/client/api/events.h"
@@ -22,16 +21,14 @@
 #include "base/cleanup.h"
 #include "base/util.h"
 
-#define START_S	       3 /* the wait for a gateway that does not listen yet */
-#define START_PAUSE_MS 50
-#define FINISHED       1 /* stops the parser */
+#define START_S	 3 /* the wait for a gateway that does not listen yet */
+#define FINISHED 1 /* stops the parser */
 
 struct run {
 	const struct client *c;
 	struct client_body body;
 	bool cache, may_retry;
 	struct client_retry retry;
-	unsigned start_ms; /* the rest of the wait for the gateway's start */
 
 	struct client_events events;
 	bool heard;  /* an event came */
@@ -126,12 +123,8 @@ static bool again(struct run *r, struct client_reply *reply)
 {
 	enum jsl_status status = client_result_status(r->result);
 
-	if (reply->refused && !r->retry.reached && r->start_ms >= START_PAUSE_MS) {
-		r->start_ms -= START_PAUSE_MS;
-		(void)poll(NULL, 0, START_PAUSE_MS);
-		return true;
-	}
-	if (client_body_mend(&r->body, r->c, reply))
+	if (client_await_start(&r->retry, reply) ||
+	    client_body_mend(&r->body, r->c, reply))
 		return true;
 	/* A stream is a 200 even with these results, which JSON has with 503 and 504. */
 	if (status == JSL_STATUS_CANCELLED || status == JSL_STATUS_EXPIRED)
@@ -212,12 +205,13 @@ static int pass_cache(struct run *r)
 
 int client_run(const struct client *c, const struct client_line *line)
 {
+	unsigned start_ms = 1000 * jsl_min(c->retry_s, START_S);
 	__attribute__((cleanup(run_deinit))) struct run r = {
 		.c = c,
-		.body = {.is_form = true},
+		.body = {.is_form = true, .data = {.start_ms = start_ms}},
 		.cache = client_option(line, "cache") != NULL,
 		.may_retry = client_option(line, "retry") != NULL,
-		.start_ms = 1000 * jsl_min(c->retry_s, START_S),
+		.retry = {.start_ms = start_ms},
 		.events = {.on_event = on_event, .arg = &r, .max_bytes = CLIENT_BODY_MAX},
 	};
 	int code;

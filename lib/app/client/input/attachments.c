@@ -297,9 +297,9 @@ bool client_attachments_shrink(struct client_attachments *a)
 	return largest(a, &sum) != NULL && shrink_to(a, sum / 2);
 }
 
-static int upload(struct client_attachment *x, const struct client *c)
+static int upload(struct client_attachment *x, const struct client *c, unsigned start_ms)
 {
-	struct client_upload u = {x->name, x->range, x->was_gone};
+	struct client_upload u = {x->name, x->range, x->was_gone, start_ms};
 	jsl_autoclose int fd = u.range.fd < 0 ? open(x->name, O_RDONLY | O_CLOEXEC) : -1;
 	char sha256[CLIENT_SHA256_DIGITS + 1];
 	int r;
@@ -324,7 +324,7 @@ int client_attachments_upload(struct client_attachments *a, const struct client 
 		return CLIENT_EXIT_USAGE;
 	for (size_t i = 0; r == 0 && i < a->n; i++)
 		if (a->all[i].state == DUE)
-			r = upload(&a->all[i], c);
+			r = upload(&a->all[i], c, a->start_ms);
 	return r;
 }
 

@@ -26,8 +26,9 @@ struct client_place {
 
 /** Start with zeros, and set @room. */
 struct client_attachments {
-	size_t room; /* bytes that the request itself may still get */
-	bool raw;    /* the request is a form, whose fields take any bytes */
+	size_t room;	   /* bytes that the request itself may still get */
+	bool raw;	   /* the request is a form, whose fields take any bytes */
+	unsigned start_ms; /* how long an upload waits for a gateway that is starting */
 	struct client_attachment *all;
 	size_t n;
 	FILE *spool;
