@@ -76,6 +76,14 @@ head -c 3M /dev/zero >"$dir/large"
 ask 413 /jsl/jobs -H "$token" --data-binary "@$dir/large"
 says body-kb
 
+# ---- A large file passes, and nginx keeps none of it on its disk.
+head -c 20M /dev/zero >"$dir/large"
+rm -r "$dir/client_body"
+ask 201 /jsl/files -H "$token" -X POST -T "$dir/large"
+mkdir "$dir/client_body"
+ask 200 "$(header "$dir/a" Location)" -H "$token"
+cmp "$dir/a" "$dir/large" || fail "the download differs"
+
 # ---- The host of a function has none of the gateway's routes.
 ask 201 /jsl/functions/a -X PUT -H "$token" --data-binary "@$dir/A.java"
 ask 200 /jsl/fn/a/ -H "$token"
