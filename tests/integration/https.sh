@@ -45,6 +45,13 @@ for believed in second nowhere; do
 		fail "the error does not mention the certificate: $(cat "$dir/err")"
 done
 
+# A file of many records and parts passes in both directions.
+head -c 5000001 /dev/urandom >"$dir/file"
+hash=$(sha256sum <"$dir/file" | cut -d' ' -f1)
+same "upload" 201 "$(curl -s -m "$WAIT_S" -o /dev/null -w '%{http_code}' -X POST -T "$dir/file" \
+	"$url/files?sha256=$hash")"
+curl -s -m "$WAIT_S" "$url/files/$hash" | cmp - "$dir/file" || fail "the download differs"
+
 # A request without TLS gets no answer.
 [ "$(curl -s -m 5 -o /dev/null -w '%{http_code}' "http://$http/healthz")" = 000 ] ||
 	fail "a request without TLS was answered"
