@@ -54,6 +54,17 @@ static struct letter *find(uint64_t id)
 	return NULL;
 }
 
+/* Returns a copy of @part (given) with another last byte. This takes @part. */
+static struct jsl_blob *garble(struct jsl_blob *part)
+{
+	size_t len = jsl_blob_len(part);
+	struct jsl_blob *copy = jsl_blob_new(jsl_blob_data(part), len);
+
+	((uint8_t *)jsl_blob_fill(copy))[len - 1] ^= 1;
+	jsl_blob_unref(part);
+	return copy;
+}
+
 static void give_to_peer(struct letter *l)
 {
 	struct jsl_node_request request = {.id = l->id, .data = l->data};
@@ -62,6 +73,8 @@ static void give_to_peer(struct letter *l)
 
 	l->state = AT_PEER;
 	l->data = NULL;
+	if (p->garbles && jsl_blob_len(request.data) > JSL_TRANSFER_HEAD)
+		request.data = garble(request.data);
 	ck_assert_int_eq(jsl_transfer_decode_request(request.data, &m), 0);
 	p->n_reads += m.kind == JSL_TRANSFER_READ;
 	if (m.kind == JSL_TRANSFER_UPLOAD || m.kind == JSL_TRANSFER_PART)

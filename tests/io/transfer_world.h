@@ -19,6 +19,7 @@ struct world_peer {
 	struct jsl_server *server;
 	struct jsl_file_cache *cache;
 	bool is_down;
+	bool garbles;  /* the parts that it gets */
 	uint64_t room; /* for an upload */
 	unsigned int n_reads, n_suspects, n_admitted;
 };

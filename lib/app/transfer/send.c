@@ -72,7 +72,7 @@ static void drop(struct link *l, const struct jsl_transfer_message *reply)
 		return;
 	s->end.kind = reply->kind;
 	jsl_transfer_why(reply, why);
-	if (reply->kind == JSL_TRANSFER_WRONG_HASH)
+	if (reply->kind == JSL_TRANSFER_WRONG_HASH && !s->is_sealed)
 		memcpy(s->end.sha256, reply->sha256, JSL_SHA256_LEN);
 	if (reply->kind == JSL_TRANSFER_FAILED)
 		snprintf(s->why, sizeof(s->why),
