@@ -15,7 +15,7 @@ static void check_same(const struct jsl_transfer_message *a,
 	MUST(a->kind == b->kind && a->is_last == b->is_last && a->place == b->place);
 	MUST(a->upload == b->upload && a->owner == b->owner);
 	MUST(a->offset == b->offset && a->size == b->size);
-	MUST(a->has_sha256 == b->has_sha256);
+	MUST(a->has_sha256 == b->has_sha256 && a->takes_recent == b->takes_recent);
 	MUST(memcmp(a->sha256, b->sha256, JSL_SHA256_LEN) == 0);
 	MUST(a->bytes.len == b->bytes.len && a->bytes.len <= JSL_TRANSFER_PART_BYTES);
 	MUST(memcmp(a->bytes.data, b->bytes.data, a->bytes.len) == 0);

@@ -203,6 +203,24 @@ START_TEST(leaves_nothing_of_a_file_with_another_hash)
 }
 END_TEST
 
+START_TEST(passes_a_voter_that_gets_other_bytes)
+{
+	struct jsl_stored_file file;
+	struct upload u;
+
+	begin();
+	file = file_of(PART + 1);
+	for (uint64_t i = 0; i < 10 * VOTERS; i++) {
+		for (uint64_t id = 1; id <= VOTERS; id++)
+			peers[id].garbles = id == 1 + i % VOTERS;
+		start(&u, file.size, file.size, file.sha256);
+		ck_assert_int_eq(finish(&u), JSL_TRANSFER_OK);
+		ck_assert_mem_eq(u.end.sha256, file.sha256, JSL_SHA256_LEN);
+	}
+	world_end();
+}
+END_TEST
+
 START_TEST(names_the_refusal_of_a_voter_before_the_first_byte)
 {
 	struct upload u;
@@ -264,6 +282,8 @@ static void on_error(void *arg, int err, const char *why)
 	((struct download *)arg)->err = err;
 }
 
+static enum jsl_read_checks checks;
+
 /* It asks the voters in the order of their ids. */
 static int read_range(size_t first, size_t len, void (*meanwhile)(void))
 {
@@ -274,6 +294,7 @@ static int read_range(size_t first, size_t len, void (*meanwhile)(void))
 				     .size = LARGE,
 				     .first = first,
 				     .len = len,
+				     .checks = checks,
 				     .seed = VOTERS,
 				     .on_piece = on_piece,
 				     .on_error = on_error,
@@ -329,6 +350,27 @@ START_TEST(withholds_the_end_of_a_file_that_is_damaged_meanwhile)
 	begin();
 	store(LARGE);
 	ck_assert_int_eq(read_range(0, LARGE, damage_first_source), -EBADMSG);
+	world_end();
+}
+END_TEST
+
+/* A second check would find the damage. */
+START_TEST(checks_once_for_many_ranges_until_it_sees_damage)
+{
+	checks = JSL_READ_RECENT_CHECKS;
+	begin();
+	store(LARGE);
+	ck_assert_int_eq(read_range(0, 1, NULL), 0);
+	damage_first_source();
+	ck_assert_int_eq(read_range(1, 1, NULL), 0);
+	ck_assert_uint_eq(peers[1].n_suspects, 0);
+	ck_assert_int_eq(read_range(0, LARGE, NULL), -EBADMSG);
+	while (peers[1].n_suspects == 0)
+		world_step();
+	ck_assert_int_eq(read_range(0, LARGE, NULL), 0);
+	damage(path_at(2, LARGE), 0);
+	checks = JSL_READ_ALL_CHECKS;
+	ck_assert_int_eq(read_range(0, 1, NULL), 0);
 	world_end();
 }
 END_TEST
@@ -478,9 +520,10 @@ END_TEST
 SUITE_MAIN("transfer", stores_files_of_any_size_at_all_voters,
 	   goes_on_while_a_majority_lives, leaves_nothing_of_a_cut_upload,
 	   leaves_nothing_of_a_file_with_another_hash,
+	   passes_a_voter_that_gets_other_bytes,
 	   names_the_refusal_of_a_voter_before_the_first_byte, names_a_full_disk,
 	   reads_ranges_and_resumes_at_another_source, skips_and_reports_a_damaged_copy,
 	   withholds_the_end_of_a_file_that_is_damaged_meanwhile,
-	   fetches_once_for_many_runs, links_the_file_of_its_voter,
-	   fetches_a_good_copy_from_any_peer, evicts_only_idle_files,
-	   checks_its_files_after_a_restart)
+	   checks_once_for_many_ranges_until_it_sees_damage, fetches_once_for_many_runs,
+	   links_the_file_of_its_voter, fetches_a_good_copy_from_any_peer,
+	   evicts_only_idle_files, checks_its_files_after_a_restart)

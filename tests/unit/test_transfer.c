@@ -12,6 +12,7 @@
 #include "app/transfer/core/message.h"
 #include "app/transfer/core/sources.h"
 #include "app/transfer/core/stock.h"
+#include "app/transfer/core/trust.h"
 
 #define PATIENCE JSL_FANOUT_PATIENCE_US
 #define MB	 (UINT64_C(1) << 20)
@@ -227,6 +228,24 @@ START_TEST(gives_a_silent_source_more_time_later)
 }
 END_TEST
 
+START_TEST(trusts_a_check_for_ten_minutes)
+{
+	const struct jsl_key a = {1, 1}, b = {2, 2};
+	struct jsl_trust t;
+
+	jsl_trust_init(&t);
+	jsl_trust_add(&t, 0, a, 1);
+	jsl_trust_add(&t, 1, b, 1);
+	jsl_trust_add(&t, 2, a, 2);
+	ck_assert_uint_eq(jsl_trust_place(&t, 1 + JSL_TRUST_US, b), 1);
+	ck_assert_uint_eq(jsl_trust_place(&t, 2 + JSL_TRUST_US, a), 2);
+	ck_assert_uint_eq(jsl_trust_place(&t, 2 + JSL_TRUST_US, b), 0);
+	jsl_trust_remove(&t, a);
+	ck_assert_uint_eq(t.files.count, 0);
+	jsl_trust_deinit(&t);
+}
+END_TEST
+
 /* ---- the cache ---- */
 
 START_TEST(evicts_the_file_that_was_idle_longest)
@@ -272,5 +291,5 @@ SUITE_MAIN("transfer", refuses_requests_beyond_their_bounds,
 	   ends_when_all_remaining_voters_have_sealed, fails_without_a_majority,
 	   shares_the_windows_among_uploads, asks_voters_then_others_then_itself,
 	   reaches_each_of_many_peers_with_some_seed,
-	   gives_a_silent_source_more_time_later, evicts_the_file_that_was_idle_longest,
-	   keeps_a_file_until_its_last_user_leaves)
+	   gives_a_silent_source_more_time_later, trusts_a_check_for_ten_minutes,
+	   evicts_the_file_that_was_idle_longest, keeps_a_file_until_its_last_user_leaves)

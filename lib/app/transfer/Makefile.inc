@@ -14,4 +14,5 @@ noinst_LTLIBRARIES += %D%/libjsl-transfer.la
 	%D%/core/fanout.c %D%/core/fanout.h \
 	%D%/core/message.c %D%/core/message.h \
 	%D%/core/sources.c %D%/core/sources.h \
-	%D%/core/stock.c %D%/core/stock.h
+	%D%/core/stock.c %D%/core/stock.h \
+	%D%/core/trust.c %D%/core/trust.h

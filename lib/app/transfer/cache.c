@@ -19,15 +19,15 @@
 #include "app/files/bounds.h"
 #include "app/transfer/cache.h"
 #include "app/transfer/core/stock.h"
+#include "app/transfer/core/trust.h"
 #include "app/transfer/fetch.h"
 #include "base/cleanup.h"
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/util.h"
 
-#define CHECK_VALID_US UINT64_C(600000000)
-#define FETCHES_MAX    3 /* a worker may get a job before it knows all voters */
-#define WHY_MAX	       640
+#define FETCHES_MAX 3 /* a worker may get a job before it knows all voters */
+#define WHY_MAX	    640
 
 struct entry {
 	struct jsl_map_node by_hash;
@@ -161,7 +161,7 @@ static void end_preparing(struct entry *e, int err, const char *why)
 static void trust(struct entry *e)
 {
 	e->may_have_copy = true;
-	e->trusted_until_us = jsl_now_us() + CHECK_VALID_US;
+	e->trusted_until_us = jsl_now_us() + JSL_TRUST_US;
 	end_preparing(e, 0, NULL);
 }
 

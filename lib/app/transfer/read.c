@@ -86,6 +86,7 @@ static int ask_for_check(struct jsl_read *r)
 	if (r->check != 0)
 		return 0;
 	m.kind = JSL_TRANSFER_CHECK;
+	m.takes_recent = r->opts.checks == JSL_READ_RECENT_CHECKS;
 	return jsl_net_ask(r->opts.net, r->sources.line[0].id, &m,
 			   jsl_sources_timeout_ms(&r->sources, m.size), on_check_reply, r,
 			   &r->check);
@@ -135,6 +136,28 @@ static bool passes_hash(struct jsl_read *r, struct jsl_bytes piece, bool is_last
 			    memcmp(sha256, r->file.sha256, JSL_SHA256_LEN) == 0);
 }
 
+static void ignore_reply(void *arg, const struct jsl_node_reply *reply)
+{
+	(void)arg;
+	(void)reply;
+}
+
+/* The source checks its copy again, or else it would deliver the same to the next read.
+ */
+static void report_damage(struct jsl_read *r)
+{
+	struct jsl_transfer_message m = r->file;
+	uint64_t id;
+
+	m.kind = JSL_TRANSFER_CHECK;
+	if (r->sources.n > 0)
+		(void)jsl_net_ask(r->opts.net, r->sources.line[0].id, &m,
+				  jsl_sources_timeout_ms(&r->sources, m.size),
+				  ignore_reply, NULL, &id);
+	r->opts.on_error(r->opts.arg, -EBADMSG,
+			 "a copy of the file is damaged: try again");
+}
+
 static void deliver(struct jsl_read *r, struct slot *slot)
 {
 	struct jsl_blob *holder = jsl_steal(&slot->reply);
@@ -148,9 +171,7 @@ static void deliver(struct jsl_read *r, struct slot *slot)
 	if (passes_hash(r, piece, is_last))
 		r->opts.on_piece(r->opts.arg, piece, holder);
 	else
-		r->opts.on_error(
-			r->opts.arg, -EBADMSG,
-			"the file was damaged while it was being read: try again");
+		report_damage(r);
 	jsl_blob_unref(holder);
 }
 
@@ -239,7 +260,10 @@ static bool find_sources(struct jsl_read *r)
 
 static bool begin_hash(struct jsl_read *r)
 {
-	if (r->opts.checks != JSL_READ_ALL_CHECKS || r->opts.len < r->opts.size)
+	bool caller_hashes = r->opts.checks == JSL_READ_SOURCES_CHECK ||
+			     r->opts.checks == JSL_READ_NO_CHECK;
+
+	if (caller_hashes || r->opts.len < r->opts.size)
 		return true;
 	r->hash = EVP_MD_CTX_new();
 	return r->hash != NULL && EVP_DigestInit_ex(r->hash, EVP_sha256(), NULL) == 1;

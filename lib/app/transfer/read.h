@@ -20,8 +20,13 @@
 
 struct jsl_read;
 
-/** A caller that hashes the bytes itself needs fewer checks. */
-enum jsl_read_checks { JSL_READ_ALL_CHECKS, JSL_READ_SOURCES_CHECK, JSL_READ_NO_CHECK };
+enum jsl_read_checks {
+	JSL_READ_ALL_CHECKS,
+	JSL_READ_RECENT_CHECKS, /* all, but a source may rely on a recent one */
+	/* For a caller that hashes the bytes itself: */
+	JSL_READ_SOURCES_CHECK,
+	JSL_READ_NO_CHECK
+};
 
 struct jsl_read_opts {
 	const struct jsl_net *net; /* borrowed; a gateway has g->net */

@@ -10,7 +10,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <event2/util.h>
+
+#include "app/files/bounds.h"
+#include "app/transfer/core/trust.h"
 #include "app/transfer/serve.h"
+#include "base/clock.h"
 #include "base/list.h"
 
 #define LOOKUPS_MAX 16384
@@ -28,7 +33,15 @@ struct jsl_server {
 	struct jsl_server_opts opts;
 	struct jsl_list reads, checks; /* of lookups that wait for the disk */
 	size_t n_lookups;
+	struct jsl_trust trust;
+	uint64_t seed;
 };
+
+static struct jsl_key key_of(const struct jsl_server *s,
+			     const struct jsl_transfer_message *m)
+{
+	return jsl_files_key(s->seed, m->size, m->sha256);
+}
 
 static struct lookup *lookup_at(struct jsl_list *node)
 {
@@ -76,6 +89,14 @@ static void look(struct lookup *l)
 		refuse(l, JSL_TRANSFER_FAILED, strerror(-err));
 }
 
+/* The check of a single part costs little, and to remember it would cost memory. */
+static void trust(const struct lookup *l)
+{
+	if (l->m.size > JSL_TRANSFER_PART_BYTES)
+		jsl_trust_add(&l->server->trust, jsl_now_us(), key_of(l->server, &l->m),
+			      (uint8_t)l->place);
+}
+
 static void deliver(struct lookup *l, struct jsl_blob *part)
 {
 	struct jsl_transfer_message reply = {.kind = JSL_TRANSFER_OK,
@@ -83,6 +104,7 @@ static void deliver(struct lookup *l, struct jsl_blob *part)
 	const struct jsl_net *net = l->server->opts.net;
 
 	if (l->m.kind == JSL_TRANSFER_CHECK) {
+		trust(l);
 		end(l, &reply);
 		return;
 	}
@@ -107,6 +129,7 @@ static void on_result(void *arg, const struct jsl_disk_result *result)
 	}
 	place->suspect(place->arg, l->m.sha256);
 	if (l->m.place != 0 || l->place == JSL_SERVER_PLACES) {
+		jsl_trust_remove(&l->server->trust, key_of(l->server, &l->m));
 		refuse(l, JSL_TRANSFER_MISSING, "it has no good copy");
 		return;
 	}
@@ -128,8 +151,7 @@ static struct lookup *same_check(struct jsl_server *s,
 	return NULL;
 }
 
-void jsl_server_take(struct jsl_server *s, uint64_t id,
-		     const struct jsl_transfer_message *m)
+static void begin(struct jsl_server *s, uint64_t id, const struct jsl_transfer_message *m)
 {
 	struct lookup *l = s->n_lookups < LOOKUPS_MAX ? malloc(sizeof(*l)) : NULL;
 	bool is_check = m->kind == JSL_TRANSFER_CHECK;
@@ -157,6 +179,22 @@ void jsl_server_take(struct jsl_server *s, uint64_t id,
 		look(l);
 }
 
+/* Other readers wait for a new check too, because its reader may have seen damage. */
+void jsl_server_take(struct jsl_server *s, uint64_t id,
+		     const struct jsl_transfer_message *m)
+{
+	struct jsl_transfer_message reply = {.kind = JSL_TRANSFER_OK};
+
+	if (m->kind == JSL_TRANSFER_CHECK && m->takes_recent)
+		reply.place = jsl_trust_place(&s->trust, jsl_now_us(), key_of(s, m));
+	else if (m->kind == JSL_TRANSFER_CHECK)
+		jsl_trust_remove(&s->trust, key_of(s, m));
+	if (reply.place != 0)
+		jsl_net_answer(s->opts.net, id, &reply);
+	else
+		begin(s, id, m);
+}
+
 struct jsl_server *jsl_server_new(const struct jsl_server_opts *opts)
 {
 	struct jsl_server *s = calloc(1, sizeof(*s));
@@ -166,6 +204,8 @@ struct jsl_server *jsl_server_new(const struct jsl_server_opts *opts)
 	s->opts = *opts;
 	jsl_list_init(&s->reads);
 	jsl_list_init(&s->checks);
+	jsl_trust_init(&s->trust);
+	evutil_secure_rng_get_bytes(&s->seed, sizeof(s->seed));
 	return s;
 }
 
@@ -185,5 +225,6 @@ void jsl_server_free(struct jsl_server *s)
 		return;
 	drop_all(s, &s->reads);
 	drop_all(s, &s->checks);
+	jsl_trust_deinit(&s->trust);
 	free(s);
 }

@@ -5,7 +5,7 @@
 /*
  * Serves the files of a peer to readers (read.h). A peer has two places for files: its
  * directory as a voter, and its cache. Readers that ask for a check of the same file at
- * the same time share one.
+ * the same time share one, and a reader may accept a recent check (core/trust.h).
  */
 
 #include "app/disk/disk.h"

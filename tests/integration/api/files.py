@@ -118,6 +118,19 @@ class Downloads(unittest.TestCase):
             self.assertEqual((head.status, head.headers["Content-Length"], head.headers["ETag"]),
                              (200, str(len(data)), etag))
 
+    def test_does_not_hash_the_file_for_each_range(self) -> None:
+        data = os.urandom(MB)
+        path, copy = store(data), files / name_of(data)
+        api.expect(206, "GET", path, Range="bytes=0-0")
+        copy.chmod(0o644)
+        with open(copy, "r+b") as stream:
+            stream.write(b"damaged")  # a second check would find this
+            stream.flush()
+            answer = api.send("GET", path, Range="bytes=-1")
+            stream.seek(0)
+            stream.write(data)
+        self.assertEqual((answer.status, answer.body), (206, data[-1:]))
+
     def test_hides_the_files_of_others(self) -> None:
         ann, bob = new_key("ann"), new_key("bob")
         missing = api.expect(404, "GET", "/files/" + name_of(b"ann"), Authorization=bob)

@@ -121,6 +121,7 @@ static void begin_read(struct jsl_exchange *x, struct jsl_http_range range)
 				     .size = x->file.size,
 				     .first = range.first,
 				     .len = range.len,
+				     .checks = JSL_READ_RECENT_CHECKS,
 				     .on_piece = on_piece,
 				     .on_error = on_error,
 				     .arg = x};

@@ -16,14 +16,15 @@
 #include "base/util.h"
 
 enum { KIND, HEAD, FLAGS, PLACE, UPLOAD, OWNER = 12, OFFSET = 20, SIZE = 28, HASH = 36 };
-enum { IS_LAST = 1, HAS_SHA256 = 2 };
+enum { IS_LAST = 1, HAS_SHA256 = 2, TAKES_RECENT = 4 };
 
 void jsl_transfer_put_head(uint8_t ret_head[JSL_TRANSFER_HEAD],
 			   const struct jsl_transfer_message *m)
 {
 	ret_head[KIND] = (uint8_t)m->kind;
 	ret_head[HEAD] = JSL_TRANSFER_HEAD;
-	ret_head[FLAGS] = (m->is_last ? IS_LAST : 0) | (m->has_sha256 ? HAS_SHA256 : 0);
+	ret_head[FLAGS] = (m->is_last ? IS_LAST : 0) | (m->has_sha256 ? HAS_SHA256 : 0) |
+			  (m->takes_recent ? TAKES_RECENT : 0);
 	ret_head[PLACE] = m->place;
 	jsl_put_be64(ret_head + UPLOAD, m->upload);
 	jsl_put_be64(ret_head + OWNER, m->owner);
@@ -57,6 +58,7 @@ static bool decode(const struct jsl_blob *blob, struct jsl_transfer_message *m)
 		.kind = p[KIND],
 		.is_last = (p[FLAGS] & IS_LAST) != 0,
 		.has_sha256 = (p[FLAGS] & HAS_SHA256) != 0,
+		.takes_recent = (p[FLAGS] & TAKES_RECENT) != 0,
 		.place = p[PLACE],
 		.upload = jsl_get_be64(p + UPLOAD),
 		.owner = jsl_get_be64(p + OWNER),

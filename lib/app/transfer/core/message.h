@@ -42,9 +42,10 @@ enum jsl_transfer_kind {
 struct jsl_transfer_message {
 	enum jsl_transfer_kind kind;
 	bool is_last, has_sha256;
-	uint8_t place;	 /* a directory of the node, from 1; 0: any */
-	uint64_t upload; /* chosen by the gateway */
-	uint64_t owner;	 /* the number of the client in the store */
+	bool takes_recent; /* a check of the last ten minutes answers this CHECK */
+	uint8_t place;	   /* a directory of the node, from 1; 0: any */
+	uint64_t upload;   /* chosen by the gateway */
+	uint64_t owner;	   /* the number of the client in the store */
 	uint64_t offset, size;
 	uint8_t sha256[JSL_SHA256_LEN];
 	struct jsl_bytes bytes;
