@@ -35,6 +35,7 @@ final class Unpacker {
 	private final Frame facts;
 	private int pathLength;
 	private long unpacked; /* bytes of all entries */
+	private long directoryBytes;
 	private long nested;
 	private long diskBytes;
 	private int needed; /* the highest of the oldest class versions */
@@ -58,6 +59,8 @@ final class Unpacker {
 		} catch (IOException e) {
 			return new Frame(Frame.ENDED).put(Frame.OUTCOME, Frame.RUN_NO_ENTRY)
 				.put(Frame.MESSAGE, String.valueOf(e.getMessage()));
+		} catch (OutOfMemoryError e) {
+			return new Frame(Frame.ENDED).put(Frame.OUTCOME, Frame.RUN_NO_MEMORY);
 		}
 	}
 
@@ -104,13 +107,22 @@ final class Unpacker {
 		return new File(directory, harmless ? name : "unnamed.jar");
 	}
 
+	/** The limits of one zip also hold for the bundle. A copy has each name twice. */
+	private void count(Zip zip) throws Refusal {
+		unpacked += zip.bytes;
+		directoryBytes += zip.directoryBytes;
+		if (unpacked > Zip.BYTES_MAX)
+			throw zip.refusal("and the files before it unpack to more than " +
+				(Zip.BYTES_MAX >> 20) + " MB");
+		if (directoryBytes > Zip.DIRECTORY_MAX)
+			throw zip.refusal("and the files before it have more than " +
+				(Zip.DIRECTORY_MAX >> 20) + " MB of names and headers");
+	}
+
 	private void open(ZipTree tree, File copy, boolean isArchive) throws IOException, Refusal {
 		Attributes manifest;
 
-		unpacked += tree.zip.bytes;
-		if (unpacked > Zip.BYTES_MAX)
-			throw tree.zip.refusal("and the files before it unpack to more than " +
-				(Zip.BYTES_MAX >> 20) + " MB");
+		count(tree.zip);
 		if (bundle.jars.getUsableSpace() - bundle.reserve < tree.diskBytes() + tree.zip.bytes)
 			throw new IOException("its disk is full");
 		manifest = manifestOf(tree); /* that of a library could keep a compiler from starting */

@@ -26,8 +26,8 @@ import java.util.zip.ZipEntry;
 final class Zip implements Closeable {
 	static final int ITEMS_MAX = 100_000;
 	static final long BYTES_MAX = 250L << 20;
+	static final int DIRECTORY_MAX = 32 << 20; /* bytes */
 
-	private static final int DIRECTORY_MAX = 32 << 20; /* bytes */
 	private static final int LOCAL = 0x04034b50;
 	private static final int LOCAL_BYTES = 30;
 	private static final int END = 0x06054b50;
@@ -46,6 +46,8 @@ final class Zip implements Closeable {
 	final List<ZipItem> items = new ArrayList<>();
 	/** The sum of their sizes, at most BYTES_MAX. */
 	long bytes;
+	/** The size of the central directory, which has their names. */
+	int directoryBytes;
 	private final RandomAccessFile file;
 	private final Inflater inflater = new Inflater(true);
 	private final CRC32 crc = new CRC32();
@@ -142,7 +144,8 @@ final class Zip implements Closeable {
 		if (length > DIRECTORY_MAX)
 			throw refusal("has a directory of more than " + (DIRECTORY_MAX >> 20) +
 				" MB: its entries are too many, or their names too long");
-		readItems(read(start, (int)length));
+		directoryBytes = (int)length;
+		readItems(read(start, directoryBytes));
 		placeItems(start - offset, offset);
 	}
 

@@ -242,6 +242,20 @@ class Hostile(Case):
         self.refused('z.jar and the files before it unpack to more than 250 MB',
                      source=USES_LIBRARY, jars=[bomb, bomb], compile_only=1)
 
+    def test_names_take_room_too(self) -> None:
+        deep = ('d' * 240 + '/') * 4
+        names = store(pack(Item(f'{deep}{i}', method=STORED) for i in range(12000)))
+        self.refused('jars[2] and the files before it have more than 32 MB of names',
+                     source=USES_LIBRARY, jars=[names] * 3, compile_only=1)
+
+    def test_memory_of_the_unpacker(self) -> None:
+        section = ''.join(f'{letter}: \n' for letter in 'abcdefghijklmnopqrstuvwxyz')
+        text = ''.join(f'\nName: {i}\n{section}' for i in range(70000))
+        trees = [Item(f'\u0100{i}' + ('d' * 220 + '/') * 4 + 'd/' * 55) for i in range(1600)]
+        result = self.runner.run(archive=store(pack([manifest(text), *trees])))
+        self.assertEqual(result['status'], 'compile_limit', result)
+        self.assertIn('could not open the archive: Memory limit exceeded', result['message'])
+
     def test_odd_manifests(self) -> None:
         self.refused('which has more than 8 MB', source=USES_LIBRARY,
                      jars=[store(library(zeros('META-INF/MANIFEST.MF', 9)))])
