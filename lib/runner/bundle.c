@@ -11,6 +11,7 @@
 #include <event2/buffer.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include <jsl/err.h>
 
@@ -107,19 +108,6 @@ static int make_key(uint8_t *ret_key, bool has_archive,
 	return jsl_io_sha256_parts(parts, 1 + 3 * n, ret_key);
 }
 
-static struct jsl_runner__bundle *find(struct jsl_runner *r, const uint8_t *key)
-{
-	jsl_list_foreach (it, &r->bundles.all) {
-		struct jsl_runner__bundle *b =
-			jsl_container_of(it, struct jsl_runner__bundle, link);
-
-		if (b->state != JSL_BUNDLE_FAILED &&
-		    memcmp(b->key, key, sizeof(b->key)) == 0)
-			return b;
-	}
-	return NULL;
-}
-
 /** @message is taken. */
 static void settle(struct jsl_runner__bundle *b, enum jsl_runner__bundle_state state,
 		   enum jsl_status status, char *message)
@@ -135,6 +123,23 @@ static void fail(struct jsl_runner__bundle *b, enum jsl_status status, const cha
 	settle(b, JSL_BUNDLE_FAILED, status,
 	       jsl_format("The worker could not open the %s: %s",
 			  b->has_archive ? "archive" : "jars", why));
+}
+
+/** An administrator may have deleted the directory of an open bundle. */
+static struct jsl_runner__bundle *find(struct jsl_runner *r, const uint8_t *key)
+{
+	jsl_list_foreach (it, &r->bundles.all) {
+		struct jsl_runner__bundle *b =
+			jsl_container_of(it, struct jsl_runner__bundle, link);
+
+		if (memcmp(b->key, key, sizeof(b->key)) != 0)
+			continue;
+		if (b->state == JSL_BUNDLE_OPEN && access(b->jars, F_OK) < 0)
+			fail(b, JSL_STATUS_INTERNAL, "its directory was deleted");
+		if (b->state != JSL_BUNDLE_FAILED)
+			return b;
+	}
+	return NULL;
 }
 
 static void on_opened(void *arg, const struct jsl_result *result)

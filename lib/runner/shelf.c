@@ -121,8 +121,11 @@ static int make_parts(const struct jsl_runner *r, int dir)
 int jsl_runner__shelf_take(struct jsl_runner *r, char **ret_path)
 {
 	jsl_autofree char *path = NULL;
-	int err = r->shelf.dir != NULL ? 0 : choose_dir(r), lock = -EAGAIN;
+	int err, lock = -EAGAIN;
 
+	if (r->shelf.dir != NULL && access(r->shelf.dir, F_OK) < 0) /* it was deleted */
+		free(jsl_steal(&r->shelf.dir));
+	err = r->shelf.dir != NULL ? 0 : choose_dir(r);
 	if (err != 0)
 		return err;
 	for (int i = 0; lock == -EAGAIN && i < TRIES_MAX; i++) {

@@ -301,6 +301,12 @@ class Cache(Case):
         self.assertEqual(self.runner.unpacked(), own)
         self.assertTrue((TOP / 'outside/file').exists())
 
+    def test_may_be_deleted(self) -> None:
+        archive = store(program())
+        self.ok(archive=archive)
+        shutil.rmtree(self.runner.shelf)
+        self.ok(archive=archive)
+
     def test_failures_are_not_kept(self) -> None:
         data = program(Item('late'))
         archive = store(data)
