@@ -86,8 +86,8 @@ struct jsl_instance_opts {
 	size_t size; /**< Set by JSL_INSTANCE_OPTS_INIT. */
 	/**
 	 * The program, with jsl_spec.handler set (copied). Its wall_ms bounds each call.
-	 * Its cpu_ms bounds the CPU time between two ends of calls. Its input and its
-	 * output_kb have no effect.
+	 * Its cpu_ms bounds the CPU time between two ends of calls. Its input,
+	 * input_file, expected_file and output_kb have no effect.
 	 */
 	const struct jsl_spec *spec;
 	size_t spec_size; /**< Set by JSL_INSTANCE_OPTS_INIT. */

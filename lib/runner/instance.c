@@ -478,6 +478,7 @@ static int take_opts(const struct jsl_instance_opts *given,
 	    ret_spec->try_start != 0)
 		return -EINVAL;
 	ret_spec->input = (struct jsl_bytes){0};
+	ret_spec->input_file = ret_spec->expected_file = NULL;
 	ret_opts->spec = NULL;
 	ret_opts->concurrency = (uint32_t)jsl_max(ret_opts->concurrency, 1);
 	ret_opts->start_ms = jsl_runner__start_ms(ret_opts->start_ms);

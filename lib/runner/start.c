@@ -171,13 +171,17 @@ static bool read_line(struct jsl_runner__stream *s, char *line, size_t size)
 	return line[0] != '\0';
 }
 
-/** Start no JVM in the background for a while. */
-static void back_off(struct jsl_runner *r)
+/**
+ * A JVM of @p did not start: start none in the background for a while. A user's jar can
+ * cause such a failure, and must not take the waiting JVMs from other users.
+ */
+static void back_off(struct jsl_runner *r, const struct jsl_runner__profile *p)
 {
 	r->backoff_ms = r->backoff_ms == 0 ? JSL_RUNNER__BACKOFF_MS : r->backoff_ms * 2;
 	if (r->backoff_ms > JSL_RUNNER__BACKOFF_MAX_MS)
 		r->backoff_ms = JSL_RUNNER__BACKOFF_MAX_MS;
-	r->not_before_us = jsl_now_us() + (uint64_t)r->backoff_ms * 1000;
+	if (!jsl_runner__profile_has_files(p))
+		r->not_before_us = jsl_now_us() + (uint64_t)r->backoff_ms * 1000;
 }
 
 /** Compose r->failure; see jsl_runner__start_failed(). */
@@ -221,7 +225,7 @@ void jsl_runner__start_failed(struct jsl_runner *r, struct jsl_runner__vm *vm,
 	r->stats.starts_failed++;
 	describe(r, vm, layer, text);
 	jsl_log_write(&r->log, JSL_LOG_WARN, "runner", "%s", r->failure);
-	back_off(r);
+	back_off(r, &vm->profile);
 	if (!vm->was_ready) {
 		jsl_runner__fit_note(r, &vm->profile, false);
 		blame(r, vm);
@@ -290,7 +294,7 @@ static int start(struct jsl_runner *r, const struct jsl_runner__profile *p,
 	}
 	snprintf(r->failure, sizeof(r->failure), "No sandbox: %s", why);
 	r->stats.starts_failed++;
-	back_off(r);
+	back_off(r, p);
 	jsl_runner__kick(r);
 	return err;
 }

@@ -15,6 +15,7 @@
 #include <jsl/err.h>
 
 #include "../lib/suite.h"
+#include "runner/runner_int.h"
 #include "runner_fixture.h"
 
 /** A source that answers when the test says so. */
@@ -102,6 +103,13 @@ static void on_done(void *arg, const struct jsl_result *r)
 	w->f.runner = NULL;
 }
 
+static void on_answer(void *arg, void *tag, const struct jsl_call_result *r)
+{
+	(void)arg;
+	(void)tag;
+	(void)r;
+}
+
 static struct jsl_runner_job *start(struct world *w, const struct jsl_spec *spec)
 {
 	struct jsl_runner_job *job;
@@ -157,6 +165,47 @@ START_TEST(a_file_that_cannot_be_had_is_named)
 }
 END_TEST
 
+START_TEST(a_start_that_fails_with_files_does_not_pause_the_pool)
+{
+	char path[64]; /* only this process has it, so bubblewrap cannot mount it */
+	struct world w;
+
+	if (!begin(&w))
+		return;
+	snprintf(path, sizeof(path), "/proc/self/task/%d/comm", (int)getpid());
+	start(&w, &with_archive);
+	w.source.done(w.source.tag, 0, path, NULL);
+	expect_end(&w, JSL_STATUS_NO_SANDBOX, path);
+	ck_assert_uint_eq(w.f.runner->not_before_us, 0);
+	end(&w);
+}
+END_TEST
+
+START_TEST(an_instance_fetches_no_input_and_no_expected_output)
+{
+	const struct jsl_spec spec = {.sources = &source_file,
+				      .n_sources = 1,
+				      .handler = "A",
+				      .input_file = &file,
+				      .expected_file = &file};
+	struct jsl_instance_opts opts = JSL_INSTANCE_OPTS_INIT;
+	struct jsl_instance *instance;
+	struct world w;
+
+	if (!begin(&w))
+		return;
+	opts.spec = &spec;
+	opts.arg = &w;
+	opts.on_answer = on_answer;
+	opts.on_end = on_done;
+	ck_assert_int_eq(jsl_instance_new(&instance, w.f.runner, &opts), 0);
+	event_base_loop(w.f.base, EVLOOP_NONBLOCK);
+	ck_assert_int_eq(w.source.n_asked, 0);
+	jsl_instance_free(instance);
+	end(&w);
+}
+END_TEST
+
 START_TEST(f5_jobs_share_an_archive_until_the_last_is_cancelled)
 {
 	struct jsl_runner_job *first, *second;
@@ -208,6 +257,8 @@ END_TEST
 
 SUITE_MAIN("stored files of a runner", f5_a_job_waits_for_its_file_and_then_gives_it_back,
 	   a_file_that_cannot_be_had_is_named,
+	   a_start_that_fails_with_files_does_not_pause_the_pool,
+	   an_instance_fetches_no_input_and_no_expected_output,
 	   f5_jobs_share_an_archive_until_the_last_is_cancelled,
 	   a_freed_runner_gives_all_files_back,
 	   rule_8_the_name_of_a_stored_file_is_checked)
