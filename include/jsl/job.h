@@ -174,8 +174,7 @@ struct jsl_spec {
 	 */
 	const struct jsl_stored_file *expected_file;
 	uint64_t compare; /**< With expected_file: an enum jsl_compare. */
-	/** With JSL_COMPARE_WORDS: the absolute or relative error that a number may have.
-	 */
+	/** With JSL_COMPARE_WORDS: the allowed absolute or relative error of a number. */
 	double tolerance;
 	uint64_t event; /**< With handler: an enum jsl_event. */
 	/** With handler: the function's name for Lambda's Context; may be NULL or "". */
@@ -289,8 +288,7 @@ struct jsl_result {
 	const char *handler;
 	/** The HTTP status with which a handler answered; 0: there is no answer. */
 	uint64_t http_status;
-	/** Not 0: the output was compared with jsl_spec.expected_file, whatever the
-	 * status. */
+	/** Not 0: the output was compared with jsl_spec.expected_file, for any status. */
 	uint64_t compared;
 	/** The line of the output with the first difference, from 1; 0: there is none. */
 	uint64_t wrong_line;

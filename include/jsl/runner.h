@@ -186,8 +186,7 @@ struct jsl_runner_opts {
 	uint64_t unpack_mb;
 	/** Room that unpacking leaves free on its disk, in MiB. */
 	uint64_t unpack_reserve_mb;
-	/** Not 0: programs may load native libraries from /tmp, and execute files there.
-	 */
+	/** Not 0: programs may execute their own files, and load them as libraries. */
 	uint64_t native;
 };
 

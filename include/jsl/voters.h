@@ -42,9 +42,9 @@ enum jsl_node_change_end {
 	JSL_NODE_CHANGE_NO_ADDRESS,    /**< The name of the node has no address. */
 	/** There was no leader for a minute. The change may still happen. */
 	JSL_NODE_CHANGE_NO_LEADER,
-	JSL_NODE_CHANGE_TOO_OLD,       /**< The node's version cannot read the state. */
-	JSL_NODE_CHANGE_OTHER_HISTORY, /**< The node has the journal of another history.
-					*/
+	JSL_NODE_CHANGE_TOO_OLD, /**< The node's version cannot read the state. */
+	/** The node has the journal of another history. */
+	JSL_NODE_CHANGE_OTHER_HISTORY,
 	/** The service has not approved it in time; see jsl_service_approve_change(). */
 	JSL_NODE_CHANGE_HELD_BACK
 };

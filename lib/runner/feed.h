@@ -19,8 +19,7 @@ struct jsl_runner__feed;
  */
 typedef void (*jsl_runner__feed_fn)(void *arg, const struct jsl_bytes *piece);
 
-/** Returns 0 with *@ret_feed (given), or -errno. The log has the cause of each failure.
- */
+/** Returns 0 with *@ret_feed (given), or -errno. It logs the cause of each failure. */
 int jsl_runner__feed_new(struct jsl_runner__feed **ret_feed, struct jsl_runner *r,
 			 const char *path, uint64_t size, jsl_runner__feed_fn fn,
 			 void *arg);

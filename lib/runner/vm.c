@@ -452,8 +452,7 @@ void jsl_runner__vm_write(struct jsl_runner__vm *vm)
 		close_stdin(vm); /* the JVM has everything */
 }
 
-/** After a failure the pipe stays open, so that the program never sees a shorter input.
- */
+/** After a failure the pipe stays open, so the program never sees a shorter input. */
 static void on_input(void *arg, const struct jsl_bytes *piece)
 {
 	struct jsl_runner__vm *vm = arg;

@@ -14,7 +14,7 @@
  *
  * MODE is "sandbox", "none", or "directory": no sandbox, but new directories for a job.
  * box_proto.h has the options. `jsl-box feed PATH` and `jsl-box sweep PATH` start no
- *java; see feed.c and sweep.c.
+ * JVM; see feed.c and sweep.c.
  */
 
 #include "config.h"
