@@ -166,6 +166,21 @@ class Fields(unittest.TestCase):
                 self.assertEqual(text.replace(file, missing), refusal(
                     404, method, path, body.replace("#", missing), **headers))
 
+    def test_a_kept_answer_serves_only_the_owner_of_its_file(self) -> None:
+        owner, other = new_key("first"), new_key("second")
+        upload(ECHO, **other)
+        body = {"archive": upload(ECHO, **owner), "stdin_file": upload(b"private", **owner)}
+
+        def send(path: str, key: dict[str, str]) -> tuple[int, str | None, bool]:
+            answer = api.send("POST", path, body, Content_Type=JSON, Idempotency_Key="same",
+                              Prefer=WAIT, **key)
+            return answer.status, answer.headers["Cached-Response"], "private" in str(answer.body)
+
+        for path, fresh, kept in ("/compileandrun", "false", "true"), ("/jobs", None, None):
+            self.assertEqual([send(path, key) for key in (owner, owner, other, ADMIN)],
+                             [(200, fresh, True), (200, kept, True),
+                              (404, fresh, False), (404, fresh, False)])
+
 
 class Functions(unittest.TestCase):
     def test_a_jar_with_a_main_class_is_a_program(self) -> None:
@@ -209,6 +224,13 @@ class Functions(unittest.TestCase):
         self.assertEqual(call("/fn/web/", '"ab"'), b'"abab"')
         with api.open("HEAD", "/files/" + sha256(jar("Plain")), None, owner) as response:
             self.assertEqual(response.status, 200)
+
+    def test_a_new_source_finds_its_handler_through_the_jars_of_its_function(self) -> None:
+        body = {"jars": [upload(jar("Web"))], "cases": [{}]}
+        api.expect(201, "PUT", "/functions/heir", body)
+        shown = api.expect(201, "PUT", "/functions/heir",
+                           {"function": "heir", "source": "class Heir extends Web {}"})
+        self.assertEqual(shown["handler"], "Heir")
 
     def test_a_handler_of_lambda_gets_its_name_and_its_event(self) -> None:
         shown = api.expect(201, "PUT", "/functions/whoami", LAMBDA, JSL_Event="http-2.0")

@@ -205,16 +205,21 @@ static const struct jsl_run_kind opening = {
 	.then = then_store,
 };
 
-static bool copies_handler(const struct jsl_gateway *g, const Store__Request *request)
+/* A copy takes the handler of its function. New code takes the jars, which may have the
+ * superclass of a handler; the gateway only knows that such a function is private. */
+static bool may_inherit_handler(const struct jsl_gateway *g,
+				const Store__Request *request)
 {
 	const Store__Endpoint *base;
 
-	if (request->function == NULL || jsl_plan_has_code(request) ||
-	    request->main != NULL)
+	if (request->function == NULL || request->main != NULL)
 		return false;
 	base = jsl_catalog_find(jsl_store_client_catalog(g->store_client),
 				request->function, request->version);
-	return base != NULL && base->kind == STORE__ENDPOINT__KIND__HANDLER;
+	if (base == NULL)
+		return false;
+	return jsl_plan_has_code(request) ? base->is_private
+					  : base->kind == STORE__ENDPOINT__KIND__HANDLER;
 }
 
 /* The first run for @request, or NULL if it needs none. */
@@ -224,7 +229,7 @@ static const struct jsl_run_kind *first_run(const struct jsl_gateway *g,
 	if (jsl_plan_has_jars(request) && !jsl_plan_has_code(request) &&
 	    request->function == NULL)
 		return &opening;
-	if (jsl_plan_may_be_handler(request) || copies_handler(g, request) ||
+	if (jsl_plan_may_be_handler(request) || may_inherit_handler(g, request) ||
 	    request->has_archive || jsl_plan_has_jars(request))
 		return &search;
 	/* The source of another function has been compiled, but only by its own JDK. */
