@@ -33,7 +33,7 @@ struct jsl_route {
 	enum jsl_route_errors errors;
 	bool lowers_limits; /* a limit that is too high is lowered; else it is refused */
 	bool takes_file;    /* each body is a stream of up to file-mb */
-	bool takes_archive; /* only a body with the type of a jar or zip is */
+	bool takes_archive; /* likewise, but only a body with the type of a jar or zip */
 	/* See struct jsl_http_route. */
 	bool is_probe, has_hosts;
 	jsl_http_gate_fn gate;

@@ -63,8 +63,7 @@ static json_t *frames_json(const char *text)
 	return array;
 }
 
-/* A class may have its own toString(), so the name in the runner's message comes first.
- */
+/* A class may override toString(), so the name in the runner's message comes first. */
 static struct jsl_bytes class_of(const struct jsl_aws_failure *f)
 {
 	const char *name = strncmp(f->message, UNCAUGHT, strlen(UNCAUGHT)) == 0

@@ -10,7 +10,6 @@
 #include "app/gateway/parse/multipart.h"
 #include "app/gateway/parse/request.h"
 #include "app/http/http.h"
-#include "app/http/http.h"
 #include "base/utf8.h"
 #include "base/util.h"
 
