@@ -170,7 +170,7 @@ JSL_API int jsl_service_queue(struct jsl_node *n, uint64_t session,
  * Lets a change of the voters go on (jsl/voters.h). A service that keeps data beside the
  * journal calls this when the next voters have that data. If the leader cannot append the
  * list within a second, JSL_SERVICE_VOTERS comes again with a new number. A change that
- * is not approved within 30 s ends with JSL_NODE_CHANGE_HELD_BACK.
+ * the service leaves unapproved for 30 s ends with JSL_NODE_CHANGE_HELD_BACK.
  *
  * @param n       the leader
  * @param session from JSL_SERVICE_OPEN

@@ -52,6 +52,7 @@ static void announce(struct jsl_cluster *c)
 
 	a->attempt = attempt_of(c);
 	a->number++;
+	a->announced_us = c->now_us;
 	a->until_us = 0;
 	v.n_voters = copy_ids(&c->voters, v.voters);
 	if (a->attempt.committed != 0)
@@ -89,4 +90,13 @@ bool jsl_cluster__is_approved(const struct jsl_cluster *c)
 {
 	return !c->approval.needed ||
 	       (c->now_us < c->approval.until_us && is_announced(c));
+}
+
+/* A leader whose journal is shut has no session, so its service was never asked. */
+bool jsl_cluster__is_held_back(const struct jsl_cluster *c)
+{
+	const struct jsl_cluster_approval *a = &c->approval;
+
+	return a->needed && c->session.link != 0 && a->until_us == 0 &&
+	       c->now_us >= a->announced_us + LAPSE_US;
 }

@@ -86,7 +86,7 @@ struct jsl_cluster_reconfig {
 	struct jsl_reconfig request; /* number 0: none */
 	uint64_t link;		     /* for the reply; may be JSL_CLUSTER_LINK_LOCAL */
 	bool appended;		     /* the new list is in the journal */
-	bool held;		     /* the last try lacked only the service's approval */
+	bool held;		     /* the service has held the last try back */
 	uint64_t follow_us;	     /* how long to wait for a majority of followers */
 	uint64_t until_us;	     /* when it fails, unless the list is appended */
 	uint64_t retry_us;	     /* when to try again */
@@ -103,6 +103,7 @@ struct jsl_cluster_approval {
 	bool needed;
 	struct jsl_cluster_attempt attempt; /* as last announced to the service */
 	uint64_t number;		    /* of that announcement */
+	uint64_t announced_us;		    /* its time */
 	uint64_t until_us;		    /* when its approval lapses; 0: it has none */
 };
 
@@ -391,6 +392,8 @@ enum jsl_node_change_end jsl_cluster__next_list(const struct jsl_cluster *c,
 void jsl_cluster__approval_advance(struct jsl_cluster *c);
 void jsl_cluster__approve(struct jsl_cluster *c, uint64_t change);
 bool jsl_cluster__is_approved(const struct jsl_cluster *c);
+/* True if the service knows of the change, and has had the time to approve it. */
+bool jsl_cluster__is_held_back(const struct jsl_cluster *c);
 
 /* op_caller.c */
 void jsl_cluster__caller_init(struct jsl_cluster *c);

@@ -264,8 +264,8 @@ static enum jsl_node_change_end try_reconfig(struct jsl_cluster *c)
 	if (!has_majority(c, &next))
 		return c->now_us < rc->follow_us ? 0 : JSL_NODE_CHANGE_NO_MAJORITY;
 	ev.voters = &next;
-	rc->held = !jsl_cluster__is_approved(c);
-	if (!rc->held && jsl_election__rests_on_list(c->election))
+	rc->held = jsl_cluster__is_held_back(c);
+	if (jsl_cluster__is_approved(c) && jsl_election__rests_on_list(c->election))
 		rc->appended = jsl_cluster__step_journal(c, &ev) == 0;
 	return 0;
 }

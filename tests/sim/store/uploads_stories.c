@@ -196,6 +196,16 @@ static void a_change_waits_for_a_file_in_the_outbox(void)
 	EXPECT(added.code == CODE(OK) && world.change_end == 0);
 }
 
+static void a_shut_journal_is_no_lack_of_files(void)
+{
+	for_each_peer(id, world.voters) sim_crash(PEER(id));
+	PEER(1)->disk.journal.recovering = PEER(2)->disk.journal.recovering = true;
+	for_each_peer(id, world.voters) sim_start(PEER(id));
+	change_voters(JSL_NODE_REMOVE_VOTER, 1);
+	AWAIT(50000, world.change_end != 0);
+	EXPECT(world.change_end == JSL_NODE_CHANGE_NO_MAJORITY);
+}
+
 static void the_last_copy_is_not_removed(void)
 {
 	fill(BIT(1));
@@ -335,6 +345,7 @@ static const struct story {
 	STORY(an_upload_heals_a_lost_file),
 	STORY(a_change_waits_for_copies),
 	STORY(a_change_waits_for_a_file_in_the_outbox),
+	STORY(a_shut_journal_is_no_lack_of_files),
 	STORY(the_last_copy_is_not_removed),
 	STORY(a_job_overtakes_the_unlisting),
 	STORY(an_upload_overtakes_the_unlisting),
