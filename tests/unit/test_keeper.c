@@ -220,6 +220,24 @@ START_TEST(a_full_key_may_replace_its_own_file)
 }
 END_TEST
 
+START_TEST(replacements_leave_room_for_other_keys)
+{
+	struct jsl_keeper_upload all[ALL_MAX / 50];
+	size_t admitted = 0;
+
+	begin();
+	listed = (struct jsl_files_usage){3, 250};
+	list(KEY, 0, 50);
+	for (size_t i = 0; i < JSL_COUNT(all); i++) {
+		all[i] = (struct jsl_keeper_upload){.owner = KEY, .sha256 = hash(0)};
+		admitted += admit(&all[i], 50, 0) == JSL_FILES_ADMITTED;
+	}
+	ck_assert_int_eq(upload(OTHER_KEY, 1, 100), JSL_FILES_ADMITTED);
+	ck_assert_uint_eq(admitted, FILE_MAX / 50);
+	end();
+}
+END_TEST
+
 START_TEST(uploads_and_repairs_leave_the_reserve)
 {
 	struct jsl_keeper_upload a = {.owner = KEY}, b = a;
@@ -367,7 +385,7 @@ END_TEST
 
 SUITE_MAIN("keeper", unfinished_uploads_count, an_upload_counts_whoever_else_has_the_file,
 	   all_files_and_their_number_have_bounds, a_full_key_may_replace_its_own_file,
-	   uploads_and_repairs_leave_the_reserve, a_cut_file_is_fetched_again,
-	   a_check_of_a_replaced_copy_is_void, checks_are_slow_and_daily,
-	   a_lacking_voter_deletes_nothing, a_whole_disk_is_repaired,
-	   lost_files_cause_little_work)
+	   replacements_leave_room_for_other_keys, uploads_and_repairs_leave_the_reserve,
+	   a_cut_file_is_fetched_again, a_check_of_a_replaced_copy_is_void,
+	   checks_are_slow_and_daily, a_lacking_voter_deletes_nothing,
+	   a_whole_disk_is_repaired, lost_files_cause_little_work)

@@ -76,8 +76,9 @@ bool jsl_keeper_has(const struct jsl_keeper *k, const uint8_t *sha256);
 /** An unfinished upload. The caller sets the first two fields, and zeros the rest. */
 struct jsl_keeper_upload {
 	uint64_t owner; /* the number of its API key; JSL_FILES_ADMIN */
-	/* The hash that the client has announced (borrowed), or NULL. If the owner lists
-	 * that file, it needs no further room. So a full key can replace a lost file. */
+	/* The hash that the client has announced (borrowed), or NULL. Uploads of files
+	 * that the owner lists may exceed the bounds by file-mb. So a full key can
+	 * replace a lost file. */
 	const uint8_t *sha256;
 	bool admitted;
 	uint64_t size, written;

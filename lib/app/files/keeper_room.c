@@ -121,12 +121,16 @@ static void count_upload(struct jsl_keeper *k, const struct jsl_keeper_upload *u
 	k->unwritten_bytes += (uint64_t)sign * (u->size - u->written);
 }
 
-static bool replaces_own(const struct jsl_keeper *k, const struct jsl_keeper_upload *u)
+/* @unlisted_bytes are the other uploads and claims of the owner. Without their bound, one
+ * key could fill files-mb with stalled uploads of a file that it lists. */
+static bool may_replace(const struct jsl_keeper *k, const struct jsl_keeper_upload *u,
+			uint64_t unlisted_bytes)
 {
 	const struct jsl_keeper_entry *e =
 		u->sha256 != NULL ? jsl_keeper__find(k, u->sha256) : NULL;
 
 	return e != NULL && u->size <= e->size &&
+	       unlisted_bytes + u->size <= k->opts.bounds.file_bytes &&
 	       k->opts.owns(k->opts.arg, u->owner, u->sha256);
 }
 
@@ -137,13 +141,14 @@ static enum jsl_files_verdict judge(const struct jsl_keeper *k, uint64_t free_by
 {
 	const struct account *a = find_account(k, u->owner);
 	enum jsl_files_verdict verdict = JSL_FILES_ADMITTED;
-	struct jsl_files_usage own, all;
+	struct jsl_files_usage own, all, unlisted = {0};
 
 	k->opts.usage(k->opts.arg, u->owner, &own, &all);
 	if (a != NULL)
-		own = jsl_files_sum(own, a->usage);
+		unlisted = a->usage;
+	own = jsl_files_sum(own, unlisted);
 	all = jsl_files_sum(all, jsl_files_sum(k->unlisted, k->sums.ownerless));
-	if (!replaces_own(k, u))
+	if (!may_replace(k, u, unlisted.bytes))
 		verdict = jsl_files_admit(&k->opts.bounds, u->owner, u->size, own, all,
 					  ret_refusal);
 	if (verdict != JSL_FILES_ADMITTED ||
