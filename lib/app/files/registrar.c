@@ -214,12 +214,21 @@ int jsl_registrar_set_voters(struct jsl_registrar *r, uint64_t now_us,
 	return 0;
 }
 
+bool jsl_registrar_is_current(const struct jsl_registrar *r, uint64_t from,
+			      const Store__FromKeeper *m)
+{
+	for (size_t i = 0; i < JSL_FILES_MEMBERS_MAX; i++)
+		if (r->members[i].id == from)
+			return m->round != 0 && m->round == r->members[i].round;
+	return false;
+}
+
 int jsl_registrar_take(struct jsl_registrar *r, uint64_t from, const Store__FromKeeper *m)
 {
-	struct jsl_registrar_member *member = from != 0 ? find_member(r, from) : NULL;
+	struct jsl_registrar_member *member = find_member(r, from);
 	Store__ToKeeper ack = STORE__TO_KEEPER__INIT;
 
-	if (member == NULL || member->round == 0 || m->round != member->round)
+	if (!jsl_registrar_is_current(r, from, m))
 		return 0;
 	if (m->answer != NULL)
 		take_answer(r, bit_of(r, member), m->answer);

@@ -79,6 +79,9 @@ int jsl_registrar_set_voters(struct jsl_registrar *r, uint64_t now_us,
 /** Node @id has a link; a repetition is fine. @last_listing is that of the state. */
 void jsl_registrar_link_up(struct jsl_registrar *r, uint64_t id, uint64_t last_listing);
 int jsl_registrar_link_down(struct jsl_registrar *r, uint64_t now_us, uint64_t id);
+/** True if @m comes from a member, in its present round. Other messages are ignored. */
+bool jsl_registrar_is_current(const struct jsl_registrar *r, uint64_t from,
+			      const Store__FromKeeper *m);
 int jsl_registrar_take(struct jsl_registrar *r, uint64_t from,
 		       const Store__FromKeeper *m);
 

@@ -133,14 +133,17 @@ void jsl_store__files_link(struct jsl_store *s, uint64_t id, bool up)
 		(void)jsl_store__ok(s, jsl_registrar_link_down(r, s->time.now_us, id));
 }
 
-/* A fence passes the outbox, so it comes after each FILE that this leader has decided. */
+/* A fence passes the outbox, so it comes after each FILE that this leader has decided.
+ * A removed voter would never apply its fence, and would ask again and again. */
 void jsl_store__from_keeper(struct jsl_store *s, uint64_t from,
 			    const Store__FromKeeper *m)
 {
+	struct jsl_registrar *r = &s->session.files.registrar;
 	Store__Command c = STORE__COMMAND__INIT;
 
-	(void)jsl_store__ok(s, jsl_registrar_take(&s->session.files.registrar, from, m));
-	if (!m->has_fence || s->outbox.bytes > JSL_STORE_BACKLOG_MAX)
+	(void)jsl_store__ok(s, jsl_registrar_take(r, from, m));
+	if (!m->has_fence || !jsl_registrar_is_current(r, from, m) ||
+	    s->outbox.bytes > JSL_STORE_BACKLOG_MAX)
 		return;
 	c.kind = STORE__COMMAND__KIND__TIME;
 	JSL_STORE_SET(&c, fence, m->fence);

@@ -317,6 +317,18 @@ static void a_file_on_its_way_out_is_not_confirmed(void)
 	pass(3000);
 }
 
+static void a_removed_voter_causes_no_commands(void)
+{
+	uint64_t index;
+
+	send_to(BIT(1), 1);
+	change_voters(JSL_NODE_REMOVE_VOTER, 1);
+	AWAIT(5000, world.change_end == JSL_NODE_CHANGE_DONE);
+	index = world.index;
+	pass(HOUR_MS + 5000);
+	EXPECT(has(1, 1) && world.index == index);
+}
+
 static void unlisted_files_survive_an_accepted_loss(void)
 {
 	upload(world.voters, 1);
@@ -354,6 +366,7 @@ static const struct story {
 	STORY(a_confirmed_file_stays),
 	STORY(a_file_waits_an_hour_for_its_commit),
 	STORY(a_file_on_its_way_out_is_not_confirmed),
+	STORY(a_removed_voter_causes_no_commands),
 	STORY(unlisted_files_survive_an_accepted_loss),
 };
 
