@@ -79,6 +79,72 @@ START_TEST(the_leader_checks_the_bounds)
 }
 END_TEST
 
+/* A job of @owner that waits, and so keeps the function of ONE with its file. */
+static struct jsl_queue_id keep_function(size_t owner)
+{
+	struct sim_draft *d = sim_draft_job(key_names[owner], NULL, "1 1 x");
+
+	d->request.function = (char *)key_names[ONE];
+	JSL_STORE_SET(&d->request, delay_ms, 10 * HOUR_MS);
+	return submit(d);
+}
+
+static void check_upload(size_t owner, size_t file, Store__Code code)
+{
+	struct jsl_keeper_facts facts = {.free_bytes = UINT64_MAX};
+	struct jsl_keeper_upload u = {.owner = world.owners[owner]};
+	struct jsl_keeper *k = jsl_store_keeper(PEER(1)->store);
+	struct jsl_files_refusal why;
+
+	ck_assert_int_eq(jsl_keeper_admit(k, &facts, &u, file_size(file), 0, &why),
+			 code == CODE(OK) ? JSL_FILES_ADMITTED : JSL_FILES_QUOTA);
+	jsl_keeper_abort(k, &u);
+	ck_assert_int_eq(sim_await(adding(owner, file), 0)->code, code);
+}
+
+static uint64_t charged_after_snapshot(size_t owner)
+{
+	struct jsl_blob *snapshot = jsl_state_save(state());
+	struct jsl_state st;
+	uint64_t bytes;
+
+	ck_assert_int_eq(jsl_state_init(&st, 1), 0);
+	ck_assert_int_eq(jsl_state_load(&st, jsl_store_bytes(snapshot)), 0);
+	jsl_state_check(&st);
+	bytes = jsl_state_charged_files(jsl_order_get(&st.owners, world.owners[owner]))
+			.bytes;
+	jsl_state_deinit(&st);
+	jsl_blob_unref(snapshot);
+	return bytes;
+}
+
+START_TEST(s22_no_other_key_keeps_the_room_full)
+{
+	struct jsl_queue_id own, foreign;
+
+	begin_files(4 * file_size(9));
+	EXPECT(adding(ONE, 5), OK);
+	EXPECT(draft_naming(KIND(DEPLOY), ONE, 5, 1), OK);
+	foreign = keep_function(TWO);
+	own = keep_function(ONE);
+	EXPECT(named(KIND(DELETE_FUNCTION), "one", "one"), OK);
+	PASS(HOUR_MS + 5000);
+	check_upload(ONE, 6, CODE(QUOTA));
+	ck_assert_uint_eq(charged_after_snapshot(ONE), file_size(5));
+	EXPECT(about(KIND(CANCEL), "one", own), OK);
+	PASS(1000);
+	check_upload(ONE, 6, CODE(OK));
+	ck_assert(is_listed(5));
+	ck_assert_uint_eq(charged_after_snapshot(ONE), file_size(6));
+
+	EXPECT(about(KIND(CANCEL), "two", foreign), OK);
+	PASS(HOUR_MS + 5000);
+	check_upload(ONE, 9, CODE(OK));
+	check_upload(ONE, 1, CODE(QUOTA));
+	sim_deinit();
+}
+END_TEST
+
 START_TEST(a_file_that_the_voters_lack_is_refused)
 {
 	struct sim_draft *d;
@@ -209,8 +275,8 @@ START_TEST(a_malformed_listing_stops_the_voter)
 END_TEST
 
 SUITE_MAIN("files of the store", a_file_is_only_its_owners, the_leader_checks_the_bounds,
-	   a_file_that_the_voters_lack_is_refused, s17_files_wait_for_the_format,
-	   f3_a_cluster_without_files_waits_for_no_report,
+	   s22_no_other_key_keeps_the_room_full, a_file_that_the_voters_lack_is_refused,
+	   s17_files_wait_for_the_format, f3_a_cluster_without_files_waits_for_no_report,
 	   a_deleted_key_goes_with_its_last_file,
 	   many_listings_pass_a_snapshot_and_a_restore,
 	   a_malformed_listing_stops_the_voter)

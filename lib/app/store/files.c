@@ -28,7 +28,8 @@ static void usage(void *arg, uint64_t number, struct jsl_files_usage *ret_own,
 	const struct jsl_store *s = arg;
 	const struct jsl_state_owner *owner = jsl_order_get(&s->state.owners, number);
 
-	*ret_own = owner != NULL ? owner->files : (struct jsl_files_usage){0};
+	*ret_own = owner != NULL ? jsl_state_charged_files(owner)
+				 : (struct jsl_files_usage){0};
 	*ret_all = s->state.listings.usage;
 }
 

@@ -77,8 +77,16 @@ int jsl_holds_take(struct jsl_holds *h, struct jsl_state *st, uint64_t number,
 	return 0;
 }
 
+void jsl_holds_set_lent(struct jsl_holds *h, bool lent)
+{
+	for (size_t i = 0; lent != h->lent && i < h->n; i++)
+		jsl_state_lend_file(h->of[i], lent ? 1 : -1);
+	h->lent = lent;
+}
+
 void jsl_holds_release(struct jsl_holds *h, struct jsl_state *st)
 {
+	jsl_holds_set_lent(h, false);
 	for (size_t i = 0; i < h->n; i++)
 		jsl_state_release_file(st, h->of[i]);
 	jsl_holds_deinit(h);

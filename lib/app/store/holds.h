@@ -15,6 +15,7 @@
 struct jsl_holds {
 	struct jsl_state_listing **of;
 	size_t n;
+	bool lent;
 };
 
 /** The number of the fields of @r that name a file which the owner @number lacks. */
@@ -36,6 +37,8 @@ int jsl_holds_reserve(struct jsl_holds *h, const Store__Request *r);
 /** Holds the files of @r. Returns 0; -ENOMEM; JSL_E_CORRUPT if the owner lacks one. */
 int jsl_holds_take(struct jsl_holds *h, struct jsl_state *st, uint64_t number,
 		   const Store__Request *r);
+/** Sets whether only the jobs of other owners need @h (S22). */
+void jsl_holds_set_lent(struct jsl_holds *h, bool lent);
 void jsl_holds_release(struct jsl_holds *h, struct jsl_state *st);
 
 /** Frees @h, and leaves its listings as they are. */

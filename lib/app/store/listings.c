@@ -227,16 +227,43 @@ int jsl_state_remove_listing(struct jsl_state *st, const Store__Listing *m)
 
 /* ---- holds and pins ---- */
 
+static bool is_lent(const struct jsl_state_listing *l)
+{
+	return l->n_lent > 0 && l->n_lent == l->n_holds;
+}
+
+static void set_holds(struct jsl_state_listing *l, size_t n_holds, size_t n_lent)
+{
+	bool was_lent = is_lent(l);
+
+	assert(n_lent <= n_holds);
+	l->n_holds = n_holds;
+	l->n_lent = n_lent;
+	if (is_lent(l) != was_lent)
+		jsl_files_count(&l->owner->lent_files, l->file->size, was_lent ? -1 : 1);
+}
+
+void jsl_state_lend_file(struct jsl_state_listing *l, int sign)
+{
+	set_holds(l, l->n_holds, l->n_lent + (size_t)sign);
+}
+
+struct jsl_files_usage jsl_state_charged_files(const struct jsl_state_owner *owner)
+{
+	return (struct jsl_files_usage){owner->files.files - owner->lent_files.files,
+					owner->files.bytes - owner->lent_files.bytes};
+}
+
 void jsl_state_hold_file(struct jsl_state *st, struct jsl_state_listing *l)
 {
-	l->n_holds++;
+	set_holds(l, l->n_holds + 1, l->n_lent);
 	note_use(st, l, st->now_at);
 }
 
 void jsl_state_release_file(struct jsl_state *st, struct jsl_state_listing *l)
 {
 	assert(l->n_holds > 0);
-	l->n_holds--;
+	set_holds(l, l->n_holds - 1, l->n_lent);
 	note_use(st, l, st->now_at);
 }
 
@@ -277,7 +304,7 @@ void jsl_state_listings_check(const struct jsl_state *st)
 {
 	const struct jsl_state_listings *all = &st->listings;
 	struct jsl_files_usage sum = {0}, owned = {0};
-	size_t n_listings = 0;
+	size_t n_listings = 0, n_lent = 0;
 
 	jsl_list_foreach (it, &all->by_upload) {
 		const struct jsl_state_listing *l = listing_of(it, by_upload);
@@ -285,6 +312,7 @@ void jsl_state_listings_check(const struct jsl_state *st)
 		assert(l->phase != JSL_STATE_UNLISTED);
 		assert(l->phase != JSL_STATE_USED || l->n_holds + l->n_pins > 0);
 		jsl_files_count(&sum, l->file->size, 1);
+		n_lent += is_lent(l);
 	}
 	jsl_map_foreach (it, &all->files)
 		n_listings +=
@@ -293,7 +321,9 @@ void jsl_state_listings_check(const struct jsl_state *st)
 		const struct jsl_state_owner *owner = jsl_order_at(&st->owners, i);
 
 		owned = jsl_files_sum(owned, owner->files);
+		n_lent -= owner->lent_files.files;
 	}
+	assert(n_lent == 0);
 	assert(sum.files == all->usage.files && sum.bytes == all->usage.bytes);
 	assert(sum.files == owned.files && sum.bytes == owned.bytes);
 	assert(sum.files == n_listings && sum.files == all->by_hash.count);

@@ -9,6 +9,9 @@
  * F4. Jobs and versions hold the listings that they name. The leader also pins those of
  * its calls. It chooses idle listings for an UNLIST, and applying that command skips
  * those that are held or were uploaded again by then.
+ *
+ * S22. A hold is lent if only the jobs of other owners need it. A listing whose holds are
+ * all lent does not count against its owner.
  */
 
 #include "app/files/bounds.h"
@@ -41,7 +44,7 @@ struct jsl_state_listing {
 	struct jsl_state_file *file;
 	struct jsl_state_owner *owner;
 	uint64_t keep_until_at; /* an hour after its last upload */
-	size_t n_holds;
+	size_t n_holds, n_lent;
 	/* The rest is not stored, and differs between voters. */
 	size_t n_pins;
 	enum jsl_state_phase phase;
@@ -53,10 +56,9 @@ struct jsl_state_listings {
 	struct jsl_map files;	   /* of struct jsl_state_file */
 	struct jsl_map by_hash;	   /* of listings */
 	struct jsl_list by_upload; /* the same, in an order that all voters share */
-	struct jsl_list
-		phases[JSL_STATE_PHASES]; /* the same, each in the order of time */
-	struct jsl_files_usage usage;	  /* the sum over all listings */
-	uint64_t last_number;		  /* counts the listings that were ever added */
+	struct jsl_list phases[JSL_STATE_PHASES]; /* the same, the oldest first */
+	struct jsl_files_usage usage;		  /* the sum over all listings */
+	uint64_t last_number; /* counts the listings that were ever added */
 	/* Called after a listing is added, and before it is removed. May be NULL. */
 	void (*observer)(void *arg, const struct jsl_state_listing *l, bool added);
 	void *arg;
@@ -80,6 +82,11 @@ int jsl_state_list_file(struct jsl_state *st, struct jsl_state_owner *owner,
 /** For jobs and versions. Each hold needs one release. */
 void jsl_state_hold_file(struct jsl_state *st, struct jsl_state_listing *l);
 void jsl_state_release_file(struct jsl_state *st, struct jsl_state_listing *l);
+/** Lends one hold; with a @sign of -1, takes it back. Do that before its release. */
+void jsl_state_lend_file(struct jsl_state_listing *l, int sign);
+
+/** The listings that count against the bounds of @owner. */
+struct jsl_files_usage jsl_state_charged_files(const struct jsl_state_owner *owner);
 
 /* ---- for the leader (files.h) ---- */
 

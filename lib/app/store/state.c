@@ -236,9 +236,12 @@ static void free_version(struct jsl_state_version *v)
 static void update_charge(struct jsl_state_version *v)
 {
 	uint64_t charge = v->meta->has_reserved_until_at ? VERSION_COST : 0;
+	bool pays =
+		v->meta->listed || (JSL_RULE(S22_KEPT) ? v->n_own_jobs : v->n_jobs) > 0;
 
-	if (v->meta->listed || (JSL_RULE(S22_KEPT) ? v->n_own_jobs : v->n_jobs) > 0)
+	if (pays)
 		charge = jsl_state_version_cost(jsl_blob_len(v->packed));
+	jsl_holds_set_lent(&v->holds, !pays);
 	v->owner->function_bytes += charge - v->charge;
 	v->charge = charge;
 }

@@ -62,8 +62,9 @@ struct jsl_state_owner {
 	Store__ApiKey *key;
 	struct jsl_state_jobs jobs;
 	size_t n_versions, n_functions;
-	uint64_t function_bytes;      /* the sum of the charges of its versions */
-	struct jsl_files_usage files; /* its listings */
+	uint64_t function_bytes;	   /* the sum of the charges of its versions */
+	struct jsl_files_usage files;	   /* its listings */
+	struct jsl_files_usage lent_files; /* those that only other owners need */
 	/* Its requests in the leader's outbox; not stored. */
 	struct jsl_state_pending {
 		uint64_t bytes;			 /* of the commands */
