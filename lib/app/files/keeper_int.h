@@ -67,8 +67,7 @@ struct jsl_keeper_entry {
 	struct jsl_list in_asked; /* while it has a question */
 	struct jsl_keeper_sums {
 		struct jsl_files_usage on_disk, lacked;
-		struct jsl_files_usage
-			ownerless; /* on the disk without listing or claim */
+		struct jsl_files_usage ownerless; /* without listing or claim */
 	} counted;
 };
 

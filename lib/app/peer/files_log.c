@@ -88,8 +88,7 @@ void files_log_state(struct files_log *l, const struct jsl_keeper_stats *stats)
 	if (stats->no_room && !l->no_room)
 		LOG(l, WARN,
 		    "this voter has no room for files: they leave 4 x journal-mb + 64 MB "
-		    "of "
-		    "its disk free. Make room");
+		    "of its disk free. Make room");
 	else if (!stats->no_room && l->no_room)
 		LOG(l, INFO, "this voter has room for files again");
 	l->lacked = lacks;

@@ -322,8 +322,7 @@ static void print_steps(const struct restore *r)
 		       voters);
 	if (voters > 1 && r->files != NULL)
 		printf("- Keep the backup until jsl-client health is ok: the other "
-		       "voters "
-		       "first copy the stored files from this one.\n");
+		       "voters first copy the stored files from this one.\n");
 	if (r->restored.keys > 0)
 		printf("- Check jsl-client keys: a key that was deleted after the backup "
 		       "works again.\n");

@@ -175,8 +175,7 @@ int restore_files_take(struct restore_files *f, enum jsl_backup_event event,
 		fail(f, append(f, reader->bytes, holder), NULL);
 	else if (event == JSL_BACKUP_FILE_WHOLE)
 		seal(f, &reader->entry);
-	else if (wait_for_disk(f, 0) ==
-		 0) /* an abort drops the callbacks of its writes */
+	else if (wait_for_disk(f, 0) == 0) /* an abort drops pending callbacks */
 		jsl_disk_abort(jsl_steal(&f->writer));
 	return wait_for_disk(f, PENDING_MAX);
 }

@@ -22,8 +22,7 @@ struct jsl_store_rpc {
 	struct jsl_map_node by_number;
 	struct jsl_list list;
 	Store__RpcRequest *request; /* owned */
-	Store__Code
-		too_new; /* not OK: the leader is too old; the next timer refuses it */
+	Store__Code too_new;	    /* not OK: the next timer refuses it with this */
 	size_t bytes;
 	uint64_t due_us; /* when its reply is due */
 	uint64_t sent_us, timeout_us;

@@ -84,8 +84,8 @@ static void on_file_piece(void *arg, struct jsl_bytes piece, struct jsl_blob *ho
 }
 
 /*
- * Only a lost file is left out. After any other failure, a second try may get the file:
- * the voters may be out of reach, or one of them may have had a damaged copy.
+ * A file that no peer delivers is left out. Without a leader, or after damage on the way,
+ * the backup is cut instead, because a second try may get the file.
  */
 static void on_file_error(void *arg, int err, const char *why)
 {

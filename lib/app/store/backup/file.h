@@ -27,11 +27,11 @@
  *	           32    its SHA-256
  *	            8    its size
  *	         size    its bytes
- *	            1    1 if these are whole; 0 if the file is missing, and they only
- *fill 32  the SHA-256 of all bytes before it
+ *	            1    its mark: 1 if it is whole, 0 if it is missing
+ *	           32  the SHA-256 of all bytes before it
  *
- * The mark follows the bytes, because the gateway may lose a file after it has sent the
- * length and a part of the bytes.
+ * The bytes of a missing file only fill its place. The mark follows them, because the
+ * gateway may lose a file after it has sent the length and a part of the bytes.
  *
  * Every version keeps the first three fields and the last one. So a reader can tell a
  * file of a later release from a damaged one.
