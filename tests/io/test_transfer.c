@@ -470,6 +470,7 @@ START_TEST(fetches_a_good_copy_from_any_peer)
 	ck_assert(peers[2].n_suspects > 0 && peers[3].n_suspects > 0);
 	ck_assert_int_eq(get(&r, WORKER, 1), -ENOENT);
 	ck_assert_ptr_nonnull(strstr(r.text, "no live peer has a good copy"));
+	ck_assert_ptr_null(strstr(r.text, "cannot get")); /* the runner says that */
 	jsl_file_cache_release(r.handle);
 	world_end();
 }

@@ -134,9 +134,9 @@ static void tell(const struct handle *h, const struct entry *e, int err, const c
 		return;
 	}
 	jsl_hex(e->file.sha256, JSL_SHA256_LEN, name);
-	snprintf(text, sizeof(text), "the worker cannot get the file %s: %s", name, why);
-	jsl_log_write(&e->cache->opts.log, JSL_LOG_WARN, "files", "%s", text);
-	h->done(h->tag, err, NULL, text);
+	jsl_log_write(&e->cache->opts.log, JSL_LOG_WARN, "files",
+		      "the worker cannot get the file %s: %s", name, why);
+	h->done(h->tag, err, NULL, why);
 }
 
 static void end_preparing(struct entry *e, int err, const char *why)
