@@ -74,6 +74,8 @@ class Jars(InFolder):
     def test_a_refused_upload_ends_the_command(self) -> None:
         run = client("run app.jar", LACKS, problem(413, "too_large", "raise file-mb"), code=125)
         self.assertIn("app.jar: raise file-mb", run.err)
+        run = client("submit app.jar", LACKS, problem(503, "full", "the disk is full"), code=125)
+        self.assertIn("app.jar: the disk is full", run.err)
         old = problem(404, "not_found", "there is no such route")
         self.assertIn("older than 0.3", client("deploy f app.jar", LACKS, old, code=125).err)
 

@@ -94,6 +94,14 @@ int client_random_key(struct client_header *header)
 	return 0;
 }
 
+/* Files take an hour to go, so an upload does not wait for room. */
+static bool is_full(const struct client_reply *reply)
+{
+	json_auto_t *problem = client_reply_json(reply);
+
+	return strcmp(client_string(problem, "code", ""), "full") == 0;
+}
+
 void client_send(const struct client *c, struct client_request req, const json_t *body,
 		 struct client_retry *retry, struct client_reply *ret_reply)
 {
@@ -109,6 +117,8 @@ void client_send(const struct client *c, struct client_request req, const json_t
 	for (;;) {
 		(void)client_fetch(c, &req, ret_reply);
 		if (req.stop != NULL && *req.stop)
+			return;
+		if (req.range != NULL && is_full(ret_reply))
 			return;
 		if (retry == NULL || !client_retry(c, retry, ret_reply))
 			return;
