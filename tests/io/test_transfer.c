@@ -489,9 +489,11 @@ START_TEST(evicts_only_idle_files)
 	(void)use(&idle, WORKER, PART + 1);
 	(void)use(&r, WORKER, PART + 2);
 	ck_assert_int_lt(access(idle.text, F_OK), 0);
-	ck_assert_int_eq(get(&r, WORKER, 2 * PART + 1), -ENOSPC);
-	ck_assert_ptr_nonnull(strstr(r.text, "raise file-cache-mb"));
+	ck_assert_int_eq(get(&r, WORKER, 2 * PART + 1), 0); /* beyond the capacity */
+	ck_assert(is_intact(r.text, 2 * PART + 1));
 	jsl_file_cache_release(r.handle);
+	while (access(r.text, F_OK) == 0)
+		world_step();
 	ck_assert(is_intact(held.text, PART));
 	world_end();
 	jsl_file_cache_release(held.handle);

@@ -257,7 +257,7 @@ START_TEST(evicts_the_file_that_was_idle_longest)
 	for (size_t i = 0; i < 3; i++)
 		jsl_stock_add(&s, &items[i], MB);
 	ck_assert_ptr_null(jsl_stock_victim(&s));
-	ck_assert(jsl_stock_use(&s, &items[0]));
+	jsl_stock_use(&items[0]);
 	jsl_stock_release(&s, &items[0]);
 	jsl_stock_add(&s, &items[3], 1);
 	ck_assert_ptr_eq(jsl_stock_victim(&s), &items[1]);
@@ -275,12 +275,13 @@ START_TEST(keeps_a_file_until_its_last_user_leaves)
 	jsl_stock_init(&s, 3 * MB);
 	jsl_stock_add(&s, &a, 2 * MB);
 	jsl_stock_add(&s, &b, 2 * MB);
-	ck_assert(jsl_stock_use(&s, &a) && jsl_stock_use(&s, &a));
+	jsl_stock_use(&a);
+	jsl_stock_use(&a);
 	jsl_stock_release(&s, &a);
-	ck_assert(!jsl_stock_use(&s, &b));
 	ck_assert_ptr_eq(jsl_stock_victim(&s), &b);
+	jsl_stock_use(&b);
+	ck_assert_ptr_null(jsl_stock_victim(&s));
 	jsl_stock_release(&s, &a);
-	ck_assert(jsl_stock_use(&s, &b));
 	ck_assert_ptr_eq(jsl_stock_victim(&s), &a);
 }
 END_TEST

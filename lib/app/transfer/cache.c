@@ -156,6 +156,8 @@ static void end_preparing(struct entry *e, int err, const char *why)
 	jsl_stock_release(&e->cache->stock, &e->item);
 	if (err < 0 && e->item.n_users == 0)
 		evict(&e->item);
+	else
+		keep_bound(e->cache);
 }
 
 static void trust(struct entry *e)
@@ -285,7 +287,7 @@ static void prepare(struct entry *e)
 
 	e->is_preparing = true;
 	e->n_failures = 0;
-	(void)jsl_stock_use(&e->cache->stock, &e->item);
+	jsl_stock_use(&e->item);
 	if (jsl_now_us() >= e->trusted_until_us)
 		e->trusted_until_us = 0;
 	if (!e->may_have_copy)
@@ -313,19 +315,6 @@ static struct entry *entry_for(struct jsl_file_cache *c,
 	return e != NULL ? e : add(c, file->sha256, file->size);
 }
 
-static void refuse_for_room(struct handle *h, struct entry *e)
-{
-	const struct jsl_stock *stock = &e->cache->stock;
-	char why[WHY_MAX];
-
-	snprintf(why, sizeof(why),
-		 "it has %" PRIu64 " bytes, and files in use take %" PRIu64
-		 " of the cache's %" PRIu64 ": raise file-cache-mb in runner",
-		 e->file.size, stock->used_bytes, stock->capacity);
-	tell(h, e, -ENOSPC, why);
-	evict(&e->item);
-}
-
 int jsl_file_cache_get(struct jsl_file_cache *c, const struct jsl_stored_file *file,
 		       jsl_runner_file_fn done, void *tag, void **ret_handle)
 {
@@ -339,10 +328,7 @@ int jsl_file_cache_get(struct jsl_file_cache *c, const struct jsl_stored_file *f
 	*h = (struct handle){.done = done, .tag = tag};
 	jsl_list_init(&h->node);
 	*ret_handle = h;
-	if (!jsl_stock_use(&c->stock, &e->item)) {
-		refuse_for_room(h, e);
-		return 0;
-	}
+	jsl_stock_use(&e->item);
 	keep_bound(c);
 	h->entry = e;
 	jsl_list_push_back(&e->waiting, &h->node);
@@ -353,8 +339,13 @@ int jsl_file_cache_get(struct jsl_file_cache *c, const struct jsl_stored_file *f
 
 void jsl_file_cache_release(void *handle)
 {
-	detach(handle);
-	free(handle);
+	struct handle *h = handle;
+	struct jsl_file_cache *c = h->entry != NULL ? h->entry->cache : NULL;
+
+	detach(h);
+	free(h);
+	if (c != NULL)
+		keep_bound(c);
 }
 
 /* ---- the object ---- */

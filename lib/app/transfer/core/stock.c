@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The bound of a cache; see stock.h. The files in use never exceed the capacity. */
+/* The bound of a cache; see stock.h. */
 
 #include "config.h"
 
@@ -28,25 +28,17 @@ void jsl_stock_remove(struct jsl_stock *s, struct jsl_stock_item *item)
 	jsl_list_remove(&item->idle);
 }
 
-bool jsl_stock_use(struct jsl_stock *s, struct jsl_stock_item *item)
+void jsl_stock_use(struct jsl_stock_item *item)
 {
-	if (item->n_users == 0) {
-		if (item->cost > s->capacity - s->used_bytes)
-			return false;
-		s->used_bytes += item->cost;
+	if (item->n_users++ == 0)
 		jsl_list_remove(&item->idle);
-	}
-	item->n_users++;
-	return true;
 }
 
 void jsl_stock_release(struct jsl_stock *s, struct jsl_stock_item *item)
 {
 	assert(item->n_users > 0);
-	if (--item->n_users > 0)
-		return;
-	s->used_bytes -= item->cost;
-	jsl_list_push_back(&s->idle, &item->idle);
+	if (--item->n_users == 0)
+		jsl_list_push_back(&s->idle, &item->idle);
 }
 
 struct jsl_stock_item *jsl_stock_oldest(const struct jsl_stock *s)

@@ -5,10 +5,9 @@
 /*
  * F5. Decides which files a worker's cache keeps. A file counts from the start of its
  * fetch. The files that nobody has used for the longest time make room for a new one. A
- * file in use stays, so a new one does not fit if those in use fill the cache.
+ * file in use stays, also beyond the capacity. So no key keeps out those of others.
  */
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/list.h"
@@ -25,8 +24,8 @@ struct jsl_stock_item {
 
 struct jsl_stock {
 	uint64_t capacity;
-	uint64_t bytes, used_bytes; /* of all files, and of those in use */
-	struct jsl_list idle;	    /* the least recently used one first */
+	uint64_t bytes;	      /* of all files */
+	struct jsl_list idle; /* the least recently used one first */
 };
 
 void jsl_stock_init(struct jsl_stock *s, uint64_t capacity);
@@ -37,14 +36,13 @@ void jsl_stock_add(struct jsl_stock *s, struct jsl_stock_item *item, uint64_t si
 /** Remove a file without users. */
 void jsl_stock_remove(struct jsl_stock *s, struct jsl_stock_item *item);
 
-/** Returns false, and adds no user, if @item does not fit beside the files in use. */
-bool jsl_stock_use(struct jsl_stock *s, struct jsl_stock_item *item);
+void jsl_stock_use(struct jsl_stock_item *item);
 void jsl_stock_release(struct jsl_stock *s, struct jsl_stock_item *item);
 
 /** The file that has been idle for the longest time, or NULL. */
 struct jsl_stock_item *jsl_stock_oldest(const struct jsl_stock *s);
 
-/** The next file to remove, or NULL if the stock is within its capacity. */
+/** The next file to remove, or NULL if the stock is within its capacity or all in use. */
 struct jsl_stock_item *jsl_stock_victim(const struct jsl_stock *s);
 
 #endif
