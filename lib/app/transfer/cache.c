@@ -12,6 +12,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include <event2/event.h>
 #include <event2/util.h>
@@ -386,7 +387,7 @@ int jsl_file_cache_new(struct jsl_file_cache **ret_c,
 {
 	struct jsl_disk_opts disk = {.base = opts->net->base,
 				     .dir = opts->dir,
-				     .reachable = true,
+				     .reachable = geteuid() == 0, /* runner.md, rule 11 */
 				     .reserve_bytes = opts->reserve_bytes};
 	struct jsl_file_cache *c = calloc(1, sizeof(*c));
 	int r = c != NULL ? jsl_disk_new(&c->disk, &disk) : -ENOMEM;
