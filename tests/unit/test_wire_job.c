@@ -227,6 +227,35 @@ START_TEST(stored_files_come_out_as_they_went_in)
 }
 END_TEST
 
+/* Short items need the most memory for their bytes. */
+START_TEST(spec_with_all_lists_full_is_decoded)
+{
+	struct jsl_stored_file named[JSL_SPEC_FILES_MAX];
+	struct jsl_bytes letters[JSL_SPEC_ARGS_MAX];
+	struct jsl_file texts[JSL_SPEC_FILES_MAX];
+	const struct jsl_spec in = {.sources = letters,
+				    .n_sources = JSL_SPEC_FILES_MAX,
+				    .args = letters,
+				    .n_args = JSL_SPEC_ARGS_MAX,
+				    .files = texts,
+				    .n_files = JSL_SPEC_FILES_MAX,
+				    .jars = named,
+				    .n_jars = JSL_SPEC_FILES_MAX,
+				    .stored_files = named,
+				    .n_stored_files = JSL_SPEC_FILES_MAX,
+				    .input_file = named,
+				    .expected_file = named};
+	uint8_t first;
+
+	for (size_t i = 0; i < JSL_SPEC_ARGS_MAX; i++) {
+		letters[i] = letter;
+		named[i % JSL_SPEC_FILES_MAX] = stored[0];
+		texts[i % JSL_SPEC_FILES_MAX] = (struct jsl_file){"a", letter};
+	}
+	jsl_spec_free(through_the_wire(&in, &first));
+}
+END_TEST
+
 START_TEST(older_workers_cannot_ignore_stored_files)
 {
 	struct jsl_spec specs[] = {{.jars = stored, .n_jars = 1},
@@ -544,7 +573,7 @@ SUITE_MAIN("wire job", spec_comes_out_as_it_went_in,
 	   older_workers_cannot_ignore_main_files_or_compile_only,
 	   older_workers_cannot_ignore_assertions,
 	   w10_older_workers_cannot_ignore_handlers,
-	   stored_files_come_out_as_they_went_in,
+	   stored_files_come_out_as_they_went_in, spec_with_all_lists_full_is_decoded,
 	   older_workers_cannot_ignore_stored_files, refuses_wrong_stored_files,
 	   files_of_a_spec_are_limited, spec_limits_hold_when_decoding,
 	   result_comes_out_as_it_went_in, largest_result_within_its_limits_is_decoded,
