@@ -58,6 +58,9 @@ for i in 1 2 3 4 5; do wait_for "peer $i to take part in the new list" takes_par
 cp -r "$dir/data/peer-1" "$dir/copy"
 before=$(epoch 5)
 for i in 2 3 4 5; do node_kill peer-$i; done
+# If peer 1 leads, it would keep its epoch with voters that return within its lease.
+is_leaderless() { [ "$(metric "$(peer_http 1)" jsl_leader_id)" = 0 ]; }
+wait_for "peer 1 to have no leader" is_leaderless
 for i in 2 3 4; do peer_five $i; done
 promised() { [ "$(epoch 1)" -gt "$before" ] && [ "$(epoch 1)" = "$(epoch 4)" ]; }
 wait_for "peer 1 to know the next leader" promised
