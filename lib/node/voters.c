@@ -29,12 +29,12 @@ const char *jsl_node_change_str(enum jsl_node_change_end end)
 		[JSL_NODE_CHANGE_IS_VOTER] = "it is a voter already",
 		[JSL_NODE_CHANGE_NO_VOTER] = "it is no voter",
 		[JSL_NODE_CHANGE_LAST_VOTER] = "it is the last voter",
-		[JSL_NODE_CHANGE_TOO_MANY] = "there are 15 voters, and no more are "
-					     "possible",
-		[JSL_NODE_CHANGE_NO_MAJORITY] = "too few of the voters that would stay "
-						"are alive",
-		[JSL_NODE_CHANGE_NOT_FOLLOWING] = "it does not follow the leader, or has "
-						  "no journal",
+		[JSL_NODE_CHANGE_TOO_MANY] =
+			"there are 15 voters, and no more are possible",
+		[JSL_NODE_CHANGE_NO_MAJORITY] =
+			"too few of the voters that would stay are alive",
+		[JSL_NODE_CHANGE_NOT_FOLLOWING] =
+			"it does not follow the leader, or has no journal",
 		[JSL_NODE_CHANGE_BUSY] = "another change is not complete",
 		[JSL_NODE_CHANGE_NO_JOURNAL] = "the leader has no journal",
 		[JSL_NODE_CHANGE_NO_ADDRESS] = "its name has no address",
