@@ -89,7 +89,8 @@ static char *take_inline(struct client_place place)
 void client_attachments_encode(struct client_attachments *a)
 {
 	a->raw = false;
-	for (const struct client_attachment *x = a->all; x < a->all + a->n; x++) {
+	for (size_t i = 0; i < a->n; i++) {
+		const struct client_attachment *x = &a->all[i];
 		jsl_autofree char *data =
 			x->state == INLINE ? take_inline(x->place) : NULL;
 
@@ -264,7 +265,9 @@ static struct client_attachment *largest(struct client_attachments *a, uint64_t 
 	struct client_attachment *best = NULL;
 
 	*ret_sum = 0;
-	for (struct client_attachment *x = a->all; x < a->all + a->n; x++) {
+	for (size_t i = 0; i < a->n; i++) {
+		struct client_attachment *x = &a->all[i];
+
 		if (x->state != INLINE || x->range.size == 0)
 			continue;
 		*ret_sum += x->range.size;
@@ -332,7 +335,8 @@ bool client_attachments_renew(struct client_attachments *a, const char *refusal)
 {
 	bool any = false;
 
-	for (struct client_attachment *x = a->all; x < a->all + a->n; x++) {
+	for (size_t i = 0; i < a->n; i++) {
+		struct client_attachment *x = &a->all[i];
 		const char *sha256 = client_string(x->place.object, x->place.file, NULL);
 
 		if (x->state != UPLOADED || x->was_gone ||
