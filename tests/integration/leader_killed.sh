@@ -8,15 +8,30 @@ cluster_init 4
 cluster_change_voters
 for i in 1 2 3 4; do peer_start $i; done
 gateway_start
-hand_over 4
-wait_for "three workers" led_with 3
 
-for i in 1 2 3; do
-	java_program "$dir/J$i.java" "J$i" "Thread.sleep(4000); System.out.print(\"job $i\");"
-	post "$dir/J$i.java" "$dir/answer$i" >"$dir/code$i" &
-	jobs[i]=$!
-done
-wait_for "three running jobs" leader_metric_is jsl_queue_running 3
+send_jobs() {
+	hand_over 4
+	wait_for "three workers" led_with 3
+	for i in 1 2 3; do
+		java_program "$dir/J$i.java" "J$i" "Thread.sleep(4000); System.out.print(\"job $i\");"
+		post "$dir/J$i.java" "$dir/answer$i" -H 'Cache-Control: no-cache' >"$dir/code$i" &
+		jobs[i]=$!
+	done
+}
+
+# On a busy machine, elections may hide the jobs until they have ended. Then they are sent again.
+three_jobs_run() {
+	[ "$(metric "$(peer_http 4)" jsl_queue_running)" != 3 ] || return 0
+	if [ -s "$dir/code1" ] && [ -s "$dir/code2" ] && [ -s "$dir/code3" ]; then
+		wait "${jobs[@]}"
+		rm "$dir"/code?
+		send_jobs
+	fi
+	return 1
+}
+
+send_jobs
+wait_for "three running jobs" three_jobs_run
 compiled() { [ "$(metric "$(peer_http 1)" jsl_runner_compilers_ready)" = 1 ]; }
 wait_for "the compiler of a worker to rest" compiled
 compilers=$(metric "$(peer_http 1)" jsl_runner_compiler_starts_total)
