@@ -193,7 +193,8 @@ void jsl_store__session_applied(struct jsl_store *s, struct jsl_state_effect *e,
 		context.account->n_tasks--;
 		jsl_store__account_collect(s, context.account);
 	}
-	if (w != NULL && s->error == 0)
+	/* A repeated RPC may have two commands. The reply to the first one stays. */
+	if (w != NULL && w->held == NULL && s->error == 0)
 		jsl_store__reply_effect(s, w, e);
 }
 
