@@ -95,7 +95,7 @@ enum jsl_compare {
 	JSL_COMPARE_WORDS  /**< Word by word, and numbers with a tolerance. */
 };
 
-/** What a handler for AWS Lambda gets from an HTTP call, unless its type decides. */
+/** The form of an HTTP call for a handler of AWS Lambda. Its parameter decides first. */
 enum jsl_event {
 	JSL_EVENT_JSON,	    /**< The body as it is. */
 	JSL_EVENT_HTTP_1_0, /**< An event of API Gateway in the format 1.0. */
