@@ -23,6 +23,10 @@ extern "C" {
 #define JSL_SPEC_BYTES_MAX   (64u << 20) /**< Most bytes of an encoded spec. */
 #define JSL_RESULT_BYTES_MAX (64u << 20) /**< Most bytes of an encoded result. */
 #define JSL_RESULT_DIAGS_MAX 100	 /**< Most compiler messages of a result. */
+/** Most environment variables of a spec. */
+#define JSL_SPEC_VARIABLES_MAX 64
+/** Most destinations in jsl_spec.network. */
+#define JSL_SPEC_DESTINATIONS_MAX 16
 /** Most isolation layers, and most denied system calls, of a result. */
 #define JSL_RESULT_NAMES_MAX 32
 /** Most turns of a result: see jsl_result.turns. */
@@ -100,6 +104,12 @@ enum jsl_event {
 	JSL_EVENT_JSON,	    /**< The body as it is. */
 	JSL_EVENT_HTTP_1_0, /**< An event of API Gateway in the format 1.0. */
 	JSL_EVENT_HTTP_2_0  /**< An event of API Gateway in the format 2.0. */
+};
+
+/** An environment variable of a program. Both texts are borrowed. */
+struct jsl_variable {
+	const char *name;  /**< Its name, like "DB_PASSWORD". */
+	const char *value; /**< Its value; NULL counts as "". */
 };
 
 /** One Java program. All pointers are borrowed. */
@@ -180,6 +190,16 @@ struct jsl_spec {
 	/** With handler: the function's name for Lambda's Context; may be NULL or "". */
 	const char *function_name;
 	uint64_t function_version; /**< The function's version, from 1; 0: none. */
+	/** Variables for System.getenv() of the run. The compiler never gets them. */
+	const struct jsl_variable *env;
+	size_t n_env; /**< At most JSL_SPEC_VARIABLES_MAX. */
+	/** The destinations, like "db.example:5432", that the run may reach by TCP. */
+	const char *const *network;
+	size_t n_network; /**< At most JSL_SPEC_DESTINATIONS_MAX. */
+	/** Not 0: the run may use TCP and UDP on a loopback interface of its own. */
+	uint64_t loopback;
+	/** Not 0: the program is a server that answers HTTP on the port in $PORT. */
+	uint64_t server;
 };
 
 /** The ways in which a job can end. */
@@ -301,7 +321,7 @@ struct jsl_result {
  * @param spec             borrowed for the call
  * @return 0, or an error:
  *  - #JSL_E_LIMIT: there is neither a source file nor an archive, or there are more
- *    files, arguments or bytes than a spec may have;
+ *    files, arguments, variables, destinations or bytes than a spec may have;
  *  - -EINVAL: there are sources beside an archive, or input beside input_file; or
  *    compare or event is unknown;
  *  - #JSL_E_HEADERS: the spec has a field that this library does not know;

@@ -15,7 +15,9 @@ static inline int jsl_spec__check(const struct jsl_spec *spec)
 	if ((spec->n_sources == 0 && spec->archive == NULL) ||
 	    spec->n_sources > JSL_SPEC_FILES_MAX || spec->n_args > JSL_SPEC_ARGS_MAX ||
 	    spec->n_files > JSL_SPEC_FILES_MAX || spec->n_jars > JSL_SPEC_FILES_MAX ||
-	    spec->n_stored_files > JSL_SPEC_FILES_MAX)
+	    spec->n_stored_files > JSL_SPEC_FILES_MAX ||
+	    spec->n_env > JSL_SPEC_VARIABLES_MAX ||
+	    spec->n_network > JSL_SPEC_DESTINATIONS_MAX)
 		return JSL_E_LIMIT;
 	if ((spec->n_sources > 0 && spec->archive != NULL) ||
 	    (spec->input.len > 0 && spec->input_file != NULL) ||

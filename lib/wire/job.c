@@ -19,7 +19,7 @@
 #include "wire/wire_int.h"
 
 /* The memory for a decoded spec, beside its bytes. */
-#define SPEC_SLACK (76u << 10)
+#define SPEC_SLACK (88u << 10)
 
 struct spec_box {
 	struct jsl_spec spec; /* must be first: jsl_spec_free() frees the whole */
@@ -134,6 +134,31 @@ static void stored_files_fill(Jsl__Pb__Spec *pb, struct stored_files *room,
 	pb->expected_file = stored_fill(room, spec->expected_file);
 }
 
+struct world {
+	Jsl__Pb__Variable variables[JSL_SPEC_VARIABLES_MAX];
+	Jsl__Pb__Variable *ptrs[JSL_SPEC_VARIABLES_MAX];
+	char *network[JSL_SPEC_DESTINATIONS_MAX];
+};
+
+/* What the run gets from outside: its variables and its sockets. */
+static void world_fill(Jsl__Pb__Spec *pb, struct world *room, const struct jsl_spec *spec)
+{
+	for (size_t i = 0; i < spec->n_env; i++) {
+		room->ptrs[i] = &room->variables[i];
+		jsl__pb__variable__init(room->ptrs[i]);
+		room->ptrs[i]->name = text_fill(spec->env[i].name);
+		room->ptrs[i]->value = text_fill(spec->env[i].value);
+	}
+	for (size_t i = 0; i < spec->n_network; i++)
+		room->network[i] = text_fill(spec->network[i]);
+	pb->env = room->ptrs;
+	pb->n_env = spec->n_env;
+	pb->network = room->network;
+	pb->n_network = spec->n_network;
+	pb->loopback = spec->loopback != 0;
+	pb->server = spec->server != 0;
+}
+
 /* What the job does with the compiled classes. */
 static void choices_fill(Jsl__Pb__Spec *pb, const struct jsl_spec *spec)
 {
@@ -160,6 +185,7 @@ int jsl_spec_encode_sized(struct jsl_blob **ret_payload, const struct jsl_spec *
 	Jsl__Pb__Limits limits;
 	struct files files;
 	struct stored_files stored;
+	struct world world;
 	int r = jsl_sized_in(spec, given, size, jsl_spec);
 
 	if (r == 0)
@@ -183,6 +209,7 @@ int jsl_spec_encode_sized(struct jsl_blob **ret_payload, const struct jsl_spec *
 	choices_fill(&pb, spec);
 	files_fill(&pb, &files, spec);
 	stored_files_fill(&pb, &stored, spec);
+	world_fill(&pb, &world, spec);
 	jsl_legacy_guard_spec(&pb);
 	return jsl_wire__pack_blob(&pb.base, JSL_SPEC_BYTES_MAX, ret_payload);
 }
@@ -258,6 +285,25 @@ static int stored_files_read(struct spec_box *box, const Jsl__Pb__Spec *pb)
 	return err;
 }
 
+static int world_read(struct spec_box *box, const Jsl__Pb__Spec *pb)
+{
+	struct jsl_variable *env =
+		jsl_wire__arena_alloc(&box->arena, pb->n_env * sizeof(*env));
+	struct jsl_spec *spec = &box->spec;
+
+	if (env == NULL)
+		return JSL_E_LIMIT;
+	for (size_t i = 0; i < pb->n_env; i++)
+		env[i] = (struct jsl_variable){pb->env[i]->name, pb->env[i]->value};
+	spec->env = env;
+	spec->n_env = pb->n_env;
+	spec->network = (const char *const *)pb->network;
+	spec->n_network = pb->n_network;
+	spec->loopback = pb->loopback;
+	spec->server = pb->server;
+	return 0;
+}
+
 static void choices_read(const Jsl__Pb__Spec *pb, struct jsl_spec *spec)
 {
 	spec->main = pb->main;
@@ -298,6 +344,8 @@ static int spec_read(struct spec_box *box, Jsl__Pb__Spec *pb)
 		return JSL_E_LIMIT;
 	choices_read(pb, &box->spec);
 	r = stored_files_read(box, pb);
+	if (r == 0)
+		r = world_read(box, pb);
 	if (r == 0)
 		r = jsl_spec__check(&box->spec);
 	return r == -EINVAL ? JSL_E_MALFORMED : r;

@@ -233,6 +233,8 @@ START_TEST(spec_with_all_lists_full_is_decoded)
 	struct jsl_stored_file named[JSL_SPEC_FILES_MAX];
 	struct jsl_bytes letters[JSL_SPEC_ARGS_MAX];
 	struct jsl_file texts[JSL_SPEC_FILES_MAX];
+	struct jsl_variable env[JSL_SPEC_VARIABLES_MAX];
+	const char *network[JSL_SPEC_DESTINATIONS_MAX];
 	const struct jsl_spec in = {.sources = letters,
 				    .n_sources = JSL_SPEC_FILES_MAX,
 				    .args = letters,
@@ -244,24 +246,65 @@ START_TEST(spec_with_all_lists_full_is_decoded)
 				    .stored_files = named,
 				    .n_stored_files = JSL_SPEC_FILES_MAX,
 				    .input_file = named,
-				    .expected_file = named};
+				    .expected_file = named,
+				    .env = env,
+				    .n_env = JSL_SPEC_VARIABLES_MAX,
+				    .network = network,
+				    .n_network = JSL_SPEC_DESTINATIONS_MAX};
 	uint8_t first;
 
 	for (size_t i = 0; i < JSL_SPEC_ARGS_MAX; i++) {
 		letters[i] = letter;
 		named[i % JSL_SPEC_FILES_MAX] = stored[0];
 		texts[i % JSL_SPEC_FILES_MAX] = (struct jsl_file){"a", letter};
+		env[i % JSL_SPEC_VARIABLES_MAX] = (struct jsl_variable){"A", "b"};
+		network[i % JSL_SPEC_DESTINATIONS_MAX] = "a:1";
 	}
 	jsl_spec_free(through_the_wire(&in, &first));
 }
 END_TEST
 
-START_TEST(older_workers_cannot_ignore_stored_files)
+static const struct jsl_variable variables[JSL_SPEC_VARIABLES_MAX + 1] = {{"A", "b"},
+									  {"C", NULL}};
+static const char *const destinations[JSL_SPEC_DESTINATIONS_MAX + 1] = {"a:1", "b:2"};
+
+START_TEST(variables_and_sockets_come_out_as_they_went_in)
+{
+	struct jsl_spec in = {.archive = stored,
+			      .env = variables,
+			      .n_env = 2,
+			      .network = destinations,
+			      .n_network = 2,
+			      .loopback = 1,
+			      .server = 1};
+	uint8_t first;
+	struct jsl_spec *out = through_the_wire(&in, &first);
+	struct jsl_blob *payload;
+
+	ck_assert(out->n_env == 2 && out->n_network == 2 && out->loopback && out->server);
+	ck_assert_str_eq(out->env[0].name, "A");
+	ck_assert_str_eq(out->env[0].value, "b");
+	ck_assert_str_eq(out->env[1].value, "");
+	ck_assert_str_eq(out->network[1], "b:2");
+	jsl_spec_free(out);
+	in.n_env = JSL_SPEC_VARIABLES_MAX + 1;
+	ck_assert_int_eq(jsl_spec_encode(&payload, &in), JSL_E_LIMIT);
+	in.n_env = 0;
+	in.n_network = JSL_SPEC_DESTINATIONS_MAX + 1;
+	ck_assert_int_eq(jsl_spec_encode(&payload, &in), JSL_E_LIMIT);
+}
+END_TEST
+
+START_TEST(older_workers_cannot_ignore_files_variables_or_sockets)
 {
 	struct jsl_spec specs[] = {{.jars = stored, .n_jars = 1},
 				   {.stored_files = stored, .n_stored_files = 1},
 				   {.input_file = stored},
-				   {.expected_file = stored}};
+				   {.expected_file = stored},
+				   {.env = variables, .n_env = 1},
+				   {.network = destinations, .n_network = 1},
+				   {.loopback = 1},
+				   {.server = 1}};
 
 	for (size_t i = 0; i < sizeof(specs) / sizeof(specs[0]); i++) {
 		uint8_t first;
@@ -574,8 +617,10 @@ SUITE_MAIN("wire job", spec_comes_out_as_it_went_in,
 	   older_workers_cannot_ignore_assertions,
 	   w10_older_workers_cannot_ignore_handlers,
 	   stored_files_come_out_as_they_went_in, spec_with_all_lists_full_is_decoded,
-	   older_workers_cannot_ignore_stored_files, refuses_wrong_stored_files,
-	   files_of_a_spec_are_limited, spec_limits_hold_when_decoding,
-	   result_comes_out_as_it_went_in, largest_result_within_its_limits_is_decoded,
-	   result_that_is_none_is_refused, truncated_anywhere_does_no_harm,
-	   every_status_has_its_name, limits_are_found_by_name)
+	   variables_and_sockets_come_out_as_they_went_in,
+	   older_workers_cannot_ignore_files_variables_or_sockets,
+	   refuses_wrong_stored_files, files_of_a_spec_are_limited,
+	   spec_limits_hold_when_decoding, result_comes_out_as_it_went_in,
+	   largest_result_within_its_limits_is_decoded, result_that_is_none_is_refused,
+	   truncated_anywhere_does_no_harm, every_status_has_its_name,
+	   limits_are_found_by_name)

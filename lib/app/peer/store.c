@@ -326,7 +326,7 @@ int peer_store_init(struct peer_store *p, struct daemon_node *owner,
 	node->journal = &p->journal;
 	node->on_service = on_service;
 	node->service_arg = p;
-	node->features |= JSL_FEATURE_HANDLERS | JSL_FEATURE_FILES;
+	node->features |= JSL_FEATURE_HANDLERS | JSL_FEATURE_FILES | JSL_FEATURE_WORLD;
 	node->on_request = on_request;
 	node->on_request_cancelled = on_request_cancelled;
 	node->request_arg = p;

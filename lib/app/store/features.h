@@ -14,5 +14,9 @@
 #define JSL_FEATURE_HANDLERS UINT64_C(1)
 /* The worker fetches the stored files of a spec, and shows them to its sandboxes. */
 #define JSL_FEATURE_FILES UINT64_C(2)
+/* The worker knows jsl_spec.env, jsl_spec.network and jsl_spec.server. */
+#define JSL_FEATURE_WORLD UINT64_C(4)
+/* The worker has `runner { loopback = yes }`, so it accepts jsl_spec.loopback. */
+#define JSL_FEATURE_LOOPBACK UINT64_C(8)
 
 #endif
