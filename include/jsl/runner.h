@@ -46,6 +46,7 @@ enum jsl_isolation {
 #define JSL_RUNNER_JDK_NAME_MAX	 32   /**< Most bytes of a JDK's name. */
 #define JSL_RUNNER_JDKS_TEXT_MAX 256  /**< Most bytes of jsl_runner_jdks(). */
 #define JSL_RUNNER_CLASSPATH_MAX 64   /**< Most jars of the class path. */
+#define JSL_RUNNER_NETWORK_MAX	 1024 /**< Most destinations that a runner allows. */
 #define JSL_RUNNER_STACK_MB_MAX	 1024 /**< The highest stack_mb. */
 
 /** A JDK besides the default one, for jobs that name it in jsl_spec.jdk. */

@@ -5,6 +5,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/cleanup.h \
 	%D%/clock.h \
 	%D%/compare.c %D%/compare.h \
+	%D%/destination.c %D%/destination.h \
 	%D%/err.c \
 	%D%/format.c %D%/format.h \
 	%D%/job_names.c \
@@ -30,6 +31,7 @@ lib_libjsl_internal_la_SOURCES += \
 noinst_LTLIBRARIES += %D%/libjsl-base.la
 %C%_libjsl_base_la_SOURCES = \
 	%D%/compare.c \
+	%D%/destination.c \
 	%D%/encoding.c %D%/encoding.h \
 	%D%/format.c \
 	%D%/log.c \

@@ -9,6 +9,7 @@ fuzz_targets = \
 	%D%/fuzz_compare \
 	%D%/fuzz_conf \
 	%D%/fuzz_datagram \
+	%D%/fuzz_destination \
 	%D%/fuzz_encoding \
 	%D%/fuzz_events \
 	%D%/fuzz_form \
@@ -71,6 +72,7 @@ $(fuzz_targets): private AM_LDFLAGS += $(fuzz_ldflags)
 %C%_fuzz_conf_SOURCES = %D%/fuzz_conf.c $(fuzz_replay)
 %C%_fuzz_conf_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
 %C%_fuzz_datagram_SOURCES = %D%/fuzz_datagram.c $(fuzz_replay)
+%C%_fuzz_destination_SOURCES = %D%/fuzz_destination.c $(fuzz_replay)
 %C%_fuzz_encoding_SOURCES = %D%/fuzz_encoding.c $(fuzz_replay)
 %C%_fuzz_encoding_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 %C%_fuzz_events_SOURCES = %D%/fuzz_events.c $(fuzz_replay)

@@ -182,6 +182,19 @@ START_TEST(refuses_bad_lists)
 }
 END_TEST
 
+START_TEST(reads_the_destinations_of_functions)
+{
+	struct jsl_conf *conf =
+		load(PEER "functions { network = {\"db:5432\", \"*:443\"} }");
+
+	ck_assert_uint_eq(conf->functions.network.n, 2);
+	ck_assert_str_eq(conf->functions.network.items[1], "*:443");
+	jsl_conf_free(conf);
+	refuse(PEER "functions { network = {\"db\"} }", 2,
+	       "network has \"db\": write a host name and a port");
+}
+END_TEST
+
 #define FUNCTIONS_AT(text) PEER "gateway 2 {\n functions-domain = \"" text "\" }"
 
 START_TEST(refuses_domains_that_are_no_names)
@@ -506,8 +519,9 @@ END_TEST
 
 SUITE_MAIN("conf", every_key_has_a_default, a_chosen_lease_grows_only_with_a_chosen_limit,
 	   reads_every_section, reads_lists, refuses_bad_lists,
-	   refuses_domains_that_are_no_names, refuses_origins_that_no_browser_sends,
-	   refuses_what_could_be_meant_otherwise, takes_the_text_files_of_windows,
-	   takes_utf_16, names_the_character_that_is_out_of_place, refuses_unknown_names,
+	   reads_the_destinations_of_functions, refuses_domains_that_are_no_names,
+	   refuses_origins_that_no_browser_sends, refuses_what_could_be_meant_otherwise,
+	   takes_the_text_files_of_windows, takes_utf_16,
+	   names_the_character_that_is_out_of_place, refuses_unknown_names,
 	   refuses_bad_values, refuses_bad_nodes, loopback_is_of_each_machine,
 	   refuses_to_be_open_by_accident, refuses_what_is_no_file, picks_a_node_by_id)

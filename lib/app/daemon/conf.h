@@ -108,6 +108,7 @@ struct jsl_conf {
 	struct {
 		uint32_t memory_mb; /* 0: a quarter of the machine's memory */
 		bool native;
+		struct jsl_conf_list network; /* see base/destination.h */
 	} functions;
 };
 

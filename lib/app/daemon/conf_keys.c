@@ -14,6 +14,7 @@
 
 #include "app/daemon/conf_int.h"
 #include "app/http/call.h"
+#include "base/destination.h"
 #include "base/util.h"
 
 #define DAY_MS UINT64_C(86400000)
@@ -200,6 +201,8 @@ static const struct jsl_conf__key jobs_keys[] = {
 static const struct jsl_conf__key functions_keys[] = {
 	U32("memory-mb", functions.memory_mb, 0, 16777216, 0),
 	BOOL("native", functions.native, 0),
+	LIST("network", functions.network, JSL_RUNNER_NETWORK_MAX,
+	     jsl_destination_check_entry),
 	{0},
 };
 static const struct jsl_conf__key cache_keys[] = {
