@@ -40,6 +40,7 @@ noinst_LTLIBRARIES += %D%/libjsl-store.la
 	%D%/serve_jobs.c \
 	%D%/serve_lists.c \
 	%D%/session.c %D%/session.h \
+	%D%/settings.c %D%/settings.h \
 	%D%/snapshot.c \
 	%D%/state.c %D%/state.h \
 	%D%/store.c %D%/store.h \

@@ -9,6 +9,7 @@
 
 #include "app/store/limits.h"
 #include "app/store/results.h"
+#include "app/store/settings.h"
 #include "app/store/state.h"
 #include "base/cleanup.h"
 #include "base/rule.h"
@@ -276,25 +277,12 @@ bool jsl_state_adds_version(const struct jsl_state *st, const Store__Command *c)
 		!jsl_store_same(jsl_store_bytes(last->packed), c->request));
 }
 
-static bool changes_settings(const struct jsl_state *st, const Store__Command *c)
+static int change_settings(struct jsl_state *st, const Store__Settings *by)
 {
-	const Store__Settings *now = jsl_state_settings(st, c->name), *by = c->settings;
+	struct jsl_settings merged;
 
-	return by != NULL && ((by->has_access && by->access != now->access) ||
-			      (by->has_is_private && by->is_private != now->is_private));
-}
-
-/* Takes the settings out of @c, and completes them by the present ones. */
-static int change_settings(struct jsl_state *st, Store__Command *c)
-{
-	const Store__Settings *now = jsl_state_settings(st, c->settings->name);
-	Store__Settings *settings = jsl_steal(&c->settings);
-
-	if (!settings->has_access && JSL_RULE(S24_KEPT))
-		JSL_STORE_SET(settings, access, now->access);
-	if (!settings->has_is_private && JSL_RULE(S24_KEPT))
-		JSL_STORE_SET(settings, is_private, now->is_private);
-	return jsl_state_set_settings(st, settings);
+	jsl_settings_merge(jsl_state_settings(st, by->name), by, &merged);
+	return merged.changed ? jsl_state_set_settings(st, &merged.settings) : 0;
 }
 
 /* Notes that the endpoints of all versions of @name may change. */
@@ -314,7 +302,9 @@ bool jsl_state_is_settled(const struct jsl_state *st, const Store__Command *c,
 {
 	struct jsl_state_version *last = jsl_state_function(st, c->name, 0);
 	struct jsl_state_version *same = find_repeat(st, c);
+	struct jsl_settings merged;
 
+	jsl_settings_merge(jsl_state_settings(st, c->name), c->settings, &merged);
 	if (is_foreign(last != NULL ? last
 				    : jsl_state_reservation(st, c->name, c->now_at),
 		       c->owner))
@@ -323,7 +313,9 @@ bool jsl_state_is_settled(const struct jsl_state *st, const Store__Command *c,
 		*ret_effect = (struct jsl_state_effect){.version = same, .created = true};
 	else if (last == NULL && has_only_settings(c))
 		*ret_effect = (struct jsl_state_effect){.code = STORE__CODE__NOT_FOUND};
-	else if (!jsl_state_adds_version(st, c) && !changes_settings(st, c))
+	else if (merged.too_large)
+		*ret_effect = (struct jsl_state_effect){.code = STORE__CODE__TOO_LARGE};
+	else if (!jsl_state_adds_version(st, c) && !merged.changed)
 		*ret_effect = (struct jsl_state_effect){.version = last};
 	else
 		return false;
@@ -406,7 +398,7 @@ static int put_function(struct jsl_state *st, Store__Command *c,
 	e->version = jsl_state_function(st, c->name, 0);
 	if (jsl_state_adds_version(st, c))
 		r = put_version(st, c, e);
-	return r == 0 && c->settings != NULL ? change_settings(st, c) : r;
+	return r == 0 && c->settings != NULL ? change_settings(st, c->settings) : r;
 }
 
 static int delete_function(struct jsl_state *st, const Store__Command *c,

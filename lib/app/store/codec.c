@@ -31,6 +31,15 @@ void *jsl_store_unpack(const ProtobufCMessageDescriptor *type, ProtobufCBinaryDa
 	return protobuf_c_message_unpack(type, NULL, bytes.len, bytes.data);
 }
 
+void *jsl_store_copy(const ProtobufCMessage *message)
+{
+	jsl_autounref struct jsl_blob *packed = jsl_store_pack(message);
+
+	if (packed == NULL)
+		return NULL;
+	return jsl_store_unpack(message->descriptor, jsl_store_bytes(packed));
+}
+
 void jsl_store_release(void *message)
 {
 	if (message != NULL)

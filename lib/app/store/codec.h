@@ -35,6 +35,9 @@
  * readers of a large job would keep the leader copying for longer than its lease. */
 #define JSL_STORE_WINDOW (4u << 20)
 
+/* Bytes of all names and values of the variables of one function. */
+#define JSL_STORE_ENV_BYTES_MAX (64u << 10)
+
 /* The highest values of the fields of a handler. */
 #define JSL_STORE_CONCURRENCY_MAX 256
 #define JSL_STORE_INSTANCES_MAX	  4096
@@ -67,6 +70,9 @@ struct jsl_blob *jsl_store_pack(const ProtobufCMessage *message);
 
 /** Returns a message of @type (given), or NULL for bad @bytes or without memory. */
 void *jsl_store_unpack(const ProtobufCMessageDescriptor *type, ProtobufCBinaryData bytes);
+
+/** Returns a deep copy of @message (given), or NULL without memory. */
+void *jsl_store_copy(const ProtobufCMessage *message);
 
 /** Frees an unpacked message. NULL is fine. */
 void jsl_store_release(void *message);

@@ -11,6 +11,7 @@
 #include "app/store/limits.h"
 #include "app/store/plan.h"
 #include "app/store/references.h"
+#include "app/store/settings.h"
 #include "base/rule.h"
 
 /* Generous, because they only delay the rescue of a run that hangs. */
@@ -384,15 +385,15 @@ const char *jsl_plan_handlers_field(const Store__Request *r)
 bool jsl_plan_has_function_fields(const Store__Request *r)
 {
 	return r->handler != NULL || jsl_plan_handlers_field(r) != NULL ||
-	       r->has_access || r->has_is_private;
+	       jsl_settings_are_named(r);
 }
 
 bool jsl_plan_is_only_settings(const Store__Request *r)
 {
+	Store__Settings settings = STORE__SETTINGS__INIT;
 	Store__Request rest = *r;
 
-	rest.has_access = rest.has_is_private = false;
-	return (r->has_access || r->has_is_private) && first_field(&rest) == NULL;
+	return jsl_settings_take(&settings, &rest) && first_field(&rest) == NULL;
 }
 
 /* The length of @letter at the start of @text, also as a Unicode escape of Java; or 0. */

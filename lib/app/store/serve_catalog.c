@@ -81,10 +81,7 @@ void jsl_store__serve_held(struct jsl_store *s, struct jsl_store_waiter *w)
 static void reply_when_published(struct jsl_store *s, struct jsl_store_waiter *w,
 				 const Store__RpcReply *reply)
 {
-	jsl_autounref struct jsl_blob *packed = jsl_store_pack(&reply->base);
-
-	w->held = jsl_store__need(s, jsl_store_unpack(&store__rpc_reply__descriptor,
-						      jsl_store_bytes(packed)));
+	w->held = jsl_store__need(s, jsl_store_copy(&reply->base));
 	w->held_until_at = held_deadline(s);
 	w->held_seq = s->session.publisher.seq;
 	if (w->held != NULL)
@@ -296,6 +293,10 @@ static const char *explain(const struct jsl_store_waiter *w, Store__Code code)
 	case STORE__CODE__NO_FILE:
 		return "a file of the request has just been deleted; upload it again";
 	case STORE__CODE__FORBIDDEN: return "the function belongs to another client";
+	case STORE__CODE__TOO_LARGE:
+		return "env: a function has at most 64 variables, with 65536 bytes in "
+		       "all; "
+		       "remove some with null";
 	default: return "Idempotency-Key was used for another request";
 	}
 }

@@ -8,6 +8,7 @@
 #include "app/store/named_files.h"
 #include "app/store/references.h"
 #include "app/store/serve.h"
+#include "app/store/settings.h"
 #include "app/store/store_int.h"
 
 #define HOUR_MS 3600000
@@ -134,6 +135,21 @@ static uint64_t version_cost(const struct jsl_store *s, const struct jsl_store_w
 	return jsl_state_version_cost(c->request.len) + listings * JSL_STATE_LISTING_COST;
 }
 
+/* The bytes by which @c makes the state grow. */
+static uint64_t command_cost(const struct jsl_store *s, const struct jsl_store_waiter *w,
+			     const Store__Command *c, const Store__Request *request)
+{
+	const Store__Settings *now = jsl_state_settings(&s->state, c->name);
+	uint64_t before = jsl_settings_cost(now), cost;
+	struct jsl_settings merged;
+
+	jsl_settings_merge(now, c->settings, &merged);
+	cost = jsl_max(jsl_settings_cost(&merged.settings), before) - before;
+	if (jsl_state_adds_version(&s->state, c))
+		cost += version_cost(s, w, c, request);
+	return cost;
+}
+
 /* A request that stores nothing needs no room, so it gets its reply at once. */
 static void store(struct jsl_store *s, struct jsl_store_waiter *w, Store__Command *c,
 		  const Store__Request *request)
@@ -148,11 +164,8 @@ static void store(struct jsl_store *s, struct jsl_store_waiter *w, Store__Comman
 	c->n_ids = 1;
 	deleted = jsl_state_reservation(&s->state, c->name, c->now_at);
 	if (!jsl_state_is_settled(&s->state, c, &effect))
-		jsl_store__append_for(s, w, c,
-				      jsl_state_adds_version(&s->state, c)
-					      ? version_cost(s, w, c, request)
-					      : 0);
-	else if (deleted != NULL)
+		jsl_store__append_for(s, w, c, command_cost(s, w, c, request));
+	else if (deleted != NULL && effect.code == STORE__CODE__FORBIDDEN)
 		jsl_store__refuse(
 			s, w, STORE__CODE__FORBIDDEN,
 			"the name %s is reserved for the owner of a deleted function "
@@ -172,17 +185,17 @@ static Store__Settings *take_settings(const struct jsl_state *st, const char *na
 				      Store__Settings *settings)
 {
 	store__settings__init(settings);
-	if (base != NULL && jsl_state_function(st, name, 0) == NULL) {
-		*settings = *jsl_state_settings(st, base->meta->name);
-		settings->has_access = settings->access == STORE__ACCESS__ACCESS_OWNER;
-		settings->has_is_private = settings->is_private;
-	}
 	settings->name = (char *)name;
-	if (request->has_access)
-		JSL_STORE_SET(settings, access, request->access);
-	if (request->has_is_private)
-		JSL_STORE_SET(settings, is_private, request->is_private);
-	request->has_access = request->has_is_private = false;
+	if (base != NULL && jsl_state_function(st, name, 0) == NULL) {
+		const Store__Settings *of_base = jsl_state_settings(st, base->meta->name);
+
+		if (of_base->access == STORE__ACCESS__ACCESS_OWNER)
+			JSL_STORE_SET(settings, access, of_base->access);
+		if (of_base->is_private || of_base->n_env > 0)
+			JSL_STORE_SET(settings, is_private, true);
+	}
+	if (jsl_settings_take(settings, request))
+		return settings;
 	return settings->has_access || settings->has_is_private ? settings : NULL;
 }
 

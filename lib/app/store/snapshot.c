@@ -247,7 +247,7 @@ static int load_version(struct jsl_state *st, ProtobufCBinaryData *rest)
 
 static int load_settings(struct jsl_state *st, ProtobufCBinaryData *rest)
 {
-	Store__Settings *settings =
+	jsl_autorelease Store__Settings *settings =
 		take_message(rest, &store__settings__descriptor, NULL);
 
 	if (settings == NULL)

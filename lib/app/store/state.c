@@ -11,6 +11,7 @@
 
 #include <jsl/err.h>
 
+#include "app/store/settings.h"
 #include "app/store/state.h"
 #include "base/cleanup.h"
 #include "base/list.h"
@@ -183,26 +184,37 @@ const Store__Settings *jsl_state_settings(const struct jsl_state *st, const char
 	return settings != NULL ? settings : &defaults;
 }
 
-static void drop_settings(struct jsl_state *st, const char *name)
+static void drop_settings(struct jsl_state *st, const struct jsl_state_version *of)
 {
-	Store__Settings *settings = find_settings(st, name);
+	Store__Settings *settings = find_settings(st, of->meta->name);
 
-	jsl_order_remove(&st->settings, name_key(st, name), settings);
+	if (settings == NULL)
+		return;
+	st->catalog_bytes -= jsl_settings_cost(settings);
+	of->owner->function_bytes -= jsl_settings_cost(settings);
+	jsl_order_remove(&st->settings, name_key(st, settings->name), settings);
 	jsl_store_release(settings);
 }
 
-/* The cost of a version covers the settings of its function. */
-int jsl_state_set_settings(struct jsl_state *st, Store__Settings *settings)
+/* @settings may point into the present ones, so the copy comes first. */
+int jsl_state_set_settings(struct jsl_state *st, const Store__Settings *settings)
 {
-	int r = JSL_E_CORRUPT;
+	const struct jsl_state_version *v = jsl_state_function(st, settings->name, 0);
+	Store__Settings *copy;
 
-	drop_settings(st, settings->name);
-	if (jsl_state_function(st, settings->name, 0) != NULL &&
-	    (unsigned)settings->access <= STORE__ACCESS__ACCESS_PUBLIC)
-		r = jsl_order_add(&st->settings, name_key(st, settings->name), settings);
-	if (r < 0)
-		jsl_store_release(settings);
-	return r;
+	if (v == NULL || !jsl_settings_are_sound(settings))
+		return JSL_E_CORRUPT;
+	copy = jsl_store_copy(&settings->base);
+	if (copy == NULL)
+		return -ENOMEM;
+	drop_settings(st, v);
+	if (jsl_order_add(&st->settings, name_key(st, copy->name), copy) < 0) {
+		jsl_store_release(copy);
+		return -ENOMEM;
+	}
+	st->catalog_bytes += jsl_settings_cost(copy);
+	v->owner->function_bytes += jsl_settings_cost(copy);
+	return 0;
 }
 
 size_t jsl_state_count_functions(const struct jsl_state *st)
@@ -316,7 +328,7 @@ void jsl_state_unlist(struct jsl_state *st, struct jsl_state_version *v)
 	if (jsl_state_function(st, v->meta->name, 0) == NULL) {
 		v->owner->n_functions--;
 		if (JSL_RULE(S24_DELETED))
-			drop_settings(st, v->meta->name);
+			drop_settings(st, v);
 	}
 	collect_version(st, v);
 }
@@ -657,6 +669,8 @@ static void check_catalog(const struct jsl_state *st)
 		const Store__Settings *settings = jsl_order_at(&st->settings, i);
 
 		assert(jsl_state_function(st, settings->name, 0) != NULL);
+		bytes += jsl_settings_cost(settings);
+		charges += jsl_settings_cost(settings);
 	}
 	assert(bytes == st->catalog_bytes && charges == 0);
 	assert(st->reserved.n == st->releases.n);

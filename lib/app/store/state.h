@@ -62,7 +62,7 @@ struct jsl_state_owner {
 	Store__ApiKey *key;
 	struct jsl_state_jobs jobs;
 	size_t n_versions, n_functions;
-	uint64_t function_bytes;	   /* the sum of the charges of its versions */
+	uint64_t function_bytes;	   /* the charges of its versions and settings */
 	struct jsl_files_usage files;	   /* its listings */
 	struct jsl_files_usage lent_files; /* those that only other owners need */
 	/* Its requests in the leader's outbox; not stored. */
@@ -246,12 +246,13 @@ uint64_t jsl_state_job_cost(const Store__Job *job, size_t request_len,
 			    struct jsl_blob *const *results);
 uint64_t jsl_state_version_cost(size_t request_len);
 
+/** Replaces the settings of a listed function by a copy of @settings. */
+int jsl_state_set_settings(struct jsl_state *st, const Store__Settings *settings);
+
 /* These take the message, also on an error, and copy @request. */
 int jsl_state_add_key(struct jsl_state *st, Store__ApiKey *key);
 int jsl_state_add_version(struct jsl_state *st, Store__Version *meta,
 			  ProtobufCBinaryData request);
-/** Replaces the settings of a listed function. */
-int jsl_state_set_settings(struct jsl_state *st, Store__Settings *settings);
 /** jsl_state_changed() must follow. */
 int jsl_state_add_job(struct jsl_state *st, Store__Job *job, ProtobufCBinaryData request,
 		      struct jsl_state_job **ret_stored);
