@@ -213,6 +213,10 @@ enum jsl_rule {
 	JSL_RULE_S26_JOB,          /* a job holds its files */
 	JSL_RULE_S26_CALL,         /* a call pins its files */
 	JSL_RULE_S27,              /* others run no code beside a function's */
+	JSL_RULE_S29_KEEPS,        /* an alias keeps its version */
+	JSL_RULE_S29_OWNER,        /* only the owner changes an alias */
+	JSL_RULE_S29_REPEAT,       /* a repeated creation moves no alias */
+	JSL_RULE_S29_WHOLE,        /* a catalog shows no half of a change */
 	JSL_RULE_W10_NEEDS,        /* a handler's run names its feature */
 	JSL_RULE_W10_GATEWAY,      /* an old gateway stores no handler */
 	JSL_RULE_W1_REPLY,         /* a change waits for the gateways */

@@ -22,6 +22,7 @@ static void check_name(const char *text, const char *qualifier)
 	char arn[JSL_AWS_NAME_MAX], number[JSL_DECIMAL_MAX];
 	struct jsl_aws_name name, again;
 	const struct jsl_http_pass *refusal = jsl_aws_name_parse(text, qualifier, &name);
+	size_t last;
 
 	if (refusal != NULL) {
 		MUST(refusal->status == 400 || refusal->status == 404);
@@ -29,11 +30,16 @@ static void check_name(const char *text, const char *qualifier)
 	}
 	MUST(jsl_fields_is_name(name.name) && strstr(text, name.name) != NULL);
 	snprintf(arn, sizeof(arn), JSL_AWS_ARN "%s:%s", name.name,
-		 jsl_aws_qualifier(name.version, number));
-	/* The marker of a list is the end of the ARN. */
-	for (size_t at = 0; at <= strlen(JSL_AWS_ARN); at += strlen(JSL_AWS_ARN)) {
+		 jsl_qualifier_alias(&name.qualifier) != NULL
+			 ? name.qualifier.alias
+			 : jsl_aws_qualifier(name.qualifier.version, number));
+	/* The marker of a list is the end of the ARN, and has no alias. */
+	last = jsl_qualifier_alias(&name.qualifier) != NULL ? 0 : strlen(JSL_AWS_ARN);
+	for (size_t at = 0; at <= last; at += strlen(JSL_AWS_ARN)) {
 		MUST(jsl_aws_name_parse(arn + at, NULL, &again) == NULL);
-		MUST(strcmp(again.name, name.name) == 0 && again.version == name.version);
+		MUST(strcmp(again.name, name.name) == 0);
+		MUST(again.qualifier.version == name.qualifier.version);
+		MUST(strcmp(again.qualifier.alias, name.qualifier.alias) == 0);
 	}
 }
 

@@ -35,6 +35,7 @@ none|disk|0|nothing
 none|record|0|nothing
 none|store|300|nothing
 none|store_rules|0|nothing
+none|store_aliases|0|nothing
 none|store_backup|0|nothing
 none|store_keys|0|nothing
 none|store_parts|0|nothing
@@ -237,6 +238,10 @@ S26_APPLY|store_named_files|0|a command checks its files again
 S26_JOB|store_named_files|0|a job holds its files
 S26_CALL|store_named_files|0|a call pins its files
 S27|store_named_files|0|others run no code beside a function's
+S29_KEEPS|store|3000|an alias keeps its version
+S29_OWNER|store_aliases|0|only the owner changes an alias
+S29_REPEAT|store_aliases|0|a repeated creation moves no alias
+S29_WHOLE|store_aliases|0|a catalog shows no half of a change
 W10_NEEDS|store_functions|0|a handler's run names its feature
 W10_GATEWAY|store_functions|0|an old gateway stores no handler
 W1_REPLY|store|3000|a change waits for the gateways

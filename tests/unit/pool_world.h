@@ -94,7 +94,7 @@ static void begin_with(struct jsl_pool_opts opts)
 							      .max_instances = 8,
 							      .idle_ms = 600000,
 							      .memory_bytes = 100 * MB,
-							      .newest = true},
+							      .current = true},
 						 .start_ms = 300,
 						 .used_bytes = 100 * MB,
 						 .code_at = NEVER};

@@ -36,7 +36,13 @@ static const struct {
 	{JSL_AWS_ARN "function:3", NULL, "function@3"},
 	{"my-func-1:3", NULL, "my-func-1@3"},
 	{"_f", NULL, "404"},
-	{"f:prod", NULL, "404"},
+	{"f:prod", NULL, "f@prod"},
+	{"f", "prod", "f@prod"},
+	{JSL_AWS_ARN "f:v1.2", "v1.2", "f@v1.2"},
+	{"function:f:prod", NULL, "f@prod"},
+	{"function", "prod", "function@prod"},
+	{"f:prod", "test", "400"},
+	{"f:1st", NULL, "404"},
 	{"f:0", NULL, "404"},
 	{"f", "9223372036854775808", "404"},
 	{"", NULL, "400"},
@@ -55,13 +61,16 @@ START_TEST(reads_each_spelling_of_a_name)
 		struct jsl_aws_name name;
 		const struct jsl_http_pass *refusal =
 			jsl_aws_name_parse(rows[i].text, rows[i].qualifier, &name);
-		char got[128];
+		char got[160];
 
 		if (refusal != NULL)
 			snprintf(got, sizeof(got), "%d", refusal->status);
+		else if (jsl_qualifier_alias(&name.qualifier) != NULL)
+			snprintf(got, sizeof(got), "%s@%s", name.name,
+				 name.qualifier.alias);
 		else
 			snprintf(got, sizeof(got), "%s@%" PRIu64, name.name,
-				 name.version);
+				 name.qualifier.version);
 		ck_assert_msg(strcmp(got, rows[i].expected) == 0, "%s gives %s",
 			      rows[i].text, got);
 	}

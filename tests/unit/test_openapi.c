@@ -255,6 +255,7 @@ START_TEST(has_the_fields_of_bodies)
 	load();
 	check_object(jsl_fields_request, component("schemas", "Request"));
 	check_object(jsl_fields_key, component("schemas", "KeyRequest"));
+	check_object(jsl_fields_alias, component("schemas", "AliasRequest"));
 	json_decref(document);
 }
 END_TEST

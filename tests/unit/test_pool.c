@@ -559,11 +559,25 @@ START_TEST(a_replaced_version_ends_early)
 {
 	begin();
 	warm(1);
-	SETTINGS(1).newest = false;
+	SETTINGS(1).current = false;
 	describe(1);
 	pass(10000 + END_MS);
 	ck_assert_uint_eq(w.versions[1].stops[JSL_POOL_STOP_REPLACED], 1);
 	warm(1);
+	pass(20000);
+	ck_assert_uint_eq(instances(1), 1);
+}
+END_TEST
+
+/* S29: an alias may return to a version. */
+START_TEST(a_version_that_is_current_again_stays)
+{
+	begin();
+	warm(1);
+	SETTINGS(1).current = false;
+	describe(1);
+	SETTINGS(1).current = true;
+	describe(1);
 	pass(20000);
 	ck_assert_uint_eq(instances(1), 1);
 }
@@ -697,6 +711,7 @@ SUITE_MAIN("pool", the_first_call_is_cold_and_the_next_is_warm,
 	   growth_evicts_the_owner_above_its_share,
 	   the_functions_of_a_key_share_its_instances,
 	   a_new_revision_replaces_instances_after_their_calls,
-	   a_replaced_version_ends_early, a_deleted_version_finishes_its_calls,
+	   a_replaced_version_ends_early, a_version_that_is_current_again_stays,
+	   a_deleted_version_finishes_its_calls,
 	   a_stopping_worker_finishes_running_calls_and_refuses_others,
 	   each_call_ends_once_under_random_changes)

@@ -172,6 +172,8 @@ static const char *const refusals[][2] = {
 	{"{'label':'\\u009b'}", "label must be"},
 	{"{'main':'-Dx'}", "main must be"},
 	{"{'function':'f@0'}", "function must be"},
+	{"{'function':'f@1st'}", "function must be"},
+	{"{'function':'f@a@b'}", "function must be"},
 	{"{'files':[{'name':'a/../b'}]}", "files[0].name must be a relative path"},
 	{"{'files':[{'name':'a'}]}", "files[0] needs the field text"},
 	{"{'files':[{'name':'a/b','text':''},{'name':'a','text':''}]}",

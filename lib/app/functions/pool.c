@@ -208,9 +208,9 @@ int jsl_pool_describe(struct jsl_pool *p, uint64_t now_us,
 		jsl_pool__retire_all(p, v, JSL_POOL_STOP_DELETED);
 		v->loaded = false;
 	}
-	if (v->settings.newest && !s->newest) {
+	if (v->settings.current != s->current) {
 		jsl_list_foreach (it, &v->instances)
-			pool_instance_of(it)->replaced = true;
+			pool_instance_of(it)->replaced = !s->current;
 	}
 	/* The gateway of a waiting call may know of refusals, so its part holds. */
 	if (s->max_instances != v->settings.max_instances &&

@@ -44,7 +44,7 @@ struct jsl_pool_settings {
 	uint32_t min_instances, max_instances;
 	uint64_t idle_ms;
 	uint64_t memory_bytes; /* the limit of one instance */
-	bool newest;
+	bool current;	       /* the newest version, or one with an alias */
 };
 
 /** Why a call does not run here. */

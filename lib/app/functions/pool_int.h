@@ -56,7 +56,7 @@ struct jsl_pool_instance {
 	enum pool_state state;
 	enum jsl_pool_stop stop;
 	bool begun;    /* the caller has taken its START */
-	bool replaced; /* its version was the newest, and is no longer */
+	bool replaced; /* its version was current, and is no longer */
 	bool warm;     /* it has answered a call */
 	uint32_t running;
 	uint64_t revision;

@@ -22,6 +22,7 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/invoker_int.h \
 	%D%/metrics.c \
 	%D%/node.c %D%/node.h \
+	%D%/named_function.c \
 	%D%/outcome.c %D%/outcome.h \
 	%D%/routes.c %D%/routes.h \
 	%D%/run.c %D%/run.h \
@@ -50,6 +51,7 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/files/enclosures.c %D%/files/enclosures.h \
 	%D%/files/upload.c %D%/files/upload.h \
 	%D%/handlers/about.c \
+	%D%/handlers/aliases.c \
 	%D%/handlers/backup.c \
 	%D%/handlers/cluster_info.c \
 	%D%/handlers/files.c \

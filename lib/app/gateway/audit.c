@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * The log of changes; see audit.h. Users choose only the names in a line, and those have
- * passed jsl_fields_is_name().
+ * passed jsl_fields_is_name() or jsl_alias_is_name().
  */
 
 #include "config.h"
@@ -45,14 +45,16 @@ void jsl_audit_client(const struct jsl_gateway *g, const struct jsl_http_req *re
 			 addr);
 }
 
-static void write_line(const struct jsl_exchange *x, const char *version,
+/* @qualifier: a version, an alias or "". */
+static void write_line(const struct jsl_exchange *x, const char *qualifier,
 		       const char *verb)
 {
 	const struct jsl_audit *a = x->audit;
 
-	jsl_log_write(&x->gateway->log, JSL_LOG_INFO, "audit", "%s %s%s %s by %s%s%s",
-		      a->subject, x->name, version, verb, a->client,
-		      a->fields != NULL ? ": " : "", a->fields != NULL ? a->fields : "");
+	jsl_log_write(&x->gateway->log, JSL_LOG_INFO, "audit", "%s %s%s%s %s by %s%s%s",
+		      a->subject, x->name, qualifier[0] != '\0' ? "@" : "", qualifier,
+		      verb, a->client, a->fields != NULL ? ": " : "",
+		      a->fields != NULL ? a->fields : "");
 }
 
 static void forget(struct jsl_exchange *x)
@@ -65,18 +67,20 @@ static void on_reply(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
 	jsl_exchange_fn fn = x->audit->on_reply;
 	const char *verb = x->audit->verb;
-	char text[32] = "";
+	const char *qualifier = x->qualifier.alias;
+	char number[JSL_DECIMAL_MAX];
 
-	if (reply->n_functions > 0)
-		snprintf(text, sizeof(text), "@%" PRIu64,
-			 reply->functions[0]->version->version);
+	if (reply->n_functions > 0) {
+		(void)jsl_decimal(reply->functions[0]->version->version, number);
+		qualifier = number;
+	}
 	if (x->audit->fields != NULL && !reply->created)
 		verb = "changed";
 	else if (x->audit->fields != NULL && reply->n_functions == 0)
 		verb = "created";
 	/* Otherwise that version was there, and nothing has changed. */
 	if (reply->n_functions == 0 || reply->created || x->audit->fields != NULL)
-		write_line(x, text, verb);
+		write_line(x, qualifier, verb);
 	forget(x);
 	fn(x, reply);
 }
@@ -120,6 +124,13 @@ static struct jsl_audit describe(const Store__RpcRequest *q)
 					  .fields = settings_of(q->request)};
 	case JSL_STORE_RPC(DELETE_FUNCTION):
 		return (struct jsl_audit){.subject = "function", .verb = "deleted"};
+	case JSL_STORE_RPC(PUT_ALIAS):
+		fields = json_pack("{s:o}", "version", jsl_json_integer(q->version));
+		return (struct jsl_audit){.subject = "alias",
+					  .verb = "created or changed",
+					  .fields = json_dumps(fields, JSL_JSON_FLAGS)};
+	case JSL_STORE_RPC(DELETE_ALIAS):
+		return (struct jsl_audit){.subject = "alias", .verb = "deleted"};
 	case JSL_STORE_RPC(DELETE_KEY):
 		return (struct jsl_audit){.subject = "key", .verb = "deleted"};
 	case JSL_STORE_RPC(NEW_SECRET):
@@ -166,6 +177,6 @@ void jsl_audit_end(struct jsl_exchange *x)
 	if (x->audit == NULL)
 		return;
 	snprintf(verb, sizeof(verb), "may have been %s", x->audit->verb);
-	write_line(x, "", verb);
+	write_line(x, x->qualifier.alias, verb);
 	forget(x);
 }

@@ -34,7 +34,7 @@ struct jsl_exchange {
 	struct jsl_http_req *req;
 	struct jsl_request_head head;	       /* once the body has been read */
 	char *name;			       /* from the path, or ""; owned */
-	uint64_t version;		       /* of that function; 0: the newest */
+	struct jsl_qualifier qualifier;	       /* of that function */
 	uint8_t id[JSL_STORE_ID_LEN];	       /* of the job */
 	uint32_t wait_s;		       /* from Prefer */
 	void (*on_id)(struct jsl_exchange *x); /* goes on when a prefix is resolved */
@@ -120,6 +120,15 @@ bool jsl_exchange_request(struct jsl_exchange *x, struct jsl_reader *r,
 bool jsl_exchange_bound_limits(struct jsl_exchange *x, struct jsl_reader *r,
 			       Store__Limits **limits);
 
+/** Cuts the qualifier off x->name, which must name a function. */
+bool jsl_exchange_read_function(struct jsl_exchange *x, struct jsl_reader *r,
+				bool with_version);
+/** Ask the store for all versions of that function, as jsl_exchange_rpc() does. */
+void jsl_exchange_get_function(struct jsl_exchange *x, jsl_exchange_fn fn);
+/** The version in its @reply that x->qualifier selects (borrowed). */
+const Store__FunctionView *jsl_exchange_qualified_view(const struct jsl_exchange *x,
+						       const Store__RpcReply *reply);
+
 /** Copy the message @m to x->parameters. */
 bool jsl_exchange_keep(struct jsl_exchange *x, struct jsl_reader *r,
 		       const ProtobufCMessage *m);
@@ -158,6 +167,10 @@ void jsl_api_function(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_function_logs(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_functions(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_delete_function(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_aliases(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_alias(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_put_alias(struct jsl_exchange *x, struct jsl_reader *r);
+void jsl_api_delete_alias(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_upload(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_download(struct jsl_exchange *x, struct jsl_reader *r);
 void jsl_api_put_key(struct jsl_exchange *x, struct jsl_reader *r);

@@ -18,6 +18,7 @@
 
 #define PUBLIC_BODY_MAX 1024 /* bytes, so that strangers cannot fill the memory */
 #define LAMBDA		"/2015-03-31/functions"
+#define ALIASES		"/functions/{name}/aliases"
 
 const struct jsl_route jsl_routes[] = {
 	{JSL_HTTP_ANY, "/fn/{name}*", JSL_HTTP_KEYS, .api = jsl_api_fn,
@@ -45,6 +46,10 @@ const struct jsl_route jsl_routes[] = {
 	 .api = jsl_api_function_logs},
 	{JSL_HTTP_DELETE, "/functions/{name}", JSL_HTTP_KEYS,
 	 .api = jsl_api_delete_function},
+	{JSL_HTTP_GET, ALIASES, JSL_HTTP_KEYS, .api = jsl_api_aliases},
+	{JSL_HTTP_PUT, ALIASES "/{alias}", JSL_HTTP_KEYS, .api = jsl_api_put_alias},
+	{JSL_HTTP_GET, ALIASES "/{alias}", JSL_HTTP_KEYS, .api = jsl_api_alias},
+	{JSL_HTTP_DELETE, ALIASES "/{alias}", JSL_HTTP_KEYS, .api = jsl_api_delete_alias},
 	{JSL_HTTP_POST, "/files", JSL_HTTP_KEYS, .api = jsl_api_upload,
 	 .takes_file = true},
 	{JSL_HTTP_GET, "/files/{sha256}", JSL_HTTP_KEYS, .api = jsl_api_download},

@@ -155,7 +155,7 @@ struct jsl_store_rpc *jsl_gateway__send(struct jsl_exchange *x,
 	/* Without a hash, a caller without a key would be an administrator. */
 	if (jsl_http_is_stranger(x->req))
 		JSL_STORE_SET(&q, api_key_hash, ((ProtobufCBinaryData){0}));
-	if (q.has_request) {
+	if (q.has_request || q.kind == JSL_STORE_RPC(PUT_ALIAS)) {
 		if (RAND_bytes(x->id, JSL_STORE_ID_RANDOM_LEN) != 1)
 			return NULL;
 		JSL_STORE_SET(&q, id, ((ProtobufCBinaryData){sizeof(x->id), x->id}));

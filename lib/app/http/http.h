@@ -116,7 +116,7 @@ struct jsl_http_streams {
 };
 
 /**
- * A path has one route for each of its methods. One "{word}" in the path matches any
+ * A path has one route for each of its methods. A "{word}" in the path matches any
  * segment. A final "*" matches the end of the path, or a suffix that begins with "/". A
  * "#" matches a digit.
  */
@@ -283,10 +283,13 @@ unsigned int jsl_http_token(const struct jsl_http_req *req);
 struct jsl_addr jsl_http_client(const struct jsl_http_req *req);
 
 /**
- * The decoded segment that matches the "{word}" of the route (given). It is "" if the
- * route has none or the segment has a null byte, and NULL without memory.
+ * The decoded segment that matches the first "{word}" of the route (given). It is "" if
+ * the route has none or the segment has a null byte, and NULL without memory.
  */
 char *jsl_http_segment(const struct jsl_http_req *req);
+
+/** Likewise for the last segment of the path. */
+char *jsl_http_last_segment(const struct jsl_http_req *req);
 
 /** The part of the path that matches the "*" of the route (borrowed), or "". */
 const char *jsl_http_suffix(const struct jsl_http_req *req);

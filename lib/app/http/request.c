@@ -167,12 +167,25 @@ char *jsl_http_unescape(struct jsl_bytes text, bool is_query, size_t *ret_len)
 	return decoded;
 }
 
-char *jsl_http_segment(const struct jsl_http_req *req)
+static char *decode_segment(struct jsl_bytes raw)
 {
 	size_t len = 0;
-	char *text = jsl_http_unescape(jsl_http_raw_segment(req), false, &len);
+	char *text = jsl_http_unescape(raw, false, &len);
 
 	if (text != NULL && strlen(text) != len)
 		text[0] = '\0';
 	return text;
+}
+
+char *jsl_http_segment(const struct jsl_http_req *req)
+{
+	return decode_segment(jsl_http_raw_segment(req));
+}
+
+char *jsl_http_last_segment(const struct jsl_http_req *req)
+{
+	const char *slash = strrchr(jsl_http_path(req), '/');
+	const char *last = slash != NULL ? slash + 1 : "";
+
+	return decode_segment((struct jsl_bytes){last, strlen(last)});
 }

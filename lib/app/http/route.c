@@ -29,8 +29,11 @@ static bool match_path(const struct jsl_http_route *route, const char *path,
 	m->suffix = "";
 	for (; *pattern != '\0' && *pattern != '*'; pattern++) {
 		if (*pattern == '{' && *path != '/' && *path != '\0') {
-			m->segment = (struct jsl_http__str){path, strcspn(path, "/")};
-			path += m->segment.len;
+			size_t len = strcspn(path, "/");
+
+			if (m->segment.len == 0)
+				m->segment = (struct jsl_http__str){path, len};
+			path += len;
 			pattern += strcspn(pattern, "}");
 		} else if (*pattern == '#' ? isdigit((unsigned char)*path)
 					   : *pattern == *path) {

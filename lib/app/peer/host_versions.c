@@ -73,7 +73,7 @@ static struct jsl_pool_settings settings_of(const struct host *h, const struct v
 		.max_instances = own_part(h, view, e, e->max_instances),
 		.idle_ms = e->idle_ms,
 		.memory_bytes = jsl_max(memory_mb << 20, h->least_bytes),
-		.newest = e->newest,
+		.current = jsl_store_is_current(e),
 	};
 }
 

@@ -6,6 +6,7 @@ noinst_LTLIBRARIES += %D%/libjsl-store.la
 %C%_libjsl_store_la_SOURCES = \
 	$(files_sources) \
 	%D%/accounts.c %D%/accounts.h \
+	%D%/aliases.c %D%/aliases.h \
 	%D%/apply.c \
 	%D%/capacity.c %D%/capacity.h \
 	%D%/catalog.c %D%/catalog.h \
@@ -33,6 +34,7 @@ noinst_LTLIBRARIES += %D%/libjsl-store.la
 	%D%/rpc.c %D%/rpc.h \
 	%D%/runs.c %D%/runs.h \
 	%D%/serve.h \
+	%D%/serve_aliases.c \
 	%D%/serve_backup.c \
 	%D%/serve_catalog.c \
 	%D%/serve_files.c \

@@ -7,6 +7,7 @@
 
 #include <jsl/err.h>
 
+#include "app/store/aliases.h"
 #include "app/store/limits.h"
 #include "app/store/results.h"
 #include "app/store/settings.h"
@@ -220,11 +221,6 @@ static int delete_jobs(struct jsl_state *st, const Store__Command *c)
 
 /* ---- functions ---- */
 
-static bool is_foreign(const struct jsl_state_version *v, uint64_t owner)
-{
-	return v != NULL && owner != JSL_STATE_ADMIN && v->meta->owner != owner;
-}
-
 static int add_version(struct jsl_state *st, Store__Command *c, uint64_t version,
 		       uint64_t owner)
 {
@@ -244,14 +240,6 @@ static int add_version(struct jsl_state *st, Store__Command *c, uint64_t version
 	return jsl_state_add_version(st, v, c->request);
 }
 
-static struct jsl_state_version *version_before(const struct jsl_state *st,
-						const struct jsl_state_version *v)
-{
-	if (v->meta->version <= 1)
-		return NULL;
-	return jsl_state_function(st, v->meta->name, v->meta->version - 1);
-}
-
 /* The version that an earlier copy of the same RPC has stored, or NULL. */
 static struct jsl_state_version *find_repeat(const struct jsl_state *st,
 					     const Store__Command *c)
@@ -259,7 +247,7 @@ static struct jsl_state_version *find_repeat(const struct jsl_state *st,
 	struct jsl_state_version *v = jsl_state_function(st, c->name, 0);
 
 	while (v != NULL && !jsl_store_same(v->meta->id, c->ids[0]))
-		v = version_before(st, v);
+		v = jsl_state_older(st, v);
 	return v;
 }
 
@@ -291,9 +279,9 @@ static void touch_function(const struct jsl_state *st, const char *name,
 {
 	const struct jsl_state_version *v = jsl_state_function(st, name, 0);
 
-	while (v != NULL && e->n_touched < JSL_STORE_VERSIONS_MAX) {
+	while (v != NULL && e->n_touched < JSL_STORE_LISTED_MAX) {
 		e->touched[e->n_touched++] = v->meta->number;
-		v = version_before(st, v);
+		v = jsl_state_older(st, v);
 	}
 }
 
@@ -305,9 +293,9 @@ bool jsl_state_is_settled(const struct jsl_state *st, const Store__Command *c,
 	struct jsl_settings merged;
 
 	jsl_settings_merge(jsl_state_settings(st, c->name), c->settings, &merged);
-	if (is_foreign(last != NULL ? last
-				    : jsl_state_reservation(st, c->name, c->now_at),
-		       c->owner))
+	if (jsl_state_is_foreign(
+		    last != NULL ? last : jsl_state_reservation(st, c->name, c->now_at),
+		    c->owner))
 		*ret_effect = (struct jsl_state_effect){.code = STORE__CODE__FORBIDDEN};
 	else if (same != NULL)
 		*ret_effect = (struct jsl_state_effect){.version = same, .created = true};
@@ -337,18 +325,27 @@ static int add_first_version(struct jsl_state *st, Store__Command *c)
 	return add_version(st, c, version, c->owner);
 }
 
+/* Unlists the versions that are neither among the newest nor have an alias (S29). */
+static void drop_old_versions(struct jsl_state *st,
+			      const struct jsl_state_version *newest)
+{
+	struct jsl_state_version *v, *older = jsl_state_older(st, newest);
+
+	while ((v = older) != NULL) {
+		older = jsl_state_older(st, v);
+		if (newest->meta->version - v->meta->version >= JSL_STORE_VERSIONS_MAX &&
+		    (v->meta->n_aliases == 0 || !JSL_RULE(S29_KEEPS)))
+			jsl_state_unlist(st, v);
+	}
+}
+
 static int add_next_version(struct jsl_state *st, Store__Command *c,
 			    const Store__Version *last)
 {
-	struct jsl_state_version *oldest = NULL;
-	int r;
+	int r = add_version(st, c, last->version + 1, last->owner);
 
-	if (last->version >= JSL_STORE_VERSIONS_MAX)
-		oldest = jsl_state_function(st, c->name,
-					    last->version + 1 - JSL_STORE_VERSIONS_MAX);
-	r = add_version(st, c, last->version + 1, last->owner);
-	if (r == 0 && oldest != NULL)
-		jsl_state_unlist(st, oldest);
+	if (r == 0)
+		drop_old_versions(st, jsl_state_function(st, last->name, 0));
 	return r;
 }
 
@@ -410,7 +407,7 @@ static int delete_function(struct jsl_state *st, const Store__Command *c,
 	if (c->name == NULL)
 		return JSL_E_CORRUPT;
 	v = jsl_state_function(st, c->name, 0);
-	if (is_foreign(v, c->owner))
+	if (jsl_state_is_foreign(v, c->owner))
 		return refuse(e, STORE__CODE__FORBIDDEN);
 	touch_function(st, c->name, e);
 	if (v != NULL && JSL_RULE(S23) &&
@@ -419,6 +416,19 @@ static int delete_function(struct jsl_state *st, const Store__Command *c,
 	while ((v = jsl_state_function(st, c->name, 0)) != NULL)
 		jsl_state_unlist(st, v);
 	return r;
+}
+
+static int change_alias(struct jsl_state *st, Store__Command *c,
+			struct jsl_state_effect *e)
+{
+	if (c->name == NULL || c->alias == NULL || !jsl_alias_is_name(c->alias->name))
+		return JSL_E_CORRUPT;
+	if (c->kind == STORE__COMMAND__KIND__PUT_ALIAS &&
+	    (c->alias->version == 0 || c->alias->id.len != JSL_STORE_ID_LEN))
+		return JSL_E_CORRUPT;
+	if (!jsl_state_may_act(st, c->owner))
+		return refuse(e, STORE__CODE__NO_KEY);
+	return jsl_aliases_is_settled(st, c, e) ? 0 : jsl_aliases_apply(st, c, e);
 }
 
 /* ---- API keys ---- */
@@ -575,6 +585,8 @@ static int apply(struct jsl_state *st, Store__Command *c, struct jsl_state_effec
 	case STORE__COMMAND__KIND__PUT_FUNCTION:
 	case STORE__COMMAND__KIND__DEPLOY: return put_function(st, c, e);
 	case STORE__COMMAND__KIND__DELETE_FUNCTION: return delete_function(st, c, e);
+	case STORE__COMMAND__KIND__PUT_ALIAS:
+	case STORE__COMMAND__KIND__DELETE_ALIAS: return change_alias(st, c, e);
 	case STORE__COMMAND__KIND__PUT_KEY:
 	case STORE__COMMAND__KIND__PUT_KEY_WITH_HOSTING: return put_key(st, c, e);
 	case STORE__COMMAND__KIND__DELETE_KEY: return delete_key(st, c, e);

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "app/store/aliases.h"
 #include "app/store/catalog.h"
 #include "app/store/order.h"
 #include "base/cleanup.h"
@@ -31,6 +32,7 @@ struct jsl_catalog {
 	struct jsl_catalog_opts opts;
 	struct jsl_order by_number;
 	struct jsl_map by_hash;
+	struct jsl_order held; /* changed endpoints (owned) by number; NULL: it is gone */
 	struct jsl_list observers;
 	bool subscribed;
 	bool in_pass;  /* the leader is sending all endpoints */
@@ -57,10 +59,15 @@ static struct bucket *find_bucket(const struct jsl_catalog *c, const char *name)
 	return n != NULL ? jsl_container_of(n, struct bucket, by_hash) : NULL;
 }
 
-/* During a pass, a name may still have the versions of a deleted function. Their numbers
- * are lower. */
-const Store__Endpoint *jsl_catalog_find(const struct jsl_catalog *c, const char *name,
-					uint64_t version)
+static bool qualifies(const Store__Endpoint *e, uint64_t version, const char *alias)
+{
+	if (alias != NULL)
+		return jsl_alias_find(e->aliases, e->n_aliases, alias) != NULL;
+	return version == 0 || e->version == version;
+}
+
+const Store__Endpoint *jsl_catalog_select(const struct jsl_catalog *c, const char *name,
+					  uint64_t version, const char *alias)
 {
 	const struct bucket *b = find_bucket(c, name);
 	const Store__Endpoint *found = NULL;
@@ -71,12 +78,18 @@ const Store__Endpoint *jsl_catalog_find(const struct jsl_catalog *c, const char 
 		const Store__Endpoint *e =
 			jsl_container_of(it, struct entry, in_bucket)->endpoint;
 
-		if ((version == 0 || e->version == version) &&
+		if (qualifies(e, version, alias) &&
 		    (found == NULL || e->number > found->number) &&
 		    strcmp(e->name, name) == 0)
 			found = e;
 	}
 	return found;
+}
+
+const Store__Endpoint *jsl_catalog_find(const struct jsl_catalog *c, const char *name,
+					uint64_t version)
+{
+	return jsl_catalog_select(c, name, version, NULL);
 }
 
 const Store__Endpoint *jsl_catalog_get(const struct jsl_catalog *c, uint64_t number)
@@ -149,20 +162,26 @@ static void notify(struct jsl_catalog *c, uint64_t number)
 	}
 }
 
-/* Takes *@e out of its message. The name of a number never changes. */
-static void put(struct jsl_catalog *c, Store__Endpoint **e)
+/* Only a pass can close the gap. */
+static void note_gap(struct jsl_catalog *c, Store__Endpoint *lost)
 {
-	uint64_t number = (*e)->number;
+	jsl_store_release(lost);
+	c->has_gap = true;
+	c->edition = 0;
+}
+
+/* Takes @e. The name of a number never changes. */
+static void put(struct jsl_catalog *c, Store__Endpoint *e)
+{
+	uint64_t number = e->number;
 	struct entry *entry = jsl_order_get(&c->by_number, number);
 
-	if (number == 0 || number > INT64_MAX)
-		return;
-	if (entry == NULL && (entry = add_entry(c, *e)) == NULL) {
-		c->has_gap = true;
+	if (entry == NULL && (entry = add_entry(c, e)) == NULL) {
+		note_gap(c, e);
 		return;
 	}
 	jsl_store_release(entry->endpoint);
-	entry->endpoint = jsl_steal(e);
+	entry->endpoint = e;
 	entry->pass = c->pass;
 	notify(c, number);
 }
@@ -192,8 +211,44 @@ static void sweep(struct jsl_catalog *c)
 	}
 }
 
+/* ---- changes that are held back ---- */
+
+/* Takes @e, which is NULL if the endpoint is gone. It replaces an earlier change. */
+static void hold(struct jsl_catalog *c, uint64_t number, Store__Endpoint *e)
+{
+	Store__Endpoint *earlier = jsl_order_get(&c->held, number);
+
+	jsl_order_remove(&c->held, number, earlier);
+	jsl_store_release(earlier);
+	if (number == 0 || number > INT64_MAX)
+		jsl_store_release(e);
+	else if (jsl_order_add(&c->held, number, e) < 0)
+		note_gap(c, e);
+}
+
+static void apply_held(struct jsl_catalog *c)
+{
+	for (size_t i = 0; i < c->held.n; i++) {
+		Store__Endpoint *e = jsl_order_at(&c->held, i);
+
+		if (e != NULL)
+			put(c, e);
+		else
+			drop(c, jsl_order_key(&c->held, i));
+	}
+	jsl_order_deinit(&c->held);
+}
+
+static void discard_held(struct jsl_catalog *c)
+{
+	for (size_t i = 0; i < c->held.n; i++)
+		jsl_store_release(jsl_order_at(&c->held, i));
+	jsl_order_deinit(&c->held);
+}
+
 static void forget_all(struct jsl_catalog *c)
 {
+	discard_held(c);
 	c->edition = c->valid_until_us = 0;
 	c->pass++;
 	sweep(c);
@@ -260,6 +315,7 @@ static void lose_leader(struct jsl_catalog *c, uint64_t now_us)
 	if (c->valid_until_us == UINT64_MAX && JSL_RULE(W1_VALID))
 		c->valid_until_us = now_us + JSL_CATALOG_VALID_US;
 	c->subscribed = c->in_pass = false;
+	discard_held(c);
 	c->complete_until_us = 0;
 	if (JSL_RULE(W1_FETCH))
 		c->fetching = 0;
@@ -278,27 +334,37 @@ static void take_welcome(struct jsl_catalog *c, uint64_t now_us,
 		forget_all(c); /* a leader of 0.2 would not report changes */
 }
 
+static void complete(struct jsl_catalog *c, uint64_t edition)
+{
+	c->valid_until_us = UINT64_MAX;
+	apply_held(c);
+	if (c->in_pass && JSL_RULE(W1_SWEEP))
+		sweep(c);
+	c->in_pass = false;
+	c->edition = c->has_gap ? 0 : edition;
+}
+
 static void take_page(struct jsl_catalog *c, Store__Page *page)
 {
 	Store__Message m = STORE__MESSAGE__INIT;
 
 	if (page->begins) {
+		discard_held(c);
 		c->pass++;
 		c->in_pass = true;
 		c->has_gap = false;
 	}
-	if (page->has_edition)
-		c->valid_until_us = UINT64_MAX;
-	for (size_t i = 0; i < page->n_endpoints; i++)
-		put(c, &page->endpoints[i]);
-	for (size_t i = 0; i < page->n_gone; i++)
-		drop(c, page->gone[i]);
-	if (page->has_edition && c->in_pass) {
-		c->in_pass = false;
-		if (JSL_RULE(W1_SWEEP))
-			sweep(c);
+	for (size_t i = 0; i < page->n_endpoints; i++) {
+		Store__Endpoint *e = jsl_steal(&page->endpoints[i]);
+
+		hold(c, e->number, e);
 	}
-	c->edition = c->has_gap ? 0 : page->edition;
+	for (size_t i = 0; i < page->n_gone; i++)
+		hold(c, page->gone[i], NULL);
+	if (page->has_edition)
+		complete(c, page->edition);
+	else if (!JSL_RULE(S29_WHOLE))
+		apply_held(c);
 	JSL_STORE_SET(&m, known_seq, page->seq);
 	(void)send(c, &m);
 }

@@ -8,9 +8,11 @@
  * catalog from jsl_store_client_catalog(), and a worker from jsl_store_catalog().
  *
  * W1. The node subscribes at each leader, and acknowledges each page of changes
- * (publisher.h). The endpoints stay while a new leader sends them again, and those that
- * it has not sent go at the end. A worker fetches the code of one version at a time, and
- * repeats the open fetch to each new leader.
+ * (publisher.h). A worker fetches the code of one version at a time, and repeats the open
+ * fetch to each new leader.
+ *
+ * S29. Changes are held back until a page says that the node has them all. So readers
+ * always see one state of a leader, and never half of a change.
  */
 
 #include <jsl/service.h>
@@ -27,6 +29,9 @@ struct jsl_catalog;
 /** @version 0: the newest. NULL if there is none. It allocates nothing. */
 const Store__Endpoint *jsl_catalog_find(const struct jsl_catalog *c, const char *name,
 					uint64_t version);
+/** Likewise, but an @alias that is not NULL stands in place of @version. */
+const Store__Endpoint *jsl_catalog_select(const struct jsl_catalog *c, const char *name,
+					  uint64_t version, const char *alias);
 /** The endpoint with @number, or NULL. */
 const Store__Endpoint *jsl_catalog_get(const struct jsl_catalog *c, uint64_t number);
 /** The endpoint with the lowest number above @number, or NULL. Begin with 0. */

@@ -30,7 +30,11 @@
 #define JSL_STORE_PRIORITY_MAX 9
 #define JSL_STORE_SHARE_MAX    1000
 #define JSL_STORE_LIST_MAX     1000 /* jobs of one reply */
-#define JSL_STORE_VERSIONS_MAX 10   /* of one function */
+#define JSL_STORE_VERSIONS_MAX 10   /* the newest of a function; they stay listed */
+#define JSL_STORE_ALIASES_MAX  16   /* of one function */
+#define JSL_STORE_ALIAS_MAX    64   /* bytes of the name of an alias */
+/* The listed versions of one function (S29). */
+#define JSL_STORE_LISTED_MAX (JSL_STORE_VERSIONS_MAX + JSL_STORE_ALIASES_MAX)
 /* Bytes of replies that a gateway has not acknowledged (S12). Without this bound, many
  * readers of a large job would keep the leader copying for longer than its lease. */
 #define JSL_STORE_WINDOW (4u << 20)
@@ -127,6 +131,12 @@ static inline Store__Code jsl_store_too_old(const Store__RpcRequest *rpc)
 {
 	return rpc->kind >= JSL_STORE_RPC(DEPLOY) ? STORE__CODE__UPGRADING
 						  : STORE__CODE__TOO_OLD;
+}
+
+/** True if the version of @e is the newest or has an alias. Only then it stays warm. */
+static inline bool jsl_store_is_current(const Store__Endpoint *e)
+{
+	return e->newest || e->n_aliases > 0;
 }
 
 /** True if @key sets a field that needs PUT_KEY_WITH_HOSTING. */

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "app/store/aliases.h"
 #include "app/store/serve.h"
 #include "app/store/store_int.h"
 
@@ -15,7 +16,9 @@ enum {
 	CURSOR = 16,
 	KEY = 32,
 	DIGITS = 64,
-	STORED_FILE = 128
+	STORED_FILE = 128,
+	ALIAS = 256,
+	NUMBER = 512
 };
 
 static const struct kind {
@@ -42,6 +45,10 @@ static const struct kind {
 	[JSL_STORE_RPC(FUNCTIONS)] = {jsl_store__serve_functions, 0, false},
 	[JSL_STORE_RPC(DELETE_FUNCTION)] = {jsl_store__serve_delete_function, NAME,
 					    false},
+	[JSL_STORE_RPC(PUT_ALIAS)] = {jsl_store__serve_put_alias,
+				      ID | NAME | ALIAS | NUMBER, false},
+	[JSL_STORE_RPC(DELETE_ALIAS)] = {jsl_store__serve_delete_alias, NAME | ALIAS,
+					 false},
 	[JSL_STORE_RPC(ABOUT)] = {jsl_store__serve_catalog, 0, false},
 	[JSL_STORE_RPC(PUT_KEY)] = {jsl_store__serve_catalog, KEY, true},
 	[JSL_STORE_RPC(PUT_KEY_WITH_ROOM)] = {jsl_store__serve_catalog, KEY, true},
@@ -78,6 +85,8 @@ static const struct kind *kind_of(const Store__RpcRequest *rpc)
 	has |= has_id ? ID : 0;
 	has |= has_id && jsl_store_is_job_id(rpc->id.data) ? NEW_ID : 0;
 	has |= rpc->name != NULL ? NAME : 0;
+	has |= rpc->alias != NULL && jsl_alias_is_name(rpc->alias) ? ALIAS : 0;
+	has |= rpc->version != 0 ? NUMBER : 0;
 	has |= rpc->ceiling != NULL ? CEILING : 0;
 	has |= rpc->cursor != NULL ? CURSOR : 0;
 	has |= rpc->digits >= JSL_STORE_PREFIX_MIN && rpc->digits <= 2 * JSL_STORE_ID_LEN

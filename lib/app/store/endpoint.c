@@ -63,6 +63,8 @@ Store__Endpoint *jsl_endpoint_init(struct jsl_endpoint *draft, const struct jsl_
 	e->version = v->meta->version;
 	e->number = v->meta->number;
 	e->newest = jsl_state_function(st, e->name, 0) == v;
+	e->aliases = v->meta->aliases;
+	e->n_aliases = v->meta->n_aliases;
 	e->kind = request->handler != NULL ? STORE__ENDPOINT__KIND__HANDLER
 					   : STORE__ENDPOINT__KIND__PROGRAM;
 	e->access = jsl_endpoint_access(st, v);
@@ -73,7 +75,7 @@ Store__Endpoint *jsl_endpoint_init(struct jsl_endpoint *draft, const struct jsl_
 	e->jdk = request->jdk;
 	e->concurrency = request->concurrency;
 	e->max_instances = request->max_instances;
-	if (e->newest && jsl_endpoint_has_hosting(v->owner))
+	if (jsl_store_is_current(e) && jsl_endpoint_has_hosting(v->owner))
 		e->min_instances = request->min_instances;
 	e->idle_ms = request->idle_ms;
 	e->start_ms = request->start_ms;

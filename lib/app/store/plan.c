@@ -345,7 +345,7 @@ const char *jsl_plan_owners_field(const Store__Request *r)
 	Store__Limits limits = STORE__LIMITS__INIT;
 	Store__Request rest = *r;
 
-	rest.function = rest.label = NULL;
+	rest.function = rest.alias = rest.label = NULL;
 	rest.has_version = rest.has_input = rest.has_input_file = false;
 	rest.has_priority = rest.has_delay_ms = rest.has_keep_ms = false;
 	if (r->limits != NULL)

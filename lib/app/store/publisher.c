@@ -99,9 +99,10 @@ static void send_page(struct jsl_store *s, struct jsl_store_node *n, bool begins
 	add_changes(s, to, &d);
 	if (to->in_pass)
 		continue_pass(&s->state, to, &d);
-	d.page.seq = to->in_pass ? 0 : to->sent_seq;
-	if (!jsl_store__is_behind(s, n))
+	if (!jsl_store__is_behind(s, n)) {
+		d.page.seq = to->sent_seq;
 		JSL_STORE_SET(&d.page, edition, s->state.edition);
+	}
 	to->n_pages++;
 	m.page = &d.page;
 	jsl_store__send(s, n->node.id, &m);

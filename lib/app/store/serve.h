@@ -65,6 +65,11 @@ void jsl_store__serve_put_function(struct jsl_store *s, struct jsl_store_waiter 
 void jsl_store__serve_delete_function(struct jsl_store *s, struct jsl_store_waiter *w);
 void jsl_store__serve_functions(struct jsl_store *s, struct jsl_store_waiter *w);
 
+/** The version with @alias, which may be NULL, or else @version. NULL: @w is refused. */
+const struct jsl_state_version *
+jsl_store__find_version(struct jsl_store *s, struct jsl_store_waiter *w, const char *name,
+			uint64_t version, const char *alias);
+
 /** Completes @own by its function. If that fails, refuses @w and returns false. */
 bool jsl_store__plan(struct jsl_store *s, struct jsl_store_waiter *w,
 		     const Store__Request *own, struct jsl_plan *ret_plan,
@@ -78,6 +83,7 @@ bool jsl_store__gets_answer_only(const struct jsl_store *s,
 struct jsl_store_function_view {
 	Store__FunctionView view;
 	struct jsl_endpoint endpoint;
+	Store__Alias *aliases[JSL_STORE_ALIASES_MAX];
 };
 
 /** Fills @draft with @v as the caller of @w may see it, and returns its view. */
@@ -85,6 +91,11 @@ Store__FunctionView *jsl_store__function_view(struct jsl_store_function_view *dr
 					      const struct jsl_store *s,
 					      const struct jsl_store_waiter *w,
 					      const struct jsl_state_version *v);
+
+/* ---- serve_aliases.c ---- */
+
+void jsl_store__serve_put_alias(struct jsl_store *s, struct jsl_store_waiter *w);
+void jsl_store__serve_delete_alias(struct jsl_store *s, struct jsl_store_waiter *w);
 
 /* ---- serve_catalog.c ---- */
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* The RPCs about API keys (S14) and the cluster, and replies to changes; see serve.h. */
 
+#include <assert.h>
 #include <string.h>
 
 #include "app/store/capacity.h"
@@ -285,11 +286,18 @@ void jsl_store__serve_catalog(struct jsl_store *s, struct jsl_store_waiter *w)
 
 /* ---- after the commit ---- */
 
+static_assert(JSL_STORE_ALIASES_MAX == 16, "a text names this bound");
+
 static const char *explain(const struct jsl_store_waiter *w, Store__Code code)
 {
 	switch (w->rpc->kind == JSL_STORE_RPC(NEW_SECRET) ? STORE__CODE__NO_KEY : code) {
 	case STORE__CODE__NO_KEY: return "the key has just been deleted";
-	case STORE__CODE__NOT_FOUND: return "the function has just been deleted";
+	case STORE__CODE__NOT_FOUND:
+		return w->rpc->kind == JSL_STORE_RPC(PUT_ALIAS)
+			       ? "the version has just been deleted"
+			       : "the function has just been deleted";
+	case STORE__CODE__BAD_REQUEST:
+		return "a function has at most 16 aliases; delete one first";
 	case STORE__CODE__NO_FILE:
 		return "a file of the request has just been deleted; upload it again";
 	case STORE__CODE__FORBIDDEN: return "the function belongs to another client";
@@ -307,6 +315,8 @@ static bool concerns_endpoints(const struct jsl_store_waiter *w,
 {
 	return e->version != NULL || e->touched_owner != 0 ||
 	       w->rpc->kind == JSL_STORE_RPC(DELETE_FUNCTION) ||
+	       w->rpc->kind == JSL_STORE_RPC(PUT_ALIAS) ||
+	       w->rpc->kind == JSL_STORE_RPC(DELETE_ALIAS) ||
 	       (w->rpc->kind == JSL_STORE_RPC(DELETE_KEY) && w->rpc->repeated);
 }
 

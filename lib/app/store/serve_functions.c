@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "app/store/aliases.h"
 #include "app/store/endpoint.h"
 #include "app/store/named_files.h"
 #include "app/store/references.h"
@@ -26,6 +27,21 @@ static const struct jsl_state_version *find_function(struct jsl_store *s,
 	else if (v == NULL)
 		jsl_store__refuse(s, w, STORE__CODE__NOT_FOUND,
 				  "there is no function %s@%" PRIu64, name, version);
+	return v;
+}
+
+const struct jsl_state_version *
+jsl_store__find_version(struct jsl_store *s, struct jsl_store_waiter *w, const char *name,
+			uint64_t version, const char *alias)
+{
+	const struct jsl_state_version *v;
+
+	if (alias == NULL)
+		return find_function(s, w, name, version);
+	v = jsl_aliases_version(&s->state, name, alias);
+	if (v == NULL && find_function(s, w, name, 0) != NULL)
+		jsl_store__refuse(s, w, STORE__CODE__NOT_FOUND,
+				  "the function %s has no alias %s", name, alias);
 	return v;
 }
 
@@ -96,7 +112,8 @@ bool jsl_store__plan(struct jsl_store *s, struct jsl_store_waiter *w,
 	const struct jsl_state_version *v = NULL;
 
 	if (own != NULL && own->function != NULL &&
-	    (v = find_function(s, w, own->function, own->version)) == NULL)
+	    (v = jsl_store__find_version(s, w, own->function, own->version,
+					 own->alias)) == NULL)
 		return false;
 	if (own != NULL)
 		jsl_plan_init_in(ret_plan, &s->state, own, v);
@@ -301,7 +318,7 @@ void jsl_store__serve_put_function(struct jsl_store *s, struct jsl_store_waiter 
 
 	if (!jsl_store__plan(s, w, own, &plan, &base))
 		return;
-	plan.request.function = NULL;
+	plan.request.function = plan.request.alias = NULL;
 	plan.request.has_version = false;
 	limits = jsl_plan_limits(&plan, &no_ceiling, NULL);
 	plan.request.limits = &limits;
@@ -350,6 +367,8 @@ Store__FunctionView *jsl_store__function_view(struct jsl_store_function_view *dr
 	view->version = v->meta;
 	view->key_name = v->owner->key->name;
 	view->endpoint = jsl_endpoint_init(&draft->endpoint, &s->state, v);
+	view->aliases = draft->aliases;
+	view->n_aliases = jsl_aliases_list(&s->state, v->meta->name, draft->aliases);
 	if (w->owner == v->meta->owner || w->owner == JSL_STATE_ADMIN)
 		show_code(view, &s->state, v->request);
 	return view;
@@ -369,7 +388,7 @@ void jsl_store__serve_functions(struct jsl_store *s, struct jsl_store_waiter *w)
 {
 	const struct jsl_order *o = &s->state.listed;
 	const char *name = w->rpc->name;
-	size_t max = name != NULL ? JSL_STORE_VERSIONS_MAX : o->n, n = 0;
+	size_t max = name != NULL ? JSL_STORE_LISTED_MAX : o->n, n = 0;
 	jsl_autofree struct jsl_store_function_view *views =
 		jsl_store__alloc(s, max, sizeof(*views));
 	jsl_autofree Store__FunctionView **list =
@@ -378,7 +397,8 @@ void jsl_store__serve_functions(struct jsl_store *s, struct jsl_store_waiter *w)
 	Store__RpcReply reply = STORE__RPC_REPLY__INIT;
 
 	if (views == NULL || list == NULL ||
-	    (name != NULL && (v = find_function(s, w, name, w->rpc->version)) == NULL))
+	    (name != NULL && (v = jsl_store__find_version(s, w, name, w->rpc->version,
+							  w->rpc->alias)) == NULL))
 		return;
 	if (v != NULL && jsl_state_may_read(w->caller, v->owner) &&
 	    (v->holds.n == 0 || jsl_store__knows_files(w->from)))

@@ -17,18 +17,20 @@ static bool is_like(const char *wanted, const char *text)
 	return wanted == NULL || (text != NULL && strcmp(wanted, text) == 0);
 }
 
-static bool matches(const Store__RpcRequest *rpc, const Store__Job *job)
+/* @version: of the function; 0: any. */
+static bool matches(const Store__RpcRequest *rpc, uint64_t version, const Store__Job *job)
 {
 	bool failed = jsl_state_job_ended(job) && job->status != JSL_STATUS_OK;
 
 	return (is_like(rpc->status, jsl_store_status_str(job->status)) ||
 		(failed && is_like(rpc->status, "failed"))) &&
 	       is_like(rpc->label, job->label) && is_like(rpc->name, job->function) &&
-	       (rpc->version == 0 || rpc->version == job->version);
+	       (version == 0 || version == job->version);
 }
 
 struct page {
 	const struct jsl_state_owner *owner; /* NULL: the jobs of all owners */
+	uint64_t version;		     /* of the function; 0: any */
 	const Store__Job *jobs[JSL_STORE_LIST_MAX];
 	size_t n;
 	uint64_t last; /* the number or end_seq of the last job that was looked at */
@@ -53,6 +55,19 @@ static bool choose_owner(struct jsl_store *s, struct jsl_store_waiter *w, struct
 	return !w->replied;
 }
 
+/* Likewise for its version. An alias stands for the version that it has now (S29). */
+static bool choose_version(struct jsl_store *s, struct jsl_store_waiter *w,
+			   struct page *p)
+{
+	const Store__RpcRequest *rpc = w->rpc;
+	const struct jsl_state_version *v = NULL;
+
+	if (rpc->name != NULL && rpc->alias != NULL)
+		v = jsl_store__find_version(s, w, rpc->name, 0, rpc->alias);
+	p->version = v != NULL ? v->meta->version : rpc->version;
+	return !w->replied;
+}
+
 /* With `since`, reads @o upwards. Otherwise reads it downwards. */
 static void scan(const struct jsl_order *o, const Store__RpcRequest *rpc, size_t limit,
 		 struct page *p)
@@ -71,7 +86,7 @@ static void scan(const struct jsl_order *o, const Store__RpcRequest *rpc, size_t
 		p->last = jsl_order_key(o, rank);
 		if ((p->owner == NULL || p->owner == stored->owner ||
 		     !JSL_RULE(S2_OWNER)) &&
-		    matches(rpc, stored->job))
+		    matches(rpc, p->version, stored->job))
 			p->jobs[p->n++] = stored->job;
 	}
 	p->more = left > 0;
@@ -91,7 +106,7 @@ void jsl_store__serve_list(struct jsl_store *s, struct jsl_store_waiter *w)
 		jsl_store__refuse(
 			s, w, STORE__CODE__BAD_REQUEST,
 			"since: this cluster has not given that mark; start with 0");
-	if (w->replied || !choose_owner(s, w, &p))
+	if (w->replied || !choose_owner(s, w, &p) || !choose_version(s, w, &p))
 		return;
 	jobs = p.owner != NULL ? &p.owner->jobs : &s->state.jobs;
 	scan(rpc->has_since ? &jobs->by_end_seq : &jobs->by_number, rpc,
@@ -122,7 +137,7 @@ static void begin_cancels(struct jsl_store *s, struct jsl_store_waiter *w)
 	struct jsl_store_cancels *c;
 	struct page p;
 
-	if (!choose_owner(s, w, &p))
+	if (!choose_owner(s, w, &p) || !choose_version(s, w, &p))
 		return;
 	scan(&s->state.unfinished, w->rpc, JSL_STORE_LIST_MAX, &p);
 	c = w->cancels = jsl_store__alloc(s, 1, sizeof(*c) + p.n * sizeof(c->numbers[0]));

@@ -12,6 +12,7 @@
 #include <jsl/err.h>
 
 #include "app/store/settings.h"
+#include "app/store/aliases.h"
 #include "app/store/state.h"
 #include "base/cleanup.h"
 #include "base/list.h"
@@ -154,6 +155,23 @@ struct jsl_state_version *jsl_state_function(const struct jsl_state *st, const c
 	return find_version(st, &st->listed, name, version);
 }
 
+struct jsl_state_version *jsl_state_older(const struct jsl_state *st,
+					  const struct jsl_state_version *v)
+{
+	const struct jsl_order *o = &st->listed;
+	struct jsl_state_version *found = NULL;
+	uint64_t key = name_key(st, v->meta->name);
+
+	for (size_t i = jsl_order_rank(o, key);
+	     jsl_order_key(o, i) == key && jsl_order_at(o, i) != v; i++) {
+		struct jsl_state_version *older = jsl_order_at(o, i);
+
+		if (strcmp(older->meta->name, v->meta->name) == 0)
+			found = older;
+	}
+	return found;
+}
+
 struct jsl_state_version *jsl_state_reservation(const struct jsl_state *st,
 						const char *name, uint64_t at)
 {
@@ -288,6 +306,8 @@ int jsl_state_add_version(struct jsl_state *st, Store__Version *meta,
 	if (v->owner == NULL || v->request == NULL)
 		return JSL_E_CORRUPT;
 	r = jsl_holds_take(&v->holds, st, meta->owner, v->request);
+	if (r == 0)
+		r = jsl_aliases_adopt(st, v);
 	if (r < 0)
 		return r;
 	v->owner->n_versions++;
@@ -325,6 +345,7 @@ void jsl_state_unlist(struct jsl_state *st, struct jsl_state_version *v)
 {
 	jsl_order_remove(&st->listed, name_key(st, v->meta->name), v);
 	v->meta->listed = false;
+	jsl_aliases_clear(st, v);
 	if (jsl_state_function(st, v->meta->name, 0) == NULL) {
 		v->owner->n_functions--;
 		if (JSL_RULE(S24_DELETED))
@@ -656,9 +677,10 @@ static void check_catalog(const struct jsl_state *st)
 
 	for (size_t i = 0; i < st->versions.n; i++) {
 		const struct jsl_state_version *v = jsl_order_at(&st->versions, i);
+		uint64_t aliases = v->meta->n_aliases * JSL_STATE_ALIAS_COST;
 
-		bytes += jsl_state_version_cost(jsl_blob_len(v->packed));
-		charges += v->charge;
+		bytes += jsl_state_version_cost(jsl_blob_len(v->packed)) + aliases;
+		charges += v->charge + aliases;
 	}
 	for (size_t i = 0; i < st->owners.n; i++) {
 		const struct jsl_state_owner *owner = jsl_order_at(&st->owners, i);

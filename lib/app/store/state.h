@@ -41,6 +41,7 @@
 #define JSL_STATE_RESULT_MIN  512
 #define JSL_STATE_SUMMARY_MAX 1536
 #define JSL_STATE_KEY_COST    2048
+#define JSL_STATE_ALIAS_COST  256
 
 #define JSL_STATE_RESERVED_MS UINT64_C(604800000) /* S23 */
 #define JSL_STATE_PREFIXES    1024 /* lists of jobs whose ids begin alike */
@@ -138,7 +139,7 @@ struct jsl_state_effect {
 	uint8_t hash[JSL_STORE_HASH_LEN];
 	/* The endpoints that may have changed: those with these numbers, and all of the
 	 * API key with the number touched_owner. */
-	uint64_t touched[JSL_STORE_VERSIONS_MAX + 1];
+	uint64_t touched[JSL_STORE_LISTED_MAX + 1];
 	size_t n_touched;
 	uint64_t touched_owner;
 };
@@ -184,6 +185,13 @@ static inline bool jsl_state_may_read(const struct jsl_state_owner *caller,
 	return caller == owner || jsl_state_is_admin(caller);
 }
 
+/** True if @v exists, and the owner with @number may not change its function. */
+static inline bool jsl_state_is_foreign(const struct jsl_state_version *v,
+					uint64_t number)
+{
+	return v != NULL && number != JSL_STATE_ADMIN && v->meta->owner != number;
+}
+
 /** True if new jobs can still use the request of @v (S4). */
 static inline bool jsl_state_is_usable(const struct jsl_state_version *v)
 {
@@ -219,6 +227,9 @@ struct jsl_state_owner *jsl_state_key_hashed(const struct jsl_state *st,
 /** @version 0: the newest. */
 struct jsl_state_version *jsl_state_function(const struct jsl_state *st, const char *name,
 					     uint64_t version);
+/** The listed version of the same function that comes before @v. */
+struct jsl_state_version *jsl_state_older(const struct jsl_state *st,
+					  const struct jsl_state_version *v);
 
 /** The settings of the function @name, or else the defaults. */
 const Store__Settings *jsl_state_settings(const struct jsl_state *st, const char *name);

@@ -2,6 +2,8 @@
 integration_tests += %D%/browsers.sh %D%/health.sh %D%/routes.sh
 integration_tests += %D%/calls.sh %D%/deploy.sh
 EXTRA_DIST += %D%/calls.py %D%/calls.sh %D%/Probe.java
+long_tests += %D%/aliases.sh
+EXTRA_DIST += %D%/aliases.py %D%/aliases.sh
 integration_tests += %D%/invoke.sh
 EXTRA_DIST += %D%/invoke.py %D%/invoke.sh %D%/Orders.java
 EXTRA_DIST += %D%/deploy.py %D%/deploy.sh %D%/deploy_mixed.sh

@@ -72,7 +72,7 @@ class Client:
         responses, = (item[method.lower()]["responses"]
                       for pattern, item in self.document["paths"].items()
                       if method.lower() in item
-                      and re.fullmatch(re.sub("{.*}", "[^/]+", pattern), path.split("?")[0]))
+                      and re.fullmatch(re.sub("{.*?}", "[^/]+", pattern), path.split("?")[0]))
         promised = responses.get(str(answer.status), answer.status >= 400 and responses["default"])
         if answer.status != 204:
             media = answer.headers.get_content_type()

@@ -231,11 +231,11 @@ class Access(Case):
         for route in "/fn/", "/functions/":
             for headers in rows:
                 answers = [send("POST", route + name, **headers)
-                           for name in ("probe", "probe@2", "Program", "missing")]
+                           for name in ("probe", "probe@2", "probe@x", "Program", "missing")]
                 self.assertEqual(len({(a.verdict, a.text, tuple(a.headers)) for a in answers}), 1)
-        for path in "/fn/missing", "/fn/probe@2":
+        for path in "/fn/missing", "/fn/probe@2", "/fn/probe@x":
             self.assertEqual(send("GET", path, "other").verdict, (404, "not_found"))
-        for path in "/fn/a%20b", "/fn/probe@x", "/fn/" + "a" * 200:
+        for path in "/fn/a%20b", "/fn/probe@0", "/fn/" + "a" * 200:
             self.assertEqual(send("GET", path, "other").verdict, (400, "bad_request"))
 
     def test_no_handler_sees_a_secret(self) -> None:

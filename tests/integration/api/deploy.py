@@ -103,4 +103,77 @@ class Settings(unittest.TestCase):
         self.assertEqual(api.expect(200, "GET", path)["access"], "keys")
 
 
+class Aliases(unittest.TestCase):
+    """aliases.py calls them."""
+
+    def store(self, name: str, versions: int, **headers: str) -> str:
+        for i in range(versions):
+            api.expect(201, "PUT", f"/functions/{name}", {**TASK, "label": f"v{i + 1}"}, **headers)
+        return f"/functions/{name}"
+
+    def test_life_of_an_alias(self) -> None:
+        owner, other = new_key("author"), new_key("reader")
+        path = self.store("book", 3, **owner)
+        prod = path + "/aliases/prod"
+        self.assertEqual(api.expect(200, "GET", path + "/aliases"), {"aliases": {}})
+        for status, version in (201, 1), (200, 1), (200, 2):
+            wanted = {"name": "book", "alias": "prod", "version": version}
+            self.assertEqual(api.expect(status, "PUT", prod, {"version": version}, **owner), wanted)
+            self.assertEqual(api.expect(200, "GET", prod, **other), wanted)
+        api.expect(201, "PUT", path + "/aliases/b%65ta", {"version": 2})
+        both = {"beta": 2, "prod": 2}
+        self.assertEqual(api.expect(200, "GET", path + "/aliases", **other), {"aliases": both})
+        shown = api.expect(200, "GET", path + "@prod", **owner)
+        self.assertEqual((shown["version"], shown["request"]["label"], shown["aliases"]),
+                         (2, "v2", both))
+        self.assertEqual([v["aliases"] for v in shown["versions"]], [[], ["beta", "prod"], []])
+        self.assertEqual(api.expect(201, "PUT", path, TASK, **owner)["aliases"], both)
+        self.assertIn(both, [f["aliases"] for f in api.expect(200, "GET", "/functions")["functions"]])
+        api.expect(201, "PUT", "/functions/reprint", {"function": "book@prod"}, **owner)
+        copy = api.expect(200, "GET", "/functions/reprint")
+        self.assertEqual((copy["request"]["label"], copy["aliases"]), ("v2", {}))
+        api.expect(403, "PUT", prod, {"version": 1}, **other)
+        api.expect(403, "DELETE", prod, **other)
+        api.expect(204, "DELETE", prod, **owner)
+        for method, gone in ("GET", prod), ("DELETE", prod), ("GET", path + "@prod"):
+            self.assertIn("the function book has no alias prod", refusal(404, method, gone, None))
+
+    def test_jobs_and_filters(self) -> None:
+        prod = self.store("exam", 2) + "/aliases/prod"
+        api.expect(201, "PUT", prod, {"version": 1})
+        body = {"source": HELLO, "function": "exam@prod", "delay_ms": 3600000}
+        job = api.expect(202, "POST", "/jobs", body)
+        self.assertEqual(job["function"], "exam@1")
+        self.assertEqual(api.expect(200, "GET", f"/jobs/{job['id']}/request"), body)
+        for version, count in (2, 0), (1, 1):
+            api.expect(200, "PUT", prod, {"version": version})
+            self.assertEqual(len(api.expect(200, "GET", "/jobs?function=exam@prod")["jobs"]), count)
+            answer = api.expect(200, "POST", "/jobs/cancel?function=exam@prod")
+            self.assertEqual(answer["cancelled"], count)
+        api.expect(404, "POST", "/jobs/cancel?function=exam@test")
+
+    def test_bad_input_is_named(self) -> None:
+        path, one = self.store("full", 1) + "/aliases/", {"version": 1}
+        rows: list[tuple[int, str, Any, str]] = [
+            (400, path + "1st", one, "beginning with a letter"),
+            (400, path + "a" * 65, one, "1 to 64"),
+            (400, path + "a%00b", one, "1 to 64"),
+            (400, path + "a%2Fb", one, "1 to 64"),
+            (400, path + "prod", "", '{"version":3}'),
+            (400, path + "prod", {}, "needs the field version"),
+            (400, path + "prod", {"version": 0}, "version must be"),
+            (400, path + "prod", {"version": "1"}, "version must be"),
+            (400, path + "prod", {**one, "weight": 1}, "'weight' is unknown"),
+            (400, "/functions/full@1/aliases/prod", one, "no @VERSION"),
+            (404, path + "prod", {"version": 2}, "there is no function full@2"),
+            (404, "/functions/absent/aliases/prod", one, "there is no function absent")]
+        for status, target, body, text in rows:
+            self.assertIn(text, refusal(status, "PUT", target, body))
+        for i in range(16):
+            api.expect(201, "PUT", f"{path}a{i}", one)
+        self.assertIn("at most 16 aliases", refusal(400, "PUT", path + "prod", one))
+        self.assertIn("no @VERSION", refusal(400, "DELETE", "/functions/full@a0", None))
+        self.assertIn("no @VERSION", refusal(400, "PUT", "/functions/full@a0", TASK))
+
+
 unittest.main()

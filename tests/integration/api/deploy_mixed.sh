@@ -1,9 +1,10 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
 # W10: functions are stored while three voters are upgraded one at a time, at a gateway of each
-# version. A program is always stored. A handler, a setting, a key's hosting and a stored file get
-# 503 until the last voter is upgraded. The old gateway then stores no handler, names no file, and
-# cannot open a private function. A worker of the previous version gets no run with a file.
+# version. A program is always stored. A handler, a setting, an alias, a key's hosting and a stored
+# file get 503 until the last voter is upgraded. The old gateway then stores no handler, names no file
+# and no alias, and cannot open a private function. A worker of the previous version gets no run with
+# a file.
 # Lambda's routes serve programs all the time.
 # JSL_PREVIOUS may name an existing build of the previous version.
 
@@ -61,6 +62,8 @@ for node in 1 2 3; do
 	[ $node != 1 ] || expect 400 'runs 0.2' "$aws?FunctionVersion=ALL"
 	expect 503 upgrading -X PUT -d "$handler" "http://$http/functions/h"
 	expect 503 upgrading -X PUT -d '{"private":true}' "http://$http/functions/p$node"
+	expect 503 upgrading -X PUT -d '{"version":1}' "http://$http/functions/p$node/aliases/prod"
+	answers 200 '' -X POST "http://$http/fn/p$node@prod" && fail "an unknown alias has run"
 	expect 503 upgrading -X PUT -d '{"hosting":true}' "http://$http/keys/k"
 	expect 503 upgrading -d "$with_file" "http://$http/jobs"
 	expect 503 upgrading -X PUT -d "$with_file" "http://$http/functions/cat"
@@ -74,6 +77,8 @@ wait_for "the new format" answers 200 '"private":true' -X PUT -d '{"private":tru
 expect 201 '"kind":"handler"' -X PUT -d "$handler" "http://$http/functions/h"
 expect 400 'upgrade the gateway' -X PUT -d "$handler" "http://$other/functions/h"
 expect 201 '"version":1' -X PUT -d "$program" "http://$other/functions/p4"
+expect 201 '"alias":"prod"' -X PUT -d '{"version":1}' "http://$http/functions/p4/aliases/prod"
+expect 400 '@VERSION may follow' -X POST "http://$other/functions/p4@prod"
 expect 201 secret -X PUT "http://$other/keys/k"
 expect 403 'is private' -H "Authorization: Bearer $(jq -r .secret "$dir/answer")" \
 	-d '{"function":"p1","args":["x"]}' "http://$other/jobs"

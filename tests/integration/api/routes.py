@@ -65,7 +65,8 @@ class Examples(unittest.TestCase):
         for path, item in api.document["paths"].items():
             self.assertLessEqual(set(item), {"parameters", "put", "post", "get", "delete"}, path)
         for method in "put", "post", "get", "delete":
-            for path, item in api.document["paths"].items():
+            items = list(api.document["paths"].items())
+            for path, item in reversed(items) if method == "delete" else items:
                 if method in item:
                     self.send(method.upper(), path, item[method])
 
@@ -351,6 +352,10 @@ class Keys(unittest.TestCase):
         key = new_key("audited", share=7)
         for status in 201, 200:
             api.expect(status, "PUT", "/functions/audited", {"cases": [{}]}, Authorization=key)
+        alias = "/functions/audited/aliases/prod"
+        for status in 201, 200:
+            api.expect(status, "PUT", alias, {"version": 1}, Authorization=key)
+        api.expect(204, "DELETE", alias, Authorization=key)
         api.expect(204, "DELETE", "/functions/audited", Authorization=key)
         api.expect(404, "DELETE", "/functions/audited", Authorization=key)
         api.expect(200, "PUT", "/keys/audited", {"limits": {"cpu_ms": 5}})
@@ -364,6 +369,9 @@ class Keys(unittest.TestCase):
         self.assertEqual(re.findall(r"audit\W+(\w.* audited.*)", log), [
             f'key audited created {admin}: {{"share":7}}',
             "function audited@1 stored by the key audited from HERE",
+            'alias audited@prod created by the key audited from HERE: {"version":1}',
+            'alias audited@prod changed by the key audited from HERE: {"version":1}',
+            "alias audited@prod deleted by the key audited from HERE",
             "function audited deleted by the key audited from HERE",
             f'key audited changed {admin}: {{"limits":{{"cpu_ms":5}}}}',
             f"secret of the key audited replaced {admin}",

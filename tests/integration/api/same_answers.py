@@ -73,6 +73,8 @@ INTENDED = [
              r"(?<=Not started within )[^\"\n]*", "50 ms, the queue_wait_ms of the key"),
     Intended("functions have a kind and settings", r" /functions",
              r',"kind":"program","access":"keys","private":false'),
+    Intended("functions have aliases", r" /functions", r',"aliases":(\{\}|\[\])'),
+    Intended("a name after @ is an alias", r"/functions/a@x", ALL, "there is no function a"),
     Intended("functions say where they answer", r" /functions/",
              r',"path":"/fn/[^"]*","host":[^,}]+'),
     Intended("functions have counts", r"GET /functions/", r',"counts":\{.*?"instances":0\}'),

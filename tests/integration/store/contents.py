@@ -99,6 +99,7 @@ def fill(address: str, path: str) -> None:
     alice, filler = Client(address, secrets["alice"]), Client(address, secrets["filler"])
     for text in ("one", "two"):
         alice.ok("PUT", "/functions/echo", {"source": ECHO, "stdin": text})
+    alice.ok("PUT", "/functions/echo/aliases/prod", {"version": 1})
     jobs = [alice.submit(request, Prefer="wait=120")["id"] for request in (
         {"function": "echo@1"},
         {"function": "echo", "cases": [{"expected": "two"}, {"stdin": "x", "expected": "y"}]})]

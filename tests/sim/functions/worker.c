@@ -102,7 +102,7 @@ static struct jsl_pool_settings settings_of(const struct world *w, const struct 
 		.max_instances = own_part(w, n, v, f->settings.max_instances),
 		.idle_ms = f->settings.idle_ms,
 		.memory_bytes = LIMIT_BYTES,
-		.newest = newest,
+		.current = newest,
 	};
 }
 

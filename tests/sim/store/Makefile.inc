@@ -10,6 +10,7 @@ store_ldadd = lib/app/store/libjsl-store.la lib/app/store/backup/libjsl-backup.l
 
 sim_tests += %D%/test_sim_store
 %C%_test_sim_store_SOURCES = %D%/test_sim_store.c tests/sim/options.c $(store_sim)
+%C%_test_sim_store_SOURCES += %D%/aliaser.c %D%/aliaser.h
 %C%_test_sim_store_LDADD = $(store_ldadd)
 
 # The same cluster with files on its disks.

@@ -120,7 +120,8 @@ extern struct sim {
 	uint64_t net_us;     /* a further delay of all messages */
 	uint32_t format;     /* that all voters know */
 	uint32_t max_deaths;
-	const struct sim_files *files; /* or NULL */
+	const struct sim_files *files;			 /* or NULL */
+	void (*after_message)(const struct sim_node *n); /* of the service; or NULL */
 	bool silent_faults; /* cuts or pauses: a live worker's job may run again */
 	bool trace;
 	char failure[200];
@@ -180,11 +181,22 @@ struct sim_draft {
 		secret[JSL_STORE_HASH_LEN];
 };
 
+/* A client sends one RPC at a time, at any gateway that runs. */
+struct sim_line {
+	struct sim_node *gateway; /* NULL: it has no open RPC */
+	uint64_t life;
+};
+
+/* True if @l has no open RPC, and has a gateway for the next one now. */
+bool sim_take_line(struct sim_line *l);
 ProtobufCBinaryData sim_text(const char *text);
 /* Resets the only draft and gives it a new id. @key is a name and a secret, or NULL. */
 struct sim_draft *sim_draft(Store__RpcRequest__Kind kind, const char *key);
 struct sim_draft *sim_draft_job(const char *key, const char *source, const char *input);
 struct sim_draft *sim_draft_handler(const char *key, const char *name);
+/* @version 0 deletes the alias. */
+struct sim_draft *sim_draft_alias(const char *key, const char *name, const char *alias,
+				  uint64_t version);
 struct sim_draft *sim_draft_key(const char *name);
 void sim_add_case(struct sim_draft *d, const char *input, const char *expected);
 void sim_set_idempotency(struct sim_draft *d, uint64_t number);

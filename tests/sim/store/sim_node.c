@@ -249,6 +249,8 @@ static void on_service(struct sim_node *n, const struct sim_event *ev)
 		jsl_store_event(n->store, sim_time(n), &it->event);
 	else
 		jsl_store_client_event(n->store_client, sim_time(n).now_us, &it->event);
+	if (sim.after_message != NULL)
+		sim.after_message(n);
 }
 
 static void service(void *arg, const struct jsl_service_event *ev)

@@ -9,6 +9,18 @@
 
 #define ALL(array) ((ProtobufCBinaryData){sizeof(array), array})
 
+bool sim_take_line(struct sim_line *l)
+{
+	struct sim_node *g = l->gateway;
+
+	if (g != NULL && g->cluster != NULL && g->life == l->life)
+		return false;
+	g = &sim.nodes[sim_between(PEERS, NODES - 1)];
+	*l = (struct sim_line){g->cluster != NULL && g->paused_until < sim.now ? g : NULL,
+			       g->life};
+	return l->gateway != NULL;
+}
+
 ProtobufCBinaryData sim_text(const char *text)
 {
 	return (ProtobufCBinaryData){strlen(text), (uint8_t *)text};
@@ -67,6 +79,18 @@ struct sim_draft *sim_draft_handler(const char *key, const char *name)
 	d->rpc.kind = KIND(DEPLOY);
 	d->rpc.name = (char *)name;
 	d->request.handler = (char *)"Handler";
+	return d;
+}
+
+struct sim_draft *sim_draft_alias(const char *key, const char *name, const char *alias,
+				  uint64_t version)
+{
+	struct sim_draft *d =
+		sim_draft(version != 0 ? KIND(PUT_ALIAS) : KIND(DELETE_ALIAS), key);
+
+	d->rpc.name = (char *)name;
+	d->rpc.alias = (char *)alias;
+	JSL_STORE_SET(&d->rpc, version, version);
 	return d;
 }
 

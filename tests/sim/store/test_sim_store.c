@@ -6,7 +6,7 @@
  * The clients check T1, T2, T5, T6 and S5, and an administrator checks backups (T9).
  * In the small store a key floods its rooms (T10), and keys contend for names (T11). In
  * the others a key deploys and deletes handlers, which the catalogs must follow (T12,
- *T13).
+ * T13), and another one moves aliases (T15).
  *
  *	test_sim_store [--seeds N | --seed N [--trace]]
  */
@@ -17,6 +17,7 @@
 
 #include "../options.h"
 #include "../../lib/whole_backup.h"
+#include "aliaser.h"
 #include "sim.h"
 #include "app/store/restore.h"
 #include "app/store/state.h"
@@ -40,14 +41,8 @@ enum {
 #define FAULTS_US MS(30000)
 #define HEAL_US	  MS(120000)
 
-/* A client sends one RPC at a time, at any gateway that runs. */
-struct line {
-	struct sim_node *gateway; /* NULL: it has no open RPC */
-	uint64_t life;
-};
-
 static struct client {
-	struct line line;
+	struct sim_line line;
 	const char *key;
 	char inputs[CASES][32];
 	uint64_t from, cancel_at;
@@ -62,19 +57,19 @@ static struct client {
 } clients[JOBS];
 
 static struct {
-	struct line line;
+	struct sim_line line;
 	uint64_t end_seq;
 } follower;
 
 static struct {
-	struct line line;
+	struct sim_line line;
 	struct jsl_backup_writer writer;
 	uint64_t from;
 } keeper;
 
 /* It floods the store with delayed jobs, and stores and deletes functions. */
 static struct rival {
-	struct line line;
+	struct sim_line line;
 	const char *key;
 	uint64_t name, code; /* of its open RPC */
 } rivals[RIVALS];
@@ -86,7 +81,7 @@ static struct name {
 
 /* It stores versions of one function, deletes it, and goes on with another name. */
 static struct deployer {
-	struct line line;
+	struct sim_line line;
 	unsigned names;
 	char name[16];
 	bool deletes;	 /* it has sent the DELETE of that name */
@@ -324,18 +319,6 @@ static void on_backup(void *arg, const Store__RpcReply *a)
 
 /* ---- requests ---- */
 
-static bool take_line(struct line *l)
-{
-	struct sim_node *g = l->gateway;
-
-	if (g != NULL && g->cluster != NULL && g->life == l->life)
-		return false;
-	g = &sim.nodes[sim_between(PEERS, NODES - 1)];
-	*l = (struct line){g->cluster != NULL && g->paused_until < sim.now ? g : NULL,
-			   g->life};
-	return l->gateway != NULL;
-}
-
 static struct sim_draft *draft_for(struct client *c)
 {
 	struct sim_draft *d;
@@ -366,7 +349,7 @@ static void contend(struct rival *r)
 	struct sim_draft *d;
 	char name[8];
 
-	if (sim_between(0, 15) != 0 || !take_line(&r->line))
+	if (sim_between(0, 15) != 0 || !sim_take_line(&r->line))
 		return;
 	r->key = keys[what != 0 && sim_between(0, 3) == 0];
 	r->name = sim_between(0, NAMES - 1);
@@ -385,7 +368,7 @@ static void deploy(void)
 {
 	struct sim_draft *d;
 
-	if (tight || sim_between(0, 15) != 0 || !take_line(&deployer.line))
+	if (tight || sim_between(0, 15) != 0 || !sim_take_line(&deployer.line))
 		return;
 	if (deployer.deletes || deployer.names == 0)
 		snprintf(deployer.name, sizeof(deployer.name), "f%u", ++deployer.names);
@@ -400,7 +383,7 @@ static void deploy(void)
 
 static void request_backup(void)
 {
-	if (sim.now < keeper.from || !take_line(&keeper.line))
+	if (sim.now < keeper.from || !sim_take_line(&keeper.line))
 		return;
 	for (struct client *c = clients; c < clients + JOBS; c++) {
 		c->was_accepted = c->accepted;
@@ -435,11 +418,11 @@ static const struct client *act(unsigned reads)
 		if (c->gone || c->reads >= reads)
 			continue;
 		open = c;
-		if (c->from <= sim.now && take_line(&c->line))
+		if (c->from <= sim.now && sim_take_line(&c->line))
 			sim_send(c->line.gateway, draft_for(c),
 				 c->accepted ? MS(2000) : 0, on_reply, c);
 	}
-	if (take_line(&follower.line)) {
+	if (sim_take_line(&follower.line)) {
 		struct sim_draft *d = sim_draft(KIND(LIST), NULL);
 
 		JSL_STORE_SET(&d->rpc, since, follower.end_seq);
@@ -566,6 +549,8 @@ static void play(bool with_ballast)
 		act(1);
 		request_backup();
 		deploy();
+		if (!tight)
+			aliaser_act(&deploys);
 		for (size_t i = 0; tight && i < RIVALS; i++)
 			contend(&rivals[i]);
 	}
@@ -584,6 +569,7 @@ static void play(bool with_ballast)
 static void play_seed(uint64_t seed, bool trace)
 {
 	sim_init(seed);
+	aliaser_init();
 	sim.trace = trace;
 	sim.silent_faults = seed % 2 == 1;
 	sim.sync_us = sim_between(100, MS(60));

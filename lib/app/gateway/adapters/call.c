@@ -237,8 +237,7 @@ static void call_program(struct jsl_exchange *x, struct jsl_reader *r,
 		return;
 	if (a->endpoint != NULL)
 		jsl_call_count(x, a->endpoint);
-	request.function = a->name;
-	JSL_STORE_SET(&request, version, a->version);
+	jsl_qualifier_apply(&a->qualifier, a->name, &request);
 	JSL_STORE_SET(&request, input, jsl_reader_binary(body));
 	jsl_run(x, r, a->is_owner ? &for_owner : &for_others, &request, x->call.id);
 }

@@ -21,16 +21,6 @@
 #include "app/store/plan.h"
 #include "app/store/results.h"
 
-static bool read_name(struct jsl_exchange *x, struct jsl_reader *r, bool with_version)
-{
-	if (jsl_fields_function(x->name, &x->version) &&
-	    (with_version || x->version == 0))
-		return true;
-	return jsl_reader_refuse(
-		r, 400, "the name of a function must be " JSL_FIELDS_NAME_RULE "; %s",
-		with_version ? "@VERSION may follow" : "this method takes no @VERSION");
-}
-
 static struct jsl_answer *problem(const struct jsl_outcome *o, int status,
 				  const char *code, const char *detail, json_t *more)
 {
@@ -214,8 +204,8 @@ static bool may_inherit_handler(const struct jsl_gateway *g,
 
 	if (request->function == NULL || request->main != NULL)
 		return false;
-	base = jsl_catalog_find(jsl_store_client_catalog(g->store_client),
-				request->function, request->version);
+	base = jsl_catalog_select(jsl_store_client_catalog(g->store_client),
+				  request->function, request->version, request->alias);
 	if (base == NULL)
 		return false;
 	return jsl_plan_has_code(request) ? base->is_private
@@ -270,8 +260,8 @@ void jsl_api_put_function(struct jsl_exchange *x, struct jsl_reader *r)
 	const struct jsl_run_kind *kind;
 
 	r->of_function = true;
-	if (!read_name(x, r, false) || !jsl_exchange_request(x, r, &request) ||
-	    !check_function(r, &request) ||
+	if (!jsl_exchange_read_function(x, r, false) ||
+	    !jsl_exchange_request(x, r, &request) || !check_function(r, &request) ||
 	    (x->request = jsl_request_pack(r, &request)) == NULL)
 		return;
 	kind = first_run(x->gateway, &request);
@@ -317,28 +307,31 @@ void jsl_api_call(struct jsl_exchange *x, struct jsl_reader *r)
 	struct jsl_bytes body;
 
 	jsl_http_headers(x->req, refuse_header, r);
-	if (r->status != 0 || !read_name(x, r, true) || !jsl_exchange_body(x, r, &body))
+	if (r->status != 0 || !jsl_exchange_read_function(x, r, true) ||
+	    !jsl_exchange_body(x, r, &body))
 		return;
-	request.function = x->name;
-	JSL_STORE_SET(&request, version, x->version);
+	jsl_qualifier_apply(&x->qualifier, x->name, &request);
 	JSL_STORE_SET(&request, input, jsl_reader_binary(body));
 	jsl_run(x, r, &call, &request, NULL);
 }
 
 /* ---- reading and deleting ---- */
 
-static json_t *all_of(const Store__RpcReply *reply)
+static json_t *all_of(const Store__RpcReply *reply,
+		      json_t *(*render)(const Store__FunctionView *view))
 {
 	json_t *array = json_array();
 
 	for (size_t i = 0; i < reply->n_functions; i++)
-		jsl_json_append(&array, jsl_render_function(reply->functions[i]));
+		jsl_json_append(&array, render(reply->functions[i]));
 	return array;
 }
 
 static void show_all(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
-	jsl_exchange_answer(x, 200, json_pack("{s:o}", "functions", all_of(reply)));
+	jsl_exchange_answer(
+		x, 200,
+		json_pack("{s:o}", "functions", all_of(reply, jsl_render_function)));
 }
 
 void jsl_api_functions(struct jsl_exchange *x, struct jsl_reader *r)
@@ -352,13 +345,9 @@ void jsl_api_functions(struct jsl_exchange *x, struct jsl_reader *r)
 
 static void show_one(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
-	size_t i = reply->n_functions - 1;
-	json_t *o;
+	json_t *o = with_places(x, jsl_exchange_qualified_view(x, reply));
 
-	while (i > 0 && reply->functions[i]->version->version != x->version)
-		i--;
-	o = with_places(x, reply->functions[i]);
-	jsl_json_set(&o, "versions", all_of(reply));
+	jsl_json_set(&o, "versions", all_of(reply, jsl_render_version));
 	/* Only the owner and administrators get the request. */
 	if (!reply->has_request) {
 		jsl_exchange_answer(x, 200, o);
@@ -370,15 +359,8 @@ static void show_one(struct jsl_exchange *x, const Store__RpcReply *reply)
 
 void jsl_api_function(struct jsl_exchange *x, struct jsl_reader *r)
 {
-	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
-
-	if (!read_name(x, r, true))
-		return;
-	q.kind = STORE__RPC_REQUEST__KIND__FUNCTIONS;
-	q.name = x->name;
-	if (x->version != 0)
-		JSL_STORE_SET(&q, version, x->version);
-	jsl_exchange_rpc(x, &q, 0, show_one);
+	if (jsl_exchange_read_function(x, r, true))
+		jsl_exchange_get_function(x, show_one);
 }
 
 void jsl_api_delete_function(struct jsl_exchange *x, struct jsl_reader *r)
@@ -387,6 +369,6 @@ void jsl_api_delete_function(struct jsl_exchange *x, struct jsl_reader *r)
 
 	q.kind = STORE__RPC_REQUEST__KIND__DELETE_FUNCTION;
 	q.name = x->name;
-	if (read_name(x, r, false))
+	if (jsl_exchange_read_function(x, r, false))
 		jsl_audit_rpc(x, &q, jsl_exchange_no_content);
 }

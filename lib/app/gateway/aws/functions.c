@@ -31,7 +31,7 @@ struct entry {
 static struct entry entry_of(const Store__FunctionView *view, uint64_t version,
 			     bool is_qualified)
 {
-	struct entry e = {{.version = version}, is_qualified, view};
+	struct entry e = {{.qualifier.version = version}, is_qualified, view};
 
 	snprintf(e.as.name, sizeof(e.as.name), "%s", view->version->name);
 	return e;
@@ -86,13 +86,15 @@ static json_t *configuration(const struct jsl_exchange *x, const json_t *jdks,
 	const Store__ApiKey *key = jsl_gateway__key(x->gateway, x->req);
 	const Store__Version *v = e->view->version;
 	char text[JSL_DECIMAL_MAX];
-	const char *qualifier = jsl_aws_qualifier(e->as.version, text);
+	const char *version = jsl_aws_qualifier(e->as.qualifier.version, text);
+	const char *alias = jsl_qualifier_alias(&e->as.qualifier);
+	const char *qualifier = alias != NULL ? alias : version;
 	json_t *o = json_pack(
 		"{s:s,s:o,s:s,s:o,s:o,s:s,s:s,s:s}", "FunctionName", e->as.name,
 		"FunctionArn",
 		json_sprintf(JSL_AWS_ARN "%s%s%s", e->as.name, e->is_qualified ? ":" : "",
 			     e->is_qualified ? qualifier : ""),
-		"Version", qualifier, "RevisionId", json_sprintf("%" PRIu64, v->version),
+		"Version", version, "RevisionId", json_sprintf("%" PRIu64, v->version),
 		"LastModified", time_json(v->created), "PackageType", "Zip", "State",
 		"Active", "LastUpdateStatus", "Successful");
 
@@ -104,17 +106,17 @@ static json_t *configuration(const struct jsl_exchange *x, const json_t *jdks,
 
 /* ---- one function ---- */
 
-/* The reply has all versions, the newest first. */
+/* For an alias, the ARN has the alias and Version the number. */
 static json_t *named_configuration(const struct jsl_exchange *x,
 				   const Store__RpcReply *reply)
 {
 	json_auto_t *jdks = jsl_gateway__jdks(x->gateway);
-	size_t i = reply->n_functions - 1;
-	struct entry e;
+	const Store__FunctionView *view = jsl_exchange_qualified_view(x, reply);
+	bool is_qualified = !jsl_qualifier_is_newest(&x->qualifier);
+	struct entry e =
+		entry_of(view, is_qualified ? view->version->version : 0, is_qualified);
 
-	while (i > 0 && reply->functions[i]->version->version != x->version)
-		i--;
-	e = entry_of(reply->functions[i], x->version, x->version != 0);
+	strcpy(e.as.qualifier.alias, x->qualifier.alias);
 	return configuration(x, jdks, &e);
 }
 
@@ -139,8 +141,8 @@ static void get(struct jsl_exchange *x, struct jsl_reader *r,
 		jsl_reader_refuse(r, refusal->status, "%s", refusal->detail);
 		return;
 	}
-	jsl_aws_set_function(x, name->name, name->version);
-	jsl_aws_get_function(x, fn);
+	jsl_aws_set_function(x, name->name, &name->qualifier);
+	jsl_exchange_get_function(x, fn);
 }
 
 void jsl_api_aws_function(struct jsl_exchange *x, struct jsl_reader *r)
@@ -166,7 +168,8 @@ static bool is_marker(const char *text)
 {
 	struct jsl_aws_name name;
 
-	return jsl_aws_name_parse(text, NULL, &name) == NULL;
+	return jsl_aws_name_parse(text, NULL, &name) == NULL &&
+	       jsl_qualifier_alias(&name.qualifier) == NULL;
 }
 
 static bool is_all(const char *text)
@@ -197,9 +200,10 @@ static bool read_parameters(struct jsl_exchange *x, struct jsl_reader *r,
 /* By name; $LATEST comes before the numbers. */
 static int compare_names(const struct jsl_aws_name *a, const struct jsl_aws_name *b)
 {
+	uint64_t x = a->qualifier.version, y = b->qualifier.version;
 	int r = strcmp(a->name, b->name);
 
-	return r != 0 ? r : (a->version > b->version) - (a->version < b->version);
+	return r != 0 ? r : (x > y) - (x < y);
 }
 
 static int compare_entries(const void *a, const void *b)
@@ -246,8 +250,9 @@ static json_t *page_json(const struct jsl_exchange *x, const char *field,
 	if (end < n)
 		jsl_json_set(&o, "NextMarker",
 			     json_sprintf("%s:%s", entries[end - 1].as.name,
-					  jsl_aws_qualifier(entries[end - 1].as.version,
-							    text)));
+					  jsl_aws_qualifier(
+						  entries[end - 1].as.qualifier.version,
+						  text)));
 	return o;
 }
 

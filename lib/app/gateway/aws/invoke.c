@@ -28,7 +28,7 @@ static void judge(const struct jsl_gateway *g, const struct jsl_http_req *req,
 	const struct jsl_http_pass *refusal = jsl_aws_read_name(req, &name);
 
 	if (refusal == NULL)
-		jsl_access_judge_name(g, req, name.name, name.version, ret_access);
+		jsl_access_judge_name(g, req, name.name, &name.qualifier, ret_access);
 	else
 		*ret_access = (struct jsl_access){.pass = *refusal};
 }
@@ -81,8 +81,7 @@ static Store__Request request_of(struct jsl_exchange *x)
 {
 	Store__Request request = STORE__REQUEST__INIT;
 
-	request.function = x->name;
-	JSL_STORE_SET(&request, version, x->version);
+	jsl_qualifier_apply(&x->qualifier, x->name, &request);
 	JSL_STORE_SET(&request, input, jsl_reader_binary(payload_of(x)));
 	return request;
 }
@@ -217,7 +216,7 @@ static void check_only(struct jsl_exchange *x, struct jsl_reader *r,
 	if (a->endpoint != NULL)
 		jsl_exchange_no_content(x, NULL);
 	else
-		jsl_aws_get_function(x, jsl_exchange_no_content);
+		jsl_exchange_get_function(x, jsl_exchange_no_content);
 }
 
 /* ---- the route ---- */
@@ -240,7 +239,7 @@ void jsl_api_aws_invoke(struct jsl_exchange *x, struct jsl_reader *r)
 			r, 400,
 			"InvocationType must be RequestResponse, Event or DryRun");
 	} else if (jsl_exchange_body(x, r, &body)) {
-		jsl_aws_set_function(x, a.name, a.version);
+		jsl_aws_set_function(x, a.name, &a.qualifier);
 		ways[type](x, r, &a);
 	}
 }

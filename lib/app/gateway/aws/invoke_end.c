@@ -42,12 +42,21 @@ static bool has_room(struct jsl_exchange *x, size_t len)
 	       jsl_http_may_take(x->req, JSL_RESOURCE_CALL_ANSWERS, len, &shortage);
 }
 
+/* For an alias, the answer and the log name the version that has run. */
+static void note_version(struct jsl_exchange *x, uint64_t version)
+{
+	if (jsl_qualifier_alias(&x->qualifier) != NULL)
+		x->qualifier.version = version;
+}
+
 static void send_payload(struct jsl_exchange *x, struct jsl_bytes payload)
 {
 	char version[JSL_DECIMAL_MAX];
 
-	jsl_http_set(x->req, "X-Amz-Executed-Version",
-		     jsl_aws_qualifier(x->version, version));
+	/* Without a reply of the leader, the version of an alias is unknown. */
+	if (x->qualifier.version != 0 || jsl_qualifier_is_newest(&x->qualifier))
+		jsl_http_set(x->req, "X-Amz-Executed-Version",
+			     jsl_aws_qualifier(x->qualifier.version, version));
 	if (x->invoke.error != NULL)
 		jsl_http_set(x->req, "X-Amz-Function-Error", x->invoke.error);
 	jsl_http_reply(x->req, 200, JSL_HTTP_JSON, payload.data, payload.len);
@@ -107,7 +116,8 @@ static void begin_log(const struct jsl_exchange *x, struct jsl_log_tail *tail)
 {
 	char version[JSL_DECIMAL_MAX];
 
-	jsl_log_tail_begin(tail, x->call.id, jsl_aws_qualifier(x->version, version));
+	jsl_log_tail_begin(tail, x->call.id,
+			   jsl_aws_qualifier(x->qualifier.version, version));
 }
 
 static void set_log(struct jsl_exchange *x, struct jsl_log_tail *tail)
@@ -190,6 +200,7 @@ void jsl_invoke_end_handler(struct jsl_exchange *x, const struct jsl_invocation_
 	bool asks = x->invoke.wants_log && a->kind != JSL_ANSWER_LOST;
 	struct jsl_bytes body = a->result.body;
 
+	note_version(x, x->call.version);
 	jsl_call_set_facts(x, a);
 	x->invoke.run_us = a->result.run_us;
 	x->invoke.start_us = a->start_us;
@@ -258,6 +269,7 @@ void jsl_invoke_end_program(struct jsl_exchange *x, const struct jsl_outcome *o)
 		throttle(x, "no slot was free within queue_wait_ms");
 		return;
 	}
+	note_version(x, o->view->job->version);
 	set_program_facts(x, o);
 	x->invoke.run_us = r->run_us;
 	if (x->invoke.wants_log)

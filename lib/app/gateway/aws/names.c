@@ -19,17 +19,17 @@ static const struct jsl_http_pass two_qualifiers = JSL_HTTP_REFUSAL(
 	400, "bad_request", "FunctionName has another qualifier than Qualifier");
 static const struct jsl_http_pass no_name = JSL_HTTP_REFUSAL(
 	404, "not_found", "there is no such function: a name is " JSL_FIELDS_NAME_RULE);
-static const struct jsl_http_pass no_version = JSL_HTTP_REFUSAL(
-	404, "not_found",
-	"there is no such version: a qualifier is " JSL_AWS_LATEST " or a number from 1");
+static const struct jsl_http_pass no_version =
+	JSL_HTTP_REFUSAL(404, "not_found",
+			 "there is no such version: a qualifier is " JSL_AWS_LATEST
+			 ", a number from 1, or an alias");
 
-static bool read_version(const char *qualifier, uint64_t *ret_version)
+static bool read_qualifier(const char *text, struct jsl_qualifier *ret_qualifier)
 {
-	*ret_version = 0;
-	if (strcmp(qualifier, JSL_AWS_LATEST) == 0 ||
-	    strcmp(qualifier, JSL_AWS_LATEST ".PUBLISHED") == 0)
-		return true;
-	return jsl_fields_number(qualifier, ret_version) && *ret_version != 0;
+	*ret_qualifier = (struct jsl_qualifier){0};
+	return strcmp(text, JSL_AWS_LATEST) == 0 ||
+	       strcmp(text, JSL_AWS_LATEST ".PUBLISHED") == 0 ||
+	       jsl_fields_qualifier(text, ret_qualifier);
 }
 
 /* Cut @text at its colons. Returns the number of parts, or 0 if they are malformed. */
@@ -45,13 +45,15 @@ static size_t split(char *text, const char *ret_parts[PARTS_MAX])
 	return n;
 }
 
-/* The index of the name among @n parts, or @n. A function may be called "function". */
+/* The index of the name among @n parts, or @n. A function may be called "function", but
+ * in "function:prod" the second part is the name. */
 static size_t find_name(const char *const *parts, size_t n)
 {
-	uint64_t version;
+	struct jsl_qualifier second;
 	size_t i = 0;
 
-	if (n == 2 && read_version(parts[1], &version))
+	if (n == 2 && read_qualifier(parts[1], &second) &&
+	    jsl_qualifier_alias(&second) == NULL)
 		return 0;
 	while (i + 1 < n && strcmp(parts[i], "function") != 0)
 		i++;
@@ -68,7 +70,7 @@ const struct jsl_http_pass *jsl_aws_name_parse(const char *text, const char *qua
 {
 	char copy[JSL_AWS_NAME_MAX + 1];
 	const char *parts[PARTS_MAX];
-	uint64_t version = 0;
+	struct jsl_qualifier found = {0};
 	size_t n, at;
 
 	if (strlen(text) > JSL_AWS_NAME_MAX)
@@ -83,10 +85,10 @@ const struct jsl_http_pass *jsl_aws_name_parse(const char *text, const char *qua
 		qualifier = parts[at + 1];
 	if (!jsl_fields_is_name(parts[at]))
 		return &no_name;
-	if (qualifier != NULL && !read_version(qualifier, &version))
+	if (qualifier != NULL && !read_qualifier(qualifier, &found))
 		return &no_version;
 	strcpy(ret_name->name, parts[at]);
-	ret_name->version = version;
+	ret_name->qualifier = found;
 	return NULL;
 }
 

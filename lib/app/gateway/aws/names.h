@@ -9,7 +9,8 @@
  *	NAME[:QUALIFIER]
  *
  * A cluster has one namespace, so the partition, the region and the account do not count.
- * A qualifier is $LATEST, which is the newest version, or the number of a version.
+ * A qualifier is $LATEST, which is the newest version, the number of a version, or an
+ *alias.
  */
 
 #include "app/gateway/parse/fields.h"
@@ -22,7 +23,7 @@
 
 struct jsl_aws_name {
 	char name[JSL_FIELDS_NAME_MAX + 1];
-	uint64_t version; /* 0: the newest */
+	struct jsl_qualifier qualifier;
 };
 
 /**

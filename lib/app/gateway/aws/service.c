@@ -55,21 +55,12 @@ void jsl_aws_set_id(struct jsl_exchange *x)
 	jsl_http_set(x->req, JSL_AWS_ID_HEADER, x->call.id);
 }
 
-void jsl_aws_set_function(struct jsl_exchange *x, const char *name, uint64_t version)
+void jsl_aws_set_function(struct jsl_exchange *x, const char *name,
+			  const struct jsl_qualifier *qualifier)
 {
 	assert(strlen(name) <= strlen(x->name));
 	strcpy(x->name, name);
-	x->version = version;
-}
-
-void jsl_aws_get_function(struct jsl_exchange *x, jsl_exchange_fn fn)
-{
-	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
-
-	q.kind = JSL_STORE_RPC(FUNCTIONS);
-	q.name = x->name;
-	JSL_STORE_SET(&q, version, x->version);
-	jsl_exchange_rpc(x, &q, 0, fn);
+	x->qualifier = *qualifier;
 }
 
 /* ---- errors ---- */

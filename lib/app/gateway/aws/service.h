@@ -24,11 +24,9 @@ const struct jsl_http_pass *jsl_aws_read_name(const struct jsl_http_req *req,
 /** Give @x a request id, and put it into the answer. */
 void jsl_aws_set_id(struct jsl_exchange *x);
 
-/** Replace x->name, which is any spelling of @name, and set x->version. */
-void jsl_aws_set_function(struct jsl_exchange *x, const char *name, uint64_t version);
-
-/** Ask the store for all versions of that function, as jsl_exchange_rpc() does. */
-void jsl_aws_get_function(struct jsl_exchange *x, jsl_exchange_fn fn);
+/** Replace x->name, which is any spelling of @name, and set x->qualifier. */
+void jsl_aws_set_function(struct jsl_exchange *x, const char *name,
+			  const struct jsl_qualifier *qualifier);
 
 /** Answer with the error of AWS that stands for jsl's @status. A jsl_http_refuse_fn. */
 void jsl_aws_refuse(struct jsl_http_req *req, int status, const char *detail);

@@ -58,18 +58,21 @@ static bool read_name(const struct jsl_http_req *req, struct jsl_access *a)
 	a->name[n] = '\0';
 	if (is_host)
 		return jsl_http_is_label((struct jsl_bytes){a->name, n});
-	return jsl_fields_function(a->name, &a->version);
+	return jsl_fields_function(a->name, &a->qualifier);
 }
 
 const Store__Endpoint *jsl_access_find(const struct jsl_gateway *g, const char *name,
-				       uint64_t version)
+				       const struct jsl_qualifier *qualifier)
 {
 	const struct jsl_catalog *catalog = jsl_store_client_catalog(g->store_client);
 
 	if (jsl_store_client_has_old_leader(g->store_client) ||
 	    !jsl_catalog_is_valid(catalog, jsl_now_us()))
 		return NULL;
-	return jsl_catalog_find(catalog, name, version);
+	if (qualifier == NULL)
+		return jsl_catalog_find(catalog, name, 0);
+	return jsl_catalog_select(catalog, name, qualifier->version,
+				  jsl_qualifier_alias(qualifier));
 }
 
 /* ---- callers ---- */
@@ -129,14 +132,14 @@ static struct jsl_http_pass pass_of_stranger(const struct jsl_gateway *g,
 	};
 }
 
-/* @a has the name and the version. */
+/* @a has the name and the qualifier. */
 static void judge(const struct jsl_gateway *g, const struct jsl_http_req *req,
 		  struct jsl_access *a)
 {
 	bool stranger = is_stranger(req);
 	const struct jsl_http_pass *refusal;
 
-	a->endpoint = jsl_access_find(g, a->name, a->version);
+	a->endpoint = jsl_access_find(g, a->name, &a->qualifier);
 	if (jsl_http_key(req) == NULL)
 		a->is_owner = !stranger;
 	else if (a->key != NULL && a->endpoint != NULL)
@@ -163,12 +166,12 @@ void jsl_access_judge(const struct jsl_gateway *g, const struct jsl_http_req *re
 }
 
 void jsl_access_judge_name(const struct jsl_gateway *g, const struct jsl_http_req *req,
-			   const char *name, uint64_t version,
+			   const char *name, const struct jsl_qualifier *qualifier,
 			   struct jsl_access *ret_access)
 {
 	assert(strlen(name) < sizeof(ret_access->name));
-	*ret_access =
-		(struct jsl_access){.key = jsl_gateway__key(g, req), .version = version};
+	*ret_access = (struct jsl_access){.key = jsl_gateway__key(g, req),
+					  .qualifier = *qualifier};
 	strcpy(ret_access->name, name);
 	judge(g, req, ret_access);
 }

@@ -12,13 +12,14 @@
 #include "app/gateway/parse/fields.h"
 #include "app/http/call.h"
 
-#define JSL_ACCESS_NAME_MAX (JSL_FIELDS_NAME_MAX + 21) /* bytes of NAME@VERSION */
+/* Bytes of NAME@ALIAS with its null byte. */
+#define JSL_ACCESS_NAME_MAX (JSL_FIELDS_NAME_MAX + JSL_STORE_ALIAS_MAX + 2)
 
 /** The pointers are borrowed until the next event of the service. */
 struct jsl_access {
 	struct jsl_http_pass pass; /* with a refusal, the other fields may be missing */
 	char name[JSL_ACCESS_NAME_MAX];
-	uint64_t version; /* 0: the newest */
+	struct jsl_qualifier qualifier;
 	/* NULL without a refusal: the leader runs 0.2, so the function is a program. */
 	const Store__Endpoint *endpoint;
 	const Store__ApiKey *key; /* of the caller, or NULL */
@@ -29,14 +30,14 @@ struct jsl_access {
 void jsl_access_judge(const struct jsl_gateway *g, const struct jsl_http_req *req,
 		      struct jsl_access *ret_access);
 
-/** Likewise for the valid @name, which the caller has read. @version 0: the newest. */
+/** Likewise for the valid @name, which the caller has read. */
 void jsl_access_judge_name(const struct jsl_gateway *g, const struct jsl_http_req *req,
-			   const char *name, uint64_t version,
+			   const char *name, const struct jsl_qualifier *qualifier,
 			   struct jsl_access *ret_access);
 
-/** The endpoint of @name if calls may rely on it, or NULL. @version 0: the newest. */
+/** The endpoint of @name if calls may rely on it, or NULL. No @qualifier: the newest. */
 const Store__Endpoint *jsl_access_find(const struct jsl_gateway *g, const char *name,
-				       uint64_t version);
+				       const struct jsl_qualifier *qualifier);
 
 /** The gate of /fn/ and of the functions' hosts. @arg: a struct jsl_gateway__binding. */
 bool jsl_access_gate(void *arg, const struct jsl_http_req *req,

@@ -40,7 +40,7 @@ static struct jsl_survey *ask(struct jsl_gateway *g, const struct jsl_http_req *
 static void show_function(void *arg)
 {
 	struct jsl_exchange *x = arg;
-	const Store__Endpoint *e = jsl_access_find(x->gateway, x->name, 0);
+	const Store__Endpoint *e = jsl_access_find(x->gateway, x->name, NULL);
 	json_t *o = jsl_steal(&x->json);
 	uint64_t instances = 0;
 
@@ -69,7 +69,7 @@ static bool has_handler(const struct jsl_gateway *g, const char *name)
 
 void jsl_exchange_answer_with_counts(struct jsl_exchange *x, json_t *function)
 {
-	const Store__Endpoint *e = jsl_access_find(x->gateway, x->name, 0);
+	const Store__Endpoint *e = jsl_access_find(x->gateway, x->name, NULL);
 
 	x->json = function;
 	if (e == NULL || !has_handler(x->gateway, x->name)) {
@@ -101,7 +101,7 @@ static void add_instances(struct jsl_gateway *g, const Functions__Counts *counts
 {
 	for (size_t i = 0; i < counts->n_of; i++) {
 		const Functions__Count *count = counts->of[i];
-		const Store__Endpoint *e = jsl_access_find(g, count->name, 0);
+		const Store__Endpoint *e = jsl_access_find(g, count->name, NULL);
 		size_t label = JSL_COUNTS_LABELS;
 
 		if (count->instances > 0 && e != NULL && e->owner == count->owner)

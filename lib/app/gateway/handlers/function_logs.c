@@ -50,7 +50,7 @@ static void show(void *arg)
 {
 	struct jsl_exchange *x = arg;
 	const Functions__LogsParameters *asked = x->parameters;
-	struct jsl_log_merge merge = {.version = x->version};
+	struct jsl_log_merge merge = {.version = x->qualifier.version};
 	struct jsl_log_line lines[JSL_LOG_LINES_MAX];
 	size_t unreachable = x->survey->missing, n;
 	json_t *array = json_array();
@@ -114,7 +114,10 @@ static void ask(struct jsl_exchange *x, struct jsl_reader *r, const Store__Endpo
 
 	q.name = e->name;
 	q.owner = e->owner;
-	JSL_STORE_SET(&q, max_lines, x->version == 0 ? asked->limit : JSL_LOG_LINES_MAX);
+	if (!jsl_qualifier_is_newest(&x->qualifier))
+		x->qualifier.version = e->version;
+	JSL_STORE_SET(&q, max_lines,
+		      x->qualifier.version == 0 ? asked->limit : JSL_LOG_LINES_MAX);
 	if (asked->since != NULL && !add_cursors(x->gateway, r, asked->since, &q))
 		return;
 	if (jsl_exchange_keep(x, r, &asked->base))
@@ -147,15 +150,10 @@ void jsl_api_function_logs(struct jsl_exchange *x, struct jsl_reader *r)
 	Functions__LogsParameters asked = FUNCTIONS__LOGS_PARAMETERS__INIT;
 	const Store__Endpoint *e;
 
-	if (!jsl_fields_function(x->name, &x->version)) {
-		jsl_reader_refuse(r, 400,
-				  "the name of a function must be " JSL_FIELDS_NAME_RULE
-				  "; @VERSION may follow");
+	if (!jsl_exchange_read_function(x, r, true) ||
+	    !jsl_reader_query(r, jsl_fields_logs, &asked.base, jsl_http_query(x->req)))
 		return;
-	}
-	if (!jsl_reader_query(r, jsl_fields_logs, &asked.base, jsl_http_query(x->req)))
-		return;
-	e = jsl_access_find(x->gateway, x->name, x->version);
+	e = jsl_access_find(x->gateway, x->name, &x->qualifier);
 	if (e == NULL)
 		refuse_unknown(x);
 	else if (jsl_http_key(x->req) != NULL && (key == NULL || key->number != e->owner))

@@ -239,6 +239,23 @@ static bool set_bool(struct jsl_reader *r, protobuf_c_boolean *at, const char *t
 	return *at || strcmp(text, "false") == 0 || must_be(r, "true or false");
 }
 
+/* Cuts the qualifier off the name @text, and sets its member in @m. */
+static bool set_qualifier(struct jsl_reader *r, ProtobufCMessage *m, char *text)
+{
+	static const struct jsl_field version = {.name = "version"},
+				      alias = {.name = "alias"};
+	struct jsl_qualifier q;
+
+	if (!jsl_fields_function(text, &q))
+		return must_be(r,
+			       "NAME or NAME@VERSION; a name is " JSL_FIELDS_NAME_RULE);
+	if (jsl_qualifier_alias(&q) != NULL)
+		*(char **)place(&alias, m) = text + strlen(text) + 1;
+	else if (q.version != 0)
+		*(uint64_t *)place(&version, m) = q.version;
+	return true;
+}
+
 static bool set_word(struct jsl_reader *r, const struct jsl_field *f, uint32_t *at,
 		     const char *text)
 {
@@ -253,7 +270,6 @@ static bool set_word(struct jsl_reader *r, const struct jsl_field *f, uint32_t *
 static bool set_text(struct jsl_reader *r, const struct jsl_field *f, ProtobufCMessage *m,
 		     struct jsl_bytes value)
 {
-	static const struct jsl_field version = {.name = "version"};
 	char *text = jsl_reader_copy(r, value);
 	uint64_t n;
 
@@ -271,12 +287,7 @@ static bool set_text(struct jsl_reader *r, const struct jsl_field *f, ProtobufCM
 	*(char **)place(f, m) = text;
 	if (f->kind == JSL_FIELD_TEXT)
 		return f->is_ok(text) || must_be(r, f->rule);
-	if (!jsl_fields_function(text, &n))
-		return must_be(r,
-			       "NAME or NAME@VERSION; a name is " JSL_FIELDS_NAME_RULE);
-	if (n != 0)
-		*(uint64_t *)place(&version, m) = n;
-	return true;
+	return set_qualifier(r, m, text);
 }
 
 /* Line breaks, as base64(1) writes them, are allowed. */

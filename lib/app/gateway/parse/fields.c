@@ -15,6 +15,7 @@
 #include "app/gateway/parse/fields.h"
 #include "app/gateway/parse/form.h"
 #include "app/gateway/render/json.h"
+#include "app/store/aliases.h"
 #include "base/utf8.h"
 #include "base/util.h"
 
@@ -99,14 +100,24 @@ bool jsl_fields_number(const char *text, uint64_t *ret_n)
 	       *ret_n <= INT64_MAX;
 }
 
-bool jsl_fields_function(char *text, uint64_t *ret_version)
+bool jsl_fields_qualifier(const char *text, struct jsl_qualifier *ret_qualifier)
+{
+	*ret_qualifier = (struct jsl_qualifier){0};
+	if (!jsl_alias_is_name(text))
+		return jsl_fields_number(text, &ret_qualifier->version) &&
+		       ret_qualifier->version != 0;
+	strcpy(ret_qualifier->alias, text);
+	return true;
+}
+
+bool jsl_fields_function(char *text, struct jsl_qualifier *ret_qualifier)
 {
 	char *at = strchr(text, '@');
 
-	*ret_version = 0;
+	*ret_qualifier = (struct jsl_qualifier){0};
 	if (at != NULL) {
 		*at = '\0';
-		if (!jsl_fields_number(at + 1, ret_version) || *ret_version == 0)
+		if (!jsl_fields_qualifier(at + 1, ret_qualifier))
 			return false;
 	}
 	return jsl_fields_is_name(text);
@@ -271,6 +282,12 @@ const struct jsl_field jsl_fields_cancel[] = {
 	{0},
 };
 
+const struct jsl_field jsl_fields_alias[] = {
+	{"version", .kind = JSL_FIELD_NUMBER, .required = true, .min = 1,
+	 .max = INT64_MAX},
+	{0},
+};
+
 static bool is_cursor(const char *text)
 {
 	struct jsl_log_cursor cursor;
@@ -386,9 +403,18 @@ json_t *jsl_fields_sha256_json(ProtobufCBinaryData sha256)
 	return json_string(text);
 }
 
+static json_t *qualified_json(const char *name, const ProtobufCMessage *m)
+{
+	static const struct jsl_field version = {.name = "version"},
+				      alias = {.name = "alias"};
+
+	if (jsl_field_is_set(&alias, m))
+		return json_sprintf("%s@%s", name, *(char **)jsl_field_at(&alias, m));
+	return jsl_fields_function_json(name, *(uint64_t *)jsl_field_at(&version, m));
+}
+
 static json_t *value_json(const struct jsl_field *f, const ProtobufCMessage *m)
 {
-	static const struct jsl_field version = {.name = "version"};
 	void *at = jsl_field_at(f, m);
 
 	switch (f->kind) {
@@ -397,9 +423,7 @@ static json_t *value_json(const struct jsl_field *f, const ProtobufCMessage *m)
 	case JSL_FIELD_BOOL: return json_boolean(*(protobuf_c_boolean *)at);
 	case JSL_FIELD_TEXT: return jsl_json_text(*(char **)at);
 	case JSL_FIELD_WORD: return json_string(f->words[*(uint32_t *)at]);
-	case JSL_FIELD_FUNCTION:
-		return jsl_fields_function_json(*(char **)at,
-						*(uint64_t *)jsl_field_at(&version, m));
+	case JSL_FIELD_FUNCTION: return qualified_json(*(char **)at, m);
 	case JSL_FIELD_BYTES: return jsl_json_bytes(bytes_of(at));
 	case JSL_FIELD_BASE64: return jsl_json_base64(bytes_of(at));
 	case JSL_FIELD_SHA256: return jsl_fields_sha256_json(*(ProtobufCBinaryData *)at);

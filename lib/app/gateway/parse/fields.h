@@ -15,6 +15,8 @@
 #define JSL_FIELDS_NAME_MAX 64 /* bytes of the name of a function or a key */
 #define JSL_FIELDS_NAME_RULE \
 	"1 to 64 letters, digits, '.', '_' or '-', beginning with a letter or digit"
+#define JSL_FIELDS_ALIAS_RULE \
+	"1 to 64 letters, digits, '.', '_' or '-', beginning with a letter"
 #define JSL_FIELDS_PATH_RULE \
 	"a relative path of 1 to 255 bytes, without empty parts, . and .."
 
@@ -24,7 +26,7 @@ enum jsl_field_kind {
 	JSL_FIELD_BOOL,
 	JSL_FIELD_TEXT,	    /* that passes is_ok() */
 	JSL_FIELD_WORD,	    /* one of `words`; the member is its index */
-	JSL_FIELD_FUNCTION, /* NAME or NAME@3; it also sets the member `version` */
+	JSL_FIELD_FUNCTION, /* NAME; @3 or @prod set the member `version` or `alias` */
 	JSL_FIELD_BYTES,
 	JSL_FIELD_BASE64,
 	JSL_FIELD_SHA256, /* of a stored file, in hexadecimal digits */
@@ -57,6 +59,7 @@ extern const struct jsl_field jsl_fields_limits[];  /* of a Store__Limits */
 extern const struct jsl_field jsl_fields_key[];	    /* of a Store__ApiKey */
 extern const struct jsl_field jsl_fields_query[];  /* of a Store__RpcRequest for a list */
 extern const struct jsl_field jsl_fields_cancel[]; /* of one that cancels jobs */
+extern const struct jsl_field jsl_fields_alias[];  /* of one that sets an alias */
 extern const struct jsl_field jsl_fields_logs[];   /* of a Functions__LogsParameters */
 extern const char *const jsl_fields_access[STORE__ACCESS__ACCESS_PUBLIC + 1];
 extern const char *const jsl_fields_events[STORE__EVENT__EVENT_HTTP_2 + 1];
@@ -67,8 +70,37 @@ bool jsl_fields_is_label(const char *text);
 /** Read decimal digits, up to 2^63 - 1. Returns false for any other text. */
 bool jsl_fields_number(const char *text, uint64_t *ret_n);
 
-/** Cut "@3" off @text; *@ret_version is 0 without it. False: @text names no function. */
-bool jsl_fields_function(char *text, uint64_t *ret_version);
+/** Selects a version of a function. All zero: the newest. */
+struct jsl_qualifier {
+	uint64_t version;
+	char alias[JSL_STORE_ALIAS_MAX + 1]; /* unless it is "", it decides */
+};
+
+/** The alias of @q (borrowed), or NULL. */
+static inline const char *jsl_qualifier_alias(const struct jsl_qualifier *q)
+{
+	return q->alias[0] != '\0' ? q->alias : NULL;
+}
+
+static inline bool jsl_qualifier_is_newest(const struct jsl_qualifier *q)
+{
+	return q->version == 0 && q->alias[0] == '\0';
+}
+
+/** Lets @request name that version of the function @name. It borrows @name and @q. */
+static inline void jsl_qualifier_apply(const struct jsl_qualifier *q, char *name,
+				       Store__Request *request)
+{
+	request->function = name;
+	request->alias = (char *)jsl_qualifier_alias(q);
+	JSL_STORE_SET(request, version, q->version);
+}
+
+/** Read the number of a version, or an alias. Returns false for any other text. */
+bool jsl_fields_qualifier(const char *text, struct jsl_qualifier *ret_qualifier);
+
+/** Cut "@3" or "@prod" off @text, if it has one. False: @text names no function. */
+bool jsl_fields_function(char *text, struct jsl_qualifier *ret_qualifier);
 
 /** The member of @m that @f stands for, its address, and whether it has a value. */
 const ProtobufCFieldDescriptor *jsl_field_member(const struct jsl_field *f,

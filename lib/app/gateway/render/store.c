@@ -133,6 +133,16 @@ static const char *access_str(Store__Access access)
 							     : NULL;
 }
 
+json_t *jsl_render_aliases(const Store__FunctionView *view)
+{
+	json_t *o = json_object();
+
+	for (size_t i = 0; i < view->n_aliases; i++)
+		jsl_json_set(&o, view->aliases[i]->name,
+			     jsl_json_integer(view->aliases[i]->version));
+	return o;
+}
+
 json_t *jsl_render_function(const Store__FunctionView *view)
 {
 	/* A leader of 0.2 sends no endpoint. Its functions have the defaults. */
@@ -148,10 +158,22 @@ json_t *jsl_render_function(const Store__FunctionView *view)
 	jsl_json_set(&o, "kind", json_string(is_handler ? "handler" : "program"));
 	jsl_json_set(&o, "access", text_or_null(access_str(e->access)));
 	jsl_json_set(&o, "private", json_boolean(e->is_private));
+	jsl_json_set(&o, "aliases", jsl_render_aliases(view));
 	if (view->has_archive)
 		jsl_json_set(&o, "archive", jsl_fields_sha256_json(view->archive));
 	if (is_handler)
 		set_handler(&o, view);
+	return o;
+}
+
+json_t *jsl_render_version(const Store__FunctionView *view)
+{
+	json_t *o = jsl_render_function(view), *names = json_array();
+
+	for (size_t i = 0; i < view->n_aliases; i++)
+		if (view->aliases[i]->version == view->version->version)
+			jsl_json_append(&names, jsl_json_text(view->aliases[i]->name));
+	jsl_json_set(&o, "aliases", names);
 	return o;
 }
 

@@ -25,7 +25,12 @@ json_t *jsl_render_job(const struct jsl_outcome *whole);
 json_t *jsl_render_summary(const Store__JobView *view);
 json_t *jsl_render_case(const Store__JobView *view, const Store__Run *run);
 json_t *jsl_render_request(ProtobufCBinaryData packed);
+/** A version with the aliases of its function. */
 json_t *jsl_render_function(const Store__FunctionView *view);
+/** A version with the names of its own aliases. */
+json_t *jsl_render_version(const Store__FunctionView *view);
+/** The aliases of the function, with their versions. */
+json_t *jsl_render_aliases(const Store__FunctionView *view);
 /** @usage: NULL if it is unknown. */
 json_t *jsl_render_key(const Store__ApiKey *key, const Store__ApiKeyView *usage);
 
