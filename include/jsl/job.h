@@ -25,6 +25,8 @@ extern "C" {
 #define JSL_RESULT_DIAGS_MAX 100	 /**< Most compiler messages of a result. */
 /** Most environment variables of a spec. */
 #define JSL_SPEC_VARIABLES_MAX 64
+/** Most bytes of the names and values of all these variables. */
+#define JSL_SPEC_VARIABLES_BYTES_MAX (64u << 10)
 /** Most destinations in jsl_spec.network. */
 #define JSL_SPEC_DESTINATIONS_MAX 16
 /** Most isolation layers, and most denied system calls, of a result. */

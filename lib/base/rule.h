@@ -213,6 +213,11 @@ enum jsl_rule {
 	JSL_RULE_S26_JOB,          /* a job holds its files */
 	JSL_RULE_S26_CALL,         /* a call pins its files */
 	JSL_RULE_S27,              /* others run no code beside a function's */
+	JSL_RULE_S28_CODE,         /* other code gets no variables */
+	JSL_RULE_S28_EARLIER,      /* nor does an earlier job of another client */
+	JSL_RULE_S28_DELETED,      /* nor does a job of a deleted function */
+	JSL_RULE_S28_TRIAL,        /* nor does the trial of another client */
+	JSL_RULE_S28_OWNER,        /* only the owner gives values */
 	JSL_RULE_S29_KEEPS,        /* an alias keeps its version */
 	JSL_RULE_S29_OWNER,        /* only the owner changes an alias */
 	JSL_RULE_S29_REPEAT,       /* a repeated creation moves no alias */

@@ -100,6 +100,21 @@ static size_t text_len(const char *text)
 	return text != NULL ? strlen(text) : 0;
 }
 
+static int check_variables(const struct jsl_spec *spec)
+{
+	size_t room = JSL_SPEC_VARIABLES_BYTES_MAX;
+
+	for (size_t i = 0; i < spec->n_env; i++) {
+		const struct jsl_variable *v = &spec->env[i];
+
+		if (text_len(v->name) == 0 || strchr(v->name, '=') != NULL)
+			return -EINVAL;
+		if (!take_room(&room, strlen(v->name) + text_len(v->value)))
+			return JSL_E_LIMIT;
+	}
+	return 0;
+}
+
 static int check_spec(const struct jsl_spec *spec)
 {
 	size_t room = JSL_SPEC_BYTES_MAX;
@@ -109,6 +124,8 @@ static int check_spec(const struct jsl_spec *spec)
 		    take_room(&room, text_len(spec->main)) &&
 		    take_room(&room, text_len(spec->handler));
 
+	if (err == 0)
+		err = check_variables(spec);
 	if (err != 0)
 		return err;
 	if (spec->try_start != 0 && !jsl_runner__names_handler(spec))
@@ -206,6 +223,24 @@ static int copy_entry(struct jsl_runner_job *job, const struct jsl_spec *spec)
 	return err;
 }
 
+/** The variables are only in the frame for the run JVM, so no command line has them. */
+static int copy_variables(struct jsl_runner_job *job, const struct jsl_spec *spec)
+{
+	int err = 0;
+
+	for (size_t i = 0; err == 0 && i < spec->n_env; i++) {
+		const struct jsl_variable *v = &spec->env[i];
+		char *text;
+
+		if (asprintf(&text, "%s=%s", v->name, v->value != NULL ? v->value : "") <
+		    0)
+			return -ENOMEM;
+		err = jsl_runner__frame_put_text(job->program, JSL_TAG_VARIABLE, text);
+		free(text);
+	}
+	return err;
+}
+
 static int copy_check(struct jsl_runner_job *job, const struct jsl_spec *spec)
 {
 	uint8_t finds = spec->find_handler != 0;
@@ -244,6 +279,8 @@ static int copy_spec(struct jsl_runner_job *job, const struct jsl_spec *spec)
 	    job->input == NULL)
 		return -ENOMEM;
 	err = job->checks ? copy_check(job, spec) : copy_entry(job, spec);
+	if (err == 0 && spec->compile_only == 0)
+		err = copy_variables(job, spec);
 	for (size_t i = 0; err == 0 && i < spec->n_files; i++)
 		err = add_file(job, &spec->files[i]);
 	add_input(job, spec->input);

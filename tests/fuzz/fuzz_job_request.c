@@ -15,6 +15,7 @@
 #include "fuzz.h"
 #include "app/gateway/exchange.h"
 #include "app/gateway/parse/piston_body.h"
+#include "app/gateway/parse/variables.h"
 #include "app/http/http_int.h"
 #include "app/store/plan.h"
 #include "app/store/references.h"
@@ -34,6 +35,14 @@ static void check_round_trip(struct jsl_reader *r, const Store__Request *request
 			      &again));
 	after = jsl_store_pack(&again.base);
 	MUST(jsl_store_same(jsl_store_bytes(before), jsl_store_bytes(after)));
+}
+
+/* JSON shows no value of a variable. */
+static void hide_values(const Store__Variables *env)
+{
+	for (size_t i = 0; env != NULL && i < env->n_of; i++)
+		if (env->of[i]->value != NULL)
+			env->of[i]->value = (char *)JSL_VARIABLES_HIDDEN;
 }
 
 static void finish(struct jsl_reader *r, bool ok)
@@ -57,6 +66,7 @@ static void check_body(const char *type, struct jsl_bytes body)
 		MUST(json != NULL);
 		json_decref(json);
 	}
+	hide_values(request.env);
 	if (ok)
 		check_round_trip(&r, &request);
 	finish(&r, ok);

@@ -153,6 +153,7 @@ static const char *type_of(enum jsl_field_kind kind)
 	case JSL_FIELD_NUMBER: return "integer";
 	case JSL_FIELD_REAL: return "number";
 	case JSL_FIELD_BOOL: return "boolean";
+	case JSL_FIELD_VARIABLES:
 	case JSL_FIELD_OBJECT: return "object";
 	case JSL_FIELD_LIST: return "array";
 	default: return "string";

@@ -69,6 +69,7 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/parse/piston_body.c %D%/parse/piston_body.h \
 	%D%/parse/request.c %D%/parse/request.h \
 	%D%/parse/semver.c %D%/parse/semver.h \
+	%D%/parse/variables.c %D%/parse/variables.h \
 	%D%/render/json.c %D%/render/json.h \
 	%D%/render/piston.c \
 	%D%/render/render.h \

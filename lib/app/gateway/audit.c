@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * The log of changes; see audit.h. Users choose only the names in a line, and those have
- * passed jsl_fields_is_name() or jsl_alias_is_name().
+ * passed jsl_fields_is_name(), jsl_alias_is_name() or jsl_variables_add().
  */
 
 #include "config.h"
@@ -11,6 +11,7 @@
 
 #include "app/gateway/audit.h"
 #include "app/gateway/render/json.h"
+#include "app/store/settings.h"
 #include "base/cleanup.h"
 #include "base/log.h"
 #include "base/util.h"
@@ -101,12 +102,13 @@ static char *settings_of(ProtobufCBinaryData packed)
 	Store__Request settings = STORE__REQUEST__INIT;
 	json_auto_t *fields = NULL;
 
-	if (request == NULL || !(request->has_access || request->has_is_private))
+	if (request == NULL || !jsl_settings_are_named(request))
 		return NULL;
 	settings.has_access = request->has_access;
 	settings.access = request->access;
 	settings.has_is_private = request->has_is_private;
 	settings.is_private = request->is_private;
+	settings.env = request->env; /* jsl_fields_json() writes only the names */
 	fields = jsl_fields_json(jsl_fields_request, &settings.base);
 	return json_dumps(fields, JSL_JSON_FLAGS);
 }

@@ -32,6 +32,7 @@ void jsl_gateway_opts_conf(struct jsl_gateway_opts *opts, const struct jsl_conf 
 	opts->page = self->page;
 	opts->origins = self->origins;
 	opts->functions_domain = self->functions_domain;
+	opts->network = conf->functions.network;
 	opts->tls_cert = self->tls_cert;
 	opts->tls_key = self->tls_key;
 	opts->limits = conf->runner.limits;
@@ -154,6 +155,24 @@ static bool init_calls(struct jsl_gateway *g, const char *domain)
 	return domain == NULL || g->functions_domain != NULL;
 }
 
+static bool copy_list(struct jsl_conf_list *to, const struct jsl_conf_list *from)
+{
+	size_t size = (from->n + 1) * sizeof(char *);
+	char *text;
+
+	for (size_t i = 0; i < from->n; i++)
+		size += strlen(from->items[i]) + 1;
+	to->items = malloc(size);
+	if (to->items == NULL)
+		return false;
+	text = (char *)(to->items + from->n);
+	for (to->n = 0; to->n < from->n; to->n++) {
+		to->items[to->n] = text;
+		text = stpcpy(text, from->items[to->n]) + 1;
+	}
+	return true;
+}
+
 int jsl_gateway_new(struct jsl_gateway **ret_g, const struct jsl_gateway_opts *opts,
 		    char *errmsg, size_t errmsg_size)
 {
@@ -180,7 +199,8 @@ int jsl_gateway_new(struct jsl_gateway **ret_g, const struct jsl_gateway_opts *o
 	g->hash = EVP_MD_CTX_new();
 	if (g->hash != NULL && g->jars != NULL && jsl_gateway__store_init(g) == 0 &&
 	    init_health(g) && start_invoker(g) == 0 &&
-	    init_calls(g, opts->functions_domain))
+	    init_calls(g, opts->functions_domain) &&
+	    copy_list(&g->network, &opts->network))
 		r = start_http(g, opts, errmsg, errmsg_size);
 	if (r < 0) {
 		jsl_gateway_free(g);
@@ -200,6 +220,7 @@ void jsl_gateway_free(struct jsl_gateway *g)
 	jsl_invoker_free(g->invoker);
 	jsl_counts_deinit(&g->counts);
 	free(g->functions_domain);
+	free(g->network.items);
 	jsl_gateway__store_deinit(g);
 	jsl_health_free(g->health);
 	json_decref(g->jars);

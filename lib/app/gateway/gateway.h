@@ -76,6 +76,8 @@ struct jsl_gateway_opts {
 	bool page;		      /* serve the web page */
 	struct jsl_conf_list origins; /* copied; see struct jsl_http_opts */
 	const char *functions_domain; /* copied; NULL: functions have no hosts */
+	struct jsl_conf_list
+		network; /* copied; the destinations that functions may list */
 };
 
 #define JSL_GATEWAY_OPTS_INIT                        \

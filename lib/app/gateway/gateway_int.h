@@ -87,7 +87,8 @@ struct jsl_gateway {
 	struct jsl_invoker *invoker;
 	struct jsl_list exchanges; /* of struct jsl_exchange */
 	bool draining;
-	char *functions_domain; /* owned; NULL: none */
+	char *functions_domain;	      /* owned; NULL: none */
+	struct jsl_conf_list network; /* owned */
 	struct jsl_counts counts;
 	uint8_t id_key[16]; /* random; for the ids of calls */
 	uint64_t id_counter;

@@ -17,6 +17,7 @@ noinst_LTLIBRARIES += %D%/libjsl-store.la
 	%D%/features.h \
 	%D%/file_health.c %D%/file_health.h \
 	%D%/files.c %D%/files.h \
+	%D%/grants.c %D%/grants.h \
 	%D%/holds.c %D%/holds.h \
 	%D%/id.h \
 	%D%/limits.c %D%/limits.h \

@@ -265,12 +265,33 @@ bool jsl_state_adds_version(const struct jsl_state *st, const Store__Command *c)
 		!jsl_store_same(jsl_store_bytes(last->packed), c->request));
 }
 
+static uint64_t oldest_number(const struct jsl_state *st, const char *name)
+{
+	uint64_t number = 0;
+
+	for (const struct jsl_state_version *v = jsl_state_function(st, name, 0);
+	     v != NULL; v = jsl_state_older(st, v))
+		number = v->meta->number;
+	return number;
+}
+
 static int change_settings(struct jsl_state *st, const Store__Settings *by)
 {
+	const Store__Settings *now = jsl_state_settings(st, by->name);
 	struct jsl_settings merged;
 
-	jsl_settings_merge(jsl_state_settings(st, by->name), by, &merged);
+	jsl_settings_merge(now, by, &merged);
+	if (merged.settings.n_env > 0 && !now->has_env_since)
+		JSL_STORE_SET(&merged.settings, env_since, oldest_number(st, by->name));
 	return merged.changed ? jsl_state_set_settings(st, &merged.settings) : 0;
+}
+
+/* S28: the owner could read the values of an administrator, with a new version. */
+static bool gives_values_away(const Store__Command *c,
+			      const struct jsl_state_version *last)
+{
+	return last != NULL && last->meta->owner != c->owner && c->settings != NULL &&
+	       jsl_settings_have_values(c->settings) && JSL_RULE(S28_OWNER);
 }
 
 /* Notes that the endpoints of all versions of @name may change. */
@@ -295,7 +316,8 @@ bool jsl_state_is_settled(const struct jsl_state *st, const Store__Command *c,
 	jsl_settings_merge(jsl_state_settings(st, c->name), c->settings, &merged);
 	if (jsl_state_is_foreign(
 		    last != NULL ? last : jsl_state_reservation(st, c->name, c->now_at),
-		    c->owner))
+		    c->owner) ||
+	    gives_values_away(c, last))
 		*ret_effect = (struct jsl_state_effect){.code = STORE__CODE__FORBIDDEN};
 	else if (same != NULL)
 		*ret_effect = (struct jsl_state_effect){.version = same, .created = true};
@@ -465,12 +487,13 @@ static void change_key(Store__ApiKey *key, Store__ApiKey *by)
 	}
 }
 
-/* The running instances of @key must get its new @limits, which may be NULL. */
+/* The running instances of @key must get the limits and the hosting of @by (W9). */
 static void revise_key(const struct jsl_state *st, Store__ApiKey *key,
-		       const Store__Limits *limits)
+		       const Store__ApiKey *by)
 {
-	if (st->format >= JSL_STORE_FORMAT_0_3 && limits != NULL &&
-	    !jsl_limits_equal(key->limits, limits))
+	if (st->format >= JSL_STORE_FORMAT_0_3 &&
+	    ((by->limits != NULL && !jsl_limits_equal(key->limits, by->limits)) ||
+	     (by->has_hosting && by->hosting != key->hosting)))
 		JSL_STORE_SET(key, revision, key->revision + 1);
 }
 
@@ -484,7 +507,7 @@ static int put_key(struct jsl_state *st, Store__Command *c, struct jsl_state_eff
 	e->owner = jsl_state_key_named(st, c->key->name);
 	if (e->owner != NULL) {
 		e->created = jsl_store_same(e->owner->key->hash, c->key->hash);
-		revise_key(st, e->owner->key, c->key->limits);
+		revise_key(st, e->owner->key, c->key);
 		change_key(e->owner->key, c->key);
 		touch_owner(e->owner, e);
 		return 0;

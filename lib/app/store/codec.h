@@ -39,8 +39,9 @@
  * readers of a large job would keep the leader copying for longer than its lease. */
 #define JSL_STORE_WINDOW (4u << 20)
 
-/* Bytes of all names and values of the variables of one function. */
-#define JSL_STORE_ENV_BYTES_MAX (64u << 10)
+#define JSL_STORE_ENV_TOO_LARGE                                                       \
+	"env: a function has at most 64 variables, with 64 KiB of names and values; " \
+	"remove some with null"
 
 /* The highest values of the fields of a handler. */
 #define JSL_STORE_CONCURRENCY_MAX 256

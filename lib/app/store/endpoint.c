@@ -25,8 +25,10 @@ Store__Access jsl_endpoint_access(const struct jsl_state *st,
 bool jsl_endpoint_is_private(const struct jsl_state *st,
 			     const struct jsl_state_version *v)
 {
-	return jsl_plan_is_private(v->request) ||
-	       jsl_state_settings(st, v->meta->name)->is_private;
+	const Store__Settings *settings = jsl_state_settings(st, v->meta->name);
+
+	return jsl_plan_is_private(v->request) || settings->is_private ||
+	       settings->n_env > 0;
 }
 
 /* A worker does not know the owner's bounds, so they stand in for missing limits. */
@@ -49,7 +51,13 @@ static void describe_owner(Store__Endpoint *e, const struct jsl_state_owner *own
 	e->owner_instances = admin ? UINT32_MAX : jsl_store_key_instances(owner->key);
 	e->owner_calls = admin ? UINT32_MAX : owner->key->calls;
 	e->owner_share = owner->key->share;
-	e->revision = owner->key->revision;
+}
+
+/* W9: no part of this sum ever shrinks. A deleted key has lost its `hosting` for good. */
+static uint64_t revision_of(const struct jsl_state *st, const struct jsl_state_version *v)
+{
+	return v->owner->key->revision + jsl_state_is_revoked(v->owner) +
+	       jsl_state_settings(st, v->meta->name)->revision;
 }
 
 Store__Endpoint *jsl_endpoint_init(struct jsl_endpoint *draft, const struct jsl_state *st,
@@ -70,6 +78,7 @@ Store__Endpoint *jsl_endpoint_init(struct jsl_endpoint *draft, const struct jsl_
 	e->access = jsl_endpoint_access(st, v);
 	e->is_private = jsl_endpoint_is_private(st, v);
 	describe_owner(e, v->owner);
+	e->revision = revision_of(st, v);
 	draft->limits = limits_of(v);
 	e->limits = &draft->limits;
 	e->jdk = request->jdk;

@@ -18,7 +18,7 @@
 #define FETCH_MS	   120000
 #define FETCH_BYTES_PER_MS 1000
 
-#define POINTERS(X) X(main) X(jars) X(args) X(files) X(cases) X(jdk) X(label)
+#define POINTERS(X) X(main) X(jars) X(args) X(files) X(cases) X(jdk) X(label) X(network)
 #define VALUES(X) \
 	X(assertions) X(compare) X(tolerance) X(stop) X(priority) X(delay_ms) X(keep_ms)
 #define HANDLER_VALUES(X) \
@@ -109,6 +109,8 @@ static bool has_sound_function_fields(const Store__Request *r)
 {
 	if (r->handler != NULL && (r->handler[0] == '\0' || !is_short(r->handler)))
 		return false;
+	if (r->network != NULL && r->network->n_of > JSL_SPEC_DESTINATIONS_MAX)
+		return false;
 	return r->concurrency > 0 && r->concurrency <= JSL_STORE_CONCURRENCY_MAX &&
 	       r->max_instances > 0 && r->max_instances <= JSL_STORE_INSTANCES_MAX &&
 	       r->start_ms > 0 && r->start_ms <= JSL_STORE_START_MS_MAX &&
@@ -157,6 +159,7 @@ struct draft {
 	struct jsl_file files[JSL_SPEC_FILES_MAX];
 	struct jsl_stored_file jars[JSL_SPEC_FILES_MAX], stored_files[JSL_SPEC_FILES_MAX];
 	struct jsl_stored_file archive, input_file, expected_file;
+	struct jsl_variable env[JSL_SPEC_VARIABLES_MAX];
 	bool lacks_file;
 };
 
@@ -249,6 +252,23 @@ static void add_handler(struct jsl_spec *spec, const struct jsl_plan *p)
 	spec->function_version = p->version;
 }
 
+static bool only_compiles(enum jsl_plan_mode mode)
+{
+	return mode == JSL_PLAN_COMPILE_ONLY || mode == JSL_PLAN_FIND_HANDLER;
+}
+
+static void add_grants(struct draft *d, const struct jsl_plan *p)
+{
+	d->spec.env = d->env;
+	d->spec.n_env = p->n_env;
+	for (size_t i = 0; i < p->n_env; i++)
+		d->env[i] = (struct jsl_variable){p->env[i]->name, p->env[i]->value};
+	if (p->network == NULL)
+		return;
+	d->spec.network = (const char *const *)p->network->of;
+	d->spec.n_network = p->network->n_of;
+}
+
 int jsl_plan_payload(const struct jsl_plan *p, const Store__Case *c,
 		     const Store__Limits *limits, enum jsl_plan_mode mode,
 		     struct jsl_blob **ret_payload)
@@ -267,8 +287,7 @@ int jsl_plan_payload(const struct jsl_plan *p, const Store__Case *c,
 		.stack_mb = limits->stack_mb,
 		.main = r->main,
 		.assertions = r->assertions,
-		.compile_only =
-			mode == JSL_PLAN_COMPILE_ONLY || mode == JSL_PLAN_FIND_HANDLER,
+		.compile_only = only_compiles(mode),
 		.find_handler = mode == JSL_PLAN_FIND_HANDLER,
 		.try_start = mode == JSL_PLAN_TRY_HANDLER,
 		.cut_error_output =
@@ -278,6 +297,8 @@ int jsl_plan_payload(const struct jsl_plan *p, const Store__Case *c,
 	add_files(&d, r->files);
 	add_case(&d, r, c != NULL ? c : &plain);
 	add_handler(&d.spec, p);
+	if (!only_compiles(mode))
+		add_grants(&d, p);
 	return d.lacks_file ? -ENOENT : jsl_spec_encode(ret_payload, &d.spec);
 }
 
@@ -287,6 +308,8 @@ uint64_t jsl_plan_needs(const struct jsl_plan *p, enum jsl_plan_mode mode)
 
 	if (p->request.handler != NULL || mode == JSL_PLAN_FIND_HANDLER)
 		needs |= JSL_FEATURE_HANDLERS;
+	if ((p->n_env > 0 || p->network != NULL) && !only_compiles(mode))
+		needs |= JSL_FEATURE_WORLD;
 	return JSL_RULE(W10_NEEDS) ? needs : 0;
 }
 
@@ -313,9 +336,14 @@ bool jsl_plan_has_jars(const Store__Request *r)
 	return r->jars != NULL && r->jars->n_of > 0;
 }
 
+bool jsl_plan_has_network(const Store__Request *r)
+{
+	return r->network != NULL && r->network->n_of > 0;
+}
+
 bool jsl_plan_is_private(const Store__Request *r)
 {
-	return r->handler != NULL || jsl_plan_has_jars(r);
+	return r->handler != NULL || jsl_plan_has_jars(r) || jsl_plan_has_network(r);
 }
 
 /* The name of the first field that @r has, or NULL. All its fields are optional. */
@@ -385,7 +413,7 @@ const char *jsl_plan_handlers_field(const Store__Request *r)
 bool jsl_plan_has_function_fields(const Store__Request *r)
 {
 	return r->handler != NULL || jsl_plan_handlers_field(r) != NULL ||
-	       jsl_settings_are_named(r);
+	       r->network != NULL || jsl_settings_are_named(r);
 }
 
 bool jsl_plan_is_only_settings(const Store__Request *r)

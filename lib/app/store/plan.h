@@ -16,6 +16,10 @@ struct jsl_plan {
 	const struct jsl_state *state; /* has the sizes of its files; NULL in a gateway */
 	const char *name; /* of the function, as its handler sees it; or NULL */
 	uint64_t version;
+	/* Empty until they are granted; see grants.h. */
+	Store__Variable *const *env;
+	size_t n_env;
+	const Store__Texts *network;
 };
 
 /**
@@ -67,6 +71,8 @@ uint64_t jsl_plan_fetch_ms(const struct jsl_plan *p, const Store__Case *c);
 bool jsl_plan_has_code(const Store__Request *r);
 
 bool jsl_plan_has_jars(const Store__Request *r);
+
+bool jsl_plan_has_network(const Store__Request *r);
 
 /** True if the request @r makes its version private, also without that setting (S25). */
 bool jsl_plan_is_private(const Store__Request *r);

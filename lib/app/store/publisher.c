@@ -2,7 +2,7 @@
 /* The leader's side of the catalogs; see publisher.h. */
 
 #include "app/store/endpoint.h"
-#include "app/store/plan.h"
+#include "app/store/grants.h"
 #include "app/store/store_int.h"
 
 /* A page with its parts. */
@@ -207,6 +207,7 @@ static struct jsl_blob *make_spec(const struct jsl_state *st,
 
 	own.has_input = true;
 	jsl_plan_init_in(&plan, st, &own, v);
+	jsl_grant_instance(&plan, v);
 	(void)jsl_plan_payload(&plan, NULL, limits, JSL_PLAN_CUT_ERRORS, &spec);
 	return spec;
 }

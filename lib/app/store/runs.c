@@ -5,7 +5,7 @@
 #include <stdio.h>
 
 #include "app/store/capacity.h"
-#include "app/store/plan.h"
+#include "app/store/grants.h"
 #include "app/store/results.h"
 #include "app/store/store_int.h"
 #include "app/store/views.h"
@@ -157,6 +157,7 @@ static bool plan_of(struct jsl_store *s, struct jsl_store_task *t,
 	if (jsl_store__need(s, t->request) == NULL)
 		return false;
 	jsl_plan_init_in(ret_plan, &s->state, t->request, t->stored->function);
+	jsl_grant_job(ret_plan, t->request, t->job, t->stored->function);
 	return true;
 }
 

@@ -32,6 +32,7 @@
 #include "app/store/endpoint.h"
 #include "app/store/plan.h"
 #include "app/store/rpc.h"
+#include "app/store/settings.h"
 
 /* ---- dispatch.c ---- */
 
@@ -79,11 +80,21 @@ bool jsl_store__gets_answer_only(const struct jsl_store *s,
 				 const struct jsl_store_waiter *w,
 				 const struct jsl_state_version *v);
 
+/**
+ * Gives @plan, the trial of a new version, what that version will get (S28). @base is the
+ * function that it copies, or NULL. The plan points into @ret_settings. If the version
+ * cannot be stored, refuses @w and returns false.
+ */
+bool jsl_store__grant_trial(struct jsl_store *s, struct jsl_store_waiter *w,
+			    struct jsl_plan *plan, const struct jsl_state_version *base,
+			    struct jsl_settings *ret_settings);
+
 /* A view with its parts. It points into itself and into the state. */
 struct jsl_store_function_view {
 	Store__FunctionView view;
 	struct jsl_endpoint endpoint;
 	Store__Alias *aliases[JSL_STORE_ALIASES_MAX];
+	char *env[JSL_SPEC_VARIABLES_MAX];
 };
 
 /** Fills @draft with @v as the caller of @w may see it, and returns its view. */

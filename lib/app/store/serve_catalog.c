@@ -301,10 +301,7 @@ static const char *explain(const struct jsl_store_waiter *w, Store__Code code)
 	case STORE__CODE__NO_FILE:
 		return "a file of the request has just been deleted; upload it again";
 	case STORE__CODE__FORBIDDEN: return "the function belongs to another client";
-	case STORE__CODE__TOO_LARGE:
-		return "env: a function has at most 64 variables, with 65536 bytes in "
-		       "all; "
-		       "remove some with null";
+	case STORE__CODE__TOO_LARGE: return JSL_STORE_ENV_TOO_LARGE;
 	default: return "Idempotency-Key was used for another request";
 	}
 }

@@ -6,6 +6,7 @@
 
 #include "app/store/aliases.h"
 #include "app/store/endpoint.h"
+#include "app/store/grants.h"
 #include "app/store/named_files.h"
 #include "app/store/references.h"
 #include "app/store/serve.h"
@@ -216,19 +217,52 @@ static Store__Settings *take_settings(const struct jsl_state *st, const char *na
 	return settings->has_access || settings->has_is_private ? settings : NULL;
 }
 
+/* The first field of @r that needs `hosting`, or NULL. */
+static const char *hosting_field(const Store__Request *r)
+{
+	if (r->access == STORE__ACCESS__ACCESS_PUBLIC)
+		return "access: public";
+	if (jsl_plan_has_network(r))
+		return "network";
+	return r->min_instances > 0 ? "min_instances" : NULL;
+}
+
 /* Refuses @w if @owner lacks `hosting` for a field of @request. */
 static bool check_hosting(struct jsl_store *s, struct jsl_store_waiter *w,
 			  const Store__Request *request,
 			  const struct jsl_state_owner *owner)
 {
-	bool is_public = request->access == STORE__ACCESS__ACCESS_PUBLIC;
+	const char *field = hosting_field(request);
 
-	if ((is_public || request->min_instances > 0) && !jsl_endpoint_has_hosting(owner))
+	if (field != NULL && !jsl_endpoint_has_hosting(owner))
 		jsl_store__refuse(s, w, STORE__CODE__FORBIDDEN,
 				  "%s needs the field hosting of the key %s, which an "
 				  "administrator can set",
-				  is_public ? "access: public" : "min_instances",
+				  field, owner->key->name);
+	return !w->replied;
+}
+
+/* Fills @ret_next with the settings that the function of @w will have after @r. Refuses
+ * @w if it cannot have them. */
+static bool check_settings(struct jsl_store *s, struct jsl_store_waiter *w,
+			   const Store__Request *r, const struct jsl_state_owner *owner,
+			   struct jsl_settings *ret_next)
+{
+	Store__Settings named = STORE__SETTINGS__INIT;
+	Store__Request rest = *r;
+
+	(void)jsl_settings_take(&named, &rest);
+	jsl_settings_merge(jsl_state_settings(&s->state, w->rpc->name), &named, ret_next);
+	if (owner != w->caller && jsl_settings_have_values(&named) && JSL_RULE(S28_OWNER))
+		jsl_store__refuse(s, w, STORE__CODE__FORBIDDEN,
+				  "env: the function belongs to the key %s, which could "
+				  "read the values; send them with that key",
 				  owner->key->name);
+	else if (ret_next->too_large)
+		jsl_store__refuse(s, w, STORE__CODE__TOO_LARGE, JSL_STORE_ENV_TOO_LARGE);
+	else if (r->has_is_private && !r->is_private && ret_next->settings.n_env > 0)
+		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
+				  "private: a function with env is always private");
 	return !w->replied;
 }
 
@@ -255,9 +289,11 @@ static bool check_fields(struct jsl_store *s, struct jsl_store_waiter *w,
 				  ", and max_instances allows %" PRIu32 " at most",
 				  r->min_instances, r->max_instances);
 	else if (r->has_is_private && !r->is_private && jsl_plan_is_private(code))
-		jsl_store__refuse(
-			s, w, STORE__CODE__BAD_REQUEST, "private: a %s is always private",
-			code->handler != NULL ? "handler" : "function with jars");
+		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
+				  "private: a %s is always private",
+				  code->handler != NULL	    ? "handler"
+				  : jsl_plan_has_jars(code) ? "function with jars"
+							    : "function with network");
 	return !w->replied;
 }
 
@@ -268,15 +304,38 @@ static bool may_store(struct jsl_store *s, struct jsl_store_waiter *w,
 {
 	const struct jsl_state_owner *owner = future_owner(s, w);
 	const struct jsl_state_version *last;
+	struct jsl_settings next;
 
 	if (!jsl_state_may_read(w->caller, owner))
 		return true;
+	if (!check_settings(s, w, request, owner, &next))
+		return false;
 	if (!jsl_plan_is_only_settings(request))
 		return check_fields(s, w, request, request) &&
 		       check_hosting(s, w, request, owner);
 	last = find_function(s, w, w->rpc->name, 0);
 	return last != NULL && check_fields(s, w, request, last->request) &&
 	       check_hosting(s, w, request, owner);
+}
+
+/* The PUT of another client is refused only when it comes to the storing. */
+bool jsl_store__grant_trial(struct jsl_store *s, struct jsl_store_waiter *w,
+			    struct jsl_plan *plan, const struct jsl_state_version *base,
+			    struct jsl_settings *ret_settings)
+{
+	const struct jsl_state_owner *owner;
+
+	if (w->rpc->name == NULL ||
+	    (base != NULL && !jsl_state_may_read(w->caller, base->owner)))
+		return true;
+	owner = future_owner(s, w);
+	if (!jsl_state_may_read(w->caller, owner) && JSL_RULE(S28_TRIAL))
+		return true;
+	if (!check_settings(s, w, &plan->request, owner, ret_settings) ||
+	    !check_hosting(s, w, &plan->request, owner))
+		return false;
+	jsl_grant_trial(plan, owner, &ret_settings->settings);
+	return true;
 }
 
 /* Makes the command for @request, which it changes. */
@@ -290,7 +349,7 @@ static void store_request(struct jsl_store *s, struct jsl_store_waiter *w,
 	c.has_request = !jsl_plan_is_only_settings(request);
 	c.settings = take_settings(&s->state, w->rpc->name, request, base, &settings);
 	c.kind = STORE__COMMAND__KIND__PUT_FUNCTION;
-	if (c.settings != NULL || request->handler != NULL ||
+	if (c.settings != NULL || jsl_plan_has_function_fields(request) ||
 	    jsl_references_exist(request))
 		c.kind = STORE__COMMAND__KIND__DEPLOY;
 	c.request = w->rpc->request;
@@ -356,6 +415,20 @@ static void show_code(Store__FunctionView *view, const struct jsl_state *st,
 		view->code_bytes += r->sources->of[i]->text.len;
 }
 
+/* S28: no view has a value. */
+static void show_grants(struct jsl_store_function_view *draft, const struct jsl_state *st,
+			const struct jsl_state_version *v)
+{
+	const Store__Settings *settings = jsl_state_settings(st, v->meta->name);
+
+	draft->view.env = draft->env;
+	draft->view.n_env = settings->n_env;
+	for (size_t i = 0; i < settings->n_env; i++)
+		draft->env[i] = settings->env[i]->name;
+	if (jsl_endpoint_has_hosting(v->owner))
+		draft->view.network = v->request->network;
+}
+
 Store__FunctionView *jsl_store__function_view(struct jsl_store_function_view *draft,
 					      const struct jsl_store *s,
 					      const struct jsl_store_waiter *w,
@@ -369,8 +442,11 @@ Store__FunctionView *jsl_store__function_view(struct jsl_store_function_view *dr
 	view->endpoint = jsl_endpoint_init(&draft->endpoint, &s->state, v);
 	view->aliases = draft->aliases;
 	view->n_aliases = jsl_aliases_list(&s->state, v->meta->name, draft->aliases);
-	if (w->owner == v->meta->owner || w->owner == JSL_STATE_ADMIN)
-		show_code(view, &s->state, v->request);
+	if (w->owner != v->meta->owner && w->owner != JSL_STATE_ADMIN)
+		return view;
+	show_code(view, &s->state, v->request);
+	if (w->rpc->name != NULL)
+		show_grants(draft, &s->state, v);
 	return view;
 }
 

@@ -3,6 +3,7 @@
 
 #include "app/store/capacity.h"
 #include "app/store/features.h"
+#include "app/store/grants.h"
 #include "app/store/live_output.h"
 #include "app/store/named_files.h"
 #include "app/store/references.h"
@@ -17,6 +18,7 @@ struct draft {
 	struct jsl_plan plan;
 	enum jsl_plan_mode mode;
 	const struct jsl_state_version *function;
+	struct jsl_settings settings; /* only for a trial */
 	Store__Job job;
 	Store__Limits limits;
 	Store__Start start;
@@ -156,6 +158,10 @@ static bool has_worker(struct jsl_store *s, struct jsl_store_waiter *w,
 	if ((needs & JSL_FEATURE_FILES) != 0)
 		jsl_store__refuse(s, w, STORE__CODE__UPGRADING,
 				  "stored files need a worker of 0.3; upgrade the peers");
+	else if ((needs & JSL_FEATURE_WORLD) != 0)
+		jsl_store__refuse(
+			s, w, jsl_store_too_old(w->rpc),
+			"env and network need a worker of 0.3; upgrade the peers");
 	else
 		jsl_store__refuse(s, w, jsl_store_too_old(w->rpc),
 				  "handlers need a worker of 0.3; upgrade the peers");
@@ -223,6 +229,16 @@ static void plan_call(const struct jsl_store *s, const struct jsl_store_waiter *
 	plan->version = last != NULL ? last->meta->version + 1 : 1;
 }
 
+/* A stored job gets its grants when a run starts. Returns false if @w is refused. */
+static bool grant_call(struct jsl_store *s, struct jsl_store_waiter *w,
+		       const Store__Request *own, struct draft *d)
+{
+	if (w->rpc->kind == JSL_STORE_RPC(TRY_HANDLER))
+		return jsl_store__grant_trial(s, w, &d->plan, d->function, &d->settings);
+	jsl_grant_job(&d->plan, own, &d->job, d->function);
+	return true;
+}
+
 static void begin(struct jsl_store *s, struct jsl_store_waiter *w, struct draft *d)
 {
 	jsl_autorelease Store__Request *own =
@@ -247,6 +263,8 @@ static void begin(struct jsl_store *s, struct jsl_store_waiter *w, struct draft 
 		JSL_STORE_SET(&d->job, names_files, true);
 	d->mode = mode_of(s, w, d);
 	describe(s, w, d);
+	if (is_call && !grant_call(s, w, own, d))
+		return;
 	runs = jsl_store__need(s, add_runs(d));
 	if (runs == NULL ||
 	    (!admitted && !(has_worker(s, w, d) && jsl_store__check_quota(s, w, a))))

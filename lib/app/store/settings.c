@@ -42,6 +42,14 @@ bool jsl_settings_are_named(const Store__Request *request)
 
 /* ---- variables ---- */
 
+bool jsl_settings_have_values(const Store__Settings *settings)
+{
+	for (size_t i = 0; i < settings->n_env; i++)
+		if (settings->env[i]->value != NULL)
+			return true;
+	return false;
+}
+
 static size_t env_bytes(const Store__Settings *settings)
 {
 	size_t bytes = 0;
@@ -90,7 +98,7 @@ static void merge_env(struct jsl_settings *m, const Store__Settings *by)
 	if (changed)
 		JSL_STORE_SET(settings, revision, settings->revision + 1);
 	m->changed |= changed;
-	m->too_large |= env_bytes(settings) > JSL_STORE_ENV_BYTES_MAX;
+	m->too_large |= env_bytes(settings) > JSL_SPEC_VARIABLES_BYTES_MAX;
 }
 
 static bool is_sound_env(const Store__Settings *settings)
@@ -102,7 +110,7 @@ static bool is_sound_env(const Store__Settings *settings)
 		    (i > 0 && strcmp(env[i - 1]->name, env[i]->name) >= 0))
 			return false;
 	return settings->n_env <= JSL_SPEC_VARIABLES_MAX &&
-	       env_bytes(settings) <= JSL_STORE_ENV_BYTES_MAX;
+	       env_bytes(settings) <= JSL_SPEC_VARIABLES_BYTES_MAX;
 }
 
 /* ---- all settings ---- */

@@ -24,6 +24,9 @@ bool jsl_settings_take(Store__Settings *to, Store__Request *request);
 /** True if @request names a setting. */
 bool jsl_settings_are_named(const Store__Request *request);
 
+/** True if @settings give a value to some variable. */
+bool jsl_settings_have_values(const Store__Settings *settings);
+
 /** Fills @ret_merged with @now as @by changes them. @by may be NULL. */
 void jsl_settings_merge(const Store__Settings *now, const Store__Settings *by,
 			struct jsl_settings *ret_merged);

@@ -88,6 +88,7 @@ final class Frame {
 	static final int CHECK = 48; /* u8: only check the archive; 1: look for a handler too */
 	static final int RESERVE = 49; /* u64: bytes of the disk that must stay free */
 	static final int UNPACKED = 50; /* u64 bytes, u32 links, u32 the Java that NAME needs */
+	static final int VARIABLE = 51; /* NAME=VALUE, for System.getenv() */
 
 	/* outcomes of COMPILED */
 	static final int COMPILE_OK = 0;

@@ -30,7 +30,6 @@ final class LambdaVariables {
 		Map<String, String> all = new HashMap<>();
 
 		all.put("_HANDLER", handler);
-		all.put("AWS_DEFAULT_REGION", Deployment.REGION);
 		all.put("AWS_EXECUTION_ENV", "AWS_Lambda_java" + Runtime.version().feature());
 		all.put("AWS_LAMBDA_FUNCTION_MEMORY_SIZE", String.valueOf(deployment.memoryMb));
 		all.put("AWS_LAMBDA_FUNCTION_NAME", deployment.name);
@@ -38,9 +37,13 @@ final class LambdaVariables {
 		all.put("AWS_LAMBDA_INITIALIZATION_TYPE", "on-demand");
 		all.put("AWS_LAMBDA_LOG_GROUP_NAME", logGroup);
 		all.put("AWS_LAMBDA_LOG_STREAM_NAME", logStream);
-		all.put("AWS_REGION", Deployment.REGION);
 		all.put("LAMBDA_TASK_ROOT", Archive.taskRoot());
 		all.put("LANG", "en_US.UTF-8");
+		/* The function's own variables may name the region of the services that it uses. */
+		if (System.getenv("AWS_REGION") == null && System.getenv("AWS_DEFAULT_REGION") == null) {
+			all.put("AWS_DEFAULT_REGION", Deployment.REGION);
+			all.put("AWS_REGION", Deployment.REGION);
+		}
 		return all;
 	}
 }

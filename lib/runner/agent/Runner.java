@@ -11,7 +11,9 @@ import java.io.PrintStream;
 import java.lang.invoke.MethodHandles;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Runs one program or handler; then this JVM ends. Its classes are on the class path when the
@@ -32,6 +34,7 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 	private final List<String> publicTypes = new ArrayList<>();
 	private final List<String> types = new ArrayList<>();
 	private final List<String> args = new ArrayList<>();
+	private final Map<String, String> variables = new HashMap<>();
 	private final List<byte[]> files = new ArrayList<>();
 	private final List<JobFiles.Stored> stored = new ArrayList<>();
 	private final Archive archive = new Archive();
@@ -69,6 +72,8 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 			return;
 		Thread.currentThread().setName("jsl");
 		Threads.countFromHere();
+		if (!runner.variables.isEmpty())
+			Environment.add(runner.variables);
 		runner.archive.enter();
 		if (runner.archive.task != null)
 			runner.admit();
@@ -125,6 +130,11 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 			break;
 		case Frame.ARG:
 			args.add(new String(value, StandardCharsets.UTF_8));
+			break;
+		case Frame.VARIABLE:
+			String[] parts = new String(value, StandardCharsets.UTF_8).split("=", 2);
+
+			variables.put(parts[0], parts[1]);
 			break;
 		case Frame.MAIN:
 			mainClass = new String(value, StandardCharsets.UTF_8);

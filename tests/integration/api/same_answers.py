@@ -77,6 +77,8 @@ INTENDED = [
     Intended("a name after @ is an alias", r"/functions/a@x", ALL, "there is no function a"),
     Intended("functions say where they answer", r" /functions/",
              r',"path":"/fn/[^"]*","host":[^,}]+'),
+    Intended("functions have variables and destinations", r" /functions/",
+             r',"env":\[\],"network":\[\]'),
     Intended("functions have counts", r"GET /functions/", r',"counts":\{.*?"instances":0\}'),
     Intended("keys have bounds for handlers", "", r',"instances":\d+,"calls":\d+,"hosting":\w+'),
     Intended("functions and keys have fields for handlers", r"PUT /(functions|keys)/",

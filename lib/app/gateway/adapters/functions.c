@@ -10,6 +10,7 @@
 
 #include "config.h"
 
+#include <ctype.h>
 #include <string.h>
 #include <strings.h>
 
@@ -20,6 +21,7 @@
 #include "app/http/call.h"
 #include "app/store/plan.h"
 #include "app/store/results.h"
+#include "base/destination.h"
 
 static struct jsl_answer *problem(const struct jsl_outcome *o, int status,
 				  const char *code, const char *detail, json_t *more)
@@ -42,7 +44,7 @@ static struct jsl_answer *render_failure(const struct jsl_outcome *o)
 
 /* ---- storing ---- */
 
-/* The function with the places where it answers. */
+/* The function with the places where it answers, and with its grants. */
 static json_t *with_places(const struct jsl_exchange *x, const Store__FunctionView *view)
 {
 	const char *domain = x->gateway->functions_domain;
@@ -53,6 +55,7 @@ static json_t *with_places(const struct jsl_exchange *x, const Store__FunctionVi
 	jsl_json_set(&o, "path", json_sprintf("/fn/%s/", x->name));
 	jsl_json_set(&o, "host",
 		     has_host ? json_sprintf("%s.%s", x->name, domain) : json_null());
+	jsl_render_grants(&o, view);
 	return o;
 }
 
@@ -241,6 +244,40 @@ static bool check_function(struct jsl_reader *r, const Store__Request *request)
 	return true;
 }
 
+/* Each worker checks the destinations again, with its own list (W12). */
+static bool check_network(const struct jsl_gateway *g, struct jsl_reader *r,
+			  const Store__Texts *network)
+{
+	const char *const *allowed = (const char *const *)g->network.items;
+
+	for (size_t i = 0; network != NULL && i < network->n_of; i++) {
+		char why[JSL_DESTINATION_WHY_MAX];
+		struct jsl_destination d;
+		const char *remedy = jsl_destination_parse(&d, network->of[i]);
+
+		if (remedy != NULL)
+			return jsl_reader_refuse(
+				r, 400, "network[%zu] is no destination: %s", i, remedy);
+		if (jsl_destination_grant(&d, allowed, g->network.n) == JSL_GRANT_NONE)
+			return jsl_reader_refuse(r, 403, "%s",
+						 jsl_destination_explain(&d, why));
+	}
+	return true;
+}
+
+/* A PUT ignores its query. Its sender must not believe that it has set variables. */
+static bool check_query(struct jsl_reader *r, const char *query)
+{
+	for (size_t n; *query != '\0'; query += n + (query[n] == '&')) {
+		n = strcspn(query, "&");
+		if (strncmp(query, "env", 3) == 0 && !isalnum((unsigned char)query[3]))
+			return jsl_reader_refuse(r, 400,
+						 "env must be a field of a JSON body, "
+						 "because proxies log queries");
+	}
+	return true;
+}
+
 /* A run needs a source to open the jars. */
 static void open_jars(struct jsl_exchange *x, struct jsl_reader *r,
 		      Store__Request request)
@@ -262,6 +299,8 @@ void jsl_api_put_function(struct jsl_exchange *x, struct jsl_reader *r)
 	r->of_function = true;
 	if (!jsl_exchange_read_function(x, r, false) ||
 	    !jsl_exchange_request(x, r, &request) || !check_function(r, &request) ||
+	    !check_query(r, jsl_http_query(x->req)) ||
+	    !check_network(x->gateway, r, request.network) ||
 	    (x->request = jsl_request_pack(r, &request)) == NULL)
 		return;
 	kind = first_run(x->gateway, &request);

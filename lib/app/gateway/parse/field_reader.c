@@ -17,6 +17,7 @@
 
 #include "base/cleanup.h"
 #include "app/gateway/parse/field_reader.h"
+#include "app/gateway/parse/variables.h"
 #include "app/http/http.h"
 #include "base/utf8.h"
 #include "base/util.h"
@@ -411,7 +412,7 @@ static json_t *decode(struct jsl_reader *r, size_t max)
 
 	r->at += error.position;
 	if (value == NULL)
-		malformed(r, error.text);
+		malformed(r, r->in_secret ? "the string is not valid JSON" : error.text);
 	return value;
 }
 
@@ -471,6 +472,8 @@ static bool read_item(struct jsl_reader *r, const struct jsl_field *f,
 			       set_string(r, f->of, objects[i], text);
 		return read_object(r, f->of, objects[i]);
 	}
+	if (d->type == PROTOBUF_C_TYPE_STRING)
+		return jsl_reader_word(r, (const char **)items + i);
 	if (!jsl_reader_string(r, &text))
 		return false;
 	strings[i] = jsl_reader_binary(text);
@@ -502,6 +505,38 @@ static bool read_list(struct jsl_reader *r, const struct jsl_field *f,
 	return n >= f->min || out_of_range(r, f);
 }
 
+static bool read_variable(struct jsl_reader *r, Store__Variables *env)
+{
+	Store__Variable *variable;
+	struct jsl_bytes text;
+
+	if (peek(r) != '"' || !jsl_reader_string(r, &text) || !take(r, ":"))
+		return malformed(r, "a name in double quotes and ':' expected");
+	variable = jsl_variables_add(r, env, text);
+	if (variable == NULL || take(r, "null"))
+		return variable != NULL;
+	if (peek(r) != '"')
+		return jsl_reader_refuse(r, 400,
+					 "env.%s must be a string, or null to remove it",
+					 variable->name);
+	return jsl_reader_string(r, &text) && jsl_variables_set(r, variable, text);
+}
+
+static bool read_variables(struct jsl_reader *r, Store__Variables *env)
+{
+	if (env == NULL || !take(r, "{"))
+		return must_be(r, "a JSON object like {\"NAME\": \"value\"}");
+	r->in_secret = true;
+	while (!take(r, "}")) {
+		if (env->n_of > 0 && !take(r, ","))
+			return malformed(r, "',' or '}' expected");
+		if (!read_variable(r, env))
+			return false;
+	}
+	r->in_secret = false;
+	return true;
+}
+
 static bool read_bool(struct jsl_reader *r, protobuf_c_boolean *at)
 {
 	*at = take(r, "true");
@@ -517,6 +552,7 @@ static bool read_value(struct jsl_reader *r, const struct jsl_field *f,
 	case JSL_FIELD_NUMBER:
 	case JSL_FIELD_REAL: return read_number(r, f, m);
 	case JSL_FIELD_BOOL: return read_bool(r, place(f, m));
+	case JSL_FIELD_VARIABLES: return read_variables(r, (void *)inner(r, f, m));
 	case JSL_FIELD_OBJECT: return read_object(r, f->of, inner(r, f, m));
 	case JSL_FIELD_LIST: return read_list(r, f, inner(r, f, m));
 	default: return jsl_reader_string(r, &text) && set_string(r, f, m, text);

@@ -14,6 +14,7 @@
 #include "app/gateway/calls/log_merge.h"
 #include "app/gateway/parse/fields.h"
 #include "app/gateway/parse/form.h"
+#include "app/gateway/parse/variables.h"
 #include "app/gateway/render/json.h"
 #include "app/store/aliases.h"
 #include "base/utf8.h"
@@ -239,6 +240,9 @@ const struct jsl_field jsl_fields_request[] = {
 	{"start_ms", .kind = JSL_FIELD_NUMBER, .of_function = true,
 	 .header = "JSL-Start-Ms", .min = 1, .max = JSL_STORE_START_MS_MAX},
 	{"repeat", .kind = JSL_FIELD_BOOL, .of_function = true, .header = "JSL-Repeat"},
+	{"env", .kind = JSL_FIELD_VARIABLES, .of_function = true},
+	{"network", .kind = JSL_FIELD_LIST, .of_function = true,
+	 .max = JSL_SPEC_DESTINATIONS_MAX},
 	{0},
 };
 
@@ -380,9 +384,12 @@ static json_t *list_json(const struct jsl_field *f, const ProtobufCMessage *list
 		const ProtobufCBinaryData *strings = items;
 		void *const *objects = items;
 
-		jsl_json_append(&array, f->of != NULL
-						? item_json(f, objects[i])
-						: jsl_json_bytes(bytes_of(&strings[i])));
+		if (f->of != NULL)
+			jsl_json_append(&array, item_json(f, objects[i]));
+		else if (d->type == PROTOBUF_C_TYPE_STRING)
+			jsl_json_append(&array, jsl_json_text(objects[i]));
+		else
+			jsl_json_append(&array, jsl_json_bytes(bytes_of(&strings[i])));
 	}
 	return array;
 }
@@ -429,6 +436,7 @@ static json_t *value_json(const struct jsl_field *f, const ProtobufCMessage *m)
 	case JSL_FIELD_SHA256: return jsl_fields_sha256_json(*(ProtobufCBinaryData *)at);
 	case JSL_FIELD_SOURCE:
 		return jsl_json_bytes(bytes_of(&(*(Store__Files **)at)->of[0]->text));
+	case JSL_FIELD_VARIABLES: return jsl_variables_json(*(void **)at);
 	case JSL_FIELD_OBJECT: return jsl_fields_json(f->of, *(void **)at);
 	case JSL_FIELD_LIST: return list_json(f, *(void **)at);
 	}

@@ -29,9 +29,10 @@ enum jsl_field_kind {
 	JSL_FIELD_FUNCTION, /* NAME; @3 or @prod set the member `version` or `alias` */
 	JSL_FIELD_BYTES,
 	JSL_FIELD_BASE64,
-	JSL_FIELD_SHA256, /* of a stored file, in hexadecimal digits */
-	JSL_FIELD_SOURCE, /* a string that stands for a list of one file */
-	JSL_FIELD_OBJECT, /* with the fields `of` */
+	JSL_FIELD_SHA256,    /* of a stored file, in hexadecimal digits */
+	JSL_FIELD_SOURCE,    /* a string that stands for a list of one file */
+	JSL_FIELD_VARIABLES, /* see variables.h; their values are never written */
+	JSL_FIELD_OBJECT,    /* with the fields `of` */
 	JSL_FIELD_LIST /* min to max objects with the fields `of`; without them, strings
 			*/
 };

@@ -177,6 +177,27 @@ json_t *jsl_render_version(const Store__FunctionView *view)
 	return o;
 }
 
+static json_t *texts_json(char *const *texts, size_t n)
+{
+	json_t *array = json_array();
+
+	for (size_t i = 0; i < n; i++)
+		jsl_json_append(&array, jsl_json_text(texts[i]));
+	return array;
+}
+
+void jsl_render_grants(json_t **o, const Store__FunctionView *view)
+{
+	const Store__Texts *network = view->network;
+
+	if (!view->has_code_bytes) /* the view is for another client */
+		return;
+	jsl_json_set(o, "env", texts_json(view->env, view->n_env));
+	jsl_json_set(o, "network",
+		     network != NULL ? texts_json(network->of, network->n_of)
+				     : json_array());
+}
+
 static json_t *usage_json(const Store__ApiKeyView *usage)
 {
 	json_t *o = json_object();

@@ -31,6 +31,8 @@ json_t *jsl_render_function(const Store__FunctionView *view);
 json_t *jsl_render_version(const Store__FunctionView *view);
 /** The aliases of the function, with their versions. */
 json_t *jsl_render_aliases(const Store__FunctionView *view);
+/** Add the names of the variables and the destinations to *@o, if @view has them. */
+void jsl_render_grants(json_t **o, const Store__FunctionView *view);
 /** @usage: NULL if it is unknown. */
 json_t *jsl_render_key(const Store__ApiKey *key, const Store__ApiKeyView *usage);
 

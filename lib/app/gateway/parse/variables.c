@@ -1,0 +1,112 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* The variables of a request; see variables.h. */
+
+#include "config.h"
+
+#include <fnmatch.h>
+#include <string.h>
+
+#include "app/gateway/parse/variables.h"
+#include "app/gateway/render/json.h"
+#include "base/util.h"
+
+#define LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz_"
+
+#define OF_SERVERS "jsl sets it for a server; choose another name"
+#define OF_LAMBDA  "jsl sets it for a handler of Lambda; choose another name"
+#define TOO_LATE   "the JVM runs before it gets the variables; "
+
+/* A function may replace AWS_REGION and AWS_DEFAULT_REGION, to reach AWS's services. */
+static const struct {
+	const char *pattern, *why;
+} reserved[] = {
+	{"PORT", OF_SERVERS},
+	{"SERVER_PORT", OF_SERVERS},
+	{"QUARKUS_HTTP_PORT", OF_SERVERS},
+	{"MICRONAUT_SERVER_PORT", OF_SERVERS},
+	{"K_SERVICE", OF_SERVERS},
+	{"K_REVISION", OF_SERVERS},
+	{"_HANDLER", OF_LAMBDA},
+	{"AWS_EXECUTION_ENV", OF_LAMBDA},
+	{"AWS_LAMBDA_*", OF_LAMBDA},
+	{"LAMBDA_TASK_ROOT", OF_LAMBDA},
+	{"HOME", "jsl sets it to /tmp; choose another name"},
+	{"LANG", TOO_LATE "call Locale.setDefault()"},
+	{"LC_ALL", TOO_LATE "call Locale.setDefault()"},
+	{"TZ", TOO_LATE "call TimeZone.setDefault()"},
+	{"JAVA_TOOL_OPTIONS", TOO_LATE "use limits or System.setProperty()"},
+	{"JDK_JAVA_OPTIONS", TOO_LATE "use limits or System.setProperty()"},
+	{"_JAVA_OPTIONS", TOO_LATE "use limits or System.setProperty()"},
+	{"CLASSPATH", TOO_LATE "use the field jars"},
+	{"LD_LIBRARY_PATH", TOO_LATE "call System.load() with a path"},
+	{"LD_PRELOAD", TOO_LATE "call System.load() with a path"},
+};
+
+/* @name has @len bytes before its last NUL. */
+static bool check_syntax(struct jsl_reader *r, const char *name, size_t len)
+{
+	size_t sound = strspn(name, LETTERS) > 0 ? strspn(name, LETTERS "0123456789") : 0;
+
+	if (len > 0 && sound == len && len <= JSL_VARIABLES_NAME_MAX)
+		return true;
+	return jsl_reader_refuse(r, 400,
+				 "env: the name '%.*s%s' must be 1 to %d letters, digits "
+				 "or '_', and must not begin with a digit",
+				 (int)jsl_min(sound, JSL_VARIABLES_NAME_MAX), name,
+				 len > 0 ? "..." : "", JSL_VARIABLES_NAME_MAX);
+}
+
+static bool check_name(struct jsl_reader *r, const Store__Variables *env,
+		       const char *name)
+{
+	for (size_t i = 0; i < JSL_COUNT(reserved); i++)
+		if (fnmatch(reserved[i].pattern, name, 0) == 0)
+			return jsl_reader_refuse(r, 400, "env.%s cannot be set: %s", name,
+						 reserved[i].why);
+	for (size_t i = 0; i < env->n_of; i++)
+		if (strcmp(env->of[i]->name, name) == 0)
+			return jsl_reader_refuse(r, 400, "env.%s must be given once",
+						 name);
+	return env->n_of < JSL_VARIABLES_CHANGES_MAX ||
+	       jsl_reader_refuse(r, 413, "%s", JSL_STORE_ENV_TOO_LARGE);
+}
+
+Store__Variable *jsl_variables_add(struct jsl_reader *r, Store__Variables *env,
+				   struct jsl_bytes name)
+{
+	Store__Variable *variable = jsl_reader_message(r, &store__variable__descriptor);
+	char *text = jsl_reader_copy(r, name);
+
+	if (env->of == NULL)
+		env->of = jsl_reader_alloc(r, sizeof(void *) * JSL_VARIABLES_CHANGES_MAX);
+	if (variable == NULL || text == NULL || env->of == NULL ||
+	    !check_syntax(r, text, name.len) || !check_name(r, env, text))
+		return NULL;
+	variable->name = text;
+	env->of[env->n_of++] = variable;
+	return variable;
+}
+
+bool jsl_variables_set(struct jsl_reader *r, Store__Variable *variable,
+		       struct jsl_bytes value)
+{
+	if (value.len > JSL_SPEC_VARIABLES_BYTES_MAX)
+		return jsl_reader_refuse(r, 413, "%s", JSL_STORE_ENV_TOO_LARGE);
+	if (memchr(value.data, '\0', value.len) != NULL)
+		return jsl_reader_refuse(
+			r, 400, "env.%s must have no NUL; encode binary data in base64",
+			variable->name);
+	variable->value = jsl_reader_copy(r, value);
+	return variable->value != NULL;
+}
+
+json_t *jsl_variables_json(const Store__Variables *env)
+{
+	json_t *o = json_object();
+
+	for (size_t i = 0; i < env->n_of; i++)
+		jsl_json_set(&o, env->of[i]->name,
+			     env->of[i]->value != NULL ? json_string(JSL_VARIABLES_HIDDEN)
+						       : json_null());
+	return o;
+}
