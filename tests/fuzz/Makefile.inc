@@ -8,6 +8,7 @@ fuzz_targets = \
 	%D%/fuzz_call_http \
 	%D%/fuzz_compare \
 	%D%/fuzz_conf \
+	%D%/fuzz_crontab \
 	%D%/fuzz_datagram \
 	%D%/fuzz_destination \
 	%D%/fuzz_encoding \
@@ -71,6 +72,8 @@ $(fuzz_targets): private AM_LDFLAGS += $(fuzz_ldflags)
 %C%_fuzz_compare_SOURCES = %D%/fuzz_compare.c $(plain_compare) $(fuzz_replay)
 %C%_fuzz_conf_SOURCES = %D%/fuzz_conf.c $(fuzz_replay)
 %C%_fuzz_conf_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
+%C%_fuzz_crontab_SOURCES = %D%/fuzz_crontab.c $(fuzz_replay)
+%C%_fuzz_crontab_LDADD = lib/app/store/libjsl-store.la $(LDADD)
 %C%_fuzz_datagram_SOURCES = %D%/fuzz_datagram.c $(fuzz_replay)
 %C%_fuzz_destination_SOURCES = %D%/fuzz_destination.c $(fuzz_replay)
 %C%_fuzz_encoding_SOURCES = %D%/fuzz_encoding.c $(fuzz_replay)

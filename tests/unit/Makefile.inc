@@ -109,3 +109,5 @@ unit_tests += %D%/test_transfer
 %C%_test_transfer_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
 unit_tests += %D%/test_semver
 %C%_test_semver_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
+unit_tests += %D%/test_crontab
+%C%_test_crontab_LDADD = $(store_ldadd)

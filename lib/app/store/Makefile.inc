@@ -12,6 +12,7 @@ noinst_LTLIBRARIES += %D%/libjsl-store.la
 	%D%/catalog.c %D%/catalog.h \
 	%D%/client.c %D%/client.h \
 	%D%/codec.c %D%/codec.h \
+	%D%/crontab.c %D%/crontab.h \
 	%D%/dispatch.c \
 	%D%/endpoint.c %D%/endpoint.h \
 	%D%/features.h \
