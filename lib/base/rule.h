@@ -222,6 +222,20 @@ enum jsl_rule {
 	JSL_RULE_S29_OWNER,        /* only the owner changes an alias */
 	JSL_RULE_S29_REPEAT,       /* a repeated creation moves no alias */
 	JSL_RULE_S29_WHOLE,        /* a catalog shows no half of a change */
+	JSL_RULE_S30_ONCE,         /* a tick has one job */
+	JSL_RULE_S30_BUSY,         /* the jobs of a schedule never overlap */
+	JSL_RULE_S30_SKIPPED,      /* a skipped tick gets no later job */
+	JSL_RULE_S30_MISSED,       /* one job stands for missed ticks */
+	JSL_RULE_S30_LEAP,         /* a clock may come back from far ahead */
+	JSL_RULE_S30_ENDLESS,      /* the endless range is never dropped */
+	JSL_RULE_S30_SAME,         /* the same schedule loses no tick */
+	JSL_RULE_S30_HOSTING,      /* a schedule needs hosting */
+	JSL_RULE_S30_RESUME,       /* new hosting makes up for no tick */
+	JSL_RULE_S30_DELETED,      /* a deleted function's tick is void */
+	JSL_RULE_S30_RESTORE,      /* a restore makes up for no tick */
+	JSL_RULE_S30_REFUSED,      /* a refused tick is tried again */
+	JSL_RULE_S30_TURNS,        /* functions take turns in a quota */
+	JSL_RULE_S30_IDLE,         /* no timer runs without schedules */
 	JSL_RULE_W10_NEEDS,        /* a handler's run names its feature */
 	JSL_RULE_W10_GATEWAY,      /* an old gateway stores no handler */
 	JSL_RULE_W1_REPLY,         /* a change waits for the gateways */

@@ -45,6 +45,7 @@ none|uploads|100|nothing
 none|store_catalog|0|nothing
 none|store_functions|0|nothing
 none|store_named_files|0|nothing
+none|store_schedule|0|nothing
 R1|election|10000|an epoch is promised once
 R2|election|10000|a quorum of promises
 R3_SENT|election|10000|the lease counts from the send time
@@ -242,6 +243,20 @@ S29_KEEPS|store|3000|an alias keeps its version
 S29_OWNER|store_aliases|0|only the owner changes an alias
 S29_REPEAT|store_aliases|0|a repeated creation moves no alias
 S29_WHOLE|store_aliases|0|a catalog shows no half of a change
+S30_ONCE|store_schedule|0|a tick has one job
+S30_BUSY|store_schedule|0|the jobs of a schedule never overlap
+S30_SKIPPED|store_schedule|0|a skipped tick gets no later job
+S30_MISSED|store_schedule|0|one job stands for missed ticks
+S30_LEAP|store_schedule|0|a clock may come back from far ahead
+S30_ENDLESS|store_schedule|0|the endless range is never dropped
+S30_SAME|store_schedule|0|the same schedule loses no tick
+S30_HOSTING|store_schedule|0|a schedule needs hosting
+S30_RESUME|store_schedule|0|new hosting makes up for no tick
+S30_DELETED|store_schedule|0|a deleted function's tick is void
+S30_RESTORE|store_schedule|0|a restore makes up for no tick
+S30_REFUSED|store_schedule|0|a refused tick is tried again
+S30_TURNS|store_schedule|0|functions take turns in a quota
+S30_IDLE|store_schedule|0|no timer runs without schedules
 W10_NEEDS|store_functions|0|a handler's run names its feature
 W10_GATEWAY|store_functions|0|an old gateway stores no handler
 W1_REPLY|store|3000|a change waits for the gateways

@@ -189,10 +189,14 @@ static void check_field(const struct jsl_field *f, json_t *schema_or_ref)
 {
 	const json_t *schema = resolve("schemas", schema_or_ref);
 	const json_t *items = resolve("schemas", json_object_get(schema, "items"));
+	const json_t *types = json_object_get(schema, "type");
 	bool list = f->kind == JSL_FIELD_LIST;
 
 	ck_assert_msg(schema != NULL, "the field %s is missing", f->name);
-	check_text(f, schema, "type", type_of(f->kind));
+	if (f->kind == JSL_FIELD_SCHEDULE && json_is_array(types)) /* with null */
+		ck_assert_pstr_eq(json_string_value(json_array_get(types, 0)), "string");
+	else
+		check_text(f, schema, "type", type_of(f->kind));
 	check_text(f, schema, "format", f->max > INT32_MAX ? "int64" : "");
 	check_text(f, schema, "contentEncoding",
 		   f->kind == JSL_FIELD_BASE64 ? "base64" : "");

@@ -54,15 +54,6 @@ static struct sim_draft *keyless_call(const char *function)
 	return d;
 }
 
-static void set_hosting(const char *key, bool hosting)
-{
-	struct sim_draft *d = sim_draft_key(key);
-
-	d->rpc.kind = KIND(PUT_KEY_WITH_HOSTING);
-	JSL_STORE_SET(&d->key, hosting, hosting);
-	EXPECT(d, OK);
-}
-
 static void begin_with_keys(void)
 {
 	begin();

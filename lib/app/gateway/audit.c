@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * The log of changes; see audit.h. Users choose only the names in a line, and those have
- * passed jsl_fields_is_name(), jsl_alias_is_name() or jsl_variables_add().
+ * passed jsl_fields_is_name(), jsl_alias_is_name() or jsl_variables_add(). A schedule has
+ * passed its parser.
  */
 
 #include "config.h"
@@ -109,6 +110,7 @@ static char *settings_of(ProtobufCBinaryData packed)
 	settings.has_is_private = request->has_is_private;
 	settings.is_private = request->is_private;
 	settings.env = request->env; /* jsl_fields_json() writes only the names */
+	settings.schedule = request->schedule;
 	fields = jsl_fields_json(jsl_fields_request, &settings.base);
 	return json_dumps(fields, JSL_JSON_FLAGS);
 }

@@ -17,7 +17,6 @@
 #include "base/log.h"
 
 #define RPC_BYTES_MAX (128u << 20) /* of the requests of open RPCs */
-#define JOB_WAIT_MS   86400000
 #define US_PER_S      UINT64_C(1000000)
 
 static void arm(struct jsl_gateway *g)
@@ -160,7 +159,7 @@ struct jsl_store_rpc *jsl_gateway__send(struct jsl_exchange *x,
 			return NULL;
 		JSL_STORE_SET(&q, id, ((ProtobufCBinaryData){sizeof(x->id), x->id}));
 		ceiling.queue_wait_ms =
-			is_call ? (uint32_t)g->queue_wait_ms : JOB_WAIT_MS;
+			is_call ? (uint32_t)g->queue_wait_ms : JSL_STORE_JOB_WAIT_MS;
 		q.ceiling = &ceiling;
 	}
 	rpc = jsl_store_client_send(g->store_client, jsl_now_us(), &q, wait_s * US_PER_S,

@@ -275,6 +275,8 @@ static int make_store(struct peer_store *p, struct daemon_node *owner)
 				      .arg = p,
 				      .max_bytes = (uint64_t)conf->jobs.journal_mb << 20,
 				      .keep_ms = conf->jobs.keep_ms,
+				      .limits = conf->runner.limits,
+				      .stack_mb = conf->runner.stack_mb,
 				      .clock = name_clock(owner->self->id),
 				      .files = file_bounds(conf),
 				      .accepted_loss =

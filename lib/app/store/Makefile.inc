@@ -35,6 +35,7 @@ noinst_LTLIBRARIES += %D%/libjsl-store.la
 	%D%/results.c %D%/results.h \
 	%D%/rpc.c %D%/rpc.h \
 	%D%/runs.c %D%/runs.h \
+	%D%/schedule.c %D%/schedule.h \
 	%D%/serve.h \
 	%D%/serve_aliases.c \
 	%D%/serve_backup.c \
@@ -50,4 +51,5 @@ noinst_LTLIBRARIES += %D%/libjsl-store.la
 	%D%/store.c %D%/store.h \
 	%D%/store_int.h \
 	%D%/tasks.c %D%/tasks.h \
+	%D%/ticks.c %D%/ticks.h \
 	%D%/views.c %D%/views.h

@@ -10,6 +10,7 @@
 #include "app/store/aliases.h"
 #include "app/store/limits.h"
 #include "app/store/results.h"
+#include "app/store/schedule.h"
 #include "app/store/settings.h"
 #include "app/store/state.h"
 #include "base/cleanup.h"
@@ -74,12 +75,16 @@ static int submit(struct jsl_state *st, Store__Command *c, struct jsl_state_effe
 	v = jsl_order_get(&st->versions, c->job->function_number);
 	if (c->job->function_number != 0 && (v == NULL || !jsl_state_is_usable(v)))
 		return refuse(e, STORE__CODE__NOT_FOUND);
+	if (c->job->has_scheduled && !jsl_schedule_takes(st, c->job))
+		return 0;
 	r = c->job->names_files ? check_files(st, c, c->job->owner, false, e) : 0;
 	if (r < 0 || e->code != STORE__CODE__OK)
 		return r;
 	c->job->number = ++st->last_number;
 	r = jsl_state_add_job(st, jsl_steal(&c->job), c->request, &e->stored);
 	e->created = true;
+	if (r == 0 && e->stored->job->has_scheduled)
+		r = jsl_schedule_job_added(st, e->stored->job);
 	return r < 0 ? r : jsl_state_changed(st, e->stored, jsl_order_add);
 }
 
@@ -172,7 +177,7 @@ static int end_job(struct jsl_state *st, struct jsl_state_job *stored,
 	}
 	job->ended = jsl_max(c->wall, job->started);
 	job->ended_at = c->now_at;
-	return 0;
+	return job->has_scheduled ? jsl_schedule_job_ended(st, job, c->wall) : 0;
 }
 
 static int end(struct jsl_state *st, const Store__Command *c, struct jsl_state_effect *e)
@@ -275,15 +280,19 @@ static uint64_t oldest_number(const struct jsl_state *st, const char *name)
 	return number;
 }
 
-static int change_settings(struct jsl_state *st, const Store__Settings *by)
+static int change_settings(struct jsl_state *st, const Store__Command *c)
 {
+	const Store__Settings *by = c->settings;
 	const Store__Settings *now = jsl_state_settings(st, by->name);
 	struct jsl_settings merged;
+	int r;
 
 	jsl_settings_merge(now, by, &merged);
 	if (merged.settings.n_env > 0 && !now->has_env_since)
 		JSL_STORE_SET(&merged.settings, env_since, oldest_number(st, by->name));
-	return merged.changed ? jsl_state_set_settings(st, &merged.settings) : 0;
+	r = merged.changed ? jsl_state_set_settings(st, &merged.settings) : 0;
+	return r == 0 && merged.rescheduled ? jsl_schedule_resume(st, by->name, c->wall)
+					    : r;
 }
 
 /* S28: the owner could read the values of an administrator, with a new version. */
@@ -417,7 +426,7 @@ static int put_function(struct jsl_state *st, Store__Command *c,
 	e->version = jsl_state_function(st, c->name, 0);
 	if (jsl_state_adds_version(st, c))
 		r = put_version(st, c, e);
-	return r == 0 && c->settings != NULL ? change_settings(st, c->settings) : r;
+	return r == 0 && c->settings != NULL ? change_settings(st, c) : r;
 }
 
 static int delete_function(struct jsl_state *st, const Store__Command *c,
@@ -506,11 +515,14 @@ static int put_key(struct jsl_state *st, Store__Command *c, struct jsl_state_eff
 		return JSL_E_CORRUPT;
 	e->owner = jsl_state_key_named(st, c->key->name);
 	if (e->owner != NULL) {
+		bool resumes = c->key->hosting && !e->owner->key->hosting &&
+			       JSL_RULE(S30_RESUME);
+
 		e->created = jsl_store_same(e->owner->key->hash, c->key->hash);
 		revise_key(st, e->owner->key, c->key);
 		change_key(e->owner->key, c->key);
 		touch_owner(e->owner, e);
-		return 0;
+		return resumes ? jsl_schedule_resume_all(st, e->owner, c->wall) : 0;
 	}
 	c->key->number = ++st->last_number;
 	c->key->created = c->wall;

@@ -57,6 +57,8 @@
 
 #define JSL_STORE_SLACK_MAX_MS 30000 /* S19 */
 
+#define JSL_STORE_JOB_WAIT_MS 86400000 /* the default queue_wait_ms of a stored job */
+
 #define JSL_STORE_RPC(kind) STORE__RPC_REQUEST__KIND__##kind
 
 /** The statuses of jobs and cases beside enum jsl_status. They are stored. */

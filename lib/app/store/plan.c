@@ -11,6 +11,7 @@
 #include "app/store/limits.h"
 #include "app/store/plan.h"
 #include "app/store/references.h"
+#include "app/store/schedule.h"
 #include "app/store/settings.h"
 #include "base/rule.h"
 
@@ -110,6 +111,8 @@ static bool has_sound_function_fields(const Store__Request *r)
 	if (r->handler != NULL && (r->handler[0] == '\0' || !is_short(r->handler)))
 		return false;
 	if (r->network != NULL && r->network->n_of > JSL_SPEC_DESTINATIONS_MAX)
+		return false;
+	if (!jsl_schedule_is_text(r->schedule))
 		return false;
 	return r->concurrency > 0 && r->concurrency <= JSL_STORE_CONCURRENCY_MAX &&
 	       r->max_instances > 0 && r->max_instances <= JSL_STORE_INSTANCES_MAX &&

@@ -9,7 +9,7 @@
 #include <jsl/err.h>
 
 #include "app/store/restore.h"
-#include "app/store/state.h"
+#include "app/store/schedule.h"
 #include "base/rule.h"
 #include "base/util.h"
 
@@ -89,6 +89,9 @@ static int renew(struct jsl_state *st, uint64_t wall_us)
 		else if (!jsl_state_job_ended(stored->job) && JSL_RULE(S20_RUNS))
 			r = run_again(st, stored);
 	}
+	/* S30: the ticks since the backup may have had their jobs. */
+	if (r == 0 && JSL_RULE(S30_RESTORE))
+		r = jsl_schedule_resume_all(st, NULL, wall_us / 1000);
 	return r;
 }
 

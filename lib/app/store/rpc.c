@@ -41,8 +41,10 @@ void jsl_store__reply_part(struct jsl_store *s, struct jsl_store_waiter *w,
 void jsl_store__reply(struct jsl_store *s, struct jsl_store_waiter *w,
 		      Store__RpcReply *reply)
 {
-	jsl_store__reply_part(s, w, reply);
 	w->replied = true;
+	if (w->from == NULL)
+		return;
+	jsl_store__reply_part(s, w, reply);
 	jsl_store__park(w, &s->session.rpcs.woken);
 }
 

@@ -24,7 +24,8 @@ struct jsl_store_waiter {
 	struct jsl_list list;	       /* in the waiters of its gateway */
 	struct jsl_list place;	       /* in the list where it is parked, or in `woken` */
 	Store__RpcRequest *rpc;	       /* owned */
-	struct jsl_store_node *from;
+	struct jsl_store_node *from;   /* NULL: the leader submits the job of a tick */
+	uint64_t scheduled;	       /* the time of that tick (S30); or 0 */
 	struct jsl_state_owner *caller; /* set only while the RPC is being served */
 	uint64_t owner; /* the number of the caller, or JSL_STORE_NOBODY */
 	bool replied;

@@ -9,6 +9,7 @@
 #include "app/store/grants.h"
 #include "app/store/named_files.h"
 #include "app/store/references.h"
+#include "app/store/schedule.h"
 #include "app/store/serve.h"
 #include "app/store/settings.h"
 #include "app/store/store_int.h"
@@ -217,11 +218,18 @@ static Store__Settings *take_settings(const struct jsl_state *st, const char *na
 	return settings->has_access || settings->has_is_private ? settings : NULL;
 }
 
+static bool sets_schedule(const Store__Request *r)
+{
+	return r->schedule != NULL && r->schedule[0] != '\0';
+}
+
 /* The first field of @r that needs `hosting`, or NULL. */
 static const char *hosting_field(const Store__Request *r)
 {
 	if (r->access == STORE__ACCESS__ACCESS_PUBLIC)
 		return "access: public";
+	if (sets_schedule(r))
+		return "schedule";
 	if (jsl_plan_has_network(r))
 		return "network";
 	return r->min_instances > 0 ? "min_instances" : NULL;
@@ -283,6 +291,10 @@ static bool check_fields(struct jsl_store *s, struct jsl_store_waiter *w,
 	else if (r->handler != NULL && !jsl_plan_has_code(r))
 		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
 				  "handler: the function has no source");
+	else if (sets_schedule(r) && !jsl_plan_has_code(code))
+		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
+				  "schedule: the function has no code that could run; "
+				  "give it source, sources or archive");
 	else if (r->min_instances > r->max_instances)
 		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
 				  "min_instances is %" PRIu32
@@ -429,6 +441,16 @@ static void show_grants(struct jsl_store_function_view *draft, const struct jsl_
 		draft->view.network = v->request->network;
 }
 
+static void show_schedule(Store__FunctionView *view, const struct jsl_store *s)
+{
+	const Store__Settings *settings =
+		jsl_state_settings(&s->state, view->version->name);
+
+	view->schedule = settings->schedule;
+	JSL_STORE_SET(view, next_run,
+		      jsl_schedule_next_run(&s->state, settings, s->time.wall_ms));
+}
+
 Store__FunctionView *jsl_store__function_view(struct jsl_store_function_view *draft,
 					      const struct jsl_store *s,
 					      const struct jsl_store_waiter *w,
@@ -445,6 +467,7 @@ Store__FunctionView *jsl_store__function_view(struct jsl_store_function_view *dr
 	if (w->owner != v->meta->owner && w->owner != JSL_STATE_ADMIN)
 		return view;
 	show_code(view, &s->state, v->request);
+	show_schedule(view, s);
 	if (w->rpc->name != NULL)
 		show_grants(draft, &s->state, v);
 	return view;

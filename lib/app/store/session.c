@@ -188,6 +188,7 @@ void jsl_store__session_applied(struct jsl_store *s, struct jsl_state_effect *e,
 	if (e->revoked != 0 && (e->owner == NULL || JSL_RULE(S14_OLD_SECRET)))
 		revoke_secret(s, e);
 	jsl_store__publish(s, e);
+	jsl_store__ticks_applied(s, e);
 	if (context.account != NULL) { /* the SUBMIT has counted as a task until now */
 		context.account->n_waiting--;
 		context.account->n_tasks--;
@@ -239,6 +240,7 @@ void jsl_store__session_close(struct jsl_store *s)
 		remove_node(s, jsl_order_key(&x->nodes.by_id, 0));
 	jsl_store__runs_deinit(s);
 	jsl_store__files_close(s);
+	jsl_store__ticks_close(s);
 	for (size_t i = 0; i < x->accounts.by_owner.n; i++)
 		free(jsl_order_at(&x->accounts.by_owner, i));
 	jsl_order_deinit(&x->accounts.by_owner);
@@ -259,6 +261,7 @@ void jsl_store__session_advance(struct jsl_store *s)
 		jsl_store__serve_woken(s);
 		jsl_store__runs_advance(s);
 	} while (s->error == 0 && !jsl_list_empty(&s->session.rpcs.woken));
+	jsl_store__ticks_advance(s);
 	jsl_store__sweep(s);
 	jsl_store__files_advance(s);
 	jsl_store__file_health_advance(s);
@@ -273,7 +276,7 @@ uint64_t jsl_store__session_due(const struct jsl_store *s)
 		return UINT64_MAX;
 	at = jsl_min(jsl_store__runs_due(s), jsl_store__sweep_due(s));
 	at = jsl_min(at, jsl_min(jsl_store__outbox_due(s), jsl_store__held_due(s)));
-	at = jsl_min(at, jsl_store__file_health_due(s));
+	at = jsl_min(at, jsl_min(jsl_store__file_health_due(s), jsl_store__ticks_due(s)));
 	return jsl_min(at, jsl_store__files_due(s));
 }
 

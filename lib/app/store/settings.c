@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "app/store/schedule.h"
 #include "app/store/settings.h"
 #include "base/rule.h"
 
@@ -27,6 +28,11 @@ bool jsl_settings_take(Store__Settings *to, Store__Request *request)
 		to->env = request->env->of;
 		to->n_env = request->env->n_of;
 		request->env = NULL;
+		named = true;
+	}
+	if (request->schedule != NULL) {
+		to->schedule = request->schedule;
+		request->schedule = NULL;
 		named = true;
 	}
 	return named;
@@ -115,6 +121,21 @@ static bool is_sound_env(const Store__Settings *settings)
 
 /* ---- all settings ---- */
 
+/* The same text changes nothing, so a PUT that repeats it loses no missed tick (S30). */
+static void merge_schedule(struct jsl_settings *m, char *by)
+{
+	Store__Settings *settings = &m->settings;
+
+	if (by == NULL ||
+	    (strcmp(by, settings->schedule != NULL ? settings->schedule : "") == 0 &&
+	     JSL_RULE(S30_SAME)))
+		return;
+	settings->schedule = by[0] != '\0' ? by : NULL;
+	if (settings->schedule == NULL)
+		settings->n_free = 0;
+	m->changed = m->rescheduled = true;
+}
+
 #define MERGE_VALUE(field)                                       \
 	if (by->has_##field && by->field != m->settings.field) { \
 		JSL_STORE_SET(&m->settings, field, by->field);   \
@@ -138,6 +159,7 @@ void jsl_settings_merge(const Store__Settings *now, const Store__Settings *by,
 	MERGE_VALUE(access)
 	MERGE_VALUE(is_private)
 	merge_env(m, by);
+	merge_schedule(m, by->schedule);
 }
 
 uint64_t jsl_settings_cost(const Store__Settings *settings)
@@ -148,5 +170,5 @@ uint64_t jsl_settings_cost(const Store__Settings *settings)
 bool jsl_settings_are_sound(const Store__Settings *settings)
 {
 	return (unsigned)settings->access <= STORE__ACCESS__ACCESS_PUBLIC &&
-	       is_sound_env(settings);
+	       is_sound_env(settings) && jsl_schedule_is_sound(settings);
 }

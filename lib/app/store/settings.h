@@ -14,8 +14,9 @@
 struct jsl_settings {
 	Store__Settings settings;
 	Store__Variable *env[JSL_SPEC_VARIABLES_MAX];
-	bool changed;	/* they differ from the present ones */
-	bool too_large; /* they exceed a bound, and are incomplete */
+	bool changed;	  /* they differ from the present ones */
+	bool rescheduled; /* their schedule differs */
+	bool too_large;	  /* they exceed a bound, and are incomplete */
 };
 
 /** Moves the settings that @request names into @to. Returns false if it names none. */

@@ -51,7 +51,10 @@ struct jsl_store_opts {
 	void *arg;
 	uint64_t max_bytes; /* the capacity (S15) */
 	uint64_t keep_ms;   /* the default for jobs */
-	uint64_t seed;	    /* for hash tables */
+	uint64_t seed;	    /* random; for hash tables, and the ids of scheduled jobs */
+	/* The configured limits, for scheduled jobs. Other jobs have their gateway's. */
+	struct jsl_limits limits;
+	uint32_t stack_mb;
 	/* Identifies the clock of now_us. After a restart of this voter it has the same
 	 * value only if that clock has kept running. 0: unknown. */
 	uint64_t clock;
@@ -61,7 +64,7 @@ struct jsl_store_opts {
 
 struct jsl_store_time {
 	uint64_t now_us;  /* never decreases */
-	uint64_t wall_ms; /* since 1970; only for display (S5) */
+	uint64_t wall_ms; /* since 1970; only for display (S5) and schedules (S30) */
 };
 
 /** Returns an empty store (given), or NULL without memory. */

@@ -13,6 +13,7 @@
  *
  *	store.c        takes events and entries
  *	session.h      opens and closes the session, and acts on applied commands
+ *	ticks.h        submits the jobs of schedules
  *	serve.h        carries out the RPCs of gateways
  *	live_output.h  reads the output of unfinished runs from their workers
  *	views.h        replies with jobs
@@ -45,6 +46,7 @@
 #include "app/store/state.h"
 #include "app/store/store.h"
 #include "app/store/tasks.h"
+#include "app/store/ticks.h"
 #include "base/cleanup.h"
 #include "base/rule.h"
 #include "base/util.h"
@@ -59,6 +61,7 @@ struct jsl_store_session {
 	struct jsl_store_accounts accounts;
 	struct jsl_store_tasks tasks;
 	struct jsl_store_runs runs;
+	struct jsl_store_ticks ticks;
 	struct jsl_store_publisher publisher;
 	struct jsl_store_files files;
 	struct jsl_store_file_health file_health;

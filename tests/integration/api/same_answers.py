@@ -79,6 +79,7 @@ INTENDED = [
              r',"path":"/fn/[^"]*","host":[^,}]+'),
     Intended("functions have variables and destinations", r" /functions/",
              r',"env":\[\],"network":\[\]'),
+    Intended("functions have a schedule", r" /functions", r',"schedule":null,"next_run":null'),
     Intended("functions have counts", r"GET /functions/", r',"counts":\{.*?"instances":0\}'),
     Intended("keys have bounds for handlers", "", r',"instances":\d+,"calls":\d+,"hosting":\w+'),
     Intended("functions and keys have fields for handlers", r"PUT /(functions|keys)/",

@@ -84,6 +84,15 @@ static inline void make_key(const char *name, uint32_t share)
 	EXPECT(d, OK);
 }
 
+static inline void set_hosting(const char *key, bool hosting)
+{
+	struct sim_draft *d = sim_draft_key(key);
+
+	d->rpc.kind = KIND(PUT_KEY_WITH_HOSTING);
+	JSL_STORE_SET(&d->key, hosting, hosting);
+	EXPECT(d, OK);
+}
+
 static inline void occupy(int slots)
 {
 	for (int i = 0; i < slots; i++)

@@ -19,6 +19,7 @@
 #include "app/gateway/parse/field_reader.h"
 #include "app/gateway/parse/variables.h"
 #include "app/http/http.h"
+#include "app/store/crontab.h"
 #include "base/utf8.h"
 #include "base/util.h"
 
@@ -268,6 +269,15 @@ static bool set_word(struct jsl_reader *r, const struct jsl_field *f, uint32_t *
 	return must_be(r, f->rule);
 }
 
+static bool check_schedule(struct jsl_reader *r, const char *text)
+{
+	char why[JSL_CRONTAB_WHY_MAX];
+	struct jsl_crontab crontab;
+
+	return jsl_crontab_parse(text, &crontab, why) ||
+	       jsl_reader_refuse(r, 400, "%s: %s", r->path, why);
+}
+
 static bool set_text(struct jsl_reader *r, const struct jsl_field *f, ProtobufCMessage *m,
 		     struct jsl_bytes value)
 {
@@ -286,6 +296,8 @@ static bool set_text(struct jsl_reader *r, const struct jsl_field *f, ProtobufCM
 	if (f->kind == JSL_FIELD_WORD)
 		return set_word(r, f, place(f, m), text);
 	*(char **)place(f, m) = text;
+	if (f->kind == JSL_FIELD_SCHEDULE)
+		return check_schedule(r, text);
 	if (f->kind == JSL_FIELD_TEXT)
 		return f->is_ok(text) || must_be(r, f->rule);
 	return set_qualifier(r, m, text);
@@ -600,8 +612,11 @@ static bool read_field(struct jsl_reader *r, const struct jsl_field *fields,
 	if ((seen->rows & (UINT64_C(1) << (f - fields))) != 0)
 		return must_be(r, "given once");
 	seen->rows |= UINT64_C(1) << (f - fields);
-	if (take(r, "null"))
+	if (take(r, "null")) {
+		if (f->kind == JSL_FIELD_SCHEDULE)
+			*(const char **)place(f, m) = "";
 		return true;
+	}
 	rival = given(fields, seen, f);
 	if (rival != NULL)
 		return complain(r, "cannot be given together with", rival->name);

@@ -243,6 +243,8 @@ const struct jsl_field jsl_fields_request[] = {
 	{"env", .kind = JSL_FIELD_VARIABLES, .of_function = true},
 	{"network", .kind = JSL_FIELD_LIST, .of_function = true,
 	 .max = JSL_SPEC_DESTINATIONS_MAX},
+	{"schedule", .kind = JSL_FIELD_SCHEDULE, .of_function = true,
+	 .header = "JSL-Schedule"},
 	{0},
 };
 
@@ -335,7 +337,8 @@ bool jsl_field_is_set(const struct jsl_field *f, const ProtobufCMessage *m)
 	switch (d->type) {
 	case PROTOBUF_C_TYPE_MESSAGE: return *(void *const *)at != NULL;
 	case PROTOBUF_C_TYPE_STRING:
-		return *(char *const *)at != NULL && **(char *const *)at != '\0';
+		return *(char *const *)at != NULL &&
+		       (**(char *const *)at != '\0' || f->kind == JSL_FIELD_SCHEDULE);
 	case PROTOBUF_C_TYPE_UINT32: return *(const uint32_t *)at != 0;
 	default: return true;
 	}
@@ -429,6 +432,8 @@ static json_t *value_json(const struct jsl_field *f, const ProtobufCMessage *m)
 	case JSL_FIELD_REAL: return json_real(*(double *)at);
 	case JSL_FIELD_BOOL: return json_boolean(*(protobuf_c_boolean *)at);
 	case JSL_FIELD_TEXT: return jsl_json_text(*(char **)at);
+	case JSL_FIELD_SCHEDULE:
+		return **(char **)at != '\0' ? jsl_json_text(*(char **)at) : json_null();
 	case JSL_FIELD_WORD: return json_string(f->words[*(uint32_t *)at]);
 	case JSL_FIELD_FUNCTION: return qualified_json(*(char **)at, m);
 	case JSL_FIELD_BYTES: return jsl_json_bytes(bytes_of(at));

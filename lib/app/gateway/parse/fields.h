@@ -27,6 +27,7 @@ enum jsl_field_kind {
 	JSL_FIELD_TEXT,	    /* that passes is_ok() */
 	JSL_FIELD_WORD,	    /* one of `words`; the member is its index */
 	JSL_FIELD_FUNCTION, /* NAME; @3 or @prod set the member `version` or `alias` */
+	JSL_FIELD_SCHEDULE, /* a crontab; the member is "" for null */
 	JSL_FIELD_BYTES,
 	JSL_FIELD_BASE64,
 	JSL_FIELD_SHA256,    /* of a stored file, in hexadecimal digits */

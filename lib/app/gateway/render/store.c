@@ -65,6 +65,8 @@ static json_t *job_json(const struct jsl_outcome *whole, unsigned int flags)
 	jsl_json_set(&o, "key", text_or_null(view->key_name));
 	jsl_json_set(&o, "priority", json_integer(job->priority));
 	jsl_json_set(&o, "created", jsl_render_time(job->created));
+	if (job->has_scheduled)
+		jsl_json_set(&o, "scheduled", jsl_render_time(job->scheduled));
 	jsl_json_set(&o, "delayed_until", jsl_render_time(view->delayed_until));
 	jsl_json_set(&o, "started", jsl_render_time(job->started));
 	jsl_json_set(&o, "ended", jsl_render_time(job->ended));
@@ -161,6 +163,10 @@ json_t *jsl_render_function(const Store__FunctionView *view)
 	jsl_json_set(&o, "aliases", jsl_render_aliases(view));
 	if (view->has_archive)
 		jsl_json_set(&o, "archive", jsl_fields_sha256_json(view->archive));
+	if (view->has_next_run) {
+		jsl_json_set(&o, "schedule", text_or_null(view->schedule));
+		jsl_json_set(&o, "next_run", jsl_render_time(view->next_run));
+	}
 	if (is_handler)
 		set_handler(&o, view);
 	return o;
