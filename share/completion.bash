@@ -11,7 +11,7 @@ _jsl_words() {
 # What may follow @prev, an option of any of the three; 1 if that is not for us to say.
 _jsl_argument() {
 	case $prev in
-	--config | --secret-file | --token-file | --cacert | --file | --jar | --restore)
+	--config | --secret-file | --token-file | --cacert | --file | --jar | --restore | --env-file)
 		mapfile -t COMPREPLY < <(compgen -f -- "$cur")
 		;;
 	--data-dir | --log-dir | --cases)
@@ -22,6 +22,7 @@ _jsl_argument() {
 	--delay | --keep | --idempotency-key | --main | --tolerance | --retry) ;;
 	--key | --share | --running | --waiting | --per-minute) ;;
 	--handler | --concurrency | --*instances | --calls) ;;
+	--env | --network | --schedule | --retries) ;;
 	--access) _jsl_words owner keys public ;;
 	--event) _jsl_words json http-1.0 http-2.0 ;;
 	--compare) _jsl_words lines words exact ;;
@@ -38,8 +39,8 @@ _jsl_argument() {
 _jsl_client_options() {
 	local limits='--wall-ms --cpu-ms --memory-mb --stack-mb --output-kb --processes
 		--compile-wall-ms'
-	local run="$limits --json --retry --jdk --main --assertions --file --jar"
-	local program="$run --compare --tolerance --stop --binary"
+	local run="$limits --json --retry --jdk --main --assertions --loopback --file --jar"
+	local program="$run --compare --tolerance --stop --binary --retries"
 	local job="$program --label --function --priority --delay --keep --idempotency-key
 		--queue-wait-ms"
 	local select='--json --retry --label --function --status --key'
@@ -47,14 +48,17 @@ _jsl_client_options() {
 		--instances --calls --hosting'
 	local handler='--handler --concurrency --max-instances --min-instances --idle-ms
 		--start-ms --repeat --event'
+	local service='--env --env-file --network --server --schedule'
 	local own=
 
 	case $command in
 	run) own="$run --cache" ;;
 	submit) own="$job --cases --follow" ;;
 	test) own=$job ;;
-	deploy) own="$program --cases --access --private $handler --queue-wait-ms" ;;
+	deploy) own="$program --cases --access --private $handler $service --queue-wait-ms" ;;
 	show | functions | keys) own='--json --retry' ;;
+	env) own='--json --retry --delete --env-file' ;;
+	schedule | alias) own='--json --retry --delete' ;;
 	jobs) own="$select --follow --limit" ;;
 	cancel) own=$select ;;
 	key) own="$limits $quotas --json --new-secret" ;;
@@ -91,6 +95,7 @@ _jsl_client() {
 	local command='' words=0
 
 	commands+=' mcp status health backup logs attack voters lead undeploy help version'
+	commands+=' env schedule alias'
 	_jsl_client_command
 	[[ " ${COMP_WORDS[*]:0:COMP_CWORD} " != *' -- '* ]] || words=args
 	case $command,$words,$cur in

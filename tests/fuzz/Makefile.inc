@@ -11,6 +11,7 @@ fuzz_targets = \
 	%D%/fuzz_crontab \
 	%D%/fuzz_datagram \
 	%D%/fuzz_destination \
+	%D%/fuzz_dotenv \
 	%D%/fuzz_encoding \
 	%D%/fuzz_events \
 	%D%/fuzz_form \
@@ -78,6 +79,8 @@ $(fuzz_targets): private AM_LDFLAGS += $(fuzz_ldflags)
 %C%_fuzz_destination_SOURCES = %D%/fuzz_destination.c $(fuzz_replay)
 %C%_fuzz_encoding_SOURCES = %D%/fuzz_encoding.c $(fuzz_replay)
 %C%_fuzz_encoding_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
+%C%_fuzz_dotenv_SOURCES = %D%/fuzz_dotenv.c $(fuzz_replay)
+%C%_fuzz_dotenv_LDADD = lib/app/client/libjsl-client.la $(LDADD)
 %C%_fuzz_events_SOURCES = %D%/fuzz_events.c $(fuzz_replay)
 %C%_fuzz_events_LDADD = lib/app/client/libjsl-client.la $(LDADD)
 %C%_fuzz_form_SOURCES = %D%/fuzz_form.c $(fuzz_replay)

@@ -31,6 +31,7 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/commands/keys.c \
 	%D%/commands/logs.c \
 	%D%/commands/run.c \
+	%D%/commands/settings.c \
 	%D%/commands/show.c %D%/commands/show.h \
 	%D%/commands/status.c \
 	%D%/commands/submit.c \
@@ -38,6 +39,8 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/input/attachments.c %D%/input/attachments.h \
 	%D%/input/body.c %D%/input/body.h \
 	%D%/input/cases.c \
+	%D%/input/dotenv.c %D%/input/dotenv.h \
+	%D%/input/env.c %D%/input/env.h \
 	%D%/input/project.c %D%/input/project.h \
 	%D%/input/text.c %D%/input/text.h \
 	%D%/input/walk.c %D%/input/walk.h \

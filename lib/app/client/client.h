@@ -153,6 +153,9 @@ enum client_group {
 	CLIENT_CACHE = 1 << 15,
 	CLIENT_FILTER = 1 << 16,
 	CLIENT_FUNCTION = 1 << 17,
+	CLIENT_RETRIES = 1 << 18,
+	CLIENT_ENV_FILE = 1 << 19,
+	CLIENT_DELETE = 1 << 20,
 };
 
 /** The command line. The words are borrowed from main(). */
@@ -188,6 +191,9 @@ void client_options_help(unsigned groups);
 /** Print the help of the command, or the general one. Returns the exit code. */
 int client_help(const struct client_line *line);
 
+/** Complain about the command line. Returns CLIENT_EXIT_USAGE. */
+int client_usage(const char *what);
+
 /** Whether the command of @line is @name. */
 bool client_command_is(const struct client_line *line, const char *name);
 
@@ -207,6 +213,9 @@ int client_call(const struct client *c, const struct client_line *line);
 int client_undeploy(const struct client *c, const struct client_line *line);
 int client_functions(const struct client *c, const struct client_line *line);
 int client_function_logs(const struct client *c, const struct client_line *line);
+int client_env(const struct client *c, const struct client_line *line);
+int client_schedule(const struct client *c, const struct client_line *line);
+int client_alias(const struct client *c, const struct client_line *line);
 int client_key(const struct client *c, const struct client_line *line);
 int client_keys(const struct client *c, const struct client_line *line);
 int client_revoke(const struct client *c, const struct client_line *line);

@@ -15,7 +15,9 @@
 #define READS	(CLIENT_JSON | CLIENT_RETRY)
 #define SELECTS (READS | CLIENT_NAMES | CLIENT_FILTER)
 #define PROGRAM (READS | CLIENT_JDK | CLIENT_LIMITS | CLIENT_PROGRAM)
-#define JOB	(PROGRAM | CLIENT_COMPARE | CLIENT_NAMES | CLIENT_QUEUE | CLIENT_WAIT)
+#define JOB                                                                     \
+	(PROGRAM | CLIENT_COMPARE | CLIENT_NAMES | CLIENT_QUEUE | CLIENT_WAIT | \
+	 CLIENT_RETRIES)
 
 static const char overview[] =
 	"Usage: jsl-client [OPTION...] COMMAND\n"
@@ -27,13 +29,13 @@ static const char overview[] =
 	"  show ID | jobs | cancel ID...     print a job's output, list or cancel jobs\n"
 	"  deploy NAME SOURCE...             store a program or handler as a function\n"
 	"  call | functions | undeploy NAME  call, list or delete functions\n"
+	"  env | schedule | alias NAME ...   set a function's secrets, times or aliases\n"
 	"  key NAME | keys | revoke NAME     create or change, list, or delete keys\n"
 	"  status | health | logs [NAME]     print the nodes, their problems, or a log\n"
 	"  voters [...] | lead ID            list or change the voters, or the leader\n"
 	"  backup FILE | mcp | attack [DIR]  save the store, serve agents, test "
 	"sandboxes\n"
-	"  help [COMMAND] | version          describe a command, or print the version\n"
-	"\n";
+	"  help [COMMAND] | version          describe a command, or print the version\n";
 
 static const char exit_codes[] =
 	"\n"
@@ -43,7 +45,7 @@ static const char exit_codes[] =
 static const char voters_usage[] =
 	"must be voters, voters add ID [HOST:PORT], voters remove ID, or lead ID";
 
-static int usage(const char *what)
+int client_usage(const char *what)
 {
 	client_complain("%s (see --help)", what);
 	return CLIENT_EXIT_USAGE;
@@ -80,7 +82,7 @@ static int voters(const struct client *c, const struct client_line *line)
 	if (n == 0 || (strcmp(words[0], "remove") == 0 && n == 2) ||
 	    (strcmp(words[0], "add") == 0 && n >= 2))
 		return client_voters(c, words, n);
-	return usage(voters_usage);
+	return client_usage(voters_usage);
 }
 
 static int lead(const struct client *c, const struct client_line *line)
@@ -121,7 +123,8 @@ static const struct command {
 	 "Cancel the jobs with these IDs, or all that match --label, --function, --key\n"
 	 "and --status (waiting or running). A job that has ended stays as it is."},
 	{"deploy", client_deploy, 1, ANY, ANY,
-	 PROGRAM | CLIENT_COMPARE | CLIENT_CASES | CLIENT_FUNCTION | CLIENT_WAIT,
+	 PROGRAM | CLIENT_COMPARE | CLIENT_CASES | CLIENT_FUNCTION | CLIENT_WAIT |
+	 CLIENT_RETRIES | CLIENT_ENV_FILE,
 	 " NAME SOURCE... [-- ARG...]",
 	 "deploy needs a name and a file, as in: deploy tax Tax.java",
 	 "Store a program or a handler as the function NAME, and print NAME@VERSION."},
@@ -135,6 +138,18 @@ static const struct command {
 	{"functions", client_functions, 0, 1, 0, READS,
 	 " [NAME]", "functions takes one name at most",
 	 "List the functions, or the versions of one."},
+	{"env", client_env, 1, ANY, 0, READS | CLIENT_ENV_FILE | CLIENT_DELETE,
+	 " NAME [VAR[=VALUE]...]", "env needs a function, as in: env shop DB_PASSWORD",
+	 "Set variables of a function, and print the names of all. A VAR without a VALUE\n"
+	 "gets that of your own environment, so the command line does not show it."},
+	{"schedule", client_schedule, 1, 2, 0, READS | CLIENT_DELETE,
+	 " NAME [TIMES]",
+	 "schedule takes a function and its times in quotes: schedule report '0 3 * * *'",
+	 "Print or set the times at which a function runs as a job. They are five fields\n"
+	 "as in crontab, in UTC: '30 2 * * mon-fri' is at 2:30 on working days."},
+	{"alias", client_alias, 1, 3, 0, READS | CLIENT_DELETE,
+	 " NAME [ALIAS [VERSION]]", "alias must be as in: alias tax prod 3",
+	 "Let NAME@ALIAS stand for a version, or print one alias or all."},
 	{"key", client_key, 1, 1, 0, CLIENT_JSON | CLIENT_QUOTA | CLIENT_LIMITS,
 	 " NAME", "key takes one name, as in: key class-3b --share 20",
 	 "Create a key and print its secret, or change the quotas of a key."},
@@ -220,7 +235,7 @@ int client_command(const struct client *c, const struct client_line *line)
 	const char *option;
 
 	if (line->n_words == 0)
-		return usage("a command is missing, as in: run Hello.java");
+		return client_usage("a command is missing, as in: run Hello.java");
 	command = find(line->words[0]);
 	if (command == NULL)
 		return unknown(line->words[0]);
@@ -232,6 +247,6 @@ int client_command(const struct client *c, const struct client_line *line)
 	}
 	if (line->n_words - 1 < command->min || line->n_words - 1 > command->max ||
 	    line->n_args > command->max_args)
-		return usage(command->wrong);
+		return client_usage(command->wrong);
 	return command->run(c, line);
 }

@@ -21,8 +21,9 @@ enum kind {
 	FLAG,
 	SWITCH, /* a stored flag, which --NAME=no turns off */
 	BYTES,	/* never becomes part of a JSON text */
-	FILES,	/* a list of BYTES: the option may be repeated */
+	LIST,	/* of BYTES: the option may be repeated */
 	TEXT,
+	TEXTS, /* a list of TEXT */
 	WHOLE,
 	REAL,
 	SECONDS, /* the value is in ms */
@@ -44,6 +45,8 @@ static const struct row {
 #define LISTED(title, group, name, kind, value, json) \
 	group, name, kind, value, .list = (title), .field = (json)
 #define HANDLER(...) {LISTED("Handlers:", CLIENT_FUNCTION, __VA_ARGS__)}
+#define JAVA(...) {LISTED("Java:", CLIENT_PROGRAM, __VA_ARGS__)}
+#define SERVICE(...) {LISTED("Services:", __VA_ARGS__)}
 #define LIMIT(group, name, json) \
 	{LISTED("Limits:", group, name, WHOLE, "N", json), .limit = true}
 	{CLIENT_COMMON, "gateway", BYTES, "URL",
@@ -74,12 +77,9 @@ static const struct row {
 	 .help = "repeating the command with K gives the same job"},
 	{CLIENT_JDK, "jdk", BYTES, "NAME",
 	 .help = "use the JDK that the cluster calls NAME"},
-	{CLIENT_PROGRAM, "main", TEXT, "CLASS", "the class to start", .field = "main"},
-	{CLIENT_PROGRAM, "assertions", FLAG,
-	 .help = "check assert statements, as java -ea", .field = "assertions"},
-	{CLIENT_PROGRAM, "file", FILES, "FILE",
+	{CLIENT_PROGRAM, "file", LIST, "FILE",
 	 .help = "put a file or folder into the working directory"},
-	{CLIENT_PROGRAM, "jar", FILES, "FILE", .help = "add a library, or all of a folder"},
+	{CLIENT_PROGRAM, "jar", LIST, "FILE", .help = "add a library, or all of a folder"},
 	{CLIENT_CACHE, "cache", FLAG, .help = "accept the result of an earlier, identical run"},
 	{CLIENT_CASES, "cases", BYTES, "DIR", .help = "run once for each *.in below DIR"},
 	{CLIENT_COMPARE, "compare", TEXT, "HOW",
@@ -89,10 +89,15 @@ static const struct row {
 	{CLIENT_COMPARE, "stop", FLAG,
 	 .help = "skip the other cases after a failure", .field = "stop"},
 	{CLIENT_COMPARE, "binary", FLAG, .help = "send *.in and *.out byte for byte"},
+	{CLIENT_RETRIES, "retries", WHOLE, "N",
+	 "run a failed job up to N more times", .field = "retries"},
 	{CLIENT_FUNCTION, "access", TEXT, "WHO",
 	 "who may call it: owner, keys (default) or public", .field = "access"},
 	{CLIENT_FUNCTION, "private", SWITCH,
 	 .help = "other clients may give it only their input", .field = "private"},
+	{CLIENT_ENV_FILE, "env-file", LIST, "FILE",
+	 .help = "set variables from its lines VAR=VALUE; - is stdin"},
+	{CLIENT_DELETE, "delete", FLAG, .help = "remove the named variables, the schedule or the alias"},
 	{CLIENT_QUOTA, "share", WHOLE, "N",
 	 "its weight when slots are short (default: 10)", .field = "share"},
 	{CLIENT_QUOTA, "running", WHOLE, "N",
@@ -110,11 +115,18 @@ static const struct row {
 	{CLIENT_QUOTA, "calls", WHOLE, "N",
 	 "its open calls at each gateway (default: 128)", .field = "calls"},
 	{CLIENT_QUOTA, "hosting", SWITCH,
-	 .help = "allow public functions and a minimum of instances", .field = "hosting"},
+	 .help = "allow public, network, server, schedule and minimum", .field = "hosting"},
 	{CLIENT_QUOTA, "new-secret", FLAG, .help = "replace its secret, and keep all else"},
 	{CLIENT_JSON, "json", FLAG, .help = "print JSON, one object per line"},
 	{CLIENT_RETRY, "retry", WHOLE, "S",
 	 .help = "wait S seconds for a lost gateway (60; for run: 0)"},
+	JAVA("main", TEXT, "CLASS", "main"),
+	JAVA("assertions", FLAG, NULL, "assertions"),
+	JAVA("loopback", FLAG, NULL, "loopback"),
+	SERVICE(CLIENT_FUNCTION, "env", LIST, "VAR[=VALUE]", NULL),
+	SERVICE(CLIENT_FUNCTION, "network", TEXTS, "HOST:PORT", "network"),
+	SERVICE(CLIENT_FUNCTION, "server", FLAG, NULL, "server"),
+	SERVICE(CLIENT_FUNCTION, "schedule", TEXT, "TIMES", "schedule"),
 	HANDLER("handler", TEXT, "CLASS", "handler"),
 	HANDLER("event", TEXT, "FORMAT", "event"),
 	HANDLER("concurrency", WHOLE, "N", "concurrency"),
@@ -132,6 +144,8 @@ static const struct row {
 	LIMIT(CLIENT_LIMITS, "compile-wall-ms", "compile_wall_ms"),
 	LIMIT(CLIENT_WAIT, "queue-wait-ms", "queue_wait_ms"),
 #undef LIMIT
+#undef SERVICE
+#undef JAVA
 #undef HANDLER
 #undef LISTED
 };
@@ -203,20 +217,29 @@ static json_t *yes_or_no(const char *text)
 								     : NULL;
 }
 
-static json_t *value_of(const struct client_line *line, const struct row *row,
-			const char *text)
+/* The list of the option @row with one more @item (taken). NULL if @item is NULL. */
+static json_t *extended(const struct client_line *line, const struct row *row,
+			json_t *item)
 {
 	json_t *list = client_option(line, row->name);
 
+	if (item == NULL)
+		return NULL;
+	list = list != NULL ? json_incref(list) : json_array();
+	json_array_append_new(list, item);
+	return list;
+}
+
+static json_t *value_of(const struct client_line *line, const struct row *row,
+			const char *text)
+{
 	switch (row->kind) {
 	case FLAG: return json_true();
 	case SWITCH: return yes_or_no(text);
 	case BYTES: return json_string_nocheck(text);
+	case LIST: return extended(line, row, json_string_nocheck(text));
 	case TEXT: return json_string(text);
-	case FILES:
-		list = list != NULL ? json_incref(list) : json_array();
-		json_array_append_new(list, json_string_nocheck(text));
-		return list;
+	case TEXTS: return extended(line, row, json_string(text));
 	default: return number(row->kind, text);
 	}
 }
@@ -232,6 +255,14 @@ static bool runs(char **argv, int end)
 	return false;
 }
 
+/* The length of --OPTION=VAR=VALUE without that value, which may be a secret. */
+static int shown_len(const char *word)
+{
+	size_t len = strcspn(word, "=");
+
+	return (int)(word[len] == '=' ? len + 1 + strcspn(word + len + 1, "=") : len);
+}
+
 /* Explain an option that getopt_long() refused with @opt, '?' or ':'. */
 static int wrong_option(char **argv, int opt)
 {
@@ -244,7 +275,8 @@ static int wrong_option(char **argv, int opt)
 	if (optopt > 0 && optopt < FIRST_LONG)
 		client_complain("%s -%c (%s)", what, optopt, hint);
 	else
-		client_complain("%s %s (%s)", what, argv[optind - 1], hint);
+		client_complain("%s %.*s (%s)", what, shown_len(argv[optind - 1]),
+				argv[optind - 1], hint);
 	return CLIENT_EXIT_USAGE;
 }
 
@@ -253,6 +285,7 @@ static int take(struct client_line *line, char **argv, int opt)
 	static const char *const forms[] = {
 		[SWITCH] = "yes or no",
 		[TEXT] = "text in UTF-8",
+		[TEXTS] = "text in UTF-8",
 		[WHOLE] = "a whole number from 0 to 4294967295",
 		[REAL] = "a number such as 0.001 or 1e-6",
 		[SECONDS] = "a time such as 30, 0.5, 5m, 2h or 1d",

@@ -11,16 +11,18 @@
 
 #include "app/client/api/request.h"
 #include "app/client/input/body.h"
+#include "app/client/input/env.h"
 #include "app/client/table.h"
 #include "base/cleanup.h"
 
-/* Says where a handler answers. A program is mostly called through `call`. */
+/* Says where a handler or a server answers. A program is mostly called through `call`. */
 static void print_address(const struct client *c, const json_t *function)
 {
 	const char *path = client_string(function, "path", NULL);
 	size_t len = strlen(c->gateway);
 
-	if (path == NULL || strcmp(client_string(function, "kind", ""), "handler") != 0)
+	if (path == NULL ||
+	    strcmp(client_string(function, "kind", "program"), "program") == 0)
 		return;
 	while (len > 0 && c->gateway[len - 1] == '/')
 		len--;
@@ -66,8 +68,18 @@ static int print_refusal(const struct client *c, const struct client_reply *repl
 	if (reply->status != 422 || trial == NULL)
 		return client_problem(c, reply, name);
 	(void)client_result_print(c, trial, project, 0, 0);
-	client_complain("%s: the handler does not start, so nothing was stored", name);
+	client_complain("%s: the function does not start, so nothing was stored", name);
 	return EXIT_FAILURE;
+}
+
+static int add_env(struct client_body *body, const struct client_line *line)
+{
+	json_auto_t *env = json_object();
+	int r = client_env_add_options(env, line);
+
+	if (json_object_size(env) > 0)
+		json_object_set(body->json, "env", env);
+	return r;
 }
 
 static int read_function(struct client_body *body, const struct client_line *line)
@@ -81,7 +93,8 @@ static int read_function(struct client_body *body, const struct client_line *lin
 			name);
 		return CLIENT_EXIT_USAGE;
 	}
-	if (client_body_init(body, line, 2) != 0 || client_body_add_args(body, line) != 0)
+	if (client_body_init(body, line, 2) != 0 ||
+	    client_body_add_args(body, line) != 0 || add_env(body, line) != 0)
 		return CLIENT_EXIT_USAGE;
 	if (json_object_size(body->json) > 0 || body->project.has_archive)
 		return 0;

@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_CLIENT_INPUT_DOTENV_H
+#define JSL_CLIENT_INPUT_DOTENV_H
+
+/* Reads a file of variables, often called .env. jsl-client(1) describes the format. */
+
+#include <jansson.h>
+
+#include <jsl/job.h>
+
+/**
+ * Add the variables of @text to the object @env.
+ *
+ * Returns NULL, or a constant error message about the entry that begins in *@ret_line.
+ */
+const char *client_dotenv_parse(json_t *env, struct jsl_bytes text, size_t *ret_line);
+
+#endif

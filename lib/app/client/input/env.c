@@ -1,0 +1,76 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* The variables of a function; see env.h. */
+
+#include "config.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "app/client/input/dotenv.h"
+#include "app/client/input/env.h"
+#include "app/client/input/text.h"
+#include "base/cleanup.h"
+
+#define FILE_MAX (1u << 20)
+
+int client_env_add_word(json_t *env, const char *word)
+{
+	size_t len = strcspn(word, "=");
+	jsl_autofree char *name = client_format("%.*s", (int)len, word);
+	const char *value = word[len] == '=' ? word + len + 1 : getenv(name);
+
+	if (value == NULL)
+		client_complain(
+			"the variable %s has no value: export it, or write %s=VALUE",
+			name, name);
+	else if (json_object_set_new(env, name, json_string(value)) != 0)
+		client_complain("the variable %s must be text in UTF-8", name);
+	else
+		return 0;
+	return CLIENT_EXIT_USAGE;
+}
+
+static int add_text(json_t *env, const char *path, struct jsl_bytes text)
+{
+	char *converted = client_decode(&text);
+	size_t line;
+	const char *error = client_dotenv_parse(env, text, &line);
+
+	free(converted);
+	if (error == NULL)
+		return 0;
+	client_complain("%s:%zu: %s", path, line, error);
+	return CLIENT_EXIT_USAGE;
+}
+
+static int add_file(json_t *env, const char *path)
+{
+	bool is_input = strcmp(path, "-") == 0;
+	const char *name = is_input ? "standard input" : path;
+	jsl_autofree char *data = NULL;
+	size_t len = 0;
+	int err = is_input ? client_fd_read(STDIN_FILENO, FILE_MAX, &data, &len)
+			   : client_file_read(path, FILE_MAX, &data, &len);
+
+	if (err == 0)
+		return add_text(env, name, (struct jsl_bytes){data, len});
+	client_complain("%s: %s", name,
+			err == -EFBIG ? "too large: a file of variables may have 1 MiB"
+				      : jsl_strerror(err));
+	return CLIENT_EXIT_USAGE;
+}
+
+int client_env_add_options(json_t *env, const struct client_line *line)
+{
+	const json_t *files = client_option(line, "env-file");
+	const json_t *words = client_option(line, "env");
+	int r = 0;
+
+	for (size_t i = 0; r == 0 && i < json_array_size(files); i++)
+		r = add_file(env, json_string_value(json_array_get(files, i)));
+	for (size_t i = 0; r == 0 && i < json_array_size(words); i++)
+		r = client_env_add_word(env, json_string_value(json_array_get(words, i)));
+	return r;
+}

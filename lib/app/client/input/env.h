@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_CLIENT_INPUT_ENV_H
+#define JSL_CLIENT_INPUT_ENV_H
+
+/*
+ * Collects the variables of a function in the object @env. The gateway checks their
+ * names. No message has a value. The functions return 0, or CLIENT_EXIT_USAGE after an
+ * error message.
+ */
+
+#include "app/client/client.h"
+
+/** Add VAR=VALUE, or VAR with the value that it has in the client's environment. */
+int client_env_add_word(json_t *env, const char *word);
+
+/** Add the files of --env-file, and then the words of --env. */
+int client_env_add_options(json_t *env, const struct client_line *line);
+
+#endif
