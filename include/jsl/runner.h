@@ -18,6 +18,7 @@
 
 #include <stdbool.h>
 
+#include <jsl/addr.h>
 #include <jsl/api.h>
 #include <jsl/job.h>
 #include <jsl/log.h>
@@ -82,6 +83,19 @@ enum jsl_cgroup {
  * @param why  after an error, the cause in one line; may be NULL; borrowed for the call
  */
 typedef void (*jsl_runner_file_fn)(void *tag, int err, const char *path, const char *why);
+
+/**
+ * Tells whether no program may connect to an address, whatever jsl_runner_opts.network
+ * allows. It is called for each address of each connection, and must not call the runner.
+ *
+ * @param arg  reserved_arg of the options
+ * @param host the name of the destination, in lower case; borrowed for the call
+ * @param addr one of its addresses, with the port; borrowed for the call
+ * @param own  true if the address leads to this machine
+ * @return true to refuse it as a port of the cluster
+ */
+typedef bool (*jsl_runner_reserved_fn)(void *arg, const char *host,
+				       const struct jsl_addr *addr, bool own);
 
 /** The options of a runner. Start from JSL_RUNNER_OPTS_INIT and set base. */
 struct jsl_runner_opts {
@@ -189,6 +203,16 @@ struct jsl_runner_opts {
 	uint64_t unpack_reserve_mb;
 	/** Not 0: programs may execute their own files, and load them as libraries. */
 	uint64_t native;
+	/**
+	 * What jsl_spec.network may list (copied). "HOST:PORT" allows that host at any
+	 * address. An asterisk in place of HOST allows all hosts at public addresses,
+	 * except those of this machine. The connections of all programs take at most a
+	 * quarter of the descriptors that RLIMIT_NOFILE allows.
+	 */
+	const char *const *network;
+	size_t n_network;		 /**< At most JSL_RUNNER_NETWORK_MAX. */
+	jsl_runner_reserved_fn reserved; /**< Refuses further addresses; may be NULL. */
+	void *reserved_arg; /**< Passed to reserved; borrowed, must outlive the runner. */
 };
 
 /**
@@ -228,8 +252,8 @@ struct jsl_runner;
  * @param errmsg_size the size of @p errmsg in bytes
  * @return 0, or an error:
  *  - -EINVAL: an option is missing or out of range; the process runs as root, and user
- *    does not exist or is privileged; the name of a JDK is not allowed or not unique; or
- *    a file of classpath is no jar;
+ *    does not exist or is privileged; the name of a JDK is not allowed or not unique; a
+ *    file of classpath is no jar; or an entry of network is malformed;
  *  - #JSL_E_NO_JDK: a JDK lacks a program, which errmsg names;
  *  - #JSL_E_SANDBOX: control groups are required, but not available;
  *  - #JSL_E_HEADERS: an option is set that this library does not have;
@@ -391,11 +415,18 @@ struct jsl_runner_stats {
 	uint32_t compilers_ready; /**< Compilers that are ready now. */
 	uint32_t running;	  /**< Jobs that have a slot now. */
 	bool fit; /**< True if JVMs can be started now: see jsl_runner_opts. */
-	uint64_t compiler_start_us; /**< Time until compilers were ready. */
-	uint64_t pool_start_us;	    /**< Time until JVMs were ready. */
-	uint64_t compile_us;	    /**< Time of compilations. */
-	uint64_t run_us;	    /**< Time of runs. */
-	uint64_t cpu_us;	    /**< CPU time of runs. */
+	uint64_t compiler_start_us;    /**< Time until compilers were ready. */
+	uint64_t pool_start_us;	       /**< Time until JVMs were ready. */
+	uint64_t compile_us;	       /**< Time of compilations. */
+	uint64_t run_us;	       /**< Time of runs. */
+	uint64_t cpu_us;	       /**< CPU time of runs. */
+	uint64_t relay_open;	       /**< Outbound connections of programs now. */
+	uint64_t relay_connected;      /**< Those that reached their server. */
+	uint64_t relay_refused;	       /**< Those whose addresses were not allowed. */
+	uint64_t relay_failed;	       /**< Those that found no address or no server. */
+	uint64_t relay_turned_away;    /**< Those beyond a limit of connections. */
+	uint64_t relay_sent_bytes;     /**< Bytes from programs to servers. */
+	uint64_t relay_received_bytes; /**< Bytes from servers to programs. */
 };
 
 /**

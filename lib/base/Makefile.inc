@@ -15,6 +15,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/map.c %D%/map.h \
 	%D%/op.h \
 	%D%/pending.c %D%/pending.h \
+	%D%/reach.c %D%/reach.h \
 	%D%/reconfig.h \
 	%D%/rng.c %D%/rng.h \
 	%D%/rule.h \
@@ -36,6 +37,7 @@ noinst_LTLIBRARIES += %D%/libjsl-base.la
 	%D%/format.c \
 	%D%/log.c \
 	%D%/map.c \
+	%D%/reach.c \
 	%D%/siphash.c \
 	%D%/turns.c \
 	%D%/utf8.c %D%/utf8.h

@@ -3,7 +3,7 @@
 #define JSL_BASE_DESTINATION_H
 
 /*
- * The destinations that a function lists, and the operator's list that bounds them.
+ * The destinations that a function lists, and the operator's list that bounds them (W12).
  * A destination is "HOST:PORT" with a host name. An entry of the operator's list is a
  * destination, or "*:PORT" for all hosts with public addresses. Letter case does not
  * matter. All functions are pure.

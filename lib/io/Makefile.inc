@@ -17,10 +17,13 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/record.c %D%/record.h \
 	%D%/record_slot.c %D%/record_slot.h \
 	%D%/release.h \
+	%D%/resolve.c %D%/resolve.h \
+	%D%/route.c %D%/route.h \
 	%D%/sock.c %D%/sock.h \
 	%D%/timer.c %D%/timer.h \
 	%D%/tls.c %D%/tls.h %D%/tls_int.h \
 	%D%/udp.c %D%/udp.h \
+	%D%/watch.c %D%/watch.h \
 	%D%/writer.c %D%/writer.h %D%/writer_proto.h
 
 # Beside the library, so that libraries of two architectures can be installed.

@@ -24,7 +24,6 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/voters.c \
 	%D%/ops.c \
 	%D%/peer.c \
-	%D%/resolve.c %D%/resolve.h \
 	%D%/restore.c \
 	%D%/secret.c \
 	%D%/record_voters.c

@@ -12,9 +12,9 @@
 #include <jsl/err.h>
 
 #include "base/log.h"
+#include "io/resolve.h"
 #include "io/sock.h"
 #include "node/node_int.h"
-#include "node/resolve.h"
 
 #define OWN_NAME_MS 5000 /* to wait for the address of this node */
 
@@ -29,13 +29,13 @@ static bool is_missing(const struct jsl_addr *addr)
 static int take_text(const char *option, const char *text, struct jsl_addr *ret_addr,
 		     const struct jsl_node_errmsg *to)
 {
-	char host[JSL_NODE_HOST_MAX];
+	char host[JSL_IO_HOST_MAX];
 	uint16_t port;
 
 	if (text == NULL || jsl_addr_parse(ret_addr, text) == 0)
 		return 0;
 	*ret_addr = (struct jsl_addr){0};
-	if (jsl_node__split_name(text, host, &port) == 0)
+	if (jsl_io_split_name(text, host, &port) == 0)
 		return 0;
 	return jsl_node__refuse(to, -EINVAL,
 				"%s has \"%.80s\": must be HOST:PORT, as in "
@@ -91,7 +91,7 @@ static int check_peers(const struct jsl_node_opts *o, const struct jsl_node_errm
 /* ---- this node ---- */
 
 /* Prefers IPv4: a node there reaches all others that have IPv4, too. */
-static const struct jsl_addr *choose(const struct jsl_node_found *found, bool local)
+static const struct jsl_addr *choose(const struct jsl_io_found *found, bool local)
 {
 	const struct jsl_addr *best = NULL;
 
@@ -125,9 +125,9 @@ static int look_up_self(struct jsl_node_opts *o, const char *name,
 {
 	const struct jsl_addr all = {0};
 	const struct jsl_addr *local = o->listen != NULL ? o->listen : &all, *addr;
-	struct jsl_node_found found;
+	struct jsl_io_found found;
 	char text[JSL_ADDR_STR_MAX];
-	int r = jsl_node__lookup_wait(name, local, OWN_NAME_MS, &found);
+	int r = jsl_io_lookup_wait(name, local, OWN_NAME_MS, &found);
 
 	if (r < 0 || found.n == 0)
 		return jsl_node__refuse(

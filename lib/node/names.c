@@ -13,8 +13,8 @@
 #include "base/log.h"
 #include "base/clock.h"
 #include "cluster/setters.h"
+#include "io/resolve.h"
 #include "node/node_int.h"
-#include "node/resolve.h"
 
 #define PAUSE_MIN_US UINT64_C(1000000)
 #define PAUSE_MAX_US UINT64_C(30000000)
@@ -22,9 +22,9 @@
 
 struct name {
 	struct jsl_node *node;
-	uint64_t id;			/* of the peer; 0: an address to join at */
-	char *text;			/* HOST:PORT */
-	struct jsl_node_lookup *lookup; /* NULL: none is running */
+	uint64_t id;		      /* of the peer; 0: an address to join at */
+	char *text;		      /* HOST:PORT */
+	struct jsl_io_lookup *lookup; /* NULL: none is running */
 	uint64_t again_us, pause_us;
 	unsigned turn; /* the next of several addresses */
 	bool reported; /* that it has no address */
@@ -58,7 +58,7 @@ static bool is_found(const struct name *name)
 	return false;
 }
 
-static void report(struct name *name, const struct jsl_node_found *found)
+static void report(struct name *name, const struct jsl_io_found *found)
 {
 	char text[JSL_ADDR_STR_MAX];
 
@@ -76,13 +76,13 @@ static void report(struct name *name, const struct jsl_node_found *found)
 
 /* All addresses go to gossip, which finds out where the node answers. Until then the
  * election tries them in turn. */
-static void on_found(void *arg, const struct jsl_node_found *found)
+static void on_found(void *arg, const struct jsl_io_found *found)
 {
 	struct jsl_cluster_event timer = {.type = JSL_CLUSTER_EV_TIMER};
 	struct name *name = arg;
 	struct jsl_node *n = name->node;
 
-	jsl_node__lookup_free(name->lookup);
+	jsl_io_lookup_free(name->lookup);
 	name->lookup = NULL;
 	n->names->running--;
 	report(name, found);
@@ -103,8 +103,8 @@ static void look_up(struct name *name, uint64_t now_us)
 	name->again_us = now_us + name->pause_us;
 	name->pause_us =
 		name->pause_us * 2 < PAUSE_MAX_US ? name->pause_us * 2 : PAUSE_MAX_US;
-	if (jsl_node__lookup_new(&name->lookup, n->base, name->text, &local, on_found,
-				 name) == 0)
+	if (jsl_io_lookup_new(&name->lookup, n->base, name->text, &local, on_found,
+			      name) == 0)
 		n->names->running++;
 }
 
@@ -191,7 +191,7 @@ void jsl_node__names_deinit(struct jsl_node *n)
 	if (names == NULL)
 		return;
 	for (size_t i = 0; i < names->n; i++) {
-		jsl_node__lookup_free(names->names[i].lookup);
+		jsl_io_lookup_free(names->names[i].lookup);
 		free(names->names[i].text);
 	}
 	jsl_io_timer_free(names->timer);

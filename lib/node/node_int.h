@@ -21,7 +21,6 @@
  *	ops.c            writes and reads of the owner
  *	names.c          peers that are given by name
  *	addresses.c      checks the addresses, and looks up the name of this node
- *	resolve.c        looks up names
  *	record.c         saves the record
  *	jobs.c           jobs that the owner submits and runs
  *	requests.c       requests to and from other nodes

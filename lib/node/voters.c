@@ -9,15 +9,15 @@
 
 #include "base/util.h"
 #include "io/random.h"
+#include "io/resolve.h"
 #include "node/node_int.h"
-#include "node/resolve.h"
 
 /* A request that waits for its reply. */
 struct jsl_node_change_call {
 	struct jsl_node_change_call *next;
 	struct jsl_node *node;
 	struct jsl_reconfig request;
-	struct jsl_node_lookup *lookup; /* of the address; NULL: none */
+	struct jsl_io_lookup *lookup; /* of the address; NULL: none */
 	void (*done)(void *arg, enum jsl_node_change_end end);
 	void *arg;
 };
@@ -57,7 +57,7 @@ static void remove_call(struct jsl_node *n, struct jsl_node_change_call *call)
 	while (*at != call)
 		at = &(*at)->next;
 	*at = call->next;
-	jsl_node__lookup_free(call->lookup);
+	jsl_io_lookup_free(call->lookup);
 	free(call);
 }
 
@@ -69,7 +69,7 @@ static int submit(struct jsl_node_change_call *call)
 	return jsl_node__step(call->node, &ev);
 }
 
-static void on_address(void *arg, const struct jsl_node_found *found)
+static void on_address(void *arg, const struct jsl_io_found *found)
 {
 	struct jsl_node_change_call *call = arg;
 	struct jsl_reconfig reply = call->request;
@@ -105,8 +105,8 @@ int jsl_node_change(struct jsl_node *n, enum jsl_node_change change, uint64_t id
 	r = jsl_io_random(&call->request.number, sizeof(call->request.number));
 	call->request.number |= 1; /* 0 is none */
 	if (r == 0 && addr != NULL)
-		r = jsl_node__lookup_new(&call->lookup, n->base, addr, &n->addr,
-					 on_address, call);
+		r = jsl_io_lookup_new(&call->lookup, n->base, addr, &n->addr, on_address,
+				      call);
 	else if (r == 0)
 		r = submit(call);
 	if (r < 0)

@@ -20,8 +20,10 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/job.c \
 	%D%/lines.c %D%/lines.h \
 	%D%/live.c %D%/live.h \
+	%D%/network.c %D%/network.h \
 	%D%/output.c %D%/output.h \
 	%D%/pid_ns.c %D%/pid_ns.h \
+	%D%/relay.c %D%/relay.h %D%/relay_copy.c %D%/relay_dial.c %D%/relay_int.h \
 	%D%/result.c %D%/result.h \
 	%D%/runner.c %D%/runner_int.h \
 	%D%/runner_check.c \

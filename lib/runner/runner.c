@@ -154,6 +154,8 @@ static int find_host(struct jsl_runner *r, const struct jsl_runner_opts *opts,
 	int err = find_user(r, opts->user, errmsg, size);
 
 	if (err == 0)
+		err = jsl_runner__network_allow(&r->network, opts, errmsg, size);
+	if (err == 0)
 		err = jsl_runner__classpath_find(r, opts, errmsg, size);
 	if (err == 0)
 		err = jsl_runner__jdks_find(r, opts, errmsg, size);
@@ -190,6 +192,7 @@ static void init(struct jsl_runner *r, const struct jsl_runner_opts *opts)
 	jsl_runner__classes_init(&r->classes, opts->class_cache_bytes);
 	jsl_runner__bundles_init(&r->bundles, opts);
 	jsl_runner__shelf_init(&r->shelf);
+	jsl_runner__network_init(&r->network, opts, &r->stats);
 	jsl_list_init(&r->vms);
 	jsl_list_init(&r->waiting);
 	jsl_list_init(&r->active);
@@ -264,6 +267,8 @@ void jsl_runner_free(struct jsl_runner *r)
 		jsl_runner__vm_kill(jsl_container_of(it, struct jsl_runner__vm, link));
 	while ((n = jsl_list_first(&r->vms)) != NULL)
 		jsl_runner__vm_free(jsl_container_of(n, struct jsl_runner__vm, link));
+	jsl_runner__relays_end(&r->network);
+	jsl_runner__network_deinit(&r->network);
 	jsl_runner__feeds_deinit(r);
 	jsl_runner__bundles_deinit(r);
 	jsl_runner__shelf_deinit(r);

@@ -33,6 +33,7 @@
 #include "runner/vm_frame.h"
 #include "runner/jdk.h"
 #include "runner/live.h"
+#include "runner/relay.h"
 #include "runner/result.h"
 #include "runner/shelf.h"
 #include "runner/stage.h"
@@ -219,6 +220,7 @@ struct jsl_runner {
 	struct jsl_runner__source source;
 	struct jsl_runner__bundles bundles;
 	struct jsl_runner__shelf shelf;
+	struct jsl_runner__network network;
 	struct jsl_runner__cgroups groups;
 	struct jsl_runner__cgroups cpu_groups; /* see jsl_runner__cgroups_claim_cpu() */
 	bool cpu_claimed;

@@ -273,6 +273,25 @@ static void put_runner_times(struct evbuffer *out, const struct jsl_runner_stats
 			    s->cpu_us);
 }
 
+static void put_relay(struct evbuffer *out, const struct jsl_runner_stats *s)
+{
+	static const char *const outcomes[] = {
+		[0] = "connected", "refused", "failed", "limit"};
+	static const char *const directions[] = {[0] = "sent", "received"};
+	const uint64_t connections[] = {s->relay_connected, s->relay_refused,
+					s->relay_failed, s->relay_turned_away};
+	const uint64_t bytes[] = {s->relay_sent_bytes, s->relay_received_bytes};
+
+	jsl_metrics_gauge(out, "relay_open_connections",
+			  "Open outbound connections of functions", s->relay_open);
+	jsl_metrics_counters(out, "relay_connections_total",
+			     "Outbound connections of functions, by outcome", "outcome",
+			     outcomes, connections, JSL_COUNT(outcomes));
+	jsl_metrics_counters(out, "relay_bytes_total",
+			     "Bytes of those connections, by direction", "direction",
+			     directions, bytes, JSL_COUNT(directions));
+}
+
 void jsl_metrics_runner(struct evbuffer *out, const struct jsl_runner_stats *s)
 {
 	const struct row rows[] = {
@@ -305,6 +324,7 @@ void jsl_metrics_runner(struct evbuffer *out, const struct jsl_runner_stats *s)
 
 	PUT_ROWS(out, rows);
 	put_runner_times(out, s);
+	put_relay(out, s);
 }
 
 void jsl_metrics_http(struct evbuffer *out, const struct jsl_http_stats *s)

@@ -22,27 +22,35 @@
 #include <event2/event.h>
 
 #include "io/release.h"
-#include "node/resolve.h"
+#include "io/resolve.h"
+#include "io/route.h"
+
+#define NODE_ADDRS_MAX 4 /* of a node's name: gossip probes each of them */
+
+struct question {
+	char host[JSL_IO_HOST_MAX];
+	uint16_t port;
+	int family;
+	size_t most; /* addresses */
+	bool find_own;
+};
 
 /* What the thread uses. */
 struct request {
 	atomic_int refs;
 	int done; /* an eventfd: readable when the answer is there */
-	char host[JSL_NODE_HOST_MAX];
-	uint16_t port;
-	int family;
-	struct jsl_node_found found;
+	struct question q;
+	struct jsl_io_found found;
 };
 
-struct jsl_node_lookup {
+struct jsl_io_lookup {
 	struct request *request;
 	struct event *ev;
-	jsl_node_lookup_fn fn;
+	jsl_io_lookup_fn fn;
 	void *arg;
 };
 
-int jsl_node__split_name(const char *text, char host[JSL_NODE_HOST_MAX],
-			 uint16_t *ret_port)
+int jsl_io_split_name(const char *text, char host[JSL_IO_HOST_MAX], uint16_t *ret_port)
 {
 	const char *colon = strrchr(text, ':');
 	size_t len = colon != NULL ? (size_t)(colon - text) : 0, last = len;
@@ -53,7 +61,7 @@ int jsl_node__split_name(const char *text, char host[JSL_NODE_HOST_MAX],
 		last--;
 	/* The last part of a name is no number: this would be a wrong IP address. */
 	if (len == 0 || (len > last && strspn(text + last, "0123456789") == len - last) ||
-	    len >= JSL_NODE_HOST_MAX || strlen(colon) > 6 ||
+	    len >= JSL_IO_HOST_MAX || strlen(colon) > 6 ||
 	    strcspn(text, ":[]/ \t") != len)
 		return -EINVAL;
 	snprintf(any, sizeof(any), "0.0.0.0%s", colon);
@@ -75,7 +83,7 @@ static void unref(struct request *r)
 
 static void take_address(struct request *r, const struct sockaddr *from)
 {
-	struct jsl_addr addr = {.port = r->port};
+	struct jsl_addr addr = {.port = r->q.port};
 
 	if (from->sa_family == AF_INET6) {
 		memcpy(addr.ip,
@@ -89,21 +97,35 @@ static void take_address(struct request *r, const struct sockaddr *from)
 		r->found.addrs[r->found.n++] = addr;
 }
 
+static void find_own(struct jsl_io_found *found)
+{
+	for (size_t i = 0; i < found->n; i++) {
+		int own = jsl_io_route_is_local(&found->addrs[i]);
+
+		found->own[i] = own > 0;
+		if (own < 0)
+			*found = (struct jsl_io_found){
+				.error = "The kernel's routes cannot be read"};
+	}
+}
+
 static void *run(void *arg)
 {
 	struct request *r = arg;
-	struct addrinfo hints = {.ai_family = r->family, .ai_socktype = SOCK_DGRAM};
+	struct addrinfo hints = {.ai_family = r->q.family, .ai_socktype = SOCK_DGRAM};
 	struct addrinfo *list = NULL;
 	const uint64_t one = 1;
-	int err = getaddrinfo(r->host, NULL, &hints, &list);
+	int err = getaddrinfo(r->q.host, NULL, &hints, &list);
 
-	for (struct addrinfo *it = list; it != NULL && r->found.n < JSL_NODE_FOUND_MAX;
+	for (struct addrinfo *it = list; it != NULL && r->found.n < r->q.most;
 	     it = it->ai_next)
 		take_address(r, it->ai_addr);
 	if (r->found.n == 0)
 		r->found.error = gai_strerror(err != 0 ? err : EAI_NONAME);
 	if (list != NULL)
 		freeaddrinfo(list);
+	if (r->q.find_own)
+		find_own(&r->found);
 	(void)!write(r->done, &one, sizeof(one));
 	unref(r);
 	return NULL;
@@ -138,22 +160,24 @@ static int start_thread(struct request *r)
 	return -err;
 }
 
-static int new_request(struct request **ret_r, const char *name,
-		       const struct jsl_addr *local)
+static int ask_for_node(struct question *ret_q, const char *name,
+			const struct jsl_addr *local)
+{
+	*ret_q = (struct question){.family = family_of(local), .most = NODE_ADDRS_MAX};
+	return jsl_io_split_name(name, ret_q->host, &ret_q->port);
+}
+
+static int new_request(struct request **ret_r, const struct question *q)
 {
 	struct request *r = calloc(1, sizeof(*r));
 	int err;
 
 	if (r == NULL)
 		return -ENOMEM;
-	err = jsl_node__split_name(name, r->host, &r->port);
-	r->family = family_of(local);
-	r->done = err == 0 ? eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK) : -1;
-	if (err == 0 && r->done < 0)
-		err = -errno;
+	r->q = *q;
+	r->done = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
 	atomic_init(&r->refs, 2);
-	if (err == 0)
-		err = start_thread(r);
+	err = r->done >= 0 ? start_thread(r) : -errno;
 	if (err < 0) {
 		jsl_io_close(&r->done);
 		free(r);
@@ -165,40 +189,61 @@ static int new_request(struct request **ret_r, const char *name,
 
 static void on_done(evutil_socket_t fd, short what, void *arg)
 {
-	struct jsl_node_lookup *l = arg;
-	struct jsl_node_found found = l->request->found;
+	struct jsl_io_lookup *l = arg;
+	struct jsl_io_found found = l->request->found;
 
 	(void)fd;
 	(void)what;
 	l->fn(l->arg, &found); /* may free l */
 }
 
-int jsl_node__lookup_new(struct jsl_node_lookup **ret_l, struct event_base *base,
-			 const char *name, const struct jsl_addr *local,
-			 jsl_node_lookup_fn fn, void *arg)
+static int new_lookup(struct jsl_io_lookup **ret_l, struct event_base *base,
+		      const struct question *q, jsl_io_lookup_fn fn, void *arg)
 {
-	struct jsl_node_lookup *l = calloc(1, sizeof(*l));
+	struct jsl_io_lookup *l = calloc(1, sizeof(*l));
 	int err;
 
 	if (l == NULL)
 		return -ENOMEM;
 	l->fn = fn;
 	l->arg = arg;
-	err = new_request(&l->request, name, local);
+	err = new_request(&l->request, q);
 	if (err < 0) {
 		free(l);
 		return err;
 	}
 	l->ev = event_new(base, l->request->done, EV_READ, on_done, l);
 	if (l->ev == NULL || event_add(l->ev, NULL) < 0) {
-		jsl_node__lookup_free(l);
+		jsl_io_lookup_free(l);
 		return -ENOMEM;
 	}
 	*ret_l = l;
 	return 0;
 }
 
-void jsl_node__lookup_free(struct jsl_node_lookup *l)
+int jsl_io_lookup_new(struct jsl_io_lookup **ret_l, struct event_base *base,
+		      const char *name, const struct jsl_addr *local, jsl_io_lookup_fn fn,
+		      void *arg)
+{
+	struct question q;
+	int err = ask_for_node(&q, name, local);
+
+	return err < 0 ? err : new_lookup(ret_l, base, &q, fn, arg);
+}
+
+int jsl_io_lookup_new_host(struct jsl_io_lookup **ret_l, struct event_base *base,
+			   const char *host, jsl_io_lookup_fn fn, void *arg)
+{
+	struct question q = {
+		.family = AF_UNSPEC, .most = JSL_IO_FOUND_MAX, .find_own = true};
+
+	if (strlen(host) >= sizeof(q.host))
+		return -EINVAL;
+	strcpy(q.host, host);
+	return new_lookup(ret_l, base, &q, fn, arg);
+}
+
+void jsl_io_lookup_free(struct jsl_io_lookup *l)
 {
 	if (l == NULL)
 		return;
@@ -207,14 +252,17 @@ void jsl_node__lookup_free(struct jsl_node_lookup *l)
 	free(l);
 }
 
-int jsl_node__lookup_wait(const char *name, const struct jsl_addr *local, int limit_ms,
-			  struct jsl_node_found *ret_found)
+int jsl_io_lookup_wait(const char *name, const struct jsl_addr *local, int limit_ms,
+		       struct jsl_io_found *ret_found)
 {
+	struct question q;
 	struct request *r;
 	struct pollfd ready;
-	int err = new_request(&r, name, local), n;
+	int err = ask_for_node(&q, name, local), n;
 
-	if (err < 0)
+	if (err == 0)
+		err = new_request(&r, &q);
+	if (err != 0)
 		return err;
 	ready = (struct pollfd){.fd = r->done, .events = POLLIN};
 	do
