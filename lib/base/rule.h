@@ -223,6 +223,7 @@ enum jsl_rule {
 	JSL_RULE_S29_REPEAT,       /* a repeated creation moves no alias */
 	JSL_RULE_S29_WHOLE,        /* a catalog shows no half of a change */
 	JSL_RULE_S30_ONCE,         /* a tick has one job */
+	JSL_RULE_S30_SPENT,        /* a job spends its minute */
 	JSL_RULE_S30_BUSY,         /* the jobs of a schedule never overlap */
 	JSL_RULE_S30_SKIPPED,      /* a skipped tick gets no later job */
 	JSL_RULE_S30_MISSED,       /* one job stands for missed ticks */

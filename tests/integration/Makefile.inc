@@ -56,7 +56,7 @@ long_tests += $(cluster_long)
 # Not in make check: make growth.
 EXTRA_DIST += %D%/growth.sh
 EXTRA_DIST += $(cluster_tests) $(cluster_long) %D%/cluster.sh %D%/needs.sh %D%/rows.sh \
-	%D%/compiled.c %D%/jobs_client.py %D%/jobs_cluster.sh
+	%D%/compiled.c %D%/jobs_client.py %D%/jobs_cluster.sh %D%/stepped_clock.sh
 
 # In network namespaces, as root; `make netns-long` holds the faults for longer.
 check_PROGRAMS += %D%/netns_hub

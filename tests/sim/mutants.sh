@@ -45,6 +45,7 @@ none|uploads|100|nothing
 none|store_catalog|0|nothing
 none|store_functions|0|nothing
 none|store_named_files|0|nothing
+none|schedule|100|nothing
 none|store_schedule|0|nothing
 R1|election|10000|an epoch is promised once
 R2|election|10000|a quorum of promises
@@ -245,6 +246,9 @@ S29_REPEAT|store_aliases|0|a repeated creation moves no alias
 S29_WHOLE|store_aliases|0|a catalog shows no half of a change
 S30_ONCE|store_schedule|0|a tick has one job
 S30_BUSY|store_schedule|0|the jobs of a schedule never overlap
+S30_BUSY|schedule|300|the jobs of a schedule never overlap
+S30_SPENT|schedule|300|a job spends its minute
+S30_LEAP|schedule|300|a clock may come back from far ahead
 S30_SKIPPED|store_schedule|0|a skipped tick gets no later job
 S30_MISSED|store_schedule|0|one job stands for missed ticks
 S30_LEAP|store_schedule|0|a clock may come back from far ahead

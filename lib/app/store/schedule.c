@@ -179,7 +179,8 @@ int jsl_schedule_job_added(struct jsl_state *st, const Store__Job *job)
 	Store__Settings settings = *jsl_state_settings(st, v->meta->name);
 
 	JSL_STORE_SET(&settings, scheduled_job, job->number);
-	return spend(st, settings, jsl_schedule_minute(job->scheduled));
+	return spend(st, settings,
+		     JSL_RULE(S30_SPENT) ? jsl_schedule_minute(job->scheduled) : 0);
 }
 
 int jsl_schedule_job_ended(struct jsl_state *st, const Store__Job *job, uint64_t wall_ms)

@@ -64,6 +64,7 @@ for node in 1 2 3; do
 	expect 503 upgrading -X PUT -d '{"private":true}' "http://$http/functions/p$node"
 	expect 503 upgrading -X PUT -d '{"version":1}' "http://$http/functions/p$node/aliases/prod"
 	answers 200 '' -X POST "http://$http/fn/p$node@prod" && fail "an unknown alias has run"
+	expect 503 upgrading -X PUT -d '{"schedule":"@daily"}' "http://$http/functions/p$node"
 	expect 503 upgrading -X PUT -d '{"hosting":true}' "http://$http/keys/k"
 	expect 503 upgrading -d "$with_file" "http://$http/jobs"
 	expect 503 upgrading -X PUT -d "$with_file" "http://$http/functions/cat"

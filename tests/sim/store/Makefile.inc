@@ -1,6 +1,7 @@
 # The simulator of the store. Its unit tests use it, too.
 store_sim = \
 	%D%/sim.h \
+	%D%/sim_faults.c \
 	%D%/sim_loop.c \
 	%D%/sim_net.c \
 	%D%/sim_node.c \
@@ -12,6 +13,10 @@ sim_tests += %D%/test_sim_store
 %C%_test_sim_store_SOURCES = %D%/test_sim_store.c tests/sim/options.c $(store_sim)
 %C%_test_sim_store_SOURCES += %D%/aliaser.c %D%/aliaser.h
 %C%_test_sim_store_LDADD = $(store_ldadd)
+
+sim_tests += %D%/test_sim_schedule
+%C%_test_sim_schedule_SOURCES = %D%/test_sim_schedule.c tests/sim/options.c $(store_sim)
+%C%_test_sim_schedule_LDADD = $(store_ldadd)
 
 # The same cluster with files on its disks.
 uploads_sim = $(store_sim) %D%/uploads.h %D%/uploads_clients.c %D%/uploads_disks.c %D%/uploads_rules.c

@@ -11,6 +11,7 @@
  *	sim_rpc.c       RPCs as a gateway sends them
  *	sim_node.c      stands in for lib/node and the daemons; disks; T4, T7, T10, T13
  *	sim_programs.c  stands in for the runner; T3
+ *	sim_faults.c    random faults
  *	sim_net.c       datagrams and connections
  *	sim_loop.c      events and time
  *
@@ -100,7 +101,7 @@ struct sim_files {
 
 extern struct sim {
 	struct jsl_rng rng;
-	uint64_t now, events, next_number;
+	uint64_t now, events, faults, next_number;
 	struct sim_event *heap;
 	size_t n_heap, cap_heap;
 	struct sim_node nodes[NODES];
@@ -146,6 +147,9 @@ void sim_net_io(struct jsl_cluster_io *io);
 /* The connections of @n break; the other ends notice within @us. */
 void sim_disconnect(struct sim_node *n, uint64_t us);
 void sim_programs_io(struct jsl_cluster_io *io, struct jsl_store_io *store_io);
+
+/* sim_faults.c: one fault, which ends within 4 s. */
+void sim_fault(void);
 
 /* sim_node.c */
 void sim_init(uint64_t seed);

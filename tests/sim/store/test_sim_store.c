@@ -89,7 +89,7 @@ static struct deployer {
 } deployer;
 
 static bool tight, upgrades;
-static uint64_t faults, accepted, deploys, backups, restarted_backups;
+static uint64_t accepted, deploys, backups, restarted_backups;
 
 static const char *text_of(const struct client *c, size_t index)
 {
@@ -254,13 +254,11 @@ static void on_deployed(void *arg, const Store__RpcReply *a)
 
 /* ---- backups ---- */
 
-static void fault(void);
-
 static void fault_now(struct sim_node *n, const struct sim_event *ev)
 {
 	(void)n;
 	(void)ev;
-	fault();
+	sim_fault();
 }
 
 /* Chance alone would hardly put a fault between two pieces. */
@@ -461,52 +459,6 @@ static void draw_clients(void)
 	}
 }
 
-/* ---- faults ---- */
-
-static void restart(struct sim_node *n, const struct sim_event *ev)
-{
-	(void)n;
-	sim_start(&sim.nodes[ev->a]);
-}
-
-static void kill_node(struct sim_node *n)
-{
-	if (sim_between(0, 1) == 0)
-		sim_crash(n);
-	else
-		sim_cut_power(n);
-	sim_later(NULL, (struct sim_event){.at = sim_between(0, MS(1500)),
-					   .fn = restart,
-					   .a = n->id - 1});
-}
-
-static void fault(void)
-{
-	struct sim_node *n = &sim.nodes[sim_between(0, NODES - 1)];
-	uint64_t what = sim_between(0, sim.silent_faults ? 15 : 9);
-	uint64_t until = sim.now + sim_between(0, MS(4000));
-
-	faults++;
-	if (sim_leader() != NULL && sim_between(0, 2) == 0)
-		n = sim_leader();
-	sim_note("fault %" PRIu64 " at %" PRIu64, what, n->id);
-	if (what == 0) {
-		for (size_t i = 0; i < NODES; i++)
-			kill_node(&sim.nodes[i]);
-	} else if (what < 7) {
-		kill_node(n);
-	} else if (what == 7) {
-		sim_disconnect(n, MS(10));
-	} else if (what < 10) {
-		n->disk.idle_at = until > n->disk.idle_at ? until : n->disk.idle_at;
-	} else if (what < 13) {
-		n->paused_until = until > n->paused_until ? until : n->paused_until;
-	} else {
-		n->cut_until = until;
-		sim_disconnect(n, MS(3000));
-	}
-}
-
 /* ---- a seed ---- */
 
 static void check_history(void)
@@ -543,7 +495,7 @@ static void play(bool with_ballast)
 	for (uint64_t until = sim.now + FAULTS_US;
 	     sim.now < until && sim_run_for(MS(20));) {
 		if (sim_between(0, 60) == 0)
-			fault();
+			sim_fault();
 		if (sim.now > FAULTS_US / 2)
 			sim.format = JSL_STORE_FORMAT;
 		act(1);
@@ -582,7 +534,7 @@ static void play_seed(uint64_t seed, bool trace)
 
 int main(int argc, char **argv)
 {
-	uint64_t events = 0, runs = 0, loads = 0, first = 1, last;
+	uint64_t events = 0, faults = 0, runs = 0, loads = 0, first = 1, last;
 	double began = options_seconds();
 	struct options o;
 
@@ -594,6 +546,7 @@ int main(int argc, char **argv)
 	for (uint64_t seed = first; seed <= last; seed++) {
 		play_seed(seed, o.trace);
 		events += sim.events;
+		faults += sim.faults;
 		runs += sim.n_runs;
 		loads += sim.loads;
 		sim_deinit();
