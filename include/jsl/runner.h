@@ -213,6 +213,8 @@ struct jsl_runner_opts {
 	size_t n_network;		 /**< At most JSL_RUNNER_NETWORK_MAX. */
 	jsl_runner_reserved_fn reserved; /**< Refuses further addresses; may be NULL. */
 	void *reserved_arg; /**< Passed to reserved; borrowed, must outlive the runner. */
+	/** Not 0: accept jsl_spec.loopback. Otherwise it ends as JSL_STATUS_SECURITY. */
+	uint64_t loopback;
 };
 
 /**

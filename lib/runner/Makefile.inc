@@ -17,7 +17,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/instance.c \
 	%D%/jdk.c %D%/jdk.h \
 	%D%/jdk_paths.c \
-	%D%/job.c \
+	%D%/job.c %D%/job_sockets.c \
 	%D%/lines.c %D%/lines.h \
 	%D%/live.c %D%/live.h \
 	%D%/network.c %D%/network.h \
@@ -29,6 +29,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/runner_check.c \
 	%D%/schedule.c \
 	%D%/shelf.c %D%/shelf.h \
+	%D%/sockets.c %D%/sockets.h \
 	%D%/stage.c %D%/stage.h \
 	%D%/start.c \
 	%D%/verdict.c %D%/verdict.h \
@@ -42,7 +43,7 @@ pkglibexec_PROGRAMS += %D%/jsl-box
 %C%_jsl_box_SOURCES = %D%/box/jsl-box.c %D%/box/set_up.c %D%/box/class_files.c \
 	%D%/box/feed.c %D%/box/filter.c %D%/box/filter_table.c %D%/box/filter_table.h \
 	%D%/box/instance.c %D%/box/measure.c %D%/box/report.c %D%/box/sweep.c \
-	%D%/box/box.h %D%/box/box_proto.h
+	%D%/box/filter_sockets.c %D%/box/network.c %D%/box/box.h %D%/box/box_proto.h
 %C%_jsl_box_CFLAGS = $(JSL_CFLAGS) $(SECCOMP_CFLAGS)
 %C%_jsl_box_LDFLAGS =
 %C%_jsl_box_LDADD = $(SECCOMP_LIBS)

@@ -22,6 +22,7 @@
 #include "runner/bundle.h"
 #include "runner/command.h"
 #include "runner/files.h"
+#include "runner/sockets.h"
 
 #define BOX_IN_BOX     "/jsl/jsl-box"
 #define JAR_IN_BOX     "/jsl/agent.jar"
@@ -82,6 +83,15 @@ static void add_bind(struct jsl_runner__command *c, const char *how, const char 
 	add(c, "%s", to);
 }
 
+/** Let bubblewrap copy the content of @fd to the read-only file @to. */
+static void add_copy(struct jsl_runner__command *c, const char *mode, int fd,
+		     const char *to)
+{
+	add_all(c, (const char *const[]){"--perms", mode, "--ro-bind-data", NULL});
+	add(c, "%d", fd);
+	add(c, "%s", to);
+}
+
 static const struct jsl_runner__jdk *jdk_of(const struct jsl_runner__host *host,
 					    const struct jsl_runner__profile *p)
 {
@@ -114,14 +124,10 @@ static void add_library_links(struct jsl_runner__command *c)
 static void add_jar(struct jsl_runner__command *c, const struct jsl_runner__host *host,
 		    const struct jsl_runner__profile *p)
 {
-	if (host->jar_by_path && (p->archive != NULL || p->kind == JSL_VM_ARCHIVER)) {
+	if (host->jar_by_path && (p->archive != NULL || p->kind == JSL_VM_ARCHIVER))
 		add_bind(c, "--ro-bind", host->jar, JAR_IN_BOX);
-	} else {
-		add_all(c,
-			(const char *const[]){"--perms", "0444", "--ro-bind-data", NULL});
-		add(c, "%d", JSL_BOX_FD_JAR);
-		add(c, JAR_IN_BOX);
-	}
+	else
+		add_copy(c, "0444", JSL_BOX_FD_JAR, JAR_IN_BOX);
 	if (p->archive != NULL)
 		add_bind(c, "--ro-bind-try", p->archive, ARCHIVE_IN_BOX);
 	for (size_t i = 0; i < host->classpath.n; i++)
@@ -155,6 +161,15 @@ static void add_fonts(struct jsl_runner__command *c)
 		add_bind(c, "--ro-bind-try", dirs[i], dirs[i]);
 }
 
+/** The names of hosts that a sandbox with sockets can resolve. */
+static void add_names(struct jsl_runner__command *c, const struct jsl_runner__profile *p)
+{
+	if (!p->has_sockets)
+		return;
+	add_copy(c, "0444", JSL_BOX_FD_HOSTS, "/etc/hosts");
+	add_copy(c, "0444", JSL_BOX_FD_NSSWITCH, "/etc/nsswitch.conf");
+}
+
 static void add_tree(struct jsl_runner__command *c, const struct jsl_runner__host *host,
 		     const struct jsl_runner__profile *p)
 {
@@ -181,9 +196,8 @@ static void add_tree(struct jsl_runner__command *c, const struct jsl_runner__hos
 		add_bind(c, "--symlink", links[i][0], links[i][1]);
 	add_jar(c, host, p);
 	add_files(c, p);
-	add_all(c, (const char *const[]){"--perms", "0555", "--ro-bind-data", NULL});
-	add(c, "%d", JSL_BOX_FD_SELF);
-	add(c, BOX_IN_BOX);
+	add_names(c, p);
+	add_copy(c, "0555", JSL_BOX_FD_SELF, BOX_IN_BOX);
 	add_all(c, (const char *const[]){"--proc", "/proc", "--dir", "/tmp", "--dir",
 					 JSL_BOX_CLASSES, "--remount-ro", "/", "--chdir",
 					 "/", NULL});
@@ -195,9 +209,9 @@ static void add_bwrap(struct jsl_runner__command *c, const struct jsl_runner__ho
 	static const char *const namespaces[] = {
 		"--unshare-user", "--unshare-pid", "--unshare-net", "--unshare-ipc",
 		"--unshare-uts", "--unshare-cgroup-try", "--as-pid-1", "--new-session",
-		"--die-with-parent", "--hostname", "jsl", "--clearenv",
+		"--die-with-parent", "--hostname", JSL_RUNNER__HOSTNAME, "--clearenv",
 		/*
-		 * jsl-box needs these to mount /tmp, to take the loopback down and to
+		 * jsl-box needs these to mount /tmp, to set up the network and to
 		 * empty the bounding set. Then it drops them.
 		 */
 		"--cap-add", "CAP_SYS_ADMIN", "--cap-add", "CAP_NET_ADMIN", "--cap-add",
@@ -281,6 +295,8 @@ static void add_box(struct jsl_runner__command *c, const struct jsl_runner__host
 		add(c, JSL_BOX_NATIVE);
 	if (p->in_task)
 		add(c, JSL_BOX_CHDIR "%s", jsl_runner__command_task(host, p->bundle));
+	if (p->has_sockets)
+		add(c, JSL_BOX_SOCKETS);
 	add(c, "--");
 }
 
@@ -479,12 +495,13 @@ bool jsl_runner__profile_is_same(const struct jsl_runner__profile *a,
 	       a->processes == b->processes && a->disk_mb == b->disk_mb &&
 	       a->inodes == b->inodes && a->stack_mb == b->stack_mb &&
 	       a->bundle == b->bundle && a->opens == b->opens &&
-	       a->in_task == b->in_task && a->files_id == b->files_id;
+	       a->in_task == b->in_task && a->files_id == b->files_id &&
+	       a->has_sockets == b->has_sockets && a->network_id == b->network_id;
 }
 
-bool jsl_runner__profile_has_files(const struct jsl_runner__profile *p)
+bool jsl_runner__profile_is_custom(const struct jsl_runner__profile *p)
 {
-	return p->bundle != NULL || p->files_id != 0;
+	return p->bundle != NULL || p->files_id != 0 || p->network_id != 0;
 }
 
 uint64_t jsl_runner__profile_descriptors(const struct jsl_runner__profile *p)

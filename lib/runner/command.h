@@ -4,8 +4,9 @@
 
 /*
  * The command line of a box: [bwrap …] jsl-box … -- java …. It is an argument vector and
- * never passes through a shell. From a job it takes only numbers: the limits, and the
- * length of its class path. The paths of its files are those of the runner.
+ * never passes through a shell. From a job it takes only numbers: the limits, the
+ * length of its class path, and the ports of its destinations. The paths of its files are
+ * those of the runner.
  */
 
 #include <jsl/job.h>
@@ -19,6 +20,7 @@
 
 struct jsl_runner__bundle;
 struct jsl_runner__files;
+struct jsl_runner__sockets;
 
 struct jsl_runner__command {
 	char *argv[JSL_RUNNER__ARGS_MAX + 1];
@@ -53,6 +55,10 @@ struct jsl_runner__profile {
 	/* A JVM with stored files serves only the job that has them. */
 	uint64_t files_id;		       /* 0: none */
 	const struct jsl_runner__files *files; /* borrowed for the start */
+	bool has_sockets; /* never without a sandbox: such a JVM has those of the host */
+	/* A JVM with destinations serves only the job that has them. */
+	uint64_t network_id;			   /* 0: none */
+	const struct jsl_runner__sockets *sockets; /* borrowed for the start */
 };
 
 /**
@@ -67,8 +73,8 @@ void jsl_runner__profile_make(enum jsl_runner__kind kind,
 bool jsl_runner__profile_is_same(const struct jsl_runner__profile *a,
 				 const struct jsl_runner__profile *b);
 
-/** True if the JVM sees files that came from a user. */
-bool jsl_runner__profile_has_files(const struct jsl_runner__profile *p);
+/** True if the JVM has files or destinations that came from a user. */
+bool jsl_runner__profile_is_custom(const struct jsl_runner__profile *p);
 
 /** The limit of open files: each jar of the class path needs one. */
 uint64_t jsl_runner__profile_descriptors(const struct jsl_runner__profile *p);

@@ -25,7 +25,7 @@
 #include "runner/lines.h"
 #include "runner/runner_int.h"
 
-enum { FREEZE_AFTER_US = 1000000, TRACE_MAX = 1 << 16 };
+enum { IDLE_AFTER_US = 1000000, TRACE_MAX = 1 << 16 };
 
 enum state { STARTING, READY, DRAINING, ENDED };
 
@@ -71,14 +71,14 @@ static uint64_t deadline(const struct jsl_instance *i, uint64_t now)
 {
 	const struct jsl_runner__vm *vm = vm_of(i);
 
-	if (vm == NULL || vm->state != JSL_VM_BUSY || vm->service.frozen)
+	if (vm == NULL || vm->state != JSL_VM_BUSY || vm->service.idle)
 		return UINT64_MAX;
 	if (i->state == STARTING)
 		return i->rest_us + (uint64_t)i->opts.start_ms * 1000;
 	if (i->calls.n_places == 0)
-		return i->rest_us + FREEZE_AFTER_US;
+		return i->rest_us + IDLE_AFTER_US;
 	/* The end of the last call then needs no earlier timer. */
-	return jsl_min(jsl_runner__calls_deadline(&i->calls), now + FREEZE_AFTER_US);
+	return jsl_min(jsl_runner__calls_deadline(&i->calls), now + IDLE_AFTER_US);
 }
 
 /** Let the timer fire at the deadline or earlier. */
@@ -145,7 +145,7 @@ static void check_calls(struct jsl_instance *i, struct jsl_runner__vm *vm, uint6
 	if (jsl_runner__calls_expire(&i->calls, &timeout, now))
 		drain(i, timeout.status, timeout.message);
 	if (i->state == READY && i->calls.n_places == 0 && now >= deadline(i, now)) {
-		jsl_runner__vm_freeze(vm, true);
+		jsl_runner__vm_set_idle(vm, true);
 		jsl_runner__lines_flush(&i->lines);
 	}
 	tell_soon(i);
@@ -585,7 +585,7 @@ static int send_call(struct jsl_instance *i, const struct jsl_call *call, size_t
 	(void)evbuffer_commit_space(vm->to_vm, &room, 1);
 	open->offset = i->input_bytes;
 	i->input_bytes += room.iov_len;
-	jsl_runner__vm_freeze(vm, false);
+	jsl_runner__vm_set_idle(vm, false);
 	event_active(&i->flush, EV_TIMEOUT, 0);
 	settle(i, now);
 	return 0;

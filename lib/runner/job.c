@@ -68,6 +68,11 @@ void jsl_runner__job_profile(const struct jsl_runner_job *job, enum jsl_runner__
 	ret_profile->in_task = job->in_task;
 	ret_profile->files_id = job->files.id;
 	ret_profile->files = &job->files;
+	if (job->r->host.isolation == JSL_ISOLATION_NONE)
+		return;
+	ret_profile->has_sockets = jsl_runner__sockets_exist(&job->sockets);
+	ret_profile->network_id = job->network_id;
+	ret_profile->sockets = &job->sockets;
 }
 
 /** Rule 8: the name of a file must stay inside the working directory. */
@@ -329,10 +334,14 @@ int jsl_runner__job_make(struct jsl_runner_job **ret_job, struct jsl_runner *r,
 	err = copy_spec(job, spec);
 	if (err == 0)
 		err = jsl_runner__gather_files(job, spec);
+	if (err == 0)
+		err = jsl_runner__sockets_init(&job->sockets, spec);
 	if (err != 0) {
 		jsl_runner__job_free(job);
 		return err;
 	}
+	if (job->sockets.n_to > 0)
+		job->network_id = ++r->last_network_id;
 	*ret_job = job;
 	return 0;
 }
@@ -378,6 +387,7 @@ void jsl_runner__job_free(struct jsl_runner_job *job)
 	free(job->input);
 	jsl_runner__verdict_drop(&job->verdict);
 	jsl_runner__gather_deinit(job);
+	jsl_runner__sockets_deinit(&job->sockets);
 	jsl_runner__output_deinit(&job->output);
 	jsl_runner__live_deinit(&job->live);
 	jsl_runner__result_deinit(&job->result);
@@ -403,6 +413,7 @@ void jsl_runner__job_admit(struct jsl_runner_job *job)
 	jsl_list_remove(&job->link);
 	jsl_list_push_back(&job->r->active, &job->link);
 	job->r->n_active += jsl_runner__job_has_slot(job);
+	jsl_runner__job_check_sockets(job);
 }
 
 void jsl_runner__job_serves(struct jsl_runner_job *job)

@@ -316,6 +316,11 @@ static int exceeded(struct jsl_runner__result *res, const struct jsl_runner__fac
 		err = jsl_runner__result_set(res, JSL_STATUS_MEMORY_LIMIT,
 					     "Memory limit exceeded: %u MB",
 					     limits->memory_mb);
+	else if (f->used.hit == JSL_BOX_HIT_SOCKETS)
+		err = jsl_runner__result_set(res, JSL_STATUS_MEMORY_LIMIT,
+					     "Socket limit exceeded: %llu, with those "
+					     "that are closed but unread",
+					     (unsigned long long)f->used.sockets_max);
 	else if (f->used.hit == JSL_BOX_HIT_FROZEN)
 		err = jsl_runner__result_set(
 			res, JSL_STATUS_TIME_LIMIT,

@@ -112,12 +112,21 @@ static void add_layer(struct jsl_runner *r, const char *name)
 /** The layers of isolation that boxes have, as every result lists them (rule 5). */
 static void find_layers(struct jsl_runner *r)
 {
-	static const char *const sandbox[] = {
-		"user-namespace",    "pid-namespace",	   "mount-namespace",
-		"network-namespace", "ipc-namespace",	   "uts-namespace",
-		"read-only-root",    "sized-tmpfs",	   "no-capabilities",
-		"no-new-privileges", "system-call-filter", "resource-limits",
-		"memory-watch",	     "clean-environment",  "new-session"};
+	static const char *const sandbox[] = {"user-namespace",
+					      "pid-namespace",
+					      "mount-namespace",
+					      "network-namespace",
+					      "ipc-namespace",
+					      "uts-namespace",
+					      "read-only-root",
+					      "sized-tmpfs",
+					      "no-capabilities",
+					      "no-new-privileges",
+					      JSL_RUNNER__FILTER_LAYER,
+					      "resource-limits",
+					      "memory-watch",
+					      "clean-environment",
+					      "new-session"};
 	bool memory = false, pids = false;
 
 	r->n_layers = 0;
@@ -186,6 +195,7 @@ static void init(struct jsl_runner *r, const struct jsl_runner_opts *opts)
 	r->slots = or_default(opts->slots, cores > 0 ? (uint32_t)cores : 1);
 	r->host.isolation = opts->isolation;
 	r->host.native = opts->native != 0;
+	r->loopback = opts->loopback != 0;
 	r->can_background = jsl_runner__child_can_background();
 	set_limits(&r->limits, &opts->limits);
 	r->stack_mb = opts->stack_mb != 0 ? (uint32_t)opts->stack_mb : 1;

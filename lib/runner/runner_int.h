@@ -36,6 +36,7 @@
 #include "runner/relay.h"
 #include "runner/result.h"
 #include "runner/shelf.h"
+#include "runner/sockets.h"
 #include "runner/stage.h"
 #include "runner/verdict.h"
 
@@ -59,6 +60,7 @@
 #define JSL_RUNNER__BACKOFF_MAX_MS    10000
 #define JSL_RUNNER__SETUP_TEXT_MAX    4096
 #define JSL_RUNNER__LAYERS_MAX	      20
+#define JSL_RUNNER__FILTER_LAYER      "system-call-filter"
 #define JSL_RUNNER__NO_BWRAP	      "bubblewrap is not installed"
 
 struct evbuffer;
@@ -83,7 +85,7 @@ enum jsl_runner__vm_state {
 /** The state of a run JVM that is an instance; see vm_serve.c. */
 struct jsl_runner__service {
 	struct jsl_box_gauges *gauges; /* mapped; NULL: the JVM is no instance */
-	bool frozen;
+	bool idle;		       /* it has had no call for a while */
 	uint64_t owner, share;
 	double part;			 /* of its owner's share */
 	uint32_t weight;		 /* as its control group has it */
@@ -158,6 +160,8 @@ struct jsl_runner_job {
 	bool compile_only, compiled;
 	bool has_handler, try_start;
 	struct jsl_runner__files files;
+	struct jsl_runner__sockets sockets;
+	uint64_t network_id; /* see jsl_runner__profile */
 	bool has_input_file;
 	struct jsl_runner__bundle *bundle; /* NULL: no archive and no jars */
 	bool opens;    /* it is the opener of its bundle, and has no slot */
@@ -204,6 +208,8 @@ struct jsl_runner {
 	gid_t gid;
 	bool can_background;
 	enum jsl_runner__pid_ns pid_ns; /* of boxes; see vm_spawn.c */
+	bool loopback;			/* see jsl_runner_opts */
+	uint64_t last_network_id;
 	bool warm;
 	struct event work;	/* the schedule */
 	struct event retry;	/* a failed start may be repeated */
@@ -307,7 +313,8 @@ int jsl_runner__vm_spawn(struct jsl_runner__vm *vm);
 /** As jsl_runner__vm_go(), for the job of an instance. Returns 0 or -errno. */
 int jsl_runner__vm_serve(struct jsl_runner__vm *vm, struct jsl_runner_job *job,
 			 const struct jsl_instance_opts *opts);
-void jsl_runner__vm_freeze(struct jsl_runner__vm *vm, bool frozen);
+/** W7: an idle instance is frozen, unless its sockets forbid that. */
+void jsl_runner__vm_set_idle(struct jsl_runner__vm *vm, bool idle);
 void jsl_runner__service_deinit(struct jsl_runner__vm *vm);
 void jsl_runner__reweigh(evutil_socket_t fd, short what, void *arg);
 
@@ -363,6 +370,13 @@ void jsl_runner__job_finish(struct jsl_runner_job *job, enum jsl_status status);
 /** Finish the job with @text as its message. */
 void jsl_runner__job_fail(struct jsl_runner_job *job, enum jsl_status status,
 			  const char *text);
+
+/* job_sockets.c */
+/** Finish the job if it asks for sockets that the operator does not allow. */
+void jsl_runner__job_check_sockets(struct jsl_runner_job *job);
+/** List the layers of isolation that the job's box has. Returns their number. */
+size_t jsl_runner__job_layers(const struct jsl_runner_job *job,
+			      const char *ret_layers[JSL_RUNNER__LAYERS_MAX]);
 
 /* gather.c */
 /** Note the stored files, or the bundle, that the job needs. Return 0 or an error. */

@@ -349,10 +349,11 @@ static bool is_resting(const struct jsl_runner *r)
 	return !r->warm && jsl_list_empty(&r->active) && jsl_runner__fit_is(r);
 }
 
-/** True if @vm has the files of a job that has gone. They may vanish during its start. */
+/** True if @vm was made for a job that has gone. Its files may vanish during its start.
+ */
 static bool is_orphan(const struct jsl_runner *r, const struct jsl_runner__vm *vm)
 {
-	return jsl_runner__profile_has_files(&vm->profile) &&
+	return jsl_runner__profile_is_custom(&vm->profile) &&
 	       demand(r, &vm->profile, NULL) == 0;
 }
 
@@ -417,9 +418,10 @@ static bool deliver(struct jsl_runner *r)
 		struct jsl_runner_job *job = jsl_container_of(
 			jsl_list_pop_front(&r->finished), struct jsl_runner_job, link);
 		struct jsl_result *result = &job->result.value;
+		const char *layers[JSL_RUNNER__LAYERS_MAX];
 
-		result->isolation = r->layers;
-		result->n_isolation = r->n_layers;
+		result->isolation = layers;
+		result->n_isolation = jsl_runner__job_layers(job, layers);
 		jsl_runner__gather_deinit(job); /* the callback may free the runner */
 		r->gone = &gone;
 		job->done(job->arg, result);

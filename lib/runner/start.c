@@ -180,7 +180,7 @@ static void back_off(struct jsl_runner *r, const struct jsl_runner__profile *p)
 	r->backoff_ms = r->backoff_ms == 0 ? JSL_RUNNER__BACKOFF_MS : r->backoff_ms * 2;
 	if (r->backoff_ms > JSL_RUNNER__BACKOFF_MAX_MS)
 		r->backoff_ms = JSL_RUNNER__BACKOFF_MAX_MS;
-	if (!jsl_runner__profile_has_files(p))
+	if (!jsl_runner__profile_is_custom(p))
 		r->not_before_us = jsl_now_us() + (uint64_t)r->backoff_ms * 1000;
 }
 
@@ -220,7 +220,7 @@ void jsl_runner__start_failed(struct jsl_runner *r, struct jsl_runner__vm *vm,
 		return;
 	}
 	if (vm->archived && !vm->was_ready && !vm->outdated &&
-	    !jsl_runner__profile_has_files(&vm->profile)) /* these may be the cause */
+	    !jsl_runner__profile_is_custom(&vm->profile)) /* these may be the cause */
 		jsl_runner__archives_doubt(r, &vm->profile);
 	r->stats.starts_failed++;
 	describe(r, vm, layer, text);

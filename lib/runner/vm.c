@@ -711,8 +711,9 @@ int jsl_runner__vm_new(struct jsl_runner *r, const struct jsl_runner__profile *p
 	vm->archived = profile->archive != NULL;
 	err = jsl_runner__vm_spawn(vm);
 	vm_watch(vm); /* also after an error: the clean-up removes these events */
-	vm->profile.archive = NULL; /* both are borrowed for the start */
+	vm->profile.archive = NULL; /* these are borrowed for the start */
 	vm->profile.files = NULL;
+	vm->profile.sockets = NULL;
 	if (err != 0) {
 		jsl_runner__vm_free(vm);
 		return err;

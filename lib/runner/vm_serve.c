@@ -27,7 +27,7 @@ enum {
 
 static bool is_awake(const struct jsl_runner__vm *vm)
 {
-	return vm->service.gauges != NULL && !vm->service.frozen &&
+	return vm->service.gauges != NULL && !vm->service.idle &&
 	       vm->state == JSL_VM_BUSY;
 }
 
@@ -159,13 +159,14 @@ int jsl_runner__vm_serve(struct jsl_runner__vm *vm, struct jsl_runner_job *job,
 	return 0;
 }
 
-void jsl_runner__vm_freeze(struct jsl_runner__vm *vm, bool frozen)
+void jsl_runner__vm_set_idle(struct jsl_runner__vm *vm, bool idle)
 {
 	assert(vm->service.gauges != NULL);
-	if (vm->service.frozen == frozen)
+	if (vm->service.idle == idle)
 		return;
-	vm->service.frozen = frozen;
-	jsl_runner__vm_tell(vm, frozen ? JSL_BOX_FREEZE : JSL_BOX_THAW, 0);
+	vm->service.idle = idle;
+	if (jsl_runner__sockets_allow_freezing(&vm->job->sockets))
+		jsl_runner__vm_tell(vm, idle ? JSL_BOX_FREEZE : JSL_BOX_THAW, 0);
 	reweigh_soon(vm->r);
 }
 

@@ -18,12 +18,13 @@
 
 #include <jsl/err.h>
 
+#include "base/cleanup.h"
 #include "base/log.h"
 #include "io/release.h"
 #include "runner/box/box_proto.h"
 #include "runner/runner_int.h"
 
-enum { CHILD_FDS = JSL_BOX_FD_CLASSES + 1 };
+enum { CHILD_FDS = JSL_BOX_FD_NSSWITCH + 1 };
 
 static int set_nonblocking(int fd)
 {
@@ -91,6 +92,27 @@ static int open_file(const char *path, int *ret_fd)
 	return *ret_fd < 0 ? -errno : 0;
 }
 
+/** A file in memory with @text, which its reader gets from the start. */
+static int make_text(const char *text, int *ret_fd)
+{
+	ssize_t n;
+
+	*ret_fd = memfd_create("jsl-text", MFD_CLOEXEC);
+	if (*ret_fd < 0)
+		return -errno;
+	n = pwrite(*ret_fd, text, strlen(text), 0);
+	return n < 0 ? -errno : (size_t)n < strlen(text) ? -ENOMEM : 0;
+}
+
+/** The C library looks names up in /etc/hosts alone, so an unlisted one fails at once. */
+static int make_names(const struct jsl_runner__sockets *sockets, int *theirs)
+{
+	jsl_autofree char *hosts = jsl_runner__sockets_hosts(sockets);
+	int err = hosts != NULL ? make_text(hosts, &theirs[JSL_BOX_FD_HOSTS]) : -ENOMEM;
+
+	return err != 0 ? err : make_text("hosts: files\n", &theirs[JSL_BOX_FD_NSSWITCH]);
+}
+
 static int make_streams(struct jsl_runner__vm *vm, int *theirs)
 {
 	int err = make_stream(vm, &vm->frames, &theirs[JSL_BOX_FD_REPORT]);
@@ -133,6 +155,8 @@ static int make_ends(struct jsl_runner__vm *vm, int *theirs)
 		err = open_file(vm->r->host.jar, &theirs[JSL_BOX_FD_JAR]);
 	if (err == 0)
 		err = open_file(vm->r->host.box, &theirs[JSL_BOX_FD_SELF]);
+	if (err == 0 && vm->profile.has_sockets)
+		err = make_names(vm->profile.sockets, theirs);
 	vm->to_vm = evbuffer_new();
 	return err == 0 && vm->to_vm == NULL ? -ENOMEM : err;
 }
@@ -183,7 +207,7 @@ static int spawn(struct jsl_runner__vm *vm, int *theirs)
 	struct jsl_runner *r = vm->r;
 	struct jsl_runner__child_opts o = {
 		.fds = theirs,
-		.n_fds = CHILD_FDS,
+		.n_fds = vm->profile.has_sockets ? CHILD_FDS : JSL_BOX_FD_HOSTS,
 		.drop = r->drop,
 		.uid = r->uid,
 		.gid = r->gid,

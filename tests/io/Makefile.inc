@@ -161,3 +161,7 @@ io_tests += %D%/test_runner_live %D%/test_runner_spec
 # Stored files from the application.
 io_tests += %D%/test_runner_files
 %C%_test_runner_files_SOURCES = %D%/test_runner_files.c $(runner_fixture)
+# Sandboxes with sockets.
+sockets_fixture = %D%/sockets_fixture.h $(instance_fixture)
+io_tests += %D%/test_runner_loopback
+%C%_test_runner_loopback_SOURCES = %D%/test_runner_loopback.c $(sockets_fixture)

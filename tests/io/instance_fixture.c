@@ -80,6 +80,9 @@ void instance_begin(struct instance *t, struct fixture *f, const char *source)
 	struct jsl_spec spec = {.sources = &file,
 				.n_sources = 1,
 				.limits = f->limits,
+				.network = f->network,
+				.n_network = f->n_network,
+				.loopback = f->loopback,
 				.files = f->files,
 				.n_files = f->n_files,
 				.handler = "H"};

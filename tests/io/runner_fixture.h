@@ -19,6 +19,9 @@ struct fixture {
 	struct jsl_limits limits; /* of the next job */
 	const char *input, *jdk, *main, *handler;
 	uint64_t stack_mb, compile_only, assertions, find_handler, try_start;
+	const char *const *network;
+	size_t n_network;
+	uint64_t loopback;
 	const struct jsl_file *files;
 	size_t n_files;
 	const struct jsl_stored_file *input_file, *expected_file;

@@ -175,6 +175,7 @@ static const struct jsl_conf__key runner_keys[] = {
 	WORD("isolation", runner.isolation, isolation_words, JSL_ISOLATION_SANDBOX),
 	WORD("cgroup", runner.cgroup, cgroup_words, JSL_CGROUP_AUTO),
 	BOOL("archive", runner.archive, 1),
+	BOOL("loopback", runner.loopback, 0),
 	U32("file-cache-mb", runner.file_cache_mb, 1, 16777216, 2048),
 	U32("unpacked-mb", runner.unpacked_mb, 1, 16777216, 2048),
 	{0},

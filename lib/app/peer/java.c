@@ -47,6 +47,7 @@ void java_opts(const struct jsl_conf *conf, struct java_parts *parts,
 	ret_opts->network = (const char *const *)conf->functions.network.items;
 	ret_opts->n_network = conf->functions.network.n;
 	ret_opts->stack_mb = conf->runner.stack_mb;
+	ret_opts->loopback = conf->runner.loopback;
 	ret_opts->agent_jar =
 		daemon_part("JSL_AGENT_JAR", "jsl-agent.jar", parts->agent_jar);
 	ret_opts->box = daemon_part("JSL_BOX", "jsl-box", parts->box);

@@ -329,6 +329,8 @@ int peer_store_init(struct peer_store *p, struct daemon_node *owner,
 	node->on_service = on_service;
 	node->service_arg = p;
 	node->features |= JSL_FEATURE_HANDLERS | JSL_FEATURE_FILES | JSL_FEATURE_WORLD;
+	if (owner->daemon->conf->runner.loopback)
+		node->features |= JSL_FEATURE_LOOPBACK;
 	node->on_request = on_request;
 	node->on_request_cancelled = on_request_cancelled;
 	node->request_arg = p;

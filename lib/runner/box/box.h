@@ -20,6 +20,7 @@ struct box_opts {
 	bool sandbox;	     /* false: isolation "none" */
 	bool own_dir;	     /* without a sandbox: new directories below /tmp */
 	bool native;	     /* programs may execute their own files */
+	bool sockets;	     /* the loopback is up, and the filter allows TCP and UDP */
 	const char *dir;     /* the working directory; NULL: the usual one */
 	uint64_t disk_bytes; /* of /tmp */
 	uint64_t inodes;
@@ -48,6 +49,12 @@ void box_die(const char *layer, int err) __attribute__((noreturn));
  */
 int box_set_up(const struct box_opts *o);
 
+/** Set up the network namespace of a sandbox. This needs CAP_NET_ADMIN. */
+void box_set_up_network(const struct box_opts *o);
+
+/** Count all sockets of the namespace, also closed ones. Returns false with errno. */
+bool box_count_sockets(uint64_t *ret_n);
+
 /** Give @java its final limits, which it cannot raise. */
 void box_fix_limits(const struct box_opts *o, pid_t java,
 		    const struct jsl_box_room *room);
@@ -63,9 +70,10 @@ pid_t box_start(const struct box_opts *o, int *ret_listener);
 
 /**
  * Load the filter for this process and its children: calls outside the table are denied.
- * Returns 0 with a descriptor that receives the denied calls, or -errno.
+ * @sockets adds a second table. Returns 0 with a descriptor that receives the denied
+ * calls, or -errno.
  */
-int box_filter_load(int *ret_listener);
+int box_filter_load(bool sockets, int *ret_listener);
 
 /** Take the denied call that waits. Returns false if its caller has ended. */
 bool box_filter_take(int listener, uint64_t *ret_id, int *ret_nr);

@@ -20,7 +20,10 @@ enum {
 	JSL_BOX_FD_JAR = 8,  /* read by bwrap */
 	JSL_BOX_FD_SELF = 9, /* read by bwrap */
 	/* a file in memory, which gets the CLASS fields of a job (vm_frame.h) */
-	JSL_BOX_FD_CLASSES = 10
+	JSL_BOX_FD_CLASSES = 10,
+	/* only for a sandbox with sockets; bwrap copies them to /etc */
+	JSL_BOX_FD_HOSTS = 11,
+	JSL_BOX_FD_NSSWITCH = 12
 };
 
 #define JSL_BOX_FEED	 "feed"		 /* the mode of runner/feed.h */
@@ -28,8 +31,9 @@ enum {
 #define JSL_BOX_UNPACKED "jsl-unpacked-" /* begins the names that it removes */
 
 /* Options of jsl-box. */
-#define JSL_BOX_NATIVE "native" /* /tmp and the mounts below are executable */
-#define JSL_BOX_CHDIR  "dir="	/* and then java's working directory */
+#define JSL_BOX_NATIVE	"native"  /* /tmp and the mounts below are executable */
+#define JSL_BOX_CHDIR	"dir="	  /* and then java's working directory */
+#define JSL_BOX_SOCKETS "sockets" /* only for a sandbox: see box_opts.sockets */
 
 /* The places of a bundle (runner/bundle.h) in a sandbox, and of the stored file %zu. */
 #define JSL_BOX_TASK   "/var/task"
@@ -69,11 +73,13 @@ enum jsl_box_hit {
 	JSL_BOX_HIT_NONE,
 	JSL_BOX_HIT_CPU,
 	JSL_BOX_HIT_MEMORY,
-	JSL_BOX_HIT_FROZEN /* a frozen instance used CPU time */
+	JSL_BOX_HIT_FROZEN, /* a frozen instance used CPU time */
+	JSL_BOX_HIT_SOCKETS
 };
 
 #define JSL_BOX_FILES	  256  /* open files of a process; a JVM needs about ten */
 #define JSL_BOX_FILES_MAX 1792 /* the most that jsl_box_room.files may ask for */
+#define JSL_BOX_BACKLOG	  128  /* connections to a destination that wait for the runner */
 
 /**
  * The limits that grow with the concurrency of an instance. A waiting JVM may still get
@@ -90,6 +96,7 @@ struct jsl_box_usage {
 	uint64_t cpu_us;       /* since GO */
 	uint64_t memory_bytes; /* at the peak */
 	uint64_t disk_bytes;   /* of /tmp */
+	uint64_t sockets_max;  /* the limit that JSL_BOX_HIT_SOCKETS means */
 	uint32_t inodes_left;  /* in /tmp */
 	uint32_t hit;	       /* enum jsl_box_hit */
 };

@@ -18,63 +18,112 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/socket.h>
+
+#include "base/util.h"
 
 enum {
 	KERNEL_ROOM = 512
 }; /* the kernel's structs have 80 and 24 bytes today and may grow */
 
-/** A call that this architecture lacks is skipped. */
-static int add(scmp_filter_ctx filter, uint32_t action, const char *call,
-	       unsigned int n_conditions, struct scmp_arg_cmp condition)
+/** A filter under construction. After the first error nothing more is added. */
+struct draft {
+	scmp_filter_ctx filter;
+	int err;
+};
+
+static struct scmp_arg_cmp masked(unsigned int arg, uint64_t mask, uint64_t value)
+{
+	return (struct scmp_arg_cmp){
+		.arg = arg, .op = SCMP_CMP_MASKED_EQ, .datum_a = mask, .datum_b = value};
+}
+
+static struct scmp_arg_cmp equal(unsigned int arg, int value)
+{
+	return masked(arg, BOX_WHOLE, (uint32_t)value);
+}
+
+/** All @n @tests must hold. A call that this architecture lacks is skipped. */
+static void add(struct draft *d, uint32_t action, const char *call, unsigned int n,
+		const struct scmp_arg_cmp *tests)
 {
 	int nr = seccomp_syscall_resolve_name(call);
 
-	if (nr < 0)
-		return 0;
-	return seccomp_rule_add_array(filter, action, nr, n_conditions, &condition);
+	if (d->err == 0 && nr >= 0)
+		d->err = seccomp_rule_add_array(d->filter, action, nr, n, tests);
 }
 
-static int add_all(scmp_filter_ctx filter)
+static void add_table(struct draft *d, const struct box_table *t)
 {
-	const struct scmp_arg_cmp none = {0};
-	int err = 0;
+	for (size_t i = 0; i < t->n_groups; i++)
+		for (const char *const *c = t->groups[i].calls; *c != NULL; c++)
+			add(d, SCMP_ACT_ALLOW, *c, 0, NULL);
+	for (size_t i = 0; i < t->n_conditions; i++) {
+		const struct box_condition *c = &t->conditions[i];
+		struct scmp_arg_cmp test = masked(c->arg, c->mask, c->value);
 
-	for (size_t i = 0; i < box_n_groups; i++)
-		for (const char *const *c = box_groups[i].calls; err == 0 && *c; c++)
-			err = add(filter, SCMP_ACT_ALLOW, *c, 0, none);
-	for (size_t i = 0; err == 0 && i < box_n_conditions; i++) {
-		const struct box_condition *c = &box_conditions[i];
-		struct scmp_arg_cmp condition = {.arg = c->arg,
-						 .op = SCMP_CMP_MASKED_EQ,
-						 .datum_a = c->mask,
-						 .datum_b = c->value};
-
-		err = add(filter, SCMP_ACT_ALLOW, c->call, 1, condition);
+		add(d, SCMP_ACT_ALLOW, c->call, 1, &test);
 	}
-	for (const char *const *c = box_missing; err == 0 && *c != NULL; c++)
-		err = add(filter, SCMP_ACT_ERRNO(ENOSYS), *c, 0, none);
-	return err;
 }
 
-int box_filter_load(int *ret_listener)
+static void add_socket(struct draft *d, const struct box_socket *s, int protocol)
 {
-	scmp_filter_ctx filter = seccomp_init(SCMP_ACT_NOTIFY);
-	int err;
+	const uint32_t flags = SOCK_CLOEXEC | SOCK_NONBLOCK;
+	const struct scmp_arg_cmp tests[] = {equal(0, s->family),
+					     masked(1, ~flags, (uint32_t)s->type),
+					     equal(2, protocol)};
 
-	if (filter == NULL)
+	add(d, SCMP_ACT_ALLOW, "socket", JSL_COUNT(tests), tests);
+}
+
+static void add_option(struct draft *d, const struct box_option *o)
+{
+	const struct scmp_arg_cmp tests[] = {equal(1, o->level), equal(2, o->name)};
+
+	add(d, SCMP_ACT_ALLOW, "getsockopt", JSL_COUNT(tests), tests);
+	if (o->set != BOX_SET_DENIED)
+		add(d, o->set == BOX_SET_ALLOWED ? SCMP_ACT_ALLOW : SCMP_ACT_ERRNO(0),
+		    "setsockopt", JSL_COUNT(tests), tests);
+}
+
+static void add_sockets(struct draft *d)
+{
+	add_table(d, &box_socket_table);
+	for (size_t i = 0; i < box_n_sockets; i++) {
+		add_socket(d, &box_sockets[i], 0);
+		add_socket(d, &box_sockets[i], box_sockets[i].protocol);
+	}
+	for (const int *family = box_missing_families; *family != AF_UNSPEC; family++) {
+		struct scmp_arg_cmp test = equal(0, *family);
+
+		add(d, SCMP_ACT_ERRNO(EAFNOSUPPORT), "socket", 1, &test);
+	}
+	for (size_t i = 0; i < box_n_options; i++)
+		add_option(d, &box_options[i]);
+}
+
+int box_filter_load(bool sockets, int *ret_listener)
+{
+	struct draft d = {.filter = seccomp_init(SCMP_ACT_NOTIFY)};
+
+	if (d.filter == NULL)
 		return -ENOMEM;
 	/*
 	 * Calls of other architectures (32-bit, x32) are all denied; the caller is not
 	 * killed.
 	 */
-	err = seccomp_attr_set(filter, SCMP_FLTATR_ACT_BADARCH, SCMP_ACT_ERRNO(EPERM));
-	if (err == 0)
-		err = add_all(filter);
-	if (err == 0)
-		err = seccomp_load(filter);
-	if (err != 0)
-		return err;
-	*ret_listener = seccomp_notify_fd(filter);
+	d.err = seccomp_attr_set(d.filter, SCMP_FLTATR_ACT_BADARCH,
+				 SCMP_ACT_ERRNO(EPERM));
+	add_table(&d, &box_table);
+	for (const char *const *c = box_missing; *c != NULL; c++)
+		add(&d, SCMP_ACT_ERRNO(ENOSYS), *c, 0, NULL);
+	if (sockets)
+		add_sockets(&d);
+	if (d.err == 0)
+		d.err = seccomp_load(d.filter);
+	if (d.err != 0)
+		return d.err;
+	*ret_listener = seccomp_notify_fd(d.filter);
 	return *ret_listener < 0 ? -EOPNOTSUPP
 				 : 0; /* otherwise nothing would report the call */
 }

@@ -6,11 +6,11 @@
  * C library may use instead of a measured one. Names that an architecture lacks are
  * skipped.
  *
- * Some calls are left out on purpose, although programs could want them: sockets of every
- * family; file locks, leases and inotify, because all boxes share the JDK's files and
- * jobs could signal each other; memory that no limit counts (memfd, shm, message queues);
- * sync, which affects the whole host; and everything that names another process. Signals
- * are allowed, because they cannot leave the box.
+ * Some calls are left out on purpose, although programs could want them: sockets, which
+ * filter_sockets.c adds for some boxes; file locks, leases and inotify, because all boxes
+ * share the JDK's files and jobs could signal each other; memory that no limit counts
+ * (memfd, shm, message queues); sync, which affects the whole host; and everything that
+ * names another process. Signals are allowed, because they cannot leave the box.
  */
 
 #include "config.h"
@@ -25,60 +25,54 @@
 
 #include "base/util.h"
 
-#define CALLS(...)                \
-	(const char *const[])     \
-	{                         \
-		__VA_ARGS__, NULL \
-	}
-
-const struct box_group box_groups[] = {
+static const struct box_group groups[] = {
 	{"memory: heap, code, stacks, mapped files",
-	 CALLS("brk", "mmap", "mprotect", "munmap", "mremap", "madvise", "mincore",
-	       "msync")},
+	 BOX_CALLS("brk", "mmap", "mprotect", "munmap", "mremap", "madvise", "mincore",
+		   "msync")},
 	{"threads, their locks and their ends",
-	 CALLS("futex", "set_tid_address", "set_robust_list", "rseq", "gettid",
-	       "sched_yield", "sched_getaffinity", "sched_getscheduler", "sched_getparam",
-	       "sched_get_priority_min", "sched_get_priority_max", "getpriority",
-	       "getcpu", "membarrier", "exit", "exit_group", "restart_syscall")},
+	 BOX_CALLS("futex", "set_tid_address", "set_robust_list", "rseq", "gettid",
+		   "sched_yield", "sched_getaffinity", "sched_getscheduler",
+		   "sched_getparam", "sched_get_priority_min", "sched_get_priority_max",
+		   "getpriority", "getcpu", "membarrier", "exit", "exit_group",
+		   "restart_syscall")},
 	{"signals: null checks, safepoints, stack banging; between own processes",
-	 CALLS("rt_sigaction", "rt_sigprocmask", "rt_sigreturn", "rt_sigsuspend",
-	       "rt_sigpending", "rt_sigtimedwait", "sigaltstack", "kill", "tkill",
-	       "tgkill", "pause")},
+	 BOX_CALLS("rt_sigaction", "rt_sigprocmask", "rt_sigreturn", "rt_sigsuspend",
+		   "rt_sigpending", "rt_sigtimedwait", "sigaltstack", "kill", "tkill",
+		   "tgkill", "pause")},
 	{"child processes: the JDK's own programs are all there is to execute",
-	 CALLS("fork", "vfork", "execve", "wait4", "waitid")},
+	 BOX_CALLS("fork", "vfork", "execve", "wait4", "waitid")},
 	{"who it is, and its own limits, which can only go down",
-	 CALLS("getpid", "getppid", "getpgrp", "getpgid", "getsid", "getuid", "geteuid",
-	       "getgid", "getegid", "getresuid", "getresgid", "getgroups", "uname",
-	       "sysinfo", "getrusage", "times", "getrlimit", "setrlimit")},
-	{"time", CALLS("clock_gettime", "clock_getres", "clock_nanosleep", "nanosleep",
-		       "gettimeofday", "time")},
-	{"random numbers", CALLS("getrandom")},
+	 BOX_CALLS("getpid", "getppid", "getpgrp", "getpgid", "getsid", "getuid",
+		   "geteuid", "getgid", "getegid", "getresuid", "getresgid", "getgroups",
+		   "uname", "sysinfo", "getrusage", "times", "getrlimit", "setrlimit")},
+	{"time", BOX_CALLS("clock_gettime", "clock_getres", "clock_nanosleep",
+			   "nanosleep", "gettimeofday", "time")},
+	{"random numbers", BOX_CALLS("getrandom")},
 	{"reading and writing what is open",
-	 CALLS("read", "write", "readv", "writev", "pread64", "pwrite64", "preadv",
-	       "pwritev", "lseek", "close", "close_range", "dup", "dup2", "dup3", "pipe",
-	       "pipe2", "eventfd2", "sendfile", "copy_file_range", "fadvise64", "fsync",
-	       "fdatasync", "ftruncate", "fallocate", "getdents64")},
+	 BOX_CALLS("read", "write", "readv", "writev", "pread64", "pwrite64", "preadv",
+		   "pwritev", "lseek", "close", "close_range", "dup", "dup2", "dup3",
+		   "pipe", "pipe2", "eventfd2", "sendfile", "copy_file_range",
+		   "fadvise64", "fsync", "fdatasync", "ftruncate", "fallocate",
+		   "getdents64")},
 	{"waiting for it",
-	 CALLS("poll", "ppoll", "select", "pselect6", "epoll_create", "epoll_create1",
-	       "epoll_ctl", "epoll_wait", "epoll_pwait")},
+	 BOX_CALLS("poll", "ppoll", "select", "pselect6", "epoll_create", "epoll_create1",
+		   "epoll_ctl", "epoll_wait", "epoll_pwait")},
 	{"looking at files",
-	 CALLS("stat", "fstat", "lstat", "newfstatat", "statx", "access", "faccessat",
-	       "faccessat2", "readlink", "readlinkat", "getcwd", "statfs", "fstatfs",
-	       "getxattr", "lgetxattr", "fgetxattr", "listxattr", "llistxattr",
-	       "flistxattr")},
+	 BOX_CALLS("stat", "fstat", "lstat", "newfstatat", "statx", "access", "faccessat",
+		   "faccessat2", "readlink", "readlinkat", "getcwd", "statfs", "fstatfs",
+		   "getxattr", "lgetxattr", "fgetxattr", "listxattr", "llistxattr",
+		   "flistxattr")},
 	{"making and changing files: there is only /tmp where that works",
-	 CALLS("open", "openat", "creat", "truncate", "mkdir", "mkdirat", "rmdir",
-	       "unlink", "unlinkat", "rename", "renameat", "renameat2", "link", "linkat",
-	       "symlink", "symlinkat", "chmod", "fchmod", "fchmodat", "chown", "fchown",
-	       "lchown", "fchownat", "utime", "utimes", "futimesat", "utimensat", "umask",
-	       "chdir", "fchdir")},
+	 BOX_CALLS("open", "openat", "creat", "truncate", "mkdir", "mkdirat", "rmdir",
+		   "unlink", "unlinkat", "rename", "renameat", "renameat2", "link",
+		   "linkat", "symlink", "symlinkat", "chmod", "fchmod", "fchmodat",
+		   "chown", "fchown", "lchown", "fchownat", "utime", "utimes",
+		   "futimesat", "utimensat", "umask", "chdir", "fchdir")},
 };
-const size_t box_n_groups = JSL_COUNT(box_groups);
 
 #define NAMESPACES                                                                     \
 	(CLONE_NEWNS | CLONE_NEWCGROUP | CLONE_NEWUTS | CLONE_NEWIPC | CLONE_NEWUSER | \
 	 CLONE_NEWPID | CLONE_NEWNET)
-#define WHOLE 0xffffffffu
 
 enum {
 	X86_SET_FS = 0x1002, /* thread-local storage */
@@ -92,30 +86,34 @@ enum {
 /* TCGETS2. Its struct has this size, but conflicts with <termios.h>. */
 #define GET_TERMINAL _IOR('T', 0x2a, char[44])
 
-const struct box_condition box_conditions[] = {
+static const struct box_condition conditions[] = {
 	{"clone", 0, NAMESPACES, 0, "threads and processes, no namespaces"},
-	{"prlimit64", 0, WHOLE, 0, "its own limits; those of jsl-box are not its own"},
-	{"socketpair", 0, WHOLE, AF_UNIX, "channels close descriptors by one (preClose)"},
-	{"prctl", 0, WHOLE, PR_SET_NAME, "names of threads"},
-	{"prctl", 0, WHOLE, PR_GET_NAME, "names of threads"},
-	{"prctl", 0, WHOLE, NAME_MAPPINGS, "names of mappings"},
-	{"prctl", 0, WHOLE, SVE_GET_LENGTH, "arm64: the length of vectors"},
-	{"arch_prctl", 0, WHOLE, X86_SET_FS, "thread-local storage"},
-	{"arch_prctl", 0, WHOLE, X86_GET_FS, "thread-local storage"},
-	{"arch_prctl", 0, WHOLE, X86_CET_STATUS, "shadow stacks"},
-	{"arch_prctl", 0, WHOLE, X86_SHSTK_STATUS, "shadow stacks"},
-	{"fcntl", 1, WHOLE, F_DUPFD, "descriptors, but no locks and no leases"},
-	{"fcntl", 1, WHOLE, F_DUPFD_CLOEXEC, "descriptors"},
-	{"fcntl", 1, WHOLE, F_GETFD, "descriptors"},
-	{"fcntl", 1, WHOLE, F_SETFD, "descriptors"},
-	{"fcntl", 1, WHOLE, F_GETFL, "descriptors"},
-	{"fcntl", 1, WHOLE, F_SETFL, "descriptors"},
-	{"ioctl", 1, WHOLE, FIONREAD, "InputStream.available()"},
-	{"ioctl", 1, WHOLE, TCGETS, "whether a stream is a terminal"},
-	{"ioctl", 1, WHOLE, GET_TERMINAL, "the same, from glibc 2.42 on"},
-	{"ioctl", 1, WHOLE, TIOCGWINSZ, "and of which size"},
+	{"prlimit64", 0, BOX_WHOLE, 0,
+	 "its own limits; those of jsl-box are not its own"},
+	{"socketpair", 0, BOX_WHOLE, AF_UNIX,
+	 "channels close descriptors by one (preClose)"},
+	{"prctl", 0, BOX_WHOLE, PR_SET_NAME, "names of threads"},
+	{"prctl", 0, BOX_WHOLE, PR_GET_NAME, "names of threads"},
+	{"prctl", 0, BOX_WHOLE, NAME_MAPPINGS, "names of mappings"},
+	{"prctl", 0, BOX_WHOLE, SVE_GET_LENGTH, "arm64: the length of vectors"},
+	{"arch_prctl", 0, BOX_WHOLE, X86_SET_FS, "thread-local storage"},
+	{"arch_prctl", 0, BOX_WHOLE, X86_GET_FS, "thread-local storage"},
+	{"arch_prctl", 0, BOX_WHOLE, X86_CET_STATUS, "shadow stacks"},
+	{"arch_prctl", 0, BOX_WHOLE, X86_SHSTK_STATUS, "shadow stacks"},
+	{"fcntl", 1, BOX_WHOLE, F_DUPFD, "descriptors, but no locks and no leases"},
+	{"fcntl", 1, BOX_WHOLE, F_DUPFD_CLOEXEC, "descriptors"},
+	{"fcntl", 1, BOX_WHOLE, F_GETFD, "descriptors"},
+	{"fcntl", 1, BOX_WHOLE, F_SETFD, "descriptors"},
+	{"fcntl", 1, BOX_WHOLE, F_GETFL, "descriptors"},
+	{"fcntl", 1, BOX_WHOLE, F_SETFL, "descriptors"},
+	{"ioctl", 1, BOX_WHOLE, FIONREAD, "InputStream.available()"},
+	{"ioctl", 1, BOX_WHOLE, TCGETS, "whether a stream is a terminal"},
+	{"ioctl", 1, BOX_WHOLE, GET_TERMINAL, "the same, from glibc 2.42 on"},
+	{"ioctl", 1, BOX_WHOLE, TIOCGWINSZ, "and of which size"},
 };
-const size_t box_n_conditions = JSL_COUNT(box_conditions);
+
+const struct box_table box_table = {groups, JSL_COUNT(groups), conditions,
+				    JSL_COUNT(conditions)};
 
 /* For these calls the C library has another way, but takes it only after ENOSYS. */
 const char *const box_missing[] = {"clone3", NULL};

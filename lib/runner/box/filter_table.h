@@ -2,10 +2,18 @@
 #ifndef JSL_BOX_FILTER_TABLE_H
 #define JSL_BOX_FILTER_TABLE_H
 
-/* The system calls that a box allows; see filter_table.c. */
+/* The system calls that a box allows; see filter_table.c and filter_sockets.c. */
 
 #include <stddef.h>
 #include <stdint.h>
+
+#define BOX_CALLS(...)            \
+	(const char *const[])     \
+	{                         \
+		__VA_ARGS__, NULL \
+	}
+
+#define BOX_WHOLE 0xffffffffu /* the mask of an int */
 
 /** Calls that are allowed with any arguments. */
 struct box_group {
@@ -22,12 +30,46 @@ struct box_condition {
 	const char *reason;
 };
 
-extern const struct box_group box_groups[];
-extern const size_t box_n_groups;
-extern const struct box_condition box_conditions[];
-extern const size_t box_n_conditions;
+struct box_table {
+	const struct box_group *groups;
+	size_t n_groups;
+	const struct box_condition *conditions;
+	size_t n_conditions;
+};
+
+extern const struct box_table box_table;
 
 /** Calls that fail with ENOSYS, as if the kernel lacked them. Ends with NULL. */
 extern const char *const box_missing[];
+
+/* ---- only for a sandbox with sockets ---- */
+
+extern const struct box_table box_socket_table;
+
+/** The arguments with which socket() is allowed. The protocol may also be 0. */
+struct box_socket {
+	int family, type, protocol;
+};
+
+extern const struct box_socket box_sockets[];
+extern const size_t box_n_sockets;
+
+/** socket() fails for these as if the kernel lacked them. Ends with AF_UNSPEC. */
+extern const int box_missing_families[];
+
+enum box_set {
+	BOX_SET_DENIED,
+	BOX_SET_ALLOWED,
+	BOX_SET_IGNORED /* the call succeeds, and does nothing */
+};
+
+/** An option that getsockopt() may read, and what setsockopt() does with it. */
+struct box_option {
+	int level, name;
+	enum box_set set;
+};
+
+extern const struct box_option box_options[];
+extern const size_t box_n_options;
 
 #endif

@@ -35,6 +35,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/util.h"
+
 struct box {
 	struct box_opts opts;
 	pid_t java;
@@ -72,6 +74,8 @@ static void parse_option(struct box_opts *o, const char *word)
 {
 	if (strcmp(word, JSL_BOX_NATIVE) == 0)
 		o->native = true;
+	else if (strcmp(word, JSL_BOX_SOCKETS) == 0)
+		o->sockets = true;
 	else if (strncmp(word, JSL_BOX_CHDIR, strlen(JSL_BOX_CHDIR)) == 0)
 		o->dir = word + strlen(JSL_BOX_CHDIR);
 	else
@@ -198,9 +202,13 @@ static void write_classes(struct box *b)
 
 static void fix_limits(struct box *b, const struct jsl_box_room *room)
 {
-	if (!b->limits_fixed && !b->java_dead)
-		box_fix_limits(&b->opts, b->java, room);
+	if (b->limits_fixed)
+		return;
 	b->limits_fixed = true;
+	/* The other end of each connection is in the box too. */
+	b->used.sockets_max = 2 * jsl_max(room->files, JSL_BOX_FILES) + JSL_BOX_BACKLOG;
+	if (!b->java_dead)
+		box_fix_limits(&b->opts, b->java, room);
 }
 
 static void obey(struct box *b, const struct jsl_box_message *m, const int *fds)
@@ -290,13 +298,22 @@ static bool reap(struct box *b, int flags)
 	return pid > 0;
 }
 
-/** Check the memory and the CPU time of all processes. */
+static bool has_too_many_sockets(const struct box *b)
+{
+	uint64_t n;
+
+	return b->opts.sockets && box_count_sockets(&n) && n > b->used.sockets_max;
+}
+
+/** Check the sockets, the memory and the CPU time of all processes. */
 static void watch(struct box *b)
 {
 	struct box_look look = {.now_us = b->looked_us};
 	enum jsl_box_hit hit = JSL_BOX_HIT_NONE;
 	struct jsl_box_usage u;
 
+	if (has_too_many_sockets(b))
+		kill_for(b, JSL_BOX_HIT_SOCKETS);
 	if (!box_measure(&b->opts, b->java, &u))
 		return; /* the limits of the kernel still hold */
 	if (u.memory_bytes > b->used.memory_bytes)

@@ -16,19 +16,15 @@
 #include <fcntl.h>
 #include <ftw.h>
 #include <linux/capability.h>
-#include <net/if.h>
-#include <netinet/in.h>
 #include <sched.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
-#include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <sys/syscall.h>
@@ -104,25 +100,6 @@ static int mount_classes(void)
 	    mount(NULL, dir, NULL, MS_REMOUNT | MS_BIND | MS_RDONLY | flags, NULL) < 0)
 		box_die("tmpfs", errno);
 	return fd;
-}
-
-/** bubblewrap leaves the loopback interface up. Take it down. */
-static void take_network_down(void)
-{
-	struct ifreq lo = {.ifr_name = "lo"};
-	struct sockaddr_in none = {.sin_family = AF_INET};
-	int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-
-	if (fd < 0)
-		return; /* the kernel has no IPv4 */
-	/* Remove its address too, so that a connection fails at once. */
-	memcpy(&lo.ifr_addr, &none, sizeof(none));
-	if (ioctl(fd, SIOCSIFADDR, &lo) < 0)
-		box_die("network", errno);
-	lo.ifr_flags = 0;
-	if (ioctl(fd, SIOCSIFFLAGS, &lo) < 0)
-		box_die("network", errno);
-	close(fd);
 }
 
 static void drop_capabilities(bool sandbox)
@@ -232,7 +209,7 @@ int box_set_up(const struct box_opts *o)
 		if (!o->native)
 			forbid_exec_of_files();
 		classes = mount_classes();
-		take_network_down();
+		box_set_up_network(o);
 	} else if (prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) < 0) {
 		box_die("child subreaper", errno);
 	}
@@ -304,7 +281,7 @@ static void __attribute__((noreturn)) exec_java(const struct box_opts *o,
 	/* The parent lacks this limit, because a class may be larger. */
 	if (o->sandbox && !lower_limit(0, RLIMIT_FSIZE, o->disk_bytes, o->disk_bytes))
 		give_up(h, "limits", errno);
-	err = o->sandbox ? box_filter_load(&h->listener)
+	err = o->sandbox ? box_filter_load(o->sockets, &h->listener)
 			 : prctl(PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0);
 	if (err != 0)
 		give_up(h, "system-call filter", -err);

@@ -1,0 +1,95 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The network namespace of a sandbox. Its only interface is the loopback, which is down
+ * unless the sandbox has sockets.
+ *
+ * Buffers of sockets are memory of the kernel, which no limit of a process counts. So
+ * each buffer has a small size, and jsl-box watches the number of sockets. The limit of
+ * descriptors does not bound that number: a connection lives on while it has unread data.
+ */
+
+#include "config.h"
+
+#include "box.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <net/if.h>
+#include <netinet/in.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "base/cleanup.h"
+#include "base/util.h"
+
+/** bubblewrap leaves the loopback interface up. */
+static void take_loopback_down(void)
+{
+	struct ifreq lo = {.ifr_name = "lo"};
+	struct sockaddr_in none = {.sin_family = AF_INET};
+	jsl_autoclose int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+
+	if (fd < 0)
+		return; /* the kernel has no IPv4 */
+	/* Remove its address too, so that a connection fails at once. */
+	memcpy(&lo.ifr_addr, &none, sizeof(none));
+	if (ioctl(fd, SIOCSIFADDR, &lo) < 0)
+		box_die("network", errno);
+	lo.ifr_flags = 0;
+	if (ioctl(fd, SIOCSIFFLAGS, &lo) < 0)
+		box_die("network", errno);
+}
+
+/** These settings belong to the namespace. java lacks the capability to change them. */
+static void tune(void)
+{
+	static const char *const settings[][2] = {
+		/* Bytes: least, first, most. A buffer must hold several packets of 64 KB.
+		 */
+		{"/proc/sys/net/ipv4/tcp_rmem", "4096 131072 262144"},
+		{"/proc/sys/net/ipv4/tcp_wmem", "4096 16384 262144"},
+		/* Connections in TIME_WAIT do not count as sockets. */
+		{"/proc/sys/net/ipv4/tcp_max_tw_buckets", "4096"},
+		{"/proc/sys/net/ipv4/ip_unprivileged_port_start", "0"},
+	};
+
+	for (size_t i = 0; i < JSL_COUNT(settings); i++) {
+		jsl_autoclose int fd = open(settings[i][0], O_WRONLY | O_CLOEXEC);
+
+		if (fd < 0 || write(fd, settings[i][1], strlen(settings[i][1])) < 0)
+			box_die("socket limits", errno);
+	}
+}
+
+bool box_count_sockets(uint64_t *ret_n)
+{
+	static const char head[] = "sockets: used ";
+	jsl_autoclose int fd = open("/proc/self/net/sockstat", O_RDONLY | O_CLOEXEC);
+	char text[sizeof(head) + 20] = "";
+
+	if (fd < 0 || read(fd, text, sizeof(text) - 1) < 0)
+		return false;
+	if (strncmp(text, head, strlen(head)) != 0) {
+		errno = EBADMSG;
+		return false;
+	}
+	*ret_n = strtoull(text + strlen(head), NULL, 10);
+	return true;
+}
+
+void box_set_up_network(const struct box_opts *o)
+{
+	uint64_t n;
+
+	if (!o->sockets) {
+		take_loopback_down();
+		return;
+	}
+	tune();
+	if (!box_count_sockets(&n))
+		box_die("socket limits", errno);
+}

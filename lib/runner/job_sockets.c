@@ -1,0 +1,42 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * What the sockets of a job mean for its result: the refusal of those that the operator
+ * does not allow, and the layers of isolation that differ. A gateway checks a request by
+ * its own configuration, but only the runner's options count.
+ */
+
+#include "config.h"
+
+#include <assert.h>
+#include <string.h>
+
+#include "runner/runner_int.h"
+
+void jsl_runner__job_check_sockets(struct jsl_runner_job *job)
+{
+	if (job->sockets.loopback && !job->r->loopback)
+		jsl_runner__job_fail(
+			job, JSL_STATUS_SECURITY,
+			"This worker allows no loopback. Its operator can add "
+			"to jsl.conf: runner { loopback = yes }");
+}
+
+size_t jsl_runner__job_layers(const struct jsl_runner_job *job,
+			      const char *ret_layers[JSL_RUNNER__LAYERS_MAX])
+{
+	const struct jsl_runner *r = job->r;
+	bool has_sockets = jsl_runner__sockets_exist(&job->sockets);
+	size_t n = 0;
+
+	assert(r->n_layers < JSL_RUNNER__LAYERS_MAX);
+	for (size_t i = 0; i < r->n_layers; i++) {
+		if (!has_sockets || strcmp(r->layers[i], JSL_RUNNER__FILTER_LAYER) != 0) {
+			ret_layers[n++] = r->layers[i];
+			continue;
+		}
+		ret_layers[n++] = JSL_RUNNER__FILTER_LAYER "-with-sockets";
+		if (job->sockets.n_to > 0)
+			ret_layers[n++] = "network-relay";
+	}
+	return n;
+}
