@@ -237,6 +237,20 @@ enum jsl_rule {
 	JSL_RULE_S30_REFUSED,      /* a refused tick is tried again */
 	JSL_RULE_S30_TURNS,        /* functions take turns in a quota */
 	JSL_RULE_S30_IDLE,         /* no timer runs without schedules */
+	JSL_RULE_S31_ONCE,         /* a failed run counts once */
+	JSL_RULE_S31_STARTED,      /* a late STARTED ends no pause */
+	JSL_RULE_S31_OLD_RUN,      /* a retried run reports nothing more */
+	JSL_RULE_S31_START,        /* a further run is a new execution */
+	JSL_RULE_S31_PAUSE,        /* a pause precedes a retry */
+	JSL_RULE_S31_GROWS,        /* the pauses grow */
+	JSL_RULE_S31_LEADER,       /* a new leader keeps the pause */
+	JSL_RULE_S31_FINAL,        /* some statuses get no retry */
+	JSL_RULE_S31_ANSWER,       /* a handler's 5xx gets a retry */
+	JSL_RULE_S31_CANCEL,       /* a cancel waits for no pause */
+	JSL_RULE_S31_NEWS,         /* readers hear of a failure */
+	JSL_RULE_S31_ROOM,         /* a job reserves room for its failures */
+	JSL_RULE_S31_FORMAT,       /* retries wait for the format */
+	JSL_RULE_S31_OLD_LEADER,   /* a leader of 0.2 gets no retries */
 	JSL_RULE_W10_NEEDS,        /* a handler's run names its feature */
 	JSL_RULE_W10_GATEWAY,      /* an old gateway stores no handler */
 	JSL_RULE_W1_REPLY,         /* a change waits for the gateways */

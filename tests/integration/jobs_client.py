@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSD-2-Clause
-"""The client of jobs_kills.sh and jobs_live.sh. It repeats a request at the next gateway after
-a lost connection or a 503. Any other error ends it.
+"""The client of jobs_kills.sh, jobs_live.sh and jobs_retries.sh. It repeats a request at the next
+gateway after a lost connection or a 503. Any other error ends it.
 
     jobs_client.py HOST:PORT,... COMMAND ARG...
 
@@ -164,7 +164,17 @@ def watch(request: str, prefix: str) -> None:
             return
 
 
-COMMANDS: dict[str, Any] = {'submit': submit, 'follow': follow, 'verify': verify, 'watch': watch}
+def history(job_id: str) -> None:
+    """Print the name and the data of each event that shows the job, as a line of JSON."""
+    for name, data in events(job_id):
+        if name in ('job', 'end'):
+            print(json.dumps({'event': name, **data}, separators=(',', ':')))
+        if name == 'end':
+            return
+
+
+COMMANDS: dict[str, Any] = {'submit': submit, 'follow': follow, 'verify': verify, 'watch': watch,
+                            'history': history}
 if __name__ == '__main__':
     GATEWAYS += sys.argv[1].split(',')
     COMMANDS[sys.argv[2]](*sys.argv[3:])

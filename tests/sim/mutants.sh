@@ -47,6 +47,7 @@ none|store_functions|0|nothing
 none|store_named_files|0|nothing
 none|schedule|100|nothing
 none|store_schedule|0|nothing
+none|store_retries|0|nothing
 R1|election|10000|an epoch is promised once
 R2|election|10000|a quorum of promises
 R3_SENT|election|10000|the lease counts from the send time
@@ -261,6 +262,20 @@ S30_RESTORE|store_schedule|0|a restore makes up for no tick
 S30_REFUSED|store_schedule|0|a refused tick is tried again
 S30_TURNS|store_schedule|0|functions take turns in a quota
 S30_IDLE|store_schedule|0|no timer runs without schedules
+S31_ONCE|store_retries|0|a failed run counts once
+S31_STARTED|store_retries|0|a late STARTED ends no pause
+S31_OLD_RUN|store|3000|a retried run reports nothing more
+S31_START|store|3000|a further run is a new execution
+S31_PAUSE|store|3000|a pause precedes a retry
+S31_GROWS|store|3000|the pauses grow
+S31_LEADER|store|3000|a new leader keeps the pause
+S31_FINAL|store_retries|0|some statuses get no retry
+S31_ANSWER|store_retries|0|a handler's 5xx gets a retry
+S31_CANCEL|store_retries|0|a cancel waits for no pause
+S31_NEWS|store_retries|0|readers hear of a failure
+S31_ROOM|store_retries|0|a job reserves room for its failures
+S31_FORMAT|store_retries|0|retries wait for the format
+S31_OLD_LEADER|store_retries|0|a leader of 0.2 gets no retries
 W10_NEEDS|store_functions|0|a handler's run names its feature
 W10_GATEWAY|store_functions|0|an old gateway stores no handler
 W1_REPLY|store|3000|a change waits for the gateways

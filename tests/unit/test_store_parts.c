@@ -69,7 +69,7 @@ END_TEST
 START_TEST(s10_the_id_of_a_run_has_its_job_and_its_case)
 {
 	const uint8_t job[JSL_STORE_ID_LEN] = "random 14 byte";
-	struct jsl_queue_id run = jsl_store_run_id(job, 0x0301);
+	struct jsl_queue_id run = jsl_store_run_id(job, 0x0301, 0);
 
 	ck_assert_mem_eq(run.bytes, "random 14 byte\x03\x01", JSL_STORE_ID_LEN);
 	ck_assert_uint_eq(jsl_store_case_index(run.bytes), 0x0301);

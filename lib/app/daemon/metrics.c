@@ -373,6 +373,8 @@ void jsl_metrics_store(struct evbuffer *out, const struct jsl_store *store,
 	jsl_metrics_gauge(out, "store_max_bytes", "Its limit, journal-mb.", s.max_bytes);
 	jsl_metrics_counter(out, "store_accepted_total", "Jobs accepted as the leader.",
 			    s.accepted);
+	jsl_metrics_counter(out, "store_retried_total",
+			    "Failed runs of stored jobs that got a retry.", s.retried);
 	jsl_metrics_counter(out, "store_ended_total",
 			    "Stored jobs that ended under this leader.", s.ended);
 	jsl_metrics_counter(out, "store_calls_total", "Calls taken as the leader.",

@@ -34,6 +34,7 @@ struct jsl_events {
 	/* only for a job */
 	bool over; /* the client has had the event `end` */
 	uint32_t status;
+	uint32_t retried;
 	uint32_t cases; /* the order of the last one */
 	/* only for a run */
 	bool joined;			/* it shares the job of an earlier request */

@@ -133,10 +133,13 @@ const Store__FunctionView *jsl_exchange_qualified_view(const struct jsl_exchange
 bool jsl_exchange_keep(struct jsl_exchange *x, struct jsl_reader *r,
 		       const ProtobufCMessage *m);
 
-/** Store @request as a job, or leave a refusal in @r. @idempotency_key may be NULL. */
+/**
+ * Store @request as a job, or leave a refusal in @r. @idempotency_key may be NULL.
+ * @default_retries count if neither the request nor its function has `retries`.
+ */
 void jsl_exchange_submit(struct jsl_exchange *x, struct jsl_reader *r,
 			 const Store__Request *request, const char *idempotency_key,
-			 jsl_exchange_fn fn);
+			 uint32_t default_retries, jsl_exchange_fn fn);
 /** The reply has the job @view: count it, and set x->id and the header Location. */
 void jsl_exchange_note_job(struct jsl_exchange *x, const Store__JobView *view);
 

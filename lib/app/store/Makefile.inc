@@ -33,6 +33,7 @@ noinst_LTLIBRARIES += %D%/libjsl-store.la
 	%D%/references.c %D%/references.h \
 	%D%/restore.c %D%/restore.h \
 	%D%/results.c %D%/results.h \
+	%D%/retries.c %D%/retries.h \
 	%D%/rpc.c %D%/rpc.h \
 	%D%/runs.c %D%/runs.h \
 	%D%/schedule.c %D%/schedule.h \

@@ -12,6 +12,7 @@
 #include "app/store/results.h"
 #include "app/store/schedule.h"
 #include "app/store/settings.h"
+#include "app/store/retries.h"
 #include "app/store/state.h"
 #include "base/cleanup.h"
 #include "base/rule.h"
@@ -88,7 +89,7 @@ static int submit(struct jsl_state *st, Store__Command *c, struct jsl_state_effe
 	return r < 0 ? r : jsl_state_changed(st, e->stored, jsl_order_add);
 }
 
-/* The job of a STARTED or an END. NULL if the job or the run has ended (S1). */
+/* The job of a command about a run. NULL if the job or the run has ended (S1). */
 static struct jsl_state_job *find_unfinished(const struct jsl_state *st,
 					     const Store__Command *c)
 {
@@ -123,15 +124,61 @@ static void note_start(Store__Job *job, const Store__Command *c)
 		job->started = c->wall > job->started ? c->wall : job->started + 1;
 }
 
+/* S31: a session may repeat the STARTED and the RETRY that an earlier session has left in
+ * the outbox. */
+static bool is_retried(const Store__Job *job, const Store__Command *c)
+{
+	return c->retried != job->n_failures;
+}
+
 static int started(struct jsl_state *st, const Store__Command *c,
 		   struct jsl_state_effect *e)
 {
 	if (c->run == NULL)
 		return JSL_E_CORRUPT;
 	e->stored = find_unfinished(st, c);
-	if (e->stored == NULL)
+	if (e->stored == NULL || (is_retried(e->stored->job, c) && JSL_RULE(S31_STARTED)))
 		return 0;
 	note_start(e->stored->job, c);
+	return jsl_state_changed(st, e->stored, jsl_order_add);
+}
+
+/* Takes the failure out of @c. */
+static int add_failure(Store__Job *job, Store__Command *c)
+{
+	Store__Failure **all =
+		reallocarray(job->failures, job->n_failures + 1, sizeof(void *));
+
+	if (all == NULL)
+		return -ENOMEM;
+	c->failure->worker = c->run->start->worker;
+	c->failure->ended = jsl_max(c->wall, job->started);
+	all[job->n_failures++] = jsl_steal(&c->failure);
+	job->failures = all;
+	return jsl_retries_are_sound(job) ? 0 : JSL_E_CORRUPT;
+}
+
+static int retry(struct jsl_state *st, Store__Command *c, struct jsl_state_effect *e)
+{
+	Store__Job *job;
+	int r;
+
+	if (c->run == NULL || c->failure == NULL)
+		return JSL_E_CORRUPT;
+	e->stored = find_unfinished(st, c);
+	if (e->stored == NULL || (is_retried(e->stored->job, c) && JSL_RULE(S31_ONCE)))
+		return 0;
+	job = e->stored->job;
+	note_start(job, c);
+	r = add_failure(job, c);
+	if (r < 0)
+		return r;
+	/* S11: the further run may have the same worker, epoch and attempt. */
+	if (JSL_RULE(S31_START))
+		jsl_state_reset_run(job->runs[0]);
+	job->status = JSL_STORE_WAITING;
+	/* Store time is rounded down, and a pause must not end early. */
+	job->ready_at = c->now_at + (JSL_RULE(S31_PAUSE) ? (uint64_t)c->pause_ms + 1 : 0);
 	return jsl_state_changed(st, e->stored, jsl_order_add);
 }
 
@@ -615,6 +662,7 @@ static int apply(struct jsl_state *st, Store__Command *c, struct jsl_state_effec
 	case STORE__COMMAND__KIND__TIME: return 0;
 	case STORE__COMMAND__KIND__SUBMIT: return submit(st, c, e);
 	case STORE__COMMAND__KIND__STARTED: return started(st, c, e);
+	case STORE__COMMAND__KIND__RETRY: return retry(st, c, e);
 	case STORE__COMMAND__KIND__END: return end(st, c, e);
 	case STORE__COMMAND__KIND__DELETE: return delete_jobs(st, c);
 	case STORE__COMMAND__KIND__PUT_FUNCTION:

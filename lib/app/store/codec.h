@@ -28,6 +28,7 @@
 #define JSL_STORE_CASES_MAX    1000
 #define JSL_STORE_TEXT_MAX     400 /* bytes of a label or a name */
 #define JSL_STORE_PRIORITY_MAX 9
+#define JSL_STORE_RETRIES_MAX  5
 #define JSL_STORE_SHARE_MAX    1000
 #define JSL_STORE_LIST_MAX     1000 /* jobs of one reply */
 #define JSL_STORE_VERSIONS_MAX 10   /* the newest of a function; they stay listed */

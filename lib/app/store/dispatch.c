@@ -80,6 +80,7 @@ static const struct kind *kind_of(const Store__RpcRequest *rpc)
 	if ((size_t)rpc->kind >= JSL_COUNT(kinds) || kinds[rpc->kind].serve == NULL ||
 	    rpc->request.len > JSL_STORE_REQUEST_MAX ||
 	    rpc->idempotency.len > JSL_STORE_HASH_LEN ||
+	    rpc->default_retries > JSL_STORE_RETRIES_MAX ||
 	    (rpc->name != NULL && strlen(rpc->name) > JSL_STORE_TEXT_MAX))
 		return NULL;
 	has |= has_id ? ID : 0;

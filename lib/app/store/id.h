@@ -4,9 +4,10 @@
 
 /*
  * The ids of jobs, calls and runs (S10). The id of a job or a call consists of random
- * bytes and two zeros. The id of a run has the index of its case in place of the zeros,
- * most significant byte first. So a leader finds the job and the case of any run that a
- * worker reports, without a table.
+ * bytes and two zeros. The id of a run has a number in place of the zeros, most
+ * significant byte first. Its low 10 bits are the index of the case, and the others count
+ * the failures before the run (S31). So a leader finds the job and the case of any run
+ * that a worker reports, without a table.
  */
 
 #include <stdbool.h>
@@ -19,35 +20,49 @@
 /* To make the id of a job, fill this many bytes at random and leave the others zero. */
 #define JSL_STORE_ID_RANDOM_LEN 14
 
-/** The index of the case that the run @id executes; 0 in a job without cases. */
-static inline uint32_t jsl_store_case_index(const uint8_t id[JSL_STORE_ID_LEN])
+#define JSL_STORE_ID_CASE_BITS 10
+
+static inline uint32_t jsl_store__id_number(const uint8_t id[JSL_STORE_ID_LEN])
 {
 	return (uint32_t)id[JSL_STORE_ID_RANDOM_LEN] << 8 |
 	       id[JSL_STORE_ID_RANDOM_LEN + 1];
 }
 
+/** The index of the case that the run @id executes; 0 in a job without cases. */
+static inline uint32_t jsl_store_case_index(const uint8_t id[JSL_STORE_ID_LEN])
+{
+	return jsl_store__id_number(id) & ((1U << JSL_STORE_ID_CASE_BITS) - 1);
+}
+
+/** The number of failures of its job before the run @id. */
+static inline uint32_t jsl_store_retried(const uint8_t id[JSL_STORE_ID_LEN])
+{
+	return jsl_store__id_number(id) >> JSL_STORE_ID_CASE_BITS;
+}
+
 /** True if @id has the form of the id of a job or a call. */
 static inline bool jsl_store_is_job_id(const uint8_t id[JSL_STORE_ID_LEN])
 {
-	return jsl_store_case_index(id) == 0;
+	return jsl_store__id_number(id) == 0;
 }
 
-/** The id of the run of the case @index of @job. */
+/** The id of the run of the case @index of @job, after @retried failures. */
 static inline struct jsl_queue_id jsl_store_run_id(const uint8_t job[JSL_STORE_ID_LEN],
-						   uint32_t index)
+						   uint32_t index, uint32_t retried)
 {
+	uint32_t number = retried << JSL_STORE_ID_CASE_BITS | index;
 	struct jsl_queue_id id;
 
 	memcpy(id.bytes, job, JSL_STORE_ID_RANDOM_LEN);
-	id.bytes[JSL_STORE_ID_RANDOM_LEN] = (uint8_t)(index >> 8);
-	id.bytes[JSL_STORE_ID_RANDOM_LEN + 1] = (uint8_t)index;
+	id.bytes[JSL_STORE_ID_RANDOM_LEN] = (uint8_t)(number >> 8);
+	id.bytes[JSL_STORE_ID_RANDOM_LEN + 1] = (uint8_t)number;
 	return id;
 }
 
 /** The id of the job or call to which @run belongs. */
 static inline struct jsl_queue_id jsl_store_job_id(const uint8_t run[JSL_STORE_ID_LEN])
 {
-	return jsl_store_run_id(run, 0);
+	return jsl_store_run_id(run, 0, 0);
 }
 
 #endif

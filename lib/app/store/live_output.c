@@ -106,7 +106,7 @@ static struct jsl_store_run *only_run(const struct jsl_store *s,
 {
 	if (t->job->with_cases || (t->job->answer_only && JSL_RULE(S25_LIVE)))
 		return NULL;
-	return jsl_store__run(s, jsl_store_run_id(t->job->id.data, 0));
+	return jsl_store__run(s, jsl_store__run_id(t, 0));
 }
 
 static void reply_to_watch(struct jsl_store *s, struct jsl_store_waiter *w,
@@ -122,7 +122,9 @@ void jsl_store__watch(struct jsl_store *s, struct jsl_store_waiter *w,
 		      struct jsl_store_task *t)
 {
 	const Store__Cursor *at = w->rpc->cursor;
-	bool state_has_news = t->job->started != at->started ||
+	bool has_failed = at->has_retried && t->job->n_failures != at->retried &&
+			  JSL_RULE(S31_NEWS);
+	bool state_has_news = t->job->started != at->started || has_failed ||
 			      (t->job->with_cases && t->stored->n_ended > at->cases);
 	bool reads = !state_has_news &&
 		     send_read(s, only_run(s, t), w->read_number, at, WATCH_MAX);

@@ -72,6 +72,9 @@ void jsl_plan_init(struct jsl_plan *p, const Store__Request *own,
 		return;
 	POINTERS(TAKE_POINTER)
 	VALUES(TAKE_VALUE)
+	if (r->cases == NULL) {
+		TAKE_VALUE(retries)
+	}
 	if (!own->has_input && !own->has_input_file) {
 		TAKE_VALUE(input)
 		TAKE_VALUE(input_file)
@@ -135,6 +138,7 @@ bool jsl_plan_is_bounded(const struct jsl_plan *p)
 	return are_few_files(r->sources) && are_few_files(r->jars) &&
 	       are_few_files(r->files) && jsl_references_are_sound(r) &&
 	       are_few(r->args) && is_short(r->label) && has_sound_function_fields(r) &&
+	       r->retries <= JSL_STORE_RETRIES_MAX &&
 	       r->priority <= JSL_STORE_PRIORITY_MAX;
 }
 
@@ -379,6 +383,7 @@ const char *jsl_plan_owners_field(const Store__Request *r)
 	rest.function = rest.alias = rest.label = NULL;
 	rest.has_version = rest.has_input = rest.has_input_file = false;
 	rest.has_priority = rest.has_delay_ms = rest.has_keep_ms = false;
+	rest.has_retries = false;
 	if (r->limits != NULL)
 		limits = *r->limits;
 	limits.queue_wait_ms = 0;

@@ -24,7 +24,8 @@ struct jsl_plan {
 
 /**
  * @function may be NULL. Its handler counts only if @own has no code and no main. A text
- * of @own replaces a stored file of @function, and the other way round.
+ * of @own replaces a stored file of @function, and the other way round. A plan with cases
+ * takes no retries from @function.
  */
 void jsl_plan_init(struct jsl_plan *p, const Store__Request *own,
 		   const Store__Request *function);

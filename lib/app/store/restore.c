@@ -46,15 +46,9 @@ static int run_again(struct jsl_state *st, struct jsl_state_job *stored)
 {
 	Store__Job *job = stored->job;
 
-	for (size_t i = 0; i < job->n_runs; i++) {
-		Store__Run *run = job->runs[i];
-
-		if (jsl_state_run_ended(run))
-			continue;
-		run->status = JSL_STORE_WAITING;
-		run->queued_ms = run->start->worker = run->start->boot = 0;
-		run->start->epoch = run->start->attempt = run->start->deaths = 0;
-	}
+	for (size_t i = 0; i < job->n_runs; i++)
+		if (!jsl_state_run_ended(job->runs[i]))
+			jsl_state_reset_run(job->runs[i]);
 	if (job->status == JSL_STORE_RUNNING && stored->n_ended == 0) {
 		job->status = JSL_STORE_WAITING;
 		job->started = 0;

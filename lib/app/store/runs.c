@@ -7,6 +7,7 @@
 #include "app/store/capacity.h"
 #include "app/store/grants.h"
 #include "app/store/results.h"
+#include "app/store/retries.h"
 #include "app/store/store_int.h"
 #include "app/store/views.h"
 #include "base/compare.h"
@@ -118,11 +119,40 @@ void jsl_store__drop_task(struct jsl_store *s, struct jsl_store_task *t, bool ca
 	jsl_store__task_free(s, t);
 }
 
+/* True if the run @id has ended, has been retried, or cannot exist. Without a task @t, it
+ * can only be the run of a call. */
+static bool is_obsolete(const struct jsl_store *s, const struct jsl_store_task *t,
+			struct jsl_queue_id id)
+{
+	uint32_t index = jsl_store_case_index(id.bytes);
+	ProtobufCBinaryData job = {sizeof(id), id.bytes};
+
+	if (t == NULL)
+		return !jsl_store_is_job_id(id.bytes) ||
+		       jsl_state_job(&s->state, job) != NULL;
+	return index >= t->job->n_runs || jsl_state_run_ended(t->job->runs[index]) ||
+	       (jsl_store_retried(id.bytes) != t->job->n_failures &&
+		JSL_RULE(S31_OLD_RUN));
+}
+
+/* The run may have failed while a cancel waited for its output. */
+static void after_retry(struct jsl_store *s, struct jsl_store_task *t)
+{
+	t->retried = t->job->n_failures;
+	s->stats.retried++;
+	if (t->cancel_at != 0 && JSL_RULE(S31_CANCEL))
+		jsl_store__end_task(s, t, JSL_STATUS_CANCELLED);
+	else if (t->end_index != 0)
+		jsl_store__task_wait_again(t);
+}
+
 void jsl_store__job_changed(struct jsl_store *s, struct jsl_store_task *t)
 {
 	jsl_list_foreach_safe (it, &t->runs)
-		if (jsl_state_run_ended(t->job->runs[jsl_store__run_of(it)->index]))
+		if (is_obsolete(s, t, jsl_store__run_of(it)->last.job))
 			release_run(s, jsl_store__run_of(it));
+	if (t->retried != t->job->n_failures)
+		after_retry(s, t);
 	jsl_store__wake(s, &t->waiters);
 	if (!jsl_state_job_ended(t->job)) {
 		jsl_store__task_update(s, t);
@@ -200,7 +230,7 @@ void jsl_store__end_task(struct jsl_store *s, struct jsl_store_task *t, uint32_t
 	after_end(s, t, 0);
 }
 
-/* Completes @c, a STARTED or an END of @run, and appends it. A STARTED has no @result. */
+/* Completes the command @c about @run, and appends it. Only an END has a @result. */
 static void append_run(struct jsl_store *s, const struct jsl_store_run *run,
 		       Store__Command c, uint32_t status, const struct jsl_blob *result)
 {
@@ -218,6 +248,8 @@ static void append_run(struct jsl_store *s, const struct jsl_store_run *run,
 	c.ids = &run->task->job->id;
 	c.n_ids = 1;
 	c.run = &pb;
+	if (job->n_failures > 0)
+		JSL_STORE_SET(&c, retried, (uint32_t)job->n_failures);
 	if (pb.result.len > JSL_STATE_RESULT_MIN) /* the job has reserved that much */
 		context.reserved = pb.result.len - JSL_STATE_RESULT_MIN;
 	jsl_store__append(s, &c, &context);
@@ -286,6 +318,18 @@ static bool skips_later_cases(const struct jsl_plan *plan, uint32_t status)
 	       (plan->request.stop && status != JSL_STATUS_OK);
 }
 
+static void append_retry(struct jsl_store *s, const struct jsl_store_run *run,
+			 uint32_t status, const struct jsl_result *result)
+{
+	Store__Command c = STORE__COMMAND__INIT;
+	struct jsl_failure draft;
+
+	c.kind = STORE__COMMAND__KIND__RETRY;
+	c.failure = jsl_failure_init(&draft, status, result);
+	JSL_STORE_SET(&c, pause_ms, jsl_retries_pause_ms(run->task->job));
+	append_run(s, run, c, status, NULL);
+}
+
 static void append_end(struct jsl_store *s, const struct jsl_store_run *run,
 		       const struct jsl_plan *plan, struct jsl_result result)
 {
@@ -304,6 +348,10 @@ static void append_end(struct jsl_store *s, const struct jsl_store_run *run,
 		status = JSL_STORE_WRONG_ANSWER;
 	}
 	status = jsl_results_judge(status, &result, judged);
+	if (jsl_retries_wanted(t->job, status, &result)) {
+		append_retry(s, run, status, &result);
+		return;
+	}
 	c.kind = STORE__COMMAND__KIND__END;
 	if (skips_later_cases(plan, status))
 		JSL_STORE_SET(&c, rest, JSL_STORE_SKIPPED);
@@ -405,20 +453,6 @@ static void take_report(struct jsl_store *s, struct jsl_store_run *run)
 		append_run(s, run, started, JSL_STORE_RUNNING, NULL);
 }
 
-/* True if the run @id has ended or cannot exist. Without a task @t, it can only be the
- * run of a call. */
-static bool is_obsolete(const struct jsl_store *s, const struct jsl_store_task *t,
-			struct jsl_queue_id id)
-{
-	uint32_t index = jsl_store_case_index(id.bytes);
-	ProtobufCBinaryData job = {sizeof(id), id.bytes};
-
-	if (t != NULL)
-		return index >= t->job->n_runs ||
-		       jsl_state_run_ended(t->job->runs[index]);
-	return index != 0 || jsl_state_job(&s->state, job) != NULL;
-}
-
 void jsl_store__from_queue(struct jsl_store *s, const struct jsl_queue_message *m)
 {
 	struct jsl_store_task *t = jsl_store__task(s, m->job.bytes);
@@ -449,8 +483,7 @@ void jsl_store__from_queue(struct jsl_store *s, const struct jsl_queue_message *
 static void resume_run(struct jsl_store *s, struct jsl_store_task *t, uint32_t index)
 {
 	const Store__Start *start = t->job->runs[index]->start;
-	struct jsl_store_run *run =
-		add_run(s, t, jsl_store_run_id(t->job->id.data, index));
+	struct jsl_store_run *run = add_run(s, t, jsl_store__run_id(t, index));
 
 	if (run == NULL)
 		return;
@@ -463,8 +496,7 @@ static void resume_run(struct jsl_store *s, struct jsl_store_task *t, uint32_t i
 
 void jsl_store__schedule(struct jsl_store *s, struct jsl_store_task *t)
 {
-	struct jsl_store_run *orphan =
-		jsl_store__run(s, jsl_store_run_id(t->job->id.data, 0));
+	struct jsl_store_run *orphan = jsl_store__run(s, jsl_store__run_id(t, 0));
 
 	if (orphan != NULL) {
 		set_task(s, orphan, t);
@@ -501,7 +533,7 @@ static void fill_slots(struct jsl_store *s)
 		if (!runs->slot_offered || a == NULL)
 			return;
 		t = jsl_order_at(&a->ready, 0);
-		run = add_run(s, t, jsl_store_run_id(t->job->id.data, t->next_index));
+		run = add_run(s, t, jsl_store__run_id(t, t->next_index));
 		if (run != NULL)
 			submit(s, run, false);
 	}
@@ -542,7 +574,7 @@ void jsl_store__runs_advance(struct jsl_store *s)
 		else if (t->timer_at > t->job->ready_at)
 			jsl_store__end_task(s, t, JSL_STATUS_EXPIRED);
 		else
-			jsl_store__task_update(s, t); /* its delay is over */
+			jsl_store__task_update(s, t); /* its delay or pause is over */
 		fill_slots(s);
 	}
 }

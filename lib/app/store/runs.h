@@ -21,6 +21,9 @@
  *
  * S10. The leader compares the output of a case with `expected`. After a compile error, a
  * quarantine, or a failure with `stop`, the same END skips all later cases.
+ *
+ * S31. A failed run gets a RETRY in place of its END while the job has retries left. The
+ * task can still be cancelled while that command is in the outbox.
  */
 
 #include "app/store/tasks.h"
@@ -60,7 +63,7 @@ void jsl_store__schedule(struct jsl_store *s, struct jsl_store_task *t);
 
 void jsl_store__from_queue(struct jsl_store *s, const struct jsl_queue_message *m);
 
-/** These append an END for a job. A call ends at once. */
+/** These append an END for a job, the first one perhaps a RETRY. A call ends at once. */
 void jsl_store__end_run(struct jsl_store *s, struct jsl_store_run *run,
 			struct jsl_result result);
 void jsl_store__end_task(struct jsl_store *s, struct jsl_store_task *t, uint32_t status);

@@ -81,8 +81,8 @@ static bool may_use(struct jsl_store *s, struct jsl_store_waiter *w,
 		jsl_store__refuse(
 			s, w, STORE__CODE__FORBIDDEN,
 			"%s: the function %s is private; other clients may give only "
-			"stdin, stdin_file, label, priority, delay_ms, keep_ms and "
-			"limits.queue_wait_ms",
+			"stdin, stdin_file, label, priority, delay_ms, keep_ms, "
+			"retries and limits.queue_wait_ms",
 			field, own->function);
 	else if (intruder != NULL && !jsl_state_may_read(w->caller, v->owner) &&
 		 JSL_RULE(S27))
@@ -107,6 +107,23 @@ static bool fits_its_rpc(const Store__RpcRequest *rpc, const Store__Request *own
 	       rpc->kind == JSL_STORE_RPC(TRY_HANDLER);
 }
 
+/* S31: refuses @w if the retries of @plan could not count. */
+static bool check_retries(struct jsl_store *s, struct jsl_store_waiter *w,
+			  const struct jsl_plan *plan)
+{
+	if (plan->request.retries > 0 && plan->request.cases != NULL)
+		jsl_store__refuse(
+			s, w, STORE__CODE__BAD_REQUEST,
+			"retries cannot be given together with cases, also those "
+			"of a function; send each input as a job of its own");
+	else if (plan->request.has_retries && JSL_RULE(S31_FORMAT) &&
+		 !jsl_store__raise_format(s))
+		jsl_store__refuse(s, w, STORE__CODE__UPGRADING,
+				  "retries need the store's format of 0.3; upgrade and "
+				  "start all voters");
+	return !w->replied;
+}
+
 bool jsl_store__plan(struct jsl_store *s, struct jsl_store_waiter *w,
 		     const Store__Request *own, struct jsl_plan *ret_plan,
 		     const struct jsl_state_version **ret_function)
@@ -124,7 +141,8 @@ bool jsl_store__plan(struct jsl_store *s, struct jsl_store_waiter *w,
 				  "the leader cannot read the request");
 		return false;
 	}
-	if ((v != NULL && !may_use(s, w, own, v)) || !jsl_store__has_files(s, w, own))
+	if ((v != NULL && !may_use(s, w, own, v)) || !jsl_store__has_files(s, w, own) ||
+	    !check_retries(s, w, ret_plan))
 		return false;
 	*ret_function = v;
 	/* A later leader of 0.2 would run a stored request without its assertions. */

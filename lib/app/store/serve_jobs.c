@@ -51,6 +51,8 @@ static void describe(const struct jsl_store *s, const struct jsl_store_waiter *w
 	job->with_cases = request->cases != NULL;
 	if (w->scheduled != 0)
 		JSL_STORE_SET(job, scheduled, w->scheduled);
+	job->has_retries = request->has_retries;
+	job->retries = request->retries;
 	if (d->function == NULL)
 		return;
 	job->function = d->function->meta->name;
@@ -212,7 +214,7 @@ static bool is_admitted(const struct jsl_store *s, const Store__RpcRequest *rpc)
 		return false;
 	if (!JSL_RULE(S14_REPEAT))
 		return true;
-	return jsl_store__run(s, jsl_store_run_id(rpc->id.data, 0)) != NULL ||
+	return jsl_store__run(s, jsl_store_job_id(rpc->id.data)) != NULL ||
 	       jsl_store__is_submitting(s, rpc->id.data);
 }
 
@@ -223,7 +225,8 @@ static void plan_call(const struct jsl_store *s, const struct jsl_store_waiter *
 	const struct jsl_state_version *last;
 
 	plan->request.cases = NULL;
-	plan->request.delay_ms = 0;
+	plan->request.delay_ms = plan->request.retries = 0;
+	plan->request.has_retries = false;
 	if (w->rpc->kind != JSL_STORE_RPC(TRY_HANDLER) || w->rpc->name == NULL)
 		return;
 	last = jsl_state_function(&s->state, w->rpc->name, 0);
@@ -239,6 +242,20 @@ static bool grant_call(struct jsl_store *s, struct jsl_store_waiter *w,
 		return jsl_store__grant_trial(s, w, &d->plan, d->function, &d->settings);
 	jsl_grant_job(&d->plan, own, &d->job, d->function);
 	return true;
+}
+
+/* S31: the client has not asked for the default, so its job is stored also while the
+ * format has no retries. */
+static void plan_job(struct jsl_store *s, const Store__RpcRequest *rpc,
+		     const Store__Request *own, struct draft *d)
+{
+	Store__Request *request = &d->plan.request;
+
+	if (jsl_references_exist(own))
+		JSL_STORE_SET(&d->job, names_files, true);
+	if (rpc->has_default_retries && !request->has_retries && request->cases == NULL &&
+	    jsl_store__raise_format(s))
+		JSL_STORE_SET(request, retries, rpc->default_retries);
 }
 
 static void begin(struct jsl_store *s, struct jsl_store_waiter *w, struct draft *d)
@@ -261,8 +278,8 @@ static void begin(struct jsl_store *s, struct jsl_store_waiter *w, struct draft 
 	}
 	if (is_call)
 		plan_call(s, w, &d->plan);
-	else if (jsl_references_exist(own))
-		JSL_STORE_SET(&d->job, names_files, true);
+	else
+		plan_job(s, w->rpc, own, d);
 	d->mode = mode_of(s, w, d);
 	describe(s, w, d);
 	if (is_call && !grant_call(s, w, own, d))

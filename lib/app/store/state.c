@@ -13,6 +13,7 @@
 
 #include "app/store/settings.h"
 #include "app/store/aliases.h"
+#include "app/store/retries.h"
 #include "app/store/state.h"
 #include "base/cleanup.h"
 #include "base/list.h"
@@ -441,6 +442,7 @@ uint64_t jsl_state_job_cost(const Store__Job *job, size_t request_len,
 		JOB_COST + request_len + text_cost(job->label) + text_cost(job->function);
 
 	cost += 2 * (jsl_state_job_ended(job) ? job->summary.len : JSL_STATE_SUMMARY_MAX);
+	cost += jsl_retries_cost(job);
 	for (size_t i = 0; i < job->n_runs; i++) {
 		const Store__Run *run = job->runs[i];
 
@@ -470,6 +472,7 @@ static bool is_sound(const struct jsl_state *st, const struct jsl_state_job *sto
 	return stored->owner != NULL && job->id.len == JSL_STORE_ID_LEN &&
 	       job->n_runs > 0 && job->n_runs <= JSL_STORE_CASES_MAX &&
 	       job->priority <= JSL_STORE_PRIORITY_MAX && job->keep_ms <= UINT32_MAX &&
+	       jsl_retries_are_sound(job) &&
 	       jsl_state_job_ended(job) == (stored->n_ended == job->n_runs) &&
 	       (jsl_state_job_ended(job) || job->function_number == 0 ||
 		stored->function != NULL) &&

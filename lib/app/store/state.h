@@ -162,6 +162,14 @@ static inline bool jsl_state_run_ended(const Store__Run *run)
 	return run->order != 0;
 }
 
+/** Makes the unfinished @run wait as if it had never started. */
+static inline void jsl_state_reset_run(Store__Run *run)
+{
+	run->status = JSL_STORE_WAITING;
+	run->queued_ms = run->start->worker = run->start->boot = 0;
+	run->start->epoch = run->start->attempt = run->start->deaths = 0;
+}
+
 static inline bool jsl_state_same_start(const Store__Start *a, const Store__Start *b)
 {
 	return a->worker == b->worker && a->boot == b->boot && a->epoch == b->epoch &&

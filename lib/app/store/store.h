@@ -115,7 +115,7 @@ struct jsl_store_stats {
 	/* the present state, at each voter */
 	uint64_t jobs, unfinished, functions, keys, bytes, max_bytes;
 	/* counters of its work as the leader */
-	uint64_t accepted, ended, calls, evicted, refused_quota, refused_full;
+	uint64_t accepted, retried, ended, calls, evicted, refused_quota, refused_full;
 };
 
 struct jsl_store_stats jsl_store_stats(const struct jsl_store *s);

@@ -8,8 +8,8 @@
  *
  * A job is a program and its input, which the state keeps together with the result. A
  * case is one of several inputs of a job. A call is like a job without cases, but is not
- * stored. A run is one case, one job without cases, or one call, in the work queue. A
- * task is the leader's scheduling state for an unfinished job or a call.
+ * stored. A run is one case, one job without cases, one retry or one call, in the work
+ * queue. A task is the leader's scheduling state for an unfinished job or a call.
  *
  *	store.c        takes events and entries
  *	session.h      opens and closes the session, and acts on applied commands

@@ -8,6 +8,10 @@
 
 #define PRIORITY_SHIFT 56 /* above the number of any job */
 
+static_assert(JSL_STORE_CASES_MAX <= 1 << JSL_STORE_ID_CASE_BITS &&
+		      JSL_STORE_RETRIES_MAX < 1 << (16 - JSL_STORE_ID_CASE_BITS),
+	      "the id of a run has its case and its retry");
+
 struct jsl_store_task *jsl_store__task(const struct jsl_store *s, const uint8_t *id)
 {
 	struct jsl_queue_id job = jsl_store_job_id(id);
@@ -80,7 +84,7 @@ static bool has_started(const struct jsl_store *s, const struct jsl_store_task *
 			uint32_t index)
 {
 	return jsl_state_run_ended(t->job->runs[index]) ||
-	       jsl_store__run(s, jsl_store_run_id(t->job->id.data, index)) != NULL;
+	       jsl_store__run(s, jsl_store__run_id(t, index)) != NULL;
 }
 
 void jsl_store__task_update(struct jsl_store *s, struct jsl_store_task *t)
@@ -113,6 +117,14 @@ void jsl_store__task_stop_waiting(struct jsl_store_task *t)
 	t->waiting = false;
 }
 
+void jsl_store__task_wait_again(struct jsl_store_task *t)
+{
+	if (!t->waiting)
+		t->account->n_waiting++;
+	t->waiting = true;
+	t->next_index = 0;
+}
+
 struct jsl_store_task *jsl_store__task_new(struct jsl_store *s,
 					   struct jsl_state_job *stored, Store__Job *job,
 					   bool inherited)
@@ -135,13 +147,14 @@ struct jsl_store_task *jsl_store__task_new(struct jsl_store *s,
 	t->account = a;
 	t->end_index = (uint32_t)job->n_runs;
 	t->output_bytes = job->output_bytes;
+	t->retried = job->n_failures;
 	t->inherited = inherited;
 	t->waiting = true;
 	jsl_list_init(&t->runs);
 	jsl_list_init(&t->waiters);
 	jsl_list_push_back(&tasks->all, &t->list);
 	jsl_store__account_add_task(a);
-	if (job->started != 0)
+	if (JSL_RULE(S31_LEADER) ? job->status != JSL_STORE_WAITING : job->started != 0)
 		jsl_store__task_stop_waiting(t);
 	return t;
 }

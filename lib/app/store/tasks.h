@@ -13,6 +13,8 @@
  * by priority, and then in the order of their submission.
  *
  * S10. The first case of a job runs alone until it has compiled.
+ *
+ * S31. After a RETRY the task waits again, and its pause is like a delay.
  */
 
 #include "app/store/accounts.h"
@@ -33,12 +35,13 @@ struct jsl_store_task {
 	uint64_t fetch_ms;  /* for the stored files of its latest run (Q13) */
 	bool inherited;
 	bool ready;    /* it is in `ready` of its account */
-	bool waiting;  /* no run has started, so it counts against the quota `waiting` */
+	bool waiting;  /* for its first run or a retry; it counts against that quota */
 	bool compiled; /* the first case has compiled or ended */
 	/* only for a job */
 	uint64_t delayed_until;	 /* a time of day while it is in `delayed`; else 0 */
 	uint64_t gateway;	 /* that has submitted it in this session, or 0 */
 	Store__Request *request; /* unpacked at the first start */
+	size_t retried;		 /* the failures of its job after which it has waited */
 	uint64_t output_bytes; /* that its results keep, also those in the outbox (S3) */
 	/* only for a call */
 	struct jsl_blob *payload, *result;
@@ -62,6 +65,13 @@ static inline bool jsl_store__is_call(const struct jsl_store_task *t)
 	return t->stored == NULL;
 }
 
+/** The id that the run of the case @index of @t has now. */
+static inline struct jsl_queue_id jsl_store__run_id(const struct jsl_store_task *t,
+						    uint32_t index)
+{
+	return jsl_store_run_id(t->job->id.data, index, (uint32_t)t->job->n_failures);
+}
+
 /** The task with @id, which may also be the id of one of its runs; or NULL. */
 struct jsl_store_task *jsl_store__task(const struct jsl_store *s, const uint8_t *id);
 /** The run with @id, or NULL. */
@@ -80,6 +90,8 @@ void jsl_store__task_free(struct jsl_store *s, struct jsl_store_task *t);
 /** Decides whether @t is ready, and sets its timer. Call this after each change of @t. */
 void jsl_store__task_update(struct jsl_store *s, struct jsl_store_task *t);
 void jsl_store__task_stop_waiting(struct jsl_store_task *t);
+/** Lets @t wait for a further run. Its earlier run must have left the queue. */
+void jsl_store__task_wait_again(struct jsl_store_task *t);
 
 /** The number of ready tasks of the same owner that start before @t. */
 uint64_t jsl_store__task_ahead(const struct jsl_store_task *t);

@@ -1,10 +1,10 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
 # W10: functions are stored while three voters are upgraded one at a time, at a gateway of each
-# version. A program is always stored. A handler, a setting, an alias, a key's hosting and a stored
-# file get 503 until the last voter is upgraded. The old gateway then stores no handler, names no file
-# and no alias, and cannot open a private function. A worker of the previous version gets no run with
-# a file.
+# version. A program is always stored. A handler, a setting, an alias, retries, a key's hosting and a
+# stored file get 503 until the last voter is upgraded. The old gateway then stores no handler, names
+# no file and no alias, and cannot open a private function. A worker of the previous version gets no
+# run with a file.
 # Lambda's routes serve programs all the time.
 # JSL_PREVIOUS may name an existing build of the previous version.
 
@@ -18,6 +18,7 @@ cluster_init 4 'runner { slots = 1 }'
 sed -i '/^peer 4 /s/ }$/ vote = no }/' "$conf"
 cluster_second_gateway
 program='public class A { public static void main(String[] args) {} }'
+failing='public class F { public static void main(String[] args) { System.exit(3); } }'
 handler='import com.sun.net.httpserver.*;
 public class H implements HttpHandler { public void handle(HttpExchange x) {} }'
 cat='public class C { public static void main(String[] args) throws Exception {
@@ -66,6 +67,9 @@ for node in 1 2 3; do
 	answers 200 '' -X POST "http://$http/fn/p$node@prod" && fail "an unknown alias has run"
 	expect 503 upgrading -X PUT -d '{"schedule":"@daily"}' "http://$http/functions/p$node"
 	expect 503 upgrading -X PUT -d '{"hosting":true}' "http://$http/keys/k"
+	expect 503 upgrading -d '{"function":"p1","retries":1}' "http://$http/jobs"
+	expect 503 upgrading -X PUT -H 'JSL-Retries: 1' -d "$program" "http://$http/functions/r"
+	expect 202 Location -i -X POST -H 'X-Amz-Invocation-Type: Event' "$aws/p1/invocations"
 	expect 503 upgrading -d "$with_file" "http://$http/jobs"
 	expect 503 upgrading -X PUT -d "$with_file" "http://$http/functions/cat"
 	expect 503 upgrade --json "$with_file" "http://$http/compileandrun"
@@ -86,6 +90,9 @@ expect 403 'is private' -H "Authorization: Bearer $(jq -r .secret "$dir/answer")
 
 launch 4 "$JSL_PREVIOUS/bin/jsl-peer"
 wait_for "the old worker" answers 200 'Server 4 - ' "http://$http/cluster-info"
+expect 201 '"version":1' -X PUT -H 'JSL-Retries: 1' -d "$failing" "http://$http/functions/r"
+expect 200 '"status":"nonzero_exit"' -H 'Prefer: wait=600' -d '{"function":"r"}' "http://$other/jobs"
+expect 200 '"retried":1' "http://$http/jobs/$(jq -r .id "$dir/answer")"
 expect 201 sha256 -d stored "http://$http/files"
 expect 400 "'stdin_file' is unknown" -d "$with_file" "http://$other/jobs"
 expect 201 '"version":1' -X PUT -d "$with_file" "http://$http/functions/cat"

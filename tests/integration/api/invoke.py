@@ -171,6 +171,8 @@ class Calls(Case):
                              (202, "", path))
         until("the job", lambda: api("GET", path, "other")["ended"] is not None)
         self.assertTrue(api("GET", path, "other")["result"].endswith("\n\nlater"))
+        self.assertEqual([api("GET", path, "other")[name] for name in ("retries", "retried")],
+                         [2, 0])
 
 
 class Access(Case):

@@ -173,6 +173,8 @@ class Jobs(unittest.TestCase):
             (400, "POST /jobs", ECHO, {"JSL_JDK": "0"}, "jdk: No worker"),
             (400, "POST /jobs", ECHO, {"JSL_Lable": "x"}, "JSL-Lable is unknown"),
             (400, "POST /jobs", LATER, {"JSL_Delay_Ms": "1"}, "once.*delay_ms"),
+            (400, "POST /jobs", LATER, {"JSL_Retries": "6"}, "JSL-Retries .* 0 to 5"),
+            (400, "POST /jobs", {**LATER, "retries": 1, "cases": [{}]}, {}, "retries .* cases"),
             (415, "POST /jobs", ECHO, {"Content_Type": "image/png"}, "Content-Type"),
             (415, "POST /jobs", ECHO, {"Content_Encoding": "gzip"}, "uncompressed"),
             (413, "POST /jobs", None, {"Content_Length": "1000000000"}, "limit is 4194304"),

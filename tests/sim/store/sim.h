@@ -10,7 +10,7 @@
  *
  *	sim_rpc.c       RPCs as a gateway sends them
  *	sim_node.c      stands in for lib/node and the daemons; disks; T4, T7, T10, T13
- *	sim_programs.c  stands in for the runner; T3
+ *	sim_programs.c  stands in for the runner; T3, and the pauses of T17
  *	sim_faults.c    random faults
  *	sim_net.c       datagrams and connections
  *	sim_loop.c      events and time
@@ -20,7 +20,9 @@
  * The input of a program is "MS LINES TEXT": it prints TEXT so often within that time.
  * Its source is "plain"; "salted", to print the number of its execution too; "broken"; or
  * SIM_HANDLER, which also returns that output, and has stderr and a trace. An archive
- * is as "plain".
+ * is as "plain". "flaky N HOW" is as "salted", but the first N runs of its job fail. HOW
+ *is their status, or that of a handler's answer. Their message is "run 0", "run 1" and so
+ *on.
  */
 
 #include <inttypes.h>
@@ -80,7 +82,9 @@ struct sim_run {
 	struct jsl_queue_id id;
 	struct sim_node *node;
 	uint64_t life, epoch, began, step_us;
+	uint64_t finished; /* 0: it has no result */
 	uint32_t attempt;
+	uint32_t failure; /* HOW, or 0 */
 	char text[48];
 	char *output;
 	size_t len, all;

@@ -10,6 +10,8 @@
 
 #define STEPS 8 /* the first one compiles */
 
+#define HTTP_STATUS_MIN 200
+
 /* The last execution of @id, at @n unless that is NULL. */
 static struct sim_run *find(const struct sim_node *n, struct jsl_queue_id id)
 {
@@ -27,7 +29,17 @@ static void finish(struct sim_run *run)
 							  : JSL_STATUS_OK,
 				    .output = {run->output, run->len},
 				    .run_us = sim.now - run->began};
+	char message[16];
 
+	if (run->failure != 0) {
+		snprintf(message, sizeof(message), "run %" PRIu32,
+			 jsl_store_retried(run->id.bytes));
+		result.message = message;
+		if (run->failure < HTTP_STATUS_MIN)
+			result.status = (enum jsl_status)run->failure;
+		else
+			result.http_status = run->failure;
+	}
 	if (run->is_handler) {
 		result.entry = JSL_ENTRY_RUN_STRING;
 		result.has_returned = true;
@@ -41,6 +53,7 @@ static void finish(struct sim_run *run)
 		result.wrong_line = strtoul(run->text + strlen("verdict "), NULL, 10);
 	}
 	run->over = true;
+	run->finished = sim.now;
 	if (jsl_result_encode(&ev.payload, &result) == 0)
 		(void)sim_step(run->node, ev);
 	jsl_blob_unref(ev.payload);
@@ -74,6 +87,16 @@ static uint64_t sum_sizes(const struct jsl_stored_file *files, size_t n)
 	return bytes;
 }
 
+static uint32_t failure_of(const struct sim_run *run, struct jsl_bytes source)
+{
+	char text[32], *at;
+
+	snprintf(text, sizeof(text), "%.*s", (int)source.len, (const char *)source.data);
+	if (jsl_store_retried(run->id.bytes) >= strtoul(text + strlen("flaky"), &at, 10))
+		return 0;
+	return (uint32_t)strtoul(at, NULL, 10);
+}
+
 static void interpret(struct sim_run *run, const struct jsl_spec *spec)
 {
 	char input[64], line[80], *at;
@@ -85,7 +108,9 @@ static void interpret(struct sim_run *run, const struct jsl_spec *spec)
 	run->step_us = MS(strtoul(input, &at, 10)) / STEPS;
 	lines = strtoul(at, &at, 10);
 	snprintf(run->text, sizeof(run->text), "%s", at + (*at != '\0'));
-	if (kind == 's')
+	if (kind == 'f')
+		run->failure = failure_of(run, spec->sources[0]);
+	if (kind == 's' || kind == 'f')
 		snprintf(line, sizeof(line), "%s %zu\n", run->text, sim.n_runs);
 	else
 		snprintf(line, sizeof(line), "%s\n", run->text);
@@ -102,6 +127,23 @@ static void interpret(struct sim_run *run, const struct jsl_spec *spec)
 	run->output = malloc(run->all + 1);
 	for (size_t i = 0; i < lines; i++)
 		memcpy(run->output + i * len, line, len);
+}
+
+static void check_pause(const struct sim_run *run)
+{
+	uint32_t retried = jsl_store_retried(run->id.bytes);
+	struct jsl_queue_id failed;
+	uint64_t pause_us;
+
+	if (retried == 0)
+		return;
+	failed = jsl_store_run_id(run->id.bytes, 0, retried - 1);
+	pause_us = MS(2000) << 2 * (retried - 1);
+	for (const struct sim_run *r = sim.runs; r < run; r++)
+		if (memcmp(&r->id, &failed, sizeof(failed)) == 0 && r->finished != 0 &&
+		    r->finished + pause_us <= sim.now)
+			return;
+	sim_fail("T17: %s runs again before its pause is over", run->text);
 }
 
 static void start(void *arg, const struct jsl_queue_message *m)
@@ -122,6 +164,7 @@ static void start(void *arg, const struct jsl_queue_message *m)
 				.epoch = m->leader.epoch,
 				.attempt = m->attempt};
 	interpret(run, spec);
+	check_pause(run);
 	if (n->is_old &&
 	    (run->finds_handler || (spec->handler != NULL && spec->handler[0] != '\0')))
 		sim_fail("W10: the old worker %" PRIu64 " gets a handler", n->id);

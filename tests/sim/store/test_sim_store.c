@@ -3,7 +3,7 @@
  * Clients submit, follow and cancel jobs, and call programs, while a seed kills
  * gateways, leaders, workers and all at once. Odd seeds also cut off and pause nodes,
  * and each fifth has a store that is too small. Each third begins with a voter of 0.2.
- * The clients check T1, T2, T5, T6 and S5, and an administrator checks backups (T9).
+ * The clients check T1, T2, T5, T6, T17 and S5, and an administrator checks backups (T9).
  * In the small store a key floods its rooms (T10), and keys contend for names (T11). In
  * the others a key deploys and deletes handlers, which the catalogs must follow (T12,
  * T13), and another one moves aliases (T15).
@@ -47,6 +47,7 @@ static struct client {
 	char inputs[CASES][32];
 	uint64_t from, cancel_at;
 	uint32_t delay_ms;
+	uint32_t retries, failing; /* the first `failing` runs fail */
 	bool is_call, with_cases, accepted, gone;
 	uint8_t id[JSL_STORE_ID_LEN];
 	Store__Cursor cursor;
@@ -102,14 +103,27 @@ static void check_run(const struct client *c, const Store__Run *run)
 {
 	const struct jsl_result *r = sim_result(run);
 	const char *text = text_of(c, run->index);
+	uint32_t status = c->failing > c->retries ? JSL_STATUS_EXCEPTION : JSL_STATUS_OK;
 
 	if ((run->status == JSL_STATUS_CANCELLED && c->cancel_at <= sim.now) ||
 	    r->truncated)
 		return;
-	if (run->status != JSL_STATUS_OK || r->output.len < LINES * strlen(text) ||
+	if (run->status != status || r->output.len < LINES * strlen(text) ||
 	    memcmp(r->output.data, text, strlen(text)) != 0)
 		sim_fail("T1: %s has a wrong result, %s", text,
 			 jsl_store_status_str(run->status));
+}
+
+static void check_failures(const struct client *c, const Store__Job *job)
+{
+	uint32_t expected = c->failing < c->retries ? c->failing : c->retries;
+
+	if (job->n_failures > expected ||
+	    (job->n_failures < expected && job->status != JSL_STATUS_CANCELLED))
+		sim_fail("T17: %s has %zu failures", text_of(c, 0), job->n_failures);
+	for (size_t i = 0; i < job->n_failures; i++)
+		if (strtoul(job->failures[i]->message + strlen("run"), NULL, 10) != i)
+			sim_fail("T17: a failure of %s counts twice", text_of(c, 0));
 }
 
 static void take_end(struct client *c, const Store__JobView *v)
@@ -125,6 +139,7 @@ static void take_end(struct client *c, const Store__JobView *v)
 		check_run(c, v->cases[i]);
 	if (!c->with_cases)
 		check_run(c, v->whole);
+	check_failures(c, v->job);
 	if (c->reads++ > 0 && c->result != sim_hash(jsl_store_bytes(packed)))
 		sim_fail("T2: %s has a second result", text_of(c, 0));
 	c->result = sim_hash(jsl_store_bytes(packed));
@@ -148,11 +163,13 @@ static void take_news(struct client *c, const Store__RpcReply *a)
 {
 	const Store__JobView *v = a->jobs[0];
 
-	if (v->job->started < c->cursor.started || c->reads > 0)
+	if (v->job->started < c->cursor.started || c->reads > 0 ||
+	    v->job->n_failures < c->cursor.retried)
 		sim_fail("T2: %s goes back", text_of(c, 0));
 	if (v->job->started != c->cursor.started)
 		c->cursor.output = 0;
 	c->cursor.started = v->job->started;
+	JSL_STORE_SET(&c->cursor, retried, (uint32_t)v->job->n_failures);
 	if (a->output != NULL)
 		take_piece(c, a->output->output);
 	for (size_t i = 0; i < v->n_cases; i++)
@@ -166,7 +183,8 @@ static void on_reply(void *arg, const Store__RpcReply *a)
 
 	c->line.gateway = NULL;
 	if (a->code == STORE__CODE__NO_LEADER || a->code == STORE__CODE__FULL ||
-	    (tight && a->code == STORE__CODE__QUOTA))
+	    (tight && a->code == STORE__CODE__QUOTA) ||
+	    (upgrades && c->retries > 0 && a->code == STORE__CODE__UPGRADING))
 		return;
 	if (a->code != STORE__CODE__OK) {
 		c->gone = true;
@@ -319,6 +337,7 @@ static void on_backup(void *arg, const Store__RpcReply *a)
 
 static struct sim_draft *draft_for(struct client *c)
 {
+	static char source[32];
 	struct sim_draft *d;
 
 	if (c->accepted) {
@@ -328,7 +347,11 @@ static struct sim_draft *draft_for(struct client *c)
 		d->cursor = c->cursor;
 		return d;
 	}
-	d = sim_draft_job(c->key, "salted", c->inputs[0]);
+	snprintf(source, sizeof(source), "flaky %" PRIu32 " %d", c->failing,
+		 JSL_STATUS_EXCEPTION);
+	d = sim_draft_job(c->key, c->retries > 0 ? source : "salted", c->inputs[0]);
+	if (c->retries > 0)
+		JSL_STORE_SET(&d->request, retries, c->retries);
 	d->request.label = (char *)text_of(c, 0);
 	JSL_STORE_SET(&d->request, delay_ms, c->delay_ms);
 	for (size_t i = 0; c->with_cases && i < CASES; i++)
@@ -453,6 +476,10 @@ static void draw_clients(void)
 				     .with_cases = kind == 1 || kind == 2,
 				     .delay_ms = kind == 3 ? 5000 : 0,
 				     .cursor = STORE__CURSOR__INIT};
+		if (kind == 4 || kind == 5) {
+			c->retries = (uint32_t)sim_between(1, 2);
+			c->failing = (uint32_t)sim_between(0, 3);
+		}
 		for (unsigned k = 0; k < CASES; k++)
 			snprintf(c->inputs[k], sizeof(c->inputs[k]), "%u %d %u.%u",
 				 (unsigned)sim_between(0, 1200), LINES, i, k);

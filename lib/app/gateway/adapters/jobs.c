@@ -177,7 +177,7 @@ static void on_submitted(struct jsl_exchange *x, const Store__RpcReply *reply)
 
 void jsl_exchange_submit(struct jsl_exchange *x, struct jsl_reader *r,
 			 const Store__Request *request, const char *idempotency_key,
-			 jsl_exchange_fn fn)
+			 uint32_t default_retries, jsl_exchange_fn fn)
 {
 	jsl_autounref struct jsl_blob *packed = jsl_request_pack(r, request);
 	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
@@ -193,6 +193,8 @@ void jsl_exchange_submit(struct jsl_exchange *x, struct jsl_reader *r,
 		return;
 	q.kind = STORE__RPC_REQUEST__KIND__SUBMIT;
 	JSL_STORE_SET(&q, request, jsl_store_bytes(packed));
+	if (default_retries > 0)
+		JSL_STORE_SET(&q, default_retries, default_retries);
 	if (key != NULL)
 		JSL_STORE_SET(&q, idempotency,
 			      ((ProtobufCBinaryData){sizeof(hash), hash}));
@@ -204,7 +206,7 @@ void jsl_api_submit(struct jsl_exchange *x, struct jsl_reader *r)
 	Store__Request request = STORE__REQUEST__INIT;
 
 	if (read_wishes(x, r) && jsl_exchange_request(x, r, &request))
-		jsl_exchange_submit(x, r, &request, x->head.idempotency_key,
+		jsl_exchange_submit(x, r, &request, x->head.idempotency_key, 0,
 				    on_submitted);
 }
 

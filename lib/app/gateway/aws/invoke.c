@@ -18,6 +18,7 @@
 
 #define CONTEXT_HEADER "X-Amz-Client-Context"
 #define CONTEXT_MAX    3583 /* bytes of its base64 */
+#define EVENT_RETRIES  2    /* as in Lambda */
 
 /* ---- the request ---- */
 
@@ -202,7 +203,7 @@ static void store_event(struct jsl_exchange *x, struct jsl_reader *r,
 	else
 		jsl_exchange_submit(x, r, &request,
 				    jsl_http_header(x->req, "amz-sdk-invocation-id"),
-				    on_stored);
+				    EVENT_RETRIES, on_stored);
 }
 
 /* ---- DryRun ---- */

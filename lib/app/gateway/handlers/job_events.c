@@ -73,9 +73,10 @@ static void add_all(struct jsl_batch *b, const Store__RpcReply *reply)
 	if (anew)
 		memset(e->outputs, 0, sizeof(e->outputs));
 	e->started = view->job->started;
-	if (anew || view->job->status != e->status)
+	if (anew || view->job->status != e->status || view->job->n_failures != e->retried)
 		jsl_batch_add(b, "job", jsl_render_summary(view));
 	e->status = view->job->status;
+	e->retried = (uint32_t)view->job->n_failures;
 	e->over = jsl_render_has_ended(view);
 	if (view->job->with_cases)
 		add_cases(b, view);
@@ -130,6 +131,7 @@ void jsl_events_watch(struct jsl_exchange *x)
 	}
 	q.kind = STORE__RPC_REQUEST__KIND__WATCH;
 	q.cursor = &cursor;
+	JSL_STORE_SET(&cursor, retried, e->retried);
 	JSL_STORE_SET(&q, id, ((ProtobufCBinaryData){sizeof(x->id), x->id}));
 	jsl_exchange_rpc(x, &q, e->begun ? JSL_EVENTS_IDLE_S : 0, jsl_events_send);
 }

@@ -219,6 +219,8 @@ const struct jsl_field jsl_fields_request[] = {
 	 .max = WEEK_MS},
 	{"keep_ms", .kind = JSL_FIELD_NUMBER, .stored = true, .header = "JSL-Keep-Ms",
 	 .max = WEEK_MS},
+	{"retries", .kind = JSL_FIELD_NUMBER, .stored = true, .header = "JSL-Retries",
+	 .max = JSL_STORE_RETRIES_MAX},
 	{"handler", .kind = JSL_FIELD_TEXT, .of_function = true, .header = "JSL-Handler",
 	 .is_ok = is_handler, .rule = "Class or Class::method, of at most 255 bytes"},
 	{"event", .kind = JSL_FIELD_WORD, .of_function = true, .header = "JSL-Event",

@@ -29,10 +29,10 @@ json_t *jsl_render_time(uint64_t ms)
 }
 
 /* Only the result of a handler that has answered has this field. */
-static void set_http_status(json_t **o, const struct jsl_result *r)
+static void set_http_status(json_t **o, uint64_t http_status)
 {
-	if (r->http_status != 0)
-		jsl_json_set(o, "http_status", jsl_json_integer(r->http_status));
+	if (http_status != 0)
+		jsl_json_set(o, "http_status", jsl_json_integer(http_status));
 }
 
 json_t *jsl_render_case(const Store__JobView *view, const Store__Run *run)
@@ -43,9 +43,32 @@ json_t *jsl_render_case(const Store__JobView *view, const Store__Run *run)
 	jsl_outcome_of_store(&c, view, run);
 	jsl_json_merge(&o, jsl_json_result(NULL, c.status, &c.execution, &c.result,
 					   JSL_JSON_OUTPUTS));
-	set_http_status(&o, &c.result);
+	set_http_status(&o, c.result.http_status);
 	jsl_outcome_deinit(&c);
 	return o;
+}
+
+static json_t *failure_json(const Store__Failure *f)
+{
+	json_t *o = json_pack("{s:s}", "status", jsl_store_status_str(f->status));
+
+	set_http_status(&o, f->http_status);
+	jsl_json_set(&o, "message", jsl_json_text(f->message));
+	jsl_json_set(&o, "worker",
+		     f->worker != 0 ? jsl_json_integer(f->worker) : json_null());
+	jsl_json_set(&o, "ended", jsl_render_time(f->ended));
+	return o;
+}
+
+static void set_retries(json_t **o, const Store__Job *job)
+{
+	json_t *failures = json_array();
+
+	for (size_t i = 0; i < job->n_failures; i++)
+		jsl_json_append(&failures, failure_json(job->failures[i]));
+	jsl_json_set(o, "retries", json_integer(job->retries));
+	jsl_json_set(o, "retried", jsl_json_integer(job->n_failures));
+	jsl_json_set(o, "failures", failures);
 }
 
 static json_t *job_json(const struct jsl_outcome *whole, unsigned int flags)
@@ -56,7 +79,7 @@ static json_t *job_json(const struct jsl_outcome *whole, unsigned int flags)
 				    &whole->result, flags);
 
 	if (!job->with_cases)
-		set_http_status(&o, &whole->result);
+		set_http_status(&o, whole->result.http_status);
 	jsl_json_set(&o, "label", text_or_null(job->label));
 	jsl_json_set(&o, "function",
 		     job->function != NULL
@@ -64,6 +87,8 @@ static json_t *job_json(const struct jsl_outcome *whole, unsigned int flags)
 			     : json_null());
 	jsl_json_set(&o, "key", text_or_null(view->key_name));
 	jsl_json_set(&o, "priority", json_integer(job->priority));
+	if (job->has_retries)
+		set_retries(&o, job);
 	jsl_json_set(&o, "created", jsl_render_time(job->created));
 	if (job->has_scheduled)
 		jsl_json_set(&o, "scheduled", jsl_render_time(job->scheduled));
