@@ -68,7 +68,8 @@ size_t jsl_aliases_list(const struct jsl_state *st, const char *function,
 		for (size_t i = 0; i < v->meta->n_aliases && n < JSL_STORE_ALIASES_MAX;
 		     i++)
 			ret_aliases[n++] = v->meta->aliases[i];
-	qsort(ret_aliases, n, sizeof(void *), compare_names);
+	if (n > 1)
+		qsort(ret_aliases, n, sizeof(void *), compare_names);
 	return n;
 }
 

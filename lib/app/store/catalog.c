@@ -226,16 +226,15 @@ static void hold(struct jsl_catalog *c, uint64_t number, Store__Endpoint *e)
 		note_gap(c, e);
 }
 
+/* New versions come first, so that no observer takes their function for deleted. */
 static void apply_held(struct jsl_catalog *c)
 {
-	for (size_t i = 0; i < c->held.n; i++) {
-		Store__Endpoint *e = jsl_order_at(&c->held, i);
-
-		if (e != NULL)
-			put(c, e);
-		else
+	for (size_t i = 0; i < c->held.n; i++)
+		if (jsl_order_at(&c->held, i) != NULL)
+			put(c, jsl_order_at(&c->held, i));
+	for (size_t i = 0; i < c->held.n; i++)
+		if (jsl_order_at(&c->held, i) == NULL)
 			drop(c, jsl_order_key(&c->held, i));
-	}
 	jsl_order_deinit(&c->held);
 }
 

@@ -128,7 +128,8 @@ class Aliases(unittest.TestCase):
                          (2, "v2", both))
         self.assertEqual([v["aliases"] for v in shown["versions"]], [[], ["beta", "prod"], []])
         self.assertEqual(api.expect(201, "PUT", path, TASK, **owner)["aliases"], both)
-        self.assertIn(both, [f["aliases"] for f in api.expect(200, "GET", "/functions")["functions"]])
+        listed = api.expect(200, "GET", "/functions")["functions"]
+        self.assertIn(both, [function["aliases"] for function in listed])
         api.expect(201, "PUT", "/functions/reprint", {"function": "book@prod"}, **owner)
         copy = api.expect(200, "GET", "/functions/reprint")
         self.assertEqual((copy["request"]["label"], copy["aliases"]), ("v2", {}))

@@ -9,8 +9,7 @@
  *	NAME[:QUALIFIER]
  *
  * A cluster has one namespace, so the partition, the region and the account do not count.
- * A qualifier is $LATEST, which is the newest version, the number of a version, or an
- *alias.
+ * A qualifier is the number of a version, an alias, or $LATEST for the newest version.
  */
 
 #include "app/gateway/parse/fields.h"
