@@ -192,7 +192,11 @@ struct jsl_spec {
 	/** With handler: the function's name for Lambda's Context; may be NULL or "". */
 	const char *function_name;
 	uint64_t function_version; /**< The function's version, from 1; 0: none. */
-	/** Variables for System.getenv() of the run. The compiler never gets them. */
+	/**
+	 * Variables for System.getenv() of the run. The compiler never gets them. The
+	 * runner overwrites values of 8 bytes or more with '*' in stderr, in the output
+	 * of a handler, and in the message and the trace of a failure.
+	 */
 	const struct jsl_variable *env;
 	size_t n_env; /**< At most JSL_SPEC_VARIABLES_MAX. */
 	/** The destinations, like "db.example:5432", that the run may reach by TCP. */

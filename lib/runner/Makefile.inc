@@ -20,6 +20,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/job.c %D%/job_sockets.c \
 	%D%/lines.c %D%/lines.h \
 	%D%/live.c %D%/live.h \
+	%D%/mask.c %D%/mask.h \
 	%D%/network.c %D%/network.h \
 	%D%/output.c %D%/output.h \
 	%D%/pid_ns.c %D%/pid_ns.h \

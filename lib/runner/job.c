@@ -243,7 +243,7 @@ static int copy_variables(struct jsl_runner_job *job, const struct jsl_spec *spe
 		err = jsl_runner__frame_put_text(job->program, JSL_TAG_VARIABLE, text);
 		free(text);
 	}
-	return err;
+	return err != 0 ? err : jsl_runner__mask_new(&job->mask, spec->env, spec->n_env);
 }
 
 static int copy_check(struct jsl_runner_job *job, const struct jsl_spec *spec)
@@ -389,6 +389,7 @@ void jsl_runner__job_free(struct jsl_runner_job *job)
 	jsl_runner__gather_deinit(job);
 	jsl_runner__sockets_deinit(&job->sockets);
 	jsl_runner__output_deinit(&job->output);
+	jsl_runner__mask_free(job->mask);
 	jsl_runner__live_deinit(&job->live);
 	jsl_runner__result_deinit(&job->result);
 	free(job);

@@ -33,6 +33,7 @@
 #include "runner/vm_frame.h"
 #include "runner/jdk.h"
 #include "runner/live.h"
+#include "runner/mask.h"
 #include "runner/relay.h"
 #include "runner/result.h"
 #include "runner/shelf.h"
@@ -72,6 +73,7 @@ struct jsl_runner__stream {
 	int fd; /* -1: closed */
 	struct event ev;
 	struct evbuffer *buf;
+	struct jsl_runner__mask_cursor cursor;
 };
 
 enum jsl_runner__vm_state {
@@ -177,6 +179,7 @@ struct jsl_runner_job {
 	struct jsl_runner__verdict verdict;
 	enum jsl_runner__cuts cuts;
 	struct jsl_runner__output output; /* of the last try */
+	struct jsl_runner__mask *mask;	  /* NULL: it has no value to hide */
 	struct jsl_runner__live live;
 	struct jsl_runner__result result;
 };

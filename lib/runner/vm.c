@@ -239,6 +239,12 @@ static bool take_frame(struct jsl_runner__vm *vm, uint8_t type,
 	return true;
 }
 
+/** A compiler gets no variables, so its messages stay as they are. */
+static const struct jsl_runner__mask *mask_of(const struct jsl_runner__vm *vm)
+{
+	return vm->profile.kind == JSL_VM_RUN && vm->job != NULL ? vm->job->mask : NULL;
+}
+
 /** Handle complete frames. Returns false at a malformed one. */
 static bool take_frames(struct jsl_runner__vm *vm)
 {
@@ -249,10 +255,11 @@ static bool take_frames(struct jsl_runner__vm *vm)
 
 	while ((rc = jsl_runner__frame_peek(buf, frame_max(vm), &type, &len)) > 0) {
 		const size_t size = JSL_RUNNER__FRAME_HEAD + len;
-		const uint8_t *frame = evbuffer_pullup(buf, (ev_ssize_t)size);
+		uint8_t *frame = evbuffer_pullup(buf, (ev_ssize_t)size);
 
 		if (frame == NULL)
 			return true; /* no memory: try again with the next bytes */
+		jsl_runner__mask_fields(mask_of(vm), frame + JSL_RUNNER__FRAME_HEAD, len);
 		if (!take_frame(vm, type,
 				(struct jsl_runner__reader){
 					frame + JSL_RUNNER__FRAME_HEAD, frame + size}))
@@ -350,11 +357,19 @@ static int keep_output(struct jsl_runner__stream *s, struct jsl_bytes bytes)
 	return evbuffer_add(s->buf, bytes.data, len);
 }
 
+/** The stdout of a program is its answer. All other output is a log (S28). */
+static bool is_log(const struct jsl_runner__stream *s)
+{
+	return s == &s->vm->err || (s->vm->job != NULL && s->vm->job->has_handler);
+}
+
 /** Returns true if the stream has more. */
-static bool after_read(struct jsl_runner__stream *s, const char *data, ssize_t n)
+static bool after_read(struct jsl_runner__stream *s, char *data, ssize_t n)
 {
 	if (n < 0 && (errno == EAGAIN || errno == EINTR))
 		return false;
+	if (n > 0 && is_log(s))
+		jsl_runner__mask_stream(mask_of(s->vm), &s->cursor, data, (size_t)n);
 	if (n <= 0 || keep_output(s, (struct jsl_bytes){data, (size_t)n}) < 0)
 		close_stream(s);
 	return s->fd >= 0 && n == OUTPUT_READ_MAX;

@@ -4,6 +4,7 @@ unit_tests += %D%/test_utf8
 %C%_test_utf8_LDADD = lib/base/libjsl-base.la $(LDADD)
 unit_tests += %D%/test_turns
 unit_tests += %D%/test_destination
+unit_tests += %D%/test_mask
 unit_tests += %D%/test_compare
 plain_compare = tests/lib/plain_compare.c tests/lib/plain_compare.h
 %C%_test_compare_SOURCES = %D%/test_compare.c $(plain_compare)

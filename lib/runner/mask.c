@@ -1,0 +1,203 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The mask; see mask.h. Each node stands for a prefix of some value, and node 0 for the
+ * empty one. The nodes are in the order of their lengths and then of their bytes, so the
+ * children of a node are neighbours.
+ */
+
+#include "config.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/cleanup.h"
+#include "base/util.h"
+#include "runner/mask.h"
+#include "runner/vm_frame.h"
+
+struct node {
+	uint32_t children, n_children; /* the first one, and their number */
+	uint32_t fallback;	       /* the longest other node that ends this one */
+	uint32_t match_len;	       /* of the longest value that ends this one, or 0 */
+};
+
+struct jsl_runner__mask {
+	uint8_t *bytes; /* the last byte of each node */
+	uint32_t n_nodes;
+	struct node nodes[];
+};
+
+/* A value or one of its lines, on its way into the mask. */
+struct pattern {
+	const char *text;
+	size_t len;
+	uint32_t node; /* of its bytes so far */
+};
+
+struct patterns {
+	struct pattern *of;
+	size_t n, bytes;
+};
+
+/** The longest node that ends @node and @byte. */
+static uint32_t step(const struct jsl_runner__mask *m, uint32_t node, uint8_t byte)
+{
+	for (;; node = m->nodes[node].fallback) {
+		const struct node *n = &m->nodes[node];
+		const uint8_t *child =
+			memchr(m->bytes + n->children, byte, n->n_children);
+
+		if (child != NULL)
+			return (uint32_t)(child - m->bytes);
+		if (node == 0)
+			return 0;
+	}
+}
+
+/* ---- making ---- */
+
+/** Without an array, @to only counts. */
+static void add_pattern(struct patterns *to, const char *text, size_t len)
+{
+	if (len < JSL_RUNNER__MASK_MIN)
+		return;
+	if (to->of != NULL)
+		to->of[to->n] = (struct pattern){.text = text, .len = len};
+	to->n++;
+	to->bytes += len;
+}
+
+static void add_patterns(struct patterns *to, const struct jsl_variable *env, size_t n)
+{
+	for (size_t i = 0; i < n; i++) {
+		const char *value = env[i].value != NULL ? env[i].value : "";
+
+		if (strpbrk(value, "\r\n") != NULL)
+			add_pattern(to, value, strlen(value));
+		for (size_t len; *value != '\0'; value += len + (value[len] != '\0')) {
+			len = strcspn(value, "\r\n");
+			add_pattern(to, value, len);
+		}
+	}
+}
+
+static int compare_patterns(const void *a, const void *b)
+{
+	const struct pattern *x = a, *y = b;
+	int r = memcmp(x->text, y->text, jsl_min(x->len, y->len));
+
+	return r != 0 ? r : (x->len > y->len) - (x->len < y->len);
+}
+
+/** The child of @parent for @byte. It is the newest node, or it is made now. */
+static uint32_t add_child(struct jsl_runner__mask *m, uint32_t parent, uint8_t byte)
+{
+	struct node *p = &m->nodes[parent], *child = &m->nodes[m->n_nodes];
+
+	if (p->n_children > 0 && m->bytes[m->n_nodes - 1] == byte)
+		return m->n_nodes - 1;
+	if (parent != 0)
+		child->fallback = step(m, p->fallback, byte);
+	child->match_len = m->nodes[child->fallback].match_len;
+	if (p->n_children++ == 0)
+		p->children = m->n_nodes;
+	m->bytes[m->n_nodes] = byte;
+	return m->n_nodes++;
+}
+
+/** Add the byte @index of each of the sorted @patterns, and drop those that end there. */
+static void add_level(struct jsl_runner__mask *m, struct patterns *patterns, size_t index)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < patterns->n; i++) {
+		struct pattern p = patterns->of[i];
+
+		p.node = add_child(m, p.node, (uint8_t)p.text[index]);
+		if (index + 1 == p.len)
+			m->nodes[p.node].match_len = (uint32_t)p.len;
+		else
+			patterns->of[n++] = p;
+	}
+	patterns->n = n;
+}
+
+static struct jsl_runner__mask *allocate(size_t nodes)
+{
+	struct jsl_runner__mask *m =
+		calloc(1, sizeof(*m) + nodes * (sizeof(struct node) + 1));
+
+	if (m == NULL)
+		return NULL;
+	m->bytes = (uint8_t *)(m->nodes + nodes);
+	m->n_nodes = 1;
+	return m;
+}
+
+int jsl_runner__mask_new(struct jsl_runner__mask **ret_mask,
+			 const struct jsl_variable *env, size_t n)
+{
+	jsl_autofree struct pattern *array = NULL;
+	struct patterns patterns = {0};
+	struct jsl_runner__mask *m = NULL;
+
+	add_patterns(&patterns, env, n);
+	if (patterns.n > 0) {
+		array = calloc(patterns.n, sizeof(*array));
+		m = array != NULL ? allocate(patterns.bytes + 1) : NULL;
+		if (m == NULL)
+			return -ENOMEM;
+		patterns = (struct patterns){.of = array};
+		add_patterns(&patterns, env, n);
+		qsort(array, patterns.n, sizeof(*array), compare_patterns);
+		for (size_t index = 0; patterns.n > 0; index++)
+			add_level(m, &patterns, index);
+	}
+	*ret_mask = m;
+	return 0;
+}
+
+void jsl_runner__mask_free(struct jsl_runner__mask *mask)
+{
+	free(mask);
+}
+
+/* ---- masking ---- */
+
+void jsl_runner__mask_stream(const struct jsl_runner__mask *mask,
+			     struct jsl_runner__mask_cursor *cursor, void *bytes,
+			     size_t len)
+{
+	size_t from = 0, to = 0; /* the latest masked bytes */
+	uint8_t *text = bytes;
+
+	for (size_t end = 1; mask != NULL && end <= len; end++) {
+		size_t start;
+
+		cursor->node = step(mask, cursor->node, text[end - 1]);
+		start = end - jsl_min(mask->nodes[cursor->node].match_len, end);
+		if (start == end)
+			continue;
+		if (start < from || start > to)
+			from = to = start;
+		memset(text + to, '*', end - to);
+		to = end;
+	}
+}
+
+void jsl_runner__mask_fields(const struct jsl_runner__mask *mask, uint8_t *fields,
+			     size_t len)
+{
+	struct jsl_runner__reader reader = {fields, fields + len};
+	struct jsl_runner__field f;
+
+	while (mask != NULL && jsl_runner__frame_next(&reader, &f)) {
+		struct jsl_runner__mask_cursor cursor = {0};
+
+		if (f.tag == JSL_TAG_TEXT || f.tag == JSL_TAG_MESSAGE ||
+		    f.tag == JSL_TAG_NAME)
+			jsl_runner__mask_stream(mask, &cursor, fields + (f.data - fields),
+						f.len);
+	}
+}
