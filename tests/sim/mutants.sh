@@ -37,6 +37,7 @@ none|store|300|nothing
 none|store_rules|0|nothing
 none|store_aliases|0|nothing
 none|store_backup|0|nothing
+none|store_grants|0|nothing
 none|store_keys|0|nothing
 none|store_parts|0|nothing
 none|pool|0|nothing
@@ -241,6 +242,11 @@ S26_APPLY|store_named_files|0|a command checks its files again
 S26_JOB|store_named_files|0|a job holds its files
 S26_CALL|store_named_files|0|a call pins its files
 S27|store_named_files|0|others run no code beside a function's
+S28_CODE|store_grants|0|other code gets no variables
+S28_EARLIER|store|300|nor does an earlier job of another client
+S28_DELETED|store_grants|0|nor does a job of a deleted function
+S28_TRIAL|store_grants|0|nor does the trial of another client
+S28_OWNER|store_grants|0|only the owner gives values
 S29_KEEPS|store|3000|an alias keeps its version
 S29_OWNER|store_aliases|0|only the owner changes an alias
 S29_REPEAT|store_aliases|0|a repeated creation moves no alias

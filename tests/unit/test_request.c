@@ -21,6 +21,7 @@
 #define EIGHT(text) text text text text text text text text
 #define HASH	    "'" EIGHT("0123cdef") "'"
 #define UNKNOWN	    "'" EIGHT("00000000") "'" /* of an enclosure that is not stored yet */
+#define SECRET	    "s3cr3t"
 #define ZIP	    "PK\3\4\xff"
 
 static char *swap(char *text, size_t len, char from, char to)
@@ -31,14 +32,14 @@ static char *swap(char *text, size_t len, char from, char to)
 	return text;
 }
 
-/* The refusal, or with @status 0 the stored request as JSON, must contain @wanted. */
-static void expect_bytes(const char *type, struct jsl_bytes body, int status,
-			 const char *wanted)
+/* The refusal, or with @status 0 the stored request as JSON, must contain @wanted.
+ * Neither may contain SECRET. */
+static void expect_of(struct jsl_reader r, const char *type, struct jsl_bytes body,
+		      int status, const char *wanted)
 {
 	Store__Request request = STORE__REQUEST__INIT;
 	jsl_autounref struct jsl_blob *packed = NULL;
 	jsl_autofree char *text = NULL;
-	struct jsl_reader r = {0};
 	const char *got = r.why;
 
 	body.data = swap(jsl_reader_copy(&r, body), body.len, '\'', '"');
@@ -53,6 +54,13 @@ static void expect_bytes(const char *type, struct jsl_bytes body, int status,
 	}
 	ck_assert_msg(r.status == status && strstr(got, wanted) != NULL,
 		      "%d %.600s, not %s", r.status, got, wanted);
+	ck_assert_ptr_null(strstr(got, SECRET));
+}
+
+static void expect_bytes(const char *type, struct jsl_bytes body, int status,
+			 const char *wanted)
+{
+	expect_of((struct jsl_reader){0}, type, body, status, wanted);
 }
 
 static void expect(const char *type, const char *body, int status, const char *wanted)
@@ -192,6 +200,46 @@ START_TEST(a_refusal_names_the_field)
 }
 END_TEST
 
+static const struct {
+	const char *body;
+	int status;
+	const char *wanted;
+} grants[] = {
+	{"{'env':{'_a1':'" SECRET "','B':null,'C':''}}", 0,
+	 "{'env':{'_a1':'(hidden)','B':null,'C':'(hidden)'}}"},
+	{"{'env':{'" EIGHT("AAAAAAAABBBBBBBB") "':''}}", 0, "(hidden)"},
+	{"{'env':{'" EIGHT("AAAAAAAABBBBBBBB") "C':''}}", 400, "1 to 128 letters"},
+	{"{'env':{'A=" SECRET "':''}}", 400, "the name 'A...' must be"},
+	{"{'env':{'A\\u0000':''}}", 400, "the name 'A...' must be"},
+	{"{'env':{'1" SECRET "':''}}", 400, "must not begin with a digit"},
+	{"{'env':{'':''}}", 400, "the name '' must be"},
+	{"{'env':{'A':'','A':null}}", 400, "env.A must be given once"},
+	{"{'env':{'PORT':''}}", 400, "env.PORT cannot be set: jsl sets it for a server"},
+	{"{'env':{'AWS_LAMBDA_X':''}}", 400, "for a handler of Lambda"},
+	{"{'env':{'TZ':''}}", 400, "TimeZone.setDefault()"},
+	{"{'env':{'A':5432}}", 400, "env.A must be a string, or null"},
+	{"{'env':{'A':" SECRET "}}", 400, "env.A must be a string, or null"},
+	{"{'env':{'A':'" SECRET "\\u0000'}}", 400, "env.A must have no NUL"},
+	{"{'env':{'A':'" SECRET "\\x'}}", 400, "the string is not valid JSON"},
+	{"{'env':{'A':'" SECRET "\n'}}", 400, "the string is not valid JSON"},
+	{"{'env':{'A':'" SECRET, 400, "the string is not valid JSON"},
+	{"{'env':{'A':'a'" SECRET "'}}", 400, "malformed at byte 15, in env"},
+	{"{'env':{'" SECRET "'}}", 400, "':' expected"},
+	{"{'env':['A=" SECRET "']}", 400, "env must be a JSON object like"},
+	{"{'network':['a:1','b:2']}", 0, "{'network':['a:1','b:2']}"},
+	{"{'network':[1]}", 400, "network[0] must be a string"},
+	{"{'network':[" EIGHT("'a:1','b:2',") "'c:3']}", 400, "0 to 16 items"},
+};
+
+START_TEST(no_answer_has_the_value_of_a_variable)
+{
+	for (size_t i = 0; i < JSL_COUNT(grants); i++)
+		expect_of((struct jsl_reader){.of_function = true}, JSL_HTTP_JSON,
+			  (struct jsl_bytes){grants[i].body, strlen(grants[i].body)},
+			  grants[i].status, grants[i].wanted);
+}
+END_TEST
+
 static bool is_handler(const char *text)
 {
 	Store__Request request = STORE__REQUEST__INIT;
@@ -259,4 +307,5 @@ END_TEST
 SUITE_MAIN("job body", every_field_comes_back, every_stored_file_comes_back,
 	   a_zip_is_never_a_source, a_handler_may_name_its_method, encodings_become_utf8,
 	   parts_of_a_form_become_cases, a_refusal_names_the_field,
-	   limits_hold_at_their_edges, huge_json_is_read_up_to_its_first_fault)
+	   no_answer_has_the_value_of_a_variable, limits_hold_at_their_edges,
+	   huge_json_is_read_up_to_its_first_fault)

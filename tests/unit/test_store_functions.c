@@ -1,46 +1,15 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Handlers, access and privacy in the store (S24, S25, W10). */
 
-#include "../sim/store/steps.h"
+#include "../sim/store/function_steps.h"
 
 #include "app/store/plan.h"
 
 #define ACCESS(name) STORE__ACCESS__ACCESS_##name
 
-static const Store__Endpoint *endpoint(const char *name)
-{
-	return jsl_catalog_find(sim_catalog(&sim.nodes[PEERS]), name, 0);
-}
-
 static struct sim_draft *with_access(struct sim_draft *d, Store__Access access)
 {
 	JSL_STORE_SET(&d->request, access, access);
-	return d;
-}
-
-static struct sim_draft *only_settings(const char *key, const char *name)
-{
-	struct sim_draft *d = sim_draft(KIND(DEPLOY), key);
-
-	d->rpc.name = (char *)name;
-	d->request.limits = NULL;
-	return d;
-}
-
-static struct sim_draft *job_of(const char *key, const char *function)
-{
-	struct sim_draft *d = sim_draft_job(key, NULL, "800 8 answer");
-
-	d->request.function = (char *)function;
-	return d;
-}
-
-static struct sim_draft *copy_of(const char *key, const char *function, const char *name)
-{
-	struct sim_draft *d = job_of(key, function);
-
-	d->rpc.kind = KIND(DEPLOY);
-	d->rpc.name = (char *)name;
 	return d;
 }
 
@@ -52,13 +21,6 @@ static struct sim_draft *keyless_call(const char *function)
 	d->rpc.name = (char *)function;
 	d->rpc.has_api_key_hash = true;
 	return d;
-}
-
-static void begin_with_keys(void)
-{
-	begin();
-	make_key("owner", 10);
-	make_key("other", 10);
 }
 
 /* ---- settings ---- */

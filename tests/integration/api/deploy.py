@@ -90,6 +90,17 @@ class Settings(unittest.TestCase):
         api.expect(403, "POST", "/jobs", {"function": "task@1"}, **other)
         api.expect(403, "PUT", path, {"access": "keys"}, **other)
 
+    def test_a_program_gets_its_variables(self) -> None:
+        source = """public class P { public static void main(String[] a) {
+            System.out.print(System.getenv("A"));
+            throw new Error(System.getenv("A")); } }"""
+        stored = api.expect(201, "PUT", "/functions/p",
+                            {"source": source, "env": {"A": "hunter22"}})
+        self.assertEqual((stored["env"], stored["network"], stored["private"]), (["A"], [], True))
+        job = api.expect(200, "POST", "/jobs", {"function": "p"}, Prefer="wait=120")
+        self.assertEqual(job["stdout"], "hunter22")
+        self.assertIn("java.lang.Error: ********", job["stderr"])
+
     def test_public_needs_hosting(self) -> None:
         owner = new_key("host", running=3)
         path, body = "/functions/site", {**TASK, "access": "public"}

@@ -4,7 +4,7 @@
 # version. A program is always stored. A handler, a setting, an alias, retries, a key's hosting and a
 # stored file get 503 until the last voter is upgraded. The old gateway then stores no handler, names
 # no file and no alias, and cannot open a private function. A worker of the previous version gets no
-# run with a file.
+# run with a file or a variable.
 # Lambda's routes serve programs all the time.
 # JSL_PREVIOUS may name an existing build of the previous version.
 
@@ -21,6 +21,7 @@ program='public class A { public static void main(String[] args) {} }'
 failing='public class F { public static void main(String[] args) { System.exit(3); } }'
 handler='import com.sun.net.httpserver.*;
 public class H implements HttpHandler { public void handle(HttpExchange x) {} }'
+getenv='public class E { public static void main(String[] args) { System.out.print(System.getenv()); } }'
 cat='public class C { public static void main(String[] args) throws Exception {
 System.in.transferTo(System.out); } }'
 with_file=$(jq -n --arg source "$cat" --arg file "$(printf stored | sha256sum | cut -c-64)" \
@@ -63,6 +64,7 @@ for node in 1 2 3; do
 	[ $node != 1 ] || expect 400 'runs 0.2' "$aws?FunctionVersion=ALL"
 	expect 503 upgrading -X PUT -d "$handler" "http://$http/functions/h"
 	expect 503 upgrading -X PUT -d '{"private":true}' "http://$http/functions/p$node"
+	expect 503 upgrading -X PUT -d '{"env":{"A":"b"}}' "http://$http/functions/p$node"
 	expect 503 upgrading -X PUT -d '{"version":1}' "http://$http/functions/p$node/aliases/prod"
 	answers 200 '' -X POST "http://$http/fn/p$node@prod" && fail "an unknown alias has run"
 	expect 503 upgrading -X PUT -d '{"schedule":"@daily"}' "http://$http/functions/p$node"
@@ -88,6 +90,9 @@ expect 201 secret -X PUT "http://$other/keys/k"
 expect 403 'is private' -H "Authorization: Bearer $(jq -r .secret "$dir/answer")" \
 	-d '{"function":"p1","args":["x"]}' "http://$other/jobs"
 
+expect 200 '"env":["A"]' -X PUT -d '{"env":{"A":"from-env"}}' "http://$http/functions/p4"
+expect 201 '"version":2' -X PUT -d "$getenv" "http://$other/functions/p4"
+
 launch 4 "$JSL_PREVIOUS/bin/jsl-peer"
 wait_for "the old worker" answers 200 'Server 4 - ' "http://$http/cluster-info"
 expect 201 '"version":1' -X PUT -H 'JSL-Retries: 1' -d "$failing" "http://$http/functions/r"
@@ -102,5 +107,6 @@ expect 202 '"id"' -d "$with_file" "http://$http/jobs"
 expect 400 'upgrade the gateway' "http://$other/jobs/$(jq -r .id "$dir/answer")/request"
 for _ in 1 2 3 4; do
 	expect 200 '"stdout":"stored"' -H 'Prefer: wait=600' -d '{"function":"cat"}' "http://$other/jobs"
+	expect 200 A=from-env -X POST "http://$other/functions/p4"
 done
 for node in 100 101 4 1 2 3; do stop $node; done

@@ -12,6 +12,7 @@ store_ldadd = lib/app/store/libjsl-store.la lib/app/store/backup/libjsl-backup.l
 sim_tests += %D%/test_sim_store
 %C%_test_sim_store_SOURCES = %D%/test_sim_store.c tests/sim/options.c $(store_sim)
 %C%_test_sim_store_SOURCES += %D%/aliaser.c %D%/aliaser.h
+%C%_test_sim_store_SOURCES += %D%/intruder.c %D%/intruder.h
 %C%_test_sim_store_LDADD = $(store_ldadd)
 
 sim_tests += %D%/test_sim_schedule
@@ -25,4 +26,4 @@ sim_tests += %D%/test_sim_uploads
 %C%_test_sim_uploads_SOURCES = %D%/test_sim_uploads.c %D%/uploads_stories.c tests/sim/options.c \
 	$(uploads_sim)
 %C%_test_sim_uploads_LDADD = $(store_ldadd)
-EXTRA_DIST += %D%/steps.h
+EXTRA_DIST += %D%/function_steps.h %D%/steps.h

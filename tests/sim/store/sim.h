@@ -9,8 +9,8 @@
  * seed.
  *
  *	sim_rpc.c       RPCs as a gateway sends them
- *	sim_node.c      stands in for lib/node and the daemons; disks; T4, T7, T10, T13
- *	sim_programs.c  stands in for the runner; T3, and the pauses of T17
+ *	sim_node.c      stands in for lib/node and daemons; disks; T4, T7, T10, T13, T14
+ *	sim_programs.c  stands in for the runner; T3, T14, and the pauses of T17
  *	sim_faults.c    random faults
  *	sim_net.c       datagrams and connections
  *	sim_loop.c      events and time
@@ -33,6 +33,10 @@
 #include "app/store/store.h"
 
 #define SIM_HANDLER "handler that implements HttpHandler"
+/* T14: only the plain source or SIM_HANDLER without arguments may get this value. */
+#define SIM_SECRET "classified"
+/* The TEXT of a job that is none of the numbered ones of test_sim_store.c. */
+#define SIM_UNTRACKED "untracked"
 
 #define MS(n) ((uint64_t)(n) * 1000)
 
@@ -86,6 +90,7 @@ struct sim_run {
 	uint32_t attempt;
 	uint32_t failure; /* HOW, or 0 */
 	char text[48];
+	char grants[64]; /* its variables and destinations, each with a blank after it */
 	char *output;
 	size_t len, all;
 	struct jsl_limits limits;
@@ -183,6 +188,8 @@ struct sim_draft {
 	Store__Files sources;
 	Store__Cases cases;
 	Store__Case each[8], *case_list[8];
+	Store__Variables env;
+	Store__Variable variables[2], *variable_list[2];
 	Store__ApiKey key;
 	Store__Cursor cursor;
 	uint8_t id[JSL_STORE_ID_LEN], hash[JSL_STORE_HASH_LEN],
@@ -207,6 +214,8 @@ struct sim_draft *sim_draft_alias(const char *key, const char *name, const char 
 				  uint64_t version);
 struct sim_draft *sim_draft_key(const char *name);
 void sim_add_case(struct sim_draft *d, const char *input, const char *expected);
+/* @value NULL removes the variable. */
+void sim_add_variable(struct sim_draft *d, const char *name, const char *value);
 void sim_set_idempotency(struct sim_draft *d, uint64_t number);
 struct jsl_store_rpc *sim_send(struct sim_node *gateway, struct sim_draft *d,
 			       uint64_t wait_us, jsl_store_reply_fn fn, void *arg);

@@ -4,6 +4,8 @@
  * after the step, in their order. Each peer has other clocks and another keep_ms.
  */
 
+#include "config.h"
+
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
@@ -239,6 +241,21 @@ struct notice {
 	struct jsl_service_voters voters;
 };
 
+/* T14 */
+static void check_for_secret(const struct sim_node *gateway, const struct jsl_blob *data)
+{
+	ProtobufCBinaryData bytes = jsl_store_bytes(data);
+	jsl_autorelease Store__Message *m = NULL;
+
+	if (bytes.len == 0 ||
+	    memmem(bytes.data, bytes.len, SIM_SECRET, strlen(SIM_SECRET)) == NULL)
+		return;
+	m = jsl_store_unpack(&store__message__descriptor, bytes);
+	if (m->rpc_reply == NULL || m->rpc_reply->piece == NULL)
+		sim_fail("T14: gateway %" PRIu64 " gets the secret outside a backup",
+			 gateway->id);
+}
+
 static void on_service(struct sim_node *n, const struct sim_event *ev)
 {
 	struct notice *it = jsl_blob_fill(ev->copy);
@@ -249,6 +266,8 @@ static void on_service(struct sim_node *n, const struct sim_event *ev)
 		jsl_store_event(n->store, sim_time(n), &it->event);
 	else
 		jsl_store_client_event(n->store_client, sim_time(n).now_us, &it->event);
+	if (n->store == NULL)
+		check_for_secret(n, it->event.data);
 	if (sim.after_message != NULL)
 		sim.after_message(n);
 }
@@ -435,7 +454,9 @@ static void new_cluster(struct sim_node *n)
 		.submitter = JSL_QUEUE_SUBMITTER_OPTS_INIT,
 		.leader = JSL_QUEUE_LEADER_OPTS_INIT,
 		.worker = JSL_QUEUE_WORKER_OPTS_INIT,
-		.features = n->is_old ? 0 : JSL_FEATURE_HANDLERS | JSL_FEATURE_FILES,
+		.features = n->is_old ? 0
+				      : JSL_FEATURE_HANDLERS | JSL_FEATURE_FILES |
+						JSL_FEATURE_WORLD,
 		.service = true};
 
 	configure(n, peers, &voters);

@@ -146,6 +146,26 @@ static void check_pause(const struct sim_run *run)
 	sim_fail("T17: %s runs again before its pause is over", run->text);
 }
 
+static void take_grants(struct sim_run *run, const struct jsl_spec *spec)
+{
+	FILE *out;
+
+	if (spec->n_env + spec->n_network == 0)
+		return;
+	out = fmemopen(run->grants, sizeof(run->grants) - 1, "w");
+	for (size_t i = 0; i < spec->n_env; i++)
+		fprintf(out, "%s=%s ", spec->env[i].name, spec->env[i].value);
+	for (size_t i = 0; i < spec->n_network; i++)
+		fprintf(out, "%s ", spec->network[i]);
+	fclose(out);
+	if (run->node->is_old)
+		sim_fail("W10: the old worker %" PRIu64 " gets %s", run->node->id,
+			 run->grants);
+	if (strstr(run->grants, SIM_SECRET) != NULL &&
+	    (spec->n_args > 0 || *(const char *)spec->sources[0].data == 's'))
+		sim_fail("T14: the code or an argument of an intruder meets the secret");
+}
+
 static void start(void *arg, const struct jsl_queue_message *m)
 {
 	const struct sim_run *before = find(NULL, m->job);
@@ -165,6 +185,7 @@ static void start(void *arg, const struct jsl_queue_message *m)
 				.attempt = m->attempt};
 	interpret(run, spec);
 	check_pause(run);
+	take_grants(run, spec);
 	if (n->is_old &&
 	    (run->finds_handler || (spec->handler != NULL && spec->handler[0] != '\0')))
 		sim_fail("W10: the old worker %" PRIu64 " gets a handler", n->id);

@@ -37,6 +37,7 @@ struct sim_draft *sim_draft(Store__RpcRequest__Kind kind, const char *key)
 			       .source = STORE__FILE__INIT,
 			       .sources = STORE__FILES__INIT,
 			       .cases = STORE__CASES__INIT,
+			       .env = STORE__VARIABLES__INIT,
 			       .key = STORE__API_KEY__INIT,
 			       .cursor = STORE__CURSOR__INIT};
 	for (size_t i = 0; i < JSL_STORE_ID_RANDOM_LEN; i++)
@@ -116,6 +117,18 @@ void sim_add_case(struct sim_draft *d, const char *input, const char *expected)
 	d->case_list[d->cases.n_of++] = c;
 	d->cases.of = d->case_list;
 	d->request.cases = &d->cases;
+}
+
+void sim_add_variable(struct sim_draft *d, const char *name, const char *value)
+{
+	Store__Variable *v = &d->variables[d->env.n_of];
+
+	store__variable__init(v);
+	v->name = (char *)name;
+	v->value = (char *)value;
+	d->variable_list[d->env.n_of++] = v;
+	d->env.of = d->variable_list;
+	d->request.env = &d->env;
 }
 
 void sim_set_idempotency(struct sim_draft *d, uint64_t number)

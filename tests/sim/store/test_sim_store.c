@@ -6,7 +6,7 @@
  * The clients check T1, T2, T5, T6, T17 and S5, and an administrator checks backups (T9).
  * In the small store a key floods its rooms (T10), and keys contend for names (T11). In
  * the others a key deploys and deletes handlers, which the catalogs must follow (T12,
- * T13), and another one moves aliases (T15).
+ * T13), and another one moves aliases (T15). A key tries to get a secret (T14).
  *
  *	test_sim_store [--seeds N | --seed N [--trace]]
  */
@@ -18,6 +18,7 @@
 #include "../options.h"
 #include "../../lib/whole_backup.h"
 #include "aliaser.h"
+#include "intruder.h"
 #include "sim.h"
 #include "app/store/restore.h"
 #include "app/store/state.h"
@@ -213,7 +214,8 @@ static void on_list(void *arg, const Store__RpcReply *a)
 
 		/* A small store may forget an Idempotency-Key before the retry. */
 		if (job->end_seq <= follower.end_seq ||
-		    (clients[strtoul(job->label, NULL, 10)].listed++ > 0 && !tight))
+		    (job->label != NULL &&
+		     clients[strtoul(job->label, NULL, 10)].listed++ > 0 && !tight))
 			sim_fail("T5: %s comes twice, or out of order", job->label);
 		if (job->end_seq > follower.end_seq + 1 && !a->missed && !upgrades)
 			sim_fail("T5: a job before %s is missed in silence", job->label);
@@ -498,7 +500,8 @@ static void check_history(void)
 	for (const struct sim_run *run = sim.runs; run < sim.runs + sim.n_runs; run++) {
 		const struct client *c = &clients[strtoul(run->text, NULL, 10)];
 
-		if (run->began < c->from + MS(c->delay_ms))
+		if (strcmp(run->text, SIM_UNTRACKED) != 0 &&
+		    run->began < c->from + MS(c->delay_ms))
 			sim_fail("S5: %s starts before its delay is over", run->text);
 	}
 	for (const struct sim_node *n = sim.nodes; n < sim.nodes + PEERS; n++)
@@ -528,8 +531,10 @@ static void play(bool with_ballast)
 		act(1);
 		request_backup();
 		deploy();
-		if (!tight)
+		if (!tight) {
 			aliaser_act(&deploys);
+			intruder_act();
+		}
 		for (size_t i = 0; tight && i < RIVALS; i++)
 			contend(&rivals[i]);
 	}
@@ -549,6 +554,7 @@ static void play_seed(uint64_t seed, bool trace)
 {
 	sim_init(seed);
 	aliaser_init();
+	intruder_init();
 	sim.trace = trace;
 	sim.silent_faults = seed % 2 == 1;
 	sim.sync_us = sim_between(100, MS(60));

@@ -1,0 +1,48 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_TESTS_STORE_FUNCTION_STEPS_H
+#define JSL_TESTS_STORE_FUNCTION_STEPS_H
+
+/* More steps, for tests of functions and of the keys that use them. */
+
+#include "steps.h"
+
+static inline const Store__Endpoint *endpoint(const char *name)
+{
+	return jsl_catalog_find(sim_catalog(&sim.nodes[PEERS]), name, 0);
+}
+
+static inline struct sim_draft *only_settings(const char *key, const char *name)
+{
+	struct sim_draft *d = sim_draft(KIND(DEPLOY), key);
+
+	d->rpc.name = (char *)name;
+	d->request.limits = NULL;
+	return d;
+}
+
+static inline struct sim_draft *job_of(const char *key, const char *function)
+{
+	struct sim_draft *d = sim_draft_job(key, NULL, "800 8 answer");
+
+	d->request.function = (char *)function;
+	return d;
+}
+
+static inline struct sim_draft *copy_of(const char *key, const char *function,
+					const char *name)
+{
+	struct sim_draft *d = job_of(key, function);
+
+	d->rpc.kind = KIND(DEPLOY);
+	d->rpc.name = (char *)name;
+	return d;
+}
+
+static inline void begin_with_keys(void)
+{
+	begin();
+	make_key("owner", 10);
+	make_key("other", 10);
+}
+
+#endif

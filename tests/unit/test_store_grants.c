@@ -1,0 +1,401 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Variables and destinations in the store (S28). The simulator also checks T14. */
+
+#include "../sim/store/function_steps.h"
+
+#include "app/store/state.h"
+#include "base/util.h"
+
+#define GRANTED "A=" SIM_SECRET " db:1 "
+
+static struct sim_draft *with_secret(struct sim_draft *d)
+{
+	sim_add_variable(d, "A", SIM_SECRET);
+	return d;
+}
+
+static struct sim_draft *with_network(struct sim_draft *d)
+{
+	static char *destinations[] = {(char *)"db:1"};
+	static Store__Texts network = STORE__TEXTS__INIT;
+
+	network.of = destinations;
+	network.n_of = 1;
+	d->request.network = &network;
+	return d;
+}
+
+static struct sim_draft *program(const char *key)
+{
+	return named(KIND(DEPLOY), key, "f");
+}
+
+static struct sim_draft *change(const char *key, const char *name, const char *value)
+{
+	struct sim_draft *d = only_settings(key, "f");
+
+	sim_add_variable(d, name, value);
+	return d;
+}
+
+static struct sim_draft *as(Store__RpcRequest__Kind kind, struct sim_draft *d)
+{
+	d->rpc.kind = kind;
+	return d;
+}
+
+static struct jsl_queue_id submit_delayed(struct sim_draft *d)
+{
+	JSL_STORE_SET(&d->request, delay_ms, 20000);
+	return submit(d);
+}
+
+/* The variables and the destinations of the run of the job @id, or of the call @id. */
+static const char *grants_of_id(struct jsl_queue_id id)
+{
+	for (size_t i = sim.n_runs; i-- > 0;)
+		if (memcmp(&sim.runs[i].id, &id, sizeof(id)) == 0)
+			return sim.runs[i].grants;
+	ck_abort_msg("it has not run");
+	return NULL;
+}
+
+static const char *grants_of(struct sim_draft *d)
+{
+	bool is_call = jsl_store_is_call(&d->rpc);
+	struct jsl_queue_id id = submit(d);
+
+	if (!is_call)
+		ended(id);
+	return grants_of_id(id);
+}
+
+static const Store__FunctionView *view(const char *key)
+{
+	return sim_await(named(KIND(FUNCTIONS), key, "f"), 0)->functions[0];
+}
+
+static uint64_t bytes_of_owner(void)
+{
+	return sim_await(named(KIND(KEYS), NULL, "owner"), 0)->keys[0]->function_bytes;
+}
+
+static void begin_with_secret(void)
+{
+	begin_with_keys();
+	set_hosting("owner", true);
+	EXPECT(with_network(with_secret(program("owner"))), OK);
+}
+
+/* ---- changes ---- */
+
+START_TEST(s24_variables_stay_until_a_request_names_them)
+{
+	struct sim_draft *d;
+
+	begin();
+	EXPECT(change(NULL, "B", "1"), NOT_FOUND);
+	EXPECT(program(NULL), OK);
+	d = change(NULL, "C", "2");
+	sim_add_variable(d, "B", "1");
+	ck_assert(!sim_await(d, 0)->created);
+	d = program(NULL);
+	d->request.label = (char *)"second";
+	sim_add_variable(d, "A", "");
+	ck_assert(sim_await(d, 0)->created);
+	ck_assert_str_eq(grants_of(job_of(NULL, "f")), "A= B=1 C=2 ");
+	d = change(NULL, "B", NULL);
+	sim_add_variable(d, "C", "3");
+	EXPECT(d, OK);
+	for (size_t i = 0; i < VOTERS; i++)
+		while (sim.nodes[i].disk.snapshot.at.index < 12)
+			run(NULL, "1 1 x");
+	restart_all();
+	d = job_of(NULL, "f");
+	JSL_STORE_SET(&d->request, version, 1);
+	ck_assert_str_eq(grants_of(d), "A= C=3 ");
+	sim_deinit();
+}
+END_TEST
+
+START_TEST(variables_are_bounded)
+{
+	static char large[JSL_SPEC_VARIABLES_BYTES_MAX];
+	struct sim_draft *d;
+	char name[8];
+
+	begin();
+	EXPECT(program(NULL), OK);
+	memset(large, 'x', sizeof(large) - 1);
+	EXPECT(change(NULL, "AB", large), TOO_LARGE);
+	EXPECT(change(NULL, "A", large), OK);
+	EXPECT(change(NULL, "B", ""), TOO_LARGE);
+	EXPECT(change(NULL, "A", "small"), OK);
+	for (int i = 1; i < JSL_SPEC_VARIABLES_MAX; i++) {
+		snprintf(name, sizeof(name), "V%d", i);
+		EXPECT(change(NULL, name, ""), OK);
+	}
+	EXPECT(change(NULL, "B", ""), TOO_LARGE);
+	d = change(NULL, "B", "");
+	sim_add_variable(d, "V9", NULL);
+	EXPECT(d, OK);
+	ck_assert_uint_eq(view(NULL)->n_env, JSL_SPEC_VARIABLES_MAX);
+	sim_deinit();
+}
+END_TEST
+
+START_TEST(s22_variables_count_against_the_room_of_their_owner)
+{
+	static char large[60000];
+	uint64_t before;
+
+	sim_init(1);
+	sim.max_bytes = 16 * 50000; /* a key has a sixteenth for its functions */
+	start();
+	make_key("owner", 10);
+	EXPECT(program("owner"), OK);
+	before = bytes_of_owner();
+	memset(large, 'x', sizeof(large) - 1);
+	EXPECT(change("owner", "A", large), QUOTA);
+	EXPECT(change("owner", "A", large + 20000), OK);
+	ck_assert_uint_ge(bytes_of_owner(), before + 40000);
+	large[30000] = 'y';
+	EXPECT(change("owner", "A", large + 20000), OK);
+	EXPECT(named(KIND(DELETE_FUNCTION), "owner", "f"), OK);
+	ck_assert_uint_eq(bytes_of_owner(), jsl_state_version_cost(0));
+	sim_deinit();
+}
+END_TEST
+
+START_TEST(w9_only_real_changes_replace_the_instances)
+{
+	uint64_t revision;
+
+	begin_with_secret();
+	revision = endpoint("f")->revision;
+	EXPECT(change("owner", "A", SIM_SECRET), OK);
+	EXPECT(change("owner", "B", NULL), OK);
+	set_hosting("owner", true);
+	ck_assert_uint_eq(endpoint("f")->revision, revision);
+	EXPECT(change("owner", "A", NULL), OK);
+	ck_assert_uint_eq(endpoint("f")->revision, revision + 1);
+	set_hosting("owner", false);
+	PASS(100);
+	ck_assert_uint_eq(endpoint("f")->revision, revision + 2);
+	EXPECT(named(KIND(DELETE_KEY), NULL, "owner"), OK);
+	ck_assert_uint_eq(endpoint("f")->revision, revision + 3);
+	sim_deinit();
+}
+END_TEST
+
+START_TEST(s25_variables_and_destinations_make_a_function_private)
+{
+	struct sim_draft *d;
+
+	begin();
+	EXPECT(with_secret(program(NULL)), OK);
+	ck_assert(endpoint("f")->is_private);
+	d = only_settings(NULL, "f");
+	JSL_STORE_SET(&d->request, is_private, false);
+	EXPECT(d, BAD_REQUEST);
+	EXPECT(change(NULL, "A", NULL), OK);
+	ck_assert(!endpoint("f")->is_private);
+	EXPECT(with_network(program(NULL)), OK);
+	ck_assert(endpoint("f")->is_private);
+	sim_deinit();
+}
+END_TEST
+
+START_TEST(s24_destinations_last_as_long_as_hosting)
+{
+	begin_with_secret();
+	EXPECT(with_network(named(KIND(DEPLOY), "other", "g")), FORBIDDEN);
+	EXPECT(as(KIND(TRY_HANDLER), with_network(sim_draft_handler("other", "g"))),
+	       FORBIDDEN);
+	set_hosting("owner", false);
+	ck_assert_str_eq(grants_of(job_of("owner", "f")), "A=" SIM_SECRET " ");
+	ck_assert_ptr_null(view("owner")->network);
+	set_hosting("owner", true);
+	ck_assert_str_eq(grants_of(job_of("owner", "f")), GRANTED);
+	sim_deinit();
+}
+END_TEST
+
+/* ---- who gets them ---- */
+
+START_TEST(s28_only_the_code_of_the_function_gets_them)
+{
+	static const char *const keys[] = {"owner", "other", NULL};
+	struct sim_draft *d;
+
+	begin_with_secret();
+	for (size_t i = 0; i < JSL_COUNT(keys); i++) {
+		ck_assert_str_eq(grants_of(job_of(keys[i], "f")), GRANTED);
+		ck_assert_str_eq(grants_of(as(KIND(CALL), job_of(keys[i], "f"))),
+				 GRANTED);
+	}
+	d = sim_draft_job("owner", "plain", "1 1 x");
+	d->request.function = (char *)"f";
+	ck_assert_str_eq(grants_of(d), "");
+	d = as(KIND(CALL), job_of("owner", "f"));
+	JSL_STORE_SET(&d->rpc, compile_only, true);
+	ck_assert_str_eq(grants_of(d), "");
+	ck_assert_str_eq(grants_of(as(KIND(FIND_HANDLER), job_of("owner", "f"))), "");
+	EXPECT(with_secret(job_of("owner", "f")), BAD_REQUEST);
+	EXPECT(with_network(job_of("owner", "f")), BAD_REQUEST);
+	sim_deinit();
+}
+END_TEST
+
+START_TEST(s28_an_earlier_job_of_another_client_gets_none)
+{
+	struct jsl_queue_id own, foreign;
+
+	begin_with_keys();
+	EXPECT(program("owner"), OK);
+	foreign = submit_delayed(job_of("other", "f"));
+	own = submit_delayed(job_of("owner", "f"));
+	EXPECT(change("owner", "A", "1"), OK);
+	ended(own);
+	ended(foreign);
+	ck_assert_str_eq(grants_of_id(own), "A=1 ");
+	ck_assert_str_eq(grants_of_id(foreign), "");
+	sim_deinit();
+}
+END_TEST
+
+START_TEST(s28_a_job_of_a_deleted_function_gets_none_of_the_next_one)
+{
+	struct jsl_queue_id id;
+
+	begin_with_keys();
+	EXPECT(program("owner"), OK);
+	id = submit_delayed(job_of("owner", "f"));
+	EXPECT(named(KIND(DELETE_FUNCTION), "owner", "f"), OK);
+	EXPECT(with_secret(program(NULL)), OK);
+	ended(id);
+	ck_assert_str_eq(grants_of_id(id), "");
+	sim_deinit();
+}
+END_TEST
+
+START_TEST(s4_a_job_keeps_them_when_its_version_is_too_old)
+{
+	struct jsl_queue_id id;
+
+	begin_with_secret();
+	id = submit_delayed(job_of("owner", "f"));
+	for (uint32_t i = 0; i < JSL_STORE_VERSIONS_MAX; i++) {
+		struct sim_draft *d = program("owner");
+
+		JSL_STORE_SET(&d->request, keep_ms, i);
+		EXPECT(d, OK);
+	}
+	ended(id);
+	ck_assert_str_eq(grants_of_id(id), GRANTED);
+	sim_deinit();
+}
+END_TEST
+
+START_TEST(s28_a_copy_gets_no_values_and_stays_private)
+{
+	begin_with_secret();
+	EXPECT(copy_of("owner", "f", "g"), OK);
+	ck_assert_str_eq(grants_of(job_of("owner", "g")), "db:1 ");
+	EXPECT(program("owner"), OK);
+	EXPECT(copy_of("owner", "f", "h"), OK);
+	ck_assert(endpoint("h")->is_private);
+	sim_deinit();
+}
+END_TEST
+
+START_TEST(s28_a_trial_gets_those_of_the_next_version)
+{
+	struct sim_draft *d;
+
+	begin_with_secret();
+	d = as(KIND(TRY_HANDLER), with_network(sim_draft_handler("owner", "f")));
+	sim_add_variable(d, "B", "1");
+	ck_assert_str_eq(grants_of(d), "A=" SIM_SECRET " B=1 db:1 ");
+	d = as(KIND(TRY_HANDLER), with_network(sim_draft_handler("other", "f")));
+	ck_assert_str_eq(grants_of(d), "");
+	d = as(KIND(TRY_HANDLER), job_of("other", "f"));
+	d->rpc.name = (char *)"mine";
+	ck_assert_str_eq(grants_of(d), "");
+	sim_deinit();
+}
+END_TEST
+
+START_TEST(s28_an_administrator_gives_no_value_to_a_key)
+{
+	begin_with_secret();
+	EXPECT(change("other", "A", NULL), FORBIDDEN);
+	EXPECT(change(NULL, "B", "1"), FORBIDDEN);
+	EXPECT(with_network(program(NULL)), OK);
+	ck_assert_str_eq(grants_of(job_of(NULL, "f")), GRANTED);
+	EXPECT(change(NULL, "A", NULL), OK);
+	ck_assert_uint_eq(view("owner")->n_env, 0);
+	sim_deinit();
+}
+END_TEST
+
+/* The leader admits both requests before it applies the first. */
+START_TEST(s28_neither_if_the_key_takes_the_name_meanwhile)
+{
+	begin_with_keys();
+	for (size_t i = 0; i < VOTERS; i++)
+		sim.nodes[i].disk.idle_at = sim.now + MS(500);
+	sim_send(&sim.nodes[PEERS], program("owner"), 0, ignore, NULL);
+	PASS(50);
+	EXPECT(with_secret(program(NULL)), FORBIDDEN);
+	sim_deinit();
+}
+END_TEST
+
+START_TEST(s28_only_the_owner_sees_the_names)
+{
+	begin_with_secret();
+	ck_assert(view("owner")->n_env == 1 && view(NULL)->network->n_of == 1);
+	ck_assert_str_eq(view("owner")->env[0], "A");
+	ck_assert(view("other")->n_env == 0 && view("other")->network == NULL);
+	sim_deinit();
+}
+END_TEST
+
+/* The simulator fails if the old worker gets such a run. */
+START_TEST(w10_they_wait_for_the_voters_and_avoid_old_workers)
+{
+	struct jsl_queue_id ids[2 * ALL_SLOTS];
+
+	sim_init(1);
+	sim.nodes[PEERS - 1].is_old = true;
+	sim.format = JSL_STORE_FORMAT_0_2;
+	start();
+	EXPECT(with_secret(program(NULL)), UPGRADING);
+	EXPECT(with_network(program(NULL)), UPGRADING);
+	sim.format = JSL_STORE_FORMAT;
+	EXPECT(with_secret(program(NULL)), OK);
+	EXPECT(with_network(named(KIND(DEPLOY), NULL, "g")), OK);
+	for (size_t i = 0; i < JSL_COUNT(ids); i++)
+		ids[i] = submit(job_of(NULL, i < ALL_SLOTS ? "f" : "g"));
+	for (size_t i = 0; i < JSL_COUNT(ids); i++)
+		ck_assert_uint_eq(ended(ids[i])->job->status, JSL_STATUS_OK);
+	sim_deinit();
+}
+END_TEST
+
+SUITE_MAIN("grants in the store", s24_variables_stay_until_a_request_names_them,
+	   variables_are_bounded, s22_variables_count_against_the_room_of_their_owner,
+	   w9_only_real_changes_replace_the_instances,
+	   s25_variables_and_destinations_make_a_function_private,
+	   s24_destinations_last_as_long_as_hosting,
+	   s28_only_the_code_of_the_function_gets_them,
+	   s28_an_earlier_job_of_another_client_gets_none,
+	   s28_a_job_of_a_deleted_function_gets_none_of_the_next_one,
+	   s4_a_job_keeps_them_when_its_version_is_too_old,
+	   s28_a_copy_gets_no_values_and_stays_private,
+	   s28_a_trial_gets_those_of_the_next_version,
+	   s28_an_administrator_gives_no_value_to_a_key,
+	   s28_neither_if_the_key_takes_the_name_meanwhile,
+	   s28_only_the_owner_sees_the_names,
+	   w10_they_wait_for_the_voters_and_avoid_old_workers)
