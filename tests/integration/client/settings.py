@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: BSD-2-Clause
-"""The requests and messages of jsl-client for variables, schedules and aliases."""
+"""The requests and messages of jsl-client for variables, schedules, retries and aliases."""
 
 import unittest
 from pathlib import Path
 from unittest import mock
 
-from commands import CREATED, MARKED, NO_LEADER, OK, InFolder
-from scripted import ENV, answer, client, problem
+from commands import CREATED, MARKED, NO_LEADER, OK, InFolder, end
+from scripted import ENV, answer, client, problem, stream
 
 FUNCTION = answer({"name": "f", "version": 2, "env": ["A", "B"], "schedule": "0 3 * * *",
                    "next_run": "2026-12-27T03:00:00.000Z"})
@@ -87,6 +87,18 @@ class Schedules(unittest.TestCase):
         self.assertEqual((run.requests[0].json(), run.out), ({"schedule": None}, b""))
         self.assertIn("in quotes", client("schedule f 0 3 * * *", code=2).err)
         client("schedule f @daily --delete", code=2)
+
+
+class Retries(unittest.TestCase):
+    def test_show_names_each_failed_run_once(self) -> None:
+        failures = [{"status": "exception", "message": "no mail\n\tat A"}, {"status": "signal"}]
+        jobs = [("job", {"failures": failures[:n], "delayed_until": f"2026-12-27T03:00:0{n}.000Z"})
+                for n in (1, 1, 2)]
+        self.assertEqual(client("show j1", stream(*jobs, end())).err.splitlines(), [
+            "jsl-client: run 1 has failed (exception): no mail",
+            "jsl-client: the job is delayed until 2026-12-27T03:00:01Z",
+            "jsl-client: run 2 has failed (signal)",
+            "jsl-client: the job is delayed until 2026-12-27T03:00:02Z"])
 
 
 class Aliases(unittest.TestCase):

@@ -37,6 +37,7 @@ struct show {
 	int exit_code;
 
 	bool told_delay;
+	size_t failures_told;
 	json_t *started; /* of the execution whose output is printed */
 	struct output out, err;
 
@@ -76,12 +77,31 @@ static void tell_delay(struct show *s, const json_t *job)
 	s->told_delay |= until != NULL;
 }
 
+/* Each retry has a failed run before it, and a delay of its own. */
+static void tell_failures(struct show *s, const json_t *job)
+{
+	const json_t *failures = json_object_get(job, "failures");
+
+	while (s->failures_told < json_array_size(failures)) {
+		const json_t *run = json_array_get(failures, s->failures_told++);
+		const char *message = client_string(run, "message", "");
+
+		client_complain("run %zu has failed (%s)%s%.*s", s->failures_told,
+				client_string(run, "status", "?"),
+				*message != '\0' ? ": " : "", (int)strcspn(message, "\n"),
+				message);
+		s->told_delay = false;
+	}
+}
+
 static void on_job(struct show *s, const json_t *job)
 {
 	json_t *started = json_object_get(job, "started");
 
-	if (!s->c->json)
+	if (!s->c->json) {
+		tell_failures(s, job);
 		tell_delay(s, job);
+	}
 	if (!s->table.begun)
 		client_table_fit(&s->table, json_object_get(job, "cases"));
 	if (!json_is_string(started) || json_equal(started, s->started))
