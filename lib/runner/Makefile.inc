@@ -36,6 +36,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/verdict.c %D%/verdict.h \
 	%D%/vm.c \
 	%D%/vm_frame.c %D%/vm_frame.h \
+	%D%/vm_network.c \
 	%D%/vm_serve.c \
 	%D%/vm_spawn.c
 

@@ -276,6 +276,17 @@ void jsl_runner__instance_room(const struct jsl_runner__profile *p, uint32_t con
 	*ret_pids = jsl_runner__group_pids(p) + threads;
 }
 
+static void add_sockets(struct jsl_runner__command *c,
+			const struct jsl_runner__sockets *s)
+{
+	char address[JSL_RUNNER__ADDRESS_MAX];
+
+	add(c, JSL_BOX_SOCKETS);
+	for (size_t i = 0; i < s->n_to; i++)
+		add(c, JSL_BOX_LISTEN "%s:%u", jsl_runner__sockets_address(s, i, address),
+		    s->to[i].port);
+}
+
 static void add_box(struct jsl_runner__command *c, const struct jsl_runner__host *host,
 		    const struct jsl_runner__profile *p)
 {
@@ -296,7 +307,7 @@ static void add_box(struct jsl_runner__command *c, const struct jsl_runner__host
 	if (p->in_task)
 		add(c, JSL_BOX_CHDIR "%s", jsl_runner__command_task(host, p->bundle));
 	if (p->has_sockets)
-		add(c, JSL_BOX_SOCKETS);
+		add_sockets(c, p->sockets);
 	add(c, "--");
 }
 

@@ -16,7 +16,9 @@
 #include "runner/classpath.h"
 #include "runner/jdk.h"
 
-#define JSL_RUNNER__ARGS_MAX (256 + 3 * (JSL_RUNNER_CLASSPATH_MAX + JSL_SPEC_FILES_MAX))
+#define JSL_RUNNER__ARGS_MAX               \
+	(272 + JSL_SPEC_DESTINATIONS_MAX + \
+	 3 * (JSL_RUNNER_CLASSPATH_MAX + JSL_SPEC_FILES_MAX))
 
 struct jsl_runner__bundle;
 struct jsl_runner__files;

@@ -347,6 +347,13 @@ void jsl_runner__instance_output(struct jsl_instance *i, enum jsl_instance_strea
 	tell_soon(i);
 }
 
+void jsl_runner__instance_note(struct jsl_instance *i, const char *text)
+{
+	jsl_runner__lines_add(&i->lines, JSL_INSTANCE_NOTE, (struct jsl_bytes){0},
+			      (struct jsl_bytes){text, strlen(text)}, now_us());
+	tell_soon(i);
+}
+
 int jsl_runner__instance_vm_ended(struct jsl_instance *i, struct jsl_runner__vm *vm)
 {
 	struct jsl_runner__result *res = &i->job->result;

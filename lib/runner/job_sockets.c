@@ -12,13 +12,28 @@
 
 #include "runner/runner_int.h"
 
+/** Returns NULL, or the refusal: a static text or @why. */
+static const char *refusal(const struct jsl_runner *r,
+			   const struct jsl_runner__sockets *s,
+			   char why[JSL_DESTINATION_WHY_MAX])
+{
+	if (s->loopback && !r->loopback)
+		return "This worker allows no loopback. Its operator can add to "
+		       "jsl.conf: "
+		       "runner { loopback = yes }";
+	for (size_t i = 0; i < s->n_to; i++)
+		if (!jsl_runner__network_admits(&r->network, &s->to[i], why))
+			return why;
+	return NULL;
+}
+
 void jsl_runner__job_check_sockets(struct jsl_runner_job *job)
 {
-	if (job->sockets.loopback && !job->r->loopback)
-		jsl_runner__job_fail(
-			job, JSL_STATUS_SECURITY,
-			"This worker allows no loopback. Its operator can add "
-			"to jsl.conf: runner { loopback = yes }");
+	char why[JSL_DESTINATION_WHY_MAX];
+	const char *text = refusal(job->r, &job->sockets, why);
+
+	if (text != NULL)
+		jsl_runner__job_fail(job, JSL_STATUS_SECURITY, text);
 }
 
 size_t jsl_runner__job_layers(const struct jsl_runner_job *job,

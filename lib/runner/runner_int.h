@@ -94,6 +94,13 @@ struct jsl_runner__service {
 	struct jsl_runner__cgroup group; /* in r->cpu_groups */
 };
 
+/** The destinations of a JVM; see vm_network.c. */
+struct jsl_runner__outbound {
+	struct jsl_runner__route *routes; /* NULL: it has none */
+	size_t n_routes;
+	struct jsl_runner__relay *relay; /* NULL: the listeners have not come yet */
+};
+
 /** A JVM in a box. */
 struct jsl_runner__vm {
 	struct jsl_list link; /* in r->vms */
@@ -128,6 +135,7 @@ struct jsl_runner__vm {
 	uint64_t started_us, busy_us;	/* CLOCK_BOOTTIME */
 	struct jsl_runner__facts facts; /* how it ended */
 	struct jsl_runner__service service;
+	struct jsl_runner__outbound outbound;
 };
 
 enum jsl_runner__job_state {
@@ -307,6 +315,16 @@ void jsl_runner__vm_hold_stdout(struct jsl_runner__vm *vm, bool held);
 size_t jsl_runner__vm_unread(const struct jsl_runner__vm *vm);
 /** Handle all frames that the JVM has written so far. Its job may end meanwhile. */
 void jsl_runner__vm_catch_up(struct jsl_runner__vm *vm);
+/** Add @text to the job's stderr, as if the program had written it. */
+void jsl_runner__vm_add_error_output(struct jsl_runner__vm *vm, const char *text);
+
+/* vm_network.c */
+/** Copy the destinations from the profile of @vm. Returns 0 or -ENOMEM. */
+int jsl_runner__outbound_init(struct jsl_runner__vm *vm);
+/** Serve the @n @listeners. Returns 0, and they are taken and set to -1; or -errno. */
+int jsl_runner__outbound_open(struct jsl_runner__vm *vm, int *listeners, size_t n);
+/** Calling this again does nothing. */
+void jsl_runner__outbound_deinit(struct jsl_runner__outbound *o);
 
 /* vm_spawn.c */
 /** Open the descriptors of @vm and start its process. Returns 0 or an error. */
@@ -332,6 +350,8 @@ void jsl_runner__instance_forged(struct jsl_instance *i);
 /** Take @bytes from descriptor 1 or 2 of its JVM. */
 void jsl_runner__instance_output(struct jsl_instance *i, enum jsl_instance_stream stream,
 				 struct jsl_bytes bytes);
+/** Add a line of the runner to its log. */
+void jsl_runner__instance_note(struct jsl_instance *i, const char *text);
 /** Set the result of its job. Returns 0; -ENOMEM; 1: its box was lost, try again. */
 int jsl_runner__instance_vm_ended(struct jsl_instance *i, struct jsl_runner__vm *vm);
 /** @r is about to be freed: kill its instances, without callbacks. */

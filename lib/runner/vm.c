@@ -39,24 +39,8 @@ enum { OUTPUT_READ_MAX = 1 << 14, PIPE_BYTES = 1 << 16, PIPE_PAGES = 16 };
 int jsl_runner__vm_send(struct jsl_runner__vm *vm, const struct jsl_box_message *m,
 			const int *fds, size_t n_fds)
 {
-	union {
-		struct cmsghdr head;
-		char buf[CMSG_SPACE(JSL_BOX_SERVE_FDS * sizeof(int))];
-	} control = {.buf = {0}};
-	struct iovec iov = {(void *)m, sizeof(*m)};
-	struct msghdr msg = {.msg_iov = &iov, .msg_iovlen = 1};
-
-	assert(n_fds <= JSL_BOX_SERVE_FDS);
-	if (n_fds > 0) {
-		control.head.cmsg_level = SOL_SOCKET;
-		control.head.cmsg_type = SCM_RIGHTS;
-		control.head.cmsg_len = CMSG_LEN(n_fds * sizeof(int));
-		memcpy(CMSG_DATA(&control.head), fds, n_fds * sizeof(int));
-		msg.msg_control = control.buf;
-		msg.msg_controllen = CMSG_SPACE(n_fds * sizeof(int));
-	}
 	if (vm->control < 0 ||
-	    sendmsg(vm->control, &msg, MSG_NOSIGNAL | MSG_DONTWAIT) >= 0)
+	    jsl_box_send(vm->control, m, fds, n_fds, MSG_DONTWAIT) >= 0)
 		return 0;
 	return errno == EPIPE || errno == ECONNRESET ? 0 : -errno;
 }
@@ -185,6 +169,7 @@ static void check_end(struct jsl_runner__vm *vm)
 		jsl_runner__start_failed(vm->r, vm, NULL, NULL);
 	note_overrun(vm);
 	jsl_runner__feed_end(&vm->input);
+	jsl_runner__outbound_deinit(&vm->outbound);
 	vm->state = JSL_VM_ENDED;
 	vm->job = NULL;
 	/* bwrap ends after its child; then its CPU time and memory count as ours. */
@@ -357,6 +342,11 @@ static int keep_output(struct jsl_runner__stream *s, struct jsl_bytes bytes)
 	return evbuffer_add(s->buf, bytes.data, len);
 }
 
+void jsl_runner__vm_add_error_output(struct jsl_runner__vm *vm, const char *text)
+{
+	(void)keep_output(&vm->err, (struct jsl_bytes){text, strlen(text)});
+}
+
 /** The stdout of a program is its answer. All other output is a log (S28). */
 static bool is_log(const struct jsl_runner__stream *s)
 {
@@ -506,12 +496,34 @@ static void close_control(struct jsl_runner__vm *vm)
 	jsl_runner__vm_hold_stdout(vm, false);
 }
 
-/** Receive a message with the sender's pid, as the kernel reports it. */
-static ssize_t receive(int fd, struct jsl_box_message *m, pid_t *ret_pid)
+/** What comes with a message of jsl-box. */
+struct enclosure {
+	pid_t pid; /* of the sender, as the kernel reports it */
+	int fds[JSL_BOX_FDS_MAX];
+	size_t n_fds;
+};
+
+static void read_enclosure(const struct cmsghdr *c, struct enclosure *e)
+{
+	struct ucred cred;
+
+	if (c->cmsg_type == SCM_CREDENTIALS) {
+		memcpy(&cred, CMSG_DATA(c), sizeof(cred));
+		e->pid = cred.pid;
+	} else if (c->cmsg_type == SCM_RIGHTS) {
+		e->n_fds = jsl_min((c->cmsg_len - CMSG_LEN(0)) / sizeof(int),
+				   JSL_COUNT(e->fds));
+		memcpy(e->fds, CMSG_DATA(c), e->n_fds * sizeof(int));
+	}
+}
+
+/** The caller closes the descriptors in @ret_e. */
+static ssize_t receive(int fd, struct jsl_box_message *m, struct enclosure *ret_e)
 {
 	union {
 		struct cmsghdr align;
-		char buf[CMSG_SPACE(sizeof(struct ucred))];
+		char buf[CMSG_SPACE(sizeof(struct ucred)) +
+			 CMSG_SPACE(sizeof(ret_e->fds))];
 	} control;
 	struct iovec iov = {m, sizeof(*m)};
 	struct msghdr msg = {.msg_iov = &iov,
@@ -519,14 +531,22 @@ static ssize_t receive(int fd, struct jsl_box_message *m, pid_t *ret_pid)
 			     .msg_control = control.buf,
 			     .msg_controllen = sizeof(control.buf)};
 	ssize_t n = recvmsg(fd, &msg, MSG_DONTWAIT | MSG_CMSG_CLOEXEC);
-	struct cmsghdr *c = n > 0 ? CMSG_FIRSTHDR(&msg) : NULL;
-	struct ucred cred;
 
-	if (c != NULL && c->cmsg_level == SOL_SOCKET && c->cmsg_type == SCM_CREDENTIALS) {
-		memcpy(&cred, CMSG_DATA(c), sizeof(cred));
-		*ret_pid = cred.pid;
-	}
+	*ret_e = (struct enclosure){0};
+	for (struct cmsghdr *c = n > 0 ? CMSG_FIRSTHDR(&msg) : NULL; c != NULL;
+	     c = CMSG_NXTHDR(&msg, c))
+		read_enclosure(c, ret_e);
 	return n;
+}
+
+static void on_listening(struct jsl_runner__vm *vm, struct enclosure *e)
+{
+	int err = jsl_runner__outbound_open(vm, e->fds, e->n_fds);
+
+	if (err == 0)
+		return;
+	jsl_runner__start_failed(vm->r, vm, "destinations", jsl_strerror(err));
+	jsl_runner__vm_stop(vm, JSL_STOP_START);
 }
 
 /**
@@ -567,8 +587,8 @@ static void on_control(evutil_socket_t fd, short what, void *arg)
 {
 	struct jsl_runner__vm *vm = arg;
 	struct jsl_box_message m;
-	pid_t pid = 0;
-	ssize_t n = receive(fd, &m, &pid);
+	struct enclosure e;
+	ssize_t n = receive(fd, &m, &e);
 
 	m.name[sizeof(m.name) - 1] = '\0';
 	(void)what;
@@ -576,8 +596,10 @@ static void on_control(evutil_socket_t fd, short what, void *arg)
 		return;
 	if (n != (ssize_t)sizeof(m)) {
 		close_control(vm);
+	} else if (m.type == JSL_BOX_LISTENING) {
+		on_listening(vm, &e);
 	} else if (m.type == JSL_BOX_STARTED) {
-		vm->box_pid = pid;
+		vm->box_pid = e.pid;
 		jsl_runner__vm_set_priority(vm);
 	} else if (m.type == JSL_BOX_FAILED) {
 		jsl_runner__start_failed(vm->r, vm, m.name, strerrordesc_np(m.err));
@@ -589,6 +611,8 @@ static void on_control(evutil_socket_t fd, short what, void *arg)
 	} else if (m.type == JSL_BOX_DENIED) {
 		on_denied(vm, &m);
 	}
+	for (size_t i = 0; i < e.n_fds; i++)
+		jsl_io_close(&e.fds[i]);
 	check_end(vm);
 }
 
@@ -634,6 +658,7 @@ static void vm_io_deinit(struct jsl_runner__vm *vm)
 	close_control(vm);
 	close_stdin(vm);
 	jsl_io_close(&vm->classes_fd);
+	jsl_runner__outbound_deinit(&vm->outbound);
 	for (size_t i = 0; i < JSL_COUNT(streams); i++) {
 		close_stream(streams[i]);
 		if (streams[i]->buf != NULL)

@@ -242,6 +242,8 @@ int jsl_runner__vm_spawn(struct jsl_runner__vm *vm)
 		theirs[i] = -1;
 	err = make_ends(vm, theirs);
 	if (err == 0)
+		err = jsl_runner__outbound_init(vm);
+	if (err == 0)
 		err = make_group(vm);
 	if (err == 0)
 		err = spawn(vm, theirs);

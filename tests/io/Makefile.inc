@@ -165,3 +165,5 @@ io_tests += %D%/test_runner_files
 sockets_fixture = %D%/sockets_fixture.h $(instance_fixture)
 io_tests += %D%/test_runner_loopback
 %C%_test_runner_loopback_SOURCES = %D%/test_runner_loopback.c $(sockets_fixture)
+io_long += %D%/test_runner_network
+%C%_test_runner_network_SOURCES = %D%/test_runner_network.c $(sockets_fixture)

@@ -28,6 +28,8 @@ struct box_opts {
 	uint64_t data_bytes;
 	uint64_t rss_bytes; /* of all processes together */
 	long cores;
+	const char *listen[JSL_BOX_LISTENERS_MAX]; /* "ADDRESS:PORT" */
+	size_t n_listen;
 	char **command; /* NULL-terminated, [0] is java */
 };
 
@@ -49,7 +51,8 @@ void box_die(const char *layer, int err) __attribute__((noreturn));
  */
 int box_set_up(const struct box_opts *o);
 
-/** Set up the network namespace of a sandbox. This needs CAP_NET_ADMIN. */
+/** Set up the network namespace of a sandbox, and give its listeners to the runner. This
+ * needs CAP_NET_ADMIN. */
 void box_set_up_network(const struct box_opts *o);
 
 /** Count all sockets of the namespace, also closed ones. Returns false with errno. */

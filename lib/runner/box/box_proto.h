@@ -8,7 +8,10 @@
  * come from the same build.
  */
 
+#include <assert.h>
 #include <stdint.h>
+#include <string.h>
+#include <sys/socket.h>
 
 /* The descriptors with which jsl-box starts. All others are closed. */
 enum {
@@ -34,6 +37,10 @@ enum {
 #define JSL_BOX_NATIVE	"native"  /* /tmp and the mounts below are executable */
 #define JSL_BOX_CHDIR	"dir="	  /* and then java's working directory */
 #define JSL_BOX_SOCKETS "sockets" /* only for a sandbox: see box_opts.sockets */
+#define JSL_BOX_LISTEN	"listen=" /* with sockets; and then "ADDRESS:PORT" of IPv4 */
+
+#define JSL_BOX_LISTENERS_MAX 16
+#define JSL_BOX_FDS_MAX	      JSL_BOX_LISTENERS_MAX /* that come with one message */
 
 /* The places of a bundle (runner/bundle.h) in a sandbox, and of the stored file %zu. */
 #define JSL_BOX_TASK   "/var/task"
@@ -54,11 +61,12 @@ enum jsl_box_type {
 	JSL_BOX_FREEZE,	       /* stop all processes of the instance */
 	JSL_BOX_THAW,	       /* let them go on */
 	/* from jsl-box */
-	JSL_BOX_STARTED, /* every layer is set up; java starts now */
-	JSL_BOX_FAILED,	 /* a layer cannot be set up; java was not started */
-	JSL_BOX_DENIED,	 /* a denied system call, once for each name and job */
-	JSL_BOX_WRITTEN, /* the classes are in their directory, or err is set */
-	JSL_BOX_EXITED	 /* the last message */
+	JSL_BOX_LISTENING, /* it has a descriptor for each JSL_BOX_LISTEN, in order */
+	JSL_BOX_STARTED,   /* every layer is set up; java starts now */
+	JSL_BOX_FAILED,	   /* a layer cannot be set up; java was not started */
+	JSL_BOX_DENIED,	   /* a denied system call, once for each name and job */
+	JSL_BOX_WRITTEN,   /* the classes are in their directory, or err is set */
+	JSL_BOX_EXITED	   /* the last message */
 };
 
 /* The descriptors that come with SERVE. */
@@ -119,6 +127,29 @@ struct jsl_box_message {
 	 */
 	char name[JSL_BOX_NAME_SIZE];
 };
+
+/** Send @m with @n_fds descriptors (borrowed). Returns as sendmsg() does. */
+static inline ssize_t jsl_box_send(int control_fd, const struct jsl_box_message *m,
+				   const int *fds, size_t n_fds, int flags)
+{
+	union {
+		struct cmsghdr head;
+		char buf[CMSG_SPACE(JSL_BOX_FDS_MAX * sizeof(int))];
+	} control = {.buf = {0}};
+	struct iovec iov = {(void *)m, sizeof(*m)};
+	struct msghdr msg = {.msg_iov = &iov, .msg_iovlen = 1};
+
+	assert(n_fds <= JSL_BOX_FDS_MAX);
+	if (n_fds > 0) {
+		control.head.cmsg_level = SOL_SOCKET;
+		control.head.cmsg_type = SCM_RIGHTS;
+		control.head.cmsg_len = CMSG_LEN(n_fds * sizeof(int));
+		memcpy(CMSG_DATA(&control.head), fds, n_fds * sizeof(int));
+		msg.msg_control = control.buf;
+		msg.msg_controllen = CMSG_SPACE(n_fds * sizeof(int));
+	}
+	return sendmsg(control_fd, &msg, MSG_NOSIGNAL | flags);
+}
 
 /**
  * Memory that the runner shares with the jsl-box of an instance, so that a call needs no

@@ -12,6 +12,7 @@
 
 #include "box.h"
 
+#include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <net/if.h>
@@ -81,6 +82,46 @@ bool box_count_sockets(uint64_t *ret_n)
 	return true;
 }
 
+static struct sockaddr_in parse_place(const char *place)
+{
+	struct sockaddr_in at = {.sin_family = AF_INET};
+	const char *port = strchr(place, ':');
+	char address[INET_ADDRSTRLEN];
+
+	snprintf(address, sizeof(address), "%.*s", (int)strcspn(place, ":"), place);
+	if (port == NULL || inet_pton(AF_INET, address, &at.sin_addr) != 1)
+		box_die("arguments", EINVAL);
+	at.sin_port = htons((uint16_t)strtoul(port + 1, NULL, 10));
+	return at;
+}
+
+static int listen_at(const char *place)
+{
+	struct sockaddr_in at = parse_place(place);
+	int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+
+	if (fd < 0 || bind(fd, (struct sockaddr *)&at, sizeof(at)) < 0 ||
+	    listen(fd, JSL_BOX_BACKLOG) < 0)
+		box_die("destinations", errno);
+	return fd;
+}
+
+/** A socket stays in the namespace in which it was made, whoever holds it. */
+static void give_listeners(const struct box_opts *o)
+{
+	const struct jsl_box_message m = {.type = JSL_BOX_LISTENING};
+	int fds[JSL_BOX_LISTENERS_MAX];
+
+	if (o->n_listen == 0)
+		return;
+	for (size_t i = 0; i < o->n_listen; i++)
+		fds[i] = listen_at(o->listen[i]);
+	if (jsl_box_send(JSL_BOX_FD_CONTROL, &m, fds, o->n_listen, 0) < 0)
+		box_die("destinations", errno);
+	for (size_t i = 0; i < o->n_listen; i++)
+		close(fds[i]);
+}
+
 void box_set_up_network(const struct box_opts *o)
 {
 	uint64_t n;
@@ -92,4 +133,5 @@ void box_set_up_network(const struct box_opts *o)
 	tune();
 	if (!box_count_sockets(&n))
 		box_die("socket limits", errno);
+	give_listeners(o);
 }

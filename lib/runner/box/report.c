@@ -12,7 +12,7 @@
 
 void box_send(const struct jsl_box_message *m)
 {
-	(void)send(JSL_BOX_FD_CONTROL, m, sizeof(*m), MSG_NOSIGNAL);
+	(void)jsl_box_send(JSL_BOX_FD_CONTROL, m, NULL, 0, 0);
 }
 
 ssize_t box_receive(struct jsl_box_message *ret_m, int ret_fds[JSL_BOX_SERVE_FDS])

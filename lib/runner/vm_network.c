@@ -1,0 +1,75 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The destinations of a JVM. Before java starts, jsl-box binds a listener for each one
+ * inside the sandbox, and sends them all to the runner. A relay serves them until the JVM
+ * ends. So the sandbox holds no socket of the host, and java holds no listener.
+ */
+
+#include "config.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/cleanup.h"
+#include "base/format.h"
+#include "runner/runner_int.h"
+
+_Static_assert(JSL_BOX_LISTENERS_MAX == JSL_SPEC_DESTINATIONS_MAX,
+	       "each destination needs a listener");
+
+int jsl_runner__outbound_init(struct jsl_runner__vm *vm)
+{
+	const struct jsl_runner__sockets *s = vm->profile.sockets;
+	struct jsl_runner__outbound *o = &vm->outbound;
+
+	if (vm->profile.network_id == 0)
+		return 0;
+	o->routes = calloc(s->n_to, sizeof(*o->routes));
+	if (o->routes == NULL)
+		return -ENOMEM;
+	for (; o->n_routes < s->n_to; o->n_routes++)
+		o->routes[o->n_routes].to = s->to[o->n_routes];
+	return 0;
+}
+
+/** A job has no log, and its owner reads stderr. The note counts as output there. */
+static void on_note(void *arg, const char *text)
+{
+	struct jsl_runner__vm *vm = arg;
+	jsl_autofree char *line = NULL;
+
+	if (vm->job == NULL)
+		return;
+	if (vm->job->instance != NULL) {
+		jsl_runner__instance_note(vm->job->instance, text);
+		return;
+	}
+	line = jsl_format("jsl: %s\n", text);
+	if (line != NULL)
+		jsl_runner__vm_add_error_output(vm, line);
+}
+
+int jsl_runner__outbound_open(struct jsl_runner__vm *vm, int *listeners, size_t n)
+{
+	struct jsl_runner__outbound *o = &vm->outbound;
+	int err;
+
+	if (n != o->n_routes)
+		return -EMFILE; /* the kernel drops those for which we have no room */
+	for (size_t i = 0; i < n; i++)
+		o->routes[i].listener = listeners[i];
+	err = jsl_runner__relay_new(&o->relay, &vm->r->network, o->routes, n, on_note,
+				    vm);
+	for (size_t i = 0; err == 0 && i < n; i++)
+		listeners[i] = -1;
+	return err;
+}
+
+void jsl_runner__outbound_deinit(struct jsl_runner__outbound *o)
+{
+	jsl_runner__relay_free(o->relay);
+	free(o->routes);
+	*o = (struct jsl_runner__outbound){0};
+}
