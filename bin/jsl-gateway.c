@@ -10,7 +10,7 @@ static const struct program program = {
 	.name = "jsl-gateway",
 	.which = PROGRAM_GATEWAY,
 	.help = "usage: jsl-gateway --config FILE --id N [options]\n"
-		"       jsl-gateway --dev [--http ADDR:PORT]\n"
+		"       jsl-gateway --dev [--http ADDR:PORT] [options]\n"
 		"\n"
 		"The HTTP gateway of a jsl cluster: POST Java source to /compileandrun.\n"
 		"\n"
@@ -23,6 +23,11 @@ static const struct program program = {
 		"                    127.0.0.1:8888, without a configuration; its data\n"
 		"                    is removed at the end\n"
 		"  --http ADDR:PORT  with --dev: the loopback address to listen on\n"
+		"  --network HOST:PORT\n"
+		"                    with --dev: a destination that functions may list;\n"
+		"                    HOST may be *; repeat it for more\n"
+		"  --loopback        with --dev: jobs may ask for a loopback of their "
+		"own\n"
 		"  -v, --verbose     log to standard error, too\n"
 		"  --version         print the version\n"
 		"  --help            print this help\n"
@@ -76,7 +81,8 @@ int main(int argc, char **argv)
 		return r;
 	if (o.dev && (o.config != NULL || o.id != 0 || o.data_dir != NULL))
 		return options_wrong(&program,
-				     "--dev goes with --http, --log-dir and -v only");
+				     "--dev goes with --http, --network, --loopback, "
+				     "--log-dir and -v only");
 	if (!o.dev && (o.config == NULL || o.id == 0))
 		return options_wrong(&program,
 				     "--config FILE and --id N are needed, or --dev");
@@ -84,6 +90,10 @@ int main(int argc, char **argv)
 		return options_wrong(&program,
 				     "--http goes with --dev only: in a cluster the "
 				     "address is in the configuration");
+	if (!o.dev && (o.network.n > 0 || o.loopback))
+		return options_wrong(&program,
+				     "--network and --loopback go with --dev only: in a "
+				     "cluster they are keys of the configuration");
 	if (o.dev)
 		return dev_run(&program, &o);
 	conf = daemon_load_conf(program.name, o.config);

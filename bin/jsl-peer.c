@@ -45,16 +45,16 @@ static const struct program program = {
 static int check_usage(const struct options *o)
 {
 	if (o->restore != NULL &&
-	    (o->n_join > 0 || o->check || o->accept_loss || o->new_voters))
+	    (o->join.n > 0 || o->check || o->accept_loss || o->new_voters))
 		return options_wrong(&program, "--restore does not go with --join, "
 					       "--check, --accept-loss or --new-voters");
 	if (o->restore != NULL && (o->config == NULL || o->id == 0))
 		return options_wrong(&program,
 				     "--restore needs --config FILE and --id N");
-	if (o->n_join > 0 && (o->id == 0 || o->listen == NULL))
+	if (o->join.n > 0 && (o->id == 0 || o->listen == NULL))
 		return options_wrong(&program,
 				     "--join needs --listen ADDR:PORT and --id N");
-	if (o->n_join > 0)
+	if (o->join.n > 0)
 		return 0;
 	if (o->listen != NULL || o->cluster != NULL || o->secret_file != NULL ||
 	    o->http != NULL)
@@ -85,7 +85,7 @@ int main(int argc, char **argv)
 		return 1;
 	if (o.restore != NULL)
 		r = peer_restore(program.name, &o, conf);
-	else if (o.n_join > 0 && join_conf(&join, conf, program.name, &o) != 0)
+	else if (o.join.n > 0 && join_conf(&join, conf, program.name, &o) != 0)
 		r = 1;
 	else
 		r = peer_run(program.name, &o, conf, &join);

@@ -136,8 +136,8 @@ _jsl() {
 			--version --help'
 		;;
 	jsl-gateway)
-		options='--config --id --data-dir --log-dir --dev --http --verbose
-			--version --help'
+		options='--config --id --data-dir --log-dir --dev --http --network
+			--loopback --verbose --version --help'
 		;;
 	jsl-client)
 		_jsl_client

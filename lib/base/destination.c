@@ -136,7 +136,8 @@ const char *jsl_destination_explain(const struct jsl_destination *d,
 	snprintf(
 		why, JSL_DESTINATION_WHY_MAX,
 		"network has %s:%u, which the operator has not allowed. To allow it, add "
-		"it to jsl.conf on all nodes: functions { network = {\"%s:%u\"} }",
+		"it to jsl.conf on all nodes: functions { network = {\"%s:%u\"} }"
+		" (with --dev, use --network)",
 		d->host, d->port, d->host, d->port);
 	return why;
 }

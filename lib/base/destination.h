@@ -16,7 +16,7 @@
 /* Bytes of "HOST:PORT". */
 #define JSL_DESTINATION_TEXT_MAX (JSL_DESTINATION_HOST_MAX + 6)
 /* Room for the text of jsl_destination_explain(), with its NUL. */
-#define JSL_DESTINATION_WHY_MAX (2 * JSL_DESTINATION_TEXT_MAX + 160)
+#define JSL_DESTINATION_WHY_MAX (2 * JSL_DESTINATION_TEXT_MAX + 200)
 
 struct jsl_destination {
 	/* Only a-z, 0-9 and . - _, and no - at the start: safe in a file or an argument.

@@ -38,6 +38,9 @@ refused 2 "'-1'" "$peer" --config "$conf" --id -1
 refused 2 "needed" "$peer"
 refused 2 "needed" "$gateway"
 refused 2 "goes with" "$gateway" --dev --config "$conf"
+refused 2 "go with --dev only" "$gateway" --config "$conf" --id 2 --network db:1
+refused 2 "go with --dev only" "$gateway" --config "$conf" --id 2 --loopback
+refused 1 "network db: write a host name and a port" "$gateway" --dev --network db
 refused 2 "needs --listen" "$peer" --join localhost:1 --id 9
 refused 2 "go with --join" "$peer" --config "$conf" --id 1 --listen 127.0.0.1:9000
 refused 1 "nothere: must be HOST:PORT" "$peer" --join nothere --listen 127.0.0.1:9000 --id 9

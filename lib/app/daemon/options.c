@@ -20,7 +20,7 @@
 #define FIRST_LONG 256 /* the code of the first row in getopt_long() */
 #define NO_OPTION  1   /* its code for any other word */
 
-enum kind { FLAG, TEXT, DIRECTORY, ID, JOIN, VERSION, HELP };
+enum kind { FLAG, TEXT, DIRECTORY, ID, LIST, VERSION, HELP };
 
 #define IN(field) offsetof(struct options, field)
 
@@ -28,7 +28,7 @@ static const struct row {
 	const char *name;
 	unsigned programs;
 	enum kind kind;
-	size_t offset; /* of a FLAG, TEXT or DIRECTORY in struct options */
+	size_t offset; /* of a FLAG, TEXT, DIRECTORY or LIST in struct options */
 } rows[] = {
 	{"config", BOTH, TEXT, IN(config)},
 	{"id", BOTH, ID, 0},
@@ -37,7 +37,9 @@ static const struct row {
 	{"check", PROGRAM_PEER, FLAG, IN(check)},
 	{"dev", PROGRAM_GATEWAY, FLAG, IN(dev)},
 	{"http", BOTH, TEXT, IN(http)},
-	{"join", PROGRAM_PEER, JOIN, 0},
+	{"network", PROGRAM_GATEWAY, LIST, IN(network)},
+	{"loopback", PROGRAM_GATEWAY, FLAG, IN(loopback)},
+	{"join", PROGRAM_PEER, LIST, IN(join)},
 	{"listen", PROGRAM_PEER, TEXT, IN(listen)},
 	{"cluster", PROGRAM_PEER, TEXT, IN(cluster)},
 	{"secret-file", PROGRAM_PEER, TEXT, IN(secret_file)},
@@ -92,6 +94,17 @@ static int read_id(const char *text, uint64_t *ret_id)
 }
 
 /* Returns like options_parse(). */
+static int append(const struct program *p, const struct row *row,
+		  struct options_list *list)
+{
+	if (list->n == OPTIONS_LIST_MAX)
+		return options_wrong(p, "--%s '%s' is too many: at most %d are allowed",
+				     row->name, optarg, OPTIONS_LIST_MAX);
+	list->items[list->n++] = optarg;
+	return -1;
+}
+
+/* Returns like options_parse(). */
 static int take(const struct program *p, const struct row *row, struct options *o)
 {
 	void *field = (char *)o + row->offset;
@@ -109,13 +122,7 @@ static int take(const struct program *p, const struct row *row, struct options *
 				p, "--id '%s': must be a whole number from 1 to 2^64-2",
 				optarg);
 		break;
-	case JOIN:
-		if (o->n_join == OPTIONS_JOIN_MAX)
-			return options_wrong(
-				p, "--join '%s' is too many: at most %d are allowed",
-				optarg, OPTIONS_JOIN_MAX);
-		o->join[o->n_join++] = optarg;
-		break;
+	case LIST: return append(p, row, field);
 	case VERSION: printf("%s %s\n", p->name, jsl_version()); return 0;
 	case HELP: fputs(p->help, stdout); return 0;
 	}

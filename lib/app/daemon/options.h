@@ -11,7 +11,12 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define OPTIONS_JOIN_MAX 16 /* times that --join may be given */
+#define OPTIONS_LIST_MAX 16 /* times that an option may be repeated */
+
+struct options_list {
+	const char *items[OPTIONS_LIST_MAX];
+	size_t n;
+};
 
 struct options {
 	const char *config;
@@ -19,14 +24,15 @@ struct options {
 	const char *data_dir;
 	const char *log_dir;
 	const char *http;
-	const char *join[OPTIONS_JOIN_MAX];
-	size_t n_join;
+	struct options_list join;
+	struct options_list network;
 	const char *listen;
 	const char *cluster;
 	const char *secret_file;
 	const char *restore;
 	bool check;
 	bool dev;
+	bool loopback;
 	bool new_voters;
 	bool accept_loss;
 	bool verbose;

@@ -7,12 +7,14 @@
 #include "config.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "app/gateway/dev.h"
 #include "app/gateway/dev_dir.h"
 #include "app/gateway/node.h"
 #include "app/peer/store.h"
+#include "base/destination.h"
 
 #define PEER_ID		 1
 #define GATEWAY_ID	 2
@@ -94,6 +96,26 @@ static int serve(struct dev *v, const struct options *o)
 	return r;
 }
 
+/* Puts the options into @conf. Returns 0, or 1 after a line on stderr. */
+static int configure(struct jsl_conf *conf, const char *program, const struct options *o)
+{
+	struct jsl_conf_list *network = &conf->functions.network;
+
+	conf->runner.loopback = o->loopback;
+	network->items = calloc(OPTIONS_LIST_MAX, sizeof(*network->items));
+	if (network->items == NULL)
+		return daemon_fail(program, "out of memory");
+	for (size_t i = 0; i < o->network.n; i++) {
+		const char *entry = o->network.items[i];
+		const char *remedy = jsl_destination_check_entry(entry);
+
+		if (remedy != NULL)
+			return daemon_fail(program, "--network %s: %s", entry, remedy);
+		network->items[network->n++] = (char *)entry;
+	}
+	return 0;
+}
+
 int dev_run(const struct program *p, const struct options *o)
 {
 	struct dev v = {
@@ -119,7 +141,7 @@ int dev_run(const struct program *p, const struct options *o)
 		return daemon_fail(p->name, "cannot make the directory %s: %s",
 				   v.dir.path, strerror(-r));
 	v.daemon.conf = conf = daemon_load_conf(p->name, NULL);
-	r = conf != NULL ? serve(&v, o) : 1;
+	r = conf != NULL && configure(conf, p->name, o) == 0 ? serve(&v, o) : 1;
 	jsl_conf_free(conf);
 	dev_dir_deinit(&v.dir);
 	return r;

@@ -197,12 +197,12 @@ int join_conf(struct join *ret_j, struct jsl_conf *conf, const char *program,
 		return daemon_fail(program, "out of memory");
 	conf->n_peers = 1;
 	r = fill_self(conf->peers, program, o);
-	for (size_t i = 0; r == 0 && i < o->n_join; i++) {
+	for (size_t i = 0; r == 0 && i < o->join.n; i++) {
 		size_t at = ret_j->n_addrs;
 
-		r = resolve(ret_j, program, "--join", o->join[i]);
+		r = resolve(ret_j, program, "--join", o->join.items[i]);
 		if (r == 0 && at < ret_j->n_addrs && conf->cluster.secret_file != NULL)
-			ret_j->names[at] = o->join[i];
+			ret_j->names[at] = o->join.items[i];
 	}
 	if (r == 0)
 		r = check_addr(program, "--listen", &conf->peers->addr,
