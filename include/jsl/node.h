@@ -399,6 +399,20 @@ JSL_API int jsl_node_set_fit(struct jsl_node *n, bool fit);
  */
 JSL_API int jsl_node_set_app_meta(struct jsl_node *n, const void *meta, size_t len);
 
+#define JSL_NODE_ANNOUNCED_MAX 4 /**< Most addresses of jsl_node_announce(). */
+
+/**
+ * Tells the other nodes of a further address at which this program listens, such as that
+ * of its HTTP server. No jsl_peer lets a Java program connect to it. The node itself
+ * announces listen of its options.
+ *
+ * @param n    the node
+ * @param addr the address, which may stand for all interfaces (copied)
+ * @return 0; -EINVAL: its port is 0; #JSL_E_LIMIT: the node has announced
+ * JSL_NODE_ANNOUNCED_MAX others
+ */
+JSL_API int jsl_node_announce(struct jsl_node *n, const struct jsl_addr *addr);
+
 /**
  * Replaces the secrets while the node runs. To change the secret of a cluster, first add
  * the new one as the second at every node, then make it the first, then remove the old

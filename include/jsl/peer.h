@@ -25,6 +25,8 @@ struct jsl_peer;
  * except for the following:
  *  - The runner uses base and log of the node.
  *  - The node has the slots of the runner, and jsl_runner_jdks() as its app_meta.
+ *  - Programs cannot connect to the ports of the cluster's members, even if reserved of
+ *    the runner allows it: see jsl_node_announce().
  *  - The peer itself needs on_start and the callbacks start, stop and wanted of the node,
  *    and fit of the runner. They must be NULL.
  *

@@ -5,7 +5,8 @@
  *	0 version = 1   1 flags (META_VOTER and so on)   2 role   3 unused
  *	4 slots (4)   8 leader epoch (8)   16 leader id (8)   24 app length (2)   26 app
  *
- * With META_FEATURES, the features (8) come next. A report may follow:
+ * With META_FEATURES, the features (8) come next. With META_ANNOUNCED, a count (1) and as
+ * many addresses (16) with their ports (2) follow. A report may follow them:
  *
  *	0 flags (bit 0: bound)   1 journal   2 voters   3 conditions (4)   7 history (8)
  *	15 list (8)
@@ -17,15 +18,17 @@
 
 #include "cluster/meta.h"
 
-#define META_VERSION  1
-#define META_VOTER    0x01
-#define META_UNFIT    0x02 /* a node of an older version takes the worker for fit */
-#define META_REQUESTS 0x04
-#define META_FEATURES 0x08
-#define FEATURES_LEN  8
-#define META_FIXED    26
-#define REPORT_BOUND  0x01
-#define REPORT_LEN    23
+#define META_VERSION   1
+#define META_VOTER     0x01
+#define META_UNFIT     0x02 /* a node of an older version takes the worker for fit */
+#define META_REQUESTS  0x04
+#define META_FEATURES  0x08
+#define META_ANNOUNCED 0x10
+#define ADDR_LEN       18
+#define FEATURES_LEN   8
+#define META_FIXED     26
+#define REPORT_BOUND   0x01
+#define REPORT_LEN     23
 
 static void put(uint8_t *buf, uint64_t value, int bytes)
 {
@@ -71,6 +74,33 @@ static struct jsl_cluster_report decode_report(const uint8_t *buf, size_t len)
 		.list = get(buf + 15, 8)};
 }
 
+static size_t encode_announced(const struct jsl_cluster_meta *m, uint8_t *buf)
+{
+	size_t len = 1;
+
+	buf[0] = m->n_announced;
+	for (size_t i = 0; i < m->n_announced; i++, len += ADDR_LEN) {
+		memcpy(buf + len, m->announced[i].ip, 16);
+		put(buf + len + 16, m->announced[i].port, 2);
+	}
+	return len;
+}
+
+/* Returns the bytes that it has used, or 0 if they are malformed. */
+static size_t decode_announced(struct jsl_cluster_meta *m, const uint8_t *buf, size_t len)
+{
+	size_t used = 1;
+
+	if (len == 0 || buf[0] > JSL_NODE_ANNOUNCED_MAX || buf[0] > (len - 1) / ADDR_LEN)
+		return 0;
+	m->n_announced = buf[0];
+	for (size_t i = 0; i < m->n_announced; i++, used += ADDR_LEN) {
+		memcpy(m->announced[i].ip, buf + used, 16);
+		m->announced[i].port = (uint16_t)get(buf + used + 16, 2);
+	}
+	return used;
+}
+
 size_t jsl_cluster_meta_encode(const struct jsl_cluster_meta *m, uint8_t *buf)
 {
 	size_t len = META_FIXED + m->app_len;
@@ -78,7 +108,8 @@ size_t jsl_cluster_meta_encode(const struct jsl_cluster_meta *m, uint8_t *buf)
 	buf[0] = META_VERSION;
 	buf[1] = (uint8_t)((m->voter ? META_VOTER : 0) | (m->unfit ? META_UNFIT : 0) |
 			   (m->takes_requests ? META_REQUESTS : 0) |
-			   (m->features != 0 ? META_FEATURES : 0));
+			   (m->features != 0 ? META_FEATURES : 0) |
+			   (m->n_announced > 0 ? META_ANNOUNCED : 0));
 	buf[2] = (uint8_t)m->role;
 	buf[3] = 0;
 	put(buf + 4, m->slots, 4);
@@ -90,6 +121,8 @@ size_t jsl_cluster_meta_encode(const struct jsl_cluster_meta *m, uint8_t *buf)
 		put(buf + len, m->features, FEATURES_LEN);
 		len += FEATURES_LEN;
 	}
+	if (m->n_announced > 0)
+		len += encode_announced(m, buf + len);
 	return len + encode_report(&m->report, buf + len);
 }
 
@@ -116,6 +149,13 @@ int jsl_cluster_meta_decode(struct jsl_cluster_meta *ret_m, const void *data, si
 	if ((buf[1] & META_FEATURES) != 0 && len - used >= FEATURES_LEN) {
 		m.features = get(buf + used, FEATURES_LEN);
 		used += FEATURES_LEN;
+	}
+	if ((buf[1] & META_ANNOUNCED) != 0) {
+		size_t more = decode_announced(&m, buf + used, len - used);
+
+		if (more == 0)
+			return JSL_E_MALFORMED;
+		used += more;
 	}
 	m.report = decode_report(buf + used, len - used);
 	*ret_m = m;

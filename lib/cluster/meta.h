@@ -37,6 +37,8 @@ struct jsl_cluster_meta {
 	struct jsl_election_leader leader;
 	bool takes_requests;
 	uint64_t features;
+	struct jsl_addr announced[JSL_NODE_ANNOUNCED_MAX];
+	uint8_t n_announced;
 	uint16_t app_len;
 	uint8_t app[JSL_CLUSTER_APP_META_MAX];
 	struct jsl_cluster_report report;

@@ -47,21 +47,41 @@ void jsl_cluster_seed(struct jsl_cluster *c, uint64_t now_us, const struct jsl_a
 	jsl_cluster__step_gossip(c, &seed);
 }
 
+static void publish_meta(struct jsl_cluster *c, uint64_t now_us)
+{
+	uint8_t buf[JSL_GOSSIP_META_MAX];
+	struct jsl_gossip_event ev = {.type = JSL_GOSSIP_EV_META,
+				      .meta = buf,
+				      .meta_len = jsl_cluster_meta_encode(&c->meta, buf)};
+
+	assert(now_us >= c->now_us);
+	c->now_us = now_us;
+	jsl_cluster__step_gossip(c, &ev);
+}
+
 void jsl_cluster_set_app_meta(struct jsl_cluster *c, uint64_t now_us, const void *meta,
 			      size_t len)
 {
-	struct jsl_gossip_event ev = {.type = JSL_GOSSIP_EV_META};
-	uint8_t buf[JSL_GOSSIP_META_MAX];
-
-	assert(len <= sizeof(c->meta.app) && now_us >= c->now_us);
+	assert(len <= sizeof(c->meta.app));
 	if (c->left)
 		return;
-	c->now_us = now_us;
 	if (len > 0)
 		memcpy(c->meta.app, meta, len);
 	c->meta.app_len = (uint16_t)len;
-	ev.meta = buf;
-	ev.meta_len = jsl_cluster_meta_encode(&c->meta, buf);
-	jsl_cluster__step_gossip(c, &ev);
+	publish_meta(c, now_us);
 	c->members_changed = true; /* the hash over all workers has this node, too */
+}
+
+bool jsl_cluster_announce(struct jsl_cluster *c, uint64_t now_us,
+			  const struct jsl_addr *addr)
+{
+	for (size_t i = 0; i < c->meta.n_announced; i++)
+		if (jsl_addr_equal(&c->meta.announced[i], addr))
+			return true;
+	if (c->meta.n_announced == JSL_NODE_ANNOUNCED_MAX)
+		return false;
+	c->meta.announced[c->meta.n_announced++] = *addr;
+	if (!c->left)
+		publish_meta(c, now_us);
+	return true;
 }

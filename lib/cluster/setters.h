@@ -34,4 +34,8 @@ void jsl_cluster_seed(struct jsl_cluster *c, uint64_t now_us,
 void jsl_cluster_set_app_meta(struct jsl_cluster *c, uint64_t now_us, const void *meta,
 			      size_t len);
 
+/** Add @addr to the metadata of this node. Returns false if there is no room. */
+bool jsl_cluster_announce(struct jsl_cluster *c, uint64_t now_us,
+			  const struct jsl_addr *addr);
+
 #endif

@@ -17,6 +17,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/log.c \
 	%D%/election_send.c \
 	%D%/notices.c \
+	%D%/ports.c \
 	%D%/record.c \
 	%D%/requests.c \
 	%D%/service.c \

@@ -184,11 +184,14 @@ static int start_cluster(struct jsl_node *n, const struct jsl_node_opts *opts,
 			 const struct jsl_node_errmsg *to)
 {
 	struct jsl_cluster_event start = {.type = JSL_CLUSTER_EV_START};
+	struct jsl_addr bound = jsl_io_udp_addr(n->udp);
 	int r = new_cluster(n, opts, to);
 
 	if (r < 0)
 		return r;
 	r = jsl_node__step(n, &start);
+	if (r == 0 && opts->listen != NULL)
+		r = jsl_node_announce(n, &bound);
 	if (r == 0)
 		r = jsl_node__names_init(n, opts);
 	return n->fatal_err != 0 ? n->fatal_err : r;

@@ -21,6 +21,7 @@
  *	ops.c            writes and reads of the owner
  *	names.c          peers that are given by name
  *	addresses.c      checks the addresses, and looks up the name of this node
+ *	ports.c          the addresses at which the members listen
  *	record.c         saves the record
  *	jobs.c           jobs that the owner submits and runs
  *	requests.c       requests to and from other nodes
@@ -477,5 +478,9 @@ void jsl_node__fatal_line(struct jsl_node *n, int err, const char *line);
 /** Free what @it owns. */
 void jsl_node__notice_free(struct jsl_node_notice *it);
 void jsl_node__notices_deinit(struct jsl_node *n);
+
+/* ports.c */
+/** True if a node of the cluster listens at @addr; see jsl_reach_is_node(). */
+bool jsl_node__is_port(const struct jsl_node *n, const struct jsl_addr *addr, bool own);
 
 #endif

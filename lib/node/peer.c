@@ -29,6 +29,8 @@ struct jsl_peer {
 	void (*on_output)(void *arg, struct jsl_queue_id job);
 	void (*on_fit)(void *arg, const char *why);
 	void *observer;
+	jsl_runner_reserved_fn reserved; /* of the owner; may be NULL */
+	void *reserved_arg;
 };
 
 struct running {
@@ -172,6 +174,29 @@ static void set_fit(void *arg, bool fit, const char *why)
 		p->on_fit(p->observer, why);
 }
 
+static bool is_reserved(void *arg, const char *host, const struct jsl_addr *addr,
+			bool own)
+{
+	const struct jsl_peer *p = arg;
+
+	return jsl_node__is_port(p->node, addr, own) ||
+	       (p->reserved != NULL && p->reserved(p->reserved_arg, host, addr, own));
+}
+
+static int new_runner(struct jsl_peer *p, struct jsl_runner_opts *opts,
+		      const struct jsl_node_opts *node, char *errmsg, size_t errmsg_size)
+{
+	p->reserved = opts->reserved;
+	p->reserved_arg = opts->reserved_arg;
+	opts->base = node->base;
+	opts->log = node->log;
+	opts->fit = set_fit;
+	opts->fit_arg = p;
+	opts->reserved = is_reserved;
+	opts->reserved_arg = p;
+	return jsl_runner_new(&p->runner, opts, errmsg, errmsg_size);
+}
+
 /* Returns the name of a callback that is set and belongs to the peer, or NULL. */
 static const char *find_taken(const struct jsl_node_opts *node,
 			      const struct jsl_runner_opts *runner)
@@ -227,11 +252,7 @@ int jsl_peer_new(struct jsl_peer **ret_p, const struct jsl_node_opts *node,
 		return jsl_refuse(errmsg, errmsg_size, -ENOMEM, "peer: out of memory");
 	p->pid = getpid();
 	jsl_map_init(&p->running, 0);
-	runner_opts.base = node_opts.base;
-	runner_opts.log = node_opts.log;
-	runner_opts.fit = set_fit;
-	runner_opts.fit_arg = p;
-	r = jsl_runner_new(&p->runner, &runner_opts, errmsg, errmsg_size);
+	r = new_runner(p, &runner_opts, &node_opts, errmsg, errmsg_size);
 	if (r < 0)
 		goto fail;
 	node_opts.slots = jsl_runner_slots(p->runner);

@@ -38,6 +38,30 @@ START_TEST(decodes_what_it_encodes)
 }
 END_TEST
 
+START_TEST(has_announced_addresses_before_the_report)
+{
+	struct jsl_cluster_meta in = sample, out;
+	uint8_t buf[JSL_GOSSIP_META_MAX];
+	size_t plain = jsl_cluster_meta_encode(&in, buf), len;
+
+	in.n_announced = JSL_NODE_ANNOUNCED_MAX;
+	for (uint8_t i = 0; i < in.n_announced; i++)
+		in.announced[i] = (struct jsl_addr){.ip = {i, [15] = 1}, .port = 8888};
+	len = jsl_cluster_meta_encode(&in, buf);
+	for (size_t cut = plain; cut < len; cut++)
+		ck_assert_int_eq(jsl_cluster_meta_decode(&out, buf, cut),
+				 JSL_E_MALFORMED);
+	in.report = (struct jsl_cluster_report){.stamp.knows_ids = true, .list = 7};
+	len = jsl_cluster_meta_encode(&in, buf);
+	ck_assert_int_eq(jsl_cluster_meta_decode(&out, buf, len), 0);
+	ck_assert_uint_eq(out.n_announced, in.n_announced);
+	ck_assert_mem_eq(out.announced, in.announced, sizeof(in.announced));
+	ck_assert_uint_eq(out.report.list, 7);
+	buf[plain]++;
+	ck_assert_int_eq(jsl_cluster_meta_decode(&out, buf, len), JSL_E_MALFORMED);
+}
+END_TEST
+
 /* An older node reads the rest as before, and a later version may use more flags. */
 START_TEST(a_flag_marks_an_unfit_worker)
 {
@@ -49,7 +73,7 @@ START_TEST(a_flag_marks_an_unfit_worker)
 	ck_assert_uint_eq(jsl_cluster_meta_encode(&m, buf), len);
 	ck_assert_uint_eq(buf[1], plain[1] | 2);
 	ck_assert_mem_eq(buf + 2, plain + 2, len - 2);
-	buf[1] |= 0xf0;
+	buf[1] |= 0xe0;
 	ck_assert_int_eq(jsl_cluster_meta_decode(&m, buf, len), 0);
 	ck_assert(m.unfit && m.voter);
 	ck_assert_int_eq(jsl_cluster_meta_decode(&m, plain, len), 0);
@@ -163,7 +187,8 @@ START_TEST(many_observers_publish_their_leader_in_turn)
 }
 END_TEST
 
-SUITE_MAIN("cluster metadata", decodes_what_it_encodes, a_flag_marks_an_unfit_worker,
+SUITE_MAIN("cluster metadata", decodes_what_it_encodes,
+	   has_announced_addresses_before_the_report, a_flag_marks_an_unfit_worker,
 	   a_report_follows_the_bytes_that_0_2_knows, skips_what_a_later_version_appends,
 	   refuses_short_data_and_numbers_out_of_range,
 	   few_observers_publish_their_leader_at_once,

@@ -557,19 +557,30 @@ static void free_nodes(struct jsl_conf_node *nodes, size_t n)
 	free(nodes);
 }
 
-void jsl_conf_drop_nodes(struct jsl_conf *conf)
+int jsl_conf_set_nodes_aside(struct jsl_conf *conf)
 {
-	free_nodes(conf->peers, conf->n_peers);
-	free_nodes(conf->gateways, conf->n_gateways);
+	size_t n = conf->n_peers + conf->n_gateways;
+
+	conf->aside = calloc(n + 1, sizeof(*conf->aside));
+	if (conf->aside == NULL)
+		return -ENOMEM;
+	for (size_t i = 0; i < n; i++)
+		conf->aside[i] = *jsl_conf_node_at(conf, i);
+	conf->n_aside = n;
+	free(conf->peers);
+	free(conf->gateways);
 	conf->peers = conf->gateways = NULL;
 	conf->n_peers = conf->n_gateways = 0;
+	return 0;
 }
 
 void jsl_conf_free(struct jsl_conf *conf)
 {
 	if (conf == NULL)
 		return;
-	jsl_conf_drop_nodes(conf);
+	free_nodes(conf->peers, conf->n_peers);
+	free_nodes(conf->gateways, conf->n_gateways);
+	free_nodes(conf->aside, conf->n_aside);
 	for (size_t i = 0; i < conf->runner.n_jdks; i++) {
 		free(conf->runner.jdks[i].name);
 		free(conf->runner.jdks[i].home);

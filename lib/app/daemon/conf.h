@@ -64,6 +64,8 @@ struct jsl_conf {
 	size_t n_peers;
 	struct jsl_conf_node *gateways;
 	size_t n_gateways;
+	struct jsl_conf_node *aside; /* see jsl_conf_set_nodes_aside() */
+	size_t n_aside;
 	struct {
 		uint64_t heartbeat_ms, lease_ms, lease_max_ms, finalize_ms, prepare_ms;
 		uint32_t trust_refused; /* enum jsl_conf_trust */
@@ -132,8 +134,8 @@ void jsl_conf_free(struct jsl_conf *conf);
 /** The bytes that files leave free on a disk, so that the journal can go on. */
 uint64_t jsl_conf_disk_reserve(const struct jsl_conf *conf);
 
-/** Remove all nodes from @conf. */
-void jsl_conf_drop_nodes(struct jsl_conf *conf);
+/** Move all peers and gateways to conf->aside, once. Returns 0 or -ENOMEM. */
+int jsl_conf_set_nodes_aside(struct jsl_conf *conf);
 
 /** The node @i of all peers and gateways, peers first. */
 struct jsl_conf_node *jsl_conf_node_at(const struct jsl_conf *conf, size_t i);

@@ -414,6 +414,13 @@ void daemon_node_opts(struct daemon_node *n, struct jsl_node_opts *ret_opts)
 	take_settings(conf, ret_opts);
 }
 
+void daemon_announce(struct daemon_node *n, struct jsl_addr http)
+{
+	/* It cannot fail: a bound address has a port, and the node has at most one other.
+	 */
+	(void)jsl_node_announce(n->node, &http);
+}
+
 struct jsl_node_peer *daemon_peers(const struct jsl_conf *conf, size_t *ret_n)
 {
 	size_t n = conf->n_peers + conf->n_gateways;

@@ -51,6 +51,7 @@ static int listen_http(struct gateway_node *n)
 	opts.cluster = jsl_gateway_cluster_node(n->node);
 	if (jsl_gateway_new(&n->gateway, &opts, errmsg, sizeof(errmsg)) < 0)
 		return fail(n, errmsg);
+	daemon_announce(n->owner, jsl_gateway_addr(n->gateway));
 	return 0;
 }
 

@@ -15,6 +15,7 @@ noinst_LTLIBRARIES += %D%/libjsl-peer.la
 	%D%/java.c %D%/java.h \
 	%D%/join.c %D%/join.h \
 	%D%/machine.c %D%/machine.h \
+	%D%/ports.c %D%/ports.h \
 	%D%/restore.c %D%/restore.h \
 	%D%/restore_files.c %D%/restore_files.h \
 	%D%/store.c %D%/store.h \

@@ -77,6 +77,7 @@ static int listen_http(struct peer_daemon *p)
 	opts.request_ms = p->daemon.conf->gateway.request_ms;
 	if (jsl_http_new(&p->http, &opts, errmsg, sizeof(errmsg)) < 0)
 		return daemon_fail(p->daemon.program, "%s", errmsg);
+	daemon_announce(&p->node, jsl_http_addr(p->http));
 	return 0;
 }
 

@@ -188,8 +188,9 @@ int join_conf(struct join *ret_j, struct jsl_conf *conf, const char *program,
 				   "--join: %s has node %llu already, so give another "
 				   "--id or remove --join",
 				   o->config, (unsigned long long)o->id);
-	/* Gossip finds the other nodes, so those of the file are dropped. */
-	jsl_conf_drop_nodes(conf);
+	/* Gossip finds the other nodes, so only W12 uses those of the file. */
+	if (jsl_conf_set_nodes_aside(conf) < 0)
+		return daemon_fail(program, "out of memory");
 	conf->peers = calloc(1, sizeof(*conf->peers));
 	if (conf->peers == NULL || set_string(&conf->cluster.name, o->cluster) < 0 ||
 	    set_string(&conf->cluster.secret_file, o->secret_file) < 0 ||

@@ -11,6 +11,7 @@
 #include <jsl/err.h>
 
 #include "app/peer/java.h"
+#include "app/peer/ports.h"
 #include "app/peer/store.h"
 #include "app/store/features.h"
 #include "base/cleanup.h"
@@ -335,6 +336,8 @@ int peer_store_init(struct peer_store *p, struct daemon_node *owner,
 	node->on_request_cancelled = on_request_cancelled;
 	node->request_arg = p;
 	java_opts(owner->daemon->conf, &parts, node->data_dir, &runner);
+	runner.reserved = peer_ports_reserved;
+	runner.reserved_arg = owner;
 	peer_transfers_offer(&p->transfers, &runner);
 	if (make_store(p, owner) == 0)
 		p->host = host_new(owner, jsl_store_catalog(p->store));

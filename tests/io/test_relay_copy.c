@@ -1,0 +1,302 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * A connection through the relay behaves like one without it: bytes, ends and resets.
+ */
+
+#include "config.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "../lib/suite.h"
+#include "io/watch.h"
+#include "relay_fixture.h"
+
+#define BULK_BYTES (8u << 20)
+#define PERIOD	   251 /* of the bytes of a stream */
+
+/* Bytes whose order can be checked. */
+struct stream {
+	int from, to;
+	size_t sent, received;
+};
+
+static const uint8_t *pattern_at(size_t offset)
+{
+	static uint8_t bytes[JSL_RUNNER__CHUNK_BYTES + PERIOD];
+
+	if (bytes[1] == 0)
+		for (size_t i = 0; i < sizeof(bytes); i++)
+			bytes[i] = (uint8_t)(i % PERIOD);
+	return bytes + offset % PERIOD;
+}
+
+/* Returns true if the socket took some. */
+static bool send_some(struct stream *s)
+{
+	ssize_t n = send(s->from, pattern_at(s->sent),
+			 jsl_min(JSL_RUNNER__CHUNK_BYTES, BULK_BYTES - s->sent),
+			 MSG_NOSIGNAL);
+
+	s->sent += n > 0 ? (size_t)n : 0;
+	return n > 0;
+}
+
+static void receive_some(struct stream *s)
+{
+	uint8_t got[JSL_RUNNER__CHUNK_BYTES];
+	ssize_t n;
+
+	while ((n = recv(s->to, got, sizeof(got), 0)) > 0) {
+		ck_assert(memcmp(got, pattern_at(s->received), (size_t)n) == 0);
+		s->received += (size_t)n;
+	}
+}
+
+/* Returns true when the stream is complete. */
+static bool move_some(struct stream *s)
+{
+	receive_some(s);
+	while (send_some(s))
+		continue;
+	return s->received == BULK_BYTES;
+}
+
+/* Sends until the relay has to wait for the reader, which changes epoll. */
+static bool is_held(struct stream *s, size_t changes)
+{
+	(void)send_some(s);
+	return world.changes > changes;
+}
+
+static void fill(struct stream *s)
+{
+	size_t changes = world.changes;
+
+	RUN_UNTIL(world.base, is_held(s, changes));
+}
+
+static void reset(int fd)
+{
+	const struct linger at_once = {.l_onoff = 1};
+
+	ck_assert_int_eq(setsockopt(fd, SOL_SOCKET, SO_LINGER, &at_once, sizeof(at_once)),
+			 0);
+	close(fd);
+}
+
+static int find_ready(const struct event_base *base, const struct event *ev, void *arg)
+{
+	(void)base;
+	(void)arg;
+	return poll(&(struct pollfd){.fd = event_get_fd(ev), .events = POLLIN}, 1, 0);
+}
+
+/* False for ever if the relay spins. */
+static bool is_idle(void)
+{
+	return event_base_foreach_event(world.base, find_ready, NULL) == 0;
+}
+
+START_TEST(changes_neither_epoll_nor_a_timer_for_a_message)
+{
+	struct ends e;
+	size_t changes;
+
+	world_init();
+	e = open_ends(&world.box);
+	changes = world.changes;
+	for (int i = 0; i < 100; i++) {
+		put(e.program, "query");
+		expect(e.server, "query");
+		put(e.server, "row");
+		expect(e.program, "row");
+	}
+	ck_assert_uint_eq(world.changes, changes);
+	ck_assert(!evtimer_pending(world.timer, NULL));
+	ck_assert_uint_eq(world.stats.relay_sent_bytes, 505);
+	ck_assert_uint_eq(world.stats.relay_received_bytes, 300);
+	ck_assert_uint_eq(world.stats.relay_connected, 1);
+	ck_assert_uint_eq(world.notes, 0);
+	close_ends(e);
+	RUN_UNTIL(world.base, world.stats.relay_open == 0);
+	world_deinit();
+}
+END_TEST
+
+START_TEST(keeps_the_order_for_slow_readers)
+{
+	struct stream up = {0}, down = {0};
+	struct ends e;
+
+	world_init();
+	e = open_ends(&world.box);
+	up.from = down.to = e.program;
+	up.to = down.from = e.server;
+	fill(&up);
+	fill(&down);
+	RUN_UNTIL(world.base, is_idle());
+	RUN_UNTIL(world.base, move_some(&up) + move_some(&down) == 2);
+	close_ends(e);
+	world_deinit();
+}
+END_TEST
+
+static void check_half_close(int first, int second)
+{
+	put(first, "last");
+	ck_assert_int_eq(shutdown(first, SHUT_WR), 0);
+	expect(second, "last");
+	expect_end(second, 0);
+	RUN_UNTIL(world.base, is_idle());
+	put(second, "answer");
+	close(second);
+	expect(first, "answer");
+	expect_end(first, 0);
+	ck_assert_uint_eq(world.stats.relay_open, 0);
+	close(first);
+}
+
+START_TEST(keeps_a_half_close)
+{
+	struct ends e;
+
+	world_init();
+	e = open_ends(&world.box);
+	check_half_close(e.program, e.server);
+	e = open_ends(&world.box);
+	check_half_close(e.server, e.program);
+	world_deinit();
+}
+END_TEST
+
+static void check_reset(int first, int second)
+{
+	put(first, "fatal");
+	reset(first);
+	put(second, "unread");
+	expect(second, "fatal");
+	expect_end(second, ECONNRESET);
+	ck_assert_uint_eq(world.stats.relay_open, 0);
+	close(second);
+}
+
+START_TEST(passes_a_reset_on_after_the_last_bytes)
+{
+	struct ends e;
+
+	world_init();
+	e = open_ends(&world.box);
+	check_reset(e.program, e.server);
+	e = open_ends(&world.box);
+	check_reset(e.server, e.program);
+	/* The server is quicker than the relay. */
+	e.program = connect_to(&world.box.gate);
+	check_reset(accept_from(world.listener), e.program);
+	ck_assert_uint_eq(world.notes, 0);
+	world_deinit();
+}
+END_TEST
+
+START_TEST(notices_a_reset_after_a_half_close)
+{
+	struct ends e;
+
+	world_init();
+	e = open_ends(&world.box);
+	ck_assert_int_eq(shutdown(e.program, SHUT_WR), 0);
+	expect_end(e.server, 0);
+	reset(e.program);
+	RUN_UNTIL(world.base, world.stats.relay_open == 0);
+	close(e.server);
+	world_deinit();
+}
+END_TEST
+
+START_TEST(gives_up_a_reader_that_sleeps_after_a_reset)
+{
+	struct stream down = {0};
+	struct ends e;
+
+	world_init();
+	e = open_ends(&world.box);
+	down.from = e.server;
+	fill(&down);
+	/* More than the program's socket can take later. */
+	RUN_UNTIL(world.base, !send_some(&down) && is_idle());
+	reset(e.server);
+	RUN_UNTIL(world.base, evtimer_pending(world.timer, NULL) && is_idle());
+	event_active(world.timer, EV_TIMEOUT, 0);
+	RUN_UNTIL(world.base, world.stats.relay_open == 0);
+	close(e.program);
+	world_deinit();
+}
+END_TEST
+
+START_TEST(serves_a_part_of_the_connections_in_each_pass)
+{
+	struct ends e[3 * JSL_IO_WATCH_TURN];
+	uint64_t sent;
+
+	world_init();
+	for (size_t i = 0; i < JSL_COUNT(e); i++)
+		e[i] = open_ends(&world.box);
+	sent = world.stats.relay_sent_bytes;
+	for (size_t i = 0; i < JSL_COUNT(e); i++)
+		put(e[i].program, "x");
+	event_base_loop(world.base, EVLOOP_ONCE);
+	ck_assert_uint_le(world.stats.relay_sent_bytes - sent, JSL_IO_WATCH_TURN);
+	for (size_t i = 0; i < JSL_COUNT(e); i++) {
+		expect(e[i].server, "x");
+		close_ends(e[i]);
+	}
+	world_deinit();
+}
+END_TEST
+
+START_TEST(delivers_what_a_program_wrote_before_its_end)
+{
+	struct ends e;
+
+	world_init();
+	e.program = connect_to(&world.box.gate);
+	put(e.program, "event");
+	close(e.program);
+	sandbox_end(&world.box);
+	e.server = accept_from(world.listener);
+	expect(e.server, "event");
+	expect_end(e.server, 0);
+	RUN_UNTIL(world.base, jsl_list_empty(&world.net.relays));
+	close(e.server);
+	world_deinit();
+}
+END_TEST
+
+START_TEST(closes_all_with_the_sandbox)
+{
+	struct ends half, open;
+
+	world_init();
+	half = open_ends(&world.box);
+	open = open_ends(&world.box);
+	close(half.program);
+	expect_end(half.server, 0);
+	sandbox_end(&world.box);
+	ck_assert_uint_eq(world.stats.relay_open, 1);
+	event_active(world.timer, EV_TIMEOUT, 0);
+	expect_end(open.server, ECONNRESET);
+	ck_assert(jsl_list_empty(&world.net.relays));
+	close(half.server);
+	close_ends(open);
+	world_deinit();
+}
+END_TEST
+
+SUITE_MAIN("relay_copy", changes_neither_epoll_nor_a_timer_for_a_message,
+	   keeps_the_order_for_slow_readers, keeps_a_half_close,
+	   passes_a_reset_on_after_the_last_bytes, notices_a_reset_after_a_half_close,
+	   gives_up_a_reader_that_sleeps_after_a_reset,
+	   serves_a_part_of_the_connections_in_each_pass,
+	   delivers_what_a_program_wrote_before_its_end, closes_all_with_the_sandbox)
