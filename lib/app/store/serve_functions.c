@@ -368,11 +368,13 @@ bool jsl_store__grant_trial(struct jsl_store *s, struct jsl_store_waiter *w,
 	return true;
 }
 
-/* Makes the command for @request, which it changes. */
+/* Makes the command for @own. The settings leave a copy, so that the caller frees them.
+ */
 static void store_request(struct jsl_store *s, struct jsl_store_waiter *w,
-			  Store__Request *request, const struct jsl_state_version *base)
+			  const Store__Request *own, const struct jsl_state_version *base)
 {
 	jsl_autounref struct jsl_blob *packed = NULL;
+	Store__Request copy = *own, *request = &copy;
 	Store__Command c = STORE__COMMAND__INIT;
 	Store__Settings settings;
 
