@@ -4,6 +4,7 @@
 import base64
 import json
 import os
+import socket
 import threading
 import unittest
 from concurrent.futures import ThreadPoolExecutor
@@ -14,6 +15,7 @@ from calls import LOCKED, OPEN, TOKEN, Answer, api, keys, send, until
 
 SECRET = "correct-horse-battery"
 STARS = "*" * len(SECRET)
+PORT = int(os.environ["PORT"])  # the operator allows it for localhost
 HANDLER = """import com.sun.net.httpserver.*;
 public class H implements HttpHandler {
     final String password = System.getenv("PASSWORD");
@@ -29,6 +31,8 @@ public class H implements HttpHandler {
                 .write(("raw " + password + "\\n").getBytes());
             throw new IllegalStateException("bad " + password);
         }
+        if (order.matches("[0-9]+"))
+            new java.net.Socket("localhost", Integer.parseInt(order)).close();
         byte[] body = String.valueOf(System.getenv(order)).getBytes();
         x.sendResponseHeaders(200, body.length);
         try (var out = x.getResponseBody()) { out.write(body); }
@@ -147,6 +151,14 @@ class Values(unittest.TestCase):
         for caller in callers:
             self.assertTrue(caller.result())
 
+    def test_destinations_end_with_hosting(self) -> None:
+        with socket.create_server(("127.0.0.1", PORT)):
+            put("client", source=HANDLER, env={"PASSWORD": ""}, network=[f"localhost:{PORT}"])
+            for hosting in True, False, True:
+                api("PUT", "/keys/owner", body={"hosting": hosting})
+                self.assertEqual(send("POST", "/fn/client", "other", str(PORT)).status,
+                                 200 if hosting else 502)
+
 
 class Secrecy(unittest.TestCase):
     def hidden(self, text: str, *masked: str) -> None:
@@ -210,11 +222,11 @@ class Refusals(unittest.TestCase):
     def test_of_destinations(self) -> None:
         self.refused(put("net", source=PROGRAM, network=["db.example:5432"]), 403,
                      'functions { network = {"db.example:5432"} }')
-        self.refused(put("net", source=PROGRAM, network=["localhost:5432", "localhost"]), 400,
+        self.refused(put("net", source=PROGRAM, network=["a.example:443", "localhost"]), 400,
                      "network[1] is no destination")
-        self.refused(put("net", "other", source=PROGRAM, network=["localhost:5432"]), 403,
+        self.refused(put("net", "other", source=PROGRAM, network=["a.example:443"]), 403,
                      "network needs the field hosting of the key other")
-        network = ["LocalHost:5432", "api.example:443"]
+        network = [f"LocalHost:{PORT}", "api.example:443"]
         stored = put("net", source=PROGRAM, network=network).json
         self.assertEqual((stored["network"], stored["private"]), (network, True))
 

@@ -1,9 +1,10 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
-# env.sh [TEST...]: the variables of functions at three peers and two gateways (S28); see env.py.
+# env.sh [TEST...]: variables and destinations at three peers and two gateways (S28); see env.py.
 . "$(dirname "$0")/../cluster.sh"
 
-cluster_init 3 'runner { slots = 1 } functions { network = {"localhost:5432", "*:443"} }'
+port=$((port_base + 99))
+cluster_init 3 "runner { slots = 1 } functions { network = {\"localhost:$port\", \"*:443\"} }"
 cluster_second_gateway
 for id in 1 2 3; do peer_start $id; done
 gateway_start
@@ -12,7 +13,7 @@ wait_for "readiness" is_ready
 wait_for "the second gateway" curl -sf -m 5 -o /dev/null "http://$other/readyz"
 
 # Neither gateway needs a token.
-OPEN=$http LOCKED=$other TOKEN=unused WAIT_S=$WAIT_S DIR=$dir NODES=${pids[*]} \
+OPEN=$http LOCKED=$other TOKEN=unused WAIT_S=$WAIT_S DIR=$dir PORT=$port NODES=${pids[*]} \
 	python3 -B "$(dirname "$0")/env.py" "$@" || fail env.py
 for name in gateway second; do node_kill $name TERM; done
 peers_stop

@@ -20,6 +20,7 @@ from typing import Any, Callable, Optional
 WEEK_MS = 7 * 86400000
 SOURCE = "public class A { public static void main(String[] a) throws Exception { %s } }"
 ECHO = SOURCE % "System.in.transferTo(System.out);"
+GETENV = SOURCE % 'System.out.print(System.getenv("A"));'
 SLEEP = SOURCE % "Thread.sleep(3000000);"
 FILLERS = 200  # in a full store
 
@@ -100,6 +101,7 @@ def fill(address: str, path: str) -> None:
     for text in ("one", "two"):
         alice.ok("PUT", "/functions/echo", {"source": ECHO, "stdin": text})
     alice.ok("PUT", "/functions/echo/aliases/prod", {"version": 1})
+    alice.ok("PUT", "/functions/secret", {"source": GETENV, "env": {"A": "kept"}})
     jobs = [alice.submit(request, Prefer="wait=120")["id"] for request in (
         {"function": "echo@1"},
         {"function": "echo", "cases": [{"expected": "two"}, {"stdin": "x", "expected": "y"}]})]
@@ -171,6 +173,7 @@ def compare(address: str, path: str) -> None:
     assert page["missed"] and page["jobs"][-1]["id"] == new["id"], page
     assert record["mark"] < page["next"] < 2 ** 53
     assert not alice.ok("GET", f"/jobs?since={page['next']}")["missed"]
+    assert alice.submit({"function": "secret"}, Prefer="wait=120")["stdout"] == "kept"
     print(f"the same {count + len(record['jobs'])} ended jobs, functions and keys")
 
 

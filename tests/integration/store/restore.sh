@@ -88,6 +88,8 @@ for backup in "$backups"/*.backup; do
 	for hash in $(jq -r '.. | .stdin_file? // empty' "${backup%.backup}.json"); do
 		wait_for "the file $hash of $backup" delivers "$hash"
 	done
+	[[ $backup != *-settings.backup ]] ||
+		same "the variable" restored "$(curl -s -m "$WAIT_S" -X POST "$url/functions/report")"
 	node_kill gateway
 	node_kill peer-1
 done
