@@ -39,7 +39,8 @@ packages() {
 	sanitize) echo clang libclang-rt-dev ;;
 	long)
 		echo awscli btrfs-progs chromium fonts-dejavu-core git iproute2 libh2-java
-		echo libjackson2-databind-java python3-boto3 spin strace user-mode-linux
+		echo libjackson2-databind-java libtomcat10-embed-java python3-boto3 spin strace
+		echo libjakarta-annotation-api-java user-mode-linux
 		command -v npm >/dev/null || echo npm
 		;;
 	abi) echo abigail-tools git ;;

@@ -85,9 +85,9 @@ enum jsl_instance_stream {
 struct jsl_instance_opts {
 	size_t size; /**< Set by JSL_INSTANCE_OPTS_INIT. */
 	/**
-	 * The program, with jsl_spec.handler set (copied). Its wall_ms bounds each call.
-	 * Its cpu_ms bounds the CPU time between two ends of calls. Its input,
-	 * input_file, expected_file and output_kb have no effect.
+	 * The program, with jsl_spec.handler or jsl_spec.server set (copied). Its wall_ms
+	 * bounds each call. Its cpu_ms bounds the CPU time between two ends of calls. Its
+	 * input, input_file, expected_file and output_kb have no effect.
 	 */
 	const struct jsl_spec *spec;
 	size_t spec_size; /**< Set by JSL_INSTANCE_OPTS_INIT. */
@@ -149,7 +149,7 @@ struct jsl_instance;
  *                   callback, and can only be freed
  * @param opts       borrowed for the call
  * @return 0; an error of jsl_runner_run(); -EINVAL: an option is missing or out of range,
- * or the spec has no handler, compile_only or try_start
+ * or the spec is neither a handler nor a server, or has compile_only or try_start
  */
 JSL_API int jsl_instance_new(struct jsl_instance **ret_i, struct jsl_runner *r,
 			     const struct jsl_instance_opts *opts);
@@ -186,7 +186,8 @@ JSL_API int jsl_instance_call(struct jsl_instance *i, const struct jsl_call *cal
 
 /**
  * Lets an instance finish its calls and end. It takes no new calls, and on_end follows.
- * Calling this again, or after on_end, does nothing.
+ * A server first has two seconds for its shutdown hooks. Calling this again, or after
+ * on_end, does nothing.
  *
  * @param i the instance
  */

@@ -204,7 +204,11 @@ struct jsl_spec {
 	size_t n_network; /**< At most JSL_SPEC_DESTINATIONS_MAX. */
 	/** Not 0: the run may use TCP and UDP on a loopback interface of its own. */
 	uint64_t loopback;
-	/** Not 0: the program is a server that answers HTTP on the port in $PORT. */
+	/**
+	 * Not 0: the program is a server that answers HTTP on the port in $PORT. It
+	 * excludes `handler`, and gets calls as a handler does. With try_start, the job
+	 * ends when the port accepts.
+	 */
 	uint64_t server;
 };
 

@@ -309,8 +309,8 @@ struct jsl_runner_job;
  * @return 0, or an error, and then @p done is not called:
  *  - #JSL_E_LIMIT, -EINVAL: as for jsl_spec_encode();
  *  - -EINVAL: the name of a file is too long, or has a part that is empty, "." or "..";
- *    the name of a variable is empty or has a "="; or the spec has try_start without a
- *    handler;
+ *    the name of a variable is empty or has a "="; or the spec has try_start for a
+ *    program, or both handler and server;
  *  - #JSL_E_LIMIT: the variables have more than JSL_SPEC_VARIABLES_BYTES_MAX bytes;
  *  - #JSL_E_NO_JDK: this runner has no JDK of that name;
  *  - #JSL_E_HEADERS: the spec has a field that this library does not know;

@@ -79,6 +79,11 @@ runner_java += \
 	%D%/agent/Archive.java %D%/agent/ArchiveSearch.java %D%/agent/JarCopy.java \
 	%D%/agent/NativeCode.java %D%/agent/Refusal.java %D%/agent/Unpacker.java \
 	%D%/agent/Zip.java %D%/agent/ZipItem.java %D%/agent/ZipTree.java
+# Servers.
+runner_java += \
+	%D%/agent/Ascii.java %D%/agent/Redirect.java %D%/agent/Server.java \
+	%D%/agent/ServerAnswer.java %D%/agent/ServerClient.java %D%/agent/ServerLink.java \
+	%D%/agent/ServerRequest.java %D%/agent/Sockets.java
 # The types that AWS Lambda gives to its handlers.
 runner_java += \
 	%D%/agent/aws/Client.java %D%/agent/aws/ClientContext.java \

@@ -49,8 +49,8 @@ int jsl_runner__gather_bundle(struct jsl_runner_job *job, const struct jsl_spec 
 	err = jsl_runner__bundle_get(&job->bundle, job->r, spec);
 	if (err != 0)
 		return err;
-	job->in_task = spec->archive != NULL && job->has_handler && spec->n_files == 0 &&
-		       spec->n_stored_files == 0;
+	job->in_task = spec->archive != NULL && jsl_runner__names_handler(spec) &&
+		       spec->n_files == 0 && spec->n_stored_files == 0;
 	if (spec->archive != NULL)
 		return 0;
 	/* The compiler skips this field. It makes the jars a part of the classes' key. */

@@ -25,7 +25,7 @@
 #include "runner/lines.h"
 #include "runner/runner_int.h"
 
-enum { IDLE_AFTER_US = 1000000, TRACE_MAX = 1 << 16 };
+enum { IDLE_AFTER_US = 1000000, HOOKS_US = 2000000, TRACE_MAX = 1 << 16 };
 
 enum state { STARTING, READY, DRAINING, ENDED };
 
@@ -35,13 +35,15 @@ struct jsl_instance {
 	struct jsl_instance_opts opts;
 	enum state state;
 	struct jsl_runner_job *job; /* NULL: its result was delivered */
-	bool damaged; /* the next failure of a call is the reason of the end */
+	bool damaged;	 /* the next failure of a call is the reason of the end */
+	bool runs_hooks; /* at its end */
 	bool ready_due, draining_due; /* callbacks */
 	struct jsl_runner__calls calls;
 	struct jsl_runner__lines lines;
 	uint64_t input_bytes; /* of all calls so far */
 	uint64_t rest_us;     /* when it got its JVM, started, or last ended a call */
 	uint64_t timer_us;    /* when the timer fires; UINT64_MAX: never */
+	uint64_t hooks_us;    /* when the time of its shutdown hooks ends; 0: none run */
 	uint64_t peak_bytes;  /* of JVMs that have ended */
 	char timeout[48];     /* the message of a call that reached wall_ms */
 	struct event tell, flush, timer;
@@ -71,7 +73,11 @@ static uint64_t deadline(const struct jsl_instance *i, uint64_t now)
 {
 	const struct jsl_runner__vm *vm = vm_of(i);
 
-	if (vm == NULL || vm->state != JSL_VM_BUSY || vm->service.idle)
+	if (vm == NULL || vm->state != JSL_VM_BUSY)
+		return UINT64_MAX;
+	if (i->hooks_us != 0)
+		return i->hooks_us;
+	if (vm->service.idle)
 		return UINT64_MAX;
 	if (i->state == STARTING)
 		return i->rest_us + (uint64_t)i->opts.start_ms * 1000;
@@ -94,6 +100,18 @@ static void arm(struct jsl_instance *i, uint64_t now)
 	(void)event_add(&i->timer, &tv);
 }
 
+/** W13: a server that is stopped in good order gets time for its shutdown hooks. */
+static void dismiss(struct jsl_instance *i, struct jsl_runner__vm *vm, uint64_t now)
+{
+	if (i->runs_hooks && i->hooks_us == 0) {
+		i->hooks_us = now + HOOKS_US;
+		vm->close_stdin = true;
+		event_active(&i->flush, EV_TIMEOUT, 0);
+	}
+	if (now >= i->hooks_us)
+		jsl_runner__vm_stop(vm, JSL_STOP_DISMISSED);
+}
+
 /** The calls have changed: update the gauge and the timer, or end a drained instance. */
 static void settle(struct jsl_instance *i, uint64_t now)
 {
@@ -103,7 +121,7 @@ static void settle(struct jsl_instance *i, uint64_t now)
 		return;
 	jsl_box_gauge_set(&vm->service.gauges->calls, i->calls.n_places);
 	if (i->state == DRAINING && jsl_list_empty(&i->calls.running))
-		jsl_runner__vm_stop(vm, JSL_STOP_DISMISSED);
+		dismiss(i, vm, now);
 	arm(i, now);
 }
 
@@ -121,6 +139,7 @@ static void drain(struct jsl_instance *i, enum jsl_status status, const char *me
 	if (i->state > READY)
 		return;
 	i->draining_due = i->state == READY && status != JSL_STATUS_OK;
+	i->runs_hooks = i->state == READY && status == JSL_STATUS_OK && i->job->is_server;
 	i->state = DRAINING;
 	set_reason(i, status, message);
 	tell_soon(i);
@@ -135,6 +154,7 @@ static void check_start(struct jsl_instance *i, uint64_t now)
 	snprintf(message, sizeof(message), "Start time limit exceeded: %u ms",
 		 i->opts.start_ms);
 	drain(i, JSL_STATUS_TIME_LIMIT, message);
+	(void)jsl_runner__result_not_listening(&i->job->result, &vm_of(i)->facts);
 }
 
 static void check_calls(struct jsl_instance *i, struct jsl_runner__vm *vm, uint64_t now)
@@ -363,7 +383,7 @@ int jsl_runner__instance_vm_ended(struct jsl_instance *i, struct jsl_runner__vm 
 		jsl_max(i->peak_bytes, jsl_box_gauge(&vm->service.gauges->peak_bytes));
 	i->input_bytes -= jsl_min(i->input_bytes, jsl_runner__vm_unread(vm));
 	i->calls.blind = vm->frames_bad;
-	if (vm->facts.stop != JSL_STOP_DISMISSED)
+	if (vm->facts.stop != JSL_STOP_DISMISSED && i->hooks_us == 0)
 		rc = jsl_runner__result_instance_ended(res, &vm->facts, &i->job->limits);
 	if (rc > 0 && i->state == STARTING)
 		return rc;
@@ -481,7 +501,7 @@ static int take_opts(const struct jsl_instance_opts *given,
 	err = jsl_sized_in(ret_spec, ret_opts->spec, ret_opts->spec_size, jsl_spec);
 	if (err != 0)
 		return err;
-	if (!jsl_runner__names_handler(ret_spec) || ret_spec->compile_only != 0 ||
+	if (!jsl_runner__takes_calls(ret_spec) || ret_spec->compile_only != 0 ||
 	    ret_spec->try_start != 0)
 		return -EINVAL;
 	ret_spec->input = (struct jsl_bytes){0};

@@ -133,7 +133,8 @@ static int check_spec(const struct jsl_spec *spec)
 		err = check_variables(spec);
 	if (err != 0)
 		return err;
-	if (spec->try_start != 0 && !jsl_runner__names_handler(spec))
+	if ((spec->try_start != 0 && !jsl_runner__takes_calls(spec)) ||
+	    (spec->server != 0 && jsl_runner__names_handler(spec)))
 		return -EINVAL;
 	for (size_t i = 0; i < spec->n_stored_files; i++)
 		if (!is_file_name(spec->stored_files[i].name))
@@ -177,7 +178,7 @@ int jsl_runner__job_put_number(struct jsl_runner_job *job, uint8_t tag, uint32_t
 	return jsl_runner__frame_put(job->program, tag, &be, sizeof(be));
 }
 
-/** Add the function's name and settings, which a handler for Lambda can read. */
+/** Add the function's name and settings, for a server or a handler for Lambda. */
 static int copy_deployment(struct jsl_runner_job *job, const struct jsl_spec *spec)
 {
 	char version[JSL_DECIMAL_MAX];
@@ -210,14 +211,25 @@ static int copy_class(struct jsl_runner_job *job, const struct jsl_spec *spec)
 	return 0;
 }
 
+/** Many servers have this port as their default. Without a sandbox, ports are shared. */
+static uint32_t port_of(const struct jsl_runner *r)
+{
+	enum { USUAL_PORT = 8080, ANY_PORT = 0 };
+
+	return r->host.isolation == JSL_ISOLATION_NONE ? ANY_PORT : USUAL_PORT;
+}
+
 static int copy_entry(struct jsl_runner_job *job, const struct jsl_spec *spec)
 {
 	int err = copy_class(job, spec);
 
-	job->has_handler = jsl_runner__names_handler(spec);
+	job->takes_calls = jsl_runner__takes_calls(spec);
+	job->is_server = spec->server != 0;
 	job->try_start = spec->try_start != 0;
-	if (err == 0 && job->has_handler)
+	if (err == 0 && job->takes_calls)
 		err = copy_deployment(job, spec);
+	if (err == 0 && job->is_server)
+		err = jsl_runner__job_put_number(job, JSL_TAG_PORT, port_of(job->r));
 	if (err == 0 && job->try_start)
 		err = jsl_runner__frame_put_text(job->program, JSL_TAG_TRY_START, "");
 	if (err == 0 && spec->assertions != 0)
@@ -505,9 +517,9 @@ static int load(struct jsl_runner_job *job, struct jsl_runner__vm *vm, uint8_t t
 	evbuffer_drain(vm->out.buf, evbuffer_get_length(vm->out.buf));
 	evbuffer_drain(vm->err.buf, evbuffer_get_length(vm->err.buf));
 	/* Even a handler whose start fails ends as a handler. */
-	vm->facts.entered = job->has_handler;
-	vm->facts.entry = job->has_handler ? JSL_ENTRY_RUN_STRING : JSL_ENTRY_NONE;
-	vm->facts.owes_answer = job->has_handler && !job->try_start;
+	vm->facts.entered = job->takes_calls;
+	vm->facts.entry = job->takes_calls ? JSL_ENTRY_RUN_STRING : JSL_ENTRY_NONE;
+	vm->facts.owes_answer = job->takes_calls && !job->try_start;
 	return 0;
 }
 
@@ -723,7 +735,7 @@ static void keep_reported(struct jsl_runner_job *job, const struct jsl_runner__f
 
 	if (f->tag == JSL_TAG_TEXT) {
 		(void)keep_text(&res->trace, f);
-	} else if (f->tag == JSL_TAG_MESSAGE && (job->has_handler || is_packed(job))) {
+	} else if (f->tag == JSL_TAG_MESSAGE && (job->takes_calls || is_packed(job))) {
 		(void)keep_text(&res->cause, f);
 	} else if (job->opens) {
 		jsl_runner__bundle_note(job->bundle, f);
@@ -732,7 +744,7 @@ static void keep_reported(struct jsl_runner_job *job, const struct jsl_runner__f
 		res->value.handler = res->handler;
 	} else if (f->tag == JSL_TAG_NAME) {
 		(void)keep_text(&res->type_name, f);
-	} else if (f->tag == JSL_TAG_CODE && job->has_handler) {
+	} else if (f->tag == JSL_TAG_CODE && job->takes_calls) {
 		res->value.http_status = jsl_runner__http_status(f);
 	} else if (f->tag == JSL_TAG_RETURNED) {
 		keep_returned(job, f);
@@ -771,6 +783,9 @@ void jsl_runner__job_frame(struct jsl_runner_job *job, uint8_t type,
 {
 	if (job->state == JSL_JOB_RUNNING && type == JSL_FRAME_THREAD_THREW)
 		jsl_runner__result_thread_threw(&job->result, fields);
+	else if (job->state == JSL_JOB_RUNNING && type == JSL_FRAME_AWAITS &&
+		 job->is_server)
+		jsl_runner__facts_awaits(&job->vm->facts, fields);
 	else if (job->state == JSL_JOB_RUNNING)
 		on_run_frame(job, type, fields);
 	else if (job->state == JSL_JOB_COMPILING && type == JSL_FRAME_COMPILED)

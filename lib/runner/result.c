@@ -393,6 +393,46 @@ static int set_not_written(struct jsl_runner__result *res, int err)
 			      : "the name of a class or package is too long");
 }
 
+void jsl_runner__facts_awaits(struct jsl_runner__facts *f,
+			      struct jsl_runner__reader fields)
+{
+	struct jsl_runner__field field;
+
+	while (jsl_runner__frame_next(&fields, &field)) {
+		if (field.len != sizeof(uint32_t))
+			continue;
+		if (field.tag == JSL_TAG_PORT)
+			f->awaited_port = jsl_get_be32(field.data);
+		else if (field.tag == JSL_TAG_OTHER_PORT)
+			f->other_port = jsl_get_be32(field.data);
+	}
+}
+
+int jsl_runner__result_not_listening(struct jsl_runner__result *res,
+				     const struct jsl_runner__facts *f)
+{
+	enum jsl_status status = res->value.status;
+
+	if (f->awaited_port == 0 ||
+	    (status != JSL_STATUS_TIME_LIMIT && status != JSL_STATUS_NONZERO_EXIT))
+		return 0;
+	if (f->other_port == f->awaited_port)
+		return jsl_runner__result_set(
+			res, status,
+			"%s. The server listened on $PORT (%u) at another address. Bind "
+			"it to 0.0.0.0 or 127.0.0.1",
+			res->value.message, f->awaited_port);
+	if (f->other_port != 0)
+		return jsl_runner__result_set(res, status,
+					      "%s. The server listened on port %u. It "
+					      "must listen on $PORT (%u)",
+					      res->value.message, f->other_port,
+					      f->awaited_port);
+	return jsl_runner__result_set(res, status,
+				      "%s. The server did not listen on $PORT (%u)",
+				      res->value.message, f->awaited_port);
+}
+
 int jsl_runner__result_ran(struct jsl_runner__result *res,
 			   const struct jsl_runner__facts *f,
 			   const struct jsl_limits *limits)
@@ -419,7 +459,8 @@ int jsl_runner__result_ran(struct jsl_runner__result *res,
 	err = take_denied(res, f);
 	if (err != 0)
 		return err;
-	return over ? exceeded(res, f, limits) : judge(res, f, limits);
+	err = over ? exceeded(res, f, limits) : judge(res, f, limits);
+	return err != 0 ? err : jsl_runner__result_not_listening(res, f);
 }
 
 int jsl_runner__result_instance_ended(struct jsl_runner__result *res,

@@ -31,13 +31,15 @@ enum jsl_runner__stop {
 /** How a JVM ended, as the runner saw it. */
 struct jsl_runner__facts {
 	enum jsl_runner__stop stop;
-	bool reported;	   /* jsl-box reported the end; if false, the box was lost */
-	bool entered;	   /* the program was entered, through @entry */
-	bool ended;	   /* … and the agent reported @outcome */
-	bool threw;	   /* … which is RETURNED, although a void run() threw */
-	bool owes_answer;  /* it is a handler that gets a call */
-	int wait_status;   /* of java */
-	int classes_errno; /* for JSL_STOP_CLASSES */
+	bool reported;	       /* jsl-box reported the end; if false, the box was lost */
+	bool entered;	       /* the program was entered, through @entry */
+	bool ended;	       /* … and the agent reported @outcome */
+	bool threw;	       /* … which is RETURNED, although a void run() threw */
+	bool owes_answer;      /* it is a handler that gets a call */
+	int wait_status;       /* of java */
+	int classes_errno;     /* for JSL_STOP_CLASSES */
+	uint32_t awaited_port; /* it is a server that has not listened there; else 0 */
+	uint32_t other_port;   /* … and listens on this one; 0: none */
 	uint64_t wall_us;
 	struct jsl_box_usage used;
 	char denied[JSL_BOX_DENIED_MAX][JSL_BOX_NAME_SIZE]; /* each name once */
@@ -111,6 +113,17 @@ int jsl_runner__result_printed(struct jsl_runner__result *res,
  */
 void jsl_runner__result_thread_threw(struct jsl_runner__result *res,
 				     struct jsl_runner__reader fields);
+
+/** Take the @fields of an AWAITS frame. */
+void jsl_runner__facts_awaits(struct jsl_runner__facts *f,
+			      struct jsl_runner__reader fields);
+
+/**
+ * If a server has ended or run out of time before it listened, add that to the message.
+ * Returns 0 or -ENOMEM.
+ */
+int jsl_runner__result_not_listening(struct jsl_runner__result *res,
+				     const struct jsl_runner__facts *f);
 
 /** Set status and message. Returns 0 or -ENOMEM. */
 int jsl_runner__result_set(struct jsl_runner__result *res, enum jsl_status status,

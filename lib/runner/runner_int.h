@@ -168,7 +168,8 @@ struct jsl_runner_job {
 	struct evbuffer *program;  /* fields of the run frame */
 	struct jsl_runner__classes_key key; /* of its classes */
 	bool compile_only, compiled;
-	bool has_handler, try_start;
+	bool takes_calls; /* it is a handler or a server */
+	bool is_server, try_start;
 	struct jsl_runner__files files;
 	struct jsl_runner__sockets sockets;
 	uint64_t network_id; /* see jsl_runner__profile */
@@ -267,6 +268,11 @@ static inline struct timeval jsl_runner__timeval(uint32_t ms)
 static inline bool jsl_runner__names_handler(const struct jsl_spec *spec)
 {
 	return spec->handler != NULL && spec->handler[0] != '\0';
+}
+
+static inline bool jsl_runner__takes_calls(const struct jsl_spec *spec)
+{
+	return jsl_runner__names_handler(spec) || spec->server != 0;
 }
 
 /* vm.c */

@@ -213,7 +213,8 @@ static bool take_frame(struct jsl_runner__vm *vm, uint8_t type,
 		jsl_runner__archives_frame(vm, type, fields);
 	} else if (type == JSL_FRAME_READY && vm->state == JSL_VM_STARTING) {
 		vm_ready(vm);
-	} else if (instance_of(vm) != NULL && type != JSL_FRAME_ENDED) {
+	} else if (instance_of(vm) != NULL && type != JSL_FRAME_ENDED &&
+		   type != JSL_FRAME_AWAITS) {
 		return jsl_runner__instance_frame(instance_of(vm), type, fields);
 	} else if (vm->job != NULL) {
 		jsl_runner__job_frame(vm->job, type, fields);

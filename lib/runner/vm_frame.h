@@ -31,6 +31,14 @@
  * If a handler fails, FAILED or ENDED has OUTCOME and MESSAGE, and perhaps a trace in
  * TEXT.
  *
+ * Servers
+ *
+ * START and RUN have PORT in place of HANDLER: the port that the server should get, or 0
+ * for any. MAIN and ARG are those of a program. Until the server listens, the agent sends
+ * AWAITS with the PORT that it has chosen, and with an OTHER_PORT that the server has
+ * opened. Then it sends AWAITS with both 0, and the rest is as for a handler. At the end
+ * of an instance's input, the JVM runs its shutdown hooks.
+ *
  * Files
  *
  * RUN and START have STORED_NAME and STORED_PATH for each stored file. With a bundle they
@@ -73,8 +81,9 @@ enum jsl_runner__frame_type {
 	JSL_FRAME_ANSWER = 23,	     /* ID, CODE, HEADERS, BODY */
 	JSL_FRAME_FAILED = 24,	     /* ID, OUTCOME, MESSAGE, TEXT */
 	JSL_FRAME_LOG = 25,	/* STREAM, REQUEST_ID (empty: unknown), TEXT: one line */
-	JSL_FRAME_DAMAGED = 26, /* MESSAGE: a VirtualMachineError; precedes its FAILED */
-	JSL_FRAME_SKIPPED = 27	/* ID: the call was not started */
+	JSL_FRAME_DAMAGED = 26, /* the JVM is unfit for calls; precedes the FAILED */
+	JSL_FRAME_SKIPPED = 27, /* ID: the call was not started */
+	JSL_FRAME_AWAITS = 55	/* PORT, OTHER_PORT */
 };
 
 enum jsl_runner__tag {
@@ -120,11 +129,13 @@ enum jsl_runner__tag {
 	JSL_TAG_MAIN_CLASS = 44, /* from the manifest, as the next two */
 	JSL_TAG_OPENS = 45,
 	JSL_TAG_EXPORTS = 46,
-	JSL_TAG_JDKS = 47,     /* the end of a sentence about a newer Java */
-	JSL_TAG_CHECK = 48,    /* u8: 1 to look for a handler */
-	JSL_TAG_RESERVE = 49,  /* u64: bytes of the disk that must stay free */
-	JSL_TAG_UNPACKED = 50, /* u64 bytes, u32 links, u32 the Java that NAME needs */
-	JSL_TAG_VARIABLE = 51  /* NAME=VALUE, for System.getenv(); in RUN and START */
+	JSL_TAG_JDKS = 47,	/* the end of a sentence about a newer Java */
+	JSL_TAG_CHECK = 48,	/* u8: 1 to look for a handler */
+	JSL_TAG_RESERVE = 49,	/* u64: bytes of the disk that must stay free */
+	JSL_TAG_UNPACKED = 50,	/* u64 bytes, u32 links, u32 the Java that NAME needs */
+	JSL_TAG_VARIABLE = 51,	/* NAME=VALUE, for System.getenv(); in RUN and START */
+	JSL_TAG_PORT = 55,	/* u32 */
+	JSL_TAG_OTHER_PORT = 56 /* u32 */
 };
 
 enum jsl_runner__compile_outcome {

@@ -75,4 +75,5 @@ include $(srcdir)/tests/integration/api/Makefile.inc
 include $(srcdir)/tests/integration/client/Makefile.inc
 include $(srcdir)/tests/integration/jars/Makefile.inc
 include $(srcdir)/tests/integration/page/Makefile.inc
+include $(srcdir)/tests/integration/servers/Makefile.inc
 include $(srcdir)/tests/integration/store/Makefile.inc

@@ -44,6 +44,8 @@
 	"env: a function has at most 64 variables, with 64 KiB of names and values; " \
 	"remove some with null"
 
+#define JSL_STORE_SERVER_CONCURRENCY 32 /* the default */
+
 /* The highest values of the fields of a handler. */
 #define JSL_STORE_CONCURRENCY_MAX 256
 #define JSL_STORE_INSTANCES_MAX	  4096

@@ -12,6 +12,12 @@ bool jsl_endpoint_has_hosting(const struct jsl_state_owner *owner)
 	       (owner->key->hosting && !jsl_state_is_revoked(owner));
 }
 
+bool jsl_endpoint_has_instances(const struct jsl_state_version *v)
+{
+	return v->request->handler != NULL ||
+	       (v->request->server && jsl_endpoint_has_hosting(v->owner));
+}
+
 Store__Access jsl_endpoint_access(const struct jsl_state *st,
 				  const struct jsl_state_version *v)
 {
@@ -73,8 +79,9 @@ Store__Endpoint *jsl_endpoint_init(struct jsl_endpoint *draft, const struct jsl_
 	e->newest = jsl_state_function(st, e->name, 0) == v;
 	e->aliases = v->meta->aliases;
 	e->n_aliases = v->meta->n_aliases;
-	e->kind = request->handler != NULL ? STORE__ENDPOINT__KIND__HANDLER
-					   : STORE__ENDPOINT__KIND__PROGRAM;
+	e->kind = jsl_endpoint_has_instances(v) ? STORE__ENDPOINT__KIND__HANDLER
+						: STORE__ENDPOINT__KIND__PROGRAM;
+	e->has_server = e->server = request->server;
 	e->access = jsl_endpoint_access(st, v);
 	e->is_private = jsl_endpoint_is_private(st, v);
 	describe_owner(e, v->owner);
@@ -82,7 +89,9 @@ Store__Endpoint *jsl_endpoint_init(struct jsl_endpoint *draft, const struct jsl_
 	draft->limits = limits_of(v);
 	e->limits = &draft->limits;
 	e->jdk = request->jdk;
-	e->concurrency = request->concurrency;
+	e->concurrency = request->server && !request->has_concurrency
+				 ? JSL_STORE_SERVER_CONCURRENCY
+				 : request->concurrency;
 	e->max_instances = request->max_instances;
 	if (jsl_store_is_current(e) && jsl_endpoint_has_hosting(v->owner))
 		e->min_instances = request->min_instances;

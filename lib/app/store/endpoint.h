@@ -7,8 +7,8 @@
  * function, and the API key of its owner. The leader checks requests by them, and sends
  * them to the catalogs (W1).
  *
- * S24. `public`, min_instances and network count only while the owner has `hosting`. They
- * stay stored without it, and count again when it returns.
+ * S24. `public`, min_instances, network and server count only while the owner has
+ * `hosting`. They stay stored without it, and count again when it returns.
  */
 
 #include "app/store/state.h"
@@ -25,6 +25,9 @@ Store__Endpoint *jsl_endpoint_init(struct jsl_endpoint *draft, const struct jsl_
 
 /** True if the functions of @owner may be public, keep instances and connect. */
 bool jsl_endpoint_has_hosting(const struct jsl_state_owner *owner);
+
+/** True if @v is a handler, or a server whose owner has `hosting`. */
+bool jsl_endpoint_has_instances(const struct jsl_state_version *v);
 
 Store__Access jsl_endpoint_access(const struct jsl_state *st,
 				  const struct jsl_state_version *v);

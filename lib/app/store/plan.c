@@ -51,12 +51,14 @@ static void take_code(Store__Request *r, const Store__Request *own,
 		TAKE_POINTER(sources)
 		TAKE_VALUE(archive)
 	}
-	if (!jsl_plan_has_code(own) && own->main == NULL) {
+	if (!jsl_plan_has_code(own) && own->main == NULL && !jsl_plan_takes_calls(own)) {
 		TAKE_POINTER(handler)
+		TAKE_VALUE(server)
 	}
-	if (r->handler == NULL)
+	if (r->handler != NULL)
+		r->main = own->main;
+	if (!jsl_plan_takes_calls(r))
 		return;
-	r->main = own->main;
 	HANDLER_VALUES(TAKE_VALUE)
 }
 
@@ -111,7 +113,8 @@ static bool are_few_files(const Store__Files *files)
 
 static bool has_sound_function_fields(const Store__Request *r)
 {
-	if (r->handler != NULL && (r->handler[0] == '\0' || !is_short(r->handler)))
+	if (r->handler != NULL &&
+	    (r->handler[0] == '\0' || !is_short(r->handler) || r->server))
 		return false;
 	if (r->network != NULL && r->network->n_of > JSL_SPEC_DESTINATIONS_MAX)
 		return false;
@@ -248,12 +251,13 @@ static void add_case(struct draft *d, const Store__Request *r, const Store__Case
 	spec->tolerance = r->tolerance;
 }
 
-/* Only a handler gets these fields, so that a worker of 0.2 can run a program. */
+/* A program gets none of these fields, so that a worker of 0.2 can run it. */
 static void add_handler(struct jsl_spec *spec, const struct jsl_plan *p)
 {
-	if (p->request.handler == NULL)
+	if (!jsl_plan_takes_calls(&p->request))
 		return;
 	spec->handler = p->request.handler;
+	spec->server = p->request.server && spec->compile_only == 0;
 	spec->event = p->request.event;
 	spec->function_name = p->name;
 	spec->function_version = p->version;
@@ -295,7 +299,7 @@ int jsl_plan_payload(const struct jsl_plan *p, const Store__Case *c,
 		.main = r->main,
 		.assertions = r->assertions,
 		.compile_only = only_compiles(mode),
-		.find_handler = mode == JSL_PLAN_FIND_HANDLER,
+		.find_handler = mode == JSL_PLAN_FIND_HANDLER && !r->server,
 		.try_start = mode == JSL_PLAN_TRY_HANDLER,
 		.cut_error_output =
 			mode == JSL_PLAN_CUT_ERRORS || mode == JSL_PLAN_TRY_HANDLER,
@@ -315,7 +319,8 @@ uint64_t jsl_plan_needs(const struct jsl_plan *p, enum jsl_plan_mode mode)
 
 	if (p->request.handler != NULL || mode == JSL_PLAN_FIND_HANDLER)
 		needs |= JSL_FEATURE_HANDLERS;
-	if ((p->n_env > 0 || p->network != NULL) && !only_compiles(mode))
+	if ((p->n_env > 0 || p->network != NULL || p->request.server) &&
+	    !only_compiles(mode))
 		needs |= JSL_FEATURE_WORLD;
 	return JSL_RULE(W10_NEEDS) ? needs : 0;
 }
@@ -348,9 +353,14 @@ bool jsl_plan_has_network(const Store__Request *r)
 	return r->network != NULL && r->network->n_of > 0;
 }
 
+bool jsl_plan_takes_calls(const Store__Request *r)
+{
+	return r->handler != NULL || r->server;
+}
+
 bool jsl_plan_is_private(const Store__Request *r)
 {
-	return r->handler != NULL || jsl_plan_has_jars(r) || jsl_plan_has_network(r);
+	return jsl_plan_takes_calls(r) || jsl_plan_has_jars(r) || jsl_plan_has_network(r);
 }
 
 /* The name of the first field that @r has, or NULL. All its fields are optional. */
@@ -420,8 +430,9 @@ const char *jsl_plan_handlers_field(const Store__Request *r)
 
 bool jsl_plan_has_function_fields(const Store__Request *r)
 {
-	return r->handler != NULL || jsl_plan_handlers_field(r) != NULL ||
-	       r->network != NULL || jsl_settings_are_named(r);
+	return r->handler != NULL || r->has_server ||
+	       jsl_plan_handlers_field(r) != NULL || r->network != NULL ||
+	       jsl_settings_are_named(r);
 }
 
 bool jsl_plan_is_only_settings(const Store__Request *r)

@@ -88,7 +88,10 @@ const char *jsl_plan_owners_field(const Store__Request *r);
 const char *jsl_plan_intruding_field(const Store__Request *own,
 				     const Store__Request *function);
 
-/** The first field of @r that counts only together with `handler`, or NULL. */
+/** True if @r is a handler or a server, whose instances answer HTTP. */
+bool jsl_plan_takes_calls(const Store__Request *r);
+
+/** The first field of @r that counts only if it takes calls, or NULL. */
 const char *jsl_plan_handlers_field(const Store__Request *r);
 
 /** True if @r has a field that no job has. Nodes of 0.2 would ignore it (W10). */

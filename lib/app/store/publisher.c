@@ -222,7 +222,8 @@ void jsl_store__serve_fetch(struct jsl_store *s, const struct jsl_store_node *n,
 	struct jsl_endpoint draft;
 
 	program.number = number;
-	if (v != NULL && v->request->handler != NULL && (n->worker || !JSL_RULE(W1_CODE)))
+	if (v != NULL && jsl_endpoint_has_instances(v) &&
+	    (n->worker || !JSL_RULE(W1_CODE)))
 		spec = make_spec(&s->state, v,
 				 jsl_endpoint_init(&draft, &s->state, v)->limits);
 	if (spec != NULL) {

@@ -58,6 +58,18 @@ bool jsl_store__gets_answer_only(const struct jsl_store *s,
 		jsl_endpoint_is_private(&s->state, v));
 }
 
+/* True if @owner has `hosting`, which @field needs. Otherwise refuses @w. */
+static bool has_hosting(struct jsl_store *s, struct jsl_store_waiter *w,
+			const struct jsl_state_owner *owner, const char *field)
+{
+	if (!jsl_endpoint_has_hosting(owner))
+		jsl_store__refuse(s, w, STORE__CODE__FORBIDDEN,
+				  "%s needs the field hosting of the key %s, which an "
+				  "administrator can set",
+				  field, owner->key->name);
+	return !w->replied;
+}
+
 /* True if the caller of @w may use @v with the request @own. Otherwise refuses @w. */
 static bool may_use(struct jsl_store *s, struct jsl_store_waiter *w,
 		    const Store__Request *own, const struct jsl_state_version *v)
@@ -143,6 +155,10 @@ bool jsl_store__plan(struct jsl_store *s, struct jsl_store_waiter *w,
 	}
 	if ((v != NULL && !may_use(s, w, own, v)) || !jsl_store__has_files(s, w, own) ||
 	    !check_retries(s, w, ret_plan))
+		return false;
+	if (ret_plan->request.server &&
+	    !has_hosting(s, w, v != NULL && !own->server ? v->owner : w->caller,
+			 "server"))
 		return false;
 	*ret_function = v;
 	/* A later leader of 0.2 would run a stored request without its assertions. */
@@ -250,6 +266,8 @@ static const char *hosting_field(const Store__Request *r)
 		return "schedule";
 	if (jsl_plan_has_network(r))
 		return "network";
+	if (r->server)
+		return "server";
 	return r->min_instances > 0 ? "min_instances" : NULL;
 }
 
@@ -260,12 +278,7 @@ static bool check_hosting(struct jsl_store *s, struct jsl_store_waiter *w,
 {
 	const char *field = hosting_field(request);
 
-	if (field != NULL && !jsl_endpoint_has_hosting(owner))
-		jsl_store__refuse(s, w, STORE__CODE__FORBIDDEN,
-				  "%s needs the field hosting of the key %s, which an "
-				  "administrator can set",
-				  field, owner->key->name);
-	return !w->replied;
+	return field == NULL || has_hosting(s, w, owner, field);
 }
 
 /* Fills @ret_next with the settings that the function of @w will have after @r. Refuses
@@ -292,6 +305,14 @@ static bool check_settings(struct jsl_store *s, struct jsl_store_waiter *w,
 	return !w->replied;
 }
 
+/* What makes @code private. */
+static const char *private_kind(const Store__Request *code)
+{
+	if (jsl_plan_takes_calls(code))
+		return code->server ? "server" : "handler";
+	return jsl_plan_has_jars(code) ? "function with jars" : "function with network";
+}
+
 /* Refuses @w if the fields of @r contradict each other. @code is the request of the
  * version that will be the newest. */
 static bool check_fields(struct jsl_store *s, struct jsl_store_waiter *w,
@@ -299,16 +320,21 @@ static bool check_fields(struct jsl_store *s, struct jsl_store_waiter *w,
 {
 	const char *field = jsl_plan_handlers_field(r);
 
-	if (field != NULL && r->handler == NULL)
+	if (field != NULL && !jsl_plan_takes_calls(r))
 		jsl_store__refuse(
 			s, w, STORE__CODE__BAD_REQUEST,
 			"%s: only a handler has this field, and this function is a "
 			"program; implement HttpHandler, and name the class with "
-			"handler",
+			"handler, or set server",
 			field);
-	else if (r->handler != NULL && !jsl_plan_has_code(r))
+	else if (jsl_plan_takes_calls(r) && !jsl_plan_has_code(r))
 		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
-				  "handler: the function has no source");
+				  "%s: the function has no source",
+				  r->server ? "server" : "handler");
+	else if (r->server && r->has_event)
+		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
+				  "event: only a handler has this field, and this "
+				  "function is a server");
 	else if (sets_schedule(r) && !jsl_plan_has_code(code))
 		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
 				  "schedule: the function has no code that could run; "
@@ -320,10 +346,7 @@ static bool check_fields(struct jsl_store *s, struct jsl_store_waiter *w,
 				  r->min_instances, r->max_instances);
 	else if (r->has_is_private && !r->is_private && jsl_plan_is_private(code))
 		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
-				  "private: a %s is always private",
-				  code->handler != NULL	    ? "handler"
-				  : jsl_plan_has_jars(code) ? "function with jars"
-							    : "function with network");
+				  "private: a %s is always private", private_kind(code));
 	return !w->replied;
 }
 

@@ -109,7 +109,7 @@ static void submit(struct jsl_store *s, struct jsl_store_waiter *w, struct draft
  * So the leader looks for a handler, and refuses the compilation if there is one. */
 static bool may_hide_handler(const struct jsl_store *s, const struct draft *d)
 {
-	return d->plan.request.handler == NULL &&
+	return !jsl_plan_takes_calls(&d->plan.request) &&
 	       jsl_plan_may_be_handler(&d->plan.request) &&
 	       s->opts.io->has_worker(s->opts.arg, JSL_FEATURE_HANDLERS) &&
 	       JSL_RULE(W10_GATEWAY);
@@ -163,9 +163,9 @@ static bool has_worker(struct jsl_store *s, struct jsl_store_waiter *w,
 		jsl_store__refuse(s, w, STORE__CODE__UPGRADING,
 				  "stored files need a worker of 0.3; upgrade the peers");
 	else if ((needs & JSL_FEATURE_WORLD) != 0)
-		jsl_store__refuse(
-			s, w, jsl_store_too_old(w->rpc),
-			"env and network need a worker of 0.3; upgrade the peers");
+		jsl_store__refuse(s, w, jsl_store_too_old(w->rpc),
+				  "env, network and server need a worker of 0.3; upgrade "
+				  "the peers");
 	else
 		jsl_store__refuse(s, w, jsl_store_too_old(w->rpc),
 				  "handlers need a worker of 0.3; upgrade the peers");

@@ -19,7 +19,9 @@ import java.util.Objects;
  */
 final class Answer extends OutputStream {
 	static final int NO_CODE = -1;
-	private static final int HEADERS_MAX = 64 << 10; /* JSL_RUNNER__HEADERS_MAX */
+	static final int HEADERS_MAX = 64 << 10; /* JSL_RUNNER__HEADERS_MAX */
+	static final String HEADERS_TOO_LONG =
+		"The headers of the answer exceed " + (HEADERS_MAX >> 10) + " KB";
 	private static final int ANY_LENGTH = -1;
 	private static final int FIRST_BYTES = 256; /* of a body of any length */
 
@@ -97,8 +99,7 @@ final class Answer extends OutputStream {
 				if (name.indexOf(0) >= 0 || value.indexOf(0) >= 0)
 					throw refuse(Frame.RUN_NO_ANSWER, "A header of the answer contains NUL");
 				if (name.length() + value.length() + 2 > HEADERS_MAX - block.length())
-					throw refuse(Frame.RUN_TOO_LONG,
-						"The headers of the answer exceed " + (HEADERS_MAX >> 10) + " KB");
+					throw refuse(Frame.RUN_TOO_LONG, HEADERS_TOO_LONG);
 				block.append(name).append('\0').append(value).append('\0');
 			}
 		}
@@ -107,11 +108,11 @@ final class Answer extends OutputStream {
 
 	private void checkLimit(long size) throws IOException {
 		if (size > call.host.bodyMax())
-			throw refuse(Frame.RUN_TOO_LONG, tooLong(call));
+			throw refuse(Frame.RUN_TOO_LONG, bodyTooLong(call.host.bodyMax()));
 	}
 
-	static String tooLong(Call call) {
-		return "The body of the answer exceeds " + (call.host.bodyMax() >> 10) + " KB";
+	static String bodyTooLong(int max) {
+		return "The body of the answer exceeds " + (max >> 10) + " KB";
 	}
 
 	/** Fail the call. Returns the exception for the handler. */

@@ -29,6 +29,9 @@ final class Call {
 
 		/** The handler has returned, and @call is still open. */
 		void leftOpen(Call call);
+
+		/** No further call can succeed in this JVM. */
+		void retire();
 	}
 
 	final Host host;
@@ -77,7 +80,11 @@ final class Call {
 
 	/** The headers: name, value, name, value and so on. */
 	String[] fields() {
-		return new String(headers, StandardCharsets.ISO_8859_1).split("\0", -1);
+		return fields(headers);
+	}
+
+	static String[] fields(byte[] pairs) {
+		return new String(pairs, StandardCharsets.ISO_8859_1).split("\0", -1);
 	}
 
 	/** The last value of a header among @fields, or null. */
@@ -128,6 +135,12 @@ final class Call {
 		host.failed(this, failure);
 		failed = true;
 		ended = true;
+	}
+
+	/** Fail the call, and let a new instance take the later ones. */
+	void damage(Failure failure) {
+		host.retire();
+		fail(failure);
 	}
 
 	/** Fail the call because no thread is left that could end it. */

@@ -38,8 +38,9 @@ final class Frame {
 	static final int ANSWER = 23; /* ID, CODE, HEADERS, BODY */
 	static final int FAILED = 24; /* ID, OUTCOME, MESSAGE, TEXT */
 	static final int LOG = 25; /* STREAM, REQUEST_ID (empty: unknown), TEXT: one line */
-	static final int DAMAGED = 26; /* MESSAGE: a VirtualMachineError; precedes its FAILED */
+	static final int DAMAGED = 26; /* the JVM is unfit for calls; precedes the FAILED */
 	static final int SKIPPED = 27; /* ID of a call that will never run */
+	static final int AWAITS = 55; /* PORT, OTHER_PORT: how far the start of a server is */
 
 	/* tags */
 	static final int SOURCE = 1; /* bytes of one source file */
@@ -89,6 +90,8 @@ final class Frame {
 	static final int RESERVE = 49; /* u64: bytes of the disk that must stay free */
 	static final int UNPACKED = 50; /* u64 bytes, u32 links, u32 the Java that NAME needs */
 	static final int VARIABLE = 51; /* NAME=VALUE, for System.getenv() */
+	static final int PORT = 55; /* u32 */
+	static final int OTHER_PORT = 56; /* u32 */
 
 	/* outcomes of COMPILED */
 	static final int COMPILE_OK = 0;

@@ -8,12 +8,15 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A job that names a handler: one POST / with the input as its body. The job ends when the
- * call has ended and the handler has returned, even if other threads still run.
+ * A job that names a handler or a server: one POST / with the input as its body. The job ends
+ * when the call has ended and a handler has returned, even if other threads still run.
  */
-final class HandlerJob implements Call.Host {
+final class HandlerJob implements Call.Host, Server.Host {
 	private final FrameWriter out;
 	private final int bodyMax;
+	private final byte[] headers;
+	private final InputStream in;
+	private final Call call = new Call(this);
 	private final int threadsBefore = Threads.alive();
 	private final long beganNs = System.nanoTime();
 	/* The end of the call; the monitor guards it. */
@@ -23,24 +26,22 @@ final class HandlerJob implements Call.Host {
 	private byte[] body;
 	private int length;
 
-	HandlerJob(OutputStream to, int returnMax) {
+	/**
+	 * @param headers those of the call, without Content-Length
+	 * @param in the body; null: the job is only a start
+	 */
+	HandlerJob(OutputStream to, int returnMax, byte[] headers, InputStream in) {
+		this.headers = headers;
+		this.in = in;
 		out = new FrameWriter(to);
 		bodyMax = Math.min(returnMax, Instance.BODY_MAX);
 		Failure.prepare();
 	}
 
-	/**
-	 * Run the job and end the JVM.
-	 *
-	 * @param headers those of the call, without Content-Length
-	 * @param in the body; null: only start the handler
-	 */
-	void run(String name, Deployment deployment, byte[] headers, InputStream in) {
-		Call call = new Call(this);
-
+	/** Run the job of this handler, and end the JVM. */
+	void run(String name, Deployment deployment) {
 		try {
-			if (in != null)
-				prepare(call, headers, in);
+			enter();
 			Handler handler = HandlerClass.start(name, deployment);
 
 			if (in != null) {
@@ -50,12 +51,42 @@ final class HandlerJob implements Call.Host {
 		} catch (Throwable e) {
 			call.threw(e);
 		}
-		settleOutput();
-		report();
-		Runtime.getRuntime().halt(0);
+		finish();
 	}
 
-	private static void prepare(Call call, byte[] headers, InputStream in) throws IOException {
+	@Override
+	public void serve(ServerClient client) {
+		if (in != null) {
+			client.pass(call);
+			awaitEnd();
+		}
+		finish();
+	}
+
+	@Override
+	public void end(Throwable thrown) {
+		call.threw(thrown);
+		finish();
+	}
+
+	private void finish() {
+		settleOutput();
+		synchronized (this) {
+			report();
+			out.flush();
+			Runtime.getRuntime().halt(0);
+		}
+	}
+
+	@Override
+	public FrameWriter frames() {
+		return out;
+	}
+
+	@Override
+	public void enter() throws IOException {
+		if (in == null)
+			return;
 		call.isJob = true;
 		call.method = "POST";
 		call.body = new BufferedInputStream(in).readAllBytes(); /* the file's own would seek */
@@ -73,7 +104,7 @@ final class HandlerJob implements Call.Host {
 		}
 	}
 
-	private synchronized void report() {
+	private void report() {
 		synchronized (out) {
 			out.begin(Frame.ENDED);
 			if (failure != null) {
@@ -127,5 +158,9 @@ final class HandlerJob implements Call.Host {
 	public void leftOpen(Call call) {
 		if (Threads.alive() <= threadsBefore)
 			call.abandon();
+	}
+
+	@Override
+	public void retire() {
 	}
 }

@@ -9,11 +9,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A JVM that serves the calls of one handler until the runner ends it. The runner enforces the
- * limits from outside, and trusts nothing that comes from here. This class has no lambda; see
- * Runner.
+ * A JVM that serves the calls of one handler or server until the runner ends it. The runner
+ * enforces the limits from outside, and trusts nothing that comes from here. This class has no
+ * lambda; see Runner.
  */
-final class Instance implements Call.Host {
+final class Instance implements Call.Host, Server.Host {
 	/** JSL_RUNNER__BODY_MAX */
 	static final int BODY_MAX = 6 << 20;
 	private static final InputStream NO_INPUT = InputStream.nullInputStream();
@@ -28,6 +28,7 @@ final class Instance implements Call.Host {
 	private final int concurrency;
 	private final int threadsBefore = Threads.alive();
 	private Handler handler;
+	private boolean runsHooks; /* at the end of the input */
 	private volatile boolean hasWarned;
 	/* The monitor of @out guards these. */
 	private int open; /* calls that have begun and not ended */
@@ -62,13 +63,23 @@ final class Instance implements Call.Host {
 		return text.getBytes(StandardCharsets.UTF_8);
 	}
 
-	/** Start the handler of this name, and serve its calls. It never returns. */
-	void serve(String name, Deployment deployment) {
+	@Override
+	public FrameWriter frames() {
+		return out;
+	}
+
+	@Override
+	public void enter() {
 		System.setIn(NO_INPUT);
 		System.setOut(log.out);
 		System.setErr(log.err);
 		if (concurrency > 1)
 			Runtime.getRuntime().addShutdownHook(new Flusher(out));
+	}
+
+	/** Start the handler of this name, and serve its calls. It never returns. */
+	void serve(String name, Deployment deployment) {
+		enter();
 		try {
 			start(HandlerClass.start(name, deployment));
 			crew.start();
@@ -81,9 +92,22 @@ final class Instance implements Call.Host {
 		}
 	}
 
+	/** No call blocks this thread, so a server needs no crew. */
+	@Override
+	public void serve(ServerClient client) throws IOException {
+		runsHooks = true;
+		sendStarted();
+		for (;;)
+			client.pass(next());
+	}
+
 	void start(Handler started) {
 		handler = started;
 		log.settle();
+		sendStarted();
+	}
+
+	private void sendStarted() {
 		synchronized (out) {
 			out.begin(Frame.STARTED);
 			out.end();
@@ -91,7 +115,8 @@ final class Instance implements Call.Host {
 	}
 
 	/** The instance cannot go on because of @thrown. It never returns. */
-	void end(Throwable thrown) {
+	@Override
+	public void end(Throwable thrown) {
 		try {
 			Failure failure = Failure.of(thrown);
 
@@ -121,6 +146,8 @@ final class Instance implements Call.Host {
 				damaged(e);
 				sendFailed(calls.id(), Failure.NO_MEMORY);
 			} catch (EOFException e) {
+				if (runsHooks)
+					Runtime.getRuntime().exit(0);
 				Runtime.getRuntime().halt(0);
 			}
 		}
@@ -187,6 +214,15 @@ final class Instance implements Call.Host {
 			out.begin(Frame.DAMAGED);
 			out.put(Frame.MESSAGE, error instanceof OutOfMemoryError ? NO_MEMORY
 				: error instanceof StackOverflowError ? STACK_OVERFLOW : OTHER_ERROR);
+			out.end();
+		}
+	}
+
+	@Override
+	public void retire() {
+		synchronized (out) {
+			isDamaged = true;
+			out.begin(Frame.DAMAGED);
 			out.end();
 		}
 	}

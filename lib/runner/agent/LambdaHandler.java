@@ -49,7 +49,7 @@ final class LambdaHandler implements Handler {
 		}
 		call.host.settleOutput();
 		if (result.hasOverflowed())
-			call.fail(new Failure(Frame.RUN_TOO_LONG, Answer.tooLong(call)));
+			call.fail(new Failure(Frame.RUN_TOO_LONG, Answer.bodyTooLong(call.host.bodyMax())));
 		else if (!isHttp || !HttpResult.answer(call, result))
 			call.answer(OK, JSON_HEADERS, result.bytes(), result.length());
 	}

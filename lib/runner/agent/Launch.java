@@ -18,13 +18,28 @@ final class Launch {
 	Object returned;
 	Throwable thrown; /* null: the entry point returned */
 	private final Entry entry;
-	private final Runner runner;
+	private final Watcher watcher;
 
-	Launch(Runner runner, Entry entry, String[] args) {
-		this.runner = runner;
+	/** Follows the program. A thread that fails calls it for itself. */
+	interface Watcher {
+		/** The entry point is about to be called. */
+		void entering(Entry entry) throws IOException;
+
+		/** main() has thrown. Java prints the exception afterwards. */
+		void mainThrew(Throwable thrown);
+
+		/** The first of the program's other threads has ended with an exception. */
+		void threadThrew(Thread thread, Throwable thrown);
+
+		/** A thread failed with @thrown because there are too many. It never returns. */
+		void endForThreads(Throwable thrown);
+	}
+
+	Launch(Watcher watcher, Entry entry, String[] args) {
+		this.watcher = watcher;
 		this.entry = entry;
 		this.args = args;
-		group = new ProgramGroup(Thread.currentThread().getThreadGroup().getParent(), runner);
+		group = new ProgramGroup(Thread.currentThread().getThreadGroup().getParent(), watcher);
 	}
 
 	/** Call the entry point, and wait until it has returned or thrown. */
@@ -69,7 +84,7 @@ final class Launch {
 		thrown = e;
 		if (entry.kind != Entry.MAIN)
 			return;
-		runner.mainThrew(e);
+		watcher.mainThrew(e);
 		throw (E)e;
 	}
 

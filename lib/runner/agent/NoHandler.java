@@ -25,6 +25,13 @@ final class NoHandler extends Exception {
 			true);
 	}
 
+	/** @param name the class that the function names, or null */
+	static NoHandler noServer(String name) {
+		return new NoHandler("A server needs the method " + MainMethods.USUAL + (name == null
+			? ", and the sources have none"
+			: ", and " + Traces.clip(name, NAME_MAX) + " is no class with it"), false);
+	}
+
 	static NoHandler several(String names) {
 		return new NoHandler("The sources have several handlers: " +
 			Traces.clip(names, NAME_MAX) + ". Name one in the field \"handler\"", false);

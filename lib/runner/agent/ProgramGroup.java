@@ -7,13 +7,13 @@ package jsl.agent;
  * once. Otherwise the threads that did start could keep the JVM alive for ever.
  */
 final class ProgramGroup extends ThreadGroup {
-	private final Runner runner;
+	private final Launch.Watcher watcher;
 	private final Object lock = new Object(); /* the program can lock the group itself */
 	private boolean reported;
 
-	ProgramGroup(ThreadGroup parent, Runner runner) {
+	ProgramGroup(ThreadGroup parent, Launch.Watcher watcher) {
 		super(parent, "main");
-		this.runner = runner;
+		this.watcher = watcher;
 	}
 
 	@Override
@@ -22,13 +22,13 @@ final class ProgramGroup extends ThreadGroup {
 			reportFirst(thread, thrown);
 		super.uncaughtException(thread, thrown);
 		if (Outcome.of(thrown) == Frame.RUN_NO_THREADS)
-			runner.endForThreads(thrown);
+			watcher.endForThreads(thrown);
 	}
 
 	private void reportFirst(Thread thread, Throwable thrown) {
 		synchronized (lock) {
 			if (!reported)
-				runner.threadThrew(thread, thrown);
+				watcher.threadThrew(thread, thrown);
 			reported = true;
 		}
 	}

@@ -16,12 +16,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Runs one program or handler; then this JVM ends. Its classes are on the class path when the
- * job comes. The program can do what it likes to the JVM: exit code, signals, times and output
- * are measured outside, so it changes only its own result. This class has no lambda, because
- * the first one costs a tenth of a JVM's start.
+ * Runs one program, handler or server; then this JVM ends. Its classes are on the class path when
+ * the job comes. The program can do what it likes to the JVM: exit code, signals, times and
+ * output are measured outside, so it changes only its own result. This class has no lambda,
+ * because the first one costs a tenth of a JVM's start.
  */
-final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
+final class Runner implements Frame.Visitor, Launch.Watcher, Thread.UncaughtExceptionHandler {
 	/** The first Java that starts the main methods of MainMethods. */
 	private static final int RELAXED_FEATURE = 25;
 	/** The first Java that does so with its preview features. */
@@ -41,6 +41,7 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 	private final Deployment deployment = new Deployment();
 	private String mainClass; /* null: look for one */
 	private String handler; /* null: a program */
+	private Integer port; /* that a server should get; null: it is no server */
 	private int concurrency = 1;
 	private boolean triesStart;
 	private boolean onlyChecks; /* the archive; nothing is started */
@@ -78,13 +79,22 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 		if (runner.archive.task != null)
 			runner.admit();
 		runner.writeFiles(in);
-		if (type == Frame.START)
-			new Instance(in, out, runner.concurrency).serve(runner.handler, runner.deployment);
-		else if (runner.handler != null)
-			new HandlerJob(out, runner.returnMax).run(runner.handler, runner.deployment,
-				runner.headers, runner.triesStart ? null : in);
+		runner.start(type == Frame.START, in);
+	}
+
+	private void start(boolean isInstance, InputStream in) throws Throwable {
+		if (port != null)
+			runServer(isInstance ? new Instance(in, out, concurrency) : job(in));
+		else if (isInstance)
+			new Instance(in, out, concurrency).serve(handler, deployment);
+		else if (handler != null)
+			job(in).run(handler, deployment);
 		else
-			runner.run();
+			run();
+	}
+
+	private HandlerJob job(InputStream in) {
+		return new HandlerJob(out, returnMax, headers, triesStart ? null : in);
 	}
 
 	private static void ready(OutputStream out) throws IOException {
@@ -99,7 +109,8 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 		Runner runner = new Runner(OutputStream.nullOutputStream(), false);
 
 		try (InputStream in = Runner.class.getResourceAsStream("Rehearsal.class")) {
-			runner.launch(Entry.main(MethodHandles.lookup().defineClass(in.readAllBytes())));
+			runner.launch(Entry.main(MethodHandles.lookup().defineClass(in.readAllBytes())),
+				runner);
 		}
 		try {
 			HandlerRehearsal.run();
@@ -150,6 +161,9 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 			break;
 		case Frame.HANDLER:
 			handler = new String(value, StandardCharsets.UTF_8);
+			break;
+		case Frame.PORT:
+			port = Frame.u32(value);
 			break;
 		case Frame.CONCURRENCY:
 			concurrency = Frame.u32(value);
@@ -272,6 +286,22 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 		}
 	}
 
+	/** After main() returns, the JVM ends as that of any program. */
+	private void runServer(Server.Host host) {
+		try {
+			Entry entry = find(new ArrayList<>());
+
+			if (entry == null || entry.kind != Entry.MAIN)
+				throw NoHandler.noServer(mainClass);
+			Server server = new Server(host, port);
+
+			server.setVariables(deployment);
+			launch(entry, server);
+		} catch (Throwable e) {
+			host.end(e);
+		}
+	}
+
 	/**
 	 * Find the entry point among the candidates. Public types come first, then the
 	 * order in the sources counts. A main() in any type comes before every run(). The types
@@ -328,14 +358,14 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 			.put(Frame.TEXT, Traces.text(why)));
 	}
 
-	private Launch launch(Entry entry) throws IOException {
-		Launch launch = new Launch(this, entry, args.toArray(new String[0]));
+	private Launch launch(Entry entry, Launch.Watcher watcher) throws IOException {
+		Launch launch = new Launch(watcher, entry, args.toArray(new String[0]));
 		StringBuilder command = new StringBuilder(entry.type.getName());
 
 		for (String arg : args)
 			command.append(' ').append(arg);
 		System.setProperty("sun.java.command", command.toString());
-		report(Frame.ENTERED, Frame.ENTRY, entry.kind);
+		watcher.entering(entry);
 		launch.run();
 		return launch;
 	}
@@ -345,7 +375,7 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 	 * daemon ends.
 	 */
 	private void runMain(Entry entry) throws Throwable {
-		Launch launch = launch(entry);
+		Launch launch = launch(entry, this);
 
 		if (launch.thrown == null)
 			return;
@@ -353,8 +383,13 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 		throw launch.thrown;
 	}
 
-	/** Called in the thread of main(), before the exception is printed. */
-	void mainThrew(Throwable thrown) {
+	@Override
+	public void entering(Entry entry) throws IOException {
+		report(Frame.ENTERED, Frame.ENTRY, entry.kind);
+	}
+
+	@Override
+	public void mainThrew(Throwable thrown) {
 		try {
 			new Frame(Frame.ENDED).put(Frame.OUTCOME, Outcome.of(thrown))
 				.put(Frame.TEXT, Traces.advice(thrown)).send(out);
@@ -376,8 +411,8 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 	public void uncaughtException(Thread thread, Throwable again) {
 	}
 
-	/** The first of the program's other threads has ended with an exception. */
-	void threadThrew(Thread thread, Throwable thrown) {
+	@Override
+	public void threadThrew(Thread thread, Throwable thrown) {
 		try {
 			new Frame(Frame.THREAD_THREW)
 				.put(Frame.NAME, Traces.clip(thread.getName(), THREAD_NAME_MAX))
@@ -387,8 +422,8 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 		}
 	}
 
-	/** A thread of the program failed with @thrown because there are too many. */
-	void endForThreads(Throwable thrown) {
+	@Override
+	public void endForThreads(Throwable thrown) {
 		try {
 			end(new Frame(Frame.ENDED).put(Frame.OUTCOME, Frame.RUN_NO_THREADS)
 				.put(Frame.TEXT, isMain ? "" : Traces.text(thrown)), 1);
@@ -399,7 +434,7 @@ final class Runner implements Frame.Visitor, Thread.UncaughtExceptionHandler {
 
 	/** A job with run() ends when run() returns, even if other threads still run. */
 	private void runRun(Entry entry) throws IOException {
-		Launch launch = launch(entry);
+		Launch launch = launch(entry, this);
 
 		if (launch.thrown == null)
 			returned(entry, launch.returned);

@@ -60,15 +60,18 @@ def check_searches(javac: f.Agent) -> None:
 class Instance(f.Agent):
     """An instance. It collects the log, and the ends of calls in their order."""
 
-    def __init__(self, classes: str, concurrency: int = 1, name: str = 'Cases',
+    def __init__(self, classes: str, concurrency: int = 1, name: str | None = 'Cases',
                  collector: str = 'G1', more: tuple[f.Field, ...] = ()) -> None:
         super().__init__(['run'], ['-Xmx32m', f'-XX:+Use{collector}GC'], classes)
         self.ids = itertools.count()
         self.ends: dict[int, f.Frame] = {}
         self.log: list[tuple[int, str, str]] = []
         self.damage = ''
-        self.send(f.encode(f.REHEARSE, []) + f.encode(
-            f.START, [(f.HANDLER, name.encode()), (f.CONCURRENCY, f.u32(concurrency)), *more]))
+        self.is_damaged = False
+        if name is not None:
+            more = ((f.HANDLER, name.encode()), *more)
+        self.send(f.encode(f.REHEARSE, []) +
+                  f.encode(f.START, [(f.CONCURRENCY, f.u32(concurrency)), *more]))
 
     def begin(self, *targets: str, more: tuple[f.Field, ...] = ()) -> list[int]:
         """Send calls in one write. Returns their numbers."""
@@ -87,12 +90,13 @@ class Instance(f.Agent):
                 self.log.append((frame.number(f.STREAM), frame.text(f.REQUEST_ID),
                                  frame.text(f.TEXT)))
             elif frame.kind == f.DAMAGED:
-                self.damage = frame.text(f.MESSAGE)
+                self.is_damaged = True
+                self.damage = b''.join(frame.all(f.MESSAGE)).decode()
             elif frame.kind in (f.ANSWER, f.FAILED, f.SKIPPED):
                 same('a second end of a call', None, self.ends.get(frame.number(f.ID)))
                 self.ends[frame.number(f.ID)] = frame
             else:
-                assert frame.kind in (f.READY, f.STARTED), frame
+                assert frame.kind in (f.READY, f.AWAITS, f.STARTED), frame
         return self.ends[number]
 
     def call(self, target: str, *more: f.Field) -> f.Frame:
@@ -110,9 +114,9 @@ class Instance(f.Agent):
         self.call('/echo')
         return self.log
 
-    def fails(self, target: str, outcome: int, message: str) -> str:
+    def fails(self, target: str, outcome: int, message: str, *more: f.Field) -> str:
         """Check that a call fails like this. Returns its trace."""
-        got = self.call(target)
+        got = self.call(target, *more)
         same(target, (f.FAILED, outcome, message),
              (got.kind, got.number(f.OUTCOME), got.text(f.MESSAGE)))
         return got.text(f.TEXT)

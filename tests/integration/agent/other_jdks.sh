@@ -1,9 +1,10 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
-# The agent's side of handlers, with the JDKs that agent.sh and lambda.sh leave out.
+# The agent's side of handlers and servers, with the JDKs that agent.sh and lambda.sh leave out.
 set -eu
 . "$(dirname "$0")/homes.sh"
 
 try_agent handlers.py "${homes[@]:1}"
+try_agent servers.py "${homes[@]:1}"
 try_agent lambdas.py "${homes[@]:1}"
 try_json "${homes[@]:1}"

@@ -19,6 +19,9 @@ EXTRA_DIST += %D%/file_client.py %D%/files.py %D%/files.sh %D%/files_faults.py \
 # This one starts about fifty JVMs.
 long_tests += %D%/named_files.sh
 EXTRA_DIST += %D%/named_files.py %D%/named_files.sh
+# This one starts about twenty JVMs.
+long_tests += %D%/serving.sh
+EXTRA_DIST += %D%/serving.py %D%/serving.sh
 # These build the previous version.
 long_tests += %D%/files_mixed.sh
 long_tests += %D%/deploy_mixed.sh %D%/same_answers.sh

@@ -3,7 +3,7 @@
  * The routes below /functions. A PUT has up to three steps, and each must be ok:
  *
  *  1. A run opens the archive and the jars, compiles the sources, and finds the handler.
- *  2. A run starts that handler. Every new handler gets this trial, so that the answer to
+ *  2. A run starts that handler, or a server. Each gets this trial, so that the answer to
  *     a PUT does not depend on whether the old version has an instance just then.
  *  3. The leader stores the function.
  */
@@ -124,10 +124,9 @@ static struct jsl_answer *render_trial(struct jsl_gateway *g, const struct jsl_o
 	if (jsl_results_is_compile_failure(o->status) ||
 	    jsl_outcome_code(o->status) >= 500)
 		return render_compilation(g, o, context);
-	snprintf(
-		detail, sizeof(detail),
-		"the start of the handler ended with the status %s, so it was not stored",
-		jsl_store_status_str(o->status));
+	snprintf(detail, sizeof(detail),
+		 "the start of the %s ended with the status %s, so it was not stored",
+		 context, jsl_store_status_str(o->status));
 	return problem(o, 422, "does_not_start", detail,
 		       json_pack("{s:o}", "job", jsl_render_job(o)));
 }
@@ -139,12 +138,33 @@ static const struct jsl_run_kind trial = {
 	.then = then_store,
 };
 
+/* The version that @request copies, or NULL. */
+static const Store__Endpoint *base_of(const struct jsl_gateway *g,
+				      const Store__Request *request)
+{
+	if (request->function == NULL || request->main != NULL)
+		return NULL;
+	return jsl_catalog_select(jsl_store_client_catalog(g->store_client),
+				  request->function, request->version, request->alias);
+}
+
+static bool is_server(const struct jsl_gateway *g, const Store__Request *request)
+{
+	const Store__Endpoint *base = base_of(g, request);
+
+	if (request->has_server)
+		return request->server;
+	return base != NULL && base->server && !jsl_plan_has_code(request);
+}
+
 static void try_handler(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	jsl_autorelease Store__Request *request = unpack(x, r);
 
 	if (request != NULL && request->handler != NULL)
-		jsl_run(x, r, &trial, request, NULL);
+		jsl_run(x, r, &trial, request, "handler");
+	else if (request != NULL && is_server(x->gateway, request))
+		jsl_run(x, r, &trial, request, "server");
 	else if (request != NULL)
 		store(x, r);
 }
@@ -203,12 +223,8 @@ static const struct jsl_run_kind opening = {
 static bool may_inherit_handler(const struct jsl_gateway *g,
 				const Store__Request *request)
 {
-	const Store__Endpoint *base;
+	const Store__Endpoint *base = base_of(g, request);
 
-	if (request->function == NULL || request->main != NULL)
-		return false;
-	base = jsl_catalog_select(jsl_store_client_catalog(g->store_client),
-				  request->function, request->version, request->alias);
 	if (base == NULL)
 		return false;
 	return jsl_plan_has_code(request) ? base->is_private
@@ -223,7 +239,7 @@ static const struct jsl_run_kind *first_run(const struct jsl_gateway *g,
 	    request->function == NULL)
 		return &opening;
 	if (jsl_plan_may_be_handler(request) || may_inherit_handler(g, request) ||
-	    request->has_archive || jsl_plan_has_jars(request))
+	    request->server || request->has_archive || jsl_plan_has_jars(request))
 		return &search;
 	/* The source of another function has been compiled, but only by its own JDK. */
 	if (request->sources == NULL &&
@@ -237,6 +253,10 @@ static bool check_function(struct jsl_reader *r, const Store__Request *request)
 	if (request->handler != NULL && request->main != NULL)
 		return jsl_reader_refuse(r, 400,
 					 "handler cannot be given together with main");
+	if (request->handler != NULL && request->server)
+		return jsl_reader_refuse(r, 400,
+					 "handler cannot be given together with server; "
+					 "name the class of a server with main");
 	if (!jsl_plan_has_code(request) && request->cases == NULL &&
 	    request->function == NULL && !jsl_plan_is_only_settings(request))
 		return jsl_reader_refuse(

@@ -223,6 +223,7 @@ const struct jsl_field jsl_fields_request[] = {
 	 .max = JSL_STORE_RETRIES_MAX},
 	{"handler", .kind = JSL_FIELD_TEXT, .of_function = true, .header = "JSL-Handler",
 	 .is_ok = is_handler, .rule = "Class or Class::method, of at most 255 bytes"},
+	{"server", .kind = JSL_FIELD_BOOL, .of_function = true, .header = "JSL-Server"},
 	{"event", .kind = JSL_FIELD_WORD, .of_function = true, .header = "JSL-Event",
 	 .words = jsl_fields_events, .max = STORE__EVENT__EVENT_HTTP_2,
 	 .rule = "json, http-1.0 or http-2.0"},

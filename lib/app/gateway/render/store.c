@@ -142,10 +142,12 @@ static json_t *event_json(Store__Event event)
 
 static void set_handler(json_t **o, const Store__FunctionView *view)
 {
-	const Store__Endpoint *e = view->endpoint;
-
 	jsl_json_set(o, "handler", text_or_null(view->handler));
 	jsl_json_set(o, "event", view->has_event ? event_json(view->event) : json_null());
+}
+
+static void set_instances(json_t **o, const Store__Endpoint *e)
+{
 	jsl_json_set(o, "concurrency", json_integer(e->concurrency));
 	jsl_json_set(o, "max_instances", json_integer(e->max_instances));
 	jsl_json_set(o, "min_instances", json_integer(e->min_instances));
@@ -175,14 +177,17 @@ json_t *jsl_render_function(const Store__FunctionView *view)
 	/* A leader of 0.2 sends no endpoint. Its functions have the defaults. */
 	static const Store__Endpoint program = STORE__ENDPOINT__INIT;
 	const Store__Endpoint *e = view->endpoint != NULL ? view->endpoint : &program;
-	bool is_handler = e->kind == STORE__ENDPOINT__KIND__HANDLER;
+	bool is_handler = e->kind == STORE__ENDPOINT__KIND__HANDLER && !e->server;
 	json_t *o = json_object();
 
 	jsl_json_set(&o, "name", jsl_json_text(view->version->name));
 	jsl_json_set(&o, "version", jsl_json_integer(view->version->version));
 	jsl_json_set(&o, "created", jsl_render_time(view->version->created));
 	jsl_json_set(&o, "key", text_or_null(view->key_name));
-	jsl_json_set(&o, "kind", json_string(is_handler ? "handler" : "program"));
+	jsl_json_set(&o, "kind",
+		     json_string(e->server    ? "server"
+				 : is_handler ? "handler"
+					      : "program"));
 	jsl_json_set(&o, "access", text_or_null(access_str(e->access)));
 	jsl_json_set(&o, "private", json_boolean(e->is_private));
 	jsl_json_set(&o, "aliases", jsl_render_aliases(view));
@@ -194,6 +199,8 @@ json_t *jsl_render_function(const Store__FunctionView *view)
 	}
 	if (is_handler)
 		set_handler(&o, view);
+	if (is_handler || e->server)
+		set_instances(&o, e);
 	return o;
 }
 

@@ -1,0 +1,125 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+package jsl.agent;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+
+/** A call as a request of HTTP/1.1. The framing is the agent's own, whatever the headers say. */
+final class ServerRequest {
+	/** The usual servers read twice as much at once. */
+	private static final int SMALL_BYTES = 4 << 10;
+	private static final int WRITE_MAX = 64 << 10; /* the JDK copies each write as a whole */
+	private static final int OWN_BYTES = 80; /* room for the text that is added here */
+
+	final Call call;
+	private final byte[] head; /* with the body, if that is small */
+	private final byte[] rest;
+	private int length; /* of the head */
+	private int sent;
+
+	/** A line break would let one call pose as two. The gateway never sends one. */
+	static final class Invalid extends Exception {
+		private static final long serialVersionUID = 1;
+
+		Invalid() {
+			super("The request has a line break in its method, its target or a header");
+		}
+	}
+
+	ServerRequest(Call call) throws Invalid {
+		byte[] inline = call.body.length <= SMALL_BYTES ? call.body : Call.EMPTY;
+
+		this.call = call;
+		rest = inline == call.body ? Call.EMPTY : call.body;
+		/* Each NUL of the headers becomes two bytes. */
+		head = new byte[call.method.length() + call.target.length() + 2 * call.headers.length +
+			OWN_BYTES + inline.length];
+		put(call.method);
+		put(" ");
+		put(call.target);
+		put(" HTTP/1.1");
+		endLine();
+		putHeaders(call.headers);
+		endLine();
+		System.arraycopy(inline, 0, head, length, inline.length);
+		length += inline.length;
+	}
+
+	private void putHeaders(byte[] pairs) throws Invalid {
+		boolean hasHost = false;
+		boolean hasBody = call.body.length > 0;
+
+		for (int name = 0, value, next; name < pairs.length; name = next) {
+			value = Ascii.find(pairs, name, pairs.length, 0) + 1;
+			next = Ascii.find(pairs, value, pairs.length, 0) + 1;
+			hasHost |= Ascii.is(pairs, name, value - 1, "host");
+			if (Ascii.is(pairs, name, value - 1, "content-length") ||
+					Ascii.is(pairs, name, value - 1, "transfer-encoding")) {
+				hasBody = true;
+				continue;
+			}
+			put(pairs, name, value - 1);
+			put(": ");
+			put(pairs, value, next - 1);
+			endLine();
+		}
+		if (!hasHost) {
+			put("Host: localhost");
+			endLine();
+		}
+		if (hasBody) {
+			put("Content-Length: " + call.body.length);
+			endLine();
+		}
+	}
+
+	private void put(String text) throws Invalid {
+		for (int i = 0; i < text.length(); i++)
+			put((byte)text.charAt(i));
+	}
+
+	private void put(byte[] bytes, int from, int to) throws Invalid {
+		for (int i = from; i < to; i++)
+			put(bytes[i]);
+	}
+
+	private void put(byte b) throws Invalid {
+		if (b == '\r' || b == '\n')
+			throw new Invalid();
+		head[length++] = b;
+	}
+
+	private void endLine() {
+		head[length++] = '\r';
+		head[length++] = '\n';
+	}
+
+	boolean isSmall() {
+		return length + rest.length <= SMALL_BYTES;
+	}
+
+	boolean isSent() {
+		return sent == length + rest.length;
+	}
+
+	void rewind() {
+		sent = 0;
+	}
+
+	/** Write as much as @socket takes now. */
+	void writeTo(SocketChannel socket) throws IOException {
+		while (!isSent()) {
+			ByteBuffer part = sent < length ? part(head, sent, length)
+				: part(rest, sent - length, rest.length);
+
+			sent += socket.write(part);
+			if (part.hasRemaining())
+				return;
+		}
+	}
+
+	private static ByteBuffer part(byte[] bytes, int from, int to) {
+		return ByteBuffer.wrap(bytes, from, Math.min(to - from, WRITE_MAX));
+	}
+}

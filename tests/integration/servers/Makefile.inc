@@ -1,0 +1,3 @@
+# A real server as a function. It needs Debian's Tomcat.
+long_tests += %D%/tomcat.sh
+EXTRA_DIST += %D%/Shop.java %D%/tomcat.sh %D%/tomcat_jar.sh

@@ -1,0 +1,38 @@
+#!/bin/bash
+# SPDX-License-Identifier: BSD-2-Clause
+# A jar with embedded Tomcat runs unchanged as a server (W13), scales to zero and comes back.
+. "$(dirname "$0")/../cluster.sh"
+. "$(dirname "$0")/tomcat_jar.sh"
+
+CALLS=1000 # Tomcat closes a connection after 100
+
+has_tomcat || skip "libtomcat10-embed-java or libjakarta-annotation-api-java is not installed"
+cluster_init 1
+peer_start 1
+gateway_start
+tomcat_jar "$dir/shop.jar"
+wait_for "readiness" is_ready
+
+get() { curl --no-progress-meter -m "$WAIT_S" "$@"; }
+logged() { get "$url/functions/shop/logs?limit=1000" | jq -r '.lines[].text' | grep -q "^$1"; }
+is_at_zero() { [ "$(get "$url/functions/shop" | jq .counts.instances)" = 0 ]; }
+
+same "the deployment" "server 32" "$(get -T "$dir/shop.jar" -H 'JSL-Server: true' \
+	-H 'JSL-Idle-Ms: 2000' -H 'Content-Type: application/java-archive' "$url/functions/shop" |
+	jq -r 'if .kind then "\(.kind) \(.concurrency)" else . end')"
+same "the first call" "hello, world" "$(get "$url/fn/shop/?world")"
+same "a redirect" "hello, moved" "$(get -L "$url/fn/shop/old")"
+same "HEAD" "200" "$(get -I -o /dev/null -w '%{http_code}' "$url/fn/shop/")"
+head -c 900000 /dev/urandom >"$dir/body"
+get --data-binary "@$dir/body" -H 'Content-Type: application/octet-stream' "$url/fn/shop/" |
+	cmp - "$dir/body" || fail "the echo differs"
+same "calls side by side" $CALLS \
+	"$(get -Z --parallel-max 32 "$url/fn/shop/?[1-$CALLS]" | sort -u | grep -c '^hello, [0-9]*$')"
+
+wait_for "the end of all instances" is_at_zero
+wait_for "the end of the idle instance" logged "the instance has ended"
+! logged "the instance has failed" || fail "an instance has failed"
+same "the call after the end" "hello, again true" \
+	"$(get -w '%header{JSL-Cold}' "$url/fn/shop/?again" | paste -sd ' ')"
+node_kill gateway TERM
+peers_stop
