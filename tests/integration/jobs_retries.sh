@@ -15,7 +15,7 @@ public Object handleRequest(Object event, Context c) {
 throw new IllegalStateException("run " + System.nanoTime()); } }'
 busy='import com.sun.net.httpserver.*;
 public class B implements HttpHandler { public void handle(HttpExchange x) throws java.io.IOException {
-x.sendResponseHeaders(503, 0); x.getResponseBody().write("busy".getBytes()); x.close(); } }'
+x.sendResponseHeaders(503, 0); x.getResponseBody().write("secret".getBytes()); x.close(); } }'
 
 # send PATH CURL-ARGUMENT...: a request that may be repeated. $dir/answer has its head and body.
 send() { wait_for "an answer to $1" curl -sfi -m "$WAIT_S" -o "$dir/answer" "$url$1" "${@:2}"; }
@@ -69,7 +69,8 @@ shows last 'last | .status == "cancelled" and .retried >= 2'
 
 ends never exception 0
 ends busy ok 1
-shows busy 'last | [.http_status, .failures[0].http_status, .failures[0].message] == [503, 503, "busy"]'
+shows busy 'last | [.result, .http_status, .failures[0].http_status] == ["secret", 503, 503]'
+shows busy 'last | .failures[0].message == "The handler has answered with an error"'
 for name in event one two three; do
 	ends $name exception 2
 	shows $name 'last | [.failures[].message, .message + .stderr |

@@ -366,6 +366,25 @@ START_TEST(s4_a_retry_keeps_the_version_of_its_function)
 }
 END_TEST
 
+START_TEST(s30_a_tick_takes_the_retries_and_a_pause_skips_ticks)
+{
+	const Store__RpcReply *list;
+	struct sim_draft *d;
+
+	begin();
+	d = as_function(throwing(NULL, 4), "f");
+	d->rpc.kind = KIND(DEPLOY);
+	d->request.schedule = (char *)"* * * * *";
+	EXPECT(d, OK);
+	PASS(160000); /* two ticks at least; the four pauses take 170 s */
+	list = sim_await(sim_draft(KIND(LIST), NULL), 0);
+	ck_assert_uint_eq(list->n_jobs, 1);
+	ck_assert(list->jobs[0]->job->has_scheduled);
+	ck_assert_uint_eq(list->jobs[0]->job->n_failures, 4);
+	sim_deinit();
+}
+END_TEST
+
 START_TEST(s17_no_node_of_0_2_ignores_retries)
 {
 	sim_init(1);
@@ -546,6 +565,7 @@ SUITE_MAIN("retries in the store", a_job_ends_with_its_first_success,
 	   cases_have_no_retries, the_leader_bounds_the_retries,
 	   s25_another_key_retries_a_private_function_without_its_messages,
 	   s4_a_retry_keeps_the_version_of_its_function,
+	   s30_a_tick_takes_the_retries_and_a_pause_skips_ticks,
 	   s17_no_node_of_0_2_ignores_retries,
 	   s1_the_commands_of_a_retried_run_change_nothing,
 	   s15_a_retry_needs_no_room_and_keeps_its_bounds,

@@ -11,8 +11,7 @@
 #include "base/utf8.h"
 #include "base/util.h"
 
-/* The pauses are 2, 8, 32, 128 and 512 s. Together they outlast the restart of a server.
- */
+/* The pauses are 2, 8, 32, 128 and 512 s. Together they outlast a server's restart. */
 #define FIRST_PAUSE_MS 2000
 #define PAUSE_FACTOR   4
 
@@ -52,8 +51,7 @@ uint32_t jsl_retries_pause_ms(const Store__Job *job)
 
 /* ---- failures ---- */
 
-/* The part of @errors that tells the cause: its first trace, or else its last @max bytes.
- */
+/* The likely cause in @errors: the first trace, or else the last @max bytes. */
 static struct jsl_bytes cause_in(struct jsl_bytes errors, size_t max)
 {
 	const char *all = errors.data, *trace;
@@ -104,8 +102,8 @@ Store__Failure *jsl_failure_init(struct jsl_failure *draft, uint32_t status,
 
 	*draft = (struct jsl_failure){.failure = STORE__FAILURE__INIT};
 	add_lines(draft, bytes_of(r->message));
-	if (status == JSL_STATUS_OK) /* the handler has answered with 5xx */
-		add_lines(draft, r->returned);
+	if (status == JSL_STATUS_OK) /* no worker masks the answer itself (S28) */
+		add_lines(draft, bytes_of("The handler has answered with an error"));
 	else if (detail.len > 0)
 		add_lines(draft, detail);
 	else

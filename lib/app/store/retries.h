@@ -3,7 +3,8 @@
 #define JSL_STORE_RETRIES_H
 
 /*
- * S31. Which runs of a stored job are retried, when, and what the job keeps of them.
+ * S31. The retries of a stored job: their causes, their pauses, and the failures that the
+ * job keeps.
  *
  * The leader appends RETRY in place of END. Applying it adds a failure to the job, which
  * then waits again. The number of failures is part of the id of the next run (id.h). So

@@ -11,9 +11,9 @@
 
 #include <jsl/err.h>
 
-#include "app/store/settings.h"
 #include "app/store/aliases.h"
 #include "app/store/retries.h"
+#include "app/store/settings.h"
 #include "app/store/state.h"
 #include "base/cleanup.h"
 #include "base/list.h"
