@@ -33,6 +33,8 @@ interface Job extends Outcome, Record<"label" | "function" | "key" | "started" |
 	created: string;
 	ahead: number | null;
 	delayed_until: string | null;
+	retries?: number;
+	retried?: number;
 	diagnostics: { file?: string; line: number; severity: "error" | "warning" }[];
 	cases: Outcome[];
 }

@@ -41,6 +41,8 @@ export function firstLine(text) {
 
 /** @param {Job} job */
 export function waitsFor(job) {
+	if (job.delayed_until && job.retried)
+		return `retry ${job.retried} of ${job.retries} at ${date(job.delayed_until)}`;
 	if (job.delayed_until) return `delayed until ${date(job.delayed_until)}`;
 	return job.ahead ? `${job.ahead} before it` : "";
 }
