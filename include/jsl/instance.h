@@ -10,7 +10,8 @@
  *	new -> on_ready -> call, on_answer, ... -> on_draining -> on_end -> free
  *
  * An instance takes no slot of its runner. After a second without a call it is frozen,
- * and the next call wakes it. Each call gets exactly one on_answer, before on_end.
+ * and the next call wakes it. Servers and instances with jsl_spec.network are not frozen.
+ * Each call gets exactly one on_answer, before on_end.
  *
  * An instance belongs to the thread of its runner. Callbacks come from the loop, never
  * from inside a call. They may call any function of the runner and its instances.

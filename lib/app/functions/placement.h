@@ -30,6 +30,12 @@ uint32_t jsl_placement_part_of(uint32_t total, uint64_t number, uint64_t worker,
 /** True if a worker's list of JDKs (its app_meta) has @jdk. NULL or "" is the default. */
 bool jsl_placement_has_jdk(struct jsl_bytes jdks, const char *jdk);
 
+/** True if a worker with @features has all that a version @needs. */
+static inline bool jsl_placement_has_features(uint64_t features, uint64_t needs)
+{
+	return (needs & ~features) == 0;
+}
+
 /** True if @info is a fit worker that runs handlers and has @jdk. */
 bool jsl_placement_can_host(const struct jsl_node_info *info, const char *jdk);
 

@@ -35,6 +35,7 @@ struct jsl_seat;
 struct jsl_router_version {
 	uint64_t number;
 	const char *jdk; /* NULL or "": the default. It never changes. */
+	uint64_t needs;	 /* features that its workers must have. They never change. */
 	uint32_t concurrency, max_instances; /* at least 1 */
 	uint32_t min_instances;
 	uint32_t idle_ms;

@@ -85,13 +85,14 @@ static void describe(struct jsl_roster *r, struct jsl_roster_worker *w,
 	size_t len = jsl_min(info->app_meta_len, sizeof(w->jdks));
 	bool fit = jsl_placement_can_host(info, NULL);
 
-	if (fit != w->fit || len != w->jdks_len ||
+	if (fit != w->fit || info->features != w->features || len != w->jdks_len ||
 	    (len > 0 && memcmp(w->jdks, info->app_meta, len) != 0))
 		changed(r);
 	if (len > 0)
 		memcpy(w->jdks, info->app_meta, len);
 	w->jdks_len = len;
 	w->fit = fit;
+	w->features = info->features;
 	w->cores = (uint32_t)jsl_max(info->slots, 1);
 	w->listed = true;
 	w->listing = r->listings;

@@ -25,7 +25,8 @@ struct jsl_roster_worker {
 	uint64_t id;
 	uint64_t heard_at; /* the roster's count of replies after its last one */
 	uint64_t listing;  /* the number of the last list of members that had it */
-	uint32_t seats;	   /* that point to it */
+	uint64_t features;
+	uint32_t seats; /* that point to it */
 	uint32_t cores;
 	uint32_t silent_ticks;
 	bool listed;  /* it is a live member */

@@ -123,6 +123,7 @@ static bool can_take(const struct jsl_seating *s, const struct hand *h)
 
 	return jsl_roster_is_usable(h->worker) &&
 	       (h->seat == NULL || h->seat->closed_until_us == 0) &&
+	       jsl_placement_has_features(h->worker->features, s->version.needs) &&
 	       (jsl_placement_has_jdk(jdks, s->jdk) || !JSL_RULE(W2_JDK));
 }
 

@@ -372,6 +372,7 @@ static int route(struct jsl_invocation *c, uint64_t now_us, const Store__Endpoin
 	struct jsl_router_version version = {
 		.number = e->number,
 		.jdk = e->jdk,
+		.needs = e->needs,
 		.concurrency = e->concurrency,
 		.max_instances = e->max_instances,
 		.min_instances = e->min_instances,

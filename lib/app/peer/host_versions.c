@@ -48,7 +48,8 @@ static uint32_t own_part(const struct host *h, const struct view *view,
 	size_t n = 0;
 
 	for (size_t i = 0; i < view->n; i++) {
-		if (jsl_placement_can_host(&view->infos[i], e->jdk))
+		if (jsl_placement_can_host(&view->infos[i], e->jdk) &&
+		    jsl_placement_has_features(view->infos[i].features, e->needs))
 			view->workers[n++] = view->infos[i].id;
 	}
 	return jsl_placement_part_of(total, e->number, h->owner->self->id, view->workers,

@@ -2,6 +2,7 @@
 /* The effective values of a version; see endpoint.h. */
 
 #include "app/store/endpoint.h"
+#include "app/store/features.h"
 #include "app/store/limits.h"
 #include "app/store/plan.h"
 #include "base/rule.h"
@@ -89,6 +90,8 @@ Store__Endpoint *jsl_endpoint_init(struct jsl_endpoint *draft, const struct jsl_
 	draft->limits = limits_of(v);
 	e->limits = &draft->limits;
 	e->jdk = request->jdk;
+	if (request->loopback)
+		JSL_STORE_SET(e, needs, JSL_FEATURE_LOOPBACK);
 	e->concurrency = request->server && !request->has_concurrency
 				 ? JSL_STORE_SERVER_CONCURRENCY
 				 : request->concurrency;

@@ -20,8 +20,9 @@
 #define FETCH_BYTES_PER_MS 1000
 
 #define POINTERS(X) X(main) X(jars) X(args) X(files) X(cases) X(jdk) X(label) X(network)
-#define VALUES(X) \
-	X(assertions) X(compare) X(tolerance) X(stop) X(priority) X(delay_ms) X(keep_ms)
+#define VALUES(X)     \
+	X(assertions) \
+	X(loopback) X(compare) X(tolerance) X(stop) X(priority) X(delay_ms) X(keep_ms)
 #define HANDLER_VALUES(X) \
 	X(event)          \
 	X(concurrency) X(max_instances) X(min_instances) X(idle_ms) X(start_ms) X(repeat)
@@ -298,6 +299,7 @@ int jsl_plan_payload(const struct jsl_plan *p, const Store__Case *c,
 		.stack_mb = limits->stack_mb,
 		.main = r->main,
 		.assertions = r->assertions,
+		.loopback = r->loopback && !only_compiles(mode),
 		.compile_only = only_compiles(mode),
 		.find_handler = mode == JSL_PLAN_FIND_HANDLER && !r->server,
 		.try_start = mode == JSL_PLAN_TRY_HANDLER,
@@ -322,6 +324,8 @@ uint64_t jsl_plan_needs(const struct jsl_plan *p, enum jsl_plan_mode mode)
 	if ((p->n_env > 0 || p->network != NULL || p->request.server) &&
 	    !only_compiles(mode))
 		needs |= JSL_FEATURE_WORLD;
+	if (p->request.loopback && !only_compiles(mode))
+		needs |= JSL_FEATURE_LOOPBACK;
 	return JSL_RULE(W10_NEEDS) ? needs : 0;
 }
 

@@ -6,6 +6,7 @@
 
 #include "app/store/aliases.h"
 #include "app/store/endpoint.h"
+#include "app/store/features.h"
 #include "app/store/grants.h"
 #include "app/store/named_files.h"
 #include "app/store/references.h"
@@ -136,6 +137,25 @@ static bool check_retries(struct jsl_store *s, struct jsl_store_waiter *w,
 	return !w->replied;
 }
 
+/* Refuses @w if @plan has a loopback that a later leader of 0.2 would drop, or that no
+ * worker gives. Without any worker a job waits, as all jobs do. */
+static bool check_loopback(struct jsl_store *s, struct jsl_store_waiter *w,
+			   const struct jsl_plan *plan)
+{
+	if (!plan->request.loopback)
+		return true;
+	if (!jsl_store_is_call(w->rpc) && !jsl_store__raise_format(s))
+		jsl_store__refuse(s, w, STORE__CODE__UPGRADING,
+				  "loopback needs the store's format of 0.3; upgrade and "
+				  "start all voters");
+	else if (!s->opts.io->has_worker(s->opts.arg, JSL_FEATURE_LOOPBACK) &&
+		 s->opts.io->has_worker(s->opts.arg, 0))
+		jsl_store__refuse(s, w, STORE__CODE__FORBIDDEN,
+				  "loopback: no worker allows it. To allow it, add to "
+				  "jsl.conf on all peers: runner { loopback = yes }");
+	return !w->replied;
+}
+
 bool jsl_store__plan(struct jsl_store *s, struct jsl_store_waiter *w,
 		     const Store__Request *own, struct jsl_plan *ret_plan,
 		     const struct jsl_state_version **ret_function)
@@ -154,7 +174,7 @@ bool jsl_store__plan(struct jsl_store *s, struct jsl_store_waiter *w,
 		return false;
 	}
 	if ((v != NULL && !may_use(s, w, own, v)) || !jsl_store__has_files(s, w, own) ||
-	    !check_retries(s, w, ret_plan))
+	    !check_retries(s, w, ret_plan) || !check_loopback(s, w, ret_plan))
 		return false;
 	if (ret_plan->request.server &&
 	    !has_hosting(s, w, v != NULL && !own->server ? v->owner : w->caller,

@@ -46,6 +46,7 @@ INTENDED = [
              r"^HTTP/1.1 200 [\s\S]*\nevent: end\n"),
     Intended("a request has the field assertions", r" /(jobs|functions/)",
              r"(?<= main) assertions"),
+    Intended("a request has the field loopback", r" /(jobs|functions/)", r" loopback(?= function)"),
     Intended("a request has the field retries", r" /(jobs|functions/)", r"(?<= keep_ms) retries"),
     Intended("Accept counts order and q", r"Accept: .*;q=0", ALL, r"^HTTP/1.1 200 "),
     Intended("a size of a chunk has only hexadecimal digits", r"chunked \| '(\+5|0x5)", ALL,

@@ -54,6 +54,7 @@ struct sim_node {
 	uint64_t id, life;
 	bool accepts_loss;	     /* only its store is told so */
 	bool is_old;		     /* it announces no features */
+	uint64_t more_features;	     /* that its configuration adds */
 	struct jsl_cluster *cluster; /* NULL: down */
 	struct jsl_store *store;
 	struct jsl_store_client *store_client;

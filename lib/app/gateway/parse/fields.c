@@ -196,6 +196,7 @@ const struct jsl_field jsl_fields_request[] = {
 	{"main", .kind = JSL_FIELD_TEXT, .header = "JSL-Main", .is_ok = is_class,
 	 .rule = "the name of a class, of at most 255 bytes"},
 	{"assertions", .kind = JSL_FIELD_BOOL, .header = "JSL-Assertions"},
+	{"loopback", .kind = JSL_FIELD_BOOL, .header = "JSL-Loopback"},
 	{"function", .kind = JSL_FIELD_FUNCTION, .stored = true},
 	{"args", .kind = JSL_FIELD_LIST, .max = JSL_SPEC_ARGS_MAX},
 	{"stdin", .kind = JSL_FIELD_BYTES, .member = "input"},
