@@ -351,7 +351,7 @@ void jsl_runner__vm_add_error_output(struct jsl_runner__vm *vm, const char *text
 /** The stdout of a program is its answer. All other output is a log (S28). */
 static bool is_log(const struct jsl_runner__stream *s)
 {
-	return s == &s->vm->err || (s->vm->job != NULL && s->vm->job->has_handler);
+	return s == &s->vm->err || (s->vm->job != NULL && s->vm->job->takes_calls);
 }
 
 /** Returns true if the stream has more. */
