@@ -11,7 +11,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/cleanup.h"
 #include "base/util.h"
 #include "runner/mask.h"
 #include "runner/vm_frame.h"
@@ -123,8 +122,10 @@ static void add_level(struct jsl_runner__mask *m, struct patterns *patterns, siz
 	patterns->n = n;
 }
 
-static struct jsl_runner__mask *allocate(size_t nodes)
+/** Returns the mask (given), or NULL without memory. It uses up the @patterns. */
+static struct jsl_runner__mask *build(struct patterns *patterns)
 {
+	size_t nodes = patterns->bytes + 1;
 	struct jsl_runner__mask *m =
 		calloc(1, sizeof(*m) + nodes * (sizeof(struct node) + 1));
 
@@ -132,28 +133,31 @@ static struct jsl_runner__mask *allocate(size_t nodes)
 		return NULL;
 	m->bytes = (uint8_t *)(m->nodes + nodes);
 	m->n_nodes = 1;
+	qsort(patterns->of, patterns->n, sizeof(*patterns->of), compare_patterns);
+	for (size_t index = 0; patterns->n > 0; index++)
+		add_level(m, patterns, index);
 	return m;
 }
 
 int jsl_runner__mask_new(struct jsl_runner__mask **ret_mask,
 			 const struct jsl_variable *env, size_t n)
 {
-	jsl_autofree struct pattern *array = NULL;
-	struct patterns patterns = {0};
-	struct jsl_runner__mask *m = NULL;
+	struct patterns counted = {0}, patterns = {0};
+	struct jsl_runner__mask *m;
 
-	add_patterns(&patterns, env, n);
-	if (patterns.n > 0) {
-		array = calloc(patterns.n, sizeof(*array));
-		m = array != NULL ? allocate(patterns.bytes + 1) : NULL;
-		if (m == NULL)
-			return -ENOMEM;
-		patterns = (struct patterns){.of = array};
-		add_patterns(&patterns, env, n);
-		qsort(array, patterns.n, sizeof(*array), compare_patterns);
-		for (size_t index = 0; patterns.n > 0; index++)
-			add_level(m, &patterns, index);
+	add_patterns(&counted, env, n);
+	if (counted.n == 0) {
+		*ret_mask = NULL;
+		return 0;
 	}
+	patterns.of = calloc(counted.n, sizeof(*patterns.of));
+	if (patterns.of == NULL)
+		return -ENOMEM;
+	add_patterns(&patterns, env, n);
+	m = build(&patterns);
+	free(patterns.of);
+	if (m == NULL)
+		return -ENOMEM;
 	*ret_mask = m;
 	return 0;
 }

@@ -110,6 +110,19 @@ gateway_start() {
 		--data-dir "$dir/data" --log-dir "$dir/log"
 }
 
+# cluster_start_with_second_gateway N: starts N peers, the gateway and the gateway "second" at
+# $other, and waits until both are ready.
+cluster_start_with_second_gateway() {
+	local id
+	cluster_second_gateway
+	for ((id = 1; id <= $1; id++)); do peer_start $id; done
+	gateway_start
+	start second "$JSL_BIN/jsl-gateway" --config "$conf" --id 101 --data-dir "$dir/data" \
+		--log-dir "$dir/log"
+	wait_for "readiness" is_ready
+	wait_for "the second gateway" curl -sf -m 5 -o /dev/null "http://$other/readyz"
+}
+
 # node_kill NAME [SIGNAL]: sends the signal (KILL), and waits for the end of the node.
 node_kill() {
 	kill "-${2:-KILL}" "${pids[$1]}"

@@ -289,16 +289,11 @@ END_TEST
 /* The simulator fails if the old worker gets the run of a handler. */
 START_TEST(w10_only_workers_with_the_feature_run_handlers)
 {
-	struct jsl_queue_id ids[2 * ALL_SLOTS];
-
 	sim_init(1);
 	sim.nodes[PEERS - 1].is_old = true;
 	start();
 	EXPECT(sim_draft_handler(NULL, "f"), OK);
-	for (size_t i = 0; i < 2 * ALL_SLOTS; i++)
-		ids[i] = submit(job_of(NULL, "f"));
-	for (size_t i = 0; i < 2 * ALL_SLOTS; i++)
-		ck_assert_uint_eq(ended(ids[i])->job->status, JSL_STATUS_OK);
+	run_everywhere("f");
 	sim_deinit();
 }
 END_TEST

@@ -365,8 +365,6 @@ END_TEST
 /* The simulator fails if the old worker gets such a run. */
 START_TEST(w10_they_wait_for_the_voters_and_avoid_old_workers)
 {
-	struct jsl_queue_id ids[2 * ALL_SLOTS];
-
 	sim_init(1);
 	sim.nodes[PEERS - 1].is_old = true;
 	sim.format = JSL_STORE_FORMAT_0_2;
@@ -376,10 +374,8 @@ START_TEST(w10_they_wait_for_the_voters_and_avoid_old_workers)
 	sim.format = JSL_STORE_FORMAT;
 	EXPECT(with_secret(program(NULL)), OK);
 	EXPECT(with_network(named(KIND(DEPLOY), NULL, "g")), OK);
-	for (size_t i = 0; i < JSL_COUNT(ids); i++)
-		ids[i] = submit(job_of(NULL, i < ALL_SLOTS ? "f" : "g"));
-	for (size_t i = 0; i < JSL_COUNT(ids); i++)
-		ck_assert_uint_eq(ended(ids[i])->job->status, JSL_STATUS_OK);
+	run_everywhere("f");
+	run_everywhere("g");
 	sim_deinit();
 }
 END_TEST

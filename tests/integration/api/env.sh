@@ -5,12 +5,7 @@
 
 port=$((port_base + 99))
 cluster_init 3 "runner { slots = 1 } functions { network = {\"localhost:$port\", \"*:443\"} }"
-cluster_second_gateway
-for id in 1 2 3; do peer_start $id; done
-gateway_start
-start second "$JSL_BIN/jsl-gateway" --config "$conf" --id 101 --data-dir "$dir/data" --log-dir "$dir/log"
-wait_for "readiness" is_ready
-wait_for "the second gateway" curl -sf -m 5 -o /dev/null "http://$other/readyz"
+cluster_start_with_second_gateway 3
 
 # Neither gateway needs a token.
 OPEN=$http LOCKED=$other TOKEN=unused WAIT_S=$WAIT_S DIR=$dir PORT=$port NODES=${pids[*]} \

@@ -45,4 +45,15 @@ static inline void begin_with_keys(void)
 	make_key("other", 10);
 }
 
+/* So many jobs that each worker would get one. */
+static inline void run_everywhere(const char *function)
+{
+	struct jsl_queue_id ids[2 * ALL_SLOTS];
+
+	for (size_t i = 0; i < 2 * ALL_SLOTS; i++)
+		ids[i] = submit(job_of(NULL, function));
+	for (size_t i = 0; i < 2 * ALL_SLOTS; i++)
+		ck_assert_uint_eq(ended(ids[i])->job->status, JSL_STATUS_OK);
+}
+
 #endif
