@@ -7,6 +7,7 @@ if grep -q '^JSL_SANITIZE = .*-fsanitize' "${JSL_BUILD:?}/Makefile"; then
 	echo "SKIPPED: what this loads before a program does not go with sanitizers"
 	exit 77
 fi
+# shellcheck source=tests/integration/cluster.sh
 . "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
 
 clock=$dir/clock

@@ -83,7 +83,7 @@ struct jsl_tick jsl_schedule_due(const struct jsl_state *st,
 	if (range == NULL || is_busy(st, settings) ||
 	    !read_crontab(settings->schedule, &c))
 		return (struct jsl_tick){0};
-	/* A schedule has missed no tick before it was set. */
+	/* The first range lies before the schedule was set, and has no missed ticks. */
 	after = range->after != 0 && JSL_RULE(S30_MISSED) ? range->after : now - 1;
 	return (struct jsl_tick){jsl_crontab_last(&c, after, now), range->after};
 }
@@ -125,7 +125,7 @@ bool jsl_schedule_takes(const struct jsl_state *st, const Store__Job *job)
 
 /* ---- changing ---- */
 
-/* Free ranges, by their last use. One is endless. */
+/* Free ranges, the last used one first. One of them is endless. */
 struct ranges {
 	Store__Minutes of[RANGES_MAX + 1], *list[RANGES_MAX + 1];
 	size_t n;

@@ -42,12 +42,11 @@ struct jsl_tick jsl_schedule_due(const struct jsl_state *st,
 uint64_t jsl_schedule_next_run(const struct jsl_state *st,
 			       const Store__Settings *settings, uint64_t wall_ms);
 
-/* ---- for commands. Functions that return an int return 0, -ENOMEM or JSL_E_CORRUPT */
+/* ---- for commands. An int is 0, -ENOMEM or JSL_E_CORRUPT ---- */
 
 /** True if the state takes @job, which is new and has `scheduled`. */
 bool jsl_schedule_takes(const struct jsl_state *st, const Store__Job *job);
-/** Call these for a job with `scheduled`, when it has its number and when it has ended.
- */
+/** Call these when such a job has got its number, and when it has ended. */
 int jsl_schedule_job_added(struct jsl_state *st, const Store__Job *job);
 int jsl_schedule_job_ended(struct jsl_state *st, const Store__Job *job, uint64_t wall_ms);
 

@@ -65,8 +65,7 @@ static void serve_function(struct jsl_store *s, const char *name)
 		s->session.ticks.again_at = jsl_store__now(s) + AGAIN_MS;
 }
 
-/* With more due ticks than their owner's quota, the order lets the functions take turns.
- */
+/* The order lets the functions of an owner take turns if they exceed its quota. */
 static void find_due(struct jsl_store *s)
 {
 	struct jsl_store_ticks *ticks = &s->session.ticks;
