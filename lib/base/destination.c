@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Destinations and the operator's list; see destination.h. The syntax is narrower than
- * what the C library resolves. A name goes into /etc/hosts of a sandbox, and neither Java
- * nor getaddrinfo() may take it for an address.
+ * Destinations and the operator's list; see destination.h. The C library resolves more
+ * names than this syntax allows. A name goes into /etc/hosts of a sandbox, and neither
+ * Java nor getaddrinfo() may take it for an address.
  */
 
 #include <stdbool.h>

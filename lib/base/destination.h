@@ -25,7 +25,7 @@ struct jsl_destination {
 	uint16_t port; /* never 0 */
 };
 
-/** What the operator's list allows for a destination. */
+/** The addresses of a destination that the operator's list allows. */
 enum jsl_grant {
 	JSL_GRANT_NONE,
 	JSL_GRANT_PUBLIC, /* by "*:PORT": its public addresses */

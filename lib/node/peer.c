@@ -241,7 +241,7 @@ int jsl_peer_new(struct jsl_peer **ret_p, const struct jsl_node_opts *node,
 		 const struct jsl_runner_opts *runner, char *errmsg, size_t errmsg_size)
 {
 	struct jsl_node_opts node_opts;
-	struct jsl_runner_opts runner_opts;
+	struct jsl_runner_opts runner_opts = {0};
 	struct jsl_peer *p;
 	int r = take_opts(&node_opts, node, &runner_opts, runner, errmsg, errmsg_size);
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * What the relays share; see network.h. A lookup cannot be cancelled, so it stays in the
- * list until its thread has answered, also without an asker. No answer is kept.
+ * The shared state of the relays; see network.h. A lookup cannot be cancelled, so it
+ * stays in the list until its thread has answered, also without an asker. No answer is
+ * kept.
  */
 
 #include "config.h"

@@ -3,7 +3,7 @@
 #define JSL_RUNNER_NETWORK_H
 
 /*
- * What the relays of a runner share (W12): the operator's list, the lookups of names, a
+ * The relays of a runner (W12) share the operator's list, the lookups of names, a
  * budget of descriptors, and the counters.
  */
 

@@ -5,7 +5,8 @@
  * buffers of the sockets bound the memory, and a slow reader slows its writer.
  *
  * A message that fits changes neither epoll nor a timer. The end of one direction leaves
- * the other open. After a reset, the bytes that came before it are passed on first.
+ * the other open. A reset follows the bytes that came before it. As without a relay, it
+ * discards those for which the reader has had no room.
  */
 
 #include "config.h"

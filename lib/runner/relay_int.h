@@ -3,7 +3,7 @@
 #define JSL_RUNNER_RELAY_INT_H
 
 /*
- * What the parts of a relay share. A connection passes them in this order:
+ * The parts of a relay. A connection passes them in this order:
  *
  *	relay.c       accepts it within the bounds, and frees it; writes the notes
  *	relay_dial.c  looks up the host, checks the addresses, and connects

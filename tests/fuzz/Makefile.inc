@@ -23,6 +23,7 @@ fuzz_targets = \
 	%D%/fuzz_journal \
 	%D%/fuzz_journal_files \
 	%D%/fuzz_mcp \
+	%D%/fuzz_meta \
 	%D%/fuzz_queue \
 	%D%/fuzz_record \
 	%D%/fuzz_records \
@@ -98,6 +99,7 @@ $(fuzz_targets): private AM_LDFLAGS += $(fuzz_ldflags)
 %C%_fuzz_journal_files_SOURCES = %D%/fuzz_journal_files.c $(fuzz_replay) $(fuzz_rows)
 %C%_fuzz_mcp_SOURCES = %D%/fuzz_mcp.c $(fuzz_replay) $(fuzz_client)
 %C%_fuzz_mcp_LDADD = lib/app/client/libjsl-client.la $(LDADD)
+%C%_fuzz_meta_SOURCES = %D%/fuzz_meta.c $(fuzz_replay)
 %C%_fuzz_queue_SOURCES = %D%/fuzz_queue.c $(fuzz_replay)
 %C%_fuzz_record_SOURCES = %D%/fuzz_record.c $(fuzz_replay)
 %C%_fuzz_records_SOURCES = %D%/fuzz_records.c $(fuzz_replay)

@@ -105,6 +105,13 @@ static bool is_ready(int fd, short events)
 	return poll(&(struct pollfd){.fd = fd, .events = events}, 1, 0) > 0;
 }
 
+static void block_until(int fd, short events)
+{
+	ck_assert_int_eq(poll(&(struct pollfd){.fd = fd, .events = events}, 1,
+			      LOOP_BOUND_US / 1000),
+			 1);
+}
+
 int connect_to(const struct jsl_addr *addr)
 {
 	int fd = jsl_io__socket(addr, SOCK_STREAM);
@@ -113,8 +120,15 @@ int connect_to(const struct jsl_addr *addr)
 
 	ck_assert(connect(fd, (struct sockaddr *)&ss, (socklen_t)len) == 0 ||
 		  errno == EINPROGRESS);
-	ck_assert_int_eq(poll(&(struct pollfd){.fd = fd, .events = POLLOUT}, 1, 60000),
-			 1);
+	block_until(fd, POLLOUT);
+	return fd;
+}
+
+int enter_backlog(const struct sandbox *box)
+{
+	int fd = connect_to(&box->gate);
+
+	block_until(box->listener, POLLIN);
 	return fd;
 }
 
@@ -200,7 +214,7 @@ struct sandbox sandbox_new(const char *host)
 
 	box.gate.port = 0;
 	snprintf(route.to.host, sizeof(route.to.host), "%s", host);
-	route.listener = listen_at(&box.gate, 64);
+	route.listener = box.listener = listen_at(&box.gate, 64);
 	ck_assert_int_eq(
 		jsl_runner__relay_new(&box.relay, &world.net, &route, 1, on_note, NULL),
 		0);

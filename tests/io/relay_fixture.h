@@ -17,6 +17,7 @@
 struct sandbox {
 	struct jsl_runner__relay *relay;
 	struct jsl_addr gate;
+	int listener; /* at gate; the relay owns it */
 };
 
 /** The two ends of a connection through a relay. */
@@ -59,6 +60,8 @@ struct jsl_addr at_server_port(const char *ip);
 /** Listen at *@addr, and set its port if that is 0. */
 int listen_at(struct jsl_addr *addr, int backlog);
 int connect_to(const struct jsl_addr *addr);
+/** Connect to @box, and wait without the loop until its relay could accept. */
+int enter_backlog(const struct sandbox *box);
 
 /* These run the loop while they wait. */
 

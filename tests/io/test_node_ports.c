@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * What a peer knows of the ports of the cluster (W12): from gossip, and from its
+ * A peer learns the ports of the cluster (W12) from gossip, and from its
  * configuration. Addresses beyond loopback are only compared; nothing connects to them.
  */
 
@@ -13,6 +13,7 @@
 #include "../lib/suite.h"
 #include "app/daemon/daemon.h"
 #include "app/peer/ports.h"
+#include "free_addr.h"
 #include "loop.h"
 #include "node/node_int.h"
 
@@ -89,6 +90,25 @@ START_TEST(bounds_the_announced_addresses)
 }
 END_TEST
 
+START_TEST(announces_the_port_at_which_it_listens)
+{
+	struct jsl_node_opts opts = JSL_NODE_OPTS_INIT;
+	struct jsl_addr addrs[2];
+	struct jsl_node *node;
+
+	free_addrs(addrs, 2);
+	opts.base = event_base_new();
+	opts.cluster = "ports";
+	opts.id = 1;
+	opts.addr = addrs[0];
+	opts.listen = &addrs[1];
+	ck_assert_int_eq(jsl_node_new(&node, &opts, NULL, 0), 0);
+	ck_assert(jsl_node__is_port(node, &addrs[1], true));
+	jsl_node_free(node);
+	event_base_free(opts.base);
+}
+END_TEST
+
 static bool is_reserved(struct daemon_node *peer, const char *host, const char *text)
 {
 	struct jsl_addr addr = addr_of(text);
@@ -135,4 +155,5 @@ START_TEST(knows_the_configured_nodes_that_are_no_members)
 END_TEST
 
 SUITE_MAIN("node_ports", learns_the_ports_of_a_node_that_joins,
-	   bounds_the_announced_addresses, knows_the_configured_nodes_that_are_no_members)
+	   bounds_the_announced_addresses, announces_the_port_at_which_it_listens,
+	   knows_the_configured_nodes_that_are_no_members)

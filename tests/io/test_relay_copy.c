@@ -94,10 +94,15 @@ static int find_ready(const struct event_base *base, const struct event *ev, voi
 	return poll(&(struct pollfd){.fd = event_get_fd(ev), .events = POLLIN}, 1, 0);
 }
 
-/* False for ever if the relay spins. */
-static bool is_idle(void)
+/* Fails if the relay spins. With @s, also waits until that stream takes no more. */
+static void wait_until_idle(struct stream *s)
 {
-	return event_base_foreach_event(world.base, find_ready, NULL) == 0;
+	bool idle;
+
+	LOOP_UNTIL(world.base,
+		   (idle = (s == NULL || !send_some(s)) &&
+			   event_base_foreach_event(world.base, find_ready, NULL) == 0));
+	ck_assert(idle);
 }
 
 START_TEST(changes_neither_epoll_nor_a_timer_for_a_message)
@@ -137,7 +142,7 @@ START_TEST(keeps_the_order_for_slow_readers)
 	up.to = down.from = e.server;
 	fill(&up);
 	fill(&down);
-	RUN_UNTIL(world.base, is_idle());
+	wait_until_idle(NULL);
 	RUN_UNTIL(world.base, move_some(&up) + move_some(&down) == 2);
 	close_ends(e);
 	world_deinit();
@@ -150,7 +155,7 @@ static void check_half_close(int first, int second)
 	ck_assert_int_eq(shutdown(first, SHUT_WR), 0);
 	expect(second, "last");
 	expect_end(second, 0);
-	RUN_UNTIL(world.base, is_idle());
+	wait_until_idle(NULL);
 	put(second, "answer");
 	close(second);
 	expect(first, "answer");
@@ -172,11 +177,12 @@ START_TEST(keeps_a_half_close)
 }
 END_TEST
 
-static void check_reset(int first, int second)
+/* @second sends @unread into the reset. */
+static void check_reset(int first, int second, const char *unread)
 {
 	put(first, "fatal");
 	reset(first);
-	put(second, "unread");
+	put(second, unread);
 	expect(second, "fatal");
 	expect_end(second, ECONNRESET);
 	ck_assert_uint_eq(world.stats.relay_open, 0);
@@ -189,12 +195,14 @@ START_TEST(passes_a_reset_on_after_the_last_bytes)
 
 	world_init();
 	e = open_ends(&world.box);
-	check_reset(e.program, e.server);
+	check_reset(e.program, e.server, "");
 	e = open_ends(&world.box);
-	check_reset(e.server, e.program);
+	check_reset(e.server, e.program, "");
+	e = open_ends(&world.box);
+	check_reset(e.server, e.program, "query");
 	/* The server is quicker than the relay. */
 	e.program = connect_to(&world.box.gate);
-	check_reset(accept_from(world.listener), e.program);
+	check_reset(accept_from(world.listener), e.program, "");
 	ck_assert_uint_eq(world.notes, 0);
 	world_deinit();
 }
@@ -225,9 +233,10 @@ START_TEST(gives_up_a_reader_that_sleeps_after_a_reset)
 	down.from = e.server;
 	fill(&down);
 	/* More than the program's socket can take later. */
-	RUN_UNTIL(world.base, !send_some(&down) && is_idle());
+	wait_until_idle(&down);
 	reset(e.server);
-	RUN_UNTIL(world.base, evtimer_pending(world.timer, NULL) && is_idle());
+	RUN_UNTIL(world.base, evtimer_pending(world.timer, NULL));
+	wait_until_idle(NULL);
 	event_active(world.timer, EV_TIMEOUT, 0);
 	RUN_UNTIL(world.base, world.stats.relay_open == 0);
 	close(e.program);
@@ -261,7 +270,7 @@ START_TEST(delivers_what_a_program_wrote_before_its_end)
 	struct ends e;
 
 	world_init();
-	e.program = connect_to(&world.box.gate);
+	e.program = enter_backlog(&world.box);
 	put(e.program, "event");
 	close(e.program);
 	sandbox_end(&world.box);

@@ -223,7 +223,7 @@ static void abandon_lookup(const char *host)
 {
 	struct sandbox box = sandbox_new(host);
 
-	close(connect_to(&box.gate));
+	close(enter_backlog(&box));
 	sandbox_end(&box);
 	event_active(world.timer, EV_TIMEOUT, 0);
 	RUN_UNTIL(world.base, world.stats.relay_open == 0);
