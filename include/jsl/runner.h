@@ -311,6 +311,7 @@ struct jsl_runner_job;
  *  - -EINVAL: the name of a file is too long, or has a part that is empty, "." or "..";
  *    the name of a variable is empty or has a "="; or the spec has try_start for a
  *    program, or both handler and server;
+ *  - -EINVAL: a destination is not "HOST:PORT" with the name of a host;
  *  - #JSL_E_LIMIT: the variables have more than JSL_SPEC_VARIABLES_BYTES_MAX bytes;
  *  - #JSL_E_NO_JDK: this runner has no JDK of that name;
  *  - #JSL_E_HEADERS: the spec has a field that this library does not know;
@@ -446,7 +447,7 @@ JSL_API void jsl_runner_stats(const struct jsl_runner *r,
  * @param arg      from jsl_runner_check()
  * @param name     what was checked, such as "JDK"; borrowed for the call
  * @param ok       true if it can be used
- * @param required true if no job can run without it
+ * @param required true if jobs that the options allow cannot run without it
  * @param text     the version or the problem; borrowed for the call
  */
 typedef void (*jsl_runner_check_fn)(void *arg, const char *name, bool ok, bool required,

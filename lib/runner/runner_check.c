@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * jsl_runner_check(): looks for the programs that jobs need, then runs a Java program
- * that examines its own box. A layer counts as present if this program sees it.
+ * that examines its own box. A layer counts as present if this program sees it. A second
+ * program examines a sandbox with sockets.
  */
 
 #include "config.h"
@@ -67,11 +68,24 @@ static const char trial_source[] =
 	"  }\n"
 	"}\n";
 
+/* Prints the interfaces of a sandbox with sockets, after a connection to itself. */
+static const char sockets_source[] =
+	"import java.net.*;\n"
+	"public class Check {\n"
+	"  public static void main(String[] args) throws Exception {\n"
+	"    var own = new ServerSocket(0, 1, InetAddress.getLocalHost());\n"
+	"    new Socket(own.getInetAddress(), own.getLocalPort()).close();\n"
+	"    NetworkInterface.networkInterfaces()\n"
+	"        .forEach(i -> System.out.print(i.getName()));\n"
+	"  }\n"
+	"}\n";
+
 struct check {
 	jsl_runner_check_fn fn;
 	void *arg;
 	bool sandbox;
-	bool missing; /* a required item is missing */
+	bool needs_sockets; /* the options allow a loopback or destinations */
+	bool missing;	    /* a required item is missing */
 	struct event_base *base;
 	bool done;
 };
@@ -161,29 +175,57 @@ static void on_done(void *arg, const struct jsl_result *result)
 	event_base_loopbreak(c->base);
 }
 
-static int run_trial(struct check *c, struct jsl_runner *r, uint32_t disk_mb)
+static void on_sockets_done(void *arg, const struct jsl_result *result)
+{
+	struct check *c = arg;
+	bool ran = result->status == JSL_STATUS_OK;
+	bool ok = ran && result->output.len == 2 &&
+		  memcmp(result->output.data, "lo", 2) == 0;
+
+	c->done = true;
+	say(c, "sockets", ok, c->needs_sockets,
+	    ok	  ? "for servers, network and loopback: a loopback of their own"
+	    : ran ? "the sandbox has another interface than its loopback"
+		  : result->message);
+	event_base_loopbreak(c->base);
+}
+
+/** Run @spec until @done has reported it, or until the time of all trials is over. */
+static int run_spec(struct check *c, struct jsl_runner *r, struct jsl_spec *spec,
+		    jsl_runner_done_fn done)
+{
+	struct jsl_runner_job *job;
+	int err;
+
+	spec->limits.wall_ms = TRIAL_WALL_MS;
+	c->done = false;
+	err = jsl_runner_run(r, spec, done, c, &job);
+	if (err != 0)
+		return err;
+	(void)event_base_dispatch(c->base);
+	if (!c->done)
+		say(c, "trial", false, true, "no result within 60 s");
+	return 0;
+}
+
+static int run_trials(struct check *c, struct jsl_runner *r)
 {
 	const struct timeval give_up = {.tv_sec = TRIAL_GIVE_UP_S};
 	char disk[16];
 	struct jsl_bytes source = {trial_source, sizeof(trial_source) - 1};
 	struct jsl_bytes arg = {disk, 0};
-	struct jsl_spec spec = {.sources = &source,
-				.n_sources = 1,
-				.args = &arg,
-				.n_args = 1,
-				.limits = {.wall_ms = TRIAL_WALL_MS}};
-	struct jsl_runner_job *job;
+	struct jsl_spec spec = {
+		.sources = &source, .n_sources = 1, .args = &arg, .n_args = 1};
 	int err;
 
-	arg.len = (size_t)snprintf(disk, sizeof(disk), "%u", disk_mb);
-	err = jsl_runner_run(r, &spec, on_done, c, &job);
-	if (err != 0)
-		return err;
+	arg.len = (size_t)snprintf(disk, sizeof(disk), "%u", r->limits.disk_mb);
 	(void)event_base_loopexit(c->base, &give_up);
-	(void)event_base_dispatch(c->base);
-	if (!c->done)
-		say(c, "trial", false, true, "no result within 60 s");
-	return 0;
+	err = run_spec(c, r, &spec, on_done);
+	if (err != 0 || c->missing || !c->sandbox)
+		return err;
+	source = (struct jsl_bytes){sockets_source, sizeof(sockets_source) - 1};
+	spec.loopback = 1;
+	return run_spec(c, r, &spec, on_sockets_done);
 }
 
 static void check_user(struct check *c, const char *user)
@@ -292,13 +334,14 @@ static int trial(struct check *c, const struct jsl_runner_opts *opts)
 		return -ENOMEM;
 	own.base = c->base;
 	own.slots = 1;
+	own.loopback = 1;
 	if (own.cache_dir != NULL && access(own.cache_dir, F_OK) < 0)
 		own.cache_dir = NULL; /* the check must not create it */
 	err = jsl_runner_new(&r, &own, errmsg, sizeof(errmsg));
 	if (err == 0) {
 		check_groups(c, opts, &r->groups);
 		check_archive(c, opts, r);
-		err = run_trial(c, r, r->limits.disk_mb);
+		err = run_trials(c, r);
 		check_pid_ns(c, r);
 	} else if (errmsg[0] != '\0') {
 		say(c, "runner", false, true, errmsg);
@@ -318,6 +361,7 @@ int jsl_runner_check(const struct jsl_runner_opts *given, jsl_runner_check_fn fn
 	if (err != 0)
 		return err;
 	c.sandbox = opts->isolation != JSL_ISOLATION_NONE;
+	c.needs_sockets = opts->loopback != 0 || opts->n_network > 0;
 	if (!check_programs(&c, opts))
 		return JSL_E_NO_JDK;
 	if (!c.sandbox)

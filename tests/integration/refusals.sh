@@ -124,6 +124,7 @@ for program in "$peer" "$gateway"; do
 done
 "$peer" --check >"$dir/check" || fail "--check: $(cat "$dir/check")"
 grep -q ' room for files .* leave 1088 MB' "$dir/check" || fail "--check names no room: $(cat "$dir/check")"
+grep -q '^ok  *sockets' "$dir/check" || fail "--check tries no sockets: $(cat "$dir/check")"
 grep -q '^ok .*JDK' "$dir/check" || fail "--check does not mention the JDK: $(cat "$dir/check")"
 
 for name in gateway peer-1; do
