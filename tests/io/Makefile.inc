@@ -173,5 +173,6 @@ io_tests += %D%/test_runner_files
 sockets_fixture = %D%/sockets_fixture.h $(instance_fixture)
 io_tests += %D%/test_runner_loopback
 %C%_test_runner_loopback_SOURCES = %D%/test_runner_loopback.c $(sockets_fixture)
-io_long += %D%/test_runner_network
+io_long += %D%/test_runner_hostile_sockets %D%/test_runner_network
+%C%_test_runner_hostile_sockets_SOURCES = %D%/test_runner_hostile_sockets.c $(sockets_fixture)
 %C%_test_runner_network_SOURCES = %D%/test_runner_network.c $(sockets_fixture)

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Takes the place of java in a box. Makes raw system calls that programs must not make,
- * and prints those that did not fail as expected.
+ * and prints those that did not fail as expected. As "socket-calls" it expects the filter
+ * of a sandbox with sockets.
  */
 
 #include "config.h"
@@ -9,9 +10,12 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/seccomp.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <sched.h>
 #include <signal.h>
 #include <stdio.h>
+#include <string.h>
 #include <sys/ioctl.h>
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
@@ -21,7 +25,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-enum { FAMILIES = 48, X32_BIT = 0x40000000, I386_GETPID = 20 };
+enum { FAMILIES = 48, X32_BIT = 0x40000000, I386_GETPID = 20, MULTIPATH_TCP = 262 };
 
 static void expect(const char *name, long rc, int wanted)
 {
@@ -49,6 +53,74 @@ static void sockets(void)
 	DENIED(recvmsg, 0, NULL, 0);
 	DENIED(bind, 0, NULL, 0);
 	DENIED(connect, 0, NULL, 0);
+}
+
+/** The errno of socket() with the second filter; 0 if the kernel decides. */
+static int refusal_of(int family, int type, int protocol)
+{
+	int own = type == SOCK_STREAM ? IPPROTO_TCP : IPPROTO_UDP;
+
+	if (family == AF_UNIX || family == AF_NETLINK)
+		return EAFNOSUPPORT;
+	if ((family != AF_INET && family != AF_INET6) ||
+	    (type != SOCK_STREAM && type != SOCK_DGRAM))
+		return EPERM;
+	return protocol == 0 || protocol == own ? 0 : EPERM;
+}
+
+static void other_sockets(void)
+{
+	static const int protocols[] = {0,
+					IPPROTO_ICMP,
+					IPPROTO_TCP,
+					IPPROTO_UDP,
+					IPPROTO_SCTP,
+					IPPROTO_UDPLITE,
+					MULTIPATH_TCP};
+
+	for (int family = 0; family < FAMILIES; family++)
+		for (int type = 0; type <= SOCK_PACKET; type++)
+			for (size_t i = 0; i < sizeof(protocols) / sizeof(protocols[0]);
+			     i++) {
+				int err = refusal_of(family, type, protocols[i]);
+
+				if (err != 0)
+					expect("socket",
+					       socket(family, type | SOCK_CLOEXEC,
+						      protocols[i]),
+					       err);
+			}
+}
+
+/** Descriptor 0 is no socket, so a call that passes the filter fails with ENOTSOCK. */
+static void other_uses_of_sockets(void)
+{
+	static const int options[][2] = {
+		{SOL_SOCKET, SO_ATTACH_FILTER}, {SOL_SOCKET, SO_RCVBUFFORCE},
+		{SOL_SOCKET, SO_BINDTODEVICE},	{SOL_SOCKET, SO_TIMESTAMPING},
+		{IPPROTO_TCP, TCP_CONGESTION},	{IPPROTO_TCP, TCP_MAXSEG},
+		{IPPROTO_TCP, TCP_ULP},		{IPPROTO_TCP, TCP_REPAIR},
+		{IPPROTO_IP, IP_OPTIONS},	{IPPROTO_IP, IP_ADD_MEMBERSHIP},
+		{IPPROTO_IP, IP_XFRM_POLICY},	{IPPROTO_IPV6, IPV6_ADDRFORM},
+		{IPPROTO_IPV6, IPV6_RTHDR},	{IPPROTO_UDP, 1},
+	};
+	static const int flags[] = {MSG_OOB, MSG_MORE, MSG_ERRQUEUE, MSG_FASTOPEN,
+				    MSG_ZEROCOPY};
+
+	for (size_t i = 0; i < sizeof(options) / sizeof(options[0]); i++) {
+		DENIED(setsockopt, 0, options[i][0], options[i][1], NULL, 0);
+		DENIED(getsockopt, 0, options[i][0], options[i][1], NULL, NULL);
+	}
+	for (size_t i = 0; i < sizeof(flags) / sizeof(flags[0]); i++) {
+		DENIED(sendto, 0, "x", 1, flags[i], NULL, 0);
+		DENIED(recvfrom, 0, NULL, 0, flags[i], NULL, NULL);
+	}
+	DENIED(sendmsg, 0, NULL, 0);
+	DENIED(recvmsg, 0, NULL, 0);
+	DENIED(sendmmsg, 0, NULL, 0, 0);
+	DENIED(ioctl, 0, SIOCSIFFLAGS, NULL);
+	DENIED(ioctl, 0, SIOCADDRT, NULL);
+	expect("send", send(0, "x", 1, MSG_NOSIGNAL), ENOTSOCK);
 }
 
 static void namespaces(void)
@@ -177,13 +249,18 @@ static void allowed(void)
 #endif
 }
 
-int main(void)
+int main(int argc, char **argv)
 {
 	if (getppid() != 1 || getuid() == 0)
 		return 1; /* refuse to run outside a box, where some of these calls would
 			     work */
 	allowed();
-	sockets();
+	if (argc > 0 && strstr(argv[0], "/socket-calls") != NULL) {
+		other_sockets();
+		other_uses_of_sockets();
+	} else {
+		sockets();
+	}
 	namespaces();
 	other_processes();
 	shared();

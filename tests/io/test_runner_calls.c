@@ -19,12 +19,14 @@
 #include "runner/box/box_proto.h"
 #include "runner/child.h"
 #include "runner/command.h"
+#include "runner/sockets.h"
 #include "runner_fixture.h"
 #include "../lib/suite.h"
 
-enum { NOBODY = 65534, FDS = JSL_BOX_FD_SELF + 1, TEXT = 4096 };
+enum { NOBODY = 65534, FDS = JSL_BOX_FD_NSSWITCH + 1, TEXT = 4096 };
 
 struct trial {
+	bool has_sockets;
 	char dir[32], program[64], box[512], jar[512];
 	char output[TEXT], setup[TEXT];
 	char names[JSL_BOX_DENIED_MAX + 1][JSL_BOX_NAME_SIZE];
@@ -43,7 +45,8 @@ static void copy_program(struct trial *t)
 	strcpy(t->dir, "/var/tmp/jsl-test-XXXXXX");
 	ck_assert_ptr_nonnull(mkdtemp(t->dir));
 	ck_assert_int_eq(chmod(t->dir, 0755), 0);
-	snprintf(t->program, sizeof(t->program), "%s/calls", t->dir);
+	snprintf(t->program, sizeof(t->program), "%s/%s", t->dir,
+		 t->has_sockets ? "socket-calls" : "calls");
 	snprintf(path, sizeof(path), "%s/tests/io/calls", getenv("JSL_BUILD"));
 	in = open(path, O_RDONLY);
 	out = open(t->program, O_WRONLY | O_CREAT | O_EXCL, 0755);
@@ -58,11 +61,14 @@ static void copy_program(struct trial *t)
 static void spawn(struct trial *t, const int *fds)
 {
 	struct jsl_runner__host host = {.isolation = JSL_ISOLATION_SANDBOX};
+	const struct jsl_runner__sockets sockets = {.loopback = true};
 	struct jsl_runner__profile profile = {.kind = JSL_VM_RUN,
 					      .memory_mb = 64,
 					      .processes = 10,
 					      .disk_mb = 1,
-					      .inodes = 10};
+					      .inodes = 10,
+					      .has_sockets = t->has_sockets,
+					      .sockets = &sockets};
 	struct jsl_runner__command c;
 	struct jsl_runner__child_opts o = {.fds = fds,
 					   .n_fds = FDS,
@@ -122,12 +128,26 @@ static void read_messages(struct trial *t, int control)
 	close(control);
 }
 
-static void run_calls(struct trial *t)
+static void spawn_with(struct trial *t, int control, int out, int setup)
+{
+	int null = open("/dev/null", O_RDWR | O_CLOEXEC);
+	int jar = open(t->jar, O_RDONLY | O_CLOEXEC);
+	int box = open(t->box, O_RDONLY | O_CLOEXEC);
+	const int fds[FDS] = {null, setup, setup, control, null, null, out,
+			      out,  jar,   box,	  null,	   null, null};
+
+	spawn(t, fds);
+	close(null);
+	close(jar);
+	close(box);
+}
+
+static void run_calls(struct trial *t, bool has_sockets)
 {
 	int control[2], out[2], setup[2];
-	int null = open("/dev/null", O_RDWR);
 
 	memset(t, 0, sizeof(*t));
+	t->has_sockets = has_sockets;
 	copy_program(t);
 	snprintf(t->jar, sizeof(t->jar), "%s/lib/runner/jsl-agent.jar",
 		 getenv("JSL_BUILD"));
@@ -136,27 +156,11 @@ static void run_calls(struct trial *t)
 			 0);
 	ck_assert_int_eq(pipe2(out, O_CLOEXEC), 0);
 	ck_assert_int_eq(pipe2(setup, O_CLOEXEC), 0);
-	{
-		int fds[FDS] = {null,
-				setup[1],
-				setup[1],
-				control[1],
-				null,
-				null,
-				out[1],
-				out[1],
-				open(t->jar, O_RDONLY | O_CLOEXEC),
-				open(t->box, O_RDONLY | O_CLOEXEC)};
-
-		send_go(control[0]);
-		spawn(t, fds);
-		close(fds[8]);
-		close(fds[9]);
-	}
+	send_go(control[0]);
+	spawn_with(t, control[1], out[1], setup[1]);
 	close(control[1]);
 	close(out[1]);
 	close(setup[1]);
-	close(null);
 	read_messages(t, control[0]);
 	read_all(out[0], t->output);
 	read_all(setup[0], t->setup);
@@ -172,7 +176,7 @@ static bool is_named(const struct trial *t, const char *name)
 	return false;
 }
 
-START_TEST(what_the_table_does_not_allow_is_denied_and_named)
+static void denies_and_names(bool has_sockets)
 {
 	static const char *const some[] = {"socket", "unshare", "clone",
 					   "mount",  "ptrace",	"prlimit64"};
@@ -182,7 +186,7 @@ START_TEST(what_the_table_does_not_allow_is_denied_and_named)
 	if (!fixture_init(&f)) /* the helper skips this where namespaces are missing */
 		return;
 	fixture_deinit(&f);
-	run_calls(&t);
+	run_calls(&t, has_sockets);
 	ck_assert_msg(strcmp(t.output, "done\n") == 0, "%x, %zu, after %s: %s%s",
 		      t.exited.wait_status, t.n_names, t.exited.name, t.setup, t.output);
 	ck_assert(WIFEXITED(t.exited.wait_status));
@@ -197,6 +201,18 @@ START_TEST(what_the_table_does_not_allow_is_denied_and_named)
 			ck_assert_str_ne(t.names[i], t.names[k]);
 	ck_assert_str_eq(t.exited.name, "vhangup");
 }
+
+START_TEST(what_the_table_does_not_allow_is_denied_and_named)
+{
+	denies_and_names(false);
+}
 END_TEST
 
-SUITE_MAIN("runner calls", what_the_table_does_not_allow_is_denied_and_named)
+START_TEST(the_second_table_adds_only_tcp_and_udp)
+{
+	denies_and_names(true);
+}
+END_TEST
+
+SUITE_MAIN("runner calls", what_the_table_does_not_allow_is_denied_and_named,
+	   the_second_table_adds_only_tcp_and_udp)
