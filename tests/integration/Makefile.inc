@@ -74,6 +74,7 @@ include $(srcdir)/tests/integration/recipes/Makefile.inc
 include $(srcdir)/tests/integration/api/Makefile.inc
 include $(srcdir)/tests/integration/client/Makefile.inc
 include $(srcdir)/tests/integration/jars/Makefile.inc
+include $(srcdir)/tests/integration/outside/Makefile.inc
 include $(srcdir)/tests/integration/page/Makefile.inc
 include $(srcdir)/tests/integration/servers/Makefile.inc
 include $(srcdir)/tests/integration/store/Makefile.inc

@@ -10,7 +10,7 @@ start dev "$JSL_BIN/jsl-gateway" --dev --http "$http"
 wait_for "readiness" is_ready
 mkdir "$dir/user"
 cd "$dir/user"
-for page in doc/jobs.md doc/functions.md doc/files.md; do
+for page in doc/jobs.md doc/functions.md doc/files.md doc/services.md; do
 	PATH=$JSL_BIN:$PATH JSL_GATEWAY=$url JSL_TOKEN_FILE='' no_proxy='*' \
 		python3 "$JSL_SRC/tests/integration/client/guide.py" "$JSL_SRC/$page" ||
 		fail "$page differs from the programs"
