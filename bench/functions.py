@@ -30,7 +30,7 @@ import shutil
 import sys
 import threading
 import time
-from typing import Callable
+from typing import Callable, Collection
 
 import lab
 import wrk
@@ -91,6 +91,17 @@ def load(server: Server, path: str, seconds: int) -> Figures:
             "failed": many["failed"] + one["failed"]}
 
 
+def print_loads(rounds: list[dict[str, Figures]]) -> dict[str, Figures]:
+    """Returns the medians of each system."""
+    mid = {name: {key: lab.percentile([r[name][key] for r in rounds], 50) for key in figures}
+           for name, figures in rounds[0].items()}
+    lab.row("64 connections", "calls/s", "p99 ms", "CPU us", "one: p50 us", "failed")
+    for name, m in mid.items():
+        lab.row(name, f"{m['rate']:.0f}", f"{m['p99']:.2f}", f"{m['cpu']:.1f}", f"{m['p50']:.0f}",
+                f"{sum(r[name]['failed'] for r in rounds):.0f}")
+    return mid
+
+
 def warm(args: argparse.Namespace) -> None:
     plain, sealed = Cluster(29800, 1), Cluster(29850, 1, secret=True)
     runs: dict[str, tuple[Server, str]] = {
@@ -107,12 +118,7 @@ def warm(args: argparse.Namespace) -> None:
     rounds = [{name: load(*run, args.i) for name, run in runs.items()} for _ in range(args.n)]
     for server in {server for server, _ in runs.values()}:
         server.close()
-    mid = {name: {key: lab.percentile([r[name][key] for r in rounds], 50)
-                  for key in rounds[0][name]} for name in runs}
-    lab.row("64 connections", "calls/s", "p99 ms", "CPU us", "one: p50 us", "failed")
-    for name, m in mid.items():
-        lab.row(name, f"{m['rate']:.0f}", f"{m['p99']:.2f}", f"{m['cpu']:.1f}", f"{m['p50']:.0f}",
-                f"{sum(r[name]['failed'] for r in rounds):.0f}")
+    mid = print_loads(rounds)
     many, one = mid["jsl, concurrency 16"], mid["jsl, default settings"]
     verdict("rate with concurrency 16 / bare", many["rate"] / mid[BARE]["rate"], 0.5, 0.75)
     verdict("rate with the defaults / bare", one["rate"] / mid[BARE]["rate"], 0.3, 0.5)
@@ -252,14 +258,19 @@ PARTS = {"warm": warm, "lambda": lambda_handler, "cold": cold, "idle": idle,
          "neighbours": neighbours}
 
 
-def main() -> int:
+def parse_arguments(parts: Collection[str]) -> argparse.Namespace:
     parser = argparse.ArgumentParser(description="see the head of this file")
     parser.add_argument("-n", type=int, default=5)
     parser.add_argument("-i", type=int, default=2)
-    parser.add_argument("parts", nargs="*", default=list(PARTS))
+    parser.add_argument("parts", nargs="*", default=list(parts))
     args = parser.parse_args()
-    if min(args.n, args.i) < 1 or not set(args.parts) <= set(PARTS):
-        parser.error(f"-n and -i must be at least 1, and the parts are {', '.join(PARTS)}")
+    if min(args.n, args.i) < 1 or not set(args.parts) <= set(parts):
+        parser.error(f"-n and -i must be at least 1, and the parts are {', '.join(parts)}")
+    return args
+
+
+def main() -> int:
+    args = parse_arguments(PARTS)
     lab.tidy_on_signals()
     if not shutil.which("wrk"):
         print("skipped: no wrk")

@@ -60,7 +60,7 @@ class Server:
     def url(self, path: str) -> str:
         return f"http://127.0.0.1:{self.port}{path}"
 
-    def ask(self, method: str, path: str, body: str | None = None,
+    def ask(self, method: str, path: str, body: str | bytes | None = None,
             kind: str = "application/json") -> tuple[int, str]:
         key = {"Authorization": f"Bearer {self.key}"} if self.key else {}
         link = http.client.HTTPConnection("127.0.0.1", self.port, timeout=WAIT_S)
@@ -73,7 +73,7 @@ class Server:
         finally:
             link.close()
 
-    def expect(self, method: str, path: str, body: str | None = None,
+    def expect(self, method: str, path: str, body: str | bytes | None = None,
                kind: str = "application/json") -> str:
         status, text = self.ask(method, path, body, kind)
         if status // 100 != 2:
@@ -125,14 +125,14 @@ def read(path: str) -> str:
 class Bare(Server):
     """The JDK's HttpServer, with the JVM's default options."""
 
-    def __init__(self, port: int) -> None:
+    def __init__(self, port: int, handler: str = HANDLER, jar: str = "") -> None:
         super().__init__(port)
-        (self.dir / "Hello.java").write_text(HANDLER + BARE_MAIN)
+        (self.dir / "Hello.java").write_text(handler + BARE_MAIN)
         if self.lab.start("javac", ["javac", "Hello.java"], self.dir).reap() != 0:
             raise SystemExit("javac fails")
         self.lab.processes.clear()
-        self.lab.start("java", ["java", "-Dsun.net.httpserver.nodelay=true", "Bare", str(port)],
-                       self.dir)
+        self.lab.start("java", ["java", "-Dsun.net.httpserver.nodelay=true", "-cp", f".:{jar}",
+                                "Bare", str(port)], self.dir)
         self.wait_for("/")
 
 
@@ -146,9 +146,9 @@ class Workerd(Server):
 
 
 class Cluster(Server):
-    """A gateway and some peers, with the default settings."""
+    """A gateway and some peers, with the default settings and the lines @more."""
 
-    def __init__(self, port: int, peers: int, secret: bool = False) -> None:
+    def __init__(self, port: int, peers: int, secret: bool = False, more: str = "") -> None:
         super().__init__(port)
         self.peers = peers
         self.dir.chmod(0o755)  # the user of the sandboxes reads the class archives
@@ -156,7 +156,7 @@ class Cluster(Server):
         (self.dir / "secret").write_text(secrets.token_hex(32) + "\n")
         secret_file = f'secret-file = "{self.dir}/secret"' if secret else ""
         (self.dir / "jsl.conf").write_text(
-            f'cluster {{ name = "bench" {secret_file} }}\n'
+            f'cluster {{ name = "bench" {secret_file} }}\n{more}\n'
             f'gateway {GATEWAY} {{ address = "127.0.0.1:{port + 1}" '
             f'http = "127.0.0.1:{port}" }}\n' +
             "".join(f'peer {i} {{ address = "127.0.0.1:{port + 10 * i}" }}\n'
