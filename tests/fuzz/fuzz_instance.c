@@ -37,6 +37,18 @@ static void check_failure(const struct jsl_runner__report *r)
 	jsl_runner__result_deinit(&res);
 }
 
+static void check_awaits(struct jsl_runner__reader fields)
+{
+	static const struct jsl_limits limits = JSL_LIMITS_INIT;
+	struct jsl_runner__facts facts = {.stop = JSL_STOP_WALL};
+	struct jsl_runner__result res = {0};
+
+	jsl_runner__facts_awaits(&facts, fields);
+	MUST(jsl_runner__result_ran(&res, &facts, &limits) == 0);
+	MUST(res.value.status == JSL_STATUS_TIME_LIMIT);
+	jsl_runner__result_deinit(&res);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	struct jsl_runner__report r;
@@ -45,6 +57,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
 	if (size == 0)
 		return 0;
+	check_awaits((struct jsl_runner__reader){data + 1, data + size});
 	jsl_runner__lines_init(&lines);
 	jsl_runner__lines_split(&lines, JSL_INSTANCE_STDOUT,
 				(struct jsl_bytes){data, size}, 0);

@@ -63,6 +63,29 @@ START_TEST(exit_codes_and_signals_are_told_apart)
 }
 END_TEST
 
+START_TEST(w13_a_server_that_has_not_listened_is_told_so)
+{
+	struct jsl_runner__facts f = {.reported = true,
+				      .entry = JSL_ENTRY_RUN_STRING,
+				      .wait_status = EXIT(1),
+				      .awaited_port = 8080};
+
+	check(&f, JSL_STATUS_NONZERO_EXIT,
+	      "Exited with code 1. The server did not listen on $PORT (8080)");
+	f.other_port = 8080;
+	check(&f, JSL_STATUS_NONZERO_EXIT,
+	      "Exited with code 1. The server listened on $PORT (8080) at another "
+	      "address. Bind it to 0.0.0.0 or 127.0.0.1");
+	f.other_port = 9000;
+	f.stop = JSL_STOP_WALL;
+	check(&f, JSL_STATUS_TIME_LIMIT,
+	      "Wall time limit exceeded: 60000 ms. The server listened on port 9000. It "
+	      "must listen on $PORT (8080)");
+	f.stop = JSL_STOP_OUTPUT; /* the port is not the cause */
+	check(&f, JSL_STATUS_OUTPUT_LIMIT, "Output limit exceeded: 1024 KB");
+}
+END_TEST
+
 START_TEST(cpu_limit_counts_what_the_kernel_counted)
 {
 	struct jsl_runner__facts f = {.reported = true,
@@ -185,6 +208,7 @@ END_TEST
 
 SUITE_MAIN("runner result", a_lost_box_is_no_result,
 	   exit_codes_and_signals_are_told_apart,
+	   w13_a_server_that_has_not_listened_is_told_so,
 	   cpu_limit_counts_what_the_kernel_counted,
 	   a_denied_call_counts_where_both_sides_tell_of_it,
 	   a_full_disk_is_told_by_what_it_is_full_of,

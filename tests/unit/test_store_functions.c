@@ -122,6 +122,37 @@ START_TEST(s24_public_and_minimums_last_as_long_as_hosting)
 }
 END_TEST
 
+static struct sim_draft *server_of(const char *key, const char *name)
+{
+	struct sim_draft *d = sim_draft_handler(key, name);
+
+	d->request.handler = NULL;
+	JSL_STORE_SET(&d->request, server, true);
+	return d;
+}
+
+START_TEST(w13_a_server_has_instances_as_long_as_hosting)
+{
+	begin_with_keys();
+	EXPECT(server_of("owner", "f"), FORBIDDEN);
+	set_hosting("owner", true);
+	EXPECT(server_of("owner", "f"), OK);
+	ck_assert(endpoint("f")->is_private && endpoint("f")->concurrency == 32);
+	for (int hosting = 0; hosting < 2; hosting++) {
+		set_hosting("owner", hosting);
+		ck_assert(endpoint("f")->server);
+		ck_assert_int_eq(endpoint("f")->kind,
+				 hosting ? STORE__ENDPOINT__KIND__HANDLER
+					 : STORE__ENDPOINT__KIND__PROGRAM);
+		ck_assert_int_eq(sim_await(job_of(NULL, "f"), 0)->code,
+				 hosting ? CODE(OK) : CODE(FORBIDDEN));
+	}
+	EXPECT(copy_of("owner", "f", "copy"), OK);
+	ck_assert(endpoint("copy")->server);
+	sim_deinit();
+}
+END_TEST
+
 START_TEST(s24_a_caller_without_a_key_only_calls_public_functions)
 {
 	static const Store__RpcRequest__Kind others[] = {
@@ -362,6 +393,7 @@ SUITE_MAIN("functions in the store", s24_settings_outlive_versions_and_restarts,
 	   s24_settings_end_with_their_function, s24_a_copy_is_never_more_open,
 	   s24_only_the_owner_uses_a_closed_function,
 	   s24_public_and_minimums_last_as_long_as_hosting,
+	   w13_a_server_has_instances_as_long_as_hosting,
 	   s24_a_caller_without_a_key_only_calls_public_functions,
 	   s25_others_give_only_the_input_and_the_time, s25_others_get_only_the_answer,
 	   s25_others_get_no_live_output, the_handler_belongs_to_its_sources,

@@ -63,6 +63,7 @@ for node in 1 2 3; do
 	expect 200 "\"FunctionName\":\"p$node\"" "$aws"
 	[ $node != 1 ] || expect 400 'runs 0.2' "$aws?FunctionVersion=ALL"
 	expect 503 upgrading -X PUT -d "$handler" "http://$http/functions/h"
+	expect 503 upgrading -X PUT -H 'JSL-Server: true' -d "$program" "http://$http/functions/s"
 	expect 503 upgrading -X PUT -d '{"private":true}' "http://$http/functions/p$node"
 	expect 503 upgrading -X PUT -d '{"env":{"A":"b"}}' "http://$http/functions/p$node"
 	expect 503 upgrading -X PUT -d '{"version":1}' "http://$http/functions/p$node/aliases/prod"
