@@ -111,13 +111,15 @@ static void sample(struct host *h, uint64_t now_us)
 
 /* ---- the stop ---- */
 
-/* The node counts a request until its reply has been written. */
+/* The node counts a request until its reply has been written. An instance outlasts its
+ * calls while a server runs its shutdown hooks (W13). */
 static void leave_if_drained(struct host *h, uint64_t now_us)
 {
 	struct jsl_node_stats stats;
 
 	jsl_node_stats(h->node, &stats);
-	if (stats.requests_served > 0 && now_us < h->leave_us) {
+	if ((stats.requests_served > 0 || !jsl_list_empty(&h->instances)) &&
+	    now_us < h->leave_us) {
 		host__wake(h, now_us + LEAVE_POLL_US);
 		return;
 	}

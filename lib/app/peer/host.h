@@ -35,8 +35,8 @@ void host_cancel(struct host *h, uint64_t id);
 void host_members_changed(struct host *h);
 
 /**
- * Refuse new calls, and call jsl_node_leave() when the running ones are answered, or
- * after drain-ms (W9).
+ * Refuse new calls, and call jsl_node_leave() when the running ones are answered and the
+ * instances have ended, or after drain-ms (W9).
  */
 void host_leave(struct host *h);
 

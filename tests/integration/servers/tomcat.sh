@@ -1,6 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
 # A jar with embedded Tomcat runs unchanged as a server (W13), scales to zero and comes back.
+# A worker that stops waits for the shutdown hooks of its servers.
 . "$(dirname "$0")/../cluster.sh"
 . "$(dirname "$0")/tomcat_jar.sh"
 
@@ -34,5 +35,11 @@ wait_for "the end of the idle instance" logged "the instance has ended"
 ! logged "the instance has failed" || fail "an instance has failed"
 same "the call after the end" "hello, again true" \
 	"$(get -w '%header{JSL-Cold}' "$url/fn/shop/?again" | paste -sd ' ')"
-node_kill gateway TERM
+
+jq -n --rawfile source "$(dirname "$0")/../agent/Scripted.java" \
+	'{$source, server: true, args: ["stays"]}' | get -f -o /dev/null -X PUT --json @- "$url/functions/stays"
+same "a server whose shutdown hook never ends" stays "$(get "$url/fn/stays/variable?K_SERVICE")"
+began=$SECONDS
 peers_stop
+[ $((SECONDS - began)) -ge 2 ] || fail "the worker has left no time for the hook"
+node_kill gateway TERM
