@@ -59,10 +59,11 @@ def check_searches(javac: f.Agent) -> None:
 
 class Instance(f.Agent):
     """An instance. It collects the log, and the ends of calls in their order."""
+    HEAP = '-Xmx32m'
 
     def __init__(self, classes: str, concurrency: int = 1, name: str | None = 'Cases',
                  collector: str = 'G1', more: tuple[f.Field, ...] = ()) -> None:
-        super().__init__(['run'], ['-Xmx32m', f'-XX:+Use{collector}GC'], classes)
+        super().__init__(['run'], [self.HEAP, f'-XX:+Use{collector}GC'], classes)
         self.ids = itertools.count()
         self.ends: dict[int, f.Frame] = {}
         self.log: list[tuple[int, str, str]] = []

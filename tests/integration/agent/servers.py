@@ -58,6 +58,7 @@ REDIRECTS = [
 
 class Server(Instance):
     """An instance of Scripted."""
+    HEAP = '-Xmx256m'  # for the copies of large bodies in both the agent and the server
 
     def __init__(self, classes: str, how: str = '', concurrency: int = 1) -> None:
         super().__init__(classes, concurrency, None, more=(
