@@ -178,8 +178,8 @@ final class ServerAnswer {
 	}
 
 	private void takeStatus(int from, int to) throws ProtocolException {
-		boolean isHttp = to - from >= CODE_END && Ascii.is(text, from, from + MINOR_AT, "http/1.") &&
-			text[from + CODE_AT - 1] == ' ' &&
+		boolean isHttp = to - from >= CODE_END &&
+			Ascii.is(text, from, from + MINOR_AT, "http/1.") && text[from + CODE_AT - 1] == ' ' &&
 			(to - from == CODE_END || text[from + CODE_END] == ' ');
 
 		code = isHttp ? Ascii.number(text, from + CODE_AT, from + CODE_END, 10) : UNKNOWN;

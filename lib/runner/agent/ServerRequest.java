@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 
-/** A call as a request of HTTP/1.1. The framing is the agent's own, whatever the headers say. */
+/** A call as a request of HTTP/1.1. The agent sets the framing itself. */
 final class ServerRequest {
 	/** The usual servers read twice as much at once. */
 	private static final int SMALL_BYTES = 4 << 10;

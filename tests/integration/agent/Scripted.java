@@ -25,6 +25,7 @@ public class Scripted extends Thread {
 	private final int number = connections.incrementAndGet();
 	private final InputStream in;
 	private final OutputStream out;
+	private int count; /* of all requests, up to the current one */
 
 	Scripted(Socket socket) throws IOException {
 		this.socket = socket;
@@ -101,7 +102,7 @@ public class Scripted extends Thread {
 		int length = announced.find() ? Integer.parseInt(announced.group(1)) : 0;
 		String path = head.split("[ ?]")[1];
 
-		requests.incrementAndGet();
+		count = requests.incrementAndGet();
 		switch (path) {
 		case "/raw": /* the body is the answer */
 		case "/raw-close":
@@ -137,7 +138,7 @@ public class Scripted extends Thread {
 			return String.valueOf(number);
 		case "/requests":
 		case "/last":
-			return String.valueOf(requests.get());
+			return String.valueOf(count);
 		case "/variable":
 			return System.getenv(request.split("[ ?]")[2]);
 		case "/deaf":

@@ -16,7 +16,8 @@ public final class ServerAnswers {
 	private static final String LETTERS = "\r\n\0\u00ff :;,-019aF\t";
 	private static final String[] CORPUS = {
 		"HTTP/1.1 200 OK\r\nA: b \r\nB:\r\nContent-Length: 11\r\n\r\nhello worldHTTP",
-		"HTTP/1.1 200\nTransfer-Encoding: chunked\n\n2;a\nhi\nA \r\n0123456789\r\n0\r\nA: b\r\n\r\n",
+		"HTTP/1.1 200\nTransfer-Encoding: chunked\n\n" +
+			"2;a\nhi\nA \r\n0123456789\r\n0\r\nA: b\r\n\r\n",
 		"HTTP/1.1 103 A\r\nLink: a\r\n\r\nHTTP/1.1 204 B\r\nConnection: a, close\r\n\r\n",
 		"HTTP/1.0 302 Found\r\nLocation: /\r\n\r\nup to the close"};
 	private static final Random random = new Random(1);
