@@ -85,7 +85,7 @@ INTENDED = [
     Intended("functions have counts", r"GET /functions/", r',"counts":\{.*?"instances":0\}'),
     Intended("keys have bounds for handlers", "", r',"instances":\d+,"calls":\d+,"hosting":\w+'),
     Intended("functions and keys have fields for handlers", r"PUT /(functions|keys)/",
-             r" handler event access private[ a-z_]*| instances calls hosting"),
+             r" handler server event access private[ a-z_]*| instances calls hosting"),
     Intended("a request has fields for stored files", r" /(jobs|functions/)",
              r" archive jars(?= main)| stdin_file| expected_file|, archive(, jar)?(?=,| or)"),
     Intended("a body may be a jar or zip", r" /(jobs|functions/)",
