@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * What the sockets of a job mean for its result: the refusal of those that the operator
- * does not allow, and the layers of isolation that differ. A gateway checks a request by
+ * Refuses a job whose sockets the operator does not allow, and lists the layers of
+ * isolation of the others. A gateway checks a request by
  * its own configuration, but only the runner's options count.
  */
 

@@ -3,7 +3,7 @@
 #define JSL_RUNNER_SOCKETS_H
 
 /*
- * What a spec asks of the network. A run with `network`, `server` or `loopback` gets a
+ * The sockets of a spec. A run with `network`, `server` or `loopback` gets a
  * sandbox with sockets. Its only interface is a loopback of its own, on which each listed
  * host has an address. All functions are pure.
  */

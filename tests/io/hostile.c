@@ -6,7 +6,6 @@
 #include "config.h"
 
 #include <check.h>
-#include <dirent.h>
 #include <glob.h>
 #include <sched.h>
 #include <stdio.h>
@@ -28,18 +27,6 @@ struct left {
 	int processes, descriptors, mounts, files;
 };
 
-static int count_entries(const char *path)
-{
-	DIR *dir = opendir(path);
-	int n = 0;
-
-	ck_assert_ptr_nonnull(dir);
-	while (readdir(dir) != NULL)
-		n++;
-	closedir(dir);
-	return n;
-}
-
 static int count_lines(const char *path)
 {
 	FILE *f = fopen(path, "re");
@@ -57,7 +44,7 @@ static void count_left(struct left *l)
 	pid_t pids[PIDS_MAX];
 
 	l->processes = descendants(getpid(), pids, 0);
-	l->descriptors = count_entries("/proc/self/fd");
+	l->descriptors = count_descriptors();
 	l->mounts = count_lines("/proc/self/mountinfo");
 	l->files = count_entries(".");
 }

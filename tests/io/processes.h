@@ -78,6 +78,23 @@ static inline void expect_gone(const pid_t *pids, int n)
 	}
 }
 
+static inline int count_entries(const char *path)
+{
+	DIR *dir = opendir(path);
+	int n = 0;
+
+	ck_assert_ptr_nonnull(dir);
+	while (readdir(dir) != NULL)
+		n++;
+	closedir(dir);
+	return n;
+}
+
+static inline int count_descriptors(void)
+{
+	return count_entries("/proc/self/fd");
+}
+
 static inline void expect_fine(struct fixture *f)
 {
 	run(f, MAIN("System.out.print(\"fine\");"));

@@ -19,18 +19,6 @@
 #include "runner_fixture.h"
 #include "../lib/suite.h"
 
-static int count_fds(void)
-{
-	DIR *dir = opendir("/proc/self/fd");
-	int n = 0;
-
-	ck_assert_ptr_nonnull(dir);
-	while (readdir(dir) != NULL)
-		n++;
-	closedir(dir);
-	return n;
-}
-
 START_TEST(jobs_leak_nothing)
 {
 	enum { JOBS = 30 };
@@ -42,14 +30,14 @@ START_TEST(jobs_leak_nothing)
 		return;
 	for (int i = 0; i < 3; i++)
 		expect_fine(&f);
-	before = count_fds();
+	before = count_descriptors();
 	for (int i = 0; i < JOBS; i++)
 		expect_fine(&f);
 	/*
 	 * The pool may be refilling: so there may be as many more as it has JVMs, but not
 	 * one for each job.
 	 */
-	ck_assert_int_lt(count_fds(), before + 3 * 8);
+	ck_assert_int_lt(count_descriptors(), before + 3 * 8);
 	jsl_runner_stats(f.runner, &s);
 	ck_assert_uint_eq(s.jobs, JOBS + 3);
 	ck_assert_uint_eq(s.running, 0);
@@ -61,7 +49,7 @@ START_TEST(free_leaves_nothing)
 {
 	struct fixture f;
 	pid_t pids[PIDS_MAX];
-	int before = count_fds(), n;
+	int before = count_descriptors(), n;
 
 	if (!fixture_init(&f))
 		return;
@@ -73,7 +61,7 @@ START_TEST(free_leaves_nothing)
 	fixture_deinit(&f);
 	expect_gone(pids, n);
 	ck_assert_int_eq(descendants(getpid(), pids, 0), 0);
-	ck_assert_int_eq(count_fds(), before);
+	ck_assert_int_eq(count_descriptors(), before);
 }
 END_TEST
 

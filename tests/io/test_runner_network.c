@@ -119,18 +119,6 @@ static void expect_greetings(struct world *w, const char *greetings)
 	w->f.input = NULL;
 }
 
-static int count_descriptors(void)
-{
-	DIR *dir = opendir("/proc/self/fd");
-	int n = 0;
-
-	ck_assert_ptr_nonnull(dir);
-	while (readdir(dir) != NULL)
-		n++;
-	closedir(dir);
-	return n;
-}
-
 START_TEST(w12_a_job_reaches_only_its_own_destinations)
 {
 	struct world w;

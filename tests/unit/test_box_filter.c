@@ -63,7 +63,7 @@ static struct program {
 } loaded;
 
 /* Takes the place of the function of libseccomp, and keeps the program. */
-int seccomp_load(const scmp_filter_ctx filter)
+int seccomp_load(scmp_filter_ctx filter)
 {
 	int fd = memfd_create("filter", MFD_CLOEXEC);
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * What the filter of a sandbox with sockets adds to filter_table.c: the calls that
- * java.net and java.nio make for TCP and UDP. Measured on JDK 17 and JDK 25.
+ * A sandbox with sockets adds these calls to filter_table.c. java.net and java.nio make
+ * them for TCP and UDP, as tested on JDK 17 and JDK 25.
  *
  * All three kinds of such sandboxes have UDP, because NetworkInterface asks the kernel
  * through a UDP socket, and Netty's resolver opens one before it reads /etc/hosts. A

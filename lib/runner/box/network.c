@@ -106,7 +106,7 @@ static int listen_at(const char *place)
 	return fd;
 }
 
-/** A socket stays in the namespace in which it was made, whoever holds it. */
+/** A listener stays in this namespace while the runner holds it. */
 static void give_listeners(const struct box_opts *o)
 {
 	const struct jsl_box_message m = {.type = JSL_BOX_LISTENING};
