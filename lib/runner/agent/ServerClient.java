@@ -41,7 +41,7 @@ final class ServerClient implements Consumer<SelectionKey> {
 		public void run() {
 			try {
 				for (;;) {
-					selector.select(ServerClient.this);
+					selector.select(ServerClient.this, expire());
 					out.release();
 					Thread.interrupted(); /* or select() would return at once for ever */
 				}
@@ -91,6 +91,28 @@ final class ServerClient implements Consumer<SelectionKey> {
 	private ServerLink takeIdle() {
 		synchronized (idle) {
 			return idle.pollLast();
+		}
+	}
+
+	/**
+	 * Close the connections that have been idle for too long, because each may hold a thread of
+	 * the server. Returns the milliseconds until the next is due, or 0 if none is idle.
+	 */
+	private long expire() {
+		for (;;) {
+			ServerLink oldest;
+			long leftNs;
+
+			synchronized (idle) {
+				oldest = idle.peekFirst();
+				if (oldest == null)
+					return 0;
+				leftNs = oldest.idleSinceNs + IDLE_MAX_NS - System.nanoTime();
+				if (leftNs > 0)
+					return leftNs / 1_000_000 + 1;
+				idle.removeFirst();
+			}
+			oldest.close();
 		}
 	}
 

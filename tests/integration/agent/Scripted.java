@@ -113,6 +113,10 @@ public class Scripted extends Thread {
 			for (int left = length; left > 0; left -= 4096)
 				out.write(in.readNBytes(Math.min(left, 4096)));
 			return true;
+		case "/wait": /* holds its thread until the connection ends */
+			answer("wait");
+			System.out.println("read " + in.read());
+			return false;
 		case "/early":
 			answer("early");
 			return false;

@@ -124,6 +124,13 @@ def check_each_call_runs_once(java: Server) -> None:
          sorted(int(java.end(n).text(f.BODY)) - before for n in java.begin(*200 * ['/last'])))
 
 
+def check_idle_connections_end(java: Server) -> None:
+    java.log.clear()
+    java.body('/wait')
+    same('an idle connection', 'read -1',
+         java.log[0][2] if java.log else java.await_frame(f.LOG).text(f.TEXT))
+
+
 def check_ends(classes: str) -> None:
     with Server(classes) as java:
         java.body('/deaf')
@@ -155,6 +162,7 @@ def main() -> None:
             check_answers(java)
             check_redirects(java)
             check_each_call_runs_once(java)
+            check_idle_connections_end(java)
         check_ends(classes)
     print(f'servers: all right with {f.HOME}')
 
