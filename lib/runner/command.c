@@ -282,6 +282,8 @@ static void add_sockets(struct jsl_runner__command *c,
 	char address[JSL_RUNNER__ADDRESS_MAX];
 
 	add(c, JSL_BOX_SOCKETS);
+	if (s->server)
+		add(c, JSL_BOX_SERVER);
 	for (size_t i = 0; i < s->n_to; i++)
 		add(c, JSL_BOX_LISTEN "%s:%u", jsl_runner__sockets_address(s, i, address),
 		    s->to[i].port);
@@ -507,7 +509,8 @@ bool jsl_runner__profile_is_same(const struct jsl_runner__profile *a,
 	       a->inodes == b->inodes && a->stack_mb == b->stack_mb &&
 	       a->bundle == b->bundle && a->opens == b->opens &&
 	       a->in_task == b->in_task && a->files_id == b->files_id &&
-	       a->has_sockets == b->has_sockets && a->network_id == b->network_id;
+	       a->has_sockets == b->has_sockets && a->is_server == b->is_server &&
+	       a->network_id == b->network_id;
 }
 
 bool jsl_runner__profile_is_custom(const struct jsl_runner__profile *p)

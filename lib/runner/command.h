@@ -17,7 +17,7 @@
 #include "runner/jdk.h"
 
 #define JSL_RUNNER__ARGS_MAX               \
-	(272 + JSL_SPEC_DESTINATIONS_MAX + \
+	(280 + JSL_SPEC_DESTINATIONS_MAX + \
 	 3 * (JSL_RUNNER_CLASSPATH_MAX + JSL_SPEC_FILES_MAX))
 
 struct jsl_runner__bundle;
@@ -58,6 +58,7 @@ struct jsl_runner__profile {
 	uint64_t files_id;		       /* 0: none */
 	const struct jsl_runner__files *files; /* borrowed for the start */
 	bool has_sockets; /* never without a sandbox: such a JVM has those of the host */
+	bool is_server;	  /* with sockets: its filter differs */
 	/* A JVM with destinations serves only the job that has them. */
 	uint64_t network_id;			   /* 0: none */
 	const struct jsl_runner__sockets *sockets; /* borrowed for the start */

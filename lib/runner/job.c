@@ -71,6 +71,7 @@ void jsl_runner__job_profile(const struct jsl_runner_job *job, enum jsl_runner__
 	if (job->r->host.isolation == JSL_ISOLATION_NONE)
 		return;
 	ret_profile->has_sockets = jsl_runner__sockets_exist(&job->sockets);
+	ret_profile->is_server = job->sockets.server;
 	ret_profile->network_id = job->network_id;
 	ret_profile->sockets = &job->sockets;
 }

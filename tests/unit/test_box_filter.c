@@ -112,15 +112,16 @@ static void load_expected(void)
 
 START_TEST(only_a_sandbox_with_sockets_has_another_filter)
 {
+	const struct box_opts plain = {0}, with_sockets = {.sockets = true};
 	static struct program expected;
 	int listener;
 
 	load_expected();
 	expected = loaded;
-	ck_assert_int_eq(box_filter_load(false, &listener), -ECANCELED);
+	ck_assert_int_eq(box_filter_load(&plain, &listener), -ECANCELED);
 	ck_assert_int_eq(loaded.len, expected.len);
 	ck_assert_int_eq(memcmp(loaded.bytes, expected.bytes, sizeof(loaded.bytes)), 0);
-	ck_assert_int_eq(box_filter_load(true, &listener), -ECANCELED);
+	ck_assert_int_eq(box_filter_load(&with_sockets, &listener), -ECANCELED);
 	ck_assert_int_gt(loaded.len, expected.len);
 }
 END_TEST

@@ -14,7 +14,8 @@ import java.nio.channels.SocketChannel;
  *
  * W13: a server may close a kept connection just when a request goes out. That request is sent
  * again on a new connection, but only if the kernel shows that the server has left it unread.
- * A server reads a small request as a whole, so it cannot have acted on a part of it.
+ * A server reads a small request as a whole, so it cannot have acted on a part of it. A reset
+ * shows unread bytes too, because the sandbox of a server ignores SO_LINGER.
  */
 final class ServerLink {
 	long idleSinceNs; /* the client's list guards it */

@@ -21,6 +21,7 @@ struct box_opts {
 	bool own_dir;	     /* without a sandbox: new directories below /tmp */
 	bool native;	     /* programs may execute their own files */
 	bool sockets;	     /* the loopback is up, and the filter allows TCP and UDP */
+	bool server;	     /* with sockets: the filter ignores SO_LINGER (W13) */
 	const char *dir;     /* the working directory; NULL: the usual one */
 	uint64_t disk_bytes; /* of /tmp */
 	uint64_t inodes;
@@ -73,10 +74,10 @@ pid_t box_start(const struct box_opts *o, int *ret_listener);
 
 /**
  * Load the filter for this process and its children: calls outside the table are denied.
- * @sockets adds a second table. Returns 0 with a descriptor that receives the denied
+ * o->sockets adds a second table. Returns 0 with a descriptor that receives the denied
  * calls, or -errno.
  */
-int box_filter_load(bool sockets, int *ret_listener);
+int box_filter_load(const struct box_opts *o, int *ret_listener);
 
 /** Take the denied call that waits. Returns false if its caller has ended. */
 bool box_filter_take(int listener, uint64_t *ret_id, int *ret_nr);

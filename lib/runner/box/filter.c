@@ -76,17 +76,19 @@ static void add_socket(struct draft *d, const struct box_socket *s, int protocol
 	add(d, SCMP_ACT_ALLOW, "socket", JSL_COUNT(tests), tests);
 }
 
-static void add_option(struct draft *d, const struct box_option *o)
+static void add_option(struct draft *d, const struct box_option *o, bool server)
 {
 	const struct scmp_arg_cmp tests[] = {equal(1, o->level), equal(2, o->name)};
+	bool is_ignored = o->set == BOX_SET_IGNORED ||
+			  (o->set == BOX_SET_IGNORED_IN_SERVER && server);
 
 	add(d, SCMP_ACT_ALLOW, "getsockopt", JSL_COUNT(tests), tests);
 	if (o->set != BOX_SET_DENIED)
-		add(d, o->set == BOX_SET_ALLOWED ? SCMP_ACT_ALLOW : SCMP_ACT_ERRNO(0),
-		    "setsockopt", JSL_COUNT(tests), tests);
+		add(d, is_ignored ? SCMP_ACT_ERRNO(0) : SCMP_ACT_ALLOW, "setsockopt",
+		    JSL_COUNT(tests), tests);
 }
 
-static void add_sockets(struct draft *d)
+static void add_sockets(struct draft *d, bool server)
 {
 	add_table(d, &box_socket_table);
 	for (size_t i = 0; i < box_n_sockets; i++) {
@@ -99,10 +101,10 @@ static void add_sockets(struct draft *d)
 		add(d, SCMP_ACT_ERRNO(EAFNOSUPPORT), "socket", 1, &test);
 	}
 	for (size_t i = 0; i < box_n_options; i++)
-		add_option(d, &box_options[i]);
+		add_option(d, &box_options[i], server);
 }
 
-int box_filter_load(bool sockets, int *ret_listener)
+int box_filter_load(const struct box_opts *o, int *ret_listener)
 {
 	struct draft d = {.filter = seccomp_init(SCMP_ACT_NOTIFY)};
 
@@ -117,8 +119,8 @@ int box_filter_load(bool sockets, int *ret_listener)
 	add_table(&d, &box_table);
 	for (const char *const *c = box_missing; *c != NULL; c++)
 		add(&d, SCMP_ACT_ERRNO(ENOSYS), *c, 0, NULL);
-	if (sockets)
-		add_sockets(&d);
+	if (o->sockets)
+		add_sockets(&d, o->server);
 	if (d.err == 0)
 		d.err = seccomp_load(d.filter);
 	if (d.err != 0)

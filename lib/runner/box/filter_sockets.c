@@ -63,7 +63,6 @@ const struct box_option box_options[] = {
 	{SOL_SOCKET, SO_TYPE, BOX_SET_DENIED},
 	{SOL_SOCKET, SO_INCOMING_NAPI_ID, BOX_SET_DENIED},
 	{SOL_SOCKET, SO_KEEPALIVE, BOX_SET_ALLOWED},
-	{SOL_SOCKET, SO_LINGER, BOX_SET_ALLOWED},
 	{SOL_SOCKET, SO_OOBINLINE, BOX_SET_ALLOWED},
 	{SOL_SOCKET, SO_REUSEADDR, BOX_SET_ALLOWED},
 	{SOL_SOCKET, SO_REUSEPORT, BOX_SET_ALLOWED},
@@ -74,6 +73,8 @@ const struct box_option box_options[] = {
 	{IPPROTO_TCP, TCP_KEEPINTVL, BOX_SET_ALLOWED},
 	{IPPROTO_TCP, TCP_KEEPCNT, BOX_SET_ALLOWED},
 	{IPPROTO_IPV6, IPV6_V6ONLY, BOX_SET_ALLOWED},
+	/* W13: a reset must prove to the agent that the server has left bytes unread. */
+	{SOL_SOCKET, SO_LINGER, BOX_SET_IGNORED_IN_SERVER},
 	/* Java calls these sizes hints. They would lift the bounds of network.c. */
 	{SOL_SOCKET, SO_RCVBUF, BOX_SET_IGNORED},
 	{SOL_SOCKET, SO_SNDBUF, BOX_SET_IGNORED},

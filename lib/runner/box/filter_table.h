@@ -60,7 +60,8 @@ extern const int box_missing_families[];
 enum box_set {
 	BOX_SET_DENIED,
 	BOX_SET_ALLOWED,
-	BOX_SET_IGNORED /* the call succeeds, and does nothing */
+	BOX_SET_IGNORED,	  /* the call succeeds, and does nothing */
+	BOX_SET_IGNORED_IN_SERVER /* and allowed elsewhere */
 };
 
 /** An option that getsockopt() may read, and what setsockopt() does with it. */

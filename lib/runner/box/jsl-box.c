@@ -76,6 +76,8 @@ static void parse_option(struct box_opts *o, const char *word)
 		o->native = true;
 	else if (strcmp(word, JSL_BOX_SOCKETS) == 0)
 		o->sockets = true;
+	else if (strcmp(word, JSL_BOX_SERVER) == 0)
+		o->server = true;
 	else if (strncmp(word, JSL_BOX_LISTEN, strlen(JSL_BOX_LISTEN)) == 0 &&
 		 o->n_listen < JSL_BOX_LISTENERS_MAX)
 		o->listen[o->n_listen++] = word + strlen(JSL_BOX_LISTEN);

@@ -281,7 +281,7 @@ static void __attribute__((noreturn)) exec_java(const struct box_opts *o,
 	/* The parent lacks this limit, because a class may be larger. */
 	if (o->sandbox && !lower_limit(0, RLIMIT_FSIZE, o->disk_bytes, o->disk_bytes))
 		give_up(h, "limits", errno);
-	err = o->sandbox ? box_filter_load(o->sockets, &h->listener)
+	err = o->sandbox ? box_filter_load(o, &h->listener)
 			 : prctl(PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0);
 	if (err != 0)
 		give_up(h, "system-call filter", -err);

@@ -120,6 +120,9 @@ public class Scripted extends Thread {
 		case "/early":
 			answer("early");
 			return false;
+		case "/abort": /* asks for a reset */
+			socket.setSoLinger(true, 0);
+			return false;
 		case "/cross": /* closes when the next request has come, and leaves it unread */
 		case "/cross-half":
 			answer("cross");

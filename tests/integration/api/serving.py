@@ -86,6 +86,14 @@ class Servers(unittest.TestCase):
         status, problem = call("stays/exit")
         self.assertEqual((status, json.loads(problem)["detail"]), (502, "Exited with code 3"))
 
+    def test_a_call_that_the_server_aborts_runs_once(self) -> None:
+        api.expect(201, "PUT", "/functions/aborts", {**SERVER, "max_instances": 1})
+        self.assertEqual(call("aborts/requests"), (200, "1"))
+        self.assertEqual(call("aborts/abort", "pay")[0], 502)
+        self.assertEqual(call("aborts/requests"), (200, "3"))
+        self.assertEqual(call("aborts/cross"), (200, "cross"))
+        self.assertEqual(call("aborts/requests", "pay"), (200, "5"))
+
     def failure(self, **fields: Any) -> str:
         problem = api.expect(422, "PUT", "/functions/broken", {**SERVER, **fields})
         self.assertIn("the start of the server ended", problem["detail"])
