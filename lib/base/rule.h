@@ -235,6 +235,7 @@ enum jsl_rule {
 	JSL_RULE_S30_DELETED,      /* a deleted function's tick is void */
 	JSL_RULE_S30_RESTORE,      /* a restore makes up for no tick */
 	JSL_RULE_S30_REFUSED,      /* a refused tick is tried again */
+	JSL_RULE_S30_LATE,         /* a command that is applied late loses no tick */
 	JSL_RULE_S30_TURNS,        /* functions take turns in a quota */
 	JSL_RULE_S30_IDLE,         /* no timer runs without schedules */
 	JSL_RULE_S31_ONCE,         /* a failed run counts once */

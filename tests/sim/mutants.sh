@@ -16,8 +16,7 @@ JOBS=$(nproc)
 # one that is not R13_TRUST, that a refusal is of this leader and newer than its
 # heartbeat, is not missed alone while refusals are true.
 # "files", "disk" and "record" are the suites that tear and damage files; they have no seeds.
-# Neither have the unit suites of the store, whose names begin with "store_", and "needs".
-# Neither have "pool" and the unit suites of the store, whose names begin with "store_".
+# Neither have "needs", "pool" and the unit suites of the store, whose names begin with "store_".
 rows() {
 	cat <<'ROWS'
 none|election|1000|nothing
@@ -266,6 +265,7 @@ S30_RESUME|store_schedule|0|new hosting makes up for no tick
 S30_DELETED|store_schedule|0|a deleted function's tick is void
 S30_RESTORE|store_schedule|0|a restore makes up for no tick
 S30_REFUSED|store_schedule|0|a refused tick is tried again
+S30_LATE|store_schedule|0|a late command loses no tick
 S30_TURNS|store_schedule|0|functions take turns in a quota
 S30_IDLE|store_schedule|0|no timer runs without schedules
 S31_ONCE|store_retries|0|a failed run counts once

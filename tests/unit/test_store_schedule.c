@@ -253,6 +253,34 @@ START_TEST(ticks_are_skipped_while_the_last_job_runs)
 }
 END_TEST
 
+/* The leader has looked at the new minute before it applies the command. */
+START_TEST(a_schedule_from_just_before_a_tick_gets_that_tick)
+{
+	begin_at_midnight();
+	EXPECT(scheduled("other", "@daily", QUICK), OK);
+	sim.sync_us = MS(500);
+	set_clocks(1 * MINUTE - 50);
+	EXPECT(scheduled("f", EVERY, QUICK), OK);
+	PASS(10 * SECOND);
+	EXPECT_TICKS("1");
+	sim_deinit();
+}
+END_TEST
+
+START_TEST(a_job_that_ends_just_before_a_tick_does_not_skip_it)
+{
+	begin_at_midnight();
+	EXPECT(scheduled("f", EVERY, "8000 1 x"), OK);
+	visit(1 * MINUTE);
+	sim.sync_us = MS(500);
+	set_clocks(2 * MINUTE - 7 * SECOND - 100);
+	PASS(20 * SECOND);
+	ck_assert_uint_lt(job_at(0)->ended, MIDNIGHT + 2 * MINUTE);
+	EXPECT_TICKS("1 2");
+	sim_deinit();
+}
+END_TEST
+
 START_TEST(one_job_stands_for_the_ticks_of_an_outage)
 {
 	begin_at_midnight();
@@ -422,6 +450,8 @@ SUITE_MAIN("schedules", a_tick_makes_a_job_of_the_newest_version_for_the_owner,
 	   a_schedule_waits_for_the_format, no_timer_runs_without_a_schedule,
 	   the_state_takes_a_tick_once, a_deleted_function_leaves_its_name_no_tick,
 	   ticks_are_skipped_while_the_last_job_runs,
+	   a_schedule_from_just_before_a_tick_gets_that_tick,
+	   a_job_that_ends_just_before_a_tick_does_not_skip_it,
 	   one_job_stands_for_the_ticks_of_an_outage, a_new_schedule_makes_up_for_no_tick,
 	   a_schedule_goes_on_when_the_clock_comes_back,
 	   a_schedule_that_was_set_by_a_wrong_clock_goes_on, a_schedule_needs_hosting,

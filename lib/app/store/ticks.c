@@ -9,10 +9,10 @@
 #include "app/store/store_int.h"
 #include "base/siphash.h"
 
-#define AGAIN_MS 5000 /* until a refused tick is tried again */
+#define AGAIN_MS 5000 /* until a further look within a minute */
 #define STEP_MAX 100  /* jobs of one step, so that the loop goes on between them */
 
-/* The store draws no random numbers, but its seed is one. */
+/* The store has no source of random bytes, so the id is a hash under its random seed. */
 static struct jsl_queue_id new_id(const struct jsl_store *s,
 				  const struct jsl_state_version *v)
 {
@@ -53,6 +53,12 @@ static bool submit(struct jsl_store *s, const struct jsl_state_version *v, uint6
 	return !w.replied;
 }
 
+static void look_again(struct jsl_store *s)
+{
+	if (s->session.ticks.again_at == 0)
+		s->session.ticks.again_at = jsl_store__now(s) + AGAIN_MS;
+}
+
 /* The function may have changed since it was found to be due. */
 static void serve_function(struct jsl_store *s, const char *name)
 {
@@ -62,7 +68,7 @@ static void serve_function(struct jsl_store *s, const char *name)
 	if (tick.minute != 0 && jsl_schedule_is_active(&s->state, settings) &&
 	    !submit(s, jsl_state_function(&s->state, name, 0), tick.minute) &&
 	    JSL_RULE(S30_REFUSED))
-		s->session.ticks.again_at = jsl_store__now(s) + AGAIN_MS;
+		look_again(s);
 }
 
 /* The order lets the functions of an owner take turns if they exceed its quota. */
@@ -130,12 +136,28 @@ uint64_t jsl_store__ticks_due(const struct jsl_store *s)
 	return ticks->again_at != 0 ? jsl_min(at, ticks->again_at) : at;
 }
 
+/* The function whose schedule @e may concern, or NULL. */
+static const char *function_of(const struct jsl_state_effect *e)
+{
+	if (e->stored != NULL && e->stored->job->has_scheduled)
+		return e->stored->job->function;
+	return e->version != NULL ? e->version->meta->name : NULL;
+}
+
+/* A command of the last minute may make a tick due after the look of this minute. */
 void jsl_store__ticks_applied(struct jsl_store *s, const struct jsl_state_effect *e)
 {
-	if (e->touched_owner != 0 ||
-	    (e->version != NULL &&
-	     jsl_state_settings(&s->state, e->version->meta->name)->schedule != NULL))
-		s->session.ticks.is_idle = false;
+	const char *name = function_of(e);
+	const Store__Settings *settings =
+		name != NULL ? jsl_state_settings(&s->state, name) : NULL;
+
+	if (e->touched_owner == 0 && (settings == NULL || settings->schedule == NULL))
+		return;
+	s->session.ticks.is_idle = false;
+	if ((settings == NULL ||
+	     jsl_schedule_due(&s->state, settings, s->time.wall_ms).minute != 0) &&
+	    JSL_RULE(S30_LATE))
+		look_again(s);
 }
 
 void jsl_store__ticks_close(struct jsl_store *s)
