@@ -46,6 +46,7 @@ class Run:
         self.rng = Random(seed)
         self.faults: dict[int, list[str]] = collections.defaultdict(list)
         self.outages: list[tuple[float, float]] = []  # until the cluster was whole again
+        self.killed = 0
 
     def heal(self, since: float) -> None:
         wait_for('a whole cluster', is_whole)
@@ -57,6 +58,7 @@ class Run:
         sleep_until(tick + after_s)
         since = time.time()
         stop(leaders, SIGKILL)
+        self.killed += len(leaders)
         self.faults[tick] += [f'{node.name} killed at {since - tick:+.3f} s' for node in leaders]
         time.sleep(self.rng.uniform(0, 3))
         start(leaders)
@@ -118,16 +120,17 @@ class Run:
             skipped = any(seconds(job['created']) < tick <= seconds(job['ended']) for job in jobs)
             missed = any(since < tick + 60 < until for since, until in self.outages)
             same(f'a reason why the tick {tick} has no job', True, skipped or missed)
-        print(f'ok: {len(ticks)} ticks, {len(jobs)} jobs, {len(self.outages) - 1} killed leaders, '
+        print(f'ok: {len(ticks)} ticks, {len(jobs)} jobs, {self.killed} killed leaders, '
               'one stop of all nodes')
 
 
 def main() -> None:
     parser = argparse.ArgumentParser('schedule.sh', description=__doc__)
-    parser.add_argument('minutes', type=int, choices=range(4, 1000), metavar='MINUTES',
-                        help='the number of ticks, from 4')
+    parser.add_argument('minutes', type=int, metavar='MINUTES', help='the number of ticks')
     parser.add_argument('--seed', type=int, default=Random().randrange(100_000))
     args = parser.parse_args()
+    if not 4 <= args.minutes < 1000:
+        parser.error('MINUTES must be 4 to 999')
     print(f'schedule.sh {args.minutes} --seed {args.seed}')
     Run(args.seed).run(args.minutes)
 
