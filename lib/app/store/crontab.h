@@ -14,7 +14,7 @@
 #define JSL_CRONTAB_TEXT_MAX 200 /* bytes */
 #define JSL_CRONTAB_WHY_MAX  160
 
-/* A bit for each value. It has ticks without end. */
+/* A bit for each value. A parsed schedule always has a next tick. */
 struct jsl_crontab {
 	uint64_t minutes, hours, days, months;
 	uint64_t weekdays; /* Sunday is 0 */

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Schedules (S30) under the faults of test_sim_store, which are densest around the ticks.
- * Meanwhile the owner stores new versions, and loses and regains `hosting`. Once all
- *nodes are down for up to three hours. The clocks of the nodes differ, and in each second
- *seed one voter's is wrong by days or years.
+ * Meanwhile the owner stores new versions, and loses and regains `hosting`. Each seed has
+ * one outage of all nodes, of up to three hours. The clocks of the nodes differ. In even
+ * seeds, the clock of one voter is wrong by days or years.
  *
  * The jobs must agree with T16. After the faults all clocks are right, and each tick must
  * get its job again.
