@@ -78,8 +78,9 @@ final class ServerAnswer {
 		return state == State.TO_CLOSE;
 	}
 
+	/** Simple servers answer HEAD with a body, which would reach the next call. */
 	boolean keepsConnection() {
-		return !closes;
+		return !closes && !isForHead;
 	}
 
 	boolean hasLocation() {

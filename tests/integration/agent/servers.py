@@ -96,8 +96,10 @@ def check_answers(java: Server) -> None:
             if was_kept or not is_kept:
                 break
         same(f'the connection after {raw!r}', is_kept, was_kept)
+    before = java.body('/connection')
     same('HEAD', '', java.body('/raw', (f.METHOD, b'HEAD'),
                                (f.BODY, OK + b'Content-Length: 9\r\n\r\n')))
+    same('the connection after HEAD', False, java.body('/connection') == before)
     same('a body up to the close', 'all', java.body('/raw-close', (f.BODY, OK + b'\r\nall')))
     for raw, outcome, message in DEFECTS:
         java.fails('/raw-close', outcome, message, (f.BODY, raw))
