@@ -4,6 +4,7 @@ package jsl.agent;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.ProtocolException;
+import java.net.SocketOption;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
@@ -136,6 +137,24 @@ final class ServerLink {
 
 			if (answer.isWhole())
 				deliver(!hasExcess && answer.keepsConnection() && request.isSent());
+			else
+				acknowledge();
+		}
+	}
+
+	/**
+	 * A server without TCP_NODELAY, such as the JDK's, holds the rest of its answer back until
+	 * this part is acknowledged. The kernel would wait 40 ms with that. The option is found by
+	 * its name, because a JDK may lack the module jdk.net.
+	 */
+	@SuppressWarnings("unchecked")
+	private void acknowledge() {
+		try {
+			for (SocketOption<?> option : socket.supportedOptions())
+				if (option.name().equals("TCP_QUICKACK"))
+					socket.setOption((SocketOption<Boolean>)option, true);
+		} catch (IOException e) {
+			/* the answer comes later */
 		}
 	}
 
