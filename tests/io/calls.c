@@ -92,6 +92,17 @@ static void other_sockets(void)
 			}
 }
 
+/** A pair for datagrams could send to any Unix socket that the file system shows. */
+static void other_pairs(void)
+{
+	int pair[2];
+
+	for (int type = 0; type <= SOCK_PACKET; type++)
+		if (type != SOCK_STREAM)
+			DENIED(socketpair, AF_UNIX, type | SOCK_CLOEXEC, 0, pair);
+	DENIED(socketpair, AF_INET, SOCK_STREAM, 0, pair);
+}
+
 /** Descriptor 0 is no socket, so a call that passes the filter fails with ENOTSOCK. */
 static void other_uses_of_sockets(void)
 {
@@ -257,6 +268,7 @@ int main(int argc, char **argv)
 	allowed();
 	if (argc > 0 && strstr(argv[0], "/socket-calls") != NULL) {
 		other_sockets();
+		other_pairs();
 		other_uses_of_sockets();
 	} else {
 		sockets();

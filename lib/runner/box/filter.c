@@ -66,11 +66,27 @@ static void add_table(struct draft *d, const struct box_table *t)
 	}
 }
 
-static void add_socket(struct draft *d, const struct box_socket *s, int protocol)
+static struct scmp_arg_cmp of_type(int type)
 {
 	const uint32_t flags = SOCK_CLOEXEC | SOCK_NONBLOCK;
-	const struct scmp_arg_cmp tests[] = {equal(0, s->family),
-					     masked(1, ~flags, (uint32_t)s->type),
+
+	return masked(1, ~flags, (uint32_t)type);
+}
+
+/**
+ * Java closes a channel with the help of such a pair (preClose). Where connect and sendto
+ * are allowed, a pair for datagrams could reach each Unix socket in the file system.
+ */
+static void add_pairs(struct draft *d, bool only_streams)
+{
+	const struct scmp_arg_cmp tests[] = {equal(0, AF_UNIX), of_type(SOCK_STREAM)};
+
+	add(d, SCMP_ACT_ALLOW, "socketpair", only_streams ? 2 : 1, tests);
+}
+
+static void add_socket(struct draft *d, const struct box_socket *s, int protocol)
+{
+	const struct scmp_arg_cmp tests[] = {equal(0, s->family), of_type(s->type),
 					     equal(2, protocol)};
 
 	add(d, SCMP_ACT_ALLOW, "socket", JSL_COUNT(tests), tests);
@@ -117,6 +133,7 @@ int box_filter_load(const struct box_opts *o, int *ret_listener)
 	d.err = seccomp_attr_set(d.filter, SCMP_FLTATR_ACT_BADARCH,
 				 SCMP_ACT_ERRNO(EPERM));
 	add_table(&d, &box_table);
+	add_pairs(&d, o->sockets);
 	for (const char *const *c = box_missing; *c != NULL; c++)
 		add(&d, SCMP_ACT_ERRNO(ENOSYS), *c, 0, NULL);
 	if (o->sockets)

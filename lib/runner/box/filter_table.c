@@ -4,7 +4,7 @@
  * JDK 17 and JDK 25 (G1 and Serial): start, javac, files, channels, threads, collections,
  * child processes, management beans, logging, fonts. A group also has the calls that the
  * C library may use instead of a measured one. Names that an architecture lacks are
- * skipped.
+ * skipped. filter.c adds socketpair.
  *
  * Some calls are left out on purpose, although programs could want them: sockets, which
  * filter_sockets.c adds for some boxes; file locks, leases and inotify, because all boxes
@@ -21,7 +21,6 @@
 #include <linux/sched.h>
 #include <sys/ioctl.h>
 #include <sys/prctl.h>
-#include <sys/socket.h>
 
 #include "base/util.h"
 
@@ -90,8 +89,6 @@ static const struct box_condition conditions[] = {
 	{"clone", 0, NAMESPACES, 0, "threads and processes, no namespaces"},
 	{"prlimit64", 0, BOX_WHOLE, 0,
 	 "its own limits; those of jsl-box are not its own"},
-	{"socketpair", 0, BOX_WHOLE, AF_UNIX,
-	 "channels close descriptors by one (preClose)"},
 	{"prctl", 0, BOX_WHOLE, PR_SET_NAME, "names of threads"},
 	{"prctl", 0, BOX_WHOLE, PR_GET_NAME, "names of threads"},
 	{"prctl", 0, BOX_WHOLE, NAME_MAPPINGS, "names of mappings"},
