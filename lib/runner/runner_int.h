@@ -88,6 +88,7 @@ enum jsl_runner__vm_state {
 struct jsl_runner__service {
 	struct jsl_box_gauges *gauges; /* mapped; NULL: the JVM is no instance */
 	bool idle;		       /* it has had no call for a while */
+	bool freezes;		       /* while it is idle */
 	uint64_t owner, share;
 	double part;			 /* of its owner's share */
 	uint32_t weight;		 /* as its control group has it */

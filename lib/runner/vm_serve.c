@@ -6,7 +6,8 @@
  * W8: instances have a lower priority than the peer. With control groups, all that are
  * awake together weigh less than one job. Their owners divide that weight by their
  * shares, and an owner's instances get equal parts. Weights do this without a tree of
- * groups, which a JVM that started ahead could not enter with its memory.
+ * groups, which a JVM that started ahead could not enter with its memory. Idle instances
+ * that are not frozen can still compute, so they divide a smaller weight in the same way.
  */
 
 #include "config.h"
@@ -21,18 +22,19 @@
 #include "runner/runner_int.h"
 
 enum {
-	ALL_WEIGHT = JSL_RUNNER__CGROUP_WEIGHT * 3 / 4,
+	AWAKE_WEIGHT = JSL_RUNNER__CGROUP_WEIGHT * 3 / 4,
+	IDLE_WEIGHT = JSL_RUNNER__CGROUP_WEIGHT / 4,
 	REWEIGH_MS = 50 /* keeps the control groups out of the way of a call */
 };
 
-static bool is_awake(const struct jsl_runner__vm *vm)
+/** True if @vm is an instance that can compute, and is @idle or else awake. */
+static bool competes(const struct jsl_runner__vm *vm, bool idle)
 {
-	return vm->service.gauges != NULL && !vm->service.idle &&
-	       vm->state == JSL_VM_BUSY;
+	return vm->service.gauges != NULL && vm->state == JSL_VM_BUSY &&
+	       vm->service.idle == idle && (!idle || !vm->service.freezes);
 }
 
-/** Count the instances of @owner that are awake. */
-static uint32_t count_awake(const struct jsl_runner *r, uint64_t owner)
+static uint32_t count_competing(const struct jsl_runner *r, uint64_t owner, bool idle)
 {
 	uint32_t n = 0;
 
@@ -40,7 +42,7 @@ static uint32_t count_awake(const struct jsl_runner *r, uint64_t owner)
 		const struct jsl_runner__vm *vm =
 			jsl_container_of(it, struct jsl_runner__vm, link);
 
-		n += is_awake(vm) && vm->service.owner == owner;
+		n += competes(vm, idle) && vm->service.owner == owner;
 	}
 	return n;
 }
@@ -54,28 +56,35 @@ static void set_weight(struct jsl_runner__vm *vm, uint32_t weight)
 	jsl_runner__cgroup_set_weight(&vm->service.group, &vm->r->cpu_groups, weight);
 }
 
-void jsl_runner__reweigh(evutil_socket_t fd, short what, void *arg)
+static void divide(struct jsl_runner *r, bool idle, uint32_t weight)
 {
-	struct jsl_runner *r = arg;
 	double sum = 0;
 
-	(void)fd;
-	(void)what;
 	jsl_list_foreach (it, &r->vms) {
 		struct jsl_runner__vm *vm =
 			jsl_container_of(it, struct jsl_runner__vm, link);
 		struct jsl_runner__service *s = &vm->service;
 
-		s->part = is_awake(vm) ? (double)s->share / count_awake(r, s->owner) : 0;
+		if (!competes(vm, idle))
+			continue;
+		s->part = (double)s->share / count_competing(r, s->owner, idle);
 		sum += s->part;
 	}
 	jsl_list_foreach (it, &r->vms) {
 		struct jsl_runner__vm *vm =
 			jsl_container_of(it, struct jsl_runner__vm, link);
 
-		if (is_awake(vm))
-			set_weight(vm, (uint32_t)(ALL_WEIGHT * vm->service.part / sum));
+		if (competes(vm, idle))
+			set_weight(vm, (uint32_t)(weight * vm->service.part / sum));
 	}
+}
+
+void jsl_runner__reweigh(evutil_socket_t fd, short what, void *arg)
+{
+	(void)fd;
+	(void)what;
+	divide(arg, false, AWAKE_WEIGHT);
+	divide(arg, true, IDLE_WEIGHT);
 }
 
 static void reweigh_soon(struct jsl_runner *r)
@@ -139,6 +148,7 @@ int jsl_runner__vm_serve(struct jsl_runner__vm *vm, struct jsl_runner_job *job,
 	int err;
 
 	jsl_runner__instance_room(&vm->profile, opts->concurrency, &classes.room, &pids);
+	s->freezes = jsl_runner__sockets_allow_freezing(&job->sockets);
 	s->owner = opts->owner;
 	s->share = jsl_max(opts->share, 1);
 	s->weight = JSL_RUNNER__CGROUP_WEIGHT;
@@ -165,7 +175,7 @@ void jsl_runner__vm_set_idle(struct jsl_runner__vm *vm, bool idle)
 	if (vm->service.idle == idle)
 		return;
 	vm->service.idle = idle;
-	if (jsl_runner__sockets_allow_freezing(&vm->job->sockets))
+	if (vm->service.freezes)
 		jsl_runner__vm_tell(vm, idle ? JSL_BOX_FREEZE : JSL_BOX_THAW, 0);
 	reweigh_soon(vm->r);
 }

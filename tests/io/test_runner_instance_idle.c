@@ -236,9 +236,42 @@ START_TEST(w8_owners_share_the_cpu_by_their_shares)
 }
 END_TEST
 
+/* Otherwise an owner could collect a whole weight with each of its instances. */
+START_TEST(w8_idle_instances_that_are_not_frozen_share_the_cpu)
+{
+	static const char *const network[] = {"db.test:5432"};
+	struct instance t[] = {{.opts = {.owner = 1, .share = 1}},
+			       {.opts = {.owner = 1, .share = 1}},
+			       {.opts = {.owner = 2, .share = 3}}};
+	struct jsl_runner_opts opts = JSL_RUNNER_OPTS_INIT;
+	struct answer a;
+	struct fixture f;
+
+	opts.cgroup = JSL_CGROUP_AUTO;
+	opts.limits.wall_ms = 1000000;
+	opts.network = network;
+	opts.n_network = 1;
+	if (!fixture_init_opts(&f, &opts))
+		return;
+	f.network = network;
+	f.n_network = 1;
+	for (size_t i = 0; i < JSL_COUNT(t); i++)
+		instance_start(&t[i], &f, spinner);
+	expect_weight(&t[0], 32);
+	expect_weight(&t[2], 192);
+	send_get(&t[2], "/hang", &a);
+	expect_weight(&t[2], 768);
+	expect_weight(&t[1], 128);
+	fixture_deinit(&f);
+	for (size_t i = 0; i < JSL_COUNT(t); i++)
+		jsl_instance_free(t[i].i);
+}
+END_TEST
+
 SUITE_MAIN("runner instance idle", w7_an_idle_instance_is_frozen,
 	   w7_an_idle_instance_is_frozen_in_a_control_group,
 	   w7_an_idle_instance_is_frozen_without_a_sandbox,
 	   w7_child_processes_freeze_and_end_with_their_instance,
 	   w5_a_call_that_a_killed_jvm_never_read_is_given_back,
-	   w8_owners_share_the_cpu_by_their_shares)
+	   w8_owners_share_the_cpu_by_their_shares,
+	   w8_idle_instances_that_are_not_frozen_share_the_cpu)
