@@ -24,7 +24,6 @@
 #define CONNECTION_FDS 2
 #define PAUSE_US       100000  /* of the listeners, when descriptors or memory run out */
 #define QUIET_US       1000000 /* between two notes about a destination */
-#define LAST_ACCEPTS   16      /* of each listener, at the end of the sandbox */
 #define NOTE_MAX       1024
 
 void jsl_runner__gate_note(struct jsl_runner__gate *gate, const char *format, ...)
@@ -158,8 +157,7 @@ static void on_acceptable(struct jsl_io_watch *w, uint32_t events)
 	(void)events;
 	if (err == 0 || err == -EAGAIN || err == -ECONNABORTED)
 		return;
-	/* The connection stays in the backlog. Without a pause the loop would spin on it.
-	 */
+	/* The connection stays in the backlog, so the loop would spin without a pause. */
 	jsl_runner__gate_note(gate, "has to wait for the worker: %s", jsl_strerror(err));
 	pause_gate(gate);
 }
@@ -179,8 +177,9 @@ static void close_gate(struct jsl_runner__gate *gate)
 {
 	struct jsl_runner__relay *relay = gate->relay;
 
-	for (int i = 0; i < LAST_ACCEPTS && accept_one(gate) == 0; i++)
-		continue;
+	for (size_t n = relay->n_connections; n < JSL_RUNNER__CONNECTIONS_MAX; n++)
+		if (accept_one(gate) < 0)
+			break;
 	jsl_io_watch_close(relay->watches, &gate->listener);
 	relay->net->free_fds++;
 }
@@ -277,7 +276,7 @@ void jsl_runner__relay_free(struct jsl_runner__relay *relay)
 			jsl_container_of(it, struct jsl_runner__connection, link);
 
 		if (c->program.state == JSL_SIDE_ENDED)
-			jsl_runner__connection_free(c, c->broken);
+			jsl_runner__copy_settle(c);
 	}
 	/* A refused connection may have activated the timer. */
 	event_del(&relay->timer);

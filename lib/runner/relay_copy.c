@@ -7,6 +7,9 @@
  * A message that fits changes neither epoll nor a timer. The end of one direction leaves
  * the other open. A reset follows the bytes that came before it. As without a relay, it
  * discards those for which the reader has had no room.
+ *
+ * A closed socket would keep its unsent bytes in the kernel, outside all bounds of the
+ * relay. So a connection counts until the server has taken them.
  */
 
 #include "config.h"
@@ -16,8 +19,13 @@
 #include <netinet/tcp.h>
 #include <sys/socket.h>
 
+#include <linux/sock_diag.h>
+
 #include "base/util.h"
 #include "runner/relay_int.h"
+
+#define LEFT_BYTES_MAX 16384 /* of the kernel's memory that a closed socket may keep */
+#define LOOK_AGAIN_S   1     /* at those bytes: no event tells when they have left */
 
 void jsl_runner__copy_prepare(int fd)
 {
@@ -27,12 +35,10 @@ void jsl_runner__copy_prepare(int fd)
 		{IPPROTO_TCP, TCP_NODELAY, 1},
 		/* Otherwise an urgent byte would be lost. */
 		{SOL_SOCKET, SO_OOBINLINE, 1},
-		/* The kernel doubles these. Without them, each could grow to megabytes.
-		 */
+		/* The kernel doubles these. Its defaults grow to megabytes. */
 		{SOL_SOCKET, SO_RCVBUF, 192 << 10},
 		{SOL_SOCKET, SO_SNDBUF, 128 << 10},
-		/* A NAT keeps an idle connection, and a lost one ends within two minutes.
-		 */
+		/* Probes keep a NAT open, and end a lost connection in two minutes. */
 		{SOL_SOCKET, SO_KEEPALIVE, 1},
 		{IPPROTO_TCP, TCP_KEEPIDLE, 60},
 		{IPPROTO_TCP, TCP_KEEPINTVL, 10},
@@ -51,8 +57,7 @@ static struct jsl_runner__side *other(struct jsl_runner__side *side)
 	return side == &c->program ? &c->server : &c->program;
 }
 
-/* The socket of @side takes no more bytes. Those that it has received can still be read.
- */
+/* The socket of @side takes no more bytes, but its received ones can still be read. */
 static void mark_failed(struct jsl_runner__side *side)
 {
 	side->connection->broken = true;
@@ -116,17 +121,32 @@ static int watch(struct jsl_runner__side *side)
 	return jsl_io_watch_set(side->connection->relay->watches, &side->watch, in | out);
 }
 
-/* Frees the connection if it has nothing left to copy, or else waits for its sockets. */
-static void settle(struct jsl_runner__connection *c)
+static bool holds_bytes(const struct jsl_runner__side *side)
 {
-	const struct timeval linger = {.tv_sec = JSL_RUNNER__LINGER_S};
+	uint32_t info[SK_MEMINFO_VARS] = {0};
+	socklen_t len = sizeof(info);
 
-	if (c->program.state == JSL_SIDE_ENDED &&
-	    (c->server.state == JSL_SIDE_ENDED || c->relay->lingers))
+	(void)getsockopt(side->watch.fd, SOL_SOCKET, SO_MEMINFO, info, &len);
+	return info[SK_MEMINFO_WMEM_QUEUED] > LEFT_BYTES_MAX;
+}
+
+/* A timer that is running stays as it is. Returns false without memory. */
+static bool start_timer(struct jsl_runner__connection *c, int seconds)
+{
+	return evtimer_pending(&c->timer, NULL) ||
+	       event_add(&c->timer, &(struct timeval){.tv_sec = seconds}) == 0;
+}
+
+void jsl_runner__copy_settle(struct jsl_runner__connection *c)
+{
+	bool ended = c->program.state == JSL_SIDE_ENDED &&
+		     (c->server.state == JSL_SIDE_ENDED || c->relay->lingers);
+
+	if (ended && (c->broken || !holds_bytes(&c->server)))
 		jsl_runner__connection_free(c, c->broken);
 	else if (watch(&c->program) < 0 || watch(&c->server) < 0 ||
-		 (c->broken && !evtimer_pending(&c->timer, NULL) &&
-		  event_add(&c->timer, &linger) < 0))
+		 (c->broken && !start_timer(c, JSL_RUNNER__LINGER_S)) ||
+		 (ended && !start_timer(c, LOOK_AGAIN_S)))
 		jsl_runner__connection_free(c, true);
 }
 
@@ -141,15 +161,20 @@ static void on_ready(struct jsl_io_watch *w, uint32_t events)
 		copy_chunk(other(side));
 	if ((events & ~(uint32_t)EPOLLOUT) != 0 && side->state == JSL_SIDE_READING)
 		copy_chunk(side);
-	settle(side->connection);
+	jsl_runner__copy_settle(side->connection);
 }
 
-/* The other end has not taken the bytes that came before a reset. */
 static void on_timeout(evutil_socket_t fd, short what, void *arg)
 {
+	struct jsl_runner__connection *c = arg;
+
 	(void)fd;
 	(void)what;
-	jsl_runner__connection_free(arg, true);
+	/* The other end has not taken the bytes that came before a reset. */
+	if (c->broken)
+		jsl_runner__connection_free(c, true);
+	else
+		jsl_runner__copy_settle(c);
 }
 
 void jsl_runner__copy(struct jsl_runner__connection *c)
@@ -159,5 +184,5 @@ void jsl_runner__copy(struct jsl_runner__connection *c)
 	c->program.watch.ready = c->server.watch.ready = on_ready;
 	if (c->broken)
 		mark_failed(&c->server);
-	settle(c);
+	jsl_runner__copy_settle(c);
 }

@@ -82,5 +82,7 @@ void jsl_runner__dial(struct jsl_runner__connection *c);
 void jsl_runner__copy_prepare(int fd);
 /** Copy until both directions have ended. This may free @c. */
 void jsl_runner__copy(struct jsl_runner__connection *c);
+/** Free @c if it has nothing left to copy, or else wait for its sockets. */
+void jsl_runner__copy_settle(struct jsl_runner__connection *c);
 
 #endif

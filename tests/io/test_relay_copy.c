@@ -267,18 +267,89 @@ END_TEST
 
 START_TEST(delivers_what_a_program_wrote_before_its_end)
 {
-	struct ends e;
+	enum { CONNECTIONS = 40 }; /* all are still in the backlog */
 
 	world_init();
-	e.program = enter_backlog(&world.box);
-	put(e.program, "event");
-	close(e.program);
+	for (int i = 0; i < CONNECTIONS; i++) {
+		int program = enter_backlog(&world.box);
+
+		put(program, "event");
+		close(program);
+	}
 	sandbox_end(&world.box);
-	e.server = accept_from(world.listener);
-	expect(e.server, "event");
-	expect_end(e.server, 0);
+	for (int i = 0; i < CONNECTIONS; i++) {
+		int server = accept_from(world.listener);
+
+		expect(server, "event");
+		expect_end(server, 0);
+		close(server);
+	}
 	RUN_UNTIL(world.base, jsl_list_empty(&world.net.relays));
-	close(e.server);
+	world_deinit();
+}
+END_TEST
+
+/* Both ends shut down, and the relay's socket keeps most of the program's bytes. */
+static struct stream leave_bytes(void)
+{
+	const int small = 4096;
+	struct stream up = {0};
+	struct ends e;
+
+	ck_assert_int_eq(
+		setsockopt(world.listener, SOL_SOCKET, SO_RCVBUF, &small, sizeof(small)),
+		0);
+	e = open_ends(&world.box);
+	up.from = e.program;
+	up.to = e.server;
+	ck_assert_int_eq(shutdown(e.server, SHUT_WR), 0);
+	expect_end(e.program, 0);
+	RUN_UNTIL(world.base, up.sent >= JSL_RUNNER__CHUNK_BYTES || !send_some(&up));
+	close(e.program);
+	RUN_UNTIL(world.base,
+		  world.stats.relay_open == 0 || evtimer_pending(world.timer, NULL));
+	ck_assert_uint_eq(world.stats.relay_open, 1);
+	return up;
+}
+
+static bool has_received_all(struct stream *s)
+{
+	receive_some(s);
+	return s->received == s->sent;
+}
+
+/* Lets the relay look at its last connection again. */
+static bool is_released(void)
+{
+	if (world.stats.relay_open > 0)
+		event_active(world.timer, EV_TIMEOUT, 0);
+	return world.stats.relay_open == 0;
+}
+
+START_TEST(counts_an_ended_connection_until_the_server_has_its_bytes)
+{
+	struct stream up;
+
+	world_init();
+	up = leave_bytes();
+	event_active(world.timer, EV_TIMEOUT, 0);
+	wait_until_idle(NULL);
+	event_base_loop(world.base, EVLOOP_NONBLOCK);
+	ck_assert_uint_eq(world.stats.relay_open, 1);
+	RUN_UNTIL(world.base, has_received_all(&up));
+	expect_end(up.to, 0);
+	RUN_UNTIL(world.base, is_released());
+	close(up.to);
+
+	up = leave_bytes();
+	reset(up.to);
+	RUN_UNTIL(world.base, is_released());
+
+	up = leave_bytes();
+	sandbox_end(&world.box);
+	ck_assert_uint_eq(world.stats.relay_open, 1);
+	jsl_runner__relays_end(&world.net);
+	close(up.to);
 	world_deinit();
 }
 END_TEST
@@ -308,4 +379,6 @@ SUITE_MAIN("relay_copy", changes_neither_epoll_nor_a_timer_for_a_message,
 	   passes_a_reset_on_after_the_last_bytes, notices_a_reset_after_a_half_close,
 	   gives_up_a_reader_that_sleeps_after_a_reset,
 	   serves_a_part_of_the_connections_in_each_pass,
-	   delivers_what_a_program_wrote_before_its_end, closes_all_with_the_sandbox)
+	   delivers_what_a_program_wrote_before_its_end,
+	   counts_an_ended_connection_until_the_server_has_its_bytes,
+	   closes_all_with_the_sandbox)
