@@ -19,8 +19,7 @@
 #define JSL_DESTINATION_WHY_MAX (2 * JSL_DESTINATION_TEXT_MAX + 200)
 
 struct jsl_destination {
-	/* Only a-z, 0-9 and . - _, and no - at the start: safe in a file or an argument.
-	 */
+	/* Only a-z, 0-9 and . - _, and no - at the start. So it is safe in a file. */
 	char host[JSL_DESTINATION_HOST_MAX + 1];
 	uint16_t port; /* never 0 */
 };

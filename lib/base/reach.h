@@ -21,8 +21,7 @@ struct jsl_reach {
 	bool reserved;	      /* a node of the cluster listens there */
 };
 
-/** Returns NULL if it is allowed. Otherwise says what it is, as in "a private address".
- */
+/** Returns NULL if the address is allowed, or its kind, as in "a private address". */
 const char *jsl_reach_refusal(const struct jsl_reach *reach);
 
 /**

@@ -15,8 +15,8 @@
 struct jsl_io_watches {
 	int fd;
 	struct event *ev;
-	struct epoll_event
-		turn[JSL_IO_WATCH_TURN]; /* data.ptr is NULL once it is closed */
+	/* The events of this turn. Closing a watch clears its data.ptr. */
+	struct epoll_event turn[JSL_IO_WATCH_TURN];
 	int n_turn;
 };
 

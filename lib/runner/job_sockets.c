@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Refuses a job whose sockets the operator does not allow, and lists the layers of
- * isolation of the others. A gateway checks a request by
- * its own configuration, but only the runner's options count.
+ * isolation of the others. A gateway checks a request by its own configuration, but only
+ * the runner's options count.
  */
 
 #include "config.h"

@@ -29,8 +29,7 @@ struct lookup {
 	char host[];
 };
 
-/* A quarter of the descriptors, so that sandboxes, links and the journal never lack one.
- */
+/* A quarter of the descriptors. Sandboxes, links and the journal need the others. */
 static size_t most_fds(void)
 {
 	struct rlimit limit;

@@ -19,8 +19,7 @@
 #include "runner/relay_int.h"
 
 #define WAIT_S	  30 /* for the name server, and for the last address */
-#define ATTEMPT_S 4  /* for each other address; the kernel sends three SYNs in this time \
-		      */
+#define ATTEMPT_S 4  /* for each other address: enough for three SYNs */
 
 static void fail(struct jsl_runner__connection *c, const char *step, const char *why)
 {

@@ -349,8 +349,7 @@ static bool is_resting(const struct jsl_runner *r)
 	return !r->warm && jsl_list_empty(&r->active) && jsl_runner__fit_is(r);
 }
 
-/** True if @vm was made for a job that has gone. Its files may vanish during its start.
- */
+/** True if the job of @vm has gone. Its files may vanish during its start. */
 static bool is_orphan(const struct jsl_runner *r, const struct jsl_runner__vm *vm)
 {
 	return jsl_runner__profile_is_custom(&vm->profile) &&

@@ -416,8 +416,7 @@ void daemon_node_opts(struct daemon_node *n, struct jsl_node_opts *ret_opts)
 
 void daemon_announce(struct daemon_node *n, struct jsl_addr http)
 {
-	/* It cannot fail: a bound address has a port, and the node has at most one other.
-	 */
+	/* It cannot fail: the address has a port, and the node has room for it. */
 	(void)jsl_node_announce(n->node, &http);
 }
 

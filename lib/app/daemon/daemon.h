@@ -103,8 +103,7 @@ void daemon_log(struct daemon_node *n, enum jsl_log_level level, const char *tex
 /** Fill in the options, with callbacks that log the events of the node. */
 void daemon_node_opts(struct daemon_node *n, struct jsl_node_opts *ret_opts);
 
-/** Tell the cluster that @n serves HTTP at @http, so that no function reaches it (W12).
- */
+/** Announce the HTTP address of @n, so that no function reaches it (W12). */
 void daemon_announce(struct daemon_node *n, struct jsl_addr http);
 
 /** The configured nodes, for jsl_node_opts. Returns an array of *@ret_n (given), or NULL.

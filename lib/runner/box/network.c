@@ -49,8 +49,7 @@ static void take_loopback_down(void)
 static void tune(void)
 {
 	static const char *const settings[][2] = {
-		/* Bytes: least, first, most. A buffer must hold several packets of 64 KB.
-		 */
+		/* Minimum, default and maximum in bytes. A packet has up to 64 KB. */
 		{"/proc/sys/net/ipv4/tcp_rmem", "4096 131072 262144"},
 		{"/proc/sys/net/ipv4/tcp_wmem", "4096 16384 262144"},
 		/* Connections in TIME_WAIT do not count as sockets. */
