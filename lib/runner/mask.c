@@ -15,7 +15,10 @@
 #include "runner/mask.h"
 #include "runner/vm_frame.h"
 
+enum { BLOCK = 1024 }; /* bytes that are searched before their values are overwritten */
+
 struct node {
+	uint32_t len;
 	uint32_t children, n_children; /* the first one, and their number */
 	uint32_t fallback;	       /* the longest other node that ends this one */
 	uint32_t match_len;	       /* of the longest value that ends this one, or 0 */
@@ -98,6 +101,7 @@ static uint32_t add_child(struct jsl_runner__mask *m, uint32_t parent, uint8_t b
 		return m->n_nodes - 1;
 	if (parent != 0)
 		child->fallback = step(m, p->fallback, byte);
+	child->len = p->len + 1;
 	child->match_len = m->nodes[child->fallback].match_len;
 	if (p->n_children++ == 0)
 		p->children = m->n_nodes;
@@ -169,25 +173,85 @@ void jsl_runner__mask_free(struct jsl_runner__mask *mask)
 
 /* ---- masking ---- */
 
-void jsl_runner__mask_stream(const struct jsl_runner__mask *mask,
-			     struct jsl_runner__mask_cursor *cursor, void *bytes,
-			     size_t len)
+/**
+ * Mask the values that end in the @len bytes at @text. They may begin before @text if
+ * @node is not 0. Returns the next node.
+ *
+ * A long value may end at almost every byte. So a block is overwritten from its end, and
+ * each of its bytes only once.
+ */
+static uint32_t mask_block(const struct jsl_runner__mask *m, uint32_t node, uint8_t *text,
+			   size_t len)
 {
-	size_t from = 0, to = 0; /* the latest masked bytes */
-	uint8_t *text = bytes;
+	uint32_t match_lens[BLOCK], left = 0;
 
-	for (size_t end = 1; mask != NULL && end <= len; end++) {
-		size_t start;
-
-		cursor->node = step(mask, cursor->node, text[end - 1]);
-		start = end - jsl_min(mask->nodes[cursor->node].match_len, end);
-		if (start == end)
-			continue;
-		if (start < from || start > to)
-			from = to = start;
-		memset(text + to, '*', end - to);
-		to = end;
+	for (size_t i = 0; i < len; i++) {
+		node = step(m, node, text[i]);
+		match_lens[i] = m->nodes[node].match_len;
 	}
+	for (size_t i = len; i-- > 0;) {
+		left = (uint32_t)jsl_max(left, match_lens[i]);
+		if (left > 0) {
+			text[i] = '*';
+			left--;
+		}
+	}
+	memset(text - left, '*', left);
+	return node;
+}
+
+/** Likewise for any @len. */
+static uint32_t mask_text(const struct jsl_runner__mask *m, uint32_t node, uint8_t *text,
+			  size_t len)
+{
+	for (size_t at = 0; at < len; at += BLOCK)
+		node = mask_block(m, node, text + at, jsl_min(len - at, BLOCK));
+	return node;
+}
+
+/** The length of the longest end of @node that further bytes can make a value. */
+static size_t open_len(const struct jsl_runner__mask *m, uint32_t node)
+{
+	while (m->nodes[node].n_children == 0)
+		node = m->nodes[node].fallback;
+	return m->nodes[node].len;
+}
+
+int jsl_runner__mask_stream(const struct jsl_runner__mask *mask,
+			    struct jsl_runner__mask_cursor *cursor,
+			    struct jsl_bytes *bytes)
+{
+	size_t len = cursor->held + bytes->len;
+	uint8_t *text;
+
+	if (bytes->len == 0)
+		return 0;
+	text = malloc(len);
+	if (text == NULL)
+		return -ENOMEM;
+	if (cursor->held > 0)
+		memcpy(text, cursor->text + cursor->returned, cursor->held);
+	memcpy(text + cursor->held, bytes->data, bytes->len);
+	free(cursor->text);
+	cursor->text = text;
+	cursor->node = mask_text(mask, cursor->node, text + cursor->held, bytes->len);
+	cursor->held = open_len(mask, cursor->node);
+	cursor->returned = len - cursor->held;
+	*bytes = (struct jsl_bytes){text, cursor->returned};
+	return 0;
+}
+
+struct jsl_bytes jsl_runner__mask_rest(const struct jsl_runner__mask_cursor *cursor)
+{
+	if (cursor->held == 0)
+		return (struct jsl_bytes){"", 0};
+	return (struct jsl_bytes){cursor->text + cursor->returned, cursor->held};
+}
+
+void jsl_runner__mask_cursor_deinit(struct jsl_runner__mask_cursor *cursor)
+{
+	free(cursor->text);
+	*cursor = (struct jsl_runner__mask_cursor){0};
 }
 
 void jsl_runner__mask_fields(const struct jsl_runner__mask *mask, uint8_t *fields,
@@ -196,12 +260,8 @@ void jsl_runner__mask_fields(const struct jsl_runner__mask *mask, uint8_t *field
 	struct jsl_runner__reader reader = {fields, fields + len};
 	struct jsl_runner__field f;
 
-	while (mask != NULL && jsl_runner__frame_next(&reader, &f)) {
-		struct jsl_runner__mask_cursor cursor = {0};
-
+	while (mask != NULL && jsl_runner__frame_next(&reader, &f))
 		if (f.tag == JSL_TAG_TEXT || f.tag == JSL_TAG_MESSAGE ||
 		    f.tag == JSL_TAG_NAME)
-			jsl_runner__mask_stream(mask, &cursor, fields + (f.data - fields),
-						f.len);
-	}
+			(void)mask_text(mask, 0, fields + (f.data - fields), f.len);
 }

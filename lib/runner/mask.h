@@ -17,9 +17,11 @@
 
 struct jsl_runner__mask;
 
-/** How far the last bytes of a stream match a value. All zero at its start. */
+/** The end of a stream, while it may be the start of a value. All zero at first. */
 struct jsl_runner__mask_cursor {
 	uint32_t node;
+	uint8_t *text; /* owned: the bytes that were returned last, and the held ones */
+	size_t returned, held;
 };
 
 /**
@@ -32,12 +34,18 @@ int jsl_runner__mask_new(struct jsl_runner__mask **ret_mask,
 void jsl_runner__mask_free(struct jsl_runner__mask *mask);
 
 /**
- * Mask the next @len bytes of a stream. Of a value that began in earlier bytes, only the
- * rest is masked. @mask may be NULL.
+ * Take the next *@bytes of a stream, and replace them by the masked bytes that are
+ * settled now. The start of a value is held back until the stream shows whether the rest
+ * follows. The result is valid until the next call. Returns 0 or -ENOMEM.
  */
-void jsl_runner__mask_stream(const struct jsl_runner__mask *mask,
-			     struct jsl_runner__mask_cursor *cursor, void *bytes,
-			     size_t len);
+int jsl_runner__mask_stream(const struct jsl_runner__mask *mask,
+			    struct jsl_runner__mask_cursor *cursor,
+			    struct jsl_bytes *bytes);
+
+/** The bytes that are held back (borrowed), for the end of the stream. */
+struct jsl_bytes jsl_runner__mask_rest(const struct jsl_runner__mask_cursor *cursor);
+
+void jsl_runner__mask_cursor_deinit(struct jsl_runner__mask_cursor *cursor);
 
 /** Mask the texts in the @len bytes of a frame's @fields. An answer stays as it is. */
 void jsl_runner__mask_fields(const struct jsl_runner__mask *mask, uint8_t *fields,

@@ -354,15 +354,33 @@ static bool is_log(const struct jsl_runner__stream *s)
 	return s == &s->vm->err || (s->vm->job != NULL && s->vm->job->takes_calls);
 }
 
+/** Returns 0, or a negative number without memory. */
+static int take_output(struct jsl_runner__stream *s, struct jsl_bytes bytes)
+{
+	const struct jsl_runner__mask *mask = is_log(s) ? mask_of(s->vm) : NULL;
+	int err = mask != NULL ? jsl_runner__mask_stream(mask, &s->cursor, &bytes) : 0;
+
+	return err == 0 && bytes.len > 0 ? keep_output(s, bytes) : err;
+}
+
+/** The bytes that the mask holds back cannot become a value any more. */
+static void end_output(struct jsl_runner__stream *s)
+{
+	struct jsl_bytes rest = jsl_runner__mask_rest(&s->cursor);
+
+	if (rest.len > 0)
+		(void)keep_output(s, rest);
+	jsl_runner__mask_cursor_deinit(&s->cursor);
+	close_stream(s);
+}
+
 /** Returns true if the stream has more. */
-static bool after_read(struct jsl_runner__stream *s, char *data, ssize_t n)
+static bool after_read(struct jsl_runner__stream *s, const char *data, ssize_t n)
 {
 	if (n < 0 && (errno == EAGAIN || errno == EINTR))
 		return false;
-	if (n > 0 && is_log(s))
-		jsl_runner__mask_stream(mask_of(s->vm), &s->cursor, data, (size_t)n);
-	if (n <= 0 || keep_output(s, (struct jsl_bytes){data, (size_t)n}) < 0)
-		close_stream(s);
+	if (n <= 0 || take_output(s, (struct jsl_bytes){data, (size_t)n}) < 0)
+		end_output(s);
 	return s->fd >= 0 && n == OUTPUT_READ_MAX;
 }
 
@@ -639,8 +657,8 @@ static void vm_abandon(struct jsl_runner__vm *vm)
 	vm->frames_bad |= vm->frames.fd >= 0;
 	close_control(vm);
 	close_stream(&vm->frames);
-	close_stream(&vm->out);
-	close_stream(&vm->err);
+	end_output(&vm->out);
+	end_output(&vm->err);
 	check_end(vm);
 }
 
@@ -662,6 +680,7 @@ static void vm_io_deinit(struct jsl_runner__vm *vm)
 	jsl_runner__outbound_deinit(&vm->outbound);
 	for (size_t i = 0; i < JSL_COUNT(streams); i++) {
 		close_stream(streams[i]);
+		jsl_runner__mask_cursor_deinit(&streams[i]->cursor);
 		if (streams[i]->buf != NULL)
 			evbuffer_free(streams[i]->buf);
 	}

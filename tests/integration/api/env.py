@@ -46,6 +46,13 @@ PROGRAM = """public class P { public static void main(String[] a) throws Excepti
         thread.join();
         throw new Error("main " + password);
     }
+    if (order.equals("spell")) {
+        for (byte b : ("spelled " + password + " " + password.substring(0, 3)).getBytes()) {
+            System.err.write(b);
+            System.err.flush();
+            Thread.sleep(1);
+        }
+    }
     System.out.print(System.getenv(order));
 } }"""
 LAMBDA = """import com.amazonaws.services.lambda.runtime.*;
@@ -178,6 +185,10 @@ class Secrecy(unittest.TestCase):
         answer = invoke("owner", "throw")
         self.hidden(answer.text, "bad")
         self.hidden(base64.b64decode(answer.headers["X-Amz-Log-Result"]).decode(), "log")
+
+    def test_a_value_that_comes_in_pieces_is_masked(self) -> None:
+        self.assertEqual(job("owner", function="program", stdin="spell")["stderr"],
+                         f"spelled {STARS} {SECRET[:3]}")
 
     def test_no_route_has_a_value(self) -> None:
         job_id = job("owner", function="program", stdin="HOME")["id"]
