@@ -54,7 +54,7 @@ static struct jsl_queue_id submit_delayed(struct sim_draft *d)
 static const char *grants_of_id(struct jsl_queue_id id)
 {
 	for (size_t i = sim.n_runs; i-- > 0;)
-		if (memcmp(&sim.runs[i].id, &id, sizeof(id)) == 0)
+		if (memcmp(&sim.runs[i].id, &id, JSL_STORE_ID_RANDOM_LEN) == 0)
 			return sim.runs[i].grants;
 	ck_abort_msg("it has not run");
 	return NULL;
@@ -163,6 +163,63 @@ START_TEST(s22_variables_count_against_the_room_of_their_owner)
 	EXPECT(change("owner", "A", large + 20000), OK);
 	EXPECT(named(KIND(DELETE_FUNCTION), "owner", "f"), OK);
 	ck_assert_uint_eq(bytes_of_owner(), jsl_state_version_cost(0));
+	sim_deinit();
+}
+END_TEST
+
+/* The leader admits the next requests before it applies the first. */
+static void slow_down_disks(void)
+{
+	for (size_t i = 0; i < VOTERS; i++)
+		sim.nodes[i].disk.idle_at = sim.now + MS(300);
+}
+
+START_TEST(s22_one_removal_makes_no_room_for_several_requests)
+{
+	static char large[20000];
+
+	sim_init(1);
+	sim.max_bytes = 16 * 30000;
+	start();
+	make_key("owner", 10);
+	memset(large, 'x', sizeof(large) - 1);
+	EXPECT(program("owner"), OK);
+	EXPECT(change("owner", "A", large), OK);
+	slow_down_disks();
+	for (int i = 0; i < 3; i++) {
+		struct sim_draft *d = change("owner", "A", NULL);
+
+		sim_add_variable(d, &"BCD"[i], large);
+		sim_send(&sim.nodes[PEERS], d, 0, ignore, NULL);
+	}
+	PASS(2000);
+	ck_assert_uint_le(bytes_of_owner(), 30000);
+	sim_deinit();
+}
+END_TEST
+
+static void count_refusal(void *arg, const Store__RpcReply *a)
+{
+	*(int *)arg += a->code == CODE(QUOTA);
+}
+
+START_TEST(s22_new_values_of_the_same_size_count_for_the_backlog)
+{
+	static char large[JSL_SPEC_VARIABLES_BYTES_MAX];
+	int refusals = 0;
+
+	begin_with_keys();
+	memset(large, 'x', sizeof(large) - 1);
+	EXPECT(program("owner"), OK);
+	EXPECT(change("owner", "A", large), OK);
+	large[0] = 'y';
+	slow_down_disks();
+	for (int i = 0; i < 400; i++) /* 25 MiB */
+		sim_send(&sim.nodes[PEERS], change("owner", "A", large), 0, count_refusal,
+			 &refusals);
+	PASS(100);
+	ck_assert_int_gt(refusals, 0);
+	EXPECT(sim_draft_job("other", "plain", "1 1 x"), OK);
 	sim_deinit();
 }
 END_TEST
@@ -339,12 +396,10 @@ START_TEST(s28_an_administrator_gives_no_value_to_a_key)
 }
 END_TEST
 
-/* The leader admits both requests before it applies the first. */
 START_TEST(s28_neither_if_the_key_takes_the_name_meanwhile)
 {
 	begin_with_keys();
-	for (size_t i = 0; i < VOTERS; i++)
-		sim.nodes[i].disk.idle_at = sim.now + MS(500);
+	slow_down_disks();
 	sim_send(&sim.nodes[PEERS], program("owner"), 0, ignore, NULL);
 	PASS(50);
 	EXPECT(with_secret(program(NULL)), FORBIDDEN);
@@ -382,6 +437,8 @@ END_TEST
 
 SUITE_MAIN("grants in the store", s24_variables_stay_until_a_request_names_them,
 	   variables_are_bounded, s22_variables_count_against_the_room_of_their_owner,
+	   s22_one_removal_makes_no_room_for_several_requests,
+	   s22_new_values_of_the_same_size_count_for_the_backlog,
 	   w9_only_real_changes_replace_the_instances,
 	   s25_variables_and_destinations_make_a_function_private,
 	   s24_destinations_last_as_long_as_hosting,
@@ -389,6 +446,7 @@ SUITE_MAIN("grants in the store", s24_variables_stay_until_a_request_names_them,
 	   s28_an_earlier_job_of_another_client_gets_none,
 	   s28_a_job_of_a_deleted_function_gets_none_of_the_next_one,
 	   s4_a_job_keeps_them_when_its_version_is_too_old,
+	   s31_each_run_of_a_job_gets_those_of_its_start, s30_the_job_of_a_tick_gets_them,
 	   s28_a_copy_gets_no_values_and_stays_private,
 	   s28_a_trial_gets_those_of_the_next_version,
 	   s28_an_administrator_gives_no_value_to_a_key,

@@ -189,7 +189,7 @@ static uint64_t delayed_ms(const struct jsl_store *s, const struct jsl_store_acc
 	return 0;
 }
 
-/* Refuses @w if its key meets a bound of its own. */
+/* Refuses @w if its key has no room left. */
 static void check_key(struct jsl_store *s, struct jsl_store_waiter *w,
 		      const struct jsl_store_context *c)
 {
@@ -215,12 +215,24 @@ static void check_key(struct jsl_store *s, struct jsl_store_waiter *w,
 			" bytes, and this one needs %" PRIu64
 			"; wait or cancel some, or ask an administrator to raise jobs_mb",
 			jobs, jobs_room, c->reserved);
-	else if (o->pending.bytes > KEY_BACKLOG_MAX && JSL_RULE(S22_BACKLOG))
+}
+
+/* Refuses @w if too many bytes wait for the disks. */
+static void check_backlog(struct jsl_store *s, struct jsl_store_waiter *w,
+			  bool bounds_key)
+{
+	bool admin = jsl_state_is_admin(w->caller);
+
+	if (bounds_key && w->caller->pending.bytes > KEY_BACKLOG_MAX &&
+	    JSL_RULE(S22_BACKLOG))
 		jsl_store__refuse_quota(
 			s, w, "backlog", 0,
 			"over %u MiB of this key are on their way to the disks; send "
 			"fewer large requests at a time",
 			KEY_BACKLOG_MAX >> 20);
+	else if (s->outbox.bytes > (admin ? JSL_STORE_BACKLOG_MAX : KEYS_BACKLOG_MAX))
+		jsl_store__refuse(s, w, STORE__CODE__FULL,
+				  "the disks of the voters are behind");
 }
 
 /* A part of the capacity that keys share. Its sizes include the new command. */
@@ -268,10 +280,7 @@ static void check_store(struct jsl_store *s, struct jsl_store_waiter *w,
 	struct pool pinned = pinned_pool(s, w->caller, c->reserved);
 	bool admin = jsl_state_is_admin(w->caller);
 
-	if (s->outbox.bytes > (admin ? JSL_STORE_BACKLOG_MAX : KEYS_BACKLOG_MAX))
-		jsl_store__refuse(s, w, STORE__CODE__FULL,
-				  "the disks of the voters are behind");
-	else if (c->catalog && !fits(s, admin, catalog_pool(s, w->caller, c->reserved)))
+	if (c->catalog && !fits(s, admin, catalog_pool(s, w->caller, c->reserved)))
 		jsl_store__refuse(s, w, STORE__CODE__FULL,
 				  "functions and keys may use %" PRIu64
 				  " bytes, a %s of journal-mb; delete some",
@@ -284,21 +293,36 @@ static void check_store(struct jsl_store *s, struct jsl_store_waiter *w,
 				  "again when some have ended");
 }
 
+/* S14: the first copy of a repeated RPC has passed the bounds of its key. */
+static bool has_bounds_of_key(const struct jsl_store *s, const struct jsl_store_waiter *w)
+{
+	bool passed = w->rpc->repeated && w->rpc->id.len == JSL_STORE_ID_LEN &&
+		      jsl_store__is_submitting(s, w->rpc->id.data);
+
+	return !jsl_state_is_admin(w->caller) && !passed;
+}
+
+bool jsl_store__admit_without_room(struct jsl_store *s, struct jsl_store_waiter *w)
+{
+	check_backlog(s, w, has_bounds_of_key(s, w));
+	return !w->replied;
+}
+
 bool jsl_store__admit(struct jsl_store *s, struct jsl_store_waiter *w,
 		      const struct jsl_store_context *context)
 {
 	uint64_t most = percent(s, context->catalog ? CATALOG_MAX : UNFINISHED_MAX);
-	/* S14: the first copy of a repeated RPC has passed the bounds of its key. */
-	bool passed = w->rpc->repeated && w->rpc->id.len == JSL_STORE_ID_LEN &&
-		      jsl_store__is_submitting(s, w->rpc->id.data);
+	bool bounds_key = has_bounds_of_key(s, w) && context->files.files == 0;
 
 	if (context->reserved > most)
 		jsl_store__refuse(s, w, STORE__CODE__TOO_LARGE,
 				  "the request needs %" PRIu64
 				  " bytes in the store; journal-mb allows %" PRIu64,
 				  context->reserved, most);
-	else if (!jsl_state_is_admin(w->caller) && !passed && context->files.files == 0)
+	else if (bounds_key)
 		check_key(s, w, context);
+	if (!w->replied)
+		check_backlog(s, w, bounds_key);
 	if (!w->replied)
 		check_store(s, w, context);
 	if (!w->replied)

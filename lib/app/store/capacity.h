@@ -34,6 +34,9 @@ uint64_t jsl_store__functions_room(const Store__ApiKey *key, uint64_t max_bytes)
 bool jsl_store__admit(struct jsl_store *s, struct jsl_store_waiter *w,
 		      const struct jsl_store_context *context);
 
+/** Likewise for a command that may be large, but does not make the state grow. */
+bool jsl_store__admit_without_room(struct jsl_store *s, struct jsl_store_waiter *w);
+
 /** Evicts jobs for @wanted bytes of a result. Returns how many of them fit. */
 uint64_t jsl_store__evict_for_result(struct jsl_store *s, uint64_t wanted);
 

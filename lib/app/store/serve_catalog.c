@@ -21,6 +21,9 @@ void jsl_store__append_for(struct jsl_store *s, struct jsl_store_waiter *w,
 		context.id = jsl_key_bytes(c->ids[0].data);
 	c->name = w->rpc->name;
 	JSL_STORE_SET(c, owner, w->owner);
+	if (cost == 0 && c->kind == STORE__COMMAND__KIND__DEPLOY &&
+	    !jsl_store__admit_without_room(s, w))
+		return;
 	if (cost == 0 || jsl_store__admit(s, w, &context))
 		jsl_store__append(s, c, &context);
 }

@@ -208,16 +208,13 @@ static uint64_t version_cost(const struct jsl_store *s, const struct jsl_store_w
 	return jsl_state_version_cost(c->request.len) + listings * JSL_STATE_LISTING_COST;
 }
 
-/* The bytes by which @c makes the state grow. */
+/* The bytes by which @c may make the state grow. */
 static uint64_t command_cost(const struct jsl_store *s, const struct jsl_store_waiter *w,
 			     const Store__Command *c, const Store__Request *request)
 {
-	const Store__Settings *now = jsl_state_settings(&s->state, c->name);
-	uint64_t before = jsl_settings_cost(now), cost;
-	struct jsl_settings merged;
+	uint64_t cost =
+		jsl_settings_growth(jsl_state_settings(&s->state, c->name), c->settings);
 
-	jsl_settings_merge(now, c->settings, &merged);
-	cost = jsl_max(jsl_settings_cost(&merged.settings), before) - before;
 	if (jsl_state_adds_version(&s->state, c))
 		cost += version_cost(s, w, c, request);
 	return cost;

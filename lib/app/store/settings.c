@@ -6,6 +6,7 @@
 #include "app/store/schedule.h"
 #include "app/store/settings.h"
 #include "base/rule.h"
+#include "base/util.h"
 
 #define VARIABLE_COST 128
 
@@ -165,6 +166,26 @@ void jsl_settings_merge(const Store__Settings *now, const Store__Settings *by,
 uint64_t jsl_settings_cost(const Store__Settings *settings)
 {
 	return settings->n_env * VARIABLE_COST + env_bytes(settings);
+}
+
+static uint64_t variable_cost(const Store__Variable *v)
+{
+	return v->value != NULL ? VARIABLE_COST + strlen(v->name) + strlen(v->value) : 0;
+}
+
+uint64_t jsl_settings_growth(const Store__Settings *now, const Store__Settings *by)
+{
+	uint64_t growth = 0;
+
+	for (size_t i = 0; by != NULL && i < by->n_env; i++) {
+		uint64_t before = 0;
+
+		for (size_t k = 0; k < now->n_env; k++)
+			if (strcmp(now->env[k]->name, by->env[i]->name) == 0)
+				before = variable_cost(now->env[k]);
+		growth += jsl_max(variable_cost(by->env[i]), before) - before;
+	}
+	return growth;
 }
 
 bool jsl_settings_are_sound(const Store__Settings *settings)

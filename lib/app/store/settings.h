@@ -35,6 +35,12 @@ void jsl_settings_merge(const Store__Settings *now, const Store__Settings *by,
 /** The bytes that count against the capacity (S15), beyond those of a version. */
 uint64_t jsl_settings_cost(const Store__Settings *settings);
 
+/**
+ * The bytes by which @by may raise that cost of @now. A removal gives no credit, because
+ * each of several open requests could take it (S22).
+ */
+uint64_t jsl_settings_growth(const Store__Settings *now, const Store__Settings *by);
+
 /** True if a state may keep @settings. */
 bool jsl_settings_are_sound(const Store__Settings *settings);
 
