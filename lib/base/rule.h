@@ -208,6 +208,7 @@ enum jsl_rule {
 	JSL_RULE_S25_FIELDS,       /* others give a private function stdin */
 	JSL_RULE_S25_RESULT,       /* others get only its answer */
 	JSL_RULE_S25_LIVE,         /* others get no live output of it */
+	JSL_RULE_S25_CALL,         /* the run of their call keeps that mark */
 	JSL_RULE_S26_OWNER,        /* a request names only its caller's files */
 	JSL_RULE_S26_APPLY,        /* a command checks its files again */
 	JSL_RULE_S26_JOB,          /* a job holds its files */

@@ -236,6 +236,7 @@ S24_HOSTING|store_functions|0|public and minimums need hosting
 S25_FIELDS|store_functions|0|others give a private function stdin
 S25_RESULT|store_functions|0|others get only its answer
 S25_LIVE|store_functions|0|others get no live output of it
+S25_CALL|store_grants|0|the run of their call keeps that mark
 S26_OWNER|store_named_files|0|a request names only its caller's files
 S26_APPLY|store_named_files|0|a command checks its files again
 S26_JOB|store_named_files|0|a job holds its files

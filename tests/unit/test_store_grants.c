@@ -321,6 +321,41 @@ START_TEST(s28_an_earlier_job_of_another_client_gets_none)
 }
 END_TEST
 
+static void keep_job(void *arg, const Store__RpcReply *a)
+{
+	ck_assert_int_eq(a->code, CODE(OK));
+	*(Store__Job **)arg = jsl_store_copy(&a->jobs[0]->job->base);
+}
+
+/* The gateway repeats the call after a break of its link, or to a new leader. */
+START_TEST(s25_a_repeated_call_shows_no_run_that_had_them)
+{
+	for (int i = 0; i < 4; i++) {
+		jsl_autorelease Store__Job *job = NULL;
+		bool is_removed = i / 2 == 1;
+		struct sim_draft *d;
+
+		begin_with_keys();
+		EXPECT(with_secret(program("owner")), OK);
+		d = as(KIND(CALL), sim_draft_job("other", NULL, "8000 1 x"));
+		d->request.function = (char *)"f";
+		sim_send(&sim.nodes[PEERS], d, 0, keep_job, &job);
+		PASS(200);
+		EXPECT(change("owner", "A", is_removed ? NULL : "next"), OK);
+		if (i % 2 == 0)
+			sim_disconnect(&sim.nodes[PEERS], 0);
+		else
+			sim_crash(sim_leader());
+		PASS(30000);
+		ck_assert(job != NULL && job->answer_only == !is_removed);
+		ck_assert_uint_eq(sim.n_runs, 1 + is_removed);
+		ck_assert_str_eq(sim.runs[sim.n_runs - 1].grants,
+				 is_removed ? "" : "A=" SIM_SECRET " ");
+		sim_deinit();
+	}
+}
+END_TEST
+
 START_TEST(s28_a_job_of_a_deleted_function_gets_none_of_the_next_one)
 {
 	struct jsl_queue_id id;
@@ -444,6 +479,7 @@ SUITE_MAIN("grants in the store", s24_variables_stay_until_a_request_names_them,
 	   s24_destinations_last_as_long_as_hosting,
 	   s28_only_the_code_of_the_function_gets_them,
 	   s28_an_earlier_job_of_another_client_gets_none,
+	   s25_a_repeated_call_shows_no_run_that_had_them,
 	   s28_a_job_of_a_deleted_function_gets_none_of_the_next_one,
 	   s4_a_job_keeps_them_when_its_version_is_too_old,
 	   s31_each_run_of_a_job_gets_those_of_its_start, s30_the_job_of_a_tick_gets_them,

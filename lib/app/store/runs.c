@@ -119,20 +119,21 @@ void jsl_store__drop_task(struct jsl_store *s, struct jsl_store_task *t, bool ca
 	jsl_store__task_free(s, t);
 }
 
-/* True if the run @id has ended, has been retried, or cannot exist. Without a task @t, it
- * can only be the run of a call. */
+/* True if the run @id has ended, has been replaced, or cannot exist. Without a task @t,
+ * it can only be the run of a call. */
 static bool is_obsolete(const struct jsl_store *s, const struct jsl_store_task *t,
 			struct jsl_queue_id id)
 {
 	uint32_t index = jsl_store_case_index(id.bytes);
 	ProtobufCBinaryData job = {sizeof(id), id.bytes};
+	struct jsl_queue_id present;
 
 	if (t == NULL)
-		return !jsl_store_is_job_id(id.bytes) ||
+		return !jsl_store_is_run_of_call(id.bytes) ||
 		       jsl_state_job(&s->state, job) != NULL;
+	present = jsl_store__run_id(t, index);
 	return index >= t->job->n_runs || jsl_state_run_ended(t->job->runs[index]) ||
-	       (jsl_store_retried(id.bytes) != t->job->n_failures &&
-		JSL_RULE(S31_OLD_RUN));
+	       (memcmp(&id, &present, sizeof(id)) != 0 && JSL_RULE(S31_OLD_RUN));
 }
 
 /* The run may have failed while a cancel waited for its output. */

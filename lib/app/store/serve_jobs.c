@@ -215,6 +215,7 @@ static bool is_admitted(const struct jsl_store *s, const Store__RpcRequest *rpc)
 	if (!JSL_RULE(S14_REPEAT))
 		return true;
 	return jsl_store__run(s, jsl_store_job_id(rpc->id.data)) != NULL ||
+	       jsl_store__run(s, jsl_store_marked_id(rpc->id.data)) != NULL ||
 	       jsl_store__is_submitting(s, rpc->id.data);
 }
 

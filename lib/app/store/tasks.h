@@ -18,6 +18,7 @@
  */
 
 #include "app/store/accounts.h"
+#include "base/rule.h"
 
 struct jsl_store_task {
 	struct jsl_map_node by_id;
@@ -65,10 +66,16 @@ static inline bool jsl_store__is_call(const struct jsl_store_task *t)
 	return t->stored == NULL;
 }
 
-/** The id that the run of the case @index of @t has now. */
+/**
+ * The id that the run of the case @index of @t has now. No state keeps the mark of a
+ * call, so its run does. A repetition without the mark then finds no run with secrets
+ * (S25).
+ */
 static inline struct jsl_queue_id jsl_store__run_id(const struct jsl_store_task *t,
 						    uint32_t index)
 {
+	if (jsl_store__is_call(t) && t->job->answer_only && JSL_RULE(S25_CALL))
+		return jsl_store_marked_id(t->job->id.data);
 	return jsl_store_run_id(t->job->id.data, index, (uint32_t)t->job->n_failures);
 }
 
