@@ -389,6 +389,66 @@ START_TEST(s4_a_job_keeps_them_when_its_version_is_too_old)
 }
 END_TEST
 
+/* Its jobs fail twice, and have two retries. */
+static struct sim_draft *flaky_program(void)
+{
+	struct sim_draft *d = sim_draft_job("owner", "flaky 2 503", "10 1 x");
+
+	d->rpc.name = (char *)"f";
+	JSL_STORE_SET(&d->request, retries, 2);
+	return as(KIND(DEPLOY), with_network(d));
+}
+
+static void await_runs(size_t n)
+{
+	for (int i = 0; i < 1000 && sim.n_runs < n; i++)
+		PASS(100);
+	ck_assert_uint_eq(sim.n_runs, n);
+}
+
+START_TEST(s31_each_run_of_a_job_gets_those_of_its_start)
+{
+	struct jsl_queue_id id;
+
+	begin_with_secret();
+	EXPECT(flaky_program(), OK);
+	id = submit(job_of("other", "f"));
+	await_runs(1);
+	EXPECT(change("owner", "A", "next"), OK);
+	await_runs(2);
+	set_hosting("owner", false);
+	sim_crash(sim_leader());
+	ck_assert(ended(id)->job->answer_only);
+	ck_assert_uint_eq(sim.n_runs, 3);
+	ck_assert_str_eq(sim.runs[0].grants, GRANTED);
+	ck_assert_str_eq(sim.runs[1].grants, "A=next db:1 ");
+	ck_assert_str_eq(sim.runs[2].grants, "A=next ");
+	/* The simulator's own message is "run 0". */
+	ck_assert_ptr_null(strstr(look(id, 0)->job->failures[0]->message, "run 0"));
+	sim_deinit();
+}
+END_TEST
+
+/* A change of either setting leaves the other as it is. */
+START_TEST(s30_the_job_of_a_tick_gets_them)
+{
+	struct sim_draft *d;
+
+	begin_with_secret();
+	d = flaky_program();
+	d->request.schedule = (char *)"* * * * *";
+	EXPECT(d, OK);
+	await_runs(3);
+	EXPECT(change("owner", "A", "next"), OK);
+	await_runs(4);
+	for (size_t i = 0; i < 3; i++)
+		ck_assert_str_eq(sim.runs[i].grants, GRANTED);
+	ck_assert_uint_eq(jsl_store_retried(sim.runs[2].id.bytes), 2);
+	ck_assert_str_eq(sim.runs[3].grants, "A=next db:1 ");
+	sim_deinit();
+}
+END_TEST
+
 START_TEST(s28_a_copy_gets_no_values_and_stays_private)
 {
 	begin_with_secret();

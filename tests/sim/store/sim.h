@@ -21,8 +21,7 @@
  * Its source is "plain"; "salted", to print the number of its execution too; "broken"; or
  * SIM_HANDLER, which also returns that output, and has stderr and a trace. An archive
  * is as "plain". "flaky N HOW" is as "salted", but the first N runs of its job fail. HOW
- *is their status, or that of a handler's answer. Their message is "run 0", "run 1" and so
- *on.
+ * is their status, or that of a handler's answer. The message of run 0 is "run 0".
  */
 
 #include <inttypes.h>
