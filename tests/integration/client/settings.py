@@ -53,8 +53,9 @@ class Variables(InFolder):
         del body["sources"]
         self.assertEqual(body, {"env": {"A": "word", "B": "file"}, "network": ["db:1", "db:2"],
                                 "server": True, "retries": 3, "schedule": "@daily"})
-        self.assertEqual(client("deploy f --env A=1", FUNCTION).requests[0].json(),
-                         {"env": {"A": "1"}})
+        run = client("deploy f --env A=1", FUNCTION)
+        self.assertEqual((run.requests[0].json(), run.err), (
+            {"env": {"A": "1"}}, "jsl-client: stored the settings; f@2 stays the newest version\n"))
         self.assertIs(client("run A.java --loopback", OK).requests[0].json()["loopback"], True)
         self.assertEqual(client("submit A.java --retries 2", CREATED).requests[0].json()["retries"],
                          2)

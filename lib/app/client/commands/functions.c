@@ -14,6 +14,7 @@
 #include "app/client/input/env.h"
 #include "app/client/table.h"
 #include "base/cleanup.h"
+#include "base/util.h"
 
 /* Says where a handler or a server answers. A program is mostly called through `call`. */
 static void print_address(const struct client *c, const json_t *function)
@@ -29,7 +30,18 @@ static void print_address(const struct client *c, const json_t *function)
 	client_complain("it answers at %.*s%s", (int)len, c->gateway, path);
 }
 
-static int print_version(const struct client *c, const json_t *function, bool is_new)
+static bool has_settings(const json_t *request)
+{
+	static const char *const fields[] = {"access", "private", "env", "schedule"};
+
+	for (size_t i = 0; i < JSL_COUNT(fields); i++)
+		if (json_object_get(request, fields[i]) != NULL)
+			return true;
+	return false;
+}
+
+static int print_version(const struct client *c, const json_t *request,
+			 const json_t *function, bool is_new)
 {
 	char number[CLIENT_ID_MAX];
 	jsl_autofree char *name = client_format(
@@ -40,7 +52,9 @@ static int print_version(const struct client *c, const json_t *function, bool is
 		client_print_json(c, function);
 		return client_flush();
 	}
-	if (!is_new)
+	if (!is_new && has_settings(request))
+		client_complain("stored the settings; %s stays the newest version", name);
+	else if (!is_new)
 		client_complain("%s is up to date", name);
 	client_print_inline(name, "\n");
 	if (client_flush() != 0)
@@ -124,7 +138,7 @@ int client_deploy(const struct client *c, const struct client_line *line)
 	function = client_answer(c, &reply, line->words[1], "version");
 	if (function == NULL)
 		return CLIENT_EXIT_CLUSTER;
-	return print_version(c, function, reply.status == 201);
+	return print_version(c, body.json, function, reply.status == 201);
 }
 
 int client_undeploy(const struct client *c, const struct client_line *line)
