@@ -143,7 +143,7 @@ enum jsl_rule {
 	JSL_RULE_S5_OUTAGE,        /* time stands still in an outage */
 	JSL_RULE_S6_ADOPTED,       /* adopted runs go on */
 	JSL_RULE_S6_CALL,          /* a call outlasts its reply */
-	JSL_RULE_S7_DELIVERED,     /* DELIVERED follows the commit (L24) */
+	JSL_RULE_S7_DELIVERED,     /* DELIVERED follows the commit */
 	JSL_RULE_S7_RUNS,          /* started runs wait for inventories */
 	JSL_RULE_S7_JOBS,          /* inherited jobs wait for inventories */
 	JSL_RULE_S7_DEATHS,        /* a new leader knows the deaths */

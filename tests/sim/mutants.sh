@@ -171,7 +171,7 @@ S5_JOIN|store_rules|0|a restarted voter gets the time
 S5_OUTAGE|store_rules|0|time stands still in an outage
 S6_ADOPTED|store|3000|adopted runs go on
 S6_CALL|store_rules|0|a call outlasts its reply
-S7_DELIVERED|store|3000|DELIVERED follows the commit (L24)
+S7_DELIVERED|store|3000|DELIVERED follows the commit
 S7_RUNS|store|3000|started runs wait for inventories
 S7_JOBS|store|3000|inherited jobs wait for inventories
 S7_DEATHS|store_rules|0|a new leader knows the deaths
