@@ -386,6 +386,20 @@ START_TEST(a_tick_over_a_quota_waits)
 }
 END_TEST
 
+START_TEST(a_refused_tick_is_tried_again_within_its_minute)
+{
+	begin_at_midnight();
+	let_one_job_wait();
+	EXPECT(scheduled("f", "1 * * * *", QUICK), OK);
+	EXPECT(scheduled("g", "1 * * * *", QUICK), OK);
+	visit(1 * MINUTE);
+	EXPECT_TICKS("1");
+	PASS(5 * SECOND);
+	EXPECT_TICKS("1 1");
+	sim_deinit();
+}
+END_TEST
+
 START_TEST(functions_take_turns_in_a_quota)
 {
 	begin_at_midnight();
@@ -455,5 +469,6 @@ SUITE_MAIN("schedules", a_tick_makes_a_job_of_the_newest_version_for_the_owner,
 	   one_job_stands_for_the_ticks_of_an_outage, a_new_schedule_makes_up_for_no_tick,
 	   a_schedule_goes_on_when_the_clock_comes_back,
 	   a_schedule_that_was_set_by_a_wrong_clock_goes_on, a_schedule_needs_hosting,
-	   a_tick_over_a_quota_waits, functions_take_turns_in_a_quota,
-	   each_of_many_schedules_gets_its_job, a_restore_makes_up_for_no_tick)
+	   a_tick_over_a_quota_waits, a_refused_tick_is_tried_again_within_its_minute,
+	   functions_take_turns_in_a_quota, each_of_many_schedules_gets_its_job,
+	   a_restore_makes_up_for_no_tick)
