@@ -25,13 +25,13 @@ from pathlib import Path
 
 import lab
 import wrk
-from functions import load, parse_arguments, print_loads, verdict
+from functions import load, parse_arguments, print_loads, verdict, wait_for_archives
 from functions_systems import Bare, Cluster, Server
 
 TESTS = Path(__file__).resolve().parent.parent / "tests/integration"
 DRIVER = "/usr/share/java/postgresql.jar"
 DATABASE_PORT, PASSWORD = 29603, "benchmark"
-WARM_UP_S = 20
+WARM_UP_S = 40  # the JIT needs that long for Tomcat while the load takes both cores
 QUERIES = """import com.sun.net.httpserver.*;
 import java.sql.*;
 
@@ -86,7 +86,7 @@ def database(args: argparse.Namespace) -> None:
         server, path = runs[name]
         return list(json.loads(server.expect("GET", f"{path}?{seconds}")))
 
-    for name in [*runs] * (WARM_UP_S // 4):
+    for name in [*runs] * 5:
         query(name, 2)
     rounds = [{name: query(name, args.i) for name in runs} for _ in range(args.n)]
     postgres.end(signal.SIGINT)
@@ -113,6 +113,7 @@ def tomcat(args: argparse.Namespace) -> None:
     runs: dict[str, tuple[Server, str]] = {ALONE: (alone, "/"), INSIDE: (cluster, "/fn/shop/")}
     if len({server.expect("GET", path) for server, path in runs.values()}) != 1:
         raise SystemExit("services.py: the two servers give different answers")
+    wait_for_archives(cluster)  # or their building would fall into the rounds
     for server, path in runs.values():
         wrk.run(WARM_UP_S, 64, server.url(path))
     rounds = [{name: load(*run, args.i) for name, run in runs.items()} for _ in range(args.n)]

@@ -21,7 +21,7 @@ struct box_opts {
 	bool own_dir;	     /* without a sandbox: new directories below /tmp */
 	bool native;	     /* programs may execute their own files */
 	bool sockets;	     /* the loopback is up, and the filter allows TCP and UDP */
-	bool server;	     /* with sockets: the filter ignores SO_LINGER (W13) */
+	bool server;	     /* with sockets: SO_LINGER is ignored (W13); SCHED_BATCH */
 	const char *dir;     /* the working directory; NULL: the usual one */
 	uint64_t disk_bytes; /* of /tmp */
 	uint64_t inodes;

@@ -5,6 +5,7 @@ Stores servers (W13) at a real gateway. agent/servers.py tests the HTTP between 
 """
 
 import json
+import os
 import sys
 import time
 import unittest
@@ -75,6 +76,12 @@ class Servers(unittest.TestCase):
         copy = api.expect(201, "PUT", "/functions/copy", {"function": "web", "concurrency": 2})
         self.assertEqual((copy["kind"], copy["concurrency"]), ("server", 2))
         self.assertEqual(call("web/", "d", **other), (201, "a d"))
+
+    def test_its_threads_do_not_preempt_each_other(self) -> None:
+        policy = 'new java.io.FileInputStream("/proc/thread-self/stat")'
+        api.expect(201, "PUT", "/functions/policy",
+                   {"server": True, "source": JDK_SERVER.replace("x.getRequestBody()", policy)})
+        self.assertEqual(int(call("policy/")[1].rpartition(")")[2].split()[38]), os.SCHED_BATCH)
 
     def test_an_instance_ends(self) -> None:
         api.expect(201, "PUT", "/functions/stays", {**SERVER, "args": ["stays"], "idle_ms": 1})
