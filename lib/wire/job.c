@@ -19,7 +19,7 @@
 #include "wire/wire_int.h"
 
 /* The memory for a decoded spec, beside its bytes. */
-#define SPEC_SLACK (88u << 10)
+#define SPEC_SLACK (79u << 10)
 
 struct spec_box {
 	struct jsl_spec spec; /* must be first: jsl_spec_free() frees the whole */
