@@ -124,7 +124,7 @@ static void finish_event(struct jsl_node *n, bool urgent)
 
 	if (stats.notices > 0 && (urgent || event_add(rs->event, &next_pass) < 0))
 		event_active(rs->event, EV_TIMEOUT, 0);
-	if (rs->left && stats.replying == 0) {
+	if (rs->left && stats.replying == 0 && !jsl_requests_awaits_credit(rs->core)) {
 		rs->left = false;
 		jsl_node__notify(n,
 				 (struct jsl_node_notice){.type = JSL_NODE_NOTICE_LEFT});

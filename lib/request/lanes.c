@@ -22,6 +22,12 @@ static uint32_t cost_of(const struct jsl_request_message *m)
 	return (uint32_t)(OVERHEAD + jsl_blob_len(m->data) + m->piece.len);
 }
 
+/* The receiver confirms a lane when it has got so many bytes. */
+static uint32_t credit_bytes(const struct jsl_requests *r, bool large)
+{
+	return r->opts.window_bytes[large] / 4;
+}
+
 /* ---- sending ---- */
 
 static struct jsl_request_message next_message(const struct jsl_requests *r,
@@ -119,6 +125,20 @@ bool jsl_requests__take_credit(struct jsl_requests *r, struct jsl_requests_link 
 	return true;
 }
 
+bool jsl_requests_awaits_credit(const struct jsl_requests *r)
+{
+	jsl_map_foreach (it, &r->links) {
+		const struct jsl_requests_link *l =
+			jsl_container_of(it, struct jsl_requests_link, by_id);
+
+		if (l->serving &&
+		    (l->lanes[false].unconfirmed >= credit_bytes(r, false) ||
+		     l->lanes[true].unconfirmed >= credit_bytes(r, true)))
+			return true;
+	}
+	return false;
+}
+
 /* ---- receiving ---- */
 
 static bool is_valid(const struct jsl_requests *r, const struct jsl_request_message *m)
@@ -139,7 +159,7 @@ bool jsl_requests__confirm(struct jsl_requests *r, struct jsl_requests_link *l,
 	if (!is_valid(r, m))
 		return false;
 	lane->received += cost_of(m);
-	if (lane->received < r->opts.window_bytes[large] / 4)
+	if (lane->received < credit_bytes(r, large))
 		return true;
 	jsl_requests__send(r, l,
 			   (struct jsl_request_message){.kind = JSL_REQUEST_CREDIT,

@@ -122,6 +122,12 @@ void jsl_requests_timer(struct jsl_requests *r, uint64_t now_us);
 uint64_t jsl_requests_deadline(const struct jsl_requests *r);
 
 struct jsl_requests_stats jsl_requests_stats(const struct jsl_requests *r);
+
+/**
+ * True if an asker has yet to confirm bytes of replies. If its link closed now, that
+ * confirmation would reset the connection, and the rest of the replies would be lost.
+ */
+bool jsl_requests_awaits_credit(const struct jsl_requests *r);
 /** Checks the invariants by assert(), in linear time. */
 void jsl_requests_check(const struct jsl_requests *r);
 
