@@ -204,7 +204,7 @@ struct jsl_runner_opts {
 	/** Not 0: programs may execute their own files, and load them as libraries. */
 	uint64_t native;
 	/**
-	 * What jsl_spec.network may list (copied). "HOST:PORT" allows that host at any
+	 * The entries for jsl_spec.network (copied). "HOST:PORT" allows that host at any
 	 * address. An asterisk in place of HOST allows all hosts at public addresses,
 	 * except those of this machine. The connections of all programs take at most a
 	 * quarter of the descriptors that RLIMIT_NOFILE allows.

@@ -515,7 +515,7 @@ static void close_control(struct jsl_runner__vm *vm)
 	jsl_runner__vm_hold_stdout(vm, false);
 }
 
-/** What comes with a message of jsl-box. */
+/** The ancillary data of a message of jsl-box. */
 struct enclosure {
 	pid_t pid; /* of the sender, as the kernel reports it */
 	int fds[JSL_BOX_FDS_MAX];

@@ -140,7 +140,7 @@ struct world {
 	char *network[JSL_SPEC_DESTINATIONS_MAX];
 };
 
-/* What the run gets from outside: its variables and its sockets. */
+/* The variables and the sockets of the run. */
 static void world_fill(Jsl__Pb__Spec *pb, struct world *room, const struct jsl_spec *spec)
 {
 	for (size_t i = 0; i < spec->n_env; i++) {

@@ -2,7 +2,7 @@
 #ifndef JSL_TESTS_SOCKETS_FIXTURE_H
 #define JSL_TESTS_SOCKETS_FIXTURE_H
 
-/* What the suites about sandboxes with sockets share. */
+/* Shared by the suites about sandboxes with sockets. */
 
 #include "runner_fixture.h"
 #include "../lib/suite.h"

@@ -64,7 +64,7 @@ enum box_set {
 	BOX_SET_IGNORED_IN_SERVER /* and allowed elsewhere */
 };
 
-/** An option that getsockopt() may read, and what setsockopt() does with it. */
+/** An option that getsockopt() may read, and the effect of setsockopt() on it. */
 struct box_option {
 	int level, name;
 	enum box_set set;
