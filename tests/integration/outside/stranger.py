@@ -110,8 +110,9 @@ def set_up() -> dict[str, str]:
 
 
 def try_routes(parameters: dict[str, str]) -> None:
-    bodies = {"PUT": [{"source": THIEF}, {"env": {"SECRET": None}}, {"private": False},
-                      {"schedule": "@daily"}, {"version": 1}], "POST": ["", "1"]}
+    bodies: dict[str, list[Any]] = {
+        "PUT": [{"source": THIEF}, {"env": {"SECRET": None}}, {"private": False},
+                {"schedule": "@daily"}, {"version": 1}], "POST": ["", "1"]}
     for pattern, item in document["paths"].items():
         paths = {pattern.format_map(collections.defaultdict(str, parameters, name=name + version))
                  for name in NAMES for version in VERSIONS}
@@ -172,7 +173,9 @@ def try_fields(parameters: dict[str, str]) -> None:
                          {"function": name, field: value})
         assert status == 200, (name, field, status)
     jar = parameters["sha256"]
-    for fields in [{"jars": [jar]}, {"stdin_file": jar}, {"files": [{"name": "f", "file": jar}]}]:
+    uses: list[dict[str, Any]] = [
+        {"jars": [jar]}, {"stdin_file": jar}, {"files": [{"name": "f", "file": jar}]}]
+    for fields in uses:
         attempt("its own job with the jar's hash", "POST", "/jobs", {"source": THIEF} | fields)
     attempt("its own job with the jar's hash", "POST", "/jobs", {"archive": jar})
     attempt("its own job, which connects", "POST", "/jobs", {"source": THIEF})
