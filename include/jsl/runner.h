@@ -85,8 +85,8 @@ enum jsl_cgroup {
 typedef void (*jsl_runner_file_fn)(void *tag, int err, const char *path, const char *why);
 
 /**
- * Tells whether no program may connect to an address, whatever jsl_runner_opts.network
- * allows. It is called for each address of each connection, and must not call the runner.
+ * Tells whether an address is closed to all programs, even if jsl_runner_opts.network
+ * has it. It is called for each address of each connection, and must not call the runner.
  *
  * @param arg  reserved_arg of the options
  * @param host the name of the destination, in lower case; borrowed for the call
