@@ -341,6 +341,19 @@ await test("the editor asks before it adds a version, and keeps the settings", a
 	assert.deepEqual({ access, concurrency, limits }, { access: "owner", ...settings });
 });
 
+await test("a new function is private if the user chooses that", async () => {
+	for (const [name, wanted] of [["plain", false], ["hushed", true]]) {
+		const page = await open(OPEN_URL);
+		await setSource(page, program(""));
+		await page.click("#deploy");
+		await control(page, "Name").fill(name);
+		await control(page, "Private").setChecked(wanted);
+		await submit(page);
+		await sees(page, "#notice", `${name} is deployed`);
+		assert.equal((await api("GET", `functions/${name}`)).private, wanted);
+	}
+});
+
 await test("a task under a new name stays private and closed", async () => {
 	await api("PUT", "functions/exam", { source: program(""), cases: [{ expected: "1" }], private: true, access: "owner" });
 	const page = await open(`${OPEN_URL}/#edit/exam`);

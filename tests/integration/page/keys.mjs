@@ -12,6 +12,15 @@ const closed = page => dialog(page).waitFor({ state: "hidden" });
 const shownSecret = page => page.innerText("#keys-secret-rows code");
 const works = async secret => (await send(secret, "GET", "about")).ok;
 
+/** True if the dialog for another key says that secrets would be lost. */
+async function warnsOfSecrets(page) {
+	await choose(page, "Key");
+	const text = await dialog(page).innerText();
+	await audit(page);
+	await choose(page, "Close");
+	return text.includes("Another key discards them");
+}
+
 async function createAndChange(page, name) {
 	await choose(page, "New key…");
 	await type(dialog(page), "Name", name);
@@ -88,7 +97,9 @@ await test("a class gets the keys that jsl-client gives it, and existing keys st
 	await choose(page, "Create");
 	await sees(page, "#notice", "Created 7 keys. Left 1 existing key unchanged.");
 	await audit(page);
+	assert(await warnsOfSecrets(page));
 	const csv = await downloaded(page, "Download CSV");
+	assert(!(await warnsOfSecrets(page)));
 	assert.equal(csv.replace(/jsl_.*/g, ""), expected);
 	assert.equal((await call(csv.match(/jsl_.*/)[0], "GET", "about")).key.share, 5);
 	assert.equal((await api("GET", "keys/3b-alan-turing")).share, 3);

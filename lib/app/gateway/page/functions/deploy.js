@@ -12,6 +12,7 @@ import { goTo, listFunctions, pageOf, pathOf, putFunction } from "./routes.js";
 
 const NAME = /^[A-Za-z0-9][\w.-]{0,63}$/;
 const NAME_RULE = "1 to 64 letters, digits, dots, hyphens or underscores";
+const PRIVATE = "Private. Other keys get no traces, files or tests. Handlers are always private.";
 const CAUSE_CHARS = 4000;
 
 /**
@@ -49,17 +50,22 @@ async function confirmVersion({ name, version, task }, inherited) {
 	return keep.checked ? inherited : {};
 }
 
-/** The name of the function, and the access, which only a new function gets here. */
+/** The name of the function. Only a new function gets its access and its privacy here. */
 function nameControls(name, isFixed) {
 	const input = textInput({ value: name, required: true, readOnly: isFixed });
 	const access = accessSelect("keys", mayHost());
-	const accessField = field("Who may call it", access);
+	const isPrivate = el("input", { type: "checkbox" });
+	const accessFields = [field("Who may call it", access), checkboxLabel(isPrivate, PRIVATE)];
 	const read = () => input.value.trim();
 	let taken = isFixed ? [name] : [];
-	const showAccess = () => (accessField.hidden = taken.includes(read()));
+	const showAccess = () => {
+		for (const part of accessFields) part.hidden = taken.includes(read());
+	};
 	const learn = list => {
 		taken = list.map(fn => fn.name);
-		if (list.some(fn => fn.name === name && fn.access === "owner")) access.value = "owner";
+		const origin = list.find(fn => fn.name === name);
+		if (origin?.access === "owner") access.value = "owner";
+		if (origin?.private) Object.assign(isPrivate, { checked: true, disabled: true });
 		showAccess();
 	};
 	input.oninput = showAccess;
@@ -68,7 +74,7 @@ function nameControls(name, isFixed) {
 	listFunctions().then(learn, () => {});
 	const nameField = field("Name", input, `It becomes part of the URL: ${NAME_RULE}.`);
 	nameField.hidden = isFixed;
-	return { input, nameField, accessField, access, read };
+	return { input, nameField, accessFields, access, isPrivate, read };
 }
 
 /** The output of a handler or server that did not start. */
@@ -104,8 +110,8 @@ class Deployment {
 
 	get content() {
 		const { name, code, entry, progress, cause } = this;
-		const controls = [...code.controls, name.nameField, ...entry.controls, name.accessField];
-		return [...controls, progress, cause];
+		const controls = [...code.controls, name.nameField, ...entry.controls];
+		return [...controls, ...name.accessFields, progress, cause];
 	}
 
 	async store() {
@@ -123,6 +129,7 @@ class Deployment {
 		const offered = inheritedFields(previous?.request ?? {}, code, entry.kind());
 		const inherited = previous ? await confirmVersion(previous, offered) : {};
 		const access = this.name.access.value;
+		const isPrivate = secret || this.name.isPrivate.checked;
 		const report = text => fillText(this.progress, text);
 		const own = {
 			...code.request,
@@ -130,7 +137,7 @@ class Deployment {
 			...(await code.upload?.(signal, report)),
 		};
 		if (!previous && access !== "keys") Object.assign(own, { access });
-		if (!previous && secret) Object.assign(own, { private: true });
+		if (!previous && isPrivate) Object.assign(own, { private: true });
 		report(code.isJar ? "Checking the jar…" : "Compiling…");
 		this.stored = await putFunction(name, compose(inherited, own, entry.kind()), signal);
 		this.unchanged = this.stored.version === previous?.version;

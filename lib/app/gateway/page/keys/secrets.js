@@ -63,6 +63,8 @@ $("keys-done").onclick = async () => {
 	notice(""); // Without a clipboard it has a secret.
 	$("keys-new").focus();
 };
+$("login").addEventListener("click", () => ($("ask-secrets").hidden = unsaved.size === 0));
+$("ask").addEventListener("close", () => ($("ask-secrets").hidden = true));
 onUserChange(show);
 addEventListener("beforeunload", event => {
 	if (unsaved.size) event.preventDefault();
