@@ -48,7 +48,7 @@ AS_CASE([$with_codemirror_dir], [/*], [],
   [AC_MSG_ERROR([--with-codemirror-dir needs an absolute path, not '$with_codemirror_dir'])])
 AC_SUBST([codemirrordir], [$with_codemirror_dir])
 
-# A missing check is an error of make check, and with --enable-tests one of configure.
+# Without the library check, make check fails. With --enable-tests, configure fails.
 AC_ARG_ENABLE([tests], [AS_HELP_STRING([--disable-tests], [do not build the tests])],
   [], [PKG_CHECK_EXISTS([check >= 0.15], [enable_tests=yes], [enable_tests="need check"])])
 AS_IF([test "x$enable_tests" = xyes], [PKG_CHECK_MODULES([CHECK], [check >= 0.15])])

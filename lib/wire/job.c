@@ -191,7 +191,7 @@ static void grading_fill(Jsl__Pb__Spec *pb, struct grading *room,
 	pb->collect_owner = spec->collect_owner;
 }
 
-/* What the job does with the compiled classes. */
+/* The fields that say how the compiled classes run. */
 static void choices_fill(Jsl__Pb__Spec *pb, const struct jsl_spec *spec)
 {
 	pb->main = text_fill(spec->main);

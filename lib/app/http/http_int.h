@@ -284,7 +284,7 @@ bool jsl_http__take_or_refuse(struct jsl_http_req *req, enum jsl_resource resour
 
 /* ---- cors.c and range.c ---- */
 
-/** The route of a preflight from an allowed origin, whatever its path. */
+/** The route that answers preflight requests from allowed origins, for every path. */
 extern const struct jsl_http_route jsl_http__preflight;
 
 /** Add the headers for CORS to an answer. */
