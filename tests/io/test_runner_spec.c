@@ -245,6 +245,7 @@ static void free_running(struct fixture *f)
 	ck_assert_int_eq(access(dir, F_OK), -1);
 	close(fd);
 	unlink(note);
+	f->input = NULL;
 }
 
 START_TEST(without_a_sandbox_a_job_has_a_directory_that_goes_with_it)

@@ -28,7 +28,8 @@
 #include "history.h"
 #include "operator_files.h"
 
-enum { VOTERS_MAX = 5, WORKER = VOTERS_MAX, GATEWAY, MACHINES };
+enum { VOTERS_MAX = 5 };
+enum { WORKER = VOTERS_MAX, GATEWAY, MACHINES };
 enum { LEDGERS_MAX = 64, ENTRIES_MAX = 8192, APPENDS_MAX = 8192, PENDING_MAX = 8 };
 
 #define SECONDS(n)   MS((n) * 1000)

@@ -17,7 +17,7 @@
 #include "base/util.h"
 
 /* The columns of a core in /proc/stat. Further columns repeat a part of these. */
-enum { IDLE_COLUMN = 3, IOWAIT_COLUMN, COLUMNS = 8 };
+enum { IDLE_COLUMN = 3, IOWAIT_COLUMN = 4, COLUMNS = 8 };
 
 /* Takes @path, which may be NULL. */
 static FILE *open_path(char *path)

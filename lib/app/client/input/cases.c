@@ -61,7 +61,7 @@ static int set_file(const struct cases *all, struct client_place place, const ch
 	struct client_intake in = {.to = &all->body->data, .place = place, .name = path};
 	jsl_autoclose int fd = -1;
 	struct client_range file;
-	struct client_text text;
+	struct client_text text = {0};
 	struct stat st;
 	int err;
 

@@ -15,7 +15,18 @@
 #include "base/big_endian.h"
 #include "base/util.h"
 
-enum { KIND, HEAD, FLAGS, PLACE, UPLOAD, OWNER = 12, OFFSET = 20, SIZE = 28, HASH = 36 };
+/* The offset of each field. */
+enum {
+	KIND = 0,
+	HEAD = 1,
+	FLAGS = 2,
+	PLACE = 3,
+	UPLOAD = 4,
+	OWNER = 12,
+	OFFSET = 20,
+	SIZE = 28,
+	HASH = 36,
+};
 enum { IS_LAST = 1, HAS_SHA256 = 2, TAKES_RECENT = 4 };
 
 void jsl_transfer_put_head(uint8_t ret_head[JSL_TRANSFER_HEAD],
