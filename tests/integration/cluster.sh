@@ -49,6 +49,12 @@ wait_for() {
 	done
 }
 
+# copy_helpers: for isolation = none. The user of the jobs may not reach the build tree.
+copy_helpers() {
+	install -m 755 "$JSL_BUILD"/lib/runner/{jsl-box,jsl-agent.jar} "$dir"
+	export JSL_BOX=$dir/jsl-box JSL_AGENT_JAR=$dir/jsl-agent.jar
+}
+
 # cluster_init N [LINES]: writes a configuration for N peers and a gateway, with LINES at its end.
 # Each slot keeps a JVM ready, which takes a second of a processor, so a peer has one slot unless
 # LINES say more.

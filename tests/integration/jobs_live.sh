@@ -11,10 +11,7 @@ read_options seconds 10 "$@"
 
 # Each program waits for a file before it ends, so every kill hits a running job, however slow the
 # machine is. A sandbox would hide that file.
-chmod 711 "$dir"
-# The user of the jobs may not reach the build tree.
-install -m 755 "$JSL_BUILD"/lib/runner/{jsl-box,jsl-agent.jar} "$dir"
-export JSL_BOX=$dir/jsl-box JSL_AGENT_JAR=$dir/jsl-agent.jar
+copy_helpers
 jobs_cluster 'runner { slots = 2 isolation = "none" wall-ms = 3600000 }'
 
 # It prints ten lines a second on each stream, and pauses at any byte, also inside characters.

@@ -136,7 +136,8 @@ verdict() { # STATUS RUNNER-KEYS: prints the last line of --check.
 }
 tail -n 1 "$dir/check" | grep -q '^This host can run programs\.' || fail "no verdict: $(cat "$dir/check")"
 grep '^peer ' "$conf" >"$dir/nodes.conf"
-same verdict 'This host can run programs, but without a sandbox.' "$(verdict 0 'isolation = none')"
+same verdict 'This host can run programs, but without a sandbox.' \
+	"$(copy_helpers && verdict 0 'isolation = none')"
 same verdict 'This host cannot run programs. Begin with the line "JDK old".' \
 	"$(verdict 1 'jdk old { home = "/nowhere" }')"
 

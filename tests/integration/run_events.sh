@@ -5,11 +5,8 @@
 # shellcheck source=tests/integration/jobs_cluster.sh
 . "$(dirname "$0")/jobs_cluster.sh"
 
-# The program waits for files, which a sandbox would hide. The user of the jobs may not reach the
-# build tree.
-chmod 711 "$dir"
-install -m 755 "$JSL_BUILD"/lib/runner/{jsl-box,jsl-agent.jar} "$dir"
-export JSL_BOX=$dir/jsl-box JSL_AGENT_JAR=$dir/jsl-agent.jar
+# The program waits for files, which a sandbox would hide.
+copy_helpers
 jobs_cluster 'runner { slots = 1 isolation = "none" wall-ms = 3600000 }'
 java_program "$dir/Steps.java" Steps 'for (int i = 1; i <= 3; i++) {
 	while (!new java.io.File(args[0] + "." + i).exists()) Thread.sleep(20);

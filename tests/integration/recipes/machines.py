@@ -119,6 +119,14 @@ class Machine:
     def runs(self, service: str = PEER) -> bool:
         return service in self.processes and self.processes[service].poll() is None
 
+    def install_box(self) -> Path:
+        """Copies jsl-box out of the build tree, which the user of the jobs may not reach."""
+        build = self.programs.parent
+        box = self.root / f"jsl-box-of-{build.name}"
+        if not box.exists():
+            shutil.copy(build / "lib/runner/jsl-box", box)
+        return box
+
     def launch(self, service: str = PEER, options: str = "") -> bool:
         """Starts the service as its unit does. Returns False if it ends before it is ready."""
         setting = (self.root / "etc/default" / service).read_text().strip().split("=", 1)[1]
@@ -129,7 +137,8 @@ class Machine:
                 open(self.root / f"{service}.out", "wb") as out:
             notices.bind("")
             notices.settimeout(0.1)
-            env = self.env | {"NOTIFY_SOCKET": "@" + notices.getsockname()[1:].decode()}
+            env = self.env | {"NOTIFY_SOCKET": "@" + notices.getsockname()[1:].decode(),
+                              "JSL_BOX": str(self.install_box())}
             self.processes[service] = subprocess.Popen(
                 command, cwd=self.root, env=env, stdin=subprocess.DEVNULL, stdout=out, stderr=out)
             end = time.monotonic() + WAIT_S
