@@ -72,7 +72,7 @@ needed() {
 	for deb in "$debs"/*.deb "$old"/*.deb; do
 		dpkg-deb -f "$deb" Depends
 	done | tr ',' '\n' | sed 's/|.*//; s/(.*//; s/ //g' | grep -v 'jsl' | sort -u
-	echo apparmor curl gcc jq libc6-dev pkgconf
+	echo apparmor curl gcc jq libc6-dev libzstd-dev pkgconf zlib1g-dev
 }
 
 # make_tree: makes a tree with Debian and the needed packages, but without ours.
