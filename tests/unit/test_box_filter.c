@@ -116,6 +116,8 @@ START_TEST(only_a_sandbox_with_sockets_has_another_filter)
 	static struct program expected;
 	int listener;
 
+	/* Else libseccomp asks the kernel for its features, which valgrind prevents. */
+	ck_assert_int_eq(seccomp_api_set(5), 0);
 	load_expected();
 	expected = loaded;
 	ck_assert_int_eq(box_filter_load(&plain, &listener), -ECANCELED);

@@ -14,7 +14,15 @@
 #include "app/peer/machine.h"
 #include "../lib/suite.h"
 
-static char root[] = "machine-XXXXXX";
+#define TEMPLATE "machine-XXXXXX"
+
+static char root[sizeof(TEMPLATE)];
+
+static void make_root(void)
+{
+	strcpy(root, TEMPLATE);
+	ck_assert_ptr_nonnull(mkdtemp(root));
+}
 
 static void put(const char *name, const char *text)
 {
@@ -49,7 +57,7 @@ START_TEST(the_memory_is_the_lowest_limit)
 {
 	uint64_t whole;
 
-	ck_assert_ptr_nonnull(mkdtemp(root));
+	make_root();
 	whole = machine_memory_bytes(root);
 	ck_assert_uint_gt(whole, 1000000);
 	put("proc/self/cgroup", "4:memory:/old\n3:cpu:/other\n0::/a/b\n");
@@ -77,7 +85,7 @@ START_TEST(only_the_own_cores_count)
 	CPU_SET(core, &own);
 	ck_assert_int_eq(sched_setaffinity(0, sizeof(own), &own), 0);
 	ck_assert_uint_eq(machine_cores(), 1);
-	ck_assert_ptr_nonnull(mkdtemp(root));
+	make_root();
 	ck_assert_uint_eq(machine_ticks(root).all, 0);
 	snprintf(text, sizeof(text),
 		 "cpu  9 9 9 9 9 9 9 9 9 9\ncpu%d 1 2 3 40 50 6 7 8 900 900\n"

@@ -194,6 +194,7 @@ static struct sim_draft *of_function(size_t owner, const char *source)
 
 START_TEST(calls_and_strangers_of_a_private_function_collect_nothing)
 {
+	uint64_t before = totals.collected;
 	struct sim_draft *d;
 
 	begin_files(ROOMY);
@@ -202,7 +203,7 @@ START_TEST(calls_and_strangers_of_a_private_function_collect_nothing)
 	d->rpc.kind = KIND(CALL);
 	EXPECT(d, OK);
 	ck_assert(!ended(submit(of_function(STUDENT, NULL)))->job->collects);
-	ck_assert_uint_eq(totals.collected, 0);
+	ck_assert_uint_eq(totals.collected, before);
 	KEPT(submit(of_function(TEACHER, NULL)));
 	sim_deinit();
 }
