@@ -38,7 +38,7 @@ packages() {
 	lint) echo clang-format-19 clang-tidy cppcheck doxygen flake8 libgearman-dev librabbitmq-dev libzookeeper-mt-dev mypy shellcheck "$(command -v npm >/dev/null || echo npm)" ;;
 	sanitize) echo clang libclang-rt-dev ;;
 	long)
-		echo awscli btrfs-progs chromium fonts-dejavu-core git iproute2 libh2-java
+		echo awscli btrfs-progs chromium e2fsprogs fonts-dejavu-core git iproute2 libh2-java
 		echo libjackson2-databind-java libtomcat10-embed-java python3-boto3 spin strace
 		echo libhikaricp-java libpostgresql-jdbc-java postgresql
 		echo junit5 libjakarta-annotation-api-java user-mode-linux
