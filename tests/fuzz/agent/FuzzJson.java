@@ -55,7 +55,8 @@ final class FuzzJson implements Target {
 		try {
 			text = write(Json.read(Target.latin1(row[row.length - 1]), type), type);
 		} catch (JsonException e) {
-			return name + Target.gist(e.getMessage().replaceFirst("(?s)^at .*: ", ""));
+			/* The path and the quote come from the input, and may contain each other's marks. */
+			return name + Target.gist(e.getMessage().replaceFirst("(?s)^.*(: |\")", ""));
 		}
 		checkStable(text);
 		return name + Integer.highestOneBit(text.length);

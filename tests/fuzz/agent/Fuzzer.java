@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class Fuzzer {
 	private static final long HANG_NS = TimeUnit.SECONDS.toNanos(20); /* of CPU time */
+	private static final int OUTCOMES_MAX = 10_000; /* more mean that they quote the input */
 	private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
 	private final Target target;
@@ -103,7 +104,11 @@ final class Fuzzer {
 	private boolean isNew(byte[] input) {
 		current = input;
 		try {
-			return outcomes.add(target.run(input));
+			String outcome = target.run(input);
+
+			if (outcomes.size() == OUTCOMES_MAX)
+				throw new AssertionError("the target has too many outcomes, such as " + outcome);
+			return outcomes.add(outcome);
 		} catch (Exception | Error e) {
 			fail(e);
 			return false;
