@@ -45,10 +45,11 @@ same "directories of two processes" 2 "$(left)"
 
 # The ports of the second and the third process are taken, so the message names the next one.
 rc=0
-timeout "$WAIT_S" "$JSL_BIN/jsl-gateway" --dev --http "$here:$((port_base + 11))" 2>"$dir/taken" || rc=$?
+timeout "$WAIT_S" "$JSL_BIN/jsl-gateway" --dev --http "$here:$((port_base + 11))" --loopback \
+	--network '*:443' --network localhost:5432 2>"$dir/taken" || rc=$?
 same "exit status for a taken port" 1 "$rc"
 for text in "cannot listen for HTTP on $here:$((port_base + 11))" \
-	"jsl-gateway --dev --http $here:$((port_base + 13))" \
+	"jsl-gateway --dev --http $here:$((port_base + 13)) --network '*:443' --network 'localhost:5432' --loopback" \
 	"export JSL_GATEWAY=http://$here:$((port_base + 13))"; do
 	grep -qF "$text" "$dir/taken" || fail "'$text' is not in: $(cat "$dir/taken")"
 done

@@ -77,11 +77,20 @@ static int try_address(const char *text)
 	return 0;
 }
 
+/* Prints a command that serves at @http, and allows functions what @o allows them. */
+static void print_command(const struct options *o, const char *http)
+{
+	fprintf(stderr, "    jsl-gateway --dev --http %s", http);
+	for (size_t i = 0; i < o->network.n; i++)
+		fprintf(stderr, " --network '%s'", o->network.items[i]);
+	fprintf(stderr, "%s\n", o->loopback ? " --loopback" : "");
+}
+
 /*
  * If @http is taken, name the next free port. The gateway does not move there by itself:
  * clients would reach the other gateway, which may be the installed service, unnoticed.
  */
-static void suggest_port(struct jsl_addr http)
+static void suggest_port(const struct options *o, struct jsl_addr http)
 {
 	char text[JSL_ADDR_STR_MAX];
 	int r = try_address(jsl_addr_str(&http, text));
@@ -95,13 +104,10 @@ static void suggest_port(struct jsl_addr http)
 	}
 	if (r < 0)
 		return;
-	fprintf(stderr,
-		"The service jsl-gateway or another --dev may have this port. "
-		"To run beside it:\n"
-		"    jsl-gateway --dev --http %s\n"
-		"and for jsl-client:\n"
-		"    export JSL_GATEWAY=http://%s\n",
-		text, text);
+	fprintf(stderr, "The service jsl-gateway or another --dev may have this port. "
+			"To run beside it:\n");
+	print_command(o, text);
+	fprintf(stderr, "and for jsl-client:\n    export JSL_GATEWAY=http://%s\n", text);
 }
 
 static int start_nodes(struct dev *v)
@@ -119,7 +125,7 @@ static int start_nodes(struct dev *v)
 	node_opts(v, &v->gateway_owner, &peer, &opts);
 	v->gateway_owner.on_left = gateway_left;
 	if (gateway_node_init(&v->gateway, &v->gateway_owner, &opts) != 0) {
-		suggest_port(v->gateway_conf.http);
+		suggest_port(v->daemon.options, v->gateway_conf.http);
 		return 1;
 	}
 	http = jsl_gateway_addr(v->gateway.gateway);
