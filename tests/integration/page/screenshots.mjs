@@ -76,6 +76,25 @@ async function shootDetails(page) {
 	await shootAt(page, "functions/hello/settings", "#fn-page", "Variables");
 }
 
+async function shootDialogs(page) {
+	await visit(page, "run");
+	await page.click("#deploy");
+	await sees(page, "dialog[open]", "Private");
+	await shoot(page, "deploy");
+	await page.keyboard.press("Escape");
+	await visit(page, "keys");
+	await press(page, "New key…");
+	await page.getByRole("dialog").getByLabel("Name").first().fill(`shop-${page.viewportSize().width}`);
+	await shoot(page, "new-key");
+	await press(page, "Create");
+	await sees(page, "#keys-secret-rows code");
+	await press(page, "Key");
+	await shoot(page, "other-key");
+	await press(page, "Close");
+	await press(page, "Done");
+	await press(page, "Hide");
+}
+
 await storeFunctions();
 await storeTask();
 for (const width of WIDTHS) {
@@ -89,6 +108,7 @@ for (const width of WIDTHS) {
 	}
 	await shootRuns(page);
 	await shootDetails(page);
+	await shootDialogs(page);
 	await page.goto(LOCKED_URL);
 	await sees(page, "#ask");
 	await shoot(page, "key");
