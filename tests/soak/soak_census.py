@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """Counts memory, descriptors, processes and files. Before each census the cluster is brought into
 the same state: the same leader, the same jobs, an empty cache, a new snapshot, warm JVMs, no
-instances and no unused files."""
+compilers with jars, no instances and no unused files."""
 import contextlib
 import ctypes
 import itertools
@@ -10,9 +10,10 @@ import re
 import time
 from pathlib import Path
 from random import Random
+from signal import SIGKILL
 
 import soak_uses
-from jobs_client import WAIT_S
+from jobs_client import WAIT_S, same
 from soak_cluster import (DIR, HEAP_PROBE, LASTING, NODES, PEERS, VOTER, WORKER, Node, note,
                           wait_for)
 from soak_faults import is_whole, lead, voters
@@ -21,6 +22,7 @@ from soak_jdk import ARCHIVES
 
 Census = dict[tuple[str, str], int]  # by owner and resource
 PR_SET_CHILD_SUBREAPER = 36
+JAR_COMPILERS_MAX = 4
 BUSY = ('queue_waiting', 'queue_running', 'queue_finished', 'queue_bytes', 'store_unfinished',
         'jobs_running', 'jobs_held', 'runner_running', 'flights', 'links_strangers',
         'instance_memory_bytes', 'instance_calls_running', 'instance_calls_waiting')
@@ -162,8 +164,28 @@ def shorten_journal(rng: Random) -> None:
         write_until_snapshot(rng, size)
 
 
+def is_jar_compiler(pid: int) -> bool:
+    """True for the sandbox of a compiler that has the jars of a job."""
+    with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+        command = Path(f'/proc/{pid}/cmdline').read_bytes()
+        return b'\0-Djsl.classpath=' in command and command.endswith(b'\0compile\0')
+    return False
+
+
+def end_jar_compilers(node: Node) -> None:
+    """A few compilers with jars stay warm for ten minutes. The census does not wait so long."""
+    compilers = list(filter(is_jar_compiler, children(node.process.pid)))
+    note(f'  {node.name} has {len(compilers)} compilers with jars')
+    same(f'surplus compilers with jars at {node.name}', [], compilers[JAR_COMPILERS_MAX:])
+    for pid in compilers:
+        with contextlib.suppress(ProcessLookupError):
+            os.kill(pid, SIGKILL)
+
+
 def settle(rng: Random) -> None:
     """Bring a cluster without clients into the state for a census."""
+    end_jar_compilers(VOTER)
+    end_jar_compilers(WORKER)
     lead(next(voter for voter in voters if voter is not VOTER))
     wait_for('a whole cluster', is_whole)
     lead(VOTER)
