@@ -98,7 +98,7 @@ class Memberlist(Members):
         path = os.path.join(cls.GOPATH, "src/github.com/hashicorp/memberlist")
         if not shutil.which("go") or not os.path.isdir(path):
             return "Debian: golang-go, golang-github-hashicorp-memberlist-dev"
-        build = os.path.join(os.environ.get("JSL_BUILD", "."), "bench")
+        build = os.path.abspath(os.path.join(os.environ.get("JSL_BUILD", "."), "bench"))
         cls.program = os.path.join(build, "memberlist")
         source = os.path.join(os.path.dirname(os.path.abspath(__file__)), "memberlist.go")
         env = dict(os.environ, GOPATH=cls.GOPATH, GO111MODULE="off", CGO_ENABLED="0",
