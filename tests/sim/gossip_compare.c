@@ -8,11 +8,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/util.h"
 #include "gossip_memberlist.h"
 #include "gossip_sim.h"
 
 #define WATCH_S	 60  /* before the crash */
-#define QUIET_S	 60  /* before that: a thousand new nodes have much to tell */
 #define KNOWN_S	 120 /* after it: time for all nodes to learn of it */
 #define RUNS_MAX 200
 
@@ -63,6 +63,12 @@ static void on_change(void *arg, size_t node, const struct jsl_gossip_change *c)
 		hear(arg, node, sim_index(c->entry.id), c->type == JSL_GOSSIP_FAILURE);
 }
 
+/* The time until a new cluster is at rest. A thousand nodes need 150 s. */
+static uint64_t quiet_us(size_t n)
+{
+	return jsl_max(60, n / 5) * NET_SECOND;
+}
+
 static void begin(struct run *r, enum subject subject, size_t n, uint64_t seed)
 {
 	*r = (struct run){.subject = subject, .victim = n};
@@ -75,7 +81,7 @@ static void begin(struct run *r, enum subject subject, size_t n, uint64_t seed)
 		r->net = &r->sim->net;
 		r->sim->on_change = on_change;
 		r->sim->arg = r;
-		net_run(r->net, r->net->now_us + QUIET_S * NET_SECOND);
+		net_run(r->net, r->net->now_us + quiet_us(n));
 	}
 }
 
