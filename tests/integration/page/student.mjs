@@ -87,6 +87,21 @@ await test("each task and each key has its own draft", async () => {
 	await sees(page, ".editor", "public class Main");
 });
 
+await test("a task that loads between two frames shows the next student's draft", async () => {
+	const page = await openAs(await newKey("kim"), "solve/double"), next = await newKey("lou");
+	await sees(page, "#solve-standing", "not submitted yet");
+	await setSource(page, "// the solution");
+	await page.evaluate(async key => {
+		const path = "functions/double", slowFetch = fetch;
+		const task = await (await fetch(path, { headers: { Authorization: `Bearer ${key}` } })).json();
+		const answer = { ok: true, json: async () => task };
+		globalThis.fetch = async (url, init) => (url === path ? answer : slowFetch(url, init));
+	}, next);
+	await press(page, "Key");
+	await enterKey(page, "another key", next);
+	await sees(page, ".editor", "public class Main");
+});
+
 await test("the next user of a browser does not get the teacher's draft", async () => {
 	const teacher = await newKey("hal"), student = await newKey("ida");
 	const page = await openAs(teacher, "run");

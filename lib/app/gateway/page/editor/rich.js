@@ -92,6 +92,12 @@ function batched(work) {
 	};
 }
 
+/** A hidden editor draws nothing. If it is back before the next frame, no observer notices. */
+function swap(cm, doc) {
+	cm.swapDoc(doc);
+	if (!cm.getWrapperElement().offsetWidth) requestAnimationFrame(() => cm.refresh());
+}
+
 /** @returns {TextBuffer} */
 function newBuffer(cm, text, onChange) {
 	const doc = new CodeMirror.Doc(text, javaMode());
@@ -100,7 +106,7 @@ function newBuffer(cm, text, onChange) {
 	return {
 		text: () => doc.getValue(),
 		show() {
-			if (cm.getDoc() !== doc) cm.swapDoc(doc);
+			if (cm.getDoc() !== doc) swap(cm, doc);
 		},
 		close: () => doc.off("change", changed),
 		mark: problem => mark(doc, problem),
