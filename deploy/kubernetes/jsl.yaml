@@ -5,7 +5,7 @@
 # keeps a majority. These manifests were checked, but not run on a cluster.
 #
 # Before you apply them:
-#  1. Build the image (../Containerfile) and replace "jsl:0.3.0" with its name.
+#  1. Build the image (../Containerfile) and replace "jsl:0.4.0" with its name.
 #  2. Fill in the Secret. Its values are too short on purpose, so that nodes refuse them.
 #  3. For five voters, change replicas and both JSL_VOTERS. Do this before the first start,
 #     because another number of voters makes another cluster.
@@ -89,7 +89,7 @@ spec:
                 matchLabels: {app: jsl-peer}
       containers:
         - name: peer
-          image: jsl:0.3.0
+          image: jsl:0.4.0
           args: ["peer"]
           env:
             - {name: JSL_VOTERS, value: "3"}
@@ -179,7 +179,7 @@ spec:
             matchLabels: {app: jsl-gateway}
       containers:
         - name: gateway
-          image: jsl:0.3.0
+          image: jsl:0.4.0
           args: ["gateway"]
           lifecycle:
             # Wait until the Service sends no more requests to this pod.
