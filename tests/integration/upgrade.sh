@@ -10,8 +10,7 @@ if grep -q '^JSL_SANITIZE = .*-fsanitize' "${JSL_BUILD:?}/Makefile"; then
 	echo "SKIPPED: programs without sanitizers are enough here"
 	exit 77
 fi
-"${JSL_SRC:?}/tools/release/previous.sh" || exit
-old=$JSL_BUILD/previous/bin
+old=$("${JSL_SRC:?}/tools/release/previous.sh")/bin || exit
 # shellcheck source=tests/integration/cluster.sh
 . "$(dirname "$0")/cluster.sh"
 new=$JSL_BIN

@@ -4,10 +4,7 @@
 # write gets a clear error, and an upgraded voter can go back. Then all are upgraded, and the table
 # goes on. JSL_PREVIOUS and JSL_PREVIOUS_SRC may name an existing build of 0.2 and its source.
 set -eu
-if [ -z "${JSL_PREVIOUS:-}" ]; then
-	"${JSL_SRC:?}/tools/release/previous.sh" || exit
-	JSL_PREVIOUS=${JSL_BUILD:?}/previous
-fi
+JSL_PREVIOUS=${JSL_PREVIOUS:-$("${JSL_SRC:?}/tools/release/previous.sh" 0.2.0)} || exit
 old=$JSL_PREVIOUS old_src=${JSL_PREVIOUS_SRC:-$JSL_PREVIOUS}
 # shellcheck source=examples/example.sh
 . "$JSL_SRC/examples/example.sh"

@@ -47,4 +47,4 @@ valgrind: all $(unit_tests) $(sim_tests)
 
 # Build trees of coverage, of the packages and of the previous version.
 distclean-local:
-	rm -rf coverage deb fuzz previous previous.lock previous-deb previous-deb.lock tests/memcheck
+	rm -rf coverage deb fuzz previous previous-deb previous-deb.lock tests/memcheck

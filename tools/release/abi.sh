@@ -12,10 +12,9 @@ command -v abidiff >/dev/null || {
 	exit 0
 }
 rc=0
-"$JSL_SRC/tools/release/previous.sh" || rc=$?
+previous=$("$JSL_SRC/tools/release/previous.sh") || rc=$?
 [ $rc != 77 ] || exit 0
 [ $rc = 0 ] || exit $rc
-previous=$JSL_BUILD/previous
 
 # info TREE: prints current, revision and age of the library.
 info() {
@@ -40,7 +39,7 @@ compare() {
 # shellcheck disable=SC2046
 set -- $(info "$previous") $(info "$JSL_SRC")
 [ $# = 6 ] || { echo "cannot read LIBJSL_VERSION_INFO from configure.ac: $*" >&2; exit 1; }
-echo "libjsl $1:$2:$3 before, $4:$5:$6 now; previous is commit $(cat "$previous/built")"
+echo "libjsl $1:$2:$3 before, $4:$5:$6 now; the previous version is $(cat "$previous/built")"
 compare
 echo "$report"
 if [ $rc = 0 ]; then

@@ -3,15 +3,12 @@
 # W10: functions are stored while three voters are upgraded one at a time, at a gateway of each
 # version. A program is always stored. A handler, a setting, an alias, retries, a key's hosting and a
 # stored file get 503 until the last voter is upgraded. The old gateway then stores no handler, names
-# no file and no alias, and cannot open a private function. A worker of the previous version gets no
+# no file and no alias, and cannot open a private function. A worker of version 0.2 gets no
 # run with a file or a variable.
 # Lambda's routes serve programs all the time.
-# JSL_PREVIOUS may name an existing build of the previous version.
+# JSL_PREVIOUS may name an existing build of version 0.2.
 
-if [ -z "${JSL_PREVIOUS:-}" ]; then
-	"${JSL_SRC:?}/tools/release/previous.sh" || exit
-	JSL_PREVIOUS=${JSL_BUILD:?}/previous
-fi
+JSL_PREVIOUS=${JSL_PREVIOUS:-$("${JSL_SRC:?}/tools/release/previous.sh" 0.2.0)} || exit
 . "$(dirname "$0")/../cluster.sh"
 
 cluster_init 4 'runner { slots = 1 }'

@@ -1,12 +1,9 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
-# S17: while a voter runs the previous version, an upload gets 503 before its body, and no file is
+# S17: while a voter runs version 0.2, an upload gets 503 before its body, and no file is
 # found. JSL_PREVIOUS may name an existing build of that version.
 
-if [ -z "${JSL_PREVIOUS:-}" ]; then
-	"${JSL_SRC:?}/tools/release/previous.sh" || exit
-	JSL_PREVIOUS=${JSL_BUILD:?}/previous
-fi
+JSL_PREVIOUS=${JSL_PREVIOUS:-$("${JSL_SRC:?}/tools/release/previous.sh" 0.2.0)} || exit
 . "$(dirname "$0")/../cluster.sh"
 
 cluster_init 3

@@ -5,10 +5,7 @@
 # requests of recorded_requests.py. same_answers.py lists the intended differences.
 # JSL_PREVIOUS may name an existing build of the previous version.
 
-if [ -z "${JSL_PREVIOUS:-}" ]; then
-	"${JSL_SRC:?}/tools/release/previous.sh" || exit
-	JSL_PREVIOUS=${JSL_BUILD:?}/previous
-fi
+JSL_PREVIOUS=${JSL_PREVIOUS:-$("${JSL_SRC:?}/tools/release/previous.sh")} || exit
 . "$(dirname "$0")/../cluster.sh"
 
 (umask 077 && echo token-of-the-test >"$dir/token")

@@ -1,16 +1,13 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
 # A student's key tries to get at the hidden parts of private tasks (S32); see student.py.
-# JSL_PREVIOUS may name an existing build of the previous version.
+# JSL_PREVIOUS may name an existing build of version 0.2.
 
 if [ ! -f /usr/share/java/junit-jupiter-engine.jar ]; then
 	echo "SKIP: junit5 is not installed"
 	exit 77
 fi
-if [ -z "${JSL_PREVIOUS:-}" ]; then
-	"${JSL_SRC:?}/tools/release/previous.sh" || exit
-	JSL_PREVIOUS=${JSL_BUILD:?}/previous
-fi
+JSL_PREVIOUS=${JSL_PREVIOUS:-$("${JSL_SRC:?}/tools/release/previous.sh" 0.2.0)} || exit
 . "$(dirname "$0")/../cluster.sh"
 
 cluster_init 1 'runner { slots = 2 }'

@@ -39,7 +39,7 @@ def wait_for_refusal(machine: Machine) -> str:
 
 def lose_first_disk(s: Scenario, origin: str, gateway: str, bootstrap: bool) -> None:
     """Voter 1 of a grown cluster starts with an empty disk, while the others are down."""
-    s.programs = PREVIOUS if origin == "upgraded" else PROGRAMS
+    s.programs = PREVIOUS / "0.2.0/bin" if origin == "upgraded" else PROGRAMS
     grow(s)
     if origin == "upgraded":
         upgrade(s)

@@ -17,7 +17,7 @@ from ledger import Gateway, Ledger, job_request
 from machines import GATEWAY, PEER, PROGRAMS, Machine, expect, wait_for
 
 SECRET, TOKEN = "s" * 64, "t" * 64
-PREVIOUS = Path(os.environ["JSL_BUILD"]) / "previous/bin"
+PREVIOUS = Path(os.environ["JSL_BUILD"]) / "previous"  # has a build of each earlier version
 SCENARIOS: dict[str, Callable[["Scenario"], None]] = {}
 RECIPES_TESTED: set[str] = set()
 

@@ -60,8 +60,8 @@ def clients(s: Scenario, with_runs: bool) -> Iterator[None]:
         result.result()
 
 
-def upgrade(s: Scenario, order: str, with_runs: bool) -> None:
-    s.programs = PREVIOUS
+def upgrade(s: Scenario, order: str, with_runs: bool, version: str = RELEASED[-1]) -> None:
+    s.programs = PREVIOUS / version / "bin"
     use_for_long(s)
     s.admin.install()
     if with_runs:
@@ -82,10 +82,10 @@ def rolling(s: Scenario, order: str) -> None:
     upgrade(s, order, with_runs=False)
 
 
-@scenario("Upgrade one node at a time")
-def rolling_with_runs(s: Scenario) -> None:
+@scenario("Upgrade one node at a time", version=["0.2.0", RELEASED[-1]])
+def rolling_with_runs(s: Scenario, version: str) -> None:
     s.use_real_jdk()
-    upgrade(s, "124", with_runs=True)
+    upgrade(s, "124", with_runs=True, version=version)
 
 
 def epoch(s: Scenario, voter: str) -> int:
