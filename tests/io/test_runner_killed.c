@@ -181,7 +181,9 @@ END_TEST
 
 START_TEST(a_jvm_killed_by_a_signal_is_the_programs_end)
 {
-	const char *waits = MAIN("System.out.print(1); Thread.sleep(100000);");
+	const char *waits = MAIN("Thread.currentThread().setName(\"busy\");"
+				 "Thread.sleep(100000);");
+	pid_t jvms[PIDS_MAX];
 	struct fixture f;
 
 	if (!fixture_init(&f))
@@ -189,6 +191,8 @@ START_TEST(a_jvm_killed_by_a_signal_is_the_programs_end)
 	expect_fine(&f);
 	submit(&f, waits, strlen(waits));
 	wait_until_running(&f, 2);
+	/* A JVM that dies before the program begins would be replaced. */
+	wait_for_thread(&f, "busy", jvms, find_all("java", jvms));
 	ck_assert_int_ge(kill_all("java"), 1);
 	wait_done(&f, 2);
 	ck_assert_int_eq(f.status, JSL_STATUS_SIGNAL);
