@@ -18,6 +18,7 @@ examples_scripts = \
 		%D%/run.sh \
 	%D%/table.sh
 EXTRA_DIST += %D%/example.sh %D%/lock.sh $(examples_scripts)
+EXTRA_DIST += %D%/spring-boot/pom.xml %D%/spring-boot/src
 
 if ENABLE_TESTS
 check_PROGRAMS += $(examples_programs)
