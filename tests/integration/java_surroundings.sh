@@ -14,6 +14,7 @@ for javac in "$(command -v javac)" /usr/lib/jvm/*/bin/javac; do
 	feature=$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$home/release")
 	[ "${feature:-0}" -lt 17 ] || homes[$feature]=$home
 done
+[ ${#homes[@]} -gt 0 ] || skip "there is no JDK 17 or later"
 
 # The jar has a service, a resource, a manifest and an annotation with its processor.
 make_jar() {

@@ -14,6 +14,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "../lib/skip.h"
 #include "runner_fixture.h"
 
 enum { WAIT_S = 240, NOBODY = 65534 };
@@ -79,7 +80,7 @@ bool fixture_init_opts(struct fixture *f, struct jsl_runner_opts *opts)
 	int err = opts->isolation == JSL_ISOLATION_SANDBOX ? try_namespace() : 0;
 
 	if (err != 0) {
-		fprintf(stderr, "SKIPPED: no user namespaces: %s\n", strerror(err));
+		skip_test("no user namespaces: %s", strerror(err));
 		return false;
 	}
 	memset(f, 0, sizeof(*f));

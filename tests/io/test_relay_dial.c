@@ -275,7 +275,7 @@ START_TEST(refuses_the_public_addresses_of_this_machine)
 	int program, server;
 
 	if (!enter_own_network("11.0.0.1")) {
-		puts("SKIPPED: network namespaces may not be made here");
+		skip_test("network namespaces may not be made here");
 		return;
 	}
 	world_init();

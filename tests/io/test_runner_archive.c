@@ -95,7 +95,7 @@ START_TEST(an_ordinary_user_has_one_as_well)
 	struct place p;
 
 	if (geteuid() != 0) {
-		fprintf(stderr, "SKIPPED: not root, so the other test is this one\n");
+		skip_test("not root, so the other test is this one");
 		return;
 	}
 	place_init(&p);

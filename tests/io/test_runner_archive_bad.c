@@ -66,7 +66,7 @@ START_TEST(one_that_can_no_longer_be_reached_costs_no_job)
 	struct fixture f;
 
 	if (geteuid() != 0) {
-		fprintf(stderr, "SKIPPED: not root, who can reach what others cannot\n");
+		skip_test("not root, who can reach what others cannot");
 		return;
 	}
 	place_init(&p);
@@ -89,7 +89,7 @@ START_TEST(where_the_user_cannot_go_there_is_none)
 	uint64_t archived;
 
 	if (geteuid() != 0) {
-		fprintf(stderr, "SKIPPED: not root, so the user is the one who built\n");
+		skip_test("not root, so the user is the one who built");
 		return;
 	}
 	place_init(&p);

@@ -122,7 +122,7 @@ START_TEST(a_job_with_junit_brings_one_with_its_classes)
 	struct fixture f;
 
 	if (access("/usr/share/java/junit-jupiter-engine.jar", R_OK) != 0) {
-		fputs("SKIPPED: junit5 is not installed\n", stderr);
+		skip_test("junit5 is not installed");
 		return;
 	}
 	place_init(&p);

@@ -281,8 +281,10 @@ START_TEST(a_missing_layer_refuses_the_job_by_its_name)
 	opts.java_home = getenv("JSL_JAVA_HOME");
 	if (opts.java_home == NULL)
 		opts.java_home = "/usr/lib/jvm/default-java";
-	if (access(opts.java_home, F_OK) < 0)
+	if (access(opts.java_home, F_OK) < 0) {
+		skip_test("there is no JDK in %s", opts.java_home);
 		return;
+	}
 	ck_assert(fixture_init_opts(&f, &opts));
 	run(&f, MAIN(""));
 	ck_assert_int_eq(f.status, JSL_STATUS_NO_SANDBOX);

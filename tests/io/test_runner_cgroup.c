@@ -24,7 +24,7 @@ static bool claim(struct jsl_runner__cgroups *g)
 	if (jsl_runner__cgroups_claim(g) == 0)
 		return true;
 	ck_assert_str_ne(g->why, "");
-	fprintf(stderr, "SKIPPED: no control groups: %s\n", g->why);
+	skip_test("no control groups: %s", g->why);
 	return false;
 }
 
@@ -109,8 +109,10 @@ START_TEST(group_holds_the_number_of_processes)
 		return;
 	for (size_t i = 0; i < g.n_parents; i++)
 		pids = pids || g.parents[i].pids;
-	if (!pids)
+	if (!pids) {
+		skip_test("no control groups for processes");
 		return;
+	}
 	ck_assert_int_eq(jsl_runner__cgroup_init(&few, &g, MEMORY, PIDS), 0);
 	ck_assert_int_eq(jsl_runner__cgroup_init(&many, &g, MEMORY, 30), 0);
 	ck_assert_int_ne(few.number, many.number);

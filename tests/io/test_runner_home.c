@@ -60,7 +60,7 @@ START_TEST(text_can_be_drawn)
 
 	if (access("/etc/fonts/fonts.conf", R_OK) < 0 ||
 	    !has_library("libfontconfig.so.1") || !has_library("libharfbuzz.so.0")) {
-		fprintf(stderr, "SKIPPED: fontconfig or HarfBuzz is not installed\n");
+		skip_test("fontconfig or HarfBuzz is not installed");
 		return;
 	}
 	if (!fixture_init(&f))

@@ -185,7 +185,7 @@ START_TEST(a_job_gets_the_one_that_it_names)
 
 	find_own();
 	if (!find_other(home, sizeof(home))) {
-		fprintf(stderr, "SKIPPED: there is one JDK only\n");
+		skip_test("there is one JDK only");
 		return;
 	}
 	jsl_runner__jdk_deinit(&own);

@@ -248,8 +248,10 @@ START_TEST(kernel_ends_it_for_root_in_a_container)
 	struct __user_cap_data_struct caps[2];
 	struct copies c;
 
-	if (geteuid() != 0)
+	if (geteuid() != 0) {
+		skip_test("not root, so there are no capabilities to drop");
 		return;
+	}
 	ck_assert_int_eq(syscall(SYS_capget, &head, caps), 0);
 	caps[0].effective &= ~CAP_TO_MASK(CAP_SYS_ADMIN);
 	caps[0].permitted &= ~CAP_TO_MASK(CAP_SYS_ADMIN);

@@ -223,7 +223,11 @@ START_TEST(warming_up_stands_back_until_a_job_comes)
 		     " System.out.print(sum);");
 	struct fixture f;
 
-	if (!jsl_runner__child_can_background() || !fixture_init(&f))
+	if (!jsl_runner__child_can_background()) {
+		skip_test("this user cannot raise the priority of a process");
+		return;
+	}
+	if (!fixture_init(&f))
 		return;
 	while (find_jvm() == -1)
 		ck_assert_int_eq(event_base_loop(f.base, EVLOOP_ONCE | EVLOOP_NONBLOCK),

@@ -40,8 +40,7 @@ START_TEST(preview_features_are_for_the_jdks_that_have_them)
 	ck_assert_int_eq(jsl_runner__jdk_find(&own, getenv("JSL_JAVA_HOME"), NULL, 0), 0);
 	source = preview_of(atoi(own.version));
 	if (source == NULL) {
-		fprintf(stderr, "SKIPPED: no preview feature of Java %s is known here\n",
-			own.version);
+		skip_test("no preview feature of Java %s is known here", own.version);
 		return;
 	}
 	jdks[0].home = jdks[1].home = own.home;

@@ -117,7 +117,7 @@ END_TEST
 START_TEST(out_of_memory)
 {
 #ifdef JSL_SANITIZED
-	fprintf(stderr, "SKIPPED: a sanitizer needs all of the address space\n");
+	skip_test("a sanitizer needs all of the address space");
 #else
 	starve(RLIMIT_AS, MEMORY, "Java could not be started: ");
 #endif

@@ -49,7 +49,7 @@ ended() {
 	rm -f "$1.end" "$1.times"
 	case $rc in
 	0) verdict=PASS ;;
-	77) verdict=SKIP text=$(tail -n 1 "$1.log") ;;
+	77) verdict=SKIP text=$(grep -a -m 1 '^SKIPPED: ' "$1.log" || tail -n 1 "$1.log") ;;
 	none) verdict=FAIL text="it was killed after $2 s; the limit is $LIMIT_S s" wall=$2 ;;
 	*) verdict=FAIL text="exit status $rc" ;;
 	esac

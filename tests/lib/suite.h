@@ -15,6 +15,7 @@
 #include <stdlib.h>
 
 #include "base/util.h"
+#include "skip.h"
 
 #ifndef SUITE_TIMEOUT_S /* limit for one test; a suite may set another one */
 #define SUITE_TIMEOUT_S 300
@@ -26,7 +27,7 @@
 		const TTest *tests[] = {__VA_ARGS__};             \
 		Suite *suite = suite_create(title);               \
 		SRunner *runner = srunner_create(suite);          \
-		int failed;                                       \
+		int status;                                       \
                                                                   \
 		for (size_t i = 0; i < JSL_COUNT(tests); i++) {   \
 			TCase *tc = tcase_create(tests[i]->name); \
@@ -35,10 +36,11 @@
 			tcase_add_test(tc, tests[i]);             \
 			suite_add_tcase(suite, tc);               \
 		}                                                 \
+		skips_init();                                     \
 		srunner_run_all(runner, CK_NORMAL);               \
-		failed = srunner_ntests_failed(runner);           \
+		status = skips_exit_status(runner);               \
 		srunner_free(runner);                             \
-		return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE; \
+		return status;                                    \
 	}
 
 #endif

@@ -14,6 +14,7 @@ for i in "${!homes[@]}"; do
 		unset "homes[i]"
 	fi
 done
+[ -n "$jdks" ] || skip "there is no JDK 17 or later"
 cluster_init 1 "runner { slots = 1 $jdks }"
 peer_start 1
 gateway_start

@@ -4,6 +4,10 @@
 set -eu
 . "$(dirname "$0")/homes.sh"
 
+if [ ${#homes[@]} -lt 2 ]; then
+	echo "SKIPPED: there is one JDK only"
+	exit 77
+fi
 try_agent handlers.py "${homes[@]:1}"
 try_agent servers.py "${homes[@]:1}"
 try_agent lambdas.py "${homes[@]:1}"
