@@ -5,44 +5,59 @@ set -eu
 cd "$(dirname "$0")"
 . tests/lib/build.sh
 
-# The parts of --full, in the order of their use for the minutes that they take.
-PARTS='lint sanitize long abi dist valgrind coverage'
-# The parts of --release. distcheck runs make check, so plain is not among them.
-RELEASE_PARTS='dist abi lint distcheck packages sanitize valgrind long'
+# The parts of each mode. The test command without options is the part plain. A release has each
+# check of CI: distcheck runs the tests of plain, and long those of system.
+CI_PARTS='plain lint sanitize system abi'
+FULL_PARTS='lint sanitize long abi dist valgrind coverage'
+RELEASE_PARTS='dist abi lint distcheck packages sanitize valgrind long mutants'
+# A skipped check fails these parts in CI. The others have tests that a container cannot run.
+CI_STRICT_PARTS='lint system abi'
+# A part fails if it takes longer.
+CI_PART_MINUTES=35
+PART_MINUTES=360
 
 usage() {
 	cat <<'END'
 usage: ./check.sh                      build with gcc, run make check
        ./check.sh --full [PART...]     that and all further parts, or these parts only
-       ./check.sh --minutes N          that and as many further parts as fit into N minutes
+       ./check.sh --ci [PART...]       what CI runs: that, lint, sanitize, system and abi;
+                                       a part fails if it takes more than 35 minutes
+       ./check.sh --minutes N          the same with a limit of N minutes for each part
        ./check.sh --release [PART...]  all checks of a release, or these parts only, as root;
                                        a skipped check is a failure (doc/releasing.md)
 
 On Debian it installs the packages that are missing. The parts:
-  lint       cppcheck, clang-tidy, shellcheck, Doxygen, the format, Python, JavaScript
-  sanitize   make check, built by clang with ASan and UBSan
+  lint       cppcheck, clang-tidy, shellcheck, Doxygen, the format, Python, JavaScript,
+             Checkstyle
+  sanitize   make check and the tests of isolation, built by clang with ASan and UBSan
+  system     a fixed selection of the long tests (only --ci)
   long       models, upgrade, load with faults, control groups of version 2, OpenAPI,
-             the web page in Chromium
+             the web console in Chromium, real applications from Maven Central
   abi        the library's interface beside that of the previous version
   dist       two tarballs have the same bytes, and all files
   valgrind   unit tests and simulators under memcheck
   coverage   which lines the tests run (only --full)
   distcheck  the tarball builds, passes make check and installs (only --release)
   packages   Debian packages: build, lintian, installation, upgrade (only --release)
+  mutants    the tests notice the removal of each safety rule (only --release)
 END
 }
 
 # packages PART: prints the packages that only this part needs.
 packages() {
 	case $1 in
-	lint) echo clang-format-19 clang-tidy cppcheck doxygen flake8 libgearman-dev librabbitmq-dev libzookeeper-mt-dev mypy shellcheck "$(command -v npm >/dev/null || echo npm)" ;;
+	lint) echo checkstyle git clang-format-19 clang-tidy cppcheck doxygen flake8 libgearman-dev librabbitmq-dev libzookeeper-mt-dev mypy shellcheck "$(command -v npm >/dev/null || echo npm)" ;;
 	sanitize) echo clang libclang-rt-dev ;;
+	system)
+		echo chromium fonts-dejavu-core git junit5 maven
+		command -v npm >/dev/null || echo npm
+		;;
 	long)
-		echo awscli btrfs-progs chromium e2fsprogs fonts-dejavu-core git iproute2 libh2-java
+		packages system
+		echo awscli btrfs-progs e2fsprogs iproute2 libh2-java
 		echo libjackson2-databind-java libtomcat10-embed-java python3-boto3 spin strace
 		echo libhikaricp-java libpostgresql-jdbc-java postgresql
-		echo junit5 libjakarta-annotation-api-java user-mode-linux
-		command -v npm >/dev/null || echo npm
+		echo libjakarta-annotation-api-java user-mode-linux
 		;;
 	abi) echo abigail-tools git ;;
 	valgrind) echo valgrind ;;
@@ -72,11 +87,11 @@ part() {
 	sanitize)
 		build build/sanitize --enable-werror --enable-sanitize=address,undefined CC=clang
 		make -s -C build/sanitize -j"$(nproc)" check TESTS=
-		make -s -C build/sanitize check
+		make -s -C build/sanitize check-sanitize
 		;;
-	long)
+	system | long)
 		build_tests
-		make -s -C build/plain check-long
+		make -s -C build/plain "check-$1"
 		;;
 	valgrind)
 		build_tests
@@ -110,26 +125,34 @@ skipped() {
 	grep -aE '^(SKIP|skipped):|SKIPPED:' "$1" | grep -avFf <(grep '^[^#]' tools/release/skips.txt)
 }
 
-# run PART [SECONDS]: notes how it went; a part that needs more time than that is left out.
+# is_strict PART: a skipped check fails this part.
+is_strict() {
+	[ "$mode" = --release ] || [[ $mode = --ci && " $CI_STRICT_PARTS " = *" $1 "* ]]
+}
+
+# run PART: runs the part within the time limit, and notes the result.
 run() {
 	local rc start=$SECONDS tree=build/plain log=build/$1.log verdict=FAILED skips
 	[ "$1" != sanitize ] || tree=build/sanitize
 	rm -f $tree/tests/results*
 	echo "== $1"
-	timeout -k 30 "${2:-86400}" "$0" --part "$1" 2>&1 | tee "$log"
+	timeout -k 30 "${minutes}m" "$0" --part "$1" 2>&1 | tee "$log"
 	rc=${PIPESTATUS[0]}
 	echo "== $1: $((SECONDS - start)) s"
 	if [ -f $tree/tests/results ]; then
 		cat $tree/tests/results >>build/results
 		cat $tree/tests/results.failed >>build/failed
 	fi
-	if [ $# = 2 ] && { [ "$rc" = 124 ] || [ "$rc" = 137 ]; }; then
-		left_out="$left_out $1" verdict='left out'
+	if [ "$rc" = 124 ] || [ "$rc" = 137 ]; then
+		failed "$1" <<<"it was killed after $((SECONDS - start)) s; the limit is $minutes minutes"
 	elif [ "$rc" != 0 ]; then
 		[ -s $tree/tests/results.failed ] ||
 			grep -aE 'error:|FAIL|\*\*\*|^E: ' "$log" | head -n 5 | failed "$1"
-	elif [ "$mode" = --release ] && skips=$(skipped "$log"); then
+	elif skips=$(skipped "$log") && is_strict "$1"; then
 		failed "$1" <<<"$skips"
+	elif [ -n "$skips" ] && [ ! -f $tree/tests/results ]; then
+		verdict=skipped
+		echo "SKIP $1" >>build/results
 	else
 		verdict=ok
 		[ -f $tree/tests/results ] || echo "PASS $1" >>build/results
@@ -150,7 +173,7 @@ choose() {
 	parts=${*:-$all}
 }
 
-parts='' minutes='' mode=--full
+parts=plain minutes=$PART_MINUTES mode=--full
 case ${1:-} in
 '') ;;
 --part)
@@ -159,7 +182,11 @@ case ${1:-} in
 	part "$2"
 	exit
 	;;
---full) choose "plain $PARTS" "${@:2}" ;;
+--full) choose "plain $FULL_PARTS" "${@:2}" ;;
+--ci)
+	mode=$1 minutes=$CI_PART_MINUTES
+	choose "$CI_PARTS" "${@:2}"
+	;;
 --release)
 	mode=$1
 	choose "$RELEASE_PARTS" "${@:2}"
@@ -168,7 +195,13 @@ case ${1:-} in
 		exit 2
 	}
 	;;
---minutes) minutes=${2:?minutes} parts=$PARTS ;;
+--minutes)
+	mode=--ci minutes=${2:-} parts=$CI_PARTS
+	[[ $minutes =~ ^[0-9]*\.?[0-9]+$ && $minutes = *[1-9]* ]] || {
+		echo "$0: --minutes needs a positive number, not '$minutes'" >&2
+		exit 2
+	}
+	;;
 --help)
 	usage
 	exit
@@ -183,30 +216,21 @@ mkdir -p build
 : >build/results
 : >build/failed
 : >build/times
-left_out=''
+[ "$mode" != --ci ] || export CI=true # a test that lacks a package then fails
 install_missing
-case " $parts " in
-*' plain '*) ;;
-*) if [ -z "$parts" ] || [ -n "$minutes" ]; then run plain; else build build/plain --enable-werror; fi ;;
-esac
-[ "$mode" != --release ] || printf '%-10s %5d s  ok\n' build $SECONDS >>build/times
-for name in $parts; do
-	left=$((minutes * 60 - SECONDS))
-	if [ -n "$minutes" ] && [ $left -lt 60 ]; then
-		left_out="$left_out $name"
-	elif [ -n "$minutes" ]; then
-		run "$name" $left
-	else
-		run "$name"
-	fi
-done
+if [ "${parts%% *}" != plain ]; then
+	build build/plain --enable-werror
+	printf '%-10s %5d s  ok\n' build $SECONDS >>build/times
+fi
+for name in $parts; do run "$name"; done
 
-if [ "$mode" = --release ]; then
+if [ "$parts" != plain ]; then
 	cat build/times
 	printf '%-10s %5d s\n' total $SECONDS
-	[ "$parts" = "$RELEASE_PARTS" ] || echo "A release needs all parts: $RELEASE_PARTS"
 fi
-[ -z "$left_out" ] || echo "There was no time for:$left_out. To run them: ./check.sh --full$left_out"
+if [ "$mode" = --release ] && [ "$parts" != "$RELEASE_PARTS" ]; then
+	echo "A release needs all parts: $RELEASE_PARTS"
+fi
 cat build/failed
 awk '{ n[$1]++ }
 END { printf "%d passed, %d failed, %d skipped\n", n["PASS"], n["FAIL"], n["SKIP"] }' build/results

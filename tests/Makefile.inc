@@ -12,7 +12,7 @@ style_tests =
 tree_tests =
 io_tests =
 integration_tests =
-EXTRA_DIST += tests/lib/npm.sh
+EXTRA_DIST += tests/lib/npm.sh tests/lib/skip.h
 
 if ENABLE_TESTS
 include $(srcdir)/tests/unit/Makefile.inc
@@ -20,6 +20,7 @@ include $(srcdir)/tests/sim/Makefile.inc
 include $(srcdir)/tests/io/Makefile.inc
 include $(srcdir)/tests/fuzz/Makefile.inc
 include $(srcdir)/tests/integration/Makefile.inc
+include $(srcdir)/tests/apps/Makefile.inc
 include $(srcdir)/tests/soak/Makefile.inc
 include $(srcdir)/tests/model/Makefile.inc
 include $(srcdir)/tools/tree/Makefile.inc
@@ -41,10 +42,24 @@ endif
 check_tests = $(integration_tests) $(io_tests) $(sim_tests) $(fuzz_tests) $(unit_tests) \
 	$(tree_tests)
 
+# The long tests that CI runs: these with sanitizers, beside those of make check,
+isolation_tests = \
+	tests/integration/jars/hostile.sh \
+	tests/integration/outside/stranger.sh \
+	tests/io/test_runner_hostile_handlers
+# and these without.
+system_tests = \
+	tests/apps/smoke.sh \
+	tests/integration/upgrade.sh \
+	tests/integration/api/same_answers.sh \
+	tests/integration/page/functions.sh \
+	tests/integration/page/student.sh
+
 # One at a time, after the others: these compare times that they measure, or run a slow kernel.
 # Hostile handlers have a low priority, and must reach their CPU limit before their time limit.
+# Spring Boot has that priority too, and must start within the default time limit.
 alone_tests = tests/io/test_failover tests/io/test_runner_hostile_handlers \
-	tests/integration/cgroup_v2.sh
+	tests/integration/cgroup_v2.sh tests/apps/quiet.sh tests/apps/smoke.sh
 
 test_env = JSL_BIN=$(abs_top_builddir)/bin JSL_SRC=$(abs_top_srcdir) \
 	JSL_BUILD=$(abs_top_builddir) CC='$(CC)' CXX='$(CXX)'
@@ -53,10 +68,16 @@ test_env = JSL_BIN=$(abs_top_builddir)/bin JSL_SRC=$(abs_top_srcdir) \
 check-local:
 	@tests='$(if $(filter command line,$(origin TESTS)),$(TESTS),$(check_tests))'; \
 	test -z "$$tests" || \
-		$(test_env) TEST_ALONE='$(alone_tests)' $(srcdir)/tests/lib/run.sh $$tests
+		$(test_env) TEST_ALONE='$(alone_tests)' \
+		TEST_LISTED='$(check_tests) $(long_tests) $(style_tests)' \
+		$(srcdir)/tests/lib/run.sh $$tests
 simulators: $(sim_tests)
 check-long:
 	@$(MAKE) check TESTS='$(long_tests)'
+check-sanitize:
+	@$(MAKE) check TESTS='$(isolation_tests) $(check_tests)'
+check-system:
+	@$(MAKE) check TESTS='$(system_tests)'
 CLEANFILES += tests/results* examples/*.log \
 	$(foreach kind,log end times,tests/*/*.$(kind) tests/*/*/*.$(kind) tools/*/*.$(kind))
 
@@ -79,9 +100,13 @@ netns-long: all tests/integration/netns_hub$(EXEEXT)
 	done
 soak: all tests/integration/netns_hub$(EXEEXT) tests/soak/jsl-peer$(EXEEXT)
 	$(test_env) $(srcdir)/tests/soak/weeks.sh --seconds 7200 $(SOAK_ARGS)
+QUIET_MINUTES = 70
+soak-quiet: all
+	$(test_env) $(srcdir)/tests/apps/quiet.sh $(QUIET_MINUTES)
 growth: all
 	JSL_SRC=$(abs_top_srcdir) JSL_BUILD=$(abs_top_builddir) \
 	JSL_BIN=$(abs_top_builddir)/bin \
 		$(srcdir)/tests/integration/growth.sh --jobs 10000
 include $(srcdir)/tools/release/Makefile.inc
-.PHONY: check-long growth model mutants netns-long simulators soak
+.PHONY: check-long check-sanitize check-system growth model mutants netns-long simulators \
+	soak soak-quiet

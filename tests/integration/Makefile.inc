@@ -50,14 +50,12 @@ cluster_tests = \
 	%D%/voter_replaced.sh \
 	%D%/worker_killed.sh
 integration_tests += $(cluster_tests)
-cluster_long = %D%/cgroup_v2.sh %D%/compiled.sh %D%/java_beside.sh \
+cluster_long = %D%/cgroup_v2.sh %D%/compiled.sh %D%/growth.sh %D%/java_beside.sh \
 	%D%/instances.sh %D%/java_surroundings.sh %D%/jdks.sh \
 	%D%/jobs_kills.sh %D%/jobs_live.sh %D%/jobs_retries.sh %D%/run_events.sh \
 	%D%/journal_soak.sh %D%/many.sh %D%/pods.sh %D%/slow_syncs.sh %D%/soak.sh \
 	%D%/node_ports.sh %D%/stretched.sh %D%/upgrade.sh %D%/worker_unfit.sh
 long_tests += $(cluster_long)
-# Not in make check: make growth.
-EXTRA_DIST += %D%/growth.sh
 EXTRA_DIST += $(cluster_tests) $(cluster_long) %D%/cluster.sh %D%/needs.sh %D%/rows.sh \
 	%D%/compiled.c %D%/jobs_client.py %D%/jobs_cluster.sh %D%/stepped_clock.sh
 

@@ -91,7 +91,8 @@ class Run:
 
 def main() -> None:
     parser = argparse.ArgumentParser('schedule.sh', description=__doc__)
-    parser.add_argument('minutes', type=int, metavar='MINUTES', help='the number of ticks')
+    parser.add_argument('minutes', type=int, nargs='?', default=4, metavar='MINUTES',
+                        help='the number of ticks')
     parser.add_argument('--seed', type=int, default=Random().randrange(100_000))
     args = parser.parse_args()
     if not 4 <= args.minutes < 1000:

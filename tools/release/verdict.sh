@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
-# ./check.sh --release passes only if every check has run and passed. A copy of the script runs
+# CI and ./check.sh --release pass only if every check has run and passed. A copy of the script runs
 # here with a make that builds nothing.
 . "$(dirname "$0")/../tree/tree.sh"
 
@@ -41,7 +41,19 @@ for make in 'exit 1' 'exit 137' 'echo skipped: no doxygen' 'echo SKIPPED: no abi
 	script bin/make "$make"
 	expect 1 '^abi .*FAILED' --release abi
 done
-expect 0 SKIPPED --full abi
+expect 0 '^0 passed, 0 failed, 1 skipped' --full abi
+expect 1 '^lint .*FAILED' --ci lint
+
+# shellcheck disable=SC2016
+script bin/make 'echo "made $4"'
+expect 0 '^made mutants' --release
+expect 0 '^5 passed, 0 failed' --ci
+expect 2 'positive number' --minutes 0
+for lint in 'exit 1' 'exec tail -f /dev/null'; do
+	script bin/make "[ \$4 != lint ] || $lint"
+	expect 1 '^lint .*FAILED' --minutes 0.05
+	grep -q '^== abi' out || echo "no part runs after a lint that does '$lint'" >>bad
+done
 
 script bin/make 'tests/lib/run.sh tests/one.sh'
 for test in 'exit 1' 'exit 77' 'echo SKIPPED: no fonts'; do
@@ -50,4 +62,4 @@ for test in 'exit 1' 'exit 77' 'echo SKIPPED: no fonts'; do
 done
 script tests/one.sh 'echo SKIPPED: a sanitizer needs all of the address space'
 expect 0 '^distcheck .*ok' --release distcheck
-finish "the verdict of a release"
+finish "the verdicts of CI and of a release"

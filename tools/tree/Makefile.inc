@@ -6,12 +6,14 @@ tree_tests += \
 	%D%/globals.sh \
 	%D%/headers.sh \
 	%D%/layers.sh \
+	%D%/listed.sh \
 	%D%/man.sh \
 	%D%/sizes.sh
 # Those that need a tool which nothing else needs belong to make lint.
 style_tests += \
+	%D%/checkstyle.sh \
 	%D%/doxygen.sh \
 	%D%/format.sh \
 	%D%/javascript.sh \
 	%D%/shellcheck.sh
-EXTRA_DIST += $(tree_tests) $(style_tests) %D%/javascript %D%/tree.sh
+EXTRA_DIST += $(tree_tests) $(style_tests) %D%/checkstyle.xml %D%/javascript %D%/tree.sh
