@@ -13,8 +13,9 @@ JOBS=60
 SOURCES=50 SENDERS=2
 
 # The cache and the logs grow on purpose. These limits are so low that both are full before the
-# first look.
+# first look. A class archive would add files at any time.
 cluster_init 1 'cache { size-mb = 1 }
+runner { slots = 1 archive = no }
 log { size-mb = 1 keep = 1 }'
 mkdir "$dir/tmp"
 export TMPDIR=$dir/tmp
@@ -48,8 +49,15 @@ run() {
 
 of_runner() { metric "$(peer_http 1)" "jsl_runner_$1"; }
 children() { wc -w <"/proc/${pids[$1]}/task/${pids[$1]}/children"; }
-at_rest() { [ "$(of_runner pool_rehearsed)" = "$(of_runner pool_ready)" ] &&
-	[ "$(of_runner running)" = 0 ] && [ "$(children peer-1)" = "$pool" ]; }
+sandboxes() {
+	xargs printf '/proc/%s/comm\n' <"/proc/${pids[peer-1]}/task/${pids[peer-1]}/children" |
+		xargs cat | grep -cx bwrap
+}
+# at_rest: the peer's only slot is free, and one compiler and one JVM wait for the next job.
+at_rest() {
+	[ "$(of_runner running) $(of_runner compilers_ready) $(of_runner pool_rehearsed)" = '0 1 1' ] &&
+		[ "$(sandboxes)" = 2 ]
+}
 groups() { find /sys/fs/cgroup -maxdepth 4 -name 'jsl-box-*' 2>/dev/null | wc -l; }
 
 # look: prints how many descriptors, processes and files there are, a line each. rss NAME prints
@@ -65,8 +73,6 @@ look() {
 rss() { sed -n 's/^VmRSS:[^0-9]*\([0-9]*\) kB/\1/p' "/proc/${pids[$1]}/status"; }
 
 first=$((JOBS / 4 > 2 * SOURCES ? JOBS / 4 : 2 * SOURCES))
-pool=$(($(nproc) > 4 ? 4 : $(nproc)))
-pool=$((pool + (pool > 1 ? 2 : 1))) # with the JVMs that compile
 run 1 $first
 wait_for "the peer to be idle" at_rest
 look >"$dir/before"

@@ -17,7 +17,7 @@ MASKS = [
     (r"(?m)^Date: \w{3}, \d\d \w{3} \d{4} \d\d:\d\d:\d\d GMT$", "Date: <date>"),
     (r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z", "<time>"),
     (r";dur=[\d.]+", ";dur=<ms>"),
-    (r'("(?:queue_ms|compile_ms|cpu_ms)":)\d+\.\d+', r"\1<ms>"),
+    (r'("(?:queue_ms|compile_ms|cpu_ms|mean|p50|p90|p99)":)\d+\.\d+', r"\1<ms>"),
     (r'("run_ms":)(?!0\.0\b)\d+\.\d+', r"\1<ms>"),
     (r'("(?:cpu_time|wall_time|this_minute)":)\d+', r"\1<n>"),
     (r'("(?:memory_bytes|memory|bytes|epoch)":|JSL-Epoch: )[1-9]\d*', r"\1<n>"),
