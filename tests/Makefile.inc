@@ -13,6 +13,7 @@ tree_tests =
 io_tests =
 integration_tests =
 EXTRA_DIST += tests/lib/npm.sh tests/lib/skip.h
+fake_clock = tests/lib/fake_clock.c tests/lib/fake_clock.h
 
 if ENABLE_TESTS
 include $(srcdir)/tests/unit/Makefile.inc

@@ -24,6 +24,7 @@
 #include "base/clock.h"
 #include "base/format.h"
 #include "base/log.h"
+#include "base/util.h"
 #include "runner/box/box_proto.h"
 #include "runner/runner_int.h"
 
@@ -68,9 +69,11 @@ static void take_part(struct jsl_runner__vm *vm, const struct jsl_runner__field 
 /** The builder has started. It needs no request. */
 static void on_ready(struct jsl_runner__vm *vm)
 {
-	vm->state = JSL_VM_BUSY;
-	vm->busy_us = jsl_now_us();
-	vm->served++;
+	/* The limit includes the start: after it, another process may begin a build. */
+	const uint64_t limit_ms = JSL_RUNNER__ARCHIVE_BUILD_MS;
+	uint64_t used_ms = jsl_min((jsl_now_us() - vm->started_us) / 1000, limit_ms);
+
+	jsl_runner__vm_occupy(vm, NULL, (uint32_t)(limit_ms - used_ms));
 	jsl_runner__vm_tell(vm, JSL_BOX_GO, 0);
 	jsl_runner__kick(vm->r);
 }
@@ -215,8 +218,6 @@ static int build(struct jsl_runner *r, struct which w, int dir,
 		return err;
 	}
 	a->builder = jsl_container_of(r->vms.prev, struct jsl_runner__vm, link);
-	/* for the whole build: after that, another process may begin one */
-	jsl_runner__vm_set_timer(a->builder, JSL_RUNNER__ARCHIVE_BUILD_MS);
 	return 0;
 }
 

@@ -46,6 +46,7 @@
 #include "runner/tests.h"
 #include "runner/verdict.h"
 
+#define JSL_RUNNER__NO_TIMEOUT UINT32_MAX
 /* Time for a JVM to become ready: if a job waits for it, and if none does. */
 #define JSL_RUNNER__START_MS   30000
 #define JSL_RUNNER__WARM_UP_MS 300000
@@ -314,8 +315,9 @@ void jsl_runner__vm_free(struct jsl_runner__vm *vm);
 void jsl_runner__vm_stop(struct jsl_runner__vm *vm, enum jsl_runner__stop why);
 /** Keep a copy of @classes for the job of a run JVM. Returns 0 or -errno. */
 int jsl_runner__vm_give_classes(struct jsl_runner__vm *vm, struct evbuffer *classes);
-/** Make the ready JVM busy with @job. */
-void jsl_runner__vm_occupy(struct jsl_runner__vm *vm, struct jsl_runner_job *job);
+/** Make the JVM busy with @job (NULL for an archiver), and stop it after @wall_ms. */
+void jsl_runner__vm_occupy(struct jsl_runner__vm *vm, struct jsl_runner_job *job,
+			   uint32_t wall_ms);
 /**
  * Give the JVM a job: start the clock and send the content of to_vm. A run JVM gets it
  * when jsl-box has written the classes.
@@ -327,7 +329,6 @@ void jsl_runner__vm_rehearse(struct jsl_runner__vm *vm);
 void jsl_runner__vm_dismiss(struct jsl_runner__vm *vm);
 /** The compiler has answered and waits for its next job. */
 void jsl_runner__vm_rest(struct jsl_runner__vm *vm);
-void jsl_runner__vm_set_timer(struct jsl_runner__vm *vm, uint32_t ms);
 void jsl_runner__vm_boost(struct jsl_runner__vm *vm);
 /** Send a message to jsl-box. */
 void jsl_runner__vm_tell(struct jsl_runner__vm *vm, uint32_t type, uint32_t cpu_ms);

@@ -55,10 +55,18 @@ void jsl_runner__vm_tell(struct jsl_runner__vm *vm, uint32_t type, uint32_t cpu_
 	(void)jsl_runner__vm_send(vm, &m, NULL, 0);
 }
 
-void jsl_runner__vm_set_timer(struct jsl_runner__vm *vm, uint32_t ms)
+/**
+ * Enter @state, or enter it again, for at most @ms; see on_timer(). Nothing else changes
+ * the state or sets the timer, so the timeout of one state cannot expire in another.
+ */
+static void enter(struct jsl_runner__vm *vm, enum jsl_runner__vm_state state, uint32_t ms)
 {
 	struct timeval tv = jsl_runner__timeval(ms);
 
+	vm->state = state;
+	event_del(&vm->timer);
+	if (ms == JSL_RUNNER__NO_TIMEOUT)
+		return;
 	/* libevent counts from the start of this pass, which would shorten a limit. */
 	(void)event_base_update_cache_time(vm->r->base);
 	(void)event_add(&vm->timer, &tv);
@@ -70,9 +78,8 @@ void jsl_runner__vm_stop(struct jsl_runner__vm *vm, enum jsl_runner__stop why)
 		return;
 	assert(why != JSL_STOP_NONE);
 	vm->facts.stop = why;
-	vm->state = JSL_VM_STOPPING;
 	jsl_runner__vm_tell(vm, JSL_BOX_KILL, 0);
-	jsl_runner__vm_set_timer(vm, JSL_RUNNER__GRACE_MS);
+	enter(vm, JSL_VM_STOPPING, JSL_RUNNER__GRACE_MS);
 }
 
 void jsl_runner__vm_dismiss(struct jsl_runner__vm *vm)
@@ -98,25 +105,32 @@ void jsl_runner__vm_set_priority(struct jsl_runner__vm *vm)
 						      (vm->background ? 3 : 1));
 }
 
+static uint32_t start_timeout_ms(const struct jsl_runner__vm *vm)
+{
+	if (vm->profile.kind == JSL_VM_ARCHIVER)
+		return JSL_RUNNER__ARCHIVE_BUILD_MS;
+	return vm->background ? JSL_RUNNER__WARM_UP_MS : JSL_RUNNER__START_MS;
+}
+
 void jsl_runner__vm_boost(struct jsl_runner__vm *vm)
 {
 	if (!vm->background)
 		return;
 	vm->background = false;
 	if (vm->state == JSL_VM_STARTING)
-		jsl_runner__vm_set_timer(vm, JSL_RUNNER__START_MS);
+		enter(vm, JSL_VM_STARTING, start_timeout_ms(vm));
 	jsl_runner__vm_set_priority(vm);
 }
 
 /** A JVM that only some jobs can use does not wait for ever. */
 static void become_idle(struct jsl_runner__vm *vm)
 {
-	vm->state = JSL_VM_READY;
-	event_del(&vm->timer);
 	if (vm->profile.bundle != NULL)
-		jsl_runner__vm_set_timer(vm, JSL_RUNNER__JAR_COMPILER_MS);
+		enter(vm, JSL_VM_READY, JSL_RUNNER__JAR_COMPILER_MS);
 	else if (vm->profile.junit)
-		jsl_runner__vm_set_timer(vm, JSL_RUNNER__JUNIT_MS);
+		enter(vm, JSL_VM_READY, JSL_RUNNER__JUNIT_MS);
+	else
+		enter(vm, JSL_VM_READY, JSL_RUNNER__NO_TIMEOUT);
 }
 
 static void vm_ready(struct jsl_runner__vm *vm)
@@ -177,10 +191,9 @@ static void check_end(struct jsl_runner__vm *vm)
 	note_overrun(vm);
 	jsl_runner__feed_end(&vm->input);
 	jsl_runner__outbound_deinit(&vm->outbound);
-	vm->state = JSL_VM_ENDED;
 	vm->job = NULL;
 	/* bwrap ends after its child; then its CPU time and memory count as ours. */
-	jsl_runner__vm_set_timer(vm, JSL_RUNNER__GRACE_MS);
+	enter(vm, JSL_VM_ENDED, JSL_RUNNER__GRACE_MS);
 	if (!vm->facts.reported)
 		jsl_runner__child_kill(&vm->child);
 	if (job != NULL)
@@ -667,11 +680,10 @@ static void on_child(evutil_socket_t fd, short what, void *arg)
 	(void)what;
 	event_del(&vm->ended_ev);
 	(void)jsl_runner__child_reap(&vm->child, 0);
-	if (vm->state != JSL_VM_ENDED) {
-		jsl_runner__vm_set_timer(vm, JSL_RUNNER__GRACE_MS);
-		if (vm->state != JSL_VM_STARTING)
-			vm->state = JSL_VM_STOPPING;
-	}
+	if (vm->state == JSL_VM_STARTING)
+		enter(vm, JSL_VM_STARTING, JSL_RUNNER__GRACE_MS);
+	else if (vm->state != JSL_VM_ENDED)
+		enter(vm, JSL_VM_STOPPING, JSL_RUNNER__GRACE_MS);
 	jsl_runner__kick(vm->r);
 }
 
@@ -784,7 +796,6 @@ int jsl_runner__vm_new(struct jsl_runner *r, const struct jsl_runner__profile *p
 	/* No job ever waits for an archiver, so it may stay at a low priority. */
 	vm->background =
 		background && (r->can_background || profile->kind == JSL_VM_ARCHIVER);
-	vm->state = JSL_VM_STARTING;
 	vm->child.pidfd = vm->control = vm->stdin_fd = vm->stdin_reader = -1;
 	vm->classes_fd = -1;
 	vm->frames.fd = vm->out.fd = vm->err.fd = vm->setup.fd = -1;
@@ -801,8 +812,7 @@ int jsl_runner__vm_new(struct jsl_runner *r, const struct jsl_runner__profile *p
 		jsl_runner__vm_free(vm);
 		return err;
 	}
-	jsl_runner__vm_set_timer(vm, vm->background ? JSL_RUNNER__WARM_UP_MS
-						    : JSL_RUNNER__START_MS);
+	enter(vm, JSL_VM_STARTING, start_timeout_ms(vm));
 	jsl_list_push_back(&r->vms, &vm->link);
 	r->stats.archived_starts += vm->archived;
 	if (profile->kind != JSL_VM_ARCHIVER)
@@ -848,9 +858,8 @@ void jsl_runner__vm_rehearse(struct jsl_runner__vm *vm)
 	if (jsl_runner__frame_begin(vm->to_vm, JSL_FRAME_REHEARSE, 0) != 0)
 		return;
 	vm->rehearsed = true;
-	vm->state = JSL_VM_STARTING;
 	vm->started_us = jsl_now_us();
-	jsl_runner__vm_set_timer(vm, JSL_RUNNER__START_MS);
+	enter(vm, JSL_VM_STARTING, JSL_RUNNER__START_MS);
 	jsl_runner__vm_write(vm);
 }
 
@@ -871,12 +880,14 @@ int jsl_runner__vm_give_classes(struct jsl_runner__vm *vm, struct evbuffer *clas
 	return ftruncate(vm->classes_fd, n) < 0 ? -errno : 0;
 }
 
-void jsl_runner__vm_occupy(struct jsl_runner__vm *vm, struct jsl_runner_job *job)
+void jsl_runner__vm_occupy(struct jsl_runner__vm *vm, struct jsl_runner_job *job,
+			   uint32_t wall_ms)
 {
-	assert(vm->state == JSL_VM_READY && vm->job == NULL);
-	vm->state = JSL_VM_BUSY;
+	assert(vm->state == (job != NULL ? JSL_VM_READY : JSL_VM_STARTING));
+	assert(vm->job == NULL);
 	vm->job = job;
 	vm->busy_us = jsl_now_us();
+	enter(vm, JSL_VM_BUSY, wall_ms);
 	vm->served++;
 	jsl_io_close(&vm->classes_fd);
 }
@@ -884,15 +895,14 @@ void jsl_runner__vm_occupy(struct jsl_runner__vm *vm, struct jsl_runner_job *job
 void jsl_runner__vm_go(struct jsl_runner__vm *vm, struct jsl_runner_job *job)
 {
 	bool compiler = vm->profile.kind == JSL_VM_COMPILER;
+	uint32_t wall_ms = compiler ? job->limits.compile_wall_ms : job->limits.wall_ms;
 
-	jsl_runner__vm_occupy(vm, job);
 	jsl_runner__vm_boost(vm);
+	jsl_runner__vm_occupy(vm, job, wall_ms);
 	if (!compiler)
 		jsl_runner__vm_tell(vm, JSL_BOX_WRITE_CLASSES, 0);
 	/* A compilation has a limit of wall time, but none of CPU time. */
 	jsl_runner__vm_tell(vm, JSL_BOX_GO, compiler ? 0 : job->limits.cpu_ms);
-	jsl_runner__vm_set_timer(vm, compiler ? job->limits.compile_wall_ms
-					      : job->limits.wall_ms);
 	if (compiler)
 		jsl_runner__vm_write(vm);
 }

@@ -162,7 +162,7 @@ int jsl_runner__vm_serve(struct jsl_runner__vm *vm, struct jsl_runner_job *job,
 	jsl_runner__cgroup_close(&s->group);
 	if (err != 0)
 		return err;
-	jsl_runner__vm_occupy(vm, job);
+	jsl_runner__vm_occupy(vm, job, JSL_RUNNER__NO_TIMEOUT); /* only calls have one */
 	vm->background = false; /* its role now keeps the priority low */
 	jsl_runner__vm_set_priority(vm);
 	reweigh_soon(vm->r);

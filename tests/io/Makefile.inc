@@ -162,6 +162,8 @@ io_tests += %D%/test_runner_instance
 %C%_test_runner_instance_idle_SOURCES = %D%/test_runner_instance_idle.c $(instance_fixture)
 %C%_test_runner_instance_limits_SOURCES = %D%/test_runner_instance_limits.c \
 	$(instance_fixture)
+io_tests += %D%/test_runner_uptime
+%C%_test_runner_uptime_SOURCES = %D%/test_runner_uptime.c $(instance_fixture) $(fake_clock)
 
 io_tests += %D%/test_runner_live %D%/test_runner_spec
 %C%_test_runner_live_SOURCES = %D%/test_runner_live.c $(runner_processes)

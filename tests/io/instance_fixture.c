@@ -75,7 +75,6 @@ static void on_end(void *arg, const struct jsl_result *why)
 
 void instance_begin(struct instance *t, struct fixture *f, const char *source)
 {
-	struct jsl_instance_opts opts = JSL_INSTANCE_OPTS_INIT;
 	struct jsl_bytes file = {source, strlen(source)};
 	struct jsl_spec spec = {.sources = &file,
 				.n_sources = 1,
@@ -87,7 +86,15 @@ void instance_begin(struct instance *t, struct fixture *f, const char *source)
 				.n_files = f->n_files,
 				.handler = "H"};
 
-	opts.spec = &spec;
+	instance_begin_spec(t, f, &spec);
+}
+
+void instance_begin_spec(struct instance *t, struct fixture *f,
+			 const struct jsl_spec *spec)
+{
+	struct jsl_instance_opts opts = JSL_INSTANCE_OPTS_INIT;
+
+	opts.spec = spec;
 	opts.concurrency = t->opts.concurrency;
 	opts.start_ms = t->opts.start_ms;
 	opts.owner = t->opts.owner;
@@ -112,8 +119,13 @@ void turn(struct fixture *f)
 void instance_start(struct instance *t, struct fixture *f, const char *source)
 {
 	instance_begin(t, f, source);
+	wait_ready(t);
+}
+
+void wait_ready(struct instance *t)
+{
 	while (!t->ready && !t->ended)
-		turn(f);
+		turn(t->f);
 	ck_assert_msg(t->ready, "%s\n%s\n%s", t->message, t->detail, t->log);
 }
 

@@ -55,9 +55,14 @@ void instance_begin(struct instance *t, struct fixture *f, const char *source);
 /** The same, and wait until it is ready. */
 void instance_start(struct instance *t, struct fixture *f, const char *source);
 
+/** Start @spec with t->opts, without waiting. */
+void instance_begin_spec(struct instance *t, struct fixture *f,
+			 const struct jsl_spec *spec);
+
 /** Run one pass of the loop. */
 void turn(struct fixture *f);
 
+void wait_ready(struct instance *t);
 void wait_end(struct instance *t);
 
 /** Give @call to the instance; its result goes to @a. */
