@@ -285,6 +285,8 @@ static void set_options(struct transfer *t, const struct client *c)
 	curl_easy_setopt(curl, CURLOPT_DEFAULT_PROTOCOL, "http");
 	curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
 	curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT, 10L);
+	/* Probes detect a lost host during a long wait, and keep a NAT open. */
+	curl_easy_setopt(curl, CURLOPT_TCP_KEEPALIVE, 1L);
 	curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, t->req->method);
 	if (t->req->method != NULL && strcmp(t->req->method, "HEAD") == 0)
 		curl_easy_setopt(curl, CURLOPT_NOBODY, 1L);

@@ -17,6 +17,10 @@
 #define CLIENT_HEADER_MAX 255 /* bytes of the value of a header */
 #define CLIENT_ERROR_MAX  256 /* bytes of an error text */
 
+/* For a response that waits for user code. The cluster enforces the limits of queueing,
+ * compiling and running, each of which can be a day. */
+#define CLIENT_RUN_TIMEOUT_S (4 * 86400)
+
 /** Gets a piece of the body of an answer. Any other result than 0 ends the transfer. */
 typedef int (*client_sink_fn)(void *arg, const char *data, size_t len);
 

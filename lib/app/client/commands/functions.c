@@ -145,7 +145,8 @@ int client_deploy(const struct client *c, const struct client_line *line)
 	client_autoreply struct client_reply reply = {0};
 	client_autobody struct client_body body = {0};
 	jsl_autofree char *path = client_path("/functions/", line->words[1], "");
-	struct client_request req = {.method = "PUT", .path = path};
+	struct client_request req = {
+		.method = "PUT", .path = path, .timeout_s = CLIENT_RUN_TIMEOUT_S};
 	struct client_retry retry = {0};
 	json_auto_t *function = NULL;
 	int r;
@@ -220,7 +221,8 @@ int client_call(const struct client *c, const struct client_line *line)
 	jsl_autofree char *path = client_path("/functions/", line->words[1], "");
 	jsl_autofree char *input = NULL;
 	struct client_request req = {.path = path,
-				     .content_type = "application/octet-stream"};
+				     .content_type = "application/octet-stream",
+				     .timeout_s = CLIENT_RUN_TIMEOUT_S};
 	struct client_out out;
 
 	if (path == NULL || client_read_stdin(&input, &req.body_len) != 0)

@@ -101,8 +101,8 @@ static void send_once(struct run *r, struct client_reply *ret_reply)
 		.sink_type = CLIENT_EVENTS_TYPE,
 		.arg = r,
 		.stream = true,
-		.timeout_s =
-			CLIENT_TIMEOUT_S, /* an answer in JSON is silent until its end */
+		/* A response in JSON is silent until its end. */
+		.timeout_s = r->c->json ? CLIENT_RUN_TIMEOUT_S : CLIENT_TIMEOUT_S,
 	};
 
 	r->heard = false;
