@@ -61,6 +61,8 @@ unit_tests += %D%/test_box_filter %D%/test_runner_judgement %D%/test_runner_sock
 	lib/runner/box/filter_sockets.c lib/runner/box/filter_table.c
 %C%_test_box_filter_CFLAGS = $(AM_CFLAGS) $(SECCOMP_CFLAGS)
 %C%_test_box_filter_LDADD = $(LDADD) $(SECCOMP_LIBS)
+unit_tests += %D%/test_box_instance
+%C%_test_box_instance_SOURCES = %D%/test_box_instance.c lib/runner/box/instance.c
 unit_tests += %D%/test_queue_memory
 %C%_test_queue_memory_LDFLAGS = $(AM_LDFLAGS) $(WRAP_MALLOC)
 %C%_test_wire_seal_CFLAGS = $(AM_CFLAGS) $(CRYPTO_CFLAGS)

@@ -104,19 +104,27 @@ static bool stays_frozen(struct box_instance *in, const struct box_opts *o, pid_
 	return cpu_us < in->frozen_cpu_us + FROZEN_CPU_US;
 }
 
-/** Returns false if the box has used its CPU time since the last end of a call. */
-static bool has_cpu_left(struct box_instance *in, const struct box_look *look)
+/**
+ * The CPU time counts from the end of the last call, and for at most a minute of idle
+ * time. That includes a frozen box, where the checks of jsl-box would add up to the
+ * limit.
+ */
+static void renew_cpu_time(struct box_instance *in, const struct box_look *look)
 {
 	uint64_t ends = jsl_box_gauge(&in->gauges->ends);
 	bool idle = jsl_box_gauge(&in->gauges->calls) == 0;
 
-	if (ends == 0)
-		return true; /* the start has a limit of wall time only */
 	if (ends != in->ends ||
 	    (idle && look->now_us - in->mark.now_us >= IDLE_PERIOD_US)) {
 		in->ends = ends;
 		in->mark = *look;
 	}
+}
+
+static bool has_cpu_left(const struct box_instance *in, const struct box_look *look)
+{
+	if (in->ends == 0)
+		return true; /* the start has a limit of wall time only */
 	return look->cpu_us < in->mark.cpu_us + in->cpu_limit_us;
 }
 
@@ -124,6 +132,7 @@ enum jsl_box_hit box_instance_look(struct box_instance *in, const struct box_opt
 				   pid_t java, const struct box_look *look)
 {
 	gauge_memory(in, o, java);
+	renew_cpu_time(in, look);
 	if (in->frozen_look_ms == 0)
 		return has_cpu_left(in, look) ? JSL_BOX_HIT_NONE : JSL_BOX_HIT_CPU;
 	return stays_frozen(in, o, java, look->living_cpu_us) ? JSL_BOX_HIT_NONE
