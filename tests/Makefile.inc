@@ -12,7 +12,7 @@ style_tests =
 tree_tests =
 io_tests =
 integration_tests =
-EXTRA_DIST += tests/lib/npm.sh tests/lib/skip.h
+EXTRA_DIST += tests/lib/npm.sh tests/lib/skip.h tests/timers.txt
 fake_clock = tests/lib/fake_clock.c tests/lib/fake_clock.h
 
 if ENABLE_TESTS

@@ -57,6 +57,7 @@ io_tests += %D%/test_gateway %D%/test_gateway_flight %D%/test_gateway_idempotenc
 	%D%/test_gateway_request %D%/test_gateway_voters
 io_tests += %D%/test_backup_route %D%/test_exchange %D%/test_health %D%/test_run
 EXTRA_DIST += %D%/fake_cluster.h %D%/gateway_fixture.h %D%/scripted_leader.h
+%C%_test_backup_route_SOURCES = %D%/test_backup_route.c $(fake_clock)
 %C%_test_backup_route_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 %C%_test_exchange_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 io_tests += %D%/test_disk
@@ -147,7 +148,8 @@ check_PROGRAMS += %D%/calls
 	%D%/archive_place.h %D%/copies.h $(runner_processes)
 # Files between nodes, and the cache of a worker.
 io_tests += %D%/test_transfer
-%C%_test_transfer_SOURCES = %D%/test_transfer.c %D%/transfer_world.c %D%/transfer_world.h
+%C%_test_transfer_SOURCES = %D%/test_transfer.c %D%/transfer_world.c %D%/transfer_world.h \
+	$(fake_clock)
 %C%_test_transfer_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
 # What programs get from the configuration and from the machine.
 io_tests += %D%/test_runner_home
@@ -164,6 +166,14 @@ io_tests += %D%/test_runner_instance
 	$(instance_fixture)
 io_tests += %D%/test_runner_uptime
 %C%_test_runner_uptime_SOURCES = %D%/test_runner_uptime.c $(instance_fixture) $(fake_clock)
+# Timeouts of a minute or longer; tests/timers.txt lists them.
+io_tests += %D%/test_files_log %D%/test_gateway_timeouts %D%/test_runner_timeouts %D%/test_timer
+%C%_test_files_log_SOURCES = %D%/test_files_log.c $(fake_clock)
+%C%_test_files_log_LDADD = lib/app/peer/libjsl-peer.la $(LDADD)
+%C%_test_gateway_timeouts_SOURCES = %D%/test_gateway_timeouts.c %D%/transfer_world.c $(fake_clock)
+%C%_test_gateway_timeouts_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
+%C%_test_runner_timeouts_SOURCES = %D%/test_runner_timeouts.c $(instance_fixture) $(fake_clock)
+%C%_test_timer_SOURCES = %D%/test_timer.c $(fake_clock)
 
 io_tests += %D%/test_runner_live %D%/test_runner_spec
 %C%_test_runner_live_SOURCES = %D%/test_runner_live.c $(runner_processes)

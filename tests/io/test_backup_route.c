@@ -3,8 +3,10 @@
 
 #include "config.h"
 
+#include "../lib/fake_clock.h"
 #include "../lib/suite.h"
 #include "base/cleanup.h"
+#include "base/clock.h"
 #include "app/gateway/gateway_int.h"
 #include "scripted_leader.h"
 #include "../lib/whole_backup.h"
@@ -176,7 +178,30 @@ START_TEST(refusals_and_head_need_no_backup)
 }
 END_TEST
 
+/* The clock advances when the state has arrived, but the file has not been sent. */
+START_TEST(a_backup_may_take_a_week)
+{
+	begin(UINT64_C(30) * 86400 * 1000);
+	n_files = 1;
+	for (int days = 6; days <= 8; days += 2) {
+		struct client c = ask_for_backup();
+
+		send_state(asked_for_backup(), 1, 1);
+		fake_clock_skip(days * INT64_C(86400));
+		jsl_store_client_timer(f.gateway->store_client, jsl_now_us());
+		if (days < 7)
+			ck_assert_uint_eq(hear_backup(c).n_missing, 1);
+		else
+			hear_cut(c);
+		n_seen = n_questions;
+	}
+	n_files = 0;
+	finish();
+	fake_clock_reset();
+}
+END_TEST
+
 SUITE_MAIN("backup_route", a_new_leader_begins_again,
 	   a_file_is_missing_only_while_a_leader_keeps_it,
 	   unread_backups_are_bounded_and_hold_up_nothing_else,
-	   refusals_and_head_need_no_backup)
+	   refusals_and_head_need_no_backup, a_backup_may_take_a_week)

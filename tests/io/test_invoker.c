@@ -17,6 +17,7 @@ struct sent {
 	struct jsl_blob *data; /* NULL: it has ended */
 	void (*done)(void *arg, const struct jsl_node_reply *reply);
 	void *arg;
+	uint64_t timeout_ms;
 };
 
 static struct {
@@ -52,7 +53,8 @@ static int request(void *arg, uint64_t to, struct jsl_blob *data, uint64_t timeo
 	ck_assert(timeout_ms > 0 && to <= t.n_workers && t.n_sent < REQUESTS);
 	if (t.refuse != 0)
 		return t.refuse;
-	t.sent[t.n_sent] = (struct sent){to, jsl_blob_ref(data), done, done_arg};
+	t.sent[t.n_sent] =
+		(struct sent){to, jsl_blob_ref(data), done, done_arg, timeout_ms};
 	*ret_id = ++t.n_sent;
 	return 0;
 }
@@ -372,6 +374,17 @@ START_TEST(a_reply_may_cancel_its_inquiry)
 }
 END_TEST
 
+START_TEST(a_call_times_out_a_minute_after_its_limits)
+{
+	begin(1);
+	call_within("POST", 5000);
+	ck_assert_uint_eq(t.sent[0].timeout_ms, sent_call(0).terms.queue_wait_ms + 60000);
+	reply(0, (struct jsl_node_reply){.sent = true, .err = -ETIMEDOUT});
+	await_end(JSL_ANSWER_TIMEOUT);
+	finish(1);
+}
+END_TEST
+
 SUITE_MAIN("invoker", a_refused_call_goes_elsewhere_with_a_larger_part,
 	   only_get_and_head_run_again_after_a_loss,
 	   a_post_that_was_not_delivered_is_sent_again,
@@ -379,4 +392,4 @@ SUITE_MAIN("invoker", a_refused_call_goes_elsewhere_with_a_larger_part,
 	   full_queues_give_a_quick_refusal_with_their_reason,
 	   a_call_waits_for_a_worker_with_the_feature, a_silent_worker_gets_a_ping,
 	   a_cancelled_call_gets_no_callback, an_inquiry_ends_once_and_counts_the_missing,
-	   a_reply_may_cancel_its_inquiry)
+	   a_reply_may_cancel_its_inquiry, a_call_times_out_a_minute_after_its_limits)

@@ -68,6 +68,7 @@ static void expect_long_life(const char *dir, const struct jsl_spec *spec)
 	expect_end(&t, JSL_STATUS_OK, "");
 	jsl_instance_free(t.i);
 	fixture_deinit(&f);
+	fake_clock_reset();
 }
 
 /** The jar is a library if @spec has sources, and otherwise the program. */

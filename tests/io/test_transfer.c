@@ -654,6 +654,45 @@ START_TEST(checks_its_files_after_a_restart)
 }
 END_TEST
 
+/* ---- long times ---- */
+
+START_TEST(only_a_part_of_an_upload_has_a_timeout)
+{
+	struct upload u;
+
+	begin();
+	for (int is_late = 0; is_late <= 1; is_late++) {
+		start(&u, PART, PART, NULL);
+		u.pause_at = 1;
+		while (u.taken == 0)
+			world_step();
+		world_skip(86400); /* the client is slow */
+		u.pause_at = SIZE_MAX;
+		on_ready(&u);
+		world_skip(is_late ? 121 : 100);
+		ck_assert_int_eq(finish(&u),
+				 is_late ? JSL_TRANSFER_FAILED : JSL_TRANSFER_OK);
+	}
+	world_end();
+}
+END_TEST
+
+START_TEST(checks_a_cached_file_again_after_ten_minutes)
+{
+	struct run run;
+
+	begin();
+	store(PART);
+	(void)use(&run, WORKER, PART);
+	world_skip(601);
+	ck_assert_uint_eq(use(&run, WORKER, PART), 0);
+	damage(run.text, 0);
+	world_skip(601);
+	ck_assert_uint_gt(use(&run, WORKER, PART), 0);
+	world_end();
+}
+END_TEST
+
 SUITE_MAIN("transfer", stores_files_of_any_size_at_all_voters,
 	   goes_on_while_a_majority_lives, leaves_nothing_of_a_cut_upload,
 	   leaves_nothing_of_a_file_with_another_hash,
@@ -666,4 +705,6 @@ SUITE_MAIN("transfer", stores_files_of_any_size_at_all_voters,
 	   withholds_the_end_of_a_file_that_is_damaged_meanwhile,
 	   checks_once_for_many_ranges_until_it_sees_damage, fetches_once_for_many_runs,
 	   links_the_file_of_its_voter, fetches_a_good_copy_from_any_peer,
-	   evicts_only_idle_files, checks_its_files_after_a_restart)
+	   evicts_only_idle_files, checks_its_files_after_a_restart,
+	   only_a_part_of_an_upload_has_a_timeout,
+	   checks_a_cached_file_again_after_ten_minutes)

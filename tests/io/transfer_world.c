@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The peers and the network of transfer_world.h. Requests have no timeouts here. */
+/* The peers and the network of transfer_world.h. Only world_skip() causes timeouts. */
 
 #include "config.h"
 
@@ -13,8 +13,10 @@
 
 #include <event2/event.h>
 
+#include "../lib/fake_clock.h"
 #include "app/store/features.h"
 #include "base/cleanup.h"
+#include "base/clock.h"
 #include "base/format.h"
 #include "base/list.h"
 #include "transfer_world.h"
@@ -23,6 +25,7 @@ struct letter {
 	struct jsl_list node;
 	enum { TO_PEER, AT_PEER, TO_ASKER } state;
 	uint64_t id, to;
+	uint64_t due_us; /* 0: it has no timeout */
 	struct jsl_blob *data;
 	int err;
 	jsl_net_reply_fn done; /* NULL: it was cancelled */
@@ -123,12 +126,12 @@ static int request(void *arg, uint64_t to, struct jsl_blob *data, uint64_t timeo
 	struct letter *l;
 
 	(void)arg;
-	(void)timeout_ms;
 	if (peers[to].is_down)
 		return -EHOSTUNREACH;
 	l = calloc(1, sizeof(*l));
 	*l = (struct letter){.id = ++last_id, .to = to, .done = done, .arg = done_arg};
 	l->data = jsl_blob_ref(data);
+	l->due_us = timeout_ms != 0 ? jsl_now_us() + timeout_ms * 1000 : 0;
 	jsl_list_init(&l->node);
 	post(l);
 	*ret_id = l->id;
@@ -168,6 +171,20 @@ void world_kill(uint64_t id)
 		if (l->to != id)
 			continue;
 		l->err = -ECONNRESET;
+		l->state = TO_ASKER;
+		post(l);
+	}
+}
+
+void world_skip(int seconds)
+{
+	fake_clock_skip(seconds);
+	jsl_list_foreach_safe (it, &letters) {
+		struct letter *l = jsl_container_of(it, struct letter, node);
+
+		if (l->due_us == 0 || l->due_us > jsl_now_us())
+			continue;
+		l->err = -ETIMEDOUT;
 		l->state = TO_ASKER;
 		post(l);
 	}
@@ -323,6 +340,7 @@ void world_end(void)
 	}
 	event_free(postman);
 	event_base_free(net.base);
+	fake_clock_reset();
 	ck_assert_int_eq(nftw(top, remove_path, 8, FTW_DEPTH | FTW_PHYS), 0);
 	free(top);
 }

@@ -33,6 +33,9 @@ void world_end(void);
 /** Run one pass of the loop, after waiting for an event. */
 void world_step(void);
 
+/** Advance the clock while the network stands still. Open requests may time out. */
+void world_skip(int seconds);
+
 /** Break the connections to the peer @id, and refuse new ones. */
 void world_kill(uint64_t id);
 

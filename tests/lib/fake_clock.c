@@ -53,6 +53,11 @@ void fake_clock_skip(int64_t seconds)
 	skipped_s += seconds;
 }
 
+void fake_clock_reset(void)
+{
+	skipped_s = 0;
+}
+
 /** Reads twice, because the other process may be writing the digits. */
 static int64_t read_offset(const char *text)
 {

@@ -15,4 +15,10 @@
 /** Advance all clocks. Timers that become due fire in the next pass of their loop. */
 void fake_clock_skip(int64_t seconds);
 
+/**
+ * Return to the real time. Call this at the end of a test that skips more than half an
+ * hour, because the check library aborts when a test seems to have taken so long.
+ */
+void fake_clock_reset(void);
+
 #endif

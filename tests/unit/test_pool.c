@@ -251,7 +251,9 @@ START_TEST(scales_to_zero_and_then_forgets)
 	ck_assert_uint_eq(instances(1), 0);
 	warm(1);
 	ck_assert_uint_eq(w.versions[1].fetches, 1);
-	pass(700000);
+	pass(590000);
+	ck_assert(jsl_pool_has(w.pool, 1));
+	pass(20000);
 	ck_assert(!jsl_pool_has(w.pool, 1));
 	ck_assert_uint_eq(jsl_pool_deadline(w.pool), UINT64_MAX);
 }

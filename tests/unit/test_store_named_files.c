@@ -515,6 +515,24 @@ START_TEST(s10_the_leader_takes_the_verdict_of_the_worker)
 }
 END_TEST
 
+START_TEST(q13_a_run_has_two_minutes_to_fetch_its_files)
+{
+	for (int is_late = 0; is_late <= 1; is_late++) {
+		const char *input = is_late ? "200000 1 x" : "120000 1 x";
+		struct sim_draft *d;
+
+		begin_with_files();
+		sim.silent_faults = is_late; /* the run hangs on a living worker */
+		d = with_jar(sim_draft_job("alice", "plain", input), 'a');
+		d->ceiling.wall_ms = d->ceiling.compile_wall_ms = 1000;
+		submit(d);
+		PASS(140000);
+		ck_assert_uint_eq(sim.n_runs, is_late ? 2 : 1);
+		sim_deinit();
+	}
+}
+END_TEST
+
 SUITE_MAIN("named files in the store", s26_each_field_names_only_files_of_its_caller,
 	   s26_a_caller_without_a_key_names_no_file, s26_unsound_references_are_refused,
 	   s26_a_command_checks_its_files_again, s26_jobs_and_versions_hold_their_files,
@@ -528,4 +546,5 @@ SUITE_MAIN("named files in the store", s26_each_field_names_only_files_of_its_ca
 	   s27_only_the_owner_runs_code_beside_that_of_a_function,
 	   only_the_owner_sees_the_archive_and_the_size,
 	   the_spec_of_a_handler_has_its_name_and_its_event,
-	   w10_files_wait_for_the_voters_and_the_leader, w10_an_old_worker_gets_no_file)
+	   w10_files_wait_for_the_voters_and_the_leader, w10_an_old_worker_gets_no_file,
+	   q13_a_run_has_two_minutes_to_fetch_its_files)

@@ -8,7 +8,8 @@ tree_tests += \
 	%D%/layers.sh \
 	%D%/listed.sh \
 	%D%/man.sh \
-	%D%/sizes.sh
+	%D%/sizes.sh \
+	%D%/timers.sh
 # Those that need a tool which nothing else needs belong to make lint.
 style_tests += \
 	%D%/checkstyle.sh \
@@ -16,4 +17,5 @@ style_tests += \
 	%D%/format.sh \
 	%D%/javascript.sh \
 	%D%/shellcheck.sh
-EXTRA_DIST += $(tree_tests) $(style_tests) %D%/checkstyle.xml %D%/javascript %D%/tree.sh
+EXTRA_DIST += $(tree_tests) $(style_tests) %D%/checkstyle.xml %D%/javascript %D%/timers.py \
+	%D%/tree.sh
