@@ -172,6 +172,8 @@ enum jsl_rule {
 	JSL_RULE_S17_DEATHS,       /* unseen deaths wait for the format */
 	JSL_RULE_S17_KEYS,         /* new fields of keys wait for it */
 	JSL_RULE_S17_NAMES,        /* reserved names wait for it */
+	JSL_RULE_S17_FIELDS,       /* a field waits for its format */
+	JSL_RULE_S17_LEADER,       /* an older leader gets no newer field */
 	JSL_RULE_S18_STATE,        /* a backup is one state */
 	JSL_RULE_S18_AGAIN,        /* a new leader begins the backup again */
 	JSL_RULE_S18_WINDOW,       /* a backup uses half of the window */

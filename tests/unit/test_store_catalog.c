@@ -324,13 +324,13 @@ START_TEST(s1_a_new_history_empties_the_outbox)
 		sim.nodes[i].disk.idle_at = sim.now + MS(1000);
 	sim_send(GATEWAY, sim_draft_key("lost"), 0, ignore, NULL);
 	PASS(50);
-	ck_assert(s->outbox.bytes > 0 && s->outbox.format_appended);
+	ck_assert(s->outbox.bytes > 0 && s->outbox.format != 0);
 	tell(leader, (struct jsl_service_event){.type = JSL_SERVICE_CLOSE});
 	tell(leader, (struct jsl_service_event){.type = JSL_SERVICE_NEW_HISTORY});
 	s->state.now_at = 1000000; /* the store time of the new history */
 	tell(leader, (struct jsl_service_event){
 			     .type = JSL_SERVICE_OPEN, .session = 9, .epoch = epoch});
-	ck_assert(s->outbox.bytes == 0 && !s->outbox.format_appended);
+	ck_assert(s->outbox.bytes == 0 && s->outbox.format == 0);
 	ck_assert_uint_eq(jsl_store__now(s), s->state.now_at);
 	sim_deinit();
 }

@@ -20,6 +20,7 @@ noinst_LTLIBRARIES += %D%/libjsl-store.la
 	%D%/features.h \
 	%D%/file_health.c %D%/file_health.h \
 	%D%/files.c %D%/files.h \
+	%D%/formats.c %D%/formats.h \
 	%D%/grants.c %D%/grants.h \
 	%D%/holds.c %D%/holds.h \
 	%D%/id.h \

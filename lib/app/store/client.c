@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "app/store/client.h"
+#include "app/store/formats.h"
 #include "app/store/order.h"
 #include "app/store/plan.h"
 #include "app/store/references.h"
@@ -22,8 +23,9 @@
 struct jsl_store_rpc {
 	struct jsl_map_node by_number;
 	struct jsl_list list;
-	Store__RpcRequest *request; /* owned */
-	Store__Code too_new;	    /* not OK: the next timer refuses it with this */
+	Store__RpcRequest *request;   /* owned */
+	Store__Code too_new;	      /* not OK: the next timer refuses it with this */
+	struct jsl_formats_need need; /* known only under an older leader */
 	size_t bytes;
 	uint64_t due_us; /* when its reply is due */
 	uint64_t sent_us, timeout_us;
@@ -44,7 +46,8 @@ struct key {
 struct jsl_store_client {
 	struct jsl_store_client_opts opts;
 	bool has_leader;
-	bool old_leader;   /* it runs 0.2 */
+	uint32_t leader_format; /* the newest that both sides know */
+	char too_old[128];	/* the detail of the last refusal for that reason */
 	uint64_t probe_us; /* when the next probe is due; UINT64_MAX: one is on its way */
 	uint64_t keys_until_us; /* no user has a secret that the copy lacks until then */
 	uint64_t lost_us;	/* when the last leader was lost */
@@ -125,6 +128,11 @@ const Store__ApiKey *jsl_store_client_owner(const struct jsl_store_client *c,
 
 /* ---- RPCs ---- */
 
+static bool leader_runs_0_2(const struct jsl_store_client *c)
+{
+	return c->leader_format == JSL_STORE_FORMAT_0_2;
+}
+
 static struct jsl_store_rpc *rpc_of(const struct jsl_list *it)
 {
 	return jsl_container_of(it, struct jsl_store_rpc, list);
@@ -196,35 +204,43 @@ static void arm(struct jsl_store_client *c, const struct jsl_store_rpc *rpc)
 		c->timer_us = jsl_min(c->timer_us, rpc->due_us);
 }
 
-/* S17: a leader of 0.2 would ignore an alias, and the assertions, loopback, retries,
- * stored files and fields for grading of a request. Returns the code of the refusal, or
- * OK. */
-static Store__Code check_age(const struct jsl_store_client *c,
-			     const Store__RpcRequest *rpc)
+/* A leader of 0.2 would ignore an alias, and the assertions, loopback, retries, stored
+ * files and fields for grading of a request. Returns the code of the refusal, or OK. */
+static Store__Code check_for_0_2(const Store__RpcRequest *rpc,
+				 const Store__Request *request)
+{
+	if (rpc->alias != NULL || request->alias != NULL || request->loopback ||
+	    jsl_references_exist(request) || jsl_plan_grading_field(request) != NULL)
+		return STORE__CODE__UPGRADING;
+	if (request->has_retries && JSL_RULE(S31_OLD_LEADER))
+		return STORE__CODE__UPGRADING;
+	return request->assertions ? jsl_store_too_old(rpc) : STORE__CODE__OK;
+}
+
+/* S17: returns OK, or the code of the refusal if the leader would ignore a field of @rpc.
+ * Notes that field in rpc->need. */
+static Store__Code check_age(const struct jsl_store_client *c, struct jsl_store_rpc *rpc)
 {
 	jsl_autorelease Store__Request *request = NULL;
 
-	if (!c->has_leader || !c->old_leader)
+	if (!c->has_leader || c->leader_format >= JSL_STORE_FORMAT)
 		return STORE__CODE__OK;
-	if (rpc->alias != NULL)
+	request = jsl_store_unpack(&store__request__descriptor, rpc->request->request);
+	if (request == NULL)
+		return jsl_store_too_old(rpc->request);
+	rpc->need = jsl_formats_need(&rpc->request->base);
+	if (rpc->need.format <= c->leader_format)
+		rpc->need = jsl_formats_need(&request->base);
+	if (rpc->need.format > c->leader_format && JSL_RULE(S17_LEADER))
 		return STORE__CODE__UPGRADING;
-	if (!rpc->has_request)
-		return STORE__CODE__OK;
-	request = jsl_store_unpack(&store__request__descriptor, rpc->request);
-	if (request != NULL &&
-	    (request->alias != NULL || request->loopback ||
-	     jsl_references_exist(request) || jsl_plan_grading_field(request) != NULL))
-		return STORE__CODE__UPGRADING;
-	if (request != NULL && request->has_retries && JSL_RULE(S31_OLD_LEADER))
-		return STORE__CODE__UPGRADING;
-	return request == NULL || request->assertions ? jsl_store_too_old(rpc)
-						      : STORE__CODE__OK;
+	return leader_runs_0_2(c) ? check_for_0_2(rpc->request, request)
+				  : STORE__CODE__OK;
 }
 
 /* Sends @rpc to the present leader for the first time. */
 static void offer(struct jsl_store_client *c, struct jsl_store_rpc *rpc)
 {
-	rpc->too_new = check_age(c, rpc->request);
+	rpc->too_new = check_age(c, rpc);
 	arm(c, rpc);
 	if (rpc->too_new == STORE__CODE__OK)
 		send(c, rpc->request);
@@ -361,11 +377,16 @@ static bool take_piece(struct jsl_store_client *c, uint64_t now_us,
 	return find(c, number) != NULL && rpc->pieces.offset == rpc->pieces.size;
 }
 
-static void refuse_as_too_old(Store__Code code, Store__RpcReply *reply)
+/* The detail of @reply points into @c. */
+static void refuse_as_too_old(struct jsl_store_client *c, const struct jsl_store_rpc *rpc,
+			      Store__Code code, Store__RpcReply *reply)
 {
+	snprintf(c->too_old, sizeof(c->too_old),
+		 "the leader runs %s, which does not know %s; upgrade all voters",
+		 jsl_formats_release(c->leader_format),
+		 rpc->need.field != NULL ? rpc->need.field : "this request");
 	reply->code = code;
-	reply->detail = (char *)"the leader runs 0.2, which does not know this request; "
-				"upgrade all voters";
+	reply->detail = c->too_old;
 }
 
 static void take_reply(struct jsl_store_client *c, uint64_t now_us,
@@ -380,9 +401,9 @@ static void take_reply(struct jsl_store_client *c, uint64_t now_us,
 	    reply.code == STORE__CODE__OK && !take_piece(c, now_us, rpc, reply.piece))
 		return;
 	/* A leader of 0.2 calls each newer kind a bad request. */
-	if (c->old_leader && rpc->request->kind > JSL_STORE_RPC(FORGET) &&
+	if (leader_runs_0_2(c) && rpc->request->kind > JSL_STORE_RPC(FORGET) &&
 	    reply.code == STORE__CODE__BAD_REQUEST)
-		refuse_as_too_old(jsl_store_too_old(rpc->request), &reply);
+		refuse_as_too_old(c, rpc, jsl_store_too_old(rpc->request), &reply);
 	was = *rpc;
 	if (jsl_store_is_call(rpc->request))
 		jsl_store_client_forget(c, rpc); /* its worker may drop the result now */
@@ -398,9 +419,10 @@ static void take_welcome(struct jsl_store_client *c, uint64_t now_us,
 	for (size_t i = 0; i < welcome->n_keys; i++)
 		take_key(c, &welcome->keys[i]);
 	c->has_leader = true;
-	c->old_leader = !welcome->has_format;
+	c->leader_format = (uint32_t)jsl_min(
+		jsl_max(welcome->format, JSL_STORE_FORMAT_0_2), JSL_STORE_FORMAT);
 	c->probe_us = UINT64_MAX;
-	if (!c->old_leader)
+	if (!leader_runs_0_2(c))
 		probe(c, now_us);
 	jsl_list_foreach (it, &c->rpcs) {
 		struct jsl_store_rpc *rpc = rpc_of(it);
@@ -495,7 +517,7 @@ static void give_up(struct jsl_store_client *c, struct jsl_store_rpc *rpc)
 	reply.code = STORE__CODE__NO_LEADER;
 	reply.detail = detail;
 	if (rpc->too_new != STORE__CODE__OK)
-		refuse_as_too_old(rpc->too_new, &reply);
+		refuse_as_too_old(c, rpc, rpc->too_new, &reply);
 	else
 		JSL_STORE_SET(&reply, retry_after_s, 1);
 	jsl_store_client_forget(c, rpc);
@@ -541,7 +563,7 @@ bool jsl_store_client_has_leader(const struct jsl_store_client *c)
 
 bool jsl_store_client_has_old_leader(const struct jsl_store_client *c)
 {
-	return c->has_leader && c->old_leader;
+	return c->has_leader && leader_runs_0_2(c);
 }
 
 struct jsl_catalog *jsl_store_client_catalog(const struct jsl_store_client *c)
@@ -557,7 +579,7 @@ jsl_store_client_file_health(const struct jsl_store_client *c)
 
 bool jsl_store_client_has_all_keys(const struct jsl_store_client *c, uint64_t now_us)
 {
-	return c->has_leader && (c->old_leader || now_us < c->keys_until_us);
+	return c->has_leader && (leader_runs_0_2(c) || now_us < c->keys_until_us);
 }
 
 struct jsl_store_client *jsl_store_client_new(const struct jsl_store_client_opts *opts)

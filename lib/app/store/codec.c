@@ -40,6 +40,28 @@ void *jsl_store_copy(const ProtobufCMessage *message)
 	return jsl_store_unpack(message->descriptor, jsl_store_bytes(packed));
 }
 
+size_t jsl_store_count_values(const ProtobufCMessage *message,
+			      const ProtobufCFieldDescriptor *field)
+{
+	const char *base = (const char *)message;
+	protobuf_c_boolean has = true;
+	const void *pointer;
+	size_t n;
+
+	if (field->label == PROTOBUF_C_LABEL_REPEATED) {
+		memcpy(&n, base + field->quantifier_offset, sizeof(n));
+		return n;
+	}
+	if (field->type == PROTOBUF_C_TYPE_MESSAGE ||
+	    field->type == PROTOBUF_C_TYPE_STRING) {
+		memcpy(&pointer, base + field->offset, sizeof(pointer));
+		return pointer != NULL;
+	}
+	if (field->label == PROTOBUF_C_LABEL_OPTIONAL)
+		memcpy(&has, base + field->quantifier_offset, sizeof(has));
+	return has ? 1 : 0;
+}
+
 void jsl_store_release(void *message)
 {
 	if (message != NULL)

@@ -20,7 +20,8 @@
 /* The formats of commands and snapshots (S17). A new state has the first one. */
 #define JSL_STORE_FORMAT_0_2 1
 #define JSL_STORE_FORMAT_0_3 2
-#define JSL_STORE_FORMAT     JSL_STORE_FORMAT_0_3 /* the newest */
+#define JSL_STORE_FORMAT_0_4 3
+#define JSL_STORE_FORMAT     JSL_STORE_FORMAT_0_4 /* the newest */
 
 #define JSL_STORE_HASH_LEN 32
 /* Bytes of a packed Request. Its Job takes the rest of an entry of the journal. */
@@ -83,6 +84,11 @@ void *jsl_store_unpack(const ProtobufCMessageDescriptor *type, ProtobufCBinaryDa
 
 /** Returns a deep copy of @message (given), or NULL without memory. */
 void *jsl_store_copy(const ProtobufCMessage *message);
+
+/** The number of values that @message has for its @field: 0 or 1, unless it is repeated.
+ */
+size_t jsl_store_count_values(const ProtobufCMessage *message,
+			      const ProtobufCFieldDescriptor *field);
 
 /** Frees an unpacked message. NULL is fine. */
 void jsl_store_release(void *message);

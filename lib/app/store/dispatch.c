@@ -146,7 +146,7 @@ static void serve(struct jsl_store *s, struct jsl_store_waiter *w)
 				  "only administrators may do this");
 	else if (w->held != NULL)
 		jsl_store__serve_held(s, w);
-	else
+	else if (jsl_store__check_format(s, w, &w->rpc->base))
 		kind->serve(s, w);
 	w->caller = NULL;
 }

@@ -19,7 +19,8 @@ static void refuse_missing(struct jsl_store *s, struct jsl_store_waiter *w,
 bool jsl_store__has_files(struct jsl_store *s, struct jsl_store_waiter *w,
 			  const Store__Request *own)
 {
-	if (jsl_references_exist(own) && !jsl_store__raise_format(s))
+	if (jsl_references_exist(own) &&
+	    !jsl_store__raise_format(s, JSL_STORE_FORMAT_0_3))
 		jsl_store__refuse(s, w, STORE__CODE__UPGRADING,
 				  "stored files need the store's format of 0.3; upgrade "
 				  "and start all voters");

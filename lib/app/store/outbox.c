@@ -141,7 +141,7 @@ void jsl_store__outbox_clear(struct jsl_store *s)
 	jsl_list_foreach_safe (it, &o->unsent)
 		drop(s, pending_of(it));
 	o->sent_bytes = 0;
-	o->format_appended = false;
+	o->format = 0;
 	jsl_state_end_unlisting(&s->state);
 	for (size_t i = 0; i < jobs->by_end_seq.n && jobs->pending_delete_bytes > 0; i++)
 		jsl_state_set_pending_delete(&s->state,
@@ -178,20 +178,30 @@ uint64_t jsl_store__outbox_due(const struct jsl_store *s)
 	return o->appended_at + (o->node_joined ? TICK_AFTER_JOIN_MS : TICK_MS);
 }
 
-bool jsl_store__raise_format(struct jsl_store *s)
+static void append_format(struct jsl_store *s, uint32_t format)
 {
 	Store__Command c = STORE__COMMAND__INIT;
 
-	if (s->state.format == JSL_STORE_FORMAT || s->outbox.format_appended)
-		return true;
-	if (JSL_RULE(S17_FORMAT) &&
-	    !s->opts.io->use_format(s->opts.arg, JSL_STORE_FORMAT))
-		return false;
 	c.kind = STORE__COMMAND__KIND__FORMAT;
-	JSL_STORE_SET(&c, format, JSL_STORE_FORMAT);
-	s->outbox.format_appended = true;
+	JSL_STORE_SET(&c, format, format);
+	s->outbox.format = format;
 	jsl_store__append(s, &c, NULL);
-	return true;
+}
+
+bool jsl_store__raise_format(struct jsl_store *s, uint32_t needed)
+{
+	uint64_t current = jsl_max(s->state.format, s->outbox.format);
+
+	if (current >= needed)
+		return true;
+	for (uint32_t format = JSL_STORE_FORMAT; format > current; format--) {
+		if (!JSL_RULE(S17_FORMAT) ||
+		    s->opts.io->use_format(s->opts.arg, format)) {
+			append_format(s, format);
+			return format >= needed;
+		}
+	}
+	return false;
 }
 
 void jsl_store__outbox_advance(struct jsl_store *s)
@@ -202,7 +212,7 @@ void jsl_store__outbox_advance(struct jsl_store *s)
 
 	/* An unused store keeps its format, so that the journal stays unused (L14). */
 	if (s->state.last_number != 0 || o->bytes > 0)
-		(void)jsl_store__raise_format(s);
+		(void)jsl_store__raise_format(s, JSL_STORE_FORMAT);
 	tick.kind = STORE__COMMAND__KIND__TIME;
 	if (jsl_store__outbox_due(s) <= jsl_store__now(s))
 		jsl_store__append(s, &tick, NULL);

@@ -49,7 +49,7 @@ struct jsl_store_outbox {
 	uint64_t bytes, sent_bytes;
 	uint64_t reserved, catalog_reserved, row_cost; /* sums over the contexts */
 	struct jsl_files_usage files;		       /* likewise */
-	bool format_appended;
+	uint32_t format;  /* of the last FORMAT that was appended, or 0 */
 	bool node_joined; /* a node has connected since the last command */
 };
 
@@ -71,8 +71,11 @@ bool jsl_store__is_submitting(const struct jsl_store *s, const uint8_t *id);
  */
 struct jsl_store_context jsl_store__applied(struct jsl_store *s, const Store__Command *c);
 
-/** True if the next command may have the newest format. Appends FORMAT if need be. */
-bool jsl_store__raise_format(struct jsl_store *s);
+/**
+ * Raises the store to the newest format that all voters know, unless it has @needed
+ * already. Returns true if the next command may use the fields of @needed.
+ */
+bool jsl_store__raise_format(struct jsl_store *s, uint32_t needed);
 
 /** Appends FORMAT and TIME when they are due, and passes commands to the journal. */
 void jsl_store__outbox_advance(struct jsl_store *s);

@@ -491,20 +491,10 @@ static const char *name_in_http(const ProtobufCFieldDescriptor *d)
 static const char *first_field(const Store__Request *r)
 {
 	const ProtobufCMessageDescriptor *type = r->base.descriptor;
-	const char *at = (const char *)r;
 
-	for (const ProtobufCFieldDescriptor *d = type->fields;
-	     d < type->fields + type->n_fields; d++) {
-		protobuf_c_boolean has = false;
-		void *pointer = NULL;
-
-		if (d->quantifier_offset != 0)
-			memcpy(&has, at + d->quantifier_offset, sizeof(has));
-		else
-			memcpy(&pointer, at + d->offset, sizeof(pointer));
-		if (has || pointer != NULL)
-			return name_in_http(d);
-	}
+	for (size_t i = 0; i < type->n_fields; i++)
+		if (jsl_store_count_values(&r->base, &type->fields[i]) > 0)
+			return name_in_http(&type->fields[i]);
 	return r->base.n_unknown_fields > 0 ? "a field of a later release" : NULL;
 }
 

@@ -353,7 +353,7 @@ static bool is_as_expected(const struct jsl_plan *plan, uint32_t index,
 /* A difference quotes the expected output (S25), and is new in format 2 (S17). */
 static bool may_keep_difference(struct jsl_store *s, const Store__Job *job)
 {
-	return !job->answer_only && jsl_store__raise_format(s);
+	return !job->answer_only && jsl_store__raise_format(s, JSL_STORE_FORMAT_0_3);
 }
 
 /* Each further case of a quarantined program might take down workers, too. */

@@ -127,8 +127,11 @@ void jsl_store__serve_rows(struct jsl_store *s, struct jsl_store_waiter *w);
 
 /** The RPCs about API keys, and ABOUT. */
 void jsl_store__serve_catalog(struct jsl_store *s, struct jsl_store_waiter *w);
-/** S17: refuses @w if a voter may not know the newest format. */
-bool jsl_store__has_format(struct jsl_store *s, struct jsl_store_waiter *w);
+/** S17: refuses @w and returns false if a voter may not know a field of @message. */
+bool jsl_store__check_format(struct jsl_store *s, struct jsl_store_waiter *w,
+			     const ProtobufCMessage *message);
+/** Likewise for the fields of format 2, which their numbers do not identify. */
+bool jsl_store__has_format_0_3(struct jsl_store *s, struct jsl_store_waiter *w);
 /** Appends @c, which may grow the catalog by @cost bytes. @w waits for the commit. */
 void jsl_store__append_for(struct jsl_store *s, struct jsl_store_waiter *w,
 			   Store__Command *c, uint64_t cost);

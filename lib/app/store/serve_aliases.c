@@ -24,7 +24,7 @@ static void change(struct jsl_store *s, struct jsl_store_waiter *w,
 	c.alias = &alias;
 	if (jsl_aliases_is_settled(&s->state, &c, &effect))
 		jsl_store__reply_effect(s, w, &effect);
-	else if (jsl_store__has_format(s, w))
+	else if (jsl_store__has_format_0_3(s, w))
 		jsl_store__append_for(s, w, &c, is_new ? JSL_STATE_ALIAS_COST : 0);
 }
 

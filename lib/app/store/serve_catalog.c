@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "app/store/capacity.h"
+#include "app/store/formats.h"
 #include "app/store/serve.h"
 #include "app/store/store_int.h"
 #include "app/store/views.h"
@@ -28,9 +29,22 @@ void jsl_store__append_for(struct jsl_store *s, struct jsl_store_waiter *w,
 		jsl_store__append(s, c, &context);
 }
 
-bool jsl_store__has_format(struct jsl_store *s, struct jsl_store_waiter *w)
+bool jsl_store__check_format(struct jsl_store *s, struct jsl_store_waiter *w,
+			     const ProtobufCMessage *message)
 {
-	if (!jsl_store__raise_format(s) && JSL_RULE(S17_KEYS))
+	struct jsl_formats_need need = jsl_formats_need(message);
+
+	if (!jsl_store__raise_format(s, need.format) && JSL_RULE(S17_FIELDS))
+		jsl_store__refuse(
+			s, w, STORE__CODE__UPGRADING,
+			"%s needs version %s on all voters; upgrade and start them",
+			need.field, jsl_formats_release(need.format));
+	return !w->replied;
+}
+
+bool jsl_store__has_format_0_3(struct jsl_store *s, struct jsl_store_waiter *w)
+{
+	if (!jsl_store__raise_format(s, JSL_STORE_FORMAT_0_3) && JSL_RULE(S17_KEYS))
 		jsl_store__refuse(s, w, jsl_store_too_old(w->rpc),
 				  "this needs the store's format of 0.3; upgrade and "
 				  "start all voters");
@@ -208,7 +222,7 @@ static void put_key(struct jsl_store *s, struct jsl_store_waiter *w)
 			 : STORE__COMMAND__KIND__PUT_KEY;
 	if (!(c.key->has_jobs_mb || c.key->has_functions_mb ||
 	      jsl_store_key_has_hosting_fields(c.key)) ||
-	    jsl_store__has_format(s, w))
+	    jsl_store__has_format_0_3(s, w))
 		jsl_store__append_for(s, w, &c, is_new ? JSL_STATE_KEY_COST : 0);
 }
 
@@ -219,7 +233,7 @@ static void new_secret(struct jsl_store *s, struct jsl_store_waiter *w)
 
 	c.kind = STORE__COMMAND__KIND__NEW_SECRET;
 	c.key = w->rpc->key;
-	if (has_key(s, w, c.key->name) && jsl_store__has_format(s, w))
+	if (has_key(s, w, c.key->name) && jsl_store__has_format_0_3(s, w))
 		jsl_store__append_for(s, w, &c, 0);
 }
 

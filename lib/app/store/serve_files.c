@@ -116,7 +116,7 @@ void jsl_store__serve_add_file(struct jsl_store *s, struct jsl_store_waiter *w)
 	bool is_new = jsl_store__listing(s, w->owner, file->sha256.data) == NULL;
 	enum jsl_files_outcome outcome;
 
-	if (!jsl_store__has_format(s, w) || (is_new && !check_bounds(s, w))) {
+	if (!jsl_store__has_format_0_3(s, w) || (is_new && !check_bounds(s, w))) {
 		jsl_registrar_close(&w->question);
 		return;
 	}

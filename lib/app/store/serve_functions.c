@@ -134,7 +134,7 @@ static bool check_retries(struct jsl_store *s, struct jsl_store_waiter *w,
 			"retries cannot be given together with cases, also those "
 			"of a function; send each input as a job of its own");
 	else if (plan->request.has_retries && JSL_RULE(S31_FORMAT) &&
-		 !jsl_store__raise_format(s))
+		 !jsl_store__raise_format(s, JSL_STORE_FORMAT_0_3))
 		jsl_store__refuse(s, w, STORE__CODE__UPGRADING,
 				  "retries need the store's format of 0.3; upgrade and "
 				  "start all voters");
@@ -148,7 +148,8 @@ static bool check_loopback(struct jsl_store *s, struct jsl_store_waiter *w,
 {
 	if (!plan->request.loopback)
 		return true;
-	if (!jsl_store_is_call(w->rpc) && !jsl_store__raise_format(s))
+	if (!jsl_store_is_call(w->rpc) &&
+	    !jsl_store__raise_format(s, JSL_STORE_FORMAT_0_3))
 		jsl_store__refuse(s, w, STORE__CODE__UPGRADING,
 				  "loopback needs the store's format of 0.3; upgrade and "
 				  "start all voters");
@@ -181,7 +182,7 @@ static bool check_grading(struct jsl_store *s, struct jsl_store_waiter *w,
 {
 	const char *field = jsl_plan_grading_field(&plan->request);
 
-	if (field != NULL && !jsl_store__raise_format(s))
+	if (field != NULL && !jsl_store__raise_format(s, JSL_STORE_FORMAT_0_3))
 		jsl_store__refuse(s, w, STORE__CODE__UPGRADING,
 				  "%s needs the store's format of 0.3; upgrade and "
 				  "start all voters",
@@ -238,6 +239,8 @@ bool jsl_store__plan(struct jsl_store *s, struct jsl_store_waiter *w,
 				  "the leader cannot read the request");
 		return false;
 	}
+	if (!jsl_store__check_format(s, w, &own->base))
+		return false;
 	if ((v != NULL && !may_use(s, w, own, v)) || !jsl_store__has_files(s, w, own) ||
 	    !check_retries(s, w, ret_plan) || !check_support(s, w, ret_plan) ||
 	    !check_loopback(s, w, ret_plan) || !check_junit(s, w, ret_plan) ||
@@ -250,7 +253,7 @@ bool jsl_store__plan(struct jsl_store *s, struct jsl_store_waiter *w,
 	*ret_function = v;
 	/* A later leader of 0.2 would run a stored request without its assertions. */
 	return !own->assertions || jsl_store_is_call(w->rpc) ||
-	       jsl_store__has_format(s, w);
+	       jsl_store__has_format_0_3(s, w);
 }
 
 /* ---- storing ---- */
@@ -507,7 +510,7 @@ static void store_request(struct jsl_store *s, struct jsl_store_waiter *w,
 				  "a function has at most %u bytes",
 				  JSL_STORE_REQUEST_MAX);
 	else if (c.kind == STORE__COMMAND__KIND__PUT_FUNCTION ||
-		 jsl_store__has_format(s, w))
+		 jsl_store__has_format_0_3(s, w))
 		store(s, w, &c, request);
 }
 

@@ -288,10 +288,10 @@ static void plan_job(struct jsl_store *s, const Store__RpcRequest *rpc,
 	if (jsl_references_exist(own))
 		JSL_STORE_SET(&d->job, names_files, true);
 	if (rpc->has_default_retries && !request->has_retries && request->cases == NULL &&
-	    jsl_store__raise_format(s))
+	    jsl_store__raise_format(s, JSL_STORE_FORMAT_0_3))
 		JSL_STORE_SET(request, retries, rpc->default_retries);
 	/* An assignment is private, so it exists only in a format that has the marks. */
-	if (d->function != NULL && jsl_store__raise_format(s))
+	if (d->function != NULL && jsl_store__raise_format(s, JSL_STORE_FORMAT_0_3))
 		jsl_assignment_mark(&d->job, &s->state, own, d->function);
 	if (d->job.has_teacher) /* the message of a failure could quote hidden data */
 		request->has_retries = request->retries = 0;
