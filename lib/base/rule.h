@@ -339,6 +339,13 @@ enum jsl_rule {
 	JSL_RULE_S34_SNAPSHOT,     /* also after a snapshot */
 	JSL_RULE_S34_LENT,         /* a teacher does not pay for them */
 	JSL_RULE_S34_STUDENT,      /* students have bounds of their own */
+	JSL_RULE_S37_CONFLICT,     /* hidden material needs a named owner */
+	JSL_RULE_S37_APPLY,        /* also if a key takes the name first */
+	JSL_RULE_S37_JOBS,         /* students' jobs follow their task */
+	JSL_RULE_S37_LATE_JOB,     /* also those on their way to the journal */
+	JSL_RULE_S37_VALUES,       /* a previous owner's code gets no new value */
+	JSL_RULE_S38,              /* a submit-only key changes no function */
+	JSL_RULE_S38_APPLY,        /* also if it is restricted meanwhile */
 
 	JSL_RULE_F1_MAJORITY,      /* a majority confirms a file */
 	JSL_RULE_F1_CHECKED,       /* a voter checks before it confirms */

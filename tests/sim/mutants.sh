@@ -38,6 +38,7 @@ none|store_aliases|0|nothing
 none|store_backup|0|nothing
 none|store_grants|0|nothing
 none|store_keys|0|nothing
+none|store_owners|0|nothing
 none|store_parts|0|nothing
 none|pool|0|nothing
 none|functions|200|nothing
@@ -250,6 +251,15 @@ S28_EARLIER|store|300|nor does an earlier job of another client
 S28_DELETED|store_grants|0|nor does a job of a deleted function
 S28_TRIAL|store_grants|0|nor does the trial of another client
 S28_OWNER|store_grants|0|only the owner gives values
+S37_CONFLICT|store_owners|0|hidden material needs a named owner
+S37_APPLY|store_owners|0|also if a key takes the name first
+S37_JOBS|store_owners|0|students' jobs follow their task
+S37_LATE_JOB|store_owners|0|also those on their way to the journal
+S37_VALUES|store_owners|0|a previous owner's code gets no new value
+S38|store_owners|0|a submit-only key changes no function
+S38_APPLY|store_owners|0|also if it is restricted meanwhile
+S17_FIELDS|store_owners|0|a field waits for its format
+S17_LEADER|store_owners|0|an older leader gets no newer field
 S29_KEEPS|store|3000|an alias keeps its version
 S29_OWNER|store_aliases|0|only the owner changes an alias
 S29_REPEAT|store_aliases|0|a repeated creation moves no alias

@@ -294,6 +294,43 @@ START_TEST(a_waiting_result_outlasts_its_task_and_its_teacher)
 }
 END_TEST
 
+START_TEST(s37_outputs_follow_their_task_away_from_a_deleted_key)
+{
+	struct jsl_queue_id id;
+
+	begin_files(ROOMY);
+	KEPT(hand_in(3));
+	world.missed = ALL_PEERS & ~BIT(1);
+	make_disks_busy(MS(20000));
+	id = hand_in(2);
+	ck_assert_uint_eq(look(id, 1000)->job->status, JSL_STORE_RUNNING);
+	EXPECT(named(KIND(DELETE_KEY), NULL, key_names[TEACHER]), OK);
+	EXPECT(sim_draft_transfer("f", JSL_STORE_ADMIN_NAME), OK);
+	KEPT(id);
+	PASS(3 * HOUR_MS);
+	check_snapshot(2, ADMIN);
+	check_snapshot(3, ADMIN);
+	ck_assert_uint_eq(charged(ADMIN), 0);
+	ck_assert_ptr_null(
+		jsl_order_get(&sim_leader()->store->state.owners, world.owners[TEACHER]));
+	sim_deinit();
+}
+END_TEST
+
+START_TEST(s37_the_files_of_a_function_follow_it)
+{
+	begin_files(ROOMY);
+	upload(TEACHER, 2);
+	EXPECT(draft_naming(KIND(DEPLOY), TEACHER, 2, 1), OK);
+	EXPECT(sim_draft_transfer(key_names[TEACHER], key_names[STUDENT]), OK);
+	PASS(3 * HOUR_MS);
+	ck_assert(downloads(STUDENT, 2) && !downloads(TEACHER, 2));
+	ck_assert_uint_eq(charged(STUDENT), file_size(2));
+	check_snapshot(2, STUDENT);
+	sim_deinit();
+}
+END_TEST
+
 START_TEST(students_leave_half_of_all_room)
 {
 	const struct jsl_files_bounds b = {
@@ -345,4 +382,6 @@ SUITE_MAIN("store outputs", a_job_holds_its_outputs_until_it_is_deleted,
 	   s32_the_room_of_a_student_tells_no_size_of_a_result,
 	   refused_outputs_do_not_fill_the_voters,
 	   a_waiting_result_outlasts_its_task_and_its_teacher,
-	   students_leave_half_of_all_room, s27_only_the_owner_collects_beside_an_archive)
+	   s37_outputs_follow_their_task_away_from_a_deleted_key,
+	   s37_the_files_of_a_function_follow_it, students_leave_half_of_all_room,
+	   s27_only_the_owner_collects_beside_an_archive)

@@ -359,6 +359,23 @@ START_TEST(a_schedule_needs_hosting)
 }
 END_TEST
 
+START_TEST(s37_a_transfer_resumes_the_schedule_of_a_deleted_key)
+{
+	begin_at_midnight();
+	EXPECT(scheduled("f", "*/2 * * * *", QUICK), OK);
+	EXPECT(named(KIND(DELETE_KEY), NULL, "owner"), OK);
+	visit(3 * MINUTE);
+	make_key("owner", 10);
+	EXPECT(sim_draft_transfer("f", "owner"), FORBIDDEN);
+	set_hosting("owner", true);
+	EXPECT(sim_draft_transfer("f", "owner"), OK);
+	PASS(10 * SECOND);
+	visit(4 * MINUTE);
+	EXPECT_TICKS("4");
+	sim_deinit();
+}
+END_TEST
+
 static void let_one_job_wait(void)
 {
 	struct sim_draft *d = sim_draft_key("owner");
@@ -469,6 +486,7 @@ SUITE_MAIN("schedules", a_tick_makes_a_job_of_the_newest_version_for_the_owner,
 	   one_job_stands_for_the_ticks_of_an_outage, a_new_schedule_makes_up_for_no_tick,
 	   a_schedule_goes_on_when_the_clock_comes_back,
 	   a_schedule_that_was_set_by_a_wrong_clock_goes_on, a_schedule_needs_hosting,
+	   s37_a_transfer_resumes_the_schedule_of_a_deleted_key,
 	   a_tick_over_a_quota_waits, a_refused_tick_is_tried_again_within_its_minute,
 	   functions_take_turns_in_a_quota, each_of_many_schedules_gets_its_job,
 	   a_restore_makes_up_for_no_tick)

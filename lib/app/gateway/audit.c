@@ -103,7 +103,8 @@ static char *settings_of(ProtobufCBinaryData packed)
 	Store__Request settings = STORE__REQUEST__INIT;
 	json_auto_t *fields = NULL;
 
-	if (request == NULL || !jsl_settings_are_named(request))
+	if (request == NULL ||
+	    (!jsl_settings_are_named(request) && request->owner == NULL))
 		return NULL;
 	settings.has_access = request->has_access;
 	settings.access = request->access;
@@ -111,6 +112,7 @@ static char *settings_of(ProtobufCBinaryData packed)
 	settings.is_private = request->is_private;
 	settings.env = request->env; /* jsl_fields_json() writes only the names */
 	settings.schedule = request->schedule;
+	settings.owner = request->owner;
 	fields = jsl_fields_json(jsl_fields_request, &settings.base);
 	return json_dumps(fields, JSL_JSON_FLAGS);
 }

@@ -138,6 +138,7 @@ static const struct refusal {
 	[STORE__CODE__AMBIGUOUS] = {409, "ambiguous"},
 	[STORE__CODE__UPGRADING] = {503, "upgrading"},
 	[STORE__CODE__NO_FILE] = {404, "no_file"},
+	[STORE__CODE__OWNER_CONFLICT] = {409, "owner_conflict"},
 };
 
 void jsl_exchange_refuse(struct jsl_exchange *x, const Store__RpcReply *reply)

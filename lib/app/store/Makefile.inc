@@ -32,6 +32,7 @@ noinst_LTLIBRARIES += %D%/libjsl-store.la
 	%D%/order.c %D%/order.h \
 	%D%/outbox.c %D%/outbox.h \
 	%D%/outputs.c %D%/outputs.h \
+	%D%/ownership.c %D%/ownership.h \
 	%D%/plan.c %D%/plan.h \
 	%D%/publisher.c %D%/publisher.h \
 	%D%/redaction.c %D%/redaction.h \
@@ -52,6 +53,7 @@ noinst_LTLIBRARIES += %D%/libjsl-store.la
 	%D%/serve_functions.c \
 	%D%/serve_jobs.c \
 	%D%/serve_lists.c \
+	%D%/serve_owners.c \
 	%D%/serve_rows.c \
 	%D%/session.c %D%/session.h \
 	%D%/settings.c %D%/settings.h \

@@ -10,6 +10,7 @@
 #include "app/store/aliases.h"
 #include "app/store/collected.h"
 #include "app/store/limits.h"
+#include "app/store/ownership.h"
 #include "app/store/results.h"
 #include "app/store/retries.h"
 #include "app/store/rows.h"
@@ -77,6 +78,16 @@ static bool has_its_version(const struct jsl_state *st, const Store__Job *job)
 	return job->function_number == 0 || (v != NULL && jsl_state_is_usable(v));
 }
 
+/* S37: a transfer of the task may have come after the leader admitted @job. */
+static void update_teacher(const struct jsl_state *st, Store__Job *job)
+{
+	const struct jsl_state_version *v =
+		jsl_order_get(&st->versions, job->function_number);
+
+	if (job->has_teacher && v != NULL && JSL_RULE(S37_LATE_JOB))
+		job->teacher = v->meta->owner;
+}
+
 static int submit(struct jsl_state *st, Store__Command *c, struct jsl_state_effect *e)
 {
 	int r;
@@ -94,6 +105,7 @@ static int submit(struct jsl_state *st, Store__Command *c, struct jsl_state_effe
 	r = c->job->names_files ? check_files(st, c, c->job->owner, false, e) : 0;
 	if (r < 0 || e->code != STORE__CODE__OK)
 		return r;
+	update_teacher(st, c->job);
 	c->job->number = ++st->last_number;
 	r = jsl_state_add_job(st, jsl_steal(&c->job), c->request, &e->stored);
 	e->created = true;
@@ -357,6 +369,17 @@ static uint64_t oldest_number(const struct jsl_state *st, const char *name)
 	return number;
 }
 
+/* S37: a previous owner may have left a version that prints the variables. Of its
+ * versions, only the one that is still the newest gets a value that is set later. */
+static void shield_values(const struct jsl_state *st, Store__Settings *settings)
+{
+	uint64_t newest = jsl_state_function(st, settings->name, 0)->meta->number;
+	uint64_t since = jsl_min(settings->owned_since, newest);
+
+	if (since > settings->env_since && JSL_RULE(S37_VALUES))
+		JSL_STORE_SET(settings, env_since, since);
+}
+
 static int change_settings(struct jsl_state *st, const Store__Command *c)
 {
 	const Store__Settings *by = c->settings;
@@ -367,6 +390,8 @@ static int change_settings(struct jsl_state *st, const Store__Command *c)
 	jsl_settings_merge(now, by, &merged);
 	if (merged.settings.n_env > 0 && !now->has_env_since)
 		JSL_STORE_SET(&merged.settings, env_since, oldest_number(st, by->name));
+	if (merged.settings.revision != now->revision && jsl_settings_have_values(by))
+		shield_values(st, &merged.settings);
 	r = merged.changed ? jsl_state_set_settings(st, &merged.settings) : 0;
 	return r == 0 && merged.rescheduled ? jsl_schedule_resume(st, by->name, c->wall)
 					    : r;
@@ -376,8 +401,31 @@ static int change_settings(struct jsl_state *st, const Store__Command *c)
 static bool gives_values_away(const Store__Command *c,
 			      const struct jsl_state_version *last)
 {
-	return last != NULL && last->meta->owner != c->owner && c->settings != NULL &&
-	       jsl_settings_have_values(c->settings) && JSL_RULE(S28_OWNER);
+	return last != NULL && last->meta->owner != c->owner && !c->has_new_owner &&
+	       c->settings != NULL && jsl_settings_have_values(c->settings) &&
+	       JSL_RULE(S28_OWNER);
+}
+
+/* S37: likewise for hidden cases and code. A deleted key reads nothing. */
+static bool gives_material_away(const Store__Command *c,
+				const struct jsl_state_version *last)
+{
+	return c->confidential && last != NULL && last->meta->owner != c->owner &&
+	       !jsl_state_is_revoked(last->owner) && JSL_RULE(S37_CONFLICT);
+}
+
+/* The number of the owner that the function has after @c. A new function belongs to the
+ * caller, also if an administrator takes over a reserved name (S23). */
+static uint64_t owner_after(const Store__Command *c, const struct jsl_state_version *last)
+{
+	if (c->has_new_owner)
+		return c->new_owner;
+	return last != NULL ? last->meta->owner : c->owner;
+}
+
+static bool is_transfer(const Store__Command *c, const struct jsl_state_version *last)
+{
+	return last != NULL && last->meta->owner != owner_after(c, last);
 }
 
 /* Notes that the endpoints of all versions of @name may change. */
@@ -407,19 +455,21 @@ bool jsl_state_is_settled(const struct jsl_state *st, const Store__Command *c,
 		*ret_effect = (struct jsl_state_effect){.code = STORE__CODE__FORBIDDEN};
 	else if (same != NULL)
 		*ret_effect = (struct jsl_state_effect){.version = same, .created = true};
+	else if (gives_material_away(c, last))
+		*ret_effect = (struct jsl_state_effect){
+			.code = STORE__CODE__OWNER_CONFLICT, .version = last};
 	else if (last == NULL && has_only_settings(c))
 		*ret_effect = (struct jsl_state_effect){.code = STORE__CODE__NOT_FOUND};
 	else if (merged.too_large)
 		*ret_effect = (struct jsl_state_effect){.code = STORE__CODE__TOO_LARGE};
-	else if (!jsl_state_adds_version(st, c) && !merged.changed)
+	else if (!jsl_state_adds_version(st, c) && !merged.changed &&
+		 !is_transfer(c, last))
 		*ret_effect = (struct jsl_state_effect){.version = last};
 	else
 		return false;
 	return true;
 }
 
-/* S23: the function belongs to the caller, also if an administrator takes over the name.
- */
 static int add_first_version(struct jsl_state *st, Store__Command *c)
 {
 	struct jsl_state_version *deleted =
@@ -430,7 +480,7 @@ static int add_first_version(struct jsl_state *st, Store__Command *c)
 		version += JSL_RULE(S23_VERSION) ? deleted->meta->version : 0;
 		jsl_state_release(st, deleted);
 	}
-	return add_version(st, c, version, c->owner);
+	return add_version(st, c, version, owner_after(c, NULL));
 }
 
 /* Unlists the versions that are neither among the newest nor have an alias (S29). */
@@ -478,8 +528,15 @@ static int check_new_version(struct jsl_state *st, const Store__Command *c,
 
 	if (c->kind != STORE__COMMAND__KIND__DEPLOY || !jsl_state_adds_version(st, c))
 		return 0;
-	return check_files(st, c, last != NULL ? last->meta->owner : c->owner,
-			   c->owner == JSL_STATE_ADMIN, e);
+	return check_files(st, c, owner_after(c, last), c->owner == JSL_STATE_ADMIN, e);
+}
+
+/* S38: the key may have been restricted after the leader's check. */
+static bool is_submit_only(const struct jsl_state *st, uint64_t number)
+{
+	const struct jsl_state_owner *owner = jsl_order_get(&st->owners, number);
+
+	return owner != NULL && owner->key->submit_only && JSL_RULE(S38_APPLY);
 }
 
 static int put_function(struct jsl_state *st, Store__Command *c,
@@ -494,6 +551,10 @@ static int put_function(struct jsl_state *st, Store__Command *c,
 		return JSL_E_CORRUPT;
 	if (!jsl_state_may_act(st, c->owner))
 		return refuse(e, STORE__CODE__NO_KEY);
+	if (is_submit_only(st, c->owner))
+		return refuse(e, STORE__CODE__FORBIDDEN);
+	if (c->has_new_owner && !jsl_state_may_act(st, c->new_owner))
+		return refuse(e, STORE__CODE__NOT_FOUND);
 	if (jsl_state_is_settled(st, c, e))
 		return 0;
 	r = check_new_version(st, c, e);
@@ -501,7 +562,10 @@ static int put_function(struct jsl_state *st, Store__Command *c,
 		return r;
 	touch_function(st, c->name, e);
 	e->version = jsl_state_function(st, c->name, 0);
-	if (jsl_state_adds_version(st, c))
+	if (is_transfer(c, e->version))
+		r = jsl_ownership_transfer(
+			st, c->name, jsl_order_get(&st->owners, c->new_owner), c->wall);
+	if (r == 0 && jsl_state_adds_version(st, c))
 		r = put_version(st, c, e);
 	return r == 0 && c->settings != NULL ? change_settings(st, c) : r;
 }
@@ -515,7 +579,7 @@ static int delete_function(struct jsl_state *st, const Store__Command *c,
 	if (c->name == NULL)
 		return JSL_E_CORRUPT;
 	v = jsl_state_function(st, c->name, 0);
-	if (jsl_state_is_foreign(v, c->owner))
+	if (jsl_state_is_foreign(v, c->owner) || is_submit_only(st, c->owner))
 		return refuse(e, STORE__CODE__FORBIDDEN);
 	touch_function(st, c->name, e);
 	if (v != NULL && JSL_RULE(S23) &&
@@ -536,6 +600,8 @@ static int change_alias(struct jsl_state *st, Store__Command *c,
 		return JSL_E_CORRUPT;
 	if (!jsl_state_may_act(st, c->owner))
 		return refuse(e, STORE__CODE__NO_KEY);
+	if (is_submit_only(st, c->owner))
+		return refuse(e, STORE__CODE__FORBIDDEN);
 	return jsl_aliases_is_settled(st, c, e) ? 0 : jsl_aliases_apply(st, c, e);
 }
 
@@ -567,6 +633,8 @@ static void change_key(Store__ApiKey *key, Store__ApiKey *by)
 		JSL_STORE_SET(key, calls, by->calls);
 	if (by->has_hosting)
 		JSL_STORE_SET(key, hosting, by->hosting);
+	if (by->has_submit_only)
+		JSL_STORE_SET(key, submit_only, by->submit_only);
 	if (by->limits != NULL) {
 		jsl_store_release(key->limits);
 		key->limits = jsl_steal(&by->limits);

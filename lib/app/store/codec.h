@@ -45,6 +45,9 @@
 	"env: a function has at most 64 variables, with 64 KiB of names and values; " \
 	"remove some with null"
 
+/* The `owner` that stands for the administrators. No API key can have this name. */
+#define JSL_STORE_ADMIN_NAME "@admin"
+
 #define JSL_STORE_SERVER_CONCURRENCY 32 /* the default */
 
 /* The highest values of the fields of a handler. */

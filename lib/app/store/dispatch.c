@@ -21,46 +21,57 @@ enum {
 	NUMBER = 512
 };
 
+/* Who may send a kind of RPC. The administrators may send all. */
+enum callers {
+	ADMINS,
+	DEPLOYERS, /* API keys without submit_only (S38) */
+	ALL_KEYS
+};
+
 static const struct kind {
 	void (*serve)(struct jsl_store *s, struct jsl_store_waiter *w);
 	unsigned needs;
-	bool admin_only;
+	enum callers callers;
 } kinds[] = {
-	[JSL_STORE_RPC(SUBMIT)] = {jsl_store__serve_new, NEW_ID | CEILING, false},
-	[JSL_STORE_RPC(CALL)] = {jsl_store__serve_new, NEW_ID | CEILING, false},
-	[JSL_STORE_RPC(FIND_HANDLER)] = {jsl_store__serve_new, NEW_ID | CEILING, false},
-	[JSL_STORE_RPC(TRY_HANDLER)] = {jsl_store__serve_new, NEW_ID | CEILING, false},
-	[JSL_STORE_RPC(JOB)] = {jsl_store__serve_job, ID, false},
-	[JSL_STORE_RPC(REQUEST)] = {jsl_store__serve_job, ID, false},
-	[JSL_STORE_RPC(CANCEL)] = {jsl_store__serve_job, ID, false},
-	[JSL_STORE_RPC(DELETE)] = {jsl_store__serve_job, ID, false},
-	[JSL_STORE_RPC(WATCH)] = {jsl_store__serve_job, ID | CURSOR, false},
-	[JSL_STORE_RPC(WATCH_CALL)] = {jsl_store__serve_call, ID | CURSOR, false},
-	[JSL_STORE_RPC(LIST)] = {jsl_store__serve_list, 0, false},
-	[JSL_STORE_RPC(LIST_OF_KEY)] = {jsl_store__serve_list, 0, false},
-	[JSL_STORE_RPC(CANCEL_MANY)] = {jsl_store__serve_cancel_many, 0, false},
-	[JSL_STORE_RPC(FIND)] = {jsl_store__serve_find, ID | DIGITS, false},
-	[JSL_STORE_RPC(PUT_FUNCTION)] = {jsl_store__serve_put_function, ID | NAME, false},
-	[JSL_STORE_RPC(DEPLOY)] = {jsl_store__serve_put_function, ID | NAME, false},
-	[JSL_STORE_RPC(FUNCTIONS)] = {jsl_store__serve_functions, 0, false},
+	[JSL_STORE_RPC(SUBMIT)] = {jsl_store__serve_new, NEW_ID | CEILING, ALL_KEYS},
+	[JSL_STORE_RPC(CALL)] = {jsl_store__serve_new, NEW_ID | CEILING, ALL_KEYS},
+	[JSL_STORE_RPC(FIND_HANDLER)] = {jsl_store__serve_new, NEW_ID | CEILING,
+					 DEPLOYERS},
+	[JSL_STORE_RPC(TRY_HANDLER)] = {jsl_store__serve_new, NEW_ID | CEILING,
+					DEPLOYERS},
+	[JSL_STORE_RPC(JOB)] = {jsl_store__serve_job, ID, ALL_KEYS},
+	[JSL_STORE_RPC(REQUEST)] = {jsl_store__serve_job, ID, ALL_KEYS},
+	[JSL_STORE_RPC(CANCEL)] = {jsl_store__serve_job, ID, ALL_KEYS},
+	[JSL_STORE_RPC(DELETE)] = {jsl_store__serve_job, ID, ALL_KEYS},
+	[JSL_STORE_RPC(WATCH)] = {jsl_store__serve_job, ID | CURSOR, ALL_KEYS},
+	[JSL_STORE_RPC(WATCH_CALL)] = {jsl_store__serve_call, ID | CURSOR, ALL_KEYS},
+	[JSL_STORE_RPC(LIST)] = {jsl_store__serve_list, 0, ALL_KEYS},
+	[JSL_STORE_RPC(LIST_OF_KEY)] = {jsl_store__serve_list, 0, ALL_KEYS},
+	[JSL_STORE_RPC(CANCEL_MANY)] = {jsl_store__serve_cancel_many, 0, ALL_KEYS},
+	[JSL_STORE_RPC(FIND)] = {jsl_store__serve_find, ID | DIGITS, ALL_KEYS},
+	[JSL_STORE_RPC(PUT_FUNCTION)] = {jsl_store__serve_put_function, ID | NAME,
+					 DEPLOYERS},
+	[JSL_STORE_RPC(DEPLOY)] = {jsl_store__serve_put_function, ID | NAME, DEPLOYERS},
+	[JSL_STORE_RPC(FUNCTIONS)] = {jsl_store__serve_functions, 0, ALL_KEYS},
 	[JSL_STORE_RPC(DELETE_FUNCTION)] = {jsl_store__serve_delete_function, NAME,
-					    false},
+					    DEPLOYERS},
 	[JSL_STORE_RPC(PUT_ALIAS)] = {jsl_store__serve_put_alias,
-				      ID | NAME | ALIAS | NUMBER, false},
+				      ID | NAME | ALIAS | NUMBER, DEPLOYERS},
 	[JSL_STORE_RPC(DELETE_ALIAS)] = {jsl_store__serve_delete_alias, NAME | ALIAS,
-					 false},
-	[JSL_STORE_RPC(ROWS)] = {jsl_store__serve_rows, NAME, false},
-	[JSL_STORE_RPC(ABOUT)] = {jsl_store__serve_catalog, 0, false},
-	[JSL_STORE_RPC(PUT_KEY)] = {jsl_store__serve_catalog, KEY, true},
-	[JSL_STORE_RPC(PUT_KEY_WITH_ROOM)] = {jsl_store__serve_catalog, KEY, true},
-	[JSL_STORE_RPC(PUT_KEY_WITH_HOSTING)] = {jsl_store__serve_catalog, KEY, true},
-	[JSL_STORE_RPC(NEW_SECRET)] = {jsl_store__serve_catalog, KEY, true},
-	[JSL_STORE_RPC(KEYS)] = {jsl_store__serve_catalog, 0, true},
-	[JSL_STORE_RPC(DELETE_KEY)] = {jsl_store__serve_catalog, NAME, true},
-	[JSL_STORE_RPC(ADD_FILE)] = {jsl_store__serve_add_file, STORED_FILE, false},
-	[JSL_STORE_RPC(FILE_INFO)] = {jsl_store__serve_file_info, STORED_FILE, false},
-	[JSL_STORE_RPC(BACKUP)] = {jsl_store__serve_backup, 0, JSL_RULE(S18_ADMIN)},
-	[JSL_STORE_RPC(KEEP_FILES)] = {jsl_store__serve_keep_files, 0, true},
+					 DEPLOYERS},
+	[JSL_STORE_RPC(ROWS)] = {jsl_store__serve_rows, NAME, ALL_KEYS},
+	[JSL_STORE_RPC(ABOUT)] = {jsl_store__serve_catalog, 0, ALL_KEYS},
+	[JSL_STORE_RPC(PUT_KEY)] = {jsl_store__serve_catalog, KEY, ADMINS},
+	[JSL_STORE_RPC(PUT_KEY_WITH_ROOM)] = {jsl_store__serve_catalog, KEY, ADMINS},
+	[JSL_STORE_RPC(PUT_KEY_WITH_HOSTING)] = {jsl_store__serve_catalog, KEY, ADMINS},
+	[JSL_STORE_RPC(NEW_SECRET)] = {jsl_store__serve_catalog, KEY, ADMINS},
+	[JSL_STORE_RPC(KEYS)] = {jsl_store__serve_catalog, 0, ADMINS},
+	[JSL_STORE_RPC(DELETE_KEY)] = {jsl_store__serve_catalog, NAME, ADMINS},
+	[JSL_STORE_RPC(ADD_FILE)] = {jsl_store__serve_add_file, STORED_FILE, ALL_KEYS},
+	[JSL_STORE_RPC(FILE_INFO)] = {jsl_store__serve_file_info, STORED_FILE, ALL_KEYS},
+	[JSL_STORE_RPC(BACKUP)] = {jsl_store__serve_backup, 0,
+				   JSL_RULE(S18_ADMIN) ? ADMINS : ALL_KEYS},
+	[JSL_STORE_RPC(KEEP_FILES)] = {jsl_store__serve_keep_files, 0, ADMINS},
 };
 
 static bool is_valid_key(const Store__ApiKey *key)
@@ -141,11 +152,14 @@ static void serve(struct jsl_store *s, struct jsl_store_waiter *w)
 	else if (w->caller == NULL || w->caller->key->number != w->owner)
 		jsl_store__refuse(s, w, STORE__CODE__NO_KEY,
 				  "the key is unknown or deleted");
-	else if (kind->admin_only && w->rpc->has_api_key_hash)
+	else if (kind->callers == ADMINS && w->rpc->has_api_key_hash)
 		jsl_store__refuse(s, w, STORE__CODE__FORBIDDEN,
 				  "only administrators may do this");
 	else if (w->held != NULL)
 		jsl_store__serve_held(s, w);
+	else if (kind->callers == DEPLOYERS && w->caller->key->submit_only &&
+		 JSL_RULE(S38))
+		jsl_store__refuse_change(s, w);
 	else if (jsl_store__check_format(s, w, &w->rpc->base))
 		kind->serve(s, w);
 	w->caller = NULL;

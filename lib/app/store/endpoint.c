@@ -63,8 +63,9 @@ static void describe_owner(Store__Endpoint *e, const struct jsl_state_owner *own
 	e->owner_share = owner->key->share;
 }
 
-/* W9: no part of this sum ever shrinks. A deleted key has lost its `hosting` for good. */
-static uint64_t revision_of(const struct jsl_state *st, const struct jsl_state_version *v)
+/* W9: this sum never shrinks. A deleted key has lost its `hosting` for good. */
+uint64_t jsl_endpoint_revision(const struct jsl_state *st,
+			       const struct jsl_state_version *v)
 {
 	return v->owner->key->revision + jsl_state_is_revoked(v->owner) +
 	       jsl_state_settings(st, v->meta->name)->revision;
@@ -90,7 +91,7 @@ Store__Endpoint *jsl_endpoint_init(struct jsl_endpoint *draft, const struct jsl_
 	e->is_private = jsl_endpoint_is_private(st, v);
 	e->has_of_assignment = e->of_assignment = jsl_assignment_is_named(st, e->name);
 	describe_owner(e, v->owner);
-	e->revision = revision_of(st, v);
+	e->revision = jsl_endpoint_revision(st, v);
 	draft->limits = limits_of(v);
 	e->limits = &draft->limits;
 	e->jdk = request->jdk;

@@ -37,4 +37,8 @@ Store__Access jsl_endpoint_access(const struct jsl_state *st,
 bool jsl_endpoint_is_private(const struct jsl_state *st,
 			     const struct jsl_state_version *v);
 
+/** When this number grows, new instances of @v replace the running ones (W9). */
+uint64_t jsl_endpoint_revision(const struct jsl_state *st,
+			       const struct jsl_state_version *v);
+
 #endif

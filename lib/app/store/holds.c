@@ -91,6 +91,31 @@ int jsl_holds_add(struct jsl_holds *h, struct jsl_state *st, struct jsl_state_li
 	return 0;
 }
 
+int jsl_holds_move(struct jsl_holds *h, struct jsl_state *st,
+		   struct jsl_state_owner *owner, uint64_t keep_until_at)
+{
+	bool lent = h->lent;
+
+	jsl_holds_set_lent(h, false);
+	for (size_t i = 0; i < h->n; i++) {
+		const struct jsl_state_file *f = h->of[i]->file;
+		struct jsl_state_listing *l =
+			jsl_state_listing(st, owner->key->number, f->sha256);
+		int r = 0;
+
+		if (l == NULL)
+			r = jsl_state_list_file(st, owner, f->sha256, f->size,
+						keep_until_at, &l);
+		if (r < 0)
+			return r;
+		jsl_state_hold_file(st, l);
+		jsl_state_release_file(st, h->of[i]);
+		h->of[i] = l;
+	}
+	jsl_holds_set_lent(h, lent);
+	return 0;
+}
+
 void jsl_holds_set_lent(struct jsl_holds *h, bool lent)
 {
 	for (size_t i = 0; lent != h->lent && i < h->n; i++)

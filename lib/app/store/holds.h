@@ -39,6 +39,12 @@ int jsl_holds_take(struct jsl_holds *h, struct jsl_state *st, uint64_t number,
 		   const Store__Request *r);
 /** Holds @l too, and lends it if @h is lent. Returns 0 or -ENOMEM. */
 int jsl_holds_add(struct jsl_holds *h, struct jsl_state *st, struct jsl_state_listing *l);
+/**
+ * Replaces each listing of @h by @owner's listing of the same file. A listing that @owner
+ * lacks is added with @keep_until_at. Returns 0 or -ENOMEM.
+ */
+int jsl_holds_move(struct jsl_holds *h, struct jsl_state *st,
+		   struct jsl_state_owner *owner, uint64_t keep_until_at);
 /** Sets whether only the jobs of other owners need @h (S22). */
 void jsl_holds_set_lent(struct jsl_holds *h, bool lent);
 void jsl_holds_release(struct jsl_holds *h, struct jsl_state *st);

@@ -576,7 +576,7 @@ bool jsl_plan_has_function_fields(const Store__Request *r)
 {
 	return r->handler != NULL || r->has_server ||
 	       jsl_plan_handlers_field(r) != NULL || r->network != NULL ||
-	       jsl_settings_are_named(r);
+	       r->owner != NULL || jsl_settings_are_named(r);
 }
 
 const char *jsl_plan_grading_field(const Store__Request *r)
@@ -613,7 +613,9 @@ bool jsl_plan_is_only_settings(const Store__Request *r)
 	Store__Settings settings = STORE__SETTINGS__INIT;
 	Store__Request rest = *r;
 
-	return jsl_settings_take(&settings, &rest) && first_field(&rest) == NULL;
+	rest.owner = NULL;
+	return (jsl_settings_take(&settings, &rest) || r->owner != NULL) &&
+	       first_field(&rest) == NULL;
 }
 
 /* The length of @letter at the start of @text, also as a Unicode escape of Java; or 0. */

@@ -128,7 +128,7 @@ const char *jsl_plan_grading_field(const Store__Request *r);
 /** S36: the first field of @r that cannot count beside its `junit`, or NULL. */
 const char *jsl_plan_junit_conflict(const Store__Request *r);
 
-/** True if @r has settings and no other field (S24). */
+/** True if @r has settings (S24) or an owner, and no other field. */
 bool jsl_plan_is_only_settings(const Store__Request *r);
 
 /**

@@ -59,9 +59,7 @@ struct jsl_state_row *jsl_rows_next(const struct jsl_state *st, const char *name
 	return NULL;
 }
 
-/* The row for which the unfinished or just ended @job counts, or NULL. The job of a
- * deleted task does not count for a new task with the same name. */
-static struct jsl_state_row *row_of(const struct jsl_state *st, const Store__Job *job)
+struct jsl_state_row *jsl_rows_of_job(const struct jsl_state *st, const Store__Job *job)
 {
 	struct jsl_state_row *row = NULL;
 
@@ -173,7 +171,7 @@ void jsl_rows_deinit(struct jsl_state *st)
 int jsl_rows_job_added(struct jsl_state *st, const struct jsl_state_job *stored)
 {
 	const Store__Job *job = stored->job;
-	struct jsl_state_row *row = row_of(st, job);
+	struct jsl_state_row *row = jsl_rows_of_job(st, job);
 	Store__Row empty = STORE__ROW__INIT;
 
 	if (!job->has_teacher)
@@ -235,7 +233,7 @@ static int count_attempt(struct jsl_state_row *row, const struct jsl_state_job *
 
 int jsl_rows_job_ended(struct jsl_state *st, const struct jsl_state_job *stored)
 {
-	struct jsl_state_row *row = row_of(st, stored->job);
+	struct jsl_state_row *row = jsl_rows_of_job(st, stored->job);
 	int r = 0;
 
 	if (row == NULL)
@@ -306,7 +304,7 @@ int jsl_rows_finish_load(struct jsl_state *st)
 {
 	for (size_t i = 0; i < st->unfinished.n; i++) {
 		const struct jsl_state_job *stored = jsl_order_at(&st->unfinished, i);
-		struct jsl_state_row *row = row_of(st, stored->job);
+		struct jsl_state_row *row = jsl_rows_of_job(st, stored->job);
 
 		if (row == NULL)
 			continue;
@@ -334,7 +332,7 @@ void jsl_rows_check(const struct jsl_state *st)
 	}
 	for (size_t i = 0; i < st->unfinished.n; i++) {
 		const struct jsl_state_job *stored = jsl_order_at(&st->unfinished, i);
-		const struct jsl_state_row *row = row_of(st, stored->job);
+		const struct jsl_state_row *row = jsl_rows_of_job(st, stored->job);
 
 		assert(row == NULL || row->meta->cost >= job_needs(stored));
 		unfinished -= row != NULL;

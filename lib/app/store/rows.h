@@ -53,4 +53,10 @@ int jsl_rows_finish_load(struct jsl_state *st);
 void jsl_rows_deinit(struct jsl_state *st);
 void jsl_rows_check(const struct jsl_state *st);
 
+/**
+ * The row for which @job counts, or NULL. The job of a deleted task does not count for a
+ * new task with the same name.
+ */
+struct jsl_state_row *jsl_rows_of_job(const struct jsl_state *st, const Store__Job *job);
+
 #endif

@@ -117,6 +117,9 @@ bool jsl_schedule_takes(const struct jsl_state *st, const Store__Job *job)
 	/* The name of a deleted version may belong to another function. */
 	if (v == NULL || (!v->meta->listed && JSL_RULE(S30_DELETED)))
 		return false;
+	/* After a transfer, the leader submits the tick again for the new owner (S37). */
+	if (job->owner != v->meta->owner)
+		return false;
 	settings = jsl_state_settings(st, v->meta->name);
 	return jsl_schedule_is_active(st, settings) && !is_busy(st, settings) &&
 	       (range_of(settings, jsl_schedule_minute(job->scheduled)) != NULL ||

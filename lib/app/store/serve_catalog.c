@@ -321,6 +321,8 @@ static const char *explain(const struct jsl_store_waiter *w, Store__Code code)
 	switch (w->rpc->kind == JSL_STORE_RPC(NEW_SECRET) ? STORE__CODE__NO_KEY : code) {
 	case STORE__CODE__NO_KEY: return "the key has just been deleted";
 	case STORE__CODE__NOT_FOUND:
+		if (w->rpc->kind == JSL_STORE_RPC(DEPLOY))
+			return "the function or its new owner has just been deleted";
 		return w->rpc->kind == JSL_STORE_RPC(PUT_ALIAS)
 			       ? "the version has just been deleted"
 			       : "the function has just been deleted";
@@ -328,10 +330,20 @@ static const char *explain(const struct jsl_store_waiter *w, Store__Code code)
 		return "a function has at most 16 aliases; delete one first";
 	case STORE__CODE__NO_FILE:
 		return "a file of the request has just been deleted; upload it again";
-	case STORE__CODE__FORBIDDEN: return "the function belongs to another client";
 	case STORE__CODE__TOO_LARGE: return JSL_STORE_ENV_TOO_LARGE;
 	default: return "Idempotency-Key was used for another request";
 	}
+}
+
+static void refuse_command(struct jsl_store *s, struct jsl_store_waiter *w,
+			   const struct jsl_state_effect *e)
+{
+	if (e->code == STORE__CODE__FORBIDDEN)
+		jsl_store__refuse_change(s, w);
+	else if (e->code == STORE__CODE__OWNER_CONFLICT && e->version != NULL)
+		jsl_store__refuse_conflict(s, w, e->version->owner);
+	else
+		jsl_store__refuse(s, w, e->code, "%s", explain(w, e->code));
 }
 
 /* A repeated RPC has no effect, but the gateways may lack that of its first copy. */
@@ -368,7 +380,7 @@ void jsl_store__reply_effect(struct jsl_store *s, struct jsl_store_waiter *w,
 	reply.n_keys = e->owner != NULL;
 	JSL_STORE_SET(&reply, created, e->created);
 	if (e->code != STORE__CODE__OK)
-		jsl_store__refuse(s, w, e->code, "%s", explain(w, e->code));
+		refuse_command(s, w, e);
 	else if (e->listing != NULL)
 		jsl_store__reply_file(s, w, e->listing->file);
 	else if (e->stored != NULL)

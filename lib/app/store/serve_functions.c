@@ -10,13 +10,12 @@
 #include "app/store/features.h"
 #include "app/store/grants.h"
 #include "app/store/named_files.h"
+#include "app/store/ownership.h"
 #include "app/store/references.h"
 #include "app/store/schedule.h"
 #include "app/store/serve.h"
 #include "app/store/settings.h"
 #include "app/store/store_int.h"
-
-#define HOUR_MS 3600000
 
 /* Refuses @w if there is no such function. */
 static const struct jsl_state_version *find_function(struct jsl_store *s,
@@ -65,7 +64,9 @@ bool jsl_store__gets_answer_only(const struct jsl_store *s,
 static bool has_hosting(struct jsl_store *s, struct jsl_store_waiter *w,
 			const struct jsl_state_owner *owner, const char *field)
 {
-	if (!jsl_endpoint_has_hosting(owner))
+	if (jsl_state_is_revoked(owner))
+		jsl_store__refuse_orphan(s, w, owner);
+	else if (!jsl_endpoint_has_hosting(owner))
 		jsl_store__refuse(s, w, STORE__CODE__FORBIDDEN,
 				  "%s needs the field hosting of the key %s, which an "
 				  "administrator can set",
@@ -258,63 +259,40 @@ bool jsl_store__plan(struct jsl_store *s, struct jsl_store_waiter *w,
 
 /* ---- storing ---- */
 
-/* The owner of the version that @w stores. */
-static const struct jsl_state_owner *future_owner(const struct jsl_store *s,
-						  const struct jsl_store_waiter *w)
+/* The bytes by which @c may make the state grow. The DEPLOY of an administrator may also
+ * list files for @owner, who has the function afterwards (S26). */
+static uint64_t command_cost(const struct jsl_state *st, const Store__Command *c,
+			     const Store__Request *request,
+			     const struct jsl_state_owner *owner)
 {
-	const struct jsl_state_version *last =
-		jsl_state_function(&s->state, w->rpc->name, 0);
+	uint64_t cost = jsl_settings_growth(jsl_state_settings(st, c->name), c->settings);
+	size_t listings = jsl_holds_count_lacking(st, owner->key->number, request);
 
-	return last != NULL ? last->owner : w->caller;
-}
-
-/* S26: the DEPLOY of an administrator may also list files for that owner. */
-static uint64_t version_cost(const struct jsl_store *s, const struct jsl_store_waiter *w,
-			     const Store__Command *c, const Store__Request *request)
-{
-	uint64_t owner = future_owner(s, w)->key->number;
-	size_t listings = jsl_holds_count_lacking(&s->state, owner, request);
-
-	return jsl_state_version_cost(c->request.len) + listings * JSL_STATE_LISTING_COST;
-}
-
-/* The bytes by which @c may make the state grow. */
-static uint64_t command_cost(const struct jsl_store *s, const struct jsl_store_waiter *w,
-			     const Store__Command *c, const Store__Request *request)
-{
-	uint64_t cost =
-		jsl_settings_growth(jsl_state_settings(&s->state, c->name), c->settings);
-
-	if (jsl_state_adds_version(&s->state, c))
-		cost += version_cost(s, w, c, request);
-	return cost;
+	if (jsl_state_adds_version(st, c))
+		cost += jsl_state_version_cost(c->request.len) +
+			listings * JSL_STATE_LISTING_COST;
+	return cost + jsl_ownership_cost(st, c->name, owner);
 }
 
 /* A request that stores nothing needs no room, so it gets its reply at once. */
 static void store(struct jsl_store *s, struct jsl_store_waiter *w, Store__Command *c,
-		  const Store__Request *request)
+		  const Store__Request *request, const struct jsl_state_owner *owner)
 {
-	const struct jsl_state_version *deleted;
 	struct jsl_state_effect effect;
 
-	c->name = w->rpc->name;
 	c->owner = w->owner;
 	c->now_at = jsl_store__now(s);
 	c->ids = &w->rpc->id;
 	c->n_ids = 1;
-	deleted = jsl_state_reservation(&s->state, c->name, c->now_at);
-	if (!jsl_state_is_settled(&s->state, c, &effect))
-		jsl_store__append_for(s, w, c, command_cost(s, w, c, request));
-	else if (deleted != NULL && effect.code == STORE__CODE__FORBIDDEN)
-		jsl_store__refuse(
-			s, w, STORE__CODE__FORBIDDEN,
-			"the name %s is reserved for the owner of a deleted function "
-			"for %" PRIu64 " more hours; choose another name",
-			c->name,
-			(deleted->meta->reserved_until_at - c->now_at + HOUR_MS - 1) /
-				HOUR_MS);
-	else
+	if (jsl_state_is_settled(&s->state, c, &effect)) {
 		jsl_store__reply_effect(s, w, &effect);
+		return;
+	}
+	/* S37: a key may take the name first, so the voters check again if all of them
+	 * can. */
+	c->has_confidential = c->confidential && JSL_RULE(S37_APPLY) &&
+			      jsl_store__raise_format(s, JSL_STORE_FORMAT_0_4);
+	jsl_store__append_for(s, w, c, command_cost(&s->state, c, request, owner));
 }
 
 /* Moves the settings out of @request. Returns @settings, or NULL if there are none. A new
@@ -371,6 +349,19 @@ static bool check_hosting(struct jsl_store *s, struct jsl_store_waiter *w,
 	return field == NULL || has_hosting(s, w, owner, field);
 }
 
+static void refuse_values(struct jsl_store *s, struct jsl_store_waiter *w,
+			  const struct jsl_state_owner *owner)
+{
+	if (jsl_state_is_revoked(owner))
+		jsl_store__refuse_orphan(s, w, owner);
+	else
+		jsl_store__refuse(
+			s, w, STORE__CODE__FORBIDDEN,
+			"env: the function belongs to the key %s, which could "
+			"read the values; send them with that key, or name the owner",
+			owner->key->name);
+}
+
 /* Fills @ret_next with the settings that the function of @w will have after @r. Refuses
  * @w if it cannot have them. */
 static bool check_settings(struct jsl_store *s, struct jsl_store_waiter *w,
@@ -382,11 +373,9 @@ static bool check_settings(struct jsl_store *s, struct jsl_store_waiter *w,
 
 	(void)jsl_settings_take(&named, &rest);
 	jsl_settings_merge(jsl_state_settings(&s->state, w->rpc->name), &named, ret_next);
-	if (owner != w->caller && jsl_settings_have_values(&named) && JSL_RULE(S28_OWNER))
-		jsl_store__refuse(s, w, STORE__CODE__FORBIDDEN,
-				  "env: the function belongs to the key %s, which could "
-				  "read the values; send them with that key",
-				  owner->key->name);
+	if (owner != w->caller && r->owner == NULL && jsl_settings_have_values(&named) &&
+	    JSL_RULE(S28_OWNER))
+		refuse_values(s, w, owner);
 	else if (ret_next->too_large)
 		jsl_store__refuse(s, w, STORE__CODE__TOO_LARGE, JSL_STORE_ENV_TOO_LARGE);
 	else if (r->has_is_private && !r->is_private && ret_next->settings.n_env > 0)
@@ -443,25 +432,43 @@ static bool check_fields(struct jsl_store *s, struct jsl_store_waiter *w,
 	return !w->replied;
 }
 
-/* True if the caller of @w may store @request. Otherwise refuses @w. A function of
- * another client is refused later, when the command is checked. */
-static bool may_store(struct jsl_store *s, struct jsl_store_waiter *w,
-		      const Store__Request *request)
+/* S37: refuses @w if the function would lose a feature because its new @owner lacks
+ * `hosting`. It will have @settings, and @code as its newest version. */
+static bool check_transfer(struct jsl_store *s, struct jsl_store_waiter *w,
+			   const Store__Request *code, const Store__Settings *settings,
+			   const struct jsl_state_owner *owner)
 {
-	const struct jsl_state_owner *owner = future_owner(s, w);
-	const struct jsl_state_version *last;
+	const struct jsl_state_version *last =
+		jsl_state_function(&s->state, w->rpc->name, 0);
+	Store__Request whole = *code;
+
+	whole.access = settings->access;
+	whole.schedule = settings->schedule;
+	return last == NULL || last->owner == owner || check_hosting(s, w, &whole, owner);
+}
+
+/* True if the caller of @w may store @request for @owner. Otherwise refuses @w. A
+ * function of another client is refused later, when the command is checked. */
+static bool may_store(struct jsl_store *s, struct jsl_store_waiter *w,
+		      const Store__Request *request, const struct jsl_state_owner *owner)
+{
+	const Store__Request *code = request;
 	struct jsl_settings next;
 
 	if (!jsl_state_may_read(w->caller, owner))
 		return true;
 	if (!check_settings(s, w, request, owner, &next))
 		return false;
-	if (!jsl_plan_is_only_settings(request))
-		return check_fields(s, w, request, request) &&
-		       check_hosting(s, w, request, owner);
-	last = find_function(s, w, w->rpc->name, 0);
-	return last != NULL && check_fields(s, w, request, last->request) &&
-	       check_hosting(s, w, request, owner);
+	if (jsl_plan_is_only_settings(request)) {
+		const struct jsl_state_version *last =
+			find_function(s, w, w->rpc->name, 0);
+
+		if (last == NULL)
+			return false;
+		code = last->request;
+	}
+	return check_fields(s, w, request, code) && check_hosting(s, w, request, owner) &&
+	       check_transfer(s, w, code, &next.settings, owner);
 }
 
 /* The PUT of another client is refused only when it comes to the storing. */
@@ -474,7 +481,9 @@ bool jsl_store__grant_trial(struct jsl_store *s, struct jsl_store_waiter *w,
 	if (w->rpc->name == NULL ||
 	    (base != NULL && !jsl_state_may_read(w->caller, base->owner)))
 		return true;
-	owner = future_owner(s, w);
+	owner = jsl_store__future_owner(s, w, &plan->request);
+	if (owner == NULL)
+		return false;
 	if (!jsl_state_may_read(w->caller, owner) && JSL_RULE(S28_TRIAL))
 		return true;
 	if (!check_settings(s, w, &plan->request, owner, ret_settings) ||
@@ -487,21 +496,28 @@ bool jsl_store__grant_trial(struct jsl_store *s, struct jsl_store_waiter *w,
 /* Makes the command for @own. The settings leave a copy, so that the caller frees them.
  */
 static void store_request(struct jsl_store *s, struct jsl_store_waiter *w,
-			  const Store__Request *own, const struct jsl_state_version *base)
+			  const Store__Request *own, const struct jsl_state_version *base,
+			  const struct jsl_state_owner *owner)
 {
 	jsl_autounref struct jsl_blob *packed = NULL;
 	Store__Request copy = *own, *request = &copy;
 	Store__Command c = STORE__COMMAND__INIT;
 	Store__Settings settings;
 
+	c.name = w->rpc->name;
 	c.has_request = !jsl_plan_is_only_settings(request);
 	c.settings = take_settings(&s->state, w->rpc->name, request, base, &settings);
 	c.kind = STORE__COMMAND__KIND__PUT_FUNCTION;
 	if (c.settings != NULL || jsl_plan_has_function_fields(request) ||
 	    jsl_references_exist(request))
 		c.kind = STORE__COMMAND__KIND__DEPLOY;
+	if (jsl_state_is_admin(w->caller) && own->owner != NULL)
+		JSL_STORE_SET(&c, new_owner, owner->key->number);
+	else if (jsl_state_is_admin(w->caller))
+		c.confidential = jsl_store__is_confidential(&s->state, &c, request, base);
+	request->owner = NULL;
 	c.request = w->rpc->request;
-	if (base != NULL || c.settings != NULL) {
+	if (base != NULL || c.settings != NULL || own->owner != NULL) {
 		packed = jsl_store__need(s, jsl_store_pack(&request->base));
 		c.request = jsl_store_bytes(packed);
 	}
@@ -511,7 +527,7 @@ static void store_request(struct jsl_store *s, struct jsl_store_waiter *w,
 				  JSL_STORE_REQUEST_MAX);
 	else if (c.kind == STORE__COMMAND__KIND__PUT_FUNCTION ||
 		 jsl_store__has_format_0_3(s, w))
-		store(s, w, &c, request);
+		store(s, w, &c, request, owner);
 }
 
 /* A function that names a base function gets a copy of its fields and limits. */
@@ -521,9 +537,13 @@ void jsl_store__serve_put_function(struct jsl_store *s, struct jsl_store_waiter 
 		jsl_store_unpack(&store__request__descriptor, w->rpc->request);
 	Store__Limits limits, no_ceiling = STORE__LIMITS__INIT;
 	const struct jsl_state_version *base;
+	const struct jsl_state_owner *owner;
 	struct jsl_plan plan;
 
 	if (!jsl_store__plan(s, w, own, &plan, &base))
+		return;
+	owner = jsl_store__future_owner(s, w, own);
+	if (owner == NULL)
 		return;
 	plan.request.function = plan.request.alias = NULL;
 	plan.request.has_version = false;
@@ -532,8 +552,8 @@ void jsl_store__serve_put_function(struct jsl_store *s, struct jsl_store_waiter 
 	if (base != NULL && !jsl_state_may_read(w->caller, base->owner))
 		jsl_store__refuse(s, w, STORE__CODE__FORBIDDEN,
 				  "function: only its owner may copy %s", own->function);
-	else if (may_store(s, w, base != NULL ? &plan.request : own))
-		store_request(s, w, base != NULL ? &plan.request : own, base);
+	else if (may_store(s, w, base != NULL ? &plan.request : own, owner))
+		store_request(s, w, base != NULL ? &plan.request : own, base, owner);
 }
 
 /* The first copy of a repeated RPC may have deleted the function already. */
@@ -597,6 +617,7 @@ Store__FunctionView *jsl_store__function_view(struct jsl_store_function_view *dr
 	store__function_view__init(view);
 	view->version = v->meta;
 	view->key_name = v->owner->key->name;
+	view->has_key_deleted = view->key_deleted = jsl_state_is_revoked(v->owner);
 	view->endpoint = jsl_endpoint_init(&draft->endpoint, &s->state, v);
 	view->has_is_assignment = view->is_assignment = jsl_assignment_is(&s->state, v);
 	view->aliases = draft->aliases;

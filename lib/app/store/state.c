@@ -528,6 +528,19 @@ static void count_taught(struct jsl_state *st, const Store__Job *job, int more)
 		teacher->n_taught += (size_t)more;
 }
 
+int jsl_state_set_teacher(struct jsl_state *st, struct jsl_state_job *stored,
+			  struct jsl_state_owner *teacher)
+{
+	count_taught(st, stored->job, -1);
+	stored->job->teacher = teacher->key->number;
+	count_taught(st, stored->job, 1);
+	if (stored->packed != NULL) {
+		jsl_blob_unref(stored->packed);
+		stored->packed = jsl_store_pack(&stored->job->base);
+	}
+	return jsl_holds_move(&stored->outputs, st, teacher, JSL_STATE_NOT_ITS_OWN);
+}
+
 int jsl_state_add_job(struct jsl_state *st, Store__Job *job, ProtobufCBinaryData request,
 		      struct jsl_state_job **ret_stored)
 {

@@ -310,6 +310,10 @@ int jsl_state_add_job(struct jsl_state *st, Store__Job *job, ProtobufCBinaryData
 int jsl_state_changed(struct jsl_state *st, struct jsl_state_job *stored,
 		      int (*add)(struct jsl_order *o, uint64_t key, void *item));
 
+/** Makes @teacher the teacher of a student's job, and the owner of its outputs (S37). */
+int jsl_state_set_teacher(struct jsl_state *st, struct jsl_state_job *stored,
+			  struct jsl_state_owner *teacher);
+
 /* These two are only for ended jobs. */
 void jsl_state_set_pending_delete(struct jsl_state *st, struct jsl_state_job *stored,
 				  bool pending);

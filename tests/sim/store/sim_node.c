@@ -138,6 +138,17 @@ static void check_rooms(const struct jsl_state *st)
 			 stored->owner->key->name);
 }
 
+static void check_teachers(const struct jsl_state *st)
+{
+	for (size_t i = 0; i < st->unfinished.n; i++) {
+		const struct jsl_state_job *stored = jsl_order_at(&st->unfinished, i);
+
+		if (stored->job->has_teacher &&
+		    stored->job->teacher != stored->function->meta->owner)
+			sim_fail("S37: the teacher of a job does not own its task");
+	}
+}
+
 static void apply(struct sim_node *n, const struct sim_event *ev)
 {
 	struct jsl_node_entry entry = {.index = ev->a, .data = ev->blob, .epoch = ev->b};
@@ -148,6 +159,8 @@ static void apply(struct sim_node *n, const struct sim_event *ev)
 		sim.files->applied(n, entry.index);
 	if (n->store->state.last_number != last_number)
 		check_rooms(&n->store->state);
+	if (n->store->state.rows.n > 0)
+		check_teachers(&n->store->state);
 	if (jsl_store_error(n->store) != 0)
 		sim_fail("the store has failed with %d", jsl_store_error(n->store));
 	else if (jsl_store_stats(n->store).bytes > sim.max_bytes)

@@ -106,6 +106,16 @@ struct sim_draft *sim_draft_task(const char *key, const char *name, size_t n)
 	return d;
 }
 
+struct sim_draft *sim_draft_transfer(const char *name, const char *owner)
+{
+	struct sim_draft *d = sim_draft(KIND(DEPLOY), NULL);
+
+	d->rpc.name = (char *)name;
+	d->request.owner = (char *)owner;
+	d->request.limits = NULL;
+	return d;
+}
+
 struct sim_draft *sim_draft_key(const char *name)
 {
 	struct sim_draft *d = sim_draft(KIND(PUT_KEY), NULL);

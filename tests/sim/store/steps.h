@@ -93,6 +93,12 @@ static inline void set_hosting(const char *key, bool hosting)
 	EXPECT(d, OK);
 }
 
+static inline struct sim_draft *owned_by(const char *owner, struct sim_draft *d)
+{
+	d->request.owner = (char *)owner;
+	return d;
+}
+
 static inline void occupy(int slots)
 {
 	for (int i = 0; i < slots; i++)
@@ -106,18 +112,25 @@ static inline void restart_all(void)
 	start();
 }
 
-/* The first gateway then takes the leader for one of 0.2. */
-static inline void welcome_as_0_2(void)
+/* The first gateway then takes the leader for one whose newest format is @format. */
+static inline void welcome_with_format(uint32_t format)
 {
-	Store__Welcome without_format = STORE__WELCOME__INIT;
+	Store__Welcome welcome = STORE__WELCOME__INIT;
 	Store__Message m = STORE__MESSAGE__INIT;
 	struct jsl_service_event ev = {.type = JSL_SERVICE_FROM_LEADER};
 	struct sim_node *gateway = &sim.nodes[PEERS];
 
-	m.welcome = &without_format;
+	if (format > JSL_STORE_FORMAT_0_2)
+		JSL_STORE_SET(&welcome, format, format);
+	m.welcome = &welcome;
 	ev.data = jsl_store_pack(&m.base);
 	jsl_store_client_event(gateway->store_client, sim_time(gateway).now_us, &ev);
 	jsl_blob_unref(ev.data);
+}
+
+static inline void welcome_as_0_2(void)
+{
+	welcome_with_format(JSL_STORE_FORMAT_0_2);
 }
 
 static inline void ignore(void *arg, const Store__RpcReply *a)

@@ -117,6 +117,23 @@ static void store_task(void)
 			 on_stored, NULL);
 }
 
+static void on_transferred(void *arg, const Store__RpcReply *a)
+{
+	(void)arg;
+	(void)a;
+	teacher.line.gateway = NULL;
+}
+
+/* S37: the rows must not notice. */
+static void transfer_task(void)
+{
+	const char *owner = sim_between(0, 1) == 0 ? "flood" : JSL_STORE_ADMIN_NAME;
+
+	if (sim_between(0, 60) == 0 && sim_take_line(&teacher.line))
+		sim_send(teacher.line.gateway, sim_draft_transfer(NAME, owner), 0,
+			 on_transferred, NULL);
+}
+
 bool students_act(uint64_t listed)
 {
 	bool done = true;
@@ -134,6 +151,8 @@ bool students_act(uint64_t listed)
 			sim_send(j->line.gateway, draft_for(j),
 				 j->stage == ACCEPTED ? MS(2000) : 0, on_job, j);
 	}
+	if (!done)
+		transfer_task();
 	return done;
 }
 

@@ -7,7 +7,7 @@
  * In the small store a key floods its rooms (T10), and keys contend for names (T11). In
  * the others a key deploys and deletes handlers, which the catalogs must follow (T12,
  * T13), and another one moves aliases (T15). A key tries to get a secret (T14), and
- * students submit jobs to a task (T19).
+ * students submit jobs to a task (T19) whose owner changes (S37).
  *
  *	test_sim_store [--seeds N | --seed N [--trace]]
  */
@@ -545,6 +545,8 @@ static void play(bool with_ballast)
 			sim_fault();
 		if (sim.now > FAULTS_US / 2)
 			sim.format = JSL_STORE_FORMAT;
+		else if (upgrades && sim.now > FAULTS_US / 3)
+			sim.format = JSL_STORE_FORMAT_0_3;
 		act(1);
 		request_backup();
 		deploy();

@@ -48,6 +48,11 @@ bool jsl_fields_is_label(const char *text)
 	       jsl_utf8_is_valid((struct jsl_bytes){text, strlen(text)});
 }
 
+static bool is_owner(const char *text)
+{
+	return jsl_fields_is_name(text) || strcmp(text, JSL_STORE_ADMIN_NAME) == 0;
+}
+
 static bool is_path(const char *text)
 {
 	return jsl_form_is_path((struct jsl_bytes){text, strlen(text)});
@@ -279,6 +284,8 @@ const struct jsl_field jsl_fields_request[] = {
 	 .max = JSL_SPEC_DESTINATIONS_MAX},
 	{"schedule", .kind = JSL_FIELD_SCHEDULE, .of_function = true,
 	 .header = "JSL-Schedule"},
+	{"owner", .kind = JSL_FIELD_TEXT, .of_function = true, .header = "JSL-Owner",
+	 .is_ok = is_owner, .rule = "the name of an API key, or " JSL_STORE_ADMIN_NAME},
 	{0},
 };
 
@@ -292,6 +299,7 @@ const struct jsl_field jsl_fields_key[] = {
 	{"instances", .kind = JSL_FIELD_NUMBER, .max = JOBS_MAX},
 	{"calls", .kind = JSL_FIELD_NUMBER, .min = 1, .max = JOBS_MAX},
 	{"hosting", .kind = JSL_FIELD_BOOL},
+	{"submit_only", .kind = JSL_FIELD_BOOL},
 	{"limits", .kind = JSL_FIELD_OBJECT, .of = jsl_fields_limits},
 	{0},
 };

@@ -272,6 +272,7 @@ json_t *jsl_render_function(const Store__FunctionView *view)
 	jsl_json_set(&o, "version", jsl_json_integer(view->version->version));
 	jsl_json_set(&o, "created", jsl_render_time(view->version->created));
 	jsl_json_set(&o, "key", text_or_null(view->key_name));
+	set_if(&o, "key_deleted", view->key_deleted);
 	jsl_json_set(&o, "kind",
 		     json_string(e->server    ? "server"
 				 : is_handler ? "handler"
@@ -430,6 +431,7 @@ json_t *jsl_render_key(const Store__ApiKey *key, const Store__ApiKeyView *usage)
 	jsl_json_set(&o, "instances", json_integer(jsl_store_key_instances(key)));
 	jsl_json_set(&o, "calls", json_integer(key->calls));
 	jsl_json_set(&o, "hosting", json_boolean(key->hosting));
+	jsl_json_set(&o, "submit_only", json_boolean(key->submit_only));
 	jsl_json_set(&o, "limits",
 		     key->limits != NULL
 			     ? jsl_fields_json(jsl_fields_limits, &key->limits->base)
