@@ -24,6 +24,7 @@ _jsl_argument() {
 	--key | --share | --running | --waiting | --per-minute | --column | --prefix) ;;
 	--handler | --concurrency | --*instances | --calls) ;;
 	--env | --network | --schedule | --retries | --sample | --case-limit | --collect) ;;
+	--owner) _jsl_words @admin ;;
 	--access) _jsl_words owner keys public ;;
 	--event) _jsl_words json http-1.0 http-2.0 ;;
 	--compare) _jsl_words lines words exact ;;
@@ -48,7 +49,7 @@ _jsl_client_options() {
 		--queue-wait-ms --junit-xml --outputs"
 	local select='--json --retry --label --function --status --key'
 	local quotas='--share --running --waiting --per-minute --jobs-mb --functions-mb
-		--instances --calls --hosting'
+		--instances --calls --hosting --submit-only'
 	local handler='--handler --concurrency --max-instances --min-instances --idle-ms
 		--start-ms --repeat --event'
 	local service='--env --env-file --network --server --schedule'
@@ -59,7 +60,7 @@ _jsl_client_options() {
 	submit) own="$job --cases --follow" ;;
 	test) own=$job ;;
 	deploy) own="$program --cases --sample --access --private $handler $service
-		 --queue-wait-ms" ;;
+		 --owner --queue-wait-ms" ;;
 	show) own='--json --retry --junit-xml --outputs' ;;
 	functions | keys) own='--json --retry' ;;
 	results) own='--json --retry --key --csv --save' ;;

@@ -22,17 +22,26 @@ static const char released[][NAME_BYTES] = {
 	"memory-mb", "output-kb", "per-minute", "priority", "processes", "queue-wait-ms",
 	"retry", "running", "share", "stack-mb", "status", "stop", "tolerance", "waiting",
 	"wall-ms",
+	/* 0.3 */
+	"access", "assertions", "cache", "calls", "case-limit", "checker", "collect",
+	"column", "concurrency", "csv", "delete", "dry-run", "env", "env-file", "event",
+	"from", "functions-mb", "handler", "hosting", "idle-ms", "ignore-case",
+	"instances", "jar", "jobs-mb", "junit", "junit-xml", "key", "loopback",
+	"max-instances", "min-instances", "network", "new-secret", "outputs", "prefix",
+	"private", "repeat", "retries", "sample", "save", "schedule", "server",
+	"start-ms", "support",
 };
 /* clang-format on */
 
 #define IN_0_1 9
+#define IN_0_2 38
 
 #define ABBREVIATIONS_MAX (JSL_COUNT(released) * NAME_BYTES)
 
 /* True if the first @len letters of option @i selected it in its first release. */
 static bool was_unique(size_t i, size_t len)
 {
-	size_t n = i < IN_0_1 ? IN_0_1 : JSL_COUNT(released);
+	size_t n = i < IN_0_1 ? IN_0_1 : i < IN_0_2 ? IN_0_2 : JSL_COUNT(released);
 
 	for (size_t other = 0; other < n; other++)
 		if (other != i && strncmp(released[other], released[i], len) == 0)

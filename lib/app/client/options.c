@@ -45,6 +45,7 @@ static const struct row {
 #define LISTED(title, group, name, kind, value, json) \
 	group, name, kind, value, .list = (title), .field = (json)
 #define HANDLER(...) {LISTED("Handlers:", CLIENT_FUNCTION, __VA_ARGS__)}
+#define ACCESS(...) {LISTED("Access:", CLIENT_FUNCTION, __VA_ARGS__)}
 #define JAVA(...) {LISTED("Java:", CLIENT_PROGRAM, __VA_ARGS__)}
 #define CASES(...) {LISTED("Cases:", __VA_ARGS__)}
 #define QUEUE(...) {LISTED("Queue:", __VA_ARGS__)}
@@ -84,8 +85,6 @@ static const struct row {
 	 .help = "run the JUnit tests; each is a case", .field = "junit"},
 	{CLIENT_RETRIES, "retries", WHOLE, "N",
 	 "run a failed job up to N more times", .field = "retries"},
-	{CLIENT_FUNCTION, "access", TEXT, "WHO",
-	 "who may call it: owner, keys (default) or public", .field = "access"},
 	{CLIENT_FUNCTION, "private", SWITCH,
 	 .help = "hide its code, cases and traces from other clients", .field = "private"},
 	{CLIENT_ENV_FILE, "env-file", LIST, "FILE",
@@ -109,6 +108,8 @@ static const struct row {
 	 "its open calls at each gateway (default: 128)", .field = "calls"},
 	{CLIENT_QUOTA, "hosting", SWITCH,
 	 .help = "allow public, network, server, schedule and minimum", .field = "hosting"},
+	{CLIENT_QUOTA, "submit-only", SWITCH,
+	 .help = "forbid it to deploy functions; for students", .field = "submit_only"},
 	{CLIENT_QUOTA, "new-secret", FLAG, .help = "replace its secret, and keep all else"},
 	{CLIENT_CLASS, "from", BYTES, "FILE",
 	 .help = "a key for each name in a CSV file; prints CSV"},
@@ -138,6 +139,8 @@ static const struct row {
 	JAVA("assertions", FLAG, NULL, "assertions"),
 	JAVA("loopback", FLAG, NULL, "loopback"),
 	{LISTED("Java:", CLIENT_GRADING, "collect", TEXTS, "NAME", "collect")},
+	ACCESS("access", TEXT, "owner|keys|public", "access"),
+	ACCESS("owner", TEXT, "KEY|@admin", "owner"),
 	SERVICE(CLIENT_FUNCTION, "env", LIST, "VAR[=VALUE]", NULL),
 	SERVICE(CLIENT_FUNCTION, "network", TEXTS, "HOST:PORT", "network"),
 	SERVICE(CLIENT_FUNCTION, "server", FLAG, NULL, "server"),

@@ -627,6 +627,14 @@ class Handlers(InFolder):
         self.assertEqual(run.requests[0].json(), {"access": "owner"})
         self.assertIn("needs a file", client("deploy f", code=2).err)
 
+    def test_owners_and_submit_only_keys(self) -> None:
+        run = client("deploy f --owner @admin", answer(self.STORED))
+        self.assertEqual(run.requests[0].json(), {"owner": "@admin"})
+        run = client("key k --submit-only=no", answer({"name": "k"}))
+        self.assertEqual(run.requests[0].json(), {"submit_only": False})
+        orphan = {**self.STORED, "key": "k", "key_deleted": True}
+        self.assertIn("deleted key k", client("functions", answer({"functions": [orphan]})).err)
+
     def test_a_failed_start_shows_its_output(self) -> None:
         trial = {"status": "exception", "message": "no database", "stderr": "at A.<init>\n"}
         run = client("deploy f A.java", problem(422, "does_not_start", "no", job=trial), code=1)
@@ -905,6 +913,7 @@ class AllCommands(InFolder):
                          {"function": "f", "keep_ms": 1000})
         run = client("submit --fu f --ma M --pri 1 --i k --re 0", CREATED)
         self.assertEqual(run.requests[0].json(), {"function": "f", "main": "M", "priority": 1})
+        self.assertIn("support", client("submit --fu f --su A.java", CREATED).requests[0].json())
         self.assertEqual(client("--h").out, client("--help").out)
 
 

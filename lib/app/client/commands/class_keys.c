@@ -149,6 +149,9 @@ static void summarise(const struct enrolment *e)
 		client_complain(
 			"existing keys keep their secrets and quotas; if they belong "
 			"to other people, use --prefix");
+	if (e->created > 0 && json_object_get(e->quotas, "submit_only") == NULL)
+		client_complain("the new keys may deploy functions, and so take the name "
+				"of a task; for students, use --submit-only");
 	if (e->renewed > 0)
 		client_complain("%s the secret of %zu key%s",
 				e->is_dry ? "would replace" : "replaced", e->renewed,

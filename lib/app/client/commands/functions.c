@@ -43,9 +43,21 @@ static void print_use_of_cases(const json_t *request, const json_t *function)
 		client_complain("every key can read these cases; --private hides them");
 }
 
+/* A new key may have the same name, so the name alone would mislead. */
+static void print_deleted_owner(const json_t *function)
+{
+	const char *name = client_string(function, "name", "");
+
+	if (json_is_true(json_object_get(function, "key_deleted")))
+		client_complain("%s belongs to the deleted key %s; an administrator can "
+				"transfer it with: deploy %s --owner KEY",
+				name, client_string(function, "key", ""), name);
+}
+
 static bool has_settings(const json_t *request)
 {
-	static const char *const fields[] = {"access", "private", "env", "schedule"};
+	static const char *const fields[] = {"access", "private", "env", "schedule",
+					     "owner"};
 
 	for (size_t i = 0; i < JSL_COUNT(fields); i++)
 		if (json_object_get(request, fields[i]) != NULL)
@@ -74,6 +86,7 @@ static int print_version(const struct client *c, const json_t *request,
 		return CLIENT_EXIT_CLUSTER;
 	print_address(c, function);
 	print_use_of_cases(request, function);
+	print_deleted_owner(function);
 	return 0;
 }
 
@@ -100,6 +113,11 @@ static int print_refusal(const struct client *c, const struct client_reply *repl
 	}
 	if (strcmp(client_string(problem, "code", ""), "does_not_compile") == 0)
 		return client_result_print(c, compiled, project, 0, 0);
+	if (strcmp(client_string(problem, "code", ""), "owner_conflict") == 0) {
+		(void)client_problem(c, reply, name);
+		client_complain("nothing was stored; add --owner @admin or --owner KEY");
+		return CLIENT_EXIT_CLUSTER;
+	}
 	if (reply->status != 422 && client_string(trial, "message", NULL) != NULL)
 		client_complain("%s: %s", name, client_string(trial, "message", NULL));
 	if (reply->status != 422 || trial == NULL)
@@ -287,6 +305,7 @@ static int list_versions(const struct client *c, const char *name)
 	if (client_table_print(c, &table, json_object_get(function, "versions")) != 0)
 		return CLIENT_EXIT_CLUSTER;
 	print_counts(json_object_get(function, "counts"));
+	print_deleted_owner(function);
 	return 0;
 }
 
@@ -294,11 +313,17 @@ int client_functions(const struct client *c, const struct client_line *line)
 {
 	struct client_table table = function_table;
 	json_auto_t *answer = NULL;
+	const json_t *functions;
+	int code;
 
 	if (line->n_words == 2)
 		return list_versions(c, line->words[1]);
 	answer = client_get(c, "/functions", "functions", "functions");
 	if (answer == NULL)
 		return CLIENT_EXIT_CLUSTER;
-	return client_table_print(c, &table, json_object_get(answer, "functions"));
+	functions = json_object_get(answer, "functions");
+	code = client_table_print(c, &table, functions);
+	for (size_t i = 0; !c->json && i < json_array_size(functions); i++)
+		print_deleted_owner(json_array_get(functions, i));
+	return code;
 }

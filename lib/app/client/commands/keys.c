@@ -29,6 +29,7 @@ static const struct client_table key_table = {
 		{"INSTANCES", "instances", CLIENT_CELL_PLAIN, 0},
 		{"CALLS", "calls", CLIENT_CELL_PLAIN, 0},
 		{"HOSTING", "hosting", CLIENT_CELL_PLAIN, 0},
+		{"SUBMIT-ONLY", "submit_only", CLIENT_CELL_PLAIN, 0},
 	}};
 
 /* Standard output gets only the secret, so it can become a file for --token-file. */

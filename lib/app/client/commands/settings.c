@@ -129,6 +129,9 @@ static void print_schedule(const json_t *function)
 	(void)fflush(stdout);
 	if (next != NULL)
 		client_complain("the next run is at %.*sZ", CLIENT_DATE_LEN, next);
+	else if (json_is_true(json_object_get(function, "key_deleted")))
+		client_complain("no run is planned: the owner's key is deleted; transfer "
+				"the function with deploy --owner");
 	else
 		client_complain("no run is planned: the owner's key needs --hosting");
 }
