@@ -103,6 +103,7 @@ await test("a class gets the keys that jsl-client gives it, and existing keys st
 	assert.equal(csv.replace(/jsl_.*/g, ""), expected);
 	assert.equal((await call(csv.match(/jsl_.*/)[0], "GET", "about")).key.share, 5);
 	assert.equal((await api("GET", "keys/3b-alan-turing")).share, 3);
+	assert.equal((await api("GET", "keys/3b-ada-lovelace")).submit_only, true);
 	await choose(page, "Done");
 	await type(page, "Find a key", "TURING");
 	await sees(page, "#keys-rows tr:only-child", "3b-alan-turing");

@@ -262,4 +262,46 @@ await test("the results have all pages, and their CSV is that of jsl-client", as
 	assert.equal(await downloaded(page, "Download CSV"), await client("results", "many", "--csv"));
 });
 
+await test("an administrator chooses the owner of a key's task, and transfers it", async () => {
+	const ownerOf = async () => (await api("GET", "functions/squatted")).key;
+	await call(await newKey("squatter"), "PUT", "functions/squatted", { private: true, cases: [{}] });
+	const page = await open(`${OPEN_URL}/#tasks/squatted`, { expected: /status of 409/ });
+	await choose(page, "Change");
+	await type(page, "Expected output", "hidden");
+	await choose(page, "Save");
+	await sees(page, "dialog[open]", "belongs to the key squatter");
+	await audit(page);
+	await page.keyboard.press("Escape");
+	await sees(page, "#tasks-refusal", "Nothing was stored");
+	await choose(page, "Save");
+	await choose(page, "Continue");
+	await sees(page, "#tasks-facts:visible", "Version 2");
+	assert.equal(await ownerOf(), null);
+
+	await api("PUT", "functions/squatted", { owner: "squatter" });
+	await api("DELETE", "keys/squatter");
+	await newKey("squatter");
+	await sees(page, "#tasks-facts", "owned by squatter (deleted)");
+	await choose(page, "Change the owner…");
+	await sees(page, "dialog[open]", "Transfer squatted");
+	await audit(page);
+	await choose(page, "Transfer");
+	await sees(page, "#tasks-facts", /owned by squatter$/);
+
+	await api("PUT", "functions/gift", { cases: [{}], owner: "squatter" });
+	await page.goto(`${OPEN_URL}/#functions/gift/settings`);
+	await choose(page, "Change the owner…");
+	await page.getByRole("dialog").getByLabel("Owner").selectOption("@admin");
+	await choose(page, "Transfer");
+	await sees(page, "#fn-access", "The administrators");
+});
+
+await test("a submit-only key is not offered a new task", async () => {
+	await api("PUT", "functions/offered", { private: true, cases: [{}] });
+	const { secret } = await api("PUT", "keys/restricted", { submit_only: true });
+	const page = await signIn(secret, "#tasks");
+	await sees(page, "#tasks-rows", "offered");
+	assert.deepEqual(await buttons(page), []);
+});
+
 await browser.close();

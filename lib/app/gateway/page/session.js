@@ -14,7 +14,8 @@ export const isAdmin = () => about?.key === null;
 export const keyName = () => about?.key?.name ?? null;
 
 /** True if the user may change the function or job, and read all of it. */
-export const owns = thing => isAdmin() || (about !== null && thing.key === keyName());
+export const owns = thing =>
+	isAdmin() || (about !== null && thing.key === keyName() && !thing.key_deleted);
 
 /** True if the user's functions may be public, keep instances, and have a schedule. */
 export const mayHost = () => isAdmin() || Boolean(about?.key?.hosting);
@@ -59,6 +60,7 @@ async function load() {
 
 function show(answer) {
 	about = answer;
+	document.body.classList.toggle("submit-only", Boolean(answer.key?.submit_only));
 	for (const listener of listeners) listener.show(answer);
 }
 

@@ -83,6 +83,6 @@ interface About {
 	/** The highest limits for the user, which are also the defaults. */
 	limits: Record<string, number>;
 	store: Record<"jobs" | "bytes" | "max_bytes", number> | null;
-	key: { name: string; hosting: boolean } | null;
+	key: { name: string; hosting: boolean; submit_only: boolean } | null;
 	nodes: { id: NodeId; role: string; address: string; slots: number; unfit: string | null }[];
 }

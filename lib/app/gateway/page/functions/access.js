@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Who may call a function, and whether other keys can see how it works.
+// Who owns a function, who may call it, and whether other keys can see how it works.
 import { field } from "../dialog.js";
-import { $, el, fill } from "../dom.js";
+import { $, action, el, fill } from "../dom.js";
+import { isAdmin } from "../session.js";
 import { CALLERS, accessSelect, checkboxLabel, facts } from "./controls.js";
 import { change, current } from "./current.js";
+import { ownerName, transferForm } from "./owner.js";
 import { putFunction } from "./routes.js";
 
 const PRIVATE = "Other keys give only input, and get only the answer";
@@ -39,11 +41,13 @@ function set() {
 /** @param {OpenFunction} fn */
 export function showAccess(fn) {
 	const rows = [
-		["Owner", fn.key ?? "The administrators"],
+		["Owner", ownerName(fn) ?? "The administrators"],
 		["Callers", CALLERS[fn.access]],
 		["Private", fn.private ? `Yes. ${PRIVATE}.` : `No. ${OPEN}.`],
 	];
 	fill($("fn-access"), facts(rows));
+	$("fn-transfer").hidden = !isAdmin();
 }
 
 $("fn-set-access").onclick = set;
+$("fn-transfer").onclick = action(async () => change(await transferForm(current(), putFunction)));

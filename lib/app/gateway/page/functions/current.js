@@ -16,7 +16,8 @@ let newest;
 export const current = () => newest;
 
 /** @param {StoredFunction} fn */
-async function ownerMayHost({ key }) {
+async function ownerMayHost({ key, key_deleted }) {
+	if (key_deleted) return false;
 	if (!isAdmin() || key === null) return mayHost();
 	const owner = await json(`keys/${encodeURIComponent(key)}`).catch(error => {
 		if (error.status !== 404) throw error;

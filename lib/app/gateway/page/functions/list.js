@@ -5,6 +5,7 @@ import { date } from "../format.js";
 import { owns } from "../session.js";
 import { CALLERS, aliasMarks } from "./controls.js";
 import { deployJar } from "./jar.js";
+import { ownerName } from "./owner.js";
 import { listFunctions, mayUse, pageOf } from "./routes.js";
 import { watch } from "./watch.js";
 
@@ -20,7 +21,7 @@ function functionRow(fn) {
 		[`${fn.version}`, ...aliasMarks(aliases)],
 		wide(CALLERS[fn.access]),
 		wide(owns(fn) && fn.schedule ? el("code", "", fn.schedule) : ""),
-		wide(fn.key ?? "administrators"),
+		wide(ownerName(fn) ?? "administrators"),
 		wide(date(fn.created)),
 	);
 }

@@ -3,6 +3,7 @@
 import { json } from "../api.js";
 import { notice } from "../dom.js";
 import { owns } from "../session.js";
+import { confirmOwner } from "./owner.js";
 
 export const pathOf = name => `functions/${encodeURIComponent(name)}`;
 
@@ -20,8 +21,14 @@ export const listFunctions = async () => (await json("functions")).functions;
  * @param {FunctionRequest} fields
  * @returns {Promise<DeployedFunction>}
  */
-export function putFunction(name, fields, signal = new AbortController().signal) {
-	return json(pathOf(name), { method: "PUT", body: JSON.stringify(fields), signal });
+export async function putFunction(name, fields, signal = new AbortController().signal) {
+	const put = body => json(pathOf(name), { method: "PUT", body: JSON.stringify(body), signal });
+	try {
+		return await put(fields);
+	} catch (error) {
+		if (error.problem?.code !== "owner_conflict") throw error;
+		return put({ ...fields, owner: await confirmOwner(await json(pathOf(name))) });
+	}
 }
 
 /** @param {FunctionVersion} fn */

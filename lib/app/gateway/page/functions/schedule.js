@@ -49,7 +49,8 @@ function end() {
 }
 
 /** @param {OpenFunction} fn */
-function nextRun({ next_run, hosting }) {
+function nextRun({ next_run, hosting, key_deleted }) {
+	if (key_deleted) return ["None, because the owner's key is deleted"];
 	if (!next_run)
 		return [`None, because ${hosting ? "there is no code" : "the key lacks hosting"}`];
 	const isLate = Date.now() - Date.parse(next_run) > LATE_MS;

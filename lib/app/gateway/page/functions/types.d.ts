@@ -23,6 +23,7 @@ interface FunctionVersion {
 	version: number;
 	created: string;
 	key: string | null;
+	key_deleted?: boolean;
 	kind: "program" | "handler" | "server";
 	access: Access;
 	private: boolean;

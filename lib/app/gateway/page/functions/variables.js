@@ -50,7 +50,7 @@ function remove(variable) {
 }
 
 /** @param {OpenFunction} fn */
-export function showVariables({ key, env = [] }) {
+export function showVariables({ key, key_deleted, env = [] }) {
 	// The owner could read an administrator's value with new code.
 	const maySet = key === keyName();
 	const rows = env.map(variable =>
@@ -63,7 +63,10 @@ export function showVariables({ key, env = [] }) {
 		),
 	);
 	fillRows($("fn-variables"), rows, "No variables.");
-	fillText($("fn-variables-hint"), maySet ? HINT : `Only the key ${key} can set a value.`);
+	const obstacle = key_deleted
+		? `The key ${key} is deleted. Change the owner to set a value.`
+		: `Only the key ${key} can set a value.`;
+	fillText($("fn-variables-hint"), maySet ? HINT : obstacle);
 	$("fn-add-variable").hidden = !maySet;
 }
 

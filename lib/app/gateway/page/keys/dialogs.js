@@ -85,7 +85,7 @@ export function createClass() {
 	const names = el("textarea", { required: true, rows: 6 });
 	const prefix = nameInput({ maxLength: PREFIX_MAX, placeholder: "3b-" });
 	const status = el("small", { role: "status" });
-	const quotas = quotaControls();
+	const quotas = quotaControls(undefined, { submit_only: true });
 	const people = () => readClass(names.value, prefix.value);
 	names.oninput = prefix.oninput = async () => {
 		status.textContent = await people().then(preview, error => error.message);
@@ -128,7 +128,8 @@ export function renewKey({ name }) {
 export function deleteKey({ name }) {
 	const text =
 		"Its secret stops working, and its unfinished jobs are cancelled. " +
-		"A new key of this name does not get its jobs.";
+		"A new key of this name does not get its jobs or functions. " +
+		"You can transfer each function in its settings.";
 	return confirmLoss(`Delete the key ${name}?`, text, "Delete", async () => {
 		await request(`keys/${name}`, { method: "DELETE" });
 		dropSecret(name);

@@ -16,6 +16,26 @@ const QUOTAS = {
 	calls: { title: "Open calls", max: 1_000_000, usual: 128 },
 };
 
+const SWITCHES = {
+	submit_only: {
+		title: "Submit only",
+		hint: "It runs programs and solves tasks, but cannot create functions or tasks.",
+	},
+	hosting: {
+		title: "Hosting",
+		hint: "Its functions may be public, keep instances, and have a schedule.",
+	},
+};
+
+function switchControl(name, stored = false, checked = false) {
+	const { title, hint } = SWITCHES[name];
+	const input = el("input", { type: "checkbox", checked });
+	return {
+		node: el("div", "field", el("label", "check", input, title), small(hint)),
+		change: () => (input.checked === stored ? {} : { [name]: input.checked }),
+	};
+}
+
 /** An empty control stands for the default. */
 function quotaControl(name, stored) {
 	const { title, max, usual, zero } = QUOTAS[name];
@@ -46,22 +66,22 @@ function section(title, isOpen, nodes) {
 /**
  * read() gives only the changed fields for PUT /keys/NAME, so the others keep their defaults.
  * @param {Key} [key] missing for a new key
+ * @param {Partial<Key>} [suggested] the switches that are set at first
  */
-export function quotaControls(key) {
+export function quotaControls(key, suggested = key) {
 	const quotas = Object.keys(QUOTAS).map(name => quotaControl(name, key?.[name]));
+	const switches = Object.keys(SWITCHES).map(name =>
+		switchControl(name, key?.[name], suggested?.[name]),
+	);
 	const limits = limitControls(key?.limits ?? {});
-	const hosted = key?.hosting ?? false;
-	const hosting = el("input", { type: "checkbox", checked: hosted });
-	const hint = small("Its functions may be public, keep instances, and have a schedule.");
 	const quotaNodes = quotas.map(quota => quota.node);
 	const nodes = [
-		el("div", "field", el("label", "check", hosting, "Hosting"), hint),
+		...switches.map(control => control.node),
 		section("Quotas", key !== undefined, quotaNodes),
 		section("Highest limits of a run", false, limits.nodes),
 	];
 	const read = () => ({
-		...Object.assign({}, ...quotas.map(quota => quota.change())),
-		...(hosting.checked !== hosted && { hosting: hosting.checked }),
+		...Object.assign({}, ...[...quotas, ...switches].map(control => control.change())),
 		limits: limits.read(),
 	});
 	return { nodes, read };

@@ -16,6 +16,7 @@ type Quota =
 interface Key extends Record<Quota, number> {
 	name: string;
 	hosting: boolean;
+	submit_only: boolean;
 	limits: RunLimits;
 	usage: Record<"running" | "waiting" | "this_minute" | "jobs" | "bytes", number> & {
 		functions?: number;

@@ -53,6 +53,7 @@ function keyRow(key) {
 			el("b", "", name),
 			" ",
 			key.hosting ? el("span", "mark good", "hosting") : null,
+			key.submit_only ? el("span", "mark", "submit-only") : null,
 			el("small", "narrow", `${count(usage.jobs, "job")}, ${size(usage.bytes)}`),
 		],
 		usageCell(usage.running, key.running),

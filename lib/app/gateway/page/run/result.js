@@ -55,7 +55,7 @@ function showHandler() {
 	say("good", "Compiles");
 	advise(
 		el("span", "", "A handler runs when it is called. Deploy it, and it gets an address."),
-		el("button", { className: "framed", onclick }, "Deploy this handler…"),
+		el("button", { className: "framed deploys", onclick }, "Deploy this handler…"),
 	);
 }
 

@@ -2,6 +2,7 @@
 // The list of tasks. An owner sees how the class does, and a student the own best result.
 import { $, el, fillRows, row, small, wide } from "../dom.js";
 import { date } from "../format.js";
+import { ownerName } from "../functions/owner.js";
 import { poll } from "../poll.js";
 import { keyName, owns, signedIn } from "../session.js";
 import { fetchResults, fetchTasks } from "./requests.js";
@@ -53,7 +54,7 @@ function taskRow(task) {
 	return row(
 		[el("a", { href }, name), " ", task.access === "owner" ? small("closed") : null],
 		resultOf(task),
-		wide(task.key ?? small("administrator")),
+		wide(ownerName(task) ?? small("administrator")),
 		wide(date(task.created)),
 		hasRow ? el("a", details, "Details") : null,
 	);
@@ -66,7 +67,7 @@ function show(tasks) {
 		"As a teacher, choose New task.";
 	fillRows($("tasks-rows"), tasks.map(taskRow), textIfEmpty);
 	// Every key may store a task, but a student comes to solve one.
-	$("tasks-new").className = tasks.every(owns) ? "end main" : "end framed";
+	$("tasks-new").className = `end deploys ${tasks.every(owns) ? "main" : "framed"}`;
 }
 
 const showError = error => fillRows($("tasks-rows"), [], error.message);

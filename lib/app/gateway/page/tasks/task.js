@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The page of one task: what it tests, its link, and what its owner can do with it.
 import { json, request } from "../api.js";
-import { confirmLoss } from "../dialog.js";
+import { confirmLoss, showForm } from "../dialog.js";
 import { $, action, fillText } from "../dom.js";
 import { count, duration } from "../format.js";
-import { pathOf } from "../functions/routes.js";
+import { ownerName, transferForm } from "../functions/owner.js";
+import { pathOf, putFunction } from "../functions/routes.js";
 import { poll } from "../poll.js";
-import { keyName, owns } from "../session.js";
+import { isAdmin, keyName, owns } from "../session.js";
 import { copy } from "../transfer.js";
 import { fetchResults, fetchTasks, mayChange } from "./requests.js";
 import { showResults } from "./results.js";
@@ -46,7 +47,10 @@ function testsOf({ request, samples }) {
 function facts(task) {
 	const { cpu_ms, memory_mb } = task.limits;
 	const limits = [`${duration(cpu_ms)} of CPU time`, `${memory_mb} MB of memory`];
-	return [`Version ${task.version}`, ...testsOf(task), ...limits].filter(Boolean).join(" · ");
+	const owner = isAdmin() && task.key && `owned by ${ownerName(task)}`;
+	return [`Version ${task.version}`, ...testsOf(task), ...limits, owner]
+		.filter(Boolean)
+		.join(" · ");
 }
 
 function showProblem(text, tone = "") {
@@ -71,6 +75,7 @@ function show(answer) {
 	fillText($("tasks-hint"), !owns(task) ? "" : isClosed ? HINT_CLOSED : HINT_OPEN);
 	fillText($("tasks-access"), isClosed ? "Reopen" : "Close task");
 	$("tasks-change").hidden = !mayChange(task);
+	$("tasks-transfer").hidden = !isAdmin();
 	showResults(task, results);
 }
 
@@ -98,6 +103,10 @@ async function toggleAccess() {
 	refresh();
 }
 
+async function transfer() {
+	if (known && (await showForm(await transferForm(known.task, putFunction)))) refresh();
+}
+
 async function remove() {
 	const doomed = name;
 	const text = "The results of all students and their sources are deleted, too.";
@@ -110,4 +119,5 @@ $("tasks-link").onfocus = () => $("tasks-link").select();
 $("tasks-copy").onclick = () => copy($("tasks-link").value, "The link for students is copied.");
 $("tasks-change").onclick = () => (location.hash = `tasks/${name}/change`);
 $("tasks-access").onclick = action(toggleAccess);
+$("tasks-transfer").onclick = action(transfer);
 $("tasks-delete").onclick = action(remove);
