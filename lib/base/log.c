@@ -7,13 +7,7 @@
 #include <stdio.h>
 
 #include "base/log.h"
-
-static void escape_controls(char *text)
-{
-	for (unsigned char *p = (unsigned char *)text; *p != '\0'; p++)
-		if (*p < 0x20 || *p == 0x7f)
-			*p = '?';
-}
+#include "base/utf8.h"
 
 void jsl_log_write(const struct jsl_log *log, enum jsl_log_level level,
 		   const char *module, const char *fmt, ...)
@@ -26,6 +20,6 @@ void jsl_log_write(const struct jsl_log *log, enum jsl_log_level level,
 	va_start(ap, fmt);
 	vsnprintf(line, sizeof(line), fmt, ap);
 	va_end(ap);
-	escape_controls(line);
+	jsl_utf8_mask_controls(line);
 	log->fn(log->arg, level, module, line);
 }

@@ -93,6 +93,28 @@ int jsl_utf8_clean(const struct jsl_bytes *bytes, char **ret_text, size_t *ret_l
 	return 0;
 }
 
+static bool is_control(uint32_t c)
+{
+	return c < 0x20 || (c >= 0x7f && c < 0xa0) || jsl_utf8_is_layout_control(c);
+}
+
+void jsl_utf8_mask_controls(char *text)
+{
+	size_t len = strlen(text);
+	char *to = text;
+
+	for (size_t i = 0, n; i < len; i += n > 0 ? n : 1) {
+		n = sequence((const unsigned char *)text + i, len - i);
+		if (n == 0 || is_control(jsl_utf8_decode(text + i, n))) {
+			*to++ = '?';
+			continue;
+		}
+		for (size_t k = 0; k < n; k++)
+			*to++ = text[i + k];
+	}
+	*to = '\0';
+}
+
 size_t jsl_utf8_valid(struct jsl_bytes bytes)
 {
 	const unsigned char *in = bytes.data;

@@ -69,6 +69,23 @@ static inline uint32_t jsl_utf8_decode(const void *at, size_t len)
 	return c;
 }
 
+/**
+ * Whether @c changes the layout of the text around it: a line or paragraph separator, a
+ * bidirectional control, a deprecated format character, or an annotation character.
+ */
+static inline bool jsl_utf8_is_layout_control(uint32_t c)
+{
+	return c == 0x061c || c == 0x200e || c == 0x200f ||
+	       (c >= 0x2028 && c <= 0x202e) || (c >= 0x2066 && c <= 0x206f) ||
+	       (c >= 0xfff9 && c <= 0xfffb);
+}
+
+/**
+ * Make the string @text safe to show as one line. Each control character, layout control
+ * and invalid byte becomes a question mark.
+ */
+void jsl_utf8_mask_controls(char *text);
+
 /** Write the Unicode character @c to @ret_bytes. Returns the number of bytes. */
 size_t jsl_utf8_encode(uint32_t c, char *ret_bytes);
 

@@ -29,6 +29,8 @@ refused 2 "unknown option '--dev'" "$peer" --dev
 refused 2 "unknown option '--join'" "$gateway" --join localhost:1
 refused 2 "unexpected argument 'x'" "$peer" x y --id 1
 refused 2 "unexpected argument '-v'" "$peer" -- -v
+refused 2 "argument 'a[?]b[?]c'" "$peer" $'a\nb\xe2\x80\xa8c'
+refused 1 "network a[?]b[?]c:" "$gateway" --dev --network $'a\nb\xe2\x80\xa8c'
 refused 2 "missing after '--id'" "$peer" foo --id
 refused 2 "data-dir '': must be" "$peer" --config "$conf" --id 1 --data-dir ''
 refused 2 "log-dir '': must be" "$gateway" --dev --log-dir=

@@ -208,6 +208,10 @@ START_TEST(log_line_cannot_be_forged_by_its_text)
 	ck_assert_str_eq(line, "");
 	jsl_log_write(&log, JSL_LOG_INFO, "test", "%s", "a\n2026 ERROR b\x1b[2J");
 	ck_assert_str_eq(line, "a?2026 ERROR b?[2J");
+	/* U+2028, U+2029, U+0085, U+200F, a lone CSI byte, and a letter. */
+	jsl_log_write(&log, JSL_LOG_INFO, "test", "%s",
+		      "\xe2\x80\xa8 \xe2\x80\xa9 \xc2\x85 \xe2\x80\x8f \x9b \xc3\xa9");
+	ck_assert_str_eq(line, "? ? ? ? ? \xc3\xa9");
 	jsl_log_write(NULL, JSL_LOG_ERROR, "test", "nowhere");
 }
 END_TEST

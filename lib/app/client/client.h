@@ -53,7 +53,7 @@ struct client {
 struct client_out {
 	FILE *file;
 	bool visible;			       /* show control characters */
-	bool marks;			       /* also show marks of direction */
+	bool marks;			       /* also show layout controls */
 	unsigned char held[JSL_UTF8_CHAR_MAX]; /* the start of an incomplete character */
 	size_t n_held;
 };

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Prints text from outside. A terminal would obey escape sequences, so control characters
- * are made visible there: C0 and DEL as ^X, C1 and invalid UTF-8 as \xNN. Marks of
- * direction would reorder the text around them, and become \uNNNN. Newlines and tabs stay
- * as they are. Files and pipes get everything unchanged.
+ * are made visible there: C0 and DEL as ^X, C1 and invalid UTF-8 as \xNN. Unicode line
+ * separators and bidirectional controls would break or reorder a line, and become \uNNNN.
+ * Newlines and tabs stay as they are. Files and pipes get everything unchanged.
  */
 
 #include "config.h"
@@ -50,17 +50,6 @@ void client_out_init(struct client_out *out, FILE *file, const struct client *c)
 	*out = (struct client_out){.file = file, .visible = visible, .marks = visible};
 }
 
-/* The character @at of @len bytes if it has Unicode's property Bidi_Control, else 0. */
-static unsigned mark_of_direction(const unsigned char *at, size_t len)
-{
-	unsigned c = jsl_utf8_decode(at, len);
-
-	if (c == 0x061c || c == 0x200e || c == 0x200f || (c >= 0x202a && c <= 0x202e) ||
-	    (c >= 0x2066 && c <= 0x2069))
-		return c;
-	return 0;
-}
-
 /* Show the first @len bytes that are held. */
 static void show_held(struct client_out *out, size_t len)
 {
@@ -74,8 +63,8 @@ static void show_held(struct client_out *out, size_t len)
 			fprintf(out->file, "\\x%02x", at[1]);
 		else if ((at[0] < ' ' && at[0] != '\n' && at[0] != '\t') || at[0] == 0x7f)
 			fprintf(out->file, "^%c", at[0] ^ 0x40);
-		else if (out->marks && mark_of_direction(at, n) != 0)
-			fprintf(out->file, "\\u%04x", mark_of_direction(at, n));
+		else if (out->marks && jsl_utf8_is_layout_control(jsl_utf8_decode(at, n)))
+			fprintf(out->file, "\\u%04x", jsl_utf8_decode(at, n));
 		else
 			fwrite(at, 1, n, out->file);
 	}

@@ -66,9 +66,7 @@ int jsl_conf__fail(struct jsl_conf__error *err, unsigned int line, const char *f
 	va_start(ap, fmt);
 	vsnprintf(err->text + n, err->size - (size_t)n, fmt, ap);
 	va_end(ap);
-	for (unsigned char *p = (unsigned char *)err->text; *p != '\0'; p++)
-		if (*p < 0x20 || *p == 0x7f)
-			*p = '?';
+	jsl_utf8_mask_controls(err->text);
 	return -EINVAL;
 }
 

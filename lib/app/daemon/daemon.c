@@ -23,18 +23,22 @@
 
 #include "app/daemon/daemon.h"
 #include "app/daemon/notify.h"
+#include "base/utf8.h"
+
+#define MESSAGE_MAX (2 * DAEMON_PATH_MAX)
 
 _Static_assert(DAEMON_PATH_MAX >= PATH_MAX, "realpath() writes up to PATH_MAX bytes");
 
 int daemon_fail(const char *program, const char *fmt, ...)
 {
+	char text[MESSAGE_MAX];
 	va_list ap;
 
-	fprintf(stderr, "%s: ", program);
 	va_start(ap, fmt);
-	vfprintf(stderr, fmt, ap);
+	vsnprintf(text, sizeof(text), fmt, ap);
 	va_end(ap);
-	fputc('\n', stderr);
+	jsl_utf8_mask_controls(text);
+	fprintf(stderr, "%s: %s\n", program, text);
 	return EXIT_FAILURE;
 }
 
@@ -270,7 +274,11 @@ static void write_log(void *arg, enum jsl_log_level level, const char *module,
 
 void daemon_log(struct daemon_node *n, enum jsl_log_level level, const char *text)
 {
-	write_log(n, level, "node", text);
+	char line[MESSAGE_MAX];
+
+	snprintf(line, sizeof(line), "%s", text);
+	jsl_utf8_mask_controls(line);
+	write_log(n, level, "node", line);
 }
 
 int daemon_node_init(struct daemon_node *n, struct daemon *d, bool gateway,

@@ -14,7 +14,10 @@
 #include <jsl/api.h>
 
 #include "app/daemon/options.h"
+#include "base/utf8.h"
 #include "base/util.h"
+
+#define MESSAGE_MAX 1024
 
 #define BOTH	   (PROGRAM_PEER | PROGRAM_GATEWAY)
 #define FIRST_LONG 256 /* the code of the first row in getopt_long() */
@@ -69,13 +72,14 @@ static void list_options(const struct program *p, struct option *to)
 
 int options_wrong(const struct program *p, const char *fmt, ...)
 {
+	char text[MESSAGE_MAX];
 	va_list ap;
 
-	fprintf(stderr, "%s: ", p->name);
 	va_start(ap, fmt);
-	vfprintf(stderr, fmt, ap);
+	vsnprintf(text, sizeof(text), fmt, ap);
 	va_end(ap);
-	fputs(" (see --help)\n", stderr);
+	jsl_utf8_mask_controls(text);
+	fprintf(stderr, "%s: %s (see --help)\n", p->name, text);
 	return 2;
 }
 

@@ -838,8 +838,9 @@ class AllCommands(InFolder):
             self.assertEqual(b"add <FILE" in screen, hint, words)
             self.assertNotIn("<FILE", client(words, given, code=code).err)
 
-    def test_marks_of_direction_are_shown_on_a_terminal(self) -> None:
+    def test_layout_controls_are_shown_on_a_terminal(self) -> None:
         marks = "\u061c\u200e\u200f\u202a\u202b\u202c\u202d\u202e\u2066\u2067\u2068\u2069"
+        marks += "\u2028\u2029\u206a\u206f\ufff9\ufffb"
         text = marks + "א\u200d\u202f"
         jobs = answer({"jobs": [{"label": text}]})
         for words, given, code in [("jobs", jobs, 0), ("jobs --json", jobs, 0),
