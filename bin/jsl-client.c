@@ -10,6 +10,7 @@
 
 #include "app/client/client.h"
 #include "base/cleanup.h"
+#include "base/credential.h"
 
 #define RETRY_S 60
 
@@ -19,8 +20,9 @@ static int run(const struct client_line *line)
 	const char *token_file =
 		client_string(options, "token-file", getenv("JSL_TOKEN_FILE"));
 	jsl_autofree char *token = NULL;
+	jsl_autofree char *shown_url = NULL;
 	struct client c = {
-		.gateway = client_string(options, "gateway", getenv("JSL_GATEWAY")),
+		.url = client_string(options, "gateway", getenv("JSL_GATEWAY")),
 		.ca_file = client_string(options, "cacert", NULL),
 		.jdk = client_string(options, "jdk", NULL),
 		.outputs = client_string(options, "outputs", NULL),
@@ -29,8 +31,11 @@ static int run(const struct client_line *line)
 		.retry_s = retry != NULL ? (unsigned)json_integer_value(retry) : RETRY_S,
 	};
 
-	if (c.gateway == NULL || *c.gateway == '\0')
-		c.gateway = "http://127.0.0.1:8888";
+	if (c.url == NULL || *c.url == '\0')
+		c.url = "http://127.0.0.1:8888";
+	shown_url = client_format("%s", c.url);
+	jsl_credential_strip_url(shown_url);
+	c.gateway = shown_url;
 	if (token_file != NULL && *token_file != '\0' &&
 	    client_token_read(token_file, &token) != 0)
 		return CLIENT_EXIT_USAGE;

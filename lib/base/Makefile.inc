@@ -36,6 +36,7 @@ lib_libjsl_internal_la_SOURCES += \
 noinst_LTLIBRARIES += %D%/libjsl-base.la
 %C%_libjsl_base_la_SOURCES = \
 	%D%/compare.c \
+	%D%/credential.c %D%/credential.h \
 	%D%/destination.c \
 	%D%/encoding.c %D%/encoding.h \
 	%D%/excerpt.c \

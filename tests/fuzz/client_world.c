@@ -86,7 +86,7 @@ json_t *mcp_run_finish(const struct mcp_run *run)
 static int run_command(const char *command)
 {
 	jsl_autofree char *text = client_format("jsl-client %s", command);
-	struct client c = {.gateway = "gateway"};
+	struct client c = {.url = "gateway", .gateway = "gateway"};
 	char *argv[WORDS_MAX + 1] = {0};
 	struct client_line line = {0};
 	int argc = 0, code;

@@ -32,6 +32,7 @@ integration_tests += $(client_tests)
 EXTRA_DIST += $(client_tests)
 
 cluster_tests = \
+	%D%/credentials.sh \
 	%D%/attack.sh \
 	%D%/clock_steps.sh \
 	%D%/dev.sh \

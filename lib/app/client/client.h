@@ -35,7 +35,8 @@ struct client_report;
 
 /** Options for all commands. The strings are borrowed from main(). */
 struct client {
-	const char *gateway;	      /* URL without a path */
+	const char *url;	      /* of the gateway; it may have a password */
+	const char *gateway;	      /* the same without credentials, for messages */
 	const char *token;	      /* NULL for none */
 	const char *token_file;	      /* where it is from */
 	const char *ca_file;	      /* trusted authorities; NULL: those of the system */

@@ -15,6 +15,7 @@
 
 #include "app/client/client.h"
 #include "base/cleanup.h"
+#include "base/credential.h"
 #include "base/util.h"
 
 #define READ_STEP 65536u
@@ -142,6 +143,13 @@ int client_token_read(const char *path, char **ret_token)
 	size_t len = 0;
 	int err = client_file_read(path, CLIENT_TOKEN_MAX, &token, &len);
 
+	if (err != 0 && jsl_credential_path(path, NULL) == NULL) {
+		client_complain(
+			"cannot read the token file: %s (--token-file and JSL_TOKEN_FILE "
+			"take the name of a file, not the token itself)",
+			jsl_strerror(err));
+		return -1;
+	}
 	if (err != 0) {
 		client_complain("%s: %s", path, jsl_strerror(err));
 		return -1;

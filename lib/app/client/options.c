@@ -275,12 +275,14 @@ static bool runs(char **argv, int end)
 	return false;
 }
 
-/* The length of --OPTION=VAR=VALUE without that value, which may be a secret. */
+/* The length of --OPTION=VALUE without a value that may be a secret. */
 static int shown_len(const char *word)
 {
-	size_t len = strcspn(word, "=");
+	size_t len = strcspn(word, "="), rest = strlen(word + len);
+	bool is_small_number =
+		rest <= strlen("=99999") && strspn(word + len, "=0123456789") == rest;
 
-	return (int)(word[len] == '=' ? len + 1 + strcspn(word + len + 1, "=") : len);
+	return (int)(is_small_number ? len + rest : len);
 }
 
 /* Explain an option that getopt_long() refused with @opt, '?' or ':'. */

@@ -17,6 +17,7 @@
 
 #include "app/client/client.h"
 #include "base/cleanup.h"
+#include "base/credential.h"
 
 #define COMPLAINT_MAX 1024
 
@@ -113,6 +114,7 @@ complain(FILE *file, char text[COMPLAINT_MAX], const char *fmt, va_list ap)
 
 	if (vsnprintf(text, COMPLAINT_MAX, fmt, ap) < 0)
 		*text = '\0';
+	jsl_credential_mask_keys(text);
 	for (char *at = text; (at = strchr(at, '\n')) != NULL;)
 		*at = ' ';
 	fputs("jsl-client: ", file);

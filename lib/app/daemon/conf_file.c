@@ -22,6 +22,7 @@
 #include "app/daemon/conf_int.h"
 #include "app/http/http.h"
 #include "base/cleanup.h"
+#include "base/credential.h"
 #include "base/utf8.h"
 
 static_assert(JSL_NODE_SECRETS_MAX <= JSL_HTTP_TOKENS_MAX &&
@@ -133,13 +134,15 @@ int jsl_conf__read_file(const char *path, bool private, size_t max, char **ret_t
 
 struct kind {
 	const char *name;
-	size_t min, max; /* characters */
-	bool private;	 /* of no use to others: only its owner may read or write it */
+	const char *setting; /* shown in place of a path that may be the credential */
+	size_t min, max;     /* characters */
+	bool private; /* of no use to others: only its owner may read or write it */
 };
 
-static const struct kind secret = {"secret", JSL_CONF_SECRET_MIN, JSL_NODE_SECRET_MAX,
-				   true};
-static const struct kind token = {"token", JSL_CONF_TOKEN_MIN, JSL_CONF_TOKEN_MAX, false};
+static const struct kind secret = {"secret", "the file named by secret-file",
+				   JSL_CONF_SECRET_MIN, JSL_NODE_SECRET_MAX, true};
+static const struct kind token = {"token", "the file named by token-file",
+				  JSL_CONF_TOKEN_MIN, JSL_CONF_TOKEN_MAX, false};
 
 static int check_line(const struct kind *kind, const char *line, size_t len,
 		      unsigned int n, struct jsl_conf__error *err)
@@ -191,7 +194,9 @@ static int take_lines(struct jsl_conf_secrets *s, const struct kind *kind,
 static int read_lines(struct jsl_conf_secrets *ret_s, const struct kind *kind,
 		      const char *path, char *errmsg, size_t errmsg_size)
 {
-	struct jsl_conf__error err = {.path = path, .text = errmsg, .size = errmsg_size};
+	struct jsl_conf__error err = {.path = jsl_credential_path(path, kind->setting),
+				      .text = errmsg,
+				      .size = errmsg_size};
 	struct jsl_conf_secrets s = {0};
 	int r = jsl_conf__read_file(path, kind->private, SECRETS_FILE_MAX, &s.text,
 				    &s.len, &err);

@@ -27,6 +27,7 @@
 
 #include "base/cleanup.h"
 #include "app/daemon/conf_int.h"
+#include "base/credential.h"
 #include "base/utf8.h"
 
 #define DEPTH_MAX 4
@@ -68,6 +69,19 @@ int jsl_conf__fail(struct jsl_conf__error *err, unsigned int line, const char *f
 	va_end(ap);
 	jsl_utf8_mask_controls(err->text);
 	return -EINVAL;
+}
+
+/* A stray word may be a credential, for example if --config names the secret file. It is
+ * shown only if it is too short for a token, or looks like the name of a setting. */
+static const char *shown(const char *word)
+{
+	size_t len = strlen(word);
+
+	if (len < JSL_CONF_TOKEN_MIN ||
+	    (len < JSL_CONF_SECRET_MIN &&
+	     strspn(word, "abcdefghijklmnopqrstuvwxyz-") == len))
+		return word;
+	return JSL_CREDENTIAL_MASK;
 }
 
 void jsl_conf__items_deinit(struct jsl_conf__items *items)
@@ -373,7 +387,7 @@ static int take_value(struct parser *p, unsigned int line, char *name)
 		r = jsl_conf__fail(p->err, line,
 				   "key '%s' has no value: expected one after '=', found "
 				   "%s",
-				   name, kind_names[p->kind]);
+				   shown(name), kind_names[p->kind]);
 	if (r == 0)
 		return add(p, item);
 	free(item.name);
@@ -417,9 +431,9 @@ static int take_statement(struct parser *p)
 		return refuse_colon(p, line, name);
 	if (p->kind == OPEN)
 		return open_section(p, line, &name, &title);
-	return jsl_conf__fail(p->err, line,
-			      "expected 'key = value' or 'section {', found '%s%s%s'",
-			      name, title != NULL ? " " : "", title != NULL ? title : "");
+	return jsl_conf__fail(
+		p->err, line, "expected 'key = value' or 'section {', found '%s%s%s'",
+		shown(name), title != NULL ? " " : "", title != NULL ? shown(title) : "");
 }
 
 static int take_end(struct parser *p)

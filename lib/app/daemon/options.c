@@ -151,8 +151,9 @@ int options_parse(const struct program *p, int argc, char **argv, struct options
 			break;
 		if (code == ':')
 			r = options_wrong(p, "a value is missing after '%s'", word);
-		else if (code == '?')
-			r = options_wrong(p, "unknown option '%s'", word);
+		else if (code == '?') /* its value may be a secret */
+			r = options_wrong(p, "unknown option '%.*s'",
+					  (int)strcspn(word, "="), word);
 		else if (code == 'v')
 			o.verbose = true;
 		else if (code != NO_OPTION)

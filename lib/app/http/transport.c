@@ -16,6 +16,7 @@
 #include <openssl/ssl.h>
 
 #include "app/http/http_int.h"
+#include "base/credential.h"
 #include "base/util.h"
 
 #define VECTORS_MAX 16 /* for one write */
@@ -74,7 +75,8 @@ static int use_files(SSL_CTX *ctx, const char *cert, const char *key, char *errm
 		r = fail_key(cert, pass_phrase, errmsg, size);
 	else if (SSL_CTX_use_PrivateKey_file(ctx, key, SSL_FILETYPE_PEM) != 1 ||
 		 SSL_CTX_check_private_key(ctx) != 1)
-		r = fail_key(key, pass_phrase, errmsg, size);
+		r = fail_key(jsl_credential_path(key, "the file named by tls-key"),
+			     pass_phrase, errmsg, size);
 	SSL_CTX_set_default_passwd_cb_userdata(ctx, NULL);
 	return r;
 }

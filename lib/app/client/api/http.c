@@ -266,12 +266,12 @@ static int set_headers(struct transfer *t, const struct client *c)
 
 static int set_url(CURL *curl, const struct client *c, const char *path)
 {
-	size_t len = strlen(c->gateway);
+	size_t len = strlen(c->url);
 	jsl_autofree char *url = NULL;
 
-	while (len > 0 && c->gateway[len - 1] == '/')
+	while (len > 0 && c->url[len - 1] == '/')
 		len--;
-	url = client_format("%.*s%s", (int)len, c->gateway, path);
+	url = client_format("%.*s%s", (int)len, c->url, path);
 	return curl_easy_setopt(curl, CURLOPT_URL, url) == CURLE_OK ? 0 : -1;
 }
 

@@ -10,8 +10,15 @@
 #include "app/client/input/env.h"
 #include "app/client/input/text.h"
 #include "base/cleanup.h"
+#include "base/credential.h"
 
 #define FILE_MAX (1u << 20)
+
+/* In "VAR VALUE", without the equals sign, the second word is a secret. */
+static bool looks_like_a_name(const char *word)
+{
+	return word[strspn(word, "ABCDEFGHIJKLMNOPQRSTUVWXYZ_")] == '\0';
+}
 
 int client_env_add_word(json_t *env, const char *word)
 {
@@ -19,7 +26,10 @@ int client_env_add_word(json_t *env, const char *word)
 	jsl_autofree char *name = client_format("%.*s", (int)len, word);
 	const char *value = word[len] == '=' ? word + len + 1 : getenv(name);
 
-	if (value == NULL)
+	if (value == NULL && !looks_like_a_name(name))
+		client_complain("a variable has no value: export it, or write VAR=VALUE "
+				"without spaces");
+	else if (value == NULL)
 		client_complain(
 			"the variable %s has no value: export it, or write %s=VALUE",
 			name, name);
@@ -48,6 +58,8 @@ static int add_file(json_t *env, const char *path)
 	jsl_autofree char *data = NULL;
 	size_t len = 0;
 
+	if (strchr(path, '=') != NULL && jsl_credential_path(path, NULL) == NULL)
+		return client_usage("--env-file takes the name of a file, not VAR=VALUE");
 	if (client_input_read(path, "a file of variables", FILE_MAX, &data, &len) != 0)
 		return CLIENT_EXIT_USAGE;
 	return add_text(env, client_input_name(path), (struct jsl_bytes){data, len});
