@@ -83,11 +83,11 @@ int main(int argc, char **argv)
 	conf = daemon_load_conf(program.name, o.config);
 	if (conf == NULL)
 		return 1;
+	if (o.join.n > 0)
+		r = join_conf(&join, conf, program.name, &o);
 	if (o.restore != NULL)
 		r = peer_restore(program.name, &o, conf);
-	else if (o.join.n > 0 && join_conf(&join, conf, program.name, &o) != 0)
-		r = 1;
-	else
+	else if (r == 0)
 		r = peer_run(program.name, &o, conf, &join);
 	jsl_conf_free(conf);
 	return r;

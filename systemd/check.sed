@@ -5,7 +5,7 @@
 # Made from jsl-peer.service. Checks that this host can run programs as that service does.
 /^#/d
 /^\[Install\]/,$d
-/^\(Wants\|After\|ExecReload\|Restart\|RestartSec\)=/d
+/^\(Wants\|After\|ExecReload\|Restart[A-Za-z]*\|StartLimitIntervalSec\)=/d
 s/^Description=.*/Description=jsl peer: check that programs can run/
 s/^Type=.*/Type=oneshot/
 s/^ExecStart=[^ ]*/& --check/

@@ -46,6 +46,7 @@ cluster_tests = \
 	%D%/notify.sh \
 	%D%/poison.sh \
 	%D%/refusals.sh \
+	%D%/restarts.sh \
 	%D%/secret.sh \
 	%D%/voter_lists.sh \
 	%D%/voter_replaced.sh \

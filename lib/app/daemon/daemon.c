@@ -15,6 +15,7 @@
 #include <string.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
+#include <sysexits.h>
 #include <unistd.h>
 
 #include <event2/event.h>
@@ -29,17 +30,72 @@
 
 _Static_assert(DAEMON_PATH_MAX >= PATH_MAX, "realpath() writes up to PATH_MAX bytes");
 
-int daemon_fail(const char *program, const char *fmt, ...)
+__attribute__((format(printf, 2, 0))) static void report(const char *program,
+							 const char *fmt, va_list ap)
 {
 	char text[MESSAGE_MAX];
+
+	vsnprintf(text, sizeof(text), fmt, ap);
+	jsl_utf8_mask_controls(text);
+	fprintf(stderr, "%s: %s\n", program, text);
+}
+
+int daemon_fail(const char *program, const char *fmt, ...)
+{
 	va_list ap;
 
 	va_start(ap, fmt);
-	vsnprintf(text, sizeof(text), fmt, ap);
+	report(program, fmt, ap);
 	va_end(ap);
-	jsl_utf8_mask_controls(text);
-	fprintf(stderr, "%s: %s\n", program, text);
 	return EXIT_FAILURE;
+}
+
+/* The units restart a daemon after EX_TEMPFAIL. Scripts rely on status 1. */
+static int temporary_status(void)
+{
+	const char *manager = getenv("NOTIFY_SOCKET");
+
+	return manager != NULL && *manager != '\0' ? EX_TEMPFAIL : EXIT_FAILURE;
+}
+
+static bool is_temporary(int err)
+{
+	switch (-err) {
+	case ENOMEM:
+	case ENOBUFS:
+	case EMFILE:
+	case ENFILE:
+	case EAGAIN:
+	case ENOSPC:
+	case EDQUOT:
+	case EPIPE: /* a helper process was killed */
+	case ETIMEDOUT:
+	case EADDRINUSE:
+	case EADDRNOTAVAIL: return true;
+	default: return false;
+	}
+}
+
+int daemon_fail_start(const char *program, int err, const char *fmt, ...)
+{
+	va_list ap;
+
+	va_start(ap, fmt);
+	report(program, fmt, ap);
+	va_end(ap);
+	return is_temporary(err) ? temporary_status() : EXIT_FAILURE;
+}
+
+/* A node that does not belong in its cluster must stay down, because it could serve
+ * requests after each start until it notices that again. Any other failure deserves a
+ * restart, which shows whether the cause persists. */
+void daemon_abort(struct daemon_node *n, int err, const char *text)
+{
+	bool is_final = err == JSL_E_HISTORY || err == JSL_E_BUSY || err == JSL_E_VERSION;
+
+	daemon_log(n, JSL_LOG_ERROR, text);
+	(void)daemon_fail(n->daemon->program, "%s", text);
+	daemon_quit(n->daemon, is_final ? EXIT_FAILURE : temporary_status());
 }
 
 struct jsl_conf *daemon_load_conf(const char *program, const char *path)
@@ -139,13 +195,15 @@ int daemon_init(struct daemon *d)
 	setvbuf(stdout, NULL, _IOLBF, 0);
 	d->base = new_base();
 	if (d->base == NULL)
-		return daemon_fail(d->program, "cannot make an event loop");
+		return daemon_fail_start(d->program, -ENOMEM,
+					 "cannot make an event loop");
 	for (int i = 0; i < 3; i++) {
 		d->signals[i] = evsignal_new(
 			d->base, signals[i],
 			signals[i] == SIGHUP ? reload_signal : stop_signal, d);
 		if (d->signals[i] == NULL || event_add(d->signals[i], NULL) < 0)
-			return daemon_fail(d->program, "cannot catch signals");
+			return daemon_fail_start(d->program, -ENOMEM,
+						 "cannot catch signals");
 	}
 	return 0;
 }
@@ -155,7 +213,7 @@ static int list_nodes(struct daemon *d)
 	d->peers = daemon_peers(d->conf, &d->n_peers);
 	d->names = calloc(d->n_peers + 1, sizeof(*d->names));
 	if (d->peers == NULL || d->names == NULL)
-		return daemon_fail(d->program, "out of memory");
+		return daemon_fail_start(d->program, -ENOMEM, "out of memory");
 	for (size_t i = 0; i < d->n_peers; i++)
 		d->names[i] = jsl_conf_node_at(d->conf, i)->name;
 	return 0;
@@ -173,10 +231,14 @@ int daemon_init_configured(struct daemon *d, struct daemon_node *n, bool gateway
 		r = jsl_conf_read_secrets(&d->secrets, secret_file, errmsg,
 					  sizeof(errmsg));
 	if (r < 0)
-		return daemon_fail(d->program, "%s", errmsg);
-	if (daemon_init(d) != 0 || list_nodes(d) != 0 ||
-	    daemon_paths(&d->paths, d->program, d->options) != 0)
-		return 1;
+		return daemon_fail_start(d->program, r, "%s", errmsg);
+	r = daemon_init(d);
+	if (r == 0)
+		r = list_nodes(d);
+	if (r == 0)
+		r = daemon_paths(&d->paths, d->program, d->options);
+	if (r != 0)
+		return r;
 	return daemon_node_init(n, d, gateway, self, d->paths.log);
 }
 
@@ -199,7 +261,7 @@ int daemon_run(struct daemon *d)
 	jsl_conf_secrets_deinit(&d->secrets);
 	(void)jsl_notify(getenv("NOTIFY_SOCKET"), "READY=1");
 	if (event_base_dispatch(d->base) < 0)
-		return daemon_fail(d->program, "the event loop failed");
+		return daemon_fail_start(d->program, -ENOMEM, "the event loop failed");
 	return d->status;
 }
 
@@ -249,16 +311,18 @@ int daemon_paths(struct daemon_paths *ret_p, const char *program, const struct o
 			"with --log-dir");
 	r = make_dirs(ret_p->data);
 	if (r < 0)
-		return daemon_fail(program,
-				   "cannot make the data directory %s: %s (--data-dir "
-				   "chooses another)",
-				   ret_p->data, strerror(-r));
+		return daemon_fail_start(
+			program, r,
+			"cannot make the data directory %s: %s (--data-dir "
+			"chooses another)",
+			ret_p->data, strerror(-r));
 	r = make_dirs(ret_p->log);
 	if (r < 0)
-		return daemon_fail(program,
-				   "cannot make the log directory %s: %s (--log-dir "
-				   "chooses another)",
-				   ret_p->log, strerror(-r));
+		return daemon_fail_start(
+			program, r,
+			"cannot make the log directory %s: %s (--log-dir "
+			"chooses another)",
+			ret_p->log, strerror(-r));
 	return 0;
 }
 
@@ -286,6 +350,7 @@ int daemon_node_init(struct daemon_node *n, struct daemon *d, bool gateway,
 {
 	struct jsl_logfile_opts opts = JSL_LOGFILE_OPTS_INIT;
 	char errmsg[JSL_CONF_ERRMSG_MAX], name[32];
+	int r;
 
 	*n = (struct daemon_node){.daemon = d, .self = self};
 	snprintf(name, sizeof(name), "%s-%" PRIu64, gateway ? "gateway" : "peer",
@@ -297,8 +362,9 @@ int daemon_node_init(struct daemon_node *n, struct daemon *d, bool gateway,
 	opts.max_bytes = (uint64_t)d->conf->log.size_mb << 20;
 	opts.keep = d->conf->log.keep;
 	opts.out_fd = STDOUT_FILENO;
-	if (jsl_logfile_new(&n->logfile, &opts, errmsg, sizeof(errmsg)) < 0)
-		return daemon_fail(d->program, "%s", errmsg);
+	r = jsl_logfile_new(&n->logfile, &opts, errmsg, sizeof(errmsg));
+	if (r < 0)
+		return daemon_fail_start(d->program, r, "%s", errmsg);
 	n->file_sink = jsl_logfile_sink(n->logfile, JSL_LOG_VERBOSE);
 	n->log = (struct jsl_log){.fn = write_log, .arg = n, .level = JSL_LOG_VERBOSE};
 	n->next = d->nodes;
@@ -363,11 +429,7 @@ static void left(void *arg)
 
 static void fatal(void *arg, int err, const char *text)
 {
-	struct daemon_node *n = arg;
-
-	(void)err;
-	daemon_log(n, JSL_LOG_ERROR, text);
-	daemon_quit(n->daemon, daemon_fail(n->daemon->program, "%s", text));
+	daemon_abort(arg, err, text);
 }
 
 static void take_settings(const struct jsl_conf *conf, struct jsl_node_opts *opts)

@@ -67,11 +67,21 @@ struct daemon_node {
 __attribute__((format(printf, 2, 3))) int daemon_fail(const char *program,
 						      const char *fmt, ...);
 
+/**
+ * Like daemon_fail(), for the error @err at the start. Returns the exit status, which
+ * asks a service manager for a restart if the cause is temporary. Pass it on unchanged.
+ */
+__attribute__((format(printf, 3, 4))) int daemon_fail_start(const char *program, int err,
+							    const char *fmt, ...);
+
+/** Logs @text, and stops the running daemon with the exit status for @err. */
+void daemon_abort(struct daemon_node *n, int err, const char *text);
+
 /** Load @path (NULL: the defaults). Returns it (given), or NULL after a line on stderr.
  */
 struct jsl_conf *daemon_load_conf(const char *program, const char *path);
 
-/** Make the loop and catch the signals. Returns 0, or 1 after a line on stderr. */
+/** Make the loop and catch the signals. Returns 0, or the exit status after a message. */
 int daemon_init(struct daemon *d);
 
 /**
@@ -88,11 +98,12 @@ void daemon_deinit(struct daemon *d);
 int daemon_run(struct daemon *d);
 void daemon_quit(struct daemon *d, int status);
 
-/** Make the directories. Returns 0, or 1 after a line on stderr. */
+/** Make the directories. Returns 0, or the exit status after a message. */
 int daemon_paths(struct daemon_paths *ret_p, const char *program,
 		 const struct options *o);
 
-/** Open the logs of the peer or @gateway @self (borrowed). Returns 0, or 1 after a line.
+/** Open the logs of the peer or @gateway @self (borrowed). Returns 0, or the exit status
+ * after a message.
  */
 int daemon_node_init(struct daemon_node *n, struct daemon *d, bool gateway,
 		     const struct jsl_conf_node *self, const char *log_dir);

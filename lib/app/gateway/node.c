@@ -34,23 +34,25 @@ static void reload(struct daemon_node *owner)
 		daemon_log(owner, JSL_LOG_ERROR, errmsg);
 }
 
-static int fail(struct gateway_node *n, const char *errmsg)
+static int fail(struct gateway_node *n, int err, const char *errmsg)
 {
-	return daemon_fail(n->owner->daemon->program, "%s", errmsg);
+	return daemon_fail_start(n->owner->daemon->program, err, "%s", errmsg);
 }
 
 static int listen_http(struct gateway_node *n)
 {
 	struct jsl_gateway_opts opts = JSL_GATEWAY_OPTS_INIT;
 	char errmsg[JSL_CONF_ERRMSG_MAX] = "out of memory";
+	int r;
 
 	jsl_gateway_opts_conf(&opts, n->owner->daemon->conf, n->owner->self);
 	opts.base = n->owner->daemon->base;
 	opts.log = n->owner->log;
 	opts.logfile = n->owner->logfile;
 	opts.cluster = jsl_gateway_cluster_node(n->node);
-	if (jsl_gateway_new(&n->gateway, &opts, errmsg, sizeof(errmsg)) < 0)
-		return fail(n, errmsg);
+	r = jsl_gateway_new(&n->gateway, &opts, errmsg, sizeof(errmsg));
+	if (r < 0)
+		return fail(n, r, errmsg);
 	daemon_announce(n->owner, jsl_gateway_addr(n->gateway));
 	return 0;
 }
@@ -59,6 +61,7 @@ int gateway_node_init(struct gateway_node *n, struct daemon_node *owner,
 		      struct jsl_node_opts *opts)
 {
 	char errmsg[JSL_CONF_ERRMSG_MAX];
+	int r;
 
 	*n = (struct gateway_node){.owner = owner};
 	owner->arg = n;
@@ -66,8 +69,9 @@ int gateway_node_init(struct gateway_node *n, struct daemon_node *owner,
 	owner->on_reload = reload;
 	opts->on_service = on_service;
 	opts->service_arg = n;
-	if (jsl_node_new(&n->node, opts, errmsg, sizeof(errmsg)) < 0)
-		return fail(n, errmsg);
+	r = jsl_node_new(&n->node, opts, errmsg, sizeof(errmsg));
+	if (r < 0)
+		return fail(n, r, errmsg);
 	owner->node = n->node;
 	return listen_http(n);
 }

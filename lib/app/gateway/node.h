@@ -19,7 +19,7 @@ struct gateway_node {
 /**
  * Make the node of @owner from @opts, which gets the service, and listen.
  *
- * Returns 0, or 1 after a line on stderr; gateway_node_deinit() in either case.
+ * Returns 0, or the exit status after a message; gateway_node_deinit() in either case.
  */
 int gateway_node_init(struct gateway_node *n, struct daemon_node *owner,
 		      struct jsl_node_opts *opts);

@@ -3,6 +3,8 @@
  * The daemon of jsl-peer: a peer, and its logs, metrics and health over HTTP.
  */
 
+#include <errno.h>
+
 #include "app/daemon/health.h"
 #include "app/daemon/metrics.h"
 #include "app/daemon/monitoring.h"
@@ -63,6 +65,7 @@ static int listen_http(struct peer_daemon *p)
 	struct jsl_http_route routes[JSL_MONITORING_ROUTES];
 	struct jsl_http_opts opts = JSL_HTTP_OPTS_INIT;
 	char errmsg[JSL_CONF_ERRMSG_MAX] = "out of memory";
+	int r;
 
 	p->monitoring = (struct jsl_monitoring){
 		.logfile = p->node.logfile, .arg = p, .ready = ready, .metrics = metrics};
@@ -75,8 +78,9 @@ static int listen_http(struct peer_daemon *p)
 	opts.token_file = p->node.self->token_file;
 	opts.read_tokens = jsl_conf_http_tokens;
 	opts.request_ms = p->daemon.conf->gateway.request_ms;
-	if (jsl_http_new(&p->http, &opts, errmsg, sizeof(errmsg)) < 0)
-		return daemon_fail(p->daemon.program, "%s", errmsg);
+	r = jsl_http_new(&p->http, &opts, errmsg, sizeof(errmsg));
+	if (r < 0)
+		return daemon_fail_start(p->daemon.program, r, "%s", errmsg);
 	daemon_announce(&p->node, jsl_http_addr(p->http));
 	return 0;
 }
@@ -90,21 +94,23 @@ static int start(struct peer_daemon *p, const struct join *join)
 {
 	struct jsl_health_source source;
 	struct jsl_node_opts node;
+	int r = daemon_init_configured(&p->daemon, &p->node, false);
 
-	if (daemon_init_configured(&p->daemon, &p->node, false) != 0)
-		return 1;
+	if (r != 0)
+		return r;
 	daemon_node_opts(&p->node, &node);
 	node.join = join->addrs;
 	node.n_join = join->n_addrs;
 	node.join_names = join->names;
 	node.new_voters = p->daemon.options->new_voters;
-	if (peer_store_init(&p->store, &p->node, &node) != 0)
-		return 1;
+	r = peer_store_init(&p->store, &p->node, &node);
+	if (r != 0)
+		return r;
 	source = jsl_health_source_node(p->node.node);
 	source.files = jsl_store_known_file_health(p->store.store);
 	p->health = jsl_health_new(p->daemon.base, source);
 	if (p->health == NULL)
-		return daemon_fail(p->daemon.program, "out of memory");
+		return daemon_fail_start(p->daemon.program, -ENOMEM, "out of memory");
 	p->node.on_reload = reload;
 	return listen_http(p);
 }

@@ -5,6 +5,7 @@
 
 #include "config.h"
 
+#include <errno.h>
 #include <netdb.h>
 #include <stdlib.h>
 #include <string.h>
@@ -59,11 +60,13 @@ static int look_up(struct join *j, const char *program, const char *option,
 		r = gai_error(&request);
 	}
 	if (r == EAI_INPROGRESS)
-		return daemon_fail(program,
-				   "%s %s: the name server did not answer within %d s",
-				   option, host, RESOLVE_S);
-	if (r != 0)
-		return daemon_fail(program, "%s %s: %s", option, host, gai_strerror(r));
+		return daemon_fail_start(
+			program, -ETIMEDOUT,
+			"%s %s: the name server did not answer within %d s", option, host,
+			RESOLVE_S);
+	if (r != 0) /* a name may appear only when its host is up */
+		return daemon_fail_start(program, -EAGAIN, "%s %s: %s", option, host,
+					 gai_strerror(r));
 	take_found(j, request.ar_result, port);
 	freeaddrinfo(request.ar_result);
 	return 0;
@@ -89,7 +92,7 @@ static int resolve(struct join *j, const char *program, const char *option,
 		return daemon_fail(program, "%s %s: must be HOST:PORT", option, text);
 	host = strndup(text, (size_t)(colon - text));
 	if (host == NULL)
-		return daemon_fail(program, "out of memory");
+		return daemon_fail_start(program, -ENOMEM, "out of memory");
 	r = look_up(j, program, option, host, (uint16_t)port);
 	if (r == 0)
 		free(host); /* else the process ends, and the thread may still read it */
@@ -113,9 +116,10 @@ static int take_listen(struct jsl_addr *ret_addr, const char *program, const cha
 {
 	static const uint8_t v4[12] = {[10] = 0xff, [11] = 0xff};
 	struct join found = {0};
+	int r = resolve(&found, program, "--listen", text);
 
-	if (resolve(&found, program, "--listen", text) != 0)
-		return 1;
+	if (r != 0)
+		return r;
 	*ret_addr = found.addrs[0];
 	for (size_t i = found.n_addrs; i-- > 0;)
 		if (memcmp(found.addrs[i].ip, v4, sizeof(v4)) == 0)
@@ -126,9 +130,11 @@ static int take_listen(struct jsl_addr *ret_addr, const char *program, const cha
 static int fill_self(struct jsl_conf_node *self, const char *program,
 		     const struct options *o)
 {
+	int r = take_listen(&self->addr, program, o->listen);
+
+	if (r != 0)
+		return r;
 	self->id = o->id;
-	if (take_listen(&self->addr, program, o->listen) != 0)
-		return 1;
 	if (jsl_addr_is_any(&self->addr))
 		return daemon_fail(
 			program,
@@ -190,12 +196,12 @@ int join_conf(struct join *ret_j, struct jsl_conf *conf, const char *program,
 				   o->config, (unsigned long long)o->id);
 	/* Gossip finds the other nodes, so only W12 uses those of the file. */
 	if (jsl_conf_set_nodes_aside(conf) < 0)
-		return daemon_fail(program, "out of memory");
+		return daemon_fail_start(program, -ENOMEM, "out of memory");
 	conf->peers = calloc(1, sizeof(*conf->peers));
 	if (conf->peers == NULL || set_string(&conf->cluster.name, o->cluster) < 0 ||
 	    set_string(&conf->cluster.secret_file, o->secret_file) < 0 ||
 	    set_string(&conf->path, o->config != NULL ? o->config : "--listen") < 0)
-		return daemon_fail(program, "out of memory");
+		return daemon_fail_start(program, -ENOMEM, "out of memory");
 	conf->n_peers = 1;
 	r = fill_self(conf->peers, program, o);
 	for (size_t i = 0; r == 0 && i < o->join.n; i++) {

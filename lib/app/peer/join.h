@@ -27,7 +27,7 @@ struct join {
  * Look up the addresses of --join, and turn @conf into the configuration of this node. It
  * keeps its settings. Its only peer is then the one that joins, without a vote.
  *
- * Returns 0, or 1 after a line on stderr.
+ * Returns 0, or the exit status after a message.
  */
 int join_conf(struct join *ret_j, struct jsl_conf *conf, const char *program,
 	      const struct options *o);

@@ -51,7 +51,6 @@ static uint64_t name_clock(uint64_t id)
 static void stop(void *arg, int err)
 {
 	struct peer_store *p = arg;
-	struct daemon *d = p->owner->daemon;
 	const char *text =
 		"the store is out of memory: lower journal-mb, or give the peer more";
 
@@ -63,8 +62,7 @@ static void stop(void *arg, int err)
 		text = "the store cannot read its data: memory is short, or the journal "
 		       "is that of another program";
 	p->failed = true;
-	daemon_log(p->owner, JSL_LOG_ERROR, text);
-	daemon_quit(d, daemon_fail(d->program, "%s", text));
+	daemon_abort(p->owner, err, text);
 }
 
 /* S17. The journal is loaded before the peer exists, and nodes of 0.2 name no format. */
@@ -312,9 +310,9 @@ static int make_files(struct peer_store *p, const char *data_dir)
 	if (r == 0)
 		r = peer_transfers_init(&p->transfers, p->owner, data_dir, p->files);
 	if (r < 0)
-		return daemon_fail(p->owner->daemon->program,
-				   "cannot keep files in %s: %s", data_dir,
-				   jsl_strerror(r));
+		return daemon_fail_start(p->owner->daemon->program, r,
+					 "cannot keep files in %s: %s", data_dir,
+					 jsl_strerror(r));
 	return 0;
 }
 
@@ -325,6 +323,7 @@ int peer_store_init(struct peer_store *p, struct daemon_node *owner,
 	struct jsl_runner_opts runner;
 	struct java_parts parts;
 	struct jsl_peer *peer;
+	int r = -ENOMEM;
 
 	node->journal = &p->journal;
 	node->on_service = on_service;
@@ -342,14 +341,16 @@ int peer_store_init(struct peer_store *p, struct daemon_node *owner,
 	peer_transfers_offer(&p->transfers, &runner);
 	if (make_store(p, owner) == 0)
 		p->host = host_new(owner, jsl_store_catalog(p->store));
-	if (p->host == NULL ||
-	    jsl_peer_new(&peer, node, &runner, errmsg, sizeof(errmsg)) < 0)
-		return daemon_fail(owner->daemon->program, "%s", errmsg);
+	if (p->host != NULL)
+		r = jsl_peer_new(&peer, node, &runner, errmsg, sizeof(errmsg));
+	if (r < 0)
+		return daemon_fail_start(owner->daemon->program, r, "%s", errmsg);
 	p->peer = peer;
 	owner->node = jsl_peer_node(peer);
 	require_format(p);
-	if (make_files(p, node->data_dir) != 0)
-		return 1;
+	r = make_files(p, node->data_dir);
+	if (r != 0)
+		return r;
 	host_start(p->host, peer);
 	jsl_peer_observe(peer, on_output, on_fit, p);
 	return 0;

@@ -30,7 +30,7 @@ struct peer_store {
  * Make a store, a host, and a peer with them from @node, which gets the journal, the
  * service and the requests. peer_store_leave() stops the peer.
  *
- * Returns 0, or 1 after a line on stderr.
+ * Returns 0, or the exit status after a message.
  */
 int peer_store_init(struct peer_store *p, struct daemon_node *owner,
 		    struct jsl_node_opts *node);
