@@ -189,17 +189,61 @@ START_TEST(sums_instances_only_if_all_workers_have_answered)
 }
 END_TEST
 
+/* Another function of the owner of f. */
+static struct jsl_key sibling(uint64_t i)
+{
+	return (struct jsl_key){.hi = f.hi, .lo = 100 + i};
+}
+
+START_TEST(one_owner_cannot_fill_the_history)
+{
+	h = jsl_history_new(BEGAN_US);
+	for (uint64_t i = 0; i <= JSL_HISTORY_FUNCTIONS; i++)
+		call(sibling(i), 1);
+	pass(1);
+	call(sibling(1), 2);
+	for (uint64_t i = 2; i < JSL_HISTORY_FUNCTIONS; i++)
+		jsl_history_watch(h, sibling(i));
+	call(sibling(0), 2);
+	call(g, 3);
+	pass(1);
+	ck_assert_uint_eq(jsl_history_use(h, g, 1).calls, 3);
+	ck_assert_uint_eq(jsl_history_use(h, g, 0).calls, 0);
+	ck_assert_uint_eq(jsl_history_use(h, sibling(0), 1).calls, 2);
+	ck_assert_uint_eq(jsl_history_use(h, sibling(1), 1).calls, UNKNOWN);
+	ck_assert_uint_eq(jsl_history_watched(h), JSL_HISTORY_FUNCTIONS);
+	jsl_history_free(h);
+}
+END_TEST
+
+START_TEST(busy_owners_get_equal_shares)
+{
+	size_t kept = 0;
+
+	h = jsl_history_new(BEGAN_US);
+	for (uint64_t i = 0; i < JSL_HISTORY_FUNCTIONS; i++)
+		call(sibling(i), 1);
+	for (uint64_t i = 0; i < JSL_HISTORY_FUNCTIONS; i++)
+		call((struct jsl_key){.hi = g.hi, .lo = i}, 1);
+	pass(1);
+	for (uint64_t i = 0; i < JSL_HISTORY_FUNCTIONS; i++)
+		kept += jsl_history_use(h, sibling(i), 0).calls == 1;
+	ck_assert_uint_eq(kept, JSL_HISTORY_FUNCTIONS / 2);
+	jsl_history_free(h);
+}
+END_TEST
+
 START_TEST(leaves_a_gap_for_a_function_beyond_its_room)
 {
 	h = jsl_history_new(BEGAN_US);
 	for (uint64_t i = 0; i < JSL_HISTORY_FUNCTIONS; i++)
-		jsl_history_watch(h, jsl_key_u64(i));
+		jsl_history_watch(h, sibling(i));
 	pass(1);
 	call(f, 3);
 	pass(1);
 	ck_assert_uint_eq(jsl_history_watched(h), JSL_HISTORY_FUNCTIONS);
-	ck_assert_uint_eq(jsl_history_use(h, jsl_key_u64(0), 1).calls, 0);
-	jsl_history_forget(h, jsl_key_u64(0));
+	ck_assert_uint_eq(jsl_history_use(h, sibling(0), 1).calls, 0);
+	jsl_history_forget(h, sibling(0));
 	call(f, 4);
 	pass(1);
 	ck_assert_uint_eq(jsl_history_use(h, f, 0).calls, 0);
@@ -216,4 +260,5 @@ SUITE_MAIN("history", shows_a_step_once_it_is_published,
 	   keeps_a_function_while_it_has_readers,
 	   shows_no_calls_of_another_owner_or_of_a_deleted_function,
 	   sums_instances_only_if_all_workers_have_answered,
+	   one_owner_cannot_fill_the_history, busy_owners_get_equal_shares,
 	   leaves_a_gap_for_a_function_beyond_its_room)

@@ -10,7 +10,9 @@
  * pending, and takes the answers of the leader and the workers. Readers see it once it is
  * published.
  *
- * A function takes memory only for 15 minutes after its last call or reader.
+ * A function takes memory only for 15 minutes after its last call or reader. The
+ * upper half of its id is its owner. When the history is full, the owner with the most
+ * functions loses its least recently used function to an owner with fewer.
  */
 
 #include "base/map.h"
@@ -63,7 +65,7 @@ void jsl_history_set_ended(struct jsl_history *h, uint64_t calls, uint64_t jobs)
 
 /**
  * The function @id was called. @use is copied, apart from its instances. If there is no
- * room, the step is unknown for all functions that are not watched.
+ * room, the step is unknown for all functions of its owner that are not watched.
  */
 void jsl_history_set_calls(struct jsl_history *h, struct jsl_key id,
 			   const struct jsl_history_use *use);
