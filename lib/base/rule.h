@@ -358,6 +358,7 @@ enum jsl_rule {
 	JSL_RULE_F3_BOTH,          /* both lists confirm during a change */
 	JSL_RULE_F3_OUTBOX,        /* a change waits for earlier FILEs */
 	JSL_RULE_F3_THROUGH,       /* a lagging report does not count */
+	JSL_RULE_F3_SCAN,          /* a change waits for new scans */
 	JSL_RULE_F3_LIVE,          /* a silent voter may have a last copy */
 	JSL_RULE_F4_HELD,          /* a job or version holds its files */
 	JSL_RULE_F4_PINNED,        /* a call pins its files */

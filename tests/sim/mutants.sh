@@ -401,6 +401,7 @@ F3|uploads|100|the next voters have each file
 F3_BOTH|uploads|100|both lists confirm during a change
 F3_OUTBOX|uploads|1|a change waits for earlier FILEs
 F3_THROUGH|uploads|100|a lagging report does not count
+F3_SCAN|uploads|1|a change waits for new scans
 F3_LIVE|uploads|1|a silent voter may have a last copy
 S34_CONFIRMED|uploads|100|a majority confirms an output
 S34_TIMEOUT|store_outputs|0|silent voters do not hang a job

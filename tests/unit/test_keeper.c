@@ -294,6 +294,46 @@ START_TEST(a_check_of_a_replaced_copy_is_void)
 }
 END_TEST
 
+START_TEST(a_scan_finds_missing_and_truncated_files)
+{
+	begin();
+	for (uint32_t file = 1; file <= 3; file++) {
+		ck_assert_int_eq(upload(KEY, file, 50), JSL_FILES_ADMITTED);
+		list(KEY, file, 50);
+	}
+	jsl_keeper_begin_scan(keeper);
+	ck_assert_uint_eq(jsl_keeper_end_scan(keeper, facts.now_us, -EMFILE), 0);
+	jsl_keeper_begin_scan(keeper);
+	jsl_keeper_seen(keeper, hash(1), 50);
+	jsl_keeper_seen(keeper, hash(2), 49);
+	ck_assert_int_eq(upload(KEY, 4, 50), JSL_FILES_ADMITTED);
+	ck_assert_uint_eq(jsl_keeper_end_scan(keeper, facts.now_us, 0), 2);
+	ck_assert(jsl_keeper_has(keeper, hash(1)) && jsl_keeper_has(keeper, hash(4)));
+	ck_assert(next() == 0 && health(3).lost == 2);
+	end();
+}
+END_TEST
+
+START_TEST(a_change_needs_a_scan_that_began_after_it)
+{
+	const struct jsl_service_voters change = {
+		.voters = {1, 2}, .n_voters = 2, .next = {1}, .n_next = 1};
+
+	begin();
+	ck_assert_int_eq(next(), 0);
+	jsl_keeper_begin_scan(keeper);
+	ck_assert_int_eq(jsl_registrar_set_voters(&registrar, facts.now_us, &change), 0);
+	ck_assert_int_eq(next(), 0);
+	(void)jsl_keeper_end_scan(keeper, facts.now_us, 0);
+	ck_assert(next() == 0 && !jsl_registrar_may_change(&registrar, facts.now_us, 0));
+	ck_assert(jsl_keeper_wants_scan(keeper));
+	jsl_keeper_begin_scan(keeper);
+	(void)jsl_keeper_end_scan(keeper, facts.now_us, 0);
+	ck_assert(next() == 0 && jsl_registrar_may_change(&registrar, facts.now_us, 0));
+	end();
+}
+END_TEST
+
 START_TEST(checks_are_slow_and_daily)
 {
 	begin();
@@ -387,5 +427,7 @@ SUITE_MAIN("keeper", unfinished_uploads_count, an_upload_counts_whoever_else_has
 	   all_files_and_their_number_have_bounds, a_full_key_may_replace_its_own_file,
 	   replacements_leave_room_for_other_keys, uploads_and_repairs_leave_the_reserve,
 	   a_cut_file_is_fetched_again, a_check_of_a_replaced_copy_is_void,
-	   checks_are_slow_and_daily, a_lacking_voter_deletes_nothing,
-	   a_whole_disk_is_repaired, lost_files_cause_little_work)
+	   a_scan_finds_missing_and_truncated_files,
+	   a_change_needs_a_scan_that_began_after_it, checks_are_slow_and_daily,
+	   a_lacking_voter_deletes_nothing, a_whole_disk_is_repaired,
+	   lost_files_cause_little_work)

@@ -144,6 +144,9 @@ int jsl_disk_set_aside(struct jsl_disk *d, const uint8_t *sha256, const char *di
  */
 int jsl_disk_list(struct jsl_disk *d, jsl_disk_done_fn *done, void *arg);
 
+/** As jsl_disk_list(), but without a sync, so the names may not be durable. */
+int jsl_disk_scan(struct jsl_disk *d, jsl_disk_done_fn *done, void *arg);
+
 /** Write the path of a file, whether it is there or not, and return @ret_path. */
 const char *jsl_disk_path(const struct jsl_disk *d, const uint8_t *sha256,
 			  char ret_path[JSL_DISK_PATH_MAX]);

@@ -19,6 +19,7 @@
 struct list {
 	struct jsl_disk__op op;
 	DIR *dir;
+	bool syncs;
 	struct jsl_disk_file files[BATCH_MAX];
 };
 
@@ -46,8 +47,8 @@ static bool open_dir(struct list *l)
 	l->dir = opendir(d->dir);
 	if (l->dir == NULL)
 		return errno != ENOENT && jsl_disk__fail(&l->op.error, "list");
-	return !d->durable || (jsl_disk__sync_dir(d->dir, &l->op.error) &&
-			       jsl_disk__sync_parent(d->dir, &l->op.error));
+	return !l->syncs || (jsl_disk__sync_dir(d->dir, &l->op.error) &&
+			     jsl_disk__sync_parent(d->dir, &l->op.error));
 }
 
 /* Returns false after the last entry. Entries that are no such files are left alone. */
@@ -102,15 +103,26 @@ static void deinit(struct jsl_disk__op *op)
 		(void)closedir(l->dir);
 }
 
-int jsl_disk_list(struct jsl_disk *d, jsl_disk_done_fn *done, void *arg)
+static int start(struct jsl_disk *d, bool syncs, jsl_disk_done_fn *done, void *arg)
 {
 	struct list *l = jsl_disk__op_new(d, sizeof(*l), run_batch, done, arg);
 
 	if (l == NULL)
 		return -ENOMEM;
+	l->syncs = syncs;
 	l->op.task.end = end_batch;
 	l->op.deinit = deinit;
 	l->op.result.files = l->files;
 	jsl_disk__op_start(&l->op);
 	return 0;
+}
+
+int jsl_disk_list(struct jsl_disk *d, jsl_disk_done_fn *done, void *arg)
+{
+	return start(d, d->durable, done, arg);
+}
+
+int jsl_disk_scan(struct jsl_disk *d, jsl_disk_done_fn *done, void *arg)
+{
+	return start(d, false, done, arg);
 }

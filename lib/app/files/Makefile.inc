@@ -7,5 +7,6 @@ files_sources = \
 	%D%/keeper.c %D%/keeper.h %D%/keeper_int.h \
 	%D%/keeper_leader.c \
 	%D%/keeper_room.c \
+	%D%/keeper_scan.c \
 	%D%/keeper_work.c \
 	%D%/registrar.c %D%/registrar.h

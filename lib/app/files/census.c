@@ -169,6 +169,17 @@ static uint32_t reporting(const struct jsl_registrar *r, uint64_t last_listing)
 	return set;
 }
 
+/* The members that have scanned their directories since the change began. */
+static uint32_t scanned(const struct jsl_registrar *r)
+{
+	uint32_t set = 0;
+
+	for (size_t i = 0; i < JSL_FILES_MEMBERS_MAX; i++)
+		if (r->members[i].scan >= r->last_scan || !JSL_RULE(F3_SCAN))
+			set |= UINT32_C(1) << i;
+	return set;
+}
+
 /* True if all live members are among @known. */
 static bool are_all(const struct jsl_registrar *r, uint64_t now_us, uint32_t known)
 {
@@ -205,7 +216,7 @@ static bool is_lost(const struct jsl_registrar *r, uint64_t now_us, uint32_t kno
 bool jsl_registrar_may_change(const struct jsl_registrar *r, uint64_t now_us,
 			      uint64_t last_listing)
 {
-	uint32_t known = reporting(r, last_listing);
+	uint32_t known = reporting(r, last_listing) & scanned(r);
 
 	if (!jsl_registrar__is_majority(known, r->next))
 		return false;

@@ -79,6 +79,7 @@ void jsl_keeper__arrived(struct jsl_keeper *k, struct jsl_keeper_entry *e, uint6
 	e->damaged = e->suspect = false;
 	e->disk_size = size;
 	e->checked_us = k->now_us;
+	e->seen_in = k->n_scans;
 	e->n_failures = 0;
 }
 

@@ -14,7 +14,8 @@
  * Otherwise it checks the file, or fetches it, and answers then.
  *
  * F2. It fetches the listed files that it lacks, and reports them to the leader. It
- * checks each listed file after a start, and then once a day.
+ * checks each listed file after a start, and then once a day. Frequent scans of the
+ * directory find the files that have vanished in between.
  *
  * F4. It keeps a file for an hour after it has found, received or confirmed it. It then
  * deletes an unlisted file, once it has applied a command that it asked for after that.
@@ -72,6 +73,18 @@ uint64_t jsl_keeper_deadline(const struct jsl_keeper *k);
 void jsl_keeper_suspect(struct jsl_keeper *k, uint64_t now_us, const uint8_t *sha256);
 /** True if the disk has the file, and no damage is known. */
 bool jsl_keeper_has(const struct jsl_keeper *k, const uint8_t *sha256);
+
+/** True if the leader waits for a scan of the directory that has not begun yet (F3). */
+bool jsl_keeper_wants_scan(const struct jsl_keeper *k);
+/** A scan begins. Scans come after jsl_keeper_start(), and one at a time. */
+void jsl_keeper_begin_scan(struct jsl_keeper *k);
+/** Reports a file that the scan has found. */
+void jsl_keeper_seen(struct jsl_keeper *k, const uint8_t *sha256, uint64_t size);
+/**
+ * The scan has ended with @err, which is 0 or a negative errno. Files that it has not
+ * seen count as damaged, unless memory or descriptors were short. Returns their number.
+ */
+uint64_t jsl_keeper_end_scan(struct jsl_keeper *k, uint64_t now_us, int err);
 
 /** An unfinished upload. The caller sets the first two fields, and zeros the rest. */
 struct jsl_keeper_upload {

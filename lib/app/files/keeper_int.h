@@ -6,13 +6,16 @@
  * Internals of the keeper. It has an entry for each file that is listed, on the disk or
  * asked for. An event changes the facts of an entry and calls jsl_keeper__settle(), which
  * puts the entry into the lines that follow from them. Each line is served from its
- * front, so no event looks at all files.
+ * front, so only a scan looks at all files.
  *
  *	keeper.c         entries, their lines, and the listed files
  *	keeper_work.c    actions and their ends
  *	keeper_leader.c  questions, reports and fences
  *	keeper_room.c    the admission of uploads
+ *	keeper_scan.c    scans of the directory
  */
+
+#include <errno.h>
 
 #include "app/files/keeper.h"
 #include "base/list.h"
@@ -52,6 +55,7 @@ struct jsl_keeper_entry {
 	uint64_t checked_us;	   /* when its hash was last right; 0: not in this life */
 	uint64_t question;	   /* the last one of this round; 0: none is open */
 	uint64_t told_round;	   /* the round in which it was reported as lacking */
+	uint64_t seen_in;	   /* n_scans when it was last known to be on the disk */
 	enum jsl_keeper_task task; /* that is under way, or 0 */
 	uint32_t n_failures;	   /* of fetches in a row */
 	uint32_t n_claims;
@@ -93,6 +97,12 @@ struct jsl_keeper {
 	bool told_no_room;
 	bool report_open;	       /* the leader has not acknowledged it */
 	uint64_t last_fence, fence_us; /* when the keeper may ask for a fence again */
+	/* keeper_scan.c */
+	uint64_t n_scans; /* that have begun */
+	struct jsl_keeper_scan {
+		uint64_t asked, begun, ended,
+			told; /* the leader's numbers in this round */
+	} scan;
 	/* keeper_room.c */
 	struct jsl_map accounts, claims;
 	struct jsl_list claims_by_age;
@@ -105,6 +115,12 @@ static inline bool jsl_keeper__lacks_room(const struct jsl_keeper *k)
 {
 	return (k->stats.no_room && k->sums.lacked.files > 0) ||
 	       (k->at_reserve && k->sums.on_disk.files > 0);
+}
+
+/* Such an error says nothing about the files. */
+static inline bool jsl_keeper__is_shortage(int err)
+{
+	return err == -ENOMEM || err == -EMFILE || err == -ENFILE;
 }
 
 #define jsl_keeper__entry_of(it, member) \

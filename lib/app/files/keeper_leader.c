@@ -93,10 +93,13 @@ static void send_report(struct jsl_keeper *k)
 	report.has.data = has;
 	for (size_t i = 0; i < REPORT_MAX && !jsl_list_empty(&k->untold); i++)
 		add_news(k, &report);
-	report.has_through = jsl_list_empty(&k->untold);
+	report.has_through = report.has_scan = jsl_list_empty(&k->untold);
 	report.through = k->through;
-	if (report.has_through)
+	report.scan = k->scan.ended;
+	if (report.has_through) {
 		k->told_through = k->through;
+		k->scan.told = k->scan.ended;
+	}
 	report.has_no_room = report.no_room = k->told_no_room = jsl_keeper__lacks_room(k);
 	k->report_open = true;
 	m.report = &report;
@@ -151,6 +154,7 @@ void jsl_keeper__tell_leader(struct jsl_keeper *k)
 {
 	if (k->round != 0 && !k->report_open &&
 	    (!jsl_list_empty(&k->untold) || k->told_through != k->through ||
+	     k->scan.told != k->scan.ended ||
 	     k->told_no_room != jsl_keeper__lacks_room(k)))
 		send_report(k);
 	if (jsl_keeper__fence_deadline(k) <= k->now_us)
@@ -175,6 +179,7 @@ static void begin_round(struct jsl_keeper *k, uint64_t round)
 	k->told_through = UINT64_MAX;
 	k->report_open = false;
 	k->fence_us = 0;
+	k->scan = (struct jsl_keeper_scan){0};
 	if (JSL_RULE(F2_ROUND))
 		jsl_list_splice(&k->untold, &k->told);
 }
@@ -188,6 +193,8 @@ void jsl_keeper_take(struct jsl_keeper *k, uint64_t now_us, const Store__ToKeepe
 		return;
 	if (m->acknowledges)
 		k->report_open = false;
+	if (m->has_scan)
+		k->scan.asked = m->scan;
 	if (m->question != NULL)
 		take_question(k, m->question);
 }

@@ -179,7 +179,7 @@ static void end_fetch(struct jsl_keeper *k, struct jsl_keeper_entry *e, uint64_t
 /* A damaged file stays until a good copy replaces it, because it may be the last one. */
 static void end_check(struct jsl_keeper *k, struct jsl_keeper_entry *e, int err)
 {
-	bool is_void = err == -ENOMEM || err == -EMFILE || err == -ENFILE;
+	bool is_void = jsl_keeper__is_shortage(err);
 	uint64_t pause_us = is_void ? VOID_PAUSE_US : CHECK_PAUSE_US;
 
 	k->n_checks--;
@@ -191,8 +191,8 @@ static void end_check(struct jsl_keeper *k, struct jsl_keeper_entry *e, int err)
 	if (err == 0) {
 		e->checked_us = k->now_us;
 	} else if (!is_void) {
+		k->stats.damaged += !e->damaged; /* a scan may have counted it */
 		e->damaged = true;
-		k->stats.damaged++;
 	} else if (e->question != 0) {
 		jsl_keeper__answer(k, e, STORE__FILE_ANSWER__KIND__MISSING);
 	}

@@ -133,6 +133,16 @@ static void take_answer(struct jsl_registrar *r, uint32_t member,
 
 /* ---- members ---- */
 
+static void ask_for_scan(const struct jsl_registrar *r,
+			 const struct jsl_registrar_member *to)
+{
+	Store__ToKeeper m = STORE__TO_KEEPER__INIT;
+
+	m.has_scan = true;
+	m.scan = r->last_scan;
+	send(r, to, &m);
+}
+
 void jsl_registrar_link_up(struct jsl_registrar *r, uint64_t id, uint64_t last_listing)
 {
 	struct jsl_registrar_member *member = id != 0 ? find_member(r, id) : NULL;
@@ -144,6 +154,8 @@ void jsl_registrar_link_up(struct jsl_registrar *r, uint64_t id, uint64_t last_l
 	member->needed = last_listing;
 	m.has_begins = m.begins = true;
 	send(r, member, &m);
+	if (r->next != 0)
+		ask_for_scan(r, member);
 	jsl_list_foreach (it, &r->questions)
 		ask(r, member, question_of(it));
 }
@@ -211,6 +223,11 @@ int jsl_registrar_set_voters(struct jsl_registrar *r, uint64_t now_us,
 		return err;
 	r->voters = enrol(r, now_us, v->voters, v->n_voters);
 	r->next = enrol(r, now_us, v->next, v->n_next);
+	if (r->next == 0)
+		return 0;
+	r->last_scan++;
+	for (size_t i = 0; i < JSL_FILES_MEMBERS_MAX; i++)
+		ask_for_scan(r, &r->members[i]);
 	return 0;
 }
 
@@ -238,6 +255,7 @@ int jsl_registrar_take(struct jsl_registrar *r, uint64_t from, const Store__From
 	if (m->report->has_through) {
 		member->has_reported = true;
 		member->through = m->report->through;
+		member->scan = m->report->has_scan ? m->report->scan : UINT64_MAX;
 	}
 	ack.has_acknowledges = ack.acknowledges = true;
 	send(r, member, &ack);

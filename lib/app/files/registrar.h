@@ -13,6 +13,7 @@
  *
  * F2, F3. The members report the listed files that they lack. Files with the same set of
  * such members form a group, so the counts and the check of a change look only at groups.
+ * For a change, a report counts only after its member has scanned its directory again.
  */
 
 #include <jsl/service.h>
@@ -60,9 +61,11 @@ struct jsl_registrar {
 		bool has_reported, no_room;
 		uint64_t through; /* its reports cover the listings up to this number */
 		uint64_t needed;  /* the last listing when its round began */
+		uint64_t scan; /* the last one that they cover; UINT64_MAX: it cannot scan
+				*/
 	} members[JSL_FILES_MEMBERS_MAX];
 	uint32_t voters, next; /* sets of members */
-	uint64_t last_round, last_question;
+	uint64_t last_round, last_question, last_scan;
 	struct jsl_list questions;
 	struct jsl_map lacked; /* the files that some member lacks */
 	struct jsl_list groups;

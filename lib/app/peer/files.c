@@ -2,7 +2,7 @@
 /*
  * The files of a voter on a real loop; see files.h. The keeper steps once in a pass of
  * the loop, however many events it has got. A tick notices what no event reports: room
- * that an operator has made, and the end of a recovery.
+ * that an operator has made, files that have vanished, and the end of a recovery.
  */
 
 #include "config.h"
@@ -23,6 +23,10 @@
 #include "base/clock.h"
 #include "base/util.h"
 
+/* The pause between two scans grows with the directory, so their load is bounded. */
+#define SCAN_PAUSE_US	       UINT64_C(5000000)
+#define SCAN_PAUSE_PER_FILE_US 1000
+
 /* An action of the keeper that is under way. */
 struct task {
 	struct peer_files *files; /* NULL: the place is free */
@@ -37,7 +41,8 @@ struct peer_files {
 	struct files_log log;
 	struct event *step, *timer, *tick;
 	uint64_t timer_us; /* when it fires; UINT64_MAX: never */
-	bool listing, started, measuring;
+	uint64_t scan_us;  /* when the next periodic scan is due */
+	bool listing, started, measuring, scanning;
 	struct task tasks[JSL_KEEPER_ACTIONS_MAX];
 	char aside[DAEMON_PATH_MAX]; /* damaged-BOOT */
 };
@@ -57,6 +62,42 @@ static struct jsl_keeper_facts facts_of(const struct peer_files *f)
 void peer_files_poll(struct peer_files *f)
 {
 	event_active(f->step, EV_TIMEOUT, 0);
+}
+
+/* ---- scans (F2) ---- */
+
+static void plan_scan(struct peer_files *f)
+{
+	uint64_t n_files = jsl_keeper_stats(f->opts.keeper).on_disk.files;
+
+	f->scan_us = jsl_now_us() + SCAN_PAUSE_US + n_files * SCAN_PAUSE_PER_FILE_US;
+}
+
+static void on_scanned(void *arg, const struct jsl_disk_result *result)
+{
+	struct peer_files *f = arg;
+	uint64_t n_lost;
+
+	for (size_t i = 0; i < result->n_files; i++)
+		jsl_keeper_seen(f->opts.keeper, result->files[i].sha256,
+				result->files[i].size);
+	if (result->more)
+		return;
+	f->scanning = false;
+	n_lost = jsl_keeper_end_scan(f->opts.keeper, jsl_now_us(), result->err);
+	files_log_scan(&f->log, n_lost, result->why);
+	plan_scan(f);
+	peer_files_poll(f);
+}
+
+static void scan_if_due(struct peer_files *f, uint64_t now_us)
+{
+	if (!f->started || f->scanning ||
+	    (now_us < f->scan_us && !jsl_keeper_wants_scan(f->opts.keeper)))
+		return;
+	f->scanning = jsl_disk_scan(f->disk, on_scanned, f) == 0;
+	if (f->scanning)
+		jsl_keeper_begin_scan(f->opts.keeper);
 }
 
 /* ---- the actions of the keeper ---- */
@@ -137,6 +178,7 @@ static void on_step(evutil_socket_t fd, short what, void *arg)
 
 	(void)fd;
 	(void)what;
+	scan_if_due(f, facts.now_us);
 	while (jsl_keeper_next(f->opts.keeper, &facts, &action))
 		start_task(f, &action);
 	err = jsl_keeper_error(f->opts.keeper);
@@ -170,6 +212,7 @@ static void on_listed(void *arg, const struct jsl_disk_result *result)
 		jsl_keeper_start(f->opts.keeper, now_us);
 	else
 		files_log_unlisted(&f->log, result->why);
+	plan_scan(f);
 	peer_files_poll(f);
 }
 

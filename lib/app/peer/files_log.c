@@ -68,6 +68,17 @@ void files_log_unlisted(struct files_log *l, const char *why)
 		LOG(l, ERROR, "this peer keeps no files until it can list them: %s", why);
 }
 
+void files_log_scan(struct files_log *l, uint64_t n_lost, const char *why)
+{
+	if (why != NULL && may_log(&l->errors, 1))
+		LOG(l, ERROR, "a scan of the stored files has failed: %s", why);
+	if (n_lost > 0 && may_log(&l->damage, DAMAGE_LINES))
+		LOG(l, WARN,
+		    "%" PRIu64
+		    " stored file%s vanished or changed in size. Check the disk",
+		    n_lost, n_lost > 1 ? "s have" : " has");
+}
+
 void files_log_upload(struct files_log *l, const char *why)
 {
 	if (may_log(&l->errors, 1))

@@ -29,6 +29,8 @@ void files_log_action(struct files_log *l, const struct jsl_keeper_action *actio
 		      int err, const char *why);
 /** The directory cannot be listed. */
 void files_log_unlisted(struct files_log *l, const char *why);
+/** A scan has missed @n_lost files. @why is a sentence about its error, or NULL. */
+void files_log_scan(struct files_log *l, uint64_t n_lost, const char *why);
 /** An upload has failed at the disk. */
 void files_log_upload(struct files_log *l, const char *why);
 /** Call this once a second. It logs where a repair or a lack of room begins and ends. */

@@ -1,9 +1,11 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
 # F2 with real voters: one is killed in an upload, one loses its disk, and one has a damaged file.
+# Then files vanish under running voters, also just before a change of the voters (F3).
 . "$(dirname "$0")/copies.sh"
 
 cluster_init 3 'runner { slots = 1 archive = false }'
+sed -i '/^gateway/s/}/change-voters = true }/' "$conf"
 for i in 1 2 3; do peer_start $i; done
 gateway_start
 make_file large 3000000
@@ -43,3 +45,18 @@ wait_for "too few copies" health_says '^files_incomplete: Some voter lacks 2 fil
 peer_start 3
 wait_for "health" is_well
 for file in large small; do has_copy 3 $file || fail "the cluster is well, but voter 3 lacks $file"; done
+
+echo "a running voter notices a deleted and a truncated file"
+rm -f "$(copy_at 1 large)"
+chmod u+w "$(copy_at 1 small)"
+truncate -s 50 "$(copy_at 1 small)"
+for file in large small; do wait_for "the repair of $file" has_copy 1 $file; done
+wait_for "a line about the loss" logs 1 "vanished or changed in size"
+wait_for "health" is_well
+
+echo "the last holder is removed only after the others have its files again"
+rm -rf "$dir"/data/peer-[12]/files
+"$JSL_BIN/jsl-client" -g "$url" voters remove 3
+for i in 1 2; do
+	for file in large small; do has_copy $i $file || fail "voter $i lacks $file"; done
+done

@@ -38,7 +38,7 @@ extern struct world {
 		enum copy copies[FILES];
 		uint64_t kept_until[FILES]; /* F4 forbids a deletion before that */
 		bool is_aside[FILES];
-		bool failed;
+		bool failed, scanning;
 		uint64_t full_until;
 		uint64_t busy_until; /* no work on files ends before that */
 		struct jsl_keeper_upload uploads[UPLOADS_MAX];

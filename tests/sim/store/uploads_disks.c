@@ -112,11 +112,33 @@ static void on_done(struct sim_node *n, const struct sim_event *ev)
 	jsl_keeper_done(keeper_of(n), sim_time(n).now_us, a, err);
 }
 
+static void on_rescanned(struct sim_node *n, const struct sim_event *ev)
+{
+	(void)ev;
+	DISK(n->id)->scanning = false;
+	(void)jsl_keeper_end_scan(keeper_of(n), sim_time(n).now_us, 0);
+}
+
+/* The scan misses all files that arrive while it runs. */
+static void rescan(struct sim_node *n)
+{
+	struct file_disk *d = DISK(n->id);
+
+	d->scanning = true;
+	jsl_keeper_begin_scan(keeper_of(n));
+	for (size_t file = 0; file < FILES; file++)
+		if (d->copies[file] == GOOD || d->copies[file] == DAMAGED)
+			jsl_keeper_seen(keeper_of(n), file_hash(file), file_size(file));
+	after_work(n, MS(2), (struct sim_event){.fn = on_rescanned});
+}
+
 static void poll(struct sim_node *n)
 {
 	struct jsl_keeper_facts facts = facts_of(n);
 	struct jsl_keeper_action a;
 
+	if (!DISK(n->id)->scanning && jsl_keeper_wants_scan(keeper_of(n)))
+		rescan(n);
 	while (jsl_keeper_next(keeper_of(n), &facts, &a)) {
 		if (a.task == JSL_KEEPER_DELETE || a.task == JSL_KEEPER_SET_ASIDE)
 			rules_removing(n, file_of(a.sha256));
@@ -219,6 +241,7 @@ static void on_scanned(struct sim_node *n, const struct sim_event *ev)
 
 static void started(struct sim_node *n)
 {
+	DISK(n->id)->scanning = false;
 	memset(DISK(n->id)->uploads, 0, sizeof(DISK(n->id)->uploads));
 	after_work(n, sim_between(0, MS(100)), (struct sim_event){.fn = on_scanned});
 }

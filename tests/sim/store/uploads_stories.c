@@ -225,6 +225,18 @@ static void the_last_copy_is_not_removed(void)
 	AWAIT(20000, world.change_end == JSL_NODE_CHANGE_DONE && has(1, 1) && has(3, 1));
 }
 
+static void a_change_notices_vanished_copies(void)
+{
+	upload(world.voters, 1);
+	pass(1000);
+	world.unbounded = true;
+	disk_damage(1, 1, VANISHED);
+	disk_damage(3, 1, VANISHED);
+	change_voters(JSL_NODE_REMOVE_VOTER, 2);
+	AWAIT(20000, world.change_end == JSL_NODE_CHANGE_DONE);
+	EXPECT(has(1, 1) && has(3, 1));
+}
+
 /* ---- F4 ---- */
 
 /* Uploads file 1, and waits until 100 ms before its UNLIST. */
@@ -359,6 +371,7 @@ static const struct story {
 	STORY(a_change_waits_for_a_file_in_the_outbox),
 	STORY(a_shut_journal_is_no_lack_of_files),
 	STORY(the_last_copy_is_not_removed),
+	STORY(a_change_notices_vanished_copies),
 	STORY(a_job_overtakes_the_unlisting),
 	STORY(an_upload_overtakes_the_unlisting),
 	STORY(a_call_keeps_its_file),
