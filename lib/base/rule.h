@@ -377,6 +377,7 @@ enum jsl_rule {
 	JSL_RULE_F4_LEAVING,       /* no confirmation during a deletion */
 	JSL_RULE_F4_DELETE,        /* a voter deletes unlisted files */
 	JSL_RULE_F4_ASIDE,         /* an accepted loss sets files aside */
+	JSL_RULE_F8_WITHDRAWN,     /* an eviction ends confirmations */
 };
 /* clang-format on */
 

@@ -427,6 +427,7 @@ F4_RELISTED|uploads|100|a file that is listed again stays
 F4_LEAVING|uploads|100|no confirmation during a deletion
 F4_DELETE|uploads|100|a voter deletes unlisted files
 F4_ASIDE|uploads|1|an accepted loss sets files aside
+F8_WITHDRAWN|uploads|1|an eviction ends confirmations
 ROWS
 }
 

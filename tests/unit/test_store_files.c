@@ -111,6 +111,8 @@ static uint64_t charged_after_snapshot(size_t owner)
 	ck_assert_int_eq(jsl_state_init(&st, 1), 0);
 	ck_assert_int_eq(jsl_state_load(&st, jsl_store_bytes(snapshot)), 0);
 	jsl_state_check(&st);
+	ck_assert_uint_eq(st.listings.evictable_usage.bytes,
+			  state()->listings.evictable_usage.bytes);
 	bytes = jsl_state_charged_files(jsl_order_get(&st.owners, world.owners[owner]))
 			.bytes;
 	jsl_state_deinit(&st);
@@ -141,6 +143,94 @@ START_TEST(s22_no_other_key_keeps_the_room_full)
 	PASS(HOUR_MS + 5000);
 	check_upload(ONE, 9, CODE(OK));
 	check_upload(ONE, 1, CODE(QUOTA));
+	sim_deinit();
+}
+END_TEST
+
+static void begin_with_quota(uint64_t bytes, uint32_t format)
+{
+	world_init(1, HOUR_MS);
+	world_set_quota(bytes);
+	sim.format = format;
+	clients_begin();
+}
+
+/* Unlike adding(), this passes the admission of the voters as ONE. */
+static Store__Code upload(size_t file)
+{
+	Store__Code code;
+
+	for_each_peer(id, world.voters) disk_receive(id, ONE, file, 0, false);
+	PASS(1);
+	code = sim_await(draft_file(KIND(ADD_FILE), ONE, file), 0)->code;
+	PASS(300);
+	return code;
+}
+
+static void deploy_and_drop(size_t file)
+{
+	ck_assert_int_eq(upload(file), CODE(OK));
+	EXPECT(draft_naming(KIND(DEPLOY), ONE, file, 1), OK);
+	EXPECT(named(KIND(DELETE_FUNCTION), "one", "one"), OK);
+	PASS(100);
+}
+
+START_TEST(f8_evicts_only_what_an_upload_needs)
+{
+	begin_with_quota(file_size(9), JSL_STORE_FORMAT);
+	ck_assert_int_eq(upload(1), CODE(OK));
+	deploy_and_drop(3);
+	deploy_and_drop(4);
+	PASS(HOUR_MS / 4);
+	ck_assert(is_listed(3));
+	ck_assert_int_eq(upload(2), CODE(OK));
+	ck_assert(is_listed(1) && !is_listed(3) && is_listed(4));
+	for_each_peer(id, world.voters) ck_assert_int_eq(DISK(id)->copies[3], NO_COPY);
+	ck_assert_int_eq(upload(4), CODE(OK)); /* this renews its hour */
+	ck_assert_int_eq(upload(3), CODE(QUOTA));
+	sim_deinit();
+}
+END_TEST
+
+START_TEST(f8_spares_the_file_of_a_running_call)
+{
+	struct outcome call;
+
+	begin_with_quota(file_size(9), JSL_STORE_FORMAT);
+	deploy_and_drop(5);
+	ck_assert_uint_eq(charged_after_snapshot(ONE), file_size(5));
+	send_rpc(draft_naming(KIND(CALL), ONE, 5, 3000), &call);
+	PASS(100);
+	ck_assert_int_eq(upload(6), CODE(OK));
+	ck_assert(is_listed(5));
+	PASS(4000);
+	ck_assert(call.done && call.code == CODE(OK) && !is_listed(5));
+	sim_deinit();
+}
+END_TEST
+
+START_TEST(f8_waits_for_a_backup_with_a_limited_excess)
+{
+	struct outcome backup;
+
+	begin_with_quota(file_size(9), JSL_STORE_FORMAT);
+	send_waiting(sim_draft(KIND(KEEP_FILES), NULL), &backup);
+	deploy_and_drop(7);
+	deploy_and_drop(8);
+	ck_assert_int_eq(upload(6), CODE(QUOTA));
+	ck_assert(is_listed(7) && is_listed(8));
+	sim_crash(&sim.nodes[NODES - 1]);
+	PASS(HOUR_MS / 2);
+	ck_assert(!is_listed(7) && is_listed(8));
+	sim_deinit();
+}
+END_TEST
+
+START_TEST(f8_evicts_nothing_while_a_voter_runs_0_3)
+{
+	begin_with_quota(file_size(9), JSL_STORE_FORMAT_0_3);
+	deploy_and_drop(5);
+	ck_assert_int_eq(upload(6), CODE(QUOTA));
 	sim_deinit();
 }
 END_TEST
@@ -230,6 +320,27 @@ static Store__Listing listing(uint32_t file)
 	return m;
 }
 
+START_TEST(f8_an_unlist_spares_a_later_upload)
+{
+	Store__Listing first = STORE__LISTING__INIT, later;
+	struct jsl_state_listing *l;
+	struct jsl_state st;
+
+	first.sha256 = jsl_files_message(file_hash(1), 0).sha256;
+	first.keep_until_at = 10;
+	first.dropped = true;
+	later = first;
+	later.keep_until_at = 20;
+	ck_assert_int_eq(jsl_state_init(&st, 1), 0);
+	ck_assert_int_eq(jsl_state_add_listing(&st, &later, &l), 0);
+	ck_assert_int_eq(jsl_state_remove_listing(&st, &first), 0);
+	ck_assert_uint_eq(st.listings.usage.files, 1);
+	ck_assert_int_eq(jsl_state_remove_listing(&st, &later), 0);
+	ck_assert_uint_eq(st.listings.usage.files, 0);
+	jsl_state_deinit(&st);
+}
+END_TEST
+
 START_TEST(many_listings_pass_a_snapshot_and_a_restore)
 {
 	struct jsl_restored restored;
@@ -276,7 +387,11 @@ END_TEST
 
 SUITE_MAIN("files of the store", a_file_is_only_its_owners, the_leader_checks_the_bounds,
 	   s22_no_other_key_keeps_the_room_full, a_file_that_the_voters_lack_is_refused,
-	   s17_files_wait_for_the_format, f3_a_cluster_without_files_waits_for_no_report,
+	   f8_an_unlist_spares_a_later_upload, f8_evicts_only_what_an_upload_needs,
+	   f8_spares_the_file_of_a_running_call,
+	   f8_waits_for_a_backup_with_a_limited_excess,
+	   f8_evicts_nothing_while_a_voter_runs_0_3, s17_files_wait_for_the_format,
+	   f3_a_cluster_without_files_waits_for_no_report,
 	   a_deleted_key_goes_with_its_last_file,
 	   many_listings_pass_a_snapshot_and_a_restore,
 	   a_malformed_listing_stops_the_voter)

@@ -7,10 +7,13 @@
 
 #include "app/files/bounds.h"
 #include "base/siphash.h"
+#include "base/util.h"
 
 #define KEY_PART      4 /* a key may use a quarter */
 #define STUDENT_PART  32
 #define STUDENTS_PART 2 /* they add files only while all files use less */
+
+#define DISCOUNT_FILES 16 /* for uploads at the same time */
 
 #define UNUSED_GO "Files that no job or function names go an hour after their upload"
 
@@ -81,6 +84,26 @@ enum jsl_files_verdict jsl_files_admit(const struct jsl_files_bounds *b, uint64_
 	if (owner != JSL_FILES_ADMIN && !fits_key(b, size, own, ret_refusal))
 		return JSL_FILES_QUOTA;
 	return fits_all(b, size, all, ret_refusal) ? JSL_FILES_ADMITTED : JSL_FILES_FULL;
+}
+
+bool jsl_files_are_exceeded(const struct jsl_files_bounds *b, uint64_t owner,
+			    struct jsl_files_usage own, struct jsl_files_usage all)
+{
+	if (all.bytes > b->all_bytes || all.files > b->all_files)
+		return true;
+	return owner != JSL_FILES_ADMIN && (own.bytes > b->all_bytes / KEY_PART ||
+					    own.files > b->all_files / KEY_PART);
+}
+
+struct jsl_files_usage jsl_files_discount(const struct jsl_files_bounds *b,
+					  struct jsl_files_usage used,
+					  struct jsl_files_usage evictable)
+{
+	uint64_t max_bytes = jsl_min(b->file_bytes, b->all_bytes / KEY_PART);
+
+	used.files -= jsl_min(evictable.files, DISCOUNT_FILES);
+	used.bytes -= jsl_min(evictable.bytes, max_bytes);
+	return used;
 }
 
 /* True if one more file of @size bytes keeps @used within that @part of the bounds. */

@@ -84,6 +84,18 @@ enum jsl_files_verdict jsl_files_admit_handed_in(const struct jsl_files_bounds *
 						 struct jsl_files_usage all,
 						 struct jsl_files_refusal *ret_refusal);
 
+/** True if @own exceeds the quota of @owner, or @all exceeds the limits of all files. */
+bool jsl_files_are_exceeded(const struct jsl_files_bounds *b, uint64_t owner,
+			    struct jsl_files_usage own, struct jsl_files_usage all);
+
+/**
+ * The part of @used that counts for an admission, if it includes the @evictable files
+ * (F8). The discount is limited, because an eviction may have to wait.
+ */
+struct jsl_files_usage jsl_files_discount(const struct jsl_files_bounds *b,
+					  struct jsl_files_usage used,
+					  struct jsl_files_usage evictable);
+
 /** So many minutes of the rules, in microseconds. */
 static inline uint64_t jsl_files_minutes(const struct jsl_files_bounds *b, uint64_t n)
 {

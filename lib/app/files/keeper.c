@@ -97,6 +97,7 @@ void jsl_keeper__set_fate(struct jsl_keeper *k, struct jsl_keeper_entry *e,
 void jsl_keeper__keep(struct jsl_keeper *k, struct jsl_keeper_entry *e)
 {
 	e->kept_until_us = k->now_us + jsl_keeper__minutes(k, 60);
+	e->evicted = false;
 	jsl_keeper__set_fate(k, e, FATE_KEPT);
 }
 
@@ -274,6 +275,19 @@ void jsl_keeper_unlist(struct jsl_keeper *k, uint64_t now_us, const uint8_t *sha
 		return;
 	e->listed = e->inherited = false;
 	e->n_failures = 0;
+	jsl_keeper__settle(k, e);
+}
+
+/* A claim is an upload that is about to be listed, and its owner pays for the file. */
+void jsl_keeper_evict(struct jsl_keeper *k, const uint8_t *sha256)
+{
+	struct jsl_keeper_entry *e = jsl_keeper__find(k, sha256);
+
+	if (e == NULL || e->n_claims > 0)
+		return;
+	e->evicted = true;
+	k->fence_us = 0;
+	jsl_keeper__set_fate(k, e, FATE_NONE);
 	jsl_keeper__settle(k, e);
 }
 

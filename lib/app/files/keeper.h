@@ -19,6 +19,7 @@
  *
  * F4. It keeps a file for an hour after it has found, received or confirmed it. It then
  * deletes an unlisted file, once it has applied a command that it asked for after that.
+ * An eviction ends that hour early (F8).
  */
 
 #include "app/files/bounds.h"
@@ -149,6 +150,8 @@ void jsl_keeper_list(struct jsl_keeper *k, uint64_t now_us, uint64_t owner,
 		     const uint8_t *sha256, uint64_t size);
 /** A command has unlisted the file for its last owner. */
 void jsl_keeper_unlist(struct jsl_keeper *k, uint64_t now_us, const uint8_t *sha256);
+/** That command was an eviction, so the disk space of the file is needed now. */
+void jsl_keeper_evict(struct jsl_keeper *k, const uint8_t *sha256);
 /** A snapshot replaces the state. List its files next. */
 void jsl_keeper_unlist_all(struct jsl_keeper *k, uint64_t now_us);
 /** The keeper was told all listings up to @number. */

@@ -61,6 +61,7 @@ struct jsl_keeper_entry {
 	uint32_t n_claims;
 	bool listed, present, damaged, suspect;
 	bool replaced;	/* by an upload, since its task began */
+	bool evicted;	/* its hour has ended early */
 	bool inherited; /* it was found after an accepted loss */
 	/* what follows from them */
 	enum jsl_keeper_work work;

@@ -116,6 +116,14 @@ static void move_all(struct jsl_keeper *k, enum jsl_keeper_fate from,
 				     to);
 }
 
+static bool has_evicted(const struct jsl_keeper *k, enum jsl_keeper_fate fate)
+{
+	jsl_list_foreach (it, &k->fate[fate])
+		if (jsl_keeper__entry_of(it, in_fate)->evicted)
+			return true;
+	return false;
+}
+
 uint64_t jsl_keeper__fence_deadline(const struct jsl_keeper *k)
 {
 	if (k->round == 0 || k->lacking ||
@@ -139,13 +147,17 @@ static void ask_for_fence(struct jsl_keeper *k)
 	k->fence_us = k->now_us + jsl_keeper__minutes(k, 1) / 6;
 	m.has_fence = true;
 	m.fence = k->last_fence;
+	m.has_evicts = m.evicts = has_evicted(k, FATE_FENCED);
 	send(k, &m);
 }
 
 void jsl_keeper_take_fence(struct jsl_keeper *k, uint64_t fence)
 {
-	if (fence == k->last_fence || !JSL_RULE(F4_OWN_FENCE))
-		move_all(k, FATE_FENCED, FATE_DOOMED);
+	if (fence != k->last_fence && JSL_RULE(F4_OWN_FENCE))
+		return;
+	move_all(k, FATE_FENCED, FATE_DOOMED);
+	if (has_evicted(k, FATE_NEEDLESS))
+		k->fence_us = 0;
 }
 
 /* ---- rounds ---- */

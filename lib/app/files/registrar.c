@@ -131,6 +131,20 @@ static void take_answer(struct jsl_registrar *r, uint32_t member,
 	}
 }
 
+/* F8. @member is about to delete files that it may have confirmed recently. A new
+ * confirmation saves such a file from that deletion. */
+static void ask_again(struct jsl_registrar *r, const struct jsl_registrar_member *member)
+{
+	jsl_list_foreach (it, &r->questions) {
+		struct jsl_files_question *q = question_of(it);
+
+		if ((q->confirmed & bit_of(r, member)) == 0)
+			continue;
+		withdraw(q, bit_of(r, member));
+		ask(r, member, q);
+	}
+}
+
 /* ---- members ---- */
 
 static void ask_for_scan(const struct jsl_registrar *r,
@@ -249,6 +263,8 @@ int jsl_registrar_take(struct jsl_registrar *r, uint64_t from, const Store__From
 		return 0;
 	if (m->answer != NULL)
 		take_answer(r, bit_of(r, member), m->answer);
+	if (m->evicts && JSL_RULE(F8_WITHDRAWN))
+		ask_again(r, member);
 	if (m->report == NULL)
 		return 0;
 	member->no_room = m->report->no_room;

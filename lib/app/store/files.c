@@ -5,6 +5,19 @@
 
 #define UNLIST_MAX 256 /* listings of one command */
 
+struct jsl_files_usage jsl_store__own_files(const struct jsl_store *s,
+					    const struct jsl_state_owner *owner)
+{
+	return jsl_files_discount(&s->opts.files, jsl_state_charged_files(owner),
+				  owner->evictable);
+}
+
+struct jsl_files_usage jsl_store__all_files(const struct jsl_store *s)
+{
+	return jsl_files_discount(&s->opts.files, s->state.listings.usage,
+				  s->state.listings.evictable_usage);
+}
+
 /* ---- the keeper ---- */
 
 static void send_for_keeper(void *arg, const Store__FromKeeper *from)
@@ -28,9 +41,9 @@ static void usage(void *arg, uint64_t number, struct jsl_files_usage *ret_own,
 	const struct jsl_store *s = arg;
 	const struct jsl_state_owner *owner = jsl_order_get(&s->state.owners, number);
 
-	*ret_own = owner != NULL ? jsl_state_charged_files(owner)
+	*ret_own = owner != NULL ? jsl_store__own_files(s, owner)
 				 : (struct jsl_files_usage){0};
-	*ret_all = s->state.listings.usage;
+	*ret_all = jsl_store__all_files(s);
 }
 
 struct jsl_keeper *jsl_store__keeper_new(struct jsl_store *s)
@@ -57,6 +70,8 @@ static void on_listing(void *arg, const struct jsl_state_listing *l, bool added)
 		jsl_keeper_set_through(s->keeper, s->state.listings.last_number);
 	} else if (f->n_listings == 1 || !JSL_RULE(F4_SHARED)) {
 		jsl_keeper_unlist(s->keeper, s->time.now_us, f->sha256);
+		if (l->dropped && l->keep_until_at > s->state.now_at)
+			jsl_keeper_evict(s->keeper, f->sha256);
 		if (s->session.number != 0)
 			jsl_registrar_unlist(&s->session.files.registrar, f->sha256);
 	}
@@ -227,35 +242,109 @@ static uint64_t unlist_at(const struct jsl_store *s, uint64_t idle_at)
 }
 
 /* One UNLIST is in the outbox at a time. */
+static bool may_unlist(const struct jsl_store *s)
+{
+	return !jsl_store__is_unlisting(&s->state) &&
+	       (s->session.rpcs.n_keeping == 0 || !JSL_RULE(S18_KEEP));
+}
+
 static uint64_t unlist_due(const struct jsl_store *s)
 {
 	const struct jsl_state_listing *l =
 		jsl_state_first_listing(&s->state, JSL_STATE_IDLE);
 
-	if (l == NULL || jsl_store__is_unlisting(&s->state) || !JSL_RULE(F4_UNLIST))
-		return UINT64_MAX;
-	if (s->session.rpcs.n_keeping > 0 && JSL_RULE(S18_KEEP))
+	if (l == NULL || !may_unlist(s) || !JSL_RULE(F4_UNLIST))
 		return UINT64_MAX;
 	return unlist_at(s, l->idle_at);
 }
 
-static void unlist(struct jsl_store *s)
+/* Appends the command for the listings that are in the phase UNLISTING. */
+static void append_unlist(struct jsl_store *s)
 {
 	Store__Listing each[UNLIST_MAX], *list[UNLIST_MAX];
 	Store__Command c = STORE__COMMAND__INIT;
-	struct jsl_state_listing *l;
 
 	c.kind = STORE__COMMAND__KIND__UNLIST;
 	c.listings = list;
-	while (c.n_listings < UNLIST_MAX &&
-	       (l = jsl_state_first_listing(&s->state, JSL_STATE_IDLE)) != NULL &&
-	       unlist_at(s, l->idle_at) <= jsl_store__now(s)) {
-		each[c.n_listings] = jsl_state_listing_message(l);
+	jsl_list_foreach (it, &s->state.listings.phases[JSL_STATE_UNLISTING]) {
+		each[c.n_listings] = jsl_state_listing_message(
+			jsl_container_of(it, struct jsl_state_listing, in_phase));
 		list[c.n_listings] = &each[c.n_listings];
 		c.n_listings++;
-		jsl_state_begin_unlisting(&s->state, l);
 	}
 	jsl_store__append(s, &c, NULL);
+}
+
+static void unlist_idle(struct jsl_store *s)
+{
+	for (size_t n = 0; n < UNLIST_MAX; n++) {
+		struct jsl_state_listing *l =
+			jsl_state_first_listing(&s->state, JSL_STATE_IDLE);
+
+		if (l == NULL || unlist_at(s, l->idle_at) > jsl_store__now(s))
+			break;
+		jsl_state_begin_unlisting(&s->state, l);
+	}
+	append_unlist(s);
+}
+
+/* ---- eviction (F8) ---- */
+
+static uint64_t evict_due(const struct jsl_store *s)
+{
+	const struct jsl_store_files *f = &s->session.files;
+
+	if (jsl_list_empty(&s->state.listings.evictable) || !may_unlist(s))
+		return UINT64_MAX;
+	return f->seen_changes != s->state.listings.n_changes ? jsl_store__now(s)
+							      : f->evict_at;
+}
+
+/* A call or a backup that a gateway repeats needs no file that was listed after it. */
+static bool is_protected(const struct jsl_store *s, const struct jsl_state_listing *l)
+{
+	return l->n_pins > 0 || (l->listed_at <= s->session.files.kept_at &&
+				 jsl_store__now(s) < unlist_at(s, 0));
+}
+
+/* Begins to unlist files of one owner, until the limits hold. Returns their number. */
+static size_t choose_evictions(struct jsl_store *s)
+{
+	struct jsl_files_usage own = {0}, all = s->state.listings.usage;
+	const struct jsl_state_owner *owner = NULL;
+	size_t n = 0;
+
+	jsl_list_foreach (it, &s->state.listings.evictable) {
+		struct jsl_state_listing *l =
+			jsl_container_of(it, struct jsl_state_listing, in_evictable);
+
+		if (n == 0) {
+			owner = l->owner;
+			own = jsl_state_charged_files(owner);
+		}
+		if (l->owner != owner || is_protected(s, l) ||
+		    !jsl_files_are_exceeded(&s->opts.files, owner->key->number, own, all))
+			continue;
+		jsl_files_count(&own, l->file->size, -1);
+		jsl_files_count(&all, l->file->size, -1);
+		jsl_state_begin_unlisting(&s->state, l);
+		if (++n == UNLIST_MAX)
+			break;
+	}
+	return n;
+}
+
+static void evict(struct jsl_store *s)
+{
+	struct jsl_store_files *f = &s->session.files;
+	uint64_t protected_until = unlist_at(s, 0);
+
+	if (choose_evictions(s) > 0) {
+		append_unlist(s);
+		return;
+	}
+	f->seen_changes = s->state.listings.n_changes;
+	f->evict_at = protected_until > jsl_store__now(s) ? protected_until : UINT64_MAX;
 }
 
 /* ---- time ---- */
@@ -265,7 +354,9 @@ void jsl_store__files_advance(struct jsl_store *s)
 	check_change(s);
 	jsl_state_age_listings(&s->state, jsl_store__now(s));
 	if (unlist_due(s) <= jsl_store__now(s))
-		unlist(s);
+		unlist_idle(s);
+	if (evict_due(s) <= jsl_store__now(s))
+		evict(s);
 }
 
 uint64_t jsl_store__files_due(const struct jsl_store *s)
@@ -278,5 +369,6 @@ uint64_t jsl_store__files_due(const struct jsl_store *s)
 			      ? jsl_registrar_deadline(&f->registrar, s->time.now_us)
 			      : UINT64_MAX;
 
+	at = jsl_min(at, evict_due(s));
 	return us == UINT64_MAX ? at : jsl_min(at, us / 1000 + 1 - s->outbox.zero_ms);
 }

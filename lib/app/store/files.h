@@ -11,6 +11,9 @@
  *
  * F4. The leader unlists a file a minute after its hour or its last use has ended. It
  * unlists none in the first minute of a session, in which gateways repeat their calls.
+ *
+ * F8. An upload is admitted as if the files of dropped versions were gone. The leader
+ * then evicts as many of them as the limits require.
  */
 
 #include "app/files/registrar.h"
@@ -25,6 +28,9 @@ struct jsl_store_files {
 	struct jsl_list outputs; /* of runs that wait for the voters; the oldest first */
 	bool has_news;		 /* for their questions */
 	uint64_t kept_at;	 /* no file is unlisted within a minute after it */
+	/* When to look for files to evict, unless the listings change earlier. */
+	uint64_t evict_at;
+	uint64_t seen_changes;
 	struct jsl_store_change {
 		uint64_t number;       /* as in struct jsl_service_voters */
 		uint64_t ticket;       /* of the last FILE before it began */
@@ -40,6 +46,11 @@ struct jsl_keeper *jsl_store__keeper_new(struct jsl_store *s);
 /** Tells the keeper the files of a new state, and then each change. */
 void jsl_store__observe_files(struct jsl_store *s);
 
+/** The listed files that count when @owner adds a file: its own, and everybody's. */
+struct jsl_files_usage jsl_store__own_files(const struct jsl_store *s,
+					    const struct jsl_state_owner *owner);
+struct jsl_files_usage jsl_store__all_files(const struct jsl_store *s);
+
 /* ---- at the leader ---- */
 
 void jsl_store__files_open(struct jsl_store *s);
@@ -49,7 +60,7 @@ void jsl_store__files_link(struct jsl_store *s, uint64_t id, bool up);
 void jsl_store__from_keeper(struct jsl_store *s, uint64_t from,
 			    const Store__FromKeeper *m);
 
-/** Approves a change of the voters, and unlists idle files, when that is due. */
+/** Approves a change of the voters, and unlists or evicts files, when that is due. */
 void jsl_store__files_advance(struct jsl_store *s);
 uint64_t jsl_store__files_due(const struct jsl_store *s);
 

@@ -40,6 +40,7 @@ Store__Listing jsl_state_listing_message(const struct jsl_state_listing *l)
 	m.sha256 = (ProtobufCBinaryData){JSL_FILES_HASH_LEN, l->file->sha256};
 	m.size = l->file->size;
 	m.keep_until_at = l->keep_until_at;
+	m.has_dropped = m.dropped = l->dropped;
 	return m;
 }
 
@@ -63,8 +64,36 @@ static void place(struct jsl_state *st, struct jsl_state_listing *l, uint64_t at
 	set_phase(st, l, used ? JSL_STATE_USED : JSL_STATE_IDLE);
 }
 
+static bool is_evictable(const struct jsl_state_listing *l)
+{
+	return l->dropped && l->n_holds == 0;
+}
+
+/* Call this after each change of the holds, the pins or `dropped`. */
+static void count_evictable(struct jsl_state *st, struct jsl_state_listing *l)
+{
+	struct jsl_state_listings *all = &st->listings;
+	int sign = is_evictable(l) - !jsl_list_empty(&l->in_evictable);
+
+	all->n_changes += is_evictable(l);
+	if (sign == 0)
+		return;
+	jsl_files_count(&all->evictable_usage, l->file->size, sign);
+	jsl_files_count(&l->owner->evictable, l->file->size, sign);
+	jsl_list_remove(&l->in_evictable);
+	if (sign > 0)
+		jsl_list_push_back(&all->evictable, &l->in_evictable);
+}
+
+static void set_dropped(struct jsl_state *st, struct jsl_state_listing *l, bool dropped)
+{
+	l->dropped = dropped && l->keep_until_at != JSL_STATE_NOT_ITS_OWN;
+	count_evictable(st, l);
+}
+
 static void note_use(struct jsl_state *st, struct jsl_state_listing *l, uint64_t at)
 {
+	count_evictable(st, l);
 	if (l->phase == JSL_STATE_USED || l->phase == JSL_STATE_IDLE)
 		place(st, l, at);
 }
@@ -145,12 +174,15 @@ static struct jsl_state_listing *add(struct jsl_state *st, struct jsl_state_owne
 	l->owner = owner;
 	jsl_list_push_back(&all->by_upload, &l->by_upload);
 	jsl_list_init(&l->in_phase);
+	jsl_list_init(&l->in_evictable);
+	l->listed_at = st->now_at;
 	place(st, l, st->now_at);
 	f->n_listings++;
 	jsl_files_count(&all->usage, f->size, 1);
 	jsl_files_count(&owner->files, f->size, 1);
 	count_lent(l, 1);
 	all->last_number++;
+	all->n_changes++;
 	if (all->observer != NULL)
 		all->observer(all->arg, l, true);
 	return l;
@@ -172,6 +204,7 @@ int jsl_state_list_file(struct jsl_state *st, struct jsl_state_owner *owner,
 		count_lent(l, -1);
 		l->keep_until_at = keep_until_at;
 		count_lent(l, 1);
+		set_dropped(st, l, false);
 		jsl_list_remove(&l->by_upload);
 		jsl_list_push_back(&st->listings.by_upload, &l->by_upload);
 		if (keep_until_at > st->now_at)
@@ -185,12 +218,16 @@ int jsl_state_add_listing(struct jsl_state *st, const Store__Listing *m,
 			  struct jsl_state_listing **ret_listing)
 {
 	struct jsl_state_owner *owner = jsl_order_get(&st->owners, m->owner);
+	int r;
 
 	if (owner == NULL || m->sha256.len != JSL_FILES_HASH_LEN ||
 	    m->size > SIZE_MAX_BYTES || m->keep_until_at > st->now_at + JSL_FILES_HOUR_MS)
 		return JSL_E_CORRUPT;
-	return jsl_state_list_file(st, owner, m->sha256.data, m->size, m->keep_until_at,
-				   ret_listing);
+	r = jsl_state_list_file(st, owner, m->sha256.data, m->size, m->keep_until_at,
+				ret_listing);
+	if (r == 0 && m->dropped)
+		set_dropped(st, *ret_listing, true);
+	return r;
 }
 
 static void free_if_unlisted(struct jsl_state_listing *l)
@@ -209,6 +246,7 @@ static void remove_listing(struct jsl_state *st, struct jsl_state_listing *l)
 
 	if (all->observer != NULL)
 		all->observer(all->arg, l, false);
+	set_dropped(st, l, false);
 	jsl_map_remove(&all->by_hash, &l->by_hash);
 	jsl_list_remove(&l->by_upload);
 	jsl_files_count(&all->usage, f->size, -1);
@@ -225,6 +263,12 @@ static void remove_listing(struct jsl_state *st, struct jsl_state_listing *l)
 	free_if_unlisted(l);
 }
 
+/* The leader's choice does not hold for a later upload, even if that was dropped too. */
+static bool is_evicted_by(const struct jsl_state_listing *l, const Store__Listing *m)
+{
+	return l->dropped && l->keep_until_at == m->keep_until_at;
+}
+
 int jsl_state_remove_listing(struct jsl_state *st, const Store__Listing *m)
 {
 	struct jsl_state_listing *l;
@@ -235,7 +279,8 @@ int jsl_state_remove_listing(struct jsl_state *st, const Store__Listing *m)
 	if (l == NULL)
 		return 0;
 	if ((l->n_holds == 0 || !JSL_RULE(F4_HELD) || !JSL_RULE(F4_APPLY)) &&
-	    (l->keep_until_at <= st->now_at || !JSL_RULE(F4_RENEWED)))
+	    (l->keep_until_at <= st->now_at || is_evicted_by(l, m) ||
+	     !JSL_RULE(F4_RENEWED)))
 		remove_listing(st, l);
 	else if (l->phase == JSL_STATE_UNLISTING)
 		place(st, l, st->now_at);
@@ -277,6 +322,13 @@ void jsl_state_release_file(struct jsl_state *st, struct jsl_state_listing *l)
 	note_use(st, l, st->now_at);
 }
 
+/* S17: a voter of 0.3 would skip the UNLIST of an eviction. */
+void jsl_state_drop_file(struct jsl_state *st, struct jsl_state_listing *l)
+{
+	if (st->format >= JSL_STORE_FORMAT_0_4)
+		set_dropped(st, l, true);
+}
+
 void jsl_state_pin_file(struct jsl_state *st, struct jsl_state_listing *l)
 {
 	l->n_pins++;
@@ -300,6 +352,7 @@ void jsl_state_listings_init(struct jsl_state *st)
 	jsl_map_init(&all->files, st->seed);
 	jsl_map_init(&all->by_hash, st->seed);
 	jsl_list_init(&all->by_upload);
+	jsl_list_init(&all->evictable);
 	for (size_t i = 0; i < JSL_STATE_PHASES; i++)
 		jsl_list_init(&all->phases[i]);
 }
@@ -314,7 +367,7 @@ void jsl_state_listings_check(const struct jsl_state *st)
 {
 	const struct jsl_state_listings *all = &st->listings;
 	struct jsl_files_usage sum = {0}, owned = {0};
-	size_t n_listings = 0, n_lent = 0;
+	size_t n_listings = 0, n_lent = 0, n_evictable = 0;
 
 	jsl_list_foreach (it, &all->by_upload) {
 		const struct jsl_state_listing *l = listing_of(it, by_upload);
@@ -323,6 +376,7 @@ void jsl_state_listings_check(const struct jsl_state *st)
 		assert(l->phase != JSL_STATE_USED || l->n_holds + l->n_pins > 0);
 		jsl_files_count(&sum, l->file->size, 1);
 		n_lent += is_lent(l);
+		n_evictable += is_evictable(l);
 	}
 	jsl_map_foreach (it, &all->files)
 		n_listings +=
@@ -333,7 +387,7 @@ void jsl_state_listings_check(const struct jsl_state *st)
 		owned = jsl_files_sum(owned, owner->files);
 		n_lent -= owner->lent_files.files;
 	}
-	assert(n_lent == 0);
+	assert(n_lent == 0 && n_evictable == all->evictable_usage.files);
 	assert(sum.files == all->usage.files && sum.bytes == all->usage.bytes);
 	assert(sum.files == owned.files && sum.bytes == owned.bytes);
 	assert(sum.files == n_listings && sum.files == all->by_hash.count);

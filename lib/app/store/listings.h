@@ -13,6 +13,9 @@
  * S22. A hold is lent if only the jobs of other owners need it. A listing whose holds are
  * all lent does not count against its owner. Nor does one without holds that only the
  * jobs of students have made (S34).
+ *
+ * F8. A listing without holds is evictable if a version that named it was dropped after
+ * its last upload. An UNLIST removes such a listing even within its hour.
  */
 
 #include "app/files/bounds.h"
@@ -50,11 +53,13 @@ struct jsl_state_listing {
 	struct jsl_state_owner *owner;
 	uint64_t keep_until_at; /* an hour after its last upload */
 	size_t n_holds, n_lent;
+	bool dropped;
 	/* The rest is not stored, and differs between voters. */
 	size_t n_pins;
 	enum jsl_state_phase phase;
-	struct jsl_list in_phase;
-	uint64_t idle_at; /* the end of its hour or of its last use */
+	struct jsl_list in_phase, in_evictable;
+	uint64_t listed_at; /* when it was added or loaded */
+	uint64_t idle_at;   /* the end of its hour or of its last use */
 };
 
 struct jsl_state_listings {
@@ -63,6 +68,9 @@ struct jsl_state_listings {
 	struct jsl_list by_upload; /* the same, in an order that all voters share */
 	struct jsl_list phases[JSL_STATE_PHASES]; /* the same, the oldest first */
 	struct jsl_files_usage usage;		  /* the sum over all listings */
+	struct jsl_list evictable;		  /* the longest unused first */
+	struct jsl_files_usage evictable_usage;
+	uint64_t n_changes;   /* grows whenever an eviction may have become due */
 	uint64_t last_number; /* counts the listings that were ever added */
 	/* Called after a listing is added, and before it is removed. May be NULL. */
 	void (*observer)(void *arg, const struct jsl_state_listing *l, bool added);
@@ -90,6 +98,8 @@ int jsl_state_list_file(struct jsl_state *st, struct jsl_state_owner *owner,
 /** For jobs and versions. Each hold needs one release. */
 void jsl_state_hold_file(struct jsl_state *st, struct jsl_state_listing *l);
 void jsl_state_release_file(struct jsl_state *st, struct jsl_state_listing *l);
+/** A version that still holds @l is being dropped. */
+void jsl_state_drop_file(struct jsl_state *st, struct jsl_state_listing *l);
 /** Lends one hold; with a @sign of -1, takes it back. Do that before its release. */
 void jsl_state_lend_file(struct jsl_state_listing *l, int sign);
 
@@ -106,7 +116,7 @@ void jsl_state_age_listings(struct jsl_state *st, uint64_t at);
 /** The oldest listing in @phase, or NULL. */
 struct jsl_state_listing *jsl_state_first_listing(const struct jsl_state *st,
 						  enum jsl_state_phase phase);
-/** The outbox has an UNLIST of @l, which is idle. */
+/** The outbox has an UNLIST of @l, which is idle or evictable. */
 void jsl_state_begin_unlisting(struct jsl_state *st, struct jsl_state_listing *l);
 /** The outbox has no UNLIST any more. */
 void jsl_state_end_unlisting(struct jsl_state *st);

@@ -83,13 +83,13 @@ static bool is_within_bounds(struct jsl_store *s, const struct jsl_store_outputs
 	struct jsl_files_usage own = jsl_files_sum(owner->pending.files, o->added);
 	struct jsl_files_usage all = jsl_files_sum(s->outbox.files, o->added);
 
-	all = jsl_files_sum(all, s->state.listings.usage);
+	all = jsl_files_sum(all, jsl_store__all_files(s));
 	if (o->job->has_teacher && JSL_RULE(S34_STUDENT))
 		return jsl_files_admit_handed_in(&s->opts.files, size,
 						 jsl_files_sum(own, owner->handed_in),
 						 all, ret_why) == JSL_FILES_ADMITTED;
 	return jsl_files_admit(&s->opts.files, o->job->owner, size,
-			       jsl_files_sum(own, jsl_state_charged_files(owner)), all,
+			       jsl_files_sum(own, jsl_store__own_files(s, owner)), all,
 			       ret_why) == JSL_FILES_ADMITTED;
 }
 

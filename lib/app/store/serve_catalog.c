@@ -113,6 +113,7 @@ static Store__ApiKeyView key_view(struct jsl_store *s,
 {
 	const struct jsl_store_account *a = jsl_store__account(s, owner->key);
 	Store__ApiKeyView view = STORE__API_KEY_VIEW__INIT;
+	struct jsl_files_usage files = jsl_state_charged_files(owner);
 
 	view.key = owner->key;
 	view.jobs = owner->jobs.by_number.n;
@@ -120,6 +121,8 @@ static Store__ApiKeyView key_view(struct jsl_store *s,
 	JSL_STORE_SET(&view, functions, owner->n_functions);
 	JSL_STORE_SET(&view, function_bytes, owner->function_bytes);
 	JSL_STORE_SET(&view, unfinished_bytes, jsl_state_unfinished_bytes(&owner->jobs));
+	JSL_STORE_SET(&view, files, files.files - owner->evictable.files);
+	JSL_STORE_SET(&view, file_bytes, files.bytes - owner->evictable.bytes);
 	if (a != NULL) {
 		view.running = a->n_running;
 		view.waiting = a->n_waiting;

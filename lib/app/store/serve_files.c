@@ -63,10 +63,10 @@ void jsl_store__serve_file_info(struct jsl_store *s, struct jsl_store_waiter *w)
 /* If the file exceeds a bound, refuses @w and returns false. */
 static bool check_bounds(struct jsl_store *s, struct jsl_store_waiter *w)
 {
-	struct jsl_files_usage own = jsl_files_sum(jsl_state_charged_files(w->caller),
+	struct jsl_files_usage own = jsl_files_sum(jsl_store__own_files(s, w->caller),
 						   w->caller->pending.files);
 	struct jsl_files_usage all =
-		jsl_files_sum(s->state.listings.usage, s->outbox.files);
+		jsl_files_sum(jsl_store__all_files(s), s->outbox.files);
 	struct jsl_files_refusal why;
 
 	switch (jsl_files_admit(&s->opts.files, w->owner, w->rpc->file->size, own, all,

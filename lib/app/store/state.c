@@ -331,6 +331,8 @@ static void collect_version(struct jsl_state *st, struct jsl_state_version *v)
 	if (v->meta->listed || (v->n_jobs > 0 && JSL_RULE(S4)))
 		return;
 	st->catalog_bytes -= jsl_state_version_cost(jsl_blob_len(v->packed));
+	for (size_t i = 0; i < v->holds.n; i++)
+		jsl_state_drop_file(st, v->holds.of[i]);
 	jsl_holds_release(&v->holds, st);
 	if (v->meta->has_reserved_until_at) {
 		st->catalog_bytes += VERSION_COST;

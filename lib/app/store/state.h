@@ -70,6 +70,7 @@ struct jsl_state_owner {
 	uint64_t row_bytes;		   /* the costs of its rows (S33) */
 	struct jsl_files_usage files;	   /* its listings */
 	struct jsl_files_usage lent_files; /* those that only other owners need */
+	struct jsl_files_usage evictable;  /* those of dropped versions (F8) */
 	struct jsl_files_usage handed_in; /* the outputs of its jobs as a student (S34) */
 	/* Its requests in the leader's outbox; not stored. */
 	struct jsl_state_pending {

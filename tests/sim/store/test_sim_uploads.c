@@ -109,9 +109,11 @@ static void act(void)
 		upload(owner, file);
 	else if (world.listed[owner][file] && one_in(8))
 		name_file(owner, file);
+	else if (world.is_small && world.listed[owner][file])
+		send_rpc(draft_naming(KIND(DEPLOY), owner, file, 0), NULL);
 	else if (collects && one_in(25))
 		collect_file(owner, file);
-	else if (one_in(60))
+	else if (one_in(world.is_small ? 4 : 60))
 		delete_function(owner);
 	else if (one_in(20000))
 		delete_last_key();
@@ -237,6 +239,8 @@ static void play(uint64_t seed, bool trace)
 	world_init(seed, seed % 2 == 0 ? 3000 : 6000);
 	sim.trace = trace;
 	collects = seed % 5 == 0;
+	if (seed % 7 == 0)
+		world_set_quota(2 * file_size(FILES));
 	sim.sync_us = sim_between(100, MS(60));
 	sim.service_us = seed % 4 == 0 ? sim_between(0, MS(50)) : 0;
 	clients_begin();
@@ -259,10 +263,10 @@ static void print_totals(uint64_t seeds, double seconds, uint64_t events)
 	       seeds, seconds, events, totals.faults, totals.lost_disks, totals.damaged,
 	       totals.changes, totals.held_back);
 	printf("%" PRIu64 " uploads (%" PRIu64 " cut), %" PRIu64 " listed, %" PRIu64
-	       " named, %" PRIu64 " collected, %" PRIu64 " unlisted, %" PRIu64
-	       " copies fetched, %" PRIu64 " deleted\n",
+	       " named, %" PRIu64 " collected, %" PRIu64 " unlisted (%" PRIu64
+	       " evicted), %" PRIu64 " copies fetched, %" PRIu64 " deleted\n",
 	       totals.uploads, totals.cut, totals.listed, totals.named, totals.collected,
-	       totals.unlisted, totals.fetched, totals.deleted);
+	       totals.unlisted, totals.evicted, totals.fetched, totals.deleted);
 }
 
 int main(int argc, char **argv)

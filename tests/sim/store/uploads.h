@@ -48,9 +48,12 @@ extern struct world {
 	uint64_t index;
 	bool listed[OWNERS][FILES];
 	uint64_t promised_until[OWNERS][FILES]; /* the hour of an upload that got OK */
+	bool dropped[OWNERS][FILES];		/* F8 ends that promise */
+	bool was_evicted[FILES];
 	uint64_t list_number;
 	uint32_t voters, next; /* next: of the change that is asked for, or 0 */
 	enum jsl_node_change_end change_end;
+	bool is_small;	 /* the limits are so low that files are evicted */
 	bool unbounded;	 /* a story lets too many disks fail: U1 and U2 do not hold */
 	uint32_t missed; /* the voters that get no collected file from a worker */
 } world;
@@ -58,11 +61,13 @@ extern struct world {
 extern struct totals {
 	uint64_t faults, uploads, cut, listed, unlisted, named, collected, fetched,
 		deleted;
-	uint64_t lost_disks, damaged, changes, held_back;
+	uint64_t lost_disks, damaged, evicted, changes, held_back;
 } totals;
 
 /* uploads_disks.c */
 void world_init(uint64_t seed, uint64_t hour_ms);
+/* Lowers the quota of each key to @bytes. Call this before the nodes start. */
+void world_set_quota(uint64_t bytes);
 const uint8_t *file_hash(size_t file);
 uint64_t file_size(size_t file);
 /* Sends the parts of a file to peer @id. They take @us; a @cut upload then ends early. */

@@ -78,6 +78,8 @@ static void on_reply(void *arg, const Store__RpcReply *reply)
 	totals.named += reply->n_jobs + reply->n_functions > 0;
 	if (reply->code != STORE__CODE__OK || o->sent_at == 0)
 		return;
+	if (world.dropped[o->owner][o->file] && !world.listed[o->owner][o->file])
+		return; /* it was evicted before this reply came */
 	/* Store time has whole milliseconds. */
 	*until = jsl_max(*until, o->sent_at + world.hour_us - MS(2));
 	if (sim.now < *until && !world.listed[o->owner][o->file])

@@ -284,3 +284,9 @@ void world_init(uint64_t seed, uint64_t hour_ms)
 	sim.files = &world.hooks;
 	sim.silent_faults = true;
 }
+
+void world_set_quota(uint64_t bytes)
+{
+	world.hooks.bounds.all_bytes = 4 * bytes;
+	world.is_small = true;
+}

@@ -106,14 +106,23 @@ static void check_names(const struct jsl_state *st)
 /* Returns true if the listing has changed. */
 static bool note_listing(const struct jsl_state *st, size_t owner, size_t file)
 {
-	bool listed = jsl_state_listing(st, world.owners[owner], file_hash(file)) != NULL;
+	const struct jsl_state_listing *l =
+		jsl_state_listing(st, world.owners[owner], file_hash(file));
+	bool listed = l != NULL;
 
+	if (listed)
+		world.dropped[owner][file] = l->dropped && world.is_small;
 	if (listed == world.listed[owner][file])
 		return false;
 	sim_note("file %zu is %slisted for owner %zu", file, listed ? "" : "un", owner);
 	world.listed[owner][file] = listed;
 	totals.listed += listed;
 	totals.unlisted += !listed;
+	if (!listed && world.dropped[owner][file]) {
+		totals.evicted += sim.now < world.promised_until[owner][file];
+		world.promised_until[owner][file] = 0;
+		world.was_evicted[file] = true;
+	}
 	if (!listed && sim.now < world.promised_until[owner][file])
 		sim_fail("F4: file %zu is unlisted within its hour", file);
 	return true;
@@ -154,7 +163,7 @@ void rules_removing(const struct sim_node *n, size_t file)
 	sim_note("%" PRIu64 " removes file %zu", n->id, file);
 	if (jsl_state_file(&n->store->state, file_hash(file)) != NULL)
 		sim_fail("F4: %" PRIu64 " deletes file %zu, which it lists", n->id, file);
-	if (sim.now < DISK(n->id)->kept_until[file])
+	if (sim.now < DISK(n->id)->kept_until[file] && !world.was_evicted[file])
 		sim_fail("F4: %" PRIu64 " deletes file %zu within an hour of its upload",
 			 n->id, file);
 }

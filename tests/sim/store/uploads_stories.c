@@ -353,6 +353,41 @@ static void unlisted_files_survive_an_accepted_loss(void)
 	EXPECT(!DISK(1)->is_aside[1]);
 }
 
+/* ---- F8 ---- */
+
+static void await_ok(struct sim_draft *d)
+{
+	send_rpc(d, &other);
+	AWAIT(5000, other.done && other.code == CODE(OK));
+}
+
+/* Voter 1 confirms a file for the administrators, and then evicts it for a key. Only
+ * after that does a second voter confirm it. */
+static void an_eviction_ends_a_confirmation(void)
+{
+	struct sim_draft *d;
+
+	world_set_quota(file_size(5));
+	for_each_peer(id, world.voters) restart(id);
+	pass(5000);
+	fill(BIT(3));
+	for_each_peer(id, world.voters) disk_receive(id, 1, 4, 0, false);
+	await_ok(draft_file(KIND(ADD_FILE), 1, 4));
+	await_ok(draft_naming(KIND(DEPLOY), 1, 4, 1));
+	d = sim_draft(KIND(DELETE_FUNCTION), key_names[1]);
+	d->rpc.name = (char *)key_names[1];
+	await_ok(d);
+	pass(HOUR_MS / 4); /* so the voters must check their copies again */
+	DISK(2)->busy_until = sim.now + MS(5000);
+	add_file(0, 4, &added);
+	pass(500);
+	for_each_peer(id, world.voters) disk_receive(id, 1, 3, 0, false);
+	await_ok(draft_file(KIND(ADD_FILE), 1, 3));
+	AWAIT(1000, !is_listed(4));
+	AWAIT(10000, added.done && added.code == CODE(OK));
+	EXPECT(has(1, 4) && has(2, 4));
+}
+
 /* clang-format off */
 #define STORY(name) {#name, name}
 /* clang-format on */
@@ -381,6 +416,7 @@ static const struct story {
 	STORY(a_file_on_its_way_out_is_not_confirmed),
 	STORY(a_removed_voter_causes_no_commands),
 	STORY(unlisted_files_survive_an_accepted_loss),
+	STORY(an_eviction_ends_a_confirmation),
 };
 
 bool play_stories(const char *name, bool trace)

@@ -30,6 +30,7 @@ static const struct client_table key_table = {
 		{"CALLS", "calls", CLIENT_CELL_PLAIN, 0},
 		{"HOSTING", "hosting", CLIENT_CELL_PLAIN, 0},
 		{"SUBMIT-ONLY", "submit_only", CLIENT_CELL_PLAIN, 0},
+		{"FILES-MB", "files_mb", CLIENT_CELL_PLAIN, 0},
 	}};
 
 /* Standard output gets only the secret, so it can become a file for --token-file. */
@@ -176,6 +177,7 @@ static const struct quota {
 static void add_usage(json_t *key)
 {
 	const json_t *usage = json_object_get(key, "usage");
+	const json_t *file_bytes = json_object_get(usage, "file_bytes");
 
 	for (const struct quota *q = quotas; q < quotas + JSL_COUNT(quotas); q++) {
 		const json_t *allowed = json_object_get(key, q->field);
@@ -191,6 +193,10 @@ static void add_usage(json_t *key)
 							 : q->zero));
 	}
 	json_object_set(key, "functions", json_object_get(usage, "functions"));
+	if (file_bytes != NULL)
+		json_object_set_new(
+			key, "files_mb",
+			json_sprintf("%.1f", json_number_value(file_bytes) / (1 << 20)));
 }
 
 int client_keys(const struct client *c, const struct client_line *line)

@@ -414,6 +414,10 @@ static json_t *usage_json(const Store__ApiKeyView *usage)
 	jsl_json_set(&o, "unfinished_bytes", jsl_json_integer(usage->unfinished_bytes));
 	jsl_json_set(&o, "functions", jsl_json_integer(usage->functions));
 	jsl_json_set(&o, "function_bytes", jsl_json_integer(usage->function_bytes));
+	if (!usage->has_files) /* the leader runs 0.3 */
+		return o;
+	jsl_json_set(&o, "files", jsl_json_integer(usage->files));
+	jsl_json_set(&o, "file_bytes", jsl_json_integer(usage->file_bytes));
 	return o;
 }
 
