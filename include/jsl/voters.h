@@ -10,6 +10,10 @@
  *
  * A new voter runs already, as a node without a vote that has a journal. To replace a
  * voter that is gone, first remove it, and then add the new one.
+ *
+ * A change is done when the new voter, and every other voter that is alive, counts for a
+ * majority. The cluster then survives the loss of a minority of its voters, including
+ * those that are already down.
  */
 
 #include <jsl/node.h>
@@ -46,7 +50,10 @@ enum jsl_node_change_end {
 	/** The node has the journal of another history. */
 	JSL_NODE_CHANGE_OTHER_HISTORY,
 	/** The service has not approved it in time; see jsl_service_approve_change(). */
-	JSL_NODE_CHANGE_HELD_BACK
+	JSL_NODE_CHANGE_HELD_BACK,
+	/** The list of voters has changed, but a voter has not caught up in time. Until
+	 * it has, the cluster tolerates fewer failures than its size suggests. */
+	JSL_NODE_CHANGE_UNSETTLED
 };
 
 /**

@@ -81,6 +81,7 @@ enum jsl_rule {
 	JSL_RULE_L27_MAJORITY,     /* it stops only for a majority */
 	JSL_RULE_L28,              /* a node without a vote follows a new history */
 	JSL_RULE_L29,              /* a voter with no_bootstrap founds no cluster */
+	JSL_RULE_L29_STOP,         /* a second founder with entries stops */
 	JSL_RULE_L29_OVER,         /* the founder of a second cluster starts over */
 	JSL_RULE_L30,              /* an accepted loss needs the states of all voters */
 	JSL_RULE_L30_LACKING,      /* a voter with an accepted loss stays recovering */
@@ -96,6 +97,7 @@ enum jsl_rule {
 	JSL_RULE_L37_TIMEOUT,      /* a timeout leaves the outcome unknown */
 	JSL_RULE_L37_REFUSED,      /* so does the refusal of a repeated write */
 	JSL_RULE_L38,              /* a read waits until the state is current */
+	JSL_RULE_L40,              /* a change is done when its voters count */
 
 	JSL_RULE_Q2,               /* a job that may run already waits for inventories */
 	JSL_RULE_Q3,               /* a result is kept until it is acknowledged */

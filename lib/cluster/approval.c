@@ -31,7 +31,8 @@ static struct jsl_cluster_attempt attempt_of(const struct jsl_cluster *c)
 
 	if (number_of(&c->committed) > a.list)
 		a.committed = number_of(&c->committed);
-	else if (c->reconfig.request.change != JSL_NODE_LEAD)
+	else if (c->reconfig.request.change != JSL_NODE_LEAD &&
+		 c->reconfig.phase != JSL_CLUSTER_SETTLING)
 		a.request = c->reconfig.request.number;
 	return a;
 }
@@ -71,8 +72,8 @@ void jsl_cluster__approval_advance(struct jsl_cluster *c)
 
 	if (!a->needed || c->session.link == 0)
 		return;
-	if (!is_announced(c) ||
-	    (a->until_us != 0 && c->now_us >= a->until_us && !c->reconfig.appended))
+	if (!is_announced(c) || (a->until_us != 0 && c->now_us >= a->until_us &&
+				 c->reconfig.phase != JSL_CLUSTER_COMMITTING))
 		announce(c);
 }
 

@@ -81,14 +81,20 @@ struct jsl_cluster_check {
 #define JSL_CLUSTER_RECONFIGS_MAX 8
 #define JSL_CLUSTER_RECONFIG_US	  UINT64_C(60000000)
 
+enum jsl_cluster_reconfig_phase {
+	JSL_CLUSTER_PREPARING,	/* nothing has changed yet */
+	JSL_CLUSTER_COMMITTING, /* the new list is in the journal */
+	JSL_CLUSTER_SETTLING	/* it is adopted, but not all of its voters count (L40) */
+};
+
 /* The reconfig request that this leader is carrying out. */
 struct jsl_cluster_reconfig {
+	enum jsl_cluster_reconfig_phase phase;
 	struct jsl_reconfig request; /* number 0: none */
 	uint64_t link;		     /* for the reply; may be JSL_CLUSTER_LINK_LOCAL */
-	bool appended;		     /* the new list is in the journal */
 	bool held;		     /* the service has held the last try back */
 	uint64_t follow_us;	     /* how long to wait for a majority of followers */
-	uint64_t until_us;	     /* when it fails, unless the list is appended */
+	uint64_t until_us;	     /* when it fails, unless it is COMMITTING */
 	uint64_t retry_us;	     /* when to try again */
 };
 

@@ -6,11 +6,15 @@
  *
  * A leader changes one voter at a time (L19 to L21). A new voter first gets the journal
  * as a learner, without a vote. A leader hands over before it is removed itself.
+ *
+ * A new voter counts for a majority only some time after the list is committed, because
+ * it must first be admitted (R12b) and catch up (L13). The reply waits for that (L40).
  */
 
 #include <errno.h>
 #include <stdlib.h>
 
+#include "base/rule.h"
 #include "base/util.h"
 #include "cluster/cluster_int.h"
 #include "election/election_int.h"
@@ -19,6 +23,9 @@
 #define WINDOW_BYTES UINT64_C(1048576) /* how far a new voter may be behind */
 /* How long to wait for voters to follow this leader; an election may just have ended. */
 #define FOLLOW_US UINT64_C(5000000)
+/* How long to wait for the voters of a new list to count. Together with the time for the
+ * change itself, this is less than the sender waits. */
+#define SETTLE_US (JSL_CLUSTER_RECONFIG_US / 3)
 
 /* ---- the node that sends a request ---- */
 
@@ -160,16 +167,23 @@ enum jsl_node_change_end jsl_cluster__next_list(const struct jsl_cluster *c,
 	}
 }
 
-/* Returns 0 if the change can begin. */
+/* True if the present list of voters is what @request asks for. */
+static bool is_in_effect(const struct jsl_cluster *c, const struct jsl_reconfig *request)
+{
+	return request->change != JSL_NODE_LEAD &&
+	       jsl_voter_list_has(&c->voters, request->id) ==
+		       (request->change == JSL_NODE_ADD_VOTER);
+}
+
+/* Returns 0 if the change can begin, or if an earlier leader has begun it. */
 static enum jsl_node_change_end check_reconfig(const struct jsl_cluster *c,
 					       const struct jsl_reconfig *request)
 {
 	struct jsl_voter_list next;
-	enum jsl_node_change_end end = jsl_cluster__next_list(c, request, &next);
+	enum jsl_node_change_end end = 0;
 
-	if (end != 0 && request->repeated &&
-	    (end == JSL_NODE_CHANGE_IS_VOTER || end == JSL_NODE_CHANGE_NO_VOTER))
-		return JSL_NODE_CHANGE_DONE; /* an earlier leader did it */
+	if (!request->repeated || !is_in_effect(c, request))
+		end = jsl_cluster__next_list(c, request, &next);
 	return end == 0 && c->journal == NULL ? JSL_NODE_CHANGE_NO_JOURNAL : end;
 }
 
@@ -204,7 +218,8 @@ static void take_request(struct jsl_cluster *c, uint64_t link,
 	end = request->change == JSL_NODE_LEAD ? try_lead(c, request->id)
 					       : check_reconfig(c, request);
 	if (end == 0 && c->reconfig.request.number != 0)
-		end = JSL_NODE_CHANGE_BUSY;
+		end = is_in_effect(c, request) ? JSL_NODE_CHANGE_UNSETTLED
+					       : JSL_NODE_CHANGE_BUSY;
 	if (end != 0)
 		reply(c, link, request, end);
 	else
@@ -232,6 +247,45 @@ static bool has_majority(const struct jsl_cluster *c, const struct jsl_voter_lis
 	return n + (c->reconfig.request.change == JSL_NODE_ADD_VOTER) > next->n / 2;
 }
 
+/* A voter that is down is one of the failures that the cluster tolerates. Waiting for it
+ * would make it impossible to replace two dead voters. */
+static bool is_down(const struct jsl_cluster *c, uint64_t id)
+{
+	const struct jsl_gossip_entry *entry = jsl_gossip_member(c->gossip, id);
+
+	return jsl_journal_misses_link(c->journal, id) &&
+	       (entry == NULL || !jsl_cluster__is_live(entry));
+}
+
+/* L40: true if a majority counts, including the new voter and all that are not down. */
+static bool is_settled(const struct jsl_cluster *c)
+{
+	uint64_t list = jsl_voter_list_number(c->voters.config_hash);
+	size_t n = 0;
+
+	for (size_t i = 0; i < c->voters.n; i++) {
+		uint64_t id = c->voters.of[i].id;
+
+		if (jsl_journal_voter_counts(c->journal, id, list))
+			n++;
+		else if (id == c->reconfig.request.id || !is_down(c, id))
+			return false;
+	}
+	return n > c->voters.n / 2;
+}
+
+/* Returns 0 while the new list has not settled. */
+static enum jsl_node_change_end try_settle(struct jsl_cluster *c)
+{
+	struct jsl_cluster_reconfig *rc = &c->reconfig;
+
+	if (rc->phase != JSL_CLUSTER_SETTLING) {
+		rc->phase = JSL_CLUSTER_SETTLING;
+		rc->until_us = c->now_us + SETTLE_US;
+	}
+	return is_settled(c) || !JSL_RULE(L40) ? JSL_NODE_CHANGE_DONE : 0;
+}
+
 /* Returns 0 while the change goes on. */
 static enum jsl_node_change_end try_reconfig(struct jsl_cluster *c)
 {
@@ -244,9 +298,9 @@ static enum jsl_node_change_end try_reconfig(struct jsl_cluster *c)
 	rc->held = false;
 	if (rc->request.change == JSL_NODE_LEAD)
 		return try_lead(c, rc->request.id);
-	if (jsl_voter_list_has(&c->voters, rc->request.id) == adds)
-		return JSL_NODE_CHANGE_DONE;
-	if (rc->appended)
+	if (is_in_effect(c, &rc->request))
+		return try_settle(c);
+	if (rc->phase != JSL_CLUSTER_PREPARING)
 		return 0;
 	if (rc->request.id == c->self.id) {
 		uint64_t target = find_transfer_target(c);
@@ -265,13 +319,16 @@ static enum jsl_node_change_end try_reconfig(struct jsl_cluster *c)
 		return c->now_us < rc->follow_us ? 0 : JSL_NODE_CHANGE_NO_MAJORITY;
 	ev.voters = &next;
 	rc->held = jsl_cluster__is_held_back(c);
-	if (jsl_cluster__is_approved(c) && jsl_election__rests_on_list(c->election))
-		rc->appended = jsl_cluster__step_journal(c, &ev) == 0;
+	if (jsl_cluster__is_approved(c) && jsl_election__rests_on_list(c->election) &&
+	    jsl_cluster__step_journal(c, &ev) == 0)
+		rc->phase = JSL_CLUSTER_COMMITTING;
 	return 0;
 }
 
 static enum jsl_node_change_end why_late(const struct jsl_cluster_reconfig *rc)
 {
+	if (rc->phase == JSL_CLUSTER_SETTLING)
+		return JSL_NODE_CHANGE_UNSETTLED;
 	if (rc->held)
 		return JSL_NODE_CHANGE_HELD_BACK;
 	return rc->request.change == JSL_NODE_REMOVE_VOTER
@@ -290,11 +347,11 @@ static void leader_advance(struct jsl_cluster *c)
 		*rc = (struct jsl_cluster_reconfig){0};
 		return;
 	}
-	if (c->now_us < rc->retry_us && !rc->appended)
+	if (c->now_us < rc->retry_us && rc->phase != JSL_CLUSTER_COMMITTING)
 		return;
 	rc->retry_us = c->now_us + RETRY_US;
 	end = try_reconfig(c);
-	if (end == 0 && c->now_us >= rc->until_us && !rc->appended)
+	if (end == 0 && c->now_us >= rc->until_us && rc->phase != JSL_CLUSTER_COMMITTING)
 		end = why_late(rc);
 	if (end != 0)
 		end_reconfig(c, end);
@@ -335,7 +392,8 @@ uint64_t jsl_cluster__reconfig_deadline(const struct jsl_cluster *c)
 {
 	uint64_t at = c->reconfigs.queue.deadline_us;
 
-	if (c->reconfig.request.number != 0 && !c->reconfig.appended)
+	if (c->reconfig.request.number != 0 &&
+	    c->reconfig.phase != JSL_CLUSTER_COMMITTING)
 		return jsl_min(at, c->reconfig.retry_us);
 	return at;
 }

@@ -298,6 +298,12 @@ bool jsl_journal_misses_link(const struct jsl_journal *j, uint64_t id);
 /** Bytes of this leader's log that node @id lacks; UINT64_MAX: it gets no entries. */
 uint64_t jsl_journal_behind(const struct jsl_journal *j, uint64_t id);
 
+/**
+ * L40: true if this leader's journal is open, and voter @id counts for its majorities and
+ * has stored the list of voters with the number @list.
+ */
+bool jsl_journal_voter_counts(const struct jsl_journal *j, uint64_t id, uint64_t list);
+
 /** L13: the number of recovering voters while this leader cannot open; otherwise 0. */
 size_t jsl_journal_recovering(const struct jsl_journal *j);
 

@@ -59,6 +59,19 @@ uint64_t jsl_journal_behind(const struct jsl_journal *j, uint64_t id)
 	return jsl_journal__log_tail(&j->log, p->stored_index);
 }
 
+bool jsl_journal_voter_counts(const struct jsl_journal *j, uint64_t id, uint64_t list)
+{
+	size_t i = jsl_journal__peer_index(j, id);
+	const struct jsl_journal__peer *p = &j->peers[i];
+
+	if (j->leader.phase != JSL_JOURNAL__OPENED || i >= j->n_voters ||
+	    !jsl_journal__has_state(j, p))
+		return false;
+	if (i == j->self)
+		return jsl_journal__counts(j) && jsl_journal__adopted_list(j) >= list;
+	return !p->flags.recovering && p->list_number >= list;
+}
+
 /* L18: a leader that has applied its OPEN has applied all that earlier leaders committed.
  * The state of an unused journal is current too, because it is empty. */
 uint64_t jsl_journal_current_epoch(const struct jsl_journal *j)

@@ -42,8 +42,12 @@ const char *jsl_node_change_str(enum jsl_node_change_end end)
 		[JSL_NODE_CHANGE_TOO_OLD] =
 			"its version is too old for the stored state: upgrade it",
 		[JSL_NODE_CHANGE_OTHER_HISTORY] =
-			"its directory belongs to another history: move that away",
+			"its directory belongs to another history, and may have the "
+			"only copy of that data",
 		[JSL_NODE_CHANGE_HELD_BACK] = "the next voters lack some data: try again",
+		[JSL_NODE_CHANGE_UNSETTLED] =
+			"the voters have changed, but not all of them have caught up: "
+			"stop no voter until the cluster is healthy",
 	};
 
 	return (size_t)end < JSL_COUNT(texts) && texts[end] != NULL ? texts[end]
@@ -83,6 +87,17 @@ static void on_address(void *arg, const struct jsl_io_found *found)
 		jsl_node__reconfig_done(call->node, &reply);
 }
 
+/* @addr has an IP address, or a host name that must be looked up first. */
+static int submit_with_address(struct jsl_node_change_call *call, const char *addr)
+{
+	struct jsl_node *n = call->node;
+
+	if (jsl_addr_parse(&call->request.addr, addr) == 0)
+		return call->request.addr.port != 0 ? submit(call) : -EINVAL;
+	return jsl_io_lookup_new(&call->lookup, n->base, addr, &n->addr, on_address,
+				 call);
+}
+
 int jsl_node_change(struct jsl_node *n, enum jsl_node_change change, uint64_t id,
 		    const char *addr,
 		    void (*done)(void *arg, enum jsl_node_change_end end), void *arg)
@@ -104,11 +119,8 @@ int jsl_node_change(struct jsl_node *n, enum jsl_node_change change, uint64_t id
 	n->changes = call;
 	r = jsl_io_random(&call->request.number, sizeof(call->request.number));
 	call->request.number |= 1; /* 0 is none */
-	if (r == 0 && addr != NULL)
-		r = jsl_io_lookup_new(&call->lookup, n->base, addr, &n->addr, on_address,
-				      call);
-	else if (r == 0)
-		r = submit(call);
+	if (r == 0)
+		r = addr != NULL ? submit_with_address(call, addr) : submit(call);
 	if (r < 0)
 		remove_call(n, call);
 	return r;

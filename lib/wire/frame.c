@@ -307,7 +307,19 @@ static void reconfig_fill(Jsl__Pb__Reconfig *pb, const struct jsl_reconfig *a)
 	pb->port = a->addr.port;
 	pb->repeated = a->repeated;
 	pb->held_back = a->end == JSL_NODE_CHANGE_HELD_BACK;
-	pb->end = pb->held_back ? JSL_NODE_CHANGE_BUSY : a->end;
+	pb->unsettled = a->end == JSL_NODE_CHANGE_UNSETTLED;
+	pb->end = a->end;
+	if (pb->held_back)
+		pb->end = JSL_NODE_CHANGE_BUSY;
+	if (pb->unsettled)
+		pb->end = JSL_NODE_CHANGE_NO_LEADER;
+}
+
+static enum jsl_node_change_end reconfig_end(const Jsl__Pb__Reconfig *pb)
+{
+	if (pb->unsettled)
+		return JSL_NODE_CHANGE_UNSETTLED;
+	return pb->held_back ? JSL_NODE_CHANGE_HELD_BACK : pb->end;
 }
 
 static int reconfig_read(const Jsl__Pb__Reconfig *pb, struct jsl_reconfig *a)
@@ -324,7 +336,7 @@ static int reconfig_read(const Jsl__Pb__Reconfig *pb, struct jsl_reconfig *a)
 		.id = pb->id,
 		.addr = {.port = (uint16_t)pb->port},
 		.repeated = pb->repeated,
-		.end = pb->held_back ? JSL_NODE_CHANGE_HELD_BACK : pb->end,
+		.end = reconfig_end(pb),
 	};
 	jsl_wire__fixed_read(pb->ip, a->addr.ip, sizeof(a->addr.ip));
 	return 0;

@@ -137,6 +137,11 @@ START_TEST(a_change_outlives_its_client)
 	ck_assert(client_until(f.base, has_asked, &f.cluster));
 	f.cluster.change.done(f.cluster.change.arg, JSL_NODE_CHANGE_HELD_BACK);
 	expect(&c, 503, "too few of the next voters have all files yet");
+	f.cluster.changes = 0;
+	c = post(&f, "add 4");
+	ck_assert(client_until(f.base, has_asked, &f.cluster));
+	f.cluster.change.done(f.cluster.change.arg, JSL_NODE_CHANGE_UNSETTLED);
+	expect(&c, 503, "the voters have changed, but");
 	/* A newer leader may know other reasons. */
 	f.cluster.changes = 0;
 	c = post(&f, "add 4");

@@ -9,4 +9,5 @@ tests/sim/test_sim_queue --seeds 20000
 tests/sim/test_sim_journal --seeds 3000
 tests/sim/test_sim_operator --seed 1001 --seeds 1000
 tests/sim/store/test_sim_uploads --seeds 100
+tests/sim/store/test_sim_uploads --seed 1366 # loses a disk right after a voter is added
 tests/sim/functions/test_sim_functions --seeds 500

@@ -120,6 +120,24 @@ START_TEST(hello_comes_out_as_it_went_in)
 }
 END_TEST
 
+START_TEST(every_end_of_a_change_comes_out_as_it_went_in)
+{
+	struct jsl_wire_frame in = {.type = JSL_WIRE_RECONFIG}, out;
+	struct jsl_wire_head head;
+
+	for (int end = 0; end <= JSL_NODE_CHANGE_UNSETTLED; end++) {
+		in.reconfig = (struct jsl_reconfig){
+			.number = 1, .change = JSL_NODE_ADD_VOTER, .id = 2, .end = end};
+		ck_assert_int_eq(jsl_wire_frame_encode(&in, &head), 0);
+		ck_assert_int_eq(jsl_wire_frame_decode(head.data, head.len, NULL, &out),
+				 0);
+		ck_assert_int_eq(out.reconfig.end, end);
+		jsl_wire_frame_deinit(&out);
+		jsl_wire_head_deinit(&head);
+	}
+}
+END_TEST
+
 START_TEST(goodbye_and_keepalive_are_short)
 {
 	static const enum jsl_wire_frame_type types[] = {JSL_WIRE_GOODBYE,
@@ -288,6 +306,7 @@ END_TEST
 
 SUITE_MAIN("wire frame", every_queue_message_comes_out_as_it_went_in,
 	   hello_comes_out_as_it_went_in, goodbye_and_keepalive_are_short,
+	   every_end_of_a_change_comes_out_as_it_went_in,
 	   hello_of_other_versions_or_clusters_is_refused,
 	   full_inventory_fits_one_more_does_not, payload_beyond_the_limit_is_refused,
 	   truncated_anywhere_is_refused, unknown_kinds_are_positive_and_fields_skipped,

@@ -141,17 +141,6 @@ static void kill_node(uint64_t id)
 	restart_later(id);
 }
 
-/* A new voter is recovering at first (L13). A further loss would shut the journal. */
-static bool are_others_intact(uint64_t id)
-{
-	for_each_peer(
-		other,
-		world.voters &
-			~BIT(id)) if (PEER(other)->disk.record.promised_epoch == 0 ||
-				      PEER(other)->disk.journal.recovering) return false;
-	return true;
-}
-
 static void fail_disk(uint64_t id)
 {
 	if (!rules_tolerate(world.voters, BIT(id)) ||
@@ -161,8 +150,7 @@ static void fail_disk(uint64_t id)
 		for (size_t file = 0; file < FILES; file++)
 			if (one_in(4))
 				disk_damage(id, file, one_in(2) ? DAMAGED : VANISHED);
-	} else if ((world.voters & BIT(id)) != 0 && world.next == 0 &&
-		   are_others_intact(id)) {
+	} else if ((world.voters & BIT(id)) != 0) {
 		disk_lose(id);
 		restart_later(id);
 	}

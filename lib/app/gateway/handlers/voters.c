@@ -50,6 +50,7 @@ static int code_of(enum jsl_node_change_end end)
 	case JSL_NODE_CHANGE_DONE: return 200;
 	case JSL_NODE_CHANGE_NO_LEADER:
 	case JSL_NODE_CHANGE_HELD_BACK:
+	case JSL_NODE_CHANGE_UNSETTLED:
 	case JSL_NODE_CHANGE_BUSY: return 503;
 	default: return 409; /* the voters or the node do not allow it */
 	}
