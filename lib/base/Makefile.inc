@@ -1,5 +1,6 @@
 lib_libjsl_internal_la_SOURCES += \
 	%D%/addr.c \
+	%D%/advice.h \
 	%D%/big_endian.h \
 	%D%/blob.c %D%/blob.h \
 	%D%/cleanup.h \

@@ -148,6 +148,18 @@ static bool is_outvoted(const struct jsl_cluster *c, struct jsl_stamp by)
 		take_census(c, jsl_cluster_stamp(c), 0).list <= own_list(c));
 }
 
+/* L29: true if this voter seems to have founded the history @of, lost its disk after that
+ * cluster grew, and founded a second one. The survivors may have no leader or no open
+ * journal without this voter. One survivor is not enough, because it may just as well
+ * have been forgotten when this cluster was restored. */
+static bool is_second_founder(const struct jsl_cluster *c, struct jsl_stamp of)
+{
+	struct census survivors = take_census(c, of, 0);
+
+	return c->histories.may_found && c->voters.n == 1 && own_list(c) == 0 &&
+	       survivors.list > 0 && survivors.n >= 2 && JSL_RULE(L29_STOP);
+}
+
 /* True if @m comes from the leader of another history that has replaced this one. That
  * leader needs a newer list, enough followers and an open journal. The open journal
  * proves that a majority of its list has its history. A leader of 0.2 does not say
@@ -191,7 +203,8 @@ void jsl_cluster__histories_advance(struct jsl_cluster *c)
 		h->other = true;
 		if (!told)
 			c->io->history(c->arg, JSL_CLUSTER_HISTORY_OTHER, it->id);
-		if (c->voter && is_outvoted(c, meta.report.stamp))
+		if (c->voter && (is_outvoted(c, meta.report.stamp) ||
+				 is_second_founder(c, meta.report.stamp)))
 			stop(c, it->id);
 	}
 	for (size_t i = 0; c->voter && i < n_unheard; i++)

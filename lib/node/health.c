@@ -10,6 +10,7 @@
 
 #include <jsl/err.h>
 
+#include "base/advice.h"
 #include "base/log.h"
 #include "election/election_int.h"
 #include "node/node_int.h"
@@ -136,15 +137,15 @@ void jsl_node__log_stretch(struct jsl_node *n, bool longer)
 
 /* ---- histories ---- */
 
-static void stop(struct jsl_node *n, const char *why, uint64_t witness)
+static void stop(struct jsl_node *n, const char *why, uint64_t witness,
+		 const char *advice)
 {
 	char text[JSL_NODE_ERRMSG_MAX];
 
 	snprintf(text, sizeof(text),
-		 "%s %s %" PRIu64 ". This node stops, and keeps its files. To join the "
-		 "cluster, move the directory away and start with an empty one",
+		 "%s %s %" PRIu64 ". This node stops, and keeps its files. %s",
 		 n->record != NULL ? jsl_io_record_dir(n->record) : "this node", why,
-		 witness);
+		 witness, advice);
 	jsl_node__fatal_line(n, JSL_E_HISTORY, text);
 }
 
@@ -152,7 +153,8 @@ void jsl_node__replaced(struct jsl_node *n, uint64_t by)
 {
 	stop(n,
 	     "was replaced by a newer directory of this voter, which is known to voter",
-	     by);
+	     by,
+	     "To join the cluster, move the directory away and start with an empty one");
 }
 
 /* L29: the configured voters of a changed list may all have lost their disks. */
@@ -180,13 +182,13 @@ void jsl_node__history(void *arg, enum jsl_cluster_history what, uint64_t id)
 			jsl_node__limit_level(n, JSL_NODE_LOG_HISTORY, JSL_LOG_ERROR),
 			"journal",
 			"voter %" PRIu64 " belongs to another history than this node: "
-			"one of them was founded or restored apart from the cluster. "
-			"Stop that one, and move its directory away",
-			id);
+			"one of them was founded or restored apart from the cluster. %s",
+			id, JSL_ADVICE_TWO_HISTORIES);
 		break;
 	case JSL_CLUSTER_HISTORY_STRAY:
 		warn_of_only_copy(n);
-		stop(n, "belongs to another history than the cluster of voter", id);
+		stop(n, "belongs to another history than the cluster of voter", id,
+		     JSL_ADVICE_TWO_HISTORIES);
 		break;
 	case JSL_CLUSTER_HISTORY_NEW:
 		jsl_log_write(

@@ -17,6 +17,7 @@
 #include <jsl/err.h>
 #include <jsl/journal.h>
 
+#include "base/advice.h"
 #include "base/blob.h"
 #include "base/log.h"
 #include "cluster/setters.h"
@@ -97,7 +98,7 @@ void jsl_node__journal_update(void *arg, const struct jsl_journal_update *up)
 	if (up->diverged)
 		jsl_node__fatal(n, JSL_E_CORRUPT,
 				"the journal of this voter differs from that of the "
-				"others: stop it and delete its directory");
+				"others. " JSL_ADVICE_TWO_HISTORIES);
 	if (up->load != NULL)
 		notify_load(n, up->load, up->load_has_results);
 	notify_entries(n, up);

@@ -11,7 +11,7 @@
  *          voters must end in one history
  *
  * Left out: deposed leaders that go on and late acks, which are in journal.pml; the id 0; nodes
- * without a vote (L28); a second cluster that grows. Both cases in which L27 stops a voter are
+ * without a vote (L28); a second cluster that grows. All cases in which L27 stops a voter are
  * one here: the other two voters are bound to another id.
  *
  * Bounds: epochs up to E, logs of M entries, one lost directory.

@@ -23,15 +23,112 @@ static void run_load(uint64_t us)
 	act_wait(SECONDS(2));
 }
 
+static void add(int machine)
+{
+	act_start(BIT(machine));
+	if (act_change(JSL_NODE_ADD_VOTER, machine) != JSL_NODE_CHANGE_DONE)
+		fail("voter %d is not added", machine + 1);
+}
+
 static void grow_from_one(void)
 {
 	found(BIT(0));
-	act_start(THREE);
-	for (int i = 1; i < 3; i++)
-		if (act_change(JSL_NODE_ADD_VOTER, i) != JSL_NODE_CHANGE_DONE)
-			fail("voter %d is not added", i + 1);
+	add(1);
+	add(2);
 	remedy_all();
 	run_load(SECONDS(1));
+}
+
+static void cut_journal(int machine, size_t percent)
+{
+	struct directory *d = &op.machines[machine].dir;
+	struct file *f = &d->journals[d->n_journals - 1];
+
+	act_stop(BIT(machine));
+	f->len = op.machines[machine].disk.offset * percent / 100;
+	d->harmed = true;
+	d->held = 0;
+}
+
+/* ---- changes of the voters ---- */
+
+static bool has_three_voters(struct world *w)
+{
+	(void)w;
+	return op.voters == THREE;
+}
+
+/* Returns when the list with voter 3 is committed. That voter does not count yet. */
+static void begin_to_add_third(void)
+{
+	found(BIT(0));
+	add(1);
+	act_start(BIT(2));
+	act_ask(JSL_NODE_ADD_VOTER, 2);
+	if (!act_wait_for(SECONDS(30), has_three_voters))
+		fail("voter 3 gets no vote");
+}
+
+static bool has_answer(struct world *w)
+{
+	(void)w;
+	return op.answer != 0;
+}
+
+static void expect_end(enum jsl_node_change_end end)
+{
+	if (!act_wait_for(SECONDS(70), has_answer) || op.answer != end)
+		fail("L40: the change ends with %d, not %d", (int)op.answer, (int)end);
+}
+
+static void added_voter_counts_at_once(void)
+{
+	begin_to_add_third();
+	expect_end(JSL_NODE_CHANGE_DONE);
+	act_wipe(BIT(0));
+	expect_service(SECONDS(30));
+}
+
+static void next_leader_waits_for_added_voter(void)
+{
+	begin_to_add_third();
+	weather_cut_power(THREE);
+	expect_end(JSL_NODE_CHANGE_DONE);
+	act_wipe(BIT(0));
+	expect_service(SECONDS(30));
+}
+
+static void dead_new_voter_is_no_success(void)
+{
+	begin_to_add_third();
+	act_stop(BIT(2));
+	expect_end(JSL_NODE_CHANGE_UNSETTLED);
+	act_ask(JSL_NODE_REMOVE_VOTER, 2);
+	expect_end(JSL_NODE_CHANGE_DONE);
+}
+
+/* The removal leaves three voters, of which one has just lost its disk. */
+static void removal_waits_for_recovering_voter(void)
+{
+	found(THREE | BIT(3));
+	(void)act_change(JSL_NODE_LEAD, 0);
+	remedy_all();
+	act_wipe(BIT(2));
+	act_start(BIT(2));
+	act_ask(JSL_NODE_REMOVE_VOTER, 3);
+	expect_end(JSL_NODE_CHANGE_DONE);
+	act_wipe(BIT(0));
+	expect_service(SECONDS(30));
+}
+
+static void dead_voters_can_be_removed(void)
+{
+	found(ALL_VOTERS);
+	act_stop(BIT(0) | BIT(1));
+	for (int i = 0; i < 2; i++) {
+		act_ask(JSL_NODE_REMOVE_VOTER, i);
+		expect_end(JSL_NODE_CHANGE_DONE);
+	}
 }
 
 /* ---- one history ---- */
@@ -43,14 +140,50 @@ static void restart_first_voter_empty(void)
 	act_start(BIT(0));
 }
 
-static void second_founder_stops(void)
+static void expect_second_founder_to_stop(void)
 {
-	grow_from_one();
 	restart_first_voter_empty();
 	run_load(SECONDS(2));
 	weather_calm();
 	expect_stop(0);
 	remedy_all();
+}
+
+static void second_founder_stops(void)
+{
+	grow_from_one();
+	expect_second_founder_to_stop();
+}
+
+static void second_founder_stops_without_a_leader(void)
+{
+	grow_from_one();
+	add(3);
+	act_stop(BIT(3));
+	expect_second_founder_to_stop();
+}
+
+static void forgotten_voter_stops_no_new_cluster(void)
+{
+	found(BIT(0));
+	add(1);
+	act_stop(BIT(1));
+	act_wipe(BIT(0));
+	act_forget_cluster(BIT(0));
+	remedy_all();
+	act_start(BIT(1));
+	run_load(SECONDS(10));
+	expect_service(SECONDS(30));
+}
+
+static void second_founder_stops_beside_a_shut_journal(void)
+{
+	grow_from_one();
+	act_stop(THREE);
+	act_lose_majority();
+	cut_journal(2, 50);
+	act_start(BIT(1) | BIT(2));
+	expect_second_founder_to_stop();
 }
 
 /* Voter 3 is behind, and voter 2 is down. So voter 1 must not count as caught up. */
@@ -287,17 +420,6 @@ static void new_format_needs_all_voters(void)
 
 /* ---- damage ---- */
 
-static void cut_journal(int machine, size_t percent)
-{
-	struct directory *d = &op.machines[machine].dir;
-	struct file *f = &d->journals[d->n_journals - 1];
-
-	act_stop(BIT(machine));
-	f->len = op.machines[machine].disk.offset * percent / 100;
-	d->harmed = true;
-	d->held = 0;
-}
-
 static void cut_journal_does_not_count(void)
 {
 	found(THREE);
@@ -356,7 +478,15 @@ static const struct {
 	const char *name;
 	void (*run)(void);
 } stories[] = {
+	STORY(added_voter_counts_at_once),
+	STORY(next_leader_waits_for_added_voter),
+	STORY(dead_new_voter_is_no_success),
+	STORY(removal_waits_for_recovering_voter),
+	STORY(dead_voters_can_be_removed),
 	STORY(second_founder_stops),
+	STORY(second_founder_stops_without_a_leader),
+	STORY(second_founder_stops_beside_a_shut_journal),
+	STORY(forgotten_voter_stops_no_new_cluster),
 	STORY(unused_second_founder_starts_over),
 	STORY(second_founder_leads_again),
 	STORY(second_founder_drops_its_open),

@@ -13,6 +13,7 @@
 #include <string.h>
 
 #include "app/daemon/problems.h"
+#include "base/advice.h"
 #include "base/util.h"
 
 #define DETAIL_MAX 2048 /* bytes: some sentences, and three lists of all voters */
@@ -519,15 +520,15 @@ static void check_histories(struct listing *l)
 		if (!is_stray(l, node))
 			continue;
 		say(l,
-		    "Voter %" PRIu64 " belongs to another history, and has other jobs. "
-		    "Stop it, move its directory away, and start it with bootstrap = no.",
-		    node->id);
+		    "Voter %" PRIu64
+		    " belongs to another history, and has other jobs. %s.",
+		    node->id, JSL_ADVICE_TWO_HISTORIES);
 		report(l, JSL_PROBLEM_OTHER_HISTORY, node->id);
 	}
 	if (witness == NULL || l->summary.problems[JSL_PROBLEM_OTHER_HISTORY] > 0)
 		return;
-	say(l, "Node %" PRIu64 " hears a voter of another history. Its log names it.",
-	    witness->id);
+	say(l, "Node %" PRIu64 " hears a voter of another history. Its log names it. %s.",
+	    witness->id, JSL_ADVICE_TWO_HISTORIES);
 	report(l, JSL_PROBLEM_OTHER_HISTORY, 0);
 }
 

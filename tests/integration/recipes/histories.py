@@ -2,10 +2,11 @@
 """Histories in which an operator's mistake or bad luck could lose accepted data in silence."""
 
 import shutil
+import signal
 
 from ledger import Gateway, Ledger, job_request
 from machines import GATEWAY, PEER, PROGRAMS, Machine, expect, wait_for
-from scenario import PREVIOUS, Scenario, cluster_section, scenario
+from scenario import GATEWAY_SECTION, PREVIOUS, Scenario, cluster_section, peer_section, scenario
 
 
 def grow(s: Scenario) -> None:
@@ -115,6 +116,80 @@ def split_used(s: Scenario, origin: str, gateway: str) -> None:
     s.configure(cluster_section(False))
     s.follow({"On the voter": [s.peer(1)]}, "Give a voter an empty directory")
     s.check("123")
+
+
+def grow_by_joining(s: Scenario, others: str) -> None:
+    """The other peers join voter 1 and get their votes. Nothing waits after the last 200."""
+    s.set_up([*s.peers("1" + others), s.front, s.admin],
+             cluster_section(True) + GATEWAY_SECTION + peer_section("1"))
+    s.peer(1).start()
+    s.front.start(GATEWAY)
+    s.ledger.add_some(s.gateway)
+    for machine in s.peers(others):
+        machine.set_arguments(PEER, f"--id {machine.id} --join 10.0.0.11:8010 "
+                              f"--listen {machine.address}:8010 --http 127.0.0.{machine.id}:8013")
+        machine.start()
+    for machine in s.peers(others):
+        s.gateway.store("POST", "/voters", f"add {machine.id} {machine.address}:8010")
+    s.ledger.add_job(s.gateway, job_request("after the last change"))
+
+
+@scenario(lost=["1", "2"])
+def loss_after_growth(s: Scenario, lost: str) -> None:
+    """Three voters survive the loss of a disk as soon as the third one has been added."""
+    grow_by_joining(s, "23")
+    s.peer(lost).lose_disk()
+    s.ledger.add_some(s.gateway)
+    s.ledger.check(s.gateway)
+
+
+def found_again(s: Scenario, others: str) -> Gateway:
+    """Voter 1 loses its disk, and stores a job while the others are paused."""
+    for machine in s.peers(others):
+        machine.processes[PEER].send_signal(signal.SIGSTOP)
+    s.front.kill(GATEWAY)
+    s.peer(1).lose_disk()
+    s.peer(1).start()
+    gateway = gateway_of_stray(s, "stays")
+    Ledger().add_job(gateway, job_request("of the stray voter"))
+    return gateway
+
+
+def resume(s: Scenario, peers: str) -> None:
+    for machine in s.peers(peers):
+        machine.processes[PEER].send_signal(signal.SIGCONT)
+
+
+@scenario(others=["23", "234"])
+def split_after_growth(s: Scenario, others: str) -> None:
+    """The second founder stops, even if the voters 2 and 3 cannot elect a leader."""
+    grow_by_joining(s, others)
+    found_again(s, others)
+    resume(s, "23")
+    expect("Two histories" in wait_for_refusal(s.peer(1)), "voter 1 does not name the guide")
+    expect(b"of the stray voter" in stored_files(s.peer(1)), "voter 1 has given up its job")
+    resume(s, others)
+    s.front.start(GATEWAY)
+    s.configure(cluster_section(False))
+    s.follow({"On the voter": [s.peer(1)]}, "Give a voter an empty directory")
+    s.check("1" + others)
+
+
+@scenario()
+def split_advice(s: Scenario) -> None:
+    """A single survivor cannot stop the second founder, and must not be discarded for it."""
+    def advice() -> list[str]:
+        problems = gateway.ask("GET", "/health")[1]["problems"]
+        return [each["detail"] for each in problems if each["code"] == "other_history"]
+
+    grow_by_joining(s, "23")
+    gateway = found_again(s, "23")
+    resume(s, "2")
+    wait_for("/health to name voter 2", lambda: any("Voter 2" in text for text in advice()))
+    wait_for("the alarm of voter 1", lambda: "another history" in s.peer(1).log())
+    alarms = [line for line in s.peer(1).log().splitlines() if "another history" in line]
+    for text in advice() + alarms:
+        expect("Two histories" in text and "away" not in text, f"the advice is: {text}")
 
 
 def lose_majority(s: Scenario, state: str) -> None:
