@@ -57,6 +57,18 @@ void jw_applied(struct jw *w, size_t node, const struct jsl_journal_entry *e)
 		jw_fail(w, "J2: another sequence", node, s->index);
 }
 
+/* L4 is checked directly, because epochs keep J1 to J3 even without a lease. */
+void jw_appended(struct jw *w, size_t node, uint64_t last_before)
+{
+	const struct jw_node *n = &w->nodes[node];
+	uint64_t last = jsl_journal_last(n->j).index;
+	const struct jsl_journal_entry *e = jsl_journal_entry(n->j, last);
+
+	if (last > last_before && e != NULL && e->epoch == n->led &&
+	    e->kind != JSL_JOURNAL_OPEN && w->now >= n->lease_end)
+		jw_fail(w, "L4: a leader appends after the end of its lease", node, last);
+}
+
 void jw_loaded(struct jw *w, size_t node)
 {
 	const struct jw_state *s = &w->nodes[node].state;

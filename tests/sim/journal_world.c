@@ -400,12 +400,14 @@ static void hand_over(struct jw *w, size_t node, size_t target)
 int jw_step(struct jw *w, size_t node, struct jsl_journal_event ev)
 {
 	struct jw_node *n = &w->nodes[node];
+	uint64_t last = jsl_journal_last(n->j).index;
 	struct jsl_journal_update up;
 	int r;
 
 	ev.now_us = w->now;
 	ev.act_until_us = n->lease_end;
 	r = jsl_journal_step(n->j, &ev, &up);
+	jw_appended(w, node, last);
 	mix(w, w->now << 8 | node << 4 | ev.type);
 	mix(w, up.apply_to << 8 ^ up.n_messages);
 	if (up.diverged)

@@ -181,6 +181,7 @@ void jw_heal(struct jw *w);
 
 /* journal_rules.c */
 void jw_applied(struct jw *w, size_t node, const struct jsl_journal_entry *e);
+void jw_appended(struct jw *w, size_t node, uint64_t last_before);
 void jw_loaded(struct jw *w, size_t node);
 void jw_answered(struct jw *w, size_t node, uint64_t number);
 void jw_read(struct jw *w, size_t node);

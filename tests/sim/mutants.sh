@@ -4,6 +4,7 @@
 # the table, with the seed, or "story" where only one of those finds it; exits 1 if a
 # rule can go unnoticed, or the simulators are not quiet with all rules in place.
 # `mutants.sh RULE...` runs those rows, and `mutants.sh SIMULATOR` the rows of a simulator.
+# Every run first checks that each rule has a row or an explanation; --check does only that.
 set -u
 
 . "$(dirname "$0")/build_sim.sh"
@@ -11,8 +12,7 @@ out=${JSL_BUILD:-.}/tests/sim/mutants
 JOBS=$(nproc)
 
 # rule | simulator | seeds within which it must be caught | what is removed; the first
-# rows remove nothing, and must be quiet for so many. R8 has no row: R4 is tested at each
-# action, and a lease ends for the voters that granted it. R13 is two conditions; the
+# rows remove nothing, and must be quiet for so many. R13 is two conditions; the
 # one that is not R13_TRUST, that a refusal is of this leader and newer than its
 # heartbeat, is not missed alone while refusals are true.
 # "files", "disk" and "record" are the suites that tear and damage files; they have no seeds.
@@ -92,6 +92,7 @@ L2|journal|1000|a state is durable
 L3_MAJORITY|journal|1000|states of a majority
 L3_EPOCH|journal|1000|the best log by epoch
 L3_FETCH|journal|1000|a leader fetches
+L4|journal|1000|appends need a lease
 L5|journal|1000|only the own epoch counts
 L6_LATE|journal|1000|a late copy shortens no log
 L6_BEFORE|journal|1000|the entry before is the same
@@ -124,6 +125,7 @@ L27_MAJORITY|operator|1000|only for a majority
 L28|operator|1000|a gateway follows a new history
 L29|operator|1000|bootstrap = no founds nothing
 L29_OVER|operator|300|a second founder starts over
+L29_STOP|operator|1|a second founder with entries stops
 L30|operator|1000|a loss needs all states
 L30_LACKING|operator|1000|an accepted loss is still recovering
 L30_HEARD|operator|1000|a successor hears every voter
@@ -141,6 +143,7 @@ L37_TIMEOUT|linear|300|a timeout is an unknown outcome
 L37_REFUSED|linear|1000|so is a refused repetition
 L38|linear|300|a read needs a current state
 L18_OPEN|linear|1000|reads need an open journal
+L40|operator|1|a change waits until its voters count
 R18|operator|1000|the lease grows
 R18_OWN|operator|300|an ack counts with its own lease
 R18_STORE|operator|1000|a longer lease is stored first
@@ -431,6 +434,29 @@ F8_WITHDRAWN|uploads|1|an eviction ends confirmations
 ROWS
 }
 
+# rules | why they have no row
+explanations() {
+	cat <<'EXPLANATIONS'
+R8|R4 is tested at each action, and a lease ends for the voters that granted it
+R7 G4 G5 Q9 Q11 S8 W11|they decide about speed or placement, and no invariant depends on them
+G3 G6 G8 Q10 S21|they define events, metadata and reports, and guard nothing
+Q1 Q5 Q12 L15 L19 L20 S10 S36|they are whole mechanisms, not conditions that a switch could remove
+Q8 L34 L39|they are refusals, which their tests provoke directly
+L17|it has several bounds, whose sum the simulator of the journal checks after each step (J5)
+G7 S35 W4 W6 W7 W12 W13 F5 F6 F7|they concern sockets, files and sandboxes, which no simulator has
+EXPLANATIONS
+}
+
+# Prints the switches of rule.h and the rules of protocols.md that have neither a row nor an
+# explanation. The row of a clause, such as L3_FETCH, counts for the rule of the document.
+uncovered_rules() {
+	local covered
+	covered=$({ rows && explanations; } | cut -d'|' -f1 | tr ' ' '\n')
+	sed -nE 's/^\s+JSL_RULE_(\w+),.*/\1/p' "$src/lib/base/rule.h" | grep -vxF "$covered"
+	sed -nE 's/^\*\*([A-Z][0-9]+)\b.*/\1/p' "$src/doc/protocols.md" |
+		grep -vxF "$(cut -d_ -f1 <<<"$covered")"
+}
+
 # first_crash SIMULATOR SEEDS: prints the seed, which a simulator that crashes does not name
 first_crash() {
 	local seed
@@ -475,6 +501,13 @@ run_row() {
 	rm -f "$exe"
 	[ $verdict = ok ]
 }
+
+uncovered=$(uncovered_rules | sort -u | paste -sd' ')
+if [ -n "$uncovered" ]; then
+	echo "BAD: these rules need a row or an explanation in $0: $uncovered"
+	exit 1
+fi
+[ "${1:-}" != --check ] || exit 0
 
 rm -rf "$out/objects"
 mkdir -p "$out/objects" || exit 1

@@ -8,6 +8,7 @@ tree_tests += \
 	%D%/layers.sh \
 	%D%/listed.sh \
 	%D%/man.sh \
+	%D%/rules.sh \
 	%D%/sizes.sh \
 	%D%/timers.sh
 # Those that need a tool which nothing else needs belong to make lint.
