@@ -178,6 +178,43 @@ START_TEST(floods_push_out_only_their_own_lines)
 }
 END_TEST
 
+START_TEST(a_cursor_from_before_a_restart_has_missed_lines)
+{
+	begin();
+	for (int lines = 0; lines < 2; lines++) {
+		const Functions__Logs *l = logs("a", 1, FIRST_SEQ - 1, 0);
+
+		ck_assert(l->missed);
+		ck_assert(!logs("a", 1, l->after, 0)->missed);
+		ck_assert(
+			logs("a", 1, 2 * FIRST_SEQ, 0)->missed); /* the clock went back */
+		ck_assert(!logs("a", 1, 0, 0)->missed);
+		print(jsl_record_open(all, "a", 1), 1);
+	}
+	jsl_records_free(all);
+}
+END_TEST
+
+START_TEST(unread_lines_of_a_dropped_record_are_missed)
+{
+	static const char *const names[] = {"a", "b", "c"};
+
+	begin();
+	for (size_t i = 0; i < JSL_COUNT(names); i++) {
+		struct jsl_record *r = jsl_record_open(all, names[i], 1);
+
+		print(r, 2);
+		jsl_record_close(all, r);
+	}
+	ck_assert(logs("a", 1, FIRST_SEQ + 1, 0)->missed);
+	ck_assert(!logs("a", 1, FIRST_SEQ + 2, 0)->missed);
+	ck_assert(!logs("other", 1, FIRST_SEQ, 0)->missed);
+	print(jsl_record_open(all, "a", 1), 1);
+	ck_assert(logs("a", 1, FIRST_SEQ + 1, 0)->missed);
+	jsl_records_free(all);
+}
+END_TEST
+
 START_TEST(a_long_line_is_cut)
 {
 	static const char text[2 * TAIL_BYTES];
@@ -219,5 +256,7 @@ END_TEST
 
 SUITE_MAIN("records", a_call_gets_its_own_last_lines, a_new_reader_gets_the_last_lines,
 	   a_follower_gets_each_line_once, another_owner_of_the_name_reads_nothing,
-	   floods_push_out_only_their_own_lines, a_long_line_is_cut,
+	   floods_push_out_only_their_own_lines,
+	   a_cursor_from_before_a_restart_has_missed_lines,
+	   unread_lines_of_a_dropped_record_are_missed, a_long_line_is_cut,
 	   open_records_and_the_last_closed_ones_stay, a_malformed_query_has_no_reply)

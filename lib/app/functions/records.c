@@ -2,6 +2,11 @@
 /*
  * The logs and counts of functions; see records.h. Lines have ascending numbers across
  * all functions, and a tail loses only its oldest lines.
+ *
+ * A whole record is forgotten at a restart, or when too many records are closed. A table
+ * of fixed size keeps the number of the last forgotten line by a hash of the function, so
+ * that a reader with an older cursor learns of the gap. A collision causes only a
+ * needless warning.
  */
 
 #include <assert.h>
@@ -12,9 +17,11 @@
 #include "app/store/codec.h"
 #include "base/cleanup.h"
 #include "base/list.h"
+#include "base/siphash.h"
 #include "base/util.h"
 
 #define QUERY_BYTES_MAX (256u << 10) /* a cursor for each of 4096 nodes fits */
+#define FORGOTTEN_SLOTS 1024
 
 struct line {
 	struct jsl_list link;
@@ -28,7 +35,8 @@ struct jsl_record {
 	size_t opens;
 	struct jsl_list lines; /* the oldest first */
 	size_t bytes;
-	uint64_t dropped_seq; /* of the newest line that is lost */
+	uint64_t dropped_seq;	/* of the newest line that is lost */
+	uint64_t forgotten_seq; /* its slot of that table when the record was made */
 	Functions__Count count;
 	char name[];
 };
@@ -39,6 +47,7 @@ struct jsl_records {
 	size_t n_records, n_closed;
 	size_t bytes;
 	uint64_t seq; /* of the last line */
+	uint64_t forgotten_seqs[FORGOTTEN_SLOTS];
 };
 
 #define line_of(it)   jsl_container_of(it, struct line, link)
@@ -53,6 +62,8 @@ struct jsl_records *jsl_records_new(const struct jsl_records_opts *opts)
 	if (all == NULL)
 		return NULL;
 	*all = (struct jsl_records){.opts = *opts, .seq = opts->first_seq};
+	for (size_t i = 0; i < FORGOTTEN_SLOTS; i++)
+		all->forgotten_seqs[i] = opts->first_seq;
 	jsl_list_init(&all->records);
 	return all;
 }
@@ -70,9 +81,19 @@ static void trim(struct jsl_records *all, struct jsl_record *r, size_t bytes)
 	}
 }
 
+static size_t slot_of(const char *name, uint64_t owner)
+{
+	static const uint8_t key[16];
+
+	return (jsl_siphash(key, name, strlen(name)) + owner) % FORGOTTEN_SLOTS;
+}
+
 static void drop(struct jsl_records *all, struct jsl_record *r)
 {
+	uint64_t *forgotten = &all->forgotten_seqs[slot_of(r->name, r->count.owner)];
+
 	trim(all, r, 0);
+	*forgotten = jsl_max(*forgotten, r->dropped_seq);
 	jsl_list_remove(&r->link);
 	all->n_records--;
 	free(r);
@@ -116,6 +137,7 @@ struct jsl_record *jsl_record_open(struct jsl_records *all, const char *name,
 	*r = (struct jsl_record){.opens = 1, .count = FUNCTIONS__COUNT__INIT};
 	r->count.name = memcpy(r->name, name, size);
 	r->count.owner = owner;
+	r->forgotten_seq = all->forgotten_seqs[slot_of(name, owner)];
 	jsl_list_init(&r->lines);
 	jsl_list_push_back(&all->records, &r->link);
 	all->n_records++;
@@ -265,8 +287,26 @@ static void fill_logs(const struct jsl_records *all, const struct jsl_record *r,
 		JSL_STORE_SET(logs, more, true);
 		logs->after = line_of(it->prev)->message.seq;
 	}
-	if (cursor != NULL && after < r->dropped_seq)
-		JSL_STORE_SET(logs, missed, true);
+}
+
+/*
+ * True if lines after the reader's cursor may be lost. @r may be NULL. The cursor 0
+ * belongs to a reader that has never read from this worker.
+ */
+static bool has_missed(const struct jsl_records *all, const struct jsl_record *r,
+		       const Functions__LogsQuery *q)
+{
+	const Functions__Cursor *cursor = own_cursor(all, q);
+	uint64_t forgotten_seq =
+		r != NULL ? r->forgotten_seq
+			  : all->forgotten_seqs[slot_of(q->name, q->owner)];
+
+	if (cursor == NULL)
+		return false;
+	if (r != NULL && cursor->after < r->dropped_seq)
+		return true;
+	return cursor->after != 0 &&
+	       (cursor->after < forgotten_seq || cursor->after > all->seq);
 }
 
 /* Fills the end of logs->lines, which has room for a whole reply. */
@@ -307,6 +347,8 @@ struct jsl_blob *jsl_records_logs(const struct jsl_records *all, struct jsl_byte
 		fill_call(r, q, &logs);
 	else if (r != NULL)
 		fill_logs(all, r, q, &logs);
+	if (has_missed(all, r, q))
+		JSL_STORE_SET(&logs, missed, true);
 	return jsl_store_pack(&logs.base);
 }
 

@@ -668,6 +668,11 @@ class Handlers(InFolder):
         self.assertEqual(re.findall(b": (.)", run.out), [b"a", b"b"])
         self.assertIn("lines are missing", run.err)
 
+    def test_following_a_log_warns_once_of_each_outage(self) -> None:
+        pages = [log_page("a", unreachable=n) for n in (1, 1, 0, 1)]
+        run = client("logs -f f", *pages, problem(404, "not_found", "no such function"), code=125)
+        self.assertEqual(run.err.count("not all workers"), 2)
+
 
 def health(status: str, *codes: str) -> bytes:
     problems = [{"code": code, "detail": "Why."} for code in codes]

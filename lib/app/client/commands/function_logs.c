@@ -46,7 +46,8 @@ static int print_page(const struct client *c, const json_t *page)
 	struct client_out out;
 
 	if (json_is_true(json_object_get(page, "missed")))
-		client_complain("lines are missing: a worker keeps only the newest ones");
+		client_complain("lines are missing: a worker keeps only the newest ones, "
+				"and loses them when it restarts");
 	client_out_init(&out, stdout, c);
 	for (size_t i = 0; i < json_array_size(lines); i++)
 		if (c->json)
@@ -55,6 +56,16 @@ static int print_page(const struct client *c, const json_t *page)
 			print_entry(&out, json_array_get(lines, i));
 	(void)client_out_finish(&out);
 	return client_flush();
+}
+
+/* Warns only when the number grows beyond *@known, so once for each outage. */
+static void warn_of_unreachable(const json_t *page, json_int_t *known)
+{
+	json_int_t now = json_integer_value(json_object_get(page, "unreachable"));
+
+	if (now > *known)
+		client_complain("lines may be missing: not all workers have answered");
+	*known = now;
 }
 
 /* The page after @last (given), or the newest lines for NULL. NULL after a message. */
@@ -82,12 +93,12 @@ int client_function_logs(const struct client *c, const struct client_line *line)
 	struct client_retry retry = {.forever = follow &&
 						client_option(line, "retry") == NULL};
 	json_auto_t *page = fetch_page(c, line->words[1], NULL, &retry);
+	json_int_t unreachable = 0;
 
-	if (!follow && json_integer_value(json_object_get(page, "unreachable")) > 0)
-		client_complain("lines may be missing: not all workers have answered");
 	while (page != NULL && print_page(c, page) == 0) {
 		json_t *last = page;
 
+		warn_of_unreachable(page, &unreachable);
 		if (!follow)
 			return 0;
 		if (json_array_size(json_object_get(last, "lines")) < PAGE_LINES)

@@ -14,6 +14,9 @@
 
 #define DIGITS_MAX 16
 
+/* Workers without lines enter only a cursor below this size, to leave room for others. */
+#define QUIET_WORKERS_MAX 64
+
 /* ---- cursors ---- */
 
 static size_t find(const struct jsl_log_cursor *c, uint64_t worker)
@@ -81,8 +84,13 @@ bool jsl_log_merge_add(struct jsl_log_merge *m, uint64_t worker,
 	struct jsl_log_cursor *c = &m->cursor;
 	size_t i = find(c, worker);
 
-	if (logs->n_lines == 0 && !logs->missed)
+	m->n_known += i < c->n;
+	if (logs->n_lines == 0 && !logs->missed) {
+		/* With a position, the reader learns if this worker loses later lines. */
+		if (i == c->n && c->n < QUIET_WORKERS_MAX)
+			c->of[c->n++] = (struct jsl_log_position){worker, logs->after};
 		return true;
+	}
 	if (i == JSL_LOG_WORKERS_MAX || m->n_sources == JSL_LOG_WORKERS_MAX)
 		return false;
 	if (i == c->n)

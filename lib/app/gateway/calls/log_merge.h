@@ -36,6 +36,7 @@ uint64_t jsl_log_cursor_after(const struct jsl_log_cursor *c, uint64_t worker);
 struct jsl_log_merge {
 	struct jsl_log_cursor cursor; /* the reader's; jsl_log_merge_take() advances it */
 	uint64_t version;	      /* of the wanted lines; 0: all */
+	size_t n_known; /* replies of workers that the reader's cursor had */
 	size_t n_sources;
 	struct jsl_log_source {
 		struct jsl_log_position *position;

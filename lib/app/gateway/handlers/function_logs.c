@@ -50,13 +50,14 @@ static void show(void *arg)
 	const Functions__LogsParameters *asked = x->parameters;
 	struct jsl_log_merge merge = {.version = x->qualifier.version};
 	struct jsl_log_line lines[JSL_LOG_LINES_MAX];
-	size_t unreachable = x->survey->missing, n;
+	size_t unreachable = 0, n_expected, n;
 	json_t *array = json_array();
 	char next[JSL_LOG_CURSOR_MAX];
 	bool missed = false;
 
 	if (asked->since != NULL)
 		(void)jsl_log_cursor_parse(asked->since, &merge.cursor);
+	n_expected = merge.cursor.n;
 	for (size_t i = 0; i < x->survey->n; i++) {
 		const Functions__Logs *logs = x->survey->replies[i].message;
 
@@ -64,6 +65,8 @@ static void show(void *arg)
 			!jsl_log_merge_add(&merge, x->survey->replies[i].worker, logs);
 		missed |= logs->missed && asked->since != NULL;
 	}
+	/* The survey does not ask a worker that is down, but the cursor still has it. */
+	unreachable += jsl_max(x->survey->missing, n_expected - merge.n_known);
 	n = jsl_log_merge_take(&merge, asked->limit, asked->since == NULL, lines);
 	for (size_t i = 0; i < n; i++)
 		jsl_json_append(&array, line_json(&lines[i]));

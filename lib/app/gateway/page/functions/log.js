@@ -13,7 +13,7 @@ const LINES_MAX = 2000;
 const CHARS_MAX = 512 * 1024;
 const NEAR_END_PX = 30;
 const TONES = { stderr: "bad", failure: "bad", start: "comment", end: "comment" };
-const MISSED = "Some lines are missing here, because a worker has dropped them.";
+const MISSED = "Lines may be missing here, because a worker has restarted or dropped them.";
 
 const clock = new Intl.DateTimeFormat([], {
 	hour: "2-digit",
