@@ -53,7 +53,7 @@ pkglibexec_PROGRAMS += %D%/jsl-box
 	%D%/box/feed.c %D%/box/filter.c %D%/box/filter_table.c %D%/box/filter_table.h \
 	%D%/box/spool.c \
 	%D%/box/instance.c %D%/box/measure.c %D%/box/report.c %D%/box/sweep.c \
-	%D%/box/collect.c \
+	%D%/box/collect.c %D%/box/fingerprint.c lib/base/siphash.c \
 	%D%/box/filter_sockets.c %D%/box/network.c %D%/box/box.h %D%/box/box_proto.h
 %C%_jsl_box_CFLAGS = $(JSL_CFLAGS) $(SECCOMP_CFLAGS)
 %C%_jsl_box_LDFLAGS =

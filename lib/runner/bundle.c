@@ -18,6 +18,7 @@
 #include "base/big_endian.h"
 #include "base/cleanup.h"
 #include "base/format.h"
+#include "base/log.h"
 #include "base/util.h"
 #include "io/hash.h"
 #include "runner/runner_int.h"
@@ -63,10 +64,14 @@ static void bundle_free(struct jsl_runner__bundle *b)
 	assert(b->n_jobs == 0 && b->n_vms == 0);
 	if (b->opener != NULL)
 		jsl_runner__job_free(b->opener);
+	jsl_runner__feed_end(&b->check);
 	drop_dir(b);
 	jsl_list_remove(&b->link);
 	if (b->manifest != NULL)
 		evbuffer_free(b->manifest);
+	for (size_t i = 0; i < b->n_files; i++)
+		free((char *)b->files[i].name);
+	free(b->files);
 	free(b->task);
 	free(b->jars);
 	free(b->newest);
@@ -125,21 +130,58 @@ static void fail(struct jsl_runner__bundle *b, enum jsl_status status, const cha
 			  b->has_archive ? "archive" : "jars", why));
 }
 
-/** An administrator may have deleted the directory of an open bundle. */
 static struct jsl_runner__bundle *find(struct jsl_runner *r, const uint8_t *key)
 {
 	jsl_list_foreach (it, &r->bundles.all) {
 		struct jsl_runner__bundle *b =
 			jsl_container_of(it, struct jsl_runner__bundle, link);
 
-		if (memcmp(b->key, key, sizeof(b->key)) != 0)
-			continue;
-		if (b->state == JSL_BUNDLE_OPEN && access(b->jars, F_OK) < 0)
-			fail(b, JSL_STATUS_INTERNAL, "its directory was deleted");
-		if (b->state != JSL_BUNDLE_FAILED)
+		if (memcmp(b->key, key, sizeof(b->key)) == 0 &&
+		    b->state != JSL_BUNDLE_DAMAGED && b->state != JSL_BUNDLE_FAILED)
 			return b;
 	}
 	return NULL;
+}
+
+static void take_fingerprint(struct jsl_runner__bundle *b, uint64_t fingerprint)
+{
+	if (b->state == JSL_BUNDLE_OPENING)
+		b->fingerprint = fingerprint;
+	if (b->fingerprint == JSL_BOX_NO_FINGERPRINT) {
+		fail(b, JSL_STATUS_INTERNAL, "the unpacked files cannot be read");
+	} else if (fingerprint == b->fingerprint) {
+		settle(b, JSL_BUNDLE_OPEN, JSL_STATUS_OK, NULL);
+	} else {
+		jsl_log_write(&b->r->log, JSL_LOG_WARN, "runner",
+			      "the unpacked files in %s or beside it have changed or "
+			      "cannot be read; unpacking them again",
+			      b->task);
+		settle(b, JSL_BUNDLE_DAMAGED, JSL_STATUS_OK, NULL);
+	}
+}
+
+static void on_fingerprint(void *arg, const struct jsl_bytes *piece)
+{
+	struct jsl_runner__bundle *b = arg;
+	uint64_t fingerprint = JSL_BOX_NO_FINGERPRINT;
+
+	if (piece != NULL && piece->len == sizeof(fingerprint))
+		memcpy(&fingerprint, piece->data, sizeof(fingerprint));
+	jsl_runner__feed_end(&b->check);
+	take_fingerprint(b, fingerprint);
+}
+
+static void ask_for_fingerprint(struct jsl_runner__bundle *b)
+{
+	const struct jsl_runner__helper helper = {
+		.mode = JSL_BOX_FINGERPRINT, .path = b->task, .option = b->jars};
+	int err = jsl_runner__feed_of(&b->check, b->r, &helper, -1,
+				      sizeof(b->fingerprint), on_fingerprint, b);
+
+	if (err == 0)
+		jsl_runner__feed_next(b->check);
+	else
+		fail(b, JSL_STATUS_INTERNAL, jsl_strerror(err));
 }
 
 static void on_opened(void *arg, const struct jsl_result *result)
@@ -149,7 +191,7 @@ static void on_opened(void *arg, const struct jsl_result *result)
 	switch (result->status) {
 	case JSL_STATUS_OK:
 		if (b->path_len > 0 && !b->incomplete)
-			settle(b, JSL_BUNDLE_OPEN, JSL_STATUS_OK, NULL);
+			ask_for_fingerprint(b);
 		else
 			fail(b, JSL_STATUS_INTERNAL, "the report is incomplete");
 		break;
@@ -192,6 +234,23 @@ static int make_opener(struct jsl_runner__bundle *b, const struct jsl_stored_fil
 				     sizeof(reserve));
 }
 
+static int copy_files(struct jsl_runner__bundle *b, const struct jsl_stored_file *files,
+		      size_t n)
+{
+	assert(n > 0);
+	b->files = calloc(n, sizeof(*files));
+	if (b->files == NULL)
+		return -ENOMEM;
+	b->n_files = n;
+	for (size_t i = 0; i < n; i++) {
+		b->files[i] = files[i];
+		b->files[i].name = strdup(files[i].name != NULL ? files[i].name : "");
+		if (b->files[i].name == NULL)
+			return -ENOMEM;
+	}
+	return 0;
+}
+
 static int bundle_new(struct jsl_runner__bundle **ret_bundle, struct jsl_runner *r,
 		      const struct jsl_stored_file *files, size_t n)
 {
@@ -202,11 +261,33 @@ static int bundle_new(struct jsl_runner__bundle **ret_bundle, struct jsl_runner 
 		return -ENOMEM;
 	*b = (struct jsl_runner__bundle){.r = r, .lock = -1, .manifest = evbuffer_new()};
 	jsl_list_init(&b->link);
-	err = b->manifest != NULL ? make_opener(b, files, n) : -ENOMEM;
+	err = b->manifest != NULL ? copy_files(b, files, n) : -ENOMEM;
+	if (err == 0)
+		err = make_opener(b, files, n);
 	if (err != 0) {
 		bundle_free(b);
 		return err;
 	}
+	*ret_bundle = b;
+	return 0;
+}
+
+static int get(struct jsl_runner__bundle **ret_bundle, struct jsl_runner *r,
+	       bool has_archive, const struct jsl_stored_file *files, size_t n)
+{
+	uint8_t key[JSL_SHA256_LEN];
+	int err = make_key(key, has_archive, files, n);
+	struct jsl_runner__bundle *b = err == 0 ? find(r, key) : NULL;
+
+	if (err == 0 && b == NULL)
+		err = bundle_new(&b, r, files, n);
+	if (err != 0)
+		return err;
+	memcpy(b->key, key, sizeof(key));
+	b->has_archive = has_archive;
+	b->n_jobs++;
+	jsl_list_remove(&b->link);
+	jsl_list_push_front(&r->bundles.all, &b->link);
 	*ret_bundle = b;
 	return 0;
 }
@@ -216,21 +297,18 @@ int jsl_runner__bundle_get(struct jsl_runner__bundle **ret_bundle, struct jsl_ru
 {
 	struct jsl_stored_file files[1 + JSL_SPEC_FILES_MAX];
 	size_t n = list_files(spec, files);
-	uint8_t key[JSL_SHA256_LEN];
-	int err = make_key(key, spec->archive != NULL, files, n);
-	struct jsl_runner__bundle *b = err == 0 ? find(r, key) : NULL;
 
-	if (err == 0 && b == NULL)
-		err = bundle_new(&b, r, files, n);
-	if (err != 0)
-		return err;
-	memcpy(b->key, key, sizeof(key));
-	b->has_archive = spec->archive != NULL;
-	b->n_jobs++;
-	jsl_list_remove(&b->link);
-	jsl_list_push_front(&r->bundles.all, &b->link);
-	*ret_bundle = b;
-	return 0;
+	return get(ret_bundle, r, spec->archive != NULL, files, n);
+}
+
+int jsl_runner__bundle_replace(struct jsl_runner__bundle **bundle)
+{
+	struct jsl_runner__bundle *old = *bundle;
+	int err = get(bundle, old->r, old->has_archive, old->files, old->n_files);
+
+	if (err == 0)
+		old->n_jobs--;
+	return err;
 }
 
 static int make_dirs(struct jsl_runner__bundle *b)
@@ -250,6 +328,10 @@ void jsl_runner__bundle_open(struct jsl_runner__bundle *b)
 {
 	int err;
 
+	if (b->state == JSL_BUNDLE_OPEN) {
+		b->state = JSL_BUNDLE_CHECKING;
+		ask_for_fingerprint(b);
+	}
 	if (b->state != JSL_BUNDLE_NEW)
 		return;
 	err = make_dirs(b);
@@ -293,13 +375,15 @@ void jsl_runner__bundle_note(struct jsl_runner__bundle *b,
 /** True if the bundle, which no job uses, has no value for later jobs. */
 static bool is_useless(const struct jsl_runner__bundle *b)
 {
-	return b->state != JSL_BUNDLE_OPEN && b->state != JSL_BUNDLE_REFUSED;
+	return b->state != JSL_BUNDLE_CHECKING && b->state != JSL_BUNDLE_OPEN &&
+	       b->state != JSL_BUNDLE_REFUSED;
 }
 
 /** No job finds the bundle again. It is freed when its JVMs have ended. */
 static void give_up(struct jsl_runner__bundle *b)
 {
 	b->state = JSL_BUNDLE_FAILED;
+	jsl_runner__feed_end(&b->check);
 	if (b->opener != NULL)
 		jsl_runner_cancel(b->r, b->opener);
 	if (b->n_vms == 0) {

@@ -12,6 +12,9 @@
  * The runner itself never reads a zip. An opener fills the directories: a job without a
  * slot, whose JVM runs agent/Unpacker.java and no submitted code.
  *
+ * `jsl-box fingerprint` records the state of the directories after the opener, and checks
+ * it before each later job. If it has changed, the job gets a new bundle.
+ *
  * Bundles that no job uses stay, and so do refusals. The least recently used go first.
  */
 
@@ -24,6 +27,7 @@
 #include "runner/vm_frame.h"
 
 struct jsl_runner;
+struct jsl_runner__feed;
 struct jsl_runner_job;
 struct jsl_runner_opts;
 
@@ -33,7 +37,9 @@ struct jsl_runner_opts;
 enum jsl_runner__bundle_state {
 	JSL_BUNDLE_NEW, /* its jobs still wait for their slots */
 	JSL_BUNDLE_OPENING,
+	JSL_BUNDLE_CHECKING, /* it was open, and its jobs wait for its fingerprint */
 	JSL_BUNDLE_OPEN,
+	JSL_BUNDLE_DAMAGED, /* its jobs move to a new bundle, unless they have started */
 	JSL_BUNDLE_REFUSED, /* because of its content, so for later jobs too */
 	JSL_BUNDLE_FAILED   /* a later job gets a new bundle */
 };
@@ -44,10 +50,14 @@ struct jsl_runner__bundle {
 	uint8_t key[JSL_SHA256_LEN]; /* the hash of the names and hashes of its files */
 	enum jsl_runner__bundle_state state;
 	bool has_archive;
+	struct jsl_stored_file *files; /* the archive and the jars; owns their names */
+	size_t n_files;
 	uint32_t n_jobs, n_vms;	       /* its users; the opener does not count as a job */
 	struct jsl_runner_job *opener; /* NULL: it has ended */
 	int lock;		       /* see shelf.h; -1: there is no directory */
 	char *task, *jars;	       /* its directories on this machine */
+	uint64_t fingerprint;	       /* of these, as the opener has left them */
+	struct jsl_runner__feed *check; /* brings a fingerprint; NULL: none is due */
 	/* from the opener */
 	uint64_t bytes; /* on the disk */
 	uint32_t path_len;
@@ -83,7 +93,11 @@ void jsl_runner__bundles_tidy(struct jsl_runner *r);
 int jsl_runner__bundle_get(struct jsl_runner__bundle **ret_bundle, struct jsl_runner *r,
 			   const struct jsl_spec *spec);
 
-/** Start the opener, unless that was done. Its end wakes the schedule. */
+/** Move one job from the damaged *@bundle to its successor. Returns 0 or a negative
+ * error. */
+int jsl_runner__bundle_replace(struct jsl_runner__bundle **bundle);
+
+/** Start to unpack a new bundle, or to check an open one. The end wakes the schedule. */
 void jsl_runner__bundle_open(struct jsl_runner__bundle *b);
 
 /** Take a field of the opener's last frame. */

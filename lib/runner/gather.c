@@ -171,15 +171,34 @@ static int complete(struct jsl_runner_job *job)
 	return err;
 }
 
+/** Each job has its bundle unpacked or checked once. Returns 0 or a negative error. */
+static int ask_for_bundle(struct jsl_runner_job *job)
+{
+	if (job->bundle->state == JSL_BUNDLE_DAMAGED) {
+		int err = jsl_runner__bundle_replace(&job->bundle);
+
+		if (err != 0)
+			return err;
+		job->asked_bundle = false;
+	}
+	if (!job->asked_bundle)
+		jsl_runner__bundle_open(job->bundle);
+	job->asked_bundle = true;
+	return 0;
+}
+
 void jsl_runner__gather(struct jsl_runner_job *job)
 {
-	struct jsl_runner__bundle *b = job->opens ? NULL : job->bundle;
+	bool uses_bundle = job->bundle != NULL && !job->opens;
+	int rc = uses_bundle ? ask_for_bundle(job) : 0;
+	const struct jsl_runner__bundle *b = uses_bundle ? job->bundle : NULL;
 	char message[MESSAGE_MAX];
-	int rc;
 
 	assert(job->state == JSL_JOB_GATHERING);
-	if (b != NULL)
-		jsl_runner__bundle_open(b);
+	if (rc < 0) {
+		jsl_runner__job_fail(job, JSL_STATUS_INTERNAL, jsl_strerror(rc));
+		return;
+	}
 	if (b != NULL && b->state > JSL_BUNDLE_OPEN) {
 		jsl_runner__job_fail(job, b->status,
 				     b->message != NULL ? b->message

@@ -193,6 +193,7 @@ struct jsl_runner_job {
 	uint64_t network_id; /* see jsl_runner__profile */
 	bool has_input_file;
 	struct jsl_runner__bundle *bundle; /* NULL: no archive and no jars */
+	bool asked_bundle;		   /* to be unpacked or checked */
 	bool opens;    /* it is the opener of its bundle, and has no slot */
 	bool judges;   /* it is the checker of another job, and uses its slot */
 	bool in_task;  /* it works in the task root */

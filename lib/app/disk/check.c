@@ -30,6 +30,8 @@ static bool hash_turn(struct check *c, const char *path)
 		c->fd = open(path, O_RDONLY | O_CLOEXEC);
 	if (c->fd < 0)
 		return jsl_disk__fail(e, "open a file in");
+	if (c->hash.size == 0) /* a write during the check must not look checked */
+		c->naming.op.result.mtime_ns = jsl_disk__mtime_ns(c->fd);
 	if (jsl_disk__hash_more(&c->hash, c->fd, e))
 		return true;
 	if (e->err < 0 || !jsl_disk__hash_end(&c->hash, &found, e))

@@ -48,7 +48,8 @@ struct jsl_disk_result {
 	struct jsl_blob *data;		   /* read: take a reference to keep it */
 	const struct jsl_disk_file *files; /* list */
 	size_t n_files;
-	bool more; /* list: the callback comes again */
+	bool more;	   /* list: the callback comes again */
+	uint64_t mtime_ns; /* seal, link, check, read: when the file was last written */
 };
 
 typedef void jsl_disk_done_fn(void *arg, const struct jsl_disk_result *result);

@@ -114,6 +114,8 @@ bool jsl_disk__prepare(struct jsl_disk *d, struct jsl_disk__error *e);
 bool jsl_disk__sync_dir(const char *dir, struct jsl_disk__error *e);
 /** Sync the directory that contains @dir. */
 bool jsl_disk__sync_parent(const char *dir, struct jsl_disk__error *e);
+/** The modification time of an open file, or 0. */
+uint64_t jsl_disk__mtime_ns(int fd);
 /** Update the free bytes, and return them. */
 uint64_t jsl_disk__measure(struct jsl_disk *d);
 

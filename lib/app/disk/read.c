@@ -19,6 +19,15 @@ struct read {
 	size_t len, head;
 };
 
+uint64_t jsl_disk__mtime_ns(int fd)
+{
+	struct stat st;
+
+	if (fstat(fd, &st) < 0)
+		return 0;
+	return (uint64_t)st.st_mtim.tv_sec * 1000000000 + (uint64_t)st.st_mtim.tv_nsec;
+}
+
 /* Returns false with errno. A file that ends before its size is damaged. */
 static bool read_all(int fd, uint8_t *to, size_t len, uint64_t offset)
 {
@@ -48,6 +57,7 @@ static bool run_read(struct jsl_task *task)
 	if (fd < 0 || fstat(fd, &st) < 0)
 		return jsl_disk__fail(&r->op.error, "open a file in");
 	result->file.size = (uint64_t)st.st_size;
+	result->mtime_ns = jsl_disk__mtime_ns(fd);
 	len = jsl_min(r->len, result->file.size - jsl_min(r->offset, result->file.size));
 	data = jsl_blob_new(NULL, r->head + len);
 	if (data != NULL &&

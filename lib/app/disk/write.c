@@ -144,6 +144,7 @@ static bool complete(struct jsl_disk_writer *w)
 		return jsl_disk__mismatch(error_of(w));
 	if (w->naming.op.disk->durable && fsync(w->fd) < 0)
 		return jsl_disk__fail(error_of(w), "sync a file in");
+	w->naming.op.result.mtime_ns = jsl_disk__mtime_ns(w->fd);
 	closed = close(w->fd);
 	w->fd = -1;
 	return closed == 0 || jsl_disk__fail(error_of(w), "write to");

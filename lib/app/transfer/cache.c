@@ -42,6 +42,7 @@ struct entry {
 	unsigned int n_failures;   /* of the fetches of this preparation */
 	struct event *retry;	   /* NULL unless it waits for the next fetch */
 	uint64_t trusted_until_us; /* 0: the copy is unchecked or bad */
+	uint64_t mtime_ns;	   /* of the copy at its last check */
 };
 
 struct handle {
@@ -236,7 +237,8 @@ static void fetch(struct entry *e)
 				      .sha256 = e->file.sha256,
 				      .size = e->file.size,
 				      .done = on_fetched,
-				      .arg = e};
+				      .arg = e,
+				      .ret_mtime_ns = &e->mtime_ns};
 
 	e->fetch = jsl_fetch_start(&opts);
 	if (e->fetch == NULL)
@@ -248,6 +250,7 @@ static void on_linked(void *arg, const struct jsl_disk_result *result)
 	struct entry *e = arg;
 	const struct jsl_server_place *voter = &e->cache->opts.voter;
 
+	e->mtime_ns = result->mtime_ns;
 	if (result->err == -EBADMSG)
 		voter->suspect(voter->arg, e->file.sha256);
 	if (result->err == 0)
@@ -265,21 +268,31 @@ static void replace(struct entry *e)
 		fetch(e);
 }
 
+static void on_checked(void *arg, const struct jsl_disk_result *result)
+{
+	struct entry *e = arg;
+
+	e->mtime_ns = result->mtime_ns;
+	if (result->err < 0 || result->file.size != e->file.size)
+		replace(e);
+	else
+		trust(e);
+}
+
 static void on_looked(void *arg, const struct jsl_disk_result *result)
 {
 	struct entry *e = arg;
 
-	if (result->err < 0 || result->file.size != e->file.size)
-		replace(e);
-	else if (e->trusted_until_us == 0 && result->data == NULL)
-		trust(e);
-	else
+	if (result->err == 0 && result->file.size == e->file.size &&
+	    result->mtime_ns == e->mtime_ns)
 		end_preparing(e, 0, NULL);
+	else if (jsl_disk_check(e->cache->disk, e->file.sha256, on_checked, e) < 0)
+		replace(e);
 }
 
 /*
- * A read of no bytes shows that nobody has deleted a trusted copy. A new entry does not
- * look at all, because it might see a file whose eviction is under way.
+ * A read of no bytes shows that nobody has deleted or written to a trusted copy. A new
+ * entry does not look at all, because it might see a file whose eviction is under way.
  */
 static void prepare(struct entry *e)
 {
@@ -296,7 +309,7 @@ static void prepare(struct entry *e)
 	else if (e->trusted_until_us != 0)
 		err = jsl_disk_read(disk, e->file.sha256, 0, 0, 0, on_looked, e);
 	else
-		err = jsl_disk_check(disk, e->file.sha256, on_looked, e);
+		err = jsl_disk_check(disk, e->file.sha256, on_checked, e);
 	if (err < 0)
 		end_preparing(e, err, NULL);
 }

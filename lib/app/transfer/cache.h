@@ -7,7 +7,8 @@
  * file share one fetch. A peer that has the file as a voter links it instead.
  *
  * The cache never syncs, so it checks a file from an earlier process before its first
- * use. It also checks a file whose last check is ten minutes old.
+ * use. It also checks a file whose last check is ten minutes old, or whose modification
+ * time has changed since then. The change time would not do: each hard link changes it.
  */
 
 #include <sys/time.h>

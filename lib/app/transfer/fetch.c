@@ -65,6 +65,8 @@ static void on_sealed(void *arg, const struct jsl_disk_result *result)
 {
 	struct jsl_fetch *f = arg;
 
+	if (result->err == 0 && f->opts.ret_mtime_ns != NULL)
+		*f->opts.ret_mtime_ns = result->mtime_ns;
 	if (result->err != -EBADMSG) {
 		end(f, result->err, result->why);
 	} else if (f->checks == JSL_READ_NO_CHECK) {

@@ -26,6 +26,7 @@ struct jsl_fetch_opts {
 	 */
 	void (*done)(void *arg, int err, const char *why);
 	void *arg;
+	uint64_t *ret_mtime_ns; /* of the sealed file, set before done; may be NULL */
 };
 
 /** Returns the fetch, which is valid until opts->done is called, or NULL without memory.

@@ -7,6 +7,7 @@
  * before java that fails ends the process through box_die().
  */
 
+#include <dirent.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -144,6 +145,14 @@ int box_spool(const char *path, const char *reserve_bytes);
 
 /** Remove the unpacked archives in @path that have no lock. Returns the exit status. */
 int box_sweep(const char *path);
+
+/** Print the fingerprint of two directory trees. Returns the exit status. */
+int box_fingerprint(const char *first, const char *second);
+
+#define BOX_DEPTH_MAX 100 /* of an unpacked tree; above that of agent/ZipTree.java */
+
+/** Returns NULL if @name in @parent is no directory. It follows no link. */
+DIR *box_open_dir(int parent, const char *name);
 
 /** Kill all processes that java left behind. The caller reaps them. */
 void box_kill_rest(const struct box_opts *o);

@@ -34,6 +34,9 @@ enum {
 #define JSL_BOX_SWEEP	 "sweep"	 /* the mode of runner/shelf.h */
 #define JSL_BOX_UNPACKED "jsl-unpacked-" /* begins the names that it removes */
 
+#define JSL_BOX_FINGERPRINT    "fingerprint" /* the mode of runner/bundle.h */
+#define JSL_BOX_NO_FINGERPRINT 0 /* its output for a tree that it cannot read */
+
 /* Options of jsl-box. */
 #define JSL_BOX_NATIVE	"native"  /* /tmp and the mounts below are executable */
 #define JSL_BOX_CHDIR	"dir="	  /* and then java's working directory */

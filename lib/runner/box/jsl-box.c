@@ -446,6 +446,8 @@ int main(int argc, char **argv)
 		return box_spool(argv[2], argv[3]);
 	if (argc == 3 && strcmp(argv[1], JSL_BOX_SWEEP) == 0)
 		return box_sweep(argv[2]);
+	if (argc == 4 && strcmp(argv[1], JSL_BOX_FINGERPRINT) == 0)
+		return box_fingerprint(argv[2], argv[3]);
 	parse(&b.opts, argc, argv);
 	b.opts.cores = sysconf(_SC_NPROCESSORS_ONLN);
 	if (b.opts.cores < 1)

@@ -16,10 +16,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-enum { DEPTH_MAX = 100 }; /* above that of agent/ZipTree.java */
-
-/** Returns NULL if @name in @parent is no directory. */
-static DIR *open_dir(int parent, const char *name)
+DIR *box_open_dir(int parent, const char *name)
 {
 	int fd = openat(parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
 	DIR *dir = fd >= 0 ? fdopendir(fd) : NULL;
@@ -40,7 +37,7 @@ static void empty(DIR *dir, int depth)
 		if (strcmp(name, ".") == 0 || strcmp(name, "..") == 0 ||
 		    unlinkat(dirfd(dir), name, 0) == 0)
 			continue;
-		below = depth < DEPTH_MAX ? open_dir(dirfd(dir), name) : NULL;
+		below = depth < BOX_DEPTH_MAX ? box_open_dir(dirfd(dir), name) : NULL;
 		if (below != NULL) {
 			empty(below, depth + 1);
 			closedir(below);
@@ -52,7 +49,7 @@ static void empty(DIR *dir, int depth)
 /** In /tmp, other users may have such directories too. */
 static void sweep_one(int shelf, const char *name)
 {
-	DIR *dir = open_dir(shelf, name);
+	DIR *dir = box_open_dir(shelf, name);
 	struct stat st;
 
 	if (dir == NULL)

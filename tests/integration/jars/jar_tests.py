@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """Archives, jars and stored files in a real runner. The arguments name the classes to run."""
 import json
+import os
 import shutil
 import subprocess
 import unittest
@@ -306,6 +307,26 @@ class Cache(Case):
         self.ok(archive=archive)
         shutil.rmtree(self.runner.shelf)
         self.ok(archive=archive)
+
+    def test_damage_is_repaired(self) -> None:
+        def overwrite(path: Path) -> None:
+            before = path.stat()
+            path.chmod(0o600)
+            path.write_bytes(b'000')
+            path.chmod(before.st_mode)
+            os.utime(path, ns=(before.st_atime_ns, before.st_mtime_ns))
+
+        archive = store(program(Item('deep/price', b'100')))
+        spec: Json = {'archive': archive, 'input': 'read /var/task/deep/price'}
+        self.ok(**spec)
+        for pattern in '*/task/deep/price', '*/jars/0/*.jar':
+            for damage in overwrite, Path.unlink:
+                path, = self.runner.shelf.glob(pattern)
+                damage(path)
+                for result in self.runner.run_all(spec, spec, spec):
+                    self.assertEqual(result['status'], 'ok')
+                self.expect({spec['input']: '100'}, archive=archive)
+                self.runner.wait_until(lambda: len(self.runner.unpacked()) == 1)
 
     def test_failures_are_not_kept(self) -> None:
         data = program(Item('late'))
