@@ -55,6 +55,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "A voter lacks files, or room for them: {{ $labels.code }}. Run jsl-client health."
+      - alert: JslWorkerDisk
+        expr: max by (code) (jsl_health_problems{code="worker_disk"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of a worker is full or failing. Run jsl-client health."
       - alert: JslFilesDamaged
         expr: increase(jsl_files_damaged_total[1h]) > 0
         labels: {severity: warning}

@@ -389,6 +389,16 @@ JSL_API int jsl_node_transfer(struct jsl_node *n, uint64_t id);
 JSL_API int jsl_node_set_fit(struct jsl_node *n, bool fit);
 
 /**
+ * Tells the cluster whether this worker can keep the files of its jobs on its disk. If it
+ * cannot, other nodes see #JSL_NODE_WORKER_DISK in jsl_node_info. This is for monitoring,
+ * and does not change which jobs the worker gets.
+ *
+ * @param n      the node
+ * @param usable false if the disk is full or fails; true at first
+ */
+JSL_API void jsl_node_set_worker_disk(struct jsl_node *n, bool usable);
+
+/**
  * Replaces the app_meta of the options while the node runs. Other nodes see it soon, in
  * jsl_node_info. The node of a jsl_peer has the names of its JDKs there: leave them.
  *
@@ -505,7 +515,9 @@ enum jsl_node_condition {
 	/** The voter has no promise yet, and waits for other voters (R12, L30). */
 	JSL_NODE_WAITING = 1 << 7,
 	/** The voter has the state of a backup, and waits for all other voters (L33). */
-	JSL_NODE_RESTORED = 1 << 8
+	JSL_NODE_RESTORED = 1 << 8,
+	/** The disk for its jobs is full or fails: see jsl_node_set_worker_disk(). */
+	JSL_NODE_WORKER_DISK = 1 << 9
 };
 
 /**

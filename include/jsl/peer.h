@@ -30,7 +30,8 @@ struct jsl_peer;
  *  - The peer itself needs on_start and the callbacks start, stop and wanted of the node,
  *    and fit of the runner. They must be NULL.
  *
- * While the runner is unfit, the node is unfit, too: see jsl_node_set_fit().
+ * While the runner is unfit, the node is unfit, too: see jsl_node_set_fit(). A job that
+ * fails because of this machine goes to another worker, if there is one (Q16).
  *
  * @param[out] ret_p  the peer (given: free it with jsl_peer_free())
  * @param node        the options of the node, borrowed for the call

@@ -21,7 +21,7 @@
  *
  * Like an election, the state machines do no I/O, read no clock and draw no random
  * number: see jsl/election.h. They belong to one thread. doc/protocols.md explains the
- * rules Q1 to Q15. Most programs use the queue through a node: see jsl_node_submit() in
+ * rules Q1 to Q16. Most programs use the queue through a node: see jsl_node_submit() in
  * jsl/node.h.
  */
 
@@ -97,8 +97,9 @@ enum jsl_queue_kind {
 	/** Worker to leader: job already runs here. Answers an ASSIGN (Q4). */
 	JSL_QUEUE_RUNNING,
 	/**
-	 * Worker to leader: job is not finished and will not be, as the worker stops.
-	 * Also answers a FETCH of a result that the worker no longer has. Uses attempt.
+	 * Worker to leader: job is not finished and will not be, as the worker stops or
+	 * cannot run it. Also answers a FETCH of a result that the worker no longer has.
+	 * Uses attempt.
 	 */
 	JSL_QUEUE_HANDBACK,
 	/** Worker to leader: run at most slots jobs here from now on; 0: no new ones. */
@@ -331,7 +332,13 @@ enum jsl_queue_event_type {
 	/** Worker: run at most slots jobs; 0: take no new ones. */
 	JSL_QUEUE_EV_SLOTS,
 	/** Worker: hand back all unfinished jobs, as this node stops now. */
-	JSL_QUEUE_EV_HANDBACK
+	JSL_QUEUE_EV_HANDBACK,
+	/**
+	 * Worker: the run of job has ended without a result. Hand it back, so that
+	 * another worker runs it (Q16). The queue does not limit how often this happens
+	 * to a job.
+	 */
+	JSL_QUEUE_EV_DECLINED
 };
 
 /** The state of a node for the leader, as gossip reports it. */
@@ -363,7 +370,7 @@ struct jsl_queue_event {
 	 * obeys no higher epoch.
 	 */
 	uint64_t promised;
-	struct jsl_queue_id job;  /**< SUBMIT, CANCEL, FINISHED, PROGRESS: the job. */
+	struct jsl_queue_id job;  /**< The job, for the types that name one. */
 	struct jsl_blob *payload; /**< Borrowed: the state machine takes a reference. */
 	uint64_t wait_us;	  /**< SUBMIT: start the job within this time; 0: any. */
 	uint64_t limit_us; /**< SUBMIT: the time that a run may take; 0: any (Q13). */

@@ -370,6 +370,24 @@ JSL_API int jsl_runner_run(struct jsl_runner *r, const struct jsl_spec *spec,
  */
 JSL_API void jsl_runner_cancel(struct jsl_runner *r, struct jsl_runner_job *job);
 
+/** Whether the result of a job is due to the machine that ran it. */
+enum jsl_runner_fault {
+	JSL_RUNNER_FAULT_NONE, /**< No: it is the result of the program. */
+	/** Another machine may do better. Other jobs are probably not affected. */
+	JSL_RUNNER_FAULT_ISOLATED,
+	/** The disk or the sandbox has failed, so other jobs would fail too. */
+	JSL_RUNNER_FAULT_GENERAL
+};
+
+/**
+ * Tells whether a job should be tried on another machine. Call this only from the
+ * callback that receives the job's result, and before that callback frees the runner.
+ *
+ * @param job the job, which is valid for this function until the callback returns
+ * @return the kind of the fault
+ */
+JSL_API enum jsl_runner_fault jsl_runner_job_fault(const struct jsl_runner_job *job);
+
 /** The progress of a job. Later versions may add fields at the end. */
 struct jsl_runner_output {
 	bool compiled;		       /**< True once the sources have compiled. */
@@ -471,6 +489,11 @@ struct jsl_runner_stats {
 	uint64_t relay_turned_away;    /**< Those beyond a limit of connections. */
 	uint64_t relay_sent_bytes;     /**< Bytes from programs to servers. */
 	uint64_t relay_received_bytes; /**< Bytes from servers to programs. */
+	/**
+	 * Failures to write or read the files of jobs on this machine. Errors that
+	 * get_file answers count too, except for -ENOENT and -ENOMEM.
+	 */
+	uint64_t disk_failures;
 };
 
 /**

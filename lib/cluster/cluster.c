@@ -420,6 +420,8 @@ static int set_fit(struct jsl_cluster *c, bool fit)
 {
 	if (c->worker == NULL)
 		return -EINVAL;
+	if (fit && c->unfit) /* the fault is known to be over */
+		c->backoff_until_us = 0;
 	c->unfit = !fit;
 	return 0;
 }
@@ -474,6 +476,7 @@ static int dispatch(struct jsl_cluster *c, const struct jsl_cluster_event *ev)
 	case JSL_CLUSTER_EV_TRANSFER: return transfer(c, ev->id);
 	case JSL_CLUSTER_EV_FORGET: jsl_cluster__step_gossip(c, &forget); break;
 	case JSL_CLUSTER_EV_FIT: return set_fit(c, ev->fit);
+	case JSL_CLUSTER_EV_DECLINE: return jsl_cluster__decline(c, ev);
 	case JSL_CLUSTER_EV_LEAVE: start_leaving(c); break;
 	case JSL_CLUSTER_EV_LINK_JOURNAL:
 		return jsl_cluster__link_journal(c, ev->link, ev->journal_message);
@@ -556,6 +559,8 @@ uint64_t jsl_cluster_deadline(const struct jsl_cluster *c)
 	at = jsl_min(at, jsl_cluster__reconfig_deadline(c));
 	at = jsl_min(at, c->caller.outbox.queue.deadline_us);
 	at = jsl_min(at, c->publish_us);
+	if (c->backoff_until_us != 0)
+		at = jsl_min(at, c->backoff_until_us);
 	return jsl_min(at, leave_deadline(c));
 }
 

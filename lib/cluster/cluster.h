@@ -139,6 +139,7 @@ enum jsl_cluster_event_type {
 	JSL_CLUSTER_EV_TRANSFER,    /* id */
 	JSL_CLUSTER_EV_FORGET,	    /* id: a dead member */
 	JSL_CLUSTER_EV_FIT,	    /* fit: whether this worker can run jobs */
+	JSL_CLUSTER_EV_DECLINE,	    /* job, attempt, back_off (Q16) */
 	JSL_CLUSTER_EV_LEAVE,
 	JSL_CLUSTER_EV_LINK_JOURNAL,  /* link, journal_message */
 	JSL_CLUSTER_EV_JOURNAL,	      /* journal */
@@ -175,7 +176,8 @@ struct jsl_cluster_event {
 	const struct jsl_cluster_hello *hello;
 	uint64_t link;
 	uint64_t id;
-	bool fit;
+	bool fit, back_off;
+	uint32_t attempt;
 	enum jsl_cluster_close close;
 	struct jsl_queue_id job;
 	struct jsl_blob *payload;
@@ -240,6 +242,7 @@ void jsl_cluster_free(struct jsl_cluster *c);
  *  - SUBMIT: that of jsl_queue_submitter_step(), or -ESHUTDOWN while the node leaves;
  *  - TRANSFER: that of jsl_election_step(), or -ESHUTDOWN while the node leaves;
  *  - FIT: -EINVAL if the node is not a worker;
+ *  - DECLINE: the same; -EHOSTUNREACH if no other worker should try: finish the job;
  *  - RECONFIG: -EBUSY: too many requests are pending; -ESHUTDOWN; -ENOMEM;
  *  - OP: those of jsl_node_write();
  *  - ELECTION, GOSSIP: why the message, or a part of it, was refused;

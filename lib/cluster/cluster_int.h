@@ -210,8 +210,10 @@ struct jsl_cluster {
 	struct jsl_cluster_uplink journal_link; /* to the same leader */
 	struct jsl_cluster_histories histories;
 	uint32_t disk_conditions;
-	uint64_t format;	  /* L34: new voters must know it */
-	uint64_t transfer_target; /* L11: hand over to this voter; 0: none */
+	uint64_t backoff_until_us;     /* Q16; 0: this worker does not back off */
+	uint64_t fault_us, backoff_us; /* the start and length of the last backoff */
+	uint64_t format;	       /* L34: new voters must know it */
+	uint64_t transfer_target;      /* L11: hand over to this voter; 0: none */
 	/* L10 */
 	bool saving;			     /* the record */
 	struct jsl_election_update saved;    /* what to do when it is durable */
@@ -322,6 +324,7 @@ int jsl_cluster__receive_from_leader(struct jsl_cluster *c,
  * the worker is unchanged then. */
 int jsl_cluster__new_worker(struct jsl_cluster *c);
 void jsl_cluster__update_slots(struct jsl_cluster *c);
+int jsl_cluster__decline(struct jsl_cluster *c, const struct jsl_cluster_event *ev);
 /* Delivers the messages that wait on the local link. */
 void jsl_cluster__local_deliver(struct jsl_cluster *c);
 void jsl_cluster__local_connect(struct jsl_cluster *c, bool up);

@@ -308,7 +308,8 @@ static bool is_same(const struct jsl_cluster_meta *a, const struct jsl_cluster_m
 {
 	return a->role == b->role && a->slots == b->slots && a->unfit == b->unfit &&
 	       a->leader.epoch == b->leader.epoch && a->leader.id == b->leader.id &&
-	       a->voter == b->voter && is_same_report(&a->report, &b->report);
+	       a->voter == b->voter && a->backs_off == b->backs_off &&
+	       is_same_report(&a->report, &b->report);
 }
 
 static void publish(struct jsl_cluster *c)
@@ -324,6 +325,8 @@ static void publish(struct jsl_cluster *c)
 	meta.leader = c->leader;
 	meta.slots = c->leaving ? 0 : c->slots;
 	meta.unfit = c->unfit;
+	meta.backs_off = c->backoff_until_us != 0;
+	meta.knows_backoff = true;
 	if (is_same(&meta, &c->meta)) {
 		c->publish_us = UINT64_MAX;
 		return;
@@ -331,7 +334,7 @@ static void publish(struct jsl_cluster *c)
 	if (!waits)
 		c->publish_us = publish_time_us(c);
 	if (meta.slots == c->meta.slots && meta.unfit == c->meta.unfit &&
-	    c->now_us < c->publish_us)
+	    meta.backs_off == c->meta.backs_off && c->now_us < c->publish_us)
 		return;
 	c->publish_us = UINT64_MAX;
 	c->histories.changed |= meta.report.stamp.bound != c->meta.report.stamp.bound;

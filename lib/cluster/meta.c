@@ -24,6 +24,8 @@
 #define META_REQUESTS  0x04
 #define META_FEATURES  0x08
 #define META_ANNOUNCED 0x10
+#define META_BACKS_OFF 0x20
+#define META_KNOWS_Q16 0x40
 #define ADDR_LEN       18
 #define FEATURES_LEN   8
 #define META_FIXED     26
@@ -107,6 +109,8 @@ size_t jsl_cluster_meta_encode(const struct jsl_cluster_meta *m, uint8_t *buf)
 
 	buf[0] = META_VERSION;
 	buf[1] = (uint8_t)((m->voter ? META_VOTER : 0) | (m->unfit ? META_UNFIT : 0) |
+			   (m->backs_off ? META_BACKS_OFF : 0) |
+			   (m->knows_backoff ? META_KNOWS_Q16 : 0) |
 			   (m->takes_requests ? META_REQUESTS : 0) |
 			   (m->features != 0 ? META_FEATURES : 0) |
 			   (m->n_announced > 0 ? META_ANNOUNCED : 0));
@@ -136,6 +140,8 @@ int jsl_cluster_meta_decode(struct jsl_cluster_meta *ret_m, const void *data, si
 		return JSL_E_MALFORMED;
 	m.voter = buf[1] & META_VOTER;
 	m.unfit = buf[1] & META_UNFIT;
+	m.backs_off = buf[1] & META_BACKS_OFF;
+	m.knows_backoff = buf[1] & META_KNOWS_Q16;
 	m.takes_requests = buf[1] & META_REQUESTS;
 	m.role = (enum jsl_election_role)buf[2];
 	m.slots = (uint32_t)get(buf + 4, 4);

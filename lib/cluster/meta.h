@@ -32,8 +32,10 @@ struct jsl_cluster_report {
 struct jsl_cluster_meta {
 	bool voter;
 	enum jsl_election_role role;
-	uint32_t slots; /* 0: not a worker */
-	bool unfit;	/* a worker that cannot run jobs at present */
+	uint32_t slots;	    /* 0: not a worker */
+	bool unfit;	    /* a worker that cannot run jobs at present */
+	bool backs_off;	    /* Q16: a worker that has just had a fault */
+	bool knows_backoff; /* as leader, it runs jobs while all other workers back off */
 	struct jsl_election_leader leader;
 	bool takes_requests;
 	uint64_t features;

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/util.h"
 #include "cluster/cluster_int.h"
 
 /* ---- the local link ---- */
@@ -236,38 +237,100 @@ int jsl_cluster__receive_from_leader(struct jsl_cluster *c,
 	}
 }
 
-/* True if another live node is a worker; with @fit, a worker that can run jobs. */
-static bool has_other_worker(const struct jsl_cluster *c, bool fit)
+/*
+ * Only the live workers of the lowest rank accept jobs. The leader comes after the other
+ * workers (Q2), then those that back off (Q16), and then the unfit ones (Q12), so that
+ * jobs end with the reason instead of waiting. A rank ignores the slots that a worker
+ * offers at the moment, so all workers agree on which of them accept jobs.
+ */
+enum { RANK_LEADS = 1, RANK_BACKS_OFF = 2, RANK_UNFIT = 4 };
+
+#define BACKOFF_MIN_US	    UINT64_C(10000000)
+#define BACKOFF_MAX_US	    UINT64_C(60000000)
+#define ATTEMPTS_PER_WORKER 8
+
+static unsigned rank_of(bool unfit, bool backs_off, bool leads)
+{
+	unsigned health = unfit ? RANK_UNFIT : backs_off ? RANK_BACKS_OFF : 0;
+
+	return health + (leads ? RANK_LEADS : 0);
+}
+
+static unsigned own_rank(const struct jsl_cluster *c)
+{
+	return rank_of(c->unfit, c->backoff_until_us != 0, c->leading);
+}
+
+/* Counts the other live workers whose rank is below @rank, up to @most. */
+static uint32_t count_below(const struct jsl_cluster *c, unsigned rank, uint32_t most)
 {
 	const struct jsl_gossip_entry *it;
+	uint32_t n = 0;
 
-	for (it = jsl_gossip_next(c->gossip, 0); it != NULL;
+	for (it = jsl_gossip_next(c->gossip, 0); it != NULL && n < most;
 	     it = jsl_gossip_next(c->gossip, it->id)) {
+		bool leads =
+			!c->leading && c->leader.epoch != 0 && it->id == c->leader.id;
 		struct jsl_cluster_meta meta;
 
-		if (it->id != c->self.id && jsl_cluster__is_live(it) &&
-		    jsl_cluster_meta_decode(&meta, it->meta, it->meta_len) == 0 &&
-		    meta.slots > 0 && !(fit && meta.unfit))
-			return true;
+		if (it->id == c->self.id || !jsl_cluster__is_live(it) ||
+		    jsl_cluster_meta_decode(&meta, it->meta, it->meta_len) < 0 ||
+		    meta.slots == 0)
+			continue;
+		/* A leader of 0.3 yields even to workers that back off. */
+		meta.backs_off |= leads && !meta.knows_backoff;
+		n += rank_of(meta.unfit, meta.backs_off, leads) < rank;
 	}
-	return false;
+	return n;
+}
+
+static bool yields_to_others(const struct jsl_cluster *c)
+{
+	return own_rank(c) > 0 && count_below(c, own_rank(c), 1) > 0;
 }
 
 /*
- * Q2: the leader's own worker accepts jobs only while no other worker is alive. Q12: an
- * unfit worker accepts jobs only while no fit worker is alive, so that jobs end with the
- * reason instead of waiting. Both rules ask what the other nodes are, and ignore the
- * slots that they offer at the moment. So two unfit workers agree on which one accepts
- * jobs.
+ * Q16: true if a job that has failed here in its run @attempt should go elsewhere. The
+ * job itself may be the cause, so the attempts are bounded. The first bound is generous,
+ * because a job that waits for a busy leader returns to each worker after each backoff.
+ * The second has one spare attempt, for a run that was lost in another way.
  */
-static bool yields_to_others(const struct jsl_cluster *c)
+static bool is_worth_another_try(const struct jsl_cluster *c, uint32_t attempt)
 {
-	if (c->unfit || c->leading)
-		return has_other_worker(c, !(c->unfit && c->leading));
-	return false;
+	uint32_t equals;
+
+	if (yields_to_others(c))
+		return attempt / ATTEMPTS_PER_WORKER <= count_below(c, UINT_MAX, attempt);
+	equals = count_below(c, own_rank(c) + 1, JSL_QUEUE_TRIED_MAX - 2);
+	return !c->unfit && equals > 0 && attempt <= equals + 1;
 }
 
-/* By yields_to_others(), only the workers of the lowest rank accept jobs. */
+/* A backoff doubles if the fault is still there after the previous one. */
+static void back_off(struct jsl_cluster *c)
+{
+	if (c->backoff_us == 0 || c->now_us - c->fault_us > 2 * BACKOFF_MAX_US)
+		c->backoff_us = BACKOFF_MIN_US;
+	else if (c->backoff_until_us == 0)
+		c->backoff_us = jsl_min(2 * c->backoff_us, BACKOFF_MAX_US);
+	c->fault_us = c->now_us;
+	c->backoff_until_us = c->now_us + c->backoff_us;
+}
+
+int jsl_cluster__decline(struct jsl_cluster *c, const struct jsl_cluster_event *ev)
+{
+	struct jsl_queue_event declined = {.type = JSL_QUEUE_EV_DECLINED, .job = ev->job};
+
+	if (c->worker == NULL)
+		return -EINVAL;
+	if (ev->back_off)
+		back_off(c);
+	jsl_cluster__update_slots(c); /* first, or the leader would refill the slot */
+	if (!is_worth_another_try(c, ev->attempt))
+		return -EHOSTUNREACH;
+	return jsl_cluster__step_worker(c, &declined);
+}
+
+/* A backoff is short, so it does not count here. */
 bool jsl_cluster_has_worker(const struct jsl_cluster *c, uint64_t needs)
 {
 	unsigned lowest = UINT_MAX, lowest_fitting = UINT_MAX;
@@ -282,7 +345,8 @@ bool jsl_cluster_has_worker(const struct jsl_cluster *c, uint64_t needs)
 		    jsl_cluster_meta_decode(&meta, it->meta, it->meta_len) < 0 ||
 		    meta.slots == 0)
 			continue;
-		rank = 2 * meta.unfit + (c->leader.epoch != 0 && it->id == c->leader.id);
+		rank = rank_of(meta.unfit, false,
+			       c->leader.epoch != 0 && it->id == c->leader.id);
 		if (rank < lowest)
 			lowest = rank;
 		if (rank < lowest_fitting && (needs & ~meta.features) == 0)
@@ -310,11 +374,15 @@ void jsl_cluster__update_slots(struct jsl_cluster *c)
 
 	if (c->worker == NULL)
 		return;
+	if (c->now_us >= c->backoff_until_us)
+		c->backoff_until_us = 0;
 	if (c->leaving || yields_to_others(c))
 		ev.slots = 0;
 	if (ev.slots != c->slots_now && jsl_cluster__step_worker(c, &ev) == 0)
 		c->slots_now = ev.slots;
-	wanted = wanted && c->slots_now > 0;
+	/* A worker stays prepared during a backoff. */
+	wanted = wanted &&
+		 (c->slots_now > 0 || (own_rank(c) == RANK_BACKS_OFF && !c->leaving));
 	if (wanted != c->wanted) {
 		c->wanted = wanted;
 		c->io->wanted(c->arg, wanted);

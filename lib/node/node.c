@@ -358,6 +358,14 @@ int jsl_node_set_fit(struct jsl_node *n, bool fit)
 	return jsl_node__step(n, &ev);
 }
 
+void jsl_node_set_worker_disk(struct jsl_node *n, bool usable)
+{
+	struct jsl_cluster_event timer = {.type = JSL_CLUSTER_EV_TIMER};
+
+	n->worker_conditions = usable ? 0 : JSL_NODE_WORKER_DISK;
+	(void)jsl_node__step(n, &timer);
+}
+
 int jsl_node_set_app_meta(struct jsl_node *n, const void *meta, size_t len)
 {
 	struct jsl_cluster_event timer = {.type = JSL_CLUSTER_EV_TIMER};

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * A peer: passes the jobs of its node to its runner, and the results back. If the runner
- * cannot run a job, the result says why. No job is dropped.
+ * cannot run a job, the job goes to another worker (Q16). If there is none, the result
+ * says why. No job is dropped.
  */
 
 #include <errno.h>
@@ -14,6 +15,7 @@
 
 #include "base/format.h"
 #include "base/list.h"
+#include "base/log.h"
 #include "base/map.h"
 #include "base/sized.h"
 #include "cluster/setters.h"
@@ -60,9 +62,32 @@ static void finish(struct jsl_peer *p, struct jsl_queue_id id,
 	jsl_blob_unref(payload);
 }
 
-static void reject_job(struct jsl_peer *p, struct jsl_queue_id id, int err)
+/* Q16. Returns false if the job has to end here, with @result. */
+static bool hand_back(struct jsl_peer *p, struct jsl_queue_id id, uint32_t attempt,
+		      enum jsl_runner_fault fault, const struct jsl_result *result)
+{
+	struct jsl_cluster_event ev = {.type = JSL_CLUSTER_EV_DECLINE,
+				       .job = id,
+				       .attempt = attempt,
+				       .back_off = fault == JSL_RUNNER_FAULT_GENERAL};
+
+	if (fault == JSL_RUNNER_FAULT_NONE || jsl_node__step(p->node, &ev) != 0)
+		return false;
+	/* A compiler's message quotes the program, which does not belong in this log. */
+	jsl_log_write(&p->node->log, JSL_LOG_WARN, "runner",
+		      "handed a job back for another worker: %s",
+		      result->status == JSL_STATUS_COMPILE_ERROR
+			      ? "a package of JUnit is missing"
+			      : result->message);
+	return true;
+}
+
+static void reject_job(struct jsl_peer *p, const struct jsl_node_job_start *order,
+		       int err)
 {
 	bool no_jdk = err == JSL_E_NO_JDK;
+	enum jsl_runner_fault fault = no_jdk || err == -ENOMEM ? JSL_RUNNER_FAULT_ISOLATED
+							       : JSL_RUNNER_FAULT_NONE;
 	struct jsl_result result = {
 		/* A request for a JDK that is missing is no internal error. */
 		.status = no_jdk ? JSL_STATUS_CANCELLED : JSL_STATUS_INTERNAL,
@@ -73,7 +98,8 @@ static void reject_job(struct jsl_peer *p, struct jsl_queue_id id, int err)
 
 	if (err == -EINVAL)
 		result.message = "The name of a file is not allowed";
-	finish(p, id, &result);
+	if (!hand_back(p, order->job, order->attempt, fault, &result))
+		finish(p, order->job, &result);
 }
 
 static void remove_job(struct running *it)
@@ -87,9 +113,12 @@ static void done(void *arg, const struct jsl_result *result)
 	struct running *it = arg;
 	struct jsl_peer *p = it->peer;
 	struct jsl_queue_id id = it->id;
+	uint32_t attempt = it->attempt;
+	enum jsl_runner_fault fault = jsl_runner_job_fault(it->job);
 
 	remove_job(it);
-	finish(p, id, result);
+	if (!hand_back(p, id, attempt, fault, result))
+		finish(p, id, result);
 }
 
 static int run(struct jsl_peer *p, const struct jsl_node_job_start *order,
@@ -127,7 +156,7 @@ static void start(void *arg, const struct jsl_node_job_start *order)
 		jsl_spec_free(spec);
 	}
 	if (r < 0)
-		reject_job(p, order->job, r);
+		reject_job(p, order, r);
 }
 
 static struct running *find_job(struct jsl_peer *p, struct jsl_queue_id id)

@@ -399,7 +399,27 @@ static int progress(struct jsl_queue_worker *w, const struct jsl_queue_event *ev
 	return 0;
 }
 
-/* Q12: a drain ends. Without a link, the next inventory no longer lists these jobs. */
+/* Without a link, the next inventory no longer lists the job. */
+static void hand_back_run(struct jsl_queue_worker *w, struct run *run)
+{
+	if (w->linked)
+		jsl_queue__out_message(&w->out, JSL_QUEUE_HANDBACK, w->link, run->id)
+			->attempt = run->attempt;
+	run_free(w, run);
+}
+
+/* Q16 */
+static int decline(struct jsl_queue_worker *w, struct jsl_queue_id id)
+{
+	struct run *run = run_get(w, id);
+	int r = jsl_queue__out_reserve(&w->out, 1);
+
+	if (r == 0 && run != NULL && !run->finished)
+		hand_back_run(w, run);
+	return r;
+}
+
+/* Q12: a drain ends. */
 static int hand_back(struct jsl_queue_worker *w)
 {
 	struct jsl_list *it;
@@ -414,11 +434,7 @@ static int hand_back(struct jsl_queue_worker *w)
 		struct run *run = jsl_container_of(it, struct run, list);
 
 		jsl_queue__out_stop(&w->out, run->id);
-		if (w->linked)
-			jsl_queue__out_message(&w->out, JSL_QUEUE_HANDBACK, w->link,
-					       run->id)
-				->attempt = run->attempt;
-		run_free(w, run);
+		hand_back_run(w, run);
 	}
 	return 0;
 }
@@ -463,6 +479,7 @@ static int dispatch(struct jsl_queue_worker *w, const struct jsl_queue_event *ev
 	case JSL_QUEUE_EV_EPOCH: learn_epoch(w, ev); return 0;
 	case JSL_QUEUE_EV_SLOTS: return set_slots(w, ev->slots);
 	case JSL_QUEUE_EV_HANDBACK: return hand_back(w);
+	case JSL_QUEUE_EV_DECLINED: return decline(w, ev->job);
 	default: return -EINVAL;
 	}
 }

@@ -13,6 +13,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/classpath.c %D%/classpath.h \
 	%D%/collect.c %D%/collect.h \
 	%D%/command.c %D%/command.h \
+	%D%/fault.c \
 	%D%/feed.c %D%/feed.h \
 	%D%/files.c %D%/files.h \
 	%D%/gather.c \

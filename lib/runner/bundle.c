@@ -130,6 +130,13 @@ static void fail(struct jsl_runner__bundle *b, enum jsl_status status, const cha
 			  b->has_archive ? "archive" : "jars", why));
 }
 
+static void fail_for_disk(struct jsl_runner__bundle *b, const char *why)
+{
+	b->r->bundles.disk_failed = true;
+	b->r->stats.disk_failures++;
+	fail(b, JSL_STATUS_INTERNAL, why);
+}
+
 static struct jsl_runner__bundle *find(struct jsl_runner *r, const uint8_t *key)
 {
 	jsl_list_foreach (it, &r->bundles.all) {
@@ -148,7 +155,7 @@ static void take_fingerprint(struct jsl_runner__bundle *b, uint64_t fingerprint)
 	if (b->state == JSL_BUNDLE_OPENING)
 		b->fingerprint = fingerprint;
 	if (b->fingerprint == JSL_BOX_NO_FINGERPRINT) {
-		fail(b, JSL_STATUS_INTERNAL, "the unpacked files cannot be read");
+		fail_for_disk(b, "the unpacked files cannot be read");
 	} else if (fingerprint == b->fingerprint) {
 		settle(b, JSL_BUNDLE_OPEN, JSL_STATUS_OK, NULL);
 	} else {
@@ -206,10 +213,8 @@ static void on_opened(void *arg, const struct jsl_result *result)
 	case JSL_STATUS_MEMORY_LIMIT:
 		fail(b, JSL_STATUS_COMPILE_LIMIT, result->message);
 		break;
-	default:
-		b->r->bundles.disk_failed |= result->status == JSL_STATUS_EXCEPTION;
-		fail(b, JSL_STATUS_INTERNAL, result->message);
-		break;
+	case JSL_STATUS_EXCEPTION: fail_for_disk(b, result->message); break;
+	default: fail(b, JSL_STATUS_INTERNAL, result->message); break;
 	}
 }
 
@@ -336,8 +341,7 @@ void jsl_runner__bundle_open(struct jsl_runner__bundle *b)
 		return;
 	err = make_dirs(b);
 	if (err != 0) {
-		b->r->bundles.disk_failed = true;
-		fail(b, JSL_STATUS_INTERNAL, jsl_strerror(err));
+		fail_for_disk(b, jsl_strerror(err));
 		return;
 	}
 	b->state = JSL_BUNDLE_OPENING;

@@ -236,6 +236,7 @@ static void fail_for_spool(const struct jsl_runner__checker *c)
 		      "cannot keep an output for its checker in %s: %s",
 		      program->r->shelf.dir != NULL ? program->r->shelf.dir : "a file",
 		      jsl_strerror(c->err));
+	program->r->stats.disk_failures++;
 	jsl_runner__job_finish(program, JSL_STATUS_INTERNAL);
 }
 

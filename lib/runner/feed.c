@@ -53,6 +53,7 @@ static void on_pipe(evutil_socket_t fd, short what, void *arg)
 			      " of %" PRIu64 " bytes",
 			      n == 0 ? "it ends" : "the disk is silent", f->done,
 			      f->size);
+		f->r->stats.disk_failures++;
 		f->fn(f->arg, NULL);
 	}
 }

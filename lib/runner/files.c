@@ -62,6 +62,8 @@ static void on_answer(void *tag, int err, const char *path, const char *why)
 	struct jsl_runner__file *f = tag;
 
 	assert(f->path == NULL && f->err == 0 && err <= 0);
+	/* No worker can get a file that the cluster has lost. */
+	f->r->stats.disk_failures += err != 0 && err != -ENOENT && err != -ENOMEM;
 	f->err = err;
 	if (err == 0 && path != NULL)
 		f->path = strdup(path);
@@ -139,7 +141,10 @@ int jsl_runner__files_get(struct jsl_runner__files *files, char *errmsg, size_t 
 		return 0;
 	rc = jsl_runner__stage(&files->stage, files->of, files->n_shown, &failed);
 	files->complete = rc > 0;
-	return rc < 0 ? refuse(failed, rc, NULL, errmsg, size) : rc;
+	if (rc >= 0)
+		return rc;
+	failed->r->stats.disk_failures++;
+	return refuse(failed, rc, NULL, errmsg, size);
 }
 
 void jsl_runner__files_deinit(struct jsl_runner__files *files)

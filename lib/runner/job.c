@@ -362,6 +362,7 @@ int jsl_runner__job_make(struct jsl_runner_job **ret_job, struct jsl_runner *r,
 		return -ENOMEM;
 	job->r = r;
 	job->jdk = jdk;
+	job->disk_failures_before = r->stats.disk_failures;
 	job->checks = spec->compile_only != 0 && spec->archive != NULL;
 	job->compile_only = spec->compile_only != 0 && !job->checks;
 	job->has_sources = spec->n_sources > 0 || spec->n_support > 0;
@@ -868,6 +869,7 @@ static void try_again(struct jsl_runner_job *job, bool compiling)
 			res, compiling ? JSL_STATUS_COMPILE_LIMIT : JSL_STATUS_INTERNAL,
 			compiling ? "The compiler died twice" : "The sandbox died twice");
 
+		job->blames_worker = true;
 		finish(job, err);
 		return;
 	}

@@ -75,8 +75,11 @@ int jsl_runner__junit_advise(struct jsl_runner_job *job)
 	static const char missing[] = "package org.junit";
 	struct jsl_runner__result *res = &job->result;
 
-	for (size_t i = 0; i < res->value.n_diagnostics; i++)
-		if (strncmp(res->diagnostics[i].message, missing, strlen(missing)) == 0)
-			return add_remedy(res, &res->diagnostics[i]);
+	for (size_t i = 0; i < res->value.n_diagnostics; i++) {
+		if (strncmp(res->diagnostics[i].message, missing, strlen(missing)) != 0)
+			continue;
+		job->blames_worker = true;
+		return add_remedy(res, &res->diagnostics[i]);
+	}
 	return 0;
 }

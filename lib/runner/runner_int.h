@@ -213,6 +213,8 @@ struct jsl_runner_job {
 	struct jsl_runner__output output; /* of the last try */
 	struct jsl_runner__mask *mask;	  /* NULL: it has no value to hide */
 	struct jsl_runner__live live;
+	uint64_t disk_failures_before; /* of the runner, when the job was made */
+	bool blames_worker; /* although its status is that of a program; see fault.c */
 	struct jsl_runner__result result;
 };
 

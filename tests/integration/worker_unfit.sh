@@ -51,8 +51,13 @@ for i in 1 2; do
 done
 
 break_bwrap 2
-# A program still runs if a JVM is waiting for it. Once none is left, worker 2 refuses a program.
-wait_for "worker 2 to notice its broken sandbox" asked_and_fit_is 2 0
+# A program still runs if a JVM is waiting for it. Once none is left, worker 2 hands it back (Q16).
+served_until_unfit() {
+	ask
+	same "an answer while a sandbox breaks" "200 $n" "$code $text"
+	fit_is 2 0
+}
+wait_for "worker 2 to notice its broken sandbox" served_until_unfit
 for _ in {1..20}; do
 	ask
 	same "an answer beside an unfit worker" "200 1 $n" "$code $worker $text"

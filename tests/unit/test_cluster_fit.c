@@ -11,10 +11,9 @@
 
 static uint32_t version;
 
-/* Gossip reports the worker @id with one slot. */
-static void hear_worker(uint64_t id, bool fit, enum jsl_gossip_state state)
+static void hear_meta(uint64_t id, struct jsl_cluster_meta meta,
+		      enum jsl_gossip_state state)
 {
-	const struct jsl_cluster_meta meta = {.slots = 1, .unfit = !fit};
 	struct jsl_gossip_entry entry = {.id = id,
 					 .boot = 5,
 					 .incarnation = 1,
@@ -31,6 +30,12 @@ static void hear_worker(uint64_t id, bool fit, enum jsl_gossip_state state)
 	entry.meta_len = (uint16_t)jsl_cluster_meta_encode(&meta, entry.meta);
 	step((struct jsl_cluster_event){.type = JSL_CLUSTER_EV_GOSSIP, .gossip = &m});
 	pass(SECOND / 100);
+}
+
+/* Gossip reports the worker @id with one slot. */
+static void hear_worker(uint64_t id, bool fit, enum jsl_gossip_state state)
+{
+	hear_meta(id, (struct jsl_cluster_meta){.slots = 1, .unfit = !fit}, state);
 }
 
 static void be(bool fit)
@@ -160,7 +165,90 @@ START_TEST(becoming_unfit_is_published_at_once)
 }
 END_TEST
 
+/* ---- Q16 ---- */
+
+static bool hands_back(uint32_t attempt, bool back_off)
+{
+	return step((struct jsl_cluster_event){.type = JSL_CLUSTER_EV_DECLINE,
+					       .attempt = attempt,
+					       .back_off = back_off}) == 0;
+}
+
+START_TEST(a_leader_steps_in_unless_it_backs_off_too)
+{
+	lead();
+	ck_assert(!hands_back(1, false));
+	hear_meta(9, (struct jsl_cluster_meta){.slots = 1, .backs_off = true},
+		  JSL_GOSSIP_ALIVE);
+	ck_assert_uint_eq(slots(), 1);
+	ck_assert(hands_back(1, true));
+	ck_assert_uint_eq(slots(), 0);
+	end();
+}
+END_TEST
+
+START_TEST(a_worker_does_not_wait_for_a_leader_of_0_3)
+{
+	follow();
+	hear_worker(1, true, JSL_GOSSIP_ALIVE);
+	ck_assert(!hands_back(1, true));
+	hear_meta(1, (struct jsl_cluster_meta){.slots = 1, .knows_backoff = true},
+		  JSL_GOSSIP_ALIVE);
+	ck_assert(hands_back(1, true));
+	ck_assert(one.wanted);
+	end();
+}
+END_TEST
+
+static bool backs_off(void)
+{
+	const struct jsl_gossip_entry *self =
+		jsl_gossip_member(jsl_cluster_gossip(one.c), 1);
+	struct jsl_cluster_meta meta;
+
+	ck_assert_int_eq(jsl_cluster_meta_decode(&meta, self->meta, self->meta_len), 0);
+	return meta.backs_off;
+}
+
+static void expect_backoff(uint64_t seconds)
+{
+	(void)hands_back(1, true);
+	(void)hands_back(1, true); /* jobs that fail together count once */
+	pass((seconds - 1) * SECOND);
+	ck_assert(backs_off());
+	pass(2 * SECOND);
+	ck_assert(!backs_off());
+}
+
+START_TEST(a_backoff_grows_while_the_fault_lasts)
+{
+	lead();
+	expect_backoff(10);
+	expect_backoff(20);
+	expect_backoff(40);
+	expect_backoff(60);
+	expect_backoff(60);
+	pass(60 * SECOND);
+	expect_backoff(10);
+	end();
+}
+END_TEST
+
+START_TEST(a_job_that_fails_everywhere_ends)
+{
+	follow();
+	hear_worker(9, true, JSL_GOSSIP_ALIVE);
+	ck_assert(hands_back(2, false));
+	ck_assert(!hands_back(3, false));
+	ck_assert(hands_back(15, true));
+	ck_assert(!hands_back(16, true));
+	end();
+}
+END_TEST
+
 SUITE_MAIN("cluster fitness", a_lone_unfit_worker_accepts_jobs,
 	   a_leader_accepts_jobs_if_all_others_are_unfit,
 	   an_unfit_worker_leaves_jobs_to_a_fit_one, two_unfit_workers_do_not_oscillate,
-	   becoming_unfit_is_published_at_once)
+	   becoming_unfit_is_published_at_once, a_leader_steps_in_unless_it_backs_off_too,
+	   a_worker_does_not_wait_for_a_leader_of_0_3,
+	   a_backoff_grows_while_the_fault_lasts, a_job_that_fails_everywhere_ends)

@@ -379,6 +379,26 @@ START_TEST(q12_drains_and_hands_back)
 }
 END_TEST
 
+START_TEST(q16_hands_back_only_the_declined_job)
+{
+	struct jsl_queue_event declined = {.type = JSL_QUEUE_EV_DECLINED};
+
+	make(2);
+	link_up(1);
+	assign(1, 1);
+	assign(1, 2);
+	declined.job = up.starts[0].job;
+	ck_assert_int_eq(step(declined), 0);
+	ck_assert_ptr_nonnull(find_message(&up, JSL_QUEUE_HANDBACK, 1, 2));
+	ck_assert_uint_eq(jsl_queue_worker_running(w), 1);
+	step(declined);
+	ck_assert_uint_eq(up.n_messages, 0);
+	assign(1, 2);
+	ck_assert_uint_eq(up.n_starts, 1);
+	jsl_queue_worker_free(w);
+}
+END_TEST
+
 START_TEST(refuses_misuse)
 {
 	struct jsl_queue_worker_opts opts = JSL_QUEUE_WORKER_OPTS_INIT;
@@ -403,4 +423,5 @@ SUITE_MAIN("queue worker", q2_reports_first_on_every_link, q2_reports_in_parts,
 	   r11_floor_of_a_voter_counts_from_the_start,
 	   i3_voter_obeys_what_it_has_promised,
 	   i3_a_new_voter_is_bound_once_its_promise_reaches_its_floor,
-	   cancel_frees_the_slot, q12_drains_and_hands_back, refuses_misuse)
+	   cancel_frees_the_slot, q12_drains_and_hands_back,
+	   q16_hands_back_only_the_declined_job, refuses_misuse)

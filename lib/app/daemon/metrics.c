@@ -316,6 +316,8 @@ void jsl_metrics_runner(struct evbuffer *out, const struct jsl_runner_stats *s)
 		{"runner_compilers_ready", "Warm compilers", s->compilers_ready},
 		{"runner_running", "Programs running", s->running},
 		{"runner_fit", "1 while JVMs can be started", s->fit},
+		{"runner_disk_failures_total",
+		 "Failures to store or read the files of jobs", s->disk_failures},
 		{"runner_archived_starts_total",
 		 "Compilers and JVMs started with a class archive", s->archived_starts},
 		{"runner_archive_builds_total", "Class archives built",

@@ -38,6 +38,7 @@ static const char *const code_names[JSL_PROBLEM_CODES] = {
 	[JSL_PROBLEM_FILES_NO_ROOM] = "files_no_room",
 	[JSL_PROBLEM_TIMING_STRETCHED] = "timing_stretched",
 	[JSL_PROBLEM_WORKER_UNFIT] = "worker_unfit",
+	[JSL_PROBLEM_WORKER_DISK] = "worker_disk",
 };
 
 const char *jsl_problem_str(enum jsl_problem_code code)
@@ -564,6 +565,22 @@ static void check_fitness(struct listing *l)
 	}
 }
 
+static void check_worker_disks(struct listing *l)
+{
+	for (size_t i = 0; i < l->facts->n_nodes; i++) {
+		const struct jsl_node_info *node = &l->facts->nodes[i];
+
+		if (!has(node, JSL_NODE_WORKER_DISK))
+			continue;
+		say(l,
+		    "Worker %" PRIu64
+		    " has a full or failing disk, so jobs and functions with files need "
+		    "another worker. Free space in its data directory, or see its log.",
+		    node->id);
+		report(l, JSL_PROBLEM_WORKER_DISK, node->id);
+	}
+}
+
 struct jsl_health_summary jsl_problems_list(const struct jsl_health_facts *facts,
 					    jsl_problem_fn fn, void *arg)
 {
@@ -579,5 +596,6 @@ struct jsl_health_summary jsl_problems_list(const struct jsl_health_facts *facts
 	check_files(&l);
 	check_timing(&l);
 	check_fitness(&l);
+	check_worker_disks(&l);
 	return l.summary;
 }

@@ -5,6 +5,7 @@ noinst_LTLIBRARIES += %D%/libjsl-peer.la
 %C%_libjsl_peer_la_LIBADD = $(EVENT_LIBS)
 %C%_libjsl_peer_la_SOURCES = \
 	%D%/daemon.c %D%/daemon.h \
+	%D%/disk_watch.c %D%/disk_watch.h \
 	%D%/files.c %D%/files.h \
 	%D%/files_log.c %D%/files_log.h \
 	%D%/host.c %D%/host.h %D%/host_int.h \

@@ -226,6 +226,14 @@ void host__run(struct host *h, uint64_t now_us, const struct jsl_pool_action *a)
 	if (r == -ESHUTDOWN || r == -EAGAIN) {
 		jsl_pool_draining(h->pool, now_us, a->instance);
 		put_back(h, now_us, c);
+	} else if (r == -ENOMEM) {
+		struct jsl_message_answer answer = {
+			.kind = JSL_ANSWER_REFUSED,
+			.refusal = JSL_REFUSAL_UNABLE,
+			.result.message = "the worker is out of memory"};
+
+		jsl_pool_answered(h->pool, now_us, &c->pooled, 0);
+		finish(h, c, &answer);
 	} else if (r < 0) {
 		struct jsl_call_result result = {.status = JSL_STATUS_INTERNAL,
 						 .message = jsl_strerror(r)};

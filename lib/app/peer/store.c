@@ -10,6 +10,7 @@
 
 #include <jsl/err.h>
 
+#include "app/peer/disk_watch.h"
 #include "app/peer/java.h"
 #include "app/peer/ports.h"
 #include "app/peer/store.h"
@@ -299,6 +300,13 @@ static int make_store(struct peer_store *p, struct daemon_node *owner)
 	return p->store != NULL && p->timer != NULL ? 0 : -ENOMEM;
 }
 
+static int watch_disk(struct peer_store *p)
+{
+	p->disk_watch = disk_watch_new(p->owner, jsl_peer_runner(p->peer),
+				       jsl_file_cache_place(p->transfers.cache).disk);
+	return p->disk_watch != NULL ? 0 : -ENOMEM;
+}
+
 static int make_files(struct peer_store *p, const char *data_dir)
 {
 	struct peer_files_opts opts = {.owner = p->owner,
@@ -309,6 +317,8 @@ static int make_files(struct peer_store *p, const char *data_dir)
 
 	if (r == 0)
 		r = peer_transfers_init(&p->transfers, p->owner, data_dir, p->files);
+	if (r == 0)
+		r = watch_disk(p);
 	if (r < 0)
 		return daemon_fail_start(p->owner->daemon->program, r,
 					 "cannot keep files in %s: %s", data_dir,
@@ -365,6 +375,7 @@ void peer_store_leave(struct peer_store *p)
 void peer_store_deinit(struct peer_store *p)
 {
 	host_free(p->host);
+	disk_watch_free(p->disk_watch);
 	peer_transfers_deinit(&p->transfers);
 	peer_files_free(jsl_steal(&p->files));
 	jsl_peer_free(p->peer);

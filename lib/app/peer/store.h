@@ -19,6 +19,7 @@ struct peer_store {
 	struct host *host;
 	struct peer_files *files;
 	struct peer_transfers transfers;
+	struct disk_watch *disk_watch;
 	struct jsl_node_journal journal;
 	struct event *timer;
 	uint64_t timer_us; /* when it fires; UINT64_MAX: never */
