@@ -100,6 +100,11 @@ static void finish_run(struct sim *s, const struct sim_event *ev)
 		return;
 	}
 	n->running[ev->job] = 0;
+	if (s->seed % 7 == 6 && !s->healed && sim_chance(s, 20)) { /* Q16 */
+		sim_trace(s, "node %d hands job %d back", ev->node, ev->job);
+		sim_excuse(s, ev->node, false);
+		done.type = JSL_QUEUE_EV_DECLINED;
+	}
 	done.payload = jsl_blob_new(&s->jobs[ev->job].content, sizeof(int));
 	sim_step(s, ev->node, WORKER, &done);
 	jsl_blob_unref(done.payload);
