@@ -8,7 +8,7 @@ AM_INIT_AUTOMAKE([1.16 foreign subdir-objects no-dist-gzip dist-xz -Wall -Werror
 AM_SILENT_RULES([yes])
 
 # libtool current:revision:age -- see "Versions" in doc/releasing.md.
-AC_SUBST([LIBJSL_VERSION_INFO], [2:1:2])
+AC_SUBST([LIBJSL_VERSION_INFO], [3:0:3])
 
 AC_USE_SYSTEM_EXTENSIONS
 AC_PROG_CC
