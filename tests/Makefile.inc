@@ -52,6 +52,7 @@ isolation_tests = \
 system_tests = \
 	tests/apps/smoke.sh \
 	tests/integration/upgrade.sh \
+	tests/integration/api/owners_mixed.sh \
 	tests/integration/api/same_answers.sh \
 	tests/integration/page/functions.sh \
 	tests/integration/page/student.sh

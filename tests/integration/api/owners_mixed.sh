@@ -6,10 +6,7 @@
 # can return, and a backup keeps them.
 # JSL_PREVIOUS may name an existing build of 0.3.
 
-if [ -z "${JSL_PREVIOUS:-}" ]; then
-	"${JSL_SRC:?}/tools/release/previous.sh" || exit
-	JSL_PREVIOUS=${JSL_BUILD:?}/previous
-fi
+JSL_PREVIOUS=${JSL_PREVIOUS:-$("${JSL_SRC:?}/tools/release/previous.sh" 0.3.0)} || exit
 . "$(dirname "$0")/../cluster.sh"
 
 cluster_init 3 'runner { slots = 1 }'

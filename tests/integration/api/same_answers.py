@@ -28,6 +28,10 @@ class Intended(NamedTuple):
 
 
 INTENDED = [
+    Intended("an API key may be submit-only", "",
+             r',"submit_only":false|(?<= hosting) submit_only'),
+    Intended("the usage of an API key has its files", "", r',"files":\d+,"file_bytes":\d+'),
+    Intended("a function has the field owner", r"PUT /functions/", r"(?<= schedule) owner"),
     Intended("the version", r"GET /about", r'(?<=\n\{"version":)"[\d.]+"'),
 ]
 
