@@ -502,7 +502,7 @@ await test("a key sees only what it may use", async () => {
 	await page.keyboard.press("Escape");
 	await become(TOKEN);
 	await sees(page, "#fn-variables-hint", "Only the key ann");
-	assert.deepEqual(await shownNames(page, "#fn-tab-settings button"), ["Remove…", ...buttons]);
+	assert.deepEqual(await shownNames(page, "#fn-tab-settings button"), ["Remove…", "Change the owner…", ...buttons]);
 	await link(page, "Functions").click();
 	assert.equal(await link(page, "anns-task").getAttribute("href"), "#tasks/anns-task");
 	await link(page, "anns").click();
