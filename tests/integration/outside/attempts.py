@@ -25,7 +25,7 @@ def code_fields(thief: str, own_file: str, destination: str) -> dict[str, Any]:
         "jdk": "other", "loopback": True, "handler": "Thief", "network": [destination],
         "env": {"SECRET": None}, "server": True, "private": False, "access": "public",
         "schedule": "@daily", "event": "json", "repeat": True, "concurrency": 2, "min_instances": 1,
-        "max_instances": 1, "start_ms": 1, "idle_ms": 1}
+        "max_instances": 1, "start_ms": 1, "idle_ms": 1, "owner": "@admin"}
 
 
 class Key:

@@ -131,7 +131,7 @@ def main() -> None:
     try_fields(parameters)
     attempts.try_routes([name + version for name in NAMES for version in VERSIONS], parameters, {
         "PUT": [{"source": THIEF}, {"env": {"SECRET": None}}, {"private": False},
-                {"schedule": "@daily"}, {"version": 1}], "POST": ["", "1"]})
+                {"schedule": "@daily"}, {"version": 1}, {"owner": "other"}], "POST": ["", "1"]})
     try_own_jobs()
     assert stored() == before, (stored(), before)
     attempts.report()

@@ -226,7 +226,8 @@ def main() -> None:
         attempts.try_routes(
             functions, {"id": theirs, "sha256": hashlib.sha256(LARGE).hexdigest(), "alias": "old"},
             {"PUT": [{"private": False}, {"access": "keys"}, {"schedule": "@daily"},
-                     {"cases": [{"sample": True}]}, {"version": 2}], "POST": ["", "1"]})
+                     {"cases": [{"sample": True}]}, {"version": 2}, {"owner": "student"}],
+             "POST": ["", "1"]})
     for query in "", "?key=classmate", "?after=a":
         new.send(f"the results with {query or 'no query'}", "GET",
                  f"/functions/driven/results{query}")
