@@ -316,11 +316,14 @@ class Cache(Case):
             path.chmod(before.st_mode)
             os.utime(path, ns=(before.st_atime_ns, before.st_mtime_ns))
 
+        def delete(path: Path) -> None:
+            path.unlink()
+
         archive = store(program(Item('deep/price', b'100')))
         spec: Json = {'archive': archive, 'input': 'read /var/task/deep/price'}
         self.ok(**spec)
         for pattern in '*/task/deep/price', '*/jars/0/*.jar':
-            for damage in overwrite, Path.unlink:
+            for damage in overwrite, delete:
                 path, = self.runner.shelf.glob(pattern)
                 damage(path)
                 for result in self.runner.run_all(spec, spec, spec):
