@@ -305,7 +305,7 @@ await test("the log follows, pauses, filters and stays bounded", async () => {
 	await press(page, "Pause");
 	await noise(`${"e".repeat(4000)} `);
 	await press(page, "Resume");
-	await sees(page, "#fn-log", "Some lines are missing");
+	await sees(page, "#fn-log", "Lines may be missing");
 	await page.route("**/logs?*", route => route.fulfill({ json: { lines: [], next: "", missed: false, unreachable: 2 } }));
 	await sees(page, "#fn-log-problem", "2 workers do not answer");
 	assert(await page.locator("#fn-log").evaluate(box => box.scrollHeight - box.scrollTop < box.clientHeight + 2));
