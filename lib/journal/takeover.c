@@ -372,6 +372,7 @@ void jsl_journal__state_receive(struct jsl_journal *j, struct jsl_journal__peer 
 					      .restored = m->restored,
 					      .bound = m->bound || !m->knows_ids,
 					      .history = m->history};
+	p->progress.unused_sent = false; /* L14: a link or a restart may have lost it */
 	p->has_appends = m->has_appends;
 	p->knows_ids = m->knows_ids;
 	p->format = m->format;
