@@ -265,6 +265,11 @@ static bool is_deserted(const struct jsl_cluster *c, const struct jsl_election_m
 	if (!still_leads(c, m, &meta) || is_same(own, meta.report.stamp))
 		return false;
 	left = take_census(c, own, 0);
+	/* A leader that has lost its disk may yet take this history from a survivor
+	 * (L26). */
+	if (!is_bound(meta.report.stamp) &&
+	    (meta.report.conditions & JSL_NODE_LACKING) != 0)
+		return left.n == 0 && meta.report.list == 0;
 	return left.n <= left.n_voters / 2;
 }
 
