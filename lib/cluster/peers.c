@@ -36,7 +36,8 @@ bool jsl_cluster__find_addr(const struct jsl_cluster *c, uint64_t id,
 		return true;
 	}
 	entry = jsl_gossip_member(c->gossip, id);
-	if (entry == NULL && voter == c->voters.n)
+	/* A list that came from another voter has no addresses (L20). */
+	if (entry == NULL && (voter == c->voters.n || c->voters.of[voter].addr.port == 0))
 		return false;
 	*ret_addr = entry != NULL ? entry->addr : c->voters.of[voter].addr;
 	return true;
