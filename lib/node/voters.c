@@ -42,12 +42,10 @@ const char *jsl_node_change_str(enum jsl_node_change_end end)
 		[JSL_NODE_CHANGE_TOO_OLD] =
 			"its version is too old for the stored state: upgrade it",
 		[JSL_NODE_CHANGE_OTHER_HISTORY] =
-			"its directory belongs to another history, and may have the "
-			"only copy of that data",
+			"its directory belongs to another history: see recovery.md",
 		[JSL_NODE_CHANGE_HELD_BACK] = "the next voters lack some data: try again",
 		[JSL_NODE_CHANGE_UNSETTLED] =
-			"the voters have changed, but not all of them have caught up: "
-			"stop no voter until the cluster is healthy",
+			"the voters have changed, but not all of them have caught up",
 	};
 
 	return (size_t)end < JSL_COUNT(texts) && texts[end] != NULL ? texts[end]

@@ -56,13 +56,17 @@ static int code_of(enum jsl_node_change_end end)
 	}
 }
 
-/* F3 is the only reason for which the store holds a change back. */
 static const char *text_of(enum jsl_node_change_end end)
 {
-	return end == JSL_NODE_CHANGE_HELD_BACK
-		       ? "too few of the next voters have all files yet: they are "
-			 "copying them, so try again, or see jsl-client health"
-		       : jsl_node_change_str(end);
+	switch (end) {
+	case JSL_NODE_CHANGE_HELD_BACK: /* the store's only reason for that is F3 */
+		return "too few of the next voters have all files yet: they are "
+		       "copying them, so try again, or see jsl-client health";
+	case JSL_NODE_CHANGE_UNSETTLED:
+		return "the voters have changed, but not all of them have caught up: "
+		       "do not stop a voter until jsl-client health reports ok";
+	default: return jsl_node_change_str(end);
+	}
 }
 
 static void done(void *arg, enum jsl_node_change_end end)
