@@ -13,12 +13,16 @@
 #define KEY_PREFIX "jsl_"
 #define KEY_CHARS  43 /* after the prefix */
 #define BASE64URL  "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_"
+#define PATH_CHARS "abcdefghijklmnopqrstuvwxyz0123456789-_./"
 
 const char *jsl_credential_path(const char *path, const char *instead)
 {
 	size_t len = strspn(path, "/");
 	char first[PATH_MAX];
 
+	/* A secret in base64 may begin with a slash too, but it has capital letters. */
+	if (len > 0 && path[strspn(path, PATH_CHARS)] == '\0')
+		return path;
 	len += strcspn(path + len, "/");
 	snprintf(first, sizeof(first), "%.*s", (int)len, path);
 	return access(first, F_OK) == 0 ? path : instead;

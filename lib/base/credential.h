@@ -11,8 +11,9 @@
 #define JSL_CREDENTIAL_MASK "***"
 
 /**
- * Returns @path if it is evidently a path, because its first component exists. Otherwise
- * it may be the credential itself, and the result is @instead.
+ * Returns @path if it is evidently a path, because its first component exists or it is
+ * absolute and in lower case. Otherwise it may be the credential itself, and the result
+ * is @instead.
  */
 const char *jsl_credential_path(const char *path, const char *instead);
 
