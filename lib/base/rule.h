@@ -98,6 +98,9 @@ enum jsl_rule {
 	JSL_RULE_L37_REFUSED,      /* so does the refusal of a repeated write */
 	JSL_RULE_L38,              /* a read waits until the state is current */
 	JSL_RULE_L40,              /* a change is done when its voters count */
+	JSL_RULE_L41,              /* entries only for a voter with a checked record */
+	JSL_RULE_L41_HEARD,        /* a record id counts without an admission */
+	JSL_RULE_L41_RECORD,       /* a node that joins by gossip keeps its record */
 
 	JSL_RULE_Q2,               /* a job that may run already waits for inventories */
 	JSL_RULE_Q3,               /* a result is kept until it is acknowledged */

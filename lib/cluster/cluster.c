@@ -32,6 +32,8 @@ static int new_election(struct jsl_cluster *c, const struct jsl_cluster_opts *op
 		return r;
 	if (opts->no_bootstrap)
 		jsl_election__forbid_bootstrap(c->election);
+	if (opts->former_record != NULL)
+		jsl_election__set_former(c->election, opts->former_record);
 	if (opts->accept_loss_epoch != 0)
 		jsl_election__recover(c->election, opts->accept_loss_epoch);
 	if (c->journal != NULL && jsl_journal_last(c->journal).index > 0)

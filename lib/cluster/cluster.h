@@ -227,6 +227,10 @@ struct jsl_cluster_opts {
 	bool no_bootstrap;     /* L29 */
 	/* L30: the time in seconds if the record has an accepted loss; else 0 */
 	uint64_t accept_loss_epoch;
+	/* L41: the stored record of a node without a vote, if that belongs to another
+	 * list of several voters; else NULL. A single voter may be a second founder
+	 * (L29). */
+	const struct jsl_election_record *former_record;
 	bool takes_writes, takes_reads; /* the program of the journal serves them */
 	uint64_t ops_max_bytes; /* of the writes that wait at a leader; 0: the default */
 };

@@ -8,7 +8,9 @@
 #include <stdlib.h>
 
 #include "base/list.h"
+#include "base/rule.h"
 #include "cluster/cluster_int.h"
+#include "election/election_int.h"
 
 /* ---- checking whether the leader's process has ended ---- */
 
@@ -330,10 +332,27 @@ static struct jsl_cluster_link *add_link(struct jsl_cluster *c, uint64_t link,
 	return l;
 }
 
+/* L41: true if @hello asks for the journal, but its voter may run on an old directory. */
+static bool must_vote_first(const struct jsl_cluster *c,
+			    const struct jsl_cluster_hello *hello)
+{
+	return c->leading && hello->journal && JSL_RULE(L41) &&
+	       jsl_election__is_unchecked(c->election, hello->node.id, hello->node.boot);
+}
+
+static void send_list(struct jsl_cluster *c, uint64_t to)
+{
+	struct jsl_election_update up;
+
+	jsl_election__send_list(c->election, c->now_us, to, &up);
+	(void)jsl_cluster__apply_election(c, &up);
+}
+
 static void incoming_hello(struct jsl_cluster *c, uint64_t link,
 			   const struct jsl_cluster_hello *hello)
 {
-	struct jsl_cluster_link *l = add_link(c, link, hello);
+	bool waits = must_vote_first(c, hello);
+	struct jsl_cluster_link *l = waits ? NULL : add_link(c, link, hello);
 	struct jsl_cluster_hello answer = jsl_cluster__make_hello(c, l != NULL);
 
 	c->io->send_hello(c->arg, link, &answer);
@@ -353,6 +372,8 @@ static void incoming_hello(struct jsl_cluster *c, uint64_t link,
 	if (l != NULL)
 		remove_link(c, l, false);
 	c->io->close(c->arg, link, false);
+	if (waits && !c->saving)
+		send_list(c, hello->node.id);
 }
 
 /* G5: a link that ends without a goodbye may mean that the process has died: gossip

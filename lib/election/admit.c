@@ -135,8 +135,8 @@ static bool find_highest(const struct jsl_election *e, struct jsl_election_leade
 	return true;
 }
 
-/* This voter takes over @promise, and votes once a lease that it forgot is over. */
-static void join(struct jsl_election *e, struct jsl_election_leader promise)
+void jsl_election__take_promise(struct jsl_election *e,
+				struct jsl_election_leader promise)
 {
 	e->record.promised_epoch = promise.epoch;
 	e->record.promised_to = promise.id;
@@ -166,7 +166,7 @@ void jsl_election__admit_receive(struct jsl_election *e,
 	if (jsl_election__index(e, v->admit.id) == e->n_voters)
 		v->admit.id = 0;
 	if (!e->recovers && find_highest(e, &promise))
-		join(e, promise);
+		jsl_election__take_promise(e, promise);
 }
 
 /* ---- L30: recovery ---- */
@@ -213,13 +213,27 @@ void jsl_election__recover_advance(struct jsl_election *e)
 		if (e->max_epoch + 1 < e->least_epoch)
 			e->max_epoch = e->least_epoch - 1;
 		if (e->all_were_fresh && e->no_bootstrap && e->has_entries)
-			join(e, (struct jsl_election_leader){.epoch = epoch});
+			jsl_election__take_promise(
+				e, (struct jsl_election_leader){.epoch = epoch});
 	} else if (answers + 1 == e->n_voters || (answers > 0 && !JSL_RULE(L30_HEARD))) {
-		join(e, (struct jsl_election_leader){.epoch = epoch});
+		jsl_election__take_promise(e,
+					   (struct jsl_election_leader){.epoch = epoch});
 	}
 }
 
 /* ---- R12: records that were replaced ---- */
+
+/* A voter that is added with a promise needs no admission, so nobody has stored its
+ * record id. That id is stored when an older record of the voter appears. */
+static void note_record(struct jsl_election *e, const struct jsl_election_message *m)
+{
+	uint8_t *newest = e->voters[jsl_election__index(e, m->from)].voted_with;
+
+	if (jsl_election__is_newer_id(newest, m->record_id))
+		(void)store(e, m->from, newest);
+	else
+		memcpy(newest, m->record_id, sizeof(m->record_id));
+}
 
 bool jsl_election__refuse_replaced(struct jsl_election *e,
 				   const struct jsl_election_message *m)
@@ -227,7 +241,11 @@ bool jsl_election__refuse_replaced(struct jsl_election *e,
 	const struct jsl_election_record *r = &e->record;
 	uint32_t i = slot(r, m->from);
 
-	if (m->fresh || i == r->n_known || e->phase == JSL_ELECTION__WATCH ||
+	if (m->fresh || e->phase == JSL_ELECTION__WATCH)
+		return false;
+	if (JSL_RULE(L41_HEARD))
+		note_record(e, m);
+	if (i == r->n_known ||
 	    !jsl_election__is_newer_id(r->known[i].record_id, m->record_id) ||
 	    !JSL_RULE(L30_RECORDS))
 		return false;
@@ -242,4 +260,11 @@ bool jsl_election__is_replaced(const struct jsl_election *e,
 	return m->kind == JSL_ELECTION_ADMIT && e->phase != JSL_ELECTION__WATCH &&
 	       !jsl_election__is_fresh(e) && JSL_RULE(L30_RECORDS) &&
 	       jsl_election__is_newer_id(m->known[e->self], e->record.record_id);
+}
+
+bool jsl_election__is_unchecked(const struct jsl_election *e, uint64_t id, uint64_t boot)
+{
+	size_t i = jsl_election__index(e, id);
+
+	return i < e->n_voters && (e->voters[i].boot < boot || e->voters[i].restored);
 }

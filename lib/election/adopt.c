@@ -46,6 +46,27 @@ static void keep_known(struct jsl_election *e)
 	r->n_known = kept;
 }
 
+void jsl_election__set_former(struct jsl_election *e, const struct jsl_election_record *r)
+{
+	e->former = *r;
+}
+
+/* L41: a node that gets its vote back continues with its record, as if it had started
+ * with its former list. A new record id would hide that its directory was replaced. */
+static void resume_record(struct jsl_election *e, const struct jsl_voter_list *l)
+{
+	const struct jsl_election_record *r = &e->former;
+
+	if (r->promised_epoch == 0 || !JSL_RULE(L41_RECORD) ||
+	    !jsl_voter_list_is_related(r->config_hash, l->config_hash))
+		return;
+	e->record = *r;
+	e->record.boot_count = e->boot;
+	jsl_election__take_promise(
+		e, (struct jsl_election_leader){.epoch = r->promised_epoch,
+						.id = r->promised_to});
+}
+
 /* What the phase does with the new list. */
 static void go_on(struct jsl_election *e, bool had_vote)
 {
@@ -73,8 +94,10 @@ void jsl_election__take_list(struct jsl_election *e, const struct jsl_voter_list
 	}
 	/* A voter that has gone keeps the list, too: it must not vote after a restart. */
 	e->persist |= (had_vote || has_vote) && !e->no_storage;
-	e->had_vote |= has_vote;
 	reorder(e, l);
+	if (has_vote && !e->had_vote && !e->no_storage)
+		resume_record(e, l);
+	e->had_vote |= has_vote;
 	memcpy(e->config_hash, l->config_hash, sizeof(e->config_hash));
 	memcpy(e->record.config_hash, l->config_hash, sizeof(e->record.config_hash));
 	keep_known(e);
@@ -89,6 +112,7 @@ void jsl_election__forget(struct jsl_election *e)
 	if (e->phase == JSL_ELECTION__LEAD)
 		jsl_election__step_down(e);
 	e->record.promised_epoch = e->record.promised_to = 0;
+	e->former.promised_epoch = 0;
 	e->seen = e->floor = e->lease_to = e->watched = none;
 	e->max_epoch = e->done_epoch = e->watched_done = 0;
 	e->lease_until_us = e->watched_until_us = 0;

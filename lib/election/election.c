@@ -687,6 +687,16 @@ void jsl_election__adopt(struct jsl_election *e, uint64_t now_us,
 	end(e, ret_up);
 }
 
+void jsl_election__send_list(struct jsl_election *e, uint64_t now_us, uint64_t id,
+			     struct jsl_election_update *ret_up)
+{
+	assert(e->started && now_us >= e->now_us);
+	begin(e, now_us);
+	if (jsl_voter_list_number(e->config_hash) != 0) /* list 0 is configured */
+		jsl_election__tell_voters(e, id);
+	end(e, ret_up);
+}
+
 void jsl_election__start_over(struct jsl_election *e, uint64_t now_us,
 			      const struct jsl_voter_list *l,
 			      struct jsl_election_update *ret_up)

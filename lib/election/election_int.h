@@ -88,7 +88,8 @@ struct jsl_election__voter {
 	struct jsl_election_leader promised;
 	uint64_t promised_boot;
 	uint8_t promised_by[16];
-	bool restored; /* the record with that id is an old copy (R17) */
+	bool restored;		/* the record with that id is an old copy (R17) */
+	uint8_t voted_with[16]; /* R12: its newest record id that was not fresh */
 	/* R12b: it stores this node's record id, and its promise is in admit */
 	bool admits;
 	struct jsl_election_leader admit;
@@ -172,6 +173,8 @@ struct jsl_election {
 	bool retired;	 /* gave up its vote until the next start */
 	/* L10: this leader could not hand over while a record waits for the disk */
 	bool slow_disk;
+	/* L41: its record of list 0, if it has started without that list; or zeros */
+	struct jsl_election_record former;
 	bool had_vote;	   /* in this life, or by its record */
 	bool no_bootstrap; /* L29: takes no part in a first start */
 	bool has_entries;  /* in its journal, at the start */
@@ -366,6 +369,9 @@ void jsl_election__known_fill(const struct jsl_election *e, uint8_t (*known)[16]
 void jsl_election__admit(struct jsl_election *e, const struct jsl_election_message *m);
 void jsl_election__admit_receive(struct jsl_election *e,
 				 const struct jsl_election_message *m, size_t from);
+/* This voter takes over @promise, and votes once a lease that it forgot is over. */
+void jsl_election__take_promise(struct jsl_election *e,
+				struct jsl_election_leader promise);
 /* While it is fresh, this voter joins as after an accepted loss. Also for lib/cluster. */
 void jsl_election__recover(struct jsl_election *e, uint64_t least_epoch);
 /* The journal of this voter has entries. So it founds nothing, even if all are fresh. */
@@ -492,6 +498,15 @@ const struct jsl_voter_list *jsl_election__newer(const struct jsl_election *e);
 /* L21: true if a majority of the voters has acknowledged a heartbeat that this leader
  * sent after it had adopted its list. */
 bool jsl_election__rests_on_list(const struct jsl_election *e);
+/* L41: true if @id is a voter whose record in the life @boot has not passed R12 and R17.
+ */
+bool jsl_election__is_unchecked(const struct jsl_election *e, uint64_t id, uint64_t boot);
+/* This node has no vote, but its directory has @r (copied) from another list. */
+void jsl_election__set_former(struct jsl_election *e,
+			      const struct jsl_election_record *r);
+/* A step that sends the list of voters to @id, which may not know that it has a vote. */
+void jsl_election__send_list(struct jsl_election *e, uint64_t now_us, uint64_t id,
+			     struct jsl_election_update *ret_up);
 /* How many voters of @l follow this leader, itself included. */
 size_t jsl_election__n_following(const struct jsl_election *e,
 				 const struct jsl_voter_list *l);

@@ -87,6 +87,8 @@ static int identify_observer(struct jsl_node *n, struct jsl_node_identity *who)
 	r = count_boot(n, who);
 	who->has_record &= memcmp(who->record.config_hash, who->voters.config_hash,
 				  sizeof(who->record.config_hash)) == 0;
+	who->has_former_record =
+		!who->has_record && jsl_io_record_voters(n->record)->n > 1;
 	return r;
 }
 

@@ -73,6 +73,7 @@ static void fill_identity(struct jsl_cluster_opts *c, const struct jsl_node_opts
 	c->no_bootstrap = opts->no_bootstrap != 0;
 	c->accept_loss_epoch = who->accept_loss_epoch;
 	c->election.record = who->has_record ? &who->record : NULL;
+	c->former_record = who->has_former_record ? &who->record : NULL;
 	memcpy(c->election.record_id, who->record_id, sizeof(who->record_id));
 	memcpy(c->election.cluster_id, who->cluster_id, sizeof(who->cluster_id));
 }

@@ -274,6 +274,7 @@ struct jsl_node_identity {
 	struct jsl_voter_list voters;
 	struct jsl_election_record record;
 	bool has_record;
+	bool has_former_record; /* instead; see jsl_cluster_opts.former_record */
 };
 
 /* check_opts.c */

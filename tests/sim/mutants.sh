@@ -144,6 +144,9 @@ L37_REFUSED|linear|1000|so is a refused repetition
 L38|linear|300|a read needs a current state
 L18_OPEN|linear|1000|reads need an open journal
 L40|operator|1|a change waits until its voters count
+L41|operator|1|entries need a checked record
+L41_HEARD|operator|1|a record id counts without admission
+L41_RECORD|operator|1|a joining node keeps its record
 R18|operator|1000|the lease grows
 R18_OWN|operator|300|an ack counts with its own lease
 R18_STORE|operator|1000|a longer lease is stored first

@@ -222,6 +222,7 @@ static bool identify(int machine, struct jsl_cluster_opts *opts, struct jsl_vote
 		d->wanted.voters = *l;
 		return fits || memcmp(r->config_hash, no_list, sizeof(no_list)) == 0;
 	}
+	opts->former_record = !fits && d->saved.voters.n > 1 ? r : NULL;
 	if (!has_record) {
 		memcpy(r->record_id, opts->election.record_id, sizeof(r->record_id));
 		jsl_election__date_record(r, opts->self.boot);

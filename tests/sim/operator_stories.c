@@ -304,7 +304,8 @@ static void successors_wait_beside_a_snapshot(void)
 	successors_wait_for_the_survivor();
 }
 
-static void lost_disk_that_comes_back_stops(void)
+/* The lost disks of the voters 2 and 3 have entries that the cluster gives up. */
+static void give_up_entries(void)
 {
 	found(THREE);
 	weather_isolate(BIT(0));
@@ -315,10 +316,39 @@ static void lost_disk_that_comes_back_stops(void)
 	act_accept_loss(BIT(1) | BIT(2));
 	remedy_all();
 	run_load(SECONDS(1));
+}
+
+static void expect_stop_of_lost_disk(void)
+{
 	act_take_from_shelf(1);
 	act_start(BIT(1));
 	expect_stop(1);
 	remedy_all();
+}
+
+static void lost_disk_that_comes_back_stops(void)
+{
+	give_up_entries();
+	expect_stop_of_lost_disk();
+}
+
+static void lost_disk_that_joins_by_gossip_stops(void)
+{
+	give_up_entries();
+	add(3);
+	act_configure(BIT(1), (struct config){.no_bootstrap = true});
+	expect_stop_of_lost_disk();
+}
+
+static void lost_disk_of_readded_voter_stops(void)
+{
+	give_up_entries();
+	act_stop(THREE); /* until then, the recovered voters store every record id */
+	remedy_all();
+	(void)act_change(JSL_NODE_REMOVE_VOTER, 1);
+	add(1);
+	run_load(SECONDS(1));
+	expect_stop_of_lost_disk();
 }
 
 /* Voter 4 is removed, and still gets the journal. Its snapshot has entries that the
@@ -495,6 +525,8 @@ static const struct {
 	STORY(successors_wait_for_the_survivor),
 	STORY(successors_wait_beside_a_snapshot),
 	STORY(lost_disk_that_comes_back_stops),
+	STORY(lost_disk_that_joins_by_gossip_stops),
+	STORY(lost_disk_of_readded_voter_stops),
 	STORY(removed_voter_builds_on_no_lost_entry),
 	STORY(successors_wait_for_the_lease),
 	STORY(restore_waits_for_a_forgotten_voter),
