@@ -153,7 +153,7 @@ class Faults(unittest.TestCase):
         self.assertTrue(download(self.data).read() == self.data)
         heal()
         wait_for("the repair", lambda: is_everywhere(self.data))
-        self.assertFalse(any(map(open_files, VOTERS)))
+        wait_for("no part", lambda: not any(map(open_files, VOTERS)))
 
     def test_upload_fails_without_a_majority(self) -> None:
         upload = half_sent(self.data)
