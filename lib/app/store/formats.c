@@ -28,11 +28,12 @@ static const ProtobufCMessage *child_of(const ProtobufCMessage *message,
 					const ProtobufCFieldDescriptor *field,
 					size_t index)
 {
-	const char *values = (const char *)message + field->offset;
+	const char *member = (const char *)message + field->offset;
+	const char *values = member;
 	const void *child;
 
 	if (field->label == PROTOBUF_C_LABEL_REPEATED)
-		memcpy(&values, values, sizeof(values));
+		memcpy(&values, member, sizeof(values));
 	memcpy(&child, values + index * sizeof(child), sizeof(child));
 	return child;
 }
