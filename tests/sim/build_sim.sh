@@ -81,15 +81,17 @@ build_sim() {
 }
 
 # build_mutant SIMULATOR RULE OUT OBJECTS: without RULE. Only the files that name the rule are
-# compiled for it. The others are compiled once, into the directory OBJECTS.
+# compiled for it, or all files if a header uses the rule. The others are compiled once, into the
+# directory OBJECTS.
 build_mutant() {
-	local flags=(-O2 -DNDEBUG) parts=() file object
+	local flags=(-O2 -DNDEBUG) parts=() file object in_header=false
+	if grep -rqF --include='*.h' --exclude=rule.h "JSL_RULE($2)" "$src/lib"; then in_header=true; fi
 	[ "$1" != record ] || parts=(-Xlinker --wrap=nanosleep) # as in tests/io/Makefile.inc
 	[ "$1" != request ] || parts=(-Xlinker --wrap=malloc)
 	for file in $(sources "$1"); do
 		object=${file#"$src"/}
 		object=$4/${object//\//-}.o
-		if grep -qF "JSL_RULE($2)" "$file"; then
+		if $in_header || grep -qF "JSL_RULE($2)" "$file"; then
 			object=$file
 		elif [ ! -f "$object" ]; then # another row may compile it at the same time
 			run_cc "${flags[@]}" -c -o "$3.o" "$file" && mv "$3.o" "$object" || return
