@@ -7,7 +7,7 @@
 #include "app/daemon/daemon.h"
 #include "app/peer/daemon.h"
 #include "app/peer/java.h"
-#include "app/peer/restore.h"
+#include "app/peer/restore/restore.h"
 
 static const struct program program = {
 	.name = "jsl-peer",

@@ -1,52 +1,57 @@
 # Sources of lib/runner.
 lib_libjsl_internal_la_SOURCES += \
-	%D%/apparmor.c %D%/apparmor.h \
-	%D%/archive_file.c %D%/archive_file.h \
-	%D%/archives.c %D%/archives.h \
-	%D%/bundle.c %D%/bundle.h \
-	%D%/call_frame.c %D%/call_frame.h \
-	%D%/calls.c %D%/calls.h \
-	%D%/cgroup.c %D%/cgroup.h \
-	%D%/checker.c %D%/checker.h \
-	%D%/child.c %D%/child.h \
-	%D%/classes.c %D%/classes.h \
-	%D%/classpath.c %D%/classpath.h \
-	%D%/collect.c %D%/collect.h \
-	%D%/command.c %D%/command.h \
-	%D%/fault.c \
-	%D%/feed.c %D%/feed.h \
-	%D%/files.c %D%/files.h \
-	%D%/gather.c \
-	%D%/handover.c %D%/handover.h \
-	%D%/instance.c \
-	%D%/jdk.c %D%/jdk.h \
-	%D%/jdk_paths.c \
-	%D%/job.c %D%/job_sockets.c \
-	%D%/judgement.c %D%/judgement.h \
-	%D%/junit.c %D%/junit.h \
-	%D%/lines.c %D%/lines.h \
-	%D%/live.c %D%/live.h \
-	%D%/mask.c %D%/mask.h \
-	%D%/network.c %D%/network.h \
-	%D%/output.c %D%/output.h \
-	%D%/pid_ns.c %D%/pid_ns.h \
-	%D%/relay.c %D%/relay.h %D%/relay_copy.c %D%/relay_dial.c %D%/relay_int.h \
-	%D%/result.c %D%/result.h \
-	%D%/runner.c %D%/runner_int.h \
+	%D%/runner.c \
 	%D%/runner_check.c \
+	%D%/runner_int.h \
 	%D%/schedule.c \
-	%D%/shelf.c %D%/shelf.h \
-	%D%/sockets.c %D%/sockets.h \
-	%D%/spool.c %D%/spool.h \
-	%D%/stage.c %D%/stage.h \
-	%D%/start.c \
-	%D%/tests.c %D%/tests.h \
-	%D%/verdict.c %D%/verdict.h \
-	%D%/vm.c \
-	%D%/vm_frame.c %D%/vm_frame.h \
-	%D%/vm_network.c \
-	%D%/vm_serve.c \
-	%D%/vm_spawn.c
+	%D%/files/bundle.c %D%/files/bundle.h \
+	%D%/files/collect.c %D%/files/collect.h \
+	%D%/files/feed.c %D%/files/feed.h \
+	%D%/files/files.c %D%/files/files.h \
+	%D%/files/handover.c %D%/files/handover.h \
+	%D%/files/shelf.c %D%/files/shelf.h \
+	%D%/files/spool.c %D%/files/spool.h \
+	%D%/files/stage.c %D%/files/stage.h \
+	%D%/grading/checker.c %D%/grading/checker.h \
+	%D%/grading/judgement.c %D%/grading/judgement.h \
+	%D%/grading/junit.c %D%/grading/junit.h \
+	%D%/grading/tests.c %D%/grading/tests.h \
+	%D%/grading/verdict.c %D%/grading/verdict.h \
+	%D%/instance/call_frame.c %D%/instance/call_frame.h \
+	%D%/instance/calls.c %D%/instance/calls.h \
+	%D%/instance/instance.c \
+	%D%/instance/lines.c %D%/instance/lines.h \
+	%D%/job/classes.c %D%/job/classes.h \
+	%D%/job/fault.c \
+	%D%/job/gather.c \
+	%D%/job/job.c \
+	%D%/job/job_sockets.c \
+	%D%/job/live.c %D%/job/live.h \
+	%D%/job/mask.c %D%/job/mask.h \
+	%D%/job/output.c %D%/job/output.h \
+	%D%/job/result.c %D%/job/result.h \
+	%D%/jvm/archive_file.c %D%/jvm/archive_file.h \
+	%D%/jvm/archives.c %D%/jvm/archives.h \
+	%D%/jvm/classpath.c %D%/jvm/classpath.h \
+	%D%/jvm/command.c %D%/jvm/command.h \
+	%D%/jvm/jdk.c %D%/jvm/jdk.h \
+	%D%/jvm/jdk_paths.c \
+	%D%/jvm/start.c \
+	%D%/jvm/vm.c \
+	%D%/jvm/vm_frame.c %D%/jvm/vm_frame.h \
+	%D%/jvm/vm_network.c \
+	%D%/jvm/vm_serve.c \
+	%D%/jvm/vm_spawn.c \
+	%D%/network/network.c %D%/network/network.h \
+	%D%/network/relay.c %D%/network/relay.h \
+	%D%/network/relay_copy.c \
+	%D%/network/relay_dial.c \
+	%D%/network/relay_int.h \
+	%D%/network/sockets.c %D%/network/sockets.h \
+	%D%/sandbox/apparmor.c %D%/sandbox/apparmor.h \
+	%D%/sandbox/cgroup.c %D%/sandbox/cgroup.h \
+	%D%/sandbox/child.c %D%/sandbox/child.h \
+	%D%/sandbox/pid_ns.c %D%/sandbox/pid_ns.h
 
 # jsl-box is never sanitized: it is pid 1 of a box, and what it links is loaded there.
 pkglibexec_PROGRAMS += %D%/jsl-box

@@ -9,8 +9,8 @@
 #include <string.h>
 #include <strings.h>
 
-#include "app/gateway/calls/headers.h"
-#include "app/gateway/calls/log_merge.h"
+#include "app/gateway/functions/log_merge.h"
+#include "app/gateway/invoke/headers.h"
 #include "base/cleanup.h"
 #include "base/util.h"
 #include "fuzz.h"

@@ -9,7 +9,7 @@
 #include <string.h>
 #include <time.h>
 
-#include "app/store/crontab.h"
+#include "app/store/model/crontab.h"
 #include "base/cleanup.h"
 #include "fuzz.h"
 

@@ -9,9 +9,9 @@
 #include <string.h>
 
 #include "fuzz.h"
-#include "runner/call_frame.h"
-#include "runner/lines.h"
-#include "runner/result.h"
+#include "runner/instance/call_frame.h"
+#include "runner/instance/lines.h"
+#include "runner/job/result.h"
 
 static void check_answer(const struct jsl_runner__report *r)
 {

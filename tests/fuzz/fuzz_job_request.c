@@ -10,15 +10,15 @@
 
 #include <string.h>
 
-#include "app/gateway/parse/semver.h"
+#include "app/gateway/piston/semver.h"
 #include "base/cleanup.h"
 #include "fuzz.h"
-#include "app/gateway/exchange.h"
-#include "app/gateway/parse/piston_body.h"
+#include "app/gateway/core/exchange.h"
 #include "app/gateway/parse/variables.h"
+#include "app/gateway/piston/body.h"
 #include "app/http/http_int.h"
-#include "app/store/plan.h"
-#include "app/store/references.h"
+#include "app/store/model/plan.h"
+#include "app/store/model/references.h"
 
 static void check_round_trip(struct jsl_reader *r, const Store__Request *request)
 {

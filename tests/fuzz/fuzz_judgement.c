@@ -8,7 +8,7 @@
 
 #include "base/utf8.h"
 #include "fuzz.h"
-#include "runner/judgement.h"
+#include "runner/grading/judgement.h"
 
 enum { TEXTS_MAX = 3000 }; /* the store keeps 4 KB of a case, with its numbers */
 

@@ -6,7 +6,7 @@
 
 #include "fuzz.h"
 #include "app/functions/records.h"
-#include "app/store/codec.h"
+#include "app/store/model/codec.h"
 
 static void check_logs(struct jsl_blob *reply)
 {

@@ -13,7 +13,7 @@
 
 #include "base/cleanup.h"
 #include "rows.h"
-#include "app/store/state.h"
+#include "app/store/state/state.h"
 
 enum operation {
 	COMMAND = 1,

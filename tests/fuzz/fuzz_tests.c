@@ -8,8 +8,8 @@
 
 #include "base/util.h"
 #include "fuzz.h"
-#include "runner/result.h"
-#include "runner/tests.h"
+#include "runner/grading/tests.h"
+#include "runner/job/result.h"
 
 static void check(const struct jsl_result *r)
 {

@@ -9,7 +9,7 @@
  */
 
 #include "rows.h"
-#include "app/store/order.h"
+#include "app/store/model/order.h"
 #include "app/store/store.h"
 
 enum leader_operation {

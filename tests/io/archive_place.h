@@ -10,8 +10,8 @@
 #include <dirent.h>
 
 #include "copies.h"
-#include "runner/archive_file.h"
-#include "runner/jdk.h"
+#include "runner/jvm/archive_file.h"
+#include "runner/jvm/jdk.h"
 #include "runner_fixture.h"
 #include "../lib/suite.h"
 

@@ -10,7 +10,7 @@
  * JSL_HOSTILE=memory-heap runs this case alone and prints its result.
  */
 
-#include "app/client/hostile_case.h"
+#include "app/client/attack/hostile_case.h"
 #include "runner_fixture.h"
 
 /** A copy of a result. */

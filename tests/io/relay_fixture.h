@@ -9,7 +9,7 @@
 
 #include <stdatomic.h>
 
-#include "runner/relay.h"
+#include "runner/network/relay.h"
 
 #include "loop.h"
 

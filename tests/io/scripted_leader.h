@@ -11,7 +11,7 @@
 #include <signal.h>
 
 #include "gateway_fixture.h"
-#include "app/store/codec.h"
+#include "app/store/model/codec.h"
 
 #define SECRET(letter) "jsl_" letter "123456789012345678901234567890123456789012"
 #define BEARER(letter) "Authorization: Bearer " SECRET(letter) "\r\n"

@@ -5,9 +5,9 @@
 
 #include "../lib/fake_clock.h"
 #include "../lib/suite.h"
+#include "app/gateway/core/gateway_int.h"
 #include "base/cleanup.h"
 #include "base/clock.h"
-#include "app/gateway/gateway_int.h"
 #include "scripted_leader.h"
 #include "../lib/whole_backup.h"
 

@@ -10,7 +10,7 @@
 #include "../lib/suite.h"
 #include "base/cleanup.h"
 #include "scripted_leader.h"
-#include "app/gateway/gateway_int.h"
+#include "app/gateway/core/gateway_int.h"
 #include "base/util.h"
 
 #define PATIENT_MS 600000

@@ -5,7 +5,7 @@
 
 #include "../lib/fake_clock.h"
 #include "../lib/suite.h"
-#include "app/peer/files_log.h"
+#include "app/peer/files/files_log.h"
 
 static void count(void *arg, enum jsl_log_level level, const char *module,
 		  const char *text)

@@ -7,8 +7,8 @@
 #include "../lib/suite.h"
 #include "base/cleanup.h"
 #include "scripted_leader.h"
-#include "app/gateway/gateway_int.h"
-#include "app/store/features.h"
+#include "app/gateway/core/gateway_int.h"
+#include "app/store/model/features.h"
 #include "transfer_world.h"
 
 /* The default time for sending a request. It must not limit the wait for a response. */

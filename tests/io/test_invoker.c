@@ -7,8 +7,8 @@
 #include <string.h>
 
 #include "../lib/suite.h"
-#include "app/gateway/invoker.h"
-#include "app/store/features.h"
+#include "app/gateway/invoke/invoker.h"
+#include "app/store/model/features.h"
 
 #define REQUESTS 64
 

@@ -7,8 +7,8 @@
 #include "config.h"
 
 #include "fake_bwrap.h"
-#include "runner/apparmor.h"
 #include "runner/runner_int.h"
+#include "runner/sandbox/apparmor.h"
 #include "runner_fixture.h"
 #include "../lib/suite.h"
 

@@ -17,9 +17,9 @@
 
 #include "base/util.h"
 #include "runner/box/box_proto.h"
-#include "runner/child.h"
-#include "runner/command.h"
-#include "runner/sockets.h"
+#include "runner/jvm/command.h"
+#include "runner/network/sockets.h"
+#include "runner/sandbox/child.h"
 #include "runner_fixture.h"
 #include "../lib/suite.h"
 

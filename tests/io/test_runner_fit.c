@@ -14,7 +14,7 @@
 
 #include "copies.h"
 #include "processes.h"
-#include "runner/jdk.h"
+#include "runner/jvm/jdk.h"
 #include "runner_fixture.h"
 #include "../lib/suite.h"
 

@@ -14,7 +14,7 @@
 #include <jsl/err.h>
 
 #include "base/util.h"
-#include "runner/jdk.h"
+#include "runner/jvm/jdk.h"
 #include "runner_fixture.h"
 #include "../lib/suite.h"
 

@@ -22,7 +22,7 @@
 #include "base/rng.h"
 #include "fake_bwrap.h"
 #include "processes.h"
-#include "runner/cgroup.h"
+#include "runner/sandbox/cgroup.h"
 
 enum { KILLS = 30, MOMENTS_US = 60000, LEFT_WAIT_MS = 30000 };
 

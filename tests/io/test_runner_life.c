@@ -14,7 +14,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include "runner/child.h"
+#include "runner/sandbox/child.h"
 #include "processes.h"
 #include "runner_fixture.h"
 #include "../lib/suite.h"

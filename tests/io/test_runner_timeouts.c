@@ -16,8 +16,8 @@
 #include "instance_fixture.h"
 #include "processes.h"
 #include "remove_dir.h"
+#include "runner/files/spool.h"
 #include "runner/runner_int.h"
-#include "runner/spool.h"
 
 static struct place place;
 static struct fixture f;

@@ -14,7 +14,7 @@
 #include <event2/event.h>
 
 #include "../lib/fake_clock.h"
-#include "app/store/features.h"
+#include "app/store/model/features.h"
 #include "base/cleanup.h"
 #include "base/clock.h"
 #include "base/format.h"

@@ -15,7 +15,7 @@ world_sources() {
 # store_sources: the store and its simulated cluster. JSL_BUILD has the generated messages.
 store_sources() {
 	echo "$src"/lib/{base,cluster,election,gossip,journal,queue,wire}/*.c "$src"/lib/legacy/spec.c
-	echo "$src"/lib/app/{files,store,store/backup}/*.c "$src"/tests/sim/store/sim_*.c
+	echo "$src"/lib/app/{files,store,store/*}/*.c "$src"/tests/sim/store/sim_*.c
 	echo "${JSL_BUILD:-.}"/proto/*.pb-c.c
 }
 
@@ -43,11 +43,11 @@ sources() {
 	gossip) echo "$src"/lib/gossip/*.c "$src"/tests/sim/gossip_*.c ;;
 	cluster) world_sources && echo "$src"/tests/sim/{cluster_stories,faults}.c ;;
 	functions)
-		echo "$src"/lib/{base/*,app/functions/{placement,pool*,router*}}.c
+		echo "$src"/lib/{base/*,app/functions/{placement,pool/*,router/*}}.c
 		echo "$src"/tests/sim/{functions/*,options}.c
 		return
 		;;
-	pool) echo "$src"/lib/{base/*,app/functions/pool*}.c "$src"/tests/unit/test_pool.c && return ;;
+	pool) echo "$src"/lib/{base/*,app/functions/pool/*}.c "$src"/tests/unit/test_pool.c && return ;;
 	operator | linear) world_sources && echo "$src"/tests/sim/{linear,operator_*,options}.c ;;
 	store) store_sources && echo "$src"/tests/sim/{store/{aliaser,intruder,students,test_sim_store},options}.c && return ;;
 	schedule) store_sources && echo "$src"/tests/sim/{store/test_sim_schedule,options}.c && return ;;

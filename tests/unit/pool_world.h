@@ -10,7 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "app/functions/pool.h"
+#include "app/functions/pool/pool.h"
 #include "base/util.h"
 
 #define MB	 (UINT64_C(1) << 20)

@@ -11,9 +11,9 @@
 #include <string.h>
 
 #include "../lib/suite.h"
-#include "app/gateway/calls/counts.h"
-#include "app/gateway/calls/headers.h"
-#include "app/gateway/calls/log_merge.h"
+#include "app/gateway/functions/log_merge.h"
+#include "app/gateway/invoke/counts.h"
+#include "app/gateway/invoke/headers.h"
 #include "base/util.h"
 
 /* ---- headers ---- */

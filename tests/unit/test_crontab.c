@@ -7,7 +7,7 @@
 #include <time.h>
 
 #include "../lib/suite.h"
-#include "app/store/crontab.h"
+#include "app/store/model/crontab.h"
 
 #define FORMAT "%Y-%m-%d %H:%M"
 

@@ -9,9 +9,9 @@
 #include <string.h>
 
 #include "../lib/suite.h"
-#include "app/gateway/handlers/page.h"
 #include "app/gateway/parse/fields.h"
 #include "app/gateway/routes.h"
+#include "app/gateway/web/page.h"
 #include "base/util.h"
 
 static json_t *document;

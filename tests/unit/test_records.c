@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "app/functions/records.h"
-#include "app/store/codec.h"
+#include "app/store/model/codec.h"
 #include "../lib/suite.h"
 
 #define WORKER	   7

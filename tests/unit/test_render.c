@@ -6,9 +6,9 @@
 #include <jansson.h>
 #include <string.h>
 
-#include "base/run_numbers.h"
+#include "app/gateway/jobs/render.h"
 #include "app/gateway/render/json.h"
-#include "app/gateway/render/render.h"
+#include "base/run_numbers.h"
 #include "base/utf8.h"
 #include "base/util.h"
 #include "../lib/suite.h"

@@ -10,8 +10,8 @@
 #include "../lib/suite.h"
 #include "../lib/wrap_malloc.h"
 #include "app/functions/placement.h"
-#include "app/functions/router.h"
-#include "app/store/features.h"
+#include "app/functions/router/router.h"
+#include "app/store/model/features.h"
 
 #define NOW_US	UINT64_C(1000000000)
 #define WORKERS 100

@@ -10,8 +10,8 @@
 
 #include "../lib/suite.h"
 #include "base/big_endian.h"
-#include "runner/call_frame.h"
-#include "runner/lines.h"
+#include "runner/instance/call_frame.h"
+#include "runner/instance/lines.h"
 
 enum { WALL_MS = 100, WALL_US = WALL_MS * 1000, AHEAD_US = JSL_INSTANCE_AHEAD_MS * 1000 };
 

@@ -4,7 +4,7 @@
 #include "config.h"
 
 #include "base/util.h"
-#include "runner/cgroup.h"
+#include "runner/sandbox/cgroup.h"
 #include "../lib/suite.h"
 
 #define V1_MOUNTS                                                                    \

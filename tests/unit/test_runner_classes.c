@@ -9,9 +9,9 @@
 #include <string.h>
 
 #include "base/util.h"
-#include "runner/classes.h"
-#include "runner/jdk.h"
-#include "runner/vm_frame.h"
+#include "runner/job/classes.h"
+#include "runner/jvm/jdk.h"
+#include "runner/jvm/vm_frame.h"
 #include "../lib/suite.h"
 
 enum { ROOM = 100000 };

@@ -8,7 +8,7 @@
 
 #include <jsl/err.h>
 
-#include "runner/vm_frame.h"
+#include "runner/jvm/vm_frame.h"
 #include "../lib/suite.h"
 
 START_TEST(reads_what_it_writes)

@@ -6,7 +6,7 @@
 #include "../lib/suite.h"
 #include "base/utf8.h"
 #include "base/util.h"
-#include "runner/judgement.h"
+#include "runner/grading/judgement.h"
 
 #define TEXT(text)  {text, sizeof(text) - 1}
 #define EXITS(code) .status = JSL_STATUS_NONZERO_EXIT, .exit_code = (code)

@@ -4,7 +4,7 @@
 #include <errno.h>
 
 #include "../lib/suite.h"
-#include "runner/sockets.h"
+#include "runner/network/sockets.h"
 
 #define USUAL "127.0.0.1 localhost\n::1 ip6-localhost\n"
 

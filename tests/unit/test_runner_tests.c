@@ -11,8 +11,8 @@
 
 #include "../lib/suite.h"
 #include "base/big_endian.h"
-#include "runner/result.h"
-#include "runner/tests.h"
+#include "runner/grading/tests.h"
+#include "runner/job/result.h"
 
 enum { STORED_TEXTS_MAX = 1 << 20 };
 

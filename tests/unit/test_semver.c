@@ -4,7 +4,7 @@
 #include "config.h"
 
 #include "../lib/suite.h"
-#include "app/gateway/parse/semver.h"
+#include "app/gateway/piston/semver.h"
 #include "base/util.h"
 
 static const char *const versions[] = {"11.0.2", "17.0.15", "17.1.0", "21",

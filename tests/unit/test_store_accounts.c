@@ -3,7 +3,7 @@
 
 #include "../sim/store/steps.h"
 
-#include "app/store/store_int.h"
+#include "app/store/leader/store_int.h"
 
 START_TEST(s14_the_rate_limit_resets_each_minute)
 {

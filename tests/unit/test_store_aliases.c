@@ -5,8 +5,8 @@
 
 #include <jsl/err.h>
 
-#include "app/store/aliases.h"
-#include "app/store/store_int.h"
+#include "app/store/leader/store_int.h"
+#include "app/store/state/aliases.h"
 
 #define GATEWAY (&sim.nodes[PEERS])
 #define SECOND	(&sim.nodes[PEERS + 1]) /* the gateway that sends no RPCs */

@@ -3,7 +3,7 @@
 
 #include "../sim/store/steps.h"
 
-#include "app/store/plan.h"
+#include "app/store/model/plan.h"
 
 static struct sim_draft *asserting(struct sim_draft *d)
 {

@@ -5,9 +5,9 @@
 
 #include "../sim/store/function_steps.h"
 
-#include "app/store/assignment.h"
-#include "app/store/redaction.h"
-#include "app/store/results.h"
+#include "app/store/leader/redaction.h"
+#include "app/store/model/results.h"
+#include "app/store/state/assignment.h"
 
 #define HIDDEN "hidden"
 

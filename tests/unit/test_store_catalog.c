@@ -3,7 +3,7 @@
 
 #include "../sim/store/steps.h"
 
-#include "app/store/store_int.h"
+#include "app/store/leader/store_int.h"
 
 #define GATEWAY (&sim.nodes[PEERS])
 #define SECOND	(&sim.nodes[PEERS + 1]) /* the gateway that sends no RPCs */

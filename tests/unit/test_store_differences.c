@@ -4,9 +4,9 @@
 
 #include "../sim/store/steps.h"
 
-#include "app/store/features.h"
-#include "app/store/plan.h"
-#include "app/store/results.h"
+#include "app/store/model/features.h"
+#include "app/store/model/plan.h"
+#include "app/store/model/results.h"
 
 /* The program prints two lines with an x. */
 static struct sim_draft *expecting(const char *expected)

@@ -6,8 +6,8 @@
 
 #include "../sim/store/steps.h"
 #include "../sim/store/uploads.h"
-#include "app/store/restore.h"
-#include "app/store/store_int.h"
+#include "app/store/leader/store_int.h"
+#include "app/store/state/restore.h"
 
 #define HOUR_MS 60000
 #define MANY	100000

@@ -3,7 +3,7 @@
 
 #include "../sim/store/function_steps.h"
 
-#include "app/store/plan.h"
+#include "app/store/model/plan.h"
 
 #define ACCESS(name) STORE__ACCESS__ACCESS_##name
 

@@ -3,7 +3,7 @@
 
 #include "../sim/store/steps.h"
 
-#include "app/store/store_int.h"
+#include "app/store/leader/store_int.h"
 #include "base/util.h"
 
 #define DAY_MS 86400000

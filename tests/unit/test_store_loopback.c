@@ -3,7 +3,7 @@
 
 #include "../sim/store/steps.h"
 
-#include "app/store/features.h"
+#include "app/store/model/features.h"
 
 static struct sim_draft *looping(struct sim_draft *d)
 {

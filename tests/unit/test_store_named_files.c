@@ -6,8 +6,8 @@
 
 #include "../sim/store/steps.h"
 
-#include "app/store/plan.h"
-#include "app/store/store_int.h"
+#include "app/store/leader/store_int.h"
+#include "app/store/model/plan.h"
 
 #define GATEWAY (&sim.nodes[PEERS])
 #define IDLE_MS 150000 /* after this time, a file that nothing uses is unlisted */

@@ -4,7 +4,7 @@
 #include "../sim/store/steps.h"
 #include "../sim/store/uploads.h"
 #include "app/files/keeper_int.h"
-#include "app/store/store_int.h"
+#include "app/store/leader/store_int.h"
 
 #define HOUR_MS 60000
 #define LONG_US MS(100 * HOUR_MS)

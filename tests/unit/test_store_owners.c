@@ -3,7 +3,7 @@
 
 #include "../sim/store/function_steps.h"
 
-#include "app/store/store_int.h"
+#include "app/store/leader/store_int.h"
 
 #define ADMINS JSL_STORE_ADMIN_NAME
 

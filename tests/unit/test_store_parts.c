@@ -6,10 +6,10 @@
 #include <jsl/err.h>
 
 #include "../lib/suite.h"
-#include "app/store/plan.h"
+#include "app/store/leader/store_int.h"
+#include "app/store/model/plan.h"
+#include "app/store/model/results.h"
 #include "base/rng.h"
-#include "app/store/results.h"
-#include "app/store/store_int.h"
 #include "base/util.h"
 
 START_TEST(an_order_knows_each_rank)

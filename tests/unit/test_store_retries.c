@@ -5,9 +5,9 @@
 
 #include <jsl/err.h>
 
-#include "app/store/restore.h"
-#include "app/store/retries.h"
-#include "app/store/store_int.h"
+#include "app/store/leader/store_int.h"
+#include "app/store/model/retries.h"
+#include "app/store/state/restore.h"
 
 #define ALWAYS 99
 

@@ -7,10 +7,10 @@
 
 #include <jsl/err.h>
 
-#include "app/store/capacity.h"
-#include "app/store/restore.h"
-#include "app/store/rows.h"
-#include "app/store/store_int.h"
+#include "app/store/leader/capacity.h"
+#include "app/store/leader/store_int.h"
+#include "app/store/state/restore.h"
+#include "app/store/state/rows.h"
 
 #define TASK	"sum"
 #define CASES	3

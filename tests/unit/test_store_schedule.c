@@ -3,8 +3,8 @@
 
 #include "../sim/store/steps.h"
 
-#include "app/store/restore.h"
-#include "app/store/store_int.h"
+#include "app/store/leader/store_int.h"
+#include "app/store/state/restore.h"
 
 #define SECOND	 UINT64_C(1000)
 #define MINUTE	 (60 * SECOND)

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "../lib/suite.h"
-#include "app/store/features.h"
+#include "app/store/model/features.h"
 #include "app/transfer/core/fanout.h"
 #include "app/transfer/core/message.h"
 #include "app/transfer/core/sources.h"

@@ -11,7 +11,7 @@ fi
 
 objects=0
 for folder in base election gossip queue journal cluster app/store; do
-	for object in "$JSL_BUILD/lib/$folder"/.libs/*.o; do
+	for object in "$JSL_BUILD/lib/$folder"/.libs/*.o "$JSL_BUILD/lib/$folder"/*/.libs/*.o; do
 		[ -f "$object" ] || continue
 		objects=$((objects + 1))
 		# Relocated constants (.data.rel.ro) are read-only once the program runs.

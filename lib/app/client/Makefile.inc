@@ -6,27 +6,16 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	lib/app/store/backup/libjsl-backup.la $(CRYPTO_LIBS) $(CURL_LIBS) $(JANSSON_LIBS)
 %C%_libjsl_client_la_SOURCES = \
 	%D%/abbreviations.c %D%/abbreviations.h \
-	%D%/base64.c \
-	%D%/buffer.c %D%/buffer.h \
 	%D%/client.h \
 	%D%/command.c \
-	%D%/difference.c %D%/difference.h \
-	%D%/file.c \
-	%D%/hostile_case.c %D%/hostile_case.h \
-	%D%/hostile_handler.c %D%/hostile_handler.h \
-	%D%/junit_xml.c %D%/junit_xml.h \
-	%D%/live.c %D%/live.h \
 	%D%/options.c \
-	%D%/outputs.c %D%/outputs.h \
-	%D%/print.c \
-	%D%/report.c %D%/report.h \
-	%D%/result.c \
-	%D%/table.c %D%/table.h \
 	%D%/api/events.c %D%/api/events.h \
 	%D%/api/http.c %D%/api/http.h \
 	%D%/api/request.c %D%/api/request.h \
 	%D%/api/upload.c %D%/api/upload.h \
-	%D%/commands/attack.c \
+	%D%/attack/attack.c \
+	%D%/attack/hostile_case.c %D%/attack/hostile_case.h \
+	%D%/attack/hostile_handler.c %D%/attack/hostile_handler.h \
 	%D%/commands/backup.c \
 	%D%/commands/class_keys.c \
 	%D%/commands/function_logs.c \
@@ -38,7 +27,6 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/commands/results.c \
 	%D%/commands/run.c \
 	%D%/commands/settings.c \
-	%D%/commands/show.c %D%/commands/show.h \
 	%D%/commands/status.c \
 	%D%/commands/submit.c \
 	%D%/commands/voters.c \
@@ -57,7 +45,21 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/mcp/run.c \
 	%D%/mcp/server.c \
 	%D%/mcp/tool.c \
+	%D%/output/difference.c %D%/output/difference.h \
+	%D%/output/junit_xml.c %D%/output/junit_xml.h \
+	%D%/output/live.c %D%/output/live.h \
+	%D%/output/outputs.c %D%/output/outputs.h \
+	%D%/output/print.c \
+	%D%/output/report.c %D%/output/report.h \
+	%D%/output/result.c \
+	%D%/output/show.c %D%/output/show.h \
+	%D%/output/table.c %D%/output/table.h \
 	%D%/sheet/class_list.c %D%/sheet/class_list.h \
-	%D%/sheet/csv.h %D%/sheet/csv_read.c %D%/sheet/csv_write.c \
+	%D%/sheet/csv.h \
+	%D%/sheet/csv_read.c \
+	%D%/sheet/csv_write.c \
 	%D%/sheet/key_name.c %D%/sheet/key_name.h \
-	%D%/sheet/layout.c %D%/sheet/layout.h
+	%D%/sheet/layout.c %D%/sheet/layout.h \
+	%D%/util/base64.c \
+	%D%/util/buffer.c %D%/util/buffer.h \
+	%D%/util/file.c

@@ -9,8 +9,8 @@
 #include <string.h>
 
 #include "app/client/client.h"
-#include "app/client/outputs.h"
-#include "app/client/report.h"
+#include "app/client/output/outputs.h"
+#include "app/client/output/report.h"
 #include "base/util.h"
 
 #define ANY	SIZE_MAX

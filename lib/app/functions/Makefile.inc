@@ -6,13 +6,14 @@ noinst_LTLIBRARIES += %D%/libjsl-functions.la
 %C%_libjsl_functions_la_SOURCES = \
 	%D%/message.c %D%/message.h \
 	%D%/placement.c %D%/placement.h \
-	%D%/pool.c %D%/pool.h %D%/pool_int.h \
-	%D%/pool_calls.c \
-	%D%/pool_check.c \
-	%D%/pool_evict.c \
-	%D%/pool_instances.c \
-	%D%/pool_plan.c \
 	%D%/records.c %D%/records.h \
-	%D%/router.c %D%/router.h \
-	%D%/router_roster.c %D%/router_roster.h \
-	%D%/router_seating.c %D%/router_seating.h
+	%D%/pool/calls.c \
+	%D%/pool/check.c \
+	%D%/pool/evict.c \
+	%D%/pool/instances.c \
+	%D%/pool/plan.c \
+	%D%/pool/pool.c %D%/pool/pool.h \
+	%D%/pool/pool_int.h \
+	%D%/router/roster.c %D%/router/roster.h \
+	%D%/router/router.c %D%/router/router.h \
+	%D%/router/seating.c %D%/router/seating.h

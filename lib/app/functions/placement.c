@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "app/functions/placement.h"
-#include "app/store/features.h"
+#include "app/store/model/features.h"
 
 /* The finalizer of splitmix64. It is a bijection, so different workers never tie. */
 static uint64_t mix(uint64_t n)

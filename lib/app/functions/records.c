@@ -14,7 +14,7 @@
 #include <string.h>
 
 #include "app/functions/records.h"
-#include "app/store/codec.h"
+#include "app/store/model/codec.h"
 #include "base/cleanup.h"
 #include "base/list.h"
 #include "base/siphash.h"

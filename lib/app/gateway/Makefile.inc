@@ -6,35 +6,20 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 %C%_libjsl_gateway_la_LIBADD = lib/app/daemon/libjsl-daemon.la \
 	lib/app/store/backup/libjsl-backup.la $(JANSSON_LIBS) $(ZLIB_LIBS)
 %C%_libjsl_gateway_la_SOURCES = \
-	%D%/answer.c %D%/answer.h \
-	%D%/audit.c %D%/audit.h \
-	%D%/cache.c %D%/cache.h \
 	%D%/dev.c %D%/dev.h \
 	%D%/dev_dir.c %D%/dev_dir.h \
-	%D%/events.c %D%/events.h \
-	%D%/exchange.c %D%/exchange.h \
 	%D%/gateway.c %D%/gateway.h \
-	%D%/gateway_int.h \
-	%D%/hash.c %D%/hash.h \
-	%D%/idempotency.c %D%/idempotency.h \
-	%D%/inquiry.c \
-	%D%/invoker.c %D%/invoker.h \
-	%D%/invoker_int.h \
-	%D%/metrics.c \
 	%D%/node.c %D%/node.h \
-	%D%/named_function.c \
-	%D%/outcome.c %D%/outcome.h \
 	%D%/routes.c %D%/routes.h \
-	%D%/run.c %D%/run.h \
-	%D%/run_events.c %D%/run_events.h \
-	%D%/sampler.c %D%/sampler.h \
-	%D%/store_link.c \
-	%D%/worker_jdks.c %D%/worker_jdks.h \
-	%D%/adapters/call.c \
-	%D%/adapters/compileandrun.c \
-	%D%/adapters/functions.c \
-	%D%/adapters/jobs.c \
-	%D%/adapters/piston.c \
+	%D%/admin/about.c \
+	%D%/admin/backup.c \
+	%D%/admin/cluster_info.c \
+	%D%/admin/health.c \
+	%D%/admin/history.c \
+	%D%/admin/keys.c \
+	%D%/admin/metrics.c \
+	%D%/admin/sampler.c %D%/admin/sampler.h \
+	%D%/admin/voters.c \
 	%D%/aws/failure.c %D%/aws/failure.h \
 	%D%/aws/functions.c \
 	%D%/aws/invoke.c %D%/aws/invoke.h \
@@ -42,45 +27,60 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/aws/log_tail.c %D%/aws/log_tail.h \
 	%D%/aws/names.c %D%/aws/names.h \
 	%D%/aws/service.c %D%/aws/service.h \
-	%D%/calls/access.c %D%/calls/access.h \
-	%D%/calls/call.c %D%/calls/call.h \
-	%D%/calls/counts.c %D%/calls/counts.h \
-	%D%/calls/headers.c %D%/calls/headers.h \
-	%D%/calls/log_merge.c %D%/calls/log_merge.h \
-	%D%/calls/survey.c %D%/calls/survey.h \
+	%D%/core/answer.c %D%/core/answer.h \
+	%D%/core/audit.c %D%/core/audit.h \
+	%D%/core/events.c %D%/core/events.h \
+	%D%/core/exchange.c %D%/core/exchange.h \
+	%D%/core/gateway_int.h \
+	%D%/core/named_function.c \
+	%D%/core/store_link.c \
+	%D%/core/worker_jdks.c %D%/core/worker_jdks.h \
 	%D%/files/download.c %D%/files/download.h \
 	%D%/files/enclosures.c %D%/files/enclosures.h \
+	%D%/files/files.c \
 	%D%/files/upload.c %D%/files/upload.h \
-	%D%/handlers/about.c \
-	%D%/handlers/aliases.c \
-	%D%/handlers/asset.c %D%/handlers/asset.h \
-	%D%/handlers/backup.c \
-	%D%/handlers/cluster_info.c \
-	%D%/handlers/codemirror.c %D%/handlers/codemirror.h \
-	%D%/handlers/files.c \
-	%D%/handlers/function_counts.c \
-	%D%/handlers/function_logs.c \
-	%D%/handlers/health.c \
-	%D%/handlers/history.c \
-	%D%/handlers/job_events.c \
-	%D%/handlers/keys.c \
-	%D%/handlers/page.c %D%/handlers/page.h \
-	%D%/handlers/results.c \
-	%D%/handlers/voters.c \
+	%D%/functions/aliases.c \
+	%D%/functions/function_counts.c \
+	%D%/functions/function_logs.c \
+	%D%/functions/functions.c \
+	%D%/functions/log_merge.c %D%/functions/log_merge.h \
+	%D%/functions/results.c \
+	%D%/functions/survey.c %D%/functions/survey.h \
 	%D%/history/history.c %D%/history/history.h \
+	%D%/invoke/access.c %D%/invoke/access.h \
+	%D%/invoke/call.c %D%/invoke/call.h \
+	%D%/invoke/counts.c %D%/invoke/counts.h \
+	%D%/invoke/headers.c %D%/invoke/headers.h \
+	%D%/invoke/http_call.c \
+	%D%/invoke/inquiry.c \
+	%D%/invoke/invoker.c %D%/invoke/invoker.h \
+	%D%/invoke/invoker_int.h \
+	%D%/jobs/cache.c %D%/jobs/cache.h \
+	%D%/jobs/compileandrun.c \
+	%D%/jobs/hash.c %D%/jobs/hash.h \
+	%D%/jobs/idempotency.c %D%/jobs/idempotency.h \
+	%D%/jobs/job_events.c \
+	%D%/jobs/jobs.c \
+	%D%/jobs/outcome.c %D%/jobs/outcome.h \
+	%D%/jobs/render.h \
+	%D%/jobs/run.c %D%/jobs/run.h \
+	%D%/jobs/run_events.c %D%/jobs/run_events.h \
+	%D%/jobs/text.c \
 	%D%/parse/field_reader.c %D%/parse/field_reader.h \
 	%D%/parse/fields.c %D%/parse/fields.h \
 	%D%/parse/form.c %D%/parse/form.h \
 	%D%/parse/multipart.c %D%/parse/multipart.h \
-	%D%/parse/piston_body.c %D%/parse/piston_body.h \
 	%D%/parse/request.c %D%/parse/request.h \
-	%D%/parse/semver.c %D%/parse/semver.h \
 	%D%/parse/variables.c %D%/parse/variables.h \
+	%D%/piston/body.c %D%/piston/body.h \
+	%D%/piston/piston.c \
+	%D%/piston/render.c \
+	%D%/piston/semver.c %D%/piston/semver.h \
 	%D%/render/json.c %D%/render/json.h \
-	%D%/render/piston.c \
-	%D%/render/render.h \
 	%D%/render/store.c %D%/render/store.h \
-	%D%/render/text.c
+	%D%/web/asset.c %D%/web/asset.h \
+	%D%/web/codemirror.c %D%/web/codemirror.h \
+	%D%/web/page.c %D%/web/page.h
 
 # The web page and the description of the API. The folders are prerequisites too, so that make
 # notices a deleted file.

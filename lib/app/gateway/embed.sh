@@ -40,7 +40,7 @@ markup index.html >"$tmp/html"
 cat ui.css ./*/*.css >"$tmp/css"
 
 script='text/javascript; charset=utf-8'
-echo '#include "app/gateway/handlers/page.h"'
+echo '#include "app/gateway/web/page.h"'
 echo '#include "base/util.h"'
 echo 'const struct jsl_page_file jsl_page_files[] = {'
 entry / 'text/html; charset=utf-8' "$tmp/html"

@@ -11,17 +11,17 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "app/store/limits.h"
+#include "app/daemon/metrics.h"
+#include "app/gateway/admin/sampler.h"
+#include "app/gateway/core/exchange.h"
+#include "app/gateway/core/gateway_int.h"
+#include "app/gateway/core/worker_jdks.h"
+#include "app/gateway/render/json.h"
+#include "app/gateway/web/page.h"
+#include "app/store/model/limits.h"
 #include "base/cleanup.h"
 #include "base/clock.h"
 #include "base/log.h"
-#include "app/gateway/exchange.h"
-#include "app/gateway/gateway_int.h"
-#include "app/gateway/handlers/page.h"
-#include "app/gateway/render/json.h"
-#include "app/gateway/sampler.h"
-#include "app/gateway/worker_jdks.h"
-#include "app/daemon/metrics.h"
 
 /* Idempotency-Keys may take this part of the cache's size, in addition to it. */
 #define IDEMPOTENCY_SHARE 4

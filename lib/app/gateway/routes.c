@@ -11,9 +11,9 @@
 #include <string.h>
 
 #include "app/gateway/aws/service.h"
-#include "app/gateway/calls/access.h"
-#include "app/gateway/exchange.h"
-#include "app/gateway/handlers/page.h"
+#include "app/gateway/core/exchange.h"
+#include "app/gateway/invoke/access.h"
+#include "app/gateway/web/page.h"
 #include "base/util.h"
 
 #define PUBLIC_BODY_MAX 1024 /* bytes, so that strangers cannot fill the memory */

@@ -5,19 +5,20 @@ noinst_LTLIBRARIES += %D%/libjsl-peer.la
 %C%_libjsl_peer_la_LIBADD = $(EVENT_LIBS)
 %C%_libjsl_peer_la_SOURCES = \
 	%D%/daemon.c %D%/daemon.h \
-	%D%/disk_watch.c %D%/disk_watch.h \
-	%D%/files.c %D%/files.h \
-	%D%/files_log.c %D%/files_log.h \
-	%D%/host.c %D%/host.h %D%/host_int.h \
-	%D%/host_calls.c \
-	%D%/host_instances.c \
-	%D%/host_metrics.c \
-	%D%/host_versions.c \
 	%D%/java.c %D%/java.h \
 	%D%/join.c %D%/join.h \
 	%D%/machine.c %D%/machine.h \
 	%D%/ports.c %D%/ports.h \
-	%D%/restore.c %D%/restore.h \
-	%D%/restore_files.c %D%/restore_files.h \
 	%D%/store.c %D%/store.h \
-	%D%/transfers.c %D%/transfers.h
+	%D%/files/disk_watch.c %D%/files/disk_watch.h \
+	%D%/files/files.c %D%/files/files.h \
+	%D%/files/files_log.c %D%/files/files_log.h \
+	%D%/files/transfers.c %D%/files/transfers.h \
+	%D%/host/calls.c \
+	%D%/host/host.c %D%/host/host.h \
+	%D%/host/host_int.h \
+	%D%/host/instances.c \
+	%D%/host/metrics.c \
+	%D%/host/versions.c \
+	%D%/restore/restore.c %D%/restore/restore.h \
+	%D%/restore/restore_files.c %D%/restore/restore_files.h

@@ -10,11 +10,11 @@
 
 #include <jsl/err.h>
 
-#include "app/peer/disk_watch.h"
+#include "app/peer/files/disk_watch.h"
 #include "app/peer/java.h"
 #include "app/peer/ports.h"
 #include "app/peer/store.h"
-#include "app/store/features.h"
+#include "app/store/model/features.h"
 #include "base/cleanup.h"
 #include "base/clock.h"
 

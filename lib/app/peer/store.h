@@ -7,9 +7,9 @@
 #include <jsl/peer.h>
 
 #include "app/daemon/daemon.h"
-#include "app/peer/files.h"
-#include "app/peer/host.h"
-#include "app/peer/transfers.h"
+#include "app/peer/files/files.h"
+#include "app/peer/files/transfers.h"
+#include "app/peer/host/host.h"
 #include "app/store/store.h"
 
 struct peer_store {

@@ -5,62 +5,62 @@ noinst_LTLIBRARIES += %D%/libjsl-store.la
 %C%_libjsl_store_la_LIBADD = proto/libjsl-store-proto.la $(PROTOBUF_C_LIBS)
 %C%_libjsl_store_la_SOURCES = \
 	$(files_sources) \
-	%D%/accounts.c %D%/accounts.h \
-	%D%/aliases.c %D%/aliases.h \
-	%D%/apply.c \
-	%D%/assignment.c %D%/assignment.h \
-	%D%/capacity.c %D%/capacity.h \
-	%D%/catalog.c %D%/catalog.h \
-	%D%/client.c %D%/client.h \
-	%D%/codec.c %D%/codec.h \
-	%D%/collected.c %D%/collected.h \
-	%D%/crontab.c %D%/crontab.h \
-	%D%/dispatch.c \
-	%D%/endpoint.c %D%/endpoint.h \
-	%D%/features.h \
-	%D%/file_health.c %D%/file_health.h \
-	%D%/files.c %D%/files.h \
-	%D%/formats.c %D%/formats.h \
-	%D%/grants.c %D%/grants.h \
-	%D%/holds.c %D%/holds.h \
-	%D%/id.h \
-	%D%/limits.c %D%/limits.h \
-	%D%/listings.c %D%/listings.h \
-	%D%/live_output.c %D%/live_output.h \
-	%D%/named_files.c %D%/named_files.h \
-	%D%/nodes.c %D%/nodes.h \
-	%D%/order.c %D%/order.h \
-	%D%/outbox.c %D%/outbox.h \
-	%D%/outputs.c %D%/outputs.h \
-	%D%/ownership.c %D%/ownership.h \
-	%D%/plan.c %D%/plan.h \
-	%D%/publisher.c %D%/publisher.h \
-	%D%/redaction.c %D%/redaction.h \
-	%D%/references.c %D%/references.h \
-	%D%/restore.c %D%/restore.h \
-	%D%/results.c %D%/results.h \
-	%D%/retries.c %D%/retries.h \
-	%D%/rows.c %D%/rows.h \
-	%D%/rpc.c %D%/rpc.h \
-	%D%/runs.c %D%/runs.h \
-	%D%/schedule.c %D%/schedule.h \
-	%D%/serve.h \
-	%D%/serve_aliases.c \
-	%D%/serve_assignments.c \
-	%D%/serve_backup.c \
-	%D%/serve_catalog.c \
-	%D%/serve_files.c \
-	%D%/serve_functions.c \
-	%D%/serve_jobs.c \
-	%D%/serve_lists.c \
-	%D%/serve_owners.c \
-	%D%/serve_rows.c \
 	%D%/session.c %D%/session.h \
-	%D%/settings.c %D%/settings.h \
-	%D%/snapshot.c \
-	%D%/state.c %D%/state.h \
 	%D%/store.c %D%/store.h \
-	%D%/store_int.h \
-	%D%/tasks.c %D%/tasks.h \
-	%D%/ticks.c %D%/ticks.h \
-	%D%/views.c %D%/views.h
+	%D%/api/aliases.c \
+	%D%/api/assignments.c \
+	%D%/api/backup.c \
+	%D%/api/dispatch.c \
+	%D%/api/files.c \
+	%D%/api/functions.c \
+	%D%/api/jobs.c \
+	%D%/api/keys.c \
+	%D%/api/lists.c \
+	%D%/api/owners.c \
+	%D%/api/rows.c \
+	%D%/api/serve.h \
+	%D%/api/ticks.c %D%/api/ticks.h \
+	%D%/client/catalog.c %D%/client/catalog.h \
+	%D%/client/client.c %D%/client/client.h \
+	%D%/leader/accounts.c %D%/leader/accounts.h \
+	%D%/leader/capacity.c %D%/leader/capacity.h \
+	%D%/leader/file_health.c %D%/leader/file_health.h \
+	%D%/leader/files.c %D%/leader/files.h \
+	%D%/leader/grants.c %D%/leader/grants.h \
+	%D%/leader/live_output.c %D%/leader/live_output.h \
+	%D%/leader/named_files.c %D%/leader/named_files.h \
+	%D%/leader/nodes.c %D%/leader/nodes.h \
+	%D%/leader/outbox.c %D%/leader/outbox.h \
+	%D%/leader/outputs.c %D%/leader/outputs.h \
+	%D%/leader/publisher.c %D%/leader/publisher.h \
+	%D%/leader/redaction.c %D%/leader/redaction.h \
+	%D%/leader/rpc.c %D%/leader/rpc.h \
+	%D%/leader/runs.c %D%/leader/runs.h \
+	%D%/leader/store_int.h \
+	%D%/leader/tasks.c %D%/leader/tasks.h \
+	%D%/leader/views.c %D%/leader/views.h \
+	%D%/model/codec.c %D%/model/codec.h \
+	%D%/model/crontab.c %D%/model/crontab.h \
+	%D%/model/features.h \
+	%D%/model/formats.c %D%/model/formats.h \
+	%D%/model/id.h \
+	%D%/model/limits.c %D%/model/limits.h \
+	%D%/model/order.c %D%/model/order.h \
+	%D%/model/plan.c %D%/model/plan.h \
+	%D%/model/references.c %D%/model/references.h \
+	%D%/model/results.c %D%/model/results.h \
+	%D%/model/retries.c %D%/model/retries.h \
+	%D%/model/settings.c %D%/model/settings.h \
+	%D%/state/aliases.c %D%/state/aliases.h \
+	%D%/state/apply.c \
+	%D%/state/assignment.c %D%/state/assignment.h \
+	%D%/state/collected.c %D%/state/collected.h \
+	%D%/state/endpoint.c %D%/state/endpoint.h \
+	%D%/state/holds.c %D%/state/holds.h \
+	%D%/state/listings.c %D%/state/listings.h \
+	%D%/state/ownership.c %D%/state/ownership.h \
+	%D%/state/restore.c %D%/state/restore.h \
+	%D%/state/rows.c %D%/state/rows.h \
+	%D%/state/schedule.c %D%/state/schedule.h \
+	%D%/state/snapshot.c \
+	%D%/state/state.c %D%/state/state.h

@@ -3,11 +3,11 @@
 
 #include <assert.h>
 
-#include "app/store/capacity.h"
-#include "app/store/live_output.h"
-#include "app/store/serve.h"
+#include "app/store/api/serve.h"
+#include "app/store/leader/capacity.h"
+#include "app/store/leader/live_output.h"
+#include "app/store/leader/store_int.h"
 #include "app/store/session.h"
-#include "app/store/store_int.h"
 
 /* ---- workers and gateways ---- */
 

@@ -8,7 +8,7 @@
  * Gateways repeat their RPCs (S12), and workers report their runs (S7).
  */
 
-#include "app/store/outbox.h"
+#include "app/store/leader/outbox.h"
 
 void jsl_store__session_open(struct jsl_store *s, const struct jsl_service_event *ev);
 /** Does nothing without a session. The runs go on for the next one. */

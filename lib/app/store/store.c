@@ -6,9 +6,9 @@
 
 #include <jsl/err.h>
 
-#include "app/store/live_output.h"
+#include "app/store/leader/live_output.h"
+#include "app/store/leader/store_int.h"
 #include "app/store/session.h"
-#include "app/store/store_int.h"
 
 #define LISTINGS_PART 8 /* the listings of files may use an eighth of the capacity */
 

@@ -20,7 +20,7 @@
 
 #include "app/files/keeper.h"
 #include "app/files/registrar.h"
-#include "app/store/catalog.h"
+#include "app/store/client/catalog.h"
 
 struct jsl_store;
 

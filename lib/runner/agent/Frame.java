@@ -14,7 +14,7 @@ import java.nio.charset.StandardCharsets;
 /**
  * A frame between the runner and its JVM: u32 length of the rest, u8 type, then fields of
  * u8 tag, u32 length and that many bytes. Numbers are big-endian. A reader skips unknown
- * tags. The other side is lib/runner/vm_frame.h, with the same numbers.
+ * tags. The other side is lib/runner/jvm/vm_frame.h, with the same numbers.
  */
 final class Frame {
 	/** Of a frame: length and type. Of a field: tag and length. */

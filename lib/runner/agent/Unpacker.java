@@ -15,7 +15,7 @@ import java.util.jar.Manifest;
 
 /**
  * Opens the archive and the jars of a job, and fills the two directories of their bundle; see
- * lib/runner/bundle.h. It runs none of their code.
+ * lib/runner/files/bundle.h. It runs none of their code.
  *
  * The task root gets the files of the archive. The other directory gets the links 0.jar, 1.jar
  * and so on, which are the class path. So no name from a user is part of a command line.

@@ -29,12 +29,12 @@ enum {
 	JSL_BOX_FD_NSSWITCH = 12
 };
 
-#define JSL_BOX_FEED	 "feed"		 /* the mode of runner/feed.h */
-#define JSL_BOX_SPOOL	 "spool"	 /* the mode of runner/spool.h */
-#define JSL_BOX_SWEEP	 "sweep"	 /* the mode of runner/shelf.h */
+#define JSL_BOX_FEED	 "feed"		 /* the mode of runner/files/feed.h */
+#define JSL_BOX_SPOOL	 "spool"	 /* the mode of runner/files/spool.h */
+#define JSL_BOX_SWEEP	 "sweep"	 /* the mode of runner/files/shelf.h */
 #define JSL_BOX_UNPACKED "jsl-unpacked-" /* begins the names that it removes */
 
-#define JSL_BOX_FINGERPRINT    "fingerprint" /* the mode of runner/bundle.h */
+#define JSL_BOX_FINGERPRINT    "fingerprint" /* the mode of runner/files/bundle.h */
 #define JSL_BOX_NO_FINGERPRINT 0 /* its output for a tree that it cannot read */
 
 /* Options of jsl-box. */
@@ -48,7 +48,7 @@ enum {
 #define JSL_BOX_COLLECT_MAX   16
 #define JSL_BOX_FDS_MAX	      16 /* that come with one message */
 
-/* The places of a bundle (runner/bundle.h) in a sandbox, and of the stored file %zu. */
+/* The places of a bundle (runner/files/bundle.h) in a sandbox, and of the stored file %zu. */
 #define JSL_BOX_TASK   "/var/task"
 #define JSL_BOX_JARS   "/jsl/jars"
 #define JSL_BOX_STORED "/jsl/files/%zu"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * jsl-box feed: copies a file to standard output, so that the runner never waits for a
- * disk; see runner/feed.h. The runner knows the size, and so notices every failure.
+ * disk; see runner/files/feed.h. The runner knows the size, and so notices every failure.
  */
 
 #include "config.h"

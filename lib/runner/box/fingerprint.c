@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * jsl-box fingerprint: prints eight bytes that change when a file in one of two directory
- * trees is written, replaced, added or removed; see runner/bundle.h. It reads only
+ * trees is written, replaced, added or removed; see runner/files/bundle.h. It reads only
  * metadata, like the index of git, so large files cost no time.
  *
  * This runs outside a sandbox on trees that a sandbox has written. So it follows no link,

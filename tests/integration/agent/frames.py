@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """Plays the runner for an agent without a sandbox. The frames are those of
-lib/runner/vm_frame.h.
+lib/runner/jvm/vm_frame.h.
 
 The arguments of each test are the jar of the agent and the home of a JDK.
 """

@@ -9,7 +9,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "app/store/features.h"
+#include "app/store/model/features.h"
 #include "world.h"
 
 /* ---- the catalog ---- */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* A gateway around a real router, as lib/app/gateway/invoker.c is, and its clients. */
+/* A gateway around a real router, as lib/app/gateway/invoke/invoker.c is, and its clients. */
 
 #include <assert.h>
 #include <inttypes.h>

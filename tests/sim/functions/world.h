@@ -11,8 +11,8 @@
  * its model stays until its end, so that a late event never finds a freed object.
  */
 
-#include "app/functions/pool.h"
-#include "app/functions/router.h"
+#include "app/functions/pool/pool.h"
+#include "app/functions/router/router.h"
 #include "base/rng.h"
 
 #define MS	UINT64_C(1000)

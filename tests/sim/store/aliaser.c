@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "aliaser.h"
-#include "app/store/aliases.h"
+#include "app/store/state/aliases.h"
 #include "base/util.h"
 #include "sim.h"
 

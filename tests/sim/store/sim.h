@@ -27,10 +27,10 @@
 
 #include <inttypes.h>
 
+#include "app/store/client/client.h"
+#include "app/store/store.h"
 #include "base/rng.h"
 #include "cluster/cluster.h"
-#include "app/store/client.h"
-#include "app/store/store.h"
 
 #define SIM_HANDLER "handler that implements HttpHandler"
 /* T14: only the plain source or SIM_HANDLER without arguments may get this value. */

@@ -12,10 +12,10 @@
 
 #include "election/election_int.h"
 #include "sim.h"
-#include "app/store/capacity.h"
-#include "app/store/endpoint.h"
-#include "app/store/features.h"
-#include "app/store/store_int.h"
+#include "app/store/leader/capacity.h"
+#include "app/store/leader/store_int.h"
+#include "app/store/model/features.h"
+#include "app/store/state/endpoint.h"
 
 #define DAY_MS UINT64_C(86400000)
 

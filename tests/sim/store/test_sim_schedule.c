@@ -16,7 +16,7 @@
 #include <string.h>
 
 #include "../options.h"
-#include "app/store/store_int.h"
+#include "app/store/leader/store_int.h"
 #include "sim.h"
 
 #define SEEDS 4

@@ -2,7 +2,7 @@
 /* The invariants U1 to U4 and T20 of doc/protocols.md; see uploads.h. */
 
 #include "app/files/keeper_int.h"
-#include "app/store/store_int.h"
+#include "app/store/leader/store_int.h"
 #include "base/output_file.h"
 #include "uploads.h"
 

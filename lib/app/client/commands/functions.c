@@ -12,7 +12,7 @@
 #include "app/client/api/request.h"
 #include "app/client/input/body.h"
 #include "app/client/input/env.h"
-#include "app/client/table.h"
+#include "app/client/output/table.h"
 #include "base/cleanup.h"
 #include "base/util.h"
 

@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "app/client/api/request.h"
-#include "app/client/table.h"
+#include "app/client/output/table.h"
 #include "base/cleanup.h"
 #include "base/util.h"
 

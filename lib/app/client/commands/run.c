@@ -17,7 +17,7 @@
 #include "app/client/api/events.h"
 #include "app/client/api/request.h"
 #include "app/client/input/body.h"
-#include "app/client/live.h"
+#include "app/client/output/live.h"
 #include "base/cleanup.h"
 #include "base/util.h"
 

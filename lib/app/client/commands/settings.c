@@ -11,7 +11,7 @@
 
 #include "app/client/api/request.h"
 #include "app/client/input/env.h"
-#include "app/client/table.h"
+#include "app/client/output/table.h"
 #include "base/cleanup.h"
 
 #define VERSION_DIGITS 18 /* fit into a json_int_t */

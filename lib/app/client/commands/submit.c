@@ -10,7 +10,7 @@
 
 #include "app/client/api/request.h"
 #include "app/client/input/body.h"
-#include "app/client/commands/show.h"
+#include "app/client/output/show.h"
 
 #define MAY_EXIST                                                            \
 	"the job may exist; to avoid a second one, repeat the command with " \

@@ -13,10 +13,10 @@
 
 #include "app/functions/records.h"
 #include "app/gateway/aws/service.h"
-#include "app/gateway/exchange.h"
+#include "app/gateway/core/exchange.h"
+#include "app/gateway/core/worker_jdks.h"
 #include "app/gateway/render/store.h"
-#include "app/gateway/worker_jdks.h"
-#include "app/store/limits.h"
+#include "app/store/model/limits.h"
 #include "base/cleanup.h"
 
 #define PAGE_MAX 50 /* entries, as in Lambda */

@@ -12,9 +12,9 @@
 #include <string.h>
 
 #include "app/gateway/aws/service.h"
-#include "app/gateway/calls/access.h"
-#include "app/gateway/calls/headers.h"
-#include "app/gateway/run.h"
+#include "app/gateway/invoke/access.h"
+#include "app/gateway/invoke/headers.h"
+#include "app/gateway/jobs/run.h"
 
 #define CONTEXT_HEADER "X-Amz-Client-Context"
 #define CONTEXT_MAX    3583 /* bytes of its base64 */

@@ -7,8 +7,8 @@
  * invoke_end.c answers it.
  */
 
-#include "app/gateway/invoker.h"
-#include "app/gateway/outcome.h"
+#include "app/gateway/invoke/invoker.h"
+#include "app/gateway/jobs/outcome.h"
 
 struct jsl_exchange;
 

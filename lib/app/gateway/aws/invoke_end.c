@@ -12,12 +12,12 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "app/gateway/answer.h"
 #include "app/gateway/aws/failure.h"
 #include "app/gateway/aws/log_tail.h"
 #include "app/gateway/aws/service.h"
-#include "app/gateway/calls/survey.h"
-#include "app/gateway/exchange.h"
+#include "app/gateway/core/answer.h"
+#include "app/gateway/core/exchange.h"
+#include "app/gateway/functions/survey.h"
 #include "app/gateway/render/json.h"
 #include "base/cleanup.h"
 

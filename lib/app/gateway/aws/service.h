@@ -11,7 +11,7 @@
  */
 
 #include "app/gateway/aws/names.h"
-#include "app/gateway/exchange.h"
+#include "app/gateway/core/exchange.h"
 #include "app/http/call.h"
 
 #define JSL_AWS_TOKEN_HEADER "X-Amz-Security-Token"

@@ -8,7 +8,7 @@
  * the connection before the last byte (F5).
  */
 
-#include "app/gateway/exchange.h"
+#include "app/gateway/core/exchange.h"
 
 /** Answer a GET or HEAD with x->file, which the client may read. This ends @x. */
 void jsl_download_begin(struct jsl_exchange *x);

@@ -8,7 +8,7 @@
  * request and starts the uploads, and the second has their hashes.
  */
 
-#include "app/gateway/exchange.h"
+#include "app/gateway/core/exchange.h"
 
 /**
  * Returns true if the enclosures that @r has read have their hashes now. Otherwise @r has

@@ -10,9 +10,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "app/gateway/audit.h"
+#include "app/gateway/core/audit.h"
 #include "app/gateway/files/upload.h"
-#include "app/store/features.h"
+#include "app/store/model/features.h"
 #include "app/transfer/send.h"
 #include "base/cleanup.h"
 #include "base/util.h"

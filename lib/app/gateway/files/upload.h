@@ -11,7 +11,7 @@
  * and the size in x->file. A body that is no stream is still there.
  */
 
-#include "app/gateway/exchange.h"
+#include "app/gateway/core/exchange.h"
 
 typedef void (*jsl_upload_fn)(struct jsl_exchange *x, struct jsl_reader *r);
 

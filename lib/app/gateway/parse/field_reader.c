@@ -15,11 +15,11 @@
 #include <string.h>
 #include <strings.h>
 
-#include "base/cleanup.h"
 #include "app/gateway/parse/field_reader.h"
 #include "app/gateway/parse/variables.h"
 #include "app/http/http.h"
-#include "app/store/crontab.h"
+#include "app/store/model/crontab.h"
+#include "base/cleanup.h"
 #include "base/utf8.h"
 #include "base/util.h"
 

@@ -11,12 +11,12 @@
 
 #include <jsl/runner.h>
 
-#include "app/gateway/calls/log_merge.h"
+#include "app/gateway/functions/log_merge.h"
 #include "app/gateway/parse/fields.h"
 #include "app/gateway/parse/form.h"
 #include "app/gateway/parse/variables.h"
 #include "app/gateway/render/json.h"
-#include "app/store/aliases.h"
+#include "app/store/state/aliases.h"
 #include "base/utf8.h"
 #include "base/util.h"
 

@@ -10,7 +10,7 @@
 
 #include <jansson.h>
 
-#include "app/store/codec.h"
+#include "app/store/model/codec.h"
 
 #define JSL_FIELDS_NAME_MAX 64 /* bytes of the name of a function or a key */
 #define JSL_FIELDS_NAME_RULE \

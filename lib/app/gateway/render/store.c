@@ -9,7 +9,7 @@
 
 #include "app/gateway/parse/fields.h"
 #include "app/gateway/render/store.h"
-#include "app/store/results.h"
+#include "app/store/model/results.h"
 #include "base/output_file.h"
 #include "base/util.h"
 

@@ -8,7 +8,7 @@
  */
 
 #include "app/gateway/render/json.h"
-#include "app/store/codec.h"
+#include "app/store/model/codec.h"
 
 static inline bool jsl_render_has_ended(const Store__JobView *view)
 {

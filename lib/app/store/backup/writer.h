@@ -9,7 +9,7 @@
  */
 
 #include "app/store/backup/file.h"
-#include "app/store/codec.h"
+#include "app/store/model/codec.h"
 
 #define JSL_BACKUP_PIECE_MAX (256u << 10)
 

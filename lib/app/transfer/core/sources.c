@@ -6,7 +6,7 @@
 #include <assert.h>
 #include <string.h>
 
-#include "app/store/features.h"
+#include "app/store/model/features.h"
 #include "app/transfer/core/sources.h"
 
 #define FIRST_TIMEOUT_MS 3000

@@ -1,0 +1,151 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Tables; see table.h. An empty cell is "-", so scripts can count the columns. Only the
+ * rows with a remark have a cell for it.
+ */
+
+#include "config.h"
+
+#include <string.h>
+
+#include "app/client/output/table.h"
+#include "base/cleanup.h"
+#include "base/utf8.h"
+#include "base/util.h"
+
+#define WIDTH_MAX 40 /* a longer cell moves only the rest of its own row */
+
+static char *numbers(json_t *object)
+{
+	char *text = NULL;
+	const char *name;
+	json_t *value;
+
+	json_object_foreach(object, name, value)
+	{
+		char *before = text;
+
+		if (json_integer_value(value) == 0)
+			continue;
+		text = client_format("%s%s%s=%lld", before != NULL ? before : "",
+				     before != NULL ? "," : "", name,
+				     (long long)json_integer_value(value));
+		free(before);
+	}
+	return text;
+}
+
+/* A program that has run has both times, even if one is below a millisecond. */
+static char *seconds(const json_t *timing, const char *field)
+{
+	if (json_number_value(json_object_get(timing, "run_ms")) <= 0)
+		return NULL;
+	return client_format("%.3fs",
+			     json_number_value(json_object_get(timing, field)) / 1000);
+}
+
+static char *message(const char *text)
+{
+	const char *crash = strstr(text, "\nException in thread ");
+	int len = (int)strcspn(text, "\n");
+
+	if (crash == NULL)
+		return client_format("%.*s", len, text);
+	return client_format("%.*s; %.*s", len, text, (int)strcspn(crash + 1, "\n"),
+			     crash + 1);
+}
+
+static char *remarks(const json_t *job)
+{
+	const char *until = client_string(job, "delayed_until", NULL);
+	jsl_autofree char *delay = until == NULL ? NULL
+						 : client_format(" (delayed until %.*sZ)",
+								 CLIENT_DATE_LEN, until);
+	jsl_autofree char *all = client_format(
+		"%s%s%s", delay != NULL ? delay : "",
+		json_is_true(json_object_get(job, "stored_solution"))
+			? " (stored solution)"
+			: "",
+		json_is_true(json_object_get(job, "own_cases")) ? " (own cases)" : "");
+
+	return *all != '\0' ? client_format("%s", all + 1) : NULL;
+}
+
+static char *plain_cell(const struct client_column *column, const json_t *row)
+{
+	json_t *value = json_object_get(row, column->field);
+	const char *text = client_string(row, column->field, "");
+	double n = json_number_value(value);
+
+	switch (column->kind) {
+	case CLIENT_CELL_DATE:
+		return *text != '\0' ? client_format("%.*sZ", CLIENT_DATE_LEN, text)
+				     : NULL;
+	case CLIENT_CELL_REMARKS: return remarks(row);
+	case CLIENT_CELL_CPU_TIME: return seconds(value, "cpu_ms");
+	case CLIENT_CELL_WALL_TIME: return seconds(value, "run_ms");
+	case CLIENT_CELL_MB: return n > 0 ? client_format("%.0fMB", n / (1 << 20)) : NULL;
+	case CLIENT_CELL_MESSAGE: return *text != '\0' ? message(text) : NULL;
+	case CLIENT_CELL_NUMBERS: return numbers(value);
+	case CLIENT_CELL_PLAIN: break;
+	}
+	if (json_is_boolean(value))
+		return client_format("%s", json_is_true(value) ? "yes" : "no");
+	if (json_is_integer(value))
+		return client_format("%lld", (long long)json_integer_value(value));
+	return *text != '\0' ? client_format("%s", text) : NULL;
+}
+
+/* The text of a cell as it is printed (given); NULL if it is empty. */
+static char *cell(const struct client_column *column, const json_t *row)
+{
+	jsl_autofree char *text = plain_cell(column, row);
+
+	return text != NULL ? client_inline(text) : NULL;
+}
+
+void client_table_fit(struct client_table *t, const json_t *rows)
+{
+	for (struct client_column *col = t->columns; col->title != NULL; col++) {
+		col->width = jsl_max(col->width, strlen(col->title));
+		for (size_t i = 0; i < json_array_size(rows); i++) {
+			jsl_autofree char *text = cell(col, json_array_get(rows, i));
+			size_t width = text != NULL ? jsl_utf8_count(text) : 0;
+
+			if (width <= WIDTH_MAX)
+				col->width = jsl_max(col->width, width);
+		}
+	}
+}
+
+/* @row: NULL for the titles. */
+static void print_row(const struct client_table *t, const json_t *row)
+{
+	size_t gap = 0;
+
+	for (const struct client_column *col = t->columns; col->title != NULL; col++) {
+		jsl_autofree char *made = cell(col, row);
+		const char *text = row == NULL ? col->title : made != NULL ? made : "-";
+		size_t width = jsl_utf8_count(text);
+
+		if (*col->title == '\0' && made == NULL)
+			break;
+		printf("%*s%s", (int)gap, "", text);
+		gap = jsl_max(col->width, width) - width + 2;
+	}
+	putchar('\n');
+}
+
+int client_table_print(const struct client *c, struct client_table *t, const json_t *rows)
+{
+	client_table_fit(t, rows);
+	if (!t->begun && !c->json)
+		print_row(t, NULL);
+	t->begun = true;
+	for (size_t i = 0; i < json_array_size(rows); i++)
+		if (c->json)
+			client_print_json(c, json_array_get(rows, i));
+		else
+			print_row(t, json_array_get(rows, i));
+	return client_flush();
+}

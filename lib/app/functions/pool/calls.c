@@ -1,0 +1,343 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The calls of a pool: their admission, their queue, and the choice of an instance.
+ *
+ * A call goes to the oldest instance with a free place. So few instances get hot, and the
+ * others become idle and end. Nothing here allocates for a known version (W11).
+ */
+
+#include <assert.h>
+
+#include "app/functions/pool/pool_int.h"
+#include "base/rule.h"
+#include "base/util.h"
+
+/* After this time without the code, a call tries another worker. */
+#define CODE_PATIENCE_US (3 * POOL_SECOND_US)
+/* Calls go ahead after so many calls in a row that were so short. */
+#define SHORT_CALLS 16
+#define SHORT_US    1000
+
+/* @before is a call in the queue of @v, or the queue itself for its end. */
+static void enqueue(struct jsl_pool *p, struct jsl_pool_version *v,
+		    struct jsl_pool_call *c, struct jsl_list *before)
+{
+	struct pool_queue_size *sizes[] = {&p->waiting, &v->owner->waiting, &v->waiting};
+
+	for (size_t n = 0; n < JSL_COUNT(sizes); n++) {
+		sizes[n]->calls++;
+		sizes[n]->bytes += c->bytes;
+	}
+	c->version = v;
+	jsl_list_push_back(before, &c->link);
+	pool_enlist(&p->runnable, &v->runnable);
+}
+
+static void dequeue(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *c)
+{
+	struct jsl_pool_version *v = c->version;
+	struct pool_queue_size *sizes[] = {&p->waiting, &v->owner->waiting, &v->waiting};
+
+	for (size_t n = 0; n < JSL_COUNT(sizes); n++) {
+		sizes[n]->calls--;
+		sizes[n]->bytes -= c->bytes;
+	}
+	c->version = NULL;
+	c->queue_us = now_us - c->since_us;
+	jsl_list_remove(&c->link);
+}
+
+/* The calls behind @c may have waited only for its revision. */
+static void withdraw(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *c)
+{
+	pool_enlist(&p->runnable, &c->version->runnable);
+	dequeue(p, now_us, c);
+}
+
+static void reject(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *c,
+		   enum jsl_pool_rejection why)
+{
+	if (c->version != NULL)
+		withdraw(p, now_us, c);
+	c->rejection = why;
+	jsl_list_push_back(&p->rejected, &c->link);
+}
+
+void jsl_pool__reject_all(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_version *v,
+			  enum jsl_pool_rejection why)
+{
+	jsl_list_foreach_safe (it, &v->queue)
+		reject(p, now_us, pool_call_of(it), why);
+}
+
+static bool has_code_for(const struct jsl_pool_version *v, const struct jsl_pool_call *c)
+{
+	return v->loaded && c->revision <= v->revision;
+}
+
+static uint32_t places_in(const struct jsl_pool_version *v, enum pool_state state)
+{
+	uint32_t each = v->settings.concurrency, places = 0;
+
+	jsl_list_foreach (it, &v->instances) {
+		const struct jsl_pool_instance *i = pool_instance_of(it);
+
+		if (i->state == state && i->running < each)
+			places += each - i->running;
+	}
+	return places;
+}
+
+struct jsl_pool_room jsl_pool_room(const struct jsl_pool *p, uint64_t number)
+{
+	const struct jsl_pool_version *v = jsl_pool__find(p, number);
+	uint32_t places;
+
+	if (v == NULL)
+		return (struct jsl_pool_room){0};
+	places = places_in(v, POOL_SERVING) + places_in(v, POOL_STARTING);
+	places -= (uint32_t)jsl_min(places, v->waiting.calls);
+	return (struct jsl_pool_room){.instances = pool_live(v), .places = places};
+}
+
+/* Why no instance will come for @c, or 0. */
+static enum jsl_pool_rejection hopeless(const struct jsl_pool *p, uint64_t now_us,
+					const struct jsl_pool_version *v,
+					const struct jsl_pool_call *c)
+{
+	if (!has_code_for(v, c))
+		return v->gone ? JSL_POOL_GONE : 0;
+	if (pool_live(v) > 0)
+		return 0;
+	if (now_us < v->failures.until_us)
+		return v->unable ? JSL_POOL_UNABLE : JSL_POOL_START_FAILED;
+	return v->part == 0 && jsl_pool__minimum(p, v) == 0 ? JSL_POOL_NO_PART : 0;
+}
+
+/* An owner's calls take at most half of the room that the other owners leave. */
+static bool may_wait(const struct jsl_pool *p, const struct pool_owner *o)
+{
+	struct pool_queue_size own = o->waiting;
+
+	if (!JSL_RULE(W8_QUEUE))
+		own = (struct pool_queue_size){0};
+	return p->waiting.calls + own.calls < p->opts.waiting_calls &&
+	       p->waiting.bytes + own.bytes < p->opts.waiting_bytes;
+}
+
+static enum jsl_pool_rejection admit(const struct jsl_pool *p, uint64_t now_us,
+				     const struct jsl_pool_version *v,
+				     const struct jsl_pool_call *c)
+{
+	if (v->gone)
+		return JSL_POOL_GONE;
+	if (!may_wait(p, v->owner) &&
+	    (places_in(v, POOL_SERVING) <= v->waiting.calls || !has_code_for(v, c)))
+		return JSL_POOL_QUEUE_FULL;
+	return hopeless(p, now_us, v, c);
+}
+
+/* W2. Gateways may differ, so a part holds for a while against lower ones. */
+static void note_part(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_version *v,
+		      uint32_t part)
+{
+	if (part < v->part) {
+		if (now_us < v->part_us + POOL_GRACE_US)
+			return;
+		pool_plan_at(p, 0);
+	}
+	jsl_pool__set_part(v, now_us, part);
+}
+
+void jsl_pool_call(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *c)
+{
+	struct jsl_pool_version *v = p->stopping ? NULL : jsl_pool__version(p, c->number);
+	enum jsl_pool_rejection why;
+
+	c->cold = false;
+	c->queue_us = c->start_us = 0;
+	c->version = NULL;
+	c->instance = NULL;
+	c->since_us = now_us;
+	if (v == NULL) {
+		reject(p, now_us, c,
+		       p->stopping ? JSL_POOL_STOPPING : JSL_POOL_NO_MEMORY);
+		return;
+	}
+	v->used_us = now_us;
+	note_part(p, now_us, v, c->part);
+	why = admit(p, now_us, v, c);
+	if (why != 0) {
+		reject(p, now_us, c, why);
+		return;
+	}
+	if (v->waiting.calls == 0 && (pool_live(v) == 0 || !has_code_for(v, c)))
+		pool_plan_at(p, 0);
+	enqueue(p, v, c, &v->queue);
+}
+
+bool jsl_pool_cancel(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *c)
+{
+	if (c->instance != NULL)
+		return false;
+	if (c->version != NULL)
+		withdraw(p, now_us, c);
+	else
+		jsl_list_remove(&c->link);
+	return true;
+}
+
+/* True if only starting instances can take @c, and the first began within its time. */
+static bool awaits_first_start(const struct jsl_pool_version *v,
+			       const struct jsl_pool_call *c)
+{
+	if (v->in_state[POOL_SERVING] > 0)
+		return false;
+	jsl_list_foreach (it, &v->instances) {
+		const struct jsl_pool_instance *i = pool_instance_of(it);
+
+		if (i->state == POOL_STARTING)
+			return i->started_us <= c->since_us + (uint64_t)c->wait_ms * 1000;
+	}
+	return false;
+}
+
+/* Why @c waits no longer, or 0. @place counts the calls before it. */
+static enum jsl_pool_rejection verdict(uint64_t now_us, const struct jsl_pool_version *v,
+				       const struct jsl_pool_call *c, uint32_t place)
+{
+	uint32_t instance = place / (uint32_t)jsl_max(v->settings.concurrency, 1);
+	uint32_t starting = v->in_state[POOL_STARTING];
+	uint64_t waited_us = now_us - c->since_us;
+	bool has_code = has_code_for(v, c);
+
+	/* start_ms bounds the wait of the calls that a first instance will take. */
+	if (has_code && instance < starting && awaits_first_start(v, c))
+		return 0;
+	if (waited_us > (uint64_t)c->wait_ms * 1000)
+		return JSL_POOL_WAITED;
+	if (c->patience_ms == 0 || waited_us < (uint64_t)c->patience_ms * 1000)
+		return 0;
+	if (!has_code || !jsl_pool__has_code(v))
+		return waited_us >= CODE_PATIENCE_US ? JSL_POOL_NO_CODE : 0;
+	if (instance < starting + (v->obstacle == 0))
+		return 0;
+	return v->obstacle != 0 ? v->obstacle : JSL_POOL_BUSY;
+}
+
+void jsl_pool__expire(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_version *v)
+{
+	uint32_t place = 0;
+
+	jsl_list_foreach_safe (it, &v->queue) {
+		struct jsl_pool_call *c = pool_call_of(it);
+		enum jsl_pool_rejection why = hopeless(p, now_us, v, c);
+
+		if (why == 0)
+			why = verdict(now_us, v, c, place);
+		if (why != 0)
+			reject(p, now_us, c, why);
+		else
+			place++;
+	}
+}
+
+/* Without a free place, a short call waits inside an instance, which saves a wake-up. */
+static struct jsl_pool_instance *choose(const struct jsl_pool *p,
+					const struct jsl_pool_version *v)
+{
+	uint32_t places = v->settings.concurrency;
+	uint32_t ahead = v->short_calls == SHORT_CALLS ? p->opts.ahead : 0;
+	struct jsl_pool_instance *busy = NULL;
+
+	jsl_list_foreach (it, &v->instances) {
+		struct jsl_pool_instance *i = pool_instance_of(it);
+
+		if (i->state != POOL_SERVING)
+			continue;
+		if (i->running < places)
+			return i;
+		if (busy == NULL && i->warm && i->running < places + ahead)
+			busy = i;
+	}
+	return busy;
+}
+
+static void run(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *c,
+		struct jsl_pool_instance *i)
+{
+	dequeue(p, now_us, c);
+	c->cold = !i->warm && c->since_us <= i->ready_us;
+	c->start_us = c->cold ? i->ready_us - jsl_max(c->since_us, i->started_us) : 0;
+	c->queue_us -= c->start_us;
+	c->instance = i;
+	i->running++;
+	i->version->progress_us = now_us;
+}
+
+bool jsl_pool__next_call(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_action *ret)
+{
+	struct jsl_list *it = jsl_list_pop_front(&p->rejected);
+
+	if (it != NULL) {
+		struct jsl_pool_call *c = pool_call_of(it);
+
+		*ret = (struct jsl_pool_action){.kind = JSL_POOL_REJECT,
+						.number = c->number,
+						.call = c,
+						.rejection = c->rejection};
+		return true;
+	}
+	for (; (it = jsl_list_first(&p->runnable)) != NULL; jsl_list_remove(it)) {
+		struct jsl_pool_version *v =
+			jsl_container_of(it, struct jsl_pool_version, runnable);
+		struct jsl_pool_call *c = pool_head(v);
+		struct jsl_pool_instance *i;
+
+		if (c == NULL || !has_code_for(v, c) || (i = choose(p, v)) == NULL)
+			continue;
+		run(p, now_us, c, i);
+		*ret = (struct jsl_pool_action){.kind = JSL_POOL_RUN,
+						.number = c->number,
+						.call = c,
+						.instance = i};
+		return true;
+	}
+	return false;
+}
+
+void jsl_pool_answered(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *c,
+		       uint64_t run_us)
+{
+	struct jsl_pool_instance *i = c->instance;
+	struct jsl_pool_version *v = i->version;
+
+	/* The first call of an instance loads classes, and says little about the next. */
+	if (i->warm)
+		v->run_us = (7 * v->run_us + run_us) / 8;
+	if (run_us > SHORT_US)
+		v->short_calls = 0;
+	else if (v->short_calls < SHORT_CALLS)
+		v->short_calls++;
+	i->warm = true;
+	c->instance = NULL;
+	jsl_pool__release(p, now_us, i);
+}
+
+void jsl_pool_put_back(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *c)
+{
+	struct jsl_pool_instance *i = c->instance;
+	struct jsl_pool_version *v = i->version;
+	struct jsl_list *before = v->queue.next;
+
+	while (before != &v->queue && pool_call_of(before)->since_us <= c->since_us)
+		before = before->next;
+	v->short_calls = 0;
+	c->instance = NULL;
+	c->cold = false;
+	c->start_us = 0;
+	enqueue(p, v, c, before);
+	if (p->stopping)
+		reject(p, now_us, c, JSL_POOL_STOPPING);
+	jsl_pool__release(p, now_us, i);
+}

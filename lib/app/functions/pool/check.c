@@ -1,0 +1,138 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The counts of a pool and its invariants. Both walk the whole pool, and so are not for
+ * the way of a warm call.
+ */
+
+#include <string.h>
+
+#include "app/functions/pool/pool_int.h"
+
+static void add_stats(struct jsl_pool_stats *s, const struct jsl_pool_version *v)
+{
+	s->waiting += v->waiting.calls;
+	jsl_list_foreach (it, &v->instances) {
+		const struct jsl_pool_instance *i = pool_instance_of(it);
+
+		if (i->state == POOL_STARTING)
+			s->starting++;
+		else if (i->state != POOL_SERVING)
+			s->ending++;
+		else if (i->running > 0)
+			s->busy++;
+		else
+			s->idle++;
+		s->running += i->running;
+		s->memory_bytes += i->bytes;
+	}
+}
+
+struct jsl_pool_stats jsl_pool_stats(const struct jsl_pool *p, uint64_t number)
+{
+	const struct jsl_pool_version *v = jsl_pool__find(p, number);
+	struct jsl_pool_stats s = {0};
+
+	if (number == 0) {
+		jsl_map_foreach (it, &p->versions)
+			add_stats(&s, pool_version_of(it));
+	} else if (v != NULL) {
+		add_stats(&s, v);
+	}
+	return s;
+}
+
+static const char *check_instance(const struct jsl_pool *p,
+				  const struct jsl_pool_instance *i)
+{
+	const struct jsl_pool_version *v = i->version;
+	const struct jsl_pool_call *head = pool_head(v);
+
+	if (i->state < POOL_DRAINING && !v->loaded)
+		return "an instance has no code";
+	if (!jsl_list_empty(&i->victim))
+		return "an instance has stayed a victim";
+	if (i->running > 0 && i->state != POOL_SERVING && i->state != POOL_DRAINING)
+		return "W9: an instance that starts or stops has a call";
+	if (i->running == 0 && i->state == POOL_DRAINING)
+		return "a drained instance has not been stopped";
+	if (i->state < POOL_DRAINING && i->revision != v->revision)
+		return "W9: an instance of an old revision takes calls";
+	if (i->state < POOL_DRAINING && p->stopping)
+		return "W9: an instance of a stopping worker takes calls";
+	if (i->state == POOL_SERVING && i->running < v->settings.concurrency &&
+	    head != NULL && head->revision <= v->revision && jsl_list_empty(&v->runnable))
+		return "W3: a call waits beside a free place";
+	return NULL;
+}
+
+static const char *check_version(const struct jsl_pool *p,
+				 const struct jsl_pool_version *v)
+{
+	uint32_t in_state[POOL_STATE_END] = {0};
+	struct pool_queue_size waiting = {0};
+
+	jsl_list_foreach (it, &v->instances) {
+		const struct jsl_pool_instance *i = pool_instance_of(it);
+		const char *broken = check_instance(p, i);
+
+		if (broken != NULL)
+			return broken;
+		in_state[i->state]++;
+	}
+	if (memcmp(in_state, v->in_state, sizeof(in_state)) != 0)
+		return "the states of a version's instances are miscounted";
+	jsl_list_foreach (it, &v->queue) {
+		const struct jsl_pool_call *c = pool_call_of(it);
+
+		if (c->version != v || c->instance != NULL)
+			return "a call is in the wrong queue";
+		waiting.calls++;
+		waiting.bytes += c->bytes;
+	}
+	if (waiting.calls != v->waiting.calls || waiting.bytes != v->waiting.bytes)
+		return "the queue of a version is miscounted";
+	return NULL;
+}
+
+static const char *check_owner(const struct jsl_pool *p, const struct pool_owner *o)
+{
+	struct pool_queue_size waiting = {0};
+
+	if (jsl_list_empty(&o->versions))
+		return "an owner has no version";
+	jsl_list_foreach (it, &o->versions) {
+		const struct jsl_pool_version *v =
+			jsl_container_of(it, struct jsl_pool_version, link);
+		const char *broken = check_version(p, v);
+
+		if (broken != NULL)
+			return broken;
+		if (v->owner != o || jsl_pool__find(p, v->settings.number) != v)
+			return "a version is filed wrongly";
+		waiting.calls += v->waiting.calls;
+		waiting.bytes += v->waiting.bytes;
+	}
+	if (waiting.calls != o->waiting.calls || waiting.bytes != o->waiting.bytes)
+		return "the queues of an owner are miscounted";
+	return NULL;
+}
+
+const char *jsl_pool_check(const struct jsl_pool *p)
+{
+	struct pool_queue_size waiting = {0};
+
+	jsl_list_foreach (it, &p->owners) {
+		const struct pool_owner *o = pool_owner_of(it);
+		const char *broken = check_owner(p, o);
+
+		if (broken != NULL)
+			return broken;
+		waiting.calls += o->waiting.calls;
+		waiting.bytes += o->waiting.bytes;
+	}
+	if (waiting.calls != p->waiting.calls || waiting.bytes != p->waiting.bytes)
+		return "the queues of the pool are miscounted";
+	if (p->stopping && waiting.calls > 0)
+		return "W9: a call waits at a stopping worker";
+	return NULL;
+}

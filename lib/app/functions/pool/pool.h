@@ -1,0 +1,205 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_FUNCTIONS_POOL_POOL_H
+#define JSL_FUNCTIONS_POOL_POOL_H
+
+/*
+ * The instances of one worker, and the calls that wait for them (W2, W3, W8, W9). This
+ * is a core: it has no I/O and no clock.
+ *
+ * The caller reports an event, and then takes actions from jsl_pool_next() until there is
+ * none. It may report further events between two actions. At jsl_pool_deadline() it calls
+ * jsl_pool_next() without an event. Each call gets exactly one RUN or REJECT, unless it
+ * is cancelled before. A call that is put back gets one more.
+ */
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "base/list.h"
+
+struct jsl_pool;
+struct jsl_pool_instance;
+struct jsl_pool_version;
+
+struct jsl_pool_opts {
+	uint64_t memory_bytes; /* of all instances (W8) */
+	uint32_t cores;	       /* at least 1 (W3) */
+	/* Of all waiting calls. An owner gets half of the room that others leave. */
+	uint32_t waiting_calls;
+	uint64_t waiting_bytes;
+	/* Calls beyond its concurrency that an instance gets while its calls are short.
+	 */
+	uint32_t ahead;
+	uint64_t seed;
+};
+
+/** The settings of a version. */
+struct jsl_pool_settings {
+	uint64_t number, revision;
+	uint64_t owner;
+	uint32_t owner_instances; /* the most on this worker; 0: no limit */
+	uint32_t owner_share;	  /* its weight when memory is short; 0 counts as 1 */
+	uint32_t concurrency;	  /* at least 1 */
+	/* This worker's parts, by its own view of the members (W2). */
+	uint32_t min_instances, max_instances;
+	uint64_t idle_ms;
+	uint64_t memory_bytes; /* the limit of one instance */
+	bool current;	       /* the newest version, or one with an alias */
+};
+
+/** Why a call does not run here. */
+enum jsl_pool_rejection {
+	JSL_POOL_WAITED = 1,   /* for wait_ms: the answer is FULL */
+	JSL_POOL_START_FAILED, /* the version does not start: FAILED */
+	JSL_POOL_GONE,	       /* the version is deleted: GONE */
+	/* The others are REFUSED, and the call goes elsewhere. */
+	JSL_POOL_STOPPING,    /* the worker stops */
+	JSL_POOL_UNABLE,      /* the worker cannot start this version */
+	JSL_POOL_NO_CODE,     /* the code has not come */
+	JSL_POOL_NO_PART,     /* no instance, and the part is 0 */
+	JSL_POOL_BUSY,	      /* its patience has ended, and all instances are busy */
+	JSL_POOL_NO_MEMORY,   /* W8 */
+	JSL_POOL_OWNER_LIMIT, /* the key's `instances` */
+	JSL_POOL_QUEUE_FULL,  /* too many calls or bytes wait */
+};
+
+/** The caller embeds this in its own object, and keeps it until the call has ended. */
+struct jsl_pool_call {
+	/* Set by the caller. */
+	uint64_t number, revision;
+	uint32_t part;	  /* this worker's part of max_instances, by the gateway's view */
+	uint32_t wait_ms; /* the start of the version's only instance may take longer */
+	uint64_t bytes;
+	uint32_t patience_ms; /* then it is refused, unless a place is coming; 0: never */
+
+	/* Set by the pool, for RUN and REJECT. */
+	bool cold;	   /* it has waited for the start of its instance */
+	uint64_t queue_us; /* the time that it has waited, without start_us */
+	uint64_t start_us; /* the time that it has waited for that start */
+
+	/* Private. */
+	struct jsl_list link;
+	struct jsl_pool_version *version;
+	struct jsl_pool_instance *instance;
+	uint64_t since_us;
+	enum jsl_pool_rejection rejection;
+};
+
+/** Why the pool stops an instance. */
+enum jsl_pool_stop {
+	JSL_POOL_STOP_IDLE,
+	JSL_POOL_STOP_EVICTED,	 /* for memory */
+	JSL_POOL_STOP_DISPLACED, /* for the limit of its key */
+	JSL_POOL_STOP_REPLACED,	 /* by a new version or revision */
+	JSL_POOL_STOP_DELETED,
+	JSL_POOL_STOP_SURPLUS, /* above the worker's part */
+	JSL_POOL_STOP_DRAINED, /* after jsl_pool_draining() */
+	JSL_POOL_STOP_WORKER,  /* after jsl_pool_stop() */
+	JSL_POOL_STOP_END,
+};
+
+enum jsl_pool_action_kind {
+	JSL_POOL_RUN,	 /* give .call to .instance; then jsl_pool_answered() */
+	JSL_POOL_REJECT, /* .call has ended, for .rejection */
+	JSL_POOL_FETCH,	 /* get the code; then jsl_pool_loaded() or jsl_pool_remove() */
+	JSL_POOL_START,	 /* start .instance; then jsl_pool_ready() or jsl_pool_ended() */
+	JSL_POOL_STOP,	 /* end .instance, which has no calls; then jsl_pool_ended() */
+	JSL_POOL_FORGET, /* the pool has dropped the version: drop its code and its fetch
+			  */
+};
+
+struct jsl_pool_action {
+	enum jsl_pool_action_kind kind;
+	uint64_t number; /* of the version */
+	struct jsl_pool_call *call;
+	struct jsl_pool_instance *instance;
+	enum jsl_pool_rejection rejection;
+	enum jsl_pool_stop stop;
+};
+
+/** Of one version, for the answers. */
+struct jsl_pool_room {
+	uint32_t instances; /* that take calls or are starting */
+	uint32_t places;    /* free in them, less the waiting calls */
+};
+
+struct jsl_pool_stats {
+	uint32_t starting, busy, idle, ending; /* instances */
+	uint32_t running, waiting;	       /* calls */
+	uint64_t memory_bytes;		       /* used, or reserved for starts */
+};
+
+/** Returns NULL without memory. */
+struct jsl_pool *jsl_pool_new(const struct jsl_pool_opts *opts);
+/** Frees the instances too. The calls stay with the caller. NULL is fine. */
+void jsl_pool_free(struct jsl_pool *p);
+
+/** Returns false if there is nothing to do. */
+bool jsl_pool_next(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_action *ret);
+/** UINT64_MAX: never. Warm calls seldom make it earlier (W11). */
+uint64_t jsl_pool_deadline(const struct jsl_pool *p);
+
+/* ---- versions ---- */
+
+/** True from the first event that names the version until its FORGET. */
+bool jsl_pool_has(const struct jsl_pool *p, uint64_t number);
+/**
+ * Add or change a version. Call this before a call for a version that the pool lacks, if
+ * the catalog has it. Call it also when the catalog or the members change, if the pool
+ * has the version or min_instances is not 0.
+ *
+ * Returns 0; -ENOMEM.
+ */
+int jsl_pool_describe(struct jsl_pool *p, uint64_t now_us,
+		      const struct jsl_pool_settings *s);
+/** The same, and the code of s->revision has come. Ignores a version that it lacks. */
+int jsl_pool_loaded(struct jsl_pool *p, uint64_t now_us,
+		    const struct jsl_pool_settings *s);
+/** A FETCH could not be carried out. Another one follows. */
+void jsl_pool_fetch_failed(struct jsl_pool *p, uint64_t now_us, uint64_t number);
+/** The version is deleted. Its waiting calls still run if its code is here (W9). */
+void jsl_pool_remove(struct jsl_pool *p, uint64_t now_us, uint64_t number);
+
+/* ---- calls ---- */
+
+/** @c is borrowed until its REJECT, jsl_pool_answered() or a true jsl_pool_cancel(). */
+void jsl_pool_call(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *c);
+/** Returns true if @c has ended, false if it runs and so goes on (W6). */
+bool jsl_pool_cancel(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *c);
+/** The instance has answered @c or failed it, after working on it for @run_us. */
+void jsl_pool_answered(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *c,
+		       uint64_t run_us);
+/** The instance has returned @c without starting it. It waits again, in its old place. */
+void jsl_pool_put_back(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *c);
+struct jsl_pool_room jsl_pool_room(const struct jsl_pool *p, uint64_t number);
+
+/* ---- instances ---- */
+
+void jsl_pool_set_arg(struct jsl_pool_instance *i, void *arg);
+void *jsl_pool_arg(const struct jsl_pool_instance *i);
+void jsl_pool_ready(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i);
+/** @i takes no more calls (W6). */
+void jsl_pool_draining(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i);
+/** @i uses @bytes. Its reservation holds until the first report after it is ready. */
+void jsl_pool_measured(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i,
+		       uint64_t bytes);
+/**
+ * @i has ended, after the answers to all its calls, and is freed. Before jsl_pool_ready()
+ * and without a STOP this is a failed start, and so is an end before the first answer
+ * while calls wait. @unable blames the worker for it.
+ */
+void jsl_pool_ended(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i,
+		    bool unable);
+
+/* ---- the worker ---- */
+
+/** While the cores are full, a version that has an instance gets no further one (W3). */
+void jsl_pool_set_cores_full(struct jsl_pool *p, bool full);
+/** Refuse new and waiting calls, and stop each instance after its calls (W9). */
+void jsl_pool_stop(struct jsl_pool *p, uint64_t now_us);
+/** Of all versions if @number is 0. */
+struct jsl_pool_stats jsl_pool_stats(const struct jsl_pool *p, uint64_t number);
+/** Returns NULL, or the text of a broken invariant. */
+const char *jsl_pool_check(const struct jsl_pool *p);
+
+#endif

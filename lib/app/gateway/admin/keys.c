@@ -1,0 +1,202 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The routes below /keys, and the secrets of keys. A secret has 258 random bits, so a
+ * plain SHA-256 protects it. Only that hash goes to other nodes.
+ */
+
+#include "config.h"
+
+#include <assert.h>
+#include <ctype.h>
+#include <openssl/rand.h>
+#include <openssl/sha.h>
+#include <string.h>
+
+#include "app/gateway/core/audit.h"
+#include "app/gateway/render/store.h"
+#include "base/clock.h"
+
+#define PREFIX	   "jsl_"
+#define PREFIX_LEN (sizeof(PREFIX) - 1)
+
+static_assert(JSL_HTTP_KEY_LEN == JSL_STORE_HASH_LEN, "both are SHA-256");
+
+static bool make_secret(char *secret, uint8_t hash[JSL_STORE_HASH_LEN])
+{
+	static const char alphabet[] =
+		"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+	uint8_t *bytes = (uint8_t *)secret;
+
+	if (RAND_priv_bytes(bytes, JSL_EXCHANGE_SECRET_LEN) != 1)
+		return false;
+	memcpy(secret, PREFIX, PREFIX_LEN);
+	for (size_t i = PREFIX_LEN; i < JSL_EXCHANGE_SECRET_LEN; i++)
+		secret[i] = alphabet[bytes[i] % 64];
+	return SHA256(bytes, JSL_EXCHANGE_SECRET_LEN, hash) != NULL;
+}
+
+/* @text has JSL_EXCHANGE_SECRET_LEN bytes. */
+static bool is_secret(const uint8_t *text)
+{
+	if (memcmp(text, PREFIX, PREFIX_LEN) != 0)
+		return false;
+	for (size_t i = PREFIX_LEN; i < JSL_EXCHANGE_SECRET_LEN; i++)
+		if (!isalnum(text[i]) && text[i] != '-' && text[i] != '_')
+			return false;
+	return true;
+}
+
+bool jsl_gateway__has_secret(struct jsl_bytes text)
+{
+	for (size_t i = 0; i + JSL_EXCHANGE_SECRET_LEN <= text.len; i++)
+		if (is_secret((const uint8_t *)text.data + i))
+			return true;
+	return false;
+}
+
+bool jsl_gateway__has_key(void *arg, const uint8_t hash[JSL_HTTP_KEY_LEN])
+{
+	const struct jsl_gateway *g = arg;
+
+	return jsl_store_client_api_key(g->store_client, hash) != NULL;
+}
+
+int jsl_gateway__judge_key(void *arg, struct jsl_bytes bearer,
+			   uint8_t ret_hash[JSL_HTTP_KEY_LEN])
+{
+	const struct jsl_gateway *g = arg;
+	const uint8_t *text = bearer.data;
+
+	if (bearer.len != JSL_EXCHANGE_SECRET_LEN || !is_secret(text))
+		return 0;
+	if (SHA256(text, bearer.len, ret_hash) == NULL)
+		return 503;
+	if (jsl_gateway__has_key(arg, ret_hash))
+		return 200;
+	return jsl_store_client_has_all_keys(g->store_client, jsl_now_us()) ? 401 : 503;
+}
+
+static bool check_name(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	return jsl_fields_is_name(x->name) ||
+	       jsl_reader_refuse(r, 400,
+				 "the name of a key must be " JSL_FIELDS_NAME_RULE);
+}
+
+static void show_one(struct jsl_exchange *x, const Store__RpcReply *reply)
+{
+	jsl_exchange_answer(x, 200, jsl_render_key(reply->keys[0]->key, reply->keys[0]));
+}
+
+static void show_secret(struct jsl_exchange *x, int status, const Store__RpcReply *reply)
+{
+	json_t *o = jsl_render_key(reply->keys[0]->key, reply->keys[0]);
+
+	jsl_json_set(&o, "secret", json_string(x->secret));
+	jsl_exchange_answer(x, status, o);
+}
+
+static void on_put(struct jsl_exchange *x, const Store__RpcReply *reply)
+{
+	if (reply->created)
+		show_secret(x, 201, reply);
+	else
+		show_one(x, reply);
+}
+
+static void on_new_secret(struct jsl_exchange *x, const Store__RpcReply *reply)
+{
+	show_secret(x, 200, reply);
+}
+
+static bool read_key(struct jsl_exchange *x, struct jsl_reader *r, Store__ApiKey *key)
+{
+	struct jsl_bytes body;
+
+	if (!jsl_exchange_text(x, r, &body))
+		return false;
+	if (body.len > 0 && !jsl_reader_json(r, jsl_fields_key, &key->base, body))
+		return false;
+	return jsl_exchange_bound_limits(x, r, &key->limits);
+}
+
+/* Sends @key with its name and the hash of a new secret. */
+static void send_key(struct jsl_exchange *x, struct jsl_reader *r,
+		     Store__RpcRequest__Kind kind, Store__ApiKey key, jsl_exchange_fn fn)
+{
+	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
+	uint8_t hash[JSL_STORE_HASH_LEN];
+
+	if (!make_secret(x->secret, hash)) {
+		jsl_reader_refuse(r, 503, "the gateway has no random numbers");
+		return;
+	}
+	key.name = x->name;
+	JSL_STORE_SET(&key, hash, ((ProtobufCBinaryData){sizeof(hash), hash}));
+	q.kind = kind;
+	q.key = &key;
+	jsl_audit_rpc(x, &q, fn);
+}
+
+void jsl_api_put_key(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	Store__ApiKey key = STORE__API_KEY__INIT;
+
+	if (!check_name(x, r) || !read_key(x, r, &key))
+		return;
+	if (jsl_store_key_has_hosting_fields(&key))
+		send_key(x, r, JSL_STORE_RPC(PUT_KEY_WITH_HOSTING), key, on_put);
+	else if (key.has_jobs_mb || key.has_functions_mb)
+		send_key(x, r, JSL_STORE_RPC(PUT_KEY_WITH_ROOM), key, on_put);
+	else
+		send_key(x, r, JSL_STORE_RPC(PUT_KEY), key, on_put);
+}
+
+void jsl_api_new_secret(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	Store__ApiKey key = STORE__API_KEY__INIT;
+
+	if (check_name(x, r))
+		send_key(x, r, JSL_STORE_RPC(NEW_SECRET), key, on_new_secret);
+}
+
+static void get_keys(struct jsl_exchange *x, char *name, jsl_exchange_fn fn)
+{
+	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
+
+	q.kind = STORE__RPC_REQUEST__KIND__KEYS;
+	q.name = name;
+	jsl_exchange_rpc(x, &q, 0, fn);
+}
+
+void jsl_api_key(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	if (check_name(x, r))
+		get_keys(x, x->name, show_one);
+}
+
+static void show_all(struct jsl_exchange *x, const Store__RpcReply *reply)
+{
+	json_t *keys = json_array();
+
+	for (size_t i = 0; i < reply->n_keys; i++)
+		jsl_json_append(&keys,
+				jsl_render_key(reply->keys[i]->key, reply->keys[i]));
+	jsl_exchange_answer(x, 200, json_pack("{s:o}", "keys", keys));
+}
+
+void jsl_api_keys(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	(void)r;
+	get_keys(x, NULL, show_all);
+}
+
+void jsl_api_delete_key(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
+
+	q.kind = STORE__RPC_REQUEST__KIND__DELETE_KEY;
+	q.name = x->name;
+	if (check_name(x, r))
+		jsl_audit_rpc(x, &q, jsl_exchange_no_content);
+}

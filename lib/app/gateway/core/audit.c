@@ -1,0 +1,188 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The log of changes; see audit.h. Users choose only the names in a line, and those have
+ * passed jsl_fields_is_name(), jsl_alias_is_name() or jsl_variables_add(). A schedule has
+ * passed its parser.
+ */
+
+#include "config.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "app/gateway/core/audit.h"
+#include "app/gateway/render/json.h"
+#include "app/store/model/settings.h"
+#include "base/cleanup.h"
+#include "base/log.h"
+#include "base/util.h"
+
+/* A change whose outcome is not known yet. */
+struct jsl_audit {
+	const char *subject, *verb;
+	char client[JSL_GATEWAY__CLIENT_MAX];
+	char *fields; /* of a key, or the settings of a function, as JSON (owned); or NULL
+		       */
+	jsl_exchange_fn on_reply;
+};
+
+void jsl_audit_client(const struct jsl_gateway *g, const struct jsl_http_req *req,
+		      char ret_text[JSL_GATEWAY__CLIENT_MAX])
+{
+	const Store__ApiKey *key = jsl_gateway__key(g, req);
+	struct jsl_addr from = jsl_http_client(req);
+	size_t size = JSL_GATEWAY__CLIENT_MAX;
+	char addr[JSL_ADDR_STR_MAX];
+
+	jsl_addr_str(&from, addr);
+	if (key != NULL)
+		snprintf(ret_text, size, "the key %.64s from %s", key->name, addr);
+	else if (jsl_http_key(req) != NULL)
+		snprintf(ret_text, size, "a key that is no longer known from %s", addr);
+	else if (jsl_http_token(req) != 0)
+		snprintf(ret_text, size, "the administrator with token %u from %s",
+			 jsl_http_token(req), addr);
+	else
+		snprintf(ret_text, size, "an administrator without a token from %s",
+			 addr);
+}
+
+/* @qualifier: a version, an alias or "". */
+static void write_line(const struct jsl_exchange *x, const char *qualifier,
+		       const char *verb)
+{
+	const struct jsl_audit *a = x->audit;
+
+	jsl_log_write(&x->gateway->log, JSL_LOG_INFO, "audit", "%s %s%s%s %s by %s%s%s",
+		      a->subject, x->name, qualifier[0] != '\0' ? "@" : "", qualifier,
+		      verb, a->client, a->fields != NULL ? ": " : "",
+		      a->fields != NULL ? a->fields : "");
+}
+
+static void forget(struct jsl_exchange *x)
+{
+	free(x->audit->fields);
+	free(jsl_steal(&x->audit));
+}
+
+static void on_reply(struct jsl_exchange *x, const Store__RpcReply *reply)
+{
+	jsl_exchange_fn fn = x->audit->on_reply;
+	const char *verb = x->audit->verb;
+	const char *qualifier = x->qualifier.alias;
+	char number[JSL_DECIMAL_MAX];
+
+	if (reply->n_functions > 0) {
+		(void)jsl_decimal(reply->functions[0]->version->version, number);
+		qualifier = number;
+	}
+	if (x->audit->fields != NULL && !reply->created)
+		verb = "changed";
+	else if (x->audit->fields != NULL && reply->n_functions == 0)
+		verb = "created";
+	/* Otherwise that version was there, and nothing has changed. */
+	if (reply->n_functions == 0 || reply->created || x->audit->fields != NULL)
+		write_line(x, qualifier, verb);
+	forget(x);
+	fn(x, reply);
+}
+
+/* A repeated RPC may be refused after its first copy was applied: its key may be gone. */
+static void on_refusal(struct jsl_exchange *x, const Store__RpcReply *reply)
+{
+	if (reply->code != STORE__CODE__NO_LEADER && reply->code != STORE__CODE__NO_KEY)
+		forget(x);
+	jsl_exchange_refuse(x, reply);
+}
+
+/* The settings in the @packed request of a function as JSON (given), or NULL. */
+static char *settings_of(ProtobufCBinaryData packed)
+{
+	jsl_autorelease Store__Request *request =
+		jsl_store_unpack(&store__request__descriptor, packed);
+	Store__Request settings = STORE__REQUEST__INIT;
+	json_auto_t *fields = NULL;
+
+	if (request == NULL ||
+	    (!jsl_settings_are_named(request) && request->owner == NULL))
+		return NULL;
+	settings.has_access = request->has_access;
+	settings.access = request->access;
+	settings.has_is_private = request->has_is_private;
+	settings.is_private = request->is_private;
+	settings.env = request->env; /* jsl_fields_json() writes only the names */
+	settings.schedule = request->schedule;
+	settings.owner = request->owner;
+	fields = jsl_fields_json(jsl_fields_request, &settings.base);
+	return json_dumps(fields, JSL_JSON_FLAGS);
+}
+
+static struct jsl_audit describe(const Store__RpcRequest *q)
+{
+	json_auto_t *fields = NULL;
+
+	switch (q->kind) {
+	case JSL_STORE_RPC(PUT_FUNCTION):
+		return (struct jsl_audit){.subject = "function", .verb = "stored"};
+	case JSL_STORE_RPC(DEPLOY):
+		return (struct jsl_audit){.subject = "function",
+					  .verb = "stored",
+					  .fields = settings_of(q->request)};
+	case JSL_STORE_RPC(DELETE_FUNCTION):
+		return (struct jsl_audit){.subject = "function", .verb = "deleted"};
+	case JSL_STORE_RPC(PUT_ALIAS):
+		fields = json_pack("{s:o}", "version", jsl_json_integer(q->version));
+		return (struct jsl_audit){.subject = "alias",
+					  .verb = "created or changed",
+					  .fields = json_dumps(fields, JSL_JSON_FLAGS)};
+	case JSL_STORE_RPC(DELETE_ALIAS):
+		return (struct jsl_audit){.subject = "alias", .verb = "deleted"};
+	case JSL_STORE_RPC(DELETE_KEY):
+		return (struct jsl_audit){.subject = "key", .verb = "deleted"};
+	case JSL_STORE_RPC(NEW_SECRET):
+		return (struct jsl_audit){.subject = "secret of the key",
+					  .verb = "replaced"};
+	default:
+		fields = jsl_fields_json(jsl_fields_key, &q->key->base);
+		return (struct jsl_audit){.subject = "key",
+					  .verb = "created or changed",
+					  .fields = json_dumps(fields, JSL_JSON_FLAGS)};
+	}
+}
+
+void jsl_audit_rpc(struct jsl_exchange *x, const Store__RpcRequest *q, jsl_exchange_fn fn)
+{
+	x->audit = malloc(sizeof(*x->audit));
+	if (x->audit == NULL) {
+		jsl_exchange_unavailable(x, "out of memory");
+		return;
+	}
+	*x->audit = describe(q);
+	jsl_audit_client(x->gateway, x->req, x->audit->client);
+	x->audit->on_reply = fn;
+	x->on_refusal = on_refusal;
+	jsl_exchange_rpc(x, q, 0, on_reply);
+}
+
+void jsl_audit_file(const struct jsl_exchange *x, bool is_certain)
+{
+	char name[2 * JSL_SHA256_LEN + 1], client[JSL_GATEWAY__CLIENT_MAX];
+
+	jsl_hex(x->file.sha256, JSL_SHA256_LEN, name);
+	jsl_audit_client(x->gateway, x->req, client);
+	jsl_log_write(&x->gateway->log, JSL_LOG_INFO, "audit",
+		      "file %s %s by %s: %" PRIu64 " bytes", name,
+		      is_certain ? "stored" : "may have been stored", client,
+		      x->file.size);
+}
+
+void jsl_audit_end(struct jsl_exchange *x)
+{
+	char verb[48];
+
+	if (x->audit == NULL)
+		return;
+	snprintf(verb, sizeof(verb), "may have been %s", x->audit->verb);
+	write_line(x, x->qualifier.alias, verb);
+	forget(x);
+}

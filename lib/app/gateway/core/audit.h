@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_GATEWAY_CORE_AUDIT_H
+#define JSL_GATEWAY_CORE_AUDIT_H
+
+/*
+ * Writes the changes of keys, functions, files and voters to the summary log, with the
+ * client that has made them. A change may still be applied after its client has left, or
+ * after a timeout. Such a change is logged as possible, so that the log misses none.
+ */
+
+#include "app/gateway/core/exchange.h"
+
+/** Describes the client of @req, like "the key ann from 192.0.2.1:5000". */
+void jsl_audit_client(const struct jsl_gateway *g, const struct jsl_http_req *req,
+		      char ret_text[JSL_GATEWAY__CLIENT_MAX]);
+
+/** As jsl_exchange_rpc(), for a @q that changes the key or the function x->name. */
+void jsl_audit_rpc(struct jsl_exchange *x, const Store__RpcRequest *q,
+		   jsl_exchange_fn fn);
+
+/** Log the upload of x->file. Without @is_certain, the leader may have listed it. */
+void jsl_audit_file(const struct jsl_exchange *x, bool is_certain);
+
+/** Call this when @x ends. */
+void jsl_audit_end(struct jsl_exchange *x);
+
+#endif

@@ -1,0 +1,131 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The counts of functions in GET /functions/NAME and GET /metrics. The gateway has
+ * counted its own calls. It asks the workers for their instances before it answers.
+ */
+
+#include "config.h"
+
+#include <string.h>
+
+#include "app/gateway/core/exchange.h"
+#include "app/gateway/functions/survey.h"
+#include "app/gateway/invoke/access.h"
+#include "app/gateway/render/json.h"
+#include "base/cleanup.h"
+
+/* @e is NULL for all functions. */
+static struct jsl_survey *ask(struct jsl_gateway *g, const struct jsl_http_req *req,
+			      const Store__Endpoint *e, void (*done)(void *arg),
+			      void *arg)
+{
+	Functions__CountsQuery q = FUNCTIONS__COUNTS_QUERY__INIT;
+	const struct jsl_survey_opts opts = {
+		.kind = JSL_MESSAGE_COUNTS,
+		.query = &q.base,
+		.reply_type = &functions__counts__descriptor,
+		.done = done,
+		.arg = arg,
+	};
+
+	if (e != NULL) {
+		q.name = e->name;
+		JSL_STORE_SET(&q, owner, e->owner);
+	}
+	return jsl_survey_new(g, req, &opts);
+}
+
+/* ---- one function ---- */
+
+static void show_function(void *arg)
+{
+	struct jsl_exchange *x = arg;
+	const Store__Endpoint *e = jsl_access_find(x->gateway, x->name, NULL);
+	json_t *o = jsl_steal(&x->json);
+	uint64_t instances = 0;
+
+	for (size_t i = 0; x->survey != NULL && i < x->survey->n; i++) {
+		const Functions__Counts *counts = x->survey->replies[i].message;
+
+		for (size_t k = 0; k < counts->n_of; k++)
+			instances += counts->of[k]->instances;
+	}
+	jsl_json_set(&o, "counts", jsl_counts_json(&x->gateway->counts, e, instances));
+	jsl_exchange_answer(x, 200, o);
+}
+
+void jsl_exchange_answer_with_counts(struct jsl_exchange *x, json_t *function)
+{
+	const Store__Endpoint *e = jsl_access_find(x->gateway, x->name, NULL);
+
+	x->json = function;
+	if (e == NULL || !jsl_access_has_handler(x->gateway, x->name)) {
+		show_function(x);
+		return;
+	}
+	x->survey = ask(x->gateway, x->req, e, show_function, x);
+	if (x->survey == NULL)
+		jsl_exchange_unavailable(x, "out of memory");
+}
+
+/* ---- metrics ---- */
+
+struct scrape {
+	struct jsl_gateway *gateway;
+	struct jsl_http_req *req;
+	struct jsl_survey *survey;
+};
+
+static void free_scrape(void *arg)
+{
+	struct scrape *s = arg;
+
+	jsl_survey_free(s->survey);
+	free(s);
+}
+
+static void add_instances(struct jsl_gateway *g, const Functions__Counts *counts)
+{
+	for (size_t i = 0; i < counts->n_of; i++) {
+		const Functions__Count *count = counts->of[i];
+		const Store__Endpoint *e = jsl_access_find(g, count->name, NULL);
+		size_t label = JSL_COUNTS_LABELS;
+
+		if (count->instances > 0 && e != NULL && e->owner == count->owner)
+			label = jsl_counts_label(&g->counts,
+						 jsl_counts_open(&g->counts, e));
+		g->counts.instances[label] += count->instances;
+	}
+}
+
+static void show_metrics(void *arg)
+{
+	struct scrape *s = arg;
+	struct jsl_gateway *g = s->gateway;
+
+	for (size_t i = 0; i < s->survey->n; i++)
+		add_instances(g, s->survey->replies[i].message);
+	jsl_monitoring_on_metrics(&g->monitoring, s->req);
+	memset(g->counts.instances, 0, sizeof(g->counts.instances));
+	free_scrape(s);
+}
+
+void jsl_gateway__on_metrics(void *arg, struct jsl_http_req *req)
+{
+	struct jsl_gateway *g = arg;
+	struct scrape *s;
+
+	if (!jsl_access_has_handler(g, NULL)) {
+		jsl_monitoring_on_metrics(&g->monitoring, req);
+		return;
+	}
+	s = malloc(sizeof(*s));
+	if (s != NULL)
+		*s = (struct scrape){g, req, ask(g, req, NULL, show_metrics, s)};
+	if (s != NULL && s->survey != NULL) {
+		jsl_http_on_gone(req, free_scrape, s);
+		return;
+	}
+	free(s);
+	jsl_http_reply_text(req, 503, "Out of memory");
+}

@@ -1,0 +1,50 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* GET /functions/NAME/results: a page of the rows of a private task (S33). */
+
+#include "config.h"
+
+#include <inttypes.h>
+
+#include "app/gateway/core/exchange.h"
+#include "app/gateway/render/store.h"
+
+/* The place after the last row, in the form that jsl_fields_place() reads. */
+static json_t *next_json(const Store__RpcReply *reply)
+{
+	const Store__RowView *last;
+
+	if (!reply->more_rows || reply->n_rows == 0)
+		return json_null();
+	last = reply->rows[reply->n_rows - 1];
+	return json_sprintf("%s~%" PRIu64, last->key_name, last->key_number);
+}
+
+static void show(struct jsl_exchange *x, const Store__RpcReply *reply)
+{
+	json_t *rows = json_array();
+
+	for (size_t i = 0; i < reply->n_rows; i++)
+		jsl_json_append(&rows, jsl_render_row(reply->rows[i]));
+	jsl_exchange_answer(
+		x, 200,
+		json_pack("{s:o,s:o}", "results", rows, "next", next_json(reply)));
+}
+
+void jsl_api_results(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
+	struct jsl_place after;
+
+	if (!jsl_exchange_read_function(x, r, false) ||
+	    !jsl_reader_query(r, jsl_fields_results, &q.base, jsl_http_query(x->req)))
+		return;
+	q.kind = JSL_STORE_RPC(ROWS);
+	q.name = x->name;
+	if (!q.has_limit)
+		JSL_STORE_SET(&q, limit, JSL_STORE_LIST_MAX);
+	if (q.after != NULL && jsl_fields_place(q.after, &after)) {
+		q.after = after.name;
+		JSL_STORE_SET(&q, after_number, after.number);
+	}
+	jsl_exchange_rpc(x, &q, 0, show);
+}

@@ -1,0 +1,226 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Access to functions; see access.h. A call is judged after its head, so that a refusal
+ * is quick, and again after its body, because the function may have changed.
+ */
+
+#include "config.h"
+
+#include <assert.h>
+#include <ctype.h>
+#include <string.h>
+
+#include "app/gateway/invoke/access.h"
+#include "base/clock.h"
+
+static const struct jsl_http_pass bad_name = JSL_HTTP_REFUSAL(
+	400, "bad_request",
+	"the name of a function must be " JSL_FIELDS_NAME_RULE "; @VERSION may follow");
+static const struct jsl_http_pass tunnel = JSL_HTTP_REFUSAL(
+	400, "bad_request", "a function cannot be called with the method CONNECT");
+static const struct jsl_http_pass no_key =
+	JSL_HTTP_REFUSAL(401, "no_key",
+			 "no public function has this name: send a valid key or token as "
+			 "Authorization: Bearer");
+static const struct jsl_http_pass invalid_key =
+	JSL_HTTP_REFUSAL(401, "no_key", "the key is unknown or deleted");
+static const struct jsl_http_pass foreign = JSL_HTTP_REFUSAL(
+	403, "forbidden",
+	"pages of other sites can call only public functions, unless the site is "
+	"in the gateway's origins");
+static const struct jsl_http_pass not_owner =
+	JSL_HTTP_REFUSAL(403, "forbidden", "only the owner of this function may call it");
+static const struct jsl_http_pass student = JSL_HTTP_REFUSAL(
+	403, "forbidden",
+	"this function is a private task, so only its owner may call it; send your "
+	"solution with POST /jobs");
+static const struct jsl_http_pass not_found =
+	JSL_HTTP_REFUSAL(404, "not_found", "there is no such function or version");
+static const struct jsl_http_pass unchecked_key =
+	JSL_HTTP_REFUSAL(503, "no_leader", "the key cannot be checked without a leader");
+static const struct jsl_http_pass unchecked = JSL_HTTP_REFUSAL(
+	503, "no_leader", "the function cannot be looked up without a leader");
+
+/* ---- names ---- */
+
+/* Clients escape the "@" in a path, and may write a host in any case. */
+static bool read_name(const struct jsl_http_req *req, struct jsl_access *a)
+{
+	struct jsl_bytes raw = jsl_http_raw_segment(req);
+	bool is_host = jsl_http_has_own_host(req);
+	const unsigned char *p = raw.data;
+	size_t n = 0;
+
+	for (size_t i = 0; i < raw.len; i++) {
+		bool is_at = raw.len - i >= 3 && memcmp(p + i, "%40", 3) == 0;
+
+		if (n == sizeof(a->name) - 1)
+			return false;
+		a->name[n++] = (char)(is_at ? '@' : is_host ? tolower(p[i]) : p[i]);
+		i += is_at ? 2 : 0;
+	}
+	a->name[n] = '\0';
+	if (is_host)
+		return jsl_http_is_label((struct jsl_bytes){a->name, n});
+	return jsl_fields_function(a->name, &a->qualifier);
+}
+
+const Store__Endpoint *jsl_access_find(const struct jsl_gateway *g, const char *name,
+				       const struct jsl_qualifier *qualifier)
+{
+	const struct jsl_catalog *catalog = jsl_store_client_catalog(g->store_client);
+
+	if (jsl_store_client_has_old_leader(g->store_client) ||
+	    !jsl_catalog_is_valid(catalog, jsl_now_us()))
+		return NULL;
+	if (qualifier == NULL)
+		return jsl_catalog_find(catalog, name, 0);
+	return jsl_catalog_select(catalog, name, qualifier->version,
+				  jsl_qualifier_alias(qualifier));
+}
+
+bool jsl_access_has_handler(const struct jsl_gateway *g, const char *name)
+{
+	const struct jsl_catalog *catalog = jsl_store_client_catalog(g->store_client);
+	const Store__Endpoint *e = NULL;
+
+	while ((e = jsl_catalog_next(catalog, e != NULL ? e->number : 0)) != NULL)
+		if (jsl_endpoint_is_handler(e) &&
+		    (name == NULL || strcmp(e->name, name) == 0))
+			return true;
+	return false;
+}
+
+/* ---- callers ---- */
+
+/* True if the gateway knows every public function and every handler. */
+static bool knows_all(const struct jsl_gateway *g)
+{
+	return jsl_store_client_has_old_leader(g->store_client) ||
+	       jsl_catalog_is_complete(jsl_store_client_catalog(g->store_client),
+				       jsl_now_us());
+}
+
+/* Without tokens, another site must not make the user's browser an administrator. */
+static bool is_stranger(const struct jsl_http_req *req)
+{
+	enum jsl_http_credential credential = jsl_http_credential(req);
+
+	return credential == JSL_HTTP_NO_CREDENTIAL ||
+	       (credential == JSL_HTTP_NONE_NEEDED && jsl_http_is_foreign(req));
+}
+
+/* Returns the refusal, or NULL. */
+static const struct jsl_http_pass *check_caller(const struct jsl_gateway *g,
+						const struct jsl_http_req *req,
+						const struct jsl_access *a)
+{
+	enum jsl_http_credential credential = jsl_http_credential(req);
+
+	if (credential == JSL_HTTP_UNCHECKED_KEY)
+		return &unchecked_key;
+	if (jsl_http_key(req) != NULL && a->key == NULL)
+		return &invalid_key;
+	if (jsl_endpoint_is_public(a->endpoint))
+		return NULL;
+	if (credential == JSL_HTTP_NO_CREDENTIAL)
+		return knows_all(g) ? &no_key : &unchecked;
+	if (jsl_http_is_foreign(req))
+		return knows_all(g) ? &foreign : &unchecked;
+	if (a->endpoint == NULL && !jsl_store_client_has_old_leader(g->store_client))
+		return knows_all(g) ? &not_found : &unchecked;
+	if (a->endpoint != NULL && a->endpoint->access == STORE__ACCESS__ACCESS_OWNER &&
+	    !a->is_owner)
+		return &not_owner;
+	if (a->endpoint != NULL && a->endpoint->of_assignment && !a->is_owner)
+		return &student;
+	return NULL;
+}
+
+/* A call without a credential counts for the owner of the function. */
+static struct jsl_http_pass pass_of_stranger(const struct jsl_gateway *g,
+					     const Store__Endpoint *e)
+{
+	const Store__ApiKey *owner = jsl_store_client_owner(g->store_client, e->owner);
+
+	return (struct jsl_http_pass){
+		.is_stranger = true,
+		.sponsor = owner != NULL ? owner->hash.data : NULL,
+		.calls_max = owner != NULL ? owner->calls : 0,
+	};
+}
+
+/* @a has the name and the qualifier. */
+static void judge(const struct jsl_gateway *g, const struct jsl_http_req *req,
+		  struct jsl_access *a)
+{
+	bool stranger = is_stranger(req);
+	const struct jsl_http_pass *refusal;
+
+	a->endpoint = jsl_access_find(g, a->name, &a->qualifier);
+	if (jsl_http_key(req) == NULL)
+		a->is_owner = !stranger;
+	else if (a->key != NULL && a->endpoint != NULL)
+		a->is_owner = a->key->number == a->endpoint->owner;
+	refusal = check_caller(g, req, a);
+	if (refusal != NULL)
+		a->pass = *refusal;
+	else if (strcmp(jsl_http_method_name(req), "CONNECT") == 0)
+		a->pass = tunnel;
+	else if (stranger && a->endpoint != NULL)
+		a->pass = pass_of_stranger(g, a->endpoint);
+	else if (a->key != NULL)
+		a->pass.calls_max = a->key->calls;
+}
+
+void jsl_access_judge(const struct jsl_gateway *g, const struct jsl_http_req *req,
+		      struct jsl_access *ret_access)
+{
+	*ret_access = (struct jsl_access){.key = jsl_gateway__key(g, req)};
+	if (read_name(req, ret_access))
+		judge(g, req, ret_access);
+	else
+		ret_access->pass = jsl_http_has_own_host(req) ? not_found : bad_name;
+}
+
+void jsl_access_judge_name(const struct jsl_gateway *g, const struct jsl_http_req *req,
+			   const char *name, const struct jsl_qualifier *qualifier,
+			   struct jsl_access *ret_access)
+{
+	assert(strlen(name) < sizeof(ret_access->name));
+	*ret_access = (struct jsl_access){.key = jsl_gateway__key(g, req),
+					  .qualifier = *qualifier};
+	strcpy(ret_access->name, name);
+	judge(g, req, ret_access);
+}
+
+/* ---- gates ---- */
+
+bool jsl_access_gate(void *arg, const struct jsl_http_req *req,
+		     struct jsl_http_pass *ret_pass)
+{
+	const struct jsl_gateway__binding *b = arg;
+	struct jsl_access a;
+
+	jsl_access_judge(b->gateway, req, &a);
+	*ret_pass = a.pass;
+	return true;
+}
+
+/* A refusal as a call would tell a stranger that the name is that of a handler. */
+bool jsl_access_gate_post(void *arg, const struct jsl_http_req *req,
+			  struct jsl_http_pass *ret_pass)
+{
+	const struct jsl_gateway__binding *b = arg;
+	struct jsl_access a;
+	bool is_call;
+
+	jsl_access_judge(b->gateway, req, &a);
+	if (is_stranger(req) || (jsl_http_key(req) != NULL && a.key == NULL))
+		is_call = a.pass.status == 0;
+	else
+		is_call = jsl_endpoint_is_handler(a.endpoint);
+	if (is_call)
+		*ret_pass = a.pass;
+	return is_call;
+}

@@ -1,0 +1,63 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_GATEWAY_INVOKE_ACCESS_H
+#define JSL_GATEWAY_INVOKE_ACCESS_H
+
+/*
+ * Decides from the gateway's catalog whether a request may call a function (W1). A client
+ * without a credential gets the same refusal for every name that is not public, so it
+ * cannot tell which functions exist.
+ */
+
+#include "app/gateway/core/gateway_int.h"
+#include "app/gateway/parse/fields.h"
+#include "app/http/call.h"
+
+/* Bytes of NAME@ALIAS with its null byte. */
+#define JSL_ACCESS_NAME_MAX (JSL_FIELDS_NAME_MAX + JSL_STORE_ALIAS_MAX + 2)
+
+/** The pointers are borrowed until the next event of the service. */
+struct jsl_access {
+	struct jsl_http_pass pass; /* with a refusal, the other fields may be missing */
+	char name[JSL_ACCESS_NAME_MAX];
+	struct jsl_qualifier qualifier;
+	/* NULL without a refusal: the leader runs 0.2, so the function is a program. */
+	const Store__Endpoint *endpoint;
+	const Store__ApiKey *key; /* of the caller, or NULL */
+	bool is_owner;		  /* or an administrator: the caller may see traces */
+};
+
+/** Judge a call of the function that the path or the host of @req names. */
+void jsl_access_judge(const struct jsl_gateway *g, const struct jsl_http_req *req,
+		      struct jsl_access *ret_access);
+
+/** Likewise for the valid @name, which the caller has read. */
+void jsl_access_judge_name(const struct jsl_gateway *g, const struct jsl_http_req *req,
+			   const char *name, const struct jsl_qualifier *qualifier,
+			   struct jsl_access *ret_access);
+
+/** The endpoint of @name if calls may rely on it, or NULL. No @qualifier: the newest. */
+const Store__Endpoint *jsl_access_find(const struct jsl_gateway *g, const char *name,
+				       const struct jsl_qualifier *qualifier);
+
+/** True if a version of the function @name, or with NULL of any, is a handler. */
+bool jsl_access_has_handler(const struct jsl_gateway *g, const char *name);
+
+/** The gate of /fn/ and of the functions' hosts. @arg: a struct jsl_gateway__binding. */
+bool jsl_access_gate(void *arg, const struct jsl_http_req *req,
+		     struct jsl_http_pass *ret_pass);
+
+/** The gate of POST /functions/NAME. It leaves programs to the rules of other routes. */
+bool jsl_access_gate_post(void *arg, const struct jsl_http_req *req,
+			  struct jsl_http_pass *ret_pass);
+
+static inline bool jsl_endpoint_is_handler(const Store__Endpoint *e)
+{
+	return e != NULL && e->kind == STORE__ENDPOINT__KIND__HANDLER;
+}
+
+static inline bool jsl_endpoint_is_public(const Store__Endpoint *e)
+{
+	return e != NULL && e->access == STORE__ACCESS__ACCESS_PUBLIC;
+}
+
+#endif

@@ -1,0 +1,111 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Calls of functions; see call.h. A warm call writes no log line (W11).
+ */
+
+#include "config.h"
+
+#include <errno.h>
+#include <string.h>
+
+#include "app/gateway/core/exchange.h"
+#include "app/gateway/invoke/access.h"
+#include "base/cleanup.h"
+#include "base/clock.h"
+#include "base/siphash.h"
+#include "base/util.h"
+
+/* The keyed hash of a counter is cheaper than random bytes, and hides the count, too. */
+void jsl_call_name(struct jsl_exchange *x)
+{
+	struct jsl_gateway *g = x->gateway;
+
+	for (size_t at = 0; at < JSL_CALL_ID_LEN; at += 2 * sizeof(uint64_t)) {
+		uint64_t hash =
+			jsl_siphash(g->id_key, &g->id_counter, sizeof(g->id_counter));
+		uint8_t bytes[sizeof(hash)];
+
+		g->id_counter++;
+		memcpy(bytes, &hash, sizeof(bytes));
+		jsl_hex(bytes, sizeof(bytes), x->call.id + at);
+	}
+	jsl_http_set(x->req, "JSL-Request-Id", x->call.id);
+}
+
+void jsl_call_count(struct jsl_exchange *x, const Store__Endpoint *e)
+{
+	x->call.counts = jsl_counts_open(&x->gateway->counts, e);
+	if (x->call.began_us == 0)
+		x->call.began_us = jsl_now_us();
+}
+
+static void take_end(void *arg, const struct jsl_invocation_end *end)
+{
+	struct jsl_exchange *x = arg;
+
+	x->call.invocation = NULL;
+	x->call.cold |= end->answer.cold;
+	x->call.on_end(x, end);
+}
+
+void jsl_call_handler(struct jsl_exchange *x, const Store__Endpoint *e,
+		      const struct jsl_call *call, jsl_call_end_fn on_end)
+{
+	int r;
+
+	x->call.number = e->number;
+	x->call.version = e->version;
+	x->call.owner = e->owner;
+	x->call.on_end = on_end;
+	jsl_call_count(x, e);
+	r = jsl_invoker_call(x->gateway->invoker, e, call, take_end, x,
+			     &x->call.invocation);
+	if (r == -EMSGSIZE)
+		jsl_exchange_problem(x, 413, "too_large",
+				     "the request is too large for a worker");
+	else if (r < 0)
+		jsl_exchange_unavailable(x, "out of memory");
+}
+
+bool jsl_call_may_follow(struct jsl_exchange *x, const struct jsl_access *a)
+{
+	if (a->pass.status == 0 && jsl_endpoint_is_handler(a->endpoint) &&
+	    a->endpoint->number != x->call.number)
+		return true;
+	jsl_exchange_problem(x, 404, "not_found", "the function has been deleted");
+	return false;
+}
+
+static char *put_duration(char *end, const char *name, uint64_t us)
+{
+	end = jsl_decimal(us / 1000, stpcpy(end, name));
+	(void)jsl_decimal(1000 + us % 1000, end);
+	*end = '.';
+	return end + 4;
+}
+
+void jsl_call_set_facts(struct jsl_exchange *x, const struct jsl_message_answer *a)
+{
+	char lines[256], *end;
+
+	end = jsl_decimal(x->call.version, stpcpy(lines, "JSL-Version: "));
+	end = stpcpy(end, a->cold ? "\r\nJSL-Cold: true" : "\r\nJSL-Cold: false");
+	end = put_duration(end, "\r\nServer-Timing: queue;dur=", a->queue_us);
+	end = put_duration(end, ", start;dur=", a->start_us);
+	end = put_duration(end, ", run;dur=", a->result.run_us);
+	end = stpcpy(end, "\r\n");
+	jsl_http_set_lines(x->req, (struct jsl_bytes){lines, (size_t)(end - lines)});
+}
+
+void jsl_call_end(struct jsl_exchange *x)
+{
+	struct jsl_exchange_call *call = &x->call;
+	int status = jsl_http_status(x->req);
+
+	if (call->invocation != NULL)
+		jsl_invoker_cancel(jsl_steal(&call->invocation));
+	if (call->began_us != 0 && status != 0)
+		jsl_counts_add(&x->gateway->counts, call->counts,
+			       call->failed ? 502 : status, call->cold,
+			       jsl_now_us() - call->began_us);
+}

@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_GATEWAY_INVOKE_CALL_H
+#define JSL_GATEWAY_INVOKE_CALL_H
+
+/*
+ * The call of a function as a part of an exchange: its id, its way to the invoker, and
+ * its counts. An adapter makes the struct jsl_call from the request, and renders the end.
+ */
+
+#include "app/gateway/invoke/invoker.h"
+#include "base/map.h"
+
+#define JSL_CALL_ID_LEN 32 /* hexadecimal digits */
+
+struct jsl_access;
+struct jsl_exchange;
+
+/** Must answer @x. After GONE it may call the function's new version instead (W9). */
+typedef void (*jsl_call_end_fn)(struct jsl_exchange *x,
+				const struct jsl_invocation_end *end);
+
+/** All zero: the exchange calls no function. */
+struct jsl_exchange_call {
+	char id[JSL_CALL_ID_LEN + 1]; /* or "" */
+	bool is_owner;		      /* or an administrator: the caller may see traces */
+	bool cold;
+	bool failed;			 /* it counts as an error, whatever its status */
+	uint64_t number, version, owner; /* of the endpoint */
+	uint64_t began_us;		 /* 0: the call is not counted */
+	struct jsl_key counts;
+	struct jsl_invocation *invocation;
+	jsl_call_end_fn on_end;
+};
+
+/** Give @x a request id, and put it into the answer. */
+void jsl_call_name(struct jsl_exchange *x);
+
+/** Count the answer of @x for the function of @e. */
+void jsl_call_count(struct jsl_exchange *x, const Store__Endpoint *e);
+
+/** Send @call (copied) to the handler @e. If that fails, this answers and ends @x. */
+void jsl_call_handler(struct jsl_exchange *x, const Store__Endpoint *e,
+		      const struct jsl_call *call, jsl_call_end_fn on_end);
+
+/** After GONE: true if the new verdict @a has a successor (W9). Else this ends @x. */
+bool jsl_call_may_follow(struct jsl_exchange *x, const struct jsl_access *a);
+
+/** Put the version and the times of the handler's call into the answer. */
+void jsl_call_set_facts(struct jsl_exchange *x, const struct jsl_message_answer *a);
+
+/** @x has been answered, or its client has left. */
+void jsl_call_end(struct jsl_exchange *x);
+
+#endif

@@ -1,0 +1,471 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The router on the loop; see invoker.h. Each event goes to the router, and pump() then
+ * carries out the router's actions. pump() calls no callback, so nothing is reentered. A
+ * warm call reads the clock twice, allocates twice, and leaves the timer alone (W11).
+ */
+
+#include "config.h"
+
+#include <errno.h>
+#include <event2/event.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "app/gateway/invoke/invoker_int.h"
+#include "app/store/model/limits.h"
+#include "base/cleanup.h"
+#include "base/clock.h"
+#include "base/log.h"
+
+#define US_PER_S	UINT64_C(1000000)
+#define PING_TIMEOUT_MS 10000 /* the router does not wait for this to doubt a worker */
+#define SLACK_MS	60000 /* a worker enforces the limits of a call much sooner */
+
+struct jsl_invocation {
+	struct jsl_router_call routed;
+	struct jsl_invoker *invoker;
+	struct jsl_list list;	   /* in `calls` or `ended` */
+	struct jsl_blob *request;  /* encoded */
+	struct jsl_blob *refusal;  /* the last one, for its message */
+	uint64_t request_id;	   /* of the node; 0: it is at no worker */
+	uint64_t limit_ms;	   /* of its start and its run */
+	enum jsl_answer_kind kind; /* not 0: it is in `ended` */
+	const char *message;	   /* likewise */
+	bool shared;		   /* the node has got a reference to `request` */
+	bool delivering;	   /* its callback runs */
+	jsl_invocation_fn done;
+	void *arg;
+};
+
+struct ping {
+	struct jsl_invoker *invoker;
+	struct jsl_list list;
+	uint64_t worker, request_id;
+};
+
+static void pump(struct jsl_invoker *v, uint64_t now_us);
+
+/* Let on_timer() run in this pass of the loop. */
+static void wake(struct jsl_invoker *v)
+{
+	v->woken = true;
+	event_active(v->timer, EV_TIMEOUT, 0);
+}
+
+/* ---- the ends of calls ---- */
+
+static struct jsl_invocation *invocation_of(struct jsl_list *list)
+{
+	return jsl_container_of(list, struct jsl_invocation, list);
+}
+
+static void invocation_free(struct jsl_invocation *c)
+{
+	jsl_list_remove(&c->list);
+	jsl_blob_unref(c->request);
+	jsl_blob_unref(c->refusal);
+	free(c);
+}
+
+static const char *default_message(enum jsl_answer_kind kind)
+{
+	switch (kind) {
+	case JSL_ANSWER_TIMEOUT: return "The call did not end in time";
+	case JSL_ANSWER_FULL: return "No instance of the function became free in time";
+	case JSL_ANSWER_GONE: return "This version of the function has been deleted";
+	default: return "";
+	}
+}
+
+/* The router has ended @c. */
+static void deliver(struct jsl_invocation *c, struct jsl_invocation_end *end)
+{
+	struct jsl_call_result *result = &end->answer.result;
+
+	if (result->message[0] == '\0')
+		result->message = default_message(end->answer.kind);
+	end->answer.queue_us += c->routed.waited_us;
+	end->worker = c->routed.worker;
+	end->repeated = c->routed.repeated;
+	c->delivering = true;
+	c->done(c->arg, end);
+	invocation_free(c);
+}
+
+/* The router has ended @c without an answer. Its callback follows from the loop. */
+static void end_later(struct jsl_invocation *c, enum jsl_answer_kind kind,
+		      const char *message)
+{
+	c->kind = kind;
+	c->message = message;
+	jsl_list_remove(&c->list);
+	jsl_list_push_back(&c->invoker->ended, &c->list);
+	wake(c->invoker);
+}
+
+static void end_by_router(struct jsl_invocation *c, enum jsl_router_end end)
+{
+	struct jsl_message_answer refusal;
+
+	if (end == JSL_ROUTER_WORKER_LOST)
+		end_later(c, JSL_ANSWER_LOST,
+			  "The worker was lost during the call, which may have run");
+	else if (jsl_message_answer_decode(c->refusal, &refusal) == 0)
+		end_later(c, JSL_ANSWER_FULL, refusal.result.message);
+	else
+		end_later(c, JSL_ANSWER_FULL,
+			  "No worker that can run this handler was available in time");
+}
+
+static void deliver_ended(struct jsl_invoker *v)
+{
+	while (!jsl_list_empty(&v->ended)) {
+		struct jsl_invocation *c = invocation_of(v->ended.next);
+		struct jsl_invocation_end end = {
+			.answer.kind = c->kind,
+			.answer.result = {.message = c->message, .detail = ""},
+		};
+
+		end.answer.result.status = c->kind == JSL_ANSWER_TIMEOUT
+						   ? JSL_STATUS_TIME_LIMIT
+						   : JSL_STATUS_INTERNAL;
+		deliver(c, &end);
+	}
+}
+
+/* ---- requests ---- */
+
+static bool is_congestion(int err)
+{
+	return err == -ENOBUFS || err == -ENOMEM;
+}
+
+/* The worker is still there, so @c is not repeated (W5). */
+static void give_up(struct jsl_invocation *c, enum jsl_answer_kind kind,
+		    const char *message)
+{
+	jsl_log_write(&c->invoker->opts.log, JSL_LOG_VERBOSE, "gateway",
+		      "a call at worker %" PRIu64 " has failed: %s", c->routed.worker,
+		      message);
+	jsl_router_cancel(c->invoker->router, &c->routed);
+	end_later(c, kind, message);
+}
+
+static void request_failed(struct jsl_invocation *c, uint64_t now_us, int err, bool sent)
+{
+	struct jsl_router *router = c->invoker->router;
+
+	if (!sent)
+		jsl_router_failed(router, now_us, &c->routed,
+				  is_congestion(err) ? JSL_ROUTER_CONGESTED
+						     : JSL_ROUTER_UNREACHABLE);
+	else if (err == -ETIMEDOUT)
+		give_up(c, JSL_ANSWER_TIMEOUT, "The worker did not answer in time");
+	else if (is_congestion(err))
+		give_up(c, JSL_ANSWER_LOST, "A node had no room for the answer");
+	else
+		jsl_router_failed(router, now_us, &c->routed, JSL_ROUTER_BROKEN);
+}
+
+static void on_reply(void *arg, const struct jsl_node_reply *reply)
+{
+	struct jsl_invocation *c = arg;
+	struct jsl_invoker *v = c->invoker;
+	struct jsl_invocation_end end = {.reply = reply->data};
+	uint64_t now_us = jsl_now_us();
+	bool answered = false;
+
+	c->request_id = 0;
+	if (reply->err != 0) {
+		request_failed(c, now_us, reply->err, reply->sent);
+	} else if (jsl_message_answer_decode(reply->data, &end.answer) < 0) {
+		give_up(c, JSL_ANSWER_LOST, "The worker sent no valid answer");
+	} else if (jsl_router_answered(v->router, now_us, &c->routed, &end.answer)) {
+		answered = true;
+	} else {
+		jsl_blob_unref(c->refusal);
+		c->refusal = jsl_blob_ref(reply->data);
+	}
+	pump(v, now_us);
+	if (answered)
+		deliver(c, &end);
+}
+
+/* The node may still hold the bytes of an earlier attempt, so a later one gets a copy. */
+static int set_terms(struct jsl_invocation *c, const struct jsl_message_terms *terms)
+{
+	if (c->shared) {
+		struct jsl_blob *copy =
+			jsl_blob_new(jsl_blob_data(c->request), jsl_blob_len(c->request));
+
+		if (copy == NULL)
+			return -ENOMEM;
+		jsl_blob_unref(c->request);
+		c->request = copy;
+		c->shared = false;
+	}
+	jsl_message_call_set_terms(c->request, terms);
+	return 0;
+}
+
+static void send_call(struct jsl_invocation *c, uint64_t now_us,
+		      const struct jsl_router_action *a)
+{
+	const struct jsl_gateway_cluster *cluster = &c->invoker->opts.cluster;
+	uint64_t timeout_ms = a->terms.queue_wait_ms + c->limit_ms + SLACK_MS;
+	int r = set_terms(c, &a->terms);
+
+	if (r == 0)
+		r = cluster->request(cluster->arg, a->worker, c->request, timeout_ms,
+				     on_reply, c, &c->request_id);
+	if (r == 0)
+		c->shared = true;
+	else
+		request_failed(c, now_us, r, false);
+}
+
+static void recall(struct jsl_invocation *c)
+{
+	const struct jsl_gateway_cluster *cluster = &c->invoker->opts.cluster;
+
+	if (c->request_id != 0)
+		cluster->cancel_request(cluster->arg, c->request_id);
+	c->request_id = 0;
+}
+
+static void ping_free(struct ping *p)
+{
+	jsl_list_remove(&p->list);
+	free(p);
+}
+
+static void on_pong(void *arg, const struct jsl_node_reply *reply)
+{
+	struct ping *p = arg;
+	struct jsl_invoker *v = p->invoker;
+
+	jsl_router_pinged(v->router, p->worker, reply->err == 0);
+	ping_free(p);
+	pump(v, jsl_now_us());
+}
+
+static void send_ping(struct jsl_invoker *v, uint64_t worker)
+{
+	const struct jsl_gateway_cluster *cluster = &v->opts.cluster;
+	const uint8_t kind = JSL_MESSAGE_PING;
+	struct jsl_blob *request = jsl_blob_new(&kind, sizeof(kind));
+	struct ping *p = malloc(sizeof(*p));
+
+	if (p != NULL && request != NULL &&
+	    cluster->request(cluster->arg, worker, request, PING_TIMEOUT_MS, on_pong, p,
+			     &p->request_id) == 0) {
+		p->invoker = v;
+		p->worker = worker;
+		jsl_list_push_back(&v->pings, &p->list);
+	} else {
+		free(p);
+		jsl_router_pinged(v->router, worker, false);
+	}
+	jsl_blob_unref(request);
+}
+
+/* ---- the loop ---- */
+
+struct jsl_node_info *jsl_invoker__members(struct jsl_invoker *v, size_t *ret_n)
+{
+	const struct jsl_gateway_cluster *cluster = &v->opts.cluster;
+	size_t n = cluster->infos(cluster->arg, NULL, 0);
+	struct jsl_node_info *infos = calloc(n + 1, sizeof(*infos));
+
+	*ret_n = infos != NULL ? cluster->infos(cluster->arg, infos, n) : 0;
+	return infos;
+}
+
+/* Without memory the members stay stale, and the next event tries again. */
+static void refresh(struct jsl_invoker *v)
+{
+	size_t n;
+	jsl_autofree struct jsl_node_info *infos = jsl_invoker__members(v, &n);
+
+	v->stale = infos == NULL || jsl_router_set_members(v->router, infos, n) < 0;
+}
+
+static void arm(struct jsl_invoker *v, uint64_t now_us)
+{
+	uint64_t deadline = jsl_router_deadline(v->router);
+	uint64_t us = deadline > now_us ? deadline - now_us : 0;
+	struct timeval tv = {(time_t)(us / US_PER_S), (suseconds_t)(us % US_PER_S)};
+
+	/* event_add() would take back an event_active(). on_timer() arms the timer then.
+	 */
+	if (deadline == v->armed_us || deadline == UINT64_MAX || v->woken)
+		return;
+	if (event_add(v->timer, &tv) == 0)
+		v->armed_us = deadline;
+}
+
+static void act(struct jsl_invoker *v, uint64_t now_us, const struct jsl_router_action *a)
+{
+	struct jsl_invocation *c;
+
+	if (a->kind == JSL_ROUTER_PING) {
+		send_ping(v, a->worker);
+		return;
+	}
+	c = jsl_container_of(a->call, struct jsl_invocation, routed);
+	if (a->kind == JSL_ROUTER_SEND)
+		send_call(c, now_us, a);
+	else if (a->kind == JSL_ROUTER_RECALL)
+		recall(c);
+	else
+		end_by_router(c, a->end);
+}
+
+static void pump(struct jsl_invoker *v, uint64_t now_us)
+{
+	struct jsl_router_action action;
+
+	if (v->stale)
+		refresh(v);
+	while (jsl_router_next(v->router, now_us, &action))
+		act(v, now_us, &action);
+	arm(v, now_us);
+}
+
+static void on_timer(evutil_socket_t fd, short what, void *arg)
+{
+	struct jsl_invoker *v = arg;
+	uint64_t now_us = jsl_now_us();
+
+	(void)fd;
+	(void)what;
+	v->armed_us = UINT64_MAX;
+	v->woken = false;
+	jsl_router_timer(v->router, now_us);
+	pump(v, now_us);
+	deliver_ended(v);
+}
+
+/* Changes often come in bursts, so the members are read once, by the next event. */
+void jsl_invoker_changed(struct jsl_invoker *v)
+{
+	v->stale = true;
+	if (!jsl_list_empty(&v->calls) || !jsl_list_empty(&v->pings))
+		wake(v);
+}
+
+/* ---- calls ---- */
+
+static bool may_repeat(const Store__Endpoint *endpoint, const struct jsl_call *call)
+{
+	return endpoint->repeat || strcmp(call->method, "GET") == 0 ||
+	       strcmp(call->method, "HEAD") == 0;
+}
+
+static int route(struct jsl_invocation *c, uint64_t now_us, const Store__Endpoint *e)
+{
+	struct jsl_invoker *v = c->invoker;
+	Store__Limits limits =
+		jsl_limits_resolve(NULL, e->limits, &v->opts.ceiling, NULL);
+	struct jsl_router_version version = {
+		.number = e->number,
+		.jdk = e->jdk,
+		.needs = e->needs,
+		.concurrency = e->concurrency,
+		.max_instances = e->max_instances,
+		.min_instances = e->min_instances,
+		.idle_ms = e->idle_ms,
+	};
+
+	c->routed.wait_ms = limits.queue_wait_ms;
+	c->limit_ms = (uint64_t)limits.compile_wall_ms + e->start_ms + limits.wall_ms;
+	return jsl_router_call(v->router, now_us, &version, &c->routed);
+}
+
+int jsl_invoker_call(struct jsl_invoker *v, const Store__Endpoint *endpoint,
+		     const struct jsl_call *call, jsl_invocation_fn done, void *arg,
+		     struct jsl_invocation **ret_invocation)
+{
+	struct jsl_message_call message = {
+		.number = endpoint->number,
+		.revision = endpoint->revision,
+		.call = *call,
+	};
+	struct jsl_invocation *c = malloc(sizeof(*c));
+	uint64_t now_us = jsl_now_us();
+	int r;
+
+	if (c == NULL)
+		return -ENOMEM;
+	*c = (struct jsl_invocation){.invoker = v, .done = done, .arg = arg};
+	c->routed.repeatable = may_repeat(endpoint, call);
+	jsl_list_push_back(&v->calls, &c->list);
+	r = jsl_message_call_encode(&message, &c->request);
+	if (r == 0)
+		r = route(c, now_us, endpoint);
+	if (r < 0) {
+		invocation_free(c);
+		return r;
+	}
+	pump(v, now_us);
+	*ret_invocation = c;
+	return 0;
+}
+
+void jsl_invoker_cancel(struct jsl_invocation *c)
+{
+	if (c->delivering)
+		return;
+	recall(c);
+	if (c->kind == 0)
+		jsl_router_cancel(c->invoker->router, &c->routed);
+	invocation_free(c);
+}
+
+/* ---- the invoker ---- */
+
+int jsl_invoker_new(struct jsl_invoker **ret_invoker, const struct jsl_invoker_opts *opts)
+{
+	struct jsl_invoker *v = calloc(1, sizeof(*v));
+
+	if (v == NULL)
+		return -ENOMEM;
+	v->opts = *opts;
+	v->armed_us = UINT64_MAX;
+	v->stale = true;
+	jsl_list_init(&v->calls);
+	jsl_list_init(&v->ended);
+	jsl_list_init(&v->pings);
+	jsl_list_init(&v->inquiries);
+	v->router = jsl_router_new(0); /* no client chooses the keys of its tables */
+	v->timer = evtimer_new(opts->base, on_timer, v);
+	if (v->router == NULL || v->timer == NULL) {
+		jsl_invoker_free(v);
+		return -ENOMEM;
+	}
+	*ret_invoker = v;
+	return 0;
+}
+
+void jsl_invoker_free(struct jsl_invoker *v)
+{
+	if (v == NULL)
+		return;
+	jsl_invoker__cancel_inquiries(v);
+	jsl_list_foreach_safe (it, &v->calls)
+		jsl_invoker_cancel(invocation_of(it));
+	jsl_list_foreach_safe (it, &v->ended)
+		invocation_free(invocation_of(it));
+	jsl_list_foreach_safe (it, &v->pings) {
+		struct ping *p = jsl_container_of(it, struct ping, list);
+
+		v->opts.cluster.cancel_request(v->opts.cluster.arg, p->request_id);
+		ping_free(p);
+	}
+	if (v->timer != NULL)
+		event_free(v->timer);
+	jsl_router_free(v->router);
+	free(v);
+}

@@ -1,0 +1,94 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_GATEWAY_INVOKE_INVOKER_H
+#define JSL_GATEWAY_INVOKE_INVOKER_H
+
+/*
+ * Takes the calls of handlers to the workers, and brings their answers back. The invoker
+ * runs the router (app/functions/router/router.h) on the loop, with the cluster's members and
+ * requests. It knows nothing of HTTP or of access, and its caller bounds the open calls.
+ * Callbacks come from the loop, never from inside a function of this header. They may
+ * call every function here except jsl_invoker_free().
+ */
+
+#include "app/functions/message.h"
+#include "app/gateway/gateway.h"
+#include "app/store/client/catalog.h"
+
+struct jsl_invoker;
+struct jsl_invocation;
+struct jsl_inquiry;
+
+struct jsl_invoker_opts {
+	struct event_base *base; /* borrowed; outlives the invoker */
+	struct jsl_log log;
+	struct jsl_gateway_cluster cluster;
+	Store__Limits ceiling; /* the configured limits, with queue_wait_ms */
+};
+
+/** The end of a call. All of it is borrowed during the callback. */
+struct jsl_invocation_end {
+	/*
+	 * Any kind but REFUSED. Each kind but ANSWERED and FAILED has a result.message
+	 * that any client may see. After GONE the call has not run: look the function up
+	 * again.
+	 */
+	struct jsl_message_answer answer;
+	struct jsl_blob
+		*reply;	 /* holds the answer's bytes; take a reference to keep them */
+	uint64_t worker; /* the last one that got the call; 0: none */
+	bool repeated;	 /* the call was sent again after a worker was lost (W5) */
+};
+
+typedef void (*jsl_invocation_fn)(void *arg, const struct jsl_invocation_end *end);
+
+/** Make an invoker (given). Returns 0 or -ENOMEM. */
+int jsl_invoker_new(struct jsl_invoker **ret_invoker,
+		    const struct jsl_invoker_opts *opts);
+
+/** Drop all calls and inquiries without their callbacks. NULL is fine. */
+void jsl_invoker_free(struct jsl_invoker *invoker);
+
+/** A member has changed. */
+void jsl_invoker_changed(struct jsl_invoker *invoker);
+
+/**
+ * Call the handler @endpoint. @endpoint and @call are copied. @done gets exactly one end,
+ * unless the call is cancelled. *@ret_invocation is valid until then.
+ *
+ * Returns 0, -EMSGSIZE or -ENOMEM.
+ */
+int jsl_invoker_call(struct jsl_invoker *invoker, const Store__Endpoint *endpoint,
+		     const struct jsl_call *call, jsl_invocation_fn done, void *arg,
+		     struct jsl_invocation **ret_invocation);
+
+/**
+ * The client has left. The worker drops the call if it has not started (W6). Inside the
+ * call's own callback this does nothing.
+ */
+void jsl_invoker_cancel(struct jsl_invocation *invocation);
+
+struct jsl_inquiry_opts {
+	struct jsl_blob *request; /* borrowed; its first byte is its kind */
+	uint64_t timeout_ms;
+	/* Takes the reply (borrowed; NULL if empty) of one worker. It may cancel the
+	 * inquiry. */
+	void (*each)(void *arg, uint64_t worker, struct jsl_blob *reply);
+	/* The end. @missing workers gave no reply. */
+	void (*done)(void *arg, size_t missing);
+	void *arg;
+	uint64_t worker; /* the only one to ask; 0: all */
+};
+
+/**
+ * Send a request to all workers that run handlers, fit or not. *@ret_inquiry is valid
+ * until opts->done is called, which also happens if there is no worker.
+ *
+ * Returns 0 or -ENOMEM.
+ */
+int jsl_invoker_ask_all(struct jsl_invoker *invoker, const struct jsl_inquiry_opts *opts,
+			struct jsl_inquiry **ret_inquiry);
+
+/** End an inquiry without further callbacks. */
+void jsl_invoker_cancel_inquiry(struct jsl_inquiry *inquiry);
+
+#endif

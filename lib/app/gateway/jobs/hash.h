@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_GATEWAY_JOBS_HASH_H
+#define JSL_GATEWAY_JOBS_HASH_H
+
+/*
+ * The hashes by which the gateway recognises a request and an Idempotency-Key. Both
+ * include the key @client, or NULL for an administrator. So clients share nothing, and a
+ * client with new limits starts afresh. Each function returns false without memory.
+ */
+
+#include <openssl/evp.h>
+
+#include "app/gateway/jobs/cache.h"
+#include "app/store/model/codec.h"
+
+/** Hash every field of @request, and the @kind of its run. */
+bool jsl_hash_request(EVP_MD_CTX *ctx, const Store__ApiKey *client, const char *kind,
+		      const Store__Request *request, struct jsl_cache_key *ret_hash);
+
+bool jsl_hash_idempotency_key(EVP_MD_CTX *ctx, const Store__ApiKey *client,
+			      const char *value, struct jsl_cache_key *ret_hash);
+
+#endif

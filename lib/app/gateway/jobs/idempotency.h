@@ -1,0 +1,65 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_GATEWAY_JOBS_IDEMPOTENCY_H
+#define JSL_GATEWAY_JOBS_IDEMPOTENCY_H
+
+/*
+ * The Idempotency-Keys of recent requests, with their answers. A client that repeats a
+ * request with the same key gets the same answer, even after a failure or a change of
+ * the leader.
+ *
+ * Answered keys are bounded by bytes, and give way as in the cache. A key without an
+ * answer belongs to a job in flight, and counts as a waiting request of its client.
+ */
+
+#include <stdint.h>
+
+#include "app/gateway/core/answer.h"
+#include "app/gateway/jobs/cache.h"
+#include "base/list.h"
+#include "base/map.h"
+
+struct jsl_idempotency_key {
+	struct jsl_map_node map;
+	struct jsl_list list;	      /* the owner's until the answer is set */
+	struct jsl_cache_key hash;    /* of the header */
+	struct jsl_cache_key request; /* hash of the request that it came with */
+	struct jsl_answer *answer;    /* owned; NULL while the job runs */
+	struct jsl_charge charge;
+};
+
+struct jsl_idempotency {
+	struct jsl_map map;
+	struct jsl_list answered;
+};
+
+void jsl_idempotency_init(struct jsl_idempotency *i);
+
+/** Every key must have its answer. */
+void jsl_idempotency_deinit(struct jsl_idempotency *i);
+
+/** The key with @hash (borrowed), which becomes the most recently used; or NULL. */
+struct jsl_idempotency_key *jsl_idempotency_get(struct jsl_idempotency *i,
+						const struct jsl_cache_key *hash);
+
+/**
+ * Add a key that is not in @i yet. It is on the list @owner until its answer is set.
+ *
+ * Returns it (borrowed), or NULL without memory.
+ */
+struct jsl_idempotency_key *jsl_idempotency_add(struct jsl_idempotency *i,
+						const struct jsl_cache_key *hash,
+						const struct jsl_cache_key *request,
+						struct jsl_list *owner,
+						struct jsl_account *account);
+
+/**
+ * Set the answer of @key; takes a reference. NULL, or an answer for which its client
+ * gets no room, removes the key.
+ */
+void jsl_idempotency_settle(struct jsl_idempotency *i, struct jsl_idempotency_key *key,
+			    struct jsl_answer *answer);
+
+/** Remove the answered keys of @account, which another charge must keep meanwhile. */
+void jsl_idempotency_forget(struct jsl_idempotency *i, const struct jsl_account *account);
+
+#endif

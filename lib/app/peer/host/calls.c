@@ -1,0 +1,255 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The way of a call through the host: request, pool, instance, reply. A warm call
+ * allocates its own state and its reply, and borrows all else from the request (W11).
+ * Each call gets one reply, unless its sender has given up.
+ */
+
+#include <errno.h>
+#include <stdlib.h>
+
+#include <jsl/err.h>
+
+#include "app/peer/host/host_int.h"
+#include "base/clock.h"
+
+struct host_call {
+	struct jsl_map_node node; /* by the id of the request */
+	struct jsl_pool_call pooled;
+	struct jsl_blob *request;
+	struct jsl_call call; /* borrows from the request */
+	bool cancelled;
+};
+
+#define call_of(c) jsl_container_of(c, struct host_call, pooled)
+
+/* The answers for enum jsl_pool_rejection. Callers of the function may see the texts. */
+static const struct {
+	enum jsl_answer_kind kind;
+	enum jsl_refusal refusal;
+	const char *message;
+} rejections[] = {
+	[JSL_POOL_WAITED] = {JSL_ANSWER_FULL, 0,
+			     "no instance was free within queue_wait_ms"},
+	[JSL_POOL_START_FAILED] = {JSL_ANSWER_FAILED, 0, "the handler does not start"},
+	[JSL_POOL_GONE] = {JSL_ANSWER_GONE, 0, "the version has been deleted"},
+	[JSL_POOL_STOPPING] = {JSL_ANSWER_REFUSED, JSL_REFUSAL_UNABLE,
+			       "the worker is stopping"},
+	[JSL_POOL_UNABLE] =
+		{JSL_ANSWER_REFUSED, JSL_REFUSAL_UNABLE,
+		 "the worker cannot start an instance: see the function's log"},
+	[JSL_POOL_NO_CODE] = {JSL_ANSWER_REFUSED, JSL_REFUSAL_UNKNOWN,
+			      "the worker cannot get the function from a leader"},
+	[JSL_POOL_NO_PART] = {JSL_ANSWER_REFUSED, JSL_REFUSAL_BUSY,
+			      "the function has reached max_instances"},
+	[JSL_POOL_BUSY] = {JSL_ANSWER_REFUSED, JSL_REFUSAL_BUSY,
+			   "all instances are busy"},
+	[JSL_POOL_NO_MEMORY] =
+		{JSL_ANSWER_REFUSED, JSL_REFUSAL_NO_ROOM,
+		 "the worker's instances have reached functions.memory-mb"},
+	[JSL_POOL_OWNER_LIMIT] =
+		{JSL_ANSWER_REFUSED, JSL_REFUSAL_NO_ROOM,
+		 "the function's key has reached its limit of instances"},
+	[JSL_POOL_QUEUE_FULL] = {JSL_ANSWER_REFUSED, JSL_REFUSAL_BUSY,
+				 "too many calls wait at the worker"},
+};
+
+static void free_call(struct host *h, struct host_call *c)
+{
+	jsl_map_remove(&h->calls, &c->node);
+	jsl_blob_unref(c->request);
+	free(c);
+}
+
+void host__free_calls(struct host *h)
+{
+	struct jsl_map_node *it = jsl_map_next(&h->calls, NULL);
+
+	while (it != NULL) {
+		struct host_call *c = jsl_container_of(it, struct host_call, node);
+
+		it = jsl_map_next(&h->calls, it);
+		free_call(h, c);
+	}
+	jsl_map_deinit(&h->calls);
+}
+
+/* Without memory the reply is empty, which the gateway takes for a lost call. */
+static void reply(struct host *h, uint64_t id, const struct jsl_message_answer *answer)
+{
+	struct jsl_blob *data = NULL;
+
+	h->answers[answer->kind]++;
+	(void)jsl_message_answer_encode(answer, &data);
+	(void)jsl_node_reply(h->node, id, data);
+	jsl_blob_unref(data);
+}
+
+/* Completes @answer, sends it, and frees @c. */
+static void finish(struct host *h, struct host_call *c, struct jsl_message_answer *answer)
+{
+	struct jsl_pool_room room = jsl_pool_room(h->pool, c->pooled.number);
+
+	answer->cold = c->pooled.cold;
+	answer->queue_us = c->pooled.queue_us;
+	answer->start_us = c->pooled.start_us;
+	answer->instances = room.instances;
+	answer->room = room.places;
+	if (c->cancelled)
+		h->answers[answer->kind]++;
+	else
+		reply(h, c->node.key.lo, answer);
+	free_call(h, c);
+}
+
+/* For a call that the pool has not seen. */
+static void refuse(struct host *h, uint64_t id, enum jsl_refusal refusal, const char *why)
+{
+	struct jsl_message_answer answer = {
+		.kind = JSL_ANSWER_REFUSED, .refusal = refusal, .result.message = why};
+
+	reply(h, id, &answer);
+}
+
+static struct host_call *add_call(struct host *h, const struct jsl_node_request *request,
+				  const struct jsl_message_call *m)
+{
+	struct host_call *c = malloc(sizeof(*c));
+
+	if (c == NULL)
+		return NULL;
+	*c = (struct host_call){.call = m->call,
+				.pooled = {.number = m->number,
+					   .revision = m->revision,
+					   .part = m->terms.part,
+					   .wait_ms = m->terms.queue_wait_ms,
+					   .patience_ms = m->terms.patience_ms,
+					   .bytes = jsl_blob_len(request->data)}};
+	if (jsl_map_put(&h->calls, jsl_key_u64(request->id), &c->node) < 0) {
+		free(c);
+		return NULL;
+	}
+	c->request = jsl_blob_ref(request->data);
+	return c;
+}
+
+void host__call(struct host *h, const struct jsl_node_request *request)
+{
+	uint64_t now_us = jsl_now_us();
+	struct jsl_message_call m;
+	struct host_call *c;
+
+	if (jsl_message_call_decode(request->data, &m) < 0) {
+		refuse(h, request->id, JSL_REFUSAL_UNABLE,
+		       "the worker cannot read the call");
+		return;
+	}
+	if (!jsl_catalog_is_valid(h->catalog, now_us)) {
+		refuse(h, request->id, JSL_REFUSAL_UNKNOWN, "the worker has no leader");
+		return;
+	}
+	c = add_call(h, request, &m);
+	if (c == NULL) {
+		refuse(h, request->id, JSL_REFUSAL_UNABLE, "the worker is out of memory");
+		return;
+	}
+	if (!jsl_pool_has(h->pool, m.number))
+		host__introduce(h, now_us, m.number);
+	jsl_pool_call(h->pool, now_us, &c->pooled);
+	host__note_activity(h, now_us);
+	host__act(h, now_us);
+}
+
+/* W6. A call that runs goes on. */
+static void abandon(struct host *h, uint64_t now_us, struct host_call *c)
+{
+	c->cancelled = true;
+	if (jsl_pool_cancel(h->pool, now_us, &c->pooled))
+		free_call(h, c);
+}
+
+void host_cancel(struct host *h, uint64_t id)
+{
+	struct jsl_map_node *node = jsl_map_get(&h->calls, jsl_key_u64(id));
+	uint64_t now_us = jsl_now_us();
+
+	if (node == NULL)
+		return;
+	abandon(h, now_us, jsl_container_of(node, struct host_call, node));
+	host__act(h, now_us);
+}
+
+void host__reject(struct host *h, const struct jsl_pool_action *a)
+{
+	const struct host_version *v = host__version(h, a->number);
+	struct jsl_message_answer answer = {.kind = rejections[a->rejection].kind,
+					    .refusal = rejections[a->rejection].refusal};
+
+	answer.result.message = rejections[a->rejection].message;
+	if (a->rejection == JSL_POOL_START_FAILED) {
+		answer.result.status = v->status;
+		answer.result.detail = v->detail;
+		if (v->message != NULL)
+			answer.result.message = v->message;
+	}
+	finish(h, call_of(a->call), &answer);
+}
+
+static void put_back(struct host *h, uint64_t now_us, struct host_call *c)
+{
+	jsl_pool_put_back(h->pool, now_us, &c->pooled);
+	if (c->cancelled)
+		abandon(h, now_us, c);
+}
+
+static void conclude(const struct host_instance *i, uint64_t now_us, struct host_call *c,
+		     const struct jsl_call_result *result)
+{
+	struct jsl_message_answer answer = {.kind = JSL_ANSWER_ANSWERED,
+					    .result = *result};
+
+	if (result->status != JSL_STATUS_OK) {
+		answer.kind = result->status == JSL_STATUS_TIME_LIMIT ? JSL_ANSWER_TIMEOUT
+								      : JSL_ANSWER_FAILED;
+		host__log_failure(i, c->call.request_id, result);
+	}
+	jsl_pool_answered(i->host->pool, now_us, &c->pooled, result->run_us);
+	finish(i->host, c, &answer);
+}
+
+void host__run(struct host *h, uint64_t now_us, const struct jsl_pool_action *a)
+{
+	const struct host_instance *i = jsl_pool_arg(a->instance);
+	struct host_call *c = call_of(a->call);
+	int r = jsl_instance_call(i->jvm, &c->call, c);
+
+	if (r == -ESHUTDOWN || r == -EAGAIN) {
+		jsl_pool_draining(h->pool, now_us, a->instance);
+		put_back(h, now_us, c);
+	} else if (r == -ENOMEM) {
+		struct jsl_message_answer answer = {
+			.kind = JSL_ANSWER_REFUSED,
+			.refusal = JSL_REFUSAL_UNABLE,
+			.result.message = "the worker is out of memory"};
+
+		jsl_pool_answered(h->pool, now_us, &c->pooled, 0);
+		finish(h, c, &answer);
+	} else if (r < 0) {
+		struct jsl_call_result result = {.status = JSL_STATUS_INTERNAL,
+						 .message = jsl_strerror(r)};
+
+		conclude(i, now_us, c, &result);
+	}
+}
+
+void host__answered(void *instance, void *tag, const struct jsl_call_result *result)
+{
+	const struct host_instance *i = instance;
+	uint64_t now_us = jsl_now_us();
+
+	if (result->started)
+		conclude(i, now_us, tag, result);
+	else
+		put_back(i->host, now_us, tag);
+	host__act(i->host, now_us);
+}

@@ -1,0 +1,270 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The host on its loop: the requests, the actions of the pool, the timer, and the stop.
+ *
+ * The timer is only ever moved to an earlier time, and is set again when it fires too
+ * early. So a warm call seldom touches it (W11).
+ */
+
+#include <stdlib.h>
+#include <sys/resource.h>
+
+#include <event2/event.h>
+#include <event2/util.h>
+
+#include "app/peer/host/host_int.h"
+#include "base/clock.h"
+#include "base/util.h"
+
+#define WAITING_CALLS 8192
+#define WAITING_BYTES (128u << 20)
+#define CALLS_AHEAD   16
+
+#define TAIL_BYTES     (256u << 10)
+#define TAILS_BYTES    (32u << 20)
+#define CLOSED_RECORDS 1024
+
+#define INSTANCE_DESCRIPTORS 12 /* of the peer, for each instance */
+
+/* Samples are frequent while instances work, and until they are frozen (W7). */
+#define ACTIVE_US	 UINT64_C(2000000)
+#define ACTIVE_SAMPLE_US UINT64_C(250000)
+#define IDLE_SAMPLE_US	 UINT64_C(10000000)
+#define TICKS_VALID_US	 UINT64_C(1000000)
+
+#define SURVEY_DELAY_US UINT64_C(100000) /* members often change several at a time */
+#define LEAVE_POLL_US	UINT64_C(10000)
+
+void host__wake(struct host *h, uint64_t at_us)
+{
+	struct timeval tv;
+	uint64_t us;
+
+	if (at_us >= h->timer_us)
+		return;
+	us = at_us - jsl_min(at_us, jsl_now_us());
+	tv = (struct timeval){(time_t)(us / 1000000), (suseconds_t)(us % 1000000)};
+	if (event_add(h->timer, &tv) == 0)
+		h->timer_us = at_us;
+}
+
+void host__act(struct host *h, uint64_t now_us)
+{
+	struct jsl_pool_action a;
+
+	while (jsl_pool_next(h->pool, now_us, &a)) {
+		switch (a.kind) {
+		case JSL_POOL_RUN: host__run(h, now_us, &a); break;
+		case JSL_POOL_REJECT: host__reject(h, &a); break;
+		case JSL_POOL_START: host__start(h, now_us, &a); break;
+		case JSL_POOL_STOP: host__stop(&a); break;
+		case JSL_POOL_FORGET: host__forget(h, a.number); break;
+		case JSL_POOL_FETCH:
+			if (jsl_catalog_fetch(h->catalog, a.number) < 0)
+				jsl_pool_fetch_failed(h->pool, now_us, a.number);
+			break;
+		}
+	}
+	host__wake(h, jsl_min(jsl_pool_deadline(h->pool),
+			      jsl_min(h->sample_us, h->survey_us)));
+}
+
+/* ---- samples ---- */
+
+void host__note_activity(struct host *h, uint64_t now_us)
+{
+	h->active_us = now_us;
+	h->sample_us = jsl_min(h->sample_us, now_us + ACTIVE_SAMPLE_US);
+}
+
+/* W3. The load matters only to calls that wait, so others cause no read of /proc. */
+static void sample_cores(struct host *h, uint64_t now_us, bool calls_wait)
+{
+	bool is_recent = now_us - h->ticks_us <= TICKS_VALID_US;
+	struct machine_ticks before = h->ticks;
+
+	if (!is_recent)
+		jsl_pool_set_cores_full(h->pool, false);
+	if (!calls_wait)
+		return;
+	h->ticks = machine_ticks("");
+	h->ticks_us = now_us;
+	if (is_recent)
+		jsl_pool_set_cores_full(h->pool, machine_was_full(before, h->ticks));
+}
+
+static void sample(struct host *h, uint64_t now_us)
+{
+	struct jsl_pool_stats stats = jsl_pool_stats(h->pool, 0);
+
+	host__measure(h, now_us);
+	sample_cores(h, now_us, stats.waiting > 0);
+	if (stats.starting + stats.running + stats.waiting > 0)
+		h->active_us = now_us;
+	if (now_us - h->active_us < ACTIVE_US)
+		h->sample_us = now_us + ACTIVE_SAMPLE_US;
+	else if (!jsl_list_empty(&h->instances))
+		h->sample_us = now_us + IDLE_SAMPLE_US;
+	else
+		h->sample_us = UINT64_MAX;
+}
+
+/* ---- the stop ---- */
+
+/* The node counts a request until its reply has been written. An instance outlasts its
+ * calls while a server runs its shutdown hooks (W13). */
+static void leave_if_drained(struct host *h, uint64_t now_us)
+{
+	struct jsl_node_stats stats;
+
+	jsl_node_stats(h->node, &stats);
+	if ((stats.requests_served > 0 || !jsl_list_empty(&h->instances)) &&
+	    now_us < h->leave_us) {
+		host__wake(h, now_us + LEAVE_POLL_US);
+		return;
+	}
+	h->leave_us = UINT64_MAX;
+	jsl_node_leave(h->node);
+}
+
+void host_leave(struct host *h)
+{
+	uint64_t now_us = jsl_now_us();
+
+	h->leave_us = now_us + h->owner->daemon->conf->queue.drain_ms * 1000;
+	jsl_pool_stop(h->pool, now_us);
+	host__act(h, now_us);
+	leave_if_drained(h, now_us);
+}
+
+/* ---- events ---- */
+
+static void on_timer(evutil_socket_t fd, short what, void *arg)
+{
+	struct host *h = arg;
+	uint64_t now_us = jsl_now_us();
+
+	(void)fd;
+	(void)what;
+	h->timer_us = UINT64_MAX;
+	if (h->survey_us <= now_us)
+		host__survey(h, now_us);
+	if (h->sample_us <= now_us)
+		sample(h, now_us);
+	host__act(h, now_us);
+	if (h->leave_us != UINT64_MAX)
+		leave_if_drained(h, now_us);
+}
+
+void host_members_changed(struct host *h)
+{
+	h->survey_us = jsl_min(h->survey_us, jsl_now_us() + SURVEY_DELAY_US);
+	host__wake(h, h->survey_us);
+}
+
+static void on_change(struct daemon_node *owner)
+{
+	host_members_changed(owner->arg);
+}
+
+static struct jsl_bytes query_of(const struct jsl_blob *request)
+{
+	return (struct jsl_bytes){(const char *)jsl_blob_data(request) + 1,
+				  jsl_blob_len(request) - 1};
+}
+
+void host_take(struct host *h, const struct jsl_node_request *request)
+{
+	struct jsl_blob *reply = NULL;
+
+	switch (jsl_message_kind(request->data)) {
+	case JSL_MESSAGE_CALL: host__call(h, request); return;
+	case JSL_MESSAGE_LOGS:
+		reply = jsl_records_logs(h->records, query_of(request->data));
+		break;
+	case JSL_MESSAGE_COUNTS: reply = host__counts(h, query_of(request->data)); break;
+	default: break;
+	}
+	(void)jsl_node_reply(h->node, request->id, reply);
+	jsl_blob_unref(reply);
+}
+
+/* ---- the object ---- */
+
+/* Instances get half of the descriptors, so that links and the journal never lack one. */
+static uint64_t most_instances(void)
+{
+	struct rlimit limit;
+
+	if (getrlimit(RLIMIT_NOFILE, &limit) < 0)
+		return UINT64_MAX;
+	return jsl_max(limit.rlim_cur / 2 / INSTANCE_DESCRIPTORS, 1);
+}
+
+static void make_cores(struct host *h)
+{
+	uint64_t memory_mb = h->owner->daemon->conf->functions.memory_mb;
+	struct jsl_pool_opts pool = {.cores = machine_cores(),
+				     .waiting_calls = WAITING_CALLS,
+				     .waiting_bytes = WAITING_BYTES,
+				     .ahead = CALLS_AHEAD};
+	struct jsl_records_opts records = {.worker = h->owner->self->id,
+					   .first_seq = jsl_wall_us(),
+					   .tail_bytes = TAIL_BYTES,
+					   .total_bytes = TAILS_BYTES,
+					   .closed = CLOSED_RECORDS};
+
+	h->memory_bytes = memory_mb != 0 ? memory_mb << 20 : machine_memory_bytes("") / 4;
+	h->least_bytes = jsl_max(h->memory_bytes / most_instances(), 1);
+	pool.memory_bytes = h->memory_bytes;
+	evutil_secure_rng_get_bytes(&pool.seed, sizeof(pool.seed));
+	h->pool = jsl_pool_new(&pool);
+	h->records = jsl_records_new(&records);
+}
+
+struct host *host_new(struct daemon_node *owner, struct jsl_catalog *catalog)
+{
+	struct host *h = calloc(1, sizeof(*h));
+
+	if (h == NULL)
+		return NULL;
+	h->owner = owner;
+	h->catalog = catalog;
+	h->timer_us = h->survey_us = h->sample_us = h->leave_us = UINT64_MAX;
+	jsl_map_init(&h->calls, 0);
+	jsl_map_init(&h->versions, 0);
+	jsl_list_init(&h->instances);
+	host__observe(h);
+	make_cores(h);
+	h->timer = evtimer_new(owner->daemon->base, on_timer, h);
+	if (h->pool == NULL || h->records == NULL || h->timer == NULL) {
+		host_free(h);
+		return NULL;
+	}
+	return h;
+}
+
+void host_start(struct host *h, struct jsl_peer *peer)
+{
+	h->peer = peer;
+	h->node = jsl_peer_node(peer);
+	h->runner = jsl_peer_runner(peer);
+	h->owner->arg = h;
+	h->owner->on_change = on_change;
+}
+
+void host_free(struct host *h)
+{
+	if (h == NULL)
+		return;
+	h->owner->on_change = NULL;
+	jsl_catalog_unobserve(&h->observer);
+	host__free_instances(h);
+	jsl_pool_free(h->pool);
+	host__free_calls(h);
+	host__free_versions(h);
+	jsl_records_free(h->records);
+	if (h->timer != NULL)
+		event_free(h->timer);
+	free(h);
+}

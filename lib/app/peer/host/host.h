@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_PEER_HOST_HOST_H
+#define JSL_PEER_HOST_HOST_H
+
+/*
+ * The host keeps the instances of handlers on a peer, and answers the requests of
+ * gateways. It connects the pool (lib/app/functions) to the node, the runner and the
+ * catalog. It needs the leader only for the code of a version (W1), and it works on the
+ * leader too.
+ */
+
+#include <jsl/peer.h>
+#include <jsl/request.h>
+
+#include "app/daemon/daemon.h"
+#include "app/store/client/catalog.h"
+
+struct evbuffer;
+struct host;
+
+/** Returns a host (given), or NULL without memory. @owner and @catalog are borrowed. */
+struct host *host_new(struct daemon_node *owner, struct jsl_catalog *catalog);
+/** Call this with the new peer (borrowed), before the loop runs. */
+void host_start(struct host *h, struct jsl_peer *peer);
+/** Kills the instances. Call it before the peer and the catalog are freed. NULL is fine.
+ */
+void host_free(struct host *h);
+
+/** Take a request. One of an unknown kind gets an empty reply. */
+void host_take(struct host *h, const struct jsl_node_request *request);
+/** The request @id was cancelled. It may be one that the host never got. */
+void host_cancel(struct host *h, uint64_t id);
+
+/** The members or their fitness have changed, and with them this worker's parts (W2). */
+void host_members_changed(struct host *h);
+
+/**
+ * Refuse new calls, and call jsl_node_leave() when the running ones are answered and the
+ * instances have ended, or after drain-ms (W9).
+ */
+void host_leave(struct host *h);
+
+void host_metrics(const struct host *h, struct evbuffer *out);
+
+#endif

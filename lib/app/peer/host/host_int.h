@@ -1,0 +1,125 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_PEER_HOST_HOST_INT_H
+#define JSL_PEER_HOST_HOST_INT_H
+
+/*
+ * The parts of the host. Each event goes to the pool, and host__act() then carries out
+ * the pool's actions. The host has a version while the pool has its code, and an instance
+ * from the pool's START to the runner's on_end.
+ */
+
+#include <jsl/instance.h>
+#include <jsl/request.h>
+
+#include "app/functions/message.h"
+#include "app/functions/pool/pool.h"
+#include "app/functions/records.h"
+#include "app/peer/host/host.h"
+#include "app/peer/machine.h"
+#include "base/map.h"
+
+struct event;
+
+/* Beyond enum jsl_pool_stop: the ends of instances that the pool has not ordered. */
+enum { HOST_END_START_FAILED = JSL_POOL_STOP_END, HOST_ENDS };
+
+struct host_version {
+	struct jsl_map_node node; /* by its number */
+	uint64_t version;	  /* as in NAME@VERSION */
+	struct jsl_record *record;
+	struct jsl_blob *code; /* an encoded spec */
+
+	/* For new instances. */
+	uint64_t owner;
+	uint32_t share, concurrency, start_ms, stack_mb;
+	struct jsl_limits limits;
+
+	/* Why its last instance has failed. The texts may be NULL. */
+	enum jsl_status status;
+	char *message, *detail;
+};
+
+struct host_instance {
+	struct jsl_list link;
+	struct host *host;
+	struct host_version *version;
+	struct jsl_pool_instance *pooled;
+	struct jsl_instance *jvm;
+	uint64_t id, started_us;
+	bool ready;
+	enum jsl_pool_stop
+		stop; /* JSL_POOL_STOP_DRAINED unless the pool has another reason */
+};
+
+struct host {
+	struct daemon_node *owner;
+	struct jsl_peer *peer;
+	struct jsl_node *node;
+	struct jsl_runner *runner;
+	struct jsl_catalog *catalog;
+	struct jsl_catalog_observer observer;
+	struct jsl_pool *pool;
+	struct jsl_records *records;
+	uint64_t memory_bytes;
+	uint64_t least_bytes; /* that an instance counts for */
+
+	struct jsl_map calls; /* by the id of their request */
+	struct jsl_map versions;
+	struct jsl_list instances;
+
+	/* One timer serves the pool and the deadlines below. UINT64_MAX: never. */
+	struct event *timer;
+	uint64_t timer_us;
+	uint64_t survey_us; /* to compare the pool with the catalog and the members */
+	uint64_t
+		sample_us; /* to read the memory of instances and the load of the cores */
+	uint64_t leave_us; /* the end of drain-ms */
+
+	uint64_t active_us; /* the last call or start */
+	struct machine_ticks ticks;
+	uint64_t ticks_us;
+
+	uint64_t starts, ends[HOST_ENDS], answers[JSL_ANSWER_LOST];
+};
+
+/* host.c */
+/** Carry out the actions of the pool, and set the timer. */
+void host__act(struct host *h, uint64_t now_us);
+/** Make the timer fire at @at_us at the latest. */
+void host__wake(struct host *h, uint64_t at_us);
+/** Instances are at work, so their memory may change. */
+void host__note_activity(struct host *h, uint64_t now_us);
+
+/* calls.c */
+void host__call(struct host *h, const struct jsl_node_request *request);
+void host__run(struct host *h, uint64_t now_us, const struct jsl_pool_action *a);
+void host__reject(struct host *h, const struct jsl_pool_action *a);
+/** The on_answer of an instance. */
+void host__answered(void *instance, void *tag, const struct jsl_call_result *result);
+void host__free_calls(struct host *h);
+
+/* instances.c */
+void host__start(struct host *h, uint64_t now_us, const struct jsl_pool_action *a);
+void host__stop(const struct jsl_pool_action *a);
+/** Tell the pool the memory of each instance. */
+void host__measure(struct host *h, uint64_t now_us);
+/** Add a failed call with its trace to the log of the function. */
+void host__log_failure(const struct host_instance *i, const char *request_id,
+		       const struct jsl_call_result *result);
+void host__free_instances(struct host *h);
+
+/* versions.c */
+/** Begin to follow the catalog. */
+void host__observe(struct host *h);
+/** NULL if the code of the version is not here. */
+struct host_version *host__version(const struct host *h, uint64_t number);
+/** Describe the version @number to the pool, if the catalog has it. */
+void host__introduce(struct host *h, uint64_t now_us, uint64_t number);
+/** Describe all versions that the pool has or that have a minimum. */
+void host__survey(struct host *h, uint64_t now_us);
+void host__forget(struct host *h, uint64_t number);
+/** The reply to COUNTS (given), or NULL. */
+struct jsl_blob *host__counts(struct host *h, struct jsl_bytes query);
+void host__free_versions(struct host *h);
+
+#endif

@@ -1,0 +1,254 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The instances of the host: their starts and ends in the runner, and their lines in the
+ * log of their function. The output of a handler never reaches the log of the peer.
+ */
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include <jsl/err.h>
+
+#include "app/peer/host/host_int.h"
+#include "base/clock.h"
+#include "base/util.h"
+
+#define instance_of(it) jsl_container_of(it, struct host_instance, link)
+
+static const char *const stop_texts[JSL_POOL_STOP_END] = {
+	[JSL_POOL_STOP_IDLE] = "it had no call for idle_ms",
+	[JSL_POOL_STOP_EVICTED] =
+		"it was evicted, because the worker's instances had reached "
+		"functions.memory-mb",
+	[JSL_POOL_STOP_DISPLACED] =
+		"it was evicted, because its key had reached its limit of "
+		"instances",
+	[JSL_POOL_STOP_REPLACED] = "the function has changed",
+	[JSL_POOL_STOP_DELETED] = "its version has been deleted",
+	[JSL_POOL_STOP_SURPLUS] = "the function had more than max_instances",
+	[JSL_POOL_STOP_DRAINED] = "it took no more calls",
+	[JSL_POOL_STOP_WORKER] = "the worker is stopping",
+};
+
+/* ---- the log ---- */
+
+static void log_line(const struct host_instance *i, Functions__Stream stream,
+		     const char *request_id, struct jsl_bytes text)
+{
+	struct jsl_record_line line = {.time_us = jsl_wall_us(),
+				       .version = i->version->version,
+				       .instance = i->id,
+				       .stream = stream,
+				       .request_id = request_id,
+				       .text = text};
+
+	jsl_record_log(i->host->records, i->version->record, &line);
+}
+
+static void log_event(const struct host_instance *i, Functions__Stream stream,
+		      const char *request_id, const char *prefix, const char *message,
+		      const char *detail)
+{
+	char text[JSL_RECORDS_TEXT_MAX];
+	size_t len;
+
+	snprintf(text, sizeof(text), "%s%s\n%s", prefix, message != NULL ? message : "",
+		 detail != NULL ? detail : "");
+	for (len = strlen(text); len > 0 && text[len - 1] == '\n';)
+		len--;
+	log_line(i, stream, request_id, (struct jsl_bytes){text, len});
+}
+
+void host__log_failure(const struct host_instance *i, const char *request_id,
+		       const struct jsl_call_result *result)
+{
+	log_event(i, FUNCTIONS__STREAM__FAILED, request_id, "", result->message,
+		  result->detail);
+}
+
+static void on_log(void *arg, enum jsl_instance_stream stream, const char *request_id,
+		   struct jsl_bytes line)
+{
+	log_line(arg,
+		 stream == JSL_INSTANCE_STDOUT ? FUNCTIONS__STREAM__STDOUT
+					       : FUNCTIONS__STREAM__STDERR,
+		 request_id, line);
+}
+
+/* ---- memory ---- */
+
+static void measure(const struct host_instance *i, uint64_t now_us)
+{
+	uint64_t bytes = jsl_instance_memory(i->jvm);
+
+	if (bytes != 0)
+		jsl_pool_measured(i->host->pool, now_us, i->pooled,
+				  jsl_max(bytes, i->host->least_bytes));
+}
+
+void host__measure(struct host *h, uint64_t now_us)
+{
+	jsl_list_foreach (it, &h->instances)
+		measure(instance_of(it), now_us);
+}
+
+/* ---- ends ---- */
+
+static void remember_failure(struct host_version *v, const struct jsl_result *why)
+{
+	free(v->message);
+	free(v->detail);
+	v->status = why->status;
+	v->message = why->message != NULL ? strdup(why->message) : NULL;
+	v->detail =
+		why->detail != NULL ? strndup(why->detail, JSL_RECORDS_TEXT_MAX) : NULL;
+}
+
+static bool is_fault_of_worker(enum jsl_status status)
+{
+	return status == JSL_STATUS_INTERNAL || status == JSL_STATUS_NO_SANDBOX ||
+	       status == JSL_STATUS_CANCELLED;
+}
+
+static void end(const struct host_instance *i, uint64_t now_us,
+		const struct jsl_result *why)
+{
+	Functions__Count *count = jsl_record_count(i->version->record);
+	struct host *h = i->host;
+
+	if (why->status != JSL_STATUS_OK)
+		remember_failure(i->version, why);
+	if (why->status == JSL_STATUS_OK) {
+		h->ends[i->stop]++;
+		count->evictions += i->stop == JSL_POOL_STOP_EVICTED ||
+				    i->stop == JSL_POOL_STOP_DISPLACED;
+		log_event(i, FUNCTIONS__STREAM__END, NULL,
+			  "the instance has ended: ", stop_texts[i->stop], NULL);
+	} else if (i->ready) {
+		h->ends[JSL_POOL_STOP_DRAINED]++;
+		log_event(i, FUNCTIONS__STREAM__END, NULL,
+			  "the instance has failed: ", why->message, why->detail);
+	} else {
+		h->ends[HOST_END_START_FAILED]++;
+		count->failed_starts++;
+		log_event(i, FUNCTIONS__STREAM__END, NULL,
+			  "the instance did not start: ", why->message, why->detail);
+	}
+	jsl_pool_ended(h->pool, now_us, i->pooled, is_fault_of_worker(why->status));
+}
+
+static void free_instance(struct host_instance *i)
+{
+	jsl_list_remove(&i->link);
+	jsl_instance_free(i->jvm);
+	free(i);
+}
+
+static void on_end(void *arg, const struct jsl_result *why)
+{
+	struct host_instance *i = arg;
+	struct host *h = i->host;
+	uint64_t now_us = jsl_now_us();
+
+	end(i, now_us, why);
+	free_instance(i);
+	host__act(h, now_us);
+}
+
+static void on_draining(void *arg)
+{
+	const struct host_instance *i = arg;
+	uint64_t now_us = jsl_now_us();
+
+	jsl_pool_draining(i->host->pool, now_us, i->pooled);
+	host__act(i->host, now_us);
+}
+
+void host__stop(const struct jsl_pool_action *a)
+{
+	struct host_instance *i = jsl_pool_arg(a->instance);
+
+	i->stop = a->stop;
+	jsl_instance_stop(i->jvm);
+}
+
+void host__free_instances(struct host *h)
+{
+	jsl_list_foreach_safe (it, &h->instances)
+		free_instance(instance_of(it));
+}
+
+/* ---- starts ---- */
+
+static void on_ready(void *arg)
+{
+	struct host_instance *i = arg;
+	uint64_t now_us = jsl_now_us();
+	char text[32];
+
+	i->ready = true;
+	snprintf(text, sizeof(text), "%" PRIu64 " ms", (now_us - i->started_us) / 1000);
+	log_event(i, FUNCTIONS__STREAM__START, NULL, "the instance has started in ", text,
+		  NULL);
+	jsl_pool_ready(i->host->pool, now_us, i->pooled);
+	measure(i, now_us);
+	host__act(i->host, now_us);
+}
+
+static int launch(struct host_instance *i)
+{
+	const struct host_version *v = i->version;
+	struct jsl_instance_opts opts = JSL_INSTANCE_OPTS_INIT;
+	struct jsl_spec *spec;
+	int r = jsl_spec_decode(&spec, jsl_blob_data(v->code), jsl_blob_len(v->code));
+
+	if (r < 0)
+		return r;
+	spec->limits = v->limits;
+	spec->stack_mb = v->stack_mb;
+	opts.spec = spec;
+	opts.concurrency = v->concurrency;
+	opts.start_ms = v->start_ms;
+	opts.owner = v->owner;
+	opts.share = v->share;
+	opts.arg = i;
+	opts.on_ready = on_ready;
+	opts.on_answer = host__answered;
+	opts.on_draining = on_draining;
+	opts.on_log = on_log;
+	opts.on_end = on_end;
+	r = jsl_instance_new(&i->jvm, i->host->runner, &opts);
+	jsl_spec_free(spec);
+	return r;
+}
+
+void host__start(struct host *h, uint64_t now_us, const struct jsl_pool_action *a)
+{
+	struct host_instance *i = malloc(sizeof(*i));
+	int r;
+
+	if (i == NULL) {
+		jsl_pool_ended(h->pool, now_us, a->instance, true);
+		return;
+	}
+	*i = (struct host_instance){.host = h,
+				    .version = host__version(h, a->number),
+				    .pooled = a->instance,
+				    .id = ++h->starts,
+				    .started_us = now_us,
+				    .stop = JSL_POOL_STOP_DRAINED};
+	jsl_list_push_back(&h->instances, &i->link);
+	jsl_pool_set_arg(a->instance, i);
+	jsl_record_count(i->version->record)->starts++;
+	host__note_activity(h, now_us);
+	r = launch(i);
+	if (r < 0) {
+		struct jsl_result why = {.status = JSL_STATUS_INTERNAL,
+					 .message = jsl_strerror(r)};
+
+		end(i, now_us, &why);
+		free_instance(i);
+	}
+}

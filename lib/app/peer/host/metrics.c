@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* The metrics of the host. They name no function, so their labels are bounded. */
+
+#include "app/daemon/metrics.h"
+#include "app/peer/host/host_int.h"
+#include "base/util.h"
+
+static void put_counters(const struct host *h, struct evbuffer *out)
+{
+	static const char *const ends[HOST_ENDS] = {
+		[JSL_POOL_STOP_IDLE] = "idle",
+		[JSL_POOL_STOP_EVICTED] = "evicted",
+		[JSL_POOL_STOP_DISPLACED] = "key_limit",
+		[JSL_POOL_STOP_REPLACED] = "replaced",
+		[JSL_POOL_STOP_DELETED] = "deleted",
+		[JSL_POOL_STOP_SURPLUS] = "surplus",
+		[JSL_POOL_STOP_DRAINED] = "failed",
+		[JSL_POOL_STOP_WORKER] = "stopping",
+		[HOST_END_START_FAILED] = "start_failed",
+	};
+	static const char *const answers[JSL_ANSWER_LOST] = {
+		[JSL_ANSWER_ANSWERED] = "answered", [JSL_ANSWER_FAILED] = "failed",
+		[JSL_ANSWER_TIMEOUT] = "timeout",   [JSL_ANSWER_FULL] = "full",
+		[JSL_ANSWER_REFUSED] = "refused",   [JSL_ANSWER_GONE] = "gone",
+	};
+
+	jsl_metrics_counter(out, "instance_starts_total", "Starts of instances",
+			    h->starts);
+	jsl_metrics_counters(out, "instance_ends_total", "Ended instances, by reason",
+			     "reason", ends, h->ends, JSL_COUNT(ends));
+	jsl_metrics_counters(out, "instance_calls_total",
+			     "Calls of handlers at this worker, by outcome", "outcome",
+			     answers, h->answers, JSL_COUNT(answers));
+}
+
+void host_metrics(const struct host *h, struct evbuffer *out)
+{
+	static const char *const states[] = {[0] = "starting", "busy", "idle", "ending"};
+	struct jsl_pool_stats s = jsl_pool_stats(h->pool, 0);
+	const uint64_t instances[] = {s.starting, s.busy, s.idle, s.ending};
+
+	jsl_metrics_gauges(out, "instances", "Instances of handlers, by state", "state",
+			   states, instances, JSL_COUNT(states));
+	jsl_metrics_gauge(out, "instance_calls_running", "Calls that instances have",
+			  s.running);
+	jsl_metrics_gauge(out, "instance_calls_waiting",
+			  "Calls that wait for an instance", s.waiting);
+	jsl_metrics_gauge(out, "instance_memory_bytes",
+			  "Memory that instances use, or reserve for their start",
+			  s.memory_bytes);
+	jsl_metrics_gauge(out, "instance_memory_limit_bytes",
+			  "Memory that all instances may use", h->memory_bytes);
+	jsl_metrics_gauge(out, "instance_log_bytes", "Memory of the logs of functions",
+			  jsl_records_bytes(h->records));
+	put_counters(h, out);
+}

@@ -1,0 +1,273 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The versions of the host: their settings from the catalog and the members (W2), and
+ * the code that the leader has sent (W1). The callbacks of the catalog come from inside
+ * the store, so they leave the actions of the pool to the timer.
+ */
+
+#include <errno.h>
+#include <stdlib.h>
+
+#include "app/functions/placement.h"
+#include "app/peer/host/host_int.h"
+#include "app/store/model/limits.h"
+#include "base/clock.h"
+#include "base/util.h"
+
+#define RETRY_US UINT64_C(1000000) /* after a lack of memory */
+
+#define version_of(it) jsl_container_of(it, struct host_version, node)
+
+/* The members at one moment. */
+struct view {
+	struct jsl_node_info *infos;
+	uint64_t *workers; /* room for the ids of those that can host a version */
+	size_t n;
+};
+
+static int view_init(struct view *view, const struct host *h)
+{
+	view->n = jsl_node_infos(h->node, NULL, 0);
+	view->infos = calloc(view->n + 1, sizeof(*view->infos));
+	view->workers = calloc(view->n + 1, sizeof(*view->workers));
+	if (view->infos == NULL || view->workers == NULL)
+		return -ENOMEM;
+	(void)jsl_node_infos(h->node, view->infos, view->n);
+	return 0;
+}
+
+static void view_deinit(struct view *view)
+{
+	free(view->infos);
+	free(view->workers);
+}
+
+static uint32_t own_part(const struct host *h, const struct view *view,
+			 const Store__Endpoint *e, uint32_t total)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < view->n; i++) {
+		if (jsl_placement_can_host(&view->infos[i], e->jdk) &&
+		    jsl_placement_has_features(view->infos[i].features, e->needs))
+			view->workers[n++] = view->infos[i].id;
+	}
+	return jsl_placement_part_of(total, e->number, h->owner->self->id, view->workers,
+				     n);
+}
+
+static struct jsl_pool_settings settings_of(const struct host *h, const struct view *view,
+					    const Store__Endpoint *e)
+{
+	uint64_t memory_mb = h->owner->daemon->conf->runner.limits.memory_mb;
+
+	if (e->limits->memory_mb != 0)
+		memory_mb = jsl_min(memory_mb, e->limits->memory_mb);
+	return (struct jsl_pool_settings){
+		.number = e->number,
+		.revision = e->revision,
+		.owner = e->owner,
+		.owner_instances = e->owner_instances,
+		.owner_share = e->owner_share,
+		.concurrency = (uint32_t)jsl_max(e->concurrency, 1),
+		.min_instances = own_part(h, view, e, e->min_instances),
+		.max_instances = own_part(h, view, e, e->max_instances),
+		.idle_ms = e->idle_ms,
+		.memory_bytes = jsl_max(memory_mb << 20, h->least_bytes),
+		.current = jsl_store_is_current(e),
+	};
+}
+
+/* ---- the host's copies ---- */
+
+struct host_version *host__version(const struct host *h, uint64_t number)
+{
+	struct jsl_map_node *node = jsl_map_get(&h->versions, jsl_key_u64(number));
+
+	return node != NULL ? version_of(node) : NULL;
+}
+
+static void take_settings(struct host_version *v, const Store__Endpoint *e)
+{
+	v->version = e->version;
+	v->owner = e->owner;
+	v->share = e->owner_share;
+	v->concurrency = e->concurrency;
+	v->start_ms = e->start_ms;
+	v->stack_mb = e->limits->stack_mb;
+	v->limits = jsl_limits_for_runner(e->limits);
+}
+
+static int keep_code(struct host *h, const Store__Endpoint *e, struct jsl_blob *code)
+{
+	struct host_version *v = host__version(h, e->number);
+	struct jsl_record *record = jsl_record_open(h->records, e->name, e->owner);
+
+	if (record == NULL)
+		return -ENOMEM;
+	if (v == NULL) {
+		v = calloc(1, sizeof(*v));
+		if (v == NULL ||
+		    jsl_map_put(&h->versions, jsl_key_u64(e->number), &v->node) < 0) {
+			jsl_record_close(h->records, record);
+			free(v);
+			return -ENOMEM;
+		}
+	}
+	jsl_record_close(h->records, v->record);
+	v->record = record;
+	jsl_blob_unref(v->code);
+	v->code = jsl_blob_ref(code);
+	take_settings(v, e);
+	return 0;
+}
+
+static void free_version(struct host *h, struct host_version *v)
+{
+	jsl_map_remove(&h->versions, &v->node);
+	jsl_record_close(h->records, v->record);
+	jsl_blob_unref(v->code);
+	free(v->message);
+	free(v->detail);
+	free(v);
+}
+
+void host__forget(struct host *h, uint64_t number)
+{
+	struct host_version *v = host__version(h, number);
+
+	if (v != NULL)
+		free_version(h, v);
+}
+
+void host__free_versions(struct host *h)
+{
+	for (struct jsl_map_node *it; (it = jsl_map_next(&h->versions, NULL)) != NULL;)
+		free_version(h, version_of(it));
+	jsl_map_deinit(&h->versions);
+}
+
+struct jsl_blob *host__counts(struct host *h, struct jsl_bytes query)
+{
+	jsl_records_clear_gauges(h->records);
+	jsl_map_foreach (it, &h->versions) {
+		Functions__Count *count = jsl_record_count(version_of(it)->record);
+		struct jsl_pool_stats s = jsl_pool_stats(h->pool, it->key.lo);
+
+		count->instances += s.starting + s.busy + s.idle + s.ending;
+		count->starting += s.starting;
+		count->running += s.running;
+		count->waiting += s.waiting;
+		count->memory_bytes += s.memory_bytes;
+	}
+	return jsl_records_counts(h->records, query);
+}
+
+/* ---- from the catalog to the pool ---- */
+
+static bool is_handler(const Store__Endpoint *e)
+{
+	return e != NULL && e->kind == STORE__ENDPOINT__KIND__HANDLER;
+}
+
+static bool concerns_pool(const struct host *h, const Store__Endpoint *e)
+{
+	return is_handler(e) &&
+	       (e->min_instances > 0 || jsl_pool_has(h->pool, e->number));
+}
+
+static int describe(struct host *h, uint64_t now_us, const struct view *view,
+		    const Store__Endpoint *e)
+{
+	struct jsl_pool_settings settings = settings_of(h, view, e);
+	struct host_version *v = host__version(h, e->number);
+
+	if (v != NULL)
+		take_settings(v, e);
+	return jsl_pool_describe(h->pool, now_us, &settings);
+}
+
+void host__introduce(struct host *h, uint64_t now_us, uint64_t number)
+{
+	const Store__Endpoint *e = jsl_catalog_get(h->catalog, number);
+	struct view view;
+
+	if (!is_handler(e))
+		return;
+	if (view_init(&view, h) < 0 || describe(h, now_us, &view, e) < 0)
+		h->survey_us = jsl_min(h->survey_us, now_us + RETRY_US);
+	view_deinit(&view);
+}
+
+void host__survey(struct host *h, uint64_t now_us)
+{
+	const Store__Endpoint *e = jsl_catalog_next(h->catalog, 0);
+	struct view view;
+	int r = view_init(&view, h);
+	bool has_handlers = false;
+
+	for (; e != NULL && r == 0; e = jsl_catalog_next(h->catalog, e->number)) {
+		has_handlers |= is_handler(e);
+		if (concerns_pool(h, e))
+			r = describe(h, now_us, &view, e);
+	}
+	view_deinit(&view);
+	jsl_peer_keep_warm(h->peer, has_handlers);
+	h->survey_us = r < 0 ? now_us + RETRY_US : UINT64_MAX;
+}
+
+static void on_change(void *arg, uint64_t number)
+{
+	struct host *h = arg;
+	const Store__Endpoint *e = jsl_catalog_get(h->catalog, number);
+	uint64_t now_us = jsl_now_us();
+
+	/* A leader gets no jobs, but first calls: it needs warm JVMs while handlers
+	 * exist. */
+	if (is_handler(e))
+		jsl_peer_keep_warm(h->peer, true);
+	else if (e == NULL)
+		h->survey_us = jsl_min(h->survey_us, now_us + RETRY_US);
+	if (!is_handler(e))
+		jsl_pool_remove(h->pool, now_us, number);
+	else if (concerns_pool(h, e))
+		host__introduce(h, now_us, number);
+	host__wake(h, now_us);
+}
+
+static int load(struct host *h, uint64_t now_us, const Store__Endpoint *e,
+		struct jsl_blob *code)
+{
+	struct view view;
+	int r = view_init(&view, h);
+
+	if (r == 0)
+		r = keep_code(h, e, code);
+	if (r == 0) {
+		struct jsl_pool_settings settings = settings_of(h, &view, e);
+
+		r = jsl_pool_loaded(h->pool, now_us, &settings);
+	}
+	view_deinit(&view);
+	return r;
+}
+
+static void on_code(void *arg, uint64_t number, const Store__Endpoint *e,
+		    struct jsl_blob *code)
+{
+	struct host *h = arg;
+	uint64_t now_us = jsl_now_us();
+
+	if (e == NULL)
+		jsl_pool_remove(h->pool, now_us, number);
+	else if (jsl_pool_has(h->pool, number) && load(h, now_us, e, code) < 0)
+		jsl_pool_fetch_failed(h->pool, now_us, number);
+	host__wake(h, now_us);
+}
+
+void host__observe(struct host *h)
+{
+	h->observer = (struct jsl_catalog_observer){
+		.on_change = on_change, .on_code = on_code, .arg = h};
+	jsl_catalog_observe(h->catalog, &h->observer);
+}

@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* The RPCs that set and delete aliases (S29); see serve.h. */
+
+#include "app/store/api/serve.h"
+#include "app/store/leader/store_int.h"
+#include "app/store/state/aliases.h"
+
+/* Only a new alias needs room, so an owner with a full room can still move one. */
+static void change(struct jsl_store *s, struct jsl_store_waiter *w,
+		   Store__Command__Kind kind)
+{
+	const Store__RpcRequest *rpc = w->rpc;
+	bool is_new = jsl_aliases_version(&s->state, rpc->name, rpc->alias) == NULL;
+	Store__Alias alias = STORE__ALIAS__INIT;
+	Store__Command c = STORE__COMMAND__INIT;
+	struct jsl_state_effect effect;
+
+	alias.name = rpc->alias;
+	alias.version = rpc->version;
+	alias.id = rpc->id;
+	c.kind = kind;
+	c.name = rpc->name;
+	c.owner = w->owner;
+	c.alias = &alias;
+	if (jsl_aliases_is_settled(&s->state, &c, &effect))
+		jsl_store__reply_effect(s, w, &effect);
+	else if (jsl_store__has_format_0_3(s, w))
+		jsl_store__append_for(s, w, &c, is_new ? JSL_STATE_ALIAS_COST : 0);
+}
+
+void jsl_store__serve_put_alias(struct jsl_store *s, struct jsl_store_waiter *w)
+{
+	if (jsl_store__find_version(s, w, w->rpc->name, w->rpc->version, NULL) != NULL)
+		change(s, w, STORE__COMMAND__KIND__PUT_ALIAS);
+}
+
+/* The first copy of a repeated RPC may have deleted the alias already. */
+void jsl_store__serve_delete_alias(struct jsl_store *s, struct jsl_store_waiter *w)
+{
+	if (w->rpc->repeated ||
+	    jsl_store__find_version(s, w, w->rpc->name, 0, w->rpc->alias) != NULL)
+		change(s, w, STORE__COMMAND__KIND__DELETE_ALIAS);
+}

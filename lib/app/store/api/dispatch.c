@@ -1,0 +1,247 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Checks each RPC and its API key, and calls its serve function; see serve.h. */
+
+#include <string.h>
+
+#include "app/store/api/serve.h"
+#include "app/store/leader/store_int.h"
+#include "app/store/state/aliases.h"
+
+/* The fields that a kind of RPC needs. */
+enum {
+	ID = 1,
+	NEW_ID = 2,
+	NAME = 4,
+	CEILING = 8,
+	CURSOR = 16,
+	KEY = 32,
+	DIGITS = 64,
+	STORED_FILE = 128,
+	ALIAS = 256,
+	NUMBER = 512
+};
+
+/* Who may send a kind of RPC. The administrators may send all. */
+enum callers {
+	ADMINS,
+	DEPLOYERS, /* API keys without submit_only (S38) */
+	ALL_KEYS
+};
+
+static const struct kind {
+	void (*serve)(struct jsl_store *s, struct jsl_store_waiter *w);
+	unsigned needs;
+	enum callers callers;
+} kinds[] = {
+	[JSL_STORE_RPC(SUBMIT)] = {jsl_store__serve_new, NEW_ID | CEILING, ALL_KEYS},
+	[JSL_STORE_RPC(CALL)] = {jsl_store__serve_new, NEW_ID | CEILING, ALL_KEYS},
+	[JSL_STORE_RPC(FIND_HANDLER)] = {jsl_store__serve_new, NEW_ID | CEILING,
+					 DEPLOYERS},
+	[JSL_STORE_RPC(TRY_HANDLER)] = {jsl_store__serve_new, NEW_ID | CEILING,
+					DEPLOYERS},
+	[JSL_STORE_RPC(JOB)] = {jsl_store__serve_job, ID, ALL_KEYS},
+	[JSL_STORE_RPC(REQUEST)] = {jsl_store__serve_job, ID, ALL_KEYS},
+	[JSL_STORE_RPC(CANCEL)] = {jsl_store__serve_job, ID, ALL_KEYS},
+	[JSL_STORE_RPC(DELETE)] = {jsl_store__serve_job, ID, ALL_KEYS},
+	[JSL_STORE_RPC(WATCH)] = {jsl_store__serve_job, ID | CURSOR, ALL_KEYS},
+	[JSL_STORE_RPC(WATCH_CALL)] = {jsl_store__serve_call, ID | CURSOR, ALL_KEYS},
+	[JSL_STORE_RPC(LIST)] = {jsl_store__serve_list, 0, ALL_KEYS},
+	[JSL_STORE_RPC(LIST_OF_KEY)] = {jsl_store__serve_list, 0, ALL_KEYS},
+	[JSL_STORE_RPC(CANCEL_MANY)] = {jsl_store__serve_cancel_many, 0, ALL_KEYS},
+	[JSL_STORE_RPC(FIND)] = {jsl_store__serve_find, ID | DIGITS, ALL_KEYS},
+	[JSL_STORE_RPC(PUT_FUNCTION)] = {jsl_store__serve_put_function, ID | NAME,
+					 DEPLOYERS},
+	[JSL_STORE_RPC(DEPLOY)] = {jsl_store__serve_put_function, ID | NAME, DEPLOYERS},
+	[JSL_STORE_RPC(FUNCTIONS)] = {jsl_store__serve_functions, 0, ALL_KEYS},
+	[JSL_STORE_RPC(DELETE_FUNCTION)] = {jsl_store__serve_delete_function, NAME,
+					    DEPLOYERS},
+	[JSL_STORE_RPC(PUT_ALIAS)] = {jsl_store__serve_put_alias,
+				      ID | NAME | ALIAS | NUMBER, DEPLOYERS},
+	[JSL_STORE_RPC(DELETE_ALIAS)] = {jsl_store__serve_delete_alias, NAME | ALIAS,
+					 DEPLOYERS},
+	[JSL_STORE_RPC(ROWS)] = {jsl_store__serve_rows, NAME, ALL_KEYS},
+	[JSL_STORE_RPC(ABOUT)] = {jsl_store__serve_catalog, 0, ALL_KEYS},
+	[JSL_STORE_RPC(PUT_KEY)] = {jsl_store__serve_catalog, KEY, ADMINS},
+	[JSL_STORE_RPC(PUT_KEY_WITH_ROOM)] = {jsl_store__serve_catalog, KEY, ADMINS},
+	[JSL_STORE_RPC(PUT_KEY_WITH_HOSTING)] = {jsl_store__serve_catalog, KEY, ADMINS},
+	[JSL_STORE_RPC(NEW_SECRET)] = {jsl_store__serve_catalog, KEY, ADMINS},
+	[JSL_STORE_RPC(KEYS)] = {jsl_store__serve_catalog, 0, ADMINS},
+	[JSL_STORE_RPC(DELETE_KEY)] = {jsl_store__serve_catalog, NAME, ADMINS},
+	[JSL_STORE_RPC(ADD_FILE)] = {jsl_store__serve_add_file, STORED_FILE, ALL_KEYS},
+	[JSL_STORE_RPC(FILE_INFO)] = {jsl_store__serve_file_info, STORED_FILE, ALL_KEYS},
+	[JSL_STORE_RPC(BACKUP)] = {jsl_store__serve_backup, 0,
+				   JSL_RULE(S18_ADMIN) ? ADMINS : ALL_KEYS},
+	[JSL_STORE_RPC(KEEP_FILES)] = {jsl_store__serve_keep_files, 0, ADMINS},
+};
+
+static bool is_valid_key(const Store__ApiKey *key)
+{
+	return key != NULL && key->hash.len == JSL_STORE_HASH_LEN && key->share > 0 &&
+	       key->share <= JSL_STORE_SHARE_MAX && !key->has_missed_seq &&
+	       !key->has_secret_number && !key->has_revision &&
+	       store__api_key__get_packed_size(key) <= JSL_STATE_KEY_COST / 2;
+}
+
+/* NULL if @rpc is malformed. It must not become a command, which would stop every
+ * voter. */
+static const struct kind *kind_of(const Store__RpcRequest *rpc)
+{
+	bool has_id = rpc->id.len == JSL_STORE_ID_LEN;
+	unsigned has = 0;
+
+	if ((size_t)rpc->kind >= JSL_COUNT(kinds) || kinds[rpc->kind].serve == NULL ||
+	    rpc->request.len > JSL_STORE_REQUEST_MAX ||
+	    rpc->idempotency.len > JSL_STORE_HASH_LEN ||
+	    rpc->default_retries > JSL_STORE_RETRIES_MAX ||
+	    (rpc->name != NULL && strlen(rpc->name) > JSL_STORE_TEXT_MAX))
+		return NULL;
+	has |= has_id ? ID : 0;
+	has |= has_id && jsl_store_is_job_id(rpc->id.data) ? NEW_ID : 0;
+	has |= rpc->name != NULL ? NAME : 0;
+	has |= rpc->alias != NULL && jsl_alias_is_name(rpc->alias) ? ALIAS : 0;
+	has |= rpc->version != 0 ? NUMBER : 0;
+	has |= rpc->ceiling != NULL ? CEILING : 0;
+	has |= rpc->cursor != NULL ? CURSOR : 0;
+	has |= rpc->digits >= JSL_STORE_PREFIX_MIN && rpc->digits <= 2 * JSL_STORE_ID_LEN
+		       ? DIGITS
+		       : 0;
+	has |= rpc->file != NULL && rpc->file->sha256.len == JSL_FILES_HASH_LEN
+		       ? STORED_FILE
+		       : 0;
+	has |= is_valid_key(rpc->key) ? KEY : 0;
+	return (kinds[rpc->kind].needs & ~has) == 0 ? &kinds[rpc->kind] : NULL;
+}
+
+/* The owner that has sent @rpc; NULL if its secret is unknown or revoked. A call without
+ * a key counts for the owner of its function, whose access is checked with the request.
+ */
+static struct jsl_state_owner *find_caller(const struct jsl_store *s,
+					   const Store__RpcRequest *rpc)
+{
+	const struct jsl_state_version *v = NULL;
+
+	if (!rpc->has_api_key_hash)
+		return jsl_order_get(&s->state.owners, JSL_STATE_ADMIN);
+	if (!jsl_store_is_keyless(rpc))
+		return jsl_state_key_hashed(&s->state, rpc->api_key_hash);
+	if (rpc->kind == JSL_STORE_RPC(CALL) && rpc->name != NULL)
+		v = jsl_state_function(&s->state, rpc->name, 0);
+	return v != NULL && !jsl_state_is_revoked(v->owner) ? v->owner : NULL;
+}
+
+/* A running call without a key outlasts the deletion of its function, like any other. */
+static struct jsl_state_owner *find_caller_again(const struct jsl_store *s,
+						 const struct jsl_store_waiter *w)
+{
+	if (w->call != NULL && jsl_store_is_keyless(w->rpc) &&
+	    jsl_state_may_act(&s->state, w->owner))
+		return jsl_order_get(&s->state.owners, w->owner);
+	return find_caller(s, w->rpc);
+}
+
+static void serve(struct jsl_store *s, struct jsl_store_waiter *w)
+{
+	const struct kind *kind = kind_of(w->rpc);
+
+	w->caller = find_caller_again(s, w);
+	if (kind == NULL)
+		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
+				  "the leader does not know this request; it may run an "
+				  "older release");
+	/* The key may have been deleted, and a new key may have its secret. */
+	else if (w->caller == NULL || w->caller->key->number != w->owner)
+		jsl_store__refuse(s, w, STORE__CODE__NO_KEY,
+				  "the key is unknown or deleted");
+	else if (kind->callers == ADMINS && w->rpc->has_api_key_hash)
+		jsl_store__refuse(s, w, STORE__CODE__FORBIDDEN,
+				  "only administrators may do this");
+	else if (w->held != NULL)
+		jsl_store__serve_held(s, w);
+	else if (kind->callers == DEPLOYERS && w->caller->key->submit_only &&
+		 JSL_RULE(S38))
+		jsl_store__refuse_change(s, w);
+	else if (jsl_store__check_format(s, w, &w->rpc->base))
+		kind->serve(s, w);
+	w->caller = NULL;
+}
+
+/* A call that has not started is charged again when it is repeated (S14). */
+static void refund(const struct jsl_store_task *call)
+{
+	if (call->waiting && call->account->this_minute > 0)
+		call->account->this_minute--;
+}
+
+/* If the gateway @will_repeat the RPC, the run of its call goes on as an orphan. */
+static void drop(struct jsl_store *s, struct jsl_store_waiter *w, bool will_repeat)
+{
+	jsl_list_remove(&w->place);
+	jsl_list_remove(&w->list);
+	jsl_map_remove(&s->session.rpcs.by_number, &w->by_number);
+	if (w->call != NULL) {
+		if (will_repeat && JSL_RULE(S14_REFUND))
+			refund(w->call);
+		jsl_store__drop_task(s, w->call, !will_repeat);
+	}
+	jsl_store__drop_backup(s, w, will_repeat);
+	jsl_registrar_close(&w->question);
+	jsl_store__stop_awaiting(s, w);
+	free(w->cancels);
+	jsl_store_release(w->held);
+	jsl_store_release(w->rpc);
+	free(w);
+}
+
+void jsl_store__drop_waiters(struct jsl_store *s, struct jsl_store_node *of)
+{
+	jsl_list_foreach_safe (it, &of->waiters)
+		drop(s, jsl_container_of(it, struct jsl_store_waiter, list), true);
+}
+
+void jsl_store__serve_woken(struct jsl_store *s)
+{
+	struct jsl_list *woken = &s->session.rpcs.woken, *it;
+
+	while (s->error == 0 && (it = jsl_list_pop_front(woken)) != NULL) {
+		struct jsl_store_waiter *w =
+			jsl_container_of(it, struct jsl_store_waiter, place);
+
+		if (w->replied) {
+			/* A call stays until FORGET, in case its reply is lost (Q3). */
+			if (w->call == NULL || !JSL_RULE(S6_CALL))
+				drop(s, w, false);
+		} else if (w->from->unacked_bytes > JSL_STORE_WINDOW && JSL_RULE(S12)) {
+			bool last = w->owner == w->from->filled_by && JSL_RULE(S22_TURNS);
+
+			jsl_store__park(w, last ? &w->from->held_last : &w->from->held);
+		} else {
+			serve(s, w);
+		}
+	}
+}
+
+void jsl_store__take_rpc(struct jsl_store *s, struct jsl_store_node *from,
+			 Store__RpcRequest *rpc)
+{
+	struct jsl_store_rpcs *rpcs = &s->session.rpcs;
+	const struct jsl_state_owner *caller = find_caller(s, rpc);
+	bool forget = rpc->kind == JSL_STORE_RPC(FORGET);
+	struct jsl_key key = {from->node.id, rpc->number};
+	struct jsl_store_waiter *w = jsl_store__waiter(s, key);
+
+	if (w != NULL)
+		drop(s, w, !forget);
+	w = forget ? NULL : jsl_store__alloc(s, 1, sizeof(*w));
+	if (w == NULL ||
+	    !jsl_store__ok(s, jsl_map_put(&rpcs->by_number, key, &w->by_number))) {
+		jsl_store_release(rpc);
+		free(w);
+		return;
+	}
+	w->rpc = rpc;
+	w->from = from;
+	w->owner = caller != NULL ? caller->key->number : JSL_STORE_NOBODY;
+	w->read_number = rpcs->next_read_number++;
+	jsl_list_push_back(&from->waiters, &w->list);
+	jsl_list_push_back(&rpcs->woken, &w->place);
+}

@@ -1,0 +1,681 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* The RPCs about functions, and who may use a function (S4, S24, S25); see serve.h. */
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "app/store/api/serve.h"
+#include "app/store/leader/grants.h"
+#include "app/store/leader/named_files.h"
+#include "app/store/leader/store_int.h"
+#include "app/store/model/features.h"
+#include "app/store/model/references.h"
+#include "app/store/model/settings.h"
+#include "app/store/state/aliases.h"
+#include "app/store/state/assignment.h"
+#include "app/store/state/endpoint.h"
+#include "app/store/state/ownership.h"
+#include "app/store/state/schedule.h"
+
+/* Refuses @w if there is no such function. */
+static const struct jsl_state_version *find_function(struct jsl_store *s,
+						     struct jsl_store_waiter *w,
+						     const char *name, uint64_t version)
+{
+	const struct jsl_state_version *v = jsl_state_function(&s->state, name, version);
+
+	if (v == NULL && version == 0)
+		jsl_store__refuse(s, w, STORE__CODE__NOT_FOUND, "there is no function %s",
+				  name);
+	else if (v == NULL)
+		jsl_store__refuse(s, w, STORE__CODE__NOT_FOUND,
+				  "there is no function %s@%" PRIu64, name, version);
+	return v;
+}
+
+const struct jsl_state_version *
+jsl_store__find_version(struct jsl_store *s, struct jsl_store_waiter *w, const char *name,
+			uint64_t version, const char *alias)
+{
+	const struct jsl_state_version *v;
+
+	if (alias == NULL)
+		return find_function(s, w, name, version);
+	v = jsl_aliases_version(&s->state, name, alias);
+	if (v == NULL && find_function(s, w, name, 0) != NULL)
+		jsl_store__refuse(s, w, STORE__CODE__NOT_FOUND,
+				  "the function %s has no alias %s", name, alias);
+	return v;
+}
+
+/* ---- using a function ---- */
+
+bool jsl_store__gets_answer_only(const struct jsl_store *s,
+				 const struct jsl_store_waiter *w,
+				 const struct jsl_state_version *v)
+{
+	return jsl_store_is_keyless(w->rpc) ||
+	       (!jsl_state_may_read(w->caller, v->owner) &&
+		jsl_endpoint_is_private(&s->state, v) &&
+		!jsl_assignment_is(&s->state, v));
+}
+
+/* True if @owner has `hosting`, which @field needs. Otherwise refuses @w. */
+static bool has_hosting(struct jsl_store *s, struct jsl_store_waiter *w,
+			const struct jsl_state_owner *owner, const char *field)
+{
+	if (jsl_state_is_revoked(owner))
+		jsl_store__refuse_orphan(s, w, owner);
+	else if (!jsl_endpoint_has_hosting(owner))
+		jsl_store__refuse(s, w, STORE__CODE__FORBIDDEN,
+				  "%s needs the field hosting of the key %s, which an "
+				  "administrator can set",
+				  field, owner->key->name);
+	return !w->replied;
+}
+
+/* True if the caller of @w may use @v with the request @own. Otherwise refuses @w. */
+static bool may_use(struct jsl_store *s, struct jsl_store_waiter *w,
+		    const Store__Request *own, const struct jsl_state_version *v)
+{
+	Store__Access access = jsl_endpoint_access(&s->state, v);
+	const char *field = jsl_plan_owners_field(own);
+	const char *intruder = jsl_plan_intruding_field(own, v->request);
+
+	if (jsl_store_is_keyless(w->rpc) && access != STORE__ACCESS__ACCESS_PUBLIC &&
+	    JSL_RULE(S24_PUBLIC))
+		jsl_store__refuse(s, w, STORE__CODE__NO_KEY,
+				  "the function %s is not public; send a key",
+				  own->function);
+	else if (access == STORE__ACCESS__ACCESS_OWNER &&
+		 !jsl_state_may_read(w->caller, v->owner) && JSL_RULE(S24_OWNER))
+		jsl_store__refuse(s, w, STORE__CODE__FORBIDDEN,
+				  "only its owner may call the function %s",
+				  own->function);
+	else if (!jsl_store__check_student(s, w, own, v))
+		return false;
+	else if (field != NULL && jsl_store__gets_answer_only(s, w, v) &&
+		 JSL_RULE(S25_FIELDS))
+		jsl_store__refuse(
+			s, w, STORE__CODE__FORBIDDEN,
+			"%s: the function %s is private; other clients may give only "
+			"stdin, stdin_file, label, priority, delay_ms, keep_ms, "
+			"retries and limits.queue_wait_ms",
+			field, own->function);
+	else if (intruder != NULL && !jsl_state_may_read(w->caller, v->owner) &&
+		 JSL_RULE(S27))
+		jsl_store__refuse(s, w, STORE__CODE__FORBIDDEN,
+				  "%s: only the owner of the function %s may give this "
+				  "field beside its code",
+				  intruder, own->function);
+	return !w->replied;
+}
+
+/* The fields of a function must not reach a job, and need a kind that 0.2 refuses. A
+ * caller without a key is charged to the owner of the function that its RPC names, and
+ * must not name the files of that owner. */
+static bool fits_its_rpc(const Store__RpcRequest *rpc, const Store__Request *own)
+{
+	if (jsl_store_is_keyless(rpc) &&
+	    (own->function == NULL || strcmp(own->function, rpc->name) != 0 ||
+	     jsl_references_exist(own)))
+		return false;
+	return !jsl_plan_has_function_fields(own) || rpc->kind == JSL_STORE_RPC(DEPLOY) ||
+	       rpc->kind == JSL_STORE_RPC(FIND_HANDLER) ||
+	       rpc->kind == JSL_STORE_RPC(TRY_HANDLER);
+}
+
+/* S31: refuses @w if the retries of @plan could not count. */
+static bool check_retries(struct jsl_store *s, struct jsl_store_waiter *w,
+			  const struct jsl_plan *plan)
+{
+	if (plan->request.retries > 0 && plan->request.cases != NULL)
+		jsl_store__refuse(
+			s, w, STORE__CODE__BAD_REQUEST,
+			"retries cannot be given together with cases, also those "
+			"of a function; send each input as a job of its own");
+	else if (plan->request.has_retries && JSL_RULE(S31_FORMAT) &&
+		 !jsl_store__raise_format(s, JSL_STORE_FORMAT_0_3))
+		jsl_store__refuse(s, w, STORE__CODE__UPGRADING,
+				  "retries need the store's format of 0.3; upgrade and "
+				  "start all voters");
+	return !w->replied;
+}
+
+/* Refuses @w if @plan has a loopback that a later leader of 0.2 would drop, or that no
+ * worker gives. Without any worker a job waits, as all jobs do. */
+static bool check_loopback(struct jsl_store *s, struct jsl_store_waiter *w,
+			   const struct jsl_plan *plan)
+{
+	if (!plan->request.loopback)
+		return true;
+	if (!jsl_store_is_call(w->rpc) &&
+	    !jsl_store__raise_format(s, JSL_STORE_FORMAT_0_3))
+		jsl_store__refuse(s, w, STORE__CODE__UPGRADING,
+				  "loopback needs the store's format of 0.3; upgrade and "
+				  "start all voters");
+	else if (!s->opts.io->has_worker(s->opts.arg, JSL_FEATURE_LOOPBACK) &&
+		 s->opts.io->has_worker(s->opts.arg, 0))
+		jsl_store__refuse(s, w, STORE__CODE__FORBIDDEN,
+				  "loopback: no worker allows it. To allow it, add to "
+				  "jsl.conf on all peers: runner { loopback = yes }");
+	return !w->replied;
+}
+
+static bool check_junit(struct jsl_store *s, struct jsl_store_waiter *w,
+			const struct jsl_plan *plan)
+{
+	const char *field = jsl_plan_junit_conflict(&plan->request);
+
+	if (field != NULL)
+		jsl_store__refuse(
+			s, w, STORE__CODE__BAD_REQUEST,
+			"junit cannot be given together with %s, also that of a "
+			"function: it runs all tests among the sources, and "
+			"each test is a case",
+			field);
+	return !w->replied;
+}
+
+/* S17: refuses @w if a later leader of 0.2 could drop a field for grading of @plan. */
+static bool check_grading(struct jsl_store *s, struct jsl_store_waiter *w,
+			  const struct jsl_plan *plan)
+{
+	const char *field = jsl_plan_grading_field(&plan->request);
+
+	if (field != NULL && !jsl_store__raise_format(s, JSL_STORE_FORMAT_0_3))
+		jsl_store__refuse(s, w, STORE__CODE__UPGRADING,
+				  "%s needs the store's format of 0.3; upgrade and "
+				  "start all voters",
+				  field);
+	return !w->replied;
+}
+
+/* Refuses @w if @plan has support, and no compiler would see its code. */
+static bool check_support(struct jsl_store *s, struct jsl_store_waiter *w,
+			  const struct jsl_plan *plan)
+{
+	if (jsl_plan_has_support(&plan->request) && plan->request.has_archive)
+		jsl_store__refuse(
+			s, w, STORE__CODE__BAD_REQUEST,
+			"support cannot be given together with an archive, also that "
+			"of a function; send sources, and libraries as jars");
+	return !w->replied;
+}
+
+/* S35: refuses @w if the checker of @plan, or a field of @own, would not count. */
+static bool check_checker(struct jsl_store *s, struct jsl_store_waiter *w,
+			  const Store__Request *own, const struct jsl_plan *plan)
+{
+	const char *field = jsl_plan_comparison_field(own);
+
+	if (!jsl_plan_has_checker(&plan->request))
+		return true;
+	if (plan->request.cases == NULL)
+		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
+				  "a checker needs cases, whose outputs it judges");
+	else if (field != NULL)
+		jsl_store__refuse(
+			s, w, STORE__CODE__BAD_REQUEST,
+			"%s cannot be given together with a checker, also that of "
+			"a function: only the checker judges the outputs",
+			field);
+	return !w->replied;
+}
+
+bool jsl_store__plan(struct jsl_store *s, struct jsl_store_waiter *w,
+		     const Store__Request *own, struct jsl_plan *ret_plan,
+		     const struct jsl_state_version **ret_function)
+{
+	const struct jsl_state_version *v = NULL;
+
+	if (own != NULL && own->function != NULL &&
+	    (v = jsl_store__find_version(s, w, own->function, own->version,
+					 own->alias)) == NULL)
+		return false;
+	if (own != NULL)
+		jsl_plan_init_in(ret_plan, &s->state, own, v);
+	if (own == NULL || !jsl_plan_is_bounded(ret_plan) || !fits_its_rpc(w->rpc, own)) {
+		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
+				  "the leader cannot read the request");
+		return false;
+	}
+	if (!jsl_store__check_format(s, w, &own->base))
+		return false;
+	if ((v != NULL && !may_use(s, w, own, v)) || !jsl_store__has_files(s, w, own) ||
+	    !check_retries(s, w, ret_plan) || !check_support(s, w, ret_plan) ||
+	    !check_loopback(s, w, ret_plan) || !check_junit(s, w, ret_plan) ||
+	    !check_checker(s, w, own, ret_plan) || !check_grading(s, w, ret_plan))
+		return false;
+	if (ret_plan->request.server &&
+	    !has_hosting(s, w, v != NULL && !own->server ? v->owner : w->caller,
+			 "server"))
+		return false;
+	*ret_function = v;
+	/* A later leader of 0.2 would run a stored request without its assertions. */
+	return !own->assertions || jsl_store_is_call(w->rpc) ||
+	       jsl_store__has_format_0_3(s, w);
+}
+
+/* ---- storing ---- */
+
+/* The bytes by which @c may make the state grow. The DEPLOY of an administrator may also
+ * list files for @owner, who has the function afterwards (S26). */
+static uint64_t command_cost(const struct jsl_state *st, const Store__Command *c,
+			     const Store__Request *request,
+			     const struct jsl_state_owner *owner)
+{
+	uint64_t cost = jsl_settings_growth(jsl_state_settings(st, c->name), c->settings);
+	size_t listings = jsl_holds_count_lacking(st, owner->key->number, request);
+
+	if (jsl_state_adds_version(st, c))
+		cost += jsl_state_version_cost(c->request.len) +
+			listings * JSL_STATE_LISTING_COST;
+	return cost + jsl_ownership_cost(st, c->name, owner);
+}
+
+/* A request that stores nothing needs no room, so it gets its reply at once. */
+static void store(struct jsl_store *s, struct jsl_store_waiter *w, Store__Command *c,
+		  const Store__Request *request, const struct jsl_state_owner *owner)
+{
+	struct jsl_state_effect effect;
+
+	c->owner = w->owner;
+	c->now_at = jsl_store__now(s);
+	c->ids = &w->rpc->id;
+	c->n_ids = 1;
+	if (jsl_state_is_settled(&s->state, c, &effect)) {
+		jsl_store__reply_effect(s, w, &effect);
+		return;
+	}
+	/* S37: a key may take the name first, so the voters check again if all of them
+	 * can. */
+	c->has_confidential = c->confidential && JSL_RULE(S37_APPLY) &&
+			      jsl_store__raise_format(s, JSL_STORE_FORMAT_0_4);
+	jsl_store__append_for(s, w, c, command_cost(&s->state, c, request, owner));
+}
+
+/* Moves the settings out of @request. Returns @settings, or NULL if there are none. A new
+ * function that copies @base keeps out the clients that @base keeps out. Hidden code
+ * makes all versions private, because the older ones may have the same cases. */
+static Store__Settings *take_settings(const struct jsl_state *st, const char *name,
+				      Store__Request *request,
+				      const struct jsl_state_version *base,
+				      Store__Settings *settings)
+{
+	store__settings__init(settings);
+	settings->name = (char *)name;
+	if (base != NULL && jsl_state_function(st, name, 0) == NULL) {
+		const Store__Settings *of_base = jsl_state_settings(st, base->meta->name);
+
+		if (of_base->access == STORE__ACCESS__ACCESS_OWNER)
+			JSL_STORE_SET(settings, access, of_base->access);
+		if (of_base->is_private || of_base->n_env > 0)
+			JSL_STORE_SET(settings, is_private, true);
+	}
+	if (jsl_plan_has_hidden_code(request))
+		JSL_STORE_SET(settings, is_private, true);
+	if (jsl_settings_take(settings, request))
+		return settings;
+	return settings->has_access || settings->has_is_private ? settings : NULL;
+}
+
+static bool sets_schedule(const Store__Request *r)
+{
+	return r->schedule != NULL && r->schedule[0] != '\0';
+}
+
+/* The first field of @r that needs `hosting`, or NULL. */
+static const char *hosting_field(const Store__Request *r)
+{
+	if (r->access == STORE__ACCESS__ACCESS_PUBLIC)
+		return "access: public";
+	if (sets_schedule(r))
+		return "schedule";
+	if (jsl_plan_has_network(r))
+		return "network";
+	if (r->server)
+		return "server";
+	return r->min_instances > 0 ? "min_instances" : NULL;
+}
+
+/* Refuses @w if @owner lacks `hosting` for a field of @request. */
+static bool check_hosting(struct jsl_store *s, struct jsl_store_waiter *w,
+			  const Store__Request *request,
+			  const struct jsl_state_owner *owner)
+{
+	const char *field = hosting_field(request);
+
+	return field == NULL || has_hosting(s, w, owner, field);
+}
+
+static void refuse_values(struct jsl_store *s, struct jsl_store_waiter *w,
+			  const struct jsl_state_owner *owner)
+{
+	if (jsl_state_is_revoked(owner))
+		jsl_store__refuse_orphan(s, w, owner);
+	else
+		jsl_store__refuse(
+			s, w, STORE__CODE__FORBIDDEN,
+			"env: the function belongs to the key %s, which could "
+			"read the values; send them with that key, or name the owner",
+			owner->key->name);
+}
+
+/* Fills @ret_next with the settings that the function of @w will have after @r. Refuses
+ * @w if it cannot have them. */
+static bool check_settings(struct jsl_store *s, struct jsl_store_waiter *w,
+			   const Store__Request *r, const struct jsl_state_owner *owner,
+			   struct jsl_settings *ret_next)
+{
+	Store__Settings named = STORE__SETTINGS__INIT;
+	Store__Request rest = *r;
+
+	(void)jsl_settings_take(&named, &rest);
+	jsl_settings_merge(jsl_state_settings(&s->state, w->rpc->name), &named, ret_next);
+	if (owner != w->caller && r->owner == NULL && jsl_settings_have_values(&named) &&
+	    JSL_RULE(S28_OWNER))
+		refuse_values(s, w, owner);
+	else if (ret_next->too_large)
+		jsl_store__refuse(s, w, STORE__CODE__TOO_LARGE, JSL_STORE_ENV_TOO_LARGE);
+	else if (r->has_is_private && !r->is_private && ret_next->settings.n_env > 0)
+		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
+				  "private: a function with env is always private");
+	return !w->replied;
+}
+
+/* What makes @code private. */
+static const char *private_kind(const Store__Request *code)
+{
+	if (jsl_plan_takes_calls(code))
+		return code->server ? "server" : "handler";
+	if (jsl_plan_has_hidden_code(code))
+		return jsl_plan_has_support(code) ? "function with support"
+						  : "function with a checker";
+	return jsl_plan_has_jars(code) ? "function with jars" : "function with network";
+}
+
+/* Refuses @w if the fields of @r contradict each other. @code is the request of the
+ * version that will be the newest. */
+static bool check_fields(struct jsl_store *s, struct jsl_store_waiter *w,
+			 const Store__Request *r, const Store__Request *code)
+{
+	const char *field = jsl_plan_handlers_field(r);
+
+	if (field != NULL && !jsl_plan_takes_calls(r))
+		jsl_store__refuse(
+			s, w, STORE__CODE__BAD_REQUEST,
+			"%s: only a handler has this field, and this function is a "
+			"program; implement HttpHandler, and name the class with "
+			"handler, or set server",
+			field);
+	else if (jsl_plan_takes_calls(r) && !jsl_plan_has_code(r))
+		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
+				  "%s: the function has no source",
+				  r->server ? "server" : "handler");
+	else if (r->server && r->has_event)
+		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
+				  "event: only a handler has this field, and this "
+				  "function is a server");
+	else if (sets_schedule(r) && !jsl_plan_has_code(code))
+		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
+				  "schedule: the function has no code that could run; "
+				  "give it source, sources or archive");
+	else if (r->min_instances > r->max_instances)
+		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
+				  "min_instances is %" PRIu32
+				  ", and max_instances allows %" PRIu32 " at most",
+				  r->min_instances, r->max_instances);
+	else if (r->has_is_private && !r->is_private && jsl_plan_is_private(code))
+		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
+				  "private: a %s is always private", private_kind(code));
+	return !w->replied;
+}
+
+/* S37: refuses @w if the function would lose a feature because its new @owner lacks
+ * `hosting`. It will have @settings, and @code as its newest version. */
+static bool check_transfer(struct jsl_store *s, struct jsl_store_waiter *w,
+			   const Store__Request *code, const Store__Settings *settings,
+			   const struct jsl_state_owner *owner)
+{
+	const struct jsl_state_version *last =
+		jsl_state_function(&s->state, w->rpc->name, 0);
+	Store__Request whole = *code;
+
+	whole.access = settings->access;
+	whole.schedule = settings->schedule;
+	return last == NULL || last->owner == owner || check_hosting(s, w, &whole, owner);
+}
+
+/* True if the caller of @w may store @request for @owner. Otherwise refuses @w. A
+ * function of another client is refused later, when the command is checked. */
+static bool may_store(struct jsl_store *s, struct jsl_store_waiter *w,
+		      const Store__Request *request, const struct jsl_state_owner *owner)
+{
+	const Store__Request *code = request;
+	struct jsl_settings next;
+
+	if (!jsl_state_may_read(w->caller, owner))
+		return true;
+	if (!check_settings(s, w, request, owner, &next))
+		return false;
+	if (jsl_plan_is_only_settings(request)) {
+		const struct jsl_state_version *last =
+			find_function(s, w, w->rpc->name, 0);
+
+		if (last == NULL)
+			return false;
+		code = last->request;
+	}
+	return check_fields(s, w, request, code) && check_hosting(s, w, request, owner) &&
+	       check_transfer(s, w, code, &next.settings, owner);
+}
+
+/* The PUT of another client is refused only when it comes to the storing. */
+bool jsl_store__grant_trial(struct jsl_store *s, struct jsl_store_waiter *w,
+			    struct jsl_plan *plan, const struct jsl_state_version *base,
+			    struct jsl_settings *ret_settings)
+{
+	const struct jsl_state_owner *owner;
+
+	if (w->rpc->name == NULL ||
+	    (base != NULL && !jsl_state_may_read(w->caller, base->owner)))
+		return true;
+	owner = jsl_store__future_owner(s, w, &plan->request);
+	if (owner == NULL)
+		return false;
+	if (!jsl_state_may_read(w->caller, owner) && JSL_RULE(S28_TRIAL))
+		return true;
+	if (!check_settings(s, w, &plan->request, owner, ret_settings) ||
+	    !check_hosting(s, w, &plan->request, owner))
+		return false;
+	jsl_grant_trial(plan, owner, &ret_settings->settings);
+	return true;
+}
+
+/* Makes the command for @own. The settings leave a copy, so that the caller frees them.
+ */
+static void store_request(struct jsl_store *s, struct jsl_store_waiter *w,
+			  const Store__Request *own, const struct jsl_state_version *base,
+			  const struct jsl_state_owner *owner)
+{
+	jsl_autounref struct jsl_blob *packed = NULL;
+	Store__Request copy = *own, *request = &copy;
+	Store__Command c = STORE__COMMAND__INIT;
+	Store__Settings settings;
+
+	c.name = w->rpc->name;
+	c.has_request = !jsl_plan_is_only_settings(request);
+	c.settings = take_settings(&s->state, w->rpc->name, request, base, &settings);
+	c.kind = STORE__COMMAND__KIND__PUT_FUNCTION;
+	if (c.settings != NULL || jsl_plan_has_function_fields(request) ||
+	    jsl_references_exist(request))
+		c.kind = STORE__COMMAND__KIND__DEPLOY;
+	if (jsl_state_is_admin(w->caller) && own->owner != NULL)
+		JSL_STORE_SET(&c, new_owner, owner->key->number);
+	else if (jsl_state_is_admin(w->caller))
+		c.confidential = jsl_store__is_confidential(&s->state, &c, request, base);
+	request->owner = NULL;
+	c.request = w->rpc->request;
+	if (base != NULL || c.settings != NULL || own->owner != NULL) {
+		packed = jsl_store__need(s, jsl_store_pack(&request->base));
+		c.request = jsl_store_bytes(packed);
+	}
+	if (c.request.len > JSL_STORE_REQUEST_MAX)
+		jsl_store__refuse(s, w, STORE__CODE__TOO_LARGE,
+				  "a function has at most %u bytes",
+				  JSL_STORE_REQUEST_MAX);
+	else if (c.kind == STORE__COMMAND__KIND__PUT_FUNCTION ||
+		 jsl_store__has_format_0_3(s, w))
+		store(s, w, &c, request, owner);
+}
+
+/* A function that names a base function gets a copy of its fields and limits. */
+void jsl_store__serve_put_function(struct jsl_store *s, struct jsl_store_waiter *w)
+{
+	jsl_autorelease Store__Request *own =
+		jsl_store_unpack(&store__request__descriptor, w->rpc->request);
+	Store__Limits limits, no_ceiling = STORE__LIMITS__INIT;
+	const struct jsl_state_version *base;
+	const struct jsl_state_owner *owner;
+	struct jsl_plan plan;
+
+	if (!jsl_store__plan(s, w, own, &plan, &base))
+		return;
+	owner = jsl_store__future_owner(s, w, own);
+	if (owner == NULL)
+		return;
+	plan.request.function = plan.request.alias = NULL;
+	plan.request.has_version = false;
+	limits = jsl_plan_limits(&plan, &no_ceiling, NULL);
+	plan.request.limits = &limits;
+	if (base != NULL && !jsl_state_may_read(w->caller, base->owner))
+		jsl_store__refuse(s, w, STORE__CODE__FORBIDDEN,
+				  "function: only its owner may copy %s", own->function);
+	else if (may_store(s, w, base != NULL ? &plan.request : own, owner))
+		store_request(s, w, base != NULL ? &plan.request : own, base, owner);
+}
+
+/* The first copy of a repeated RPC may have deleted the function already. */
+void jsl_store__serve_delete_function(struct jsl_store *s, struct jsl_store_waiter *w)
+{
+	Store__Command c = STORE__COMMAND__INIT;
+
+	c.kind = STORE__COMMAND__KIND__DELETE_FUNCTION;
+	if (w->rpc->repeated || find_function(s, w, w->rpc->name, 0) != NULL)
+		jsl_store__append_for(s, w, &c, 0);
+}
+
+/* ---- showing ---- */
+
+static void show_code(Store__FunctionView *view, const struct jsl_state *st,
+		      const Store__Request *r)
+{
+	const Store__Request code = {
+		.has_archive = r->has_archive, .archive = r->archive, .jars = r->jars};
+
+	view->handler = r->handler;
+	JSL_STORE_SET(view, event, r->event);
+	view->has_archive = r->has_archive;
+	view->archive = r->archive;
+	JSL_STORE_SET(view, code_bytes, jsl_holds_sum_sizes(st, &code));
+	for (size_t i = 0; r->sources != NULL && i < r->sources->n_of; i++)
+		view->code_bytes += r->sources->of[i]->text.len;
+}
+
+/* S28: no view has a value. */
+static void show_grants(struct jsl_store_function_view *draft, const struct jsl_state *st,
+			const struct jsl_state_version *v)
+{
+	const Store__Settings *settings = jsl_state_settings(st, v->meta->name);
+
+	draft->view.env = draft->env;
+	draft->view.n_env = settings->n_env;
+	for (size_t i = 0; i < settings->n_env; i++)
+		draft->env[i] = settings->env[i]->name;
+	if (jsl_endpoint_has_hosting(v->owner))
+		draft->view.network = v->request->network;
+}
+
+static void show_schedule(Store__FunctionView *view, const struct jsl_store *s)
+{
+	const Store__Settings *settings =
+		jsl_state_settings(&s->state, view->version->name);
+
+	view->schedule = settings->schedule;
+	JSL_STORE_SET(view, next_run,
+		      jsl_schedule_next_run(&s->state, settings, s->time.wall_ms));
+}
+
+Store__FunctionView *jsl_store__function_view(struct jsl_store_function_view *draft,
+					      const struct jsl_store *s,
+					      const struct jsl_store_waiter *w,
+					      const struct jsl_state_version *v)
+{
+	Store__FunctionView *view = &draft->view;
+
+	store__function_view__init(view);
+	view->version = v->meta;
+	view->key_name = v->owner->key->name;
+	view->has_key_deleted = view->key_deleted = jsl_state_is_revoked(v->owner);
+	view->endpoint = jsl_endpoint_init(&draft->endpoint, &s->state, v);
+	view->has_is_assignment = view->is_assignment = jsl_assignment_is(&s->state, v);
+	view->aliases = draft->aliases;
+	view->n_aliases = jsl_aliases_list(&s->state, v->meta->name, draft->aliases);
+	if (w->owner != v->meta->owner && w->owner != JSL_STATE_ADMIN)
+		return view;
+	show_code(view, &s->state, v->request);
+	show_schedule(view, s);
+	if (w->rpc->name != NULL)
+		show_grants(draft, &s->state, v);
+	return view;
+}
+
+/* By name, and the newest version first. */
+static int compare_functions(const void *a, const void *b)
+{
+	const Store__Version *x = (*(Store__FunctionView *const *)a)->version;
+	const Store__Version *y = (*(Store__FunctionView *const *)b)->version;
+	int r = strcmp(x->name, y->name);
+
+	return r != 0 ? r : (x->version < y->version) - (x->version > y->version);
+}
+
+static bool is_asked_for(const struct jsl_state *st, const Store__RpcRequest *rpc,
+			 const struct jsl_state_version *v)
+{
+	if (rpc->name != NULL)
+		return strcmp(rpc->name, v->meta->name) == 0;
+	return rpc->all_versions || jsl_state_function(st, v->meta->name, 0) == v;
+}
+
+void jsl_store__serve_functions(struct jsl_store *s, struct jsl_store_waiter *w)
+{
+	const struct jsl_order *o = &s->state.listed;
+	const char *name = w->rpc->name;
+	size_t max = name != NULL ? JSL_STORE_LISTED_MAX : o->n, n = 0;
+	jsl_autofree struct jsl_store_function_view *views =
+		jsl_store__alloc(s, max, sizeof(*views));
+	jsl_autofree Store__FunctionView **list =
+		jsl_store__alloc(s, max, sizeof(void *));
+	const struct jsl_state_version *v = NULL;
+	Store__RpcReply reply = STORE__RPC_REPLY__INIT;
+
+	if (views == NULL || list == NULL ||
+	    (name != NULL && (v = jsl_store__find_version(s, w, name, w->rpc->version,
+							  w->rpc->alias)) == NULL))
+		return;
+	if (v != NULL && jsl_state_may_read(w->caller, v->owner) &&
+	    (v->holds.n == 0 || jsl_store__knows_files(w->from)))
+		JSL_STORE_SET(&reply, request, jsl_store_bytes(v->packed));
+	for (size_t i = 0; i < o->n && n < max; i++) {
+		if (!is_asked_for(&s->state, w->rpc, jsl_order_at(o, i)))
+			continue;
+		list[n] = jsl_store__function_view(&views[n], s, w, jsl_order_at(o, i));
+		n++;
+	}
+	qsort(list, n, sizeof(void *), compare_functions);
+	reply.functions = list;
+	reply.n_functions = n;
+	jsl_store__reply_with_samples(s, w, v, reply);
+}

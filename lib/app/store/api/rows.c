@@ -1,0 +1,138 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* The RPC that reads the rows of a private task (S33); see serve.h. */
+
+#include <string.h>
+
+#include "app/store/api/serve.h"
+#include "app/store/leader/store_int.h"
+#include "app/store/state/assignment.h"
+#include "app/store/state/rows.h"
+
+#define PAGE_BYTES (1u << 20) /* of requests; the row that exceeds it is the last one */
+
+/* Rows are sorted by the name of their key. A deleted key and its successor have the same
+ * name, so their numbers decide. */
+static int compare_place(const struct jsl_state_row *row, const char *name,
+			 uint64_t number)
+{
+	const Store__ApiKey *key = row->owner->key;
+	int r = strcmp(key->name, name);
+
+	return r != 0 ? r : (key->number > number) - (key->number < number);
+}
+
+static int compare_rows(const void *a, const void *b)
+{
+	const struct jsl_state_row *const *x = a, *const *y = b;
+
+	return compare_place(*x, (*y)->owner->key->name, (*y)->owner->key->number);
+}
+
+static bool is_wanted(const Store__RpcRequest *rpc, const struct jsl_state_row *row)
+{
+	if (row->meta->best == NULL)
+		return false;
+	if (rpc->key_name != NULL && strcmp(rpc->key_name, row->owner->key->name) != 0)
+		return false;
+	return rpc->after == NULL ||
+	       compare_place(row, rpc->after, rpc->after_number) > 0;
+}
+
+static size_t count_rows(const struct jsl_state *st, const char *name)
+{
+	size_t cursor = 0, n = 0;
+
+	while (jsl_rows_next(st, name, &cursor) != NULL)
+		n++;
+	return n;
+}
+
+static Store__RowView view_of(const Store__RpcRequest *rpc,
+			      const struct jsl_state_row *row)
+{
+	Store__RowView view = STORE__ROW_VIEW__INIT;
+
+	view.key_name = row->owner->key->name;
+	view.key_number = row->owner->key->number;
+	view.key_deleted = jsl_state_is_revoked(row->owner);
+	view.attempts = row->meta->attempts;
+	view.best = row->meta->best;
+	if (rpc->with_sources)
+		JSL_STORE_SET(&view, request, jsl_store_bytes(row->request));
+	return view;
+}
+
+/* Replies with the first of the @n sorted @rows. */
+static void reply_page(struct jsl_store *s, struct jsl_store_waiter *w,
+		       const struct jsl_state_row *const *rows, size_t n)
+{
+	size_t max = jsl_min(n, jsl_min(w->rpc->limit, JSL_STORE_LIST_MAX)), bytes = 0;
+	jsl_autofree Store__RowView *views = jsl_store__alloc(s, max, sizeof(*views));
+	Store__RpcReply reply = STORE__RPC_REPLY__INIT;
+	Store__RowView *pointers[JSL_STORE_LIST_MAX];
+
+	if (views == NULL)
+		return;
+	for (size_t i = 0; i < max && bytes < PAGE_BYTES; i++) {
+		views[i] = view_of(w->rpc, rows[i]);
+		bytes += views[i].request.len;
+		pointers[reply.n_rows++] = &views[i];
+	}
+	reply.rows = pointers;
+	JSL_STORE_SET(&reply, more_rows, reply.n_rows < n);
+	jsl_store__reply(s, w, &reply);
+}
+
+static void serve_teacher(struct jsl_store *s, struct jsl_store_waiter *w)
+{
+	const char *name = w->rpc->name;
+	jsl_autofree const struct jsl_state_row **rows =
+		jsl_store__alloc(s, count_rows(&s->state, name), sizeof(void *));
+	const struct jsl_state_row *row;
+	size_t cursor = 0, n = 0;
+
+	if (rows == NULL)
+		return;
+	while ((row = jsl_rows_next(&s->state, name, &cursor)) != NULL)
+		if (is_wanted(w->rpc, row))
+			rows[n++] = row;
+	qsort(rows, n, sizeof(void *), compare_rows);
+	reply_page(s, w, rows, n);
+}
+
+static void serve_student(struct jsl_store *s, struct jsl_store_waiter *w)
+{
+	const Store__RpcRequest *rpc = w->rpc;
+	const struct jsl_state_row *row = jsl_rows_find(&s->state, rpc->name, w->owner);
+
+	if (rpc->key_name != NULL && strcmp(rpc->key_name, w->caller->key->name) != 0)
+		jsl_store__refuse(
+			s, w, STORE__CODE__FORBIDDEN,
+			"key: only the owner of the task %s may name another key",
+			rpc->name);
+	else
+		reply_page(s, w, &row, row != NULL && is_wanted(rpc, row));
+}
+
+/* The rows stay readable if later versions of their function are no tasks. */
+void jsl_store__serve_rows(struct jsl_store *s, struct jsl_store_waiter *w)
+{
+	const char *name = w->rpc->name;
+	const struct jsl_state_version *v = jsl_store__find_version(s, w, name, 0, NULL);
+	size_t cursor = 0;
+
+	if (v == NULL)
+		return;
+	if (!jsl_assignment_is_named(&s->state, name) &&
+	    jsl_rows_next(&s->state, name, &cursor) == NULL)
+		jsl_store__refuse(
+			s, w, STORE__CODE__BAD_REQUEST,
+			"the function %s keeps no results, because it is no "
+			"private task; store it with private and cases, or with "
+			"support",
+			name);
+	else if (jsl_state_may_read(w->caller, v->owner) || !JSL_RULE(S33_READ))
+		serve_teacher(s, w);
+	else
+		serve_student(s, w);
+}

@@ -1,0 +1,167 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* The leader's part of schedules; see ticks.h. */
+
+#include <string.h>
+
+#include "app/store/api/serve.h"
+#include "app/store/leader/store_int.h"
+#include "app/store/model/limits.h"
+#include "app/store/state/schedule.h"
+#include "base/siphash.h"
+
+#define AGAIN_MS 5000 /* until a further look within a minute */
+#define STEP_MAX 100  /* jobs of one step, so that the loop goes on between them */
+
+/* The store has no source of random bytes, so the id is a hash under its random seed. */
+static struct jsl_queue_id new_id(const struct jsl_store *s,
+				  const struct jsl_state_version *v)
+{
+	const uint64_t occasion[] = {v->meta->number, s->time.now_us, s->time.wall_ms};
+	uint64_t halves[2];
+
+	for (size_t i = 0; i < JSL_COUNT(halves); i++) {
+		const uint64_t key[] = {s->opts.seed, i};
+
+		halves[i] = jsl_siphash((const uint8_t *)key, occasion, sizeof(occasion));
+	}
+	return jsl_store_job_id((const uint8_t *)halves);
+}
+
+/* Returns false if the job is refused. */
+static bool submit(struct jsl_store *s, const struct jsl_state_version *v, uint64_t tick)
+{
+	jsl_autounref struct jsl_blob *packed = NULL;
+	Store__Request request = STORE__REQUEST__INIT;
+	Store__RpcRequest rpc = STORE__RPC_REQUEST__INIT;
+	Store__Limits ceiling = jsl_limits_of_runner(&s->opts.limits, s->opts.stack_mb);
+	struct jsl_queue_id id = new_id(s, v);
+	struct jsl_store_waiter w = {.rpc = &rpc,
+				     .caller = v->owner,
+				     .owner = v->meta->owner,
+				     .scheduled = tick * JSL_SCHEDULE_MINUTE_MS};
+
+	request.function = v->meta->name;
+	packed = jsl_store__need(s, jsl_store_pack(&request.base));
+	if (packed == NULL)
+		return false;
+	ceiling.queue_wait_ms = JSL_STORE_JOB_WAIT_MS;
+	rpc.kind = JSL_STORE_RPC(SUBMIT);
+	rpc.ceiling = &ceiling;
+	JSL_STORE_SET(&rpc, id, ((ProtobufCBinaryData){sizeof(id), id.bytes}));
+	JSL_STORE_SET(&rpc, request, jsl_store_bytes(packed));
+	jsl_store__serve_new(s, &w);
+	return !w.replied;
+}
+
+static void look_again(struct jsl_store *s)
+{
+	if (s->session.ticks.again_at == 0)
+		s->session.ticks.again_at = jsl_store__now(s) + AGAIN_MS;
+}
+
+/* The function may have changed since it was found to be due. */
+static void serve_function(struct jsl_store *s, const char *name)
+{
+	const Store__Settings *settings = jsl_state_settings(&s->state, name);
+	struct jsl_tick tick = jsl_schedule_due(&s->state, settings, s->time.wall_ms);
+
+	if (tick.minute != 0 && jsl_schedule_is_active(&s->state, settings) &&
+	    !submit(s, jsl_state_function(&s->state, name, 0), tick.minute) &&
+	    JSL_RULE(S30_REFUSED))
+		look_again(s);
+}
+
+/* The order lets the functions of an owner take turns if they exceed its quota. */
+static void find_due(struct jsl_store *s)
+{
+	struct jsl_store_ticks *ticks = &s->session.ticks;
+
+	*ticks = (struct jsl_store_ticks){.is_idle = JSL_RULE(S30_IDLE),
+					  .minute = jsl_schedule_minute(s->time.wall_ms)};
+	for (size_t i = 0; s->error == 0 && i < s->state.settings.n; i++) {
+		const Store__Settings *settings = jsl_order_at(&s->state.settings, i);
+		struct jsl_tick tick;
+		char *name;
+
+		if (!jsl_schedule_is_active(&s->state, settings))
+			continue;
+		ticks->is_idle = false;
+		tick = jsl_schedule_due(&s->state, settings, s->time.wall_ms);
+		if (tick.minute == 0)
+			continue;
+		name = jsl_store__need(s, strdup(settings->name));
+		if (!jsl_store__ok(s, jsl_order_push(&ticks->due, tick.follows, name)))
+			free(name);
+	}
+	if (JSL_RULE(S30_TURNS))
+		jsl_order_sort(&ticks->due);
+}
+
+/* The first name of @due (given). */
+static char *take_name(struct jsl_order *due)
+{
+	char *name = jsl_order_at(due, 0);
+
+	jsl_order_remove(due, jsl_order_key(due, 0), name);
+	return name;
+}
+
+void jsl_store__ticks_advance(struct jsl_store *s)
+{
+	struct jsl_store_ticks *ticks = &s->session.ticks;
+
+	if (ticks->is_idle)
+		return;
+	if (ticks->due.n == 0 &&
+	    (ticks->minute != jsl_schedule_minute(s->time.wall_ms) ||
+	     (ticks->again_at != 0 && ticks->again_at <= jsl_store__now(s))))
+		find_due(s);
+	for (size_t i = 0; s->error == 0 && ticks->due.n > 0 && i < STEP_MAX; i++) {
+		jsl_autofree char *name = take_name(&ticks->due);
+
+		serve_function(s, name);
+	}
+}
+
+uint64_t jsl_store__ticks_due(const struct jsl_store *s)
+{
+	const struct jsl_store_ticks *ticks = &s->session.ticks;
+	uint64_t at = jsl_store__now(s) + JSL_SCHEDULE_MINUTE_MS -
+		      s->time.wall_ms % JSL_SCHEDULE_MINUTE_MS;
+
+	if (ticks->is_idle)
+		return UINT64_MAX;
+	if (ticks->due.n > 0 || ticks->minute != jsl_schedule_minute(s->time.wall_ms))
+		return jsl_store__now(s) + 1;
+	return ticks->again_at != 0 ? jsl_min(at, ticks->again_at) : at;
+}
+
+/* The function whose schedule @e may concern, or NULL. */
+static const char *function_of(const struct jsl_state_effect *e)
+{
+	if (e->stored != NULL && e->stored->job->has_scheduled)
+		return e->stored->job->function;
+	return e->version != NULL ? e->version->meta->name : NULL;
+}
+
+/* A command of the last minute may make a tick due after the look of this minute. */
+void jsl_store__ticks_applied(struct jsl_store *s, const struct jsl_state_effect *e)
+{
+	const char *name = function_of(e);
+	const Store__Settings *settings =
+		name != NULL ? jsl_state_settings(&s->state, name) : NULL;
+
+	if (e->touched_owner == 0 && (settings == NULL || settings->schedule == NULL))
+		return;
+	s->session.ticks.is_idle = false;
+	if ((settings == NULL ||
+	     jsl_schedule_due(&s->state, settings, s->time.wall_ms).minute != 0) &&
+	    JSL_RULE(S30_LATE))
+		look_again(s);
+}
+
+void jsl_store__ticks_close(struct jsl_store *s)
+{
+	while (s->session.ticks.due.n > 0)
+		free(take_name(&s->session.ticks.due));
+}

@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_STORE_API_TICKS_H
+#define JSL_STORE_API_TICKS_H
+
+/*
+ * Submits the jobs of schedules (S30). The leader looks at all schedules whenever its
+ * clock shows another minute, so a clock may jump either way. It serves a SUBMIT in the
+ * name of the owner for each due tick, with all checks and quotas. A refused tick stays
+ * due, and is tried again. The state decides whether a job counts (schedule.h).
+ */
+
+#include "app/store/state/state.h"
+
+struct jsl_store;
+
+struct jsl_store_ticks {
+	bool is_idle;	      /* no schedule is active, so no timer runs */
+	uint64_t minute;      /* of the last look at all schedules */
+	uint64_t again_at;    /* a further look, for refused or late ticks; 0: none */
+	struct jsl_order due; /* names of functions (owned); the longest pause first */
+};
+
+/** Call this after each command, which may make a schedule active or due. */
+void jsl_store__ticks_applied(struct jsl_store *s, const struct jsl_state_effect *e);
+
+void jsl_store__ticks_advance(struct jsl_store *s);
+uint64_t jsl_store__ticks_due(const struct jsl_store *s);
+void jsl_store__ticks_close(struct jsl_store *s);
+
+#endif

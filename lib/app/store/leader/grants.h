@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_STORE_LEADER_GRANTS_H
+#define JSL_STORE_LEADER_GRANTS_H
+
+/*
+ * Which runs get the variables and the destinations of a function. A plan has neither
+ * until a function of this file grants them.
+ *
+ * S28. Only the function's own code gets them, and only in a run that other clients can
+ * neither steer nor look into. Destinations also need the owner's `hosting`. Variables
+ * end with their function, so a later function of the same name gives none to the
+ * versions of a deleted one.
+ */
+
+#include "app/store/model/plan.h"
+#include "app/store/model/settings.h"
+
+/** For an instance of @v. */
+void jsl_grant_instance(struct jsl_plan *p, const struct jsl_state_version *v);
+
+/** For a run of @job, which has the request @own and the function @v; @v may be NULL. */
+void jsl_grant_job(struct jsl_plan *p, const Store__Request *own, const Store__Job *job,
+		   const struct jsl_state_version *v);
+
+/** For the trial of a version that @owner will have, with the function's next @settings.
+ */
+void jsl_grant_trial(struct jsl_plan *p, const struct jsl_state_owner *owner,
+		     const Store__Settings *settings);
+
+#endif

@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_STORE_LEADER_NAMED_FILES_H
+#define JSL_STORE_LEADER_NAMED_FILES_H
+
+/*
+ * The leader's part of S26: it checks the files that a request names, and pins those of a
+ * call. A file of another owner is as a missing one, in the answer and in its text.
+ */
+
+#include "app/store/leader/rpc.h"
+#include "app/store/leader/tasks.h"
+
+/** True if the caller of @w has each file that @own names. Otherwise refuses @w. */
+bool jsl_store__has_files(struct jsl_store *s, struct jsl_store_waiter *w,
+			  const Store__Request *own);
+
+/**
+ * W10: false for a gateway of 0.2, which would show a request without the files that it
+ * names. Each later gateway subscribes to the catalog before its first RPC.
+ */
+static inline bool jsl_store__knows_files(const struct jsl_store_node *gateway)
+{
+	return gateway->subscriber.active;
+}
+
+/** Pins the files of @r for the call @t. They belong to its owner, or to that of @v. */
+void jsl_store__pin_files(struct jsl_store *s, struct jsl_store_task *t,
+			  const Store__Request *r, const struct jsl_state_version *v);
+void jsl_store__unpin_files(struct jsl_store *s, struct jsl_store_task *t);
+
+#endif

@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_STORE_MODEL_FEATURES_H
+#define JSL_STORE_MODEL_FEATURES_H
+
+/*
+ * The bits of jsl_node_opts.features in a cluster of jsl-peer and jsl-gateway. Only a
+ * worker that announces a feature gets the work that needs it (W10). Nodes of 0.2
+ * announce none. A bit never changes its meaning.
+ */
+
+#include <stdint.h>
+
+/* The worker finds handlers in sources, runs them as jobs, and keeps instances. */
+#define JSL_FEATURE_HANDLERS UINT64_C(1)
+/* The worker fetches the stored files of a spec, and shows them to its sandboxes. */
+#define JSL_FEATURE_FILES UINT64_C(2)
+/* The worker knows jsl_spec.env, jsl_spec.network and jsl_spec.server. */
+#define JSL_FEATURE_WORLD UINT64_C(4)
+/* The worker has `runner { loopback = yes }`, so it accepts jsl_spec.loopback. */
+#define JSL_FEATURE_LOOPBACK UINT64_C(8)
+/* The worker knows ignore_case, support, junit, checker and collect of jsl_spec. */
+#define JSL_FEATURE_GRADING UINT64_C(16)
+
+#endif

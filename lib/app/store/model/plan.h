@@ -1,0 +1,140 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_STORE_MODEL_PLAN_H
+#define JSL_STORE_MODEL_PLAN_H
+
+/*
+ * What a request means: its own fields, completed by those of its function (S4). A plan
+ * gives the limits of a job, and the payload of each run for the work queue.
+ */
+
+#include "app/store/state/state.h"
+
+/* It points into both requests, and into the state. */
+struct jsl_plan {
+	Store__Request request;		      /* with its own limits only */
+	const Store__Limits *function_limits; /* or NULL */
+	const struct jsl_state *state; /* has the sizes of its files; NULL in a gateway */
+	const char *name; /* of the function, as its handler sees it; or NULL */
+	uint64_t version;
+	/* Empty until they are granted; see grants.h. */
+	Store__Variable *const *env;
+	size_t n_env;
+	const Store__Texts *network;
+	const Store__Texts *collect; /* see jsl_plan_collect() */
+	uint64_t collect_owner;
+};
+
+/**
+ * @function may be NULL. Its handler counts only if @own has no code and no main. A text
+ * of @own replaces a stored file of @function, and the other way round. A plan with cases
+ * takes no retries from @function, and @own with a checker takes no way to compare.
+ */
+void jsl_plan_init(struct jsl_plan *p, const Store__Request *own,
+		   const Store__Request *function);
+
+/** The same at the leader. Only such a plan may name stored files. @v may be NULL. */
+void jsl_plan_init_in(struct jsl_plan *p, const struct jsl_state *st,
+		      const Store__Request *own, const struct jsl_state_version *v);
+
+/** Lets the runs of @p collect files if @job does. So a call collects none (S34). */
+void jsl_plan_collect(struct jsl_plan *p, const Store__Job *job);
+
+/** Gateways check requests and name the field. This only keeps the store's own bounds. */
+bool jsl_plan_is_bounded(const struct jsl_plan *p);
+
+/** The limits that apply: see jsl_limits_resolve(). */
+Store__Limits jsl_plan_limits(const struct jsl_plan *p, const Store__Limits *ceiling,
+			      const Store__Limits *api_key);
+
+/** The same for the case @c, whose own limits come first. */
+Store__Limits jsl_plan_case_limits(const struct jsl_plan *p, const Store__Case *c,
+				   const Store__Limits *ceiling,
+				   const Store__Limits *api_key);
+
+/** Case @index, or NULL if the plan has no such case. */
+const Store__Case *jsl_plan_case(const struct jsl_plan *p, size_t index);
+
+enum jsl_plan_mode {
+	JSL_PLAN_COMPILE_ONLY,
+	JSL_PLAN_FIND_HANDLER, /* see jsl_spec.find_handler */
+	JSL_PLAN_TRY_HANDLER,  /* see jsl_spec.try_start */
+	JSL_PLAN_LIMIT_ERRORS, /* stderr counts for output_kb */
+	JSL_PLAN_CUT_ERRORS    /* see jsl_spec.cut_error_output */
+};
+
+/**
+ * Encodes the spec for @c, which may be NULL. Returns what jsl_spec_encode() does, or
+ * -ENOENT for a file that is not listed.
+ */
+int jsl_plan_payload(const struct jsl_plan *p, const Store__Case *c,
+		     const Store__Limits *limits, enum jsl_plan_mode mode,
+		     struct jsl_blob **ret_payload);
+
+/** The features that a worker needs for that spec (W10). */
+uint64_t jsl_plan_needs(const struct jsl_plan *p, enum jsl_plan_mode mode);
+
+/** The time that a worker may need for the files and the checker of that spec (Q13). */
+uint64_t jsl_plan_extra_ms(const struct jsl_plan *p, const Store__Case *c);
+
+/* ---- the fields of a request ---- */
+
+/** True if @r has sources or an archive. */
+bool jsl_plan_has_code(const Store__Request *r);
+
+bool jsl_plan_has_jars(const Store__Request *r);
+
+bool jsl_plan_has_support(const Store__Request *r);
+
+/** True if @r has sources that must stay hidden from other clients. */
+bool jsl_plan_has_hidden_code(const Store__Request *r);
+
+bool jsl_plan_has_checker(const Store__Request *r);
+
+/** The first field of @r that says how to compare outputs, or NULL. */
+const char *jsl_plan_comparison_field(const Store__Request *r);
+
+bool jsl_plan_has_network(const Store__Request *r);
+
+bool jsl_plan_collects(const Store__Request *r);
+
+/** True if the request @r makes its version private, also without that setting (S25). */
+bool jsl_plan_is_private(const Store__Request *r);
+
+/** The first field of @r that only its owner may give a private function, or NULL. */
+const char *jsl_plan_owners_field(const Store__Request *r);
+
+/** The first field of @r that a student may not give an assignment, or NULL (S32). */
+const char *jsl_plan_teachers_field(const Store__Request *r);
+
+/**
+ * The field of @own that would run code of its choice beside the code of @function, or
+ * NULL. Such code could read that of the function, so only the owner may give it (S27).
+ */
+const char *jsl_plan_intruding_field(const Store__Request *own,
+				     const Store__Request *function);
+
+/** True if @r is a handler or a server, whose instances answer HTTP. */
+bool jsl_plan_takes_calls(const Store__Request *r);
+
+/** The first field of @r that counts only if it takes calls, or NULL. */
+const char *jsl_plan_handlers_field(const Store__Request *r);
+
+/** True if @r has a field that no job has. Nodes of 0.2 would ignore it (W10). */
+bool jsl_plan_has_function_fields(const Store__Request *r);
+
+/** The first field for grading in @r, or NULL. Nodes of 0.2 would ignore it (S17). */
+const char *jsl_plan_grading_field(const Store__Request *r);
+
+/** S36: the first field of @r that cannot count beside its `junit`, or NULL. */
+const char *jsl_plan_junit_conflict(const Store__Request *r);
+
+/** True if @r has settings (S24) or an owner, and no other field. */
+bool jsl_plan_is_only_settings(const Store__Request *r);
+
+/**
+ * False if @r is a program for sure: it has `main` or `junit`, or it has only sources,
+ * and none names the interface of a handler.
+ */
+bool jsl_plan_may_be_handler(const Store__Request *r);
+
+#endif

@@ -1,0 +1,195 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* The settings of a function; see settings.h. */
+
+#include <string.h>
+
+#include "app/store/model/settings.h"
+#include "app/store/state/schedule.h"
+#include "base/rule.h"
+#include "base/util.h"
+
+#define VARIABLE_COST 128
+
+/* ---- out of a request ---- */
+
+#define MOVE_VALUE(field)                                 \
+	if (request->has_##field) {                       \
+		JSL_STORE_SET(to, field, request->field); \
+		request->has_##field = false;             \
+		named = true;                             \
+	}
+
+bool jsl_settings_take(Store__Settings *to, Store__Request *request)
+{
+	bool named = false;
+
+	MOVE_VALUE(access)
+	MOVE_VALUE(is_private)
+	if (request->env != NULL) {
+		to->env = request->env->of;
+		to->n_env = request->env->n_of;
+		request->env = NULL;
+		named = true;
+	}
+	if (request->schedule != NULL) {
+		to->schedule = request->schedule;
+		request->schedule = NULL;
+		named = true;
+	}
+	return named;
+}
+
+bool jsl_settings_are_named(const Store__Request *request)
+{
+	Store__Settings settings = STORE__SETTINGS__INIT;
+	Store__Request copy = *request;
+
+	return jsl_settings_take(&settings, &copy);
+}
+
+/* ---- variables ---- */
+
+bool jsl_settings_have_values(const Store__Settings *settings)
+{
+	for (size_t i = 0; i < settings->n_env; i++)
+		if (settings->env[i]->value != NULL)
+			return true;
+	return false;
+}
+
+static size_t env_bytes(const Store__Settings *settings)
+{
+	size_t bytes = 0;
+
+	for (size_t i = 0; i < settings->n_env; i++)
+		bytes += strlen(settings->env[i]->name) + strlen(settings->env[i]->value);
+	return bytes;
+}
+
+/* Sets or removes one variable, and keeps the order by name. True: that is a change. */
+static bool change_variable(struct jsl_settings *m, Store__Variable *by)
+{
+	size_t *n = &m->settings.n_env, i = 0;
+	bool exists;
+
+	while (i < *n && strcmp(m->env[i]->name, by->name) < 0)
+		i++;
+	exists = i < *n && strcmp(m->env[i]->name, by->name) == 0;
+	if (exists && by->value != NULL && strcmp(m->env[i]->value, by->value) == 0)
+		return false;
+	if (exists)
+		memmove(m->env + i, m->env + i + 1, (--*n - i) * sizeof(void *));
+	if (by->value == NULL)
+		return exists;
+	if (*n == JSL_SPEC_VARIABLES_MAX) {
+		m->too_large = true;
+		return true;
+	}
+	memmove(m->env + i + 1, m->env + i, ((*n)++ - i) * sizeof(void *));
+	m->env[i] = by;
+	return true;
+}
+
+/* Removals come first, so that they make room for the other variables. */
+static void merge_env(struct jsl_settings *m, const Store__Settings *by)
+{
+	Store__Settings *settings = &m->settings;
+	bool changed = false;
+
+	for (size_t i = 0; i < by->n_env; i++)
+		if (by->env[i]->value == NULL)
+			changed |= change_variable(m, by->env[i]);
+	for (size_t i = 0; i < by->n_env; i++)
+		if (by->env[i]->value != NULL)
+			changed |= change_variable(m, by->env[i]);
+	if (changed)
+		JSL_STORE_SET(settings, revision, settings->revision + 1);
+	m->changed |= changed;
+	m->too_large |= env_bytes(settings) > JSL_SPEC_VARIABLES_BYTES_MAX;
+}
+
+static bool is_sound_env(const Store__Settings *settings)
+{
+	Store__Variable *const *env = settings->env;
+
+	for (size_t i = 0; i < settings->n_env; i++)
+		if (env[i]->value == NULL ||
+		    (i > 0 && strcmp(env[i - 1]->name, env[i]->name) >= 0))
+			return false;
+	return settings->n_env <= JSL_SPEC_VARIABLES_MAX &&
+	       env_bytes(settings) <= JSL_SPEC_VARIABLES_BYTES_MAX;
+}
+
+/* ---- all settings ---- */
+
+/* The same text changes nothing, so a PUT that repeats it loses no missed tick (S30). */
+static void merge_schedule(struct jsl_settings *m, char *by)
+{
+	Store__Settings *settings = &m->settings;
+
+	if (by == NULL ||
+	    (strcmp(by, settings->schedule != NULL ? settings->schedule : "") == 0 &&
+	     JSL_RULE(S30_SAME)))
+		return;
+	settings->schedule = by[0] != '\0' ? by : NULL;
+	if (settings->schedule == NULL)
+		settings->n_free = 0;
+	m->changed = m->rescheduled = true;
+}
+
+#define MERGE_VALUE(field)                                       \
+	if (by->has_##field && by->field != m->settings.field) { \
+		JSL_STORE_SET(&m->settings, field, by->field);   \
+		m->changed = true;                               \
+	}
+
+void jsl_settings_merge(const Store__Settings *now, const Store__Settings *by,
+			struct jsl_settings *ret_merged)
+{
+	struct jsl_settings *m = ret_merged;
+
+	*m = (struct jsl_settings){.settings = *now};
+	m->settings.env = m->env;
+	for (size_t i = 0; i < now->n_env; i++)
+		m->env[i] = now->env[i];
+	if (by == NULL)
+		return;
+	m->settings.name = by->name;
+	if (!JSL_RULE(S24_KEPT))
+		m->settings.access = STORE__ACCESS__ACCESS_KEYS;
+	MERGE_VALUE(access)
+	MERGE_VALUE(is_private)
+	merge_env(m, by);
+	merge_schedule(m, by->schedule);
+}
+
+uint64_t jsl_settings_cost(const Store__Settings *settings)
+{
+	return settings->n_env * VARIABLE_COST + env_bytes(settings);
+}
+
+static uint64_t variable_cost(const Store__Variable *v)
+{
+	return v->value != NULL ? VARIABLE_COST + strlen(v->name) + strlen(v->value) : 0;
+}
+
+uint64_t jsl_settings_growth(const Store__Settings *now, const Store__Settings *by)
+{
+	uint64_t growth = 0;
+
+	for (size_t i = 0; by != NULL && i < by->n_env; i++) {
+		uint64_t before = 0;
+
+		for (size_t k = 0; k < now->n_env; k++)
+			if (strcmp(now->env[k]->name, by->env[i]->name) == 0)
+				before = variable_cost(now->env[k]);
+		growth += jsl_max(variable_cost(by->env[i]), before) - before;
+	}
+	return growth;
+}
+
+bool jsl_settings_are_sound(const Store__Settings *settings)
+{
+	return (unsigned)settings->access <= STORE__ACCESS__ACCESS_PUBLIC &&
+	       is_sound_env(settings) && jsl_schedule_is_sound(settings);
+}

@@ -1,0 +1,110 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* The effective values of a version; see endpoint.h. */
+
+#include "app/store/model/features.h"
+#include "app/store/model/limits.h"
+#include "app/store/model/plan.h"
+#include "app/store/state/assignment.h"
+#include "app/store/state/endpoint.h"
+#include "base/rule.h"
+
+bool jsl_endpoint_has_hosting(const struct jsl_state_owner *owner)
+{
+	return jsl_state_is_admin(owner) || !JSL_RULE(S24_HOSTING) ||
+	       (owner->key->hosting && !jsl_state_is_revoked(owner));
+}
+
+bool jsl_endpoint_has_instances(const struct jsl_state_version *v)
+{
+	return v->request->handler != NULL ||
+	       (v->request->server && jsl_endpoint_has_hosting(v->owner));
+}
+
+Store__Access jsl_endpoint_access(const struct jsl_state *st,
+				  const struct jsl_state_version *v)
+{
+	Store__Access access = jsl_state_settings(st, v->meta->name)->access;
+
+	if (access == STORE__ACCESS__ACCESS_PUBLIC &&
+	    (!jsl_endpoint_has_hosting(v->owner) ||
+	     jsl_assignment_is_named(st, v->meta->name)))
+		return STORE__ACCESS__ACCESS_KEYS;
+	return access;
+}
+
+bool jsl_endpoint_is_private(const struct jsl_state *st,
+			     const struct jsl_state_version *v)
+{
+	const Store__Settings *settings = jsl_state_settings(st, v->meta->name);
+
+	return jsl_plan_is_private(v->request) || settings->is_private ||
+	       settings->n_env > 0;
+}
+
+/* A worker does not know the owner's bounds, so they stand in for missing limits. */
+static Store__Limits limits_of(const struct jsl_state_version *v)
+{
+	const Store__Limits *bounds = v->owner->key->limits;
+	Store__Limits ceiling = STORE__LIMITS__INIT;
+
+	if (bounds != NULL)
+		ceiling = *bounds;
+	ceiling.queue_wait_ms = 0; /* the gateway has the default */
+	return jsl_limits_resolve(NULL, v->request->limits, &ceiling, bounds);
+}
+
+static void describe_owner(Store__Endpoint *e, const struct jsl_state_owner *owner)
+{
+	bool admin = jsl_state_is_admin(owner);
+
+	e->owner = owner->key->number;
+	e->owner_instances = admin ? UINT32_MAX : jsl_store_key_instances(owner->key);
+	e->owner_calls = admin ? UINT32_MAX : owner->key->calls;
+	e->owner_share = owner->key->share;
+}
+
+/* W9: this sum never shrinks. A deleted key has lost its `hosting` for good. */
+uint64_t jsl_endpoint_revision(const struct jsl_state *st,
+			       const struct jsl_state_version *v)
+{
+	return v->owner->key->revision + jsl_state_is_revoked(v->owner) +
+	       jsl_state_settings(st, v->meta->name)->revision;
+}
+
+Store__Endpoint *jsl_endpoint_init(struct jsl_endpoint *draft, const struct jsl_state *st,
+				   const struct jsl_state_version *v)
+{
+	const Store__Request *request = v->request;
+	Store__Endpoint *e = &draft->endpoint;
+
+	store__endpoint__init(e);
+	e->name = v->meta->name;
+	e->version = v->meta->version;
+	e->number = v->meta->number;
+	e->newest = jsl_state_function(st, e->name, 0) == v;
+	e->aliases = v->meta->aliases;
+	e->n_aliases = v->meta->n_aliases;
+	e->kind = jsl_endpoint_has_instances(v) ? STORE__ENDPOINT__KIND__HANDLER
+						: STORE__ENDPOINT__KIND__PROGRAM;
+	e->has_server = e->server = request->server;
+	e->access = jsl_endpoint_access(st, v);
+	e->is_private = jsl_endpoint_is_private(st, v);
+	e->has_of_assignment = e->of_assignment = jsl_assignment_is_named(st, e->name);
+	describe_owner(e, v->owner);
+	e->revision = jsl_endpoint_revision(st, v);
+	draft->limits = limits_of(v);
+	e->limits = &draft->limits;
+	e->jdk = request->jdk;
+	if (request->loopback)
+		JSL_STORE_SET(e, needs, JSL_FEATURE_LOOPBACK);
+	e->concurrency = request->server && !request->has_concurrency
+				 ? JSL_STORE_SERVER_CONCURRENCY
+				 : request->concurrency;
+	e->max_instances = request->max_instances;
+	if (jsl_store_is_current(e) && jsl_endpoint_has_hosting(v->owner))
+		e->min_instances = request->min_instances;
+	e->idle_ms = request->idle_ms;
+	e->start_ms = request->start_ms;
+	e->repeat = request->repeat;
+	return e;
+}

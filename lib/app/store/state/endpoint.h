@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_STORE_STATE_ENDPOINT_H
+#define JSL_STORE_STATE_ENDPOINT_H
+
+/*
+ * The effective values of a version. They follow from its request, the settings of its
+ * function, and the API key of its owner. The leader checks requests by them, and sends
+ * them to the catalogs (W1).
+ *
+ * S24. `public`, min_instances, network and server count only while the owner has
+ * `hosting`. They stay stored without it, and count again when it returns.
+ */
+
+#include "app/store/state/state.h"
+
+/* An endpoint with its parts. It points into itself and into the state. */
+struct jsl_endpoint {
+	Store__Endpoint endpoint;
+	Store__Limits limits;
+};
+
+/** Fills @draft for the listed version @v, and returns its endpoint. */
+Store__Endpoint *jsl_endpoint_init(struct jsl_endpoint *draft, const struct jsl_state *st,
+				   const struct jsl_state_version *v);
+
+/** True if the functions of @owner may be public, keep instances and connect. */
+bool jsl_endpoint_has_hosting(const struct jsl_state_owner *owner);
+
+/** True if @v is a handler, or a server whose owner has `hosting`. */
+bool jsl_endpoint_has_instances(const struct jsl_state_version *v);
+
+/** A function with an assignment is never public (S32). */
+Store__Access jsl_endpoint_access(const struct jsl_state *st,
+				  const struct jsl_state_version *v);
+
+/** True if other clients may give @v only its input, and get only its answer (S25). */
+bool jsl_endpoint_is_private(const struct jsl_state *st,
+			     const struct jsl_state_version *v);
+
+/** When this number grows, new instances of @v replace the running ones (W9). */
+uint64_t jsl_endpoint_revision(const struct jsl_state *st,
+			       const struct jsl_state_version *v);
+
+#endif

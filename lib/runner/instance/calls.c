@@ -1,0 +1,197 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The calls of an instance; see calls.h. The low bits of an id are the call's index, and
+ * the others count up, so an old id does not match a new call.
+ */
+
+#include "config.h"
+
+#include <assert.h>
+#include <errno.h>
+#include <stdlib.h>
+
+#include "base/util.h"
+#include "runner/instance/calls.h"
+
+enum { INDEX_BITS = 9 };
+
+_Static_assert(JSL_INSTANCE_CONCURRENCY_MAX + JSL_INSTANCE_AHEAD_MAX <= 1 << INDEX_BITS,
+	       "an id has room for each index");
+
+int jsl_runner__calls_init(struct jsl_runner__calls *c, uint32_t concurrency,
+			   uint32_t wall_ms)
+{
+	assert(concurrency > 0 && concurrency <= JSL_INSTANCE_CONCURRENCY_MAX);
+	*c = (struct jsl_runner__calls){.concurrency = concurrency,
+					.wall_us = (uint64_t)wall_ms * 1000};
+	jsl_list_init(&c->unused);
+	jsl_list_init(&c->running);
+	jsl_list_init(&c->ahead);
+	jsl_list_init(&c->due);
+	c->all = calloc(concurrency + JSL_INSTANCE_AHEAD_MAX, sizeof(*c->all));
+	if (c->all == NULL)
+		return -ENOMEM;
+	while (c->n_all < concurrency + JSL_INSTANCE_AHEAD_MAX)
+		jsl_list_push_back(&c->unused, &c->all[c->n_all++].link);
+	return 0;
+}
+
+void jsl_runner__calls_deinit(struct jsl_runner__calls *c)
+{
+	for (uint32_t i = 0; i < c->n_all; i++)
+		free(c->all[i].held);
+	free(c->all);
+}
+
+static struct jsl_runner__call *first(const struct jsl_list *list)
+{
+	return jsl_list_empty(list)
+		       ? NULL
+		       : jsl_container_of(list->next, struct jsl_runner__call, link);
+}
+
+static void take_place(struct jsl_runner__calls *c, struct jsl_runner__call *call,
+		       uint64_t now_us)
+{
+	assert(c->n_places < c->concurrency);
+	c->n_places++;
+	call->place = JSL_PLACE_RUNNING;
+	call->since_us = now_us;
+	jsl_list_remove(&call->link);
+	jsl_list_push_back(&c->running, &call->link);
+}
+
+struct jsl_runner__call *jsl_runner__calls_open(struct jsl_runner__calls *c, void *tag,
+						uint64_t now_us)
+{
+	struct jsl_runner__call *call = first(&c->unused);
+
+	if (call == NULL)
+		return NULL;
+	call->id = ++c->serial << INDEX_BITS | (uint32_t)(call - c->all);
+	call->state = JSL_CALL_OPEN;
+	call->tag = tag;
+	call->start_by_us = 0;
+	if (c->n_places < c->concurrency) {
+		take_place(c, call, now_us);
+		return call;
+	}
+	call->place = JSL_PLACE_AHEAD;
+	call->since_us = now_us;
+	call->start_by_us = now_us + JSL_INSTANCE_AHEAD_MS * 1000;
+	jsl_list_remove(&call->link);
+	jsl_list_push_back(&c->ahead, &call->link);
+	return call;
+}
+
+struct jsl_runner__call *jsl_runner__calls_find(struct jsl_runner__calls *c, uint32_t id)
+{
+	uint32_t index = id & ((1u << INDEX_BITS) - 1);
+
+	if (index >= c->n_all || c->all[index].id != id ||
+	    c->all[index].place == JSL_PLACE_NONE)
+		return NULL;
+	return &c->all[index];
+}
+
+static void make_due(struct jsl_runner__calls *c, struct jsl_runner__call *call)
+{
+	assert(call->state == JSL_CALL_OPEN);
+	call->state = JSL_CALL_DUE;
+	jsl_list_remove(&call->link);
+	jsl_list_push_back(&c->due, &call->link);
+}
+
+void jsl_runner__calls_settle(struct jsl_runner__calls *c, struct jsl_runner__call *call,
+			      const struct jsl_call_result *result, void *held,
+			      uint64_t now_us)
+{
+	make_due(c, call);
+	call->result = *result;
+	call->result.started = true;
+	call->result.run_us = now_us - jsl_min(call->since_us, now_us);
+	call->held = held;
+}
+
+void jsl_runner__calls_give_back(struct jsl_runner__calls *c,
+				 struct jsl_runner__call *call)
+{
+	make_due(c, call);
+	call->result = (struct jsl_call_result){.status = JSL_STATUS_CANCELLED,
+						.message = "The call was not started",
+						.detail = ""};
+}
+
+static void reuse_if_done(struct jsl_runner__calls *c, struct jsl_runner__call *call)
+{
+	if (call->state == JSL_CALL_TOLD && call->place == JSL_PLACE_NONE)
+		jsl_list_push_front(&c->unused, &call->link);
+}
+
+void jsl_runner__calls_leave(struct jsl_runner__calls *c, struct jsl_runner__call *call,
+			     uint64_t now_us)
+{
+	struct jsl_runner__call *next = first(&c->ahead);
+
+	assert(call->state != JSL_CALL_OPEN && call->place != JSL_PLACE_NONE);
+	c->n_places -= call->place == JSL_PLACE_RUNNING;
+	call->place = JSL_PLACE_NONE;
+	reuse_if_done(c, call);
+	if (next != NULL && c->n_places < c->concurrency)
+		take_place(c, next, now_us);
+}
+
+uint64_t jsl_runner__calls_deadline(const struct jsl_runner__calls *c)
+{
+	const struct jsl_runner__call *running = first(&c->running);
+	const struct jsl_runner__call *ahead = first(&c->ahead);
+
+	/* The agent's clock has nanoseconds, so a whole microsecond must pass. */
+	return jsl_min(running != NULL ? running->since_us + c->wall_us : UINT64_MAX,
+		       ahead != NULL ? ahead->start_by_us + 1 : UINT64_MAX);
+}
+
+bool jsl_runner__calls_expire(struct jsl_runner__calls *c,
+			      const struct jsl_call_result *timeout, uint64_t now_us)
+{
+	struct jsl_runner__call *call;
+	bool timed_out = false;
+
+	while ((call = first(&c->ahead)) != NULL && call->start_by_us < now_us)
+		jsl_runner__calls_give_back(c, call);
+	while ((call = first(&c->running)) != NULL &&
+	       call->since_us + c->wall_us <= now_us) {
+		jsl_runner__calls_settle(c, call, timeout, NULL, now_us);
+		timed_out = true;
+	}
+	return timed_out;
+}
+
+void jsl_runner__calls_abort(struct jsl_runner__calls *c,
+			     const struct jsl_call_result *failure, uint64_t input_read,
+			     uint64_t now_us)
+{
+	struct jsl_runner__call *call;
+
+	while ((call = first(&c->running)) != NULL || (call = first(&c->ahead)) != NULL) {
+		if (call->offset < input_read &&
+		    (call->place == JSL_PLACE_RUNNING || c->blind))
+			jsl_runner__calls_settle(c, call, failure, NULL, now_us);
+		else
+			jsl_runner__calls_give_back(c, call);
+	}
+}
+
+bool jsl_runner__calls_pop(struct jsl_runner__calls *c, struct jsl_runner__call *ret_call)
+{
+	struct jsl_runner__call *call = first(&c->due);
+
+	if (call == NULL)
+		return false;
+	jsl_list_remove(&call->link);
+	*ret_call = *call;
+	call->held = NULL;
+	call->state = JSL_CALL_TOLD;
+	reuse_if_done(c, call);
+	return true;
+}

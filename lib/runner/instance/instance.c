@@ -1,0 +1,664 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Instances; see jsl/instance.h. An instance has a job without a slot, which compiles the
+ * sources and gets a JVM as every job does. The result of that job is the reason of the
+ * instance's end.
+ *
+ * Reports of the JVM are only recorded. The event `tell` passes them to the callbacks, so
+ * a callback may free anything. The event `flush` writes the calls of one pass of the
+ * loop. One timer serves all deadlines, and a warm call does not move it (W11).
+ */
+
+#include "config.h"
+
+#include <errno.h>
+#include <event2/buffer.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include <jsl/err.h>
+
+#include "base/utf8.h"
+#include "base/util.h"
+#include "runner/instance/call_frame.h"
+#include "runner/instance/lines.h"
+#include "runner/runner_int.h"
+
+enum { IDLE_AFTER_US = 1000000, HOOKS_US = 2000000, TRACE_MAX = 1 << 16 };
+
+enum state { STARTING, READY, DRAINING, ENDED };
+
+struct jsl_instance {
+	struct jsl_list link; /* in r->instances */
+	struct jsl_runner *r; /* NULL: the runner was freed */
+	struct jsl_instance_opts opts;
+	enum state state;
+	struct jsl_runner_job *job; /* NULL: its result was delivered */
+	bool damaged;	 /* the next failure of a call is the reason of the end */
+	bool runs_hooks; /* at its end */
+	bool ready_due, draining_due; /* callbacks */
+	struct jsl_runner__calls calls;
+	struct jsl_runner__lines lines;
+	uint64_t input_bytes; /* of all calls so far */
+	uint64_t rest_us;     /* when it got its JVM, started, or last ended a call */
+	uint64_t timer_us;    /* when the timer fires; UINT64_MAX: never */
+	uint64_t hooks_us;    /* when the time of its shutdown hooks ends; 0: none run */
+	uint64_t peak_bytes;  /* of JVMs that have ended */
+	char timeout[48];     /* the message of a call that reached wall_ms */
+	struct event tell, flush, timer;
+	bool *gone; /* set if a callback frees the instance or its runner */
+};
+
+/** The agent compares the times of calls with System.nanoTime(), which is this clock. */
+static uint64_t now_us(void)
+{
+	return jsl_clock_us(CLOCK_MONOTONIC);
+}
+
+/** Returns the JVM that runs the handler, or NULL. */
+static struct jsl_runner__vm *vm_of(const struct jsl_instance *i)
+{
+	return i->job != NULL && i->job->state == JSL_JOB_RUNNING ? i->job->vm : NULL;
+}
+
+static void tell_soon(struct jsl_instance *i)
+{
+	event_active(&i->tell, EV_TIMEOUT, 0);
+}
+
+/* ---- time ---- */
+
+static uint64_t deadline(const struct jsl_instance *i, uint64_t now)
+{
+	const struct jsl_runner__vm *vm = vm_of(i);
+
+	if (vm == NULL || vm->state != JSL_VM_BUSY)
+		return UINT64_MAX;
+	if (i->hooks_us != 0)
+		return i->hooks_us;
+	if (vm->service.idle)
+		return UINT64_MAX;
+	if (i->state == STARTING)
+		return i->rest_us + (uint64_t)i->opts.start_ms * 1000;
+	if (i->calls.n_places == 0)
+		return i->rest_us + IDLE_AFTER_US;
+	/* The end of the last call then needs no earlier timer. */
+	return jsl_min(jsl_runner__calls_deadline(&i->calls), now + IDLE_AFTER_US);
+}
+
+/** Let the timer fire at the deadline or earlier. */
+static void arm(struct jsl_instance *i, uint64_t now)
+{
+	uint64_t at_us = deadline(i, now);
+	struct timeval tv;
+
+	if (at_us >= i->timer_us)
+		return;
+	i->timer_us = at_us;
+	tv = jsl_runner__timeval((uint32_t)((at_us - jsl_min(at_us, now)) / 1000 + 1));
+	(void)event_add(&i->timer, &tv);
+}
+
+/** W13: a server that is stopped in good order gets time for its shutdown hooks. */
+static void dismiss(struct jsl_instance *i, struct jsl_runner__vm *vm, uint64_t now)
+{
+	if (i->runs_hooks && i->hooks_us == 0) {
+		i->hooks_us = now + HOOKS_US;
+		vm->close_stdin = true;
+		event_active(&i->flush, EV_TIMEOUT, 0);
+	}
+	if (now >= i->hooks_us)
+		jsl_runner__vm_stop(vm, JSL_STOP_DISMISSED);
+}
+
+/** The calls have changed: update the gauge and the timer, or end a drained instance. */
+static void settle(struct jsl_instance *i, uint64_t now)
+{
+	struct jsl_runner__vm *vm = vm_of(i);
+
+	if (vm == NULL)
+		return;
+	jsl_box_gauge_set(&vm->service.gauges->calls, i->calls.n_places);
+	if (i->state == DRAINING && jsl_list_empty(&i->calls.running))
+		dismiss(i, vm, now);
+	arm(i, now);
+}
+
+/** Without memory the end has only its status. */
+static void set_reason(struct jsl_instance *i, enum jsl_status status,
+		       const char *message)
+{
+	(void)jsl_runner__result_set(&i->job->result, status, "%s", message);
+	i->job->result.value.status = status;
+}
+
+/** W6: take no new calls, and end after the others. The first reason counts. */
+static void drain(struct jsl_instance *i, enum jsl_status status, const char *message)
+{
+	if (i->state > READY)
+		return;
+	i->draining_due = i->state == READY && status != JSL_STATUS_OK;
+	i->runs_hooks = i->state == READY && status == JSL_STATUS_OK && i->job->is_server;
+	i->state = DRAINING;
+	set_reason(i, status, message);
+	tell_soon(i);
+}
+
+static void check_start(struct jsl_instance *i, uint64_t now)
+{
+	char message[48];
+
+	if (now < deadline(i, now))
+		return;
+	snprintf(message, sizeof(message), "Start time limit exceeded: %u ms",
+		 i->opts.start_ms);
+	drain(i, JSL_STATUS_TIME_LIMIT, message);
+	(void)jsl_runner__result_not_listening(&i->job->result, &vm_of(i)->facts);
+}
+
+static void check_calls(struct jsl_instance *i, struct jsl_runner__vm *vm, uint64_t now)
+{
+	const struct jsl_call_result timeout = {
+		.status = JSL_STATUS_TIME_LIMIT, .message = i->timeout, .detail = ""};
+
+	if (jsl_runner__calls_expire(&i->calls, &timeout, now))
+		drain(i, timeout.status, timeout.message);
+	if (i->state == READY && i->calls.n_places == 0 && now >= deadline(i, now)) {
+		jsl_runner__vm_set_idle(vm, true);
+		jsl_runner__lines_flush(&i->lines);
+	}
+	tell_soon(i);
+}
+
+static void on_timer(evutil_socket_t fd, short what, void *arg)
+{
+	struct jsl_instance *i = arg;
+	uint64_t now = now_us(); /* before the frames are read: see calls.h */
+
+	(void)fd;
+	(void)what;
+	i->timer_us = UINT64_MAX;
+	if (vm_of(i) != NULL)
+		jsl_runner__vm_catch_up(vm_of(i));
+	if (vm_of(i) == NULL || vm_of(i)->state != JSL_VM_BUSY)
+		return; /* its end settles all calls */
+	if (i->state == STARTING)
+		check_start(i, now);
+	else
+		check_calls(i, vm_of(i), now);
+	settle(i, now);
+}
+
+/* ---- reports of the JVM ---- */
+
+int jsl_runner__instance_start(struct jsl_instance *i, struct jsl_runner__vm *vm)
+{
+	int err = jsl_runner__vm_serve(vm, i->job, &i->opts);
+
+	if (err != 0)
+		return err;
+	i->rest_us = now_us();
+	arm(i, i->rest_us);
+	return 0;
+}
+
+/** jsl-box counts the CPU time anew from here. */
+static void note_rest(struct jsl_instance *i, uint64_t now)
+{
+	struct jsl_box_gauges *gauges = vm_of(i)->service.gauges;
+
+	i->rest_us = now;
+	jsl_box_gauge_set(&gauges->ends, jsl_box_gauge(&gauges->ends) + 1);
+}
+
+static void on_started(struct jsl_instance *i, uint64_t now)
+{
+	if (i->state != STARTING)
+		return;
+	i->state = READY;
+	i->ready_due = true;
+	jsl_runner__job_serves(i->job);
+	note_rest(i, now);
+}
+
+static const struct jsl_call_result no_memory = {.status = JSL_STATUS_INTERNAL,
+						 .message = "The worker is out of memory",
+						 .detail = ""};
+
+/** Copy @a and @b, each with a NUL, into one block (given). NULL without memory. */
+static char *hold(struct jsl_bytes a, struct jsl_bytes b)
+{
+	char *held = malloc(a.len + b.len + 2);
+
+	if (held == NULL)
+		return NULL;
+	if (a.len > 0)
+		memcpy(held, a.data, a.len);
+	if (b.len > 0)
+		memcpy(held + a.len + 1, b.data, b.len);
+	held[a.len] = held[a.len + 1 + b.len] = '\0';
+	return held;
+}
+
+static void take_answer(struct jsl_instance *i, struct jsl_runner__call *call,
+			const struct jsl_runner__report *report, uint64_t now)
+{
+	struct jsl_call_result result = {.status = JSL_STATUS_EXCEPTION,
+					 .message = JSL_RUNNER__BAD_STATUS,
+					 .detail = ""};
+	char *held = NULL;
+
+	if (report->code != 0) {
+		held = hold(report->headers, report->body);
+		result = no_memory;
+	}
+	if (held != NULL)
+		result = (struct jsl_call_result){
+			.status = JSL_STATUS_OK,
+			.code = report->code,
+			.headers = {held, report->headers.len},
+			.body = {held + report->headers.len + 1, report->body.len},
+			.message = "",
+			.detail = "",
+		};
+	jsl_runner__calls_settle(&i->calls, call, &result, held, now);
+}
+
+static void take_failure(struct jsl_instance *i, struct jsl_runner__call *call,
+			 const struct jsl_runner__report *report, uint64_t now)
+{
+	char denied[JSL_BOX_NAME_SIZE] = "", *held = NULL;
+	struct jsl_call_result result = no_memory;
+	struct jsl_runner__result res = {0};
+
+	memcpy(denied, vm_of(i)->service.gauges->denied_last, sizeof(denied) - 1);
+	if (jsl_runner__result_call_failed(&res, report->outcome, report->message, denied,
+					   &i->job->limits) == 0)
+		held = hold((struct jsl_bytes){res.message, strlen(res.message)},
+			    (struct jsl_bytes){report->text.data,
+					       jsl_utf8_cut(report->text, TRACE_MAX)});
+	if (held != NULL)
+		result = (struct jsl_call_result){.status = res.value.status,
+						  .message = held,
+						  .detail = held + strlen(held) + 1};
+	jsl_runner__result_deinit(&res);
+	if (i->damaged)
+		set_reason(i, result.status, result.message);
+	i->damaged = false;
+	jsl_runner__calls_settle(&i->calls, call, &result, held, now);
+}
+
+/** Returns false if the JVM has no such call, or cannot end it in this way. */
+static bool end_call(struct jsl_instance *i, const struct jsl_runner__report *report,
+		     uint64_t now)
+{
+	struct jsl_runner__call *call = jsl_runner__calls_find(&i->calls, report->id);
+	bool skipped = report->type == JSL_FRAME_SKIPPED;
+	size_t unsent = evbuffer_get_length(vm_of(i)->to_vm);
+
+	/* Otherwise a JVM that guesses ids and reads nothing could fill our memory. */
+	if (call == NULL || call->offset + unsent >= i->input_bytes ||
+	    (skipped && call->start_by_us == 0))
+		return false;
+	if (call->state == JSL_CALL_OPEN && skipped)
+		jsl_runner__calls_give_back(&i->calls, call);
+	else if (call->state == JSL_CALL_OPEN && report->type == JSL_FRAME_ANSWER)
+		take_answer(i, call, report, now);
+	else if (call->state == JSL_CALL_OPEN)
+		take_failure(i, call, report, now);
+	jsl_runner__calls_leave(&i->calls, call, now);
+	note_rest(i, now);
+	return true;
+}
+
+/** Returns false if the frame is forged. */
+static bool take_report(struct jsl_instance *i, const struct jsl_runner__report *report,
+			uint64_t now)
+{
+	switch (report->type) {
+	case JSL_FRAME_STARTED: on_started(i, now); return true;
+	case JSL_FRAME_ANSWER:
+	case JSL_FRAME_FAILED:
+	case JSL_FRAME_SKIPPED: return end_call(i, report, now);
+	case JSL_FRAME_LOG:
+		jsl_runner__lines_add(&i->lines, report->stream, report->request_id,
+				      report->text, now);
+		return true;
+	case JSL_FRAME_DAMAGED:
+		if (i->state != READY)
+			return true; /* a start ends by itself, and a first reason counts
+				      */
+		i->damaged = true;
+		drain(i, JSL_STATUS_EXCEPTION, "The JVM threw a VirtualMachineError");
+		return true;
+	default: return true;
+	}
+}
+
+bool jsl_runner__instance_frame(struct jsl_instance *i, uint8_t type,
+				struct jsl_runner__reader fields)
+{
+	struct jsl_runner__report report;
+	uint64_t now = now_us();
+
+	if (!jsl_runner__report_read(type, fields, &report) ||
+	    !take_report(i, &report, now))
+		return false;
+	settle(i, now);
+	tell_soon(i);
+	return true;
+}
+
+void jsl_runner__instance_forged(struct jsl_instance *i)
+{
+	static const char message[] =
+		"The handler wrote a malformed frame to descriptor 3";
+
+	drain(i, JSL_STATUS_SECURITY, message);
+	set_reason(i, JSL_STATUS_SECURITY, message); /* the running calls fail for this */
+	jsl_runner__vm_stop(vm_of(i), JSL_STOP_DISMISSED);
+}
+
+void jsl_runner__instance_output(struct jsl_instance *i, enum jsl_instance_stream stream,
+				 struct jsl_bytes bytes)
+{
+	jsl_runner__lines_split(&i->lines, stream, bytes, now_us());
+	tell_soon(i);
+}
+
+void jsl_runner__instance_note(struct jsl_instance *i, const char *text)
+{
+	jsl_runner__lines_add(&i->lines, JSL_INSTANCE_NOTE, (struct jsl_bytes){0},
+			      (struct jsl_bytes){text, strlen(text)}, now_us());
+	tell_soon(i);
+}
+
+int jsl_runner__instance_vm_ended(struct jsl_instance *i, struct jsl_runner__vm *vm)
+{
+	struct jsl_runner__result *res = &i->job->result;
+	int rc = 0;
+
+	i->peak_bytes =
+		jsl_max(i->peak_bytes, jsl_box_gauge(&vm->service.gauges->peak_bytes));
+	i->input_bytes -= jsl_min(i->input_bytes, jsl_runner__vm_unread(vm));
+	i->calls.blind = vm->frames_bad;
+	if (vm->facts.stop != JSL_STOP_DISMISSED && i->hooks_us == 0)
+		rc = jsl_runner__result_instance_ended(res, &vm->facts, &i->job->limits);
+	if (rc > 0 && i->state == STARTING)
+		return rc;
+	if (rc > 0)
+		rc = jsl_runner__result_set(res, JSL_STATUS_INTERNAL, "The sandbox died");
+	i->draining_due |= i->state == READY;
+	i->state = DRAINING;
+	return rc;
+}
+
+/* ---- callbacks ---- */
+
+static void tell_line(struct jsl_instance *i, struct jsl_runner__line *line)
+{
+	if (i->opts.on_log != NULL)
+		i->opts.on_log(i->opts.arg, line->stream,
+			       line->request_id[0] != '\0' ? line->request_id : NULL,
+			       (struct jsl_bytes){line->text, line->len});
+	free(line);
+}
+
+static void tell_change(struct jsl_instance *i, bool *due, void (*fn)(void *arg))
+{
+	*due = false;
+	if (fn != NULL)
+		fn(i->opts.arg);
+}
+
+/** Make one callback, which may free @i. Returns false if none is due. */
+static bool tell_next(struct jsl_instance *i)
+{
+	struct jsl_runner__line *line = jsl_runner__lines_pop(&i->lines);
+	struct jsl_runner__call call;
+
+	if (line != NULL) {
+		tell_line(i, line);
+	} else if (i->ready_due) {
+		tell_change(i, &i->ready_due, i->opts.on_ready);
+	} else if (i->draining_due) {
+		tell_change(i, &i->draining_due, i->opts.on_draining);
+	} else if (jsl_runner__calls_pop(&i->calls, &call)) {
+		i->opts.on_answer(i->opts.arg, call.tag, &call.result);
+		free(call.held);
+	} else {
+		return false;
+	}
+	return true;
+}
+
+/** Returns false if a callback freed the instance or its runner. */
+static bool tell_all(struct jsl_instance *i)
+{
+	bool gone = false, told = true;
+
+	while (!gone && told) {
+		i->gone = &gone;
+		told = tell_next(i);
+		if (!gone)
+			i->gone = NULL;
+	}
+	return !gone;
+}
+
+static void on_tell(evutil_socket_t fd, short what, void *arg)
+{
+	(void)fd;
+	(void)what;
+	(void)tell_all(arg);
+}
+
+static void on_job_done(void *arg, const struct jsl_result *why)
+{
+	struct jsl_instance *i = arg;
+	const struct jsl_call_result failure = {
+		.status =
+			why->status != JSL_STATUS_OK ? why->status : JSL_STATUS_CANCELLED,
+		.message = why->status != JSL_STATUS_OK ? why->message
+							: "The instance was stopped",
+		.detail = why->detail,
+	};
+
+	i->job = NULL;
+	i->state = ENDED;
+	event_del(&i->timer);
+	jsl_runner__lines_flush(&i->lines);
+	jsl_runner__calls_abort(&i->calls, &failure, i->input_bytes, now_us());
+	if (tell_all(i))
+		i->opts.on_end(i->opts.arg, why);
+}
+
+static void on_flush(evutil_socket_t fd, short what, void *arg)
+{
+	struct jsl_runner__vm *vm = vm_of(arg);
+
+	(void)fd;
+	(void)what;
+	if (vm != NULL)
+		jsl_runner__vm_write(vm);
+}
+
+/* ---- public functions ---- */
+
+/** Returns 0 with this library's versions of the options and of their spec. */
+static int take_opts(const struct jsl_instance_opts *given,
+		     struct jsl_instance_opts *ret_opts, struct jsl_spec *ret_spec)
+{
+	int err = jsl_opts__in(ret_opts, sizeof(*ret_opts), given,
+			       JSL_SIZE_UP_TO(struct jsl_instance_opts, on_end));
+
+	if (err != 0)
+		return err;
+	if (ret_opts->spec == NULL || ret_opts->on_answer == NULL ||
+	    ret_opts->on_end == NULL ||
+	    ret_opts->concurrency > JSL_INSTANCE_CONCURRENCY_MAX)
+		return -EINVAL;
+	err = jsl_sized_in(ret_spec, ret_opts->spec, ret_opts->spec_size, jsl_spec);
+	if (err != 0)
+		return err;
+	if (!jsl_runner__takes_calls(ret_spec) || ret_spec->compile_only != 0 ||
+	    ret_spec->try_start != 0)
+		return -EINVAL;
+	ret_spec->input = (struct jsl_bytes){0};
+	ret_spec->input_file = ret_spec->expected_file = NULL;
+	ret_opts->spec = NULL;
+	ret_opts->concurrency = (uint32_t)jsl_max(ret_opts->concurrency, 1);
+	ret_opts->start_ms = jsl_runner__start_ms(ret_opts->start_ms);
+	return 0;
+}
+
+static int make_job(struct jsl_instance *i, const struct jsl_spec *spec)
+{
+	int err = jsl_runner__job_new(&i->job, i->r, spec);
+
+	if (err != 0)
+		return err;
+	i->job->instance = i;
+	i->job->done = on_job_done;
+	i->job->arg = i;
+	jsl_runner__job_admit(i->job);
+	snprintf(i->timeout, sizeof(i->timeout), "Wall time limit exceeded: %u ms",
+		 i->job->limits.wall_ms);
+	return jsl_runner__job_put_number(i->job, JSL_TAG_CONCURRENCY,
+					  i->opts.concurrency);
+}
+
+int jsl_instance_new(struct jsl_instance **ret_i, struct jsl_runner *r,
+		     const struct jsl_instance_opts *given)
+{
+	struct jsl_instance_opts opts;
+	struct jsl_instance *i;
+	struct jsl_spec spec;
+	int err = take_opts(given, &opts, &spec);
+
+	if (err != 0)
+		return err;
+	i = malloc(sizeof(*i));
+	if (i == NULL)
+		return -ENOMEM;
+	*i = (struct jsl_instance){.r = r, .opts = opts, .timer_us = UINT64_MAX};
+	jsl_list_push_back(&r->instances, &i->link);
+	jsl_runner__lines_init(&i->lines);
+	evtimer_assign(&i->tell, r->base, on_tell, i);
+	evtimer_assign(&i->flush, r->base, on_flush, i);
+	evtimer_assign(&i->timer, r->base, on_timer, i);
+	err = make_job(i, &spec);
+	if (err == 0)
+		err = jsl_runner__calls_init(&i->calls, opts.concurrency,
+					     i->job->limits.wall_ms);
+	if (err != 0) {
+		jsl_instance_free(i);
+		return err;
+	}
+	jsl_runner__kick(r);
+	*ret_i = i;
+	return 0;
+}
+
+/** Kill the JVM, and let go of the runner. No callback follows. */
+static void detach(struct jsl_instance *i)
+{
+	if (i->gone != NULL)
+		*i->gone = true;
+	i->gone = NULL;
+	i->peak_bytes = jsl_instance_peak_memory(i);
+	if (i->job != NULL)
+		jsl_runner_cancel(i->r, i->job);
+	i->job = NULL;
+	i->r = NULL;
+	i->state = ENDED;
+	jsl_list_remove(&i->link);
+	event_del(&i->tell);
+	event_del(&i->flush);
+	event_del(&i->timer);
+}
+
+void jsl_runner__instances_detach(struct jsl_runner *r)
+{
+	jsl_list_foreach_safe (it, &r->instances)
+		detach(jsl_container_of(it, struct jsl_instance, link));
+}
+
+void jsl_instance_free(struct jsl_instance *i)
+{
+	if (i == NULL)
+		return;
+	if (i->r != NULL)
+		detach(i);
+	jsl_runner__calls_deinit(&i->calls);
+	jsl_runner__lines_deinit(&i->lines);
+	free(i);
+}
+
+static int send_call(struct jsl_instance *i, const struct jsl_call *call, size_t size,
+		     void *tag)
+{
+	struct jsl_runner__vm *vm = vm_of(i);
+	struct jsl_runner__call *open;
+	struct evbuffer_iovec room;
+	uint64_t now = now_us();
+
+	if (evbuffer_reserve_space(vm->to_vm, (ev_ssize_t)size, &room, 1) != 1)
+		return -ENOMEM;
+	open = jsl_runner__calls_open(&i->calls, tag, now);
+	if (open == NULL)
+		return -EAGAIN;
+	room.iov_len = jsl_runner__call_frame_write(room.iov_base, call, open);
+	(void)evbuffer_commit_space(vm->to_vm, &room, 1);
+	open->offset = i->input_bytes;
+	i->input_bytes += room.iov_len;
+	jsl_runner__vm_set_idle(vm, false);
+	event_active(&i->flush, EV_TIMEOUT, 0);
+	settle(i, now);
+	return 0;
+}
+
+int jsl_instance_call(struct jsl_instance *i, const struct jsl_call *given, void *tag)
+{
+	const size_t least = JSL_SIZE_UP_TO(struct jsl_call, request_id);
+	struct jsl_call call;
+	size_t size;
+	int err = jsl_sized__in(&call, sizeof(call), given, i->opts.call_size, least,
+				least);
+
+	if (err == 0)
+		err = jsl_runner__call_frame_size(&call, &size);
+	if (err != 0)
+		return err;
+	if (i->state != READY)
+		return i->state == STARTING ? -EAGAIN : -ESHUTDOWN;
+	return send_call(i, &call, size, tag);
+}
+
+void jsl_instance_stop(struct jsl_instance *i)
+{
+	i->ready_due = i->draining_due = false;
+	if (i->state > READY || i->job->state == JSL_JOB_DONE)
+		return;
+	drain(i, JSL_STATUS_OK, "");
+	if (vm_of(i) != NULL)
+		settle(i, now_us());
+	else
+		jsl_runner__job_finish(i->job, JSL_STATUS_OK);
+}
+
+uint64_t jsl_instance_memory(const struct jsl_instance *i)
+{
+	const struct jsl_runner__vm *vm = vm_of(i);
+
+	return vm != NULL ? jsl_box_gauge(&vm->service.gauges->memory_bytes) : 0;
+}
+
+uint64_t jsl_instance_peak_memory(const struct jsl_instance *i)
+{
+	const struct jsl_runner__vm *vm = vm_of(i);
+
+	return jsl_max(i->peak_bytes,
+		       vm != NULL ? jsl_box_gauge(&vm->service.gauges->peak_bytes) : 0);
+}

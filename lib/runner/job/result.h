@@ -1,0 +1,145 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_RUNNER_JOB_RESULT_H
+#define JSL_RUNNER_JOB_RESULT_H
+
+/*
+ * Turns the facts about a job into its result: the status and the messages. It uses no
+ * process and no clock, so each row of the failure table is one unit test. doc/http.md
+ * promises the texts.
+ */
+
+#include <jsl/job.h>
+
+#include "runner/box/box_proto.h"
+#include "runner/job/output.h"
+#include "runner/jvm/vm_frame.h"
+
+#define JSL_RUNNER__BAD_STATUS "The handler answered with a status outside 100 to 999"
+#define JSL_RUNNER__BAD_FILE   "The worker could not read the input or the expected output"
+
+/** Why the runner ended a JVM. */
+enum jsl_runner__stop {
+	JSL_STOP_NONE,
+	JSL_STOP_WALL,
+	JSL_STOP_OUTPUT,
+	JSL_STOP_START,	   /* was not ready in time */
+	JSL_STOP_CLASSES,  /* jsl-box could not write the classes */
+	JSL_STOP_FILE,	   /* the input or the expected output cannot be read */
+	JSL_STOP_DISMISSED /* no longer needed */
+};
+
+/** How a JVM ended, as the runner saw it. */
+struct jsl_runner__facts {
+	enum jsl_runner__stop stop;
+	bool reported;	       /* jsl-box reported the end; if false, the box was lost */
+	bool entered;	       /* the program was entered, through @entry */
+	bool ended;	       /* … and the agent reported @outcome */
+	bool threw;	       /* … which is RETURNED, although a void run() threw */
+	bool owes_answer;      /* it is a handler that gets a call */
+	bool runs_tests;       /* of JUnit */
+	int wait_status;       /* of java */
+	int classes_errno;     /* for JSL_STOP_CLASSES */
+	uint32_t awaited_port; /* it is a server that has not listened there; else 0 */
+	uint32_t other_port;   /* … and listens on this one; 0: none */
+	uint64_t wall_us;
+	struct jsl_box_usage used;
+	char denied[JSL_BOX_DENIED_MAX][JSL_BOX_NAME_SIZE]; /* each name once */
+	size_t n_denied;
+	char denied_last[JSL_BOX_NAME_SIZE]; /* "": none */
+	enum jsl_entry entry;
+	enum jsl_runner__run_outcome outcome;
+};
+
+/** A result under construction. It owns what @value points to. */
+struct jsl_runner__result {
+	struct jsl_result value;
+	char *trace;	 /* from the agent; NULL: none */
+	char *type_name; /* the type or file that an error is about; NULL: none */
+	char *cause; /* why a handler failed, or a class is none; NULL: no such report */
+	struct jsl_diagnostic *diagnostics;
+	struct jsl_difference *difference; /* its texts follow it */
+	char *message, *detail, *thread_exception, *handler;
+	char **denied; /* JSL_BOX_DENIED_MAX, NULL for none */
+	void *returned, *output, *error_output;
+};
+
+void jsl_runner__result_deinit(struct jsl_runner__result *res);
+
+/**
+ * Add the diagnostic of a DIAGNOSTIC field. A malformed field is skipped. Returns 0 or
+ * -ENOMEM.
+ */
+int jsl_runner__result_add_diagnostic(struct jsl_runner__result *res,
+				      const struct jsl_runner__field *f);
+
+/** Replace the diagnostics by copies of @all. Returns 0 or -ENOMEM. */
+int jsl_runner__result_set_diagnostics(struct jsl_runner__result *res,
+				       const struct jsl_diagnostic *all, size_t n);
+
+/** The compiler answered without classes. Returns 0 or -ENOMEM. */
+int jsl_runner__result_compiled(struct jsl_runner__result *res,
+				enum jsl_runner__compile_outcome outcome);
+
+/** The files of the job, or those of its program, are too large. Returns 0 or -ENOMEM. */
+int jsl_runner__result_disk_full(struct jsl_runner__result *res,
+				 const struct jsl_limits *limits);
+
+/** The compiler ended. Returns 0; -ENOMEM; 1: it was lost, try again. */
+int jsl_runner__result_compiler_ended(struct jsl_runner__result *res,
+				      const struct jsl_runner__facts *f,
+				      const struct jsl_limits *limits);
+
+/** The program ended. Returns 0; -ENOMEM; 1: its box was lost, try again. */
+int jsl_runner__result_ran(struct jsl_runner__result *res,
+			   const struct jsl_runner__facts *f,
+			   const struct jsl_limits *limits);
+
+/** The same for an instance that the runner has not ended. */
+int jsl_runner__result_instance_ended(struct jsl_runner__result *res,
+				      const struct jsl_runner__facts *f,
+				      const struct jsl_limits *limits);
+
+/**
+ * Set status and message of a call, for which the agent reports @outcome and @cause.
+ * @denied is the last denied system call of the instance, or "". Returns 0 or -ENOMEM.
+ */
+int jsl_runner__result_call_failed(struct jsl_runner__result *res,
+				   enum jsl_runner__run_outcome outcome,
+				   struct jsl_bytes cause, const char *denied,
+				   const struct jsl_limits *limits);
+
+/**
+ * Complete the result of a program by the account @o of its output, which must live as
+ * long as the result. Returns 0 or -ENOMEM.
+ */
+int jsl_runner__result_printed(struct jsl_runner__result *res,
+			       const struct jsl_runner__output *o);
+
+/** Take the @fields of a THREAD_THREW frame, unless one came before or memory is short.
+ */
+void jsl_runner__result_thread_threw(struct jsl_runner__result *res,
+				     struct jsl_runner__reader fields);
+
+/** The output has the difference @d. Without memory only its line is kept. */
+void jsl_runner__result_differs(struct jsl_runner__result *res,
+				const struct jsl_difference *d);
+
+/** Take the @fields of an AWAITS frame. */
+void jsl_runner__facts_awaits(struct jsl_runner__facts *f,
+			      struct jsl_runner__reader fields);
+
+/**
+ * If a server has ended or run out of time before it listened, add that to the message.
+ * Returns 0 or -ENOMEM.
+ */
+int jsl_runner__result_not_listening(struct jsl_runner__result *res,
+				     const struct jsl_runner__facts *f);
+
+/** Returns 0 or -ENOMEM. */
+int jsl_runner__result_set_detail(struct jsl_runner__result *res, const char *text);
+
+/** Set status and message. Returns 0 or -ENOMEM. */
+int jsl_runner__result_set(struct jsl_runner__result *res, enum jsl_status status,
+			   const char *fmt, ...) __attribute__((format(printf, 3, 4)));
+
+#endif

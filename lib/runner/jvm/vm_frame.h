@@ -1,0 +1,210 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_RUNNER_JVM_VM_FRAME_H
+#define JSL_RUNNER_JVM_VM_FRAME_H
+
+/*
+ * Frames between the runner and its JVMs: u32 length of the rest, u8 type, then fields of
+ * u8 tag, u32 length and that many bytes. Numbers are big-endian. A reader skips unknown
+ * tags. The other side is agent/Frame.java.
+ *
+ * The submitted program controls its run JVM, so a frame from there may be forged.
+ *
+ * Handlers
+ *
+ * COMPILE with HANDLER asks the compiler to check that class, or to look for a handler if
+ * the field is empty. COMPILED then has HANDLER, which is empty for a program. Or it has
+ * the outcome NO_HANDLER and a MESSAGE.
+ *
+ * START turns a waiting run JVM into an instance. The agent answers STARTED, or it sends
+ * ENDED and exits. CALL frames may follow START at once. Each gets one ANSWER or one
+ * FAILED, in any order, unless the handler never ends the call. Calls beyond CONCURRENCY
+ * wait in the pipe. The JVM exits at once when its input ends. System.out and System.err
+ * become LOG frames; only bytes that bypass them arrive on descriptors 1 and 2.
+ *
+ * RUN with HANDLER is a job: one POST / with the rest of the input as its body, or with
+ * TRY_START only the start. The output is that of a program. ENDED has the answer in CODE
+ * and RETURNED.
+ *
+ * With HANDLER, both frames have EVENT, MEMORY_MB and WALL_MS, and may have FUNCTION_NAME
+ * and FUNCTION_VERSION. Only a handler for Lambda sees them.
+ *
+ * If a handler fails, FAILED or ENDED has OUTCOME and MESSAGE, and perhaps a trace in
+ * TEXT.
+ *
+ * Servers
+ *
+ * START and RUN have PORT in place of HANDLER: the port that the server should get, or 0
+ * for any. MAIN and ARG are those of a program. Until the server listens, the agent sends
+ * AWAITS with the PORT that it has chosen, and with an OTHER_PORT that the server has
+ * opened. Then it sends AWAITS with both 0, and the rest is as for a handler. At the end
+ * of an instance's input, the JVM runs its shutdown hooks.
+ *
+ * Files
+ *
+ * RUN and START have STORED_NAME and STORED_PATH for each stored file. With a bundle they
+ * have JARS and JDKS. With an archive they have TASK and the fields of its manifest; RUN
+ * with CHECK then only checks the class to start, and ENDED has HANDLER.
+ *
+ * UNPACK fills a bundle. It has JARS, RESERVE, perhaps TASK, and the archive and the jars
+ * as stored files. ENDED has the fields of the manifest, NAME and UNPACKED.
+ *
+ * In all these cases ENDED may have the outcome REFUSED with a MESSAGE.
+ *
+ * Tests
+ *
+ * RUN with JUNIT runs the tests among the types, or among those that ARG names. The agent
+ * sends TEST for each test that it finds, and again when the test begins and ends. IDs
+ * count from 0. ENDED follows the last test, or refuses the job as above.
+ */
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+struct evbuffer;
+
+#define JSL_RUNNER__FRAME_HEAD	5	    /* length and type */
+#define JSL_RUNNER__FIELD_HEAD	5	    /* tag and length */
+#define JSL_RUNNER__CLASSES_MAX (16u << 20) /* all class files of a job */
+#define JSL_RUNNER__BODY_MAX	(6u << 20)  /* of an ANSWER */
+#define JSL_RUNNER__HEADERS_MAX (64u << 10) /* of an ANSWER */
+#define JSL_RUNNER__LINE_MAX	(8u << 10)  /* of a LOG; the agent splits longer lines */
+
+enum jsl_runner__frame_type {
+	JSL_FRAME_COMPILE = 1,
+	JSL_FRAME_RUN = 2,
+	JSL_FRAME_REHEARSE = 3, /* no fields; the answer is READY */
+	JSL_FRAME_START = 4,	/* HANDLER, CONCURRENCY; FILE and ASSERTIONS as in RUN */
+	JSL_FRAME_CALL = 5,	/* ID first; REQUEST_ID, METHOD, TARGET, HEADERS, BODY */
+	JSL_FRAME_UNPACK = 8,
+	JSL_FRAME_READY = 16,
+	JSL_FRAME_COMPILED = 17,
+	JSL_FRAME_ENTERED = 18,
+	JSL_FRAME_ENDED = 19,
+	JSL_FRAME_ARCHIVE = 20,
+	JSL_FRAME_THREAD_THREW = 21, /* NAME of the thread, TEXT of its exception */
+	JSL_FRAME_STARTED = 22,	     /* no fields: the constructor has returned */
+	JSL_FRAME_ANSWER = 23,	     /* ID, CODE, HEADERS, BODY */
+	JSL_FRAME_FAILED = 24,	     /* ID, OUTCOME, MESSAGE, TEXT */
+	JSL_FRAME_LOG = 25,	/* STREAM, REQUEST_ID (empty: unknown), TEXT: one line */
+	JSL_FRAME_DAMAGED = 26, /* the JVM is unfit for calls; precedes the FAILED */
+	JSL_FRAME_SKIPPED = 27, /* ID: the call was not started */
+	JSL_FRAME_AWAITS = 55,	/* PORT, OTHER_PORT */
+	JSL_FRAME_TEST = 63 /* ID, NAME, TEST_CLASS, MESSAGE, TEST_STATE, TEST_TOTALS */
+};
+
+enum jsl_runner__tag {
+	JSL_TAG_SOURCE = 1,
+	JSL_TAG_CLASS = 2,
+	JSL_TAG_TYPE = 3,
+	JSL_TAG_DIAGNOSTIC = 4,
+	JSL_TAG_TEXT = 5,
+	JSL_TAG_OUTCOME = 6,
+	JSL_TAG_ARG = 7,
+	JSL_TAG_RETURNED = 8,
+	JSL_TAG_ENTRY = 9,
+	JSL_TAG_RETURN_MAX = 10,
+	JSL_TAG_NAME = 11,
+	JSL_TAG_WORN = 12,
+	JSL_TAG_PART = 13,
+	JSL_TAG_MAIN = 14,
+	JSL_TAG_FILE = 15,
+	JSL_TAG_THREW = 16, /* the outcome of the exception of a void run() */
+	JSL_TAG_ASSERTIONS = 17,
+	JSL_TAG_HANDLER = 18,	  /* CLASS or CLASS::METHOD */
+	JSL_TAG_CONCURRENCY = 19, /* u32 */
+	JSL_TAG_TRY_START = 20,	  /* empty */
+	JSL_TAG_ID = 21,	  /* u32: the runner's number for a call */
+	JSL_TAG_REQUEST_ID = 22,
+	JSL_TAG_METHOD = 23,
+	JSL_TAG_TARGET = 24,  /* /PATH?QUERY */
+	JSL_TAG_HEADERS = 25, /* name NUL value NUL ... */
+	JSL_TAG_BODY = 26,
+	JSL_TAG_CODE = 27,     /* u32: the HTTP status, unchecked */
+	JSL_TAG_MESSAGE = 28,  /* a sentence that names the cause of a failure */
+	JSL_TAG_STREAM = 29,   /* u8: 1 for System.out, 2 for System.err */
+	JSL_TAG_START_BY = 30, /* u64: nanoseconds of CLOCK_MONOTONIC; see calls.h */
+	JSL_TAG_EVENT = 31,    /* u32: enum jsl_event */
+	JSL_TAG_FUNCTION_NAME = 32,
+	JSL_TAG_FUNCTION_VERSION = 33, /* in decimal */
+	JSL_TAG_MEMORY_MB = 34,	       /* u32 */
+	JSL_TAG_WALL_MS = 35,	       /* u32 */
+	JSL_TAG_STORED_NAME = 40,      /* its STORED_PATH follows */
+	JSL_TAG_STORED_PATH = 41,
+	JSL_TAG_TASK = 42, /* the directories of a bundle */
+	JSL_TAG_JARS = 43,
+	JSL_TAG_MAIN_CLASS = 44, /* from the manifest, as the next two */
+	JSL_TAG_OPENS = 45,
+	JSL_TAG_EXPORTS = 46,
+	JSL_TAG_JDKS = 47,	 /* the end of a sentence about a newer Java */
+	JSL_TAG_CHECK = 48,	 /* u8: 1 to look for a handler */
+	JSL_TAG_RESERVE = 49,	 /* u64: bytes of the disk that must stay free */
+	JSL_TAG_UNPACKED = 50,	 /* u64 bytes, u32 links, u32 the Java that NAME needs */
+	JSL_TAG_VARIABLE = 51,	 /* NAME=VALUE, for System.getenv(); in RUN and START */
+	JSL_TAG_PORT = 55,	 /* u32 */
+	JSL_TAG_OTHER_PORT = 56, /* u32 */
+	JSL_TAG_SUPPORT = 60,	 /* as SOURCE, for a file of jsl_spec.support */
+	JSL_TAG_JUNIT = 63,	 /* empty */
+	JSL_TAG_TEST_CLASS = 64,
+	JSL_TAG_TEST_STATE = 65,  /* u8 enum jsl_test_outcome, u8 sample, u64 µs */
+	JSL_TAG_TEST_TOTALS = 66, /* u32 found, u32 passed, u8 the first failure */
+};
+
+enum jsl_runner__compile_outcome {
+	JSL_COMPILE_OK,
+	JSL_COMPILE_FAILED,
+	JSL_COMPILE_NO_TYPE,
+	JSL_COMPILE_TOO_LARGE,
+	JSL_COMPILE_NO_HANDLER
+};
+
+enum jsl_runner__run_outcome {
+	JSL_RUN_RETURNED,
+	JSL_RUN_THREW,
+	JSL_RUN_NO_MEMORY,
+	JSL_RUN_NO_THREADS,
+	JSL_RUN_NO_ENTRY,
+	JSL_RUN_BAD_TYPE,
+	JSL_RUN_TOO_LONG,
+	JSL_RUN_NOT_PERMITTED,
+	JSL_RUN_DISK_FULL,
+	JSL_RUN_NO_CLASS,
+	JSL_RUN_NO_FILE,
+	JSL_RUN_NO_ANSWER, /* a handler ended its call without a whole answer */
+	JSL_RUN_REFUSED /* an archive or a jar cannot be used; never the end of a call */
+};
+
+struct jsl_runner__field {
+	uint8_t tag;
+	const uint8_t *data; /* borrowed from the frame */
+	uint32_t len;
+};
+
+/** Walks the fields of a frame's payload. */
+struct jsl_runner__reader {
+	const uint8_t *at, *end;
+};
+
+/** Read the next field. Returns false at the end, or if the rest is malformed. */
+bool jsl_runner__frame_next(struct jsl_runner__reader *r,
+			    struct jsl_runner__field *ret_field);
+
+/** Append the head of a frame whose fields have @payload bytes. Returns 0 or -ENOMEM. */
+int jsl_runner__frame_begin(struct evbuffer *to, uint8_t type, size_t payload);
+
+/** Append one field. Returns 0 or -ENOMEM. */
+int jsl_runner__frame_put(struct evbuffer *to, uint8_t tag, const void *data, size_t len);
+
+/** The same for a @text, which may be NULL. */
+int jsl_runner__frame_put_text(struct evbuffer *to, uint8_t tag, const char *text);
+
+/**
+ * Look at the first frame in @from.
+ *
+ * Returns 1 with its type and the length of its fields; 0 if more bytes are needed;
+ * JSL_E_MALFORMED if it is empty or longer than @max.
+ */
+int jsl_runner__frame_peek(struct evbuffer *from, size_t max, uint8_t *ret_type,
+			   size_t *ret_payload);
+
+#endif

@@ -1,0 +1,72 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_RUNNER_NETWORK_NETWORK_H
+#define JSL_RUNNER_NETWORK_NETWORK_H
+
+/*
+ * The relays of a runner (W12) share the operator's list, the lookups of names, a
+ * budget of descriptors, and the counters.
+ */
+
+#include <jsl/runner.h>
+
+#include "base/list.h"
+#include "base/reach.h"
+#include "io/resolve.h"
+
+#define JSL_RUNNER__CHUNK_BYTES 65536 /* that a connection copies at a time */
+/* Hosts that are looked up at the same time; each has a thread. Hosts that only "*"
+ * allows get half of them, so that a stranger's silent name server blocks no database. */
+#define JSL_RUNNER__LOOKUPS_MAX 256u
+
+struct jsl_runner__network {
+	struct event_base *base; /* borrowed */
+	struct jsl_log log;
+	char **allowed; /* the operator's list */
+	size_t n_allowed;
+	jsl_runner_reserved_fn reserved; /* NULL: no port is */
+	void *reserved_arg;
+	struct jsl_list relays;
+	struct jsl_list lookups;
+	size_t n_lookups;
+	size_t free_fds;		/* descriptors that the relays may still open */
+	struct jsl_runner_stats *stats; /* borrowed */
+	uint8_t chunk[JSL_RUNNER__CHUNK_BYTES];
+};
+
+/** Waits for the addresses of a host. Removing it from its list ends the wait. */
+struct jsl_runner__asker {
+	struct jsl_list link;
+	void (*answer)(struct jsl_runner__asker *a, const struct jsl_io_found *found);
+};
+
+/** Allow nothing yet. @stats is borrowed. */
+void jsl_runner__network_init(struct jsl_runner__network *net,
+			      const struct jsl_runner_opts *opts,
+			      struct jsl_runner_stats *stats);
+
+/** Copy the list of @opts. Returns 0, -ENOMEM, or -EINVAL with a line in @errmsg. */
+int jsl_runner__network_allow(struct jsl_runner__network *net,
+			      const struct jsl_runner_opts *opts, char *errmsg,
+			      size_t size);
+
+/** Call jsl_runner__relays_end() first. */
+void jsl_runner__network_deinit(struct jsl_runner__network *net);
+
+enum jsl_grant jsl_runner__network_grant(const struct jsl_runner__network *net,
+					 const struct jsl_destination *to);
+
+/** True if the operator's list has @to. Otherwise @why has the text for the user. */
+bool jsl_runner__network_admits(const struct jsl_runner__network *net,
+				const struct jsl_destination *to,
+				char why[JSL_DESTINATION_WHY_MAX]);
+
+/**
+ * Look up @host, or join the lookup of it that is running. The answer comes from the
+ * loop.
+ *
+ * Returns 0; JSL_E_LIMIT: too many lookups are running; or -errno.
+ */
+int jsl_runner__network_ask(struct jsl_runner__network *net, const char *host,
+			    enum jsl_grant grant, struct jsl_runner__asker *a);
+
+#endif

@@ -1,0 +1,291 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The listeners of a sandbox, and the life of its connections; see relay.h. A relay takes
+ * its descriptors from net->free_fds, and never more for connections than it leaves
+ * there. So a few greedy sandboxes leave room for the others.
+ */
+
+#include "config.h"
+
+#include <assert.h>
+#include <errno.h>
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <jsl/err.h>
+
+#include "base/clock.h"
+#include "runner/network/relay_int.h"
+
+#define CONNECTION_FDS 2
+#define PAUSE_US       100000  /* of the listeners, when descriptors or memory run out */
+#define QUIET_US       1000000 /* between two notes about a destination */
+#define NOTE_MAX       1024
+
+void jsl_runner__gate_note(struct jsl_runner__gate *gate, const char *format, ...)
+{
+	char why[NOTE_MAX], more[64] = "", text[2 * NOTE_MAX];
+	uint64_t now_us = jsl_now_us();
+	va_list ap;
+
+	if (gate->relay->lingers || now_us < gate->quiet_until_us) {
+		gate->unnoted++;
+		return;
+	}
+	va_start(ap, format);
+	vsnprintf(why, sizeof(why), format, ap);
+	va_end(ap);
+	if (gate->unnoted > 0)
+		snprintf(more, sizeof(more),
+			 " (%" PRIu64 " more failed since the last note)", gate->unnoted);
+	snprintf(text, sizeof(text), "the connection to %s:%u %s%s", gate->to.host,
+		 gate->to.port, why, more);
+	gate->unnoted = 0;
+	gate->quiet_until_us = now_us + QUIET_US;
+	gate->relay->note(gate->relay->arg, text);
+}
+
+/* ---- connections ---- */
+
+static void reset_at_close(int fd)
+{
+	const struct linger at_once = {.l_onoff = 1};
+
+	if (fd >= 0)
+		(void)setsockopt(fd, SOL_SOCKET, SO_LINGER, &at_once, sizeof(at_once));
+}
+
+void jsl_runner__connection_free(struct jsl_runner__connection *c, bool reset)
+{
+	struct jsl_runner__relay *relay = c->relay;
+
+	if (reset) {
+		reset_at_close(c->program.watch.fd);
+		reset_at_close(c->server.watch.fd);
+	}
+	jsl_io_watch_close(relay->watches, &c->program.watch);
+	jsl_io_watch_close(relay->watches, &c->server.watch);
+	event_del(&c->timer);
+	jsl_list_remove(&c->asker.link);
+	jsl_list_remove(&c->link);
+	free(c);
+	relay->net->free_fds += CONNECTION_FDS;
+	relay->net->stats->relay_open--;
+	if (--relay->n_connections == 0 && relay->lingers)
+		event_active(&relay->timer, EV_TIMEOUT, 0);
+}
+
+/* Takes @fd on success. Returns 0 or -ENOMEM. */
+static int add_connection(struct jsl_runner__gate *gate, int fd)
+{
+	struct jsl_runner__connection *c = calloc(1, sizeof(*c));
+	struct jsl_runner__relay *relay = gate->relay;
+
+	if (c == NULL)
+		return -ENOMEM;
+	c->relay = relay;
+	c->gate = gate;
+	c->program = (struct jsl_runner__side){.watch.fd = fd, .connection = c};
+	c->server = (struct jsl_runner__side){.watch.fd = -1, .connection = c};
+	jsl_list_init(&c->asker.link);
+	jsl_list_push_back(&relay->connections, &c->link);
+	relay->n_connections++;
+	relay->net->free_fds -= CONNECTION_FDS;
+	relay->net->stats->relay_open++;
+	jsl_runner__dial(c);
+	return 0;
+}
+
+/* Takes @fd. */
+static void admit(struct jsl_runner__gate *gate, int fd)
+{
+	struct jsl_runner__relay *relay = gate->relay;
+	size_t n = relay->n_connections;
+
+	if (n < JSL_RUNNER__CONNECTIONS_MAX &&
+	    (n + 1) * CONNECTION_FDS <= relay->net->free_fds &&
+	    add_connection(gate, fd) == 0)
+		return;
+	relay->net->stats->relay_turned_away++;
+	if (n == JSL_RUNNER__CONNECTIONS_MAX)
+		jsl_runner__gate_note(
+			gate,
+			"was refused: the sandbox has reached its limit of %zu "
+			"open connections. Close or reuse them.",
+			n);
+	else
+		jsl_runner__gate_note(
+			gate,
+			"was refused: the worker has no room for more than the "
+			"%zu open connections of this sandbox",
+			n);
+	reset_at_close(fd);
+	close(fd);
+}
+
+/* ---- listeners ---- */
+
+/* Returns 0 or -errno. */
+static int accept_one(struct jsl_runner__gate *gate)
+{
+	int fd = accept4(gate->listener.fd, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC);
+
+	if (fd < 0)
+		return -errno;
+	admit(gate, fd);
+	return 0;
+}
+
+static void pause_gate(struct jsl_runner__gate *gate)
+{
+	const struct timeval pause = {.tv_usec = PAUSE_US};
+
+	if (event_add(&gate->relay->timer, &pause) == 0)
+		(void)jsl_io_watch_set(gate->relay->watches, &gate->listener, 0);
+}
+
+static void on_acceptable(struct jsl_io_watch *w, uint32_t events)
+{
+	struct jsl_runner__gate *gate =
+		jsl_container_of(w, struct jsl_runner__gate, listener);
+	int err = accept_one(gate);
+
+	(void)events;
+	if (err == 0 || err == -EAGAIN || err == -ECONNABORTED)
+		return;
+	/* The connection stays in the backlog, so the loop would spin without a pause. */
+	jsl_runner__gate_note(gate, "has to wait for the worker: %s", jsl_strerror(err));
+	pause_gate(gate);
+}
+
+static int watch_gates(struct jsl_runner__relay *relay)
+{
+	int err = 0;
+
+	for (size_t i = 0; err == 0 && i < relay->n_gates; i++)
+		err = jsl_io_watch_set(relay->watches, &relay->gates[i].listener,
+				       EPOLLIN);
+	return err;
+}
+
+/* A program may connect, write and end before the relay has accepted the connection. */
+static void close_gate(struct jsl_runner__gate *gate)
+{
+	struct jsl_runner__relay *relay = gate->relay;
+
+	for (size_t n = relay->n_connections; n < JSL_RUNNER__CONNECTIONS_MAX; n++)
+		if (accept_one(gate) < 0)
+			break;
+	jsl_io_watch_close(relay->watches, &gate->listener);
+	relay->net->free_fds++;
+}
+
+/* ---- the relay ---- */
+
+static void destroy(struct jsl_runner__relay *relay)
+{
+	assert(relay->lingers);
+	jsl_list_foreach_safe (it, &relay->connections)
+		jsl_runner__connection_free(
+			jsl_container_of(it, struct jsl_runner__connection, link), true);
+	event_del(&relay->timer);
+	jsl_io_watches_free(relay->watches);
+	relay->net->free_fds++;
+	jsl_list_remove(&relay->link);
+	free(relay);
+}
+
+static void on_timer(evutil_socket_t fd, short what, void *arg)
+{
+	struct jsl_runner__relay *relay = arg;
+
+	(void)fd;
+	(void)what;
+	if (relay->lingers)
+		destroy(relay);
+	else
+		(void)watch_gates(relay); /* a change of known descriptors cannot fail */
+}
+
+static int open_gates(struct jsl_runner__relay *relay,
+		      const struct jsl_runner__route *routes)
+{
+	for (size_t i = 0; i < relay->n_gates; i++) {
+		relay->gates[i] = (struct jsl_runner__gate){
+			.listener = {.fd = routes[i].listener, .ready = on_acceptable},
+			.relay = relay,
+			.to = routes[i].to,
+			.grant = jsl_runner__network_grant(relay->net, &routes[i].to),
+		};
+		if (relay->gates[i].grant == JSL_GRANT_NONE)
+			return -EACCES;
+		if (evutil_make_socket_nonblocking(routes[i].listener) < 0)
+			return -errno;
+	}
+	return watch_gates(relay);
+}
+
+int jsl_runner__relay_new(struct jsl_runner__relay **ret_relay,
+			  struct jsl_runner__network *net,
+			  const struct jsl_runner__route *routes, size_t n,
+			  jsl_runner__note_fn note, void *arg)
+{
+	struct jsl_runner__relay *relay;
+	int err;
+
+	if (n + 1 > net->free_fds)
+		return -EMFILE;
+	relay = calloc(1, sizeof(*relay) + n * sizeof(relay->gates[0]));
+	if (relay == NULL)
+		return -ENOMEM;
+	relay->net = net;
+	relay->note = note;
+	relay->arg = arg;
+	relay->n_gates = n;
+	err = jsl_io_watches_new(&relay->watches, net->base);
+	if (err == 0)
+		err = open_gates(relay, routes);
+	if (err != 0) {
+		jsl_io_watches_free(relay->watches);
+		free(relay);
+		return err;
+	}
+	evtimer_assign(&relay->timer, net->base, on_timer, relay);
+	jsl_list_init(&relay->connections);
+	jsl_list_push_back(&net->relays, &relay->link);
+	net->free_fds -= n + 1; /* the listeners, and their group */
+	*ret_relay = relay;
+	return 0;
+}
+
+void jsl_runner__relay_free(struct jsl_runner__relay *relay)
+{
+	const struct timeval linger = {.tv_sec = JSL_RUNNER__LINGER_S};
+
+	if (relay == NULL)
+		return;
+	relay->lingers = true;
+	for (size_t i = 0; i < relay->n_gates; i++)
+		close_gate(&relay->gates[i]);
+	jsl_list_foreach_safe (it, &relay->connections) {
+		struct jsl_runner__connection *c =
+			jsl_container_of(it, struct jsl_runner__connection, link);
+
+		if (c->program.state == JSL_SIDE_ENDED)
+			jsl_runner__copy_settle(c);
+	}
+	/* A refused connection may have activated the timer. */
+	event_del(&relay->timer);
+	if (relay->n_connections == 0 || event_add(&relay->timer, &linger) < 0)
+		destroy(relay);
+}
+
+void jsl_runner__relays_end(struct jsl_runner__network *net)
+{
+	jsl_list_foreach_safe (it, &net->relays)
+		destroy(jsl_container_of(it, struct jsl_runner__relay, link));
+}

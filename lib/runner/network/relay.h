@@ -1,0 +1,53 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_RUNNER_NETWORK_RELAY_H
+#define JSL_RUNNER_NETWORK_RELAY_H
+
+/*
+ * The way out of a sandbox (W12). Each destination is a listener on the loopback of the
+ * sandbox. For each connection that it accepts, the relay looks up the host, checks the
+ * addresses, connects to a checked one, and copies bytes in both directions.
+ *
+ * The program's connect() has succeeded before any of this. So the program sees each
+ * failure as a reset, and a note says why.
+ */
+
+#include "runner/network/network.h"
+
+#define JSL_RUNNER__CONNECTIONS_MAX 256 /* of one sandbox */
+
+struct jsl_runner__relay;
+
+/** A destination, and the socket that listens for it inside the sandbox. */
+struct jsl_runner__route {
+	struct jsl_destination to;
+	int listener;
+};
+
+/**
+ * Receives a line for the function's log, without a newline; borrowed for the call. It is
+ * called from the loop, and must free neither the relay nor the runner.
+ */
+typedef void (*jsl_runner__note_fn)(void *arg, const char *text);
+
+/**
+ * Serve the @n @routes (copied) of one sandbox. The relay makes the listeners
+ * non-blocking.
+ *
+ * Returns 0 with *@ret_relay (given), and the listeners are taken. Or returns -errno, and
+ * the caller still has them; -EACCES: the operator has not allowed a destination.
+ */
+int jsl_runner__relay_new(struct jsl_runner__relay **ret_relay,
+			  struct jsl_runner__network *net,
+			  const struct jsl_runner__route *routes, size_t n,
+			  jsl_runner__note_fn note, void *arg);
+
+/**
+ * The sandbox has ended: close the listeners and connections. No note follows. Bytes that
+ * the program wrote before its end are still delivered, for a few seconds. NULL is fine.
+ */
+void jsl_runner__relay_free(struct jsl_runner__relay *relay);
+
+/** Stop those deliveries. All relays must have been freed. */
+void jsl_runner__relays_end(struct jsl_runner__network *net);
+
+#endif

@@ -1,0 +1,185 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Connects to the server of a destination (W12). The name is resolved once, and connect()
+ * gets only addresses that have passed the check. So a name server cannot change its
+ * answer between the two. Notes name no address, or they would give away the operator's
+ * internal names; the verbose log has the refused ones.
+ */
+
+#include "config.h"
+
+#include <errno.h>
+#include <sys/socket.h>
+
+#include <jsl/err.h>
+
+#include "base/clock.h"
+#include "base/log.h"
+#include "io/sock.h"
+#include "runner/network/relay_int.h"
+
+#define WAIT_S	  30 /* for the name server, and for the last address */
+#define ATTEMPT_S 4  /* for each other address: enough for three SYNs */
+
+static void fail(struct jsl_runner__connection *c, const char *step, const char *why)
+{
+	c->relay->net->stats->relay_failed++;
+	jsl_runner__gate_note(c->gate, "failed: %s%s", step, why);
+	jsl_runner__connection_free(c, true);
+}
+
+static void fail_lookup(struct jsl_runner__connection *c, const char *why)
+{
+	fail(c, "the worker cannot resolve the name: ", why);
+}
+
+static int set_timer(struct jsl_runner__connection *c, int seconds)
+{
+	return event_add(&c->timer, &(struct timeval){.tv_sec = seconds}) < 0 ? -ENOMEM
+									      : 0;
+}
+
+/* ---- connecting ---- */
+
+/* Returns 0 or -errno. */
+static int start_attempt(struct jsl_runner__connection *c, const struct jsl_addr *addr)
+{
+	struct sockaddr_storage ss;
+	int len = jsl_io__to_sockaddr(addr, jsl_io__family(addr), &ss);
+	int fd = jsl_io__socket(addr, SOCK_STREAM), err;
+
+	if (fd < 0)
+		return fd;
+	c->server.watch.fd = fd;
+	jsl_runner__copy_prepare(fd);
+	if (connect(fd, (struct sockaddr *)&ss, (socklen_t)len) < 0 &&
+	    errno != EINPROGRESS)
+		return -errno;
+	err = jsl_io_watch_set(c->relay->watches, &c->server.watch, EPOLLOUT);
+	return err < 0 ? err : set_timer(c, c->n_tried < c->n_addrs ? ATTEMPT_S : WAIT_S);
+}
+
+/* @err is the error of the attempt before. */
+static void try_next(struct jsl_runner__connection *c, int err)
+{
+	while (c->n_tried < c->n_addrs) {
+		jsl_io_watch_close(c->relay->watches, &c->server.watch);
+		err = start_attempt(c, &c->addrs[c->n_tried++]);
+		if (err == 0)
+			return;
+	}
+	fail(c, "", jsl_strerror(err));
+}
+
+static void on_connected(struct jsl_io_watch *w, uint32_t events)
+{
+	struct jsl_runner__connection *c =
+		jsl_container_of(w, struct jsl_runner__connection, server.watch);
+	socklen_t len = sizeof(int);
+	int error = 0;
+
+	(void)events;
+	if (getsockopt(w->fd, SOL_SOCKET, SO_ERROR, &error, &len) < 0)
+		error = errno;
+	if (error == 0 && jsl_io__is_self(w->fd))
+		error = ECONNREFUSED;
+	/* A server may accept, explain and reset before the relay gets its turn. */
+	c->broken = error == ECONNRESET || error == EPIPE;
+	if (error != 0 && !c->broken) {
+		try_next(c, -error);
+		return;
+	}
+	c->relay->net->stats->relay_connected++;
+	event_del(&c->timer);
+	jsl_runner__copy(c);
+}
+
+/* ---- checking ---- */
+
+static struct jsl_reach facts_of(const struct jsl_runner__connection *c,
+				 const struct jsl_io_found *found, size_t i)
+{
+	const struct jsl_runner__network *net = c->relay->net;
+	struct jsl_reach reach = {
+		.addr = found->addrs[i], .grant = c->gate->grant, .own = found->own[i]};
+
+	reach.addr.port = c->gate->to.port;
+	reach.reserved = net->reserved != NULL &&
+			 net->reserved(net->reserved_arg, c->gate->to.host, &reach.addr,
+				       reach.own);
+	return reach;
+}
+
+static void refuse(struct jsl_runner__connection *c, const struct jsl_reach *reach)
+{
+	struct jsl_runner__network *net = c->relay->net;
+	const struct jsl_destination *to = &c->gate->to;
+	const char *kind = jsl_reach_refusal(reach);
+	char text[JSL_ADDR_STR_MAX];
+
+	net->stats->relay_refused++;
+	if (jsl_now_us() >= c->gate->quiet_until_us)
+		jsl_log_write(&net->log, JSL_LOG_VERBOSE, "runner",
+			      "refused a connection to %s: %s is %s", to->host,
+			      jsl_addr_str(&reach->addr, text), kind);
+	if (reach->reserved)
+		jsl_runner__gate_note(c->gate, "was refused: it is %s", kind);
+	else
+		jsl_runner__gate_note(
+			c->gate,
+			"was refused: the name has %s, which \"*:%u\" does not allow. To "
+			"allow it, add it to jsl.conf: functions { network = {\"%s:%u\"} "
+			"}",
+			kind, to->port, to->host, to->port);
+	jsl_runner__connection_free(c, true);
+}
+
+static void on_found(struct jsl_runner__asker *a, const struct jsl_io_found *found)
+{
+	struct jsl_runner__connection *c =
+		jsl_container_of(a, struct jsl_runner__connection, asker);
+	struct jsl_reach reach;
+
+	if (found->n == 0) {
+		fail_lookup(c, found->error);
+		return;
+	}
+	for (size_t i = 0; i < found->n; i++) {
+		reach = facts_of(c, found, i);
+		if (jsl_reach_refusal(&reach) == NULL)
+			c->addrs[c->n_addrs++] = reach.addr;
+	}
+	if (c->n_addrs > 0)
+		try_next(c, 0);
+	else
+		refuse(c, &reach);
+}
+
+static void on_timeout(evutil_socket_t fd, short what, void *arg)
+{
+	struct jsl_runner__connection *c = arg;
+
+	(void)fd;
+	(void)what;
+	if (c->n_addrs > 0)
+		try_next(c, -ETIMEDOUT);
+	else
+		fail_lookup(c, "No name server answers");
+}
+
+void jsl_runner__dial(struct jsl_runner__connection *c)
+{
+	struct jsl_runner__network *net = c->relay->net;
+	int err;
+
+	c->asker.answer = on_found;
+	c->server.watch.ready = on_connected;
+	evtimer_assign(&c->timer, net->base, on_timeout, c);
+	err = set_timer(c, WAIT_S);
+	if (err == 0)
+		err = jsl_runner__network_ask(net, c->gate->to.host, c->gate->grant,
+					      &c->asker);
+	if (err < 0)
+		fail_lookup(c, err == JSL_E_LIMIT ? "Too many lookups are running"
+						  : jsl_strerror(err));
+}

@@ -1,0 +1,88 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_RUNNER_NETWORK_RELAY_INT_H
+#define JSL_RUNNER_NETWORK_RELAY_INT_H
+
+/*
+ * The parts of a relay. A connection passes them in this order:
+ *
+ *	relay.c       accepts it within the bounds, and frees it; writes the notes
+ *	relay_dial.c  looks up the host, checks the addresses, and connects
+ *	relay_copy.c  copies the bytes
+ */
+
+#include <event2/event.h>
+#include <event2/event_struct.h>
+
+#include "io/watch.h"
+#include "runner/network/relay.h"
+
+/* The time for the last bytes after a reset, or after the end of the sandbox. */
+#define JSL_RUNNER__LINGER_S 3
+
+/** A route while it is served. */
+struct jsl_runner__gate {
+	struct jsl_io_watch listener;
+	struct jsl_runner__relay *relay;
+	struct jsl_destination to;
+	enum jsl_grant grant;
+	uint64_t quiet_until_us; /* no note before this time */
+	uint64_t unnoted;	 /* failures since the last note */
+};
+
+struct jsl_runner__relay {
+	struct jsl_list link; /* in net->relays */
+	struct jsl_runner__network *net;
+	struct jsl_io_watches *watches;
+	struct event timer; /* ends a pause of the listeners, or the lingering */
+	bool lingers;	    /* its sandbox has ended */
+	jsl_runner__note_fn note;
+	void *arg;
+	struct jsl_list connections;
+	size_t n_connections;
+	size_t n_gates;
+	struct jsl_runner__gate gates[];
+};
+
+/** A socket of a connection, and the state of the bytes that come from it. */
+struct jsl_runner__side {
+	struct jsl_io_watch watch;
+	struct jsl_runner__connection *connection;
+	enum {
+		JSL_SIDE_READING,
+		JSL_SIDE_HELD, /* until the other socket has room */
+		JSL_SIDE_ENDED
+	} state;
+};
+
+struct jsl_runner__connection {
+	struct jsl_list link; /* in relay->connections */
+	struct jsl_runner__relay *relay;
+	struct jsl_runner__gate *gate;
+	struct jsl_runner__side program, server;
+	struct event timer; /* of the part that has the connection */
+	struct jsl_runner__asker asker;
+	struct jsl_addr addrs[JSL_IO_FOUND_MAX]; /* they have passed the check */
+	size_t n_addrs, n_tried;
+	bool broken; /* one socket has failed, and the other gets a reset */
+};
+
+/* relay.c */
+/** Close both sockets, with a reset if @reset is true, and free the connection. */
+void jsl_runner__connection_free(struct jsl_runner__connection *c, bool reset);
+/** Tell the function's owner why a connection to @gate has failed. */
+__attribute__((format(printf, 2, 3))) void
+jsl_runner__gate_note(struct jsl_runner__gate *gate, const char *format, ...);
+
+/* relay_dial.c */
+/** Connect to the server, and go on to copy. This may free @c. */
+void jsl_runner__dial(struct jsl_runner__connection *c);
+
+/* relay_copy.c */
+/** Set the options of a socket; for a server, before connect(). */
+void jsl_runner__copy_prepare(int fd);
+/** Copy until both directions have ended. This may free @c. */
+void jsl_runner__copy(struct jsl_runner__connection *c);
+/** Free @c if it has nothing left to copy, or else wait for its sockets. */
+void jsl_runner__copy_settle(struct jsl_runner__connection *c);
+
+#endif
