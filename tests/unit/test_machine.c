@@ -11,7 +11,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "app/peer/machine.h"
+#include "app/peer/host/machine.h"
 #include "../lib/suite.h"
 
 #define TEMPLATE "machine-XXXXXX"

@@ -5,8 +5,8 @@
 #include "../sim/store/steps.h"
 
 #include "app/store/model/features.h"
-#include "app/store/model/plan.h"
 #include "app/store/model/results.h"
+#include "app/store/state/payload.h"
 
 /* The program prints two lines with an x. */
 static struct sim_draft *expecting(const char *expected)

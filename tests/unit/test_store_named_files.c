@@ -7,7 +7,7 @@
 #include "../sim/store/steps.h"
 
 #include "app/store/leader/store_int.h"
-#include "app/store/model/plan.h"
+#include "app/store/state/payload.h"
 
 #define GATEWAY (&sim.nodes[PEERS])
 #define IDLE_MS 150000 /* after this time, a file that nothing uses is unlisted */

@@ -7,7 +7,6 @@ noinst_LTLIBRARIES += %D%/libjsl-peer.la
 	%D%/daemon.c %D%/daemon.h \
 	%D%/java.c %D%/java.h \
 	%D%/join.c %D%/join.h \
-	%D%/machine.c %D%/machine.h \
 	%D%/ports.c %D%/ports.h \
 	%D%/store.c %D%/store.h \
 	%D%/files/disk_watch.c %D%/files/disk_watch.h \
@@ -18,6 +17,7 @@ noinst_LTLIBRARIES += %D%/libjsl-peer.la
 	%D%/host/host.c %D%/host/host.h \
 	%D%/host/host_int.h \
 	%D%/host/instances.c \
+	%D%/host/machine.c %D%/host/machine.h \
 	%D%/host/metrics.c \
 	%D%/host/versions.c \
 	%D%/restore/restore.c %D%/restore/restore.h \

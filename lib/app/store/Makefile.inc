@@ -59,6 +59,7 @@ noinst_LTLIBRARIES += %D%/libjsl-store.la
 	%D%/state/holds.c %D%/state/holds.h \
 	%D%/state/listings.c %D%/state/listings.h \
 	%D%/state/ownership.c %D%/state/ownership.h \
+	%D%/state/payload.c %D%/state/payload.h \
 	%D%/state/restore.c %D%/state/restore.h \
 	%D%/state/rows.c %D%/state/rows.h \
 	%D%/state/schedule.c %D%/state/schedule.h \

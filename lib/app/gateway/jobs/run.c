@@ -14,9 +14,9 @@
 #include "app/gateway/jobs/run.h"
 #include "app/gateway/jobs/run_events.h"
 #include "app/store/model/limits.h"
-#include "app/store/model/plan.h"
 #include "app/store/model/references.h"
 #include "app/store/model/results.h"
+#include "app/store/state/payload.h"
 #include "base/cleanup.h"
 
 struct jsl_flight {

@@ -15,7 +15,7 @@
 #include "app/functions/pool/pool.h"
 #include "app/functions/records.h"
 #include "app/peer/host/host.h"
-#include "app/peer/machine.h"
+#include "app/peer/host/machine.h"
 #include "base/map.h"
 
 struct event;

@@ -15,6 +15,7 @@
 #include "app/store/state/assignment.h"
 #include "app/store/state/endpoint.h"
 #include "app/store/state/ownership.h"
+#include "app/store/state/payload.h"
 #include "app/store/state/schedule.h"
 
 /* Refuses @w if there is no such function. */

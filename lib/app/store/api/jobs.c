@@ -12,6 +12,7 @@
 #include "app/store/model/features.h"
 #include "app/store/model/references.h"
 #include "app/store/state/assignment.h"
+#include "app/store/state/payload.h"
 
 #define NO_SUCH_JOB "there is no such job; it may have been deleted"
 

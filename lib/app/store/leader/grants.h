@@ -12,7 +12,7 @@
  * versions of a deleted one.
  */
 
-#include "app/store/model/plan.h"
+#include "app/store/state/payload.h"
 #include "app/store/model/settings.h"
 
 /** For an instance of @v. */

@@ -4,6 +4,7 @@
 #include "app/store/leader/grants.h"
 #include "app/store/leader/store_int.h"
 #include "app/store/state/endpoint.h"
+#include "app/store/state/payload.h"
 
 /* A page with its parts. */
 struct draft {

@@ -11,6 +11,7 @@
 #include "app/store/model/results.h"
 #include "app/store/model/retries.h"
 #include "app/store/state/assignment.h"
+#include "app/store/state/payload.h"
 #include "base/compare.h"
 #include "base/output_file.h"
 

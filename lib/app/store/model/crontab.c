@@ -268,3 +268,11 @@ uint64_t jsl_crontab_last(const struct jsl_crontab *c, uint64_t after, uint64_t 
 	}
 	return 0;
 }
+
+bool jsl_crontab_is_valid(const char *text)
+{
+	char why[JSL_CRONTAB_WHY_MAX];
+	struct jsl_crontab crontab;
+
+	return jsl_crontab_parse(text, &crontab, why);
+}

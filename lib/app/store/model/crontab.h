@@ -31,4 +31,6 @@ uint64_t jsl_crontab_next(const struct jsl_crontab *c, uint64_t after);
 /** The last tick after the minute @after and up to the minute @until; 0: none. */
 uint64_t jsl_crontab_last(const struct jsl_crontab *c, uint64_t after, uint64_t until);
 
+bool jsl_crontab_is_valid(const char *text);
+
 #endif

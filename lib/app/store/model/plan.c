@@ -1,25 +1,13 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* What a request means; see plan.h. */
 
-#include <assert.h>
-#include <errno.h>
 #include <string.h>
 
-#include <jsl/err.h>
-
-#include "app/store/model/features.h"
+#include "app/store/model/crontab.h"
 #include "app/store/model/limits.h"
 #include "app/store/model/plan.h"
 #include "app/store/model/references.h"
 #include "app/store/model/settings.h"
-#include "app/store/state/collected.h"
-#include "app/store/state/schedule.h"
-#include "base/rule.h"
-#include "base/spec.h"
-
-/* Generous, because they only delay the rescue of a run that hangs. */
-#define FETCH_MS	   120000
-#define FETCH_BYTES_PER_MS 1000
 
 /* clang-format off */
 #define POINTERS(X)                                                            \
@@ -32,10 +20,6 @@
 #define HANDLER_VALUES(X) \
 	X(event)          \
 	X(concurrency) X(max_instances) X(min_instances) X(idle_ms) X(start_ms) X(repeat)
-
-static_assert((int)STORE__COMPARE__WORDS == (int)JSL_COMPARE_WORDS &&
-		      (int)STORE__EVENT__EVENT_HTTP_2 == (int)JSL_EVENT_HTTP_2_0,
-	      "a spec takes the numbers of a request");
 
 #define TAKE_POINTER(field)   \
 	if (r->field == NULL) \
@@ -95,23 +79,6 @@ void jsl_plan_init(struct jsl_plan *p, const Store__Request *own,
 	imply_words(r);
 }
 
-void jsl_plan_init_in(struct jsl_plan *p, const struct jsl_state *st,
-		      const Store__Request *own, const struct jsl_state_version *v)
-{
-	jsl_plan_init(p, own, v != NULL ? v->request : NULL);
-	p->state = st;
-	if (v == NULL)
-		return;
-	p->name = v->meta->name;
-	p->version = v->meta->version;
-}
-
-void jsl_plan_collect(struct jsl_plan *p, const Store__Job *job)
-{
-	p->collect = job->collects ? p->request.collect : NULL;
-	p->collect_owner = jsl_collected_account(job);
-}
-
 static bool is_short(const char *text)
 {
 	return text == NULL || strlen(text) <= JSL_STORE_TEXT_MAX;
@@ -134,7 +101,8 @@ static bool has_sound_function_fields(const Store__Request *r)
 		return false;
 	if (r->network != NULL && r->network->n_of > JSL_SPEC_DESTINATIONS_MAX)
 		return false;
-	if (!jsl_schedule_is_text(r->schedule))
+	if (r->schedule != NULL && r->schedule[0] != '\0' &&
+	    !jsl_crontab_is_valid(r->schedule))
 		return false;
 	return r->concurrency > 0 && r->concurrency <= JSL_STORE_CONCURRENCY_MAX &&
 	       r->max_instances > 0 && r->max_instances <= JSL_STORE_INSTANCES_MAX &&
@@ -185,242 +153,6 @@ const Store__Case *jsl_plan_case(const struct jsl_plan *p, size_t index)
 	const Store__Cases *cases = p->request.cases;
 
 	return cases != NULL && index < cases->n_of ? cases->of[index] : NULL;
-}
-
-/* ---- the spec ---- */
-
-/* A spec with its lists. It points into itself and into a plan. */
-struct draft {
-	struct jsl_spec spec;
-	const struct jsl_plan *plan;
-	struct jsl_bytes sources[JSL_SPEC_FILES_MAX], args[JSL_SPEC_ARGS_MAX];
-	struct jsl_bytes support[JSL_SPEC_FILES_MAX], checker[JSL_SPEC_FILES_MAX];
-	struct jsl_file files[JSL_SPEC_FILES_MAX];
-	struct jsl_stored_file jars[JSL_SPEC_FILES_MAX], stored_files[JSL_SPEC_FILES_MAX];
-	struct jsl_stored_file archive, input_file, expected_file;
-	struct jsl_variable env[JSL_SPEC_VARIABLES_MAX];
-	bool lacks_file;
-};
-
-static struct jsl_bytes bytes_of(ProtobufCBinaryData b)
-{
-	return (struct jsl_bytes){b.data, b.len};
-}
-
-/* Fills and returns @to. The job, its function or the call holds the file (S26). */
-static const struct jsl_stored_file *name_file(struct draft *d, const char *name,
-					       ProtobufCBinaryData sha256,
-					       struct jsl_stored_file *to)
-{
-	const struct jsl_state_file *file = jsl_state_file(d->plan->state, sha256.data);
-
-	d->lacks_file |= file == NULL;
-	to->name = name;
-	memcpy(to->sha256, sha256.data, sizeof(to->sha256));
-	to->size = file != NULL ? file->size : 0;
-	return to;
-}
-
-/* Fills @to with the texts of @sources, which may be NULL. Returns their number. */
-static size_t take_texts(struct jsl_bytes *to, const Store__Files *sources)
-{
-	size_t n = sources != NULL ? sources->n_of : 0;
-
-	for (size_t i = 0; i < n; i++)
-		to[i] = bytes_of(sources->of[i]->text);
-	return n;
-}
-
-static void add_code(struct draft *d, const Store__Request *r)
-{
-	struct jsl_spec *spec = &d->spec;
-
-	spec->sources = d->sources;
-	spec->n_sources = take_texts(d->sources, r->sources);
-	spec->support = d->support;
-	spec->n_support = take_texts(d->support, r->support);
-	spec->jars = d->jars;
-	if (r->has_archive)
-		spec->archive = name_file(d, NULL, r->archive, &d->archive);
-	for (size_t i = 0; r->jars != NULL && i < r->jars->n_of; i++)
-		name_file(d, r->jars->of[i]->name, r->jars->of[i]->file,
-			  &d->jars[spec->n_jars++]);
-}
-
-static void add_files(struct draft *d, const Store__Files *files)
-{
-	struct jsl_spec *spec = &d->spec;
-
-	spec->files = d->files;
-	spec->stored_files = d->stored_files;
-	for (size_t i = 0; files != NULL && i < files->n_of; i++) {
-		const Store__File *f = files->of[i];
-
-		if (f->has_file)
-			name_file(d, f->name, f->file,
-				  &d->stored_files[spec->n_stored_files++]);
-		else
-			d->files[spec->n_files++] =
-				(struct jsl_file){f->name, bytes_of(f->text)};
-	}
-}
-
-static void add_input(struct draft *d, ProtobufCBinaryData text, ProtobufCBinaryData file)
-{
-	d->spec.input = bytes_of(text);
-	if (file.len > 0)
-		d->spec.input_file = name_file(d, NULL, file, &d->input_file);
-}
-
-static void add_case(struct draft *d, const Store__Request *r, const Store__Case *c)
-{
-	const Store__Args *args = c->args != NULL ? c->args : r->args;
-	struct jsl_spec *spec = &d->spec;
-
-	spec->args = d->args;
-	for (size_t i = 0; args != NULL && i < args->n_of; i++)
-		d->args[spec->n_args++] = bytes_of(args->of[i]);
-	add_files(d, c->files != NULL ? c->files : r->files);
-	if (c->has_input || c->has_input_file)
-		add_input(d, c->input, c->input_file);
-	else
-		add_input(d, r->input, r->input_file);
-	if (!c->has_expected_file)
-		return;
-	spec->expected_file = name_file(d, NULL, c->expected_file, &d->expected_file);
-	spec->compare = r->compare;
-	spec->tolerance = r->tolerance;
-	spec->ignore_case = r->ignore_case;
-}
-
-/* A program gets none of these fields, so that a worker of 0.2 can run it. */
-static void add_handler(struct jsl_spec *spec, const struct jsl_plan *p)
-{
-	if (!jsl_plan_takes_calls(&p->request))
-		return;
-	spec->handler = p->request.handler;
-	spec->server = p->request.server && spec->compile_only == 0;
-	spec->event = p->request.event;
-	spec->function_name = p->name;
-	spec->function_version = p->version;
-}
-
-static bool only_compiles(enum jsl_plan_mode mode)
-{
-	return mode == JSL_PLAN_COMPILE_ONLY || mode == JSL_PLAN_FIND_HANDLER;
-}
-
-/* A call has no cases, so it only runs the program. */
-static bool uses_checker(const Store__Request *r, enum jsl_plan_mode mode)
-{
-	return jsl_plan_has_checker(r) && (r->cases != NULL || only_compiles(mode));
-}
-
-static void add_checker(struct draft *d, const Store__Files *checker,
-			const Store__Case *c)
-{
-	d->spec.checker = d->checker;
-	d->spec.n_checker = take_texts(d->checker, checker);
-	if (c != NULL)
-		d->spec.expected = bytes_of(c->expected);
-}
-
-static void add_grants(struct draft *d, const struct jsl_plan *p)
-{
-	d->spec.env = d->env;
-	d->spec.n_env = p->n_env;
-	for (size_t i = 0; i < p->n_env; i++)
-		d->env[i] = (struct jsl_variable){p->env[i]->name, p->env[i]->value};
-	if (p->network == NULL)
-		return;
-	d->spec.network = (const char *const *)p->network->of;
-	d->spec.n_network = p->network->n_of;
-}
-
-static void add_collect(struct jsl_spec *spec, const struct jsl_plan *p)
-{
-	if (p->collect == NULL)
-		return;
-	spec->collect = (const char *const *)p->collect->of;
-	spec->n_collect = p->collect->n_of;
-	spec->collect_owner = p->collect_owner;
-}
-
-int jsl_plan_payload(const struct jsl_plan *p, const Store__Case *c,
-		     const Store__Limits *limits, enum jsl_plan_mode mode,
-		     struct jsl_blob **ret_payload)
-{
-	static const Store__Case plain = STORE__CASE__INIT;
-	const Store__Request *r = &p->request;
-	struct draft d; /* its lists are too large to be zeroed for each run */
-
-	if (!jsl_plan_is_bounded(p))
-		return JSL_E_LIMIT;
-	d.plan = p;
-	d.lacks_file = false;
-	d.spec = (struct jsl_spec){
-		.limits = jsl_limits_for_runner(limits),
-		.jdk = r->jdk,
-		.stack_mb = limits->stack_mb,
-		.main = r->main,
-		.assertions = r->assertions,
-		.junit = r->junit,
-		.loopback = r->loopback && !only_compiles(mode),
-		.compile_only = only_compiles(mode),
-		.find_handler = mode == JSL_PLAN_FIND_HANDLER && !r->server,
-		.try_start = mode == JSL_PLAN_TRY_HANDLER,
-		.cut_error_output =
-			mode == JSL_PLAN_CUT_ERRORS || mode == JSL_PLAN_TRY_HANDLER,
-	};
-	add_code(&d, r);
-	add_case(&d, r, c != NULL ? c : &plain);
-	add_handler(&d.spec, p);
-	add_collect(&d.spec, p);
-	if (uses_checker(r, mode))
-		add_checker(&d, r->checker, c);
-	if (!only_compiles(mode))
-		add_grants(&d, p);
-	return d.lacks_file ? -ENOENT : jsl_spec_encode(ret_payload, &d.spec);
-}
-
-uint64_t jsl_plan_needs(const struct jsl_plan *p, enum jsl_plan_mode mode)
-{
-	uint64_t needs = jsl_references_exist(&p->request) ? JSL_FEATURE_FILES : 0;
-
-	if (p->request.handler != NULL || mode == JSL_PLAN_FIND_HANDLER)
-		needs |= JSL_FEATURE_HANDLERS;
-	if ((p->n_env > 0 || p->network != NULL || p->request.server) &&
-	    !only_compiles(mode))
-		needs |= JSL_FEATURE_WORLD;
-	if (p->request.loopback && !only_compiles(mode))
-		needs |= JSL_FEATURE_LOOPBACK;
-	if (p->request.ignore_case || p->request.junit ||
-	    jsl_plan_has_support(&p->request) || p->collect != NULL ||
-	    uses_checker(&p->request, mode))
-		needs |= JSL_FEATURE_GRADING;
-	return JSL_RULE(W10_NEEDS) ? needs : 0;
-}
-
-static uint64_t fetch_ms(const struct jsl_plan *p, const Store__Case *c)
-{
-	Store__Cases one = {.n_of = c != NULL, .of = (Store__Case **)&c};
-	Store__Request run = p->request;
-
-	run.cases = &one;
-	if (c != NULL && c->files != NULL)
-		run.files = NULL;
-	if (!jsl_references_exist(&run))
-		return 0;
-	return FETCH_MS + jsl_holds_sum_sizes(p->state, &run) / FETCH_BYTES_PER_MS;
-}
-
-uint64_t jsl_plan_extra_ms(const struct jsl_plan *p, const Store__Case *c)
-{
-	uint64_t ms = fetch_ms(p, c);
-
-	if (jsl_plan_has_checker(&p->request))
-		ms += JSL_SPEC__CHECKER_COMPILE_MS_MAX + JSL_SPEC__CHECKER_RUN_MS_MAX;
-	return ms;
 }
 
 /* ---- the fields of a request ---- */

@@ -4,10 +4,12 @@
 
 /*
  * What a request means: its own fields, completed by those of its function (S4). A plan
- * gives the limits of a job, and the payload of each run for the work queue.
+ * gives the limits of a job, and payload.h makes the payload of each run from it.
  */
 
-#include "app/store/state/state.h"
+#include "app/store/model/codec.h"
+
+struct jsl_state;
 
 /* It points into both requests, and into the state. */
 struct jsl_plan {
@@ -32,13 +34,6 @@ struct jsl_plan {
 void jsl_plan_init(struct jsl_plan *p, const Store__Request *own,
 		   const Store__Request *function);
 
-/** The same at the leader. Only such a plan may name stored files. @v may be NULL. */
-void jsl_plan_init_in(struct jsl_plan *p, const struct jsl_state *st,
-		      const Store__Request *own, const struct jsl_state_version *v);
-
-/** Lets the runs of @p collect files if @job does. So a call collects none (S34). */
-void jsl_plan_collect(struct jsl_plan *p, const Store__Job *job);
-
 /** Gateways check requests and name the field. This only keeps the store's own bounds. */
 bool jsl_plan_is_bounded(const struct jsl_plan *p);
 
@@ -53,28 +48,6 @@ Store__Limits jsl_plan_case_limits(const struct jsl_plan *p, const Store__Case *
 
 /** Case @index, or NULL if the plan has no such case. */
 const Store__Case *jsl_plan_case(const struct jsl_plan *p, size_t index);
-
-enum jsl_plan_mode {
-	JSL_PLAN_COMPILE_ONLY,
-	JSL_PLAN_FIND_HANDLER, /* see jsl_spec.find_handler */
-	JSL_PLAN_TRY_HANDLER,  /* see jsl_spec.try_start */
-	JSL_PLAN_LIMIT_ERRORS, /* stderr counts for output_kb */
-	JSL_PLAN_CUT_ERRORS    /* see jsl_spec.cut_error_output */
-};
-
-/**
- * Encodes the spec for @c, which may be NULL. Returns what jsl_spec_encode() does, or
- * -ENOENT for a file that is not listed.
- */
-int jsl_plan_payload(const struct jsl_plan *p, const Store__Case *c,
-		     const Store__Limits *limits, enum jsl_plan_mode mode,
-		     struct jsl_blob **ret_payload);
-
-/** The features that a worker needs for that spec (W10). */
-uint64_t jsl_plan_needs(const struct jsl_plan *p, enum jsl_plan_mode mode);
-
-/** The time that a worker may need for the files and the checker of that spec (Q13). */
-uint64_t jsl_plan_extra_ms(const struct jsl_plan *p, const Store__Case *c);
 
 /* ---- the fields of a request ---- */
 

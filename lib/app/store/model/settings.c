@@ -3,8 +3,8 @@
 
 #include <string.h>
 
+#include "app/store/model/crontab.h"
 #include "app/store/model/settings.h"
-#include "app/store/state/schedule.h"
 #include "base/rule.h"
 #include "base/util.h"
 
@@ -188,8 +188,17 @@ uint64_t jsl_settings_growth(const Store__Settings *now, const Store__Settings *
 	return growth;
 }
 
+static bool is_sound_schedule(const Store__Settings *settings)
+{
+	for (size_t i = 0; i < settings->n_free; i++)
+		if (settings->free[i]->after > JSL_SETTINGS_MINUTE_MAX)
+			return false;
+	return settings->n_free <= JSL_SETTINGS_RANGES_MAX &&
+	       (settings->schedule == NULL || jsl_crontab_is_valid(settings->schedule));
+}
+
 bool jsl_settings_are_sound(const Store__Settings *settings)
 {
 	return (unsigned)settings->access <= STORE__ACCESS__ACCESS_PUBLIC &&
-	       is_sound_env(settings) && jsl_schedule_is_sound(settings);
+	       is_sound_env(settings) && is_sound_schedule(settings);
 }

@@ -10,6 +10,10 @@
 
 #include "app/store/model/codec.h"
 
+/* The limits of Settings.free (S30). */
+#define JSL_SETTINGS_RANGES_MAX 4
+#define JSL_SETTINGS_MINUTE_MAX UINT32_MAX /* in the year 10136 */
+
 /* Merged settings. They point into themselves, and into both of their origins. */
 struct jsl_settings {
 	Store__Settings settings;

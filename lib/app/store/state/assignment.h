@@ -12,6 +12,7 @@
  */
 
 #include "app/store/model/plan.h"
+#include "app/store/state/state.h"
 
 /* Bytes of the sources of a student's job, with their names. */
 #define JSL_ASSIGNMENT_SOURCES_MAX (256u << 10)

@@ -3,20 +3,19 @@
 
 #include "app/store/model/crontab.h"
 #include "app/store/model/plan.h"
+#include "app/store/model/settings.h"
 #include "app/store/state/endpoint.h"
 #include "app/store/state/schedule.h"
 #include "base/rule.h"
 #include "base/util.h"
 
-#define RANGES_MAX 4
-#define ENDLESS	   UINT64_MAX
-#define MINUTE_MAX UINT32_MAX /* in the year 10136 */
+#define ENDLESS UINT64_MAX
 /* A clock that is behind by this many minutes waits, and makes up for no missed tick. */
 #define SKEW_MAX 60
 
 uint64_t jsl_schedule_minute(uint64_t wall_ms)
 {
-	return jsl_min(wall_ms / JSL_SCHEDULE_MINUTE_MS, MINUTE_MAX);
+	return jsl_min(wall_ms / JSL_SCHEDULE_MINUTE_MS, JSL_SETTINGS_MINUTE_MAX);
 }
 
 static bool read_crontab(const char *text, struct jsl_crontab *ret_crontab)
@@ -24,24 +23,6 @@ static bool read_crontab(const char *text, struct jsl_crontab *ret_crontab)
 	char why[JSL_CRONTAB_WHY_MAX];
 
 	return text != NULL && jsl_crontab_parse(text, ret_crontab, why);
-}
-
-bool jsl_schedule_is_text(const char *text)
-{
-	struct jsl_crontab c;
-
-	return text == NULL || text[0] == '\0' || read_crontab(text, &c);
-}
-
-bool jsl_schedule_is_sound(const Store__Settings *settings)
-{
-	struct jsl_crontab c;
-
-	for (size_t i = 0; i < settings->n_free; i++)
-		if (settings->free[i]->after > MINUTE_MAX)
-			return false;
-	return settings->n_free <= RANGES_MAX &&
-	       (settings->schedule == NULL || read_crontab(settings->schedule, &c));
 }
 
 /* ---- reading ---- */
@@ -130,7 +111,8 @@ bool jsl_schedule_takes(const struct jsl_state *st, const Store__Job *job)
 
 /* Free ranges, the last used one first. One of them is endless. */
 struct ranges {
-	Store__Minutes of[RANGES_MAX + 1], *list[RANGES_MAX + 1];
+	Store__Minutes of[JSL_SETTINGS_RANGES_MAX + 1],
+		*list[JSL_SETTINGS_RANGES_MAX + 1];
 	size_t n;
 };
 
@@ -167,11 +149,11 @@ static int spend(struct jsl_state *st, Store__Settings settings, uint64_t minute
 	for (size_t i = 0; i < settings.n_free; i++)
 		if (settings.free[i] != used)
 			add_range(&r, settings.free[i]->after, settings.free[i]->before);
-	if (r.n > RANGES_MAX && r.of[RANGES_MAX].before == ENDLESS &&
-	    JSL_RULE(S30_ENDLESS))
-		r.of[RANGES_MAX - 1] = r.of[RANGES_MAX];
+	if (r.n > JSL_SETTINGS_RANGES_MAX &&
+	    r.of[JSL_SETTINGS_RANGES_MAX].before == ENDLESS && JSL_RULE(S30_ENDLESS))
+		r.of[JSL_SETTINGS_RANGES_MAX - 1] = r.of[JSL_SETTINGS_RANGES_MAX];
 	settings.free = r.list;
-	settings.n_free = jsl_min(r.n, RANGES_MAX);
+	settings.n_free = jsl_min(r.n, JSL_SETTINGS_RANGES_MAX);
 	return jsl_state_set_settings(st, &settings);
 }
 

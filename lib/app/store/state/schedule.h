@@ -27,11 +27,6 @@ struct jsl_tick {
 
 uint64_t jsl_schedule_minute(uint64_t wall_ms);
 
-/** True if @text may be the schedule of a request or a command: NULL, "" or a crontab. */
-bool jsl_schedule_is_text(const char *text);
-/** True if a state may keep the schedule of @settings. */
-bool jsl_schedule_is_sound(const Store__Settings *settings);
-
 /** True if @settings have a schedule, and their function has code and `hosting`. */
 bool jsl_schedule_is_active(const struct jsl_state *st, const Store__Settings *settings);
 

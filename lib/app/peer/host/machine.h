@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_PEER_MACHINE_H
-#define JSL_PEER_MACHINE_H
+#ifndef JSL_PEER_HOST_MACHINE_H
+#define JSL_PEER_HOST_MACHINE_H
 
 /*
  * The memory and the cores that this process may use. @root stands before /proc and /sys:

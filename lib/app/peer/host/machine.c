@@ -11,7 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "app/peer/machine.h"
+#include "app/peer/host/machine.h"
 #include "base/cleanup.h"
 #include "base/format.h"
 #include "base/util.h"
