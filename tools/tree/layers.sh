@@ -40,6 +40,12 @@ bin                  | base daemon peer gateway client             | libc
 examples             |                                             | libc event
 TABLE
 
+# The subfolders of a large part, from the lowest to the highest. A file may include its own folder
+# and those before it. The files at the top of the part come last.
+cat >"$tmp/order" <<'ORDER'
+lib/app/peer      | files host restore
+ORDER
+
 # Exceptions: a folder, a header of libc outside the pure list that it needs, and the reason.
 cat >"$tmp/exceptions" <<'EXCEPTIONS'
 lib/app/files stdio.h snprintf() for messages
@@ -72,10 +78,16 @@ function row(path,   dir) {
 		if (dir in folders) return dir
 	return ""
 }
-function check_tree(h,   top) {
-	top = h
-	sub(/^app\//, "", top)
-	sub(/\/.*/, "", top)
+function parent(path) { sub(/\/[^\/]*$/, "", path); return path }
+# True if the list names the folder of the header, or a folder above it.
+function allows(list, h) {
+	sub(/^app\//, "", h)
+	while (sub(/\/[^\/]*$/, "", h))
+		if (has(list, h)) return 1
+	return 0
+}
+function check_tree(h,   target) {
+	target = parent("lib/" h)
 	if (h == "config.h" || library(h) != "") { if (h != "config.h") check_lib(h); return }
 	if (h ~ /^\.\.?\//) { bad("relative include of " h); return }
 	if (h !~ /\//) {
@@ -85,8 +97,10 @@ function check_tree(h,   top) {
 	}
 	if (!(("lib/" h) in known)) { bad(h ": no such header under lib/"); return }
 	if (h == "base/clock.h" && has(libs[folder], "pure")) bad(folder " is pure and may not read a clock")
-	if (row("lib/" h) == folder) return
-	if (!has(folders[folder], top)) bad(folder " may not include " h)
+	if (dirname in rank && target in rank && whole[dirname] == whole[target]) {
+		if (rank[target] > rank[dirname]) bad(dirname " may not include " h)
+	} else if (row("lib/" h) != folder && !allows(folders[folder], h))
+		bad(folder " may not include " h)
 }
 function check_lib(h,   lib) {
 	lib = library(h)
@@ -106,12 +120,19 @@ FILENAME ~ /\/table$/ {
 	split($0, col, "|")
 	folders[trim(col[1])] = trim(col[2]); libs[trim(col[1])] = trim(col[3]); next
 }
+FILENAME ~ /\/order$/ {
+	for (i = 3; i <= NF + 1; i++) {
+		name = i <= NF ? $1 "/" $i : $1
+		rank[name] = i; whole[name] = $1
+	}
+	next
+}
 FILENAME ~ /\/exceptions$/ { excepted[$1 " " $2] = 1; next }
 FILENAME ~ /\/files$/ { known[$0] = 1; next }
 {
 	split($0, part, ":")
 	file = part[1]; line = part[2]
-	dirname = file; sub(/\/[^\/]*$/, "", dirname)
+	dirname = parent(file)
 	folder = row(file)
 	if (folder == "") { bad("this folder has no row in the table"); next }
 	header = $0
@@ -127,7 +148,7 @@ FILENAME ~ /\/files$/ { known[$0] = 1; next }
 		else check_tree(header)
 	} else
 		bad("include of a macro")
-}' "$tmp/table" "$tmp/exceptions" "$tmp/files" "$tmp/includes" >"$tmp/bad"
+}' "$tmp/table" "$tmp/order" "$tmp/exceptions" "$tmp/files" "$tmp/includes" >"$tmp/bad"
 
 # Functions that a core must not call, although it may include their headers.
 # shellcheck disable=SC2046
