@@ -8,7 +8,7 @@
 
 #include <stdlib.h>
 
-#include "app/client/client.h"
+#include "app/client/base/client.h"
 #include "base/cleanup.h"
 #include "base/credential.h"
 

@@ -10,7 +10,7 @@
 
 #include <jsl/job.h>
 
-#include "app/client/client.h"
+#include "app/client/base/client.h"
 #include "fuzz.h"
 
 struct client_world {

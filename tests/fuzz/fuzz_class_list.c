@@ -8,9 +8,9 @@
 
 #include <string.h>
 
-#include "app/client/sheet/class_list.h"
-#include "app/client/sheet/csv.h"
-#include "app/client/sheet/key_name.h"
+#include "app/client/grading/class_list.h"
+#include "app/client/grading/csv.h"
+#include "app/client/grading/key_name.h"
 #include "base/cleanup.h"
 #include "fuzz.h"
 

@@ -5,31 +5,42 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 %C%_libjsl_client_la_LIBADD = lib/base/libjsl-base.la \
 	lib/app/store/backup/libjsl-backup.la $(CRYPTO_LIBS) $(CURL_LIBS) $(JANSSON_LIBS)
 %C%_libjsl_client_la_SOURCES = \
-	%D%/abbreviations.c %D%/abbreviations.h \
-	%D%/client.h \
 	%D%/command.c \
-	%D%/options.c \
 	%D%/api/events.c %D%/api/events.h \
 	%D%/api/http.c %D%/api/http.h \
+	%D%/api/keys.h \
 	%D%/api/request.c %D%/api/request.h \
 	%D%/api/upload.c %D%/api/upload.h \
 	%D%/attack/attack.c \
 	%D%/attack/hostile_case.c %D%/attack/hostile_case.h \
 	%D%/attack/hostile_handler.c %D%/attack/hostile_handler.h \
+	%D%/base/base64.c \
+	%D%/base/buffer.c %D%/base/buffer.h \
+	%D%/base/client.h \
+	%D%/base/file.c \
+	%D%/base/print.c \
+	%D%/cli/abbreviations.c %D%/cli/abbreviations.h \
+	%D%/cli/options.c \
 	%D%/commands/backup.c \
-	%D%/commands/class_keys.c \
 	%D%/commands/function_logs.c \
 	%D%/commands/functions.c \
 	%D%/commands/health.c \
 	%D%/commands/jobs.c \
-	%D%/commands/keys.c %D%/commands/keys.h \
+	%D%/commands/keys.c \
 	%D%/commands/logs.c \
-	%D%/commands/results.c \
 	%D%/commands/run.c \
 	%D%/commands/settings.c \
 	%D%/commands/status.c \
 	%D%/commands/submit.c \
 	%D%/commands/voters.c \
+	%D%/grading/class_keys.c \
+	%D%/grading/class_list.c %D%/grading/class_list.h \
+	%D%/grading/csv.h \
+	%D%/grading/csv_read.c \
+	%D%/grading/csv_write.c \
+	%D%/grading/key_name.c %D%/grading/key_name.h \
+	%D%/grading/layout.c %D%/grading/layout.h \
+	%D%/grading/results.c \
 	%D%/input/attachments.c %D%/input/attachments.h \
 	%D%/input/body.c %D%/input/body.h \
 	%D%/input/case_options.c %D%/input/case_options.h \
@@ -49,17 +60,7 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/output/junit_xml.c %D%/output/junit_xml.h \
 	%D%/output/live.c %D%/output/live.h \
 	%D%/output/outputs.c %D%/output/outputs.h \
-	%D%/output/print.c \
 	%D%/output/report.c %D%/output/report.h \
 	%D%/output/result.c \
 	%D%/output/show.c %D%/output/show.h \
-	%D%/output/table.c %D%/output/table.h \
-	%D%/sheet/class_list.c %D%/sheet/class_list.h \
-	%D%/sheet/csv.h \
-	%D%/sheet/csv_read.c \
-	%D%/sheet/csv_write.c \
-	%D%/sheet/key_name.c %D%/sheet/key_name.h \
-	%D%/sheet/layout.c %D%/sheet/layout.h \
-	%D%/util/base64.c \
-	%D%/util/buffer.c %D%/util/buffer.h \
-	%D%/util/file.c
+	%D%/output/table.c %D%/output/table.h

@@ -8,7 +8,7 @@
 
 #include <string.h>
 
-#include "app/client/client.h"
+#include "app/client/base/client.h"
 #include "app/client/output/outputs.h"
 #include "app/client/output/report.h"
 #include "base/util.h"

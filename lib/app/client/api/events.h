@@ -11,7 +11,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "app/client/util/buffer.h"
+#include "app/client/base/buffer.h"
 
 #define CLIENT_EVENTS_TYPE    "text/event-stream"
 #define CLIENT_EVENT_WORD_MAX 255 /* bytes of an id, and of the name of an event */

@@ -15,7 +15,7 @@
 #include <time.h>
 
 #include "app/client/api/http.h"
-#include "app/client/util/buffer.h"
+#include "app/client/base/buffer.h"
 #include "base/cleanup.h"
 #include "base/clock.h"
 #include "base/util.h"

@@ -10,7 +10,7 @@
 #include <signal.h>
 #include <time.h>
 
-#include "app/client/client.h"
+#include "app/client/base/client.h"
 
 #define CLIENT_TIMEOUT_S  600 /* for one answer */
 #define CLIENT_SILENCE_S  90  /* after which a stream counts as lost */

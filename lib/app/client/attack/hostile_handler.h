@@ -9,7 +9,7 @@
  */
 
 #include "app/client/attack/hostile_case.h"
-#include "app/client/client.h"
+#include "app/client/base/client.h"
 
 /** Store @it as the function @name. The status is "ok" if it was stored as a handler. */
 json_t *hostile_handler_deploy(const struct client *c, const char *name,

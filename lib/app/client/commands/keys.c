@@ -8,8 +8,8 @@
 
 #include <string.h>
 
+#include "app/client/api/keys.h"
 #include "app/client/api/request.h"
-#include "app/client/commands/keys.h"
 #include "app/client/output/table.h"
 #include "base/cleanup.h"
 #include "base/util.h"

@@ -12,7 +12,7 @@
  */
 
 #include "app/client/api/http.h"
-#include "app/client/util/buffer.h"
+#include "app/client/base/buffer.h"
 
 /** Where data belongs in a request. The object is borrowed, and the names constant. */
 struct client_place {

@@ -11,7 +11,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "app/client/client.h"
+#include "app/client/base/client.h"
 #include "app/client/input/walk.h"
 #include "base/cleanup.h"
 

@@ -9,7 +9,7 @@
 
 #include <sys/types.h>
 
-#include "app/client/client.h"
+#include "app/client/base/client.h"
 
 /* ---- rpc.c ---- */
 

@@ -13,8 +13,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "app/client/base/buffer.h"
 #include "app/client/mcp/mcp.h"
-#include "app/client/util/buffer.h"
 #include "base/clock.h"
 
 #define LINE_BYTES (16u << 20) /* twice the largest body that a gateway accepts */

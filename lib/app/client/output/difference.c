@@ -10,7 +10,7 @@
 #include <locale.h>
 #include <wchar.h>
 
-#include "app/client/client.h"
+#include "app/client/base/client.h"
 #include "app/client/output/difference.h"
 #include "base/cleanup.h"
 #include "base/excerpt.h"

@@ -7,8 +7,8 @@
  * its output, and that part is printed only once. The result has the rest.
  */
 
-#include "app/client/client.h"
-#include "app/client/util/buffer.h"
+#include "app/client/base/buffer.h"
+#include "app/client/base/client.h"
 
 struct client_live_stream {
 	struct client_out to;

@@ -4,7 +4,7 @@
 
 /* The files that a job has collected, and --outputs. */
 
-#include "app/client/client.h"
+#include "app/client/base/client.h"
 
 /** Check --outputs before a job is sent. Returns 0, or CLIENT_EXIT_USAGE after a message.
  */

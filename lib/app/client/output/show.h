@@ -4,7 +4,7 @@
 
 /* Follows a job to its end, for the commands that create one. */
 
-#include "app/client/client.h"
+#include "app/client/base/client.h"
 
 /**
  * Print the new @job like `show`. @project has its local sources. Returns the

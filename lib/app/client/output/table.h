@@ -7,7 +7,7 @@
  * characters, also in a file or a pipe.
  */
 
-#include "app/client/client.h"
+#include "app/client/base/client.h"
 
 #define CLIENT_DATE_LEN 19 /* 2026-12-18T02:05:11 */
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Saves a table for spreadsheets, by the rules of jsl-client (lib/app/client/sheet/csv_write.c).
+// Saves a table for spreadsheets, by the rules of jsl-client (lib/app/client/grading/csv_write.c).
 //
 // Students choose some of the texts, and a spreadsheet would run "=..." as a formula. It would also
 // turn 007 into 7, and mar1 into a date. Quotes prevent neither, so such a text gets an apostrophe.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Derives the names of keys from a class list. A person must get the same key here as from
-// jsl-client, so the rules are those of lib/app/client/sheet/key_name.c.
+// jsl-client, so the rules are those of lib/app/client/grading/key_name.c.
 
 const NAME_MAX = 64;
 const HASH_BYTES = 4;

@@ -10,9 +10,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "app/client/sheet/csv.h"
-#include "app/client/sheet/key_name.h"
-#include "app/client/sheet/layout.h"
+#include "app/client/grading/csv.h"
+#include "app/client/grading/key_name.h"
+#include "app/client/grading/layout.h"
 #include "base/cleanup.h"
 #include "base/util.h"
 

@@ -10,10 +10,10 @@
 #include <string.h>
 #include <strings.h>
 
-#include "app/client/sheet/class_list.h"
-#include "app/client/sheet/csv.h"
-#include "app/client/sheet/key_name.h"
-#include "app/client/sheet/layout.h"
+#include "app/client/grading/class_list.h"
+#include "app/client/grading/csv.h"
+#include "app/client/grading/key_name.h"
+#include "app/client/grading/layout.h"
 #include "base/cleanup.h"
 #include "base/util.h"
 

@@ -15,7 +15,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "app/client/client.h"
+#include "app/client/base/client.h"
 #include "base/cleanup.h"
 #include "base/credential.h"
 

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_CLIENT_SHEET_CSV_H
-#define JSL_CLIENT_SHEET_CSV_H
+#ifndef JSL_CLIENT_GRADING_CSV_H
+#define JSL_CLIENT_GRADING_CSV_H
 
 /* Reads tables as spreadsheets save them, and writes tables that they open unchanged. */
 
-#include "app/client/client.h"
+#include "app/client/base/client.h"
 
 /* ---- csv_read.c ---- */
 

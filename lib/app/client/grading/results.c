@@ -15,9 +15,9 @@
 #include <string.h>
 
 #include "app/client/api/request.h"
+#include "app/client/grading/csv.h"
+#include "app/client/grading/key_name.h"
 #include "app/client/output/table.h"
-#include "app/client/sheet/csv.h"
-#include "app/client/sheet/key_name.h"
 #include "base/cleanup.h"
 
 static const struct client_table result_table = {

@@ -13,7 +13,7 @@
 #include <strings.h>
 #include <sys/stat.h>
 
-#include "app/client/client.h"
+#include "app/client/base/client.h"
 #include "base/cleanup.h"
 #include "base/credential.h"
 #include "base/util.h"

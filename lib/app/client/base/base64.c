@@ -10,7 +10,7 @@
 #include <errno.h>
 #include <openssl/evp.h>
 
-#include "app/client/client.h"
+#include "app/client/base/client.h"
 
 int client_base64_decode(const char *text, size_t len, char **ret_data, size_t *ret_len)
 {

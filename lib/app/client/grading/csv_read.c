@@ -9,8 +9,8 @@
 #include <string.h>
 #include <strings.h>
 
+#include "app/client/grading/csv.h"
 #include "app/client/input/text.h"
-#include "app/client/sheet/csv.h"
 #include "base/cleanup.h"
 #include "base/encoding.h"
 #include "base/util.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_CLIENT_CLIENT_H
-#define JSL_CLIENT_CLIENT_H
+#ifndef JSL_CLIENT_BASE_CLIENT_H
+#define JSL_CLIENT_BASE_CLIENT_H
 
 /*
  * Shared by the parts of jsl-client. It sends HTTP requests to one gateway and does not

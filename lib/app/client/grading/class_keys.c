@@ -12,11 +12,11 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "app/client/api/keys.h"
 #include "app/client/api/request.h"
-#include "app/client/commands/keys.h"
-#include "app/client/sheet/class_list.h"
-#include "app/client/sheet/csv.h"
-#include "app/client/sheet/key_name.h"
+#include "app/client/grading/class_list.h"
+#include "app/client/grading/csv.h"
+#include "app/client/grading/key_name.h"
 #include "base/cleanup.h"
 
 static const char *const columns[] = {"name", "key", "secret", NULL};

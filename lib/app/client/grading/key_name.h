@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_CLIENT_SHEET_KEY_NAME_H
-#define JSL_CLIENT_SHEET_KEY_NAME_H
+#ifndef JSL_CLIENT_GRADING_KEY_NAME_H
+#define JSL_CLIENT_GRADING_KEY_NAME_H
 
 /*
  * Derives the name of a key from the name of a person. Users keep their keys for years

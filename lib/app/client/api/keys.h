@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_CLIENT_COMMANDS_KEYS_H
-#define JSL_CLIENT_COMMANDS_KEYS_H
+#ifndef JSL_CLIENT_API_KEYS_H
+#define JSL_CLIENT_API_KEYS_H
 
 /* Shared by `key NAME` and `key --from FILE`. */
 
-#include "app/client/client.h"
+#include "app/client/base/client.h"
 
 /**
  * Create or change the key @name with the quotas in @fields. *@ret_key (given) is the

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "app/client/util/buffer.h"
+#include "app/client/base/buffer.h"
 
 int client_buffer_add(struct client_buffer *b, const char *data, size_t len, size_t max)
 {

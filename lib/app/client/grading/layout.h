@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_CLIENT_SHEET_LAYOUT_H
-#define JSL_CLIENT_SHEET_LAYOUT_H
+#ifndef JSL_CLIENT_GRADING_LAYOUT_H
+#define JSL_CLIENT_GRADING_LAYOUT_H
 
 /* Finds the names in the rows of a class list. jsl-client(1) has the rules. */
 
-#include "app/client/client.h"
+#include "app/client/base/client.h"
 
 #define CLIENT_LAYOUT_COLUMNS_MAX 8
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_CLIENT_ABBREVIATIONS_H
-#define JSL_CLIENT_ABBREVIATIONS_H
+#ifndef JSL_CLIENT_CLI_ABBREVIATIONS_H
+#define JSL_CLIENT_CLI_ABBREVIATIONS_H
 
 /*
  * getopt_long() accepts each unambiguous abbreviation of an option, and scripts may rely

@@ -9,8 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "app/client/abbreviations.h"
-#include "app/client/client.h"
+#include "app/client/base/client.h"
+#include "app/client/cli/abbreviations.h"
 #include "base/cleanup.h"
 #include "base/util.h"
 

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_CLIENT_SHEET_CLASS_LIST_H
-#define JSL_CLIENT_SHEET_CLASS_LIST_H
+#ifndef JSL_CLIENT_GRADING_CLASS_LIST_H
+#define JSL_CLIENT_GRADING_CLASS_LIST_H
 
 /* Reads a list of names, and gives each person the name of a key of their own. */
 
-#include "app/client/client.h"
+#include "app/client/base/client.h"
 
 #define CLIENT_CLASS_LIST_BYTES_MAX (4u << 20)
 #define CLIENT_CLASS_LIST_ROWS_MAX  10000

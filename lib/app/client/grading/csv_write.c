@@ -12,7 +12,7 @@
 #include <strings.h>
 #include <unistd.h>
 
-#include "app/client/sheet/csv.h"
+#include "app/client/grading/csv.h"
 #include "base/cleanup.h"
 #include "base/util.h"
 

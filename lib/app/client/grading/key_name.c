@@ -13,8 +13,8 @@
 #include <openssl/sha.h>
 #include <string.h>
 
-#include "app/client/client.h"
-#include "app/client/sheet/key_name.h"
+#include "app/client/base/client.h"
+#include "app/client/grading/key_name.h"
 #include "base/cleanup.h"
 #include "base/util.h"
 

@@ -5,8 +5,8 @@
 
 #include <string.h>
 
-#include "app/client/abbreviations.h"
-#include "app/client/client.h"
+#include "app/client/base/client.h"
+#include "app/client/cli/abbreviations.h"
 #include "base/util.h"
 
 #define NAME_BYTES 16 /* of the longest name below, with its NUL */

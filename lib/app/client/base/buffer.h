@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_CLIENT_UTIL_BUFFER_H
-#define JSL_CLIENT_UTIL_BUFFER_H
+#ifndef JSL_CLIENT_BASE_BUFFER_H
+#define JSL_CLIENT_BASE_BUFFER_H
 
 /* A buffer that grows up to a limit. */
 
