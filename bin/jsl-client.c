@@ -8,7 +8,11 @@
 
 #include <stdlib.h>
 
-#include "app/client/base/client.h"
+#include "app/client/base/file.h"
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
+#include "app/client/cli/options.h"
+#include "app/client/command.h"
 #include "base/cleanup.h"
 #include "base/credential.h"
 

@@ -8,6 +8,10 @@
 #include <sys/mman.h>
 
 #include "app/client/api/http.h"
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
+#include "app/client/cli/options.h"
+#include "app/client/command.h"
 #include "app/client/mcp/mcp.h"
 #include "base/cleanup.h"
 #include "client_world.h"

@@ -10,7 +10,6 @@
 
 #include <jsl/job.h>
 
-#include "app/client/base/client.h"
 #include "fuzz.h"
 
 struct client_world {

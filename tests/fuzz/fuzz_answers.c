@@ -9,6 +9,7 @@
 
 #include <string.h>
 
+#include "app/client/base/base64.h"
 #include "base/cleanup.h"
 #include "base/util.h"
 #include "client_world.h"

@@ -11,6 +11,7 @@
 #include <string.h>
 #include <sys/mman.h>
 
+#include "app/client/base/file.h"
 #include "app/client/input/text.h"
 #include "base/cleanup.h"
 #include "fuzz.h"

@@ -8,6 +8,8 @@
 
 #include <string.h>
 
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
 #include "app/client/grading/class_list.h"
 #include "app/client/grading/csv.h"
 #include "app/client/grading/key_name.h"

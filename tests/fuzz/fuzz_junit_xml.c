@@ -8,6 +8,7 @@
 
 #include <string.h>
 
+#include "app/client/base/json.h"
 #include "app/client/output/junit_xml.h"
 #include "base/cleanup.h"
 #include "base/utf8.h"

@@ -9,6 +9,8 @@
 
 #include <string.h>
 
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
 #include "base/cleanup.h"
 #include "client_world.h"
 

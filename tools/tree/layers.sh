@@ -44,6 +44,7 @@ TABLE
 # and those before it. The files at the top of the part come last.
 cat >"$tmp/order" <<'ORDER'
 lib/app/peer      | files host restore
+lib/app/client    | base cli api input output grading attack mcp commands
 ORDER
 
 # Exceptions: a folder, a header of libc outside the pure list that it needs, and the reason.

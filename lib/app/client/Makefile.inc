@@ -5,26 +5,29 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 %C%_libjsl_client_la_LIBADD = lib/base/libjsl-base.la \
 	lib/app/store/backup/libjsl-backup.la $(CRYPTO_LIBS) $(CURL_LIBS) $(JANSSON_LIBS)
 %C%_libjsl_client_la_SOURCES = \
-	%D%/command.c \
+	%D%/command.c %D%/command.h \
+	%D%/api/cluster.c %D%/api/cluster.h \
 	%D%/api/events.c %D%/api/events.h \
 	%D%/api/http.c %D%/api/http.h \
-	%D%/api/keys.h \
+	%D%/api/keys.c %D%/api/keys.h \
 	%D%/api/request.c %D%/api/request.h \
 	%D%/api/upload.c %D%/api/upload.h \
-	%D%/attack/attack.c \
+	%D%/attack/attack.c %D%/attack/attack.h \
 	%D%/attack/hostile_case.c %D%/attack/hostile_case.h \
 	%D%/attack/hostile_handler.c %D%/attack/hostile_handler.h \
-	%D%/base/base64.c \
+	%D%/base/base64.c %D%/base/base64.h \
 	%D%/base/buffer.c %D%/base/buffer.h \
 	%D%/base/client.h \
-	%D%/base/file.c \
-	%D%/base/print.c \
+	%D%/base/file.c %D%/base/file.h \
+	%D%/base/json.c %D%/base/json.h \
+	%D%/base/print.c %D%/base/print.h \
 	%D%/cli/abbreviations.c %D%/cli/abbreviations.h \
-	%D%/cli/options.c \
+	%D%/cli/options.c %D%/cli/options.h \
 	%D%/commands/backup.c \
+	%D%/commands/commands.h \
 	%D%/commands/function_logs.c \
 	%D%/commands/functions.c \
-	%D%/commands/health.c \
+	%D%/commands/health.c %D%/commands/health.h \
 	%D%/commands/jobs.c \
 	%D%/commands/keys.c \
 	%D%/commands/logs.c \
@@ -33,14 +36,14 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/commands/status.c \
 	%D%/commands/submit.c \
 	%D%/commands/voters.c \
-	%D%/grading/class_keys.c \
+	%D%/grading/class_keys.c %D%/grading/class_keys.h \
 	%D%/grading/class_list.c %D%/grading/class_list.h \
 	%D%/grading/csv.h \
 	%D%/grading/csv_read.c \
 	%D%/grading/csv_write.c \
 	%D%/grading/key_name.c %D%/grading/key_name.h \
 	%D%/grading/layout.c %D%/grading/layout.h \
-	%D%/grading/results.c \
+	%D%/grading/results.c %D%/grading/results.h \
 	%D%/input/attachments.c %D%/input/attachments.h \
 	%D%/input/body.c %D%/input/body.h \
 	%D%/input/case_options.c %D%/input/case_options.h \
@@ -52,15 +55,16 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/input/text.c %D%/input/text.h \
 	%D%/input/walk.c %D%/input/walk.h \
 	%D%/mcp/mcp.h \
+	%D%/mcp/parse.c \
 	%D%/mcp/rpc.c \
 	%D%/mcp/run.c \
-	%D%/mcp/server.c \
+	%D%/mcp/server.c %D%/mcp/server.h \
 	%D%/mcp/tool.c \
 	%D%/output/difference.c %D%/output/difference.h \
 	%D%/output/junit_xml.c %D%/output/junit_xml.h \
 	%D%/output/live.c %D%/output/live.h \
 	%D%/output/outputs.c %D%/output/outputs.h \
 	%D%/output/report.c %D%/output/report.h \
-	%D%/output/result.c \
+	%D%/output/result.c %D%/output/result.h \
 	%D%/output/show.c %D%/output/show.h \
 	%D%/output/table.c %D%/output/table.h

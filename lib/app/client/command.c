@@ -8,9 +8,15 @@
 
 #include <string.h>
 
-#include "app/client/base/client.h"
+#include "app/client/attack/attack.h"
+#include "app/client/base/print.h"
+#include "app/client/command.h"
+#include "app/client/commands/commands.h"
+#include "app/client/grading/results.h"
+#include "app/client/mcp/server.h"
 #include "app/client/output/outputs.h"
 #include "app/client/output/report.h"
+#include "app/client/output/show.h"
 #include "base/util.h"
 
 #define ANY	SIZE_MAX
@@ -46,12 +52,6 @@ static const char exit_codes[] =
 
 static const char voters_usage[] =
 	"must be voters, voters add ID [HOST:PORT], voters remove ID, or lead ID";
-
-int client_usage(const char *what)
-{
-	client_complain("%s (see --help)", what);
-	return CLIENT_EXIT_USAGE;
-}
 
 static int logs(const struct client *c, const struct client_line *line)
 {
@@ -207,11 +207,6 @@ static int unknown(const char *name)
 {
 	client_complain("unknown command '%s' (see --help)", name);
 	return CLIENT_EXIT_USAGE;
-}
-
-bool client_command_is(const struct client_line *line, const char *name)
-{
-	return line->n_words > 0 && strcmp(line->words[0], name) == 0;
 }
 
 int client_help(const struct client_line *line)

@@ -16,6 +16,8 @@
 
 #include "app/client/api/http.h"
 #include "app/client/base/buffer.h"
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
 #include "base/cleanup.h"
 #include "base/clock.h"
 #include "base/util.h"

@@ -11,6 +11,7 @@
 #include <time.h>
 
 #include "app/client/base/client.h"
+#include "app/client/base/file.h"
 
 #define CLIENT_TIMEOUT_S  600 /* for one answer */
 #define CLIENT_SILENCE_S  90  /* after which a stream counts as lost */

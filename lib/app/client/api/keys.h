@@ -2,7 +2,10 @@
 #ifndef JSL_CLIENT_API_KEYS_H
 #define JSL_CLIENT_API_KEYS_H
 
-/* Shared by `key NAME` and `key --from FILE`. */
+/*
+ * Creates and changes API keys. Only the first response contains the secret of a key. A
+ * retry would hide the loss of that response, so each request is sent once.
+ */
 
 #include "app/client/base/client.h"
 
@@ -15,8 +18,5 @@ int client_key_put(const struct client *c, const char *name, const json_t *field
 
 /** Likewise, replace the secret of the key @name. */
 int client_key_renew(const struct client *c, const char *name, json_t **ret_key);
-
-/** The command `key --from FILE`. Returns the exit code. */
-int client_class_keys(const struct client *c, const struct client_line *line);
 
 #endif

@@ -13,6 +13,8 @@
 #include <sys/random.h>
 
 #include "app/client/api/request.h"
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
 #include "base/cleanup.h"
 #include "base/util.h"
 

@@ -12,6 +12,7 @@
 
 #include "app/client/api/request.h"
 #include "app/client/api/upload.h"
+#include "app/client/base/print.h"
 #include "base/cleanup.h"
 #include "base/util.h"
 

@@ -8,6 +8,7 @@
  */
 
 #include "app/client/api/http.h"
+#include "app/client/base/file.h"
 
 #define CLIENT_SHA256_DIGITS 64
 

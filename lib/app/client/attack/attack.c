@@ -19,8 +19,13 @@
 #include <sys/random.h>
 #include <time.h>
 
+#include "app/client/api/cluster.h"
 #include "app/client/api/request.h"
+#include "app/client/attack/attack.h"
 #include "app/client/attack/hostile_handler.h"
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
+#include "app/client/cli/options.h"
 #include "base/cleanup.h"
 #include "base/clock.h"
 #include "base/util.h"

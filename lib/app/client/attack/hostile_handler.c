@@ -9,6 +9,8 @@
 
 #include "app/client/api/request.h"
 #include "app/client/attack/hostile_handler.h"
+#include "app/client/base/json.h"
+#include "app/client/cli/options.h"
 #include "base/cleanup.h"
 
 static json_t *request_of(const struct hostile_case *it)

@@ -10,7 +10,8 @@
 #include <errno.h>
 #include <openssl/evp.h>
 
-#include "app/client/base/client.h"
+#include "app/client/base/base64.h"
+#include "app/client/base/print.h"
 
 int client_base64_decode(const char *text, size_t len, char **ret_data, size_t *ret_len)
 {

@@ -13,7 +13,8 @@
 #include <strings.h>
 #include <sys/stat.h>
 
-#include "app/client/base/client.h"
+#include "app/client/base/file.h"
+#include "app/client/base/print.h"
 #include "base/cleanup.h"
 #include "base/credential.h"
 #include "base/util.h"

@@ -15,7 +15,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "app/client/base/client.h"
+#include "app/client/base/print.h"
 #include "base/cleanup.h"
 #include "base/credential.h"
 
@@ -132,6 +132,12 @@ void client_complain(const char *fmt, ...)
 	complain(stderr, text, fmt, ap);
 	va_end(ap);
 	memcpy(complaint, text, strlen(text) + 1);
+}
+
+int client_usage(const char *what)
+{
+	client_complain("%s (see --help)", what);
+	return CLIENT_EXIT_USAGE;
 }
 
 /* The signal then ends the program, so that a calling script stops, too. */

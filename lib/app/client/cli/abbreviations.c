@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "app/client/base/client.h"
+#include "app/client/base/print.h"
 #include "app/client/cli/abbreviations.h"
 #include "base/util.h"
 

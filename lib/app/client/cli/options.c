@@ -9,8 +9,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "app/client/base/client.h"
+#include "app/client/base/print.h"
 #include "app/client/cli/abbreviations.h"
+#include "app/client/cli/options.h"
 #include "base/cleanup.h"
 #include "base/util.h"
 
@@ -361,6 +362,11 @@ void client_line_deinit(struct client_line *line)
 }
 
 /* ---- the options that are given ---- */
+
+bool client_command_is(const struct client_line *line, const char *name)
+{
+	return line->n_words > 0 && strcmp(line->words[0], name) == 0;
+}
 
 json_t *client_option(const struct client_line *line, const char *name)
 {

@@ -22,6 +22,9 @@
 #include <jsl/err.h>
 
 #include "app/client/api/request.h"
+#include "app/client/base/print.h"
+#include "app/client/cli/options.h"
+#include "app/client/commands/commands.h"
 #include "app/store/backup/reader.h"
 #include "base/cleanup.h"
 #include "base/util.h"

@@ -10,8 +10,14 @@
 #include <string.h>
 
 #include "app/client/api/request.h"
+#include "app/client/base/file.h"
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
+#include "app/client/cli/options.h"
+#include "app/client/commands/commands.h"
 #include "app/client/input/body.h"
 #include "app/client/input/env.h"
+#include "app/client/output/result.h"
 #include "app/client/output/table.h"
 #include "base/cleanup.h"
 #include "base/util.h"

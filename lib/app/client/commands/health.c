@@ -8,6 +8,11 @@
 #include <string.h>
 
 #include "app/client/api/request.h"
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
+#include "app/client/cli/options.h"
+#include "app/client/commands/commands.h"
+#include "app/client/commands/health.h"
 #include "base/util.h"
 
 #define PATIENCE_S 30 /* the gateway answers at once, unless its machine is stalled */

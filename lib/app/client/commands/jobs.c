@@ -10,6 +10,11 @@
 #include <string.h>
 
 #include "app/client/api/request.h"
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
+#include "app/client/cli/options.h"
+#include "app/client/commands/commands.h"
+#include "app/client/output/result.h"
 #include "app/client/output/table.h"
 #include "base/cleanup.h"
 #include "base/util.h"

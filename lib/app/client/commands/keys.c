@@ -1,8 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/*
- * jsl-client key, keys and revoke. Only the first answer has the secret of a key. A retry
- * would hide its loss, so changes of keys are sent once.
- */
+/* jsl-client key, keys and revoke. */
 
 #include "config.h"
 
@@ -10,8 +7,12 @@
 
 #include "app/client/api/keys.h"
 #include "app/client/api/request.h"
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
+#include "app/client/cli/options.h"
+#include "app/client/commands/commands.h"
+#include "app/client/grading/class_keys.h"
 #include "app/client/output/table.h"
-#include "base/cleanup.h"
 #include "base/util.h"
 
 static const struct client_table key_table = {
@@ -49,79 +50,6 @@ static int print_secret(const struct client *c, const json_t *key, const char *n
 		client_print_inline(secret, "\n");
 	}
 	return client_flush();
-}
-
-/*
- * The gateway replaces the limits of a key as a whole, so add the stored ones to @limits.
- * A limit of 0 is removed. Returns 0, or an exit code after an error message.
- */
-static int merge_limits(const struct client *c, const char *path, const char *name,
-			json_t *limits)
-{
-	client_autoreply struct client_reply reply = {0};
-	json_auto_t *key = NULL;
-	const char *limit;
-	json_t *value;
-	void *next;
-
-	client_send(c, (struct client_request){.path = path}, NULL, NULL, &reply);
-	if (reply.status != 200 && reply.status != 404)
-		return client_problem(c, &reply, name);
-	key = client_reply_json(&reply);
-	json_object_update_missing(limits, json_object_get(key, "limits"));
-	json_object_foreach_safe(limits, next, limit, value)
-	{
-		if (json_integer_value(value) == 0)
-			json_object_del(limits, limit);
-	}
-	return 0;
-}
-
-int client_key_put(const struct client *c, const char *name, const json_t *fields,
-		   json_t **ret_key)
-{
-	client_autoreply struct client_reply reply = {0};
-	jsl_autofree char *path = client_path("/keys/", name, "");
-	struct client_request req = {.method = "PUT", .path = path};
-	json_auto_t *body = json_deep_copy(fields);
-	json_t *limits = json_object_get(body, "limits");
-
-	if (path == NULL)
-		return CLIENT_EXIT_USAGE;
-	if (limits != NULL && merge_limits(c, path, name, limits) != 0)
-		return CLIENT_EXIT_CLUSTER;
-	client_send(c, req, body, NULL, &reply);
-	*ret_key = client_answer(c, &reply, name, "name");
-	if (*ret_key != NULL)
-		return 0;
-	if (client_in_doubt(&reply))
-		client_complain(
-			"the key %s may be stored; if it is new, get its secret with "
-			"key %s --new-secret",
-			name, name);
-	return CLIENT_EXIT_CLUSTER;
-}
-
-int client_key_renew(const struct client *c, const char *name, json_t **ret_key)
-{
-	client_autoreply struct client_reply reply = {0};
-	jsl_autofree char *path = client_path("/keys/", name, "/secret");
-	struct client_request req = {
-		.path = path, .content_type = "text/plain", .body = ""};
-
-	if (path == NULL)
-		return CLIENT_EXIT_USAGE;
-	client_send(c, req, NULL, NULL, &reply);
-	if (reply.status == 404)
-		return client_problem_since(c, &reply, name, "0.3");
-	*ret_key = client_answer(c, &reply, name, "secret");
-	if (*ret_key != NULL)
-		return 0;
-	if (client_in_doubt(&reply))
-		client_complain(
-			"the old secret of %s may no longer work; repeat the command",
-			name);
-	return CLIENT_EXIT_CLUSTER;
 }
 
 static int one_key(const struct client *c, const struct client_line *line)

@@ -11,6 +11,8 @@
 #include <unistd.h>
 
 #include "app/client/api/request.h"
+#include "app/client/base/print.h"
+#include "app/client/commands/commands.h"
 
 #define HEAD_BYTES 128 /* two logs differ within these bytes */
 #define POLL_S	   1

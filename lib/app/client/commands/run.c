@@ -16,8 +16,13 @@
 
 #include "app/client/api/events.h"
 #include "app/client/api/request.h"
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
+#include "app/client/cli/options.h"
+#include "app/client/commands/commands.h"
 #include "app/client/input/body.h"
 #include "app/client/output/live.h"
+#include "app/client/output/result.h"
 #include "base/cleanup.h"
 #include "base/util.h"
 

@@ -8,15 +8,13 @@
 
 #include <jansson.h>
 
+#include "app/client/api/cluster.h"
 #include "app/client/api/request.h"
-
-const char *client_id_text(const json_t *id, char text[CLIENT_ID_MAX])
-{
-	if (json_is_string(id))
-		return json_string_value(id);
-	snprintf(text, CLIENT_ID_MAX, "%lld", (long long)json_integer_value(id));
-	return text;
-}
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
+#include "app/client/cli/options.h"
+#include "app/client/commands/commands.h"
+#include "app/client/commands/health.h"
 
 static void print_node(struct client_out *out, const json_t *node)
 {
@@ -49,27 +47,6 @@ static int print_table(const struct client *c, const json_t *info)
 	for (size_t i = 0; i < json_array_size(nodes); i++)
 		print_node(&out, json_array_get(nodes, i));
 	return client_out_finish(&out) == 0 ? 0 : CLIENT_EXIT_CLUSTER;
-}
-
-json_t *client_cluster_info(const struct client *c)
-{
-	client_autoreply struct client_reply reply = {0};
-	const struct client_request req = {
-		.path = "/cluster-info",
-		.accept = "application/json",
-	};
-	json_t *info;
-
-	if (client_fetch(c, &req, &reply) != 0 || reply.status != 200) {
-		(void)client_reply_complain(c, &reply);
-		return NULL;
-	}
-	info = json_loadb(reply.data, reply.len, 0, NULL);
-	if (json_is_array(json_object_get(info, "nodes")))
-		return info;
-	client_complain("%s: this is not a jsl gateway", c->gateway);
-	json_decref(info);
-	return NULL;
 }
 
 static void print_problems(const json_t *health)

@@ -9,6 +9,10 @@
 #include <string.h>
 
 #include "app/client/api/request.h"
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
+#include "app/client/cli/options.h"
+#include "app/client/commands/commands.h"
 #include "app/client/input/body.h"
 #include "app/client/output/show.h"
 

@@ -7,7 +7,11 @@
 
 #include <string.h>
 
+#include "app/client/api/cluster.h"
 #include "app/client/api/request.h"
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
+#include "app/client/commands/commands.h"
 #include "base/cleanup.h"
 
 #define LINE_BYTES 300

@@ -14,6 +14,10 @@
 
 #include "app/client/api/keys.h"
 #include "app/client/api/request.h"
+#include "app/client/base/file.h"
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
+#include "app/client/grading/class_keys.h"
 #include "app/client/grading/class_list.h"
 #include "app/client/grading/csv.h"
 #include "app/client/grading/key_name.h"

@@ -10,11 +10,14 @@
 #include <string.h>
 #include <strings.h>
 
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
 #include "app/client/grading/class_list.h"
 #include "app/client/grading/csv.h"
 #include "app/client/grading/key_name.h"
 #include "app/client/grading/layout.h"
 #include "base/cleanup.h"
+#include "base/utf8.h"
 #include "base/util.h"
 
 #define NAME_MAX_CHARS 200

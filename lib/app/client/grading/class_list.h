@@ -4,7 +4,9 @@
 
 /* Reads a list of names, and gives each person the name of a key of their own. */
 
-#include "app/client/base/client.h"
+#include <jansson.h>
+
+#include <jsl/job.h>
 
 #define CLIENT_CLASS_LIST_BYTES_MAX (4u << 20)
 #define CLIENT_CLASS_LIST_ROWS_MAX  10000

@@ -4,7 +4,9 @@
 
 /* Reads tables as spreadsheets save them, and writes tables that they open unchanged. */
 
-#include "app/client/base/client.h"
+#include <jansson.h>
+
+#include <jsl/job.h>
 
 /* ---- csv_read.c ---- */
 

@@ -13,6 +13,7 @@
 #include "app/client/input/text.h"
 #include "base/cleanup.h"
 #include "base/encoding.h"
+#include "base/utf8.h"
 #include "base/util.h"
 
 #define SEPARATORS     "\t;," /* the first one wins a tie: names often have a comma */

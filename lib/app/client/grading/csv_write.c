@@ -12,8 +12,11 @@
 #include <strings.h>
 #include <unistd.h>
 
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
 #include "app/client/grading/csv.h"
 #include "base/cleanup.h"
+#include "base/utf8.h"
 #include "base/util.h"
 
 #define DIGITS		 "0123456789"

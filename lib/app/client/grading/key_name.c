@@ -13,9 +13,10 @@
 #include <openssl/sha.h>
 #include <string.h>
 
-#include "app/client/base/client.h"
+#include "app/client/base/print.h"
 #include "app/client/grading/key_name.h"
 #include "base/cleanup.h"
+#include "base/utf8.h"
 #include "base/util.h"
 
 #define HASH_BYTES 4

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "app/client/base/print.h"
 #include "app/client/grading/csv.h"
 #include "app/client/grading/key_name.h"
 #include "app/client/grading/layout.h"

@@ -4,7 +4,8 @@
 
 /* Finds the names in the rows of a class list. jsl-client(1) has the rules. */
 
-#include "app/client/base/client.h"
+#include <jansson.h>
+#include <stdbool.h>
 
 #define CLIENT_LAYOUT_COLUMNS_MAX 8
 

@@ -15,8 +15,12 @@
 #include <string.h>
 
 #include "app/client/api/request.h"
+#include "app/client/base/file.h"
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
 #include "app/client/grading/csv.h"
 #include "app/client/grading/key_name.h"
+#include "app/client/grading/results.h"
 #include "app/client/output/table.h"
 #include "base/cleanup.h"
 

@@ -9,8 +9,13 @@
 #include <sys/stat.h>
 
 #include "app/client/api/upload.h"
+#include "app/client/base/base64.h"
+#include "app/client/base/file.h"
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
 #include "app/client/input/attachments.h"
 #include "base/cleanup.h"
+#include "base/utf8.h"
 #include "base/util.h"
 
 #define PIECE_BYTES (64u << 10)

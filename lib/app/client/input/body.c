@@ -10,6 +10,9 @@
 #include <errno.h>
 #include <string.h>
 
+#include "app/client/base/file.h"
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
 #include "app/client/input/body.h"
 #include "app/client/input/text.h"
 #include "base/cleanup.h"

@@ -8,6 +8,7 @@
  */
 
 #include "app/client/api/request.h"
+#include "app/client/cli/options.h"
 #include "app/client/input/attachments.h"
 #include "app/client/input/project.h"
 

@@ -6,6 +6,9 @@
 #include <fnmatch.h>
 #include <string.h>
 
+#include "app/client/base/file.h"
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
 #include "app/client/input/case_options.h"
 #include "base/cleanup.h"
 

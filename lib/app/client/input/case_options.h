@@ -5,7 +5,7 @@
 /* The options that choose cases by a pattern of their names: --sample and --case-limit.
  */
 
-#include "app/client/base/client.h"
+#include "app/client/cli/options.h"
 
 /**
  * Apply them to the list @cases. Without --sample, a function gets the cases of the

@@ -13,6 +13,10 @@
 #include <strings.h>
 #include <sys/stat.h>
 
+#include "app/client/base/file.h"
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
+#include "app/client/cli/options.h"
 #include "app/client/input/body.h"
 #include "app/client/input/case_options.h"
 #include "app/client/input/package.h"

@@ -8,6 +8,7 @@
 
 #include <string.h>
 
+#include "app/client/base/print.h"
 #include "app/client/input/dotenv.h"
 #include "app/client/input/text.h"
 #include "base/cleanup.h"

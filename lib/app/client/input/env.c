@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "app/client/base/file.h"
+#include "app/client/base/print.h"
 #include "app/client/input/dotenv.h"
 #include "app/client/input/env.h"
 #include "app/client/input/text.h"

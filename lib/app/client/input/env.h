@@ -8,7 +8,7 @@
  * error message.
  */
 
-#include "app/client/base/client.h"
+#include "app/client/cli/options.h"
 
 /** Add VAR=VALUE, or VAR with the value that it has in the client's environment. */
 int client_env_add_word(json_t *env, const char *word);

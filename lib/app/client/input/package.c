@@ -6,6 +6,8 @@
 #include <regex.h>
 #include <string.h>
 
+#include "app/client/base/file.h"
+#include "app/client/base/print.h"
 #include "app/client/input/package.h"
 #include "base/cleanup.h"
 

@@ -7,7 +7,7 @@
  * of Kattis and DOMjudge. Its YAML files are not read; warnings name those that matter.
  */
 
-#include "app/client/base/client.h"
+#include "app/client/cli/options.h"
 #include "app/client/input/walk.h"
 
 /** Start with zeros. */

@@ -12,9 +12,13 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "app/client/base/file.h"
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
 #include "app/client/input/project.h"
 #include "app/client/input/walk.h"
 #include "base/cleanup.h"
+#include "base/utf8.h"
 #include "base/util.h"
 
 #define MAIN_FILE  "Main.java"

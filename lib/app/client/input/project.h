@@ -7,7 +7,7 @@
  * and directories; jsl-client(1) says what a directory contributes.
  */
 
-#include "app/client/base/client.h"
+#include "app/client/cli/options.h"
 
 /**
  * Lists of objects. "path" is the local file, and "name" its name in the request.

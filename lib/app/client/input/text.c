@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "app/client/base/print.h"
 #include "app/client/input/text.h"
 #include "base/cleanup.h"
 #include "base/encoding.h"

@@ -8,6 +8,7 @@
  */
 
 #include "app/client/api/http.h"
+#include "app/client/base/file.h"
 
 /** What a file holds. */
 struct client_text {

@@ -11,7 +11,8 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "app/client/base/client.h"
+#include "app/client/base/file.h"
+#include "app/client/base/print.h"
 #include "app/client/input/walk.h"
 #include "base/cleanup.h"
 

@@ -10,6 +10,15 @@
 #include <sys/types.h>
 
 #include "app/client/base/client.h"
+#include "app/client/cli/options.h"
+
+/* ---- parse.c ---- */
+
+/**
+ * Parse @len bytes of JSON, whose escapes of lone surrogates become those of U+FFFD.
+ * Returns NULL and sets *@ret_at to the offset of an error.
+ */
+json_t *mcp_parse(const char *text, size_t len, int *ret_at);
 
 /* ---- rpc.c ---- */
 
@@ -32,12 +41,6 @@ struct mcp_action {
 	bool call;	      /* call the tool, and complete it with mcp_response() */
 	const json_t *cancel; /* cancel the call with this id (part of the message) */
 };
-
-/**
- * Parse @len bytes of JSON, whose escapes of lone surrogates become those of U+FFFD.
- * Returns NULL and sets *@ret_at to the offset of an error.
- */
-json_t *mcp_parse(const char *text, size_t len, int *ret_at);
 
 struct mcp_action mcp_receive(struct mcp_session *session, const json_t *message);
 

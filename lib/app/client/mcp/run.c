@@ -16,6 +16,9 @@
 #include <unistd.h>
 
 #include "app/client/api/request.h"
+#include "app/client/base/file.h"
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
 #include "app/client/mcp/mcp.h"
 #include "base/cleanup.h"
 

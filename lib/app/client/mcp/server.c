@@ -14,7 +14,9 @@
 #include <unistd.h>
 
 #include "app/client/base/buffer.h"
+#include "app/client/base/print.h"
 #include "app/client/mcp/mcp.h"
+#include "app/client/mcp/server.h"
 #include "base/clock.h"
 
 #define LINE_BYTES (16u << 20) /* twice the largest body that a gateway accepts */

@@ -9,7 +9,11 @@
 
 #include <string.h>
 
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
+#include "app/client/cli/options.h"
 #include "app/client/mcp/mcp.h"
+#include "app/client/output/result.h"
 #include "base/cleanup.h"
 #include "base/utf8.h"
 #include "base/util.h"

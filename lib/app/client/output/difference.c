@@ -10,10 +10,11 @@
 #include <locale.h>
 #include <wchar.h>
 
-#include "app/client/base/client.h"
+#include "app/client/base/print.h"
 #include "app/client/output/difference.h"
 #include "base/cleanup.h"
 #include "base/excerpt.h"
+#include "base/utf8.h"
 #include "base/util.h"
 
 #define MARGIN	   11 /* columns of the label and the first quote */

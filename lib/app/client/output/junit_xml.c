@@ -9,10 +9,15 @@
 
 #include <string.h>
 
+#include "app/client/base/file.h"
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
 #include "app/client/output/difference.h"
 #include "app/client/output/junit_xml.h"
+#include "app/client/output/result.h"
 #include "app/client/output/table.h"
 #include "base/cleanup.h"
+#include "base/utf8.h"
 
 #define TEXT_MAX (256u << 10) /* bytes of one text: XML parsers refuse huge ones */
 

@@ -10,6 +10,7 @@
 #include <poll.h>
 #include <string.h>
 
+#include "app/client/base/json.h"
 #include "app/client/output/live.h"
 #include "base/cleanup.h"
 #include "base/util.h"

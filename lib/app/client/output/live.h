@@ -9,6 +9,7 @@
 
 #include "app/client/base/buffer.h"
 #include "app/client/base/client.h"
+#include "app/client/base/print.h"
 
 struct client_live_stream {
 	struct client_out to;

@@ -13,6 +13,9 @@
 #include <unistd.h>
 
 #include "app/client/api/request.h"
+#include "app/client/base/file.h"
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
 #include "app/client/output/outputs.h"
 #include "base/cleanup.h"
 

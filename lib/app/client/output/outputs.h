@@ -5,6 +5,7 @@
 /* The files that a job has collected, and --outputs. */
 
 #include "app/client/base/client.h"
+#include "app/client/cli/options.h"
 
 /** Check --outputs before a job is sent. Returns 0, or CLIENT_EXIT_USAGE after a message.
  */

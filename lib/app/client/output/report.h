@@ -4,7 +4,7 @@
 
 /* The file of --junit-xml. */
 
-#include "app/client/base/client.h"
+#include "app/client/cli/options.h"
 
 struct client_report {
 	const char *path;

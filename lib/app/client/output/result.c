@@ -10,7 +10,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
 #include "app/client/input/project.h"
+#include "app/client/output/result.h"
 #include "base/cleanup.h"
 
 #define EXIT_SIGNAL_BASE 128 /* like a shell */
@@ -48,20 +51,6 @@ int client_result_code(const json_t *result)
 	return EXIT_FAILURE;
 }
 
-struct jsl_bytes client_get_bytes(const json_t *object, const char *key,
-				  const char *key_base64, char **ret_memory)
-{
-	const json_t *text = json_object_get(object, key);
-	const json_t *base64 = json_object_get(object, key_base64);
-	size_t len;
-
-	if (json_is_string(base64) &&
-	    client_base64_decode(json_string_value(base64), json_string_length(base64),
-				 ret_memory, &len) == 0)
-		return (struct jsl_bytes){*ret_memory, len};
-	return (struct jsl_bytes){json_string_value(text), json_string_length(text)};
-}
-
 static void print_bytes(struct client_out *out, const json_t *result, const char *key,
 			const char *key_base64, size_t from)
 {
@@ -70,13 +59,6 @@ static void print_bytes(struct client_out *out, const json_t *result, const char
 
 	if (from < all.len)
 		client_out_write(out, (const char *)all.data + from, all.len - from);
-}
-
-const char *client_string(const json_t *object, const char *key, const char *other)
-{
-	const char *value = json_string_value(json_object_get(object, key));
-
-	return value != NULL ? value : other;
 }
 
 /* The local path of the only source, or NULL. */

@@ -12,9 +12,12 @@
 
 #include "app/client/api/events.h"
 #include "app/client/api/request.h"
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
 #include "app/client/output/difference.h"
 #include "app/client/output/outputs.h"
 #include "app/client/output/report.h"
+#include "app/client/output/result.h"
 #include "app/client/output/show.h"
 #include "app/client/output/table.h"
 #include "base/cleanup.h"

@@ -8,6 +8,8 @@
 
 #include <string.h>
 
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
 #include "app/client/output/table.h"
 #include "base/cleanup.h"
 #include "base/utf8.h"

@@ -1,0 +1,65 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_CLIENT_BASE_FILE_H
+#define JSL_CLIENT_BASE_FILE_H
+
+/* Reads and creates local files. Every read has a size limit. */
+
+#include <stdbool.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <sys/types.h>
+
+bool client_ends_with(const char *text, const char *end);
+
+/** Whether @name has the @suffix such as ".in", in any case. */
+bool client_has_suffix(const char *name, const char *suffix);
+
+/**
+ * Read the file @path into *@ret_data (given), and add a NUL.
+ *
+ * Returns 0; -EFBIG over @max bytes; -errno.
+ */
+int client_file_read(const char *path, size_t max, char **ret_data, size_t *ret_len);
+
+/** Likewise read @fd (borrowed) to its end. A closed descriptor counts as empty. */
+int client_fd_read(int fd, size_t max, char **ret_data, size_t *ret_len);
+
+/**
+ * Likewise read @path, which is "-" for standard input. A message names @kind, such as
+ * "a class list", and @max in MiB. Returns 0, or CLIENT_EXIT_USAGE after a message.
+ */
+int client_input_read(const char *path, const char *kind, size_t max, char **ret_data,
+		      size_t *ret_len);
+
+/** The name (borrowed) of such a @path in messages. */
+const char *client_input_name(const char *path);
+
+/** Like fopen(), but first make the missing directories of @path. */
+FILE *client_file_create(const char *path, const char *mode);
+
+/** Close @file. Returns 0, or -errno if any write has failed. */
+int client_file_close(FILE *file);
+
+/** A part of a regular file. The descriptor is borrowed. */
+struct client_range {
+	int fd;
+	uint64_t offset, size;
+};
+
+/**
+ * Read @max bytes of @range from @at on, or fewer at its end.
+ *
+ * Returns their number; -ENODATA if the file has shrunk; -errno.
+ */
+ssize_t client_range_read(struct client_range range, uint64_t at, char *ret_data,
+			  size_t max);
+
+/** The text for such an error (a constant). */
+const char *client_range_error(int err);
+
+/** Read the token in @path into *@ret_token (given). Returns 0, or -1 after an error
+ * message.
+ */
+int client_token_read(const char *path, char **ret_token);
+
+#endif

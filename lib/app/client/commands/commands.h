@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_CLIENT_COMMANDS_COMMANDS_H
+#define JSL_CLIENT_COMMANDS_COMMANDS_H
+
+/*
+ * The entry points of the commands in this folder. Each returns the exit code. The caller
+ * has checked the number of arguments and the options against the table in command.c.
+ */
+
+#include "app/client/base/client.h"
+#include "app/client/cli/options.h"
+
+int client_run(const struct client *c, const struct client_line *line);
+int client_submit(const struct client *c, const struct client_line *line);
+int client_test(const struct client *c, const struct client_line *line);
+int client_jobs(const struct client *c, const struct client_line *line);
+int client_cancel(const struct client *c, const struct client_line *line);
+int client_deploy(const struct client *c, const struct client_line *line);
+int client_call(const struct client *c, const struct client_line *line);
+int client_undeploy(const struct client *c, const struct client_line *line);
+int client_functions(const struct client *c, const struct client_line *line);
+int client_function_logs(const struct client *c, const struct client_line *line);
+int client_env(const struct client *c, const struct client_line *line);
+int client_schedule(const struct client *c, const struct client_line *line);
+int client_alias(const struct client *c, const struct client_line *line);
+int client_key(const struct client *c, const struct client_line *line);
+int client_keys(const struct client *c, const struct client_line *line);
+int client_revoke(const struct client *c, const struct client_line *line);
+int client_status(const struct client *c, const struct client_line *line);
+int client_health(const struct client *c, const struct client_line *line);
+int client_backup(const struct client *c, const struct client_line *line);
+int client_logs(const struct client *c, bool verbose, bool follow);
+/** Print the voters, or change them: @words are "add ID [ADDRESS]" and so on. */
+int client_voters(const struct client *c, char **words, size_t n_words);
+
+#endif
