@@ -7,8 +7,8 @@
 
 #include <string.h>
 
-#include "app/gateway/jobs/cache.h"
-#include "app/gateway/jobs/hash.h"
+#include "app/gateway/cache/cache.h"
+#include "app/gateway/cache/hash.h"
 #include "app/gateway/parse/request.h"
 #include "base/util.h"
 #include "../lib/suite.h"

@@ -12,8 +12,8 @@
 
 #include "../lib/suite.h"
 #include "app/gateway/functions/log_merge.h"
-#include "app/gateway/invoke/counts.h"
 #include "app/gateway/invoke/headers.h"
+#include "app/gateway/stats/counts.h"
 #include "base/util.h"
 
 /* ---- headers ---- */

@@ -6,7 +6,7 @@
 #include <jansson.h>
 #include <string.h>
 
-#include "app/gateway/jobs/render.h"
+#include "app/gateway/jobs/text.h"
 #include "app/gateway/render/json.h"
 #include "base/run_numbers.h"
 #include "base/utf8.h"

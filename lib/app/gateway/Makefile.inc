@@ -22,21 +22,23 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/admin/voters.c \
 	%D%/aws/failure.c %D%/aws/failure.h \
 	%D%/aws/functions.c \
-	%D%/aws/invoke.c %D%/aws/invoke.h \
-	%D%/aws/invoke_end.c \
+	%D%/aws/invoke.c \
+	%D%/aws/invoke_response.c %D%/aws/invoke_response.h \
 	%D%/aws/log_tail.c %D%/aws/log_tail.h \
 	%D%/aws/names.c %D%/aws/names.h \
 	%D%/aws/service.c %D%/aws/service.h \
-	%D%/core/answer.c %D%/core/answer.h \
+	%D%/cache/cache.c %D%/cache/cache.h \
+	%D%/cache/hash.c %D%/cache/hash.h \
+	%D%/cache/idempotency.c %D%/cache/idempotency.h \
+	%D%/cache/response.c %D%/cache/response.h \
+	%D%/cluster/fanout.c \
+	%D%/cluster/worker_jdks.c %D%/cluster/worker_jdks.h \
 	%D%/core/audit.c %D%/core/audit.h \
-	%D%/core/events.c %D%/core/events.h \
 	%D%/core/exchange.c %D%/core/exchange.h \
 	%D%/core/gateway_int.h \
-	%D%/core/named_function.c \
 	%D%/core/store_link.c \
-	%D%/core/worker_jdks.c %D%/core/worker_jdks.h \
+	%D%/files/attachments.c %D%/files/attachments.h \
 	%D%/files/download.c %D%/files/download.h \
-	%D%/files/enclosures.c %D%/files/enclosures.h \
 	%D%/files/files.c \
 	%D%/files/upload.c %D%/files/upload.h \
 	%D%/functions/aliases.c \
@@ -44,28 +46,23 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/functions/function_logs.c \
 	%D%/functions/functions.c \
 	%D%/functions/log_merge.c %D%/functions/log_merge.h \
+	%D%/functions/named_function.c \
 	%D%/functions/results.c \
-	%D%/functions/survey.c %D%/functions/survey.h \
+	%D%/functions/worker_query.c %D%/functions/worker_query.h \
 	%D%/history/history.c %D%/history/history.h \
 	%D%/invoke/access.c %D%/invoke/access.h \
 	%D%/invoke/call.c %D%/invoke/call.h \
-	%D%/invoke/counts.c %D%/invoke/counts.h \
 	%D%/invoke/headers.c %D%/invoke/headers.h \
 	%D%/invoke/http_call.c \
-	%D%/invoke/inquiry.c \
 	%D%/invoke/invoker.c %D%/invoke/invoker.h \
 	%D%/invoke/invoker_int.h \
-	%D%/jobs/cache.c %D%/jobs/cache.h \
 	%D%/jobs/compileandrun.c \
-	%D%/jobs/hash.c %D%/jobs/hash.h \
-	%D%/jobs/idempotency.c %D%/jobs/idempotency.h \
+	%D%/jobs/events.c %D%/jobs/events.h \
 	%D%/jobs/job_events.c \
 	%D%/jobs/jobs.c \
-	%D%/jobs/outcome.c %D%/jobs/outcome.h \
-	%D%/jobs/render.h \
 	%D%/jobs/run.c %D%/jobs/run.h \
 	%D%/jobs/run_events.c %D%/jobs/run_events.h \
-	%D%/jobs/text.c \
+	%D%/jobs/text.c %D%/jobs/text.h \
 	%D%/parse/field_reader.c %D%/parse/field_reader.h \
 	%D%/parse/fields.c %D%/parse/fields.h \
 	%D%/parse/form.c %D%/parse/form.h \
@@ -77,7 +74,9 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/piston/render.c \
 	%D%/piston/semver.c %D%/piston/semver.h \
 	%D%/render/json.c %D%/render/json.h \
+	%D%/render/outcome.c %D%/render/outcome.h \
 	%D%/render/store.c %D%/render/store.h \
+	%D%/stats/counts.c %D%/stats/counts.h \
 	%D%/web/asset.c %D%/web/asset.h \
 	%D%/web/codemirror.c %D%/web/codemirror.h \
 	%D%/web/page.c %D%/web/page.h

@@ -13,9 +13,9 @@
 
 #include "app/daemon/metrics.h"
 #include "app/gateway/admin/sampler.h"
+#include "app/gateway/cluster/worker_jdks.h"
 #include "app/gateway/core/exchange.h"
 #include "app/gateway/core/gateway_int.h"
-#include "app/gateway/core/worker_jdks.h"
 #include "app/gateway/render/json.h"
 #include "app/gateway/web/page.h"
 #include "app/store/model/limits.h"

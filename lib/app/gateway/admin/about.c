@@ -6,8 +6,8 @@
 
 #include "config.h"
 
+#include "app/gateway/cluster/worker_jdks.h"
 #include "app/gateway/core/exchange.h"
-#include "app/gateway/core/worker_jdks.h"
 #include "app/gateway/render/store.h"
 #include "base/cleanup.h"
 

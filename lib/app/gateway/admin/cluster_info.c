@@ -8,7 +8,7 @@
 #include <stdio.h>
 
 #include "app/gateway/core/gateway_int.h"
-#include "app/gateway/jobs/render.h"
+#include "app/gateway/jobs/text.h"
 #include "app/gateway/render/json.h"
 #include "base/cleanup.h"
 

@@ -13,8 +13,8 @@
 
 #include "app/functions/records.h"
 #include "app/gateway/aws/service.h"
+#include "app/gateway/cluster/worker_jdks.h"
 #include "app/gateway/core/exchange.h"
-#include "app/gateway/core/worker_jdks.h"
 #include "app/gateway/render/store.h"
 #include "app/store/model/limits.h"
 #include "base/cleanup.h"

@@ -10,13 +10,13 @@
 #include <strings.h>
 
 #include "app/gateway/aws/service.h"
+#include "app/gateway/cluster/worker_jdks.h"
 #include "app/gateway/core/audit.h"
 #include "app/gateway/core/exchange.h"
-#include "app/gateway/core/worker_jdks.h"
+#include "app/gateway/files/attachments.h"
 #include "app/gateway/files/download.h"
-#include "app/gateway/files/enclosures.h"
 #include "app/gateway/files/upload.h"
-#include "app/gateway/functions/survey.h"
+#include "app/gateway/functions/worker_query.h"
 #include "app/gateway/jobs/run.h"
 #include "app/gateway/render/json.h"
 #include "app/http/call.h"

@@ -11,10 +11,10 @@
  * and end the exchange, so nothing may use an exchange after sending or answering.
  */
 
-#include "app/gateway/aws/invoke.h"
-#include "app/gateway/core/events.h"
+#include "app/gateway/aws/invoke_response.h"
 #include "app/gateway/core/gateway_int.h"
 #include "app/gateway/invoke/call.h"
+#include "app/gateway/jobs/events.h"
 #include "app/gateway/parse/request.h"
 
 #define JSL_EXCHANGE_BODY_MAX	(8u << 20)

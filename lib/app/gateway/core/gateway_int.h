@@ -9,12 +9,12 @@
 
 #include "app/daemon/health.h"
 #include "app/daemon/monitoring.h"
+#include "app/gateway/cache/cache.h"
+#include "app/gateway/cache/idempotency.h"
 #include "app/gateway/gateway.h"
-#include "app/gateway/invoke/counts.h"
 #include "app/gateway/invoke/invoker.h"
-#include "app/gateway/jobs/cache.h"
-#include "app/gateway/jobs/idempotency.h"
 #include "app/gateway/routes.h"
+#include "app/gateway/stats/counts.h"
 #include "app/store/client/client.h"
 #include "app/transfer/net.h"
 

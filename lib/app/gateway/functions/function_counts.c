@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "app/gateway/core/exchange.h"
-#include "app/gateway/functions/survey.h"
+#include "app/gateway/functions/worker_query.h"
 #include "app/gateway/invoke/access.h"
 #include "app/gateway/render/json.h"
 #include "base/cleanup.h"

@@ -8,7 +8,7 @@
 
 #include "app/gateway/core/exchange.h"
 #include "app/gateway/functions/log_merge.h"
-#include "app/gateway/functions/survey.h"
+#include "app/gateway/functions/worker_query.h"
 #include "app/gateway/render/store.h"
 #include "base/cleanup.h"
 #include "base/util.h"

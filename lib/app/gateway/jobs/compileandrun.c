@@ -10,8 +10,8 @@
 #include <errno.h>
 #include <stdio.h>
 
-#include "app/gateway/jobs/render.h"
 #include "app/gateway/jobs/run.h"
+#include "app/gateway/jobs/text.h"
 #include "app/store/model/plan.h"
 
 static_assert(JSL_STORE_REQUEST_MAX == 7680u << 10, "a text below names this limit");

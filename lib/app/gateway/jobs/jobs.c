@@ -14,7 +14,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "app/gateway/core/answer.h"
+#include "app/gateway/cache/response.h"
 #include "app/gateway/core/exchange.h"
 #include "app/gateway/render/store.h"
 #include "app/store/model/plan.h"

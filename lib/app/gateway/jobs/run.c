@@ -10,7 +10,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "app/gateway/jobs/hash.h"
+#include "app/gateway/cache/hash.h"
 #include "app/gateway/jobs/run.h"
 #include "app/gateway/jobs/run_events.h"
 #include "app/store/model/limits.h"

@@ -19,7 +19,7 @@
  * answers and no jobs. A client may take the answer as events (run_events.h).
  */
 
-#include "app/gateway/core/answer.h"
+#include "app/gateway/cache/response.h"
 #include "app/gateway/core/exchange.h"
 
 /** How an adapter runs its requests. It is a constant. */

@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "app/gateway/core/gateway_int.h"
-#include "app/gateway/jobs/render.h"
+#include "app/gateway/jobs/text.h"
 #include "base/cleanup.h"
 
 #define PIECES_MAX 8

@@ -10,9 +10,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "app/gateway/core/worker_jdks.h"
-#include "app/gateway/jobs/render.h"
+#include "app/gateway/cluster/worker_jdks.h"
 #include "app/gateway/jobs/run.h"
+#include "app/gateway/jobs/text.h"
 #include "app/gateway/piston/body.h"
 #include "app/gateway/piston/semver.h"
 #include "app/gateway/render/json.h"

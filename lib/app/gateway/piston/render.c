@@ -5,9 +5,9 @@
 
 #include <string.h>
 
+#include "app/gateway/cluster/worker_jdks.h"
 #include "app/gateway/core/gateway_int.h"
-#include "app/gateway/core/worker_jdks.h"
-#include "app/gateway/jobs/render.h"
+#include "app/gateway/jobs/text.h"
 #include "app/gateway/render/json.h"
 #include "base/turns.h"
 

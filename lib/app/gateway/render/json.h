@@ -11,7 +11,7 @@
 
 #include <jsl/node.h>
 
-#include "app/gateway/jobs/outcome.h"
+#include "app/gateway/render/outcome.h"
 
 #define JSL_JSON_FLAGS (JSON_COMPACT | JSON_REAL_PRECISION(15))
 

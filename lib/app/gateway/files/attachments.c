@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "app/gateway/files/enclosures.h"
+#include "app/gateway/files/attachments.h"
 #include "app/gateway/files/upload.h"
 
 /* Copies that outlast the reader. Their bytes are borrowed from the body. */

@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "app/gateway/jobs/outcome.h"
+#include "app/gateway/render/outcome.h"
 #include "base/util.h"
 
 static void begin(struct jsl_outcome *o, const uint8_t *id, struct jsl_execution e)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_GATEWAY_CORE_WORKER_JDKS_H
-#define JSL_GATEWAY_CORE_WORKER_JDKS_H
+#ifndef JSL_GATEWAY_CLUSTER_WORKER_JDKS_H
+#define JSL_GATEWAY_CLUSTER_WORKER_JDKS_H
 
 /*
  * Whether the workers have the JDK that a request names. Each worker lists its JDKs in

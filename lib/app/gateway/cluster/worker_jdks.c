@@ -11,7 +11,7 @@
 
 #include <jsl/runner.h>
 
-#include "app/gateway/core/worker_jdks.h"
+#include "app/gateway/cluster/worker_jdks.h"
 #include "app/gateway/render/json.h"
 
 /* Reads the names in metadata like "17.0.15 21=21.0.3 25=25.0.1". */

@@ -8,7 +8,7 @@
 
 #include <string.h>
 
-#include "app/gateway/jobs/hash.h"
+#include "app/gateway/cache/hash.h"
 
 /* protobuf-c packs a message into this buffer, which keeps only the digest. */
 struct digest {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_GATEWAY_FUNCTIONS_SURVEY_H
-#define JSL_GATEWAY_FUNCTIONS_SURVEY_H
+#ifndef JSL_GATEWAY_FUNCTIONS_WORKER_QUERY_H
+#define JSL_GATEWAY_FUNCTIONS_WORKER_QUERY_H
 
 /*
  * A survey asks all workers one query of proto/functions.proto, and collects their

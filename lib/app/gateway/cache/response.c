@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "app/gateway/core/answer.h"
+#include "app/gateway/cache/response.h"
 #include "app/gateway/render/json.h"
 
 void jsl_answer_set(struct jsl_answer *a, const char *name, const char *value)

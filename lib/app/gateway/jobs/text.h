@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_GATEWAY_JOBS_RENDER_H
-#define JSL_GATEWAY_JOBS_RENDER_H
+#ifndef JSL_GATEWAY_JOBS_TEXT_H
+#define JSL_GATEWAY_JOBS_TEXT_H
 
 /*
  * The renderers: each makes the answer (given) of a kind of run from its outcome, or
@@ -9,7 +9,7 @@
 
 #include <jsl/node.h>
 
-#include "app/gateway/core/answer.h"
+#include "app/gateway/cache/response.h"
 
 struct jsl_gateway;
 

@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "app/gateway/jobs/idempotency.h"
+#include "app/gateway/cache/idempotency.h"
 
 static void drop(struct jsl_idempotency *i, struct jsl_idempotency_key *key)
 {

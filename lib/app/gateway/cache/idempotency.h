@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_GATEWAY_JOBS_IDEMPOTENCY_H
-#define JSL_GATEWAY_JOBS_IDEMPOTENCY_H
+#ifndef JSL_GATEWAY_CACHE_IDEMPOTENCY_H
+#define JSL_GATEWAY_CACHE_IDEMPOTENCY_H
 
 /*
  * The Idempotency-Keys of recent requests, with their answers. A client that repeats a
@@ -13,8 +13,8 @@
 
 #include <stdint.h>
 
-#include "app/gateway/core/answer.h"
-#include "app/gateway/jobs/cache.h"
+#include "app/gateway/cache/cache.h"
+#include "app/gateway/cache/response.h"
 #include "base/list.h"
 #include "base/map.h"
 

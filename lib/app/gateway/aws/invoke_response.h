@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_GATEWAY_AWS_INVOKE_H
-#define JSL_GATEWAY_AWS_INVOKE_H
+#ifndef JSL_GATEWAY_AWS_INVOKE_RESPONSE_H
+#define JSL_GATEWAY_AWS_INVOKE_RESPONSE_H
 
 /*
  * An Invoke as a part of an exchange. invoke.c reads the request and starts the call, and
@@ -8,7 +8,7 @@
  */
 
 #include "app/gateway/invoke/invoker.h"
-#include "app/gateway/jobs/outcome.h"
+#include "app/gateway/render/outcome.h"
 
 struct jsl_exchange;
 

@@ -11,8 +11,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "app/gateway/invoke/counts.h"
 #include "app/gateway/render/json.h"
+#include "app/gateway/stats/counts.h"
 #include "base/siphash.h"
 #include "base/util.h"
 

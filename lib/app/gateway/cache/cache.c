@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "app/gateway/jobs/cache.h"
+#include "app/gateway/cache/cache.h"
 
 struct entry {
 	struct jsl_map_node map;

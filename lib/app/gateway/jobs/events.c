@@ -7,7 +7,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "app/gateway/core/events.h"
+#include "app/gateway/jobs/events.h"
 #include "app/gateway/render/json.h"
 #include "base/cleanup.h"
 #include "base/utf8.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_GATEWAY_CORE_EVENTS_H
-#define JSL_GATEWAY_CORE_EVENTS_H
+#ifndef JSL_GATEWAY_JOBS_EVENTS_H
+#define JSL_GATEWAY_JOBS_EVENTS_H
 
 /*
  * Writes Server-Sent Events, for stored jobs (jobs/job_events.c) and for runs
@@ -11,7 +11,7 @@
 
 #include <jansson.h>
 
-#include "app/gateway/jobs/outcome.h"
+#include "app/gateway/render/outcome.h"
 #include "app/http/http.h"
 
 #define JSL_EVENTS_IDLE_S 15	/* between two comments */

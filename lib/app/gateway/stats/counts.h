@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_GATEWAY_INVOKE_COUNTS_H
-#define JSL_GATEWAY_INVOKE_COUNTS_H
+#ifndef JSL_GATEWAY_STATS_COUNTS_H
+#define JSL_GATEWAY_STATS_COUNTS_H
 
 /*
  * The calls of each function at this gateway, with all its versions. A function has

@@ -7,7 +7,7 @@
 
 #include <stdlib.h>
 
-#include "app/gateway/functions/survey.h"
+#include "app/gateway/functions/worker_query.h"
 #include "base/cleanup.h"
 #include "base/util.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_GATEWAY_JOBS_CACHE_H
-#define JSL_GATEWAY_JOBS_CACHE_H
+#ifndef JSL_GATEWAY_CACHE_CACHE_H
+#define JSL_GATEWAY_CACHE_CACHE_H
 
 /*
  * Answers of programs, by a hash of everything that can change them. Their bytes are
@@ -10,7 +10,7 @@
 
 #include <stdint.h>
 
-#include "app/gateway/core/answer.h"
+#include "app/gateway/cache/response.h"
 #include "base/list.h"
 #include "base/map.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_GATEWAY_JOBS_HASH_H
-#define JSL_GATEWAY_JOBS_HASH_H
+#ifndef JSL_GATEWAY_CACHE_HASH_H
+#define JSL_GATEWAY_CACHE_HASH_H
 
 /*
  * The hashes by which the gateway recognises a request and an Idempotency-Key. Both
@@ -10,7 +10,7 @@
 
 #include <openssl/evp.h>
 
-#include "app/gateway/jobs/cache.h"
+#include "app/gateway/cache/cache.h"
 #include "app/store/model/codec.h"
 
 /** Hash every field of @request, and the @kind of its run. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_GATEWAY_FILES_ENCLOSURES_H
-#define JSL_GATEWAY_FILES_ENCLOSURES_H
+#ifndef JSL_GATEWAY_FILES_ATTACHMENTS_H
+#define JSL_GATEWAY_FILES_ATTACHMENTS_H
 
 /*
  * A body may be a jar or zip, and a form may have several. They become stored files, and

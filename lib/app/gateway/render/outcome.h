@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_GATEWAY_JOBS_OUTCOME_H
-#define JSL_GATEWAY_JOBS_OUTCOME_H
+#ifndef JSL_GATEWAY_RENDER_OUTCOME_H
+#define JSL_GATEWAY_RENDER_OUTCOME_H
 
 /*
  * How a job ended, whether the queue or the store reports it. An outcome always has a

@@ -15,9 +15,9 @@
 #include "app/gateway/aws/failure.h"
 #include "app/gateway/aws/log_tail.h"
 #include "app/gateway/aws/service.h"
-#include "app/gateway/core/answer.h"
+#include "app/gateway/cache/response.h"
 #include "app/gateway/core/exchange.h"
-#include "app/gateway/functions/survey.h"
+#include "app/gateway/functions/worker_query.h"
 #include "app/gateway/render/json.h"
 #include "base/cleanup.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_GATEWAY_CORE_ANSWER_H
-#define JSL_GATEWAY_CORE_ANSWER_H
+#ifndef JSL_GATEWAY_CACHE_RESPONSE_H
+#define JSL_GATEWAY_CACHE_RESPONSE_H
 
 /*
  * The HTTP answer that a renderer has made of an outcome. It does not change afterwards.
@@ -11,7 +11,7 @@
 
 #include <jsl/blob.h>
 
-#include "app/gateway/jobs/outcome.h"
+#include "app/gateway/render/outcome.h"
 #include "app/http/http.h"
 
 #define JSL_ANSWER_FIELDS_MAX 6
