@@ -312,17 +312,17 @@ START_TEST(a_cancelled_call_gets_no_callback)
 }
 END_TEST
 
-/* ---- inquiries ---- */
+/* ---- fan-out ---- */
 
 static void on_each(void *arg, uint64_t worker, struct jsl_blob *data)
 {
-	struct jsl_inquiry **cancel = arg;
+	struct jsl_fanout **cancel = arg;
 
 	(void)worker;
 	(void)data;
 	t.replies++;
 	if (cancel != NULL)
-		jsl_invoker_cancel_inquiry(*cancel);
+		jsl_fanout_cancel(*cancel);
 }
 
 static void on_done(void *arg, size_t missing)
@@ -332,20 +332,20 @@ static void on_done(void *arg, size_t missing)
 	t.missing = missing;
 }
 
-static void ask_all(struct jsl_inquiry **cancel)
+static void ask_all(struct jsl_fanout **cancel)
 {
 	const uint8_t kind = JSL_MESSAGE_LOGS;
-	struct jsl_inquiry_opts opts = {
+	struct jsl_fanout_opts opts = {
 		jsl_blob_new(&kind, 1), 1000, on_each, on_done, cancel, 0};
-	struct jsl_inquiry *inquiry;
+	struct jsl_fanout *fanout;
 
-	ck_assert_int_eq(jsl_invoker_ask_all(t.invoker, &opts, &inquiry), 0);
+	ck_assert_int_eq(jsl_fanout_start(t.invoker, &opts, &fanout), 0);
 	jsl_blob_unref(opts.request);
 	if (cancel != NULL)
-		*cancel = inquiry;
+		*cancel = fanout;
 }
 
-START_TEST(an_inquiry_ends_once_and_counts_the_missing)
+START_TEST(a_fanout_ends_once_and_counts_the_missing)
 {
 	for (unsigned workers = 0; workers < 4; workers += 3) {
 		begin(workers);
@@ -360,13 +360,13 @@ START_TEST(an_inquiry_ends_once_and_counts_the_missing)
 }
 END_TEST
 
-START_TEST(a_reply_may_cancel_its_inquiry)
+START_TEST(a_reply_may_cancel_its_fanout)
 {
 	for (unsigned workers = 1; workers <= 2; workers++) {
-		struct jsl_inquiry *inquiry;
+		struct jsl_fanout *fanout;
 
 		begin(workers);
-		ask_all(&inquiry);
+		ask_all(&fanout);
 		reply(0, (struct jsl_node_reply){0});
 		event_base_loop(t.base, EVLOOP_NONBLOCK);
 		finish(0);
@@ -391,5 +391,5 @@ SUITE_MAIN("invoker", a_refused_call_goes_elsewhere_with_a_larger_part,
 	   a_get_is_not_repeated_while_its_worker_lives,
 	   full_queues_give_a_quick_refusal_with_their_reason,
 	   a_call_waits_for_a_worker_with_the_feature, a_silent_worker_gets_a_ping,
-	   a_cancelled_call_gets_no_callback, an_inquiry_ends_once_and_counts_the_missing,
-	   a_reply_may_cancel_its_inquiry, a_call_times_out_a_minute_after_its_limits)
+	   a_cancelled_call_gets_no_callback, a_fanout_ends_once_and_counts_the_missing,
+	   a_reply_may_cancel_its_fanout, a_call_times_out_a_minute_after_its_limits)

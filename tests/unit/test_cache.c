@@ -31,9 +31,9 @@ static struct jsl_cache_key key_of(unsigned int n)
 }
 
 /* An answer with a text of @len bytes. */
-static struct jsl_answer *answer_of(size_t len)
+static struct jsl_response *answer_of(size_t len)
 {
-	struct jsl_answer *a = calloc(1, sizeof(*a));
+	struct jsl_response *a = calloc(1, sizeof(*a));
 
 	a->refs = 1;
 	a->body = jsl_blob_new(NULL, len);
@@ -44,10 +44,10 @@ static struct jsl_answer *answer_of(size_t len)
 static void put(struct jsl_cache *c, unsigned int n, size_t len)
 {
 	struct jsl_cache_key key = key_of(n);
-	struct jsl_answer *a = answer_of(len);
+	struct jsl_response *a = answer_of(len);
 
 	jsl_cache_put(c, &key, a, &ledger.admins);
-	jsl_answer_unref(a);
+	jsl_response_unref(a);
 }
 
 static bool has(struct jsl_cache *c, unsigned int n)

@@ -88,7 +88,7 @@ static void show(struct jsl_exchange *x, const Store__RpcReply *reply)
 	json_t *o;
 
 	if (infos == NULL) {
-		jsl_exchange_answer(x, 503, NULL);
+		jsl_exchange_respond(x, 503, NULL);
 		return;
 	}
 	o = json_object();
@@ -108,7 +108,7 @@ static void show(struct jsl_exchange *x, const Store__RpcReply *reply)
 	jsl_json_set(&o, "nodes", nodes(infos, n, about));
 	jsl_json_set(&o, "voters", voters(g));
 	jsl_json_set(&o, "epoch", jsl_json_integer(leader.epoch));
-	jsl_exchange_answer(x, 200, o);
+	jsl_exchange_respond(x, 200, o);
 }
 
 static void on_refused(struct jsl_exchange *x, const Store__RpcReply *reply)

@@ -76,6 +76,6 @@ void jsl_api_health(struct jsl_exchange *x, struct jsl_reader *r)
 	jsl_json_set(&o, "problems", problems);
 	jsl_json_set(&o, "files",
 		     facts->leader != 0 ? files(&facts->files) : json_null());
-	jsl_exchange_answer_as(x, status == JSL_HEALTH_DOWN ? 503 : 200, JSL_HTTP_JSON,
-			       o);
+	jsl_exchange_respond_as(x, status == JSL_HEALTH_DOWN ? 503 : 200, JSL_HTTP_JSON,
+				o);
 }

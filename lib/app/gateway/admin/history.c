@@ -58,7 +58,7 @@ void jsl_api_history(struct jsl_exchange *x, struct jsl_reader *r)
 		append(&o, "calls", count(load.calls));
 		append(&o, "jobs", count(load.jobs));
 	}
-	jsl_exchange_answer(x, 200, o);
+	jsl_exchange_respond(x, 200, o);
 }
 
 static json_t *function_json(const struct jsl_history *h, struct jsl_key id)
@@ -95,5 +95,5 @@ void jsl_api_function_history(struct jsl_exchange *x, struct jsl_reader *r)
 	/* The counts tell the history when the function is deleted. */
 	id = jsl_counts_open(&g->counts, e);
 	jsl_history_watch(g->history, id);
-	jsl_exchange_answer(x, 200, function_json(g->history, id));
+	jsl_exchange_respond(x, 200, function_json(g->history, id));
 }

@@ -85,7 +85,7 @@ static bool check_name(struct jsl_exchange *x, struct jsl_reader *r)
 
 static void show_one(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
-	jsl_exchange_answer(x, 200, jsl_render_key(reply->keys[0]->key, reply->keys[0]));
+	jsl_exchange_respond(x, 200, jsl_render_key(reply->keys[0]->key, reply->keys[0]));
 }
 
 static void show_secret(struct jsl_exchange *x, int status, const Store__RpcReply *reply)
@@ -93,7 +93,7 @@ static void show_secret(struct jsl_exchange *x, int status, const Store__RpcRepl
 	json_t *o = jsl_render_key(reply->keys[0]->key, reply->keys[0]);
 
 	jsl_json_set(&o, "secret", json_string(x->secret));
-	jsl_exchange_answer(x, status, o);
+	jsl_exchange_respond(x, status, o);
 }
 
 static void on_put(struct jsl_exchange *x, const Store__RpcReply *reply)
@@ -182,7 +182,7 @@ static void show_all(struct jsl_exchange *x, const Store__RpcReply *reply)
 	for (size_t i = 0; i < reply->n_keys; i++)
 		jsl_json_append(&keys,
 				jsl_render_key(reply->keys[i]->key, reply->keys[i]));
-	jsl_exchange_answer(x, 200, json_pack("{s:o}", "keys", keys));
+	jsl_exchange_respond(x, 200, json_pack("{s:o}", "keys", keys));
 }
 
 void jsl_api_keys(struct jsl_exchange *x, struct jsl_reader *r)

@@ -25,12 +25,12 @@ struct jsl_sampler {
 	uint64_t jobs; /* that had ended before the open step */
 	/* The open questions about the pending step, or NULL. */
 	struct jsl_store_rpc *rpc;
-	struct jsl_inquiry *inquiry;
+	struct jsl_fanout *fanout;
 };
 
 static void publish_if_answered(struct jsl_sampler *s)
 {
-	if (s->rpc == NULL && s->inquiry == NULL)
+	if (s->rpc == NULL && s->fanout == NULL)
 		jsl_history_publish(s->history);
 }
 
@@ -79,11 +79,11 @@ static void take_instances(void *arg, uint64_t worker, struct jsl_blob *reply)
 	}
 }
 
-static void end_inquiry(void *arg, size_t missing)
+static void end_fanout(void *arg, size_t missing)
 {
 	struct jsl_sampler *s = arg;
 
-	s->inquiry = NULL;
+	s->fanout = NULL;
 	if (missing > 0)
 		jsl_history_reset_instances(s->history, false);
 	publish_if_answered(s);
@@ -94,16 +94,16 @@ static void ask_workers(struct jsl_sampler *s)
 	/* An empty query means all functions, and has no bytes after its kind. */
 	static const uint8_t query[] = {JSL_MESSAGE_COUNTS};
 	jsl_autounref struct jsl_blob *request = jsl_blob_new(query, sizeof(query));
-	const struct jsl_inquiry_opts opts = {
+	const struct jsl_fanout_opts opts = {
 		.request = request,
 		.timeout_ms = WORKERS_TIMEOUT_MS,
 		.each = take_instances,
-		.done = end_inquiry,
+		.done = end_fanout,
 		.arg = s,
 	};
 
 	if (request == NULL ||
-	    jsl_invoker_ask_all(s->gateway->invoker, &opts, &s->inquiry) < 0)
+	    jsl_fanout_start(s->gateway->invoker, &opts, &s->fanout) < 0)
 		jsl_history_reset_instances(s->history, false);
 }
 
@@ -113,8 +113,8 @@ static void give_up(struct jsl_sampler *s)
 {
 	if (s->rpc != NULL)
 		jsl_store_client_forget(s->gateway->store_client, jsl_steal(&s->rpc));
-	if (s->inquiry != NULL) {
-		jsl_invoker_cancel_inquiry(jsl_steal(&s->inquiry));
+	if (s->fanout != NULL) {
+		jsl_fanout_cancel(jsl_steal(&s->fanout));
 		jsl_history_reset_instances(s->history, false);
 	}
 }

@@ -122,12 +122,12 @@ static json_t *named_configuration(const struct jsl_exchange *x,
 
 static void show_configuration(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
-	jsl_exchange_answer(x, 200, named_configuration(x, reply));
+	jsl_exchange_respond(x, 200, named_configuration(x, reply));
 }
 
 static void show_function(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
-	jsl_exchange_answer(
+	jsl_exchange_respond(
 		x, 200,
 		json_pack("{s:o}", "Configuration", named_configuration(x, reply)));
 }
@@ -265,7 +265,7 @@ static void show_page(struct jsl_exchange *x, const Store__RpcReply *reply,
 	if (entries == NULL)
 		jsl_exchange_unavailable(x, "out of memory");
 	else
-		jsl_exchange_answer(
+		jsl_exchange_respond(
 			x, 200,
 			page_json(x, field, entries, list_entries(reply, all, entries)));
 }

@@ -97,7 +97,7 @@ static void on_end(struct jsl_exchange *x, const struct jsl_invocation_end *end)
 	struct jsl_access a;
 
 	if (end->answer.kind != JSL_ANSWER_GONE) {
-		jsl_invoke_end_handler(x, end);
+		jsl_aws_respond_handler(x, end);
 		return;
 	}
 	judge(x->gateway, x->req, &a);
@@ -138,7 +138,7 @@ static void call_handler(struct jsl_exchange *x, const struct jsl_access *a)
 }
 
 static const struct jsl_run_kind program = {.name = "invoke",
-					    .then = jsl_invoke_end_program};
+					    .then = jsl_aws_respond_program};
 
 static void call_program(struct jsl_exchange *x, struct jsl_reader *r,
 			 const struct jsl_access *a)
@@ -149,7 +149,7 @@ static void call_program(struct jsl_exchange *x, struct jsl_reader *r,
 		jsl_call_count(x, a->endpoint);
 	x->call.is_owner = a->is_owner;
 	x->invoke.wants_log &= a->is_owner;
-	x->on_refusal = jsl_invoke_end_refused;
+	x->on_refusal = jsl_aws_respond_refused;
 	jsl_run(x, r, &program, &request, NULL);
 }
 

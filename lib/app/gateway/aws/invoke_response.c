@@ -151,7 +151,7 @@ static void answer_with_log(struct jsl_exchange *x, uint64_t worker,
 			    struct jsl_blob *payload)
 {
 	Functions__LogsQuery q = FUNCTIONS__LOGS_QUERY__INIT;
-	const struct jsl_survey_opts opts = {
+	const struct jsl_worker_query_opts opts = {
 		.kind = JSL_MESSAGE_LOGS,
 		.query = &q.base,
 		.reply_type = &functions__logs__descriptor,
@@ -165,7 +165,7 @@ static void answer_with_log(struct jsl_exchange *x, uint64_t worker,
 	q.request_id = x->call.id;
 	JSL_STORE_SET(&q, max_bytes, JSL_LOG_TAIL_MAX);
 	if (payload != NULL && has_room(x, jsl_blob_len(payload)))
-		x->survey = jsl_survey_new(x->gateway, x->req, &opts);
+		x->survey = jsl_worker_query_new(x->gateway, x->req, &opts);
 	if (x->survey == NULL) {
 		answer_blob(x, payload);
 		return;
@@ -193,7 +193,7 @@ static struct jsl_blob *fail_handler(struct jsl_exchange *x,
 	return fail(x, f);
 }
 
-void jsl_invoke_end_handler(struct jsl_exchange *x, const struct jsl_invocation_end *end)
+void jsl_aws_respond_handler(struct jsl_exchange *x, const struct jsl_invocation_end *end)
 {
 	const struct jsl_message_answer *a = &end->answer;
 	bool answered = a->kind == JSL_ANSWER_ANSWERED;
@@ -245,9 +245,9 @@ static void set_program_log(struct jsl_exchange *x, const struct jsl_outcome *o)
 
 static void set_program_facts(struct jsl_exchange *x, const struct jsl_outcome *o)
 {
-	char text[JSL_ANSWER_TIMING_MAX];
+	char text[JSL_RESPONSE_TIMING_MAX];
 
-	x->call.cold = jsl_answer_timing(o, text);
+	x->call.cold = jsl_response_timing(o, text);
 	if (x->call.cold)
 		jsl_http_set(x->req, "Server-Timing", text);
 	(void)jsl_decimal(o->view->job->version, text);
@@ -255,7 +255,7 @@ static void set_program_facts(struct jsl_exchange *x, const struct jsl_outcome *
 	jsl_http_set(x->req, "JSL-Cold", "true");
 }
 
-void jsl_invoke_end_program(struct jsl_exchange *x, const struct jsl_outcome *o)
+void jsl_aws_respond_program(struct jsl_exchange *x, const struct jsl_outcome *o)
 {
 	const struct jsl_result *r = &o->result;
 	const struct jsl_aws_failure f = {
@@ -281,7 +281,7 @@ void jsl_invoke_end_program(struct jsl_exchange *x, const struct jsl_outcome *o)
 }
 
 /* A leader may have started the program before it was lost. */
-void jsl_invoke_end_refused(struct jsl_exchange *x, const Store__RpcReply *reply)
+void jsl_aws_respond_refused(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
 	const struct jsl_aws_failure f = {
 		.message = "no leader has replied, and the call may have run"};

@@ -23,9 +23,10 @@ struct jsl_exchange_invoke {
 /* These answer and end @x, perhaps later. */
 
 /** @end is not GONE. */
-void jsl_invoke_end_handler(struct jsl_exchange *x, const struct jsl_invocation_end *end);
-void jsl_invoke_end_program(struct jsl_exchange *x, const struct jsl_outcome *o);
+void jsl_aws_respond_handler(struct jsl_exchange *x,
+			     const struct jsl_invocation_end *end);
+void jsl_aws_respond_program(struct jsl_exchange *x, const struct jsl_outcome *o);
 /** The store has refused the call of a program, or has not replied. */
-void jsl_invoke_end_refused(struct jsl_exchange *x, const Store__RpcReply *reply);
+void jsl_aws_respond_refused(struct jsl_exchange *x, const Store__RpcReply *reply);
 
 #endif

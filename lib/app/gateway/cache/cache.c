@@ -16,7 +16,7 @@ struct entry {
 	struct jsl_map_node map;
 	struct jsl_list list;
 	struct jsl_cache_key key;
-	struct jsl_answer *answer;
+	struct jsl_response *response;
 	struct jsl_charge charge;
 };
 
@@ -41,7 +41,7 @@ static void drop(struct jsl_cache *c, struct entry *e)
 	jsl_charge_release(&e->charge);
 	jsl_map_remove(&c->map, &e->map);
 	jsl_list_remove(&e->list);
-	jsl_answer_unref(e->answer);
+	jsl_response_unref(e->response);
 	free(e);
 }
 
@@ -80,7 +80,7 @@ static struct entry *find(struct jsl_cache *c, const struct jsl_cache_key *key)
 	return n != NULL ? jsl_container_of(n, struct entry, map) : NULL;
 }
 
-struct jsl_answer *jsl_cache_get(struct jsl_cache *c, const struct jsl_cache_key *key)
+struct jsl_response *jsl_cache_get(struct jsl_cache *c, const struct jsl_cache_key *key)
 {
 	struct entry *e = find(c, key);
 
@@ -90,13 +90,13 @@ struct jsl_answer *jsl_cache_get(struct jsl_cache *c, const struct jsl_cache_key
 	}
 	c->hits++;
 	jsl_charge_touch(&e->charge);
-	return e->answer;
+	return e->response;
 }
 
 void jsl_cache_put(struct jsl_cache *c, const struct jsl_cache_key *key,
-		   struct jsl_answer *a, struct jsl_account *account)
+		   struct jsl_response *resp, struct jsl_account *account)
 {
-	uint64_t bytes = sizeof(struct entry) + jsl_answer_bytes(a);
+	uint64_t bytes = sizeof(struct entry) + jsl_response_bytes(resp);
 	struct entry *e = find(c, key);
 
 	if (e != NULL)
@@ -111,7 +111,7 @@ void jsl_cache_put(struct jsl_cache *c, const struct jsl_cache_key *key,
 		return;
 	}
 	e->key = *key;
-	e->answer = jsl_answer_ref(a);
+	e->response = jsl_response_ref(resp);
 	jsl_charge_set(&e->charge, account, JSL_RESOURCE_CACHE, bytes);
 	jsl_list_push_back(&c->entries, &e->list);
 }

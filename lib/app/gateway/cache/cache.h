@@ -3,9 +3,9 @@
 #define JSL_GATEWAY_CACHE_CACHE_H
 
 /*
- * Answers of programs, by a hash of everything that can change them. Their bytes are
+ * Responses of programs, by a hash of everything that can change them. Their bytes are
  * bounded. The ledger chooses the client that gives way, and its least recently used
- * answer goes first.
+ * response goes first.
  */
 
 #include <stdint.h>
@@ -32,20 +32,21 @@ struct jsl_cache {
 void jsl_cache_init(struct jsl_cache *c);
 void jsl_cache_deinit(struct jsl_cache *c);
 
-/** The answer for @key (borrowed), which becomes the most recently used; or NULL. */
-struct jsl_answer *jsl_cache_get(struct jsl_cache *c, const struct jsl_cache_key *key);
+/** The response for @key (borrowed), which becomes the most recently used; or NULL. */
+struct jsl_response *jsl_cache_get(struct jsl_cache *c, const struct jsl_cache_key *key);
 
 /**
- * Store @a for @key, in place of an older answer; takes a reference. Without memory, or
- * if @account gets no room for @a, nothing is stored. Another charge must keep @account.
+ * Store @resp for @key, in place of an older response; takes a reference. Without memory,
+ * or if @account gets no room for @resp, nothing is stored. Another charge must keep
+ * @account.
  */
 void jsl_cache_put(struct jsl_cache *c, const struct jsl_cache_key *key,
-		   struct jsl_answer *a, struct jsl_account *account);
+		   struct jsl_response *resp, struct jsl_account *account);
 
-/** Remove the answers of @account, which another charge must keep meanwhile. */
+/** Remove the responses of @account, which another charge must keep meanwhile. */
 void jsl_cache_forget(struct jsl_cache *c, const struct jsl_account *account);
 
-/** Remove all answers. */
+/** Remove all responses. */
 void jsl_cache_clear(struct jsl_cache *c);
 
 #endif

@@ -17,7 +17,7 @@ static void drop(struct jsl_idempotency *i, struct jsl_idempotency_key *key)
 	jsl_charge_release(&key->charge);
 	jsl_map_remove(&i->map, &key->map);
 	jsl_list_remove(&key->list);
-	jsl_answer_unref(key->answer);
+	jsl_response_unref(key->response);
 	free(key);
 }
 
@@ -50,7 +50,7 @@ struct jsl_idempotency_key *jsl_idempotency_get(struct jsl_idempotency *i,
 		return NULL;
 	key = jsl_container_of(node, struct jsl_idempotency_key, map);
 	assert(memcmp(&key->hash, hash, sizeof(*hash)) == 0); /* or SHA-256 is broken */
-	if (key->answer != NULL)
+	if (key->response != NULL)
 		jsl_charge_touch(&key->charge);
 	return key;
 }
@@ -77,18 +77,19 @@ struct jsl_idempotency_key *jsl_idempotency_add(struct jsl_idempotency *i,
 }
 
 void jsl_idempotency_settle(struct jsl_idempotency *i, struct jsl_idempotency_key *key,
-			    struct jsl_answer *answer)
+			    struct jsl_response *response)
 {
-	uint64_t bytes = answer != NULL ? sizeof(*key) + jsl_answer_bytes(answer) : 0;
+	uint64_t bytes =
+		response != NULL ? sizeof(*key) + jsl_response_bytes(response) : 0;
 	struct jsl_account *account = key->charge.account;
 
-	assert(key->answer == NULL);
-	if (answer == NULL ||
+	assert(key->response == NULL);
+	if (response == NULL ||
 	    !jsl_account_make_room(account, JSL_RESOURCE_IDEMPOTENCY, bytes, evict, i)) {
 		drop(i, key);
 		return;
 	}
-	key->answer = jsl_answer_ref(answer);
+	key->response = jsl_response_ref(response);
 	jsl_charge_set(&key->charge, account, JSL_RESOURCE_IDEMPOTENCY, bytes);
 	jsl_list_remove(&key->list);
 	jsl_list_push_back(&i->answered, &key->list);

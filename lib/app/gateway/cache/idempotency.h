@@ -3,12 +3,12 @@
 #define JSL_GATEWAY_CACHE_IDEMPOTENCY_H
 
 /*
- * The Idempotency-Keys of recent requests, with their answers. A client that repeats a
- * request with the same key gets the same answer, even after a failure or a change of
+ * The Idempotency-Keys of recent requests, with their responses. A client that repeats a
+ * request with the same key gets the same response, even after a failure or a change of
  * the leader.
  *
  * Answered keys are bounded by bytes, and give way as in the cache. A key without an
- * answer belongs to a job in flight, and counts as a waiting request of its client.
+ * response belongs to a job in flight, and counts as a waiting request of its client.
  */
 
 #include <stdint.h>
@@ -20,10 +20,10 @@
 
 struct jsl_idempotency_key {
 	struct jsl_map_node map;
-	struct jsl_list list;	      /* the owner's until the answer is set */
-	struct jsl_cache_key hash;    /* of the header */
-	struct jsl_cache_key request; /* hash of the request that it came with */
-	struct jsl_answer *answer;    /* owned; NULL while the job runs */
+	struct jsl_list list;	       /* the owner's until the response is set */
+	struct jsl_cache_key hash;     /* of the header */
+	struct jsl_cache_key request;  /* hash of the request that it came with */
+	struct jsl_response *response; /* owned; NULL while the job runs */
 	struct jsl_charge charge;
 };
 
@@ -34,7 +34,7 @@ struct jsl_idempotency {
 
 void jsl_idempotency_init(struct jsl_idempotency *i);
 
-/** Every key must have its answer. */
+/** Every key must have its response. */
 void jsl_idempotency_deinit(struct jsl_idempotency *i);
 
 /** The key with @hash (borrowed), which becomes the most recently used; or NULL. */
@@ -42,7 +42,7 @@ struct jsl_idempotency_key *jsl_idempotency_get(struct jsl_idempotency *i,
 						const struct jsl_cache_key *hash);
 
 /**
- * Add a key that is not in @i yet. It is on the list @owner until its answer is set.
+ * Add a key that is not in @i yet. It is on the list @owner until its response is set.
  *
  * Returns it (borrowed), or NULL without memory.
  */
@@ -53,11 +53,11 @@ struct jsl_idempotency_key *jsl_idempotency_add(struct jsl_idempotency *i,
 						struct jsl_account *account);
 
 /**
- * Set the answer of @key; takes a reference. NULL, or an answer for which its client
+ * Set the response of @key; takes a reference. NULL, or a response for which its client
  * gets no room, removes the key.
  */
 void jsl_idempotency_settle(struct jsl_idempotency *i, struct jsl_idempotency_key *key,
-			    struct jsl_answer *answer);
+			    struct jsl_response *response);
 
 /** Remove the answered keys of @account, which another charge must keep meanwhile. */
 void jsl_idempotency_forget(struct jsl_idempotency *i, const struct jsl_account *account);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Answers that requests share; see answer.h. */
+/* Responses that requests share; see response.h. */
 
 #include "config.h"
 
@@ -12,119 +12,124 @@
 #include "app/gateway/cache/response.h"
 #include "app/gateway/render/json.h"
 
-void jsl_answer_set(struct jsl_answer *a, const char *name, const char *value)
+void jsl_response_set(struct jsl_response *resp, const char *name, const char *value)
 {
 	size_t size = strlen(value) + 1;
 
-	if (a == NULL)
+	if (resp == NULL)
 		return;
-	assert(a->n_headers < JSL_ANSWER_FIELDS_MAX &&
-	       size <= sizeof(a->values) - a->values_len);
-	a->names[a->n_headers++] = name;
-	memcpy(a->values + a->values_len, value, size);
-	a->values_len += size;
+	assert(resp->n_headers < JSL_RESPONSE_FIELDS_MAX &&
+	       size <= sizeof(resp->values) - resp->values_len);
+	resp->names[resp->n_headers++] = name;
+	memcpy(resp->values + resp->values_len, value, size);
+	resp->values_len += size;
 }
 
-void jsl_answer_set_number(struct jsl_answer *a, const char *name, uint64_t n)
+void jsl_response_set_number(struct jsl_response *resp, const char *name, uint64_t n)
 {
 	char text[24];
 
 	snprintf(text, sizeof(text), "%" PRIu64, n);
 	if (n > 0)
-		jsl_answer_set(a, name, text);
+		jsl_response_set(resp, name, text);
 }
 
-bool jsl_answer_timing(const struct jsl_outcome *o, char ret_text[JSL_ANSWER_TIMING_MAX])
+bool jsl_response_timing(const struct jsl_outcome *o,
+			 char ret_text[JSL_RESPONSE_TIMING_MAX])
 {
-	snprintf(ret_text, JSL_ANSWER_TIMING_MAX,
+	snprintf(ret_text, JSL_RESPONSE_TIMING_MAX,
 		 "queue;dur=%.3f, compile;dur=%.3f, run;dur=%.3f",
 		 (double)o->execution.queued_us / 1000,
 		 (double)o->result.compile_us / 1000, (double)o->result.run_us / 1000);
 	return jsl_outcome_has_times(o);
 }
 
-struct jsl_answer *jsl_answer_new(const struct jsl_outcome *o, int code, const char *type,
-				  struct jsl_blob *body)
+struct jsl_response *jsl_response_new(const struct jsl_outcome *o, int code,
+				      const char *type, struct jsl_blob *body)
 {
-	struct jsl_answer *a = body != NULL ? malloc(sizeof(*a)) : NULL;
-	char timing[JSL_ANSWER_TIMING_MAX];
+	struct jsl_response *resp = body != NULL ? malloc(sizeof(*resp)) : NULL;
+	char timing[JSL_RESPONSE_TIMING_MAX];
 
-	if (a == NULL) {
+	if (resp == NULL) {
 		jsl_blob_unref(body);
 		return NULL;
 	}
-	*a = (struct jsl_answer){.refs = 1, .code = code, .type = type, .body = body};
-	a->ran = jsl_answer_timing(o, timing);
-	if (a->ran)
-		jsl_answer_set(a, "Server-Timing", timing);
-	return a;
+	*resp = (struct jsl_response){
+		.refs = 1, .code = code, .type = type, .body = body};
+	resp->ran = jsl_response_timing(o, timing);
+	if (resp->ran)
+		jsl_response_set(resp, "Server-Timing", timing);
+	return resp;
 }
 
-struct jsl_answer *jsl_answer_ref(struct jsl_answer *a)
+struct jsl_response *jsl_response_ref(struct jsl_response *resp)
 {
-	assert(a->refs > 0);
-	a->refs++;
-	return a;
+	assert(resp->refs > 0);
+	resp->refs++;
+	return resp;
 }
 
-void jsl_answer_unref(struct jsl_answer *a)
+void jsl_response_unref(struct jsl_response *resp)
 {
-	if (a == NULL || --a->refs > 0)
+	if (resp == NULL || --resp->refs > 0)
 		return;
-	jsl_blob_unref(a->body);
-	jsl_blob_unref(a->result);
-	free(a);
+	jsl_blob_unref(resp->body);
+	jsl_blob_unref(resp->result);
+	free(resp);
 }
 
-size_t jsl_answer_bytes(const struct jsl_answer *a)
+size_t jsl_response_bytes(const struct jsl_response *resp)
 {
-	return sizeof(*a) + jsl_blob_len(a->body) + jsl_blob_len(a->result);
+	return sizeof(*resp) + jsl_blob_len(resp->body) + jsl_blob_len(resp->result);
 }
 
-struct jsl_result *jsl_answer_result(const struct jsl_answer *a)
+struct jsl_result *jsl_response_result(const struct jsl_response *resp)
 {
-	ProtobufCBinaryData encoded = jsl_store_bytes(a->result);
+	ProtobufCBinaryData encoded = jsl_store_bytes(resp->result);
 	struct jsl_result *result;
 
 	return jsl_result_decode(&result, encoded.data, encoded.len) == 0 ? result : NULL;
 }
 
-json_t *jsl_answer_json(const struct jsl_answer *a, const struct jsl_result *result,
-			bool cached)
+json_t *jsl_response_json(const struct jsl_response *resp,
+			  const struct jsl_result *result, bool cached)
 {
-	return jsl_json_result(a->id, result->status, &a->execution, result,
+	return jsl_json_result(resp->id, result->status, &resp->execution, result,
 			       JSL_JSON_OUTPUTS | (cached ? JSL_JSON_CACHED : 0));
 }
 
-static void send_json(const struct jsl_answer *a, struct jsl_http_req *req, bool cached)
+static void send_json(const struct jsl_response *resp, struct jsl_http_req *req,
+		      bool cached)
 {
-	struct jsl_result *result = jsl_answer_result(a);
+	struct jsl_result *result = jsl_response_result(resp);
 	jsl_autounref struct jsl_blob *body =
-		result != NULL ? jsl_json_body(jsl_answer_json(a, result, cached)) : NULL;
+		result != NULL ? jsl_json_body(jsl_response_json(resp, result, cached))
+			       : NULL;
 
 	jsl_result_free(result);
 	if (body == NULL)
 		jsl_http_reply_text(req, 503, "Out of memory");
 	else
-		jsl_http_reply_blob(req, a->code, JSL_HTTP_JSON, body);
+		jsl_http_reply_blob(req, resp->code, JSL_HTTP_JSON, body);
 }
 
-void jsl_answer_set_headers(const struct jsl_answer *a, struct jsl_http_req *req,
-			    bool cached)
+void jsl_response_set_headers(const struct jsl_response *resp, struct jsl_http_req *req,
+			      bool cached)
 {
-	const char *value = a->values;
+	const char *value = resp->values;
 
-	if (cached || a->result != NULL)
+	if (cached || resp->result != NULL)
 		jsl_http_set(req, "Cached-Response", cached ? "true" : "false");
-	for (unsigned int i = 0; i < a->n_headers; i++, value += strlen(value) + 1)
-		jsl_http_set(req, a->names[i], value);
+	for (unsigned int i = 0; i < resp->n_headers; i++, value += strlen(value) + 1)
+		jsl_http_set(req, resp->names[i], value);
 }
 
-void jsl_answer_send(const struct jsl_answer *a, struct jsl_http_req *req, bool cached)
+void jsl_response_send(const struct jsl_response *resp, struct jsl_http_req *req,
+		       bool cached)
 {
-	jsl_answer_set_headers(a, req, cached);
-	if (a->result != NULL && jsl_http_wants_json(req))
-		send_json(a, req, cached);
+	jsl_response_set_headers(resp, req, cached);
+	if (resp->result != NULL && jsl_http_wants_json(req))
+		send_json(resp, req, cached);
 	else
-		jsl_http_reply_blob(req, a->code, a->type, a->body);
+		jsl_http_reply_blob(req, resp->code, resp->type, resp->body);
 }

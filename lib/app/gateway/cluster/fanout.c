@@ -13,101 +13,100 @@
 #include "app/store/model/features.h"
 #include "base/cleanup.h"
 
-struct question {
-	struct jsl_inquiry *inquiry;
+struct target {
+	struct jsl_fanout *fanout;
 	uint64_t worker;
 	uint64_t request_id; /* 0: it has ended */
 };
 
-struct jsl_inquiry {
+struct jsl_fanout {
 	struct jsl_invoker *invoker;
 	struct jsl_list list;
-	struct jsl_inquiry_opts opts;
-	struct event *end; /* becomes active when no question is open */
+	struct jsl_fanout_opts opts;
+	struct event *end; /* becomes active when no request is open */
 	size_t open, missing, n;
-	struct question questions[];
+	struct target targets[];
 };
 
-void jsl_invoker_cancel_inquiry(struct jsl_inquiry *q)
+void jsl_fanout_cancel(struct jsl_fanout *f)
 {
-	const struct jsl_gateway_cluster *cluster = &q->invoker->opts.cluster;
+	const struct jsl_gateway_cluster *cluster = &f->invoker->opts.cluster;
 
-	for (size_t i = 0; i < q->n; i++)
-		if (q->questions[i].request_id != 0)
-			cluster->cancel_request(cluster->arg, q->questions[i].request_id);
-	jsl_list_remove(&q->list);
-	event_free(q->end);
-	free(q);
+	for (size_t i = 0; i < f->n; i++)
+		if (f->targets[i].request_id != 0)
+			cluster->cancel_request(cluster->arg, f->targets[i].request_id);
+	jsl_list_remove(&f->list);
+	event_free(f->end);
+	free(f);
 }
 
 void jsl_invoker__cancel_inquiries(struct jsl_invoker *v)
 {
 	jsl_list_foreach_safe (it, &v->inquiries)
-		jsl_invoker_cancel_inquiry(
-			jsl_container_of(it, struct jsl_inquiry, list));
+		jsl_fanout_cancel(jsl_container_of(it, struct jsl_fanout, list));
 }
 
 static void on_end(evutil_socket_t fd, short what, void *arg)
 {
-	struct jsl_inquiry *q = arg;
-	struct jsl_inquiry_opts opts = q->opts;
-	size_t missing = q->missing;
+	struct jsl_fanout *f = arg;
+	struct jsl_fanout_opts opts = f->opts;
+	size_t missing = f->missing;
 
 	(void)fd;
 	(void)what;
-	jsl_invoker_cancel_inquiry(q);
+	jsl_fanout_cancel(f);
 	opts.done(opts.arg, missing);
 }
 
-/* The callback comes last, because it may free the inquiry. */
+/* The callback comes last, because it may free the fanout. */
 static void on_reply(void *arg, const struct jsl_node_reply *reply)
 {
-	struct question *question = arg;
-	struct jsl_inquiry *q = question->inquiry;
+	struct target *target = arg;
+	struct jsl_fanout *f = target->fanout;
 
-	question->request_id = 0;
-	if (--q->open == 0)
-		event_active(q->end, EV_TIMEOUT, 0);
+	target->request_id = 0;
+	if (--f->open == 0)
+		event_active(f->end, EV_TIMEOUT, 0);
 	if (reply->err != 0)
-		q->missing++;
+		f->missing++;
 	else
-		q->opts.each(q->opts.arg, question->worker, reply->data);
+		f->opts.each(f->opts.arg, target->worker, reply->data);
 }
 
-static void ask(struct jsl_inquiry *q, uint64_t worker)
+static void ask(struct jsl_fanout *f, uint64_t worker)
 {
-	const struct jsl_gateway_cluster *cluster = &q->invoker->opts.cluster;
-	struct question *question = &q->questions[q->n++];
+	const struct jsl_gateway_cluster *cluster = &f->invoker->opts.cluster;
+	struct target *target = &f->targets[f->n++];
 
-	*question = (struct question){.inquiry = q, .worker = worker};
-	if (cluster->request(cluster->arg, worker, q->opts.request, q->opts.timeout_ms,
-			     on_reply, question, &question->request_id) == 0)
-		q->open++;
+	*target = (struct target){.fanout = f, .worker = worker};
+	if (cluster->request(cluster->arg, worker, f->opts.request, f->opts.timeout_ms,
+			     on_reply, target, &target->request_id) == 0)
+		f->open++;
 	else
-		q->missing++;
+		f->missing++;
 }
 
-int jsl_invoker_ask_all(struct jsl_invoker *v, const struct jsl_inquiry_opts *opts,
-			struct jsl_inquiry **ret_inquiry)
+int jsl_fanout_start(struct jsl_invoker *v, const struct jsl_fanout_opts *opts,
+		     struct jsl_fanout **ret_fanout)
 {
 	size_t n;
 	jsl_autofree struct jsl_node_info *infos = jsl_invoker__members(v, &n);
-	struct jsl_inquiry *q = calloc(1, sizeof(*q) + n * sizeof(q->questions[0]));
+	struct jsl_fanout *f = calloc(1, sizeof(*f) + n * sizeof(f->targets[0]));
 
-	if (infos == NULL || q == NULL ||
-	    (q->end = evtimer_new(v->opts.base, on_end, q)) == NULL) {
-		free(q);
+	if (infos == NULL || f == NULL ||
+	    (f->end = evtimer_new(v->opts.base, on_end, f)) == NULL) {
+		free(f);
 		return -ENOMEM;
 	}
-	q->invoker = v;
-	q->opts = *opts;
-	jsl_list_push_back(&v->inquiries, &q->list);
+	f->invoker = v;
+	f->opts = *opts;
+	jsl_list_push_back(&v->inquiries, &f->list);
 	for (size_t i = 0; i < n; i++)
 		if ((infos[i].features & JSL_FEATURE_HANDLERS) != 0 &&
 		    (opts->worker == 0 || opts->worker == infos[i].id))
-			ask(q, infos[i].id);
-	if (q->open == 0)
-		event_active(q->end, EV_TIMEOUT, 0);
-	*ret_inquiry = q;
+			ask(f, infos[i].id);
+	if (f->open == 0)
+		event_active(f->end, EV_TIMEOUT, 0);
+	*ret_fanout = f;
 	return 0;
 }

@@ -40,7 +40,7 @@ void jsl_exchange_free(struct jsl_exchange *x)
 	jsl_download_end(x);
 	jsl_backup_end(x);
 	free(x->enclosures);
-	jsl_survey_free(x->survey);
+	jsl_worker_query_free(x->survey);
 	jsl_store_release(x->parameters);
 	json_decref(x->json);
 	jsl_list_remove(&x->node);
@@ -63,8 +63,8 @@ static void no_memory(struct jsl_http_req *req)
 	jsl_http_reply(req, 503, JSL_HTTP_PROBLEM, text, sizeof(text) - 1);
 }
 
-void jsl_exchange_answer_as(struct jsl_exchange *x, int status, const char *type,
-			    json_t *body)
+void jsl_exchange_respond_as(struct jsl_exchange *x, int status, const char *type,
+			     json_t *body)
 {
 	jsl_autounref struct jsl_blob *blob = jsl_json_body(body);
 
@@ -75,9 +75,9 @@ void jsl_exchange_answer_as(struct jsl_exchange *x, int status, const char *type
 	jsl_exchange_free(x);
 }
 
-void jsl_exchange_answer(struct jsl_exchange *x, int status, json_t *body)
+void jsl_exchange_respond(struct jsl_exchange *x, int status, json_t *body)
 {
-	jsl_exchange_answer_as(x, status, JSL_HTTP_JSON, body);
+	jsl_exchange_respond_as(x, status, JSL_HTTP_JSON, body);
 }
 
 /* The caller of a function must be able to tell jsl's errors from the function's. */
@@ -92,7 +92,7 @@ void jsl_exchange_problem_with(struct jsl_exchange *x, int status, const char *c
 	}
 	if (x->call.id[0] != '\0')
 		jsl_json_set(&problem, "request_id", json_string(x->call.id));
-	jsl_exchange_answer_as(x, status, JSL_HTTP_PROBLEM, problem);
+	jsl_exchange_respond_as(x, status, JSL_HTTP_PROBLEM, problem);
 }
 
 void jsl_exchange_problem(struct jsl_exchange *x, int status, const char *code,
@@ -103,8 +103,8 @@ void jsl_exchange_problem(struct jsl_exchange *x, int status, const char *code,
 		jsl_exchange_problem_with(x, status, code, detail, NULL);
 		break;
 	case JSL_ERRORS_PISTON:
-		jsl_exchange_answer(x, status,
-				    json_pack("{s:o}", "message", jsl_json_text(detail)));
+		jsl_exchange_respond(
+			x, status, json_pack("{s:o}", "message", jsl_json_text(detail)));
 		break;
 	case JSL_ERRORS_AWS:
 		if (jsl_http_is_call(x->req))
@@ -433,7 +433,7 @@ bool jsl_exchange_request(struct jsl_exchange *x, struct jsl_reader *r,
 		jsl_http_headers(x->req, read_header, &to);
 	return r->status == 0 && jsl_exchange_bound_limits(x, r, &request->limits) &&
 	       bound_cases(x, r, request->cases) && check_jdk(x, r, request->jdk) &&
-	       jsl_enclosures_store(x, r);
+	       jsl_attachments_store(x, r);
 }
 
 bool jsl_exchange_keep(struct jsl_exchange *x, struct jsl_reader *r,

@@ -54,12 +54,12 @@ struct jsl_exchange {
 	struct jsl_exchange_file file;	    /* that was uploaded last, or is asked for */
 	struct jsl_upload *upload;	    /* owned; or NULL */
 	struct jsl_download *download;	    /* likewise */
-	struct jsl_enclosures *enclosures;  /* likewise */
+	struct jsl_attachments *enclosures; /* likewise */
 	struct jsl_exchange_call call;
 	struct jsl_exchange_invoke invoke;
-	struct jsl_survey *survey; /* owned; or NULL */
-	void *parameters;	   /* an unpacked message that its end needs; owned */
-	json_t *json;		   /* the answer so far, during the survey; owned */
+	struct jsl_worker_query *survey; /* owned; or NULL */
+	void *parameters; /* an unpacked message that its end needs; owned */
+	json_t *json;	  /* the answer so far, during the survey; owned */
 };
 
 /** The jsl_http_fn of these routes; @arg: a struct jsl_gateway__binding. */
@@ -83,16 +83,16 @@ void jsl_exchange_rpc(struct jsl_exchange *x, const Store__RpcRequest *q, uint32
 void jsl_exchange_free(struct jsl_exchange *x);
 
 /* These answer and end @x. They take the JSON; a @body of NULL means "out of memory". */
-void jsl_exchange_answer(struct jsl_exchange *x, int status, json_t *body);
-void jsl_exchange_answer_as(struct jsl_exchange *x, int status, const char *type,
-			    json_t *body);
+void jsl_exchange_respond(struct jsl_exchange *x, int status, json_t *body);
+void jsl_exchange_respond_as(struct jsl_exchange *x, int status, const char *type,
+			     json_t *body);
 void jsl_exchange_problem(struct jsl_exchange *x, int status, const char *code,
 			  const char *detail);
 /** A problem document on any route, with the further fields @more, which may be NULL. */
 void jsl_exchange_problem_with(struct jsl_exchange *x, int status, const char *code,
 			       const char *detail, json_t *more);
 /** With 200: @function and the counts of the function x->name. */
-void jsl_exchange_answer_with_counts(struct jsl_exchange *x, json_t *function);
+void jsl_exchange_respond_with_counts(struct jsl_exchange *x, json_t *function);
 void jsl_exchange_refuse(struct jsl_exchange *x, const Store__RpcReply *reply);
 void jsl_exchange_unavailable(struct jsl_exchange *x, const char *detail);
 void jsl_exchange_no_content(struct jsl_exchange *x, const Store__RpcReply *reply);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Stores the jars and zips of a request's body; see enclosures.h. */
+/* Stores the jars and zips of a request's body; see attachments.h. */
 
 #include "config.h"
 
@@ -11,7 +11,7 @@
 #include "app/gateway/files/upload.h"
 
 /* Copies that outlast the reader. Their bytes are borrowed from the body. */
-struct jsl_enclosures {
+struct jsl_attachments {
 	size_t n, n_stored;
 	struct jsl_enclosure of[];
 };
@@ -29,7 +29,7 @@ static void store_next(struct jsl_exchange *x)
 
 static void on_stored(struct jsl_exchange *x, struct jsl_reader *r)
 {
-	struct jsl_enclosures *all = x->enclosures;
+	struct jsl_attachments *all = x->enclosures;
 
 	memcpy(all->of[all->n_stored++].sha256, x->file.sha256, JSL_STORE_HASH_LEN);
 	if (all->n_stored < all->n)
@@ -54,7 +54,7 @@ static void begin(struct jsl_exchange *x, struct jsl_reader *r)
 	store_next(x);
 }
 
-bool jsl_enclosures_store(struct jsl_exchange *x, struct jsl_reader *r)
+bool jsl_attachments_store(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	size_t i = 0;
 

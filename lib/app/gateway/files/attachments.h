@@ -11,9 +11,9 @@
 #include "app/gateway/core/exchange.h"
 
 /**
- * Returns true if the enclosures that @r has read have their hashes now. Otherwise @r has
- * a refusal, or the uploads have begun. They may have ended @x.
+ * Returns true if the attachments that @r has read have their hashes now. Otherwise @r
+ * has a refusal, or the uploads have begun. They may have ended @x.
  */
-bool jsl_enclosures_store(struct jsl_exchange *x, struct jsl_reader *r);
+bool jsl_attachments_store(struct jsl_exchange *x, struct jsl_reader *r);
 
 #endif

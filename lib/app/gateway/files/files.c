@@ -82,7 +82,7 @@ static void on_stored(struct jsl_exchange *x, struct jsl_reader *r)
 	jsl_hex(x->file.sha256, JSL_SHA256_LEN, name);
 	snprintf(location, sizeof(location), "/files/%s", name);
 	jsl_http_set(x->req, "Location", location);
-	jsl_exchange_answer(
+	jsl_exchange_respond(
 		x, 201,
 		json_pack("{s:s,s:I}", "sha256", name, "size", (json_int_t)x->file.size));
 }

@@ -30,17 +30,17 @@ static bool read_alias(struct jsl_exchange *x, struct jsl_reader *r)
 
 static void answer_alias(struct jsl_exchange *x, int status, uint64_t version)
 {
-	jsl_exchange_answer(x, status,
-			    json_pack("{s:s,s:s,s:o}", "name", x->name, "alias",
-				      x->qualifier.alias, "version",
-				      jsl_json_integer(version)));
+	jsl_exchange_respond(x, status,
+			     json_pack("{s:s,s:s,s:o}", "name", x->name, "alias",
+				       x->qualifier.alias, "version",
+				       jsl_json_integer(version)));
 }
 
 /* ---- reading ---- */
 
 static void show_all(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
-	jsl_exchange_answer(
+	jsl_exchange_respond(
 		x, 200,
 		json_pack("{s:o}", "aliases", jsl_render_aliases(reply->functions[0])));
 }

@@ -15,12 +15,12 @@
 #include "base/cleanup.h"
 
 /* @e is NULL for all functions. */
-static struct jsl_survey *ask(struct jsl_gateway *g, const struct jsl_http_req *req,
-			      const Store__Endpoint *e, void (*done)(void *arg),
-			      void *arg)
+static struct jsl_worker_query *ask(struct jsl_gateway *g, const struct jsl_http_req *req,
+				    const Store__Endpoint *e, void (*done)(void *arg),
+				    void *arg)
 {
 	Functions__CountsQuery q = FUNCTIONS__COUNTS_QUERY__INIT;
-	const struct jsl_survey_opts opts = {
+	const struct jsl_worker_query_opts opts = {
 		.kind = JSL_MESSAGE_COUNTS,
 		.query = &q.base,
 		.reply_type = &functions__counts__descriptor,
@@ -32,7 +32,7 @@ static struct jsl_survey *ask(struct jsl_gateway *g, const struct jsl_http_req *
 		q.name = e->name;
 		JSL_STORE_SET(&q, owner, e->owner);
 	}
-	return jsl_survey_new(g, req, &opts);
+	return jsl_worker_query_new(g, req, &opts);
 }
 
 /* ---- one function ---- */
@@ -51,10 +51,10 @@ static void show_function(void *arg)
 			instances += counts->of[k]->instances;
 	}
 	jsl_json_set(&o, "counts", jsl_counts_json(&x->gateway->counts, e, instances));
-	jsl_exchange_answer(x, 200, o);
+	jsl_exchange_respond(x, 200, o);
 }
 
-void jsl_exchange_answer_with_counts(struct jsl_exchange *x, json_t *function)
+void jsl_exchange_respond_with_counts(struct jsl_exchange *x, json_t *function)
 {
 	const Store__Endpoint *e = jsl_access_find(x->gateway, x->name, NULL);
 
@@ -73,14 +73,14 @@ void jsl_exchange_answer_with_counts(struct jsl_exchange *x, json_t *function)
 struct scrape {
 	struct jsl_gateway *gateway;
 	struct jsl_http_req *req;
-	struct jsl_survey *survey;
+	struct jsl_worker_query *survey;
 };
 
 static void free_scrape(void *arg)
 {
 	struct scrape *s = arg;
 
-	jsl_survey_free(s->survey);
+	jsl_worker_query_free(s->survey);
 	free(s);
 }
 

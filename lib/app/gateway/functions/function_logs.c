@@ -65,16 +65,16 @@ static void show(void *arg)
 			!jsl_log_merge_add(&merge, x->survey->replies[i].worker, logs);
 		missed |= logs->missed && asked->since != NULL;
 	}
-	/* The survey does not ask a worker that is down, but the cursor still has it. */
+	/* The query does not ask a worker that is down, but the cursor still has it. */
 	unreachable += jsl_max(x->survey->missing, n_expected - merge.n_known);
 	n = jsl_log_merge_take(&merge, asked->limit, asked->since == NULL, lines);
 	for (size_t i = 0; i < n; i++)
 		jsl_json_append(&array, line_json(&lines[i]));
 	jsl_log_cursor_format(&merge.cursor, next);
-	jsl_exchange_answer(x, 200,
-			    json_pack("{s:o,s:s,s:b,s:o}", "lines", array, "next", next,
-				      "missed", missed, "unreachable",
-				      jsl_json_integer(unreachable)));
+	jsl_exchange_respond(x, 200,
+			     json_pack("{s:o,s:s,s:b,s:o}", "lines", array, "next", next,
+				       "missed", missed, "unreachable",
+				       jsl_json_integer(unreachable)));
 }
 
 /* ---- the query ---- */
@@ -105,7 +105,7 @@ static void ask(struct jsl_exchange *x, struct jsl_reader *r, const Store__Endpo
 		const Functions__LogsParameters *asked)
 {
 	Functions__LogsQuery q = FUNCTIONS__LOGS_QUERY__INIT;
-	const struct jsl_survey_opts opts = {
+	const struct jsl_worker_query_opts opts = {
 		.kind = JSL_MESSAGE_LOGS,
 		.query = &q.base,
 		.reply_type = &functions__logs__descriptor,
@@ -122,7 +122,7 @@ static void ask(struct jsl_exchange *x, struct jsl_reader *r, const Store__Endpo
 	if (asked->since != NULL && !add_cursors(x->gateway, r, asked->since, &q))
 		return;
 	if (jsl_exchange_keep(x, r, &asked->base))
-		x->survey = jsl_survey_new(x->gateway, x->req, &opts);
+		x->survey = jsl_worker_query_new(x->gateway, x->req, &opts);
 	if (x->survey == NULL)
 		jsl_reader_refuse(r, 503, "out of memory");
 }

@@ -25,15 +25,15 @@
 #include "base/cleanup.h"
 #include "base/destination.h"
 
-static struct jsl_answer *problem(const struct jsl_outcome *o, int status,
-				  const char *code, const char *detail, json_t *more)
+static struct jsl_response *problem(const struct jsl_outcome *o, int status,
+				    const char *code, const char *detail, json_t *more)
 {
-	return jsl_answer_new(
+	return jsl_response_new(
 		o, status, JSL_HTTP_PROBLEM,
 		jsl_json_body(jsl_json_problem(status, code, detail, more)));
 }
 
-static struct jsl_answer *render_failure(const struct jsl_outcome *o)
+static struct jsl_response *render_failure(const struct jsl_outcome *o)
 {
 	bool expired = o->status == JSL_STATUS_EXPIRED;
 	char detail[80];
@@ -63,8 +63,8 @@ static json_t *with_places(const struct jsl_exchange *x, const Store__FunctionVi
 
 static void on_stored(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
-	jsl_exchange_answer(x, reply->created ? 201 : 200,
-			    with_places(x, reply->functions[0]));
+	jsl_exchange_respond(x, reply->created ? 201 : 200,
+			     with_places(x, reply->functions[0]));
 }
 
 /* x->request has the request for all steps. Returns it (given), or NULL with a refusal.
@@ -100,9 +100,9 @@ static void then_store(struct jsl_exchange *x, const struct jsl_outcome *o)
 	jsl_exchange_resume(x, store);
 }
 
-static struct jsl_answer *render_compilation(struct jsl_gateway *g,
-					     const struct jsl_outcome *o,
-					     const char *context)
+static struct jsl_response *render_compilation(struct jsl_gateway *g,
+					       const struct jsl_outcome *o,
+					       const char *context)
 {
 	bool of_checker = o->status == JSL_STATUS_CHECKER_ERROR;
 	json_auto_t *job = NULL;
@@ -119,8 +119,8 @@ static struct jsl_answer *render_compilation(struct jsl_gateway *g,
 				 of_checker ? json_true() : NULL));
 }
 
-static struct jsl_answer *render_trial(struct jsl_gateway *g, const struct jsl_outcome *o,
-				       const char *context)
+static struct jsl_response *render_trial(struct jsl_gateway *g,
+					 const struct jsl_outcome *o, const char *context)
 {
 	char detail[120];
 
@@ -339,8 +339,8 @@ void jsl_api_put_function(struct jsl_exchange *x, struct jsl_reader *r)
 
 /* ---- calling ---- */
 
-static struct jsl_answer *render_call(struct jsl_gateway *g, const struct jsl_outcome *o,
-				      const char *context)
+static struct jsl_response *render_call(struct jsl_gateway *g,
+					const struct jsl_outcome *o, const char *context)
 {
 	const struct jsl_result *result = &o->result;
 	struct jsl_bytes text = result->has_returned ? result->returned : result->output;
@@ -349,7 +349,7 @@ static struct jsl_answer *render_call(struct jsl_gateway *g, const struct jsl_ou
 	(void)context;
 	if (o->status != JSL_STATUS_OK)
 		return render_failure(o);
-	return jsl_answer_new(o, 200, JSL_HTTP_TEXT, jsl_blob_new(text.data, text.len));
+	return jsl_response_new(o, 200, JSL_HTTP_TEXT, jsl_blob_new(text.data, text.len));
 }
 
 static const struct jsl_run_kind call = {.name = "call", .render = render_call};
@@ -393,7 +393,7 @@ static json_t *all_of(const Store__RpcReply *reply,
 
 static void show_all(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
-	jsl_exchange_answer(
+	jsl_exchange_respond(
 		x, 200,
 		json_pack("{s:o}", "functions", all_of(reply, jsl_render_function)));
 }
@@ -428,11 +428,11 @@ static void show_one(struct jsl_exchange *x, const Store__RpcReply *reply)
 	jsl_json_set(&o, "versions", all_of(reply, jsl_render_version));
 	/* Only the owner and administrators get the request. */
 	if (!reply->has_request) {
-		jsl_exchange_answer(x, 200, o);
+		jsl_exchange_respond(x, 200, o);
 		return;
 	}
 	jsl_json_set(&o, "request", jsl_render_request(reply->request));
-	jsl_exchange_answer_with_counts(x, o);
+	jsl_exchange_respond_with_counts(x, o);
 }
 
 void jsl_api_function(struct jsl_exchange *x, struct jsl_reader *r)

@@ -25,7 +25,7 @@ static void show(struct jsl_exchange *x, const Store__RpcReply *reply)
 
 	for (size_t i = 0; i < reply->n_rows; i++)
 		jsl_json_append(&rows, jsl_render_row(reply->rows[i]));
-	jsl_exchange_answer(
+	jsl_exchange_respond(
 		x, 200,
 		json_pack("{s:o,s:o}", "results", rows, "next", next_json(reply)));
 }

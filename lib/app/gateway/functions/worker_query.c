@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/*
- * Surveys of the workers; see survey.h.
- */
+/* Queries the workers on behalf of a client; see worker_query.h. */
 
 #include "config.h"
 
@@ -14,46 +12,46 @@
 #define TIMEOUT_MS 2000
 #define BYTES_MAX  (32u << 20) /* of all replies */
 
-static bool has_room(const struct jsl_survey *s, size_t len)
+static bool has_room(const struct jsl_worker_query *q, size_t len)
 {
-	const struct jsl_account *a = s->charge.account;
+	const struct jsl_account *a = q->charge.account;
 
-	return s->charge.amount + len <= BYTES_MAX &&
+	return q->charge.amount + len <= BYTES_MAX &&
 	       a->held[JSL_RESOURCE_REQUESTS] + len <=
 		       jsl_account_bound(a, JSL_RESOURCE_REQUESTS);
 }
 
 static void take_reply(void *arg, uint64_t worker, struct jsl_blob *reply)
 {
-	struct jsl_survey *s = arg;
-	struct jsl_survey_reply *replies =
-		reallocarray(s->replies, s->n + 1, sizeof(*replies));
+	struct jsl_worker_query *q = arg;
+	struct jsl_worker_reply *replies =
+		reallocarray(q->replies, q->n + 1, sizeof(*replies));
 	size_t len = jsl_blob_len(reply);
 	void *message = NULL;
 
 	if (replies != NULL)
-		s->replies = replies;
-	if (replies != NULL && has_room(s, len))
-		message = jsl_store_unpack(s->opts.reply_type, jsl_store_bytes(reply));
+		q->replies = replies;
+	if (replies != NULL && has_room(q, len))
+		message = jsl_store_unpack(q->opts.reply_type, jsl_store_bytes(reply));
 	if (message == NULL) {
-		s->missing++;
+		q->missing++;
 		return;
 	}
-	replies[s->n++] = (struct jsl_survey_reply){worker, message};
-	jsl_charge_set(&s->charge, s->charge.account, JSL_RESOURCE_REQUESTS,
-		       s->charge.amount + len);
+	replies[q->n++] = (struct jsl_worker_reply){worker, message};
+	jsl_charge_set(&q->charge, q->charge.account, JSL_RESOURCE_REQUESTS,
+		       q->charge.amount + len);
 }
 
 static void take_end(void *arg, size_t missing)
 {
-	struct jsl_survey *s = arg;
+	struct jsl_worker_query *q = arg;
 
-	s->inquiry = NULL;
-	s->missing += missing;
-	s->opts.done(s->opts.arg);
+	q->fanout = NULL;
+	q->missing += missing;
+	q->opts.done(q->opts.arg);
 }
 
-static struct jsl_blob *pack(const struct jsl_survey_opts *opts)
+static struct jsl_blob *pack(const struct jsl_worker_query_opts *opts)
 {
 	size_t len = 1 + protobuf_c_message_get_packed_size(opts->query);
 	jsl_autofree uint8_t *bytes = malloc(len);
@@ -65,38 +63,39 @@ static struct jsl_blob *pack(const struct jsl_survey_opts *opts)
 	return jsl_blob_new(bytes, len);
 }
 
-struct jsl_survey *jsl_survey_new(struct jsl_gateway *g, const struct jsl_http_req *req,
-				  const struct jsl_survey_opts *opts)
+struct jsl_worker_query *jsl_worker_query_new(struct jsl_gateway *g,
+					      const struct jsl_http_req *req,
+					      const struct jsl_worker_query_opts *opts)
 {
-	jsl_autofree struct jsl_survey *s = calloc(1, sizeof(*s));
+	jsl_autofree struct jsl_worker_query *q = calloc(1, sizeof(*q));
 	jsl_autounref struct jsl_blob *request = pack(opts);
-	const struct jsl_inquiry_opts inquiry = {
+	const struct jsl_fanout_opts fanout = {
 		.request = request,
 		.timeout_ms = TIMEOUT_MS,
 		.each = take_reply,
 		.done = take_end,
-		.arg = s,
+		.arg = q,
 		.worker = opts->worker,
 	};
 
-	if (s == NULL || request == NULL ||
-	    jsl_invoker_ask_all(g->invoker, &inquiry, &s->inquiry) < 0)
+	if (q == NULL || request == NULL ||
+	    jsl_fanout_start(g->invoker, &fanout, &q->fanout) < 0)
 		return NULL;
-	s->opts = *opts;
-	s->opts.query = NULL;
-	jsl_charge_set(&s->charge, jsl_http_account(req), JSL_RESOURCE_REQUESTS, 0);
-	return jsl_steal(&s);
+	q->opts = *opts;
+	q->opts.query = NULL;
+	jsl_charge_set(&q->charge, jsl_http_account(req), JSL_RESOURCE_REQUESTS, 0);
+	return jsl_steal(&q);
 }
 
-void jsl_survey_free(struct jsl_survey *s)
+void jsl_worker_query_free(struct jsl_worker_query *q)
 {
-	if (s == NULL)
+	if (q == NULL)
 		return;
-	if (s->inquiry != NULL)
-		jsl_invoker_cancel_inquiry(s->inquiry);
-	for (size_t i = 0; i < s->n; i++)
-		jsl_store_release(s->replies[i].message);
-	jsl_charge_release(&s->charge);
-	free(s->replies);
-	free(s);
+	if (q->fanout != NULL)
+		jsl_fanout_cancel(q->fanout);
+	for (size_t i = 0; i < q->n; i++)
+		jsl_store_release(q->replies[i].message);
+	jsl_charge_release(&q->charge);
+	free(q->replies);
+	free(q);
 }

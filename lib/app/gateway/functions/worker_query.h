@@ -3,43 +3,44 @@
 #define JSL_GATEWAY_FUNCTIONS_WORKER_QUERY_H
 
 /*
- * A survey asks all workers one query of proto/functions.proto, and collects their
- * replies for one client. A worker counts as missing if its reply is late, malformed, or
- * beyond the room of that client.
+ * Sends a query of proto/functions.proto to the workers, and collects their decoded
+ * replies for one client. A worker counts as missing if its reply is late or malformed,
+ * or if it would exceed that client's memory limit.
  */
 
 #include "app/functions/records.h"
 #include "app/gateway/core/gateway_int.h"
 #include "app/gateway/invoke/invoker.h"
 
-struct jsl_survey_reply {
+struct jsl_worker_reply {
 	uint64_t worker;
-	void *message; /* owned by the survey */
+	void *message; /* owned by the query */
 };
 
-struct jsl_survey_opts {
+struct jsl_worker_query_opts {
 	enum jsl_message_kind kind;
 	const ProtobufCMessage *query; /* copied */
 	const ProtobufCMessageDescriptor *reply_type;
-	void (*done)(void *arg); /* from the loop; it may free the survey */
+	void (*done)(void *arg); /* from the loop; it may free the query */
 	void *arg;
 	uint64_t worker; /* the only one to ask; 0: all */
 };
 
-struct jsl_survey {
-	struct jsl_survey_reply *replies;
+struct jsl_worker_query {
+	struct jsl_worker_reply *replies;
 	size_t n, missing;
 
-	struct jsl_survey_opts opts;
-	struct jsl_inquiry *inquiry;
+	struct jsl_worker_query_opts opts;
+	struct jsl_fanout *fanout;
 	struct jsl_charge charge;
 };
 
-/** Returns a survey (given) for the client of @req, or NULL without memory. */
-struct jsl_survey *jsl_survey_new(struct jsl_gateway *g, const struct jsl_http_req *req,
-				  const struct jsl_survey_opts *opts);
+/** Returns a query (given) for the client of @req, or NULL without memory. */
+struct jsl_worker_query *jsl_worker_query_new(struct jsl_gateway *g,
+					      const struct jsl_http_req *req,
+					      const struct jsl_worker_query_opts *opts);
 
 /** No callback follows. NULL is fine. */
-void jsl_survey_free(struct jsl_survey *s);
+void jsl_worker_query_free(struct jsl_worker_query *q);
 
 #endif

@@ -168,14 +168,14 @@ static void call_handler(struct jsl_exchange *x, const struct jsl_access *a)
 
 /* ---- programs ---- */
 
-static struct jsl_answer *render_failure(const struct jsl_outcome *o,
-					 const char *request_id, bool is_owner)
+static struct jsl_response *render_failure(const struct jsl_outcome *o,
+					   const char *request_id, bool is_owner)
 {
 	json_t *more = json_pack("{s:s,s:s}", "request_id", request_id, "cause",
 				 jsl_store_status_str(o->status));
 	struct error error = failed;
 	char detail[DETAIL_MAX];
-	struct jsl_answer *a;
+	struct jsl_response *resp;
 
 	if (o->status == JSL_STATUS_TIME_LIMIT)
 		error = timeout;
@@ -183,40 +183,41 @@ static struct jsl_answer *render_failure(const struct jsl_outcome *o,
 		error = full;
 	if (is_owner)
 		jsl_json_set(&more, "job", jsl_render_job(o));
-	a = jsl_answer_new(
+	resp = jsl_response_new(
 		o, error.status, JSL_HTTP_PROBLEM,
 		jsl_json_body(jsl_json_problem(error.status, error.code,
 					       plain_detail(o->status, detail), more)));
-	jsl_answer_set(a, "JSL-Error", error.code);
-	jsl_answer_set(a, "Cache-Control", "no-store");
+	jsl_response_set(resp, "JSL-Error", error.code);
+	jsl_response_set(resp, "Cache-Control", "no-store");
 	if (error.status == 503)
-		jsl_answer_set(a, "Retry-After", "1");
-	return a;
+		jsl_response_set(resp, "Retry-After", "1");
+	return resp;
 }
 
-static struct jsl_answer *render_program(const struct jsl_outcome *o,
-					 const char *request_id, bool is_owner)
+static struct jsl_response *render_program(const struct jsl_outcome *o,
+					   const char *request_id, bool is_owner)
 {
 	const struct jsl_result *result = &o->result;
 	struct jsl_bytes text = result->has_returned ? result->returned : result->output;
-	struct jsl_answer *a = o->status == JSL_STATUS_OK
-				       ? jsl_answer_new(o, 200, JSL_HTTP_TEXT,
-							jsl_blob_new(text.data, text.len))
-				       : render_failure(o, request_id, is_owner);
+	struct jsl_response *resp =
+		o->status == JSL_STATUS_OK
+			? jsl_response_new(o, 200, JSL_HTTP_TEXT,
+					   jsl_blob_new(text.data, text.len))
+			: render_failure(o, request_id, is_owner);
 
-	jsl_answer_set_number(a, "JSL-Version", o->view->job->version);
-	jsl_answer_set(a, "JSL-Cold", "true");
-	return a;
+	jsl_response_set_number(resp, "JSL-Version", o->view->job->version);
+	jsl_response_set(resp, "JSL-Cold", "true");
+	return resp;
 }
 
-static struct jsl_answer *
+static struct jsl_response *
 render_for_owner(struct jsl_gateway *g, const struct jsl_outcome *o, const char *context)
 {
 	(void)g;
 	return render_program(o, context, true);
 }
 
-static struct jsl_answer *
+static struct jsl_response *
 render_for_others(struct jsl_gateway *g, const struct jsl_outcome *o, const char *context)
 {
 	(void)g;

@@ -4,10 +4,10 @@
 
 /*
  * Takes the calls of handlers to the workers, and brings their answers back. The invoker
- * runs the router (app/functions/router/router.h) on the loop, with the cluster's members and
- * requests. It knows nothing of HTTP or of access, and its caller bounds the open calls.
- * Callbacks come from the loop, never from inside a function of this header. They may
- * call every function here except jsl_invoker_free().
+ * runs the router (app/functions/router/router.h) on the loop, with the cluster's members
+ * and requests. It knows nothing of HTTP or of access, and its caller bounds the open
+ * calls. Callbacks come from the loop, never from inside a function of this header. They
+ * may call every function here except jsl_invoker_free().
  */
 
 #include "app/functions/message.h"
@@ -16,7 +16,7 @@
 
 struct jsl_invoker;
 struct jsl_invocation;
-struct jsl_inquiry;
+struct jsl_fanout;
 
 struct jsl_invoker_opts {
 	struct event_base *base; /* borrowed; outlives the invoker */
@@ -67,7 +67,7 @@ int jsl_invoker_call(struct jsl_invoker *invoker, const Store__Endpoint *endpoin
  */
 void jsl_invoker_cancel(struct jsl_invocation *invocation);
 
-struct jsl_inquiry_opts {
+struct jsl_fanout_opts {
 	struct jsl_blob *request; /* borrowed; its first byte is its kind */
 	uint64_t timeout_ms;
 	/* Takes the reply (borrowed; NULL if empty) of one worker. It may cancel the
@@ -85,10 +85,10 @@ struct jsl_inquiry_opts {
  *
  * Returns 0 or -ENOMEM.
  */
-int jsl_invoker_ask_all(struct jsl_invoker *invoker, const struct jsl_inquiry_opts *opts,
-			struct jsl_inquiry **ret_inquiry);
+int jsl_fanout_start(struct jsl_invoker *invoker, const struct jsl_fanout_opts *opts,
+		     struct jsl_fanout **ret_inquiry);
 
 /** End an inquiry without further callbacks. */
-void jsl_invoker_cancel_inquiry(struct jsl_inquiry *inquiry);
+void jsl_fanout_cancel(struct jsl_fanout *inquiry);
 
 #endif

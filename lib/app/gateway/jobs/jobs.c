@@ -116,13 +116,13 @@ static void note_wait(struct jsl_exchange *x)
 
 static void answer_job(struct jsl_exchange *x, int status, const Store__JobView *view)
 {
-	char timing[JSL_ANSWER_TIMING_MAX];
+	char timing[JSL_RESPONSE_TIMING_MAX];
 	struct jsl_outcome whole;
 
 	jsl_outcome_of_store(&whole, view, view->whole);
-	if (jsl_answer_timing(&whole, timing))
+	if (jsl_response_timing(&whole, timing))
 		jsl_http_set(x->req, "Server-Timing", timing);
-	jsl_exchange_answer(x, status, jsl_render_job(&whole));
+	jsl_exchange_respond(x, status, jsl_render_job(&whole));
 	jsl_outcome_deinit(&whole);
 }
 
@@ -145,7 +145,7 @@ static void show_accepted(struct jsl_exchange *x, const Store__RpcReply *reply)
 	if (view != NULL)
 		answer_job(x, 202, view);
 	else
-		jsl_exchange_answer(x, 202, NULL);
+		jsl_exchange_respond(x, 202, NULL);
 }
 
 void jsl_exchange_note_job(struct jsl_exchange *x, const Store__JobView *view)
@@ -243,7 +243,7 @@ void jsl_api_cancel(struct jsl_exchange *x, struct jsl_reader *r)
 
 static void show_request(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
-	jsl_exchange_answer(x, 200, jsl_render_request(reply->request));
+	jsl_exchange_respond(x, 200, jsl_render_request(reply->request));
 }
 
 static void get_request(struct jsl_exchange *x)
@@ -289,7 +289,7 @@ static json_t *list_json(const Store__RpcReply *reply)
 static void show_list(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
 	note_wait(x);
-	jsl_exchange_answer(x, 200, list_json(reply));
+	jsl_exchange_respond(x, 200, list_json(reply));
 }
 
 static void show_since(struct jsl_exchange *x, const Store__RpcReply *reply)
@@ -298,7 +298,7 @@ static void show_since(struct jsl_exchange *x, const Store__RpcReply *reply)
 
 	jsl_json_set(&o, "missed", json_boolean(reply->missed));
 	note_wait(x);
-	jsl_exchange_answer(x, 200, o);
+	jsl_exchange_respond(x, 200, o);
 }
 
 void jsl_api_list(struct jsl_exchange *x, struct jsl_reader *r)
@@ -320,10 +320,10 @@ void jsl_api_list(struct jsl_exchange *x, struct jsl_reader *r)
 
 static void show_cancelled(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
-	jsl_exchange_answer(x, 200,
-			    json_pack("{s:o,s:o}", "cancelled",
-				      jsl_json_integer(reply->cancelled), "next",
-				      next_json(reply)));
+	jsl_exchange_respond(x, 200,
+			     json_pack("{s:o,s:o}", "cancelled",
+				       jsl_json_integer(reply->cancelled), "next",
+				       next_json(reply)));
 }
 
 void jsl_api_cancel_many(struct jsl_exchange *x, struct jsl_reader *r)

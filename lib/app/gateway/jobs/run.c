@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Runs a request; see run.h. A flight is a job that has not ended, with the exchanges
- * that wait for it. It always has at least one. The first gets the answer as a fresh one,
- * the others as a cached one.
+ * that wait for it. It always has at least one. The first gets the response as a fresh
+ * one, the others as a cached one.
  */
 
 #include "config.h"
@@ -27,21 +27,21 @@ struct jsl_flight {
 	struct jsl_cache_key hash;
 	uint64_t generation;	 /* of the cache when the job was submitted */
 	struct jsl_list waiters; /* of struct jsl_exchange, the first request first */
-	struct jsl_list keys;	 /* of struct jsl_idempotency_key, without an answer */
+	struct jsl_list keys;	 /* of struct jsl_idempotency_key, without a response */
 	struct jsl_queue_id job;
 	struct jsl_store_rpc *call; /* NULL: the job is in the queue */
 	struct jsl_charge charge;   /* for the bytes of the call */
 	char context[];
 };
 
-/* A request on its way to an answer or a flight. */
+/* A request on its way to a response or a flight. */
 struct run {
 	struct jsl_exchange *x;
 	struct jsl_reader *reader;
 	const struct jsl_run_kind *kind;
 	const Store__Request *request;
 	const char *context;
-	bool shared;		   /* it may get the answer of an identical request */
+	bool shared;		   /* it may get the response of an identical request */
 	bool idempotent;	   /* it has an Idempotency-Key */
 	struct jsl_cache_key hash; /* if it is idempotent, or its kind shared */
 	struct jsl_cache_key idempotency_key; /* if it is idempotent */
@@ -49,18 +49,18 @@ struct run {
 
 /* ---- the end of a flight ---- */
 
-/* Idempotency-Keys get the answer @a. Without one they are forgotten. */
+/* Idempotency-Keys get the response @resp. Without one they are forgotten. */
 static void settle_keys(struct jsl_gateway *g, struct jsl_list *keys,
-			struct jsl_answer *a)
+			struct jsl_response *resp)
 {
 	jsl_list_foreach_safe (it, keys)
 		jsl_idempotency_settle(
 			&g->idempotency,
-			jsl_container_of(it, struct jsl_idempotency_key, list), a);
+			jsl_container_of(it, struct jsl_idempotency_key, list), resp);
 }
 
 /* Later requests can no longer join the flight. */
-static void land(struct jsl_flight *f, struct jsl_answer *final)
+static void land(struct jsl_flight *f, struct jsl_response *final)
 {
 	if (f->joinable)
 		jsl_map_remove(&f->gateway->flights, &f->node);
@@ -97,19 +97,19 @@ void jsl_run_leave(struct jsl_exchange *x)
 	free(f);
 }
 
-/* A shared answer adds nothing to a congestion. The server still holds a key to its
+/* A shared response adds nothing to a congestion. The server still holds a key to its
  * bound. */
 static void deliver(struct jsl_exchange *x, const struct jsl_run_kind *kind,
-		    const struct jsl_answer *a, bool cached)
+		    const struct jsl_response *resp, bool cached)
 {
-	if (a == NULL) {
+	if (resp == NULL) {
 		jsl_exchange_unavailable(x, "Out of memory");
-	} else if (x->events.begun || (x->events.wanted && a->code < 500)) {
-		if (jsl_exchange_has_room(x, jsl_blob_len(a->result)))
-			jsl_run_events_end(x, a, cached);
-	} else if (kind->shared || jsl_exchange_has_room(x, jsl_blob_len(a->body))) {
-		x->call.cold = a->ran && !cached;
-		jsl_answer_send(a, x->req, cached);
+	} else if (x->events.begun || (x->events.wanted && resp->code < 500)) {
+		if (jsl_exchange_has_room(x, jsl_blob_len(resp->result)))
+			jsl_run_events_end(x, resp, cached);
+	} else if (kind->shared || jsl_exchange_has_room(x, jsl_blob_len(resp->body))) {
+		x->call.cold = resp->ran && !cached;
+		jsl_response_send(resp, x->req, cached);
 		jsl_exchange_free(x);
 	}
 }
@@ -119,21 +119,22 @@ static void finish(struct jsl_flight *f, const struct jsl_outcome *o)
 	struct jsl_gateway *g = f->gateway;
 	bool goes_on = f->kind->then != NULL &&
 		       (o->status == JSL_STATUS_OK || f->kind->render == NULL);
-	struct jsl_answer *a = goes_on ? NULL : f->kind->render(g, o, f->context);
+	struct jsl_response *resp = goes_on ? NULL : f->kind->render(g, o, f->context);
 	struct jsl_account *account = f->charge.account; /* its waiters keep it */
 	struct jsl_exchange *x;
 
-	jsl_gateway__job_ended(g, o, a != NULL ? a->code : jsl_outcome_code(o->status));
-	land(f, jsl_outcome_is_final(o) ? a : NULL);
-	if (a != NULL && f->kind->shared && jsl_outcome_is_cacheable(o) &&
+	jsl_gateway__job_ended(g, o,
+			       resp != NULL ? resp->code : jsl_outcome_code(o->status));
+	land(f, jsl_outcome_is_final(o) ? resp : NULL);
+	if (resp != NULL && f->kind->shared && jsl_outcome_is_cacheable(o) &&
 	    f->generation == g->cache.generation)
-		jsl_cache_put(&g->cache, &f->hash, a, account);
+		jsl_cache_put(&g->cache, &f->hash, resp, account);
 	for (bool cached = false; (x = pop_waiter(f)) != NULL; cached = true)
 		if (goes_on)
 			f->kind->then(x, o);
 		else
-			deliver(x, f->kind, a, cached);
-	jsl_answer_unref(a);
+			deliver(x, f->kind, resp, cached);
+	jsl_response_unref(resp);
 	free(f);
 }
 
@@ -332,9 +333,9 @@ static int serve_by_flight(struct jsl_gateway *g, const struct run *run)
 	return 0;
 }
 
-/* ---- answers without a job ---- */
+/* ---- responses without a job ---- */
 
-/* Returns whether the Idempotency-Key led to an answer or a refusal. */
+/* Returns whether the Idempotency-Key led to a response or a refusal. */
 static bool serve_replay(struct jsl_gateway *g, const struct run *run)
 {
 	const struct jsl_idempotency_key *key =
@@ -347,24 +348,24 @@ static bool serve_replay(struct jsl_gateway *g, const struct run *run)
 				  "Idempotency-Key was used for another request");
 		return true;
 	}
-	if (key->answer == NULL)
+	if (key->response == NULL)
 		return false; /* the first request is in flight: join it */
 	g->replayed++;
-	deliver(run->x, run->kind, key->answer, true);
+	deliver(run->x, run->kind, key->response, true);
 	return true;
 }
 
 static bool serve_cached(struct jsl_gateway *g, const struct run *run)
 {
-	struct jsl_answer *a = jsl_cache_get(&g->cache, &run->hash);
+	struct jsl_response *resp = jsl_cache_get(&g->cache, &run->hash);
 	struct jsl_list keys;
 
-	if (a == NULL)
+	if (resp == NULL)
 		return false;
 	jsl_list_init(&keys);
 	remember_key(g, run, &keys);
-	settle_keys(g, &keys, a);
-	deliver(run->x, run->kind, a, true);
+	settle_keys(g, &keys, resp);
+	deliver(run->x, run->kind, resp, true);
 	return true;
 }
 
@@ -373,7 +374,7 @@ static bool hash(struct jsl_gateway *g, struct run *run)
 	const Store__ApiKey *client = jsl_gateway__key(g, run->x->req);
 	Store__ApiKey strangers = STORE__API_KEY__INIT;
 
-	/* Callers without a key share no answers with the administrators. */
+	/* Callers without a key share no responses with the administrators. */
 	if (jsl_http_is_stranger(run->x->req))
 		client = &strangers;
 	/* The key may have been deleted while the body arrived. */

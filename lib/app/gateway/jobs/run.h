@@ -5,18 +5,18 @@
 /*
  * The one way of every request whose client waits for a program:
  *
- *	route -> adapter -> request -> run -> outcome -> renderer -> answer
+ *	route -> adapter -> request -> run -> outcome -> renderer -> response
  *
  * A request is answered by the first of these that applies:
  *
- *  1. Its Idempotency-Key was used before: it gets the answer of that request.
- *  2. The cache has the answer of an identical request.
+ *  1. Its Idempotency-Key was used before: it gets the response of that request.
+ *  2. The cache has the response of an identical request.
  *  3. An identical request is in flight: both wait for the same job.
  *  4. A new job runs.
  *
  * Steps 2 and 3 are an option, and Cache-Control: no-cache skips them. When the last
  * client of a job leaves, the job is cancelled. Clients with different API keys share no
- * answers and no jobs. A client may take the answer as events (run_events.h).
+ * responses and no jobs. A client may take the response as events (run_events.h).
  */
 
 #include "app/gateway/cache/response.h"
@@ -35,18 +35,18 @@ struct jsl_run_kind {
 	Store__RpcRequest__Kind rpc; /* of a call to the store; 0: CALL */
 	bool lenient; /* the result stays as the worker made it: see jsl_results_judge()
 		       */
-	/* Returns the answer (given), or NULL without memory. @context is that of
+	/* Returns the response (given), or NULL without memory. @context is that of
 	 * jsl_run(). */
-	struct jsl_answer *(*render)(struct jsl_gateway *g, const struct jsl_outcome *o,
-				     const char *context);
-	/* If this is set, an exchange whose job is ok goes on here, without an answer.
+	struct jsl_response *(*render)(struct jsl_gateway *g, const struct jsl_outcome *o,
+				       const char *context);
+	/* If this is set, an exchange whose job is ok goes on here, without a response.
 	 * Without a renderer, every exchange does. Its Idempotency-Key is ignored. */
 	void (*then)(struct jsl_exchange *x, const struct jsl_outcome *o);
 };
 
 /**
- * Run @request (borrowed) and answer @x, or leave a refusal in @r. @context (copied) is
- * for the renderer, and may be NULL.
+ * Run @request (borrowed) and respond to @x, or leave a refusal in @r. @context (copied)
+ * is for the renderer, and may be NULL.
  *
  * Returns 0, or the cause of the refusal: -E2BIG, the request is too large for the store;
  * -ENOBUFS, too many requests wait; -EDQUOT, the key is at a bound and @x has been

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The answer of a run as events; see run_events.h. */
+/* The response of a run as events; see run_events.h. */
 
 #include "config.h"
 
@@ -94,9 +94,10 @@ void jsl_run_events_watch(struct jsl_exchange *x, struct jsl_queue_id id, bool j
 	watch(x);
 }
 
-void jsl_run_events_end(struct jsl_exchange *x, const struct jsl_answer *a, bool cached)
+void jsl_run_events_end(struct jsl_exchange *x, const struct jsl_response *resp,
+			bool cached)
 {
-	struct jsl_result *result = jsl_answer_result(a);
+	struct jsl_result *result = jsl_response_result(resp);
 	struct jsl_batch b;
 
 	if (result == NULL) {
@@ -104,13 +105,13 @@ void jsl_run_events_end(struct jsl_exchange *x, const struct jsl_answer *a, bool
 		return;
 	}
 	if (!x->events.begun) {
-		jsl_answer_set_headers(a, x->req, cached);
+		jsl_response_set_headers(resp, x->req, cached);
 		begin(x);
 	}
 	b = jsl_batch_begin(&x->events);
-	(void)follow(&b, a->execution);
+	(void)follow(&b, resp->execution);
 	jsl_batch_add_rest(&b, result);
-	jsl_batch_add(&b, JSL_EVENTS_END, jsl_answer_json(a, result, cached));
+	jsl_batch_add(&b, JSL_EVENTS_END, jsl_response_json(resp, result, cached));
 	jsl_result_free(result);
 	(void)jsl_batch_send(&b, x->req);
 	close_stream(x, NULL);

@@ -112,26 +112,26 @@ struct jsl_blob *jsl_render_text(const struct jsl_result *result)
 
 /* ---- the answer ---- */
 
-static struct jsl_answer *answer_of(const struct jsl_outcome *o,
-				    const struct jsl_result *result, int code)
+static struct jsl_response *answer_of(const struct jsl_outcome *o,
+				      const struct jsl_result *result, int code)
 {
-	struct jsl_answer *a =
-		jsl_answer_new(o, code, JSL_HTTP_TEXT, jsl_render_text(result));
+	struct jsl_response *resp =
+		jsl_response_new(o, code, JSL_HTTP_TEXT, jsl_render_text(result));
 
-	if (a == NULL || jsl_result_encode(&a->result, result) < 0) {
-		jsl_answer_unref(a);
+	if (resp == NULL || jsl_result_encode(&resp->result, result) < 0) {
+		jsl_response_unref(resp);
 		return NULL;
 	}
-	a->id = a->values + a->values_len;
-	jsl_answer_set(a, "JSL-Job-Id", o->id);
-	a->execution = o->execution;
-	jsl_answer_set_number(a, "JSL-Attempts", o->execution.attempts);
-	jsl_answer_set_number(a, "JSL-Worker", o->execution.worker);
-	jsl_answer_set_number(a, "JSL-Epoch", o->execution.epoch);
-	return a;
+	resp->id = resp->values + resp->values_len;
+	jsl_response_set(resp, "JSL-Job-Id", o->id);
+	resp->execution = o->execution;
+	jsl_response_set_number(resp, "JSL-Attempts", o->execution.attempts);
+	jsl_response_set_number(resp, "JSL-Worker", o->execution.worker);
+	jsl_response_set_number(resp, "JSL-Epoch", o->execution.epoch);
+	return resp;
 }
 
-static struct jsl_answer *expired(struct jsl_gateway *g, const struct jsl_outcome *o)
+static struct jsl_response *expired(struct jsl_gateway *g, const struct jsl_outcome *o)
 {
 	bool led = g->cluster.leader(g->cluster.arg).epoch != 0;
 	uint64_t ms = o->view != NULL ? o->view->job->limits->queue_wait_ms : 0;
@@ -139,15 +139,15 @@ static struct jsl_answer *expired(struct jsl_gateway *g, const struct jsl_outcom
 	char text[JSL_OUTCOME_MESSAGE_MAX];
 	struct jsl_result result = {
 		.status = JSL_STATUS_EXPIRED, .message = text, .exit_code = -1};
-	struct jsl_answer *a;
+	struct jsl_response *resp;
 
 	snprintf(text, sizeof(text), "%sNot started within %llu ms%s",
 		 led ? "" : "There is no leader: ",
 		 (unsigned long long)(of_key ? ms : g->queue_wait_ms),
 		 of_key ? ", the queue_wait_ms of the key" : "");
-	a = answer_of(o, &result, led ? 504 : 503);
-	jsl_answer_set_number(a, "Retry-After", led ? 0 : RETRY_S);
-	return a;
+	resp = answer_of(o, &result, led ? 504 : 503);
+	jsl_response_set_number(resp, "Retry-After", led ? 0 : RETRY_S);
+	return resp;
 }
 
 /* Returns @detail and the line @warning (given), or NULL. */
@@ -160,14 +160,14 @@ static char *with_warning(const char *detail, const char *warning)
 	return asprintf(&text, "%s%s%s\n", detail, end, warning) < 0 ? NULL : text;
 }
 
-struct jsl_answer *jsl_render_program(struct jsl_gateway *g, const struct jsl_outcome *o,
-				      const char *warning)
+struct jsl_response *jsl_render_program(struct jsl_gateway *g,
+					const struct jsl_outcome *o, const char *warning)
 {
 	/* A worker cancels a job if it no longer has its JDK. */
 	bool lost_jdk = o->status == JSL_STATUS_CANCELLED && o->execution.ran;
 	struct jsl_result result = o->result;
 	jsl_autofree char *detail = NULL;
-	struct jsl_answer *a;
+	struct jsl_response *resp;
 
 	if (o->status == JSL_STATUS_EXPIRED)
 		return expired(g, o);
@@ -175,7 +175,8 @@ struct jsl_answer *jsl_render_program(struct jsl_gateway *g, const struct jsl_ou
 		detail = with_warning(result.detail, warning);
 	if (detail != NULL)
 		result.detail = detail;
-	a = answer_of(o, &result, jsl_outcome_code(o->status));
-	jsl_answer_set_number(a, "Retry-After", lost_jdk ? RETRY_S : o->retry_after_s);
-	return a;
+	resp = answer_of(o, &result, jsl_outcome_code(o->status));
+	jsl_response_set_number(resp, "Retry-After",
+				lost_jdk ? RETRY_S : o->retry_after_s);
+	return resp;
 }

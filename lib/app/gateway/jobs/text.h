@@ -14,12 +14,12 @@
 struct jsl_gateway;
 
 /** For /compileandrun. A @warning other than "" follows the errors of the compiler. */
-struct jsl_answer *jsl_render_program(struct jsl_gateway *g, const struct jsl_outcome *o,
-				      const char *warning);
+struct jsl_response *jsl_render_program(struct jsl_gateway *g,
+					const struct jsl_outcome *o, const char *warning);
 
 /** For Piston. The program ran on the JDK with the name @jdk; "" is the default. */
-struct jsl_answer *jsl_render_piston(struct jsl_gateway *g, const struct jsl_outcome *o,
-				     const char *jdk);
+struct jsl_response *jsl_render_piston(struct jsl_gateway *g, const struct jsl_outcome *o,
+				       const char *jdk);
 
 /** The text (given) of @result, with the bytes of the program unchanged; or NULL. */
 struct jsl_blob *jsl_render_text(const struct jsl_result *result);

@@ -76,7 +76,7 @@ void jsl_api_runtimes(struct jsl_exchange *x, struct jsl_reader *r)
 					json_pack("{s:s,s:s,s:[]}", "language", "java",
 						  "version", version, "aliases"));
 	}
-	jsl_exchange_answer(x, 200, array);
+	jsl_exchange_respond(x, 200, array);
 }
 
 void jsl_api_execute(struct jsl_exchange *x, struct jsl_reader *r)

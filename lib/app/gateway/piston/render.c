@@ -105,17 +105,17 @@ static json_t *execution(struct jsl_gateway *g, const struct jsl_result *r,
 			 jsl_worker_jdks_field(jdks, i, "version"), "run", run_json(r));
 }
 
-struct jsl_answer *jsl_render_piston(struct jsl_gateway *g, const struct jsl_outcome *o,
-				     const char *jdk)
+struct jsl_response *jsl_render_piston(struct jsl_gateway *g, const struct jsl_outcome *o,
+				       const char *jdk)
 {
 	bool failed = jsl_outcome_code(o->status) >= 500;
 	json_t *body =
 		failed ? json_pack("{s:o}", "message", jsl_json_text(o->result.message))
 		       : execution(g, &o->result, jdk);
-	struct jsl_answer *a =
-		jsl_answer_new(o, failed ? 503 : 200, JSL_HTTP_JSON, jsl_json_body(body));
+	struct jsl_response *resp = jsl_response_new(o, failed ? 503 : 200, JSL_HTTP_JSON,
+						     jsl_json_body(body));
 
 	if (failed)
-		jsl_answer_set(a, "Retry-After", "1");
-	return a;
+		jsl_response_set(resp, "Retry-After", "1");
+	return resp;
 }
