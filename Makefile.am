@@ -38,6 +38,7 @@ am__tar = $${TAR-tar} $(dist_tar_flags) -cf - "$$tardir"
 include $(srcdir)/include/Makefile.inc
 include $(srcdir)/proto/Makefile.inc
 include $(srcdir)/lib/Makefile.inc
+include $(srcdir)/java/Makefile.inc
 include $(srcdir)/bin/Makefile.inc
 include $(srcdir)/share/Makefile.inc
 include $(srcdir)/doc/Makefile.inc

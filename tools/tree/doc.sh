@@ -21,7 +21,7 @@ done >>"$tmp/bad"
 
 # A path begins with a directory of the tree. Any other name of a source or page, such as
 # jsl/node.h, must be the end of a path.
-tops='bench|bin|debian|deploy|doc|examples|include|lib|m4|man|proto|share|systemd|tests|tools'
+tops='bench|bin|debian|deploy|doc|examples|include|java|lib|m4|man|proto|share|systemd|tests|tools'
 # The reader or make creates these.
 foreign='mine.c|prog.c|doc/screenshots/?|share/doc/jsl'
 # shellcheck disable=SC2046

@@ -10,6 +10,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 TABLE = Path("tests/timers.txt")
+ROOTS = ("bin", "include", "java", "lib", "proto")
 LONG_S = 60
 NAME_UNITS = {"NS": 1e-9, "US": 1e-6, "MS": 1e-3, "S": 1, "SECONDS": 1, "MINUTES": 60,
               "HOURS": 3600, "DAYS": 86400}
@@ -43,7 +44,7 @@ def evaluate(expression: str, constants: Constants) -> float:
 def find_timers() -> dict[Timer, float | None]:
     """Returns the seconds of each named time, or None if they cannot be computed."""
     files = {path: read_constants(path)
-             for root in ("bin", "include", "lib", "proto") for path in Path(root).rglob("*")
+             for root in ROOTS for path in Path(root).rglob("*")
              if path.suffix in (".c", ".h", ".java", ".js", ".proto") and ".pb-c" not in path.name}
     shared = {name: value for path, constants in files.items() if path.suffix == ".h"
               for name, value in constants.items()}

@@ -12,7 +12,7 @@ trap 'rm -rf "$tmp"' EXIT
 trap 'exit 1' HUP INT TERM
 
 roots=
-for root in include lib bin man tests tools bench examples deploy; do
+for root in include lib java bin man tests tools bench examples deploy; do
 	[ -d "$root" ] && roots="$roots $root"
 done
 

@@ -149,7 +149,7 @@ int box_sweep(const char *path);
 /** Print the fingerprint of two directory trees. Returns the exit status. */
 int box_fingerprint(const char *first, const char *second);
 
-#define BOX_DEPTH_MAX 100 /* of an unpacked tree; above that of agent/ZipTree.java */
+#define BOX_DEPTH_MAX 100 /* of an unpacked tree; above that of ZipTree.java */
 
 /** Returns NULL if @name in @parent is no directory. It follows no link. */
 DIR *box_open_dir(int parent, const char *name);

@@ -10,7 +10,7 @@
  * open.
  *
  * The runner itself never reads a zip. An opener fills the directories: a job without a
- * slot, whose JVM runs agent/Unpacker.java and no submitted code.
+ * slot, whose JVM runs Unpacker.java and no submitted code.
  *
  * `jsl-box fingerprint` records the state of the directories after the opener, and checks
  * it before each later job. If it has changed, the job gets a new bundle.

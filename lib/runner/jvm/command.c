@@ -368,7 +368,7 @@ static void add_class_path(struct jsl_runner__command *c,
 	}
 	if (jars[0] != '\0' && !jsl_runner__profile_has_classes(p))
 		add(c, "-Djsl.classpath=%s", jars + 1);
-	if (b != NULL && b->grants) /* for agent/Archive.java; it slows the start */
+	if (b != NULL && b->grants) /* for Archive.java; it slows the start */
 		add(c, "--add-exports=java.base/jdk.internal.module=ALL-UNNAMED");
 	add(c, "-cp");
 	if (p->junit && jsl_runner__profile_has_classes(p))
@@ -445,7 +445,7 @@ static void add_compiler(struct jsl_runner__command *c)
 		"-XX:+UseTransparentHugePages", /* halves the page faults of a start */
 		/* It loads only javac and the agent. Java warns about this option. */
 		"-XX:-PrintWarnings", "-XX:-BytecodeVerificationRemote",
-		/* for agent/Tasks.java */
+		/* for Tasks.java */
 		"--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED", NULL};
 
 	add_all(c, options);

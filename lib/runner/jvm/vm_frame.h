@@ -5,7 +5,7 @@
 /*
  * Frames between the runner and its JVMs: u32 length of the rest, u8 type, then fields of
  * u8 tag, u32 length and that many bytes. Numbers are big-endian. A reader skips unknown
- * tags. The other side is agent/Frame.java.
+ * tags. The other side is Frame.java.
  *
  * The submitted program controls its run JVM, so a frame from there may be forged.
  *

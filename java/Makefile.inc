@@ -1,0 +1,25 @@
+# The Java agent. Every source in these folders is compiled, so a new file needs no entry here.
+agent_folders = %D%/com %D%/jsl
+# The types of JUnit that the agent uses. javac reads them, but they stay out of the jar.
+agent_stubs = %D%/stubs
+# Tests look for the jar beside jsl-box, also in the build trees of earlier releases.
+agent_jar = lib/runner/jsl-agent.jar
+
+agent_sources = $(sort $(shell find $(addprefix $(srcdir)/,$(agent_folders)) -name '*.java'))
+# The folders are inputs too, so that deleting a source rebuilds the jar.
+agent_inputs = $(shell find $(addprefix $(srcdir)/,$(agent_folders) $(agent_stubs)) \
+	-type d -o -name '*.java')
+
+EXTRA_DIST += $(agent_folders) $(agent_stubs)
+pkgdata_DATA += $(agent_jar)
+CLEANFILES += $(agent_jar)
+
+# The agent runs on every JDK from 11 on.
+$(agent_jar): $(agent_inputs)
+	$(AM_V_GEN)rm -rf $@.classes && $(MKDIR_P) $@.classes && \
+	$(JAVAC) --release 11 -Xlint:all -Werror -encoding UTF-8 \
+		--limit-modules jdk.compiler,jdk.httpserver -XDstringConcat=inline \
+		--class-path $(srcdir)/$(agent_stubs) -implicit:none \
+		-d $@.classes $(agent_sources) && \
+	$(JAR) --create --file $@ --no-manifest --no-compress -C $@.classes . && \
+	rm -rf $@.classes
