@@ -66,14 +66,14 @@ final class Archiver {
 		Path usual = Path.of(System.getProperty("java.home"), "lib", "classlist");
 
 		/*
-		 * The first JVM needs the same option as compilers, for agent/Tasks.java.
+		 * The first JVM needs the same option as compilers, for compiler/Tasks.java.
 		 * The second one must not have it, or the archive would lack the module
 		 * graph.
 		 */
 		java("-XX:DumpLoadedClassList=" + list,
 			"--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED",
 			"-Djsl.classpath=" + System.getProperty("jsl.classpath", ""),
-			"-cp", System.getProperty("java.class.path"), "jsl.agent.Main", "rehearse", mode,
+			"-cp", System.getProperty("java.class.path"), Main.class.getName(), "rehearse", mode,
 			junit ? "junit" : "");
 		/*
 		 * The new archive replaces the one of the JDK, so it needs all of its

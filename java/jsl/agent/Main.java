@@ -55,11 +55,11 @@ public final class Main {
 		}
 		Runner.serve(in, out, false, junit);
 		/* No rehearsal uses these. Without them in the archive, each JVM would open the jar. */
-		for (Class<?> type : new Class<?>[] {Crew.Member.class, HandlerClass.class,
-				HandlerJob.class, HandlerKind.class, HandlerName.class, Instance.Flusher.class,
-				JobFiles.class, JobFiles.Stored.class, MainMethods.class, NativeCode.class,
-				NoHandler.class, Outcome.class, Refusal.class, Traces.class})
+		for (Class<?> type : new Class<?>[] {JobFiles.class, JobFiles.Stored.class,
+				MainMethods.class, Outcome.class, Refusal.class})
 			Class.forName(type.getName());
+		Traces.advice(new Throwable());
+		HandlerRehearsal.loadRemainingClasses();
 		LambdaRehearsal.run();
 		UsualClasses.load();
 		/* The loader needs one more class to read from a directory. */

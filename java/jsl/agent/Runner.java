@@ -298,10 +298,10 @@ final class Runner implements Frame.Visitor, Launch.Watcher, Thread.UncaughtExce
 		report(Frame.ENTERED, Frame.ENTRY, Entry.RUN_VOID);
 		tests.start();
 		Launch.await(tests);
-		if (tests.thrown instanceof Refusal)
-			end(((Refusal)tests.thrown).frame());
-		else if (tests.thrown != null)
-			failed(tests.thrown);
+		if (tests.thrown() instanceof Refusal)
+			end(((Refusal)tests.thrown()).frame());
+		else if (tests.thrown() != null)
+			failed(tests.thrown());
 		else
 			end(new Frame(Frame.ENDED).put(Frame.OUTCOME, Frame.RUN_RETURNED));
 	}
@@ -312,7 +312,7 @@ final class Runner implements Frame.Visitor, Launch.Watcher, Thread.UncaughtExce
 			Entry entry = find(new ArrayList<>());
 
 			if (entry == null || entry.kind != Entry.MAIN)
-				throw NoHandler.noServer(mainClass);
+				throw NoHandler.noServer(mainClass, MainMethods.USUAL);
 			Server server = new Server(host, port);
 
 			server.setVariables(deployment);

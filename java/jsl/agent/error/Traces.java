@@ -12,6 +12,8 @@ import java.util.List;
  * trace in a result has a maximum length.
  */
 final class Traces {
+	/** The simple name of the generated class that calls a program's entry point. */
+	static final String CALLER_CLASS = "jsl$Main";
 	static final int TEXT_MAX = 64 << 10; /* characters */
 	private static final int HEADLINE_MAX = 500; /* characters */
 	private static final int DEPTH_MAX = 64; /* of causes: they may be cyclic */
@@ -97,7 +99,7 @@ final class Traces {
 			className.startsWith("jdk.internal.reflect.") ||
 			className.startsWith("java.lang.reflect.") ||
 			/* hidden, but the JVM shows them in the errors that it keeps ready */
-			className.contains(CallerClass.NAME);
+			className.contains(CALLER_CLASS);
 	}
 
 	/** At most @max characters of @text. */

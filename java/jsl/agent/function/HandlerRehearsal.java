@@ -20,6 +20,14 @@ final class HandlerRehearsal implements HttpHandler {
 		serve(new Context(new HandlerRehearsal()));
 	}
 
+	/** Load the classes that handlers need but run() does not use, for the class archive. */
+	static void loadRemainingClasses() throws ClassNotFoundException {
+		for (Class<?> type : new Class<?>[] {Crew.Member.class, HandlerClass.class,
+				HandlerJob.class, HandlerKind.class, HandlerName.class, Instance.Flusher.class,
+				NoHandler.class})
+			Class.forName(type.getName());
+	}
+
 	static void serve(Handler handler) throws IOException {
 		ByteArrayOutputStream input = new ByteArrayOutputStream();
 		Instance instance;

@@ -25,9 +25,12 @@ final class NoHandler extends Exception {
 			true);
 	}
 
-	/** @param name the class that the function names, or null */
-	static NoHandler noServer(String name) {
-		return new NoHandler("A server needs the method " + MainMethods.USUAL + (name == null
+	/**
+	 * @param name the class that the function names, or null
+	 * @param method the declaration of the missing method
+	 */
+	static NoHandler noServer(String name, String method) {
+		return new NoHandler("A server needs the method " + method + (name == null
 			? ", and the sources have none"
 			: ", and " + Traces.clip(name, NAME_MAX) + " is no class with it"), false);
 	}

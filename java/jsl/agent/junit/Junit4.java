@@ -15,7 +15,7 @@ import org.junit.runner.notification.Failure;
 import org.junit.runner.notification.RunListener;
 import org.junit.runner.notification.RunNotifier;
 
-/** Runs tests of JUnit 3 and 4. The directory junit4 declares the types that this class uses. */
+/** Runs tests of JUnit 3 and 4. java/stubs declares the types that this class uses. */
 final class Junit4 extends RunListener {
 	private final TestReport report;
 	private final List<Runner> runners = new ArrayList<>();

@@ -19,8 +19,8 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
 /**
- * Runs tests on the JUnit Platform, from version 1.4 on. The directory junit5 declares the types
- * that this class uses.
+ * Runs tests on the JUnit Platform, from version 1.4 on. java/stubs declares the types that this
+ * class uses.
  */
 final class Junit5 implements TestExecutionListener {
 	private final TestReport report;

@@ -13,10 +13,10 @@ final class TestRun extends Thread {
 		{"org.junit.platform.launcher.core.LauncherFactory", "junit-platform-launcher"},
 		{"org.junit.jupiter.engine.JupiterTestEngine", "junit-jupiter-engine"}};
 
-	Throwable thrown; /* null: all tests have ended, well or not */
 	private final TestReport report;
 	private final TestClasses classes;
 	private final List<String> wanted;
+	private Throwable thrown;
 
 	/** @param wanted the names of the classes to run; empty: all */
 	TestRun(ThreadGroup group, OutputStream out, Types types, List<String> wanted) {
@@ -36,6 +36,11 @@ final class TestRun extends Thread {
 		} catch (Throwable e) {
 			thrown = e;
 		}
+	}
+
+	/** The exception that stopped the run, or null if every test has finished. */
+	Throwable thrown() {
+		return thrown;
 	}
 
 	private void runTests() {

@@ -12,9 +12,6 @@ import java.lang.reflect.Modifier;
  * leave frames in each stack trace of the program.
  */
 final class CallerClass {
-	/** The simple name of these classes. */
-	static final String NAME = "jsl$Main";
-
 	private static final int VERSION = 55; /* Java 11 */
 	private static final int UTF8 = 1;
 	private static final int CLASS = 7;
@@ -34,7 +31,7 @@ final class CallerClass {
 	private static final int SAME_LOCALS_1_STACK_ITEM = 247; /* a frame in a stack map */
 	private static final int ITEM_OBJECT = 7;
 	private static final int STACK = 4; /* no method here uses more */
-	private static final String THREAD = "jsl/agent/MainThread";
+	private static final String THREAD = path(MainThread.class);
 
 	private final ByteArrayOutputStream constantBytes = new ByteArrayOutputStream();
 	private final DataOutputStream constants = new DataOutputStream(constantBytes);
@@ -134,7 +131,7 @@ final class CallerClass {
 	private static String sibling(Class<?> type) {
 		String path = path(type);
 
-		return path.substring(0, path.lastIndexOf('/') + 1) + NAME;
+		return path.substring(0, path.lastIndexOf('/') + 1) + Traces.CALLER_CLASS;
 	}
 
 	private int utf8(String text) throws IOException {
