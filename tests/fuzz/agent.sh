@@ -12,5 +12,5 @@ mkdir "$dir/work"
 
 javac -J-XX:TieredStopAtLevel=1 -cp "$agent" -d "$dir/classes" "$here"/agent/*/*.java \
 	"$here"/../integration/agent/json/*.java
-LC_ALL=C.UTF-8 java -XX:+UseSerialGC -Xmx256m -cp "$agent:$dir/classes" jsl.agent.Fuzzer \
+LC_ALL=C.UTF-8 java -XX:+UseSerialGC -Xmx256m -cp "$agent:$dir/classes" jsl.agent.fuzz.Fuzzer \
 	"$here/.." "$dir/work" "$@"

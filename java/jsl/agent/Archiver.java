@@ -11,6 +11,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import jsl.agent.protocol.Frame;
 
 /**
  * Builds a class archive (class-data sharing) for later JVMs of this JDK, and sends it in

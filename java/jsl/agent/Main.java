@@ -8,6 +8,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Arrays;
+import jsl.agent.compiler.Compiler;
+import jsl.agent.compiler.WarmUp;
+import jsl.agent.error.Outcome;
+import jsl.agent.error.Refusal;
+import jsl.agent.error.Traces;
+import jsl.agent.files.JobFiles;
+import jsl.agent.function.HandlerRehearsal;
+import jsl.agent.function.LambdaRehearsal;
+import jsl.agent.program.MainMethods;
 
 /**
  * The agent: the runner's part in a JVM. It reads requests from standard input and

@@ -14,6 +14,32 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import jsl.agent.error.Outcome;
+import jsl.agent.error.Refusal;
+import jsl.agent.error.Traces;
+import jsl.agent.files.Archive;
+import jsl.agent.files.JobFiles;
+import jsl.agent.files.Unpacker;
+import jsl.agent.function.ArchiveSearch;
+import jsl.agent.function.HandlerClass;
+import jsl.agent.function.HandlerJob;
+import jsl.agent.function.HandlerRehearsal;
+import jsl.agent.function.Instance;
+import jsl.agent.handler.NoHandler;
+import jsl.agent.junit.TestRehearsal;
+import jsl.agent.junit.TestRun;
+import jsl.agent.jvm.ClassPath;
+import jsl.agent.jvm.Environment;
+import jsl.agent.jvm.Threads;
+import jsl.agent.program.Entry;
+import jsl.agent.program.Hidden;
+import jsl.agent.program.Launch;
+import jsl.agent.program.MainMethods;
+import jsl.agent.program.ProgramGroup;
+import jsl.agent.protocol.Deployment;
+import jsl.agent.protocol.Frame;
+import jsl.agent.protocol.Types;
+import jsl.agent.server.Server;
 
 /**
  * Runs one program, handler, server or suite; then this JVM ends. Its classes are on the class path

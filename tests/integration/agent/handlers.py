@@ -270,7 +270,7 @@ def check_jobs(classes: str) -> None:
                                  ('Cases$Abstract', NO_ENTRY, 'is abstract'),
                                  ('Cases.Inner', NO_ENTRY, 'is an inner class'),
                                  ('Cases.Demanding', NO_ENTRY, 'has no constructor'),
-                                 ('jsl.agent.HandlerRehearsal', NO_CLASS, 'not found')]:
+                                 ('jsl.agent.function.HandlerRehearsal', NO_CLASS, 'not found')]:
         ended, _ = job(classes, name)
         same(name, (outcome, True), (ended.number(f.OUTCOME), words in ended.text(f.MESSAGE)))
 

@@ -120,7 +120,9 @@ class Protection(unittest.TestCase):
         rows = [("public class Mine {} class Driver {}", "Mine.java", "a class of the support"),
                 ("class Outer$Inner {}", "Outer$Inner.java", "Outer"),
                 ("package org.lib; public class Check {}", "org/lib/Check.java", "of a library"),
-                ("package jsl.agent; class Traces {}", "jsl/agent/Traces.java", "of a library"),
+                ("package jsl.agent; class Runner {}", "jsl/agent/Runner.java", "of a library"),
+                ("package jsl.agent.error; class Traces {}", "jsl/agent/error/Traces.java",
+                 "of a library"),
                 ("module mine {}", "module-info.java", "cannot declare a module")]
         for source, file, why in rows:
             with self.subTest(source):

@@ -1,19 +1,20 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.call;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import jsl.agent.protocol.Frame;
 
 /**
  * One call of a handler: the request, and whether it has ended. It ends exactly once, with an
  * answer or a failure, and from any thread. A handler never sees this object, so the agent
  * can use its monitor.
  */
-final class Call {
-	static final byte[] EMPTY = new byte[0];
+public final class Call {
+	public static final byte[] EMPTY = new byte[0];
 
 	/** An instance or a job: it takes the end of its calls. */
-	interface Host {
+	public interface Host {
 		/** The limit for the body of an answer, in bytes. */
 		int bodyMax();
 
@@ -34,25 +35,25 @@ final class Call {
 		void retire();
 	}
 
-	final Host host;
-	int id;
-	byte[] requestId = EMPTY;
-	String method = "GET";
-	String target = "/";
-	byte[] headers = EMPTY; /* name NUL value NUL ... */
-	byte[] body = EMPTY;
-	boolean isJob;
-	boolean hasDeadline; /* the runner has sent it ahead, while all places were taken */
-	long startByNs;
+	public final Host host;
+	public int id;
+	public byte[] requestId = EMPTY;
+	public String method = "GET";
+	public String target = "/";
+	public byte[] headers = EMPTY; /* name NUL value NUL ... */
+	public byte[] body = EMPTY;
+	public boolean isJob;
+	public boolean hasDeadline; /* the runner has sent it ahead, while all places were taken */
+	public long startByNs;
 	private volatile boolean ended;
 	private volatile boolean failed;
 
-	Call(Host host) {
+	public Call(Host host) {
 		this.host = host;
 	}
 
 	/** Take a field of the frame CALL. */
-	void field(int tag, byte[] value) {
+	public void field(int tag, byte[] value) {
 		switch (tag) {
 		case Frame.REQUEST_ID:
 			requestId = value;
@@ -79,16 +80,16 @@ final class Call {
 	}
 
 	/** The headers: name, value, name, value and so on. */
-	String[] fields() {
+	public String[] fields() {
 		return fields(headers);
 	}
 
-	static String[] fields(byte[] pairs) {
+	public static String[] fields(byte[] pairs) {
 		return new String(pairs, StandardCharsets.ISO_8859_1).split("\0", -1);
 	}
 
 	/** The last value of a header among @fields, or null. */
-	static String header(String[] fields, String name) {
+	public static String header(String[] fields, String name) {
 		String value = null;
 
 		for (int i = 0; i + 1 < fields.length; i += 2)
@@ -97,24 +98,24 @@ final class Call {
 		return value;
 	}
 
-	String header(String name) {
+	public String header(String name) {
 		return header(fields(), name);
 	}
 
 	/** True if the body is a payload for Lambda, and there is no HTTP request to describe. */
-	boolean isInvoke() {
+	public boolean isInvoke() {
 		return isJob || header("JSL-Invoke") != null;
 	}
 
 	/** Let @handler serve this call in the current thread. */
-	void run(Handler handler) throws Throwable {
+	public void run(Handler handler) throws Throwable {
 		handler.serve(this);
 		if (!ended)
 			host.leftOpen(this);
 	}
 
 	/** run() has thrown. If the call has its answer already, only the output tells. */
-	void threw(Throwable thrown) {
+	public void threw(Throwable thrown) {
 		Failure failure = Failure.of(thrown);
 
 		fail(failure);
@@ -122,14 +123,14 @@ final class Call {
 			failure.print();
 	}
 
-	synchronized void answer(int code, byte[] headers, byte[] body, int length) {
+	public synchronized void answer(int code, byte[] headers, byte[] body, int length) {
 		if (ended)
 			return;
 		host.answered(this, code, headers, body, length);
 		ended = true;
 	}
 
-	synchronized void fail(Failure failure) {
+	public synchronized void fail(Failure failure) {
 		if (ended)
 			return;
 		host.failed(this, failure);
@@ -138,13 +139,13 @@ final class Call {
 	}
 
 	/** Fail the call, and let a new instance take the later ones. */
-	void damage(Failure failure) {
+	public void damage(Failure failure) {
 		host.retire();
 		fail(failure);
 	}
 
 	/** Fail the call because no thread is left that could end it. */
-	void abandon() {
+	public void abandon() {
 		fail(new Failure(Frame.RUN_NO_ANSWER, "The handler returned without a whole answer. " +
 			"It must call sendResponseHeaders() and close()"));
 	}

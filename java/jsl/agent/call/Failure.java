@@ -1,19 +1,24 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.call;
 
 import java.nio.charset.StandardCharsets;
+import jsl.agent.error.Outcome;
+import jsl.agent.error.Traces;
+import jsl.agent.handler.NoHandler;
+import jsl.agent.protocol.Frame;
+import jsl.agent.protocol.FrameWriter;
 
 /** Why a call or the start of a handler has failed, as the fields of a frame. */
-final class Failure {
+public final class Failure {
 	/** For a heap that is too full to describe the failure. */
-	static final Failure NO_MEMORY =
+	public static final Failure NO_MEMORY =
 		new Failure(Frame.RUN_NO_MEMORY, "java.lang.OutOfMemoryError: Java heap space");
 
 	private final int outcome;
 	private final byte[] message;
 	private final byte[] trace;
 
-	Failure(int outcome, String message) {
+	public Failure(int outcome, String message) {
 		this(outcome, message, "");
 	}
 
@@ -24,11 +29,11 @@ final class Failure {
 	}
 
 	/** Initialize this class while the heap has room. */
-	static void prepare() {
+	public static void prepare() {
 	}
 
 	/** Returns normally even if the heap is full. */
-	static Failure of(Throwable thrown) {
+	public static Failure of(Throwable thrown) {
 		try {
 			int outcome = Outcome.of(thrown);
 
@@ -48,7 +53,7 @@ final class Failure {
 	}
 
 	/** Add the fields to the frame that @out has begun, and end it. */
-	void finish(FrameWriter out) {
+	public void finish(FrameWriter out) {
 		out.putByte(Frame.OUTCOME, outcome);
 		out.put(Frame.MESSAGE, message);
 		out.end(Frame.TEXT, trace, trace.length);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.call;
 
 /** The object of a function, adapted to calls. Each HandlerKind has its own adapter. */
-interface Handler {
+public interface Handler {
 	/**
 	 * Run the function's code for @call. The adapter ends the call with answer() or fail(),
 	 * now or later from any thread. An exception fails the call.

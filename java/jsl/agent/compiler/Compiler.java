@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.compiler;
 
 import com.sun.source.tree.ClassTree;
 import com.sun.source.tree.CompilationUnitTree;
@@ -17,12 +17,16 @@ import java.util.Locale;
 import javax.lang.model.SourceVersion;
 import javax.lang.model.element.Element;
 import javax.lang.model.element.Modifier;
+import jsl.agent.handler.NoHandler;
+import jsl.agent.jvm.ClassPath;
+import jsl.agent.protocol.Frame;
+import jsl.agent.protocol.Types;
 
 /**
  * A compiler that stays warm. It compiles in memory and never executes the result.
  * Annotation processors, plug-ins and options from users are off.
  */
-final class Compiler {
+public final class Compiler {
 	/** Compilations that warm javac up while no job waits. */
 	private static final int WARM_UPS = 16;
 	/**
@@ -77,7 +81,7 @@ final class Compiler {
 	}
 
 	/** @param preview accept preview features */
-	Compiler(InputStream in, OutputStream out, boolean preview) throws IOException {
+	public Compiler(InputStream in, OutputStream out, boolean preview) throws IOException {
 		options = new ArrayList<>(OPTIONS);
 		if (preview)
 			options.addAll(Arrays.asList("--enable-preview", "--source",
@@ -90,7 +94,7 @@ final class Compiler {
 	}
 
 	/** @param first the source that loads javac before the compiler is ready */
-	void serve(String first) throws IOException, InterruptedException {
+	public void serve(String first) throws IOException, InterruptedException {
 		int warm = 0;
 
 		warmUp(first);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.compiler;
 
 import com.sun.source.util.JavacTask;
 import java.util.ArrayList;
@@ -16,6 +16,9 @@ import javax.lang.model.type.TypeMirror;
 import javax.lang.model.util.ElementFilter;
 import javax.lang.model.util.Elements;
 import javax.lang.model.util.Types;
+import jsl.agent.handler.HandlerKind;
+import jsl.agent.handler.HandlerName;
+import jsl.agent.handler.NoHandler;
 
 /**
  * In a compiler: finds the handler among the types that javac has analyzed. HandlerClass

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.compiler;
 
 /** A program that uses what submitted programs use. Compiling it warms javac up. */
-final class WarmUp {
+public final class WarmUp {
 	/** Only what nearly every program uses. */
-	static final String SMALL =
+	public static final String SMALL =
 		"class WarmUp { public static void main(String[] a) { System.out.println(\"\"); } }";
 	/**
 	 * A job waits for the compilation that is under way, and the first ones are slow. So
@@ -62,7 +62,7 @@ final class WarmUp {
 			"	public void handle(com.sun.net.httpserver.HttpExchange x) { x.close(); }",
 			"}")};
 	/** All parts, and a class that uses imports. */
-	static final String SOURCE = String.join("\n",
+	public static final String SOURCE = String.join("\n",
 		"import java.util.*;",
 		"import java.util.function.*;",
 		"import java.util.stream.*;",

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.error;
 
 import java.io.IOException;
 import java.nio.file.Files;

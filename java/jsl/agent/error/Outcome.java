@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.error;
 
 import java.io.IOException;
 import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.nio.file.FileSystemException;
+import jsl.agent.jvm.Threads;
+import jsl.agent.protocol.Frame;
 
 /**
  * Finds the reason for the failure of a program in the exception that it threw. Only an
@@ -12,7 +14,7 @@ import java.nio.file.FileSystemException;
  * own. The first stack frame tells who created it. Native code of the JDK ends its messages
  * with the text of the C library, in the locale of the box.
  */
-final class Outcome {
+public final class Outcome {
 	private static final int DEPTH_MAX = 64; /* of causes: they may be cyclic */
 
 	private Outcome() {
@@ -21,7 +23,7 @@ final class Outcome {
 	/**
 	 * The outcome for @thrown. Returns normally even if the methods of @thrown fail.
 	 */
-	static int of(Throwable thrown) {
+	public static int of(Throwable thrown) {
 		int depth = 0;
 
 		try {
@@ -43,7 +45,7 @@ final class Outcome {
 	/**
 	 * True if the program reached a limit. Then even a void run() counts as failed.
 	 */
-	static boolean isLimit(Throwable thrown) {
+	public static boolean isLimit(Throwable thrown) {
 		int outcome = of(thrown);
 
 		return outcome != Frame.RUN_THREW && outcome != Frame.RUN_NOT_PERMITTED;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.error;
 
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -11,9 +11,9 @@ import java.util.List;
  * Stack traces as the program would print them, but without the frames of this agent. A
  * trace in a result has a maximum length.
  */
-final class Traces {
+public final class Traces {
 	/** The simple name of the generated class that calls a program's entry point. */
-	static final String CALLER_CLASS = "jsl$Main";
+	public static final String CALLER_CLASS = "jsl$Main";
 	static final int TEXT_MAX = 64 << 10; /* characters */
 	private static final int HEADLINE_MAX = 500; /* characters */
 	private static final int DEPTH_MAX = 64; /* of causes: they may be cyclic */
@@ -44,7 +44,7 @@ final class Traces {
 	}
 
 	/** Remove the frames of the agent and of its reflection from the end. */
-	static void trim(Throwable thrown) {
+	public static void trim(Throwable thrown) {
 		int depth = 0;
 
 		for (Throwable t = thrown; t != null && depth++ < DEPTH_MAX; t = t.getCause()) {
@@ -63,7 +63,7 @@ final class Traces {
 	 * in causes and suppressed exceptions too. Returns normally even if the methods of @thrown
 	 * fail.
 	 */
-	static void hideAgent(Throwable thrown) {
+	public static void hideAgent(Throwable thrown) {
 		List<Throwable> all = new ArrayList<>(List.of(thrown));
 
 		try {
@@ -103,7 +103,7 @@ final class Traces {
 	}
 
 	/** At most @max characters of @text. */
-	static String clip(String text, int max) {
+	public static String clip(String text, int max) {
 		return text.length() <= max ? text : text.substring(0, max - 3) + "...";
 	}
 
@@ -111,7 +111,7 @@ final class Traces {
 	 * The class and the message of @thrown. A message that the program computes is left out,
 	 * because a second call of its code could change its output.
 	 */
-	static String headline(Throwable thrown) {
+	public static String headline(Throwable thrown) {
 		String name = thrown.getClass().getName();
 		String message = null;
 
@@ -126,7 +126,7 @@ final class Traces {
 	}
 
 	/** As NativeCode.advice(). Returns normally even if that class cannot be loaded. */
-	static String advice(Throwable thrown) {
+	public static String advice(Throwable thrown) {
 		try {
 			return NativeCode.advice(thrown);
 		} catch (Throwable e) {
@@ -138,7 +138,7 @@ final class Traces {
 	 * The trace of @thrown with its causes. Returns normally even if the methods of
 	 * @thrown fail.
 	 */
-	static String text(Throwable thrown) {
+	public static String text(Throwable thrown) {
 		Bounded out = new Bounded();
 		String name = thrown.getClass().getName();
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.files;
 
 import java.io.File;
 import java.io.IOException;
@@ -9,31 +9,34 @@ import java.nio.charset.StandardCharsets;
 import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import jsl.agent.error.Refusal;
+import jsl.agent.error.Traces;
+import jsl.agent.protocol.Frame;
 
 /**
  * In a run JVM: the opened archive and jars of the job. They are on the class path from the
  * start of the JVM. This class applies the manifest, as `java -jar` does.
  */
-final class Archive {
+public final class Archive {
 	/** The major version of class files minus the version of Java. */
 	private static final int CLASS_VERSION_BASE = 44;
 	private static String taskRoot; /* null: there is no archive */
 
-	File task; /* the task root; null: there is no archive */
+	public File task; /* the task root; null: there is no archive */
 	File jars; /* has the links of the class path; null: there are no jars either */
 	long reserve; /* for the unpacker: bytes of the disk that must stay free */
-	String mainClass = ""; /* of the manifest */
+	public String mainClass = ""; /* of the manifest */
 	private String opens = "";
 	private String exports = "";
 	private String jdks = ""; /* the end of a sentence about a newer Java */
 
 	/** The directory with the files of the archive, or else the working directory. */
-	static String taskRoot() {
+	public static String taskRoot() {
 		return taskRoot != null ? taskRoot : System.getProperty("user.dir");
 	}
 
 	/** True for the name of a class file that any Java would load from the class path. */
-	static boolean isClass(String name) {
+	public static boolean isClass(String name) {
 		return name.endsWith(".class") && !name.startsWith("META-INF/") &&
 			!name.endsWith("-info.class");
 	}
@@ -43,7 +46,7 @@ final class Archive {
 	}
 
 	/** Take a field of the job's frame. Those of other subjects are ignored. */
-	void field(int tag, byte[] value) {
+	public void field(int tag, byte[] value) {
 		String text = new String(value, StandardCharsets.UTF_8);
 
 		switch (tag) {
@@ -75,12 +78,12 @@ final class Archive {
 	}
 
 	/** The link to an entry of the class path. */
-	File link(int index) {
+	public File link(int index) {
 		return new File(jars, index + ".jar");
 	}
 
 	/** Prepare the JVM, before any code of the program runs. */
-	void enter() throws IOException, ReflectiveOperationException {
+	public void enter() throws IOException, ReflectiveOperationException {
 		if (jars == null)
 			return;
 		showRealPaths();
@@ -124,7 +127,7 @@ final class Archive {
 	}
 
 	/** The class to start. @param wanted the class that the job names, or null */
-	String mainClass(String wanted) throws Refusal {
+	public String mainClass(String wanted) throws Refusal {
 		if (wanted == null && mainClass.isEmpty())
 			throw new Refusal("The archive has no Main-Class in its manifest. Name a class in " +
 				"the field \"main\" or \"handler\"");
@@ -136,7 +139,7 @@ final class Archive {
 	 *
 	 * @param type the name of the class; null: a search has not found one yet
 	 */
-	Refusal unloadable(String type, Throwable thrown) {
+	public Refusal unloadable(String type, Throwable thrown) {
 		Matcher version = Pattern.compile("^(\\S+) .*class file version (\\d{1,5})\\.0\\)")
 			.matcher(String.valueOf(thrown.getMessage()));
 

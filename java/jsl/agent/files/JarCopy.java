@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.files;
 
 import java.io.BufferedOutputStream;
 import java.io.File;
@@ -14,6 +14,7 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import jsl.agent.error.Refusal;
 
 /**
  * Writes the entries of a checked zip to a new jar. So a JVM reads exactly what was checked.

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.files;
 
 import java.io.EOFException;
 import java.io.File;
@@ -12,6 +12,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.util.List;
+import jsl.agent.error.Outcome;
+import jsl.agent.protocol.Frame;
 
 /**
  * Writes the files of a job into the working directory, which is empty, before any code of
@@ -19,13 +21,13 @@ import java.util.List;
  * program's heap. A stored file becomes a link to its read-only mount. The runner has checked
  * that no name leaves the directory.
  */
-final class JobFiles {
+public final class JobFiles {
 	/** A stored file, and where this JVM sees it. */
-	static final class Stored {
+	public static final class Stored {
 		final String name;
-		File path;
+		public File path;
 
-		Stored(byte[] name) {
+		public Stored(byte[] name) {
 			this.name = new String(name, StandardCharsets.UTF_8);
 		}
 	}
@@ -34,7 +36,7 @@ final class JobFiles {
 	}
 
 	/** Write the files of these FILE fields. Returns null, or the frame that ends the job. */
-	static Frame write(List<byte[]> fields, InputStream in) throws IOException {
+	public static Frame write(List<byte[]> fields, InputStream in) throws IOException {
 		byte[] buffer = new byte[1 << 16];
 
 		for (byte[] field : fields) {
@@ -48,7 +50,7 @@ final class JobFiles {
 	}
 
 	/** Make the links to stored files. Returns as write(). */
-	static Frame link(List<Stored> files) throws IOException {
+	public static Frame link(List<Stored> files) throws IOException {
 		for (Stored file : files) {
 			try {
 				File link = new File(file.name);
@@ -66,7 +68,7 @@ final class JobFiles {
 	 * A handler with files cannot work in its task root, which is read-only. So its working
 	 * directory gets links to what is packed there. The job's files win. Returns as write().
 	 */
-	static Frame linkPacked(File task) throws IOException {
+	public static Frame linkPacked(File task) throws IOException {
 		try {
 			linkAll(task, new File("."));
 		} catch (IOException e) {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.files;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -12,6 +12,9 @@ import java.util.TreeSet;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
 import java.util.jar.Manifest;
+import jsl.agent.error.Refusal;
+import jsl.agent.error.Traces;
+import jsl.agent.protocol.Frame;
 
 /**
  * Opens the archive and the jars of a job, and fills the two directories of their bundle; see
@@ -20,7 +23,7 @@ import java.util.jar.Manifest;
  * The task root gets the files of the archive. The other directory gets the links 0.jar, 1.jar
  * and so on, which are the class path. So no name from a user is part of a command line.
  */
-final class Unpacker {
+public final class Unpacker {
 	private static final int PATH_MAX = 512; /* JSL_RUNNER__BUNDLE_PATH_MAX */
 	private static final long NESTED_MAX = 1L << 30; /* bytes in all jars of lib/ */
 	private static final int MANIFEST_MAX = 8 << 20; /* bytes */
@@ -51,7 +54,7 @@ final class Unpacker {
 	 *
 	 * @param files the archive, if the bundle has one, and then the jars
 	 */
-	static Frame run(Archive bundle, List<JobFiles.Stored> files) throws IOException {
+	public static Frame run(Archive bundle, List<JobFiles.Stored> files) throws IOException {
 		try {
 			return new Unpacker(bundle).openAll(files);
 		} catch (Refusal e) {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.files;
 
 import java.io.Closeable;
 import java.io.File;
@@ -16,6 +16,8 @@ import java.util.zip.CRC32;
 import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
 import java.util.zip.ZipEntry;
+import jsl.agent.error.Refusal;
+import jsl.agent.protocol.Frame;
 
 /**
  * Reads a zip that may be hostile (APPNOTE.TXT of PKWARE). Java's ZipFile hides links and

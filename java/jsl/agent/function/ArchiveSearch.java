@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.function;
 
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
@@ -16,13 +16,17 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import jsl.agent.error.Refusal;
+import jsl.agent.files.Archive;
+import jsl.agent.handler.HandlerKind;
+import jsl.agent.handler.NoHandler;
 
 /**
  * In a run JVM: finds the only handler among the classes of an archive, as HandlerSearch does
  * in sources. A shaded jar has thousands of classes. So the search reads the heads of their
  * files (JVMS 4.1), and loads only the candidates. The jars of lib/ have no candidates.
  */
-final class ArchiveSearch {
+public final class ArchiveSearch {
 	private static final int CLASS_MAX = 8 << 20; /* bytes */
 	private static final int DEPTH_MAX = 100; /* of supertypes */
 	private static final int UTF8 = 1;
@@ -41,7 +45,7 @@ final class ArchiveSearch {
 	}
 
 	/** The name of the handler, or null if no class implements a handler's interface. */
-	static String find(Archive archive) throws IOException, NoHandler, Refusal {
+	public static String find(Archive archive) throws IOException, NoHandler, Refusal {
 		ArchiveSearch search = new ArchiveSearch();
 		File root = archive.link(0);
 

@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.function;
 
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import jsl.agent.call.Call;
+import jsl.agent.protocol.Frame;
+import jsl.agent.protocol.FrameWriter;
 
 /**
  * Reads the calls of an instance, as many with one read as have come. Only one thread uses it

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.function;
 
 import java.util.concurrent.locks.LockSupport;
+import jsl.agent.call.Call;
+import jsl.agent.protocol.FrameWriter;
 
 /**
  * The threads of an instance, as leader and followers. Only the leader reads calls, and it

@@ -1,12 +1,22 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.function;
 
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Modifier;
+import jsl.agent.call.Handler;
+import jsl.agent.handler.HandlerKind;
+import jsl.agent.handler.HandlerName;
+import jsl.agent.handler.NoHandler;
+import jsl.agent.http.Context;
+import jsl.agent.jvm.Environment;
+import jsl.agent.lambda.LambdaHandler;
+import jsl.agent.lambda.LambdaMethod;
+import jsl.agent.lambda.LambdaVariables;
+import jsl.agent.protocol.Deployment;
 
 /** In a run JVM: checks the class of a handler, and creates its only object. */
-final class HandlerClass {
+public final class HandlerClass {
 	private final Class<?> type;
 	private final String name; /* with the binary name of the class */
 	private final LambdaMethod method; /* null for an HttpHandler */
@@ -23,7 +33,7 @@ final class HandlerClass {
 	}
 
 	/** Check a handler without running its code. Returns its name with that of its class file. */
-	static String check(String name) throws NoHandler {
+	public static String check(String name) throws NoHandler {
 		return new HandlerClass(name).name;
 	}
 

@@ -1,17 +1,26 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.function;
 
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import jsl.agent.call.Call;
+import jsl.agent.call.Failure;
+import jsl.agent.call.Handler;
+import jsl.agent.jvm.Threads;
+import jsl.agent.protocol.Deployment;
+import jsl.agent.protocol.Frame;
+import jsl.agent.protocol.FrameWriter;
+import jsl.agent.server.Server;
+import jsl.agent.server.ServerClient;
 
 /**
  * A job that names a handler or a server: one POST / with the input as its body. The job ends
  * when the call has ended and a handler has returned, even if other threads still run.
  */
-final class HandlerJob implements Call.Host, Server.Host {
+public final class HandlerJob implements Call.Host, Server.Host {
 	private final FrameWriter out;
 	private final int bodyMax;
 	private final byte[] headers;
@@ -30,7 +39,7 @@ final class HandlerJob implements Call.Host, Server.Host {
 	 * @param headers those of the call, without Content-Length
 	 * @param in the body; null: the job is only a start
 	 */
-	HandlerJob(OutputStream to, int returnMax, byte[] headers, InputStream in) {
+	public HandlerJob(OutputStream to, int returnMax, byte[] headers, InputStream in) {
 		this.headers = headers;
 		this.in = in;
 		out = new FrameWriter(to);
@@ -39,7 +48,7 @@ final class HandlerJob implements Call.Host, Server.Host {
 	}
 
 	/** Run the job of this handler, and end the JVM. */
-	void run(String name, Deployment deployment) {
+	public void run(String name, Deployment deployment) {
 		try {
 			enter();
 			Handler handler = HandlerClass.start(name, deployment);

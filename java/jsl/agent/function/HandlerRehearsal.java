@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.function;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
@@ -7,21 +7,27 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import jsl.agent.call.Handler;
+import jsl.agent.handler.HandlerKind;
+import jsl.agent.handler.HandlerName;
+import jsl.agent.handler.NoHandler;
+import jsl.agent.http.Context;
+import jsl.agent.protocol.Frame;
 
 /**
  * Serves one call in a waiting JVM, without a thread and without output. It loads the classes
  * that the first call of an instance needs.
  */
-final class HandlerRehearsal implements HttpHandler {
+public final class HandlerRehearsal implements HttpHandler {
 	private HandlerRehearsal() {
 	}
 
-	static void run() throws IOException {
+	public static void run() throws IOException {
 		serve(new Context(new HandlerRehearsal()));
 	}
 
 	/** Load the classes that handlers need but run() does not use, for the class archive. */
-	static void loadRemainingClasses() throws ClassNotFoundException {
+	public static void loadRemainingClasses() throws ClassNotFoundException {
 		for (Class<?> type : new Class<?>[] {Crew.Member.class, HandlerClass.class,
 				HandlerJob.class, HandlerKind.class, HandlerName.class, Instance.Flusher.class,
 				NoHandler.class})

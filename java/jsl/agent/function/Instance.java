@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.function;
 
 import java.io.EOFException;
 import java.io.IOException;
@@ -7,13 +7,22 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.locks.LockSupport;
+import jsl.agent.call.Call;
+import jsl.agent.call.Failure;
+import jsl.agent.call.Handler;
+import jsl.agent.jvm.Threads;
+import jsl.agent.protocol.Deployment;
+import jsl.agent.protocol.Frame;
+import jsl.agent.protocol.FrameWriter;
+import jsl.agent.server.Server;
+import jsl.agent.server.ServerClient;
 
 /**
  * A JVM that serves the calls of one handler or server until the runner ends it. The runner
  * enforces the limits from outside, and trusts nothing that comes from here. This class has no
  * lambda; see Runner.
  */
-final class Instance implements Call.Host, Server.Host {
+public final class Instance implements Call.Host, Server.Host {
 	/** JSL_RUNNER__BODY_MAX */
 	static final int BODY_MAX = 6 << 20;
 	private static final InputStream NO_INPUT = InputStream.nullInputStream();
@@ -50,7 +59,7 @@ final class Instance implements Call.Host, Server.Host {
 		}
 	}
 
-	Instance(InputStream in, OutputStream to, int concurrency) {
+	public Instance(InputStream in, OutputStream to, int concurrency) {
 		this.concurrency = concurrency;
 		out = new FrameWriter(to);
 		calls = new CallReader(in, out);
@@ -78,7 +87,7 @@ final class Instance implements Call.Host, Server.Host {
 	}
 
 	/** Start the handler of this name, and serve its calls. It never returns. */
-	void serve(String name, Deployment deployment) {
+	public void serve(String name, Deployment deployment) {
 		enter();
 		try {
 			start(HandlerClass.start(name, deployment));

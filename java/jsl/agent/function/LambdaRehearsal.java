@@ -1,17 +1,24 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.function;
 
 import com.amazonaws.services.lambda.runtime.Context;
 import com.amazonaws.services.lambda.runtime.RequestHandler;
 import com.amazonaws.services.lambda.runtime.RequestStreamHandler;
 import java.util.List;
 import java.util.Map;
+import jsl.agent.handler.HandlerKind;
+import jsl.agent.jvm.Environment;
+import jsl.agent.lambda.LambdaHandler;
+import jsl.agent.lambda.LambdaMethod;
+import jsl.agent.lambda.LambdaVariables;
+import jsl.agent.protocol.Deployment;
 
 /**
  * Serves one call as a handler for Lambda, so that the class archive gets what such handlers
  * load. Only the archiver runs it: a waiting JVM would pay for it before every program.
  */
-final class LambdaRehearsal implements RequestHandler<Map<String, Object>, LambdaRehearsal.Reply> {
+public final class LambdaRehearsal
+		implements RequestHandler<Map<String, Object>, LambdaRehearsal.Reply> {
 	static final class Reply {
 		public int statusCode = 200;
 		public HandlerKind kind = HandlerKind.REQUESTS;
@@ -25,7 +32,7 @@ final class LambdaRehearsal implements RequestHandler<Map<String, Object>, Lambd
 	private LambdaRehearsal() {
 	}
 
-	static void run() throws Throwable {
+	public static void run() throws Throwable {
 		Deployment deployment = new Deployment();
 		LambdaVariables variables = new LambdaVariables(deployment);
 

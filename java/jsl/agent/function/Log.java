@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.function;
 
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import jsl.agent.call.Call;
+import jsl.agent.protocol.Frame;
+import jsl.agent.protocol.FrameWriter;
 
 /**
  * System.out and System.err of an instance. Each line becomes a frame, with the request's id if

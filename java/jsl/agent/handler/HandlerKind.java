@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.handler;
 
 /**
  * The interfaces that make a class a handler. They are known by name, because a compiler
  * loads no class of a program. If a class has several, the first one counts.
  */
-enum HandlerKind {
+public enum HandlerKind {
 	HTTP("com.sun.net.httpserver.HttpHandler"),
 	STREAMS("com.amazonaws.services.lambda.runtime.RequestStreamHandler"),
 	REQUESTS("com.amazonaws.services.lambda.runtime.RequestHandler");
@@ -17,7 +17,7 @@ enum HandlerKind {
 	}
 
 	/** The kind whose interface has this binary name, or null. */
-	static HandlerKind named(String name) {
+	public static HandlerKind named(String name) {
 		for (HandlerKind kind : values())
 			if (kind.interfaceName.equals(name))
 				return kind;
@@ -25,7 +25,7 @@ enum HandlerKind {
 	}
 
 	/** The kind of @type, or null. */
-	static HandlerKind of(Class<?> type) {
+	public static HandlerKind of(Class<?> type) {
 		for (HandlerKind kind : values())
 			if (kind.isAbove(type))
 				return kind;

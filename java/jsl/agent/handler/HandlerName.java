@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.handler;
 
 /** The name of a handler: CLASS, or CLASS::METHOD for a method of any class. */
-final class HandlerName {
+public final class HandlerName {
 	private static final String SEPARATOR = "::";
 
-	final String type;
-	final String method; /* null: the class has the interface of a HandlerKind */
+	public final String type;
+	public final String method; /* null: the class has the interface of a HandlerKind */
 
-	HandlerName(String name) throws NoHandler {
+	public HandlerName(String name) throws NoHandler {
 		int at = name.lastIndexOf(SEPARATOR);
 
 		type = at < 0 ? name : name.substring(0, at);
@@ -18,7 +18,7 @@ final class HandlerName {
 	}
 
 	/** The whole name, with this binary name for its class. */
-	String in(String binaryName) {
+	public String in(String binaryName) {
 		return method == null ? binaryName : binaryName + SEPARATOR + method;
 	}
 }

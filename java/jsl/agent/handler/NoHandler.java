@@ -1,13 +1,15 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.handler;
+
+import jsl.agent.error.Traces;
 
 /** A class cannot be the handler. The compiler and the run JVM use the same messages. */
-final class NoHandler extends Exception {
+public final class NoHandler extends Exception {
 	private static final long serialVersionUID = 1;
 	private static final int NAME_MAX = 200; /* characters */
 
 	/** True if the class does not exist. */
-	final boolean isMissing;
+	public final boolean isMissing;
 
 	private NoHandler(String message, boolean isMissing) {
 		super(message);
@@ -19,7 +21,7 @@ final class NoHandler extends Exception {
 	}
 
 	/** @param others the names of the handlers that exist; may be empty */
-	static NoHandler missing(String name, String others) {
+	public static NoHandler missing(String name, String others) {
 		return new NoHandler("Handler class not found: " + Traces.clip(name, NAME_MAX) +
 			(others.isEmpty() ? "" : ". The sources have " + Traces.clip(others, NAME_MAX)),
 			true);
@@ -29,18 +31,18 @@ final class NoHandler extends Exception {
 	 * @param name the class that the function names, or null
 	 * @param method the declaration of the missing method
 	 */
-	static NoHandler noServer(String name, String method) {
+	public static NoHandler noServer(String name, String method) {
 		return new NoHandler("A server needs the method " + method + (name == null
 			? ", and the sources have none"
 			: ", and " + Traces.clip(name, NAME_MAX) + " is no class with it"), false);
 	}
 
-	static NoHandler several(String names) {
+	public static NoHandler several(String names) {
 		return new NoHandler("The sources have several handlers: " +
 			Traces.clip(names, NAME_MAX) + ". Name one in the field \"handler\"", false);
 	}
 
-	static NoHandler noInterface(String name) {
+	public static NoHandler noInterface(String name) {
 		return of(name, "does not implement HttpHandler, RequestHandler or " +
 			"RequestStreamHandler. To call another method, name it as CLASS::METHOD");
 	}
@@ -50,34 +52,34 @@ final class NoHandler extends Exception {
 	}
 
 	/** @param others the names of the methods that could be handlers; may be empty */
-	static NoHandler noMethod(String name, String method, String others) {
+	public static NoHandler noMethod(String name, String method, String others) {
 		return of(name, "has no public method " + Traces.clip(method, NAME_MAX) +
 			(others.isEmpty() ? "" : ". It has " + Traces.clip(others, NAME_MAX)));
 	}
 
-	static NoHandler badParameters(String name, String method) {
+	public static NoHandler badParameters(String name, String method) {
 		return of(name + "::" + method, "has parameters that Lambda does not pass. It may take " +
 			"a value, or an InputStream and an OutputStream, and then a Context");
 	}
 
-	static NoHandler isRaw(String name) {
+	public static NoHandler isRaw(String name) {
 		return of(name, "implements RequestHandler without type arguments");
 	}
 
-	static NoHandler twoSerializers(String first, String second) {
+	public static NoHandler twoSerializers(String first, String second) {
 		return new NoHandler("META-INF/services names more than one CustomPojoSerializer: " +
 			Traces.clip(first + ", " + second, NAME_MAX), false);
 	}
 
-	static NoHandler isAbstract(String name) {
+	public static NoHandler isAbstract(String name) {
 		return of(name, "is abstract");
 	}
 
-	static NoHandler isInner(String name) {
+	public static NoHandler isInner(String name) {
 		return of(name, "is an inner class. Declare it static");
 	}
 
-	static NoHandler noConstructor(String name) {
+	public static NoHandler noConstructor(String name) {
 		return of(name, "has no constructor without parameters");
 	}
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.http;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -8,6 +8,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import jsl.agent.call.Call;
+import jsl.agent.call.Failure;
+import jsl.agent.protocol.Frame;
 
 /**
  * Collects the answer of an HttpHandler, and is the stream of its body. The exceptions have the
@@ -17,10 +20,10 @@ import java.util.Objects;
  * handler has returned. An incomplete answer fails the call only after the handler has
  * returned: try-with-resources closes first, and the exception that follows is the cause.
  */
-final class Answer extends OutputStream {
+public final class Answer extends OutputStream {
 	static final int NO_CODE = -1;
-	static final int HEADERS_MAX = 64 << 10; /* JSL_RUNNER__HEADERS_MAX */
-	static final String HEADERS_TOO_LONG =
+	public static final int HEADERS_MAX = 64 << 10; /* JSL_RUNNER__HEADERS_MAX */
+	public static final String HEADERS_TOO_LONG =
 		"The headers of the answer exceed " + (HEADERS_MAX >> 10) + " KB";
 	private static final int ANY_LENGTH = -1;
 	private static final int FIRST_BYTES = 256; /* of a body of any length */
@@ -49,7 +52,7 @@ final class Answer extends OutputStream {
 		}
 	}
 
-	Answer(Call call) {
+	public Answer(Call call) {
 		this.call = call;
 	}
 
@@ -59,7 +62,7 @@ final class Answer extends OutputStream {
 		}
 	}
 
-	boolean isClosed() {
+	public boolean isClosed() {
 		return closed;
 	}
 
@@ -68,7 +71,7 @@ final class Answer extends OutputStream {
 	 *
 	 * @param fields may be null
 	 */
-	void begin(int status, Map<String, List<String>> fields, long size) throws IOException {
+	public void begin(int status, Map<String, List<String>> fields, long size) throws IOException {
 		boolean hasBody = size != -1 && status >= 200 && status != 204 && status != 304 &&
 			!call.method.equals("HEAD");
 
@@ -111,7 +114,7 @@ final class Answer extends OutputStream {
 			throw refuse(Frame.RUN_TOO_LONG, bodyTooLong(call.host.bodyMax()));
 	}
 
-	static String bodyTooLong(int max) {
+	public static String bodyTooLong(int max) {
 		return "The body of the answer exceeds " + (max >> 10) + " KB";
 	}
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.http;
 
 import com.sun.net.httpserver.Authenticator;
 import com.sun.net.httpserver.Filter;
@@ -15,16 +15,18 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import jsl.agent.call.Call;
+import jsl.agent.call.Handler;
 
 /** The adapter for an HttpHandler. The handler sees it as the context of the path "/". */
-final class Context extends HttpContext implements Handler {
+public final class Context extends HttpContext implements Handler {
 	private static final int BAD_REQUEST = 400;
 
 	private final HttpHandler handler;
 	private final Map<String, Object> attributes = new ConcurrentHashMap<>();
 	private final List<Filter> filters = new CopyOnWriteArrayList<>();
 
-	Context(Object handler) {
+	public Context(Object handler) {
 		this.handler = (HttpHandler)handler;
 	}
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.http;
 
 import java.io.IOException;
 import java.io.InputStream;

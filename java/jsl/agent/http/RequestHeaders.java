@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.http;
 
 import com.sun.net.httpserver.Headers;
 import java.nio.charset.StandardCharsets;

@@ -95,7 +95,7 @@ public final class JavaType implements ParameterizedType {
 	}
 
 	/** The type argument of this number; Object for a raw type. */
-	public JavaType argument(int index) {
+	JavaType argument(int index) {
 		return isRaw() ? of(Object.class) : arguments[index];
 	}
 

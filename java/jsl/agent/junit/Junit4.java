@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.junit;
 
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.junit;
 
 import java.util.List;
+import jsl.agent.error.Traces;
 
 /**
  * The message of a test that has failed: the exception, its causes, and the frames that tell

@@ -1,15 +1,17 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.junit;
 
 import java.io.OutputStream;
 import java.lang.reflect.Method;
 import java.util.List;
+import jsl.agent.program.Launch;
+import jsl.agent.protocol.Types;
 
 /**
  * Runs in a JVM for JUnit that waits, or whose classes are listed for an archive. It loads and
  * generates what most suites need, which takes longer than most suites.
  */
-final class TestRehearsal {
+public final class TestRehearsal {
 	private TestRehearsal() {
 	}
 
@@ -34,7 +36,7 @@ final class TestRehearsal {
 		}
 	}
 
-	static void run() {
+	public static void run() {
 		Types types = new Types();
 		TestRun run;
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.junit;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -8,6 +8,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import jsl.agent.error.Traces;
+import jsl.agent.protocol.Frame;
+import jsl.agent.protocol.Types;
 
 /**
  * The tests of a run as a tree, whichever JUnit has found them. The runner gets a frame for each

@@ -1,14 +1,16 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.junit;
 
 import java.io.OutputStream;
 import java.util.List;
+import jsl.agent.error.Refusal;
+import jsl.agent.protocol.Types;
 
 /**
  * The main thread of a job with junit. All tests are found and announced before the first one
  * runs. The agent's jar has no JUnit, so Junit4 and Junit5 are loaded only for their tests.
  */
-final class TestRun extends Thread {
+public final class TestRun extends Thread {
 	private static final String[][] PLATFORM = {
 		{"org.junit.platform.launcher.core.LauncherFactory", "junit-platform-launcher"},
 		{"org.junit.jupiter.engine.JupiterTestEngine", "junit-jupiter-engine"}};
@@ -19,7 +21,7 @@ final class TestRun extends Thread {
 	private Throwable thrown;
 
 	/** @param wanted the names of the classes to run; empty: all */
-	TestRun(ThreadGroup group, OutputStream out, Types types, List<String> wanted) {
+	public TestRun(ThreadGroup group, OutputStream out, Types types, List<String> wanted) {
 		super(group, "main");
 		report = new TestReport(out, types);
 		classes = new TestClasses(types);
@@ -39,7 +41,7 @@ final class TestRun extends Thread {
 	}
 
 	/** The exception that stopped the run, or null if every test has finished. */
-	Throwable thrown() {
+	public Throwable thrown() {
 		return thrown;
 	}
 

@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.jvm;
 
 import java.io.File;
 import java.util.ArrayList;
 import java.util.List;
 
 /** The class paths that the runner gives to its JVMs; see lib/runner/jvm/command.c. */
-final class ClassPath {
+public final class ClassPath {
 	private ClassPath() {
 	}
 
 	/** In a compiler: the jars of its jobs, and then those that all programs can use. */
-	static List<File> jars() {
+	public static List<File> jars() {
 		List<File> jars = new ArrayList<>();
 
 		for (String path : System.getProperty("jsl.classpath", "").split(File.pathSeparator))
@@ -25,7 +25,7 @@ final class ClassPath {
 	 * The class loader has read the property already. Libraries that scan the class path then
 	 * find only what belongs to the program.
 	 */
-	static void hideAgent() {
+	public static void hideAgent() {
 		String path = System.getProperty("java.class.path");
 		int start = path.indexOf(File.pathSeparatorChar);
 		int end = path.indexOf(File.pathSeparatorChar, start + 1);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.jvm;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Constructor;
@@ -11,13 +11,13 @@ import java.util.Map;
  * So this class reaches the JDK's own map through the factory that serialization libraries use.
  * Native code and child processes keep the variables of the start.
  */
-final class Environment {
+public final class Environment {
 	private Environment() {
 	}
 
 	/** Call it before any code of the program runs: the map is not thread-safe. */
 	@SuppressWarnings("unchecked")
-	static void add(Map<String, String> variables) throws Throwable {
+	public static void add(Map<String, String> variables) throws Throwable {
 		Class<?> owner = Class.forName("java.lang.ProcessEnvironment");
 		Class<?> view = Class.forName(owner.getName() + "$StringEnvironment");
 		MethodHandles.Lookup inside = (MethodHandles.Lookup)opened(

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.jvm;
 
 import java.io.File;
 import java.io.IOException;
@@ -10,14 +10,14 @@ import java.nio.file.Path;
  * Counts threads, mainly to tell why one could not be started. The JVM gives the same error for
  * too many threads and for a stack that is too large.
  */
-final class Threads {
+public final class Threads {
 	private static long before;
 
 	private Threads() {
 	}
 
 	/** The program starts: count its threads from here. */
-	static void countFromHere() {
+	public static void countFromHere() {
 		before = nextId();
 	}
 
@@ -27,14 +27,14 @@ final class Threads {
 	 * less than half of it. Threads that have ended count, too, because others may have ended
 	 * since the failure.
 	 */
-	static boolean areFew() {
+	public static boolean areFew() {
 		long max = max();
 
 		return nextId() - before < max / 4 && running() < max / 2;
 	}
 
 	/** The threads that Java code can see, those of the JDK included. */
-	static int alive() {
+	public static int alive() {
 		ThreadGroup group = Thread.currentThread().getThreadGroup();
 
 		while (group.getParent() != null)

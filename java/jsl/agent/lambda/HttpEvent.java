@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.lambda;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -12,8 +12,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import jsl.agent.call.Call;
 import jsl.agent.json.Buffer;
 import jsl.agent.json.JsonWriter;
+import jsl.agent.protocol.Deployment;
 
 /**
  * A call as the JSON that AWS makes of an HTTP request. Format 1.0 is that of a REST API with

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.lambda;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -9,9 +9,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import jsl.agent.call.Call;
+import jsl.agent.call.Failure;
+import jsl.agent.http.Answer;
 import jsl.agent.json.Buffer;
 import jsl.agent.json.Json;
 import jsl.agent.json.JsonException;
+import jsl.agent.protocol.Frame;
 
 /**
  * The result of a handler that got an HTTP event. An object with a statusCode describes the

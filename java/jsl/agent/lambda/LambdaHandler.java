@@ -1,18 +1,25 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.lambda;
 
 import com.amazonaws.services.lambda.runtime.LambdaRuntimeInternal;
 import java.io.ByteArrayInputStream;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.charset.StandardCharsets;
+import jsl.agent.call.Call;
+import jsl.agent.call.Failure;
+import jsl.agent.call.Handler;
+import jsl.agent.handler.NoHandler;
+import jsl.agent.http.Answer;
 import jsl.agent.json.Buffer;
 import jsl.agent.json.JsonWriter;
+import jsl.agent.protocol.Deployment;
+import jsl.agent.protocol.Frame;
 
 /**
  * The adapter for a handler of AWS Lambda. Its payload is the body of the call, or an HTTP event
  * that describes the call. The call ends when the method returns.
  */
-final class LambdaHandler implements Handler {
+public final class LambdaHandler implements Handler {
 	private static final int OK = 200;
 	private static final byte[] JSON_HEADERS =
 		"Content-Type\0application/json\0".getBytes(StandardCharsets.ISO_8859_1);
@@ -23,7 +30,7 @@ final class LambdaHandler implements Handler {
 	private final LambdaMapping mapping; /* null if the method needs none */
 	private final int event;
 
-	LambdaHandler(LambdaMethod method, Object target, LambdaVariables variables)
+	public LambdaHandler(LambdaMethod method, Object target, LambdaVariables variables)
 			throws NoHandler {
 		this.method = method;
 		this.target = target;

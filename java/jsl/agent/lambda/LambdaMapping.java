@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.lambda;
 
 import com.amazonaws.services.lambda.runtime.CustomPojoSerializer;
 import java.io.ByteArrayInputStream;
 import java.util.Iterator;
 import java.util.ServiceLoader;
+import jsl.agent.handler.NoHandler;
 import jsl.agent.json.Buffer;
 import jsl.agent.json.JavaType;
 import jsl.agent.json.Json;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.lambda;
 
 import com.amazonaws.services.lambda.runtime.Context;
 import com.amazonaws.services.lambda.runtime.RequestHandler;
@@ -10,13 +10,14 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.List;
 import java.util.TreeSet;
+import jsl.agent.handler.NoHandler;
 import jsl.agent.json.JavaType;
 
 /**
  * The method of a handler for Lambda, and the meaning of its parameters. Finding it runs no code
  * of its class.
  */
-final class LambdaMethod {
+public final class LambdaMethod {
 	/* The letters of a shape, one for each parameter. */
 	static final char VALUE = 'T';
 	static final char INPUT = 'I';
@@ -42,12 +43,12 @@ final class LambdaMethod {
 		method.setAccessible(true); /* the class need not be public */
 	}
 
-	static LambdaMethod ofStreams(Class<?> type) throws NoHandler {
+	public static LambdaMethod ofStreams(Class<?> type) throws NoHandler {
 		return new LambdaMethod(JavaType.of(type), best(RequestStreamHandler.class,
 			"handleRequest"));
 	}
 
-	static LambdaMethod ofRequests(Class<?> type) throws NoHandler {
+	public static LambdaMethod ofRequests(Class<?> type) throws NoHandler {
 		JavaType handler = JavaType.of(type).as(RequestHandler.class);
 
 		if (handler.isRaw())
@@ -55,7 +56,7 @@ final class LambdaMethod {
 		return new LambdaMethod(handler, best(RequestHandler.class, "handleRequest"));
 	}
 
-	static LambdaMethod named(Class<?> type, String name) throws NoHandler {
+	public static LambdaMethod named(Class<?> type, String name) throws NoHandler {
 		return new LambdaMethod(JavaType.of(type), best(type, name));
 	}
 
@@ -104,7 +105,7 @@ final class LambdaMethod {
 		return shape.indexOf(letter) >= 0;
 	}
 
-	boolean isStatic() {
+	public boolean isStatic() {
 		return Modifier.isStatic(method.getModifiers());
 	}
 }

@@ -1,19 +1,21 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.lambda;
 
 import java.time.LocalDate;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import jsl.agent.files.Archive;
+import jsl.agent.protocol.Deployment;
 
 /** The variables that Lambda gives to a function, and the names that are made up for them. */
-final class LambdaVariables {
+public final class LambdaVariables {
 	final Deployment deployment;
 	final String arn;
 	final String logGroup;
 	final String logStream; /* differs for each instance */
 
-	LambdaVariables(Deployment deployment) {
+	public LambdaVariables(Deployment deployment) {
 		LocalDate today = LocalDate.ofEpochDay(
 			TimeUnit.MILLISECONDS.toDays(System.currentTimeMillis()));
 
@@ -26,7 +28,7 @@ final class LambdaVariables {
 	}
 
 	/** AWS_LAMBDA_RUNTIME_API is absent, because frameworks would try to connect to it. */
-	Map<String, String> all(String handler) {
+	public Map<String, String> all(String handler) {
 		Map<String, String> all = new HashMap<>();
 
 		all.put("_HANDLER", handler);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.lambda;
 
 import java.lang.reflect.Method;
 import java.util.ArrayList;

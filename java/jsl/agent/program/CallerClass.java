@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.program;
 
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import jsl.agent.error.Traces;
 
 /**
  * Writes class files (JVMS 4) that call one method directly. A call through reflection would

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.program;
 
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
@@ -9,15 +9,15 @@ import java.lang.reflect.Modifier;
  * The entry point of a program, found in its compiled classes. The numbers of the kinds are
  * those of enum jsl_entry.
  */
-final class Entry {
-	static final int NONE = 0;
-	static final int MAIN = 1;
-	static final int RUN_STRING = 2;
-	static final int RUN_VOID = 3;
+public final class Entry {
+	public static final int NONE = 0;
+	public static final int MAIN = 1;
+	public static final int RUN_STRING = 2;
+	public static final int RUN_VOID = 3;
 
-	final int kind;
-	final Class<?> type;
-	final Method method;
+	public final int kind;
+	public final Class<?> type;
+	public final Method method;
 	final Constructor<?> constructor; /* null for a static method */
 
 	private Entry(int kind, Class<?> type, Method method, Constructor<?> constructor) {
@@ -32,7 +32,7 @@ final class Entry {
 	}
 
 	/** The usual main() of @type, or null. */
-	static Entry main(Class<?> type) {
+	public static Entry main(Class<?> type) {
 		Method main = publicMethod(type, "main", String[].class);
 
 		return main != null && Modifier.isStatic(main.getModifiers()) &&
@@ -40,7 +40,7 @@ final class Entry {
 	}
 
 	/** A main() of @type that only Java 25 starts, or null. */
-	static Entry relaxedMain(Class<?> type) {
+	public static Entry relaxedMain(Class<?> type) {
 		Method main = MainMethods.find(type);
 		Constructor<?> constructor;
 
@@ -53,7 +53,7 @@ final class Entry {
 	}
 
 	/** A usable run() of @type, or null. */
-	static Entry run(Class<?> type) {
+	public static Entry run(Class<?> type) {
 		Method run = publicMethod(type, "run");
 		Constructor<?> constructor;
 
@@ -91,14 +91,14 @@ final class Entry {
 	}
 
 	/** If run() of @type has a wrong return type, return the name of that type. */
-	static String badReturnType(Class<?> type) {
+	public static String badReturnType(Class<?> type) {
 		Method run = publicMethod(type, "run");
 
 		return run == null || kindOf(run) != NONE ? null : run.getReturnType().getTypeName();
 	}
 
 	/** Explain why @type, which has no main(), has no usable entry point. */
-	static ReflectiveOperationException whyNot(Class<?> type) {
+	public static ReflectiveOperationException whyNot(Class<?> type) {
 		Method run = publicMethod(type, "run");
 		String name = type.getName();
 

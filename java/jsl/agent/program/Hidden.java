@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.program;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Array;
@@ -10,7 +10,7 @@ import java.lang.reflect.Method;
  * Defines hidden classes: the JVM leaves their frames out of stack traces. Java has them
  * since version 15, and this agent also runs on older ones.
  */
-final class Hidden {
+public final class Hidden {
 	/** Null until prepare(), and with an older Java. */
 	private static Method define;
 	private static Object options;
@@ -19,7 +19,7 @@ final class Hidden {
 	}
 
 	/** Look the method up while no job waits. */
-	static void prepare() {
+	public static void prepare() {
 		try {
 			options = Array.newInstance(
 				Class.forName("java.lang.invoke.MethodHandles$Lookup$ClassOption"), 0);

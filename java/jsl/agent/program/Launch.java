@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.program;
 
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
@@ -10,18 +10,18 @@ import java.lang.reflect.Modifier;
  * One call of a program's entry point, in a thread of its own. MainThread writes the fields,
  * and they are read after its end.
  */
-final class Launch {
+public final class Launch {
 	final ThreadGroup group;
 	final String[] args;
 	Object target;
-	boolean created; /* the constructor returned */
-	Object returned;
-	Throwable thrown; /* null: the entry point returned */
+	public boolean created; /* the constructor returned */
+	public Object returned;
+	public Throwable thrown; /* null: the entry point returned */
 	private final Entry entry;
 	private final Watcher watcher;
 
 	/** Follows the program. A thread that fails calls it for itself. */
-	interface Watcher {
+	public interface Watcher {
 		/** The entry point is about to be called. */
 		void entering(Entry entry) throws IOException;
 
@@ -35,7 +35,7 @@ final class Launch {
 		void endForThreads(Throwable thrown);
 	}
 
-	Launch(Watcher watcher, Entry entry, String[] args) {
+	public Launch(Watcher watcher, Entry entry, String[] args) {
 		this.watcher = watcher;
 		this.entry = entry;
 		this.args = args;
@@ -43,7 +43,7 @@ final class Launch {
 	}
 
 	/** Call the entry point, and wait until it has returned or thrown. */
-	void run() throws IOException {
+	public void run() throws IOException {
 		Thread main = thread();
 
 		main.start();
@@ -51,7 +51,7 @@ final class Launch {
 	}
 
 	/** Wait for the end of the thread @main. */
-	static void await(Thread main) {
+	public static void await(Thread main) {
 		while (main.isAlive()) {
 			try {
 				main.join();

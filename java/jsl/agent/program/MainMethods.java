@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.program;
 
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
@@ -9,8 +9,8 @@ import java.lang.reflect.Modifier;
  * Main methods other than the usual one: those that Java 25 starts (JLS 12.1.4), and those
  * that nothing starts. Most programs do without this class, so their JVM does not load it.
  */
-final class MainMethods {
-	static final String USUAL = "public static void main(String[])";
+public final class MainMethods {
+	public static final String USUAL = "public static void main(String[])";
 
 	private MainMethods() {
 	}
@@ -66,7 +66,7 @@ final class MainMethods {
 	 *
 	 * @param relaxed as for Entry.of()
 	 */
-	static ReflectiveOperationException nearMiss(Class<?> type, boolean relaxed) {
+	public static ReflectiveOperationException nearMiss(Class<?> type, boolean relaxed) {
 		Method main = relaxed ? find(type) : null;
 		String name = type.getName();
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.program;
 
 /**
  * The main thread of a program. CallerClass writes a subclass for each program, in the

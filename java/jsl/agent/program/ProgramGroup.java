@@ -1,17 +1,20 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.program;
+
+import jsl.agent.error.Outcome;
+import jsl.agent.protocol.Frame;
 
 /**
  * The threads of a program. The runner learns the first exception that ends one of them
  * without a handler. If one of them fails because there are too many, the program ends at
  * once. Otherwise the threads that did start could keep the JVM alive for ever.
  */
-final class ProgramGroup extends ThreadGroup {
+public final class ProgramGroup extends ThreadGroup {
 	private final Launch.Watcher watcher;
 	private final Object lock = new Object(); /* the program can lock the group itself */
 	private boolean reported;
 
-	ProgramGroup(ThreadGroup parent, Launch.Watcher watcher) {
+	public ProgramGroup(ThreadGroup parent, Launch.Watcher watcher) {
 		super(parent, "main");
 		this.watcher = watcher;
 	}

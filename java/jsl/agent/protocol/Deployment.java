@@ -1,26 +1,26 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.protocol;
 
 import java.nio.charset.StandardCharsets;
 
 /** The name and the settings of a handler's function, from the frame that starts it. */
-final class Deployment {
+public final class Deployment {
 	/* enum jsl_event */
-	static final int EVENT_JSON = 0;
-	static final int EVENT_HTTP_1_0 = 1;
-	static final int EVENT_HTTP_2_0 = 2;
+	public static final int EVENT_JSON = 0;
+	public static final int EVENT_HTTP_1_0 = 1;
+	public static final int EVENT_HTTP_2_0 = 2;
 	/** The gateway shows the same region and account to AWS's clients. */
-	static final String REGION = "us-east-1";
-	static final String ACCOUNT = "000000000000";
+	public static final String REGION = "us-east-1";
+	public static final String ACCOUNT = "000000000000";
 
-	int event = EVENT_JSON;
-	String name = "function"; /* a job may run a handler that is not stored */
-	String version = "$LATEST";
-	int memoryMb;
-	int wallMs; /* of each call */
+	public int event = EVENT_JSON;
+	public String name = "function"; /* a job may run a handler that is not stored */
+	public String version = "$LATEST";
+	public int memoryMb;
+	public int wallMs; /* of each call */
 
 	/** Take a field of the frame RUN or START. */
-	void field(int tag, byte[] value) {
+	public void field(int tag, byte[] value) {
 		switch (tag) {
 		case Frame.EVENT:
 			event = Frame.u32(value);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.protocol;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -12,7 +12,7 @@ import java.util.Arrays;
  * The caller holds the monitor from begin() to end(). A frame counts only from end() on, so an
  * Error in between leaves no partial frame.
  */
-final class FrameWriter {
+public final class FrameWriter {
 	private static final int BATCH_BYTES = 16 << 10; /* more than this is never held back */
 	private static final int WRITE_MAX = 64 << 10; /* the JDK copies each write as a whole */
 
@@ -22,33 +22,33 @@ final class FrameWriter {
 	private int at;
 	private volatile boolean holding;
 
-	FrameWriter(OutputStream out) {
+	public FrameWriter(OutputStream out) {
 		this.out = out;
 	}
 
-	void begin(int type) {
+	public void begin(int type) {
 		at = whole + Frame.HEAD_BYTES;
 		buffer[at - 1] = (byte)type;
 	}
 
-	void putByte(int tag, int value) {
+	public void putByte(int tag, int value) {
 		head(tag, 1, 1);
 		buffer[at++] = (byte)value;
 	}
 
-	void putInt(int tag, int value) {
+	public void putInt(int tag, int value) {
 		head(tag, Integer.BYTES, Integer.BYTES);
 		setInt(at, value);
 		at += Integer.BYTES;
 	}
 
-	void put(int tag, byte[] value) {
+	public void put(int tag, byte[] value) {
 		head(tag, value.length, value.length);
 		append(value, value.length);
 	}
 
 	/** End the frame with a field that may be large. */
-	void end(int tag, byte[] value, int length) {
+	public void end(int tag, byte[] value, int length) {
 		boolean isSmall = length <= BATCH_BYTES;
 
 		head(tag, length, isSmall ? length : 0);
@@ -63,7 +63,7 @@ final class FrameWriter {
 		write(value, length);
 	}
 
-	void end() {
+	public void end() {
 		setInt(whole, at - whole - Integer.BYTES);
 		whole = at;
 		if (!holding || whole > BATCH_BYTES)
@@ -71,11 +71,11 @@ final class FrameWriter {
 	}
 
 	/** Hold frames back until release(), because more will follow soon. */
-	void hold() {
+	public void hold() {
 		holding = true;
 	}
 
-	void release() {
+	public void release() {
 		if (!holding)
 			return;
 		synchronized (this) {
@@ -84,7 +84,7 @@ final class FrameWriter {
 		}
 	}
 
-	synchronized void flush() {
+	public synchronized void flush() {
 		write(buffer, whole);
 		whole = 0;
 	}

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.protocol;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -9,7 +9,7 @@ import java.util.List;
  * The top-level types that the compiler has reported for a job. In each list, public types come
  * first, and then the order in the sources counts.
  */
-final class Types {
+public final class Types {
 	/* The flags in the first byte of a field TYPE. */
 	private static final int PUBLIC = 1;
 	private static final int SUPPORT = 2;
@@ -20,7 +20,7 @@ final class Types {
 	private int supportPublic;
 
 	/** The value of a field TYPE. */
-	static byte[] encode(String name, boolean isPublic, boolean isSupport) {
+	public static byte[] encode(String name, boolean isPublic, boolean isSupport) {
 		byte[] utf8 = name.getBytes(StandardCharsets.UTF_8);
 		byte[] value = new byte[1 + utf8.length];
 
@@ -29,7 +29,7 @@ final class Types {
 		return value;
 	}
 
-	void add(byte[] value) {
+	public void add(byte[] value) {
 		String name = new String(value, 1, value.length - 1, StandardCharsets.UTF_8);
 		boolean isPublic = (value[0] & PUBLIC) != 0;
 
@@ -40,16 +40,16 @@ final class Types {
 	}
 
 	/** The types in the job's own sources. */
-	List<String> own() {
+	public List<String> own() {
 		return own;
 	}
 
 	/** The types in the support. Empty if the job has none. */
-	List<String> support() {
+	public List<String> support() {
 		return support;
 	}
 
-	List<String> all() {
+	public List<String> all() {
 		List<String> all = new ArrayList<>(support);
 
 		all.addAll(own);
@@ -57,12 +57,12 @@ final class Types {
 	}
 
 	/** True if the support declares @type, at any depth. */
-	boolean isSupport(Class<?> type) {
+	public boolean isSupport(Class<?> type) {
 		return !support.isEmpty() && support.contains(outermost(type));
 	}
 
 	/** True if the job's own sources declare @type, at any depth. */
-	boolean isOwn(Class<?> type) {
+	public boolean isOwn(Class<?> type) {
 		return own.contains(outermost(type));
 	}
 

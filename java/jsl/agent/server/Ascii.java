@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.server;
 
 /** Reads the text of HTTP in the bytes from an index up to another, without making strings. */
 final class Ascii {

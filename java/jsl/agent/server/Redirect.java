@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.server;
 
 import java.nio.charset.StandardCharsets;
+import jsl.agent.call.Call;
 
 /**
  * Most servers ignore X-Forwarded-Prefix and -Proto, and take themselves for the root of a host

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.server;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -10,13 +10,19 @@ import java.nio.channels.UnsupportedAddressTypeException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
+import jsl.agent.jvm.Environment;
+import jsl.agent.program.Entry;
+import jsl.agent.program.Launch;
+import jsl.agent.protocol.Deployment;
+import jsl.agent.protocol.Frame;
+import jsl.agent.protocol.FrameWriter;
 
 /**
  * A program that serves HTTP on $PORT (W13). Its main() runs as that of any program. The thread
  * here waits until the port accepts, and then passes the calls on. The agent's threads are
  * daemons, so the JVM ends with the last thread of the program.
  */
-final class Server extends Thread implements Launch.Watcher {
+public final class Server extends Thread implements Launch.Watcher {
 	private static final String[] PORT_VARIABLES =
 		{"PORT", "SERVER_PORT", "QUARKUS_HTTP_PORT", "MICRONAUT_SERVER_PORT"};
 	private static final byte[][] LOOPBACKS =
@@ -25,7 +31,7 @@ final class Server extends Thread implements Launch.Watcher {
 	private static final int POLLS_PER_LOOK = 50; /* for other ports, which costs more */
 
 	/** An instance or a job. */
-	interface Host {
+	public interface Host {
 		FrameWriter frames();
 
 		/** Take the standard streams. It is called before main(). */
@@ -42,14 +48,14 @@ final class Server extends Thread implements Launch.Watcher {
 	private final int port;
 
 	/** @param wanted the port, unless it is taken; 0: any */
-	Server(Host host, int wanted) throws IOException {
+	public Server(Host host, int wanted) throws IOException {
 		super("jsl-server");
 		setDaemon(true);
 		this.host = host;
 		port = freePort(wanted);
 	}
 
-	void setVariables(Deployment deployment) throws Throwable {
+	public void setVariables(Deployment deployment) throws Throwable {
 		Map<String, String> variables = new HashMap<>();
 
 		for (String name : PORT_VARIABLES)

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.server;
 
 import java.net.ProtocolException;
 import java.util.Arrays;
+import jsl.agent.call.Call;
+import jsl.agent.http.Answer;
 
 /**
  * Parses the answers on one connection to a server (RFC 9112), in pieces of any size. It does no

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.server;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -8,6 +8,10 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
+import jsl.agent.call.Call;
+import jsl.agent.call.Failure;
+import jsl.agent.protocol.Frame;
+import jsl.agent.protocol.FrameWriter;
 
 /**
  * Passes calls to a server in this JVM, over connections that it keeps. Two threads do all the
@@ -16,7 +20,7 @@ import java.util.function.Consumer;
  *
  * There are never more connections than calls have been open at once.
  */
-final class ServerClient implements Consumer<SelectionKey> {
+public final class ServerClient implements Consumer<SelectionKey> {
 	/** Servers close idle connections after seconds. A request must not cross that close. */
 	private static final long IDLE_MAX_NS = 1_000_000_000;
 	private static final int READ_MAX = 64 << 10;
@@ -58,7 +62,7 @@ final class ServerClient implements Consumer<SelectionKey> {
 	}
 
 	/** Send @call to the server. It ends later, unless it fails at once. */
-	void pass(Call call) {
+	public void pass(Call call) {
 		try {
 			send(new ServerRequest(call));
 		} catch (ServerRequest.Invalid e) {

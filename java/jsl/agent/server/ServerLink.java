@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.server;
 
 import java.io.IOException;
 import java.net.ConnectException;
@@ -9,6 +9,9 @@ import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
+import jsl.agent.call.Call;
+import jsl.agent.call.Failure;
+import jsl.agent.protocol.Frame;
 
 /**
  * One connection to the server, with one request at a time. The monitor guards its fields.

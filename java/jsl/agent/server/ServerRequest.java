@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.server;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import jsl.agent.call.Call;
 
 /** A call as a request of HTTP/1.1. The agent sets the framing itself. */
 final class ServerRequest {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.files;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -7,16 +7,18 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import jsl.agent.fuzz.Target;
+import jsl.agent.protocol.Frame;
 
 /** The unpacker opens or refuses each zip, throws nothing, and writes only into its directories. */
-final class FuzzZip implements Target {
+public final class FuzzZip implements Target {
 	private final Archive bundle = new Archive();
 	private final JobFiles.Stored input = new JobFiles.Stored(new byte[0]);
 	private final File top;
 	private int outcome;
 	private String message;
 
-	FuzzZip(File top) {
+	public FuzzZip(File top) {
 		this.top = top;
 		input.path = new File(top, "input");
 		bundle.task = new File(top, "task");

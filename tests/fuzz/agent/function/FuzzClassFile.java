@@ -1,19 +1,25 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.function;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import jsl.agent.error.Refusal;
+import jsl.agent.files.Archive;
+import jsl.agent.fuzz.Target;
+import jsl.agent.handler.NoHandler;
+import jsl.agent.protocol.Frame;
 
 /**
  * The search for a handler reads the input as the file H.class of an archive. It may only find
  * nothing, or refuse that class: this JVM cannot load it.
  */
-final class FuzzClassFile implements Target {
+public final class FuzzClassFile implements Target {
 	private final Archive archive = new Archive();
 
-	FuzzClassFile(File top) {
-		archive.jars = top;
+	public FuzzClassFile(File top) {
+		archive.field(Frame.JARS, top.getPath().getBytes(StandardCharsets.UTF_8));
 		archive.link(0).mkdirs();
 	}
 

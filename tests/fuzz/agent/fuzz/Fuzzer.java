@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.fuzz;
 
 import java.io.File;
 import java.io.IOException;
@@ -16,6 +16,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import jsl.agent.files.FuzzZip;
+import jsl.agent.function.FuzzClassFile;
+import jsl.agent.json.FuzzJson;
+import jsl.agent.lambda.FuzzHttpEvent;
+import jsl.agent.lambda.FuzzHttpResult;
+import jsl.agent.server.FuzzServerAnswer;
 
 /**
  * Fuzzes the parsers of the agent. libFuzzer cannot guide Java, so new outcomes stand in for new

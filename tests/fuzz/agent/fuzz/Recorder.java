@@ -1,15 +1,19 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.fuzz;
+
+import jsl.agent.call.Call;
+import jsl.agent.call.Failure;
 
 /** The host of one call. It keeps the end of the call, which must come once. */
-final class Recorder implements Call.Host {
-	static final int BODY_MAX = 1024;
+public final class Recorder implements Call.Host {
+	public static final int BODY_MAX = 1024;
+	public static final int NO_CODE = -1;
 
-	final Call call = new Call(this);
-	boolean hasEnded;
-	int code = Answer.NO_CODE; /* it stays after a failure */
-	byte[] headers = Call.EMPTY;
-	int length;
+	public final Call call = new Call(this);
+	public boolean hasEnded;
+	public int code = NO_CODE; /* it stays after a failure */
+	public byte[] headers = Call.EMPTY;
+	public int length;
 
 	@Override
 	public int bodyMax() {

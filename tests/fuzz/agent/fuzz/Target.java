@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.fuzz;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** A parser of the agent, with its properties. */
-interface Target {
+public interface Target {
 	/**
 	 * Parse @input, and throw if a property fails. Returns a short text about the outcome. The
 	 * fuzzer builds on inputs with a new text, so it should have few details.

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.json;
 
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -10,22 +10,19 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
-import jsl.agent.json.Buffer;
-import jsl.agent.json.JavaType;
-import jsl.agent.json.Json;
-import jsl.agent.json.JsonException;
+import jsl.agent.fuzz.Target;
 
 /**
  * The input is a row as in json/table.txt of the agent's tests: a field of Types.java, a '|' and a
  * payload for it. Only a JsonException may refuse it. A value is written as JSON, and that JSON
  * stays the same when it is read without a type and written again.
  */
-final class FuzzJson implements Target {
+public final class FuzzJson implements Target {
 	private static final JavaType ANY = JavaType.of(Object.class);
 
 	private final TreeMap<String, JavaType> types = new TreeMap<>();
 
-	FuzzJson() throws ClassNotFoundException {
+	public FuzzJson() throws ClassNotFoundException {
 		Class<?> fields = Class.forName("Types");
 
 		for (Field field : fields.getDeclaredFields())

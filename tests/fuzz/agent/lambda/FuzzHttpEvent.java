@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.lambda;
 
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -9,15 +9,19 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import jsl.agent.call.Call;
+import jsl.agent.fuzz.Recorder;
+import jsl.agent.fuzz.Target;
 import jsl.agent.json.Json;
 import jsl.agent.json.JsonException;
+import jsl.agent.protocol.Deployment;
 
 /**
  * The input is a call for a handler of Lambda: the target, a line for each name and each value of
  * its headers, an empty line and the body. The events of both formats must be JSON that gives the
  * body back, and the query as the JDK decodes it. A body is also tried as a client's context.
  */
-final class FuzzHttpEvent implements Target {
+public final class FuzzHttpEvent implements Target {
 	private final LambdaVariables variables = new LambdaVariables(new Deployment());
 
 	@Override

@@ -1,14 +1,17 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.lambda;
 
 import java.io.IOException;
+import jsl.agent.call.Call;
+import jsl.agent.fuzz.Recorder;
+import jsl.agent.fuzz.Target;
 import jsl.agent.json.Buffer;
 
 /**
  * The input is the result of a handler of Lambda that got an HTTP event. Unless it is itself the
  * body, the call must end: with a failure, or with an answer that the runner accepts.
  */
-final class FuzzHttpResult implements Target {
+public final class FuzzHttpResult implements Target {
 	@Override
 	public String run(byte[] input) {
 		Recorder host = new Recorder();
@@ -19,10 +22,10 @@ final class FuzzHttpResult implements Target {
 		try {
 			Target.must(HttpResult.answer(host.call, result) == host.hasEnded, "the call ends");
 		} catch (IOException e) {
-			Target.must(host.hasEnded && host.code == Answer.NO_CODE, "the call has failed");
+			Target.must(host.hasEnded && host.code == Recorder.NO_CODE, "the call has failed");
 			return e.getMessage();
 		}
-		if (host.code == Answer.NO_CODE)
+		if (host.code == Recorder.NO_CODE)
 			return "no answer " + host.hasEnded;
 		fields = Call.fields(host.headers).length;
 		Target.must(host.code >= 200 && host.code <= 599, "the status is valid");

@@ -1,21 +1,24 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent;
+package jsl.agent.server;
 
 import java.net.ProtocolException;
 import java.util.Arrays;
+import jsl.agent.call.Call;
+import jsl.agent.fuzz.Recorder;
+import jsl.agent.fuzz.Target;
 
 /**
  * The input is the answer of a server. The parser must throw only ProtocolException and keep its
  * limits. Its result must not depend on how the bytes are cut, or on the answers before. The
  * correction of a redirect must keep all other headers.
  */
-final class FuzzServerAnswer implements Target {
+public final class FuzzServerAnswer implements Target {
 	private static final int BODY_MAX = 20;
 
 	private final ServerAnswer used = new ServerAnswer();
 	private final Call call = new Recorder().call;
 
-	FuzzServerAnswer() {
+	public FuzzServerAnswer() {
 		call.headers =
 			Target.latin1("Host\0h\0X-Forwarded-Prefix\0/fn/f\0X-Forwarded-Proto\0https\0");
 	}

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 package com.amazonaws.services.lambda.runtime;
 
-import jsl.agent.LambdaLog;
+import jsl.agent.lambda.LambdaLog;
 
 /** The logger for code that has no Context, such as an appender of log4j. */
 public final class LambdaRuntime {
