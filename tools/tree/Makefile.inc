@@ -5,6 +5,7 @@ tree_tests += \
 	%D%/exports.sh \
 	%D%/globals.sh \
 	%D%/headers.sh \
+	%D%/java_layers.sh \
 	%D%/layers.sh \
 	%D%/listed.sh \
 	%D%/man.sh \
