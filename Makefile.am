@@ -37,6 +37,7 @@ am__tar = $${TAR-tar} $(dist_tar_flags) -cf - "$$tardir"
 
 include $(srcdir)/include/Makefile.inc
 include $(srcdir)/proto/Makefile.inc
+include $(srcdir)/tools/schema/Makefile.inc
 include $(srcdir)/lib/Makefile.inc
 include $(srcdir)/java/Makefile.inc
 include $(srcdir)/bin/Makefile.inc

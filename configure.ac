@@ -25,8 +25,10 @@ PKG_CHECK_MODULES([CRYPTO], [libssl >= 3.0 libcrypto >= 3.0])
 # protobuf-c 1.5 deprecates protoc-c; its plugin for protoc replaces it.
 AS_IF([command -v protoc-gen-c >/dev/null], [protoc=protoc], [protoc=])
 JSL_PROG([PROTOC_C], [$protoc protoc-c], [protobuf-c-compiler])
-# Makes the manual pages of the headers; a release tarball has them.
-AM_MISSING_PROG([PYTHON], [python3])
+# Generates code from proto/fields.toml, and the manual pages of the headers.
+JSL_PROG([PYTHON], [python3], [python3])
+AS_IF([! "$PYTHON" -c 'import tomllib' 2>/dev/null],
+  [AC_MSG_ERROR([$PYTHON is older than Python 3.11; set PYTHON to a newer one])])
 
 # What the programs need beyond that.
 PKG_CHECK_MODULES([JANSSON], [jansson >= 2.13])

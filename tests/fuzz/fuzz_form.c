@@ -37,7 +37,7 @@ static void check_request(const Store__Request *request, struct jsl_bytes body)
 		const char *name = sources->of[i]->name;
 
 		MUST(name == NULL || (name[0] != '\0' && name[0] != '/' &&
-				      strlen(name) <= JSL_FORM_NAME_MAX));
+				      strlen(name) <= JSL_FIELDS_PATH_MAX));
 	}
 	MUST(request->cases == NULL && (!request->has_input || lies_in(input, body)));
 }

@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "app/gateway/piston/semver.h"
+#include "app/gateway/render/fields.h"
 #include "base/cleanup.h"
 #include "fuzz.h"
 #include "app/gateway/core/exchange.h"

@@ -16,7 +16,7 @@ world_sources() {
 store_sources() {
 	echo "$src"/lib/{base,cluster,election,gossip,journal,queue,wire}/*.c "$src"/lib/legacy/spec.c
 	echo "$src"/lib/app/{files,store,store/*}/*.c "$src"/tests/sim/store/sim_*.c
-	echo "${JSL_BUILD:-.}"/proto/*.pb-c.c
+	echo "${JSL_BUILD:-.}"/proto/{*.pb-c.c,fields.gen.c}
 }
 
 # sources SIMULATOR: the files that it is made of

@@ -288,7 +288,7 @@ END_TEST
 START_TEST(heads_and_names_are_bounded)
 {
 	static char text[3 * JSL_MULTIPART_HEAD_MAX];
-	static const int lengths[] = {JSL_FORM_NAME_MAX, JSL_FORM_NAME_MAX + 1,
+	static const int lengths[] = {JSL_FIELDS_PATH_MAX, JSL_FIELDS_PATH_MAX + 1,
 				      JSL_MULTIPART_HEAD_MAX};
 	static const char *const refusals[] = {NULL, "filename is", "too long"};
 	Store__Request form;

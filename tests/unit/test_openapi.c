@@ -6,6 +6,7 @@
 
 #include "config.h"
 
+#include <jansson.h>
 #include <string.h>
 
 #include "../lib/suite.h"

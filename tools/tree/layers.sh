@@ -89,6 +89,7 @@ function allows(list, h) {
 }
 function check_tree(h,   target) {
 	target = parent("lib/" h)
+	if (h ~ /^[a-z]+\.gen\.h$/ && folder ~ /^lib\/app\//) return
 	if (h == "config.h" || library(h) != "") { if (h != "config.h") check_lib(h); return }
 	if (h ~ /^\.\.?\//) { bad("relative include of " h); return }
 	if (h !~ /\//) {

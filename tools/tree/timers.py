@@ -45,7 +45,8 @@ def find_timers() -> dict[Timer, float | None]:
     """Returns the seconds of each named time, or None if they cannot be computed."""
     files = {path: read_constants(path)
              for root in ROOTS for path in Path(root).rglob("*")
-             if path.suffix in (".c", ".h", ".java", ".js", ".proto") and ".pb-c" not in path.name}
+             if path.suffix in (".c", ".h", ".java", ".js", ".proto")
+             and not {".pb-c", ".gen"} & set(path.suffixes)}
     shared = {name: value for path, constants in files.items() if path.suffix == ".h"
               for name, value in constants.items()}
     timers: dict[Timer, float | None] = {}

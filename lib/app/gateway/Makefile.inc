@@ -67,12 +67,16 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/parse/fields.c %D%/parse/fields.h \
 	%D%/parse/form.c %D%/parse/form.h \
 	%D%/parse/multipart.c %D%/parse/multipart.h \
+	%D%/parse/queries.c \
+	%D%/parse/reader.c %D%/parse/reader.h \
 	%D%/parse/request.c %D%/parse/request.h \
+	%D%/parse/rules.c %D%/parse/rules.h \
 	%D%/parse/variables.c %D%/parse/variables.h \
 	%D%/piston/body.c %D%/piston/body.h \
 	%D%/piston/piston.c \
 	%D%/piston/render.c \
 	%D%/piston/semver.c %D%/piston/semver.h \
+	%D%/render/fields.c %D%/render/fields.h \
 	%D%/render/json.c %D%/render/json.h \
 	%D%/render/outcome.c %D%/render/outcome.h \
 	%D%/render/store.c %D%/render/store.h \
@@ -84,11 +88,13 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 # The web page and the description of the API. The folders are prerequisites too, so that make
 # notices a deleted file.
 page_folder = $(srcdir)/%D%/page
-page_files = $(wildcard $(page_folder)/*.* $(page_folder)/*/*.*) $(srcdir)/%D%/openapi.json
-nodist_%C%_libjsl_gateway_la_SOURCES = %D%/page_files.c
+page_files = $(wildcard $(page_folder)/*.* $(page_folder)/*/*.*)
+nodist_%C%_libjsl_gateway_la_SOURCES = %D%/page_files.c proto/field_tables.gen.c
 CLEANFILES += %D%/page_files.c
-EXTRA_DIST += %D%/embed.sh $(page_files)
+EXTRA_DIST += %D%/embed.sh %D%/openapi.in.json $(page_files)
 
-%D%/page_files.c: %D%/embed.sh $(page_files) $(wildcard $(page_folder)/. $(page_folder)/*/.)
+proto/openapi.json: %D%/openapi.in.json
+%D%/page_files.c: %D%/embed.sh proto/openapi.json proto/fields.js \
+		$(page_files) $(wildcard $(page_folder)/. $(page_folder)/*/.)
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && \
-		$(SHELL) $(srcdir)/%D%/embed.sh $(srcdir)/%D% >$@.tmp && mv $@.tmp $@
+		$(SHELL) $(srcdir)/%D%/embed.sh $(page_folder) proto >$@.tmp && mv $@.tmp $@

@@ -1,14 +1,16 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
-# usage: embed.sh FOLDER
-# Prints the C source of jsl_page_files (page.h), with openapi.json and page/ of FOLDER. The page's
-# markup and style become one file each, and each script stays a file of its own. The output depends
-# only on the names and contents of the files, so the build is reproducible.
+# usage: embed.sh PAGE GENERATED
+# Prints the C source of jsl_page_files (page.h), with the folder PAGE, and with openapi.json and
+# fields.js of the folder GENERATED. The page's markup and style become one file each, and each
+# script stays a file of its own. The output depends only on the names and contents of the files, so
+# the build is reproducible.
 set -eu
 export LC_ALL=C
 tmp=$(mktemp -d)
 trap 'rm -rf "$tmp"' EXIT
-cd "$1/page"
+generated=$(cd "$2" && pwd)
+cd "$1"
 
 # entry PATH TYPE FILE
 entry() {
@@ -46,7 +48,8 @@ echo 'const struct jsl_page_file jsl_page_files[] = {'
 entry / 'text/html; charset=utf-8' "$tmp/html"
 entry /ui.css 'text/css; charset=utf-8' "$tmp/css"
 entry /ui.js "$script" ui.js
-entry /openapi.json application/json ../openapi.json
+entry /openapi.json application/json "$generated/openapi.json"
+entry /ui/fields.js "$script" "$generated/fields.js"
 for file in *.js */*.js; do
 	[ "$file" = ui.js ] || entry "/ui/$file" "$script" "$file"
 done

@@ -3,6 +3,7 @@ noinst_LTLIBRARIES += %D%/libjsl-store.la
 
 %C%_libjsl_store_la_CFLAGS = $(AM_CFLAGS) $(PROTOBUF_C_CFLAGS)
 %C%_libjsl_store_la_LIBADD = proto/libjsl-store-proto.la $(PROTOBUF_C_LIBS)
+nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 %C%_libjsl_store_la_SOURCES = \
 	$(files_sources) \
 	%D%/session.c %D%/session.h \
@@ -42,6 +43,7 @@ noinst_LTLIBRARIES += %D%/libjsl-store.la
 	%D%/model/codec.c %D%/model/codec.h \
 	%D%/model/crontab.c %D%/model/crontab.h \
 	%D%/model/features.h \
+	%D%/model/fields.h \
 	%D%/model/formats.c %D%/model/formats.h \
 	%D%/model/id.h \
 	%D%/model/limits.c %D%/model/limits.h \

@@ -8,6 +8,7 @@
 
 #include "app/gateway/cluster/worker_jdks.h"
 #include "app/gateway/core/exchange.h"
+#include "app/gateway/render/fields.h"
 #include "app/gateway/render/store.h"
 #include "base/cleanup.h"
 

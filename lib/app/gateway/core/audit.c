@@ -11,6 +11,7 @@
 #include <stdio.h>
 
 #include "app/gateway/core/audit.h"
+#include "app/gateway/render/fields.h"
 #include "app/gateway/render/json.h"
 #include "app/store/model/settings.h"
 #include "base/cleanup.h"

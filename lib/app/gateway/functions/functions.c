@@ -17,6 +17,7 @@
 
 #include "app/gateway/core/audit.h"
 #include "app/gateway/jobs/run.h"
+#include "app/gateway/render/fields.h"
 #include "app/gateway/render/store.h"
 #include "app/http/call.h"
 #include "app/store/model/limits.h"

@@ -41,33 +41,11 @@ static bool is(struct jsl_bytes b, const char *text)
 	return b.len == strlen(text) && memcmp(b.data, text, b.len) == 0;
 }
 
-bool jsl_form_is_path(struct jsl_bytes name)
-{
-	const char *at = name.data, *end = at + name.len;
-
-	if (name.len == 0 || name.len > JSL_FORM_NAME_MAX || !jsl_utf8_is_valid(name))
-		return false;
-	for (const char *c = at; c < end; c++)
-		if ((unsigned char)*c < 0x20 || *c == 0x7f || *c == '\\')
-			return false;
-	for (;;) {
-		const char *slash = memchr(at, '/', (size_t)(end - at));
-		struct jsl_bytes step = {
-			.data = at, .len = (size_t)((slash != NULL ? slash : end) - at)};
-
-		if (step.len == 0 || is(step, ".") || is(step, ".."))
-			return false;
-		if (slash == NULL)
-			return true;
-		at = slash + 1;
-	}
-}
-
 /*
  * Decode "UTF-8'en'caf%C3%A9" (RFC 8187) to @name. Returns the length, or -1 if it is
  * malformed, too long or in another charset.
  */
-static int decode(struct jsl_bytes value, char name[JSL_FORM_NAME_MAX + 1])
+static int decode(struct jsl_bytes value, char name[JSL_FIELDS_PATH_MAX + 1])
 {
 	static const char charset[] = "UTF-8'";
 	const char *at = value.data, *end = at + value.len;
@@ -91,7 +69,7 @@ static int decode(struct jsl_bytes value, char name[JSL_FORM_NAME_MAX + 1])
 			c = (char)(high * 16 + low);
 			at += 2;
 		}
-		if (len == JSL_FORM_NAME_MAX)
+		if (len == JSL_FIELDS_PATH_MAX)
 			return -1;
 		name[len++] = c;
 	}
@@ -109,7 +87,7 @@ static bool refuse(struct form *f, const char *why)
 static bool read_name(struct form *f, const struct jsl_part *part, char **ret_name)
 {
 	struct jsl_bytes name = part->filename;
-	char decoded[JSL_FORM_NAME_MAX + 1];
+	char decoded[JSL_FIELDS_PATH_MAX + 1];
 
 	if (part->extended.data != NULL) { /* it counts, and not filename (RFC 6266) */
 		int len = decode(part->extended, decoded);
@@ -122,7 +100,7 @@ static bool read_name(struct form *f, const struct jsl_part *part, char **ret_na
 	*ret_name = NULL;
 	if (name.data == NULL)
 		return true;
-	if (!jsl_form_is_path(name))
+	if (!jsl_fields_is_file_name(name))
 		return refuse(f, "a filename is 1 to 255 bytes of UTF-8: a name, or a "
 				 "relative path with / and without . and ..");
 	*ret_name = jsl_reader_copy(f->reader, name);

@@ -12,11 +12,6 @@
 
 #include "app/gateway/parse/field_reader.h"
 
-#define JSL_FORM_NAME_MAX 255 /* bytes of a filename */
-
-/** Whether @name is a path of UTF-8 that stays in its folder, on every system. */
-bool jsl_form_is_path(struct jsl_bytes name);
-
 /** Read @body, which has the Content-Type @type, into the empty @request. */
 bool jsl_form_read(struct jsl_reader *r, const char *type, struct jsl_bytes body,
 		   Store__Request *request);

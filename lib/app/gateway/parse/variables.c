@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "app/gateway/parse/variables.h"
-#include "app/gateway/render/json.h"
 #include "base/util.h"
 
 #define LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz_"
@@ -98,15 +97,4 @@ bool jsl_variables_set(struct jsl_reader *r, Store__Variable *variable,
 			variable->name);
 	variable->value = jsl_reader_copy(r, value);
 	return variable->value != NULL;
-}
-
-json_t *jsl_variables_json(const Store__Variables *env)
-{
-	json_t *o = json_object();
-
-	for (size_t i = 0; i < env->n_of; i++)
-		jsl_json_set(&o, env->of[i]->name,
-			     env->of[i]->value != NULL ? json_string(JSL_VARIABLES_HIDDEN)
-						       : json_null());
-	return o;
 }

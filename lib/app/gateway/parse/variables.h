@@ -8,7 +8,7 @@
  * mistake.
  */
 
-#include "app/gateway/parse/field_reader.h"
+#include "app/gateway/parse/reader.h"
 
 #define JSL_VARIABLES_NAME_MAX 128 /* bytes */
 /* One request may remove all variables, and set as many others. */
@@ -23,8 +23,5 @@ Store__Variable *jsl_variables_add(struct jsl_reader *r, Store__Variables *env,
 /** Give @variable its @value. False: @r has a refusal. */
 bool jsl_variables_set(struct jsl_reader *r, Store__Variable *variable,
 		       struct jsl_bytes value);
-
-/** The names of @env, each with JSL_VARIABLES_HIDDEN or null (given); or NULL. */
-json_t *jsl_variables_json(const Store__Variables *env);
 
 #endif

@@ -78,7 +78,7 @@ static bool add_data(struct jsl_reader *r, struct body *b, const struct file *f)
 {
 	const char *name = strncmp(f->name, "./", 2) == 0 ? f->name + 2 : f->name;
 
-	if (!jsl_form_is_path((struct jsl_bytes){name, strlen(name)}))
+	if (!jsl_fields_is_path(name))
 		return jsl_reader_refuse(r, 400, "%s.name must be " JSL_FIELDS_PATH_RULE,
 					 r->path);
 	b->data_names[b->n_data] = name;

@@ -7,7 +7,7 @@
 
 #include <time.h>
 
-#include "app/gateway/parse/fields.h"
+#include "app/gateway/render/fields.h"
 #include "app/gateway/render/store.h"
 #include "app/store/model/results.h"
 #include "base/output_file.h"
@@ -221,33 +221,12 @@ json_t *jsl_render_request(ProtobufCBinaryData packed)
 			       : NULL;
 }
 
-static json_t *event_json(Store__Event event)
-{
-	return text_or_null((size_t)event < JSL_COUNT(jsl_fields_events)
-				    ? jsl_fields_events[event]
-				    : NULL);
-}
-
 static void set_handler(json_t **o, const Store__FunctionView *view)
 {
 	jsl_json_set(o, "handler", text_or_null(view->handler));
-	jsl_json_set(o, "event", view->has_event ? event_json(view->event) : json_null());
-}
-
-static void set_instances(json_t **o, const Store__Endpoint *e)
-{
-	jsl_json_set(o, "concurrency", json_integer(e->concurrency));
-	jsl_json_set(o, "max_instances", json_integer(e->max_instances));
-	jsl_json_set(o, "min_instances", json_integer(e->min_instances));
-	jsl_json_set(o, "idle_ms", json_integer(e->idle_ms));
-	jsl_json_set(o, "start_ms", json_integer(e->start_ms));
-	jsl_json_set(o, "repeat", json_boolean(e->repeat));
-}
-
-static const char *access_str(Store__Access access)
-{
-	return (size_t)access < JSL_COUNT(jsl_fields_access) ? jsl_fields_access[access]
-							     : NULL;
+	jsl_json_set(o, "event",
+		     view->has_event ? jsl_fields_word_json("event", view->event)
+				     : json_null());
 }
 
 json_t *jsl_render_aliases(const Store__FunctionView *view)
@@ -277,7 +256,7 @@ json_t *jsl_render_function(const Store__FunctionView *view)
 		     json_string(e->server    ? "server"
 				 : is_handler ? "handler"
 					      : "program"));
-	jsl_json_set(&o, "access", text_or_null(access_str(e->access)));
+	jsl_json_set(&o, "access", jsl_fields_word_json("access", e->access));
 	jsl_json_set(&o, "private", json_boolean(e->is_private));
 	set_if(&o, "task", view->is_assignment);
 	jsl_json_set(&o, "aliases", jsl_render_aliases(view));
@@ -290,7 +269,7 @@ json_t *jsl_render_function(const Store__FunctionView *view)
 	if (is_handler)
 		set_handler(&o, view);
 	if (is_handler || e->server)
-		set_instances(&o, e);
+		jsl_fields_add_json(&o, jsl_fields_endpoint, &e->base);
 	return o;
 }
 
@@ -426,20 +405,8 @@ json_t *jsl_render_key(const Store__ApiKey *key, const Store__ApiKeyView *usage)
 	json_t *o = json_object();
 
 	jsl_json_set(&o, "name", jsl_json_text(key->name));
-	jsl_json_set(&o, "share", json_integer(key->share));
-	jsl_json_set(&o, "running", json_integer(key->running));
-	jsl_json_set(&o, "waiting", json_integer(key->waiting));
-	jsl_json_set(&o, "per_minute", json_integer(key->per_minute));
-	jsl_json_set(&o, "jobs_mb", json_integer(key->jobs_mb));
-	jsl_json_set(&o, "functions_mb", json_integer(key->functions_mb));
+	jsl_fields_add_json(&o, jsl_fields_key, &key->base);
 	jsl_json_set(&o, "instances", json_integer(jsl_store_key_instances(key)));
-	jsl_json_set(&o, "calls", json_integer(key->calls));
-	jsl_json_set(&o, "hosting", json_boolean(key->hosting));
-	jsl_json_set(&o, "submit_only", json_boolean(key->submit_only));
-	jsl_json_set(&o, "limits",
-		     key->limits != NULL
-			     ? jsl_fields_json(jsl_fields_limits, &key->limits->base)
-			     : json_object());
 	jsl_json_set(&o, "created", jsl_render_time(key->created));
 	jsl_json_set(&o, "usage", usage != NULL ? usage_json(usage) : json_null());
 	return o;

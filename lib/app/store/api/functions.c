@@ -9,6 +9,7 @@
 #include "app/store/leader/named_files.h"
 #include "app/store/leader/store_int.h"
 #include "app/store/model/features.h"
+#include "app/store/model/fields.h"
 #include "app/store/model/references.h"
 #include "app/store/model/settings.h"
 #include "app/store/state/aliases.h"
@@ -326,26 +327,12 @@ static bool sets_schedule(const Store__Request *r)
 	return r->schedule != NULL && r->schedule[0] != '\0';
 }
 
-/* The first field of @r that needs `hosting`, or NULL. */
-static const char *hosting_field(const Store__Request *r)
-{
-	if (r->access == STORE__ACCESS__ACCESS_PUBLIC)
-		return "access: public";
-	if (sets_schedule(r))
-		return "schedule";
-	if (jsl_plan_has_network(r))
-		return "network";
-	if (r->server)
-		return "server";
-	return r->min_instances > 0 ? "min_instances" : NULL;
-}
-
 /* Refuses @w if @owner lacks `hosting` for a field of @request. */
 static bool check_hosting(struct jsl_store *s, struct jsl_store_waiter *w,
 			  const Store__Request *request,
 			  const struct jsl_state_owner *owner)
 {
-	const char *field = hosting_field(request);
+	const char *field = jsl_fields_of_hosting(request);
 
 	return field == NULL || has_hosting(s, w, owner, field);
 }
@@ -401,7 +388,7 @@ static const char *private_kind(const Store__Request *code)
 static bool check_fields(struct jsl_store *s, struct jsl_store_waiter *w,
 			 const Store__Request *r, const Store__Request *code)
 {
-	const char *field = jsl_plan_handlers_field(r);
+	const char *field = jsl_fields_of_instance(r);
 
 	if (field != NULL && !jsl_plan_takes_calls(r))
 		jsl_store__refuse(

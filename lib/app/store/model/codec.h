@@ -15,6 +15,7 @@
 
 #include "app/store/model/id.h"
 #include "base/turns.h"
+#include "fields.gen.h"
 #include "store.pb-c.h"
 
 /* The formats of commands and snapshots (S17). A new state has the first one. */
@@ -26,11 +27,11 @@
 #define JSL_STORE_HASH_LEN 32
 /* Bytes of a packed Request. Its Job takes the rest of an entry of the journal. */
 #define JSL_STORE_REQUEST_MAX  ((8u << 20) - (512u << 10))
-#define JSL_STORE_CASES_MAX    1000
+#define JSL_STORE_CASES_MAX    JSL_FIELD_CASES_MAX
 #define JSL_STORE_TEXT_MAX     400 /* bytes of a label or a name */
-#define JSL_STORE_PRIORITY_MAX 9
-#define JSL_STORE_RETRIES_MAX  5
-#define JSL_STORE_SHARE_MAX    1000
+#define JSL_STORE_PRIORITY_MAX JSL_FIELD_PRIORITY_MAX
+#define JSL_STORE_RETRIES_MAX  JSL_FIELD_RETRIES_MAX
+#define JSL_STORE_SHARE_MAX    JSL_FIELD_SHARE_MAX
 #define JSL_STORE_LIST_MAX     1000 /* jobs of one reply */
 #define JSL_STORE_VERSIONS_MAX 10   /* the newest of a function; they stay listed */
 #define JSL_STORE_ALIASES_MAX  16   /* of one function */
@@ -47,13 +48,6 @@
 
 /* The `owner` that stands for the administrators. No API key can have this name. */
 #define JSL_STORE_ADMIN_NAME "@admin"
-
-#define JSL_STORE_SERVER_CONCURRENCY 32 /* the default */
-
-/* The highest values of the fields of a handler. */
-#define JSL_STORE_CONCURRENCY_MAX 256
-#define JSL_STORE_INSTANCES_MAX	  4096
-#define JSL_STORE_START_MS_MAX	  600000
 
 #define JSL_STORE_INSTANCES_DEFAULT 8 /* of a key on each worker */
 

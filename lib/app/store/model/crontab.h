@@ -11,7 +11,9 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#define JSL_CRONTAB_TEXT_MAX 200 /* bytes */
+#include "fields.gen.h"
+
+#define JSL_CRONTAB_TEXT_MAX JSL_FIELD_SCHEDULE_MAX /* bytes */
 #define JSL_CRONTAB_WHY_MAX  160
 
 /* A bit for each value. A parsed schedule always has a next tick. */

@@ -5,7 +5,6 @@
 
 #define RUNNER_LIMITS(X) \
 	X(compile_wall_ms) X(wall_ms) X(cpu_ms) X(memory_mb) X(output_kb) X(processes)
-#define LIMITS(X) RUNNER_LIMITS(X) X(stack_mb) X(queue_wait_ms)
 
 #define COMPLETE(field)    \
 	if (l->field == 0) \
@@ -19,14 +18,14 @@
 static void complete(Store__Limits *l, const Store__Limits *from)
 {
 	if (from != NULL) {
-		LIMITS(COMPLETE)
+		JSL_FIELDS_EACH_LIMIT(COMPLETE)
 	}
 }
 
 static void lower(Store__Limits *l, const Store__Limits *bounds)
 {
 	if (bounds != NULL) {
-		LIMITS(LOWER)
+		JSL_FIELDS_EACH_LIMIT(LOWER)
 	}
 }
 
@@ -64,7 +63,7 @@ bool jsl_limits_equal(const Store__Limits *a, const Store__Limits *b)
 
 	complete(&x, a);
 	complete(&y, b);
-	LIMITS(COMPARE)
+	JSL_FIELDS_EACH_LIMIT(COMPARE)
 	return equal;
 }
 

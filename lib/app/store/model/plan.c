@@ -4,29 +4,11 @@
 #include <string.h>
 
 #include "app/store/model/crontab.h"
+#include "app/store/model/fields.h"
 #include "app/store/model/limits.h"
 #include "app/store/model/plan.h"
 #include "app/store/model/references.h"
 #include "app/store/model/settings.h"
-
-/* clang-format off */
-#define POINTERS(X)                                                            \
-	X(main) X(support) X(jars) X(args) X(files) X(cases) X(checker) X(jdk) \
-	X(label) X(collect) X(network)
-#define VALUES(X) \
-	X(assertions) X(junit) X(loopback) X(stop) X(priority) X(delay_ms) X(keep_ms)
-/* clang-format on */
-#define COMPARISON_VALUES(X) X(compare) X(tolerance) X(ignore_case)
-#define HANDLER_VALUES(X) \
-	X(event)          \
-	X(concurrency) X(max_instances) X(min_instances) X(idle_ms) X(start_ms) X(repeat)
-
-#define TAKE_POINTER(field)   \
-	if (r->field == NULL) \
-		r->field = function->field;
-#define TAKE_VALUE(field)                             \
-	if (!r->has_##field && function->has_##field) \
-		JSL_STORE_SET(r, field, function->field);
 
 /* Only words can be numbers, so a tolerance without a way to compare selects them. */
 static void imply_words(Store__Request *r)
@@ -35,22 +17,23 @@ static void imply_words(Store__Request *r)
 		JSL_STORE_SET(r, compare, STORE__COMPARE__WORDS);
 }
 
-static void take_code(Store__Request *r, const Store__Request *own,
-		      const Store__Request *function)
+/* The groups of fields that do not conflict with the fields of @own. */
+static unsigned inherited_groups(const Store__Request *own,
+				 const Store__Request *function)
 {
-	if (!jsl_plan_has_code(own)) {
-		TAKE_POINTER(sources)
-		TAKE_VALUE(archive)
-	}
-	if (!jsl_plan_has_code(own) && own->main == NULL && !jsl_plan_takes_calls(own)) {
-		TAKE_POINTER(handler)
-		TAKE_VALUE(server)
-	}
-	if (r->handler != NULL)
-		r->main = own->main;
-	if (!jsl_plan_takes_calls(r))
-		return;
-	HANDLER_VALUES(TAKE_VALUE)
+	unsigned groups = JSL_INHERIT_ALWAYS;
+
+	if (!jsl_plan_has_checker(own))
+		groups |= JSL_INHERIT_COMPARISON;
+	if (own->cases == NULL && function->cases == NULL)
+		groups |= JSL_INHERIT_RETRIES;
+	if (!own->has_input && !own->has_input_file)
+		groups |= JSL_INHERIT_INPUT;
+	if (!jsl_plan_has_code(own))
+		groups |= JSL_INHERIT_CODE;
+	if (!jsl_plan_has_code(own) && own->main == NULL && !jsl_plan_takes_calls(own))
+		groups |= JSL_INHERIT_ENTRY;
+	return groups;
 }
 
 void jsl_plan_init(struct jsl_plan *p, const Store__Request *own,
@@ -63,19 +46,11 @@ void jsl_plan_init(struct jsl_plan *p, const Store__Request *own,
 	p->function_limits = function != NULL ? function->limits : NULL;
 	if (function == NULL)
 		return;
-	POINTERS(TAKE_POINTER)
-	VALUES(TAKE_VALUE)
-	if (!jsl_plan_has_checker(own)) {
-		COMPARISON_VALUES(TAKE_VALUE)
-	}
-	if (r->cases == NULL) {
-		TAKE_VALUE(retries)
-	}
-	if (!own->has_input && !own->has_input_file) {
-		TAKE_VALUE(input)
-		TAKE_VALUE(input_file)
-	}
-	take_code(r, own, function);
+	jsl_fields_inherit(r, function, inherited_groups(own, function));
+	if (r->handler != NULL)
+		r->main = own->main;
+	if (jsl_plan_takes_calls(r))
+		jsl_fields_inherit(r, function, JSL_INHERIT_INSTANCE);
 	imply_words(r);
 }
 
@@ -84,31 +59,13 @@ static bool is_short(const char *text)
 	return text == NULL || strlen(text) <= JSL_STORE_TEXT_MAX;
 }
 
-static bool are_few(const Store__Args *args)
-{
-	return args == NULL || args->n_of <= JSL_SPEC_ARGS_MAX;
-}
-
-static bool are_few_files(const Store__Files *files)
-{
-	return files == NULL || files->n_of <= JSL_SPEC_FILES_MAX;
-}
-
 static bool has_sound_function_fields(const Store__Request *r)
 {
 	if (r->handler != NULL &&
 	    (r->handler[0] == '\0' || !is_short(r->handler) || r->server))
 		return false;
-	if (r->network != NULL && r->network->n_of > JSL_SPEC_DESTINATIONS_MAX)
-		return false;
-	if (r->schedule != NULL && r->schedule[0] != '\0' &&
-	    !jsl_crontab_is_valid(r->schedule))
-		return false;
-	return r->concurrency > 0 && r->concurrency <= JSL_STORE_CONCURRENCY_MAX &&
-	       r->max_instances > 0 && r->max_instances <= JSL_STORE_INSTANCES_MAX &&
-	       r->start_ms > 0 && r->start_ms <= JSL_STORE_START_MS_MAX &&
-	       r->idle_ms > 0 && (unsigned)r->access <= STORE__ACCESS__ACCESS_PUBLIC &&
-	       (unsigned)r->event <= STORE__EVENT__EVENT_HTTP_2;
+	return r->schedule == NULL || r->schedule[0] == '\0' ||
+	       jsl_crontab_is_valid(r->schedule);
 }
 
 bool jsl_plan_is_bounded(const struct jsl_plan *p)
@@ -116,20 +73,13 @@ bool jsl_plan_is_bounded(const struct jsl_plan *p)
 	const Store__Request *r = &p->request;
 	const Store__Case *c;
 
-	if (r->cases != NULL &&
-	    (r->cases->n_of == 0 || r->cases->n_of > JSL_STORE_CASES_MAX))
-		return false;
-	if (r->collect != NULL && r->collect->n_of > JSL_SPEC_COLLECT_MAX)
+	if (!jsl_fields_in_range(r) || (r->cases != NULL && r->cases->n_of == 0))
 		return false;
 	for (size_t i = 0; (c = jsl_plan_case(p, i)) != NULL; i++)
-		if (!is_short(c->name) || !are_few(c->args) || !are_few_files(c->files))
+		if (!is_short(c->name) || !jsl_fields_case_in_range(c))
 			return false;
-	return are_few_files(r->sources) && are_few_files(r->support) &&
-	       are_few_files(r->checker) && are_few_files(r->jars) &&
-	       are_few_files(r->files) && jsl_references_are_sound(r) &&
-	       are_few(r->args) && is_short(r->label) && has_sound_function_fields(r) &&
-	       r->retries <= JSL_STORE_RETRIES_MAX &&
-	       r->priority <= JSL_STORE_PRIORITY_MAX;
+	return jsl_references_are_sound(r) && is_short(r->label) &&
+	       has_sound_function_fields(r);
 }
 
 Store__Limits jsl_plan_limits(const struct jsl_plan *p, const Store__Limits *ceiling,
@@ -230,34 +180,32 @@ static const char *first_field(const Store__Request *r)
 	return r->base.n_unknown_fields > 0 ? "a field of a later release" : NULL;
 }
 
-/* This removes the permitted fields, so that a new field belongs to the owner. */
-const char *jsl_plan_owners_field(const Store__Request *r)
+/* This removes the permitted fields, so that an unknown field belongs to the owner. */
+static const char *forbidden_field(const Store__Request *r,
+				   void (*clear_permitted)(Store__Request *))
 {
 	Store__Limits limits = STORE__LIMITS__INIT;
 	Store__Request rest = *r;
 
-	rest.function = rest.alias = rest.label = NULL;
-	rest.has_version = rest.has_input = rest.has_input_file = false;
-	rest.has_priority = rest.has_delay_ms = rest.has_keep_ms = false;
-	rest.has_retries = false;
 	if (r->limits != NULL)
 		limits = *r->limits;
-	limits.queue_wait_ms = 0;
+	rest.limits = &limits;
+	clear_permitted(&rest);
+	rest.alias = NULL; /* these two are parts of the field `function` */
+	rest.has_version = false;
 	if (jsl_limits_equal(&limits, NULL))
 		rest.limits = NULL;
 	return first_field(&rest);
 }
 
+const char *jsl_plan_owners_field(const Store__Request *r)
+{
+	return forbidden_field(r, jsl_fields_clear_for_caller);
+}
+
 const char *jsl_plan_teachers_field(const Store__Request *r)
 {
-	Store__Request rest = *r;
-
-	rest.function = rest.alias = rest.label = NULL;
-	rest.has_version = false;
-	rest.sources = NULL;
-	if (jsl_limits_equal(r->limits, NULL))
-		rest.limits = NULL;
-	return first_field(&rest);
+	return forbidden_field(r, jsl_fields_clear_for_student);
 }
 
 static bool has_files(const Store__Files *files)
@@ -294,21 +242,9 @@ const char *jsl_plan_intruding_field(const Store__Request *own,
 	return gives_files(own) ? "files" : NULL;
 }
 
-#define RETURN_NAME(field)  \
-	if (r->has_##field) \
-		return #field;
-
-const char *jsl_plan_handlers_field(const Store__Request *r)
-{
-	HANDLER_VALUES(RETURN_NAME)
-	return NULL;
-}
-
 bool jsl_plan_has_function_fields(const Store__Request *r)
 {
-	return r->handler != NULL || r->has_server ||
-	       jsl_plan_handlers_field(r) != NULL || r->network != NULL ||
-	       r->owner != NULL || jsl_settings_are_named(r);
+	return jsl_fields_of_function(r) != NULL;
 }
 
 const char *jsl_plan_grading_field(const Store__Request *r)

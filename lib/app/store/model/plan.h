@@ -89,9 +89,6 @@ const char *jsl_plan_intruding_field(const Store__Request *own,
 /** True if @r is a handler or a server, whose instances answer HTTP. */
 bool jsl_plan_takes_calls(const Store__Request *r);
 
-/** The first field of @r that counts only if it takes calls, or NULL. */
-const char *jsl_plan_handlers_field(const Store__Request *r);
-
 /** True if @r has a field that no job has. Nodes of 0.2 would ignore it (W10). */
 bool jsl_plan_has_function_fields(const Store__Request *r);
 

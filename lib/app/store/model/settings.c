@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "app/store/model/crontab.h"
+#include "app/store/model/fields.h"
 #include "app/store/model/settings.h"
 #include "base/rule.h"
 #include "base/util.h"
@@ -12,19 +13,10 @@
 
 /* ---- out of a request ---- */
 
-#define MOVE_VALUE(field)                                 \
-	if (request->has_##field) {                       \
-		JSL_STORE_SET(to, field, request->field); \
-		request->has_##field = false;             \
-		named = true;                             \
-	}
-
 bool jsl_settings_take(Store__Settings *to, Store__Request *request)
 {
-	bool named = false;
+	bool named = jsl_fields_move_settings(to, request);
 
-	MOVE_VALUE(access)
-	MOVE_VALUE(is_private)
 	if (request->env != NULL) {
 		to->env = request->env->of;
 		to->n_env = request->env->n_of;
@@ -137,12 +129,6 @@ static void merge_schedule(struct jsl_settings *m, char *by)
 	m->changed = m->rescheduled = true;
 }
 
-#define MERGE_VALUE(field)                                       \
-	if (by->has_##field && by->field != m->settings.field) { \
-		JSL_STORE_SET(&m->settings, field, by->field);   \
-		m->changed = true;                               \
-	}
-
 void jsl_settings_merge(const Store__Settings *now, const Store__Settings *by,
 			struct jsl_settings *ret_merged)
 {
@@ -157,8 +143,7 @@ void jsl_settings_merge(const Store__Settings *now, const Store__Settings *by,
 	m->settings.name = by->name;
 	if (!JSL_RULE(S24_KEPT))
 		m->settings.access = STORE__ACCESS__ACCESS_KEYS;
-	MERGE_VALUE(access)
-	MERGE_VALUE(is_private)
+	m->changed = jsl_fields_merge_settings(&m->settings, by);
 	merge_env(m, by);
 	merge_schedule(m, by->schedule);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* The effective values of a version; see endpoint.h. */
 
-#include "app/store/model/features.h"
+#include "app/store/model/fields.h"
 #include "app/store/model/limits.h"
 #include "app/store/model/plan.h"
 #include "app/store/state/assignment.h"
@@ -95,16 +95,10 @@ Store__Endpoint *jsl_endpoint_init(struct jsl_endpoint *draft, const struct jsl_
 	draft->limits = limits_of(v);
 	e->limits = &draft->limits;
 	e->jdk = request->jdk;
-	if (request->loopback)
-		JSL_STORE_SET(e, needs, JSL_FEATURE_LOOPBACK);
-	e->concurrency = request->server && !request->has_concurrency
-				 ? JSL_STORE_SERVER_CONCURRENCY
-				 : request->concurrency;
-	e->max_instances = request->max_instances;
-	if (jsl_store_is_current(e) && jsl_endpoint_has_hosting(v->owner))
-		e->min_instances = request->min_instances;
-	e->idle_ms = request->idle_ms;
-	e->start_ms = request->start_ms;
-	e->repeat = request->repeat;
+	e->needs = jsl_fields_features(request);
+	e->has_needs = e->needs != 0;
+	jsl_fields_fill_endpoint(e, request, jsl_endpoint_has_hosting(v->owner));
+	if (!jsl_store_is_current(e))
+		e->min_instances = 0;
 	return e;
 }

@@ -8,6 +8,7 @@
 #include <jsl/err.h>
 
 #include "app/store/model/features.h"
+#include "app/store/model/fields.h"
 #include "app/store/model/limits.h"
 #include "app/store/model/references.h"
 #include "app/store/state/collected.h"
@@ -245,8 +246,8 @@ uint64_t jsl_plan_needs(const struct jsl_plan *p, enum jsl_plan_mode mode)
 	if ((p->n_env > 0 || p->network != NULL || p->request.server) &&
 	    !only_compiles(mode))
 		needs |= JSL_FEATURE_WORLD;
-	if (p->request.loopback && !only_compiles(mode))
-		needs |= JSL_FEATURE_LOOPBACK;
+	if (!only_compiles(mode))
+		needs |= jsl_fields_features(&p->request);
 	if (p->request.ignore_case || p->request.junit ||
 	    jsl_plan_has_support(&p->request) || p->collect != NULL ||
 	    uses_checker(&p->request, mode))

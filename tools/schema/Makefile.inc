@@ -1,0 +1,24 @@
+# Generates code and documents from the table of fields.
+schema_inputs = proto/fields.toml proto/store.proto include/jsl/job.h \
+	%D%/c_text.py %D%/english.py %D%/generate.py %D%/table.py %D%/wire.py \
+	%D%/for_client.py %D%/for_console.py %D%/for_gateway.py %D%/for_manual.py \
+	%D%/for_openapi.py %D%/for_store.py
+schema_outputs = proto/fields.gen.h proto/fields.gen.c proto/field_tables.gen.c \
+	proto/options.gen.h proto/fields.js proto/openapi.json
+schema_generate = $(PYTHON) -B $(srcdir)/%D%/generate.py $(srcdir)
+
+BUILT_SOURCES += $(schema_outputs)
+CLEANFILES += $(schema_outputs) $(schema_outputs:=.tmp)
+EXTRA_DIST += $(schema_inputs)
+
+$(schema_outputs): $(schema_inputs)
+	$(AM_V_GEN)$(MKDIR_P) $(@D) && $(schema_generate) $(@F) >$@.tmp && mv $@.tmp $@
+
+# These documents are committed with their generated parts, so that they can be read without a
+# build. tests/unit/schema.py fails if one is outdated.
+reference:
+	for page in doc/reference/fields.md man/jsl-client.1; do \
+		$(schema_generate) "`basename $$page`" >reference.tmp && \
+		mv reference.tmp $(srcdir)/$$page || exit 1; \
+	done
+.PHONY: reference

@@ -1,0 +1,45 @@
+# SPDX-License-Identifier: BSD-2-Clause
+"""Generates the rows of jsl-client's options that set a field directly."""
+
+from c_text import NOTICE, initializer, string
+from table import Field, Option, Tables
+
+TABLE_GROUPS = {"limits": "LIMITS", "key": "QUOTA"}
+SCOPE_GROUPS = {"run": "PROGRAM", "job": "GRADING"}
+KINDS = {"integer": "WHOLE", "real": "REAL", "list": "TEXTS"}
+VALUES = {"integer": "N", "real": "X", "boolean": ""}
+
+
+def options(fields: list[Field]) -> list[tuple[Field, Option]]:
+    return [(field, field.option) for field in fields if field.option and not field.option.custom]
+
+
+def kind(field: Field, option: Option) -> str:
+    if field.type == "boolean":
+        # A value that outlasts the request needs --NAME=no to turn it off.
+        return "SWITCH" if field.table == "key" or field.scope == "function" else "FLAG"
+    return "SECONDS" if option.value == "TIME" else KINDS.get(field.type, "TEXT")
+
+
+def value_name(field: Field, option: Option) -> str:
+    return option.value or "|".join(field.listed) or VALUES.get(field.type, "TEXT")
+
+
+def row(field: Field, option: Option) -> str:
+    group = TABLE_GROUPS.get(field.table) or SCOPE_GROUPS.get(field.scope, "FUNCTION")
+    default = field.default or field.zero
+    suffix = f" (default: {default})" if option.summary and default else ""
+    return initializer(
+        group=f"CLIENT_{option.group or group}",
+        name=string(option.name.removeprefix("--")),
+        kind=kind(field, option),
+        value=string(value_name(field, option)),
+        words=string("|".join(field.listed)),
+        help=string(option.summary + suffix),
+        section=string(option.section),
+        field=string(field.name),
+        limit=field.table == "limits")
+
+
+def rows(tables: Tables) -> str:
+    return NOTICE + "".join(row(*pair) for fields in tables.values() for pair in options(fields))

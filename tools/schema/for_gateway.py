@@ -1,0 +1,43 @@
+# SPDX-License-Identifier: BSD-2-Clause
+"""Generates the tables of struct jsl_field, by which the gateway reads and writes JSON."""
+
+from c_text import NOTICE, initializer, string
+from english import series
+from table import Field, SchemaError, Tables, public_settings
+
+ROWS_MAX = 64  # the reader has one bit for each row
+KINDS = {"integer": "NUMBER", "boolean": "BOOL"}
+
+
+def row(field: Field) -> str:
+    words = ", ".join(map(string, field.words))
+    rule = field.rule.text if field.rule else series(field.listed) if field.words else ""
+    return initializer(
+        name=string(field.name),
+        kind="JSL_FIELD_" + KINDS.get(field.type, field.type.upper()),
+        member=string(field.member if field.member != field.name else ""),
+        instead_of=string(field.instead_of),
+        header=string(field.header),
+        min=field.min,
+        max=field.max if field.type != "schedule" else 0,
+        required=field.required,
+        stored=field.scope == "job",
+        of_function=field.is_of_function,
+        is_ok=field.rule.check if field.rule else "",
+        words=words and f"(const char *const[]){{{words}}}",
+        rule=string(rule),
+        of=field.of and f"jsl_fields_{field.of}",
+        abbreviates=field.abbreviates)
+
+
+def array(name: str, fields: list[Field]) -> str:
+    if len(fields) > ROWS_MAX:
+        raise SchemaError(f"{name} has more than {ROWS_MAX} fields; widen the reader's struct seen")
+    rows = "".join(map(row, fields))
+    return f"\nconst struct jsl_field jsl_fields_{name}[] = {{\n{rows}\t{{0}},\n}};\n"
+
+
+def source(tables: Tables) -> str:
+    arrays = {**tables, "endpoint": public_settings(tables)}
+    includes = '#include <jsl/runner.h>\n#include "app/gateway/parse/fields.h"\n'
+    return NOTICE + includes + "".join(array(name, fields) for name, fields in arrays.items())

@@ -1,0 +1,53 @@
+# SPDX-License-Identifier: BSD-2-Clause
+"""Prints one of the files that are generated from proto/fields.toml."""
+
+import argparse
+import sys
+from pathlib import Path
+
+import for_client
+import for_console
+import for_gateway
+import for_manual
+import for_openapi
+import for_store
+import table
+import wire
+
+GENERATED = {
+    "fields.gen.h": for_store.header,
+    "fields.gen.c": for_store.source,
+    "field_tables.gen.c": for_gateway.source,
+    "options.gen.h": for_client.rows,
+    "fields.js": for_console.module,
+}
+# These complete a file of the source tree.
+COMPLETED = {
+    "openapi.json": (for_openapi.document, "lib/app/gateway/openapi.in.json"),
+    "fields.md": (for_manual.reference_page, "doc/reference/fields.md"),
+    "jsl-client.1": (for_manual.man_page, "man/jsl-client.1"),
+}
+
+
+def generate(source: Path, name: str) -> str:
+    tables = table.load(source)
+    wire.check(tables, source)
+    if name in GENERATED:
+        return GENERATED[name](tables)
+    complete, path = COMPLETED[name]
+    return complete(tables, (source / path).read_text("utf-8"))
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("source", type=Path, help="the top of the source tree")
+    parser.add_argument("name", choices=[*GENERATED, *COMPLETED])
+    args = parser.parse_args()
+    try:
+        sys.stdout.buffer.write(generate(args.source, args.name).encode())
+    except table.SchemaError as error:
+        sys.exit(f"proto/fields.toml: {error}")
+
+
+if __name__ == "__main__":
+    main()
