@@ -21,7 +21,7 @@
 #define NEVER	 UINT64_MAX
 
 struct version {
-	struct jsl_pool_settings settings;
+	struct jsl_version_settings settings;
 	uint64_t start_ms, used_bytes;
 	bool fails, unable, exits, deleted;
 	uint64_t code_at;
@@ -91,7 +91,7 @@ static void begin_with(struct jsl_pool_opts opts)
 							      .revision = 1,
 							      .owner = n,
 							      .concurrency = 1,
-							      .max_instances = 8,
+							      .max_here = 8,
 							      .idle_ms = 600000,
 							      .memory_bytes = 100 * MB,
 							      .current = true},
@@ -186,7 +186,7 @@ static struct call *call(uint64_t number, uint64_t run_ms)
 	demand(w.n_calls <= CALLS, "too many calls");
 	*c = (struct call){.pooled = {.number = number,
 				      .revision = v->settings.revision,
-				      .part = v->settings.max_instances,
+				      .part = v->settings.max_here,
 				      .wait_ms = w.wait_ms,
 				      .patience_ms = w.patience_ms,
 				      .bytes = 1000},

@@ -92,7 +92,7 @@ END_TEST
 START_TEST(long_calls_get_instances_up_to_the_part)
 {
 	begin();
-	SETTINGS(1).max_instances = 3;
+	SETTINGS(1).max_here = 3;
 	for (int i = 0; i < 8; i++)
 		call(1, 10000);
 	pass(2000);
@@ -262,13 +262,13 @@ END_TEST
 START_TEST(a_minimum_starts_without_a_call_and_needs_no_timer)
 {
 	begin();
-	SETTINGS(1).min_instances = 3;
+	SETTINGS(1).min_here = 3;
 	describe(1);
 	pass(2000000);
 	ck_assert_uint_eq(instances(1), 3);
 	ck_assert_uint_eq(w.versions[1].starts, 3);
 	ck_assert_uint_eq(jsl_pool_deadline(w.pool), UINT64_MAX);
-	SETTINGS(1).min_instances = 1;
+	SETTINGS(1).min_here = 1;
 	describe(1);
 	pass(END_MS);
 	ck_assert_uint_eq(instances(1), 1);
@@ -278,7 +278,7 @@ END_TEST
 START_TEST(a_minimum_that_exits_restarts_slowly)
 {
 	begin();
-	SETTINGS(1).min_instances = 1;
+	SETTINGS(1).min_here = 1;
 	w.versions[1].exits = true;
 	describe(1);
 	pass(120000);
@@ -291,7 +291,7 @@ START_TEST(a_smaller_part_ends_the_surplus_after_a_while)
 	begin();
 	load(1, 3, 1000, 3000);
 	pass(2000);
-	SETTINGS(1).max_instances = 1;
+	SETTINGS(1).max_here = 1;
 	describe(1);
 	pass(9000);
 	ck_assert_uint_eq(instances(1), 3);
@@ -309,7 +309,7 @@ START_TEST(a_call_waits_for_its_time_or_its_patience)
 	uint64_t at;
 
 	begin();
-	SETTINGS(1).max_instances = 1;
+	SETTINGS(1).max_here = 1;
 	w.wait_ms = 100;
 	w.patience_ms = 10;
 	call(1, 10000);
@@ -461,7 +461,7 @@ START_TEST(a_minimum_never_evicts)
 {
 	begin_crowded();
 	pass(20000);
-	SETTINGS(2).min_instances = 1;
+	SETTINGS(2).min_here = 1;
 	describe(2);
 	pass(20000);
 	ck_assert_uint_eq(instances(1), 1);
@@ -474,7 +474,7 @@ END_TEST
 START_TEST(the_longest_idle_goes_first_and_a_minimum_stays)
 {
 	begin_with_memory(300);
-	SETTINGS(1).min_instances = 1;
+	SETTINGS(1).min_here = 1;
 	for (uint64_t n = 1; n <= 3; n++)
 		warm(n);
 	warm(2);
@@ -590,7 +590,7 @@ START_TEST(a_deleted_version_finishes_its_calls)
 	struct call *waiting;
 
 	begin();
-	SETTINGS(1).min_instances = 1;
+	SETTINGS(1).min_here = 1;
 	warm(1);
 	call(1, 100);
 	waiting = call(1, 100);
@@ -609,7 +609,7 @@ START_TEST(a_stopping_worker_finishes_running_calls_and_refuses_others)
 	struct call *running, *waiting;
 
 	begin();
-	SETTINGS(1).min_instances = 1;
+	SETTINGS(1).min_here = 1;
 	warm(1);
 	running = call(1, 100);
 	waiting = call(1, 100);
@@ -632,8 +632,8 @@ static void change_at_random(struct jsl_rng *rng, uint64_t number)
 
 	switch (jsl_rng_below(rng, 8)) {
 	case 0: v->settings.revision++; break;
-	case 1: v->settings.min_instances = (uint32_t)jsl_rng_below(rng, 3); break;
-	case 2: v->settings.max_instances = (uint32_t)jsl_rng_below(rng, 4); break;
+	case 1: v->settings.min_here = (uint32_t)jsl_rng_below(rng, 3); break;
+	case 2: v->settings.max_here = (uint32_t)jsl_rng_below(rng, 4); break;
 	case 3: v->used_bytes = (20 + jsl_rng_below(rng, 200)) * MB; break;
 	case 4: v->fails = jsl_rng_below(rng, 3) == 0; break;
 	case 5: v->exits = jsl_rng_below(rng, 3) == 0; break;

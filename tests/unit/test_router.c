@@ -167,10 +167,10 @@ static int set_members(struct jsl_router *r, size_t n)
 /* Returns false if the call was not sent. */
 static bool call_once(struct jsl_router *r, uint64_t number, uint32_t max_instances)
 {
-	struct jsl_router_version version = {.number = number,
-					     .concurrency = 1,
-					     .max_instances = max_instances,
-					     .idle_ms = 1000};
+	struct jsl_version_settings version = {.number = number,
+					       .concurrency = 1,
+					       .max_instances = max_instances,
+					       .idle_ms = 1000};
 	struct jsl_router_call c = {.wait_ms = 1000};
 	struct jsl_router_action a;
 
@@ -209,10 +209,10 @@ END_TEST
 
 START_TEST(w10_a_version_goes_to_a_worker_with_its_features)
 {
-	struct jsl_router_version version = {.needs = JSL_FEATURE_LOOPBACK,
-					     .concurrency = 1,
-					     .max_instances = 8,
-					     .idle_ms = 1000};
+	struct jsl_version_settings version = {.needs = JSL_FEATURE_LOOPBACK,
+					       .concurrency = 1,
+					       .max_instances = 8,
+					       .idle_ms = 1000};
 	struct jsl_node_info infos[] = {
 		{.id = 1, .slots = 2, .features = JSL_FEATURE_HANDLERS},
 		{.id = 2, .slots = 2, .features = JSL_FEATURE_HANDLERS}};

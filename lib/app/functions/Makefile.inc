@@ -7,6 +7,7 @@ noinst_LTLIBRARIES += %D%/libjsl-functions.la
 	%D%/message.c %D%/message.h \
 	%D%/placement.c %D%/placement.h \
 	%D%/records.c %D%/records.h \
+	%D%/model/settings.c %D%/model/settings.h \
 	%D%/pool/calls.c \
 	%D%/pool/check.c \
 	%D%/pool/evict.c \

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* A gateway around a real router, as lib/app/gateway/invoke/invoker.c is, and its clients. */
+/* A gateway around a real router, as lib/app/gateway/invoke/invoker.c is, and its
+ * clients. */
 
 #include <assert.h>
 #include <inttypes.h>
@@ -175,7 +176,7 @@ static bool is_key_at_bound(const struct node *g, unsigned key)
 
 struct call *gateway_call(struct world *w, struct node *g, struct function *f, bool get)
 {
-	struct jsl_router_version settings = f->settings;
+	struct jsl_version_settings settings = f->settings;
 	struct version *v = look_up(g, f);
 	struct call *c;
 

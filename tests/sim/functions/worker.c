@@ -85,21 +85,21 @@ static uint32_t own_part(const struct world *w, const struct node *n,
 	return jsl_placement_part_of(total, v->number, n->id, ids, n_ids);
 }
 
-static struct jsl_pool_settings settings_of(const struct world *w, const struct node *n,
-					    const struct version *v, uint64_t edition)
+static struct jsl_version_settings settings_of(const struct world *w,
+					       const struct node *n,
+					       const struct version *v, uint64_t edition)
 {
 	const struct function *f = v->function;
 	bool newest = !has_happened(v->replaced, edition);
 
-	return (struct jsl_pool_settings){
+	return (struct jsl_version_settings){
 		.number = v->number,
 		.revision = has_happened(v->revised, edition),
 		.owner = f->key,
 		.owner_instances = w->key_instances[f->key],
 		.concurrency = f->settings.concurrency,
-		.min_instances =
-			own_part(w, n, v, newest ? f->settings.min_instances : 0),
-		.max_instances = own_part(w, n, v, f->settings.max_instances),
+		.min_here = own_part(w, n, v, newest ? f->settings.min_instances : 0),
+		.max_here = own_part(w, n, v, f->settings.max_instances),
 		.idle_ms = f->settings.idle_ms,
 		.memory_bytes = LIMIT_BYTES,
 		.current = newest,
@@ -108,7 +108,7 @@ static struct jsl_pool_settings settings_of(const struct world *w, const struct 
 
 static void describe(struct world *w, struct node *n, const struct version *v)
 {
-	struct jsl_pool_settings s = settings_of(w, n, v, n->edition);
+	struct jsl_version_settings s = settings_of(w, n, v, n->edition);
 
 	if (has_happened(v->deleted, n->edition))
 		jsl_pool_remove(n->pool, w->now_us, v->number);
@@ -130,7 +130,7 @@ void worker_survey(struct world *w, struct node *n)
 static void on_code(struct world *w, struct node *n, void *arg)
 {
 	const struct version *v = arg;
-	struct jsl_pool_settings s = settings_of(w, n, v, w->edition);
+	struct jsl_version_settings s = settings_of(w, n, v, w->edition);
 
 	if (w->leader == NULL) {
 		after(w, 100 * MS, n, on_code, arg);

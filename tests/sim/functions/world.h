@@ -45,7 +45,7 @@ enum handler {
 };
 
 struct function {
-	struct jsl_router_version settings; /* without a number */
+	struct jsl_version_settings settings; /* without a number */
 	unsigned key;
 	enum handler handler;
 	uint64_t start_us, run_us;

@@ -79,7 +79,7 @@ void jsl_pool__retire_all(struct jsl_pool *p, struct jsl_pool_version *v,
 uint64_t jsl_pool__idle_end(const struct jsl_pool_instance *i)
 {
 	const struct jsl_pool_version *v = i->version;
-	uint64_t idle_us = v->gone ? 0 : v->settings.idle_ms * 1000;
+	uint64_t idle_us = v->gone ? 0 : v->settings.idle_ms * UINT64_C(1000);
 
 	return i->used_us + (i->replaced ? jsl_min(idle_us, POOL_GRACE_US) : idle_us);
 }

@@ -159,7 +159,7 @@ static void forget(struct jsl_pool *p, struct jsl_pool_version *v)
 
 uint32_t jsl_pool__minimum(const struct jsl_pool *p, const struct jsl_pool_version *v)
 {
-	return v->gone || p->stopping ? 0 : v->settings.min_instances;
+	return v->gone || p->stopping ? 0 : v->settings.min_here;
 }
 
 bool jsl_pool__has_code(const struct jsl_pool_version *v)
@@ -180,7 +180,7 @@ void jsl_pool__set_part(struct jsl_pool_version *v, uint64_t now_us, uint32_t pa
 }
 
 static int set_owner(struct jsl_pool *p, struct jsl_pool_version *v,
-		     const struct jsl_pool_settings *s)
+		     const struct jsl_version_settings *s)
 {
 	struct pool_owner *o = owner_with(p, jsl_key_u64(s->owner));
 
@@ -196,7 +196,7 @@ static int set_owner(struct jsl_pool *p, struct jsl_pool_version *v,
 }
 
 int jsl_pool_describe(struct jsl_pool *p, uint64_t now_us,
-		      const struct jsl_pool_settings *s)
+		      const struct jsl_version_settings *s)
 {
 	struct jsl_pool_version *v = jsl_pool__version(p, s->number);
 
@@ -213,9 +213,9 @@ int jsl_pool_describe(struct jsl_pool *p, uint64_t now_us,
 			pool_instance_of(it)->replaced = !s->current;
 	}
 	/* The gateway of a waiting call may know of refusals, so its part holds. */
-	if (s->max_instances != v->settings.max_instances &&
-	    (s->max_instances > v->part || v->waiting.calls == 0))
-		jsl_pool__set_part(v, now_us, s->max_instances);
+	if (s->max_here != v->settings.max_here &&
+	    (s->max_here > v->part || v->waiting.calls == 0))
+		jsl_pool__set_part(v, now_us, s->max_here);
 	v->settings = *s;
 	v->gone = false;
 	pool_enlist(&p->runnable, &v->runnable);
@@ -239,7 +239,7 @@ void jsl_pool_fetch_failed(struct jsl_pool *p, uint64_t now_us, uint64_t number)
 }
 
 int jsl_pool_loaded(struct jsl_pool *p, uint64_t now_us,
-		    const struct jsl_pool_settings *s)
+		    const struct jsl_version_settings *s)
 {
 	struct jsl_pool_version *v = jsl_pool__find(p, s->number);
 

@@ -15,6 +15,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "app/functions/model/settings.h"
 #include "base/list.h"
 
 struct jsl_pool;
@@ -31,20 +32,6 @@ struct jsl_pool_opts {
 	 */
 	uint32_t ahead;
 	uint64_t seed;
-};
-
-/** The settings of a version. */
-struct jsl_pool_settings {
-	uint64_t number, revision;
-	uint64_t owner;
-	uint32_t owner_instances; /* the most on this worker; 0: no limit */
-	uint32_t owner_share;	  /* its weight when memory is short; 0 counts as 1 */
-	uint32_t concurrency;	  /* at least 1 */
-	/* This worker's parts, by its own view of the members (W2). */
-	uint32_t min_instances, max_instances;
-	uint64_t idle_ms;
-	uint64_t memory_bytes; /* the limit of one instance */
-	bool current;	       /* the newest version, or one with an alias */
 };
 
 /** Why a call does not run here. */
@@ -151,10 +138,10 @@ bool jsl_pool_has(const struct jsl_pool *p, uint64_t number);
  * Returns 0; -ENOMEM.
  */
 int jsl_pool_describe(struct jsl_pool *p, uint64_t now_us,
-		      const struct jsl_pool_settings *s);
+		      const struct jsl_version_settings *s);
 /** The same, and the code of s->revision has come. Ignores a version that it lacks. */
 int jsl_pool_loaded(struct jsl_pool *p, uint64_t now_us,
-		    const struct jsl_pool_settings *s);
+		    const struct jsl_version_settings *s);
 /** A FETCH could not be carried out. Another one follows. */
 void jsl_pool_fetch_failed(struct jsl_pool *p, uint64_t now_us, uint64_t number);
 /** The version is deleted. Its waiting calls still run if its code is here (W9). */

@@ -76,7 +76,7 @@ struct jsl_pool_version {
 	struct jsl_list runnable; /* in the pool's list of that name */
 	struct jsl_list chore;	  /* in the pool's chores */
 	struct pool_owner *owner;
-	struct jsl_pool_settings settings;
+	struct jsl_version_settings settings;
 	bool gone;
 
 	bool loaded, fetching;

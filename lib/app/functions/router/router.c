@@ -63,7 +63,7 @@ static void trim(struct jsl_router *r, size_t versions_max)
 }
 
 static struct jsl_seating *seating_for(struct jsl_router *r, uint64_t now_us,
-				       const struct jsl_router_version *version)
+				       const struct jsl_version_settings *version)
 {
 	struct jsl_key key = jsl_key_u64(version->number);
 	struct jsl_map_node *node = jsl_map_get(&r->seatings, key);
@@ -96,7 +96,7 @@ static struct jsl_seat *choose(struct jsl_router *r, uint64_t now_us,
 /* ---- the beginning and the end of a call ---- */
 
 int jsl_router_call(struct jsl_router *r, uint64_t now_us,
-		    const struct jsl_router_version *version, struct jsl_router_call *c)
+		    const struct jsl_version_settings *version, struct jsl_router_call *c)
 {
 	struct jsl_seating *s = seating_for(r, now_us, version);
 

@@ -17,6 +17,7 @@
 #include <jsl/node.h>
 
 #include "app/functions/message.h"
+#include "app/functions/model/settings.h"
 #include "base/list.h"
 
 /* The router forgets the versions that were called longest ago, to stay within these. */
@@ -30,16 +31,6 @@
 struct jsl_router;
 struct jsl_seating;
 struct jsl_seat;
-
-/** The settings of a version that concern the router. */
-struct jsl_router_version {
-	uint64_t number;
-	const char *jdk; /* NULL or "": the default. It never changes. */
-	uint64_t needs;	 /* features that its workers must have. They never change. */
-	uint32_t concurrency, max_instances; /* at least 1 */
-	uint32_t min_instances;
-	uint32_t idle_ms;
-};
 
 /** Why a call ends without an answer. */
 enum jsl_router_end {
@@ -122,7 +113,8 @@ void jsl_router_pinged(struct jsl_router *r, uint64_t worker, bool replied);
 
 /** Begin @c, which is borrowed until it ends. Returns 0 or -ENOMEM. */
 int jsl_router_call(struct jsl_router *r, uint64_t now_us,
-		    const struct jsl_router_version *version, struct jsl_router_call *c);
+		    const struct jsl_version_settings *version,
+		    struct jsl_router_call *c);
 /** Returns true if @answer is the end of @c. Otherwise an action for @c follows. */
 bool jsl_router_answered(struct jsl_router *r, uint64_t now_us, struct jsl_router_call *c,
 			 const struct jsl_message_answer *answer);

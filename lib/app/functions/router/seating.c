@@ -469,18 +469,18 @@ struct jsl_seat *jsl_seating_choose(struct jsl_seating *s, uint64_t now_us)
 	return s->n_leaves > 0 ? s->tree[1] : NULL;
 }
 
-void jsl_seating_describe(struct jsl_seating *s, const struct jsl_router_version *version)
+void jsl_seating_describe(struct jsl_seating *s,
+			  const struct jsl_version_settings *version)
 {
 	if (version->max_instances != s->version.max_instances ||
 	    version->min_instances != s->version.min_instances)
 		s->edition = 0;
 	s->version = *version;
 	s->version.jdk = s->jdk;
-	s->version.concurrency = (uint32_t)jsl_max(version->concurrency, 1);
 }
 
 struct jsl_seating *jsl_seating_new(struct jsl_roster *roster, uint64_t now_us,
-				    const struct jsl_router_version *version)
+				    const struct jsl_version_settings *version)
 {
 	const char *jdk = version->jdk != NULL ? version->jdk : "";
 	size_t size = strlen(jdk) + 1;

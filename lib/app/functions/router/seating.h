@@ -45,7 +45,7 @@ struct jsl_seat {
 };
 
 struct jsl_seating {
-	struct jsl_router_version version; /* its jdk points to the member below */
+	struct jsl_version_settings version; /* its jdk points to the member below */
 	struct jsl_roster *roster;
 	struct jsl_seat **seats; /* in the order of W2 */
 	size_t n_seats;
@@ -71,12 +71,12 @@ struct jsl_seating {
 
 /** Returns NULL without memory. @roster is borrowed. */
 struct jsl_seating *jsl_seating_new(struct jsl_roster *roster, uint64_t now_us,
-				    const struct jsl_router_version *version);
+				    const struct jsl_version_settings *version);
 void jsl_seating_free(struct jsl_seating *s);
 
 /** Take the current settings of the version. */
 void jsl_seating_describe(struct jsl_seating *s,
-			  const struct jsl_router_version *version);
+			  const struct jsl_version_settings *version);
 
 /** The seat for the next call. NULL: no worker can take it now. It may change n_seats. */
 struct jsl_seat *jsl_seating_choose(struct jsl_seating *s, uint64_t now_us);

@@ -369,15 +369,7 @@ static int route(struct jsl_invocation *c, uint64_t now_us, const Store__Endpoin
 	struct jsl_invoker *v = c->invoker;
 	Store__Limits limits =
 		jsl_limits_resolve(NULL, e->limits, &v->opts.ceiling, NULL);
-	struct jsl_router_version version = {
-		.number = e->number,
-		.jdk = e->jdk,
-		.needs = e->needs,
-		.concurrency = e->concurrency,
-		.max_instances = e->max_instances,
-		.min_instances = e->min_instances,
-		.idle_ms = e->idle_ms,
-	};
+	struct jsl_version_settings version = jsl_version_settings_of(e);
 
 	c->routed.wait_ms = limits.queue_wait_ms;
 	c->limit_ms = (uint64_t)limits.compile_wall_ms + e->start_ms + limits.wall_ms;

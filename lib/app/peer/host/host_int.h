@@ -25,14 +25,9 @@ enum { HOST_END_START_FAILED = JSL_POOL_STOP_END, HOST_ENDS };
 
 struct host_version {
 	struct jsl_map_node node; /* by its number */
-	uint64_t version;	  /* as in NAME@VERSION */
 	struct jsl_record *record;
-	struct jsl_blob *code; /* an encoded spec */
-
-	/* For new instances. */
-	uint64_t owner;
-	uint32_t share, concurrency, start_ms, stack_mb;
-	struct jsl_limits limits;
+	struct jsl_blob *code;		      /* an encoded spec */
+	struct jsl_version_settings settings; /* for new instances */
 
 	/* Why its last instance has failed. The texts may be NULL. */
 	enum jsl_status status;

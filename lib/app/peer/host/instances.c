@@ -38,7 +38,7 @@ static void log_line(const struct host_instance *i, Functions__Stream stream,
 		     const char *request_id, struct jsl_bytes text)
 {
 	struct jsl_record_line line = {.time_us = jsl_wall_us(),
-				       .version = i->version->version,
+				       .version = i->version->settings.version,
 				       .instance = i->id,
 				       .stream = stream,
 				       .request_id = request_id,
@@ -206,13 +206,13 @@ static int launch(struct host_instance *i)
 
 	if (r < 0)
 		return r;
-	spec->limits = v->limits;
-	spec->stack_mb = v->stack_mb;
+	spec->limits = v->settings.limits;
+	spec->stack_mb = v->settings.stack_mb;
 	opts.spec = spec;
-	opts.concurrency = v->concurrency;
-	opts.start_ms = v->start_ms;
-	opts.owner = v->owner;
-	opts.share = v->share;
+	opts.concurrency = v->settings.concurrency;
+	opts.start_ms = v->settings.start_ms;
+	opts.owner = v->settings.owner;
+	opts.share = v->settings.owner_share;
 	opts.arg = i;
 	opts.on_ready = on_ready;
 	opts.on_answer = host__answered;

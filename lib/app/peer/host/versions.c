@@ -56,26 +56,19 @@ static uint32_t own_part(const struct host *h, const struct view *view,
 				     n);
 }
 
-static struct jsl_pool_settings settings_of(const struct host *h, const struct view *view,
-					    const Store__Endpoint *e)
+static struct jsl_version_settings
+settings_of(const struct host *h, const struct view *view, const Store__Endpoint *e)
 {
+	struct jsl_version_settings s = jsl_version_settings_of(e);
 	uint64_t memory_mb = h->owner->daemon->conf->runner.limits.memory_mb;
 
 	if (e->limits->memory_mb != 0)
 		memory_mb = jsl_min(memory_mb, e->limits->memory_mb);
-	return (struct jsl_pool_settings){
-		.number = e->number,
-		.revision = e->revision,
-		.owner = e->owner,
-		.owner_instances = e->owner_instances,
-		.owner_share = e->owner_share,
-		.concurrency = (uint32_t)jsl_max(e->concurrency, 1),
-		.min_instances = own_part(h, view, e, e->min_instances),
-		.max_instances = own_part(h, view, e, e->max_instances),
-		.idle_ms = e->idle_ms,
-		.memory_bytes = jsl_max(memory_mb << 20, h->least_bytes),
-		.current = jsl_store_is_current(e),
-	};
+	s.memory_bytes = jsl_max(memory_mb << 20, h->least_bytes);
+	s.min_here = own_part(h, view, e, s.min_instances);
+	s.max_here = own_part(h, view, e, s.max_instances);
+	s.jdk = NULL; /* the settings outlive @e, and the code names its JDK */
+	return s;
 }
 
 /* ---- the host's copies ---- */
@@ -87,18 +80,8 @@ struct host_version *host__version(const struct host *h, uint64_t number)
 	return node != NULL ? version_of(node) : NULL;
 }
 
-static void take_settings(struct host_version *v, const Store__Endpoint *e)
-{
-	v->version = e->version;
-	v->owner = e->owner;
-	v->share = e->owner_share;
-	v->concurrency = e->concurrency;
-	v->start_ms = e->start_ms;
-	v->stack_mb = e->limits->stack_mb;
-	v->limits = jsl_limits_for_runner(e->limits);
-}
-
-static int keep_code(struct host *h, const Store__Endpoint *e, struct jsl_blob *code)
+static int keep_code(struct host *h, const Store__Endpoint *e,
+		     const struct jsl_version_settings *settings, struct jsl_blob *code)
 {
 	struct host_version *v = host__version(h, e->number);
 	struct jsl_record *record = jsl_record_open(h->records, e->name, e->owner);
@@ -118,7 +101,7 @@ static int keep_code(struct host *h, const Store__Endpoint *e, struct jsl_blob *
 	v->record = record;
 	jsl_blob_unref(v->code);
 	v->code = jsl_blob_ref(code);
-	take_settings(v, e);
+	v->settings = *settings;
 	return 0;
 }
 
@@ -179,11 +162,11 @@ static bool concerns_pool(const struct host *h, const Store__Endpoint *e)
 static int describe(struct host *h, uint64_t now_us, const struct view *view,
 		    const Store__Endpoint *e)
 {
-	struct jsl_pool_settings settings = settings_of(h, view, e);
+	struct jsl_version_settings settings = settings_of(h, view, e);
 	struct host_version *v = host__version(h, e->number);
 
 	if (v != NULL)
-		take_settings(v, e);
+		v->settings = settings;
 	return jsl_pool_describe(h->pool, now_us, &settings);
 }
 
@@ -241,12 +224,12 @@ static int load(struct host *h, uint64_t now_us, const Store__Endpoint *e,
 	struct view view;
 	int r = view_init(&view, h);
 
-	if (r == 0)
-		r = keep_code(h, e, code);
 	if (r == 0) {
-		struct jsl_pool_settings settings = settings_of(h, &view, e);
+		struct jsl_version_settings settings = settings_of(h, &view, e);
 
-		r = jsl_pool_loaded(h->pool, now_us, &settings);
+		r = keep_code(h, e, &settings, code);
+		if (r == 0)
+			r = jsl_pool_loaded(h->pool, now_us, &settings);
 	}
 	view_deinit(&view);
 	return r;

@@ -1,0 +1,29 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* The settings of a version; see settings.h. */
+
+#include "app/functions/model/settings.h"
+#include "app/store/model/limits.h"
+#include "base/util.h"
+
+#define COPY(type, name) s.name = (type)e->name;
+
+struct jsl_version_settings jsl_version_settings_of(const Store__Endpoint *e)
+{
+	struct jsl_version_settings s = {
+		.number = e->number,
+		.version = e->version,
+		.revision = e->revision,
+		.current = jsl_store_is_current(e),
+		.owner = e->owner,
+		.owner_instances = e->owner_instances,
+		.owner_share = e->owner_share,
+		.jdk = e->jdk,
+		.needs = e->needs,
+		.limits = jsl_limits_for_runner(e->limits),
+		.stack_mb = e->limits->stack_mb,
+	};
+
+	JSL_FIELDS_EACH_SETTING(COPY)
+	s.concurrency = (uint32_t)jsl_max(s.concurrency, 1);
+	return s;
+}
