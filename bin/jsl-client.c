@@ -60,5 +60,7 @@ int main(int argc, char **argv)
 	if (client_option(&line, "version") != NULL ||
 	    client_command_is(&line, "version"))
 		return puts("jsl-client " PACKAGE_VERSION) < 0 || fflush(stdout) != 0;
+	if (client_command_is(&line, "__complete"))
+		return client_complete(&line);
 	return run(&line);
 }

@@ -8,6 +8,7 @@ set -eu
 dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT
 cd "$dir"
+PATH=$JSL_BIN:$PATH
 rc=0
 
 # completed WORD...: prints the completions of the last word of this command line, sorted.
@@ -39,7 +40,7 @@ done
 client=$JSL_BIN/jsl-client
 commands=$("$client" --help | grep -oE '(^  |\| )[a-z]+' | tr -d ' |' | LC_ALL=C sort)
 same "commands" "$commands" "$(completed jsl-client '')"
-same "jsl-client --verb" --verbose "$(completed /usr/bin/jsl-client --verb)"
+same "jsl-client --verb" --verbose "$(completed "$client" --verb)"
 for command in $commands; do
 	long=$({ "$client" --help && "$client" "$command" --help; } | grep -E '^( +-|[A-Z][a-z]+:  -)' |
 		grep -oE -- '--[a-z-]+' | LC_ALL=C sort -u)
@@ -63,6 +64,14 @@ same "deploy" "" "$(completed jsl-client deploy --jdk 21 '')"
 same "deploy NAME" Hello.java "$(completed jsl-client -g http : //host deploy run H)"
 same "a label like a command" "" "$(completed jsl-client --label = run jobs '')"
 same "--status" wrong_answer "$(completed jsl-client jobs --status wr)"
+same "--event" "$(printf '%s\n' http-1.0 http-2.0)" "$(completed jsl-client deploy f --event h)"
+same "--owner" @admin "$(completed jsl-client deploy f --owner '')"
+same "--idle-ms" "" "$(completed jsl-client deploy f --idle-ms '')"
+same "--checker" "$all" "$(completed jsl-client test --checker '')"
+same "a flag" Hello.java "$(completed jsl-client deploy f --repeat H)"
+same "a word like a subscript" Hello.java "$(completed jsl-client run @ 'a]' '*' H)"
+# shellcheck disable=SC2088 # bash passes the word as it was typed
+same "a client below ~" --repeat "$(HOME=$JSL_BIN completed '~/jsl-client' deploy --rep)"
 same "run" "$(printf '%s\n' Hello.java src)" "$(completed jsl-client run '')"
 same "run's --jdk" --jdk "$(completed jsl-client run Hello.java --jd)"
 same "arguments" notes.txt "$(completed jsl-client run Hello.java -- n)"

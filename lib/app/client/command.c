@@ -231,6 +231,15 @@ int client_help(const struct client_line *line)
 	return fflush(stdout) != 0 || ferror(stdout);
 }
 
+int client_complete(const struct client_line *line)
+{
+	const struct command *command = line->n_words > 1 ? find(line->words[1]) : NULL;
+	unsigned groups = CLIENT_COMMON | (command != NULL ? command->groups : 0);
+
+	client_options_list(line->n_words > 1 ? groups : ~0u);
+	return client_flush();
+}
+
 static int run_with_report(const struct command *command, struct client c,
 			   const struct client_line *line)
 {

@@ -10,6 +10,12 @@
 /** Print the help of the command, or the general one. Returns the exit code. */
 int client_help(const struct client_line *line);
 
+/**
+ * `__complete [COMMAND]` lists the options of a command, or all options. It is meant only
+ * for share/completion.bash. Returns the exit code.
+ */
+int client_complete(const struct client_line *line);
+
 /** Run the command. Returns the exit code. */
 int client_command(const struct client *c, const struct client_line *line);
 

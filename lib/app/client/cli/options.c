@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The options of jsl-client. One table feeds the parser, the help and the fields of
- * requests. The client checks the form of a value; the gateway checks its range.
+ * The options of jsl-client. One table feeds the parser, the help, the shell's completion
+ * and the fields of requests. The rows that set a field directly are generated from
+ * proto/fields.toml. The client checks the form of a value; the gateway checks its range.
  */
 
 #include "config.h"
@@ -30,7 +31,6 @@ enum kind {
 	SECONDS, /* the value is in ms */
 };
 
-/* The rows of lists come last. */
 /* clang-format off */
 static const struct row {
 	enum client_group group;
@@ -38,21 +38,13 @@ static const struct row {
 	enum kind kind;
 	const char *value; /* its name in the help */
 	const char *help;
-	const char *list; /* in place of a help: the title of a list that names it */
+	const char *section; /* in place of a help: the title of a list that names it */
+	const char *words; /* all its values, with '|' between them; or NULL */
 	const char *field; /* in JSON; a limit stands in the object "limits" */
 	bool limit;
 	char letter;
 } rows[] = {
-#define LISTED(title, group, name, kind, value, json) \
-	group, name, kind, value, .list = (title), .field = (json)
-#define HANDLER(...) {LISTED("Handlers:", CLIENT_FUNCTION, __VA_ARGS__)}
-#define ACCESS(...) {LISTED("Access:", CLIENT_FUNCTION, __VA_ARGS__)}
-#define JAVA(...) {LISTED("Java:", CLIENT_PROGRAM, __VA_ARGS__)}
-#define CASES(...) {LISTED("Cases:", __VA_ARGS__)}
-#define QUEUE(...) {LISTED("Queue:", __VA_ARGS__)}
-#define SERVICE(...) {LISTED("Services:", __VA_ARGS__)}
-#define LIMIT(group, name, json) \
-	{LISTED("Limits:", group, name, WHOLE, "N", json), .limit = true}
+#include "options.gen.h"
 	{CLIENT_COMMON, "gateway", BYTES, "URL",
 	 "default: $JSL_GATEWAY, or http://127.0.0.1:8888", .letter = 'g'},
 	{CLIENT_COMMON, "token-file", BYTES, "FILE",
@@ -64,9 +56,6 @@ static const struct row {
 	{CLIENT_COMMON, "version", FLAG, .help = "print the version"},
 	{CLIENT_FOLLOW, "follow", FLAG, .help = "keep printing as more comes", .letter = 'f'},
 	{CLIENT_VERBOSE, "verbose", FLAG, .help = "print the detailed log"},
-	{CLIENT_NAMES, "label", TEXT, "TEXT", "the label of the job", .field = "label"},
-	{CLIENT_NAMES, "function", TEXT, "NAME",
-	 "the function that the job is based on", .field = "function"},
 	{CLIENT_FILTER, "status", TEXT, "STATUS",
 	 .help = "waiting, running, ok, failed, time_limit, ..."},
 	{CLIENT_FILTER | CLIENT_RESULTS, "key", TEXT, "NAME",
@@ -82,35 +71,9 @@ static const struct row {
 	{CLIENT_GRADING, "checker", LIST, "SOURCE", .help = "a program that judges each output"},
 	{CLIENT_GRADING, "support", LIST, "SOURCE",
 	 .help = "tests or a driver, compiled with the program"},
-	{CLIENT_GRADING, "junit", FLAG,
-	 .help = "run the JUnit tests; each is a case", .field = "junit"},
-	{CLIENT_RETRIES, "retries", WHOLE, "N",
-	 "run a failed job up to N more times", .field = "retries"},
-	{CLIENT_FUNCTION, "private", SWITCH,
-	 .help = "hide its code, cases and traces from other clients", .field = "private"},
 	{CLIENT_ENV_FILE, "env-file", LIST, "FILE",
 	 .help = "set variables from its lines VAR=VALUE; - is stdin"},
 	{CLIENT_DELETE, "delete", FLAG, .help = "remove the named variables, the schedule or the alias"},
-	{CLIENT_QUOTA, "share", WHOLE, "N",
-	 "its weight when slots are short (default: 10)", .field = "share"},
-	{CLIENT_QUOTA, "running", WHOLE, "N",
-	 "jobs that may run at once (default: all slots)", .field = "running"},
-	{CLIENT_QUOTA, "waiting", WHOLE, "N",
-	 "jobs that may wait (default: 100)", .field = "waiting"},
-	{CLIENT_QUOTA, "per-minute", WHOLE, "N",
-	 "new jobs and calls a minute (default: 600)", .field = "per_minute"},
-	{CLIENT_QUOTA, "jobs-mb", WHOLE, "N",
-	 "room for its unfinished jobs; 0: the default", .field = "jobs_mb"},
-	{CLIENT_QUOTA, "functions-mb", WHOLE, "N",
-	 "room for its functions; 0: the default", .field = "functions_mb"},
-	{CLIENT_QUOTA, "instances", WHOLE, "N",
-	 "its instances on each worker (default: 8)", .field = "instances"},
-	{CLIENT_QUOTA, "calls", WHOLE, "N",
-	 "its open calls at each gateway (default: 128)", .field = "calls"},
-	{CLIENT_QUOTA, "hosting", SWITCH,
-	 .help = "allow public, network, server, schedule and minimum", .field = "hosting"},
-	{CLIENT_QUOTA, "submit-only", SWITCH,
-	 .help = "forbid it to deploy functions; for students", .field = "submit_only"},
 	{CLIENT_QUOTA, "new-secret", FLAG, .help = "replace its secret, and keep all else"},
 	{CLIENT_CLASS, "from", BYTES, "FILE",
 	 .help = "a key for each name in a CSV file; prints CSV"},
@@ -125,50 +88,11 @@ static const struct row {
 	{CLIENT_JSON, "json", FLAG, .help = "print JSON, one object per line"},
 	{CLIENT_RETRY, "retry", WHOLE, "S",
 	 .help = "wait S seconds for a lost gateway (60; for run: 0)"},
-	CASES(CLIENT_GRADING, "compare", TEXT, "lines|words|exact", "compare"),
-	CASES(CLIENT_GRADING, "tolerance", REAL, "X", "tolerance"),
-	CASES(CLIENT_GRADING, "ignore-case", FLAG, NULL, "ignore_case"),
-	CASES(CLIENT_GRADING, "stop", FLAG, NULL, "stop"),
-	CASES(CLIENT_GRADING, "binary", FLAG, NULL, NULL),
-	CASES(CLIENT_GRADING, "case-limit", TEXTS, "PATTERN:LIMIT=N", NULL),
-	CASES(CLIENT_FUNCTION, "sample", TEXTS, "PATTERN", NULL),
-	QUEUE(CLIENT_QUEUE, "priority", WHOLE, "0..9", "priority"),
-	QUEUE(CLIENT_QUEUE, "delay", SECONDS, "TIME", "delay_ms"),
-	QUEUE(CLIENT_QUEUE, "keep", SECONDS, "TIME", "keep_ms"),
-	QUEUE(CLIENT_QUEUE, "idempotency-key", TEXT, "KEY", NULL),
-	JAVA("main", TEXT, "CLASS", "main"),
-	JAVA("assertions", FLAG, NULL, "assertions"),
-	JAVA("loopback", FLAG, NULL, "loopback"),
-	{LISTED("Java:", CLIENT_GRADING, "collect", TEXTS, "NAME", "collect")},
-	ACCESS("access", TEXT, "owner|keys|public", "access"),
-	ACCESS("owner", TEXT, "KEY|@admin", "owner"),
-	SERVICE(CLIENT_FUNCTION, "env", LIST, "VAR[=VALUE]", NULL),
-	SERVICE(CLIENT_FUNCTION, "network", TEXTS, "HOST:PORT", "network"),
-	SERVICE(CLIENT_FUNCTION, "server", FLAG, NULL, "server"),
-	SERVICE(CLIENT_FUNCTION, "schedule", TEXT, "TIMES", "schedule"),
-	HANDLER("handler", TEXT, "CLASS", "handler"),
-	HANDLER("event", TEXT, "FORMAT", "event"),
-	HANDLER("concurrency", WHOLE, "N", "concurrency"),
-	HANDLER("max-instances", WHOLE, "N", "max_instances"),
-	HANDLER("min-instances", WHOLE, "N", "min_instances"),
-	HANDLER("idle-ms", WHOLE, "N", "idle_ms"),
-	HANDLER("start-ms", WHOLE, "N", "start_ms"),
-	HANDLER("repeat", FLAG, NULL, "repeat"),
-	LIMIT(CLIENT_LIMITS, "wall-ms", "wall_ms"),
-	LIMIT(CLIENT_LIMITS, "cpu-ms", "cpu_ms"),
-	LIMIT(CLIENT_LIMITS, "memory-mb", "memory_mb"),
-	LIMIT(CLIENT_LIMITS, "stack-mb", "stack_mb"),
-	LIMIT(CLIENT_LIMITS, "output-kb", "output_kb"),
-	LIMIT(CLIENT_LIMITS, "processes", "processes"),
-	LIMIT(CLIENT_LIMITS, "compile-wall-ms", "compile_wall_ms"),
-	LIMIT(CLIENT_WAIT, "queue-wait-ms", "queue_wait_ms"),
-#undef LIMIT
-#undef SERVICE
-#undef QUEUE
-#undef CASES
-#undef JAVA
-#undef HANDLER
-#undef LISTED
+	{CLIENT_GRADING, "binary", FLAG, .section = "Cases"},
+	{CLIENT_GRADING, "case-limit", TEXTS, "PATTERN:LIMIT=N", .section = "Cases"},
+	{CLIENT_FUNCTION, "sample", TEXTS, "PATTERN", .section = "Cases"},
+	{CLIENT_QUEUE, "idempotency-key", TEXT, "KEY", .section = "Queue"},
+	{CLIENT_FUNCTION, "env", LIST, "VAR[=VALUE]", .section = "Services"},
 };
 /* clang-format on */
 
@@ -439,43 +363,62 @@ static char *form_of(const struct row *row)
 	return client_format("--%s %s", row->name, row->value);
 }
 
-/* Prints the list that begins with @first, if that has options of @groups. Returns the
- * row behind it. */
-static const struct row *print_list(const struct row *first, unsigned groups)
+static bool is_listed(const struct row *row, const char *section, unsigned groups)
 {
-	size_t indent = strlen(first->list), column = 0;
-	const struct row *row = first;
+	return (row->group & groups) != 0 && row->section != NULL &&
+	       strcmp(row->section, section) == 0;
+}
 
-	for (; row < rows + JSL_COUNT(rows) && row->list != NULL &&
-	       strcmp(row->list, first->list) == 0;
-	     row++) {
+static bool begins_section(const struct row *row, unsigned groups)
+{
+	if (row->section == NULL || (row->group & groups) == 0)
+		return false;
+	for (const struct row *before = rows; before < row; before++)
+		if (is_listed(before, row->section, groups))
+			return false;
+	return true;
+}
+
+static void print_section(const char *section, unsigned groups)
+{
+	size_t indent = strlen(section) + 1, column = indent;
+
+	printf("%s:", section);
+	for (const struct row *row = rows; row < rows + JSL_COUNT(rows); row++) {
 		jsl_autofree char *form = form_of(row);
 
-		if ((row->group & groups) == 0)
+		if (!is_listed(row, section, groups))
 			continue;
-		if (column == 0)
-			column = (size_t)printf("%s", first->list);
-		else if (column + 2 + strlen(form) > HELP_COLUMNS)
+		if (column + 2 + strlen(form) > HELP_COLUMNS)
 			column = (size_t)printf("\n%*s", (int)indent, "") - 1;
 		column += (size_t)printf("  %s", form);
 	}
-	if (column > 0)
-		putchar('\n');
-	return row;
+	putchar('\n');
 }
 
 void client_options_help(unsigned groups)
 {
-	const struct row *row = rows;
-
-	for (; row->list == NULL; row++) {
+	for (const struct row *row = rows; row < rows + JSL_COUNT(rows); row++) {
 		jsl_autofree char *form = form_of(row);
 
-		if ((row->group & groups) != 0 && row->letter != 0)
+		if ((row->group & groups) == 0 || row->help == NULL)
+			continue;
+		if (row->letter != 0)
 			printf("  -%c, %-21s%s\n", row->letter, form, row->help);
-		else if ((row->group & groups) != 0)
+		else
 			printf("      %-21s%s\n", form, row->help);
 	}
-	while (row < rows + JSL_COUNT(rows))
-		row = print_list(row, groups);
+	for (const struct row *row = rows; row < rows + JSL_COUNT(rows); row++)
+		if (begins_section(row, groups))
+			print_section(row->section, groups);
+}
+
+void client_options_list(unsigned groups)
+{
+	for (const struct row *row = rows; row < rows + JSL_COUNT(rows); row++) {
+		const char *value = row->words != NULL ? row->words : row->value;
+
+		if ((row->group & groups) != 0)
+			printf("--%s %s\n", row->name, value != NULL ? value : "");
+	}
 }

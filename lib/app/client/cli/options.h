@@ -72,4 +72,7 @@ int client_limit_set(json_t *limits, const char *text);
 /** Print the help for the options of @groups. */
 void client_options_help(unsigned groups);
 
+/** Print a line for each option of @groups: its name, and the form of its value. */
+void client_options_list(unsigned groups);
+
 #endif
