@@ -86,3 +86,23 @@ interface About {
 	key: { name: string; hosting: boolean; submit_only: boolean } | null;
 	nodes: { id: NodeId; role: string; address: string; slots: number; unfit: string | null }[];
 }
+
+/**
+ * A row of proto/fields.toml, in the module fields.js that the build generates. Attributes that are
+ * 0 or empty are left out, and only a field with a title has those of a control.
+ */
+interface Field {
+	name: string;
+	type: string;
+	scope: "run" | "job" | "version" | "instance" | "function";
+	redeploy: "keep" | "drop" | "jar" | "kind" | "class";
+	title?: string;
+	help?: string;
+	min?: number;
+	max?: number;
+	default?: number;
+	/** The meaning of 0. */
+	zero?: string;
+	words?: string[];
+	hosting?: boolean | string;
+}

@@ -3,30 +3,15 @@
 //
 // Access, variables and the schedule belong to the function, so the gateway keeps them. All other
 // settings belong to a version, and a new one has them only if its request repeats them.
+import { REQUEST_FIELDS } from "../fields.js";
 
-const OF_INSTANCES = [
-	"concurrency",
-	"max_instances",
-	"min_instances",
-	"idle_ms",
-	"start_ms",
-	"repeat",
-];
-const OF_RUNS = [
-	"limits",
-	"network",
-	"jars",
-	"retries",
-	"priority",
-	"delay_ms",
-	"keep_ms",
-	"collect",
-	"assertions",
-	"loopback",
-];
-// The editor has its own controls for these, and the dialog for a jar has none.
-const OF_INPUT = ["args", "stdin", "stdin_base64", "stdin_file", "files", "jdk", "label"];
-const OF_TESTS = ["cases", "compare", "tolerance", "ignore_case", "checker", "stop"];
+/** @param {(field: Field) => boolean} wanted */
+const namesOf = wanted => REQUEST_FIELDS.filter(wanted).map(field => field.name);
+
+const OF_INSTANCES = namesOf(field => field.scope === "instance");
+
+/** Whether this kind of function can have the field. */
+const suits = (kind, name) => kind !== "program" || !OF_INSTANCES.includes(name);
 
 const isEmpty = value => typeof value === "object" && Object.keys(value ?? {}).length === 0;
 
@@ -44,12 +29,16 @@ const givenFields = request => only(request, (_, value) => value !== undefined &
  * @param {string} kind the user's choice, or ""
  */
 export function inheritedFields(previous, code, kind) {
-	const names = [...OF_RUNS, ...(code.isJar ? [...OF_INPUT, ...OF_TESTS] : [])];
-	if (kind !== "program") names.push(...OF_INSTANCES);
-	if (kind === "") names.push("server", "event");
-	// A class of the sources may have got another name, and the gateway finds it anyway.
-	if (kind === "" && (code.isJar || previous.handler?.includes("::")))
-		names.push("main", "handler");
+	const isKept = {
+		keep: true,
+		drop: false,
+		// The editor has its own controls for these, and the dialog for a jar has none.
+		jar: code.isJar,
+		kind: kind === "",
+		// A class of the sources may have got another name, and the gateway finds it anyway.
+		class: kind === "" && (code.isJar || previous.handler?.includes("::")),
+	};
+	const names = namesOf(field => isKept[field.redeploy] && suits(kind, field.name));
 	const own = givenFields(code.request);
 	// Jobs with cases have no retries.
 	const isReplaced = name => name in own || (name === "retries" && "cases" in own);
@@ -62,5 +51,5 @@ export function inheritedFields(previous, code, kind) {
  */
 export function compose(inherited, own, kind) {
 	const request = { ...inherited, ...givenFields(own) };
-	return only(request, name => kind !== "program" || !OF_INSTANCES.includes(name));
+	return only(request, name => suits(kind, name));
 }

@@ -2,36 +2,58 @@
 // The limits of a function, and the settings of its instances. A change makes a new version.
 import { field } from "../dialog.js";
 import { $, el, fill, notice, small } from "../dom.js";
+import { REQUEST_FIELDS } from "../fields.js";
 import { onAbout } from "../session.js";
 import { EVENTS, facts, select, textInput } from "./controls.js";
 import { change, current } from "./current.js";
 import { putFunction } from "./routes.js";
 
 const SECOND = { unit: "s", scale: 1000 };
-const REPEAT = { false: "Only GET and HEAD", true: "Every method" };
 
-/** @param {OpenFunction} fn */
-const isWarm = fn => fn.kind !== "program";
+/** @type {Record<string, Partial<Resource>>} What the table of fields does not say. */
+const DETAILS = {
+	retries: { applies: fn => !fn.request?.cases },
+	repeat: { choices: { false: "Only GET and HEAD", true: "Every method" } },
+	event: { choices: EVENTS, applies: fn => fn.kind === "handler" },
+	network: { example: "db.example:5432" },
+};
+
+/** @param {Field} field */
+function choicesOf({ type, words }) {
+	if (type === "boolean") return { false: "No", true: "Yes" };
+	return words && Object.fromEntries(words.map(word => [word, word]));
+}
+
+/**
+ * @param {Field} field
+ * @returns {Resource}
+ */
+function resourceOf(field) {
+	const { name, title = name, type, scope, hosting } = field;
+	return {
+		name,
+		type,
+		label: title,
+		usual: field.default,
+		choices: choicesOf(field),
+		applies: fn => (scope !== "instance" || fn.kind !== "program") && (!hosting || fn.hosting),
+		...(name.endsWith("_ms") ? SECOND : {}),
+		...DETAILS[name],
+	};
+}
+
+const TITLED = REQUEST_FIELDS.filter(field => field.title);
+
+/** @param {Field} field */
+const isScaling = field => field.scope === "instance" && field.type === "integer";
 
 /** @type {Resource[]} */
 const RESOURCES = [
 	{ name: "memory_mb", label: "Heap", unit: "MB", isLimit: true },
 	{ name: "wall_ms", label: "Time for a call", ...SECOND, isLimit: true },
 	{ name: "cpu_ms", label: "CPU time for a call", ...SECOND, isLimit: true },
-	{ name: "concurrency", label: "Calls per instance", applies: isWarm },
-	{ name: "min_instances", label: "Fewest instances", applies: fn => isWarm(fn) && fn.hosting },
-	{ name: "max_instances", label: "Most instances", applies: isWarm },
-	{ name: "idle_ms", label: "Life without calls", ...SECOND, applies: isWarm },
-	{ name: "start_ms", label: "Time to start", ...SECOND, applies: isWarm },
-	{ name: "retries", label: "Retries of a job", applies: fn => !fn.request?.cases },
-	{ name: "repeat", label: "Repeat lost calls", choices: REPEAT, applies: isWarm },
-	{
-		name: "event",
-		label: "Event for Lambda",
-		choices: EVENTS,
-		applies: fn => fn.kind === "handler",
-	},
-	{ name: "network", label: "Network", isList: true, applies: fn => fn.hosting },
+	...TITLED.filter(isScaling).map(resourceOf),
+	...TITLED.filter(field => !isScaling(field)).map(resourceOf),
 ];
 
 /** @type {Record<string, number>} The highest limits are also the defaults. */
@@ -46,25 +68,25 @@ const resourcesOf = fn => RESOURCES.filter(({ applies }) => applies?.(fn) ?? tru
  * @param {Resource} resource
  * @param {OpenFunction} fn
  */
-function textOf({ name, isLimit, isList, choices, scale = 1 }, fn) {
+function textOf({ name, type, isLimit, choices, usual = 0, scale = 1 }, fn) {
 	const value = isLimit
 		? (fn.request?.limits?.[name] ?? defaults[name])
 		: (fn[name] ?? fn.request?.[name]);
-	if (isList) return (value ?? []).join(" ");
-	return choices ? `${value ?? Object.keys(choices)[0]}` : `${(value ?? 0) / scale}`;
+	if (type === "list") return (value ?? []).join(" ");
+	return choices ? `${value ?? Object.keys(choices)[0]}` : `${(value ?? usual) / scale}`;
 }
 
 /** @param {Resource} resource */
-function parse({ isList, choices, scale = 1 }, text) {
-	if (isList) return text.split(/[\s,]+/).filter(Boolean);
-	if (choices) return choices === REPEAT ? text === "true" : text;
+function parse({ type, choices, scale = 1 }, text) {
+	if (type === "list") return text.split(/[\s,]+/).filter(Boolean);
+	if (choices) return type === "boolean" ? text === "true" : text;
 	return Math.round(Number(text) * scale);
 }
 
 /** @param {Resource} resource */
-function controlOf({ isList, choices, scale = 1 }, value) {
+function controlOf({ type, example = "", choices, scale = 1 }, value) {
 	if (choices) return select(Object.entries(choices), value);
-	if (isList) return textInput({ value, placeholder: "db.example:5432" });
+	if (type === "list") return textInput({ value, placeholder: example });
 	return el("input", { type: "number", min: "0", step: `${1 / scale}`, required: true, value });
 }
 

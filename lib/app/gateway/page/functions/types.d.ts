@@ -33,12 +33,6 @@ interface FunctionVersion {
 	next_run?: string | null;
 	handler?: string | null;
 	event?: string | null;
-	concurrency?: number;
-	max_instances?: number;
-	min_instances?: number;
-	idle_ms?: number;
-	start_ms?: number;
-	repeat?: boolean;
 }
 
 interface KeptVersion extends FunctionVersion {
@@ -128,7 +122,10 @@ interface Resource {
 	/** The field's value for 1 unit. */
 	scale?: number;
 	isLimit?: boolean;
-	isList?: boolean;
+	type?: Field["type"];
+	/** The default of a number. */
+	usual?: number;
+	example?: string;
 	/** The labels by their values. The first is the default. */
 	choices?: Record<string, string>;
 	applies?: (fn: OpenFunction) => boolean;

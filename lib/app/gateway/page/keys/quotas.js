@@ -2,47 +2,30 @@
 // The controls for what a key may use.
 import { field } from "../dialog.js";
 import { el, small } from "../dom.js";
+import { KEY_FIELDS } from "../fields.js";
 import { limitControls } from "../tasks/limits.js";
 
-/** @type {Record<Quota, {title: string, max: number, usual: number, zero?: string}>} */
-const QUOTAS = {
-	per_minute: { title: "Jobs per minute", max: 100_000, usual: 600 },
-	waiting: { title: "Waiting jobs", max: 1_000_000, usual: 100 },
-	running: { title: "Running jobs", max: 1_000_000, usual: 0, zero: "all slots" },
-	share: { title: "Share of the slots", max: 1000, usual: 10 },
-	jobs_mb: { title: "Open jobs (MB)", max: 1000, usual: 0, zero: "1/8 of the store" },
-	functions_mb: { title: "Functions (MB)", max: 1000, usual: 0, zero: "1/16 of the store" },
-	instances: { title: "Instances/worker", max: 1_000_000, usual: 0, zero: "automatic" },
-	calls: { title: "Open calls", max: 1_000_000, usual: 128 },
-};
+const QUOTAS = KEY_FIELDS.filter(({ type }) => type === "integer");
+const SWITCHES = KEY_FIELDS.filter(({ type }) => type === "boolean");
 
-const SWITCHES = {
-	submit_only: {
-		title: "Submit only",
-		hint: "It runs programs and solves tasks, but cannot create functions or tasks.",
-	},
-	hosting: {
-		title: "Hosting",
-		hint: "Its functions may be public, keep instances, and have a schedule.",
-	},
-};
-
-function switchControl(name, stored = false, checked = false) {
-	const { title, hint } = SWITCHES[name];
+/** @param {Field} field */
+function switchControl({ name, title = name, help }, stored = false, checked = false) {
 	const input = el("input", { type: "checkbox", checked });
 	return {
-		node: el("div", "field", el("label", "check", input, title), small(hint)),
+		node: el("div", "field", el("label", "check", input, title), small(help)),
 		change: () => (input.checked === stored ? {} : { [name]: input.checked }),
 	};
 }
 
-/** An empty control stands for the default. */
-function quotaControl(name, stored) {
-	const { title, max, usual, zero } = QUOTAS[name];
+/**
+ * An empty control stands for the default.
+ * @param {Field} quota
+ */
+function quotaControl({ name, title = name, min = 0, max, default: usual = 0, zero }, stored) {
 	const before = stored ?? usual;
 	const input = el("input", {
 		type: "number",
-		min: zero ? "0" : "1",
+		min: `${min}`,
 		max: `${max}`,
 		placeholder: zero ?? `${usual}`,
 		value: before === usual ? "" : `${before}`,
@@ -69,9 +52,9 @@ function section(title, isOpen, nodes) {
  * @param {Partial<Key>} [suggested] the switches that are set at first
  */
 export function quotaControls(key, suggested = key) {
-	const quotas = Object.keys(QUOTAS).map(name => quotaControl(name, key?.[name]));
-	const switches = Object.keys(SWITCHES).map(name =>
-		switchControl(name, key?.[name], suggested?.[name]),
+	const quotas = QUOTAS.map(quota => quotaControl(quota, key?.[quota.name]));
+	const switches = SWITCHES.map(field =>
+		switchControl(field, key?.[field.name], suggested?.[field.name]),
 	);
 	const limits = limitControls(key?.limits ?? {});
 	const quotaNodes = quotas.map(quota => quota.node);

@@ -3,17 +3,8 @@ interface Controls {
 	"keys-search": HTMLInputElement;
 }
 
-type Quota =
-	| "share"
-	| "running"
-	| "waiting"
-	| "per_minute"
-	| "jobs_mb"
-	| "functions_mb"
-	| "instances"
-	| "calls";
-
-interface Key extends Record<Quota, number> {
+/** It has all of KEY_FIELDS; these are the ones that the console uses by name. */
+interface Key extends Record<"running" | "waiting" | "per_minute", number> {
 	name: string;
 	hosting: boolean;
 	submit_only: boolean;

@@ -3,12 +3,12 @@
 import { $, choice, el, row } from "../dom.js";
 import { labelOf, readFiles, sources, writeFiles } from "../editor/files.js";
 import { isHandler, isTestSuite, mainType } from "../editor/java.js";
+import { REQUEST_FIELDS } from "../fields.js";
 
 const ARGUMENT = /"(\\.|[^"\\])*"|\S+/g; // a string of JSON, or a word
 
 // Jobs refuse these fields.
-const FUNCTION_FIELDS = `access concurrency env event handler idle_ms max_instances min_instances
-	network private repeat schedule server start_ms`.split(/\s+/);
+const FUNCTION_FIELDS = REQUEST_FIELDS.filter(({ scope }) => scope !== "run" && scope !== "job");
 
 /** @type {TestCase[]} */
 let cases = [];
@@ -172,7 +172,7 @@ function requestWith(tests) {
 
 export function jobRequest() {
 	const request = { label: labelOf(sources()), ...requestWith(mode() === "tests" ? cases : []) };
-	for (const name of FUNCTION_FIELDS) delete request[name];
+	for (const { name } of FUNCTION_FIELDS) delete request[name];
 	return request;
 }
 

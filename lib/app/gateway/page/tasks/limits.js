@@ -2,15 +2,11 @@
 // The controls for the limits of a run.
 import { field } from "../dialog.js";
 import { el } from "../dom.js";
+import { LIMIT_FIELDS } from "../fields.js";
 
-const TITLES = {
-	cpu_ms: "CPU time (ms)",
-	wall_ms: "Wall time (ms)",
-	memory_mb: "Memory (MB)",
-	stack_mb: "Stack (MB)",
-	output_kb: "Output (KB)",
-	processes: "Threads",
-};
+const TITLES = Object.fromEntries(
+	LIMIT_FIELDS.filter(({ title }) => title).map(({ name, title }) => [name, title]),
+);
 
 /**
  * read() leaves empty controls out, and keeps the limits that have no control.
