@@ -194,7 +194,16 @@ static uint32_t agreeing(const struct jsl_election *e)
 	return mask;
 }
 
-/* True if no voter that may be alive disagrees. */
+/* R7: a higher voter that has not heard a quorum yet will vote for itself once it has. */
+static bool may_still_stand(const struct jsl_election *e, size_t i)
+{
+	const struct jsl_election__voter *v = &e->voters[i];
+
+	return v->id > e->id && in_round(e, i) &&
+	       !jsl_election__is_quorum(e, v->heard | jsl_election__bit(i));
+}
+
+/* True if no voter that may be alive disagrees, or is about to disagree. */
 static bool is_unanimous(const struct jsl_election *e)
 {
 	uint32_t mask = agreeing(e);
@@ -202,6 +211,8 @@ static bool is_unanimous(const struct jsl_election *e)
 	for (size_t i = 0; i < e->n_voters; i++) {
 		const struct jsl_election__voter *v = &e->voters[i];
 
+		if (may_still_stand(e, i))
+			return false;
 		if ((mask & jsl_election__bit(i)) == 0 &&
 		    ((!v->down && !v->gone) || in_round(e, i)))
 			return false;

@@ -104,6 +104,12 @@ cluster_change_voters() {
 	sed -i "/^gateway $GATEWAY_ID /s/ }\$/ change-voters = true }/" "$conf"
 }
 
+# cluster_elect_highest: for tests that expect the highest id to win. With the default timeouts, the
+# voters rightly pass over a candidate that a busy disk delays for a fifth of a second.
+cluster_elect_highest() {
+	echo 'election { finalize-ms = 2000 prepare-ms = 5000 }' >>"$conf"
+}
+
 # peer_http I: prints the URL of peer I.
 peer_http() { echo "http://$here:$((port_base + $1 * 10 + 3))"; }
 

@@ -12,6 +12,7 @@ TEXT='Content-Type: text/plain; charset=utf-8|X-Content-Type-Options: nosniff'
 # Three peers with one slot each and a small queue. Three gateways: the first has the defaults, the
 # second has short timeouts and low limits, the third asks for a token.
 cluster_init 3 'runner { slots = 1 wall-ms = 20000 }'
+cluster_elect_highest
 cluster_change_voters
 echo 's3cret-s3cret' >"$dir/token"
 {

@@ -5,6 +5,7 @@
 . "$(dirname "$0")/cluster.sh"
 
 cluster_init 4
+cluster_elect_highest
 cluster_change_voters
 for i in 1 2 3 4; do peer_start $i; done
 gateway_start
@@ -42,7 +43,6 @@ for i in 1 2 3; do
 	same "body $i" "job $i" "$(cat "$dir/answer$i")"
 	same "attempts $i" 1 "$(header "$dir/answer$i" JSL-Attempts)"
 done
-# The majority needs all three voters, so the highest id cannot be late.
 wait_for "the next highest id to lead" leader_is 3
 wait_for "the dead leader to be taken off the list" lists_not 4
 wait_for "peer 1 to report the failure" grep -q \

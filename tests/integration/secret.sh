@@ -5,6 +5,7 @@
 . "$(dirname "$0")/cluster.sh"
 
 cluster_init 4 # workers that join use the ports of peer 4
+cluster_elect_highest
 sed -i '/^peer 4 /d' "$conf"
 one=$dir/one two=$dir/two secret=$dir/secret
 printf '%064d\n' 1 >"$one"

@@ -22,6 +22,7 @@ fourth_start() {
 }
 
 cluster_init 3
+cluster_elect_highest
 cluster_change_voters
 for i in 1 2 3; do peer_start $i; done
 gateway_start

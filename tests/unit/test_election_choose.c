@@ -125,6 +125,28 @@ START_TEST(waits_to_finalize_unless_everybody_agrees)
 }
 END_TEST
 
+/* Voter 3 votes for 2 only because the notification of voter 1 has not reached it yet. */
+START_TEST(waits_for_a_higher_voter_that_has_not_heard_a_quorum)
+{
+	for (int catches_up = 0; catches_up < 2; catches_up++) {
+		struct fixture f;
+
+		fixture_init(&f, 2, 4, 4, 4);
+		step(&f, (struct jsl_election_event){.type = JSL_ELECTION_EV_VOTER_DOWN,
+						     .id = 4});
+		receive(&f, look(1, 9, 2, 0x7));
+		receive(&f, look(3, 9, 2, ME(&f)));
+		if (catches_up) {
+			receive(&f, look(3, 9, 3, 0x7));
+			ck_assert_uint_eq(sent(&f, JSL_ELECTION_LOOK, 1)->vote.id, 3);
+		} else {
+			ck_assert_uint_eq(prepared_after(&f), f.opts.finalize_us);
+		}
+		fixture_deinit(&f);
+	}
+}
+END_TEST
+
 START_TEST(expired_leader_is_not_waited_for)
 {
 	struct fixture f;
@@ -287,8 +309,9 @@ SUITE_MAIN("election: choose", votes_for_the_highest_that_hears_it,
 	   answers_once_a_voter_that_has_not_heard_it,
 	   adopts_the_higher_round_and_helps_up_the_lower,
 	   overtaken_notifications_are_stale, repeats_notifications_with_back_off,
-	   waits_to_finalize_unless_everybody_agrees, expired_leader_is_not_waited_for,
-	   settles_after_the_start_until_all_were_heard,
+	   waits_to_finalize_unless_everybody_agrees,
+	   waits_for_a_higher_voter_that_has_not_heard_a_quorum,
+	   expired_leader_is_not_waited_for, settles_after_the_start_until_all_were_heard,
 	   gives_up_a_candidate_that_does_not_prepare,
 	   joins_the_round_of_one_that_lost_the_leader_first,
 	   answers_look_with_the_live_leader,
