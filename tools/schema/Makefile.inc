@@ -15,7 +15,7 @@ $(schema_outputs): $(schema_inputs)
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && $(schema_generate) $(@F) >$@.tmp && mv $@.tmp $@
 
 # These documents are committed with their generated parts, so that they can be read without a
-# build. tests/unit/schema.py fails if one is outdated.
+# build. tools/tree/schema.sh fails if one is outdated.
 reference:
 	for page in doc/reference/fields.md man/jsl-client.1; do \
 		$(schema_generate) "`basename $$page`" >reference.tmp && \

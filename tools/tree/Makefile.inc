@@ -10,6 +10,7 @@ tree_tests += \
 	%D%/listed.sh \
 	%D%/man.sh \
 	%D%/rules.sh \
+	%D%/schema.sh \
 	%D%/sizes.sh \
 	%D%/timers.sh
 # Those that need a tool which nothing else needs belong to make lint.
