@@ -640,6 +640,12 @@ class Handlers(InFolder):
         run = client("deploy f A.java", problem(422, "does_not_start", "no", job=trial), code=1)
         self.assertRegex(run.err, "(?s)at A.<init>.*nothing was stored")
 
+    def test_a_server_that_exits_says_why_it_failed(self) -> None:
+        why = "Exited with code 0. The server did not listen on $PORT (8080)"
+        trial = {"status": "nonzero_exit", "message": why}
+        run = client("deploy f A.java", problem(422, "does_not_start", "no", job=trial), code=1)
+        self.assertIn(why, run.err)
+
     def test_call_tells_the_handlers_errors_from_those_of_jsl(self) -> None:
         own = "JSL-Request-Id: 1"
         self.assertEqual(client("call f", answer(b"made", 201, own)).out, b"made")

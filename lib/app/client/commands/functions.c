@@ -129,6 +129,11 @@ static int print_refusal(const struct client *c, const struct client_reply *repl
 	if (reply->status != 422 || trial == NULL)
 		return client_problem(c, reply, name);
 	(void)client_result_print(c, trial, project, 0, 0);
+	/* A run reports this status only by its exit code, which deploy does not pass on.
+	 */
+	if (client_result_status(trial) == JSL_STATUS_NONZERO_EXIT)
+		client_complain("%s: %s", name,
+				client_string(trial, "message", "exited"));
 	client_complain("%s: the function does not start, so nothing was stored", name);
 	return EXIT_FAILURE;
 }
