@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "../lib/suite.h"
+#include "app/gateway/functions/function_logs.h"
 #include "app/gateway/parse/fields.h"
 #include "app/gateway/routes.h"
 #include "app/gateway/web/page.h"

@@ -43,7 +43,7 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/files/upload.c %D%/files/upload.h \
 	%D%/functions/aliases.c \
 	%D%/functions/function_counts.c \
-	%D%/functions/function_logs.c \
+	%D%/functions/function_logs.c %D%/functions/function_logs.h \
 	%D%/functions/functions.c \
 	%D%/functions/log_merge.c %D%/functions/log_merge.h \
 	%D%/functions/named_function.c \

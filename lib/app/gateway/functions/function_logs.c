@@ -7,6 +7,7 @@
 #include "config.h"
 
 #include "app/gateway/core/exchange.h"
+#include "app/gateway/functions/function_logs.h"
 #include "app/gateway/functions/log_merge.h"
 #include "app/gateway/functions/worker_query.h"
 #include "app/gateway/render/store.h"
@@ -78,6 +79,20 @@ static void show(void *arg)
 }
 
 /* ---- the query ---- */
+
+static bool is_cursor(const char *text)
+{
+	struct jsl_log_cursor cursor;
+
+	return jsl_log_cursor_parse(text, &cursor);
+}
+
+const struct jsl_field jsl_fields_logs[] = {
+	{"since", .kind = JSL_FIELD_TEXT, .is_ok = is_cursor,
+	 .rule = "the field next of an earlier answer"},
+	{"limit", .kind = JSL_FIELD_NUMBER, .min = 1, .max = JSL_LOG_LINES_MAX},
+	{0},
+};
 
 /* A worker without a cursor would send its last lines, so each one gets a cursor. */
 static bool add_cursors(struct jsl_gateway *g, struct jsl_reader *r, const char *since,

@@ -5,7 +5,6 @@
 
 #include <string.h>
 
-#include "app/gateway/functions/log_merge.h"
 #include "app/gateway/parse/fields.h"
 
 #define LABEL .is_ok = jsl_fields_is_label, .rule = JSL_FIELDS_LABEL_RULE
@@ -70,19 +69,5 @@ const struct jsl_field jsl_fields_results[] = {
 const struct jsl_field jsl_fields_alias[] = {
 	{"version", .kind = JSL_FIELD_NUMBER, .required = true, .min = 1,
 	 .max = INT64_MAX},
-	{0},
-};
-
-static bool is_cursor(const char *text)
-{
-	struct jsl_log_cursor cursor;
-
-	return jsl_log_cursor_parse(text, &cursor);
-}
-
-const struct jsl_field jsl_fields_logs[] = {
-	{"since", .kind = JSL_FIELD_TEXT, .is_ok = is_cursor,
-	 .rule = "the field next of an earlier answer"},
-	{"limit", .kind = JSL_FIELD_NUMBER, .min = 1, .max = JSL_LOG_LINES_MAX},
 	{0},
 };
