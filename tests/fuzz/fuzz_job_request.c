@@ -10,11 +10,11 @@
 
 #include <string.h>
 
+#include "app/gateway/jobs/job_events.h"
 #include "app/gateway/piston/semver.h"
 #include "app/gateway/render/fields.h"
 #include "base/cleanup.h"
 #include "fuzz.h"
-#include "app/gateway/core/exchange.h"
 #include "app/gateway/parse/variables.h"
 #include "app/gateway/piston/body.h"
 #include "app/http/http_int.h"
@@ -137,7 +137,8 @@ static void check_line(char *line)
 	const char *name;
 	bool ok;
 
-	MUST(!jsl_events_resume(&events, line) || events.cases <= JSL_STORE_CASES_MAX);
+	MUST(!jsl_job_events_resume(&events, line) ||
+	     events.cases <= JSL_STORE_CASES_MAX);
 	finish(&r, jsl_reader_query(&r, jsl_fields_query, &q.base, line));
 	MUST(!jsl_semver_satisfies("17", line) || jsl_semver_satisfies("17.0.0", line));
 	MUST(q.limit > 0 && q.limit <= JSL_STORE_LIST_MAX);

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "../lib/suite.h"
+#include "app/gateway/cluster/fanout.h"
 #include "app/gateway/invoke/invoker.h"
 #include "app/store/model/features.h"
 
@@ -67,12 +68,13 @@ static void cancel_request(void *arg, uint64_t id)
 	t.sent[id - 1].data = NULL;
 }
 
+static const struct jsl_gateway_cluster cluster = {
+	.infos = infos, .request = request, .cancel_request = cancel_request};
+
 static void begin(size_t n_workers)
 {
 	struct jsl_invoker_opts opts = {
-		.cluster = {.infos = infos,
-			    .request = request,
-			    .cancel_request = cancel_request},
+		.cluster = cluster,
 		.ceiling = STORE__LIMITS__INIT,
 	};
 
@@ -336,10 +338,17 @@ static void ask_all(struct jsl_fanout **cancel)
 {
 	const uint8_t kind = JSL_MESSAGE_LOGS;
 	struct jsl_fanout_opts opts = {
-		jsl_blob_new(&kind, 1), 1000, on_each, on_done, cancel, 0};
+		.base = t.base,
+		.cluster = &cluster,
+		.request = jsl_blob_new(&kind, 1),
+		.timeout_ms = 1000,
+		.each = on_each,
+		.done = on_done,
+		.arg = cancel,
+	};
 	struct jsl_fanout *fanout;
 
-	ck_assert_int_eq(jsl_fanout_start(t.invoker, &opts, &fanout), 0);
+	ck_assert_int_eq(jsl_fanout_start(&opts, &fanout), 0);
 	jsl_blob_unref(opts.request);
 	if (cancel != NULL)
 		*cancel = fanout;

@@ -6,6 +6,7 @@
 #include <jansson.h>
 #include <string.h>
 
+#include "app/gateway/admin/cluster_info.h"
 #include "app/gateway/jobs/text.h"
 #include "app/gateway/render/json.h"
 #include "base/run_numbers.h"

@@ -11,18 +11,18 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/gateway.c %D%/gateway.h \
 	%D%/node.c %D%/node.h \
 	%D%/routes.c %D%/routes.h \
-	%D%/admin/about.c \
-	%D%/admin/backup.c \
-	%D%/admin/cluster_info.c \
-	%D%/admin/health.c \
-	%D%/admin/history.c \
-	%D%/admin/keys.c \
-	%D%/admin/metrics.c \
+	%D%/admin/about.c %D%/admin/about.h \
+	%D%/admin/backup.c %D%/admin/backup.h \
+	%D%/admin/cluster_info.c %D%/admin/cluster_info.h \
+	%D%/admin/health.c %D%/admin/health.h \
+	%D%/admin/history.c %D%/admin/history.h \
+	%D%/admin/keys.c %D%/admin/keys.h \
+	%D%/admin/metrics.c %D%/admin/metrics.h \
 	%D%/admin/sampler.c %D%/admin/sampler.h \
-	%D%/admin/voters.c \
+	%D%/admin/voters.c %D%/admin/voters.h \
 	%D%/aws/failure.c %D%/aws/failure.h \
-	%D%/aws/functions.c \
-	%D%/aws/invoke.c \
+	%D%/aws/functions.c %D%/aws/functions.h \
+	%D%/aws/invoke.c %D%/aws/invoke.h \
 	%D%/aws/invoke_response.c %D%/aws/invoke_response.h \
 	%D%/aws/log_tail.c %D%/aws/log_tail.h \
 	%D%/aws/names.c %D%/aws/names.h \
@@ -31,35 +31,38 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/cache/hash.c %D%/cache/hash.h \
 	%D%/cache/idempotency.c %D%/cache/idempotency.h \
 	%D%/cache/response.c %D%/cache/response.h \
-	%D%/cluster/fanout.c \
+	%D%/cluster/cluster.c %D%/cluster/cluster.h \
+	%D%/cluster/fanout.c %D%/cluster/fanout.h \
 	%D%/cluster/worker_jdks.c %D%/cluster/worker_jdks.h \
 	%D%/core/audit.c %D%/core/audit.h \
+	%D%/core/auth.c %D%/core/auth.h \
 	%D%/core/exchange.c %D%/core/exchange.h \
 	%D%/core/gateway_int.h \
-	%D%/core/store_link.c \
+	%D%/core/route.h \
+	%D%/core/store_link.c %D%/core/store_link.h \
 	%D%/files/attachments.c %D%/files/attachments.h \
 	%D%/files/download.c %D%/files/download.h \
-	%D%/files/files.c \
+	%D%/files/files.c %D%/files/files.h \
 	%D%/files/upload.c %D%/files/upload.h \
-	%D%/functions/aliases.c \
-	%D%/functions/function_counts.c \
+	%D%/functions/aliases.c %D%/functions/aliases.h \
+	%D%/functions/function_counts.c %D%/functions/function_counts.h \
 	%D%/functions/function_logs.c %D%/functions/function_logs.h \
-	%D%/functions/functions.c \
+	%D%/functions/functions.c %D%/functions/functions.h \
 	%D%/functions/log_merge.c %D%/functions/log_merge.h \
-	%D%/functions/named_function.c \
-	%D%/functions/results.c \
+	%D%/functions/named_function.c %D%/functions/named_function.h \
+	%D%/functions/results.c %D%/functions/results.h \
 	%D%/functions/worker_query.c %D%/functions/worker_query.h \
 	%D%/history/history.c %D%/history/history.h \
 	%D%/invoke/access.c %D%/invoke/access.h \
 	%D%/invoke/call.c %D%/invoke/call.h \
 	%D%/invoke/headers.c %D%/invoke/headers.h \
-	%D%/invoke/http_call.c \
+	%D%/invoke/http_call.c %D%/invoke/http_call.h \
 	%D%/invoke/invoker.c %D%/invoke/invoker.h \
-	%D%/invoke/invoker_int.h \
-	%D%/jobs/compileandrun.c \
+	%D%/jobs/compileandrun.c %D%/jobs/compileandrun.h \
 	%D%/jobs/events.c %D%/jobs/events.h \
-	%D%/jobs/job_events.c \
-	%D%/jobs/jobs.c \
+	%D%/jobs/job_events.c %D%/jobs/job_events.h \
+	%D%/jobs/job_request.c %D%/jobs/job_request.h \
+	%D%/jobs/jobs.c %D%/jobs/jobs.h \
 	%D%/jobs/run.c %D%/jobs/run.h \
 	%D%/jobs/run_events.c %D%/jobs/run_events.h \
 	%D%/jobs/text.c %D%/jobs/text.h \
@@ -73,14 +76,15 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/parse/rules.c %D%/parse/rules.h \
 	%D%/parse/variables.c %D%/parse/variables.h \
 	%D%/piston/body.c %D%/piston/body.h \
-	%D%/piston/piston.c \
-	%D%/piston/render.c \
+	%D%/piston/piston.c %D%/piston/piston.h \
+	%D%/piston/render.c %D%/piston/render.h \
 	%D%/piston/semver.c %D%/piston/semver.h \
 	%D%/render/fields.c %D%/render/fields.h \
 	%D%/render/json.c %D%/render/json.h \
 	%D%/render/outcome.c %D%/render/outcome.h \
 	%D%/render/store.c %D%/render/store.h \
 	%D%/stats/counts.c %D%/stats/counts.h \
+	%D%/stats/job_stats.c %D%/stats/job_stats.h \
 	%D%/web/asset.c %D%/web/asset.h \
 	%D%/web/codemirror.c %D%/web/codemirror.h \
 	%D%/web/page.c %D%/web/page.h

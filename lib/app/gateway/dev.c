@@ -16,6 +16,7 @@
 
 #include "app/gateway/dev.h"
 #include "app/gateway/dev_dir.h"
+#include "app/gateway/gateway.h"
 #include "app/gateway/node.h"
 #include "app/peer/store.h"
 #include "base/cleanup.h"

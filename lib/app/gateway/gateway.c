@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The gateway: options, start and end, and the events that empty its cache.
+ * Creates and frees the parts of a gateway, and passes the events of the cluster and the
+ * store to the parts that they affect.
  */
 
 #include "config.h"
@@ -11,12 +12,15 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "app/daemon/metrics.h"
+#include "app/gateway/admin/metrics.h"
 #include "app/gateway/admin/sampler.h"
-#include "app/gateway/cluster/worker_jdks.h"
+#include "app/gateway/core/auth.h"
 #include "app/gateway/core/exchange.h"
-#include "app/gateway/core/gateway_int.h"
+#include "app/gateway/core/store_link.h"
+#include "app/gateway/gateway.h"
+#include "app/gateway/history/history.h"
 #include "app/gateway/render/json.h"
+#include "app/gateway/routes.h"
 #include "app/gateway/web/page.h"
 #include "app/store/model/limits.h"
 #include "base/cleanup.h"
@@ -68,16 +72,16 @@ static int start_http(struct jsl_gateway *g, const struct jsl_gateway_opts *opts
 		.logfile = opts->logfile,
 		.arg = g,
 		.ready = ready,
-		.metrics = jsl_gateway__metrics,
+		.metrics = jsl_gateway_metrics_write,
 	};
 	http.base = opts->base;
 	http.log = opts->log;
 	http.addr = opts->http;
 	http.routes = routes;
 	http.n_routes = jsl_routes_bind(g, routes);
-	http.judge_key = jsl_gateway__judge_key;
-	http.has_key = jsl_gateway__has_key;
-	http.on_bound = jsl_gateway__on_bound;
+	http.judge_key = jsl_auth_check_secret;
+	http.has_key = jsl_auth_has_key;
+	http.on_bound = jsl_auth_log_limit;
 	http.key_arg = g;
 	http.ledger = &g->ledger;
 	http.token_file = opts->token_file;
@@ -193,6 +197,37 @@ static bool copy_list(struct jsl_conf_list *to, const struct jsl_conf_list *from
 	return true;
 }
 
+static void on_ended(void *arg, const Store__JobView *view)
+{
+	struct jsl_gateway *g = arg;
+	struct jsl_outcome o;
+
+	jsl_outcome_of_store(&o, view, view->whole);
+	jsl_job_stats_record(&g->ended, &g->log, &o, jsl_outcome_code(o.status));
+	jsl_outcome_deinit(&o);
+}
+
+/* Free all that the secrets hold which are no longer valid. */
+static void on_revoked(void *arg)
+{
+	struct jsl_gateway *g = arg;
+
+	jsl_list_foreach_safe (it, &g->ledger.accounts) {
+		struct jsl_account *a = jsl_container_of(it, struct jsl_account, list);
+		struct jsl_charge keep = {0};
+
+		if (!a->is_key ||
+		    jsl_store_client_api_key(g->store_client, a->key) != NULL)
+			continue;
+		jsl_charge_set(&keep, a, JSL_RESOURCE_REQUESTS, 0);
+		jsl_http_dismiss(g->http, a);
+		jsl_exchange_revoke(g, a);
+		jsl_cache_forget(&g->cache, a);
+		jsl_idempotency_forget(&g->idempotency, a);
+		jsl_charge_release(&keep);
+	}
+}
+
 int jsl_gateway_new(struct jsl_gateway **ret_g, const struct jsl_gateway_opts *opts,
 		    char *errmsg, size_t errmsg_size)
 {
@@ -216,8 +251,9 @@ int jsl_gateway_new(struct jsl_gateway **ret_g, const struct jsl_gateway_opts *o
 	jsl_map_init(&g->flights, 0);
 	init_memory(g, opts->cache_bytes);
 	g->hash = EVP_MD_CTX_new();
-	if (g->hash != NULL && g->jars != NULL && jsl_gateway__store_init(g) == 0 &&
-	    init_health(g) && start_invoker(g) == 0 && init_history(g, opts->samples) &&
+	if (g->hash != NULL && g->jars != NULL &&
+	    jsl_store_link_init(g, on_ended, on_revoked) == 0 && init_health(g) &&
+	    start_invoker(g) == 0 && init_history(g, opts->samples) &&
 	    init_calls(g, opts->functions_domain) && init_page(g, opts) &&
 	    copy_list(&g->network, &opts->network))
 		r = start_http(g, opts, errmsg, errmsg_size);
@@ -243,7 +279,7 @@ void jsl_gateway_free(struct jsl_gateway *g)
 	jsl_history_free(g->history);
 	free(g->functions_domain);
 	free(g->network.items);
-	jsl_gateway__store_deinit(g);
+	jsl_store_link_deinit(g);
 	jsl_health_free(g->health);
 	json_decref(g->jars);
 	jsl_map_deinit(&g->flights);
@@ -270,39 +306,12 @@ struct jsl_addr jsl_gateway_addr(const struct jsl_gateway *g)
 	return jsl_http_addr(g->http);
 }
 
-struct jsl_node_info *jsl_gateway__infos(struct jsl_gateway *g, size_t *ret_n)
-{
-	size_t n = g->cluster.infos(g->cluster.arg, NULL, 0);
-	struct jsl_node_info *infos = calloc(n + 1, sizeof(*infos));
-
-	*ret_n = infos != NULL ? g->cluster.infos(g->cluster.arg, infos, n) : 0;
-	return infos;
-}
-
-int jsl_gateway__check_jdk(struct jsl_gateway *g, const char *name, char *ret_text)
-{
-	size_t n;
-	jsl_autofree struct jsl_node_info *infos = jsl_gateway__infos(g, &n);
-
-	if (infos != NULL)
-		return jsl_worker_jdks_check(infos, n, name, ret_text);
-	strcpy(ret_text, "Out of memory");
-	return 503;
-}
-
-json_t *jsl_gateway__jdks(struct jsl_gateway *g)
-{
-	size_t n;
-	jsl_autofree struct jsl_node_info *infos = jsl_gateway__infos(g, &n);
-
-	return jsl_worker_jdks_json(infos, n);
-}
-
 /* While there is no worker, the set of JDKs is unknown and the cache stays valid. */
 static bool has_workers(struct jsl_gateway *g)
 {
 	size_t n;
-	jsl_autofree struct jsl_node_info *infos = jsl_gateway__infos(g, &n);
+	jsl_autofree struct jsl_node_info *infos =
+		jsl_gateway_cluster_members(&g->cluster, &n);
 
 	for (size_t i = 0; i < n; i++)
 		if (infos[i].slots > 0)
@@ -310,7 +319,7 @@ static bool has_workers(struct jsl_gateway *g)
 	return false;
 }
 
-void jsl_gateway__clear_cache(struct jsl_gateway *g, const char *why)
+static void clear_cache(struct jsl_gateway *g, const char *why)
 {
 	jsl_log_write(&g->log, JSL_LOG_VERBOSE, "gateway", "cache emptied: %s", why);
 	jsl_cache_clear(&g->cache);
@@ -334,87 +343,12 @@ void jsl_gateway_changed(struct jsl_gateway *g)
 		g->app_hash = app_hash;
 	}
 	if (why != NULL)
-		jsl_gateway__clear_cache(g, why);
+		clear_cache(g, why);
 }
-
-/* ---- the cluster of a node: each function calls the one in jsl/node.h ---- */
-
-static int node_submit(void *arg, const struct jsl_node_job_opts *opts,
-		       struct jsl_queue_id *ret_job)
+void jsl_gateway_service(struct jsl_gateway *g, const struct jsl_service_event *event)
 {
-	return jsl_node_submit(arg, opts, ret_job);
-}
-
-static void node_cancel(void *arg, struct jsl_queue_id job)
-{
-	jsl_node_cancel(arg, job);
-}
-
-static bool node_ready(void *arg)
-{
-	return jsl_node_ready(arg);
-}
-
-static uint64_t node_app_hash(void *arg)
-{
-	return jsl_node_app_hash(arg);
-}
-
-static int node_change(void *arg, enum jsl_node_change change, uint64_t id,
-		       const char *addr,
-		       void (*done)(void *arg, enum jsl_node_change_end end),
-		       void *done_arg)
-{
-	return jsl_node_change(arg, change, id, addr, done, done_arg);
-}
-
-/* Without a link, the store's client repeats the RPC to the next leader. */
-static void node_ask(void *arg, struct jsl_blob *data)
-{
-	(void)jsl_service_ask(arg, data);
-}
-
-static int node_request(void *arg, uint64_t to, struct jsl_blob *data,
-			uint64_t timeout_ms,
-			void (*done)(void *arg, const struct jsl_node_reply *reply),
-			void *done_arg, uint64_t *ret_id)
-{
-	return jsl_node_request(arg, to, data, timeout_ms, done, done_arg, ret_id);
-}
-
-static void node_cancel_request(void *arg, uint64_t id)
-{
-	jsl_node_cancel_request(arg, id);
-}
-
-static void node_metrics(void *arg, struct evbuffer *out)
-{
-	struct jsl_node_stats stats;
-
-	jsl_node_stats(arg, &stats);
-	jsl_metrics_election(out, jsl_node_role(arg), jsl_node_leader(arg),
-			     jsl_node_ready(arg));
-	jsl_metrics_node(out, &stats);
-}
-
-struct jsl_gateway_cluster jsl_gateway_cluster_node(struct jsl_node *node)
-{
-	struct jsl_health_source source = jsl_health_source_node(node);
-
-	return (struct jsl_gateway_cluster){
-		.arg = node,
-		.submit = node_submit,
-		.cancel = node_cancel,
-		.leader = source.leader,
-		.infos = source.infos,
-		.ready = node_ready,
-		.app_hash = node_app_hash,
-		.metrics = node_metrics,
-		.voters = source.voters,
-		.lease_ms = source.lease_ms,
-		.change = node_change,
-		.ask = node_ask,
-		.request = node_request,
-		.cancel_request = node_cancel_request,
-	};
+	/* The store's client drops the keys. */
+	if (event->type == JSL_SERVICE_NEW_HISTORY)
+		clear_cache(g, "the cluster has a new history");
+	jsl_store_link_event(g, event);
 }

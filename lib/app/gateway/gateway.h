@@ -15,44 +15,13 @@
 #include <jsl/addr.h>
 #include <jsl/job.h>
 #include <jsl/log.h>
-#include <jsl/node.h>
-#include <jsl/request.h>
-#include <jsl/service.h>
-#include <jsl/voters.h>
 
 #include "app/daemon/conf.h"
 #include "app/daemon/logfile.h"
+#include "app/gateway/cluster/cluster.h"
 
 struct event_base;
-struct evbuffer;
 struct jsl_gateway;
-
-/** The functions of a cluster; see jsl/node.h for the functions with these names. */
-struct jsl_gateway_cluster {
-	void *arg;
-	int (*submit)(void *arg, const struct jsl_node_job_opts *opts,
-		      struct jsl_queue_id *ret_job);
-	void (*cancel)(void *arg, struct jsl_queue_id job);
-	struct jsl_election_leader (*leader)(void *arg);
-	size_t (*infos)(void *arg, struct jsl_node_info *infos, size_t max);
-	bool (*ready)(void *arg);
-	uint64_t (*app_hash)(void *arg);
-	void (*metrics)(void *arg, struct evbuffer *out); /* adds metrics; may be NULL */
-	size_t (*voters)(void *arg, uint64_t *ret_ids);
-	uint64_t (*lease_ms)(void *arg); /* of struct jsl_node_stats */
-	int (*change)(void *arg, enum jsl_node_change change, uint64_t id,
-		      const char *addr,
-		      void (*done)(void *arg, enum jsl_node_change_end end),
-		      void *done_arg);
-	void (*ask)(void *arg, struct jsl_blob *data); /* jsl_service_ask() */
-	int (*request)(void *arg, uint64_t to, struct jsl_blob *data, uint64_t timeout_ms,
-		       void (*done)(void *arg, const struct jsl_node_reply *reply),
-		       void *done_arg, uint64_t *ret_id);
-	void (*cancel_request)(void *arg, uint64_t id);
-};
-
-/** The cluster of @node, which is borrowed while the result is used. */
-struct jsl_gateway_cluster jsl_gateway_cluster_node(struct jsl_node *node);
 
 struct jsl_gateway_opts {
 	struct event_base *base; /* borrowed; outlives the gateway */

@@ -5,6 +5,7 @@
 
 #include <event2/event.h>
 
+#include "app/gateway/gateway.h"
 #include "app/gateway/node.h"
 
 static void changed(struct daemon_node *owner)

@@ -8,7 +8,7 @@
  */
 
 #include "app/daemon/daemon.h"
-#include "app/gateway/gateway.h"
+#include "app/gateway/core/gateway_int.h"
 
 struct gateway_node {
 	struct daemon_node *owner;

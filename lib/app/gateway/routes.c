@@ -7,12 +7,30 @@
 #include "config.h"
 
 #include <assert.h>
-#include <stdio.h>
 #include <string.h>
 
+#include "app/gateway/admin/about.h"
+#include "app/gateway/admin/backup.h"
+#include "app/gateway/admin/cluster_info.h"
+#include "app/gateway/admin/health.h"
+#include "app/gateway/admin/history.h"
+#include "app/gateway/admin/keys.h"
+#include "app/gateway/admin/voters.h"
+#include "app/gateway/aws/functions.h"
+#include "app/gateway/aws/invoke.h"
 #include "app/gateway/aws/service.h"
-#include "app/gateway/core/exchange.h"
+#include "app/gateway/files/files.h"
+#include "app/gateway/functions/aliases.h"
+#include "app/gateway/functions/function_counts.h"
+#include "app/gateway/functions/function_logs.h"
+#include "app/gateway/functions/functions.h"
+#include "app/gateway/functions/results.h"
 #include "app/gateway/invoke/access.h"
+#include "app/gateway/invoke/http_call.h"
+#include "app/gateway/jobs/compileandrun.h"
+#include "app/gateway/jobs/jobs.h"
+#include "app/gateway/piston/piston.h"
+#include "app/gateway/routes.h"
 #include "app/gateway/web/page.h"
 #include "base/util.h"
 
@@ -24,10 +42,10 @@ const struct jsl_route jsl_routes[] = {
 	{JSL_HTTP_ANY, "/fn/{name}*", JSL_HTTP_KEYS, .api = jsl_api_fn,
 	 .gate = jsl_access_gate, .has_hosts = true},
 	{JSL_HTTP_POST, LAMBDA "/{name}/invocations", JSL_HTTP_KEYS,
-	 .api = jsl_api_aws_invoke, .errors = JSL_ERRORS_AWS,
+	 .api = jsl_api_aws_invoke, .dialect = &jsl_dialect_aws,
 	 .gate = jsl_aws_gate_invoke},
 	{JSL_HTTP_POST, "/compileandrun", JSL_HTTP_KEYS, .api = jsl_api_compile_and_run,
-	 .errors = JSL_ERRORS_TEXT, .lowers_limits = true, .takes_archive = true},
+	 .dialect = &jsl_dialect_text, .lowers_limits = true, .takes_archive = true},
 	{JSL_HTTP_POST, "/jobs", JSL_HTTP_KEYS, .api = jsl_api_submit,
 	 .takes_archive = true},
 	{JSL_HTTP_GET, "/jobs", JSL_HTTP_KEYS, .api = jsl_api_list},
@@ -67,34 +85,34 @@ const struct jsl_route jsl_routes[] = {
 	{JSL_HTTP_GET, "/about", JSL_HTTP_KEYS, .api = jsl_api_about},
 	{JSL_HTTP_GET, "/history", JSL_HTTP_KEYS, .api = jsl_api_history},
 	{JSL_HTTP_GET, "/openapi.json", JSL_HTTP_PUBLIC, .api = jsl_api_openapi},
-	{JSL_HTTP_GET, "/cluster-info", JSL_HTTP_KEYS, .fn = jsl_gateway__on_info},
-	{JSL_HTTP_GET, "/voters", JSL_HTTP_KEYS, .fn = jsl_gateway__on_voters},
-	{JSL_HTTP_POST, "/voters", JSL_HTTP_ADMINS, .fn = jsl_gateway__on_voters},
+	{JSL_HTTP_GET, "/cluster-info", JSL_HTTP_KEYS, .fn = jsl_api_cluster_info},
+	{JSL_HTTP_GET, "/voters", JSL_HTTP_KEYS, .fn = jsl_api_voters},
+	{JSL_HTTP_POST, "/voters", JSL_HTTP_ADMINS, .fn = jsl_api_voters},
 	{JSL_HTTP_GET, "/logs/summary", JSL_HTTP_ADMINS, .fn = NULL},
 	{JSL_HTTP_GET, "/logs/verbose", JSL_HTTP_ADMINS, .fn = NULL},
-	{JSL_HTTP_GET, "/metrics", JSL_HTTP_ADMINS, .fn = jsl_gateway__on_metrics},
+	{JSL_HTTP_GET, "/metrics", JSL_HTTP_ADMINS, .fn = jsl_api_metrics},
 	{JSL_HTTP_GET, "/health", JSL_HTTP_ADMINS, .api = jsl_api_health},
 	{JSL_HTTP_GET, "/healthz", JSL_HTTP_KEYS, .fn = NULL, .is_probe = true},
 	{JSL_HTTP_GET, "/readyz", JSL_HTTP_KEYS, .fn = NULL, .is_probe = true},
 	/* Piston's own server and its public service have different paths. */
 	{JSL_HTTP_POST, "/api/v2/execute", JSL_HTTP_KEYS, .api = jsl_api_execute,
-	 .errors = JSL_ERRORS_PISTON, .lowers_limits = true},
+	 .dialect = &jsl_dialect_piston, .lowers_limits = true},
 	{JSL_HTTP_POST, "/api/v2/piston/execute", JSL_HTTP_KEYS, .api = jsl_api_execute,
-	 .errors = JSL_ERRORS_PISTON, .lowers_limits = true},
+	 .dialect = &jsl_dialect_piston, .lowers_limits = true},
 	{JSL_HTTP_GET, "/api/v2/runtimes", JSL_HTTP_PUBLIC, .api = jsl_api_runtimes,
-	 .errors = JSL_ERRORS_PISTON},
+	 .dialect = &jsl_dialect_piston},
 	{JSL_HTTP_GET, "/api/v2/piston/runtimes", JSL_HTTP_PUBLIC,
-	 .api = jsl_api_runtimes, .errors = JSL_ERRORS_PISTON},
+	 .api = jsl_api_runtimes, .dialect = &jsl_dialect_piston},
 	{JSL_HTTP_GET, LAMBDA, JSL_HTTP_KEYS, .api = jsl_api_aws_functions,
-	 .errors = JSL_ERRORS_AWS},
+	 .dialect = &jsl_dialect_aws},
 	{JSL_HTTP_GET, LAMBDA "/{name}", JSL_HTTP_KEYS, .api = jsl_api_aws_function,
-	 .errors = JSL_ERRORS_AWS},
+	 .dialect = &jsl_dialect_aws},
 	{JSL_HTTP_GET, LAMBDA "/{name}/configuration", JSL_HTTP_KEYS,
-	 .api = jsl_api_aws_configuration, .errors = JSL_ERRORS_AWS},
+	 .api = jsl_api_aws_configuration, .dialect = &jsl_dialect_aws},
 	{JSL_HTTP_GET, LAMBDA "/{name}/versions", JSL_HTTP_KEYS,
-	 .api = jsl_api_aws_versions, .errors = JSL_ERRORS_AWS},
+	 .api = jsl_api_aws_versions, .dialect = &jsl_dialect_aws},
 	/* Each path of Lambda's API begins with a date. */
-	{JSL_HTTP_ANY, "/####-##-##*", JSL_HTTP_KEYS, .errors = JSL_ERRORS_AWS,
+	{JSL_HTTP_ANY, "/####-##-##*", JSL_HTTP_KEYS, .dialect = &jsl_dialect_aws,
 	 .gate = jsl_aws_gate_others},
 	{JSL_HTTP_GET, "/", JSL_HTTP_PUBLIC, .fn = jsl_page_serve},
 	{JSL_HTTP_GET, "/ui.css", JSL_HTTP_PUBLIC, .fn = jsl_page_serve},
@@ -109,25 +127,12 @@ static_assert(COUNT <= JSL_HTTP_ROUTES_MAX, "the HTTP server takes so many route
 
 const size_t jsl_routes_count = COUNT;
 
-static void refuse_as_piston(struct jsl_http_req *req, int status, const char *detail)
+static void bind_dialect(const struct jsl_dialect *dialect, struct jsl_http_route *to)
 {
-	char body[JSL_HTTP_DETAIL_MAX + 16];
-
-	snprintf(body, sizeof(body), "{\"message\":\"%s\"}\n", detail);
-	jsl_http_reply(req, status, JSL_HTTP_JSON, body, strlen(body));
-}
-
-/* The routes for the clients of another service have its habits. */
-static void bind_dialect(enum jsl_route_errors errors, struct jsl_http_route *to)
-{
-	if (errors == JSL_ERRORS_PISTON) {
-		to->refuse = refuse_as_piston;
-		to->optional_slash = to->optional_bearer = true;
-	} else if (errors == JSL_ERRORS_AWS) {
-		to->refuse = jsl_aws_refuse;
-		to->optional_slash = true;
-		to->bearer_header = JSL_AWS_TOKEN_HEADER;
-	}
+	to->refuse = dialect->refuse;
+	to->optional_slash = dialect->optional_slash;
+	to->optional_bearer = dialect->optional_bearer;
+	to->bearer_header = dialect->bearer_header;
 }
 
 static void bind_common(struct jsl_gateway *g, struct jsl_http_route *to)
@@ -142,7 +147,7 @@ static void bind_common(struct jsl_gateway *g, struct jsl_http_route *to)
 	assert(to->fn != NULL);
 }
 
-static void bind_api(struct jsl_gateway__binding *binding, struct jsl_http_route *to)
+static void bind_api(struct jsl_route_binding *binding, struct jsl_http_route *to)
 {
 	if (binding->route->takes_file || binding->route->takes_archive)
 		to->streams = (struct jsl_http_streams){
@@ -153,7 +158,7 @@ static void bind_api(struct jsl_gateway__binding *binding, struct jsl_http_route
 		};
 	to->fn = jsl_exchange_begin;
 	to->arg = binding;
-	to->problems = binding->route->errors != JSL_ERRORS_TEXT;
+	to->problems = !jsl_route_is_plain(binding->route);
 	if (to->problems)
 		to->body_max = JSL_EXCHANGE_BODY_MAX;
 	else
@@ -181,9 +186,10 @@ size_t jsl_routes_bind(struct jsl_gateway *g, struct jsl_http_route *ret_routes)
 			.has_hosts = route->has_hosts,
 			.gate = route->gate,
 		};
-		bind_dialect(route->errors, to);
+		if (route->dialect != NULL)
+			bind_dialect(route->dialect, to);
 		if (route->api != NULL || route->gate != NULL) {
-			g->bindings[i] = (struct jsl_gateway__binding){g, route};
+			g->bindings[i] = (struct jsl_route_binding){g, route};
 			bind_api(&g->bindings[i], to);
 		} else if (route->fn == NULL) {
 			bind_common(g, to);

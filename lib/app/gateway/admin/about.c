@@ -6,8 +6,9 @@
 
 #include "config.h"
 
+#include "app/gateway/admin/about.h"
 #include "app/gateway/cluster/worker_jdks.h"
-#include "app/gateway/core/exchange.h"
+#include "app/gateway/core/auth.h"
 #include "app/gateway/render/fields.h"
 #include "app/gateway/render/store.h"
 #include "base/cleanup.h"
@@ -71,7 +72,7 @@ static json_t *store(const Store__About *about)
 
 static json_t *own_key(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
-	const Store__ApiKey *key = jsl_gateway__key(x->gateway, x->req);
+	const Store__ApiKey *key = jsl_auth_key(x->gateway, x->req);
 
 	if (reply->n_keys > 0)
 		return jsl_render_key(reply->keys[0]->key, reply->keys[0]);
@@ -82,10 +83,11 @@ static void show(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
 	struct jsl_gateway *g = x->gateway;
 	struct jsl_election_leader leader = g->cluster.leader(g->cluster.arg);
-	Store__Limits bounds = jsl_gateway__bounds(g, x->req);
+	Store__Limits bounds = jsl_auth_limits(g, x->req);
 	const Store__About *about = reply->about;
 	size_t n;
-	jsl_autofree struct jsl_node_info *infos = jsl_gateway__infos(g, &n);
+	jsl_autofree struct jsl_node_info *infos =
+		jsl_gateway_cluster_members(&g->cluster, &n);
 	json_t *o;
 
 	if (infos == NULL) {

@@ -17,7 +17,7 @@
 #include <event2/buffer.h>
 #include <string.h>
 
-#include "app/gateway/core/exchange.h"
+#include "app/gateway/admin/backup.h"
 #include "app/store/backup/writer.h"
 #include "app/transfer/read.h"
 #include "base/cleanup.h"
@@ -201,10 +201,10 @@ static void ask(struct jsl_exchange *x)
 	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
 
 	q.kind = JSL_STORE_RPC(KEEP_FILES);
-	x->backup->keep = jsl_gateway__send(x, &q, LONGEST_S, on_keeping_ended, x);
+	x->backup->keep = jsl_exchange_send(x, &q, LONGEST_S, on_keeping_ended, x);
 	q.kind = JSL_STORE_RPC(BACKUP);
 	if (x->backup->keep != NULL)
-		x->rpc = jsl_gateway__send(x, &q, 0, on_state, x);
+		x->rpc = jsl_exchange_send(x, &q, 0, on_state, x);
 	if (x->rpc == NULL)
 		jsl_exchange_unavailable(x, JSL_GATEWAY__BUSY);
 	else

@@ -7,8 +7,8 @@
 
 #include <stdio.h>
 
+#include "app/gateway/admin/cluster_info.h"
 #include "app/gateway/core/gateway_int.h"
-#include "app/gateway/jobs/text.h"
 #include "app/gateway/render/json.h"
 #include "base/cleanup.h"
 
@@ -44,11 +44,12 @@ struct jsl_blob *jsl_render_info_json(const struct jsl_node_info *infos, size_t 
 		nodes));
 }
 
-void jsl_gateway__on_info(void *arg, struct jsl_http_req *req)
+void jsl_api_cluster_info(void *arg, struct jsl_http_req *req)
 {
 	struct jsl_gateway *g = arg;
 	size_t n;
-	jsl_autofree struct jsl_node_info *infos = jsl_gateway__infos(g, &n);
+	jsl_autofree struct jsl_node_info *infos =
+		jsl_gateway_cluster_members(&g->cluster, &n);
 	jsl_autounref struct jsl_blob *body = NULL;
 	bool json = jsl_http_wants_json(req);
 

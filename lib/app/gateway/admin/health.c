@@ -6,7 +6,7 @@
 
 #include "config.h"
 
-#include "app/gateway/core/exchange.h"
+#include "app/gateway/admin/health.h"
 #include "app/gateway/render/json.h"
 #include "base/util.h"
 

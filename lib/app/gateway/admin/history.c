@@ -6,7 +6,9 @@
 
 #include "config.h"
 
-#include "app/gateway/core/exchange.h"
+#include "app/gateway/admin/history.h"
+#include "app/gateway/functions/named_function.h"
+#include "app/gateway/history/history.h"
 #include "app/gateway/render/json.h"
 #include "app/gateway/render/store.h"
 #include "base/clock.h"
@@ -87,9 +89,9 @@ void jsl_api_function_history(struct jsl_exchange *x, struct jsl_reader *r)
 	const Store__Endpoint *e;
 	struct jsl_key id;
 
-	if (!jsl_exchange_read_function(x, r, false))
+	if (!jsl_named_function_parse(x, r, false))
 		return;
-	e = jsl_exchange_own_endpoint(x, r, "history");
+	e = jsl_named_function_if_owner(x, r, "history");
 	if (e == NULL)
 		return;
 	/* The counts tell the history when the function is deleted. */

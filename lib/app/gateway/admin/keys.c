@@ -1,80 +1,13 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/*
- * The routes below /keys, and the secrets of keys. A secret has 258 random bits, so a
- * plain SHA-256 protects it. Only that hash goes to other nodes.
- */
+/* The routes below /keys. */
 
 #include "config.h"
 
-#include <assert.h>
-#include <ctype.h>
-#include <openssl/rand.h>
-#include <openssl/sha.h>
-#include <string.h>
-
+#include "app/gateway/admin/keys.h"
 #include "app/gateway/core/audit.h"
+#include "app/gateway/core/auth.h"
+#include "app/gateway/jobs/job_request.h"
 #include "app/gateway/render/store.h"
-#include "base/clock.h"
-
-#define PREFIX	   "jsl_"
-#define PREFIX_LEN (sizeof(PREFIX) - 1)
-
-static_assert(JSL_HTTP_KEY_LEN == JSL_STORE_HASH_LEN, "both are SHA-256");
-
-static bool make_secret(char *secret, uint8_t hash[JSL_STORE_HASH_LEN])
-{
-	static const char alphabet[] =
-		"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-	uint8_t *bytes = (uint8_t *)secret;
-
-	if (RAND_priv_bytes(bytes, JSL_EXCHANGE_SECRET_LEN) != 1)
-		return false;
-	memcpy(secret, PREFIX, PREFIX_LEN);
-	for (size_t i = PREFIX_LEN; i < JSL_EXCHANGE_SECRET_LEN; i++)
-		secret[i] = alphabet[bytes[i] % 64];
-	return SHA256(bytes, JSL_EXCHANGE_SECRET_LEN, hash) != NULL;
-}
-
-/* @text has JSL_EXCHANGE_SECRET_LEN bytes. */
-static bool is_secret(const uint8_t *text)
-{
-	if (memcmp(text, PREFIX, PREFIX_LEN) != 0)
-		return false;
-	for (size_t i = PREFIX_LEN; i < JSL_EXCHANGE_SECRET_LEN; i++)
-		if (!isalnum(text[i]) && text[i] != '-' && text[i] != '_')
-			return false;
-	return true;
-}
-
-bool jsl_gateway__has_secret(struct jsl_bytes text)
-{
-	for (size_t i = 0; i + JSL_EXCHANGE_SECRET_LEN <= text.len; i++)
-		if (is_secret((const uint8_t *)text.data + i))
-			return true;
-	return false;
-}
-
-bool jsl_gateway__has_key(void *arg, const uint8_t hash[JSL_HTTP_KEY_LEN])
-{
-	const struct jsl_gateway *g = arg;
-
-	return jsl_store_client_api_key(g->store_client, hash) != NULL;
-}
-
-int jsl_gateway__judge_key(void *arg, struct jsl_bytes bearer,
-			   uint8_t ret_hash[JSL_HTTP_KEY_LEN])
-{
-	const struct jsl_gateway *g = arg;
-	const uint8_t *text = bearer.data;
-
-	if (bearer.len != JSL_EXCHANGE_SECRET_LEN || !is_secret(text))
-		return 0;
-	if (SHA256(text, bearer.len, ret_hash) == NULL)
-		return 503;
-	if (jsl_gateway__has_key(arg, ret_hash))
-		return 200;
-	return jsl_store_client_has_all_keys(g->store_client, jsl_now_us()) ? 401 : 503;
-}
 
 static bool check_name(struct jsl_exchange *x, struct jsl_reader *r)
 {
@@ -117,7 +50,7 @@ static bool read_key(struct jsl_exchange *x, struct jsl_reader *r, Store__ApiKey
 		return false;
 	if (body.len > 0 && !jsl_reader_json(r, jsl_fields_key, &key->base, body))
 		return false;
-	return jsl_exchange_bound_limits(x, r, &key->limits);
+	return jsl_job_request_bound_limits(x, r, &key->limits);
 }
 
 /* Sends @key with its name and the hash of a new secret. */
@@ -127,7 +60,7 @@ static void send_key(struct jsl_exchange *x, struct jsl_reader *r,
 	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
 	uint8_t hash[JSL_STORE_HASH_LEN];
 
-	if (!make_secret(x->secret, hash)) {
+	if (!jsl_auth_generate_secret(x->secret, hash)) {
 		jsl_reader_refuse(r, 503, "the gateway has no random numbers");
 		return;
 	}

@@ -6,52 +6,8 @@
 #include "config.h"
 
 #include "app/daemon/metrics.h"
+#include "app/gateway/admin/metrics.h"
 #include "app/gateway/core/gateway_int.h"
-#include "base/log.h"
-
-#define WRONG_ANSWER (JSL_GATEWAY__STATUSES - 1)
-
-/* From a small program in a warm JVM to the longest that the defaults allow. */
-static const uint32_t bounds_ms[JSL_GATEWAY__BOUNDS] = {
-	25, 50, 100, 250, 500, 1000, 2500, 5000, 10000, 30000, 60000, 120000};
-
-void jsl_gateway__job_ended(struct jsl_gateway *g, const struct jsl_outcome *o, int code)
-{
-	const struct jsl_execution *ran = &o->execution;
-	uint64_t us = ran->queued_us + o->result.compile_us + o->result.run_us;
-	struct jsl_gateway__ended *e = &g->ended;
-	size_t i = 0;
-
-	jsl_log_write(&g->log, JSL_LOG_VERBOSE, "gateway",
-		      "job %s: %d %s, worker %llu, epoch %llu, attempts %u", o->id, code,
-		      jsl_store_status_str(o->status), (unsigned long long)ran->worker,
-		      (unsigned long long)ran->epoch, ran->attempts);
-	if (o->status == JSL_STORE_WRONG_ANSWER)
-		e->jobs[WRONG_ANSWER]++;
-	else
-		e->jobs[o->status < WRONG_ANSWER ? o->status : JSL_STATUS_INTERNAL]++;
-	if (!jsl_outcome_has_times(o))
-		return;
-	while (i < JSL_GATEWAY__BOUNDS && us > bounds_ms[i] * UINT64_C(1000))
-		i++;
-	e->took[i]++;
-	e->took_us += us;
-}
-
-static void write_ended(const struct jsl_gateway__ended *e, struct evbuffer *out)
-{
-	const char *names[JSL_GATEWAY__STATUSES] = {0};
-
-	for (int i = JSL_STATUS_OK; i < WRONG_ANSWER; i++)
-		names[i] = jsl_status_str((enum jsl_status)i);
-	names[JSL_STATUS_NO_SANDBOX] = "no_sandbox"; /* clients see "internal" */
-	names[WRONG_ANSWER] = jsl_store_status_str(JSL_STORE_WRONG_ANSWER);
-	jsl_metrics_counters(out, "gateway_verdicts_total", "Jobs that ended, by status",
-			     "status", names, e->jobs, JSL_GATEWAY__STATUSES);
-	jsl_metrics_histogram(out, "gateway_job_seconds",
-			      "Waiting, compiling and running of jobs", bounds_ms,
-			      e->took, JSL_GATEWAY__BOUNDS, e->took_us);
-}
 
 static void write_bounds(const struct jsl_http_stats *http, struct evbuffer *out)
 {
@@ -67,7 +23,7 @@ static void write_bounds(const struct jsl_http_stats *http, struct evbuffer *out
 			    http->crowded_out);
 }
 
-void jsl_gateway__metrics(void *arg, struct evbuffer *out)
+void jsl_gateway_metrics_write(void *arg, struct evbuffer *out)
 {
 	struct jsl_gateway *g = arg;
 	struct jsl_http_stats http;
@@ -100,7 +56,7 @@ void jsl_gateway__metrics(void *arg, struct evbuffer *out)
 			    "Jobs refused by a full queue, here or at the leader",
 			    g->full);
 	write_bounds(&http, out);
-	write_ended(&g->ended, out);
+	jsl_job_stats_metrics(&g->ended, out);
 	jsl_counts_metrics(&g->counts, out);
 	jsl_metrics_health(out, g->health);
 	if (g->cluster.metrics != NULL)

@@ -9,8 +9,12 @@
 #include <event2/event.h>
 #include <stdlib.h>
 
+#include "app/functions/message.h"
 #include "app/functions/records.h"
 #include "app/gateway/admin/sampler.h"
+#include "app/gateway/cluster/fanout.h"
+#include "app/gateway/core/store_link.h"
+#include "app/gateway/history/history.h"
 #include "app/gateway/invoke/access.h"
 #include "base/cleanup.h"
 #include "base/clock.h"
@@ -55,7 +59,7 @@ static void ask_leader(struct jsl_sampler *s)
 
 	q.kind = JSL_STORE_RPC(ABOUT);
 	if (jsl_store_client_has_leader(s->gateway->store_client))
-		s->rpc = jsl_gateway__ask(s->gateway, &q, take_queue, s);
+		s->rpc = jsl_store_link_send(s->gateway, &q, 0, take_queue, s);
 }
 
 /* ---- the workers ---- */
@@ -95,6 +99,8 @@ static void ask_workers(struct jsl_sampler *s)
 	static const uint8_t query[] = {JSL_MESSAGE_COUNTS};
 	jsl_autounref struct jsl_blob *request = jsl_blob_new(query, sizeof(query));
 	const struct jsl_fanout_opts opts = {
+		.base = s->gateway->base,
+		.cluster = &s->gateway->cluster,
 		.request = request,
 		.timeout_ms = WORKERS_TIMEOUT_MS,
 		.each = take_instances,
@@ -102,8 +108,7 @@ static void ask_workers(struct jsl_sampler *s)
 		.arg = s,
 	};
 
-	if (request == NULL ||
-	    jsl_fanout_start(s->gateway->invoker, &opts, &s->fanout) < 0)
+	if (request == NULL || jsl_fanout_start(&opts, &s->fanout) < 0)
 		jsl_history_reset_instances(s->history, false);
 }
 
@@ -124,7 +129,7 @@ static uint64_t count_new_jobs(struct jsl_sampler *s)
 	uint64_t before = s->jobs;
 
 	s->jobs = 0;
-	for (size_t i = 0; i < JSL_GATEWAY__STATUSES; i++)
+	for (size_t i = 0; i < JSL_JOB_STATS_STATUSES; i++)
 		s->jobs += s->gateway->ended.jobs[i];
 	return s->jobs - before;
 }

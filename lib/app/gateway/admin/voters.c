@@ -14,6 +14,7 @@
 
 #include <jsl/voters.h>
 
+#include "app/gateway/admin/voters.h"
 #include "app/gateway/core/audit.h"
 #include "base/log.h"
 
@@ -140,7 +141,7 @@ static void take_change(struct jsl_gateway *g, struct jsl_http_req *req)
 					 : "Other changes are not complete");
 }
 
-void jsl_gateway__on_voters(void *arg, struct jsl_http_req *req)
+void jsl_api_voters(void *arg, struct jsl_http_req *req)
 {
 	struct jsl_gateway *g = arg;
 

@@ -12,9 +12,11 @@
 #include <string.h>
 
 #include "app/functions/records.h"
+#include "app/gateway/aws/functions.h"
 #include "app/gateway/aws/service.h"
 #include "app/gateway/cluster/worker_jdks.h"
-#include "app/gateway/core/exchange.h"
+#include "app/gateway/core/auth.h"
+#include "app/gateway/functions/named_function.h"
 #include "app/gateway/render/store.h"
 #include "app/store/model/limits.h"
 #include "base/cleanup.h"
@@ -83,7 +85,7 @@ static void set_private(json_t **o, const struct jsl_gateway *g, const json_t *j
 static json_t *configuration(const struct jsl_exchange *x, const json_t *jdks,
 			     const struct entry *e)
 {
-	const Store__ApiKey *key = jsl_gateway__key(x->gateway, x->req);
+	const Store__ApiKey *key = jsl_auth_key(x->gateway, x->req);
 	const Store__Version *v = e->view->version;
 	char text[JSL_DECIMAL_MAX];
 	const char *version = jsl_aws_qualifier(e->as.qualifier.version, text);
@@ -110,8 +112,8 @@ static json_t *configuration(const struct jsl_exchange *x, const json_t *jdks,
 static json_t *named_configuration(const struct jsl_exchange *x,
 				   const Store__RpcReply *reply)
 {
-	json_auto_t *jdks = jsl_gateway__jdks(x->gateway);
-	const Store__FunctionView *view = jsl_exchange_qualified_view(x, reply);
+	json_auto_t *jdks = jsl_worker_jdks_list(&x->gateway->cluster);
+	const Store__FunctionView *view = jsl_named_function_view(x, reply);
 	bool is_qualified = !jsl_qualifier_is_newest(&x->qualifier);
 	struct entry e =
 		entry_of(view, is_qualified ? view->version->version : 0, is_qualified);
@@ -142,7 +144,7 @@ static void get(struct jsl_exchange *x, struct jsl_reader *r,
 		return;
 	}
 	jsl_aws_set_function(x, name->name, &name->qualifier);
-	jsl_exchange_get_function(x, fn);
+	jsl_named_function_fetch(x, fn);
 }
 
 void jsl_api_aws_function(struct jsl_exchange *x, struct jsl_reader *r)
@@ -233,7 +235,7 @@ static json_t *page_json(const struct jsl_exchange *x, const char *field,
 			 const struct entry *entries, size_t n)
 {
 	const Functions__AwsParameters *asked = x->parameters;
-	json_auto_t *jdks = jsl_gateway__jdks(x->gateway);
+	json_auto_t *jdks = jsl_worker_jdks_list(&x->gateway->cluster);
 	json_t *array = json_array(), *o;
 	struct jsl_aws_name after = {0};
 	char text[JSL_DECIMAL_MAX];

@@ -11,9 +11,14 @@
 
 #include <string.h>
 
+#include "app/gateway/aws/invoke.h"
+#include "app/gateway/aws/invoke_response.h"
 #include "app/gateway/aws/service.h"
+#include "app/gateway/functions/named_function.h"
 #include "app/gateway/invoke/access.h"
+#include "app/gateway/invoke/call.h"
 #include "app/gateway/invoke/headers.h"
+#include "app/gateway/jobs/jobs.h"
 #include "app/gateway/jobs/run.h"
 
 #define CONTEXT_HEADER "X-Amz-Client-Context"
@@ -37,7 +42,7 @@ static void judge(const struct jsl_gateway *g, const struct jsl_http_req *req,
 bool jsl_aws_gate_invoke(void *arg, const struct jsl_http_req *req,
 			 struct jsl_http_pass *ret_pass)
 {
-	const struct jsl_gateway__binding *b = arg;
+	const struct jsl_route_binding *b = arg;
 	struct jsl_access a;
 
 	judge(b->gateway, req, &a);
@@ -183,7 +188,7 @@ static void on_stored(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
 	char id[JSL_OUTCOME_ID_MAX];
 
-	jsl_exchange_note_job(x, reply->jobs[0]);
+	jsl_jobs_note_stored(x, reply->jobs[0]);
 	jsl_hex(x->id, sizeof(x->id), id);
 	jsl_http_set(x->req, JSL_AWS_ID_HEADER, id);
 	jsl_http_reply(x->req, 202, NULL, "", 0);
@@ -201,9 +206,9 @@ static void store_event(struct jsl_exchange *x, struct jsl_reader *r,
 				  "an Event is a stored job, and needs a key as the "
 				  "session token, also for a public function");
 	else
-		jsl_exchange_submit(x, r, &request,
-				    jsl_http_header(x->req, "amz-sdk-invocation-id"),
-				    EVENT_RETRIES, on_stored);
+		jsl_jobs_submit(x, r, &request,
+				jsl_http_header(x->req, "amz-sdk-invocation-id"),
+				EVENT_RETRIES, on_stored);
 }
 
 /* ---- DryRun ---- */
@@ -217,7 +222,7 @@ static void check_only(struct jsl_exchange *x, struct jsl_reader *r,
 	if (a->endpoint != NULL)
 		jsl_exchange_no_content(x, NULL);
 	else
-		jsl_exchange_get_function(x, jsl_exchange_no_content);
+		jsl_named_function_fetch(x, jsl_exchange_no_content);
 }
 
 /* ---- the route ---- */

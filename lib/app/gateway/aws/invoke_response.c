@@ -13,11 +13,12 @@
 #include <string.h>
 
 #include "app/gateway/aws/failure.h"
+#include "app/gateway/aws/invoke_response.h"
 #include "app/gateway/aws/log_tail.h"
-#include "app/gateway/aws/service.h"
-#include "app/gateway/cache/response.h"
+#include "app/gateway/aws/names.h"
 #include "app/gateway/core/exchange.h"
 #include "app/gateway/functions/worker_query.h"
+#include "app/gateway/invoke/call.h"
 #include "app/gateway/render/json.h"
 #include "base/cleanup.h"
 

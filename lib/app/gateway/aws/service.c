@@ -8,6 +8,7 @@
 
 #include "app/functions/records.h"
 #include "app/gateway/aws/service.h"
+#include "app/gateway/invoke/call.h"
 #include "app/gateway/parse/field_reader.h"
 #include "app/gateway/render/json.h"
 #include "base/cleanup.h"
@@ -103,7 +104,8 @@ void jsl_aws_refuse_as(struct jsl_http_req *req, int status, const char *type,
 		jsl_http_reply(req, status, JSL_HTTP_JSON, "{}", strlen("{}"));
 }
 
-void jsl_aws_refuse(struct jsl_http_req *req, int status, const char *detail)
+/* Sends the AWS error that corresponds to jsl's @status. */
+static void refuse(struct jsl_http_req *req, int status, const char *detail)
 {
 	const struct error *e = errors;
 
@@ -114,6 +116,22 @@ void jsl_aws_refuse(struct jsl_http_req *req, int status, const char *detail)
 			 "AWS_SESSION_TOKEN to a key or token of jsl";
 	jsl_aws_refuse_as(req, e->status, e->type, detail);
 }
+
+static void send_error(struct jsl_exchange *x, int status, const char *code,
+		       const char *detail)
+{
+	if (jsl_http_is_call(x->req))
+		jsl_http_set(x->req, "JSL-Error", code);
+	refuse(x->req, status, detail);
+	jsl_exchange_free(x);
+}
+
+const struct jsl_dialect jsl_dialect_aws = {
+	.send_error = send_error,
+	.refuse = refuse,
+	.optional_slash = true,
+	.bearer_header = JSL_AWS_TOKEN_HEADER,
+};
 
 static const struct jsl_http_pass unsupported =
 	JSL_HTTP_REFUSAL(501, "unsupported",

@@ -28,16 +28,12 @@ void jsl_aws_set_id(struct jsl_exchange *x);
 void jsl_aws_set_function(struct jsl_exchange *x, const char *name,
 			  const struct jsl_qualifier *qualifier);
 
-/** Answer with the error of AWS that stands for jsl's @status. A jsl_http_refuse_fn. */
-void jsl_aws_refuse(struct jsl_http_req *req, int status, const char *detail);
+/** The errors and the credential header of Lambda's API. */
+extern const struct jsl_dialect jsl_dialect_aws;
 
 /** Answer with the error @type. */
 void jsl_aws_refuse_as(struct jsl_http_req *req, int status, const char *type,
 		       const char *detail);
-
-/** The gate of Invoke. @arg: a struct jsl_gateway__binding. */
-bool jsl_aws_gate_invoke(void *arg, const struct jsl_http_req *req,
-			 struct jsl_http_pass *ret_pass);
 
 /** Refuses every other operation before its body, which may be a large package. */
 bool jsl_aws_gate_others(void *arg, const struct jsl_http_req *req,

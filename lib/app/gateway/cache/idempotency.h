@@ -14,7 +14,6 @@
 #include <stdint.h>
 
 #include "app/gateway/cache/cache.h"
-#include "app/gateway/cache/response.h"
 #include "base/list.h"
 #include "base/map.h"
 

@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/*
- * One request to all workers that run handlers, for their logs and counts; see invoker.h.
- */
+/* One request to many workers; see fanout.h. */
 
 #include "config.h"
 
@@ -9,7 +7,7 @@
 #include <event2/event.h>
 #include <stdlib.h>
 
-#include "app/gateway/invoke/invoker_int.h"
+#include "app/gateway/cluster/fanout.h"
 #include "app/store/model/features.h"
 #include "base/cleanup.h"
 
@@ -20,8 +18,6 @@ struct target {
 };
 
 struct jsl_fanout {
-	struct jsl_invoker *invoker;
-	struct jsl_list list;
 	struct jsl_fanout_opts opts;
 	struct event *end; /* becomes active when no request is open */
 	size_t open, missing, n;
@@ -30,20 +26,13 @@ struct jsl_fanout {
 
 void jsl_fanout_cancel(struct jsl_fanout *f)
 {
-	const struct jsl_gateway_cluster *cluster = &f->invoker->opts.cluster;
+	const struct jsl_gateway_cluster *cluster = f->opts.cluster;
 
 	for (size_t i = 0; i < f->n; i++)
 		if (f->targets[i].request_id != 0)
 			cluster->cancel_request(cluster->arg, f->targets[i].request_id);
-	jsl_list_remove(&f->list);
 	event_free(f->end);
 	free(f);
-}
-
-void jsl_invoker__cancel_inquiries(struct jsl_invoker *v)
-{
-	jsl_list_foreach_safe (it, &v->inquiries)
-		jsl_fanout_cancel(jsl_container_of(it, struct jsl_fanout, list));
 }
 
 static void on_end(evutil_socket_t fd, short what, void *arg)
@@ -75,7 +64,7 @@ static void on_reply(void *arg, const struct jsl_node_reply *reply)
 
 static void ask(struct jsl_fanout *f, uint64_t worker)
 {
-	const struct jsl_gateway_cluster *cluster = &f->invoker->opts.cluster;
+	const struct jsl_gateway_cluster *cluster = f->opts.cluster;
 	struct target *target = &f->targets[f->n++];
 
 	*target = (struct target){.fanout = f, .worker = worker};
@@ -86,21 +75,19 @@ static void ask(struct jsl_fanout *f, uint64_t worker)
 		f->missing++;
 }
 
-int jsl_fanout_start(struct jsl_invoker *v, const struct jsl_fanout_opts *opts,
-		     struct jsl_fanout **ret_fanout)
+int jsl_fanout_start(const struct jsl_fanout_opts *opts, struct jsl_fanout **ret_fanout)
 {
 	size_t n;
-	jsl_autofree struct jsl_node_info *infos = jsl_invoker__members(v, &n);
+	jsl_autofree struct jsl_node_info *infos =
+		jsl_gateway_cluster_members(opts->cluster, &n);
 	struct jsl_fanout *f = calloc(1, sizeof(*f) + n * sizeof(f->targets[0]));
 
 	if (infos == NULL || f == NULL ||
-	    (f->end = evtimer_new(v->opts.base, on_end, f)) == NULL) {
+	    (f->end = evtimer_new(opts->base, on_end, f)) == NULL) {
 		free(f);
 		return -ENOMEM;
 	}
-	f->invoker = v;
 	f->opts = *opts;
-	jsl_list_push_back(&v->inquiries, &f->list);
 	for (size_t i = 0; i < n; i++)
 		if ((infos[i].features & JSL_FEATURE_HANDLERS) != 0 &&
 		    (opts->worker == 0 || opts->worker == infos[i].id))

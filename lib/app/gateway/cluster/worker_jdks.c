@@ -13,6 +13,7 @@
 
 #include "app/gateway/cluster/worker_jdks.h"
 #include "app/gateway/render/json.h"
+#include "base/cleanup.h"
 
 /* Reads the names in metadata like "17.0.15 21=21.0.3 25=25.0.1". */
 struct names {
@@ -87,8 +88,8 @@ static void append_all(const struct jsl_node_info *infos, size_t n, char *text)
 	}
 }
 
-int jsl_worker_jdks_check(const struct jsl_node_info *infos, size_t n, const char *name,
-			  char *ret_text)
+static int check(const struct jsl_node_info *infos, size_t n, const char *name,
+		 char *ret_text)
 {
 	size_t workers = 0, with_it = 0;
 
@@ -122,12 +123,34 @@ json_t *jsl_worker_jdks_json(const struct jsl_node_info *infos, size_t n)
 		char *version = strsep(&rest, " ");
 		char *name = strchr(version, '=') != NULL ? strsep(&version, "=") : NULL;
 
-		if (name == NULL || jsl_worker_jdks_check(infos, n, name, why) == 0)
+		if (name == NULL || check(infos, n, name, why) == 0)
 			jsl_json_append(&array,
 					json_pack("{s:s?,s:o}", "name", name, "version",
 						  jsl_json_text(version)));
 	}
 	return array;
+}
+
+int jsl_worker_jdks_check(const struct jsl_gateway_cluster *cluster, const char *name,
+			  char *ret_text)
+{
+	size_t n;
+	jsl_autofree struct jsl_node_info *infos =
+		jsl_gateway_cluster_members(cluster, &n);
+
+	if (infos != NULL)
+		return check(infos, n, name, ret_text);
+	strcpy(ret_text, "Out of memory");
+	return 503;
+}
+
+json_t *jsl_worker_jdks_list(const struct jsl_gateway_cluster *cluster)
+{
+	size_t n;
+	jsl_autofree struct jsl_node_info *infos =
+		jsl_gateway_cluster_members(cluster, &n);
+
+	return jsl_worker_jdks_json(infos, n);
 }
 
 const char *jsl_worker_jdks_field(const json_t *jdks, size_t i, const char *field)

@@ -11,6 +11,7 @@
 #include <stdio.h>
 
 #include "app/gateway/core/audit.h"
+#include "app/gateway/core/auth.h"
 #include "app/gateway/render/fields.h"
 #include "app/gateway/render/json.h"
 #include "app/store/model/settings.h"
@@ -30,7 +31,7 @@ struct jsl_audit {
 void jsl_audit_client(const struct jsl_gateway *g, const struct jsl_http_req *req,
 		      char ret_text[JSL_GATEWAY__CLIENT_MAX])
 {
-	const Store__ApiKey *key = jsl_gateway__key(g, req);
+	const Store__ApiKey *key = jsl_auth_key(g, req);
 	struct jsl_addr from = jsl_http_client(req);
 	size_t size = JSL_GATEWAY__CLIENT_MAX;
 	char addr[JSL_ADDR_STR_MAX];

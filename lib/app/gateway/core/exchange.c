@@ -6,21 +6,18 @@
 #include "config.h"
 
 #include <openssl/crypto.h>
+#include <openssl/rand.h>
 #include <string.h>
-#include <strings.h>
 
-#include "app/gateway/aws/service.h"
-#include "app/gateway/cluster/worker_jdks.h"
+#include "app/gateway/admin/backup.h"
 #include "app/gateway/core/audit.h"
 #include "app/gateway/core/exchange.h"
-#include "app/gateway/files/attachments.h"
+#include "app/gateway/core/store_link.h"
 #include "app/gateway/files/download.h"
 #include "app/gateway/files/upload.h"
-#include "app/gateway/functions/worker_query.h"
 #include "app/gateway/jobs/run.h"
 #include "app/gateway/render/json.h"
 #include "app/http/call.h"
-#include "app/store/model/limits.h"
 #include "base/cleanup.h"
 #include "base/util.h"
 
@@ -98,26 +95,10 @@ void jsl_exchange_problem_with(struct jsl_exchange *x, int status, const char *c
 void jsl_exchange_problem(struct jsl_exchange *x, int status, const char *code,
 			  const char *detail)
 {
-	switch (x->route->errors) {
-	case JSL_ERRORS_PROBLEM:
+	if (x->route->dialect != NULL)
+		x->route->dialect->send_error(x, status, code, detail);
+	else
 		jsl_exchange_problem_with(x, status, code, detail, NULL);
-		break;
-	case JSL_ERRORS_PISTON:
-		jsl_exchange_respond(
-			x, status, json_pack("{s:o}", "message", jsl_json_text(detail)));
-		break;
-	case JSL_ERRORS_AWS:
-		if (jsl_http_is_call(x->req))
-			jsl_http_set(x->req, "JSL-Error", code);
-		jsl_aws_refuse(x->req, status, detail);
-		jsl_exchange_free(x);
-		break;
-	case JSL_ERRORS_TEXT:
-		jsl_http_set(x->req, "Cached-Response", "false");
-		jsl_http_reply_text(x->req, status, detail);
-		jsl_exchange_free(x);
-		break;
-	}
 }
 
 static const struct refusal {
@@ -218,6 +199,32 @@ bool jsl_exchange_has_room(struct jsl_exchange *x, size_t bytes)
 
 /* ---- RPCs ---- */
 
+struct jsl_store_rpc *jsl_exchange_send(struct jsl_exchange *x,
+					const Store__RpcRequest *request, uint32_t wait_s,
+					jsl_store_reply_fn fn, void *arg)
+{
+	ProtobufCBinaryData key = {JSL_STORE_HASH_LEN, (uint8_t *)jsl_http_key(x->req)};
+	bool is_call = jsl_store_is_call(request);
+	struct jsl_gateway *g = x->gateway;
+	Store__Limits ceiling = g->ceiling;
+	Store__RpcRequest q = *request;
+
+	if (key.data != NULL)
+		JSL_STORE_SET(&q, api_key_hash, key);
+	/* Without a hash, a caller without a key would be an administrator. */
+	if (jsl_http_is_stranger(x->req))
+		JSL_STORE_SET(&q, api_key_hash, ((ProtobufCBinaryData){0}));
+	if (q.has_request || q.kind == JSL_STORE_RPC(PUT_ALIAS)) {
+		if (RAND_bytes(x->id, JSL_STORE_ID_RANDOM_LEN) != 1)
+			return NULL;
+		JSL_STORE_SET(&q, id, ((ProtobufCBinaryData){sizeof(x->id), x->id}));
+		ceiling.queue_wait_ms =
+			is_call ? (uint32_t)g->queue_wait_ms : JSL_STORE_JOB_WAIT_MS;
+		q.ceiling = &ceiling;
+	}
+	return jsl_store_link_send(g, &q, wait_s, fn, arg);
+}
+
 /* A large reply counts with its worst size, so that none is rendered in vain. */
 static size_t answer_bytes(const Store__RpcReply *reply)
 {
@@ -252,7 +259,7 @@ void jsl_exchange_rpc(struct jsl_exchange *x, const Store__RpcRequest *q, uint32
 	if (wait_s > 0)
 		x->waiting = jsl_store_pack(&q->base);
 	x->on_reply = fn;
-	x->rpc = jsl_gateway__send(x, q, wait_s, take_reply, x);
+	x->rpc = jsl_exchange_send(x, q, wait_s, take_reply, x);
 	jsl_http_drop_body(x->req);
 	if (x->rpc == NULL)
 		jsl_exchange_unavailable(x, JSL_GATEWAY__BUSY);
@@ -298,7 +305,6 @@ void jsl_exchange_revoke(struct jsl_gateway *g, const struct jsl_account *accoun
 struct reading {
 	struct jsl_reader *reader;
 	struct jsl_request_head *head;
-	Store__Request *request;
 };
 
 static void note_header(void *arg, const char *name, const char *value)
@@ -330,110 +336,6 @@ bool jsl_exchange_text(struct jsl_exchange *x, struct jsl_reader *r,
 {
 	return jsl_exchange_body(x, r, ret_text) &&
 	       jsl_request_text(r, x->head.type, "the body", ret_text);
-}
-
-/*
- * A limit at its bound is the same as none, so such requests are identical. A stack is
- * the exception, because its default is below its bound: the worker lowers it.
- */
-static void lower_limits(Store__Limits **limits, Store__Limits *bounds)
-{
-	uint32_t stack_mb = jsl_min((*limits)->stack_mb, JSL_RUNNER_STACK_MB_MAX);
-	bool any = stack_mb != 0;
-
-	(*limits)->stack_mb = 0;
-	for (const struct jsl_field *f = jsl_fields_limits; f->name != NULL; f++) {
-		uint32_t *value = jsl_field_at(f, &(*limits)->base);
-
-		if (*value >= *(const uint32_t *)jsl_field_at(f, &bounds->base))
-			*value = 0;
-		any |= *value != 0;
-	}
-	(*limits)->stack_mb = stack_mb;
-	if (!any)
-		*limits = NULL;
-}
-
-/* @path stands before the name of the field in a refusal. */
-static bool bound_limits(struct jsl_exchange *x, struct jsl_reader *r, const char *path,
-			 Store__Limits **limits)
-{
-	Store__Limits bounds, configured;
-
-	if (*limits == NULL)
-		return true;
-	bounds = jsl_gateway__bounds(x->gateway, x->req);
-	if (x->route->lowers_limits) {
-		lower_limits(limits, &bounds);
-		return true;
-	}
-	configured = jsl_limits_bounds(&x->gateway->ceiling, NULL);
-	for (const struct jsl_field *f = jsl_fields_limits; f->name != NULL; f++) {
-		const uint32_t *highest = jsl_field_at(f, &configured.base);
-		const uint32_t *value = jsl_field_at(f, &(*limits)->base);
-		const uint32_t *bound = jsl_field_at(f, &bounds.base);
-
-		if (*bound != 0 && *value > *bound)
-			return jsl_reader_refuse(
-				r, 400, "%slimits.%s is %u, and %s allows %u at most",
-				path, f->name, *value,
-				*bound != *highest ? "the key" : "the configuration",
-				*bound);
-	}
-	return true;
-}
-
-bool jsl_exchange_bound_limits(struct jsl_exchange *x, struct jsl_reader *r,
-			       Store__Limits **limits)
-{
-	return bound_limits(x, r, "", limits);
-}
-
-static bool bound_cases(struct jsl_exchange *x, struct jsl_reader *r,
-			const Store__Cases *cases)
-{
-	for (size_t i = 0; cases != NULL && i < cases->n_of; i++) {
-		char path[32];
-
-		if (cases->of[i]->limits == NULL)
-			continue;
-		snprintf(path, sizeof(path), "cases[%zu].", i);
-		if (!bound_limits(x, r, path, &cases->of[i]->limits))
-			return false;
-	}
-	return true;
-}
-
-static bool check_jdk(struct jsl_exchange *x, struct jsl_reader *r, const char *name)
-{
-	char text[JSL_WORKER_JDKS_TEXT_MAX];
-	int status = name != NULL ? jsl_gateway__check_jdk(x->gateway, name, text) : 0;
-
-	return status == 0 ||
-	       jsl_reader_refuse(r, status, "%s%s", r->lenient ? "" : "jdk: ", text);
-}
-
-static void read_header(void *arg, const char *name, const char *value)
-{
-	struct reading *to = arg;
-
-	if (strncasecmp(name, "JSL-", 4) == 0)
-		jsl_reader_header(to->reader, jsl_fields_request, &to->request->base,
-				  name, value);
-}
-
-bool jsl_exchange_request(struct jsl_exchange *x, struct jsl_reader *r,
-			  Store__Request *request)
-{
-	struct reading to = {.reader = r, .request = request};
-	struct jsl_bytes body;
-
-	if (jsl_exchange_body(x, r, &body) &&
-	    jsl_request_read(r, x->head.type, body, request))
-		jsl_http_headers(x->req, read_header, &to);
-	return r->status == 0 && jsl_exchange_bound_limits(x, r, &request->limits) &&
-	       bound_cases(x, r, request->cases) && check_jdk(x, r, request->jdk) &&
-	       jsl_attachments_store(x, r);
 }
 
 bool jsl_exchange_keep(struct jsl_exchange *x, struct jsl_reader *r,
@@ -476,7 +378,7 @@ void jsl_exchange_resume(struct jsl_exchange *x,
 
 void jsl_exchange_begin(void *arg, struct jsl_http_req *req)
 {
-	const struct jsl_gateway__binding *b = arg;
+	const struct jsl_route_binding *b = arg;
 	jsl_autofree char *name = jsl_http_segment(req);
 	struct jsl_exchange *x = name != NULL ? calloc(1, sizeof(*x)) : NULL;
 
@@ -491,7 +393,7 @@ void jsl_exchange_begin(void *arg, struct jsl_http_req *req)
 	x->on_refusal = jsl_exchange_refuse;
 	jsl_list_push_back(&x->gateway->exchanges, &x->node);
 	jsl_http_on_gone(req, on_gone, x);
-	if (x->route->errors != JSL_ERRORS_TEXT && !jsl_http_is_call(req))
+	if (!jsl_route_is_plain(x->route) && !jsl_http_is_call(req))
 		jsl_http_set(req, "Cache-Control", "no-store");
 	jsl_exchange_resume(x, x->route->api);
 }

@@ -12,13 +12,13 @@
  */
 
 #include "app/gateway/aws/invoke_response.h"
-#include "app/gateway/core/gateway_int.h"
+#include "app/gateway/core/auth.h"
+#include "app/gateway/functions/worker_query.h"
 #include "app/gateway/invoke/call.h"
 #include "app/gateway/jobs/events.h"
 #include "app/gateway/parse/request.h"
 
-#define JSL_EXCHANGE_BODY_MAX	(8u << 20)
-#define JSL_EXCHANGE_SECRET_LEN 47 /* "jsl_" and 43 characters */
+#define JSL_EXCHANGE_BODY_MAX (8u << 20)
 
 typedef void (*jsl_exchange_fn)(struct jsl_exchange *x, const Store__RpcReply *reply);
 
@@ -47,7 +47,7 @@ struct jsl_exchange {
 	jsl_exchange_fn on_refusal; /* by default jsl_exchange_refuse() */
 	struct jsl_blob *request;   /* packed, until it is sent for the last time */
 	struct jsl_blob *accepted;  /* the new job, while its client waits */
-	char secret[JSL_EXCHANGE_SECRET_LEN + 1];
+	char secret[JSL_AUTH_SECRET_LEN + 1];
 	struct jsl_audit *audit; /* while it changes a key or a function; owned */
 	struct jsl_events events;
 	struct jsl_exchange_backup *backup; /* owned; or NULL */
@@ -62,7 +62,7 @@ struct jsl_exchange {
 	json_t *json;	  /* the answer so far, during the survey; owned */
 };
 
-/** The jsl_http_fn of these routes; @arg: a struct jsl_gateway__binding. */
+/** The jsl_http_fn of these routes; @arg: a struct jsl_route_binding. */
 void jsl_exchange_begin(void *arg, struct jsl_http_req *req);
 
 /** End all waits and the streams of jobs, now and from now on. */
@@ -79,6 +79,14 @@ void jsl_exchange_resume(struct jsl_exchange *x,
 void jsl_exchange_rpc(struct jsl_exchange *x, const Store__RpcRequest *q, uint32_t wait_s,
 		      jsl_exchange_fn fn);
 
+/**
+ * As jsl_store_client_send(), for the client of @x. It adds the client's key and the
+ * configured limits. For the kinds that need a new id, it writes one to x->id.
+ */
+struct jsl_store_rpc *jsl_exchange_send(struct jsl_exchange *x,
+					const Store__RpcRequest *request, uint32_t wait_s,
+					jsl_store_reply_fn fn, void *arg);
+
 /** Free @x after its request was answered. */
 void jsl_exchange_free(struct jsl_exchange *x);
 
@@ -91,8 +99,6 @@ void jsl_exchange_problem(struct jsl_exchange *x, int status, const char *code,
 /** A problem document on any route, with the further fields @more, which may be NULL. */
 void jsl_exchange_problem_with(struct jsl_exchange *x, int status, const char *code,
 			       const char *detail, json_t *more);
-/** With 200: @function and the counts of the function x->name. */
-void jsl_exchange_respond_with_counts(struct jsl_exchange *x, json_t *function);
 void jsl_exchange_refuse(struct jsl_exchange *x, const Store__RpcReply *reply);
 void jsl_exchange_unavailable(struct jsl_exchange *x, const char *detail);
 void jsl_exchange_no_content(struct jsl_exchange *x, const Store__RpcReply *reply);
@@ -110,96 +116,8 @@ bool jsl_exchange_body(struct jsl_exchange *x, struct jsl_reader *r,
 /** The body in UTF-8. */
 bool jsl_exchange_text(struct jsl_exchange *x, struct jsl_reader *r,
 		       struct jsl_bytes *ret_text);
-/**
- * Fills @request from the body and the headers, and bounds its limits. For a body with
- * jars it first returns false without a refusal: see files/enclosures.h.
- */
-bool jsl_exchange_request(struct jsl_exchange *x, struct jsl_reader *r,
-			  Store__Request *request);
-/** Lowers or refuses high *@limits, which may be NULL, as the route says. */
-bool jsl_exchange_bound_limits(struct jsl_exchange *x, struct jsl_reader *r,
-			       Store__Limits **limits);
-
-/** Cuts the qualifier off x->name, which must name a function. */
-bool jsl_exchange_read_function(struct jsl_exchange *x, struct jsl_reader *r,
-				bool with_version);
-/** Ask the store for all versions of that function, as jsl_exchange_rpc() does. */
-void jsl_exchange_get_function(struct jsl_exchange *x, jsl_exchange_fn fn);
-/** The version in its @reply that x->qualifier selects (borrowed). */
-const Store__FunctionView *jsl_exchange_qualified_view(const struct jsl_exchange *x,
-						       const Store__RpcReply *reply);
-/**
- * That version in the catalog (borrowed), if the client is its owner or an administrator.
- * Otherwise this refuses to show the function's @what, may end @x, and returns NULL.
- */
-const Store__Endpoint *jsl_exchange_own_endpoint(struct jsl_exchange *x,
-						 struct jsl_reader *r, const char *what);
-
 /** Copy the message @m to x->parameters. */
 bool jsl_exchange_keep(struct jsl_exchange *x, struct jsl_reader *r,
 		       const ProtobufCMessage *m);
-
-/**
- * Store @request as a job, or leave a refusal in @r. @idempotency_key may be NULL.
- * @default_retries count if neither the request nor its function has `retries`.
- */
-void jsl_exchange_submit(struct jsl_exchange *x, struct jsl_reader *r,
-			 const Store__Request *request, const char *idempotency_key,
-			 uint32_t default_retries, jsl_exchange_fn fn);
-/** The reply has the job @view: count it, and set x->id and the header Location. */
-void jsl_exchange_note_job(struct jsl_exchange *x, const Store__JobView *view);
-
-/** Read a Last-Event-ID into @e. Returns false if no event has such an id. */
-bool jsl_events_resume(struct jsl_events *e, const char *id);
-
-/** Answer with the events of the job x->id: after an RPC, or from @reply on. */
-void jsl_events_watch(struct jsl_exchange *x);
-void jsl_events_send(struct jsl_exchange *x, const Store__RpcReply *reply);
-
-/** Free the backup of @x, if it has one. */
-void jsl_backup_end(struct jsl_exchange *x);
-
-/* The handlers; routes.c has their methods and paths. */
-void jsl_api_compile_and_run(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_submit(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_job(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_request(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_cancel(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_cancel_many(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_delete_job(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_list(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_put_function(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_call(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_post_function(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_fn(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_function(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_function_logs(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_function_history(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_results(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_functions(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_delete_function(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_aliases(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_alias(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_put_alias(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_delete_alias(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_upload(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_download(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_put_key(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_new_secret(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_key(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_keys(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_delete_key(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_execute(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_runtimes(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_aws_invoke(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_aws_function(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_aws_configuration(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_aws_functions(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_aws_versions(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_about(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_history(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_backup(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_health(struct jsl_exchange *x, struct jsl_reader *r);
-void jsl_api_openapi(struct jsl_exchange *x, struct jsl_reader *r);
 
 #endif

@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "app/gateway/files/download.h"
+#include "app/gateway/files/files.h"
 #include "app/gateway/files/upload.h"
 #include "base/util.h"
 

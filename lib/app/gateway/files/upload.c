@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "app/gateway/core/audit.h"
+#include "app/gateway/core/auth.h"
 #include "app/gateway/files/upload.h"
 #include "app/store/model/features.h"
 #include "app/transfer/send.h"
@@ -100,7 +101,7 @@ static void ask_to_list(struct jsl_exchange *x, const struct jsl_send_end *end)
 	file.size = x->file.size;
 	q.kind = JSL_STORE_RPC(ADD_FILE);
 	q.file = &file;
-	u->rpc = jsl_gateway__send(x, &q, CONFIRM_WAIT_S, on_listed, x);
+	u->rpc = jsl_exchange_send(x, &q, CONFIRM_WAIT_S, on_listed, x);
 	if (u->rpc == NULL)
 		jsl_exchange_unavailable(x, JSL_GATEWAY__BUSY);
 }
@@ -182,7 +183,8 @@ static bool has_old_voter(struct jsl_gateway *g)
 {
 	uint64_t voters[JSL_ELECTION_VOTERS_MAX];
 	size_t n_voters = g->cluster.voters(g->cluster.arg, voters), n;
-	jsl_autofree struct jsl_node_info *infos = jsl_gateway__infos(g, &n);
+	jsl_autofree struct jsl_node_info *infos =
+		jsl_gateway_cluster_members(&g->cluster, &n);
 
 	for (size_t i = 0; i < n; i++)
 		for (size_t k = 0; k < n_voters; k++)
@@ -197,8 +199,7 @@ static bool may_begin(struct jsl_exchange *x, uint64_t size, uint64_t memory)
 {
 	if (size == 0)
 		refuse_as_empty(x);
-	else if (jsl_http_key(x->req) != NULL &&
-		 jsl_gateway__key(x->gateway, x->req) == NULL)
+	else if (jsl_http_key(x->req) != NULL && jsl_auth_key(x->gateway, x->req) == NULL)
 		refuse(x, STORE__CODE__NO_KEY, "the key is unknown or deleted");
 	else if (has_old_voter(x->gateway))
 		refuse(x, STORE__CODE__UPGRADING,
@@ -212,7 +213,7 @@ static bool may_begin(struct jsl_exchange *x, uint64_t size, uint64_t memory)
 static void begin(struct jsl_exchange *x, const struct jsl_bytes *bytes,
 		  const uint8_t *sha256, jsl_upload_fn done)
 {
-	const Store__ApiKey *key = jsl_gateway__key(x->gateway, x->req);
+	const Store__ApiKey *key = jsl_auth_key(x->gateway, x->req);
 	struct jsl_send_opts opts = {.net = &x->gateway->net,
 				     .n_sends = &x->gateway->n_uploads,
 				     .owner = key != NULL ? key->number : 0,

@@ -9,6 +9,8 @@
 #include <string.h>
 
 #include "app/gateway/core/audit.h"
+#include "app/gateway/functions/aliases.h"
+#include "app/gateway/functions/named_function.h"
 #include "app/gateway/render/store.h"
 #include "app/store/state/aliases.h"
 #include "base/cleanup.h"
@@ -17,7 +19,7 @@ static bool read_alias(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	jsl_autofree char *alias = jsl_http_last_segment(x->req);
 
-	if (!jsl_exchange_read_function(x, r, false))
+	if (!jsl_named_function_parse(x, r, false))
 		return false;
 	if (alias == NULL)
 		return jsl_reader_refuse(r, 503, "out of memory");
@@ -47,19 +49,19 @@ static void show_all(struct jsl_exchange *x, const Store__RpcReply *reply)
 
 void jsl_api_aliases(struct jsl_exchange *x, struct jsl_reader *r)
 {
-	if (jsl_exchange_read_function(x, r, false))
-		jsl_exchange_get_function(x, show_all);
+	if (jsl_named_function_parse(x, r, false))
+		jsl_named_function_fetch(x, show_all);
 }
 
 static void show_one(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
-	answer_alias(x, 200, jsl_exchange_qualified_view(x, reply)->version->version);
+	answer_alias(x, 200, jsl_named_function_view(x, reply)->version->version);
 }
 
 void jsl_api_alias(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	if (read_alias(x, r))
-		jsl_exchange_get_function(x, show_one);
+		jsl_named_function_fetch(x, show_one);
 }
 
 /* ---- changing ---- */

@@ -8,7 +8,7 @@
 
 #include <string.h>
 
-#include "app/gateway/core/exchange.h"
+#include "app/gateway/functions/function_counts.h"
 #include "app/gateway/functions/worker_query.h"
 #include "app/gateway/invoke/access.h"
 #include "app/gateway/render/json.h"
@@ -54,7 +54,7 @@ static void show_function(void *arg)
 	jsl_exchange_respond(x, 200, o);
 }
 
-void jsl_exchange_respond_with_counts(struct jsl_exchange *x, json_t *function)
+void jsl_function_counts_respond(struct jsl_exchange *x, json_t *function)
 {
 	const Store__Endpoint *e = jsl_access_find(x->gateway, x->name, NULL);
 
@@ -110,7 +110,7 @@ static void show_metrics(void *arg)
 	free_scrape(s);
 }
 
-void jsl_gateway__on_metrics(void *arg, struct jsl_http_req *req)
+void jsl_api_metrics(void *arg, struct jsl_http_req *req)
 {
 	struct jsl_gateway *g = arg;
 	struct scrape *s;

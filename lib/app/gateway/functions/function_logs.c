@@ -6,9 +6,9 @@
 
 #include "config.h"
 
-#include "app/gateway/core/exchange.h"
 #include "app/gateway/functions/function_logs.h"
 #include "app/gateway/functions/log_merge.h"
+#include "app/gateway/functions/named_function.h"
 #include "app/gateway/functions/worker_query.h"
 #include "app/gateway/render/store.h"
 #include "base/cleanup.h"
@@ -99,7 +99,8 @@ static bool add_cursors(struct jsl_gateway *g, struct jsl_reader *r, const char 
 			Functions__LogsQuery *q)
 {
 	size_t n;
-	jsl_autofree struct jsl_node_info *infos = jsl_gateway__infos(g, &n);
+	jsl_autofree struct jsl_node_info *infos =
+		jsl_gateway_cluster_members(&g->cluster, &n);
 	Functions__Cursor *items = jsl_reader_alloc(r, (n + 1) * sizeof(*items));
 	struct jsl_log_cursor cursor;
 
@@ -147,10 +148,10 @@ void jsl_api_function_logs(struct jsl_exchange *x, struct jsl_reader *r)
 	Functions__LogsParameters asked = FUNCTIONS__LOGS_PARAMETERS__INIT;
 	const Store__Endpoint *e;
 
-	if (!jsl_exchange_read_function(x, r, true) ||
+	if (!jsl_named_function_parse(x, r, true) ||
 	    !jsl_reader_query(r, jsl_fields_logs, &asked.base, jsl_http_query(x->req)))
 		return;
-	e = jsl_exchange_own_endpoint(x, r, "logs");
+	e = jsl_named_function_if_owner(x, r, "logs");
 	if (e != NULL)
 		ask(x, r, e, &asked);
 }

@@ -16,6 +16,13 @@
 #include <strings.h>
 
 #include "app/gateway/core/audit.h"
+#include "app/gateway/functions/function_counts.h"
+#include "app/gateway/functions/functions.h"
+#include "app/gateway/functions/named_function.h"
+#include "app/gateway/invoke/access.h"
+#include "app/gateway/invoke/call.h"
+#include "app/gateway/invoke/http_call.h"
+#include "app/gateway/jobs/job_request.h"
 #include "app/gateway/jobs/run.h"
 #include "app/gateway/render/fields.h"
 #include "app/gateway/render/store.h"
@@ -323,8 +330,8 @@ void jsl_api_put_function(struct jsl_exchange *x, struct jsl_reader *r)
 	const struct jsl_run_kind *kind;
 
 	r->of_function = true;
-	if (!jsl_exchange_read_function(x, r, false) ||
-	    !jsl_exchange_request(x, r, &request) || !check_function(r, &request) ||
+	if (!jsl_named_function_parse(x, r, false) ||
+	    !jsl_job_request_read(x, r, &request) || !check_function(r, &request) ||
 	    !check_query(r, jsl_http_query(x->req)) ||
 	    !check_network(x->gateway, r, request.network) ||
 	    (x->request = jsl_request_pack(r, &request)) == NULL)
@@ -366,18 +373,45 @@ static void refuse_header(void *arg, const char *name, const char *value)
 				  name);
 }
 
-void jsl_api_call(struct jsl_exchange *x, struct jsl_reader *r)
+static void call_program(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	Store__Request request = STORE__REQUEST__INIT;
 	struct jsl_bytes body;
 
 	jsl_http_headers(x->req, refuse_header, r);
-	if (r->status != 0 || !jsl_exchange_read_function(x, r, true) ||
+	if (r->status != 0 || !jsl_named_function_parse(x, r, true) ||
 	    !jsl_exchange_body(x, r, &body))
 		return;
 	jsl_qualifier_apply(&x->qualifier, x->name, &request);
 	JSL_STORE_SET(&request, input, jsl_reader_binary(body));
 	jsl_run(x, r, &call, &request, NULL);
+}
+
+static void refuse_handler_header(void *arg, const char *name, const char *value)
+{
+	(void)value;
+	if (strncasecmp(name, "JSL-", 4) == 0 && strcasecmp(name, "JSL-Key") != 0 &&
+	    strcasecmp(name, "JSL-Request-Id") != 0)
+		jsl_reader_refuse(arg, 400,
+				  "a call takes no header %.64s: store the function with "
+				  "this field",
+				  name);
+}
+
+void jsl_api_post_function(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	struct jsl_access a;
+
+	if (jsl_http_is_call(x->req)) {
+		jsl_http_headers(x->req, refuse_handler_header, r);
+		if (r->status == 0)
+			jsl_api_fn(x, r);
+		return;
+	}
+	jsl_access_judge(x->gateway, x->req, &a);
+	if (a.pass.status == 0 && a.endpoint != NULL)
+		jsl_call_count(x, a.endpoint);
+	call_program(x, r);
 }
 
 /* ---- reading and deleting ---- */
@@ -419,7 +453,7 @@ static json_t *limits_json(const struct jsl_gateway *g, const Store__Endpoint *e
 
 static void show_one(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
-	const Store__FunctionView *view = jsl_exchange_qualified_view(x, reply);
+	const Store__FunctionView *view = jsl_named_function_view(x, reply);
 	json_t *o = with_places(x, view);
 
 	if (reply->samples != NULL && view->endpoint != NULL) {
@@ -433,13 +467,13 @@ static void show_one(struct jsl_exchange *x, const Store__RpcReply *reply)
 		return;
 	}
 	jsl_json_set(&o, "request", jsl_render_request(reply->request));
-	jsl_exchange_respond_with_counts(x, o);
+	jsl_function_counts_respond(x, o);
 }
 
 void jsl_api_function(struct jsl_exchange *x, struct jsl_reader *r)
 {
-	if (jsl_exchange_read_function(x, r, true))
-		jsl_exchange_get_function(x, show_one);
+	if (jsl_named_function_parse(x, r, true))
+		jsl_named_function_fetch(x, show_one);
 }
 
 void jsl_api_delete_function(struct jsl_exchange *x, struct jsl_reader *r)
@@ -448,6 +482,6 @@ void jsl_api_delete_function(struct jsl_exchange *x, struct jsl_reader *r)
 
 	q.kind = STORE__RPC_REQUEST__KIND__DELETE_FUNCTION;
 	q.name = x->name;
-	if (jsl_exchange_read_function(x, r, false))
+	if (jsl_named_function_parse(x, r, false))
 		jsl_audit_rpc(x, &q, jsl_exchange_no_content);
 }

@@ -1,17 +1,18 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The function and the version that an exchange names; see exchange.h. */
+/* The function and the version that an exchange names; see named_function.h. */
 
 #include "config.h"
 
 #include <stdio.h>
 
-#include "app/gateway/core/exchange.h"
+#include "app/gateway/core/auth.h"
+#include "app/gateway/functions/named_function.h"
 #include "app/gateway/invoke/access.h"
 #include "app/store/state/aliases.h"
 #include "base/clock.h"
 
-bool jsl_exchange_read_function(struct jsl_exchange *x, struct jsl_reader *r,
-				bool with_version)
+bool jsl_named_function_parse(struct jsl_exchange *x, struct jsl_reader *r,
+			      bool with_version)
 {
 	if (jsl_fields_function(x->name, &x->qualifier) &&
 	    (with_version || jsl_qualifier_is_newest(&x->qualifier)))
@@ -21,7 +22,7 @@ bool jsl_exchange_read_function(struct jsl_exchange *x, struct jsl_reader *r,
 		with_version ? "@VERSION may follow" : "this method takes no @VERSION");
 }
 
-void jsl_exchange_get_function(struct jsl_exchange *x, jsl_exchange_fn fn)
+void jsl_named_function_fetch(struct jsl_exchange *x, jsl_exchange_fn fn)
 {
 	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
 
@@ -40,8 +41,8 @@ static bool qualifies(const struct jsl_qualifier *q, const Store__Version *v)
 }
 
 /* The reply has all versions, the newest first. */
-const Store__FunctionView *jsl_exchange_qualified_view(const struct jsl_exchange *x,
-						       const Store__RpcReply *reply)
+const Store__FunctionView *jsl_named_function_view(const struct jsl_exchange *x,
+						   const Store__RpcReply *reply)
 {
 	size_t i = reply->n_functions - 1;
 
@@ -70,10 +71,10 @@ static void refuse_unknown(struct jsl_exchange *x, const char *what)
 	}
 }
 
-const Store__Endpoint *jsl_exchange_own_endpoint(struct jsl_exchange *x,
-						 struct jsl_reader *r, const char *what)
+const Store__Endpoint *jsl_named_function_if_owner(struct jsl_exchange *x,
+						   struct jsl_reader *r, const char *what)
 {
-	const Store__ApiKey *key = jsl_gateway__key(x->gateway, x->req);
+	const Store__ApiKey *key = jsl_auth_key(x->gateway, x->req);
 	const Store__Endpoint *e = jsl_access_find(x->gateway, x->name, &x->qualifier);
 
 	if (e == NULL) {

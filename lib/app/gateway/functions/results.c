@@ -5,7 +5,8 @@
 
 #include <inttypes.h>
 
-#include "app/gateway/core/exchange.h"
+#include "app/gateway/functions/named_function.h"
+#include "app/gateway/functions/results.h"
 #include "app/gateway/render/store.h"
 
 /* The place after the last row, in the form that jsl_fields_place() reads. */
@@ -35,7 +36,7 @@ void jsl_api_results(struct jsl_exchange *x, struct jsl_reader *r)
 	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
 	struct jsl_place after;
 
-	if (!jsl_exchange_read_function(x, r, false) ||
+	if (!jsl_named_function_parse(x, r, false) ||
 	    !jsl_reader_query(r, jsl_fields_results, &q.base, jsl_http_query(x->req)))
 		return;
 	q.kind = JSL_STORE_RPC(ROWS);

@@ -5,6 +5,7 @@
 
 #include <stdlib.h>
 
+#include "app/gateway/cluster/fanout.h"
 #include "app/gateway/functions/worker_query.h"
 #include "base/cleanup.h"
 #include "base/util.h"
@@ -70,6 +71,8 @@ struct jsl_worker_query *jsl_worker_query_new(struct jsl_gateway *g,
 	jsl_autofree struct jsl_worker_query *q = calloc(1, sizeof(*q));
 	jsl_autounref struct jsl_blob *request = pack(opts);
 	const struct jsl_fanout_opts fanout = {
+		.base = g->base,
+		.cluster = &g->cluster,
 		.request = request,
 		.timeout_ms = TIMEOUT_MS,
 		.each = take_reply,
@@ -78,8 +81,7 @@ struct jsl_worker_query *jsl_worker_query_new(struct jsl_gateway *g,
 		.worker = opts->worker,
 	};
 
-	if (q == NULL || request == NULL ||
-	    jsl_fanout_start(g->invoker, &fanout, &q->fanout) < 0)
+	if (q == NULL || request == NULL || jsl_fanout_start(&fanout, &q->fanout) < 0)
 		return NULL;
 	q->opts = *opts;
 	q->opts.query = NULL;

@@ -8,9 +8,9 @@
  * or if it would exceed that client's memory limit.
  */
 
+#include "app/functions/message.h"
 #include "app/functions/records.h"
 #include "app/gateway/core/gateway_int.h"
-#include "app/gateway/invoke/invoker.h"
 
 struct jsl_worker_reply {
 	uint64_t worker;

@@ -10,6 +10,7 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "app/gateway/core/auth.h"
 #include "app/gateway/invoke/access.h"
 #include "base/clock.h"
 
@@ -176,7 +177,7 @@ static void judge(const struct jsl_gateway *g, const struct jsl_http_req *req,
 void jsl_access_judge(const struct jsl_gateway *g, const struct jsl_http_req *req,
 		      struct jsl_access *ret_access)
 {
-	*ret_access = (struct jsl_access){.key = jsl_gateway__key(g, req)};
+	*ret_access = (struct jsl_access){.key = jsl_auth_key(g, req)};
 	if (read_name(req, ret_access))
 		judge(g, req, ret_access);
 	else
@@ -188,8 +189,8 @@ void jsl_access_judge_name(const struct jsl_gateway *g, const struct jsl_http_re
 			   struct jsl_access *ret_access)
 {
 	assert(strlen(name) < sizeof(ret_access->name));
-	*ret_access = (struct jsl_access){.key = jsl_gateway__key(g, req),
-					  .qualifier = *qualifier};
+	*ret_access =
+		(struct jsl_access){.key = jsl_auth_key(g, req), .qualifier = *qualifier};
 	strcpy(ret_access->name, name);
 	judge(g, req, ret_access);
 }
@@ -199,7 +200,7 @@ void jsl_access_judge_name(const struct jsl_gateway *g, const struct jsl_http_re
 bool jsl_access_gate(void *arg, const struct jsl_http_req *req,
 		     struct jsl_http_pass *ret_pass)
 {
-	const struct jsl_gateway__binding *b = arg;
+	const struct jsl_route_binding *b = arg;
 	struct jsl_access a;
 
 	jsl_access_judge(b->gateway, req, &a);
@@ -211,7 +212,7 @@ bool jsl_access_gate(void *arg, const struct jsl_http_req *req,
 bool jsl_access_gate_post(void *arg, const struct jsl_http_req *req,
 			  struct jsl_http_pass *ret_pass)
 {
-	const struct jsl_gateway__binding *b = arg;
+	const struct jsl_route_binding *b = arg;
 	struct jsl_access a;
 	bool is_call;
 

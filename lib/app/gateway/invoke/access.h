@@ -42,7 +42,7 @@ const Store__Endpoint *jsl_access_find(const struct jsl_gateway *g, const char *
 /** True if a version of the function @name, or with NULL of any, is a handler. */
 bool jsl_access_has_handler(const struct jsl_gateway *g, const char *name);
 
-/** The gate of /fn/ and of the functions' hosts. @arg: a struct jsl_gateway__binding. */
+/** The gate of /fn/ and of the functions' hosts. @arg: a struct jsl_route_binding. */
 bool jsl_access_gate(void *arg, const struct jsl_http_req *req,
 		     struct jsl_http_pass *ret_pass);
 

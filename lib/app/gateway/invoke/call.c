@@ -10,6 +10,7 @@
 
 #include "app/gateway/core/exchange.h"
 #include "app/gateway/invoke/access.h"
+#include "app/gateway/invoke/call.h"
 #include "base/cleanup.h"
 #include "base/clock.h"
 #include "base/siphash.h"

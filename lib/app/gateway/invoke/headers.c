@@ -13,8 +13,9 @@
 #include <string.h>
 #include <strings.h>
 
-#include "app/gateway/core/exchange.h"
+#include "app/gateway/core/auth.h"
 #include "app/gateway/invoke/headers.h"
+#include "app/gateway/parse/fields.h"
 #include "base/util.h"
 
 /* ---- lists of names. A final "*" stands for any rest. ---- */
@@ -109,7 +110,7 @@ struct copying {
 
 static bool has_secret(const struct jsl_http_req *req, struct jsl_bytes text)
 {
-	return jsl_gateway__has_secret(text) || jsl_http_has_token(req, text);
+	return jsl_auth_contains_secret(text) || jsl_http_has_token(req, text);
 }
 
 /* jsl takes no such credential, but a client may try it, as with curl -u. */

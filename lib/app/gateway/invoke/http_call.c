@@ -8,10 +8,11 @@
 #include "config.h"
 
 #include <string.h>
-#include <strings.h>
 
 #include "app/gateway/invoke/access.h"
+#include "app/gateway/invoke/call.h"
 #include "app/gateway/invoke/headers.h"
+#include "app/gateway/invoke/http_call.h"
 #include "app/gateway/jobs/run.h"
 #include "app/gateway/render/store.h"
 #include "base/util.h"
@@ -243,7 +244,7 @@ static void call_program(struct jsl_exchange *x, struct jsl_reader *r,
 	jsl_run(x, r, a->is_owner ? &for_owner : &for_others, &request, x->call.id);
 }
 
-/* ---- routes ---- */
+/* ---- the route ---- */
 
 void jsl_api_fn(struct jsl_exchange *x, struct jsl_reader *r)
 {
@@ -259,32 +260,4 @@ void jsl_api_fn(struct jsl_exchange *x, struct jsl_reader *r)
 		call_handler(x, &a);
 	else
 		call_program(x, r, &a);
-}
-
-/* A caller must not believe that it has set a limit. */
-static void refuse_header(void *arg, const char *name, const char *value)
-{
-	(void)value;
-	if (strncasecmp(name, "JSL-", 4) == 0 && strcasecmp(name, "JSL-Key") != 0 &&
-	    strcasecmp(name, "JSL-Request-Id") != 0)
-		jsl_reader_refuse(arg, 400,
-				  "a call takes no header %.64s: store the function with "
-				  "this field",
-				  name);
-}
-
-void jsl_api_post_function(struct jsl_exchange *x, struct jsl_reader *r)
-{
-	struct jsl_access a;
-
-	if (jsl_http_is_call(x->req)) {
-		jsl_http_headers(x->req, refuse_header, r);
-		if (r->status == 0)
-			jsl_api_fn(x, r);
-		return;
-	}
-	jsl_access_judge(x->gateway, x->req, &a);
-	if (a.pass.status == 0 && a.endpoint != NULL)
-		jsl_call_count(x, a.endpoint);
-	jsl_api_call(x, r);
 }

@@ -13,7 +13,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "app/gateway/invoke/invoker_int.h"
+#include "app/functions/router/router.h"
+#include "app/gateway/invoke/invoker.h"
 #include "app/store/model/limits.h"
 #include "base/cleanup.h"
 #include "base/clock.h"
@@ -22,6 +23,18 @@
 #define US_PER_S	UINT64_C(1000000)
 #define PING_TIMEOUT_MS 10000 /* the router does not wait for this to doubt a worker */
 #define SLACK_MS	60000 /* a worker enforces the limits of a call much sooner */
+
+struct jsl_invoker {
+	struct jsl_invoker_opts opts;
+	struct jsl_router *router;
+	struct event *timer;
+	uint64_t armed_us;     /* the deadline that the timer has; UINT64_MAX: none */
+	bool woken;	       /* the timer is active */
+	bool stale;	       /* the router lacks a change of the members */
+	struct jsl_list calls; /* those that the router has */
+	struct jsl_list ended; /* calls whose callbacks wait for the loop */
+	struct jsl_list pings;
+};
 
 struct jsl_invocation {
 	struct jsl_router_call routed;
@@ -273,21 +286,12 @@ static void send_ping(struct jsl_invoker *v, uint64_t worker)
 
 /* ---- the loop ---- */
 
-struct jsl_node_info *jsl_invoker__members(struct jsl_invoker *v, size_t *ret_n)
-{
-	const struct jsl_gateway_cluster *cluster = &v->opts.cluster;
-	size_t n = cluster->infos(cluster->arg, NULL, 0);
-	struct jsl_node_info *infos = calloc(n + 1, sizeof(*infos));
-
-	*ret_n = infos != NULL ? cluster->infos(cluster->arg, infos, n) : 0;
-	return infos;
-}
-
 /* Without memory the members stay stale, and the next event tries again. */
 static void refresh(struct jsl_invoker *v)
 {
 	size_t n;
-	jsl_autofree struct jsl_node_info *infos = jsl_invoker__members(v, &n);
+	jsl_autofree struct jsl_node_info *infos =
+		jsl_gateway_cluster_members(&v->opts.cluster, &n);
 
 	v->stale = infos == NULL || jsl_router_set_members(v->router, infos, n) < 0;
 }
@@ -430,7 +434,6 @@ int jsl_invoker_new(struct jsl_invoker **ret_invoker, const struct jsl_invoker_o
 	jsl_list_init(&v->calls);
 	jsl_list_init(&v->ended);
 	jsl_list_init(&v->pings);
-	jsl_list_init(&v->inquiries);
 	v->router = jsl_router_new(0); /* no client chooses the keys of its tables */
 	v->timer = evtimer_new(opts->base, on_timer, v);
 	if (v->router == NULL || v->timer == NULL) {
@@ -445,7 +448,6 @@ void jsl_invoker_free(struct jsl_invoker *v)
 {
 	if (v == NULL)
 		return;
-	jsl_invoker__cancel_inquiries(v);
 	jsl_list_foreach_safe (it, &v->calls)
 		jsl_invoker_cancel(invocation_of(it));
 	jsl_list_foreach_safe (it, &v->ended)

@@ -11,12 +11,11 @@
  */
 
 #include "app/functions/message.h"
-#include "app/gateway/gateway.h"
+#include "app/gateway/cluster/cluster.h"
 #include "app/store/client/catalog.h"
 
 struct jsl_invoker;
 struct jsl_invocation;
-struct jsl_fanout;
 
 struct jsl_invoker_opts {
 	struct event_base *base; /* borrowed; outlives the invoker */
@@ -45,7 +44,7 @@ typedef void (*jsl_invocation_fn)(void *arg, const struct jsl_invocation_end *en
 int jsl_invoker_new(struct jsl_invoker **ret_invoker,
 		    const struct jsl_invoker_opts *opts);
 
-/** Drop all calls and inquiries without their callbacks. NULL is fine. */
+/** Drop all calls without their callbacks. NULL is fine. */
 void jsl_invoker_free(struct jsl_invoker *invoker);
 
 /** A member has changed. */
@@ -66,29 +65,5 @@ int jsl_invoker_call(struct jsl_invoker *invoker, const Store__Endpoint *endpoin
  * call's own callback this does nothing.
  */
 void jsl_invoker_cancel(struct jsl_invocation *invocation);
-
-struct jsl_fanout_opts {
-	struct jsl_blob *request; /* borrowed; its first byte is its kind */
-	uint64_t timeout_ms;
-	/* Takes the reply (borrowed; NULL if empty) of one worker. It may cancel the
-	 * inquiry. */
-	void (*each)(void *arg, uint64_t worker, struct jsl_blob *reply);
-	/* The end. @missing workers gave no reply. */
-	void (*done)(void *arg, size_t missing);
-	void *arg;
-	uint64_t worker; /* the only one to ask; 0: all */
-};
-
-/**
- * Send a request to all workers that run handlers, fit or not. *@ret_inquiry is valid
- * until opts->done is called, which also happens if there is no worker.
- *
- * Returns 0 or -ENOMEM.
- */
-int jsl_fanout_start(struct jsl_invoker *invoker, const struct jsl_fanout_opts *opts,
-		     struct jsl_fanout **ret_inquiry);
-
-/** End an inquiry without further callbacks. */
-void jsl_fanout_cancel(struct jsl_fanout *inquiry);
 
 #endif

@@ -10,11 +10,24 @@
 #include <errno.h>
 #include <stdio.h>
 
+#include "app/gateway/jobs/compileandrun.h"
+#include "app/gateway/jobs/job_request.h"
 #include "app/gateway/jobs/run.h"
 #include "app/gateway/jobs/text.h"
 #include "app/store/model/plan.h"
 
 static_assert(JSL_STORE_REQUEST_MAX == 7680u << 10, "a text below names this limit");
+
+static void send_error(struct jsl_exchange *x, int status, const char *code,
+		       const char *detail)
+{
+	(void)code;
+	jsl_http_set(x->req, "Cached-Response", "false");
+	jsl_http_reply_text(x->req, status, detail);
+	jsl_exchange_free(x);
+}
+
+const struct jsl_dialect jsl_dialect_text = {.send_error = send_error, .is_plain = true};
 
 static const struct jsl_run_kind program = {
 	.name = "program",
@@ -40,7 +53,7 @@ void jsl_api_compile_and_run(struct jsl_exchange *x, struct jsl_reader *r)
 	int error;
 
 	r->lenient = true;
-	if (!jsl_exchange_request(x, r, &request))
+	if (!jsl_job_request_read(x, r, &request))
 		return;
 	if (!jsl_plan_has_code(&request)) {
 		jsl_reader_refuse(r, 400, "a program needs source, sources or archive");

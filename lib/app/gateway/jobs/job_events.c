@@ -8,11 +8,11 @@
 
 #include <string.h>
 
-#include "app/gateway/core/exchange.h"
+#include "app/gateway/jobs/job_events.h"
 #include "app/gateway/render/store.h"
 #include "base/util.h"
 
-bool jsl_events_resume(struct jsl_events *e, const char *id)
+bool jsl_job_events_resume(struct jsl_events *e, const char *id)
 {
 	uint64_t cases = 0;
 	uint64_t *parts[] = {&e->started, &e->outputs[0].sent, &e->outputs[1].sent,
@@ -111,10 +111,10 @@ static void close_stream(struct jsl_exchange *x, const Store__RpcReply *reply)
 
 static void on_taken(void *arg)
 {
-	jsl_events_watch(arg);
+	jsl_job_events_watch(arg);
 }
 
-void jsl_events_send(struct jsl_exchange *x, const Store__RpcReply *reply)
+void jsl_job_events_send(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
 	struct jsl_batch b;
 
@@ -132,7 +132,7 @@ void jsl_events_send(struct jsl_exchange *x, const Store__RpcReply *reply)
 		close_stream(x, reply);
 }
 
-void jsl_events_watch(struct jsl_exchange *x)
+void jsl_job_events_watch(struct jsl_exchange *x)
 {
 	const struct jsl_events *e = &x->events;
 	Store__Cursor cursor = jsl_events_cursor(e);
@@ -146,5 +146,5 @@ void jsl_events_watch(struct jsl_exchange *x)
 	q.cursor = &cursor;
 	JSL_STORE_SET(&cursor, retried, e->retried);
 	JSL_STORE_SET(&q, id, ((ProtobufCBinaryData){sizeof(x->id), x->id}));
-	jsl_exchange_rpc(x, &q, e->begun ? JSL_EVENTS_IDLE_S : 0, jsl_events_send);
+	jsl_exchange_rpc(x, &q, e->begun ? JSL_EVENTS_IDLE_S : 0, jsl_job_events_send);
 }

@@ -14,8 +14,9 @@
 #include <string.h>
 #include <strings.h>
 
-#include "app/gateway/cache/response.h"
-#include "app/gateway/core/exchange.h"
+#include "app/gateway/jobs/job_events.h"
+#include "app/gateway/jobs/job_request.h"
+#include "app/gateway/jobs/jobs.h"
 #include "app/gateway/render/store.h"
 #include "app/store/model/plan.h"
 #include "base/cleanup.h"
@@ -50,7 +51,7 @@ static bool read_wishes(struct jsl_exchange *x, struct jsl_reader *r)
 
 	jsl_http_headers(x->req, read_prefer, &x->wait_s);
 	x->events.wanted = jsl_http_wants_events(x->req);
-	if (!x->events.wanted || last == NULL || jsl_events_resume(&x->events, last))
+	if (!x->events.wanted || last == NULL || jsl_job_events_resume(&x->events, last))
 		return true;
 	return jsl_reader_refuse(r, 400, "Last-Event-ID must be the id of an event");
 }
@@ -148,7 +149,7 @@ static void show_accepted(struct jsl_exchange *x, const Store__RpcReply *reply)
 		jsl_exchange_respond(x, 202, NULL);
 }
 
-void jsl_exchange_note_job(struct jsl_exchange *x, const Store__JobView *view)
+void jsl_jobs_note_stored(struct jsl_exchange *x, const Store__JobView *view)
 {
 	char location[sizeof("/jobs/") + JSL_OUTCOME_ID_MAX] = "/jobs/";
 
@@ -163,9 +164,9 @@ static void on_submitted(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
 	const Store__JobView *view = reply->jobs[0];
 
-	jsl_exchange_note_job(x, view);
+	jsl_jobs_note_stored(x, view);
 	if (x->events.wanted) {
-		jsl_events_send(x, reply);
+		jsl_job_events_send(x, reply);
 	} else if (x->wait_s == 0 || jsl_render_has_ended(view)) {
 		show_new(x, reply);
 	} else {
@@ -175,9 +176,9 @@ static void on_submitted(struct jsl_exchange *x, const Store__RpcReply *reply)
 	}
 }
 
-void jsl_exchange_submit(struct jsl_exchange *x, struct jsl_reader *r,
-			 const Store__Request *request, const char *idempotency_key,
-			 uint32_t default_retries, jsl_exchange_fn fn)
+void jsl_jobs_submit(struct jsl_exchange *x, struct jsl_reader *r,
+		     const Store__Request *request, const char *idempotency_key,
+		     uint32_t default_retries, jsl_exchange_fn fn)
 {
 	jsl_autounref struct jsl_blob *packed = jsl_request_pack(r, request);
 	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
@@ -205,9 +206,8 @@ void jsl_api_submit(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	Store__Request request = STORE__REQUEST__INIT;
 
-	if (read_wishes(x, r) && jsl_exchange_request(x, r, &request))
-		jsl_exchange_submit(x, r, &request, x->head.idempotency_key, 0,
-				    on_submitted);
+	if (read_wishes(x, r) && jsl_job_request_read(x, r, &request))
+		jsl_jobs_submit(x, r, &request, x->head.idempotency_key, 0, on_submitted);
 }
 
 /* ---- a stored job ---- */
@@ -226,13 +226,13 @@ static void get_job(struct jsl_exchange *x)
 void jsl_api_job(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	if (read_id(x, r) && read_wishes(x, r))
-		with_id(x, x->events.wanted ? jsl_events_watch : get_job);
+		with_id(x, x->events.wanted ? jsl_job_events_watch : get_job);
 }
 
 static void cancel_job(struct jsl_exchange *x)
 {
 	rpc_for_job(x, STORE__RPC_REQUEST__KIND__CANCEL,
-		    x->events.wanted ? jsl_events_send : show);
+		    x->events.wanted ? jsl_job_events_send : show);
 }
 
 void jsl_api_cancel(struct jsl_exchange *x, struct jsl_reader *r)

@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "app/gateway/cache/hash.h"
+#include "app/gateway/core/auth.h"
 #include "app/gateway/jobs/run.h"
 #include "app/gateway/jobs/run_events.h"
 #include "app/store/model/limits.h"
@@ -123,8 +124,8 @@ static void finish(struct jsl_flight *f, const struct jsl_outcome *o)
 	struct jsl_account *account = f->charge.account; /* its waiters keep it */
 	struct jsl_exchange *x;
 
-	jsl_gateway__job_ended(g, o,
-			       resp != NULL ? resp->code : jsl_outcome_code(o->status));
+	jsl_job_stats_record(&g->ended, &g->log, o,
+			     resp != NULL ? resp->code : jsl_outcome_code(o->status));
 	land(f, jsl_outcome_is_final(o) ? resp : NULL);
 	if (resp != NULL && f->kind->shared && jsl_outcome_is_cacheable(o) &&
 	    f->generation == g->cache.generation)
@@ -220,7 +221,7 @@ static int call_store(struct jsl_flight *f, const struct run *run)
 		q.name = run->x->name;
 	if (f->kind->compile_only)
 		JSL_STORE_SET(&q, compile_only, true);
-	f->call = jsl_gateway__send(run->x, &q, 0, on_store_reply, f);
+	f->call = jsl_exchange_send(run->x, &q, 0, on_store_reply, f);
 	memcpy(f->job.bytes, run->x->id, sizeof(f->job.bytes));
 	return f->call != NULL ? 0 : -ENOBUFS;
 }
@@ -371,7 +372,7 @@ static bool serve_cached(struct jsl_gateway *g, const struct run *run)
 
 static bool hash(struct jsl_gateway *g, struct run *run)
 {
-	const Store__ApiKey *client = jsl_gateway__key(g, run->x->req);
+	const Store__ApiKey *client = jsl_auth_key(g, run->x->req);
 	Store__ApiKey strangers = STORE__API_KEY__INIT;
 
 	/* Callers without a key share no responses with the administrators. */

@@ -19,7 +19,6 @@
  * responses and no jobs. A client may take the response as events (run_events.h).
  */
 
-#include "app/gateway/cache/response.h"
 #include "app/gateway/core/exchange.h"
 
 /** How an adapter runs its requests. It is a constant. */

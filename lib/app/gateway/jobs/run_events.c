@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "app/gateway/jobs/events.h"
 #include "app/gateway/jobs/run_events.h"
 
 static void on_news(void *arg, const Store__RpcReply *reply);
@@ -18,7 +19,7 @@ static void watch(void *arg)
 	q.kind = STORE__RPC_REQUEST__KIND__WATCH_CALL;
 	q.cursor = &cursor;
 	JSL_STORE_SET(&q, id, ((ProtobufCBinaryData){sizeof(x->id), x->id}));
-	x->rpc = jsl_gateway__send(x, &q, JSL_EVENTS_IDLE_S, on_news, x);
+	x->rpc = jsl_exchange_send(x, &q, JSL_EVENTS_IDLE_S, on_news, x);
 }
 
 /* Without the event `end`, the client knows that the run has failed. */

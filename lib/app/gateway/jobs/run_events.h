@@ -10,7 +10,6 @@
  * The stream begins when the program has started. Until then a refusal is a plain one.
  */
 
-#include "app/gateway/cache/response.h"
 #include "app/gateway/core/exchange.h"
 
 /** Send the output of the call @id as it comes. @joined: @x has not started that call. */

@@ -11,11 +11,36 @@
 #include <string.h>
 
 #include "app/gateway/cluster/worker_jdks.h"
+#include "app/gateway/jobs/job_request.h"
 #include "app/gateway/jobs/run.h"
-#include "app/gateway/jobs/text.h"
 #include "app/gateway/piston/body.h"
+#include "app/gateway/piston/piston.h"
+#include "app/gateway/piston/render.h"
 #include "app/gateway/piston/semver.h"
 #include "app/gateway/render/json.h"
+
+static void refuse(struct jsl_http_req *req, int status, const char *detail)
+{
+	char body[JSL_HTTP_DETAIL_MAX + 16];
+
+	snprintf(body, sizeof(body), "{\"message\":\"%s\"}\n", detail);
+	jsl_http_reply(req, status, JSL_HTTP_JSON, body, strlen(body));
+}
+
+static void send_error(struct jsl_exchange *x, int status, const char *code,
+		       const char *detail)
+{
+	(void)code;
+	jsl_exchange_respond(x, status,
+			     json_pack("{s:o}", "message", jsl_json_text(detail)));
+}
+
+const struct jsl_dialect jsl_dialect_piston = {
+	.send_error = send_error,
+	.refuse = refuse,
+	.optional_slash = true,
+	.optional_bearer = true,
+};
 
 static const struct jsl_run_kind execution = {.name = "piston",
 					      .render = jsl_render_piston};
@@ -60,7 +85,7 @@ static size_t choose_jdk(const json_t *jdks, const char *range)
 
 void jsl_api_runtimes(struct jsl_exchange *x, struct jsl_reader *r)
 {
-	json_auto_t *jdks = jsl_gateway__jdks(x->gateway);
+	json_auto_t *jdks = jsl_worker_jdks_list(&x->gateway->cluster);
 	json_t *array;
 
 	if (json_array_size(jdks) == 0) {
@@ -81,14 +106,14 @@ void jsl_api_runtimes(struct jsl_exchange *x, struct jsl_reader *r)
 
 void jsl_api_execute(struct jsl_exchange *x, struct jsl_reader *r)
 {
-	json_auto_t *jdks = jsl_gateway__jdks(x->gateway);
+	json_auto_t *jdks = jsl_worker_jdks_list(&x->gateway->cluster);
 	Store__Request request = STORE__REQUEST__INIT;
 	const char *version, *jdk;
 	struct jsl_bytes body;
 
 	if (!jsl_exchange_text(x, r, &body) ||
 	    !jsl_piston_body_read(r, body, &request, &version) ||
-	    !jsl_exchange_bound_limits(x, r, &request.limits))
+	    !jsl_job_request_bound_limits(x, r, &request.limits))
 		return;
 	jdk = jsl_worker_jdks_field(jdks, choose_jdk(jdks, version), "name");
 	if (jdk[0] != '\0')

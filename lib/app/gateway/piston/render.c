@@ -7,7 +7,7 @@
 
 #include "app/gateway/cluster/worker_jdks.h"
 #include "app/gateway/core/gateway_int.h"
-#include "app/gateway/jobs/text.h"
+#include "app/gateway/piston/render.h"
 #include "app/gateway/render/json.h"
 #include "base/turns.h"
 
@@ -98,7 +98,7 @@ static json_t *run_json(const struct jsl_result *r)
 static json_t *execution(struct jsl_gateway *g, const struct jsl_result *r,
 			 const char *jdk)
 {
-	json_auto_t *jdks = jsl_gateway__jdks(g);
+	json_auto_t *jdks = jsl_worker_jdks_list(&g->cluster);
 	size_t i = jsl_worker_jdks_find(jdks, "name", jdk);
 
 	return json_pack("{s:s,s:s,s:o}", "language", "java", "version",

@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "app/gateway/history/history.h"
 #include "app/gateway/render/json.h"
 #include "app/gateway/stats/counts.h"
 #include "base/siphash.h"

@@ -12,6 +12,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "app/gateway/web/asset.h"
 #include "app/gateway/web/codemirror.h"
 #include "base/cleanup.h"
 #include "base/format.h"

@@ -13,7 +13,7 @@
 #include <string.h>
 
 #include "app/gateway/core/exchange.h"
-#include "app/gateway/core/gateway_int.h"
+#include "app/gateway/web/asset.h"
 #include "app/gateway/web/codemirror.h"
 #include "app/gateway/web/page.h"
 

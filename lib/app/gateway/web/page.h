@@ -9,7 +9,9 @@
 
 #include "app/http/http.h"
 
+struct jsl_exchange;
 struct jsl_page;
+struct jsl_reader;
 
 struct jsl_page_file {
 	const char *path, *type;
@@ -28,5 +30,8 @@ void jsl_page_free(struct jsl_page *page);
 
 /** The handler of all routes of the page; @arg: the gateway. */
 void jsl_page_serve(void *arg, struct jsl_http_req *req);
+
+/** GET /openapi.json */
+void jsl_api_openapi(struct jsl_exchange *x, struct jsl_reader *r);
 
 #endif
