@@ -19,6 +19,7 @@
 #include "app/gateway/core/store_link.h"
 #include "app/gateway/gateway.h"
 #include "app/gateway/history/history.h"
+#include "app/gateway/invoke/invoker.h"
 #include "app/gateway/render/json.h"
 #include "app/gateway/routes.h"
 #include "app/gateway/web/page.h"

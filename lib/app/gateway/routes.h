@@ -9,8 +9,6 @@
 
 #include "app/gateway/core/route.h"
 
-struct jsl_gateway;
-
 extern const struct jsl_route jsl_routes[];
 extern const size_t jsl_routes_count;
 

@@ -27,7 +27,7 @@
 #define BACKUPS_MAX 2 /* at once; each takes up to journal-mb of memory */
 #define LONGEST_S   (7 * 24 * 3600)
 
-struct jsl_exchange_backup {
+struct backup {
 	struct jsl_backup_writer writer;
 	struct jsl_store_rpc *keep; /* KEEP_FILES; NULL: it has ended */
 	struct jsl_read *read;	    /* of the present stored file, or NULL */
@@ -35,23 +35,31 @@ struct jsl_exchange_backup {
 	bool answering;
 };
 
-static void stop_keeping(struct jsl_exchange *x)
+static void stop_keeping(struct jsl_exchange *x, struct backup *b)
 {
-	if (x->backup->keep != NULL)
-		jsl_store_client_forget(x->gateway->store_client,
-					jsl_steal(&x->backup->keep));
+	if (b->keep != NULL)
+		jsl_store_client_forget(x->gateway->store_client, jsl_steal(&b->keep));
 }
 
-void jsl_backup_end(struct jsl_exchange *x)
+static void cancel_backup(struct jsl_exchange *x, void *context)
 {
-	if (x->backup == NULL)
-		return;
-	stop_keeping(x);
-	jsl_read_free(x->backup->read);
-	jsl_backup_writer_deinit(&x->backup->writer);
-	if (x->backup->out != NULL)
-		evbuffer_free(x->backup->out);
-	free(jsl_steal(&x->backup));
+	struct backup *b = context;
+
+	stop_keeping(x, b);
+	jsl_read_free(b->read);
+	jsl_backup_writer_deinit(&b->writer);
+	if (b->out != NULL)
+		evbuffer_free(b->out);
+}
+
+static const struct jsl_context_type backup_context = {
+	.size = sizeof(struct backup),
+	.cleanup = cancel_backup,
+};
+
+static struct backup *backup_of(const struct jsl_exchange *x)
+{
+	return jsl_exchange_context(x, &backup_context);
 }
 
 /* Content-Length shows the client that the file is cut. */
@@ -70,7 +78,7 @@ static void send_more(void *arg);
 static void on_file_piece(void *arg, struct jsl_bytes piece, struct jsl_blob *holder)
 {
 	struct jsl_exchange *x = arg;
-	struct jsl_exchange_backup *b = x->backup;
+	struct backup *b = backup_of(x);
 
 	(void)holder;
 	if (evbuffer_add(b->out, piece.data, piece.len) < 0) {
@@ -90,7 +98,7 @@ static void on_file_piece(void *arg, struct jsl_bytes piece, struct jsl_blob *ho
 static void on_file_error(void *arg, int err, const char *why)
 {
 	struct jsl_exchange *x = arg;
-	struct jsl_exchange_backup *b = x->backup;
+	struct backup *b = backup_of(x);
 	char name[2 * sizeof(b->writer.entry.sha256) + 1];
 
 	if (err != -ENOENT || !jsl_store_client_has_leader(x->gateway->store_client)) {
@@ -107,7 +115,7 @@ static void on_file_error(void *arg, int err, const char *why)
 
 static void read_file(struct jsl_exchange *x)
 {
-	struct jsl_exchange_backup *b = x->backup;
+	struct backup *b = backup_of(x);
 	const struct jsl_backup_entry *file = &b->writer.entry;
 
 	if (b->read != NULL) {
@@ -129,7 +137,7 @@ static void read_file(struct jsl_exchange *x)
 static void send_more(void *arg)
 {
 	struct jsl_exchange *x = arg;
-	struct jsl_exchange_backup *b = x->backup;
+	struct backup *b = backup_of(x);
 	enum jsl_backup_step step = JSL_BACKUP_GIVES;
 	struct jsl_bytes bytes;
 
@@ -157,7 +165,7 @@ static void send_more(void *arg)
 static void on_state(void *arg, const Store__RpcReply *reply)
 {
 	struct jsl_exchange *x = arg;
-	struct jsl_exchange_backup *b = x->backup;
+	struct backup *b = backup_of(x);
 
 	x->rpc = NULL;
 	if (reply->code != STORE__CODE__OK) {
@@ -170,7 +178,7 @@ static void on_state(void *arg, const Store__RpcReply *reply)
 		return;
 	}
 	if (b->writer.head.files == 0)
-		stop_keeping(x);
+		stop_keeping(x, b);
 	b->answering = true;
 	jsl_http_set(x->req, "Content-Disposition",
 		     "attachment; filename=\"jsl.backup\"");
@@ -184,10 +192,11 @@ static void on_keeping_ended(void *arg, const Store__RpcReply *reply)
 {
 	static const char too_slow[] = "the backup has taken a week";
 	struct jsl_exchange *x = arg;
+	struct backup *b = backup_of(x);
 	bool refused = reply->code != STORE__CODE__OK;
 
-	x->backup->keep = NULL;
-	if (x->backup->answering)
+	b->keep = NULL;
+	if (b->answering)
 		cut(x, refused ? reply->detail : too_slow);
 	else if (refused)
 		jsl_exchange_refuse(x, reply);
@@ -198,18 +207,18 @@ static void on_keeping_ended(void *arg, const Store__RpcReply *reply)
 /* The leader serves both in this order, so it keeps every file of the state. */
 static void ask(struct jsl_exchange *x)
 {
+	struct backup *b = backup_of(x);
 	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
 
 	q.kind = JSL_STORE_RPC(KEEP_FILES);
-	x->backup->keep = jsl_exchange_send(x, &q, LONGEST_S, on_keeping_ended, x);
+	b->keep = jsl_exchange_send(x, &q, LONGEST_S, on_keeping_ended, x);
 	q.kind = JSL_STORE_RPC(BACKUP);
-	if (x->backup->keep != NULL)
+	if (b->keep != NULL)
 		x->rpc = jsl_exchange_send(x, &q, 0, on_state, x);
 	if (x->rpc == NULL)
 		jsl_exchange_unavailable(x, JSL_GATEWAY__BUSY);
 	else
-		jsl_store_rpc_read_pieces(x->rpc, jsl_backup_writer_add,
-					  &x->backup->writer);
+		jsl_store_rpc_read_pieces(x->rpc, jsl_backup_writer_add, &b->writer);
 }
 
 static size_t count_backups(struct jsl_gateway *g)
@@ -217,7 +226,7 @@ static size_t count_backups(struct jsl_gateway *g)
 	size_t n = 0;
 
 	jsl_list_foreach (it, &g->exchanges)
-		n += jsl_container_of(it, struct jsl_exchange, node)->backup != NULL;
+		n += backup_of(jsl_container_of(it, struct jsl_exchange, node)) != NULL;
 	return n;
 }
 
@@ -229,7 +238,7 @@ void jsl_api_backup(struct jsl_exchange *x, struct jsl_reader *r)
 	} else if (count_backups(x->gateway) >= BACKUPS_MAX) {
 		jsl_reader_refuse(r, 503, "this gateway already sends %d backups",
 				  BACKUPS_MAX);
-	} else if ((x->backup = calloc(1, sizeof(*x->backup))) == NULL) {
+	} else if (jsl_exchange_attach(x, &backup_context) == NULL) {
 		jsl_reader_refuse(r, 503, "the gateway has no memory for the backup");
 	} else {
 		ask(x);

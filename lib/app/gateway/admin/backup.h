@@ -9,7 +9,4 @@
 /** GET /backup */
 void jsl_api_backup(struct jsl_exchange *x, struct jsl_reader *r);
 
-/** Free the backup of @x, if it has one. */
-void jsl_backup_end(struct jsl_exchange *x);
-
 #endif

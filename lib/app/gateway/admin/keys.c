@@ -3,11 +3,25 @@
 
 #include "config.h"
 
+#include <openssl/crypto.h>
+
 #include "app/gateway/admin/keys.h"
 #include "app/gateway/core/audit.h"
 #include "app/gateway/core/auth.h"
 #include "app/gateway/jobs/job_request.h"
 #include "app/gateway/render/store.h"
+
+static void erase_secret(struct jsl_exchange *x, void *secret)
+{
+	(void)x;
+	OPENSSL_cleanse(secret, JSL_AUTH_SECRET_LEN);
+}
+
+/* A new secret as a string, while the leader stores its hash. */
+static const struct jsl_context_type secret_context = {
+	.size = JSL_AUTH_SECRET_LEN + 1,
+	.cleanup = erase_secret,
+};
 
 static bool check_name(struct jsl_exchange *x, struct jsl_reader *r)
 {
@@ -25,7 +39,7 @@ static void show_secret(struct jsl_exchange *x, int status, const Store__RpcRepl
 {
 	json_t *o = jsl_render_key(reply->keys[0]->key, reply->keys[0]);
 
-	jsl_json_set(&o, "secret", json_string(x->secret));
+	jsl_json_set(&o, "secret", json_string(jsl_exchange_context(x, &secret_context)));
 	jsl_exchange_respond(x, status, o);
 }
 
@@ -59,8 +73,11 @@ static void send_key(struct jsl_exchange *x, struct jsl_reader *r,
 {
 	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
 	uint8_t hash[JSL_STORE_HASH_LEN];
+	char *secret = jsl_exchange_require(x, r, &secret_context);
 
-	if (!jsl_auth_generate_secret(x->secret, hash)) {
+	if (secret == NULL)
+		return;
+	if (!jsl_auth_generate_secret(secret, hash)) {
 		jsl_reader_refuse(r, 503, "the gateway has no random numbers");
 		return;
 	}

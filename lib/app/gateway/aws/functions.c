@@ -196,7 +196,7 @@ static bool read_parameters(struct jsl_exchange *x, struct jsl_reader *r,
 	Functions__AwsParameters asked = FUNCTIONS__AWS_PARAMETERS__INIT;
 
 	return jsl_reader_query(r, fields, &asked.base, jsl_http_query(x->req)) &&
-	       jsl_exchange_keep(x, r, &asked.base);
+	       jsl_exchange_keep_parameters(x, r, &asked.base);
 }
 
 /* By name; $LATEST comes before the numbers. */
@@ -234,7 +234,7 @@ static size_t list_entries(const Store__RpcReply *reply, bool all, struct entry 
 static json_t *page_json(const struct jsl_exchange *x, const char *field,
 			 const struct entry *entries, size_t n)
 {
-	const Functions__AwsParameters *asked = x->parameters;
+	const Functions__AwsParameters *asked = jsl_exchange_parameters(x);
 	json_auto_t *jdks = jsl_worker_jdks_list(&x->gateway->cluster);
 	json_t *array = json_array(), *o;
 	struct jsl_aws_name after = {0};
@@ -275,7 +275,7 @@ static void show_page(struct jsl_exchange *x, const Store__RpcReply *reply,
 /* A leader of 0.2 ignores all_versions, and sends no endpoints. */
 static void show_functions(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
-	const Functions__AwsParameters *asked = x->parameters;
+	const Functions__AwsParameters *asked = jsl_exchange_parameters(x);
 	bool all = asked->function_version != NULL;
 
 	if (all && reply->n_functions > 0 && reply->functions[0]->endpoint == NULL)
@@ -294,7 +294,7 @@ void jsl_api_aws_functions(struct jsl_exchange *x, struct jsl_reader *r)
 	jsl_aws_set_id(x);
 	if (!read_parameters(x, r, parameters))
 		return;
-	asked = x->parameters;
+	asked = jsl_exchange_parameters(x);
 	q.kind = JSL_STORE_RPC(FUNCTIONS);
 	JSL_STORE_SET(&q, all_versions, asked->function_version != NULL);
 	jsl_exchange_rpc(x, &q, 0, show_functions);

@@ -126,10 +126,10 @@ static void call_handler(struct jsl_exchange *x, const struct jsl_access *a)
 		.target = "/",
 		.headers.data = pairs,
 		.body = payload_of(x),
-		.request_id = x->call.id,
+		.request_id = x->request_id,
 	};
 	const struct jsl_headers_in in = {
-		.request_id = x->call.id,
+		.request_id = x->request_id,
 		.key_name = a->key != NULL ? a->key->name : NULL,
 		.prefix = "",
 		.body_len = call.body.len,
@@ -137,8 +137,7 @@ static void call_handler(struct jsl_exchange *x, const struct jsl_access *a)
 	};
 
 	call.headers.len = jsl_headers_in(x->req, &in, pairs);
-	x->call.is_owner = a->is_owner;
-	x->invoke.wants_log &= a->is_owner;
+	jsl_aws_response_set_caller(x, a->is_owner);
 	jsl_call_handler(x, a->endpoint, &call, on_end);
 }
 
@@ -152,8 +151,7 @@ static void call_program(struct jsl_exchange *x, struct jsl_reader *r,
 
 	if (a->endpoint != NULL)
 		jsl_call_count(x, a->endpoint);
-	x->call.is_owner = a->is_owner;
-	x->invoke.wants_log &= a->is_owner;
+	jsl_aws_response_set_caller(x, a->is_owner);
 	x->on_refusal = jsl_aws_respond_refused;
 	jsl_run(x, r, &program, &request, NULL);
 }
@@ -166,7 +164,8 @@ static void call_now(struct jsl_exchange *x, struct jsl_reader *r,
 	const char *context = jsl_http_header(x->req, CONTEXT_HEADER);
 
 	jsl_aws_set_id(x);
-	x->invoke.wants_log = log == 1;
+	if (!jsl_aws_response_attach(x, r, log == 1))
+		return;
 	if (log == JSL_COUNT(logs)) {
 		jsl_reader_refuse(r, 400, "LogType must be None or Tail");
 	} else if (context != NULL && !is_context(context)) {

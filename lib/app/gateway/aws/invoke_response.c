@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The answer to a synchronous Invoke; see invoke.h.
+ * The response to a synchronous Invoke; see invoke_response.h.
  *
  * AWS's clients repeat a request after 429 and 5xx, and do not tell their caller. So only
  * a call that has not started may get these (W5). Every other failure is an error of the
@@ -9,6 +9,7 @@
 
 #include "config.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -16,11 +17,57 @@
 #include "app/gateway/aws/invoke_response.h"
 #include "app/gateway/aws/log_tail.h"
 #include "app/gateway/aws/names.h"
-#include "app/gateway/core/exchange.h"
 #include "app/gateway/functions/worker_query.h"
 #include "app/gateway/invoke/call.h"
 #include "app/gateway/render/json.h"
 #include "base/cleanup.h"
+
+struct invoke {
+	bool wants_log; /* and may see it */
+	/* The end of the call. */
+	const char *error; /* X-Amz-Function-Error, a constant; NULL: it has succeeded */
+	uint64_t run_us, start_us;
+	struct jsl_blob *payload; /* while the worker sends the log; owned */
+};
+
+static_assert(JSL_CONTEXT_BYTES(sizeof(struct jsl_call_context)) +
+			      JSL_CONTEXT_BYTES(sizeof(struct invoke)) <=
+		      JSL_CONTEXTS_INLINE_BYTES,
+	      "a warm call must not allocate its contexts (W11)");
+
+static void free_invoke(struct jsl_exchange *x, void *context)
+{
+	struct invoke *invoke = context;
+
+	(void)x;
+	jsl_blob_unref(invoke->payload);
+}
+
+static const struct jsl_context_type invoke_context = {
+	.size = sizeof(struct invoke),
+	.cleanup = free_invoke,
+};
+
+static struct invoke *invoke_of(const struct jsl_exchange *x)
+{
+	return jsl_exchange_context(x, &invoke_context);
+}
+
+bool jsl_aws_response_attach(struct jsl_exchange *x, struct jsl_reader *r, bool wants_log)
+{
+	struct invoke *invoke = jsl_exchange_require(x, r, &invoke_context);
+
+	if (invoke == NULL)
+		return false;
+	invoke->wants_log = wants_log;
+	return jsl_call_attach(x, r) != NULL;
+}
+
+void jsl_aws_response_set_caller(struct jsl_exchange *x, bool is_owner)
+{
+	jsl_call_of(x)->is_owner = is_owner;
+	invoke_of(x)->wants_log &= is_owner;
+}
 
 static struct jsl_bytes bytes_of(const char *text)
 {
@@ -32,7 +79,7 @@ static struct jsl_bytes content_of(const struct jsl_blob *blob)
 	return (struct jsl_bytes){jsl_blob_data(blob), jsl_blob_len(blob)};
 }
 
-/* ---- the answer ---- */
+/* ---- the response ---- */
 
 /* The server would refuse an answer that lacks this room. */
 static bool has_room(struct jsl_exchange *x, size_t len)
@@ -52,14 +99,15 @@ static void note_version(struct jsl_exchange *x, uint64_t version)
 
 static void send_payload(struct jsl_exchange *x, struct jsl_bytes payload)
 {
+	struct invoke *invoke = invoke_of(x);
 	char version[JSL_DECIMAL_MAX];
 
 	/* Without a reply of the leader, the version of an alias is unknown. */
 	if (x->qualifier.version != 0 || jsl_qualifier_is_newest(&x->qualifier))
 		jsl_http_set(x->req, "X-Amz-Executed-Version",
 			     jsl_aws_qualifier(x->qualifier.version, version));
-	if (x->invoke.error != NULL)
-		jsl_http_set(x->req, "X-Amz-Function-Error", x->invoke.error);
+	if (invoke->error != NULL)
+		jsl_http_set(x->req, "X-Amz-Function-Error", invoke->error);
 	jsl_http_reply(x->req, 200, JSL_HTTP_JSON, payload.data, payload.len);
 	jsl_exchange_free(x);
 }
@@ -67,15 +115,15 @@ static void send_payload(struct jsl_exchange *x, struct jsl_bytes payload)
 /* This needs no memory, and a small answer needs no room. */
 static void drop_payload(struct jsl_exchange *x)
 {
-	x->invoke.error = "Unhandled";
-	x->call.failed = true;
+	invoke_of(x)->error = "Unhandled";
+	jsl_call_of(x)->failed = true;
 	send_payload(x,
 		     bytes_of("{\"errorMessage\":\"the function has run, but the gateway "
 			      "has no room for its answer: read earlier answers, or "
 			      "send fewer calls at once\",\"errorType\":\"jsl.full\"}"));
 }
 
-static void answer(struct jsl_exchange *x, struct jsl_bytes payload)
+static void respond(struct jsl_exchange *x, struct jsl_bytes payload)
 {
 	if (has_room(x, payload.len))
 		send_payload(x, payload);
@@ -86,18 +134,20 @@ static void answer(struct jsl_exchange *x, struct jsl_bytes payload)
 /* Completes @f. Returns the payload (given), or NULL without memory. */
 static struct jsl_blob *fail(struct jsl_exchange *x, struct jsl_aws_failure f)
 {
-	f.request_id = x->call.id;
-	f.run_us = x->invoke.run_us != 0 ? x->invoke.run_us : x->invoke.start_us;
-	x->invoke.error = "Unhandled";
-	x->call.failed = true;
+	struct invoke *invoke = invoke_of(x);
+
+	f.request_id = x->request_id;
+	f.run_us = invoke->run_us != 0 ? invoke->run_us : invoke->start_us;
+	invoke->error = "Unhandled";
+	jsl_call_of(x)->failed = true;
 	return jsl_json_body(jsl_aws_failure_json(&f));
 }
 
 /* @payload is taken, and is NULL without memory. */
-static void answer_blob(struct jsl_exchange *x, struct jsl_blob *payload)
+static void respond_blob(struct jsl_exchange *x, struct jsl_blob *payload)
 {
 	if (payload != NULL)
-		answer(x, content_of(payload));
+		respond(x, content_of(payload));
 	else
 		drop_payload(x);
 	jsl_blob_unref(payload);
@@ -106,7 +156,7 @@ static void answer_blob(struct jsl_exchange *x, struct jsl_blob *payload)
 /* Lambda throttles a call that finds no place. */
 static void throttle(struct jsl_exchange *x, const char *detail)
 {
-	x->call.failed = true;
+	jsl_call_of(x)->failed = true;
 	jsl_http_set(x->req, "Retry-After", "1");
 	jsl_exchange_problem(x, 429, "full", detail);
 }
@@ -117,23 +167,24 @@ static void begin_log(const struct jsl_exchange *x, struct jsl_log_tail *tail)
 {
 	char version[JSL_DECIMAL_MAX];
 
-	jsl_log_tail_begin(tail, x->call.id,
+	jsl_log_tail_begin(tail, x->request_id,
 			   jsl_aws_qualifier(x->qualifier.version, version));
 }
 
 static void set_log(struct jsl_exchange *x, struct jsl_log_tail *tail)
 {
+	struct invoke *invoke = invoke_of(x);
 	char text[JSL_LOG_TAIL_TEXT_MAX];
 
-	jsl_log_tail_end(tail, x->invoke.run_us, x->invoke.start_us, text);
+	jsl_log_tail_end(tail, invoke->run_us, invoke->start_us, text);
 	jsl_http_set(x->req, "X-Amz-Log-Result", text);
 }
 
 static void on_log(void *arg)
 {
 	struct jsl_exchange *x = arg;
-	const Functions__Logs *logs =
-		x->survey->n > 0 ? x->survey->replies[0].message : NULL;
+	const struct jsl_worker_query *query = jsl_worker_query_of(x);
+	const Functions__Logs *logs = query->n > 0 ? query->replies[0].message : NULL;
 	struct jsl_log_tail tail;
 
 	begin_log(x, &tail);
@@ -144,12 +195,12 @@ static void on_log(void *arg)
 							   logs->lines[i]->text.len});
 	set_log(x, &tail);
 	jsl_charge_release(&x->charge);
-	answer_blob(x, jsl_steal(&x->invoke.payload));
+	respond_blob(x, jsl_steal(&invoke_of(x)->payload));
 }
 
 /* @payload is taken. It counts as an unread answer while it waits. */
-static void answer_with_log(struct jsl_exchange *x, uint64_t worker,
-			    struct jsl_blob *payload)
+static void respond_with_log(struct jsl_exchange *x, uint64_t worker,
+			     struct jsl_blob *payload)
 {
 	Functions__LogsQuery q = FUNCTIONS__LOGS_QUERY__INIT;
 	const struct jsl_worker_query_opts opts = {
@@ -162,16 +213,15 @@ static void answer_with_log(struct jsl_exchange *x, uint64_t worker,
 	};
 
 	q.name = x->name;
-	q.owner = x->call.owner;
-	q.request_id = x->call.id;
+	q.owner = jsl_call_of(x)->owner;
+	q.request_id = x->request_id;
 	JSL_STORE_SET(&q, max_bytes, JSL_LOG_TAIL_MAX);
-	if (payload != NULL && has_room(x, jsl_blob_len(payload)))
-		x->survey = jsl_worker_query_new(x->gateway, x->req, &opts);
-	if (x->survey == NULL) {
-		answer_blob(x, payload);
+	if (payload == NULL || !has_room(x, jsl_blob_len(payload)) ||
+	    !jsl_worker_query_attach(x, &opts)) {
+		respond_blob(x, payload);
 		return;
 	}
-	x->invoke.payload = payload;
+	invoke_of(x)->payload = payload;
 	jsl_charge_set(&x->charge, jsl_http_account(x->req), JSL_RESOURCE_CALL_ANSWERS,
 		       jsl_blob_len(payload));
 }
@@ -188,7 +238,7 @@ static struct jsl_blob *fail_handler(struct jsl_exchange *x,
 		f.status = JSL_STATUS_TIME_LIMIT;
 	if (a->kind == JSL_ANSWER_FAILED) {
 		f.status = a->result.status;
-		f.message = x->call.is_owner ? f.message : NULL;
+		f.message = jsl_call_of(x)->is_owner ? f.message : NULL;
 		f.trace = a->result.detail;
 	}
 	return fail(x, f);
@@ -196,28 +246,30 @@ static struct jsl_blob *fail_handler(struct jsl_exchange *x,
 
 void jsl_aws_respond_handler(struct jsl_exchange *x, const struct jsl_invocation_end *end)
 {
+	struct jsl_call_context *call = jsl_call_of(x);
+	struct invoke *invoke = invoke_of(x);
 	const struct jsl_message_answer *a = &end->answer;
 	bool answered = a->kind == JSL_ANSWER_ANSWERED;
-	bool asks = x->invoke.wants_log && a->kind != JSL_ANSWER_LOST;
+	bool asks = invoke->wants_log && a->kind != JSL_ANSWER_LOST;
 	struct jsl_bytes body = a->result.body;
 
-	note_version(x, x->call.version);
+	note_version(x, call->version);
 	jsl_call_set_facts(x, a);
-	x->invoke.run_us = a->result.run_us;
-	x->invoke.start_us = a->start_us;
+	invoke->run_us = a->result.run_us;
+	invoke->start_us = a->start_us;
 	if (answered && a->result.code >= 400)
-		x->invoke.error = "Handled";
-	x->call.failed = answered && a->result.code >= 500;
+		invoke->error = "Handled";
+	call->failed = answered && a->result.code >= 500;
 	if (a->kind == JSL_ANSWER_FULL)
 		throttle(x, a->result.message);
 	else if (asks)
-		answer_with_log(x, end->worker,
-				answered ? jsl_blob_new(body.data, body.len)
-					 : fail_handler(x, a));
+		respond_with_log(x, end->worker,
+				 answered ? jsl_blob_new(body.data, body.len)
+					  : fail_handler(x, a));
 	else if (answered)
-		answer(x, body);
+		respond(x, body);
 	else
-		answer_blob(x, fail_handler(x, a));
+		respond_blob(x, fail_handler(x, a));
 }
 
 /* ---- programs ---- */
@@ -246,10 +298,11 @@ static void set_program_log(struct jsl_exchange *x, const struct jsl_outcome *o)
 
 static void set_program_facts(struct jsl_exchange *x, const struct jsl_outcome *o)
 {
+	struct jsl_call_context *call = jsl_call_of(x);
 	char text[JSL_RESPONSE_TIMING_MAX];
 
-	x->call.cold = jsl_response_timing(o, text);
-	if (x->call.cold)
+	call->cold = jsl_response_timing(o, text);
+	if (call->cold)
 		jsl_http_set(x->req, "Server-Timing", text);
 	(void)jsl_decimal(o->view->job->version, text);
 	jsl_http_set(x->req, "JSL-Version", text);
@@ -258,10 +311,11 @@ static void set_program_facts(struct jsl_exchange *x, const struct jsl_outcome *
 
 void jsl_aws_respond_program(struct jsl_exchange *x, const struct jsl_outcome *o)
 {
+	struct invoke *invoke = invoke_of(x);
 	const struct jsl_result *r = &o->result;
 	const struct jsl_aws_failure f = {
 		.status = o->status,
-		.message = x->call.is_owner ? r->message : NULL,
+		.message = jsl_call_of(x)->is_owner ? r->message : NULL,
 		.trace = r->detail,
 		.error_output = r->error_output,
 	};
@@ -272,13 +326,13 @@ void jsl_aws_respond_program(struct jsl_exchange *x, const struct jsl_outcome *o
 	}
 	note_version(x, o->view->job->version);
 	set_program_facts(x, o);
-	x->invoke.run_us = r->run_us;
-	if (x->invoke.wants_log)
+	invoke->run_us = r->run_us;
+	if (invoke->wants_log)
 		set_program_log(x, o);
 	if (o->status == JSL_STATUS_OK)
-		answer(x, r->has_returned ? r->returned : r->output);
+		respond(x, r->has_returned ? r->returned : r->output);
 	else
-		answer_blob(x, fail(x, f));
+		respond_blob(x, fail(x, f));
 }
 
 /* A leader may have started the program before it was lost. */
@@ -288,7 +342,7 @@ void jsl_aws_respond_refused(struct jsl_exchange *x, const Store__RpcReply *repl
 		.message = "no leader has replied, and the call may have run"};
 
 	if (reply->code == STORE__CODE__NO_LEADER)
-		answer_blob(x, fail(x, f));
+		respond_blob(x, fail(x, f));
 	else
 		jsl_exchange_refuse(x, reply);
 }

@@ -3,24 +3,23 @@
 #define JSL_GATEWAY_AWS_INVOKE_RESPONSE_H
 
 /*
- * An Invoke as a part of an exchange. invoke.c reads the request and starts the call, and
- * invoke_end.c answers it.
+ * Builds the response to a synchronous Invoke from the result of a handler or a program.
  */
 
+#include "app/gateway/core/exchange.h"
 #include "app/gateway/invoke/invoker.h"
-#include "app/gateway/render/outcome.h"
 
-struct jsl_exchange;
+/**
+ * Attach the contexts of the call and of its response. Returns false with a refusal in
+ * @r.
+ */
+bool jsl_aws_response_attach(struct jsl_exchange *x, struct jsl_reader *r,
+			     bool wants_log);
 
-struct jsl_exchange_invoke {
-	bool wants_log; /* and may see it */
-	/* The end of the call. */
-	const char *error; /* X-Amz-Function-Error, a constant; NULL: it has succeeded */
-	uint64_t run_us, start_us;
-	struct jsl_blob *payload; /* while the worker sends the log; owned */
-};
+/** Call this before each attempt. Only the owner of a function sees traces and logs. */
+void jsl_aws_response_set_caller(struct jsl_exchange *x, bool is_owner);
 
-/* These answer and end @x, perhaps later. */
+/* These respond and end @x, perhaps later. */
 
 /** @end is not GONE. */
 void jsl_aws_respond_handler(struct jsl_exchange *x,

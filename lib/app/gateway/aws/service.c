@@ -53,7 +53,7 @@ const struct jsl_http_pass *jsl_aws_read_name(const struct jsl_http_req *req,
 void jsl_aws_set_id(struct jsl_exchange *x)
 {
 	jsl_call_name(x);
-	jsl_http_set(x->req, JSL_AWS_ID_HEADER, x->call.id);
+	jsl_http_set(x->req, JSL_AWS_ID_HEADER, x->request_id);
 }
 
 void jsl_aws_set_function(struct jsl_exchange *x, const char *name,

@@ -19,8 +19,8 @@
 #include "base/log.h"
 #include "base/util.h"
 
-/* A change whose outcome is not known yet. */
-struct jsl_audit {
+/* A change whose outcome is not known yet. All zero: the outcome has arrived. */
+struct audit {
 	const char *subject, *verb;
 	char client[JSL_GATEWAY__CLIENT_MAX];
 	char *fields; /* of a key, or the settings of a function, as JSON (owned); or NULL
@@ -50,27 +50,48 @@ void jsl_audit_client(const struct jsl_gateway *g, const struct jsl_http_req *re
 }
 
 /* @qualifier: a version, an alias or "". */
-static void write_line(const struct jsl_exchange *x, const char *qualifier,
-		       const char *verb)
+static void write_line(const struct jsl_exchange *x, const struct audit *a,
+		       const char *qualifier, const char *verb)
 {
-	const struct jsl_audit *a = x->audit;
-
 	jsl_log_write(&x->gateway->log, JSL_LOG_INFO, "audit", "%s %s%s%s %s by %s%s%s",
 		      a->subject, x->name, qualifier[0] != '\0' ? "@" : "", qualifier,
 		      verb, a->client, a->fields != NULL ? ": " : "",
 		      a->fields != NULL ? a->fields : "");
 }
 
-static void forget(struct jsl_exchange *x)
+static void forget(struct audit *a)
 {
-	free(x->audit->fields);
-	free(jsl_steal(&x->audit));
+	free(a->fields);
+	*a = (struct audit){0};
+}
+
+static void log_if_pending(struct jsl_exchange *x, void *context)
+{
+	struct audit *a = context;
+	char verb[48];
+
+	if (a->verb == NULL)
+		return;
+	snprintf(verb, sizeof(verb), "may have been %s", a->verb);
+	write_line(x, a, x->qualifier.alias, verb);
+	forget(a);
+}
+
+static const struct jsl_context_type audit_context = {
+	.size = sizeof(struct audit),
+	.cleanup = log_if_pending,
+};
+
+static struct audit *audit_of(const struct jsl_exchange *x)
+{
+	return jsl_exchange_context(x, &audit_context);
 }
 
 static void on_reply(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
-	jsl_exchange_fn fn = x->audit->on_reply;
-	const char *verb = x->audit->verb;
+	struct audit *a = audit_of(x);
+	jsl_exchange_fn fn = a->on_reply;
+	const char *verb = a->verb;
 	const char *qualifier = x->qualifier.alias;
 	char number[JSL_DECIMAL_MAX];
 
@@ -78,14 +99,14 @@ static void on_reply(struct jsl_exchange *x, const Store__RpcReply *reply)
 		(void)jsl_decimal(reply->functions[0]->version->version, number);
 		qualifier = number;
 	}
-	if (x->audit->fields != NULL && !reply->created)
+	if (a->fields != NULL && !reply->created)
 		verb = "changed";
-	else if (x->audit->fields != NULL && reply->n_functions == 0)
+	else if (a->fields != NULL && reply->n_functions == 0)
 		verb = "created";
 	/* Otherwise that version was there, and nothing has changed. */
-	if (reply->n_functions == 0 || reply->created || x->audit->fields != NULL)
-		write_line(x, qualifier, verb);
-	forget(x);
+	if (reply->n_functions == 0 || reply->created || a->fields != NULL)
+		write_line(x, a, qualifier, verb);
+	forget(a);
 	fn(x, reply);
 }
 
@@ -93,7 +114,7 @@ static void on_reply(struct jsl_exchange *x, const Store__RpcReply *reply)
 static void on_refusal(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
 	if (reply->code != STORE__CODE__NO_LEADER && reply->code != STORE__CODE__NO_KEY)
-		forget(x);
+		forget(audit_of(x));
 	jsl_exchange_refuse(x, reply);
 }
 
@@ -119,72 +140,61 @@ static char *settings_of(ProtobufCBinaryData packed)
 	return json_dumps(fields, JSL_JSON_FLAGS);
 }
 
-static struct jsl_audit describe(const Store__RpcRequest *q)
+static struct audit describe(const Store__RpcRequest *q)
 {
 	json_auto_t *fields = NULL;
 
 	switch (q->kind) {
 	case JSL_STORE_RPC(PUT_FUNCTION):
-		return (struct jsl_audit){.subject = "function", .verb = "stored"};
+		return (struct audit){.subject = "function", .verb = "stored"};
 	case JSL_STORE_RPC(DEPLOY):
-		return (struct jsl_audit){.subject = "function",
-					  .verb = "stored",
-					  .fields = settings_of(q->request)};
+		return (struct audit){.subject = "function",
+				      .verb = "stored",
+				      .fields = settings_of(q->request)};
 	case JSL_STORE_RPC(DELETE_FUNCTION):
-		return (struct jsl_audit){.subject = "function", .verb = "deleted"};
+		return (struct audit){.subject = "function", .verb = "deleted"};
 	case JSL_STORE_RPC(PUT_ALIAS):
 		fields = json_pack("{s:o}", "version", jsl_json_integer(q->version));
-		return (struct jsl_audit){.subject = "alias",
-					  .verb = "created or changed",
-					  .fields = json_dumps(fields, JSL_JSON_FLAGS)};
+		return (struct audit){.subject = "alias",
+				      .verb = "created or changed",
+				      .fields = json_dumps(fields, JSL_JSON_FLAGS)};
 	case JSL_STORE_RPC(DELETE_ALIAS):
-		return (struct jsl_audit){.subject = "alias", .verb = "deleted"};
+		return (struct audit){.subject = "alias", .verb = "deleted"};
 	case JSL_STORE_RPC(DELETE_KEY):
-		return (struct jsl_audit){.subject = "key", .verb = "deleted"};
+		return (struct audit){.subject = "key", .verb = "deleted"};
 	case JSL_STORE_RPC(NEW_SECRET):
-		return (struct jsl_audit){.subject = "secret of the key",
-					  .verb = "replaced"};
+		return (struct audit){.subject = "secret of the key", .verb = "replaced"};
 	default:
 		fields = jsl_fields_json(jsl_fields_key, &q->key->base);
-		return (struct jsl_audit){.subject = "key",
-					  .verb = "created or changed",
-					  .fields = json_dumps(fields, JSL_JSON_FLAGS)};
+		return (struct audit){.subject = "key",
+				      .verb = "created or changed",
+				      .fields = json_dumps(fields, JSL_JSON_FLAGS)};
 	}
 }
 
 void jsl_audit_rpc(struct jsl_exchange *x, const Store__RpcRequest *q, jsl_exchange_fn fn)
 {
-	x->audit = malloc(sizeof(*x->audit));
-	if (x->audit == NULL) {
+	struct audit *a = jsl_exchange_attach(x, &audit_context);
+
+	if (a == NULL) {
 		jsl_exchange_unavailable(x, "out of memory");
 		return;
 	}
-	*x->audit = describe(q);
-	jsl_audit_client(x->gateway, x->req, x->audit->client);
-	x->audit->on_reply = fn;
+	*a = describe(q);
+	jsl_audit_client(x->gateway, x->req, a->client);
+	a->on_reply = fn;
 	x->on_refusal = on_refusal;
 	jsl_exchange_rpc(x, q, 0, on_reply);
 }
 
-void jsl_audit_file(const struct jsl_exchange *x, bool is_certain)
+void jsl_audit_file(const struct jsl_exchange *x, const uint8_t sha256[JSL_SHA256_LEN],
+		    uint64_t size, bool is_certain)
 {
 	char name[2 * JSL_SHA256_LEN + 1], client[JSL_GATEWAY__CLIENT_MAX];
 
-	jsl_hex(x->file.sha256, JSL_SHA256_LEN, name);
+	jsl_hex(sha256, JSL_SHA256_LEN, name);
 	jsl_audit_client(x->gateway, x->req, client);
 	jsl_log_write(&x->gateway->log, JSL_LOG_INFO, "audit",
 		      "file %s %s by %s: %" PRIu64 " bytes", name,
-		      is_certain ? "stored" : "may have been stored", client,
-		      x->file.size);
-}
-
-void jsl_audit_end(struct jsl_exchange *x)
-{
-	char verb[48];
-
-	if (x->audit == NULL)
-		return;
-	snprintf(verb, sizeof(verb), "may have been %s", x->audit->verb);
-	write_line(x, x->qualifier.alias, verb);
-	forget(x);
+		      is_certain ? "stored" : "may have been stored", client, size);
 }

@@ -18,10 +18,8 @@ void jsl_audit_client(const struct jsl_gateway *g, const struct jsl_http_req *re
 void jsl_audit_rpc(struct jsl_exchange *x, const Store__RpcRequest *q,
 		   jsl_exchange_fn fn);
 
-/** Log the upload of x->file. Without @is_certain, the leader may have listed it. */
-void jsl_audit_file(const struct jsl_exchange *x, bool is_certain);
-
-/** Call this when @x ends. */
-void jsl_audit_end(struct jsl_exchange *x);
+/** Log the upload of a file. Without @is_certain, the leader may have listed it. */
+void jsl_audit_file(const struct jsl_exchange *x, const uint8_t sha256[JSL_SHA256_LEN],
+		    uint64_t size, bool is_certain);
 
 #endif

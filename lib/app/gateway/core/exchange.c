@@ -1,21 +1,13 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/*
- * The life of an exchange, its answers, and the checks of its request; see exchange.h.
- */
+/* The lifetime of an exchange, its contexts, responses and RPCs; see exchange.h. */
 
 #include "config.h"
 
-#include <openssl/crypto.h>
 #include <openssl/rand.h>
 #include <string.h>
 
-#include "app/gateway/admin/backup.h"
-#include "app/gateway/core/audit.h"
 #include "app/gateway/core/exchange.h"
 #include "app/gateway/core/store_link.h"
-#include "app/gateway/files/download.h"
-#include "app/gateway/files/upload.h"
-#include "app/gateway/jobs/run.h"
 #include "app/gateway/render/json.h"
 #include "app/http/call.h"
 #include "base/cleanup.h"
@@ -23,30 +15,78 @@
 
 #define JSON_GROWTH 8 /* the most bytes of JSON for one of output, with its base64 */
 
-/* ---- answers ---- */
+/* ---- contexts ---- */
+
+void *jsl_exchange_context(const struct jsl_exchange *x,
+			   const struct jsl_context_type *type)
+{
+	for (struct jsl_context *c = x->contexts; c != NULL; c = c->older)
+		if (c->type == type)
+			return c->data;
+	return NULL;
+}
+
+static struct jsl_context *allocate_context(struct jsl_exchange *x, size_t bytes)
+{
+	struct jsl_context *c;
+
+	if (bytes > sizeof(x->inline_space) - x->inline_used)
+		return calloc(1, bytes);
+	c = (void *)(x->inline_space + x->inline_used);
+	c->is_inline = true;
+	x->inline_used += bytes;
+	return c;
+}
+
+void *jsl_exchange_attach(struct jsl_exchange *x, const struct jsl_context_type *type)
+{
+	void *existing = jsl_exchange_context(x, type);
+	struct jsl_context *c;
+
+	if (existing != NULL)
+		return existing;
+	c = allocate_context(x, JSL_CONTEXT_BYTES(type->size));
+	if (c == NULL)
+		return NULL;
+	c->type = type;
+	c->older = x->contexts;
+	x->contexts = c;
+	return c->data;
+}
+
+void *jsl_exchange_require(struct jsl_exchange *x, struct jsl_reader *r,
+			   const struct jsl_context_type *type)
+{
+	void *context = jsl_exchange_attach(x, type);
+
+	if (context == NULL)
+		jsl_reader_refuse(r, 503, "out of memory");
+	return context;
+}
+
+static void free_contexts(struct jsl_exchange *x)
+{
+	while (x->contexts != NULL) {
+		struct jsl_context *c = x->contexts;
+
+		x->contexts = c->older;
+		if (c->type->cleanup != NULL)
+			c->type->cleanup(x, c->data);
+		if (!c->is_inline)
+			free(c);
+	}
+}
+
+/* ---- responses ---- */
 
 void jsl_exchange_free(struct jsl_exchange *x)
 {
 	if (x->rpc != NULL)
 		jsl_store_client_forget(x->gateway->store_client, x->rpc);
-	if (x->flight != NULL)
-		jsl_run_leave(x);
-	jsl_audit_end(x);
-	jsl_call_end(x);
-	jsl_upload_end(x);
-	jsl_download_end(x);
-	jsl_backup_end(x);
-	free(x->enclosures);
-	jsl_worker_query_free(x->survey);
-	jsl_store_release(x->parameters);
-	json_decref(x->json);
+	free_contexts(x);
 	jsl_list_remove(&x->node);
 	jsl_charge_release(&x->charge);
 	jsl_blob_unref(x->waiting);
-	jsl_blob_unref(x->request);
-	jsl_blob_unref(x->accepted);
-	jsl_blob_unref(x->invoke.payload);
-	OPENSSL_cleanse(x->secret, sizeof(x->secret));
 	free(x->name);
 	free(x);
 }
@@ -87,8 +127,8 @@ void jsl_exchange_problem_with(struct jsl_exchange *x, int status, const char *c
 		jsl_http_set(x->req, "JSL-Error", code);
 		jsl_http_set(x->req, "Cache-Control", "no-store");
 	}
-	if (x->call.id[0] != '\0')
-		jsl_json_set(&problem, "request_id", json_string(x->call.id));
+	if (x->request_id[0] != '\0')
+		jsl_json_set(&problem, "request_id", json_string(x->request_id));
 	jsl_exchange_respond_as(x, status, JSL_HTTP_PROBLEM, problem);
 }
 
@@ -226,7 +266,7 @@ struct jsl_store_rpc *jsl_exchange_send(struct jsl_exchange *x,
 }
 
 /* A large reply counts with its worst size, so that none is rendered in vain. */
-static size_t answer_bytes(const Store__RpcReply *reply)
+static size_t response_bytes(const Store__RpcReply *reply)
 {
 	size_t bytes = protobuf_c_message_get_packed_size(&reply->base);
 
@@ -242,7 +282,7 @@ static void take_reply(void *arg, const Store__RpcReply *reply)
 	jsl_blob_unref(jsl_steal(&x->waiting));
 	if (reply->code != STORE__CODE__OK)
 		x->on_refusal(x, reply);
-	else if (jsl_exchange_has_room(x, answer_bytes(reply)))
+	else if (jsl_exchange_has_room(x, response_bytes(reply)))
 		x->on_reply(x, reply);
 }
 
@@ -282,7 +322,7 @@ void jsl_exchange_drain(struct jsl_gateway *g)
 	jsl_list_foreach_safe (it, &g->exchanges) {
 		struct jsl_exchange *x = jsl_container_of(it, struct jsl_exchange, node);
 
-		if ((x->events.begun && !x->events.of_run) ||
+		if (x->is_resumable ||
 		    (x->waiting != NULL && !jsl_store_client_has_leader(g->store_client)))
 			jsl_exchange_unavailable(x, "this gateway is stopping");
 		else if (x->waiting != NULL)
@@ -338,14 +378,35 @@ bool jsl_exchange_text(struct jsl_exchange *x, struct jsl_reader *r,
 	       jsl_request_text(r, x->head.type, "the body", ret_text);
 }
 
-bool jsl_exchange_keep(struct jsl_exchange *x, struct jsl_reader *r,
-		       const ProtobufCMessage *m)
+static void free_parameters(struct jsl_exchange *x, void *context)
+{
+	void **kept = context;
+
+	(void)x;
+	jsl_store_release(*kept);
+}
+
+static const struct jsl_context_type parameters_context = {
+	.size = sizeof(void *),
+	.cleanup = free_parameters,
+};
+
+bool jsl_exchange_keep_parameters(struct jsl_exchange *x, struct jsl_reader *r,
+				  const ProtobufCMessage *m)
 {
 	jsl_autounref struct jsl_blob *packed = jsl_store_pack(m);
+	void **kept = jsl_exchange_require(x, r, &parameters_context);
 
+	if (kept == NULL)
+		return false;
 	if (packed != NULL)
-		x->parameters = jsl_store_unpack(m->descriptor, jsl_store_bytes(packed));
-	return x->parameters != NULL || jsl_reader_refuse(r, 503, "out of memory");
+		*kept = jsl_store_unpack(m->descriptor, jsl_store_bytes(packed));
+	return *kept != NULL || jsl_reader_refuse(r, 503, "out of memory");
+}
+
+const void *jsl_exchange_parameters(const struct jsl_exchange *x)
+{
+	return *(void **)jsl_exchange_context(x, &parameters_context);
 }
 
 static void on_gone(void *arg)

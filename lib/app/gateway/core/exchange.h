@@ -3,28 +3,53 @@
 #define JSL_GATEWAY_CORE_EXCHANGE_H
 
 /*
- * An exchange is a request to the API, from its arrival to its answer. It waits for a
- * reply of the store or for a run (run.h); for both only while it watches that run. It
- * ends with its answer, or when its client leaves.
+ * An exchange is one request to the API, from its arrival until the response has been
+ * sent or the client has disconnected.
  *
- * A handler leaves a refusal in its reader, sends an RPC, or answers. Sending can fail
- * and end the exchange, so nothing may use an exchange after sending or answering.
+ * A handler leaves a refusal in its reader, starts an asynchronous operation such as an
+ * RPC, or responds. Starting an operation can fail and free the exchange, so a handler
+ * must not use the exchange after it has started one or has responded.
+ *
+ * The exchange has only the state that many routes share. A feature keeps its own state
+ * in a context, which it attaches to the exchange together with a cleanup function.
  */
 
-#include "app/gateway/aws/invoke_response.h"
-#include "app/gateway/core/auth.h"
-#include "app/gateway/functions/worker_query.h"
-#include "app/gateway/invoke/call.h"
-#include "app/gateway/jobs/events.h"
+#include <stdalign.h>
+#include <stddef.h>
+#include <sys/param.h>
+
+#include "app/gateway/core/gateway_int.h"
 #include "app/gateway/parse/request.h"
 
 #define JSL_EXCHANGE_BODY_MAX (8u << 20)
+#define JSL_REQUEST_ID_LEN    32 /* hexadecimal digits */
+
+/* Contexts up to this total size need no allocation, as a warm call requires (W11). */
+#define JSL_CONTEXTS_INLINE_BYTES 256
+
+/* The part of that total which a context of @size bytes uses. */
+#define JSL_CONTEXT_BYTES(size) \
+	(sizeof(struct jsl_context) + roundup(size, alignof(max_align_t)))
 
 typedef void (*jsl_exchange_fn)(struct jsl_exchange *x, const Store__RpcReply *reply);
 
-struct jsl_exchange_file {
-	uint8_t sha256[JSL_SHA256_LEN];
-	uint64_t size;
+/** A kind of context. It is a constant, and its address identifies it. */
+struct jsl_context_type {
+	size_t size;
+	/*
+	 * Releases what @context owns; may be NULL. Contexts are cleaned up in the
+	 * reverse order of their attachment, after x->rpc has been cancelled. The
+	 * function may read @x and its older contexts, but must not respond or attach a
+	 * context.
+	 */
+	void (*cleanup)(struct jsl_exchange *x, void *context);
+};
+
+struct jsl_context {
+	const struct jsl_context_type *type;
+	struct jsl_context *older;
+	bool is_inline;
+	max_align_t data[];
 };
 
 struct jsl_exchange {
@@ -32,35 +57,40 @@ struct jsl_exchange {
 	struct jsl_gateway *gateway;
 	const struct jsl_route *route;
 	struct jsl_http_req *req;
-	struct jsl_request_head head;	       /* once the body has been read */
-	char *name;			       /* from the path, or ""; owned */
-	struct jsl_qualifier qualifier;	       /* of that function */
-	uint8_t id[JSL_STORE_ID_LEN];	       /* of the job */
-	uint32_t wait_s;		       /* from Prefer */
-	void (*on_id)(struct jsl_exchange *x); /* goes on when a prefix is resolved */
+	struct jsl_request_head head;	/* once the body has been read */
+	char *name;			/* from the path, or ""; owned */
+	struct jsl_qualifier qualifier; /* of that function */
+	bool is_resumable;		/* a drain ends it, and the client reconnects */
+
+	/* Problem documents include the request id, unless it is "". */
+	char request_id[JSL_REQUEST_ID_LEN + 1];
+
+	/* The current RPC to the store. */
 	struct jsl_store_rpc *rpc;
-	struct jsl_charge charge;  /* for the bytes of its request */
-	struct jsl_blob *waiting;  /* its request if it waits, for a drain */
-	struct jsl_flight *flight; /* that it waits for, or NULL */
-	struct jsl_list in_flight;
+	uint8_t id[JSL_STORE_ID_LEN]; /* of the job */
+	struct jsl_charge charge;     /* for the bytes of its request */
+	struct jsl_blob *waiting;     /* its request if it waits, for a drain */
 	jsl_exchange_fn on_reply;
 	jsl_exchange_fn on_refusal; /* by default jsl_exchange_refuse() */
-	struct jsl_blob *request;   /* packed, until it is sent for the last time */
-	struct jsl_blob *accepted;  /* the new job, while its client waits */
-	char secret[JSL_AUTH_SECRET_LEN + 1];
-	struct jsl_audit *audit; /* while it changes a key or a function; owned */
-	struct jsl_events events;
-	struct jsl_exchange_backup *backup; /* owned; or NULL */
-	struct jsl_exchange_file file;	    /* that was uploaded last, or is asked for */
-	struct jsl_upload *upload;	    /* owned; or NULL */
-	struct jsl_download *download;	    /* likewise */
-	struct jsl_attachments *enclosures; /* likewise */
-	struct jsl_exchange_call call;
-	struct jsl_exchange_invoke invoke;
-	struct jsl_worker_query *survey; /* owned; or NULL */
-	void *parameters; /* an unpacked message that its end needs; owned */
-	json_t *json;	  /* the answer so far, during the survey; owned */
+
+	struct jsl_context *contexts; /* the newest first */
+	size_t inline_used;
+	alignas(max_align_t) char inline_space[JSL_CONTEXTS_INLINE_BYTES];
 };
+
+/**
+ * The context of this @type, which is zeroed and attached if @x has none yet. It keeps
+ * its address until @x is freed. Returns NULL without memory.
+ */
+void *jsl_exchange_attach(struct jsl_exchange *x, const struct jsl_context_type *type);
+
+/** Like jsl_exchange_attach(), but a failure also leaves a refusal in @r. */
+void *jsl_exchange_require(struct jsl_exchange *x, struct jsl_reader *r,
+			   const struct jsl_context_type *type);
+
+/** The context of this @type, or NULL if @x has none. */
+void *jsl_exchange_context(const struct jsl_exchange *x,
+			   const struct jsl_context_type *type);
 
 /** The jsl_http_fn of these routes; @arg: a struct jsl_route_binding. */
 void jsl_exchange_begin(void *arg, struct jsl_http_req *req);
@@ -90,7 +120,7 @@ struct jsl_store_rpc *jsl_exchange_send(struct jsl_exchange *x,
 /** Free @x after its request was answered. */
 void jsl_exchange_free(struct jsl_exchange *x);
 
-/* These answer and end @x. They take the JSON; a @body of NULL means "out of memory". */
+/* These respond and end @x. They take the JSON; a @body of NULL means "out of memory". */
 void jsl_exchange_respond(struct jsl_exchange *x, int status, json_t *body);
 void jsl_exchange_respond_as(struct jsl_exchange *x, int status, const char *type,
 			     json_t *body);
@@ -107,7 +137,7 @@ void jsl_exchange_no_content(struct jsl_exchange *x, const Store__RpcReply *repl
 bool jsl_exchange_may_take(struct jsl_exchange *x, enum jsl_resource resource,
 			   uint64_t amount);
 
-/** Whether an answer of @bytes may be sent now. If not, this refuses and ends @x. */
+/** Whether a response of @bytes may be sent now. If not, this refuses and ends @x. */
 bool jsl_exchange_has_room(struct jsl_exchange *x, size_t bytes);
 
 /* These read the request, and return false with a refusal in @r. */
@@ -116,8 +146,10 @@ bool jsl_exchange_body(struct jsl_exchange *x, struct jsl_reader *r,
 /** The body in UTF-8. */
 bool jsl_exchange_text(struct jsl_exchange *x, struct jsl_reader *r,
 		       struct jsl_bytes *ret_text);
-/** Copy the message @m to x->parameters. */
-bool jsl_exchange_keep(struct jsl_exchange *x, struct jsl_reader *r,
-		       const ProtobufCMessage *m);
+/** Keep a copy of the parsed query @m until @x is freed. Call this at most once. */
+bool jsl_exchange_keep_parameters(struct jsl_exchange *x, struct jsl_reader *r,
+				  const ProtobufCMessage *m);
+/** That copy (borrowed). */
+const void *jsl_exchange_parameters(const struct jsl_exchange *x);
 
 #endif

@@ -13,6 +13,7 @@
 #include "app/daemon/conf.h"
 #include "app/daemon/health.h"
 #include "app/daemon/monitoring.h"
+#include "app/gateway/cache/cache.h"
 #include "app/gateway/cache/idempotency.h"
 #include "app/gateway/cluster/cluster.h"
 #include "app/gateway/core/route.h"
@@ -28,10 +29,8 @@ struct jsl_sampler;
 #define JSL_GATEWAY__BUSY "128 MiB of requests wait at this gateway"
 
 #define JSL_GATEWAY__CHANGES_MAX 8
-#define JSL_GATEWAY__CHANGE_MAX                                                         \
-	300			    /* bytes of its line; a host's name has at most 253 \
-				     */
-#define JSL_GATEWAY__CLIENT_MAX 160 /* bytes that describe a client in the log */
+#define JSL_GATEWAY__CHANGE_MAX	 300 /* bytes of its line, with a host name of 253 */
+#define JSL_GATEWAY__CLIENT_MAX	 160 /* bytes that describe a client in the log */
 
 /* A request to change the voters, until the cluster has answered. */
 struct jsl_gateway__change {

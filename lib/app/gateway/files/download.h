@@ -10,10 +10,8 @@
 
 #include "app/gateway/core/exchange.h"
 
-/** Answer a GET or HEAD with x->file, which the client may read. This ends @x. */
-void jsl_download_begin(struct jsl_exchange *x);
-
-/** Call this when @x ends. */
-void jsl_download_end(struct jsl_exchange *x);
+/** Respond to a GET or HEAD with a file that the client may read. This ends @x. */
+void jsl_download_begin(struct jsl_exchange *x, const uint8_t sha256[JSL_SHA256_LEN],
+			uint64_t size);
 
 #endif

@@ -77,15 +77,16 @@ static bool read_digest(struct jsl_exchange *x, struct jsl_reader *r, const char
 
 static void on_stored(struct jsl_exchange *x, struct jsl_reader *r)
 {
+	const struct jsl_uploaded_file *file = jsl_upload_result(x);
 	char name[NAME_LEN + 1], location[sizeof(name) + sizeof("/files/")];
 
 	(void)r;
-	jsl_hex(x->file.sha256, JSL_SHA256_LEN, name);
+	jsl_hex(file->sha256, JSL_SHA256_LEN, name);
 	snprintf(location, sizeof(location), "/files/%s", name);
 	jsl_http_set(x->req, "Location", location);
 	jsl_exchange_respond(
 		x, 201,
-		json_pack("{s:s,s:I}", "sha256", name, "size", (json_int_t)x->file.size));
+		json_pack("{s:s,s:I}", "sha256", name, "size", (json_int_t)file->size));
 }
 
 void jsl_api_upload(struct jsl_exchange *x, struct jsl_reader *r)
@@ -102,8 +103,10 @@ void jsl_api_upload(struct jsl_exchange *x, struct jsl_reader *r)
 
 static void on_info(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
-	x->file.size = reply->file->size;
-	jsl_download_begin(x);
+	uint8_t sha256[JSL_SHA256_LEN];
+
+	(void)read_name(x->name, sha256); /* jsl_api_download() has checked it */
+	jsl_download_begin(x, sha256, reply->file->size);
 }
 
 /* A leader of 0.2 has no files. */
@@ -119,14 +122,15 @@ void jsl_api_download(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
 	Store__StoredFile file = STORE__STORED_FILE__INIT;
+	uint8_t sha256[JSL_SHA256_LEN];
 
-	if (!read_name(x->name, x->file.sha256)) {
+	if (!read_name(x->name, sha256)) {
 		jsl_reader_refuse(
 			r, 404,
 			"the name of a file is its SHA-256, in 64 hexadecimal digits");
 		return;
 	}
-	file.sha256 = (ProtobufCBinaryData){JSL_SHA256_LEN, x->file.sha256};
+	file.sha256 = (ProtobufCBinaryData){JSL_SHA256_LEN, sha256};
 	q.kind = JSL_STORE_RPC(FILE_INFO);
 	q.file = &file;
 	/* HEAD tells a client whether its requests may name the file. */

@@ -21,30 +21,44 @@
 #define CONFIRM_WAIT_S 60 /* for voters that have to fetch the file first (F1) */
 #define ROOM_RETRY_S   60 /* files give up their room slowly (F4) */
 
-struct jsl_upload {
+/* A finished upload owns nothing, so the next upload can reuse the context. */
+struct upload {
 	jsl_upload_fn done;
 	uint8_t expected[JSL_SHA256_LEN];
 	struct jsl_blob *bytes; /* NULL: they are the streamed body */
 	uint64_t taken;
 	struct jsl_charge charge;
 	struct jsl_send *send;
-	struct jsl_store_rpc *rpc; /* the open ADD_FILE, or NULL */
+	struct jsl_store_rpc *rpc;     /* the open ADD_FILE, or NULL */
+	struct jsl_uploaded_file file; /* after the last byte */
 };
 
-void jsl_upload_end(struct jsl_exchange *x)
+static void cancel_upload(struct jsl_exchange *x, void *context)
 {
-	struct jsl_upload *u = jsl_steal(&x->upload);
+	struct upload *u = context;
 
-	if (u == NULL)
-		return;
 	if (u->rpc != NULL) {
 		jsl_store_client_forget(x->gateway->store_client, u->rpc);
-		jsl_audit_file(x, false);
+		jsl_audit_file(x, u->file.sha256, u->file.size, false);
 	}
 	jsl_send_free(u->send);
 	jsl_charge_release(&u->charge);
 	jsl_blob_unref(u->bytes);
-	free(u);
+}
+
+static const struct jsl_context_type upload_context = {
+	.size = sizeof(struct upload),
+	.cleanup = cancel_upload,
+};
+
+static struct upload *upload_of(const struct jsl_exchange *x)
+{
+	return jsl_exchange_context(x, &upload_context);
+}
+
+const struct jsl_uploaded_file *jsl_upload_result(const struct jsl_exchange *x)
+{
+	return &upload_of(x)->file;
 }
 
 static void refuse(struct jsl_exchange *x, Store__Code code, const char *detail)
@@ -72,14 +86,15 @@ static void refuse_as_empty(struct jsl_exchange *x)
 static void on_listed(void *arg, const Store__RpcReply *reply)
 {
 	struct jsl_exchange *x = arg;
-	jsl_upload_fn done = x->upload->done;
+	struct upload *u = upload_of(x);
 
-	x->upload->rpc = NULL;
-	jsl_upload_end(x);
+	u->rpc = NULL;
+	jsl_blob_unref(jsl_steal(&u->bytes));
 	if (reply->code == STORE__CODE__OK || reply->code == STORE__CODE__NO_LEADER)
-		jsl_audit_file(x, reply->code == STORE__CODE__OK);
+		jsl_audit_file(x, u->file.sha256, u->file.size,
+			       reply->code == STORE__CODE__OK);
 	if (reply->code == STORE__CODE__OK)
-		jsl_exchange_resume(x, done);
+		jsl_exchange_resume(x, u->done);
 	else if (reply->code == STORE__CODE__NO_FILE)
 		jsl_exchange_unavailable(x, "no majority of the voters has confirmed the "
 					    "file: send it again");
@@ -91,14 +106,14 @@ static void ask_to_list(struct jsl_exchange *x, const struct jsl_send_end *end)
 {
 	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
 	Store__StoredFile file = STORE__STORED_FILE__INIT;
-	struct jsl_upload *u = x->upload;
+	struct upload *u = upload_of(x);
 
-	memcpy(x->file.sha256, end->sha256, JSL_SHA256_LEN);
-	x->file.size = end->size;
+	memcpy(u->file.sha256, end->sha256, JSL_SHA256_LEN);
+	u->file.size = end->size;
 	jsl_send_free(jsl_steal(&u->send));
 	jsl_charge_release(&u->charge);
-	file.sha256 = (ProtobufCBinaryData){JSL_SHA256_LEN, x->file.sha256};
-	file.size = x->file.size;
+	file.sha256 = (ProtobufCBinaryData){JSL_SHA256_LEN, u->file.sha256};
+	file.size = u->file.size;
 	q.kind = JSL_STORE_RPC(ADD_FILE);
 	q.file = &file;
 	u->rpc = jsl_exchange_send(x, &q, CONFIRM_WAIT_S, on_listed, x);
@@ -111,7 +126,7 @@ static void refuse_hash(struct jsl_exchange *x, const uint8_t *sha256)
 	char found[2 * JSL_SHA256_LEN + 1], expected[sizeof(found)], detail[256];
 
 	jsl_hex(sha256, JSL_SHA256_LEN, found);
-	jsl_hex(x->upload->expected, JSL_SHA256_LEN, expected);
+	jsl_hex(upload_of(x)->expected, JSL_SHA256_LEN, expected);
 	snprintf(detail, sizeof(detail),
 		 "the body has the SHA-256 %s, and the request announces %s: send it "
 		 "again",
@@ -138,7 +153,7 @@ static void on_sent(void *arg, const struct jsl_send_end *end)
 static void on_piece(void *arg, struct jsl_bytes piece)
 {
 	struct jsl_exchange *x = arg;
-	struct jsl_upload *u = x->upload;
+	struct upload *u = upload_of(x);
 
 	u->taken += piece.len;
 	if (u->taken == 0)
@@ -149,7 +164,7 @@ static void on_piece(void *arg, struct jsl_bytes piece)
 		jsl_http_read_body(x->req, on_piece);
 }
 
-static void write_bytes(struct jsl_upload *u)
+static void write_bytes(struct upload *u)
 {
 	const char *data = jsl_blob_data(u->bytes);
 	size_t len = jsl_blob_len(u->bytes);
@@ -169,9 +184,10 @@ static void write_bytes(struct jsl_upload *u)
 static void on_ready(void *arg)
 {
 	struct jsl_exchange *x = arg;
+	struct upload *u = upload_of(x);
 
-	if (x->upload->bytes != NULL)
-		write_bytes(x->upload);
+	if (u->bytes != NULL)
+		write_bytes(u);
 	else
 		jsl_http_read_body(x->req, on_piece);
 }
@@ -224,11 +240,13 @@ static void begin(struct jsl_exchange *x, const struct jsl_bytes *bytes,
 				     .on_end = on_sent,
 				     .arg = x};
 	uint64_t memory = JSL_SEND_BYTES_MAX + (bytes != NULL ? bytes->len : 0);
-	struct jsl_upload *u;
+	struct upload *u;
 
 	if (!may_begin(x, opts.size, memory))
 		return;
-	x->upload = u = calloc(1, sizeof(*u));
+	u = jsl_exchange_attach(x, &upload_context);
+	if (u != NULL)
+		*u = (struct upload){.done = done};
 	if (u != NULL && bytes != NULL)
 		u->bytes = jsl_blob_new(bytes->data, bytes->len);
 	if (u != NULL && (bytes == NULL || u->bytes != NULL))
@@ -237,7 +255,6 @@ static void begin(struct jsl_exchange *x, const struct jsl_bytes *bytes,
 		jsl_exchange_unavailable(x, "out of memory");
 		return;
 	}
-	u->done = done;
 	if (sha256 != NULL)
 		memcpy(u->expected, sha256, JSL_SHA256_LEN);
 	jsl_charge_set(&u->charge, jsl_http_account(x->req), JSL_RESOURCE_UPLOADS,

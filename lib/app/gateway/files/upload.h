@@ -7,11 +7,16 @@
  * asks the leader to list the file (F1). An exchange has one upload at a time.
  *
  * A refusal goes to x->on_refusal and ends the exchange, also from inside these
- * functions. Otherwise @done goes on as a handler, with a new reader and with the hash
- * and the size in x->file. A body that is no stream is still there.
+ * functions. Otherwise @done is called as a handler with a new reader, and can use
+ * jsl_upload_result(). A body that is not streamed is still available then.
  */
 
 #include "app/gateway/core/exchange.h"
+
+struct jsl_uploaded_file {
+	uint8_t sha256[JSL_SHA256_LEN];
+	uint64_t size;
+};
 
 typedef void (*jsl_upload_fn)(struct jsl_exchange *x, struct jsl_reader *r);
 
@@ -21,7 +26,7 @@ void jsl_upload_body(struct jsl_exchange *x, const uint8_t *sha256, jsl_upload_f
 /** Store @bytes (copied), such as a part of a form. */
 void jsl_upload_bytes(struct jsl_exchange *x, struct jsl_bytes bytes, jsl_upload_fn done);
 
-/** Call this when @x ends. */
-void jsl_upload_end(struct jsl_exchange *x);
+/** The file (borrowed) that the last upload of @x has stored. */
+const struct jsl_uploaded_file *jsl_upload_result(const struct jsl_exchange *x);
 
 #endif

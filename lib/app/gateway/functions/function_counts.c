@@ -37,15 +37,36 @@ static struct jsl_worker_query *ask(struct jsl_gateway *g, const struct jsl_http
 
 /* ---- one function ---- */
 
+/* A response that waits for the workers. */
+struct pending {
+	json_t *function;
+	struct jsl_worker_query *query; /* NULL if the function has no handler */
+};
+
+static void free_pending(struct jsl_exchange *x, void *context)
+{
+	struct pending *p = context;
+
+	(void)x;
+	jsl_worker_query_free(p->query);
+	json_decref(p->function);
+}
+
+static const struct jsl_context_type pending_context = {
+	.size = sizeof(struct pending),
+	.cleanup = free_pending,
+};
+
 static void show_function(void *arg)
 {
 	struct jsl_exchange *x = arg;
+	struct pending *p = jsl_exchange_context(x, &pending_context);
 	const Store__Endpoint *e = jsl_access_find(x->gateway, x->name, NULL);
-	json_t *o = jsl_steal(&x->json);
+	json_t *o = jsl_steal(&p->function);
 	uint64_t instances = 0;
 
-	for (size_t i = 0; x->survey != NULL && i < x->survey->n; i++) {
-		const Functions__Counts *counts = x->survey->replies[i].message;
+	for (size_t i = 0; p->query != NULL && i < p->query->n; i++) {
+		const Functions__Counts *counts = p->query->replies[i].message;
 
 		for (size_t k = 0; k < counts->n_of; k++)
 			instances += counts->of[k]->instances;
@@ -57,14 +78,20 @@ static void show_function(void *arg)
 void jsl_function_counts_respond(struct jsl_exchange *x, json_t *function)
 {
 	const Store__Endpoint *e = jsl_access_find(x->gateway, x->name, NULL);
+	struct pending *p = jsl_exchange_attach(x, &pending_context);
 
-	x->json = function;
+	if (p == NULL) {
+		json_decref(function);
+		jsl_exchange_unavailable(x, "out of memory");
+		return;
+	}
+	p->function = function;
 	if (e == NULL || !jsl_access_has_handler(x->gateway, x->name)) {
 		show_function(x);
 		return;
 	}
-	x->survey = ask(x->gateway, x->req, e, show_function, x);
-	if (x->survey == NULL)
+	p->query = ask(x->gateway, x->req, e, show_function, x);
+	if (p->query == NULL)
 		jsl_exchange_unavailable(x, "out of memory");
 }
 
@@ -73,14 +100,14 @@ void jsl_function_counts_respond(struct jsl_exchange *x, json_t *function)
 struct scrape {
 	struct jsl_gateway *gateway;
 	struct jsl_http_req *req;
-	struct jsl_worker_query *survey;
+	struct jsl_worker_query *query;
 };
 
 static void free_scrape(void *arg)
 {
 	struct scrape *s = arg;
 
-	jsl_worker_query_free(s->survey);
+	jsl_worker_query_free(s->query);
 	free(s);
 }
 
@@ -103,8 +130,8 @@ static void show_metrics(void *arg)
 	struct scrape *s = arg;
 	struct jsl_gateway *g = s->gateway;
 
-	for (size_t i = 0; i < s->survey->n; i++)
-		add_instances(g, s->survey->replies[i].message);
+	for (size_t i = 0; i < s->query->n; i++)
+		add_instances(g, s->query->replies[i].message);
 	jsl_monitoring_on_metrics(&g->monitoring, s->req);
 	memset(g->counts.instances, 0, sizeof(g->counts.instances));
 	free_scrape(s);
@@ -122,7 +149,7 @@ void jsl_api_metrics(void *arg, struct jsl_http_req *req)
 	s = malloc(sizeof(*s));
 	if (s != NULL)
 		*s = (struct scrape){g, req, ask(g, req, NULL, show_metrics, s)};
-	if (s != NULL && s->survey != NULL) {
+	if (s != NULL && s->query != NULL) {
 		jsl_http_on_gone(req, free_scrape, s);
 		return;
 	}

@@ -48,7 +48,8 @@ static json_t *line_json(const struct jsl_log_line *l)
 static void show(void *arg)
 {
 	struct jsl_exchange *x = arg;
-	const Functions__LogsParameters *asked = x->parameters;
+	const struct jsl_worker_query *query = jsl_worker_query_of(x);
+	const Functions__LogsParameters *asked = jsl_exchange_parameters(x);
 	struct jsl_log_merge merge = {.version = x->qualifier.version};
 	struct jsl_log_line lines[JSL_LOG_LINES_MAX];
 	size_t unreachable = 0, n_expected, n;
@@ -59,15 +60,14 @@ static void show(void *arg)
 	if (asked->since != NULL)
 		(void)jsl_log_cursor_parse(asked->since, &merge.cursor);
 	n_expected = merge.cursor.n;
-	for (size_t i = 0; i < x->survey->n; i++) {
-		const Functions__Logs *logs = x->survey->replies[i].message;
+	for (size_t i = 0; i < query->n; i++) {
+		const Functions__Logs *logs = query->replies[i].message;
 
-		unreachable +=
-			!jsl_log_merge_add(&merge, x->survey->replies[i].worker, logs);
+		unreachable += !jsl_log_merge_add(&merge, query->replies[i].worker, logs);
 		missed |= logs->missed && asked->since != NULL;
 	}
 	/* The query does not ask a worker that is down, but the cursor still has it. */
-	unreachable += jsl_max(x->survey->missing, n_expected - merge.n_known);
+	unreachable += jsl_max(query->missing, n_expected - merge.n_known);
 	n = jsl_log_merge_take(&merge, asked->limit, asked->since == NULL, lines);
 	for (size_t i = 0; i < n; i++)
 		jsl_json_append(&array, line_json(&lines[i]));
@@ -137,9 +137,8 @@ static void ask(struct jsl_exchange *x, struct jsl_reader *r, const Store__Endpo
 		      x->qualifier.version == 0 ? asked->limit : JSL_LOG_LINES_MAX);
 	if (asked->since != NULL && !add_cursors(x->gateway, r, asked->since, &q))
 		return;
-	if (jsl_exchange_keep(x, r, &asked->base))
-		x->survey = jsl_worker_query_new(x->gateway, x->req, &opts);
-	if (x->survey == NULL)
+	if (jsl_exchange_keep_parameters(x, r, &asked->base) &&
+	    !jsl_worker_query_attach(x, &opts))
 		jsl_reader_refuse(r, 503, "out of memory");
 }
 

@@ -54,6 +54,29 @@ static struct jsl_response *render_failure(const struct jsl_outcome *o)
 
 /* ---- storing ---- */
 
+/* The state of a PUT between its steps. */
+struct deployment {
+	struct jsl_blob *request; /* packed, until it is sent for the last time */
+};
+
+static void free_deployment(struct jsl_exchange *x, void *context)
+{
+	struct deployment *d = context;
+
+	(void)x;
+	jsl_blob_unref(d->request);
+}
+
+static const struct jsl_context_type deployment_context = {
+	.size = sizeof(struct deployment),
+	.cleanup = free_deployment,
+};
+
+static struct deployment *deployment_of(const struct jsl_exchange *x)
+{
+	return jsl_exchange_context(x, &deployment_context);
+}
+
 /* The function with the places where it answers, and with its grants. */
 static json_t *with_places(const struct jsl_exchange *x, const Store__FunctionView *view)
 {
@@ -75,12 +98,11 @@ static void on_stored(struct jsl_exchange *x, const Store__RpcReply *reply)
 			     with_places(x, reply->functions[0]));
 }
 
-/* x->request has the request for all steps. Returns it (given), or NULL with a refusal.
- */
+/* Returns the request of the deployment (given), or NULL with a refusal. */
 static Store__Request *unpack(const struct jsl_exchange *x, struct jsl_reader *r)
 {
-	Store__Request *request = jsl_store_unpack(&store__request__descriptor,
-						   jsl_store_bytes(x->request));
+	Store__Request *request = jsl_store_unpack(
+		&store__request__descriptor, jsl_store_bytes(deployment_of(x)->request));
 
 	if (request == NULL)
 		jsl_reader_refuse(r, 503, "out of memory");
@@ -90,7 +112,7 @@ static Store__Request *unpack(const struct jsl_exchange *x, struct jsl_reader *r
 static void store(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	jsl_autorelease Store__Request *request = unpack(x, r);
-	jsl_autounref struct jsl_blob *packed = jsl_steal(&x->request);
+	jsl_autounref struct jsl_blob *packed = jsl_steal(&deployment_of(x)->request);
 	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
 
 	if (request == NULL)
@@ -180,11 +202,12 @@ static void try_handler(struct jsl_exchange *x, struct jsl_reader *r)
 		store(x, r);
 }
 
-/* Adds the class that the search has found to x->request. With `main` it does not count.
- * Without memory x->request becomes NULL. */
+/* Adds the class that the search has found to the request. With `main` it does not count.
+ * Without memory the request becomes NULL. */
 static void name_handler(struct jsl_exchange *x, const char *found)
 {
-	jsl_autounref struct jsl_blob *packed = jsl_steal(&x->request);
+	struct deployment *d = deployment_of(x);
+	jsl_autounref struct jsl_blob *packed = jsl_steal(&d->request);
 	jsl_autorelease Store__Request *own =
 		jsl_store_unpack(&store__request__descriptor, jsl_store_bytes(packed));
 	Store__Request request;
@@ -194,13 +217,13 @@ static void name_handler(struct jsl_exchange *x, const char *found)
 	request = *own;
 	if (found != NULL && found[0] != '\0' && own->main == NULL)
 		request.handler = (char *)found;
-	x->request = jsl_store_pack(&request.base);
+	d->request = jsl_store_pack(&request.base);
 }
 
 static void then_try(struct jsl_exchange *x, const struct jsl_outcome *o)
 {
 	name_handler(x, o->result.handler);
-	if (x->request != NULL)
+	if (deployment_of(x)->request != NULL)
 		jsl_exchange_resume(x, try_handler);
 	else
 		jsl_exchange_unavailable(x, "out of memory");
@@ -327,14 +350,15 @@ static void open_jars(struct jsl_exchange *x, struct jsl_reader *r,
 void jsl_api_put_function(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	Store__Request request = STORE__REQUEST__INIT;
+	struct deployment *d = jsl_exchange_require(x, r, &deployment_context);
 	const struct jsl_run_kind *kind;
 
 	r->of_function = true;
-	if (!jsl_named_function_parse(x, r, false) ||
+	if (d == NULL || !jsl_named_function_parse(x, r, false) ||
 	    !jsl_job_request_read(x, r, &request) || !check_function(r, &request) ||
 	    !check_query(r, jsl_http_query(x->req)) ||
 	    !check_network(x->gateway, r, request.network) ||
-	    (x->request = jsl_request_pack(r, &request)) == NULL)
+	    (d->request = jsl_request_pack(r, &request)) == NULL)
 		return;
 	kind = first_run(x->gateway, &request);
 	if (kind == &opening)
@@ -360,7 +384,11 @@ static struct jsl_response *render_call(struct jsl_gateway *g,
 	return jsl_response_new(o, 200, JSL_HTTP_TEXT, jsl_blob_new(text.data, text.len));
 }
 
-static const struct jsl_run_kind call = {.name = "call", .render = render_call};
+static const struct jsl_run_kind call = {
+	.name = "call",
+	.render = render_call,
+	.on_cold_start = jsl_call_mark_cold,
+};
 
 /* A caller must not believe that it has set a limit. */
 static void refuse_header(void *arg, const char *name, const char *value)
@@ -408,6 +436,8 @@ void jsl_api_post_function(struct jsl_exchange *x, struct jsl_reader *r)
 			jsl_api_fn(x, r);
 		return;
 	}
+	if (jsl_call_attach(x, r) == NULL)
+		return;
 	jsl_access_judge(x->gateway, x->req, &a);
 	if (a.pass.status == 0 && a.endpoint != NULL)
 		jsl_call_count(x, a.endpoint);

@@ -101,3 +101,36 @@ void jsl_worker_query_free(struct jsl_worker_query *q)
 	free(q->replies);
 	free(q);
 }
+
+/* ---- the query of an exchange ---- */
+
+static void cancel_query(struct jsl_exchange *x, void *context)
+{
+	struct jsl_worker_query **q = context;
+
+	(void)x;
+	jsl_worker_query_free(*q);
+}
+
+static const struct jsl_context_type query_context = {
+	.size = sizeof(struct jsl_worker_query *),
+	.cleanup = cancel_query,
+};
+
+bool jsl_worker_query_attach(struct jsl_exchange *x,
+			     const struct jsl_worker_query_opts *opts)
+{
+	struct jsl_worker_query **q = jsl_exchange_attach(x, &query_context);
+
+	if (q == NULL)
+		return false;
+	*q = jsl_worker_query_new(x->gateway, x->req, opts);
+	return *q != NULL;
+}
+
+const struct jsl_worker_query *jsl_worker_query_of(const struct jsl_exchange *x)
+{
+	struct jsl_worker_query **q = jsl_exchange_context(x, &query_context);
+
+	return q != NULL ? *q : NULL;
+}

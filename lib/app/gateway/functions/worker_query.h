@@ -10,7 +10,7 @@
 
 #include "app/functions/message.h"
 #include "app/functions/records.h"
-#include "app/gateway/core/gateway_int.h"
+#include "app/gateway/core/exchange.h"
 
 struct jsl_worker_reply {
 	uint64_t worker;
@@ -42,5 +42,12 @@ struct jsl_worker_query *jsl_worker_query_new(struct jsl_gateway *g,
 
 /** No callback follows. NULL is fine. */
 void jsl_worker_query_free(struct jsl_worker_query *q);
+
+/** Start the only query of @x, which is freed with @x. Returns false without memory. */
+bool jsl_worker_query_attach(struct jsl_exchange *x,
+			     const struct jsl_worker_query_opts *opts);
+
+/** That query (borrowed), or NULL if @x has none. */
+const struct jsl_worker_query *jsl_worker_query_of(const struct jsl_exchange *x);
 
 #endif

@@ -8,7 +8,6 @@
 #include <errno.h>
 #include <string.h>
 
-#include "app/gateway/core/exchange.h"
 #include "app/gateway/invoke/access.h"
 #include "app/gateway/invoke/call.h"
 #include "base/cleanup.h"
@@ -21,46 +20,82 @@ void jsl_call_name(struct jsl_exchange *x)
 {
 	struct jsl_gateway *g = x->gateway;
 
-	for (size_t at = 0; at < JSL_CALL_ID_LEN; at += 2 * sizeof(uint64_t)) {
+	for (size_t at = 0; at < JSL_REQUEST_ID_LEN; at += 2 * sizeof(uint64_t)) {
 		uint64_t hash =
 			jsl_siphash(g->id_key, &g->id_counter, sizeof(g->id_counter));
 		uint8_t bytes[sizeof(hash)];
 
 		g->id_counter++;
 		memcpy(bytes, &hash, sizeof(bytes));
-		jsl_hex(bytes, sizeof(bytes), x->call.id + at);
+		jsl_hex(bytes, sizeof(bytes), x->request_id + at);
 	}
-	jsl_http_set(x->req, "JSL-Request-Id", x->call.id);
+	jsl_http_set(x->req, "JSL-Request-Id", x->request_id);
+}
+
+static void finish_call(struct jsl_exchange *x, void *context)
+{
+	struct jsl_call_context *call = context;
+	int status = jsl_http_status(x->req);
+
+	if (call->invocation != NULL)
+		jsl_invoker_cancel(jsl_steal(&call->invocation));
+	if (call->began_us != 0 && status != 0)
+		jsl_counts_add(&x->gateway->counts, call->counts,
+			       call->failed ? 502 : status, call->cold,
+			       jsl_now_us() - call->began_us);
+}
+
+static const struct jsl_context_type call_context = {
+	.size = sizeof(struct jsl_call_context),
+	.cleanup = finish_call,
+};
+
+struct jsl_call_context *jsl_call_of(const struct jsl_exchange *x)
+{
+	return jsl_exchange_context(x, &call_context);
+}
+
+struct jsl_call_context *jsl_call_attach(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	return jsl_exchange_require(x, r, &call_context);
+}
+
+void jsl_call_mark_cold(struct jsl_exchange *x)
+{
+	jsl_call_of(x)->cold = true;
 }
 
 void jsl_call_count(struct jsl_exchange *x, const Store__Endpoint *e)
 {
-	x->call.counts = jsl_counts_open(&x->gateway->counts, e);
-	if (x->call.began_us == 0)
-		x->call.began_us = jsl_now_us();
+	struct jsl_call_context *c = jsl_call_of(x);
+
+	c->counts = jsl_counts_open(&x->gateway->counts, e);
+	if (c->began_us == 0)
+		c->began_us = jsl_now_us();
 }
 
 static void take_end(void *arg, const struct jsl_invocation_end *end)
 {
 	struct jsl_exchange *x = arg;
+	struct jsl_call_context *c = jsl_call_of(x);
 
-	x->call.invocation = NULL;
-	x->call.cold |= end->answer.cold;
-	x->call.on_end(x, end);
+	c->invocation = NULL;
+	c->cold |= end->answer.cold;
+	c->on_end(x, end);
 }
 
 void jsl_call_handler(struct jsl_exchange *x, const Store__Endpoint *e,
 		      const struct jsl_call *call, jsl_call_end_fn on_end)
 {
+	struct jsl_call_context *c = jsl_call_of(x);
 	int r;
 
-	x->call.number = e->number;
-	x->call.version = e->version;
-	x->call.owner = e->owner;
-	x->call.on_end = on_end;
+	c->number = e->number;
+	c->version = e->version;
+	c->owner = e->owner;
+	c->on_end = on_end;
 	jsl_call_count(x, e);
-	r = jsl_invoker_call(x->gateway->invoker, e, call, take_end, x,
-			     &x->call.invocation);
+	r = jsl_invoker_call(x->gateway->invoker, e, call, take_end, x, &c->invocation);
 	if (r == -EMSGSIZE)
 		jsl_exchange_problem(x, 413, "too_large",
 				     "the request is too large for a worker");
@@ -71,7 +106,7 @@ void jsl_call_handler(struct jsl_exchange *x, const Store__Endpoint *e,
 bool jsl_call_may_follow(struct jsl_exchange *x, const struct jsl_access *a)
 {
 	if (a->pass.status == 0 && jsl_endpoint_is_handler(a->endpoint) &&
-	    a->endpoint->number != x->call.number)
+	    a->endpoint->number != jsl_call_of(x)->number)
 		return true;
 	jsl_exchange_problem(x, 404, "not_found", "the function has been deleted");
 	return false;
@@ -89,24 +124,11 @@ void jsl_call_set_facts(struct jsl_exchange *x, const struct jsl_message_answer 
 {
 	char lines[256], *end;
 
-	end = jsl_decimal(x->call.version, stpcpy(lines, "JSL-Version: "));
+	end = jsl_decimal(jsl_call_of(x)->version, stpcpy(lines, "JSL-Version: "));
 	end = stpcpy(end, a->cold ? "\r\nJSL-Cold: true" : "\r\nJSL-Cold: false");
 	end = put_duration(end, "\r\nServer-Timing: queue;dur=", a->queue_us);
 	end = put_duration(end, ", start;dur=", a->start_us);
 	end = put_duration(end, ", run;dur=", a->result.run_us);
 	end = stpcpy(end, "\r\n");
 	jsl_http_set_lines(x->req, (struct jsl_bytes){lines, (size_t)(end - lines)});
-}
-
-void jsl_call_end(struct jsl_exchange *x)
-{
-	struct jsl_exchange_call *call = &x->call;
-	int status = jsl_http_status(x->req);
-
-	if (call->invocation != NULL)
-		jsl_invoker_cancel(jsl_steal(&call->invocation));
-	if (call->began_us != 0 && status != 0)
-		jsl_counts_add(&x->gateway->counts, call->counts,
-			       call->failed ? 502 : status, call->cold,
-			       jsl_now_us() - call->began_us);
 }

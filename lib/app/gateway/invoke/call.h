@@ -7,22 +7,18 @@
  * its counts. An adapter makes the struct jsl_call from the request, and renders the end.
  */
 
+#include "app/gateway/core/exchange.h"
 #include "app/gateway/invoke/invoker.h"
 #include "base/map.h"
 
-#define JSL_CALL_ID_LEN 32 /* hexadecimal digits */
-
 struct jsl_access;
-struct jsl_exchange;
 
 /** Must answer @x. After GONE it may call the function's new version instead (W9). */
 typedef void (*jsl_call_end_fn)(struct jsl_exchange *x,
 				const struct jsl_invocation_end *end);
 
-/** All zero: the exchange calls no function. */
-struct jsl_exchange_call {
-	char id[JSL_CALL_ID_LEN + 1]; /* or "" */
-	bool is_owner;		      /* or an administrator: the caller may see traces */
+struct jsl_call_context {
+	bool is_owner; /* or an administrator: the caller may see traces */
 	bool cold;
 	bool failed;			 /* it counts as an error, whatever its status */
 	uint64_t number, version, owner; /* of the endpoint */
@@ -35,7 +31,17 @@ struct jsl_exchange_call {
 /** Give @x a request id, and put it into the answer. */
 void jsl_call_name(struct jsl_exchange *x);
 
-/** Count the answer of @x for the function of @e. */
+/**
+ * Attach the context that the following functions need. When @x is freed, the call is
+ * cancelled or counted. Returns NULL with a refusal in @r.
+ */
+struct jsl_call_context *jsl_call_attach(struct jsl_exchange *x, struct jsl_reader *r);
+struct jsl_call_context *jsl_call_of(const struct jsl_exchange *x);
+
+/** Count the call as a cold start; for struct jsl_run_kind. */
+void jsl_call_mark_cold(struct jsl_exchange *x);
+
+/** Count the response of @x for the function of @e. */
 void jsl_call_count(struct jsl_exchange *x, const Store__Endpoint *e);
 
 /** Send @call (copied) to the handler @e. If that fails, this answers and ends @x. */
@@ -47,8 +53,5 @@ bool jsl_call_may_follow(struct jsl_exchange *x, const struct jsl_access *a);
 
 /** Put the version and the times of the handler's call into the answer. */
 void jsl_call_set_facts(struct jsl_exchange *x, const struct jsl_message_answer *a);
-
-/** @x has been answered, or its client has left. */
-void jsl_call_end(struct jsl_exchange *x);
 
 #endif

@@ -49,11 +49,12 @@ static void fail(struct jsl_exchange *x, struct error error, const char *detail,
 static void fail_by_result(struct jsl_exchange *x, struct error error,
 			   const struct jsl_call_result *result)
 {
+	const struct jsl_call_context *call = jsl_call_of(x);
 	json_t *more = json_pack("{s:s}", "cause", jsl_store_status_str(result->status));
-	bool tells = x->call.is_owner && result->message[0] != '\0';
+	bool tells = call->is_owner && result->message[0] != '\0';
 	char detail[DETAIL_MAX];
 
-	if (x->call.is_owner && result->detail[0] != '\0')
+	if (call->is_owner && result->detail[0] != '\0')
 		jsl_json_set(&more, "trace", jsl_json_text(result->detail));
 	fail(x, error, tells ? result->message : plain_detail(result->status, detail),
 	     more);
@@ -147,10 +148,10 @@ static void call_handler(struct jsl_exchange *x, const struct jsl_access *a)
 		.target = target,
 		.headers.data = pairs,
 		.body = jsl_http_body(x->req),
-		.request_id = x->call.id,
+		.request_id = x->request_id,
 	};
 	const struct jsl_headers_in in = {
-		.request_id = x->call.id,
+		.request_id = x->request_id,
 		.key_name = a->key != NULL ? a->key->name : NULL,
 		.prefix = prefix,
 		.is_public = jsl_endpoint_is_public(a->endpoint),
@@ -163,7 +164,7 @@ static void call_handler(struct jsl_exchange *x, const struct jsl_access *a)
 	}
 	split_path(x->req, prefix, target);
 	call.headers.len = jsl_headers_in(x->req, &in, pairs);
-	x->call.is_owner = a->is_owner;
+	jsl_call_of(x)->is_owner = a->is_owner;
 	jsl_call_handler(x, a->endpoint, &call, on_end);
 }
 
@@ -225,9 +226,16 @@ render_for_others(struct jsl_gateway *g, const struct jsl_outcome *o, const char
 	return render_program(o, context, false);
 }
 
-static const struct jsl_run_kind for_owner = {.name = "fn", .render = render_for_owner};
-static const struct jsl_run_kind for_others = {.name = "other's fn",
-					       .render = render_for_others};
+static const struct jsl_run_kind for_owner = {
+	.name = "fn",
+	.render = render_for_owner,
+	.on_cold_start = jsl_call_mark_cold,
+};
+static const struct jsl_run_kind for_others = {
+	.name = "other's fn",
+	.render = render_for_others,
+	.on_cold_start = jsl_call_mark_cold,
+};
 
 static void call_program(struct jsl_exchange *x, struct jsl_reader *r,
 			 struct jsl_access *a)
@@ -241,7 +249,7 @@ static void call_program(struct jsl_exchange *x, struct jsl_reader *r,
 		jsl_call_count(x, a->endpoint);
 	jsl_qualifier_apply(&a->qualifier, a->name, &request);
 	JSL_STORE_SET(&request, input, jsl_reader_binary(body));
-	jsl_run(x, r, a->is_owner ? &for_owner : &for_others, &request, x->call.id);
+	jsl_run(x, r, a->is_owner ? &for_owner : &for_others, &request, x->request_id);
 }
 
 /* ---- the route ---- */
@@ -250,6 +258,8 @@ void jsl_api_fn(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	struct jsl_access a;
 
+	if (jsl_call_attach(x, r) == NULL)
+		return;
 	jsl_access_judge(x->gateway, x->req, &a);
 	jsl_call_name(x);
 	if (a.pass.status == 401)

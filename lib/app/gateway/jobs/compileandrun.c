@@ -11,6 +11,7 @@
 #include <stdio.h>
 
 #include "app/gateway/jobs/compileandrun.h"
+#include "app/gateway/jobs/events.h"
 #include "app/gateway/jobs/job_request.h"
 #include "app/gateway/jobs/run.h"
 #include "app/gateway/jobs/text.h"
@@ -60,7 +61,13 @@ void jsl_api_compile_and_run(struct jsl_exchange *x, struct jsl_reader *r)
 		return;
 	}
 	normalize(&request);
-	x->events.wanted = x->events.of_run = jsl_http_wants_events_over_text(x->req);
+	if (jsl_http_wants_events_over_text(x->req)) {
+		struct jsl_events *events = jsl_events_attach(x, r);
+
+		if (events == NULL)
+			return;
+		events->of_run = true;
+	}
 	error = jsl_run(x, r, &program, &request, r->warning);
 	/* This route has words of its own for two refusals. */
 	if (error == -ENOBUFS)

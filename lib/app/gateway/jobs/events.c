@@ -14,6 +14,20 @@
 
 #define PIECE_MAX 16000 /* bytes of the string of an event */
 
+static const struct jsl_context_type events_context = {
+	.size = sizeof(struct jsl_events),
+};
+
+struct jsl_events *jsl_events_of(const struct jsl_exchange *x)
+{
+	return jsl_exchange_context(x, &events_context);
+}
+
+struct jsl_events *jsl_events_attach(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	return jsl_exchange_require(x, r, &events_context);
+}
+
 void jsl_events_begin(struct jsl_events *e, struct jsl_http_req *req,
 		      void (*taken)(void *arg))
 {

@@ -11,7 +11,7 @@
 
 #include <jansson.h>
 
-#include "app/gateway/render/outcome.h"
+#include "app/gateway/core/exchange.h"
 #include "app/http/http.h"
 
 #define JSL_EVENTS_IDLE_S 15	/* between two comments */
@@ -26,7 +26,7 @@ struct jsl_events_output {
 };
 
 struct jsl_events {
-	bool wanted, begun;
+	bool begun;
 	/* A run cannot be read again. So its events have exact bytes, and no ids. */
 	bool of_run;
 	uint64_t started;
@@ -48,7 +48,13 @@ struct jsl_batch {
 	bool failed;
 };
 
-/** Begin the answer to @req. @taken gets the argument of its gone callback. */
+/** Note that the client of @x wants events. Returns NULL with a refusal in @r. */
+struct jsl_events *jsl_events_attach(struct jsl_exchange *x, struct jsl_reader *r);
+
+/** The stream of @x, or NULL if its client does not want events. */
+struct jsl_events *jsl_events_of(const struct jsl_exchange *x);
+
+/** Begin the response to @req. @taken gets the argument of its gone callback. */
 void jsl_events_begin(struct jsl_events *e, struct jsl_http_req *req,
 		      void (*taken)(void *arg));
 

@@ -116,25 +116,27 @@ static void on_taken(void *arg)
 
 void jsl_job_events_send(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
+	struct jsl_events *e = jsl_events_of(x);
 	struct jsl_batch b;
 
-	if (x->events.over) {
+	if (e->over) {
 		jsl_exchange_no_content(x, reply);
 		return;
 	}
-	if (!x->events.begun) {
+	if (!e->begun) {
 		x->on_refusal = close_stream;
-		jsl_events_begin(&x->events, x->req, on_taken);
+		x->is_resumable = true;
+		jsl_events_begin(e, x->req, on_taken);
 	}
-	b = jsl_batch_begin(&x->events);
+	b = jsl_batch_begin(e);
 	add_all(&b, reply);
-	if (!jsl_batch_send(&b, x->req) || x->events.over || x->gateway->draining)
+	if (!jsl_batch_send(&b, x->req) || e->over || x->gateway->draining)
 		close_stream(x, reply);
 }
 
 void jsl_job_events_watch(struct jsl_exchange *x)
 {
-	const struct jsl_events *e = &x->events;
+	const struct jsl_events *e = jsl_events_of(x);
 	Store__Cursor cursor = jsl_events_cursor(e);
 	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
 

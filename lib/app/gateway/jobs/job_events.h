@@ -2,9 +2,8 @@
 #ifndef JSL_GATEWAY_JOBS_JOB_EVENTS_H
 #define JSL_GATEWAY_JOBS_JOB_EVENTS_H
 
-/* Streams a stored job as Server-Sent Events. */
+/* Streams a stored job as Server-Sent Events. Call jsl_events_attach() first. */
 
-#include "app/gateway/core/exchange.h"
 #include "app/gateway/jobs/events.h"
 
 /** Read a Last-Event-ID into @e. Returns false if no event has such an id. */

@@ -7,6 +7,7 @@
 #include <strings.h>
 
 #include "app/gateway/cluster/worker_jdks.h"
+#include "app/gateway/core/auth.h"
 #include "app/gateway/files/attachments.h"
 #include "app/gateway/jobs/job_request.h"
 #include "app/store/model/limits.h"

@@ -12,7 +12,7 @@
 
 /**
  * Fills @request from the body and the headers, and bounds its limits. For a body with
- * jars it first returns false without a refusal: see files/enclosures.h.
+ * jars it first returns false without a refusal: see files/attachments.h.
  */
 bool jsl_job_request_read(struct jsl_exchange *x, struct jsl_reader *r,
 			  Store__Request *request);

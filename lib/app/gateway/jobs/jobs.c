@@ -14,6 +14,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "app/gateway/jobs/events.h"
 #include "app/gateway/jobs/job_events.h"
 #include "app/gateway/jobs/job_request.h"
 #include "app/gateway/jobs/jobs.h"
@@ -23,6 +24,30 @@
 #include "base/util.h"
 
 #define WAIT_MAX_S 600
+
+struct job_query {
+	uint32_t wait_s;		       /* from the header Prefer */
+	void (*on_id)(struct jsl_exchange *x); /* called when a prefix is resolved */
+	struct jsl_blob *accepted;	       /* the new job, while its client waits */
+};
+
+static void free_query(struct jsl_exchange *x, void *context)
+{
+	struct job_query *query = context;
+
+	(void)x;
+	jsl_blob_unref(query->accepted);
+}
+
+static const struct jsl_context_type query_context = {
+	.size = sizeof(struct job_query),
+	.cleanup = free_query,
+};
+
+static struct job_query *query_of(const struct jsl_exchange *x)
+{
+	return jsl_exchange_context(x, &query_context);
+}
 
 /* RFC 7240: the first "wait" counts, and one that cannot be used is ignored. */
 static void read_prefer(void *arg, const char *name, const char *value)
@@ -48,20 +73,27 @@ static void read_prefer(void *arg, const char *name, const char *value)
 static bool read_wishes(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	const char *last = jsl_http_header(x->req, "Last-Event-ID");
+	struct jsl_events *events;
 
-	jsl_http_headers(x->req, read_prefer, &x->wait_s);
-	x->events.wanted = jsl_http_wants_events(x->req);
-	if (!x->events.wanted || last == NULL || jsl_job_events_resume(&x->events, last))
+	jsl_http_headers(x->req, read_prefer, &query_of(x)->wait_s);
+	if (!jsl_http_wants_events(x->req))
+		return true;
+	events = jsl_events_attach(x, r);
+	if (events == NULL)
+		return false;
+	if (last == NULL || jsl_job_events_resume(events, last))
 		return true;
 	return jsl_reader_refuse(r, 400, "Last-Event-ID must be the id of an event");
 }
 
-/* Reads an id, or a prefix that zeros complete. */
+/* Reads an id, or a prefix that zeros complete, and attaches the query. */
 static bool read_id(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	char text[JSL_OUTCOME_ID_MAX] = "";
 	size_t digits = strspn(x->name, "0123456789abcdef");
 
+	if (jsl_exchange_require(x, r, &query_context) == NULL)
+		return false;
 	if (x->name[digits] != '\0' || digits < JSL_STORE_PREFIX_MIN ||
 	    digits >= sizeof(text))
 		return jsl_reader_refuse(r, 404,
@@ -77,7 +109,7 @@ static bool read_id(struct jsl_exchange *x, struct jsl_reader *r)
 static void on_found(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
 	memcpy(x->id, reply->id.data, sizeof(x->id));
-	x->on_id(x);
+	query_of(x)->on_id(x);
 }
 
 /* Calls @fn when x->id is complete. */
@@ -88,7 +120,7 @@ static void with_id(struct jsl_exchange *x, void (*fn)(struct jsl_exchange *x))
 	q.kind = JSL_STORE_RPC(FIND);
 	JSL_STORE_SET(&q, id, ((ProtobufCBinaryData){sizeof(x->id), x->id}));
 	JSL_STORE_SET(&q, digits, (uint32_t)strlen(x->name));
-	x->on_id = fn;
+	query_of(x)->on_id = fn;
 	if (q.digits < 2 * sizeof(x->id))
 		jsl_exchange_rpc(x, &q, 0, on_found);
 	else
@@ -102,16 +134,18 @@ static void rpc_for_job(struct jsl_exchange *x, Store__RpcRequest__Kind kind,
 
 	q.kind = kind;
 	JSL_STORE_SET(&q, id, ((ProtobufCBinaryData){sizeof(x->id), x->id}));
-	jsl_exchange_rpc(x, &q, kind == STORE__RPC_REQUEST__KIND__JOB ? x->wait_s : 0,
+	jsl_exchange_rpc(x, &q,
+			 kind == STORE__RPC_REQUEST__KIND__JOB ? query_of(x)->wait_s : 0,
 			 fn);
 }
 
 static void note_wait(struct jsl_exchange *x)
 {
+	struct job_query *query = query_of(x);
 	char text[24];
 
-	snprintf(text, sizeof(text), "wait=%u", x->wait_s);
-	if (x->wait_s > 0)
+	snprintf(text, sizeof(text), "wait=%u", query->wait_s);
+	if (query->wait_s > 0)
 		jsl_http_set(x->req, "Preference-Applied", text);
 }
 
@@ -131,7 +165,7 @@ static void answer_job(struct jsl_exchange *x, int status, const Store__JobView 
 
 static void show_new(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
-	bool ended = x->wait_s > 0 && jsl_render_has_ended(reply->jobs[0]);
+	bool ended = query_of(x)->wait_s > 0 && jsl_render_has_ended(reply->jobs[0]);
 
 	note_wait(x);
 	answer_job(x, ended ? 200 : 202, reply->jobs[0]);
@@ -140,7 +174,7 @@ static void show_new(struct jsl_exchange *x, const Store__RpcReply *reply)
 static void show_accepted(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
 	jsl_autorelease Store__JobView *view = jsl_store_unpack(
-		&store__job_view__descriptor, jsl_store_bytes(x->accepted));
+		&store__job_view__descriptor, jsl_store_bytes(query_of(x)->accepted));
 
 	(void)reply;
 	if (view != NULL)
@@ -162,15 +196,16 @@ void jsl_jobs_note_stored(struct jsl_exchange *x, const Store__JobView *view)
 
 static void on_submitted(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
+	struct job_query *query = query_of(x);
 	const Store__JobView *view = reply->jobs[0];
 
 	jsl_jobs_note_stored(x, view);
-	if (x->events.wanted) {
+	if (jsl_events_of(x) != NULL) {
 		jsl_job_events_send(x, reply);
-	} else if (x->wait_s == 0 || jsl_render_has_ended(view)) {
+	} else if (query->wait_s == 0 || jsl_render_has_ended(view)) {
 		show_new(x, reply);
 	} else {
-		x->accepted = jsl_store_pack(&view->base);
+		query->accepted = jsl_store_pack(&view->base);
 		x->on_refusal = show_accepted;
 		rpc_for_job(x, STORE__RPC_REQUEST__KIND__JOB, show_new);
 	}
@@ -206,7 +241,8 @@ void jsl_api_submit(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	Store__Request request = STORE__REQUEST__INIT;
 
-	if (read_wishes(x, r) && jsl_job_request_read(x, r, &request))
+	if (jsl_exchange_require(x, r, &query_context) != NULL && read_wishes(x, r) &&
+	    jsl_job_request_read(x, r, &request))
 		jsl_jobs_submit(x, r, &request, x->head.idempotency_key, 0, on_submitted);
 }
 
@@ -226,13 +262,13 @@ static void get_job(struct jsl_exchange *x)
 void jsl_api_job(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	if (read_id(x, r) && read_wishes(x, r))
-		with_id(x, x->events.wanted ? jsl_job_events_watch : get_job);
+		with_id(x, jsl_events_of(x) != NULL ? jsl_job_events_watch : get_job);
 }
 
 static void cancel_job(struct jsl_exchange *x)
 {
 	rpc_for_job(x, STORE__RPC_REQUEST__KIND__CANCEL,
-		    x->events.wanted ? jsl_job_events_send : show);
+		    jsl_events_of(x) != NULL ? jsl_job_events_send : show);
 }
 
 void jsl_api_cancel(struct jsl_exchange *x, struct jsl_reader *r)
@@ -304,16 +340,19 @@ static void show_since(struct jsl_exchange *x, const Store__RpcReply *reply)
 void jsl_api_list(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
+	struct job_query *query = jsl_exchange_require(x, r, &query_context);
 
-	if (!jsl_reader_query(r, jsl_fields_query, &q.base, jsl_http_query(x->req)))
+	if (query == NULL ||
+	    !jsl_reader_query(r, jsl_fields_query, &q.base, jsl_http_query(x->req)))
 		return;
 	q.kind = q.key_name != NULL ? JSL_STORE_RPC(LIST_OF_KEY) : JSL_STORE_RPC(LIST);
 	if (q.has_since)
-		jsl_http_headers(x->req, read_prefer, &x->wait_s);
+		jsl_http_headers(x->req, read_prefer, &query->wait_s);
 	if (q.has_since && q.has_before)
 		jsl_reader_refuse(r, 400, "since cannot be given together with before");
 	else
-		jsl_exchange_rpc(x, &q, x->wait_s, q.has_since ? show_since : show_list);
+		jsl_exchange_rpc(x, &q, query->wait_s,
+				 q.has_since ? show_since : show_list);
 }
 
 /* ---- cancelling by filters ---- */

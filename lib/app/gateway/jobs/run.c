@@ -12,6 +12,7 @@
 
 #include "app/gateway/cache/hash.h"
 #include "app/gateway/core/auth.h"
+#include "app/gateway/jobs/events.h"
 #include "app/gateway/jobs/run.h"
 #include "app/gateway/jobs/run_events.h"
 #include "app/store/model/limits.h"
@@ -27,12 +28,19 @@ struct jsl_flight {
 	const struct jsl_run_kind *kind;
 	struct jsl_cache_key hash;
 	uint64_t generation;	 /* of the cache when the job was submitted */
-	struct jsl_list waiters; /* of struct jsl_exchange, the first request first */
+	struct jsl_list waiters; /* of struct waiter, the first request first */
 	struct jsl_list keys;	 /* of struct jsl_idempotency_key, without a response */
 	struct jsl_queue_id job;
 	struct jsl_store_rpc *call; /* NULL: the job is in the queue */
 	struct jsl_charge charge;   /* for the bytes of the call */
 	char context[];
+};
+
+/* The context of an exchange that has joined a flight. */
+struct waiter {
+	struct jsl_list node;
+	struct jsl_exchange *exchange;
+	struct jsl_flight *flight; /* NULL after the flight has ended */
 };
 
 /* A request on its way to a response or a flight. */
@@ -73,21 +81,24 @@ static void land(struct jsl_flight *f, struct jsl_response *final)
 static struct jsl_exchange *pop_waiter(struct jsl_flight *f)
 {
 	struct jsl_list *it = jsl_list_pop_front(&f->waiters);
-	struct jsl_exchange *x;
+	struct waiter *w;
 
 	if (it == NULL)
 		return NULL;
-	x = jsl_container_of(it, struct jsl_exchange, in_flight);
-	x->flight = NULL;
-	return x;
+	w = jsl_container_of(it, struct waiter, node);
+	w->flight = NULL;
+	return w->exchange;
 }
 
-void jsl_run_leave(struct jsl_exchange *x)
+static void leave_flight(struct jsl_exchange *x, void *context)
 {
-	struct jsl_flight *f = jsl_steal(&x->flight);
-	struct jsl_gateway *g = f->gateway;
+	struct waiter *w = context;
+	struct jsl_flight *f = w->flight;
+	struct jsl_gateway *g = x->gateway;
 
-	jsl_list_remove(&x->in_flight);
+	if (f == NULL)
+		return;
+	jsl_list_remove(&w->node);
 	if (!jsl_list_empty(&f->waiters))
 		return;
 	land(f, NULL);
@@ -98,18 +109,26 @@ void jsl_run_leave(struct jsl_exchange *x)
 	free(f);
 }
 
+static const struct jsl_context_type waiter_context = {
+	.size = sizeof(struct waiter),
+	.cleanup = leave_flight,
+};
+
 /* A shared response adds nothing to a congestion. The server still holds a key to its
  * bound. */
 static void deliver(struct jsl_exchange *x, const struct jsl_run_kind *kind,
 		    const struct jsl_response *resp, bool cached)
 {
+	struct jsl_events *e = jsl_events_of(x);
+
 	if (resp == NULL) {
 		jsl_exchange_unavailable(x, "Out of memory");
-	} else if (x->events.begun || (x->events.wanted && resp->code < 500)) {
+	} else if (e != NULL && (e->begun || resp->code < 500)) {
 		if (jsl_exchange_has_room(x, jsl_blob_len(resp->result)))
 			jsl_run_events_end(x, resp, cached);
 	} else if (kind->shared || jsl_exchange_has_room(x, jsl_blob_len(resp->body))) {
-		x->call.cold = resp->ran && !cached;
+		if (kind->on_cold_start != NULL && resp->ran && !cached)
+			kind->on_cold_start(x);
 		jsl_response_send(resp, x->req, cached);
 		jsl_exchange_free(x);
 	}
@@ -256,7 +275,8 @@ static bool goes_direct(const struct jsl_gateway *g, const struct run *run)
 	if (!run->kind->direct || jsl_http_key(run->x->req) != NULL ||
 	    jsl_references_exist(run->request))
 		return false;
-	return !run->x->events.wanted || !jsl_store_client_has_leader(g->store_client) ||
+	return jsl_events_of(run->x) == NULL ||
+	       !jsl_store_client_has_leader(g->store_client) ||
 	       store__request__get_packed_size(run->request) > JSL_STORE_REQUEST_MAX;
 }
 
@@ -304,10 +324,13 @@ static void remember_key(struct jsl_gateway *g, const struct run *run,
 
 static int serve_by_flight(struct jsl_gateway *g, const struct run *run)
 {
+	struct waiter *w = jsl_exchange_require(run->x, run->reader, &waiter_context);
 	struct jsl_flight *f = find(g, run);
 	bool joins = f != NULL;
 	int r = 0;
 
+	if (w == NULL)
+		return -ENOMEM;
 	/* The Idempotency-Key of a request stays with the flight if its client leaves. */
 	if (joins && run->idempotent &&
 	    !jsl_exchange_may_take(run->x, JSL_RESOURCE_REQUESTS,
@@ -326,10 +349,11 @@ static int serve_by_flight(struct jsl_gateway *g, const struct run *run)
 		return r;
 	}
 	remember_key(g, run, &f->keys);
-	run->x->flight = f;
-	jsl_list_push_back(&f->waiters, &run->x->in_flight);
+	w->exchange = run->x;
+	w->flight = f;
+	jsl_list_push_back(&f->waiters, &w->node);
 	jsl_http_drop_body(run->x->req);
-	if (run->x->events.wanted && f->call != NULL)
+	if (jsl_events_of(run->x) != NULL && f->call != NULL)
 		jsl_run_events_watch(run->x, f->job, joins);
 	return 0;
 }

@@ -41,6 +41,8 @@ struct jsl_run_kind {
 	/* If this is set, an exchange whose job is ok goes on here, without a response.
 	 * Without a renderer, every exchange does. Its Idempotency-Key is ignored. */
 	void (*then)(struct jsl_exchange *x, const struct jsl_outcome *o);
+	/* Optional. Called before @x gets a response for which it has started a JVM. */
+	void (*on_cold_start)(struct jsl_exchange *x);
 };
 
 /**
@@ -53,8 +55,5 @@ struct jsl_run_kind {
  */
 int jsl_run(struct jsl_exchange *x, struct jsl_reader *r, const struct jsl_run_kind *kind,
 	    const Store__Request *request, const char *context);
-
-/** @x no longer waits for its job. */
-void jsl_run_leave(struct jsl_exchange *x);
 
 #endif

@@ -13,7 +13,7 @@ static void on_news(void *arg, const Store__RpcReply *reply);
 static void watch(void *arg)
 {
 	struct jsl_exchange *x = arg;
-	Store__Cursor cursor = jsl_events_cursor(&x->events);
+	Store__Cursor cursor = jsl_events_cursor(jsl_events_of(x));
 	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
 
 	q.kind = STORE__RPC_REQUEST__KIND__WATCH_CALL;
@@ -34,7 +34,7 @@ static void begin(struct jsl_exchange *x)
 {
 	x->on_refusal = close_stream;
 	jsl_http_stream_await(x->req);
-	jsl_events_begin(&x->events, x->req, watch);
+	jsl_events_begin(jsl_events_of(x), x->req, watch);
 }
 
 /* The output is that of @now from here on. Returns true if that is a new execution. */
@@ -56,14 +56,14 @@ static bool follow(struct jsl_batch *b, struct jsl_execution now)
 static void send_news(struct jsl_exchange *x, struct jsl_execution now,
 		      const Store__Output *news)
 {
+	struct jsl_events *e = jsl_events_of(x);
 	struct jsl_batch b;
 
-	if (!x->events.begun) {
-		jsl_http_set(x->req, "Cached-Response",
-			     x->events.joined ? "true" : "false");
+	if (!e->begun) {
+		jsl_http_set(x->req, "Cached-Response", e->joined ? "true" : "false");
 		begin(x);
 	}
-	b = jsl_batch_begin(&x->events);
+	b = jsl_batch_begin(e);
 	if (!follow(&b, now) && news != NULL)
 		jsl_batch_add_news(&b, news);
 	if (!jsl_batch_send(&b, x->req))
@@ -73,6 +73,7 @@ static void send_news(struct jsl_exchange *x, struct jsl_execution now,
 static void on_news(void *arg, const Store__RpcReply *reply)
 {
 	struct jsl_exchange *x = arg;
+	struct jsl_events *e = jsl_events_of(x);
 	struct jsl_execution now;
 
 	x->rpc = NULL;
@@ -81,8 +82,8 @@ static void on_news(void *arg, const Store__RpcReply *reply)
 	if (reply->code != STORE__CODE__OK)
 		return;
 	now = jsl_execution_of(reply->jobs[0]->whole);
-	x->events.started = reply->jobs[0]->job->started;
-	if (now.ran || x->events.begun)
+	e->started = reply->jobs[0]->job->started;
+	if (now.ran || e->begun)
 		send_news(x, now, reply->output);
 	else
 		watch(x);
@@ -91,13 +92,14 @@ static void on_news(void *arg, const Store__RpcReply *reply)
 void jsl_run_events_watch(struct jsl_exchange *x, struct jsl_queue_id id, bool joined)
 {
 	memcpy(x->id, id.bytes, sizeof(x->id));
-	x->events.joined = joined;
+	jsl_events_of(x)->joined = joined;
 	watch(x);
 }
 
 void jsl_run_events_end(struct jsl_exchange *x, const struct jsl_response *resp,
 			bool cached)
 {
+	struct jsl_events *e = jsl_events_of(x);
 	struct jsl_result *result = jsl_response_result(resp);
 	struct jsl_batch b;
 
@@ -105,11 +107,11 @@ void jsl_run_events_end(struct jsl_exchange *x, const struct jsl_response *resp,
 		jsl_exchange_unavailable(x, "Out of memory");
 		return;
 	}
-	if (!x->events.begun) {
+	if (!e->begun) {
 		jsl_response_set_headers(resp, x->req, cached);
 		begin(x);
 	}
-	b = jsl_batch_begin(&x->events);
+	b = jsl_batch_begin(e);
 	(void)follow(&b, resp->execution);
 	jsl_batch_add_rest(&b, result);
 	jsl_batch_add(&b, JSL_EVENTS_END, jsl_response_json(resp, result, cached));
