@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "aliaser.h"
-#include "app/store/state/aliases.h"
 #include "base/util.h"
 #include "sim.h"
 

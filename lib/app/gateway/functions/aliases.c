@@ -12,7 +12,6 @@
 #include "app/gateway/functions/aliases.h"
 #include "app/gateway/functions/named_function.h"
 #include "app/gateway/render/store.h"
-#include "app/store/state/aliases.h"
 #include "base/cleanup.h"
 
 static bool read_alias(struct jsl_exchange *x, struct jsl_reader *r)

@@ -8,7 +8,6 @@
 #include "app/gateway/core/auth.h"
 #include "app/gateway/functions/named_function.h"
 #include "app/gateway/invoke/access.h"
-#include "app/store/state/aliases.h"
 #include "base/clock.h"
 
 bool jsl_named_function_parse(struct jsl_exchange *x, struct jsl_reader *r,

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "app/gateway/parse/rules.h"
-#include "app/store/state/aliases.h"
+#include "app/store/model/codec.h"
 #include "base/utf8.h"
 
 #define LABEL_MAX 100 /* characters */

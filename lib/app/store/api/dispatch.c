@@ -5,7 +5,6 @@
 
 #include "app/store/api/serve.h"
 #include "app/store/leader/store_int.h"
-#include "app/store/state/aliases.h"
 
 /* The fields that a kind of RPC needs. */
 enum {

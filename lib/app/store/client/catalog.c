@@ -7,7 +7,6 @@
 
 #include "app/store/client/catalog.h"
 #include "app/store/model/order.h"
-#include "app/store/state/aliases.h"
 #include "base/cleanup.h"
 #include "base/map.h"
 #include "base/rule.h"

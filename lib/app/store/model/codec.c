@@ -5,6 +5,8 @@
 
 #include "app/store/model/codec.h"
 
+#define LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
+
 const char *jsl_store_status_str(uint32_t status)
 {
 	switch (status) {
@@ -81,4 +83,21 @@ uint64_t jsl_store_hash(uint64_t seed, const void *data, size_t len)
 bool jsl_store_same(ProtobufCBinaryData a, ProtobufCBinaryData b)
 {
 	return a.len == b.len && (a.len == 0 || memcmp(a.data, b.data, a.len) == 0);
+}
+
+bool jsl_alias_is_name(const char *text)
+{
+	size_t len = strspn(text, LETTERS "0123456789._-");
+
+	return strspn(text, LETTERS) > 0 && len <= JSL_STORE_ALIAS_MAX &&
+	       text[len] == '\0';
+}
+
+const Store__Alias *jsl_alias_find(Store__Alias *const *aliases, size_t n,
+				   const char *name)
+{
+	for (size_t i = 0; i < n; i++)
+		if (strcmp(aliases[i]->name, name) == 0)
+			return aliases[i];
+	return NULL;
 }

@@ -178,4 +178,11 @@ static inline struct jsl_turns jsl_store_turns(const Store__Output *o)
 	};
 }
 
+/** True for a letter and further letters, digits, '.', '_' or '-'. */
+bool jsl_alias_is_name(const char *text);
+
+/** The alias @name among @n @aliases, or NULL. */
+const Store__Alias *jsl_alias_find(Store__Alias *const *aliases, size_t n,
+				   const char *name);
+
 #endif

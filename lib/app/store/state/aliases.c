@@ -11,35 +11,7 @@
 #include "base/cleanup.h"
 #include "base/rule.h"
 
-#define LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
-
 /* ---- reading ---- */
-
-bool jsl_alias_is_name(const char *text)
-{
-	size_t len = strspn(text, LETTERS "0123456789._-");
-
-	return strspn(text, LETTERS) > 0 && len <= JSL_STORE_ALIAS_MAX &&
-	       text[len] == '\0';
-}
-
-/* Returns @n if there is no such alias. */
-static size_t index_of(Store__Alias *const *aliases, size_t n, const char *name)
-{
-	size_t i = 0;
-
-	while (i < n && strcmp(aliases[i]->name, name) != 0)
-		i++;
-	return i;
-}
-
-const Store__Alias *jsl_alias_find(Store__Alias *const *aliases, size_t n,
-				   const char *name)
-{
-	size_t i = index_of(aliases, n, name);
-
-	return i < n ? aliases[i] : NULL;
-}
 
 struct jsl_state_version *jsl_aliases_version(const struct jsl_state *st,
 					      const char *function, const char *name)
@@ -130,9 +102,12 @@ static Store__Alias *detach(struct jsl_state *st, struct jsl_state_version *v,
 			    const char *name)
 {
 	Store__Version *meta = v->meta;
-	size_t i = index_of(meta->aliases, meta->n_aliases, name);
-	Store__Alias *alias = meta->aliases[i];
+	Store__Alias *alias;
+	size_t i = 0;
 
+	while (strcmp(meta->aliases[i]->name, name) != 0)
+		i++;
+	alias = meta->aliases[i];
 	meta->aliases[i] = meta->aliases[--meta->n_aliases];
 	count(st, v, -1);
 	return alias;

@@ -13,13 +13,6 @@
 
 #include "app/store/state/state.h"
 
-/** True for a letter and further letters, digits, '.', '_' or '-'. */
-bool jsl_alias_is_name(const char *text);
-
-/** The alias @name among @n @aliases, or NULL. */
-const Store__Alias *jsl_alias_find(Store__Alias *const *aliases, size_t n,
-				   const char *name);
-
 /** The version of @function that has the alias @name, or NULL. */
 struct jsl_state_version *jsl_aliases_version(const struct jsl_state *st,
 					      const char *function, const char *name);
