@@ -17,7 +17,7 @@
 
 #include "base/cleanup.h"
 #include "../lib/whole_backup.h"
-#include "app/store/state/restore.h"
+#include "app/store/restore.h"
 #include "store_leader.h"
 
 #define WALL_US UINT64_C(1800000000000000)

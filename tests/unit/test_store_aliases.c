@@ -6,7 +6,7 @@
 #include <jsl/err.h>
 
 #include "app/store/leader/store_int.h"
-#include "app/store/state/aliases.h"
+#include "app/store/objects/aliases.h"
 
 #define GATEWAY (&sim.nodes[PEERS])
 #define SECOND	(&sim.nodes[PEERS + 1]) /* the gateway that sends no RPCs */

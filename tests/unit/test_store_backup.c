@@ -4,7 +4,7 @@
 #include "../lib/whole_backup.h"
 #include "../sim/store/steps.h"
 #include "app/store/leader/store_int.h"
-#include "app/store/state/restore.h"
+#include "app/store/restore.h"
 
 #define GATEWAY	   (&sim.nodes[PEERS])
 #define LARGE_JOBS 24 /* of 500 KB: three windows */

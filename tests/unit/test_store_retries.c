@@ -7,7 +7,7 @@
 
 #include "app/store/leader/store_int.h"
 #include "app/store/model/retries.h"
-#include "app/store/state/restore.h"
+#include "app/store/restore.h"
 
 #define ALWAYS 99
 

@@ -9,8 +9,8 @@
 
 #include "app/store/leader/capacity.h"
 #include "app/store/leader/store_int.h"
-#include "app/store/state/restore.h"
-#include "app/store/state/rows.h"
+#include "app/store/objects/rows.h"
+#include "app/store/restore.h"
 
 #define TASK	"sum"
 #define CASES	3

@@ -4,7 +4,7 @@
 #include "../sim/store/steps.h"
 
 #include "app/store/leader/store_int.h"
-#include "app/store/state/restore.h"
+#include "app/store/restore.h"
 
 #define SECOND	 UINT64_C(1000)
 #define MINUTE	 (60 * SECOND)

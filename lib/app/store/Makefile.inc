@@ -6,6 +6,7 @@ noinst_LTLIBRARIES += %D%/libjsl-store.la
 nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 %C%_libjsl_store_la_SOURCES = \
 	$(files_sources) \
+	%D%/restore.c %D%/restore.h \
 	%D%/session.c %D%/session.h \
 	%D%/store.c %D%/store.h \
 	%D%/api/aliases.c \
@@ -28,6 +29,7 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/leader/file_health.c %D%/leader/file_health.h \
 	%D%/leader/files.c %D%/leader/files.h \
 	%D%/leader/grants.c %D%/leader/grants.h \
+	%D%/leader/job_views.c %D%/leader/job_views.h \
 	%D%/leader/live_output.c %D%/leader/live_output.h \
 	%D%/leader/named_files.c %D%/leader/named_files.h \
 	%D%/leader/nodes.c %D%/leader/nodes.h \
@@ -39,7 +41,6 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/leader/runs.c %D%/leader/runs.h \
 	%D%/leader/store_int.h \
 	%D%/leader/tasks.c %D%/leader/tasks.h \
-	%D%/leader/views.c %D%/leader/views.h \
 	%D%/model/codec.c %D%/model/codec.h \
 	%D%/model/crontab.c %D%/model/crontab.h \
 	%D%/model/features.h \
@@ -53,17 +54,16 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/model/results.c %D%/model/results.h \
 	%D%/model/retries.c %D%/model/retries.h \
 	%D%/model/settings.c %D%/model/settings.h \
-	%D%/state/aliases.c %D%/state/aliases.h \
+	%D%/objects/aliases.c %D%/objects/aliases.h \
+	%D%/objects/collected.c %D%/objects/collected.h \
+	%D%/objects/holds.c %D%/objects/holds.h \
+	%D%/objects/listings.c %D%/objects/listings.h \
+	%D%/objects/ownership.c %D%/objects/ownership.h \
+	%D%/objects/rows.c %D%/objects/rows.h \
+	%D%/objects/schedule.c %D%/objects/schedule.h \
+	%D%/objects/snapshot.c \
 	%D%/state/apply.c \
 	%D%/state/assignment.c %D%/state/assignment.h \
-	%D%/state/collected.c %D%/state/collected.h \
 	%D%/state/endpoint.c %D%/state/endpoint.h \
-	%D%/state/holds.c %D%/state/holds.h \
-	%D%/state/listings.c %D%/state/listings.h \
-	%D%/state/ownership.c %D%/state/ownership.h \
 	%D%/state/payload.c %D%/state/payload.h \
-	%D%/state/restore.c %D%/state/restore.h \
-	%D%/state/rows.c %D%/state/rows.h \
-	%D%/state/schedule.c %D%/state/schedule.h \
-	%D%/state/snapshot.c \
 	%D%/state/state.c %D%/state/state.h

@@ -22,7 +22,7 @@
 #include "intruder.h"
 #include "sim.h"
 #include "students.h"
-#include "app/store/state/restore.h"
+#include "app/store/restore.h"
 #include "app/store/state/state.h"
 
 #if defined(JSL_SANITIZED)

@@ -24,7 +24,7 @@
 #include "app/daemon/daemon.h"
 #include "app/peer/restore/restore.h"
 #include "app/peer/restore/restore_files.h"
-#include "app/store/state/restore.h"
+#include "app/store/restore.h"
 #include "base/cleanup.h"
 #include "base/clock.h"
 #include "base/util.h"

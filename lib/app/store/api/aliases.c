@@ -3,7 +3,7 @@
 
 #include "app/store/api/serve.h"
 #include "app/store/leader/store_int.h"
-#include "app/store/state/aliases.h"
+#include "app/store/objects/aliases.h"
 
 /* Only a new alias needs room, so an owner with a full room can still move one. */
 static void change(struct jsl_store *s, struct jsl_store_waiter *w,

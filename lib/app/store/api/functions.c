@@ -12,12 +12,12 @@
 #include "app/store/model/fields.h"
 #include "app/store/model/references.h"
 #include "app/store/model/settings.h"
-#include "app/store/state/aliases.h"
+#include "app/store/objects/aliases.h"
+#include "app/store/objects/ownership.h"
+#include "app/store/objects/schedule.h"
 #include "app/store/state/assignment.h"
 #include "app/store/state/endpoint.h"
-#include "app/store/state/ownership.h"
 #include "app/store/state/payload.h"
-#include "app/store/state/schedule.h"
 
 /* Refuses @w if there is no such function. */
 static const struct jsl_state_version *find_function(struct jsl_store *s,

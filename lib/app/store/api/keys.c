@@ -6,8 +6,8 @@
 
 #include "app/store/api/serve.h"
 #include "app/store/leader/capacity.h"
+#include "app/store/leader/job_views.h"
 #include "app/store/leader/store_int.h"
-#include "app/store/leader/views.h"
 #include "app/store/model/formats.h"
 
 void jsl_store__append_for(struct jsl_store *s, struct jsl_store_waiter *w,

@@ -4,9 +4,9 @@
 #include <string.h>
 
 #include "app/store/api/serve.h"
+#include "app/store/leader/job_views.h"
 #include "app/store/leader/live_output.h"
 #include "app/store/leader/store_int.h"
-#include "app/store/leader/views.h"
 #include "app/store/state/assignment.h"
 
 #define SCAN_MAX 10000 /* jobs that one RPC looks at */

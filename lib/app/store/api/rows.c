@@ -5,8 +5,8 @@
 
 #include "app/store/api/serve.h"
 #include "app/store/leader/store_int.h"
+#include "app/store/objects/rows.h"
 #include "app/store/state/assignment.h"
-#include "app/store/state/rows.h"
 
 #define PAGE_BYTES (1u << 20) /* of requests; the row that exceeds it is the last one */
 

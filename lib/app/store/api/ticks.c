@@ -6,7 +6,7 @@
 #include "app/store/api/serve.h"
 #include "app/store/leader/store_int.h"
 #include "app/store/model/limits.h"
-#include "app/store/state/schedule.h"
+#include "app/store/objects/schedule.h"
 #include "base/siphash.h"
 
 #define AGAIN_MS 5000 /* until a further look within a minute */

@@ -5,7 +5,7 @@
 
 #include "app/store/leader/capacity.h"
 #include "app/store/leader/store_int.h"
-#include "app/store/state/rows.h"
+#include "app/store/objects/rows.h"
 
 /* Percent of the capacity. */
 enum { EVICT_AT = 90, UNFINISHED_MAX = 75, CATALOG_MAX = 25, ROWS_MAX = 25 };

@@ -3,10 +3,10 @@
 
 #include <string.h>
 
+#include "app/store/leader/job_views.h"
 #include "app/store/leader/live_output.h"
 #include "app/store/leader/redaction.h"
 #include "app/store/leader/store_int.h"
-#include "app/store/leader/views.h"
 #include "app/store/model/results.h"
 
 /* Bytes of output that one Read asks for. */

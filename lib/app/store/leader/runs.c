@@ -6,8 +6,8 @@
 
 #include "app/store/leader/capacity.h"
 #include "app/store/leader/grants.h"
+#include "app/store/leader/job_views.h"
 #include "app/store/leader/store_int.h"
-#include "app/store/leader/views.h"
 #include "app/store/model/results.h"
 #include "app/store/model/retries.h"
 #include "app/store/state/assignment.h"

@@ -11,7 +11,7 @@
 #include "app/store/model/fields.h"
 #include "app/store/model/limits.h"
 #include "app/store/model/references.h"
-#include "app/store/state/collected.h"
+#include "app/store/objects/collected.h"
 #include "app/store/state/payload.h"
 #include "base/rule.h"
 #include "base/spec.h"

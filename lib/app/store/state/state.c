@@ -13,9 +13,9 @@
 
 #include "app/store/model/retries.h"
 #include "app/store/model/settings.h"
-#include "app/store/state/aliases.h"
-#include "app/store/state/collected.h"
-#include "app/store/state/rows.h"
+#include "app/store/objects/aliases.h"
+#include "app/store/objects/collected.h"
+#include "app/store/objects/rows.h"
 #include "app/store/state/state.h"
 #include "base/cleanup.h"
 #include "base/list.h"

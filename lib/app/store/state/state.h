@@ -32,8 +32,8 @@
 
 #include "app/store/model/codec.h"
 #include "app/store/model/order.h"
-#include "app/store/state/holds.h"
-#include "app/store/state/listings.h"
+#include "app/store/objects/holds.h"
+#include "app/store/objects/listings.h"
 #include "base/list.h"
 #include "base/map.h"
 

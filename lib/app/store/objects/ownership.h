@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_STORE_STATE_OWNERSHIP_H
-#define JSL_STORE_STATE_OWNERSHIP_H
+#ifndef JSL_STORE_OBJECTS_OWNERSHIP_H
+#define JSL_STORE_OBJECTS_OWNERSHIP_H
 
 /*
  * Transfers a function to another owner, in the state.

@@ -7,7 +7,7 @@
 #include <jsl/err.h>
 
 #include "app/store/model/references.h"
-#include "app/store/state/holds.h"
+#include "app/store/objects/holds.h"
 #include "app/store/state/state.h"
 
 size_t jsl_holds_count_lacking(const struct jsl_state *st, uint64_t number,

@@ -13,7 +13,7 @@
 #include <jsl/err.h>
 
 #include "app/store/model/results.h"
-#include "app/store/state/rows.h"
+#include "app/store/objects/rows.h"
 #include "base/rule.h"
 #include "base/util.h"
 

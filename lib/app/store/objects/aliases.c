@@ -7,7 +7,7 @@
 
 #include <jsl/err.h>
 
-#include "app/store/state/aliases.h"
+#include "app/store/objects/aliases.h"
 #include "base/cleanup.h"
 #include "base/rule.h"
 

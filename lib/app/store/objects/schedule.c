@@ -4,8 +4,8 @@
 #include "app/store/model/crontab.h"
 #include "app/store/model/plan.h"
 #include "app/store/model/settings.h"
+#include "app/store/objects/schedule.h"
 #include "app/store/state/endpoint.h"
-#include "app/store/state/schedule.h"
 #include "base/rule.h"
 #include "base/util.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_STORE_STATE_LISTINGS_H
-#define JSL_STORE_STATE_LISTINGS_H
+#ifndef JSL_STORE_OBJECTS_LISTINGS_H
+#define JSL_STORE_OBJECTS_LISTINGS_H
 
 /*
  * The part of the state that lists the stored files. A listing says that one owner has

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_STORE_STATE_HOLDS_H
-#define JSL_STORE_STATE_HOLDS_H
+#ifndef JSL_STORE_OBJECTS_HOLDS_H
+#define JSL_STORE_OBJECTS_HOLDS_H
 
 /*
  * The listings that a job, a version or a call keeps from being unlisted.
@@ -9,7 +9,7 @@
  * request, and a snapshot need not store them.
  */
 
-#include "app/store/state/listings.h"
+#include "app/store/objects/listings.h"
 
 /** All zero: it has none. A listing occurs once for each field that names it. */
 struct jsl_holds {

@@ -4,10 +4,10 @@
 #include <string.h>
 
 #include "app/store/model/settings.h"
+#include "app/store/objects/ownership.h"
+#include "app/store/objects/rows.h"
+#include "app/store/objects/schedule.h"
 #include "app/store/state/endpoint.h"
-#include "app/store/state/ownership.h"
-#include "app/store/state/rows.h"
-#include "app/store/state/schedule.h"
 #include "base/rule.h"
 
 /* True if @stored is a student's job that gets the new owner of @name as its teacher. The

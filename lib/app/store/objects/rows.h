@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_STORE_STATE_ROWS_H
-#define JSL_STORE_STATE_ROWS_H
+#ifndef JSL_STORE_OBJECTS_ROWS_H
+#define JSL_STORE_OBJECTS_ROWS_H
 
 /*
  * The rows of a private task: for each student, the number of attempts and the best job.

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_STORE_STATE_ALIASES_H
-#define JSL_STORE_STATE_ALIASES_H
+#ifndef JSL_STORE_OBJECTS_ALIASES_H
+#define JSL_STORE_OBJECTS_ALIASES_H
 
 /*
  * The aliases in the state: further names for versions of a function.

@@ -6,8 +6,8 @@
 
 #include <jsl/err.h>
 
-#include "app/store/state/collected.h"
-#include "app/store/state/rows.h"
+#include "app/store/objects/collected.h"
+#include "app/store/objects/rows.h"
 #include "app/store/state/state.h"
 #include "base/rule.h"
 #include "base/util.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_STORE_STATE_SCHEDULE_H
-#define JSL_STORE_STATE_SCHEDULE_H
+#ifndef JSL_STORE_OBJECTS_SCHEDULE_H
+#define JSL_STORE_OBJECTS_SCHEDULE_H
 
 /*
  * The schedules of functions in the state. A tick is a minute that a schedule names.

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_STORE_LEADER_VIEWS_H
-#define JSL_STORE_LEADER_VIEWS_H
+#ifndef JSL_STORE_LEADER_JOB_VIEWS_H
+#define JSL_STORE_LEADER_JOB_VIEWS_H
 
 /*
  * Jobs as users see them. A view borrows from the state.

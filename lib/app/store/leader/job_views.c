@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Replies with jobs; see views.h. */
+/* Replies with jobs; see job_views.h. */
 
+#include "app/store/leader/job_views.h"
 #include "app/store/leader/redaction.h"
 #include "app/store/leader/store_int.h"
-#include "app/store/leader/views.h"
 #include "app/store/model/results.h"
 
 #define REPORTS_WINDOW (4 * JSL_STORE_WINDOW)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_STORE_STATE_COLLECTED_H
-#define JSL_STORE_STATE_COLLECTED_H
+#ifndef JSL_STORE_OBJECTS_COLLECTED_H
+#define JSL_STORE_OBJECTS_COLLECTED_H
 
 /*
  * The collected files of jobs, in the state.

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_STORE_STATE_RESTORE_H
-#define JSL_STORE_STATE_RESTORE_H
+#ifndef JSL_STORE_RESTORE_H
+#define JSL_STORE_RESTORE_H
 
 /*
  * Turns the state of a backup into the first state of a new history (S20). The result

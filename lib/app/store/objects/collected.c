@@ -5,7 +5,7 @@
 
 #include <jsl/err.h>
 
-#include "app/store/state/collected.h"
+#include "app/store/objects/collected.h"
 #include "base/output_file.h"
 #include "base/rule.h"
 

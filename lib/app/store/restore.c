@@ -8,9 +8,9 @@
 
 #include <jsl/err.h>
 
-#include "app/store/state/restore.h"
-#include "app/store/state/rows.h"
-#include "app/store/state/schedule.h"
+#include "app/store/objects/rows.h"
+#include "app/store/objects/schedule.h"
+#include "app/store/restore.h"
 #include "base/rule.h"
 #include "base/util.h"
 
