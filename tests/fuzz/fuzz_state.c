@@ -11,9 +11,9 @@
 
 #include <jsl/err.h>
 
+#include "app/store/objects/state_machine.h"
 #include "base/cleanup.h"
 #include "rows.h"
-#include "app/store/state/state.h"
 
 enum operation {
 	COMMAND = 1,

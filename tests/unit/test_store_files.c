@@ -7,6 +7,7 @@
 #include "../sim/store/steps.h"
 #include "../sim/store/uploads.h"
 #include "app/store/leader/store_int.h"
+#include "app/store/objects/listings.h"
 #include "app/store/restore.h"
 
 #define HOUR_MS 60000

@@ -3,7 +3,7 @@
 
 #include "../sim/store/function_steps.h"
 
-#include "app/store/state/state.h"
+#include "app/store/objects/versions.h"
 #include "base/util.h"
 
 #define GRANTED "A=" SIM_SECRET " db:1 "

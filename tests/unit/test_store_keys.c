@@ -4,6 +4,7 @@
 #include "../sim/store/steps.h"
 
 #include "app/store/leader/store_int.h"
+#include "app/store/objects/versions.h"
 #include "base/util.h"
 
 #define DAY_MS 86400000

@@ -4,6 +4,7 @@
 #include "../sim/store/function_steps.h"
 
 #include "app/store/leader/store_int.h"
+#include "app/store/objects/versions.h"
 
 #define ADMINS JSL_STORE_ADMIN_NAME
 

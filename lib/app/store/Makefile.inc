@@ -55,15 +55,21 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/model/retries.c %D%/model/retries.h \
 	%D%/model/settings.c %D%/model/settings.h \
 	%D%/objects/aliases.c %D%/objects/aliases.h \
+	%D%/objects/api_keys.c %D%/objects/api_keys.h \
 	%D%/objects/collected.c %D%/objects/collected.h \
 	%D%/objects/holds.c %D%/objects/holds.h \
+	%D%/objects/jobs.c %D%/objects/jobs.h \
+	%D%/objects/kind.h \
 	%D%/objects/listings.c %D%/objects/listings.h \
 	%D%/objects/ownership.c %D%/objects/ownership.h \
 	%D%/objects/rows.c %D%/objects/rows.h \
 	%D%/objects/schedule.c %D%/objects/schedule.h \
-	%D%/objects/snapshot.c \
-	%D%/state/apply.c \
+	%D%/objects/settings.c %D%/objects/settings.h \
+	%D%/objects/snapshot.c %D%/objects/snapshot.h \
+	%D%/objects/state_machine.c %D%/objects/state_machine.h \
+	%D%/objects/versions.c %D%/objects/versions.h \
 	%D%/state/assignment.c %D%/state/assignment.h \
 	%D%/state/endpoint.c %D%/state/endpoint.h \
+	%D%/state/files.c %D%/state/files.h \
 	%D%/state/payload.c %D%/state/payload.h \
 	%D%/state/state.c %D%/state/state.h

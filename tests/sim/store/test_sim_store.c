@@ -22,8 +22,8 @@
 #include "intruder.h"
 #include "sim.h"
 #include "students.h"
+#include "app/store/objects/state_machine.h"
 #include "app/store/restore.h"
-#include "app/store/state/state.h"
 
 #if defined(JSL_SANITIZED)
 #define SEEDS 10

@@ -15,6 +15,7 @@
 #include "app/store/objects/aliases.h"
 #include "app/store/objects/ownership.h"
 #include "app/store/objects/schedule.h"
+#include "app/store/objects/versions.h"
 #include "app/store/state/assignment.h"
 #include "app/store/state/endpoint.h"
 #include "app/store/state/payload.h"
@@ -58,8 +59,7 @@ bool jsl_store__gets_answer_only(const struct jsl_store *s,
 {
 	return jsl_store_is_keyless(w->rpc) ||
 	       (!jsl_state_may_read(w->caller, v->owner) &&
-		jsl_endpoint_is_private(&s->state, v) &&
-		!jsl_assignment_is(&s->state, v));
+		jsl_state_is_private(&s->state, v) && !jsl_assignment_is(&s->state, v));
 }
 
 /* True if @owner has `hosting`, which @field needs. Otherwise refuses @w. */
@@ -268,7 +268,7 @@ static uint64_t command_cost(const struct jsl_state *st, const Store__Command *c
 			     const struct jsl_state_owner *owner)
 {
 	uint64_t cost = jsl_settings_growth(jsl_state_settings(st, c->name), c->settings);
-	size_t listings = jsl_holds_count_lacking(st, owner->key->number, request);
+	size_t listings = jsl_state_count_missing_files(st, owner->key->number, request);
 
 	if (jsl_state_adds_version(st, c))
 		cost += jsl_state_version_cost(c->request.len) +
@@ -566,7 +566,7 @@ static void show_code(Store__FunctionView *view, const struct jsl_state *st,
 	JSL_STORE_SET(view, event, r->event);
 	view->has_archive = r->has_archive;
 	view->archive = r->archive;
-	JSL_STORE_SET(view, code_bytes, jsl_holds_sum_sizes(st, &code));
+	JSL_STORE_SET(view, code_bytes, jsl_state_sum_file_sizes(st, &code));
 	for (size_t i = 0; r->sources != NULL && i < r->sources->n_of; i++)
 		view->code_bytes += r->sources->of[i]->text.len;
 }

@@ -11,6 +11,7 @@
 #include "app/store/leader/store_int.h"
 #include "app/store/model/features.h"
 #include "app/store/model/references.h"
+#include "app/store/objects/jobs.h"
 #include "app/store/state/assignment.h"
 #include "app/store/state/payload.h"
 

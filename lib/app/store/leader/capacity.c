@@ -5,6 +5,7 @@
 
 #include "app/store/leader/capacity.h"
 #include "app/store/leader/store_int.h"
+#include "app/store/objects/jobs.h"
 #include "app/store/objects/rows.h"
 
 /* Percent of the capacity. */

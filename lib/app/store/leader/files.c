@@ -2,6 +2,7 @@
 /* The store's side of the keeper and the registrar; see files.h. */
 
 #include "app/store/leader/store_int.h"
+#include "app/store/objects/listings.h"
 
 #define UNLIST_MAX 256 /* listings of one command */
 

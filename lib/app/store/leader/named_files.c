@@ -4,6 +4,7 @@
 #include "app/store/leader/named_files.h"
 #include "app/store/leader/store_int.h"
 #include "app/store/model/references.h"
+#include "app/store/objects/holds.h"
 
 static void refuse_missing(struct jsl_store *s, struct jsl_store_waiter *w,
 			   const struct jsl_reference *ref)

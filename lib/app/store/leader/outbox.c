@@ -2,6 +2,8 @@
 /* Commands on their way into the journal, and store time; see outbox.h. */
 
 #include "app/store/leader/store_int.h"
+#include "app/store/objects/jobs.h"
+#include "app/store/objects/listings.h"
 
 /* Bytes in the journal at a time. With 8 MiB, the leader's disk would look slow (L11). */
 #define SENT_MAX (2u << 20)

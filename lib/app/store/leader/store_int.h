@@ -46,7 +46,7 @@
 #include "app/store/leader/rpc.h"
 #include "app/store/leader/runs.h"
 #include "app/store/leader/tasks.h"
-#include "app/store/state/state.h"
+#include "app/store/objects/state_machine.h"
 #include "app/store/store.h"
 #include "base/cleanup.h"
 #include "base/rule.h"

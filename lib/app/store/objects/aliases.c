@@ -8,6 +8,7 @@
 #include <jsl/err.h>
 
 #include "app/store/objects/aliases.h"
+#include "app/store/objects/kind.h"
 #include "base/cleanup.h"
 #include "base/rule.h"
 
@@ -113,7 +114,7 @@ static Store__Alias *detach(struct jsl_state *st, struct jsl_state_version *v,
 	return alias;
 }
 
-int jsl_aliases_apply(struct jsl_state *st, Store__Command *c, struct jsl_state_effect *e)
+static int move_alias(struct jsl_state *st, Store__Command *c, struct jsl_state_effect *e)
 {
 	struct jsl_state_version *from = jsl_aliases_version(st, c->name, c->alias->name);
 	struct jsl_state_version *to = jsl_state_function(st, c->name, c->alias->version);
@@ -129,6 +130,20 @@ int jsl_aliases_apply(struct jsl_state *st, Store__Command *c, struct jsl_state_
 	e->touched[e->n_touched++] = to->meta->number;
 	e->created = from == NULL;
 	return attach(st, to, alias);
+}
+
+int jsl_aliases_apply(struct jsl_state *st, Store__Command *c, struct jsl_state_effect *e)
+{
+	if (c->name == NULL || c->alias == NULL || !jsl_alias_is_name(c->alias->name))
+		return JSL_E_CORRUPT;
+	if (c->kind == STORE__COMMAND__KIND__PUT_ALIAS &&
+	    (c->alias->version == 0 || c->alias->id.len != JSL_STORE_ID_LEN))
+		return JSL_E_CORRUPT;
+	if (!jsl_state_may_act(st, c->owner))
+		return jsl_command_refuse(e, STORE__CODE__NO_KEY);
+	if (jsl_state_is_submit_only(st, c->owner))
+		return jsl_command_refuse(e, STORE__CODE__FORBIDDEN);
+	return jsl_aliases_is_settled(st, c, e) ? 0 : move_alias(st, c, e);
 }
 
 int jsl_aliases_adopt(struct jsl_state *st, struct jsl_state_version *v)

@@ -25,9 +25,9 @@ size_t jsl_aliases_list(const struct jsl_state *st, const char *function,
 bool jsl_aliases_is_settled(const struct jsl_state *st, const Store__Command *c,
 			    struct jsl_state_effect *ret_effect);
 
-/* ---- for the state. These return 0, -ENOMEM or JSL_E_CORRUPT ---- */
+/* ---- for versions.c. These return 0, -ENOMEM or JSL_E_CORRUPT ---- */
 
-/** Applies such a command, which is not settled. It may take parts out of @c. */
+/** Applies such a command. It may take parts out of @c. */
 int jsl_aliases_apply(struct jsl_state *st, Store__Command *c,
 		      struct jsl_state_effect *e);
 

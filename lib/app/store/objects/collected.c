@@ -6,6 +6,7 @@
 #include <jsl/err.h>
 
 #include "app/store/objects/collected.h"
+#include "app/store/objects/holds.h"
 #include "base/output_file.h"
 #include "base/rule.h"
 

@@ -13,21 +13,6 @@
 
 #include "app/store/state/state.h"
 
-/** The number of the owner that lists the outputs of @job. */
-static inline uint64_t jsl_collected_owner(const Store__Job *job)
-{
-	return job->has_teacher ? job->teacher : job->owner;
-}
-
-/**
- * The account at the voters for the outputs of @job until they are listed (F1). That of a
- * student is apart from its uploads, whose refusals would tell the sizes of hidden files.
- */
-static inline uint64_t jsl_collected_account(const Store__Job *job)
-{
-	return job->has_teacher ? job->owner | JSL_FILES_HANDED_IN : job->owner;
-}
-
 /*
  * These hold the outputs of the result of run @index. _add() lists them first, and
  * _load() finds them listed. They return 0, -ENOMEM or JSL_E_CORRUPT.

@@ -8,31 +8,13 @@
 
 #include "app/store/model/references.h"
 #include "app/store/objects/holds.h"
-#include "app/store/state/state.h"
+#include "base/rule.h"
 
-size_t jsl_holds_count_lacking(const struct jsl_state *st, uint64_t number,
-			       const Store__Request *r)
-{
-	size_t n = 0;
-
-	for (struct jsl_reference ref = {.request = r}; jsl_reference_next(&ref);)
-		n += jsl_state_listing(st, number, ref.sha256) == NULL;
-	return n;
-}
-
-uint64_t jsl_holds_sum_sizes(const struct jsl_state *st, const Store__Request *r)
-{
-	uint64_t bytes = 0;
-
-	for (struct jsl_reference ref = {.request = r}; jsl_reference_next(&ref);) {
-		const struct jsl_state_file *file = jsl_state_file(st, ref.sha256);
-
-		bytes += file != NULL ? file->size : 0;
-	}
-	return bytes;
-}
-
-int jsl_holds_share(struct jsl_state *st, uint64_t number, const Store__Request *r)
+/*
+ * Lists the files of @r for the owner @number, too. Returns 1, and changes nothing, if no
+ * owner has one of them.
+ */
+static int share(struct jsl_state *st, uint64_t number, const Store__Request *r)
 {
 	struct jsl_state_owner *owner = jsl_order_get(&st->owners, number);
 	struct jsl_state_listing *l;
@@ -48,6 +30,23 @@ int jsl_holds_share(struct jsl_state *st, uint64_t number, const Store__Request 
 						    jsl_state_file(st, ref.sha256)->size,
 						    st->now_at, &l);
 	return error;
+}
+
+int jsl_holds_check_command(struct jsl_state *st, const Store__Command *c,
+			    uint64_t number, bool shares, struct jsl_state_effect *e)
+{
+	jsl_autorelease Store__Request *request =
+		jsl_store_unpack(&store__request__descriptor, c->request);
+	int r = 1;
+
+	if (request == NULL)
+		return JSL_E_CORRUPT;
+	if (jsl_state_count_missing_files(st, number, request) == 0 ||
+	    !JSL_RULE(S26_APPLY))
+		return 0;
+	if (shares)
+		r = share(st, number, request);
+	return r > 0 ? jsl_command_refuse(e, STORE__CODE__NO_FILE) : r;
 }
 
 int jsl_holds_reserve(struct jsl_holds *h, const Store__Request *r)

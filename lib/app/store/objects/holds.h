@@ -11,25 +11,12 @@
 
 #include "app/store/objects/listings.h"
 
-/** All zero: it has none. A listing occurs once for each field that names it. */
-struct jsl_holds {
-	struct jsl_state_listing **of;
-	size_t n;
-	bool lent;
-};
-
-/** The number of the fields of @r that name a file which the owner @number lacks. */
-size_t jsl_holds_count_lacking(const struct jsl_state *st, uint64_t number,
-			       const Store__Request *r);
-
-/** The bytes of the listed files that @r names, once for each field. */
-uint64_t jsl_holds_sum_sizes(const struct jsl_state *st, const Store__Request *r);
-
 /**
- * Lists the files of @r for the owner @number, too. Returns 0; 1, and changes nothing, if
- * no owner has one of them; -ENOMEM.
+ * Refuses @c unless the owner @number has the files of its request, because an UNLIST may
+ * have come after the leader's check. With @shares, that owner may get them from others.
  */
-int jsl_holds_share(struct jsl_state *st, uint64_t number, const Store__Request *r);
+int jsl_holds_check_command(struct jsl_state *st, const Store__Command *c,
+			    uint64_t number, bool shares, struct jsl_state_effect *e);
 
 /** Makes room for the listings of @r in the empty @h. Returns 0 or -ENOMEM. */
 int jsl_holds_reserve(struct jsl_holds *h, const Store__Request *r);

@@ -8,29 +8,14 @@
 
 #include <jsl/err.h>
 
-#include "app/store/state/state.h"
+#include "app/store/objects/api_keys.h"
+#include "app/store/objects/listings.h"
 #include "base/rule.h"
+#include "base/util.h"
 
 #define SIZE_MAX_BYTES (UINT64_C(1) << 40) /* so that no sum overflows */
 
 #define listing_of(it, member) jsl_container_of(it, struct jsl_state_listing, member)
-
-struct jsl_state_listing *jsl_state_listing(const struct jsl_state *st, uint64_t owner,
-					    const uint8_t *sha256)
-{
-	struct jsl_map_node *n = jsl_map_get(&st->listings.by_hash,
-					     jsl_files_key(st->seed, owner, sha256));
-
-	return n != NULL ? listing_of(n, by_hash) : NULL;
-}
-
-struct jsl_state_file *jsl_state_file(const struct jsl_state *st, const uint8_t *sha256)
-{
-	struct jsl_map_node *n =
-		jsl_map_get(&st->listings.files, jsl_files_key(st->seed, 0, sha256));
-
-	return n != NULL ? jsl_container_of(n, struct jsl_state_file, by_hash) : NULL;
-}
 
 Store__Listing jsl_state_listing_message(const struct jsl_state_listing *l)
 {
@@ -303,12 +288,6 @@ void jsl_state_lend_file(struct jsl_state_listing *l, int sign)
 	set_holds(l, l->n_holds, l->n_lent + (size_t)sign);
 }
 
-struct jsl_files_usage jsl_state_charged_files(const struct jsl_state_owner *owner)
-{
-	return (struct jsl_files_usage){owner->files.files - owner->lent_files.files,
-					owner->files.bytes - owner->lent_files.bytes};
-}
-
 void jsl_state_hold_file(struct jsl_state *st, struct jsl_state_listing *l)
 {
 	set_holds(l, l->n_holds + 1, l->n_lent);
@@ -343,9 +322,73 @@ void jsl_state_unpin_file(struct jsl_state *st, struct jsl_state_listing *l, uin
 	free_if_unlisted(l);
 }
 
-/* ---- all listings ---- */
+/* ---- commands ---- */
 
-void jsl_state_listings_init(struct jsl_state *st)
+static int list_file(struct jsl_state *st, Store__Command *c, struct jsl_state_effect *e)
+{
+	const Store__Listing *m = c->n_listings == 1 ? c->listings[0] : NULL;
+	const struct jsl_state_file *f;
+
+	if (m == NULL || m->sha256.len != JSL_FILES_HASH_LEN)
+		return JSL_E_CORRUPT;
+	if (!jsl_state_may_act(st, m->owner))
+		return jsl_command_refuse(e, STORE__CODE__NO_KEY);
+	f = jsl_state_file(st, m->sha256.data);
+	if (f != NULL && f->size != m->size)
+		return jsl_command_refuse(e, STORE__CODE__NO_FILE);
+	return jsl_state_add_listing(st, m, &e->listing);
+}
+
+static int unlist_files(struct jsl_state *st, Store__Command *c,
+			struct jsl_state_effect *e)
+{
+	int r = 0;
+
+	(void)e;
+	for (size_t i = 0; r == 0 && i < c->n_listings; i++)
+		r = jsl_state_remove_listing(st, c->listings[i]);
+	return r;
+}
+
+/* ---- snapshots ---- */
+
+static bool save(const struct jsl_state *st, Store__Snapshot *head,
+		 struct jsl_state_snapshot *s)
+{
+	head->has_listings = head->has_last_listing = st->listings.last_number != 0;
+	head->listings = st->listings.usage.files;
+	head->last_listing = st->listings.last_number;
+	jsl_list_foreach (it, &st->listings.by_upload) {
+		Store__Listing m = jsl_state_listing_message(
+			jsl_container_of(it, struct jsl_state_listing, by_upload));
+
+		if (!jsl_snapshot_put_message(s, &m.base))
+			return false;
+	}
+	return true;
+}
+
+static int load(struct jsl_state *st, const Store__Snapshot *head,
+		ProtobufCBinaryData *rest)
+{
+	int r = head->last_listing > INT64_MAX || head->listings > head->last_listing
+			? JSL_E_CORRUPT
+			: 0;
+
+	for (uint64_t i = 0; r == 0 && i < head->listings; i++) {
+		jsl_autorelease Store__Listing *m = jsl_snapshot_take_message(
+			rest, &store__listing__descriptor, NULL);
+		struct jsl_state_listing *l;
+
+		r = m != NULL ? jsl_state_add_listing(st, m, &l) : JSL_E_CORRUPT;
+	}
+	st->listings.last_number = head->last_listing;
+	return r;
+}
+
+/* ---- the table ---- */
+
+static int init(struct jsl_state *st)
 {
 	struct jsl_state_listings *all = &st->listings;
 
@@ -355,15 +398,26 @@ void jsl_state_listings_init(struct jsl_state *st)
 	jsl_list_init(&all->evictable);
 	for (size_t i = 0; i < JSL_STATE_PHASES; i++)
 		jsl_list_init(&all->phases[i]);
+	return 0;
 }
 
-void jsl_state_listings_deinit(struct jsl_state *st)
+static void deinit(struct jsl_state *st)
 {
 	jsl_map_free_all(&st->listings.files);
 	jsl_map_free_all(&st->listings.by_hash);
 }
 
-void jsl_state_listings_check(const struct jsl_state *st)
+static void expire(struct jsl_state *st)
+{
+	jsl_state_age_listings(st, st->now_at);
+}
+
+static uint64_t total_cost(const struct jsl_state *st)
+{
+	return st->listings.by_hash.count * JSL_STATE_LISTING_COST;
+}
+
+static void check(const struct jsl_state *st)
 {
 	const struct jsl_state_listings *all = &st->listings;
 	struct jsl_files_usage sum = {0}, owned = {0};
@@ -392,3 +446,20 @@ void jsl_state_listings_check(const struct jsl_state *st)
 	assert(sum.files == owned.files && sum.bytes == owned.bytes);
 	assert(sum.files == n_listings && sum.files == all->by_hash.count);
 }
+
+static const struct jsl_command_type commands[] = {
+	{JSL_STORE_COMMAND(FILE), JSL_STORE_FORMAT_0_3, list_file},
+	{JSL_STORE_COMMAND(UNLIST), JSL_STORE_FORMAT_0_3, unlist_files},
+};
+
+const struct jsl_object_kind jsl_listing_kind = {
+	.commands = commands,
+	.n_commands = JSL_COUNT(commands),
+	.init = init,
+	.deinit = deinit,
+	.expire = expire,
+	.save = save,
+	.load = load,
+	.cost = total_cost,
+	.check = check,
+};

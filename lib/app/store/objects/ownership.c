@@ -4,9 +4,12 @@
 #include <string.h>
 
 #include "app/store/model/settings.h"
+#include "app/store/objects/api_keys.h"
+#include "app/store/objects/holds.h"
 #include "app/store/objects/ownership.h"
 #include "app/store/objects/rows.h"
 #include "app/store/objects/schedule.h"
+#include "app/store/objects/settings.h"
 #include "app/store/state/endpoint.h"
 #include "base/rule.h"
 
@@ -98,6 +101,20 @@ static int move_settings(struct jsl_state *st, const struct jsl_state_version *n
 	return jsl_state_set_settings(st, &settings);
 }
 
+/* Makes @teacher the teacher of a student's job, and the owner of its outputs. */
+static int set_teacher(struct jsl_state *st, struct jsl_state_job *stored,
+		       struct jsl_state_owner *teacher)
+{
+	jsl_state_count_taught(st, stored->job, -1);
+	stored->job->teacher = teacher->key->number;
+	jsl_state_count_taught(st, stored->job, 1);
+	if (stored->packed != NULL) {
+		jsl_blob_unref(stored->packed);
+		stored->packed = jsl_store_pack(&stored->job->base);
+	}
+	return jsl_holds_move(&stored->outputs, st, teacher, JSL_STATE_NOT_ITS_OWN);
+}
+
 static int move_submissions(struct jsl_state *st, const char *name,
 			    struct jsl_state_owner *to)
 {
@@ -107,7 +124,7 @@ static int move_submissions(struct jsl_state *st, const char *name,
 		struct jsl_state_job *stored = jsl_order_at(&st->jobs.by_number, i);
 
 		if (follows_function(st, stored, name) && JSL_RULE(S37_JOBS))
-			r = jsl_state_set_teacher(st, stored, to);
+			r = set_teacher(st, stored, to);
 	}
 	return r;
 }

@@ -13,6 +13,7 @@
 #include <jsl/err.h>
 
 #include "app/store/model/results.h"
+#include "app/store/objects/api_keys.h"
 #include "app/store/objects/rows.h"
 #include "base/rule.h"
 #include "base/util.h"
@@ -159,13 +160,6 @@ void jsl_rows_drop(struct jsl_state *st, const char *name)
 		remove_row(st, row);
 }
 
-void jsl_rows_deinit(struct jsl_state *st)
-{
-	for (size_t i = 0; i < st->rows.n; i++)
-		free_row(jsl_order_at(&st->rows, i));
-	jsl_order_deinit(&st->rows);
-}
-
 /* ---- jobs ---- */
 
 int jsl_rows_job_added(struct jsl_state *st, const struct jsl_state_job *stored)
@@ -253,6 +247,22 @@ int jsl_rows_job_ended(struct jsl_state *st, const struct jsl_state_job *stored)
 
 /* ---- snapshots ---- */
 
+static bool save(const struct jsl_state *st, Store__Snapshot *head,
+		 struct jsl_state_snapshot *s)
+{
+	bool ok = true;
+
+	head->has_rows = st->rows.n != 0;
+	head->rows = st->rows.n;
+	for (size_t i = 0; ok && i < st->rows.n; i++) {
+		const struct jsl_state_row *row = jsl_order_at(&st->rows, i);
+
+		ok = jsl_snapshot_put(s, row->packed) &&
+		     jsl_snapshot_put(s, row->request);
+	}
+	return ok;
+}
+
 static bool is_sound(const struct jsl_state *st, const Store__Row *m)
 {
 	if (m->best != NULL &&
@@ -276,7 +286,8 @@ static struct jsl_blob *share(const struct jsl_state *st, const Store__Attempt *
 	return jsl_blob_new(request.data, request.len);
 }
 
-int jsl_rows_load(struct jsl_state *st, Store__Row *meta, ProtobufCBinaryData request)
+/* Takes @meta, also on an error, and copies @request. */
+static int load_row(struct jsl_state *st, Store__Row *meta, ProtobufCBinaryData request)
 {
 	uint64_t cost = meta->cost;
 	struct jsl_state_row *row;
@@ -300,7 +311,7 @@ static bool has_right_cost(const struct jsl_state_row *row)
 	return row->meta->best != NULL && row->meta->cost == best_needs(row);
 }
 
-int jsl_rows_finish_load(struct jsl_state *st)
+static int finish_load(struct jsl_state *st)
 {
 	for (size_t i = 0; i < st->unfinished.n; i++) {
 		const struct jsl_state_job *stored = jsl_order_at(&st->unfinished, i);
@@ -318,16 +329,63 @@ int jsl_rows_finish_load(struct jsl_state *st)
 	return 0;
 }
 
-void jsl_rows_check(const struct jsl_state *st)
+static int load(struct jsl_state *st, const Store__Snapshot *head,
+		ProtobufCBinaryData *rest)
 {
-	uint64_t bytes = 0, charges = 0, unfinished = 0;
+	int r = 0;
+
+	for (uint64_t i = 0; r == 0 && i < head->rows; i++) {
+		ProtobufCBinaryData request = {0};
+		Store__Row *row = jsl_snapshot_take_message(rest, &store__row__descriptor,
+							    &request);
+
+		r = row != NULL ? load_row(st, row, request) : JSL_E_CORRUPT;
+	}
+	return r < 0 ? r : finish_load(st);
+}
+
+static int restore(struct jsl_state *st, uint64_t wall_us)
+{
+	(void)wall_us;
+	for (size_t i = 0; i < st->rows.n; i++) {
+		const struct jsl_state_row *row = jsl_order_at(&st->rows, i);
+
+		if (!jsl_snapshot_is_request(row->request))
+			return JSL_E_CORRUPT;
+	}
+	return 0;
+}
+
+/* ---- the table ---- */
+
+static void deinit(struct jsl_state *st)
+{
+	for (size_t i = 0; i < st->rows.n; i++)
+		free_row(jsl_order_at(&st->rows, i));
+	jsl_order_deinit(&st->rows);
+}
+
+static uint64_t total_cost(const struct jsl_state *st)
+{
+	uint64_t bytes = 0;
+
+	for (size_t i = 0; i < st->rows.n; i++) {
+		const struct jsl_state_row *row = jsl_order_at(&st->rows, i);
+
+		bytes += row->meta->cost;
+	}
+	return bytes;
+}
+
+static void check(const struct jsl_state *st)
+{
+	uint64_t bytes = total_cost(st), charges = 0, unfinished = 0;
 
 	for (size_t i = 0; i < st->rows.n; i++) {
 		const struct jsl_state_row *row = jsl_order_at(&st->rows, i);
 
 		assert(jsl_state_function(st, row->meta->function, 0) != NULL);
 		assert(has_right_cost(row));
-		bytes += row->meta->cost;
 		unfinished += row->n_unfinished;
 	}
 	for (size_t i = 0; i < st->unfinished.n; i++) {
@@ -344,3 +402,12 @@ void jsl_rows_check(const struct jsl_state *st)
 	}
 	assert(bytes == st->row_bytes && bytes == charges && unfinished == 0);
 }
+
+const struct jsl_object_kind jsl_row_kind = {
+	.deinit = deinit,
+	.save = save,
+	.load = load,
+	.restore = restore,
+	.cost = total_cost,
+	.check = check,
+};

@@ -13,7 +13,9 @@
  * outlives its jobs and its key, and ends with its function.
  */
 
-#include "app/store/state/state.h"
+#include "app/store/objects/kind.h"
+
+extern const struct jsl_object_kind jsl_row_kind;
 
 struct jsl_state_row {
 	Store__Row *meta;
@@ -41,17 +43,6 @@ int jsl_rows_job_ended(struct jsl_state *st, const struct jsl_state_job *stored)
 
 /** Deletes the rows of the function @name. */
 void jsl_rows_drop(struct jsl_state *st, const char *name);
-
-/**
- * Adds a row of a snapshot, after its jobs. Takes @meta, also on an error, and copies
- * @request. Returns 0, -ENOMEM or JSL_E_CORRUPT.
- */
-int jsl_rows_load(struct jsl_state *st, Store__Row *meta, ProtobufCBinaryData request);
-/** Call this after the last row of a snapshot. Returns 0 or JSL_E_CORRUPT. */
-int jsl_rows_finish_load(struct jsl_state *st);
-
-void jsl_rows_deinit(struct jsl_state *st);
-void jsl_rows_check(const struct jsl_state *st);
 
 /**
  * The row for which @job counts, or NULL. The job of a deleted task does not count for a

@@ -5,6 +5,7 @@
 #include "app/store/model/plan.h"
 #include "app/store/model/settings.h"
 #include "app/store/objects/schedule.h"
+#include "app/store/objects/settings.h"
 #include "app/store/state/endpoint.h"
 #include "base/rule.h"
 #include "base/util.h"

@@ -2,13 +2,12 @@
 /* Assignments and the jobs of their students; see assignment.h. */
 
 #include "app/store/state/assignment.h"
-#include "app/store/state/endpoint.h"
 #include "base/rule.h"
 
 bool jsl_assignment_is(const struct jsl_state *st, const struct jsl_state_version *v)
 {
 	return (v->request->cases != NULL || jsl_plan_has_support(v->request)) &&
-	       jsl_endpoint_is_private(st, v);
+	       jsl_state_is_private(st, v);
 }
 
 bool jsl_assignment_is_named(const struct jsl_state *st, const char *name)

@@ -32,15 +32,6 @@ Store__Access jsl_endpoint_access(const struct jsl_state *st,
 	return access;
 }
 
-bool jsl_endpoint_is_private(const struct jsl_state *st,
-			     const struct jsl_state_version *v)
-{
-	const Store__Settings *settings = jsl_state_settings(st, v->meta->name);
-
-	return jsl_plan_is_private(v->request) || settings->is_private ||
-	       settings->n_env > 0;
-}
-
 /* A worker does not know the owner's bounds, so they stand in for missing limits. */
 static Store__Limits limits_of(const struct jsl_state_version *v)
 {
@@ -88,7 +79,7 @@ Store__Endpoint *jsl_endpoint_init(struct jsl_endpoint *draft, const struct jsl_
 						: STORE__ENDPOINT__KIND__PROGRAM;
 	e->has_server = e->server = request->server;
 	e->access = jsl_endpoint_access(st, v);
-	e->is_private = jsl_endpoint_is_private(st, v);
+	e->is_private = jsl_state_is_private(st, v);
 	e->has_of_assignment = e->of_assignment = jsl_assignment_is_named(st, e->name);
 	describe_owner(e, v->owner);
 	e->revision = jsl_endpoint_revision(st, v);

@@ -33,10 +33,6 @@ bool jsl_endpoint_has_instances(const struct jsl_state_version *v);
 Store__Access jsl_endpoint_access(const struct jsl_state *st,
 				  const struct jsl_state_version *v);
 
-/** True if other clients may give @v only its input, and get only its answer (S25). */
-bool jsl_endpoint_is_private(const struct jsl_state *st,
-			     const struct jsl_state_version *v);
-
 /** When this number grows, new instances of @v replace the running ones (W9). */
 uint64_t jsl_endpoint_revision(const struct jsl_state *st,
 			       const struct jsl_state_version *v);

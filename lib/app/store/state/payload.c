@@ -11,7 +11,6 @@
 #include "app/store/model/fields.h"
 #include "app/store/model/limits.h"
 #include "app/store/model/references.h"
-#include "app/store/objects/collected.h"
 #include "app/store/state/payload.h"
 #include "base/rule.h"
 #include "base/spec.h"
@@ -265,7 +264,7 @@ static uint64_t fetch_ms(const struct jsl_plan *p, const Store__Case *c)
 		run.files = NULL;
 	if (!jsl_references_exist(&run))
 		return 0;
-	return FETCH_MS + jsl_holds_sum_sizes(p->state, &run) / FETCH_BYTES_PER_MS;
+	return FETCH_MS + jsl_state_sum_file_sizes(p->state, &run) / FETCH_BYTES_PER_MS;
 }
 
 uint64_t jsl_plan_extra_ms(const struct jsl_plan *p, const Store__Case *c)

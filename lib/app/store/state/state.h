@@ -3,37 +3,16 @@
 #define JSL_STORE_STATE_STATE_H
 
 /*
- * All jobs, functions and API keys. The state follows from the commands alone, so it is
- * equal at all voters. It reads no clock and no configuration.
+ * The tables of all stored objects, and queries on them. The state follows from the
+ * commands alone, so it is equal at all voters. It reads no clock and no configuration.
  *
- * S1. A command may come twice, or after commands that its leader did not know. So each
- * command checks the state again. A repeated SUBMIT and a second END change nothing.
- *
- * S4. An unfinished job keeps the version of its function, even a deleted one.
- *
- * S13. A job gets the next end sequence number, end_seq, when it ends. The state also has
- * the highest end_seq of a job that has expired or was evicted.
- *
- * S23. The newest version of a deleted function stays for seven days without its request.
- * It keeps the name for its owner, and the next version continues its numbers.
- *
- * S24. The settings of a function hold for all its versions. They stay until a command
- * names them, and end with the function.
- *
- * S16. Requests, results, and jobs that do not run are immutable blobs. A snapshot takes
- * references to them in one step. It copies the bytes later, while the state goes on.
- *
- * S17. The effect of a command never changes, because each start applies the log of an
- * earlier release again. An unknown command stops the voter.
- *
- * After an error the state may be half changed, and can only be freed. The peer then
- * stops, and its next start applies the journal again.
+ * The code in this folder only reads the state. The modules in objects/ create, change
+ * and free the objects, which belong to the orders by number.
  */
 
 #include "app/store/model/codec.h"
 #include "app/store/model/order.h"
-#include "app/store/objects/holds.h"
-#include "app/store/objects/listings.h"
+#include "app/store/state/files.h"
 #include "base/list.h"
 #include "base/map.h"
 
@@ -132,7 +111,7 @@ struct jsl_state {
 	/* Grows with each change of an endpoint (W1). It stays 0 in the first format. */
 	uint64_t edition;
 	struct jsl_state_listings listings;
-	struct jsl_order rows; /* of private tasks; see rows.c */
+	struct jsl_order rows; /* of private tasks; see objects/rows.c */
 	uint64_t row_bytes;
 };
 
@@ -152,14 +131,6 @@ struct jsl_state_effect {
 	uint64_t touched[JSL_STORE_LISTED_MAX + 1];
 	size_t n_touched;
 	uint64_t touched_owner;
-};
-
-/* A snapshot that is being written. */
-struct jsl_state_snapshot {
-	struct jsl_order pieces; /* references to blobs */
-	size_t next;		 /* the piece that is being written */
-	size_t offset; /* the bytes of it that are written, including its length */
-	size_t written, size;
 };
 
 static inline bool jsl_state_job_ended(const Store__Job *job)
@@ -242,11 +213,7 @@ static inline uint64_t jsl_state_bytes(const struct jsl_state *st)
 	       st->listings.usage.files * JSL_STATE_LISTING_COST;
 }
 
-/* ---- state.c. Functions that return an int return 0, -ENOMEM or JSL_E_CORRUPT ---- */
-
-int jsl_state_init(struct jsl_state *st, uint64_t seed);
-void jsl_state_deinit(struct jsl_state *st);
-void jsl_state_check(const struct jsl_state *st);
+/* ---- queries ---- */
 
 /* Lookups return NULL if there is no such object. */
 struct jsl_state_job *jsl_state_job(const struct jsl_state *st, ProtobufCBinaryData id);
@@ -265,6 +232,11 @@ struct jsl_state_version *jsl_state_older(const struct jsl_state *st,
 
 /** The settings of the function @name, or else the defaults. */
 const Store__Settings *jsl_state_settings(const struct jsl_state *st, const char *name);
+/** Likewise, but NULL in place of the defaults. */
+Store__Settings *jsl_state_stored_settings(const struct jsl_state *st, const char *name);
+
+/** True if other clients may give @v only its input, and get only its answer (S25). */
+bool jsl_state_is_private(const struct jsl_state *st, const struct jsl_state_version *v);
 
 /** The version that reserves @name at the store time @at (S23). */
 struct jsl_state_version *jsl_state_reservation(const struct jsl_state *st,
@@ -280,6 +252,8 @@ size_t jsl_state_find_prefix(const struct jsl_state *st,
 
 /** True if the owner with @number exists, and its API key is not deleted. */
 bool jsl_state_may_act(const struct jsl_state *st, uint64_t number);
+/** True if the API key with @number may not change functions (S38). */
+bool jsl_state_is_submit_only(const struct jsl_state *st, uint64_t number);
 
 /** The number of names of functions. */
 size_t jsl_state_count_functions(const struct jsl_state *st);
@@ -287,80 +261,10 @@ size_t jsl_state_count_functions(const struct jsl_state *st);
 /** The limits that apply to the run @index. */
 const Store__Limits *jsl_state_run_limits(const Store__Job *job, uint32_t index);
 
-/** The bytes that count against the capacity. @results is NULL for a new job. */
-uint64_t jsl_state_job_cost(const Store__Job *job, size_t request_len,
-			    struct jsl_blob *const *results);
-uint64_t jsl_state_version_cost(size_t request_len);
+/* ---- the keys of the indexes ---- */
 
-/** Replaces the settings of a listed function by a copy of @settings. */
-int jsl_state_set_settings(struct jsl_state *st, const Store__Settings *settings);
-
-/* These take the message, also on an error, and copy @request. */
-int jsl_state_add_key(struct jsl_state *st, Store__ApiKey *key);
-int jsl_state_add_version(struct jsl_state *st, Store__Version *meta,
-			  ProtobufCBinaryData request);
-/** jsl_state_changed() must follow. */
-int jsl_state_add_job(struct jsl_state *st, Store__Job *job, ProtobufCBinaryData request,
-		      struct jsl_state_job **ret_stored);
-
-/**
- * Updates the tables after a change of an unfinished job. If the job has ended now, @add
- * puts it into the orders of ended jobs: jsl_order_add(), or jsl_order_push() during a
- * load.
- */
-int jsl_state_changed(struct jsl_state *st, struct jsl_state_job *stored,
-		      int (*add)(struct jsl_order *o, uint64_t key, void *item));
-
-/** Makes @teacher the teacher of a student's job, and the owner of its outputs (S37). */
-int jsl_state_set_teacher(struct jsl_state *st, struct jsl_state_job *stored,
-			  struct jsl_state_owner *teacher);
-
-/* These two are only for ended jobs. */
-void jsl_state_set_pending_delete(struct jsl_state *st, struct jsl_state_job *stored,
-				  bool pending);
-void jsl_state_remove_job(struct jsl_state *st, struct jsl_state_job *stored);
-
-/* These delete a version or an API key. The object stays in memory while it is in use. */
-void jsl_state_unlist(struct jsl_state *st, struct jsl_state_version *v);
-void jsl_state_revoke(struct jsl_state *st, struct jsl_state_owner *owner);
-
-/** Frees @owner if its key is deleted and it owns nothing. */
-void jsl_state_collect_owner(struct jsl_state *st, struct jsl_state_owner *owner);
-
-/** Gives @owner the secret with @hash, which has JSL_STORE_HASH_LEN bytes. */
-int jsl_state_set_secret(struct jsl_state *st, struct jsl_state_owner *owner,
-			 ProtobufCBinaryData hash);
-
-/* These begin and end the reservation of the name of @v (S23). */
-int jsl_state_reserve(struct jsl_state *st, struct jsl_state_version *v,
-		      uint64_t until_at);
-void jsl_state_release(struct jsl_state *st, struct jsl_state_version *v);
-
-/* ---- apply.c ---- */
-
-/** May take parts out of @c. Also returns JSL_E_VERSION for an unknown kind (S17). */
-int jsl_state_apply(struct jsl_state *st, Store__Command *c,
-		    struct jsl_state_effect *ret_effect);
-/** True if the state has a job with the id or the Idempotency-Key of @job (S1). */
-bool jsl_state_is_repeat(const struct jsl_state *st, const Store__Job *job,
-			 ProtobufCBinaryData request,
-			 struct jsl_state_effect *ret_effect);
-
-/** True if the PUT_FUNCTION or DEPLOY @c has another request than the newest version. */
-bool jsl_state_adds_version(const struct jsl_state *st, const Store__Command *c);
-/** True if such a command would change nothing: it is refused, or the state has it. */
-bool jsl_state_is_settled(const struct jsl_state *st, const Store__Command *c,
-			  struct jsl_state_effect *ret_effect);
-
-/* ---- snapshot.c ---- */
-
-int jsl_state_snapshot_begin(struct jsl_state_snapshot *s, const struct jsl_state *st);
-/** Writes the next @max bytes to @to, or the rest. Returns their number. */
-size_t jsl_state_snapshot_write(struct jsl_state_snapshot *s, uint8_t *to, size_t max);
-void jsl_state_snapshot_deinit(struct jsl_state_snapshot *s);
-/** A whole snapshot at once (given), or NULL without memory. */
-struct jsl_blob *jsl_state_save(const struct jsl_state *st);
-/** Fills a new state from a snapshot. Also returns JSL_E_VERSION. */
-int jsl_state_load(struct jsl_state *st, ProtobufCBinaryData bytes);
+uint64_t jsl_state_name_key(const struct jsl_state *st, const char *name);
+size_t jsl_state_prefix_index(const uint8_t *id);
+struct jsl_key jsl_state_idempotency_key(uint64_t owner, ProtobufCBinaryData idempotency);
 
 #endif
