@@ -9,6 +9,7 @@
 #include "app/store/leader/store_int.h"
 #include "app/store/model/plan.h"
 #include "app/store/model/results.h"
+#include "app/store/store.h"
 #include "base/rng.h"
 #include "base/util.h"
 

@@ -43,6 +43,7 @@ TABLE
 # The subfolders of a large part, from the lowest to the highest. A file may include its own folder
 # and those before it. The files at the top of the part come last.
 cat >"$tmp/order" <<'ORDER'
+lib/app/store     | model client state objects leader api
 lib/app/peer      | files host restore
 lib/app/gateway   | history parse render cluster cache stats core files jobs invoke functions admin aws piston web
 lib/app/client    | base cli api input output grading attack mcp commands

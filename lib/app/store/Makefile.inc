@@ -9,32 +9,40 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/restore.c %D%/restore.h \
 	%D%/session.c %D%/session.h \
 	%D%/store.c %D%/store.h \
-	%D%/api/aliases.c \
-	%D%/api/assignments.c \
-	%D%/api/backup.c \
-	%D%/api/dispatch.c \
-	%D%/api/files.c \
-	%D%/api/functions.c \
-	%D%/api/jobs.c \
-	%D%/api/keys.c \
-	%D%/api/lists.c \
-	%D%/api/owners.c \
-	%D%/api/rows.c \
-	%D%/api/serve.h \
+	%D%/worker.c %D%/worker.h \
+	%D%/api/about.c %D%/api/about.h \
+	%D%/api/aliases.c %D%/api/aliases.h \
+	%D%/api/assignments.c %D%/api/assignments.h \
+	%D%/api/backup.c %D%/api/backup.h \
+	%D%/api/commands.c %D%/api/commands.h \
+	%D%/api/dispatch.c %D%/api/dispatch.h \
+	%D%/api/files.c %D%/api/files.h \
+	%D%/api/functions.c %D%/api/functions.h \
+	%D%/api/jobs.c %D%/api/jobs.h \
+	%D%/api/keys.c %D%/api/keys.h \
+	%D%/api/lists.c %D%/api/lists.h \
+	%D%/api/owners.c %D%/api/owners.h \
+	%D%/api/replies.c %D%/api/replies.h \
+	%D%/api/rows.c %D%/api/rows.h \
 	%D%/api/ticks.c %D%/api/ticks.h \
+	%D%/api/validation.c %D%/api/validation.h \
+	%D%/api/views.c %D%/api/views.h \
 	%D%/client/catalog.c %D%/client/catalog.h \
 	%D%/client/client.c %D%/client/client.h \
+	%D%/client/file_health.c %D%/client/file_health.h \
 	%D%/leader/accounts.c %D%/leader/accounts.h \
 	%D%/leader/capacity.c %D%/leader/capacity.h \
 	%D%/leader/file_health.c %D%/leader/file_health.h \
 	%D%/leader/files.c %D%/leader/files.h \
 	%D%/leader/grants.c %D%/leader/grants.h \
+	%D%/leader/io.h \
 	%D%/leader/job_views.c %D%/leader/job_views.h \
 	%D%/leader/live_output.c %D%/leader/live_output.h \
 	%D%/leader/named_files.c %D%/leader/named_files.h \
 	%D%/leader/nodes.c %D%/leader/nodes.h \
 	%D%/leader/outbox.c %D%/leader/outbox.h \
 	%D%/leader/outputs.c %D%/leader/outputs.h \
+	%D%/leader/propagation.c %D%/leader/propagation.h \
 	%D%/leader/publisher.c %D%/leader/publisher.h \
 	%D%/leader/redaction.c %D%/leader/redaction.h \
 	%D%/leader/rpc.c %D%/leader/rpc.h \

@@ -3,9 +3,12 @@
 
 #include <assert.h>
 
-#include "app/store/api/serve.h"
+#include "app/store/api/dispatch.h"
+#include "app/store/api/replies.h"
+#include "app/store/api/ticks.h"
 #include "app/store/leader/capacity.h"
 #include "app/store/leader/live_output.h"
+#include "app/store/leader/propagation.h"
 #include "app/store/leader/store_int.h"
 #include "app/store/session.h"
 
@@ -20,6 +23,29 @@ static void read_runs_again(struct jsl_store *s, uint64_t worker)
 		if (run->last.node.id == worker)
 			jsl_store__read_again(s, run->last.job);
 	}
+}
+
+/* Invites the new node @n to send RPCs. A gateway also gets all API keys. */
+static void send_welcome(struct jsl_store *s, const struct jsl_store_node *n)
+{
+	const struct jsl_order *owners = &s->state.by_key_name;
+	jsl_autofree Store__ApiKey **keys =
+		jsl_store__alloc(s, owners->n, sizeof(void *));
+	struct jsl_store_file_health_draft draft;
+	Store__Welcome welcome = STORE__WELCOME__INIT;
+	Store__Message m = STORE__MESSAGE__INIT;
+
+	for (size_t i = 0; keys != NULL && !n->worker && i < owners->n; i++) {
+		const struct jsl_state_owner *owner = jsl_order_at(owners, i);
+
+		keys[welcome.n_keys++] = owner->key;
+	}
+	welcome.keys = keys;
+	JSL_STORE_SET(&welcome, format, JSL_STORE_FORMAT);
+	m.welcome = &welcome;
+	m.file_health = jsl_store__file_health_told(s, &draft);
+	JSL_STORE_SET(&m, slack_ms, s->session.nodes.slack_ms);
+	jsl_store__send(s, n->node.id, &m);
 }
 
 static void add_node(struct jsl_store *s, const struct jsl_service_event *ev)
@@ -39,7 +65,7 @@ static void add_node(struct jsl_store *s, const struct jsl_service_event *ev)
 	jsl_list_init(&n->held);
 	jsl_list_init(&n->held_last);
 	s->outbox.node_joined = JSL_RULE(S5_JOIN);
-	jsl_store__welcome(s, n);
+	send_welcome(s, n);
 	jsl_store__files_link(s, ev->node.id, true);
 	read_runs_again(s, ev->node.id);
 }

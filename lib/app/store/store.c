@@ -2,50 +2,17 @@
 /* The store of a peer: its events, entries and snapshots; see store.h. */
 
 #include <assert.h>
-#include <stdio.h>
 
 #include <jsl/err.h>
 
-#include "app/store/leader/live_output.h"
 #include "app/store/leader/store_int.h"
 #include "app/store/session.h"
+#include "app/store/store.h"
+#include "app/store/worker.h"
 
 #define LISTINGS_PART 8 /* the listings of files may use an eighth of the capacity */
 
 /* ---- as a worker ---- */
-
-static void send_unfit(struct jsl_store *s)
-{
-	Store__Message m = STORE__MESSAGE__INIT;
-	Store__Unfit unfit = STORE__UNFIT__INIT;
-
-	unfit.why = s->unfit;
-	m.unfit = &unfit;
-	jsl_store__send_to_leader(s, &m);
-}
-
-void jsl_store_set_unfit(struct jsl_store *s, const char *why)
-{
-	snprintf(s->unfit, sizeof(s->unfit), "%s", why);
-	send_unfit(s);
-}
-
-static void from_leader(struct jsl_store *s, const struct jsl_service_event *ev)
-{
-	jsl_autorelease Store__Message *m =
-		jsl_store_unpack(&store__message__descriptor, jsl_store_bytes(ev->data));
-
-	if (m == NULL)
-		return;
-	if (m->read != NULL)
-		jsl_store__serve_read(s, m->read);
-	else if (m->to_keeper != NULL)
-		jsl_keeper_take(s->keeper, s->time.now_us, m->to_keeper);
-	else if (m->welcome != NULL && s->unfit[0] != '\0')
-		send_unfit(s);
-	jsl_store_take_file_health(&s->file_health, m);
-	jsl_catalog_take(s->catalog, s->time.now_us, m);
-}
 
 static void send_for_catalog(void *arg, struct jsl_blob *data)
 {
@@ -84,7 +51,7 @@ void jsl_store_event(struct jsl_store *s, struct jsl_store_time t,
 	s->time = t;
 	jsl_catalog_event(s->catalog, t.now_us, ev->type);
 	if (ev->type == JSL_SERVICE_FROM_LEADER)
-		from_leader(s, ev);
+		jsl_store__from_leader(s, ev);
 	else if (ev->type == JSL_SERVICE_LEADER_LOST)
 		jsl_keeper_leader_lost(s->keeper);
 	else if (ev->type == JSL_SERVICE_NEW_HISTORY && JSL_RULE(S1_HISTORY))
@@ -257,8 +224,7 @@ bool jsl_store_file_health(const struct jsl_store *s, struct jsl_files_health *r
 	*ret_health = (struct jsl_files_health){0};
 	if (s->session.number == 0)
 		return false;
-	jsl_registrar_health(&s->session.files.registrar, s->time.now_us,
-			     s->state.listings.files.count, ret_health);
+	jsl_store__file_health(s, ret_health);
 	return true;
 }
 

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The RPCs that set and delete aliases (S29); see serve.h. */
+/* The RPCs about aliases; see aliases.h. */
 
-#include "app/store/api/serve.h"
+#include "app/store/api/aliases.h"
+#include "app/store/api/commands.h"
+#include "app/store/api/replies.h"
+#include "app/store/api/validation.h"
 #include "app/store/leader/store_int.h"
 #include "app/store/objects/aliases.h"
 
@@ -24,7 +27,7 @@ static void change(struct jsl_store *s, struct jsl_store_waiter *w,
 	c.alias = &alias;
 	if (jsl_aliases_is_settled(&s->state, &c, &effect))
 		jsl_store__reply_effect(s, w, &effect);
-	else if (jsl_store__has_format_0_3(s, w))
+	else
 		jsl_store__append_for(s, w, &c, is_new ? JSL_STATE_ALIAS_COST : 0);
 }
 

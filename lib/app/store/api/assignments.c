@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Checks the requests of students, and shows an assignment's samples; see serve.h. */
+/* Assignments in RPCs; see assignments.h. */
 
 #include <inttypes.h>
 
-#include "app/store/api/serve.h"
+#include "app/store/api/assignments.h"
 #include "app/store/leader/store_int.h"
 #include "app/store/state/assignment.h"
+#include "app/store/state/endpoint.h"
 #include "base/utf8.h"
 
 /* Bytes of each text of a sample, and of the texts of all samples. */

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Sends the whole state in pieces, and keeps its files (S18); see serve.h. */
+/* The RPCs for backups; see backup.h. */
 
 #include <string.h>
 
-#include "app/store/api/serve.h"
+#include "app/store/api/backup.h"
 #include "app/store/leader/store_int.h"
 
 #define PIECE_MAX (256u << 10)

@@ -1,9 +1,22 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Checks each RPC and its API key, and calls its serve function; see serve.h. */
+/* Checks each RPC, and calls its handler; see dispatch.h. */
 
 #include <string.h>
 
-#include "app/store/api/serve.h"
+#include "app/store/api/about.h"
+#include "app/store/api/aliases.h"
+#include "app/store/api/backup.h"
+#include "app/store/api/commands.h"
+#include "app/store/api/dispatch.h"
+#include "app/store/api/files.h"
+#include "app/store/api/functions.h"
+#include "app/store/api/jobs.h"
+#include "app/store/api/keys.h"
+#include "app/store/api/lists.h"
+#include "app/store/api/owners.h"
+#include "app/store/api/replies.h"
+#include "app/store/api/rows.h"
+#include "app/store/leader/propagation.h"
 #include "app/store/leader/store_int.h"
 
 /* The fields that a kind of RPC needs. */
@@ -39,11 +52,12 @@ static const struct kind {
 	[JSL_STORE_RPC(TRY_HANDLER)] = {jsl_store__serve_new, NEW_ID | CEILING,
 					DEPLOYERS},
 	[JSL_STORE_RPC(JOB)] = {jsl_store__serve_job, ID, ALL_KEYS},
-	[JSL_STORE_RPC(REQUEST)] = {jsl_store__serve_job, ID, ALL_KEYS},
-	[JSL_STORE_RPC(CANCEL)] = {jsl_store__serve_job, ID, ALL_KEYS},
-	[JSL_STORE_RPC(DELETE)] = {jsl_store__serve_job, ID, ALL_KEYS},
-	[JSL_STORE_RPC(WATCH)] = {jsl_store__serve_job, ID | CURSOR, ALL_KEYS},
-	[JSL_STORE_RPC(WATCH_CALL)] = {jsl_store__serve_call, ID | CURSOR, ALL_KEYS},
+	[JSL_STORE_RPC(REQUEST)] = {jsl_store__serve_request, ID, ALL_KEYS},
+	[JSL_STORE_RPC(CANCEL)] = {jsl_store__serve_cancel, ID, ALL_KEYS},
+	[JSL_STORE_RPC(DELETE)] = {jsl_store__serve_delete, ID, ALL_KEYS},
+	[JSL_STORE_RPC(WATCH)] = {jsl_store__serve_watch, ID | CURSOR, ALL_KEYS},
+	[JSL_STORE_RPC(WATCH_CALL)] = {jsl_store__serve_watch_call, ID | CURSOR,
+				       ALL_KEYS},
 	[JSL_STORE_RPC(LIST)] = {jsl_store__serve_list, 0, ALL_KEYS},
 	[JSL_STORE_RPC(LIST_OF_KEY)] = {jsl_store__serve_list, 0, ALL_KEYS},
 	[JSL_STORE_RPC(CANCEL_MANY)] = {jsl_store__serve_cancel_many, 0, ALL_KEYS},
@@ -59,13 +73,13 @@ static const struct kind {
 	[JSL_STORE_RPC(DELETE_ALIAS)] = {jsl_store__serve_delete_alias, NAME | ALIAS,
 					 DEPLOYERS},
 	[JSL_STORE_RPC(ROWS)] = {jsl_store__serve_rows, NAME, ALL_KEYS},
-	[JSL_STORE_RPC(ABOUT)] = {jsl_store__serve_catalog, 0, ALL_KEYS},
-	[JSL_STORE_RPC(PUT_KEY)] = {jsl_store__serve_catalog, KEY, ADMINS},
-	[JSL_STORE_RPC(PUT_KEY_WITH_ROOM)] = {jsl_store__serve_catalog, KEY, ADMINS},
-	[JSL_STORE_RPC(PUT_KEY_WITH_HOSTING)] = {jsl_store__serve_catalog, KEY, ADMINS},
-	[JSL_STORE_RPC(NEW_SECRET)] = {jsl_store__serve_catalog, KEY, ADMINS},
-	[JSL_STORE_RPC(KEYS)] = {jsl_store__serve_catalog, 0, ADMINS},
-	[JSL_STORE_RPC(DELETE_KEY)] = {jsl_store__serve_catalog, NAME, ADMINS},
+	[JSL_STORE_RPC(ABOUT)] = {jsl_store__serve_about, 0, ALL_KEYS},
+	[JSL_STORE_RPC(PUT_KEY)] = {jsl_store__serve_put_key, KEY, ADMINS},
+	[JSL_STORE_RPC(PUT_KEY_WITH_ROOM)] = {jsl_store__serve_put_key, KEY, ADMINS},
+	[JSL_STORE_RPC(PUT_KEY_WITH_HOSTING)] = {jsl_store__serve_put_key, KEY, ADMINS},
+	[JSL_STORE_RPC(NEW_SECRET)] = {jsl_store__serve_new_secret, KEY, ADMINS},
+	[JSL_STORE_RPC(KEYS)] = {jsl_store__serve_keys, 0, ADMINS},
+	[JSL_STORE_RPC(DELETE_KEY)] = {jsl_store__serve_delete_key, NAME, ADMINS},
 	[JSL_STORE_RPC(ADD_FILE)] = {jsl_store__serve_add_file, STORED_FILE, ALL_KEYS},
 	[JSL_STORE_RPC(FILE_INFO)] = {jsl_store__serve_file_info, STORED_FILE, ALL_KEYS},
 	[JSL_STORE_RPC(BACKUP)] = {jsl_store__serve_backup, 0,
@@ -156,6 +170,8 @@ static void serve(struct jsl_store *s, struct jsl_store_waiter *w)
 				  "only administrators may do this");
 	else if (w->held != NULL)
 		jsl_store__serve_held(s, w);
+	else if (w->held_until_at != 0)
+		jsl_store__reply_new_key(s, w);
 	else if (kind->callers == DEPLOYERS && w->caller->key->submit_only &&
 		 JSL_RULE(S38))
 		jsl_store__refuse_change(s, w);

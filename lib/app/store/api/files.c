@@ -1,29 +1,15 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The RPCs about stored files; see serve.h. */
+/* The RPCs about stored files; see files.h. */
 
-#include <inttypes.h>
 #include <string.h>
 
-#include "app/store/api/serve.h"
+#include "app/store/api/commands.h"
+#include "app/store/api/files.h"
+#include "app/store/api/replies.h"
 #include "app/store/leader/capacity.h"
 #include "app/store/leader/store_int.h"
 
 #define RETRY_MS 600000 /* after a quota; unused files go within an hour */
-
-void jsl_store__reply_file(struct jsl_store *s, struct jsl_store_waiter *w,
-			   const struct jsl_state_file *f)
-{
-	Store__RpcReply reply = STORE__RPC_REPLY__INIT;
-	Store__StoredFile file = jsl_files_message(f->sha256, f->size);
-	uint64_t holders[JSL_FILES_MEMBERS_MAX];
-
-	reply.file = &file;
-	reply.holders = holders;
-	if (w->rpc->kind == JSL_STORE_RPC(FILE_INFO))
-		reply.n_holders = jsl_registrar_holders(&s->session.files.registrar,
-							f->sha256, holders);
-	jsl_store__reply(s, w, &reply);
-}
 
 /* An administrator may read all jobs, and so their outputs too. */
 static const struct jsl_state_file *find_file(const struct jsl_store *s,
@@ -116,7 +102,8 @@ void jsl_store__serve_add_file(struct jsl_store *s, struct jsl_store_waiter *w)
 	bool is_new = jsl_store__listing(s, w->owner, file->sha256.data) == NULL;
 	enum jsl_files_outcome outcome;
 
-	if (!jsl_store__has_format_0_3(s, w) || (is_new && !check_bounds(s, w))) {
+	if (!jsl_store__may_append(s, w, STORE__COMMAND__KIND__FILE) ||
+	    (is_new && !check_bounds(s, w))) {
 		jsl_registrar_close(&w->question);
 		return;
 	}

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The RPCs about jobs and calls; see serve.h. */
+/* The RPCs about jobs and calls; see jobs.h. */
 
-#include "app/store/api/serve.h"
+#include "app/store/api/functions.h"
+#include "app/store/api/jobs.h"
+#include "app/store/api/replies.h"
+#include "app/store/api/validation.h"
 #include "app/store/leader/capacity.h"
 #include "app/store/leader/grants.h"
 #include "app/store/leader/job_views.h"
@@ -13,7 +16,6 @@
 #include "app/store/model/references.h"
 #include "app/store/objects/jobs.h"
 #include "app/store/state/assignment.h"
-#include "app/store/state/payload.h"
 
 #define NO_SUCH_JOB "there is no such job; it may have been deleted"
 
@@ -375,7 +377,7 @@ void jsl_store__serve_new(struct jsl_store *s, struct jsl_store_waiter *w)
 		begin(s, w, &d);
 }
 
-void jsl_store__serve_call(struct jsl_store *s, struct jsl_store_waiter *w)
+void jsl_store__serve_watch_call(struct jsl_store *s, struct jsl_store_waiter *w)
 {
 	struct jsl_store_task *t = jsl_store__task(s, w->rpc->id.data);
 
@@ -388,6 +390,64 @@ void jsl_store__serve_call(struct jsl_store *s, struct jsl_store_waiter *w)
 }
 
 /* ---- a stored job ---- */
+
+/* The job that @w names. NULL if it does not exist, or if the caller may not read it. */
+static struct jsl_state_job *find_job(const struct jsl_store *s,
+				      const struct jsl_store_waiter *w)
+{
+	struct jsl_state_job *stored = jsl_state_job(&s->state, w->rpc->id);
+
+	if (stored != NULL && !jsl_state_may_read_job(w->caller, stored) &&
+	    JSL_RULE(S14_OWNER))
+		return NULL;
+	return stored;
+}
+
+/* The task of that job. If the job is missing or has ended, replies and returns NULL. */
+static struct jsl_store_task *find_unfinished(struct jsl_store *s,
+					      struct jsl_store_waiter *w)
+{
+	const struct jsl_state_job *stored = find_job(s, w);
+	struct jsl_store_task *t = jsl_store__task(s, w->rpc->id.data);
+
+	if (stored == NULL) {
+		jsl_store__refuse(s, w, STORE__CODE__NOT_FOUND, NO_SUCH_JOB);
+		return NULL;
+	}
+	if (t == NULL)
+		jsl_store__reply_job(s, w, stored, NULL, NULL);
+	return t;
+}
+
+void jsl_store__serve_job(struct jsl_store *s, struct jsl_store_waiter *w)
+{
+	struct jsl_store_task *t = find_unfinished(s, w);
+
+	if (t == NULL)
+		return;
+	if (w->rpc->wait)
+		jsl_store__await_news(s, w, &t->waiters);
+	else
+		jsl_store__reply_job(s, w, find_job(s, w), NULL, NULL);
+}
+
+void jsl_store__serve_watch(struct jsl_store *s, struct jsl_store_waiter *w)
+{
+	struct jsl_store_task *t = find_unfinished(s, w);
+
+	if (t != NULL)
+		jsl_store__watch(s, w, t);
+}
+
+void jsl_store__serve_cancel(struct jsl_store *s, struct jsl_store_waiter *w)
+{
+	struct jsl_store_task *t = find_unfinished(s, w);
+
+	if (t == NULL)
+		return;
+	jsl_store__park(w, &t->waiters);
+	jsl_store__cancel(s, t);
+}
 
 static void delete_job(struct jsl_store *s, struct jsl_store_waiter *w,
 		       struct jsl_state_job *stored)
@@ -410,11 +470,28 @@ static void delete_job(struct jsl_store *s, struct jsl_store_waiter *w,
 	jsl_store__append(s, &c, &(struct jsl_store_context){.waiter = w->by_number.key});
 }
 
-static void show_request(struct jsl_store *s, struct jsl_store_waiter *w,
-			 const struct jsl_state_job *stored)
+void jsl_store__serve_delete(struct jsl_store *s, struct jsl_store_waiter *w)
 {
+	struct jsl_state_job *stored = find_job(s, w);
 	Store__RpcReply reply = STORE__RPC_REPLY__INIT;
 
+	if (stored != NULL)
+		delete_job(s, w, stored);
+	else if (w->rpc->repeated)
+		jsl_store__reply(s, w, &reply); /* its first copy has deleted the job */
+	else
+		jsl_store__refuse(s, w, STORE__CODE__NOT_FOUND, NO_SUCH_JOB);
+}
+
+void jsl_store__serve_request(struct jsl_store *s, struct jsl_store_waiter *w)
+{
+	const struct jsl_state_job *stored = find_job(s, w);
+	Store__RpcReply reply = STORE__RPC_REPLY__INIT;
+
+	if (stored == NULL) {
+		jsl_store__refuse(s, w, STORE__CODE__NOT_FOUND, NO_SUCH_JOB);
+		return;
+	}
 	JSL_STORE_SET(&reply, request, jsl_store_bytes(stored->request));
 	if (stored->job->names_files && !jsl_store__knows_files(w->from))
 		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
@@ -422,36 +499,6 @@ static void show_request(struct jsl_store *s, struct jsl_store_waiter *w,
 				  "0.2; upgrade the gateway");
 	else
 		jsl_store__reply(s, w, &reply);
-}
-
-void jsl_store__serve_job(struct jsl_store *s, struct jsl_store_waiter *w)
-{
-	const Store__RpcRequest *rpc = w->rpc;
-	struct jsl_state_job *stored = jsl_state_job(&s->state, rpc->id);
-	struct jsl_store_task *t = jsl_store__task(s, rpc->id.data);
-	Store__RpcReply reply = STORE__RPC_REPLY__INIT;
-
-	if (stored != NULL && !jsl_state_may_read_job(w->caller, stored) &&
-	    JSL_RULE(S14_OWNER))
-		stored = NULL;
-	if (stored == NULL && rpc->kind == JSL_STORE_RPC(DELETE) && rpc->repeated) {
-		jsl_store__reply(s, w, &reply); /* its first copy has deleted the job */
-	} else if (stored == NULL) {
-		jsl_store__refuse(s, w, STORE__CODE__NOT_FOUND, NO_SUCH_JOB);
-	} else if (rpc->kind == JSL_STORE_RPC(DELETE)) {
-		delete_job(s, w, stored);
-	} else if (rpc->kind == JSL_STORE_RPC(REQUEST)) {
-		show_request(s, w, stored);
-	} else if (t == NULL || (rpc->kind == JSL_STORE_RPC(JOB) && !rpc->wait)) {
-		jsl_store__reply_job(s, w, stored, NULL, NULL);
-	} else if (rpc->kind == JSL_STORE_RPC(WATCH)) {
-		jsl_store__watch(s, w, t);
-	} else if (rpc->kind == JSL_STORE_RPC(CANCEL)) {
-		jsl_store__park(w, &t->waiters);
-		jsl_store__cancel(s, t);
-	} else {
-		jsl_store__await_news(s, w, &t->waiters);
-	}
 }
 
 void jsl_store__serve_find(struct jsl_store *s, struct jsl_store_waiter *w)

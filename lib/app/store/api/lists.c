@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The RPCs that select jobs by filters, to list or to cancel them (S13); see serve.h. */
+/* Lists and cancels many jobs; see lists.h. */
 
 #include <string.h>
 
-#include "app/store/api/serve.h"
+#include "app/store/api/lists.h"
+#include "app/store/api/validation.h"
 #include "app/store/leader/job_views.h"
 #include "app/store/leader/live_output.h"
 #include "app/store/leader/store_int.h"

@@ -1,15 +1,13 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/*
- * Decides who owns a function after a deployment (S37), and explains the refusals that
- * concern its owner; see serve.h. A new API key may have the name of a deleted one, so
- * each message says if the owner is deleted.
- */
+/* The owners of functions; see owners.h. */
 
 #include <inttypes.h>
 #include <string.h>
 
-#include "app/store/api/serve.h"
+#include "app/store/api/owners.h"
 #include "app/store/leader/store_int.h"
+#include "app/store/model/plan.h"
+#include "app/store/model/settings.h"
 
 #define HOUR_MS 3600000
 

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The RPC that reads the rows of a private task (S33); see serve.h. */
+/* Pages of result rows; see rows.h. */
 
 #include <string.h>
 
-#include "app/store/api/serve.h"
+#include "app/store/api/rows.h"
+#include "app/store/api/validation.h"
 #include "app/store/leader/store_int.h"
 #include "app/store/objects/rows.h"
 #include "app/store/state/assignment.h"

@@ -3,7 +3,8 @@
 
 #include <string.h>
 
-#include "app/store/api/serve.h"
+#include "app/store/api/jobs.h"
+#include "app/store/api/ticks.h"
 #include "app/store/leader/store_int.h"
 #include "app/store/model/limits.h"
 #include "app/store/objects/schedule.h"

@@ -13,13 +13,6 @@
 
 struct jsl_store;
 
-struct jsl_store_ticks {
-	bool is_idle;	      /* no schedule is active, so no timer runs */
-	uint64_t minute;      /* of the last look at all schedules */
-	uint64_t again_at;    /* a further look, for refused or late ticks; 0: none */
-	struct jsl_order due; /* names of functions (owned); the longest pause first */
-};
-
 /** Call this after each command, which may make a schedule active or due. */
 void jsl_store__ticks_applied(struct jsl_store *s, const struct jsl_state_effect *e);
 

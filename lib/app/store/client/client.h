@@ -18,7 +18,7 @@
 #include <jsl/service.h>
 
 #include "app/store/client/catalog.h"
-#include "app/store/leader/file_health.h"
+#include "app/store/client/file_health.h"
 
 /* How long an RPC waits for a leader, or for a reply that is due. The slack extends it
  * (S19). */

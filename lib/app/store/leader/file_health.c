@@ -7,6 +7,14 @@
 
 #define PAUSE_MS 500
 
+void jsl_store__file_health(const struct jsl_store *s,
+			    struct jsl_files_health *ret_health)
+{
+	*ret_health = (struct jsl_files_health){0};
+	jsl_registrar_health(&s->session.files.registrar, s->time.now_us,
+			     s->state.listings.files.count, ret_health);
+}
+
 static bool is_well(const struct jsl_files_health *h)
 {
 	return h->incomplete == 0 && h->n_no_room == 0;
@@ -49,7 +57,7 @@ void jsl_store__file_health_advance(struct jsl_store *s)
 
 	if (s->state.listings.files.count == 0 && is_well(&h->told))
 		return;
-	(void)jsl_store_file_health(s, &now);
+	jsl_store__file_health(s, &now);
 	h->is_stale = memcmp(&now, &h->told, sizeof(now)) != 0;
 	if (!h->is_stale || (!is_well(&h->told) && jsl_store__now(s) < h->next_at))
 		return;
@@ -65,25 +73,4 @@ uint64_t jsl_store__file_health_due(const struct jsl_store *s)
 	const struct jsl_store_file_health *h = &s->session.file_health;
 
 	return h->is_stale && !is_well(&h->told) ? h->next_at : UINT64_MAX;
-}
-
-/* A copy lasts until the next Welcome, so no problem vanishes between two leaders. */
-void jsl_store_take_file_health(struct jsl_files_health *h, const Store__Message *m)
-{
-	const Store__FileHealth *from = m->file_health;
-
-	if (m->welcome != NULL || from != NULL)
-		*h = (struct jsl_files_health){0};
-	if (from == NULL)
-		return;
-	h->incomplete = from->incomplete;
-	h->endangered = from->endangered;
-	h->lost = from->lost;
-	for (size_t i = 0; i < jsl_min(from->n_lost_names, JSL_FILES_LOST_MAX); i++)
-		if (from->lost_names[i].len == JSL_FILES_HASH_LEN)
-			memcpy(h->lost_names[h->n_lost_names++], from->lost_names[i].data,
-			       JSL_FILES_HASH_LEN);
-	h->n_no_room = jsl_min(from->n_no_room, JSL_COUNT(h->no_room));
-	for (size_t i = 0; i < h->n_no_room; i++)
-		h->no_room[i] = from->no_room[i];
 }

@@ -26,7 +26,9 @@ struct jsl_store_file_health_draft {
 	ProtobufCBinaryData lost_names[JSL_FILES_LOST_MAX];
 };
 
-/* ---- at the leader ---- */
+/** The present health, which the nodes may not know yet. */
+void jsl_store__file_health(const struct jsl_store *s,
+			    struct jsl_files_health *ret_health);
 
 /** The message for a Welcome, in @draft; NULL while all is well. */
 Store__FileHealth *jsl_store__file_health_told(struct jsl_store *s,
@@ -34,10 +36,5 @@ Store__FileHealth *jsl_store__file_health_told(struct jsl_store *s,
 /** Tells the nodes of a change, when that is due. */
 void jsl_store__file_health_advance(struct jsl_store *s);
 uint64_t jsl_store__file_health_due(const struct jsl_store *s);
-
-/* ---- at any node ---- */
-
-/** Updates the node's copy @h by a message from the leader. */
-void jsl_store_take_file_health(struct jsl_files_health *h, const Store__Message *m);
 
 #endif

@@ -16,9 +16,10 @@
  * then evicts as many of them as the limits require.
  */
 
+#include "app/files/keeper.h"
 #include "app/files/registrar.h"
+#include "app/store/leader/io.h"
 #include "app/store/state/state.h"
-#include "app/store/store.h"
 
 /* The part of a session. */
 struct jsl_store_files {

@@ -35,7 +35,4 @@ void jsl_store__read_again(struct jsl_store *s, struct jsl_queue_id id);
 void jsl_store__take_output(struct jsl_store *s, struct jsl_queue_node from,
 			    Store__Output *o);
 
-/** At a worker: replies to @read. */
-void jsl_store__serve_read(struct jsl_store *s, const Store__Read *read);
-
 #endif

@@ -34,28 +34,6 @@ void jsl_store__send_to_leader(struct jsl_store *s, const Store__Message *m)
 		s->opts.io->send_to_leader(s->opts.arg, data);
 }
 
-void jsl_store__welcome(struct jsl_store *s, const struct jsl_store_node *n)
-{
-	const struct jsl_order *owners = &s->state.by_key_name;
-	jsl_autofree Store__ApiKey **keys =
-		jsl_store__alloc(s, owners->n, sizeof(void *));
-	struct jsl_store_file_health_draft draft;
-	Store__Welcome welcome = STORE__WELCOME__INIT;
-	Store__Message m = STORE__MESSAGE__INIT;
-
-	for (size_t i = 0; keys != NULL && !n->worker && i < owners->n; i++) {
-		const struct jsl_state_owner *owner = jsl_order_at(owners, i);
-
-		keys[welcome.n_keys++] = owner->key;
-	}
-	welcome.keys = keys;
-	JSL_STORE_SET(&welcome, format, JSL_STORE_FORMAT);
-	m.welcome = &welcome;
-	m.file_health = jsl_store__file_health_told(s, &draft);
-	JSL_STORE_SET(&m, slack_ms, s->session.nodes.slack_ms);
-	jsl_store__send(s, n->node.id, &m);
-}
-
 void jsl_store__update_slack(struct jsl_store *s)
 {
 	struct jsl_store_nodes *nodes = &s->session.nodes;

@@ -11,8 +11,8 @@
  * timeouts grow too.
  */
 
+#include "app/store/leader/io.h"
 #include "app/store/model/order.h"
-#include "app/store/store.h"
 #include "base/list.h"
 
 /* What the leader knows of the catalog of a node; see publisher.h. */
@@ -50,9 +50,6 @@ struct jsl_store_nodes {
 void jsl_store__send(struct jsl_store *s, uint64_t to, const Store__Message *m);
 void jsl_store__send_to_gateways(struct jsl_store *s, const Store__Message *m);
 void jsl_store__send_to_leader(struct jsl_store *s, const Store__Message *m);
-
-/** Invites the new node @n to send RPCs. A gateway also gets all API keys. */
-void jsl_store__welcome(struct jsl_store *s, const struct jsl_store_node *n);
 
 /** Computes the slack once a second, and sends a new value to the gateways. */
 void jsl_store__update_slack(struct jsl_store *s);

@@ -5,7 +5,7 @@
 /*
  * The RPCs of gateways at the leader. An RPC is a waiter until it has its reply. A waiter
  * that cannot be served yet is parked in a list. An event wakes that list, and each of
- * its waiters is served again from the beginning (serve.h).
+ * its waiters is served again from the beginning (api/dispatch.h).
  *
  * S12. A gateway repeats its open RPCs to each new leader, so a session stores none of
  * them. A request with the number of an open RPC replaces that RPC. The leader serves no

@@ -3,7 +3,7 @@
 #define JSL_STORE_LEADER_STORE_INT_H
 
 /*
- * Internals of the store. Each voter has the state (state.h). The leader also has a
+ * The data of a store. Each voter has the state (state/state.h). The leader also has a
  * session. It builds the session from the state, and forgets it when the session closes.
  *
  * A job is a program and its input, which the state keeps together with the result. A
@@ -11,13 +11,11 @@
  * stored. A run is one case, one job without cases, one retry or one call, in the work
  * queue. A task is the leader's scheduling state for an unfinished job or a call.
  *
- *	store.c        takes events and entries
- *	session.h      opens and closes the session, and acts on applied commands
- *	ticks.h        submits the jobs of schedules
- *	serve.h        carries out the RPCs of gateways
+ * The modules of this folder each own a part of the session:
+ *
  *	live_output.h  reads the output of unfinished runs from their workers
- *	views.h        replies with jobs
  *	runs.h         submits runs to the work queue, and stores their results
+ *	job_views.h    replies with jobs
  *	outputs.h      lets results wait until the voters have their collected files
  *	tasks.h        decides which jobs and calls may start
  *	files.h        lists files that the voters have confirmed, and unlists idle ones
@@ -25,21 +23,22 @@
  *	capacity.h     bounds the size of the state, and deletes expired jobs
  *	outbox.h       appends commands to the journal, and keeps store time
  *	accounts.h     shares the slots among the owners, and checks their quotas
+ *	propagation.h  delays a reply until all gateways have its change
  *	publisher.h    sends endpoints and code to the catalogs of the nodes
  *	rpc.h          keeps RPCs while they wait, and sends their replies
  *	nodes.h        sends messages to workers and gateways
  *
- * Each part calls only parts below it. If memory is short, the store fails as a whole
+ * Each module calls only those below it. If memory is short, the store fails as a whole
  * (jsl_store_error()). That is safe, because a restart loses no accepted job.
  */
 
 #include <errno.h>
 #include <stdlib.h>
 
-#include "app/store/api/ticks.h"
 #include "app/store/leader/accounts.h"
 #include "app/store/leader/file_health.h"
 #include "app/store/leader/files.h"
+#include "app/store/leader/io.h"
 #include "app/store/leader/nodes.h"
 #include "app/store/leader/outbox.h"
 #include "app/store/leader/publisher.h"
@@ -47,10 +46,17 @@
 #include "app/store/leader/runs.h"
 #include "app/store/leader/tasks.h"
 #include "app/store/objects/state_machine.h"
-#include "app/store/store.h"
 #include "base/cleanup.h"
 #include "base/rule.h"
 #include "base/util.h"
+
+/* The progress of the cron schedules; see api/ticks.h. */
+struct jsl_store_ticks {
+	bool is_idle;	      /* no schedule is active, so no timer runs */
+	uint64_t minute;      /* of the last look at all schedules */
+	uint64_t again_at;    /* a further look, for refused or late ticks; 0: none */
+	struct jsl_order due; /* names of functions (owned); the longest pause first */
+};
 
 struct jsl_store_session {
 	uint64_t number; /* 0: this node has no session */

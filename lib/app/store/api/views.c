@@ -1,0 +1,98 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* The views of functions and API keys; see views.h. */
+
+#include "app/store/api/views.h"
+#include "app/store/leader/store_int.h"
+#include "app/store/objects/aliases.h"
+#include "app/store/objects/schedule.h"
+#include "app/store/state/assignment.h"
+
+/* ---- functions ---- */
+
+static void show_code(Store__FunctionView *view, const struct jsl_state *st,
+		      const Store__Request *r)
+{
+	const Store__Request code = {
+		.has_archive = r->has_archive, .archive = r->archive, .jars = r->jars};
+
+	view->handler = r->handler;
+	JSL_STORE_SET(view, event, r->event);
+	view->has_archive = r->has_archive;
+	view->archive = r->archive;
+	JSL_STORE_SET(view, code_bytes, jsl_state_sum_file_sizes(st, &code));
+	for (size_t i = 0; r->sources != NULL && i < r->sources->n_of; i++)
+		view->code_bytes += r->sources->of[i]->text.len;
+}
+
+/* S28: no view has a value. */
+static void show_grants(struct jsl_store_function_view *draft, const struct jsl_state *st,
+			const struct jsl_state_version *v)
+{
+	const Store__Settings *settings = jsl_state_settings(st, v->meta->name);
+
+	draft->view.env = draft->env;
+	draft->view.n_env = settings->n_env;
+	for (size_t i = 0; i < settings->n_env; i++)
+		draft->env[i] = settings->env[i]->name;
+	if (jsl_endpoint_has_hosting(v->owner))
+		draft->view.network = v->request->network;
+}
+
+static void show_schedule(Store__FunctionView *view, const struct jsl_store *s)
+{
+	const Store__Settings *settings =
+		jsl_state_settings(&s->state, view->version->name);
+
+	view->schedule = settings->schedule;
+	JSL_STORE_SET(view, next_run,
+		      jsl_schedule_next_run(&s->state, settings, s->time.wall_ms));
+}
+
+Store__FunctionView *jsl_store__function_view(struct jsl_store_function_view *draft,
+					      const struct jsl_store *s,
+					      const struct jsl_store_waiter *w,
+					      const struct jsl_state_version *v)
+{
+	Store__FunctionView *view = &draft->view;
+
+	store__function_view__init(view);
+	view->version = v->meta;
+	view->key_name = v->owner->key->name;
+	view->has_key_deleted = view->key_deleted = jsl_state_is_revoked(v->owner);
+	view->endpoint = jsl_endpoint_init(&draft->endpoint, &s->state, v);
+	view->has_is_assignment = view->is_assignment = jsl_assignment_is(&s->state, v);
+	view->aliases = draft->aliases;
+	view->n_aliases = jsl_aliases_list(&s->state, v->meta->name, draft->aliases);
+	if (w->owner != v->meta->owner && w->owner != JSL_STATE_ADMIN)
+		return view;
+	show_code(view, &s->state, v->request);
+	show_schedule(view, s);
+	if (w->rpc->name != NULL)
+		show_grants(draft, &s->state, v);
+	return view;
+}
+
+/* ---- API keys ---- */
+
+Store__ApiKeyView jsl_store__key_view(struct jsl_store *s,
+				      const struct jsl_state_owner *owner)
+{
+	const struct jsl_store_account *a = jsl_store__account(s, owner->key);
+	Store__ApiKeyView view = STORE__API_KEY_VIEW__INIT;
+	struct jsl_files_usage files = jsl_state_charged_files(owner);
+
+	view.key = owner->key;
+	view.jobs = owner->jobs.by_number.n;
+	view.bytes = owner->jobs.bytes + owner->function_bytes + owner->row_bytes;
+	JSL_STORE_SET(&view, functions, owner->n_functions);
+	JSL_STORE_SET(&view, function_bytes, owner->function_bytes);
+	JSL_STORE_SET(&view, unfinished_bytes, jsl_state_unfinished_bytes(&owner->jobs));
+	JSL_STORE_SET(&view, files, files.files - owner->evictable.files);
+	JSL_STORE_SET(&view, file_bytes, files.bytes - owner->evictable.bytes);
+	if (a != NULL) {
+		view.running = a->n_running;
+		view.waiting = a->n_waiting;
+		view.this_minute = a->this_minute;
+	}
+	return view;
+}

@@ -1,0 +1,108 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* The store of a peer in its role as a worker; see worker.h. */
+
+#include <stdio.h>
+#include <string.h>
+
+#include "app/store/client/file_health.h"
+#include "app/store/leader/live_output.h"
+#include "app/store/leader/store_int.h"
+#include "app/store/worker.h"
+
+/* ---- live output ---- */
+
+/* The turns of a result, and those for the rest of both outputs. */
+#define TURNS_MAX (JSL_RESULT_TURNS_MAX + 2 * JSL_STREAMS)
+
+/* Reduces all output @o to the bytes that @read asks for. They get the new @turns. */
+static void select_bytes(Store__Output *o, const Store__Read *read,
+			 uint32_t turns[TURNS_MAX])
+{
+	ProtobufCBinaryData *selected[] = {&o->output, &o->error_output};
+	struct jsl_turns all = jsl_store_turns(o);
+	uint64_t room = read->max;
+	enum jsl_stream stream;
+	struct jsl_bytes turn;
+	size_t last = 0;
+
+	all.read[JSL_STDOUT] = read->output;
+	all.read[JSL_STDERR] = read->error_output;
+	o->output.len = o->error_output.len = turns[0] = 0;
+	while (room > 0 && jsl_turns_next(&all, &stream, &turn)) {
+		size_t len = jsl_min(turn.len, room);
+
+		if (last % JSL_STREAMS != stream)
+			turns[++last] = 0;
+		if (selected[stream]->len == 0)
+			selected[stream]->data = (uint8_t *)turn.data;
+		selected[stream]->len += len;
+		turns[last] += (uint32_t)len;
+		room -= len;
+	}
+	o->turns = turns;
+	o->n_turns = last; /* the last turn is the rest */
+}
+
+static void serve_read(struct jsl_store *s, const Store__Read *read)
+{
+	Store__Message m = STORE__MESSAGE__INIT;
+	Store__Output o = STORE__OUTPUT__INIT;
+	uint32_t turns[TURNS_MAX];
+	struct jsl_queue_id id;
+
+	if (read->run.len != sizeof(id))
+		return;
+	memcpy(id.bytes, read->run.data, sizeof(id));
+	s->opts.io->output(s->opts.arg, id, &o);
+	o.run = read->run;
+	o.number = read->number;
+	select_bytes(&o, read, turns);
+	m.output = &o;
+	jsl_store__send_to_leader(s, &m);
+}
+
+void jsl_store_output_changed(struct jsl_store *s, struct jsl_queue_id run)
+{
+	Store__Message m = STORE__MESSAGE__INIT;
+	Store__Output o = STORE__OUTPUT__INIT;
+
+	o.run = (ProtobufCBinaryData){sizeof(run), run.bytes};
+	o.number = JSL_STORE_READ_NOTIFY;
+	m.output = &o;
+	jsl_store__send_to_leader(s, &m);
+}
+
+/* ---- other messages ---- */
+
+static void send_unfit(struct jsl_store *s)
+{
+	Store__Message m = STORE__MESSAGE__INIT;
+	Store__Unfit unfit = STORE__UNFIT__INIT;
+
+	unfit.why = s->unfit;
+	m.unfit = &unfit;
+	jsl_store__send_to_leader(s, &m);
+}
+
+void jsl_store_set_unfit(struct jsl_store *s, const char *why)
+{
+	snprintf(s->unfit, sizeof(s->unfit), "%s", why);
+	send_unfit(s);
+}
+
+void jsl_store__from_leader(struct jsl_store *s, const struct jsl_service_event *ev)
+{
+	jsl_autorelease Store__Message *m =
+		jsl_store_unpack(&store__message__descriptor, jsl_store_bytes(ev->data));
+
+	if (m == NULL)
+		return;
+	if (m->read != NULL)
+		serve_read(s, m->read);
+	else if (m->to_keeper != NULL)
+		jsl_keeper_take(s->keeper, s->time.now_us, m->to_keeper);
+	else if (m->welcome != NULL && s->unfit[0] != '\0')
+		send_unfit(s);
+	jsl_store_take_file_health(&s->file_health, m);
+	jsl_catalog_take(s->catalog, s->time.now_us, m);
+}
