@@ -219,8 +219,41 @@ START_TEST(s16_a_snapshot_has_the_state_of_its_beginning_or_is_refused)
 }
 END_TEST
 
+START_TEST(s17_each_kind_of_command_has_a_row_with_its_format)
+{
+	const ProtobufCEnumDescriptor *all = &store__command__kind__descriptor;
+
+	for (size_t i = 0; i < all->n_values; i++) {
+		Store__Command__Kind kind = all->values[i].value;
+		const struct jsl_command_type *type = jsl_state_command_type(kind);
+
+		ck_assert_msg(type != NULL, "%s has no row", all->values[i].name);
+		ck_assert_int_eq(type->format == JSL_STORE_FORMAT_0_2,
+				 kind <= STORE__COMMAND__KIND__DELETE_KEY);
+	}
+}
+END_TEST
+
+START_TEST(s17_each_kind_of_rpc_has_a_row_with_its_format)
+{
+	const ProtobufCEnumDescriptor *all = &store__rpc_request__kind__descriptor;
+
+	for (size_t i = 0; i < all->n_values; i++) {
+		const Store__RpcRequest rpc = {.kind = all->values[i].value};
+		uint32_t format = jsl_rpc_type(&rpc)->format;
+
+		ck_assert_msg(format != 0 || rpc.kind == JSL_STORE_RPC(FORGET),
+			      "%s has no row", all->values[i].name);
+		ck_assert_int_eq(format == JSL_STORE_FORMAT_0_2,
+				 rpc.kind < JSL_STORE_RPC(FORGET));
+	}
+}
+END_TEST
+
 SUITE_MAIN("parts of the store", an_order_knows_each_rank, a_tolerance_selects_words,
 	   s10_the_id_of_a_run_has_its_job_and_its_case, s15_a_result_fits_any_size,
 	   s1_the_first_end_is_the_only_one,
 	   s17_half_a_command_or_an_unknown_one_stops_the_voter,
+	   s17_each_kind_of_command_has_a_row_with_its_format,
+	   s17_each_kind_of_rpc_has_a_row_with_its_format,
 	   s16_a_snapshot_has_the_state_of_its_beginning_or_is_refused)

@@ -61,6 +61,7 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/model/references.c %D%/model/references.h \
 	%D%/model/results.c %D%/model/results.h \
 	%D%/model/retries.c %D%/model/retries.h \
+	%D%/model/rpc_types.c %D%/model/rpc_types.h \
 	%D%/model/settings.c %D%/model/settings.h \
 	%D%/objects/aliases.c %D%/objects/aliases.h \
 	%D%/objects/api_keys.c %D%/objects/api_keys.h \

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Checks each RPC, and calls its handler; see dispatch.h. */
 
-#include <string.h>
-
 #include "app/store/api/about.h"
 #include "app/store/api/aliases.h"
 #include "app/store/api/backup.h"
@@ -19,110 +17,45 @@
 #include "app/store/leader/propagation.h"
 #include "app/store/leader/store_int.h"
 
-/* The fields that a kind of RPC needs. */
-enum {
-	ID = 1,
-	NEW_ID = 2,
-	NAME = 4,
-	CEILING = 8,
-	CURSOR = 16,
-	KEY = 32,
-	DIGITS = 64,
-	STORED_FILE = 128,
-	ALIAS = 256,
-	NUMBER = 512
+/* model/rpc_types.c has the other properties of each kind. */
+static void (*const handlers[])(struct jsl_store *s, struct jsl_store_waiter *w) = {
+	[JSL_STORE_RPC(SUBMIT)] = jsl_store__serve_new,
+	[JSL_STORE_RPC(CALL)] = jsl_store__serve_new,
+	[JSL_STORE_RPC(FIND_HANDLER)] = jsl_store__serve_new,
+	[JSL_STORE_RPC(TRY_HANDLER)] = jsl_store__serve_new,
+	[JSL_STORE_RPC(JOB)] = jsl_store__serve_job,
+	[JSL_STORE_RPC(REQUEST)] = jsl_store__serve_request,
+	[JSL_STORE_RPC(CANCEL)] = jsl_store__serve_cancel,
+	[JSL_STORE_RPC(DELETE)] = jsl_store__serve_delete,
+	[JSL_STORE_RPC(WATCH)] = jsl_store__serve_watch,
+	[JSL_STORE_RPC(WATCH_CALL)] = jsl_store__serve_watch_call,
+	[JSL_STORE_RPC(LIST)] = jsl_store__serve_list,
+	[JSL_STORE_RPC(LIST_OF_KEY)] = jsl_store__serve_list,
+	[JSL_STORE_RPC(CANCEL_MANY)] = jsl_store__serve_cancel_many,
+	[JSL_STORE_RPC(FIND)] = jsl_store__serve_find,
+	[JSL_STORE_RPC(PUT_FUNCTION)] = jsl_store__serve_put_function,
+	[JSL_STORE_RPC(DEPLOY)] = jsl_store__serve_put_function,
+	[JSL_STORE_RPC(FUNCTIONS)] = jsl_store__serve_functions,
+	[JSL_STORE_RPC(DELETE_FUNCTION)] = jsl_store__serve_delete_function,
+	[JSL_STORE_RPC(PUT_ALIAS)] = jsl_store__serve_put_alias,
+	[JSL_STORE_RPC(DELETE_ALIAS)] = jsl_store__serve_delete_alias,
+	[JSL_STORE_RPC(ROWS)] = jsl_store__serve_rows,
+	[JSL_STORE_RPC(ABOUT)] = jsl_store__serve_about,
+	[JSL_STORE_RPC(PUT_KEY)] = jsl_store__serve_put_key,
+	[JSL_STORE_RPC(PUT_KEY_WITH_ROOM)] = jsl_store__serve_put_key,
+	[JSL_STORE_RPC(PUT_KEY_WITH_HOSTING)] = jsl_store__serve_put_key,
+	[JSL_STORE_RPC(NEW_SECRET)] = jsl_store__serve_new_secret,
+	[JSL_STORE_RPC(KEYS)] = jsl_store__serve_keys,
+	[JSL_STORE_RPC(DELETE_KEY)] = jsl_store__serve_delete_key,
+	[JSL_STORE_RPC(ADD_FILE)] = jsl_store__serve_add_file,
+	[JSL_STORE_RPC(FILE_INFO)] = jsl_store__serve_file_info,
+	[JSL_STORE_RPC(BACKUP)] = jsl_store__serve_backup,
+	[JSL_STORE_RPC(KEEP_FILES)] = jsl_store__serve_keep_files,
 };
 
-/* Who may send a kind of RPC. The administrators may send all. */
-enum callers {
-	ADMINS,
-	DEPLOYERS, /* API keys without submit_only (S38) */
-	ALL_KEYS
-};
-
-static const struct kind {
-	void (*serve)(struct jsl_store *s, struct jsl_store_waiter *w);
-	unsigned needs;
-	enum callers callers;
-} kinds[] = {
-	[JSL_STORE_RPC(SUBMIT)] = {jsl_store__serve_new, NEW_ID | CEILING, ALL_KEYS},
-	[JSL_STORE_RPC(CALL)] = {jsl_store__serve_new, NEW_ID | CEILING, ALL_KEYS},
-	[JSL_STORE_RPC(FIND_HANDLER)] = {jsl_store__serve_new, NEW_ID | CEILING,
-					 DEPLOYERS},
-	[JSL_STORE_RPC(TRY_HANDLER)] = {jsl_store__serve_new, NEW_ID | CEILING,
-					DEPLOYERS},
-	[JSL_STORE_RPC(JOB)] = {jsl_store__serve_job, ID, ALL_KEYS},
-	[JSL_STORE_RPC(REQUEST)] = {jsl_store__serve_request, ID, ALL_KEYS},
-	[JSL_STORE_RPC(CANCEL)] = {jsl_store__serve_cancel, ID, ALL_KEYS},
-	[JSL_STORE_RPC(DELETE)] = {jsl_store__serve_delete, ID, ALL_KEYS},
-	[JSL_STORE_RPC(WATCH)] = {jsl_store__serve_watch, ID | CURSOR, ALL_KEYS},
-	[JSL_STORE_RPC(WATCH_CALL)] = {jsl_store__serve_watch_call, ID | CURSOR,
-				       ALL_KEYS},
-	[JSL_STORE_RPC(LIST)] = {jsl_store__serve_list, 0, ALL_KEYS},
-	[JSL_STORE_RPC(LIST_OF_KEY)] = {jsl_store__serve_list, 0, ALL_KEYS},
-	[JSL_STORE_RPC(CANCEL_MANY)] = {jsl_store__serve_cancel_many, 0, ALL_KEYS},
-	[JSL_STORE_RPC(FIND)] = {jsl_store__serve_find, ID | DIGITS, ALL_KEYS},
-	[JSL_STORE_RPC(PUT_FUNCTION)] = {jsl_store__serve_put_function, ID | NAME,
-					 DEPLOYERS},
-	[JSL_STORE_RPC(DEPLOY)] = {jsl_store__serve_put_function, ID | NAME, DEPLOYERS},
-	[JSL_STORE_RPC(FUNCTIONS)] = {jsl_store__serve_functions, 0, ALL_KEYS},
-	[JSL_STORE_RPC(DELETE_FUNCTION)] = {jsl_store__serve_delete_function, NAME,
-					    DEPLOYERS},
-	[JSL_STORE_RPC(PUT_ALIAS)] = {jsl_store__serve_put_alias,
-				      ID | NAME | ALIAS | NUMBER, DEPLOYERS},
-	[JSL_STORE_RPC(DELETE_ALIAS)] = {jsl_store__serve_delete_alias, NAME | ALIAS,
-					 DEPLOYERS},
-	[JSL_STORE_RPC(ROWS)] = {jsl_store__serve_rows, NAME, ALL_KEYS},
-	[JSL_STORE_RPC(ABOUT)] = {jsl_store__serve_about, 0, ALL_KEYS},
-	[JSL_STORE_RPC(PUT_KEY)] = {jsl_store__serve_put_key, KEY, ADMINS},
-	[JSL_STORE_RPC(PUT_KEY_WITH_ROOM)] = {jsl_store__serve_put_key, KEY, ADMINS},
-	[JSL_STORE_RPC(PUT_KEY_WITH_HOSTING)] = {jsl_store__serve_put_key, KEY, ADMINS},
-	[JSL_STORE_RPC(NEW_SECRET)] = {jsl_store__serve_new_secret, KEY, ADMINS},
-	[JSL_STORE_RPC(KEYS)] = {jsl_store__serve_keys, 0, ADMINS},
-	[JSL_STORE_RPC(DELETE_KEY)] = {jsl_store__serve_delete_key, NAME, ADMINS},
-	[JSL_STORE_RPC(ADD_FILE)] = {jsl_store__serve_add_file, STORED_FILE, ALL_KEYS},
-	[JSL_STORE_RPC(FILE_INFO)] = {jsl_store__serve_file_info, STORED_FILE, ALL_KEYS},
-	[JSL_STORE_RPC(BACKUP)] = {jsl_store__serve_backup, 0,
-				   JSL_RULE(S18_ADMIN) ? ADMINS : ALL_KEYS},
-	[JSL_STORE_RPC(KEEP_FILES)] = {jsl_store__serve_keep_files, 0, ADMINS},
-};
-
-static bool is_valid_key(const Store__ApiKey *key)
+static bool has_handler(const Store__RpcRequest *rpc)
 {
-	return key != NULL && key->hash.len == JSL_STORE_HASH_LEN && key->share > 0 &&
-	       key->share <= JSL_STORE_SHARE_MAX && !key->has_missed_seq &&
-	       !key->has_secret_number && !key->has_revision &&
-	       store__api_key__get_packed_size(key) <= JSL_STATE_KEY_COST / 2;
-}
-
-/* NULL if @rpc is malformed. It must not become a command, which would stop every
- * voter. */
-static const struct kind *kind_of(const Store__RpcRequest *rpc)
-{
-	bool has_id = rpc->id.len == JSL_STORE_ID_LEN;
-	unsigned has = 0;
-
-	if ((size_t)rpc->kind >= JSL_COUNT(kinds) || kinds[rpc->kind].serve == NULL ||
-	    rpc->request.len > JSL_STORE_REQUEST_MAX ||
-	    rpc->idempotency.len > JSL_STORE_HASH_LEN ||
-	    rpc->default_retries > JSL_STORE_RETRIES_MAX ||
-	    (rpc->name != NULL && strlen(rpc->name) > JSL_STORE_TEXT_MAX))
-		return NULL;
-	has |= has_id ? ID : 0;
-	has |= has_id && jsl_store_is_job_id(rpc->id.data) ? NEW_ID : 0;
-	has |= rpc->name != NULL ? NAME : 0;
-	has |= rpc->alias != NULL && jsl_alias_is_name(rpc->alias) ? ALIAS : 0;
-	has |= rpc->version != 0 ? NUMBER : 0;
-	has |= rpc->ceiling != NULL ? CEILING : 0;
-	has |= rpc->cursor != NULL ? CURSOR : 0;
-	has |= rpc->digits >= JSL_STORE_PREFIX_MIN && rpc->digits <= 2 * JSL_STORE_ID_LEN
-		       ? DIGITS
-		       : 0;
-	has |= rpc->file != NULL && rpc->file->sha256.len == JSL_FILES_HASH_LEN
-		       ? STORED_FILE
-		       : 0;
-	has |= is_valid_key(rpc->key) ? KEY : 0;
-	return (kinds[rpc->kind].needs & ~has) == 0 ? &kinds[rpc->kind] : NULL;
+	return (size_t)rpc->kind < JSL_COUNT(handlers) && handlers[rpc->kind] != NULL;
 }
 
 /* The owner that has sent @rpc; NULL if its secret is unknown or revoked. A call without
@@ -137,7 +70,7 @@ static struct jsl_state_owner *find_caller(const struct jsl_store *s,
 		return jsl_order_get(&s->state.owners, JSL_STATE_ADMIN);
 	if (!jsl_store_is_keyless(rpc))
 		return jsl_state_key_hashed(&s->state, rpc->api_key_hash);
-	if (rpc->kind == JSL_STORE_RPC(CALL) && rpc->name != NULL)
+	if (jsl_rpc_type(rpc)->callers == JSL_RPC_ANYONE && rpc->name != NULL)
 		v = jsl_state_function(&s->state, rpc->name, 0);
 	return v != NULL && !jsl_state_is_revoked(v->owner) ? v->owner : NULL;
 }
@@ -154,10 +87,10 @@ static struct jsl_state_owner *find_caller_again(const struct jsl_store *s,
 
 static void serve(struct jsl_store *s, struct jsl_store_waiter *w)
 {
-	const struct kind *kind = kind_of(w->rpc);
+	enum jsl_rpc_callers callers = jsl_rpc_type(w->rpc)->callers;
 
 	w->caller = find_caller_again(s, w);
-	if (kind == NULL)
+	if (!has_handler(w->rpc) || !jsl_rpc_is_valid(w->rpc))
 		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
 				  "the leader does not know this request; it may run an "
 				  "older release");
@@ -165,18 +98,18 @@ static void serve(struct jsl_store *s, struct jsl_store_waiter *w)
 	else if (w->caller == NULL || w->caller->key->number != w->owner)
 		jsl_store__refuse(s, w, STORE__CODE__NO_KEY,
 				  "the key is unknown or deleted");
-	else if (kind->callers == ADMINS && w->rpc->has_api_key_hash)
+	else if (callers == JSL_RPC_ADMINS && w->rpc->has_api_key_hash)
 		jsl_store__refuse(s, w, STORE__CODE__FORBIDDEN,
 				  "only administrators may do this");
 	else if (w->held != NULL)
 		jsl_store__serve_held(s, w);
 	else if (w->held_until_at != 0)
 		jsl_store__reply_new_key(s, w);
-	else if (kind->callers == DEPLOYERS && w->caller->key->submit_only &&
+	else if (callers == JSL_RPC_DEPLOYERS && w->caller->key->submit_only &&
 		 JSL_RULE(S38))
 		jsl_store__refuse_change(s, w);
 	else if (jsl_store__check_format(s, w, &w->rpc->base))
-		kind->serve(s, w);
+		handlers[w->rpc->kind](s, w);
 	w->caller = NULL;
 }
 

@@ -73,16 +73,10 @@ void jsl_store__reply_new_key(struct jsl_store *s, struct jsl_store_waiter *w)
 
 static_assert(JSL_STORE_ALIASES_MAX == 16, "a text names this bound");
 
-static const char *explain(const struct jsl_store_waiter *w, Store__Code code)
+static const char *explain(Store__Code code)
 {
-	switch (w->rpc->kind == JSL_STORE_RPC(NEW_SECRET) ? STORE__CODE__NO_KEY : code) {
+	switch (code) {
 	case STORE__CODE__NO_KEY: return "the key has just been deleted";
-	case STORE__CODE__NOT_FOUND:
-		if (w->rpc->kind == JSL_STORE_RPC(DEPLOY))
-			return "the function or its new owner has just been deleted";
-		return w->rpc->kind == JSL_STORE_RPC(PUT_ALIAS)
-			       ? "the version has just been deleted"
-			       : "the function has just been deleted";
 	case STORE__CODE__BAD_REQUEST:
 		return "a function has at most 16 aliases; delete one first";
 	case STORE__CODE__NO_FILE:
@@ -95,23 +89,26 @@ static const char *explain(const struct jsl_store_waiter *w, Store__Code code)
 static void refuse_command(struct jsl_store *s, struct jsl_store_waiter *w,
 			   const struct jsl_state_effect *e)
 {
-	if (e->code == STORE__CODE__FORBIDDEN)
+	const char *subject = jsl_rpc_type(w->rpc)->subject;
+
+	if (e->code == STORE__CODE__NOT_FOUND)
+		jsl_store__refuse(s, w, e->code, "%s has just been deleted",
+				  subject != NULL ? subject : "the function");
+	else if (e->code == STORE__CODE__FORBIDDEN)
 		jsl_store__refuse_change(s, w);
 	else if (e->code == STORE__CODE__OWNER_CONFLICT && e->version != NULL)
 		jsl_store__refuse_conflict(s, w, e->version->owner);
 	else
-		jsl_store__refuse(s, w, e->code, "%s", explain(w, e->code));
+		jsl_store__refuse(s, w, e->code, "%s", explain(e->code));
 }
 
-/* A repeated RPC has no effect, but the gateways may lack that of its first copy. */
 static bool concerns_endpoints(const struct jsl_store_waiter *w,
 			       const struct jsl_state_effect *e)
 {
-	return e->version != NULL || e->touched_owner != 0 ||
-	       w->rpc->kind == JSL_STORE_RPC(DELETE_FUNCTION) ||
-	       w->rpc->kind == JSL_STORE_RPC(PUT_ALIAS) ||
-	       w->rpc->kind == JSL_STORE_RPC(DELETE_ALIAS) ||
-	       (w->rpc->kind == JSL_STORE_RPC(DELETE_KEY) && w->rpc->repeated);
+	enum jsl_rpc_propagation when = jsl_rpc_type(w->rpc)->propagation;
+
+	return e->version != NULL || e->touched_owner != 0 || when == JSL_RPC_ALWAYS ||
+	       (when == JSL_RPC_IF_REPEATED && w->rpc->repeated);
 }
 
 void jsl_store__reply_effect(struct jsl_store *s, struct jsl_store_waiter *w,

@@ -118,9 +118,8 @@ static bool fits_its_rpc(const Store__RpcRequest *rpc, const Store__Request *own
 	    (own->function == NULL || strcmp(own->function, rpc->name) != 0 ||
 	     jsl_references_exist(own)))
 		return false;
-	return !jsl_plan_has_function_fields(own) || rpc->kind == JSL_STORE_RPC(DEPLOY) ||
-	       rpc->kind == JSL_STORE_RPC(FIND_HANDLER) ||
-	       rpc->kind == JSL_STORE_RPC(TRY_HANDLER);
+	return !jsl_plan_has_function_fields(own) ||
+	       jsl_rpc_type(rpc)->takes_function_fields;
 }
 
 /* S31: refuses @w if the retries of @plan could not count. */

@@ -309,46 +309,6 @@ void jsl_store_client_forget(struct jsl_store_client *c, struct jsl_store_rpc *r
 	drop(c, rpc);
 }
 
-/* True if @reply has the fields that the callback may rely on. */
-static bool is_complete(const Store__RpcRequest *request, const Store__RpcReply *reply)
-{
-	if (reply->code != STORE__CODE__OK)
-		return reply->detail != NULL;
-	for (size_t i = 0; i < reply->n_jobs; i++)
-		if (reply->jobs[i]->job->id.len != JSL_STORE_ID_LEN)
-			return false;
-	for (size_t i = 0; i < reply->n_rows; i++)
-		if (reply->rows[i]->best->id.len != JSL_STORE_ID_LEN)
-			return false;
-	switch (request->kind) {
-	case JSL_STORE_RPC(SUBMIT):
-	case JSL_STORE_RPC(JOB):
-	case JSL_STORE_RPC(CANCEL):
-	case JSL_STORE_RPC(WATCH):
-	case JSL_STORE_RPC(WATCH_CALL):
-	case JSL_STORE_RPC(FIND_HANDLER):
-	case JSL_STORE_RPC(TRY_HANDLER):
-	case JSL_STORE_RPC(CALL): return reply->n_jobs == 1;
-	case JSL_STORE_RPC(PUT_FUNCTION):
-	case JSL_STORE_RPC(DEPLOY):
-	case JSL_STORE_RPC(FUNCTIONS):
-		return request->name == NULL || reply->n_functions > 0;
-	case JSL_STORE_RPC(FIND): return reply->id.len == JSL_STORE_ID_LEN;
-	case JSL_STORE_RPC(NEW_SECRET):
-	case JSL_STORE_RPC(PUT_KEY_WITH_ROOM):
-	case JSL_STORE_RPC(PUT_KEY_WITH_HOSTING):
-	case JSL_STORE_RPC(PUT_KEY): return reply->n_keys == 1;
-	case JSL_STORE_RPC(KEYS): return request->name == NULL || reply->n_keys == 1;
-	case JSL_STORE_RPC(ADD_FILE):
-	case JSL_STORE_RPC(FILE_INFO):
-		return reply->file != NULL &&
-		       reply->file->sha256.len == JSL_STORE_HASH_LEN;
-	case JSL_STORE_RPC(ABOUT): return reply->about != NULL;
-	case JSL_STORE_RPC(BACKUP): return reply->piece != NULL;
-	default: return true;
-	}
-}
-
 static struct jsl_store_rpc *find(const struct jsl_store_client *c, uint64_t number)
 {
 	struct jsl_map_node *n = jsl_map_get(&c->by_number, jsl_key_u64(number));
@@ -395,13 +355,13 @@ static void take_reply(struct jsl_store_client *c, uint64_t now_us,
 	struct jsl_store_rpc *rpc = find(c, given->number), was;
 	Store__RpcReply reply = *given;
 
-	if (rpc == NULL || !is_complete(rpc->request, &reply))
+	if (rpc == NULL || !jsl_rpc_reply_is_complete(rpc->request, &reply))
 		return;
 	if (rpc->request->kind == JSL_STORE_RPC(BACKUP) &&
 	    reply.code == STORE__CODE__OK && !take_piece(c, now_us, rpc, reply.piece))
 		return;
-	/* A leader of 0.2 calls each newer kind a bad request. */
-	if (leader_runs_0_2(c) && rpc->request->kind > JSL_STORE_RPC(FORGET) &&
+	/* A leader calls each kind of a later release a bad request. */
+	if (c->has_leader && jsl_rpc_type(rpc->request)->format > c->leader_format &&
 	    reply.code == STORE__CODE__BAD_REQUEST)
 		refuse_as_too_old(c, rpc, jsl_store_too_old(rpc->request), &reply);
 	was = *rpc;

@@ -19,6 +19,7 @@
 
 #include "app/store/client/catalog.h"
 #include "app/store/client/file_health.h"
+#include "app/store/model/rpc_types.h"
 
 /* How long an RPC waits for a leader, or for a reply that is due. The slack extends it
  * (S19). */

@@ -15,6 +15,7 @@
 
 #include "app/files/registrar.h"
 #include "app/store/leader/nodes.h"
+#include "app/store/model/rpc_types.h"
 #include "app/store/state/state.h"
 
 #define JSL_STORE_NOBODY UINT64_MAX /* the number of no owner */

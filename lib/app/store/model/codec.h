@@ -51,6 +51,8 @@
 
 #define JSL_STORE_INSTANCES_DEFAULT 8 /* of a key on each worker */
 
+#define JSL_STORE_KEY_MAX 1024 /* bytes of a packed ApiKey in an RPC */
+
 #define JSL_STORE_PREFIX_MIN 4 /* hexadecimal digits that may stand for an id */
 
 /* For so long after a probe, a gateway calls the keys that it lacks unknown (S14). */
@@ -120,26 +122,10 @@ static inline uint64_t jsl_store_secret_number(const Store__ApiKey *key)
 	return key->has_secret_number ? key->secret_number : key->number;
 }
 
-/** True if @rpc runs a program without storing it. It has no timeout, and needs FORGET.
- */
-static inline bool jsl_store_is_call(const Store__RpcRequest *rpc)
-{
-	return rpc->kind == JSL_STORE_RPC(CALL) ||
-	       rpc->kind == JSL_STORE_RPC(FIND_HANDLER) ||
-	       rpc->kind == JSL_STORE_RPC(TRY_HANDLER);
-}
-
 /** True if the caller of @rpc has neither an API key nor a token. */
 static inline bool jsl_store_is_keyless(const Store__RpcRequest *rpc)
 {
 	return rpc->has_api_key_hash && rpc->api_key_hash.len == 0;
-}
-
-/** The code for @rpc while a node that it needs runs 0.2 (S17, W10). */
-static inline Store__Code jsl_store_too_old(const Store__RpcRequest *rpc)
-{
-	return rpc->kind >= JSL_STORE_RPC(DEPLOY) ? STORE__CODE__UPGRADING
-						  : STORE__CODE__TOO_OLD;
 }
 
 /** True if the version of @e is the newest or has an alias. Only then it stays warm. */

@@ -15,6 +15,8 @@
 #include "base/rule.h"
 #include "base/util.h"
 
+static_assert(JSL_STATE_KEY_COST >= 2 * JSL_STORE_KEY_MAX, "the cost covers any key");
+
 /* ---- lifecycle ---- */
 
 static void free_owner(struct jsl_state_owner *owner)

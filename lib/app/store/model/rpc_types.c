@@ -1,0 +1,152 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* The table of the kinds of RPCs; see rpc_types.h. */
+
+#include <string.h>
+
+#include "app/store/model/rpc_types.h"
+#include "base/rule.h"
+#include "base/util.h"
+
+/* The fields that a kind of RPC needs. */
+enum {
+	ID = 1,
+	NEW_ID = 2,
+	NAME = 4,
+	CEILING = 8,
+	CURSOR = 16,
+	KEY = 32,
+	DIGITS = 64,
+	STORED_FILE = 128,
+	ALIAS = 256,
+	NUMBER = 512
+};
+
+/* What a successful reply must contain. */
+enum {
+	REPLY_ANY,
+	REPLY_JOB,
+	REPLY_ID,
+	REPLY_NAMED_FUNCTION, /* if the RPC has a name */
+	REPLY_NAMED_KEY,      /* likewise */
+	REPLY_KEY,
+	REPLY_FILE,
+	REPLY_ABOUT,
+	REPLY_PIECE
+};
+
+/* After @callers come the required fields, the reply, and any further properties. */
+#define RPC(kind, format, callers, ...)                                        \
+	[JSL_STORE_RPC(kind)] = {JSL_STORE_FORMAT_##format, JSL_RPC_##callers, \
+				 __VA_ARGS__}
+
+static const struct jsl_rpc_type types[] = {
+	RPC(SUBMIT, 0_2, ALL_KEYS, NEW_ID | CEILING, REPLY_JOB),
+	RPC(CALL, 0_2, ANYONE, NEW_ID | CEILING, REPLY_JOB, .is_call = true),
+	RPC(FIND_HANDLER, 0_3, DEPLOYERS, NEW_ID | CEILING, REPLY_JOB, .is_call = true,
+	    .takes_function_fields = true),
+	RPC(TRY_HANDLER, 0_3, DEPLOYERS, NEW_ID | CEILING, REPLY_JOB, .is_call = true,
+	    .takes_function_fields = true),
+	RPC(JOB, 0_2, ALL_KEYS, ID, REPLY_JOB),
+	RPC(REQUEST, 0_2, ALL_KEYS, ID, REPLY_ANY),
+	RPC(CANCEL, 0_2, ALL_KEYS, ID, REPLY_JOB),
+	RPC(DELETE, 0_2, ALL_KEYS, ID, REPLY_ANY),
+	RPC(WATCH, 0_2, ALL_KEYS, ID | CURSOR, REPLY_JOB),
+	RPC(WATCH_CALL, 0_3, ALL_KEYS, ID | CURSOR, REPLY_JOB),
+	RPC(LIST, 0_2, ALL_KEYS, 0, REPLY_ANY),
+	RPC(LIST_OF_KEY, 0_3, ALL_KEYS, 0, REPLY_ANY),
+	RPC(CANCEL_MANY, 0_3, ALL_KEYS, 0, REPLY_ANY),
+	RPC(FIND, 0_3, ALL_KEYS, ID | DIGITS, REPLY_ID),
+	RPC(PUT_FUNCTION, 0_2, DEPLOYERS, ID | NAME, REPLY_NAMED_FUNCTION),
+	RPC(DEPLOY, 0_3, DEPLOYERS, ID | NAME, REPLY_NAMED_FUNCTION,
+	    .takes_function_fields = true, .subject = "the function or its new owner"),
+	RPC(FUNCTIONS, 0_2, ALL_KEYS, 0, REPLY_NAMED_FUNCTION),
+	RPC(DELETE_FUNCTION, 0_2, DEPLOYERS, NAME, REPLY_ANY,
+	    .propagation = JSL_RPC_ALWAYS),
+	RPC(PUT_ALIAS, 0_3, DEPLOYERS, ID | NAME | ALIAS | NUMBER, REPLY_ANY,
+	    .propagation = JSL_RPC_ALWAYS, .subject = "the version"),
+	RPC(DELETE_ALIAS, 0_3, DEPLOYERS, NAME | ALIAS, REPLY_ANY,
+	    .propagation = JSL_RPC_ALWAYS),
+	RPC(ROWS, 0_3, ALL_KEYS, NAME, REPLY_ANY),
+	RPC(ABOUT, 0_2, ALL_KEYS, 0, REPLY_ABOUT),
+	RPC(PUT_KEY, 0_2, ADMINS, KEY, REPLY_KEY),
+	RPC(PUT_KEY_WITH_ROOM, 0_3, ADMINS, KEY, REPLY_KEY),
+	RPC(PUT_KEY_WITH_HOSTING, 0_3, ADMINS, KEY, REPLY_KEY),
+	RPC(NEW_SECRET, 0_3, ADMINS, KEY, REPLY_KEY, .subject = "the key"),
+	RPC(KEYS, 0_2, ADMINS, 0, REPLY_NAMED_KEY),
+	RPC(DELETE_KEY, 0_2, ADMINS, NAME, REPLY_ANY, .propagation = JSL_RPC_IF_REPEATED),
+	RPC(ADD_FILE, 0_3, ALL_KEYS, STORED_FILE, REPLY_FILE),
+	RPC(FILE_INFO, 0_3, ALL_KEYS, STORED_FILE, REPLY_FILE),
+	[JSL_STORE_RPC(BACKUP)] = {JSL_STORE_FORMAT_0_3,
+				   JSL_RULE(S18_ADMIN) ? JSL_RPC_ADMINS
+						       : JSL_RPC_ALL_KEYS,
+				   0, REPLY_PIECE},
+	RPC(KEEP_FILES, 0_3, ADMINS, 0, REPLY_ANY),
+};
+
+const struct jsl_rpc_type *jsl_rpc_type(const Store__RpcRequest *rpc)
+{
+	static const struct jsl_rpc_type unknown = {0};
+
+	return (size_t)rpc->kind < JSL_COUNT(types) ? &types[rpc->kind] : &unknown;
+}
+
+static bool is_valid_key(const Store__ApiKey *key)
+{
+	return key != NULL && key->hash.len == JSL_STORE_HASH_LEN && key->share > 0 &&
+	       key->share <= JSL_STORE_SHARE_MAX && !key->has_missed_seq &&
+	       !key->has_secret_number && !key->has_revision &&
+	       store__api_key__get_packed_size(key) <= JSL_STORE_KEY_MAX;
+}
+
+bool jsl_rpc_is_valid(const Store__RpcRequest *rpc)
+{
+	const struct jsl_rpc_type *type = jsl_rpc_type(rpc);
+	bool has_id = rpc->id.len == JSL_STORE_ID_LEN;
+	unsigned has = 0;
+
+	if (type->format == 0 || rpc->request.len > JSL_STORE_REQUEST_MAX ||
+	    rpc->idempotency.len > JSL_STORE_HASH_LEN ||
+	    rpc->default_retries > JSL_STORE_RETRIES_MAX ||
+	    (rpc->name != NULL && strlen(rpc->name) > JSL_STORE_TEXT_MAX))
+		return false;
+	has |= has_id ? ID : 0;
+	has |= has_id && jsl_store_is_job_id(rpc->id.data) ? NEW_ID : 0;
+	has |= rpc->name != NULL ? NAME : 0;
+	has |= rpc->alias != NULL && jsl_alias_is_name(rpc->alias) ? ALIAS : 0;
+	has |= rpc->version != 0 ? NUMBER : 0;
+	has |= rpc->ceiling != NULL ? CEILING : 0;
+	has |= rpc->cursor != NULL ? CURSOR : 0;
+	has |= rpc->digits >= JSL_STORE_PREFIX_MIN && rpc->digits <= 2 * JSL_STORE_ID_LEN
+		       ? DIGITS
+		       : 0;
+	has |= rpc->file != NULL && rpc->file->sha256.len == JSL_STORE_HASH_LEN
+		       ? STORED_FILE
+		       : 0;
+	has |= is_valid_key(rpc->key) ? KEY : 0;
+	return (type->required & ~has) == 0;
+}
+
+bool jsl_rpc_reply_is_complete(const Store__RpcRequest *rpc, const Store__RpcReply *reply)
+{
+	if (reply->code != STORE__CODE__OK)
+		return reply->detail != NULL;
+	for (size_t i = 0; i < reply->n_jobs; i++)
+		if (reply->jobs[i]->job->id.len != JSL_STORE_ID_LEN)
+			return false;
+	for (size_t i = 0; i < reply->n_rows; i++)
+		if (reply->rows[i]->best->id.len != JSL_STORE_ID_LEN)
+			return false;
+	switch (jsl_rpc_type(rpc)->reply) {
+	case REPLY_JOB: return reply->n_jobs == 1;
+	case REPLY_ID: return reply->id.len == JSL_STORE_ID_LEN;
+	case REPLY_NAMED_FUNCTION: return rpc->name == NULL || reply->n_functions > 0;
+	case REPLY_NAMED_KEY: return rpc->name == NULL || reply->n_keys == 1;
+	case REPLY_KEY: return reply->n_keys == 1;
+	case REPLY_FILE:
+		return reply->file != NULL &&
+		       reply->file->sha256.len == JSL_STORE_HASH_LEN;
+	case REPLY_ABOUT: return reply->about != NULL;
+	case REPLY_PIECE: return reply->piece != NULL;
+	default: return true;
+	}
+}
