@@ -138,7 +138,7 @@ static void check_line(char *line)
 	bool ok;
 
 	MUST(!jsl_job_events_resume(&events, line) ||
-	     events.cases <= JSL_STORE_CASES_MAX);
+	     events.cases <= JSL_FIELD_CASES_MAX);
 	finish(&r, jsl_reader_query(&r, jsl_fields_query, &q.base, line));
 	MUST(!jsl_semver_satisfies("17", line) || jsl_semver_satisfies("17.0.0", line));
 	MUST(q.limit > 0 && q.limit <= JSL_STORE_LIST_MAX);

@@ -92,7 +92,7 @@ START_TEST(the_pauses_grow_and_the_last_failure_is_the_result)
 	const Store__JobView *v;
 
 	begin();
-	v = look(submit(throwing(NULL, JSL_STORE_RETRIES_MAX)), 700000);
+	v = look(submit(throwing(NULL, JSL_FIELD_RETRIES_MAX)), 700000);
 	ck_assert_uint_eq(v->job->status, JSL_STATUS_EXCEPTION);
 	ck_assert_str_eq(sim_result(v->whole)->message, "run 5");
 	ck_assert_uint_eq(sim.n_runs, 6);
@@ -327,9 +327,9 @@ START_TEST(the_leader_bounds_the_retries)
 	struct sim_draft *d;
 
 	begin();
-	EXPECT(throwing(NULL, JSL_STORE_RETRIES_MAX + 1), BAD_REQUEST);
+	EXPECT(throwing(NULL, JSL_FIELD_RETRIES_MAX + 1), BAD_REQUEST);
 	d = flaky(NULL, 0, 0);
-	JSL_STORE_SET(&d->rpc, default_retries, JSL_STORE_RETRIES_MAX + 1);
+	JSL_STORE_SET(&d->rpc, default_retries, JSL_FIELD_RETRIES_MAX + 1);
 	EXPECT(d, BAD_REQUEST);
 	sim_deinit();
 }
@@ -519,7 +519,7 @@ START_TEST(the_id_of_a_run_has_its_failures)
 	ck_assert(jsl_store_retried(id.bytes) == 5 &&
 		  jsl_store_case_index(id.bytes) == 0);
 	ck_assert(!jsl_store_is_job_id(id.bytes));
-	id = jsl_store_run_id(job, JSL_STORE_CASES_MAX - 1, 0);
+	id = jsl_store_run_id(job, JSL_FIELD_CASES_MAX - 1, 0);
 	ck_assert_uint_eq(jsl_store_retried(id.bytes), 0);
 }
 END_TEST

@@ -29,7 +29,7 @@ bool jsl_job_events_resume(struct jsl_events *e, const char *id)
 		if (rest == NULL || !jsl_fields_number(strsep(&rest, "."), parts[i]))
 			return false;
 	e->cases = (uint32_t)cases;
-	return rest == NULL && cases <= JSL_STORE_CASES_MAX;
+	return rest == NULL && cases <= JSL_FIELD_CASES_MAX;
 }
 
 /* ---- the events of an answer ---- */
@@ -60,12 +60,12 @@ static void add_end(struct jsl_batch *b, const Store__JobView *view)
 
 static void add_cases(struct jsl_batch *b, const Store__JobView *view)
 {
-	const Store__Run *by_order[JSL_STORE_CASES_MAX + 1] = {0};
+	const Store__Run *by_order[JSL_FIELD_CASES_MAX + 1] = {0};
 
 	for (size_t i = 0; i < view->n_cases; i++)
-		if (view->cases[i]->order <= JSL_STORE_CASES_MAX)
+		if (view->cases[i]->order <= JSL_FIELD_CASES_MAX)
 			by_order[view->cases[i]->order] = view->cases[i];
-	for (uint32_t i = b->events->cases + 1; i <= JSL_STORE_CASES_MAX; i++) {
+	for (uint32_t i = b->events->cases + 1; i <= JSL_FIELD_CASES_MAX; i++) {
 		json_t *o;
 
 		if (by_order[i] == NULL)

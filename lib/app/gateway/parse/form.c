@@ -181,7 +181,7 @@ static bool add_arg(struct form *f, const struct jsl_part *part)
 static bool add_stdin(struct form *f, const struct jsl_part *part)
 {
 	struct jsl_reader *r = f->reader;
-	size_t max = r->lenient ? 1 : JSL_STORE_CASES_MAX;
+	size_t max = r->lenient ? 1 : JSL_FIELD_CASES_MAX;
 	Store__Case *c = jsl_reader_message(r, &store__case__descriptor);
 	char *name = jsl_reader_copy(r, part->filename);
 
@@ -194,7 +194,7 @@ static bool add_stdin(struct form *f, const struct jsl_part *part)
 		return false;
 	if (f->cases->n_of == max)
 		return r->lenient ? refuse(f, "several parts stdin")
-				  : too_many(f, JSL_STORE_CASES_MAX, "stdin");
+				  : too_many(f, JSL_FIELD_CASES_MAX, "stdin");
 	c->name = jsl_fields_is_label(name) ? name : NULL;
 	JSL_STORE_SET(c, input, jsl_reader_binary(part->content));
 	f->cases->of[f->cases->n_of++] = c;

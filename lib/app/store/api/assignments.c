@@ -128,7 +128,7 @@ void jsl_store__reply_with_samples(struct jsl_store *s, struct jsl_store_waiter 
 	size_t n = cases != NULL ? cases->n_of : 0, room = TEXTS_MAX;
 	jsl_autofree Store__Sample *each = jsl_store__alloc(s, n, sizeof(*each));
 	Store__Samples samples = STORE__SAMPLES__INIT;
-	Store__Sample *list[JSL_STORE_CASES_MAX];
+	Store__Sample *list[JSL_FIELD_CASES_MAX];
 
 	if (each == NULL)
 		return;

@@ -28,7 +28,7 @@ struct draft {
 	Store__Job job;
 	Store__Limits limits;
 	Store__Start start;
-	Store__Run *runs[JSL_STORE_CASES_MAX];
+	Store__Run *runs[JSL_FIELD_CASES_MAX];
 };
 
 struct draft_run {

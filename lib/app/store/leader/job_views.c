@@ -98,7 +98,7 @@ void jsl_store__reply_job(struct jsl_store *s, struct jsl_store_waiter *w,
 {
 	const Store__Job *job = stored->job;
 	jsl_autofree Store__Run *cases = jsl_store__alloc(s, job->n_runs, sizeof(*cases));
-	Store__Run *pointers[JSL_STORE_CASES_MAX];
+	Store__Run *pointers[JSL_FIELD_CASES_MAX];
 	struct view v;
 
 	if (cases == NULL)

@@ -9,8 +9,8 @@
 
 #define PRIORITY_SHIFT 56 /* above the number of any job */
 
-static_assert(JSL_STORE_CASES_MAX <= 1 << JSL_STORE_ID_CASE_BITS &&
-		      JSL_STORE_RETRIES_MAX < 1 << (16 - JSL_STORE_ID_CASE_BITS),
+static_assert(JSL_FIELD_CASES_MAX <= 1 << JSL_STORE_ID_CASE_BITS &&
+		      JSL_FIELD_RETRIES_MAX < 1 << (16 - JSL_STORE_ID_CASE_BITS),
 	      "the id of a run has its case and its retry");
 
 struct jsl_store_task *jsl_store__task(const struct jsl_store *s, const uint8_t *id)
@@ -33,7 +33,7 @@ struct jsl_store_run *jsl_store__run(const struct jsl_store *s, struct jsl_queue
 /* Sorts the highest priority first, and then by number. */
 static uint64_t ready_key(const struct jsl_store_task *t)
 {
-	uint64_t rank = JSL_STORE_PRIORITY_MAX - t->job->priority;
+	uint64_t rank = JSL_FIELD_PRIORITY_MAX - t->job->priority;
 
 	return rank << PRIORITY_SHIFT | t->job->number;
 }

@@ -27,11 +27,7 @@
 #define JSL_STORE_HASH_LEN 32
 /* Bytes of a packed Request. Its Job takes the rest of an entry of the journal. */
 #define JSL_STORE_REQUEST_MAX  ((8u << 20) - (512u << 10))
-#define JSL_STORE_CASES_MAX    JSL_FIELD_CASES_MAX
-#define JSL_STORE_TEXT_MAX     400 /* bytes of a label or a name */
-#define JSL_STORE_PRIORITY_MAX JSL_FIELD_PRIORITY_MAX
-#define JSL_STORE_RETRIES_MAX  JSL_FIELD_RETRIES_MAX
-#define JSL_STORE_SHARE_MAX    JSL_FIELD_SHARE_MAX
+#define JSL_STORE_TEXT_MAX     400  /* bytes of a label or a name */
 #define JSL_STORE_LIST_MAX     1000 /* jobs of one reply */
 #define JSL_STORE_VERSIONS_MAX 10   /* the newest of a function; they stay listed */
 #define JSL_STORE_ALIASES_MAX  16   /* of one function */

@@ -133,6 +133,6 @@ bool jsl_retries_are_sound(const Store__Job *job)
 	for (size_t i = 0; i < job->n_failures; i++)
 		if (strlen(job->failures[i]->message) > JSL_RETRIES_MESSAGE_MAX)
 			return false;
-	return job->n_failures <= job->retries && job->retries <= JSL_STORE_RETRIES_MAX &&
+	return job->n_failures <= job->retries && job->retries <= JSL_FIELD_RETRIES_MAX &&
 	       (job->retries == 0 || (!job->with_cases && job->n_runs == 1));
 }

@@ -93,7 +93,7 @@ const struct jsl_rpc_type *jsl_rpc_type(const Store__RpcRequest *rpc)
 static bool is_valid_key(const Store__ApiKey *key)
 {
 	return key != NULL && key->hash.len == JSL_STORE_HASH_LEN && key->share > 0 &&
-	       key->share <= JSL_STORE_SHARE_MAX && !key->has_missed_seq &&
+	       key->share <= JSL_FIELD_SHARE_MAX && !key->has_missed_seq &&
 	       !key->has_secret_number && !key->has_revision &&
 	       store__api_key__get_packed_size(key) <= JSL_STORE_KEY_MAX;
 }
@@ -106,7 +106,7 @@ bool jsl_rpc_is_valid(const Store__RpcRequest *rpc)
 
 	if (type->format == 0 || rpc->request.len > JSL_STORE_REQUEST_MAX ||
 	    rpc->idempotency.len > JSL_STORE_HASH_LEN ||
-	    rpc->default_retries > JSL_STORE_RETRIES_MAX ||
+	    rpc->default_retries > JSL_FIELD_RETRIES_MAX ||
 	    (rpc->name != NULL && strlen(rpc->name) > JSL_STORE_TEXT_MAX))
 		return false;
 	has |= has_id ? ID : 0;

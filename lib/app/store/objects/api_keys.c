@@ -8,6 +8,7 @@
 
 #include <jsl/err.h>
 
+#include "app/store/model/fields.h"
 #include "app/store/model/limits.h"
 #include "app/store/objects/api_keys.h"
 #include "app/store/objects/schedule.h"
@@ -107,26 +108,7 @@ static void touch_owner(const struct jsl_state_owner *owner, struct jsl_state_ef
 
 static void change_key(Store__ApiKey *key, Store__ApiKey *by)
 {
-	if (by->has_share)
-		JSL_STORE_SET(key, share, by->share);
-	if (by->has_running)
-		JSL_STORE_SET(key, running, by->running);
-	if (by->has_waiting)
-		JSL_STORE_SET(key, waiting, by->waiting);
-	if (by->has_per_minute)
-		JSL_STORE_SET(key, per_minute, by->per_minute);
-	if (by->has_jobs_mb)
-		JSL_STORE_SET(key, jobs_mb, by->jobs_mb);
-	if (by->has_functions_mb)
-		JSL_STORE_SET(key, functions_mb, by->functions_mb);
-	if (by->has_instances)
-		JSL_STORE_SET(key, instances, by->instances);
-	if (by->has_calls)
-		JSL_STORE_SET(key, calls, by->calls);
-	if (by->has_hosting)
-		JSL_STORE_SET(key, hosting, by->hosting);
-	if (by->has_submit_only)
-		JSL_STORE_SET(key, submit_only, by->submit_only);
+	jsl_fields_merge_key(key, by);
 	if (by->limits != NULL) {
 		jsl_store_release(key->limits);
 		key->limits = jsl_steal(&by->limits);

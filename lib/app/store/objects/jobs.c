@@ -69,8 +69,8 @@ static bool is_valid(const struct jsl_state *st, const struct jsl_state_job *sto
 	const Store__Job *job = stored->job;
 
 	return stored->owner != NULL && job->id.len == JSL_STORE_ID_LEN &&
-	       job->n_runs > 0 && job->n_runs <= JSL_STORE_CASES_MAX &&
-	       job->priority <= JSL_STORE_PRIORITY_MAX && job->keep_ms <= UINT32_MAX &&
+	       job->n_runs > 0 && job->n_runs <= JSL_FIELD_CASES_MAX &&
+	       job->priority <= JSL_FIELD_PRIORITY_MAX && job->keep_ms <= UINT32_MAX &&
 	       jsl_retries_are_sound(job) &&
 	       (!job->has_teacher || job->function != NULL) &&
 	       jsl_state_job_ended(job) == (stored->n_ended == job->n_runs) &&
