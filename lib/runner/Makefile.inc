@@ -4,19 +4,22 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/runner_check.c \
 	%D%/runner_int.h \
 	%D%/schedule.c \
+	%D%/cds/archive_file.c %D%/cds/archive_file.h \
+	%D%/cds/archives.c %D%/cds/archives.h \
 	%D%/files/bundle.c %D%/files/bundle.h \
 	%D%/files/collect.c %D%/files/collect.h \
 	%D%/files/feed.c %D%/files/feed.h \
 	%D%/files/files.c %D%/files/files.h \
-	%D%/files/handover.c %D%/files/handover.h \
-	%D%/files/shelf.c %D%/files/shelf.h \
 	%D%/files/spool.c %D%/files/spool.h \
 	%D%/files/stage.c %D%/files/stage.h \
+	%D%/files/tempdir.c %D%/files/tempdir.h \
+	%D%/files/upload.c %D%/files/upload.h \
 	%D%/grading/checker.c %D%/grading/checker.h \
+	%D%/grading/comparator.c %D%/grading/comparator.h \
 	%D%/grading/judgement.c %D%/grading/judgement.h \
-	%D%/grading/junit.c %D%/grading/junit.h \
-	%D%/grading/tests.c %D%/grading/tests.h \
-	%D%/grading/verdict.c %D%/grading/verdict.h \
+	%D%/host/classpath.c %D%/host/classpath.h \
+	%D%/host/jdk.c %D%/host/jdk.h \
+	%D%/host/jdk_paths.c \
 	%D%/instance/call_frame.c %D%/instance/call_frame.h \
 	%D%/instance/calls.c %D%/instance/calls.h \
 	%D%/instance/instance.c \
@@ -26,17 +29,9 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/job/gather.c \
 	%D%/job/job.c \
 	%D%/job/job_sockets.c \
+	%D%/job/junit.c %D%/job/junit.h \
 	%D%/job/live.c %D%/job/live.h \
-	%D%/job/mask.c %D%/job/mask.h \
-	%D%/job/output.c %D%/job/output.h \
-	%D%/job/result.c %D%/job/result.h \
-	%D%/jvm/archive_file.c %D%/jvm/archive_file.h \
-	%D%/jvm/archives.c %D%/jvm/archives.h \
-	%D%/jvm/classpath.c %D%/jvm/classpath.h \
 	%D%/jvm/command.c %D%/jvm/command.h \
-	%D%/jvm/jdk.c %D%/jvm/jdk.h \
-	%D%/jvm/jdk_paths.c \
-	%D%/jvm/start.c \
 	%D%/jvm/vm.c \
 	%D%/jvm/vm_frame.c %D%/jvm/vm_frame.h \
 	%D%/jvm/vm_network.c \
@@ -48,6 +43,11 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/network/relay_dial.c \
 	%D%/network/relay_int.h \
 	%D%/network/sockets.c %D%/network/sockets.h \
+	%D%/pool/fitness.c \
+	%D%/result/mask.c %D%/result/mask.h \
+	%D%/result/output.c %D%/result/output.h \
+	%D%/result/result.c %D%/result/result.h \
+	%D%/result/tests.c %D%/result/tests.h \
 	%D%/sandbox/apparmor.c %D%/sandbox/apparmor.h \
 	%D%/sandbox/cgroup.c %D%/sandbox/cgroup.h \
 	%D%/sandbox/child.c %D%/sandbox/child.h \

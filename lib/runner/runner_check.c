@@ -20,7 +20,7 @@
 #include "base/cleanup.h"
 #include "base/sized.h"
 #include "base/util.h"
-#include "runner/jvm/jdk.h"
+#include "runner/host/jdk.h"
 #include "runner/runner_int.h"
 
 enum { TRIAL_WALL_MS = 10000, TRIAL_GIVE_UP_S = 60 };

@@ -11,7 +11,7 @@
 #include "fuzz.h"
 #include "runner/instance/call_frame.h"
 #include "runner/instance/lines.h"
-#include "runner/job/result.h"
+#include "runner/result/result.h"
 
 static void check_answer(const struct jsl_runner__report *r)
 {

@@ -13,7 +13,7 @@
 #include "base/cleanup.h"
 #include "base/util.h"
 #include "fuzz.h"
-#include "runner/job/mask.h"
+#include "runner/result/mask.h"
 
 #define VALUES_MAX 8
 

@@ -8,8 +8,8 @@
 
 #include "base/util.h"
 #include "fuzz.h"
-#include "runner/grading/tests.h"
-#include "runner/job/result.h"
+#include "runner/result/result.h"
+#include "runner/result/tests.h"
 
 static void check(const struct jsl_result *r)
 {

@@ -10,8 +10,8 @@
 #include <dirent.h>
 
 #include "copies.h"
-#include "runner/jvm/archive_file.h"
-#include "runner/jvm/jdk.h"
+#include "runner/cds/archive_file.h"
+#include "runner/host/jdk.h"
 #include "runner_fixture.h"
 #include "../lib/suite.h"
 

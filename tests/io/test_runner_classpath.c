@@ -11,7 +11,7 @@
 #include <unistd.h>
 
 #include "base/util.h"
-#include "runner/jvm/jdk.h"
+#include "runner/host/jdk.h"
 #include "runner_fixture.h"
 #include "../lib/suite.h"
 

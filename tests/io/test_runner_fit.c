@@ -14,7 +14,7 @@
 
 #include "copies.h"
 #include "processes.h"
-#include "runner/jvm/jdk.h"
+#include "runner/host/jdk.h"
 #include "runner_fixture.h"
 #include "../lib/suite.h"
 

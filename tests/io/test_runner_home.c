@@ -10,7 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "runner/jvm/jdk.h"
+#include "runner/host/jdk.h"
 #include "runner_fixture.h"
 #include "../lib/suite.h"
 

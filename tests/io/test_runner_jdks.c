@@ -14,7 +14,7 @@
 #include <jsl/err.h>
 
 #include "base/util.h"
-#include "runner/jvm/jdk.h"
+#include "runner/host/jdk.h"
 #include "runner_fixture.h"
 #include "../lib/suite.h"
 

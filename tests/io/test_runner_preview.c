@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "runner/jvm/jdk.h"
+#include "runner/host/jdk.h"
 #include "runner_fixture.h"
 #include "../lib/suite.h"
 

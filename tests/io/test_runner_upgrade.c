@@ -15,7 +15,7 @@
 
 #include "archive_place.h"
 #include "processes.h"
-#include "runner/jvm/jdk.h"
+#include "runner/host/jdk.h"
 #include "runner_fixture.h"
 #include "../lib/suite.h"
 

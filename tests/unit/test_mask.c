@@ -7,8 +7,8 @@
 #include "../lib/suite.h"
 #include "base/rng.h"
 #include "base/util.h"
-#include "runner/job/mask.h"
 #include "runner/jvm/vm_frame.h"
+#include "runner/result/mask.h"
 
 enum { VALUES = 4, TEXT_MAX = 3000 };
 

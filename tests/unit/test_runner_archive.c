@@ -16,7 +16,7 @@
 #include <unistd.h>
 
 #include "io/hash.h"
-#include "runner/jvm/archive_file.h"
+#include "runner/cds/archive_file.h"
 #include "../lib/suite.h"
 
 enum { USER = 4711, GROUP = 4712 };

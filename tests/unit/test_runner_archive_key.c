@@ -11,9 +11,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "runner/jvm/archive_file.h"
-#include "runner/jvm/classpath.h"
-#include "runner/jvm/jdk.h"
+#include "runner/cds/archive_file.h"
+#include "runner/host/classpath.h"
+#include "runner/host/jdk.h"
 #include "../lib/suite.h"
 
 enum { USER = 4711, GROUP = 4712 };

@@ -9,8 +9,8 @@
 #include <string.h>
 
 #include "base/util.h"
+#include "runner/host/jdk.h"
 #include "runner/job/classes.h"
-#include "runner/jvm/jdk.h"
 #include "runner/jvm/vm_frame.h"
 #include "../lib/suite.h"
 

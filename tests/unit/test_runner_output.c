@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-#include "runner/job/output.h"
+#include "runner/result/output.h"
 #include "../lib/suite.h"
 
 static size_t add(struct jsl_runner__output *o, enum jsl_stream stream, const char *text)

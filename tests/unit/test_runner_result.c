@@ -11,7 +11,7 @@
 
 #include <jsl/runner.h>
 
-#include "runner/job/result.h"
+#include "runner/result/result.h"
 #include "../lib/suite.h"
 
 #define EXIT(code) ((code) << 8)

@@ -11,8 +11,8 @@
 
 #include "../lib/suite.h"
 #include "base/big_endian.h"
-#include "runner/grading/tests.h"
-#include "runner/job/result.h"
+#include "runner/result/result.h"
+#include "runner/result/tests.h"
 
 enum { STORED_TEXTS_MAX = 1 << 20 };
 

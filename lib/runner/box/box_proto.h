@@ -31,7 +31,7 @@ enum {
 
 #define JSL_BOX_FEED	 "feed"		 /* the mode of runner/files/feed.h */
 #define JSL_BOX_SPOOL	 "spool"	 /* the mode of runner/files/spool.h */
-#define JSL_BOX_SWEEP	 "sweep"	 /* the mode of runner/files/shelf.h */
+#define JSL_BOX_SWEEP	 "sweep"	 /* the mode of runner/files/tempdir.h */
 #define JSL_BOX_UNPACKED "jsl-unpacked-" /* begins the names that it removes */
 
 #define JSL_BOX_FINGERPRINT    "fingerprint" /* the mode of runner/files/bundle.h */
@@ -48,7 +48,8 @@ enum {
 #define JSL_BOX_COLLECT_MAX   16
 #define JSL_BOX_FDS_MAX	      16 /* that come with one message */
 
-/* The places of a bundle (runner/files/bundle.h) in a sandbox, and of the stored file %zu. */
+/* The places of a bundle (runner/files/bundle.h) in a sandbox, and of the stored file
+ * %zu. */
 #define JSL_BOX_TASK   "/var/task"
 #define JSL_BOX_JARS   "/jsl/jars"
 #define JSL_BOX_STORED "/jsl/files/%zu"

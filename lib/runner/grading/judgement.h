@@ -8,7 +8,7 @@
  * and no clock. All texts together fit the room that the store has for a case.
  */
 
-#include "runner/job/result.h"
+#include "runner/result/result.h"
 
 #define JSL_RUNNER__FEEDBACK_FILES 2
 #define JSL_RUNNER__FEEDBACK_MAX   1000 /* bytes of each text of a checker */

@@ -14,8 +14,8 @@
 
 #include "base/util.h"
 #include "io/hash.h"
+#include "runner/host/jdk.h"
 #include "runner/job/classes.h"
-#include "runner/jvm/jdk.h"
 
 enum { SHARE = 4 }; /* an entry takes at most a quarter of the cache */
 

@@ -13,8 +13,8 @@
 #include <jsl/runner.h>
 
 #include "runner/box/box_proto.h"
-#include "runner/jvm/classpath.h"
-#include "runner/jvm/jdk.h"
+#include "runner/host/classpath.h"
+#include "runner/host/jdk.h"
 
 #define JSL_RUNNER__ARGS_MAX               \
 	(280 + JSL_SPEC_DESTINATIONS_MAX + \

@@ -22,9 +22,9 @@
 #include "io/file.h"
 #include "io/hash.h"
 #include "io/release.h"
-#include "runner/jvm/archive_file.h"
-#include "runner/jvm/classpath.h"
-#include "runner/jvm/jdk.h"
+#include "runner/cds/archive_file.h"
+#include "runner/host/classpath.h"
+#include "runner/host/jdk.h"
 
 enum {
 	KEY_LEN = sizeof(((struct jsl_runner__archive_key *)NULL)->text) - 1,

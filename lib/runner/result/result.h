@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_RUNNER_JOB_RESULT_H
-#define JSL_RUNNER_JOB_RESULT_H
+#ifndef JSL_RUNNER_RESULT_RESULT_H
+#define JSL_RUNNER_RESULT_RESULT_H
 
 /*
  * Turns the facts about a job into its result: the status and the messages. It uses no
@@ -11,8 +11,8 @@
 #include <jsl/job.h>
 
 #include "runner/box/box_proto.h"
-#include "runner/job/output.h"
 #include "runner/jvm/vm_frame.h"
+#include "runner/result/output.h"
 
 #define JSL_RUNNER__BAD_STATUS "The handler answered with a status outside 100 to 999"
 #define JSL_RUNNER__BAD_FILE   "The worker could not read the input or the expected output"

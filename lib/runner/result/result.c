@@ -17,7 +17,7 @@
 #include "base/big_endian.h"
 #include "base/run_numbers.h"
 #include "base/utf8.h"
-#include "runner/job/result.h"
+#include "runner/result/result.h"
 
 enum { EXIT_NO_MEMORY = 3 /* of a JVM with -XX:+ExitOnOutOfMemoryError */ };
 enum { THREAD_NAME_MAX = 100, THREAD_EXCEPTION_MAX = 500, CAUSE_MAX = 500 }; /* bytes */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_RUNNER_JOB_OUTPUT_H
-#define JSL_RUNNER_JOB_OUTPUT_H
+#ifndef JSL_RUNNER_RESULT_OUTPUT_H
+#define JSL_RUNNER_RESULT_OUTPUT_H
 
 /*
  * The account of a program's output: how many of its bytes are kept, and in which order

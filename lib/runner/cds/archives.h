@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_RUNNER_JVM_ARCHIVES_H
-#define JSL_RUNNER_JVM_ARCHIVES_H
+#ifndef JSL_RUNNER_CDS_ARCHIVES_H
+#define JSL_RUNNER_CDS_ARCHIVES_H
 
 /*
  * Class archives (class-data sharing): a JVM that maps one starts with less CPU time.
@@ -13,7 +13,7 @@
 #include <event2/event_struct.h>
 #include <stdbool.h>
 
-#include "runner/jvm/archive_file.h"
+#include "runner/cds/archive_file.h"
 #include "runner/jvm/vm_frame.h"
 
 struct jsl_runner;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_RUNNER_JVM_ARCHIVE_FILE_H
-#define JSL_RUNNER_JVM_ARCHIVE_FILE_H
+#ifndef JSL_RUNNER_CDS_ARCHIVE_FILE_H
+#define JSL_RUNNER_CDS_ARCHIVE_FILE_H
 
 /*
  * The files of class archives. Only this user may write to their directory; several

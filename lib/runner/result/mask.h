@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_RUNNER_JOB_MASK_H
-#define JSL_RUNNER_JOB_MASK_H
+#ifndef JSL_RUNNER_RESULT_MASK_H
+#define JSL_RUNNER_RESULT_MASK_H
 
 /*
  * Overwrites the values of a job's variables in its logs and traces with '*' (S28). A log

@@ -30,7 +30,7 @@
 #include "base/cleanup.h"
 #include "base/format.h"
 #include "base/util.h"
-#include "runner/jvm/jdk.h"
+#include "runner/host/jdk.h"
 
 enum {
 	DEPTH_MAX = 8,

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_RUNNER_JVM_JDK_H
-#define JSL_RUNNER_JVM_JDK_H
+#ifndef JSL_RUNNER_HOST_JDK_H
+#define JSL_RUNNER_HOST_JDK_H
 
 /*
  * The JDKs of a runner, and the files that a box needs from this machine. They are found
@@ -17,7 +17,7 @@
 
 #include <jsl/runner.h>
 
-#include "runner/grading/junit.h"
+#include "runner/job/junit.h"
 
 struct jsl_runner;
 struct jsl_runner__classpath;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_RUNNER_GRADING_VERDICT_H
-#define JSL_RUNNER_GRADING_VERDICT_H
+#ifndef JSL_RUNNER_GRADING_COMPARATOR_H
+#define JSL_RUNNER_GRADING_COMPARATOR_H
 
 /*
  * Compares the output of a job with jsl_spec.expected_file, as it arrives (S10). The file

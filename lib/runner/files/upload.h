@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_RUNNER_FILES_HANDOVER_H
-#define JSL_RUNNER_FILES_HANDOVER_H
+#ifndef JSL_RUNNER_FILES_UPLOAD_H
+#define JSL_RUNNER_FILES_UPLOAD_H
 
 /*
  * The last step of a job that collects files: it passes them to put_file of the

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_RUNNER_GRADING_TESTS_H
-#define JSL_RUNNER_GRADING_TESTS_H
+#ifndef JSL_RUNNER_RESULT_TESTS_H
+#define JSL_RUNNER_RESULT_TESTS_H
 
 /*
  * The tests of a job with junit, from the frames of its JVM to its result (S36). It uses

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_RUNNER_JVM_CLASSPATH_H
-#define JSL_RUNNER_JVM_CLASSPATH_H
+#ifndef JSL_RUNNER_HOST_CLASSPATH_H
+#define JSL_RUNNER_HOST_CLASSPATH_H
 
 /*
  * The jars that all programs of a runner can use. They are checked when the runner is

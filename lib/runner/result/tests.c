@@ -11,8 +11,8 @@
 #include "base/big_endian.h"
 #include "base/utf8.h"
 #include "base/util.h"
-#include "runner/grading/tests.h"
-#include "runner/job/result.h"
+#include "runner/result/result.h"
+#include "runner/result/tests.h"
 
 enum { STATE_LEN = 10, TOTALS_LEN = 9 };
 

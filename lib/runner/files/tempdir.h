@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_RUNNER_FILES_SHELF_H
-#define JSL_RUNNER_FILES_SHELF_H
+#ifndef JSL_RUNNER_FILES_TEMPDIR_H
+#define JSL_RUNNER_FILES_TEMPDIR_H
 
 /*
  * The directories of bundles, stages and spools. Each is a new jsl-unpacked-XXXXXX

@@ -8,7 +8,7 @@
 
 #include "base/utf8.h"
 #include "base/util.h"
-#include "runner/job/output.h"
+#include "runner/result/output.h"
 
 void jsl_runner__output_begin(struct jsl_runner__output *o, size_t max,
 			      enum jsl_runner__cuts cuts)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_RUNNER_GRADING_JUNIT_H
-#define JSL_RUNNER_GRADING_JUNIT_H
+#ifndef JSL_RUNNER_JOB_JUNIT_H
+#define JSL_RUNNER_JOB_JUNIT_H
 
 /*
  * Jobs with junit have JVMs of their own, with Debian's JUnit at the end of the class

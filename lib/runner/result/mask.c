@@ -12,8 +12,8 @@
 #include <string.h>
 
 #include "base/util.h"
-#include "runner/job/mask.h"
 #include "runner/jvm/vm_frame.h"
+#include "runner/result/mask.h"
 
 enum { BLOCK = 1024 }; /* bytes that are searched before their values are overwritten */
 
