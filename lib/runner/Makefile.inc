@@ -1,11 +1,13 @@
 # Sources of lib/runner.
 lib_libjsl_internal_la_SOURCES += \
+	%D%/prewarm.c %D%/prewarm.h \
 	%D%/runner.c \
 	%D%/runner_check.c \
 	%D%/runner_int.h \
-	%D%/schedule.c \
+	%D%/schedule.c %D%/schedule.h \
 	%D%/cds/archive_file.c %D%/cds/archive_file.h \
 	%D%/cds/archives.c %D%/cds/archives.h \
+	%D%/cds/builder.c %D%/cds/builder.h \
 	%D%/files/bundle.c %D%/files/bundle.h \
 	%D%/files/collect.c %D%/files/collect.h \
 	%D%/files/feed.c %D%/files/feed.h \
@@ -18,24 +20,32 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/grading/comparator.c %D%/grading/comparator.h \
 	%D%/grading/judgement.c %D%/grading/judgement.h \
 	%D%/host/classpath.c %D%/host/classpath.h \
+	%D%/host/host.c %D%/host/host.h \
 	%D%/host/jdk.c %D%/host/jdk.h \
 	%D%/host/jdk_paths.c \
 	%D%/instance/call_frame.c %D%/instance/call_frame.h \
 	%D%/instance/calls.c %D%/instance/calls.h \
-	%D%/instance/instance.c \
+	%D%/instance/cpu_share.c %D%/instance/cpu_share.h \
+	%D%/instance/instance.c %D%/instance/instance.h \
 	%D%/instance/lines.c %D%/instance/lines.h \
 	%D%/job/classes.c %D%/job/classes.h \
-	%D%/job/fault.c \
-	%D%/job/gather.c \
-	%D%/job/job.c \
-	%D%/job/job_sockets.c \
+	%D%/job/compile.c %D%/job/compile.h \
+	%D%/job/gather.c %D%/job/gather.h \
+	%D%/job/job.c %D%/job/job.h \
 	%D%/job/junit.c %D%/job/junit.h \
 	%D%/job/live.c %D%/job/live.h \
+	%D%/job/program.c %D%/job/program.h \
+	%D%/job/run.c %D%/job/run.h \
+	%D%/job/spec.c %D%/job/spec.h \
+	%D%/job/unpacker.c %D%/job/unpacker.h \
 	%D%/jvm/command.c %D%/jvm/command.h \
-	%D%/jvm/vm.c \
+	%D%/jvm/profile.c %D%/jvm/profile.h \
+	%D%/jvm/vm.c %D%/jvm/vm.h \
+	%D%/jvm/vm_exit.h \
 	%D%/jvm/vm_frame.c %D%/jvm/vm_frame.h \
+	%D%/jvm/vm_int.h \
 	%D%/jvm/vm_network.c \
-	%D%/jvm/vm_serve.c \
+	%D%/jvm/vm_serve.c %D%/jvm/vm_serve.h \
 	%D%/jvm/vm_spawn.c \
 	%D%/network/network.c %D%/network/network.h \
 	%D%/network/relay.c %D%/network/relay.h \
@@ -43,11 +53,13 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/network/relay_dial.c \
 	%D%/network/relay_int.h \
 	%D%/network/sockets.c %D%/network/sockets.h \
-	%D%/pool/fitness.c \
+	%D%/pool/fitness.c %D%/pool/fitness.h \
+	%D%/pool/pool.c %D%/pool/pool.h \
 	%D%/result/mask.c %D%/result/mask.h \
 	%D%/result/output.c %D%/result/output.h \
 	%D%/result/result.c %D%/result/result.h \
 	%D%/result/tests.c %D%/result/tests.h \
+	%D%/sandbox/access.c %D%/sandbox/access.h \
 	%D%/sandbox/apparmor.c %D%/sandbox/apparmor.h \
 	%D%/sandbox/cgroup.c %D%/sandbox/cgroup.h \
 	%D%/sandbox/child.c %D%/sandbox/child.h \

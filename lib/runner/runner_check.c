@@ -218,7 +218,7 @@ static int run_trials(struct check *c, struct jsl_runner *r)
 		.sources = &source, .n_sources = 1, .args = &arg, .n_args = 1};
 	int err;
 
-	arg.len = (size_t)snprintf(disk, sizeof(disk), "%u", r->limits.disk_mb);
+	arg.len = (size_t)snprintf(disk, sizeof(disk), "%u", r->host.limits.disk_mb);
 	(void)event_base_loopexit(c->base, &give_up);
 	err = run_spec(c, r, &spec, on_done);
 	if (err != 0 || c->missing || !c->sandbox)
@@ -304,7 +304,7 @@ static void check_archive(struct check *c, const struct jsl_runner_opts *opts,
 			  struct jsl_runner *r)
 {
 	char text[512] = "not built yet";
-	bool used = jsl_runner__archives_describe(r, text, sizeof(text));
+	bool used = jsl_runner__archives_describe(&r->archives, text, sizeof(text));
 
 	if (opts->cache_dir != NULL)
 		say(c, "class archive", used, false, text);
@@ -313,7 +313,7 @@ static void check_archive(struct check *c, const struct jsl_runner_opts *opts,
 /** The trial has found out which kind of PID namespace boxes have. */
 static void check_pid_ns(struct check *c, const struct jsl_runner *r)
 {
-	bool ok = r->pid_ns != JSL_PID_NS_NONE;
+	bool ok = r->host.pid_ns != JSL_PID_NS_NONE;
 
 	if (c->sandbox && (ok || !c->missing))
 		say(c, "end with the runner", ok, false,
@@ -339,7 +339,7 @@ static int trial(struct check *c, const struct jsl_runner_opts *opts)
 		own.cache_dir = NULL; /* the check must not create it */
 	err = jsl_runner_new(&r, &own, errmsg, sizeof(errmsg));
 	if (err == 0) {
-		check_groups(c, opts, &r->groups);
+		check_groups(c, opts, &r->host.groups);
 		check_archive(c, opts, r);
 		err = run_trials(c, r);
 		check_pid_ns(c, r);

@@ -1,74 +1,35 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The work event. It gives jobs to JVMs, keeps enough JVMs ready, frees those that ended,
- * and calls back for finished jobs. All other functions only record events; all decisions
- * are made here.
- *
- * Several nodes may share a machine. So the runner starts only one JVM at a time that no
- * job waits for, and if possible at a low priority. This leaves the processor to the
- * nodes that hold elections.
+ * The scheduler. It admits jobs, gives them JVMs from the pool, and starts the JVMs that
+ * they wait for. The lower layers only record events and wake it. It calls the
+ * application at the end of a pass, so a callback may cancel any job or free the runner.
  */
 
 #include "config.h"
 
 #include <jsl/err.h>
 
+#include "base/log.h"
+#include "runner/job/compile.h"
+#include "runner/job/gather.h"
+#include "runner/job/unpacker.h"
+#include "runner/prewarm.h"
 #include "runner/runner_int.h"
+#include "runner/schedule.h"
 
-static uint32_t count(const struct jsl_runner *r, const struct jsl_runner__profile *p,
-		      enum jsl_runner__vm_state state)
-{
-	uint32_t n = 0;
-
-	jsl_list_foreach (it, &r->vms) {
-		const struct jsl_runner__vm *vm =
-			jsl_container_of(it, struct jsl_runner__vm, link);
-
-		n += vm->state == state && jsl_runner__profile_is_same(&vm->profile, p);
-	}
-	return n;
-}
-
-/** True if another compiler should get the next job. */
-static bool is_worn(const struct jsl_runner__vm *vm)
-{
-	return vm->served >= JSL_RUNNER__COMPILER_JOBS || vm->outdated;
-}
-
-/**
- * Find the oldest ready JVM, which is the warmest. A worn compiler is the last choice.
- */
-static struct jsl_runner__vm *find_ready(struct jsl_runner *r,
-					 const struct jsl_runner__profile *p)
-{
-	struct jsl_runner__vm *worn = NULL;
-
-	jsl_list_foreach (it, &r->vms) {
-		struct jsl_runner__vm *vm =
-			jsl_container_of(it, struct jsl_runner__vm, link);
-
-		if (vm->state != JSL_VM_READY ||
-		    !jsl_runner__profile_is_same(&vm->profile, p))
-			continue;
-		if (!is_worn(vm))
-			return vm;
-		worn = vm;
-	}
-	return worn;
-}
+enum { COMPILERS_MAX = 4 };
 
 static void admit(struct jsl_runner *r)
 {
-	while (r->n_active < r->slots && !jsl_list_empty(&r->waiting))
-		jsl_runner__job_admit(jsl_container_of(jsl_list_first(&r->waiting),
-						       struct jsl_runner_job, link));
+	while (r->jobs.n_active < r->slots && !jsl_list_empty(&r->jobs.waiting))
+		jsl_runner__job_admit(
+			jsl_runner__job_of(jsl_list_first(&r->jobs.waiting)));
 }
 
 static void gather(struct jsl_runner *r)
 {
-	jsl_list_foreach_safe (it, &r->active) {
-		struct jsl_runner_job *job =
-			jsl_container_of(it, struct jsl_runner_job, link);
+	jsl_list_foreach_safe (it, &r->jobs.active) {
+		struct jsl_runner_job *job = jsl_runner__job_of(it);
 
 		if (job->state == JSL_JOB_GATHERING)
 			jsl_runner__gather(job);
@@ -82,9 +43,8 @@ static void gather(struct jsl_runner *r)
  */
 static void replace_waiting(struct jsl_runner *r)
 {
-	jsl_list_foreach (it, &r->vms)
-		jsl_runner__vm_dismiss(jsl_container_of(it, struct jsl_runner__vm, link));
-	r->lost = false;
+	jsl_runner__pool_flush(&r->pool);
+	r->jobs.lost = false;
 }
 
 /**
@@ -92,89 +52,38 @@ static void replace_waiting(struct jsl_runner *r)
  */
 static void recall(struct jsl_runner *r)
 {
-	jsl_list_foreach_safe (it, &r->active) {
-		struct jsl_runner_job *job =
-			jsl_container_of(it, struct jsl_runner_job, link);
+	jsl_list_foreach_safe (it, &r->jobs.active) {
+		struct jsl_runner_job *job = jsl_runner__job_of(it);
 
 		if (job->state == JSL_JOB_TO_COMPILE)
-			jsl_runner__job_recall(job);
+			jsl_runner__compile_lookup(job);
 	}
 }
 
 static void hand_over(struct jsl_runner *r)
 {
-	jsl_list_foreach_safe (it, &r->active) {
-		struct jsl_runner_job *job =
-			jsl_container_of(it, struct jsl_runner_job, link);
+	jsl_list_foreach_safe (it, &r->jobs.active) {
+		struct jsl_runner_job *job = jsl_runner__job_of(it);
 		bool run = job->state == JSL_JOB_TO_RUN;
 		struct jsl_runner__profile want;
-		struct jsl_runner__vm *vm;
+		struct jsl_runner__pooled *jvm;
 		int err;
 
 		if (!run && (job->state != JSL_JOB_TO_COMPILE || job->follows))
 			continue;
 		jsl_runner__job_profile(job, run ? JSL_VM_RUN : JSL_VM_COMPILER, &want);
-		vm = find_ready(r, &want);
-		if (vm == NULL) {
+		jvm = jsl_runner__pool_find(&r->pool, &want);
+		if (jvm == NULL) {
 			job->missed = run;
 			continue;
 		}
 		if (run)
-			(*(job->missed ? &r->stats.pool_misses : &r->stats.pool_hits))++;
-		err = run ? jsl_runner__job_run(job, vm)
-			  : jsl_runner__job_compile(job, vm);
+			(*(job->missed ? &r->host.stats.pool_misses
+				       : &r->host.stats.pool_hits))++;
+		err = run ? job->type->start(job, jvm)
+			  : jsl_runner__compile_start(job, jvm);
 		if (err != 0)
 			jsl_runner__job_fail(job, JSL_STATUS_INTERNAL, jsl_strerror(err));
-	}
-}
-
-/** True if the job has a compiler or will need one; or if it will need a run JVM. */
-static bool needs(const struct jsl_runner_job *job, enum jsl_runner__kind kind)
-{
-	if (job->state == JSL_JOB_GATHERING) /* its profile is not known yet */
-		return false;
-	if (kind == JSL_VM_COMPILER)
-		return job->state <= JSL_JOB_COMPILING && !job->follows;
-	return job->state <= JSL_JOB_TO_RUN && !job->compile_only;
-}
-
-/** Count the active jobs, up to and including @last, that need a JVM of profile @p. */
-static uint32_t demand(const struct jsl_runner *r, const struct jsl_runner__profile *p,
-		       const struct jsl_runner_job *last)
-{
-	uint32_t n = 0;
-
-	jsl_list_foreach (it, &r->active) {
-		const struct jsl_runner_job *job =
-			jsl_container_of(it, struct jsl_runner_job, link);
-		struct jsl_runner__profile want;
-
-		jsl_runner__job_profile(job, p->kind, &want);
-		if (jsl_runner__profile_is_same(&want, p))
-			n += needs(job, p->kind);
-		if (job == last)
-			break;
-	}
-	return n;
-}
-
-/** Count the JVMs that can serve these jobs. A busy compiler will take the next job. */
-static uint32_t supply(const struct jsl_runner *r, const struct jsl_runner__profile *p)
-{
-	uint32_t n = count(r, p, JSL_VM_STARTING) + count(r, p, JSL_VM_READY);
-
-	return p->kind == JSL_VM_COMPILER ? n + count(r, p, JSL_VM_BUSY) : n;
-}
-
-static void boost_starting(struct jsl_runner *r, const struct jsl_runner__profile *p)
-{
-	jsl_list_foreach (it, &r->vms) {
-		struct jsl_runner__vm *vm =
-			jsl_container_of(it, struct jsl_runner__vm, link);
-
-		if (vm->state == JSL_VM_STARTING &&
-		    jsl_runner__profile_is_same(&vm->profile, p))
-			jsl_runner__vm_boost(vm);
 	}
 }
 
@@ -185,24 +94,21 @@ static void boost_starting(struct jsl_runner *r, const struct jsl_runner__profil
 static bool is_due(const struct jsl_runner *r, const struct jsl_runner_job *job,
 		   enum jsl_runner__kind kind)
 {
-	if (!needs(job, kind))
+	if (!jsl_runner__job_needs(job, kind))
 		return false;
 	if (kind == JSL_VM_COMPILER)
 		return job->state <= JSL_JOB_TO_COMPILE;
 	return job->state == JSL_JOB_TO_RUN ||
-	       (job->state < JSL_JOB_TO_RUN && r->backoff_ms == 0);
+	       (job->state < JSL_JOB_TO_RUN && r->pool.fitness.backoff_ms == 0);
 }
 
 /** Start the JVMs that jobs wait for. The run JVM starts during the compilation. */
 static void start_wanted(struct jsl_runner *r)
 {
-	uint32_t compilers_max = r->slots < JSL_RUNNER__COMPILERS_MAX
-					 ? r->slots
-					 : JSL_RUNNER__COMPILERS_MAX;
+	uint32_t compilers_max = r->slots < COMPILERS_MAX ? r->slots : COMPILERS_MAX;
 
-	jsl_list_foreach_safe (it, &r->active) {
-		struct jsl_runner_job *job =
-			jsl_container_of(it, struct jsl_runner_job, link);
+	jsl_list_foreach_safe (it, &r->jobs.active) {
+		struct jsl_runner_job *job = jsl_runner__job_of(it);
 		struct jsl_runner__profile p;
 		uint32_t want;
 
@@ -210,189 +116,81 @@ static void start_wanted(struct jsl_runner *r)
 			if (!is_due(r, job, (enum jsl_runner__kind)kind))
 				continue;
 			jsl_runner__job_profile(job, (enum jsl_runner__kind)kind, &p);
-			want = demand(r, &p, job);
+			want = jsl_runner__jobs_demand(&r->jobs, &p, job);
 			if (kind == JSL_VM_COMPILER && want > compilers_max)
 				want = compilers_max;
-			if (supply(r, &p) < want)
-				jsl_runner__start_for(r, job, &p);
-			else
-				boost_starting(r, &p);
+			if (jsl_runner__pool_supply(&r->pool, &p) >= want)
+				jsl_runner__pool_boost(&r->pool, &p);
+			else if (jsl_runner__pool_start(&r->pool, &p) != 0)
+				jsl_runner__job_fail(job, JSL_STATUS_NO_SANDBOX,
+						     r->pool.fitness.failure);
 		}
 	}
 }
 
-/**
- * True if a JVM is starting that no job waits for. Even under constant load one more JVM
- * starts than jobs need: while a job runs, the JVM for the next one starts.
- */
-static bool is_starting_ahead(const struct jsl_runner *r)
+void jsl_runner__start_failed(void *arg, const struct jsl_runner__profile *p)
 {
-	jsl_list_foreach (it, &r->vms) {
-		const struct jsl_runner__vm *vm =
-			jsl_container_of(it, struct jsl_runner__vm, link);
+	struct jsl_runner *r = arg;
+	const struct jsl_runner__fitness *f = &r->pool.fitness;
 
-		if (vm->state == JSL_VM_STARTING &&
-		    supply(r, &vm->profile) > demand(r, &vm->profile, NULL))
-			return true;
+	jsl_list_foreach_safe (it, &r->jobs.active) {
+		struct jsl_runner_job *job = jsl_runner__job_of(it);
+		struct jsl_runner__profile want;
+
+		if (job->state != JSL_JOB_TO_COMPILE && job->state != JSL_JOB_TO_RUN)
+			continue;
+		jsl_runner__job_profile(
+			job, job->state == JSL_JOB_TO_RUN ? JSL_VM_RUN : JSL_VM_COMPILER,
+			&want);
+		if (!jsl_runner__profile_is_same(&want, p))
+			continue;
+		if (++job->failed_starts >= JSL_RUNNER__STARTS_MAX)
+			jsl_runner__job_fail(job,
+					     f->sandbox_failed ? JSL_STATUS_NO_SANDBOX
+							       : JSL_STATUS_INTERNAL,
+					     f->failure);
+		return;
 	}
-	return false;
 }
 
-/**
- * Start one JVM: first a compiler, then run JVMs, and last the spare compiler. Returns
- * true if @jdk (NULL: the default) needs no more, with or without @junit.
- */
-static bool refill_jdk(struct jsl_runner *r, const struct jsl_runner__jdk *jdk,
-		       bool junit)
+/** Free the JVMs and the bundles that are no longer needed. */
+static void tidy(struct jsl_runner *r)
 {
-	uint32_t pool = r->slots < JSL_RUNNER__POOL_MAX ? r->slots : JSL_RUNNER__POOL_MAX;
-	struct jsl_runner__profile compiler, run;
-	uint32_t compilers, worn = 0;
+	jsl_runner__vms_reap(&r->vms);
+	jsl_runner__prewarm_trim(r);
+	jsl_runner__unpackers_tidy(&r->jobs);
+	jsl_runner__bundles_tidy(&r->bundles);
+	jsl_runner__pool_stop_evicted(&r->pool);
+}
 
-	jsl_runner__profile_make(JSL_VM_COMPILER, jdk, &r->limits, &compiler);
-	jsl_runner__profile_make(JSL_VM_RUN, jdk, &r->limits, &run);
-	compiler.junit = run.junit = junit;
-	jsl_list_foreach (it, &r->vms) {
-		const struct jsl_runner__vm *vm =
-			jsl_container_of(it, struct jsl_runner__vm, link);
+/** Report a change of fitness. Returns false if the callback freed the runner. */
+static bool tell_fitness(struct jsl_runner *r)
+{
+	bool fit = jsl_runner__is_fit(&r->pool.fitness), gone = false;
 
-		worn += jsl_runner__profile_is_same(&vm->profile, &compiler) &&
-			vm->state <= JSL_VM_BUSY && is_worn(vm);
-	}
-	compilers = supply(r, &compiler) - worn;
-	if (compilers == 0)
-		jsl_runner__start_background(r, &compiler);
-	else if (supply(r, &run) < demand(r, &run, NULL) + pool)
-		jsl_runner__start_background(r, &run);
-	else if (compilers < 2 && r->slots > 1 && r->stats.jobs > 0)
-		jsl_runner__start_background(r, &compiler);
-	else
+	if (fit != r->unfit)
 		return true;
-	return false;
-}
-
-/**
- * While the runner is idle, let one JVM after the other load the classes that most
- * programs need. While jobs wait this would cost them time: it takes a quarter of a JVM's
- * start, and not every program needs these classes.
- */
-static void rehearse(struct jsl_runner *r)
-{
-	if (!jsl_list_empty(&r->active))
-		return;
-	jsl_list_foreach (it, &r->vms) {
-		struct jsl_runner__vm *vm =
-			jsl_container_of(it, struct jsl_runner__vm, link);
-
-		if (vm->state == JSL_VM_READY && vm->profile.kind == JSL_VM_RUN &&
-		    !vm->rehearsed) {
-			jsl_runner__vm_rehearse(vm);
-			return;
-		}
-	}
-}
-
-static bool keeps_junit(const struct jsl_runner *r, const struct jsl_runner__jdk *jdk)
-{
-	return jsl_runner__junit_is_used(jdk != NULL ? jdk : &r->host.jdk);
-}
-
-static bool refill_both(struct jsl_runner *r, const struct jsl_runner__jdk *jdk)
-{
-	return refill_jdk(r, jdk, false) &&
-	       (!keeps_junit(r, jdk) || refill_jdk(r, jdk, true));
-}
-
-/** The default JDK comes first, then the JDKs that jobs have requested. */
-static void refill(struct jsl_runner *r)
-{
-	if (!jsl_runner__fit_is(r)) {
-		jsl_runner__fit_try(r);
-		return;
-	}
-	if (!r->warm || is_starting_ahead(r) || !refill_both(r, NULL))
-		return;
-	for (size_t i = 0; i < r->host.n_jdks; i++)
-		if (r->host.jdks[i].used && !refill_both(r, &r->host.jdks[i]))
-			return;
-	rehearse(r);
-}
-
-static bool has_jars(const struct jsl_runner__vm *vm)
-{
-	return vm->profile.kind == JSL_VM_COMPILER && vm->profile.bundle != NULL;
-}
-
-/**
- * Many jobs come with the same jars, such as those of a class with its tests. So the
- * compilers with jars that have worked last stay warm.
- */
-static bool is_recent(const struct jsl_runner *r, const struct jsl_runner__vm *vm)
-{
-	uint32_t later = 0;
-
-	jsl_list_foreach (it, &r->vms) {
-		const struct jsl_runner__vm *other =
-			jsl_container_of(it, struct jsl_runner__vm, link);
-
-		later += has_jars(other) && other->state <= JSL_VM_BUSY &&
-			 other->busy_us > vm->busy_us;
-	}
-	return vm->served > 0 && later < JSL_RUNNER__JAR_COMPILERS_MAX;
-}
-
-/** True if the idle JVM @vm is still needed. */
-static bool is_wanted(struct jsl_runner *r, const struct jsl_runner__vm *vm)
-{
-	struct jsl_runner__profile usual;
-
-	if (demand(r, &vm->profile, NULL) > 0)
-		return !is_worn(vm) || count(r, &vm->profile, JSL_VM_READY) < 2;
-	if (has_jars(vm))
-		return r->warm && !is_worn(vm) && is_recent(r, vm);
-	jsl_runner__profile_make(vm->profile.kind, vm->profile.jdk, &r->limits, &usual);
-	usual.junit = vm->profile.junit && keeps_junit(r, vm->profile.jdk);
-	if (!r->warm || !jsl_runner__profile_is_same(&vm->profile, &usual))
-		return false;
-	return !is_worn(vm) || count(r, &vm->profile, JSL_VM_READY) < 2;
-}
-
-/** True if no JVM is needed, not even to learn whether one starts. */
-static bool is_resting(const struct jsl_runner *r)
-{
-	return !r->warm && jsl_list_empty(&r->active) && jsl_runner__fit_is(r);
-}
-
-/** True if the job of @vm has gone. Its files may vanish during its start. */
-static bool is_orphan(const struct jsl_runner *r, const struct jsl_runner__vm *vm)
-{
-	return jsl_runner__profile_is_custom(&vm->profile) &&
-	       demand(r, &vm->profile, NULL) == 0;
-}
-
-static void let_go(struct jsl_runner *r)
-{
-	jsl_list_foreach_safe (it, &r->vms) {
-		struct jsl_runner__vm *vm =
-			jsl_container_of(it, struct jsl_runner__vm, link);
-
-		if (vm->state == JSL_VM_ENDED && vm->child.pidfd < 0) {
-			jsl_runner__vm_free(vm);
-		} else if (vm->state == JSL_VM_READY && !is_wanted(r, vm)) {
-			r->stats.compiler_recycles += is_worn(vm);
-			jsl_runner__vm_stop(vm, JSL_STOP_DISMISSED);
-		} else if (vm->state == JSL_VM_STARTING &&
-			   (is_resting(r) || is_orphan(r, vm))) {
-			jsl_runner__vm_stop(vm, JSL_STOP_DISMISSED);
-		}
-	}
+	r->unfit = !fit;
+	if (fit)
+		jsl_log_write(&r->host.log, JSL_LOG_INFO, "runner",
+			      "fit: JVMs can be started again");
+	else
+		jsl_log_write(&r->host.log, JSL_LOG_ERROR, "runner",
+			      "unfit: JVMs cannot be started: %s",
+			      r->pool.fitness.failure);
+	if (r->fit == NULL)
+		return true;
+	r->gone = &gone;
+	r->fit(r->fit_arg, fit, fit ? "" : r->pool.fitness.failure);
+	if (!gone)
+		r->gone = NULL;
+	return !gone;
 }
 
 static struct jsl_runner_job *find_news(struct jsl_runner *r)
 {
-	jsl_list_foreach (it, &r->active) {
-		struct jsl_runner_job *job =
-			jsl_container_of(it, struct jsl_runner_job, link);
+	jsl_list_foreach (it, &r->jobs.active) {
+		struct jsl_runner_job *job = jsl_runner__job_of(it);
 
 		if (job->live.news && job->live.changed != NULL)
 			return job;
@@ -427,15 +225,15 @@ static bool deliver(struct jsl_runner *r)
 {
 	bool gone = false;
 
-	while (!gone && !jsl_list_empty(&r->finished)) {
-		struct jsl_runner_job *job = jsl_container_of(
-			jsl_list_pop_front(&r->finished), struct jsl_runner_job, link);
+	while (!gone && !jsl_list_empty(&r->jobs.finished)) {
+		struct jsl_runner_job *job =
+			jsl_runner__job_of(jsl_list_pop_front(&r->jobs.finished));
 		struct jsl_result *result = &job->result.value;
 		const char *layers[JSL_RUNNER__LAYERS_MAX];
 
 		result->isolation = layers;
 		result->n_isolation = jsl_runner__job_layers(job, layers);
-		jsl_runner__gather_deinit(job); /* the callback may free the runner */
+		jsl_runner__job_drop_files(job); /* the callback may free the runner */
 		r->gone = &gone;
 		job->done(job->arg, result);
 		if (!gone)
@@ -453,14 +251,13 @@ void jsl_runner__work(evutil_socket_t fd, short what, void *arg)
 	(void)what;
 	admit(r);
 	gather(r);
-	if (r->lost)
+	if (r->jobs.lost)
 		replace_waiting(r);
 	recall(r);
 	hand_over(r);
 	start_wanted(r);
-	let_go(r);
-	jsl_runner__bundles_tidy(r);
+	tidy(r);
 	/* Fitness comes before the results, because a result brings the next job. */
-	if (jsl_runner__fit_tell(r) && tell_news(r) && deliver(r))
-		refill(r);
+	if (tell_fitness(r) && tell_news(r) && deliver(r))
+		jsl_runner__prewarm_refill(r);
 }

@@ -40,7 +40,7 @@ static void check_failure(const struct jsl_runner__report *r)
 static void check_awaits(struct jsl_runner__reader fields)
 {
 	static const struct jsl_limits limits = JSL_LIMITS_INIT;
-	struct jsl_runner__facts facts = {.stop = JSL_STOP_WALL};
+	struct jsl_runner__facts facts = {.jvm.stop = JSL_STOP_WALL};
 	struct jsl_runner__result res = {0};
 
 	jsl_runner__facts_awaits(&facts, fields);

@@ -166,6 +166,8 @@ io_tests += %D%/test_runner_instance
 	$(instance_fixture)
 io_tests += %D%/test_runner_uptime
 %C%_test_runner_uptime_SOURCES = %D%/test_runner_uptime.c $(instance_fixture) $(fake_clock)
+io_tests += %D%/test_runner_owner
+%C%_test_runner_owner_SOURCES = %D%/test_runner_owner.c $(instance_fixture) $(fake_clock)
 # Timeouts of a minute or longer; tests/timers.txt lists them.
 io_tests += %D%/test_files_log %D%/test_gateway_timeouts %D%/test_runner_timeouts %D%/test_timer
 %C%_test_files_log_SOURCES = %D%/test_files_log.c $(fake_clock)

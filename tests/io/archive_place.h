@@ -12,6 +12,7 @@
 #include "copies.h"
 #include "runner/cds/archive_file.h"
 #include "runner/host/jdk.h"
+#include "runner/sandbox/access.h"
 #include "runner_fixture.h"
 #include "../lib/suite.h"
 
@@ -114,7 +115,7 @@ static inline void plant_one(struct place *p, int dir, const struct jsl_runner__
 static inline void plant(struct place *p, const char *mode, const char *text)
 {
 	struct jsl_runner__jdk jdk = {0};
-	int dir = jsl_runner__archive_open(p->cache);
+	int dir = jsl_runner__access_open_dir(p->cache);
 
 	ck_assert_int_ge(dir, 0);
 	ck_assert_int_eq(jsl_runner__jdk_find(&jdk, NULL, NULL, 0), 0);

@@ -86,7 +86,7 @@ START_TEST(failed_start_tells_the_remedy)
 	put(c.dir, SYSCTL, "1\n");
 	opts.slots = 1;
 	if (fixture_init_opts(&f, &opts)) {
-		f.runner->apparmor_root = c.dir;
+		f.runner->pool.fitness.apparmor_root = c.dir;
 		run(&f, "public class M { public static void main(String[] a) { } }");
 		ck_assert_int_eq(f.status, JSL_STATUS_NO_SANDBOX);
 		ck_assert_str_eq(f.message,

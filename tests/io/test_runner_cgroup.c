@@ -268,8 +268,8 @@ START_TEST(box_is_in_a_group_and_says_so)
 	ck_assert_ptr_nonnull(strstr(f.isolation, "-cgroup "));
 	job = submit(&f, endless, strlen(endless));
 	wait_until_running(&f, 2);
-	number = job->vm->group.number;
-	g = f.runner->groups; /* in version 2 below those that we claimed first */
+	number = job->attempt.vm->group.number;
+	g = f.runner->host.groups; /* in version 2 below those that we claimed first */
 	ck_assert_int_ge(members(&g, number), 3); /* bwrap, jsl-box and java */
 	fixture_deinit(&f);
 	ck_assert(!exists(&g, number));
@@ -279,7 +279,7 @@ END_TEST
 /** Make our own group vanish, as systemd does with one that it did not delegate. */
 static void lose_group(struct fixture *f)
 {
-	strcat(f->runner->groups.parents[0].dir, "/gone");
+	strcat(f->runner->host.groups.parents[0].dir, "/gone");
 }
 
 START_TEST(without_its_group_a_runner_goes_on)
@@ -294,7 +294,7 @@ START_TEST(without_its_group_a_runner_goes_on)
 	opts.slots = 1;
 	if (!fixture_init_opts(&f, &opts))
 		return;
-	ck_assert_uint_gt(f.runner->groups.n_parents, 0);
+	ck_assert_uint_gt(f.runner->host.groups.n_parents, 0);
 	lose_group(&f);
 	expect_fine(&f);
 	ck_assert_msg(strstr(f.isolation, "-cgroup") == NULL, "%s", f.isolation);
@@ -315,12 +315,12 @@ END_TEST
 static struct jsl_runner__vm *waiting_vm(struct fixture *f)
 {
 	for (;;) {
-		jsl_list_foreach (it, &f->runner->vms) {
-			struct jsl_runner__vm *vm =
-				jsl_container_of(it, struct jsl_runner__vm, link);
+		jsl_list_foreach (it, &f->runner->pool.entries) {
+			const struct jsl_runner__pooled *e = jsl_runner__pooled_of(it);
 
-			if (vm->profile.kind == JSL_VM_RUN && vm->state == JSL_VM_READY)
-				return vm;
+			if (e->vm->profile.kind == JSL_VM_RUN &&
+			    jsl_runner__pooled_state(e) == JSL_POOL_READY)
+				return e->vm;
 		}
 		ck_assert_int_eq(event_base_loop(f->base, EVLOOP_ONCE), 0);
 	}
@@ -358,7 +358,7 @@ START_TEST(program_that_overruns_its_group_exceeded_its_memory)
 	if (!fixture_init_opts(&f, &opts))
 		return;
 	jsl_runner_warm(f.runner, -1);
-	narrow(&f.runner->groups, waiting_vm(&f)->group.number);
+	narrow(&f.runner->host.groups, waiting_vm(&f)->group.number);
 	run(&f,
 	    MAIN("System.out.print(1); System.out.flush();"
 		 "byte[] b = new byte[100 << 20]; java.util.Arrays.fill(b, (byte)1);"));

@@ -240,7 +240,7 @@ static int find_timer(const struct event_base *base, const struct event *ev, voi
 	struct search *s = arg;
 
 	(void)base;
-	if (event_get_callback_arg(ev) == s->job)
+	if (event_get_callback_arg(ev) == s->job->upload)
 		s->timer = (struct event *)ev;
 	return 0;
 }
@@ -262,7 +262,7 @@ START_TEST(f7_a_job_waits_only_until_its_deadline)
 	wait_done(&f, 1);
 	ck_assert_int_eq(f.status, JSL_STATUS_OK);
 	ck_assert_str_eq(seen, "out 1 storing the file took too long\n");
-	ck_assert(n_held == 0 && f.runner->n_active == 0);
+	ck_assert(n_held == 0 && f.runner->jobs.n_active == 0);
 	finish();
 }
 END_TEST

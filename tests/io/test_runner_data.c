@@ -198,11 +198,11 @@ static void make_slow(uint8_t index)
 static void wait_until_held(const struct jsl_runner_job *job)
 {
 	while (job->state != JSL_JOB_RUNNING ||
-	       event_pending(&job->vm->out.ev, EV_READ, NULL)) {
+	       event_pending(&job->attempt.vm->out.ev, EV_READ, NULL)) {
 		ck_assert_int_eq(event_base_loop(f.base, EVLOOP_ONCE), 0);
 		ck_assert(f.n_done == 0 && job->state <= JSL_JOB_RUNNING);
 	}
-	ck_assert_int_ge(job->vm->out.fd, 0);
+	ck_assert_int_ge(job->attempt.vm->out.fd, 0);
 }
 
 static void answer_late(uint8_t index, const char *text)
@@ -296,7 +296,7 @@ START_TEST(s35_a_checker_has_the_limits_of_the_runner)
 {
 	if (!begin())
 		return;
-	f.runner->limits.cpu_ms = 1000;
+	f.runner->host.limits.cpu_ms = 1000;
 	f.limits.cpu_ms = 999;
 	f.checker = MAIN("for (;;) System.out.println(\"debug\");");
 	run(&f, MAIN(""));
@@ -313,7 +313,7 @@ START_TEST(s35_a_full_disk_is_no_verdict)
 
 	if (!begin())
 		return;
-	f.runner->bundles.reserve_bytes = UINT64_C(1) << 60;
+	f.runner->dirs.reserve_bytes = UINT64_C(1) << 60;
 	f.checker = SAME_AS_INPUT;
 	give(text, NULL);
 	run(&f, ECHO);
@@ -334,7 +334,7 @@ static struct jsl_runner_job *start_checker(const char *text)
 	jsl_runner_stats(f.runner, &before);
 	job = submit(&f, ECHO, strlen(ECHO));
 	wait_until_running(&f, before.pool_hits + before.pool_misses + 2);
-	ck_assert_uint_eq(f.runner->n_active, 1);
+	ck_assert_uint_eq(f.runner->jobs.n_active, 1);
 	return job;
 }
 
@@ -345,7 +345,7 @@ START_TEST(s35_a_checker_ends_with_its_job)
 	if (!begin())
 		return;
 	jsl_runner_cancel(f.runner, start_checker(text));
-	ck_assert(f.runner->n_active == 0 && jsl_list_empty(&f.runner->active));
+	ck_assert(f.runner->jobs.n_active == 0 && jsl_list_empty(&f.runner->jobs.active));
 	(void)start_checker(text);
 	ck_assert_int_eq(f.n_done, 0);
 	finish();

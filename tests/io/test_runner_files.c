@@ -176,7 +176,7 @@ START_TEST(a_start_that_fails_with_files_does_not_pause_the_pool)
 	start(&w, &with_archive);
 	w.source.done(w.source.tag, 0, path, NULL);
 	expect_end(&w, JSL_STATUS_NO_SANDBOX, path);
-	ck_assert_uint_eq(w.f.runner->not_before_us, 0);
+	ck_assert_uint_eq(w.f.runner->pool.fitness.not_before_us, 0);
 	end(&w);
 }
 END_TEST

@@ -20,12 +20,12 @@ static const char spinner[] = HANDLER(
 
 static struct jsl_runner__vm *vm_of(struct instance *t)
 {
-	jsl_list_foreach (it, &t->f->runner->serving) {
-		struct jsl_runner_job *job =
-			jsl_container_of(it, struct jsl_runner_job, link);
+	jsl_list_foreach (it, &t->f->runner->vms.all) {
+		struct jsl_runner__vm *vm =
+			jsl_container_of(it, struct jsl_runner__vm, link);
 
-		if (job->instance == t->i)
-			return job->vm;
+		if (vm->owner.arg == t->i)
+			return vm;
 	}
 	ck_abort_msg("the instance has ended: %s", t->message);
 	return NULL;
@@ -174,15 +174,15 @@ END_TEST
 /** Read @file of the group that shares the CPU with @t. Returns false if it has none. */
 static bool read_group(struct instance *t, const char *file, char *text, size_t size)
 {
-	const struct jsl_runner *r = t->f->runner;
-	bool apart = r->cpu_groups.n_parents > 0;
-	const struct jsl_runner__cgroups *g = apart ? &r->cpu_groups : &r->groups;
+	const struct jsl_runner__host *host = &t->f->runner->host;
+	bool apart = host->cpu_groups.n_parents > 0;
+	const struct jsl_runner__cgroups *g = apart ? &host->cpu_groups : &host->groups;
 	char path[1024];
 
 	if (g->n_parents == 0 || !g->parents[0].cpu)
 		return false;
 	snprintf(path, sizeof(path), "%s/jsl-box-%u/%s", g->parents[0].dir,
-		 apart ? vm_of(t)->service.group.number : vm_of(t)->group.number, file);
+		 apart ? vm_of(t)->cpu_group.number : vm_of(t)->group.number, file);
 	read_file(path, text, size);
 	return true;
 }
@@ -190,7 +190,7 @@ static bool read_group(struct instance *t, const char *file, char *text, size_t 
 /** Wait until java is in its group, and the group has @weight of 1024. */
 static void expect_weight(struct instance *t, int weight)
 {
-	bool v2 = t->f->runner->groups.v2;
+	bool v2 = t->f->runner->host.groups.v2;
 	char text[256], pid[16];
 
 	snprintf(pid, sizeof(pid), "%d\n", java_of(t));

@@ -55,10 +55,10 @@ static struct jsl_runner_job *watch(struct fixture *f)
 static void lose_box(struct fixture *f, struct jsl_runner_job *job)
 {
 	n_changes = 0;
-	ck_assert_int_gt(job->vm->box_pid, 0);
-	ck_assert_int_eq(kill(job->vm->box_pid, SIGKILL), 0);
-	while (job->tries == 0 || job->vm == NULL ||
-	       evbuffer_get_length(job->vm->err.buf) == 0)
+	ck_assert_int_gt(job->attempt.vm->box_pid, 0);
+	ck_assert_int_eq(kill(job->attempt.vm->box_pid, SIGKILL), 0);
+	while (job->tries == 0 || job->attempt.vm == NULL ||
+	       evbuffer_get_length(job->attempt.printed[JSL_STDERR]) == 0)
 		turn(f);
 }
 
@@ -66,7 +66,7 @@ static void let_end(struct fixture *f, const struct jsl_runner_job *job)
 {
 	pid_t java[PIDS_MAX];
 
-	ck_assert_int_eq(descendants(job->vm->box_pid, java, 0), 1);
+	ck_assert_int_eq(descendants(job->attempt.vm->box_pid, java, 0), 1);
 	ck_assert_int_eq(kill(java[0], SIGTERM), 0);
 	wait_done(f, f->n_done + 1);
 }
@@ -109,9 +109,9 @@ static void stdout_comes_first_if_both_are_ready(struct fixture *f)
 	struct jsl_runner_job *job = submit(f, both, strlen(both));
 	struct pollfd out = {.events = POLLIN};
 
-	while (job->state != JSL_JOB_RUNNING || job->vm->stdin_fd >= 0)
+	while (job->state != JSL_JOB_RUNNING || job->attempt.vm->stdin_fd >= 0)
 		turn(f);
-	out.fd = job->vm->out.fd;
+	out.fd = job->attempt.vm->out.fd;
 	ck_assert_int_eq(poll(&out, 1, -1), 1);
 	while (job->output.kept[JSL_STDERR] == 0)
 		turn(f);

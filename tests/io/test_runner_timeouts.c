@@ -61,15 +61,14 @@ static void pass(int seconds)
 }
 
 /** Returns the oldest JVM in @state that @matches, or NULL. */
-static struct jsl_runner__vm *find(bool (*matches)(const struct jsl_runner__vm *),
-				   enum jsl_runner__vm_state state)
+static struct jsl_runner__pooled *find(bool (*matches)(const struct jsl_runner__vm *),
+				       enum jsl_runner__pool_state state)
 {
-	jsl_list_foreach (it, &f.runner->vms) {
-		struct jsl_runner__vm *vm =
-			jsl_container_of(it, struct jsl_runner__vm, link);
+	jsl_list_foreach (it, &f.runner->pool.entries) {
+		struct jsl_runner__pooled *e = jsl_runner__pooled_of(it);
 
-		if (vm->state == state && matches(vm))
-			return vm;
+		if (jsl_runner__pooled_state(e) == state && matches(e->vm))
+			return e;
 	}
 	return NULL;
 }
@@ -90,10 +89,21 @@ static bool has_junit(const struct jsl_runner__vm *vm)
 	return vm->profile.junit;
 }
 
+/** Returns a JVM that works for a job or builds a class archive, or NULL. */
+static const struct jsl_runner__vm *busy_jvm(void)
+{
+	const struct jsl_runner__builder *b = &f.runner->archives.builder;
+	const struct jsl_runner__pooled *e = find(is_any, JSL_POOL_BUSY);
+
+	if (e != NULL)
+		return e->vm;
+	return b->ready && b->vm->state == JSL_VM_ALIVE ? b->vm : NULL;
+}
+
 /** Wait until the runner has all the JVMs that it wants. */
 static void wait_warm(void)
 {
-	for (pass(0); find(is_any, JSL_VM_STARTING) != NULL; pass(0))
+	for (pass(0); find(is_any, JSL_POOL_STARTING) != NULL; pass(0))
 		turn(&f);
 }
 
@@ -103,7 +113,7 @@ static void stall_busy_jvm(void)
 	const struct jsl_runner__vm *vm;
 	pid_t pids[PIDS_MAX] = {0};
 
-	while ((vm = find(is_any, JSL_VM_BUSY)) == NULL || vm->box_pid == 0)
+	while ((vm = busy_jvm()) == NULL || vm->box_pid == 0)
 		turn(&f);
 	ck_assert_int_gt(descendants(vm->box_pid, pids, 0), 0);
 	ck_assert_int_eq(kill(pids[0], SIGSTOP), 0);
@@ -143,13 +153,13 @@ START_TEST(a_background_start_may_take_five_minutes)
 {
 	if (!begin_with("exec /bin/sleep 300", false))
 		return;
-	f.runner->can_background = true;
+	f.runner->host.can_background = true;
 	jsl_runner_warm(f.runner, true);
 	pass(0);
 	pass(270);
-	ck_assert_ptr_null(find(is_any, JSL_VM_STOPPING));
+	ck_assert_ptr_null(find(is_any, JSL_POOL_ENDING));
 	pass(31);
-	ck_assert_ptr_nonnull(find(is_any, JSL_VM_STOPPING));
+	ck_assert_ptr_nonnull(find(is_any, JSL_POOL_ENDING));
 	while (stats(&f).starts_failed == 0)
 		turn(&f);
 	end();
@@ -168,11 +178,11 @@ START_TEST(a_compiler_with_jars_stays_ten_minutes_after_each_use)
 		wait_ready(&t);
 		wait_warm();
 		pass(400);
-		ck_assert_ptr_nonnull(find(has_jars, JSL_VM_READY));
-		ck_assert_uint_eq(find(has_jars, JSL_VM_READY)->served, uses);
+		ck_assert_ptr_nonnull(find(has_jars, JSL_POOL_READY));
+		ck_assert_uint_eq(find(has_jars, JSL_POOL_READY)->uses, uses);
 	}
 	pass(201);
-	ck_assert_ptr_null(find(has_jars, JSL_VM_READY));
+	ck_assert_ptr_null(find(has_jars, JSL_POOL_READY));
 	expect_body(&t, "/", "fine");
 	jsl_instance_free(t.i);
 	end();
@@ -191,9 +201,9 @@ START_TEST(only_jvms_with_junit_expire_after_ten_minutes)
 	wait_warm();
 	starts = stats(&f).pool_starts + stats(&f).compiler_starts;
 	pass(300);
-	ck_assert_ptr_nonnull(find(has_junit, JSL_VM_READY));
+	ck_assert_ptr_nonnull(find(has_junit, JSL_POOL_READY));
 	pass(301);
-	ck_assert_ptr_null(find(has_junit, JSL_VM_READY));
+	ck_assert_ptr_null(find(has_junit, JSL_POOL_READY));
 	pass(100 * 86400);
 	ck_assert_uint_eq(stats(&f).pool_starts + stats(&f).compiler_starts, starts);
 	f.junit = false;
@@ -211,9 +221,9 @@ START_TEST(unpacking_may_take_two_minutes)
 	begin_instance_with_jar(&t);
 	stall_busy_jvm();
 	pass(100);
-	ck_assert_ptr_nonnull(find(is_any, JSL_VM_BUSY));
+	ck_assert_ptr_nonnull(busy_jvm());
 	pass(21);
-	ck_assert_ptr_null(find(is_any, JSL_VM_BUSY));
+	ck_assert_ptr_null(busy_jvm());
 	wait_end(&t);
 	ck_assert_int_eq(t.status, JSL_STATUS_COMPILE_LIMIT);
 	jsl_instance_free(t.i);
@@ -233,9 +243,9 @@ START_TEST(an_instance_may_take_a_minute_to_start)
 			     "Thread.sleep(0);"));
 	wait_until_running(&f, 1);
 	pass(40);
-	ck_assert_ptr_nonnull(find(is_any, JSL_VM_BUSY));
+	ck_assert_ptr_nonnull(busy_jvm());
 	pass(21);
-	ck_assert_ptr_null(find(is_any, JSL_VM_BUSY));
+	ck_assert_ptr_null(busy_jvm());
 	expect_end(&t, JSL_STATUS_TIME_LIMIT, "Start time limit exceeded: 60000 ms");
 	jsl_instance_free(t.i);
 	end();
@@ -249,9 +259,9 @@ START_TEST(a_program_may_run_for_a_minute)
 	submit(&f, sleeper, strlen(sleeper));
 	wait_until_running(&f, 1);
 	pass(40);
-	ck_assert_ptr_nonnull(find(is_any, JSL_VM_BUSY));
+	ck_assert_ptr_nonnull(busy_jvm());
 	pass(21);
-	ck_assert_ptr_null(find(is_any, JSL_VM_BUSY));
+	ck_assert_ptr_null(busy_jvm());
 	wait_done(&f, 1);
 	ck_assert_str_eq(f.message, "Wall time limit exceeded: 60000 ms");
 	end();
@@ -262,14 +272,14 @@ END_TEST
 
 static void expect_build_to_time_out(void)
 {
-	ck_assert_ptr_nonnull(f.runner->archives.builder);
+	ck_assert_ptr_nonnull(f.runner->archives.builder.vm);
 	fake_clock_skip(100); /* the start counts for the limit */
 	stall_busy_jvm();
 	pass(50);
-	ck_assert_ptr_nonnull(find(is_any, JSL_VM_BUSY));
+	ck_assert_ptr_nonnull(busy_jvm());
 	pass(91);
-	ck_assert_ptr_null(find(is_any, JSL_VM_BUSY));
-	while (f.runner->archives.builder != NULL)
+	ck_assert_ptr_null(busy_jvm());
+	while (f.runner->archives.builder.vm != NULL)
 		turn(&f);
 	ck_assert_msg(strstr(f.log, "not in time") != NULL, "%s", f.log);
 }
@@ -290,15 +300,15 @@ START_TEST(a_stalled_archive_build_is_retried_after_an_hour)
 	run_and_rest();
 	expect_build_to_time_out(); /* for run JVMs */
 	pass(40);
-	ck_assert_ptr_null(f.runner->archives.builder);
+	ck_assert_ptr_null(f.runner->archives.builder.vm);
 	pass(21);
 	expect_build_to_time_out(); /* for compilers */
 	pass(2800);
 	run_and_rest();
-	ck_assert_ptr_null(f.runner->archives.builder);
+	ck_assert_ptr_null(f.runner->archives.builder.vm);
 	pass(500);
 	run_and_rest();
-	ck_assert_ptr_nonnull(f.runner->archives.builder);
+	ck_assert_ptr_nonnull(f.runner->archives.builder.vm);
 	end();
 }
 END_TEST
@@ -307,16 +317,16 @@ START_TEST(a_busy_runner_builds_an_archive_after_ten_minutes)
 {
 	if (!begin_with(NULL, true))
 		return;
-	f.runner->limits.wall_ms = 3600000;
+	f.runner->host.limits.wall_ms = 3600000;
 	jsl_runner_warm(f.runner, true);
 	submit(&f, sleeper, strlen(sleeper));
 	wait_until_running(&f, 1);
 	wait_warm();
 	pass(61);
 	pass(400);
-	ck_assert_ptr_null(f.runner->archives.builder);
+	ck_assert_ptr_null(f.runner->archives.builder.vm);
 	pass(201);
-	ck_assert_ptr_nonnull(f.runner->archives.builder);
+	ck_assert_ptr_nonnull(f.runner->archives.builder.vm);
 	ck_assert_int_eq(f.n_done, 0);
 	end();
 }
@@ -361,7 +371,7 @@ START_TEST(a_read_fails_after_a_silent_minute)
 
 	if (!begin())
 		return;
-	ck_assert_int_eq(jsl_runner__feed_new(&feed, f.runner,
+	ck_assert_int_eq(jsl_runner__feed_new(&feed, &f.runner->feeds,
 					      store(megabyte, sizeof(megabyte)),
 					      sizeof(megabyte), on_piece, &feed),
 			 0);
@@ -387,7 +397,9 @@ START_TEST(a_write_fails_after_a_silent_minute)
 
 	if (!begin())
 		return;
-	ck_assert_int_eq(jsl_runner__spool_new(&spool, f.runner, on_spool, NULL), 0);
+	ck_assert_int_eq(jsl_runner__spool_new(&spool, &f.runner->dirs, &f.runner->feeds,
+					       on_spool, NULL),
+			 0);
 	stall_disk();
 	pass(3600); /* a program that does not print is no fault of the disk */
 	while (jsl_runner__spool_add(spool, bytes) == JSL_SPOOL_OPEN)

@@ -17,6 +17,7 @@
 
 #include "io/hash.h"
 #include "runner/cds/archive_file.h"
+#include "runner/sandbox/access.h"
 #include "../lib/suite.h"
 
 enum { USER = 4711, GROUP = 4712 };
@@ -33,7 +34,7 @@ static void place_init(struct place *p)
 {
 	strcpy(p->dir, "/tmp/jsl-test-XXXXXX");
 	ck_assert_ptr_nonnull(mkdtemp(p->dir));
-	p->fd = jsl_runner__archive_open(p->dir);
+	p->fd = jsl_runner__access_open_dir(p->dir);
 	ck_assert_int_ge(p->fd, 0);
 }
 
@@ -254,25 +255,25 @@ START_TEST(directory_must_be_ours_alone)
 	place_init(&p);
 	snprintf(path, sizeof(path), "%s/archive", p.dir);
 	snprintf(link, sizeof(link), "%s/link", p.dir);
-	fd = jsl_runner__archive_open(path);
+	fd = jsl_runner__access_open_dir(path);
 	ck_assert_int_ge(fd, 0);
 	ck_assert_int_eq(fstat(fd, &st), 0);
 	ck_assert_int_eq(st.st_mode, S_IFDIR | 0755);
 	close(fd);
 	ck_assert_int_eq(chmod(path, 0775), 0);
-	ck_assert_int_eq(jsl_runner__archive_open(path), -EPERM);
+	ck_assert_int_eq(jsl_runner__access_open_dir(path), -EPERM);
 	ck_assert_int_eq(chmod(path, 0757), 0);
-	ck_assert_int_eq(jsl_runner__archive_open(path), -EPERM);
+	ck_assert_int_eq(jsl_runner__access_open_dir(path), -EPERM);
 	ck_assert_int_eq(chmod(path, 0700), 0);
-	fd = jsl_runner__archive_open(path);
+	fd = jsl_runner__access_open_dir(path);
 	ck_assert_int_ge(fd, 0);
 	close(fd);
 	ck_assert_int_eq(symlink(path, link), 0);
-	ck_assert_int_eq(jsl_runner__archive_open(link), -ENOTDIR);
-	ck_assert_int_eq(jsl_runner__archive_open("/dev/null/x"), -ENOTDIR);
+	ck_assert_int_eq(jsl_runner__access_open_dir(link), -ENOTDIR);
+	ck_assert_int_eq(jsl_runner__access_open_dir("/dev/null/x"), -ENOTDIR);
 	if (geteuid() == 0) { /* the directory belongs to another user */
 		ck_assert_int_eq(chown(path, USER, GROUP), 0);
-		ck_assert_int_eq(jsl_runner__archive_open(path), -EPERM);
+		ck_assert_int_eq(jsl_runner__access_open_dir(path), -EPERM);
 	}
 	ck_assert_int_eq(unlink(link), 0);
 	ck_assert_int_eq(rmdir(path), 0);

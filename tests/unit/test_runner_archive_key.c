@@ -14,6 +14,7 @@
 #include "runner/cds/archive_file.h"
 #include "runner/host/classpath.h"
 #include "runner/host/jdk.h"
+#include "runner/sandbox/access.h"
 #include "../lib/suite.h"
 
 enum { USER = 4711, GROUP = 4712 };
@@ -24,14 +25,14 @@ START_TEST(rights_are_those_of_the_first_class_that_fits)
 	struct stat shared = {.st_uid = 1, .st_gid = GROUP, .st_mode = 0717};
 	struct stat others = {.st_uid = 1, .st_gid = 1, .st_mode = 0771};
 
-	ck_assert(jsl_runner__archive_may(&owned, USER, GROUP, 5));
-	ck_assert(!jsl_runner__archive_may(&owned, USER, GROUP, 2));
-	ck_assert(jsl_runner__archive_may(&shared, USER, GROUP, 1));
-	ck_assert(!jsl_runner__archive_may(&shared, USER, GROUP, 4));
-	ck_assert(!jsl_runner__archive_may(&shared, USER, GROUP, 5));
-	ck_assert(jsl_runner__archive_may(&others, USER, GROUP, 1));
-	ck_assert(!jsl_runner__archive_may(&others, USER, GROUP, 4));
-	ck_assert(jsl_runner__archive_may(&others, USER, 1, 4));
+	ck_assert(jsl_runner__access_allows(&owned, USER, GROUP, 5));
+	ck_assert(!jsl_runner__access_allows(&owned, USER, GROUP, 2));
+	ck_assert(jsl_runner__access_allows(&shared, USER, GROUP, 1));
+	ck_assert(!jsl_runner__access_allows(&shared, USER, GROUP, 4));
+	ck_assert(!jsl_runner__access_allows(&shared, USER, GROUP, 5));
+	ck_assert(jsl_runner__access_allows(&others, USER, GROUP, 1));
+	ck_assert(!jsl_runner__access_allows(&others, USER, GROUP, 4));
+	ck_assert(jsl_runner__access_allows(&others, USER, 1, 4));
 }
 END_TEST
 
@@ -48,16 +49,16 @@ START_TEST(each_part_of_a_path_must_let_the_user_pass)
 	close(open(file, O_CREAT | O_WRONLY, 0600));
 	ck_assert_int_eq(chmod(file, 0444), 0);
 	ck_assert_int_eq(chmod(dir, 0711), 0);
-	ck_assert_int_eq(jsl_runner__archive_reach(file, USER, GROUP), -EACCES);
+	ck_assert_int_eq(jsl_runner__access_reach(file, USER, GROUP), -EACCES);
 	ck_assert_int_eq(chmod(top, 0711), 0);
-	ck_assert_int_eq(jsl_runner__archive_reach(file, USER, GROUP), 0);
-	ck_assert_int_eq(jsl_runner__archive_reach(none, USER, GROUP), -ENOENT);
-	ck_assert_int_eq(jsl_runner__archive_reach(dir, USER, GROUP), -EACCES);
+	ck_assert_int_eq(jsl_runner__access_reach(file, USER, GROUP), 0);
+	ck_assert_int_eq(jsl_runner__access_reach(none, USER, GROUP), -ENOENT);
+	ck_assert_int_eq(jsl_runner__access_reach(dir, USER, GROUP), -EACCES);
 	ck_assert_int_eq(chmod(dir, 0755), 0);
-	ck_assert_int_eq(jsl_runner__archive_reach(dir, USER, GROUP), 0);
+	ck_assert_int_eq(jsl_runner__access_reach(dir, USER, GROUP), 0);
 	ck_assert_int_eq(chmod(file, 0440), 0);
-	ck_assert_int_eq(jsl_runner__archive_reach(file, USER, GROUP), -EACCES);
-	ck_assert_int_eq(jsl_runner__archive_reach("/", USER, GROUP), 0);
+	ck_assert_int_eq(jsl_runner__access_reach(file, USER, GROUP), -EACCES);
+	ck_assert_int_eq(jsl_runner__access_reach("/", USER, GROUP), 0);
 	ck_assert_int_eq(unlink(file), 0);
 	ck_assert_int_eq(rmdir(dir), 0);
 	ck_assert_int_eq(rmdir(top), 0);

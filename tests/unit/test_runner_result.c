@@ -37,9 +37,9 @@ START_TEST(a_lost_box_is_no_result)
 	ck_assert_int_eq(jsl_runner__result_ran(&res, &f, &limits), 1);
 	ck_assert_int_eq(jsl_runner__result_compiler_ended(&res, &f, &limits), 1);
 	/* but if the runner killed it at a limit, the result is known */
-	f.stop = JSL_STOP_WALL;
+	f.jvm.stop = JSL_STOP_WALL;
 	check(&f, JSL_STATUS_TIME_LIMIT, "Wall time limit exceeded: 60000 ms");
-	f.stop = JSL_STOP_OUTPUT;
+	f.jvm.stop = JSL_STOP_OUTPUT;
 	check(&f, JSL_STATUS_OUTPUT_LIMIT, "Output limit exceeded: 1024 KB");
 	jsl_runner__result_deinit(&res);
 }
@@ -48,15 +48,15 @@ END_TEST
 START_TEST(exit_codes_and_signals_are_told_apart)
 {
 	struct jsl_runner__facts f = {
-		.reported = true, .entered = true, .entry = JSL_ENTRY_MAIN};
+		.jvm.reported = true, .entered = true, .entry = JSL_ENTRY_MAIN};
 
-	f.wait_status = EXIT(137);
+	f.jvm.wait_status = EXIT(137);
 	check(&f, JSL_STATUS_NONZERO_EXIT, "Exited with code 137");
-	f.wait_status = SIGKILL;
+	f.jvm.wait_status = SIGKILL;
 	check(&f, JSL_STATUS_SIGNAL, "The JVM died: signal 9 (SIGKILL)");
-	f.wait_status = SIGSEGV;
+	f.jvm.wait_status = SIGSEGV;
 	check(&f, JSL_STATUS_SIGNAL, "The JVM died: signal 11 (SIGSEGV)");
-	f.wait_status = EXIT(0);
+	f.jvm.wait_status = EXIT(0);
 	check(&f, JSL_STATUS_OK, "");
 	f.entry = JSL_ENTRY_RUN_STRING; /* it ended before run() returned */
 	check(&f, JSL_STATUS_NONZERO_EXIT, "Exited with code 0");
@@ -65,9 +65,9 @@ END_TEST
 
 START_TEST(w13_a_server_that_has_not_listened_is_told_so)
 {
-	struct jsl_runner__facts f = {.reported = true,
+	struct jsl_runner__facts f = {.jvm.reported = true,
 				      .entry = JSL_ENTRY_RUN_STRING,
-				      .wait_status = EXIT(1),
+				      .jvm.wait_status = EXIT(1),
 				      .awaited_port = 8080};
 
 	check(&f, JSL_STATUS_NONZERO_EXIT,
@@ -77,20 +77,20 @@ START_TEST(w13_a_server_that_has_not_listened_is_told_so)
 	      "Exited with code 1. The server listened on $PORT (8080) at another "
 	      "address. Bind it to 0.0.0.0 or 127.0.0.1");
 	f.other_port = 9000;
-	f.stop = JSL_STOP_WALL;
+	f.jvm.stop = JSL_STOP_WALL;
 	check(&f, JSL_STATUS_TIME_LIMIT,
 	      "Wall time limit exceeded: 60000 ms. The server listened on port 9000. It "
 	      "must listen on $PORT (8080)");
-	f.stop = JSL_STOP_OUTPUT; /* the port is not the cause */
+	f.jvm.stop = JSL_STOP_OUTPUT; /* the port is not the cause */
 	check(&f, JSL_STATUS_OUTPUT_LIMIT, "Output limit exceeded: 1024 KB");
 }
 END_TEST
 
 START_TEST(cpu_limit_counts_what_the_kernel_counted)
 {
-	struct jsl_runner__facts f = {.reported = true,
-				      .used.hit = JSL_BOX_HIT_CPU,
-				      .wait_status = SIGKILL,
+	struct jsl_runner__facts f = {.jvm.reported = true,
+				      .jvm.used.hit = JSL_BOX_HIT_CPU,
+				      .jvm.wait_status = SIGKILL,
 				      .entry = JSL_ENTRY_MAIN};
 
 	check(&f, JSL_STATUS_TIME_LIMIT, "CPU time limit exceeded: 60000 ms");
@@ -104,50 +104,50 @@ END_TEST
 
 START_TEST(a_denied_call_counts_where_both_sides_tell_of_it)
 {
-	struct jsl_runner__facts f = {.reported = true,
+	struct jsl_runner__facts f = {.jvm.reported = true,
 				      .entered = true,
 				      .entry = JSL_ENTRY_MAIN,
 				      .ended = true,
 				      .outcome = JSL_RUN_NOT_PERMITTED,
-				      .wait_status = EXIT(1)};
+				      .jvm.wait_status = EXIT(1)};
 
 	check(&f, JSL_STATUS_EXCEPTION, "Uncaught exception");
-	strcpy(f.denied[f.n_denied++], "bpf");
-	strcpy(f.denied[f.n_denied++], "socket");
-	strcpy(f.denied_last, "bpf"); /* again */
+	strcpy(f.jvm.denied[f.jvm.n_denied++], "bpf");
+	strcpy(f.jvm.denied[f.jvm.n_denied++], "socket");
+	strcpy(f.jvm.denied_last, "bpf"); /* again */
 	check(&f, JSL_STATUS_SECURITY, "Denied system call: bpf");
 	f.outcome = JSL_RUN_THREW;
 	check(&f, JSL_STATUS_EXCEPTION, "Uncaught exception");
 	/* a limit comes first */
 	f.outcome = JSL_RUN_NOT_PERMITTED;
-	f.used.hit = JSL_BOX_HIT_MEMORY;
+	f.jvm.used.hit = JSL_BOX_HIT_MEMORY;
 	check(&f, JSL_STATUS_MEMORY_LIMIT, "Memory limit exceeded: 256 MB");
 }
 END_TEST
 
 START_TEST(a_full_disk_is_told_by_what_it_is_full_of)
 {
-	struct jsl_runner__facts f = {.reported = true,
+	struct jsl_runner__facts f = {.jvm.reported = true,
 				      .entered = true,
 				      .entry = JSL_ENTRY_RUN_VOID,
 				      .ended = true,
 				      .outcome = JSL_RUN_DISK_FULL,
-				      .used.inodes_left = 1};
+				      .jvm.used.inodes_left = 1};
 
 	check(&f, JSL_STATUS_DISK_LIMIT, "Disk limit exceeded: 16 MB");
-	f.used.inodes_left = 0;
+	f.jvm.used.inodes_left = 0;
 	check(&f, JSL_STATUS_DISK_LIMIT, "Disk limit exceeded: 1000 inodes");
 }
 END_TEST
 
 START_TEST(forged_words_cannot_hide_how_main_ended)
 {
-	struct jsl_runner__facts f = {.reported = true,
+	struct jsl_runner__facts f = {.jvm.reported = true,
 				      .entered = true,
 				      .entry = JSL_ENTRY_MAIN,
 				      .ended = true,
 				      .outcome = JSL_RUN_RETURNED,
-				      .wait_status = EXIT(9)};
+				      .jvm.wait_status = EXIT(9)};
 
 	/* main() never reports a return, so this is forged */
 	check(&f, JSL_STATUS_NONZERO_EXIT, "Exited with code 9");
@@ -188,16 +188,16 @@ END_TEST
 START_TEST(compiler_results_name_the_stage)
 {
 	struct jsl_runner__result res = {.value = {.message = "", .detail = ""}};
-	struct jsl_runner__facts f = {.reported = true, .wait_status = EXIT(3)};
+	struct jsl_runner__facts f = {.jvm.reported = true, .jvm.wait_status = EXIT(3)};
 
 	ck_assert_int_eq(jsl_runner__result_compiler_ended(&res, &f, &limits), 0);
 	ck_assert_str_eq(res.value.message, "Compile memory limit exceeded: 256 MB");
-	f.wait_status = SIGKILL;
-	f.used.hit = JSL_BOX_HIT_MEMORY;
+	f.jvm.wait_status = SIGKILL;
+	f.jvm.used.hit = JSL_BOX_HIT_MEMORY;
 	ck_assert_int_eq(jsl_runner__result_compiler_ended(&res, &f, &limits), 0);
 	ck_assert_str_eq(res.value.message, "Compile memory limit exceeded: 256 MB");
-	f.used.hit = JSL_BOX_HIT_NONE;
-	f.wait_status = EXIT(1);
+	f.jvm.used.hit = JSL_BOX_HIT_NONE;
+	f.jvm.wait_status = EXIT(1);
 	ck_assert_int_eq(jsl_runner__result_compiler_ended(&res, &f, &limits), 1);
 	ck_assert_int_eq(jsl_runner__result_compiled(&res, JSL_COMPILE_TOO_LARGE), 0);
 	ck_assert_int_eq(res.value.status, JSL_STATUS_COMPILE_LIMIT);

@@ -44,6 +44,7 @@ TABLE
 # and those before it. The files at the top of the part come last.
 cat >"$tmp/order" <<'ORDER'
 lib/app/store     | model client state objects leader api
+lib/runner        | box sandbox network host files jvm cds pool result job grading instance
 lib/app/peer      | files host restore
 lib/app/gateway   | history parse render cluster cache stats core files jobs invoke functions admin aws piston web
 lib/app/client    | base cli api input output grading attack mcp commands

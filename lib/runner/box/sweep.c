@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Removes the unpacked archives that no runner has locked; see ../shelf.h. This runs
+ * Removes the unpacked archives that no runner has locked; see files/tempdir.h. This runs
  * outside a sandbox, perhaps as root, on trees that a sandbox has written. So it uses no
- * path below the shelf: it opens one name at a time, and follows no link (rule 1).
+ * path below the parent: it opens one name at a time, and follows no link (rule 1).
  */
 
 #include "config.h"
@@ -47,9 +47,9 @@ static void empty(DIR *dir, int depth)
 }
 
 /** In /tmp, other users may have such directories too. */
-static void sweep_one(int shelf, const char *name)
+static void sweep_one(int parent, const char *name)
 {
-	DIR *dir = box_open_dir(shelf, name);
+	DIR *dir = box_open_dir(parent, name);
 	struct stat st;
 
 	if (dir == NULL)
@@ -57,22 +57,22 @@ static void sweep_one(int shelf, const char *name)
 	if (fstat(dirfd(dir), &st) == 0 && st.st_uid == geteuid() &&
 	    flock(dirfd(dir), LOCK_EX | LOCK_NB) == 0) {
 		empty(dir, 0);
-		(void)unlinkat(shelf, name, AT_REMOVEDIR);
+		(void)unlinkat(parent, name, AT_REMOVEDIR);
 	}
 	closedir(dir);
 }
 
 int box_sweep(const char *path)
 {
-	DIR *shelf = opendir(path);
+	DIR *parent = opendir(path);
 	const struct dirent *entry;
 
-	if (shelf == NULL)
+	if (parent == NULL)
 		return 1;
-	while ((entry = readdir(shelf)) != NULL)
+	while ((entry = readdir(parent)) != NULL)
 		if (strncmp(entry->d_name, JSL_BOX_UNPACKED, strlen(JSL_BOX_UNPACKED)) ==
 		    0)
-			sweep_one(dirfd(shelf), entry->d_name);
-	closedir(shelf);
+			sweep_one(dirfd(parent), entry->d_name);
+	closedir(parent);
 	return 0;
 }

@@ -31,7 +31,6 @@ enum {
 	HASH_LEN = 2 * JSL_IO_SHA256_LEN,
 	NAME_LEN = KEY_LEN + 1 + HASH_LEN + 4, /* KEY-HASH.jsa */
 	READ_BYTES = 1 << 18,
-	DIR_MODE = 0755,
 	FILE_MODE = 0444 /* everyone may read, nobody may write */
 };
 
@@ -81,62 +80,6 @@ int jsl_runner__archive_key(struct jsl_runner__archive_key *ret_key,
 	if (err == 0)
 		jsl_hex(hash, KEY_LEN / 2, ret_key->text);
 	return err;
-}
-
-bool jsl_runner__archive_may(const struct stat *st, uid_t uid, gid_t gid, mode_t bits)
-{
-	mode_t mode = st->st_mode;
-
-	/* Only the first class that matches counts, even if another one allows more. */
-	if (st->st_uid == uid)
-		mode >>= 6;
-	else if (st->st_gid == gid)
-		mode >>= 3;
-	return (mode & bits) == bits;
-}
-
-int jsl_runner__archive_reach(const char *path, uid_t uid, gid_t gid)
-{
-	char part[PATH_MAX];
-	struct stat st;
-
-	assert(path[0] == '/');
-	if (snprintf(part, sizeof(part), "%s", path) >= (int)sizeof(part))
-		return -ENAMETOOLONG;
-	for (char *p = part;; p++) {
-		bool last = *p == '\0';
-		char end = p == part ? '/' : *p;
-
-		if (*p != '/' && !last)
-			continue;
-		if (p != part)
-			*p = '\0';
-		if (lstat(p == part ? "/" : part, &st) < 0)
-			return -errno;
-		if (!jsl_runner__archive_may(&st, uid, gid,
-					     (last ? S_IROTH : 0) |
-						     (S_ISDIR(st.st_mode) ? S_IXOTH : 0)))
-			return -EACCES;
-		if (last)
-			return 0;
-		*p = end;
-	}
-}
-
-int jsl_runner__archive_open(const char *path)
-{
-	bool made = mkdir(path, DIR_MODE) == 0;
-	jsl_autoclose int dir =
-		open(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
-	struct stat st;
-
-	if (dir < 0 || fstat(dir, &st) < 0)
-		return -errno;
-	if (st.st_uid != geteuid() || (st.st_mode & (S_IWGRP | S_IWOTH)) != 0)
-		return -EPERM;
-	if (made && fchmod(dir, DIR_MODE) < 0) /* independent of the umask */
-		return -errno;
-	return jsl_steal_fd(&dir);
 }
 
 static bool is_hex(const char *text, size_t n)

@@ -49,21 +49,6 @@ int jsl_runner__archive_key(struct jsl_runner__archive_key *ret_key,
 			    const struct jsl_runner__jdk *jdk, const char *jar,
 			    const char *class_path, const char *mode);
 
-/** True if @st grants @uid, whose only group is @gid, all of @bits (4 read, 1 search). */
-bool jsl_runner__archive_may(const struct stat *st, uid_t uid, gid_t gid, mode_t bits);
-
-/**
- * Check that such a user can read @path, an absolute path without links. Returns 0;
- * -EACCES; -errno if the path cannot be examined.
- */
-int jsl_runner__archive_reach(const char *path, uid_t uid, gid_t gid);
-
-/**
- * Open the directory @dir; make it if it is missing. Returns a descriptor; -EPERM: other
- * users can write to it; -errno.
- */
-int jsl_runner__archive_open(const char *dir);
-
 /**
  * Look in @dir for an archive of @key and check its hash.
  *

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Bundles; see bundle.h. The opener has read hostile bytes, so its report is checked. A
- * bundle is freed only by the schedule, when neither a job nor a JVM uses it.
+ * Bundles; see bundle.h. Only jsl_runner__bundles_tidy() frees a bundle,
+ * when neither a job nor a JVM uses it.
  */
 
 #include "config.h"
@@ -15,46 +15,31 @@
 
 #include <jsl/err.h>
 
-#include "base/big_endian.h"
 #include "base/cleanup.h"
 #include "base/format.h"
 #include "base/log.h"
 #include "base/util.h"
 #include "io/hash.h"
-#include "runner/runner_int.h"
+#include "runner/box/box_proto.h"
+#include "runner/files/bundle.h"
 
-enum {
-	USUAL_MB = 1024,
-	MANIFEST_MAX = 64 << 10, /* bytes of its fields */
-	LABEL_MAX = 400,	 /* bytes */
-	UNPACKED_BYTES = 16	 /* of JSL_TAG_UNPACKED */
-};
+enum { USUAL_MB = 1024 };
 
-/* disk_mb bounds the size of each file that it writes. */
-static const struct jsl_limits opener_limits = {.wall_ms = 120000,
-						.memory_mb = 256,
-						.output_kb = 64,
-						.processes = 1,
-						.disk_mb = 320,
-						.inodes = 16};
-
-static uint64_t bytes_of_mb(uint64_t mb)
+void jsl_runner__bundles_init(struct jsl_runner__bundles *cache,
+			      struct jsl_runner__tempdirs *dirs,
+			      struct jsl_runner__feeds *feeds, uint64_t max_mb)
 {
-	return jsl_min(mb, (uint64_t)UINT32_MAX) << 20;
-}
-
-void jsl_runner__bundles_init(struct jsl_runner__bundles *all,
-			      const struct jsl_runner_opts *opts)
-{
-	jsl_list_init(&all->all);
-	all->max_bytes = bytes_of_mb(opts->unpack_mb != 0 ? opts->unpack_mb : USUAL_MB);
-	all->reserve_bytes = bytes_of_mb(opts->unpack_reserve_mb);
+	*cache = (struct jsl_runner__bundles){
+		.host = dirs->host, .dirs = dirs, .feeds = feeds};
+	jsl_list_init(&cache->all);
+	cache->max_bytes = jsl_min(max_mb != 0 ? max_mb : USUAL_MB, (uint64_t)UINT32_MAX)
+			   << 20;
 }
 
 static void drop_dir(struct jsl_runner__bundle *b)
 {
 	if (b->lock >= 0)
-		jsl_runner__shelf_return(b->r, b->lock);
+		jsl_runner__tempdir_release(b->cache->dirs, b->lock);
 	b->lock = -1;
 	b->bytes = 0;
 }
@@ -62,8 +47,6 @@ static void drop_dir(struct jsl_runner__bundle *b)
 static void bundle_free(struct jsl_runner__bundle *b)
 {
 	assert(b->n_jobs == 0 && b->n_vms == 0);
-	if (b->opener != NULL)
-		jsl_runner__job_free(b->opener);
 	jsl_runner__feed_end(&b->check);
 	drop_dir(b);
 	jsl_list_remove(&b->link);
@@ -79,9 +62,9 @@ static void bundle_free(struct jsl_runner__bundle *b)
 	free(b);
 }
 
-void jsl_runner__bundles_deinit(struct jsl_runner *r)
+void jsl_runner__bundles_deinit(struct jsl_runner__bundles *cache)
 {
-	jsl_list_foreach_safe (it, &r->bundles.all)
+	jsl_list_foreach_safe (it, &cache->all)
 		bundle_free(jsl_container_of(it, struct jsl_runner__bundle, link));
 }
 
@@ -120,7 +103,7 @@ static void settle(struct jsl_runner__bundle *b, enum jsl_runner__bundle_state s
 	b->state = state;
 	b->status = status;
 	b->message = message;
-	jsl_runner__kick(b->r);
+	jsl_runner__kick(b->cache->host);
 }
 
 static void fail(struct jsl_runner__bundle *b, enum jsl_status status, const char *why)
@@ -132,19 +115,21 @@ static void fail(struct jsl_runner__bundle *b, enum jsl_status status, const cha
 
 static void fail_for_disk(struct jsl_runner__bundle *b, const char *why)
 {
-	b->r->bundles.disk_failed = true;
-	b->r->stats.disk_failures++;
+	b->cache->disk_failed = true;
+	b->cache->host->stats.disk_failures++;
 	fail(b, JSL_STATUS_INTERNAL, why);
 }
 
-static struct jsl_runner__bundle *find(struct jsl_runner *r, const uint8_t *key)
+static struct jsl_runner__bundle *find(struct jsl_runner__bundles *cache,
+				       const uint8_t *key)
 {
-	jsl_list_foreach (it, &r->bundles.all) {
+	jsl_list_foreach (it, &cache->all) {
 		struct jsl_runner__bundle *b =
 			jsl_container_of(it, struct jsl_runner__bundle, link);
 
 		if (memcmp(b->key, key, sizeof(b->key)) == 0 &&
-		    b->state != JSL_BUNDLE_DAMAGED && b->state != JSL_BUNDLE_FAILED)
+		    b->state != JSL_BUNDLE_DAMAGED && b->state != JSL_BUNDLE_FAILED &&
+		    b->state != JSL_BUNDLE_EVICTED)
 			return b;
 	}
 	return NULL;
@@ -159,7 +144,7 @@ static void take_fingerprint(struct jsl_runner__bundle *b, uint64_t fingerprint)
 	} else if (fingerprint == b->fingerprint) {
 		settle(b, JSL_BUNDLE_OPEN, JSL_STATUS_OK, NULL);
 	} else {
-		jsl_log_write(&b->r->log, JSL_LOG_WARN, "runner",
+		jsl_log_write(&b->cache->host->log, JSL_LOG_WARN, "runner",
 			      "the unpacked files in %s or beside it have changed or "
 			      "cannot be read; unpacking them again",
 			      b->task);
@@ -182,7 +167,7 @@ static void ask_for_fingerprint(struct jsl_runner__bundle *b)
 {
 	const struct jsl_runner__helper helper = {
 		.mode = JSL_BOX_FINGERPRINT, .path = b->task, .option = b->jars};
-	int err = jsl_runner__feed_of(&b->check, b->r, &helper, -1,
+	int err = jsl_runner__feed_of(&b->check, b->cache->feeds, &helper, -1,
 				      sizeof(b->fingerprint), on_fingerprint, b);
 
 	if (err == 0)
@@ -191,10 +176,9 @@ static void ask_for_fingerprint(struct jsl_runner__bundle *b)
 		fail(b, JSL_STATUS_INTERNAL, jsl_strerror(err));
 }
 
-static void on_opened(void *arg, const struct jsl_result *result)
+void jsl_runner__bundle_unpacked(struct jsl_runner__bundle *b,
+				 const struct jsl_result *result)
 {
-	struct jsl_runner__bundle *b = arg;
-
 	switch (result->status) {
 	case JSL_STATUS_OK:
 		if (b->path_len > 0 && !b->incomplete)
@@ -218,27 +202,6 @@ static void on_opened(void *arg, const struct jsl_result *result)
 	}
 }
 
-static int make_opener(struct jsl_runner__bundle *b, const struct jsl_stored_file *files,
-		       size_t n)
-{
-	/* Java prints a warning for each line that a manifest repeats. */
-	const struct jsl_spec spec = {
-		.stored_files = files, .n_stored_files = n, .cut_error_output = 1};
-	uint8_t reserve[sizeof(uint64_t)];
-	int err = jsl_runner__job_make(&b->opener, b->r, &spec, NULL);
-
-	if (err != 0)
-		return err;
-	b->opener->bundle = b;
-	b->opener->opens = true;
-	b->opener->limits = opener_limits;
-	b->opener->done = on_opened;
-	b->opener->arg = b;
-	jsl_put_be64(reserve, b->r->bundles.reserve_bytes);
-	return jsl_runner__frame_put(b->opener->program, JSL_TAG_RESERVE, reserve,
-				     sizeof(reserve));
-}
-
 static int copy_files(struct jsl_runner__bundle *b, const struct jsl_stored_file *files,
 		      size_t n)
 {
@@ -256,7 +219,8 @@ static int copy_files(struct jsl_runner__bundle *b, const struct jsl_stored_file
 	return 0;
 }
 
-static int bundle_new(struct jsl_runner__bundle **ret_bundle, struct jsl_runner *r,
+static int bundle_new(struct jsl_runner__bundle **ret_bundle,
+		      struct jsl_runner__bundles *cache,
 		      const struct jsl_stored_file *files, size_t n)
 {
 	struct jsl_runner__bundle *b = malloc(sizeof(*b));
@@ -264,11 +228,10 @@ static int bundle_new(struct jsl_runner__bundle **ret_bundle, struct jsl_runner 
 
 	if (b == NULL)
 		return -ENOMEM;
-	*b = (struct jsl_runner__bundle){.r = r, .lock = -1, .manifest = evbuffer_new()};
+	*b = (struct jsl_runner__bundle){
+		.cache = cache, .lock = -1, .manifest = evbuffer_new()};
 	jsl_list_init(&b->link);
 	err = b->manifest != NULL ? copy_files(b, files, n) : -ENOMEM;
-	if (err == 0)
-		err = make_opener(b, files, n);
 	if (err != 0) {
 		bundle_free(b);
 		return err;
@@ -277,39 +240,39 @@ static int bundle_new(struct jsl_runner__bundle **ret_bundle, struct jsl_runner 
 	return 0;
 }
 
-static int get(struct jsl_runner__bundle **ret_bundle, struct jsl_runner *r,
+static int get(struct jsl_runner__bundle **ret_bundle, struct jsl_runner__bundles *cache,
 	       bool has_archive, const struct jsl_stored_file *files, size_t n)
 {
 	uint8_t key[JSL_SHA256_LEN];
 	int err = make_key(key, has_archive, files, n);
-	struct jsl_runner__bundle *b = err == 0 ? find(r, key) : NULL;
+	struct jsl_runner__bundle *b = err == 0 ? find(cache, key) : NULL;
 
 	if (err == 0 && b == NULL)
-		err = bundle_new(&b, r, files, n);
+		err = bundle_new(&b, cache, files, n);
 	if (err != 0)
 		return err;
 	memcpy(b->key, key, sizeof(key));
 	b->has_archive = has_archive;
 	b->n_jobs++;
 	jsl_list_remove(&b->link);
-	jsl_list_push_front(&r->bundles.all, &b->link);
+	jsl_list_push_front(&cache->all, &b->link);
 	*ret_bundle = b;
 	return 0;
 }
 
-int jsl_runner__bundle_get(struct jsl_runner__bundle **ret_bundle, struct jsl_runner *r,
-			   const struct jsl_spec *spec)
+int jsl_runner__bundle_get(struct jsl_runner__bundle **ret_bundle,
+			   struct jsl_runner__bundles *cache, const struct jsl_spec *spec)
 {
 	struct jsl_stored_file files[1 + JSL_SPEC_FILES_MAX];
 	size_t n = list_files(spec, files);
 
-	return get(ret_bundle, r, spec->archive != NULL, files, n);
+	return get(ret_bundle, cache, spec->archive != NULL, files, n);
 }
 
 int jsl_runner__bundle_replace(struct jsl_runner__bundle **bundle)
 {
 	struct jsl_runner__bundle *old = *bundle;
-	int err = get(bundle, old->r, old->has_archive, old->files, old->n_files);
+	int err = get(bundle, old->cache, old->has_archive, old->files, old->n_files);
 
 	if (err == 0)
 		old->n_jobs--;
@@ -319,17 +282,17 @@ int jsl_runner__bundle_replace(struct jsl_runner__bundle **bundle)
 static int make_dirs(struct jsl_runner__bundle *b)
 {
 	jsl_autofree char *dir = NULL;
-	int lock = jsl_runner__shelf_take(b->r, &dir);
+	int lock = jsl_runner__tempdir_create(b->cache->dirs, &dir);
 
 	if (lock < 0)
 		return lock;
 	b->lock = lock;
-	b->task = jsl_format("%s/" JSL_RUNNER__SHELF_TASK, dir);
-	b->jars = jsl_format("%s/" JSL_RUNNER__SHELF_JARS, dir);
+	b->task = jsl_format("%s/" JSL_RUNNER__TEMPDIR_TASK, dir);
+	b->jars = jsl_format("%s/" JSL_RUNNER__TEMPDIR_JARS, dir);
 	return b->task != NULL && b->jars != NULL ? 0 : -ENOMEM;
 }
 
-void jsl_runner__bundle_open(struct jsl_runner__bundle *b)
+bool jsl_runner__bundle_open(struct jsl_runner__bundle *b)
 {
 	int err;
 
@@ -338,42 +301,14 @@ void jsl_runner__bundle_open(struct jsl_runner__bundle *b)
 		ask_for_fingerprint(b);
 	}
 	if (b->state != JSL_BUNDLE_NEW)
-		return;
+		return false;
 	err = make_dirs(b);
 	if (err != 0) {
 		fail_for_disk(b, jsl_strerror(err));
-		return;
+		return false;
 	}
 	b->state = JSL_BUNDLE_OPENING;
-	jsl_runner__job_admit(b->opener);
-	jsl_runner__kick(b->r);
-}
-
-static void note_unpacked(struct jsl_runner__bundle *b, const uint8_t *data)
-{
-	uint32_t path_len = jsl_get_be32(data + 8);
-
-	b->bytes = jsl_min(jsl_get_be64(data), (uint64_t)UINT32_MAX);
-	b->path_len = path_len <= JSL_RUNNER__BUNDLE_PATH_MAX ? path_len : 0;
-	b->java = jsl_get_be32(data + 12);
-}
-
-void jsl_runner__bundle_note(struct jsl_runner__bundle *b,
-			     const struct jsl_runner__field *f)
-{
-	bool grant = f->tag == JSL_TAG_OPENS || f->tag == JSL_TAG_EXPORTS;
-
-	if (f->tag == JSL_TAG_UNPACKED && f->len == UNPACKED_BYTES) {
-		note_unpacked(b, f->data);
-	} else if (f->tag == JSL_TAG_NAME && b->newest == NULL) {
-		b->newest = strndup((const char *)f->data,
-				    jsl_min(f->len, (uint32_t)LABEL_MAX));
-	} else if ((grant || f->tag == JSL_TAG_MAIN_CLASS) && f->len > 0) {
-		b->grants = b->grants || grant;
-		if (evbuffer_get_length(b->manifest) + f->len > MANIFEST_MAX ||
-		    jsl_runner__frame_put(b->manifest, f->tag, f->data, f->len) != 0)
-			b->incomplete = true;
-	}
+	return true;
 }
 
 /** True if the bundle, which no job uses, has no value for later jobs. */
@@ -383,33 +318,20 @@ static bool is_useless(const struct jsl_runner__bundle *b)
 	       b->state != JSL_BUNDLE_REFUSED;
 }
 
-/** No job finds the bundle again. It is freed when its JVMs have ended. */
-static void give_up(struct jsl_runner__bundle *b)
+static void evict(struct jsl_runner__bundle *b)
 {
-	b->state = JSL_BUNDLE_FAILED;
+	b->state = JSL_BUNDLE_EVICTED;
 	jsl_runner__feed_end(&b->check);
-	if (b->opener != NULL)
-		jsl_runner_cancel(b->r, b->opener);
-	if (b->n_vms == 0) {
+	if (b->n_vms == 0)
 		bundle_free(b);
-		return;
-	}
-	jsl_list_foreach (it, &b->r->vms) {
-		struct jsl_runner__vm *vm =
-			jsl_container_of(it, struct jsl_runner__vm, link);
-
-		if (vm->profile.bundle == b)
-			jsl_runner__vm_stop(vm, JSL_STOP_DISMISSED);
-	}
 }
 
-void jsl_runner__bundles_tidy(struct jsl_runner *r)
+void jsl_runner__bundles_tidy(struct jsl_runner__bundles *cache)
 {
-	struct jsl_runner__bundles *all = &r->bundles;
 	uint64_t bytes = 0;
 	size_t n = 0;
 
-	jsl_list_foreach_safe (it, &all->all) {
+	jsl_list_foreach_safe (it, &cache->all) {
 		struct jsl_runner__bundle *b =
 			jsl_container_of(it, struct jsl_runner__bundle, link);
 
@@ -417,14 +339,14 @@ void jsl_runner__bundles_tidy(struct jsl_runner *r)
 			drop_dir(b);
 		if (b->n_jobs > 0)
 			continue;
-		if (is_useless(b) || all->disk_failed || n == JSL_RUNNER__BUNDLES_MAX ||
-		    b->bytes > all->max_bytes - bytes) {
-			give_up(b);
+		if (is_useless(b) || cache->disk_failed || n == JSL_RUNNER__BUNDLES_MAX ||
+		    b->bytes > cache->max_bytes - bytes) {
+			evict(b);
 			continue;
 		}
 		bytes += b->bytes;
 		n++;
 	}
-	all->disk_failed = false;
-	jsl_runner__shelf_sweep(r);
+	cache->disk_failed = false;
+	jsl_runner__tempdirs_sweep(cache->dirs);
 }

@@ -4,15 +4,15 @@
 
 /*
  * A bundle is the archive and the jars of a spec, opened. All jobs that name the same
- * ones share it. It has two directories on the shelf, which their sandboxes see
+ * ones share it. It has two temporary directories, which their sandboxes see
  * read-only: the task root with the files of the archive, and one with the links
  * 0.jar, 1.jar ... of the class path. It needs the stored files no longer once it is
  * open.
  *
- * The runner itself never reads a zip. An opener fills the directories: a job without a
- * slot, whose JVM runs Unpacker.java and no submitted code.
+ * The runner itself never reads a zip. An unpacker fills the directories from inside a
+ * sandbox; see job/unpacker.h.
  *
- * `jsl-box fingerprint` records the state of the directories after the opener, and checks
+ * `jsl-box fingerprint` records the state of the directories after unpacking, and checks
  * it before each later job. If it has changed, the job gets a new bundle.
  *
  * Bundles that no job uses stay, and so do refusals. The least recently used go first.
@@ -24,12 +24,10 @@
 #include <jsl/job.h>
 
 #include "base/list.h"
-#include "runner/jvm/vm_frame.h"
+#include "runner/files/feed.h"
+#include "runner/files/tempdir.h"
 
-struct jsl_runner;
-struct jsl_runner__feed;
-struct jsl_runner_job;
-struct jsl_runner_opts;
+struct evbuffer;
 
 #define JSL_RUNNER__BUNDLE_PATH_MAX 512 /* entries of its class path */
 #define JSL_RUNNER__BUNDLES_MAX	    128 /* beyond those in use; each has a descriptor */
@@ -41,24 +39,24 @@ enum jsl_runner__bundle_state {
 	JSL_BUNDLE_OPEN,
 	JSL_BUNDLE_DAMAGED, /* its jobs move to a new bundle, unless they have started */
 	JSL_BUNDLE_REFUSED, /* because of its content, so for later jobs too */
-	JSL_BUNDLE_FAILED   /* a later job gets a new bundle */
+	JSL_BUNDLE_FAILED,  /* a later job gets a new bundle */
+	JSL_BUNDLE_EVICTED  /* it has no jobs, and is freed when its JVMs have ended */
 };
 
 struct jsl_runner__bundle {
-	struct jsl_list link; /* in r->bundles.all */
-	struct jsl_runner *r;
+	struct jsl_list link; /* in cache->all */
+	struct jsl_runner__bundles *cache;
 	uint8_t key[JSL_SHA256_LEN]; /* the hash of the names and hashes of its files */
 	enum jsl_runner__bundle_state state;
 	bool has_archive;
 	struct jsl_stored_file *files; /* the archive and the jars; owns their names */
 	size_t n_files;
-	uint32_t n_jobs, n_vms;	       /* its users; the opener does not count as a job */
-	struct jsl_runner_job *opener; /* NULL: it has ended */
-	int lock;		       /* see shelf.h; -1: there is no directory */
-	char *task, *jars;	       /* its directories on this machine */
-	uint64_t fingerprint;	       /* of these, as the opener has left them */
+	uint32_t n_jobs, n_vms;		/* its users; the unpacker is not in n_jobs */
+	int lock;			/* see tempdir.h; -1: there is no directory */
+	char *task, *jars;		/* its directories on this machine */
+	uint64_t fingerprint;		/* of these, as the unpacker has left them */
 	struct jsl_runner__feed *check; /* brings a fingerprint; NULL: none is due */
-	/* from the opener */
+	/* from the unpacker */
 	uint64_t bytes; /* on the disk */
 	uint32_t path_len;
 	uint32_t java; /* the oldest Java that can use each of its files */
@@ -72,36 +70,47 @@ struct jsl_runner__bundle {
 };
 
 struct jsl_runner__bundles {
+	struct jsl_runner__host *host;
+	struct jsl_runner__tempdirs *dirs;
+	struct jsl_runner__feeds *feeds;
 	struct jsl_list all; /* the most recently used first */
-	uint64_t max_bytes, reserve_bytes;
-	bool disk_failed; /* an opener has failed, perhaps for lack of room */
+	uint64_t max_bytes;
+	bool disk_failed; /* an unpacker has failed, perhaps for lack of room */
 };
 
-void jsl_runner__bundles_init(struct jsl_runner__bundles *all,
-			      const struct jsl_runner_opts *opts);
+void jsl_runner__bundles_init(struct jsl_runner__bundles *cache,
+			      struct jsl_runner__tempdirs *dirs,
+			      struct jsl_runner__feeds *feeds, uint64_t max_mb);
 
 /** Free all bundles. No job and no JVM may be left. */
-void jsl_runner__bundles_deinit(struct jsl_runner *r);
+void jsl_runner__bundles_deinit(struct jsl_runner__bundles *cache);
 
-/** Cancel the openers that no job waits for, and keep the bounds. */
-void jsl_runner__bundles_tidy(struct jsl_runner *r);
+/**
+ * Evict unused bundles that are incomplete or exceed the limits of the cache. The caller
+ * cancels their unpackers first, and stops their JVMs afterwards.
+ */
+void jsl_runner__bundles_tidy(struct jsl_runner__bundles *cache);
 
 /**
  * Find or make the bundle of @spec, which has an archive or jars, and count one more job
  * for it. Returns 0 or a negative error.
  */
-int jsl_runner__bundle_get(struct jsl_runner__bundle **ret_bundle, struct jsl_runner *r,
+int jsl_runner__bundle_get(struct jsl_runner__bundle **ret_bundle,
+			   struct jsl_runner__bundles *cache,
 			   const struct jsl_spec *spec);
 
 /** Move one job from the damaged *@bundle to its successor. Returns 0 or a negative
  * error. */
 int jsl_runner__bundle_replace(struct jsl_runner__bundle **bundle);
 
-/** Start to unpack a new bundle, or to check an open one. The end wakes the schedule. */
-void jsl_runner__bundle_open(struct jsl_runner__bundle *b);
+/**
+ * Create the directories of a new bundle, or start to check an open one. Returns true if
+ * the caller must start an unpacker. The scheduler is woken when the state is settled.
+ */
+bool jsl_runner__bundle_open(struct jsl_runner__bundle *b);
 
-/** Take a field of the opener's last frame. */
-void jsl_runner__bundle_note(struct jsl_runner__bundle *b,
-			     const struct jsl_runner__field *f);
+/** The unpacker has ended with @result. */
+void jsl_runner__bundle_unpacked(struct jsl_runner__bundle *b,
+				 const struct jsl_result *result);
 
 #endif

@@ -12,8 +12,9 @@
 #include <sys/uio.h>
 #include <unistd.h>
 
+#include "base/cleanup.h"
 #include "io/release.h"
-#include "runner/runner_int.h"
+#include "runner/files/collect.h"
 
 _Static_assert(JSL_BOX_COLLECT_MAX == JSL_SPEC_COLLECT_MAX &&
 		       JSL_BOX_COLLECT_MAX <= JSL_BOX_FDS_MAX &&
@@ -56,25 +57,16 @@ void jsl_runner__collection_clear(struct jsl_runner__collection *c)
 	}
 }
 
-int jsl_runner__collection_ask(struct jsl_runner__collection *c,
-			       struct jsl_runner__vm *vm)
+int jsl_runner__collection_names(const struct jsl_runner__collection *c)
 {
-	const struct jsl_box_message m = {.type = JSL_BOX_COLLECT};
+	jsl_autoclose int fd = memfd_create("jsl-names", MFD_CLOEXEC);
 	struct iovec names[JSL_SPEC_COLLECT_MAX];
-	int fd, err;
 
-	if (c->n == 0)
-		return 0;
-	jsl_runner__collection_clear(c);
-	for (size_t i = 0; i < c->n; i++)
-		names[i] = (struct iovec){c->of[i].name, strlen(c->of[i].name) + 1};
-	fd = memfd_create("jsl-names", MFD_CLOEXEC);
 	if (fd < 0)
 		return -errno;
-	err = writev(fd, names, (int)c->n) < 0 ? -errno
-					       : jsl_runner__vm_send(vm, &m, &fd, 1);
-	close(fd);
-	return err;
+	for (size_t i = 0; i < c->n; i++)
+		names[i] = (struct iovec){c->of[i].name, strlen(c->of[i].name) + 1};
+	return writev(fd, names, (int)c->n) < 0 ? -errno : jsl_steal_fd(&fd);
 }
 
 void jsl_runner__collection_take(struct jsl_runner__collection *c,

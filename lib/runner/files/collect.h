@@ -13,8 +13,6 @@
 
 #include "runner/box/box_proto.h"
 
-struct jsl_runner__vm;
-
 struct jsl_runner__found {
 	char *name;
 	enum jsl_box_found what;
@@ -36,9 +34,8 @@ int jsl_runner__collection_init(struct jsl_runner__collection *c,
 				const char *const *names, size_t n);
 void jsl_runner__collection_deinit(struct jsl_runner__collection *c);
 
-/** Forget the files of an earlier try, and name them to @vm. Returns 0 or -errno. */
-int jsl_runner__collection_ask(struct jsl_runner__collection *c,
-			       struct jsl_runner__vm *vm);
+/** Returns the descriptor (given) for the message JSL_BOX_COLLECT, or -errno. */
+int jsl_runner__collection_names(const struct jsl_runner__collection *c);
 
 /** Take the files of the message EXITED. Each of @fds that is taken becomes -1. */
 void jsl_runner__collection_take(struct jsl_runner__collection *c,

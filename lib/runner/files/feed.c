@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Files in pieces; see feed.h. A process that waits for a disk does not die at once. So
- * an ended feed stays in the runner's list until its process has gone.
+ * an ended feed stays in the list until its process has gone.
  */
 
 #include "config.h"
@@ -20,13 +20,13 @@
 #include "base/util.h"
 #include "io/release.h"
 #include "runner/box/box_proto.h"
-#include "runner/runner_int.h"
+#include "runner/files/feed.h"
 
 enum { PIECE_MAX = 1 << 16 }; /* what a pipe holds */
 
 struct jsl_runner__feed {
-	struct jsl_list link; /* in r->feeds */
-	struct jsl_runner *r;
+	struct jsl_list link; /* in feeds->all */
+	struct jsl_runner__feeds *feeds;
 	struct jsl_runner__child child;
 	int fd;		 /* the pipe; -1: the feed has ended */
 	struct event ev; /* of the pipe; after the end, of the pidfd */
@@ -48,12 +48,12 @@ static void on_pipe(evutil_socket_t fd, short what, void *arg)
 		f->done += (size_t)n;
 		f->fn(f->arg, &(struct jsl_bytes){f->piece, (size_t)n});
 	} else {
-		jsl_log_write(&f->r->log, JSL_LOG_WARN, "runner",
+		jsl_log_write(&f->feeds->host->log, JSL_LOG_WARN, "runner",
 			      "cannot read a file of a job: %s after %" PRIu64
 			      " of %" PRIu64 " bytes",
 			      n == 0 ? "it ends" : "the disk is silent", f->done,
 			      f->size);
-		f->r->stats.disk_failures++;
+		f->feeds->host->stats.disk_failures++;
 		f->fn(f->arg, NULL);
 	}
 }
@@ -78,12 +78,14 @@ static int spawn(struct jsl_runner__feed *f, const struct jsl_runner__helper *he
 	f->fd = ends[0];
 	err = fcntl(f->fd, F_SETFL, O_NONBLOCK) < 0
 		      ? -errno
-		      : jsl_runner__start_helper(f->r, &f->child, helper, in, ends[1]);
+		      : jsl_runner__start_helper(f->feeds->host, &f->child, helper, in,
+						 ends[1]);
 	(void)close(ends[1]);
 	return err;
 }
 
-int jsl_runner__feed_of(struct jsl_runner__feed **ret_feed, struct jsl_runner *r,
+int jsl_runner__feed_of(struct jsl_runner__feed **ret_feed,
+			struct jsl_runner__feeds *feeds,
 			const struct jsl_runner__helper *helper, int in, uint64_t size,
 			jsl_runner__feed_fn fn, void *arg)
 {
@@ -92,7 +94,7 @@ int jsl_runner__feed_of(struct jsl_runner__feed **ret_feed, struct jsl_runner *r
 
 	if (f == NULL)
 		return -ENOMEM;
-	f->r = r;
+	f->feeds = feeds;
 	f->fd = -1;
 	f->size = size;
 	f->fn = fn;
@@ -103,22 +105,22 @@ int jsl_runner__feed_of(struct jsl_runner__feed **ret_feed, struct jsl_runner *r
 		free(f);
 		return err;
 	}
-	event_assign(&f->ev, r->base, f->fd, EV_READ, on_pipe, f);
-	jsl_list_push_back(&r->feeds, &f->link);
+	event_assign(&f->ev, feeds->host->base, f->fd, EV_READ, on_pipe, f);
+	jsl_list_push_back(&feeds->all, &f->link);
 	*ret_feed = f;
 	return 0;
 }
 
-int jsl_runner__feed_new(struct jsl_runner__feed **ret_feed, struct jsl_runner *r,
-			 const char *path, uint64_t size, jsl_runner__feed_fn fn,
-			 void *arg)
+int jsl_runner__feed_new(struct jsl_runner__feed **ret_feed,
+			 struct jsl_runner__feeds *feeds, const char *path, uint64_t size,
+			 jsl_runner__feed_fn fn, void *arg)
 {
 	const struct jsl_runner__helper feed = {.mode = JSL_BOX_FEED, .path = path};
-	int err = jsl_runner__feed_of(ret_feed, r, &feed, -1, size, fn, arg);
+	int err = jsl_runner__feed_of(ret_feed, feeds, &feed, -1, size, fn, arg);
 
 	if (err != 0)
-		jsl_log_write(&r->log, JSL_LOG_WARN, "runner", "cannot read %s: %s", path,
-			      jsl_strerror(err));
+		jsl_log_write(&feeds->host->log, JSL_LOG_WARN, "runner",
+			      "cannot read %s: %s", path, jsl_strerror(err));
 	return err;
 }
 
@@ -148,13 +150,20 @@ void jsl_runner__feed_end(struct jsl_runner__feed **feed)
 	event_del(&f->ev);
 	jsl_io_close(&f->fd);
 	jsl_runner__child_kill(&f->child);
-	event_assign(&f->ev, f->r->base, f->child.pidfd, EV_READ, on_gone, f);
+	event_assign(&f->ev, f->feeds->host->base, f->child.pidfd, EV_READ, on_gone, f);
 	(void)event_add(&f->ev, NULL);
 }
 
-void jsl_runner__feeds_deinit(struct jsl_runner *r)
+void jsl_runner__feeds_init(struct jsl_runner__feeds *feeds,
+			    struct jsl_runner__host *host)
 {
-	jsl_list_foreach_safe (it, &r->feeds)
+	feeds->host = host;
+	jsl_list_init(&feeds->all);
+}
+
+void jsl_runner__feeds_deinit(struct jsl_runner__feeds *feeds)
+{
+	jsl_list_foreach_safe (it, &feeds->all)
 		reap(jsl_container_of(it, struct jsl_runner__feed, link),
 		     JSL_RUNNER__REAP_MS);
 }

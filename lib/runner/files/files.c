@@ -14,12 +14,16 @@
 #include "base/cleanup.h"
 #include "base/format.h"
 #include "base/util.h"
-#include "runner/runner_int.h"
+#include "runner/files/files.h"
+#include "runner/files/stage.h"
 
 int jsl_runner__source_init(struct jsl_runner__source *s,
+			    struct jsl_runner__tempdirs *dirs,
 			    const struct jsl_runner_opts *opts)
 {
-	*s = (struct jsl_runner__source){.get = opts->get_file,
+	*s = (struct jsl_runner__source){.host = dirs->host,
+					 .dirs = dirs,
+					 .get = opts->get_file,
 					 .release = opts->release_file,
 					 .arg = opts->files_arg};
 	if ((s->get == NULL) != (s->release == NULL))
@@ -35,7 +39,8 @@ void jsl_runner__source_deinit(struct jsl_runner__source *s)
 	free(s->dir);
 }
 
-int jsl_runner__files_add(struct jsl_runner__files *files, struct jsl_runner *r,
+int jsl_runner__files_add(struct jsl_runner__files *files,
+			  struct jsl_runner__source *source,
 			  const struct jsl_stored_file *file, bool shown)
 {
 	struct jsl_runner__file *all =
@@ -47,13 +52,13 @@ int jsl_runner__files_add(struct jsl_runner__files *files, struct jsl_runner *r,
 		return -ENOMEM;
 	files->of = all;
 	f = &all[files->n];
-	*f = (struct jsl_runner__file){.r = r, .id = *file};
+	*f = (struct jsl_runner__file){.source = source, .id = *file};
 	f->id.name = strndup(file->name != NULL ? file->name : "", JSL_FILE_NAME_MAX);
 	if (f->id.name == NULL)
 		return -ENOMEM;
 	files->n++;
 	if (shown && files->n_shown++ == 0)
-		files->id = ++r->source.last_id;
+		files->id = ++source->last_id;
 	return 0;
 }
 
@@ -63,7 +68,8 @@ static void on_answer(void *tag, int err, const char *path, const char *why)
 
 	assert(f->path == NULL && f->err == 0 && err <= 0);
 	/* No worker can get a file that the cluster has lost. */
-	f->r->stats.disk_failures += err != 0 && err != -ENOENT && err != -ENOMEM;
+	f->source->host->stats.disk_failures +=
+		err != 0 && err != -ENOENT && err != -ENOMEM;
 	f->err = err;
 	if (err == 0 && path != NULL)
 		f->path = strdup(path);
@@ -71,7 +77,7 @@ static void on_answer(void *tag, int err, const char *path, const char *why)
 		f->why = strdup(why);
 	if (err == 0 && f->path == NULL)
 		f->err = -ENOMEM;
-	jsl_runner__kick(f->r);
+	jsl_runner__kick(f->source->host);
 }
 
 static void find_in_dir(struct jsl_runner__file *f, const char *dir)
@@ -94,7 +100,7 @@ static void find_in_dir(struct jsl_runner__file *f, const char *dir)
 
 static void ask(struct jsl_runner__file *f)
 {
-	const struct jsl_runner__source *s = &f->r->source;
+	const struct jsl_runner__source *s = f->source;
 	int err;
 
 	if (s->get != NULL) {
@@ -125,7 +131,7 @@ int jsl_runner__files_get(struct jsl_runner__files *files, char *errmsg, size_t 
 	size_t n_there = 0;
 	int rc;
 
-	if (files->complete)
+	if (files->complete || files->n == 0)
 		return 1;
 	for (size_t i = 0; !files->asked && i < files->n; i++)
 		ask(&files->of[i]);
@@ -139,11 +145,12 @@ int jsl_runner__files_get(struct jsl_runner__files *files, char *errmsg, size_t 
 	}
 	if (n_there < files->n)
 		return 0;
-	rc = jsl_runner__stage(&files->stage, files->of, files->n_shown, &failed);
+	rc = jsl_runner__stage(&files->stage, files->of[0].source->dirs, files->of,
+			       files->n_shown, &failed);
 	files->complete = rc > 0;
 	if (rc >= 0)
 		return rc;
-	failed->r->stats.disk_failures++;
+	failed->source->host->stats.disk_failures++;
 	return refuse(failed, rc, NULL, errmsg, size);
 }
 
@@ -154,7 +161,7 @@ void jsl_runner__files_deinit(struct jsl_runner__files *files)
 		struct jsl_runner__file *f = &files->of[i];
 
 		if (f->held)
-			f->r->source.release(f->r->source.arg, f->handle);
+			f->source->release(f->source->arg, f->handle);
 		free((char *)f->id.name);
 		free(f->path);
 		free(f->why);

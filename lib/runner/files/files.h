@@ -11,11 +11,14 @@
 
 #include <jsl/runner.h>
 
-struct jsl_runner;
+#include "runner/files/tempdir.h"
+
 struct jsl_runner__stage;
 
 /** Where a runner gets stored files; see jsl_runner_opts. */
 struct jsl_runner__source {
+	struct jsl_runner__host *host;
+	struct jsl_runner__tempdirs *dirs;
 	int (*get)(void *arg, const struct jsl_stored_file *file, jsl_runner_file_fn done,
 		   void *tag, void **ret_handle);
 	void (*release)(void *arg, void *handle);
@@ -25,7 +28,7 @@ struct jsl_runner__source {
 };
 
 struct jsl_runner__file {
-	struct jsl_runner *r;
+	struct jsl_runner__source *source;
 	struct jsl_stored_file id; /* owns its name, which is never NULL */
 	void *handle;
 	bool held;  /* the handle must be released */
@@ -45,13 +48,15 @@ struct jsl_runner__files {
 
 /** Returns 0, -EINVAL or -ENOMEM. Call _deinit() in each case. */
 int jsl_runner__source_init(struct jsl_runner__source *s,
+			    struct jsl_runner__tempdirs *dirs,
 			    const struct jsl_runner_opts *opts);
 void jsl_runner__source_deinit(struct jsl_runner__source *s);
 
 /**
  * Add a copy of @file. The files that are @shown come first. Returns 0 or -ENOMEM.
  */
-int jsl_runner__files_add(struct jsl_runner__files *files, struct jsl_runner *r,
+int jsl_runner__files_add(struct jsl_runner__files *files,
+			  struct jsl_runner__source *source,
 			  const struct jsl_stored_file *file, bool shown);
 
 /**

@@ -15,14 +15,14 @@
 #include "base/format.h"
 #include "base/util.h"
 #include "io/release.h"
+#include "runner/box/box_proto.h"
 #include "runner/files/spool.h"
-#include "runner/runner_int.h"
 
 enum { AHEAD_MAX = 1 << 16 }; /* bytes that wait for the process */
 
 struct jsl_runner__spool {
-	struct jsl_runner *r;
-	int lock; /* see shelf.h */
+	struct jsl_runner__tempdirs *dirs;
+	int lock; /* see tempdir.h */
 	char *path;
 	int fd; /* to the process; -1: it gets no more */
 	struct event writable;
@@ -84,7 +84,7 @@ static void on_writable(evutil_socket_t fd, short what, void *arg)
 	s->fn(s->arg, (what & EV_WRITE) != 0 ? flush(s) : -ETIMEDOUT);
 }
 
-static int spawn(struct jsl_runner__spool *s)
+static int spawn(struct jsl_runner__spool *s, struct jsl_runner__feeds *feeds)
 {
 	char reserve[JSL_DECIMAL_MAX];
 	const struct jsl_runner__helper helper = {
@@ -94,15 +94,17 @@ static int spawn(struct jsl_runner__spool *s)
 	if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) < 0)
 		return -errno;
 	s->fd = ends[0];
-	event_assign(&s->writable, s->r->base, s->fd, EV_WRITE, on_writable, s);
-	(void)jsl_decimal(s->r->bundles.reserve_bytes, reserve);
-	err = jsl_runner__feed_of(&s->answer, s->r, &helper, ends[1], 1, on_answer, s);
+	event_assign(&s->writable, s->dirs->host->base, s->fd, EV_WRITE, on_writable, s);
+	(void)jsl_decimal(s->dirs->reserve_bytes, reserve);
+	err = jsl_runner__feed_of(&s->answer, feeds, &helper, ends[1], 1, on_answer, s);
 	(void)close(ends[1]);
 	return err;
 }
 
-int jsl_runner__spool_new(struct jsl_runner__spool **ret_spool, struct jsl_runner *r,
-			  jsl_runner__spool_fn fn, void *arg)
+int jsl_runner__spool_new(struct jsl_runner__spool **ret_spool,
+			  struct jsl_runner__tempdirs *dirs,
+			  struct jsl_runner__feeds *feeds, jsl_runner__spool_fn fn,
+			  void *arg)
 {
 	jsl_autofree char *dir = NULL;
 	struct jsl_runner__spool *s = malloc(sizeof(*s));
@@ -110,13 +112,13 @@ int jsl_runner__spool_new(struct jsl_runner__spool **ret_spool, struct jsl_runne
 
 	if (s == NULL)
 		return -ENOMEM;
-	*s = (struct jsl_runner__spool){.r = r, .fd = -1, .fn = fn, .arg = arg};
-	s->lock = jsl_runner__shelf_take(r, &dir);
+	*s = (struct jsl_runner__spool){.dirs = dirs, .fd = -1, .fn = fn, .arg = arg};
+	s->lock = jsl_runner__tempdir_create(dirs, &dir);
 	err = s->lock < 0 ? s->lock : 0;
 	if (err == 0) {
 		s->path = jsl_format("%s/spool", dir);
 		s->ahead = evbuffer_new();
-		err = s->path != NULL && s->ahead != NULL ? spawn(s) : -ENOMEM;
+		err = s->path != NULL && s->ahead != NULL ? spawn(s, feeds) : -ENOMEM;
 	}
 	if (err != 0)
 		jsl_runner__spool_free(&s);
@@ -138,8 +140,8 @@ void jsl_runner__spool_free(struct jsl_runner__spool **spool)
 	if (s->ahead != NULL)
 		evbuffer_free(s->ahead);
 	if (s->lock >= 0)
-		jsl_runner__shelf_return(s->r, s->lock);
-	jsl_runner__kick(s->r);
+		jsl_runner__tempdir_release(s->dirs, s->lock);
+	jsl_runner__kick(s->dirs->host);
 	free(s->path);
 	free(s);
 }

@@ -4,13 +4,15 @@
 
 /*
  * Writes a stream to a temporary file, as a feed reads one: a process, `jsl-box spool`,
- * waits for the disk in place of the loop (F6). The file is on the shelf, so a sweeper
- * removes it, also after the runner was killed. No sandbox sees it.
+ * waits for the disk in place of the loop (F6). The sweeper of temporary directories
+ * removes the file, also after the runner was killed. No sandbox sees it.
  */
 
 #include <jsl/job.h>
 
-struct jsl_runner;
+#include "runner/files/feed.h"
+#include "runner/files/tempdir.h"
+
 struct jsl_runner__spool;
 
 enum jsl_runner__spool_state {
@@ -26,8 +28,10 @@ typedef void (*jsl_runner__spool_fn)(void *arg, int state);
  * @fn comes from the loop, and may free the spool. After WRITTEN or an error it comes no
  * more. Returns 0 with *@ret_spool (given), or -errno.
  */
-int jsl_runner__spool_new(struct jsl_runner__spool **ret_spool, struct jsl_runner *r,
-			  jsl_runner__spool_fn fn, void *arg);
+int jsl_runner__spool_new(struct jsl_runner__spool **ret_spool,
+			  struct jsl_runner__tempdirs *dirs,
+			  struct jsl_runner__feeds *feeds, jsl_runner__spool_fn fn,
+			  void *arg);
 
 /** Remove the file. Free *@spool, which may be NULL, and set it to NULL. */
 void jsl_runner__spool_free(struct jsl_runner__spool **spool);

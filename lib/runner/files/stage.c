@@ -11,11 +11,14 @@
 
 #include "base/cleanup.h"
 #include "base/format.h"
-#include "runner/runner_int.h"
+#include "runner/box/box_proto.h"
+#include "runner/files/files.h"
+#include "runner/files/stage.h"
+#include "runner/files/tempdir.h"
 
 struct jsl_runner__stage {
-	struct jsl_runner *r;
-	int lock; /* see shelf.h */
+	struct jsl_runner__tempdirs *dirs;
+	int lock; /* see tempdir.h */
 	char *dir;
 	size_t n_done;
 	bool copies; /* the path of the next file is that of its copy */
@@ -23,14 +26,15 @@ struct jsl_runner__stage {
 	struct event copied;
 };
 
-static int stage_new(struct jsl_runner__stage **ret_stage, struct jsl_runner *r)
+static int stage_new(struct jsl_runner__stage **ret_stage,
+		     struct jsl_runner__tempdirs *dirs)
 {
 	jsl_autofree struct jsl_runner__stage *s = malloc(sizeof(*s));
 
 	if (s == NULL)
 		return -ENOMEM;
-	*s = (struct jsl_runner__stage){.r = r, .copier.pidfd = -1};
-	s->lock = jsl_runner__shelf_take(r, &s->dir);
+	*s = (struct jsl_runner__stage){.dirs = dirs, .copier.pidfd = -1};
+	s->lock = jsl_runner__tempdir_create(dirs, &s->dir);
 	if (s->lock < 0)
 		return s->lock;
 	*ret_stage = jsl_steal(&s);
@@ -46,8 +50,8 @@ void jsl_runner__stage_free(struct jsl_runner__stage *s)
 		jsl_runner__child_kill(&s->copier);
 		(void)jsl_runner__child_reap(&s->copier, JSL_RUNNER__REAP_MS);
 	}
-	jsl_runner__shelf_return(s->r, s->lock);
-	jsl_runner__kick(s->r);
+	jsl_runner__tempdir_release(s->dirs, s->lock);
+	jsl_runner__kick(s->dirs->host);
 	free(s->dir);
 	free(s);
 }
@@ -59,7 +63,7 @@ static void on_copied(evutil_socket_t fd, short what, void *arg)
 	(void)fd;
 	(void)what;
 	(void)jsl_runner__child_reap(&s->copier, 0);
-	jsl_runner__kick(s->r);
+	jsl_runner__kick(s->dirs->host);
 }
 
 static int start_copy(struct jsl_runner__stage *s, const char *from, const char *to)
@@ -70,11 +74,12 @@ static int start_copy(struct jsl_runner__stage *s, const char *from, const char 
 
 	if (fd < 0 || fchmod(fd, 0444) < 0)
 		return -errno;
-	err = jsl_runner__start_helper(s->r, &s->copier, &feed, -1, fd);
+	err = jsl_runner__start_helper(s->dirs->host, &s->copier, &feed, -1, fd);
 	if (err != 0)
 		return err;
 	s->copies = true;
-	event_assign(&s->copied, s->r->base, s->copier.pidfd, EV_READ, on_copied, s);
+	event_assign(&s->copied, s->dirs->host->base, s->copier.pidfd, EV_READ, on_copied,
+		     s);
 	(void)event_add(&s->copied, NULL);
 	return 0;
 }
@@ -83,7 +88,7 @@ static int start_copy(struct jsl_runner__stage *s, const char *from, const char 
 static int place(struct jsl_runner__stage *s, struct jsl_runner__file *f)
 {
 	jsl_autofree char *path =
-		jsl_format("%s/" JSL_RUNNER__SHELF_TASK "/%zu", s->dir, s->n_done);
+		jsl_format("%s/" JSL_RUNNER__TEMPDIR_TASK "/%zu", s->dir, s->n_done);
 	struct stat st;
 	bool readable = stat(f->path, &st) == 0 && (st.st_mode & S_IROTH) != 0;
 	int err = path != NULL ? 0 : -ENOMEM;
@@ -115,16 +120,17 @@ static int advance(struct jsl_runner__stage *s, struct jsl_runner__file *f)
 	return 1;
 }
 
-int jsl_runner__stage(struct jsl_runner__stage **stage, struct jsl_runner__file *files,
-		      size_t n, const struct jsl_runner__file **ret_failed)
+int jsl_runner__stage(struct jsl_runner__stage **stage, struct jsl_runner__tempdirs *dirs,
+		      struct jsl_runner__file *files, size_t n,
+		      const struct jsl_runner__file **ret_failed)
 {
 	int rc = 0;
 
 	for (size_t i = 0; *stage == NULL && rc == 0 && i < n; i++) {
 		*ret_failed = &files[i];
-		rc = jsl_runner__may_read(files[i].r, files[i].path);
-		if (rc == -EACCES && files[i].r->drop)
-			rc = stage_new(stage, files[i].r);
+		rc = jsl_runner__may_read(&dirs->host->user, files[i].path);
+		if (rc == -EACCES && dirs->host->user.drop)
+			rc = stage_new(stage, dirs);
 	}
 	if (rc < 0)
 		return rc;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Passes collected files to the application; see handover.h. */
+/* Passes collected files to the application; see upload.h. */
 
 #include "config.h"
 
@@ -12,19 +12,19 @@
 
 #include "base/output_file.h"
 #include "base/utf8.h"
-#include "runner/runner_int.h"
+#include "runner/files/upload.h"
+#include "runner/host/host.h"
 
 struct put {
-	struct jsl_runner__handover *of;
+	struct jsl_runner__upload *of;
 	void *handle;
 	bool held; /* the handle must be released */
 	bool open; /* its answer is due */
 	char error[JSL_OUTPUT_ERROR_MAX];
 };
 
-struct jsl_runner__handover {
-	struct jsl_runner_job *job;
-	uint64_t owner;
+struct jsl_runner__upload {
+	struct jsl_runner__upload_opts opts;
 	bool begun;
 	struct event end; /* the last answer, or the deadline */
 	size_t n, n_open;
@@ -44,24 +44,24 @@ static void set_error(struct put *p, const char *text)
 static void on_answer(void *tag, const uint8_t *sha256, const char *why)
 {
 	struct put *p = tag;
-	struct jsl_runner__handover *h = p->of;
+	struct jsl_runner__upload *u = p->of;
 
 	if (!p->open)
 		return;
 	p->open = false;
 	if (sha256 != NULL)
-		memcpy(h->outputs[p - h->puts].sha256, sha256, JSL_SHA256_LEN);
+		memcpy(u->outputs[p - u->puts].sha256, sha256, JSL_SHA256_LEN);
 	else
 		set_error(p,
 			  why != NULL && why[0] != '\0' ? why : "the file was not kept");
-	if (--h->n_open == 0)
-		event_active(&h->end, EV_TIMEOUT, 0);
+	if (--u->n_open == 0)
+		event_active(&u->end, EV_TIMEOUT, 0);
 }
 
 static void put_file(struct put *p, const struct jsl_runner__found *f)
 {
-	const struct jsl_runner__sink *sink = &p->of->job->r->sink;
-	struct jsl_runner_collected file = {f->name, p->of->owner, f->size, f->fd};
+	const struct jsl_runner__sink *sink = p->of->opts.sink;
+	struct jsl_runner_collected file = {f->name, p->of->opts.owner, f->size, f->fd};
 	int err;
 
 	if (sink->put == NULL) {
@@ -76,12 +76,12 @@ static void put_file(struct put *p, const struct jsl_runner__found *f)
 		on_answer(p, NULL, jsl_strerror(err));
 }
 
-static void add(struct jsl_runner__handover *h, const struct jsl_runner__found *f)
+static void add(struct jsl_runner__upload *u, const struct jsl_runner__found *f)
 {
-	struct put *p = &h->puts[h->n];
+	struct put *p = &u->puts[u->n];
 
-	p->of = h;
-	h->outputs[h->n++] = (struct jsl_output_file){
+	p->of = u;
+	u->outputs[u->n++] = (struct jsl_output_file){
 		.name = f->name, .size = f->size, .error = p->error};
 	if (f->what == JSL_BOX_FOUND_OTHER)
 		set_error(p,
@@ -91,74 +91,74 @@ static void add(struct jsl_runner__handover *h, const struct jsl_runner__found *
 			p->error, sizeof(p->error),
 			"the collected files together have more than %u MB, the limit of "
 			"disk-mb",
-			h->job->limits.disk_mb);
+			u->opts.disk_mb);
 	else if (f->what != JSL_BOX_FOUND_FILE)
 		set_error(p, "the worker cannot read the file");
 	else if (f->size > 0)
 		put_file(p, f);
 }
 
-static void release(struct jsl_runner__handover *h)
+static void release(struct jsl_runner__upload *u)
 {
-	const struct jsl_runner__sink *sink = &h->job->r->sink;
+	const struct jsl_runner__sink *sink = u->opts.sink;
 
-	for (size_t i = 0; i < h->n; i++) {
-		struct put *p = &h->puts[i];
+	for (size_t i = 0; i < u->n; i++) {
+		struct put *p = &u->puts[i];
 
 		on_answer(p, NULL, "storing the file took too long");
 		if (p->held)
 			sink->release(sink->arg, p->handle);
 		p->held = false;
 	}
-	event_del(&h->end);
+	event_del(&u->end);
 }
 
-bool jsl_runner__handover_waits(struct jsl_runner__handover *h)
+bool jsl_runner__upload_waits(struct jsl_runner__upload *u, struct jsl_result *result)
 {
-	struct jsl_runner_job *job = h->job;
+	struct jsl_runner__collection *files = u->opts.files;
 	struct timeval tv = jsl_runner__timeval(JSL_OUTPUT_STORE_MS);
 
-	if (!h->begun) {
-		h->begun = true;
-		h->n_open++; /* so that an early answer is not the last one */
-		for (size_t i = 0; i < job->collection.n; i++)
-			if (job->collection.of[i].what != JSL_BOX_FOUND_NOTHING)
-				add(h, &job->collection.of[i]);
-		if (--h->n_open > 0 && event_add(&h->end, &tv) == 0)
+	if (!u->begun) {
+		u->begun = true;
+		u->n_open++; /* so that an early answer is not the last one */
+		for (size_t i = 0; i < files->n; i++)
+			if (files->of[i].what != JSL_BOX_FOUND_NOTHING)
+				add(u, &files->of[i]);
+		if (--u->n_open > 0 && event_add(&u->end, &tv) == 0)
 			return true;
 	}
-	release(h);
-	jsl_runner__collection_clear(&job->collection);
-	job->result.value.outputs = h->outputs;
-	job->result.value.n_outputs = h->n;
+	release(u);
+	jsl_runner__collection_clear(files);
+	result->outputs = u->outputs;
+	result->n_outputs = u->n;
 	return false;
 }
 
 static void on_end(evutil_socket_t fd, short what, void *arg)
 {
-	struct jsl_runner_job *job = arg;
+	const struct jsl_runner__upload *u = arg;
 
 	(void)fd;
 	(void)what;
-	jsl_runner__job_finish(job, job->result.value.status);
+	u->opts.done(u->opts.arg);
 }
 
-int jsl_runner__handover_new(struct jsl_runner_job *job, uint64_t owner)
+int jsl_runner__upload_new(struct jsl_runner__upload **ret_upload,
+			   const struct jsl_runner__upload_opts *opts)
 {
-	struct jsl_runner__handover *h = calloc(1, sizeof(*h));
+	struct jsl_runner__upload *u = calloc(1, sizeof(*u));
 
-	if (h == NULL)
+	if (u == NULL)
 		return -ENOMEM;
-	h->job = job;
-	h->owner = owner;
-	evtimer_assign(&h->end, job->r->base, on_end, job);
-	job->handover = h;
+	u->opts = *opts;
+	evtimer_assign(&u->end, opts->base, on_end, u);
+	*ret_upload = u;
 	return 0;
 }
 
-void jsl_runner__handover_free(struct jsl_runner__handover *h)
+void jsl_runner__upload_free(struct jsl_runner__upload *u)
 {
-	if (h != NULL)
-		release(h);
-	free(h);
+	if (u != NULL)
+		release(u);
+	free(u);
 }

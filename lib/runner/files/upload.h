@@ -3,14 +3,18 @@
 #define JSL_RUNNER_FILES_UPLOAD_H
 
 /*
- * The last step of a job that collects files: it passes them to put_file of the
- * application, and lists them in its result. The job keeps its slot meanwhile, because
- * its files keep the /tmp of its sandbox in memory.
+ * Passes the files that a job has collected to the application's put_file callback, and
+ * lists them in the job's result. The job keeps its slot meanwhile, because its files
+ * keep the /tmp of its sandbox in memory.
  */
+
+#include <event2/event.h>
 
 #include <jsl/runner.h>
 
-struct jsl_runner__handover;
+#include "runner/files/collect.h"
+
+struct jsl_runner__upload;
 
 /** Where a runner puts collected files; see jsl_runner_opts. */
 struct jsl_runner__sink {
@@ -20,16 +24,28 @@ struct jsl_runner__sink {
 	void *arg;
 };
 
-/** Make job->handover, which passes on job->collection. Returns 0 or -ENOMEM. */
-int jsl_runner__handover_new(struct jsl_runner_job *job, uint64_t owner);
+/** All pointers are borrowed for the life of the upload. */
+struct jsl_runner__upload_opts {
+	struct event_base *base;
+	const struct jsl_runner__sink *sink;
+	struct jsl_runner__collection *files;
+	uint64_t owner;	  /* see jsl_spec.collect_owner */
+	uint32_t disk_mb; /* the job's limit, for an error message */
+	void (*done)(void *arg);
+	void *arg;
+};
+
+/** Returns 0 with *@ret_upload (given), or -ENOMEM. */
+int jsl_runner__upload_new(struct jsl_runner__upload **ret_upload,
+			   const struct jsl_runner__upload_opts *opts);
 
 /**
- * The job has its status. Returns true if it must wait for its files. Then
- * jsl_runner__job_finish() is called again. Otherwise its result has them.
+ * Start the upload. Returns true if the caller must wait for the callback `done` and then
+ * call this function again. Otherwise @result lists the files, borrowed from @u.
  */
-bool jsl_runner__handover_waits(struct jsl_runner__handover *h);
+bool jsl_runner__upload_waits(struct jsl_runner__upload *u, struct jsl_result *result);
 
-/** NULL is fine. */
-void jsl_runner__handover_free(struct jsl_runner__handover *h);
+/** @u may be NULL. */
+void jsl_runner__upload_free(struct jsl_runner__upload *u);
 
 #endif

@@ -18,8 +18,10 @@
 #include "base/utf8.h"
 #include "base/util.h"
 #include "runner/files/spool.h"
+#include "runner/grading/checker.h"
 #include "runner/grading/judgement.h"
-#include "runner/runner_int.h"
+#include "runner/job/program.h"
+#include "runner/job/spec.h"
 
 #define INPUT	 "input"
 #define ANSWER	 "answer"
@@ -148,43 +150,12 @@ static int ask_for_check(struct jsl_runner_job *job)
 				     sizeof(finds_handler));
 }
 
-int jsl_runner__checker_new(struct jsl_runner_job *job, const struct jsl_spec *spec)
+static void destroy(void *grader)
 {
-	struct jsl_runner__checker *c;
-	struct draft d;
-	int err;
+	struct jsl_runner__checker *c = grader;
 
-	if (spec->n_checker == 0)
-		return 0;
-	if (spec->try_start != 0)
-		return -EINVAL;
-	c = job->checker = calloc(1, sizeof(*c));
-	if (c == NULL)
-		return -ENOMEM;
-	c->program = job;
-	c->only_checks = spec->compile_only != 0;
-	make_spec(c, &d, spec);
-	err = jsl_runner__job_new(&c->job, job->r, &d.spec);
-	if (err == 0 && c->only_checks)
-		err = ask_for_check(c->job);
-	if (err != 0)
-		return err;
-	make_room(c->job);
-	c->job->judges = true;
-	c->job->done = on_checked;
-	c->job->arg = c;
-	job->cuts = c->job->cuts = JSL_CUTS_BOTH;
-	return 0;
-}
-
-void jsl_runner__checker_free(struct jsl_runner__checker **checker)
-{
-	struct jsl_runner__checker *c = jsl_steal(checker);
-
-	if (c == NULL)
-		return;
 	if (c->job != NULL)
-		jsl_runner_cancel(c->job->r, c->job);
+		jsl_runner__job_cancel(c->job);
 	jsl_runner__spool_free(&c->spool);
 	free(c);
 }
@@ -219,7 +190,7 @@ static void start(struct jsl_runner__checker *c)
 	limit_time(&c->job->limits,
 		   c->input_size + c->answer_size + kept.len + c->spooled);
 	jsl_runner__job_admit(c->job);
-	jsl_runner__kick(c->job->r);
+	jsl_runner__kick(c->job->host);
 }
 
 /* ---- the program's output ---- */
@@ -227,23 +198,23 @@ static void start(struct jsl_runner__checker *c)
 static void fail_for_spool(const struct jsl_runner__checker *c)
 {
 	struct jsl_runner_job *program = c->program;
+	const char *dir = program->jobs->dirs->dir;
 
 	(void)jsl_runner__result_set(&program->result, JSL_STATUS_INTERNAL,
 				     "The worker could not keep the output for the "
 				     "checker: %s",
 				     jsl_strerror(c->err));
-	jsl_log_write(&program->r->log, JSL_LOG_WARN, "runner",
+	jsl_log_write(&program->host->log, JSL_LOG_WARN, "runner",
 		      "cannot keep an output for its checker in %s: %s",
-		      program->r->shelf.dir != NULL ? program->r->shelf.dir : "a file",
-		      jsl_strerror(c->err));
-	program->r->stats.disk_failures++;
+		      dir != NULL ? dir : "a file", jsl_strerror(c->err));
+	program->host->stats.disk_failures++;
 	jsl_runner__job_finish(program, JSL_STATUS_INTERNAL);
 }
 
 static void on_spool(void *arg, int state)
 {
 	struct jsl_runner__checker *c = arg;
-	struct jsl_runner__vm *vm = c->program->vm; /* NULL: the program has ended */
+	struct jsl_runner__vm *vm = c->program->attempt.vm; /* NULL: it has ended */
 
 	if (state < 0) {
 		c->err = state;
@@ -266,11 +237,15 @@ static uint64_t spool_max(const struct jsl_runner__checker *c)
 	return 2 * (c->answer_size > 0 ? c->answer_size : c->input_size);
 }
 
-void jsl_runner__checker_add(struct jsl_runner__checker *c, struct jsl_bytes bytes)
+/** The bytes that do not fit into the result go to the spool. */
+static void add(void *grader, struct jsl_bytes all, size_t kept)
 {
+	const struct jsl_bytes bytes = {(const char *)all.data + kept, all.len - kept};
+	struct jsl_runner__checker *c = grader;
+	struct jsl_runner__jobs *jobs = c->program->jobs;
 	int rc = 0;
 
-	if (c == NULL || c->err != 0)
+	if (bytes.len == 0 || c->err != 0)
 		return;
 	c->spooled += bytes.len;
 	if (c->spooled > spool_max(c)) {
@@ -279,27 +254,28 @@ void jsl_runner__checker_add(struct jsl_runner__checker *c, struct jsl_bytes byt
 		return;
 	}
 	if (c->spool == NULL)
-		rc = jsl_runner__spool_new(&c->spool, c->program->r, on_spool, c);
+		rc = jsl_runner__spool_new(&c->spool, jobs->dirs, jobs->feeds, on_spool,
+					   c);
 	on_spool(c, rc == 0 ? jsl_runner__spool_add(c->spool, bytes) : rc);
 }
 
-void jsl_runner__checker_reset(struct jsl_runner__checker *c)
+static void reset(void *grader)
 {
-	if (c == NULL)
-		return;
+	struct jsl_runner__checker *c = grader;
+
 	jsl_runner__spool_free(&c->spool);
 	c->spooled = 0;
 	c->err = 0;
 }
 
-void jsl_runner__checker_settle(struct jsl_runner__checker *c)
+static void grade(void *grader)
 {
+	struct jsl_runner__checker *c = grader;
 	struct jsl_runner_job *program = c->program;
 	const struct jsl_result *result = &program->result.value;
 
-	program->state = JSL_JOB_COMPARING;
 	if (result->has_returned) /* this text counts in place of stdout */
-		jsl_runner__checker_reset(c);
+		reset(c);
 	if (c->err != 0)
 		fail_for_spool(c);
 	else if (result->status != JSL_STATUS_OK || result->run_threw != 0)
@@ -308,4 +284,46 @@ void jsl_runner__checker_settle(struct jsl_runner__checker *c)
 		jsl_runner__spool_close(c->spool);
 	else
 		start(c);
+}
+
+static const struct jsl_runner__grader_ops checker_ops = {
+	.add = add,
+	.reset = reset,
+	.grade = grade,
+	.destroy = destroy,
+};
+
+static const struct jsl_runner__job_type checker_type = {
+	.frame = JSL_FRAME_RUN,
+	.start = jsl_runner__program_start,
+};
+
+int jsl_runner__checker_attach(struct jsl_runner_job *job, const struct jsl_spec *spec)
+{
+	struct jsl_runner__checker *c;
+	struct draft d;
+	int err;
+
+	if (spec->n_checker == 0)
+		return 0;
+	if (spec->try_start != 0)
+		return -EINVAL;
+	c = calloc(1, sizeof(*c));
+	if (c == NULL)
+		return -ENOMEM;
+	job->grader_ops = &checker_ops;
+	job->grader = c;
+	c->program = job;
+	c->only_checks = spec->compile_only != 0;
+	make_spec(c, &d, spec);
+	err = jsl_runner__job_new(&c->job, job->jobs, &checker_type, &d.spec);
+	if (err == 0 && c->only_checks)
+		err = ask_for_check(c->job);
+	if (err != 0)
+		return err;
+	make_room(c->job);
+	c->job->done = on_checked;
+	c->job->arg = c;
+	job->cuts = c->job->cuts = JSL_CUTS_BOTH;
+	return 0;
 }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The comparison with the expected file; see verdict.h. Only the end of a program shows
- * whether it returns a text. That text then counts in place of stdout, and the comparison
- * begins again.
+ * The comparison with the expected file; see comparator.h. Only the end of a program
+ * shows whether it returns a text. That text then counts in place of stdout, and the
+ * comparison begins again.
  */
 
 #include "config.h"
@@ -11,11 +11,14 @@
 #include <event2/buffer.h>
 #include <stdlib.h>
 
-#include "runner/runner_int.h"
+#include "base/compare.h"
+#include "runner/grading/comparator.h"
+#include "runner/job/spec.h"
 
 enum { AHEAD_MAX = 1 << 16 }; /* bytes of stdout that wait for the file */
 
-struct jsl_runner__comparing {
+/** One pass over the expected file. */
+struct pass {
 	struct jsl_comparison comparison;
 	enum jsl_compare_outcome outcome;
 	bool failed; /* the file cannot be read, or memory is short */
@@ -25,14 +28,21 @@ struct jsl_runner__comparing {
 	uint64_t printed;		  /* all bytes of stdout */
 };
 
-static bool is_open(const struct jsl_runner__comparing *c)
+struct comparator {
+	struct jsl_runner_job *job;
+	uint64_t size; /* of the file */
+	struct jsl_compare_rules rules;
+	struct pass *pass; /* owned; NULL: the program has not started */
+};
+
+static bool is_open(const struct pass *c)
 {
 	return !c->failed && c->outcome != JSL_COMPARE_AGREES &&
 	       c->outcome != JSL_COMPARE_DIFFERS;
 }
 
 /** Returns how many of @bytes were compared. */
-static size_t step(struct jsl_runner__comparing *c, struct jsl_bytes bytes, bool ends)
+static size_t step(struct pass *c, struct jsl_bytes bytes, bool ends)
 {
 	struct jsl_compare_text output = jsl_compare_text_of(bytes, ends);
 
@@ -40,7 +50,7 @@ static size_t step(struct jsl_runner__comparing *c, struct jsl_bytes bytes, bool
 	return bytes.len - (size_t)(output.end - output.at);
 }
 
-static void compare_ahead(struct jsl_runner__comparing *c, bool ends)
+static void compare_ahead(struct pass *c, bool ends)
 {
 	struct jsl_bytes bytes = {evbuffer_pullup(c->ahead, -1),
 				  evbuffer_get_length(c->ahead)};
@@ -55,17 +65,19 @@ static void compare_ahead(struct jsl_runner__comparing *c, bool ends)
  * A wrong output may be as long as a right one, and somewhat longer. So its program can
  * end, and the result names the difference. An endless output still meets a limit.
  */
-static bool is_too_long(const struct jsl_runner_job *job)
+static bool is_too_long(const struct comparator *g)
 {
-	const struct jsl_runner__comparing *c = job->verdict.run;
+	const struct jsl_runner_job *job = g->job;
+	const struct pass *c = g->pass;
 
 	return c->outcome == JSL_COMPARE_DIFFERS && c->printed > job->output.max &&
-	       (c->printed - job->output.max) / 2 >= job->verdict.size;
+	       (c->printed - job->output.max) / 2 >= g->size;
 }
 
-static void finish(struct jsl_runner_job *job)
+static void finish(const struct comparator *g)
 {
-	const struct jsl_runner__comparing *c = job->verdict.run;
+	struct jsl_runner_job *job = g->job;
+	const struct pass *c = g->pass;
 	struct jsl_result *result = &job->result.value;
 
 	if (c == NULL || c->failed) {
@@ -80,9 +92,10 @@ static void finish(struct jsl_runner_job *job)
 }
 
 /** Act on the last step. */
-static void go_on(struct jsl_runner_job *job)
+static void advance(struct comparator *g)
 {
-	struct jsl_runner__comparing *c = job->verdict.run;
+	struct jsl_runner_job *job = g->job;
+	struct pass *c = g->pass;
 
 	if (!is_open(c)) {
 		jsl_runner__feed_end(&c->feed);
@@ -90,69 +103,71 @@ static void go_on(struct jsl_runner_job *job)
 	} else if (c->outcome == JSL_COMPARE_NEEDS_EXPECTED) {
 		jsl_runner__feed_next(c->feed);
 	}
-	if (job->state == JSL_JOB_COMPARING) {
+	if (job->state == JSL_JOB_GRADING) {
 		if (!is_open(c))
-			finish(job);
+			finish(g);
 		return;
 	}
-	jsl_runner__vm_hold_stdout(job->vm, evbuffer_get_length(c->ahead) >= AHEAD_MAX);
+	jsl_runner__vm_hold_stdout(job->attempt.vm,
+				   evbuffer_get_length(c->ahead) >= AHEAD_MAX);
 	if (c->failed)
-		jsl_runner__vm_stop(job->vm, JSL_STOP_FILE);
-	else if (is_too_long(job))
-		jsl_runner__vm_stop(job->vm, JSL_STOP_OUTPUT);
+		jsl_runner__vm_stop(job->attempt.vm, JSL_STOP_FILE);
+	else if (is_too_long(g))
+		jsl_runner__vm_stop(job->attempt.vm, JSL_STOP_OUTPUT);
 }
 
 static void on_expected(void *arg, const struct jsl_bytes *piece)
 {
-	struct jsl_runner_job *job = arg;
-	struct jsl_runner__comparing *c = job->verdict.run;
+	struct comparator *g = arg;
+	struct pass *c = g->pass;
 
 	if (piece != NULL) {
 		c->expected = jsl_compare_text_of(*piece, piece->len == 0);
-		compare_ahead(c, job->state == JSL_JOB_COMPARING);
+		compare_ahead(c, g->job->state == JSL_JOB_GRADING);
 	} else {
 		c->failed = true;
 	}
-	go_on(job);
+	advance(g);
 }
 
-void jsl_runner__verdict_drop(struct jsl_runner__verdict *v)
+static void reset(void *grader)
 {
-	if (v->run == NULL)
+	struct comparator *g = grader;
+
+	if (g->pass == NULL)
 		return;
-	jsl_runner__feed_end(&v->run->feed);
-	if (v->run->ahead != NULL)
-		evbuffer_free(v->run->ahead);
-	free(v->run);
-	v->run = NULL;
+	jsl_runner__feed_end(&g->pass->feed);
+	if (g->pass->ahead != NULL)
+		evbuffer_free(g->pass->ahead);
+	free(g->pass);
+	g->pass = NULL;
 }
 
-int jsl_runner__verdict_begin(struct jsl_runner_job *job)
+static int start(void *grader)
 {
-	struct jsl_runner__verdict *v = &job->verdict;
+	struct comparator *g = grader;
+	struct jsl_runner_job *job = g->job;
 	int err = -ENOMEM;
 
-	jsl_runner__verdict_drop(v);
-	if (job->expected_path == NULL)
-		return 0;
-	v->run = calloc(1, sizeof(*v->run));
-	if (v->run != NULL)
-		v->run->ahead = evbuffer_new();
-	if (v->run != NULL && v->run->ahead != NULL)
-		err = jsl_runner__feed_new(&v->run->feed, job->r, job->expected_path,
-					   v->size, on_expected, job);
+	reset(g);
+	g->pass = calloc(1, sizeof(*g->pass));
+	if (g->pass != NULL)
+		g->pass->ahead = evbuffer_new();
+	if (g->pass != NULL && g->pass->ahead != NULL)
+		err = jsl_runner__feed_new(&g->pass->feed, job->jobs->feeds,
+					   job->expected_path, g->size, on_expected, g);
 	if (err != 0) {
-		jsl_runner__verdict_drop(v);
+		reset(g);
 		return err;
 	}
-	jsl_compare_begin(&v->run->comparison, v->rules);
-	v->run->outcome = JSL_COMPARE_NEEDS_EXPECTED;
-	jsl_runner__feed_next(v->run->feed);
+	jsl_compare_begin(&g->pass->comparison, g->rules);
+	g->pass->outcome = JSL_COMPARE_NEEDS_EXPECTED;
+	jsl_runner__feed_next(g->pass->feed);
 	return 0;
 }
 
 /** Only the bytes that the file has not reached are copied. */
-static void take(struct jsl_runner__comparing *c, struct jsl_bytes bytes)
+static void take(struct pass *c, struct jsl_bytes bytes)
 {
 	size_t n = c->outcome == JSL_COMPARE_NEEDS_OUTPUT ? step(c, bytes, false) : 0;
 
@@ -161,30 +176,70 @@ static void take(struct jsl_runner__comparing *c, struct jsl_bytes bytes)
 					 bytes.len - n) < 0;
 }
 
-void jsl_runner__verdict_add(struct jsl_runner_job *job, struct jsl_bytes bytes)
+static void add(void *grader, struct jsl_bytes bytes, size_t kept)
 {
-	if (job->verdict.run == NULL)
-		return;
-	job->verdict.run->printed += bytes.len;
-	take(job->verdict.run, bytes);
-	go_on(job);
+	struct comparator *g = grader;
+
+	(void)kept;
+	g->pass->printed += bytes.len;
+	take(g->pass, bytes);
+	advance(g);
 }
 
-void jsl_runner__verdict_settle(struct jsl_runner_job *job)
+static void grade(void *grader)
 {
+	struct comparator *g = grader;
+	struct jsl_runner_job *job = g->job;
 	const struct jsl_result *result = &job->result.value;
-	struct jsl_runner__verdict *v = &job->verdict;
 
-	job->state = JSL_JOB_COMPARING;
-	if (result->has_returned)
-		(void)jsl_runner__verdict_begin(job);
-	if (v->run == NULL) {
-		finish(job);
+	if (g->pass == NULL) { /* for example after a compile error */
+		jsl_runner__job_finish(job, result->status);
 		return;
 	}
 	if (result->has_returned)
-		take(v->run, result->returned);
-	if (is_open(v->run))
-		compare_ahead(v->run, true);
-	go_on(job);
+		(void)start(g);
+	if (g->pass == NULL) {
+		finish(g);
+		return;
+	}
+	if (result->has_returned)
+		take(g->pass, result->returned);
+	if (is_open(g->pass))
+		compare_ahead(g->pass, true);
+	advance(g);
+}
+
+static void destroy(void *grader)
+{
+	reset(grader);
+	free(grader);
+}
+
+static const struct jsl_runner__grader_ops comparator_ops = {
+	.start = start,
+	.add = add,
+	.reset = reset,
+	.grade = grade,
+	.destroy = destroy,
+};
+
+int jsl_runner__comparator_attach(struct jsl_runner_job *job, const struct jsl_spec *spec)
+{
+	struct comparator *g;
+
+	if (spec->compile_only != 0 || !jsl_runner__compares(spec))
+		return 0;
+	g = malloc(sizeof(*g));
+	if (g == NULL)
+		return -ENOMEM;
+	*g = (struct comparator){
+		.job = job,
+		.size = spec->expected_file->size,
+		.rules = {(enum jsl_compare)spec->compare, spec->tolerance,
+			  spec->ignore_case != 0},
+	};
+	job->grader_ops = &comparator_ops;
+	job->grader = g;
+	job->cuts = JSL_CUTS_BOTH;
+	return 0;
 }

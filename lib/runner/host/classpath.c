@@ -17,7 +17,7 @@
 
 #include "base/cleanup.h"
 #include "base/format.h"
-#include "runner/runner_int.h"
+#include "runner/host/host.h"
 
 enum {
 	TEXT_MAX = 100000, /* Linux allows 128 KiB for one argument of a program */
@@ -67,20 +67,7 @@ static int check_content(const char *path)
 	return has_end(tail, (size_t)n) ? 0 : -EINVAL;
 }
 
-int jsl_runner__may_read(const struct jsl_runner *r, const char *path)
-{
-	jsl_autofree char *real = realpath(path, NULL);
-	int err;
-
-	if (real == NULL)
-		return -errno;
-	if (!r->drop)
-		return access(path, R_OK) == 0 ? 0 : -errno;
-	err = jsl_runner__archive_reach(path, r->uid, r->gid);
-	return err != 0 ? err : jsl_runner__archive_reach(real, r->uid, r->gid);
-}
-
-static int check(const struct jsl_runner *r, const char *path, const char *user,
+static int check(const struct jsl_runner__host *host, const char *path, const char *user,
 		 char *errmsg, size_t size)
 {
 	char why[160];
@@ -92,12 +79,12 @@ static int check(const struct jsl_runner *r, const char *path, const char *user,
 	if (strchr(path, ':') != NULL)
 		return refuse(errmsg, size, -EINVAL, path,
 			      "has a ':': give each jar as a value of its own");
-	err = jsl_runner__may_read(r, path);
+	err = jsl_runner__may_read(&host->user, path);
 	if (err == -EACCES) {
 		snprintf(why, sizeof(why),
 			 "cannot be read by the user who runs programs (%s): give this "
 			 "user access to the file and to each directory above it",
-			 r->drop ? user : "that of this process");
+			 host->user.drop ? user : "that of this process");
 		return refuse(errmsg, size, err, path, why);
 	}
 	if (err == 0)
@@ -110,15 +97,15 @@ static int check(const struct jsl_runner *r, const char *path, const char *user,
 	return refuse(errmsg, size, err, path, why);
 }
 
-static int add(struct jsl_runner *r, const char *path)
+static int add(struct jsl_runner__host *host, const char *path)
 {
-	struct jsl_runner__classpath *cp = &r->host.classpath;
+	struct jsl_runner__classpath *cp = &host->classpath;
 	struct jsl_runner__jar *jar = &cp->jars[cp->n];
 
 	jar->path = strdup(path);
 	if (jar->path == NULL)
 		return -ENOMEM;
-	jar->place = r->host.isolation == JSL_ISOLATION_NONE
+	jar->place = host->isolation == JSL_ISOLATION_NONE
 			     ? strdup(path)
 			     : jsl_format("/jsl/lib/%zu%s", cp->n, strrchr(path, '/'));
 	if (jar->place == NULL) {
@@ -152,10 +139,11 @@ static int write_text(struct jsl_runner__classpath *cp, char *errmsg, size_t siz
 	return 0;
 }
 
-int jsl_runner__classpath_find(struct jsl_runner *r, const struct jsl_runner_opts *opts,
-			       char *errmsg, size_t size)
+int jsl_runner__classpath_find(struct jsl_runner__host *host,
+			       const struct jsl_runner_opts *opts, char *errmsg,
+			       size_t size)
 {
-	struct jsl_runner__classpath *cp = &r->host.classpath;
+	struct jsl_runner__classpath *cp = &host->classpath;
 	int err = 0;
 
 	assert(cp->jars == NULL);
@@ -167,9 +155,9 @@ int jsl_runner__classpath_find(struct jsl_runner *r, const struct jsl_runner_opt
 	if (cp->jars == NULL)
 		return -ENOMEM;
 	for (size_t i = 0; err == 0 && i < opts->n_classpath; i++) {
-		err = check(r, opts->classpath[i], opts->user, errmsg, size);
+		err = check(host, opts->classpath[i], opts->user, errmsg, size);
 		if (err == 0)
-			err = add(r, opts->classpath[i]);
+			err = add(host, opts->classpath[i]);
 	}
 	return err != 0 ? err : write_text(cp, errmsg, size);
 }

@@ -9,7 +9,7 @@
 
 #include <stddef.h>
 
-struct jsl_runner;
+struct jsl_runner__host;
 struct jsl_runner_opts;
 
 struct jsl_runner__jar {
@@ -23,18 +23,16 @@ struct jsl_runner__classpath {
 	char *text; /* all places, with ':' between them; "": there are none */
 };
 
-/** Returns 0 if the user who runs programs can read the absolute @path, or -errno. */
-int jsl_runner__may_read(const struct jsl_runner *r, const char *path);
-
 /**
- * Check the jars of @opts for the user and the isolation of @r, and put them into
- * @r->host.
+ * Check the jars of @opts for the user and the isolation of @host, and put them into
+ * @host->classpath.
  *
  * Returns 0; -EINVAL or another -errno, with a line in @errmsg that names the jar;
  * -ENOMEM. Call jsl_runner__classpath_deinit() in each case.
  */
-int jsl_runner__classpath_find(struct jsl_runner *r, const struct jsl_runner_opts *opts,
-			       char *errmsg, size_t size);
+int jsl_runner__classpath_find(struct jsl_runner__host *host,
+			       const struct jsl_runner_opts *opts, char *errmsg,
+			       size_t size);
 void jsl_runner__classpath_deinit(struct jsl_runner__classpath *cp);
 
 #endif

@@ -16,9 +16,30 @@
 #include <jsl/err.h>
 
 #include "base/cleanup.h"
+#include "base/clock.h"
 #include "base/format.h"
 #include "base/util.h"
-#include "runner/runner_int.h"
+#include "runner/host/host.h"
+
+/* Of the packages junit4 and junit5, and those that they depend on. */
+const char *const jsl_runner__junit_jars[] = {
+	"/usr/share/java/junit-jupiter-api.jar",
+	"/usr/share/java/junit-jupiter-engine.jar",
+	"/usr/share/java/junit-jupiter-params.jar",
+	"/usr/share/java/junit-platform-commons.jar",
+	"/usr/share/java/junit-platform-engine.jar",
+	"/usr/share/java/junit-platform-launcher.jar",
+	"/usr/share/java/opentest4j.jar",
+	"/usr/share/java/apiguardian-api.jar",
+	"/usr/share/java/univocity-parsers.jar",
+	"/usr/share/java/junit4.jar",
+	"/usr/share/java/hamcrest.jar",
+};
+
+bool jsl_runner__junit_is_used(const struct jsl_runner__jdk *jdk)
+{
+	return jsl_now_us() < jdk->junit_until_us;
+}
 
 char *jsl_runner__which(const char *program)
 {
@@ -194,33 +215,34 @@ bool jsl_runner_jdk_name_ok(const char *name)
 	return len > 0 && len <= JSL_RUNNER_JDK_NAME_MAX && name[len] == '\0';
 }
 
-int jsl_runner__jdks_pick(struct jsl_runner *r, const char *name,
+int jsl_runner__jdks_pick(struct jsl_runner__host *host, const char *name,
 			  struct jsl_runner__jdk **ret_jdk)
 {
 	*ret_jdk = NULL;
 	if (name == NULL || *name == '\0')
 		return 0;
-	for (size_t i = 0; i < r->host.n_jdks; i++)
-		if (strcmp(r->host.jdks[i].name, name) == 0) {
-			*ret_jdk = &r->host.jdks[i];
+	for (size_t i = 0; i < host->n_jdks; i++)
+		if (strcmp(host->jdks[i].name, name) == 0) {
+			*ret_jdk = &host->jdks[i];
 			return 0;
 		}
 	return JSL_E_NO_JDK;
 }
 
-struct jsl_runner__jdk *jsl_runner__jdks_of(struct jsl_runner *r,
-					    const struct jsl_runner__profile *p)
+struct jsl_runner__jdk *jsl_runner__jdks_of(struct jsl_runner__host *host,
+					    const struct jsl_runner__jdk *jdk)
 {
-	/* The profile's pointer is const, but the JDK belongs to the runner. */
-	return p->jdk != NULL ? (struct jsl_runner__jdk *)p->jdk : &r->host.jdk;
+	/* The caller's pointer is const, but the JDK belongs to the host. */
+	return jdk != NULL ? (struct jsl_runner__jdk *)jdk : &host->jdk;
 }
 
-static int check_name(struct jsl_runner *r, const char *name, char *errmsg, size_t size)
+static int check_name(struct jsl_runner__host *host, const char *name, char *errmsg,
+		      size_t size)
 {
 	struct jsl_runner__jdk *twin;
 	bool ok = name != NULL && jsl_runner_jdk_name_ok(name);
 
-	if (ok && jsl_runner__jdks_pick(r, name, &twin) != 0)
+	if (ok && jsl_runner__jdks_pick(host, name, &twin) != 0)
 		return 0;
 	return jsl_refuse(errmsg, size, -EINVAL,
 			  ok ? "runner: two JDKs have the name \"%s\""
@@ -230,20 +252,20 @@ static int check_name(struct jsl_runner *r, const char *name, char *errmsg, size
 }
 
 /* Make the text "17.0.15 21=21.0.3 …". */
-static int describe(struct jsl_runner *r, char *errmsg, size_t size)
+static int describe(struct jsl_runner__host *host, char *errmsg, size_t size)
 {
 	char text[JSL_RUNNER_JDKS_TEXT_MAX + 1];
-	int len = snprintf(text, sizeof(text), "%s", r->host.jdk.version);
+	int len = snprintf(text, sizeof(text), "%s", host->jdk.version);
 
-	for (size_t i = 0; i < r->host.n_jdks && len < (int)sizeof(text); i++)
+	for (size_t i = 0; i < host->n_jdks && len < (int)sizeof(text); i++)
 		len += snprintf(text + len, sizeof(text) - (size_t)len, " %s=%s",
-				r->host.jdks[i].name, r->host.jdks[i].version);
+				host->jdks[i].name, host->jdks[i].version);
 	if (len >= (int)sizeof(text))
 		return jsl_refuse(errmsg, size, -EINVAL,
 				  "runner: the names and versions of the JDKs are too "
 				  "long together");
-	r->host.jdks_text = strdup(text);
-	return r->host.jdks_text != NULL ? 0 : -ENOMEM;
+	host->jdks_text = strdup(text);
+	return host->jdks_text != NULL ? 0 : -ENOMEM;
 }
 
 int jsl_runner__jdks_default(struct jsl_runner__jdk *jdk,
@@ -260,39 +282,39 @@ int jsl_runner__jdks_default(struct jsl_runner__jdk *jdk,
 }
 
 /* Give each JDK the class path, and those that have them the preview features. */
-static void equip(struct jsl_runner *r, const struct jsl_runner_opts *opts)
+static void equip(struct jsl_runner__host *host, const struct jsl_runner_opts *opts)
 {
-	for (size_t i = 0; i <= r->host.n_jdks; i++) {
-		struct jsl_runner__jdk *jdk = i > 0 ? &r->host.jdks[i - 1] : &r->host.jdk;
+	for (size_t i = 0; i <= host->n_jdks; i++) {
+		struct jsl_runner__jdk *jdk = i > 0 ? &host->jdks[i - 1] : &host->jdk;
 
-		jdk->classpath = &r->host.classpath;
+		jdk->classpath = &host->classpath;
 		jdk->preview =
 			i > 0 && opts->jdks_preview != NULL && opts->jdks_preview[i - 1];
 		(void)jsl_runner__jdk_was_replaced(jdk); /* notes the jars */
 	}
 }
 
-int jsl_runner__jdks_find(struct jsl_runner *r, const struct jsl_runner_opts *opts,
-			  char *errmsg, size_t size)
+int jsl_runner__jdks_find(struct jsl_runner__host *host,
+			  const struct jsl_runner_opts *opts, char *errmsg, size_t size)
 {
-	int err = jsl_runner__jdks_default(&r->host.jdk, opts, errmsg, size);
+	int err = jsl_runner__jdks_default(&host->jdk, opts, errmsg, size);
 
 	if (err == 0 && opts->n_jdks > JSL_RUNNER_JDKS_MAX)
 		err = -EINVAL;
 	if (err != 0)
 		return err;
-	r->host.jdks = calloc(opts->n_jdks + 1, sizeof(*r->host.jdks));
-	if (r->host.jdks == NULL)
+	host->jdks = calloc(opts->n_jdks + 1, sizeof(*host->jdks));
+	if (host->jdks == NULL)
 		return -ENOMEM;
 	for (size_t i = 0; i < opts->n_jdks; i++) {
-		struct jsl_runner__jdk *jdk = &r->host.jdks[i];
+		struct jsl_runner__jdk *jdk = &host->jdks[i];
 
-		err = check_name(r, opts->jdks[i].name, errmsg, size);
+		err = check_name(host, opts->jdks[i].name, errmsg, size);
 		if (err == 0 && opts->jdks[i].home == NULL)
 			err = -EINVAL;
 		if (err != 0)
 			return err;
-		r->host.n_jdks++;
+		host->n_jdks++;
 		jdk->name = strdup(opts->jdks[i].name);
 		if (jdk->name == NULL)
 			return -ENOMEM;
@@ -300,20 +322,15 @@ int jsl_runner__jdks_find(struct jsl_runner *r, const struct jsl_runner_opts *op
 		if (err != 0)
 			return err;
 	}
-	equip(r, opts);
-	return describe(r, errmsg, size);
+	equip(host, opts);
+	return describe(host, errmsg, size);
 }
 
-void jsl_runner__jdks_deinit(struct jsl_runner *r)
+void jsl_runner__jdks_deinit(struct jsl_runner__host *host)
 {
-	for (size_t i = 0; i < r->host.n_jdks; i++)
-		jsl_runner__jdk_deinit(&r->host.jdks[i]);
-	free(r->host.jdks);
-	free(r->host.jdks_text);
-	jsl_runner__jdk_deinit(&r->host.jdk);
-}
-
-const char *jsl_runner_jdks(const struct jsl_runner *r)
-{
-	return r->host.jdks_text;
+	for (size_t i = 0; i < host->n_jdks; i++)
+		jsl_runner__jdk_deinit(&host->jdks[i]);
+	free(host->jdks);
+	free(host->jdks_text);
+	jsl_runner__jdk_deinit(&host->jdk);
 }

@@ -17,14 +17,17 @@
 
 #include <jsl/runner.h>
 
-#include "runner/job/junit.h"
-
-struct jsl_runner;
 struct jsl_runner__classpath;
-struct jsl_runner__profile;
+struct jsl_runner__host;
 
 #define JSL_RUNNER__JDK_PATHS_MIN 2
 #define JSL_RUNNER__JDK_PATHS_MAX 24
+
+#define JSL_RUNNER__JUNIT_JARS 11
+#define JSL_RUNNER__JUNIT_MS   600000 /* its JVMs stay warm after the last job */
+
+/** The paths of the jars, on this machine and in a box. */
+extern const char *const jsl_runner__junit_jars[JSL_RUNNER__JUNIT_JARS];
 
 /* Identifies one version of a file. */
 struct jsl_runner__jdk_stamp {
@@ -106,15 +109,18 @@ static inline uint32_t jsl_runner__jdk_feature(const struct jsl_runner__jdk *jdk
 	return (uint32_t)strtoul(jdk->version, NULL, 10);
 }
 
+/** True if a job with junit has requested @jdk of late. */
+bool jsl_runner__junit_is_used(const struct jsl_runner__jdk *jdk);
+
 /** The path of @program in PATH (given), or NULL. */
 char *jsl_runner__which(const char *program);
 
 /** Find the JDK called @name; NULL is the default JDK. Returns 0 or JSL_E_NO_JDK. */
-int jsl_runner__jdks_pick(struct jsl_runner *r, const char *name,
+int jsl_runner__jdks_pick(struct jsl_runner__host *host, const char *name,
 			  struct jsl_runner__jdk **ret_jdk);
-/** The JDK of @p, writable for the runner. */
-struct jsl_runner__jdk *jsl_runner__jdks_of(struct jsl_runner *r,
-					    const struct jsl_runner__profile *p);
+/** Returns @jdk as a writable pointer, or the default JDK if @jdk is NULL. */
+struct jsl_runner__jdk *jsl_runner__jdks_of(struct jsl_runner__host *host,
+					    const struct jsl_runner__jdk *jdk);
 /** Find the default JDK of @opts; see jsl_runner__jdk_find(). */
 int jsl_runner__jdks_default(struct jsl_runner__jdk *jdk,
 			     const struct jsl_runner_opts *opts, char *errmsg,
@@ -123,8 +129,8 @@ int jsl_runner__jdks_default(struct jsl_runner__jdk *jdk,
  * Find all JDKs of @opts; see jsl_runner_new() for the errors. Call
  * jsl_runner__jdks_deinit() in each case.
  */
-int jsl_runner__jdks_find(struct jsl_runner *r, const struct jsl_runner_opts *opts,
-			  char *errmsg, size_t size);
-void jsl_runner__jdks_deinit(struct jsl_runner *r);
+int jsl_runner__jdks_find(struct jsl_runner__host *host,
+			  const struct jsl_runner_opts *opts, char *errmsg, size_t size);
+void jsl_runner__jdks_deinit(struct jsl_runner__host *host);
 
 #endif

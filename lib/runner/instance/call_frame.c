@@ -14,7 +14,7 @@
 #include "base/util.h"
 #include "runner/instance/call_frame.h"
 
-enum { CALL_FIELDS = 7, CODE_MIN = 100, CODE_MAX = 999 };
+enum { CALL_FIELDS = 7 };
 
 _Static_assert(JSL_ANSWER_BODY_MAX == JSL_RUNNER__BODY_MAX &&
 		       JSL_ANSWER_HEADERS_MAX == JSL_RUNNER__HEADERS_MAX &&
@@ -93,13 +93,6 @@ size_t jsl_runner__call_frame_write(uint8_t *to, const struct jsl_call *call,
 	jsl_put_be32(to, (uint32_t)(at - to) - sizeof(uint32_t));
 	to[sizeof(uint32_t)] = JSL_FRAME_CALL;
 	return (size_t)(at - to);
-}
-
-uint32_t jsl_runner__http_status(const struct jsl_runner__field *f)
-{
-	uint32_t code = f->len == sizeof(code) ? jsl_get_be32(f->data) : 0;
-
-	return code >= CODE_MIN && code <= CODE_MAX ? code : 0;
 }
 
 /** Returns false if the value does not suit the tag. */

@@ -41,7 +41,4 @@ struct jsl_runner__report {
 bool jsl_runner__report_read(uint8_t type, struct jsl_runner__reader fields,
 			     struct jsl_runner__report *ret_report);
 
-/** The HTTP status in the CODE field @f, or 0 if it has none. */
-uint32_t jsl_runner__http_status(const struct jsl_runner__field *f);
-
 #endif

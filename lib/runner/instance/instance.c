@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Instances; see jsl/instance.h. An instance has a job without a slot, which compiles the
- * sources and gets a JVM as every job does. The result of that job is the reason of the
- * instance's end.
+ * sources and waits for a JVM as every job does. The instance then owns that JVM. The
+ * result of the job is the reason of the instance's end.
  *
  * Reports of the JVM are only recorded. The event `tell` passes them to the callbacks, so
  * a callback may free anything. The event `flush` writes the calls of one pass of the
@@ -19,22 +19,31 @@
 
 #include <jsl/err.h>
 
+#include "base/clock.h"
+#include "base/sized.h"
 #include "base/utf8.h"
 #include "base/util.h"
 #include "runner/instance/call_frame.h"
+#include "runner/instance/instance.h"
 #include "runner/instance/lines.h"
-#include "runner/runner_int.h"
+#include "runner/job/run.h"
+#include "runner/job/spec.h"
+#include "runner/jvm/vm_serve.h"
 
 enum { IDLE_AFTER_US = 1000000, HOOKS_US = 2000000, TRACE_MAX = 1 << 16 };
 
 enum state { STARTING, READY, DRAINING, ENDED };
 
 struct jsl_instance {
-	struct jsl_list link; /* in r->instances */
-	struct jsl_runner *r; /* NULL: the runner was freed */
+	struct jsl_list link;		   /* in set->all */
+	struct jsl_runner__instances *set; /* NULL: the runner was freed */
 	struct jsl_instance_opts opts;
 	enum state state;
 	struct jsl_runner_job *job; /* NULL: its result was delivered */
+	/* The next three members are set only while the instance owns a JVM. */
+	struct jsl_runner__vm *vm;
+	struct jsl_box_gauges *gauges;
+	struct jsl_runner__cpu_share cpu;
 	bool damaged;	 /* the next failure of a call is the reason of the end */
 	bool runs_hooks; /* at its end */
 	bool ready_due, draining_due; /* callbacks */
@@ -56,28 +65,41 @@ static uint64_t now_us(void)
 	return jsl_clock_us(CLOCK_MONOTONIC);
 }
 
-/** Returns the JVM that runs the handler, or NULL. */
-static struct jsl_runner__vm *vm_of(const struct jsl_instance *i)
-{
-	return i->job != NULL && i->job->state == JSL_JOB_RUNNING ? i->job->vm : NULL;
-}
-
 static void tell_soon(struct jsl_instance *i)
 {
 	event_active(&i->tell, EV_TIMEOUT, 0);
+}
+
+/** W7: an idle instance is frozen, unless its sockets forbid that. */
+static void go_idle(struct jsl_instance *i)
+{
+	bool freezes = jsl_runner__sockets_allow_freezing(&i->job->sockets);
+
+	if (freezes)
+		jsl_runner__vm_tell(i->vm, JSL_BOX_FREEZE, 0);
+	jsl_runner__cpu_share_set(&i->cpu, freezes ? JSL_CPU_FROZEN : JSL_CPU_IDLE);
+}
+
+static void wake_up(struct jsl_instance *i)
+{
+	if (i->cpu.activity == JSL_CPU_ACTIVE)
+		return;
+	if (i->cpu.activity == JSL_CPU_FROZEN)
+		jsl_runner__vm_tell(i->vm, JSL_BOX_THAW, 0);
+	jsl_runner__cpu_share_set(&i->cpu, JSL_CPU_ACTIVE);
 }
 
 /* ---- time ---- */
 
 static uint64_t deadline(const struct jsl_instance *i, uint64_t now)
 {
-	const struct jsl_runner__vm *vm = vm_of(i);
+	const struct jsl_runner__vm *vm = i->vm;
 
-	if (vm == NULL || vm->state != JSL_VM_BUSY)
+	if (vm == NULL || vm->state != JSL_VM_ALIVE)
 		return UINT64_MAX;
 	if (i->hooks_us != 0)
 		return i->hooks_us;
-	if (vm->service.idle)
+	if (i->cpu.activity != JSL_CPU_ACTIVE)
 		return UINT64_MAX;
 	if (i->state == STARTING)
 		return i->rest_us + (uint64_t)i->opts.start_ms * 1000;
@@ -105,7 +127,6 @@ static void dismiss(struct jsl_instance *i, struct jsl_runner__vm *vm, uint64_t 
 {
 	if (i->runs_hooks && i->hooks_us == 0) {
 		i->hooks_us = now + HOOKS_US;
-		vm->close_stdin = true;
 		event_active(&i->flush, EV_TIMEOUT, 0);
 	}
 	if (now >= i->hooks_us)
@@ -115,11 +136,11 @@ static void dismiss(struct jsl_instance *i, struct jsl_runner__vm *vm, uint64_t 
 /** The calls have changed: update the gauge and the timer, or end a drained instance. */
 static void settle(struct jsl_instance *i, uint64_t now)
 {
-	struct jsl_runner__vm *vm = vm_of(i);
+	struct jsl_runner__vm *vm = i->vm;
 
 	if (vm == NULL)
 		return;
-	jsl_box_gauge_set(&vm->service.gauges->calls, i->calls.n_places);
+	jsl_box_gauge_set(&i->gauges->calls, i->calls.n_places);
 	if (i->state == DRAINING && jsl_list_empty(&i->calls.running))
 		dismiss(i, vm, now);
 	arm(i, now);
@@ -154,10 +175,10 @@ static void check_start(struct jsl_instance *i, uint64_t now)
 	snprintf(message, sizeof(message), "Start time limit exceeded: %u ms",
 		 i->opts.start_ms);
 	drain(i, JSL_STATUS_TIME_LIMIT, message);
-	(void)jsl_runner__result_not_listening(&i->job->result, &vm_of(i)->facts);
+	(void)jsl_runner__result_not_listening(&i->job->result, &i->job->attempt.facts);
 }
 
-static void check_calls(struct jsl_instance *i, struct jsl_runner__vm *vm, uint64_t now)
+static void check_calls(struct jsl_instance *i, uint64_t now)
 {
 	const struct jsl_call_result timeout = {
 		.status = JSL_STATUS_TIME_LIMIT, .message = i->timeout, .detail = ""};
@@ -165,7 +186,7 @@ static void check_calls(struct jsl_instance *i, struct jsl_runner__vm *vm, uint6
 	if (jsl_runner__calls_expire(&i->calls, &timeout, now))
 		drain(i, timeout.status, timeout.message);
 	if (i->state == READY && i->calls.n_places == 0 && now >= deadline(i, now)) {
-		jsl_runner__vm_set_idle(vm, true);
+		go_idle(i);
 		jsl_runner__lines_flush(&i->lines);
 	}
 	tell_soon(i);
@@ -179,34 +200,21 @@ static void on_timer(evutil_socket_t fd, short what, void *arg)
 	(void)fd;
 	(void)what;
 	i->timer_us = UINT64_MAX;
-	if (vm_of(i) != NULL)
-		jsl_runner__vm_catch_up(vm_of(i));
-	if (vm_of(i) == NULL || vm_of(i)->state != JSL_VM_BUSY)
+	if (!jsl_runner__vm_catch_up(i->vm))
 		return; /* its end settles all calls */
 	if (i->state == STARTING)
 		check_start(i, now);
 	else
-		check_calls(i, vm_of(i), now);
+		check_calls(i, now);
 	settle(i, now);
 }
 
 /* ---- reports of the JVM ---- */
 
-int jsl_runner__instance_start(struct jsl_instance *i, struct jsl_runner__vm *vm)
-{
-	int err = jsl_runner__vm_serve(vm, i->job, &i->opts);
-
-	if (err != 0)
-		return err;
-	i->rest_us = now_us();
-	arm(i, i->rest_us);
-	return 0;
-}
-
 /** jsl-box counts the CPU time anew from here. */
 static void note_rest(struct jsl_instance *i, uint64_t now)
 {
-	struct jsl_box_gauges *gauges = vm_of(i)->service.gauges;
+	struct jsl_box_gauges *gauges = i->gauges;
 
 	i->rest_us = now;
 	jsl_box_gauge_set(&gauges->ends, jsl_box_gauge(&gauges->ends) + 1);
@@ -218,7 +226,7 @@ static void on_started(struct jsl_instance *i, uint64_t now)
 		return;
 	i->state = READY;
 	i->ready_due = true;
-	jsl_runner__job_serves(i->job);
+	jsl_runner__job_unschedule(i->job);
 	note_rest(i, now);
 }
 
@@ -272,7 +280,7 @@ static void take_failure(struct jsl_instance *i, struct jsl_runner__call *call,
 	struct jsl_call_result result = no_memory;
 	struct jsl_runner__result res = {0};
 
-	memcpy(denied, vm_of(i)->service.gauges->denied_last, sizeof(denied) - 1);
+	memcpy(denied, i->gauges->denied_last, sizeof(denied) - 1);
 	if (jsl_runner__result_call_failed(&res, report->outcome, report->message, denied,
 					   &i->job->limits) == 0)
 		held = hold((struct jsl_bytes){res.message, strlen(res.message)},
@@ -295,7 +303,7 @@ static bool end_call(struct jsl_instance *i, const struct jsl_runner__report *re
 {
 	struct jsl_runner__call *call = jsl_runner__calls_find(&i->calls, report->id);
 	bool skipped = report->type == JSL_FRAME_SKIPPED;
-	size_t unsent = evbuffer_get_length(vm_of(i)->to_vm);
+	size_t unsent = evbuffer_get_length(i->vm->to_vm);
 
 	/* Otherwise a JVM that guesses ids and reads nothing could fill our memory. */
 	if (call == NULL || call->offset + unsent >= i->input_bytes ||
@@ -336,13 +344,21 @@ static bool take_report(struct jsl_instance *i, const struct jsl_runner__report 
 	}
 }
 
-bool jsl_runner__instance_frame(struct jsl_instance *i, uint8_t type,
-				struct jsl_runner__reader fields)
+/* ---- the instance as the owner of its JVM ---- */
+
+static bool on_frame(void *arg, const struct jsl_runner__frame *frame)
 {
+	struct jsl_instance *i = arg;
 	struct jsl_runner__report report;
 	uint64_t now = now_us();
 
-	if (!jsl_runner__report_read(type, fields, &report) ||
+	if (frame->type == JSL_FRAME_ENDED || frame->type == JSL_FRAME_AWAITS) {
+		jsl_runner__run_frame(i->job, frame);
+		return true;
+	}
+	jsl_runner__mask_fields(i->job->mask, frame->fields, frame->len);
+	if (!jsl_runner__report_read(frame->type, jsl_runner__frame_fields(frame),
+				     &report) ||
 	    !take_report(i, &report, now))
 		return false;
 	settle(i, now);
@@ -350,41 +366,59 @@ bool jsl_runner__instance_frame(struct jsl_instance *i, uint8_t type,
 	return true;
 }
 
-void jsl_runner__instance_forged(struct jsl_instance *i)
+static void on_malformed(void *arg)
 {
 	static const char message[] =
 		"The handler wrote a malformed frame to descriptor 3";
+	struct jsl_instance *i = arg;
 
 	drain(i, JSL_STATUS_SECURITY, message);
 	set_reason(i, JSL_STATUS_SECURITY, message); /* the running calls fail for this */
-	jsl_runner__vm_stop(vm_of(i), JSL_STOP_DISMISSED);
+	jsl_runner__vm_stop(i->vm, JSL_STOP_DISMISSED);
 }
 
-void jsl_runner__instance_output(struct jsl_instance *i, enum jsl_instance_stream stream,
-				 struct jsl_bytes bytes)
+static int on_output(void *arg, enum jsl_stream stream, struct jsl_bytes bytes)
 {
-	jsl_runner__lines_split(&i->lines, stream, bytes, now_us());
+	struct jsl_instance *i = arg;
+	int err = jsl_runner__run_mask(i->job, stream, &bytes);
+
+	if (err != 0 || bytes.len == 0)
+		return err;
+	jsl_runner__lines_split(&i->lines,
+				stream == JSL_STDOUT ? JSL_INSTANCE_STDOUT
+						     : JSL_INSTANCE_STDERR,
+				bytes, now_us());
 	tell_soon(i);
+	return 0;
 }
 
-void jsl_runner__instance_note(struct jsl_instance *i, const char *text)
+/** The end of its input makes a server run its shutdown hooks. */
+static void on_drained(void *arg)
 {
+	struct jsl_instance *i = arg;
+
+	if (i->hooks_us != 0)
+		jsl_runner__vm_close_input(i->vm);
+}
+
+static void on_note(void *arg, const char *text)
+{
+	struct jsl_instance *i = arg;
+
 	jsl_runner__lines_add(&i->lines, JSL_INSTANCE_NOTE, (struct jsl_bytes){0},
 			      (struct jsl_bytes){text, strlen(text)}, now_us());
 	tell_soon(i);
 }
 
-int jsl_runner__instance_vm_ended(struct jsl_instance *i, struct jsl_runner__vm *vm)
+/** Set the result of the job. Returns 0; -ENOMEM; 1: the sandbox was lost, try again. */
+static int explain_end(struct jsl_instance *i)
 {
+	const struct jsl_runner__facts facts = jsl_runner__run_facts(i->job);
 	struct jsl_runner__result *res = &i->job->result;
 	int rc = 0;
 
-	i->peak_bytes =
-		jsl_max(i->peak_bytes, jsl_box_gauge(&vm->service.gauges->peak_bytes));
-	i->input_bytes -= jsl_min(i->input_bytes, jsl_runner__vm_unread(vm));
-	i->calls.blind = vm->frames_bad;
-	if (vm->facts.stop != JSL_STOP_DISMISSED && i->hooks_us == 0)
-		rc = jsl_runner__result_instance_ended(res, &vm->facts, &i->job->limits);
+	if (facts.jvm.stop != JSL_STOP_DISMISSED && i->hooks_us == 0)
+		rc = jsl_runner__result_instance_ended(res, &facts, &i->job->limits);
 	if (rc > 0 && i->state == STARTING)
 		return rc;
 	if (rc > 0)
@@ -394,7 +428,63 @@ int jsl_runner__instance_vm_ended(struct jsl_instance *i, struct jsl_runner__vm 
 	return rc;
 }
 
-/* ---- callbacks ---- */
+static void on_vm_exit(void *arg)
+{
+	struct jsl_instance *i = arg;
+
+	i->input_bytes -= jsl_min(i->input_bytes, jsl_runner__vm_unread(i->vm));
+	i->calls.blind = i->vm->frames_bad;
+	jsl_runner__job_vm_ended(i->job, explain_end(i));
+}
+
+static void on_release(void *arg)
+{
+	struct jsl_instance *i = arg;
+
+	i->peak_bytes = jsl_instance_peak_memory(i);
+	jsl_runner__gauges_unmap(&i->gauges);
+	jsl_runner__cpu_share_leave(&i->cpu);
+	event_del(&i->flush);
+	event_del(&i->timer);
+	i->timer_us = UINT64_MAX;
+	i->vm = NULL;
+}
+
+static const struct jsl_runner__vm_ops instance_ops = {
+	.frame_max = JSL_RUNNER__REPORT_MAX,
+	.on_frame = on_frame,
+	.on_malformed = on_malformed,
+	.on_output = on_output,
+	.on_drained = on_drained,
+	.on_note = on_note,
+	.on_exit = on_vm_exit,
+	.on_release = on_release,
+};
+
+static int start(struct jsl_runner_job *job, struct jsl_runner__pooled *jvm)
+{
+	struct jsl_instance *i = job->arg;
+	int err = jsl_runner__run_begin(job, jvm, &instance_ops, i);
+
+	i->vm = jvm->vm;
+	if (err == 0)
+		err = jsl_runner__vm_serve(i->vm, i->opts.concurrency, job->limits.cpu_ms,
+					   &i->gauges);
+	if (err != 0)
+		return err;
+	jsl_runner__cpu_share_join(&i->cpu, &i->set->shares, i->vm, i->opts.owner,
+				   i->opts.share);
+	i->rest_us = now_us();
+	arm(i, i->rest_us);
+	return 0;
+}
+
+static const struct jsl_runner__job_type instance_type = {
+	.frame = JSL_FRAME_START,
+	.start = start,
+};
+
+/* ---- callbacks to the application ---- */
 
 static void tell_line(struct jsl_instance *i, struct jsl_runner__line *line)
 {
@@ -467,7 +557,6 @@ static void on_job_done(void *arg, const struct jsl_result *why)
 
 	i->job = NULL;
 	i->state = ENDED;
-	event_del(&i->timer);
 	jsl_runner__lines_flush(&i->lines);
 	jsl_runner__calls_abort(&i->calls, &failure, i->input_bytes, now_us());
 	if (tell_all(i))
@@ -476,12 +565,11 @@ static void on_job_done(void *arg, const struct jsl_result *why)
 
 static void on_flush(evutil_socket_t fd, short what, void *arg)
 {
-	struct jsl_runner__vm *vm = vm_of(arg);
+	struct jsl_instance *i = arg;
 
 	(void)fd;
 	(void)what;
-	if (vm != NULL)
-		jsl_runner__vm_write(vm);
+	jsl_runner__vm_write(i->vm);
 }
 
 /* ---- public functions ---- */
@@ -515,11 +603,10 @@ static int take_opts(const struct jsl_instance_opts *given,
 
 static int make_job(struct jsl_instance *i, const struct jsl_spec *spec)
 {
-	int err = jsl_runner__job_new(&i->job, i->r, spec);
+	int err = jsl_runner__job_new(&i->job, i->set->jobs, &instance_type, spec);
 
 	if (err != 0)
 		return err;
-	i->job->instance = i;
 	i->job->done = on_job_done;
 	i->job->arg = i;
 	jsl_runner__job_admit(i->job);
@@ -529,8 +616,9 @@ static int make_job(struct jsl_instance *i, const struct jsl_spec *spec)
 					  i->opts.concurrency);
 }
 
-int jsl_instance_new(struct jsl_instance **ret_i, struct jsl_runner *r,
-		     const struct jsl_instance_opts *given)
+int jsl_runner__instance_new(struct jsl_instance **ret_i,
+			     struct jsl_runner__instances *set,
+			     const struct jsl_instance_opts *given)
 {
 	struct jsl_instance_opts opts;
 	struct jsl_instance *i;
@@ -542,12 +630,12 @@ int jsl_instance_new(struct jsl_instance **ret_i, struct jsl_runner *r,
 	i = malloc(sizeof(*i));
 	if (i == NULL)
 		return -ENOMEM;
-	*i = (struct jsl_instance){.r = r, .opts = opts, .timer_us = UINT64_MAX};
-	jsl_list_push_back(&r->instances, &i->link);
+	*i = (struct jsl_instance){.set = set, .opts = opts, .timer_us = UINT64_MAX};
+	jsl_list_push_back(&set->all, &i->link);
 	jsl_runner__lines_init(&i->lines);
-	evtimer_assign(&i->tell, r->base, on_tell, i);
-	evtimer_assign(&i->flush, r->base, on_flush, i);
-	evtimer_assign(&i->timer, r->base, on_timer, i);
+	evtimer_assign(&i->tell, set->jobs->host->base, on_tell, i);
+	evtimer_assign(&i->flush, set->jobs->host->base, on_flush, i);
+	evtimer_assign(&i->timer, set->jobs->host->base, on_timer, i);
 	err = make_job(i, &spec);
 	if (err == 0)
 		err = jsl_runner__calls_init(&i->calls, opts.concurrency,
@@ -556,7 +644,7 @@ int jsl_instance_new(struct jsl_instance **ret_i, struct jsl_runner *r,
 		jsl_instance_free(i);
 		return err;
 	}
-	jsl_runner__kick(r);
+	jsl_runner__kick(set->jobs->host);
 	*ret_i = i;
 	return 0;
 }
@@ -567,29 +655,35 @@ static void detach(struct jsl_instance *i)
 	if (i->gone != NULL)
 		*i->gone = true;
 	i->gone = NULL;
-	i->peak_bytes = jsl_instance_peak_memory(i);
 	if (i->job != NULL)
-		jsl_runner_cancel(i->r, i->job);
+		jsl_runner__job_cancel(i->job);
 	i->job = NULL;
-	i->r = NULL;
+	i->set = NULL;
 	i->state = ENDED;
 	jsl_list_remove(&i->link);
 	event_del(&i->tell);
-	event_del(&i->flush);
-	event_del(&i->timer);
 }
 
-void jsl_runner__instances_detach(struct jsl_runner *r)
+void jsl_runner__instances_init(struct jsl_runner__instances *set,
+				struct jsl_runner__jobs *jobs)
 {
-	jsl_list_foreach_safe (it, &r->instances)
+	set->jobs = jobs;
+	jsl_list_init(&set->all);
+	jsl_runner__cpu_shares_init(&set->shares, jobs->host);
+}
+
+void jsl_runner__instances_deinit(struct jsl_runner__instances *set)
+{
+	jsl_list_foreach_safe (it, &set->all)
 		detach(jsl_container_of(it, struct jsl_instance, link));
+	jsl_runner__cpu_shares_deinit(&set->shares);
 }
 
 void jsl_instance_free(struct jsl_instance *i)
 {
 	if (i == NULL)
 		return;
-	if (i->r != NULL)
+	if (i->set != NULL)
 		detach(i);
 	jsl_runner__calls_deinit(&i->calls);
 	jsl_runner__lines_deinit(&i->lines);
@@ -599,7 +693,7 @@ void jsl_instance_free(struct jsl_instance *i)
 static int send_call(struct jsl_instance *i, const struct jsl_call *call, size_t size,
 		     void *tag)
 {
-	struct jsl_runner__vm *vm = vm_of(i);
+	struct jsl_runner__vm *vm = i->vm;
 	struct jsl_runner__call *open;
 	struct evbuffer_iovec room;
 	uint64_t now = now_us();
@@ -613,7 +707,7 @@ static int send_call(struct jsl_instance *i, const struct jsl_call *call, size_t
 	(void)evbuffer_commit_space(vm->to_vm, &room, 1);
 	open->offset = i->input_bytes;
 	i->input_bytes += room.iov_len;
-	jsl_runner__vm_set_idle(vm, false);
+	wake_up(i);
 	event_active(&i->flush, EV_TIMEOUT, 0);
 	settle(i, now);
 	return 0;
@@ -642,7 +736,7 @@ void jsl_instance_stop(struct jsl_instance *i)
 	if (i->state > READY || i->job->state == JSL_JOB_DONE)
 		return;
 	drain(i, JSL_STATUS_OK, "");
-	if (vm_of(i) != NULL)
+	if (i->vm != NULL)
 		settle(i, now_us());
 	else
 		jsl_runner__job_finish(i->job, JSL_STATUS_OK);
@@ -650,15 +744,11 @@ void jsl_instance_stop(struct jsl_instance *i)
 
 uint64_t jsl_instance_memory(const struct jsl_instance *i)
 {
-	const struct jsl_runner__vm *vm = vm_of(i);
-
-	return vm != NULL ? jsl_box_gauge(&vm->service.gauges->memory_bytes) : 0;
+	return i->gauges != NULL ? jsl_box_gauge(&i->gauges->memory_bytes) : 0;
 }
 
 uint64_t jsl_instance_peak_memory(const struct jsl_instance *i)
 {
-	const struct jsl_runner__vm *vm = vm_of(i);
-
 	return jsl_max(i->peak_bytes,
-		       vm != NULL ? jsl_box_gauge(&vm->service.gauges->peak_bytes) : 0);
+		       i->gauges != NULL ? jsl_box_gauge(&i->gauges->peak_bytes) : 0);
 }

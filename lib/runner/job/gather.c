@@ -18,59 +18,12 @@
 
 #include "base/cleanup.h"
 #include "base/format.h"
-#include "runner/runner_int.h"
+#include "runner/job/compile.h"
+#include "runner/job/gather.h"
+#include "runner/job/unpacker.h"
+#include "runner/jvm/command.h"
 
 enum { MESSAGE_MAX = 512 };
-
-int jsl_runner__gather_files(struct jsl_runner_job *job, const struct jsl_spec *spec)
-{
-	int err = 0;
-
-	if (spec->compile_only != 0)
-		return 0;
-	for (size_t i = 0; err == 0 && i < spec->n_stored_files; i++)
-		err = jsl_runner__files_add(&job->files, job->r, &spec->stored_files[i],
-					    true);
-	job->has_input_file = spec->input_file != NULL;
-	if (err == 0 && spec->input_file != NULL)
-		err = jsl_runner__files_add(&job->files, job->r, spec->input_file, false);
-	if (err == 0 && jsl_runner__compares(spec))
-		err = jsl_runner__files_add(&job->files, job->r, spec->expected_file,
-					    false);
-	return err;
-}
-
-int jsl_runner__gather_bundle(struct jsl_runner_job *job, const struct jsl_spec *spec)
-{
-	int err;
-
-	if (spec->archive == NULL && spec->n_jars == 0)
-		return 0;
-	err = jsl_runner__bundle_get(&job->bundle, job->r, spec);
-	if (err != 0)
-		return err;
-	job->in_task = spec->archive != NULL && jsl_runner__names_handler(spec) &&
-		       spec->n_files == 0 && spec->n_stored_files == 0 &&
-		       spec->n_collect == 0;
-	if (spec->archive != NULL)
-		return 0;
-	/* The compiler skips this field. It makes the jars a part of the classes' key. */
-	return jsl_runner__frame_put(job->sources, JSL_TAG_JARS, job->bundle->key,
-				     sizeof(job->bundle->key));
-}
-
-void jsl_runner__gather_deinit(struct jsl_runner_job *job)
-{
-	jsl_runner__files_deinit(&job->files);
-	if (job->bundle == NULL)
-		return;
-	if (job->opens)
-		job->bundle->opener = NULL;
-	else
-		job->bundle->n_jobs--;
-	job->bundle = NULL;
-	jsl_runner__kick(job->r);
-}
 
 /** The rest of a sentence that begins like "app.jar needs Java 21" (given), or NULL. */
 static char *describe_jdks(const struct jsl_runner__host *host,
@@ -104,9 +57,8 @@ static char *describe_jdks(const struct jsl_runner__host *host,
 static int put_jdks(struct jsl_runner_job *job)
 {
 	const struct jsl_runner__bundle *b = job->bundle;
-	const struct jsl_runner__jdk *jdk =
-		job->jdk != NULL ? job->jdk : &job->r->host.jdk;
-	jsl_autofree char *jdks = describe_jdks(&job->r->host, jdk);
+	const struct jsl_runner__jdk *jdk = job->jdk != NULL ? job->jdk : &job->host->jdk;
+	jsl_autofree char *jdks = describe_jdks(job->host, jdk);
 	uint32_t feature = jsl_runner__jdk_feature(jdk);
 	int err;
 
@@ -123,7 +75,7 @@ static int put_jdks(struct jsl_runner_job *job)
 /** Returns as put_jdks(). */
 static int put_bundle(struct jsl_runner_job *job)
 {
-	const struct jsl_runner__host *host = &job->r->host;
+	const struct jsl_runner__host *host = job->host;
 	const struct jsl_runner__bundle *b = job->bundle;
 	size_t len = evbuffer_get_length(b->manifest);
 	const void *fields = evbuffer_pullup(b->manifest, -1);
@@ -133,7 +85,7 @@ static int put_bundle(struct jsl_runner_job *job)
 	if (err == 0 && b->has_archive)
 		err = jsl_runner__frame_put_text(job->program, JSL_TAG_TASK,
 						 jsl_runner__command_task(host, b));
-	if (err != 0 || job->opens)
+	if (err != 0 || job->unpacks)
 		return err;
 	if (len > 0 && (fields == NULL || evbuffer_add(job->program, fields, len) < 0))
 		return -ENOMEM;
@@ -143,8 +95,7 @@ static int put_bundle(struct jsl_runner_job *job)
 static int put_file(struct jsl_runner_job *job, size_t i)
 {
 	const char *name = job->files.of[i].id.name;
-	jsl_autofree char *place =
-		jsl_runner__command_file(&job->r->host, &job->files, i);
+	jsl_autofree char *place = jsl_runner__command_file(job->host, &job->files, i);
 	int err = place != NULL ? 0 : -ENOMEM;
 
 	if (err == 0)
@@ -181,15 +132,15 @@ static int ask_for_bundle(struct jsl_runner_job *job)
 			return err;
 		job->asked_bundle = false;
 	}
-	if (!job->asked_bundle)
-		jsl_runner__bundle_open(job->bundle);
+	if (!job->asked_bundle && jsl_runner__bundle_open(job->bundle))
+		jsl_runner__unpack(job->jobs, job->bundle);
 	job->asked_bundle = true;
 	return 0;
 }
 
 void jsl_runner__gather(struct jsl_runner_job *job)
 {
-	bool uses_bundle = job->bundle != NULL && !job->opens;
+	bool uses_bundle = job->bundle != NULL && !job->unpacks;
 	int rc = uses_bundle ? ask_for_bundle(job) : 0;
 	const struct jsl_runner__bundle *b = uses_bundle ? job->bundle : NULL;
 	char message[MESSAGE_MAX];
@@ -216,5 +167,5 @@ void jsl_runner__gather(struct jsl_runner_job *job)
 	else if (rc > 0)
 		jsl_runner__job_finish(job, job->result.value.status);
 	else
-		jsl_runner__job_gathered(job);
+		jsl_runner__compile_prepare(job);
 }

@@ -6,12 +6,11 @@
 
 #include "config.h"
 
-#include <assert.h>
 #include <event2/buffer.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "runner/runner_int.h"
+#include "runner/job/job.h"
 
 void jsl_runner__live_deinit(struct jsl_runner__live *live)
 {
@@ -58,19 +57,16 @@ static void catch_up(struct jsl_runner__seen *seen, struct evbuffer *buf, uint32
 		seen->len = len;
 }
 
-const struct jsl_runner_output *jsl_runner_output(struct jsl_runner *r,
-						  struct jsl_runner_job *job,
-						  jsl_runner_output_fn changed)
+const struct jsl_runner_output *jsl_runner__live_output(struct jsl_runner_job *job,
+							jsl_runner_output_fn changed)
 {
 	struct jsl_runner__live *live = &job->live;
 	const struct jsl_result *result = &job->result.value;
 	bool done = job->state >= JSL_JOB_STORING;
 
-	assert(job->r == r);
-	(void)r;
 	if (job->state == JSL_JOB_RUNNING) {
-		catch_up(&live->out, job->vm->out.buf, job->tries);
-		catch_up(&live->err, job->vm->err.buf, job->tries);
+		catch_up(&live->out, job->attempt.printed[JSL_STDOUT], job->tries);
+		catch_up(&live->err, job->attempt.printed[JSL_STDERR], job->tries);
 	}
 	live->changed = changed;
 	live->view = (struct jsl_runner_output){
@@ -88,7 +84,7 @@ void jsl_runner__live_note(struct jsl_runner_job *job)
 	if (job->live.changed == NULL)
 		return;
 	job->live.news = true;
-	jsl_runner__kick(job->r);
+	jsl_runner__kick(job->host);
 }
 
 void jsl_runner__live_settle(struct jsl_runner_job *job)

@@ -26,6 +26,10 @@ struct jsl_runner__live {
 
 void jsl_runner__live_deinit(struct jsl_runner__live *live);
 
+/** Implements jsl_runner_output(). */
+const struct jsl_runner_output *jsl_runner__live_output(struct jsl_runner_job *job,
+							jsl_runner_output_fn changed);
+
 /** The job was compiled, or its program has printed. */
 void jsl_runner__live_note(struct jsl_runner_job *job);
 

@@ -138,10 +138,10 @@ static void add_jar(struct jsl_runner__command *c, const struct jsl_runner__host
 			 jsl_runner__junit_jars[i]);
 }
 
-/** F5: a box sees only the files of its own job. Only an opener can write to a bundle. */
+/** F5: a box sees only the files of its own job. Only an unpacker writes to a bundle. */
 static void add_files(struct jsl_runner__command *c, const struct jsl_runner__profile *p)
 {
-	const char *how = p->opens ? "--bind" : "--ro-bind";
+	const char *how = p->unpacks ? "--bind" : "--ro-bind";
 
 	if (p->bundle != NULL)
 		add_bind(c, how, p->bundle->jars, JSL_BOX_JARS);
@@ -265,8 +265,8 @@ uint64_t jsl_runner__group_pids(const struct jsl_runner__profile *p)
 	return (uint64_t)p->processes + JVM_THREADS + BOX_PIDS;
 }
 
-void jsl_runner__instance_room(const struct jsl_runner__profile *p, uint32_t concurrency,
-			       struct jsl_box_room *ret_room, uint64_t *ret_pids)
+void jsl_runner__serve_room(const struct jsl_runner__profile *p, uint32_t concurrency,
+			    struct jsl_box_room *ret_room, uint64_t *ret_pids)
 {
 	uint64_t threads = (uint64_t)concurrency + SERVER_THREADS;
 
@@ -307,7 +307,7 @@ static void add_box(struct jsl_runner__command *c, const struct jsl_runner__host
 	add(c, "%llu", (unsigned long long)p->processes + JVM_THREADS);
 	add(c, "%llu", (unsigned long long)data_max_mb(p) << 20);
 	add(c, "%llu", (unsigned long long)rss_max_mb(p) << 20);
-	if (host->native && p->kind == JSL_VM_RUN && !p->opens)
+	if (host->native && p->kind == JSL_VM_RUN && !p->unpacks)
 		add(c, JSL_BOX_NATIVE);
 	if (p->in_task)
 		add(c, JSL_BOX_CHDIR "%s", jsl_runner__command_task(host, p->bundle));
@@ -319,7 +319,7 @@ static void add_box(struct jsl_runner__command *c, const struct jsl_runner__host
 /** The bundle on the class path of @p, or NULL. */
 static const struct jsl_runner__bundle *bundle_of(const struct jsl_runner__profile *p)
 {
-	return p->opens ? NULL : p->bundle;
+	return p->unpacks ? NULL : p->bundle;
 }
 
 /** The jars of the job, the runner and JUnit, each behind a ':' (given), or NULL. */
@@ -483,61 +483,9 @@ static void add_java(struct jsl_runner__command *c, const struct jsl_runner__hos
 	add_agent(c, host, p);
 }
 
-void jsl_runner__profile_make(enum jsl_runner__kind kind,
-			      const struct jsl_runner__jdk *jdk,
-			      const struct jsl_limits *l,
-			      struct jsl_runner__profile *ret_profile)
-{
-	bool compiler = kind == JSL_VM_COMPILER;
-
-	if (kind == JSL_VM_ARCHIVER) {
-		/* It starts two JVMs, one after the other. */
-		*ret_profile = (struct jsl_runner__profile){.kind = kind,
-							    .jdk = jdk,
-							    .memory_mb = 256,
-							    .processes = 64,
-							    .disk_mb = 64,
-							    .inodes = 64,
-							    .stack_mb = 1};
-		return;
-	}
-	*ret_profile = (struct jsl_runner__profile){
-		.kind = kind,
-		.jdk = jdk,
-		.memory_mb = compiler ? l->compile_memory_mb : l->memory_mb,
-		/* The compiler is trusted; its time and its memory are limited. */
-		.processes = compiler ? 1 : l->processes,
-		.disk_mb = compiler ? 1 : l->disk_mb,
-		.inodes = compiler ? 16 : l->inodes,
-		.stack_mb = 1,
-	};
-}
-
-bool jsl_runner__profile_is_same(const struct jsl_runner__profile *a,
-				 const struct jsl_runner__profile *b)
-{
-	return a->kind == b->kind && a->jdk == b->jdk && a->memory_mb == b->memory_mb &&
-	       a->processes == b->processes && a->disk_mb == b->disk_mb &&
-	       a->inodes == b->inodes && a->stack_mb == b->stack_mb &&
-	       a->junit == b->junit && a->bundle == b->bundle && a->opens == b->opens &&
-	       a->in_task == b->in_task && a->files_id == b->files_id &&
-	       a->has_sockets == b->has_sockets && a->is_server == b->is_server &&
-	       a->network_id == b->network_id;
-}
-
-bool jsl_runner__profile_is_custom(const struct jsl_runner__profile *p)
-{
-	return p->bundle != NULL || p->files_id != 0 || p->network_id != 0;
-}
-
 uint64_t jsl_runner__profile_descriptors(const struct jsl_runner__profile *p)
 {
 	return JSL_BOX_FILES + (bundle_of(p) != NULL ? (uint64_t)p->bundle->path_len : 0);
-}
-
-bool jsl_runner__profile_has_classes(const struct jsl_runner__profile *p)
-{
-	return (p->kind == JSL_VM_ARCHIVER ? p->archive_of : p->kind) == JSL_VM_RUN;
 }
 
 const char *jsl_runner__command_mode(enum jsl_runner__kind kind)
@@ -571,17 +519,6 @@ char *jsl_runner__command_file(const struct jsl_runner__host *host,
 {
 	return host->isolation == JSL_ISOLATION_NONE ? strdup(files->of[i].path)
 						     : jsl_format(JSL_BOX_STORED, i);
-}
-
-bool jsl_runner__host_find_bwrap(struct jsl_runner__host *host)
-{
-	if (host->isolation != JSL_ISOLATION_SANDBOX)
-		return true;
-	if (host->bwrap != NULL && access(host->bwrap, X_OK) == 0)
-		return true;
-	free(host->bwrap);
-	host->bwrap = jsl_runner__which("bwrap");
-	return host->bwrap != NULL;
 }
 
 int jsl_runner__command_init(struct jsl_runner__command *c,

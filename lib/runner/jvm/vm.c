@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * One JVM in its box: STARTING -> READY -> BUSY -> … -> STOPPING -> ENDED. To end it, the
- * runner asks jsl-box, which reports how the JVM ended. If that takes too long, the
- * runner kills bwrap, and everything in the box dies with it.
+ * One JVM in its sandbox; see vm.h. To stop a JVM, the runner asks jsl-box, which reports
+ * how the JVM ended. If that takes too long, the runner kills bwrap, and everything in
+ * the sandbox dies with it.
  *
- * The runner talks to jsl-box through a control socket, and gives it the classes of a job
- * in a file in memory. It writes standard input to a pipe, and reads from pipes: frames,
- * standard output, standard error and the output of the set-up. It reads all of them to
- * their end. After that and the report of jsl-box, nothing of the box is left.
+ * The runner talks to jsl-box through a control socket, and passes classes in a memory
+ * file. It writes standard input to a pipe, and reads four pipes: frames, standard
+ * output, standard error and the output of the set-up. The JVM has ended when the socket
+ * and the first three pipes are closed.
  */
 
 #include "config.h"
@@ -29,11 +29,12 @@
 #include "base/log.h"
 #include "base/util.h"
 #include "io/release.h"
-#include "runner/box/box_proto.h"
-#include "runner/instance/call_frame.h"
-#include "runner/runner_int.h"
+#include "runner/files/bundle.h"
+#include "runner/jvm/command.h"
+#include "runner/jvm/vm_int.h"
 
-enum { LOG_KEEP = 4096, IOVECS = 16, READ_MAX = 1 << 16 };
+enum { GRACE_MS = 2000 }; /* for jsl-box to end a JVM */
+enum { LOG_KEEP = 4096, SETUP_TEXT_MAX = 4096, IOVECS = 16, READ_MAX = 1 << 16 };
 enum { OUTPUT_READ_MAX = 1 << 14, PIPE_BYTES = 1 << 16, PIPE_PAGES = 16 };
 
 int jsl_runner__vm_send(struct jsl_runner__vm *vm, const struct jsl_box_message *m,
@@ -55,107 +56,100 @@ void jsl_runner__vm_tell(struct jsl_runner__vm *vm, uint32_t type, uint32_t cpu_
 	(void)jsl_runner__vm_send(vm, &m, NULL, 0);
 }
 
-/**
- * Enter @state, or enter it again, for at most @ms; see on_timer(). Nothing else changes
- * the state or sets the timer, so the timeout of one state cannot expire in another.
- */
-static void enter(struct jsl_runner__vm *vm, enum jsl_runner__vm_state state, uint32_t ms)
+static void start_timer(struct jsl_runner__vm *vm, struct event *timer, uint32_t ms)
 {
 	struct timeval tv = jsl_runner__timeval(ms);
 
-	vm->state = state;
-	event_del(&vm->timer);
-	if (ms == JSL_RUNNER__NO_TIMEOUT)
-		return;
 	/* libevent counts from the start of this pass, which would shorten a limit. */
-	(void)event_base_update_cache_time(vm->r->base);
-	(void)event_add(&vm->timer, &tv);
+	(void)event_base_update_cache_time(vm->host->base);
+	(void)event_add(timer, &tv);
+}
+
+/** Enter STOPPING or ENDED, where the kill timer replaces the owner's deadline. */
+static void wind_down(struct jsl_runner__vm *vm, enum jsl_runner__vm_state state)
+{
+	assert(state != JSL_VM_ALIVE && state >= vm->state);
+	vm->state = state;
+	event_del(&vm->owner.deadline);
+	start_timer(vm, &vm->kill_timer, GRACE_MS);
 }
 
 void jsl_runner__vm_stop(struct jsl_runner__vm *vm, enum jsl_runner__stop why)
 {
-	if (vm->state == JSL_VM_STOPPING || vm->state == JSL_VM_ENDED)
+	if (vm->state != JSL_VM_ALIVE)
 		return;
 	assert(why != JSL_STOP_NONE);
-	vm->facts.stop = why;
+	vm->exit.stop = why;
 	jsl_runner__vm_tell(vm, JSL_BOX_KILL, 0);
-	enter(vm, JSL_VM_STOPPING, JSL_RUNNER__GRACE_MS);
+	wind_down(vm, JSL_VM_STOPPING);
 }
 
-void jsl_runner__vm_dismiss(struct jsl_runner__vm *vm)
+/* ---- the owner ---- */
+
+static void on_deadline(evutil_socket_t fd, short what, void *arg)
 {
-	if (vm->state == JSL_VM_READY || (vm->state == JSL_VM_STARTING && vm->rehearsed))
-		jsl_runner__vm_stop(vm, JSL_STOP_DISMISSED);
+	struct jsl_runner__vm *vm = arg;
+
+	(void)fd;
+	(void)what;
+	jsl_runner__vm_stop(vm, vm->owner.deadline_reason);
 }
 
-void jsl_runner__vm_set_priority(struct jsl_runner__vm *vm)
+void jsl_runner__vm_set_deadline(struct jsl_runner__vm *vm, uint32_t ms,
+				 enum jsl_runner__stop why)
 {
-	bool serves = vm->service.gauges != NULL;
+	event_del(&vm->owner.deadline);
+	vm->owner.deadline_reason = why;
+	if (vm->state == JSL_VM_ALIVE && ms != JSL_RUNNER__NO_DEADLINE)
+		start_timer(vm, &vm->owner.deadline, ms);
+}
+
+static void release_owner(struct jsl_runner__vm *vm)
+{
+	if (vm->owner.ops == NULL)
+		return;
+	if (vm->owner.ops->on_release != NULL)
+		vm->owner.ops->on_release(vm->owner.arg);
+	event_del(&vm->owner.deadline);
+	jsl_runner__vm_hold_stdout(vm, false);
+}
+
+void jsl_runner__vm_set_owner(struct jsl_runner__vm *vm,
+			      const struct jsl_runner__vm_ops *ops, void *arg)
+{
+	assert(ops != NULL || vm->state == JSL_VM_ENDED);
+	release_owner(vm);
+	vm->owner = (struct jsl_runner__vm_owner){
+		.ops = ops, .arg = arg, .since_us = jsl_now_us()};
+	evtimer_assign(&vm->owner.deadline, vm->host->base, on_deadline, vm);
+}
+
+static void apply_priority(struct jsl_runner__vm *vm)
+{
+	bool low = vm->priority != JSL_PRIORITY_NORMAL;
 
 	if (vm->box_pid <= 0)
 		return; /* it is set when jsl-box reports its pid */
-	if (vm->background || serves)
+	if (low)
 		jsl_runner__child_to_background(vm->box_pid);
-	else if (vm->r->can_background)
+	else if (vm->host->can_background)
 		jsl_runner__child_to_foreground(vm->box_pid);
 	/* Between groups that have a weight, the nice value has no effect. */
-	if (!serves)
-		jsl_runner__cgroup_set_weight(&vm->group, &vm->r->groups,
-					      JSL_RUNNER__CGROUP_WEIGHT /
-						      (vm->background ? 3 : 1));
+	if (vm->priority != JSL_PRIORITY_WEIGHTED)
+		jsl_runner__cgroup_set_weight(&vm->group, &vm->host->groups,
+					      JSL_RUNNER__CGROUP_WEIGHT / (low ? 3 : 1));
 }
 
-static uint32_t start_timeout_ms(const struct jsl_runner__vm *vm)
+void jsl_runner__vm_set_priority(struct jsl_runner__vm *vm,
+				 enum jsl_runner__priority priority)
 {
-	if (vm->profile.kind == JSL_VM_ARCHIVER)
-		return JSL_RUNNER__ARCHIVE_BUILD_MS;
-	return vm->background ? JSL_RUNNER__WARM_UP_MS : JSL_RUNNER__START_MS;
-}
-
-void jsl_runner__vm_boost(struct jsl_runner__vm *vm)
-{
-	if (!vm->background)
+	if (vm->priority == priority)
 		return;
-	vm->background = false;
-	if (vm->state == JSL_VM_STARTING)
-		enter(vm, JSL_VM_STARTING, start_timeout_ms(vm));
-	jsl_runner__vm_set_priority(vm);
+	vm->priority = priority;
+	apply_priority(vm);
 }
 
-/** A JVM that only some jobs can use does not wait for ever. */
-static void become_idle(struct jsl_runner__vm *vm)
-{
-	if (vm->profile.bundle != NULL)
-		enter(vm, JSL_VM_READY, JSL_RUNNER__JAR_COMPILER_MS);
-	else if (vm->profile.junit)
-		enter(vm, JSL_VM_READY, JSL_RUNNER__JUNIT_MS);
-	else
-		enter(vm, JSL_VM_READY, JSL_RUNNER__NO_TIMEOUT);
-}
-
-static void vm_ready(struct jsl_runner__vm *vm)
-{
-	struct jsl_runner *r = vm->r;
-	uint64_t took = jsl_now_us() - vm->started_us;
-
-	*(vm->profile.kind == JSL_VM_COMPILER ? &r->stats.compiler_start_us
-					      : &r->stats.pool_start_us) += took;
-	become_idle(vm);
-	r->backoff_ms = 0;
-	if (!vm->was_ready)
-		jsl_runner__fit_note(r, &vm->profile, true);
-	vm->was_ready = true;
-	if (vm->outdated)
-		jsl_runner__vm_dismiss(vm);
-	jsl_runner__kick(r);
-}
-
-void jsl_runner__vm_rest(struct jsl_runner__vm *vm)
-{
-	become_idle(vm);
-	vm->job = NULL;
-	jsl_runner__vm_tell(vm, JSL_BOX_REST, 0);
-}
+/* ---- pipes and the control socket ---- */
 
 /**
  * The kernel killed a process in the box, perhaps jsl-box itself, because the control
@@ -163,10 +157,10 @@ void jsl_runner__vm_rest(struct jsl_runner__vm *vm)
  */
 static void note_overrun(struct jsl_runner__vm *vm)
 {
-	struct jsl_runner__facts *f = &vm->facts;
+	struct jsl_runner__vm_exit *f = &vm->exit;
 
-	if (vm->served == 0 || f->used.hit != JSL_BOX_HIT_NONE ||
-	    !jsl_runner__cgroup_overran(&vm->group, &vm->r->groups))
+	if (f->used.hit != JSL_BOX_HIT_NONE ||
+	    !jsl_runner__cgroup_overran(&vm->group, &vm->host->groups))
 		return;
 	f->used.hit = JSL_BOX_HIT_MEMORY;
 	if (!f->reported)
@@ -174,31 +168,22 @@ static void note_overrun(struct jsl_runner__vm *vm)
 	f->reported = true;
 }
 
-/** If the JVM and its streams have ended, tell its job. This happens once. */
+/** If the JVM and its streams have ended, tell its owner. This happens once. */
 static void check_end(struct jsl_runner__vm *vm)
 {
-	struct jsl_runner_job *job = vm->job;
-
 	if (vm->state == JSL_VM_ENDED || vm->control >= 0 || vm->frames.fd >= 0 ||
 	    vm->out.fd >= 0 || vm->err.fd >= 0)
 		return; /* vm->setup is not waited for */
-	if (vm->busy_us != 0)
-		vm->facts.wall_us = jsl_now_us() - vm->busy_us;
-	if (vm->profile.kind == JSL_VM_ARCHIVER)
-		jsl_runner__archives_ended(vm);
-	else if (vm->served == 0 && vm->facts.stop != JSL_STOP_DISMISSED)
-		jsl_runner__start_failed(vm->r, vm, NULL, NULL);
+	vm->exit.wall_us = jsl_now_us() - vm->owner.since_us;
 	note_overrun(vm);
-	jsl_runner__feed_end(&vm->input);
 	jsl_runner__outbound_deinit(&vm->outbound);
-	vm->job = NULL;
 	/* bwrap ends after its child; then its CPU time and memory count as ours. */
-	enter(vm, JSL_VM_ENDED, JSL_RUNNER__GRACE_MS);
-	if (!vm->facts.reported)
+	wind_down(vm, JSL_VM_ENDED);
+	vm->owner.ops->on_exit(vm->owner.arg);
+	jsl_runner__vm_set_owner(vm, NULL, NULL);
+	if (!vm->exit.reported)
 		jsl_runner__child_kill(&vm->child);
-	if (job != NULL)
-		jsl_runner__job_vm_ended(job, vm);
-	jsl_runner__kick(vm->r);
+	jsl_runner__kick(vm->host);
 }
 
 static void close_stream(struct jsl_runner__stream *s)
@@ -209,66 +194,30 @@ static void close_stream(struct jsl_runner__stream *s)
 	jsl_io_close(&s->fd);
 }
 
-/** Returns the instance that @vm runs, or NULL. */
-static struct jsl_instance *instance_of(const struct jsl_runner__vm *vm)
-{
-	return vm->profile.kind == JSL_VM_RUN && vm->job != NULL ? vm->job->instance
-								 : NULL;
-}
-
 static size_t frame_max(const struct jsl_runner__vm *vm)
 {
+	if (vm->owner.ops->frame_max != 0)
+		return vm->owner.ops->frame_max;
 	if (vm->profile.kind != JSL_VM_RUN)
 		return JSL_RUNNER__CLASSES_MAX + (4u << 20);
-	if (instance_of(vm) != NULL)
-		return JSL_RUNNER__REPORT_MAX;
-	return ((size_t)vm->r->limits.output_kb << 10) + (1u << 20);
-}
-
-/** Returns false if the frame is malformed. */
-static bool take_frame(struct jsl_runner__vm *vm, uint8_t type,
-		       struct jsl_runner__reader fields)
-{
-	if (vm->profile.kind == JSL_VM_ARCHIVER) {
-		jsl_runner__archives_frame(vm, type, fields);
-	} else if (type == JSL_FRAME_READY && vm->state == JSL_VM_STARTING) {
-		vm_ready(vm);
-	} else if (instance_of(vm) != NULL && type != JSL_FRAME_ENDED &&
-		   type != JSL_FRAME_AWAITS) {
-		return jsl_runner__instance_frame(instance_of(vm), type, fields);
-	} else if (vm->job != NULL) {
-		jsl_runner__job_frame(vm->job, type, fields);
-	} else if (type == JSL_FRAME_COMPILED && vm->state == JSL_VM_BUSY) {
-		jsl_runner__vm_rest(vm); /* the job was cancelled */
-		jsl_runner__kick(vm->r);
-	}
-	return true;
-}
-
-/** A compiler gets no variables, so its messages stay as they are. */
-static const struct jsl_runner__mask *mask_of(const struct jsl_runner__vm *vm)
-{
-	return vm->profile.kind == JSL_VM_RUN && vm->job != NULL ? vm->job->mask : NULL;
+	return ((size_t)vm->host->limits.output_kb << 10) + (1u << 20);
 }
 
 /** Handle complete frames. Returns false at a malformed one. */
 static bool take_frames(struct jsl_runner__vm *vm)
 {
 	struct evbuffer *buf = vm->frames.buf;
-	size_t len;
-	uint8_t type;
+	struct jsl_runner__frame f;
 	int rc;
 
-	while ((rc = jsl_runner__frame_peek(buf, frame_max(vm), &type, &len)) > 0) {
-		const size_t size = JSL_RUNNER__FRAME_HEAD + len;
-		uint8_t *frame = evbuffer_pullup(buf, (ev_ssize_t)size);
+	while ((rc = jsl_runner__frame_peek(buf, frame_max(vm), &f.type, &f.len)) > 0) {
+		const size_t size = JSL_RUNNER__FRAME_HEAD + f.len;
+		uint8_t *head = evbuffer_pullup(buf, (ev_ssize_t)size);
 
-		if (frame == NULL)
+		if (head == NULL)
 			return true; /* no memory: try again with the next bytes */
-		jsl_runner__mask_fields(mask_of(vm), frame + JSL_RUNNER__FRAME_HEAD, len);
-		if (!take_frame(vm, type,
-				(struct jsl_runner__reader){
-					frame + JSL_RUNNER__FRAME_HEAD, frame + size}))
+		f.fields = head + JSL_RUNNER__FRAME_HEAD;
+		if (!vm->owner.ops->on_frame(vm->owner.arg, &f))
 			return false;
 		evbuffer_drain(buf, size);
 	}
@@ -293,8 +242,8 @@ static bool read_frames(struct jsl_runner__vm *vm)
 		return n == READ_MAX;
 	vm->frames_bad = true;
 	evbuffer_drain(s->buf, evbuffer_get_length(s->buf));
-	if (instance_of(vm) != NULL)
-		jsl_runner__instance_forged(instance_of(vm));
+	if (vm->owner.ops->on_malformed != NULL)
+		vm->owner.ops->on_malformed(vm->owner.arg);
 	return false;
 }
 
@@ -308,13 +257,14 @@ static void on_frames(evutil_socket_t fd, short what, void *arg)
 	check_end(s->vm);
 }
 
-void jsl_runner__vm_catch_up(struct jsl_runner__vm *vm)
+bool jsl_runner__vm_catch_up(struct jsl_runner__vm *vm)
 {
 	bool more = vm->frames.fd >= 0;
 
 	for (int i = 0; more && i < PIPE_PAGES; i++) /* a page has 64 KB at most */
 		more = read_frames(vm);
 	check_end(vm);
+	return vm->state == JSL_VM_ALIVE;
 }
 
 /** Remove the last @excess bytes of @buf. */
@@ -332,78 +282,44 @@ static void cut_tail(struct evbuffer *buf, size_t excess)
 	evbuffer_free(head);
 }
 
-/** The last bytes may arrive after the box has ended. They count too. */
-static void stop_for_output(struct jsl_runner__vm *vm)
-{
-	jsl_runner__vm_stop(vm, JSL_STOP_OUTPUT);
-	if (vm->facts.stop == JSL_STOP_NONE)
-		vm->facts.stop = JSL_STOP_OUTPUT;
-}
-
-/**
- * Keep the output of a program up to its limit. Of other JVMs keep a little for the log.
- * Returns 0, or -1 without memory.
- */
+/** Keep the start of the output for the log. Returns 0, or -1 without memory. */
 static int keep_output(struct jsl_runner__stream *s, struct jsl_bytes bytes)
 {
-	struct jsl_runner__vm *vm = s->vm;
-	struct jsl_runner_job *job = vm->profile.kind == JSL_VM_RUN ? vm->job : NULL;
 	size_t total =
-		evbuffer_get_length(vm->out.buf) + evbuffer_get_length(vm->err.buf);
+		evbuffer_get_length(s->vm->out.buf) + evbuffer_get_length(s->vm->err.buf);
 	size_t len = jsl_min(bytes.len, LOG_KEEP - jsl_min(total, (size_t)LOG_KEEP));
 
-	if (instance_of(vm) != NULL) {
-		jsl_runner__instance_output(
-			instance_of(vm),
-			s == &vm->out ? JSL_INSTANCE_STDOUT : JSL_INSTANCE_STDERR, bytes);
-		return 0;
-	}
-	if (job != NULL) {
-		len = jsl_runner__output_add(
-			&job->output, s == &vm->out ? JSL_STDOUT : JSL_STDERR, bytes);
-		if (len > 0)
-			jsl_runner__live_note(job);
-		if (s == &vm->out && len < bytes.len)
-			jsl_runner__checker_add(
-				job->checker,
-				(struct jsl_bytes){(const char *)bytes.data + len,
-						   bytes.len - len});
-		if (job->output.exceeded)
-			stop_for_output(vm);
-		if (s == &vm->out)
-			jsl_runner__verdict_add(job, bytes);
-	}
-	return evbuffer_add(s->buf, bytes.data, len);
+	return len > 0 ? evbuffer_add(s->buf, bytes.data, len) : 0;
 }
 
-void jsl_runner__vm_add_error_output(struct jsl_runner__vm *vm, const char *text)
+bool jsl_runner__vm_first_line(struct jsl_runner__stream *s, char *line, size_t size)
 {
-	(void)keep_output(&vm->err, (struct jsl_bytes){text, strlen(text)});
-}
+	size_t n;
 
-/** The stdout of a program is its answer. All other output is a log (S28). */
-static bool is_log(const struct jsl_runner__stream *s)
-{
-	return s == &s->vm->err || (s->vm->job != NULL && s->vm->job->takes_calls);
+	if (s->fd >= 0)
+		while (evbuffer_read(s->buf, s->fd, SETUP_TEXT_MAX) > 0)
+			;
+	n = (size_t)evbuffer_copyout(s->buf, line, size - 1);
+	line[n] = '\0';
+	line[strcspn(line, "\n")] = '\0';
+	return line[0] != '\0';
 }
 
 /** Returns 0, or a negative number without memory. */
 static int take_output(struct jsl_runner__stream *s, struct jsl_bytes bytes)
 {
-	const struct jsl_runner__mask *mask = is_log(s) ? mask_of(s->vm) : NULL;
-	int err = mask != NULL ? jsl_runner__mask_stream(mask, &s->cursor, &bytes) : 0;
+	const struct jsl_runner__vm_owner *owner = &s->vm->owner;
+	enum jsl_stream stream = s == &s->vm->out ? JSL_STDOUT : JSL_STDERR;
 
-	return err == 0 && bytes.len > 0 ? keep_output(s, bytes) : err;
+	if (owner->ops->on_output == NULL)
+		return keep_output(s, bytes);
+	return owner->ops->on_output(owner->arg, stream, bytes);
 }
 
-/** The bytes that the mask holds back cannot become a value any more. */
 static void end_output(struct jsl_runner__stream *s)
 {
-	struct jsl_bytes rest = jsl_runner__mask_rest(&s->cursor);
-
-	if (rest.len > 0)
-		(void)keep_output(s, rest);
-	jsl_runner__mask_cursor_deinit(&s->cursor);
+	if (s->fd >= 0)
+		(void)take_output(s, (struct jsl_bytes){"", 0});
 	close_stream(s);
 }
 
@@ -420,9 +336,9 @@ static bool after_read(struct jsl_runner__stream *s, const char *data, ssize_t n
 void jsl_runner__vm_hold_stdout(struct jsl_runner__vm *vm, bool held)
 {
 	held = held && vm->control >= 0;
-	if (held == vm->stdout_held || vm->out.fd < 0)
+	if (held == vm->owner.holds_stdout || vm->out.fd < 0)
 		return;
-	vm->stdout_held = held;
+	vm->owner.holds_stdout = held;
 	(void)(held ? event_del(&vm->out.ev) : event_add(&vm->out.ev, NULL));
 }
 
@@ -432,8 +348,8 @@ static void read_stdout(struct jsl_runner__stream *s)
 	char data[OUTPUT_READ_MAX];
 	bool more = s->fd >= 0;
 
-	for (int i = 0; more && !s->vm->stdout_held && i < PIPE_BYTES / OUTPUT_READ_MAX;
-	     i++)
+	for (int i = 0;
+	     more && !s->vm->owner.holds_stdout && i < PIPE_BYTES / OUTPUT_READ_MAX; i++)
 		more = after_read(s, data, read(s->fd, data, sizeof(data)));
 }
 
@@ -472,15 +388,13 @@ static void on_setup(evutil_socket_t fd, short what, void *arg)
 		return;
 	if (n <= 0)
 		close_stream(s);
-	else if (evbuffer_get_length(s->buf) > JSL_RUNNER__SETUP_TEXT_MAX)
-		cut_tail(s->buf,
-			 evbuffer_get_length(s->buf) - JSL_RUNNER__SETUP_TEXT_MAX);
+	else if (evbuffer_get_length(s->buf) > SETUP_TEXT_MAX)
+		cut_tail(s->buf, evbuffer_get_length(s->buf) - SETUP_TEXT_MAX);
 	check_end(vm);
 }
 
-static void close_stdin(struct jsl_runner__vm *vm)
+void jsl_runner__vm_close_input(struct jsl_runner__vm *vm)
 {
-	jsl_runner__feed_end(&vm->input);
 	if (vm->stdin_fd < 0)
 		return;
 	event_del(&vm->stdin_ev);
@@ -493,7 +407,9 @@ void jsl_runner__vm_write(struct jsl_runner__vm *vm)
 	struct evbuffer_iovec pieces[IOVECS];
 	ssize_t n = 0;
 
-	while (vm->stdin_fd >= 0 && evbuffer_get_length(vm->to_vm) > 0) {
+	if (vm->stdin_fd < 0 || vm->state == JSL_VM_ENDED)
+		return;
+	while (evbuffer_get_length(vm->to_vm) > 0) {
 		int count = evbuffer_peek(vm->to_vm, -1, NULL, pieces, IOVECS);
 
 		n = writev(vm->stdin_fd, pieces, count < IOVECS ? count : IOVECS);
@@ -503,31 +419,10 @@ void jsl_runner__vm_write(struct jsl_runner__vm *vm)
 	}
 	if (n < 0 && (errno == EAGAIN || errno == EINTR))
 		(void)event_add(&vm->stdin_ev, NULL);
-	else if (n >= 0 && vm->input != NULL)
-		jsl_runner__feed_next(vm->input);
-	else if (n < 0 || vm->close_stdin)
-		close_stdin(vm); /* the JVM has everything */
-}
-
-/** After a failure the pipe stays open, so the program never sees a shorter input. */
-static void on_input(void *arg, const struct jsl_bytes *piece)
-{
-	struct jsl_runner__vm *vm = arg;
-
-	if (piece == NULL || evbuffer_add(vm->to_vm, piece->data, piece->len) < 0) {
-		jsl_runner__vm_stop(vm, JSL_STOP_FILE);
-		return;
-	}
-	if (piece->len == 0)
-		jsl_runner__feed_end(&vm->input);
-	jsl_runner__vm_write(vm);
-}
-
-int jsl_runner__vm_give_input(struct jsl_runner__vm *vm, const char *path, uint64_t size)
-{
-	if (path == NULL)
-		return 0;
-	return jsl_runner__feed_new(&vm->input, vm->r, path, size, on_input, vm);
+	else if (n < 0)
+		jsl_runner__vm_close_input(vm);
+	else if (vm->owner.ops->on_drained != NULL)
+		vm->owner.ops->on_drained(vm->owner.arg);
 }
 
 size_t jsl_runner__vm_unread(const struct jsl_runner__vm *vm)
@@ -591,13 +486,19 @@ static ssize_t receive(int fd, struct jsl_box_message *m, struct enclosure *ret_
 	return n;
 }
 
+static void setup_failed(struct jsl_runner__vm *vm, const char *layer, const char *why)
+{
+	if (vm->owner.ops->on_setup_failed != NULL)
+		vm->owner.ops->on_setup_failed(vm->owner.arg, layer, why);
+}
+
 static void on_listening(struct jsl_runner__vm *vm, struct enclosure *e)
 {
 	int err = jsl_runner__outbound_open(vm, e->fds, e->n_fds);
 
 	if (err == 0)
 		return;
-	jsl_runner__start_failed(vm->r, vm, "destinations", jsl_strerror(err));
+	setup_failed(vm, "destinations", jsl_strerror(err));
 	jsl_runner__vm_stop(vm, JSL_STOP_START);
 }
 
@@ -607,10 +508,10 @@ static void on_listening(struct jsl_runner__vm *vm, struct enclosure *e)
  */
 static void on_denied(struct jsl_runner__vm *vm, const struct jsl_box_message *m)
 {
-	struct jsl_runner__facts *f = &vm->facts;
+	struct jsl_runner__vm_exit *f = &vm->exit;
 
 	if (m->in_job == 0 || vm->profile.kind != JSL_VM_RUN)
-		jsl_log_write(&vm->r->log, JSL_LOG_VERBOSE, "runner",
+		jsl_log_write(&vm->host->log, JSL_LOG_VERBOSE, "runner",
 			      "denied a system call of the JDK: %s", m->name);
 	else if (f->n_denied < JSL_BOX_DENIED_MAX)
 		memcpy(f->denied[f->n_denied++], m->name, sizeof(m->name));
@@ -618,24 +519,24 @@ static void on_denied(struct jsl_runner__vm *vm, const struct jsl_box_message *m
 
 static void on_written(struct jsl_runner__vm *vm, const struct jsl_box_message *m)
 {
-	vm->facts.classes_errno = m->err;
+	vm->exit.classes_errno = m->err;
 	if (m->err != 0)
 		jsl_runner__vm_stop(vm, JSL_STOP_CLASSES);
-	else if (vm->state == JSL_VM_BUSY)
+	else if (vm->state == JSL_VM_ALIVE)
 		jsl_runner__vm_write(vm);
 }
 
 static void on_exited(struct jsl_runner__vm *vm, const struct jsl_box_message *m,
 		      struct enclosure *e)
 {
-	struct jsl_runner__facts *f = &vm->facts;
+	struct jsl_runner__vm_exit *f = &vm->exit;
 
 	f->reported = true;
 	f->wait_status = m->wait_status;
 	f->used = m->used;
 	memcpy(f->denied_last, m->name, sizeof(m->name));
-	if (vm->job != NULL)
-		jsl_runner__collection_take(&vm->job->collection, m, e->fds, e->n_fds);
+	if (vm->owner.ops->on_files != NULL)
+		vm->owner.ops->on_files(vm->owner.arg, m, e->fds, e->n_fds);
 }
 
 static void on_control(evutil_socket_t fd, short what, void *arg)
@@ -655,9 +556,9 @@ static void on_control(evutil_socket_t fd, short what, void *arg)
 		on_listening(vm, &e);
 	} else if (m.type == JSL_BOX_STARTED) {
 		vm->box_pid = e.pid;
-		jsl_runner__vm_set_priority(vm);
+		apply_priority(vm);
 	} else if (m.type == JSL_BOX_FAILED) {
-		jsl_runner__start_failed(vm->r, vm, m.name, strerrordesc_np(m.err));
+		setup_failed(vm, m.name, strerrordesc_np(m.err));
 	} else if (m.type == JSL_BOX_WRITTEN) {
 		on_written(vm, &m);
 	} else if (m.type == JSL_BOX_EXITED) {
@@ -680,11 +581,9 @@ static void on_child(evutil_socket_t fd, short what, void *arg)
 	(void)what;
 	event_del(&vm->ended_ev);
 	(void)jsl_runner__child_reap(&vm->child, 0);
-	if (vm->state == JSL_VM_STARTING)
-		enter(vm, JSL_VM_STARTING, JSL_RUNNER__GRACE_MS);
-	else if (vm->state != JSL_VM_ENDED)
-		enter(vm, JSL_VM_STOPPING, JSL_RUNNER__GRACE_MS);
-	jsl_runner__kick(vm->r);
+	if (vm->state != JSL_VM_ENDED)
+		wind_down(vm, JSL_VM_STOPPING);
+	jsl_runner__kick(vm->host);
 }
 
 static void vm_abandon(struct jsl_runner__vm *vm)
@@ -710,12 +609,11 @@ static void vm_io_deinit(struct jsl_runner__vm *vm)
 						&vm->setup};
 
 	close_control(vm);
-	close_stdin(vm);
+	jsl_runner__vm_close_input(vm);
 	jsl_io_close(&vm->classes_fd);
 	jsl_runner__outbound_deinit(&vm->outbound);
 	for (size_t i = 0; i < JSL_COUNT(streams); i++) {
 		close_stream(streams[i]);
-		jsl_runner__mask_cursor_deinit(&streams[i]->cursor);
 		if (streams[i]->buf != NULL)
 			evbuffer_free(streams[i]->buf);
 	}
@@ -736,7 +634,7 @@ static void watch_stream(struct jsl_runner__stream *s, struct event_base *base,
 
 static void vm_watch(struct jsl_runner__vm *vm)
 {
-	struct event_base *base = vm->r->base;
+	struct event_base *base = vm->host->base;
 
 	watch_stream(&vm->frames, base, on_frames);
 	watch_stream(&vm->out, base, on_output);
@@ -757,78 +655,26 @@ static void vm_watch(struct jsl_runner__vm *vm)
 
 /* ---- its life ---- */
 
-static void on_timer(evutil_socket_t fd, short what, void *arg)
+/** jsl-box did not end the JVM in time, or bwrap or the pipes have outlived it. */
+static void on_kill_timer(evutil_socket_t fd, short what, void *arg)
 {
 	struct jsl_runner__vm *vm = arg;
 
 	(void)fd;
 	(void)what;
-	switch (vm->state) {
-	case JSL_VM_STARTING:
-		if (vm->child.pidfd < 0)
-			vm_abandon(vm);
-		else
-			jsl_runner__vm_stop(vm, JSL_STOP_START);
-		break;
-	case JSL_VM_BUSY: jsl_runner__vm_stop(vm, JSL_STOP_WALL); break;
-	case JSL_VM_STOPPING: /* jsl-box did not end the JVM in time */
-		if (vm->child.pidfd < 0)
-			vm_abandon(vm);
-		jsl_runner__child_kill(&vm->child);
-		break;
-	case JSL_VM_ENDED: jsl_runner__child_kill(&vm->child); break;
-	case JSL_VM_READY: jsl_runner__vm_dismiss(vm); break; /* see become_idle() */
-	}
-}
-
-int jsl_runner__vm_new(struct jsl_runner *r, const struct jsl_runner__profile *profile,
-		       bool background)
-{
-	struct jsl_runner__vm *vm = calloc(1, sizeof(*vm));
-	int err;
-
-	if (vm == NULL)
-		return -ENOMEM;
-	vm->r = r;
-	vm->profile = *profile;
-	if (profile->bundle != NULL)
-		profile->bundle->n_vms++;
-	/* No job ever waits for an archiver, so it may stay at a low priority. */
-	vm->background =
-		background && (r->can_background || profile->kind == JSL_VM_ARCHIVER);
-	vm->child.pidfd = vm->control = vm->stdin_fd = vm->stdin_reader = -1;
-	vm->classes_fd = -1;
-	vm->frames.fd = vm->out.fd = vm->err.fd = vm->setup.fd = -1;
-	vm->started_us = jsl_now_us();
-	jsl_list_init(&vm->link);
-	evtimer_assign(&vm->timer, r->base, on_timer, vm);
-	vm->archived = profile->archive != NULL;
-	err = jsl_runner__vm_spawn(vm);
-	vm_watch(vm); /* also after an error: the clean-up removes these events */
-	vm->profile.archive = NULL; /* these are borrowed for the start */
-	vm->profile.files = NULL;
-	vm->profile.sockets = NULL;
-	if (err != 0) {
-		jsl_runner__vm_free(vm);
-		return err;
-	}
-	enter(vm, JSL_VM_STARTING, start_timeout_ms(vm));
-	jsl_list_push_back(&r->vms, &vm->link);
-	r->stats.archived_starts += vm->archived;
-	if (profile->kind != JSL_VM_ARCHIVER)
-		(*(profile->kind == JSL_VM_COMPILER ? &r->stats.compiler_starts
-						    : &r->stats.pool_starts))++;
-	return 0;
+	if (vm->state == JSL_VM_STOPPING && vm->child.pidfd < 0)
+		vm_abandon(vm);
+	jsl_runner__child_kill(&vm->child);
 }
 
 /** True if only jsl-box itself can remove the directories of @vm. */
 static bool has_own_dir(const struct jsl_runner__vm *vm)
 {
-	return vm->r->host.isolation == JSL_ISOLATION_NONE && vm->control >= 0 &&
+	return vm->host->isolation == JSL_ISOLATION_NONE && vm->control >= 0 &&
 	       jsl_runner__profile_has_classes(&vm->profile);
 }
 
-void jsl_runner__vm_kill(struct jsl_runner__vm *vm)
+static void vm_kill(struct jsl_runner__vm *vm)
 {
 	if (has_own_dir(vm))
 		jsl_runner__vm_tell(vm, JSL_BOX_KILL, 0);
@@ -836,31 +682,56 @@ void jsl_runner__vm_kill(struct jsl_runner__vm *vm)
 		jsl_runner__child_kill(&vm->child);
 }
 
-void jsl_runner__vm_free(struct jsl_runner__vm *vm)
+static void vm_free(struct jsl_runner__vm *vm)
 {
 	jsl_list_remove(&vm->link);
-	event_del(&vm->timer);
-	jsl_runner__vm_kill(vm);
+	release_owner(vm);
+	event_del(&vm->kill_timer);
+	vm_kill(vm);
 	vm_io_deinit(vm);
-	if (!jsl_runner__child_reap(&vm->child, JSL_RUNNER__GRACE_MS))
+	if (!jsl_runner__child_reap(&vm->child, GRACE_MS))
 		jsl_runner__child_kill(&vm->child);
 	(void)jsl_runner__child_reap(&vm->child, JSL_RUNNER__REAP_MS);
-	jsl_runner__cgroup_deinit(&vm->group, &vm->r->groups);
-	jsl_runner__service_deinit(vm);
+	jsl_runner__cgroup_deinit(&vm->group, &vm->host->groups);
+	jsl_runner__cgroup_deinit(&vm->cpu_group, &vm->host->cpu_groups);
 	if (vm->profile.bundle != NULL)
 		vm->profile.bundle->n_vms--;
 	free(vm);
 }
 
-void jsl_runner__vm_rehearse(struct jsl_runner__vm *vm)
+int jsl_runner__vm_new(struct jsl_runner__vm **ret_vm, struct jsl_runner__vms *vms,
+		       const struct jsl_runner__profile *profile,
+		       enum jsl_runner__priority priority,
+		       const struct jsl_runner__vm_ops *ops, void *arg)
 {
-	assert(vm->state == JSL_VM_READY && vm->profile.kind == JSL_VM_RUN);
-	if (jsl_runner__frame_begin(vm->to_vm, JSL_FRAME_REHEARSE, 0) != 0)
-		return;
-	vm->rehearsed = true;
-	vm->started_us = jsl_now_us();
-	enter(vm, JSL_VM_STARTING, JSL_RUNNER__START_MS);
-	jsl_runner__vm_write(vm);
+	struct jsl_runner__vm *vm = calloc(1, sizeof(*vm));
+	int err;
+
+	if (vm == NULL)
+		return -ENOMEM;
+	vm->host = vms->host;
+	vm->profile = *profile;
+	if (profile->bundle != NULL)
+		profile->bundle->n_vms++;
+	vm->priority = priority;
+	vm->child.pidfd = vm->control = vm->stdin_fd = vm->stdin_reader = -1;
+	vm->classes_fd = -1;
+	vm->frames.fd = vm->out.fd = vm->err.fd = vm->setup.fd = -1;
+	jsl_list_init(&vm->link);
+	evtimer_assign(&vm->kill_timer, vm->host->base, on_kill_timer, vm);
+	err = jsl_runner__vm_spawn(vm);
+	vm_watch(vm); /* also after an error: the clean-up removes these events */
+	vm->profile.archive = NULL; /* these are borrowed for the start */
+	vm->profile.files = NULL;
+	vm->profile.sockets = NULL;
+	if (err != 0) {
+		vm_free(vm);
+		return err;
+	}
+	jsl_runner__vm_set_owner(vm, ops, arg);
+	jsl_list_push_back(&vms->all, &vm->link);
+	*ret_vm = vm;
+	return 0;
 }
 
 int jsl_runner__vm_give_classes(struct jsl_runner__vm *vm, struct evbuffer *classes)
@@ -876,33 +747,41 @@ int jsl_runner__vm_give_classes(struct jsl_runner__vm *vm, struct evbuffer *clas
 		return -errno;
 	if ((size_t)n < len)
 		return -ENOMEM;
-	/* An attempt for another job may have left more. */
-	return ftruncate(vm->classes_fd, n) < 0 ? -errno : 0;
-}
-
-void jsl_runner__vm_occupy(struct jsl_runner__vm *vm, struct jsl_runner_job *job,
-			   uint32_t wall_ms)
-{
-	assert(vm->state == (job != NULL ? JSL_VM_READY : JSL_VM_STARTING));
-	assert(vm->job == NULL);
-	vm->job = job;
-	vm->busy_us = jsl_now_us();
-	enter(vm, JSL_VM_BUSY, wall_ms);
-	vm->served++;
 	jsl_io_close(&vm->classes_fd);
+	return 0;
 }
 
-void jsl_runner__vm_go(struct jsl_runner__vm *vm, struct jsl_runner_job *job)
+void jsl_runner__vm_go(struct jsl_runner__vm *vm, uint32_t wall_ms, uint32_t cpu_ms)
 {
-	bool compiler = vm->profile.kind == JSL_VM_COMPILER;
-	uint32_t wall_ms = compiler ? job->limits.compile_wall_ms : job->limits.wall_ms;
+	vm->owner.since_us = jsl_now_us();
+	jsl_runner__vm_set_deadline(vm, wall_ms, JSL_STOP_WALL);
+	jsl_runner__vm_tell(vm, JSL_BOX_GO, cpu_ms);
+}
 
-	jsl_runner__vm_boost(vm);
-	jsl_runner__vm_occupy(vm, job, wall_ms);
-	if (!compiler)
-		jsl_runner__vm_tell(vm, JSL_BOX_WRITE_CLASSES, 0);
-	/* A compilation has a limit of wall time, but none of CPU time. */
-	jsl_runner__vm_tell(vm, JSL_BOX_GO, compiler ? 0 : job->limits.cpu_ms);
-	if (compiler)
-		jsl_runner__vm_write(vm);
+/* ---- all JVMs ---- */
+
+void jsl_runner__vms_init(struct jsl_runner__vms *vms, struct jsl_runner__host *host)
+{
+	vms->host = host;
+	jsl_list_init(&vms->all);
+}
+
+void jsl_runner__vms_reap(struct jsl_runner__vms *vms)
+{
+	jsl_list_foreach_safe (it, &vms->all) {
+		struct jsl_runner__vm *vm =
+			jsl_container_of(it, struct jsl_runner__vm, link);
+
+		if (vm->state == JSL_VM_ENDED && vm->child.pidfd < 0)
+			vm_free(vm);
+	}
+}
+
+void jsl_runner__vms_deinit(struct jsl_runner__vms *vms)
+{
+	/* Kill all of them before waiting for the first. */
+	jsl_list_foreach (it, &vms->all)
+		vm_kill(jsl_container_of(it, struct jsl_runner__vm, link));
+	jsl_list_foreach_safe (it, &vms->all)
+		vm_free(jsl_container_of(it, struct jsl_runner__vm, link));
 }

@@ -81,3 +81,18 @@ int jsl_runner__frame_peek(struct evbuffer *from, size_t max, uint8_t *ret_type,
 	*ret_payload = len - 1;
 	return 1;
 }
+
+uint32_t jsl_runner__http_status(const struct jsl_runner__field *f)
+{
+	enum { CODE_MIN = 100, CODE_MAX = 999 };
+	uint32_t code = f->len == sizeof(code) ? jsl_get_be32(f->data) : 0;
+
+	return code >= CODE_MIN && code <= CODE_MAX ? code : 0;
+}
+
+int jsl_runner__field_keep_text(char **text, const struct jsl_runner__field *f)
+{
+	if (*text == NULL)
+		*text = strndup((const char *)f->data, f->len);
+	return *text != NULL ? 0 : -ENOMEM;
+}

@@ -207,4 +207,10 @@ int jsl_runner__frame_put_text(struct evbuffer *to, uint8_t tag, const char *tex
 int jsl_runner__frame_peek(struct evbuffer *from, size_t max, uint8_t *ret_type,
 			   size_t *ret_payload);
 
+/** The HTTP status in the CODE field @f, or 0 if it has none. */
+uint32_t jsl_runner__http_status(const struct jsl_runner__field *f);
+
+/** Copy @f to *@text (given), unless that is set already. Returns 0 or -ENOMEM. */
+int jsl_runner__field_keep_text(char **text, const struct jsl_runner__field *f);
+
 #endif

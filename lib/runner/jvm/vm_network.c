@@ -8,13 +8,10 @@
 #include "config.h"
 
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
-#include "base/cleanup.h"
-#include "base/format.h"
-#include "runner/runner_int.h"
+#include "runner/jvm/vm_int.h"
+#include "runner/network/sockets.h"
 
 _Static_assert(JSL_BOX_LISTENERS_MAX == JSL_SPEC_DESTINATIONS_MAX,
 	       "each destination needs a listener");
@@ -34,21 +31,12 @@ int jsl_runner__outbound_init(struct jsl_runner__vm *vm)
 	return 0;
 }
 
-/** A job has no log, and its owner reads stderr. The note counts as output there. */
 static void on_note(void *arg, const char *text)
 {
-	struct jsl_runner__vm *vm = arg;
-	jsl_autofree char *line = NULL;
+	const struct jsl_runner__vm *vm = arg;
 
-	if (vm->job == NULL)
-		return;
-	if (vm->job->instance != NULL) {
-		jsl_runner__instance_note(vm->job->instance, text);
-		return;
-	}
-	line = jsl_format("jsl: %s\n", text);
-	if (line != NULL)
-		jsl_runner__vm_add_error_output(vm, line);
+	if (vm->owner.ops->on_note != NULL)
+		vm->owner.ops->on_note(vm->owner.arg, text);
 }
 
 int jsl_runner__outbound_open(struct jsl_runner__vm *vm, int *listeners, size_t n)
@@ -60,7 +48,7 @@ int jsl_runner__outbound_open(struct jsl_runner__vm *vm, int *listeners, size_t 
 		return -EMFILE; /* the kernel drops those for which we have no room */
 	for (size_t i = 0; i < n; i++)
 		o->routes[i].listener = listeners[i];
-	err = jsl_runner__relay_new(&o->relay, &vm->r->network, o->routes, n, on_note,
+	err = jsl_runner__relay_new(&o->relay, &vm->host->network, o->routes, n, on_note,
 				    vm);
 	for (size_t i = 0; err == 0 && i < n; i++)
 		listeners[i] = -1;

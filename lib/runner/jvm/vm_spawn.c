@@ -22,7 +22,9 @@
 #include "base/log.h"
 #include "io/release.h"
 #include "runner/box/box_proto.h"
-#include "runner/runner_int.h"
+#include "runner/jvm/command.h"
+#include "runner/jvm/vm_int.h"
+#include "runner/network/sockets.h"
 
 enum { CHILD_FDS = JSL_BOX_FD_NSSWITCH + 1 };
 
@@ -130,10 +132,10 @@ static int make_streams(struct jsl_runner__vm *vm, int *theirs)
  * The agent and programs open these pipes by their names in /proc, so the box's user must
  * own them. If fchown() fails, changing the user fails too, and that error is reported.
  */
-static void give_pipes(const struct jsl_runner *r, const int *theirs)
+static void give_pipes(const struct jsl_runner__host *host, const int *theirs)
 {
-	for (int fd = JSL_BOX_FD_REPORT; r->drop && fd <= JSL_BOX_FD_STDERR; fd++)
-		(void)!fchown(theirs[fd], r->uid, r->gid);
+	for (int fd = JSL_BOX_FD_REPORT; host->user.drop && fd <= JSL_BOX_FD_STDERR; fd++)
+		(void)!fchown(theirs[fd], host->user.uid, host->user.gid);
 }
 
 /** Open all descriptors. theirs[i] becomes the child's descriptor i. */
@@ -150,11 +152,11 @@ static int make_ends(struct jsl_runner__vm *vm, int *theirs)
 	if (err == 0)
 		err = make_streams(vm, theirs);
 	if (err == 0)
-		give_pipes(vm->r, theirs);
+		give_pipes(vm->host, theirs);
 	if (err == 0)
-		err = open_file(vm->r->host.jar, &theirs[JSL_BOX_FD_JAR]);
+		err = open_file(vm->host->jar, &theirs[JSL_BOX_FD_JAR]);
 	if (err == 0)
-		err = open_file(vm->r->host.box, &theirs[JSL_BOX_FD_SELF]);
+		err = open_file(vm->host->box, &theirs[JSL_BOX_FD_SELF]);
 	if (err == 0 && vm->profile.has_sockets)
 		err = make_names(vm->profile.sockets, theirs);
 	vm->to_vm = evbuffer_new();
@@ -162,28 +164,29 @@ static int make_ends(struct jsl_runner__vm *vm, int *theirs)
 }
 
 /** Results no longer list the layers of control groups. They are the last ones. */
-static void lose_groups(struct jsl_runner *r)
+static void lose_groups(struct jsl_runner__host *host)
 {
-	while (r->n_layers > 0 && strstr(r->layers[r->n_layers - 1], "-cgroup") != NULL)
-		r->n_layers--;
-	jsl_log_write(&r->log, JSL_LOG_WARN, "runner",
+	while (host->n_layers > 0 &&
+	       strstr(host->layers[host->n_layers - 1], "-cgroup") != NULL)
+		host->n_layers--;
+	jsl_log_write(&host->log, JSL_LOG_WARN, "runner",
 		      "%s has vanished or lost its controllers: programs run on without "
 		      "control groups until the next start",
-		      r->groups.parents[0].dir);
+		      host->groups.parents[0].dir);
 }
 
 static int make_group(struct jsl_runner__vm *vm)
 {
-	bool lost = vm->r->groups.lost;
-	int err = jsl_runner__cgroup_init(&vm->group, &vm->r->groups,
+	bool lost = vm->host->groups.lost;
+	int err = jsl_runner__cgroup_init(&vm->group, &vm->host->groups,
 					  jsl_runner__group_memory(&vm->profile),
 					  jsl_runner__group_pids(&vm->profile));
 
-	if (!lost && vm->r->groups.lost)
-		lose_groups(vm->r);
+	if (!lost && vm->host->groups.lost)
+		lose_groups(vm->host);
 	if (err == 0)
 		return 0;
-	jsl_log_write(&vm->r->log, JSL_LOG_WARN, "runner",
+	jsl_log_write(&vm->host->log, JSL_LOG_WARN, "runner",
 		      "cannot create a control group for a box: %s", jsl_strerror(err));
 	return JSL_E_SANDBOX;
 }
@@ -193,33 +196,34 @@ static int make_group(struct jsl_runner__vm *vm)
  * first start looks for a PID namespace that ends both. Without one the next start looks
  * again, since the system may allow it later.
  */
-static enum jsl_runner__pid_ns pid_ns(struct jsl_runner *r)
+static enum jsl_runner__pid_ns pid_ns(struct jsl_runner__host *host)
 {
-	if (r->host.isolation == JSL_ISOLATION_NONE)
+	if (host->isolation == JSL_ISOLATION_NONE)
 		return JSL_PID_NS_NONE; /* jsl-box ends its processes */
-	if (r->pid_ns == JSL_PID_NS_NONE)
-		r->pid_ns = jsl_runner__child_pid_ns(r->drop, r->uid, r->gid);
-	return r->pid_ns;
+	if (host->pid_ns == JSL_PID_NS_NONE)
+		host->pid_ns = jsl_runner__child_pid_ns(host->user.drop, host->user.uid,
+							host->user.gid);
+	return host->pid_ns;
 }
 
 static int spawn(struct jsl_runner__vm *vm, int *theirs)
 {
-	struct jsl_runner *r = vm->r;
+	struct jsl_runner__host *host = vm->host;
 	struct jsl_runner__child_opts o = {
 		.fds = theirs,
 		.n_fds = vm->profile.has_sockets ? CHILD_FDS : JSL_BOX_FD_HOSTS,
-		.drop = r->drop,
-		.uid = r->uid,
-		.gid = r->gid,
-		.background = vm->background,
+		.drop = host->user.drop,
+		.uid = host->user.uid,
+		.gid = host->user.gid,
+		.background = vm->priority != JSL_PRIORITY_NORMAL,
 		.groups = vm->group.procs,
 		.n_groups = vm->group.n_procs,
-		.pid_ns = pid_ns(r),
+		.pid_ns = pid_ns(host),
 	};
 	struct jsl_runner__command c;
 	int stdout_fd = theirs[1], err;
 
-	err = jsl_runner__command_init(&c, &r->host, &vm->profile);
+	err = jsl_runner__command_init(&c, host, &vm->profile);
 	if (err == 0) {
 		o.path = c.argv[0];
 		o.argv = c.argv;
@@ -236,7 +240,7 @@ int jsl_runner__vm_spawn(struct jsl_runner__vm *vm)
 	int theirs[CHILD_FDS];
 	int err;
 
-	if (!jsl_runner__host_find_bwrap(&vm->r->host))
+	if (!jsl_runner__host_find_bwrap(vm->host))
 		return -ENOPKG;
 	for (int i = 0; i < CHILD_FDS; i++)
 		theirs[i] = -1;

@@ -4,7 +4,7 @@
 
 /*
  * The account of a program's output: how many of its bytes are kept, and in which order
- * they came. The bytes themselves are in the streams of the JVM.
+ * they came. The bytes themselves are kept by the job.
  *
  * A turn is listed when the other stream goes on, so the list only grows.
  */

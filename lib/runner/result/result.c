@@ -85,10 +85,10 @@ static int set_reached(struct jsl_runner__result *res, const struct jsl_runner__
 	snprintf(text, sizeof(text),
 		 "Reached: wall time %llu ms, CPU time %llu ms, "
 		 "memory %llu MB, disk %llu MB\n",
-		 (unsigned long long)f->wall_us / 1000,
-		 (unsigned long long)f->used.cpu_us / 1000,
-		 (unsigned long long)f->used.memory_bytes >> 20,
-		 (unsigned long long)f->used.disk_bytes >> 20);
+		 (unsigned long long)f->jvm.wall_us / 1000,
+		 (unsigned long long)f->jvm.used.cpu_us / 1000,
+		 (unsigned long long)f->jvm.used.memory_bytes >> 20,
+		 (unsigned long long)f->jvm.used.disk_bytes >> 20);
 	return jsl_runner__result_set_detail(res, text);
 }
 
@@ -161,13 +161,13 @@ int jsl_runner__result_compiler_ended(struct jsl_runner__result *res,
 {
 	int err;
 
-	if (f->stop == JSL_STOP_WALL)
+	if (f->jvm.stop == JSL_STOP_WALL)
 		err = jsl_runner__result_set(res, JSL_STATUS_COMPILE_LIMIT,
 					     "Compile wall time limit exceeded: %u ms",
 					     limits->compile_wall_ms);
-	else if (f->reported && (f->used.hit == JSL_BOX_HIT_MEMORY ||
-				 (WIFEXITED(f->wait_status) &&
-				  WEXITSTATUS(f->wait_status) == EXIT_NO_MEMORY)))
+	else if (f->jvm.reported && (f->jvm.used.hit == JSL_BOX_HIT_MEMORY ||
+				     (WIFEXITED(f->jvm.wait_status) &&
+				      WEXITSTATUS(f->jvm.wait_status) == EXIT_NO_MEMORY)))
 		err = jsl_runner__result_set(res, JSL_STATUS_COMPILE_LIMIT,
 					     "Compile memory limit exceeded: %u MB",
 					     limits->compile_memory_mb);
@@ -188,7 +188,7 @@ static int set_disk_full(struct jsl_runner__result *res,
 			 const struct jsl_runner__facts *f,
 			 const struct jsl_limits *limits)
 {
-	if (f->used.inodes_left == 0)
+	if (f->jvm.used.inodes_left == 0)
 		return jsl_runner__result_set(res, JSL_STATUS_DISK_LIMIT,
 					      "Disk limit exceeded: %u inodes",
 					      limits->inodes);
@@ -219,10 +219,10 @@ static int set_exception(struct jsl_runner__result *res,
 static int set_not_permitted(struct jsl_runner__result *res,
 			     const struct jsl_runner__facts *f)
 {
-	if (f->denied_last[0] == '\0')
+	if (f->jvm.denied_last[0] == '\0')
 		return set_exception(res, f);
 	return jsl_runner__result_set(res, JSL_STATUS_SECURITY, "Denied system call: %s",
-				      f->denied_last);
+				      f->jvm.denied_last);
 }
 
 /** True if the agent has a sentence of its own for the failure of a handler. */
@@ -305,24 +305,24 @@ static int exceeded(struct jsl_runner__result *res, const struct jsl_runner__fac
 {
 	int err;
 
-	if (f->stop == JSL_STOP_OUTPUT)
+	if (f->jvm.stop == JSL_STOP_OUTPUT)
 		err = jsl_runner__result_set(res, JSL_STATUS_OUTPUT_LIMIT,
 					     "Output limit exceeded: %u KB",
 					     limits->output_kb);
-	else if (f->stop == JSL_STOP_WALL)
+	else if (f->jvm.stop == JSL_STOP_WALL)
 		err = jsl_runner__result_set(res, JSL_STATUS_TIME_LIMIT,
 					     "Wall time limit exceeded: %u ms",
 					     limits->wall_ms);
-	else if (f->used.hit == JSL_BOX_HIT_MEMORY)
+	else if (f->jvm.used.hit == JSL_BOX_HIT_MEMORY)
 		err = jsl_runner__result_set(res, JSL_STATUS_MEMORY_LIMIT,
 					     "Memory limit exceeded: %u MB",
 					     limits->memory_mb);
-	else if (f->used.hit == JSL_BOX_HIT_SOCKETS)
+	else if (f->jvm.used.hit == JSL_BOX_HIT_SOCKETS)
 		err = jsl_runner__result_set(res, JSL_STATUS_MEMORY_LIMIT,
 					     "Socket limit exceeded: %llu, with those "
 					     "that are closed but unread",
-					     (unsigned long long)f->used.sockets_max);
-	else if (f->used.hit == JSL_BOX_HIT_FROZEN)
+					     (unsigned long long)f->jvm.used.sockets_max);
+	else if (f->jvm.used.hit == JSL_BOX_HIT_FROZEN)
 		err = jsl_runner__result_set(
 			res, JSL_STATUS_TIME_LIMIT,
 			"The instance used CPU time while it was frozen");
@@ -335,7 +335,7 @@ static int exceeded(struct jsl_runner__result *res, const struct jsl_runner__fac
 
 static int exited(struct jsl_runner__result *res, const struct jsl_runner__facts *f)
 {
-	int code = WEXITSTATUS(f->wait_status);
+	int code = WEXITSTATUS(f->jvm.wait_status);
 
 	res->value.exit_code = code;
 	if (code == 0 && f->entry == JSL_ENTRY_MAIN)
@@ -355,14 +355,14 @@ static bool is_told(const struct jsl_runner__facts *f)
 
 static int take_denied(struct jsl_runner__result *res, const struct jsl_runner__facts *f)
 {
-	if (f->n_denied == 0)
+	if (f->jvm.n_denied == 0)
 		return 0;
 	res->denied = calloc(JSL_BOX_DENIED_MAX, sizeof(*res->denied));
 	if (res->denied == NULL)
 		return -ENOMEM;
 	res->value.denied = (const char *const *)res->denied;
-	for (size_t i = 0; i < f->n_denied; i++) {
-		res->denied[i] = strdup(f->denied[i]);
+	for (size_t i = 0; i < f->jvm.n_denied; i++) {
+		res->denied[i] = strdup(f->jvm.denied[i]);
 		if (res->denied[i] == NULL)
 			return -ENOMEM;
 		res->value.n_denied++;
@@ -374,12 +374,12 @@ static int take_denied(struct jsl_runner__result *res, const struct jsl_runner__
 static int judge(struct jsl_runner__result *res, const struct jsl_runner__facts *f,
 		 const struct jsl_limits *limits)
 {
-	if (WIFEXITED(f->wait_status))
-		res->value.exit_code = WEXITSTATUS(f->wait_status);
+	if (WIFEXITED(f->jvm.wait_status))
+		res->value.exit_code = WEXITSTATUS(f->jvm.wait_status);
 	if (is_told(f))
 		return ended_by_itself(res, f, limits);
-	if (WIFSIGNALED(f->wait_status))
-		return set_signal(res, "The JVM", WTERMSIG(f->wait_status));
+	if (WIFSIGNALED(f->jvm.wait_status))
+		return set_signal(res, "The JVM", WTERMSIG(f->jvm.wait_status));
 	return exited(res, f);
 }
 
@@ -439,23 +439,23 @@ int jsl_runner__result_ran(struct jsl_runner__result *res,
 			   const struct jsl_limits *limits)
 {
 	bool settled = f->ended && f->entry != JSL_ENTRY_MAIN;
-	bool over = f->stop == JSL_STOP_OUTPUT ||
-		    (f->stop == JSL_STOP_WALL && !settled) ||
-		    (f->reported && f->used.hit != JSL_BOX_HIT_NONE && !settled);
+	bool over = f->jvm.stop == JSL_STOP_OUTPUT ||
+		    (f->jvm.stop == JSL_STOP_WALL && !settled) ||
+		    (f->jvm.reported && f->jvm.used.hit != JSL_BOX_HIT_NONE && !settled);
 	int err;
 
-	if (f->stop == JSL_STOP_CLASSES)
-		return set_not_written(res, f->classes_errno);
-	if (f->stop == JSL_STOP_FILE)
+	if (f->jvm.stop == JSL_STOP_CLASSES)
+		return set_not_written(res, f->jvm.classes_errno);
+	if (f->jvm.stop == JSL_STOP_FILE)
 		return jsl_runner__result_set(res, JSL_STATUS_INTERNAL,
 					      JSL_RUNNER__BAD_FILE);
 	res->value.entry = f->entry;
 	res->value.exit_code = -1;
-#define TAKE(member, key, kind, fact) res->value.member = f->fact;
+#define TAKE(member, key, kind, fact) res->value.member = f->jvm.fact;
 	JSL_RUN_NUMBERS(TAKE)
 #undef TAKE
-	res->value.truncated = f->stop == JSL_STOP_OUTPUT;
-	if (!over && !f->reported)
+	res->value.truncated = f->jvm.stop == JSL_STOP_OUTPUT;
+	if (!over && !f->jvm.reported)
 		return 1;
 	err = take_denied(res, f);
 	if (err != 0)
@@ -486,7 +486,7 @@ int jsl_runner__result_call_failed(struct jsl_runner__result *res,
 		return jsl_runner__result_set(res, JSL_STATUS_DISK_LIMIT,
 					      "Disk limit exceeded: %u MB or %u inodes",
 					      limits->disk_mb, limits->inodes);
-	snprintf(f.denied_last, sizeof(f.denied_last), "%s", denied);
+	snprintf(f.jvm.denied_last, sizeof(f.jvm.denied_last), "%s", denied);
 	res->cause = strndup(cause.len > 0 ? cause.data : "", cause.len);
 	return res->cause != NULL ? ended_by_itself(res, &f, limits) : -ENOMEM;
 }

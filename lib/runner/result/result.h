@@ -10,42 +10,23 @@
 
 #include <jsl/job.h>
 
-#include "runner/box/box_proto.h"
+#include "runner/jvm/vm_exit.h"
 #include "runner/jvm/vm_frame.h"
 #include "runner/result/output.h"
 
 #define JSL_RUNNER__BAD_STATUS "The handler answered with a status outside 100 to 999"
 #define JSL_RUNNER__BAD_FILE   "The worker could not read the input or the expected output"
 
-/** Why the runner ended a JVM. */
-enum jsl_runner__stop {
-	JSL_STOP_NONE,
-	JSL_STOP_WALL,
-	JSL_STOP_OUTPUT,
-	JSL_STOP_START,	   /* was not ready in time */
-	JSL_STOP_CLASSES,  /* jsl-box could not write the classes */
-	JSL_STOP_FILE,	   /* the input or the expected output cannot be read */
-	JSL_STOP_DISMISSED /* no longer needed */
-};
-
-/** How a JVM ended, as the runner saw it. */
+/** How a JVM ended, and what its agent reported before. */
 struct jsl_runner__facts {
-	enum jsl_runner__stop stop;
-	bool reported;	       /* jsl-box reported the end; if false, the box was lost */
+	struct jsl_runner__vm_exit jvm;
 	bool entered;	       /* the program was entered, through @entry */
 	bool ended;	       /* … and the agent reported @outcome */
 	bool threw;	       /* … which is RETURNED, although a void run() threw */
 	bool owes_answer;      /* it is a handler that gets a call */
 	bool runs_tests;       /* of JUnit */
-	int wait_status;       /* of java */
-	int classes_errno;     /* for JSL_STOP_CLASSES */
 	uint32_t awaited_port; /* it is a server that has not listened there; else 0 */
 	uint32_t other_port;   /* … and listens on this one; 0: none */
-	uint64_t wall_us;
-	struct jsl_box_usage used;
-	char denied[JSL_BOX_DENIED_MAX][JSL_BOX_NAME_SIZE]; /* each name once */
-	size_t n_denied;
-	char denied_last[JSL_BOX_NAME_SIZE]; /* "": none */
 	enum jsl_entry entry;
 	enum jsl_runner__run_outcome outcome;
 };

@@ -39,6 +39,7 @@ struct jsl_runner__child {
  */
 #define JSL_RUNNER__BACKGROUND_NICE 5
 #define JSL_RUNNER__CHILD_FDS_MAX   16
+#define JSL_RUNNER__REAP_MS	    10000 /* for a killed process to end */
 
 /**
  * Start a process that dies with this thread. An error after the fork is written to the

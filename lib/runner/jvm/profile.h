@@ -1,0 +1,71 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_RUNNER_JVM_PROFILE_H
+#define JSL_RUNNER_JVM_PROFILE_H
+
+/*
+ * A profile lists everything that is fixed when a JVM starts. It determines the command
+ * line, and whether a JVM that was started in advance suits a job.
+ */
+
+#include <jsl/job.h>
+
+#include "runner/host/jdk.h"
+
+struct jsl_runner__bundle;
+struct jsl_runner__files;
+struct jsl_runner__sockets;
+
+enum jsl_runner__kind {
+	JSL_VM_COMPILER,
+	JSL_VM_RUN,
+	JSL_VM_ARCHIVER /* builds an archive for JVMs of another kind */
+};
+
+/**
+ * The properties of a JVM and its box. JVMs with the same profile are interchangeable.
+ */
+struct jsl_runner__profile {
+	enum jsl_runner__kind kind;
+	enum jsl_runner__kind
+		archive_of; /* for an archiver: the JVMs that will use the archive */
+	const struct jsl_runner__jdk *jdk; /* NULL: the default JDK */
+	uint32_t memory_mb;
+	uint32_t processes;
+	uint32_t disk_mb;
+	uint32_t inodes;
+	uint32_t stack_mb;   /* of each thread of a program */
+	const char *archive; /* classes to map; NULL: none; does not count when profiles
+				are compared */
+	bool junit;	     /* JUnit is on its class path */
+	struct jsl_runner__bundle *bundle; /* on its class path; NULL: none */
+	bool unpacks;			   /* it fills the bundle instead */
+	bool in_task;			   /* it works in the task root of the bundle */
+	/* A JVM with stored files serves only the job that has them. */
+	uint64_t files_id;		       /* 0: none */
+	const struct jsl_runner__files *files; /* borrowed for the start */
+	bool has_sockets; /* never without a sandbox: such a JVM has those of the host */
+	bool is_server;	  /* with sockets: its filter differs */
+	/* A JVM with destinations serves only the job that has them. */
+	uint64_t network_id;			   /* 0: none */
+	const struct jsl_runner__sockets *sockets; /* borrowed for the start */
+};
+
+/**
+ * Make the profile that a job with the limits @l and usual stacks needs of a JVM of
+ * @kind.
+ */
+void jsl_runner__profile_make(enum jsl_runner__kind kind,
+			      const struct jsl_runner__jdk *jdk,
+			      const struct jsl_limits *l,
+			      struct jsl_runner__profile *ret_profile);
+
+bool jsl_runner__profile_is_same(const struct jsl_runner__profile *a,
+				 const struct jsl_runner__profile *b);
+
+/** True if the JVM has files or destinations that came from a user. */
+bool jsl_runner__profile_is_custom(const struct jsl_runner__profile *p);
+
+/** True if the JVM has a directory for the classes of a job on its class path. */
+bool jsl_runner__profile_has_classes(const struct jsl_runner__profile *p);
+
+#endif

@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_RUNNER_JVM_VM_SERVE_H
+#define JSL_RUNNER_JVM_VM_SERVE_H
+
+/*
+ * The mode of a sandbox whose JVM serves many calls. Any run JVM that was started in
+ * advance can enter it, because the limits and the priority are changed at that moment.
+ * jsl-box and the owner then exchange their counters through shared memory.
+ */
+
+#include "runner/jvm/vm.h"
+
+/**
+ * Install the classes and enter this mode, instead of jsl_runner__vm_go(). Returns 0 or
+ * -errno. Call jsl_runner__gauges_unmap() in either case.
+ */
+int jsl_runner__vm_serve(struct jsl_runner__vm *vm, uint32_t concurrency, uint32_t cpu_ms,
+			 struct jsl_box_gauges **gauges);
+
+/** Unmap *@gauges, which may be NULL, and set it to NULL. */
+void jsl_runner__gauges_unmap(struct jsl_box_gauges **gauges);
+
+/** Set the CPU weight of a serving JVM, if control groups allow that. */
+void jsl_runner__vm_set_weight(struct jsl_runner__vm *vm, uint32_t weight);
+
+#endif
