@@ -49,6 +49,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/jvm/vm_spawn.c \
 	%D%/network/network.c %D%/network/network.h \
 	%D%/network/relay.c %D%/network/relay.h \
+	%D%/network/relay_connection.c \
 	%D%/network/relay_copy.c \
 	%D%/network/relay_dial.c \
 	%D%/network/relay_int.h \

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The listeners of a sandbox, and the life of its connections; see relay.h. A relay takes
+ * The listeners of a sandbox, and the limits of connections; see relay.h. A relay takes
  * its descriptors from net->free_fds, and never more for connections than it leaves
  * there. So a few greedy sandboxes leave room for the others.
  */
@@ -9,93 +9,25 @@
 
 #include <assert.h>
 #include <errno.h>
-#include <inttypes.h>
-#include <stdarg.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #include <jsl/err.h>
 
-#include "base/clock.h"
 #include "runner/network/relay_int.h"
 
-#define CONNECTION_FDS 2
-#define PAUSE_US       100000  /* of the listeners, when descriptors or memory run out */
-#define QUIET_US       1000000 /* between two notes about a destination */
-#define NOTE_MAX       1024
-
-void jsl_runner__gate_note(struct jsl_runner__gate *gate, const char *format, ...)
-{
-	char why[NOTE_MAX], more[64] = "", text[2 * NOTE_MAX];
-	uint64_t now_us = jsl_now_us();
-	va_list ap;
-
-	if (gate->relay->lingers || now_us < gate->quiet_until_us) {
-		gate->unnoted++;
-		return;
-	}
-	va_start(ap, format);
-	vsnprintf(why, sizeof(why), format, ap);
-	va_end(ap);
-	if (gate->unnoted > 0)
-		snprintf(more, sizeof(more),
-			 " (%" PRIu64 " more failed since the last note)", gate->unnoted);
-	snprintf(text, sizeof(text), "the connection to %s:%u %s%s", gate->to.host,
-		 gate->to.port, why, more);
-	gate->unnoted = 0;
-	gate->quiet_until_us = now_us + QUIET_US;
-	gate->relay->note(gate->relay->arg, text);
-}
+#define PAUSE_US 100000 /* of the listeners, when descriptors or memory run out */
 
 /* ---- connections ---- */
-
-static void reset_at_close(int fd)
-{
-	const struct linger at_once = {.l_onoff = 1};
-
-	if (fd >= 0)
-		(void)setsockopt(fd, SOL_SOCKET, SO_LINGER, &at_once, sizeof(at_once));
-}
-
-void jsl_runner__connection_free(struct jsl_runner__connection *c, bool reset)
-{
-	struct jsl_runner__relay *relay = c->relay;
-
-	if (reset) {
-		reset_at_close(c->program.watch.fd);
-		reset_at_close(c->server.watch.fd);
-	}
-	jsl_io_watch_close(relay->watches, &c->program.watch);
-	jsl_io_watch_close(relay->watches, &c->server.watch);
-	event_del(&c->timer);
-	jsl_list_remove(&c->asker.link);
-	jsl_list_remove(&c->link);
-	free(c);
-	relay->net->free_fds += CONNECTION_FDS;
-	relay->net->stats->relay_open--;
-	if (--relay->n_connections == 0 && relay->lingers)
-		event_active(&relay->timer, EV_TIMEOUT, 0);
-}
 
 /* Takes @fd on success. Returns 0 or -ENOMEM. */
 static int add_connection(struct jsl_runner__gate *gate, int fd)
 {
-	struct jsl_runner__connection *c = calloc(1, sizeof(*c));
-	struct jsl_runner__relay *relay = gate->relay;
+	struct jsl_runner__connection *c = jsl_runner__connection_new(gate, fd);
 
 	if (c == NULL)
 		return -ENOMEM;
-	c->relay = relay;
-	c->gate = gate;
-	c->program = (struct jsl_runner__side){.watch.fd = fd, .connection = c};
-	c->server = (struct jsl_runner__side){.watch.fd = -1, .connection = c};
-	jsl_list_init(&c->asker.link);
-	jsl_list_push_back(&relay->connections, &c->link);
-	relay->n_connections++;
-	relay->net->free_fds -= CONNECTION_FDS;
-	relay->net->stats->relay_open++;
 	jsl_runner__dial(c);
 	return 0;
 }
@@ -107,7 +39,7 @@ static void admit(struct jsl_runner__gate *gate, int fd)
 	size_t n = relay->n_connections;
 
 	if (n < JSL_RUNNER__CONNECTIONS_MAX &&
-	    (n + 1) * CONNECTION_FDS <= relay->net->free_fds &&
+	    (n + 1) * JSL_RUNNER__CONNECTION_FDS <= relay->net->free_fds &&
 	    add_connection(gate, fd) == 0)
 		return;
 	relay->net->stats->relay_turned_away++;
@@ -123,7 +55,7 @@ static void admit(struct jsl_runner__gate *gate, int fd)
 			"was refused: the worker has no room for more than the "
 			"%zu open connections of this sandbox",
 			n);
-	reset_at_close(fd);
+	jsl_runner__reset_at_close(fd);
 	close(fd);
 }
 

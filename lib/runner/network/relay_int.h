@@ -5,9 +5,11 @@
 /*
  * The parts of a relay. A connection passes them in this order:
  *
- *	relay.c       accepts it within the bounds, and frees it; writes the notes
+ *	relay.c       accepts it within the limits
  *	relay_dial.c  looks up the host, checks the addresses, and connects
  *	relay_copy.c  copies the bytes
+ *
+ * All three use relay_connection.c, which creates and frees it, and writes the notes.
  */
 
 #include <event2/event.h>
@@ -18,6 +20,8 @@
 
 /* The time for the last bytes after a reset, or after the end of the sandbox. */
 #define JSL_RUNNER__LINGER_S 3
+
+#define JSL_RUNNER__CONNECTION_FDS 2
 
 /** A route while it is served. */
 struct jsl_runner__gate {
@@ -66,7 +70,12 @@ struct jsl_runner__connection {
 	bool broken; /* one socket has failed, and the other gets a reset */
 };
 
-/* relay.c */
+/* relay_connection.c */
+/** Returns a connection that has taken the accepted @fd, or NULL without memory. */
+struct jsl_runner__connection *jsl_runner__connection_new(struct jsl_runner__gate *gate,
+							  int fd);
+/** Let close() reset the socket @fd, which may be -1. */
+void jsl_runner__reset_at_close(int fd);
 /** Close both sockets, with a reset if @reset is true, and free the connection. */
 void jsl_runner__connection_free(struct jsl_runner__connection *c, bool reset);
 /** Tell the function's owner why a connection to @gate has failed. */
