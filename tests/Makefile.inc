@@ -14,6 +14,7 @@ io_tests =
 integration_tests =
 EXTRA_DIST += tests/lib/npm.sh tests/lib/skip.h tests/timers.txt
 fake_clock = tests/lib/fake_clock.c tests/lib/fake_clock.h
+include $(srcdir)/tests/lib/fixture/Makefile.inc
 
 if ENABLE_TESTS
 include $(srcdir)/tests/unit/Makefile.inc
@@ -64,7 +65,7 @@ alone_tests = tests/io/test_failover tests/io/test_runner_hostile_handlers \
 	tests/integration/cgroup_v2.sh tests/apps/quiet.sh tests/apps/smoke.sh
 
 test_env = JSL_BIN=$(abs_top_builddir)/bin JSL_SRC=$(abs_top_srcdir) \
-	JSL_BUILD=$(abs_top_builddir) CC='$(CC)' CXX='$(CXX)'
+	JSL_BUILD=$(abs_top_builddir) CC='$(CC)' CXX='$(CXX)' $(python_env)
 
 # make check TESTS='tests/unit/test_base ...' runs these only.
 check-local:

@@ -24,8 +24,8 @@ journal_tests = %D%/journal_kills.sh %D%/journal_lost.sh %D%/journal_new_disks.s
 integration_tests += $(journal_tests)
 EXTRA_DIST += $(journal_tests) %D%/journal_cluster.sh %D%/journal_entries.sh
 
-integration_tests += %D%/demo_build.sh
-EXTRA_DIST += %D%/demo_build.sh
+integration_tests += %D%/demo_build.sh %D%/fixture_outcomes.py
+EXTRA_DIST += %D%/demo_build.sh %D%/fixture_outcomes.py
 
 client_tests = %D%/client.sh %D%/completion.sh
 integration_tests += $(client_tests)

@@ -12,6 +12,10 @@ skip() {
 # The requests of a test, and their tokens, go to its own nodes only.
 unset http_proxy https_proxy HTTPS_PROXY all_proxy ALL_PROXY
 
+# For the Python scripts of a test, which import tests/lib/fixture.
+PYTHONPATH=$(realpath "$(dirname "${BASH_SOURCE[0]}")/../lib")
+export PYTHONPATH PYTHONDONTWRITEBYTECODE=1
+
 command -v curl >/dev/null || skip "curl is not installed"
 bwrap --unshare-all --unshare-user --ro-bind / / true 2>/dev/null ||
 	skip "user namespaces are not available here"

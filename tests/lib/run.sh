@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
 # run.sh TEST...: runs tests side by side. make check calls it, from the top of the build
-# tree. A test is a program of the build tree or a script (.sh) of the source tree. It
+# tree. A test is a program of the build tree or a script (.sh, .py) of the source tree. It
 # passes with exit status 0 and is skipped with 77; its output is kept in TEST.log. A test that
 # skips only a part prints a line "SKIPPED: reason", which is shown below its verdict.
 #
@@ -24,7 +24,7 @@ results=$JSL_BUILD/tests/results # a line for each test: verdict, seconds, CPU s
 # TEST.end.
 run_test() {
 	local program=./$1 log=$1.log rc=0 TIMEFORMAT='%R %U %S'
-	case $1 in *.sh) program=$JSL_SRC/$1 ;; esac
+	case $1 in *.sh | *.py) program=$JSL_SRC/$1 ;; esac
 	{ time "$program" >"$log" 2>&1 </dev/null || rc=$?; } 2>"$1.times"
 	# If a signal has ended the test, the shell says so before the times.
 	echo "$rc $(tail -n 1 "$1.times")" >"$1.end"

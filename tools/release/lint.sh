@@ -30,7 +30,7 @@ if has flake8; then
 fi
 # Programs in bench/ import each other, and older ones have no annotations.
 if has mypy; then
-	(cd bench && mypy --cache-dir /dev/null ./*.py) || rc=1
+	(cd bench && MYPYPATH=../tests/lib mypy --cache-dir /dev/null ./*.py) || rc=1
 	others=$(pythons | grep -v '^\./bench/' || true)
 	# shellcheck disable=SC2086
 	[ -z "$others" ] || mypy --cache-dir /dev/null --strict $others || rc=1

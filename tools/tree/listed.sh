@@ -20,6 +20,7 @@ END
 
 {
 	find tests examples tools/tree -name '*.sh' -perm -u+x
+	find tests -name '*.py' -perm -u+x
 	find tests -name 'test_*.c' -o -name 'fuzz_*.c' | sed 's/\.c$//'
 } >"$tmp/tests"
 grep -vxFf "$tmp/listed" "$tmp/tests" |
