@@ -20,6 +20,14 @@ command -v curl >/dev/null || skip "curl is not installed"
 bwrap --unshare-all --unshare-user --ro-bind / / true 2>/dev/null ||
 	skip "user namespaces are not available here"
 
+# enter_mount_namespace ARGUMENT...: runs the test again in a mount namespace, so that its mounts
+# disappear when it exits. Call it before cluster.sh creates the directory of the test.
+enter_mount_namespace() {
+	[ -z "${JSL_OWN_MOUNTS:-}" ] || return 0
+	unshare -m true 2>/dev/null || skip "a disk of its own needs root"
+	JSL_OWN_MOUNTS=yes exec unshare -m "$0" "$@"
+}
+
 # netns_missing: prints why network namespaces cannot be made here, or nothing if they can.
 netns_missing() {
 	local probe=jsl-$$-probe

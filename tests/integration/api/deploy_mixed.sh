@@ -9,11 +9,10 @@
 # JSL_PREVIOUS may name an existing build of version 0.2.
 
 JSL_PREVIOUS=${JSL_PREVIOUS:-$("${JSL_SRC:?}/tools/release/previous.sh" 0.2.0)} || exit
-. "$(dirname "$0")/../cluster.sh"
+. "$(dirname "$0")/mixed_cluster.sh"
 
 cluster_init 4 'runner { slots = 1 }'
 sed -i '/^peer 4 /s/ }$/ vote = no }/' "$conf"
-cluster_second_gateway
 program='public class A { public static void main(String[] args) {} }'
 failing='public class F { public static void main(String[] args) { System.exit(3); } }'
 handler='import com.sun.net.httpserver.*;
@@ -24,32 +23,7 @@ System.in.transferTo(System.out); } }'
 with_file=$(jq -n --arg source "$cat" --arg file "$(printf stored | sha256sum | cut -c-64)" \
 	'{source: $source, stdin_file: $file}')
 
-# launch ID PROGRAM
-launch() {
-	start "node-$1" "$2" --config "$conf" --id "$1" --data-dir "$dir/data"
-}
-stop() {
-	kill -TERM "${pids[node-$1]}"
-	wait "${pids[node-$1]}" || fail "node $1 did not stop cleanly"
-	unset "pids[node-$1]"
-}
-# answers STATUS TEXT CURL-ARGUMENT...
-answers() {
-	local status
-	status=$(curl -s -m "$WAIT_S" -o "$dir/answer" -w '%{http_code}' "${@:3}")
-	[ "$status" = "$1" ] && grep -qF "$2" "$dir/answer"
-}
-expect() {
-	answers "$@" || fail "curl ${*:3}: expected $1 $2, got $(cat "$dir/answer")"
-}
-all_vote() {
-	[ "$(curl -s -m 5 "http://$http/cluster-info" | grep -cE '^Server [123] - (LEAD|FOLLOW)ING$')" = 3 ] &&
-		answers 200 functions "http://$http/functions"
-}
-
-for node in 1 2 3; do launch $node "$JSL_PREVIOUS/bin/jsl-peer"; done
-launch 100 "$JSL_BIN/jsl-gateway"
-launch 101 "$JSL_PREVIOUS/bin/jsl-gateway"
+start_mixed_cluster
 aws=http://$http/2015-03-31/functions
 
 for node in 1 2 3; do

@@ -7,36 +7,12 @@
 # JSL_PREVIOUS may name an existing build of 0.3.
 
 JSL_PREVIOUS=${JSL_PREVIOUS:-$("${JSL_SRC:?}/tools/release/previous.sh" 0.3.0)} || exit
-. "$(dirname "$0")/../cluster.sh"
+. "$(dirname "$0")/mixed_cluster.sh"
 
 cluster_init 3 'runner { slots = 1 }'
-cluster_second_gateway
 open='{"cases":[{}]}'
 task='{"cases":[{"expected":"hidden"}],"private":true}'
-data=$dir/data
 
-# launch ID PROGRAM
-launch() {
-	start "node-$1" "$2" --config "$conf" --id "$1" --data-dir "$data"
-}
-stop() {
-	kill -TERM "${pids[node-$1]}"
-	wait "${pids[node-$1]}" || fail "node $1 did not stop cleanly"
-	unset "pids[node-$1]"
-}
-# answers STATUS TEXT CURL-ARGUMENT...
-answers() {
-	local status
-	status=$(curl -s -m "$WAIT_S" -o "$dir/answer" -w '%{http_code}' "${@:3}")
-	[ "$status" = "$1" ] && grep -qF "$2" "$dir/answer"
-}
-expect() {
-	answers "$@" || fail "curl ${*:3}: expected $1 $2, got $(cat "$dir/answer")"
-}
-all_vote() {
-	[ "$(curl -s -m 5 "http://$http/cluster-info" | grep -cE '^Server [123] - (LEAD|FOLLOW)ING$')" = 3 ] &&
-		answers 200 functions "http://$http/functions"
-}
 upgrade() {
 	stop "$1"
 	launch "$1" "$JSL_BIN/jsl-peer"
@@ -50,9 +26,7 @@ expect_old_format() {
 	expect 201 '"task":true' -X PUT -d "$task" "http://$http/functions/$2"
 }
 
-for node in 1 2 3; do launch $node "$JSL_PREVIOUS/bin/jsl-peer"; done
-launch 100 "$JSL_BIN/jsl-gateway"
-launch 101 "$JSL_PREVIOUS/bin/jsl-gateway"
+start_mixed_cluster
 wait_for "all voters" all_vote
 expect 201 secret -X PUT "http://$http/keys/eve"
 eve="Authorization: Bearer $(jq -r .secret "$dir/answer")"

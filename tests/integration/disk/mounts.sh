@@ -4,10 +4,7 @@
 # and loop devices go when it ends.
 # shellcheck source=tests/integration/needs.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../needs.sh"
-if [ -z "${JSL_OWN_MOUNTS:-}" ]; then
-	unshare -m true 2>/dev/null || skip "a disk of its own needs root"
-	JSL_OWN_MOUNTS=yes exec unshare -m "$0" "$@"
-fi
+enter_mount_namespace "$@"
 # shellcheck source=tests/integration/disk/disks.sh
 . "$(dirname "${BASH_SOURCE[0]}")/disks.sh"
 

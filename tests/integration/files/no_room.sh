@@ -2,13 +2,8 @@
 # SPDX-License-Identifier: BSD-2-Clause
 # Voters whose disks are small. An upload that does not fit is refused with its cause, and the
 # journal goes on. A peer that joins gets its vote only when it has had room for the files (F3).
-if [ -z "${JSL_OWN_MOUNTS:-}" ]; then
-	unshare -m true 2>/dev/null || {
-		echo "SKIPPED: a disk of its own needs root"
-		exit 77
-	}
-	JSL_OWN_MOUNTS=yes exec unshare -m "$0"
-fi
+. "$(dirname "$0")/../needs.sh"
+enter_mount_namespace "$@"
 . "$(dirname "$0")/copies.sh"
 
 cluster_init 1 'runner { slots = 1 archive = false } jobs { journal-mb = 4 }' # files leave 80 MB

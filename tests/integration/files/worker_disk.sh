@@ -2,13 +2,8 @@
 # SPDX-License-Identifier: BSD-2-Clause
 # Workers whose disks are full or read-only leave their jobs to the others (Q16). Health names them,
 # and they recover by themselves. If no worker can run a job, its result says why.
-if [ -z "${JSL_OWN_MOUNTS:-}" ]; then
-	unshare -m true 2>/dev/null || {
-		echo "SKIPPED: a disk of its own needs root"
-		exit 77
-	}
-	JSL_OWN_MOUNTS=yes exec unshare -m "$0"
-fi
+. "$(dirname "$0")/../needs.sh"
+enter_mount_namespace "$@"
 . "$(dirname "$0")/workloads.sh"
 
 cluster_init 3 'runner { slots = 1 archive = false } jobs { journal-mb = 4 }' # files leave 80 MB

@@ -3,13 +3,8 @@
 # Three voters store jobs of 4 MB with 1 MB of output. When their disk is full, new jobs are refused
 # with the reason, and stored ones can be read. With room again, the refused job runs once. Then two
 # voters lose their directories, and the store comes back from the third as doc/recovery.md says.
-if [ -z "${JSL_OWN_MOUNTS:-}" ]; then
-	unshare -m true 2>/dev/null || {
-		echo "SKIPPED: a disk of its own needs root"
-		exit 77
-	}
-	JSL_OWN_MOUNTS=yes exec unshare -m "$0"
-fi
+. "$(dirname "$0")/../needs.sh"
+enter_mount_namespace "$@"
 . "$(dirname "$0")/../cluster.sh"
 
 cluster_init 3 'runner { slots = 1 archive = false }'
