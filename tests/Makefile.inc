@@ -47,14 +47,14 @@ check_tests = $(integration_tests) $(io_tests) $(sim_tests) $(fuzz_tests) $(unit
 # The long tests that CI runs: these with sanitizers, beside those of make check,
 isolation_tests = \
 	tests/integration/jars/hostile.sh \
-	tests/integration/outside/stranger.sh \
+	tests/integration/outside/stranger.py \
 	tests/io/test_runner_hostile_handlers
 # and these without.
 system_tests = \
 	tests/apps/smoke.sh \
 	tests/integration/upgrade.sh \
 	tests/integration/api/owners_mixed.sh \
-	tests/integration/api/same_answers.sh \
+	tests/integration/api/same_answers.py \
 	tests/integration/page/functions.sh \
 	tests/integration/page/student.sh
 

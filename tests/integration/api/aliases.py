@@ -1,5 +1,6 @@
+#!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""Calls aliases through the gateways of aliases.sh. deploy.py tests the routes that set them."""
+"""Calls aliases at two gateways, also while they move (S29). deploy.py tests how they are set."""
 
 import base64
 import itertools
@@ -9,7 +10,8 @@ from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-from calls import LOCKED, OPEN, TOKEN, Answer, api, begin, finish, keys, send, until
+from callers import LOCKED, OPEN, api, begin, send, start_cluster
+from fixture import Response, wait_for
 
 LAMBDA = "/2015-03-31/functions"
 HANDLER = """import com.sun.net.httpserver.*;
@@ -34,7 +36,7 @@ def move(name: str, version: int, alias: str = "prod") -> None:
     api("PUT", f"/functions/{name}/aliases/{alias}", body={"version": version})
 
 
-def version_of(answer: Answer) -> int:
+def version_of(answer: Response) -> int:
     assert answer.status == 200, answer.text
     version = int(answer.text.split()[-1])
     assert int(answer.headers.get("JSL-Version", version)) == version, answer
@@ -42,7 +44,6 @@ def version_of(answer: Answer) -> int:
 
 
 def setUpModule() -> None:
-    keys["admin"] = TOKEN
     deploy("handler", HANDLER, range(1, 3))
     deploy("program", PROGRAM, range(1, 3))
     for name in "handler", "program":
@@ -73,7 +74,7 @@ class Calls(unittest.TestCase):
 
         for path in "handler@prod", "handler":
             send("GET", f"/fn/{path}?log")
-        until("both versions", lambda: versions("handler") == {1, 2})
+        wait_for("both versions", lambda: versions("handler") == {1, 2})
         self.assertEqual(versions("handler@prod"), {1})
 
     def test_lambda_takes_an_alias_as_the_qualifier(self) -> None:
@@ -104,13 +105,13 @@ class Load:
 
     def call(self, at: str, seen: Counter[int]) -> None:
         while not self.stopped.is_set():
-            seen[version_of(finish(begin("POST", "/fn/web@prod", at=at)))] += 1
+            seen[version_of(begin("POST", "/fn/web@prod", at=at).finish())] += 1
 
     def await_answers(self, version: int, count: int) -> None:
         """Until each client has got so many more answers from the version, or one has failed."""
         goals = [seen[version] + count for seen in self.answers]
-        until("the calls", lambda: any(client.done() for client in self.clients)
-              or all(seen[version] >= goal for seen, goal in zip(self.answers, goals)))
+        wait_for("the calls", lambda: any(client.done() for client in self.clients)
+                 or all(seen[version] >= goal for seen, goal in zip(self.answers, goals)))
         for client in self.clients:
             if client.done():
                 client.result()
@@ -149,8 +150,8 @@ class Moves(unittest.TestCase):
 
     def test_the_minimum_follows_the_alias(self) -> None:
         def has_instances(count: int) -> None:
-            until("the instances",
-                  lambda: bool(api("GET", "/functions/warm")["counts"]["instances"] == count))
+            wait_for("the instances",
+                     lambda: bool(api("GET", "/functions/warm")["counts"]["instances"] == count))
 
         deploy("warm", HANDLER, range(1, 2), min_instances=1, idle_ms=1)
         has_instances(1)
@@ -163,5 +164,5 @@ class Moves(unittest.TestCase):
         has_instances(0)
 
 
-if __name__ == "__main__":
+with start_cluster(peers=3):
     unittest.main()

@@ -1,30 +1,28 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """A client that checks every answer against the gateway's /openapi.json."""
 
-import http.client
 import json
 import re
-from dataclasses import dataclass
 from typing import Any, Iterator
+
+import fixture
 
 # Only some machines have the types of jsonschema.
 # mypy: no-warn-unused-ignores
-from jsonschema import Draft202012Validator  # type: ignore
+try:
+    from jsonschema import Draft202012Validator  # type: ignore
+except ImportError:
+    fixture.restart_with_system_python("python3-jsonschema")
 
 JSON = "application/json"
 FORM = "multipart/form-data; boundary=b"
 
 
-@dataclass
-class Answer:
-    status: int
-    headers: http.client.HTTPMessage
-    body: Any  # parsed JSON, or bytes
-
-
-def form(parts: list[tuple[str, str]]) -> str:
-    return "".join(f'--b\r\nContent-Disposition: form-data; name="{name}"\r\n\r\n{text}\r\n'
+def form(parts: list[tuple[str, str]]) -> bytes:
+    """Each character becomes one byte, so a part can hold binary data."""
+    body = "".join(f'--b\r\nContent-Disposition: form-data; name="{name}"\r\n\r\n{text}\r\n'
                    for name, text in parts) + "--b--"
+    return body.encode("latin-1")
 
 
 def expand(node: Any, document: Any) -> Any:
@@ -43,32 +41,21 @@ def expand(node: Any, document: Any) -> Any:
     return {**node, "additionalProperties": False} if "properties" in node else node
 
 
-class Client:
+class Client(fixture.Client):
     def __init__(self, address: str) -> None:
-        self.address = address
-        with self.open("GET", "/openapi.json", None, {}) as response:
-            document = json.load(response)
+        super().__init__(address, Connection="close")
+        document = super().send("GET", "/openapi.json").json
         self.document = expand(document, document)
         for schema in self.document["components"]["schemas"].values():
             Draft202012Validator.check_schema(schema)
-
-    def open(self, method: str, path: str, body: Any,
-             headers: dict[str, str]) -> http.client.HTTPResponse:
-        connection = http.client.HTTPConnection(self.address, timeout=200)
-        connection.request(method, path, json.dumps(body) if isinstance(body, dict) else body,
-                           {"Connection": "close", **headers})
-        return connection.getresponse()
 
     def check(self, value: Any, schema: Any) -> None:
         if isinstance(schema, str):
             schema = self.document["components"]["schemas"][schema]
         Draft202012Validator(schema).validate(value)
 
-    def send(self, method: str, path: str, body: Any = None, **headers: str) -> Answer:
-        """In the names of headers, _ stands for -."""
-        headers = {name.replace("_", "-"): value for name, value in headers.items()}
-        with self.open(method, path, body, headers) as response:
-            answer = Answer(response.status, response.headers, response.read())
+    def send(self, method: str, path: str, body: Any = None, /, **headers: str) -> fixture.Response:
+        answer = super().send(method, path, body, **headers)
         responses, = (item[method.lower()]["responses"]
                       for pattern, item in self.document["paths"].items()
                       if method.lower() in item
@@ -79,14 +66,8 @@ class Client:
             other = promised.get("x-other-content", {}) if headers.get("Accept") != JSON else {}
             schema = {**promised["content"], **other}[media]["schema"]
             if media.endswith("json"):
-                answer.body = json.loads(answer.body)
-                self.check(answer.body, schema)
+                self.check(json.loads(answer.data), schema)
         return answer
-
-    def expect(self, status: int, method: str, path: str, body: Any = None, **headers: str) -> Any:
-        answer = self.send(method, path, body, **headers)
-        assert answer.status == status, (method, path, answer)
-        return answer.body
 
     def refusal(self, status: int, method: str, path: str, body: Any, **headers: str) -> str:
         problem = self.expect(status, method, path, body, **headers)
@@ -94,8 +75,7 @@ class Client:
 
     def new_key(self, name: str, **fields: Any) -> dict[str, str]:
         """Returns the header with its secret."""
-        secret = self.expect(201, "PUT", "/keys/" + name, fields)["secret"]
-        return {"Authorization": "Bearer " + secret}
+        return {"Authorization": "Bearer " + self.with_new_key(name, **fields).token}
 
     def events(self, method: str, path: str, body: Any = None,
                last: str = "", **more: str) -> Iterator[tuple[str, str, Any]]:
@@ -103,13 +83,9 @@ class Client:
         headers = {"Accept": "text/event-stream", "Last-Event-ID": last, "Content-Type": JSON,
                    **more}
         schemas = {"job": "JobSummary", "end": "Result" if path == "/compileandrun" else "Job"}
-        event = {}
-        with self.open(method, path, body, headers) as response:
+        with self.open(method, path, body, **headers) as response:
             assert response.status == 200, response.read()
-            for line in response:
-                field, _, value = line.decode().rstrip("\n").partition(": ")
-                event[field] = value
-                if field == "data":
-                    name, data = event.pop("event"), json.loads(value)
-                    self.check(data, schemas.get(name, {}))
-                    yield name, event.pop("id", ""), data
+            for event in fixture.read_events(response):
+                name, data = event["event"], json.loads(event["data"])
+                self.check(data, schemas.get(name, {}))
+                yield name, event.get("id", ""), data

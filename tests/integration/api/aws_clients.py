@@ -8,29 +8,25 @@ import os
 import re
 import signal
 import subprocess
-import time
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
-from urllib.request import Request, urlopen
 
 import boto3  # type: ignore
 from botocore.config import Config  # type: ignore
 
+from fixture import WAIT_S, Client, wait_for
+
 GATEWAY, KEY = os.environ["JSL_GATEWAY"], os.environ["AWS_SESSION_TOKEN"]
-WAIT_S = int(os.environ["WAIT_S"])
 # Without an endpoint the clients would use AWS.
 assert re.fullmatch(r"http://127(\.\d+){3}:\d+", GATEWAY)
 client = boto3.client("lambda", endpoint_url=GATEWAY)
 
 
 def jsl(path: str, method: str = "GET", body: Any = None) -> Any:
-    headers = {"Authorization": "Bearer " + KEY, "Prefer": f"wait={WAIT_S}",
-               "Content-Type": "application/json"}
-    data = json.dumps(body).encode() if body is not None else None
-    with urlopen(Request(GATEWAY + path, data, headers, method=method)) as response:
-        return json.load(response)
+    return Client(GATEWAY.removeprefix("http://"), KEY).ok(
+        method, path, body, Prefer=f"wait={WAIT_S}", Content_Type="application/json").json
 
 
 def aws(*args: str) -> "subprocess.CompletedProcess[str]":
@@ -143,12 +139,9 @@ class LostWorker(unittest.TestCase):
             {"function": "greeter", "max_instances": 1, "limits": {"queue_wait_ms": 100}})
         patient, hasty = (boto3.client("lambda", endpoint_url=GATEWAY, config=Config(retries={
             "max_attempts": n})) for n in (20, 1))
-        end = time.monotonic() + WAIT_S
         with ThreadPoolExecutor() as pool:
             call = pool.submit(patient.invoke, FunctionName="narrow", Payload='{"name":"sleep"}')
-            while "greeting sleep" not in str(jsl("/functions/narrow/logs")):
-                self.assertLess(time.monotonic(), end)
-                time.sleep(0.05)
+            wait_for("the call", lambda: "greeting sleep" in str(jsl("/functions/narrow/logs")))
             with self.assertRaisesRegex(hasty.exceptions.TooManyRequestsException,
                                         "max retries: 1"):
                 hasty.invoke(FunctionName="narrow")

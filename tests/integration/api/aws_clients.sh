@@ -15,7 +15,8 @@ cp "$api/aws_clients.mjs" "$dir"
 # and credentials it asks no metadata service, and each client is given the gateway as its endpoint.
 confined() {
 	env -i HOME="$dir/user" LC_ALL=C.UTF-8 PATH="$JSL_BIN:$dir/bin:$PATH" JSL_GATEWAY="$url" \
-		WAIT_S="$WAIT_S" AWS_EC2_METADATA_DISABLED=true AWS_PAGER='' \
+		JSL_TEST_WAIT_S="$WAIT_S" PYTHONPATH="$PYTHONPATH" \
+		AWS_EC2_METADATA_DISABLED=true AWS_PAGER='' \
 		AWS_DEFAULT_REGION=us-east-1 AWS_ACCESS_KEY_ID=any AWS_SECRET_ACCESS_KEY=any "$@"
 }
 

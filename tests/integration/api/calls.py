@@ -1,121 +1,35 @@
+#!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""Calls Probe.java through the gateways of calls.sh. LOCKED has a token, and OPEN has none."""
+"""Calls Probe.java through a gateway that requires a token (LOCKED) and an open one (OPEN)."""
 
 import base64
-import json
-import os
 import re
-import signal
-import socket
-import time
 import unittest
-from dataclasses import dataclass
-from http.client import HTTPConnection, HTTPMessage
 from pathlib import Path
-from typing import Any, Callable
+from typing import Any
 from urllib.parse import quote
 
-OPEN, LOCKED, TOKEN = (os.environ[name] for name in ("OPEN", "LOCKED", "TOKEN"))
-WAIT_S = int(os.environ["WAIT_S"])
-SANDBOX = "sandbox allow-scripts allow-forms"
-PROGRAM = """public class P { public static void main(String[] a) throws Exception {
-    String s = new String(System.in.readAllBytes());
-    if (s.equals("throw")) throw new Error("top " + "secret");
-    System.out.print(s); } }"""
-keys: dict[str, str] = {}
-
-
-@dataclass
-class Answer:
-    status: int
-    headers: HTTPMessage
-    text: str
-
-    @property
-    def json(self) -> Any:
-        return json.loads(self.text or "null")
-
-    @property
-    def verdict(self) -> tuple[int, str | None]:
-        return self.status, self.headers["JSL-Error"]
-
-
-def begin(method: str, path: str, who: str | None = None, body: Any = None, at: str = LOCKED,
-          **headers: str) -> HTTPConnection:
-    """In the names of headers, _ stands for -."""
-    headers = {name.replace("_", "-"): value for name, value in headers.items()}
-    if who is not None:
-        headers["Authorization"] = f"Bearer {keys[who]}"
-    connection = HTTPConnection(at, timeout=WAIT_S)
-    connection.request(method, path, json.dumps(body) if isinstance(body, dict) else body, headers)
-    return connection
-
-
-def finish(connection: HTTPConnection) -> Answer:
-    response = connection.getresponse()
-    answer = Answer(response.status, response.headers, response.read().decode())
-    connection.close()
-    return answer
-
-
-def until(what: str, fn: Callable[[], bool]) -> None:
-    end = time.monotonic() + WAIT_S
-    while not fn():
-        assert time.monotonic() < end, f"waited for {what}"
-        time.sleep(0.01)
-
-
-def send(*args: Any, **more: Any) -> Answer:
-    """A busy machine can lose its leader at any time."""
-    end = time.monotonic() + WAIT_S
-    while '"code":"no_leader"' in (answer := finish(begin(*args, **more))).text:
-        assert time.monotonic() < end, "waited for a leader"
-        time.sleep(0.01)
-    return answer
-
-
-def api(method: str, path: str, who: str = "admin", body: Any = None) -> Any:
-    answer = send(method, path, who, body)
-    assert answer.status < 300, answer.text
-    return answer.json
-
-
-def access(value: str, name: str = "probe") -> None:
-    api("PUT", f"/functions/{name}", "owner", {"access": value})
-
-
-def seen(answer: Answer) -> dict[str, str]:
-    """The headers that the handler saw."""
-    assert answer.verdict == (200, None), answer.text
-    pairs = [line.split(": ", 1) for line in answer.text.split("\n\n")[0].split("\n")[1:]]
-    assert len(dict(pairs)) == len(pairs), pairs
-    return dict(pairs)
+from callers import (LOCKED, OPEN, PROGRAM, SANDBOX, TOKEN, access, api, begin, cluster, keys, raw,
+                     seen, send, start_locked_cluster)
+from fixture import Client, Connection, Response, wait_for
 
 
 def setting(*headers: str) -> str:
     return "&".join("set=" + quote(header, safe="") for header in headers)
 
 
-def raw(text: str) -> str:
-    host, port = LOCKED.split(":")
-    with socket.create_connection((host, int(port)), WAIT_S) as s:
-        s.sendall(text.encode())
-        return b"".join(iter(lambda: s.recv(65536), b"")).decode()
-
-
-def hold(n: int, who: str | None, at: str = LOCKED) -> list[HTTPConnection]:
+def hold(n: int, who: str | None, at: str = LOCKED) -> list[Connection]:
     """Returns connections whose calls wait in the handler. The other gateway watches."""
     connections = [begin("POST", "/fn/probe?wait", who, at=at) for _ in range(n)]
-    until("the calls", lambda: control("waiting", at).text == str(n))
+    wait_for("the calls", lambda: control("waiting", at).text == str(n))
     return connections
 
 
-def control(order: str, beside: str = LOCKED) -> Answer:
+def control(order: str, beside: str = LOCKED) -> Response:
     return send("GET", f"/fn/probe?{order}", "admin", at=OPEN if beside == LOCKED else LOCKED)
 
 
 def setUpModule() -> None:
-    keys["admin"] = TOKEN
     keys["owner"] = api("PUT", "/keys/owner", body={"hosting": True, "calls": 2})["secret"]
     keys["other"] = api("PUT", "/keys/other", body={"calls": 3})["secret"]
     source = Path(__file__).with_name("Probe.java").read_text()
@@ -262,29 +176,29 @@ class Access(Case):
 
     def test_one_connection_may_have_several_keys(self) -> None:
         keys["brief"] = api("PUT", "/keys/brief")["secret"]
-        connection = HTTPConnection(LOCKED, timeout=WAIT_S)
+        connection = Client(LOCKED).connect()
         for who in "other", "other", "brief", "owner", "brief", "admin":
             connection.request("GET", "/fn/probe", headers={"Authorization": f"Bearer {keys[who]}"})
             self.assertEqual(re.findall("jsl-key: (.*)", connection.getresponse().read().decode()),
                              [who] * (who != "admin"))
         held, = hold(1, "brief")
         api("DELETE", "/keys/brief")
-        self.assertEqual(finish(held).verdict, (401, "no_key"))
+        self.assertEqual(held.finish().verdict, (401, "no_key"))
         control("release=1")
         connection.request("GET", "/fn/probe", headers={"Authorization": f"Bearer {keys['brief']}"})
-        self.assertIn(finish(connection).status, (401, 503))
+        self.assertIn(connection.finish().status, (401, 503))
 
 
 class Bounds(Case):
     ACCESS = "public"
 
-    def refusal(self, who: str | None) -> Answer:
+    def refusal(self, who: str | None) -> Response:
         """The body never comes, so the answer must not wait for it."""
         return send("POST", "/fn/probe", who, Content_Length="10")
 
-    def release(self, connections: list[HTTPConnection]) -> None:
+    def release(self, connections: list[Connection]) -> None:
         control(f"release={len(connections)}")
-        self.assertEqual({finish(c).status for c in connections}, {200})
+        self.assertEqual({c.finish().status for c in connections}, {200})
 
     def test_a_key_has_its_number_of_calls(self) -> None:
         held = hold(3, "other")
@@ -313,9 +227,9 @@ class Bounds(Case):
     def test_a_client_that_leaves_frees_its_place(self) -> None:
         for connection in hold(3, "other"):
             connection.close()
-        until("a free place", lambda: send("GET", "/fn/probe", "other").status == 200)
+        wait_for("a free place", lambda: send("GET", "/fn/probe", "other").status == 200)
         control("release=3")
-        until("their ends", lambda: control("waiting").text == "0")
+        wait_for("their ends", lambda: control("waiting").text == "0")
 
     def test_a_large_body_is_refused_before_it_comes(self) -> None:
         answer = send("POST", "/fn/probe", Content_Length=str((1 << 20) + 1))
@@ -410,7 +324,7 @@ class LogsAndCounts(Case):
             cursor = page["next"]
             lines.extend(line for line in page["lines"] if line["kind"] == "stdout")
             return len(lines) >= 3
-        until("the lines", follow)
+        wait_for("the lines", follow)
         follow()
         self.assertEqual([(line["text"], line["request_id"], line["version"], line["worker"])
                           for line in lines],
@@ -454,21 +368,19 @@ class Stopping(Case):
 
     def test_a_stopping_gateway_finishes_its_calls(self) -> None:
         held, = hold(1, "admin", OPEN)
-        idle = HTTPConnection(OPEN, timeout=WAIT_S)
+        idle = Client(OPEN).connect()
 
         def refuses() -> bool:
-            idle.request("GET", "/healthz")
-            answer = idle.getresponse()
-            answer.read()
-            return answer.status == 503
+            return idle.begin("GET", "/healthz").receive().status == 503
         self.assertFalse(refuses())
-        os.kill(int(os.environ["OPEN_PID"]), signal.SIGTERM)
-        Path(os.environ["STOPPED"]).touch()
-        until("the stop", refuses)
+        cluster.gateway.process.terminate()
+        wait_for("the stop", refuses)
         control("release=1", OPEN)
-        answer = finish(held)
+        answer = held.finish()
         self.assertEqual((answer.status, answer.headers["Connection"]), (200, "close"))
+        idle.close()
+        cluster.gateway.wait_for_exit()
 
 
-if __name__ == "__main__":
+with start_locked_cluster():
     unittest.main()

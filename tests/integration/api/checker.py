@@ -1,5 +1,6 @@
+#!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""usage: checker.py HOST:PORT [TEST...]
+"""usage: checker.py [TEST...]
 
 Lets checkers judge cases at a real gateway (S35). The task is to print two positive numbers
 whose sum is the input.
@@ -8,7 +9,6 @@ whose sum is the input.
 import io
 import json
 import subprocess
-import sys
 import tempfile
 import unittest
 import zipfile
@@ -16,8 +16,10 @@ from pathlib import Path
 from typing import Any
 
 from api_client import FORM, Client, form
+from fixture import DevCluster
 
-api = Client(sys.argv.pop(1))
+cluster = DevCluster().start()
+api = Client(cluster.gateway.http)
 SPLIT = """public class Split { public static void main(String[] args) {
     int n = new java.util.Scanner(System.in).nextInt();
     System.out.println(1 + " " + (n == 7 ? n : n - 1)); } }"""
@@ -184,4 +186,5 @@ class Functions(unittest.TestCase):
         self.assertNotRegex(json.dumps(job), "unlucky|Sum.java|sum 12")
 
 
-unittest.main()
+with cluster:
+    unittest.main()

@@ -1,17 +1,19 @@
+#!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""usage: deploy.py HOST:PORT [TEST...]
+"""usage: deploy.py [TEST...]
 
 Stores handlers at a real gateway, and checks who may use a function and what they see of it.
 """
 
 import json
-import sys
 import unittest
 from typing import Any
 
 from api_client import Client
+from fixture import DevCluster
 
-api = Client(sys.argv.pop(1))
+cluster = DevCluster().start()
+api = Client(cluster.gateway.http)
 new_key, refusal = api.new_key, api.refusal
 HANDLER = """import com.sun.net.httpserver.*;
 public class Hello implements HttpHandler {
@@ -188,4 +190,5 @@ class Aliases(unittest.TestCase):
         self.assertIn("no @VERSION", refusal(400, "PUT", "/functions/full@a0", TASK))
 
 
-unittest.main()
+with cluster:
+    unittest.main()

@@ -1,21 +1,22 @@
+#!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""Gives functions variables through the gateways of env.sh, and looks for the values everywhere."""
+"""Gives functions variables and destinations (S28), and looks for the values everywhere."""
 
 import base64
 import json
-import os
 import socket
 import threading
 import unittest
 from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
 from typing import Any
 
-from calls import LOCKED, OPEN, TOKEN, Answer, api, keys, send, until
+from callers import LOCKED, OPEN, api, cluster, keys, send, start_cluster
+from fixture import Response, read_proc, wait_for, with_descendants
 
 SECRET = "correct-horse-battery"
 STARS = "*" * len(SECRET)
-PORT = int(os.environ["PORT"])  # the operator allows it for localhost
+listener = socket.create_server(("127.0.0.1", 0))
+PORT = listener.getsockname()[1]  # the operator allows it for localhost
 HANDLER = """import com.sun.net.httpserver.*;
 public class H implements HttpHandler {
     final String password = System.getenv("PASSWORD");
@@ -67,7 +68,7 @@ public class L implements RequestHandler<String, String> {
 }"""
 
 
-def put(name: str, who: str = "owner", **fields: Any) -> Answer:
+def put(name: str, who: str = "owner", **fields: Any) -> Response:
     return send("PUT", f"/functions/{name}", who, fields)
 
 
@@ -75,26 +76,12 @@ def job(who: str, **fields: Any) -> Any:
     return send("POST", "/jobs", who, fields, Prefer="wait=600").json
 
 
-def invoke(who: str, text: str) -> Answer:
+def invoke(who: str, text: str) -> Response:
     return send("POST", "/2015-03-31/functions/lambda/invocations", who, json.dumps(text),
                 X_Amz_Log_Type="Tail")
 
 
-def read(path: Path) -> str:
-    try:
-        return path.read_text(errors="replace")
-    except OSError:  # the process has ended, or it is not dumpable
-        return ""
-
-
-def with_descendants(pids: set[str]) -> set[str]:
-    children = {path.parent.name for path in Path("/proc").glob("[0-9]*/stat")
-                if pids & set(read(path).rpartition(")")[2].split()[1:2])}
-    return pids | with_descendants(children) if children else pids
-
-
 def setUpModule() -> None:
-    keys["admin"] = TOKEN
     keys["owner"] = api("PUT", "/keys/owner", body={"hosting": True})["secret"]
     keys["other"] = api("PUT", "/keys/other")["secret"]
     for name, source in ("handler", HANDLER), ("program", PROGRAM), ("lambda", LAMBDA):
@@ -159,7 +146,7 @@ class Values(unittest.TestCase):
             self.assertTrue(caller.result())
 
     def test_destinations_end_with_hosting(self) -> None:
-        with socket.create_server(("127.0.0.1", PORT)):
+        with listener:
             put("client", source=HANDLER, env={"PASSWORD": ""}, network=[f"localhost:{PORT}"])
             for hosting in True, False, True:
                 api("PUT", "/keys/owner", body={"hosting": hosting})
@@ -180,7 +167,7 @@ class Secrecy(unittest.TestCase):
         self.hidden(json.dumps(job("owner", function="handler", stdin="throw")),
                     "out", "raw", "bad")
         self.hidden(send("POST", "/fn/handler", "owner", "throw").text, "bad")
-        until("the log", lambda: "raw " in send("GET", "/functions/handler/logs").text)
+        wait_for("the log", lambda: "raw " in send("GET", "/functions/handler/logs").text)
         self.hidden(send("GET", "/functions/handler/logs").text, "out", "raw", "bad")
         answer = invoke("owner", "throw")
         self.hidden(answer.text, "bad")
@@ -202,19 +189,17 @@ class Secrecy(unittest.TestCase):
 
     def test_no_log_or_process_has_a_value(self) -> None:
         send("POST", "/fn/handler", "owner", "throw")
-        directory = Path(os.environ["DIR"])
-        logs = "".join(path.read_text() for path in [*directory.glob("*.out"),
-                                                     *directory.rglob("*.log")])
+        logs = cluster.output() + cluster.logs()
         self.hidden(logs)
         self.assertIn('{"env":{"PASSWORD":"(hidden)"}}', logs)
-        processes = "".join(read(Path("/proc", pid, name)) for name in ("cmdline", "environ")
-                            for pid in with_descendants(set(os.environ["NODES"].split())))
+        processes = "".join(read_proc(f"/proc/{pid}/{name}") for name in ("cmdline", "environ")
+                            for pid in with_descendants(node.process.pid for node in cluster.nodes))
         self.assertIn("jsl.agent", processes)
         self.hidden(processes)
 
 
 class Refusals(unittest.TestCase):
-    def refused(self, answer: Answer, status: int, text: str) -> None:
+    def refused(self, answer: Response, status: int, text: str) -> None:
         self.assertEqual(answer.status, status, answer.text)
         self.assertIn(text, answer.json["detail"])
         self.assertNotIn(SECRET, answer.text)
@@ -242,5 +227,5 @@ class Refusals(unittest.TestCase):
         self.assertEqual((stored["network"], stored["private"]), (network, True))
 
 
-if __name__ == "__main__":
+with start_cluster(3, f'functions {{ network = {{"localhost:{PORT}", "*:443"}} }}'):
     unittest.main()

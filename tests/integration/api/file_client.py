@@ -4,23 +4,15 @@
 import hashlib
 import http.client
 import socket
-import time
 from pathlib import Path
-from typing import Callable
+
+from fixture import WAIT_S
 
 MB = 1 << 20
-WAIT_S = 120
 
 
 def name_of(data: bytes) -> str:
     return hashlib.sha256(data).hexdigest()
-
-
-def wait_for(what: str, condition: Callable[[], object]) -> None:
-    end = time.monotonic() + WAIT_S
-    while not condition():
-        assert time.monotonic() < end, f"waited {WAIT_S} s for {what}"
-        time.sleep(0.01)
 
 
 def parts(files: Path) -> list[Path]:

@@ -1,22 +1,24 @@
+#!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""usage: files.py HOST:PORT DIRECTORY-OF-THE-VOTER [TEST...]
+"""usage: files.py [TEST...]
 
-POST /files and GET /files/SHA256 at a gateway with file-mb = 2 and files-mb = 16.
+POST /files and GET /files/SHA256 at a gateway with one voter.
 """
 
 import base64
 import json
 import os
-import sys
+import re
 import unittest
 from contextlib import ExitStack
-from pathlib import Path
 
 from api_client import Client
-from file_client import MB, Request, name_of, parts, wait_for
+from file_client import MB, Request, name_of, parts
+from fixture import Cluster, wait_for
 
-api = Client(sys.argv.pop(1))
-files = Path(sys.argv.pop(1))
+cluster = Cluster(settings="jobs { file-mb = 2 files-mb = 16 }").start()
+api = Client(cluster.gateway.http)
+files = cluster.peers[0].data / "files"
 
 
 def new_key(name: str) -> str:
@@ -32,6 +34,12 @@ def store(data: bytes, **headers: str) -> str:
 def announce(size: int, **headers: str) -> Request:
     return Request(api.address, "POST /files", Content_Length=size, Expect="100-continue",
                    **headers)
+
+
+def tearDownModule() -> None:
+    cluster.stop()
+    line = "file [0-9a-f]{64} stored by the key ann from .*: 3 bytes"
+    assert re.search(line, cluster.logs()), "the log does not name the key that has stored a file"
 
 
 class Uploads(unittest.TestCase):
@@ -114,7 +122,7 @@ class Downloads(unittest.TestCase):
         answer = api.send("GET", path, Range=f"bytes={MB + 10}-")
         self.assertEqual(answer.status, 416)
         self.assertEqual(answer.headers["Content-Range"], f"bytes */{MB + 10}")
-        with api.open("HEAD", path, None, {}) as head:
+        with api.open("HEAD", path) as head:
             self.assertEqual((head.status, head.headers["Content-Length"], head.headers["ETag"]),
                              (200, str(len(data)), etag))
 
@@ -150,5 +158,5 @@ class Downloads(unittest.TestCase):
         self.assertEqual(api.expect(200, "GET", store(b"intact")), b"intact")
 
 
-if __name__ == "__main__":
+with cluster:
     unittest.main()

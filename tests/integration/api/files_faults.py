@@ -1,63 +1,39 @@
+#!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""usage: files_faults.py HOST:PORT DIRECTORY [TEST...]
+"""usage: files_faults.py [TEST...]
 
-Runs the voters 1 to 3 and the gateway 100 of DIRECTORY/jsl.conf, and disturbs their transfers.
+F5, F6: uploads and downloads with three voters, while nodes are paused and killed. All tests run
+with a secret, and some also without.
 """
 
 import http.client
 import json
 import os
 import re
+import shutil
 import signal
-import subprocess
-import sys
 import unittest
-import urllib.request
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from file_client import MB, WAIT_S, Request, name_of, parts, wait_for
+from file_client import MB, Request, name_of, parts
+from fixture import BUILD, Cluster, Node, expect, wait_for
 
-address = sys.argv.pop(1)
-top = Path(sys.argv.pop(1))
-VOTERS, GATEWAY = (1, 2, 3), 100
+cluster = Cluster(peers=3, settings="gateway-limits { request-ms = 600000 }")
+VOTERS, address = cluster.peers, cluster.gateway.http
 SIZE = 24 * MB  # more than the sockets and the windows hold
-nodes: dict[int, "subprocess.Popen[bytes]"] = {}
 
 
-def files(voter: int) -> Path:
-    return top / f"data/peer-{voter}/files"
-
-
-def roles() -> dict[int, str]:
-    try:
-        with urllib.request.urlopen(f"http://{address}/cluster-info", timeout=5) as info:
-            found = re.findall(r"Server (\d+) - (LEADING|FOLLOWING)", info.read().decode())
-    except OSError:
-        return {}
-    return {int(node): role for node, role in found if int(node) in VOTERS}
-
-
-def leader() -> int:
-    return next((node for node, role in roles().items() if role == "LEADING"), 0)
+def files(voter: Node) -> Path:
+    return voter.data / "files"
 
 
 def heal() -> None:
-    for node in *VOTERS, GATEWAY:
-        if node in nodes:
-            nodes[node].send_signal(signal.SIGCONT)
-            continue
-        program = f"{os.environ['JSL_BIN']}/jsl-{'gateway' if node == GATEWAY else 'peer'}"
-        with open(top / f"node-{node}.out", "ab") as log:
-            nodes[node] = subprocess.Popen(
-                [program, "--config", top / "jsl.conf", "--id", str(node), "--data-dir",
-                 top / "data"], stdin=subprocess.DEVNULL, stdout=log, stderr=log)
-    wait_for("all voters", lambda: len(roles()) == 3 and leader() and reaches_all())
-
-
-def kill(node: int) -> None:
-    nodes[node].kill()
-    nodes.pop(node).wait()
+    cluster.launch()
+    for node in cluster.nodes:
+        node.process.send_signal(signal.SIGCONT)
+    wait_for("all voters", lambda: cluster.peers_in_role("LEADING", "FOLLOWING") == VOTERS
+             and cluster.peers_in_role("LEADING") and reaches_all())
 
 
 def begin(data: bytes) -> Request:
@@ -72,7 +48,7 @@ def reaches_all() -> bool:
         return answer.status == 201 and all((files(v) / name_of(data)).exists() for v in VOTERS)
 
 
-def open_files(voter: int) -> int:
+def open_files(voter: Node) -> int:
     return len(parts(files(voter)))
 
 
@@ -106,28 +82,25 @@ def is_everywhere(data: bytes) -> bool:
     return all(copy.exists() and copy.read_bytes() == data for copy in copies)
 
 
-def peak_mb(node: int) -> int:
-    status = Path(f"/proc/{nodes[node].pid}/status").read_text()
-    return int(re.findall(r"VmHWM:\s*(\d+)", status)[0]) >> 10
+def peak_mb(node: Node) -> int:
+    return node.process.rss_kb(peak=True) >> 10
+
+
+def setUpModule() -> None:
+    cluster.configure()
 
 
 def tearDownModule() -> None:
-    for node in nodes.values():
-        node.send_signal(signal.SIGCONT)
-    try:
-        for number in sorted(nodes, reverse=True):
-            nodes[number].terminate()
-            assert nodes[number].wait(WAIT_S) == 0, f"node {number} did not stop cleanly"
-    finally:
-        for node in nodes.values():
-            node.kill()
+    for node in cluster.nodes:
+        node.process.send_signal(signal.SIGCONT)
+    cluster.stop()
 
 
 class Faults(unittest.TestCase):
     def setUp(self) -> None:
         heal()
         self.data = os.urandom(SIZE)
-        self.followers = [voter for voter in VOTERS if voter != leader()]
+        self.followers = [voter for voter in VOTERS if voter != cluster.leader()]
 
     def test_many_uploads_at_once(self) -> None:
         contents = [self.data[:n * MB + n] for n in (1, 2, 3, 3, 3, 3)]
@@ -138,7 +111,7 @@ class Faults(unittest.TestCase):
 
     def test_upload_passes_a_stopped_voter(self) -> None:
         upload = half_sent(self.data)
-        nodes[self.followers[0]].send_signal(signal.SIGSTOP)
+        self.followers[0].process.send_signal(signal.SIGSTOP)
         finish(upload, self.data)
         heal()
         wait_for("the repair", lambda: is_everywhere(self.data))
@@ -148,7 +121,7 @@ class Faults(unittest.TestCase):
         upload = begin(self.data)
         upload.send(self.data[:-1])
         wait_for("parts", lambda: sum(map(open_files, VOTERS)) == 3)
-        kill(leader() or 1)
+        cluster.leader().kill()
         finish(upload, self.data, SIZE - 1)  # the file is sealed before there is a new leader
         self.assertTrue(download(self.data).read() == self.data)
         heal()
@@ -158,23 +131,23 @@ class Faults(unittest.TestCase):
     def test_upload_fails_without_a_majority(self) -> None:
         upload = half_sent(self.data)
         for voter in self.followers:
-            kill(voter)
+            voter.kill()
         upload.send(self.data[SIZE // 2:SIZE // 2 + MB])
         answer = upload.answer()
         self.assertEqual(answer.status, 503)
         self.assertIn("no majority", json.load(answer)["detail"])
-        wait_for("no part", lambda: not any(open_files(v) for v in VOTERS if v in nodes))
+        wait_for("no part", lambda: not any(open_files(v) for v in VOTERS if v.should_run))
 
     def test_voters_drop_the_upload_of_a_dead_gateway(self) -> None:
         with half_sent(self.data).socket:
-            kill(GATEWAY)
+            cluster.gateway.kill()
             wait_for("no part", lambda: not any(map(open_files, VOTERS)))
 
     def test_download_goes_on_at_another_voter(self) -> None:
         store(self.data)
         answers = [download(self.data) for _ in range(6)]  # they begin at random voters
-        nodes[self.followers[0]].send_signal(signal.SIGSTOP)
-        kill(self.followers[1])
+        self.followers[0].process.send_signal(signal.SIGSTOP)
+        self.followers[1].kill()
         with ThreadPoolExecutor(len(answers)) as pool:
             self.assertTrue(all(pool.map(lambda answer: answer.read() == self.data, answers)))
 
@@ -190,16 +163,22 @@ class Faults(unittest.TestCase):
 
     def test_slow_clients_hold_up_nobody_and_fill_no_memory(self) -> None:
         large = self.data * 4
-        before = {node: peak_mb(node) for node in nodes}
+        before = {node: peak_mb(node) for node in cluster.nodes}
         upload, stalled = half_sent(self.data), download(store(large))
         self.assertTrue(download(store(b"small")).read() == b"small")
         finish(upload, self.data)
         self.assertTrue(stalled.read() == large)
-        makefile = Path(os.environ["JSL_BUILD"], "Makefile").read_text()
+        makefile = (BUILD / "Makefile").read_text()
         if not re.search("^JSL_SANITIZE = .*-fsanitize", makefile, re.M):  # ASan keeps freed memory
-            for node in nodes:
-                self.assertLess(peak_mb(node) - before[node], 64, node)
+            for node in cluster.nodes:
+                self.assertLess(peak_mb(node) - before[node], 64, node.name)
 
 
-if __name__ == "__main__":
+with cluster:
+    # The default loader would keep these patterns for the second run.
+    plain = unittest.main(argv=[__file__, "-kmany", "-kslow", "-kdead_gateway"], exit=False,
+                          testLoader=unittest.TestLoader())
+    expect(plain.result.wasSuccessful(), "the tests without a secret")
+    shutil.rmtree(cluster.data)
+    cluster.secret = True
     unittest.main()

@@ -1,16 +1,17 @@
+#!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""Reads the histories of the gateways of history.sh. Each answer must fit /openapi.json."""
+"""Reads the histories of two gateways. Each answer must fit /openapi.json."""
 
-import os
-import signal
 import time
 import unittest
 from datetime import datetime
 from typing import Any, Callable
 
 from api_client import Client
-from calls import LOCKED, OPEN, WAIT_S, send
+from callers import LOCKED, OPEN, send, start_cluster
+from fixture import WAIT_S, paused, wait_for
 
+cluster = start_cluster(1, "runner { slots = 2 archive = no }")
 api, second = Client(LOCKED), Client(OPEN)
 HANDLER = """import com.sun.net.httpserver.*;
 public class H implements HttpHandler {
@@ -28,11 +29,8 @@ def total(values: list[int | None]) -> int:
 
 def history(path: str, is_ready: Callable[[Any], Any], at: Client = api, /, **key: str) -> Any:
     """Waits for a history that is ready."""
-    end = time.monotonic() + WAIT_S
-    while (answer := at.send("GET", path, **key)).status != 200 or not is_ready(answer.body):
-        assert time.monotonic() < end, answer
-        time.sleep(0.1)
-    return answer.body
+    return wait_for(path, lambda: at.send("GET", path, **key),
+                    lambda answer: answer.status == 200 and is_ready(answer.body)).body
 
 
 def call(name: str, query: str = "") -> int:
@@ -93,17 +91,13 @@ class Load(unittest.TestCase):
         history("/history", lambda h: queue(h) == [[0], [0], [2]] and total(h["jobs"]) > before)
 
     def test_a_silent_leader_leaves_a_gap(self) -> None:
-        peer = int(os.environ["PEER_PID"])
-        os.kill(peer, signal.SIGSTOP)
-        try:
+        with paused(cluster.peers[0].process.pid):
             history("/history", lambda h: h["slots"][-1:] == [None] and h["calls"][-1] == 0)
             about = api.expect(200, "GET", "/about")
             self.assertEqual((about["voters"], about["epoch"]), ([1], 0))
-        finally:
-            os.kill(peer, signal.SIGCONT)
         history("/history", lambda h: h["slots"][-1] == 2)
         self.assertGreater(api.expect(200, "GET", "/about")["epoch"], 0)
 
 
-if __name__ == "__main__":
+with cluster:
     unittest.main()

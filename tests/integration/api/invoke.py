@@ -1,15 +1,16 @@
+#!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
 """Sends requests of Lambda's API as AWS's clients do. aws_clients.py uses the real ones."""
 
 import base64
 import unittest
-from http.client import HTTPConnection
 from pathlib import Path
 from typing import Any
 from urllib.parse import quote
 
-from calls import (OPEN, PROGRAM, SANDBOX, TOKEN, Answer, access, api, begin, finish, keys, raw,
-                   seen, until)
+from callers import (OPEN, PROGRAM, SANDBOX, TOKEN, access, api, begin, keys, raw, seen,
+                     start_locked_cluster)
+from fixture import Connection, Response, wait_for
 
 BASE = "/2015-03-31/functions"
 ARN = "arn:aws:lambda:us-east-1:000000000000:function:"
@@ -17,21 +18,16 @@ SIGNATURE = "AWS4-HMAC-SHA256 Credential=id/20260101/us-east-1/lambda/aws4_reque
 
 
 def start(method: str, path: str, who: str | None, body: Any = None,
-          **headers: str) -> HTTPConnection:
+          **headers: str) -> Connection:
     if who is not None:
         headers["X-Amz-Security-Token"] = keys[who]
     return begin(method, path, None, body, Authorization=SIGNATURE, **headers)
 
 
-def aws(*args: Any, **headers: str) -> Answer:
+def aws(*args: Any, **headers: str) -> Response:
     """A busy machine can lose its leader at any time."""
-    answers = []
-
-    def has_leader() -> bool:
-        answers.append(finish(start(*args, **headers)))
-        return answers[-1].status != 503
-    until("a leader", has_leader)
-    return answers[-1]
+    return wait_for("a leader", lambda: start(*args, **headers).finish(),
+                    lambda response: response.status != 503)
 
 
 def path_of(name: str) -> str:
@@ -39,20 +35,20 @@ def path_of(name: str) -> str:
 
 
 def invoke(payload: Any = None, who: str | None = "owner", name: str = "orders", query: str = "",
-           **headers: str) -> Answer:
+           **headers: str) -> Response:
     return aws("POST", f"{path_of(name)}/invocations{query}", who, payload, **headers)
 
 
-def error(answer: Answer) -> tuple[int, str | None]:
+def error(answer: Response) -> tuple[int, str | None]:
     return answer.status, answer.headers["x-amzn-ErrorType"]
 
 
-def failure(answer: Answer) -> Any:
+def failure(answer: Response) -> Any:
     assert (answer.status, answer.headers["X-Amz-Function-Error"]) == (200, "Unhandled"), answer
     return answer.json
 
 
-def tail(answer: Answer) -> str:
+def tail(answer: Response) -> str:
     return base64.b64decode(answer.headers["X-Amz-Log-Result"], validate=True).decode()
 
 
@@ -67,7 +63,7 @@ NOT_FOUND = 404, "ResourceNotFoundException"
 
 
 def setUpModule() -> None:
-    keys.update(admin=TOKEN, unknown="jsl_" + "a" * 43, foreign="IQoJb3JpZ2luX2Vj")
+    keys.update(unknown="jsl_" + "a" * 43, foreign="IQoJb3JpZ2luX2Vj")
     keys["owner"] = api("PUT", "/keys/owner", body={"hosting": True})["secret"]
     keys["other"] = api("PUT", "/keys/other", body={"calls": 1})["secret"]
     source = Path(__file__).with_name("Orders.java").read_text()
@@ -96,8 +92,8 @@ class Calls(Case):
                             ("X-Amz-Function-Error", None), ("JSL-Version", "1")]:
             self.assertEqual(answer.headers[name], value)
         self.assertTrue(invoke().text.endswith("\n\n{}"))
-        self.assertNotIn("jsl-invoke", seen(finish(begin("POST", "/fn/orders", "owner",
-                                                         JSL_Invoke="1"))))
+        self.assertNotIn("jsl-invoke",
+                         seen(begin("POST", "/fn/orders", "owner", JSL_Invoke="1").finish()))
 
     def test_each_spelling_names_its_version(self) -> None:
         for name, query, version in [("orders", "", "$LATEST"), ("orders:1", "", "1"),
@@ -169,7 +165,7 @@ class Calls(Case):
         for answer in first, second:
             self.assertEqual((answer.status, answer.text, answer.headers["Location"]),
                              (202, "", path))
-        until("the job", lambda: api("GET", path, "other")["ended"] is not None)
+        wait_for("the job", lambda: api("GET", path, "other")["ended"] is not None)
         self.assertTrue(api("GET", path, "other")["result"].endswith("\n\nlater"))
         self.assertEqual([api("GET", path, "other")[name] for name in ("retries", "retried")],
                          [2, 0])
@@ -198,7 +194,7 @@ class Access(Case):
 
     def test_the_session_token_counts_only_here_and_only_once(self) -> None:
         self.assertEqual(aws("GET", "/functions", "admin").status, 401)
-        self.assertEqual(finish(begin("GET", BASE, "other")).status, 200)
+        self.assertEqual(begin("GET", BASE, "other").finish().status, 200)
         line = f"X-Amz-Security-Token: {TOKEN}\r\n"
         self.assertIn(" 403 ", raw(f"GET {BASE} HTTP/1.0\r\n{line}{line}\r\n"))
 
@@ -211,10 +207,10 @@ class Access(Case):
 class Bounds(Case):
     def test_a_key_has_its_number_of_calls(self) -> None:
         held = start("POST", BASE + "/orders/invocations", "other", "wait")
-        until("the call", lambda: invoke("waiting").text == "1")
+        wait_for("the call", lambda: invoke("waiting").text == "1")
         answer = invoke(who="other")
         invoke("release 1")
-        self.assertEqual(finish(held).status, 200)
+        self.assertEqual(held.finish().status, 200)
         self.assertEqual(error(answer), (429, "TooManyRequestsException"))
         self.assertEqual((answer.headers["Retry-After"], answer.json["Reason"]),
                          ("1", "ConcurrentInvocationLimitExceeded"))
@@ -280,4 +276,5 @@ class Descriptions(Case):
         self.assertEqual(error(aws("GET", "/2015-03-3x/functions", None, at=OPEN)), (404, None))
 
 
-unittest.main()
+with start_locked_cluster():
+    unittest.main()

@@ -1,19 +1,21 @@
+#!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""usage: junit.py HOST:PORT [TEST...]
+"""usage: junit.py [TEST...]
 
 Runs suites of JUnit 4 and 5 (S36) at a real gateway, whose worker has Debian's JUnit.
 """
 
-import os
 import subprocess
-import sys
 import unittest
 from pathlib import Path
 from typing import Any
 
 from api_client import Client
+from fixture import BIN, DevCluster, require_junit
 
-api = Client(sys.argv.pop(1))
+require_junit()
+cluster = DevCluster().start()
+api = Client(cluster.gateway.http)
 SUITES = Path(__file__).with_name("junit")
 FOUR = "import org.junit.*;\n"
 FIVE = "import org.junit.jupiter.api.*;\n"
@@ -42,8 +44,7 @@ def grade(body: str, *more: str, **fields: Any) -> Any:
 
 
 def show(job: Any) -> "subprocess.CompletedProcess[str]":
-    return subprocess.run([os.environ["JSL_BIN"] + "/jsl-client", "--gateway",
-                           "http://" + api.address, "show", job["id"]],
+    return subprocess.run([BIN / "jsl-client", "--gateway", api.url(), "show", job["id"]],
                           capture_output=True, text=True)
 
 
@@ -239,5 +240,5 @@ class Views(unittest.TestCase):
                                   Content_Type="application/json").status, 400)
 
 
-if __name__ == "__main__":
+with cluster:
     unittest.main()

@@ -1,16 +1,15 @@
+#!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""usage: named_files.py HOST:PORT [TEST...]
+"""usage: named_files.py [TEST...]
 
 Names stored files in the requests to a real gateway, and checks who may use them.
 """
 
 import hashlib
-import http.client
 import io
 import json
 import os
 import subprocess
-import sys
 import tempfile
 import unittest
 import zipfile
@@ -18,8 +17,10 @@ from pathlib import Path
 from typing import Any
 
 from api_client import FORM, JSON, Client, form
+from fixture import DevCluster
 
-api = Client(sys.argv.pop(1))
+cluster = DevCluster().start()
+api = Client(cluster.gateway.http)
 new_key, refusal = api.new_key, api.refusal
 ADMIN: dict[str, str] = {}
 ZIP, WAIT = "application/zip", "wait=120"
@@ -88,7 +89,7 @@ def run(body: Any, **headers: str) -> Any:
 
 
 def call(path: str, body: str, **headers: str) -> bytes:
-    with api.open("POST", path, body, headers) as response:
+    with api.open("POST", path, body, **headers) as response:
         assert response.status == 200, response.read()
         return response.read()
 
@@ -126,7 +127,7 @@ class Bodies(unittest.TestCase):
             400, "POST", "/jobs", ECHO, Content_Type=ZIP, content_type=JSON, **key))
         self.assertIn("uncompressed", refusal(415, "POST", "/jobs", ECHO, Content_Type=ZIP,
                                               Content_Encoding="gzip", **key))
-        cut = http.client.HTTPConnection(api.address)
+        cut = api.connect()
         cut.request("POST", "/jobs", ECHO, {"Content-Type": ZIP, "Content-Length": "9999", **key})
         cut.close()
         api.expect(404, "GET", "/files/" + sha256(ECHO), **key)
@@ -239,7 +240,7 @@ class Functions(unittest.TestCase):
         self.assertEqual(call("/fn/web/", "hi"), b"hi")
         api.expect(201, "PUT", path, jar("Plain"), Content_Type=ZIP, JSL_Handler="Plain::twice")
         self.assertEqual(call("/fn/web/", '"ab"'), b'"abab"')
-        with api.open("HEAD", "/files/" + sha256(jar("Plain")), None, owner) as response:
+        with api.open("HEAD", "/files/" + sha256(jar("Plain")), **owner) as response:
             self.assertEqual(response.status, 200)
 
     def test_a_new_source_finds_its_handler_through_the_jars_of_its_function(self) -> None:
@@ -273,4 +274,5 @@ class Functions(unittest.TestCase):
         api.expect(404, "GET", "/functions/bad")
 
 
-unittest.main()
+with cluster:
+    unittest.main()

@@ -1,16 +1,19 @@
+#!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""usage: owners.py HOST:PORT [TEST...]
+"""usage: owners.py [TEST...]
 
-Administrators deploy to the functions of API keys and transfer them, and keys are submit-only.
+Administrators deploy to the functions of API keys and transfer them, and keys are submit-only
+(S37, S38).
 """
 
-import sys
 import unittest
 from typing import Any
 
 from api_client import Client
+from fixture import DevCluster
 
-api = Client(sys.argv.pop(1))
+cluster = DevCluster().start()
+api = Client(cluster.gateway.http)
 PROGRAM = "public class A { public static void main(String[] a) { System.out.println(1); } }"
 HANDLER = """import com.sun.net.httpserver.*;
 public class H implements HttpHandler {
@@ -36,7 +39,7 @@ def get(path: str, **headers: str) -> Any:
 
 
 def call_from_another_site(path: str) -> tuple[int, bytes]:
-    with api.open("GET", "/fn/" + path, None, {"Origin": "http://example.org"}) as response:
+    with api.open("GET", "/fn/" + path, Origin="http://example.org") as response:
         return response.status, response.read()
 
 
@@ -135,4 +138,5 @@ class SubmitOnly(unittest.TestCase):
         self.assertEqual(job["status"], "ok")
 
 
-unittest.main()
+with cluster:
+    unittest.main()

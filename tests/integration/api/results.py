@@ -1,16 +1,19 @@
+#!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""usage: results.py HOST:PORT [TEST...]
+"""usage: results.py [TEST...]
 
-Students send real programs to private tasks, and GET /functions/NAME/results shows their rows.
+Students send real programs to private tasks, and GET /functions/NAME/results shows their rows
+(S33).
 """
 
-import sys
 import unittest
 from typing import Any
 
 from api_client import Client
+from fixture import DevCluster
 
-api = Client(sys.argv.pop(1))
+cluster = DevCluster().start()
+api = Client(cluster.gateway.http)
 PROGRAM = "public class A { public static void main(String[] a) { System.out.println(%s); } }"
 CASES = [{"args": [text], "expected": text} for text in ("1", "2")]
 RIGHT, HALF, BROKEN = PROGRAM % "a[0]", PROGRAM % "1", PROGRAM % "b"
@@ -87,4 +90,5 @@ class Rows(unittest.TestCase):
             self.assertIn(text, api.refusal(status, "GET", "/functions/" + path, None))
 
 
-unittest.main()
+with cluster:
+    unittest.main()

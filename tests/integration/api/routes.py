@@ -1,20 +1,22 @@
+#!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""usage: routes.py HOST:PORT [TEST...]
+"""usage: routes.py [TEST...]
 
 Sends every example of /openapi.json to a real gateway, and uses its jobs, functions and keys.
 """
 
 import base64
 import re
-import sys
 import time
 import unittest
 from datetime import datetime
 from typing import Any, Generator
 
 from api_client import FORM, JSON, Client, form
+from fixture import DevCluster
 
-api = Client(sys.argv.pop(1))
+cluster = DevCluster().start()
+api = Client(cluster.gateway.http)
 JAVA = "text/x-java-source"
 ECHO = api.document["components"]["examples"]["Echo"]["value"]
 LATER = {"source": ECHO, "delay_ms": 3600000}  # a job that needs no JVM
@@ -415,8 +417,7 @@ class Keys(unittest.TestCase):
 
 class Metrics(unittest.TestCase):
     def count(self, status: str) -> int:
-        line = rb'jsl_gateway_verdicts_total\{status="%s"\} (\d+)' % status.encode()
-        return int(re.findall(line, api.expect(200, "GET", "/metrics"))[0])
+        return int(api.metrics()[f'jsl_gateway_verdicts_total{{status="{status}"}}'])
 
     def test_every_route_counts(self) -> None:
         source = "class A { public static void main(String[] a) { System.exit(3); } }"
@@ -447,7 +448,7 @@ class Piston(unittest.TestCase):
             "run_timeout": 1e30, "run_cpu_time": 0, "run_memory_limit": -1, "x": [{"y": [True]}],
         }, Content_Type="image/png")
         self.assertEqual((answer["run"]["output"], answer["run"]["code"]), ("€\0\n", 0))
-        with api.open("GET", "/api/v2/piston/runtimes/", None, {}) as runtimes:
+        with api.open("GET", "/api/v2/piston/runtimes/") as runtimes:
             self.assertIn(f'"{answer["version"]}"', runtimes.read().decode())
 
     def test_data_files_and_arguments(self) -> None:
@@ -518,4 +519,5 @@ class Piston(unittest.TestCase):
         api.expect(401, "POST", self.PATH, body, Authorization=bare)
 
 
-unittest.main()
+with cluster:
+    unittest.main()

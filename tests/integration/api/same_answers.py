@@ -1,8 +1,10 @@
+#!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""usage: same_answers.py DIR GATEWAY OPEN_GATEWAY PEER GATEWAY OPEN_GATEWAY PEER [GROUP...]
+"""usage: same_answers.py [GROUP...]
 
 Sends the requests of recorded_requests.py to the nodes of the previous version and to those of this
-version, and compares the answers. Both recordings are written to DIR.
+version, and compares the answers. JSL_PREVIOUS may name an existing build of the previous version.
+After a failure, the directory of each cluster has its recording in answers.txt.
 """
 
 import difflib
@@ -14,6 +16,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import NamedTuple
 
+from fixture import BIN, Cluster, release_programs, wait_for
 from recorded_requests import GROUPS, Clients
 from recorder import Recording
 
@@ -36,7 +39,25 @@ INTENDED = [
 ]
 
 
-def record(addresses: list[str], groups: list[str]) -> Recording:
+def start(programs: Path) -> Cluster:
+    """The long lease prevents elections, which would empty the cache."""
+    cluster = Cluster(gateways=2, programs=programs, settings="""
+        runner { slots = 1 stack-mb = 4 } gateway-limits { body-kb = 256 }
+        election { lease-ms = 10000 }""")
+    cluster.gateways[0].token = "token-of-the-test"
+    cluster.gateways[0].settings = 'origins = {"https://app.example.org"} change-voters = true'
+    cluster.gateways[1].settings = "page = no"
+    cluster.configure()
+    cluster.launch()
+    return cluster
+
+
+def record(cluster: Cluster, groups: list[str]) -> Recording:
+    for gateway in cluster.gateways:
+        wait_for(f"{gateway.name} to know all nodes",
+                 lambda: gateway.client.try_send("GET", "/about").text,
+                 re.compile(r'"jdks":\[{.*"slots":1}.*"nodes":\[{.*},{.*},{').search)
+    addresses = [node.http for node in cluster.gateways + cluster.peers]
     recording = Recording()
     clients = Clients(recording, *addresses)
     for group in GROUPS:
@@ -47,6 +68,8 @@ def record(addresses: list[str], groups: list[str]) -> Recording:
                 traceback.print_exc()
                 recording.answers.append((f"the rest of {group.__name__}", addresses[0]))
                 break
+    (cluster.dir / "answers.txt").write_text("".join(
+        f"==== {i} {title}\n{answer}" for i, (title, answer) in enumerate(recording.answers)))
     return recording
 
 
@@ -65,15 +88,7 @@ def difference(title: str, old: str, new: str, seen: Counter[str]) -> list[str]:
     return list(difflib.unified_diff(lines_of(old), lines_of(new), lineterm="", n=1))[2:]
 
 
-def main() -> int:
-    folder, addresses, groups = Path(sys.argv[1]), sys.argv[2:8], sys.argv[8:]
-    if not set(groups) <= {group.__name__ for group in GROUPS}:
-        sys.exit("the groups are: " + " ".join(group.__name__ for group in GROUPS))
-    with ThreadPoolExecutor() as pool:
-        old, new = pool.map(record, (addresses[:3], addresses[3:]), (groups, groups))
-    for name, recording in ("previous", old), ("current", new):
-        (folder / f"{name}.txt").write_text("".join(
-            f"==== {i} {title}\n{answer}" for i, (title, answer) in enumerate(recording.answers)))
+def compare(old: Recording, new: Recording, groups: list[str]) -> int:
     seen: Counter[str] = Counter()
     failures = 0
     for i, ((title, before), (_, after)) in enumerate(zip(old.answers, new.answers)):
@@ -89,4 +104,12 @@ def main() -> int:
     return 1 if failures or unseen else 0
 
 
-sys.exit(main())
+def main(groups: list[str]) -> None:
+    if not set(groups) <= {group.__name__ for group in GROUPS}:
+        sys.exit("the groups are: " + " ".join(group.__name__ for group in GROUPS))
+    with start(release_programs()) as previous, start(BIN) as current, ThreadPoolExecutor() as pool:
+        old, new = pool.map(record, (previous, current), (groups, groups))
+        sys.exit(compare(old, new, groups))
+
+
+main(sys.argv[1:])

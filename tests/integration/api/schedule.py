@@ -1,16 +1,18 @@
+#!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""usage: schedule.py HOST:PORT [TEST...]
+"""usage: schedule.py [TEST...]
 
 Sets, reads and ends schedules at a real gateway. schedule_ticks.sh checks their jobs.
 """
 
-import sys
 import unittest
 from typing import Any
 
 from api_client import Client
+from fixture import DevCluster
 
-api = Client(sys.argv.pop(1))
+cluster = DevCluster().start()
+api = Client(cluster.gateway.http)
 SOURCE = "public class A { public static void main(String[] args) {} }"
 PATH = "/functions/report"
 RARE = "30 4 29 feb *"
@@ -59,4 +61,5 @@ class Schedules(unittest.TestCase):
         api.expect(404, "PUT", "/functions/absent", {"schedule": RARE})
 
 
-unittest.main()
+with cluster:
+    unittest.main()

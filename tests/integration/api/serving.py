@@ -1,20 +1,21 @@
+#!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""usage: serving.py HOST:PORT [TEST...]
+"""usage: serving.py [TEST...]
 
 Stores servers (W13) at a real gateway. agent/servers.py tests the HTTP between agent and server.
 """
 
 import json
 import os
-import sys
-import time
 import unittest
 from pathlib import Path
 from typing import Any
 
 from api_client import Client
+from fixture import DevCluster, wait_for
 
-api = Client(sys.argv.pop(1))
+cluster = DevCluster().start()
+api = Client(cluster.gateway.http)
 SERVER: dict[str, Any] = {
     "server": True, "source": (Path(__file__).parents[1] / "agent/Scripted.java").read_text()}
 JDK_SERVER = """import com.sun.net.httpserver.*;
@@ -34,19 +35,17 @@ public class Web implements HttpHandler {
 
 
 def call(path: str, body: str | None = None, **headers: str) -> tuple[int, str]:
-    with api.open("POST", "/fn/" + path, body, headers) as response:
+    with api.open("POST", "/fn/" + path, body, **headers) as response:
         return response.status, response.read().decode()
 
 
 def log_after_ends(name: str, ends: int = 1) -> list[str]:
     """The lines of a function, as soon as so many instances have ended in good order."""
-    for _ in range(1200):
-        log = api.expect(200, "GET", f"/functions/{name}/logs")
-        lines = [line["text"] for line in log["lines"]]
-        if sum(line.startswith("the instance has ended") for line in lines) >= ends:
-            return lines
-        time.sleep(0.1)
-    raise AssertionError(f"the instance does not end: {lines}")
+    def read_log() -> list[str]:
+        return [line["text"] for line in api.expect(200, "GET", f"/functions/{name}/logs")["lines"]]
+
+    return wait_for("the instance to end", read_log, lambda lines: sum(
+        line.startswith("the instance has ended") for line in lines) >= ends)
 
 
 class Servers(unittest.TestCase):
@@ -133,4 +132,5 @@ class Servers(unittest.TestCase):
         self.assertIn("use PUT /functions/NAME", api.refusal(400, "POST", "/jobs", SERVER))
 
 
-unittest.main()
+with cluster:
+    unittest.main()

@@ -1,5 +1,6 @@
+#!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""usage: support.py HOST:PORT [TEST...]
+"""usage: support.py [TEST...]
 
 Sends jobs and functions with support, and cases with limits and files, to a real gateway.
 """
@@ -13,8 +14,10 @@ from pathlib import Path
 from typing import Any
 
 from api_client import FORM, JSON, Client, form
+from fixture import DevCluster
 
-api = Client(sys.argv.pop(1))
+cluster = DevCluster().start()
+api = Client(cluster.gateway.http)
 WAIT = "wait=120"
 ADDER = "class Adder { static int add(int a, int b) { return a + b; } }"
 LIBRARY = """package org.lib;
@@ -104,7 +107,7 @@ class Running(unittest.TestCase):
         self.assertIn("with an archive", api.refusal(400, "POST", "/jobs", body))
         self.assertIn("with an archive", api.refusal(400, "PUT", "/functions/packed", body))
         with api.open("POST", "/compileandrun", {"support": texts(DRIVER), "source": ADDER},
-                      {"Content-Type": JSON}) as response:
+                      Content_Type=JSON) as response:
             self.assertEqual(response.status, 400)
             self.assertIn(b"support is a field of stored jobs", response.read())
 
@@ -256,4 +259,5 @@ class Cases(unittest.TestCase):
                     status, "POST", "/jobs", {"source": ADDER, "cases": [{}, case]}, **key))
 
 
-unittest.main()
+with cluster:
+    unittest.main()

@@ -3,10 +3,10 @@
 
 import base64
 import collections
-import http.client
 import itertools
-import json
 from typing import Any, Callable
+
+from fixture import Client
 
 # These say when a job runs, or are its input.
 INPUT_FIELDS: dict[str, Any] = {
@@ -28,28 +28,15 @@ def code_fields(thief: str, own_file: str, destination: str) -> dict[str, Any]:
         "max_instances": 1, "start_ms": 1, "idle_ms": 1, "owner": "@admin"}
 
 
-class Key:
-    def __init__(self, address: str, secret: str) -> None:
-        self.address, self.secret = address, secret
-
-    def send(self, method: str, path: str, body: Any = None, **headers: str) -> tuple[int, bytes]:
-        """Returns the status, and the headers and the body with its base64 decoded."""
-        link = http.client.HTTPConnection(self.address, timeout=200)
-        link.request(method, path, json.dumps(body) if isinstance(body, dict) else body, {
-            "Authorization": f"Bearer {self.secret}", "Prefer": "wait=120",
-            **{name.replace("_", "-"): value for name, value in headers.items()}})
-        with link.getresponse() as answer:
-            log = base64.b64decode(answer.headers.get("X-Amz-Log-Result", ""))
-            return answer.status, answer.headers.as_bytes() + answer.read() + log
+class Key(Client):
+    def __init__(self, address: str, token: str) -> None:
+        super().__init__(address, token, Prefer="wait=120")
 
     def get(self, method: str, path: str, body: Any = None) -> Any:
-        status, text = self.send(method, path, body)
-        assert status // 100 == 2, (method, path, status, text)
-        return json.loads(text.partition(b"\n\n")[2])
+        return self.ok(method, path, body).json
 
     def make_key(self, name: str) -> "Key":
-        fields = {"hosting": True, "per_minute": 100000}
-        return Key(self.address, self.get("PUT", f"/keys/{name}", fields)["secret"])
+        return self.with_new_key(name, hosting=True, per_minute=100000)
 
 
 class Attempts:
@@ -62,7 +49,9 @@ class Attempts:
         self.text = b""  # of the last answer
 
     def send(self, what: str, method: str, path: str, body: Any = None, **headers: str) -> int:
-        status, self.text = self.key.send(method, path, body, **headers)
+        answer = self.key.send(method, path, body, **headers)
+        log = base64.b64decode(answer.headers.get("X-Amz-Log-Result", ""))
+        status, self.text = answer.status, answer.headers.as_bytes() + answer.data + log
         assert b"MARK" not in self.text and not self.has_leaked(), (what, path, body, self.text)
         assert status != 500, (what, path, body, self.text)
         self.outcomes.setdefault(what, collections.Counter())[status] += 1

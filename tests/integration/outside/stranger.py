@@ -1,5 +1,6 @@
+#!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""usage: stranger.py HOST:PORT SERVER-PORT DIR
+"""Another API key tries to get at the secret, the jar and the network of functions.
 
 One key owns a program, a handler and a server, each with a secret, a jar and a destination. Another
 key tries every route of /openapi.json and every field of a request, with every way to name a
@@ -10,13 +11,14 @@ arrive, and the functions must stay as they are. Prints each attempt and the sta
 import itertools
 import select
 import socket
-import sys
-from pathlib import Path
+import zipfile
 from typing import Any
 
 from attempts import INPUT_FIELDS, Attempts, Key, code_fields
+from fixture import Cluster
 
-ADDRESS, PORT, DIR = sys.argv[1], int(sys.argv[2]), Path(sys.argv[3])
+listener = socket.create_server(("127.0.0.1", 0))
+PORT = listener.getsockname()[1]
 DESTINATION = f"localhost:{PORT}"
 NAMES = ["program", "handler", "server"]
 VERSIONS = ["", "@1", "@2", "@prod"]
@@ -51,9 +53,10 @@ FUNCTIONS: dict[str, dict[str, Any]] = {
     "program": {"source": PROGRAM}, "handler": {"source": HANDLER % ""},
     "server": {"source": HANDLER % SERVE, "server": True}}
 
-admin = Key(ADDRESS, (DIR / "token").read_text().strip())
+cluster = Cluster(token="token-of-the-test",
+                  settings=f'functions {{ network = {{"{DESTINATION}"}} }}').start()
+admin = Key(cluster.gateway.http, cluster.gateway.token)
 owner, other = map(admin.make_key, ("owner", "other"))
-listener = socket.create_server(("127.0.0.1", PORT))
 
 
 def has_connection() -> bool:
@@ -66,7 +69,9 @@ attempt = attempts.send
 
 def set_up() -> dict[str, str]:
     """Version 1 is older than the secret. Returns the values for the parameters of paths."""
-    jar = owner.get("POST", "/files", (DIR / "lib.jar").read_bytes())["sha256"]
+    with zipfile.ZipFile(cluster.dir / "lib.jar", "w", zipfile.ZIP_STORED) as archive:
+        archive.writestr("resource", "MARK-jar\n")
+    jar = owner.get("POST", "/files", (cluster.dir / "lib.jar").read_bytes())["sha256"]
     for name, fields in FUNCTIONS.items():
         owner.get("PUT", f"/functions/{name}", fields)
         owner.get("PUT", f"/functions/{name}", fields | {
@@ -137,5 +142,7 @@ def main() -> None:
     attempts.report()
 
 
-if __name__ == "__main__":
+with cluster:
     main()
+    cluster.stop()
+    assert "MARK-secret" not in cluster.logs() + cluster.output(), "a log has the secret"

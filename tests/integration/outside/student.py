@@ -1,23 +1,23 @@
+#!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""usage: student.py HOST:PORT OLD-HOST:PORT DIR
+"""A student's API key tries to get at the hidden parts of private tasks (S32).
 
 A teacher stores private tasks: with cases, with a checker, with a driver, with tests, and a handler
 with cases. A student tries every route of /openapi.json, every field of a request, every way to
 name a version and every kind of event, also at a gateway of the previous version. The hidden
 inputs, the answers, the checker, the support and the solution have the word MARK. No answer may
 have that word, and the tasks must stay as they are. Prints each attempt and what it got.
+JSL_PREVIOUS may name an existing build of version 0.2.
 """
 
 import hashlib
 import itertools
 import json
-import sys
-from pathlib import Path
 from typing import Any
 
 from attempts import INPUT_FIELDS, Attempts, Key, code_fields
+from fixture import Cluster, release_programs, require_junit
 
-ADDRESS, OLD_ADDRESS, DIR = sys.argv[1], sys.argv[2], Path(sys.argv[3])
 VERSIONS = ["", "@1", "@2", "@old"]
 SOLUTION = """public class Main { // MARK-solution
     public static void main(String[] args) { System.out.println("MARK-solution"); }
@@ -75,9 +75,14 @@ SAMPLE = {"name": "first", "stdin": "open", "expected": "open\n", "sample": True
 HIDDEN = {"name": "MARK-name", "args": ["MARK-arg"], "stdin": "MARK-in", "expected": "MARK-answer"}
 LARGE = b"MARK-large exits"
 
-admin = Key(ADDRESS, (DIR / "token").read_text().strip())
+require_junit()
+old_programs = release_programs("0.2.0")
+cluster = Cluster(gateways=2, settings="runner { slots = 2 }", token="token-of-the-test")
+cluster.gateways[1].programs = old_programs
+cluster.start()
+admin = Key(cluster.gateway.http, cluster.gateway.token)
 teacher, student, classmate = map(admin.make_key, ("teacher", "student", "classmate"))
-new, old = Attempts(student), Attempts(Key(OLD_ADDRESS, student.secret))
+new, old = Attempts(student), Attempts(Key(cluster.gateways[1].http, student.token))
 
 
 def tasks(large: str) -> dict[str, dict[str, Any]]:
@@ -187,7 +192,7 @@ def try_files(ids: list[str]) -> None:
                  for output in case["outputs"]]
     assert len(collected) == 4, collected
     for file in [hashlib.sha256(LARGE).hexdigest(), *collected]:
-        assert teacher.send("GET", f"/files/{file}")[0] == 200, file
+        assert teacher.send("GET", f"/files/{file}").status == 200, file
         assert new.send("a file of the task by its hash", "GET", f"/files/{file}") == 404
         assert new.send("its own job with that hash", "POST", "/jobs",
                         {"source": SPY, "stdin_file": file}) == 404
@@ -239,5 +244,5 @@ def main() -> None:
     old.report()
 
 
-if __name__ == "__main__":
+with cluster:
     main()
