@@ -6,9 +6,7 @@ handler. No request is retried. Both applications count in memory, so a second i
 and a lost or repeated request each give a wrong response.
 """
 
-import contextlib
 import html
-import http.client
 import itertools
 import json
 import os
@@ -17,7 +15,7 @@ import sys
 import time
 import urllib.parse
 
-from jobs_client import WAIT_S, same
+from fixture import Client, same
 
 # Seconds between rounds. Instances are frozen in each pause, and the longest pause outlasts the
 # keep-alive timeout of Tomcat's connections.
@@ -28,7 +26,7 @@ class Site:
     """A client for one host name of the gateway. It keeps cookies, as a browser does."""
 
     def __init__(self, address: str, function: str | None = None) -> None:
-        self.address = address
+        self.client = Client(address)
         self.host = f"{function}.fn.localhost:{address.split(':')[1]}" if function else address
         self.cookies: dict[str, str] = {}
         self.seconds: list[float] = []
@@ -42,10 +40,8 @@ class Site:
         if body is not None:
             headers |= {"Content-Type": content_type, "Origin": f"http://{self.host}"}
         began = time.monotonic()
-        with contextlib.closing(http.client.HTTPConnection(self.address, timeout=WAIT_S)) as link:
-            link.request("GET" if body is None else "POST", path, body, headers)
-            response = link.getresponse()
-            text = response.read().decode()
+        response = self.client.send("GET" if body is None else "POST", path, body, **headers)
+        text = response.text
         self.seconds.append(time.monotonic() - began)
         same(f"the status of {self.host}{path} ({text[:300]!r})", status, response.status)
         for line in response.headers.get_all("Set-Cookie", []):

@@ -29,7 +29,7 @@ export JSL_GATEWAY=$url SPRING_SECURITY_USER_PASSWORD='password of the test'
 "$JSL_BIN/jsl-client" deploy counter "$dir/lambda-zip/target/counter.zip" \
 	--handler counter.Counter || fail "the deployment of the zip"
 
-if ! PYTHONPATH=$apps/../integration python3 -Bu "$apps/quiet.py" "$http" "$minutes"; then
+if ! python3 -Bu "$apps/quiet.py" "$http" "$minutes"; then
 	for function in notes counter; do "$JSL_BIN/jsl-client" logs $function | tail -n 20; done
 	fail "quiet.py"
 fi

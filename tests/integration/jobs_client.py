@@ -18,9 +18,9 @@ import sys
 import time
 from typing import Any, Iterator
 
+from fixture import CONNECTION_ERRORS, WAIT_S, Client, read_events, same, wait_for
+
 GATEWAYS: list[str] = []
-WAIT_S = int(os.environ.get('JSL_TEST_WAIT_S', '120'))
-LOST = (OSError, http.client.HTTPException)
 # The last word differs between two runs of a job, so a result that was replaced shows.
 SOURCE = '''public class Square { public static void main(String[] args) throws Exception {
     long n = Long.parseLong(args[0]);
@@ -29,20 +29,12 @@ SOURCE = '''public class Square { public static void main(String[] args) throws 
 } }'''
 
 
-def same(what: str, expected: object, got: object) -> None:
-    """End the test if the values differ."""
-    if got != expected:
-        sys.exit(f'FAILED: {what}: expected {expected!r}, got {got!r}')
-
-
 @contextlib.contextmanager
 def answer_of(turn: int, path: str, headers: dict[str, str],
               body: bytes | None = None) -> Iterator[http.client.HTTPResponse]:
     """One request to the gateway whose turn it is."""
-    link = http.client.HTTPConnection(GATEWAYS[turn % len(GATEWAYS)], timeout=WAIT_S)
-    with contextlib.closing(link):
-        link.request('POST' if body else 'GET', path, body, headers)
-        answer = link.getresponse()
+    with contextlib.closing(Client(GATEWAYS[turn % len(GATEWAYS)]).connect()) as link:
+        answer = link.begin('POST' if body else 'GET', path, body, **headers).getresponse()
         if answer.status == 503:
             raise ConnectionError(answer.read())
         if answer.status not in (200, 202):
@@ -52,15 +44,15 @@ def answer_of(turn: int, path: str, headers: dict[str, str],
 
 def ask(path: str, headers: dict[str, str], body: bytes | None = None) -> Any:
     """The JSON answer of any gateway."""
-    end = time.monotonic() + WAIT_S
-    for turn in itertools.count(random.randrange(len(GATEWAYS))):
+    def attempt() -> Any:
         try:
-            with answer_of(turn, path, headers, body) as answer:
+            with answer_of(next(turns), path, headers, body) as answer:
                 return json.load(answer)
-        except LOST as error:
-            if time.monotonic() > end:
-                sys.exit(f'FAILED: {path}: {error!r}')
-        time.sleep(0.05)
+        except CONNECTION_ERRORS as error:
+            return error
+
+    turns = itertools.count(random.randrange(len(GATEWAYS)))
+    return wait_for(path, attempt, lambda result: not isinstance(result, Exception))
 
 
 def post(seed: str, number: int) -> Any:
@@ -115,26 +107,14 @@ def verify(seed: str, submit_file: str, follow_file: str) -> None:
     print(f'{len(ids)} jobs ended once, with their own results; {again} needed another attempt')
 
 
-def parse_events(answer: http.client.HTTPResponse) -> Iterator[dict[str, str]]:
-    """The fields of each complete event."""
-    fields: dict[str, str] = {}
-    while (line := answer.readline()).endswith(b'\n'):
-        if line == b'\n':
-            if 'data' in fields:
-                yield fields
-            fields = {}
-        else:
-            name, _, value = line.decode().partition(':')
-            fields[name] = value.strip()
-
-
 def events(job_id: str) -> Iterator[tuple[str, Any]]:
     """The name and data of each event of a job, across lost connections."""
     headers, heard = {'Accept': 'text/event-stream'}, time.monotonic()
     for turn in itertools.count():
-        with contextlib.suppress(*LOST), answer_of(turn, f'/jobs/{job_id}', headers) as answer:
+        with contextlib.suppress(*CONNECTION_ERRORS), \
+                answer_of(turn, f'/jobs/{job_id}', headers) as answer:
             print('connected')
-            for event in parse_events(answer):
+            for event in read_events(answer):
                 headers['Last-Event-ID'], heard = event['id'], time.monotonic()
                 yield event['event'], json.loads(event['data'])
         if time.monotonic() > heard + WAIT_S:

@@ -23,7 +23,7 @@ from typing import Callable, Iterator
 import soak_census
 import soak_jdk
 import soak_uses
-from jobs_client import same
+from fixture import same
 from soak_census import Census
 from soak_cluster import (DIR, GATEWAYS, NODES, VOTER, configure, note, now, outages, start, stop,
                           wait_for)

@@ -22,7 +22,7 @@ from signal import SIGCONT, SIGKILL, SIGSTOP, SIGTERM
 from typing import Callable, Iterator
 
 import soak_census
-from jobs_client import WAIT_S, same
+from fixture import same
 from soak import failure_ends_all, listing
 from soak_cluster import (GATEWAYS, LASTING, NODES, PEERS, SPACE, Node, configure, in_use, note,
                           start, stop, wait_for)
@@ -103,7 +103,7 @@ class Calls:
 
     @failure_ends_all()
     def client(self, gateway: Node, rng: Random) -> None:
-        with contextlib.closing(http.client.HTTPConnection(gateway.http, timeout=WAIT_S)) as link:
+        with contextlib.closing(gateway.client.connect()) as link:
             while not self.done.wait(rng.uniform(0, 0.02)):
                 self.call(link, gateway, rng)
 

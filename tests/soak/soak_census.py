@@ -13,7 +13,7 @@ from random import Random
 from signal import SIGKILL
 
 import soak_uses
-from jobs_client import WAIT_S, same
+from fixture import WAIT_S, same
 from soak_cluster import (DIR, HEAP_PROBE, LASTING, NODES, PEERS, VOTER, WORKER, Node, note,
                           wait_for)
 from soak_faults import is_whole, lead, voters
@@ -101,7 +101,7 @@ def memory(node: Node) -> dict[str, int]:
 
 def resources(node: Node) -> dict[str, int]:
     """The resources of a lasting node."""
-    files = sizes(f'data/{node.disk.name}/**/*')
+    files = sizes(f'data/{node.data.name}/**/*')
     targets = open_files(node.process.pid)
     jars = sum(target.name.startswith('jsl-unpacked-') for target in targets)  # their locks
     return {'descriptors': len(targets) - jars, 'unpacked jars': jars,
@@ -116,7 +116,7 @@ def count() -> Census:
     wait_for('a cluster at rest', lambda: is_whole() and all(map(is_at_rest, NODES)))
     census = {(node.name, name): n for node in LASTING for name, n in resources(node).items()}
     census[VOTER.name, 'descriptors of writers'] = sum(
-        len(files) for files in map(open_files, orphans()) if VOTER.disk.resolve() in files)
+        len(files) for files in map(open_files, orphans()) if VOTER.data.resolve() in files)
     stores = [metrics(voter) for voter in voters]
     for name in ('jobs', 'functions', 'keys', 'bytes'):
         census['store', name] = max(store[f'store_{name}'] for store in stores)
@@ -146,7 +146,7 @@ def is_at_rest(node: Node) -> bool:
 def write_until_snapshot(rng: Random, size: int) -> None:
     """Store and delete jobs of this size until the lasting voter takes a snapshot."""
     def stamp() -> list[int]:
-        return [path.stat().st_mtime_ns for path in VOTER.disk.glob('snapshot')]
+        return [path.stat().st_mtime_ns for path in VOTER.data.glob('snapshot')]
 
     def write() -> bool:
         delete(f'/jobs/{soak_uses.bulk(rng, size)}')

@@ -6,31 +6,29 @@ import math
 import os
 import secrets
 import signal
-import subprocess
-import sys
 import time
 from pathlib import Path
 from typing import Callable, Iterator
 
-from jobs_client import WAIT_S, same
+import fixture
+from fixture import same
 
 DIR = Path(os.environ['SOAK_DIR'])
 JDK = Path(os.environ['SOAK_JDK'])
 SPACE = os.environ['SOAK_SPACE']  # empty without network namespaces
 HEAP_PROBE = DIR / 'heap_probe.so'
-PROGRAMS = {'peer': f'{os.environ["JSL_BUILD"]}/tests/soak/jsl-peer',
-            'gateway': f'{os.environ["JSL_BIN"]}/jsl-gateway'}
 HUB_ANSWERS, HUB_ORDERS = 3, 4
 # The limits of jobs suit a busy machine. The sizes are small, so that the store, caches and logs
 # fill up. The soak kills workers itself, so no job is to blame for their deaths.
-SETTINGS = f'''cluster {{ name = "soak" secret-file = "{DIR}/secret" }}
-queue {{ max-deaths = 100 drain-ms = 2000 result-keep-ms = 30000 }}
-runner {{ slots = 1 compile-wall-ms = 600000 wall-ms = 600000 file-cache-mb = 8 unpacked-mb = 1 }}
-gateway-limits {{ queue-wait-ms = 600000 request-ms = 600000 }}
-jobs {{ journal-mb = 8 }}
-cache {{ size-mb = 1 }}
-log {{ size-mb = 1 keep = 2 }}
+SETTINGS = '''
+queue { max-deaths = 100 drain-ms = 2000 result-keep-ms = 30000 }
+runner { slots = 1 compile-wall-ms = 600000 wall-ms = 600000 file-cache-mb = 8 unpacked-mb = 1 }
+gateway-limits { queue-wait-ms = 600000 request-ms = 600000 }
+jobs { journal-mb = 8 }
+cache { size-mb = 1 }
+log { size-mb = 1 keep = 2 }
 '''
+cluster = fixture.Cluster(0, 0, SETTINGS, secret=True, directory=DIR)
 
 
 def now() -> str:
@@ -45,12 +43,8 @@ def note(text: str) -> None:
 
 
 def wait_for(what: str, happened: Callable[[], object]) -> None:
-    """Poll for an event."""
-    end = time.monotonic() + WAIT_S
-    while not happened():
-        if time.monotonic() > end:
-            sys.exit(f'FAILED: waited {WAIT_S} s for {what}')
-        time.sleep(0.2)
+    """Poll slowly, because many clients wait at the same time."""
+    fixture.wait_for(what, happened, interval_s=0.2)
 
 
 def hour_s() -> int:
@@ -87,19 +81,16 @@ def net(order: str) -> None:
     same(order, b'ok\n', os.read(HUB_ANSWERS, 100))
 
 
-class Node:
+class Node(fixture.Node):
     """A peer or gateway. Its id is also its number on the network."""
-    process: subprocess.Popen[bytes]
 
     def __init__(self, kind: str, number: int, settings: str = '') -> None:
-        host = f'10.99.0.{number}' if SPACE else os.environ['SOAK_HOST']
-        port = int(os.environ['SOAK_PORT']) + number * 10
-        self.kind, self.id, self.name = kind, number, f'{kind}-{number}'
-        self.http = f'{host}:{port + 3}'
-        self.section = (f'{kind} {number} {{ address = "{host}:{port}" http = "{self.http}" '
-                        f'token-file = "{DIR}/token" {settings} }}\n')
-        self.disk, self.heap_file = DIR / f'data/peer-{number}', DIR / f'{self.name}.heap'
-        self.should_run = False
+        super().__init__(cluster, kind, number, f'token-file = "{DIR}/token" {settings}')
+        self.heap_file = DIR / f'{self.name}.heap'
+        if SPACE:
+            self.host = self.http_host = f'10.99.0.{number}'
+        if kind == 'peer':
+            self.programs = fixture.BUILD / 'tests/soak'
 
     def start(self) -> None:
         """Start the node. It dies with the calling thread, however the soak ends."""
@@ -110,19 +101,9 @@ class Node:
             # Chunks in the thread cache would count as used.
             command += [f'LD_PRELOAD={HEAP_PROBE}', f'SOAK_HEAP={self.heap_file}',
                         'GLIBC_TUNABLES=glibc.malloc.tcache_count=0']
-        command += [PROGRAMS[self.kind], '--config', f'{DIR}/jsl.conf', '--id', str(self.id),
-                    '--data-dir', f'{DIR}/data', '--log-dir', f'{DIR}/log']
+        self.prefix = command
         note(f'  start {self.name}')
-        with (DIR / f'{self.name}.out').open('ab') as out:
-            self.process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=out,
-                                            stderr=out)
-        self.should_run = True
-
-    def check_alive(self) -> None:
-        """Fail if the node has ended by itself."""
-        process = self.process
-        if process.poll() is not None and self.should_run and process is self.process:
-            sys.exit(f'FAILED: {self.name} has ended with status {process.returncode}')
+        super().start()
 
     def send(self, number: signal.Signals) -> None:
         """Send a signal."""
@@ -157,8 +138,7 @@ def stop(nodes: list[Node], how: signal.Signals) -> None:
         node.should_run = False
         node.send(how)
     for node in nodes:
-        same(f'exit status of {node.name}', 0 if how == signal.SIGTERM else -how,
-             node.process.wait(WAIT_S))
+        node.wait_for_exit(0 if how == signal.SIGTERM else -how)
 
 
 def start(nodes: list[Node]) -> None:
@@ -169,14 +149,13 @@ def start(nodes: list[Node]) -> None:
 
 def write_secrets(name: str, lines: list[str]) -> None:
     """Write the file "secret" or "token"."""
-    (DIR / name).touch(0o600)
-    (DIR / name).write_text(''.join(f'{line}\n' for line in lines))
+    cluster.write_secret(name, *lines)
     in_use[name] = lines[0]
 
 
 def configure() -> None:
     """Write the files that the nodes need."""
     (DIR / 'tmp').mkdir()
-    (DIR / 'jsl.conf').write_text(SETTINGS + ''.join(node.section for node in NODES))
     for name in ('secret', 'token'):
         write_secrets(name, [secrets.token_hex(32)])
+    cluster.configure()

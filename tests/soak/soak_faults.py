@@ -141,7 +141,7 @@ class Faults:
         """Only a minority may lack entries (L13). A write proves that the others lack none."""
         stop([node := self.mortal_voter()], SIGKILL)
         ask('PUT /keys/bulk', {'share': 21 - ask('GET /keys/bulk')['share']})
-        shutil.rmtree(node.disk)
+        shutil.rmtree(node.data)
         since = now()
         node.start()
         node.wait_for_line('has stored all entries that it lacked', since)

@@ -17,7 +17,7 @@ from pathlib import Path
 from random import Random
 from typing import Any, Callable
 
-from jobs_client import same
+from fixture import same
 from soak_cluster import DIR, GATEWAY, Node, hour_s, in_use, outages, wait_for
 from soak_faults import voters
 from soak_http import connection, exchange, has_file, transfer
@@ -49,7 +49,7 @@ def jar(rng: Random, text: str) -> bytes:
 
 def on_disk(voter: Node) -> set[str]:
     """The names of a voter's files, with those of unfinished uploads."""
-    return {path.name for path in voter.disk.glob('files/**/*') if path.is_file()}
+    return {path.name for path in voter.data.glob('files/**/*') if path.is_file()}
 
 
 class Files(Kind):

@@ -12,7 +12,7 @@ import threading
 import time
 from random import Random
 
-from jobs_client import WAIT_S, same
+from fixture import WAIT_S, same
 from soak_cluster import GATEWAYS, Node, outages, wait_for
 from soak_files import files, jar
 from soak_http import Answer, ask, delete, exchange

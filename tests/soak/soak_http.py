@@ -12,7 +12,7 @@ import time
 from dataclasses import dataclass
 from typing import Any, Iterator
 
-from jobs_client import LOST, WAIT_S, parse_events, same
+from fixture import CONNECTION_ERRORS, WAIT_S, Connection, parse_metrics, read_events, same
 from soak_cluster import GATEWAY, GATEWAYS, LASTING, Node, in_use, note, outages
 
 counts: collections.Counter[str] = collections.Counter()
@@ -41,32 +41,29 @@ def tries(what: str, node: Node | None) -> Iterator[Node]:
 
 
 @contextlib.contextmanager
-def connection(node: Node) -> Iterator[http.client.HTTPConnection]:
+def connection(node: Node) -> Iterator[Connection]:
     """A connection for one try. The errors that allow another try end the block only."""
     try:
-        with contextlib.closing(http.client.HTTPConnection(node.http, timeout=WAIT_S)) as link:
+        with contextlib.closing(node.client.connect()) as link:
             yield link
     except Retry as error:
         counts['repeated'] += 1
         note(f'    {node.name}: {error}')
     except ConnectionRefusedError:
         pass
-    except LOST as error:
+    except CONNECTION_ERRORS as error:
         if node in LASTING or isinstance(error, TimeoutError):
             raise
         counts['repeated'] += 1
 
 
-def send(link: http.client.HTTPConnection, request: str, body: Any,
+def send(link: Connection, request: str, body: Any,
          headers: dict[str, str]) -> http.client.HTTPResponse:
     """Send a request like "GET /jobs". In the names of headers, _ stands for -."""
     token = in_use['token']
     method, path = request.split()
-    if body is not None and not isinstance(body, bytes):
-        body = (body if isinstance(body, str) else json.dumps(body)).encode()
-    link.request(method, path, body, {'Authorization': f'Bearer {token}'} |
-                 {name.replace('_', '-'): value for name, value in headers.items()})
-    response = link.getresponse()
+    headers = {'Authorization': f'Bearer {token}'} | headers
+    response = link.begin(method, path, body, **headers).getresponse()
     counts['requests'] += 1
     if response.status == 503 or (response.status == 401 and token != in_use['token']):
         raise Retry(f'{request}: {response.status} {response.read()!r}')
@@ -135,7 +132,7 @@ def events(job_id: str, hang_up_after: int) -> Iterator[tuple[str, Any]]:
         with connection(gateway) as link, send(link, request, None, headers) as response:
             if response.status != 200:
                 sys.exit(f'FAILED: events of {job_id}: {response.status} {response.read()!r}')
-            for _, event in zip(range(hang_up_after), parse_events(response)):
+            for _, event in zip(range(hang_up_after), read_events(response)):
                 headers['Last-Event-ID'] = event['id']
                 yield event['event'], json.loads(event['data'])
                 if event['event'] == 'end':
@@ -144,6 +141,5 @@ def events(job_id: str, hang_up_after: int) -> Iterator[tuple[str, Any]]:
 
 def metrics(node: Node) -> dict[str, int]:
     """The metrics of a node, without "jsl_" in their names."""
-    rows = (line[4:].rsplit(' ', 1) for line in ask('GET /metrics', None, node).splitlines()
-            if line.startswith('jsl_'))
-    return {name: int(float(value)) for name, value in rows}
+    samples = parse_metrics(ask('GET /metrics', None, node))
+    return {name.removeprefix('jsl_'): int(value) for name, value in samples.items()}

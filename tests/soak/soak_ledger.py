@@ -5,7 +5,7 @@ import collections
 import threading
 from typing import Any
 
-from jobs_client import same
+from fixture import same
 from soak_http import ask, counts, delete, has_file
 
 LABEL = 'ledger'

@@ -10,7 +10,7 @@ import threading
 from random import Random
 from typing import Any
 
-from jobs_client import same
+from fixture import same
 from soak_cluster import wait_for
 from soak_http import ask, delete
 from soak_kind import Kind, Uses

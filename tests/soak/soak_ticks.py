@@ -11,7 +11,7 @@ import time
 from random import Random
 from typing import Any
 
-from jobs_client import same
+from fixture import same
 from soak_cluster import outages, wait_for
 from soak_http import ask, delete
 from soak_kind import Kind, Uses

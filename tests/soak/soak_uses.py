@@ -5,7 +5,7 @@ from queue import SimpleQueue
 from random import Random
 from typing import Any
 
-from jobs_client import WAIT_S, same
+from fixture import WAIT_S, same
 from soak_cluster import GATEWAY, NODES, wait_for
 from soak_http import ask, connection, delete, events, exchange, send
 from soak_kind import Uses

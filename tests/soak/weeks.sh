@@ -4,7 +4,6 @@
 # prepares the network and the folders for soak.py, which describes the test and its options.
 soak=$(dirname "$0")
 script=$soak/${SOAK_SCRIPT:-soak.py}
-export PYTHONPATH=$soak/../integration PYTHONDONTWRITEBYTECODE=1
 # JVMs start ahead at a low priority, which can take minutes beside a build.
 export JSL_TEST_WAIT_S=${JSL_TEST_WAIT_S:-400}
 # shellcheck source=tests/integration/needs.sh
@@ -31,7 +30,7 @@ chmod 755 "$SOAK_JDK" "$dir" # for the user of the sandboxes
 # The soak's jsl-peer does not lie beside these.
 export JSL_WRITER=$JSL_BUILD/lib/io/jsl-writer JSL_BOX=$JSL_BUILD/lib/runner/jsl-box \
 	JSL_AGENT_JAR=$JSL_BUILD/lib/runner/jsl-agent.jar
-export SOAK_JDK SOAK_DIR=$dir SOAK_HOST=$here SOAK_PORT=$port_base SOAK_SPACE=${space:-}
+export SOAK_JDK SOAK_DIR=$dir SOAK_SPACE=${space:-}
 
 # A sanitizer has its own allocator, and reports leaks when a node stops.
 grep -q '^JSL_SANITIZE = .*-fsanitize' "${JSL_BUILD:?}/Makefile" ||

@@ -7,37 +7,32 @@
 
 FILE has a line for each step: "stored ID CHECKSUM", "deleting ID", "deleted ID", and "verified".
 """
-import contextlib
 import fcntl
-import http.client
-import json
 import os
 import pathlib
 import random
 import struct
 import sys
 import threading
-import time
 import zlib
 from typing import Any
 
-WAIT_S = int(os.environ.get('JSL_TEST_WAIT_S', '120'))
+from fixture import Client, wait_for
+
 CLIENTS = 4
 FS_IOC_SHUTDOWN, NO_LOG_FLUSH = 0x8004587d, 2
 
 
 def ask(gateway: str, method: str, path: str, body: Any = None) -> tuple[int, Any]:
     """The status and the JSON of the first answer other than 503."""
-    end = time.monotonic() + WAIT_S
-    while time.monotonic() < end:
-        link = http.client.HTTPConnection(gateway, timeout=WAIT_S)
-        with contextlib.closing(link), contextlib.suppress(ConnectionError):
-            link.request(method, path, body and json.dumps(body).encode())
-            answer = link.getresponse()
-            if answer.status != 503:
-                return answer.status, json.loads(answer.read() or 'null')
-        time.sleep(0.05)
-    sys.exit(f'FAILED: no answer to {method} {path} for {WAIT_S} s')
+    def attempt() -> tuple[int, Any]:
+        try:
+            answer = Client(gateway).send(method, path, body)
+        except ConnectionError as error:
+            return 503, error
+        return answer.status, answer.body
+
+    return wait_for(f'{method} {path}', attempt, lambda result: result[0] != 503)
 
 
 def store_jobs(gateway: str, log: int, dice: random.Random) -> None:

@@ -8,11 +8,11 @@ import os
 import shutil
 import subprocess
 import tempfile
-import time
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
+from fixture import wait_for
 from zips import Item
 
 Json = dict[str, Any]
@@ -95,10 +95,8 @@ class Runner:
 
     def wait_until(self, condition: Callable[[], bool]) -> None:
         """Let the runner work without jobs."""
-        end = time.monotonic() + WAIT_S
-        while not (self.run_all() or condition()):
-            assert time.monotonic() < end, 'waited in vain'
-            time.sleep(0.01)
+        wait_for('the runner', lambda: self.run_all() or condition(), timeout_s=WAIT_S,
+                 interval_s=0.01)
 
     def unpacked(self) -> list[Path]:
         return sorted(self.shelf.glob('jsl-unpacked-*'))

@@ -3,9 +3,10 @@
 
 import shutil
 
+from fixture import expect
 from histories import lose_majority
-from ledger import Gateway, Ledger
-from machines import GATEWAY, expect
+from ledger import Ledger
+from machines import GATEWAY
 from scenario import Scenario, orders, peer_section, scenario
 
 
@@ -28,7 +29,8 @@ def back_up(s: Scenario) -> None:
     later.add_some(s.gateway)
     name, secret = next(iter(s.ledger.keys.items()))
     s.admin.run(f"jsl-client revoke {name}")
-    expect(Gateway(s.gateway.address, secret).ask("GET", "/jobs")[0] == 401, "the key still works")
+    expect(s.gateway.with_token(secret).try_send("GET", "/jobs").status == 401,
+           "the key still works")
     s.ledger.deleted += later.jobs
     s.ledger.revoked += later.keys.values()
 

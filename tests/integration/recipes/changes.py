@@ -5,8 +5,9 @@ import threading
 from collections.abc import Iterator
 from contextlib import contextmanager
 
+from fixture import expect
 from ledger import Gateway, Ledger, job_request
-from machines import GATEWAY, Machine, expect
+from machines import GATEWAY, Machine
 from scenario import TOKEN, Scenario, orders, scenario
 
 
@@ -108,7 +109,7 @@ def replace_secret(s: Scenario, order: str) -> None:
     expect(old not in secret.read_text(), "the old secret is still there")
     for machine in s.peers("123"):
         refused = s.metric(machine, 'jsl_datagrams_refused_total{cause="secret"}')
-        expect(refused == "0", f"peer {machine.id} has refused {refused} datagrams")
+        expect(refused == 0, f"peer {machine.id} has refused {refused} datagrams")
     s.check_after_power_cut(s.peers(order))
 
 
@@ -117,7 +118,7 @@ def replace_token(s: Scenario) -> None:
     s.found()
     s.follow({"On the first machine": [s.peer(1)], "On each machine": s.nodes("123G"),
               "On each other machine": s.nodes("23G"), "On each client": [s.admin]})
-    expect(s.gateway.ask("GET", "/keys")[0] == 401, "the old token still works")
+    expect(s.gateway.try_send("GET", "/keys").status == 401, "the old token still works")
     s.gateway.token = (s.admin.root / "etc/jsl/token").read_text().strip()
     expect(s.gateway.token != TOKEN, "the client has the old token")
     s.check("123")

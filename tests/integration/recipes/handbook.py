@@ -14,7 +14,8 @@ import re
 import textwrap
 from dataclasses import dataclass
 
-from machines import SOURCE, Machine, expect
+from fixture import SOURCE, expect
+from machines import Machine
 
 PAGES = "operating.md", "recovery.md"
 ROOT_PATH = r"/(etc|var/lib|root)/"

@@ -4,8 +4,9 @@
 import shutil
 import signal
 
+from fixture import BIN, expect, wait_for
 from ledger import Gateway, Ledger, job_request
-from machines import GATEWAY, PEER, PROGRAMS, Machine, expect, wait_for
+from machines import GATEWAY, PEER, Machine
 from scenario import GATEWAY_SECTION, PREVIOUS, Scenario, cluster_section, peer_section, scenario
 
 
@@ -19,7 +20,7 @@ def grow(s: Scenario) -> None:
 
 
 def upgrade(s: Scenario) -> None:
-    s.programs = PROGRAMS
+    s.programs = BIN
     for machine in list(s.machines.values()):
         machine.install()
         s.ledger.add_some(s.gateway)
@@ -40,7 +41,7 @@ def wait_for_refusal(machine: Machine) -> str:
 
 def lose_first_disk(s: Scenario, origin: str, gateway: str, bootstrap: bool) -> None:
     """Voter 1 of a grown cluster starts with an empty disk, while the others are down."""
-    s.programs = PREVIOUS / "0.2.0/bin" if origin == "upgraded" else PROGRAMS
+    s.programs = PREVIOUS / "0.2.0/bin" if origin == "upgraded" else BIN
     grow(s)
     if origin == "upgraded":
         upgrade(s)
@@ -179,7 +180,7 @@ def split_after_growth(s: Scenario, others: str) -> None:
 def split_advice(s: Scenario) -> None:
     """A single survivor cannot stop the second founder, and must not be discarded for it."""
     def advice() -> list[str]:
-        problems = gateway.ask("GET", "/health")[1]["problems"]
+        problems = gateway.try_send("GET", "/health").json["problems"]
         return [each["detail"] for each in problems if each["code"] == "other_history"]
 
     grow_by_joining(s, "23")

@@ -6,13 +6,11 @@ exceptions say so.
 """
 
 import hashlib
-import http.client
-import json
 import secrets
 from dataclasses import dataclass, field
 from typing import Any
 
-from machines import WAIT_S, expect, wait_for
+from fixture import Client, expect, wait_for
 
 WEEK_MS = 7 * 86400 * 1000
 JOB_FIELDS = "id", "label", "status", "created", "ended", "key", "stdout"
@@ -26,48 +24,16 @@ HANDLER_SETTINGS: dict[str, object] = {
     "access": "owner", "concurrency": 3, "schedule": "0 0 29 2 *"}
 
 
-@dataclass
-class Gateway:
-    address: str
-    token: str
+class Gateway(Client):
+    def get(self, path: str, **headers: str) -> Any:
+        answer = self.retry("GET", path, **headers)
+        expect(answer.status == 200, f"GET {path}: {answer}")
+        return answer.body
 
-    def ask(self, method: str, path: str, body: object = None,
-            headers: dict[str, str] | None = None) -> tuple[int, Any]:
-        """Returns the status and the answer. The status is 0 without an answer."""
-        connection = http.client.HTTPConnection(self.address, timeout=WAIT_S)
-        token = {"Authorization": f"Bearer {self.token}"} if self.token else {}
-        text = body if body is None or isinstance(body, str) else json.dumps(body)
-        try:
-            connection.request(method, path, text, token | (headers or {}))
-            answer = connection.getresponse()
-            data = answer.read().decode()
-            is_json = "json" in answer.getheader("Content-Type", "")
-            return answer.status, json.loads(data) if is_json else data
-        except (OSError, http.client.HTTPException) as error:
-            return 0, str(error)
-        finally:
-            connection.close()
-
-    def insist(self, method: str, path: str, body: object = None,
-               headers: dict[str, str] | None = None) -> tuple[int, Any]:
-        """Repeats a request while it gets 503 or no answer, as a client should."""
-        answers = []
-
-        def answered() -> bool:
-            answers.append(self.ask(method, path, body, headers))
-            return answers[-1][0] not in (0, 503)
-
-        wait_for(f"an answer to {method} {path}", answered)
-        return answers[-1]
-
-    def get(self, path: str, headers: dict[str, str] | None = None) -> Any:
-        status, answer = self.insist("GET", path, None, headers)
-        expect(status == 200, f"GET {path}: {status} {answer}")
-        return answer
-
-    def store(self, method: str, path: str, body: object) -> None:
-        status, answer = self.insist(method, path, body)
-        expect(status in (200, 201), f"{method} {path}: {status} {answer}")
+    def store(self, method: str, path: str, body: object) -> Any:
+        answer = self.retry(method, path, body)
+        expect(answer.status in (200, 201), f"{method} {path}: {answer}")
+        return answer.body
 
 
 def job_request(label: str, padding: int = 0) -> dict[str, object]:
@@ -91,30 +57,28 @@ class Ledger:
 
     def offer_job(self, gateway: Gateway, label: str) -> bool:
         """Submits a job once. Returns True if the cluster accepts it."""
-        status, job = gateway.ask("POST", "/jobs", job_request(label))
-        print(f"the job '{label}' gets {status}")
-        if status == 202:
-            self.note(job)
-        return status == 202
+        answer = gateway.try_send("POST", "/jobs", job_request(label))
+        print(f"the job '{label}' gets {answer.status}")
+        if answer.status == 202:
+            self.note(answer.json)
+        return answer.status == 202
 
     def add_job(self, gateway: Gateway, request: dict[str, object]) -> str:
-        status, job = gateway.insist("POST", "/jobs", request,
-                                     {"Idempotency-Key": secrets.token_hex(8)})
-        expect(status in (200, 202), f"a job gets {status}: {job}")
-        return self.note(job)
+        answer = gateway.retry("POST", "/jobs", request, Idempotency_Key=secrets.token_hex(8))
+        expect(answer.status in (200, 202), f"a job gets {answer}")
+        return self.note(answer.json)
 
     def run_job(self, gateway: Gateway) -> None:
         """Adds a job that runs, and waits for its result. This needs a real JDK."""
         path = "/jobs/" + self.add_job(gateway, job_request("runs") | {"delay_ms": 0})
-        wait_for("the end of a job", lambda: gateway.get(path, {"Prefer": "wait=10"})["ended"])
+        wait_for("the end of a job", lambda: bool(gateway.get(path, Prefer="wait=10")["ended"]))
         job = gateway.get(path)
         expect((job["status"], job["stdout"]) == ("ok", "runs"), f"a job ends as {job}")
         self.note(job)
 
     def add_function(self, gateway: Gateway) -> None:
         name, text = f"task-{len(self.functions) // 3}", secrets.token_hex(8)  # three versions each
-        status, made = gateway.insist("PUT", f"/functions/{name}", {"cases": [{"stdin": text}]})
-        expect(status in (200, 201), f"a function gets {status}: {made}")
+        made = gateway.store("PUT", f"/functions/{name}", {"cases": [{"stdin": text}]})
         self.functions[f"{name}@{made['version']}"] = text
 
     def add_file(self, gateway: Gateway) -> None:
@@ -137,11 +101,11 @@ class Ledger:
     def add_key(self, gateway: Gateway) -> str:
         def made() -> bool:  # A repeated request finds the key, and gets no secret.
             names.append("key-" + secrets.token_hex(4))
-            status, key = gateway.insist("PUT", f"/keys/{names[-1]}", {"share": 7})
-            expect(status in (200, 201), f"a key gets {status}: {key}")
-            if status == 201:
-                self.keys[names[-1]] = key["secret"]
-            return status == 201
+            answer = gateway.retry("PUT", f"/keys/{names[-1]}", {"share": 7})
+            expect(answer.status in (200, 201), f"a key gets {answer}")
+            if answer.status == 201:
+                self.keys[names[-1]] = answer.json["secret"]
+            return answer.status == 201
 
         names: list[str] = []
         wait_for("a new key", made)
@@ -149,37 +113,38 @@ class Ledger:
 
     def add_some(self, gateway: Gateway) -> None:
         """Stores one thing of each kind, and deletes a job and a key."""
-        owner = Gateway(gateway.address, self.keys[self.add_key(gateway)])
+        owner = gateway.with_token(self.keys[self.add_key(gateway)])
         self.add_job(owner, job_request("of a key"))
         self.add_function(gateway)
         for _ in range(2):
             job = self.add_job(gateway, job_request("cancelled"))
-            self.note(gateway.insist("POST", f"/jobs/{job}/cancel")[1])
-        expect(gateway.insist("DELETE", f"/jobs/{job}")[0] in (204, 404), "a job is not deleted")
+            self.note(gateway.retry("POST", f"/jobs/{job}/cancel").json)
+        expect(gateway.retry("DELETE", f"/jobs/{job}").status in (204, 404), "a job is not deleted")
         self.deleted.append(self.jobs.pop(job)["id"])
         key = self.add_key(gateway)
-        expect(gateway.insist("DELETE", f"/keys/{key}")[0] in (204, 404), "a key is not deleted")
+        expect(gateway.retry("DELETE", f"/keys/{key}").status in (204, 404), "a key is not deleted")
         self.revoked.append(self.keys.pop(key))
 
     def check(self, gateway: Gateway) -> None:
-        found = {job: gateway.insist("GET", f"/jobs/{job}") for job in self.jobs}
-        there = sum(status == 200 for status, _ in found.values())
+        found = {job: gateway.retry("GET", f"/jobs/{job}") for job in self.jobs}
+        there = sum(answer.status == 200 for answer in found.values())
         expect(there == len(found), f"{there} of {len(found)} accepted jobs are left")
-        for job, (_, now) in found.items():
+        for job, answer in found.items():
+            now = answer.json
             expect(self.jobs[job].items() <= now.items(), f"{self.jobs[job]} has become {now}")
         for job in self.deleted:
-            expect(gateway.insist("GET", f"/jobs/{job}")[0] == 404, "a deleted job is back")
+            expect(gateway.retry("GET", f"/jobs/{job}").status == 404, "a deleted job is back")
         for name, text in self.functions.items():
             cases = gateway.get(f"/functions/{name}")["request"]["cases"]
             expect(cases[0]["stdin"] == text, f"the function {name} has become {cases}")
         for name, text in self.files.items():
-            expect(gateway.get(f"/files/{name}") == text, f"the file {name} has changed")
+            expect(gateway.get(f"/files/{name}") == text.encode(), f"the file {name} has changed")
         for path, fields in self.answers.items():
             now = gateway.get(path)
             expect(fields.items() <= now.items(), f"{fields} has become {now}")
         for name, secret in self.keys.items():
-            key = Gateway(gateway.address, secret).get("/about")["key"]
+            key = gateway.with_token(secret).get("/about")["key"]
             expect((key["name"], key["share"]) == (name, 7), f"the key {name} has become {key}")
         for secret in self.revoked:
-            status, _ = Gateway(gateway.address, secret).insist("GET", "/jobs")
+            status = gateway.with_token(secret).retry("GET", "/jobs").status
             expect(status == 401, f"a deleted key gets {status}")

@@ -6,9 +6,7 @@ that directory, with these paths made relative. This module plays systemd and ap
 process share a network namespace that has the addresses 10.0.0.0/24 and no way out.
 """
 
-import ctypes
 import fcntl
-import os
 import re
 import shlex
 import shutil
@@ -20,9 +18,8 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-SOURCE = Path(os.environ["JSL_SRC"])
-PROGRAMS = Path(os.environ["JSL_BIN"])
-WAIT_S = int(os.environ.get("JSL_TEST_WAIT_S", 120))
+from fixture import BIN, SOURCE, WAIT_S, Process, enter_network_namespace, expect, wait_for
+
 PEER, GATEWAY = "jsl-peer", "jsl-gateway"
 
 # All files belong to the user of the test, and the other machines are directories beside this one.
@@ -33,35 +30,11 @@ install() { test "$1 $2" = "-o jsl" && shift 2; command install "$@"; }
 """
 
 
-class Failure(Exception):
-    """The programs do not behave as the test expects."""
-
-
-def expect(condition: object, text: str) -> None:
-    if not condition:
-        raise Failure(text)
-
-
-def wait_for(what: str, happened: Callable[[], object]) -> None:
-    end = time.monotonic() + WAIT_S
-    while not happened():
-        expect(time.monotonic() < end, f"waited {WAIT_S} s for {what}")
-        time.sleep(0.1)
-
-
 def enter_network() -> None:
     """Moves this process into a new network namespace. Raises OSError if that is not allowed."""
-    new_user, new_net = 0x10000000, 0x40000000
-    set_flags, set_address, set_mask = 0x8914, 0x8916, 0x891C
-    uid, gid = os.getuid(), os.getgid()
-    if ctypes.CDLL(None, use_errno=True).unshare(new_net | (new_user if uid else 0)) < 0:
-        raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
-    if uid:
-        Path("/proc/self/setgroups").write_text("deny")
-        Path("/proc/self/uid_map").write_text(f"{uid} {uid} 1")
-        Path("/proc/self/gid_map").write_text(f"{gid} {gid} 1")
+    set_address, set_mask = 0x8916, 0x891C
+    enter_network_namespace()
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as s:
-        fcntl.ioctl(s, set_flags, struct.pack("16sH22x", b"lo", 1))
         for request, value in (set_address, "10.0.0.1"), (set_mask, "255.255.255.0"):
             fcntl.ioctl(s, request, struct.pack("16sH2x4s16x", b"lo:1", socket.AF_INET,
                                                 socket.inet_aton(value)))
@@ -83,7 +56,7 @@ class Machine:
         self.root = top / self.address
         self.env = env
         self.programs = programs
-        self.processes: dict[str, subprocess.Popen[bytes]] = {}
+        self.processes: dict[str, Process] = {}
         self.after_start: Callable[[], object] = lambda: None
         for path in "etc/jsl", "etc/default", "var/lib/jsl", "var/log/jsl", "root":
             (self.root / path).mkdir(parents=True, exist_ok=True)
@@ -133,14 +106,14 @@ class Machine:
         command = [str(self.programs / service), "--config", "etc/jsl/jsl.conf",
                    "--data-dir", str(self.root / "var/lib/jsl"), "--log-dir", "var/log/jsl",
                    *shlex.split(setting.strip('"')), *options.split()]
-        with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as notices, \
-                open(self.root / f"{service}.out", "wb") as out:
+        output = self.root / f"{service}.out"
+        output.write_text("")
+        with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as notices:
             notices.bind("")
             notices.settimeout(0.1)
             env = self.env | {"NOTIFY_SOCKET": "@" + notices.getsockname()[1:].decode(),
                               "JSL_BOX": str(self.install_box())}
-            self.processes[service] = subprocess.Popen(
-                command, cwd=self.root, env=env, stdin=subprocess.DEVNULL, stdout=out, stderr=out)
+            self.processes[service] = Process(command, output, cwd=self.root, env=env)
             end = time.monotonic() + WAIT_S
             while self.runs(service):
                 try:
@@ -161,14 +134,12 @@ class Machine:
 
     def stop(self, service: str = PEER) -> None:
         if self.runs(service):
-            self.processes[service].terminate()
-            code = self.processes[service].wait(WAIT_S)
+            code = self.processes[service].end(signal.SIGTERM)
             expect(code == 0, f"{service} at {self.address} stops with exit status {code}")
 
     def kill(self, service: str = PEER) -> None:
         if service in self.processes:
-            self.processes[service].kill()
-            self.processes.pop(service).wait()
+            self.processes.pop(service).end()
 
     def lose_disk(self) -> None:
         self.kill()
@@ -195,7 +166,7 @@ class Machine:
 
     def install(self) -> None:
         """Installs the programs of this build. The packages restart the services that run."""
-        self.programs = PROGRAMS
+        self.programs = BIN
         self.systemctl(["try-restart", PEER, GATEWAY])
 
     def shell(self, script: str) -> subprocess.CompletedProcess[str]:

@@ -17,7 +17,8 @@ import traceback
 from pathlib import Path
 
 import handbook
-from machines import Failure, enter_network
+from fixture import Failure
+from machines import enter_network
 from scenario import RECIPES_TESTED, SCENARIOS, Scenario
 
 MODULES = "backups", "changes", "histories", "recovery", "upgrades"

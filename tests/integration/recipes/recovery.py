@@ -5,8 +5,9 @@ import copy
 import os
 import shutil
 
+from fixture import expect, wait_for
 from histories import lose_majority
-from machines import Machine, expect, wait_for
+from machines import Machine
 from scenario import Scenario, orders, scenario
 
 

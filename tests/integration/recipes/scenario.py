@@ -13,11 +13,12 @@ from pathlib import Path
 from typing import Any
 
 import handbook
+from fixture import BIN, BUILD, Client, expect, wait_for
 from ledger import Gateway, Ledger, job_request
-from machines import GATEWAY, PEER, PROGRAMS, Machine, expect, wait_for
+from machines import GATEWAY, PEER, Machine
 
 SECRET, TOKEN = "s" * 64, "t" * 64
-PREVIOUS = Path(os.environ["JSL_BUILD"]) / "previous"  # has a build of each earlier version
+PREVIOUS = BUILD / "previous"  # has a build of each earlier version
 SCENARIOS: dict[str, Callable[["Scenario"], None]] = {}
 RECIPES_TESTED: set[str] = set()
 
@@ -58,7 +59,7 @@ class Scenario:
         self.top = top
         self.recipe = ""
         self.writes = False
-        self.programs = PROGRAMS  # of machines that are made from now on
+        self.programs = BIN  # of machines that are made from now on
         self.machines: dict[int, Machine] = {}
         self.ledger = Ledger()
         self.gateway = Gateway("10.0.0.21:8888", TOKEN)
@@ -167,22 +168,21 @@ class Scenario:
 
         wait_for("a snapshot at each voter", has_snapshots)
 
-    def metric(self, machine: Machine, name: str) -> str:
-        _, text = Gateway(f"{machine.address}:8013", self.gateway.token).ask("GET", "/metrics")
-        return "".join(line.split()[1] for line in text.splitlines() if line.startswith(name + " "))
+    def metric(self, machine: Machine, name: str) -> float | None:
+        return Client(f"{machine.address}:8013", self.gateway.token).metrics().get(name)
 
     def wait_for_copies(self, voters: str) -> None:
         """Waits until all these voters have the same store, and count for a majority."""
         def same() -> bool:
             sizes = {self.metric(peer, "jsl_store_bytes") for peer in self.peers(voters)}
             current = {self.metric(peer, "jsl_journal_current") for peer in self.peers(voters)}
-            return len(sizes) == 1 and sizes != {""} and "0" not in current  # 0.2 lacks the metric
+            return len(sizes) == 1 and sizes != {None} and 0 not in current  # 0.2 lacks the metric
 
         wait_for(f"the same store at {voters}", same)
 
     def wait_for_role(self, peer: object, *roles: str) -> None:
         def has_role() -> bool:
-            _, info = self.gateway.ask("GET", "/cluster-info")
+            info = self.gateway.try_send("GET", "/cluster-info").text
             return any(f"Server {peer} - {role}\n" in info for role in roles)
 
         wait_for(f"peer {peer} to be {' or '.join(roles)}", has_role)
@@ -221,7 +221,7 @@ class Scenario:
         def leads() -> bool:
             if self.gateway.get("/about")["leader"] == int(voter):
                 return True
-            self.gateway.ask("POST", "/voters", f"lead {voter}")
+            self.gateway.try_send("POST", "/voters", f"lead {voter}")
             return False
 
         self.wait_for_role(voter, "LEADING", "FOLLOWING")

@@ -18,8 +18,9 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 
 from backups import restore_at
+from fixture import BIN, SOURCE, expect, wait_for
 from ledger import Ledger
-from machines import GATEWAY, PEER, PROGRAMS, SOURCE, expect, wait_for
+from machines import GATEWAY, PEER
 from scenario import GATEWAY_SECTION, PREVIOUS, Scenario, orders, scenario
 
 STORED = SOURCE / "tests/integration/recipes/stored"
@@ -128,7 +129,7 @@ def fill_and_back_up(s: Scenario, voters: str) -> None:
 @scenario()
 def keep(s: Scenario) -> None:
     """Makes stored/VERSION.tar.xz with the programs in JSL_BIN, which it kills at the end."""
-    version = subprocess.check_output([PROGRAMS / PEER, "--version"], text=True).split()[-1]
+    version = subprocess.check_output([BIN / PEER, "--version"], text=True).split()[-1]
     target = STORED / f"{version}.tar.xz"
     expect(not target.exists(), f"{target} exists, and must never change")
     voters = "124"

@@ -9,13 +9,14 @@ has ADDRESS DUMP               the store has all that such a dump has; later rel
 """
 
 import hashlib
-import http.client
 import json
 import subprocess
 import sys
 import threading
 import time
-from typing import Any, Callable, Optional
+from typing import Any, Callable
+
+import fixture
 
 WEEK_MS = 7 * 86400000
 SOURCE = "public class A { public static void main(String[] a) throws Exception { %s } }"
@@ -26,26 +27,19 @@ FILLERS = 200  # in a full store
 
 
 class Client:
-    def __init__(self, address: str, secret: Optional[str] = None) -> None:
-        self.connection = http.client.HTTPConnection(address, timeout=200)
-        self.headers = {"Authorization": "Bearer " + secret} if secret else {}
+    def __init__(self, address: str, secret: str = "") -> None:
+        self.connection = fixture.Client(address, secret).connect()
 
-    def send(self, method: str, path: str, body: Any = None, **headers: str) -> tuple[int, Any]:
+    def send(self, method: str, path: str, body: Any = None, **headers: str) -> fixture.Response:
         """Repeats a request while there is no leader, or the gateway lacks the keys."""
-        for _ in range(300):
-            self.connection.request(method, path, json.dumps(body) if body else None,
-                                    {**self.headers, **headers})
-            with self.connection.getresponse() as response:
-                status, answer = response.status, json.loads(response.read() or "null")
-            if status != 503:
-                return status, answer
-            time.sleep(0.2)
-        raise AssertionError((method, path, answer))
+        return fixture.wait_for(
+            path, lambda: self.connection.begin(method, path, body, **headers).receive(),
+            lambda answer: answer.status != 503, timeout_s=60)
 
     def ok(self, method: str, path: str, body: Any = None, **headers: str) -> Any:
-        status, answer = self.send(method, path, body, **headers)
-        assert status in (200, 201, 202), (method, path, answer)
-        return answer
+        answer = self.send(method, path, body, **headers)
+        assert answer.status in (200, 201, 202), (method, path, answer)
+        return answer.json
 
     def submit(self, request: Any, **headers: str) -> Any:
         return self.ok("POST", "/jobs", request, **headers,
@@ -88,12 +82,10 @@ def add_filler(client: Client, fillers: list[Any], size: int) -> None:
 
 
 def await_start(client: Client, job_id: str) -> Any:
-    for _ in range(1200):
-        job = client.ok("GET", "/jobs/" + job_id)
-        if job["status"] == "running":
-            return job
-        time.sleep(0.1)
-    raise AssertionError(job)
+    def job() -> Any:
+        return client.ok("GET", "/jobs/" + job_id)
+
+    return fixture.wait_for("the job to start", job, lambda got: got["status"] == "running")
 
 
 def fill(address: str, path: str) -> None:
@@ -163,8 +155,8 @@ def compare(address: str, path: str) -> None:
     assert admin.catalog() == record["catalog"]
     for job_id, job in record["jobs"].items():
         assert alice.job(job_id) == job
-        assert bob.send("GET", "/jobs/" + job_id)[0] == 404
-    assert bob.send("DELETE", "/functions/echo")[0] == 403
+        assert bob.send("GET", "/jobs/" + job_id).status == 404
+    assert bob.send("DELETE", "/functions/echo").status == 403
     assert alice.ok("GET", "/jobs/" + record["delayed"])["status"] == "waiting"
     assert await_start(alice, record["running"]["id"])["started"] > record["running"]["started"]
     alice.ok("POST", f"/jobs/{record['running']['id']}/cancel")

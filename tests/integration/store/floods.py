@@ -5,18 +5,15 @@ One key floods each resource of the store until it meets its bound. Meanwhile an
 administrator are served. The store has 64 MiB.
 """
 
-import http.client
 import itertools
-import json
-import os
 import resource
 import select
-import signal
 import sys
 import time
 from collections import Counter
-from contextlib import contextmanager
-from typing import Any, Iterable, Iterator, NamedTuple
+from typing import Any, Iterable
+
+from fixture import Client, Connection, Response, paused, wait_for
 
 GATEWAYS, (ADMIN, EXAM), PIDS = sys.argv[1:3], sys.argv[3:5], [int(pid) for pid in sys.argv[5:]]
 SOURCE = "public class A { public static void main(String[] a) throws Exception { %s } }"
@@ -25,41 +22,24 @@ LATER: dict[str, Any] = {**HELLO, "delay_ms": 86400000}
 MB = "x" * 1000000
 WAIT_S = 200
 numbers = itertools.count()
-Connection = http.client.HTTPConnection
-
-
-class Answer(NamedTuple):
-    status: int
-    quota: str
-    body: Any
 
 
 def begin(secret: str, line: str, body: Any = None, gateway: int = 0, wait: int = 0) -> Connection:
     method, path = line.split()
-    connection = Connection(GATEWAYS[gateway], timeout=WAIT_S)
-    connection.request(method, path, json.dumps(body) if body else None, {
-        "Authorization": "Bearer " + secret, "Content-Type": "application/json",
-        "Accept": "application/json", "Prefer": f"wait={wait}"})
-    return connection
+    return Client(GATEWAYS[gateway], secret).connect().begin(
+        method, path, body or None, Content_Type="application/json", Accept="application/json",
+        Prefer=f"wait={wait}")
 
 
-def finish(connection: Connection) -> Answer:
-    with connection.getresponse() as response:
-        quota = response.headers.get("RateLimit", '""').split('"')[1]
-        body = response.read()
-    connection.close()
-    is_json = response.headers.get_content_type().endswith("json")
-    return Answer(response.status, quota, json.loads(body) if is_json else body)
+def quota_of(answer: Response) -> str:
+    return str(answer.headers.get("RateLimit", '""')).split('"')[1]
 
 
-def send(secret: str, line: str, body: Any = None, wait: int = 0) -> Answer:
+def send(secret: str, line: str, body: Any = None, wait: int = 0) -> Response:
     """Repeats a request during an election, which a busy machine may cause."""
-    for _ in range(300):
-        answer = finish(begin(secret, line, body, wait=wait))
-        if answer.status != 503 or "leader" not in str(answer.body):
-            break
-        time.sleep(0.2)
-    return answer
+    return wait_for("a leader", lambda: begin(secret, line, body, wait=wait).finish(),
+                    lambda answer: answer.status != 503 or "leader" not in answer.text,
+                    interval_s=0.2)
 
 
 def ok(secret: str, line: str, body: Any = None, wait: int = 0) -> Any:
@@ -71,17 +51,6 @@ def ok(secret: str, line: str, body: Any = None, wait: int = 0) -> Any:
 def new_key(**fields: Any) -> tuple[str, str]:
     key = ok(ADMIN, f"PUT /keys/k{next(numbers)}", fields)
     return key["name"], key["secret"]
-
-
-@contextmanager
-def stopped(pids: list[int]) -> Iterator[None]:
-    for pid in pids:
-        os.kill(pid, signal.SIGSTOP)
-    try:
-        yield
-    finally:
-        for pid in pids:
-            os.kill(pid, signal.SIGCONT)
 
 
 _, NEIGHBOUR = new_key()
@@ -104,7 +73,7 @@ def fill(secret: str, quota: str, requests: Iterable[tuple[str, Any]]) -> int:
     for count, (line, body) in enumerate(itertools.islice(requests, 5000)):
         answer = send(secret, line, body)
         if answer.status >= 300:
-            assert (answer.status, answer.quota) == (429, quota), answer
+            assert (answer.status, quota_of(answer)) == (429, quota), answer
             return count
     raise AssertionError(f"{quota} has no bound")
 
@@ -114,11 +83,11 @@ def await_refusal(quota: str, connections: list[Connection]) -> None:
     poll = select.poll()
     for fd in waiting:
         poll.register(fd, select.POLLIN)
-    answers: list[Answer] = []
+    answers: list[Response] = []
     while len(answers) < len(waiting) and (events := poll.poll(WAIT_S * 1000)):
         poll.unregister(events[0][0])
-        answers.append(finish(waiting[events[0][0]]))
-        if answers[-1].quota == quota:
+        answers.append(waiting[events[0][0]].finish())
+        if quota_of(answers[-1]) == quota:
             return
     raise AssertionError(f"no request has met the bound {quota}: {str(answers)[:2000]}")
 
@@ -169,12 +138,12 @@ def large_replies(secret: str) -> str:
 
 
 def backlog(secret: str) -> str:
-    with stopped(PIDS[1:]):
+    with paused(*PIDS[1:]):
         open_requests.extend(begin(secret, "POST /jobs", {**LATER, "stdin": 3 * MB})
                              for _ in range(8))
         await_refusal("backlog", open_requests)
         neighbour = begin(NEIGHBOUR, "POST /jobs", LATER)
-    assert finish(neighbour).status == 202
+    assert neighbour.finish().status == 202
     return "429 backlog among 8 jobs of 3 MB, while the disks stall"
 
 
@@ -191,10 +160,10 @@ def stalled_gateway() -> None:
     name, _ = new_key()
     connection = begin(ADMIN, "GET /about", gateway=1)
     connection.getresponse().read()
-    with stopped(PIDS[:1]):
+    with paused(PIDS[0]):
         secret = ok(ADMIN, f"POST /keys/{name}/secret")["secret"]
         connection.request("GET", "/about", None, {"Authorization": "Bearer " + secret})
-    status = finish(connection).status
+    status = connection.finish().status
     print(f"a stalled gateway answers a new secret with {status}")
     assert status in (200, 503)
 
