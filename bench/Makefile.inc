@@ -77,7 +77,7 @@ bench-http bench-idle bench-java bench-jobs bench-junit bench-members bench-serv
 bench-slow:
 	@$(AM_TESTS_ENVIRONMENT) \
 	command -v python3 >/dev/null || { echo "skipped: no python3"; exit 0; }; \
-	PYTHONDONTWRITEBYTECODE=1 python3 $(srcdir)/bench/$(BENCH_SCRIPT).py $(BENCH_ARGS)
+	$(python_env) python3 $(srcdir)/bench/$(BENCH_SCRIPT).py $(BENCH_ARGS)
 
 clean-local: clean-bench
 clean-bench:

@@ -256,9 +256,7 @@ def main() -> int:
         raise SystemExit(f"append.py: not of {' '.join(SYSTEMS)}, or no number")
     tempfile.tempdir = args.d
     os.environ.setdefault("JSL_WRITER", os.path.join(TOP, "lib/io/jsl-writer"))
-    lab.tidy_on_signals()
-    if not lab.own_network():
-        lab.say("no network namespace of its own: ports 29401 to 29623 have to be free")
+    lab.isolate()
     names = []
     for name in args.systems:
         why = SYSTEMS[name].missing()

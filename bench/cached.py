@@ -21,19 +21,17 @@ Times in ms, of wrk's own. A failed request is one without a 2xx answer, or with
 """
 
 import argparse
-import http.client
 import os
 import shutil
-import signal
 import sys
 import threading
-import time
 
 import lab
 import wrk
+from fixture import BIN, BUILD, Client, wait_for
 
 WAIT_S = 60
-HELLO, DEV, CLUSTER = 29601, 29602, 29700
+HELLO, DEV = 29601, 29602
 SOURCE = """public class Cached {
     public static void main(String[] args) {
         System.out.println("cached");
@@ -46,31 +44,12 @@ wrk.headers["Content-Type"] = "text/x-java-source"
 wrk.body = [[
 {SOURCE}]]
 """
-BIN = os.environ.get("JSL_BIN", "bin")
-BUILD = os.path.join(os.environ.get("JSL_BUILD", "."), "bench")
 
 
-def ask(port, method, path):
-    """(status, whether the cache answered); (0, False) without an answer"""
-    c = http.client.HTTPConnection("127.0.0.1", port, timeout=WAIT_S)
-    try:
-        body = SOURCE if method == "POST" else None
-        c.request(method, path, body, {"Content-Type": "text/x-java-source"})
-        r = c.getresponse()
-        r.read()
-        return r.status, r.getheader("Cached-Response") == "true"
-    except OSError:
-        return 0, False
-    finally:
-        c.close()
-
-
-def wait(what, until):
-    end = time.monotonic() + WAIT_S
-    while not until():
-        if time.monotonic() > end:
-            raise SystemExit(f"cached.py: no {what} within {WAIT_S} s")
-        time.sleep(0.05)
+def fill_cache(gateway: Client) -> None:
+    wait_for("a cached response", lambda: gateway.try_send(
+        "POST", "/compileandrun", SOURCE, Content_Type="text/x-java-source"),
+        lambda response: (response.status, response.headers["Cached-Response"]) == (200, "true"))
 
 
 class Daemons:
@@ -85,11 +64,6 @@ class Daemons:
         # "3: switching from ELECTION to LEADING"
         if words[1:3] == ["switching", "from"] and words[5] == "LEADING":
             self.leader = key
-
-    def gateway(self, key, port, *argv):
-        self.lab.start(key, [os.path.join(BIN, "jsl-gateway"), *argv])
-        wait("leader and worker", lambda: ask(port, "GET", "/readyz")[0] == 200)
-        wait("cached answer", lambda: ask(port, "POST", "/compileandrun") == (200, True))
 
     def close(self):
         self.lab.stop()
@@ -110,8 +84,9 @@ def show(name, results, base):
 
 def steady(args):
     daemons = Daemons()
-    daemons.lab.start("hello", [os.path.join(BUILD, "hello"), str(HELLO)])
-    daemons.gateway("dev", DEV, "--dev", "--http", f"127.0.0.1:{DEV}")
+    daemons.lab.start("hello", [BUILD / "bench/hello", str(HELLO)])
+    daemons.lab.start("dev", [BIN / "jsl-gateway", "--dev", "--http", f"127.0.0.1:{DEV}"])
+    fill_cache(Client(f"127.0.0.1:{DEV}"))
     hello, path = f"http://127.0.0.1:{HELLO}/", f"http://127.0.0.1:{DEV}/compileandrun"
     runs = {"hello GET": (hello, None), "hello POST": (hello, daemons.script),
             "gateway": (path, daemons.script)}
@@ -126,24 +101,16 @@ def steady(args):
 def killed(seconds, invalidate):
     """(hello just before, the gateway)"""
     daemons = Daemons()
-    daemons.lab.start("hello", [os.path.join(BUILD, "hello"), str(HELLO)])
-    conf = os.path.join(daemons.lab.dir, "jsl.conf")
-    ports = {i: CLUSTER + 10 * i for i in (1, 2, 3)}
-    with open(conf, "w") as f:
-        f.write('cluster { name = "bench" }\n' + "".join(
-            f'peer {i} {{ address = "127.0.0.1:{port}" }}\n' for i, port in ports.items()
-        ) + f'gateway 100 {{ address = "127.0.0.1:{CLUSTER}" '
-            f'http = "127.0.0.1:{CLUSTER + 1}" }}\n'
-            f"cache {{ invalidate-on-leader-change = {invalidate} }}\n")
-    rest = ["--config", conf, "--data-dir", daemons.lab.dir, "--id"]
-    peers = {i: daemons.lab.start(i, [os.path.join(BIN, "jsl-peer"), *rest, str(i)])
-             for i in ports}
-    daemons.gateway("gateway", CLUSTER + 1, *rest, "100")
+    daemons.lab.start("hello", [BUILD / "bench/hello", str(HELLO)])
+    cluster = daemons.lab.cluster(3, f"cache {{ invalidate-on-leader-change = {invalidate} }}")
+    gateway = cluster.start().gateway.client
+    peers = {peer.name: peer for peer in cluster.peers}
+    fill_cache(gateway)
     hello = load(seconds, f"http://127.0.0.1:{HELLO}/")
     old = daemons.leader
-    timer = threading.Timer(seconds / 4, lambda: peers[old].send(signal.SIGKILL))
+    timer = threading.Timer(seconds / 4, peers[old].kill)
     timer.start()
-    result = load(seconds, f"http://127.0.0.1:{CLUSTER + 1}/compileandrun", daemons.script)
+    result = load(seconds, gateway.url("/compileandrun"), daemons.script)
     timer.join()
     if not daemons.lab.wait(lambda: daemons.leader != old, WAIT_S):
         raise SystemExit("cached.py: no next leader")
@@ -159,12 +126,10 @@ def main():
     args = args.parse_args()
     if min(args.n, args.i, args.k) < 1:
         raise SystemExit("cached.py: no number")
-    lab.tidy_on_signals()
     if not shutil.which("wrk"):
         print("skipped: no wrk")
         return 0
-    if not lab.own_network():
-        lab.say("no network namespace of its own: ports 29601 to 29733 have to be free")
+    lab.isolate()
     lab.row("wrk -t1 -c32", "answers/s", "p99 ms", "worst ms", "failed", "ratio")
     results = steady(args)
     for name in results:

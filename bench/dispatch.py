@@ -205,9 +205,7 @@ def main():
     args = args.parse_args()
     if set(args.systems) - set(SYSTEMS) or min(args.n, args.i, args.w) < 1:
         raise SystemExit(f"dispatch.py: not of {' '.join(SYSTEMS)}, or no number")
-    lab.tidy_on_signals()
-    if not lab.own_network():
-        lab.say("no network namespace of its own: ports 29001 to 29406 have to be free")
+    lab.isolate()
     names = []
     for name in args.systems:
         why = SYSTEMS[name].missing()

@@ -92,7 +92,7 @@ def fault(system, how):
     """To its leader; returns whose id."""
     if how == CUT:
         return system.fault(system.hosts.cut)
-    return system.fault(lambda leader: system.nodes[leader].send(how))
+    return system.fault(lambda leader: system.nodes[leader].send_signal(how))
 
 
 def mend(system, how, old):
@@ -105,7 +105,7 @@ def mend(system, how, old):
             system.resume()
         system.lab.wait(lambda: system.healthy() not in (None, old), AGREE_S)
     else:
-        system.nodes[old].reap()
+        system.nodes[old].wait()
         system.forget(old)
         system.start(old)
 
@@ -232,10 +232,7 @@ def main():
     unknown = set(args.systems) - set(SYSTEMS)
     if unknown or args.n < 1:
         raise SystemExit(f"failover.py: not one of {' '.join(SYSTEMS)}: {unknown}")
-    lab.tidy_on_signals()
-    own = lab.own_network()
-    if not own:
-        lab.say("no network namespace of its own: ports 25000 to 26010 have to be free")
+    own = lab.isolate()
     no_hosts = hosts.missing() if own else "no network of its own"
     if no_hosts:
         print(f"{'; '.join(ON_HOSTS)}: skipped: {no_hosts}")

@@ -125,7 +125,7 @@ class System:
         """After SIGSTOP; what it said before that, it did not say to anybody."""
         with self.lab.changed:
             self.resumed_us = lab.now_us()
-            self.nodes[self.old].send(signal.SIGCONT)
+            self.nodes[self.old].send_signal(signal.SIGCONT)
 
     def stayed_us(self):
         """How long after the fault the old leader still said yes."""

@@ -28,8 +28,9 @@ from pathlib import Path
 from typing import Callable
 
 import lab
+from fixture import WAIT_S, Node, wait_for
 from functions import parse_arguments, timed_ms, verdict, wait_for_archives
-from functions_systems import WAIT_S, Cluster
+from functions_systems import Cluster
 
 MB = 1 << 20
 UPLOAD_MB = 250
@@ -97,26 +98,26 @@ def beside(background: Callable[[], None], action: Callable[[], object]) -> floa
 
 def upload_rounds(label: str, cluster: Cluster, rounds: int) -> None:
     call = cluster.deploy("hello")
-    cluster.expect("GET", call)
-    epoch = cluster.metric("jsl_leader_epoch")
+    cluster.ok("GET", call)
+    epoch = cluster.metrics()["jsl_leader_epoch"]
     before = [node.rss_kb() for node in cluster.lab.processes]
     calls: list[float] = []
     growth: list[float] = []
     uploads, copies = [], []
 
     def watch() -> None:
-        calls.append(timed_ms(lambda: cluster.expect("GET", call), 0))
+        calls.append(timed_ms(lambda: cluster.ok("GET", call), 0))
         growth.extend((node.rss_kb() - kb) / 1024
                       for node, kb in zip(cluster.lab.processes, before))
 
     for _ in range(rounds):
-        path = random_file(cluster.dir / "data", UPLOAD_MB)
+        path = random_file(cluster.dir / "upload", UPLOAD_MB)
         copies.append(timed_ms(lambda: copy_thrice(path)))
-        for copy in cluster.dir.glob("data.*"):
+        for copy in cluster.dir.glob("upload.*"):
             copy.unlink()
         os.sync()
         uploads.append(beside(watch, lambda: upload_file(cluster, path)))
-    elections = cluster.metric("jsl_leader_epoch") - epoch
+    elections = cluster.metrics()["jsl_leader_epoch"] - epoch
     cluster.close()
     lab.row(label, *(f"{UPLOAD_MB * 1000 / median(ms):.0f}" for ms in (uploads, copies)),
             f"{max(growth):.1f}", f"{median(calls):.1f}", f"{max(calls):.1f}", f"{elections:.0f}")
@@ -126,8 +127,8 @@ def upload_rounds(label: str, cluster: Cluster, rounds: int) -> None:
 
 def upload(rounds: int) -> None:
     lab.row("250 MB", "MB/s", "dd MB/s", "further MB", "call p50 ms", "worst ms", "elections")
-    upload_rounds("without a secret", Cluster(29800, 3), rounds)
-    upload_rounds("with a secret", Cluster(29800, 3, secret=True), rounds)
+    upload_rounds("without a secret", Cluster(3), rounds)
+    upload_rounds("with a secret", Cluster(3, secret=True), rounds)
 
 
 def fresh_zip(work: Path) -> Path:
@@ -144,7 +145,7 @@ def first(rounds: int) -> None:
     if not all(jar.exists() for jar in JACKSON):
         print("skipped: no libjackson2-databind-java")
         return
-    cluster = Cluster(29800, 3)
+    cluster = Cluster(3)
     class_path = ":".join(str(path) for path in [cluster.dir, *JACKSON])
     (cluster.dir / "Echo.java").write_text(ECHO)
     subprocess.run(["javac", "-cp", class_path, str(cluster.dir / "Echo.java")], check=True)
@@ -152,8 +153,8 @@ def first(rounds: int) -> None:
     calls, runs = [], []
     for i in range(3 * rounds):
         fields = {"archive": upload_file(cluster, fresh_zip(cluster.dir)), "handler": "Echo::echo"}
-        cluster.expect("PUT", f"/functions/echo{i}", json.dumps(fields))
-        calls.append(timed_ms(lambda: cluster.expect("POST", f"/fn/echo{i}/", PAYLOAD)))
+        cluster.ok("PUT", f"/functions/echo{i}", fields)
+        calls.append(timed_ms(lambda: cluster.ok("POST", f"/fn/echo{i}/", PAYLOAD)))
         runs.append(timed_ms(lambda: subprocess.check_output(
             ["java", "-cp", class_path, "Echo"], input=PAYLOAD.encode())))
     cluster.close()
@@ -164,34 +165,34 @@ def first(rounds: int) -> None:
 
 def wait_s(what: str, until: Callable[[], bool], limit_s: int) -> float:
     begin = time.monotonic()
-    while not until():
-        if time.monotonic() > begin + limit_s:
-            raise SystemExit(f"files.py: waited {limit_s} s for {what}")
-        time.sleep(0.05)
+    wait_for(what, until, timeout_s=limit_s)
     return time.monotonic() - begin
 
 
 def scale_once(small: int, large_mb: int) -> None:
-    cluster = Cluster(29800, 3)
+    cluster = Cluster(3)
     with concurrent.futures.ThreadPoolExecutor(8) as threads:
-        list(threads.map(lambda i: cluster.expect("POST", "/files", f"{i:4096}"), range(small)))
-    hashes = [upload_file(cluster, random_file(cluster.dir / "data", large_mb)) for _ in range(10)]
+        list(threads.map(lambda i: cluster.ok("POST", "/files", f"{i:4096}"), range(small)))
+    hashes = [upload_file(cluster, random_file(cluster.dir / "upload", large_mb))
+              for _ in range(10)]
 
-    def is_whole(voter: int) -> bool:
-        names = (cluster.dir / f"peer-{voter}" / "files").rglob("?" * 64)
+    def is_whole(voter: Node) -> bool:
+        names = (voter.data / "files").rglob("?" * 64)
         return sum(1 for _ in names) == small + len(hashes)
 
-    wait_s("all copies", lambda: all(is_whole(voter) for voter in (1, 2, 3)), REPAIR_S)
-    memory_mb = max(cluster.nodes[voter].rss_kb() for voter in (1, 2, 3)) / 1024
-    for voter in 1, 2, 3:
-        cluster.kill(voter)
-    for voter in 1, 2, 3:
-        cluster.start(voter)
-    start_s = wait_s("a file", lambda: cluster.ask("HEAD", f"/files/{hashes[0]}")[0] == 200, WAIT_S)
-    cluster.kill(1)
-    shutil.rmtree(cluster.dir / "peer-1")
-    cluster.start(1)
-    repair_s = wait_s("the repair", lambda: is_whole(1), REPAIR_S)
+    wait_s("all copies", lambda: all(is_whole(voter) for voter in cluster.peers), REPAIR_S)
+    memory_mb = max(voter.process.rss_kb() for voter in cluster.peers) / 1024
+    for voter in cluster.peers:
+        voter.kill()
+    for voter in cluster.peers:
+        voter.start()
+    start_s = wait_s("a file",
+                     lambda: cluster.try_send("HEAD", f"/files/{hashes[0]}").status == 200, WAIT_S)
+    lost = cluster.peers[0]
+    lost.kill()
+    shutil.rmtree(lost.data)
+    lost.start()
+    repair_s = wait_s("the repair", lambda: is_whole(lost), REPAIR_S)
     cluster.close()
     lab.row(f"{small} files, and 10 of {large_mb} MB", f"{memory_mb:.1f}", f"{start_s:.2f}",
             f"{repair_s:.1f}")
@@ -208,9 +209,7 @@ PARTS = {"upload": upload, "first": first, "scale": scale}
 
 def main() -> int:
     args = parse_arguments(PARTS)
-    lab.tidy_on_signals()
-    if not lab.own_network():
-        lab.say("no network namespace of its own: ports 29800 to 29833 have to be free")
+    lab.isolate()
     for part in args.parts:
         PARTS[part](args.n)
     return 0

@@ -104,7 +104,7 @@ def print_loads(rounds: list[dict[str, Figures]]) -> dict[str, Figures]:
 
 
 def warm(args: argparse.Namespace) -> None:
-    plain, sealed = Cluster(29800, 1), Cluster(29850, 1, secret=True)
+    plain, sealed = Cluster(1), Cluster(1, secret=True)
     runs: dict[str, tuple[Server, str]] = {
         BARE: (Bare(29601), "/?world"),
         "jsl, concurrency 16": (plain, plain.deploy("many", concurrency=16)),
@@ -113,7 +113,7 @@ def warm(args: argparse.Namespace) -> None:
     if shutil.which("workerd"):
         runs["workerd"] = Workerd(29602), "/?world"
     for server, path in runs.values():
-        if server.expect("GET", path) != "hello, world\n":
+        if server.ok("GET", path).text != "hello, world\n":
             raise SystemExit(f"{server.url(path)}: a wrong answer")
         wrk.run(WARM_UP_S, 64, server.url(path))
     rounds = [{name: load(*run, args.i) for name, run in runs.items()} for _ in range(args.n)]
@@ -127,7 +127,7 @@ def warm(args: argparse.Namespace) -> None:
 
 
 def lambda_handler(args: argparse.Namespace) -> None:
-    cluster = Cluster(29800, 1)
+    cluster = Cluster(1)
     script = cluster.dir / "post.lua"
     script.write_text(f"wrk.method = 'POST'\nwrk.body = '{ORDER}'\n")
     paths = {name: cluster.deploy(name, source) for name, source in ECHOES.items()}
@@ -136,7 +136,7 @@ def lambda_handler(args: argparse.Namespace) -> None:
         return wrk.run(seconds, 64, cluster.url(paths[name]), "-s", str(script))
 
     for name, path in paths.items():
-        if json.loads(cluster.expect("POST", path, ORDER)) != json.loads(ORDER):
+        if cluster.ok("POST", path, ORDER).json != json.loads(ORDER):
             raise SystemExit(f"{path}: a wrong answer")
         post(name, WARM_UP_S)
     rounds = [{name: post(name, args.i) for name in paths} for _ in range(args.n)]
@@ -156,7 +156,7 @@ def fresh(source: str) -> str:
 
 def wait_for_archives(cluster: Cluster) -> None:
     """The peers build them after a minute of rest."""
-    cluster.expect("GET", cluster.deploy("first", idle_ms=1000))
+    cluster.ok("GET", cluster.deploy("first", idle_ms=1000))
     end, seen, since = time.monotonic() + ARCHIVES_S, 0, time.monotonic()
     while time.monotonic() < end and (seen == 0 or time.monotonic() < since + 20):
         found = len(glob.glob(f"{cluster.dir}/**/*.jsa", recursive=True))
@@ -176,14 +176,14 @@ def timed_ms(action: Callable[[], object], rest_s: float = REST_S) -> float:
 
 
 def cold(_args: argparse.Namespace) -> None:
-    cluster = Cluster(29800, 3)
+    cluster = Cluster(3)
     wait_for_archives(cluster)
     calls, sources = [], []
     for i in range(COLD_CALLS):
         path = cluster.deploy(f"cold{i}", fresh(HANDLER))
-        calls.append(timed_ms(lambda: cluster.expect("GET", path)))
-        sources.append(timed_ms(lambda: cluster.expect(
-            "POST", "/compileandrun", fresh(PROGRAM), "text/x-java-source")))
+        calls.append(timed_ms(lambda: cluster.ok("GET", path)))
+        sources.append(timed_ms(lambda: cluster.ok(
+            "POST", "/compileandrun", fresh(PROGRAM), Content_Type="text/x-java-source")))
     cluster.close()
     lab.row("", "p50 ms", "worst ms")
     for name, times in ("first call of a function", calls), ("a new source", sources):
@@ -193,18 +193,18 @@ def cold(_args: argparse.Namespace) -> None:
 
 
 def idle(_args: argparse.Namespace) -> None:
-    cluster = Cluster(29800, 1)
+    cluster = Cluster(1)
     paths = [cluster.deploy(f"idle{i}", fresh(HANDLER)) for i in range(IDLE_FUNCTIONS)]
     wait_for_archives(cluster)
     for path in paths:
-        cluster.expect("GET", path)
+        cluster.ok("GET", path)
     time.sleep(5 * REST_S)
     before = cluster.cpu_times()
     time.sleep(IDLE_S)
     percent = cluster.cpu_s_since(before) / IDLE_S * 100
     shared_mb = cluster.memory_mb("Pss") / IDLE_FUNCTIONS
     private_mb = cluster.memory_mb("Private_Clean", "Private_Dirty") / IDLE_FUNCTIONS
-    alive = sum(json.loads(cluster.expect("GET", f"/functions/idle{i}"))["counts"]["instances"]
+    alive = sum(cluster.ok("GET", f"/functions/idle{i}").json["counts"]["instances"]
                 for i in range(IDLE_FUNCTIONS))
     if alive != IDLE_FUNCTIONS:
         raise SystemExit(f"functions.py: {alive} of {IDLE_FUNCTIONS} instances are alive")
@@ -222,15 +222,15 @@ def good_client(client: Cluster, path: str, label: str) -> None:
     calls, jobs = [], []
     job = json.dumps({"source": PROGRAM})
     for _ in range(NEIGHBOURS_S):
-        calls += [timed_ms(lambda: client.expect("GET", path), 0.01) for _ in range(100)]
-        jobs.append(timed_ms(lambda: client.expect("POST", "/jobs", job), 0))
+        calls += [timed_ms(lambda: client.ok("GET", path), 0.01) for _ in range(100)]
+        jobs.append(timed_ms(lambda: client.ok("POST", "/jobs", job), 0))
     lab.row(label, *(f"{lab.percentile(times, p):.2f}" for times in (calls, jobs)
                      for p in (50, 99)))
 
 
 def neighbours(_args: argparse.Namespace) -> None:
-    cluster = Cluster(29800, 1)
-    good, bad = cluster.with_key("good"), cluster.with_key("bad")
+    cluster = Cluster(1)
+    good, bad = cluster.with_new_key("good"), cluster.with_new_key("bad")
     path, done = good.deploy("hello"), threading.Event()
     spins = bad.deploy("spins", BAD_HANDLER % "", limits={"wall_ms": 10000})
     leaks = bad.deploy("leaks", BAD_HANDLER % "kept.add(new byte[1 << 20]);")
@@ -238,9 +238,9 @@ def neighbours(_args: argparse.Namespace) -> None:
 
     def harm(target: str) -> None:
         while not done.wait(0.01):
-            statuses[bad.ask("GET", target)[0]] += 1
+            statuses[bad.try_send("GET", target).status] += 1
 
-    good.expect("GET", path)
+    good.ok("GET", path)
     lab.row("ms", "call p50", "call p99", "job p50", "job p99")
     good_client(good, path, "alone")
     threads = [threading.Thread(target=harm, args=(p,)) for p in [spins] * 16 + [leaks] * 4]
@@ -248,7 +248,7 @@ def neighbours(_args: argparse.Namespace) -> None:
         thread.start()
     good_client(good, path, "beside spinning and leaking")
     done.set()
-    cluster.expect("DELETE", "/keys/bad")
+    cluster.ok("DELETE", "/keys/bad")
     for thread in threads:
         thread.join()
     cluster.close()
@@ -272,12 +272,10 @@ def parse_arguments(parts: Collection[str], n: int = 5) -> argparse.Namespace:
 
 def main() -> int:
     args = parse_arguments(PARTS)
-    lab.tidy_on_signals()
     if not shutil.which("wrk"):
         print("skipped: no wrk")
         return 0
-    if not lab.own_network():
-        lab.say("no network namespace of its own: ports 29601 to 29883 have to be free")
+    lab.isolate()
     for part in args.parts:
         PARTS[part](args)
     return 0

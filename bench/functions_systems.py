@@ -1,20 +1,12 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """The servers that functions.py compares. Each one answers "hello, " and the query."""
 
-import copy
 import glob
-import http.client
-import json
-import os
-import secrets
-import time
 from pathlib import Path
 
 import lab
+from fixture import BIN, Client, read_proc, wait_for, with_descendants
 
-WAIT_S = 120
-GATEWAY = 100  # its id
-BIN = os.environ.get("JSL_BIN", "bin")
 HANDLER = """import com.sun.net.httpserver.*;
 
 public class Hello implements HttpHandler {
@@ -48,57 +40,24 @@ const config :Workerd.Config = (
 """
 
 
-class Server:
-    """Processes in a lab of their own, and the port at which they answer."""
+class Server(Client):
+    """Processes in a lab of their own, and a client for their port."""
 
-    def __init__(self, port: int) -> None:
-        self.lab = lab.Lab(lambda *_: None)
+    def __init__(self, port: int, processes: lab.Lab | None = None) -> None:
+        super().__init__(f"127.0.0.1:{port}", Content_Type="application/json", Prefer="wait=60")
+        self.lab = processes or lab.Lab()
         self.dir = Path(self.lab.dir)
         self.port = port
-        self.key = ""  # the secret that requests show
-        self.prefer = "wait=60"
 
-    def url(self, path: str) -> str:
-        return f"http://127.0.0.1:{self.port}{path}"
-
-    def ask(self, method: str, path: str, body: str | bytes | None = None,
-            kind: str = "application/json") -> tuple[int, str]:
-        key = {"Authorization": f"Bearer {self.key}"} if self.key else {}
-        link = http.client.HTTPConnection("127.0.0.1", self.port, timeout=WAIT_S)
-        try:
-            link.request(method, path, body, {"Content-Type": kind, "Prefer": self.prefer} | key)
-            answer = link.getresponse()
-            return answer.status, answer.read().decode()
-        except OSError as error:
-            return 0, str(error)
-        finally:
-            link.close()
-
-    def expect(self, method: str, path: str, body: str | bytes | None = None,
-               kind: str = "application/json") -> str:
-        status, text = self.ask(method, path, body, kind)
-        if status // 100 != 2:
-            raise SystemExit(f"{method} {path}: {status} {text}")
-        return text
-
-    def wait_for(self, path: str) -> None:
-        end = time.monotonic() + WAIT_S
-        while self.ask("GET", path)[0] != 200:
-            if time.monotonic() > end:
-                raise SystemExit(f"{self.url(path)} does not answer within {WAIT_S} s")
-            time.sleep(0.05)
+    def wait_until_up(self) -> None:
+        wait_for(self.url(), lambda: self.try_send("GET", "/").status == 200)
 
     def pids(self) -> list[int]:
-        """Its processes with all their descendants."""
-        pids = [p.pid for p in self.lab.processes]
-        for pid in pids:
-            for children in glob.glob(f"/proc/{pid}/task/*/children"):
-                pids += [int(child) for child in read(children).split()]
-        return pids
+        return with_descendants(p.pid for p in self.lab.processes if p.returncode is None)
 
     def cpu_times(self) -> dict[str, int]:
         """The ns of each thread."""
-        return {path: int(read(path).partition(" ")[0] or 0) for pid in self.pids()
+        return {path: int(read_proc(path).partition(" ")[0] or 0) for pid in self.pids()
                 for path in glob.glob(f"/proc/{pid}/task/*/schedstat")}
 
     def cpu_s_since(self, before: dict[str, int]) -> float:
@@ -108,19 +67,11 @@ class Server:
     def memory_mb(self, *fields: str) -> float:
         """The sum of these fields of smaps_rollup."""
         lines = [line.split() for pid in self.pids()
-                 for line in read(f"/proc/{pid}/smaps_rollup").splitlines()]
+                 for line in read_proc(f"/proc/{pid}/smaps_rollup").splitlines()]
         return sum(int(line[1]) for line in lines if line[0].rstrip(":") in fields) / 1024
 
     def close(self) -> None:
         self.lab.stop()
-
-
-def read(path: str) -> str:
-    """A file of /proc, which is empty if its process has ended."""
-    try:
-        return Path(path).read_text()
-    except (FileNotFoundError, ProcessLookupError):
-        return ""
 
 
 class Bare(Server):
@@ -129,12 +80,11 @@ class Bare(Server):
     def __init__(self, port: int, handler: str = HANDLER, jar: str = "") -> None:
         super().__init__(port)
         (self.dir / "Hello.java").write_text(handler + BARE_MAIN)
-        if self.lab.start("javac", ["javac", "Hello.java"], self.dir).reap() != 0:
+        if self.lab.start("javac", ["javac", "Hello.java"], self.dir).wait() != 0:
             raise SystemExit("javac fails")
-        self.lab.processes.clear()
         self.lab.start("java", ["java", "-Dsun.net.httpserver.nodelay=true", "-cp", f".:{jar}",
                                 "Bare", str(port)], self.dir)
-        self.wait_for("/")
+        self.wait_until_up()
 
 
 class Workerd(Server):
@@ -143,53 +93,23 @@ class Workerd(Server):
         (self.dir / "hello.js").write_text(WORKERD_SCRIPT)
         (self.dir / "config.capnp").write_text(WORKERD_CONFIG % port)
         self.lab.start("workerd", ["workerd", "serve", "config.capnp"], self.dir)
-        self.wait_for("/")
+        self.wait_until_up()
 
 
 class Cluster(Server):
-    """A gateway and some peers, with the default settings and the lines @more."""
+    """A running gateway, voters, and workers without a vote."""
 
-    def __init__(self, port: int, peers: int, secret: bool = False, more: str = "") -> None:
-        super().__init__(port)
-        self.peers = peers
-        self.dir.chmod(0o755)  # the user of the sandboxes reads the class archives
-        (self.dir / "secret").touch(0o600)
-        (self.dir / "secret").write_text(secrets.token_hex(32) + "\n")
-        secret_file = f'secret-file = "{self.dir}/secret"' if secret else ""
-        (self.dir / "jsl.conf").write_text(
-            f'cluster {{ name = "bench" {secret_file} }}\n{more}\n'
-            f'gateway {GATEWAY} {{ address = "127.0.0.1:{port + 1}" '
-            f'http = "127.0.0.1:{port}" }}\n' +
-            "".join(f'peer {i} {{ address = "127.0.0.1:{port + 10 * i}" '
-                    f'http = "127.0.0.1:{port + 10 * i + 1}" }}\n'
-                    for i in range(1, peers + 1)))
-        self.nodes: dict[int, lab.Process] = {}
-        for node in *range(1, peers + 1), GATEWAY:
-            self.start(node)
-        self.wait_for("/readyz")
-
-    def start(self, node: int) -> None:
-        program = os.path.join(BIN, "jsl-gateway" if node == GATEWAY else "jsl-peer")
-        self.nodes[node] = self.lab.start(node, [program, "--config", f"{self.dir}/jsl.conf",
-                                                 "--data-dir", str(self.dir), "--id", str(node)])
-
-    def kill(self, node: int) -> None:
-        self.lab.processes.remove(self.nodes[node])
-        self.nodes.pop(node).end()
-
-    def metric(self, name: str, node: int = GATEWAY) -> float:
-        server = copy.copy(self)
-        server.port += 0 if node == GATEWAY else 10 * node + 1
-        lines = server.expect("GET", "/metrics").splitlines()
-        return next(float(line.split()[1]) for line in lines if line.startswith(f"{name} "))
-
-    def with_key(self, name: str) -> "Cluster":
-        """The same cluster, as the client with a new key sees it."""
-        client = copy.copy(self)
-        client.key = json.loads(self.expect("PUT", f"/keys/{name}", "{}"))["secret"]
-        return client
+    def __init__(self, voters: int, settings: str = "", workers: int = 0, secret: bool = False,
+                 programs: Path = BIN) -> None:
+        processes = lab.Lab()
+        cluster = processes.cluster(voters, settings, secret=secret, programs=programs)
+        for _ in range(workers):
+            cluster.add_peer("vote = no")
+        cluster.start()
+        super().__init__(cluster.gateway.http_port, processes)
+        self.nodes, self.peers = cluster.nodes, cluster.peers
 
     def deploy(self, name: str, source: str = HANDLER, **fields: object) -> str:
         """Returns the path of a call."""
-        self.expect("PUT", f"/functions/{name}", json.dumps({"source": source} | fields))
+        self.ok("PUT", f"/functions/{name}", {"source": source} | fields)
         return f"/fn/{name}/?world"

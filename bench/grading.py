@@ -26,8 +26,9 @@ from typing import Any
 
 import lab
 from files import MB, beside, wait_s
+from fixture import BIN, read_proc, wait_for
 from functions import parse_arguments, verdict, wait_for_archives
-from functions_systems import BIN, Cluster, read
+from functions_systems import Cluster
 
 CASES, PER_MINUTE, EXAM_S = 20, 300, 3600
 SOLUTION = """import java.util.*;
@@ -69,11 +70,9 @@ public class Check {
 
 
 def client(cluster: Cluster, *words: str) -> None:
-    cluster.lab.start("client", [os.path.abspath(f"{BIN}/jsl-client"), "-g", cluster.url(""),
-                                 *words], cluster.dir)
-    if cluster.lab.processes[-1].reap() != 0:
+    command = [BIN / "jsl-client", "-g", cluster.url(), *words]
+    if cluster.lab.start("client", command, cluster.dir).wait() != 0:
         raise SystemExit(f"jsl-client {' '.join(words)} fails; see {cluster.dir}/stderr")
-    cluster.lab.processes.pop()
 
 
 def write_cases(folder: Path) -> None:
@@ -106,35 +105,32 @@ def hold_exam(students: list[Cluster]) -> list[str]:
     for i, student in enumerate(students):
         time.sleep(max(0.0, begin + i * 60 / PER_MINUTE - time.monotonic()))
         request = json.dumps({"function": "exam", "source": source_of(i)})
-        student.prefer = "wait=0"
-        ids.append(json.loads(student.expect("POST", "/jobs", request))["id"])
+        ids.append(student.ok("POST", "/jobs", request, Prefer="wait=0").json["id"])
     return ids
 
 
 def ended(cluster: Cluster, job_id: str) -> Any:
-    end = time.monotonic() + EXAM_S
-    while time.monotonic() < end:
-        job = json.loads(cluster.expect("GET", f"/jobs/{job_id}"))
-        if job["status"] not in ("waiting", "running"):
-            return job
-    raise SystemExit(f"grading.py: job {job_id} has not ended within {EXAM_S} s")
+    return wait_for(f"the end of job {job_id}", lambda: cluster.ok("GET", f"/jobs/{job_id}").json,
+                    lambda job: job["status"] not in ("waiting", "running"),
+                    timeout_s=EXAM_S, interval_s=0)
 
 
 def exam(args: argparse.Namespace) -> None:
-    cluster = Cluster(29800, 1)
+    cluster = Cluster(1)
     write_cases(cluster.dir / "cases")
     client(cluster, "deploy", "exam", "--cases", "cases", "--private")
-    students = [cluster.with_key(f"student-{i}") for i in range(args.n)]
+    students = [cluster.with_new_key(f"student-{i}") for i in range(args.n)]
     wait_for_archives(cluster)
-    runs_before, begin = cluster.metric("jsl_runner_jobs_total", 1), time.monotonic()
+    runs_before = cluster.peers[0].client.metrics()["jsl_runner_jobs_total"]
+    begin = time.monotonic()
     for job_id in hold_exam(students):
         ended(cluster, job_id)
     jsl_s = time.monotonic() - begin
-    runs = cluster.metric("jsl_runner_jobs_total", 1) - runs_before
-    rows = [json.loads(student.expect("GET", "/functions/exam/results"))["results"][0]
+    runs = cluster.peers[0].client.metrics()["jsl_runner_jobs_total"] - runs_before
+    rows = [student.ok("GET", "/functions/exam/results").json["results"][0]
             for student in students]
-    for node in list(cluster.nodes):
-        cluster.kill(node)
+    for node in cluster.nodes:
+        node.kill()
     begin = time.monotonic()
     loop_ok = loop(cluster.dir, args.n)
     loop_s = time.monotonic() - begin
@@ -148,7 +144,7 @@ def exam(args: argparse.Namespace) -> None:
 
 def peak_mb(cluster: Cluster) -> float:
     """Of the processes of jsl that live now. JVMs belong to the programs."""
-    states = [dict(line.split(":", 1) for line in read(f"/proc/{pid}/status").splitlines())
+    states = [dict(line.split(":", 1) for line in read_proc(f"/proc/{pid}/status").splitlines())
               for pid in cluster.pids()]
     return max(int(state["VmHWM"].split()[0]) for state in states
                if "VmHWM" in state and "jsl-" in state["Name"]) / 1024
@@ -164,13 +160,13 @@ def large_round(label: str, cluster: Cluster, *options: str) -> None:
     def run_jobs() -> None:
         request = json.dumps({"function": "large", "source": COPY})
         for _ in range(LARGE_JOBS):
-            job = ended(cluster, json.loads(cluster.expect("POST", "/jobs", request))["id"])
+            job = ended(cluster, cluster.ok("POST", "/jobs", request).json["id"])
             if job["status"] != "ok":
                 raise SystemExit(f"grading.py: a job has the status {job['status']}")
             workers.update(case["worker"] for case in job["cases"])
 
     beside(watch, lambda: client(cluster, "deploy", "large", "--cases", "cases", *options))
-    wait_s("all copies", lambda: cluster.metric("jsl_files_incomplete") == 0, EXAM_S)
+    wait_s("all copies", lambda: cluster.metrics()["jsl_files_incomplete"] == 0, EXAM_S)
     before = lab.datagrams_and_bytes()[1]
     seconds = beside(watch, run_jobs) / 1000
     lab.row(label, f"{seconds / LARGE_JOBS:.2f}", len(workers),
@@ -179,8 +175,7 @@ def large_round(label: str, cluster: Cluster, *options: str) -> None:
 
 
 def large(_args: argparse.Namespace) -> None:
-    cluster = Cluster(29800, 3, more='peer 4 { address = "127.0.0.1:29840" vote = no }')
-    cluster.start(4)
+    cluster = Cluster(3, workers=1)
     (cluster.dir / "cases").mkdir()
     (cluster.dir / "Check.java").write_text(CHECKER)
     for case in "a", "b":
@@ -198,9 +193,7 @@ PARTS = {"exam": exam, "large": large}
 
 def main() -> int:
     args = parse_arguments(PARTS, n=300)
-    lab.tidy_on_signals()
-    if not lab.own_network():
-        lab.say("no network namespace of its own: other traffic on loopback counts, too")
+    lab.isolate("other traffic on loopback counts, too")
     for part in args.parts:
         PARTS[part](args)
     return 0

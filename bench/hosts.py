@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """Hosts in network namespaces, for the benches that cut one off: host I is alone at
-10.99.I.2, and the bench's own namespace (lab.own_network) is the router between all of
+10.99.I.2, and the bench's own namespace (lab.isolate) is the router between all of
 them, at 10.99.I.1. Made of veth pairs and routing rules, with iproute2 only.
 DistantHosts are on the switch of the tests instead, which delays each frame.
 """

@@ -16,7 +16,6 @@ does in use; the figures are those of the daemon's own process, without its chil
 """
 
 import argparse
-import os
 import sys
 import time
 
@@ -27,30 +26,20 @@ QUORUM = 3
 SETTLE_S = 30
 WAIT_S = 30
 
-CONFIG = 'cluster { name = "bench" }\n' + "".join(
-    f'peer {i} {{ address = "127.0.0.1:{28000 + 10 * i}" }}\n' for i in range(1, N + 1)
-) + 'gateway 100 { address = "127.0.0.1:28100"  http = "127.0.0.1:28108" }\n'
-
 
 class Daemons:
     def __init__(self):
         self.lab = lab.Lab(self.on_line)
         self.roles = {}
         self.first_us = None
-        self.nodes = {}
-        conf = os.path.join(self.lab.dir, "jsl.conf")
-        with open(conf, "w") as f:
-            f.write(CONFIG)
+        cluster = self.lab.cluster(N)
         self.begin_us = lab.now_us()
-        for i in [*range(1, N + 1), 100]:
-            program = "jsl-peer" if i <= N else "jsl-gateway"
-            self.nodes[i] = self.lab.start(i, [
-                os.path.join(os.environ.get("JSL_BIN", "bin"), program),
-                "--config", conf, "--id", str(i), "--data-dir", self.lab.dir])
+        cluster.launch()
+        self.nodes = {node.id: node.process for node in cluster.nodes}
 
     def on_line(self, key, words, us):
         # "3: switching from LOOKING to FOLLOWING"
-        if words[1:3] != ["switching", "from"] or key > N:
+        if words[1:3] != ["switching", "from"] or not key.startswith("peer"):
             return
         self.roles[key] = words[5]
         roles = list(self.roles.values())
@@ -81,9 +70,7 @@ def main():
     args.add_argument("-i", type=float, default=20)
     args.add_argument("-n", type=int, default=3)
     args = args.parse_args()
-    lab.tidy_on_signals()
-    if not lab.own_network():
-        lab.say("no network namespace of its own: ports 28010 to 28108 have to be free")
+    lab.isolate()
     cold = []
     for i in range(args.n):
         daemons = Daemons()

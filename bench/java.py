@@ -17,17 +17,16 @@ of as many as there are cores: with other work on the machine it means nothing.
 import argparse
 import concurrent.futures
 import glob
-import http.client
 import os
 import subprocess
 import sys
 import time
 
 import lab
+from fixture import Response, wait_for
 
-N, PORT, WAIT_S = 3, 27000, 60
+N, WAIT_S = 3, 60
 REST_S, ARCHIVES_S, STARTS, WARM_JOBS = 5, 300, 5, 600
-BIN = os.environ.get("JSL_BIN", "bin")
 HZ = os.sysconf("SC_CLK_TCK")
 SOURCE = """import java.util.stream.IntStream;
 
@@ -57,55 +56,41 @@ class Programs:
 
 
 class Cluster:
-    def __init__(self, directory):
-        self.lab = lab.Lab(lambda *_: None)
-        conf = os.path.join(directory, "jsl.conf")
-        with open(conf, "w") as f:
-            f.write('cluster { name = "bench" }\n' + "".join(
-                f'peer {i} {{ address = "127.0.0.1:{PORT + 10 * i}" }}\n'
-                for i in range(1, N + 1)) +
-                f'gateway 100 {{ address = "127.0.0.1:{PORT}" '
-                f'http = "127.0.0.1:{PORT + 1}" }}\n')
-        self.begin = time.monotonic()
-        self.nodes = {i: self.lab.start(i, [
-            os.path.join(BIN, "jsl-peer" if i <= N else "jsl-gateway"), "--config", conf,
-            "--id", str(i), "--data-dir", directory]) for i in [*range(1, N + 1), 100]}
+    def __init__(self) -> None:
+        self.lab = lab.Lab()
+        self.nodes = self.lab.cluster(N)
+        self.api = self.nodes.gateway.client
 
-    def post(self, source, stdin=None):
-        """(status, text)"""
+    def post(self, source: str, stdin: str | None = None) -> Response:
         kind, body = "text/x-java-source", source
         if stdin is not None:
             kind, body = "multipart/form-data; boundary=b", FORM % (source, stdin)
-        c = http.client.HTTPConnection("127.0.0.1", PORT + 1, timeout=WAIT_S)
-        try:
-            c.request("POST", "/compileandrun", body, {"Content-Type": kind})
-            answer = c.getresponse()
-            return answer.status, answer.read().decode()
-        except OSError as e:
-            return 0, str(e)
-        finally:
-            c.close()
+        return self.api.try_send("POST", "/compileandrun", body, Content_Type=kind)
 
     def run(self, program, stdin=None):
         """Seconds until the right answer."""
         start = time.monotonic()
         got = self.post(program[0], stdin)
-        if got != (200, program[1] + (stdin or "") + "\n"):
+        if (got.status, got.text) != (200, program[1] + (stdin or "") + "\n"):
             raise SystemExit(f"java.py: wrong answer: {got}")
         return time.monotonic() - start
 
     def first_answer(self, program):
-        """Seconds from the start of the first process, asking again and again."""
-        while (got := self.post(program[0]))[0] != 200:
-            if time.monotonic() > self.begin + WAIT_S:
-                raise SystemExit(f"java.py: no answer within {WAIT_S} s: {got}")
-            time.sleep(0.01)
-        return time.monotonic() - self.begin
+        """Starts the nodes. Returns the seconds until the first response."""
+        begin = time.monotonic()
+        self.nodes.launch()
+        wait_for("the first response", lambda: self.post(program[0]), lambda got: got.status == 200,
+                 timeout_s=WAIT_S, interval_s=0.01)
+        return time.monotonic() - begin
+
+    def wait_for_archives(self, count: int) -> None:
+        pattern = f"{self.nodes.data}/archive/*.jsa"
+        if not self.lab.wait(lambda: len(glob.glob(pattern)) >= count, ARCHIVES_S):
+            print(f"no class archives within {ARCHIVES_S} s: see jsl-peer --check")
 
     def cpu_s(self):
         """Of the gateway, and of the peers without their children."""
-        own = [p.cpu_s() for p in self.nodes.values()]
-        return own.pop(), sum(own)
+        return self.nodes.gateway.process.cpu_s(), sum(p.process.cpu_s() for p in self.nodes.peers)
 
     def close(self):
         self.lab.stop()
@@ -147,19 +132,10 @@ def show_times(name, ours, theirs):
         lab.row(f"{name}, p{p} ms", f"{a:.1f}", f"{b:.0f}", f"1/{b / a:.1f}")
 
 
-def first_answer(directory: str, programs: Programs) -> float:
-    os.makedirs(directory, exist_ok=True)
-    cluster = Cluster(directory)
+def first_answer(cluster: Cluster, programs: Programs) -> float:
     seconds = cluster.first_answer(programs.make())
-    cluster.close()
+    cluster.nodes.stop()
     return seconds
-
-
-def build_archives(directory: str) -> None:
-    cluster = Cluster(directory)
-    if not cluster.lab.wait(lambda: len(glob.glob(f"{directory}/archive/*.jsa")) >= 2, ARCHIVES_S):
-        print(f"no class archives within {ARCHIVES_S} s: see jsl-peer --check")
-    cluster.close()
 
 
 def main():
@@ -168,16 +144,14 @@ def main():
     args.add_argument("-j", type=int, default=60)
     args.add_argument("-c", type=int, default=6)
     args = args.parse_args()
-    lab.tidy_on_signals()
-    if not lab.own_network():
-        lab.say(f"no network namespace of its own: ports from {PORT} have to be free")
-    scratch, programs = lab.Lab(lambda *_: None), Programs()
-    os.chmod(scratch.dir, 0o751)  # the user of the sandboxes has to reach the archives
-    build_archives(scratch.dir)
-    starts = [(first_answer(f"{scratch.dir}/new-{i}", programs),
-               first_answer(scratch.dir, programs)) for i in range(STARTS)]
+    lab.isolate()
+    scratch, programs, cluster = lab.Lab(), Programs(), Cluster()
+    cluster.nodes.launch()
+    cluster.wait_for_archives(2)
+    cluster.nodes.stop()
+    starts = [(first_answer(Cluster(), programs), first_answer(cluster, programs))
+              for _ in range(STARTS)]
     never_ran, did_run = (lab.percentile(times, 50) for times in zip(*starts))
-    cluster = Cluster(scratch.dir)
     cluster.first_answer(programs.make())
     time.sleep(REST_S)
 

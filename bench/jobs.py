@@ -10,12 +10,12 @@ measures.
 import argparse
 import concurrent.futures
 import datetime
-import json
 import os
 import shutil
 import subprocess
 import tempfile
 import time
+from pathlib import Path
 from typing import Callable, NamedTuple
 
 import cached
@@ -23,6 +23,7 @@ import dispatch
 import java
 import lab
 import served
+from fixture import wait_for
 from jobs_systems import VOTERS, Jsl, RabbitMq
 
 SLEEPER = """public class Sleeper { public static void main(String[] args) throws Exception {
@@ -96,7 +97,7 @@ class Ran(NamedTuple):
 
 
 def new_key(jsl: Jsl, name: str, **quotas: int) -> str:
-    return f"Bearer {jsl.ask('PUT', f'/keys/{name}', quotas)['secret']}"
+    return f"Bearer {jsl.api.with_new_key(name, **quotas).token}"
 
 
 def flood(jsl: Jsl, key: str, ms: int, end_us: int) -> list[Ran]:
@@ -113,8 +114,7 @@ def flood(jsl: Jsl, key: str, ms: int, end_us: int) -> list[Ran]:
 def exceed_quota(jsl: Jsl, end_us: int) -> str:
     key, codes = new_key(jsl, "greedy", share=1, per_minute=2), []
     while lab.now_us() < end_us:
-        codes.append(jsl.request("POST", "/jobs", json.dumps(sleeper(0)),
-                                 {"Authorization": key})[0])
+        codes.append(jsl.api.send("POST", "/jobs", sleeper(0), Authorization=key).status)
         time.sleep(0.005)
     return ", ".join(f"{codes.count(code)} times {code}" for code in sorted(set(codes)))
 
@@ -159,7 +159,7 @@ def accept(args: argparse.Namespace) -> None:
     conf, fields = "jobs { journal-mb = 1000 }", '"delay_ms":86400000'
     systems: list[served.Served] = [Jsl(conf, fields)]
     if args.before:
-        systems.append(Jsl(conf, fields, os.path.abspath(args.before), 27200))
+        systems.append(Jsl(conf, fields, Path(args.before, "bin")))
         systems[-1].name = "before"
     if why := RabbitMq.missing():
         print(f"rabbitmq: skipped: {why}")
@@ -187,16 +187,16 @@ def compileandrun(args: argparse.Namespace) -> None:
     if not args.before or not shutil.which("wrk"):
         print("skipped: needs --before and wrk")
         return
-    both = warm(Jsl(top=os.path.abspath(args.before), port=27200)), warm(Jsl())
+    both = warm(Jsl(programs=Path(args.before, "bin"))), warm(Jsl())
     script = os.path.join(both[0].lab.dir, "post.lua")
     with open(script, "w") as f:
         f.write(cached.SCRIPT)
     hits: dict[Jsl, list[dict[str, float]]] = {jsl: [] for jsl in both}
     fresh: dict[Jsl, list[int]] = {jsl: [] for jsl in both}
     for jsl in both * 2 * args.rounds:
-        cached.wait("cached answer", lambda: cached.ask(jsl.port, "POST", "/compileandrun")[1])
+        cached.fill_cache(jsl.api)
         rest()
-        hits[jsl].append(cached.load(1, f"http://127.0.0.1:{jsl.port}/compileandrun", script))
+        hits[jsl].append(cached.load(1, jsl.api.url("/compileandrun"), script))
     stored = []
     for _ in range(12 * args.rounds):
         for jsl in both:
@@ -221,7 +221,7 @@ def sample(jsl: Jsl, done: Callable[[], bool]) -> list[object]:
         rss = max(rss, *(p.rss_kb() for p in jsl.running[:len(VOTERS)]))
         disk = max(disk, *(jsl.disk_kb(i) for i in VOTERS))
         for _ in range(5):
-            times.append(took_us(lambda: jsl.ask("GET", "/jobs")))
+            times.append(took_us(lambda: jsl.api.ok("GET", "/jobs").json))
             time.sleep(0.05)
         if done():
             return [rss >> 10, disk >> 10, lab.ms(times, 50), lab.ms(times, 100)]
@@ -233,9 +233,9 @@ def volume(args: argparse.Namespace) -> None:
     listed and deleted like any job, but have no output."""
     jsl = Jsl(f"jobs {{ journal-mb = {args.journal_mb} }} runner {{ wall-ms = 86400000 }}",
               '"limits":{"queue_wait_ms":1}')
-    held = [jsl.ask("POST", "/jobs", sleeper(86400000))["id"] for _ in range(SLOTS)]
-    cached.wait("busy slots", lambda: all(
-        jsl.ask("GET", f"/jobs/{job}")["status"] == "running" for job in held))
+    held = [jsl.api.ok("POST", "/jobs", sleeper(86400000)).json["id"] for _ in range(SLOTS)]
+    wait_for("busy slots", lambda: all(
+        jsl.api.ok("GET", f"/jobs/{job}").json["status"] == "running" for job in held))
     count, leaders = (args.journal_mb << 20) // JOB_BYTES // 2, jsl.leaders
     print(f"  journal-mb = {args.journal_mb}; jobs of {JOB_BYTES} bytes that expire without a run;"
           " peaks of any voter")
@@ -251,7 +251,7 @@ def volume(args: argparse.Namespace) -> None:
     lab.row("answers 503, repeated", jsl.refused)
     lab.row("changes of the leader", jsl.leaders - leaders)
     for job in held:
-        jsl.ask("POST", f"/jobs/{job}/cancel")
+        jsl.api.ok("POST", f"/jobs/{job}/cancel")
     jsl.run_job(sleeper(0))  # the full store still runs programs
     jsl.close()
 
@@ -275,9 +275,7 @@ def main() -> None:
     tempfile.tempdir = args.dir
     for variable in "JSL_AGENT_JAR", "JSL_BOX", "JSL_WRITER":
         os.environ.pop(variable, None)  # each build finds its own
-    lab.tidy_on_signals()
-    if not lab.own_network():
-        lab.say("no network namespace of its own: ports 27100 to 27313 have to be free")
+    lab.isolate()
     for name in args.parts or parts:
         print(f"== {name}", flush=True)
         parts[name](args)

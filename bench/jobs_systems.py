@@ -1,20 +1,17 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """The clusters of jobs.py: a gateway with three peers, and three nodes of RabbitMQ."""
 
-import contextlib
-import http.client
-import json
 import os
 import secrets
 import subprocess
+from pathlib import Path
 from typing import Any
 
-import cached
 import java
 import served
+from fixture import BIN, BUILD, wait_for
 
 HERE = os.path.dirname(os.path.abspath(__file__))
-TOP = os.path.abspath(os.environ.get("JSL_BUILD", "."))
 VOTERS = 1, 2, 3
 
 
@@ -23,70 +20,44 @@ class Jsl(served.Served):
 
     name = "jsl"
 
-    def __init__(self, conf: str = "", fields: str = "", top: str = TOP, port: int = 27100) -> None:
-        self.conf, self.fields, self.top, self.port = conf, fields, top, port
+    def __init__(self, conf: str = "", fields: str = "", programs: Path = BIN) -> None:
+        self.fields = fields
         self.leaders = self.refused = 0
         super().__init__()
-        cached.wait("two workers", lambda: any(
-            "\njsl_queue_workers 2\n" in self.metrics(i) for i in VOTERS))
-        cached.wait("gateway", lambda: cached.ask(port, "GET", "/readyz")[0] == 200)
+        self.cluster = self.lab.cluster(len(VOTERS), conf, programs=programs).start()
+        self.running += [node.process for node in self.cluster.nodes]
+        self.api = self.cluster.gateway.client
+        self.api.timeout_s = 600
+        wait_for("two workers", lambda: any(
+            peer.client.metrics().get("jsl_queue_workers") == 2 for peer in self.cluster.peers))
 
     def servers(self) -> list[list[str]]:
-        conf = os.path.join(self.lab.dir, "jsl.conf")
-        with open(conf, "w") as f:
-            f.write('cluster { name = "bench" }\n' + "".join(
-                f'peer {i} {{ address = "127.0.0.1:{self.port + 10 * i}" }}\n' for i in VOTERS) +
-                f'gateway 100 {{ address = "127.0.0.1:{self.port + 1}" '
-                f'http = "127.0.0.1:{self.port}" }}\n{self.conf}\n')
-        return [[f"{self.top}/bin/jsl-{'peer' if i in VOTERS else 'gateway'}", "--config", conf,
-                 "--id", str(i), "--data-dir", self.lab.dir, "--log-dir", f"{self.lab.dir}/log"]
-                for i in (*VOTERS, 100)]
+        return []  # the cluster starts its nodes
 
     def submitter(self) -> list[str]:
-        return [f"{TOP}/bench/jobs_jsl", str(self.port), self.fields]
+        return [f"{BUILD}/bench/jobs_jsl", str(self.cluster.gateway.http_port), self.fields]
 
     def on_line(self, key: str, words: list[str], us: int) -> None:
         self.leaders += words[1:2] == ["switching"] and words[5:6] == ["LEADING"]
         self.refused += words == ["refused"]
         super().on_line(key, words, us)
 
-    def request(self, method: str, path: str, body: str | None, headers: dict[str, str],
-                port: int = 0) -> tuple[int, str]:
-        link = http.client.HTTPConnection("127.0.0.1", port or self.port, timeout=600)
-        with contextlib.closing(link):
-            link.request(method, path, body, headers)
-            answer = link.getresponse()
-            return answer.status, answer.read().decode()
-
-    def metrics(self, peer: int) -> str:
-        try:
-            return self.request("GET", "/metrics", None, {}, self.port + 10 * peer + 3)[1]
-        except OSError:
-            return ""
-
-    def ask(self, method: str, path: str, body: object = None, **headers: str) -> Any:
-        """The JSON answer of a request that must succeed."""
-        status, text = self.request(method, path, json.dumps(body) if body else None, headers)
-        if status >= 300:
-            raise SystemExit(f"{method} {path}: {status} {text}")
-        return json.loads(text)
-
     def run_job(self, request: object, **headers: str) -> Any:
         """A stored job that must end as ok."""
-        job = self.ask("POST", "/jobs", request, Prefer="wait=600", **headers)
+        job = self.api.ok("POST", "/jobs", request, Prefer="wait=600", **headers).json
         if job["status"] != "ok":
             raise SystemExit(f"a job is {job['status']}: {job['message']}")
         return job
 
     def compile_and_run(self, program: tuple[str, str], stdin: str = "") -> None:
         """Run one of java.Programs."""
-        got = self.request("POST", "/compileandrun", java.FORM % (program[0], stdin),
-                           {"Content-Type": "multipart/form-data; boundary=b"})
-        if got != (200, f"{program[1]}{stdin}\n"):
+        got = self.api.send("POST", "/compileandrun", java.FORM % (program[0], stdin),
+                            Content_Type="multipart/form-data; boundary=b")
+        if (got.status, got.text) != (200, f"{program[1]}{stdin}\n"):
             raise SystemExit(f"wrong answer: {got}")
 
     def disk_kb(self, peer: int) -> int:
-        du = subprocess.run(["du", "-sk", f"{self.lab.dir}/peer-{peer}"], capture_output=True,
+        du = subprocess.run(["du", "-sk", f"{self.cluster.data}/peer-{peer}"], capture_output=True,
                             text=True, check=False)
         return int(du.stdout.split()[0])
 
@@ -101,7 +72,7 @@ class RabbitMq(served.Served):
         if not os.path.exists(f"{cls.BIN}/rabbitmq-server"):
             return "Debian: rabbitmq-server"
         made = subprocess.run([*os.environ.get("CC", "cc").split(), "-O2", "-o",
-                               f"{TOP}/bench/jobs_rabbitmq", f"{HERE}/jobs_rabbitmq.c",
+                               f"{BUILD}/bench/jobs_rabbitmq", f"{HERE}/jobs_rabbitmq.c",
                                "-lrabbitmq"], stderr=subprocess.DEVNULL, check=False)
         return None if made.returncode == 0 else "Debian: librabbitmq-dev"
 
@@ -145,4 +116,4 @@ class RabbitMq(served.Served):
         return [*self.env(i), f"{self.BIN}/rabbitmq-server"]
 
     def submitter(self) -> list[str]:
-        return [f"{TOP}/bench/jobs_rabbitmq", str(self.port + 1)]
+        return [f"{BUILD}/bench/jobs_rabbitmq", str(self.port + 1)]

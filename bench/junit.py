@@ -11,17 +11,14 @@ that of the whole machine under load: with other work on the machine it means no
 """
 
 import argparse
-import glob
-import http.client
-import json
 import os
 import subprocess
 import sys
 import time
-from typing import Any
 
 import java
 import lab
+from fixture import Client
 
 TESTS, PAUSE_S, WARM_ROUNDS = 40, 1, 5
 JARS = ":".join(f"/usr/share/java/{name}.jar" for name in (
@@ -44,19 +41,10 @@ class DigitsTest {
               f"Digits.sum({n * 37})); }}\n" for n in range(TESTS))
 
 
-def send(method: str, path: str, body: dict[str, Any]) -> Any:
-    c = http.client.HTTPConnection("127.0.0.1", java.PORT + 1, timeout=java.WAIT_S)
-    try:
-        c.request(method, path, json.dumps(body), {"Prefer": f"wait={java.WAIT_S}"})
-        return json.load(c.getresponse())
-    finally:
-        c.close()
-
-
-def with_jsl() -> float:
+def with_jsl(api: Client) -> float:
     """Seconds until all tests have passed."""
     start = time.monotonic()
-    job = send("POST", "/jobs", {"function": "digits", "source": SOLUTION % time.time_ns()})
+    job = api.ok("POST", "/jobs", {"function": "digits", "source": SOLUTION % time.time_ns()}).json
     if job.get("message") != f"{TESTS} of {TESTS} cases are ok":
         raise SystemExit(f"junit.py: wrong answer: {job}")
     return time.monotonic() - start
@@ -87,28 +75,24 @@ def main() -> int:
     if not all(map(os.path.exists, JARS.split(":"))):
         print("skipped: junit5 is not installed")
         return 0
-    lab.tidy_on_signals()
-    if not lab.own_network():
-        lab.say(f"no network namespace of its own: ports from {java.PORT} have to be free")
-    scratch = lab.Lab(lambda *_: None)
-    os.chmod(scratch.dir, 0o751)  # the user of the sandboxes has to reach the archives
-    cluster = java.Cluster(scratch.dir)
+    lab.isolate()
+    scratch = lab.Lab()
+    cluster = java.Cluster()
+    api = Client(cluster.api.address, Prefer=f"wait={java.WAIT_S}")
     cluster.first_answer(java.Programs().make())
-    send("PUT", "/functions/digits", {"junit": True, "support": [{"text": SUITE}]})
-    first = java.crowd(args.c, args.c, lambda i: with_jsl())
-    if not cluster.lab.wait(lambda: len(glob.glob(f"{scratch.dir}/archive/*.jsa")) >= 3,
-                            java.ARCHIVES_S):
-        print(f"no class archives within {java.ARCHIVES_S} s: see jsl-peer --check")
+    api.ok("PUT", "/functions/digits", {"junit": True, "support": [{"text": SUITE}]})
+    first = java.crowd(args.c, args.c, lambda i: with_jsl(api))
+    cluster.wait_for_archives(3)
     time.sleep(java.REST_S)  # the other workers find the archive
-    java.crowd(args.c, args.j, lambda i: with_jsl())
+    java.crowd(args.c, args.j, lambda i: with_jsl(api))
 
     rested, console = [], []
     for _ in range(args.n + WARM_ROUNDS):
-        rested.append(with_jsl())
+        rested.append(with_jsl(api))
         time.sleep(PAUSE_S)
         console.append(with_console(scratch.dir))
-    in_a_row = [with_jsl() for _ in range(args.n + WARM_ROUNDS)]
-    fast = java.crowd(args.c, args.j, lambda i: with_jsl())
+    in_a_row = [with_jsl(api) for _ in range(args.n + WARM_ROUNDS)]
+    fast = java.crowd(args.c, args.j, lambda i: with_jsl(api))
     time.sleep(java.REST_S)
     slow = java.crowd(os.cpu_count(), args.j // 4, lambda i: with_console(f"{scratch.dir}/{i}"))
     cluster.close()

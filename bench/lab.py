@@ -6,44 +6,35 @@ Times are microseconds of CLOCK_BOOTTIME, here and in the lines of the processes
 """
 
 import atexit
-import ctypes
-import fcntl
 import os
 import selectors
 import shutil
-import signal
-import socket
-import struct
 import subprocess
 import sys
 import tempfile
 import threading
 import time
+from pathlib import Path
+from typing import Any
+
+import fixture
 
 
 def now_us():
     return time.clock_gettime_ns(time.CLOCK_BOOTTIME) // 1000
 
 
-def own_network():
-    """A network namespace with nothing but loopback: no port is taken in it, and its
-    counters count nobody else's datagrams. Returns whether that was allowed."""
-    new_user, new_net = 0x10000000, 0x40000000
-    libc = ctypes.CDLL(None, use_errno=True)
-    uid, gid = os.getuid(), os.getgid()
-    if libc.unshare(new_net) != 0:
-        if libc.unshare(new_user | new_net) != 0:
-            return False
-        # As root of it: programs that are started may go on making networks.
-        for name, text in ("setgroups", "deny"), ("uid_map", f"0 {uid} 1"), \
-                ("gid_map", f"0 {gid} 1"):
-            with open(f"/proc/self/{name}", "w") as f:
-                f.write(text)
-    get_flags, set_flags, up = 0x8913, 0x8914, 1
-    with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as s:
-        request = struct.pack("16sh14x", b"lo", 0)
-        flags = struct.unpack("16sh14x", fcntl.ioctl(s, get_flags, request))[1]
-        fcntl.ioctl(s, set_flags, struct.pack("16sh14x", b"lo", flags | up))
+def isolate(warning: str = "the ports of the benchmark have to be free") -> bool:
+    """Enters a network namespace with nothing but loopback: no port is taken in it, and its
+    counters count nobody else's datagrams. Returns whether that was allowed.
+
+    From here on, a signal also terminates the processes of the benchmark."""
+    fixture.exit_on_signals()
+    try:
+        fixture.enter_network_namespace(as_root=True)  # to be able to create further networks
+    except OSError:
+        say(f"no network namespace of its own: {warning}")
+        return False
     return True
 
 
@@ -54,48 +45,6 @@ def datagrams_and_bytes():
     with open("/proc/self/net/dev") as f:
         lo = next(line for line in f if line.strip().startswith("lo:"))
     return int(rows[1][rows[0].index("OutDatagrams")]), int(lo.split(":")[1].split()[0])
-
-
-class Process:
-    """One process of a cluster; each line that it prints goes to on_line(key, words,
-    us) in the thread of the lab, us being when it was read."""
-
-    def __init__(self, lab, key, argv, cwd=None):
-        self.key, self.lab = key, lab
-        self.stopped = False
-        self.log = open(os.path.join(lab.dir, "stderr"), "ab")
-        self.child = subprocess.Popen(argv, stdin=subprocess.DEVNULL, cwd=cwd,
-                                      stdout=subprocess.PIPE, stderr=self.log)
-        self.pid = self.child.pid
-
-    def send(self, which):
-        self.stopped = which == signal.SIGSTOP
-        os.kill(self.pid, which)
-
-    def end(self, which=signal.SIGKILL):
-        """Send @which, wait, and return the exit code."""
-        if self.child.poll() is None:
-            if self.stopped:
-                self.send(signal.SIGCONT)
-            self.send(which)
-        return self.reap()
-
-    def reap(self):
-        code = self.child.wait()
-        self.log.close()
-        return code
-
-    def rss_kb(self):
-        with open(f"/proc/{self.pid}/status") as f:
-            return next(int(line.split()[1]) for line in f if line.startswith("VmRSS"))
-
-    def cpu_s(self):
-        """Of all its threads."""
-        ns = 0
-        for task in os.listdir(f"/proc/{self.pid}/task"):
-            with open(f"/proc/{self.pid}/task/{task}/schedstat") as f:
-                ns += int(f.read().split()[0])
-        return ns / 1e9
 
 
 class Lag:
@@ -118,10 +67,11 @@ class Lag:
 
 
 class Lab:
-    """A directory, and processes whose lines are read by one thread. @changed is
-    notified after each line; hold it to look at what on_line keeps."""
+    """A directory, and processes whose lines are read by one thread. Each line goes to
+    on_line(key, words, us), us being when it was read. @changed is notified after each line;
+    hold it to look at what on_line keeps."""
 
-    def __init__(self, on_line):
+    def __init__(self, on_line=lambda *_: None):
         self.dir = tempfile.mkdtemp(prefix="jsl-bench.")
         self.on_line = on_line
         self.changed = threading.Condition(threading.RLock())
@@ -131,16 +81,25 @@ class Lab:
         atexit.register(self.close)
 
     def start(self, key, argv, cwd=None):
-        p = Process(self, key, argv, cwd)
-        os.set_blocking(p.child.stdout.fileno(), False)
+        p = fixture.Process(argv, Path(self.dir, "stderr"), cwd=cwd, stdout=subprocess.PIPE)
+        os.set_blocking(p.stdout.fileno(), False)
         self.processes.append(p)
-        self.selector.register(p.child.stdout, selectors.EVENT_READ, [p, b""])
+        self.selector.register(p.stdout, selectors.EVENT_READ, [key, b""])
         return p
+
+    def cluster(self, peers: int, settings: str = "", **options: Any) -> fixture.Cluster:
+        """Configures a gateway and peers that run in this lab, with the default number of slots.
+        The key of a node is its name."""
+        settings += "" if "runner {" in settings else " runner { }"
+        cluster = fixture.Cluster(peers, 1, settings, host="127.0.0.1", directory=Path(self.dir),
+                                  spawn=self.start, **options)
+        cluster.configure()
+        return cluster
 
     def _read(self):
         while True:
             for ready, _ in self.selector.select(0.2):
-                p, rest = ready.data
+                key, rest = ready.data
                 data = os.read(ready.fd, 65536)
                 us = now_us()
                 if not data:
@@ -149,7 +108,7 @@ class Lab:
                 *lines, ready.data[1] = (rest + data).split(b"\n")
                 with self.changed:
                     for line in lines:
-                        self.on_line(p.key, line.decode(errors="replace").split(), us)
+                        self.on_line(key, line.decode(errors="replace").split(), us)
                     self.changed.notify_all()
 
     def wait(self, until, seconds):
@@ -163,10 +122,9 @@ class Lab:
     def stop(self):
         """As an operator would: daemons end their JVMs."""
         for p in self.processes:
-            if p.child.poll() is None:
-                p.send(signal.SIGTERM)
+            p.terminate()
         for p in self.processes:
-            p.reap()
+            p.wait()
         self.close()
 
     def close(self):
@@ -190,12 +148,6 @@ def row(name, *cells):
 
 def ms(values, p):
     return f"{percentile(values, p) / 1000:.1f}" if values else "-"
-
-
-def tidy_on_signals():
-    """Let a signal end the bench as an error would: with its processes."""
-    for which in signal.SIGTERM, signal.SIGHUP:
-        signal.signal(which, lambda *_: sys.exit(1))
 
 
 def say(text):

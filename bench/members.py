@@ -64,7 +64,7 @@ def recover(members, how):
     if how == signal.SIGKILL:
         members.replace()
     else:
-        members.nodes[members.victim].send(signal.SIGCONT)
+        members.nodes[members.victim].send_signal(signal.SIGCONT)
         if settle(members):
             return
         print(f"  resumed member {members.victim} was not taken back in {KNOW_S} s")
@@ -144,10 +144,7 @@ def main():
     args = args.parse_args()
     if set(args.systems) - set(SYSTEMS):
         raise SystemExit(f"members.py: not one of {' '.join(SYSTEMS)}")
-    lab.tidy_on_signals()
-    if not lab.own_network():
-        lab.say("no network namespace of its own: ports 26001 to 27256 have to be "
-                "free, and the datagrams are all of this machine")
+    lab.isolate("its ports have to be free, and the datagrams are all of this machine")
     makers = []
     for key in args.systems:
         why = SYSTEMS[key].missing()

@@ -52,7 +52,7 @@ class Members:
     def fault(self, victim, how):
         with self.lab.changed:
             self.victim, self.told = victim, {}
-            self.nodes[victim].send(how)
+            self.nodes[victim].send_signal(how)
             return lab.now_us()
 
     def replace(self):

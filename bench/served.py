@@ -4,9 +4,9 @@ other. dispatch.h has the arguments and the lines of a submitter."""
 
 import signal
 import socket
-import time
 
 import lab
+from fixture import Process, wait_for
 
 WAIT_S = 60
 
@@ -16,7 +16,7 @@ class Served:
 
     def __init__(self) -> None:
         self.lab = lab.Lab(self.on_line)
-        self.running: list[lab.Process] = []
+        self.running: list[Process] = []
         self.before = self.cost = self.client = 0.0
         self.end: list[int] = []
         self.prepare()
@@ -38,13 +38,11 @@ class Served:
         raise NotImplementedError
 
     def wait_for_port(self, port: int) -> None:
-        end = time.monotonic() + WAIT_S
-        while time.monotonic() < end:
-            try:
-                return socket.create_connection(("127.0.0.1", port), 1).close()
-            except OSError:
-                time.sleep(0.02)
-        raise SystemExit(f"{self.name}: does not start")
+        def is_listening() -> bool:
+            with socket.socket() as s:
+                return s.connect_ex(("127.0.0.1", port)) == 0
+
+        wait_for(f"{self.name} to start", is_listening)
 
     def cpu_s(self) -> float:
         return sum(p.cpu_s() for p in self.running)
@@ -63,7 +61,7 @@ class Served:
         argv = self.submitter() + [str(n) for n in (size, window, count, seconds)]
         p = self.lab.start("submitter", argv)
         self.running.append(p)
-        self.lab.wait(lambda: self.end or p.child.poll(), seconds + WAIT_S)
+        self.lab.wait(lambda: self.end or p.poll(), seconds + WAIT_S)
         if not self.end:
             raise SystemExit(f"{self.name}: no end of {' '.join(argv)}")
         self.running.remove(p)

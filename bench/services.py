@@ -15,7 +15,6 @@ the median of the rounds. The parts:
 """
 
 import argparse
-import json
 import os
 import shutil
 import signal
@@ -25,6 +24,7 @@ from pathlib import Path
 
 import lab
 import wrk
+from fixture import exit_on_signals
 from functions import load, parse_arguments, print_loads, verdict, wait_for_archives
 from functions_systems import Bare, Cluster, Server
 
@@ -69,13 +69,14 @@ ALONE, INSIDE = "without jsl", "jsl"
 
 
 def upload(cluster: Cluster, path: str | Path) -> str:
-    answer = cluster.expect("POST", "/files", Path(path).read_bytes(), "application/octet-stream")
-    return str(json.loads(answer)["sha256"])
+    answer = cluster.ok("POST", "/files", Path(path).read_bytes(),
+                        Content_Type="application/octet-stream")
+    return str(answer.json["sha256"])
 
 
 def database(args: argparse.Namespace) -> None:
     destination = f"localhost:{DATABASE_PORT}"
-    cluster = Cluster(29800, 1, more=f'functions {{ network = {{"{destination}"}} }}')
+    cluster = Cluster(1, f'functions {{ network = {{"{destination}"}} }}')
     postgres = cluster.lab.start("postgres", [TESTS / "outside/postgres.sh", cluster.dir / "db",
                                               str(DATABASE_PORT), PASSWORD])
     bare = Bare(29601, QUERIES, DRIVER)
@@ -84,7 +85,7 @@ def database(args: argparse.Namespace) -> None:
 
     def query(name: str, seconds: int) -> list[float]:
         server, path = runs[name]
-        return list(json.loads(server.expect("GET", f"{path}?{seconds}")))
+        return list(server.ok("GET", f"{path}?{seconds}").json)
 
     for name in [*runs] * 5:
         query(name, 2)
@@ -102,16 +103,15 @@ def database(args: argparse.Namespace) -> None:
 
 
 def tomcat(args: argparse.Namespace) -> None:
-    cluster, alone = Cluster(29800, 1), Server(29601)
+    cluster, alone = Cluster(1), Server(29601)
     jar = alone.dir / "shop.jar"
     subprocess.run(["bash", "-ec", '. "$0"; tomcat_jar "$1"', TESTS / "servers/tomcat_jar.sh", jar],
                    check=True)
     alone.lab.start("java", ["env", f"PORT={alone.port}", "java", "-jar", jar], alone.dir)
-    alone.wait_for("/")
-    cluster.expect("PUT", "/functions/shop",
-                   json.dumps({"archive": upload(cluster, jar), "server": True}))
+    alone.wait_until_up()
+    cluster.ok("PUT", "/functions/shop", {"archive": upload(cluster, jar), "server": True})
     runs: dict[str, tuple[Server, str]] = {ALONE: (alone, "/"), INSIDE: (cluster, "/fn/shop/")}
-    if len({server.expect("GET", path) for server, path in runs.values()}) != 1:
+    if len({server.ok("GET", path).data for server, path in runs.values()}) != 1:
         raise SystemExit("services.py: the two servers give different answers")
     wait_for_archives(cluster)  # or their building would fall into the rounds
     for server, path in runs.values():
@@ -128,13 +128,15 @@ PARTS = {"database": database, "server": tomcat}
 
 def main() -> int:
     args = parse_arguments(PARTS)
-    lab.tidy_on_signals()
     if not shutil.which("wrk") or not os.path.exists(DRIVER):
         print(f"skipped: no wrk, or no {DRIVER}")
         return 0
     # In a user namespace this would be root, which PostgreSQL refuses.
-    if os.getuid() != 0 or not lab.own_network():
-        lab.say("no network namespace of its own: ports 29601 to 29813 have to be free")
+    if os.getuid() == 0:
+        lab.isolate()
+    else:
+        exit_on_signals()
+        lab.say("no network namespace of its own: the ports of the benchmark have to be free")
     for part in args.parts:
         PARTS[part](args)
     return 0

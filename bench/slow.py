@@ -88,9 +88,7 @@ def show(name: str, figures: Figures) -> None:
 
 def main() -> int:
     args = parse_args()
-    lab.tidy_on_signals()
-    if not lab.own_network():
-        lab.say("no network namespace of its own: ports 27500 to 27599 have to be free")
+    lab.isolate()
     systems = []
     for system in (SYSTEMS[key] for key in args.s or SYSTEMS):
         if why := system.missing():

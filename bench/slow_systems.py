@@ -1,14 +1,10 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """The clusters of slow.py: jsl and etcd on a slow machine, each with its first client."""
 
-import contextlib
 import dataclasses
-import http.client
-import json
 import os
 import pathlib
 import re
-import secrets
 import shutil
 import sys
 import time
@@ -16,10 +12,10 @@ from typing import Any
 
 import hosts
 import lab
+from fixture import BUILD, Client
 
-TOP = os.path.abspath(os.environ.get("JSL_BUILD", "."))
 VOTERS = 1, 2, 3
-PORT = 27500  # of the client's server; node I has the ports from PORT + 10 * I on
+PORT = 27500  # of the client's server; etcd's node I has the ports from PORT + 10 * I on
 RETRY_S = 0.1
 BUSY_LOOP = "import time\nend = time.monotonic() + %f\nwhile time.monotonic() < end: pass"
 PROGRAM = 'public class A { public static void main(String[] a) { System.out.print("a"); } }'
@@ -49,7 +45,7 @@ class Cluster:
 
     def __init__(self, machine: Machine, secret: bool, limit_s: float) -> None:
         self.machine, self.secret, self.limit_s = machine, secret, limit_s
-        self.lab = lab.Lab(lambda *_: None)
+        self.lab = lab.Lab()
         self.hosts: hosts.DistantHosts | None = None
         self.begin, self.closed = 0.0, False
 
@@ -81,7 +77,7 @@ class Cluster:
     def start(self) -> None:
         if self.machine.trip:
             self.hosts = hosts.DistantHosts(self.nodes, self.machine.trip,
-                                            f"{TOP}/tests/integration/netns_hub")
+                                            f"{BUILD}/tests/integration/netns_hub")
         commands = self.commands()
         for _ in range(self.machine.busy):
             self.lab.start("busy", [sys.executable, "-Sc", BUSY_LOOP % (self.limit_s + 60)])
@@ -99,25 +95,13 @@ class Cluster:
     def elapsed_s(self) -> float:
         return time.monotonic() - self.begin
 
-    def ask(self, method: str, path: str, body: object = None,
-            headers: dict[str, str] | None = None) -> Any:
-        """The JSON of a successful answer, or None."""
-        link = http.client.HTTPConnection("127.0.0.1", PORT,
-                                          timeout=max(5, self.limit_s - self.elapsed_s()))
-        with contextlib.closing(link), contextlib.suppress(OSError, http.client.HTTPException):
-            link.request(method, path, json.dumps(body) if body is not None else None,
-                         {"Accept": "application/json", **(headers or {})})
-            answer = link.getresponse()
-            if answer.status < 300:
-                return json.load(answer)
-        return None
-
-    def insist(self, method: str, path: str, body: object = None,
-               headers: dict[str, str] | None = None) -> Any:
+    def insist(self, method: str, path: str, body: object = None, /, **headers: str) -> Any:
         """Ask until the answer is a success; None after the limit."""
+        client = Client(f"127.0.0.1:{PORT}", Accept="application/json")
         while self.elapsed_s() < self.limit_s and not self.closed:
-            if (answer := self.ask(method, path, body, headers)) is not None:
-                return answer
+            client.timeout_s = max(5, self.limit_s - self.elapsed_s())
+            if (answer := client.try_send(method, path, body, **headers)).status // 100 == 2:
+                return answer.json
             time.sleep(RETRY_S)
         return None
 
@@ -136,40 +120,29 @@ class Cluster:
 class Jsl(Cluster):
     """Three peers, and a gateway as node 4."""
 
-    name, build = "jsl", TOP
+    name, build = "jsl", str(BUILD)
     nodes = served_by = 4
 
     @classmethod
     def missing(cls) -> str | None:
         return None
 
-    def write_secret(self) -> str:
-        path = f"{self.lab.dir}/secret"
-        with open(path, "w") as f:
-            os.fchmod(f.fileno(), 0o600)
-            f.write(secrets.token_hex())
-        return path
-
     def commands(self) -> list[list[str]]:
-        conf = f"{self.lab.dir}/jsl.conf"
-        secret = f'secret-file = "{self.write_secret()}"' if self.secret or self.hosts else ""
-        with open(conf, "w") as f:
-            f.write(f'cluster {{ name = "bench" {secret} }}\n')
-            for i in range(1, self.nodes + 1):
-                kind, http = ("peer", PORT + 10 * i + 3) if i in VOTERS else ("gateway", PORT)
-                f.write(f'{kind} {i} {{ address = "{self.address(i)}:{PORT + 10 * i}" '
-                        f'http = "127.0.0.1:{http}" }}\n')
-        return [[f"{self.build}/bin/jsl-{'peer' if i in VOTERS else 'gateway'}", "--config", conf,
-                 "--id", str(i), "--data-dir", f"{self.lab.dir}/data",
-                 "--log-dir", f"{self.lab.dir}/log"] for i in range(1, self.nodes + 1)]
+        cluster = self.lab.cluster(len(VOTERS), secret=self.secret or self.hosts is not None,
+                                   programs=pathlib.Path(self.build, "bin"))
+        for i, node in enumerate(cluster.nodes, 1):
+            node.host = self.address(i)
+        cluster.gateway.http_port = PORT
+        cluster.configure()
+        return [node.command() for node in cluster.nodes]
 
     def write(self, figures: Figures) -> None:
         job = self.insist("POST", "/jobs", {"source": PROGRAM},
-                          {"Content-Type": "application/json", "Idempotency-Key": "first"})
+                          Content_Type="application/json", Idempotency_Key="first")
         if job:
             figures.stored_s, figures.status = self.elapsed_s(), "not ended"
         while job and job["status"] in ("waiting", "running"):
-            job = self.insist("GET", f"/jobs/{job['id']}", None, {"Prefer": "wait=5"})
+            job = self.insist("GET", f"/jobs/{job['id']}", Prefer="wait=5")
         if job:
             figures.ended_s, figures.status = self.elapsed_s(), job["status"]
         figures.epochs = self.highest_epoch()
