@@ -20,16 +20,20 @@ median of the rounds. The parts:
            the times of one key's calls and stored jobs, one after another. First it is alone.
            Then another key keeps 16 calls open at a handler that spins, and 4 at one that
            fills its heap
+    builds warm calls and new sources with this build and with the build directory that
+           JSL_BEFORE names. Each has one peer that has built its class archives
 """
 
 import argparse
 import collections
 import glob
 import json
+import os
 import shutil
 import sys
 import threading
 import time
+from pathlib import Path
 from typing import Callable, Collection
 
 import lab
@@ -175,6 +179,11 @@ def timed_ms(action: Callable[[], object], rest_s: float = REST_S) -> float:
     return (lab.now_us() - begin_us) / 1000
 
 
+def new_source_ms(cluster: Cluster) -> float:
+    return timed_ms(lambda: cluster.ok("POST", "/compileandrun", fresh(PROGRAM),
+                                       Content_Type="text/x-java-source"))
+
+
 def cold(_args: argparse.Namespace) -> None:
     cluster = Cluster(3)
     wait_for_archives(cluster)
@@ -182,8 +191,7 @@ def cold(_args: argparse.Namespace) -> None:
     for i in range(COLD_CALLS):
         path = cluster.deploy(f"cold{i}", fresh(HANDLER))
         calls.append(timed_ms(lambda: cluster.ok("GET", path)))
-        sources.append(timed_ms(lambda: cluster.ok(
-            "POST", "/compileandrun", fresh(PROGRAM), Content_Type="text/x-java-source")))
+        sources.append(new_source_ms(cluster))
     cluster.close()
     lab.row("", "p50 ms", "worst ms")
     for name, times in ("first call of a function", calls), ("a new source", sources):
@@ -255,8 +263,27 @@ def neighbours(_args: argparse.Namespace) -> None:
     print(f"  the other key got the statuses {dict(statuses)}")
 
 
+def builds(args: argparse.Namespace) -> None:
+    if not (before := os.environ.get("JSL_BEFORE")):
+        print("skipped: JSL_BEFORE names no build directory")
+        return
+    both = {"before": Cluster(1, programs=Path(before, "bin")), "this build": Cluster(1)}
+    for cluster in both.values():
+        wait_for_archives(cluster)
+    sources = [{name: new_source_ms(cluster) for name, cluster in both.items()}
+               for _ in range(3 * args.n)]
+    runs = {name: (cluster, cluster.deploy("warm")) for name, cluster in both.items()}
+    for cluster, path in runs.values():
+        wrk.run(WARM_UP_S, 64, cluster.url(path))
+    print_loads([{name: load(*run, args.i) for name, run in runs.items()} for _ in range(args.n)])
+    lab.row("a new source", "p50 ms", "p90 ms")
+    for name, cluster in both.items():
+        lab.row(name, *(f"{lab.percentile([s[name] for s in sources], p):.1f}" for p in (50, 90)))
+        cluster.close()
+
+
 PARTS = {"warm": warm, "lambda": lambda_handler, "cold": cold, "idle": idle,
-         "neighbours": neighbours}
+         "neighbours": neighbours, "builds": builds}
 
 
 def parse_arguments(parts: Collection[str], n: int = 5) -> argparse.Namespace:
