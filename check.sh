@@ -24,7 +24,7 @@ usage: ./check.sh                      build with gcc, run make check
                                        a part fails if it takes more than 35 minutes
        ./check.sh --minutes N          the same with a limit of N minutes for each part
        ./check.sh --release [PART...]  all checks of a release, or these parts only, as root;
-                                       a skipped check is a failure (doc/releasing.md)
+                                       a skipped check is a failure (doc/internals/releasing.md)
 
 On Debian it installs the packages that are missing. The parts:
   lint       cppcheck, clang-tidy, shellcheck, Doxygen, the format, Python, JavaScript,

@@ -7,7 +7,7 @@ AC_CONFIG_HEADERS([config.h])
 AM_INIT_AUTOMAKE([1.16 foreign subdir-objects no-dist-gzip dist-xz -Wall -Werror -Wno-portability])
 AM_SILENT_RULES([yes])
 
-# libtool current:revision:age -- see "Versions" in doc/releasing.md.
+# libtool current:revision:age -- see "Versions" in doc/internals/releasing.md.
 AC_SUBST([LIBJSL_VERSION_INFO], [3:0:3])
 
 AC_USE_SYSTEM_EXTENSIONS

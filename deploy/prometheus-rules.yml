@@ -14,7 +14,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: There is no leader with a worker, or no gateway. New programs do not run.
-          description: Run jsl-client health, and see doc/recovery.md.
+          description: Run jsl-client health, and see doc/operations/recovery.md.
       - alert: JslGatewayAway
         expr: up{job="jsl-gateway"} == 0
         for: 2m
@@ -188,7 +188,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Datagrams are refused, cause: {{ $labels.cause }}."
-          description: doc/monitoring.md explains the causes.
+          description: doc/operations/monitoring.md explains the causes.
       - alert: JslLogLost
         expr: increase(jsl_log_lines_lost_total[5m]) > 0
         labels: {severity: warning}

@@ -1,17 +1,70 @@
-# The API reference: make doc. Further Markdown files are listed in Makefile.am.
-EXTRA_DIST += %D%/Doxyfile %D%/mainpage.dox %D%/monitoring.md %D%/page.md %D%/page.png
-EXTRA_DIST += %D%/grading.md
-EXTRA_DIST += %D%/containers.md %D%/files.md %D%/lambda.md %D%/recovery.md %D%/services.md
+# The manual. It is installed with its folders, so that the links between its pages work.
+dist_doc_DATA = %D%/README.md %D%/concepts.md %D%/getting-started.md %D%/library.md
 
+docguidesdir = $(docdir)/guides
+dist_docguides_DATA = \
+	%D%/guides/console.md \
+	%D%/guides/console.png \
+	%D%/guides/files.md \
+	%D%/guides/frameworks.md \
+	%D%/guides/functions.md \
+	%D%/guides/grading.md \
+	%D%/guides/jobs.md \
+	%D%/guides/lambda.md \
+	%D%/guides/releases.md \
+	%D%/guides/secrets.md
+
+docoperationsdir = $(docdir)/operations
+dist_docoperations_DATA = \
+	%D%/operations/api-keys.md \
+	%D%/operations/cluster.md \
+	%D%/operations/install.md \
+	%D%/operations/kubernetes.md \
+	%D%/operations/monitoring.md \
+	%D%/operations/recovery.md \
+	%D%/operations/security.md \
+	%D%/operations/sizing.md \
+	%D%/operations/troubleshooting.md \
+	%D%/operations/upgrading.md
+
+docreferencedir = $(docdir)/reference
+dist_docreference_DATA = \
+	%D%/reference/api-keys.md \
+	%D%/reference/benchmarks.md \
+	%D%/reference/cluster.md \
+	%D%/reference/fields.md \
+	%D%/reference/files.md \
+	%D%/reference/functions.md \
+	%D%/reference/grading.md \
+	%D%/reference/http.md \
+	%D%/reference/java-runtime.md \
+	%D%/reference/jobs.md \
+	%D%/reference/lambda.md \
+	%D%/reference/limits.md \
+	%D%/reference/piston.md
+
+docinternalsdir = $(docdir)/internals
+dist_docinternals_DATA = \
+	%D%/internals/architecture.md \
+	%D%/internals/architecture.svg \
+	%D%/internals/contributing.md \
+	%D%/internals/proofs.md \
+	%D%/internals/protocols.md \
+	%D%/internals/releasing.md \
+	%D%/internals/sandbox.md
+
+EXTRA_DIST += %D%/Doxyfile %D%/internals/architecture.dot %D%/mainpage.dox
+
+# The API reference of the library.
 doc:
 	$(MKDIR_P) %D%
 	cd $(srcdir) && { cat %D%/Doxyfile; \
 		echo 'OUTPUT_DIRECTORY = "$(abs_top_builddir)/%D%"'; } | doxygen -
 	@echo 'made %D%/html/index.html'
-# Every view of the web page, and the picture of the README.
+# Every view of the web console, and the picture in its guide.
 screenshots: all
 	@$(test_env) $(srcdir)/tests/integration/page/screenshots.sh $(abs_top_builddir)/%D%/screenshots \
-		$(abs_top_srcdir)/%D%/page.png
+		$(abs_top_srcdir)/%D%/guides/console.png
 mostlyclean-local:
 	rm -rf %D%/html %D%/screenshots
 .PHONY: doc screenshots

@@ -70,6 +70,3 @@ endif
 %C%_table_CFLAGS = $(AM_CFLAGS) $(EVENT_CFLAGS)
 %C%_table_LDADD = lib/libjsl.la $(EVENT_LIBS)
 %C%_table_SOURCES = %D%/table.c
-
-# The guide that describes them.
-dist_doc_DATA = doc/embedding.md

@@ -21,7 +21,7 @@ make -s -C "$JSL_BUILD" DESTDIR="$dir/root" install-libLTLIBRARIES \
 	cat "$dir/log"
 	exit 1
 }
-if [ -z "$(find "$dir/root" -path '*/doc/jsl/embedding.md')" ]; then
+if [ -z "$(find "$dir/root" -path '*/doc/jsl/library.md')" ]; then
 	echo "FAIL: the guide is not installed"
 	exit 1
 fi

@@ -32,8 +32,6 @@ man_examples = \
 library_mans = $(header_mans) %D%/libjsl.3
 dist_man_MANS += $(library_mans)
 EXTRA_DIST += %D%/header2man.py $(man_examples)
-# libjsl.3 refers to this page, and to the guide that examples/Makefile.inc installs.
-doc_DATA = doc/protocols.md
 MOSTLYCLEANFILES = $(header_mans:=.tmp)
 MAINTAINERCLEANFILES = $(header_mans)
 

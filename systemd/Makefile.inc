@@ -17,7 +17,7 @@ SUFFIXES += .service.in .service
 %D%/jsl-peer-check.service: %D%/jsl-peer.service %D%/check.sed
 	$(AM_V_GEN)sed -f $(srcdir)/%D%/check.sed %D%/jsl-peer.service >$@
 
-# The profile is for systems with AppArmor 4; doc/operating.md says how to load it.
+# The profile is for systems with AppArmor 4; doc/operations/install.md says how to load it.
 pkgdata_DATA += %D%/jsl.apparmor
 %D%/jsl.apparmor: %D%/jsl.apparmor.in
 	$(AM_V_GEN)$(MKDIR_P) %D% && sed -e 's|@bindir[@]|$(bindir)|' $(srcdir)/%D%/jsl.apparmor.in >$@

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: BSD-2-Clause
 # jsl on Kubernetes: three peers that vote and run programs, and two gateways.
 #
-# First read doc/containers.md. It says what a sandbox needs inside a pod, and how a rollout
-# keeps a majority. These manifests were checked, but not run on a cluster.
+# First read doc/operations/kubernetes.md. It says what a sandbox needs inside a pod, and how a
+# rollout keeps a majority. These manifests were checked, but not run on a cluster.
 #
 # Before you apply them:
 #  1. Build the image (../Containerfile) and replace "jsl:0.4.0" with its name.

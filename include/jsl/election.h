@@ -32,8 +32,8 @@
  * Sources: Junqueira, Reed, Serafini, "Zab", DSN 2011, and ZooKeeper's Fast Leader
  * Election; Gray, Cheriton, "Leases", SOSP 1989.
  *
- * doc/protocols.md explains the rules R1 to R13 and the invariants I1 to I5. They hold if
- * the program ensures the following:
+ * doc/internals/protocols.md explains the rules R1 to R13 and the invariants I1 to I5.
+ * They hold if the program ensures the following:
  *  - A saved record stays, and one process at a time uses it: hold an exclusive lock on
  *    it. Only a minority of the voters ever loses its records (R12).
  *  - now_us comes from a clock that goes on while the machine sleeps (CLOCK_BOOTTIME).
@@ -101,7 +101,7 @@ struct jsl_election_leader {
 	uint64_t since;
 };
 
-/** The kinds of messages. doc/protocols.md describes the three phases. */
+/** The kinds of messages. doc/internals/protocols.md describes the three phases. */
 enum jsl_election_kind {
 	JSL_ELECTION_LOOK = 1, /**< Phase 1: a notification with the sender's vote. */
 	JSL_ELECTION_PREPARE,  /**< Phase 2: a candidate asks for a promise of epoch. */

@@ -19,7 +19,8 @@
  * with a higher boot after a restart (G1).
  *
  * Like an election, this does no I/O, reads no clock and draws no random number: see
- * jsl/election.h. It belongs to one thread. doc/protocols.md explains the rules G1 to G8.
+ * jsl/election.h. It belongs to one thread. doc/internals/protocols.md explains the rules
+ * G1 to G8.
  */
 
 #include <stdbool.h>

@@ -20,7 +20,8 @@
  * examples/own_loop.c shows how.
  *
  * A cluster may have no voters. Then there is only gossip: the nodes know who is alive,
- * stay LOOKING, and get no jobs. doc/protocols.md explains the rules R, G and Q.
+ * stay LOOKING, and get no jobs. doc/internals/protocols.md explains the rules R, G and
+ * Q.
  */
 
 #include <stdbool.h>

@@ -20,9 +20,9 @@
  * link arrive once and in order until the link is down.
  *
  * Like an election, the state machines do no I/O, read no clock and draw no random
- * number: see jsl/election.h. They belong to one thread. doc/protocols.md explains the
- * rules Q1 to Q16. Most programs use the queue through a node: see jsl_node_submit() in
- * jsl/node.h.
+ * number: see jsl/election.h. They belong to one thread. doc/internals/protocols.md
+ * explains the rules Q1 to Q16. Most programs use the queue through a node: see
+ * jsl_node_submit() in jsl/node.h.
  */
 
 #include <stdbool.h>

@@ -14,7 +14,7 @@
  * pass them.
  *
  * A node that leaves still sends and receives replies until it is freed.
- * doc/protocols.md explains the rules D1 to D6.
+ * doc/internals/protocols.md explains the rules D1 to D6.
  */
 
 #include <jsl/node.h>

@@ -3,9 +3,9 @@
 #define JSL_BASE_COMPARE_H
 
 /*
- * Compares an output with the expected one, in the three ways of doc/http.md. Both texts
- * may come in pieces of any size. The verdict and the difference do not depend on the
- * pieces. The comparison does no I/O and has a fixed size, however long a line is.
+ * Compares an output with the expected one, in the three ways of doc/reference/jobs.md.
+ * Both texts may come in pieces of any size. The verdict and the difference do not depend
+ * on the pieces. The comparison does no I/O and has a fixed size, however long a line is.
  */
 
 #include "base/excerpt.h"

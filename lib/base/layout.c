@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Checks at compile time that the public options can grow. Name each new last field here.
- * "Compatibility" in doc/embedding.md says how each kind of struct may grow.
+ * "Compatibility" in doc/library.md says how each kind of struct may grow.
  */
 #include <jsl/peer.h>
 

@@ -3,9 +3,9 @@
 #define JSL_BASE_RULE_H
 
 /*
- * Switches for the rules of doc/protocols.md, to test the simulators. JSL_RULE(R5) is
- * true. With -DJSL_WITHOUT=JSL_RULE_R5 it is false, and a simulator must find a history
- * in which the missing rule does harm (tests/sim/mutants.sh).
+ * Switches for the rules of doc/internals/protocols.md, to test the simulators.
+ * JSL_RULE(R5) is true. With -DJSL_WITHOUT=JSL_RULE_R5 it is false, and a simulator must
+ * find a history in which the missing rule does harm (tests/sim/mutants.sh).
  */
 
 #ifndef JSL_WITHOUT

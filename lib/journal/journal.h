@@ -5,7 +5,7 @@
 /*
  * The journal: a replicated log. A committed entry survives the loss of any minority of
  * the voters, and all voters apply the same entries in the same order (J1 to J5).
- * doc/protocols.md has the rules L and the invariants J.
+ * doc/internals/protocols.md has the rules L and the invariants J.
  *
  *	append -> leader's log --ENTRIES--> logs of the voters -> disks
  *	                        <---ACK----

@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: BSD-2-Clause
 # Programs that look at their surroundings, beside `javac -d ../classes` and
 # `java -cp ../classes:.:JAR`, with each JDK of this machine. A program prints the same with jsl, or
-# it prints something else and has a row in the table of differences in doc/runner.md.
+# it prints something else and has a row in doc/reference/java-runtime.md.
 . "$(dirname "$0")/cluster.sh"
 
-manual=$(realpath "$(dirname "$0")/../../doc/runner.md")
+manual=$(realpath "$(dirname "$0")/../../doc/reference/java-runtime.md")
 jar=$dir/lib.jar
 declare -A homes=()
 for javac in "$(command -v javac)" /usr/lib/jvm/*/bin/javac; do
@@ -124,7 +124,7 @@ alike() {
 # differs ROW TEXT: the first column of the table has ROW, and jsl prints TEXT on either stream.
 differs() {
 	write_program
-	grep -q "^| $1 |" "$manual" || fail "doc/runner.md has no row '$1'"
+	grep -q "^| $1 |" "$manual" || fail "doc/reference/java-runtime.md has no row '$1'"
 	for feature in "${!homes[@]}"; do
 		run_both "$feature"
 		! cmp -s want got || fail "$1 is no difference with Java $feature: $(cat got)"
@@ -242,9 +242,9 @@ differs 'the agent' '[true]' <<<'
 differs 'threads' ', true]' <<<'
 	p(Thread.currentThread().getClass(), Thread.getAllStackTraces().keySet().stream()
 	.anyMatch(t -> t.getName().equals("jsl")));'
-differs 'options of the JVM' '-Xmx' <<<'
+differs 'JVM options' '-Xmx' <<<'
 	p(ManagementFactory.getRuntimeMXBean().getInputArguments());'
-differs 'options of the compiler' '[false]' <<<'
+differs 'compiler options' '[false]' <<<'
 	p(text(A.class.getResource("A.class")).contains("makeConcat" + args[0]
 	.substring(3) + "WithConstants"));'
 assertions=yes differs 'assertions' '[false]' <<<'

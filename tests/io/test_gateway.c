@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * POST /compileandrun and GET /cluster-info with a fake cluster: each row of the tables
- * in http.md, and the jobs that reach the cluster.
+ * in doc/reference/, and the jobs that reach the cluster.
  */
 
 #include "config.h"

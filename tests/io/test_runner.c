@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Entry points and results of programs: every rule for the entry point and every row of
- * the failure table in http.md. One runner takes all programs of a test, because
- * starting compilers takes most of the time.
+ * the failure table in reference/jobs.md. One runner takes all programs of a test,
+ * because starting compilers takes most of the time.
  */
 
 #include "config.h"

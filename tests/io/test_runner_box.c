@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * What a program can see and do in its box. It must find nothing of the host, of the
- * runner or of the previous job (the rules in doc/runner.md).
+ * runner or of the previous job (the rules in doc/internals/sandbox.md).
  */
 
 #include "config.h"

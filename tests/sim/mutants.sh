@@ -450,13 +450,13 @@ G7 S35 W4 W6 W7 W12 W13 F5 F6 F7|they concern sockets, files and sandboxes, whic
 EXPLANATIONS
 }
 
-# Prints the switches of rule.h and the rules of protocols.md that have neither a row nor an
-# explanation. The row of a clause, such as L3_FETCH, counts for the rule of the document.
+# Prints the switches of rule.h and the rules of internals/protocols.md that have neither a row nor
+# an explanation. The row of a clause, such as L3_FETCH, counts for the rule of the document.
 uncovered_rules() {
 	local covered
 	covered=$({ rows && explanations; } | cut -d'|' -f1 | tr ' ' '\n')
 	sed -nE 's/^\s+JSL_RULE_(\w+),.*/\1/p' "$src/lib/base/rule.h" | grep -vxF "$covered"
-	sed -nE 's/^\*\*([A-Z][0-9]+)\b.*/\1/p' "$src/doc/protocols.md" |
+	sed -nE 's/^\*\*([A-Z][0-9]+)\b.*/\1/p' "$src/doc/internals/protocols.md" |
 		grep -vxF "$(cut -d_ -f1 <<<"$covered")"
 }
 

@@ -2,7 +2,8 @@
 /*
  * In each seed the operator founds a cluster, and takes it through some episodes.
  * Most episodes happen in a storm, and each ends with the remedies of the guide. The
- * operator stays within the limits of doc/protocols.md, so each violation is a fault.
+ * operator stays within the limits of doc/internals/protocols.md, so each violation is a
+ * fault.
  */
 
 #include "operator_world.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * The end of an episode. The faults stop, and the operator applies the remedies of
- * doc/operating.md, but only those that a node asks for. Then the cluster must be well:
+ * doc/operations/, but only those that a node asks for. Then the cluster must be well:
  * all voters have caught up and have the same state, the others follow, and a job ends.
  */
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Verdicts as text and JSON: every row of the tables in http.md. */
+/* Verdicts as text and JSON: every row of the tables in reference/jobs.md. */
 
 #include "config.h"
 

@@ -1,5 +1,5 @@
-# The checks of a release beyond make check (doc/releasing.md). Alone, a check is skipped if its
-# tool is missing. make release runs them all, and fails in that case.
+# The checks of a release beyond make check (doc/internals/releasing.md). Alone, a check is skipped
+# if its tool is missing. make release runs them all, and fails in that case.
 release_scripts = \
 	%D%/abi.sh \
 	%D%/coverage.sh \
@@ -9,7 +9,7 @@ release_scripts = \
 	%D%/previous.sh \
 	%D%/source.sh
 EXTRA_DIST += $(release_scripts) %D%/abi.ini %D%/cppcheck.txt %D%/released.txt \
-	%D%/letter_case.py %D%/skips.txt .clang-tidy doc/releasing.md
+	%D%/letter_case.py %D%/skips.txt .clang-tidy
 tree_tests += %D%/verdict.sh %D%/versions.sh
 
 release:

@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
-# The documents agree with the tree: links, paths, figures, metrics, problems, picture and program.
+# The documents agree with the tree: links, paths, lists, figures, metrics, problems, picture and C code.
 . "$(dirname "$0")/tree.sh"
 
 # anchors PAGE: prints the anchors of its headings, as GitHub makes them. \x60 is a backtick.
@@ -8,7 +8,9 @@ anchors() {
 	sed -nE -e '/^\x60{3}/,/^\x60{3}/d' -e 's/^#+ //p' "$1" | tr '[:upper:] ' '[:lower:]-' | tr -cd 'a-z0-9_\n-'
 }
 
-for page in README doc/*.md; do
+pages=$(find doc -name '*.md' | LC_ALL=C sort)
+
+for page in README $pages; do
 	grep -o '](\([^):]*\))' "$page" | sed 's/^](//; s/)$//' | while IFS='#' read -r file anchor; do
 		to=$(dirname "$page")/${file:-$(basename "$page")}
 		if [ ! -e "$to" ]; then
@@ -26,7 +28,7 @@ tops='bench|bin|debian|deploy|doc|examples|include|java|lib|m4|man|proto|share|s
 foreign='mine.c|prog.c|doc/screenshots/?|share/doc/jsl'
 # shellcheck disable=SC2046
 find $(echo "$tops" | tr '|' ' ') ./*.* | sed 's|^|/|; s|$|:|' >"$tmp/tree"
-for page in README doc/*.md doc/*.dot doc/*.dox man/jsl[-.]*.[158] man/libjsl.3 debian/*README* \
+for page in README $pages doc/*/*.dot doc/*.dox man/jsl[-.]*.[158] man/libjsl.3 debian/*README* \
 	deploy/*.* deploy/Containerfile deploy/*/*; do
 	sed -e '/#include/d' -e 's/\\n/ /g' "$page" | grep -oE '[A-Za-z0-9_./*$:-]+' |
 		sed -E 's|^(\.\.?/)+||; s/[.:]+$//' | grep -vxE "$foreign" | sort -u >"$tmp/words"
@@ -42,15 +44,22 @@ for page in README doc/*.md doc/*.dot doc/*.dox man/jsl[-.]*.[158] man/libjsl.3 
 	done
 done >>"$tmp/bad"
 
+# Each page is installed, and the table of contents links to it.
+for page in $pages; do
+	name=${page#doc/}
+	grep -qF "%D%/$name" doc/Makefile.inc || echo "$page: missing from doc/Makefile.inc"
+	[ "$name" = README.md ] || grep -qF "]($name)" doc/README.md || echo "$page: missing from doc/README.md"
+done >>"$tmp/bad"
+
 [ "$(wc -l <README)" -le 100 ] || echo "README: more than 100 lines" >>"$tmp/bad"
 [ ! -e README.md ] || [ -L README.md ] || echo "README.md: must be a link to README" >>"$tmp/bad"
 
-# Each figure in the README's table is one of doc/performance.md.
+# Each figure in the README's table is one of doc/reference/benchmarks.md.
 sed -n '/^## Figures/,/^## /s/^|[^|]*|//p' README | grep -oE '[0-9][0-9,.]*' >"$tmp/figures" ||
 	echo "README: no figures found" >>"$tmp/bad"
 while read -r figure; do
-	grep -qF "| $figure " doc/performance.md ||
-		echo "README: no table of doc/performance.md has the figure $figure"
+	grep -qF "| $figure " doc/reference/benchmarks.md ||
+		echo "README: no table of doc/reference/benchmarks.md has the figure $figure"
 done <"$tmp/figures" >>"$tmp/bad"
 
 # differ FILE OTHER WHAT: reports each line of FILE that OTHER lacks, with the text WHAT.
@@ -58,50 +67,63 @@ differ() {
 	LC_ALL=C comm -23 "$tmp/$1" "$tmp/$2" | sed "s|\$|: $3|" >>"$tmp/bad"
 }
 
+monitoring=doc/operations/monitoring.md
+
 # Metrics. In the sources, their names are in rows of tables and in calls of functions.
 sed -nE -e 's/^.*[{]"([a-z_]+)",.*$/\1/p' -e 's/^.*\((out|buf), "([a-z_]+)",.*$/\2/p' \
 	lib/app/daemon/metrics.c lib/app/peer/files/files.c lib/app/peer/host/metrics.c lib/app/gateway/admin/metrics.c \
 	lib/app/gateway/stats/*.c | sed 's/^/jsl_/' | LC_ALL=C sort -u >"$tmp/counted"
-grep '^| [a-z]* | .jsl_' doc/monitoring.md | grep -o 'jsl_[a-z_]*' | LC_ALL=C sort -u >"$tmp/described"
+grep '^| [a-z]* | .jsl_' "$monitoring" | grep -o 'jsl_[a-z_]*' | LC_ALL=C sort -u >"$tmp/described"
 [ -s "$tmp/counted" ] || echo "no metrics found" >>"$tmp/bad"
-differ counted described "a metric that doc/monitoring.md does not describe"
-differ described counted "described in doc/monitoring.md, but the sources have no such metric"
+differ counted described "a metric that $monitoring does not describe"
+differ described counted "described in $monitoring, but the sources have no such metric"
 grep -oh 'jsl_[a-z_]*' deploy/prometheus-rules.yml | LC_ALL=C sort -u >"$tmp/alerted"
 differ alerted counted "in deploy/prometheus-rules.yml, but the sources have no such metric"
 
 # Each problem has a remedy and an alert. Three of them have alerts on metrics of their own.
 sed -nE 's/^\t\[JSL_PROBLEM_[A-Z_]+\] = "([a-z_]+)",$/\1/p' lib/app/daemon/problems.c | LC_ALL=C sort >"$tmp/codes"
-sed -nE 's/^[|] .([a-z_]+). [|] (down|degraded) [|].*/\1/p' doc/monitoring.md | LC_ALL=C sort >"$tmp/remedies"
+sed -nE 's/^[|] .([a-z_]+). [|] (down|degraded) [|].*/\1/p' "$monitoring" | LC_ALL=C sort >"$tmp/remedies"
 {
 	sed -nE 's/.*[{]code=~?"([a-z_|]+)".*/\1/p' deploy/prometheus-rules.yml | tr '|' '\n'
 	printf '%s\n' no_leader no_worker worker_unfit
 } | LC_ALL=C sort >"$tmp/alarms"
-differ codes remedies "a problem that doc/monitoring.md does not describe"
-differ remedies codes "described in doc/monitoring.md, but the sources have no such problem"
+differ codes remedies "a problem that $monitoring does not describe"
+differ remedies codes "described in $monitoring, but the sources have no such problem"
 differ codes alarms "a problem without an alert in deploy/prometheus-rules.yml"
 differ alarms codes "in deploy/prometheus-rules.yml, but the sources have no such problem"
 
 # The picture has each node, each edge and each line of a label that its source has.
 sed -nE -e 's/^\t+([a-z_]+) \[.*/\1/p' -e 's/^\t+([a-z]+) -> ([a-z]+).*/\1-\2/p' \
-	doc/architecture.dot | grep -vE '^(node|edge)$' | LC_ALL=C sort >"$tmp/drawn"
-sed -nE 's|^<title>(.*)</title>$|\1|p' doc/architecture.svg | sed 's/&#45;&gt;/-/' |
+	doc/internals/architecture.dot | grep -vE '^(node|edge)$' | LC_ALL=C sort >"$tmp/drawn"
+sed -nE 's|^<title>(.*)</title>$|\1|p' doc/internals/architecture.svg | sed 's/&#45;&gt;/-/' |
 	grep -vE '^(jsl|cluster_.*)$' | LC_ALL=C sort >"$tmp/shown"
-grep -v 'style=invis' doc/architecture.dot | sed -nE 's/^.*label="([^"]*)".*/\1/p' |
+grep -v 'style=invis' doc/internals/architecture.dot | sed -nE 's/^.*label="([^"]*)".*/\1/p' |
 	sed 's/\\n/\n/g' | LC_ALL=C sort -u >"$tmp/labels"
-sed -nE 's|^<text .*>(.*)</text>$|\1|p' doc/architecture.svg | sed 's/&#45;/-/g' |
+sed -nE 's|^<text .*>(.*)</text>$|\1|p' doc/internals/architecture.svg | sed 's/&#45;/-/g' |
 	LC_ALL=C sort -u >"$tmp/texts"
-grep -E 'style=invis' doc/architecture.dot | sed -nE 's/^\t+([a-z]+) -> ([a-z]+).*/\1-\2/p' >"$tmp/hidden"
+grep -E 'style=invis' doc/internals/architecture.dot | sed -nE 's/^\t+([a-z]+) -> ([a-z]+).*/\1-\2/p' >"$tmp/hidden"
 LC_ALL=C sort -m "$tmp/shown" "$tmp/hidden" | LC_ALL=C sort >"$tmp/all"
 differ drawn all "in architecture.dot, not in the SVG: build the SVG again"
 differ shown drawn "in architecture.svg, not in architecture.dot"
 differ labels texts "a text in architecture.dot, not in the SVG: build the SVG again"
 differ texts labels "a text in architecture.svg, not in architecture.dot"
 
-# The program in the embedding guide.
-awk '/^```c$/ { inside = 1; next } /^```$/ { inside = 0 } inside' doc/embedding.md >"$tmp/program.c"
-[ -s "$tmp/program.c" ] || echo "doc/embedding.md: no program" >>"$tmp/bad"
-# CC may carry options of its own.
-# shellcheck disable=SC2086
-${CC:-cc} -std=gnu11 -Wall -Wextra -Werror -Iinclude -fsyntax-only "$tmp/program.c" 2>>"$tmp/bad" ||
-	echo "doc/embedding.md: its program does not compile" >>"$tmp/bad"
+# A block of C that begins with an #include must compile. Any other block must be a literal excerpt
+# from the examples, which have their own tests.
+cat examples/*.c | tr '\n' '\r' >"$tmp/examples"
+for page in README doc/library.md; do
+	blocks=$(mktemp -d "$tmp/blocks.XXXXXX")
+	awk -v dir="$blocks" '/^```/ { file = /^```c$/ ? dir "/" NR : ""; next } file { print >file }' "$page"
+	for block in "$blocks"/*; do
+		if [ ! -e "$block" ]; then
+			echo "$page: has no C code"
+		elif head -n 1 "$block" | grep -q '^#include'; then
+			# shellcheck disable=SC2086 # CC may carry options of its own
+			${CC:-cc} -std=gnu11 -Wall -Wextra -Werror -Iinclude -fsyntax-only -xc "$block" 2>&1 ||
+				echo "$page:${block##*/}: the C code does not compile"
+		elif ! grep -qFe "$(tr '\n' '\r' <"$block")" "$tmp/examples"; then
+			echo "$page:${block##*/}: the C code is not an excerpt from a file in examples/"
+		fi
+	done
+done >>"$tmp/bad"
 finish "documents: $(wc -l <"$tmp/counted") metrics, $(wc -l <"$tmp/drawn") parts of the picture"

@@ -6,7 +6,7 @@
  * The problems of a cluster, as one node sees them. GET /health, jsl-client, the web page
  * and the metrics all show this one list. It is a pure function of facts that gossip
  * spreads, so it needs no leader. Only the facts about files come from the leader.
- * doc/monitoring.md has the remedy for each code.
+ * doc/operations/monitoring.md has the remedy for each code.
  */
 
 #include <jsl/node.h>

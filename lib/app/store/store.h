@@ -3,8 +3,9 @@
 #define JSL_STORE_STORE_H
 
 /*
- * The store of a peer: jobs, functions and API keys (rules S in doc/protocols.md). It is
- * a state on the journal (jsl/journal.h) and a service at the leader (jsl/service.h).
+ * The store of a peer: jobs, functions and API keys (rules S in
+ * doc/internals/protocols.md). It is a state on the journal (jsl/journal.h) and a service
+ * at the leader (jsl/service.h).
  *
  *	client --request--> session --Command--> journal --> state of each voter
  *	       <--reply----    |  ^----------------------------'

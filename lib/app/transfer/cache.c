@@ -400,7 +400,7 @@ int jsl_file_cache_new(struct jsl_file_cache **ret_c,
 {
 	struct jsl_disk_opts disk = {.base = opts->net->base,
 				     .dir = opts->dir,
-				     .reachable = geteuid() == 0, /* runner.md, rule 11 */
+				     .reachable = geteuid() == 0, /* sandbox.md rule 11 */
 				     .reserve_bytes = opts->reserve_bytes};
 	struct jsl_file_cache *c = calloc(1, sizeof(*c));
 	int r;

@@ -4,8 +4,8 @@
 
 /*
  * Turns the facts about a job into its result: the status and the messages. It uses no
- * process and no clock, so each row of the failure table is one unit test. doc/http.md
- * promises the texts.
+ * process and no clock, so each row of the failure table is one unit test.
+ * doc/reference/jobs.md promises the texts.
  */
 
 #include <jsl/job.h>

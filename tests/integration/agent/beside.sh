@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
 # HttpExchange beside the JDK's own server, with each JDK of this machine from 17 on. A call gives
-# the same in both, or it has a row in the table of differences in doc/runner.md. See beside.py.
+# the same in both, or it has a row in doc/reference/java-runtime.md. See beside.py.
 tests=$(dirname "$0")
 . "$tests/../cluster.sh"
 . "$tests/homes.sh"
@@ -26,5 +26,5 @@ for i in "${!homes[@]}"; do
 	"$JSL_BIN/jsl-client" -g "$url" --jdk "j$i" deploy --max-instances 1 "rows$i" \
 		"$tests/Rows.java" >"$dir/deploy.out" 2>&1 || fail "cannot deploy the rows"
 	python3 "$tests/beside.py" "$http" "rows$i" "${homes[i]}" "$dir/classes$i" \
-		"$tests/../../../doc/runner.md" || fail "the rows with ${homes[i]}"
+		"$tests/../../../doc/reference/java-runtime.md" || fail "the rows with ${homes[i]}"
 done

@@ -1,7 +1,8 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
 # AWS's own clients work unchanged: Debian's awscli and boto3 (aws_clients.py), and the SDK for
-# JavaScript that aws/package-lock.json pins (aws_clients.mjs). So do the commands of doc/lambda.md.
+# JavaScript that aws/package-lock.json pins (aws_clients.mjs). So do the commands of
+# doc/guides/lambda.md.
 . "$(dirname "$0")/../cluster.sh"
 . "$(dirname "$0")/../../lib/npm.sh"
 
@@ -27,8 +28,8 @@ cluster_init 1
 
 start dev "$JSL_BIN/jsl-gateway" --dev --http "$http"
 wait_for "readiness" is_ready
-confined /usr/bin/python3 "$api/../client/guide.py" "$JSL_SRC/doc/lambda.md" ||
-	fail "doc/lambda.md differs from the programs"
+confined /usr/bin/python3 "$api/../client/guide.py" "$JSL_SRC/doc/guides/lambda.md" ||
+	fail "doc/guides/lambda.md differs from the programs"
 node_kill dev TERM
 
 (umask 077 && echo "token-of-aws-$$" >"$dir/token")

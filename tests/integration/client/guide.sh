@@ -10,7 +10,9 @@ start dev "$JSL_BIN/jsl-gateway" --dev --http "$http"
 wait_for "readiness" is_ready
 mkdir "$dir/user"
 cd "$dir/user"
-[ $# -gt 0 ] || set -- doc/jobs.md doc/functions.md doc/files.md doc/services.md
+# The pages share the cluster. The first one lists all jobs and functions, so it needs an empty store.
+[ $# -gt 0 ] || set -- doc/guides/{jobs,functions,files,secrets,frameworks,releases}.md \
+	doc/getting-started.md doc/operations/api-keys.md
 for page; do
 	PATH=$JSL_BIN:$PATH JSL_GATEWAY=$url JSL_TOKEN_FILE='' no_proxy='*' \
 		python3 "$JSL_SRC/tests/integration/client/guide.py" "$JSL_SRC/$page" ||

@@ -1,4 +1,4 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
 # The page for teachers, run as written. It needs Debian's junit5.
-exec "$(dirname "$0")/guide.sh" doc/grading.md
+exec "$(dirname "$0")/guide.sh" doc/guides/grading.md

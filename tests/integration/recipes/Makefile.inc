@@ -1,5 +1,6 @@
-# The recipes of doc/operating.md and doc/recovery.md, followed literally, and upgrades. To run some
-# scenarios alone: make recipes SCENARIOS='backups.restore-*'. SCENARIOS=--list names them all.
+# The recipes of doc/operations/cluster.md and doc/operations/recovery.md, followed literally, and
+# upgrades. To run some scenarios alone: make recipes SCENARIOS='backups.restore-*'.
+# SCENARIOS=--list names them all.
 recipe_tests = %D%/backups.sh %D%/changes.sh %D%/histories.sh %D%/recovery.sh \
 	%D%/upgrades.sh
 integration_tests += %D%/quick.sh

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSD-2-Clause
-"""The recipes of doc/operating.md that build and change a cluster."""
+"""The recipes of doc/operations/cluster.md that build and change a cluster."""
 
 import threading
 from collections.abc import Iterator
@@ -98,7 +98,7 @@ def restart(s: Scenario, order: str) -> None:
     s.check("123")
 
 
-@scenario("Replace the secret", order=["123", "321"])
+@scenario("Rotate the cluster secret", order=["123", "321"])
 def replace_secret(s: Scenario, order: str) -> None:
     s.found()
     secret = s.peer(1).root / "etc/jsl/secret"
@@ -113,7 +113,7 @@ def replace_secret(s: Scenario, order: str) -> None:
     s.check_after_power_cut(s.peers(order))
 
 
-@scenario("Replace the token")
+@scenario("Rotate the admin token")
 def replace_token(s: Scenario) -> None:
     s.found()
     s.follow({"On the first machine": [s.peer(1)], "On each machine": s.nodes("123G"),

@@ -1,4 +1,4 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
-# The recipes of doc/operating.md, in each order of starts.
+# The recipes of doc/operations/cluster.md, in each order of starts.
 exec python3 -B "$JSL_SRC/tests/integration/recipes/recipes.py" 'changes.*'

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSD-2-Clause
-"""Reads the recipes of doc/operating.md and doc/recovery.md, and follows them.
+"""Reads the recipes in doc/operations, and follows them.
 
 A recipe is a section with numbered steps. Each step begins with its place in bold, such as
 "**On each voter**". A test only says which machines a place stands for, and in which order. The
@@ -17,7 +17,8 @@ from dataclasses import dataclass
 from fixture import SOURCE, expect
 from machines import Machine
 
-PAGES = "operating.md", "recovery.md"
+MANUAL = SOURCE / "doc" / "operations"
+PAGES = "cluster.md", "recovery.md", "upgrading.md"
 ROOT_PATH = r"/(etc|var/lib|root)/"
 # jsl-client reads the token in /etc/jsl.
 NEEDS_ROOT = rf"^(apt|jsl-client|systemctl) |{ROOT_PATH}"
@@ -55,7 +56,7 @@ def parse_step(title: str, text: str) -> Step:
 def read_recipes() -> dict[str, list[Step]]:
     recipes = {}
     for page in PAGES:
-        parts = re.split(r"(?m)^#+ (.*)\n", (SOURCE / "doc" / page).read_text(encoding="utf-8"))
+        parts = re.split(r"(?m)^#+ (.*)\n", (MANUAL / page).read_text(encoding="utf-8"))
         for title, text in zip(parts[1::2], parts[2::2]):
             steps = re.findall(r"(?m)^\d+\. (.*\n(?: .*\n|\n)*)", text)
             if steps:
@@ -65,7 +66,7 @@ def read_recipes() -> dict[str, list[Step]]:
 
 def read_functions() -> str:
     """Returns the shell functions that the guide defines outside of its recipes."""
-    page = (SOURCE / "doc" / PAGES[0]).read_text(encoding="utf-8")
+    page = (MANUAL / PAGES[0]).read_text(encoding="utf-8")
     return without_sudo("".join(re.findall(r"(?ms)^```sh\n(.*?)^```$", page)))
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSD-2-Clause
-"""The recipes of doc/recovery.md for lost and damaged voters."""
+"""The recipes of doc/operations/recovery.md for lost and damaged voters."""
 
 import copy
 import os

@@ -3,7 +3,7 @@
 
 stored/VERSION.tar.xz has the data directories of a cluster of that version, its configuration, and
 a ledger of their contents. From 0.3.0 on it also has a backup. The scenario `keep` makes that file;
-see doc/releasing.md.
+see doc/internals/releasing.md.
 """
 
 import copy
@@ -78,12 +78,12 @@ def upgrade(s: Scenario, order: str, with_runs: bool, version: str = RELEASED[-1
           f"{len(s.ledger.keys)} keys")
 
 
-@scenario("Upgrade one node at a time", order=orders("124"))
+@scenario("Rolling upgrade", order=orders("124"))
 def rolling(s: Scenario, order: str) -> None:
     upgrade(s, order, with_runs=False)
 
 
-@scenario("Upgrade one node at a time", version=["0.2.0", RELEASED[-1]])
+@scenario("Rolling upgrade", version=["0.2.0", RELEASED[-1]])
 def rolling_with_runs(s: Scenario, version: str) -> None:
     s.use_real_jdk()
     upgrade(s, "124", with_runs=True, version=version)

@@ -18,7 +18,7 @@ as_admin() { curl -sf -m 70 -o /dev/null -H 'Authorization: Bearer first-token' 
 wait_for "the store" as_admin "$url/jobs"
 wait_for "the store at the other gateway" as_admin "http://$other/jobs"
 
-read -ra exam < <(sed -n 's/^    jsl-client \(key exam .*\)/\1/p' "${JSL_SRC:?}/doc/operating.md")
+read -ra exam < <(sed -n 's/^    jsl-client \(key exam .*\)/\1/p' "${JSL_SRC:?}/doc/operations/api-keys.md")
 "$JSL_BIN/jsl-client" -g "$url" --token-file "$dir/token" "${exam[@]}" >"$dir/exam.key"
 # The processes that write for the voters have their directories open.
 mapfile -t writers < <(find /proc/[0-9]*/fd -lname "$dir/data/peer-?" 2>/dev/null | cut -d / -f 3 |

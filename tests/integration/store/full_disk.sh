@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: BSD-2-Clause
 # Three voters store jobs of 4 MB with 1 MB of output. When their disk is full, new jobs are refused
 # with the reason, and stored ones can be read. With room again, the refused job runs once. Then two
-# voters lose their directories, and the store comes back from the third as doc/recovery.md says.
+# voters lose their directories, and the store comes back from the third as
+# doc/operations/recovery.md says.
 . "$(dirname "$0")/../needs.sh"
 enter_mount_namespace "$@"
 . "$(dirname "$0")/../cluster.sh"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The invariants U1 to U4 and T20 of doc/protocols.md; see uploads.h. */
+/* The invariants U1 to U4 and T20 of doc/internals/protocols.md; see uploads.h. */
 
 #include "app/files/keeper_int.h"
 #include "app/store/leader/store_int.h"

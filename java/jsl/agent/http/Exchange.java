@@ -16,8 +16,9 @@ import java.util.Objects;
 import jsl.agent.call.Call;
 
 /**
- * A call as an HttpHandler sees it. It behaves as in the JDK's server; doc/runner.md lists the
- * differences. Headers and streams are created when the handler asks for them.
+ * A call as an HttpHandler sees it. It behaves as in the JDK's server;
+ * doc/reference/java-runtime.md lists the differences. Headers and streams are created when the
+ * handler asks for them.
  */
 final class Exchange extends HttpExchange {
 	final Answer answer;

@@ -4,8 +4,8 @@ package jsl.agent.json;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Maps JSON to objects and back, by the rules of AWS Lambda's runtime; doc/lambda.md has them.
- * Reflection looks at each type once. A failure throws a JsonException.
+ * Maps JSON to objects and back, by the rules of AWS Lambda's runtime; doc/guides/lambda.md has
+ * them. Reflection looks at each type once. A failure throws a JsonException.
  */
 public final class Json {
 	private static final JavaType ANY = JavaType.of(Object.class);

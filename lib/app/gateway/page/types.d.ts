@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The types that the comments of the page name. doc/http.md defines the answers.
+// The types that the comments of the page name. doc/reference/ defines the answers.
 
 /** The elements by their ids, where the kind matters. Each folder adds its own. */
 interface Controls {

@@ -3,8 +3,8 @@
 #define JSL_GATEWAY_RENDER_STORE_H
 
 /*
- * The objects of the store as JSON (http.md). Each result is given, or NULL without
- * memory.
+ * The objects of the store as JSON (doc/reference/). Each result is given, or NULL
+ * without memory.
  */
 
 #include "app/gateway/render/json.h"
