@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-#include "app/functions/message.h"
+#include "app/functions/model/message.h"
 #include "fuzz.h"
 
 /* Walks over the headers as their users do. */

@@ -51,7 +51,7 @@ static void check_form(const char *type, struct jsl_bytes body)
 		MUST(jsl_multipart_is(type));
 		check_request(&request, body);
 	}
-	for (const struct jsl_enclosure *e = r.enclosures; e != NULL; e = e->next)
+	for (const struct jsl_attachment *e = r.attachments; e != NULL; e = e->next)
 		MUST(lies_in(e->bytes, body));
 	jsl_reader_deinit(&r);
 }

@@ -20,7 +20,7 @@
 	"--b\r\nContent-Disposition: form-data; name=" name "\r\n\r\n" text "\r\n"
 #define EIGHT(text) text text text text text text text text
 #define HASH	    "'" EIGHT("0123cdef") "'"
-#define UNKNOWN	    "'" EIGHT("00000000") "'" /* of an enclosure that is not stored yet */
+#define UNKNOWN	    "'" EIGHT("00000000") "'" /* of an attachment that is not stored yet */
 #define SECRET	    "s3cr3t"
 #define ZIP	    "PK\3\4\xff"
 

@@ -9,7 +9,7 @@
 
 #include "../lib/suite.h"
 #include "../lib/wrap_malloc.h"
-#include "app/functions/placement.h"
+#include "app/functions/model/placement.h"
 #include "app/functions/router/router.h"
 #include "app/store/model/features.h"
 

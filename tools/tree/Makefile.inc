@@ -1,6 +1,7 @@
 # Tests of the source tree itself.
 tree_tests += \
 	%D%/cplusplus.sh \
+	%D%/cycles.sh \
 	%D%/doc.sh \
 	%D%/exports.sh \
 	%D%/globals.sh \
@@ -21,4 +22,4 @@ style_tests += \
 	%D%/javascript.sh \
 	%D%/shellcheck.sh
 EXTRA_DIST += $(tree_tests) $(style_tests) %D%/checkstyle.xml %D%/javascript %D%/timers.py \
-	%D%/tree.sh
+	%D%/cycles.py %D%/tree.sh

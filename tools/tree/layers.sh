@@ -25,17 +25,17 @@ lib/runner           | base io runner                              | libc event
 lib/node             | base legacy election gossip request journal cluster wire io | libc event openssl
 lib/app/files        | base                                        | pure protobuf
 lib/app/store        | base files                                  | pure protobuf
-lib/app/store/backup | base store                                  | libc openssl
-lib/app/functions    | base store                                  | pure protobuf
+lib/app/store/backup | base store/model                            | libc openssl
+lib/app/functions    | base store/model                            | pure protobuf
 lib/app/disk         | base                                        | libc event openssl
-lib/app/transfer/core | base store                                 | pure
+lib/app/transfer/core | base store/model                           | pure
 lib/app/transfer     | base files disk transfer                    | libc event openssl
 lib/app/http         | base                                        | libc event openssl
 lib/app/daemon       | base files store http                       | libc event
 lib/app/peer         | base files store functions disk transfer http daemon | libc event
 lib/app/gateway/history | base                                     | pure
 lib/app/gateway      | base store functions transfer http daemon peer gateway | libc event jansson openssl zlib
-lib/app/client       | base store                                  | libc jansson curl openssl
+lib/app/client       | base store/backup                           | libc jansson curl openssl
 bin                  | base daemon peer gateway client             | libc
 examples             |                                             | libc event
 TABLE
@@ -45,6 +45,7 @@ TABLE
 cat >"$tmp/order" <<'ORDER'
 lib/app/store     | model client state objects leader api
 lib/runner        | box sandbox network host files jvm cds pool result job grading instance
+lib/app/functions | model router pool
 lib/app/peer      | files host restore
 lib/app/gateway   | history parse render cluster cache stats core files jobs invoke functions admin aws piston web
 lib/app/client    | base cli api input output grading attack mcp commands
@@ -139,7 +140,7 @@ FILENAME ~ /\/files$/ { known[$0] = 1; next }
 	file = part[1]; line = part[2]
 	dirname = parent(file)
 	folder = row(file)
-	if (folder == "") { bad("this folder has no row in the table"); next }
+	if (folder != dirname && !(dirname in rank)) { bad("no table has this folder"); next }
 	header = $0
 	if (header ~ /include[ \t]*</) {
 		gsub(/.*<|>.*/, "", header)

@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "app/functions/placement.h"
+#include "app/functions/model/placement.h"
 #include "base/util.h"
 #include "world.h"
 

@@ -5,7 +5,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "app/functions/placement.h"
+#include "app/functions/model/placement.h"
 #include "world.h"
 
 #define BACKLOG                                                                \

@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "app/functions/placement.h"
+#include "app/functions/model/placement.h"
 #include "app/functions/router/roster.h"
 #include "app/functions/router/router.h"
 #include "base/rule.h"

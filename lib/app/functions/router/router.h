@@ -16,7 +16,7 @@
 
 #include <jsl/node.h>
 
-#include "app/functions/message.h"
+#include "app/functions/model/message.h"
 #include "app/functions/model/settings.h"
 #include "base/list.h"
 

@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "app/functions/placement.h"
+#include "app/functions/model/placement.h"
 #include "app/functions/router/seating.h"
 #include "base/rule.h"
 #include "base/util.h"

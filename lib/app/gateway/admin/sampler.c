@@ -9,7 +9,7 @@
 #include <event2/event.h>
 #include <stdlib.h>
 
-#include "app/functions/message.h"
+#include "app/functions/model/message.h"
 #include "app/functions/records.h"
 #include "app/gateway/admin/sampler.h"
 #include "app/gateway/cluster/fanout.h"

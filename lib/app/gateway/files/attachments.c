@@ -13,7 +13,7 @@
 /* Copies that outlast the reader. Their bytes are borrowed from the body. */
 struct attachments {
 	size_t n, n_stored;
-	struct jsl_enclosure *of;
+	struct jsl_attachment *of;
 };
 
 static void free_attachments(struct jsl_exchange *x, void *context)
@@ -63,7 +63,7 @@ static void begin(struct jsl_exchange *x, struct jsl_reader *r)
 	struct attachments *all = jsl_exchange_attach(x, &attachments_context);
 	size_t n = 0;
 
-	for (const struct jsl_enclosure *e = r->enclosures; e != NULL; e = e->next)
+	for (const struct jsl_attachment *e = r->attachments; e != NULL; e = e->next)
 		n++;
 	if (all != NULL)
 		all->of = calloc(n, sizeof(*all->of));
@@ -71,7 +71,7 @@ static void begin(struct jsl_exchange *x, struct jsl_reader *r)
 		jsl_reader_refuse(r, 503, "out of memory");
 		return;
 	}
-	for (const struct jsl_enclosure *e = r->enclosures; e != NULL; e = e->next)
+	for (const struct jsl_attachment *e = r->attachments; e != NULL; e = e->next)
 		all->of[all->n++].bytes = e->bytes;
 	store_next(x);
 }
@@ -81,11 +81,11 @@ bool jsl_attachments_store(struct jsl_exchange *x, struct jsl_reader *r)
 	const struct attachments *all = attachments_of(x);
 	size_t i = 0;
 
-	if (r->enclosures != NULL && all == NULL) {
+	if (r->attachments != NULL && all == NULL) {
 		begin(x, r);
 		return false;
 	}
-	for (struct jsl_enclosure *e = r->enclosures; e != NULL; e = e->next) {
+	for (struct jsl_attachment *e = r->attachments; e != NULL; e = e->next) {
 		assert(i < all->n_stored);
 		memcpy(e->sha256, all->of[i++].sha256, sizeof(e->sha256));
 	}

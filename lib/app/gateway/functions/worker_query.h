@@ -8,7 +8,7 @@
  * or if it would exceed that client's memory limit.
  */
 
-#include "app/functions/message.h"
+#include "app/functions/model/message.h"
 #include "app/functions/records.h"
 #include "app/gateway/core/exchange.h"
 

@@ -10,7 +10,7 @@
  * may call every function here except jsl_invoker_free().
  */
 
-#include "app/functions/message.h"
+#include "app/functions/model/message.h"
 #include "app/gateway/cluster/cluster.h"
 #include "app/store/client/catalog.h"
 

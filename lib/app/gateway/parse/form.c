@@ -117,7 +117,7 @@ static bool add_archive(struct form *f, const struct jsl_part *part)
 	if (f->archive.len > 0)
 		return refuse(f, "several parts are the archive; name the part of a "
 				 "library 'jar'");
-	f->archive = jsl_reader_enclose(f->reader, part->content);
+	f->archive = jsl_reader_attach(f->reader, part->content);
 	return f->archive.len > 0;
 }
 
@@ -136,7 +136,7 @@ static bool add_jar(struct form *f, const struct jsl_part *part)
 		return false;
 	if (f->jars->n_of == JSL_SPEC_FILES_MAX)
 		return too_many(f, JSL_SPEC_FILES_MAX, "jar");
-	JSL_STORE_SET(jar, file, jsl_reader_enclose(r, part->content));
+	JSL_STORE_SET(jar, file, jsl_reader_attach(r, part->content));
 	f->jars->of[f->jars->n_of++] = jar;
 	return r->status == 0 && read_name(f, part, &jar->name);
 }

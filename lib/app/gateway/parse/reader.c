@@ -106,7 +106,7 @@ Store__Args *jsl_reader_args(struct jsl_reader *r, const struct jsl_bytes *texts
 	return args;
 }
 
-/* ---- enclosures ---- */
+/* ---- attachments ---- */
 
 bool jsl_reader_is_zip(struct jsl_bytes bytes)
 {
@@ -115,14 +115,14 @@ bool jsl_reader_is_zip(struct jsl_bytes bytes)
 				  memcmp(bytes.data, "PK\5\6", 4) == 0);
 }
 
-ProtobufCBinaryData jsl_reader_enclose(struct jsl_reader *r, struct jsl_bytes bytes)
+ProtobufCBinaryData jsl_reader_attach(struct jsl_reader *r, struct jsl_bytes bytes)
 {
-	struct jsl_enclosure *e = jsl_reader_alloc(r, sizeof(*e));
+	struct jsl_attachment *e = jsl_reader_alloc(r, sizeof(*e));
 
 	if (e == NULL)
 		return (ProtobufCBinaryData){0};
-	*e = (struct jsl_enclosure){.next = r->enclosures, .bytes = bytes};
-	r->enclosures = e;
+	*e = (struct jsl_attachment){.next = r->attachments, .bytes = bytes};
+	r->attachments = e;
 	return (ProtobufCBinaryData){sizeof(e->sha256), e->sha256};
 }
 

@@ -11,8 +11,8 @@
 #include "base/encoding.h"
 
 /** A jar or zip in the body. The request can name it once it is a stored file. */
-struct jsl_enclosure {
-	struct jsl_enclosure *next;
+struct jsl_attachment {
+	struct jsl_attachment *next;
 	struct jsl_bytes bytes;
 	uint8_t sha256[JSL_STORE_HASH_LEN]; /* the request points here; zero at first */
 };
@@ -32,7 +32,7 @@ struct jsl_reader {
 	char why[768];	     /* it names the field and its limit */
 	char path[128];	     /* of the field that is being read, like "cases[3].stdin" */
 	const char *start, *at, *end; /* of the JSON */
-	struct jsl_enclosure *enclosures;
+	struct jsl_attachment *attachments;
 	struct jsl_reader_block *blocks;
 	unsigned int values, depth; /* of JSON without a table */
 };
@@ -69,8 +69,8 @@ bool jsl_reader_source(struct jsl_reader *r, struct jsl_encoding *e,
 /** True if @bytes begin as a jar or zip does. No text begins so. */
 bool jsl_reader_is_zip(struct jsl_bytes bytes);
 
-/** Add @bytes (borrowed) to the enclosures. Returns their future hash, for a request. */
-ProtobufCBinaryData jsl_reader_enclose(struct jsl_reader *r, struct jsl_bytes bytes);
+/** Add @bytes (borrowed) to the attachments. Returns their future hash, for a request. */
+ProtobufCBinaryData jsl_reader_attach(struct jsl_reader *r, struct jsl_bytes bytes);
 
 /** A list of @n files without names, and one of @n arguments. They borrow the bytes. */
 Store__Files *jsl_reader_files(struct jsl_reader *r, const struct jsl_bytes *texts,

@@ -214,7 +214,7 @@ bool jsl_request_read(struct jsl_reader *r, const char *type, struct jsl_bytes b
 	if (jsl_multipart_is(type))
 		jsl_form_read(r, type, body, request);
 	else if (is_archive_type(type) || jsl_reader_is_zip(body))
-		JSL_STORE_SET(request, archive, jsl_reader_enclose(r, body));
+		JSL_STORE_SET(request, archive, jsl_reader_attach(r, body));
 	else if (r->lenient)
 		read_lenient(r, type, body, request);
 	else

@@ -4,7 +4,7 @@
 
 /*
  * Reads the one type of request from the headers and the body of HTTP. The body is Java
- * source, a jar or zip, a form, or JSON. Results, enclosures and refusals are those of
+ * source, a jar or zip, a form, or JSON. Results, attachments and refusals are those of
  * field_reader.h.
  */
 

@@ -11,7 +11,7 @@
 #include <jsl/instance.h>
 #include <jsl/request.h>
 
-#include "app/functions/message.h"
+#include "app/functions/model/message.h"
 #include "app/functions/pool/pool.h"
 #include "app/functions/records.h"
 #include "app/peer/host/host.h"

@@ -8,7 +8,7 @@
 #include <errno.h>
 #include <stdlib.h>
 
-#include "app/functions/placement.h"
+#include "app/functions/model/placement.h"
 #include "app/peer/host/host_int.h"
 #include "app/store/model/limits.h"
 #include "base/clock.h"

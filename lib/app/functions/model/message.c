@@ -16,7 +16,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "app/functions/message.h"
+#include "app/functions/model/message.h"
 #include "base/big_endian.h"
 #include "base/util.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_FUNCTIONS_PLACEMENT_H
-#define JSL_FUNCTIONS_PLACEMENT_H
+#ifndef JSL_FUNCTIONS_MODEL_PLACEMENT_H
+#define JSL_FUNCTIONS_MODEL_PLACEMENT_H
 
 /*
  * Where the instances of a version run (W2). Each node orders the workers by a hash of

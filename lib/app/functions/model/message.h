@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_FUNCTIONS_MESSAGE_H
-#define JSL_FUNCTIONS_MESSAGE_H
+#ifndef JSL_FUNCTIONS_MODEL_MESSAGE_H
+#define JSL_FUNCTIONS_MODEL_MESSAGE_H
 
 /*
  * The requests of a gateway to a worker, and their replies (W1). The first byte of a

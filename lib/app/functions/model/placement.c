@@ -8,7 +8,7 @@
 #include <assert.h>
 #include <string.h>
 
-#include "app/functions/placement.h"
+#include "app/functions/model/placement.h"
 #include "app/store/model/features.h"
 
 /* The finalizer of splitmix64. It is a bijection, so different workers never tie. */
