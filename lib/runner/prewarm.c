@@ -62,7 +62,10 @@ static bool is_starting_ahead(const struct jsl_runner *r)
 			    jsl_runner__jobs_demand(&r->jobs, &e->vm->profile, NULL))
 			return true;
 	}
-	return jsl_runner__builder_is_starting(&r->archives.builder);
+	/* Under load the builder starts slowly, and must not delay the JVMs for jobs. */
+	return jsl_runner__builder_is_starting(&r->archives.builder) &&
+	       jsl_runner__jobs_demand(&r->jobs, &r->archives.builder.vm->profile,
+				       NULL) == 0;
 }
 
 /**

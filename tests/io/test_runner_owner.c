@@ -174,7 +174,30 @@ START_TEST(a_late_response_does_not_revive_a_stopped_compiler)
 }
 END_TEST
 
-SUITE_MAIN("runner_owner", a_new_owner_inherits_no_deadline_and_no_held_output,
+/* Without its descriptors, jsl-box cannot carry out JSL_BOX_SERVE. */
+START_TEST(a_sandbox_failure_is_reported_while_a_job_owns_the_jvm)
+{
+	static const char sleeper[] = MAIN("Thread.sleep(600000);");
+	struct jsl_runner_stats stats;
+	struct jsl_runner_job *job;
+
+	if (!fixture_init(&f))
+		return;
+	job = submit(&f, sleeper, strlen(sleeper));
+	while (job->state != JSL_JOB_RUNNING)
+		turn(&f);
+	jsl_runner__vm_tell(job->attempt.vm, JSL_BOX_SERVE, 0);
+	while (f.n_done == 0 && job->tries == 0)
+		turn(&f);
+	jsl_runner_stats(f.runner, &stats);
+	ck_assert_uint_eq(stats.starts_failed, 1);
+	ck_assert_ptr_nonnull(strstr(f.runner->pool.fitness.failure, "gauges"));
+	end();
+}
+END_TEST
+
+SUITE_MAIN("runner_owner", a_sandbox_failure_is_reported_while_a_job_owns_the_jvm,
+	   a_new_owner_inherits_no_deadline_and_no_held_output,
 	   freeing_the_runner_releases_the_owner,
 	   a_cancelled_compilation_keeps_the_rest_of_its_time,
 	   a_late_response_does_not_revive_a_stopped_compiler)

@@ -16,6 +16,7 @@
 #include <errno.h>
 #include <event2/buffer.h>
 #include <signal.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
@@ -488,6 +489,11 @@ static ssize_t receive(int fd, struct jsl_box_message *m, struct enclosure *ret_
 
 static void setup_failed(struct jsl_runner__vm *vm, const char *layer, const char *why)
 {
+	if (vm->exit.failed_layer[0] == '\0') {
+		snprintf(vm->exit.failed_layer, sizeof(vm->exit.failed_layer), "%s",
+			 layer);
+		vm->exit.failed_why = why;
+	}
 	if (vm->owner.ops->on_setup_failed != NULL)
 		vm->owner.ops->on_setup_failed(vm->owner.arg, layer, why);
 }

@@ -24,6 +24,9 @@ struct jsl_runner__vm_exit {
 	bool reported;	   /* jsl-box reported the end; if false, the sandbox was lost */
 	int wait_status;   /* of java */
 	int classes_errno; /* for JSL_STOP_CLASSES */
+	char failed_layer[JSL_BOX_NAME_SIZE]; /* the first that could not be set up; or ""
+					       */
+	const char *failed_why;		      /* static */
 	uint64_t wall_us;
 	struct jsl_box_usage used;
 	char denied[JSL_BOX_DENIED_MAX][JSL_BOX_NAME_SIZE]; /* each name once */

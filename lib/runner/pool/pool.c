@@ -182,7 +182,10 @@ static void on_vm_exit(void *arg)
 {
 	struct jsl_runner__pooled *e = arg;
 
-	if (e->uses == 0 && e->vm->exit.stop != JSL_STOP_DISMISSED)
+	/* Limits and control groups are also set up while a borrower owns the JVM. */
+	if (e->vm->exit.failed_layer[0] != '\0')
+		on_start_failed(e, e->vm->exit.failed_layer, e->vm->exit.failed_why);
+	else if (e->uses == 0 && e->vm->exit.stop != JSL_STOP_DISMISSED)
 		on_start_failed(e, NULL, NULL);
 	jsl_runner__vm_set_owner(e->vm, NULL, NULL);
 	jsl_list_remove(&e->link);
