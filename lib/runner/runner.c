@@ -135,8 +135,8 @@ void jsl_runner_free(struct jsl_runner *r)
 	jsl_runner__vms_deinit(&r->vms);
 	jsl_runner__pool_deinit(&r->pool);
 	jsl_runner__archives_deinit(&r->archives);
+	jsl_runner__bundles_deinit(&r->bundles); /* ends their feeds */
 	jsl_runner__feeds_deinit(&r->feeds);
-	jsl_runner__bundles_deinit(&r->bundles);
 	jsl_runner__tempdirs_deinit(&r->dirs);
 	jsl_runner__source_deinit(&r->source);
 	jsl_runner__host_deinit(&r->host);

@@ -6,10 +6,13 @@
 
 #include "config.h"
 
+#include <sys/wait.h>
+
 #include "../lib/fake_clock.h"
 #include "../lib/suite.h"
 #include "instance_fixture.h"
 #include "remove_dir.h"
+#include "runner/runner_int.h"
 
 /* More than 2^32 milliseconds. */
 enum { OLDEST_S = 100 * 86400 };
@@ -117,5 +120,40 @@ START_TEST(a_handler_from_source_stays_up)
 }
 END_TEST
 
+static bool is_checking(const struct jsl_runner *r)
+{
+	return jsl_container_of(r->bundles.all.next, struct jsl_runner__bundle, link)
+		       ->check != NULL;
+}
+
+/* The second instance starts with a check of the jar that the first one has unpacked. */
+START_TEST(the_runner_can_be_freed_while_it_checks_a_jar)
+{
+	struct jsl_runner_opts opts = JSL_RUNNER_OPTS_INIT;
+	char dir[] = "/tmp/jsl-test.XXXXXX";
+	struct instance first = {0}, second = {0};
+	struct jsl_stored_file jar;
+	const struct jsl_spec spec = {.handler = "H", .archive = &jar};
+	struct fixture f;
+
+	ck_assert_ptr_nonnull(mkdtemp(dir));
+	jar = build_jar(dir);
+	opts.files_dir = dir;
+	if (fixture_init_opts(&f, &opts)) {
+		instance_begin_spec(&first, &f, &spec);
+		wait_ready(&first);
+		instance_begin_spec(&second, &f, &spec);
+		while (!is_checking(f.runner))
+			turn(&f);
+		jsl_instance_free(second.i);
+		jsl_instance_free(first.i);
+		fixture_deinit(&f);
+		ck_assert_int_eq(waitpid(-1, NULL, WNOHANG), -1);
+	}
+	remove_dir(dir);
+}
+END_TEST
+
 SUITE_MAIN("runner_uptime", a_handler_from_a_jar_stays_up, a_server_from_a_jar_stays_up,
-	   a_handler_with_a_library_stays_up, a_handler_from_source_stays_up)
+	   a_handler_with_a_library_stays_up, a_handler_from_source_stays_up,
+	   the_runner_can_be_freed_while_it_checks_a_jar)
