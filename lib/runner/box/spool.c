@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * jsl-box spool: copies standard input to a new file, so that the runner never waits for
- * a disk; see runner/files/spool.h. Then it writes one byte to standard output: 0 or an errno.
+ * a disk; see runner/files/spool.h. Then it writes one byte to standard output: 0 or an
+ * errno.
  */
 
 #include "config.h"
