@@ -98,7 +98,8 @@ export OBJECT_FLAGS="${cflags[*]} -fPIC -fvisibility=hidden -I. -Iinclude -Ilib 
 	-I$JSL_BUILD/proto -DJSL_PKGDATADIR=\"\" -DJSL_PKGLIBEXECDIR=\"\" -DJSL_WRITER=\"\""
 (
 	cd "$later"
-	printf '%s\n' lib/*/*.c "$JSL_BUILD"/proto/*.c |
+	printf '%s\n' lib/*/*.c lib/runner/*/*.c "$JSL_BUILD"/proto/*.pb-c.c |
+		grep -v '^lib/runner/box/' |
 		xargs -P "$(nproc)" -I{} bash -c 'object {}' || exit
 	# shellcheck disable=SC2046,SC2086
 	$CC -shared -o new/libjsl.so.0 -Wl,-soname,libjsl.so.0 -Wl,--version-script=lib/libjsl.map \
