@@ -22,6 +22,8 @@ run() {
 	[ "$1" = new ] || program=$dir/old/examples/table build=$old
 	for i in "${@:2}"; do
 		[ -z "${pids[$i]:-}" ] || crash "$i"
+		# The background process empties the file too, but is_refused may count its lines first.
+		: >"$dir/$i.out"
 		JSL_WRITER=$build/lib/io/jsl-writer "$program" "$i" "$dir/data" "${addresses# }" \
 			<>"$dir/in-$i" >"$dir/$i.out" 2>&1 &
 		pids[$i]=$!
