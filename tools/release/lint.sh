@@ -37,9 +37,15 @@ if has mypy; then
 fi
 if has cppcheck; then
 	sources >"$JSL_BUILD/lint.files"
+	# It needs the macros of the field schema. The headers of protobuf-c would stop it with
+	# an #error, because it does not read system headers.
+	mkdir -p "$JSL_BUILD/lint.include"
+	cp "$JSL_BUILD"/proto/*.gen.h "$JSL_BUILD/lint.include"
 	cppcheck -q -j "$(nproc)" --std=c11 --enable=warning,performance,portability \
 		--error-exitcode=1 --suppressions-list=tools/release/cppcheck.txt \
-		-Iinclude -Ilib -Ibin -I. --file-list="$JSL_BUILD/lint.files" || rc=1
+		-Iinclude -Ilib -Ibin -I. -I"$JSL_BUILD/lint.include" \
+		--file-list="$JSL_BUILD/lint.files" || rc=1
+	rm -r "$JSL_BUILD/lint.include"
 	echo "cppcheck: $(wc -l <"$JSL_BUILD/lint.files") files"
 fi
 # tidied: the sources whose headers are there. Those of libraries that only bench/ uses may be
