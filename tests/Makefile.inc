@@ -81,6 +81,8 @@ check-sanitize:
 	@$(MAKE) check TESTS='$(isolation_tests) $(check_tests)'
 check-system:
 	@$(MAKE) check TESTS='$(system_tests)'
+check-apps: all
+	@$(test_env) $(srcdir)/tests/apps/compatibility.py $(APPS)
 CLEANFILES += tests/results* examples/*.log \
 	$(foreach kind,log end times,tests/*/*.$(kind) tests/*/*/*.$(kind) tools/*/*.$(kind))
 
@@ -111,5 +113,5 @@ growth: all
 	JSL_BIN=$(abs_top_builddir)/bin \
 		$(srcdir)/tests/integration/growth.sh --jobs 10000
 include $(srcdir)/tools/release/Makefile.inc
-.PHONY: check-long check-sanitize check-system growth model mutants netns-long simulators \
-	soak soak-quiet
+.PHONY: check-apps check-long check-sanitize check-system growth model mutants netns-long \
+	simulators soak soak-quiet

@@ -7,13 +7,12 @@
 apps=$(dirname "$0")
 # shellcheck source=tests/integration/cluster.sh
 . "$apps/../integration/cluster.sh"
-# shellcheck source=tests/apps/maven.sh
-. "$apps/maven.sh"
+command -v mvn >/dev/null || skip "maven is not installed"
 
 minutes=${1:-12}
 [[ $minutes =~ ^[1-9][0-9]*$ ]] || fail "MINUTES must be a positive integer, not '$minutes'"
-maven_package "$JSL_SRC/examples/spring-boot"
-maven_package "$apps/lambda-zip"
+notes=$(python3 -B "$apps/maven.py" "$JSL_SRC/examples/spring-boot") || fail "the build of the jar"
+counter=$(python3 -B "$apps/maven.py" "$apps/lambda-zip") || fail "the build of the zip"
 
 # The empty section keeps the default number of slots. Cookies need a host name for each function.
 cluster_init 3 'runner { }'
@@ -24,9 +23,9 @@ wait_for "readiness" is_ready
 wait_for "both workers" led_with 2
 
 export JSL_GATEWAY=$url SPRING_SECURITY_USER_PASSWORD='password of the test'
-"$JSL_BIN/jsl-client" deploy notes "$dir/spring-boot/target/notes.jar" --server \
+"$JSL_BIN/jsl-client" deploy notes "$notes/target/notes.jar" --server \
 	--env SPRING_SECURITY_USER_PASSWORD || fail "the deployment of the jar"
-"$JSL_BIN/jsl-client" deploy counter "$dir/lambda-zip/target/counter.zip" \
+"$JSL_BIN/jsl-client" deploy counter "$counter/target/counter.zip" \
 	--handler counter.Counter || fail "the deployment of the zip"
 
 if ! python3 -Bu "$apps/quiet.py" "$http" "$minutes"; then

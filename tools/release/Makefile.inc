@@ -45,6 +45,7 @@ valgrind: all $(unit_tests) $(sim_tests)
 		$(srcdir)/%D%/memcheck.sh
 .PHONY: abi check-covered coverage dist-same keep-stored lint recipes release valgrind
 
-# Build trees of coverage, of the packages and of the previous version.
+# Build trees of coverage, of the packages, of the previous version and of Maven.
 distclean-local:
-	rm -rf coverage deb fuzz previous previous-deb previous-deb.lock tests/memcheck
+	rm -rf coverage deb fuzz previous previous-deb previous-deb.lock tests/memcheck \
+		tests/apps/cache

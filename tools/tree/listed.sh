@@ -8,6 +8,7 @@
 echo "$TEST_LISTED" | tr -s ' \t' '\n' >"$tmp/listed"
 # These scripts serve other tests, or have a make target of their own.
 cat >>"$tmp/listed" <<'END'
+tests/apps/compatibility.py
 tests/fuzz/run.sh
 tests/integration/cluster.sh
 tests/integration/needs.sh

@@ -1,0 +1,108 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: BSD-2-Clause
+"""The compatibility suite: real frameworks and libraries behave on jsl as they do without it.
+
+Maven first builds the selected rows. Everything after that has loopback as its only network.
+"""
+
+import argparse
+import os
+import re
+import shutil
+import sys
+import time
+import traceback
+from contextlib import ExitStack
+from pathlib import Path
+
+import maven
+from fixture import Cluster, enter_network_namespace, expect, skip
+from harness import DOMAIN, Row, Run
+
+ROWS: list[Row] = [
+]
+
+
+def parse_arguments() -> argparse.Namespace:
+    names = [row.name for row in ROWS]
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("rows", nargs="*", metavar="ROW", default=names,
+                        help=f"by default all: {', '.join(names)}")
+    parser.add_argument("--quick", action="store_true", help="only the rows that CI runs")
+    parser.add_argument("--jdk", choices=["default", "newest"], help="by default both")
+    arguments = parser.parse_args()
+    for name in arguments.rows:
+        if name not in names:
+            parser.error(f"there is no row '{name}'; the rows are: {', '.join(names)}")
+    return arguments
+
+
+def java_version(jdk: Path) -> int:
+    return int(re.findall(r'^JAVA_VERSION="(\d+)', (jdk / "release").read_text(), re.M)[0])
+
+
+def choose_jdks(choice: str | None) -> list[Path]:
+    compilers = [Path(shutil.which("javac") or skip("no JDK is installed")),
+                 *Path("/usr/lib/jvm").glob("*/bin/javac")]
+    homes = [javac.resolve().parents[1] for javac in compilers]
+    default, newest = homes[0], max(homes, key=java_version)
+    if choice:
+        return [default if choice == "default" else newest]
+    if newest == default:
+        print("SKIPPED: no JDK is newer than the default")
+        return [default]
+    return [default, newest]
+
+
+def start_cluster(rows: list[Row], jdk: Path) -> Cluster:
+    """All limits have their defaults. Cookies need a host name for each function."""
+    network = ", ".join(sorted({f'"{entry}"' for row in rows for entry in row.network}))
+    native = "allow-native = yes" if any(row.native for row in rows) else ""
+    cluster = Cluster(settings=f"runner {{ }} functions {{ network = {{{network}}} {native} }}")
+    cluster.peers[0].prefix = ["env", f"PATH={jdk}/bin:{os.environ['PATH']}"]
+    cluster.gateway.settings = f'functions-domain = "{DOMAIN}"'
+    return cluster.start()
+
+
+def passes(run: Run) -> bool:
+    with run:
+        try:
+            run.row.check(run)
+        except Exception:
+            traceback.print_exc(file=sys.stdout)
+            run.print_logs()
+            return False
+    shutil.rmtree(run.directory)
+    return True
+
+
+def main() -> None:
+    arguments = parse_arguments()
+    rows = [row for row in ROWS
+            if row.name in arguments.rows and (row.quick or not arguments.quick)]
+    expect(rows, "no row is selected")
+    jdks = choose_jdks(arguments.jdk)
+    os.umask(0o022)  # under root, a database runs as another user
+    built = {row.name: maven.package(row.project) for row in rows}
+    try:
+        enter_network_namespace()
+    except OSError as error:
+        skip(f"network namespaces are not available here: {error}")
+
+    failed = []
+    with ExitStack() as clusters:  # keeps their logs after a failure
+        for jdk in jdks:
+            cluster = clusters.enter_context(start_cluster(rows, jdk))
+            for row in rows:
+                title, began = f"{row.name} on JDK {java_version(jdk)}", time.monotonic()
+                passed = passes(Run(row, built[row.name], jdk, cluster))
+                seconds = time.monotonic() - began
+                print(f"{'PASS' if passed else 'FAIL'}: {title} ({seconds:.0f} s)", flush=True)
+                if not passed:
+                    failed.append(title)
+            cluster.stop()
+        expect(not failed, ", ".join(failed))
+
+
+if __name__ == "__main__":
+    main()
