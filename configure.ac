@@ -33,6 +33,7 @@ AS_IF([! "$PYTHON" -c 'import tomllib' 2>/dev/null],
 # What the programs need beyond that.
 PKG_CHECK_MODULES([JANSSON], [jansson >= 2.13])
 PKG_CHECK_MODULES([CURL], [libcurl >= 7.85])
+PKG_CHECK_MODULES([ZIP], [libzip >= 1.7])
 PKG_CHECK_MODULES([ZLIB], [zlib >= 1.2.11])
 PKG_CHECK_MODULES([SECCOMP], [libseccomp >= 2.5])
 # Only a test and a benchmark use the HTTP server of libevent.

@@ -31,6 +31,10 @@ extern "C" {
 #define JSL_SPEC_DESTINATIONS_MAX 16
 /** Most names in jsl_spec.collect. */
 #define JSL_SPEC_COLLECT_MAX 16
+/** Most items of jsl_spec.jvm_options. */
+#define JSL_SPEC_JVM_OPTIONS_MAX 64
+/** Most items of jsl_spec.class_path. */
+#define JSL_SPEC_CLASS_PATH_MAX 512
 /** Most isolation layers, and most denied system calls, of a result. */
 #define JSL_RESULT_NAMES_MAX 32
 /** Most tests that a result lists. */
@@ -248,6 +252,39 @@ struct jsl_spec {
 	const char *const *collect;
 	size_t n_collect;	/**< At most JSL_SPEC_COLLECT_MAX. */
 	uint64_t collect_owner; /**< Any number; put_file gets it with these files. */
+	/**
+	 * Not 0: run in the application profile, which keeps every isolation layer but
+	 * otherwise behaves like `java -jar` in a container. A runner without
+	 * jsl_runner_opts.applications, and a worker of 0.3, use the program profile
+	 * instead. They refuse the fields from jvm_options to archive_mb, which need this
+	 * one.
+	 */
+	uint64_t application;
+	/** Options for `java`, like "-Dstage=live". The runner has an allowlist. */
+	const char *const *jvm_options;
+	size_t n_jvm_options; /**< At most JSL_SPEC_JVM_OPTIONS_MAX. */
+	/** Not 0: it may load native libraries; see jsl_runner_opts.application_native.
+	 */
+	uint64_t native;
+	uint64_t port; /**< With server: the port on which it listens; 0: the default. */
+	/**
+	 * The path of the jar to start inside the archive, as for `java -jar`; NULL or
+	 * "": none. With it or with class_path, the archive is the working directory.
+	 */
+	const char *main_jar;
+	/**
+	 * The class path inside the archive, as for `java -cp`: jars, directories, and an
+	 * asterisk for all jars of a directory.
+	 */
+	const char *const *class_path;
+	size_t n_class_path; /**< At most JSL_SPEC_CLASS_PATH_MAX. */
+	/** The limit for the unpacked archive and jars, in MiB; 0: the runner's default.
+	 */
+	uint64_t archive_mb;
+	/** With try_start: apply the limits of an instance with this concurrency. */
+	uint64_t concurrency;
+	/** The time for which a schedule created the job, in ms since 1970; 0: none. */
+	uint64_t scheduled_ms;
 };
 
 /** The ways in which a job can end. */
@@ -449,7 +486,8 @@ struct jsl_result {
  *  - #JSL_E_LIMIT: there is neither a source file nor an archive, or there are more
  *    files, arguments, variables, destinations or bytes than a spec may have;
  *  - -EINVAL: there are sources or support beside an archive, input beside input_file,
- *    or expected beside expected_file; or compare or event is unknown;
+ *    or expected beside expected_file; compare or event is unknown; port exceeds 65535;
+ * or a field lacks the application or the archive that it needs;
  *  - #JSL_E_HEADERS: the spec has a field that this library does not know;
  *  - -ENOMEM
  */

@@ -253,7 +253,19 @@ struct jsl_runner_opts {
 			jsl_runner_put_fn done, void *tag, void **ret_handle);
 	/** Ends a put_file, with or without an answer. Required with put_file. */
 	void (*release_put)(void *arg, void *handle);
-	void *put_arg; /**< Passed to both; borrowed, must outlive the runner. */
+	void *put_arg;	       /**< Passed to both; borrowed, must outlive the runner. */
+	uint64_t applications; /**< Not 0: honour jsl_spec.application. */
+	/**
+	 * The memory_mb, processes, disk_mb and inodes of an application that does not
+	 * ask for a value (copied). NULL, or 0 in a field: as in limits.
+	 */
+	const struct jsl_limits *application_defaults;
+	/** The highest values of these four limits (copied); NULL or 0: the defaults. */
+	const struct jsl_limits *application_limits;
+	uint64_t archive_mb;	 /**< The default of jsl_spec.archive_mb; 0: 250. */
+	uint64_t archive_mb_max; /**< The highest jsl_spec.archive_mb; 0: the default. */
+	/** Not 0: accept jsl_spec.native. With native, all programs have it anyway. */
+	uint64_t application_native;
 };
 
 /**

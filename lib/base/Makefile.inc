@@ -11,6 +11,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/excerpt.c %D%/excerpt.h \
 	%D%/format.c %D%/format.h \
 	%D%/job_names.c \
+	%D%/jvm_options.c %D%/jvm_options.h \
 	%D%/layout.c \
 	%D%/letter_case.c %D%/letter_case.h \
 	%D%/list.h \
@@ -42,6 +43,7 @@ noinst_LTLIBRARIES += %D%/libjsl-base.la
 	%D%/encoding.c %D%/encoding.h \
 	%D%/excerpt.c \
 	%D%/format.c \
+	%D%/jvm_options.c \
 	%D%/letter_case.c \
 	%D%/log.c \
 	%D%/map.c \

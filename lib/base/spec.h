@@ -21,6 +21,20 @@ static inline bool jsl_spec__has_code(const struct jsl_spec *spec)
 	       ((spec->n_support > 0 || spec->n_checker > 0) && spec->compile_only != 0);
 }
 
+/* True if the archive is unpacked as it is, and becomes the working directory. */
+static inline bool jsl_spec__is_directory(const struct jsl_spec *spec)
+{
+	return (spec->main_jar != NULL && spec->main_jar[0] != '\0') ||
+	       spec->n_class_path > 0;
+}
+
+/* True if the spec has a field that the program profile cannot honour. */
+static inline bool jsl_spec__needs_application(const struct jsl_spec *spec)
+{
+	return spec->n_jvm_options > 0 || spec->native != 0 || spec->port != 0 ||
+	       jsl_spec__is_directory(spec) || spec->archive_mb != 0;
+}
+
 /* Returns 0, JSL_E_LIMIT or -EINVAL, as jsl_spec_encode() describes them. */
 static inline int jsl_spec__check(const struct jsl_spec *spec)
 {
@@ -32,12 +46,18 @@ static inline int jsl_spec__check(const struct jsl_spec *spec)
 	    spec->n_network > JSL_SPEC_DESTINATIONS_MAX ||
 	    spec->n_support > JSL_SPEC_FILES_MAX ||
 	    spec->n_checker > JSL_SPEC_FILES_MAX ||
-	    spec->n_collect > JSL_SPEC_COLLECT_MAX)
+	    spec->n_collect > JSL_SPEC_COLLECT_MAX ||
+	    spec->n_jvm_options > JSL_SPEC_JVM_OPTIONS_MAX ||
+	    spec->n_class_path > JSL_SPEC_CLASS_PATH_MAX)
 		return JSL_E_LIMIT;
 	if ((spec->n_sources + spec->n_support > 0 && spec->archive != NULL) ||
 	    (spec->input.len > 0 && spec->input_file != NULL) ||
 	    (spec->expected.len > 0 && spec->expected_file != NULL) ||
 	    spec->compare > JSL_COMPARE_WORDS || spec->event > JSL_EVENT_HTTP_2_0)
+		return -EINVAL;
+	if ((jsl_spec__needs_application(spec) && spec->application == 0) ||
+	    (jsl_spec__is_directory(spec) && spec->archive == NULL) ||
+	    spec->port > UINT16_MAX)
 		return -EINVAL;
 	return 0;
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Guards a spec against workers of 0.1 and 0.2; see spec.h.
+ * Guards a spec against workers of 0.1 to 0.3; see spec.h.
  */
 
 #include <stdbool.h>
@@ -19,9 +19,21 @@ static bool needs_0_3(const Jsl__Pb__Spec *pb)
 	       pb->junit || pb->n_checker > 0 || pb->n_collect > 0;
 }
 
+static bool needs_0_4(const Jsl__Pb__Spec *pb)
+{
+	return pb->n_jvm_options > 0 || pb->native || pb->port != 0 ||
+	       pb->main_jar[0] != '\0' || pb->n_class_path > 0 || pb->archive_mb != 0;
+}
+
 void jsl_legacy_guard_spec(Jsl__Pb__Spec *pb)
 {
-	if (needs_0_3(pb)) {
+	if (needs_0_4(pb)) {
+		pb->guarded_sources_0_4 = pb->sources;
+		pb->n_guarded_sources_0_4 = pb->n_sources;
+		pb->n_sources = 0;
+		pb->guarded_archive = pb->archive;
+		pb->archive = NULL;
+	} else if (needs_0_3(pb)) {
 		pb->guarded_sources_0_3 = pb->sources;
 		pb->n_guarded_sources_0_3 = pb->n_sources;
 		pb->n_sources = 0;
@@ -48,7 +60,15 @@ int jsl_legacy_unguard_spec(Jsl__Pb__Spec *pb)
 {
 	int r = move_back(pb, pb->guarded_sources, &pb->n_guarded_sources);
 
-	if (r < 0)
+	if (r == 0)
+		r = move_back(pb, pb->guarded_sources_0_3, &pb->n_guarded_sources_0_3);
+	if (r == 0)
+		r = move_back(pb, pb->guarded_sources_0_4, &pb->n_guarded_sources_0_4);
+	if (r < 0 || pb->guarded_archive == NULL)
 		return r;
-	return move_back(pb, pb->guarded_sources_0_3, &pb->n_guarded_sources_0_3);
+	if (pb->archive != NULL)
+		return JSL_E_MALFORMED;
+	pb->archive = pb->guarded_archive;
+	pb->guarded_archive = NULL;
+	return 0;
 }

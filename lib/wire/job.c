@@ -21,7 +21,7 @@
 #include "wire/wire_int.h"
 
 /* The memory for a decoded spec, beside its bytes. */
-#define SPEC_SLACK (79u << 10)
+#define SPEC_SLACK (160u << 10)
 
 struct spec_box {
 	struct jsl_spec spec; /* must be first: jsl_spec_free() frees the whole */
@@ -93,6 +93,13 @@ static void files_fill(Jsl__Pb__Spec *pb, struct files *files,
 	pb->n_files = spec->n_files;
 }
 
+static char **texts_fill(char **room, const char *const *texts, size_t n)
+{
+	for (size_t i = 0; i < n; i++)
+		room[i] = text_fill(texts[i]);
+	return room;
+}
+
 /* Room for the stored files of a spec: two lists and three single ones. */
 struct stored_files {
 	Jsl__Pb__StoredFile of[2 * JSL_SPEC_FILES_MAX + 3];
@@ -151,11 +158,9 @@ static void world_fill(Jsl__Pb__Spec *pb, struct world *room, const struct jsl_s
 		room->ptrs[i]->name = text_fill(spec->env[i].name);
 		room->ptrs[i]->value = text_fill(spec->env[i].value);
 	}
-	for (size_t i = 0; i < spec->n_network; i++)
-		room->network[i] = text_fill(spec->network[i]);
 	pb->env = room->ptrs;
 	pb->n_env = spec->n_env;
-	pb->network = room->network;
+	pb->network = texts_fill(room->network, spec->network, spec->n_network);
 	pb->n_network = spec->n_network;
 	pb->loopback = spec->loopback != 0;
 	pb->server = spec->server != 0;
@@ -177,8 +182,6 @@ struct grading {
 static void grading_fill(Jsl__Pb__Spec *pb, struct grading *room,
 			 const struct jsl_spec *spec)
 {
-	for (size_t i = 0; i < spec->n_collect; i++)
-		room->collect[i] = text_fill(spec->collect[i]);
 	pb->ignore_case = spec->ignore_case != 0;
 	pb->support = list_fill(room->support, spec->support, spec->n_support);
 	pb->n_support = spec->n_support;
@@ -186,9 +189,29 @@ static void grading_fill(Jsl__Pb__Spec *pb, struct grading *room,
 	pb->checker = list_fill(room->checker, spec->checker, spec->n_checker);
 	pb->n_checker = spec->n_checker;
 	pb->expected = bytes_fill(spec->expected);
-	pb->collect = room->collect;
+	pb->collect = texts_fill(room->collect, spec->collect, spec->n_collect);
 	pb->n_collect = spec->n_collect;
 	pb->collect_owner = spec->collect_owner;
+}
+
+struct application {
+	char *jvm_options[JSL_SPEC_JVM_OPTIONS_MAX], *class_path[JSL_SPEC_CLASS_PATH_MAX];
+};
+
+static void application_fill(Jsl__Pb__Spec *pb, struct application *room,
+			     const struct jsl_spec *spec)
+{
+	pb->application = spec->application != 0;
+	pb->jvm_options =
+		texts_fill(room->jvm_options, spec->jvm_options, spec->n_jvm_options);
+	pb->n_jvm_options = spec->n_jvm_options;
+	pb->native = spec->native != 0;
+	pb->port = (uint32_t)spec->port;
+	pb->main_jar = text_fill(spec->main_jar);
+	pb->class_path =
+		texts_fill(room->class_path, spec->class_path, spec->n_class_path);
+	pb->n_class_path = spec->n_class_path;
+	pb->archive_mb = spec->archive_mb;
 }
 
 /* The fields that say how the compiled classes run. */
@@ -206,6 +229,8 @@ static void choices_fill(Jsl__Pb__Spec *pb, const struct jsl_spec *spec)
 	pb->event = (uint32_t)spec->event;
 	pb->function_name = text_fill(spec->function_name);
 	pb->function_version = spec->function_version;
+	pb->concurrency = spec->concurrency;
+	pb->scheduled_ms = spec->scheduled_ms;
 }
 
 int jsl_spec_encode_sized(struct jsl_blob **ret_payload, const struct jsl_spec *given,
@@ -219,6 +244,7 @@ int jsl_spec_encode_sized(struct jsl_blob **ret_payload, const struct jsl_spec *
 	struct stored_files stored;
 	struct world world;
 	struct grading grading;
+	struct application application;
 	int r = jsl_sized_in(spec, given, size, jsl_spec);
 
 	if (r == 0)
@@ -240,6 +266,7 @@ int jsl_spec_encode_sized(struct jsl_blob **ret_payload, const struct jsl_spec *
 	stored_files_fill(&pb, &stored, spec);
 	world_fill(&pb, &world, spec);
 	grading_fill(&pb, &grading, spec);
+	application_fill(&pb, &application, spec);
 	jsl_legacy_guard_spec(&pb);
 	return jsl_wire__pack_blob(&pb.base, JSL_SPEC_BYTES_MAX, ret_payload);
 }
@@ -350,6 +377,19 @@ static void grading_read(Jsl__Pb__Spec *pb, struct jsl_spec *spec)
 	spec->collect_owner = pb->collect_owner;
 }
 
+static void application_read(const Jsl__Pb__Spec *pb, struct jsl_spec *spec)
+{
+	spec->application = pb->application;
+	spec->jvm_options = (const char *const *)pb->jvm_options;
+	spec->n_jvm_options = pb->n_jvm_options;
+	spec->native = pb->native;
+	spec->port = pb->port;
+	spec->main_jar = pb->main_jar;
+	spec->class_path = (const char *const *)pb->class_path;
+	spec->n_class_path = pb->n_class_path;
+	spec->archive_mb = pb->archive_mb;
+}
+
 static void choices_read(const Jsl__Pb__Spec *pb, struct jsl_spec *spec)
 {
 	spec->main = pb->main;
@@ -364,6 +404,8 @@ static void choices_read(const Jsl__Pb__Spec *pb, struct jsl_spec *spec)
 	spec->event = pb->event;
 	spec->function_name = pb->function_name;
 	spec->function_version = pb->function_version;
+	spec->concurrency = pb->concurrency;
+	spec->scheduled_ms = pb->scheduled_ms;
 }
 
 static int spec_read(struct spec_box *box, Jsl__Pb__Spec *pb)
@@ -388,6 +430,7 @@ static int spec_read(struct spec_box *box, Jsl__Pb__Spec *pb)
 		return JSL_E_LIMIT;
 	choices_read(pb, &box->spec);
 	grading_read(pb, &box->spec);
+	application_read(pb, &box->spec);
 	r = stored_files_read(box, pb);
 	if (r == 0 && !jsl_spec__has_code(&box->spec))
 		r = JSL_E_MALFORMED;

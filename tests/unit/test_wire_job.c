@@ -8,6 +8,7 @@
 #include <jsl/job.h>
 
 #include "base/run_numbers.h"
+#include "job.pb-c.h"
 #include "../lib/suite.h"
 #include "wire_same.h"
 #include "wire_samples.h"
@@ -234,29 +235,32 @@ START_TEST(spec_with_all_lists_full_is_decoded)
 	struct jsl_bytes letters[JSL_SPEC_ARGS_MAX];
 	struct jsl_file texts[JSL_SPEC_FILES_MAX];
 	struct jsl_variable env[JSL_SPEC_VARIABLES_MAX];
-	const char *network[JSL_SPEC_DESTINATIONS_MAX];
-	const struct jsl_spec in = {.sources = letters,
-				    .n_sources = JSL_SPEC_FILES_MAX,
-				    .args = letters,
-				    .n_args = JSL_SPEC_ARGS_MAX,
-				    .files = texts,
-				    .n_files = JSL_SPEC_FILES_MAX,
-				    .jars = named,
-				    .n_jars = JSL_SPEC_FILES_MAX,
-				    .stored_files = named,
-				    .n_stored_files = JSL_SPEC_FILES_MAX,
-				    .input_file = named,
-				    .expected_file = named,
-				    .env = env,
-				    .n_env = JSL_SPEC_VARIABLES_MAX,
-				    .network = network,
-				    .n_network = JSL_SPEC_DESTINATIONS_MAX,
-				    .support = letters,
-				    .n_support = JSL_SPEC_FILES_MAX,
-				    .checker = letters,
-				    .n_checker = JSL_SPEC_FILES_MAX,
-				    .collect = network,
-				    .n_collect = JSL_SPEC_COLLECT_MAX};
+	const char *network[JSL_SPEC_CLASS_PATH_MAX];
+	struct jsl_spec in = {.sources = letters,
+			      .n_sources = JSL_SPEC_FILES_MAX,
+			      .args = letters,
+			      .n_args = JSL_SPEC_ARGS_MAX,
+			      .files = texts,
+			      .n_files = JSL_SPEC_FILES_MAX,
+			      .jars = named,
+			      .n_jars = JSL_SPEC_FILES_MAX,
+			      .stored_files = named,
+			      .n_stored_files = JSL_SPEC_FILES_MAX,
+			      .input_file = named,
+			      .expected_file = named,
+			      .env = env,
+			      .n_env = JSL_SPEC_VARIABLES_MAX,
+			      .network = network,
+			      .n_network = JSL_SPEC_DESTINATIONS_MAX,
+			      .support = letters,
+			      .n_support = JSL_SPEC_FILES_MAX,
+			      .checker = letters,
+			      .n_checker = JSL_SPEC_FILES_MAX,
+			      .collect = network,
+			      .n_collect = JSL_SPEC_COLLECT_MAX,
+			      .application = 1,
+			      .jvm_options = network,
+			      .n_jvm_options = JSL_SPEC_JVM_OPTIONS_MAX};
 	uint8_t first;
 
 	for (size_t i = 0; i < JSL_SPEC_ARGS_MAX; i++) {
@@ -264,8 +268,14 @@ START_TEST(spec_with_all_lists_full_is_decoded)
 		named[i % JSL_SPEC_FILES_MAX] = stored[0];
 		texts[i % JSL_SPEC_FILES_MAX] = (struct jsl_file){"a", letter};
 		env[i % JSL_SPEC_VARIABLES_MAX] = (struct jsl_variable){"A", "b"};
-		network[i % JSL_SPEC_DESTINATIONS_MAX] = "a:1";
 	}
+	for (size_t i = 0; i < JSL_SPEC_CLASS_PATH_MAX; i++)
+		network[i] = "a:1";
+	jsl_spec_free(through_the_wire(&in, &first));
+	in.n_sources = in.n_support = 0;
+	in.archive = named;
+	in.class_path = network;
+	in.n_class_path = JSL_SPEC_CLASS_PATH_MAX;
 	jsl_spec_free(through_the_wire(&in, &first));
 }
 END_TEST
@@ -334,6 +344,72 @@ START_TEST(fields_for_grading_come_out_as_they_went_in)
 	ck_assert_int_eq(jsl_spec_encode(&payload, &in), -EINVAL);
 	in.n_collect = JSL_SPEC_COLLECT_MAX + 1;
 	ck_assert_int_eq(jsl_spec_encode(&payload, &in), JSL_E_LIMIT);
+}
+END_TEST
+
+START_TEST(fields_of_applications_come_out_as_they_went_in)
+{
+	struct jsl_spec in = {.archive = stored,
+			      .application = 1,
+			      .jvm_options = destinations,
+			      .n_jvm_options = 2,
+			      .native = 1,
+			      .port = 9000,
+			      .main_jar = "run.jar",
+			      .class_path = destinations,
+			      .n_class_path = 1,
+			      .archive_mb = 500,
+			      .concurrency = 7,
+			      .scheduled_ms = 60000};
+	uint8_t first;
+	struct jsl_spec *out = through_the_wire(&in, &first);
+	struct jsl_blob *payload;
+
+	ck_assert(out->archive != NULL && out->application && out->native);
+	ck_assert(out->n_jvm_options == 2 && out->n_class_path == 1);
+	ck_assert_str_eq(out->jvm_options[1], "b:2");
+	ck_assert_str_eq(out->class_path[0], "a:1");
+	ck_assert_str_eq(out->main_jar, "run.jar");
+	ck_assert(out->port == 9000 && out->archive_mb == 500);
+	ck_assert(out->concurrency == 7 && out->scheduled_ms == 60000);
+	jsl_spec_free(out);
+	in.application = 0;
+	ck_assert_int_eq(jsl_spec_encode(&payload, &in), -EINVAL);
+	in.n_jvm_options = JSL_SPEC_JVM_OPTIONS_MAX + 1;
+	ck_assert_int_eq(jsl_spec_encode(&payload, &in), JSL_E_LIMIT);
+}
+END_TEST
+
+static bool shows_code_to_0_3(struct jsl_spec spec)
+{
+	struct jsl_blob *payload;
+	Jsl__Pb__Spec *pb;
+	bool shows;
+
+	spec.application = 1;
+	ck_assert_int_eq(jsl_spec_encode(&payload, &spec), 0);
+	pb = jsl__pb__spec__unpack(NULL, jsl_blob_len(payload), jsl_blob_data(payload));
+	shows = pb->archive != NULL ||
+		pb->n_sources + pb->n_guarded_sources + pb->n_guarded_sources_0_3 > 0;
+	jsl__pb__spec__free_unpacked(pb, NULL);
+	jsl_blob_unref(payload);
+	return shows;
+}
+
+START_TEST(older_workers_cannot_ignore_the_settings_of_applications)
+{
+	const struct jsl_spec specs[] = {
+		{.sources = &letter, .n_sources = 1, .native = 1},
+		{.archive = stored, .jvm_options = destinations, .n_jvm_options = 1},
+		{.archive = stored, .port = 1},
+		{.archive = stored, .main_jar = "run.jar"},
+		{.archive = stored, .class_path = destinations, .n_class_path = 1},
+		{.archive = stored, .archive_mb = 1},
+	};
+
+	for (size_t i = 0; i < sizeof(specs) / sizeof(specs[0]); i++)
+		ck_assert(!shows_code_to_0_3(specs[i]));
+	ck_assert(shows_code_to_0_3((struct jsl_spec){.archive = stored}));
 }
 END_TEST
 
@@ -770,6 +846,8 @@ SUITE_MAIN("wire job", spec_comes_out_as_it_went_in,
 	   stored_files_come_out_as_they_went_in, spec_with_all_lists_full_is_decoded,
 	   variables_and_sockets_come_out_as_they_went_in,
 	   fields_for_grading_come_out_as_they_went_in,
+	   fields_of_applications_come_out_as_they_went_in,
+	   older_workers_cannot_ignore_the_settings_of_applications,
 	   older_workers_cannot_ignore_newer_fields, refuses_wrong_stored_files,
 	   files_of_a_spec_are_limited, spec_limits_hold_when_decoding,
 	   result_comes_out_as_it_went_in, largest_result_within_its_limits_is_decoded,

@@ -48,6 +48,7 @@ class Rule:
     name: str
     check: str
     text: str
+    explains: bool = False
 
 
 @dataclasses.dataclass

@@ -1,9 +1,10 @@
 # The parts of jsl-client.
 noinst_LTLIBRARIES += %D%/libjsl-client.la
 
-%C%_libjsl_client_la_CFLAGS = $(AM_CFLAGS) $(CRYPTO_CFLAGS) $(CURL_CFLAGS) $(JANSSON_CFLAGS)
+%C%_libjsl_client_la_CFLAGS = $(AM_CFLAGS) $(CRYPTO_CFLAGS) $(CURL_CFLAGS) $(JANSSON_CFLAGS) \
+	$(ZIP_CFLAGS)
 %C%_libjsl_client_la_LIBADD = lib/base/libjsl-base.la \
-	lib/app/store/backup/libjsl-backup.la $(CRYPTO_LIBS) $(CURL_LIBS) $(JANSSON_LIBS)
+	lib/app/store/backup/libjsl-backup.la $(CRYPTO_LIBS) $(CURL_LIBS) $(JANSSON_LIBS) $(ZIP_LIBS)
 %C%_libjsl_client_la_SOURCES = \
 	%D%/command.c %D%/command.h \
 	%D%/api/cluster.c %D%/api/cluster.h \

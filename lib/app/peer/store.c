@@ -339,7 +339,7 @@ int peer_store_init(struct peer_store *p, struct daemon_node *owner,
 	node->on_service = on_service;
 	node->service_arg = p;
 	node->features |= JSL_FEATURE_HANDLERS | JSL_FEATURE_FILES | JSL_FEATURE_WORLD |
-			  JSL_FEATURE_GRADING;
+			  JSL_FEATURE_GRADING | JSL_FEATURE_APPLICATIONS;
 	if (owner->daemon->conf->runner.loopback)
 		node->features |= JSL_FEATURE_LOOPBACK;
 	node->on_request = on_request;

@@ -73,6 +73,17 @@ static ProtobufCMessage *inner(struct jsl_reader *r, const struct jsl_field *f,
 	return *at;
 }
 
+static bool check_rule(struct jsl_reader *r, const struct jsl_field *f, const char *text)
+{
+	const char *why;
+
+	if (f->refusal == NULL)
+		return f->is_ok(text) || must_be(r, f->rule);
+	why = f->refusal(text);
+	return why == NULL ||
+	       jsl_reader_refuse(r, 400, "'%.60s' is not %s: %s", text, f->rule, why);
+}
+
 static bool set_number(struct jsl_reader *r, const struct jsl_field *f,
 		       ProtobufCMessage *m, uint64_t n)
 {
@@ -149,7 +160,7 @@ static bool set_text(struct jsl_reader *r, const struct jsl_field *f, ProtobufCM
 	if (f->kind == JSL_FIELD_SCHEDULE)
 		return check_schedule(r, text);
 	if (f->kind == JSL_FIELD_TEXT)
-		return f->is_ok(text) || must_be(r, f->rule);
+		return check_rule(r, f, text);
 	return set_qualifier(r, m, text);
 }
 
@@ -327,7 +338,7 @@ static bool check_item(struct jsl_reader *r, const struct jsl_field *f, char **i
 	for (size_t k = 0; f->is_ok != NULL && k < i; k++)
 		if (strcmp(items[k], items[i]) == 0)
 			return must_be(r, "different from the other names");
-	return f->is_ok == NULL || f->is_ok(items[i]) || must_be(r, f->rule);
+	return (f->is_ok == NULL && f->refusal == NULL) || check_rule(r, f, items[i]);
 }
 
 static bool read_item(struct jsl_reader *r, const struct jsl_field *f,

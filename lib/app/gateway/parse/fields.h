@@ -40,8 +40,9 @@ struct jsl_field {
 	bool stored;	  /* only a stored job or function has it */
 	bool of_function; /* only a function has it */
 	bool (*is_ok)(const char *text);
-	const char *const *words; /* from 0 to max */
-	const char *rule;	  /* of is_ok() or of the words; it follows "must be" */
+	const char *(*refusal)(const char *text); /* instead of is_ok(); NULL accepts */
+	const char *const *words;		  /* from 0 to max */
+	const char *rule; /* of is_ok() or of the words; it follows "must be" */
 	const struct jsl_field *of;
 	bool abbreviates; /* a string stands for an item with only the first of `of` */
 };

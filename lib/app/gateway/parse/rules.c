@@ -69,6 +69,12 @@ bool jsl_fields_is_path(const char *text)
 	return jsl_fields_is_file_name((struct jsl_bytes){text, strlen(text)});
 }
 
+bool jsl_fields_is_class_path(const char *text)
+{
+	return strcmp(text, ".") == 0 ||
+	       (jsl_fields_is_path(text) && strchr(text, ':') == NULL);
+}
+
 /* True if the @len bytes of @text are letters, digits and @signs, or beyond ASCII. */
 static bool is_java_name(const char *text, size_t len, const char *signs)
 {

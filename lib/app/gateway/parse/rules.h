@@ -8,6 +8,7 @@
  */
 
 #include "app/store/model/codec.h"
+#include "base/jvm_options.h"
 
 #define JSL_FIELDS_PATH_MAX 255 /* bytes of the name of a file */
 #define JSL_FIELDS_NAME_MAX 64	/* bytes of the name of a function or a key */
@@ -20,6 +21,7 @@ bool jsl_fields_is_name(const char *text);
 bool jsl_fields_is_label(const char *text);
 bool jsl_fields_is_owner(const char *text);
 bool jsl_fields_is_class(const char *text);
+bool jsl_fields_is_class_path(const char *text); /* one entry */
 bool jsl_fields_is_handler(const char *text);
 
 /** True for a relative path that stays inside its directory, as a string or as bytes. */

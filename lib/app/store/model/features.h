@@ -20,5 +20,7 @@
 #define JSL_FEATURE_LOOPBACK UINT64_C(8)
 /* The worker knows ignore_case, support, junit, checker and collect of jsl_spec. */
 #define JSL_FEATURE_GRADING UINT64_C(16)
+/* The worker runs applications in their own profile: see jsl_spec.application. */
+#define JSL_FEATURE_APPLICATIONS UINT64_C(32)
 
 #endif

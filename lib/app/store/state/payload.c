@@ -190,6 +190,22 @@ static void add_grants(struct draft *d, const struct jsl_plan *p)
 	d->spec.n_network = p->network->n_of;
 }
 
+static void add_application(struct jsl_spec *spec, const Store__Request *r)
+{
+	spec->native = r->native;
+	spec->port = r->port;
+	spec->main_jar = r->main_jar;
+	if (r->jvm_options != NULL) {
+		spec->jvm_options = (const char *const *)r->jvm_options->of;
+		spec->n_jvm_options = r->jvm_options->n_of;
+	}
+	if (r->class_path != NULL) {
+		spec->class_path = (const char *const *)r->class_path->of;
+		spec->n_class_path = r->class_path->n_of;
+	}
+	spec->application = jsl_spec__needs_application(spec);
+}
+
 static void add_collect(struct jsl_spec *spec, const struct jsl_plan *p)
 {
 	if (p->collect == NULL)
@@ -228,6 +244,7 @@ int jsl_plan_payload(const struct jsl_plan *p, const Store__Case *c,
 	add_code(&d, r);
 	add_case(&d, r, c != NULL ? c : &plain);
 	add_handler(&d.spec, p);
+	add_application(&d.spec, r);
 	add_collect(&d.spec, p);
 	if (uses_checker(r, mode))
 		add_checker(&d, r->checker, c);
