@@ -39,6 +39,11 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/job/spec.c %D%/job/spec.h \
 	%D%/job/unpacker.c %D%/job/unpacker.h \
 	%D%/jvm/command.c %D%/jvm/command.h \
+	%D%/jvm/command_bwrap.c \
+	%D%/jvm/command_int.h \
+	%D%/jvm/command_java.c \
+	%D%/jvm/command_layout.c \
+	%D%/jvm/command_limits.c \
 	%D%/jvm/profile.c %D%/jvm/profile.h \
 	%D%/jvm/vm.c %D%/jvm/vm.h \
 	%D%/jvm/vm_exit.h \

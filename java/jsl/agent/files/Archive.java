@@ -107,7 +107,7 @@ public final class Archive {
 
 	/**
 	 * Apply a list of MODULE/PACKAGE as Java's launcher does: skip what does not exist. Only a
-	 * JVM for such an archive can reach the class Modules; see command.c.
+	 * JVM for such an archive can reach the class Modules; see command_layout.c.
 	 */
 	private static void grant(String how, String list) throws ReflectiveOperationException {
 		Method method;

@@ -5,7 +5,7 @@ import java.io.File;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The class paths that the runner gives to its JVMs; see lib/runner/jvm/command.c. */
+/** The class paths that the runner gives to its JVMs; see command_layout.c. */
 public final class ClassPath {
 	private ClassPath() {
 	}
