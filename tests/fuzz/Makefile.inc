@@ -18,6 +18,7 @@ fuzz_targets = \
 	%D%/fuzz_encoding \
 	%D%/fuzz_events \
 	%D%/fuzz_form \
+	%D%/fuzz_manifest \
 	%D%/fuzz_frame \
 	%D%/fuzz_gateway \
 	%D%/fuzz_http \
@@ -96,6 +97,8 @@ $(fuzz_targets): private AM_LDFLAGS += $(fuzz_ldflags)
 %C%_fuzz_encoding_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 %C%_fuzz_dotenv_SOURCES = %D%/fuzz_dotenv.c $(fuzz_replay)
 %C%_fuzz_dotenv_LDADD = lib/app/client/libjsl-client.la $(LDADD)
+%C%_fuzz_manifest_SOURCES = %D%/fuzz_manifest.c $(fuzz_replay)
+%C%_fuzz_manifest_LDADD = lib/app/client/libjsl-client.la $(LDADD)
 %C%_fuzz_events_SOURCES = %D%/fuzz_events.c $(fuzz_replay)
 %C%_fuzz_events_LDADD = lib/app/client/libjsl-client.la $(LDADD)
 %C%_fuzz_form_SOURCES = %D%/fuzz_form.c $(fuzz_replay)

@@ -45,16 +45,20 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/grading/key_name.c %D%/grading/key_name.h \
 	%D%/grading/layout.c %D%/grading/layout.h \
 	%D%/grading/results.c %D%/grading/results.h \
+	%D%/input/application.c %D%/input/application.h \
+	%D%/input/archive.c %D%/input/archive.h \
 	%D%/input/attachments.c %D%/input/attachments.h \
 	%D%/input/body.c %D%/input/body.h \
 	%D%/input/case_options.c %D%/input/case_options.h \
 	%D%/input/cases.c \
 	%D%/input/dotenv.c %D%/input/dotenv.h \
 	%D%/input/env.c %D%/input/env.h \
+	%D%/input/manifest.c %D%/input/manifest.h \
 	%D%/input/package.c %D%/input/package.h \
 	%D%/input/project.c %D%/input/project.h \
 	%D%/input/text.c %D%/input/text.h \
 	%D%/input/walk.c %D%/input/walk.h \
+	%D%/input/zip_writer.c %D%/input/zip_writer.h \
 	%D%/mcp/mcp.h \
 	%D%/mcp/parse.c \
 	%D%/mcp/rpc.c \

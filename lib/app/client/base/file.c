@@ -35,6 +35,32 @@ bool client_has_suffix(const char *name, const char *suffix)
 	return dot != NULL && strcasecmp(dot, suffix) == 0;
 }
 
+bool client_is_directory(const char *path)
+{
+	struct stat st;
+
+	return stat(path, &st) == 0 && S_ISDIR(st.st_mode);
+}
+
+/* A pipe is not read here, because its bytes would be gone. */
+bool client_is_archive(const char *path)
+{
+	static const char zip[] = "PK\3\4";
+	jsl_autoclose int fd = -1;
+	char head[sizeof(zip) - 1];
+	struct stat st;
+
+	if (stat(path, &st) != 0 || S_ISDIR(st.st_mode))
+		return false;
+	if (client_has_suffix(path, ".jar") || client_has_suffix(path, ".war") ||
+	    client_has_suffix(path, ".zip"))
+		return true;
+	if (S_ISREG(st.st_mode))
+		fd = open(path, O_RDONLY | O_CLOEXEC);
+	return fd >= 0 && read(fd, head, sizeof(head)) == sizeof(head) &&
+	       memcmp(head, zip, sizeof(head)) == 0;
+}
+
 int client_fd_read(int fd, size_t max, char **ret_data, size_t *ret_len)
 {
 	jsl_autofree char *data = NULL;
@@ -111,6 +137,19 @@ int client_file_close(FILE *file)
 	int err = client_out_finish(&out);
 
 	return fclose(file) != 0 && err == 0 ? -errno : err;
+}
+
+const char *client_temp_dir(void)
+{
+	const char *dir = getenv("TMPDIR");
+
+	return dir != NULL && *dir != '\0' ? dir : "/tmp";
+}
+
+void client_complain_of_temp(int err)
+{
+	client_complain("cannot write a temporary file: %s; TMPDIR selects its directory",
+			jsl_strerror(err));
 }
 
 ssize_t client_range_read(struct client_range range, uint64_t at, char *ret_data,

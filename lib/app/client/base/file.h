@@ -14,6 +14,11 @@ bool client_ends_with(const char *text, const char *end);
 /** Whether @name has the @suffix such as ".in", in any case. */
 bool client_has_suffix(const char *name, const char *suffix);
 
+bool client_is_directory(const char *path);
+
+/** Whether @path is a jar or a zip, by its name or its first bytes. */
+bool client_is_archive(const char *path);
+
 /**
  * Read the file @path into *@ret_data (given), and add a NUL.
  *
@@ -39,6 +44,11 @@ FILE *client_file_create(const char *path, const char *mode);
 
 /** Close @file. Returns 0, or -errno if any write has failed. */
 int client_file_close(FILE *file);
+
+/** The directory for temporary files (borrowed), and the message if it fails with @err.
+ */
+const char *client_temp_dir(void);
+void client_complain_of_temp(int err);
 
 /** A part of a regular file. The descriptor is borrowed. */
 struct client_range {

@@ -217,6 +217,8 @@ static int wrong_option(char **argv, int opt)
 				   ? "options of the program go behind --; see --help"
 				   : "see --help";
 
+	if ((optopt == 'D' || optopt == 'X') && !runs(argv, optind))
+		hint = "deploy takes options for java as in --jvm-option -Dname=value";
 	/* libc leaves the position of a short option behind or at its word. */
 	if (optopt > 0 && optopt < FIRST_LONG)
 		client_complain("%s -%c (%s)", what, optopt, hint);

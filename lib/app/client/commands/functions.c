@@ -186,8 +186,12 @@ int client_deploy(const struct client *c, const struct client_line *line)
 	if (r != 0)
 		return r;
 	client_body_send(&body, c, req, &retry, &reply);
-	if (reply.status >= 400)
-		return print_refusal(c, &reply, line->words[1], &body.project);
+	if (reply.status >= 400) {
+		r = print_refusal(c, &reply, line->words[1], &body.project);
+		if (reply.status == 422)
+			client_archive_explain(&body.archive);
+		return r;
+	}
 	function = client_answer(c, &reply, line->words[1], "version");
 	if (function == NULL)
 		return CLIENT_EXIT_CLUSTER;

@@ -108,9 +108,8 @@ void client_attachments_encode(struct client_attachments *a)
 
 static int open_spool(struct client_attachments *a)
 {
-	const char *dir = getenv("TMPDIR");
-	jsl_autofree char *path = client_format(
-		"%s/jsl-client-XXXXXX", dir != NULL && *dir != '\0' ? dir : "/tmp");
+	jsl_autofree char *path =
+		client_format("%s/jsl-client-XXXXXX", client_temp_dir());
 	jsl_autoclose int fd = mkostemp(path, O_CLOEXEC);
 
 	if (fd < 0 || unlink(path) != 0 || (a->spool = fdopen(fd, "w")) == NULL)
@@ -124,8 +123,7 @@ static int check_spool(int err)
 {
 	if (err == 0)
 		return 0;
-	client_complain("cannot write a temporary file: %s; TMPDIR selects its directory",
-			jsl_strerror(err));
+	client_complain_of_temp(err);
 	return -ECANCELED;
 }
 

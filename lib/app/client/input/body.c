@@ -155,16 +155,17 @@ int client_body_add_files(struct client_body *b, json_t *object, const json_t *l
 	return r;
 }
 
-static int add_jar(struct client_body *b, size_t i)
+static int add_jars(struct client_body *b, const struct client_line *line)
 {
-	const json_t *jar = json_array_get(b->project.jars, i);
-	const struct client_place archive = {.object = b->json, .file = "archive"};
+	const json_t *jars = b->project.jars;
+	int r;
 
-	if (i == 0 && b->project.has_archive)
-		return client_attach_path(&b->data, archive,
-					  client_string(jar, "path", ""));
-	return add_named(b, list(b->json, "jars"), jar,
-			 (struct client_place){.file = "file"});
+	b->archive = (struct client_archive){.request = b->json, .data = &b->data};
+	r = client_archive_attach(&b->archive, &b->project, line);
+	for (size_t i = b->project.has_archive; r == 0 && i < json_array_size(jars); i++)
+		r = add_named(b, list(b->json, "jars"), json_array_get(jars, i),
+			      (struct client_place){.file = "file"});
+	return r;
 }
 
 /* Whether the request has only what the form of every gateway can carry. */
@@ -191,8 +192,8 @@ int client_body_init(struct client_body *b, const struct client_line *line, size
 		r = add_sources(b, "support", b->project.support);
 	if (r == 0)
 		r = add_sources(b, "checker", b->project.checker);
-	for (size_t i = 0; r == 0 && i < json_array_size(b->project.jars); i++)
-		r = add_jar(b, i);
+	if (r == 0)
+		r = add_jars(b, line);
 	if (r == 0)
 		r = client_body_add_files(b, b->json, b->project.files);
 	if (r == 0)
@@ -204,6 +205,7 @@ void client_body_deinit(struct client_body *b)
 {
 	json_decref(b->json);
 	client_attachments_deinit(&b->data);
+	client_archive_deinit(&b->archive);
 	client_project_deinit(&b->project);
 }
 
@@ -278,6 +280,8 @@ bool client_body_mend(struct client_body *b, const struct client *c,
 		has_changed = client_attachments_shrink(&b->data);
 	else if (reply->status == 404)
 		has_changed = client_attachments_renew(&b->data, reply->data);
+	else if (reply->status >= 400 && reply->status != 422 && reply->data != NULL)
+		has_changed = client_archive_fall_back(&b->archive, reply->data);
 	return has_changed && client_body_upload(b, c) == 0;
 }
 

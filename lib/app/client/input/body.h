@@ -9,6 +9,7 @@
 
 #include "app/client/api/request.h"
 #include "app/client/cli/options.h"
+#include "app/client/input/archive.h"
 #include "app/client/input/attachments.h"
 #include "app/client/input/project.h"
 
@@ -22,6 +23,7 @@ struct client_body {
 	bool is_form;
 	json_t *json; /* the fields of POST /jobs */
 	struct client_project project;
+	struct client_archive archive;
 	bool reads_input; /* a source seems to read standard input */
 	struct client_attachments data;
 };

@@ -8,13 +8,12 @@
 #include "config.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <string.h>
-#include <sys/stat.h>
 
 #include "app/client/base/file.h"
 #include "app/client/base/json.h"
 #include "app/client/base/print.h"
+#include "app/client/input/application.h"
 #include "app/client/input/project.h"
 #include "app/client/input/walk.h"
 #include "base/cleanup.h"
@@ -63,32 +62,11 @@ static bool is_found(const json_t *file)
 	return json_is_true(json_object_get(file, "found"));
 }
 
-static bool is_directory(const char *path)
-{
-	struct stat st;
-
-	return stat(path, &st) == 0 && S_ISDIR(st.st_mode);
-}
-
 /* ---- the files of a directory ---- */
 
-/* @path without links (given). NULL, after a warning, if it cannot be sent. */
 static char *resolve(const struct search *s, const char *path)
 {
-	jsl_autofree char *real = realpath(path, NULL);
-	size_t len = strlen(s->real);
-	struct stat st;
-
-	if (real == NULL || stat(real, &st) != 0)
-		client_complain("%s is left out: %s", path, jsl_strerror(-errno));
-	else if (len > 1 && (strncmp(real, s->real, len) != 0 ||
-			     (real[len] != '/' && real[len] != '\0')))
-		client_complain("%s is left out: the link leads out of %s", path, s->dir);
-	else if (!S_ISREG(st.st_mode) && !S_ISDIR(st.st_mode))
-		client_complain("%s is left out: it is no regular file", path);
-	else
-		return jsl_steal(&real);
-	return NULL;
+	return client_resolve_inside(s->dir, s->real, path);
 }
 
 static int enter_inside(void *arg, const struct client_folder *f)
@@ -186,10 +164,10 @@ static int take_source_set(struct search *s, const char *dir)
 	const struct client_walk sources = {enter_inside, take_sources, s};
 	const struct client_walk files = {enter_inside, take_files, s};
 
-	if (!is_directory(java))
+	if (!client_is_directory(java))
 		return 0;
 	if (client_walk(&sources, java) != 0 ||
-	    (is_directory(resources) && client_walk(&files, resources) != 0))
+	    (client_is_directory(resources) && client_walk(&files, resources) != 0))
 		return CLIENT_EXIT_USAGE;
 	return CLIENT_WALK_SKIP;
 }
@@ -261,24 +239,6 @@ static int enter_project(void *arg, const struct client_folder *f)
 
 /* ---- jars ---- */
 
-/* A pipe is not read here, because its bytes would be gone. */
-bool client_is_archive(const char *path)
-{
-	static const char zip[] = "PK\3\4";
-	jsl_autoclose int fd = -1;
-	char head[sizeof(zip) - 1];
-	struct stat st;
-
-	if (stat(path, &st) != 0 || S_ISDIR(st.st_mode))
-		return false;
-	if (client_has_suffix(path, ".jar") || client_has_suffix(path, ".zip"))
-		return true;
-	if (S_ISREG(st.st_mode))
-		fd = open(path, O_RDONLY | O_CLOEXEC);
-	return fd >= 0 && read(fd, head, sizeof(head)) == sizeof(head) &&
-	       memcmp(head, zip, sizeof(head)) == 0;
-}
-
 static int take_jars(void *arg, const struct client_folder *f)
 {
 	json_t *jars = arg;
@@ -298,7 +258,7 @@ static int add_jar(struct client_project *p, const char *path)
 	const struct client_walk walk = {.visit = take_jars, .arg = p->jars};
 	size_t before = json_array_size(p->jars);
 
-	if (!is_directory(path))
+	if (!client_is_directory(path))
 		return json_array_append_new(p->jars,
 					     entry(path, basename(path), NULL, false));
 	if (client_walk(&walk, path) != 0)
@@ -336,7 +296,7 @@ static int add_sources(struct search s, const char *path)
 	jsl_autofree char *real = realpath(path, NULL);
 	const struct client_walk walk = {enter_project, take_sources, &s};
 
-	if (real == NULL || !is_directory(path)) {
+	if (real == NULL || !client_is_directory(path)) {
 		json_auto_t *source = entry(path, basename(path), real, false);
 
 		return is_known(s.sources, source) ? 0
@@ -351,6 +311,19 @@ static int add_sources(struct search s, const char *path)
 	return s.has_source ? 0 : -ENOENT;
 }
 
+bool client_names_layout(const struct client_line *line)
+{
+	return client_option(line, "main-jar") != NULL ||
+	       client_option(line, "class-path") != NULL;
+}
+
+static void suggest_layout(const char *dir)
+{
+	jsl_autofree char *advice = client_application_advice(dir);
+
+	client_complain("if %s is a built application, add %s", dir, advice);
+}
+
 static int add_word(struct client_project *p, const struct client_line *line, size_t i,
 		    size_t first)
 {
@@ -360,13 +333,18 @@ static int add_word(struct client_project *p, const struct client_line *line, si
 
 	if (access(word, F_OK) != 0 && !client_ends_with(word, ".java"))
 		return refuse_word(line, i, first, jsl_strerror(-errno));
+	if (i == first && client_names_layout(line) && client_is_directory(word))
+		return json_array_append_new(p->jars, entry(word, word, NULL, false));
 	if (client_is_archive(word))
 		return add_jar(p, word);
 	if (client_option(line, "junit") != NULL &&
 	    client_option(line, "support") == NULL)
 		s.tests = p->support;
-	p->has_directory |= is_directory(word);
+	p->has_directory |= client_is_directory(word);
 	r = add_sources(s, word);
+	if (i == first && client_command_is(line, "deploy") &&
+	    (r == -ENOENT || json_array_size(p->sources) > JSL_SPEC_FILES_MAX))
+		suggest_layout(word);
 	return r == -ENOENT ? refuse_word(line, i, first, NO_SOURCES) : r;
 }
 
@@ -417,7 +395,7 @@ static int add_file(json_t *files, const char *path)
 	const struct client_walk walk = {enter_inside, take_files, &s};
 	const char *name;
 
-	if (real == NULL || !is_directory(path))
+	if (real == NULL || !client_is_directory(path))
 		return json_array_append_new(files,
 					     entry(path, basename(path), real, false));
 	while (client_ends_with(copy, "/"))
@@ -478,8 +456,9 @@ int client_project_init(struct client_project *p, const struct client_line *line
 		r = check_number(json_array_size(p->files), "resources and files",
 				 "leave some out, or pack them into a zip file");
 	if (r == 0)
-		r = check_number(json_array_size(p->jars) - p->has_archive, "libraries",
-				 "build one jar, or a zip with them in lib/");
+		r = check_number(
+			json_array_size(p->jars) - p->has_archive, "libraries",
+			"build one jar, or deploy their directory with --class-path");
 	return r;
 }
 

@@ -16,7 +16,7 @@
 struct client_project {
 	json_t *sources, *support, *checker, *files;
 	json_t *jars;	    /* without sources, the first of the words is the program */
-	bool has_archive;   /* there is such a one */
+	bool has_archive;   /* there is such a one; it may be a directory */
 	bool has_directory; /* of sources */
 };
 
@@ -35,14 +35,14 @@ void client_project_deinit(struct client_project *p);
  */
 int client_list_files(json_t *files, const char *dir);
 
+/** True if @line says how to start the application in a directory or zip. */
+bool client_names_layout(const struct client_line *line);
+
 /** Append each file of @others whose name is not in @files. */
 void client_add_missing_files(json_t *files, const json_t *others);
 
 /** The local path (borrowed) of the source that the compiler calls @file; else @file. */
 const char *client_source_path(const json_t *sources, const char *file);
-
-/** Whether @path is a jar or a zip, by its name or its first bytes. */
-bool client_is_archive(const char *path);
 
 /** A JSON string (given) for the name of a file, with "_" for unprintable bytes. */
 json_t *client_file_name(const char *name, size_t len);

@@ -20,6 +20,7 @@
 
 struct walker {
 	const struct client_walk *walk;
+	int (*filter)(const struct dirent *entry);
 	const char *top; /* ends with "/" */
 	size_t names;	 /* seen so far */
 };
@@ -46,12 +47,16 @@ static int is_visible(const struct dirent *entry)
 	return entry->d_name[0] != '.';
 }
 
+static int is_child(const struct dirent *entry)
+{
+	return strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0;
+}
+
 static bool is_folder(const struct level *l, const char *name)
 {
 	jsl_autofree char *path = client_format("%s%s", l->folder.path, name);
-	struct stat st;
 
-	return stat(path, &st) == 0 && S_ISDIR(st.st_mode);
+	return client_is_directory(path);
 }
 
 static int visit_entries(struct walker *w, struct level *l)
@@ -79,7 +84,7 @@ static int visit_entries(struct walker *w, struct level *l)
 
 static int read_entries(struct walker *w, struct level *l)
 {
-	int r = scandir(l->folder.path, &l->entries, is_visible, versionsort);
+	int r = scandir(l->folder.path, &l->entries, w->filter, versionsort);
 
 	if (r < 0)
 		return refuse(l->folder.path);
@@ -117,14 +122,43 @@ static int walk_folder(struct walker *w, const struct level *parent, const char 
 	return r == CLIENT_WALK_SKIP ? 0 : r;
 }
 
-int client_walk(const struct client_walk *walk, const char *dir)
+static int walk_top(const struct client_walk *walk, const char *dir,
+		    int (*filter)(const struct dirent *entry))
 {
 	jsl_autofree char *top =
 		client_format("%s%s", dir, client_ends_with(dir, "/") ? "" : "/");
-	struct walker w = {.walk = walk, .top = top};
+	struct walker w = {.walk = walk, .filter = filter, .top = top};
 
 	/* With its slash, an empty name would be the root. */
 	if (access(dir, F_OK) != 0)
 		return refuse(dir);
 	return walk_folder(&w, NULL, top);
+}
+
+int client_walk(const struct client_walk *walk, const char *dir)
+{
+	return walk_top(walk, dir, is_visible);
+}
+
+int client_walk_all(const struct client_walk *walk, const char *dir)
+{
+	return walk_top(walk, dir, is_child);
+}
+
+char *client_resolve_inside(const char *dir, const char *real_dir, const char *path)
+{
+	jsl_autofree char *real = realpath(path, NULL);
+	size_t len = strlen(real_dir);
+	struct stat st;
+
+	if (real == NULL || stat(real, &st) != 0)
+		client_complain("%s is left out: %s", path, jsl_strerror(-errno));
+	else if (len > 1 && (strncmp(real, real_dir, len) != 0 ||
+			     (real[len] != '/' && real[len] != '\0')))
+		client_complain("%s is left out: the link leads out of %s", path, dir);
+	else if (!S_ISREG(st.st_mode) && !S_ISDIR(st.st_mode))
+		client_complain("%s is left out: it is no regular file", path);
+	else
+		return jsl_steal(&real);
+	return NULL;
 }

@@ -33,4 +33,13 @@ struct client_walk {
 /** Returns 0, or CLIENT_EXIT_USAGE after an error message. */
 int client_walk(const struct client_walk *walk, const char *dir);
 
+/** The same, including hidden names. */
+int client_walk_all(const struct client_walk *walk, const char *dir);
+
+/**
+ * Returns @path without links (given) if it is a file or folder inside @dir, whose own
+ * path without links is @real_dir. Otherwise returns NULL after a warning.
+ */
+char *client_resolve_inside(const char *dir, const char *real_dir, const char *path);
+
 #endif

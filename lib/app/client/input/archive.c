@@ -1,0 +1,223 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* The archive of a request; see archive.h. */
+
+#include "config.h"
+
+#include <string.h>
+
+#include "app/client/base/file.h"
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
+#include "app/client/input/application.h"
+#include "app/client/input/archive.h"
+#include "app/client/input/manifest.h"
+#include "app/client/input/zip_writer.h"
+#include "base/cleanup.h"
+
+/* ---- --main-jar and --class-path ---- */
+
+/* @path as the API wants it (given), or NULL after an error message. */
+static json_t *inner_path(const char *option, const char *path)
+{
+	jsl_autofree char *name = client_class_path_resolve("", path);
+
+	if (name != NULL)
+		return json_string(name[0] != '\0' ? name : ".");
+	client_complain("--%s %s: must be a relative path inside the application's "
+			"directory or zip",
+			option, path);
+	return NULL;
+}
+
+/* Splits @paths as `java -cp` does on Unix or Windows, and skips those in @seen. */
+static int add_class_path(json_t *list, json_t *seen, const char *paths)
+{
+	jsl_autofree char *copy = client_format("%s", paths);
+	char *rest = copy;
+	const char *path;
+
+	while ((path = strsep(&rest, ":;")) != NULL) {
+		json_auto_t *name = inner_path("class-path", path);
+
+		if (name == NULL)
+			return CLIENT_EXIT_USAGE;
+		if (json_object_get(seen, json_string_value(name)) == NULL)
+			json_array_append(list, name);
+		json_object_set(seen, json_string_value(name), name);
+	}
+	return 0;
+}
+
+static int normalize_paths(json_t *request)
+{
+	const char *main_jar = client_string(request, "main_jar", NULL);
+	const json_t *given = json_object_get(request, "class_path");
+	json_auto_t *list = json_array();
+	json_auto_t *seen = json_object();
+	int r = 0;
+
+	for (size_t i = 0; r == 0 && i < json_array_size(given); i++)
+		r = add_class_path(list, seen,
+				   json_string_value(json_array_get(given, i)));
+	if (r == 0 && given != NULL)
+		r = json_object_set(request, "class_path", list);
+	if (r == 0 && main_jar != NULL)
+		r = json_object_set_new(request, "main_jar",
+					inner_path("main-jar", main_jar));
+	return r == 0 ? 0 : CLIENT_EXIT_USAGE;
+}
+
+/* ---- attaching ---- */
+
+static struct client_place place_of(const struct client_archive *a)
+{
+	return (struct client_place){.object = a->request, .file = "archive"};
+}
+
+static int attach_packed(struct client_archive *a)
+{
+	a->zip = client_zip_write(a->files, a->path);
+	if (a->zip == NULL)
+		return CLIENT_EXIT_USAGE;
+	return client_attach_fd(a->data, place_of(a), a->path, fileno(a->zip));
+}
+
+static int attach_directory(struct client_archive *a)
+{
+	const char *main_jar = client_string(a->request, "main_jar", NULL);
+
+	if (client_application_list(a->files, a->path) != 0)
+		return CLIENT_EXIT_USAGE;
+	if (json_object_size(a->files) == 0) {
+		client_complain("%s is empty; build the application first", a->path);
+		return CLIENT_EXIT_USAGE;
+	}
+	if (main_jar != NULL && json_object_get(a->files, main_jar) == NULL) {
+		jsl_autofree char *advice = client_application_advice(a->path);
+
+		client_complain("there is no %s inside %s; try %s", main_jar, a->path,
+				advice);
+		return CLIENT_EXIT_USAGE;
+	}
+	return attach_packed(a);
+}
+
+/* True if the libraries of a thin jar can be sent as `jars`. */
+static bool fits_jars(const struct client_archive *a)
+{
+	const char *name;
+	json_t *path;
+
+	json_object_foreach(a->files, name, path)
+	{
+		if (client_ends_with(name, "/"))
+			return false;
+	}
+	return json_object_size(a->files) <= 1 + JSL_SPEC_FILES_MAX;
+}
+
+static int attach_libraries(struct client_archive *a)
+{
+	json_t *jars = json_array(), *path;
+	const char *name;
+
+	json_object_set_new(a->request, "jars", jars);
+	json_object_del(a->files, basename(a->path));
+	json_object_foreach(a->files, name, path)
+	{
+		struct client_place place = {.file = "file"};
+
+		place.object =
+			json_pack("{s:o}", "name", client_file_name(name, strlen(name)));
+		json_array_append_new(jars, place.object);
+		if (client_attach_path(a->data, place, json_string_value(path)) != 0)
+			return CLIENT_EXIT_USAGE;
+	}
+	return 0;
+}
+
+/* The jar may work without its libraries, because a fat jar can have a Class-Path too. */
+static int attach_unpacked(struct client_archive *a)
+{
+	if (client_attach_path(a->data, place_of(a), a->path) != 0)
+		return CLIENT_EXIT_USAGE;
+	if (json_object_size(a->files) <= 1)
+		return 0;
+	if (fits_jars(a))
+		return attach_libraries(a);
+	client_complain(
+		"%s is sent without its Class-Path, which has directories or more "
+		"than %d jars; to include them, deploy the directory with --main-jar",
+		a->path, JSL_SPEC_FILES_MAX);
+	return 0;
+}
+
+/*
+ * True if the jar is deployed to run as with `java -jar`. main_jar would make a function
+ * private, and is not for tasks or Lambda handlers.
+ */
+static bool keeps_layout(const struct client_archive *a, const struct client_line *line)
+{
+	client_automanifest struct client_manifest m = {0};
+
+	if (json_object_size(a->files) <= 1 || !client_command_is(line, "deploy") ||
+	    client_option(line, "main") != NULL ||
+	    client_option(line, "handler") != NULL ||
+	    client_option(line, "cases") != NULL ||
+	    json_is_false(client_option(line, "private")))
+		return false;
+	m = client_manifest_read(a->path);
+	return m.has_main_class;
+}
+
+int client_archive_attach(struct client_archive *a, const struct client_project *project,
+			  const struct client_line *line)
+{
+	bool names_libraries =
+		client_names_layout(line) || json_array_size(project->jars) > 1;
+
+	if (normalize_paths(a->request) != 0)
+		return CLIENT_EXIT_USAGE;
+	if (!project->has_archive)
+		return 0;
+	a->path = client_string(json_array_get(project->jars, 0), "path", "");
+	a->files = json_object();
+	if (client_is_directory(a->path))
+		return attach_directory(a);
+	if (!names_libraries && client_application_follow(a->files, a->path) != 0)
+		return CLIENT_EXIT_USAGE;
+	if (!keeps_layout(a, line))
+		return attach_unpacked(a);
+	a->is_packed_jar = true;
+	json_object_set_new(a->request, "main_jar", json_string(basename(a->path)));
+	return attach_packed(a);
+}
+
+bool client_archive_fall_back(struct client_archive *a, const char *refusal)
+{
+	if (!a->is_packed_jar || strstr(refusal, "main_jar") == NULL)
+		return false;
+	client_complain(
+		"the cluster refuses --main-jar, so %s is sent without the layout "
+		"of its directory",
+		a->path);
+	a->is_packed_jar = false;
+	json_object_del(a->request, "main_jar");
+	return attach_unpacked(a) == 0;
+}
+
+void client_archive_explain(const struct client_archive *a)
+{
+	if (a->is_packed_jar)
+		client_complain(
+			"only %s and its Class-Path were uploaded; if it needs further "
+			"files, deploy its directory with --main-jar %s",
+			a->path, basename(a->path));
+}
+
+void client_archive_deinit(struct client_archive *a)
+{
+	json_decref(a->files);
+	if (a->zip != NULL)
+		(void)fclose(a->zip);
+}

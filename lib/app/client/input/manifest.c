@@ -1,0 +1,127 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* The manifest of a jar; see manifest.h. */
+
+#include "config.h"
+
+#include <curl/curl.h>
+#include <string.h>
+#include <strings.h>
+#include <sys/stat.h>
+#include <zip.h>
+
+#include "app/client/base/print.h"
+#include "app/client/input/manifest.h"
+#include "base/cleanup.h"
+
+#define MAIN_SECTION_MAX (1u << 20) /* bytes */
+
+/* The main section (given), with one attribute on each line and LF between them. */
+static char *unfold(struct jsl_bytes text)
+{
+	const char *in = text.data;
+	char *out = client_alloc(text.len + 1);
+	bool begins_line = true;
+	size_t n = 0;
+
+	for (size_t i = 0; i < text.len; i++) {
+		bool ends_line = in[i] == '\r' || in[i] == '\n';
+
+		if (in[i] == '\n' && i > 0 && in[i - 1] == '\r')
+			continue;
+		if (begins_line && ends_line)
+			break;
+		if (ends_line)
+			out[n++] = '\n';
+		else if (begins_line && in[i] == ' ' && n > 0)
+			n--;
+		else
+			out[n++] = in[i];
+		begins_line = ends_line;
+	}
+	out[n] = '\0';
+	return out;
+}
+
+static void set_class_path(json_t *entries, char *value)
+{
+	const char *url;
+
+	json_array_clear(entries);
+	while ((url = strsep(&value, " \t")) != NULL) {
+		char *path = curl_easy_unescape(NULL, url, 0, NULL);
+
+		if (path != NULL && *path != '\0')
+			json_array_append_new(entries, json_string_nocheck(path));
+		curl_free(path);
+	}
+}
+
+struct client_manifest client_manifest_parse(struct jsl_bytes text)
+{
+	struct client_manifest m = {.class_path = json_array()};
+	jsl_autofree char *section = unfold(text);
+	char *rest = section, *line;
+
+	while ((line = strsep(&rest, "\n")) != NULL) {
+		const char *name = strsep(&line, ":");
+
+		if (strcasecmp(name, "Main-Class") == 0)
+			m.has_main_class = true;
+		else if (strcasecmp(name, "Class-Path") == 0)
+			set_class_path(m.class_path, line);
+	}
+	return m;
+}
+
+struct client_manifest client_manifest_read(const char *jar)
+{
+	jsl_autofree char *text = client_alloc(MAIN_SECTION_MAX);
+	zip_file_t *file = NULL;
+	zip_int64_t len = 0;
+	zip_t *zip = NULL;
+	struct stat st;
+
+	if (stat(jar, &st) == 0 && S_ISREG(st.st_mode)) /* a pipe would lose its bytes */
+		zip = zip_open(jar, ZIP_RDONLY, NULL);
+	if (zip != NULL)
+		file = zip_fopen(zip, "META-INF/MANIFEST.MF", ZIP_FL_NOCASE);
+	if (file != NULL) {
+		len = zip_fread(file, text, MAIN_SECTION_MAX);
+		(void)zip_fclose(file);
+	}
+	if (zip != NULL)
+		zip_discard(zip);
+	return client_manifest_parse((struct jsl_bytes){text, len > 0 ? (size_t)len : 0});
+}
+
+void client_manifest_deinit(struct client_manifest *m)
+{
+	json_decref(m->class_path);
+}
+
+char *client_class_path_resolve(const char *from, const char *entry)
+{
+	int dir_len = (int)(basename(from) - from);
+	jsl_autofree char *joined = client_format("%.*s%s", dir_len, from, entry);
+	jsl_autofree char *path = client_alloc(strlen(joined) + 1);
+	char *rest = joined;
+	const char *part;
+	size_t len = 0;
+
+	if (entry[0] == '/' || strchr(entry, ':') != NULL)
+		return NULL;
+	while ((part = strsep(&rest, "/")) != NULL) {
+		if (strcmp(part, "..") == 0) {
+			const char *slash = memrchr(path, '/', len);
+
+			if (len == 0)
+				return NULL;
+			len = slash != NULL ? (size_t)(slash - path) : 0;
+		} else if (*part != '\0' && strcmp(part, ".") != 0) {
+			len += (size_t)sprintf(path + len, "%s%s", len > 0 ? "/" : "",
+					       part);
+		}
+	}
+	path[len] = '\0';
+	return jsl_steal(&path);
+}

@@ -1,0 +1,128 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Packs local files into a zip; see zip_writer.h. */
+
+#include "config.h"
+
+#include <errno.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <zip.h>
+
+#include "app/client/base/file.h"
+#include "app/client/base/print.h"
+#include "app/client/input/zip_writer.h"
+#include "base/cleanup.h"
+#include "base/utf8.h"
+#include "base/util.h"
+
+#define TOTAL_MB_MAX 4096
+#define DOS_DATE     (2 << 5 | 1) /* 1 February 1980 is valid in every time zone */
+
+/* Returns the index of the new entry, or -1. */
+static zip_int64_t add_file(zip_t *zip, const char *name, const char *path)
+{
+	bool is_packed =
+		client_has_suffix(name, ".jar") || client_has_suffix(name, ".war");
+	zip_source_t *source = zip_source_file(zip, path, 0, -1);
+	zip_int64_t i =
+		source != NULL ? zip_file_add(zip, name, source, ZIP_FL_ENC_UTF_8) : -1;
+
+	if (i < 0) {
+		zip_source_free(source);
+		return -1;
+	}
+	if (zip_set_file_compression(zip, (zip_uint64_t)i,
+				     is_packed ? ZIP_CM_STORE : ZIP_CM_DEFLATE, 1) != 0)
+		return -1;
+	return i;
+}
+
+static bool set_attributes(zip_t *zip, zip_uint64_t i, mode_t local)
+{
+	mode_t mode = (local & S_IFMT) | ((local & S_IXUSR) != 0 ? 0755 : 0644);
+
+	return zip_file_set_dostime(zip, i, 0, DOS_DATE, 0) == 0 &&
+	       zip_file_set_external_attributes(zip, i, 0, ZIP_OPSYS_UNIX, mode << 16) ==
+		       0;
+}
+
+/* Adds the size to *@total. Returns NULL, or the cause of a failure (borrowed). */
+static const char *add_entry(zip_t *zip, const char *name, const char *path,
+			     uint64_t *total)
+{
+	struct stat st;
+	zip_int64_t i;
+
+	if (!jsl_utf8_is_valid((struct jsl_bytes){name, strlen(name)}))
+		return "the name is not UTF-8; rename the file";
+	if (stat(path, &st) != 0 || access(path, R_OK) != 0)
+		return jsl_strerror(-errno);
+	*total += (uint64_t)st.st_size;
+	i = S_ISDIR(st.st_mode) ? zip_dir_add(zip, name, ZIP_FL_ENC_UTF_8)
+				: add_file(zip, name, path);
+	return i >= 0 && set_attributes(zip, (zip_uint64_t)i, st.st_mode)
+		       ? NULL
+		       : zip_strerror(zip);
+}
+
+/* Closes @zip, or returns false after an error message. */
+static bool fill(zip_t *zip, json_t *files, const char *what)
+{
+	uint64_t total = 0;
+	const char *name;
+	json_t *path;
+
+	json_object_foreach(files, name, path)
+	{
+		const char *why = add_entry(zip, name, json_string_value(path), &total);
+
+		if (why != NULL) {
+			client_complain("%s: %s", json_string_value(path), why);
+			return false;
+		}
+	}
+	if (total >> 20 >= TOTAL_MB_MAX) {
+		client_complain(
+			"%s has more than %d MiB: name only the output of the build",
+			what, TOTAL_MB_MAX);
+		return false;
+	}
+	if (zip_close(zip) == 0)
+		return true;
+	client_complain("cannot pack %s into %s: %s", what, client_temp_dir(),
+			zip_strerror(zip));
+	return false;
+}
+
+static FILE *write_at(const char *path, json_t *files, const char *what)
+{
+	zip_t *zip = zip_open(path, ZIP_CREATE, NULL);
+	FILE *file;
+
+	if (zip != NULL && !fill(zip, files, what)) {
+		zip_discard(zip);
+		return NULL;
+	}
+	file = fopen(path, "re");
+	if (file == NULL)
+		client_complain_of_temp(-errno);
+	return file;
+}
+
+/* libzip needs a path, and creates a second file beside it. */
+FILE *client_zip_write(json_t *files, const char *what)
+{
+	jsl_autofree char *dir = client_format("%s/jsl-client-XXXXXX", client_temp_dir());
+	jsl_autofree char *path = NULL;
+	FILE *file;
+
+	if (mkdtemp(dir) == NULL) {
+		client_complain_of_temp(-errno);
+		return NULL;
+	}
+	path = client_format("%s/application.zip", dir);
+	file = write_at(path, files, what);
+	(void)unlink(path);
+	(void)rmdir(dir);
+	return file;
+}

@@ -1,0 +1,146 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: BSD-2-Clause
+"""Which files of a directory or a thin jar jsl-client uploads."""
+
+import io
+import os
+import unittest
+import zipfile
+from pathlib import Path
+
+from commands import OK, InFolder
+from scripted import Run, client, problem
+from uploads import DEPLOYED, HAS, UPLOAD, sha256
+
+
+def write(path: str, text: str = "") -> None:
+    Path(path).parent.mkdir(parents=True, exist_ok=True)
+    Path(path).write_text(text)
+
+
+def jar(path: str, class_path: str = "", newline: str = "\r\n") -> None:
+    line = f"Class-Path: {class_path}"
+    folded = (newline + " ").join(line[i:i + 20] for i in range(0, len(line), 20))
+    lines = ["Main-Class: App", folded, "", "Name: other", "Class-Path: unused.jar", ""]
+    write(path)
+    with zipfile.ZipFile(path, "w") as archive:
+        archive.writestr("META-INF/MANIFEST.MF", newline.join(lines))
+
+
+def packed(run: Run) -> dict[str, bytes]:
+    with zipfile.ZipFile(io.BytesIO(run.requests[1].body)) as archive:
+        return {name: archive.read(name) for name in archive.namelist()}
+
+
+def deploy(words: str) -> Run:
+    return client(f"deploy f {words}", *UPLOAD, DEPLOYED)
+
+
+class Directories(InFolder):
+    def setUp(self) -> None:
+        super().setUp()
+        jar("app/run.jar")
+
+    def test_a_directory_is_packed_as_it_is(self) -> None:
+        write("app/www/.well-known/grüße.txt", "hello")
+        write("app/www/Example.java")
+        os.mkdir("app/logs")
+        os.symlink("run.jar", "app/current.jar")
+        run = deploy("app --main-jar ./run.jar")
+        code = Path("app/run.jar").read_bytes()
+        self.assertEqual(packed(run), {
+            "run.jar": code, "current.jar": code, "logs/": b"", "www/": b"",
+            "www/Example.java": b"", "www/.well-known/": b"",
+            "www/.well-known/grüße.txt": b"hello"})
+        self.assertEqual(run.requests[2].json(),
+                         {"archive": sha256(run.requests[1].body), "main_jar": "run.jar"})
+
+    def test_only_a_change_of_content_changes_the_archive(self) -> None:
+        write("app/conf/a.txt", "1")
+        first = deploy("app --main-jar run.jar").requests[1].body
+        for path in ("app/run.jar", "app/conf", "app/conf/a.txt"):
+            os.utime(path, (1e9, 1e9))
+        os.chmod("app/run.jar", 0o600)
+        self.assertEqual(deploy("app/ --main-jar run.jar").requests[1].body, first)
+        write("app/conf/a.txt", "2")
+        self.assertNotEqual(deploy("app --main-jar run.jar").requests[1].body, first)
+
+    def test_private_and_outside_files_are_left_out(self) -> None:
+        for path in ("app/.env", "app/.git/config", "app/._run.jar", "app-other/secret"):
+            write(path)
+        os.symlink("../app-other/secret", "app/file")
+        os.symlink("../app-other", "app/folder")
+        os.symlink(".", "app/loop")
+        os.mkfifo("app/pipe")
+        run = deploy("app --main-jar run.jar")
+        self.assertEqual(list(packed(run)), ["run.jar"])
+        for name in (".env", "file", "folder/", "pipe"):
+            self.assertIn(f"app/{name} is left out", run.err)
+
+    def test_a_class_path_is_written_as_for_java(self) -> None:
+        run = deploy("app --main App --class-path ./conf/:lib/*:. --class-path run.jar;conf")
+        self.assertEqual(run.requests[2].json()["class_path"], ["conf", "lib/*", ".", "run.jar"])
+
+    def test_mistakes_get_a_remedy(self) -> None:
+        os.mkdir("empty")
+        for words, text in [("app", "add --main-jar run.jar"), ("empty", "--class-path"),
+                            ("app --main-jar app/run.jar", "try --main-jar run.jar"),
+                            ("app --main-jar ../run.jar", "relative path inside"),
+                            ("app --class-path run.jar:/lib", "--class-path /lib: must be"),
+                            ("empty --class-path .", "is empty"),
+                            ("app/run.jar -Dx=1", "--jvm-option")]:
+            self.assertIn(text, client(f"deploy f {words}", code=2).err)
+
+
+class ThinJars(InFolder):
+    def setUp(self) -> None:
+        super().setUp()
+        jar("app/run.jar", "lib/a.jar lib/missing.jar lib/c%20d+.jar")
+        jar("app/lib/a.jar", "b.jar ../run.jar", newline="\n")
+        for name in ("lib/b.jar", "lib/c d+.jar", "unused.jar"):
+            jar(f"app/{name}")
+        self.libraries = ["lib/a.jar", "lib/b.jar", "lib/c d+.jar"]
+
+    def test_the_class_path_is_followed(self) -> None:
+        run = deploy("app/run.jar --server")
+        self.assertEqual(list(packed(run)), ["run.jar", *self.libraries])
+        self.assertEqual(run.requests[2].json()["main_jar"], "run.jar")
+
+    def test_the_class_path_cannot_leave_the_directory(self) -> None:
+        jar("other/x.jar")
+        for path in ("app/conf/a.txt", "app/notes.txt", "app/.ssh/key"):
+            write(path)
+        os.symlink("../other/x.jar", "app/link.jar")
+        os.symlink("../other", "app/link")
+        outside = os.path.abspath("other/x.jar")
+        jar("app/run.jar", f". ./ conf/ notes.txt .ssh/ ../other/x.jar %2e%2e/other/ {outside} "
+                           f"file:{outside} link.jar link/ link/x.jar lib/../../other/x.jar")
+        run = deploy("app/run.jar")
+        self.assertEqual(list(packed(run)), ["run.jar", "conf/", "conf/a.txt"])
+        self.assertIn("../other/x.jar of its Class-Path is left out", run.err)
+
+    def test_a_jar_without_libraries_beside_it_is_sent_unchanged(self) -> None:
+        jar("app/run.jar", ". lib/missing.jar")
+        self.assertEqual(deploy("app/run.jar").requests[2].json(),
+                         {"archive": sha256(Path("app/run.jar").read_bytes())})
+
+    def test_named_libraries_replace_the_class_path(self) -> None:
+        run = client("deploy f app/run.jar --jar app/unused.jar", HAS, HAS, DEPLOYED)
+        self.assertEqual(set(run.requests[2].json()), {"archive", "jars"})
+
+    def test_without_the_application_profile_the_libraries_are_jars(self) -> None:
+        refusal = problem(403, "forbidden", "main_jar needs hosting")
+        for run in (client("run app/run.jar", *[HAS] * 4, OK),
+                    client("deploy f app/run.jar", HAS, refusal, *[HAS] * 4, DEPLOYED)):
+            request = run.requests[-1].json()
+            self.assertEqual([item["name"] for item in request.pop("jars")], self.libraries)
+            self.assertEqual(request, {"archive": sha256(Path("app/run.jar").read_bytes())})
+
+    def test_a_failed_start_suggests_the_directory(self) -> None:
+        failure = problem(422, "does_not_start", "", job={"status": "exception", "message": "x"})
+        run = client("deploy f app/run.jar --server", HAS, failure, code=1)
+        self.assertIn("deploy its directory with --main-jar run.jar", run.err)
+
+
+if __name__ == "__main__":
+    unittest.main()
