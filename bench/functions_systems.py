@@ -40,6 +40,13 @@ const config :Workerd.Config = (
 """
 
 
+def memory_mb(pids: list[int], *fields: str) -> float:
+    """The sum of these fields of smaps_rollup."""
+    lines = [line.split() for pid in pids
+             for line in read_proc(f"/proc/{pid}/smaps_rollup").splitlines()]
+    return sum(int(line[1]) for line in lines if line[0].rstrip(":") in fields) / 1024
+
+
 class Server(Client):
     """Processes in a lab of their own, and a client for their port."""
 
@@ -65,10 +72,7 @@ class Server(Client):
         return sum(max(0, ns - before.get(path, 0)) for path, ns in self.cpu_times().items()) / 1e9
 
     def memory_mb(self, *fields: str) -> float:
-        """The sum of these fields of smaps_rollup."""
-        lines = [line.split() for pid in self.pids()
-                 for line in read_proc(f"/proc/{pid}/smaps_rollup").splitlines()]
-        return sum(int(line[1]) for line in lines if line[0].rstrip(":") in fields) / 1024
+        return memory_mb(self.pids(), *fields)
 
     def close(self) -> None:
         self.lab.stop()
@@ -108,6 +112,12 @@ class Cluster(Server):
         cluster.start()
         super().__init__(cluster.gateway.http_port, processes)
         self.nodes, self.peers = cluster.nodes, cluster.peers
+
+    def largest_sandbox_mb(self) -> float:
+        """The resident memory of all processes of that sandbox."""
+        daemons = {process.pid for process in self.lab.processes}
+        return max(memory_mb(with_descendants([pid]), "Rss")
+                   for pid in self.pids() if pid not in daemons)
 
     def deploy(self, name: str, source: str = HANDLER, **fields: object) -> str:
         """Returns the path of a call."""

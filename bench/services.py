@@ -12,26 +12,32 @@ the median of the rounds. The parts:
               Beside it, the same class in the JDK's server, without a sandbox
     server    wrk with 64 connections and with one calls a jar with Tomcat: as a function with
               "server": true, and as `java -jar`
+    startup   examples/spring-boot, which Maven builds: the time until its first response, and its
+              resident memory then. As a function without an instance, and as `java -jar`
+    spring    the same load as for `server` on that application, and its memory afterwards
 """
 
 import argparse
+import functools
 import os
 import shutil
 import signal
 import subprocess
 import sys
+import time
 from pathlib import Path
 
 import lab
 import wrk
-from fixture import exit_on_signals
-from functions import load, parse_arguments, print_loads, verdict, wait_for_archives
+from fixture import exit_on_signals, wait_for
+from functions import load, parse_arguments, print_loads, timed_ms, verdict, wait_for_archives
 from functions_systems import Bare, Cluster, Server
 
 TESTS = Path(__file__).resolve().parent.parent / "tests/integration"
 DRIVER = "/usr/share/java/postgresql.jar"
 DATABASE_PORT, PASSWORD = 29603, "benchmark"
 WARM_UP_S = 40  # the JIT needs that long for Tomcat while the load takes both cores
+SPRING_WARM_UP_S, SPRING_HEAP_MB, SPRING_PATH = 90, 256, "/actuator/health"
 QUERIES = """import com.sun.net.httpserver.*;
 import java.sql.*;
 
@@ -102,6 +108,19 @@ def database(args: argparse.Namespace) -> None:
     verdict("p50 in us", mid[INSIDE][0], round(max(alone_us + 200, 2 * alone_us)), None, most=True)
 
 
+def compare_rates(args: argparse.Namespace, cluster: Cluster, runs: dict[str, tuple[Server, str]],
+                  warm_up_s: int) -> float:
+    """Prints the figures, and returns the rate on jsl as a share of the rate without it."""
+    if len({server.ok("GET", path).data for server, path in runs.values()}) != 1:
+        raise SystemExit("services.py: the two servers give different answers")
+    wait_for_archives(cluster)  # or their building would fall into the rounds
+    for server, path in runs.values():
+        wrk.run(warm_up_s, 64, server.url(path))
+    rounds = [{name: load(*run, args.i) for name, run in runs.items()} for _ in range(args.n)]
+    mid = print_loads(rounds)
+    return mid[INSIDE]["rate"] / mid[ALONE]["rate"]
+
+
 def tomcat(args: argparse.Namespace) -> None:
     cluster, alone = Cluster(1), Server(29601)
     jar = alone.dir / "shop.jar"
@@ -111,19 +130,71 @@ def tomcat(args: argparse.Namespace) -> None:
     alone.wait_until_up()
     cluster.ok("PUT", "/functions/shop", {"archive": upload(cluster, jar), "server": True})
     runs: dict[str, tuple[Server, str]] = {ALONE: (alone, "/"), INSIDE: (cluster, "/fn/shop/")}
-    if len({server.ok("GET", path).data for server, path in runs.values()}) != 1:
-        raise SystemExit("services.py: the two servers give different answers")
-    wait_for_archives(cluster)  # or their building would fall into the rounds
-    for server, path in runs.values():
-        wrk.run(WARM_UP_S, 64, server.url(path))
-    rounds = [{name: load(*run, args.i) for name, run in runs.items()} for _ in range(args.n)]
+    ratio = compare_rates(args, cluster, runs, WARM_UP_S)
     alone.close()
     cluster.close()
-    mid = print_loads(rounds)
-    verdict("rate / Tomcat alone", mid[INSIDE]["rate"] / mid[ALONE]["rate"], 0.4, None)
+    verdict("rate / Tomcat alone", ratio, 0.4, None)
 
 
-PARTS = {"database": database, "server": tomcat}
+@functools.cache
+def spring_jar() -> Path:
+    command = [sys.executable, f"{TESTS}/../apps/maven.py", f"{TESTS}/../../examples/spring-boot"]
+    return Path(subprocess.check_output(command, text=True).strip(), "target/notes.jar")
+
+
+def start_spring(alone: Server) -> None:
+    alone.lab.start("java", ["java", f"-Xmx{SPRING_HEAP_MB}m", "-jar", spring_jar(),
+                             f"--server.port={alone.port}"], alone.dir)
+    wait_for("Spring Boot", lambda: alone.try_send("GET", SPRING_PATH).status == 200)
+
+
+def deploy_spring(cluster: Cluster) -> str:
+    """Returns the path of a call."""
+    cluster.ok("PUT", "/functions/notes", {
+        "archive": upload(cluster, spring_jar()), "server": True, "max_instances": 1,
+        "limits": {"memory_mb": SPRING_HEAP_MB}})
+    return "/fn/notes" + SPRING_PATH
+
+
+def spring_startup(args: argparse.Namespace) -> None:
+    cluster = Cluster(1)
+    wait_for_archives(cluster)
+    times: dict[str, list[float]] = {ALONE: [], INSIDE: []}
+    memory: dict[str, list[float]] = {ALONE: [], INSIDE: []}
+    for _ in range(args.n):
+        alone = Server(29601)
+        times[ALONE].append(timed_ms(lambda: start_spring(alone)))
+        memory[ALONE].append(alone.memory_mb("Rss"))
+        alone.close()
+        path = deploy_spring(cluster)
+        times[INSIDE].append(timed_ms(lambda: cluster.ok("GET", path)))
+        memory[INSIDE].append(cluster.largest_sandbox_mb())
+        cluster.ok("DELETE", "/functions/notes")
+        time.sleep(3)  # for its shutdown hooks
+    cluster.close()
+    ms = {name: lab.percentile(values, 50) for name, values in times.items()}
+    mb = {name: lab.percentile(values, 50) for name, values in memory.items()}
+    lab.row("Spring Boot's first response", "ms", "resident MB")
+    for name in times:
+        lab.row(name, f"{ms[name]:.0f}", f"{mb[name]:.0f}")
+    verdict("startup / java -jar", ms[INSIDE] / ms[ALONE], 1.15, None, most=True)
+    verdict("memory / java -jar", mb[INSIDE] / mb[ALONE], 1.1, None, most=True)
+
+
+def spring(args: argparse.Namespace) -> None:
+    cluster, alone = Cluster(1), Server(29601)
+    start_spring(alone)
+    runs = {ALONE: (alone, SPRING_PATH), INSIDE: (cluster, deploy_spring(cluster))}
+    ratio = compare_rates(args, cluster, runs, SPRING_WARM_UP_S)
+    alone_mb, inside_mb = alone.memory_mb("Rss"), cluster.largest_sandbox_mb()
+    alone.close()
+    cluster.close()
+    lab.row("resident MB: without jsl, jsl", f"{alone_mb:.0f}", f"{inside_mb:.0f}")
+    verdict("rate / java -jar", ratio, None, 0.8)
+    verdict("memory / java -jar", inside_mb / alone_mb, 1.1, None, most=True)
+
+
+PARTS = {"database": database, "server": tomcat, "startup": spring_startup, "spring": spring}
 
 
 def main() -> int:
@@ -131,6 +202,8 @@ def main() -> int:
     if not shutil.which("wrk") or not os.path.exists(DRIVER):
         print(f"skipped: no wrk, or no {DRIVER}")
         return 0
+    if {"startup", "spring"} & set(args.parts):
+        spring_jar()  # while Maven still has a network
     # In a user namespace this would be root, which PostgreSQL refuses.
     if os.getuid() == 0:
         lab.isolate()
