@@ -33,6 +33,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/job/gather.c %D%/job/gather.h \
 	%D%/job/job.c %D%/job/job.h \
 	%D%/job/junit.c %D%/job/junit.h \
+	%D%/job/layout.c %D%/job/layout.h \
 	%D%/job/live.c %D%/job/live.h \
 	%D%/job/program.c %D%/job/program.h \
 	%D%/job/run.c %D%/job/run.h \
@@ -75,7 +76,7 @@ lib_libjsl_internal_la_SOURCES += \
 pkglibexec_PROGRAMS += %D%/jsl-box
 %C%_jsl_box_SOURCES = %D%/box/jsl-box.c %D%/box/set_up.c %D%/box/class_files.c \
 	%D%/box/feed.c %D%/box/filter.c %D%/box/filter_table.c %D%/box/filter_table.h \
-	%D%/box/spool.c \
+	%D%/box/spool.c %D%/box/view.c \
 	%D%/box/instance.c %D%/box/measure.c %D%/box/report.c %D%/box/sweep.c \
 	%D%/box/collect.c %D%/box/fingerprint.c lib/base/siphash.c \
 	%D%/box/filter_sockets.c %D%/box/network.c %D%/box/box.h %D%/box/box_proto.h

@@ -78,7 +78,7 @@ static void init(struct jsl_runner *r, const struct jsl_runner_opts *opts)
 	jsl_runner__host_init(&r->host, opts, &r->work);
 	jsl_runner__tempdirs_init(&r->dirs, &r->host, opts->unpack_reserve_mb);
 	jsl_runner__feeds_init(&r->feeds, &r->host);
-	jsl_runner__bundles_init(&r->bundles, &r->dirs, &r->feeds, opts->unpack_mb);
+	jsl_runner__bundles_init(&r->bundles, &r->dirs, &r->feeds, opts);
 	jsl_runner__vms_init(&r->vms, &r->host);
 	jsl_runner__pool_init(&r->pool, &r->vms, &r->archives, jsl_runner__start_failed,
 			      r);

@@ -19,7 +19,7 @@ aws.serialization.events.serializers | aws.serialization json
 jvm      |
 protocol |
 error    | jvm protocol
-files    | protocol error
+files    | jvm protocol error
 program  | protocol error
 handler  | error
 compiler | jvm protocol handler

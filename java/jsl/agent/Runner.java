@@ -107,9 +107,10 @@ final class Runner implements Frame.Visitor, Launch.Watcher, Thread.UncaughtExce
 		if (!runner.variables.isEmpty())
 			Environment.add(runner.variables);
 		runner.archive.enter();
+		if (!runner.onlyChecks)
+			runner.writeFiles(in);
 		if (runner.archive.task != null)
 			runner.admit();
-		runner.writeFiles(in);
 		runner.start(type == Frame.START, in);
 	}
 
@@ -233,11 +234,11 @@ final class Runner implements Frame.Visitor, Launch.Watcher, Thread.UncaughtExce
 	}
 
 	private void writeFiles(InputStream in) throws IOException {
-		Frame failure = files.isEmpty() ? null : JobFiles.write(files, in);
+		Frame failure = files.isEmpty() ? null : JobFiles.write(files, in, archive.isDirectory);
 
 		if (failure == null && !stored.isEmpty())
 			failure = JobFiles.link(stored);
-		if (failure == null && handler != null && archive.task != null &&
+		if (failure == null && handler != null && archive.task != null && !archive.isDirectory &&
 				files.size() + stored.size() > 0)
 			failure = JobFiles.linkPacked(archive.task);
 		if (failure != null)
@@ -265,15 +266,17 @@ final class Runner implements Frame.Visitor, Launch.Watcher, Thread.UncaughtExce
 				.put(Frame.HANDLER, handler != null ? handler : ""));
 	}
 
-	private void admitProgram() throws ClassNotFoundException, Refusal {
+	private void admitProgram() throws ClassNotFoundException, IOException, Refusal {
 		List<Class<?>> loaded = new ArrayList<>();
 		ReflectiveOperationException why;
 
 		mainClass = archive.mainClass(mainClass);
+		if (!onlyChecks)
+			archive.startAgent(mainClass);
 		if (find(loaded) != null)
 			return;
 		if (loaded.isEmpty())
-			throw new Refusal("Main class not found in the archive: " + Refusal.quote(mainClass));
+			throw archive.missing(mainClass);
 		why = MainMethods.nearMiss(loaded.get(0), relaxed);
 		throw new Refusal("The class " + Refusal.quote(mainClass) + " cannot be started: " +
 			(why != null ? why : Entry.whyNot(loaded.get(0))).getMessage());

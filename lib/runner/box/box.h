@@ -24,6 +24,7 @@ struct box_opts {
 	bool sockets;	     /* the loopback is up, and the filter allows TCP and UDP */
 	bool server;	     /* with sockets: SO_LINGER is ignored (W13); SCHED_BATCH */
 	const char *dir;     /* the working directory; NULL: the usual one */
+	const char *view;    /* java gets a writable view of this tree; NULL: none */
 	uint64_t disk_bytes; /* of /tmp */
 	uint64_t inodes;
 	uint64_t processes; /* includes the threads of the JVM itself */
@@ -52,6 +53,15 @@ void box_die(const char *layer, int err) __attribute__((noreturn));
  * descriptor that can write to the directory of the classes, or -1 in the mode "none".
  */
 int box_set_up(const struct box_opts *o);
+
+/**
+ * In a sandbox: cover the read-only mount o->view with a writable view of it. /tmp must
+ * be empty, and mounted with @flags. This needs CAP_SYS_ADMIN and CAP_DAC_OVERRIDE.
+ */
+void box_mount_view(const struct box_opts *o, unsigned long flags);
+
+/** Without a sandbox: copy o->view into the working directory. */
+void box_copy_view(const struct box_opts *o);
 
 /** Set up the network namespace of a sandbox, and give its listeners to the runner. This
  * needs CAP_NET_ADMIN. */

@@ -40,6 +40,7 @@ enum {
 /* Options of jsl-box. */
 #define JSL_BOX_NATIVE	"native"  /* /tmp and the mounts below are executable */
 #define JSL_BOX_CHDIR	"dir="	  /* and then java's working directory */
+#define JSL_BOX_VIEW	"view="	  /* and then the directory of box_opts.view */
 #define JSL_BOX_SOCKETS "sockets" /* only for a sandbox: see box_opts.sockets */
 #define JSL_BOX_SERVER	"server"  /* with sockets: see box_opts.server */
 #define JSL_BOX_LISTEN	"listen=" /* with sockets; and then "ADDRESS:PORT" of IPv4 */

@@ -84,6 +84,8 @@ static void parse_option(struct box_opts *o, const char *word)
 		o->listen[o->n_listen++] = word + strlen(JSL_BOX_LISTEN);
 	else if (strncmp(word, JSL_BOX_CHDIR, strlen(JSL_BOX_CHDIR)) == 0)
 		o->dir = word + strlen(JSL_BOX_CHDIR);
+	else if (strncmp(word, JSL_BOX_VIEW, strlen(JSL_BOX_VIEW)) == 0)
+		o->view = word + strlen(JSL_BOX_VIEW);
 	else
 		box_die("arguments", EINVAL);
 }

@@ -45,6 +45,8 @@ static void mount_tmp(const struct box_opts *o)
 		 (unsigned long long)o->disk_bytes, (unsigned long long)o->inodes + 1);
 	if (mount("tmpfs", "/tmp", "tmpfs", flags, data) < 0)
 		box_die("tmpfs", errno);
+	if (o->view != NULL)
+		box_mount_view(o, flags);
 }
 
 /** bubblewrap cannot do this. Returns false if the box has no such mount. */
@@ -205,9 +207,9 @@ int box_set_up(const struct box_opts *o)
 	if (prctl(PR_SET_PDEATHSIG, o->sandbox ? SIGKILL : SIGTERM, 0, 0, 0) < 0)
 		box_die("die with parent", errno);
 	if (o->sandbox) {
-		mount_tmp(o);
 		if (!o->native)
 			forbid_exec_of_files();
+		mount_tmp(o);
 		classes = mount_classes();
 		box_set_up_network(o);
 	} else if (prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) < 0) {
@@ -222,6 +224,8 @@ int box_set_up(const struct box_opts *o)
 		classes = enter_own_dir();
 	else if (chdir("/tmp") < 0)
 		box_die("working directory", errno);
+	if (o->own_dir && o->view != NULL)
+		box_copy_view(o);
 	if (o->dir != NULL && chdir(o->dir) < 0)
 		box_die("working directory", errno);
 	prctl(PR_SET_DUMPABLE, 0);

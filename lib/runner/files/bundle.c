@@ -23,17 +23,32 @@
 #include "runner/box/box_proto.h"
 #include "runner/files/bundle.h"
 
-enum { USUAL_MB = 1024 };
+enum {
+	USUAL_MB = 1024,
+	ARCHIVE_MB_MAX = 1 << 20 /* keeps the limits of an unpacker within 32 bits */
+};
+
+static uint32_t option_mb(uint64_t set, uint32_t otherwise, uint32_t max)
+{
+	return (uint32_t)jsl_min(set != 0 ? set : otherwise, (uint64_t)max);
+}
 
 void jsl_runner__bundles_init(struct jsl_runner__bundles *cache,
 			      struct jsl_runner__tempdirs *dirs,
-			      struct jsl_runner__feeds *feeds, uint64_t max_mb)
+			      struct jsl_runner__feeds *feeds,
+			      const struct jsl_runner_opts *opts)
 {
+	uint32_t archive_mb =
+		option_mb(opts->archive_mb, JSL_RUNNER__ARCHIVE_MB, ARCHIVE_MB_MAX);
+
 	*cache = (struct jsl_runner__bundles){
 		.host = dirs->host, .dirs = dirs, .feeds = feeds};
 	jsl_list_init(&cache->all);
-	cache->max_bytes = jsl_min(max_mb != 0 ? max_mb : USUAL_MB, (uint64_t)UINT32_MAX)
+	cache->max_bytes = (uint64_t)option_mb(opts->unpack_mb, USUAL_MB, UINT32_MAX)
 			   << 20;
+	cache->archive_mb_max =
+		option_mb(opts->archive_mb_max, archive_mb, ARCHIVE_MB_MAX);
+	cache->archive_mb = jsl_min(archive_mb, cache->archive_mb_max);
 }
 
 static void drop_dir(struct jsl_runner__bundle *b)
@@ -55,6 +70,7 @@ static void bundle_free(struct jsl_runner__bundle *b)
 	for (size_t i = 0; i < b->n_files; i++)
 		free((char *)b->files[i].name);
 	free(b->files);
+	free((void *)b->layout.fields.data);
 	free(b->task);
 	free(b->jars);
 	free(b->newest);
@@ -68,32 +84,24 @@ void jsl_runner__bundles_deinit(struct jsl_runner__bundles *cache)
 		bundle_free(jsl_container_of(it, struct jsl_runner__bundle, link));
 }
 
-/** The archive and the jars as one list. Returns its length. */
-static size_t list_files(const struct jsl_spec *spec, struct jsl_stored_file *files)
-{
-	size_t n = 0;
-
-	if (spec->archive != NULL)
-		files[n++] = *spec->archive;
-	for (size_t i = 0; i < spec->n_jars; i++)
-		files[n++] = spec->jars[i];
-	return n;
-}
-
-static int make_key(uint8_t *ret_key, bool has_archive,
+static int make_key(uint8_t *ret_key, const struct jsl_runner__layout *layout,
 		    const struct jsl_stored_file *files, size_t n)
 {
-	struct jsl_bytes parts[1 + 3 * (1 + JSL_SPEC_FILES_MAX)] = {
-		{&has_archive, sizeof(has_archive)}};
+	struct jsl_bytes parts[3 + 3 * JSL_RUNNER__BUNDLE_FILES_MAX] = {
+		{&layout->has_archive, sizeof(layout->has_archive)},
+		{&layout->fields.len, sizeof(layout->fields.len)},
+		layout->fields};
+	size_t n_parts = 3;
 
+	assert(n <= JSL_RUNNER__BUNDLE_FILES_MAX);
 	for (size_t i = 0; i < n; i++) {
 		const char *name = files[i].name != NULL ? files[i].name : "";
 
-		parts[1 + 3 * i] = (struct jsl_bytes){files[i].sha256, JSL_SHA256_LEN};
-		parts[2 + 3 * i] = (struct jsl_bytes){&files[i].size, sizeof(uint64_t)};
-		parts[3 + 3 * i] = (struct jsl_bytes){name, strlen(name) + 1};
+		parts[n_parts++] = (struct jsl_bytes){files[i].sha256, JSL_SHA256_LEN};
+		parts[n_parts++] = (struct jsl_bytes){&files[i].size, sizeof(uint64_t)};
+		parts[n_parts++] = (struct jsl_bytes){name, strlen(name) + 1};
 	}
-	return jsl_io_sha256_parts(parts, 1 + 3 * n, ret_key);
+	return jsl_io_sha256_parts(parts, n_parts, ret_key);
 }
 
 /** @message is taken. */
@@ -110,7 +118,7 @@ static void fail(struct jsl_runner__bundle *b, enum jsl_status status, const cha
 {
 	settle(b, JSL_BUNDLE_FAILED, status,
 	       jsl_format("The worker could not open the %s: %s",
-			  b->has_archive ? "archive" : "jars", why));
+			  b->layout.has_archive ? "archive" : "jars", why));
 }
 
 static void fail_for_disk(struct jsl_runner__bundle *b, const char *why)
@@ -219,8 +227,22 @@ static int copy_files(struct jsl_runner__bundle *b, const struct jsl_stored_file
 	return 0;
 }
 
+static int copy_layout(struct jsl_runner__bundle *b,
+		       const struct jsl_runner__layout *layout)
+{
+	void *fields = malloc(layout->fields.len);
+
+	if (fields == NULL)
+		return -ENOMEM;
+	memcpy(fields, layout->fields.data, layout->fields.len);
+	b->layout = *layout;
+	b->layout.fields.data = fields;
+	return 0;
+}
+
 static int bundle_new(struct jsl_runner__bundle **ret_bundle,
 		      struct jsl_runner__bundles *cache,
+		      const struct jsl_runner__layout *layout,
 		      const struct jsl_stored_file *files, size_t n)
 {
 	struct jsl_runner__bundle *b = malloc(sizeof(*b));
@@ -232,6 +254,8 @@ static int bundle_new(struct jsl_runner__bundle **ret_bundle,
 		.cache = cache, .lock = -1, .manifest = evbuffer_new()};
 	jsl_list_init(&b->link);
 	err = b->manifest != NULL ? copy_files(b, files, n) : -ENOMEM;
+	if (err == 0)
+		err = copy_layout(b, layout);
 	if (err != 0) {
 		bundle_free(b);
 		return err;
@@ -240,19 +264,20 @@ static int bundle_new(struct jsl_runner__bundle **ret_bundle,
 	return 0;
 }
 
-static int get(struct jsl_runner__bundle **ret_bundle, struct jsl_runner__bundles *cache,
-	       bool has_archive, const struct jsl_stored_file *files, size_t n)
+int jsl_runner__bundle_get(struct jsl_runner__bundle **ret_bundle,
+			   struct jsl_runner__bundles *cache,
+			   const struct jsl_runner__layout *layout,
+			   const struct jsl_stored_file *files, size_t n)
 {
 	uint8_t key[JSL_SHA256_LEN];
-	int err = make_key(key, has_archive, files, n);
+	int err = make_key(key, layout, files, n);
 	struct jsl_runner__bundle *b = err == 0 ? find(cache, key) : NULL;
 
 	if (err == 0 && b == NULL)
-		err = bundle_new(&b, cache, files, n);
+		err = bundle_new(&b, cache, layout, files, n);
 	if (err != 0)
 		return err;
 	memcpy(b->key, key, sizeof(key));
-	b->has_archive = has_archive;
 	b->n_jobs++;
 	jsl_list_remove(&b->link);
 	jsl_list_push_front(&cache->all, &b->link);
@@ -260,19 +285,11 @@ static int get(struct jsl_runner__bundle **ret_bundle, struct jsl_runner__bundle
 	return 0;
 }
 
-int jsl_runner__bundle_get(struct jsl_runner__bundle **ret_bundle,
-			   struct jsl_runner__bundles *cache, const struct jsl_spec *spec)
-{
-	struct jsl_stored_file files[1 + JSL_SPEC_FILES_MAX];
-	size_t n = list_files(spec, files);
-
-	return get(ret_bundle, cache, spec->archive != NULL, files, n);
-}
-
 int jsl_runner__bundle_replace(struct jsl_runner__bundle **bundle)
 {
 	struct jsl_runner__bundle *old = *bundle;
-	int err = get(bundle, old->cache, old->has_archive, old->files, old->n_files);
+	int err = jsl_runner__bundle_get(bundle, old->cache, &old->layout, old->files,
+					 old->n_files);
 
 	if (err == 0)
 		old->n_jobs--;

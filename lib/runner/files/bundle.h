@@ -4,10 +4,10 @@
 
 /*
  * A bundle is the archive and the jars of a spec, opened. All jobs that name the same
- * ones share it. It has two temporary directories, which their sandboxes see
- * read-only: the task root with the files of the archive, and one with the links
- * 0.jar, 1.jar ... of the class path. It needs the stored files no longer once it is
- * open.
+ * ones with the same layout share it. It has two temporary directories, which their
+ * sandboxes see read-only: the task root with the files of the archive, and one with the
+ * links 0.jar, 1.jar ... of the class path. It needs the stored files no longer once it
+ * is open.
  *
  * The runner itself never reads a zip. An unpacker fills the directories from inside a
  * sandbox; see job/unpacker.h.
@@ -31,6 +31,18 @@ struct evbuffer;
 
 #define JSL_RUNNER__BUNDLE_PATH_MAX 512 /* entries of its class path */
 #define JSL_RUNNER__BUNDLES_MAX	    128 /* beyond those in use; each has a descriptor */
+#define JSL_RUNNER__ARCHIVE_MB	    250 /* the size limit in the program profile */
+
+/* The archive, the jars, and in the directory layout the job's stored files. */
+#define JSL_RUNNER__BUNDLE_FILES_MAX (1 + 2 * JSL_SPEC_FILES_MAX)
+
+/** How the files of a bundle are opened; see job/layout.h. */
+struct jsl_runner__layout {
+	bool has_archive;
+	bool is_directory;	 /* each JVM works in a writable view of the task root */
+	uint32_t archive_mb;	 /* the size limit */
+	struct jsl_bytes fields; /* for the unpacker; they include the two above */
+};
 
 enum jsl_runner__bundle_state {
 	JSL_BUNDLE_NEW, /* its jobs still wait for their slots */
@@ -46,10 +58,10 @@ enum jsl_runner__bundle_state {
 struct jsl_runner__bundle {
 	struct jsl_list link; /* in cache->all */
 	struct jsl_runner__bundles *cache;
-	uint8_t key[JSL_SHA256_LEN]; /* the hash of the names and hashes of its files */
+	uint8_t key[JSL_SHA256_LEN]; /* the hash of its layout and its files */
 	enum jsl_runner__bundle_state state;
-	bool has_archive;
-	struct jsl_stored_file *files; /* the archive and the jars; owns their names */
+	struct jsl_runner__layout layout; /* owns its fields */
+	struct jsl_stored_file *files;	  /* owns their names */
 	size_t n_files;
 	uint32_t n_jobs, n_vms;		/* its users; the unpacker is not in n_jobs */
 	int lock;			/* see tempdir.h; -1: there is no directory */
@@ -62,7 +74,7 @@ struct jsl_runner__bundle {
 	uint32_t java; /* the oldest Java that can use each of its files */
 	char *newest;  /* the file that needs this Java, as a message names it */
 	struct evbuffer *manifest; /* fields for the run frame */
-	bool grants;		   /* the manifest has Add-Opens or Add-Exports */
+	bool grants;		   /* JarLauncher.java has attributes to apply */
 	bool incomplete;	   /* a part of the report was lost */
 	/* if it is refused or has failed */
 	enum jsl_status status;
@@ -75,12 +87,14 @@ struct jsl_runner__bundles {
 	struct jsl_runner__feeds *feeds;
 	struct jsl_list all; /* the most recently used first */
 	uint64_t max_bytes;
+	uint32_t archive_mb, archive_mb_max; /* of applications; see jsl_runner_opts */
 	bool disk_failed; /* an unpacker has failed, perhaps for lack of room */
 };
 
 void jsl_runner__bundles_init(struct jsl_runner__bundles *cache,
 			      struct jsl_runner__tempdirs *dirs,
-			      struct jsl_runner__feeds *feeds, uint64_t max_mb);
+			      struct jsl_runner__feeds *feeds,
+			      const struct jsl_runner_opts *opts);
 
 /** Free all bundles. No job and no JVM may be left. */
 void jsl_runner__bundles_deinit(struct jsl_runner__bundles *cache);
@@ -92,12 +106,13 @@ void jsl_runner__bundles_deinit(struct jsl_runner__bundles *cache);
 void jsl_runner__bundles_tidy(struct jsl_runner__bundles *cache);
 
 /**
- * Find or make the bundle of @spec, which has an archive or jars, and count one more job
+ * Find or make the bundle of @n @files in @layout (both copied), and count one more job
  * for it. Returns 0 or a negative error.
  */
 int jsl_runner__bundle_get(struct jsl_runner__bundle **ret_bundle,
 			   struct jsl_runner__bundles *cache,
-			   const struct jsl_spec *spec);
+			   const struct jsl_runner__layout *layout,
+			   const struct jsl_stored_file *files, size_t n);
 
 /** Move one job from the damaged *@bundle to its successor. Returns 0 or a negative
  * error. */

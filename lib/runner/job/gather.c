@@ -82,7 +82,9 @@ static int put_bundle(struct jsl_runner_job *job)
 	int err = jsl_runner__frame_put_text(job->program, JSL_TAG_JARS,
 					     jsl_runner__command_jars(host, b));
 
-	if (err == 0 && b->has_archive)
+	if (err == 0 && b->layout.is_directory && !job->unpacks)
+		err = jsl_runner__frame_put_text(job->program, JSL_TAG_DIRECTORY, "");
+	else if (err == 0 && b->layout.has_archive)
 		err = jsl_runner__frame_put_text(job->program, JSL_TAG_TASK,
 						 jsl_runner__command_task(host, b));
 	if (err != 0 || job->unpacks)

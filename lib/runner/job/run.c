@@ -49,7 +49,7 @@ int jsl_runner__run_begin(struct jsl_runner_job *job, struct jsl_runner__pooled 
 /** True if the job's classes come from an archive, or if it needs none. */
 static bool is_packed(const struct jsl_runner_job *job)
 {
-	return job->unpacks || (job->bundle != NULL && job->bundle->has_archive);
+	return job->unpacks || (job->bundle != NULL && job->bundle->layout.has_archive);
 }
 
 static void keep_returned(struct jsl_runner_job *job, const struct jsl_runner__field *f)

@@ -16,6 +16,7 @@
 #include "base/spec.h"
 #include "base/util.h"
 #include "runner/job/junit.h"
+#include "runner/job/layout.h"
 #include "runner/job/spec.h"
 
 static uint32_t lower(uint32_t asked, uint32_t configured, uint32_t floor)
@@ -330,11 +331,13 @@ static void choose_limits(struct jsl_runner_job *job, const struct jsl_spec *spe
 
 static int add_stored_files(struct jsl_runner_job *job, const struct jsl_spec *spec)
 {
+	/* In the directory layout they are part of the bundle. */
+	size_t n_shown = jsl_spec__is_directory(spec) ? 0 : spec->n_stored_files;
 	int err = 0;
 
 	if (spec->compile_only != 0)
 		return 0;
-	for (size_t i = 0; err == 0 && i < spec->n_stored_files; i++)
+	for (size_t i = 0; err == 0 && i < n_shown; i++)
 		err = jsl_runner__files_add(&job->files, job->jobs->source,
 					    &spec->stored_files[i], true);
 	job->has_input_file = spec->input_file != NULL;
@@ -345,25 +348,6 @@ static int add_stored_files(struct jsl_runner_job *job, const struct jsl_spec *s
 		err = jsl_runner__files_add(&job->files, job->jobs->source,
 					    spec->expected_file, false);
 	return err;
-}
-
-static int add_bundle(struct jsl_runner_job *job, const struct jsl_spec *spec)
-{
-	int err;
-
-	if (spec->archive == NULL && spec->n_jars == 0)
-		return 0;
-	err = jsl_runner__bundle_get(&job->bundle, job->jobs->bundles, spec);
-	if (err != 0)
-		return err;
-	job->in_task = spec->archive != NULL && jsl_runner__names_handler(spec) &&
-		       spec->n_files == 0 && spec->n_stored_files == 0 &&
-		       spec->n_collect == 0;
-	if (spec->archive != NULL)
-		return 0;
-	/* The compiler skips this field. It makes the jars a part of the classes' key. */
-	return jsl_runner__frame_put(job->sources, JSL_TAG_JARS, job->bundle->key,
-				     sizeof(job->bundle->key));
 }
 
 int jsl_runner__job_make(struct jsl_runner_job **ret_job, struct jsl_runner__jobs *jobs,
@@ -421,7 +405,7 @@ int jsl_runner__job_new(struct jsl_runner_job **ret_job, struct jsl_runner__jobs
 		return err;
 	if (jdk != NULL)
 		jdk->used = true;
-	err = add_bundle(job, spec);
+	err = jsl_runner__layout_apply(job, spec);
 	if (err == 0 && spec->junit != 0)
 		err = jsl_runner__junit_begin(job);
 	if (err == 0 && job->has_sources)

@@ -3,6 +3,7 @@
 
 #include "config.h"
 
+#include <errno.h>
 #include <event2/buffer.h>
 #include <string.h>
 
@@ -20,7 +21,7 @@ enum {
 	UNPACKED_BYTES = 16	 /* of JSL_TAG_UNPACKED */
 };
 
-/* disk_mb bounds the size of each file that it writes. */
+/* For the usual size limit. disk_mb bounds the size of each file that it writes. */
 static const struct jsl_limits unpacker_limits = {.wall_ms = 120000,
 						  .memory_mb = 256,
 						  .output_kb = 64,
@@ -28,11 +29,21 @@ static const struct jsl_limits unpacker_limits = {.wall_ms = 120000,
 						  .disk_mb = 320,
 						  .inodes = 16};
 
+static struct jsl_limits limits_for(const struct jsl_runner__bundle *b)
+{
+	uint32_t times = 1 + (b->layout.archive_mb - 1) / JSL_RUNNER__ARCHIVE_MB;
+	struct jsl_limits limits = unpacker_limits;
+
+	limits.wall_ms *= times;
+	limits.disk_mb *= times;
+	return limits;
+}
+
 static void note_unpacked(struct jsl_runner__bundle *b, const uint8_t *data)
 {
 	uint32_t path_len = jsl_get_be32(data + 8);
 
-	b->bytes = jsl_min(jsl_get_be64(data), (uint64_t)UINT32_MAX);
+	b->bytes = jsl_get_be64(data);
 	b->path_len = path_len <= JSL_RUNNER__BUNDLE_PATH_MAX ? path_len : 0;
 	b->java = jsl_get_be32(data + 12);
 }
@@ -40,7 +51,8 @@ static void note_unpacked(struct jsl_runner__bundle *b, const uint8_t *data)
 static void on_field(struct jsl_runner_job *job, const struct jsl_runner__field *f)
 {
 	struct jsl_runner__bundle *b = job->bundle;
-	bool grant = f->tag == JSL_TAG_OPENS || f->tag == JSL_TAG_EXPORTS;
+	bool grant = f->tag == JSL_TAG_OPENS || f->tag == JSL_TAG_EXPORTS ||
+		     f->tag == JSL_TAG_NATIVE_ACCESS || f->tag == JSL_TAG_LAUNCHER_AGENT;
 
 	if (f->tag == JSL_TAG_UNPACKED && f->len == UNPACKED_BYTES) {
 		note_unpacked(b, f->data);
@@ -81,13 +93,16 @@ static int start(struct jsl_runner__jobs *jobs, struct jsl_runner__bundle *b)
 	jsl_put_be64(reserve, jobs->dirs->reserve_bytes);
 	err = jsl_runner__frame_put(job->program, JSL_TAG_RESERVE, reserve,
 				    sizeof(reserve));
+	if (err == 0 &&
+	    evbuffer_add(job->program, b->layout.fields.data, b->layout.fields.len) < 0)
+		err = -ENOMEM;
 	if (err != 0) {
 		jsl_runner__job_free(job);
 		return err;
 	}
 	job->bundle = b;
 	job->unpacks = true;
-	job->limits = unpacker_limits;
+	job->limits = limits_for(b);
 	job->done = on_done;
 	job->arg = b;
 	jsl_runner__job_admit(job);

@@ -16,9 +16,10 @@
 #include "runner/host/host.h"
 #include "runner/jvm/profile.h"
 
-#define JSL_RUNNER__ARGS_MAX               \
-	(280 + JSL_SPEC_DESTINATIONS_MAX + \
-	 3 * (JSL_RUNNER_CLASSPATH_MAX + JSL_RUNNER__JUNIT_JARS + JSL_SPEC_FILES_MAX))
+#define JSL_RUNNER__ARGS_MAX                                      \
+	(280 + JSL_SPEC_DESTINATIONS_MAX +                        \
+	 3 * (JSL_RUNNER_CLASSPATH_MAX + JSL_RUNNER__JUNIT_JARS + \
+	      2 * JSL_SPEC_FILES_MAX))
 
 struct jsl_runner__command {
 	char *argv[JSL_RUNNER__ARGS_MAX + 1];

@@ -16,6 +16,18 @@
 #include "runner/files/files.h"
 #include "runner/jvm/command_int.h"
 
+/** The bundle on the class path of @p, or NULL. */
+static const struct jsl_runner__bundle *bundle_of(const struct jsl_runner__profile *p)
+{
+	return p->unpacks ? NULL : p->bundle;
+}
+
+/** True if the JVM works in a writable view of the task root; see box/view.c. */
+static bool has_view(const struct jsl_runner__profile *p)
+{
+	return bundle_of(p) != NULL && p->bundle->layout.is_directory;
+}
+
 void jsl_runner__add_files(struct jsl_runner__command *c,
 			   const struct jsl_runner__profile *p)
 {
@@ -23,8 +35,11 @@ void jsl_runner__add_files(struct jsl_runner__command *c,
 
 	if (p->bundle != NULL)
 		jsl_runner__args_mount(c, how, p->bundle->jars, JSL_BOX_JARS);
-	if (p->bundle != NULL && p->bundle->has_archive)
+	if (p->bundle != NULL && p->bundle->layout.has_archive)
 		jsl_runner__args_mount(c, how, p->bundle->task, JSL_BOX_TASK);
+	if (has_view(p)) /* an overlay uses a directory with mode 000 */
+		jsl_runner__args(
+			c, (const char *const[]){"--cap-add", "CAP_DAC_OVERRIDE", NULL});
 	for (size_t i = 0; p->files != NULL && i < p->files->n_shown; i++) {
 		jsl_runner__arg(c, "--ro-bind");
 		jsl_runner__arg(c, "%s", p->files->of[i].path);
@@ -36,15 +51,13 @@ void jsl_runner__add_directory(struct jsl_runner__command *c,
 			       const struct jsl_runner__host *host,
 			       const struct jsl_runner__profile *p)
 {
-	if (p->in_task)
+	if (has_view(p))
+		jsl_runner__arg(c, JSL_BOX_VIEW "%s",
+				jsl_runner__command_task(host, p->bundle));
+	/* Without a sandbox, the view is in the usual working directory. */
+	if (has_view(p) ? host->isolation != JSL_ISOLATION_NONE : p->in_task)
 		jsl_runner__arg(c, JSL_BOX_CHDIR "%s",
 				jsl_runner__command_task(host, p->bundle));
-}
-
-/** The bundle on the class path of @p, or NULL. */
-static const struct jsl_runner__bundle *bundle_of(const struct jsl_runner__profile *p)
-{
-	return p->unpacks ? NULL : p->bundle;
 }
 
 /** The jars of the job, the runner and JUnit, each behind a ':' (given), or NULL. */
@@ -93,7 +106,7 @@ void jsl_runner__add_class_path(struct jsl_runner__command *c,
 	}
 	if (jars[0] != '\0' && !jsl_runner__profile_has_classes(p))
 		jsl_runner__arg(c, "-Djsl.classpath=%s", jars + 1);
-	if (b != NULL && b->grants) /* for Archive.java; it slows the start */
+	if (b != NULL && b->grants) /* for JarLauncher.java; it slows the start */
 		jsl_runner__arg(
 			c, "--add-exports=java.base/jdk.internal.module=ALL-UNNAMED");
 	jsl_runner__arg(c, "-cp");
@@ -102,7 +115,7 @@ void jsl_runner__add_class_path(struct jsl_runner__command *c,
 				p->kind == JSL_VM_RUN ? ":." : "");
 	else if (p->kind == JSL_VM_RUN)
 		jsl_runner__arg(c, "%s:%s%s%s", classes, agent,
-				b != NULL && b->has_archive ? "" : ":.", jars);
+				b != NULL && b->layout.has_archive ? "" : ":.", jars);
 	else if (jsl_runner__profile_has_classes(p))
 		jsl_runner__arg(c, "%s:%s", classes, agent);
 	else
@@ -111,6 +124,8 @@ void jsl_runner__add_class_path(struct jsl_runner__command *c,
 
 uint64_t jsl_runner__profile_descriptors(const struct jsl_runner__profile *p)
 {
+	if (has_view(p)) /* manifests and class loaders add further jars */
+		return JSL_BOX_FILES + JSL_RUNNER__BUNDLE_PATH_MAX;
 	return JSL_BOX_FILES + (bundle_of(p) != NULL ? (uint64_t)p->bundle->path_len : 0);
 }
 

@@ -45,8 +45,8 @@
  * have JARS and JDKS. With an archive they have TASK and the fields of its manifest; RUN
  * with CHECK then only checks the class to start, and ENDED has HANDLER.
  *
- * UNPACK fills a bundle. It has JARS, RESERVE, perhaps TASK, and the archive and the jars
- * as stored files. ENDED has the fields of the manifest, NAME and UNPACKED.
+ * UNPACK fills a bundle. It has JARS, RESERVE, perhaps TASK, the layout, and the bundle's
+ * stored files. ENDED has the fields of the manifest, NAME and UNPACKED.
  *
  * In all these cases ENDED may have the outcome REFUSED with a MESSAGE.
  *
@@ -148,6 +148,15 @@ enum jsl_runner__tag {
 	JSL_TAG_TEST_CLASS = 64,
 	JSL_TAG_TEST_STATE = 65,  /* u8 enum jsl_test_outcome, u8 sample, u64 µs */
 	JSL_TAG_TEST_TOTALS = 66, /* u32 found, u32 passed, u8 the first failure */
+	JSL_TAG_ARCHIVE_MB = 80,  /* u32; it and the next five are the layout */
+	JSL_TAG_SIZE_REMEDY = 81, /* a sentence that says how to raise ARCHIVE_MB */
+	JSL_TAG_MAIN_JAR = 82,
+	JSL_TAG_CLASS_PATH = 83,    /* one entry */
+	JSL_TAG_ADDED_FILES = 84,   /* u32: the stored files that follow the jars */
+	JSL_TAG_FOR_HANDLER = 85,   /* u32 its Java version, u8 it names a method */
+	JSL_TAG_NATIVE_ACCESS = 86, /* from the manifest, as the next one */
+	JSL_TAG_LAUNCHER_AGENT = 87,
+	JSL_TAG_DIRECTORY = 88, /* empty; replaces TASK in the directory layout */
 };
 
 enum jsl_runner__compile_outcome {

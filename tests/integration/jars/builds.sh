@@ -3,4 +3,4 @@
 # Jars and zips as the tools of their users build them.
 . "$(dirname "$0")/run.sh"
 
-run_tests Builds
+run_tests jar_tests.Builds

@@ -29,6 +29,7 @@ struct parts {
 	struct jsl_file files[JSL_SPEC_FILES_MAX];
 	struct jsl_stored_file stored[2 * JSL_SPEC_FILES_MAX + 3];
 	size_t n_stored;
+	const char *class_path[JSL_SPEC_CLASS_PATH_MAX];
 };
 
 static void need(bool ok, const char *what)
@@ -85,6 +86,19 @@ static const struct jsl_stored_file *read_list(struct parts *p, const json_t *li
 	return first;
 }
 
+static void read_layout(const json_t *j, struct parts *p, struct jsl_spec *spec)
+{
+	const json_t *class_path = json_object_get(j, "class_path");
+
+	spec->application = number(j, "application");
+	spec->archive_mb = number(j, "archive_mb");
+	spec->main_jar = text(j, "main_jar");
+	spec->class_path = p->class_path;
+	spec->n_class_path = json_array_size(class_path);
+	for (size_t i = 0; i < spec->n_class_path; i++)
+		p->class_path[i] = json_string_value(json_array_get(class_path, i));
+}
+
 static void read_spec(const json_t *j, struct parts *p, struct jsl_spec *spec)
 {
 	const json_t *files = json_object_get(j, "files");
@@ -95,6 +109,7 @@ static void read_spec(const json_t *j, struct parts *p, struct jsl_spec *spec)
 				  .n_sources = p->source.data != NULL,
 				  .input = bytes(j, "input"),
 				  .limits.disk_mb = (uint32_t)number(j, "disk_mb"),
+				  .limits.inodes = (uint32_t)number(j, "inodes"),
 				  .jdk = text(j, "jdk"),
 				  .main = text(j, "main"),
 				  .files = p->files,
@@ -112,6 +127,7 @@ static void read_spec(const json_t *j, struct parts *p, struct jsl_spec *spec)
 	spec->jars = read_list(p, json_object_get(j, "jars"), &spec->n_jars);
 	spec->stored_files =
 		read_list(p, json_object_get(j, "stored_files"), &spec->n_stored_files);
+	read_layout(j, p, spec);
 }
 
 static json_t *string_of(struct jsl_bytes b)
@@ -246,6 +262,9 @@ static struct jsl_runner *make_runner(struct event_base *base, const json_t *o)
 	opts.unpack_mb = number(o, "unpack_mb");
 	opts.unpack_reserve_mb = number(o, "unpack_reserve_mb");
 	opts.native = number(o, "native");
+	opts.applications = 1;
+	opts.archive_mb = number(o, "archive_mb");
+	opts.archive_mb_max = number(o, "archive_mb_max");
 	need(jsl_runner_new(&runner, &opts, errmsg, sizeof(errmsg)) == 0, errmsg);
 	jsl_runner_warm(runner, number(o, "warm") != 0);
 	return runner;

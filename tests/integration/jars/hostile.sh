@@ -3,4 +3,4 @@
 # Archives that must be refused, or must do no harm.
 . "$(dirname "$0")/run.sh"
 
-run_tests Hostile
+run_tests jar_tests.Hostile

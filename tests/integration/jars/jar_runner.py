@@ -10,7 +10,7 @@ import subprocess
 import tempfile
 from collections.abc import Callable
 from pathlib import Path
-from typing import Any
+from typing import Any, cast
 
 from fixture import wait_for
 from zips import Item
@@ -30,6 +30,7 @@ FILES = TOP / 'files'
 FILES.mkdir()
 for part in 'jsl-agent.jar', 'jsl-box':
     shutil.copy(BUILD / 'lib/runner' / part, TOP)
+shutil.copy(BUILD / 'tests/integration/jars/driver', TOP)
 
 
 def feature_of(home: str) -> int:
@@ -69,12 +70,14 @@ def store(data: bytes, name: str = '') -> Json:
 
 class Runner:
     def __init__(self, **options: object) -> None:
+        """The option `wrapper` is a command that starts the driver."""
+        wrapper = cast(list[str], options.pop('wrapper', []))
         self.shelf = Path(str(options.setdefault('unpack_dir', TOP / f'unpacked{id(self)}')))
         self.counters: dict[str, int] = {}
         usual = {'agent_jar': TOP / 'jsl-agent.jar', 'box': TOP / 'jsl-box', 'files_dir': FILES,
                  'java_home': HOMES[0]}
         self.process = subprocess.Popen(
-            [BUILD / 'tests/integration/jars/driver', json.dumps(usual | options, default=str)],
+            [*wrapper, TOP / 'driver', json.dumps(usual | options, default=str)],
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
 
     def close(self) -> int:

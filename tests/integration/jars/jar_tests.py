@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSD-2-Clause
-"""Archives, jars and stored files in a real runner. The arguments name the classes to run."""
+"""Archives, jars and stored files in a real runner."""
 import json
 import os
 import shutil
@@ -227,7 +227,7 @@ class Hostile(Case):
             'has a NUL': program(Item('a\0b')),
             'too long a name': program(Item('n' * 256)),
             'is a symbolic link': program(Item('l', b'/tmp', mode=0o120777), Item('l/x')),
-            '"a", which occurs twice': program(Item('a', b'1'), Item('./a', b'2')),
+            '"a", which is both a file': program(Item('./a'), Item('a/b')),
             'is both a file and a directory': program(Item('a/b'), Item('a')),
             'is encrypted': program(Item('e', flags=ENCRYPTED)),
             'compressed by method 12': program(Item('b', method=12)),
@@ -417,7 +417,3 @@ class Jdks(Case):
                 self.check_each_kind()
                 self.expect({'open java.util': 'true'},
                             archive=store(program(lines=('Add-Opens: java.base/java.util',))))
-
-
-if __name__ == '__main__':
-    unittest.main()

@@ -3,4 +3,4 @@
 # The cache of unpacked archives, warm compilers, native code, other JDKs, and no sandbox.
 . "$(dirname "$0")/run.sh"
 
-run_tests Cache Native Jdks NoSandbox
+run_tests jar_tests.Cache jar_tests.Native jar_tests.Jdks jar_tests.NoSandbox

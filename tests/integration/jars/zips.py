@@ -20,6 +20,7 @@ class Item:
     flags: int = 0
     system: int = UNIX
     mode: int = 0o100644
+    comment: bytes = b''
     size: int | None = None
     crc: int | None = None
     packed: bytes | None = None
@@ -62,8 +63,8 @@ def records(item: Item, offset: int, zip64: bool) -> tuple[bytes, bytes]:
         extra = struct.pack('<HHQQQ', 1, 24, size, len(packed), place)
         sizes, place = struct.pack('<III', crc, 0xffffffff, 0xffffffff), 0xffffffff
     central = (b'PK\1\2' + bytes([20, item.system]) + common + sizes +
-               struct.pack('<HHHHHII', len(name), len(extra), 0, 0, 0, item.mode << 16, place) +
-               name + extra)
+               struct.pack('<HHHHHII', len(name), len(extra), len(item.comment), 0, 0,
+                           item.mode << 16, place) + name + extra + item.comment)
     return local if item.offset is None else b'', central
 
 

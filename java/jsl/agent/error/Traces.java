@@ -125,10 +125,10 @@ public final class Traces {
 			HEADLINE_MAX);
 	}
 
-	/** As NativeCode.advice(). Returns normally even if that class cannot be loaded. */
+	/** Lines with remedies for @thrown, or "". Returns normally even if no class can be loaded. */
 	public static String advice(Throwable thrown) {
 		try {
-			return NativeCode.advice(thrown);
+			return NativeCode.advice(thrown) + MissingLibraries.advice(thrown);
 		} catch (Throwable e) {
 			return "";
 		}

@@ -3,19 +3,19 @@ package jsl.agent.files;
 
 import java.io.File;
 import java.io.IOException;
-import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import jsl.agent.error.MissingLibraries;
 import jsl.agent.error.Refusal;
 import jsl.agent.error.Traces;
 import jsl.agent.protocol.Frame;
 
 /**
  * In a run JVM: the opened archive and jars of the job. They are on the class path from the
- * start of the JVM. This class applies the manifest, as `java -jar` does.
+ * start of the JVM.
  */
 public final class Archive {
 	/** The major version of class files minus the version of Java. */
@@ -23,11 +23,12 @@ public final class Archive {
 	private static String taskRoot; /* null: there is no archive */
 
 	public File task; /* the task root; null: there is no archive */
+	public boolean isDirectory; /* the task root is the writable working directory */
 	File jars; /* has the links of the class path; null: there are no jars either */
 	long reserve; /* for the unpacker: bytes of the disk that must stay free */
+	final Layout layout = new Layout(); /* for the unpacker */
 	public String mainClass = ""; /* of the manifest */
-	private String opens = "";
-	private String exports = "";
+	private final JarLauncher launcher = new JarLauncher();
 	private String jdks = ""; /* the end of a sentence about a newer Java */
 
 	/** The directory with the files of the archive, or else the working directory. */
@@ -39,6 +40,11 @@ public final class Archive {
 	public static boolean isClass(String name) {
 		return name.endsWith(".class") && !name.startsWith("META-INF/") &&
 			!name.endsWith("-info.class");
+	}
+
+	/** macOS adds a file "._NAME" with the attributes of each file, which is no jar. */
+	static boolean isJar(String fileName) {
+		return fileName.endsWith(".jar") && !fileName.startsWith("._");
 	}
 
 	static int javaOf(int classVersion) {
@@ -54,6 +60,10 @@ public final class Archive {
 			taskRoot = text;
 			task = new File(text);
 			break;
+		case Frame.DIRECTORY:
+			isDirectory = true;
+			task = new File(taskRoot());
+			break;
 		case Frame.JARS:
 			jars = new File(text);
 			break;
@@ -63,16 +73,12 @@ public final class Archive {
 		case Frame.MAIN_CLASS:
 			mainClass = text;
 			break;
-		case Frame.OPENS:
-			opens = text;
-			break;
-		case Frame.EXPORTS:
-			exports = text;
-			break;
 		case Frame.JDKS:
 			jdks = text;
 			break;
 		default:
+			layout.field(tag, value);
+			launcher.field(tag, text);
 			break;
 		}
 	}
@@ -83,12 +89,24 @@ public final class Archive {
 	}
 
 	/** Prepare the JVM, before any code of the program runs. */
-	public void enter() throws IOException, ReflectiveOperationException {
+	public void enter() throws Throwable {
 		if (jars == null)
 			return;
 		showRealPaths();
-		grant("addOpensToAllUnnamed", opens);
-		grant("addExportsToAllUnnamed", exports);
+		launcher.grantAccess();
+		if (packageList().exists())
+			PackageVersions.define(packageList(), task);
+	}
+
+	/** See PackageVersions. */
+	File packageList() {
+		return new File(jars, "packages");
+	}
+
+	/** If @type is the Main-Class, run the manifest's agent. Call it before @type is loaded. */
+	public void startAgent(String type) throws IOException, Refusal {
+		if (type.equals(mainClass))
+			launcher.startAgent(link(0));
 	}
 
 	/** Libraries that scan java.class.path find the same files as the class loader. */
@@ -105,33 +123,27 @@ public final class Archive {
 		System.setProperty("java.class.path", real.toString());
 	}
 
-	/**
-	 * Apply a list of MODULE/PACKAGE as Java's launcher does: skip what does not exist. Only a
-	 * JVM for such an archive can reach the class Modules; see command_layout.c.
-	 */
-	private static void grant(String how, String list) throws ReflectiveOperationException {
-		Method method;
-
-		if (list.isEmpty())
-			return;
-		method = Class.forName("jdk.internal.module.Modules")
-			.getMethod(how, Module.class, String.class);
-		for (String pair : list.split(" ")) {
-			String[] names = pair.split("/");
-			Module module =
-				names.length == 2 ? ModuleLayer.boot().findModule(names[0]).orElse(null) : null;
-
-			if (module != null && module.getPackages().contains(names[1]))
-				method.invoke(null, module, names[1]);
-		}
+	/** The class to start. @param wanted the class that the job names, or null */
+	public String mainClass(String wanted) throws IOException, Refusal {
+		if (wanted != null)
+			return wanted;
+		if (!mainClass.isEmpty())
+			return mainClass;
+		if (isDirectory)
+			throw new Refusal("The application has no main class. Name a class with --main or " +
+				"--handler, or use --main-jar with a jar whose manifest has a Main-Class");
+		throw refusal("The archive has no Main-Class in its manifest",
+			LayoutAdvice.forNoMainClass(task));
 	}
 
-	/** The class to start. @param wanted the class that the job names, or null */
-	public String mainClass(String wanted) throws Refusal {
-		if (wanted == null && mainClass.isEmpty())
-			throw new Refusal("The archive has no Main-Class in its manifest. Name a class in " +
-				"the field \"main\" or \"handler\"");
-		return wanted != null ? wanted : mainClass;
+	/** The class path lacks the main class @type. */
+	public Refusal missing(String type) throws IOException {
+		return refusal("Main class not found in the archive: " + Refusal.quote(type),
+			LayoutAdvice.forMissingClass(task, type));
+	}
+
+	private static Refusal refusal(String problem, String remedy) {
+		return new Refusal(remedy.isEmpty() ? problem : problem + ". " + remedy);
 	}
 
 	/**
@@ -146,7 +158,8 @@ public final class Archive {
 		if (thrown instanceof UnsupportedClassVersionError && version.find())
 			return new Refusal("The class " + Refusal.quote(version.group(1).replace('/', '.')) +
 				" needs Java " + javaOf(Integer.parseInt(version.group(2))) + jdks);
-		return new Refusal((type != null ? "The class " + Refusal.quote(type) : "A class") +
-			" cannot be loaded: " + Traces.headline(thrown));
+		return refusal((type != null ? "The class " + Refusal.quote(type) : "A class") +
+			" cannot be loaded: " + Traces.headline(thrown),
+			thrown instanceof NoClassDefFoundError ? MissingLibraries.remedy() : "");
 	}
 }

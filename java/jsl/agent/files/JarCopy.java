@@ -79,6 +79,7 @@ final class JarCopy {
 		ZipEntry entry = new ZipEntry(item.name);
 
 		entry.setMethod(ZipEntry.STORED);
+		entry.setComment(item.comment);
 		entry.setTimeLocal(item.time());
 		entry.setSize(item.isDirectory() ? 0 : item.size);
 		entry.setCrc(item.isDirectory() ? 0 : item.crc);

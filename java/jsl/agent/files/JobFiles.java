@@ -16,10 +16,10 @@ import jsl.agent.error.Outcome;
 import jsl.agent.protocol.Frame;
 
 /**
- * Writes the files of a job into the working directory, which is empty, before any code of
- * the program runs. Their contents follow the run frame, so that they need no room in the
- * program's heap. A stored file becomes a link to its read-only mount. The runner has checked
- * that no name leaves the directory.
+ * Writes the files of a job into the working directory, before any code of the program runs.
+ * Their contents follow the run frame, so that they need no room in the program's heap. A stored
+ * file becomes a link to its read-only mount. The runner has checked that no name leaves the
+ * directory.
  */
 public final class JobFiles {
 	/** A stored file, and where this JVM sees it. */
@@ -35,13 +35,18 @@ public final class JobFiles {
 	private JobFiles() {
 	}
 
-	/** Write the files of these FILE fields. Returns null, or the frame that ends the job. */
-	public static Frame write(List<byte[]> fields, InputStream in) throws IOException {
+	/**
+	 * Write the files of these FILE fields. Returns null, or the frame that ends the job.
+	 *
+	 * @param replace the directory has the files of an archive, over which the job's files win
+	 */
+	public static Frame write(List<byte[]> fields, InputStream in, boolean replace)
+			throws IOException {
 		byte[] buffer = new byte[1 << 16];
 
 		for (byte[] field : fields) {
 			try {
-				writeOne(ByteBuffer.wrap(field), in, buffer);
+				writeOne(ByteBuffer.wrap(field), in, buffer, replace);
 			} catch (IOException | RuntimeException e) {
 				return failure(new String(field, 4, field.length - 4, StandardCharsets.UTF_8), e);
 			}
@@ -101,14 +106,14 @@ public final class JobFiles {
 			Files.createDirectories(file.getParentFile().toPath());
 	}
 
-	private static void writeOne(ByteBuffer field, InputStream in, byte[] buffer)
+	private static void writeOne(ByteBuffer field, InputStream in, byte[] buffer, boolean replace)
 			throws IOException {
 		int left = field.getInt();
 		/* Unlike new String(), a decoder refuses bytes that are not UTF-8. */
 		File file = new File(StandardCharsets.UTF_8.newDecoder().decode(field).toString());
 
 		makeParent(file);
-		if (!file.createNewFile())
+		if (!replace && !file.createNewFile())
 			throw new FileAlreadyExistsException(file.getPath());
 		try (OutputStream out = new FileOutputStream(file)) {
 			while (left > 0) {

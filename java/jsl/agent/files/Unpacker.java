@@ -1,17 +1,12 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 package jsl.agent.files;
 
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.jar.Attributes;
-import java.util.jar.JarFile;
-import java.util.jar.Manifest;
 import jsl.agent.error.Refusal;
 import jsl.agent.error.Traces;
 import jsl.agent.protocol.Frame;
@@ -25,16 +20,15 @@ import jsl.agent.protocol.Frame;
  */
 public final class Unpacker {
 	private static final int PATH_MAX = 512; /* JSL_RUNNER__BUNDLE_PATH_MAX */
-	private static final long NESTED_MAX = 1L << 30; /* bytes in all jars of lib/ */
-	private static final int MANIFEST_MAX = 8 << 20; /* bytes */
-	private static final int ATTRIBUTE_MAX = 4000; /* characters */
+	private static final long NESTED_MAX = 1L << 30; /* bytes in all jars of lib/, by default */
+	private static final int NESTED_RATIO = 4; /* of that limit to a raised size limit */
 	private static final int NAME_MAX = 100; /* characters of the name of a copy */
 	private static final String LIB = "lib/";
-	/** These attributes work only in a jar. Without them the classes are files, as in Lambda. */
-	private static final String[] OF_JARS = {"Main-Class", "Multi-Release", "Sealed",
-		"Implementation-Version", "Specification-Version"};
+	/** In the directory layout, each JVM has its own view of the task root as this directory. */
+	private static final String WORKING_DIRECTORY = "/proc/self/cwd";
 
 	private final Archive bundle;
+	private final Layout layout;
 	private final Frame facts;
 	private int pathLength;
 	private long unpacked; /* bytes of all entries */
@@ -46,13 +40,14 @@ public final class Unpacker {
 
 	private Unpacker(Archive bundle) throws IOException {
 		this.bundle = bundle;
+		layout = bundle.layout;
 		facts = new Frame(Frame.ENDED).put(Frame.OUTCOME, Frame.RUN_RETURNED);
 	}
 
 	/**
 	 * Returns the frame that ends the job.
 	 *
-	 * @param files the archive, if the bundle has one, and then the jars
+	 * @param files the archive, if the bundle has one, then the jars, then the added files
 	 */
 	public static Frame run(Archive bundle, List<JobFiles.Stored> files) throws IOException {
 		try {
@@ -69,15 +64,23 @@ public final class Unpacker {
 
 	private Frame openAll(List<JobFiles.Stored> files) throws IOException, Refusal {
 		int firstJar = bundle.task != null ? 1 : 0;
+		int firstAdded = files.size() - layout.addedFiles;
 
 		clear(bundle.jars);
-		for (int i = 0; i < files.size(); i++) {
+		if (bundle.task != null)
+			clear(bundle.task);
+		for (int i = 0; i < firstAdded; i++) {
 			JobFiles.Stored file = files.get(i);
 			String label = !file.name.isEmpty() ? Traces.clip(file.name, NAME_MAX)
 				: i < firstJar ? "The archive" : "jars[" + (i - firstJar) + "]";
 
 			try (Zip zip = new Zip(file.path, label)) {
-				open(new ZipTree(zip), placeOfCopy(i, file.name), i < firstJar);
+				ZipTree tree = admit(zip);
+
+				if (i < firstJar && layout.isDirectory())
+					openDirectory(tree, files.subList(firstAdded, files.size()));
+				else
+					open(tree, placeOfCopy(i, file.name, tree), i < firstJar);
 			}
 		}
 		return facts.put(Frame.NAME, neededBy).put(Frame.UNPACKED, ByteBuffer.allocate(16)
@@ -97,38 +100,86 @@ public final class Unpacker {
 		}
 	}
 
-	/** Some libraries look at the name of their jar, so a harmless one is kept. */
-	private File placeOfCopy(int index, String given) throws IOException {
+	/**
+	 * Some libraries look at the name of their jar, so a harmless one is kept. An executable WAR
+	 * recognizes itself by its extension.
+	 */
+	private File placeOfCopy(int index, String given, ZipTree tree) throws IOException {
+		String extension = tree.hasDirectory("WEB-INF") ? ".war" : ".jar";
 		String name = given.substring(given.lastIndexOf('/') + 1);
 		File directory = new File(bundle.jars, String.valueOf(index));
-		boolean harmless = name.endsWith(".jar") && name.length() <= NAME_MAX;
+		boolean harmless =
+			(name.endsWith(".jar") || name.endsWith(extension)) && name.length() <= NAME_MAX;
 
 		for (char c : name.toCharArray())
 			harmless = harmless &&
 				(c < 128 && Character.isLetterOrDigit(c) || "._+-".indexOf(c) >= 0);
 		Files.createDirectory(directory.toPath());
-		return new File(directory, harmless ? name : "unnamed.jar");
+		return new File(directory, harmless ? name : "unnamed" + extension);
 	}
 
 	/** The limits of one zip also hold for the bundle. A copy has each name twice. */
-	private void count(Zip zip) throws Refusal {
-		unpacked += zip.bytes;
+	private ZipTree admit(Zip zip) throws Refusal {
+		checkSize(zip);
+		count(zip.label, zip.bytes);
 		directoryBytes += zip.directoryBytes;
-		if (unpacked > Zip.BYTES_MAX)
-			throw zip.refusal("and the files before it unpack to more than " +
-				(Zip.BYTES_MAX >> 20) + " MB");
 		if (directoryBytes > Zip.DIRECTORY_MAX)
 			throw zip.refusal("and the files before it have more than " +
 				(Zip.DIRECTORY_MAX >> 20) + " MB of names and headers");
+		return new ZipTree(zip);
+	}
+
+	private void checkSize(Zip zip) throws Refusal {
+		if (zip.bytes > layout.maxBytes)
+			throw zip.refusal("unpacks to " + layout.excess(zip.bytes));
+	}
+
+	private void count(String label, long bytes) throws Refusal {
+		unpacked += bytes;
+		if (unpacked > layout.maxBytes)
+			throw new Refusal(label + " and the files before it unpack to " +
+				layout.excess(unpacked));
+	}
+
+	private void checkDisk(long bytes) throws IOException {
+		if (bundle.jars.getUsableSpace() - bundle.reserve < bytes)
+			throw new IOException("its disk is full");
+	}
+
+	private void openDirectory(ZipTree tree, List<JobFiles.Stored> added)
+			throws IOException, Refusal {
+		ApplicationDirectory directory = new ApplicationDirectory(bundle.task);
+
+		checkDisk(tree.diskBytes());
+		diskBytes += tree.extract(bundle.task, true);
+		for (JobFiles.Stored file : added) {
+			count("The file " + Refusal.quote(file.name), file.path.length());
+			checkDisk(file.path.length());
+			directory.add(file);
+			diskBytes += file.path.length();
+		}
+		if (layout.mainJar != null) {
+			try (Zip jar = new Zip(directory.mainJar(layout.mainJar),
+					"The main jar " + Refusal.quote(layout.mainJar))) {
+				new JarManifest(jar).report(facts);
+			}
+			addToPath(tree, new File(WORKING_DIRECTORY, layout.mainJar));
+		}
+		for (String entry : layout.classPath)
+			for (String path : directory.expand(entry))
+				addToPath(tree, new File(WORKING_DIRECTORY, path));
+		if (pathLength == 0)
+			throw new Refusal("The class path " +
+				Refusal.quote(String.join(File.pathSeparator, layout.classPath)) +
+				" matches no jar. For a directory of classes, give --class-path its name without *");
 	}
 
 	private void open(ZipTree tree, File copy, boolean isArchive) throws IOException, Refusal {
-		Attributes manifest;
+		JarManifest manifest;
 
-		count(tree.zip);
-		if (bundle.jars.getUsableSpace() - bundle.reserve < tree.diskBytes() + tree.zip.bytes)
-			throw new IOException("its disk is full");
-		manifest = manifestOf(tree); /* that of a library could keep a compiler from starting */
+		checkDisk(tree.diskBytes() + tree.zip.bytes);
+		/* The invalid manifest of a library could keep a compiler from starting. */
+		manifest = new JarManifest(tree.zip);
 		if (isArchive) {
 			openArchive(tree, manifest, copy);
 		} else {
@@ -140,65 +191,41 @@ public final class Unpacker {
 		need(tree, tree.oldestClass());
 	}
 
-	private void openArchive(ZipTree tree, Attributes manifest, File copy)
+	private void openArchive(ZipTree tree, JarManifest manifest, File copy)
 			throws IOException, Refusal {
 		boolean isJar = JarCopy.writeSigned(tree, copy);
 		ZipItem start = tree.items.get("BOOT-INF/classes/" +
-			valueOf(manifest, "Start-Class").replace('.', '/') + ".class");
+			manifest.get("Start-Class").replace('.', '/') + ".class");
 
-		if (!isJar && needsJar(manifest)) {
-			JarCopy.writeUnsigned(tree, copy);
-			isJar = true;
+		if (!isJar && manifest.needsJar()) {
+			isJar = !LambdaPackage.is(tree, layout);
+			if (isJar)
+				JarCopy.writeUnsigned(tree, copy);
+			else
+				applyWithoutJar(tree, manifest);
 		}
-		clear(bundle.task);
 		diskBytes += tree.extract(bundle.task, !isJar);
 		addToPath(tree, isJar ? copy : bundle.task);
 		for (String name : librariesOf(tree))
 			addLibrary(tree, name);
 		if (start != null) /* Spring Boot's own classes are older than the program */
 			need(tree, start.classVersion);
-		facts.put(Frame.MAIN_CLASS, valueOf(manifest, "Main-Class").replace('/', '.'));
-		facts.put(Frame.OPENS, valueOf(manifest, "Add-Opens"));
-		facts.put(Frame.EXPORTS, valueOf(manifest, "Add-Exports"));
+		manifest.report(facts);
 	}
 
-	private static Attributes manifestOf(ZipTree tree) throws IOException, Refusal {
-		ZipItem item = tree.items.get(JarFile.MANIFEST_NAME);
-		ByteArrayOutputStream text = new ByteArrayOutputStream();
-
-		if (item == null)
-			return new Attributes();
-		if (item.size > MANIFEST_MAX)
-			throw tree.zip.refusal(item, "has more than " + (MANIFEST_MAX >> 20) + " MB");
-		tree.zip.copy(item, text);
-		text.write('\n'); /* Java would skip a last line without it */
-		try {
-			return new Manifest(new ByteArrayInputStream(text.toByteArray())).getMainAttributes();
-		} catch (IOException | IllegalArgumentException e) {
-			throw tree.zip.refusal(item, "is not valid: " + e.getMessage());
-		}
+	private void applyWithoutJar(ZipTree tree, JarManifest manifest) throws IOException, Refusal {
+		if (Boolean.parseBoolean(manifest.get("Multi-Release")))
+			LambdaPackage.selectRelease(tree, layout.handlerJava);
+		if (manifest.hasVersions())
+			PackageVersions.writeList(tree, bundle.packageList());
 	}
 
-	private static String valueOf(Attributes manifest, String name) {
-		String value = manifest.getValue(name);
-
-		return value != null ? Traces.clip(value.trim(), ATTRIBUTE_MAX) : "";
-	}
-
-	private static boolean needsJar(Attributes manifest) {
-		for (String name : OF_JARS)
-			if (manifest.getValue(name) != null)
-				return true;
-		return false;
-	}
-
-	/** macOS adds a file "._NAME" with the attributes of each file. */
 	private static TreeSet<String> librariesOf(ZipTree tree) {
 		TreeSet<String> names = new TreeSet<>();
 
 		for (String name : tree.items.keySet())
-			if (name.startsWith(LIB) && name.endsWith(".jar") &&
-					name.indexOf('/', LIB.length()) < 0 && !name.startsWith(LIB + "._"))
+			if (name.startsWith(LIB) && name.indexOf('/', LIB.length()) < 0 &&
+					Archive.isJar(name.substring(LIB.length())))
 				names.add(name);
 		return names;
 	}
@@ -209,19 +236,22 @@ public final class Unpacker {
 	 */
 	private void addLibrary(ZipTree tree, String name) throws IOException, Refusal {
 		File jar = new File(bundle.task, name);
+		long nestedMax = Math.max(NESTED_MAX, NESTED_RATIO * layout.maxBytes);
 
 		try (Zip zip = new Zip(jar, "The nested jar " + Refusal.quote(name))) {
+			checkSize(zip);
 			nested += zip.bytes;
 		}
-		if (nested > NESTED_MAX)
+		if (nested > nestedMax)
 			throw tree.zip.refusal("has nested jars that unpack to more than " +
-				(NESTED_MAX >> 20) + " MB");
+				(nestedMax >> 20) + " MB. " + layout.sizeRemedy);
 		addToPath(tree, jar);
 	}
 
 	private void addToPath(ZipTree tree, File target) throws IOException, Refusal {
 		if (pathLength == PATH_MAX)
-			throw tree.zip.refusal("makes the class path longer than " + PATH_MAX + " jars");
+			throw tree.zip.refusal("makes the class path longer than " + PATH_MAX + " jars. " +
+				"List them in the Class-Path of a jar, and start that jar with --main-jar");
 		Files.createSymbolicLink(bundle.link(pathLength++).toPath(), target.toPath());
 	}
 

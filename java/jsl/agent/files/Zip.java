@@ -27,7 +27,6 @@ import jsl.agent.protocol.Frame;
  */
 final class Zip implements Closeable {
 	static final int ITEMS_MAX = 100_000;
-	static final long BYTES_MAX = 250L << 20;
 	static final int DIRECTORY_MAX = 32 << 20; /* bytes */
 
 	private static final int LOCAL = 0x04034b50;
@@ -46,7 +45,7 @@ final class Zip implements Closeable {
 	final String label;
 	/** In the order of the central directory. */
 	final List<ZipItem> items = new ArrayList<>();
-	/** The sum of their sizes, at most BYTES_MAX. */
+	/** The sum of their sizes, or Long.MAX_VALUE. Check it before an entry is read. */
 	long bytes;
 	/** The size of the central directory, which has their names. */
 	int directoryBytes;
@@ -176,11 +175,8 @@ final class Zip implements Closeable {
 			limit = item.offset;
 			item.offset += shift;
 		}
-		for (ZipItem item : items) {
-			if (item.size > BYTES_MAX - bytes)
-				throw refusal("unpacks to more than " + (BYTES_MAX >> 20) + " MB");
-			bytes += item.size;
-		}
+		for (ZipItem item : items)
+			bytes += Math.min(item.size, Long.MAX_VALUE - bytes);
 	}
 
 	/** Write the content of @item to @out. */

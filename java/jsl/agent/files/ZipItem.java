@@ -19,10 +19,13 @@ final class ZipItem implements Comparable<ZipItem> {
 	private static final int TYPE_MASK = 0170000;
 	private static final int TYPE_LINK = 0120000;
 	private static final int OWNER_EXECUTES = 0100;
+	private static final int COMMENT_MAX = 1024; /* bytes that are kept */
 
 	final byte[] rawName;
 	/** With '/' between its parts, also where a tool of Windows wrote '\'. */
 	String name;
+	/** Null if it has none. A launcher may read instructions for a nested jar from it. */
+	final String comment;
 	final int method;
 	final long crc;
 	long packedSize;
@@ -43,10 +46,11 @@ final class ZipItem implements Comparable<ZipItem> {
 		int system = directory.get(at + 5) & 255;
 		int extraAt = at + FIXED_BYTES + u16(directory, at + 28);
 		int commentAt = extraAt + u16(directory, at + 30);
+		int commentBytes = u16(directory, at + 32);
 
 		if (directory.getInt(at) != SIGNATURE)
 			throw new IllegalArgumentException();
-		directory.position(commentAt + u16(directory, at + 32));
+		directory.position(commentAt + commentBytes);
 		flags = u16(directory, at + 8);
 		method = u16(directory, at + 10);
 		dosTime = directory.getInt(at + 12);
@@ -58,6 +62,8 @@ final class ZipItem implements Comparable<ZipItem> {
 		rawName = new byte[extraAt - at - FIXED_BYTES];
 		System.arraycopy(directory.array(), at + FIXED_BYTES, rawName, 0, rawName.length);
 		name = decode(rawName).replace('\\', '/');
+		comment = commentBytes == 0 ? null : new String(directory.array(), commentAt,
+			Math.min(commentBytes, COMMENT_MAX), StandardCharsets.UTF_8);
 		for (int i = extraAt; i + 4 <= commentAt; i += 4 + u16(directory, i + 2))
 			if (u16(directory, i) == ZIP64_EXTRA)
 				readZip64(directory, i + 4);

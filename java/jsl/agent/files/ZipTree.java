@@ -12,7 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.jar.JarFile;
 import jsl.agent.error.Refusal;
 
 /**
@@ -20,9 +19,9 @@ import jsl.agent.error.Refusal;
  * is made, so none leaves the directory to which it is written (rule 8).
  */
 final class ZipTree {
+	static final int DEPTH_MAX = 64; /* box/sweep.c can remove such a tree */
 	private static final int NAME_MAX = 1024; /* bytes */
 	private static final int PART_MAX = 255; /* bytes */
-	private static final int DEPTH_MAX = 64; /* box/sweep.c can remove such a tree */
 	private static final int BLOCK_BYTES = 4096;
 
 	final Zip zip;
@@ -39,11 +38,8 @@ final class ZipTree {
 				throw zip.refusal(item, "is a symbolic link. Pack the file itself");
 			item.name = plainName(item);
 			if (!item.name.isEmpty())
-				add(item);
+				add(item.name, item);
 		}
-		for (String directory : directories)
-			if (items.containsKey(directory))
-				throw zip.refusal(items.get(directory), "is both a file and a directory");
 	}
 
 	/** The name without parts that are "." or empty. It is empty for the top directory. */
@@ -69,28 +65,32 @@ final class ZipTree {
 		return plain.substring(0, Math.max(plain.length() - (item.isDirectory() ? 0 : 1), 0));
 	}
 
-	private void add(ZipItem item) throws Refusal {
-		if (items.putIfAbsent(item.name, item) != null && !mayRepeat(item))
-			throw zip.refusal(item, "occurs twice");
-		if (!item.isDirectory())
+	/** Merged jars often repeat a name. As in Java, the last entry counts. */
+	void add(String name, ZipItem item) throws Refusal {
+		if (directories.contains(name))
+			throw conflict(item);
+		if (items.put(name, item) == null && !item.isDirectory())
 			nFiles++;
-		addDirectoryOf(item.name);
+		addDirectoryOf(name);
 		if (nFiles + directories.size() > Zip.ITEMS_MAX)
 			throw zip.tooMany();
 	}
 
-	/** Gradle repeats these when it merges libraries into one jar. The first one counts. */
-	private static boolean mayRepeat(ZipItem item) {
-		return item.isDirectory() || item.name.equals("module-info.class") ||
-			item.name.startsWith("LICENSE") || item.name.startsWith("NOTICE") ||
-			item.name.startsWith("META-INF/") && !item.name.equals(JarFile.MANIFEST_NAME);
+	private Refusal conflict(ZipItem file) {
+		return zip.refusal(file, "is both a file and a directory");
 	}
 
-	private void addDirectoryOf(String name) {
+	boolean hasDirectory(String name) {
+		return directories.contains(name);
+	}
+
+	private void addDirectoryOf(String name) throws Refusal {
 		String directory = name.substring(0, Math.max(name.lastIndexOf('/'), 0));
 
 		if (directory.isEmpty() || directories.contains(directory))
 			return;
+		if (items.containsKey(directory))
+			throw conflict(items.get(directory));
 		addDirectoryOf(directory);
 		directories.add(directory);
 	}
@@ -106,10 +106,12 @@ final class ZipTree {
 
 		for (String directory : directories)
 			Files.createDirectory(new File(top, directory).toPath());
-		for (ZipItem item : items.values()) {
+		for (Map.Entry<String, ZipItem> named : items.entrySet()) {
+			ZipItem item = named.getValue();
+
 			if (item.isDirectory() || !withClasses && item.name.endsWith(".class"))
 				continue;
-			write(item, new File(top, item.name));
+			write(item, new File(top, named.getKey()));
 			blocks += item.size / BLOCK_BYTES + 1;
 		}
 		return blocks * BLOCK_BYTES;

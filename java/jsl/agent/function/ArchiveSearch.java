@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.zip.ZipEntry;
+import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
 import jsl.agent.error.Refusal;
 import jsl.agent.files.Archive;
@@ -24,7 +25,7 @@ import jsl.agent.handler.NoHandler;
 /**
  * In a run JVM: finds the only handler among the classes of an archive, as HandlerSearch does
  * in sources. A shaded jar has thousands of classes. So the search reads the heads of their
- * files (JVMS 4.1), and loads only the candidates. The jars of lib/ have no candidates.
+ * files (JVMS 4.1), and loads only the candidates. It reads the first entry of the class path.
  */
 public final class ArchiveSearch {
 	private static final int CLASS_MAX = 8 << 20; /* bytes */
@@ -72,6 +73,8 @@ public final class ArchiveSearch {
 			for (ZipEntry entry : Collections.list(jar.entries()))
 				if (Archive.isClass(entry.getName()))
 					add(entry.getName(), jar.getInputStream(entry));
+		} catch (ZipException e) {
+			/* Java skips such an entry of the class path too */
 		}
 	}
 
@@ -103,7 +106,7 @@ public final class ArchiveSearch {
 		}
 		if (usable.size() > 1)
 			throw new Refusal("The archive has several handlers: " +
-				Refusal.quote(String.join(", ", usable)) + ". Name one in the field \"handler\"");
+				Refusal.quote(String.join(", ", usable)) + ". Name one with --handler");
 		if (usable.size() == 1 || defect == null)
 			return usable.isEmpty() ? null : usable.get(0);
 		if (defect instanceof NoHandler)

@@ -99,6 +99,15 @@ public final class Frame {
 	public static final int TEST_CLASS = 64;
 	public static final int TEST_STATE = 65; /* u8 outcome, u8 sample, u64 microseconds */
 	public static final int TEST_TOTALS = 66; /* u32 found, u32 passed, u8 the first failure */
+	public static final int ARCHIVE_MB = 80; /* u32; Layout explains it and the next five */
+	public static final int SIZE_REMEDY = 81;
+	public static final int MAIN_JAR = 82;
+	public static final int CLASS_PATH = 83; /* one entry */
+	public static final int ADDED_FILES = 84; /* u32 */
+	public static final int FOR_HANDLER = 85; /* u32 its Java version, u8 it names a method */
+	public static final int NATIVE_ACCESS = 86; /* from the manifest, as the next one */
+	public static final int LAUNCHER_AGENT = 87;
+	public static final int DIRECTORY = 88; /* empty; replaces TASK in the directory layout */
 
 	/* outcomes of COMPILED */
 	public static final int COMPILE_OK = 0;

@@ -23,6 +23,8 @@ public final class FuzzZip implements Target {
 		input.path = new File(top, "input");
 		bundle.task = new File(top, "task");
 		bundle.jars = new File(top, "jars");
+		bundle.layout.maxBytes = 250 << 20;
+		bundle.layout.handlerJava = Runtime.version().feature();
 		bundle.task.mkdirs();
 		bundle.jars.mkdirs();
 	}

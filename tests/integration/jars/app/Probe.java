@@ -42,6 +42,18 @@ public class Probe {
 		case "read": return Files.readString(Path.of(what));
 		case "size": return Files.size(Path.of(what));
 		case "write": return Files.writeString(Path.of(what), "x");
+		case "fill": return Files.write(Path.of(what), new byte[600 << 10]);
+		case "mkdir": return new File(what).mkdir();
+		case "delete": return new File(what).delete();
+		case "modified": return new File(what).lastModified();
+		case "real": return relative(Path.of(what).toRealPath());
+		case "source": return relative(Path.of(
+			Probe.class.getProtectionDomain().getCodeSource().getLocation().toURI()));
+		case "class": return Class.forName(what).getName();
+		case "comment": return entry(what).getComment();
+		case "native": return Module.class.getMethod("isNativeAccessEnabled")
+			.invoke(Probe.class.getModule());
+		case "status": return Files.readString(Path.of("/proc/self/status")).contains(what);
 		case "list": return list(new File(what));
 		case "property": return System.getProperty(what);
 		case "env": return System.getenv(what);
@@ -57,6 +69,10 @@ public class Probe {
 		case "copy": return Files.copy(Path.of(what), Path.of("/tmp/copy.so"));
 		default: throw new IllegalArgumentException(verb);
 		}
+	}
+
+	private static Path relative(Path path) {
+		return Path.of("").toAbsolutePath().relativize(path);
 	}
 
 	private static JarEntry entry(String name) throws IOException {

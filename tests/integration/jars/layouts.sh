@@ -1,0 +1,7 @@
+#!/bin/bash
+# SPDX-License-Identifier: BSD-2-Clause
+# The layouts of applications, and their working directory on each kind of worker.
+. "$(dirname "$0")/run.sh"
+
+run_tests layout_tests.{FatJar,Directory,ForLambda,Remedies,SizeLimit} \
+	layout_tests.{Overlay,OrdinaryUser,NoOverlay,NoSandbox}
