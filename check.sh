@@ -8,8 +8,8 @@ cd "$(dirname "$0")"
 # The parts of each mode. The test command without options is the part plain. A release has each
 # check of CI: distcheck runs the tests of plain, and long those of system.
 CI_PARTS='plain lint sanitize system abi'
-FULL_PARTS='lint sanitize long abi dist valgrind coverage'
-RELEASE_PARTS='dist abi lint distcheck packages sanitize valgrind long mutants'
+FULL_PARTS='lint sanitize long apps abi dist valgrind coverage'
+RELEASE_PARTS='dist abi lint distcheck packages sanitize valgrind long apps mutants'
 # A skipped check fails these parts in CI. The others have tests that a container cannot run.
 CI_STRICT_PARTS='lint system abi'
 # A part fails if it takes longer.
@@ -32,7 +32,8 @@ On Debian it installs the packages that are missing. The parts:
   sanitize   make check and the tests of isolation, built by clang with ASan and UBSan
   system     a fixed selection of the long tests (only --ci)
   long       models, upgrade, load with faults, control groups of version 2, OpenAPI,
-             the web console in Chromium, real applications from Maven Central
+             the web console in Chromium, the quiet soak of real applications
+  apps       frameworks and libraries from Maven Central behave as with plain java
   abi        the library's interface beside that of the previous version
   dist       two tarballs have the same bytes, and all files
   valgrind   unit tests and simulators under memcheck
@@ -59,6 +60,7 @@ packages() {
 		echo libhikaricp-java libpostgresql-jdbc-java postgresql
 		echo libjakarta-annotation-api-java user-mode-linux
 		;;
+	apps) echo maven postgresql ;;
 	abi) echo abigail-tools git ;;
 	valgrind) echo valgrind ;;
 	coverage) echo lcov ;;
@@ -105,6 +107,7 @@ part() {
 		lintian --allow-root --fail-on error build/plain/deb/*.changes
 		make -s -C build/plain check-deb
 		;;
+	apps) make -s -C build/plain check-apps ;;
 	dist) make -s -C build/plain dist-same ;;
 	*) make -s -C build/plain "$1" ;;
 	esac

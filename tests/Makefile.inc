@@ -51,6 +51,7 @@ isolation_tests = \
 	tests/io/test_runner_hostile_handlers
 # and these without.
 system_tests = \
+	tests/apps/quick.sh \
 	tests/apps/smoke.sh \
 	tests/integration/upgrade.sh \
 	tests/integration/api/owners_mixed.sh \
@@ -62,7 +63,7 @@ system_tests = \
 # Hostile handlers have a low priority, and must reach their CPU limit before their time limit.
 # Spring Boot has that priority too, and must start within the default time limit.
 alone_tests = tests/io/test_failover tests/io/test_runner_hostile_handlers \
-	tests/integration/cgroup_v2.sh tests/apps/quiet.sh tests/apps/smoke.sh
+	tests/integration/cgroup_v2.sh tests/apps/quick.sh tests/apps/quiet.sh tests/apps/smoke.sh
 
 test_env = JSL_BIN=$(abs_top_builddir)/bin JSL_SRC=$(abs_top_srcdir) \
 	JSL_BUILD=$(abs_top_builddir) CC='$(CC)' CXX='$(CXX)' $(python_env)

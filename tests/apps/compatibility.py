@@ -7,7 +7,6 @@ Maven first builds the selected rows. Everything after that has loopback as its 
 
 import argparse
 import os
-import re
 import shutil
 import sys
 import time
@@ -15,11 +14,16 @@ import traceback
 from contextlib import ExitStack
 from pathlib import Path
 
+import library_rows
 import maven
-from fixture import Cluster, enter_network_namespace, expect, skip
-from harness import DOMAIN, Row, Run
+import server_rows
+from fixture import SOURCE, Cluster, enter_network_namespace, expect, skip
+from harness import DOMAIN, Row, Run, java_version
 
+GUIDE = "doc/guides/frameworks.md"
 ROWS: list[Row] = [
+    *server_rows.ROWS,
+    *library_rows.ROWS,
 ]
 
 
@@ -37,8 +41,14 @@ def parse_arguments() -> argparse.Namespace:
     return arguments
 
 
-def java_version(jdk: Path) -> int:
-    return int(re.findall(r'^JAVA_VERSION="(\d+)', (jdk / "release").read_text(), re.M)[0])
+def undocumented_rows() -> list[str]:
+    """Checks all rows, so that CI notices a change of any command in the guide."""
+    def lines(text: str) -> str:
+        stripped = (" ".join(line.split()) for line in text.replace("\\\n", "").strip().split("\n"))
+        return "\n" + "\n".join(stripped) + "\n"
+
+    guide = lines((SOURCE / GUIDE).read_text(encoding="utf-8"))
+    return [row.name for row in ROWS if row.documented and lines(row.documented) not in guide]
 
 
 def choose_jdks(choice: str | None) -> list[Path]:
@@ -89,7 +99,7 @@ def main() -> None:
     except OSError as error:
         skip(f"network namespaces are not available here: {error}")
 
-    failed = []
+    failed = [f"{GUIDE} lacks the commands of {name}" for name in undocumented_rows()]
     with ExitStack() as clusters:  # keeps their logs after a failure
         for jdk in jdks:
             cluster = clusters.enter_context(start_cluster(rows, jdk))

@@ -2,18 +2,23 @@
 """What a row of the compatibility suite declares, and what it gets to run with."""
 
 import os
+import re
 import shutil
 import subprocess
 from contextlib import ExitStack
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Callable, Sequence
+from typing import Any, Callable, Sequence
 
 from fixture import BIN, SOURCE, Client, Cluster, Process, expect
 
 APPS = SOURCE / "tests/apps"
 DOMAIN = "fn.localhost"
 COMMAND_TIMEOUT_S = 600
+
+
+def java_version(jdk: Path) -> int:
+    return int(re.findall(r'^JAVA_VERSION="(\d+)', (jdk / "release").read_text(), re.M)[0])
 
 
 @dataclass(frozen=True)
@@ -24,6 +29,7 @@ class Row:
     network: Sequence[str] = ()  # the HOST:PORT entries that the operator has to allow
     native: bool = False  # the operator has to permit native code
     quick: bool = False  # part of the selection for CI
+    documented: str = ""  # commands that the guide to frameworks must show
 
 
 class Run(ExitStack):
@@ -68,9 +74,14 @@ class Run(ExitStack):
         """A client for the function's own host name."""
         return Client(self.api.address, Host=f"{name}.{DOMAIN}:{self.cluster.gateway.http_port}")
 
+    def log_lines(self, function: str) -> list[dict[str, Any]]:
+        """Only those of the newest version, because an earlier row may have used the name."""
+        version = self.api.expect(200, "GET", f"/functions/{function}")["version"]
+        log = self.api.expect(200, "GET", f"/functions/{function}@{version}/logs?limit=1000")
+        return list(log["lines"])
+
     def log(self, function: str) -> str:
-        log = self.api.expect(200, "GET", f"/functions/{function}/logs?limit=1000")
-        return "".join(f"{line['text']}\n" for line in log["lines"])
+        return "".join(f"{line['text']}\n" for line in self.log_lines(function))
 
     def print_logs(self) -> None:
         for process in self.processes:
