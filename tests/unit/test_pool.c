@@ -517,6 +517,23 @@ START_TEST(growth_evicts_the_owner_above_its_share)
 }
 END_TEST
 
+START_TEST(an_only_instance_may_grow_to_a_higher_limit)
+{
+	struct jsl_pool_opts opts = usual_opts();
+
+	opts.memory_bytes = 300 * MB;
+	opts.alone_bytes = 600 * MB;
+	begin_with(opts);
+	warm(1);
+	for (uint64_t mb = 600; mb <= 601; mb++) {
+		w.versions[1].used_bytes = mb * MB;
+		measure();
+		pass(END_MS);
+		ck_assert_uint_eq(instances(1), mb == 600);
+	}
+}
+END_TEST
+
 START_TEST(the_functions_of_a_key_share_its_instances)
 {
 	begin();
@@ -711,6 +728,7 @@ SUITE_MAIN("pool", the_first_call_is_cold_and_the_next_is_warm,
 	   the_longest_idle_goes_first_and_a_minimum_stays,
 	   an_owner_above_its_share_loses_a_busy_instance_but_no_call,
 	   growth_evicts_the_owner_above_its_share,
+	   an_only_instance_may_grow_to_a_higher_limit,
 	   the_functions_of_a_key_share_its_instances,
 	   a_new_revision_replaces_instances_after_their_calls,
 	   a_replaced_version_ends_early, a_version_that_is_current_again_stays,

@@ -236,6 +236,31 @@ START_TEST(w10_a_version_goes_to_a_worker_with_its_features)
 }
 END_TEST
 
+START_TEST(w10_a_version_moves_when_its_needs_change)
+{
+	static const uint64_t needs[] = {JSL_FEATURE_LOOPBACK, JSL_FEATURE_VARIABLES};
+	struct jsl_version_settings version = {
+		.concurrency = 1, .max_instances = 8, .idle_ms = 1000};
+	const struct jsl_node_info infos[] = {
+		{.id = 1, .slots = 2, .features = JSL_FEATURE_HANDLERS | needs[0]},
+		{.id = 2, .slots = 2, .features = JSL_FEATURE_HANDLERS | needs[1]}};
+	struct jsl_router *r = jsl_router_new(1);
+
+	ck_assert_int_eq(jsl_router_set_members(r, infos, JSL_COUNT(infos)), 0);
+	for (size_t i = 0; i < JSL_COUNT(infos); i++) {
+		struct jsl_router_call c = {.wait_ms = 1000};
+		struct jsl_router_action a;
+
+		version.needs = needs[i];
+		ck_assert_int_eq(jsl_router_call(r, NOW_US, &version, &c), 0);
+		ck_assert(jsl_router_next(r, NOW_US, &a) && a.kind == JSL_ROUTER_SEND);
+		ck_assert_uint_eq(a.worker, infos[i].id);
+		ck_assert(jsl_router_answered(r, NOW_US, &c, &answered));
+	}
+	jsl_router_free(r);
+}
+END_TEST
+
 START_TEST(a_warm_call_allocates_nothing_and_leaves_the_timer)
 {
 	struct jsl_router *r = jsl_router_new(1);
@@ -279,6 +304,7 @@ END_TEST
 SUITE_MAIN("router", the_hash_stays_as_it_is, parts_add_up_and_first_places_are_even,
 	   a_host_is_fit_and_has_the_feature_and_the_jdk,
 	   w10_a_version_goes_to_a_worker_with_its_features,
+	   w10_a_version_moves_when_its_needs_change,
 	   a_call_keeps_its_fields_and_takes_new_terms,
 	   half_a_header_and_a_huge_body_are_refused, an_answer_keeps_its_fields,
 	   versions_seats_and_former_workers_are_bounded,

@@ -243,6 +243,8 @@ void jsl_pool__enforce(struct jsl_pool *p, uint64_t now_us)
 	}
 	if (used_bytes <= p->opts.memory_bytes || !JSL_RULE(W8_GROWTH))
 		return;
+	if (p->usage.instances == 1 && used_bytes <= p->opts.alone_bytes)
+		return;
 	s.only = NULL;
 	(void)choose(&s, used_bytes - p->opts.memory_bytes);
 	settle(&s, true);

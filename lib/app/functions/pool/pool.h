@@ -24,6 +24,7 @@ struct jsl_pool_version;
 
 struct jsl_pool_opts {
 	uint64_t memory_bytes; /* of all instances (W8) */
+	uint64_t alone_bytes;  /* a higher limit while there is only one instance, or 0 */
 	uint32_t cores;	       /* at least 1 (W3) */
 	/* Of all waiting calls. An owner gets half of the room that others leave. */
 	uint32_t waiting_calls;

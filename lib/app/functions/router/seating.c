@@ -473,7 +473,8 @@ void jsl_seating_describe(struct jsl_seating *s,
 			  const struct jsl_version_settings *version)
 {
 	if (version->max_instances != s->version.max_instances ||
-	    version->min_instances != s->version.min_instances)
+	    version->min_instances != s->version.min_instances ||
+	    version->needs != s->version.needs)
 		s->edition = 0;
 	s->version = *version;
 	s->version.jdk = s->jdk;
