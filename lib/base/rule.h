@@ -351,6 +351,13 @@ enum jsl_rule {
 	JSL_RULE_S37_VALUES,       /* a previous owner's code gets no new value */
 	JSL_RULE_S38,              /* a submit-only key changes no function */
 	JSL_RULE_S38_APPLY,        /* also if it is restricted meanwhile */
+	JSL_RULE_S39_HOSTING,      /* the application profile needs hosting */
+	JSL_RULE_S39_TASK,         /* a task stays a program */
+	JSL_RULE_S39_CODE,         /* so does a job that brings code */
+	JSL_RULE_S39_STEERED,      /* and a job that another client can steer */
+	JSL_RULE_S39_DEPLOY,       /* and the deployment of another client */
+	JSL_RULE_S39_REQUIRED,     /* a version that needs the profile never runs without */
+	JSL_RULE_S39_WORKERS,      /* nor on a worker that cannot honour it */
 
 	JSL_RULE_F1_MAJORITY,      /* a majority confirms a file */
 	JSL_RULE_F1_CHECKED,       /* a voter checks before it confirms */

@@ -35,6 +35,7 @@ none|record|0|nothing
 none|store|300|nothing
 none|store_rules|0|nothing
 none|store_aliases|0|nothing
+none|store_applications|0|nothing
 none|store_backup|0|nothing
 none|store_grants|0|nothing
 none|store_keys|0|nothing
@@ -264,6 +265,13 @@ S37_LATE_JOB|store_owners|0|also those on their way to the journal
 S37_VALUES|store_owners|0|a previous owner's code gets no new value
 S38|store_owners|0|a submit-only key changes no function
 S38_APPLY|store_owners|0|also if it is restricted meanwhile
+S39_HOSTING|store_applications|0|the application profile needs hosting
+S39_TASK|store_applications|0|a task stays a program
+S39_CODE|store_applications|0|so does a job that brings code
+S39_STEERED|store_applications|0|and a job that another client can steer
+S39_DEPLOY|store_applications|0|and the deployment of another client
+S39_REQUIRED|store|300|a version that needs the profile never runs without
+S39_WORKERS|store_applications|0|nor on a worker that cannot honour it
 S17_FIELDS|store_owners|0|a field waits for its format
 S17_LEADER|store_owners|0|an older leader gets no newer field
 S29_KEEPS|store|3000|an alias keeps its version

@@ -104,6 +104,10 @@ unit_tests += %D%/test_store_catalog %D%/test_store_functions
 unit_tests += %D%/test_store_assignments
 %C%_test_store_assignments_SOURCES = %D%/test_store_assignments.c $(store_sim)
 %C%_test_store_assignments_LDADD = $(store_ldadd)
+unit_tests += %D%/test_store_applications
+%C%_test_store_applications_SOURCES = %D%/test_store_applications.c $(store_sim)
+%C%_test_store_applications_LDADD = $(store_ldadd)
+
 unit_tests += %D%/test_store_owners
 %C%_test_store_owners_SOURCES = %D%/test_store_owners.c $(store_sim)
 %C%_test_store_owners_LDADD = $(store_ldadd)

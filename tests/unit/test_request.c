@@ -225,7 +225,7 @@ static const struct {
 	{"{'env':{'A':'','A':null}}", 400, "env.A must be given once"},
 	{"{'env':{'PORT':''}}", 400, "env.PORT cannot be set: jsl sets it for a server"},
 	{"{'env':{'AWS_LAMBDA_X':''}}", 400, "for a handler of Lambda"},
-	{"{'env':{'TZ':''}}", 400, "TimeZone.setDefault()"},
+	{"{'env':{'JAVA_TOOL_OPTIONS':''}}", 400, "--jvm-option"},
 	{"{'env':{'A':5432}}", 400, "env.A must be a string, or null"},
 	{"{'env':{'A':" SECRET "}}", 400, "env.A must be a string, or null"},
 	{"{'env':{'A':'" SECRET "\\u0000'}}", 400, "env.A must have no NUL"},

@@ -59,12 +59,6 @@ static struct sim_draft *attempt(const char *key)
 	return attempt_with(key, "plain");
 }
 
-static struct sim_draft *as(Store__RpcRequest__Kind kind, struct sim_draft *d)
-{
-	d->rpc.kind = kind;
-	return d;
-}
-
 static void begin_with_class(void)
 {
 	begin();

@@ -70,12 +70,13 @@ END_TEST
 START_TEST(a_function_supplies_ignore_case)
 {
 	Store__Request own = STORE__REQUEST__INIT, function = STORE__REQUEST__INIT;
+	Store__Limits limits = STORE__LIMITS__INIT;
 	struct jsl_plan plan;
 
 	JSL_STORE_SET(&function, ignore_case, true);
 	jsl_plan_init(&plan, &own, &function);
 	ck_assert(plan.request.ignore_case);
-	ck_assert_uint_eq(jsl_plan_needs(&plan, JSL_PLAN_CUT_ERRORS),
+	ck_assert_uint_eq(jsl_plan_needs(&plan, &limits, JSL_PLAN_CUT_ERRORS),
 			  JSL_FEATURE_GRADING);
 }
 END_TEST

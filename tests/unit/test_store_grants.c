@@ -14,17 +14,6 @@ static struct sim_draft *with_secret(struct sim_draft *d)
 	return d;
 }
 
-static struct sim_draft *with_network(struct sim_draft *d)
-{
-	static char *destinations[] = {(char *)"db:1"};
-	static Store__Texts network = STORE__TEXTS__INIT;
-
-	network.of = destinations;
-	network.n_of = 1;
-	d->request.network = &network;
-	return d;
-}
-
 static struct sim_draft *program(const char *key)
 {
 	return named(KIND(DEPLOY), key, "f");
@@ -36,18 +25,6 @@ static struct sim_draft *change(const char *key, const char *name, const char *v
 
 	sim_add_variable(d, name, value);
 	return d;
-}
-
-static struct sim_draft *as(Store__RpcRequest__Kind kind, struct sim_draft *d)
-{
-	d->rpc.kind = kind;
-	return d;
-}
-
-static struct jsl_queue_id submit_delayed(struct sim_draft *d)
-{
-	JSL_STORE_SET(&d->request, delay_ms, 20000);
-	return submit(d);
 }
 
 /* The variables and the destinations of the run of the job @id, or of the call @id. */

@@ -69,6 +69,11 @@ def hosting(fields: list[Field]) -> str:
     return first_name("of_hosting", conditions)
 
 
+def application(fields: list[Field]) -> str:
+    used = {f.name: is_used(f) for f in fields if "JSL_FEATURE_APPLICATIONS" in f.feature}
+    return first_name("of_application", used)
+
+
 def permissions(tables: Tables, role: str) -> str:
     fields = [clear(f, "r") for f in tables["request"] if role in f.set_by]
     limits = [f"r->limits->{f.member} = 0;" for f in tables["limits"] if role in f.set_by]
@@ -136,6 +141,7 @@ def source(tables: Tables) -> str:
         inheritance(request),
         scopes(request),
         hosting(request),
+        application(request),
         permissions(tables, "caller"),
         permissions(tables, "student"),
         ranges(f"bool jsl_fields_in_range({REQUEST})", request),

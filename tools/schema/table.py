@@ -76,7 +76,7 @@ class Field:
     member: str = ""  # in store.proto, if it differs from the name
     instead_of: str = ""  # another member that it excludes
     format: int = 1  # of the store: all voters must know it before the field is accepted (S17)
-    feature: str = ""  # only workers with this JSL_FEATURE_ bit run a request that uses the field
+    feature: str = ""  # only workers with these JSL_FEATURE_ bits run a request that uses it
     in_payload: bool = False  # it reaches an instance with the code, not with the settings
 
     # Scope and permissions.

@@ -126,7 +126,7 @@ static const struct command {
 	 "and --status (waiting or running). A job that has ended stays as it is."},
 	{"deploy", client_deploy, 1, ANY, ANY,
 	 PROGRAM | CLIENT_GRADING | CLIENT_CASES | CLIENT_FUNCTION | CLIENT_WAIT |
-	 CLIENT_RETRIES | CLIENT_ENV_FILE,
+	 CLIENT_RETRIES | CLIENT_ENV_FILE | CLIENT_APPLICATION_LIMITS,
 	 " NAME SOURCE... [-- ARG...]",
 	 "deploy needs a name and a file, as in: deploy tax Tax.java",
 	 "Store a program, a handler or a task as a function, and print NAME@VERSION."},
@@ -157,7 +157,8 @@ static const struct command {
 	 "Print a row for each student of a task: the attempts, and the earliest job with\n"
 	 "the most ok cases. A student gets only its own row."},
 	{"key", client_key, 0, 1, 0,
-	 CLIENT_JSON | CLIENT_QUOTA | CLIENT_LIMITS | CLIENT_CLASS,
+	 CLIENT_JSON | CLIENT_QUOTA | CLIENT_LIMITS | CLIENT_APPLICATION_LIMITS |
+	 CLIENT_CLASS,
 	 " NAME | --from FILE", "key takes one name, as in: key class-3b --share 20",
 	 "Create a key and print its secret, or change the quotas of a key."},
 	{"keys", client_keys, 0, 0, 0, READS,

@@ -13,8 +13,9 @@
 #include <string.h>
 #include <strings.h>
 
-#include "base/cleanup.h"
 #include "app/daemon/conf_int.h"
+#include "base/cleanup.h"
+#include "base/util.h"
 
 /* The default port for HTTP is higher than that of the address by this much. */
 #define HTTP_PORT_OFFSET 3
@@ -421,6 +422,64 @@ static int check_election(struct jsl_conf *conf, const struct jsl_conf__items *i
 	return 0;
 }
 
+/* A limit of applications with its keys, and the same limit of programs. */
+struct limit {
+	const char *key, *max_key, *runner_key;
+	uint32_t *value, *max;
+	uint32_t of_runner;
+};
+
+/* A value that the file does not set follows those that it does set. */
+static int check_limit(const struct limit *l, const struct jsl_conf__items *items,
+		       struct jsl_conf__error *err)
+{
+	bool has_value = key_line(items, "functions", "", l->key, 0) != 0;
+	unsigned int max_line = key_line(items, "functions", "", l->max_key, 0);
+	bool follows_runner = key_line(items, "runner", "", l->runner_key, 0) != 0;
+
+	if (!has_value && follows_runner)
+		*l->value = l->of_runner;
+	if (max_line == 0)
+		*l->max = jsl_max(follows_runner ? l->of_runner : *l->max, *l->value);
+	if (!has_value)
+		*l->value = jsl_min(*l->value, *l->max);
+	if (*l->max < *l->value)
+		return jsl_conf__fail(err, max_line,
+				      "%s = %u: must be at least %s, which is %u",
+				      l->max_key, *l->max, l->key, *l->value);
+	if (*l->max < l->of_runner)
+		return jsl_conf__fail(err, max_line,
+				      "%s = %u: must be at least runner.%s, which is %u",
+				      l->max_key, *l->max, l->runner_key, l->of_runner);
+	return 0;
+}
+
+static int check_applications(struct jsl_conf *conf, const struct jsl_conf__items *items,
+			      struct jsl_conf__error *err)
+{
+	struct jsl_application_conf *a = &conf->functions.applications;
+	const struct jsl_limits *runner = &conf->runner.limits;
+	const struct limit limits[] = {
+		{"heap-mb", "max-heap-mb", "memory-mb", &a->defaults.memory_mb,
+		 &a->maxima.memory_mb, runner->memory_mb},
+		{"threads", "max-threads", "processes", &a->defaults.processes,
+		 &a->maxima.processes, runner->processes},
+		{"disk-mb", "max-disk-mb", "disk-mb", &a->defaults.disk_mb,
+		 &a->maxima.disk_mb, runner->disk_mb},
+		{"archive-mb", "max-archive-mb", "", &a->defaults.archive_mb,
+		 &a->maxima.archive_mb, 0},
+	};
+	int r = 0;
+
+	a->allow_native |= conf->functions.native;
+	if (key_line(items, "runner", "", "inodes", 0) != 0 &&
+	    key_line(items, "functions", "", "inodes", 0) == 0)
+		conf->functions.inodes = runner->inodes;
+	for (size_t i = 0; r == 0 && i < JSL_COUNT(limits); i++)
+		r = check_limit(&limits[i], items, err);
+	return r;
+}
+
 static int check(struct jsl_conf *conf, const struct jsl_conf__items *items,
 		 struct jsl_conf__error *err)
 {
@@ -438,11 +497,11 @@ static int check(struct jsl_conf *conf, const struct jsl_conf__items *items,
 			(unsigned long long)conf->gossip.probe_interval_ms);
 	if (check_jdks(conf, items, err) < 0)
 		return -EINVAL;
-	return check_nodes(conf, items, err);
+	return check_applications(conf, items, err);
 }
 
-int jsl_conf__take(struct jsl_conf *conf, const struct jsl_conf__items *items,
-		   struct jsl_conf__error *err)
+int jsl_conf__take_settings(struct jsl_conf *conf, const struct jsl_conf__items *items,
+			    struct jsl_conf__error *err)
 {
 	int r = 0;
 
@@ -455,6 +514,14 @@ int jsl_conf__take(struct jsl_conf *conf, const struct jsl_conf__items *items,
 				  : take_key(conf, items, item, err);
 	}
 	return r < 0 ? r : check(conf, items, err);
+}
+
+int jsl_conf__take(struct jsl_conf *conf, const struct jsl_conf__items *items,
+		   struct jsl_conf__error *err)
+{
+	int r = jsl_conf__take_settings(conf, items, err);
+
+	return r < 0 ? r : check_nodes(conf, items, err);
 }
 
 struct jsl_conf *jsl_conf_new(void)

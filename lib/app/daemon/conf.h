@@ -16,6 +16,8 @@
 #include <jsl/queue.h>
 #include <jsl/runner.h>
 
+#include "app/store/model/application_conf.h"
+
 #define JSL_CONF_BYTES_MAX  (1u << 20) /* of the file */
 #define JSL_CONF_TOKEN_MIN  8	       /* bytes of a token */
 #define JSL_CONF_TOKEN_MAX  1024
@@ -112,6 +114,8 @@ struct jsl_conf {
 		uint32_t memory_mb; /* 0: a quarter of the machine's memory */
 		bool native;
 		struct jsl_conf_list network; /* see base/destination.h */
+		struct jsl_application_conf applications;
+		uint32_t inodes; /* of an application */
 	} functions;
 };
 
@@ -128,6 +132,15 @@ int jsl_conf_load(struct jsl_conf **ret_conf, const char *path, char *errmsg,
 
 /** A configuration with the defaults (given), or NULL without memory. */
 struct jsl_conf *jsl_conf_new(void);
+
+/**
+ * Apply the @n @settings, each "SECTION.KEY=VALUE", to a @conf without nodes. The section
+ * `gateway` has no id there, and becomes conf->aside[0].
+ *
+ * Returns 0, or -EINVAL or -ENOMEM with a line in @errmsg.
+ */
+int jsl_conf_apply(struct jsl_conf *conf, const char *const *settings, size_t n,
+		   char *errmsg, size_t errmsg_size);
 
 /** NULL is fine. */
 void jsl_conf_free(struct jsl_conf *conf);

@@ -9,6 +9,7 @@
  *	conf_parse.c  from the text to items: sections, and keys with values
  *	conf_keys.c   the table of keys, with the types and ranges of their values
  *	conf.c        from the items to the struct, and the checks over the whole
+ *	conf_apply.c  from the settings of a command line to a text
  */
 
 #include "app/daemon/conf.h"
@@ -19,6 +20,7 @@ struct jsl_conf__error {
 	char *text;
 	size_t size;
 	bool set;
+	bool hides_lines; /* the text is not from a file */
 };
 
 /** A section, or a key with its value. */
@@ -83,6 +85,10 @@ size_t jsl_conf__find(const struct jsl_conf__items *items, size_t parent,
 /** Put what @items say into @conf, and check it. Returns 0, -EINVAL, -ENOMEM. */
 int jsl_conf__take(struct jsl_conf *conf, const struct jsl_conf__items *items,
 		   struct jsl_conf__error *err);
+
+/** Likewise, but without the checks of peers and gateways. */
+int jsl_conf__take_settings(struct jsl_conf *conf, const struct jsl_conf__items *items,
+			    struct jsl_conf__error *err);
 
 /** One key of a section: its type, its place in the struct, its range. */
 enum jsl_conf__kind {

@@ -205,6 +205,17 @@ static const struct jsl_conf__key functions_keys[] = {
 	BOOL("native", functions.native, 0),
 	LIST("network", functions.network, JSL_RUNNER_NETWORK_MAX,
 	     jsl_destination_check_entry),
+	BOOL("applications", functions.applications.enabled, 1),
+	BOOL("allow-native", functions.applications.allow_native, 0),
+	U32("heap-mb", functions.applications.defaults.memory_mb, 1, 1048576, 256),
+	U32("max-heap-mb", functions.applications.maxima.memory_mb, 1, 1048576, 2048),
+	U32("threads", functions.applications.defaults.processes, 1, 1000000, 512),
+	U32("max-threads", functions.applications.maxima.processes, 1, 1000000, 2048),
+	U32("disk-mb", functions.applications.defaults.disk_mb, 1, 1048576, 256),
+	U32("max-disk-mb", functions.applications.maxima.disk_mb, 1, 1048576, 512),
+	U32("archive-mb", functions.applications.defaults.archive_mb, 1, 65536, 250),
+	U32("max-archive-mb", functions.applications.maxima.archive_mb, 1, 65536, 1024),
+	U32("inodes", functions.inodes, 1, 100000000, 65536),
 	{0},
 };
 static const struct jsl_conf__key cache_keys[] = {

@@ -63,6 +63,7 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/jobs/job_events.c %D%/jobs/job_events.h \
 	%D%/jobs/job_request.c %D%/jobs/job_request.h \
 	%D%/jobs/jobs.c %D%/jobs/jobs.h \
+	%D%/jobs/request_limits.c %D%/jobs/request_limits.h \
 	%D%/jobs/run.c %D%/jobs/run.h \
 	%D%/jobs/run_events.c %D%/jobs/run_events.h \
 	%D%/jobs/text.c %D%/jobs/text.h \

@@ -46,6 +46,7 @@ void jsl_gateway_opts_conf(struct jsl_gateway_opts *opts, const struct jsl_conf 
 	opts->tls_key = self->tls_key;
 	opts->limits = conf->runner.limits;
 	opts->stack_mb = conf->runner.stack_mb;
+	opts->applications = conf->functions.applications;
 	opts->classpath = conf->runner.classpath;
 	opts->body_max = (uint64_t)conf->gateway.body_kb << 10;
 	opts->file_max = (uint64_t)conf->jobs.file_mb << 20;
@@ -242,6 +243,7 @@ int jsl_gateway_new(struct jsl_gateway **ret_g, const struct jsl_gateway_opts *o
 	g->cluster = opts->cluster;
 	g->change_voters = opts->change_voters;
 	g->ceiling = jsl_limits_of_runner(&opts->limits, opts->stack_mb);
+	g->applications = opts->applications;
 	g->body_max = opts->body_max;
 	g->file_max = opts->file_max;
 	g->net = net_of(g);

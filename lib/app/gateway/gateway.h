@@ -35,6 +35,7 @@ struct jsl_gateway_opts {
 	struct jsl_limits limits;	/* upper bounds for the limits of a request */
 	uint32_t stack_mb;		/* likewise */
 	struct jsl_conf_list classpath; /* copied; for GET /about */
+	struct jsl_application_conf applications;
 	uint64_t body_max;
 	uint64_t file_max; /* bytes of a stored file */
 	uint64_t queue_wait_ms;

@@ -25,6 +25,30 @@ static void set_unpacking(const struct jsl_conf *conf, struct java_parts *parts,
 	opts->native = conf->functions.native;
 }
 
+static struct jsl_limits limits_of(const struct jsl_application_limits *l,
+				   uint32_t inodes)
+{
+	return (struct jsl_limits){.memory_mb = l->memory_mb,
+				   .processes = l->processes,
+				   .disk_mb = l->disk_mb,
+				   .inodes = inodes};
+}
+
+static void set_applications(const struct jsl_conf *conf, struct java_parts *parts,
+			     struct jsl_runner_opts *opts)
+{
+	const struct jsl_application_conf *a = &conf->functions.applications;
+
+	parts->application_defaults = limits_of(&a->defaults, conf->functions.inodes);
+	parts->application_limits = limits_of(&a->maxima, conf->functions.inodes);
+	opts->applications = a->enabled;
+	opts->application_defaults = &parts->application_defaults;
+	opts->application_limits = &parts->application_limits;
+	opts->archive_mb = a->defaults.archive_mb;
+	opts->archive_mb_max = a->maxima.archive_mb;
+	opts->application_native = a->allow_native;
+}
+
 void java_opts(const struct jsl_conf *conf, struct java_parts *parts,
 	       const char *data_dir, struct jsl_runner_opts *ret_opts)
 {
@@ -57,6 +81,7 @@ void java_opts(const struct jsl_conf *conf, struct java_parts *parts,
 	if (conf->runner.archive)
 		ret_opts->cache_dir = parts->archive;
 	set_unpacking(conf, parts, data_dir, ret_opts);
+	set_applications(conf, parts, ret_opts);
 }
 
 /* A summary of the printed lines, for the verdict. */

@@ -10,7 +10,7 @@
 
 #include "app/daemon/daemon.h"
 
-/** Memory for paths and JDKs in the options of the runner. */
+/** Memory for paths, JDKs and limits in the options of the runner. */
 struct java_parts {
 	char agent_jar[DAEMON_PATH_MAX];
 	char box[DAEMON_PATH_MAX];
@@ -18,6 +18,7 @@ struct java_parts {
 	char unpacked[DAEMON_PATH_MAX + 16];
 	struct jsl_runner_jdk_opts jdks[JSL_RUNNER_JDKS_MAX];
 	bool jdks_preview[JSL_RUNNER_JDKS_MAX];
+	struct jsl_limits application_defaults, application_limits;
 };
 
 /**

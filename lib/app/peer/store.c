@@ -15,6 +15,7 @@
 #include "app/peer/ports.h"
 #include "app/peer/store.h"
 #include "app/store/model/features.h"
+#include "app/store/model/sizes.h"
 #include "base/cleanup.h"
 #include "base/clock.h"
 
@@ -277,6 +278,7 @@ static int make_store(struct peer_store *p, struct daemon_node *owner)
 				      .keep_ms = conf->jobs.keep_ms,
 				      .limits = conf->runner.limits,
 				      .stack_mb = conf->runner.stack_mb,
+				      .applications = conf->functions.applications,
 				      .clock = name_clock(owner->self->id),
 				      .files = file_bounds(conf),
 				      .accepted_loss =
@@ -326,6 +328,21 @@ static int make_files(struct peer_store *p, const char *data_dir)
 	return 0;
 }
 
+static uint64_t features_of(const struct jsl_conf *conf)
+{
+	uint64_t features = JSL_FEATURE_HANDLERS | JSL_FEATURE_FILES | JSL_FEATURE_WORLD |
+			    JSL_FEATURE_GRADING | JSL_FEATURE_VARIABLES;
+
+	if (conf->runner.loopback)
+		features |= JSL_FEATURE_LOOPBACK;
+	if (conf->functions.applications.enabled)
+		features |= JSL_FEATURE_APPLICATIONS |
+			    jsl_sizes_offered(host_instance_bytes_max(conf) >> 20);
+	if (conf->functions.applications.allow_native)
+		features |= JSL_FEATURE_NATIVE;
+	return features;
+}
+
 int peer_store_init(struct peer_store *p, struct daemon_node *owner,
 		    struct jsl_node_opts *node)
 {
@@ -338,10 +355,7 @@ int peer_store_init(struct peer_store *p, struct daemon_node *owner,
 	node->journal = &p->journal;
 	node->on_service = on_service;
 	node->service_arg = p;
-	node->features |= JSL_FEATURE_HANDLERS | JSL_FEATURE_FILES | JSL_FEATURE_WORLD |
-			  JSL_FEATURE_GRADING | JSL_FEATURE_APPLICATIONS;
-	if (owner->daemon->conf->runner.loopback)
-		node->features |= JSL_FEATURE_LOOPBACK;
+	node->features |= features_of(owner->daemon->conf);
 	node->on_request = on_request;
 	node->on_request_cancelled = on_request_cancelled;
 	node->request_arg = p;

@@ -12,6 +12,7 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/worker.c %D%/worker.h \
 	%D%/api/about.c %D%/api/about.h \
 	%D%/api/aliases.c %D%/api/aliases.h \
+	%D%/api/applications.c %D%/api/applications.h \
 	%D%/api/assignments.c %D%/api/assignments.h \
 	%D%/api/backup.c %D%/api/backup.h \
 	%D%/api/commands.c %D%/api/commands.h \
@@ -49,6 +50,7 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/leader/runs.c %D%/leader/runs.h \
 	%D%/leader/store_int.h \
 	%D%/leader/tasks.c %D%/leader/tasks.h \
+	%D%/model/application_conf.h \
 	%D%/model/codec.c %D%/model/codec.h \
 	%D%/model/crontab.c %D%/model/crontab.h \
 	%D%/model/features.h \
@@ -63,6 +65,7 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/model/retries.c %D%/model/retries.h \
 	%D%/model/rpc_types.c %D%/model/rpc_types.h \
 	%D%/model/settings.c %D%/model/settings.h \
+	%D%/model/sizes.c %D%/model/sizes.h \
 	%D%/objects/aliases.c %D%/objects/aliases.h \
 	%D%/objects/api_keys.c %D%/objects/api_keys.h \
 	%D%/objects/collected.c %D%/objects/collected.h \

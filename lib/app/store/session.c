@@ -107,6 +107,7 @@ static void from_node(struct jsl_store *s, const struct jsl_service_event *ev)
 		JSL_STORE_SET(m, behind, jsl_store__is_behind(s, n));
 		jsl_store__send(s, n->node.id, m);
 	} else if (m->has_subscribe) {
+		n->format = m->format;
 		jsl_store__subscribe(s, n, m->subscribe);
 	} else if (m->has_known_seq) {
 		jsl_store__take_known_seq(s, n, m->known_seq);

@@ -246,7 +246,8 @@ class Descriptions(Case):
         self.assertEqual(self.names(BASE + "?FunctionVersion=ALL&", "Functions"),
                          ["orders:$LATEST", "orders:1", *versions])
         self.assertEqual(self.names(BASE + "/program/versions?", "Versions"), versions)
-        for query in "MaxItems=0", "Marker=%20", "FunctionVersion=1", "MasterRegion=ALL":
+        self.assertEqual(aws("GET", BASE + "?MasterRegion=ALL", "other").json, {"Functions": []})
+        for query in "MaxItems=0", "Marker=%20", "FunctionVersion=1", "Region=ALL":
             self.assertEqual(error(aws("GET", f"{BASE}?{query}", "other")), INVALID)
 
     def test_a_configuration_describes_its_version(self) -> None:

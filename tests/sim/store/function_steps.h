@@ -38,6 +38,29 @@ static inline struct sim_draft *copy_of(const char *key, const char *function,
 	return d;
 }
 
+static inline struct sim_draft *with_network(struct sim_draft *d)
+{
+	static char *destinations[] = {(char *)"db:1"};
+	static Store__Texts network = STORE__TEXTS__INIT;
+
+	network.of = destinations;
+	network.n_of = 1;
+	d->request.network = &network;
+	return d;
+}
+
+static inline struct sim_draft *as(Store__RpcRequest__Kind kind, struct sim_draft *d)
+{
+	d->rpc.kind = kind;
+	return d;
+}
+
+static inline struct jsl_queue_id submit_delayed(struct sim_draft *d)
+{
+	JSL_STORE_SET(&d->request, delay_ms, 20000);
+	return submit(d);
+}
+
 static inline void begin_with_keys(void)
 {
 	begin();

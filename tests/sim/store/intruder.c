@@ -6,7 +6,7 @@
 
 #define NAME "vault"
 
-static struct sim_line owner, intruder;
+static struct sim_line owner, intruder, admin;
 
 static void on_reply(void *arg, const Store__RpcReply *a)
 {
@@ -25,6 +25,15 @@ static struct sim_draft *change(void)
 	d->rpc.name = (char *)NAME;
 	d->request.limits = NULL;
 	sim_add_variable(d, "KEY", what % 2 == 0 ? SIM_SECRET : NULL);
+	return what < 4 && sim_between(0, 1) == 0 ? sim_with_option(d) : d;
+}
+
+static struct sim_draft *hosting(void)
+{
+	struct sim_draft *d = sim_draft_key("two");
+
+	d->rpc.kind = KIND(PUT_KEY_WITH_HOSTING);
+	JSL_STORE_SET(&d->key, hosting, sim_between(0, 2) != 0);
 	return d;
 }
 
@@ -51,9 +60,11 @@ void intruder_act(void)
 		sim_send(owner.gateway, change(), 0, on_reply, &owner);
 	if (sim_between(0, 30) == 0 && sim_take_line(&intruder))
 		sim_send(intruder.gateway, attempt(), 0, on_reply, &intruder);
+	if (sim_between(0, 60) == 0 && sim_take_line(&admin))
+		sim_send(admin.gateway, hosting(), 0, on_reply, &admin);
 }
 
 void intruder_init(void)
 {
-	owner = intruder = (struct sim_line){0};
+	owner = intruder = admin = (struct sim_line){0};
 }

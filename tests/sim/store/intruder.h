@@ -3,9 +3,10 @@
 #define JSL_TESTS_STORE_INTRUDER_H
 
 /*
- * Two clients of test_sim_store.c (S28). The key "two" sets and removes the variable of a
- * function, and deletes the function. The key "one" submits jobs with its own arguments
- * or code for that function. sim_programs.c and sim_node.c check T14.
+ * Three clients of test_sim_store.c (S28, S39). The key "two" sets and removes the
+ * variable and the JVM option of a function, and deletes the function. An administrator
+ * gives and withdraws its `hosting`. The key "one" submits jobs with its own arguments or
+ * code for that function. sim_programs.c and sim_node.c check T14 and T21.
  */
 
 /* Call this after sim_init(). */

@@ -10,7 +10,7 @@
  *
  *	sim_rpc.c       RPCs as a gateway sends them
  *	sim_node.c      stands in for lib/node and daemons; disks; T4, T7, T10, T13, T14
- *	sim_programs.c  stands in for the runner; T3, T14, and the pauses of T17
+ *	sim_programs.c  stands in for the runner; T3, T14, T21, and the pauses of T17
  *	sim_faults.c    random faults
  *	sim_net.c       datagrams and connections
  *	sim_loop.c      events and time
@@ -34,7 +34,8 @@
 
 #define SIM_HANDLER "handler that implements HttpHandler"
 /* T14: only the plain source or SIM_HANDLER without arguments may get this value. */
-#define SIM_SECRET "classified"
+#define SIM_SECRET	 "classified"
+#define SIM_NEEDS_OPTION "NeedsOption"
 /* The TEXT of a job that is none of the numbered ones of test_sim_store.c. */
 #define SIM_UNTRACKED "untracked"
 
@@ -54,6 +55,7 @@ struct sim_node {
 	uint64_t id, life;
 	bool accepts_loss;	     /* only its store is told so */
 	bool is_old;		     /* it announces no features */
+	uint64_t lacks_features;     /* that its release or its machine lacks */
 	uint64_t more_features;	     /* that its configuration adds */
 	struct jsl_cluster *cluster; /* NULL: down */
 	struct jsl_store *store;
@@ -97,6 +99,8 @@ struct sim_run {
 	struct jsl_limits limits;
 	uint64_t file_bytes;		  /* of the stored files that its spec names */
 	struct jsl_output_file collected; /* its name is NULL if it writes no file */
+	uint64_t concurrency, scheduled_ms, archive_mb;
+	bool is_application;
 	bool broken, is_handler, finds_handler, over, watched;
 };
 
@@ -224,6 +228,8 @@ struct sim_draft *sim_draft_key(const char *name);
 void sim_add_case(struct sim_draft *d, const char *input, const char *expected);
 /* @value NULL removes the variable. */
 void sim_add_variable(struct sim_draft *d, const char *name, const char *value);
+/* Gives the function a JVM option, and a `main` by which T21 recognizes its runs. */
+struct sim_draft *sim_with_option(struct sim_draft *d);
 void sim_set_idempotency(struct sim_draft *d, uint64_t number);
 struct jsl_store_rpc *sim_send(struct sim_node *gateway, struct sim_draft *d,
 			       uint64_t wait_us, jsl_store_reply_fn fn, void *arg);

@@ -452,31 +452,36 @@ static void configure(const struct sim_node *n, struct jsl_node_peer *peers,
 		*voters = n->disk.voters;
 }
 
+static uint64_t features_of(const struct sim_node *n)
+{
+	uint64_t usual = JSL_FEATURE_HANDLERS | JSL_FEATURE_FILES | JSL_FEATURE_WORLD |
+			 JSL_FEATURE_GRADING | JSL_FEATURE_APPLICATIONS |
+			 JSL_FEATURE_VARIABLES | JSL_FEATURE_SIZES;
+
+	return n->is_old ? 0 : (usual | n->more_features) & ~n->lacks_features;
+}
+
 static void new_cluster(struct sim_node *n)
 {
 	struct jsl_node_peer peers[NODES];
 	struct jsl_voter_list voters;
-	struct jsl_cluster_opts opts = {
-		.io = &io,
-		.arg = n,
-		.self = {n->id, n->life},
-		.addr = {.port = (uint16_t)n->id},
-		.peers = peers,
-		.n_peers = NODES,
-		.voters = &voters,
-		.slots = n->id <= PEERS ? SLOTS : 0,
-		.trust_refused = JSL_NODE_TRUST_YES,
-		.seed = jsl_rng_next(&sim.rng),
-		.election = JSL_ELECTION_OPTS_INIT,
-		.gossip = JSL_GOSSIP_OPTS_INIT,
-		.submitter = JSL_QUEUE_SUBMITTER_OPTS_INIT,
-		.leader = JSL_QUEUE_LEADER_OPTS_INIT,
-		.worker = JSL_QUEUE_WORKER_OPTS_INIT,
-		.features = n->is_old ? 0
-				      : JSL_FEATURE_HANDLERS | JSL_FEATURE_FILES |
-						JSL_FEATURE_WORLD | JSL_FEATURE_GRADING |
-						n->more_features,
-		.service = true};
+	struct jsl_cluster_opts opts = {.io = &io,
+					.arg = n,
+					.self = {n->id, n->life},
+					.addr = {.port = (uint16_t)n->id},
+					.peers = peers,
+					.n_peers = NODES,
+					.voters = &voters,
+					.slots = n->id <= PEERS ? SLOTS : 0,
+					.trust_refused = JSL_NODE_TRUST_YES,
+					.seed = jsl_rng_next(&sim.rng),
+					.election = JSL_ELECTION_OPTS_INIT,
+					.gossip = JSL_GOSSIP_OPTS_INIT,
+					.submitter = JSL_QUEUE_SUBMITTER_OPTS_INIT,
+					.leader = JSL_QUEUE_LEADER_OPTS_INIT,
+					.worker = JSL_QUEUE_WORKER_OPTS_INIT,
+					.features = features_of(n),
+					.service = true};
 
 	configure(n, peers, &voters);
 	opts.approves_changes = sim.files != NULL;
@@ -502,6 +507,18 @@ static void count_end(void *arg, const Store__JobView *view)
 	n->reported++;
 }
 
+static const struct jsl_application_conf applications = {
+	.enabled = true,
+	.defaults = {.memory_mb = 300,
+		     .processes = 500,
+		     .disk_mb = 100,
+		     .archive_mb = 250},
+	.maxima = {.memory_mb = 2048,
+		   .processes = 900,
+		   .disk_mb = 512,
+		   .archive_mb = 999},
+};
+
 void sim_start(struct sim_node *n)
 {
 	uint64_t seed = jsl_rng_next(&sim.rng);
@@ -509,6 +526,7 @@ void sim_start(struct sim_node *n)
 				       .arg = n,
 				       .max_bytes = sim.max_bytes,
 				       .keep_ms = DAY_MS + n->id,
+				       .applications = applications,
 				       .seed = seed};
 	struct jsl_store_client_opts client = {send_to_leader, n, 64 << 20, seed,
 					       count_end};

@@ -193,6 +193,22 @@ static void take_grants(struct sim_run *run, const struct jsl_spec *spec)
 		sim_fail("T14: the code or an argument of an intruder meets the secret");
 }
 
+static void take_profile(struct sim_run *run, const struct jsl_spec *spec)
+{
+	bool needs_option =
+		spec->main != NULL && strcmp(spec->main, SIM_NEEDS_OPTION) == 0;
+
+	run->is_application = spec->application != 0;
+	run->concurrency = spec->concurrency;
+	run->scheduled_ms = spec->scheduled_ms;
+	run->archive_mb = spec->archive_mb;
+	if (needs_option && spec->n_jvm_options == 0)
+		sim_fail("T21: a version runs without its JVM options");
+	if (run->is_application && strcmp(run->text, SIM_UNTRACKED) == 0 &&
+	    (spec->n_args > 0 || *(const char *)spec->sources[0].data == 's'))
+		sim_fail("T21: the code or an argument of an intruder gets the profile");
+}
+
 static void start(void *arg, const struct jsl_queue_message *m)
 {
 	const struct sim_run *before = find(NULL, m->job);
@@ -213,6 +229,7 @@ static void start(void *arg, const struct jsl_queue_message *m)
 	interpret(run, spec);
 	check_pause(run);
 	take_grants(run, spec);
+	take_profile(run, spec);
 	if (spec->n_collect > 0 && n->is_old)
 		sim_fail("W10: the old worker %" PRIu64 " gets collect", n->id);
 	if (spec->n_collect > 0 && sim.files != NULL)

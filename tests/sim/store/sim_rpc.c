@@ -152,6 +152,19 @@ void sim_add_variable(struct sim_draft *d, const char *name, const char *value)
 	d->request.env = &d->env;
 }
 
+struct sim_draft *sim_with_option(struct sim_draft *d)
+{
+	static char *texts[] = {(char *)"-Da=b"};
+	static Store__Texts options = STORE__TEXTS__INIT;
+
+	options.of = texts;
+	options.n_of = 1;
+	d->request.jvm_options = &options;
+	if (d->request.handler == NULL)
+		d->request.main = (char *)SIM_NEEDS_OPTION;
+	return d;
+}
+
 void sim_set_idempotency(struct sim_draft *d, uint64_t number)
 {
 	memcpy(d->secret, &number, sizeof(number));

@@ -191,11 +191,19 @@ int client_problem_since(const struct client *c, const struct client_reply *repl
 	return CLIENT_EXIT_CLUSTER;
 }
 
+static void print_warnings(const json_t *warnings)
+{
+	for (size_t i = 0; json_is_string(json_array_get(warnings, i)); i++)
+		client_complain("warning: %s",
+				json_string_value(json_array_get(warnings, i)));
+}
+
 json_t *client_answer(const struct client *c, const struct client_reply *reply,
 		      const char *subject, const char *field)
 {
 	json_auto_t *answer = client_reply_json(reply);
 
+	print_warnings(json_object_get(answer, "warnings"));
 	if (reply->status / 100 != 2)
 		(void)client_problem(c, reply, subject);
 	else if (json_object_get(answer, field) == NULL)

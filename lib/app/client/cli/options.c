@@ -332,8 +332,9 @@ json_t *client_limit_fields(struct jsl_limits limits)
 	json_t *fields = json_object();
 
 	for (const struct row *row = rows; row < rows + JSL_COUNT(rows); row++) {
-		const uint32_t *limit =
-			row->limit ? jsl_limits_field(&limits, row->field) : NULL;
+		const uint32_t *limit = row->group == CLIENT_LIMITS
+						? jsl_limits_field(&limits, row->field)
+						: NULL;
 
 		if (limit != NULL && *limit != 0)
 			json_object_set_new(fields, row->field, json_integer(*limit));

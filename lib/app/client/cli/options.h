@@ -35,6 +35,7 @@ enum client_group {
 	CLIENT_CLASS = 1 << 21,
 	CLIENT_RESULTS = 1 << 22,
 	CLIENT_REPORT = 1 << 23,
+	CLIENT_APPLICATION_LIMITS = 1 << 24,
 };
 
 /** The command line. The words are borrowed from main(). */

@@ -2,7 +2,6 @@
 /* The settings of a version; see settings.h. */
 
 #include "app/functions/model/settings.h"
-#include "app/store/model/limits.h"
 #include "base/util.h"
 
 #define COPY(type, name) s.name = (type)e->name;
@@ -19,8 +18,6 @@ struct jsl_version_settings jsl_version_settings_of(const Store__Endpoint *e)
 		.owner_share = e->owner_share,
 		.jdk = e->jdk,
 		.needs = e->needs,
-		.limits = jsl_limits_for_runner(e->limits),
-		.stack_mb = e->limits->stack_mb,
 	};
 
 	JSL_FIELDS_EACH_SETTING(COPY)

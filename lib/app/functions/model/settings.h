@@ -21,12 +21,9 @@ struct jsl_version_settings {
 	uint32_t owner_instances; /* the maximum on each worker; 0: no limit */
 	uint32_t owner_share;	  /* its weight when memory is short; 0 counts as 1 */
 
-	/* These select the workers, and never change. */
+	/* These select the workers. The JDK never changes. */
 	const char *jdk; /* borrowed; NULL or "": the default */
 	uint64_t needs;	 /* features */
-
-	struct jsl_limits limits;
-	uint32_t stack_mb;
 
 	/* concurrency (at least 1), min_instances, max_instances, idle_ms and so on. */
 #define MEMBER(type, name) type name;
@@ -36,7 +33,9 @@ struct jsl_version_settings {
 	/* Only a worker sets these, from its configuration and its view of the members.
 	 */
 	uint32_t min_here, max_here; /* its parts of the two numbers of instances (W2) */
-	uint64_t memory_bytes;	     /* the limit of one instance */
+	uint64_t memory_bytes;	     /* reserved for the first start (W8) */
+	struct jsl_limits limits;
+	uint32_t stack_mb;
 };
 
 /** The settings of the version that @e describes. They borrow `jdk` from @e. */

@@ -11,6 +11,7 @@
 #include "app/gateway/core/auth.h"
 #include "app/gateway/render/fields.h"
 #include "app/gateway/render/store.h"
+#include "app/store/model/limits.h"
 #include "base/cleanup.h"
 
 static json_t *unfit(const struct jsl_node_info *info, const Store__About *about)
@@ -79,6 +80,29 @@ static json_t *own_key(struct jsl_exchange *x, const Store__RpcReply *reply)
 	return key != NULL ? jsl_render_key(key, NULL) : json_null();
 }
 
+static json_t *limits_within(const struct jsl_application_limits *limits,
+			     const Store__ApiKey *key)
+{
+	const Store__Limits none = STORE__LIMITS__INIT;
+	Store__Limits l = jsl_limits_with(&none, limits);
+
+	l = jsl_limits_resolve(NULL, NULL, &l, key != NULL ? key->limits : NULL);
+	return jsl_fields_json(jsl_fields_limits, &l.base);
+}
+
+/* What the applications of the client get; null if it can have none. */
+static json_t *applications(const struct jsl_exchange *x)
+{
+	const struct jsl_application_conf *conf = &x->gateway->applications;
+	const Store__ApiKey *key = jsl_auth_key(x->gateway, x->req);
+
+	if (!conf->enabled || (key != NULL && !key->hosting))
+		return json_null();
+	return json_pack("{s:o,s:o,s:b}", "defaults", limits_within(&conf->defaults, key),
+			 "limits", limits_within(&conf->maxima, key), "native",
+			 conf->allow_native);
+}
+
 static void show(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
 	struct jsl_gateway *g = x->gateway;
@@ -99,6 +123,7 @@ static void show(struct jsl_exchange *x, const Store__RpcReply *reply)
 	jsl_json_set(&o, "jdks", jsl_worker_jdks_json(infos, n));
 	jsl_json_set(&o, "jars", json_incref(g->jars));
 	jsl_json_set(&o, "limits", jsl_fields_json(jsl_fields_limits, &bounds.base));
+	jsl_json_set(&o, "applications", applications(x));
 	jsl_json_set(&o, "body_bytes",
 		     jsl_json_integer(g->body_max < JSL_EXCHANGE_BODY_MAX
 					      ? g->body_max

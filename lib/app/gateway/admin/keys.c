@@ -8,7 +8,7 @@
 #include "app/gateway/admin/keys.h"
 #include "app/gateway/core/audit.h"
 #include "app/gateway/core/auth.h"
-#include "app/gateway/jobs/job_request.h"
+#include "app/gateway/jobs/request_limits.h"
 #include "app/gateway/render/store.h"
 
 static void erase_secret(struct jsl_exchange *x, void *secret)
@@ -60,11 +60,12 @@ static bool read_key(struct jsl_exchange *x, struct jsl_reader *r, Store__ApiKey
 {
 	struct jsl_bytes body;
 
+	r->of_function = true; /* the limits of a key also apply to its functions */
 	if (!jsl_exchange_text(x, r, &body))
 		return false;
 	if (body.len > 0 && !jsl_reader_json(r, jsl_fields_key, &key->base, body))
 		return false;
-	return jsl_job_request_bound_limits(x, r, &key->limits);
+	return jsl_request_limits_check_key(x, r, key->limits);
 }
 
 /* Sends @key with its name and the hash of a new secret. */

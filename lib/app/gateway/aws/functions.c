@@ -67,7 +67,7 @@ static void set_private(json_t **o, const struct jsl_gateway *g, const json_t *j
 			const Store__FunctionView *view)
 {
 	const Store__Endpoint *e = view->endpoint;
-	Store__Limits limits = jsl_limits_resolve(NULL, e->limits, &g->ceiling, NULL);
+	Store__Limits limits = jsl_limits_of_endpoint(e, &g->ceiling, &g->applications);
 
 	set_runtime(o, jdks, e->jdk);
 	if (view->handler != NULL)
@@ -179,8 +179,10 @@ static bool is_all(const char *text)
 	return strcmp(text, "ALL") == 0;
 }
 
-/* ListVersionsByFunction lacks the first one. */
+/* ListVersionsByFunction lacks the first two. */
 static const struct jsl_field parameters[] = {
+	{"MasterRegion", .kind = JSL_FIELD_TEXT, .member = "master_region",
+	 .is_ok = jsl_fields_is_name, .rule = "a region or ALL"},
 	{"FunctionVersion", .kind = JSL_FIELD_TEXT, .member = "function_version",
 	 .is_ok = is_all, .rule = "ALL"},
 	{"Marker", .kind = JSL_FIELD_TEXT, .member = "marker", .is_ok = is_marker,
@@ -278,7 +280,9 @@ static void show_functions(struct jsl_exchange *x, const Store__RpcReply *reply)
 	const Functions__AwsParameters *asked = jsl_exchange_parameters(x);
 	bool all = asked->function_version != NULL;
 
-	if (all && reply->n_functions > 0 && reply->functions[0]->endpoint == NULL)
+	if (asked->master_region != NULL) /* it selects replicas for Lambda@Edge */
+		jsl_exchange_respond(x, 200, json_pack("{s:[]}", "Functions"));
+	else if (all && reply->n_functions > 0 && reply->functions[0]->endpoint == NULL)
 		jsl_exchange_problem(
 			x, 501, "too_old",
 			"the leader runs 0.2, which cannot list all versions");
@@ -310,6 +314,6 @@ void jsl_api_aws_versions(struct jsl_exchange *x, struct jsl_reader *r)
 	struct jsl_aws_name name;
 
 	jsl_aws_set_id(x);
-	if (read_parameters(x, r, parameters + 1))
+	if (read_parameters(x, r, parameters + 2))
 		get(x, r, jsl_aws_name_parse(x->name, NULL, &name), &name, show_versions);
 }

@@ -24,6 +24,7 @@
 #include "app/gateway/invoke/http_call.h"
 #include "app/gateway/jobs/job_request.h"
 #include "app/gateway/jobs/run.h"
+#include "app/gateway/parse/variables.h"
 #include "app/gateway/render/fields.h"
 #include "app/gateway/render/store.h"
 #include "app/http/call.h"
@@ -77,6 +78,21 @@ static struct deployment *deployment_of(const struct jsl_exchange *x)
 	return jsl_exchange_context(x, &deployment_context);
 }
 
+static void add_warnings(json_t **o, const Store__FunctionView *view)
+{
+	json_auto_t *warnings = json_array();
+
+	for (size_t i = 0; i < view->n_env; i++)
+		if (jsl_variables_is_for_scripts(view->env[i]))
+			jsl_json_append(
+				&warnings,
+				json_sprintf(
+					"the JVM ignores the environment variable %s; %s",
+					view->env[i], JSL_VARIABLES_USE_OPTIONS));
+	if (warnings == NULL || json_array_size(warnings) > 0)
+		jsl_json_set(o, "warnings", json_incref(warnings));
+}
+
 /* The function with the places where it answers, and with its grants. */
 static json_t *with_places(const struct jsl_exchange *x, const Store__FunctionView *view)
 {
@@ -89,6 +105,10 @@ static json_t *with_places(const struct jsl_exchange *x, const Store__FunctionVi
 	jsl_json_set(&o, "host",
 		     has_host ? json_sprintf("%s.%s", x->name, domain) : json_null());
 	jsl_render_grants(&o, view);
+	if (view->endpoint != NULL && view->endpoint->application != NULL &&
+	    x->gateway->applications.enabled)
+		jsl_json_set(&o, "application", json_true());
+	add_warnings(&o, view);
 	return o;
 }
 
@@ -273,7 +293,8 @@ static const struct jsl_run_kind *first_run(const struct jsl_gateway *g,
 	    !jsl_plan_has_support(request) && request->function == NULL)
 		return &opening;
 	if (jsl_plan_may_be_handler(request) || may_inherit_handler(g, request) ||
-	    request->server || request->has_archive || jsl_plan_has_jars(request))
+	    request->server || request->has_archive || jsl_plan_has_jars(request) ||
+	    jsl_plan_application_field(request) != NULL)
 		return &search;
 	/* The source of another function has been compiled, but only by its own JDK. */
 	if (request->sources == NULL && !jsl_plan_has_hidden_code(request) &&

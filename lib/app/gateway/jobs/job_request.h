@@ -17,8 +17,4 @@
 bool jsl_job_request_read(struct jsl_exchange *x, struct jsl_reader *r,
 			  Store__Request *request);
 
-/** Lowers or refuses high *@limits, which may be NULL, as the route says. */
-bool jsl_job_request_bound_limits(struct jsl_exchange *x, struct jsl_reader *r,
-				  Store__Limits **limits);
-
 #endif

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "app/gateway/parse/variables.h"
+#include "app/store/model/settings.h"
 #include "base/util.h"
 
 #define LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz_"
@@ -14,8 +15,12 @@
 #define OF_SERVERS "jsl sets it for a server; choose another name"
 #define OF_LAMBDA  "jsl sets it for a handler of Lambda; choose another name"
 #define TOO_LATE   "the JVM runs before it gets the variables; "
+#define NO_OPTIONS "secret values must stay off command lines; " JSL_VARIABLES_USE_OPTIONS
 
-/* A function may replace AWS_REGION and AWS_DEFAULT_REGION, to reach AWS's services. */
+/*
+ * The first match counts, and NULL allows a name. A function may also replace AWS_REGION
+ * and AWS_DEFAULT_REGION, to reach AWS's services.
+ */
 static const struct {
 	const char *pattern, *why;
 } reserved[] = {
@@ -27,19 +32,34 @@ static const struct {
 	{"K_REVISION", OF_SERVERS},
 	{"_HANDLER", OF_LAMBDA},
 	{"AWS_EXECUTION_ENV", OF_LAMBDA},
+	{"AWS_LAMBDA_LOG_FORMAT", NULL},
+	{"AWS_LAMBDA_LOG_LEVEL", NULL},
 	{"AWS_LAMBDA_*", OF_LAMBDA},
 	{"LAMBDA_TASK_ROOT", OF_LAMBDA},
 	{"HOME", "jsl sets it to /tmp; choose another name"},
 	{"LANG", TOO_LATE "call Locale.setDefault()"},
 	{"LC_ALL", TOO_LATE "call Locale.setDefault()"},
-	{"TZ", TOO_LATE "call TimeZone.setDefault()"},
-	{"JAVA_TOOL_OPTIONS", TOO_LATE "use limits or System.setProperty()"},
-	{"JDK_JAVA_OPTIONS", TOO_LATE "use limits or System.setProperty()"},
-	{"_JAVA_OPTIONS", TOO_LATE "use limits or System.setProperty()"},
+	{"JAVA_TOOL_OPTIONS", NO_OPTIONS},
+	{"JDK_JAVA_OPTIONS", NO_OPTIONS},
+	{"_JAVA_OPTIONS", NO_OPTIONS},
 	{"CLASSPATH", TOO_LATE "use the field jars"},
 	{"LD_LIBRARY_PATH", TOO_LATE "call System.load() with a path"},
 	{"LD_PRELOAD", TOO_LATE "call System.load() with a path"},
 };
+
+static const char *why_reserved(const char *name)
+{
+	for (size_t i = 0; i < JSL_COUNT(reserved); i++)
+		if (fnmatch(reserved[i].pattern, name, 0) == 0)
+			return reserved[i].why;
+	return NULL;
+}
+
+bool jsl_variables_is_for_scripts(const char *name)
+{
+	return strcmp(name, "JAVA_OPTS") == 0 || strcmp(name, "JAVA_OPTIONS") == 0 ||
+	       strcmp(name, "JVM_OPTS") == 0;
+}
 
 /* @name has @len bytes before its last NUL. */
 static bool check_syntax(struct jsl_reader *r, const char *name, size_t len)
@@ -58,10 +78,10 @@ static bool check_syntax(struct jsl_reader *r, const char *name, size_t len)
 static bool check_name(struct jsl_reader *r, const Store__Variables *env,
 		       const char *name)
 {
-	for (size_t i = 0; i < JSL_COUNT(reserved); i++)
-		if (fnmatch(reserved[i].pattern, name, 0) == 0)
-			return jsl_reader_refuse(r, 400, "env.%s cannot be set: %s", name,
-						 reserved[i].why);
+	const char *why = why_reserved(name);
+
+	if (why != NULL)
+		return jsl_reader_refuse(r, 400, "env.%s cannot be set: %s", name, why);
 	for (size_t i = 0; i < env->n_of; i++)
 		if (strcmp(env->of[i]->name, name) == 0)
 			return jsl_reader_refuse(r, 400, "env.%s must be given once",
@@ -82,6 +102,7 @@ Store__Variable *jsl_variables_add(struct jsl_reader *r, Store__Variables *env,
 	    !check_syntax(r, text, name.len) || !check_name(r, env, text))
 		return NULL;
 	variable->name = text;
+	jsl_settings_mark_variable(env, text);
 	env->of[env->n_of++] = variable;
 	return variable;
 }

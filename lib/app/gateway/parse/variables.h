@@ -24,4 +24,9 @@ Store__Variable *jsl_variables_add(struct jsl_reader *r, Store__Variables *env,
 bool jsl_variables_set(struct jsl_reader *r, Store__Variable *variable,
 		       struct jsl_bytes value);
 
+#define JSL_VARIABLES_USE_OPTIONS "pass each option with jvm_options (--jvm-option)"
+
+/** True if start scripts take JVM options from the variable @name. A JVM ignores it. */
+bool jsl_variables_is_for_scripts(const char *name);
+
 #endif

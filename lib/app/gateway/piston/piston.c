@@ -11,7 +11,7 @@
 #include <string.h>
 
 #include "app/gateway/cluster/worker_jdks.h"
-#include "app/gateway/jobs/job_request.h"
+#include "app/gateway/jobs/request_limits.h"
 #include "app/gateway/jobs/run.h"
 #include "app/gateway/piston/body.h"
 #include "app/gateway/piston/piston.h"
@@ -113,7 +113,7 @@ void jsl_api_execute(struct jsl_exchange *x, struct jsl_reader *r)
 
 	if (!jsl_exchange_text(x, r, &body) ||
 	    !jsl_piston_body_read(r, body, &request, &version) ||
-	    !jsl_job_request_bound_limits(x, r, &request.limits))
+	    !jsl_request_limits_check(x, r, &request))
 		return;
 	jdk = jsl_worker_jdks_field(jdks, choose_jdk(jdks, version), "name");
 	if (jdk[0] != '\0')

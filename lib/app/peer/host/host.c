@@ -201,6 +201,13 @@ static uint64_t most_instances(void)
 	return jsl_max(limit.rlim_cur / 2 / INSTANCE_DESCRIPTORS, 1);
 }
 
+uint64_t host_instance_bytes_max(const struct jsl_conf *conf)
+{
+	uint64_t memory_mb = conf->functions.memory_mb;
+
+	return memory_mb != 0 ? memory_mb << 20 : machine_memory_bytes("") / 2;
+}
+
 static void make_cores(struct host *h)
 {
 	uint64_t memory_mb = h->owner->daemon->conf->functions.memory_mb;
@@ -217,6 +224,7 @@ static void make_cores(struct host *h)
 	h->memory_bytes = memory_mb != 0 ? memory_mb << 20 : machine_memory_bytes("") / 4;
 	h->least_bytes = jsl_max(h->memory_bytes / most_instances(), 1);
 	pool.memory_bytes = h->memory_bytes;
+	pool.alone_bytes = host_instance_bytes_max(h->owner->daemon->conf);
 	evutil_secure_rng_get_bytes(&pool.seed, sizeof(pool.seed));
 	h->pool = jsl_pool_new(&pool);
 	h->records = jsl_records_new(&records);

@@ -18,6 +18,9 @@
 struct evbuffer;
 struct host;
 
+/** The memory for an instance that runs alone on this machine (W8). */
+uint64_t host_instance_bytes_max(const struct jsl_conf *conf);
+
 /** Returns a host (given), or NULL without memory. @owner and @catalog are borrowed. */
 struct host *host_new(struct daemon_node *owner, struct jsl_catalog *catalog);
 /** Call this with the new peer (borrowed), before the loop runs. */

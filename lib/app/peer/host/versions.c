@@ -56,15 +56,28 @@ static uint32_t own_part(const struct host *h, const struct view *view,
 				     n);
 }
 
+/* W8. A start seldom fills a large heap, and must not wait until the worker is empty. */
+static uint64_t first_reservation(const struct host *h, uint64_t heap_mb)
+{
+	uint64_t program_mb = h->owner->daemon->conf->runner.limits.memory_mb;
+	uint64_t most_bytes = jsl_max(program_mb << 20, h->memory_bytes / 4);
+
+	return jsl_max(jsl_min(heap_mb << 20, most_bytes), h->least_bytes);
+}
+
 static struct jsl_version_settings
 settings_of(const struct host *h, const struct view *view, const Store__Endpoint *e)
 {
 	struct jsl_version_settings s = jsl_version_settings_of(e);
-	uint64_t memory_mb = h->owner->daemon->conf->runner.limits.memory_mb;
+	const struct jsl_conf *conf = h->owner->daemon->conf;
+	Store__Limits ceiling =
+		jsl_limits_of_runner(&conf->runner.limits, conf->runner.stack_mb);
+	Store__Limits limits =
+		jsl_limits_of_endpoint(e, &ceiling, &conf->functions.applications);
 
-	if (e->limits->memory_mb != 0)
-		memory_mb = jsl_min(memory_mb, e->limits->memory_mb);
-	s.memory_bytes = jsl_max(memory_mb << 20, h->least_bytes);
+	s.limits = jsl_limits_for_runner(&limits);
+	s.stack_mb = limits.stack_mb;
+	s.memory_bytes = first_reservation(h, limits.memory_mb);
 	s.min_here = own_part(h, view, e, s.min_instances);
 	s.max_here = own_part(h, view, e, s.max_instances);
 	s.jdk = NULL; /* the settings outlive @e, and the code names its JDK */

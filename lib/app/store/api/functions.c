@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "app/store/api/applications.h"
 #include "app/store/api/assignments.h"
 #include "app/store/api/commands.h"
 #include "app/store/api/functions.h"
@@ -15,6 +16,7 @@
 #include "app/store/leader/named_files.h"
 #include "app/store/leader/store_int.h"
 #include "app/store/model/fields.h"
+#include "app/store/model/formats.h"
 #include "app/store/model/references.h"
 #include "app/store/objects/ownership.h"
 #include "app/store/objects/versions.h"
@@ -94,6 +96,8 @@ static bool check_hosting(struct jsl_store *s, struct jsl_store_waiter *w,
 {
 	const char *field = jsl_fields_of_hosting(request);
 
+	if (field == NULL)
+		field = jsl_plan_application_field(request);
 	return field == NULL || jsl_store__require_hosting(s, w, owner, field);
 }
 
@@ -140,6 +144,8 @@ static const char *private_kind(const Store__Request *code)
 	if (jsl_plan_has_hidden_code(code))
 		return jsl_plan_has_support(code) ? "function with support"
 						  : "function with a checker";
+	if (jsl_plan_application_field(code) != NULL)
+		return "function that needs the application profile";
 	return jsl_plan_has_jars(code) ? "function with jars" : "function with network";
 }
 
@@ -216,6 +222,7 @@ static bool may_store(struct jsl_store *s, struct jsl_store_waiter *w,
 		code = last->request;
 	}
 	return check_fields(s, w, request, code) && check_hosting(s, w, request, owner) &&
+	       jsl_store__check_application(s, w, request, owner) &&
 	       check_transfer(s, w, code, &next.settings, owner);
 }
 
@@ -282,7 +289,7 @@ void jsl_store__serve_put_function(struct jsl_store *s, struct jsl_store_waiter 
 {
 	jsl_autorelease Store__Request *own =
 		jsl_store_unpack(&store__request__descriptor, w->rpc->request);
-	Store__Limits limits, no_ceiling = STORE__LIMITS__INIT;
+	Store__Limits limits;
 	const struct jsl_state_version *base;
 	const struct jsl_state_owner *owner;
 	struct jsl_plan plan;
@@ -294,7 +301,7 @@ void jsl_store__serve_put_function(struct jsl_store *s, struct jsl_store_waiter 
 		return;
 	plan.request.function = plan.request.alias = NULL;
 	plan.request.has_version = false;
-	limits = jsl_plan_limits(&plan, &no_ceiling, NULL);
+	limits = jsl_plan_limits(&plan, NULL);
 	plan.request.limits = &limits;
 	if (base != NULL && !jsl_state_may_read(w->caller, base->owner))
 		jsl_store__refuse(s, w, STORE__CODE__FORBIDDEN,
@@ -334,6 +341,15 @@ static bool is_asked_for(const struct jsl_state *st, const Store__RpcRequest *rp
 	return rpc->all_versions || jsl_state_function(st, v->meta->name, 0) == v;
 }
 
+/* W10: an older gateway would omit fields, and a client might deploy the rest again. */
+static bool can_show(const struct jsl_store_node *gateway,
+		     const struct jsl_state_version *v)
+{
+	return (v->holds.n == 0 || jsl_store__knows_files(gateway)) &&
+	       jsl_formats_need(&v->request->base).format <=
+		       jsl_max(gateway->format, JSL_STORE_FORMAT_0_3);
+}
+
 void jsl_store__serve_functions(struct jsl_store *s, struct jsl_store_waiter *w)
 {
 	const struct jsl_order *o = &s->state.listed;
@@ -350,8 +366,7 @@ void jsl_store__serve_functions(struct jsl_store *s, struct jsl_store_waiter *w)
 	    (name != NULL && (v = jsl_store__find_version(s, w, name, w->rpc->version,
 							  w->rpc->alias)) == NULL))
 		return;
-	if (v != NULL && jsl_state_may_read(w->caller, v->owner) &&
-	    (v->holds.n == 0 || jsl_store__knows_files(w->from)))
+	if (v != NULL && jsl_state_may_read(w->caller, v->owner) && can_show(w->from, v))
 		JSL_STORE_SET(&reply, request, jsl_store_bytes(v->packed));
 	for (size_t i = 0; i < o->n && n < max; i++) {
 		if (!is_asked_for(&s->state, w->rpc, jsl_order_at(o, i)))

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* The RPCs about jobs and calls; see jobs.h. */
 
+#include "app/store/api/applications.h"
 #include "app/store/api/functions.h"
 #include "app/store/api/jobs.h"
 #include "app/store/api/replies.h"
@@ -13,6 +14,7 @@
 #include "app/store/leader/redaction.h"
 #include "app/store/leader/store_int.h"
 #include "app/store/model/features.h"
+#include "app/store/model/limits.h"
 #include "app/store/model/references.h"
 #include "app/store/objects/jobs.h"
 #include "app/store/state/assignment.h"
@@ -24,7 +26,8 @@ struct draft {
 	struct jsl_plan plan;
 	enum jsl_plan_mode mode;
 	const struct jsl_state_version *function;
-	struct jsl_settings settings; /* only for a trial */
+	const struct jsl_state_owner *owner; /* of the application, if the plan is one */
+	struct jsl_settings settings;	     /* only for a trial */
 	Store__Job job;
 	Store__Limits limits;
 	Store__Start start;
@@ -44,6 +47,30 @@ static const Store__ApiKey *bounding_key(const struct jsl_store_waiter *w,
 							  : w->caller->key;
 }
 
+/* The limits of a run of the case @c, which may be NULL. */
+static Store__Limits limits_of(const struct jsl_store *s,
+			       const struct jsl_store_waiter *w, const struct draft *d,
+			       const Store__Case *c)
+{
+	const Store__Limits *of_key = bounding_key(w, d)->limits;
+	Store__Limits asked = jsl_plan_limits(&d->plan, c);
+	Store__Limits limits = jsl_limits_resolve(&asked, NULL, w->rpc->ceiling, of_key);
+
+	if (d->plan.application) { /* S39: the owner's key bounds it for all callers */
+		Store__Limits bounds = jsl_limits_merge(of_key, NULL);
+
+		bounds = jsl_limits_bounds(&bounds, d->owner->key->limits);
+		jsl_limits_for_application(&limits, &s->opts.applications, &asked,
+					   &bounds);
+	}
+	if (w->rpc->kind == JSL_STORE_RPC(TRY_HANDLER)) {
+		/* These are the limits of an instance that starts. */
+		limits.wall_ms = d->plan.request.start_ms;
+		limits.cpu_ms = 0;
+	}
+	return limits;
+}
+
 /* Fixes all fields that depend on the configuration or on the clock. */
 static void describe(const struct jsl_store *s, const struct jsl_store_waiter *w,
 		     struct draft *d)
@@ -51,13 +78,6 @@ static void describe(const struct jsl_store *s, const struct jsl_store_waiter *w
 	const Store__Request *request = &d->plan.request;
 	Store__Job *job = &d->job;
 
-	d->limits =
-		jsl_plan_limits(&d->plan, w->rpc->ceiling, bounding_key(w, d)->limits);
-	if (w->rpc->kind ==
-	    JSL_STORE_RPC(TRY_HANDLER)) { /* as the start of an instance */
-		d->limits.wall_ms = request->start_ms;
-		d->limits.cpu_ms = 0;
-	}
 	job->limits = &d->limits;
 	job->status = JSL_STORE_WAITING;
 	job->label = request->label;
@@ -84,13 +104,15 @@ static void describe(const struct jsl_store *s, const struct jsl_store_waiter *w
 		JSL_STORE_SET(job, answer_only, true);
 }
 
-/* Returns the memory of the runs (given), or NULL. */
-static struct draft_run *add_runs(const struct jsl_store_waiter *w, struct draft *d)
+/* Sets the limits, and adds the runs. Returns their memory (given), or NULL. */
+static struct draft_run *add_runs(const struct jsl_store *s,
+				  const struct jsl_store_waiter *w, struct draft *d)
 {
 	const Store__Cases *cases = d->plan.request.cases;
 	size_t n = cases != NULL ? cases->n_of : 1;
 	struct draft_run *runs = calloc(n, sizeof(*runs));
 
+	d->limits = limits_of(s, w, d, NULL);
 	store__start__init(&d->start);
 	for (size_t i = 0; runs != NULL && i < n; i++) {
 		const Store__Case *c = jsl_plan_case(&d->plan, i);
@@ -104,8 +126,7 @@ static struct draft_run *add_runs(const struct jsl_store_waiter *w, struct draft
 		if (c != NULL && c->sample)
 			JSL_STORE_SET(run, sample, true);
 		if (c != NULL && c->limits != NULL) {
-			runs[i].limits = jsl_plan_case_limits(
-				&d->plan, c, w->rpc->ceiling, bounding_key(w, d)->limits);
+			runs[i].limits = limits_of(s, w, d, c);
 			run->limits = &runs[i].limits;
 		}
 	}
@@ -187,12 +208,17 @@ static enum jsl_plan_mode mode_of(const struct jsl_store *s,
 static bool has_worker(struct jsl_store *s, struct jsl_store_waiter *w,
 		       const struct draft *d)
 {
-	uint64_t needs = jsl_plan_needs(&d->plan, d->mode);
+	uint64_t needs = jsl_plan_needs(&d->plan, &d->limits, d->mode);
 
 	if (needs == 0 || s->opts.io->has_worker(s->opts.arg, needs) ||
 	    !s->opts.io->has_worker(s->opts.arg, 0))
 		return true;
-	if ((needs & JSL_FEATURE_FILES) != 0)
+	if ((needs & (JSL_FEATURE_APPLICATIONS | JSL_FEATURE_VARIABLES)) != 0)
+		jsl_store__refuse(
+			s, w, STORE__CODE__UPGRADING,
+			"the limits or environment variables of the function need a "
+			"worker of 0.4; upgrade the peers");
+	else if ((needs & JSL_FEATURE_FILES) != 0)
 		jsl_store__refuse(s, w, STORE__CODE__UPGRADING,
 				  "stored files need a worker of 0.3; upgrade the peers");
 	else if ((needs & JSL_FEATURE_GRADING) != 0)
@@ -237,7 +263,7 @@ static void call(struct jsl_store *s, struct jsl_store_waiter *w, struct draft *
 	a->call_bytes += jsl_blob_len(payload);
 	s->stats.calls++;
 	w->call->payload = jsl_blob_ref(payload);
-	w->call->needs = jsl_plan_needs(&d->plan, d->mode);
+	w->call->needs = jsl_plan_needs(&d->plan, &d->limits, d->mode);
 	w->call->extra_ms = jsl_plan_extra_ms(&d->plan, NULL);
 	jsl_store__pin_files(s, w->call, &d->plan.request, d->function);
 	jsl_store__park(w, &w->call->waiters);
@@ -272,14 +298,29 @@ static void plan_call(const struct jsl_store *s, const struct jsl_store_waiter *
 	plan->version = last != NULL ? last->meta->version + 1 : 1;
 }
 
-/* A stored job gets its grants when a run starts. Returns false if @w is refused. */
-static bool grant_call(struct jsl_store *s, struct jsl_store_waiter *w,
-		       const Store__Request *own, struct draft *d)
+static bool only_compiles(const Store__RpcRequest *rpc)
 {
-	if (w->rpc->kind == JSL_STORE_RPC(TRY_HANDLER))
-		return jsl_store__grant_trial(s, w, &d->plan, d->function, &d->settings);
+	return rpc->kind == JSL_STORE_RPC(FIND_HANDLER) ||
+	       (rpc->kind == JSL_STORE_RPC(CALL) && rpc->compile_only);
+}
+
+/* A stored job gets its grants anew when a run starts. Returns false if @w is refused. */
+static bool grant(struct jsl_store *s, struct jsl_store_waiter *w,
+		  const Store__Request *own, struct draft *d)
+{
+	bool is_trial = d->mode == JSL_PLAN_TRY_HANDLER;
+
+	if (is_trial &&
+	    !jsl_store__grant_trial(s, w, &d->plan, d->function, &d->settings))
+		return false;
+	if (is_trial || only_compiles(w->rpc))
+		return jsl_store__profile_deployment(s, w, &d->plan, d->function,
+						     &d->owner);
+	if (d->function == NULL)
+		return true;
+	d->owner = d->function->owner;
 	jsl_grant_job(&d->plan, own, &d->job, d->function);
-	return true;
+	return jsl_store__check_profile(s, w, &d->plan, d->function);
 }
 
 /* S31: the client has not asked for the default, so its job is stored also while the
@@ -304,11 +345,8 @@ static void plan_job(struct jsl_store *s, const Store__RpcRequest *rpc,
 /* A PUT checks its support and its checker also without a solution. */
 static bool has_enough_code(const Store__RpcRequest *rpc, const Store__Request *r)
 {
-	bool only_compiles = rpc->kind == JSL_STORE_RPC(FIND_HANDLER) ||
-			     (rpc->kind == JSL_STORE_RPC(CALL) && rpc->compile_only);
-
 	return r->has_archive || (r->sources != NULL && r->sources->n_of > 0) ||
-	       (only_compiles && jsl_plan_has_hidden_code(r));
+	       (only_compiles(rpc) && jsl_plan_has_hidden_code(r));
 }
 
 static void begin(struct jsl_store *s, struct jsl_store_waiter *w, struct draft *d)
@@ -338,9 +376,9 @@ static void begin(struct jsl_store *s, struct jsl_store_waiter *w, struct draft 
 	if (!is_call && jsl_plan_collects(request) && !d->job.answer_only)
 		JSL_STORE_SET(&d->job, collects, true);
 	jsl_plan_collect(&d->plan, &d->job);
-	if (is_call && !grant_call(s, w, own, d))
+	if (!grant(s, w, own, d))
 		return;
-	runs = jsl_store__need(s, add_runs(w, d));
+	runs = jsl_store__need(s, add_runs(s, w, d));
 	if (runs == NULL ||
 	    (!admitted && !(has_worker(s, w, d) && jsl_store__check_quota(s, w, a))))
 		return;

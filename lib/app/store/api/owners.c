@@ -54,11 +54,6 @@ const struct jsl_state_owner *jsl_store__future_owner(struct jsl_store *s,
 
 /* ---- confidential material ---- */
 
-static bool has_tests(const Store__Request *code)
-{
-	return code->cases != NULL || code->junit || jsl_plan_has_hidden_code(code);
-}
-
 /* True if other keys cannot print the cases of @code in a function with @settings. */
 static bool is_hidden(const Store__Request *code, const Store__Settings *settings)
 {
@@ -85,7 +80,8 @@ bool jsl_store__is_confidential(const struct jsl_state *st, const Store__Command
 	struct jsl_settings next;
 
 	if (!c->has_request)
-		return asks_for_privacy && last != NULL && has_tests(last->request);
+		return asks_for_privacy && last != NULL &&
+		       jsl_plan_has_tests(last->request);
 	if (copies_own && adds_no_material(request, base->request))
 		return false;
 	if (base != NULL && !copies_own &&
@@ -93,7 +89,7 @@ bool jsl_store__is_confidential(const struct jsl_state *st, const Store__Command
 		return true;
 	jsl_settings_merge(jsl_state_settings(st, c->name), c->settings, &next);
 	return asks_for_privacy ||
-	       (has_tests(request) && is_hidden(request, &next.settings));
+	       (jsl_plan_has_tests(request) && is_hidden(request, &next.settings));
 }
 
 /* ---- refusals ---- */

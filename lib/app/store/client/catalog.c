@@ -326,6 +326,7 @@ static void take_welcome(struct jsl_catalog *c, uint64_t now_us,
 
 	lose_leader(c, now_us);
 	JSL_STORE_SET(&m, subscribe, c->edition);
+	JSL_STORE_SET(&m, format, JSL_STORE_FORMAT);
 	if (welcome->has_format)
 		c->subscribed = send(c, &m);
 	else

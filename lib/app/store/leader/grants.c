@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The variables and destinations of a run; see grants.h. */
+/* The variables, the destinations and the profile of a run; see grants.h. */
 
 #include "app/store/leader/grants.h"
 #include "app/store/state/endpoint.h"
@@ -21,6 +21,7 @@ void jsl_grant_instance(struct jsl_plan *p, const struct jsl_state_version *v)
 {
 	const Store__Settings *settings = jsl_state_settings(p->state, v->meta->name);
 
+	p->application = jsl_endpoint_is_application(v->owner, v->request);
 	grant_network(p, v->owner);
 	if (v->meta->number >= settings->env_since || !JSL_RULE(S28_DELETED))
 		grant_env(p, settings);
@@ -31,7 +32,7 @@ void jsl_grant_instance(struct jsl_plan *p, const struct jsl_state_version *v)
 static bool is_shielded(const Store__Job *job, const struct jsl_state_version *v)
 {
 	return job->answer_only || job->owner == v->meta->owner ||
-	       job->owner == JSL_STATE_ADMIN || !JSL_RULE(S28_EARLIER);
+	       job->owner == JSL_STATE_ADMIN;
 }
 
 void jsl_grant_job(struct jsl_plan *p, const Store__Request *own, const Store__Job *job,
@@ -40,8 +41,23 @@ void jsl_grant_job(struct jsl_plan *p, const Store__Request *own, const Store__J
 	bool brings_code = jsl_plan_has_code(own) || jsl_plan_has_jars(own) ||
 			   jsl_plan_has_support(own);
 
-	if (v != NULL && (!brings_code || !JSL_RULE(S28_CODE)) && is_shielded(job, v))
+	if (v == NULL)
+		return;
+	if ((!brings_code || !JSL_RULE(S28_CODE)) &&
+	    (is_shielded(job, v) || !JSL_RULE(S28_EARLIER)))
 		jsl_grant_instance(p, v);
+	/* A checker has a sandbox of its own without secrets, but it shares the spec. */
+	brings_code |= jsl_plan_has_checker(own);
+	p->application = jsl_endpoint_is_application(v->owner, v->request) &&
+			 (!brings_code || !JSL_RULE(S39_CODE)) &&
+			 (is_shielded(job, v) || !JSL_RULE(S39_STEERED));
+}
+
+const char *jsl_grant_missing(const struct jsl_plan *p, const struct jsl_state_version *v)
+{
+	if (v == NULL || p->application || !JSL_RULE(S39_REQUIRED))
+		return NULL;
+	return jsl_plan_application_field(v->request);
 }
 
 void jsl_grant_trial(struct jsl_plan *p, const struct jsl_state_owner *owner,

@@ -10,6 +10,7 @@
 #include <jsl/service.h>
 
 #include "app/files/bounds.h"
+#include "app/store/model/application_conf.h"
 #include "app/store/model/codec.h"
 
 struct jsl_store;
@@ -45,6 +46,7 @@ struct jsl_store_opts {
 	/* The configured limits, for scheduled jobs. Other jobs have their gateway's. */
 	struct jsl_limits limits;
 	uint32_t stack_mb;
+	struct jsl_application_conf applications; /* for all jobs and calls */
 	/* Identifies the clock of now_us. After a restart of this voter it has the same
 	 * value only if that clock has kept running. 0: unknown. */
 	uint64_t clock;

@@ -27,6 +27,7 @@ struct jsl_store_subscriber {
 struct jsl_store_node {
 	struct jsl_queue_node node;
 	bool worker;		   /* false: a gateway */
+	uint32_t format;	   /* the newest that it knows; 0: it runs 0.3 or older */
 	Store__Unfit *unfit;	   /* the last report of a worker, or NULL */
 	struct jsl_list waiters;   /* the open RPCs of a gateway */
 	struct jsl_list held;	   /* those that wait for space in its window (S12) */

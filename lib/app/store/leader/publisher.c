@@ -200,8 +200,9 @@ void jsl_store__take_known_seq(struct jsl_store *s, struct jsl_store_node *n,
 /* Each call brings its own input. */
 static struct jsl_blob *make_spec(const struct jsl_state *st,
 				  const struct jsl_state_version *v,
-				  const Store__Limits *limits)
+				  const Store__Endpoint *e)
 {
+	const Store__Limits *limits = e->application != NULL ? e->application : e->limits;
 	Store__Request own = STORE__REQUEST__INIT;
 	struct jsl_blob *spec = NULL;
 	struct jsl_plan plan;
@@ -225,8 +226,7 @@ void jsl_store__serve_fetch(struct jsl_store *s, const struct jsl_store_node *n,
 	program.number = number;
 	if (v != NULL && jsl_endpoint_has_instances(v) &&
 	    (n->worker || !JSL_RULE(W1_CODE)))
-		spec = make_spec(&s->state, v,
-				 jsl_endpoint_init(&draft, &s->state, v)->limits);
+		spec = make_spec(&s->state, v, jsl_endpoint_init(&draft, &s->state, v));
 	if (spec != NULL) {
 		program.endpoint = &draft.endpoint;
 		JSL_STORE_SET(&program, spec, jsl_store_bytes(spec));

@@ -194,6 +194,7 @@ static bool plan_of(struct jsl_store *s, struct jsl_store_task *t,
 	jsl_plan_init_in(ret_plan, &s->state, t->request, t->stored->function);
 	jsl_grant_job(ret_plan, t->request, t->job, t->stored->function);
 	jsl_plan_collect(ret_plan, t->job);
+	ret_plan->scheduled_ms = t->job->scheduled;
 	return true;
 }
 
@@ -430,6 +431,16 @@ void jsl_store__end_run(struct jsl_store *s, struct jsl_store_run *run,
 
 /* ---- starts ---- */
 
+/* S39: the job had the profile when it was admitted. */
+static void end_without_profile(struct jsl_store *s, struct jsl_store_run *run)
+{
+	struct jsl_result result = jsl_results_from_status(JSL_STATUS_CANCELLED);
+
+	result.message = "The function needs the application profile, but its owner has "
+			 "changed or has lost hosting";
+	jsl_store__end_run(s, run, result);
+}
+
 /* If a worker @may_have the run already, the queue waits for the inventories (Q2). */
 static void submit(struct jsl_store *s, struct jsl_store_run *run, bool may_have)
 {
@@ -442,9 +453,13 @@ static void submit(struct jsl_store *s, struct jsl_store_run *run, bool may_have
 	if (payload == NULL && plan_of(s, t, &plan)) {
 		const Store__Case *c = jsl_plan_case(&plan, run->index);
 
+		if (jsl_grant_missing(&plan, t->stored->function) != NULL) {
+			end_without_profile(s, run);
+			return;
+		}
 		(void)jsl_plan_payload(&plan, c, limits, JSL_PLAN_CUT_ERRORS, &payload);
 		t->extra_ms = jsl_plan_extra_ms(&plan, c);
-		t->needs = jsl_plan_needs(&plan, JSL_PLAN_CUT_ERRORS);
+		t->needs = jsl_plan_needs(&plan, limits, JSL_PLAN_CUT_ERRORS);
 	}
 	if (payload == NULL) {
 		jsl_store__end_run(s, run, jsl_results_from_status(JSL_STATUS_INTERNAL));

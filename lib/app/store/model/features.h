@@ -22,5 +22,11 @@
 #define JSL_FEATURE_GRADING UINT64_C(16)
 /* The worker runs applications in their own profile: see jsl_spec.application. */
 #define JSL_FEATURE_APPLICATIONS UINT64_C(32)
+/* The worker permits native libraries, so it accepts jsl_spec.native. */
+#define JSL_FEATURE_NATIVE UINT64_C(64)
+/* The worker honours the variables that have a mark in the message Variables. */
+#define JSL_FEATURE_VARIABLES UINT64_C(128)
+/* One bit for each size of an application that fits into the worker; see sizes.h. */
+#define JSL_FEATURE_SIZES (UINT64_MAX << 32)
 
 #endif

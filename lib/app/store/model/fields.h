@@ -33,6 +33,9 @@ const char *jsl_fields_of_instance(const Store__Request *r);
 /** A field of @r whose value needs an API key with `hosting` (S24). */
 const char *jsl_fields_of_hosting(const Store__Request *r);
 
+/** A field of @r, other than a limit, whose value needs the application profile. */
+const char *jsl_fields_of_application(const Store__Request *r);
+
 /** Removes the fields and limits that such a client may set. @r must have `limits`. */
 void jsl_fields_clear_for_caller(Store__Request *r);
 void jsl_fields_clear_for_student(Store__Request *r);

@@ -4,11 +4,14 @@
 #include <string.h>
 
 #include "app/store/model/crontab.h"
+#include "app/store/model/features.h"
 #include "app/store/model/fields.h"
 #include "app/store/model/limits.h"
 #include "app/store/model/plan.h"
 #include "app/store/model/references.h"
 #include "app/store/model/settings.h"
+#include "app/store/model/sizes.h"
+#include "base/rule.h"
 
 /* Only words can be numbers, so a tolerance without a way to compare selects them. */
 static void imply_words(Store__Request *r)
@@ -82,20 +85,11 @@ bool jsl_plan_is_bounded(const struct jsl_plan *p)
 	       has_sound_function_fields(r);
 }
 
-Store__Limits jsl_plan_limits(const struct jsl_plan *p, const Store__Limits *ceiling,
-			      const Store__Limits *api_key)
+Store__Limits jsl_plan_limits(const struct jsl_plan *p, const Store__Case *c)
 {
-	return jsl_limits_resolve(p->request.limits, p->function_limits, ceiling,
-				  api_key);
-}
+	Store__Limits of_job = jsl_limits_merge(p->request.limits, p->function_limits);
 
-Store__Limits jsl_plan_case_limits(const struct jsl_plan *p, const Store__Case *c,
-				   const Store__Limits *ceiling,
-				   const Store__Limits *api_key)
-{
-	Store__Limits of_job = jsl_plan_limits(p, ceiling, api_key);
-
-	return jsl_limits_resolve(c->limits, &of_job, ceiling, api_key);
+	return c != NULL ? jsl_limits_merge(c->limits, &of_job) : of_job;
 }
 
 const Store__Case *jsl_plan_case(const struct jsl_plan *p, size_t index)
@@ -155,10 +149,44 @@ bool jsl_plan_takes_calls(const Store__Request *r)
 	return r->handler != NULL || r->server;
 }
 
+bool jsl_plan_has_tests(const Store__Request *r)
+{
+	return r->cases != NULL || r->junit || jsl_plan_has_hidden_code(r);
+}
+
+bool jsl_plan_is_application(const Store__Request *r)
+{
+	if (jsl_plan_has_tests(r) && JSL_RULE(S39_TASK))
+		return false;
+	return r->has_archive || jsl_plan_has_jars(r) || r->server ||
+	       jsl_plan_has_network(r) || jsl_plan_application_field(r) != NULL;
+}
+
+const char *jsl_plan_application_field(const Store__Request *r)
+{
+	const char *field = jsl_fields_of_application(r);
+
+	return field != NULL ? field : jsl_limits_of_application(r->limits);
+}
+
+/* The temporary disk is in memory too. Any worker takes the default limits. */
+uint64_t jsl_plan_application_needs(const Store__Request *r, const Store__Limits *limits)
+{
+	uint64_t needs =
+		jsl_fields_features(r) & (JSL_FEATURE_APPLICATIONS | JSL_FEATURE_NATIVE);
+	uint64_t heap_mb = limits->higher_memory_mb ? limits->memory_mb : 0;
+
+	if (jsl_limits_of_application(limits) != NULL && JSL_RULE(S39_WORKERS))
+		needs |= JSL_FEATURE_APPLICATIONS |
+			 jsl_sizes_needed(heap_mb + limits->disk_mb);
+	return needs;
+}
+
 bool jsl_plan_is_private(const Store__Request *r)
 {
 	return jsl_plan_takes_calls(r) || jsl_plan_has_jars(r) ||
-	       jsl_plan_has_network(r) || jsl_plan_has_hidden_code(r);
+	       jsl_plan_has_network(r) || jsl_plan_has_hidden_code(r) ||
+	       jsl_plan_application_field(r) != NULL;
 }
 
 /* The name that clients know for the field @d of a request. */
@@ -244,7 +272,8 @@ const char *jsl_plan_intruding_field(const Store__Request *own,
 
 bool jsl_plan_has_function_fields(const Store__Request *r)
 {
-	return jsl_fields_of_function(r) != NULL;
+	return jsl_fields_of_function(r) != NULL ||
+	       jsl_limits_of_application(r->limits) != NULL;
 }
 
 const char *jsl_plan_grading_field(const Store__Request *r)

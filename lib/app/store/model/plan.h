@@ -22,8 +22,10 @@ struct jsl_plan {
 	Store__Variable *const *env;
 	size_t n_env;
 	const Store__Texts *network;
+	bool application;
 	const Store__Texts *collect; /* see jsl_plan_collect() */
 	uint64_t collect_owner;
+	uint64_t scheduled_ms; /* see jsl_spec.scheduled_ms */
 };
 
 /**
@@ -37,14 +39,8 @@ void jsl_plan_init(struct jsl_plan *p, const Store__Request *own,
 /** Gateways check requests and name the field. This only keeps the store's own bounds. */
 bool jsl_plan_is_bounded(const struct jsl_plan *p);
 
-/** The limits that apply: see jsl_limits_resolve(). */
-Store__Limits jsl_plan_limits(const struct jsl_plan *p, const Store__Limits *ceiling,
-			      const Store__Limits *api_key);
-
-/** The same for the case @c, whose own limits come first. */
-Store__Limits jsl_plan_case_limits(const struct jsl_plan *p, const Store__Case *c,
-				   const Store__Limits *ceiling,
-				   const Store__Limits *api_key);
+/** The limits that @p asks for. Those of the case @c, which may be NULL, come first. */
+Store__Limits jsl_plan_limits(const struct jsl_plan *p, const Store__Case *c);
 
 /** Case @index, or NULL if the plan has no such case. */
 const Store__Case *jsl_plan_case(const struct jsl_plan *p, size_t index);
@@ -69,6 +65,18 @@ const char *jsl_plan_comparison_field(const Store__Request *r);
 bool jsl_plan_has_network(const Store__Request *r);
 
 bool jsl_plan_collects(const Store__Request *r);
+
+/** True if @r has cases, tests or code to judge a solution. */
+bool jsl_plan_has_tests(const Store__Request *r);
+
+/** S39: true if a function with @r is an application while its owner has `hosting`. */
+bool jsl_plan_is_application(const Store__Request *r);
+
+/** S39: the first field or limit of @r that a program cannot have, or NULL. */
+const char *jsl_plan_application_field(const Store__Request *r);
+
+/** S39: the features that a worker needs for an application with @r and @limits. */
+uint64_t jsl_plan_application_needs(const Store__Request *r, const Store__Limits *limits);
 
 /** True if the request @r makes its version private, also without that setting (S25). */
 bool jsl_plan_is_private(const Store__Request *r);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "app/store/model/crontab.h"
+#include "app/store/model/features.h"
 #include "app/store/model/fields.h"
 #include "app/store/model/settings.h"
 #include "base/rule.h"
@@ -47,6 +48,35 @@ bool jsl_settings_have_values(const Store__Settings *settings)
 		if (settings->env[i]->value != NULL)
 			return true;
 	return false;
+}
+
+/* The mark of the variable @name in the message Variables, or NULL. */
+static const ProtobufCFieldDescriptor *mark_of(const char *name)
+{
+	const ProtobufCFieldDescriptor *d =
+		protobuf_c_message_descriptor_get_field_by_name(
+			&store__variables__descriptor, name);
+
+	return d != NULL && d->type == PROTOBUF_C_TYPE_BOOL ? d : NULL;
+}
+
+void jsl_settings_mark_variable(Store__Variables *env, const char *name)
+{
+	const ProtobufCFieldDescriptor *mark = mark_of(name);
+	const protobuf_c_boolean yes = true;
+
+	if (mark == NULL)
+		return;
+	memcpy((char *)env + mark->quantifier_offset, &yes, sizeof(yes));
+	memcpy((char *)env + mark->offset, &yes, sizeof(yes));
+}
+
+uint64_t jsl_settings_variables_need(Store__Variable *const *env, size_t n)
+{
+	for (size_t i = 0; i < n; i++)
+		if (mark_of(env[i]->name) != NULL)
+			return JSL_FEATURE_VARIABLES;
+	return 0;
 }
 
 static size_t env_bytes(const Store__Settings *settings)

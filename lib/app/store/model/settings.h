@@ -32,6 +32,12 @@ bool jsl_settings_are_named(const Store__Request *request);
 /** True if @settings give a value to some variable. */
 bool jsl_settings_have_values(const Store__Settings *settings);
 
+/** Sets the mark of the variable @name in @env, if that variable has one (S17). */
+void jsl_settings_mark_variable(Store__Variables *env, const char *name);
+
+/** The features that a worker needs to honour the @n variables of @env (W10). */
+uint64_t jsl_settings_variables_need(Store__Variable *const *env, size_t n);
+
 /** Fills @ret_merged with @now as @by changes them. @by may be NULL. */
 void jsl_settings_merge(const Store__Settings *now, const Store__Settings *by,
 			struct jsl_settings *ret_merged);

@@ -4,6 +4,7 @@
 #include "app/store/model/fields.h"
 #include "app/store/model/limits.h"
 #include "app/store/model/plan.h"
+#include "app/store/model/settings.h"
 #include "app/store/state/assignment.h"
 #include "app/store/state/endpoint.h"
 #include "base/rule.h"
@@ -14,8 +15,18 @@ bool jsl_endpoint_has_hosting(const struct jsl_state_owner *owner)
 	       (owner->key->hosting && !jsl_state_is_revoked(owner));
 }
 
+bool jsl_endpoint_is_application(const struct jsl_state_owner *owner,
+				 const Store__Request *r)
+{
+	return jsl_plan_is_application(r) &&
+	       (jsl_endpoint_has_hosting(owner) || !JSL_RULE(S39_HOSTING));
+}
+
 bool jsl_endpoint_has_instances(const struct jsl_state_version *v)
 {
+	if (jsl_plan_application_field(v->request) != NULL &&
+	    !jsl_endpoint_is_application(v->owner, v->request) && JSL_RULE(S39_REQUIRED))
+		return false;
 	return v->request->handler != NULL ||
 	       (v->request->server && jsl_endpoint_has_hosting(v->owner));
 }
@@ -33,15 +44,22 @@ Store__Access jsl_endpoint_access(const struct jsl_state *st,
 }
 
 /* A worker does not know the owner's bounds, so they stand in for missing limits. */
-static Store__Limits limits_of(const struct jsl_state_version *v)
+static void describe_limits(struct jsl_endpoint *draft, const struct jsl_state_version *v)
 {
-	const Store__Limits *bounds = v->owner->key->limits;
-	Store__Limits ceiling = STORE__LIMITS__INIT;
+	const Store__Limits *bounds = v->owner->key->limits, none = STORE__LIMITS__INIT;
+	Store__Limits ceiling = bounds != NULL ? *bounds : none;
+	Store__Endpoint *e = &draft->endpoint;
 
-	if (bounds != NULL)
-		ceiling = *bounds;
 	ceiling.queue_wait_ms = 0; /* the gateway has the default */
-	return jsl_limits_resolve(NULL, v->request->limits, &ceiling, bounds);
+	if (jsl_endpoint_is_application(v->owner, v->request)) {
+		draft->application =
+			jsl_limits_resolve(NULL, v->request->limits, &none, bounds);
+		e->application = &draft->application;
+	} else {
+		ceiling.disk_mb = ceiling.archive_mb = 0;
+	}
+	draft->limits = jsl_limits_resolve(NULL, v->request->limits, &ceiling, bounds);
+	e->limits = &draft->limits;
 }
 
 static void describe_owner(Store__Endpoint *e, const struct jsl_state_owner *owner)
@@ -65,6 +83,7 @@ uint64_t jsl_endpoint_revision(const struct jsl_state *st,
 Store__Endpoint *jsl_endpoint_init(struct jsl_endpoint *draft, const struct jsl_state *st,
 				   const struct jsl_state_version *v)
 {
+	const Store__Settings *settings = jsl_state_settings(st, v->meta->name);
 	const Store__Request *request = v->request;
 	Store__Endpoint *e = &draft->endpoint;
 
@@ -83,10 +102,12 @@ Store__Endpoint *jsl_endpoint_init(struct jsl_endpoint *draft, const struct jsl_
 	e->has_of_assignment = e->of_assignment = jsl_assignment_is_named(st, e->name);
 	describe_owner(e, v->owner);
 	e->revision = jsl_endpoint_revision(st, v);
-	draft->limits = limits_of(v);
-	e->limits = &draft->limits;
+	describe_limits(draft, v);
 	e->jdk = request->jdk;
-	e->needs = jsl_fields_features(request);
+	e->needs = jsl_fields_features(request) |
+		   jsl_settings_variables_need(settings->env, settings->n_env);
+	if (e->application != NULL)
+		e->needs |= jsl_plan_application_needs(request, e->application);
 	e->has_needs = e->needs != 0;
 	jsl_fields_fill_endpoint(e, request, jsl_endpoint_has_hosting(v->owner));
 	if (!jsl_store_is_current(e))

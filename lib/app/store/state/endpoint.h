@@ -16,7 +16,7 @@
 /* An endpoint with its parts. It points into itself and into the state. */
 struct jsl_endpoint {
 	Store__Endpoint endpoint;
-	Store__Limits limits;
+	Store__Limits limits, application;
 };
 
 /** Fills @draft for the listed version @v, and returns its endpoint. */
@@ -26,7 +26,11 @@ Store__Endpoint *jsl_endpoint_init(struct jsl_endpoint *draft, const struct jsl_
 /** True if the functions of @owner may be public, keep instances and connect. */
 bool jsl_endpoint_has_hosting(const struct jsl_state_owner *owner);
 
-/** True if @v is a handler, or a server whose owner has `hosting`. */
+/** S39: true if a function of @owner with the request @r runs as an application. */
+bool jsl_endpoint_is_application(const struct jsl_state_owner *owner,
+				 const Store__Request *r);
+
+/** True if @v is a handler or a server, and its owner has `hosting` if it needs that. */
 bool jsl_endpoint_has_instances(const struct jsl_state_version *v);
 
 /** A function with an assignment is never public (S32). */

@@ -11,6 +11,7 @@
 #include "app/store/model/fields.h"
 #include "app/store/model/limits.h"
 #include "app/store/model/references.h"
+#include "app/store/model/settings.h"
 #include "app/store/state/payload.h"
 #include "base/rule.h"
 #include "base/spec.h"
@@ -146,6 +147,14 @@ static void add_case(struct draft *d, const Store__Request *r, const Store__Case
 	spec->ignore_case = r->ignore_case;
 }
 
+static uint32_t concurrency_of(const Store__Request *r)
+{
+	Store__Endpoint effective = STORE__ENDPOINT__INIT;
+
+	jsl_fields_fill_endpoint(&effective, r, false);
+	return effective.concurrency;
+}
+
 /* A program gets none of these fields, so that a worker of 0.2 can run it. */
 static void add_handler(struct jsl_spec *spec, const struct jsl_plan *p)
 {
@@ -156,6 +165,9 @@ static void add_handler(struct jsl_spec *spec, const struct jsl_plan *p)
 	spec->event = p->request.event;
 	spec->function_name = p->name;
 	spec->function_version = p->version;
+	spec->scheduled_ms = p->scheduled_ms;
+	if (spec->try_start != 0)
+		spec->concurrency = concurrency_of(&p->request);
 }
 
 static bool only_compiles(enum jsl_plan_mode mode)
@@ -190,8 +202,11 @@ static void add_grants(struct draft *d, const struct jsl_plan *p)
 	d->spec.n_network = p->network->n_of;
 }
 
-static void add_application(struct jsl_spec *spec, const Store__Request *r)
+static void add_application(struct jsl_spec *spec, const Store__Request *r,
+			    const Store__Limits *limits)
 {
+	spec->application = true;
+	spec->archive_mb = limits->archive_mb;
 	spec->native = r->native;
 	spec->port = r->port;
 	spec->main_jar = r->main_jar;
@@ -203,7 +218,6 @@ static void add_application(struct jsl_spec *spec, const Store__Request *r)
 		spec->class_path = (const char *const *)r->class_path->of;
 		spec->n_class_path = r->class_path->n_of;
 	}
-	spec->application = jsl_spec__needs_application(spec);
 }
 
 static void add_collect(struct jsl_spec *spec, const struct jsl_plan *p)
@@ -244,7 +258,8 @@ int jsl_plan_payload(const struct jsl_plan *p, const Store__Case *c,
 	add_code(&d, r);
 	add_case(&d, r, c != NULL ? c : &plain);
 	add_handler(&d.spec, p);
-	add_application(&d.spec, r);
+	if (p->application)
+		add_application(&d.spec, r, limits);
 	add_collect(&d.spec, p);
 	if (uses_checker(r, mode))
 		add_checker(&d, r->checker, c);
@@ -253,7 +268,8 @@ int jsl_plan_payload(const struct jsl_plan *p, const Store__Case *c,
 	return d.lacks_file ? -ENOENT : jsl_spec_encode(ret_payload, &d.spec);
 }
 
-uint64_t jsl_plan_needs(const struct jsl_plan *p, enum jsl_plan_mode mode)
+uint64_t jsl_plan_needs(const struct jsl_plan *p, const Store__Limits *limits,
+			enum jsl_plan_mode mode)
 {
 	uint64_t needs = jsl_references_exist(&p->request) ? JSL_FEATURE_FILES : 0;
 
@@ -263,7 +279,10 @@ uint64_t jsl_plan_needs(const struct jsl_plan *p, enum jsl_plan_mode mode)
 	    !only_compiles(mode))
 		needs |= JSL_FEATURE_WORLD;
 	if (!only_compiles(mode))
-		needs |= jsl_fields_features(&p->request);
+		needs |= jsl_fields_features(&p->request) |
+			 jsl_settings_variables_need(p->env, p->n_env);
+	if (p->application)
+		needs |= jsl_plan_application_needs(&p->request, limits);
 	if (p->request.ignore_case || p->request.junit ||
 	    jsl_plan_has_support(&p->request) || p->collect != NULL ||
 	    uses_checker(&p->request, mode))

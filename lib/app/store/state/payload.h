@@ -34,7 +34,8 @@ int jsl_plan_payload(const struct jsl_plan *p, const Store__Case *c,
 		     struct jsl_blob **ret_payload);
 
 /** The features that a worker needs for that spec (W10). */
-uint64_t jsl_plan_needs(const struct jsl_plan *p, enum jsl_plan_mode mode);
+uint64_t jsl_plan_needs(const struct jsl_plan *p, const Store__Limits *limits,
+			enum jsl_plan_mode mode);
 
 /** The time that a worker may need for the files and the checker of that spec (Q13). */
 uint64_t jsl_plan_extra_ms(const struct jsl_plan *p, const Store__Case *c);
