@@ -28,6 +28,8 @@ static const struct program program = {
 		"                    HOST may be *; repeat it for more\n"
 		"  --loopback        with --dev: jobs may ask for a loopback of their "
 		"own\n"
+		"  --set SECTION.KEY=VALUE\n"
+		"                    with --dev: a setting of jsl.conf; may be repeated\n"
 		"  -v, --verbose     log to standard error, too\n"
 		"  --version         print the version\n"
 		"  --help            print this help\n"
@@ -82,7 +84,7 @@ int main(int argc, char **argv)
 	if (o.dev && (o.config != NULL || o.id != 0 || o.data_dir != NULL))
 		return options_wrong(&program,
 				     "--dev goes with --http, --network, --loopback, "
-				     "--log-dir and -v only");
+				     "--set, --log-dir and -v only");
 	if (!o.dev && (o.config == NULL || o.id == 0))
 		return options_wrong(&program,
 				     "--config FILE and --id N are needed, or --dev");
@@ -94,6 +96,9 @@ int main(int argc, char **argv)
 		return options_wrong(&program,
 				     "--network and --loopback go with --dev only: in a "
 				     "cluster they are keys of the configuration");
+	if (!o.dev && o.set.n > 0)
+		return options_wrong(&program, "--set goes with --dev only: in a "
+					       "cluster, edit the configuration");
 	if (o.dev)
 		return dev_run(&program, &o);
 	conf = daemon_load_conf(program.name, o.config);

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "app/daemon/conf.h"
+#include "base/util.h"
 #include "../lib/suite.h"
 
 #define PEER "peer 1 { address = \"127.0.0.1:8010\" }\n"
@@ -517,6 +518,83 @@ START_TEST(a_chosen_lease_grows_only_with_a_chosen_limit)
 }
 END_TEST
 
+static void expect_heap(const char *text, uint32_t usual_mb, uint32_t max_mb)
+{
+	struct jsl_conf *conf = load(text);
+
+	ck_assert_uint_eq(conf->functions.applications.defaults.memory_mb, usual_mb);
+	ck_assert_uint_eq(conf->functions.applications.maxima.memory_mb, max_mb);
+	jsl_conf_free(conf);
+}
+
+START_TEST(explicit_limits_of_the_runner_hold_for_applications)
+{
+	struct jsl_conf *conf =
+		load(PEER "runner { processes = 9 disk-mb = 8 inodes = 7 }");
+
+	ck_assert_uint_eq(conf->functions.applications.maxima.processes, 9);
+	ck_assert_uint_eq(conf->functions.applications.maxima.disk_mb, 8);
+	ck_assert_uint_eq(conf->functions.inodes, 7);
+	jsl_conf_free(conf);
+	expect_heap(PEER, 256, 2048);
+	expect_heap(PEER "runner { memory-mb = 256 }", 256, 256);
+	expect_heap(PEER "runner { memory-mb = 4096 }", 4096, 4096);
+	expect_heap(PEER "runner { memory-mb = 64 } functions { max-heap-mb = 99 }", 64,
+		    99);
+	expect_heap(PEER "functions { heap-mb = 3000 }", 3000, 3000);
+	refuse(PEER "functions { heap-mb = 900\n max-heap-mb = 800 }", 3,
+	       "at least heap-mb");
+	refuse(PEER "functions { max-threads = 10 }", 2, "at least runner.processes");
+}
+END_TEST
+
+START_TEST(applies_the_settings_of_a_command_line)
+{
+	static const char *const settings[] = {"runner.slots=2",
+					       "runner.jdk.25.0.home=/opt/a b",
+					       "functions.network={a:1, b:2}",
+					       "runner.jdk.25.home=/x",
+					       "runner.jdk.25.0.preview=yes",
+					       "runner.slots=3",
+					       "gateway.page=no"};
+	struct jsl_conf *conf = jsl_conf_new();
+	int r = jsl_conf_apply(conf, settings, JSL_COUNT(settings), errmsg,
+			       sizeof(errmsg));
+
+	ck_assert_msg(r == 0, "%s", errmsg);
+	ck_assert_uint_eq(conf->runner.slots, 3);
+	ck_assert_uint_eq(conf->runner.n_jdks, 2);
+	ck_assert_str_eq(conf->runner.jdks[1].name, "25.0");
+	ck_assert_str_eq(conf->runner.jdks[1].home, "/opt/a b");
+	ck_assert(conf->runner.jdks[1].preview && !conf->runner.jdks[0].preview);
+	ck_assert_uint_eq(conf->functions.network.n, 2);
+	ck_assert(conf->n_aside == 1 && !conf->aside[0].page);
+	jsl_conf_free(conf);
+}
+END_TEST
+
+START_TEST(refuses_bad_settings_of_a_command_line)
+{
+	static const char *const rows[][2] = {
+		{"slots=2", "must be SECTION.KEY=VALUE"},
+		{"runner.slots", "must be SECTION.KEY=VALUE"},
+		{"runner.a.slots=2", "must be SECTION.KEY=VALUE"},
+		{"runer.slots=2", "--set: unknown section 'runer'"},
+		{"runner.slots=x", "--set: slots = x: must be a whole number"},
+		{"runner.jdk.a.preview=yes", "has no home"},
+	};
+
+	for (size_t i = 0; i < JSL_COUNT(rows); i++) {
+		struct jsl_conf *conf = jsl_conf_new();
+
+		ck_assert_int_eq(jsl_conf_apply(conf, rows[i], 1, errmsg, sizeof(errmsg)),
+				 -EINVAL);
+		ck_assert_msg(strstr(errmsg, rows[i][1]) != NULL, "%s", errmsg);
+		jsl_conf_free(conf);
+	}
+}
+END_TEST
+
 SUITE_MAIN("conf", every_key_has_a_default, a_chosen_lease_grows_only_with_a_chosen_limit,
 	   reads_every_section, reads_lists, refuses_bad_lists,
 	   reads_the_destinations_of_functions, refuses_domains_that_are_no_names,
@@ -524,4 +602,6 @@ SUITE_MAIN("conf", every_key_has_a_default, a_chosen_lease_grows_only_with_a_cho
 	   takes_the_text_files_of_windows, takes_utf_16,
 	   names_the_character_that_is_out_of_place, refuses_unknown_names,
 	   refuses_bad_values, refuses_bad_nodes, loopback_is_of_each_machine,
-	   refuses_to_be_open_by_accident, refuses_what_is_no_file, picks_a_node_by_id)
+	   refuses_to_be_open_by_accident, refuses_what_is_no_file, picks_a_node_by_id,
+	   explicit_limits_of_the_runner_hold_for_applications,
+	   applies_the_settings_of_a_command_line, refuses_bad_settings_of_a_command_line)

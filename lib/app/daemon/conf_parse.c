@@ -58,7 +58,7 @@ int jsl_conf__fail(struct jsl_conf__error *err, unsigned int line, const char *f
 	if (err->set || err->size == 0)
 		return -EINVAL;
 	err->set = true;
-	if (line > 0)
+	if (line > 0 && !err->hides_lines)
 		n = snprintf(err->text, err->size, "%s:%u: ", err->path, line);
 	else
 		n = snprintf(err->text, err->size, "%s: ", err->path);

@@ -42,6 +42,7 @@ static const struct row {
 	{"http", BOTH, TEXT, IN(http)},
 	{"network", PROGRAM_GATEWAY, LIST, IN(network)},
 	{"loopback", PROGRAM_GATEWAY, FLAG, IN(loopback)},
+	{"set", PROGRAM_GATEWAY, LIST, IN(set)},
 	{"join", PROGRAM_PEER, LIST, IN(join)},
 	{"listen", PROGRAM_PEER, TEXT, IN(listen)},
 	{"cluster", PROGRAM_PEER, TEXT, IN(cluster)},

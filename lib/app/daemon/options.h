@@ -26,6 +26,7 @@ struct options {
 	const char *http;
 	struct options_list join;
 	struct options_list network;
+	struct options_list set;
 	const char *listen;
 	const char *cluster;
 	const char *secret_file;

@@ -21,12 +21,23 @@
 #include "app/peer/store.h"
 #include "base/cleanup.h"
 #include "base/destination.h"
+#include "base/util.h"
 
-#define PEER_ID		 1
-#define GATEWAY_ID	 2
-#define FUNCTIONS_DOMAIN "fn.localhost"
-#define DEFAULT_HTTP	 "127.0.0.1:8888"
-#define PORTS_TRIED	 100 /* after one that is taken */
+#define PEER_ID	     1
+#define GATEWAY_ID   2
+#define DEFAULT_HTTP "127.0.0.1:8888"
+#define PORTS_TRIED  100 /* after one that is taken */
+
+/* --set can override these. */
+static const char *const defaults[] = {
+	"gateway.functions-domain=fn.localhost", "functions.allow-native=yes",
+	"jobs.file-mb=1024", /* as functions.max-archive-mb */
+};
+
+/* Settings that begin like this would contradict the nodes that --dev creates. */
+static const char *const fixed[] = {
+	"peer.", "gateway.address=", "gateway.listen=", "gateway.http=", "gateway.tls-",
+};
 
 struct dev {
 	struct daemon daemon;
@@ -84,6 +95,8 @@ static void print_command(const struct options *o, const char *http)
 	fprintf(stderr, "    jsl-gateway --dev --http %s", http);
 	for (size_t i = 0; i < o->network.n; i++)
 		fprintf(stderr, " --network '%s'", o->network.items[i]);
+	for (size_t i = 0; i < o->set.n; i++)
+		fprintf(stderr, " --set '%s'", o->set.items[i]);
 	fprintf(stderr, "%s\n", o->loopback ? " --loopback" : "");
 }
 
@@ -135,13 +148,16 @@ static int start_nodes(struct dev *v)
 	return 0;
 }
 
-static int serve(struct dev *v, const struct options *o)
+static int serve(struct dev *v, const struct options *o, struct jsl_addr http)
 {
 	const char *logs = o->log_dir != NULL ? o->log_dir : v->dir.path;
 	struct daemon *d = &v->daemon;
 	int r = 1;
 
 	(void)jsl_addr_parse(&v->peer_conf.addr, "127.0.0.1:0");
+	v->gateway_conf = d->conf->aside[0];
+	v->gateway_conf.id = GATEWAY_ID;
+	v->gateway_conf.http = http;
 	v->gateway_conf.addr = v->peer_conf.addr;
 	if (daemon_init(d) == 0 &&
 	    daemon_node_init(&v->peer_node, d, false, &v->peer_conf, logs) == 0 &&
@@ -154,12 +170,44 @@ static int serve(struct dev *v, const struct options *o)
 	return r;
 }
 
+/* Returns 0, or 1 after a line on stderr. */
+static int apply_settings(struct jsl_conf *conf, const char *program,
+			  const struct options_list *set)
+{
+	const char *all[JSL_COUNT(defaults) + OPTIONS_LIST_MAX];
+	char errmsg[JSL_CONF_ERRMSG_MAX];
+	size_t n = JSL_COUNT(defaults);
+
+	memcpy(all, defaults, sizeof(defaults));
+	for (size_t i = 0; i < set->n; i++) {
+		for (size_t k = 0; k < JSL_COUNT(fixed); k++)
+			if (strncmp(set->items[i], fixed[k], strlen(fixed[k])) == 0)
+				return daemon_fail(
+					program,
+					"--set %s: --dev has one peer, and serves plain "
+					"HTTP at --http; use --config instead",
+					set->items[i]);
+		all[n++] = set->items[i];
+	}
+	if (jsl_conf_apply(conf, all, n, errmsg, sizeof(errmsg)) < 0)
+		return daemon_fail(program, "%s", errmsg);
+	return 0;
+}
+
 /* Puts the options into @conf. Returns 0, or 1 after a line on stderr. */
 static int configure(struct jsl_conf *conf, const char *program, const struct options *o)
 {
 	struct jsl_conf_list *network = &conf->functions.network;
 
-	conf->runner.loopback = o->loopback;
+	if (apply_settings(conf, program, &o->set) != 0)
+		return 1;
+	conf->runner.loopback |= o->loopback;
+	if (o->network.n == 0)
+		return 0;
+	if (network->items != NULL)
+		return daemon_fail(
+			program,
+			"give either --network or --set functions.network, not both");
 	network->items = calloc(OPTIONS_LIST_MAX, sizeof(*network->items));
 	if (network->items == NULL)
 		return daemon_fail(program, "out of memory");
@@ -179,16 +227,13 @@ int dev_run(const struct program *p, const struct options *o)
 	struct dev v = {
 		.daemon = {.program = p->name, .options = o, .leave = leave},
 		.peer_conf = {.id = PEER_ID, .vote = true},
-		.gateway_conf = {.id = GATEWAY_ID,
-				 .page = true,
-				 .functions_domain = (char *)FUNCTIONS_DOMAIN},
 	};
-	struct jsl_addr *http = &v.gateway_conf.http;
+	struct jsl_addr http;
 	struct jsl_conf *conf;
 	int r;
 
-	if (jsl_addr_parse(http, o->http != NULL ? o->http : DEFAULT_HTTP) < 0 ||
-	    !jsl_addr_is_loopback(http))
+	if (jsl_addr_parse(&http, o->http != NULL ? o->http : DEFAULT_HTTP) < 0 ||
+	    !jsl_addr_is_loopback(&http))
 		return daemon_fail(
 			p->name,
 			"--http %s: must be a loopback address and port, as in "
@@ -199,7 +244,7 @@ int dev_run(const struct program *p, const struct options *o)
 		return daemon_fail(p->name, "cannot make the directory %s: %s",
 				   v.dir.path, strerror(-r));
 	v.daemon.conf = conf = daemon_load_conf(p->name, NULL);
-	r = conf != NULL && configure(conf, p->name, o) == 0 ? serve(&v, o) : 1;
+	r = conf != NULL && configure(conf, p->name, o) == 0 ? serve(&v, o, http) : 1;
 	jsl_conf_free(conf);
 	dev_dir_deinit(&v.dir);
 	return r;
