@@ -65,6 +65,19 @@ public class Lambdas implements RequestHandler<Map<String, Object>, Object> {
 		return out.toString();
 	}
 
+	static class Image {
+		public int statusCode = 200;
+		public String body = "R0lGODlh";
+
+		public boolean isBase64Encoded() {
+			return true;
+		}
+	}
+
+	public static Image image() {
+		return new Image();
+	}
+
 	static class Point {
 		public int x;
 	}

@@ -228,6 +228,9 @@ def check_events(classes: str) -> None:
     for method, event, want in [('first', HTTP_2_0, 'POST'), ('second', 0, '2.0')]:
         with start(classes, f'Lambdas::{method}', event) as java:
             same('the format that a parameter names', want, result(java.call('/')))
+    for event, body in [(HTTP_1_0, b'GIF89a'), (HTTP_2_0, b'R0lGODlh')]:
+        with start(classes, 'Lambdas::image', event) as java:
+            same('the base64 flag of a bean', body, java.call('/').one(f.BODY))
 
 
 def main() -> None:

@@ -15,6 +15,7 @@ import jsl.agent.http.Answer;
 import jsl.agent.json.Buffer;
 import jsl.agent.json.Json;
 import jsl.agent.json.JsonException;
+import jsl.agent.protocol.Deployment;
 import jsl.agent.protocol.Frame;
 
 /**
@@ -26,6 +27,7 @@ final class HttpResult {
 	private static final int STATUS_MAX = 599;
 
 	private final Map<?, ?> members;
+	private final int format; /* of the event */
 	private final Map<String, List<String>> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
 	/** The result cannot become an answer. */
@@ -37,18 +39,19 @@ final class HttpResult {
 		}
 	}
 
-	private HttpResult(Map<?, ?> members) {
+	private HttpResult(Map<?, ?> members, int format) {
 		this.members = members;
+		this.format = format;
 	}
 
 	/** End @call as @result describes. Returns false if @result is itself the body. */
-	static boolean answer(Call call, Buffer result) throws IOException {
+	static boolean answer(Call call, Buffer result, int format) throws IOException {
 		try {
 			Object value = result.length() == 0 ? null : parse(result);
 
 			if (!(value instanceof Map) || ((Map<?, ?>)value).get("statusCode") == null)
 				return false;
-			new HttpResult((Map<?, ?>)value).send(new Answer(call));
+			new HttpResult((Map<?, ?>)value, format).send(new Answer(call));
 		} catch (Malformed e) {
 			call.fail(new Failure(Frame.RUN_NO_ANSWER, e.getMessage()));
 		}
@@ -97,13 +100,23 @@ final class HttpResult {
 
 		if (body == null)
 			return Call.EMPTY;
-		if (!Boolean.parseBoolean(Json.textOf(members.get("isBase64Encoded"))))
+		if (!isBase64())
 			return body.getBytes(StandardCharsets.UTF_8);
 		try {
 			return Base64.getDecoder().decode(body.replace("\r", "").replace("\n", ""));
 		} catch (IllegalArgumentException e) {
 			throw new Malformed("has isBase64Encoded, but its body is not base64");
 		}
+	}
+
+	/** A REST API also accepts the property name that the getter isBase64Encoded() produces. */
+	private boolean isBase64() {
+		return isTrue("isBase64Encoded") ||
+			format == Deployment.EVENT_HTTP_1_0 && isTrue("base64Encoded");
+	}
+
+	private boolean isTrue(String member) {
+		return Boolean.parseBoolean(Json.textOf(members.get(member)));
 	}
 
 	private void addHeaders(String member) throws Malformed {

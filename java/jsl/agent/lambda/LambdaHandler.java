@@ -57,7 +57,7 @@ public final class LambdaHandler implements Handler {
 		call.host.settleOutput();
 		if (result.hasOverflowed())
 			call.fail(new Failure(Frame.RUN_TOO_LONG, Answer.bodyTooLong(call.host.bodyMax())));
-		else if (!isHttp || !HttpResult.answer(call, result))
+		else if (!isHttp || !HttpResult.answer(call, result, event))
 			call.answer(OK, JSON_HEADERS, result.bytes(), result.length());
 	}
 

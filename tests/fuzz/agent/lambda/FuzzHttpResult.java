@@ -6,6 +6,7 @@ import jsl.agent.call.Call;
 import jsl.agent.fuzz.Recorder;
 import jsl.agent.fuzz.Target;
 import jsl.agent.json.Buffer;
+import jsl.agent.protocol.Deployment;
 
 /**
  * The input is the result of a handler of Lambda that got an HTTP event. Unless it is itself the
@@ -20,7 +21,9 @@ public final class FuzzHttpResult implements Target {
 
 		result.write(input, 0, input.length);
 		try {
-			Target.must(HttpResult.answer(host.call, result) == host.hasEnded, "the call ends");
+			boolean isAnswered = HttpResult.answer(host.call, result, Deployment.EVENT_HTTP_1_0);
+
+			Target.must(isAnswered == host.hasEnded, "the call ends");
 		} catch (IOException e) {
 			Target.must(host.hasEnded && host.code == Recorder.NO_CODE, "the call has failed");
 			return e.getMessage();
