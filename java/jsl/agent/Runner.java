@@ -67,7 +67,6 @@ final class Runner implements Frame.Visitor, Launch.Watcher, Thread.UncaughtExce
 	private String mainClass; /* null: look for one */
 	private String handler; /* null: a program */
 	private Integer port; /* that a server should get; null: it is no server */
-	private int concurrency = 1;
 	private boolean triesStart;
 	private boolean runsTests;
 	private boolean onlyChecks; /* an archive or a checker; nothing is started */
@@ -116,9 +115,9 @@ final class Runner implements Frame.Visitor, Launch.Watcher, Thread.UncaughtExce
 
 	private void start(boolean isInstance, InputStream in) throws Throwable {
 		if (port != null)
-			runServer(isInstance ? new Instance(in, out, concurrency) : job(in));
+			runServer(isInstance ? new Instance(in, out, deployment.concurrency) : job(in));
 		else if (isInstance)
-			new Instance(in, out, concurrency).serve(handler, deployment);
+			new Instance(in, out, deployment.concurrency).serve(handler, deployment);
 		else if (handler != null)
 			job(in).run(handler, deployment);
 		else if (runsTests)
@@ -196,9 +195,6 @@ final class Runner implements Frame.Visitor, Launch.Watcher, Thread.UncaughtExce
 			break;
 		case Frame.PORT:
 			port = Frame.u32(value);
-			break;
-		case Frame.CONCURRENCY:
-			concurrency = Frame.u32(value);
 			break;
 		case Frame.TRY_START:
 			triesStart = true;

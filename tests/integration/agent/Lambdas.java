@@ -24,7 +24,8 @@ public class Lambdas implements RequestHandler<Map<String, Object>, Object> {
 			return calls;
 		case "log":
 			context.getLogger().log("one");
-			LambdaRuntime.getLogger().log("two".getBytes(), LogLevel.fromString("warn"));
+			LambdaRuntime.getLogger().log("two", LogLevel.fromString("warn"));
+			context.getLogger().log("{}".getBytes(), LogLevel.INFO);
 			System.out.print("unfinished");
 			return null;
 		case "log4j":

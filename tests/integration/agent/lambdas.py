@@ -111,10 +111,29 @@ def check_context(java: Instance) -> None:
     same('the calls of one object', 5, result(do(java, 'count')))
     do(java, 'log')
     same('the log before the answer',
-         [(1, 'r5', 'one'), (1, 'r5', '[WARN] two'), (1, 'r5', 'unfinished')], java.log)
+         [(1, 'r5', 'one'), (1, 'r5', '[WARN] two'), (1, 'r5', '{}'), (1, 'r5', 'unfinished')],
+         java.log)
     same('log4j', [{}, {'AWSRequestId': 'r7'}], [result(do(java, 'log4j')) for _ in 'ab'])
     same("Spring's classes", '{"x":1}', result(do(java, 'spring')))
     same('an empty payload', {}, result(java.call('/')))
+
+
+def check_variables(classes: str) -> None:
+    names = 'AWS_REGION', 'AWS_DEFAULT_REGION', 'AWS_LAMBDA_MAX_CONCURRENCY'
+    ignored = ('jsl: AWS_LAMBDA_LOG_LEVEL=loud is ignored. Set it to TRACE, DEBUG, INFO, WARN, '
+               'ERROR or FATAL')
+    for own, concurrency, values, log in [
+            ('AWS_DEFAULT_REGION=a AWS_LAMBDA_LOG_LEVEL=warn', 4, ['a', 'a', '4'],
+             ['one', '[WARN] two']),
+            ('AWS_REGION=b AWS_LAMBDA_LOG_LEVEL=ERROR', 1, ['b', 'b', None], ['one']),
+            ('AWS_REGION=b AWS_DEFAULT_REGION=a AWS_LAMBDA_LOG_LEVEL=loud', 1, ['b', 'a', None],
+             [ignored, 'one', '[WARN] two', '{}'])]:
+        fields = tuple((f.VARIABLE, variable.encode()) for variable in own.split())
+        with Instance(classes, concurrency, name='Lambdas', more=fields) as java:
+            variables = result(do(java, 'variables'))
+            same(f'the variables with {own}', values, [variables.get(name) for name in names])
+            do(java, 'log')
+            same(f'the log with {own}', [*log, 'unfinished'], [line for _, _, line in java.log])
 
 
 def check_failures(java: Instance) -> None:
@@ -247,6 +266,7 @@ def main() -> None:
         with start(classes, 'Lambdas') as java:
             check_context(java)
             check_failures(java)
+        check_variables(classes)
         check_events(classes)
     print(f'lambdas: all right with {f.HOME}')
 

@@ -41,11 +41,17 @@ public final class LambdaVariables {
 		all.put("AWS_LAMBDA_LOG_STREAM_NAME", logStream);
 		all.put("LAMBDA_TASK_ROOT", Archive.taskRoot());
 		all.put("LANG", "en_US.UTF-8");
-		/* The function's own variables may name the region of the services that it uses. */
-		if (System.getenv("AWS_REGION") == null && System.getenv("AWS_DEFAULT_REGION") == null) {
-			all.put("AWS_DEFAULT_REGION", Deployment.REGION);
-			all.put("AWS_REGION", Deployment.REGION);
-		}
+		all.put("AWS_REGION", region("AWS_REGION", "AWS_DEFAULT_REGION"));
+		all.put("AWS_DEFAULT_REGION", region("AWS_DEFAULT_REGION", "AWS_REGION"));
+		if (deployment.concurrency > 1)
+			all.put("AWS_LAMBDA_MAX_CONCURRENCY", String.valueOf(deployment.concurrency));
 		return all;
+	}
+
+	/** A function may set either variable, but a library often reads only one of them. */
+	private static String region(String variable, String fallback) {
+		Map<String, String> own = System.getenv();
+
+		return own.getOrDefault(variable, own.getOrDefault(fallback, Deployment.REGION));
 	}
 }

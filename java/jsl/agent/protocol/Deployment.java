@@ -18,6 +18,7 @@ public final class Deployment {
 	public String version = "$LATEST";
 	public int memoryMb;
 	public int wallMs; /* of each call */
+	public int concurrency = 1;
 
 	/** Take a field of the frame RUN or START. */
 	public void field(int tag, byte[] value) {
@@ -36,6 +37,9 @@ public final class Deployment {
 			break;
 		case Frame.WALL_MS:
 			wallMs = Frame.u32(value);
+			break;
+		case Frame.CONCURRENCY:
+			concurrency = Frame.u32(value);
 			break;
 		default:
 			break;
