@@ -18,6 +18,8 @@ public class Lambdas implements RequestHandler<Map<String, Object>, Object> {
 		switch (String.valueOf(in.get("do"))) {
 		case "context":
 			return describe(context);
+		case "tenant":
+			return context.getTenantId();
 		case "variables":
 			return System.getenv();
 		case "count":

@@ -115,6 +115,10 @@ def check_context(java: Instance) -> None:
          java.log)
     same('log4j', [{}, {'AWSRequestId': 'r7'}], [result(do(java, 'log4j')) for _ in 'ab'])
     same("Spring's classes", '{"x":1}', result(do(java, 'spring')))
+    tenant = 'X-Amz-Tenant-Id', 'blue'
+    same('the tenant of an Invoke', 'blue',
+         result(do(java, 'tenant', headers(*tenant, 'JSL-Invoke', '1'))))
+    same('the tenant through /fn/', None, result(do(java, 'tenant', headers(*tenant))))
     same('an empty payload', {}, result(java.call('/')))
 
 

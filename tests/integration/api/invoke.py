@@ -95,6 +95,11 @@ class Calls(Case):
         self.assertNotIn("jsl-invoke",
                          seen(begin("POST", "/fn/orders", "owner", JSL_Invoke="1").finish()))
 
+    def test_a_handler_gets_the_tenant(self) -> None:
+        for response in (invoke(X_Amz_Tenant_Id="blue"),
+                         invoke(X_Amz_Tenant_Id="blue", X_Amz_Client_Context=encoded("{}"))):
+            self.assertEqual(seen(response).get("x-amz-tenant-id"), "blue")
+
     def test_each_spelling_names_its_version(self) -> None:
         for name, query, version in [("orders", "", "$LATEST"), ("orders:1", "", "1"),
                                      ("orders", "?Qualifier=%24LATEST", "$LATEST"),

@@ -85,12 +85,21 @@ final class LambdaContext implements Context {
 		return null;
 	}
 
-	/** Through /fn/ the header is one like any other. */
 	@Override
 	public ClientContext getClientContext() {
-		String header = call.isInvoke() ? call.header("X-Amz-Client-Context") : null;
+		String header = invokeHeader("X-Amz-Client-Context");
 
 		return header == null ? null : new LambdaClient(header);
+	}
+
+	@Override
+	public String getTenantId() {
+		return invokeHeader("X-Amz-Tenant-Id");
+	}
+
+	/** In a call through /fn/, the headers of the Invoke API have no special meaning. */
+	private String invokeHeader(String name) {
+		return call.isInvoke() ? call.header(name) : null;
 	}
 
 	@Override

@@ -23,7 +23,8 @@
 
 #define CONTEXT_HEADER "X-Amz-Client-Context"
 #define CONTEXT_MAX    3583 /* bytes of its base64 */
-#define EVENT_RETRIES  2    /* as in Lambda */
+#define TENANT_HEADER  "X-Amz-Tenant-Id"
+#define EVENT_RETRIES  2 /* as in Lambda */
 
 /* ---- the request ---- */
 
@@ -110,16 +111,25 @@ static void on_end(struct jsl_exchange *x, const struct jsl_invocation_end *end)
 		call_handler(x, &a);
 }
 
+/* Append the client's header @name, if it has one, to a list of names and values. */
+static void pass_header(const struct jsl_http_req *req, const char *name,
+			const char **list)
+{
+	const char *value = jsl_http_header(req, name);
+
+	if (value == NULL)
+		return;
+	while (*list != NULL)
+		list += 2;
+	list[0] = name;
+	list[1] = value;
+}
+
 static void call_handler(struct jsl_exchange *x, const struct jsl_access *a)
 {
-	const char *context = jsl_http_header(x->req, CONTEXT_HEADER);
-	const char *const own[] = {"Content-Type",
-				   JSL_HTTP_JSON,
-				   "JSL-Invoke",
-				   "1",
-				   context != NULL ? CONTEXT_HEADER : NULL,
-				   context,
-				   NULL};
+	enum { HEADERS_MAX = 4 };
+	const char *own[2 * HEADERS_MAX + 1] = {"Content-Type", JSL_HTTP_JSON,
+						"JSL-Invoke", "1"};
 	char pairs[JSL_HEADERS_IN_MAX];
 	struct jsl_call call = {
 		.method = "POST",
@@ -136,6 +146,8 @@ static void call_handler(struct jsl_exchange *x, const struct jsl_access *a)
 		.instead = own,
 	};
 
+	pass_header(x->req, CONTEXT_HEADER, own);
+	pass_header(x->req, TENANT_HEADER, own);
 	call.headers.len = jsl_headers_in(x->req, &in, pairs);
 	jsl_aws_response_set_caller(x, a->is_owner);
 	jsl_call_handler(x, a->endpoint, &call, on_end);
