@@ -178,6 +178,7 @@ int jsl_runner__job_put_number(struct jsl_runner_job *job, uint8_t tag, uint32_t
 static int copy_deployment(struct jsl_runner_job *job, const struct jsl_spec *spec)
 {
 	char version[JSL_DECIMAL_MAX];
+	uint64_t scheduled = htobe64(spec->scheduled_ms);
 	int err = jsl_runner__job_put_number(job, JSL_TAG_EVENT, (uint32_t)spec->event);
 
 	if (err == 0)
@@ -193,6 +194,9 @@ static int copy_deployment(struct jsl_runner_job *job, const struct jsl_spec *sp
 	if (err == 0 && spec->function_version != 0)
 		err = jsl_runner__frame_put_text(job->program, JSL_TAG_FUNCTION_VERSION,
 						 version);
+	if (err == 0 && spec->scheduled_ms != 0)
+		err = jsl_runner__frame_put(job->program, JSL_TAG_SCHEDULED_MS,
+					    &scheduled, sizeof(scheduled));
 	return err;
 }
 

@@ -26,7 +26,7 @@
  * and RETURNED.
  *
  * With HANDLER, both frames have EVENT, MEMORY_MB and WALL_MS, and may have FUNCTION_NAME
- * and FUNCTION_VERSION. Only a handler for Lambda sees them.
+ * and FUNCTION_VERSION. RUN may have SCHEDULED_MS. Only a handler for Lambda sees them.
  *
  * If a handler fails, FAILED or ENDED has OUTCOME and MESSAGE, and perhaps a trace in
  * TEXT.
@@ -129,6 +129,7 @@ enum jsl_runner__tag {
 	JSL_TAG_FUNCTION_VERSION = 33, /* in decimal */
 	JSL_TAG_MEMORY_MB = 34,	       /* u32 */
 	JSL_TAG_WALL_MS = 35,	       /* u32 */
+	JSL_TAG_SCHEDULED_MS = 36,     /* u64: since 1970 */
 	JSL_TAG_STORED_NAME = 40,      /* its STORED_PATH follows */
 	JSL_TAG_STORED_PATH = 41,
 	JSL_TAG_TASK = 42, /* the directories of a bundle */

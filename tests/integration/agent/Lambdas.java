@@ -81,6 +81,10 @@ public class Lambdas implements RequestHandler<Map<String, Object>, Object> {
 		return new Image();
 	}
 
+	public static Map<String, String> strings(Map<String, String> event) {
+		return event;
+	}
+
 	static class Point {
 		public int x;
 	}

@@ -85,6 +85,24 @@ def check_serializer(classes: str) -> None:
              job(f'{classes}:{root}', 'Lambdas', 'no JSON')[0].text(f.RETURNED))
 
 
+def check_schedule(classes: str) -> None:
+    def payload(name: str, day: int = 20000, body: bytes = b'') -> Any:
+        time = f.SCHEDULED_MS, (day * 86_400_000).to_bytes(8, 'big')
+        ended, _ = handlers.job(classes, name, time, *DEPLOYMENT, body=body)
+        return json.loads(ended.one(f.RETURNED))
+
+    event = payload('Lambdas')
+    same('a scheduled event', {
+        'version': '0', 'id': event.get('id'), 'detail-type': 'Scheduled Event',
+        'source': 'aws.events', 'account': '000000000000', 'time': '2024-10-04T00:00:00Z',
+        'region': 'us-east-1', 'resources': ['arn:aws:events:us-east-1:000000000000:rule/fn'],
+        'detail': {}}, event)
+    same('the event of another attempt, as a stream', event, payload('Lambdas.Both'))
+    same('a new ID for the next run', True, payload('Lambdas', 20001)['id'] != event['id'])
+    same('a scheduled job with input', {'a': 1}, payload('Lambdas', body=b'{"a":1}'))
+    same('a parameter that cannot hold the event', {}, payload('Lambdas::strings'))
+
+
 def do(java: Instance, what: str, *more: f.Field, **members: object) -> f.Frame:
     return java.call('/', (f.BODY, json.dumps({'do': what, **members}).encode()), *more)
 
@@ -267,6 +285,7 @@ def main() -> None:
     with f.class_files(compiled) as classes:
         check_methods(classes)
         check_serializer(classes)
+        check_schedule(classes)
         with start(classes, 'Lambdas') as java:
             check_context(java)
             check_failures(java)

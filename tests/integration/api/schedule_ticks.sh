@@ -9,6 +9,9 @@
 handler='import com.sun.net.httpserver.*;
 public class H implements HttpHandler { public void handle(HttpExchange x) throws java.io.IOException {
 	x.sendResponseHeaders(204, -1); } }'
+lambda='import com.amazonaws.services.lambda.runtime.*; import java.util.Map;
+public class L implements RequestHandler<Map<String, Object>, Object> {
+	public Object handleRequest(Map<String, Object> event, Context c) { return event.get("time"); } }'
 today=$(($(date +%s) / DAY * DAY))
 
 # go_to DAYS SECONDS: the clock shows so many seconds after the midnight of that day, from today.
@@ -20,6 +23,10 @@ has_jobs() {
 	[ "$(ask '/jobs?function=daily' | jq -r '.jobs | reverse[] | .scheduled + " " + .status')" = \
 		"$(for day; do echo "$(midnight "$day") ok"; done)" ]
 }
+event_time_is() {
+	[ "$(ask "/jobs/$(ask '/jobs?function=lambda' | jq -r '.jobs[0].id')" | jq -r .result)" = \
+		"\"$(midnight "$1" | sed 's/\.000//')\"" ]
+}
 next_is() { [ "$(ask /functions/daily | jq -r .next_run)" = "$(midnight "$1")" ]; }
 
 cluster_init 3
@@ -28,11 +35,13 @@ for i in 1 2 3; do stepping peer_start $i; done
 stepping gateway_start
 wait_for "a worker" is_ready
 wait_for "the function" ask /functions/daily -o /dev/null -X PUT -H 'JSL-Schedule: @daily' -d "$handler"
+wait_for "the Lambda handler" ask /functions/lambda -o /dev/null -X PUT -H 'JSL-Schedule: @daily' -d "$lambda"
 wait_for "the next run" next_is 1
 
 go_to 1 -2
 wait_for "the first job" has_jobs 1
 same "the answer of the handler" 204 "$(ask '/jobs?function=daily' | jq '.jobs[0].http_status')"
+wait_for "the scheduled event" event_time_is 1
 
 wait_for "both workers" led_with 2
 node_kill "peer-$leading" KILL

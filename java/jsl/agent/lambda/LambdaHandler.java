@@ -16,8 +16,8 @@ import jsl.agent.protocol.Deployment;
 import jsl.agent.protocol.Frame;
 
 /**
- * The adapter for a handler of AWS Lambda. Its payload is the body of the call, or an HTTP event
- * that describes the call. The call ends when the method returns.
+ * The adapter for a handler of AWS Lambda. Its payload is the body of the call, an HTTP event
+ * that describes the call, or a scheduled event. The call ends when the method returns.
  */
 public final class LambdaHandler implements Handler {
 	private static final int OK = 200;
@@ -48,7 +48,7 @@ public final class LambdaHandler implements Handler {
 		Buffer result = new Buffer(call.host.bodyMax());
 
 		try {
-			invoke(isHttp ? new HttpEvent(call, context).toJson(event) : call.body, context,
+			invoke(isHttp ? new HttpEvent(call, context).toJson(event) : payloadOf(call), context,
 				result);
 		} catch (Exception e) {
 			if (!result.hasOverflowed())
@@ -59,6 +59,20 @@ public final class LambdaHandler implements Handler {
 			call.fail(new Failure(Frame.RUN_TOO_LONG, Answer.bodyTooLong(call.host.bodyMax())));
 		else if (!isHttp || !HttpResult.answer(call, result, event))
 			call.answer(OK, JSON_HEADERS, result.bytes(), result.length());
+	}
+
+	/**
+	 * A scheduled job without input gets a scheduled event. If the parameter cannot hold that
+	 * event, as a map of strings cannot, the handler runs with the empty input instead of failing.
+	 */
+	private byte[] payloadOf(Call call) {
+		byte[] scheduled;
+
+		if (variables.deployment.scheduledMs == 0 || call.body.length > 0)
+			return call.body;
+		scheduled = ScheduledEvent.toJson(variables.deployment);
+		return method.input == null || mapping.canRead(scheduled, method.input) ? scheduled
+			: call.body;
 	}
 
 	private void invoke(byte[] payload, LambdaContext context, Buffer result) throws Throwable {

@@ -41,6 +41,15 @@ final class LambdaMapping {
 		}
 	}
 
+	boolean canRead(byte[] payload, JavaType type) {
+		try {
+			read(payload, type);
+			return true;
+		} catch (RuntimeException e) {
+			return false;
+		}
+	}
+
 	void write(Buffer to, Object result, JavaType type) {
 		try {
 			if (custom == null)

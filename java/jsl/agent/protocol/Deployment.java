@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 package jsl.agent.protocol;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /** The name and the settings of a handler's function, from the frame that starts it. */
@@ -19,6 +20,7 @@ public final class Deployment {
 	public int memoryMb;
 	public int wallMs; /* of each call */
 	public int concurrency = 1;
+	public long scheduledMs; /* since 1970; 0 unless a schedule created this job */
 
 	/** Take a field of the frame RUN or START. */
 	public void field(int tag, byte[] value) {
@@ -40,6 +42,9 @@ public final class Deployment {
 			break;
 		case Frame.CONCURRENCY:
 			concurrency = Frame.u32(value);
+			break;
+		case Frame.SCHEDULED_MS:
+			scheduledMs = ByteBuffer.wrap(value).getLong();
 			break;
 		default:
 			break;

@@ -80,6 +80,7 @@ public final class Frame {
 	static final int FUNCTION_VERSION = 33; /* in decimal */
 	static final int MEMORY_MB = 34; /* u32 */
 	static final int WALL_MS = 35; /* u32 */
+	static final int SCHEDULED_MS = 36; /* u64: since 1970 */
 	public static final int STORED_NAME = 40; /* of a stored file; its STORED_PATH follows */
 	public static final int STORED_PATH = 41;
 	public static final int TASK = 42; /* the directory with the files of the archive */
