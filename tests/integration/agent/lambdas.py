@@ -158,6 +158,17 @@ def check_variables(classes: str) -> None:
             same(f'the log with {own}', [*log, 'unfinished'], [line for _, _, line in java.log])
 
 
+def check_json_log(classes: str) -> None:
+    _, output = handlers.job(classes, 'Lambdas', (f.VARIABLE, b'AWS_LAMBDA_LOG_FORMAT=JSON'),
+                             body=b'{"do":"log"}')
+    *lines, rest = output.splitlines()
+    records = [json.loads(line) for line in lines]
+    same('JSON records', [('one', 'UNDEFINED'), ('two', 'WARN')],
+         [(record['message'], record['level']) for record in records])
+    same('their members', ['timestamp', 'message', 'level', 'AWSRequestId'], list(records[1]))
+    same('output that is not formatted', '{}unfinished', rest)
+
+
 def check_failures(java: Instance) -> None:
     during = 'java.lang.RuntimeException: An error occurred during JSON '
     for frame, outcome, message, methods in [
@@ -290,6 +301,7 @@ def main() -> None:
             check_context(java)
             check_failures(java)
         check_variables(classes)
+        check_json_log(classes)
         check_events(classes)
     print(f'lambdas: all right with {f.HOME}')
 

@@ -29,6 +29,7 @@ public final class LambdaHandler implements Handler {
 	private final LambdaVariables variables;
 	private final LambdaMapping mapping; /* null if the method needs none */
 	private final int event;
+	private final boolean logsJson = LambdaLog.wantsJson();
 
 	public LambdaHandler(LambdaMethod method, Object target, LambdaVariables variables)
 			throws NoHandler {
@@ -47,12 +48,17 @@ public final class LambdaHandler implements Handler {
 		boolean isHttp = event != Deployment.EVENT_JSON && !call.isInvoke();
 		Buffer result = new Buffer(call.host.bodyMax());
 
+		if (logsJson)
+			LambdaLog.setContext(context);
 		try {
 			invoke(isHttp ? new HttpEvent(call, context).toJson(event) : payloadOf(call), context,
 				result);
 		} catch (Exception e) {
 			if (!result.hasOverflowed())
 				throw e;
+		} finally {
+			if (logsJson)
+				LambdaLog.setContext(null); /* it would keep the request's body in memory */
 		}
 		call.host.settleOutput();
 		if (result.hasOverflowed())

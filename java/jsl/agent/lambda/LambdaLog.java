@@ -1,24 +1,39 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 package jsl.agent.lambda;
 
+import com.amazonaws.services.lambda.runtime.Context;
 import com.amazonaws.services.lambda.runtime.LambdaLogger;
 import com.amazonaws.services.lambda.runtime.logging.LogLevel;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import jsl.agent.json.Buffer;
+import jsl.agent.json.JsonWriter;
 
 /**
- * Lambda's logger. It adds no newline, but in an instance each message ends its line of the log,
- * as it is a record of its own on Lambda.
+ * Lambda's logger. It adds no newline to plain text, but in an instance each message ends its line
+ * of the log, as it is a record of its own on Lambda.
  */
 public final class LambdaLog implements LambdaLogger {
 	private static final String LEVEL_VARIABLE = "AWS_LAMBDA_LOG_LEVEL";
+	private static final ThreadLocal<Context> CONTEXT = new ThreadLocal<>();
 
 	private final PrintStream out;
+	private final boolean writesJson = wantsJson();
 	private final LogLevel threshold;
 
 	public LambdaLog(PrintStream out) {
 		this.out = out;
 		threshold = thresholdOf(System.getenv(LEVEL_VARIABLE));
+	}
+
+	static boolean wantsJson() {
+		return "JSON".equalsIgnoreCase(System.getenv("AWS_LAMBDA_LOG_FORMAT"));
+	}
+
+	/** Set the call that the JSON records of this thread name; null for no call. */
+	static void setContext(Context context) {
+		CONTEXT.set(context);
 	}
 
 	/** Changing a variable skips the startup check, so a misspelt level must not fail calls. */
@@ -36,9 +51,31 @@ public final class LambdaLog implements LambdaLogger {
 		return level == LogLevel.UNDEFINED || level.compareTo(threshold) >= 0;
 	}
 
+	private static byte[] asText(String message, LogLevel level) {
+		return (level == LogLevel.UNDEFINED ? String.valueOf(message)
+			: "[" + level + "] " + message).getBytes(StandardCharsets.UTF_8);
+	}
+
+	private static byte[] asJson(String message, LogLevel level) {
+		Context context = CONTEXT.get();
+		Buffer line = new Buffer(Buffer.ANY_LENGTH);
+		JsonWriter json = new JsonWriter(line);
+
+		json.begin('{');
+		json.member("timestamp", Instant.ofEpochMilli(System.currentTimeMillis()).toString());
+		json.member("message", message).member("level", level.name());
+		if (context != null) {
+			json.member("AWSRequestId", context.getAwsRequestId());
+			json.member("tenantId", context.getTenantId());
+		}
+		json.end('}');
+		line.write('\n');
+		return line.toArray();
+	}
+
 	@Override
 	public void log(String message) {
-		log(String.valueOf(message).getBytes(StandardCharsets.UTF_8));
+		log(message, LogLevel.UNDEFINED);
 	}
 
 	@Override
@@ -50,7 +87,7 @@ public final class LambdaLog implements LambdaLogger {
 	@Override
 	public void log(String message, LogLevel level) {
 		if (isEnabled(level))
-			log(level == LogLevel.UNDEFINED ? message : "[" + level + "] " + message);
+			log(writesJson ? asJson(message, level) : asText(message, level));
 	}
 
 	/** Logging libraries pass records that they have already formatted, often as JSON. */

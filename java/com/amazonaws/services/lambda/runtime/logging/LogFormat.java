@@ -3,7 +3,7 @@ package com.amazonaws.services.lambda.runtime.logging;
 
 import java.util.Locale;
 
-/** The forms of a log. That of jsl is always TEXT. */
+/** The values of AWS_LAMBDA_LOG_FORMAT. */
 public enum LogFormat {
 	JSON, TEXT;
 
