@@ -28,8 +28,10 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/instance/cpu_share.c %D%/instance/cpu_share.h \
 	%D%/instance/instance.c %D%/instance/instance.h \
 	%D%/instance/lines.c %D%/instance/lines.h \
+	%D%/job/application.c %D%/job/application.h \
 	%D%/job/classes.c %D%/job/classes.h \
 	%D%/job/compile.c %D%/job/compile.h \
+	%D%/job/diagnosis.c %D%/job/diagnosis.h \
 	%D%/job/gather.c %D%/job/gather.h \
 	%D%/job/job.c %D%/job/job.h \
 	%D%/job/junit.c %D%/job/junit.h \
@@ -45,7 +47,9 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/jvm/command_java.c \
 	%D%/jvm/command_layout.c \
 	%D%/jvm/command_limits.c \
+	%D%/jvm/launch.c %D%/jvm/launch.h \
 	%D%/jvm/profile.c %D%/jvm/profile.h \
+	%D%/jvm/rules.c %D%/jvm/rules.h \
 	%D%/jvm/vm.c %D%/jvm/vm.h \
 	%D%/jvm/vm_exit.h \
 	%D%/jvm/vm_frame.c %D%/jvm/vm_frame.h \
@@ -77,6 +81,8 @@ pkglibexec_PROGRAMS += %D%/jsl-box
 %C%_jsl_box_SOURCES = %D%/box/jsl-box.c %D%/box/set_up.c %D%/box/class_files.c \
 	%D%/box/feed.c %D%/box/filter.c %D%/box/filter_table.c %D%/box/filter_table.h \
 	%D%/box/spool.c %D%/box/view.c \
+	%D%/box/environment.c %D%/box/filter_application.c %D%/box/locks.c \
+	%D%/box/reached.c %D%/box/watchers.c \
 	%D%/box/instance.c %D%/box/measure.c %D%/box/report.c %D%/box/sweep.c \
 	%D%/box/collect.c %D%/box/fingerprint.c lib/base/siphash.c \
 	%D%/box/filter_sockets.c %D%/box/network.c %D%/box/box.h %D%/box/box_proto.h

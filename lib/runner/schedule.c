@@ -10,6 +10,7 @@
 #include <jsl/err.h>
 
 #include "base/log.h"
+#include "runner/job/application.h"
 #include "runner/job/compile.h"
 #include "runner/job/gather.h"
 #include "runner/job/unpacker.h"
@@ -128,11 +129,15 @@ static void start_wanted(struct jsl_runner *r)
 	}
 }
 
-void jsl_runner__start_failed(void *arg, const struct jsl_runner__profile *p)
+void jsl_runner__start_failed(void *arg, struct jsl_runner__vm *vm, bool rejected)
 {
 	struct jsl_runner *r = arg;
 	const struct jsl_runner__fitness *f = &r->pool.fitness;
 
+	if (rejected) {
+		jsl_runner__application_rejected(&r->jobs, vm);
+		return;
+	}
 	jsl_list_foreach_safe (it, &r->jobs.active) {
 		struct jsl_runner_job *job = jsl_runner__job_of(it);
 		struct jsl_runner__profile want;
@@ -142,7 +147,7 @@ void jsl_runner__start_failed(void *arg, const struct jsl_runner__profile *p)
 		jsl_runner__job_profile(
 			job, job->state == JSL_JOB_TO_RUN ? JSL_VM_RUN : JSL_VM_COMPILER,
 			&want);
-		if (!jsl_runner__profile_is_same(&want, p))
+		if (!jsl_runner__profile_is_same(&want, &vm->profile))
 			continue;
 		if (++job->failed_starts >= JSL_RUNNER__STARTS_MAX)
 			jsl_runner__job_fail(job,

@@ -6,12 +6,12 @@
 
 #include <event2/event.h>
 
-#include "runner/jvm/profile.h"
+#include "runner/jvm/vm.h"
 
 /** One pass of the scheduler; jsl_runner__kick() requests it. */
 void jsl_runner__work(evutil_socket_t fd, short what, void *arg);
 
-/** A JVM of @p did not start. This counts for the first job that waits for one. */
-void jsl_runner__start_failed(void *arg, const struct jsl_runner__profile *p);
+/** @vm did not start. This counts for the first job that waits for such a JVM. */
+void jsl_runner__start_failed(void *arg, struct jsl_runner__vm *vm, bool rejected);
 
 #endif

@@ -59,6 +59,7 @@ final class Runner implements Frame.Visitor, Launch.Watcher, Thread.UncaughtExce
 	private final ClassLoader loader = ClassLoader.getSystemClassLoader();
 	private final Types types = new Types();
 	private final List<String> args = new ArrayList<>();
+	private final List<String> agents = new ArrayList<>();
 	private final Map<String, String> variables = new HashMap<>();
 	private final List<byte[]> files = new ArrayList<>();
 	private final List<JobFiles.Stored> stored = new ArrayList<>();
@@ -108,6 +109,7 @@ final class Runner implements Frame.Visitor, Launch.Watcher, Thread.UncaughtExce
 		runner.archive.enter();
 		if (!runner.onlyChecks)
 			runner.writeFiles(in);
+		runner.startAgents();
 		if (runner.archive.task != null)
 			runner.admit();
 		runner.start(type == Frame.START, in);
@@ -219,6 +221,8 @@ final class Runner implements Frame.Visitor, Launch.Watcher, Thread.UncaughtExce
 		} else if (tag == Frame.STORED_PATH) {
 			stored.get(stored.size() - 1).path =
 				new File(new String(value, StandardCharsets.UTF_8));
+		} else if (tag == Frame.JAVA_AGENT) {
+			agents.add(new String(value, StandardCharsets.UTF_8));
 		} else if (tag == Frame.CHECK) {
 			onlyChecks = true;
 			findsHandler = value[0] != 0;
@@ -239,6 +243,18 @@ final class Runner implements Frame.Visitor, Launch.Watcher, Thread.UncaughtExce
 			failure = JobFiles.linkPacked(archive.task);
 		if (failure != null)
 			end(failure);
+	}
+
+	private void startAgents() throws IOException {
+		try {
+			for (String agent : agents)
+				JavaAgents.start(agent, archive);
+		} catch (Refusal e) {
+			end(e.frame());
+		} catch (Throwable e) {
+			end(new Frame(Frame.ENDED).put(Frame.OUTCOME, Outcome.of(e))
+				.put(Frame.MESSAGE, Traces.headline(e)).put(Frame.TEXT, Traces.text(e)));
+		}
 	}
 
 	/** No compiler has seen an archive. So check what is to start, before any of it runs. */

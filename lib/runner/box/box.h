@@ -18,16 +18,23 @@
 enum { BOX_WATCH_MS = 50 }; /* interval of the memory checks during a job */
 
 struct box_opts {
-	bool sandbox;	     /* false: isolation "none" */
-	bool own_dir;	     /* without a sandbox: new directories below /tmp */
-	bool native;	     /* programs may execute their own files */
-	bool sockets;	     /* the loopback is up, and the filter allows TCP and UDP */
-	bool server;	     /* with sockets: SO_LINGER is ignored (W13); SCHED_BATCH */
+	bool sandbox; /* false: isolation "none" */
+	bool own_dir; /* without a sandbox: new directories below /tmp */
+	bool native;  /* programs may execute their own files */
+	bool sockets; /* the loopback is up, and the filter allows TCP and UDP */
+	bool server;  /* with sockets: SO_LINGER is ignored (W13); SCHED_BATCH */
+	/*
+	 * The filter allows more, and java gets the job's variables. Options of the JVM
+	 * can run submitted code before the job arrives, so the limits apply from the
+	 * start.
+	 */
+	bool application;
 	const char *dir;     /* the working directory; NULL: the usual one */
 	const char *view;    /* java gets a writable view of this tree; NULL: none */
 	uint64_t disk_bytes; /* of /tmp */
 	uint64_t inodes;
 	uint64_t processes; /* includes the threads of the JVM itself */
+	uint64_t files;	    /* only for an application */
 	uint64_t data_bytes;
 	uint64_t rss_bytes; /* of all processes together */
 	long cores;
@@ -70,7 +77,10 @@ void box_set_up_network(const struct box_opts *o);
 /** Count all sockets of the namespace, also closed ones. Returns false with errno. */
 bool box_count_sockets(uint64_t *ret_n);
 
-/** Give @java its final limits, which it cannot raise. */
+/** The environment of java, which ends with NULL. It lives as long as the process. */
+char *const *box_environment(const struct box_opts *o);
+
+/** Give @java (0: this process) its final limits, which it cannot raise. */
 void box_fix_limits(const struct box_opts *o, pid_t java,
 		    const struct jsl_box_room *room);
 
@@ -85,16 +95,31 @@ pid_t box_start(const struct box_opts *o, int *ret_listener);
 
 /**
  * Load the filter for this process and its children: calls outside the table are denied.
- * o->sockets adds a second table. Returns 0 with a descriptor that receives the denied
- * calls, or -errno.
+ * o->sockets and o->application each add a table. Returns 0 with a descriptor that
+ * receives the denied calls, or -errno.
  */
 int box_filter_load(const struct box_opts *o, int *ret_listener);
 
-/** Take the denied call that waits. Returns false if its caller has ended. */
-bool box_filter_take(int listener, uint64_t *ret_id, int *ret_nr);
+/** A system call that waits for the decision of jsl-box. */
+struct box_call {
+	int listener;
+	uint64_t id;
+	pid_t thread;
+	int nr;
+	int args[2]; /* the first two, which the caller can no longer change */
+};
 
-/** Let the call @id fail. */
-void box_filter_answer(int listener, uint64_t id);
+/** Take the call that waits. Returns false if its caller has ended. */
+bool box_filter_take(int listener, struct box_call *ret_call);
+
+/** Let @call fail with the errno @err. */
+void box_filter_fail(const struct box_call *call, int err);
+
+/** Let the kernel execute @call. */
+void box_filter_continue(const struct box_call *call);
+
+/** Let @call return a copy of @fd (borrowed). @flags is O_CLOEXEC or 0. */
+void box_filter_return_fd(const struct box_call *call, int fd, int flags);
 
 /** Write the name of a system call, or its number if it has none. */
 void box_filter_name(int nr, char *name, size_t size);
@@ -105,8 +130,43 @@ void box_filter_name(int nr, char *name, size_t size);
  */
 bool box_measure(const struct box_opts *o, pid_t java, struct jsl_box_usage *ret_usage);
 
+/** Count the lines of a file in /proc that contain @word, but no more than @max. */
+uint32_t box_count_lines(const char *path, const char *word, uint32_t max);
+
 /** Add up the pages that these processes share with no other box. */
 uint64_t box_private_bytes(const struct box_opts *o, pid_t java);
+
+/** Tell the runner that an application has reached @limit, unless it knows already. */
+void box_report_limit(enum jsl_box_limit limit);
+
+/** Report the limits that an application with @threads has reached at this moment. */
+void box_check_limits(const struct box_opts *o, pid_t java, uint64_t threads);
+
+/** If @call waits for a file lock, decide it and return true. */
+bool box_locks_serve(const struct box_call *call);
+
+/** True if the sandbox has more than JSL_BOX_LOCKS_MAX locks. This takes milliseconds. */
+bool box_has_too_many_locks(void);
+
+/** The inotify instances of an application. */
+struct box_watchers {
+	int open;	  /* an epoll set of those that the application still holds */
+	uint32_t granted; /* by the runner */
+	bool is_asking;	  /* for @call; take no other call meanwhile */
+	struct box_call call;
+	uint64_t next_request_us;
+};
+
+/** Set the kernel's limit for watches. This needs CAP_SYS_RESOURCE. */
+void box_limit_watches(void);
+void box_watchers_init(struct box_watchers *w);
+
+/** If @call creates an inotify instance, take it over and return true. */
+bool box_watchers_serve(struct box_watchers *w, const struct box_call *call,
+			uint64_t now_us);
+
+/** The runner has responded to JSL_BOX_WANTS_WATCHER. */
+void box_watchers_resume(struct box_watchers *w, bool granted);
 
 /** One measurement of the CPU time of a box. */
 struct box_look {

@@ -26,7 +26,11 @@ enum {
 	JSL_BOX_FD_CLASSES = 10,
 	/* only for a sandbox with sockets; bwrap copies them to /etc */
 	JSL_BOX_FD_HOSTS = 11,
-	JSL_BOX_FD_NSSWITCH = 12
+	JSL_BOX_FD_NSSWITCH = 12,
+	/* only for an application: two more files for /etc, and its variables */
+	JSL_BOX_FD_PASSWD = 13,
+	JSL_BOX_FD_GROUP = 14,
+	JSL_BOX_FD_ENVIRONMENT = 15 /* NAME=VALUE, each with a NUL */
 };
 
 #define JSL_BOX_FEED	 "feed"		 /* the mode of runner/files/feed.h */
@@ -45,6 +49,10 @@ enum {
 #define JSL_BOX_SERVER	"server"  /* with sockets: see box_opts.server */
 #define JSL_BOX_LISTEN	"listen=" /* with sockets; and then "ADDRESS:PORT" of IPv4 */
 
+#define JSL_BOX_APPLICATION "application" /* see box_opts.application */
+#define JSL_BOX_OPEN_FILES  "files="	  /* with application; and then its limit */
+
+#define JSL_BOX_VARIABLES_MAX 64
 #define JSL_BOX_LISTENERS_MAX 16
 #define JSL_BOX_COLLECT_MAX   16
 #define JSL_BOX_FDS_MAX	      16 /* that come with one message */
@@ -69,13 +77,16 @@ enum jsl_box_type {
 	JSL_BOX_FREEZE,	       /* stop all processes of the instance */
 	JSL_BOX_THAW,	       /* let them go on */
 	JSL_BOX_COLLECT,       /* it has a file in memory with names, each with a NUL */
+	JSL_BOX_WATCHER, /* the response to WANTS_WATCHER; err is 0 if it is granted */
 	/* from jsl-box */
-	JSL_BOX_LISTENING, /* it has a descriptor for each JSL_BOX_LISTEN, in order */
-	JSL_BOX_STARTED,   /* every layer is set up; java starts now */
-	JSL_BOX_FAILED,	   /* a layer cannot be set up; java was not started */
-	JSL_BOX_DENIED,	   /* a denied system call, once for each name and job */
-	JSL_BOX_WRITTEN,   /* the classes are in their directory, or err is set */
-	JSL_BOX_EXITED	   /* the last message; it has a descriptor for each FOUND_FILE */
+	JSL_BOX_LISTENING,     /* it has a descriptor for each JSL_BOX_LISTEN, in order */
+	JSL_BOX_STARTED,       /* every layer is set up; java starts now */
+	JSL_BOX_FAILED,	       /* a layer cannot be set up; java was not started */
+	JSL_BOX_DENIED,	       /* a denied system call, once for each name and job */
+	JSL_BOX_WRITTEN,       /* the classes are in their directory, or err is set */
+	JSL_BOX_WANTS_WATCHER, /* an application needs one more inotify instance */
+	JSL_BOX_REACHED, /* an application has reached a limit, once for each limit */
+	JSL_BOX_EXITED	 /* the last message; it has a descriptor for each FOUND_FILE */
 };
 
 /* The descriptors that come with SERVE. */
@@ -91,8 +102,25 @@ enum jsl_box_hit {
 	JSL_BOX_HIT_CPU,
 	JSL_BOX_HIT_MEMORY,
 	JSL_BOX_HIT_FROZEN, /* a frozen instance used CPU time */
-	JSL_BOX_HIT_SOCKETS
+	JSL_BOX_HIT_SOCKETS,
+	JSL_BOX_HIT_LOCKS
 };
+
+/** The limits at which a system call fails, while the application keeps running. */
+enum jsl_box_limit {
+	JSL_BOX_LIMIT_DISK,
+	JSL_BOX_LIMIT_INODES,
+	JSL_BOX_LIMIT_THREADS,
+	JSL_BOX_LIMIT_FILES,
+	JSL_BOX_LIMIT_WATCHERS,
+	JSL_BOX_LIMIT_OWNER_WATCHERS,
+	JSL_BOX_LIMITS
+};
+
+/* The limits of an application that have no setting. */
+#define JSL_BOX_WATCHERS_MAX 16	  /* inotify instances */
+#define JSL_BOX_WATCHES_MAX  1024 /* watched directories */
+#define JSL_BOX_LOCKS_MAX    4096 /* locked ranges of files */
 
 #define JSL_BOX_FILES	  256  /* open files of a process; a JVM needs about ten */
 #define JSL_BOX_FILES_MAX 1792 /* the most that jsl_box_room.files may ask for */
@@ -114,6 +142,7 @@ struct jsl_box_usage {
 	uint64_t memory_bytes; /* at the peak */
 	uint64_t disk_bytes;   /* of /tmp */
 	uint64_t sockets_max;  /* the limit that JSL_BOX_HIT_SOCKETS means */
+	uint64_t threads;      /* only from box_measure() */
 	uint32_t inodes_left;  /* in /tmp */
 	uint32_t hit;	       /* enum jsl_box_hit */
 };
@@ -132,13 +161,13 @@ enum jsl_box_found {
 
 struct jsl_box_message {
 	uint32_t type;
-	int32_t err;		   /* FAILED, WRITTEN: errno */
-	int32_t wait_status;	   /* EXITED: of java, as from waitpid() */
-	uint32_t cpu_ms;	   /* GO, SERVE: limit of CPU time; 0: none */
-	struct jsl_box_room room;  /* WRITE_CLASSES */
-	struct jsl_box_usage used; /* EXITED */
-	uint32_t in_job;	   /* DENIED: after GO */
-	uint32_t reserved;
+	int32_t err;			    /* FAILED, WRITTEN, WATCHER: errno */
+	int32_t wait_status;		    /* EXITED: of java, as from waitpid() */
+	uint32_t cpu_ms;		    /* GO, SERVE: limit of CPU time; 0: none */
+	struct jsl_box_room room;	    /* WRITE_CLASSES */
+	struct jsl_box_usage used;	    /* EXITED */
+	uint32_t in_job;		    /* DENIED: after GO */
+	uint32_t limit;			    /* REACHED: enum jsl_box_limit */
 	uint8_t found[JSL_BOX_COLLECT_MAX]; /* EXITED: each an enum jsl_box_found */
 	/*
 	 * NUL-terminated. FAILED: the layer. DENIED: the call. EXITED: the last denied

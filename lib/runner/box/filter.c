@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * The system-call filter: loads the table into the kernel and answers calls outside it.
- * Such a call waits until jsl-box has noted its name and answered EPERM. jsl-box never
- * lets one through, so it need not read the arguments, which the program could change
- * meanwhile.
+ * Such a call waits until jsl-box has noted its name and answered EPERM, except for the
+ * calls of applications in locks.c and watchers.c. jsl-box never reads the memory of a
+ * program, which the program could change meanwhile.
  */
 
 #include "config.h"
@@ -53,19 +53,6 @@ static void add(struct draft *d, uint32_t action, const char *call, unsigned int
 		d->err = seccomp_rule_add_array(d->filter, action, nr, n, tests);
 }
 
-static void add_table(struct draft *d, const struct box_table *t)
-{
-	for (size_t i = 0; i < t->n_groups; i++)
-		for (const char *const *c = t->groups[i].calls; *c != NULL; c++)
-			add(d, SCMP_ACT_ALLOW, *c, 0, NULL);
-	for (size_t i = 0; i < t->n_conditions; i++) {
-		const struct box_condition *c = &t->conditions[i];
-		struct scmp_arg_cmp test = masked(c->arg, c->mask, c->value);
-
-		add(d, SCMP_ACT_ALLOW, c->call, 1, &test);
-	}
-}
-
 static struct scmp_arg_cmp of_type(int type)
 {
 	const uint32_t flags = SOCK_CLOEXEC | SOCK_NONBLOCK;
@@ -99,14 +86,34 @@ static void add_option(struct draft *d, const struct box_option *o, bool server)
 			  (o->set == BOX_SET_IGNORED_IN_SERVER && server);
 
 	add(d, SCMP_ACT_ALLOW, "getsockopt", JSL_COUNT(tests), tests);
-	if (o->set != BOX_SET_DENIED)
+	if (o->set == BOX_SET_MISSING)
+		add(d, SCMP_ACT_ERRNO(ENOPROTOOPT), "setsockopt", JSL_COUNT(tests),
+		    tests);
+	else if (o->set != BOX_SET_DENIED)
 		add(d, is_ignored ? SCMP_ACT_ERRNO(0) : SCMP_ACT_ALLOW, "setsockopt",
 		    JSL_COUNT(tests), tests);
 }
 
+static void add_table(struct draft *d, const struct box_table *t, bool server)
+{
+	for (size_t i = 0; i < t->n_groups; i++)
+		for (const char *const *c = t->groups[i].calls; *c != NULL; c++)
+			add(d, SCMP_ACT_ALLOW, *c, 0, NULL);
+	for (size_t i = 0; i < t->n_conditions; i++) {
+		const struct box_condition *c = &t->conditions[i];
+		struct scmp_arg_cmp test = masked(c->arg, c->mask, c->value);
+
+		add(d, SCMP_ACT_ALLOW, c->call, 1, &test);
+	}
+	for (size_t i = 0; i < t->n_options; i++)
+		add_option(d, &t->options[i], server);
+	for (const char *const *c = t->missing; c != NULL && *c != NULL; c++)
+		add(d, SCMP_ACT_ERRNO(ENOSYS), *c, 0, NULL);
+}
+
 static void add_sockets(struct draft *d, bool server)
 {
-	add_table(d, &box_socket_table);
+	add_table(d, &box_socket_table, server);
 	for (size_t i = 0; i < box_n_sockets; i++) {
 		add_socket(d, &box_sockets[i], 0);
 		add_socket(d, &box_sockets[i], box_sockets[i].protocol);
@@ -116,8 +123,6 @@ static void add_sockets(struct draft *d, bool server)
 
 		add(d, SCMP_ACT_ERRNO(EAFNOSUPPORT), "socket", 1, &test);
 	}
-	for (size_t i = 0; i < box_n_options; i++)
-		add_option(d, &box_options[i], server);
 }
 
 int box_filter_load(const struct box_opts *o, int *ret_listener)
@@ -132,12 +137,12 @@ int box_filter_load(const struct box_opts *o, int *ret_listener)
 	 */
 	d.err = seccomp_attr_set(d.filter, SCMP_FLTATR_ACT_BADARCH,
 				 SCMP_ACT_ERRNO(EPERM));
-	add_table(&d, &box_table);
+	add_table(&d, &box_table, o->server);
 	add_pairs(&d, o->sockets);
-	for (const char *const *c = box_missing; *c != NULL; c++)
-		add(&d, SCMP_ACT_ERRNO(ENOSYS), *c, 0, NULL);
 	if (o->sockets)
 		add_sockets(&d, o->server);
+	if (o->application)
+		add_table(&d, &box_application_table, o->server);
 	if (d.err == 0)
 		d.err = seccomp_load(d.filter);
 	if (d.err != 0)
@@ -147,7 +152,7 @@ int box_filter_load(const struct box_opts *o, int *ret_listener)
 				 : 0; /* otherwise nothing would report the call */
 }
 
-bool box_filter_take(int listener, uint64_t *ret_id, int *ret_nr)
+bool box_filter_take(int listener, struct box_call *ret_call)
 {
 	union {
 		struct seccomp_notif notif;
@@ -157,12 +162,17 @@ bool box_filter_take(int listener, uint64_t *ret_id, int *ret_nr)
 	memset(&call, 0, sizeof(call));
 	if (ioctl(listener, SECCOMP_IOCTL_NOTIF_RECV, &call.notif) < 0)
 		return false; /* the caller was killed meanwhile */
-	*ret_id = call.notif.id;
-	*ret_nr = call.notif.data.nr;
+	*ret_call = (struct box_call){
+		.listener = listener,
+		.id = call.notif.id,
+		.thread = (pid_t)call.notif.pid,
+		.nr = call.notif.data.nr,
+		.args = {(int)call.notif.data.args[0], (int)call.notif.data.args[1]},
+	};
 	return true;
 }
 
-void box_filter_answer(int listener, uint64_t id)
+static void respond(const struct box_call *call, struct seccomp_notif_resp resp)
 {
 	union {
 		struct seccomp_notif_resp resp;
@@ -170,9 +180,32 @@ void box_filter_answer(int listener, uint64_t id)
 	} answer;
 
 	memset(&answer, 0, sizeof(answer));
-	answer.resp.id = id;
-	answer.resp.error = -EPERM;
-	(void)ioctl(listener, SECCOMP_IOCTL_NOTIF_SEND, &answer.resp);
+	answer.resp = resp;
+	answer.resp.id = call->id;
+	(void)ioctl(call->listener, SECCOMP_IOCTL_NOTIF_SEND, &answer.resp);
+}
+
+void box_filter_fail(const struct box_call *call, int err)
+{
+	respond(call, (struct seccomp_notif_resp){.error = -err});
+}
+
+void box_filter_continue(const struct box_call *call)
+{
+	respond(call,
+		(struct seccomp_notif_resp){.flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE});
+}
+
+void box_filter_return_fd(const struct box_call *call, int fd, int flags)
+{
+	struct seccomp_notif_addfd copy = {
+		.id = call->id, .srcfd = (uint32_t)fd, .newfd_flags = (uint32_t)flags};
+	int theirs = ioctl(call->listener, SECCOMP_IOCTL_NOTIF_ADDFD, &copy);
+
+	if (theirs < 0)
+		box_filter_fail(call, errno);
+	else
+		respond(call, (struct seccomp_notif_resp){.val = theirs});
 }
 
 void box_filter_name(int nr, char *name, size_t size)

@@ -3,7 +3,7 @@
  * A sandbox with sockets adds these calls to filter_table.c. java.net and java.nio make
  * them for TCP and UDP, as tested on JDK 17 and JDK 25.
  *
- * All three kinds of such sandboxes have UDP, because NetworkInterface asks the kernel
+ * All such sandboxes have UDP, because NetworkInterface asks the kernel
  * through a UDP socket, and Netty's resolver opens one before it reads /etc/hosts. A
  * datagram cannot leave the sandbox.
  *
@@ -29,11 +29,10 @@ static const struct box_group groups[] = {
 		   "getsockname", "getpeername")},
 };
 
-#define ONLY(flags) (BOX_WHOLE & ~(uint64_t)(flags))
-
 static const struct box_condition conditions[] = {
-	{"sendto", 3, ONLY(MSG_DONTWAIT | MSG_NOSIGNAL), 0, "plain data"},
-	{"recvfrom", 3, ONLY(MSG_DONTWAIT | MSG_NOSIGNAL | MSG_PEEK), 0, "plain data"},
+	{"sendto", 3, BOX_ONLY(MSG_DONTWAIT | MSG_NOSIGNAL), 0, "plain data"},
+	{"recvfrom", 3, BOX_ONLY(MSG_DONTWAIT | MSG_NOSIGNAL | MSG_PEEK), 0,
+	 "plain data"},
 	{"ioctl", 1, BOX_WHOLE, SIOCGIFCONF, "NetworkInterface"},
 	{"ioctl", 1, BOX_WHOLE, SIOCGIFFLAGS, "NetworkInterface"},
 	{"ioctl", 1, BOX_WHOLE, SIOCGIFHWADDR, "NetworkInterface"},
@@ -41,9 +40,6 @@ static const struct box_condition conditions[] = {
 	{"ioctl", 1, BOX_WHOLE, SIOCGIFMTU, "NetworkInterface"},
 	{"ioctl", 1, BOX_WHOLE, SIOCGIFNETMASK, "NetworkInterface"},
 };
-
-const struct box_table box_socket_table = {groups, JSL_COUNT(groups), conditions,
-					   JSL_COUNT(conditions)};
 
 const struct box_socket box_sockets[] = {
 	{AF_INET, SOCK_STREAM, IPPROTO_TCP},
@@ -58,7 +54,7 @@ const int box_missing_families[] = {AF_UNIX, AF_NETLINK, AF_UNSPEC};
 
 enum { IPV6_ALL_GROUPS = 29 }; /* IPV6_MULTICAST_ALL, which older headers lack */
 
-const struct box_option box_options[] = {
+static const struct box_option options[] = {
 	{SOL_SOCKET, SO_ERROR, BOX_SET_DENIED},
 	{SOL_SOCKET, SO_TYPE, BOX_SET_DENIED},
 	{SOL_SOCKET, SO_INCOMING_NAPI_ID, BOX_SET_DENIED},
@@ -86,4 +82,12 @@ const struct box_option box_options[] = {
 	{IPPROTO_IPV6, IPV6_ALL_GROUPS, BOX_SET_IGNORED},
 	{IPPROTO_IPV6, IP_MULTICAST_ALL, BOX_SET_IGNORED}, /* JDK 17 mixes the levels */
 };
-const size_t box_n_options = JSL_COUNT(box_options);
+
+const struct box_table box_socket_table = {
+	.groups = groups,
+	.n_groups = JSL_COUNT(groups),
+	.conditions = conditions,
+	.n_conditions = JSL_COUNT(conditions),
+	.options = options,
+	.n_options = JSL_COUNT(options),
+};

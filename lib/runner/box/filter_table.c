@@ -4,7 +4,7 @@
  * JDK 17 and JDK 25 (G1 and Serial): start, javac, files, channels, threads, collections,
  * child processes, management beans, logging, fonts. A group also has the calls that the
  * C library may use instead of a measured one. Names that an architecture lacks are
- * skipped. filter.c adds socketpair.
+ * skipped. filter.c adds socketpair, and filter_application.c the calls of applications.
  *
  * Some calls are left out on purpose, although programs could want them: sockets, which
  * filter_sockets.c adds for some boxes; file locks, leases and inotify, because all boxes
@@ -109,8 +109,13 @@ static const struct box_condition conditions[] = {
 	{"ioctl", 1, BOX_WHOLE, TIOCGWINSZ, "and of which size"},
 };
 
-const struct box_table box_table = {groups, JSL_COUNT(groups), conditions,
-				    JSL_COUNT(conditions)};
-
 /* For these calls the C library has another way, but takes it only after ENOSYS. */
-const char *const box_missing[] = {"clone3", NULL};
+static const char *const missing[] = {"clone3", NULL};
+
+const struct box_table box_table = {
+	.groups = groups,
+	.n_groups = JSL_COUNT(groups),
+	.conditions = conditions,
+	.n_conditions = JSL_COUNT(conditions),
+	.missing = missing,
+};

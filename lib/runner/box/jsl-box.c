@@ -37,6 +37,9 @@
 
 #include "base/util.h"
 
+/* Counting locks is slow, and creating many of them takes CPU time. */
+enum { LOCKS_CPU_US = 500000 };
+
 struct box {
 	struct box_opts opts;
 	pid_t java;
@@ -47,7 +50,9 @@ struct box {
 	bool in_job;
 	bool limits_fixed;
 	struct box_instance instance;
-	uint64_t looked_us; /* the time of the last watch() */
+	struct box_watchers watchers;
+	uint64_t locks_cpu_us; /* the CPU time at which the locks were last counted */
+	uint64_t looked_us;    /* the time of the last watch() */
 	uint64_t cpu_base_us;
 	uint64_t cpu_limit_us; /* 0: none */
 	struct jsl_box_usage used;
@@ -79,6 +84,10 @@ static void parse_option(struct box_opts *o, const char *word)
 		o->sockets = true;
 	else if (strcmp(word, JSL_BOX_SERVER) == 0)
 		o->server = true;
+	else if (strcmp(word, JSL_BOX_APPLICATION) == 0)
+		o->application = true;
+	else if (strncmp(word, JSL_BOX_OPEN_FILES, strlen(JSL_BOX_OPEN_FILES)) == 0)
+		o->files = parse_number(word + strlen(JSL_BOX_OPEN_FILES));
 	else if (strncmp(word, JSL_BOX_LISTEN, strlen(JSL_BOX_LISTEN)) == 0 &&
 		 o->n_listen < JSL_BOX_LISTENERS_MAX)
 		o->listen[o->n_listen++] = word + strlen(JSL_BOX_LISTEN);
@@ -219,6 +228,12 @@ static void fix_limits(struct box *b, const struct jsl_box_room *room)
 		box_fix_limits(&b->opts, b->java, room);
 }
 
+static void begin_application(struct box *b)
+{
+	box_watchers_init(&b->watchers);
+	fix_limits(b, &(struct jsl_box_room){.files = b->opts.files});
+}
+
 static void obey(struct box *b, const struct jsl_box_message *m, const int *fds)
 {
 	switch (m->type) {
@@ -240,6 +255,7 @@ static void obey(struct box *b, const struct jsl_box_message *m, const int *fds)
 		b->looked_us = clock_us(CLOCK_BOOTTIME); /* the call comes first */
 		break;
 	case JSL_BOX_COLLECT: b->names = fds[0]; break;
+	case JSL_BOX_WATCHER: box_watchers_resume(&b->watchers, m->err == 0); break;
 	case JSL_BOX_REST: b->in_job = false; break;
 	case JSL_BOX_KILL: kill_java(b); break;
 	default: break;
@@ -280,18 +296,21 @@ static void note_denied(struct box *b, int nr)
 	box_send(&m);
 }
 
-static void read_denied(struct box *b)
+static void read_call(struct box *b)
 {
-	uint64_t id;
-	int nr;
+	struct box_call call;
 
 	/* The runner sends GO before the job starts, so read that first. */
 	if (!b->orphan)
 		read_control(b);
-	if (!box_filter_take(b->listener, &id, &nr))
+	if (!box_filter_take(b->listener, &call))
 		return;
-	note_denied(b, nr);
-	box_filter_answer(b->listener, id);
+	if (b->opts.application &&
+	    (box_locks_serve(&call) ||
+	     box_watchers_serve(&b->watchers, &call, clock_us(CLOCK_BOOTTIME))))
+		return;
+	note_denied(b, call.nr);
+	box_filter_fail(&call, EPERM);
 }
 
 /** Collect one ended process. Returns false if there is none. */
@@ -314,6 +333,16 @@ static bool has_too_many_sockets(const struct box *b)
 	return b->opts.sockets && box_count_sockets(&n) && n > b->used.sockets_max;
 }
 
+static void watch_application(struct box *b, uint64_t threads, uint64_t cpu_us)
+{
+	box_check_limits(&b->opts, b->java, threads);
+	if (cpu_us < b->locks_cpu_us + LOCKS_CPU_US)
+		return;
+	b->locks_cpu_us = cpu_us;
+	if (box_has_too_many_locks())
+		kill_for(b, JSL_BOX_HIT_LOCKS);
+}
+
 /** Check the sockets, the memory and the CPU time of all processes. */
 static void watch(struct box *b)
 {
@@ -331,12 +360,19 @@ static void watch(struct box *b)
 		kill_for(b, JSL_BOX_HIT_MEMORY);
 	look.living_cpu_us = u.cpu_us;
 	look.cpu_us = u.cpu_us + children_cpu_us() + own_cpu_us();
+	if (b->opts.application && b->opts.sandbox)
+		watch_application(b, u.threads, look.cpu_us);
 	if (b->instance.gauges != NULL)
 		hit = box_instance_look(&b->instance, &b->opts, b->java, &look);
 	else if (b->cpu_limit_us != 0 && look.cpu_us >= b->cpu_base_us + b->cpu_limit_us)
 		hit = JSL_BOX_HIT_CPU;
 	if (hit != JSL_BOX_HIT_NONE)
 		kill_for(b, hit);
+}
+
+static bool is_watched(const struct box *b)
+{
+	return b->in_job || b->opts.application;
 }
 
 static int watch_ms(const struct box *b)
@@ -350,7 +386,7 @@ static int next_look_ms(struct box *b)
 {
 	uint64_t used, left_us;
 
-	if (!b->in_job)
+	if (!is_watched(b))
 		return -1;
 	if (b->cpu_limit_us == 0)
 		return watch_ms(b);
@@ -383,10 +419,12 @@ static void supervise(struct box *b)
 	while (!b->java_dead) {
 		uint64_t now_us = clock_us(CLOCK_BOOTTIME);
 
-		if (b->in_job && now_us - b->looked_us >= (uint64_t)watch_ms(b) * 1000) {
+		if (is_watched(b) &&
+		    now_us - b->looked_us >= (uint64_t)watch_ms(b) * 1000) {
 			b->looked_us = now_us;
 			watch(b);
 		}
+		fds[2].events = b->watchers.is_asking ? 0 : POLLIN;
 		if (poll(fds, 3, next_look_ms(b)) < 0 && errno != EINTR)
 			_exit(127);
 		if (fds[0].revents != 0)
@@ -394,7 +432,7 @@ static void supervise(struct box *b)
 		if (b->orphan)
 			fds[0].fd = -1;
 		if ((fds[2].revents & POLLIN) != 0)
-			read_denied(b);
+			read_call(b);
 		else if (fds[2].revents != 0)
 			fds[2].fd = -1; /* no process is left behind the filter */
 		read_signals(b);
@@ -427,6 +465,8 @@ static void report(struct box *b)
 	int fds[JSL_BOX_COLLECT_MAX];
 	size_t n_fds = b->names >= 0 ? box_collect(&b->opts, b->names, &m, fds) : 0;
 
+	if (b->opts.application && b->opts.sandbox)
+		box_check_limits(&b->opts, b->java, 0);
 	box_remove_dir();
 	sum_up(b, &b->used);
 	m.used = b->used;
@@ -456,6 +496,8 @@ int main(int argc, char **argv)
 		b.opts.cores = 1;
 	b.classes = box_set_up(&b.opts);
 	start_java(&b);
+	if (b.opts.application)
+		begin_application(&b);
 	supervise(&b);
 	do {
 		box_kill_rest(&b.opts);

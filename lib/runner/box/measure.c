@@ -41,18 +41,19 @@ static void read_text(pid_t pid, const char *file, char *text, size_t size)
 
 static void add_usage(pid_t pid, struct jsl_box_usage *u)
 {
-	uint64_t user, system, dead_user, dead_system, pages;
+	uint64_t user, system, dead_user, dead_system, threads, pages;
 	char text[STAT_MAX], *at;
 
 	read_text(pid, "stat", text, sizeof(text));
 	at = strrchr(text, ')'); /* the name before it can contain anything */
-	/* Fields 14 to 17 and 24 of proc(5); the state is the third. */
+	/* Fields 14 to 17, 20 and 24 of proc(5); the state is the third. */
 	if (at == NULL ||
 	    sscanf(at + 1,
 		   " %*c %*d %*d %*d %*d %*d %*u %*u %*u %*u %*u %" SCNu64 " %" SCNu64
-		   " %" SCNu64 " %" SCNu64 " %*d %*d %*d %*d %*u %*u %" SCNu64,
-		   &user, &system, &dead_user, &dead_system, &pages) != 5)
+		   " %" SCNu64 " %" SCNu64 " %*d %*d %" SCNu64 " %*d %*u %*u %" SCNu64,
+		   &user, &system, &dead_user, &dead_system, &threads, &pages) != 6)
 		return;
+	u->threads += threads;
 	u->cpu_us += (user + system + dead_user + dead_system) * 1000000 /
 		     (uint64_t)sysconf(_SC_CLK_TCK);
 	u->memory_bytes += pages * (uint64_t)sysconf(_SC_PAGESIZE);
@@ -100,6 +101,20 @@ static bool add_all(const struct box_opts *o, pid_t java, add_fn add,
 bool box_measure(const struct box_opts *o, pid_t java, struct jsl_box_usage *ret_usage)
 {
 	return add_all(o, java, add_usage, ret_usage);
+}
+
+uint32_t box_count_lines(const char *path, const char *word, uint32_t max)
+{
+	FILE *f = fopen(path, "re");
+	char line[STAT_MAX];
+	uint32_t n = 0;
+
+	if (f == NULL)
+		return 0;
+	while (n < max && fgets(line, sizeof(line), f) != NULL)
+		n += strstr(line, word) != NULL;
+	fclose(f);
+	return n;
 }
 
 uint64_t box_private_bytes(const struct box_opts *o, pid_t java)

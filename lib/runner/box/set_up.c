@@ -145,6 +145,10 @@ static void set_limits(const struct box_opts *o)
 	set_own_limit(RLIMIT_MEMLOCK, MEMLOCK_BYTES, MEMLOCK_BYTES);
 	set_own_limit(RLIMIT_MSGQUEUE, 0, 0);
 	set_own_limit(RLIMIT_SIGPENDING, 256, 256);
+	if (o->application) {
+		box_fix_limits(o, 0, &(struct jsl_box_room){.files = o->files});
+		return;
+	}
 	/* box_fix_limits() lowers these hard limits before any submitted code runs. */
 	set_own_limit(RLIMIT_NOFILE, JSL_BOX_FILES, JSL_BOX_FILES_MAX);
 	set_own_limit(RLIMIT_DATA, o->data_bytes, RLIM_INFINITY);
@@ -212,6 +216,8 @@ int box_set_up(const struct box_opts *o)
 		mount_tmp(o);
 		classes = mount_classes();
 		box_set_up_network(o);
+		if (o->application)
+			box_limit_watches();
 	} else if (prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) < 0) {
 		box_die("child subreaper", errno);
 	}
@@ -286,9 +292,8 @@ static void schedule_in_batches(void)
 
 /** The child: arrange the descriptors of the program, close all others, execute java. */
 static void __attribute__((noreturn)) exec_java(const struct box_opts *o,
-						struct hand_over *h)
+						char *const *env, struct hand_over *h)
 {
-	static const char *const env[] = {"LC_ALL=C.UTF-8", "TZ=UTC", "HOME=/tmp", NULL};
 	sigset_t none;
 	int err;
 
@@ -308,7 +313,7 @@ static void __attribute__((noreturn)) exec_java(const struct box_opts *o,
 	if (dup2(JSL_BOX_FD_STDIN, 0) >= 0 && dup2(JSL_BOX_FD_STDOUT, 1) >= 0 &&
 	    dup2(JSL_BOX_FD_STDERR, 2) >= 0 && dup2(JSL_BOX_FD_REPORT, 3) >= 0 &&
 	    close_range(4, ~0U, 0) >= 0 && sigprocmask(SIG_SETMASK, &none, NULL) >= 0)
-		execve(o->command[0], o->command, (char *const *)env);
+		execve(o->command[0], o->command, env);
 	give_up(h, "java", errno);
 }
 
@@ -316,6 +321,7 @@ pid_t box_start(const struct box_opts *o, int *ret_listener)
 {
 	struct hand_over *h = mmap(NULL, sizeof(*h), PROT_READ | PROT_WRITE,
 				   MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	char *const *env = box_environment(o);
 	long pid;
 
 	if (h == MAP_FAILED)
@@ -330,7 +336,7 @@ pid_t box_start(const struct box_opts *o, int *ret_listener)
 	if (pid < 0)
 		box_die("fork", errno);
 	if (pid == 0)
-		exec_java(o, h);
+		exec_java(o, env, h);
 	if (h->failed != NULL)
 		box_die(h->failed, h->err);
 	*ret_listener = h->listener;

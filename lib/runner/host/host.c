@@ -7,6 +7,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <pwd.h>
+#include <sched.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -19,6 +20,13 @@
 #include "base/util.h"
 #include "runner/host/host.h"
 #include "runner/network/relay.h"
+
+enum {
+	/* Frameworks size their pools by the processors, which all instances share. */
+	PROCESSORS_MAX = 8,
+	USUAL_WATCHERS = 128, /* the kernel's default for each user */
+	WATCHER_SHARES = 4    /* an owner gets one of them */
+};
 
 static uint32_t or_default(uint32_t n, uint32_t otherwise)
 {
@@ -42,6 +50,51 @@ static void set_limits(struct jsl_limits *l, const struct jsl_limits *given)
 		l->compile_memory_mb = JSL_RUNNER__COMPILER_MB_MIN;
 	if (l->memory_mb < JSL_RUNNER__RUN_MB_MIN)
 		l->memory_mb = JSL_RUNNER__RUN_MB_MIN;
+}
+
+/** Returns @l with the sizes that @given (may be NULL) sets for applications. */
+static struct jsl_limits with_sizes(struct jsl_limits l, const struct jsl_limits *given)
+{
+	if (given == NULL)
+		return l;
+	l.memory_mb = or_default(given->memory_mb, l.memory_mb);
+	l.processes = or_default(given->processes, l.processes);
+	l.disk_mb = or_default(given->disk_mb, l.disk_mb);
+	l.inodes = or_default(given->inodes, l.inodes);
+	return l;
+}
+
+static uint32_t count_processors(void)
+{
+	cpu_set_t set;
+
+	if (sched_getaffinity(0, sizeof(set), &set) < 0)
+		return PROCESSORS_MAX; /* there are too many for the set */
+	return (uint32_t)jsl_min((uint32_t)CPU_COUNT(&set), PROCESSORS_MAX);
+}
+
+static uint32_t watchers_of_user(void)
+{
+	jsl_autoclose int fd =
+		open("/proc/sys/fs/inotify/max_user_instances", O_RDONLY | O_CLOEXEC);
+	char text[16] = "";
+
+	if (fd < 0 || read(fd, text, sizeof(text) - 1) <= 0)
+		return USUAL_WATCHERS;
+	return (uint32_t)strtoul(text, NULL, 10);
+}
+
+static void init_applications(struct jsl_runner__host *host,
+			      const struct jsl_runner_opts *opts)
+{
+	struct jsl_runner__applications *a = &host->applications;
+
+	a->enabled = opts->applications != 0;
+	a->native = host->native || opts->application_native != 0;
+	a->defaults = with_sizes(host->limits, opts->application_defaults);
+	a->maxima = with_sizes(a->defaults, opts->application_limits);
+	a->processors = count_processors();
+	a->owner_watchers = watchers_of_user() / WATCHER_SHARES;
 }
 
 /**
@@ -159,6 +212,7 @@ void jsl_runner__host_init(struct jsl_runner__host *host,
 	host->loopback = opts->loopback != 0;
 	host->can_background = jsl_runner__child_can_background();
 	set_limits(&host->limits, &opts->limits);
+	init_applications(host, opts);
 	host->stack_mb = opts->stack_mb != 0 ? (uint32_t)opts->stack_mb : 1;
 	jsl_runner__network_init(&host->network, opts, &host->stats);
 }

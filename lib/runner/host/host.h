@@ -26,6 +26,15 @@
 #define JSL_RUNNER__LAYERS_MAX	    20
 #define JSL_RUNNER__FILTER_LAYER    "system-call-filter"
 
+/** What this worker offers in the application profile. */
+struct jsl_runner__applications {
+	bool enabled;
+	bool native; /* they may ask for native code */
+	struct jsl_limits defaults, maxima;
+	uint32_t processors;	 /* that each JVM sees */
+	uint32_t owner_watchers; /* inotify instances of all JVMs of one owner */
+};
+
 struct jsl_runner__host {
 	struct event_base *base; /* borrowed */
 	struct event *work;	 /* runs the scheduler; borrowed */
@@ -36,6 +45,7 @@ struct jsl_runner__host {
 	uint32_t stack_mb; /* the highest that a job may ask for */
 	bool loopback;	   /* see jsl_runner_opts */
 	struct jsl_runner__network network;
+	struct jsl_runner__applications applications;
 
 	struct jsl_runner__jdk jdk;   /* the default JDK */
 	struct jsl_runner__jdk *jdks; /* the JDKs that jobs choose by name */

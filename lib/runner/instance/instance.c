@@ -26,6 +26,7 @@
 #include "runner/instance/call_frame.h"
 #include "runner/instance/instance.h"
 #include "runner/instance/lines.h"
+#include "runner/job/diagnosis.h"
 #include "runner/job/run.h"
 #include "runner/job/spec.h"
 #include "runner/jvm/vm_serve.h"
@@ -175,6 +176,7 @@ static void check_start(struct jsl_instance *i, uint64_t now)
 	snprintf(message, sizeof(message), "Start time limit exceeded: %u ms",
 		 i->opts.start_ms);
 	drain(i, JSL_STATUS_TIME_LIMIT, message);
+	jsl_runner__diagnose_slow_start(i->job, i->opts.start_ms);
 	(void)jsl_runner__result_not_listening(&i->job->result, &i->job->attempt.facts);
 }
 
@@ -183,8 +185,10 @@ static void check_calls(struct jsl_instance *i, uint64_t now)
 	const struct jsl_call_result timeout = {
 		.status = JSL_STATUS_TIME_LIMIT, .message = i->timeout, .detail = ""};
 
-	if (jsl_runner__calls_expire(&i->calls, &timeout, now))
+	if (jsl_runner__calls_expire(&i->calls, &timeout, now)) {
 		drain(i, timeout.status, timeout.message);
+		jsl_runner__diagnose_slow_call(i->job);
+	}
 	if (i->state == READY && i->calls.n_places == 0 && now >= deadline(i, now)) {
 		go_idle(i);
 		jsl_runner__lines_flush(&i->lines);
@@ -280,6 +284,8 @@ static void take_failure(struct jsl_instance *i, struct jsl_runner__call *call,
 	struct jsl_call_result result = no_memory;
 	struct jsl_runner__result res = {0};
 
+	jsl_runner__diagnose_text(i->job, report->message);
+	jsl_runner__diagnose_text(i->job, report->text);
 	memcpy(denied, i->gauges->denied_last, sizeof(denied) - 1);
 	if (jsl_runner__result_call_failed(&res, report->outcome, report->message, denied,
 					   &i->job->limits) == 0)
@@ -332,6 +338,7 @@ static bool take_report(struct jsl_instance *i, const struct jsl_runner__report 
 	case JSL_FRAME_LOG:
 		jsl_runner__lines_add(&i->lines, report->stream, report->request_id,
 				      report->text, now);
+		jsl_runner__diagnose_text(i->job, report->text);
 		return true;
 	case JSL_FRAME_DAMAGED:
 		if (i->state != READY)
@@ -388,6 +395,7 @@ static int on_output(void *arg, enum jsl_stream stream, struct jsl_bytes bytes)
 				stream == JSL_STDOUT ? JSL_INSTANCE_STDOUT
 						     : JSL_INSTANCE_STDERR,
 				bytes, now_us());
+	jsl_runner__diagnose_text(i->job, bytes);
 	tell_soon(i);
 	return 0;
 }
@@ -408,6 +416,20 @@ static void on_note(void *arg, const char *text)
 	jsl_runner__lines_add(&i->lines, JSL_INSTANCE_NOTE, (struct jsl_bytes){0},
 			      (struct jsl_bytes){text, strlen(text)}, now_us());
 	tell_soon(i);
+}
+
+static void on_denied(void *arg, const char *name)
+{
+	struct jsl_instance *i = arg;
+
+	jsl_runner__diagnose_denial(i->job, name);
+}
+
+static void on_limit(void *arg, enum jsl_box_limit limit)
+{
+	struct jsl_instance *i = arg;
+
+	jsl_runner__diagnose_limit(i->job, limit);
 }
 
 /** Set the result of the job. Returns 0; -ENOMEM; 1: the sandbox was lost, try again. */
@@ -434,6 +456,7 @@ static void on_vm_exit(void *arg)
 
 	i->input_bytes -= jsl_min(i->input_bytes, jsl_runner__vm_unread(i->vm));
 	i->calls.blind = i->vm->frames_bad;
+	jsl_runner__diagnose_exit(i->job);
 	jsl_runner__job_vm_ended(i->job, explain_end(i));
 }
 
@@ -457,6 +480,8 @@ static const struct jsl_runner__vm_ops instance_ops = {
 	.on_output = on_output,
 	.on_drained = on_drained,
 	.on_note = on_note,
+	.on_denied = on_denied,
+	.on_limit = on_limit,
 	.on_exit = on_vm_exit,
 	.on_release = on_release,
 };
@@ -609,6 +634,9 @@ static int make_job(struct jsl_instance *i, const struct jsl_spec *spec)
 		return err;
 	i->job->done = on_job_done;
 	i->job->arg = i;
+	i->job->concurrency = i->opts.concurrency;
+	if (i->job->launch != NULL)
+		i->job->launch->owner = i->opts.owner;
 	jsl_runner__job_admit(i->job);
 	snprintf(i->timeout, sizeof(i->timeout), "Wall time limit exceeded: %u ms",
 		 i->job->limits.wall_ms);

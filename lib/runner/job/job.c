@@ -18,6 +18,18 @@ enum { TRIES_MAX = 2 }; /* of a job whose JVM was lost */
 
 /* ---- the JVMs of a job ---- */
 
+static void add_application(const struct jsl_runner_job *job,
+			    struct jsl_runner__profile *p)
+{
+	p->application = true;
+	p->has_options = job->launch->options[0] != NULL;
+	p->launch_id = job->launch->id;
+	p->launch = job->launch;
+	p->processors = job->host->applications.processors;
+	p->reserved_stack_mb = job->launch->stack_mb;
+	p->concurrency = job->concurrency;
+}
+
 void jsl_runner__job_profile(const struct jsl_runner_job *job, enum jsl_runner__kind kind,
 			     struct jsl_runner__profile *ret_profile)
 {
@@ -31,12 +43,14 @@ void jsl_runner__job_profile(const struct jsl_runner_job *job, enum jsl_runner__
 	ret_profile->in_task = job->in_task;
 	ret_profile->files_id = job->files.id;
 	ret_profile->files = &job->files;
+	ret_profile->sockets = &job->sockets;
+	if (job->launch != NULL)
+		add_application(job, ret_profile);
 	if (job->host->isolation == JSL_ISOLATION_NONE)
 		return;
 	ret_profile->has_sockets = jsl_runner__sockets_exist(&job->sockets);
 	ret_profile->is_server = job->sockets.server;
 	ret_profile->network_id = job->network_id;
-	ret_profile->sockets = &job->sockets;
 }
 
 bool jsl_runner__job_needs(const struct jsl_runner_job *job, enum jsl_runner__kind kind)
@@ -178,7 +192,7 @@ static const char *refusal(const struct jsl_runner__host *host,
 			   const struct jsl_runner__sockets *s,
 			   char why[JSL_DESTINATION_WHY_MAX])
 {
-	if (s->loopback && !host->loopback)
+	if (s->loopback && !s->application && !host->loopback)
 		return "This worker allows no loopback. Its operator can add to "
 		       "jsl.conf: "
 		       "runner { loopback = yes }";
@@ -189,10 +203,11 @@ static const char *refusal(const struct jsl_runner__host *host,
 }
 
 /** A gateway checks a request too, but only the runner's options count. */
-static void check_sockets(struct jsl_runner_job *job)
+static void check_permissions(struct jsl_runner_job *job)
 {
 	char why[JSL_DESTINATION_WHY_MAX];
-	const char *text = refusal(job->host, &job->sockets, why);
+	const char *text = job->refusal != NULL ? job->refusal
+						: refusal(job->host, &job->sockets, why);
 
 	if (text != NULL)
 		jsl_runner__job_fail(job, JSL_STATUS_SECURITY, text);
@@ -217,7 +232,7 @@ void jsl_runner__job_admit(struct jsl_runner_job *job)
 	jsl_list_remove(&job->link);
 	jsl_list_push_back(&job->jobs->active, &job->link);
 	job->jobs->n_active += has_slot(job);
-	check_sockets(job);
+	check_permissions(job);
 }
 
 void jsl_runner__job_unschedule(struct jsl_runner_job *job)
@@ -343,6 +358,8 @@ void jsl_runner__job_free(struct jsl_runner_job *job)
 	jsl_runner__tests_deinit(&job->tests);
 	jsl_runner__job_drop_files(job);
 	jsl_runner__sockets_deinit(&job->sockets);
+	jsl_runner__launch_free(job->launch);
+	free(job->refusal);
 	jsl_runner__output_deinit(&job->output);
 	jsl_runner__mask_free(job->mask);
 	jsl_runner__live_deinit(&job->live);

@@ -17,6 +17,7 @@
 #include "runner/files/upload.h"
 #include "runner/job/classes.h"
 #include "runner/job/live.h"
+#include "runner/jvm/launch.h"
 #include "runner/network/sockets.h"
 #include "runner/pool/pool.h"
 #include "runner/result/mask.h"
@@ -66,6 +67,7 @@ struct jsl_runner__attempt {
 	struct jsl_runner__pooled *pooled;
 	struct jsl_runner__vm *vm;
 	struct jsl_runner__facts facts;
+	uint32_t diagnosed; /* one bit for each note of diagnosis.c */
 	struct jsl_runner__mask_cursor cursors[JSL_STREAMS];
 	struct evbuffer *printed[JSL_STREAMS]; /* the output that the result will have */
 	struct jsl_runner__feed *input; /* the rest of standard input; NULL: none */
@@ -98,7 +100,10 @@ struct jsl_runner_job {
 	struct jsl_runner__tests tests;
 	struct jsl_runner__files files;
 	struct jsl_runner__sockets sockets;
-	uint64_t network_id; /* see jsl_runner__profile */
+	uint64_t network_id;		   /* see jsl_runner__profile */
+	struct jsl_runner__launch *launch; /* NULL: it has the program profile */
+	char *refusal;	      /* why it may not run on this worker; NULL: it may */
+	uint32_t concurrency; /* calls that its limits allow for; 0: none */
 	bool has_input_file;
 	struct jsl_runner__bundle *bundle; /* NULL: no archive and no jars */
 	bool asked_bundle;		   /* to be unpacked or checked */
@@ -137,7 +142,7 @@ struct jsl_runner__jobs {
 	struct jsl_list waiting, active, finished;
 	uint32_t n_active; /* jobs that have a slot */
 	bool lost;	   /* a JVM was killed from outside during a job */
-	uint64_t last_network_id;
+	uint64_t last_network_id, last_launch_id;
 };
 
 static inline struct jsl_runner_job *jsl_runner__job_of(const struct jsl_list *link)
@@ -185,7 +190,7 @@ size_t jsl_runner__job_layers(const struct jsl_runner_job *job,
 
 /* ---- the life cycle ---- */
 
-/** Make the job active. It fails if it needs sockets that the operator does not allow. */
+/** Make the job active. It fails if it needs something that is not allowed. */
 void jsl_runner__job_admit(struct jsl_runner_job *job);
 
 /** The job keeps its JVM indefinitely: it leaves the lists and is never tried again. */

@@ -10,8 +10,10 @@
 
 #include "base/cleanup.h"
 #include "base/format.h"
+#include "runner/job/diagnosis.h"
 #include "runner/job/program.h"
 #include "runner/job/run.h"
+#include "runner/jvm/vm_serve.h"
 
 /** After a failure the pipe stays open, so the program never sees a shorter input. */
 static void on_input(void *arg, const struct jsl_bytes *piece)
@@ -75,6 +77,16 @@ static void on_note(void *arg, const char *text)
 				  (struct jsl_bytes){line, strlen(line)});
 }
 
+static void on_denied(void *arg, const char *name)
+{
+	jsl_runner__diagnose_denial(arg, name);
+}
+
+static void on_limit(void *arg, enum jsl_box_limit limit)
+{
+	jsl_runner__diagnose_limit(arg, limit);
+}
+
 static void on_files(void *arg, const struct jsl_box_message *m, int *fds, size_t n)
 {
 	struct jsl_runner_job *job = arg;
@@ -95,6 +107,19 @@ static int take_output(struct evbuffer *buf, void **ret_copy, struct jsl_bytes *
 	return 0;
 }
 
+/** These notes follow the output, so that they do not interrupt a stack trace. */
+static void diagnose(struct jsl_runner_job *job)
+{
+	for (size_t i = 0; job->launch != NULL && i < JSL_STREAMS; i++) {
+		jsl_autofree void *copy = NULL; /* a note changes the buffer */
+		struct jsl_bytes text;
+
+		if (take_output(job->attempt.printed[i], &copy, &text) == 0)
+			jsl_runner__diagnose_text(job, text);
+	}
+	jsl_runner__diagnose_exit(job);
+}
+
 static void on_vm_exit(void *arg)
 {
 	struct jsl_runner_job *job = arg;
@@ -105,6 +130,7 @@ static void on_vm_exit(void *arg)
 	/* The last bytes may arrive too late to stop the JVM. They count too. */
 	if (job->output.exceeded && facts.jvm.stop == JSL_STOP_NONE)
 		facts.jvm.stop = JSL_STOP_OUTPUT;
+	diagnose(job);
 	rc = jsl_runner__result_ran(res, &facts, &job->limits);
 	if (rc == 0)
 		rc = take_output(job->attempt.printed[JSL_STDOUT], &res->output,
@@ -124,6 +150,8 @@ static const struct jsl_runner__vm_ops program_ops = {
 	.on_output = on_output,
 	.on_drained = on_drained,
 	.on_note = on_note,
+	.on_denied = on_denied,
+	.on_limit = on_limit,
 	.on_files = on_files,
 	.on_exit = on_vm_exit,
 };
@@ -167,7 +195,9 @@ int jsl_runner__program_start(struct jsl_runner_job *job, struct jsl_runner__poo
 	jsl_runner__output_begin(&job->output, (size_t)job->limits.output_kb << 10,
 				 job->cuts);
 	jsl_runner__vm_set_priority(jvm->vm, JSL_PRIORITY_NORMAL);
-	jsl_runner__vm_tell(jvm->vm, JSL_BOX_WRITE_CLASSES, 0);
+	err = jsl_runner__vm_install(jvm->vm, job->concurrency);
+	if (err != 0)
+		return err;
 	jsl_runner__vm_go(jvm->vm, job->limits.wall_ms, job->limits.cpu_ms);
 	return 0;
 }

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "runner/job/diagnosis.h"
 #include "runner/job/run.h"
 
 static int load(struct jsl_runner_job *job, struct jsl_runner__vm *vm, uint8_t type)
@@ -73,8 +74,8 @@ static void keep_reported(struct jsl_runner_job *job, const struct jsl_runner__f
 
 	if (f->tag == JSL_TAG_TEXT) {
 		(void)jsl_runner__field_keep_text(&res->trace, f);
-	} else if (f->tag == JSL_TAG_MESSAGE &&
-		   (job->takes_calls || job->junit || is_packed(job))) {
+	} else if (f->tag == JSL_TAG_MESSAGE && (job->takes_calls || job->junit ||
+						 is_packed(job) || job->launch != NULL)) {
 		(void)jsl_runner__field_keep_text(&res->cause, f);
 	} else if (job->type->on_field != NULL) {
 		job->type->on_field(job, f);
@@ -117,6 +118,12 @@ static void on_run_frame(struct jsl_runner_job *job, uint8_t type,
 	}
 }
 
+static void on_awaits(struct jsl_runner_job *job, struct jsl_runner__reader fields)
+{
+	jsl_runner__facts_awaits(&job->attempt.facts, fields);
+	jsl_runner__diagnose_port(job);
+}
+
 void jsl_runner__run_frame(struct jsl_runner_job *job,
 			   const struct jsl_runner__frame *frame)
 {
@@ -126,7 +133,7 @@ void jsl_runner__run_frame(struct jsl_runner_job *job,
 	if (frame->type == JSL_FRAME_THREAD_THREW)
 		jsl_runner__result_thread_threw(&job->result, fields);
 	else if (frame->type == JSL_FRAME_AWAITS && job->is_server)
-		jsl_runner__facts_awaits(&job->attempt.facts, fields);
+		on_awaits(job, fields);
 	else if (frame->type == JSL_FRAME_TEST && job->junit)
 		jsl_runner__tests_take(&job->tests, fields);
 	else

@@ -15,6 +15,7 @@
 
 #include "base/spec.h"
 #include "base/util.h"
+#include "runner/job/application.h"
 #include "runner/job/junit.h"
 #include "runner/job/layout.h"
 #include "runner/job/spec.h"
@@ -43,6 +44,21 @@ static void set_limits(struct jsl_limits *l, const struct jsl_limits *asked,
 	l->processes = lower(asked->processes, configured->processes, 1);
 	l->disk_mb = lower(asked->disk_mb, configured->disk_mb, 1);
 	l->inodes = lower(asked->inodes, configured->inodes, 1);
+}
+
+/** The sizes of an application have defaults below their maxima. */
+static void set_application_limits(struct jsl_limits *l, struct jsl_limits asked,
+				   const struct jsl_runner__applications *offer)
+{
+	if (asked.memory_mb == 0)
+		asked.memory_mb = offer->defaults.memory_mb;
+	if (asked.processes == 0)
+		asked.processes = offer->defaults.processes;
+	if (asked.disk_mb == 0)
+		asked.disk_mb = offer->defaults.disk_mb;
+	if (asked.inodes == 0)
+		asked.inodes = offer->defaults.inodes;
+	set_limits(l, &asked, &offer->maxima);
 }
 
 uint32_t jsl_runner__start_ms(uint32_t asked_ms)
@@ -136,6 +152,9 @@ static int check_spec(const struct jsl_spec *spec)
 	for (size_t i = 0; i < spec->n_collect; i++)
 		if (!is_file_name(spec->collect[i]))
 			return -EINVAL;
+	for (size_t i = 0; i < spec->n_jvm_options; i++)
+		if (spec->jvm_options[i] == NULL)
+			return -EINVAL;
 	fits = fits && take_list(&room, spec->sources, spec->n_sources) &&
 	       take_list(&room, spec->support, spec->n_support) &&
 	       take_list(&room, spec->args, spec->n_args);
@@ -212,10 +231,12 @@ static int copy_class(struct jsl_runner_job *job, const struct jsl_spec *spec)
 }
 
 /** Many servers have this port as their default. Without a sandbox, ports are shared. */
-static uint32_t port_of(const struct jsl_runner__host *host)
+static uint32_t port_of(const struct jsl_runner__host *host, const struct jsl_spec *spec)
 {
 	enum { USUAL_PORT = 8080, ANY_PORT = 0 };
 
+	if (spec->port != 0)
+		return (uint32_t)spec->port;
 	return host->isolation == JSL_ISOLATION_NONE ? ANY_PORT : USUAL_PORT;
 }
 
@@ -229,7 +250,8 @@ static int copy_entry(struct jsl_runner_job *job, const struct jsl_spec *spec)
 	if (err == 0 && job->takes_calls)
 		err = copy_deployment(job, spec);
 	if (err == 0 && job->is_server)
-		err = jsl_runner__job_put_number(job, JSL_TAG_PORT, port_of(job->host));
+		err = jsl_runner__job_put_number(job, JSL_TAG_PORT,
+						 port_of(job->host, spec));
 	if (err == 0 && job->try_start)
 		err = jsl_runner__frame_put_text(job->program, JSL_TAG_TRY_START, "");
 	if (err == 0 && spec->assertions != 0)
@@ -240,7 +262,7 @@ static int copy_entry(struct jsl_runner_job *job, const struct jsl_spec *spec)
 	return err;
 }
 
-/** The variables are only in the frame for the run JVM, so no command line has them. */
+/** The variables are in the frame for the run JVM, so no command line has them. */
 static int copy_variables(struct jsl_runner_job *job, const struct jsl_spec *spec)
 {
 	int err = 0;
@@ -320,13 +342,18 @@ static void choose_limits(struct jsl_runner_job *job, const struct jsl_spec *spe
 {
 	const struct jsl_runner__host *host = job->host;
 
-	set_limits(&job->limits, &spec->limits, &host->limits);
+	if (jsl_runner__is_application(host, spec))
+		set_application_limits(&job->limits, spec->limits, &host->applications);
+	else
+		set_limits(&job->limits, &spec->limits, &host->limits);
 	if (job->checks) { /* it takes the place of a compilation */
 		job->limits.wall_ms = job->limits.compile_wall_ms;
 		job->limits.cpu_ms = 0;
 	} else if (spec->try_start != 0) { /* the bounds of an instance's start */
 		job->limits.wall_ms = jsl_runner__start_ms(spec->limits.wall_ms);
 		job->limits.cpu_ms = 0;
+		job->concurrency = (uint32_t)jsl_min(spec->concurrency,
+						     JSL_INSTANCE_CONCURRENCY_MAX);
 	}
 	job->stack_mb = spec->stack_mb == 0		  ? 1
 			: spec->stack_mb > host->stack_mb ? host->stack_mb
@@ -351,6 +378,15 @@ static int add_stored_files(struct jsl_runner_job *job, const struct jsl_spec *s
 	if (err == 0 && jsl_runner__compares(spec))
 		err = jsl_runner__files_add(&job->files, job->jobs->source,
 					    spec->expected_file, false);
+	return err;
+}
+
+static int add_sockets(struct jsl_runner_job *job, const struct jsl_spec *spec)
+{
+	int err = jsl_runner__sockets_init(&job->sockets, spec);
+
+	if (job->sockets.n_to > 0)
+		job->network_id = ++job->jobs->last_network_id;
 	return err;
 }
 
@@ -379,7 +415,9 @@ int jsl_runner__job_make(struct jsl_runner_job **ret_job, struct jsl_runner__job
 	if (err == 0)
 		err = add_stored_files(job, spec);
 	if (err == 0)
-		err = jsl_runner__sockets_init(&job->sockets, spec);
+		err = add_sockets(job, spec);
+	if (err == 0)
+		err = jsl_runner__application_init(job, spec);
 	if (err == 0 && spec->compile_only == 0)
 		err = jsl_runner__collection_init(&job->collection, spec->collect,
 						  spec->n_collect);
@@ -387,8 +425,6 @@ int jsl_runner__job_make(struct jsl_runner_job **ret_job, struct jsl_runner__job
 		jsl_runner__job_free(job);
 		return err;
 	}
-	if (job->sockets.n_to > 0)
-		job->network_id = ++jobs->last_network_id;
 	*ret_job = job;
 	return 0;
 }

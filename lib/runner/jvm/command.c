@@ -64,6 +64,14 @@ static void add_sockets(struct jsl_runner__command *c,
 				s->to[i].port);
 }
 
+static bool allows_native(const struct jsl_runner__host *host,
+			  const struct jsl_runner__profile *p)
+{
+	if (p->application && p->launch->native)
+		return true;
+	return host->native && p->kind == JSL_VM_RUN && !p->unpacks;
+}
+
 static void add_box(struct jsl_runner__command *c, const struct jsl_runner__host *host,
 		    const struct jsl_runner__profile *p)
 {
@@ -77,7 +85,8 @@ static void add_box(struct jsl_runner__command *c, const struct jsl_runner__host
 		jsl_runner__arg(c, "sandbox");
 	}
 	jsl_runner__add_limits(c, p);
-	if (host->native && p->kind == JSL_VM_RUN && !p->unpacks)
+	jsl_runner__args(c, jsl_runner__rules(p->application)->box);
+	if (allows_native(host, p))
 		jsl_runner__arg(c, JSL_BOX_NATIVE);
 	jsl_runner__add_directory(c, host, p);
 	if (p->has_sockets)

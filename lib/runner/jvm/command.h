@@ -4,9 +4,9 @@
 
 /*
  * The command line of a box: [bwrap …] jsl-box … -- java …. It is an argument vector and
- * never passes through a shell. From a job it takes only numbers: the limits, the
- * length of its class path, and the ports of its destinations. The paths of its files are
- * those of the runner.
+ * never passes through a shell. From a job it takes only numbers, such as limits and
+ * ports, and the JVM options of an application, which have passed the allowlist. The
+ * paths of its files are those of the runner.
  */
 
 #include <jsl/job.h>
@@ -16,9 +16,9 @@
 #include "runner/host/host.h"
 #include "runner/jvm/profile.h"
 
-#define JSL_RUNNER__ARGS_MAX                                      \
-	(280 + JSL_SPEC_DESTINATIONS_MAX +                        \
-	 3 * (JSL_RUNNER_CLASSPATH_MAX + JSL_RUNNER__JUNIT_JARS + \
+#define JSL_RUNNER__ARGS_MAX                                          \
+	(320 + JSL_SPEC_JVM_OPTIONS_MAX + JSL_SPEC_DESTINATIONS_MAX + \
+	 3 * (JSL_RUNNER_CLASSPATH_MAX + JSL_RUNNER__JUNIT_JARS +     \
 	      2 * JSL_SPEC_FILES_MAX))
 
 struct jsl_runner__command {
@@ -51,6 +51,16 @@ char *jsl_runner__command_file(const struct jsl_runner__host *host,
 			       const struct jsl_runner__files *files, size_t i);
 
 void jsl_runner__command_deinit(struct jsl_runner__command *c);
+
+/** The JVM's limits for class data and for direct buffers, which grow with the heap. */
+uint32_t jsl_runner__metaspace_mb(const struct jsl_runner__profile *p);
+uint32_t jsl_runner__direct_mb(const struct jsl_runner__profile *p);
+
+/** The memory limit of the whole box, which allows every part to be full. */
+uint64_t jsl_runner__total_mb(const struct jsl_runner__profile *p);
+
+/** The limit of open files with which a JVM of @p starts. */
+uint64_t jsl_runner__open_files(const struct jsl_runner__profile *p);
 
 /**
  * The limits of the box's control group. They are above the limits that jsl-box enforces,

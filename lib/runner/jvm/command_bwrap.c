@@ -74,13 +74,17 @@ static void add_fonts(struct jsl_runner__command *c)
 		jsl_runner__args_mount(c, "--ro-bind-try", dirs[i], dirs[i]);
 }
 
-/** The names of hosts that a sandbox with sockets can resolve. */
+/** The names of hosts for a sandbox with sockets, and of an application's user. */
 static void add_names(struct jsl_runner__command *c, const struct jsl_runner__profile *p)
 {
 	if (!p->has_sockets)
 		return;
 	add_copy(c, "0444", JSL_BOX_FD_HOSTS, "/etc/hosts");
 	add_copy(c, "0444", JSL_BOX_FD_NSSWITCH, "/etc/nsswitch.conf");
+	if (!p->application)
+		return;
+	add_copy(c, "0444", JSL_BOX_FD_PASSWD, "/etc/passwd");
+	add_copy(c, "0444", JSL_BOX_FD_GROUP, "/etc/group");
 }
 
 static void add_tree(struct jsl_runner__command *c, const struct jsl_runner__host *host,
@@ -136,6 +140,7 @@ void jsl_runner__add_bwrap(struct jsl_runner__command *c,
 
 	jsl_runner__arg(c, "%s", host->bwrap);
 	jsl_runner__args(c, namespaces);
+	jsl_runner__args(c, jsl_runner__rules(p->application)->bwrap);
 	add_tree(c, host, p);
 	jsl_runner__arg(c, "--");
 	jsl_runner__arg(c, BOX_IN_BOX);

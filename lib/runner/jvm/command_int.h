@@ -8,6 +8,8 @@
  */
 
 #include "runner/jvm/command.h"
+#include "runner/jvm/launch.h"
+#include "runner/jvm/rules.h"
 
 #define JAR_IN_BOX     "/jsl/agent.jar"
 #define ARCHIVE_IN_BOX "/jsl/classes.jsa"
@@ -62,8 +64,5 @@ void jsl_runner__add_class_path(struct jsl_runner__command *c,
 /** Append the limits that jsl-box enforces. */
 void jsl_runner__add_limits(struct jsl_runner__command *c,
 			    const struct jsl_runner__profile *p);
-
-uint32_t jsl_runner__metaspace_mb(const struct jsl_runner__profile *p);
-uint32_t jsl_runner__direct_mb(const struct jsl_runner__profile *p);
 
 #endif

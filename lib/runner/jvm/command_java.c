@@ -29,14 +29,6 @@ static void add_agent(struct jsl_runner__command *c, const struct jsl_runner__ho
 static void add_run(struct jsl_runner__command *c, const struct jsl_runner__profile *p)
 {
 	/*
-	 * Most run JVMs live for a tenth of a second, so they compile less of their own
-	 * start. Loops are compiled as early as by default, so programs that compute lose
-	 * nothing. Without C2 they would run three times slower.
-	 */
-	static const char *const jit[] = {"-XX:Tier3InvocationThreshold=2000",
-					  "-XX:Tier3MinInvocationThreshold=1000",
-					  "-XX:Tier3CompileThreshold=20000", NULL};
-	/*
 	 * G1 starts with a fifth less CPU time, because only G1 maps the archived heap of
 	 * JDK 17. A small initial heap touches a tenth fewer pages.
 	 */
@@ -51,10 +43,19 @@ static void add_run(struct jsl_runner__command *c, const struct jsl_runner__prof
 	/* The locale C.UTF-8 has no country, and so no currency. */
 	jsl_runner__args(c, (const char *const[]){"-Duser.language=en",
 						  "-Duser.country=US", NULL});
-	jsl_runner__args(c, jit);
-	jsl_runner__args(c, p->memory_mb >= G1_MB_MIN ? g1 : serial);
+	jsl_runner__args(c, jsl_runner__rules(p->application)->jit);
+	if (!p->application || !p->launch->has_collector)
+		jsl_runner__args(c, p->memory_mb >= G1_MB_MIN ? g1 : serial);
 	if (p->stack_mb > 1)
 		jsl_runner__arg(c, "-Xss%um", p->stack_mb);
+}
+
+/** The last of two options wins, so these follow the tuning and precede the limits. */
+static void add_application(struct jsl_runner__command *c,
+			    const struct jsl_runner__profile *p)
+{
+	jsl_runner__arg(c, "-XX:ActiveProcessorCount=%u", p->processors);
+	jsl_runner__args(c, (const char *const *)p->launch->options);
 }
 
 static void add_compiler(struct jsl_runner__command *c)
@@ -84,7 +85,6 @@ void jsl_runner__add_java(struct jsl_runner__command *c,
 		"-XX:-UsePerfData", "-XX:-UseContainerSupport",
 		"-XX:+DisableAttachMechanism",
 		"-Xlog:disable", /* keeps warnings off the program's stdout */
-		"-XX:+SuppressFatalErrorMessage", /* a crash is a signal, not a report */
 		/*
 		 * Map the archive of the JDK's classes at its own address. Relocating it
 		 * touches and copies all of it, which is a fifth of a JVM's start. JDK 11
@@ -92,17 +92,20 @@ void jsl_runner__add_java(struct jsl_runner__command *c,
 		 */
 		"-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UnlockDiagnosticVMOptions",
 		"-XX:ArchiveRelocationMode=0", "-Djava.io.tmpdir=/tmp",
-		/* In a box the user has no entry in /etc/passwd that names one. */
+		/* The user of a program has no entry in /etc/passwd that names one. */
 		"-Duser.home=/tmp", NULL};
 
 	jsl_runner__arg(c, "%s", jsl_runner__command_jdk(host, p)->java);
 	jsl_runner__args(c, common);
+	jsl_runner__args(c, jsl_runner__rules(p->application)->java);
 	if (p->kind == JSL_VM_COMPILER)
 		add_compiler(c);
 	else
 		add_run(c, p);
 	if (p->kind == JSL_VM_RUN && jsl_runner__command_jdk(host, p)->preview)
 		jsl_runner__arg(c, "--enable-preview");
+	if (p->application)
+		add_application(c, p);
 	jsl_runner__arg(c, "-Xmx%um", p->memory_mb);
 	jsl_runner__arg(c, "-XX:MaxMetaspaceSize=%um", jsl_runner__metaspace_mb(p));
 	jsl_runner__arg(c, "-XX:MaxDirectMemorySize=%um", jsl_runner__direct_mb(p));

@@ -5,6 +5,7 @@
 
 #include <jsl/instance.h>
 
+#include "base/util.h"
 #include "runner/files/bundle.h"
 #include "runner/jvm/command_int.h"
 
@@ -29,56 +30,89 @@ _Static_assert(JSL_BOX_FILES + JSL_RUNNER__BUNDLE_PATH_MAX +
 		       JSL_BOX_FILES_MAX,
 	       "a waiting JVM must be able to get the descriptors of any instance");
 
-/* The sizes of class data and direct buffers grow with the heap. */
+static uint32_t percent_of_heap(const struct jsl_runner__profile *p, uint32_t percent)
+{
+	return (uint32_t)((uint64_t)p->memory_mb * percent / 100);
+}
+
 uint32_t jsl_runner__metaspace_mb(const struct jsl_runner__profile *p)
 {
-	return 64 + p->memory_mb / 4;
+	const struct jsl_runner__rules *r = jsl_runner__rules(p->application);
+
+	return r->metaspace_mb + percent_of_heap(p, r->metaspace_percent);
 }
 
 uint32_t jsl_runner__direct_mb(const struct jsl_runner__profile *p)
 {
-	return 16 + p->memory_mb / 4;
+	const struct jsl_runner__rules *r = jsl_runner__rules(p->application);
+
+	return r->direct_mb + percent_of_heap(p, r->direct_percent);
 }
 
-/** The sum for the whole box, if every part is full. JVM_RSS_MB has stacks of 1 MB. */
-static uint32_t rss_max_mb(const struct jsl_runner__profile *p)
+uint64_t jsl_runner__open_files(const struct jsl_runner__profile *p)
 {
-	return p->memory_mb + jsl_runner__metaspace_mb(p) + jsl_runner__direct_mb(p) +
-	       JVM_RSS_MB + STACK_COST * (p->stack_mb - 1);
+	const struct jsl_runner__rules *r = jsl_runner__rules(p->application);
+
+	return jsl_runner__profile_descriptors(p) +
+	       (uint64_t)p->concurrency * CALL_FILES +
+	       (uint64_t)p->processes * r->thread_files +
+	       (uint64_t)p->processors * r->processor_files;
+}
+
+static uint64_t threads_max(const struct jsl_runner__profile *p)
+{
+	const struct jsl_runner__rules *r = jsl_runner__rules(p->application);
+	uint64_t for_calls = p->concurrency > 0 ? p->concurrency + SERVER_THREADS : 0;
+
+	return (uint64_t)p->processes + JVM_THREADS + for_calls +
+	       (uint64_t)p->processors * r->processor_threads;
+}
+
+/* JVM_RSS_MB has stacks of 1 MB. */
+uint64_t jsl_runner__total_mb(const struct jsl_runner__profile *p)
+{
+	const struct jsl_runner__rules *r = jsl_runner__rules(p->application);
+
+	return (uint64_t)p->memory_mb + jsl_runner__metaspace_mb(p) +
+	       jsl_runner__direct_mb(p) + JVM_RSS_MB +
+	       (uint64_t)STACK_COST * (p->stack_mb - 1) +
+	       (uint64_t)p->processes * r->thread_kb / 1024;
 }
 
 /**
- * Limit for the data of one process. Each thread reserves its whole stack; JVM_DATA_MB
- * has room for stacks of 1 MB.
+ * Limit for the data of one process. Each thread reserves its whole stack. JVM_DATA_MB
+ * includes 1 MB for each thread of a program, but an application has too many for that.
  */
 static uint64_t data_max_mb(const struct jsl_runner__profile *p)
 {
-	return (uint64_t)p->memory_mb * 2 + JVM_DATA_MB +
-	       (uint64_t)(p->stack_mb - 1) * (p->processes + JVM_THREADS);
+	uint64_t stacks_mb = threads_max(p) * jsl_max(p->stack_mb, p->reserved_stack_mb);
+	uint64_t included_mb = p->application ? 0 : (uint64_t)p->processes + JVM_THREADS;
+
+	return (uint64_t)p->memory_mb * 2 + JVM_DATA_MB + stacks_mb - included_mb;
 }
 
 uint64_t jsl_runner__group_memory(const struct jsl_runner__profile *p)
 {
-	return ((uint64_t)rss_max_mb(p) + p->disk_mb + KERNEL_MB) << 20;
+	return (jsl_runner__total_mb(p) + p->disk_mb + KERNEL_MB) << 20;
 }
 
 uint64_t jsl_runner__group_pids(const struct jsl_runner__profile *p)
 {
-	return (uint64_t)p->processes + JVM_THREADS + BOX_PIDS;
+	return threads_max(p) + BOX_PIDS;
 }
 
 void jsl_runner__serve_room(const struct jsl_runner__profile *p, uint32_t concurrency,
 			    struct jsl_box_room *ret_room, uint64_t *ret_pids)
 {
-	uint64_t threads = (uint64_t)concurrency + SERVER_THREADS;
+	struct jsl_runner__profile serving = *p;
 
+	serving.concurrency = concurrency;
 	*ret_room = (struct jsl_box_room){
-		.processes = (uint64_t)p->processes + JVM_THREADS + threads,
-		.files = jsl_runner__profile_descriptors(p) +
-			 (uint64_t)concurrency * CALL_FILES,
-		.data_bytes = (data_max_mb(p) + threads * p->stack_mb) << 20,
+		.processes = threads_max(&serving),
+		.files = jsl_runner__open_files(&serving),
+		.data_bytes = data_max_mb(&serving) << 20,
 	};
-	*ret_pids = jsl_runner__group_pids(p) + threads;
+	*ret_pids = jsl_runner__group_pids(&serving);
 }
 
 void jsl_runner__add_limits(struct jsl_runner__command *c,
@@ -86,7 +120,10 @@ void jsl_runner__add_limits(struct jsl_runner__command *c,
 {
 	jsl_runner__arg(c, "%llu", (unsigned long long)p->disk_mb << 20);
 	jsl_runner__arg(c, "%u", p->inodes);
-	jsl_runner__arg(c, "%llu", (unsigned long long)p->processes + JVM_THREADS);
+	jsl_runner__arg(c, "%llu", (unsigned long long)threads_max(p));
 	jsl_runner__arg(c, "%llu", (unsigned long long)data_max_mb(p) << 20);
-	jsl_runner__arg(c, "%llu", (unsigned long long)rss_max_mb(p) << 20);
+	jsl_runner__arg(c, "%llu", (unsigned long long)jsl_runner__total_mb(p) << 20);
+	if (p->application)
+		jsl_runner__arg(c, JSL_BOX_OPEN_FILES "%llu",
+				(unsigned long long)jsl_runner__open_files(p));
 }

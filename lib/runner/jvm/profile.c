@@ -44,12 +44,14 @@ bool jsl_runner__profile_is_same(const struct jsl_runner__profile *a,
 	       a->junit == b->junit && a->bundle == b->bundle &&
 	       a->unpacks == b->unpacks && a->in_task == b->in_task &&
 	       a->files_id == b->files_id && a->has_sockets == b->has_sockets &&
-	       a->is_server == b->is_server && a->network_id == b->network_id;
+	       a->is_server == b->is_server && a->network_id == b->network_id &&
+	       a->launch_id == b->launch_id;
 }
 
 bool jsl_runner__profile_is_custom(const struct jsl_runner__profile *p)
 {
-	return p->bundle != NULL || p->files_id != 0 || p->network_id != 0;
+	return p->bundle != NULL || p->files_id != 0 || p->network_id != 0 ||
+	       p->application;
 }
 
 bool jsl_runner__profile_has_classes(const struct jsl_runner__profile *p)

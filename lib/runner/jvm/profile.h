@@ -13,6 +13,7 @@
 
 struct jsl_runner__bundle;
 struct jsl_runner__files;
+struct jsl_runner__launch;
 struct jsl_runner__sockets;
 
 enum jsl_runner__kind {
@@ -48,6 +49,14 @@ struct jsl_runner__profile {
 	/* A JVM with destinations serves only the job that has them. */
 	uint64_t network_id;			   /* 0: none */
 	const struct jsl_runner__sockets *sockets; /* borrowed for the start */
+	/* The JVM of an application serves only its own job; see rules.h. */
+	bool application;
+	bool has_options; /* from the user, so a failed start is no fault of the worker */
+	uint64_t launch_id;
+	const struct jsl_runner__launch *launch; /* borrowed for the start */
+	uint32_t processors;	    /* that it sees; 0: those of the machine */
+	uint32_t reserved_stack_mb; /* see jsl_runner__launch.stack_mb */
+	uint32_t concurrency;	    /* calls that its limits allow for from the start */
 };
 
 /**
@@ -62,7 +71,7 @@ void jsl_runner__profile_make(enum jsl_runner__kind kind,
 bool jsl_runner__profile_is_same(const struct jsl_runner__profile *a,
 				 const struct jsl_runner__profile *b);
 
-/** True if the JVM has files or destinations that came from a user. */
+/** True if the JVM has files, destinations or options that came from a user. */
 bool jsl_runner__profile_is_custom(const struct jsl_runner__profile *p);
 
 /** True if the JVM has a directory for the classes of a job on its class path. */

@@ -32,6 +32,7 @@
 #include "io/release.h"
 #include "runner/files/bundle.h"
 #include "runner/jvm/command.h"
+#include "runner/jvm/launch.h"
 #include "runner/jvm/vm_int.h"
 
 enum { GRACE_MS = 2000 }; /* for jsl-box to end a JVM */
@@ -516,15 +517,59 @@ static void on_denied(struct jsl_runner__vm *vm, const struct jsl_box_message *m
 {
 	struct jsl_runner__vm_exit *f = &vm->exit;
 
-	if (m->in_job == 0 || vm->profile.kind != JSL_VM_RUN)
+	if (m->in_job == 0 || vm->profile.kind != JSL_VM_RUN) {
 		jsl_log_write(&vm->host->log, JSL_LOG_VERBOSE, "runner",
 			      "denied a system call of the JDK: %s", m->name);
-	else if (f->n_denied < JSL_BOX_DENIED_MAX)
+		return;
+	}
+	if (f->n_denied < JSL_BOX_DENIED_MAX)
 		memcpy(f->denied[f->n_denied++], m->name, sizeof(m->name));
+	if (vm->owner.ops->on_denied != NULL)
+		vm->owner.ops->on_denied(vm->owner.arg, m->name);
+}
+
+static void on_reached(struct jsl_runner__vm *vm, const struct jsl_box_message *m)
+{
+	if (vm->owner.ops->on_limit != NULL && m->limit < JSL_BOX_LIMITS)
+		vm->owner.ops->on_limit(vm->owner.arg, (enum jsl_box_limit)m->limit);
+}
+
+/** All JVMs of an account share a budget. A JVM keeps its part until it ends. */
+static void on_wants_watcher(struct jsl_runner__vm *vm)
+{
+	struct jsl_box_message m = {.type = JSL_BOX_WATCHER};
+	uint32_t used = 0;
+
+	jsl_list_foreach (it, &vm->set->all) {
+		const struct jsl_runner__vm *other =
+			jsl_container_of(it, struct jsl_runner__vm, link);
+
+		if (other->account == vm->account && other->state != JSL_VM_ENDED)
+			used += other->watchers;
+	}
+	if (used < vm->host->applications.owner_watchers)
+		vm->watchers++;
+	else
+		m.err = EMFILE;
+	(void)jsl_runner__vm_send(vm, &m, NULL, 0);
+}
+
+/** Give the owner what the JVM printed before, such as a warning about an option. */
+static void replay_output(struct jsl_runner__stream *s)
+{
+	char data[LOG_KEEP];
+	int n = evbuffer_remove(s->buf, data, sizeof(data));
+
+	if (n > 0)
+		(void)take_output(s, (struct jsl_bytes){data, (size_t)n});
 }
 
 static void on_written(struct jsl_runner__vm *vm, const struct jsl_box_message *m)
 {
+	if (vm->profile.has_options) {
+		replay_output(&vm->out);
+		replay_output(&vm->err);
+	}
 	vm->exit.classes_errno = m->err;
 	if (m->err != 0)
 		jsl_runner__vm_stop(vm, JSL_STOP_CLASSES);
@@ -572,6 +617,10 @@ static void on_control(evutil_socket_t fd, short what, void *arg)
 		close_control(vm); /* the box is empty: nothing more will come */
 	} else if (m.type == JSL_BOX_DENIED) {
 		on_denied(vm, &m);
+	} else if (m.type == JSL_BOX_REACHED) {
+		on_reached(vm, &m);
+	} else if (m.type == JSL_BOX_WANTS_WATCHER) {
+		on_wants_watcher(vm);
 	}
 	for (size_t i = 0; i < e.n_fds; i++)
 		jsl_io_close(&e.fds[i]);
@@ -716,7 +765,10 @@ int jsl_runner__vm_new(struct jsl_runner__vm **ret_vm, struct jsl_runner__vms *v
 	if (vm == NULL)
 		return -ENOMEM;
 	vm->host = vms->host;
+	vm->set = vms;
 	vm->profile = *profile;
+	if (profile->application)
+		vm->account = profile->launch->owner;
 	if (profile->bundle != NULL)
 		profile->bundle->n_vms++;
 	vm->priority = priority;
@@ -730,6 +782,7 @@ int jsl_runner__vm_new(struct jsl_runner__vm **ret_vm, struct jsl_runner__vms *v
 	vm->profile.archive = NULL; /* these are borrowed for the start */
 	vm->profile.files = NULL;
 	vm->profile.sockets = NULL;
+	vm->profile.launch = NULL;
 	if (err != 0) {
 		vm_free(vm);
 		return err;

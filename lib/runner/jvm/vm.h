@@ -55,8 +55,12 @@ struct jsl_runner__vm_ops {
 	int (*on_output)(void *arg, enum jsl_stream stream, struct jsl_bytes bytes);
 	/** All of to_vm has been written. This may be called inside _vm_write(). */
 	void (*on_drained)(void *arg);
-	/** The relay explains why an outbound connection has failed. */
+	/** A line for the user, such as why an outbound connection has failed. */
 	void (*on_note)(void *arg, const char *text);
+	/** The sandbox has denied the system call @name for the first time. */
+	void (*on_denied)(void *arg, const char *name);
+	/** An application has reached @limit for the first time. */
+	void (*on_limit)(void *arg, enum jsl_box_limit limit);
 	/** The isolation @layer could not be set up. on_exit follows. */
 	void (*on_setup_failed)(void *arg, const char *layer, const char *why);
 	/** The result of JSL_BOX_COLLECT. Set each of @fds that you keep to -1. */
@@ -110,7 +114,8 @@ struct jsl_runner__outbound {
 
 /** Other modules may read this struct. The owner may also append to to_vm. */
 struct jsl_runner__vm {
-	struct jsl_list link; /* in struct jsl_runner__vms */
+	struct jsl_list link; /* in set->all */
+	const struct jsl_runner__vms *set;
 	struct jsl_runner__host *host;
 	struct jsl_runner__profile profile;
 	struct jsl_runner__vm_owner owner;
@@ -135,6 +140,8 @@ struct jsl_runner__vm {
 	struct jsl_runner__stream frames, out, err, setup;
 	bool frames_bad; /* frames were malformed or lost */
 	struct jsl_runner__outbound outbound;
+	uint64_t account;  /* see jsl_runner__launch.owner */
+	uint32_t watchers; /* inotify instances that it may hold */
 };
 
 /** All JVMs of a runner. */

@@ -142,6 +142,7 @@ enum jsl_runner__tag {
 	JSL_TAG_RESERVE = 49,	 /* u64: bytes of the disk that must stay free */
 	JSL_TAG_UNPACKED = 50,	 /* u64 bytes, u32 links, u32 the Java that NAME needs */
 	JSL_TAG_VARIABLE = 51,	 /* NAME=VALUE, for System.getenv(); in RUN and START */
+	JSL_TAG_JAVA_AGENT = 52, /* PATH or PATH=ARGS of -javaagent; in RUN and START */
 	JSL_TAG_PORT = 55,	 /* u32 */
 	JSL_TAG_OTHER_PORT = 56, /* u32 */
 	JSL_TAG_SUPPORT = 60,	 /* as SOURCE, for a file of jsl_spec.support */

@@ -29,18 +29,26 @@ static int map_gauges(struct jsl_box_gauges **ret_gauges, int fd)
 }
 
 /** The CPU controller is left alone until the first JVM needs it. */
-static int prepare_groups(struct jsl_runner__vm *vm, uint64_t pids)
+static int prepare_cpu_group(struct jsl_runner__vm *vm)
 {
 	struct jsl_runner__host *host = vm->host;
-	int err;
 
 	if (!host->cpu_claimed)
 		jsl_runner__cgroups_claim_cpu(&host->groups, &host->cpu_groups);
 	host->cpu_claimed = true;
-	err = jsl_runner__cgroup_set_pids(&vm->group, &host->groups, pids);
-	if (err != 0)
-		return err;
 	return jsl_runner__cgroup_init(&vm->cpu_group, &host->cpu_groups, 0, 0);
+}
+
+int jsl_runner__vm_install(struct jsl_runner__vm *vm, uint32_t concurrency)
+{
+	struct jsl_box_message m = {.type = JSL_BOX_WRITE_CLASSES};
+	uint64_t pids;
+	int err = 0;
+
+	jsl_runner__serve_room(&vm->profile, concurrency, &m.room, &pids);
+	if (concurrency != vm->profile.concurrency)
+		err = jsl_runner__cgroup_set_pids(&vm->group, &vm->host->groups, pids);
+	return err != 0 ? err : jsl_runner__vm_send(vm, &m, NULL, 0);
 }
 
 static int send_serve(struct jsl_runner__vm *vm, uint32_t cpu_ms,
@@ -60,15 +68,11 @@ static int send_serve(struct jsl_runner__vm *vm, uint32_t cpu_ms,
 int jsl_runner__vm_serve(struct jsl_runner__vm *vm, uint32_t concurrency, uint32_t cpu_ms,
 			 struct jsl_box_gauges **gauges)
 {
-	struct jsl_box_message classes = {.type = JSL_BOX_WRITE_CLASSES};
-	uint64_t pids;
-	int err;
+	int err = prepare_cpu_group(vm);
 
-	jsl_runner__serve_room(&vm->profile, concurrency, &classes.room, &pids);
-	err = prepare_groups(vm, pids);
 	/* The classes come first, so that they load while java changes groups. */
 	if (err == 0)
-		err = jsl_runner__vm_send(vm, &classes, NULL, 0);
+		err = jsl_runner__vm_install(vm, concurrency);
 	if (err == 0)
 		err = send_serve(vm, cpu_ms, gauges);
 	jsl_runner__cgroup_close(&vm->cpu_group);

@@ -11,6 +11,12 @@
 #include "runner/jvm/vm.h"
 
 /**
+ * Give a run JVM its final limits, which allow for @concurrency calls (0 for a program),
+ * and have its classes written. Returns 0 or -errno.
+ */
+int jsl_runner__vm_install(struct jsl_runner__vm *vm, uint32_t concurrency);
+
+/**
  * Install the classes and enter this mode, instead of jsl_runner__vm_go(). Returns 0 or
  * -errno. Call jsl_runner__gauges_unmap() in either case.
  */

@@ -23,10 +23,11 @@
 #include "io/release.h"
 #include "runner/box/box_proto.h"
 #include "runner/jvm/command.h"
+#include "runner/jvm/launch.h"
 #include "runner/jvm/vm_int.h"
 #include "runner/network/sockets.h"
 
-enum { CHILD_FDS = JSL_BOX_FD_NSSWITCH + 1 };
+enum { CHILD_FDS = JSL_BOX_FD_ENVIRONMENT + 1 };
 
 static int set_nonblocking(int fd)
 {
@@ -94,16 +95,21 @@ static int open_file(const char *path, int *ret_fd)
 	return *ret_fd < 0 ? -errno : 0;
 }
 
-/** A file in memory with @text, which its reader gets from the start. */
-static int make_text(const char *text, int *ret_fd)
+/** A file in memory with @len @bytes, which its reader gets from the start. */
+static int make_file(const char *bytes, size_t len, int *ret_fd)
 {
 	ssize_t n;
 
 	*ret_fd = memfd_create("jsl-text", MFD_CLOEXEC);
 	if (*ret_fd < 0)
 		return -errno;
-	n = pwrite(*ret_fd, text, strlen(text), 0);
-	return n < 0 ? -errno : (size_t)n < strlen(text) ? -ENOMEM : 0;
+	n = pwrite(*ret_fd, bytes, len, 0);
+	return n < 0 ? -errno : (size_t)n < len ? -ENOMEM : 0;
+}
+
+static int make_text(const char *text, int *ret_fd)
+{
+	return make_file(text, strlen(text), ret_fd);
 }
 
 /** The C library looks names up in /etc/hosts alone, so an unlisted one fails at once. */
@@ -113,6 +119,27 @@ static int make_names(const struct jsl_runner__sockets *sockets, int *theirs)
 	int err = hosts != NULL ? make_text(hosts, &theirs[JSL_BOX_FD_HOSTS]) : -ENOMEM;
 
 	return err != 0 ? err : make_text("hosts: files\n", &theirs[JSL_BOX_FD_NSSWITCH]);
+}
+
+static int make_surroundings(const struct jsl_runner__launch *l, int *theirs)
+{
+	int err = make_text("jsl:x:1000:1000::/tmp:/bin/false\n",
+			    &theirs[JSL_BOX_FD_PASSWD]);
+
+	if (err == 0)
+		err = make_text("jsl:x:1000:\n", &theirs[JSL_BOX_FD_GROUP]);
+	if (err == 0)
+		err = make_file(l->environment, l->environment_len,
+				&theirs[JSL_BOX_FD_ENVIRONMENT]);
+	return err;
+}
+
+/** The child's descriptors have no gaps, so an application gets all of them. */
+static size_t count_fds(const struct jsl_runner__profile *p)
+{
+	if (p->application)
+		return CHILD_FDS;
+	return p->has_sockets ? JSL_BOX_FD_PASSWD : JSL_BOX_FD_HOSTS;
 }
 
 static int make_streams(struct jsl_runner__vm *vm, int *theirs)
@@ -157,8 +184,10 @@ static int make_ends(struct jsl_runner__vm *vm, int *theirs)
 		err = open_file(vm->host->jar, &theirs[JSL_BOX_FD_JAR]);
 	if (err == 0)
 		err = open_file(vm->host->box, &theirs[JSL_BOX_FD_SELF]);
-	if (err == 0 && vm->profile.has_sockets)
+	if (err == 0 && count_fds(&vm->profile) > JSL_BOX_FD_HOSTS)
 		err = make_names(vm->profile.sockets, theirs);
+	if (err == 0 && vm->profile.application)
+		err = make_surroundings(vm->profile.launch, theirs);
 	vm->to_vm = evbuffer_new();
 	return err == 0 && vm->to_vm == NULL ? -ENOMEM : err;
 }
@@ -211,7 +240,7 @@ static int spawn(struct jsl_runner__vm *vm, int *theirs)
 	struct jsl_runner__host *host = vm->host;
 	struct jsl_runner__child_opts o = {
 		.fds = theirs,
-		.n_fds = vm->profile.has_sockets ? CHILD_FDS : JSL_BOX_FD_HOSTS,
+		.n_fds = count_fds(&vm->profile),
 		.drop = host->user.drop,
 		.uid = host->user.uid,
 		.gid = host->user.gid,

@@ -51,7 +51,7 @@ void jsl_runner__sockets_deinit(struct jsl_runner__sockets *s)
 
 bool jsl_runner__sockets_exist(const struct jsl_runner__sockets *s)
 {
-	return s->loopback || s->server || s->n_to > 0;
+	return s->application || s->loopback || s->server || s->n_to > 0;
 }
 
 bool jsl_runner__sockets_allow_freezing(const struct jsl_runner__sockets *s)

@@ -3,9 +3,9 @@
 #define JSL_RUNNER_NETWORK_SOCKETS_H
 
 /*
- * The sockets of a spec. A run with `network`, `server` or `loopback` gets a
- * sandbox with sockets. Its only interface is a loopback of its own, on which each listed
- * host has an address. All functions are pure.
+ * The sockets of a spec. An application, or a run with `network`, `server` or `loopback`,
+ * gets a sandbox with sockets. Its only interface is a loopback of its own, on which each
+ * listed host has an address. All functions are pure.
  */
 
 #include <stdbool.h>
@@ -20,6 +20,8 @@
 
 struct jsl_runner__sockets {
 	bool loopback, server;
+	bool application; /* it has a loopback without the operator's permission for one
+			   */
 	struct jsl_destination *to; /* each once; NULL: none */
 	size_t n_to;
 };

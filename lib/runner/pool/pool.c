@@ -167,6 +167,10 @@ static void on_start_failed(void *arg, const char *layer, const char *why)
 	if (e->start_failed)
 		return;
 	e->start_failed = true;
+	if (p->has_options && layer == NULL && e->vm->exit.reported) {
+		pool->start_failed(pool->arg, e->vm, true);
+		return;
+	}
 	/* The archive is suspect unless an upgrade or a user's files may be the cause. */
 	if (e->archived && !e->was_ready && !e->outdated &&
 	    !jsl_runner__profile_is_custom(p))
@@ -175,7 +179,7 @@ static void on_start_failed(void *arg, const char *layer, const char *why)
 	if (e->was_ready)
 		return;
 	jsl_runner__fitness_count(&pool->fitness, p, false);
-	pool->start_failed(pool->arg, p);
+	pool->start_failed(pool->arg, e->vm, false);
 }
 
 static void on_vm_exit(void *arg)

@@ -38,9 +38,12 @@ struct jsl_runner__pooled {
 	uint64_t started_us, acquired_us; /* CLOCK_BOOTTIME */
 };
 
-/** A JVM of @profile has ended before it was ready. pool->fitness has the reason. */
-typedef void (*jsl_runner__start_failed_fn)(void *arg,
-					    const struct jsl_runner__profile *profile);
+/**
+ * @vm has ended before a job got it. If it has @rejected the user's options, its output
+ * has the reason. Otherwise pool->fitness has it.
+ */
+typedef void (*jsl_runner__start_failed_fn)(void *arg, struct jsl_runner__vm *vm,
+					    bool rejected);
 
 struct jsl_runner__pool {
 	struct jsl_runner__host *host;

@@ -322,6 +322,10 @@ static int exceeded(struct jsl_runner__result *res, const struct jsl_runner__fac
 					     "Socket limit exceeded: %llu, with those "
 					     "that are closed but unread",
 					     (unsigned long long)f->jvm.used.sockets_max);
+	else if (f->jvm.used.hit == JSL_BOX_HIT_LOCKS)
+		err = jsl_runner__result_set(res, JSL_STATUS_MEMORY_LIMIT,
+					     "File lock limit exceeded: %d",
+					     JSL_BOX_LOCKS_MAX);
 	else if (f->jvm.used.hit == JSL_BOX_HIT_FROZEN)
 		err = jsl_runner__result_set(
 			res, JSL_STATUS_TIME_LIMIT,

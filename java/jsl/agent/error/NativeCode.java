@@ -8,8 +8,7 @@ import java.nio.file.Path;
 /** Explains the failure of a library that unpacks native code to /tmp and loads it there. */
 final class NativeCode {
 	private static final String ADVICE = "jsl: A library needs native code, but /tmp and the " +
-		"program's files are not executable. An administrator can allow that with " +
-		"functions { native = yes }.\n";
+		"program's files are not executable. ";
 	/** The text of the C library, and that of SQLite's driver, which hides the first. */
 	private static final String[] SIGNS =
 		{"failed to map segment from shared object", "No native library "};
@@ -24,8 +23,13 @@ final class NativeCode {
 
 		for (Throwable t = thrown; t != null && depth++ < DEPTH_MAX; t = t.getCause())
 			if (hasSign(Traces.headline(t)))
-				return isForbidden() ? ADVICE : "";
+				return isForbidden() ? ADVICE + remedy() : "";
 		return "";
+	}
+
+	private static String remedy() {
+		return Boolean.getBoolean("jsl.application") ? "Deploy the function with --native.\n"
+			: "An administrator can allow that with functions { native = yes }.\n";
 	}
 
 	private static boolean hasSign(String headline) {

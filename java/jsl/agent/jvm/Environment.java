@@ -2,6 +2,7 @@
 package jsl.agent.jvm;
 
 import java.util.Map;
+import java.util.TimeZone;
 
 /**
  * Adds variables to System.getenv() in a JVM that already runs. Java has no method for that,
@@ -13,8 +14,22 @@ public final class Environment {
 	}
 
 	/** Call it before any code of the program runs: the map is not thread-safe. */
-	@SuppressWarnings("unchecked")
 	public static void add(Map<String, String> variables) throws Throwable {
+		String zone = variables.get("TZ");
+
+		if (zone != null && !zone.equals(System.getenv("TZ")))
+			setTimeZone(zone);
+		put(variables);
+	}
+
+	/** Java reads TZ in native code, which sees only the variables of the start. */
+	private static void setTimeZone(String zone) {
+		System.setProperty("user.timezone", zone.startsWith(":") ? zone.substring(1) : zone);
+		TimeZone.setDefault(null);
+	}
+
+	@SuppressWarnings("unchecked")
+	private static void put(Map<String, String> variables) throws Throwable {
 		Class<?> owner = Class.forName("java.lang.ProcessEnvironment");
 		Class<?> view = Class.forName(owner.getName() + "$StringEnvironment");
 		Object map = Internals.lookupIn(owner)

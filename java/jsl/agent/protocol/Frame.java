@@ -93,6 +93,7 @@ public final class Frame {
 	public static final int RESERVE = 49; /* u64: bytes of the disk that must stay free */
 	public static final int UNPACKED = 50; /* u64 bytes, u32 links, u32 the Java that NAME needs */
 	public static final int VARIABLE = 51; /* NAME=VALUE, for System.getenv() */
+	public static final int JAVA_AGENT = 52; /* PATH or PATH=ARGS */
 	public static final int PORT = 55; /* u32 */
 	public static final int OTHER_PORT = 56; /* u32 */
 	public static final int SUPPORT = 60; /* as SOURCE, for a file of the support */

@@ -28,6 +28,9 @@ public final class Server extends Thread implements Launch.Watcher {
 	private static final byte[][] LOOPBACKS =
 		{{127, 0, 0, 1}, {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1}};
 	private static final long POLL_NS = 5_000_000;
+	/** Polling takes CPU time from a long start, so the pause grows to this part of it. */
+	private static final int POLL_FRACTION = 100;
+	private static final long POLL_MAX_NS = 50_000_000;
 	private static final int POLLS_PER_LOOK = 50; /* for other ports, which costs more */
 
 	/** An instance or a job. */
@@ -110,6 +113,7 @@ public final class Server extends Thread implements Launch.Watcher {
 
 	/** The runner limits the time. A server may well open other ports before its own. */
 	private InetSocketAddress awaitPort() throws IOException {
+		long beganNs = System.nanoTime();
 		int reported = 0;
 
 		for (long polls = 1;; polls++) {
@@ -125,7 +129,8 @@ public final class Server extends Thread implements Launch.Watcher {
 			if (other != reported)
 				report(port, other);
 			reported = other;
-			LockSupport.parkNanos(POLL_NS);
+			LockSupport.parkNanos(Math.max(POLL_NS,
+				Math.min((System.nanoTime() - beganNs) / POLL_FRACTION, POLL_MAX_NS)));
 			Thread.interrupted();
 		}
 	}
