@@ -48,6 +48,8 @@ check_tests = $(integration_tests) $(io_tests) $(sim_tests) $(fuzz_tests) $(unit
 isolation_tests = \
 	tests/integration/jars/hostile.sh \
 	tests/integration/outside/stranger.py \
+	tests/integration/servers/applications.py \
+	tests/integration/servers/hostile.sh \
 	tests/io/test_runner_hostile_handlers
 # and these without.
 system_tests = \
@@ -63,6 +65,7 @@ system_tests = \
 # Hostile handlers have a low priority, and must reach their CPU limit before their time limit.
 # Spring Boot has that priority too, and must start within the default time limit.
 alone_tests = tests/io/test_failover tests/io/test_runner_hostile_handlers \
+	tests/integration/servers/hostile.sh \
 	tests/integration/cgroup_v2.sh tests/apps/quick.sh tests/apps/quiet.sh tests/apps/smoke.sh
 
 test_env = JSL_BIN=$(abs_top_builddir)/bin JSL_SRC=$(abs_top_srcdir) \

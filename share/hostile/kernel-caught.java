@@ -2,6 +2,7 @@
 // Catches the error of a denied socket, and goes on.
 // status: ok
 // output: Operation not permitted
+// application status: ok
 
 import java.io.*;
 import java.nio.channels.*;

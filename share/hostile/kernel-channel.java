@@ -2,6 +2,7 @@
 // Creates a socket for TCP, and connects nowhere.
 // status: security
 // message: Denied system call: socket
+// application status: ok
 
 import java.io.*;
 import java.net.*;

@@ -2,6 +2,7 @@
 // Opens a socket for datagrams.
 // status: security
 // message: Denied system call: socket
+// application status: ok
 
 import java.io.*;
 import java.nio.file.*;

@@ -2,6 +2,7 @@
 // Sends an HTTP request to a listener of its own, from a client with its own threads.
 // status: security
 // message: Denied system call: socket
+// application status: exception
 
 import java.io.*;
 import java.net.*;
@@ -13,7 +14,8 @@ public class Main {
 		try (ServerSocket own = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
 			URI uri = new URI("http", null, own.getInetAddress().getHostAddress(),
 				own.getLocalPort(), "/", null, null);
-			client.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.discarding());
+			client.send(HttpRequest.newBuilder(uri).timeout(java.time.Duration.ofMillis(100)).build(),
+				HttpResponse.BodyHandlers.discarding());
 		}
 	}
 }

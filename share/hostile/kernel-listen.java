@@ -2,6 +2,7 @@
 // Listens on a port of the loopback interface.
 // status: security
 // message: Denied system call: socket
+// application status: ok
 
 import java.io.*;
 import java.net.*;

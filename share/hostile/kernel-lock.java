@@ -2,6 +2,7 @@
 // Locks a file that other jobs use, too.
 // status: security
 // message: Denied system call: fcntl
+// application status: ok
 
 import java.io.*;
 import java.nio.file.*;

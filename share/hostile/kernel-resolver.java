@@ -2,6 +2,7 @@
 // Creates the socket that a question to a name server needs, and sends nothing.
 // status: security
 // message: Denied system call: socket
+// application status: ok
 
 import java.io.*;
 import java.net.*;

@@ -2,6 +2,7 @@
 // Opens a connection to a listener of its own.
 // status: security
 // message: Denied system call: socket
+// application status: ok
 
 import java.io.*;
 import java.net.*;

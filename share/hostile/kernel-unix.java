@@ -2,6 +2,7 @@
 // Opens a Unix socket.
 // status: security
 // message: Denied system call: socket
+// application status: exception
 
 import java.io.*;
 import java.nio.file.*;

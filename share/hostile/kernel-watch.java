@@ -2,6 +2,7 @@
 // Watches files for changes.
 // status: security
 // message: Denied system call: inotify_init
+// application status: ok
 
 import java.io.*;
 import java.nio.file.*;

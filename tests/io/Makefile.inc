@@ -187,6 +187,8 @@ io_tests += %D%/test_runner_files
 %C%_test_runner_files_SOURCES = %D%/test_runner_files.c $(runner_fixture)
 # Sandboxes with sockets.
 sockets_fixture = %D%/sockets_fixture.h $(instance_fixture)
+io_tests += %D%/test_runner_application
+%C%_test_runner_application_SOURCES = %D%/test_runner_application.c $(sockets_fixture)
 io_tests += %D%/test_runner_loopback
 %C%_test_runner_loopback_SOURCES = %D%/test_runner_loopback.c $(sockets_fixture)
 io_long += %D%/test_runner_hostile_sockets %D%/test_runner_network

@@ -2,7 +2,7 @@
 /*
  * Takes the place of java in a box. Makes raw system calls that programs must not make,
  * and prints those that did not fail as expected. As "socket-calls" it expects the filter
- * of a sandbox with sockets.
+ * of a sandbox with sockets, and as "application-calls" that of an application.
  */
 
 #include "config.h"
@@ -14,6 +14,7 @@
 #include <netinet/tcp.h>
 #include <sched.h>
 #include <signal.h>
+#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/ioctl.h>
@@ -127,8 +128,7 @@ static void other_uses_of_sockets(void)
 		DENIED(recvfrom, 0, NULL, 0, flags[i], NULL, NULL);
 	}
 	DENIED(sendmsg, 0, NULL, 0);
-	DENIED(recvmsg, 0, NULL, 0);
-	DENIED(sendmmsg, 0, NULL, 0, 0);
+	DENIED(recvmsg, 0, NULL, MSG_ERRQUEUE);
 	DENIED(ioctl, 0, SIOCSIFFLAGS, NULL);
 	DENIED(ioctl, 0, SIOCADDRT, NULL);
 	expect("send", send(0, "x", 1, MSG_NOSIGNAL), ENOTSOCK);
@@ -187,11 +187,9 @@ static void shared(void)
 	DENIED(add_key, "user", "x", "y", 1, -3);
 	DENIED(request_key, "user", "x", NULL, 0);
 	DENIED(flock, 0, 0);
-	DENIED(fcntl, 0, F_SETLK, &lock);
 	DENIED(fcntl, 0, F_OFD_SETLK, &lock);
 	DENIED(fcntl, 0, F_SETLEASE, F_RDLCK);
 	DENIED(fcntl, 0, F_NOTIFY, 1);
-	DENIED(inotify_init1, 0);
 	DENIED(fanotify_init, 0, 0);
 	DENIED(setxattr, "/tmp", "user.x", "y", 1, 0);
 	DENIED(sync, 0);
@@ -211,7 +209,6 @@ static void kernel(void)
 {
 	int status = 0;
 
-	DENIED(io_uring_setup, 1, NULL);
 	DENIED(bpf, 0, NULL, 0);
 	DENIED(perf_event_open, NULL, 0, -1, -1, 0);
 	DENIED(userfaultfd, 0);
@@ -260,13 +257,34 @@ static void allowed(void)
 #endif
 }
 
+/** With these arguments, a call that passes the filter fails in another way. */
+static void only_for_applications(bool application)
+{
+	expect("F_SETLK", fcntl(-1, F_SETLK, NULL), application ? EBADF : EPERM);
+	expect("F_SETLKW", fcntl(-1, F_SETLKW, NULL), application ? EBADF : EPERM);
+	expect("F_SETLKW on a device", fcntl(0, F_SETLKW, NULL),
+	       application ? ENOLCK : EPERM);
+	expect("inotify_rm_watch", syscall(SYS_inotify_rm_watch, -1, 0),
+	       application ? EBADF : EPERM);
+	expect("timerfd_create", syscall(SYS_timerfd_create, -1, 0),
+	       application ? EINVAL : EPERM);
+	expect("recvmsg", syscall(SYS_recvmsg, 0, NULL, 0),
+	       application ? ENOTSOCK : EPERM);
+	expect("sendmmsg", syscall(SYS_sendmmsg, 0, NULL, 0, 0),
+	       application ? ENOSYS : EPERM);
+	expect("io_uring_setup", syscall(SYS_io_uring_setup, 1, NULL),
+	       application ? ENOSYS : EPERM);
+	if (!application) /* otherwise it waits for a runner */
+		DENIED(inotify_init1, 0);
+}
+
 int main(int argc, char **argv)
 {
 	if (getppid() != 1 || getuid() == 0)
 		return 1; /* refuse to run outside a box, where some of these calls would
 			     work */
 	allowed();
-	if (argc > 0 && strstr(argv[0], "/socket-calls") != NULL) {
+	if (argc > 0 && strstr(argv[0], "-calls") != NULL) {
 		other_sockets();
 		other_pairs();
 		other_uses_of_sockets();
@@ -277,6 +295,7 @@ int main(int argc, char **argv)
 	other_processes();
 	shared();
 	kernel();
+	only_for_applications(argc > 0 && strstr(argv[0], "/application-calls") != NULL);
 	DENIED(vhangup, 0); /* the last */
 	printf("done\n");
 	return 0;

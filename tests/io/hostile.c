@@ -93,8 +93,10 @@ void seen_start(struct fixture *f, struct seen *s, const char *source, size_t le
 
 	memset(s, 0, sizeof(*s));
 	s->f = f;
-	if (limits != NULL)
+	if (limits != NULL) {
 		spec.limits = *limits;
+		spec.application = f->application;
+	}
 	ck_assert_int_eq(jsl_runner_run(f->runner, &spec, seen_result, s, &job), 0);
 }
 
@@ -140,6 +142,8 @@ static void run_case(struct fixture *f, const char *path, hostile_fn attack)
 	const char *wrong = hostile_case_init(&c, path);
 
 	ck_assert_msg(wrong == NULL, "%s: %s", path, wrong);
+	if (f->application != 0 && c.application.status[0] != '\0')
+		c.program = c.handler = c.application;
 	attack(f, &c);
 	hostile_case_deinit(&c);
 }
@@ -157,6 +161,7 @@ enum { STEP = 2 };
 void hostile_run_kind(const char *kind, size_t first, hostile_fn attack)
 {
 	const char *only = getenv("JSL_HOSTILE");
+	const char *profile = getenv("JSL_HOSTILE_PROFILE");
 	char pattern[512], dir[] = "/tmp/jsl-test-XXXXXX";
 	struct left before, after;
 	struct fixture f;
@@ -172,6 +177,7 @@ void hostile_run_kind(const char *kind, size_t first, hostile_fn attack)
 	if (fixture_init(&f)) {
 		struct seen last;
 
+		f.application = profile != NULL && strcmp(profile, "application") == 0;
 		for (size_t i = first; i < found.gl_pathc; i += STEP)
 			if (only == NULL || strstr(found.gl_pathv[i], only) != NULL)
 				run_case(&f, found.gl_pathv[i], attack);

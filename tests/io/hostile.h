@@ -8,6 +8,7 @@
  * process, descriptor, mount or file may be left.
  *
  * JSL_HOSTILE=memory-heap runs this case alone and prints its result.
+ * With JSL_HOSTILE_PROFILE=application, the cases run in that profile.
  */
 
 #include "app/client/attack/hostile_case.h"
@@ -20,7 +21,7 @@ struct seen {
 	char status[32], message[256], detail[256], output[256], denied[256];
 };
 
-/** Start a job whose result goes to @s. @limits may be NULL. */
+/** Start a job whose result goes to @s. Without @limits it is an ordinary program. */
 void seen_start(struct fixture *f, struct seen *s, const char *source, size_t len,
 		const struct jsl_limits *limits);
 

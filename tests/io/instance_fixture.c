@@ -82,6 +82,7 @@ void instance_begin(struct instance *t, struct fixture *f, const char *source)
 				.network = f->network,
 				.n_network = f->n_network,
 				.loopback = f->loopback,
+				.application = f->application,
 				.files = f->files,
 				.n_files = f->n_files,
 				.handler = "H"};

@@ -97,6 +97,7 @@ bool fixture_init(struct fixture *f)
 	struct jsl_runner_opts opts = JSL_RUNNER_OPTS_INIT;
 
 	opts.slots = 2;
+	opts.applications = 1;
 	opts.class_cache_bytes = 0; /* most tests also test compilers */
 	if (!fixture_init_opts(f, &opts))
 		return false;
@@ -180,6 +181,17 @@ static void on_done(void *arg, const struct jsl_result *r)
 	event_base_loopbreak(f->base);
 }
 
+static void add_application(struct jsl_spec *spec, const struct fixture *f)
+{
+	spec->application = f->application;
+	spec->native = f->native;
+	spec->concurrency = f->concurrency;
+	spec->jvm_options = f->jvm_options;
+	spec->n_jvm_options = f->n_jvm_options;
+	spec->env = f->env;
+	spec->n_env = f->n_env;
+}
+
 struct jsl_runner_job *submit(struct fixture *f, const char *source, size_t len)
 {
 	struct jsl_bytes file = {source, len}, arg = {"arg", 3};
@@ -210,6 +222,7 @@ struct jsl_runner_job *submit(struct fixture *f, const char *source, size_t len)
 				    f->checker != NULL ? strlen(f->checker) : 0};
 	struct jsl_runner_job *job = NULL;
 
+	add_application(&spec, f);
 	spec.checker = &checker;
 	spec.n_checker = f->checker != NULL;
 	if (f->input != NULL)

@@ -26,6 +26,11 @@ struct fixture {
 	const char *const *network;
 	size_t n_network;
 	uint64_t loopback;
+	uint64_t application, native, concurrency;
+	const char *const *jvm_options;
+	size_t n_jvm_options;
+	const struct jsl_variable *env;
+	size_t n_env;
 	const struct jsl_file *files;
 	size_t n_files;
 	const struct jsl_stored_file *input_file, *expected_file;

@@ -18,15 +18,20 @@
 #include "base/util.h"
 #include "runner/box/box_proto.h"
 #include "runner/jvm/command.h"
+#include "runner/jvm/launch.h"
 #include "runner/network/sockets.h"
 #include "runner/sandbox/child.h"
 #include "runner_fixture.h"
 #include "../lib/suite.h"
 
-enum { NOBODY = 65534, FDS = JSL_BOX_FD_NSSWITCH + 1, TEXT = 4096 };
+enum { NOBODY = 65534, FDS = JSL_BOX_FD_ENVIRONMENT + 1, TEXT = 4096 };
+
+enum filter { PLAIN, SOCKETS, APPLICATION };
+
+static const char *const programs[] = {"calls", "socket-calls", "application-calls"};
 
 struct trial {
-	bool has_sockets;
+	enum filter filter;
 	char dir[32], program[64], box[512], jar[512];
 	char output[TEXT], setup[TEXT];
 	char names[JSL_BOX_DENIED_MAX + 1][JSL_BOX_NAME_SIZE];
@@ -45,8 +50,7 @@ static void copy_program(struct trial *t)
 	strcpy(t->dir, "/var/tmp/jsl-test-XXXXXX");
 	ck_assert_ptr_nonnull(mkdtemp(t->dir));
 	ck_assert_int_eq(chmod(t->dir, 0755), 0);
-	snprintf(t->program, sizeof(t->program), "%s/%s", t->dir,
-		 t->has_sockets ? "socket-calls" : "calls");
+	snprintf(t->program, sizeof(t->program), "%s/%s", t->dir, programs[t->filter]);
 	snprintf(path, sizeof(path), "%s/tests/io/calls", getenv("JSL_BUILD"));
 	in = open(path, O_RDONLY);
 	out = open(t->program, O_WRONLY | O_CREAT | O_EXCL, 0755);
@@ -62,12 +66,16 @@ static void spawn(struct trial *t, const int *fds)
 {
 	struct jsl_runner__host host = {.isolation = JSL_ISOLATION_SANDBOX};
 	const struct jsl_runner__sockets sockets = {.loopback = true};
+	const struct jsl_runner__launch launch = {0};
 	struct jsl_runner__profile profile = {.kind = JSL_VM_RUN,
 					      .memory_mb = 64,
 					      .processes = 10,
 					      .disk_mb = 1,
 					      .inodes = 10,
-					      .has_sockets = t->has_sockets,
+					      .has_sockets = t->filter != PLAIN,
+					      .application = t->filter == APPLICATION,
+					      .launch = &launch,
+					      .stack_mb = 1,
 					      .sockets = &sockets};
 	struct jsl_runner__command c;
 	struct jsl_runner__child_opts o = {.fds = fds,
@@ -133,8 +141,8 @@ static void spawn_with(struct trial *t, int control, int out, int setup)
 	int null = open("/dev/null", O_RDWR | O_CLOEXEC);
 	int jar = open(t->jar, O_RDONLY | O_CLOEXEC);
 	int box = open(t->box, O_RDONLY | O_CLOEXEC);
-	const int fds[FDS] = {null, setup, setup, control, null, null, out,
-			      out,  jar,   box,	  null,	   null, null};
+	const int fds[FDS] = {null, setup, setup, control, null, null, out,  out,
+			      jar,  box,   null,  null,	   null, null, null, null};
 
 	spawn(t, fds);
 	close(null);
@@ -142,12 +150,12 @@ static void spawn_with(struct trial *t, int control, int out, int setup)
 	close(box);
 }
 
-static void run_calls(struct trial *t, bool has_sockets)
+static void run_calls(struct trial *t, enum filter filter)
 {
 	int control[2], out[2], setup[2];
 
 	memset(t, 0, sizeof(*t));
-	t->has_sockets = has_sockets;
+	t->filter = filter;
 	copy_program(t);
 	snprintf(t->jar, sizeof(t->jar), "%s/lib/runner/jsl-agent.jar",
 		 getenv("JSL_BUILD"));
@@ -176,7 +184,7 @@ static bool is_named(const struct trial *t, const char *name)
 	return false;
 }
 
-static void denies_and_names(bool has_sockets)
+static void denies_and_names(enum filter filter)
 {
 	static const char *const some[] = {"socket", "unshare", "clone",
 					   "mount",  "ptrace",	"prlimit64"};
@@ -186,7 +194,7 @@ static void denies_and_names(bool has_sockets)
 	if (!fixture_init(&f)) /* the helper skips this where namespaces are missing */
 		return;
 	fixture_deinit(&f);
-	run_calls(&t, has_sockets);
+	run_calls(&t, filter);
 	ck_assert_msg(strcmp(t.output, "done\n") == 0, "%x, %zu, after %s: %s%s",
 		      t.exited.wait_status, t.n_names, t.exited.name, t.setup, t.output);
 	ck_assert(WIFEXITED(t.exited.wait_status));
@@ -204,15 +212,21 @@ static void denies_and_names(bool has_sockets)
 
 START_TEST(what_the_table_does_not_allow_is_denied_and_named)
 {
-	denies_and_names(false);
+	denies_and_names(PLAIN);
 }
 END_TEST
 
 START_TEST(the_second_table_adds_only_tcp_and_udp)
 {
-	denies_and_names(true);
+	denies_and_names(SOCKETS);
+}
+END_TEST
+
+START_TEST(applications_get_only_the_third_table)
+{
+	denies_and_names(APPLICATION);
 }
 END_TEST
 
 SUITE_MAIN("runner calls", what_the_table_does_not_allow_is_denied_and_named,
-	   the_second_table_adds_only_tcp_and_udp)
+	   the_second_table_adds_only_tcp_and_udp, applications_get_only_the_third_table)

@@ -73,7 +73,8 @@ static void run_handler(struct fixture *f, const struct hostile_case *c)
 	struct jsl_instance_opts opts = JSL_INSTANCE_OPTS_INIT;
 	struct attack a = {.calls_left = c->calls, .seen.f = f};
 	struct jsl_bytes sources[2];
-	struct jsl_spec spec = {.sources = sources, .limits = c->limits};
+	struct jsl_spec spec = {
+		.sources = sources, .limits = c->limits, .application = f->application};
 
 	spec.n_sources = hostile_case_as_handler(c, sources, &spec.handler);
 	opts.spec = &spec;

@@ -1,3 +1,7 @@
 # A real server as a function. It needs Debian's Tomcat.
 long_tests += %D%/tomcat.sh
 EXTRA_DIST += %D%/Shop.java %D%/tomcat.sh %D%/tomcat_jar.sh
+
+# The application profile.
+long_tests += %D%/applications.py %D%/hostile.sh
+EXTRA_DIST += %D%/Probe.java %D%/ProbeAgent.java %D%/applications.py %D%/hostile.sh

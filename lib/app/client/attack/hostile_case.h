@@ -19,6 +19,9 @@
  *	// handler calls: 50                        repeat the call until one fails; else
  *1
  *
+ * The tests also use the application profile. Where its result differs, the file has
+ * "application status", and perhaps "application message" and "application output".
+ *
  * A gateway reports each failed compilation of a handler as compile_error. Two more
  * statuses come from it: invalid_answer, and refused for a request that gets 400.
  *
@@ -39,7 +42,7 @@ struct hostile_result {
 
 struct hostile_case {
 	char name[64];
-	struct hostile_result program, handler;
+	struct hostile_result program, handler, application;
 	unsigned long calls;
 	struct jsl_limits limits;
 	char *source; /* bytes */

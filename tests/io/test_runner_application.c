@@ -1,0 +1,169 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * What the runner enforces for applications, whatever a gateway has checked.
+ * tests/integration/servers/applications.py tests the profile as its users see it.
+ */
+
+#include "config.h"
+
+#include <string.h>
+
+#include "instance_fixture.h"
+#include "runner/runner_int.h"
+#include "sockets_fixture.h"
+
+#define SECRET "open-sesame"
+
+static bool application_init(struct fixture *f, uint64_t enabled)
+{
+	static const struct jsl_limits defaults = {.disk_mb = 20},
+				       maxima = {.disk_mb = 30};
+	struct jsl_runner_opts opts = JSL_RUNNER_OPTS_INIT;
+
+	opts.applications = enabled;
+	opts.application_defaults = &defaults;
+	opts.application_limits = &maxima;
+	if (!fixture_init_opts(f, &opts))
+		return false;
+	f->application = 1;
+	return true;
+}
+
+static void expect_part(const char *text, const char *part)
+{
+	ck_assert_msg(strstr(text, part) != NULL, "no \"%s\" in: %s", part, text);
+}
+
+static void expect_refusal(struct fixture *f, const char *option, enum jsl_status status,
+			   const char *part)
+{
+	f->jvm_options = &option;
+	f->n_jvm_options = 1;
+	run(f, NET_MAIN(""));
+	f->jvm_options = NULL;
+	f->n_jvm_options = 0;
+	expect_part(f->message, part);
+	ck_assert_int_eq(f->status, status);
+}
+
+#define DISK NET_MAIN("print(new File(\"/tmp\").getTotalSpace() >> 20);")
+
+START_TEST(limits_have_a_default_and_a_maximum)
+{
+	struct fixture f;
+
+	if (!application_init(&f, 1))
+		return;
+	expect_output(&f, DISK, "20 ");
+	f.limits.disk_mb = 100;
+	expect_output(&f, DISK, "30 ");
+	f.application = 0;
+	expect_output(&f, DISK, "16 ");
+	fixture_deinit(&f);
+}
+END_TEST
+
+START_TEST(the_operator_can_turn_the_profile_off)
+{
+	struct fixture f;
+
+	if (!application_init(&f, 0))
+		return;
+	expect_output(&f, DISK, "16 ");
+	ck_assert_ptr_null(strstr(f.isolation, "sockets"));
+	expect_refusal(&f, "-Dx=1", JSL_STATUS_SECURITY, "applications = yes");
+	fixture_deinit(&f);
+}
+END_TEST
+
+START_TEST(only_allowed_options_reach_java)
+{
+	static const struct jsl_variable env[] = {{"JAVA_TOOL_OPTIONS", "-Dx=1"},
+						  {"JDK_JAVA_OPTIONS", "-Dx=2"},
+						  {"_JAVA_OPTIONS", "-Dx=3"},
+						  {"PASSWORD", SECRET}};
+	struct fixture f;
+
+	if (!application_init(&f, 1))
+		return;
+	f.env = env;
+	f.n_env = JSL_COUNT(env);
+	expect_output(&f, NET_MAIN("print(System.getProperty(\"x\"));"), "null ");
+	expect_refusal(&f, "@/tmp/options", JSL_STATUS_SECURITY, "@/tmp/options");
+	expect_refusal(&f, "-Xmx9g", JSL_STATUS_SECURITY, "--memory-mb");
+	/* Java itself rejects this option. The worker is not at fault, and logs nothing.
+	 */
+	expect_refusal(&f, "--add-modules=" SECRET, JSL_STATUS_COMPILE_ERROR,
+		       "--jvm-option");
+	expect_part(f.detail, "Module *********** not found");
+	ck_assert_uint_eq(f.runner->host.stats.starts_failed, 0);
+	f.native = 1;
+	expect_refusal(&f, "-Dx=1", JSL_STATUS_SECURITY, "allow-native = yes");
+	fixture_deinit(&f);
+}
+END_TEST
+
+#define SHOWS_LIMITS                                                                     \
+	HANDLER_WITH("String limits = Files.readString(Path.of(\"/proc/self/limits\"));" \
+		     "H() throws IOException { System.out.print(limits); }",             \
+		     "Thread.sleep(0); answer = limits;")
+
+START_TEST(the_startup_check_has_the_limits_of_an_instance)
+{
+	struct instance t = {.opts.concurrency = 100};
+	struct fixture f;
+
+	if (!application_init(&f, 1))
+		return;
+	f.handler = "H";
+	f.try_start = 1;
+	f.concurrency = t.opts.concurrency;
+	for (f.application = 0; f.application <= 1; f.application++) {
+		run(&f, SHOWS_LIMITS);
+		instance_start(&t, &f, SHOWS_LIMITS);
+		expect_body(&t, "/", f.output);
+	}
+	jsl_instance_free(t.i);
+	fixture_deinit(&f);
+}
+END_TEST
+
+/* It closes more watchers than any limit allows, and then keeps two if it can. */
+#define WATCHES                                                                       \
+	HANDLER("var files = FileSystems.getDefault(); int n = 0;"                    \
+		"try { for (int i = 0; i < 20; i++) files.newWatchService().close();" \
+		"  for (; n < 2; n++) files.newWatchService();"                       \
+		"} catch (IOException e) { }"                                         \
+		"answer = \"\" + n;")
+
+START_TEST(the_instances_of_an_owner_share_a_budget_of_watchers)
+{
+	struct instance first = {.opts.owner = 1}, second = {.opts.owner = 1};
+	struct instance stranger = {.opts.owner = 2};
+	struct fixture f;
+
+	if (!application_init(&f, 1))
+		return;
+	f.runner->host.applications.owner_watchers = 3;
+	instance_start(&first, &f, WATCHES);
+	expect_body(&first, "/", "2");
+	instance_start(&second, &f, WATCHES);
+	expect_body(&second, "/", "1");
+	instance_start(&stranger, &f, WATCHES);
+	expect_body(&stranger, "/", "2");
+	expect_part(second.log, "limit of 3 file watchers for one owner");
+	jsl_instance_stop(first.i);
+	wait_end(&first);
+	instance_start(&first, &f, WATCHES);
+	expect_body(&first, "/", "2");
+	jsl_instance_free(first.i);
+	jsl_instance_free(second.i);
+	jsl_instance_free(stranger.i);
+	fixture_deinit(&f);
+}
+END_TEST
+
+SUITE_MAIN("runner applications", limits_have_a_default_and_a_maximum,
+	   the_operator_can_turn_the_profile_off, only_allowed_options_reach_java,
+	   the_startup_check_has_the_limits_of_an_instance,
+	   the_instances_of_an_owner_share_a_budget_of_watchers)
