@@ -124,9 +124,9 @@ class Remedies(Case):
         dist = [Item('app/lib/a.jar', program()), Item('app/run.jar', thin('no%20such.jar'))]
         cases = {
             'with Tomcat, as doc/guides/frameworks.md': directory(Item('WEB-INF/web.xml'), *dist),
-            'use --main-jar "app/run.jar"': directory(*dist),
+            'with --main-jar "app/run.jar"': directory(*dist),
             'Name a class with --main or --handler': directory(Item('a.jar', b'text')),
-            'add "app/lib/*" to --class-path': directory(*dist, main=PROBE),
+            '--class-path that includes "app/lib/*"': directory(*dist, main=PROBE),
             'Did you mean "app/run.jar" in --main-jar?': directory(*dist, main_jar='run.jar'),
             'The main jar "app" is a directory': directory(*dist, main_jar='app'),
             'The main jar "a" is no jar': directory(Item('a'), main_jar='a'),

@@ -34,7 +34,7 @@ final class LayoutAdvice {
 		runnable = findJar(task, jar -> jar.getManifest() != null &&
 			jar.getManifest().getMainAttributes().getValue("Main-Class") != null);
 		if (runnable != null)
-			return "To run the jar that it contains, use --main-jar " +
+			return "To run the jar that it contains, deploy it with --main-jar " +
 				Refusal.quote(runnable.toString()) + ". Or name a class with --main or --handler";
 		return "Name a class with --main or --handler";
 	}
@@ -46,8 +46,8 @@ final class LayoutAdvice {
 
 		if (jar == null)
 			return MissingLibraries.remedy();
-		return "The class is in " + Refusal.quote(jar.toString()) + ", so add " +
-			Refusal.quote(jar.resolveSibling("*").toString()) + " to --class-path";
+		return "The class is in " + Refusal.quote(jar.toString()) + ". Deploy with --main and " +
+			"a --class-path that includes " + Refusal.quote(jar.resolveSibling("*").toString());
 	}
 
 	/** The relative paths below @top. Those that are nearest to the top come first. */
