@@ -14,6 +14,7 @@
 #include "base/format.h"
 #include "base/spec.h"
 #include "base/util.h"
+#include "runner/job/application.h"
 #include "runner/job/layout.h"
 
 enum {
@@ -45,7 +46,7 @@ static uint32_t archive_mb(const struct jsl_runner_job *job, const struct jsl_sp
 {
 	const struct jsl_runner__bundles *cache = job->jobs->bundles;
 
-	if (spec->application == 0)
+	if (!jsl_runner__is_application(job->host, spec))
 		return JSL_RUNNER__ARCHIVE_MB;
 	if (spec->archive_mb == 0)
 		return cache->archive_mb;
@@ -56,7 +57,7 @@ static int put_size_limit(struct evbuffer *to, const struct jsl_runner_job *job,
 			  const struct jsl_spec *spec)
 {
 	jsl_autofree char *remedy =
-		spec->application == 0
+		!jsl_runner__is_application(job->host, spec)
 			? strdup("Only a function whose owner has hosting can raise this "
 				 "limit, with --archive-mb")
 			: jsl_format("Use --archive-mb to raise this limit. Above %u MB, "
@@ -102,7 +103,8 @@ static int put_layout(struct evbuffer *to, const struct jsl_runner_job *job,
 {
 	int err = put_size_limit(to, job, spec);
 
-	if (err != 0 || spec->archive == NULL || spec->application == 0)
+	if (err != 0 || spec->archive == NULL ||
+	    !jsl_runner__is_application(job->host, spec))
 		return err;
 	if (jsl_spec__is_directory(spec))
 		return put_directory(to, spec);

@@ -262,7 +262,7 @@ static struct jsl_runner *make_runner(struct event_base *base, const json_t *o)
 	opts.unpack_mb = number(o, "unpack_mb");
 	opts.unpack_reserve_mb = number(o, "unpack_reserve_mb");
 	opts.native = number(o, "native");
-	opts.applications = 1;
+	opts.applications = number(o, "only_programs") == 0;
 	opts.archive_mb = number(o, "archive_mb");
 	opts.archive_mb_max = number(o, "archive_mb_max");
 	need(jsl_runner_new(&runner, &opts, errmsg, sizeof(errmsg)) == 0, errmsg);

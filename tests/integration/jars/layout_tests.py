@@ -112,6 +112,8 @@ class ForLambda(Case):
                         application=1, archive=archive, handler=LAMBDA)
         self.expect({'protocol /r': 'jar'}, application=1, archive=archive)
         self.expect({'protocol /r': 'jar'}, archive=archive, handler=LAMBDA)
+        self.runner = self.start(only_programs=1)
+        self.expect({'protocol /r': 'jar'}, application=1, archive=archive, handler=LAMBDA)
 
     def test_http_handler_keeps_its_jar(self) -> None:
         spec = directory(manifest('Multi-Release: true'), sample('Located'))
@@ -182,6 +184,9 @@ class View(Case):
                          'write conf/a': 'conf/a', 'read ./conf/a': 'x', 'delete old': 'true',
                          'mkdir work': 'true', 'write logs/new': 'logs/new'}, **spec)
         self.assertEqual(self.runner.counters['starts'], 1 + 2, 'it is unpacked once')
+
+    def test_packed_files_can_be_locked_and_watched(self) -> None:
+        self.expect({'watch conf/a': 'a', 'lock conf/a': 'true'}, **application())
 
     def test_files_of_the_function_win(self) -> None:
         spec = application(Item('conf/b', b'packed'), handler=LAMBDA)

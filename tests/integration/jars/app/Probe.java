@@ -6,11 +6,14 @@ import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.io.RandomAccessFile;
 import java.net.JarURLConnection;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardWatchEventKinds;
+import java.nio.file.WatchService;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.ServiceLoader;
@@ -43,6 +46,8 @@ public class Probe {
 		case "size": return Files.size(Path.of(what));
 		case "write": return Files.writeString(Path.of(what), "x");
 		case "fill": return Files.write(Path.of(what), new byte[600 << 10]);
+		case "lock": return new RandomAccessFile(what, "rw").getChannel().lock().isValid();
+		case "watch": return watch(Path.of(what));
 		case "mkdir": return new File(what).mkdir();
 		case "delete": return new File(what).delete();
 		case "modified": return new File(what).lastModified();
@@ -68,6 +73,15 @@ public class Probe {
 		case "load": return load(Path.of(what));
 		case "copy": return Files.copy(Path.of(what), Path.of("/tmp/copy.so"));
 		default: throw new IllegalArgumentException(verb);
+		}
+	}
+
+	/** Change @file, and return the name that a watcher of its directory reports. */
+	private static Object watch(Path file) throws IOException, InterruptedException {
+		try (WatchService watcher = file.getFileSystem().newWatchService()) {
+			file.getParent().register(watcher, StandardWatchEventKinds.ENTRY_MODIFY);
+			Files.writeString(file, "x");
+			return watcher.take().pollEvents().get(0).context();
 		}
 	}
 
