@@ -42,6 +42,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/job/spec.c %D%/job/spec.h \
 	%D%/job/unpacker.c %D%/job/unpacker.h \
 	%D%/jvm/command.c %D%/jvm/command.h \
+	%D%/jvm/command_args.c \
 	%D%/jvm/command_bwrap.c \
 	%D%/jvm/command_int.h \
 	%D%/jvm/command_java.c \

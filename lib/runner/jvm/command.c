@@ -4,51 +4,11 @@
 #include "config.h"
 
 #include <errno.h>
-#include <stdarg.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "runner/jvm/command_int.h"
 #include "runner/network/sockets.h"
-
-void jsl_runner__arg(struct jsl_runner__command *c, const char *fmt, ...)
-{
-	va_list ap;
-
-	if (c->failed || c->n == JSL_RUNNER__ARGS_MAX) {
-		c->failed = true;
-		return;
-	}
-	va_start(ap, fmt);
-	if (vasprintf(&c->argv[c->n], fmt, ap) < 0) {
-		c->argv[c->n] = NULL;
-		c->failed = true;
-	} else {
-		c->n++;
-	}
-	va_end(ap);
-}
-
-void jsl_runner__args(struct jsl_runner__command *c, const char *const *words)
-{
-	for (; *words != NULL; words++)
-		jsl_runner__arg(c, "%s", *words);
-}
-
-void jsl_runner__args_mount(struct jsl_runner__command *c, const char *how,
-			    const char *from, const char *to)
-{
-	jsl_runner__arg(c, "%s", how);
-	jsl_runner__arg(c, "%s", from);
-	jsl_runner__arg(c, "%s", to);
-}
-
-const struct jsl_runner__jdk *jsl_runner__command_jdk(const struct jsl_runner__host *host,
-						      const struct jsl_runner__profile *p)
-{
-	return p->jdk != NULL ? p->jdk : &host->jdk;
-}
 
 static void add_sockets(struct jsl_runner__command *c,
 			const struct jsl_runner__sockets *s)
@@ -92,20 +52,6 @@ static void add_box(struct jsl_runner__command *c, const struct jsl_runner__host
 	if (p->has_sockets)
 		add_sockets(c, p->sockets);
 	jsl_runner__arg(c, "--");
-}
-
-const char *jsl_runner__command_mode(enum jsl_runner__kind kind)
-{
-	static const char *const modes[] = {[JSL_VM_COMPILER] = "compile",
-					    [JSL_VM_RUN] = "run",
-					    [JSL_VM_ARCHIVER] = "archive"};
-
-	return modes[kind];
-}
-
-const char *jsl_runner__command_jar(const struct jsl_runner__host *host)
-{
-	return host->isolation == JSL_ISOLATION_NONE ? host->jar : JAR_IN_BOX;
 }
 
 int jsl_runner__command_init(struct jsl_runner__command *c,

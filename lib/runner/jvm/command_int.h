@@ -14,7 +14,7 @@
 #define JAR_IN_BOX     "/jsl/agent.jar"
 #define ARCHIVE_IN_BOX "/jsl/classes.jsa"
 
-/* command.c */
+/* command_args.c */
 
 /** Append one argument. */
 __attribute__((format(printf, 2, 3))) void jsl_runner__arg(struct jsl_runner__command *c,
