@@ -17,6 +17,7 @@
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/ioctl.h>
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
@@ -186,7 +187,6 @@ static void shared(void)
 	DENIED(keyctl, 0, -3, 0);
 	DENIED(add_key, "user", "x", "y", 1, -3);
 	DENIED(request_key, "user", "x", NULL, 0);
-	DENIED(flock, 0, 0);
 	DENIED(fcntl, 0, F_OFD_SETLK, &lock);
 	DENIED(fcntl, 0, F_SETLEASE, F_RDLCK);
 	DENIED(fcntl, 0, F_NOTIFY, 1);
@@ -257,9 +257,23 @@ static void allowed(void)
 #endif
 }
 
+/** The errno of an exclusive flock on @path must be @wanted; 0 means success. */
+static void expect_flock(const char *path, int wanted)
+{
+	int fd = open(path, O_RDONLY);
+	int err = flock(fd, LOCK_EX | LOCK_NB) < 0 ? errno : 0;
+
+	if (err != wanted)
+		printf("flock %s: errno %d\n", path, err);
+	close(fd);
+}
+
 /** With these arguments, a call that passes the filter fails in another way. */
 static void only_for_applications(bool application)
 {
+	expect_flock("/tmp", application ? 0 : EPERM);
+	expect_flock("/jsl/agent.jar", application ? ENOLCK : EPERM);
+	expect_flock("/dev/zero", application ? ENOLCK : EPERM);
 	expect("F_SETLK", fcntl(-1, F_SETLK, NULL), application ? EBADF : EPERM);
 	expect("F_SETLKW", fcntl(-1, F_SETLKW, NULL), application ? EBADF : EPERM);
 	expect("F_SETLKW on a device", fcntl(0, F_SETLKW, NULL),

@@ -142,7 +142,7 @@ void box_report_limit(enum jsl_box_limit limit);
 /** Report the limits that an application with @threads has reached at this moment. */
 void box_check_limits(const struct box_opts *o, pid_t java, uint64_t threads);
 
-/** If @call waits for a file lock, decide it and return true. */
+/** If @call may wait for a file lock, decide it and return true. */
 bool box_locks_serve(const struct box_call *call);
 
 /** True if the sandbox has more than JSL_BOX_LOCKS_MAX locks. This takes milliseconds. */

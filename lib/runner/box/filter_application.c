@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * The application profile adds these calls to filter_table.c and filter_sockets.c.
- * jsl-box itself decides two more: F_SETLKW in locks.c, and inotify_init in watchers.c.
+ * jsl-box itself decides flock and F_SETLKW in locks.c, and inotify_init in watchers.c.
  *
  * Some calls stay denied although a container would allow them:
  *
- * - flock and leases can exclude others from a read-only file, and the runner locks its
- *   directories with flock. Java, SQLite and RocksDB use fcntl.
+ * - A lease would delay other processes that open the file.
  * - Locks of open file descriptions have no process, so locks.c cannot count them.
  * - sendmsg can pass descriptors. The kernel limits those in transit for each user, so
  * one sandbox could keep all others from sending their listeners to the runner.

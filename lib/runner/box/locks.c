@@ -2,9 +2,10 @@
 /*
  * The file locks of an application. No lock in one sandbox may block another sandbox.
  *
- * An exclusive lock of fcntl needs a file that is open for writing. The only such files
- * that sandboxes share are devices like /dev/null, so jsl-box lets nobody wait for a lock
- * on a device. A program that swaps the descriptor after the check blocks only itself.
+ * Sandboxes share read-only files, and devices like /dev/null. An exclusive lock of fcntl
+ * needs write access, so jsl-box only has to refuse waiting for one on a device. flock
+ * needs no write access, so it is refused for all shared files. A program that swaps its
+ * descriptor after the check gets a lock for which nobody else can wait.
  *
  * Each locked range takes memory of the kernel, which no resource limit covers.
  */
@@ -17,17 +18,32 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <sys/syscall.h>
+
+static bool is_device(const char *path)
+{
+	struct stat st;
+
+	return stat(path, &st) == 0 && S_ISCHR(st.st_mode);
+}
+
+static bool is_read_only(const char *path)
+{
+	struct statvfs fs;
+
+	return statvfs(path, &fs) == 0 && (fs.f_flag & ST_RDONLY) != 0;
+}
 
 bool box_locks_serve(const struct box_call *call)
 {
+	bool is_flock = call->nr == SYS_flock;
 	char path[48];
-	struct stat st;
 
-	if (call->nr != SYS_fcntl || call->args[1] != F_SETLKW)
+	if (!is_flock && (call->nr != SYS_fcntl || call->args[1] != F_SETLKW))
 		return false;
 	snprintf(path, sizeof(path), "/proc/%d/fd/%d", (int)call->thread, call->args[0]);
-	if (stat(path, &st) == 0 && S_ISCHR(st.st_mode))
+	if (is_device(path) || (is_flock && is_read_only(path)))
 		box_filter_fail(call, ENOLCK);
 	else
 		box_filter_continue(call);
