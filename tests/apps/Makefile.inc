@@ -6,3 +6,4 @@ EXTRA_DIST += %D%/ktor %D%/libraries %D%/micronaut %D%/quarkus %D%/tomcat %D%/ve
 	%D%/wiremock
 
 EXTRA_DIST += %D%/lambda-zip %D%/quiet.py %D%/quiet.sh %D%/smoke.sh
+EXTRA_DIST += %D%/lambda_http.py %D%/lambda_rows.py %D%/lambda_runtime.py %D%/lambdas

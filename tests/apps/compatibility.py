@@ -14,16 +14,17 @@ import traceback
 from contextlib import ExitStack
 from pathlib import Path
 
+import lambda_rows
 import library_rows
 import maven
 import server_rows
 from fixture import SOURCE, Cluster, enter_network_namespace, expect, skip
 from harness import DOMAIN, Row, Run, java_version
 
-GUIDE = "doc/guides/frameworks.md"
 ROWS: list[Row] = [
     *server_rows.ROWS,
     *library_rows.ROWS,
+    *lambda_rows.ROWS,
 ]
 
 
@@ -41,14 +42,14 @@ def parse_arguments() -> argparse.Namespace:
     return arguments
 
 
-def undocumented_rows() -> list[str]:
+def undocumented_rows() -> list[Row]:
     """Checks all rows, so that CI notices a change of any command in the guide."""
     def lines(text: str) -> str:
         stripped = (" ".join(line.split()) for line in text.replace("\\\n", "").strip().split("\n"))
         return "\n" + "\n".join(stripped) + "\n"
 
-    guide = lines((SOURCE / GUIDE).read_text(encoding="utf-8"))
-    return [row.name for row in ROWS if row.documented and lines(row.documented) not in guide]
+    return [row for row in ROWS if row.documented and
+            lines(row.documented) not in lines((SOURCE / row.guide).read_text(encoding="utf-8"))]
 
 
 def choose_jdks(choice: str | None) -> list[Path]:
@@ -94,12 +95,14 @@ def main() -> None:
     jdks = choose_jdks(arguments.jdk)
     os.umask(0o022)  # under root, a database runs as another user
     built = {row.name: maven.package(row.project) for row in rows}
+    for tool in {tool for row in rows for tool in row.tools}:
+        maven.package(tool)
     try:
         enter_network_namespace()
     except OSError as error:
         skip(f"network namespaces are not available here: {error}")
 
-    failed = [f"{GUIDE} lacks the commands of {name}" for name in undocumented_rows()]
+    failed = [f"{row.guide} lacks the commands of {row.name}" for row in undocumented_rows()]
     with ExitStack() as clusters:  # keeps their logs after a failure
         for jdk in jdks:
             cluster = clusters.enter_context(start_cluster(rows, jdk))

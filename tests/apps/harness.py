@@ -26,10 +26,12 @@ class Row:
     name: str
     project: Path  # of Maven; several rows can share one
     check: Callable[["Run"], None]  # raises an exception if the row fails
+    tools: Sequence[Path] = ()  # further projects that the check gets from maven.package()
     network: Sequence[str] = ()  # the HOST:PORT entries that the operator has to allow
     native: bool = False  # the operator has to permit native code
     quick: bool = False  # part of the selection for CI
-    documented: str = ""  # commands that the guide to frameworks must show
+    documented: str = ""  # commands that the guide must show
+    guide: str = "doc/guides/frameworks.md"
 
 
 class Run(ExitStack):
