@@ -16,7 +16,8 @@ from lambda_runtime import Function
 Event = dict[str, Any]
 BYTES = bytes(range(256))
 ORDER = '{"item":"Käse","count":2}'.encode()
-CONTEXT = {"accountId": "000000000000", "apiId": "shop", "requestId": "1", "stage": "$default"}
+CONTEXT: Event = {"accountId": "000000000000", "apiId": "shop", "requestId": "1",
+                  "stage": "$default"}
 CLIENT = {"sourceIp": "127.0.0.1", "userAgent": ""}
 
 
@@ -59,7 +60,7 @@ def rest_api_event(request: Request, headers: dict[str, str]) -> Event:
         "multiValueHeaders": {name: [value] for name, value in headers.items()},
         "queryStringParameters": {name: values[-1] for name, values in query.items()} or None,
         "multiValueQueryStringParameters": query or None,
-        "requestContext": {**CONTEXT, **route, "identity": CLIENT, "protocol": "HTTP/1.1"}}
+        "requestContext": CONTEXT | route | {"identity": CLIENT, "protocol": "HTTP/1.1"}}
 
 
 def function_url_event(request: Request, headers: dict[str, str]) -> Event:
@@ -71,7 +72,7 @@ def function_url_event(request: Request, headers: dict[str, str]) -> Event:
         "cookies": headers["Cookie"].split("; ") if "Cookie" in headers else None,
         "headers": {name.lower(): value for name, value in headers.items()},
         "queryStringParameters": {name: ",".join(values) for name, values in query.items()} or None,
-        "requestContext": {**CONTEXT, "http": CLIENT | {
+        "requestContext": CONTEXT | {"http": CLIENT | {
             "method": request.method, "path": unquote(request.path), "protocol": "HTTP/1.1"}}}
     return {name: value for name, value in event.items() if value is not None}
 
