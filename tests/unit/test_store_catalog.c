@@ -336,9 +336,41 @@ START_TEST(s1_a_new_history_empties_the_outbox)
 }
 END_TEST
 
+static void keep_subscription(void *arg, struct jsl_blob *data)
+{
+	jsl_autorelease Store__Message *m =
+		jsl_store_unpack(&store__message__descriptor, jsl_store_bytes(data));
+
+	if (m->has_subscribe)
+		*(uint64_t *)arg = m->subscribe;
+}
+
+START_TEST(w1_a_leader_of_another_release_sends_all_endpoints)
+{
+	static const uint32_t formats[] = {JSL_STORE_FORMAT_0_3, JSL_STORE_FORMAT_0_3,
+					   JSL_STORE_FORMAT_0_4};
+	uint64_t edition = 0;
+	struct jsl_catalog *c = jsl_catalog_new(
+		&(struct jsl_catalog_opts){.send = keep_subscription, .arg = &edition});
+
+	for (size_t i = 0; i < JSL_COUNT(formats); i++) {
+		Store__Welcome welcome = STORE__WELCOME__INIT;
+		Store__Page page = STORE__PAGE__INIT;
+
+		JSL_STORE_SET(&welcome, format, formats[i]);
+		jsl_catalog_take(c, 1, &(Store__Message){.welcome = &welcome});
+		ck_assert_uint_eq(edition, i == 1 ? 7 : 0);
+		JSL_STORE_SET(&page, edition, 7);
+		jsl_catalog_take(c, 1, &(Store__Message){.page = &page});
+	}
+	jsl_catalog_free(c);
+}
+END_TEST
+
 SUITE_MAIN("catalogs", w1_has_the_listed_versions, w1_a_change_waits_for_a_slow_gateway,
 	   w1_endpoints_follow_the_key_of_their_owner,
 	   w1_a_new_leader_sends_nothing_to_a_current_catalog,
+	   w1_a_leader_of_another_release_sends_all_endpoints,
 	   w1_a_node_that_was_cut_off_catches_up,
 	   w1_is_valid_for_five_minutes_without_a_leader,
 	   w1_another_history_or_an_old_leader_empties_it,

@@ -33,6 +33,7 @@ struct jsl_catalog {
 	struct jsl_map by_hash;
 	struct jsl_order held; /* changed endpoints (owned) by number; NULL: it is gone */
 	struct jsl_list observers;
+	uint32_t leader_format; /* the newest that the last leader knew */
 	bool subscribed;
 	bool in_pass;  /* the leader is sending all endpoints */
 	uint64_t pass; /* counts those passes */
@@ -325,6 +326,10 @@ static void take_welcome(struct jsl_catalog *c, uint64_t now_us,
 	Store__Message m = STORE__MESSAGE__INIT;
 
 	lose_leader(c, now_us);
+	/* Another release may derive other endpoints from the same edition. */
+	if (welcome->format != c->leader_format)
+		c->edition = 0;
+	c->leader_format = welcome->format;
 	JSL_STORE_SET(&m, subscribe, c->edition);
 	JSL_STORE_SET(&m, format, JSL_STORE_FORMAT);
 	if (welcome->has_format)
