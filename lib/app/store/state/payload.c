@@ -222,11 +222,13 @@ static void add_application(struct jsl_spec *spec, const Store__Request *r,
 
 static void add_collect(struct jsl_spec *spec, const struct jsl_plan *p)
 {
+	/* The runner also charges the file watchers of an application to this owner. */
+	if (p->collect != NULL || p->application)
+		spec->collect_owner = p->collect_owner;
 	if (p->collect == NULL)
 		return;
 	spec->collect = (const char *const *)p->collect->of;
 	spec->n_collect = p->collect->n_of;
-	spec->collect_owner = p->collect_owner;
 }
 
 int jsl_plan_payload(const struct jsl_plan *p, const Store__Case *c,
