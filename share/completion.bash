@@ -99,7 +99,7 @@ _jsl() {
 	local cur=${COMP_WORDS[COMP_CWORD]} prev=${COMP_WORDS[COMP_CWORD - 1]} options
 	local -A values=([--config]=FILE [--secret-file]=FILE [--restore]=FILE [--data-dir]=DIR
 		[--log-dir]=DIR [--id]=N [--cluster]=NAME [--join]=ADDRESS [--listen]=ADDRESS
-		[--http]=ADDRESS [--network]=ADDRESS)
+		[--http]=ADDRESS [--network]=ADDRESS [--set]=SETTING)
 
 	COMPREPLY=()
 	# --option=value is three words here
@@ -116,7 +116,7 @@ _jsl() {
 		;;
 	jsl-gateway)
 		options='--config --id --data-dir --log-dir --dev --http --network
-			--loopback --verbose --version --help'
+			--loopback --set --verbose --version --help'
 		;;
 	jsl-client)
 		_jsl_client

@@ -43,6 +43,10 @@ refused 2 "goes with" "$gateway" --dev --config "$conf"
 refused 2 "go with --dev only" "$gateway" --config "$conf" --id 2 --network db:1
 refused 2 "go with --dev only" "$gateway" --config "$conf" --id 2 --loopback
 refused 1 "network db: write a host name and a port" "$gateway" --dev --network db
+refused 2 "goes with --dev only" "$gateway" --config "$conf" --id 2 --set log.keep=1
+refused 1 "set: unknown key" "$gateway" --dev --set log.kept=1
+refused 1 "use --config instead" "$gateway" --dev --set peer.vote=no
+refused 1 "not both" "$gateway" --dev --network db:1 --set functions.network=db:2
 refused 2 "needs --listen" "$peer" --join localhost:1 --id 9
 refused 2 "go with --join" "$peer" --config "$conf" --id 1 --listen 127.0.0.1:9000
 refused 1 "nothere: must be HOST:PORT" "$peer" --join nothere --listen 127.0.0.1:9000 --id 9
