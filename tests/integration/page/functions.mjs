@@ -451,6 +451,35 @@ await test("a bad jar gets an error, and the dialog keeps its fields", async () 
 
 // ---- Settings, and who sees them ----
 
+await test("an application shows its settings and warnings, and keeps them", async () => {
+	const settings = { server: true, port: 9000, limits: { memory_mb: 512, disk_mb: 64 } };
+	await api("PUT", "functions/app", { source: SERVER, ...settings, env: { JAVA_OPTS: "-Da=b" } });
+	const page = await open(`${OPEN_URL}/#functions/app/settings`);
+	await sees(page, "#fn-problem", "ignores the environment variable JAVA_OPTS");
+	await sees(page, "#fn-resources", /Temporary disk\s*64 MB[^]*Threads\s*512[^]*Port\s*9000/);
+	await audit(page);
+	await press(page, "Change the resources…");
+	await control(page, "JVM options").fill("-Dlist=a, b\n-ea\n");
+	await audit(page);
+	await accept(page);
+	await chooseJar(page, build({ Site: SERVER })("site.jar", "--main-class", "Site", "Site.class"), "server");
+	await submit(page);
+	await press(page, "Deploy version 3");
+	await sees(page, "#fn-marks", "version 3");
+	const { archive, ...kept } = (await api("GET", "functions/app")).request;
+	assert(archive);
+	assert.deepEqual(kept, { ...settings, jvm_options: ["-Dlist=a, b", "-ea"] });
+});
+
+await test("the editor runs the source of an application within the limits of a job", async () => {
+	const limits = { memory_mb: 512, disk_mb: 64 };
+	await api("PUT", "functions/roomy", { source: program("System.out.print(6 * 707);"), limits });
+	const page = await open(`${OPEN_URL}/#edit/roomy`);
+	await sees(page, "#view-run", "Function roomy");
+	await page.locator("#go").click();
+	await sees(page, "#view-run", "4242");
+});
+
 await test("resources, access, variables, aliases and the schedule change", async () => {
 	await api("PUT", "functions/tuned", { source: handler("one"), env: { CITY: "Rome", OLD: "x" }, schedule: "@yearly" });
 	await api("PUT", "functions/tuned/aliases/prod", { version: 1 });

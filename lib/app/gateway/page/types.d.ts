@@ -82,6 +82,7 @@ interface About {
 	queue: Record<"waiting" | "running" | "slots", number> | null;
 	/** The highest limits for the user, which are also the defaults. */
 	limits: Record<string, number>;
+	applications: Record<"defaults" | "limits", Record<string, number>> | null;
 	store: Record<"jobs" | "bytes" | "max_bytes", number> | null;
 	key: { name: string; hosting: boolean; submit_only: boolean } | null;
 	nodes: { id: NodeId; role: string; address: string; slots: number; unfit: string | null }[];

@@ -37,6 +37,7 @@ function place(label, url) {
 /** @param {OpenFunction} fn */
 function showHeading(fn) {
 	const marks = [fn.kind, `version ${fn.version}`];
+	if (fn.application) marks.push("application");
 	if (fn.access === "public") marks.push("public");
 	fill(
 		$("fn-marks"),
@@ -89,7 +90,7 @@ function show(fn) {
 	if (!mayUse(fn)) return showOnly(`Only its owner may use ${name}.`);
 	if (fn.task) return location.replace(pageOf(fn));
 	isLoaded = true;
-	showProblem("");
+	showProblem((fn.warnings ?? []).map(text => `Warning: ${text}.`).join(" "), "busy");
 	showHeading(fn);
 	showTab(fn);
 }

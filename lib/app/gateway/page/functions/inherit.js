@@ -11,7 +11,10 @@ const namesOf = wanted => REQUEST_FIELDS.filter(wanted).map(field => field.name)
 const OF_INSTANCES = namesOf(field => field.scope === "instance");
 
 /** Whether this kind of function can have the field. */
-const suits = (kind, name) => kind !== "program" || !OF_INSTANCES.includes(name);
+function suits(kind, name) {
+	if (name === "port") return kind === "" || kind === "server";
+	return kind !== "program" || !OF_INSTANCES.includes(name);
+}
 
 const isEmpty = value => typeof value === "object" && Object.keys(value ?? {}).length === 0;
 

@@ -10,12 +10,27 @@ import { putFunction } from "./routes.js";
 
 const SECOND = { unit: "s", scale: 1000 };
 
+/** @type {Pick<About, "limits" | "applications">} */
+let offered = { limits: {}, applications: null };
+onAbout(about => (offered = about));
+
+/** @param {OpenFunction} fn */
+const isApplication = fn => Boolean(fn.application);
+
+/** @param {OpenFunction} fn */
+const mayBeApplication = fn => fn.hosting && Boolean(offered.applications) && !fn.request?.cases;
+
 /** @type {Record<string, Partial<Resource>>} What the table of fields does not say. */
 const DETAILS = {
 	retries: { applies: fn => !fn.request?.cases },
 	repeat: { choices: { false: "Only GET and HEAD", true: "Every method" } },
 	event: { choices: EVENTS, applies: fn => fn.kind === "handler" },
 	network: { example: "db.example:5432" },
+	port: { usual: 8080, applies: fn => isApplication(fn) && fn.kind === "server" },
+	main_jar: { applies: fn => Boolean(fn.request?.main_jar) },
+	class_path: { type: "lines", applies: fn => fn.request?.class_path?.length > 0 },
+	jvm_options: { type: "lines", example: "-Dstage=live", applies: mayBeApplication },
+	native: { applies: mayBeApplication },
 };
 
 /** @param {Field} field */
@@ -47,18 +62,28 @@ const TITLED = REQUEST_FIELDS.filter(field => field.title);
 /** @param {Field} field */
 const isScaling = field => field.scope === "instance" && field.type === "integer";
 
+const OF_APPLICATION = { isLimit: true, applies: isApplication };
+
 /** @type {Resource[]} */
 const RESOURCES = [
 	{ name: "memory_mb", label: "Heap", unit: "MB", isLimit: true },
+	{ name: "disk_mb", label: "Temporary disk", unit: "MB", ...OF_APPLICATION },
+	{ name: "archive_mb", label: "Unpacked archive", unit: "MB", ...OF_APPLICATION },
+	{ name: "processes", label: "Threads", ...OF_APPLICATION },
 	{ name: "wall_ms", label: "Time for a call", ...SECOND, isLimit: true },
 	{ name: "cpu_ms", label: "CPU time for a call", ...SECOND, isLimit: true },
 	...TITLED.filter(isScaling).map(resourceOf),
 	...TITLED.filter(field => !isScaling(field)).map(resourceOf),
 ];
 
-/** @type {Record<string, number>} The highest limits are also the defaults. */
-let defaults = {};
-onAbout(about => (defaults = about.limits));
+/**
+ * For a program, the highest limits are also the defaults.
+ * @param {OpenFunction} fn
+ */
+const defaultsOf = fn => ({
+	...offered.limits,
+	...(fn.application && offered.applications?.defaults),
+});
 
 /** @param {OpenFunction} fn */
 const resourcesOf = fn => RESOURCES.filter(({ applies }) => applies?.(fn) ?? true);
@@ -70,15 +95,19 @@ const resourcesOf = fn => RESOURCES.filter(({ applies }) => applies?.(fn) ?? tru
  */
 function textOf({ name, type, isLimit, choices, usual = 0, scale = 1 }, fn) {
 	const value = isLimit
-		? (fn.request?.limits?.[name] ?? defaults[name])
+		? (fn.request?.limits?.[name] ?? defaultsOf(fn)[name])
 		: (fn[name] ?? fn.request?.[name]);
 	if (type === "list") return (value ?? []).join(" ");
+	if (type === "lines") return (value ?? []).join("\n");
+	if (type === "text") return value ?? "";
 	return choices ? `${value ?? Object.keys(choices)[0]}` : `${(value ?? usual) / scale}`;
 }
 
 /** @param {Resource} resource */
 function parse({ type, choices, scale = 1 }, text) {
 	if (type === "list") return text.split(/[\s,]+/).filter(Boolean);
+	if (type === "lines") return text.split(/\s*\n\s*/).filter(Boolean);
+	if (type === "text") return text;
 	if (choices) return type === "boolean" ? text === "true" : text;
 	return Math.round(Number(text) * scale);
 }
@@ -86,7 +115,9 @@ function parse({ type, choices, scale = 1 }, text) {
 /** @param {Resource} resource */
 function controlOf({ type, example = "", choices, scale = 1 }, value) {
 	if (choices) return select(Object.entries(choices), value);
-	if (type === "list") return textInput({ value, placeholder: example });
+	if (type === "lines")
+		return el("textarea", { value, placeholder: example, rows: 3, autocapitalize: "off" });
+	if (type === "list" || type === "text") return textInput({ value, placeholder: example });
 	return el("input", { type: "number", min: "0", step: `${1 / scale}`, required: true, value });
 }
 
@@ -108,8 +139,12 @@ function set() {
 		const before = textOf(resource, fn);
 		return { resource, before, control: controlOf(resource, before) };
 	});
-	const fields = rows.map(({ resource: { label, unit }, control }) =>
-		field(unit ? `${label} (${unit})` : label, control),
+	const fields = rows.map(({ resource: { label, unit, type }, control }) =>
+		field(
+			unit ? `${label} (${unit})` : label,
+			control,
+			type === "lines" ? "One on each line." : "",
+		),
 	);
 	return change({
 		title: `Resources of ${fn.name}`,

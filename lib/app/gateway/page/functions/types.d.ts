@@ -48,6 +48,8 @@ interface DeployedFunction extends ListedFunction {
 	host: string | null;
 	env?: string[];
 	network?: string[];
+	application?: true;
+	warnings?: string[];
 }
 
 interface FunctionCounts extends Record<"calls" | "errors" | "cold_starts" | "instances", number> {
@@ -122,6 +124,7 @@ interface Resource {
 	/** The field's value for 1 unit. */
 	scale?: number;
 	isLimit?: boolean;
+	/** "lines" is a list whose items may contain spaces and commas. */
 	type?: Field["type"];
 	/** The default of a number. */
 	usual?: number;

@@ -56,7 +56,7 @@ export function quotaControls(key, suggested = key) {
 	const switches = SWITCHES.map(field =>
 		switchControl(field, key?.[field.name], suggested?.[field.name]),
 	);
-	const limits = limitControls(key?.limits ?? {});
+	const limits = limitControls(key?.limits ?? {}, {}, { withApplications: true });
 	const quotaNodes = quotas.map(quota => quota.node);
 	const nodes = [
 		...switches.map(control => control.node),

@@ -3,7 +3,8 @@
 import { $, choice, el, row } from "../dom.js";
 import { labelOf, readFiles, sources, writeFiles } from "../editor/files.js";
 import { isHandler, isTestSuite, mainType } from "../editor/java.js";
-import { REQUEST_FIELDS } from "../fields.js";
+import { LIMIT_FIELDS, REQUEST_FIELDS } from "../fields.js";
+import { onAbout } from "../session.js";
 
 const ARGUMENT = /"(\\.|[^"\\])*"|\S+/g; // a string of JSON, or a word
 
@@ -170,9 +171,23 @@ function requestWith(tests) {
 	return request;
 }
 
+/** @type {Record<string, number>} */
+let highestLimits = {};
+onAbout(about => (highestLimits = about.limits));
+
+/** A job is a program, also if its source comes from an application with higher limits. */
+function limitsOfJob(limits) {
+	const names = LIMIT_FIELDS.filter(({ name, hosting }) => name in limits && !hosting);
+	return Object.fromEntries(
+		names.map(({ name }) => [name, Math.min(limits[name], highestLimits[name] ?? Infinity)]),
+	);
+}
+
 export function jobRequest() {
+	/** @type {FunctionRequest} */
 	const request = { label: labelOf(sources()), ...requestWith(mode() === "tests" ? cases : []) };
 	for (const { name } of FUNCTION_FIELDS) delete request[name];
+	if (request.limits) request.limits = limitsOfJob(request.limits);
 	return request;
 }
 

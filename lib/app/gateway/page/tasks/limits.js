@@ -8,13 +8,19 @@ const TITLES = Object.fromEntries(
 	LIMIT_FIELDS.filter(({ title }) => title).map(({ name, title }) => [name, title]),
 );
 
+/** The limits that only applications have. */
+const OF_APPLICATIONS = LIMIT_FIELDS.filter(({ hosting }) => hosting).map(({ name }) => name);
+
 /**
  * read() leaves empty controls out, and keeps the limits that have no control.
  * @param {RunLimits} limits
  * @param {RunLimits} defaults to show in empty controls
  */
-export function limitControls(limits, defaults = {}) {
-	const inputs = Object.keys(TITLES).map(name =>
+export function limitControls(limits, defaults = {}, { withApplications = false } = {}) {
+	const names = Object.keys(TITLES).filter(
+		name => withApplications || !OF_APPLICATIONS.includes(name),
+	);
+	const inputs = names.map(name =>
 		el("input", {
 			name,
 			type: "number",
