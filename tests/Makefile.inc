@@ -46,6 +46,7 @@ check_tests = $(integration_tests) $(io_tests) $(sim_tests) $(fuzz_tests) $(unit
 
 # The long tests that CI runs: these with sanitizers, beside those of make check,
 isolation_tests = \
+	tests/integration/api/profiles.py \
 	tests/integration/jars/hostile.sh \
 	tests/integration/outside/stranger.py \
 	tests/integration/servers/applications.py \
@@ -57,6 +58,7 @@ system_tests = \
 	tests/apps/smoke.sh \
 	tests/integration/upgrade.sh \
 	tests/integration/api/owners_mixed.sh \
+	tests/integration/api/profiles_mixed.py \
 	tests/integration/api/same_answers.py \
 	tests/integration/page/functions.sh \
 	tests/integration/page/student.sh

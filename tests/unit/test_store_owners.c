@@ -283,13 +283,15 @@ START_TEST(s17_an_older_leader_gets_no_new_field)
 }
 END_TEST
 
-/* Counts the fields of @type and of its parts by the hundreds of their numbers. */
+/* Counts the fields of @type and of its parts by the hundreds of their numbers. The
+ * parts of a new field are new themselves, whatever their numbers are. */
 static void count_fields(const ProtobufCMessageDescriptor *type, unsigned *counts)
 {
 	for (size_t i = 0; i < type->n_fields; i++) {
 		ck_assert_uint_le(type->fields[i].id / 100, JSL_STORE_FORMAT);
 		counts[type->fields[i].id / 100]++;
-		if (type->fields[i].type == PROTOBUF_C_TYPE_MESSAGE)
+		if (type->fields[i].type == PROTOBUF_C_TYPE_MESSAGE &&
+		    type->fields[i].id / 100 <= JSL_STORE_FORMAT_0_3)
 			count_fields(type->fields[i].descriptor, counts);
 	}
 }

@@ -273,7 +273,7 @@ def job_refusals(c: Clients) -> None:
         {"args": [""] * 257}, {"stdin": "", "stdin_base64": ""}, {"stdin_base64": "!"},
         {"files": [{"name": "../x", "text": ""}]}, {"files": [{"name": "x", "text": ""}] * 2},
         {"cases": []}, {"cases": [{}, {"stdin": 1}]}, {"cases": [{}] * 1001}, {"compare": "x"},
-        {"tolerance": -1}, {"stop": 1}, {"limits": 1}, {"limits": {"disk_mb": 1}},
+        {"tolerance": -1}, {"stop": 1}, {"limits": 1}, {"limits": {"inodes": 1}},
         {"limits": {"wall_ms": 0}}, {"limits": {"wall_ms": 1.5}}, {"limits": {"cpu_ms": 60001}},
         {"limits": {"queue_wait_ms": 604800001}}, {"jdk": "0"}, {"jdk": "a/b"}, {"label": ""},
         {"label": "x" * 101}, {"priority": 10}, {"delay_ms": -1}, {"keep_ms": 604800001},

@@ -35,6 +35,14 @@ INTENDED = [
              r',"submit_only":false|(?<= hosting) submit_only'),
     Intended("the usage of an API key has its files", "", r',"files":\d+,"file_bytes":\d+'),
     Intended("a function has the field owner", r"PUT /functions/", r"(?<= schedule) owner"),
+    Intended("functions have the fields and limits of applications", r"PUT /(functions|keys)/",
+             r" port main_jar class_path jvm_options native| disk_mb archive_mb"),
+    Intended("the limits of applications", r"GET /about",
+             r'"applications":(null|\{.*?"native":false\}),'),
+    Intended("applications have higher maxima", r"PUT /(functions|keys)/",
+             r"(?<=is 4294967295, and the configuration allows )(64|256|2048)(?= )"),
+    Intended("the refusal of a limit has a remedy", r"PUT /(functions|keys)/",
+             r'(?<= at most); lower --[^"]*'),
     Intended("the version", r"GET /about", r'(?<=\n\{"version":)"[\d.]+"'),
 ]
 
