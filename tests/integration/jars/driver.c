@@ -110,6 +110,7 @@ static void read_spec(const json_t *j, struct parts *p, struct jsl_spec *spec)
 				  .input = bytes(j, "input"),
 				  .limits.disk_mb = (uint32_t)number(j, "disk_mb"),
 				  .limits.inodes = (uint32_t)number(j, "inodes"),
+				  .limits.processes = (uint32_t)number(j, "processes"),
 				  .jdk = text(j, "jdk"),
 				  .main = text(j, "main"),
 				  .files = p->files,

@@ -88,7 +88,8 @@ class Directory(Case):
         items = [Item('run.jar', thin('probe.jar', *names)), Item('probe.jar', function()),
                  *[Item(name, pack([Item('r', b'.')])) for name in names]]
         answers = {'resources r': ' '.join('.' * len(names))}
-        self.expect(answers, **directory(*items, main_jar='run.jar'))
+        # A higher limit of threads would bring enough descriptors by itself.
+        self.expect(answers, **directory(*items, main_jar='run.jar', processes=1))
         self.expect(answers, **directory(*items, class_path=['probe.jar', 'lib/*'],
                                          handler=LAMBDA, instance=1))
 
