@@ -163,7 +163,54 @@ START_TEST(the_instances_of_an_owner_share_a_budget_of_watchers)
 }
 END_TEST
 
+START_TEST(floods_of_watchers_and_watches_fail)
+{
+	struct fixture f;
+
+	if (!application_init(&f, 1))
+		return;
+	f.runner->host.applications.owner_watchers = 32;
+	expect_output(&f,
+		      NET_MAIN("var all = new ArrayList<WatchService>(); int n = 0;"
+			       "try { while (all.size() < 32)"
+			       "  all.add(FileSystems.getDefault().newWatchService());"
+			       "} catch (IOException e) { print(all.size()); }"
+			       "try { for (; n < 1600; n++)"
+			       "  Files.createDirectories(Path.of(\"d\" + n % 100))"
+			       "    .register(all.get(n / 100),"
+			       "      StandardWatchEventKinds.ENTRY_CREATE);"
+			       "} catch (IOException e) { print(n); }"),
+		      "16 1024 ");
+	expect_part(f.error_output, "limit of 16 file watchers");
+	fixture_deinit(&f);
+}
+END_TEST
+
+/* It connects only to listeners of its own. */
+START_TEST(floods_of_locks_and_unread_connections_end_the_sandbox)
+{
+	struct fixture f;
+
+	if (!application_init(&f, 1))
+		return;
+	run(&f, NET_MAIN("var file = new FileOutputStream(\"locked\").getChannel();"
+			 "for (long at = 0;; at += 2) file.tryLock(at, 1, false);"));
+	expect_part(f.message, "File lock limit exceeded: 4096");
+	run(&f, NET_MAIN("var all = new ArrayList<Object>();"
+			 "for (int i = 0; i < 60; i++) {"
+			 "  var s = new ServerSocket(0, 100, lo); all.add(s);"
+			 "  for (int k = 0; k < 90; k++)"
+			 "    try (var c = new Socket(lo, s.getLocalPort())) {"
+			 "      c.getOutputStream().write(1); } }"
+			 "Thread.sleep(1000000); print(all);"));
+	expect_part(f.message, "Socket limit exceeded");
+	fixture_deinit(&f);
+}
+END_TEST
+
 SUITE_MAIN("runner applications", limits_have_a_default_and_a_maximum,
 	   the_operator_can_turn_the_profile_off, only_allowed_options_reach_java,
 	   the_startup_check_has_the_limits_of_an_instance,
-	   the_instances_of_an_owner_share_a_budget_of_watchers)
+	   the_instances_of_an_owner_share_a_budget_of_watchers,
+	   floods_of_watchers_and_watches_fail,
+	   floods_of_locks_and_unread_connections_end_the_sandbox)

@@ -82,10 +82,6 @@ static const char *read_head_line(struct hostile_case *c, char *line)
 		{"// handler output: ", c->handler.output, sizeof(c->handler.output)},
 		{"// application status: ", c->application.status,
 		 sizeof(c->application.status)},
-		{"// application message: ", c->application.message,
-		 sizeof(c->application.message)},
-		{"// application output: ", c->application.output,
-		 sizeof(c->application.output)},
 	};
 	static const char limits[] = "// limits: ", calls[] = "// handler calls: ";
 	const char *wrong = NULL;

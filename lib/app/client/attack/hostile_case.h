@@ -20,7 +20,7 @@
  *1
  *
  * The tests also use the application profile. Where its result differs, the file has
- * "application status", and perhaps "application message" and "application output".
+ * "application status".
  *
  * A gateway reports each failed compilation of a handler as compile_error. Two more
  * statuses come from it: invalid_answer, and refused for a request that gets 400.
