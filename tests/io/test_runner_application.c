@@ -76,6 +76,25 @@ START_TEST(the_operator_can_turn_the_profile_off)
 }
 END_TEST
 
+START_TEST(variables_need_no_sandbox)
+{
+	struct jsl_runner_opts opts = JSL_RUNNER_OPTS_INIT;
+	struct fixture f;
+
+	opts.applications = 1;
+	opts.isolation = JSL_ISOLATION_NONE;
+	ck_assert(fixture_init_opts(&f, &opts));
+	f.application = 1;
+	f.env = &(const struct jsl_variable){"TZ", "CET"};
+	f.n_env = 1;
+	expect_output(&f,
+		      NET_MAIN("print(Files.readString(Path.of(\"/proc/self/environ\"))"
+			       ".replace('\\0', ';'));"),
+		      "LC_ALL=C.UTF-8;TZ=CET;HOME=/tmp; ");
+	fixture_deinit(&f);
+}
+END_TEST
+
 START_TEST(only_allowed_options_reach_java)
 {
 	static const struct jsl_variable env[] = {{"JAVA_TOOL_OPTIONS", "-Dx=1"},
@@ -209,7 +228,8 @@ START_TEST(floods_of_locks_and_unread_connections_end_the_sandbox)
 END_TEST
 
 SUITE_MAIN("runner applications", limits_have_a_default_and_a_maximum,
-	   the_operator_can_turn_the_profile_off, only_allowed_options_reach_java,
+	   the_operator_can_turn_the_profile_off, variables_need_no_sandbox,
+	   only_allowed_options_reach_java,
 	   the_startup_check_has_the_limits_of_an_instance,
 	   the_instances_of_an_owner_share_a_budget_of_watchers,
 	   floods_of_watchers_and_watches_fail,
