@@ -19,7 +19,8 @@ host, guest = admin.with_new_key("host", hosting=True), admin.with_new_key("gues
 PROBE = SOURCE / "tests/integration/api/Surroundings.java"
 HANDLER = {"source": PROBE.read_text(), "handler": "Surroundings"}
 PROGRAM = {"source": PROBE.read_text(), "main": "Surroundings"}
-LARGE = {"jvm_options": ["-Dstage=live"], "limits": {"memory_mb": 2048, "disk_mb": 512}}
+LARGE: dict[str, Any] = {"jvm_options": ["-Dstage=live"],
+                         "limits": {"memory_mb": 2048, "disk_mb": 512}}
 AS_PROGRAM = "heap=256 disk=16 stage=null"
 AS_APPLICATION = "heap=256 disk=256 stage=null"
 AS_LARGE = "heap=2048 disk=512 stage=live"

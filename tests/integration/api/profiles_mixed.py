@@ -34,6 +34,11 @@ def upgrade(node: Node) -> None:
     node.start()
 
 
+def count_slots() -> int:
+    queue = new.retry("GET", "/about").json["queue"]
+    return int(queue["slots"]) if queue else 0
+
+
 def check_old_features(stage: str) -> None:
     """`network` makes the function an application, but the function does not need that."""
     for name, client in (f"{stage}-new", new), (f"{stage}-old", old):
@@ -82,8 +87,7 @@ with cluster.start():
     deploy_features()
 
     worker.start()
-    wait_for("the slot of the old worker", lambda: new.retry("GET", "/about").json["queue"],
-             lambda queue: queue and queue["slots"] == 2)
+    wait_for("the slot of the old worker", lambda: count_slots() == 2)
     check_features()
     check_old_features("after")
     for feature in "jvm_options", "memory_mb", "disk_mb":

@@ -25,7 +25,8 @@ def code_fields(thief: str, own_file: str, destination: str) -> dict[str, Any]:
         "jdk": "other", "loopback": True, "handler": "Thief", "network": [destination],
         "env": {"SECRET": None}, "server": True, "private": False, "access": "public",
         "schedule": "@daily", "event": "json", "repeat": True, "concurrency": 2, "min_instances": 1,
-        "max_instances": 1, "start_ms": 1, "idle_ms": 1, "owner": "@admin"}
+        "max_instances": 1, "start_ms": 1, "idle_ms": 1, "owner": "@admin", "native": True,
+        "jvm_options": ["-javaagent:f"], "port": 9000, "main_jar": "f", "class_path": ["."]}
 
 
 class Key(Client):

@@ -453,8 +453,8 @@ await test("a bad jar gets an error, and the dialog keeps its fields", async () 
 
 await test("an application shows its settings and warnings, and keeps them", async () => {
 	const settings = { server: true, port: 9000, limits: { memory_mb: 512, disk_mb: 64 } };
-	await api("PUT", "functions/app", { source: SERVER, ...settings, env: { JAVA_OPTS: "-Da=b" } });
-	const page = await open(`${OPEN_URL}/#functions/app/settings`);
+	await api("PUT", "functions/profiled", { source: SERVER, ...settings, env: { JAVA_OPTS: "-Da=b" } });
+	const page = await open(`${OPEN_URL}/#functions/profiled/settings`);
 	await sees(page, "#fn-problem", "ignores the environment variable JAVA_OPTS");
 	await sees(page, "#fn-resources", /Temporary disk\s*64 MB[^]*Threads\s*512[^]*Port\s*9000/);
 	await audit(page);
@@ -466,7 +466,7 @@ await test("an application shows its settings and warnings, and keeps them", asy
 	await submit(page);
 	await press(page, "Deploy version 3");
 	await sees(page, "#fn-marks", "version 3");
-	const { archive, ...kept } = (await api("GET", "functions/app")).request;
+	const { archive, ...kept } = (await api("GET", "functions/profiled")).request;
 	assert(archive);
 	assert.deepEqual(kept, { ...settings, jvm_options: ["-Dlist=a, b", "-ea"] });
 });
