@@ -102,12 +102,12 @@ def wiremock(side: Side) -> None:
     side.start()
     same("the deployed stub", "Hello, Ann", side.request(200, "GET", "/hello?name=Ann").text)
     same("the static file", STATIC_TEXT, side.request(200, "GET", "/static.txt").text)
+    side.request(404, "GET", "/missing")
     # WireMock saves a persistent stub beside the deployed one, and a reset reads both again.
     side.request(201, "POST", "/__admin/mappings", {
         "persistent": True, "request": {"url": "/tea"}, "response": {"status": 418}})
     side.request(200, "POST", "/__admin/reset")
     side.request(418, "PUT", "/tea")
-    side.request(404, "GET", "/missing")
 
 
 ROWS = [
