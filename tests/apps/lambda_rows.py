@@ -8,7 +8,8 @@ from typing import Any, Callable
 from fixture import expect, same
 from harness import APPS, Row, Run
 from lambda_http import ORDER, Request, compare, function_url_event, rest_api_event
-from lambda_runtime import RUNTIME_CLIENT, TENANT, Function, MockHandler, MockServer, Thrown
+from lambda_runtime import RUNTIME_CLIENT, TENANT, Function, Thrown
+from mock_server import MockHandler, MockServer
 
 EVENTS = json.loads((APPS / "lambdas/events.json").read_text(encoding="utf-8"))
 SERVICES_PORT = 4566

@@ -5,19 +5,17 @@ import argparse
 import json
 import queue
 import shlex
-import socketserver
-import threading
 import time
 import uuid
 import zipfile
 from dataclasses import dataclass
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
 
 import maven
 from fixture import WAIT_S, expect, same, wait_for
 from harness import APPS, Run
+from mock_server import MockHandler, MockServer
 
 RUNTIME_CLIENT = APPS / "lambdas/runtime-client"
 RUNTIME_MAIN = "com.amazonaws.services.lambda.runtime.api.client.AWSLambda"
@@ -35,38 +33,6 @@ class Thrown:
 def parse_result(payload: bytes, has_failed: bool) -> Any:
     value = json.loads(payload)
     return Thrown(value["errorType"], value["errorMessage"]) if has_failed else value
-
-
-class MockHandler(BaseHTTPRequestHandler):
-    protocol_version = "HTTP/1.1"
-
-    def read_body(self) -> bytes:
-        return self.rfile.read(int(self.headers["Content-Length"]))
-
-    def respond(self, status: int, body: bytes = b"", /, **headers: str) -> None:
-        self.send_response(status)
-        for name, value in dict(headers, Content_Length=str(len(body))).items():
-            self.send_header(name.replace("_", "-"), value)
-        self.end_headers()
-        self.wfile.write(body)
-
-    def log_message(self, *_: Any, **__: Any) -> None:
-        pass
-
-
-class MockServer(ThreadingHTTPServer):
-    """Serves on loopback until the run ends."""
-
-    def __init__(self, run: Run, handler: type[MockHandler], port: int = 0) -> None:
-        super().__init__(("127.0.0.1", port), handler)
-        threading.Thread(target=self.serve_forever, args=[0.05], daemon=True).start()
-        run.callback(self.server_close)
-        run.callback(self.shutdown)
-
-    def server_bind(self) -> None:
-        """Unlike the base class, does not look up a host name."""
-        socketserver.TCPServer.server_bind(self)
-        self.address = f"127.0.0.1:{self.server_address[1]}"
 
 
 class RuntimeApiHandler(MockHandler):

@@ -1,13 +1,12 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """The libraries of the compatibility suite: file locks, native code, logging and a Java agent."""
 
-import threading
 from functools import partial
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 from comparison import Commands, Side, compared
 from fixture import expect, same, wait_for
 from harness import APPS
+from mock_server import MockHandler, MockServer
 
 ZSTD_MAGIC = "28b52ffd"
 TRACE_ID, PARENT_SPAN_ID = "0123456789abcdef" * 2, "fedcba9876543210"
@@ -38,17 +37,12 @@ def start_collector(side: Side) -> dict[str, bytes]:
     """Starts a mock of an OTLP collector. The result collects the request bodies by path."""
     received: dict[str, bytes] = {}
 
-    class Handler(BaseHTTPRequestHandler):
+    class Collector(MockHandler):
         def do_POST(self) -> None:
-            body = self.rfile.read(int(self.headers["Content-Length"]))
-            received[self.path] = received.get(self.path, b"") + body
-            self.send_response_only(200)
-            self.send_header("Connection", "close")
-            self.end_headers()
+            received[self.path] = self.read_body() + received.get(self.path, b"")
+            self.respond(200)
 
-    server = side.enter_context(ThreadingHTTPServer(("127.0.0.1", 4318), Handler))
-    threading.Thread(target=server.serve_forever, daemon=True).start()
-    side.callback(server.shutdown)
+    MockServer(side, Collector, 4318)
     return received
 
 
