@@ -23,6 +23,8 @@ IGNORED_HEADERS = "connection|content-length|date|jsl-.*|keep-alive|server-timin
 # Texts that differ between any two installations or runs.
 VARYING = [r"(?<=^etag: ).*", r"\w{3}, \d+ \w{3} \d{4} [\d:]+ GMT", r"(?i:jsessionid)=\w+",
            r"\d{4}-\d\d-\d\dT[\d:.]+", r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}"]
+# The log shows these notes of the runner as lines of stderr.
+WARNING = "the sandbox denied |the function reached the limit |a native library could not "
 LONGEST_SHOWN_BODY = 10_000
 
 
@@ -117,7 +119,7 @@ class Jsl(Side):
     def check_events(self) -> None:
         """One instance has served all requests, and jsl had nothing to warn its owner about."""
         events = [line for line in self.run.log_lines(self.commands.function)
-                  if line["kind"] not in ("stdout", "stderr") or line["text"].startswith("jsl: ")]
+                  if line["kind"] not in ("stdout", "stderr") or re.match(WARNING, line["text"])]
         same(f"the events {events}", ["start"], [event["kind"] for event in events])
 
 
