@@ -89,7 +89,10 @@ def quarkus(side: Side) -> None:
 
 
 def tomcat(side: Side) -> None:
+    side.run.shell("mkdir -p tomcat/webapps/news; echo today >tomcat/webapps/news/index.html")
     common_routes(side)
+    # A browser must not keep the page of an earlier deployment.
+    side.request(200, "GET", "/news/", If_Modified_Since="Wed, 01 Jan 2020 00:00:00 GMT")
     for number in 1, 2:
         same("the JSP", f"Visit {number}, WAR unpacked: true",
              side.request(200, "GET", "/visits.jsp").text.strip())

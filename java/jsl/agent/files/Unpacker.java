@@ -151,6 +151,7 @@ public final class Unpacker {
 		ApplicationDirectory directory = new ApplicationDirectory(bundle.task);
 
 		checkDisk(tree.diskBytes());
+		tree.setTimeOfUndatedFiles(System.currentTimeMillis());
 		diskBytes += tree.extract(bundle.task, true);
 		for (JobFiles.Stored file : added) {
 			count("The file " + Refusal.quote(file.name), file.path.length());

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -23,6 +24,7 @@ final class ZipTree {
 	private static final int NAME_MAX = 1024; /* bytes */
 	private static final int PART_MAX = 255; /* bytes */
 	private static final int BLOCK_BYTES = 4096;
+	private static final int UNDATED_YEAR = 1980; /* of all entries in a reproducible zip */
 
 	final Zip zip;
 	/** By their plain names, in the order of the zip. Those of directories end with '/'. */
@@ -30,6 +32,7 @@ final class ZipTree {
 	/** Also those that have no entry. Each comes after the one above it. */
 	private final Set<String> directories = new LinkedHashSet<>();
 	private int nFiles;
+	private long undatedMs; /* 0 keeps the time of the entry */
 
 	ZipTree(Zip zip) throws Refusal {
 		this.zip = zip;
@@ -100,6 +103,22 @@ final class ZipTree {
 		return zip.bytes + (long)(nFiles + directories.size()) * BLOCK_BYTES;
 	}
 
+	/**
+	 * Makes extract() give this time to files without a real one. Web servers derive ETag and
+	 * Last-Modified from it, so a constant time would hide each new version from browsers.
+	 */
+	void setTimeOfUndatedFiles(long ms) {
+		undatedMs = ms;
+	}
+
+	private long modifiedMs(ZipItem item) {
+		LocalDateTime time = item.time();
+
+		if (undatedMs != 0 && time.getYear() == UNDATED_YEAR)
+			return undatedMs;
+		return time.toEpochSecond(ZoneOffset.UTC) * 1000;
+	}
+
 	/** Write the files below the empty directory @top. Returns the bytes that they take. */
 	long extract(File top, boolean withClasses) throws IOException, Refusal {
 		long blocks = directories.size();
@@ -121,7 +140,7 @@ final class ZipTree {
 		try (OutputStream out = new FileOutputStream(file)) {
 			zip.copy(item, out);
 		}
-		file.setLastModified(item.time().toEpochSecond(ZoneOffset.UTC) * 1000);
+		file.setLastModified(modifiedMs(item));
 		if (item.isExecutable())
 			file.setExecutable(true);
 	}
