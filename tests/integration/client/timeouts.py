@@ -67,6 +67,13 @@ class Timeouts(InFolder):
         skip(4 * DAY_S + 1)
         self.expect_exit(125, "timed out")
 
+    def test_a_slow_server_gets_a_hint_about_its_port(self) -> None:
+        gateway = self.launch("deploy f A.java --server")
+        skip(16)
+        self.expect_waiting()
+        gateway.sendall(answer({"name": "f", "version": 1}, 201))
+        self.expect_exit(0, "add --port")
+
     def test_a_stream_times_out_only_when_it_is_silent(self) -> None:
         gateway = self.launch("show j1 --retry 0")
         gateway.sendall(stream(RUNNING))

@@ -29,6 +29,7 @@ struct transfer {
 	struct curl_slist *headers;
 	curl_mime *form;
 	struct client_buffer kept; /* the reply owns its data */
+	const char *hint;	   /* still to be printed */
 	time_t heard_s;		   /* when the last piece of a body was handled */
 	uint64_t sent;		   /* of the request's range */
 	int read_err;		   /* of that range */
@@ -68,9 +69,13 @@ static long limit_s(const struct client_request *req)
 static int on_progress(void *arg, curl_off_t to_get, curl_off_t got, curl_off_t to_send,
 		       curl_off_t sent)
 {
-	const struct transfer *t = arg;
+	struct transfer *t = arg;
 
 	(void)to_get, (void)got, (void)to_send, (void)sent;
+	if (t->hint != NULL && client_now_s() - t->heard_s >= CLIENT_HINT_S) {
+		client_complain("%s", t->hint);
+		t->hint = NULL;
+	}
 	if (t->req->stop != NULL && *t->req->stop)
 		return 1;
 	return client_now_s() - t->heard_s > limit_s(t->req);
@@ -292,14 +297,15 @@ static void set_options(struct transfer *t, const struct client *c)
 	curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, t->req->method);
 	if (t->req->method != NULL && strcmp(t->req->method, "HEAD") == 0)
 		curl_easy_setopt(curl, CURLOPT_NOBODY, 1L);
-	if (t->req->stream) {
+	if (t->req->stream || t->req->hint != NULL) {
+		t->hint = t->req->hint;
 		t->heard_s = client_now_s();
 		curl_easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, on_progress);
 		curl_easy_setopt(curl, CURLOPT_XFERINFODATA, t);
 		curl_easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
-	} else {
-		curl_easy_setopt(curl, CURLOPT_TIMEOUT, limit_s(t->req));
 	}
+	if (!t->req->stream)
+		curl_easy_setopt(curl, CURLOPT_TIMEOUT, limit_s(t->req));
 	curl_easy_setopt(curl, CURLOPT_USERAGENT, "jsl-client/" PACKAGE_VERSION);
 	curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, on_body);
 	curl_easy_setopt(curl, CURLOPT_WRITEDATA, t);

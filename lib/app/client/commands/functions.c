@@ -185,6 +185,9 @@ int client_deploy(const struct client *c, const struct client_line *line)
 	r = client_body_upload(&body, c);
 	if (r != 0)
 		return r;
+	if (client_option(line, "server") != NULL && client_option(line, "port") == NULL)
+		req.hint = "still waiting for the server to listen on $PORT; if it has a "
+			   "fixed port other than 8080, add --port";
 	client_body_send(&body, c, req, &retry, &reply);
 	if (reply.status >= 400) {
 		r = print_refusal(c, &reply, line->words[1], &body.project);
