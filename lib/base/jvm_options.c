@@ -13,6 +13,7 @@
 #define HEAP	   "set the size of the heap with --memory-mb"
 #define MEMORY	   "this memory grows with the heap, so use --memory-mb"
 #define CLASS_PATH "set the class path with --class-path, --main-jar or --jar"
+#define SEPARATE   "give each option with its own --jvm-option"
 #define JOINED                                         \
 	"join the option and its value with =, as in " \
 	"--add-opens=java.base/java.lang=ALL-UNNAMED"
@@ -39,7 +40,8 @@ static const struct {
 	{"--add-modules", JOINED},
 	{"--enable-native-access", JOINED},
 	{"--[ae]* [!-]*", JOINED},
-	{"-[!Dj]* *", "give each option with its own --jvm-option"},
+	{"-[!Dj]* *", SEPARATE},
+	{"* -[DX]*", SEPARATE},
 };
 
 static const char *const collectors[] = {

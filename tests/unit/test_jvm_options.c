@@ -13,7 +13,7 @@ START_TEST(allows_what_start_scripts_commonly_pass)
 {
 	static const char *const options[] = {
 		"-Dx",
-		"-Dgreeting=grüß dich -Xmx1g",
+		"-Dgreeting=grüß dich - du",
 		"-Dpattern=[*",
 		"--add-opens=java.base/java.lang=ALL-UNNAMED",
 		"--add-modules=jdk.incubator.vector",
@@ -46,6 +46,7 @@ START_TEST(refuses_other_options_with_a_remedy)
 		{"--add-opens", "with ="},
 		{"--add-opens java.base/java.io=ALL-UNNAMED", "with ="},
 		{"-Xss1m -ea", "its own --jvm-option"},
+		{"-Da=1 -Db=2", "its own --jvm-option"},
 		{"-javaagent:", "--file"},
 		{"-javaagent:/opt/agent.jar", "--file"},
 		{"-javaagent:lib/../../agent.jar", "--file"},
