@@ -228,6 +228,25 @@ START_TEST(stored_files_come_out_as_they_went_in)
 }
 END_TEST
 
+/* Adds the lists of applications. A class path needs an archive instead of sources. */
+static void check_full_spec(struct jsl_spec in)
+{
+	const char *texts[JSL_SPEC_CLASS_PATH_MAX];
+	uint8_t first;
+
+	for (size_t i = 0; i < JSL_SPEC_CLASS_PATH_MAX; i++)
+		texts[i] = "a";
+	in.application = 1;
+	in.jvm_options = texts;
+	in.n_jvm_options = JSL_SPEC_JVM_OPTIONS_MAX;
+	jsl_spec_free(through_the_wire(&in, &first));
+	in.n_sources = in.n_support = 0;
+	in.archive = stored;
+	in.class_path = texts;
+	in.n_class_path = JSL_SPEC_CLASS_PATH_MAX;
+	jsl_spec_free(through_the_wire(&in, &first));
+}
+
 /* Short items need the most memory for their bytes. */
 START_TEST(spec_with_all_lists_full_is_decoded)
 {
@@ -235,48 +254,38 @@ START_TEST(spec_with_all_lists_full_is_decoded)
 	struct jsl_bytes letters[JSL_SPEC_ARGS_MAX];
 	struct jsl_file texts[JSL_SPEC_FILES_MAX];
 	struct jsl_variable env[JSL_SPEC_VARIABLES_MAX];
-	const char *network[JSL_SPEC_CLASS_PATH_MAX];
-	struct jsl_spec in = {.sources = letters,
-			      .n_sources = JSL_SPEC_FILES_MAX,
-			      .args = letters,
-			      .n_args = JSL_SPEC_ARGS_MAX,
-			      .files = texts,
-			      .n_files = JSL_SPEC_FILES_MAX,
-			      .jars = named,
-			      .n_jars = JSL_SPEC_FILES_MAX,
-			      .stored_files = named,
-			      .n_stored_files = JSL_SPEC_FILES_MAX,
-			      .input_file = named,
-			      .expected_file = named,
-			      .env = env,
-			      .n_env = JSL_SPEC_VARIABLES_MAX,
-			      .network = network,
-			      .n_network = JSL_SPEC_DESTINATIONS_MAX,
-			      .support = letters,
-			      .n_support = JSL_SPEC_FILES_MAX,
-			      .checker = letters,
-			      .n_checker = JSL_SPEC_FILES_MAX,
-			      .collect = network,
-			      .n_collect = JSL_SPEC_COLLECT_MAX,
-			      .application = 1,
-			      .jvm_options = network,
-			      .n_jvm_options = JSL_SPEC_JVM_OPTIONS_MAX};
-	uint8_t first;
+	const char *network[JSL_SPEC_DESTINATIONS_MAX];
+	const struct jsl_spec in = {.sources = letters,
+				    .n_sources = JSL_SPEC_FILES_MAX,
+				    .args = letters,
+				    .n_args = JSL_SPEC_ARGS_MAX,
+				    .files = texts,
+				    .n_files = JSL_SPEC_FILES_MAX,
+				    .jars = named,
+				    .n_jars = JSL_SPEC_FILES_MAX,
+				    .stored_files = named,
+				    .n_stored_files = JSL_SPEC_FILES_MAX,
+				    .input_file = named,
+				    .expected_file = named,
+				    .env = env,
+				    .n_env = JSL_SPEC_VARIABLES_MAX,
+				    .network = network,
+				    .n_network = JSL_SPEC_DESTINATIONS_MAX,
+				    .support = letters,
+				    .n_support = JSL_SPEC_FILES_MAX,
+				    .checker = letters,
+				    .n_checker = JSL_SPEC_FILES_MAX,
+				    .collect = network,
+				    .n_collect = JSL_SPEC_COLLECT_MAX};
 
 	for (size_t i = 0; i < JSL_SPEC_ARGS_MAX; i++) {
 		letters[i] = letter;
 		named[i % JSL_SPEC_FILES_MAX] = stored[0];
 		texts[i % JSL_SPEC_FILES_MAX] = (struct jsl_file){"a", letter};
 		env[i % JSL_SPEC_VARIABLES_MAX] = (struct jsl_variable){"A", "b"};
+		network[i % JSL_SPEC_DESTINATIONS_MAX] = "a:1";
 	}
-	for (size_t i = 0; i < JSL_SPEC_CLASS_PATH_MAX; i++)
-		network[i] = "a:1";
-	jsl_spec_free(through_the_wire(&in, &first));
-	in.n_sources = in.n_support = 0;
-	in.archive = named;
-	in.class_path = network;
-	in.n_class_path = JSL_SPEC_CLASS_PATH_MAX;
-	jsl_spec_free(through_the_wire(&in, &first));
+	check_full_spec(in);
 }
 END_TEST
 
