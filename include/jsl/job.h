@@ -285,6 +285,11 @@ struct jsl_spec {
 	uint64_t concurrency;
 	/** The time for which a schedule created the job, in ms since 1970; 0: none. */
 	uint64_t scheduled_ms;
+	/**
+	 * Not 0, with application: a jar with a handler for Lambda is unpacked, as on
+	 * Lambda, even if its manifest has attributes that need a jar.
+	 */
+	uint64_t lambda_layout;
 };
 
 /** The ways in which a job can end. */

@@ -212,6 +212,7 @@ static void application_fill(Jsl__Pb__Spec *pb, struct application *room,
 		texts_fill(room->class_path, spec->class_path, spec->n_class_path);
 	pb->n_class_path = spec->n_class_path;
 	pb->archive_mb = spec->archive_mb;
+	pb->lambda_layout = spec->lambda_layout != 0;
 }
 
 /* The fields that say how the compiled classes run. */
@@ -388,6 +389,7 @@ static void application_read(const Jsl__Pb__Spec *pb, struct jsl_spec *spec)
 	spec->class_path = (const char *const *)pb->class_path;
 	spec->n_class_path = pb->n_class_path;
 	spec->archive_mb = pb->archive_mb;
+	spec->lambda_layout = pb->lambda_layout;
 }
 
 static void choices_read(const Jsl__Pb__Spec *pb, struct jsl_spec *spec)

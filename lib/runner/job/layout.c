@@ -108,6 +108,8 @@ static int put_layout(struct evbuffer *to, const struct jsl_runner_job *job,
 		return err;
 	if (jsl_spec__is_directory(spec))
 		return put_directory(to, spec);
+	if (spec->lambda_layout == 0)
+		return 0;
 	if (is_set(spec->handler) || (spec->find_handler != 0 && !is_set(spec->main)))
 		return put_handler(to, job, spec);
 	return 0;

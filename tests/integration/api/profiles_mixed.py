@@ -6,6 +6,9 @@ The cluster has two voters, a worker without a vote, and a gateway of each versi
 JSL_PREVIOUS may name an existing build of 0.3.
 """
 
+import subprocess
+import tempfile
+from pathlib import Path
 from typing import Any
 
 from fixture import BIN, SOURCE, Cluster, Node, expect, release_programs, same, wait_for
@@ -19,6 +22,9 @@ FEATURES: dict[str, tuple[dict[str, Any], str, str]] = {
     "disk_mb": ({"limits": {"disk_mb": 64}}, "", "disk=64"),
     "TZ": ({"env": {"TZ": "Asia/Tokyo"}}, "zone", "Asia/Tokyo"),
 }
+LAYOUT = """public class Layout {
+    public String handle() { return Layout.class.getResource("Layout.class").getProtocol(); }
+}"""
 
 cluster = Cluster(peers=2, gateways=2, programs=release_programs("0.3.0"),
                   settings='functions { network = {"db.invalid:1"} }')
@@ -46,6 +52,24 @@ def check_old_features(stage: str) -> None:
                                 {**HANDLER, "network": ["db.invalid:1"]})
         expect(response.status in (200, 201), f"the deployment of {name}: {response.text}")
         same(f"a call of {name}", 200, client.retry("GET", f"/fn/{name}/").status)
+
+
+def deploy_lambda_jar(name: str) -> None:
+    """Because of its Main-Class, 0.3 does not unpack this jar."""
+    with tempfile.TemporaryDirectory() as directory:
+        Path(directory, "Layout.java").write_text(LAYOUT)
+        subprocess.run(["javac", "Layout.java"], cwd=directory, check=True)
+        jar = subprocess.check_output(["jar", "ce", "Layout", "Layout.class"], cwd=directory)
+    archive = new.retry("POST", "/files", jar, Content_Type="application/octet-stream").json
+    response = new.retry("PUT", f"/functions/{name}",
+                         {"archive": archive["sha256"], "handler": "Layout::handle"})
+    expect(response.status in (200, 201), f"the deployment of {name}: {response.text}")
+
+
+def check_layouts() -> None:
+    deploy_lambda_jar("newer")
+    same("the layouts of a stored version and of a new one", ["jar", "file"],
+         [new.retry("GET", f"/fn/{name}/").json for name in ("stored", "newer")])
 
 
 def check_refusals() -> None:
@@ -78,6 +102,7 @@ def check_features() -> None:
 
 with cluster.start():
     check_old_features("before")
+    deploy_lambda_jar("stored")
     check_refusals()
     upgrade(first)
     check_old_features("during")
@@ -85,6 +110,7 @@ with cluster.start():
     worker.stop()
     upgrade(second)
     deploy_features()
+    check_layouts()
 
     worker.start()
     wait_for("the slot of the old worker", lambda: count_slots() == 2)

@@ -173,6 +173,7 @@ bool jsl_store__profile_deployment(struct jsl_store *s, struct jsl_store_waiter 
 	bool may_store;
 
 	r.limits = &limits;
+	plan->format = s->state.format;
 	if (w->rpc->name != NULL && (owner = jsl_store__future_owner(s, w, &r)) == NULL)
 		return false;
 	*ret_owner = owner;

@@ -23,6 +23,7 @@ struct jsl_plan {
 	size_t n_env;
 	const Store__Texts *network;
 	bool application;
+	uint32_t format; /* of the version that runs, or that a deployment will create */
 	const Store__Texts *collect; /* see jsl_plan_collect() */
 	uint64_t collect_owner;
 	uint64_t scheduled_ms; /* see jsl_spec.scheduled_ms */

@@ -188,6 +188,8 @@ static int create_version(struct jsl_state *st, Store__Command *c, uint64_t vers
 	v->id = c->ids[0];
 	c->n_ids = 0; /* the version has taken the id */
 	v->listed = true;
+	if (st->format >= JSL_STORE_FORMAT_0_4)
+		JSL_STORE_SET(v, format, st->format);
 	return add_version(st, v, c->request);
 }
 

@@ -33,6 +33,7 @@ void jsl_plan_init_in(struct jsl_plan *p, const struct jsl_state *st,
 		return;
 	p->name = v->meta->name;
 	p->version = v->meta->version;
+	p->format = v->meta->format;
 }
 
 void jsl_plan_collect(struct jsl_plan *p, const Store__Job *job)
@@ -202,10 +203,13 @@ static void add_grants(struct draft *d, const struct jsl_plan *p)
 	d->spec.n_network = p->network->n_of;
 }
 
-static void add_application(struct jsl_spec *spec, const Store__Request *r,
+static void add_application(struct jsl_spec *spec, const struct jsl_plan *p,
 			    const Store__Limits *limits)
 {
+	const Store__Request *r = &p->request;
+
 	spec->application = true;
+	spec->lambda_layout = p->format >= JSL_STORE_FORMAT_0_4;
 	spec->archive_mb = limits->archive_mb;
 	spec->native = r->native;
 	spec->port = r->port;
@@ -261,7 +265,7 @@ int jsl_plan_payload(const struct jsl_plan *p, const Store__Case *c,
 	add_case(&d, r, c != NULL ? c : &plain);
 	add_handler(&d.spec, p);
 	if (p->application)
-		add_application(&d.spec, r, limits);
+		add_application(&d.spec, p, limits);
 	add_collect(&d.spec, p);
 	if (uses_checker(r, mode))
 		add_checker(&d, r->checker, c);
