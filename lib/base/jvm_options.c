@@ -115,7 +115,7 @@ static bool stays_inside(const char *path, size_t len)
 
 const char *jsl_jvm_option_refusal(const char *option)
 {
-	size_t len;
+	size_t len = 0;
 	const char *agent = jsl_jvm_option_agent(option, &len);
 
 	if (strlen(option) > JSL_JVM_OPTION_MAX || !is_printable(option))
