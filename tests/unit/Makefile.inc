@@ -58,6 +58,7 @@ unit_tests += %D%/test_runner_archive %D%/test_runner_archive_key \
 unit_tests += %D%/test_box_filter %D%/test_runner_judgement %D%/test_runner_sockets \
 	%D%/test_runner_tests
 %C%_test_box_filter_SOURCES = %D%/test_box_filter.c lib/runner/box/filter.c \
+	lib/runner/box/filter_application.c \
 	lib/runner/box/filter_sockets.c lib/runner/box/filter_table.c
 %C%_test_box_filter_CFLAGS = $(AM_CFLAGS) $(SECCOMP_CFLAGS)
 %C%_test_box_filter_LDADD = $(LDADD) $(SECCOMP_LIBS)
