@@ -21,7 +21,9 @@
 #include "wire/wire_int.h"
 
 /* The memory for a decoded spec, beside its bytes. */
-#define SPEC_SLACK (160u << 10)
+#define SPEC_SLACK	  (79u << 10)
+#define APPLICATION_SLACK (80u << 10) /* more for the lists of an application */
+#define APPLICATION_FIELD 46	      /* of Spec */
 
 struct spec_box {
 	struct jsl_spec spec; /* must be first: jsl_spec_free() frees the whole */
@@ -446,15 +448,18 @@ static int spec_read(struct spec_box *box, Jsl__Pb__Spec *pb)
 int jsl_spec_decode(struct jsl_spec **ret_spec, const void *data, size_t len)
 {
 	jsl_autofree struct spec_box *box = NULL;
+	size_t size = len + SPEC_SLACK;
 	ProtobufCMessage *msg;
 	int r;
 
 	if (len > JSL_SPEC_BYTES_MAX)
 		return JSL_E_LIMIT;
-	box = malloc(sizeof(*box) + len + SPEC_SLACK);
+	if (jsl_wire__count(data, len, APPLICATION_FIELD) > 0)
+		size += APPLICATION_SLACK;
+	box = malloc(sizeof(*box) + size);
 	if (box == NULL)
 		return -ENOMEM;
-	jsl_wire__arena_init(&box->arena, box->mem, len + SPEC_SLACK);
+	jsl_wire__arena_init(&box->arena, box->mem, size);
 	r = jsl_wire__unpack(&box->arena, &jsl__pb__spec__descriptor, data, len, &msg);
 	if (r < 0)
 		return r;

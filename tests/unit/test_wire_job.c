@@ -236,6 +236,7 @@ static void check_full_spec(struct jsl_spec in)
 
 	for (size_t i = 0; i < JSL_SPEC_CLASS_PATH_MAX; i++)
 		texts[i] = "a";
+	jsl_spec_free(through_the_wire(&in, &first));
 	in.application = 1;
 	in.jvm_options = texts;
 	in.n_jvm_options = JSL_SPEC_JVM_OPTIONS_MAX;
