@@ -105,19 +105,20 @@ class ForLambda(Case):
             manifest(MAIN, 'Multi-Release: true', 'Implementation-Version: 1.2'),
             *[Item(f'META-INF/versions/{n}/r', str(n).encode()) for n in (11, 9, 99)],
             Item('r', b'base'), Item('lib/a.jar', library())))
+        spec: Json = {'application': 1, 'lambda_layout': 1, 'archive': archive, 'handler': LAMBDA}
         for home in HOMES:
             self.runner = self.start(java_home=home)
             self.expect({'protocol /r': 'file', 'resources r': '11', 'version': '1.2',
                          'property java.class.path': '/var/task:/var/task/lib/a.jar',
                          'property user.dir': '/var/task', 'write new': 'failed'},
-                        application=1, archive=archive, handler=LAMBDA)
-        self.expect({'protocol /r': 'jar'}, application=1, archive=archive)
-        self.expect({'protocol /r': 'jar'}, archive=archive, handler=LAMBDA)
+                        **spec)
+        for needed in 'application', 'lambda_layout', 'handler':
+            self.expect({'protocol /r': 'jar'}, **{k: v for k, v in spec.items() if k != needed})
         self.runner = self.start(only_programs=1)
-        self.expect({'protocol /r': 'jar'}, application=1, archive=archive, handler=LAMBDA)
+        self.expect({'protocol /r': 'jar'}, **spec)
 
     def test_http_handler_keeps_its_jar(self) -> None:
-        spec = directory(manifest('Multi-Release: true'), sample('Located'))
+        spec = directory(manifest('Multi-Release: true'), sample('Located'), lambda_layout=1)
         self.assertEqual(self.ok(handler='app.Located', **spec)['returned'], 'jar')
         self.assertEqual(self.ok(handler='app.Located::protocol', **spec)['returned'], '"file"')
 
