@@ -17,6 +17,7 @@ noinst_LTLIBRARIES += %D%/libjsl-peer.la
 	%D%/host/host.c %D%/host/host.h \
 	%D%/host/host_int.h \
 	%D%/host/instances.c \
+	%D%/host/log.c \
 	%D%/host/machine.c %D%/host/machine.h \
 	%D%/host/metrics.c \
 	%D%/host/versions.c \

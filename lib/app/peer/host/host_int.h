@@ -98,10 +98,19 @@ void host__start(struct host *h, uint64_t now_us, const struct jsl_pool_action *
 void host__stop(const struct jsl_pool_action *a);
 /** Tell the pool the memory of each instance. */
 void host__measure(struct host *h, uint64_t now_us);
+void host__free_instances(struct host *h);
+
+/* log.c */
+/** The on_log of an instance. */
+void host__log_output(void *instance, enum jsl_instance_stream stream,
+		      const char *request_id, struct jsl_bytes line);
+/** Log @prefix and @message, with @detail below them. Only @prefix must not be NULL. */
+void host__log_event(const struct host_instance *i, Functions__Stream stream,
+		     const char *request_id, const char *prefix, const char *message,
+		     const char *detail);
 /** Add a failed call with its trace to the log of the function. */
 void host__log_failure(const struct host_instance *i, const char *request_id,
 		       const struct jsl_call_result *result);
-void host__free_instances(struct host *h);
 
 /* versions.c */
 /** Begin to follow the catalog. */

@@ -1,8 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/*
- * The instances of the host: their starts and ends in the runner, and their lines in the
- * log of their function. The output of a handler never reaches the log of the peer.
- */
+/* The instances of the host: their starts and ends in the runner. */
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -31,51 +28,6 @@ static const char *const stop_texts[JSL_POOL_STOP_END] = {
 	[JSL_POOL_STOP_DRAINED] = "it took no more calls",
 	[JSL_POOL_STOP_WORKER] = "the worker is stopping",
 };
-
-/* ---- the log ---- */
-
-static void log_line(const struct host_instance *i, Functions__Stream stream,
-		     const char *request_id, struct jsl_bytes text)
-{
-	struct jsl_record_line line = {.time_us = jsl_wall_us(),
-				       .version = i->version->settings.version,
-				       .instance = i->id,
-				       .stream = stream,
-				       .request_id = request_id,
-				       .text = text};
-
-	jsl_record_log(i->host->records, i->version->record, &line);
-}
-
-static void log_event(const struct host_instance *i, Functions__Stream stream,
-		      const char *request_id, const char *prefix, const char *message,
-		      const char *detail)
-{
-	char text[JSL_RECORDS_TEXT_MAX];
-	size_t len;
-
-	snprintf(text, sizeof(text), "%s%s\n%s", prefix, message != NULL ? message : "",
-		 detail != NULL ? detail : "");
-	for (len = strlen(text); len > 0 && text[len - 1] == '\n';)
-		len--;
-	log_line(i, stream, request_id, (struct jsl_bytes){text, len});
-}
-
-void host__log_failure(const struct host_instance *i, const char *request_id,
-		       const struct jsl_call_result *result)
-{
-	log_event(i, FUNCTIONS__STREAM__FAILED, request_id, "", result->message,
-		  result->detail);
-}
-
-static void on_log(void *arg, enum jsl_instance_stream stream, const char *request_id,
-		   struct jsl_bytes line)
-{
-	log_line(arg,
-		 stream == JSL_INSTANCE_STDOUT ? FUNCTIONS__STREAM__STDOUT
-					       : FUNCTIONS__STREAM__STDERR,
-		 request_id, line);
-}
 
 /* ---- memory ---- */
 
@@ -124,17 +76,18 @@ static void end(const struct host_instance *i, uint64_t now_us,
 		h->ends[i->stop]++;
 		count->evictions += i->stop == JSL_POOL_STOP_EVICTED ||
 				    i->stop == JSL_POOL_STOP_DISPLACED;
-		log_event(i, FUNCTIONS__STREAM__END, NULL,
-			  "the instance has ended: ", stop_texts[i->stop], NULL);
+		host__log_event(i, FUNCTIONS__STREAM__END, NULL,
+				"the instance has ended: ", stop_texts[i->stop], NULL);
 	} else if (i->ready) {
 		h->ends[JSL_POOL_STOP_DRAINED]++;
-		log_event(i, FUNCTIONS__STREAM__END, NULL,
-			  "the instance has failed: ", why->message, why->detail);
+		host__log_event(i, FUNCTIONS__STREAM__END, NULL,
+				"the instance has failed: ", why->message, why->detail);
 	} else {
 		h->ends[HOST_END_START_FAILED]++;
 		count->failed_starts++;
-		log_event(i, FUNCTIONS__STREAM__END, NULL,
-			  "the instance did not start: ", why->message, why->detail);
+		host__log_event(i, FUNCTIONS__STREAM__END, NULL,
+				"the instance did not start: ", why->message,
+				why->detail);
 	}
 	jsl_pool_ended(h->pool, now_us, i->pooled, is_fault_of_worker(why->status));
 }
@@ -190,8 +143,8 @@ static void on_ready(void *arg)
 
 	i->ready = true;
 	snprintf(text, sizeof(text), "%" PRIu64 " ms", (now_us - i->started_us) / 1000);
-	log_event(i, FUNCTIONS__STREAM__START, NULL, "the instance has started in ", text,
-		  NULL);
+	host__log_event(i, FUNCTIONS__STREAM__START, NULL, "the instance has started in ",
+			text, NULL);
 	jsl_pool_ready(i->host->pool, now_us, i->pooled);
 	measure(i, now_us);
 	host__act(i->host, now_us);
@@ -217,7 +170,7 @@ static int launch(struct host_instance *i)
 	opts.on_ready = on_ready;
 	opts.on_answer = host__answered;
 	opts.on_draining = on_draining;
-	opts.on_log = on_log;
+	opts.on_log = host__log_output;
 	opts.on_end = on_end;
 	r = jsl_instance_new(&i->jvm, i->host->runner, &opts);
 	jsl_spec_free(spec);
