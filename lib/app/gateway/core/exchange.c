@@ -160,6 +160,9 @@ static const struct refusal {
 	[STORE__CODE__UPGRADING] = {503, "upgrading"},
 	[STORE__CODE__NO_FILE] = {404, "no_file"},
 	[STORE__CODE__OWNER_CONFLICT] = {409, "owner_conflict"},
+	[STORE__CODE__DOES_NOT_START] = {422, "does_not_start"},
+	[STORE__CODE__SUPERSEDED] = {409, "superseded"},
+	[STORE__CODE__NO_ROLLOUT] = {503, "upgrading"},
 };
 
 void jsl_exchange_refuse(struct jsl_exchange *x, const Store__RpcReply *reply)

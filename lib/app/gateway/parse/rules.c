@@ -75,6 +75,15 @@ bool jsl_fields_is_class_path(const char *text)
 	       (jsl_fields_is_path(text) && strchr(text, ':') == NULL);
 }
 
+bool jsl_fields_is_health_path(const char *text)
+{
+	for (const unsigned char *p = (const unsigned char *)text; *p != '\0'; p++)
+		if (*p <= ' ' || *p >= 0x7f)
+			return false;
+	return (text[0] == '/' && strlen(text) <= JSL_FIELDS_PATH_MAX) ||
+	       strcmp(text, "none") == 0;
+}
+
 /* True if the @len bytes of @text are letters, digits and @signs, or beyond ASCII. */
 static bool is_java_name(const char *text, size_t len, const char *signs)
 {

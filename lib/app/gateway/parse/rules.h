@@ -22,6 +22,8 @@ bool jsl_fields_is_label(const char *text);
 bool jsl_fields_is_owner(const char *text);
 bool jsl_fields_is_class(const char *text);
 bool jsl_fields_is_class_path(const char *text); /* one entry */
+/** "none", or a target that can stand in an HTTP request line. */
+bool jsl_fields_is_health_path(const char *text);
 bool jsl_fields_is_handler(const char *text);
 
 /** True for a relative path that stays inside its directory, as a string or as bytes. */

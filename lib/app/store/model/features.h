@@ -26,6 +26,8 @@
 #define JSL_FEATURE_NATIVE UINT64_C(64)
 /* The worker honours the variables that have a mark in the message Variables. */
 #define JSL_FEATURE_VARIABLES UINT64_C(128)
+/* The worker starts candidates (W14), and honours health_path and shutdown_ms. */
+#define JSL_FEATURE_RELEASES UINT64_C(256)
 /* One bit for each size of an application that fits into the worker; see sizes.h. */
 #define JSL_FEATURE_SIZES (UINT64_MAX << 32)
 
