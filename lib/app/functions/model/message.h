@@ -23,6 +23,8 @@ enum jsl_message_kind {
 	JSL_MESSAGE_PING,     /* the worker gives an empty reply at once */
 	JSL_MESSAGE_LOGS,     /* protobuf follows, and the reply is protobuf */
 	JSL_MESSAGE_COUNTS,   /* likewise; enum jsl_transfer_kind has the next values */
+	JSL_MESSAGE_INSTANCES = 16, /* these two are protobuf too */
+	JSL_MESSAGE_THREADS,
 };
 
 /** The fields of a call that the router sets each time that it sends the call. */
