@@ -19,9 +19,9 @@ static uint64_t mix(uint64_t n)
 	return n ^ n >> 31;
 }
 
-uint64_t jsl_placement_score(uint64_t number, uint64_t worker)
+uint64_t jsl_placement_score(uint64_t placement, uint64_t worker)
 {
-	return mix(mix(number) + worker);
+	return mix(mix(placement) + worker);
 }
 
 uint32_t jsl_placement_part(uint32_t total, size_t rank, size_t n)
@@ -30,16 +30,16 @@ uint32_t jsl_placement_part(uint32_t total, size_t rank, size_t n)
 	return (uint32_t)(total / n) + (rank < total % n);
 }
 
-uint32_t jsl_placement_part_of(uint32_t total, uint64_t number, uint64_t worker,
+uint32_t jsl_placement_part_of(uint32_t total, uint64_t placement, uint64_t worker,
 			       const uint64_t *workers, size_t n)
 {
-	uint64_t score = jsl_placement_score(number, worker);
+	uint64_t score = jsl_placement_score(placement, worker);
 	bool listed = false;
 	size_t rank = 0;
 
 	for (size_t i = 0; i < n; i++) {
 		listed |= workers[i] == worker;
-		rank += jsl_placement_score(number, workers[i]) > score;
+		rank += jsl_placement_score(placement, workers[i]) > score;
 	}
 	return listed ? jsl_placement_part(total, rank, n) : 0;
 }

@@ -4,9 +4,10 @@
 
 /*
  * Where the instances of a version run (W2). Each node orders the workers by a hash of
- * the version's number and the worker's id (rendezvous hashing: Thaler and Ravishankar,
- * 1998). So nodes with the same members agree without a message, and a worker that comes
- * or goes leaves the order of the others as it is. All releases must use the same hash.
+ * the version's placement and the worker's id (rendezvous hashing: Thaler and
+ * Ravishankar, 1998). So nodes with the same members agree without a message, and a
+ * worker that comes or goes leaves the order of the others as it is. All releases must
+ * use the same hash.
  */
 
 #include <stdbool.h>
@@ -17,14 +18,14 @@
 #include <jsl/node.h>
 
 /** Workers with a higher score come first. No two workers have the same score. */
-uint64_t jsl_placement_score(uint64_t number, uint64_t worker);
+uint64_t jsl_placement_score(uint64_t placement, uint64_t worker);
 
 /** The part of @total that the worker at @rank, counted from 0, gets among @n workers. */
 uint32_t jsl_placement_part(uint32_t total, size_t rank, size_t n);
 
 /** The part of @total that @worker gets among the @n @workers; 0 if it is none of them.
  */
-uint32_t jsl_placement_part_of(uint32_t total, uint64_t number, uint64_t worker,
+uint32_t jsl_placement_part_of(uint32_t total, uint64_t placement, uint64_t worker,
 			       const uint64_t *workers, size_t n);
 
 /** True if a worker's list of JDKs (its app_meta) has @jdk. NULL or "" is the default. */

@@ -18,6 +18,7 @@ struct jsl_version_settings jsl_version_settings_of(const Store__Endpoint *e)
 		.owner_share = e->owner_share,
 		.jdk = e->jdk,
 		.needs = e->needs,
+		.placement = e->has_placement ? e->placement : e->number,
 	};
 
 	JSL_FIELDS_EACH_SETTING(COPY)

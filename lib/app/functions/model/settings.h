@@ -22,8 +22,9 @@ struct jsl_version_settings {
 	uint32_t owner_share;	  /* its weight when memory is short; 0 counts as 1 */
 
 	/* These select the workers. The JDK never changes. */
-	const char *jdk; /* borrowed; NULL or "": the default */
-	uint64_t needs;	 /* features */
+	const char *jdk;    /* borrowed; NULL or "": the default */
+	uint64_t needs;	    /* features */
+	uint64_t placement; /* orders the workers (W2), and never changes either */
 
 	/* concurrency (at least 1), min_instances, max_instances, idle_ms and so on. */
 #define MEMBER(type, name) type name;

@@ -136,7 +136,7 @@ static void line_up(const struct jsl_seating *s, struct hand *hands)
 		struct hand *h = &hands[n++];
 
 		h->worker = jsl_container_of(it, struct jsl_roster_worker, node);
-		h->score = jsl_placement_score(s->version.number, h->worker->id);
+		h->score = jsl_placement_score(s->version.placement, h->worker->id);
 	}
 	qsort(hands, n, sizeof(*hands), by_order);
 	for (struct hand *h = hands; h < hands + n; h++) {

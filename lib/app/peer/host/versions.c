@@ -43,17 +43,17 @@ static void view_deinit(struct view *view)
 }
 
 static uint32_t own_part(const struct host *h, const struct view *view,
-			 const Store__Endpoint *e, uint32_t total)
+			 const struct jsl_version_settings *s, uint32_t total)
 {
 	size_t n = 0;
 
 	for (size_t i = 0; i < view->n; i++) {
-		if (jsl_placement_can_host(&view->infos[i], e->jdk) &&
-		    jsl_placement_has_features(view->infos[i].features, e->needs))
+		if (jsl_placement_can_host(&view->infos[i], s->jdk) &&
+		    jsl_placement_has_features(view->infos[i].features, s->needs))
 			view->workers[n++] = view->infos[i].id;
 	}
-	return jsl_placement_part_of(total, e->number, h->owner->self->id, view->workers,
-				     n);
+	return jsl_placement_part_of(total, s->placement, h->owner->self->id,
+				     view->workers, n);
 }
 
 /* W8. A start seldom fills a large heap, and must not wait until the worker is empty. */
@@ -78,8 +78,8 @@ settings_of(const struct host *h, const struct view *view, const Store__Endpoint
 	s.limits = jsl_limits_for_runner(&limits);
 	s.stack_mb = limits.stack_mb;
 	s.memory_bytes = first_reservation(h, limits.memory_mb);
-	s.min_here = own_part(h, view, e, s.min_instances);
-	s.max_here = own_part(h, view, e, s.max_instances);
+	s.min_here = own_part(h, view, &s, s.min_instances);
+	s.max_here = own_part(h, view, &s, s.max_instances);
 	s.jdk = NULL; /* the settings outlive @e, and the code names its JDK */
 	return s;
 }
