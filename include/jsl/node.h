@@ -400,6 +400,16 @@ JSL_API int jsl_node_set_fit(struct jsl_node *n, bool fit);
 JSL_API void jsl_node_set_worker_disk(struct jsl_node *n, bool usable);
 
 /**
+ * Tells the cluster that this node will leave soon, so that other nodes can take over the
+ * program's work first. They see #JSL_NODE_DRAINING in jsl_node_info. The node continues
+ * to vote, to lead, and to take jobs and requests until jsl_node_leave().
+ *
+ * @param n        the node
+ * @param draining true if it will leave; false at first
+ */
+JSL_API void jsl_node_set_draining(struct jsl_node *n, bool draining);
+
+/**
  * Replaces the app_meta of the options while the node runs. Other nodes see it soon, in
  * jsl_node_info. The node of a jsl_peer has the names of its JDKs there: leave them.
  *
@@ -518,7 +528,9 @@ enum jsl_node_condition {
 	/** The voter has the state of a backup, and waits for all other voters (L33). */
 	JSL_NODE_RESTORED = 1 << 8,
 	/** The disk for its jobs is full or fails: see jsl_node_set_worker_disk(). */
-	JSL_NODE_WORKER_DISK = 1 << 9
+	JSL_NODE_WORKER_DISK = 1 << 9,
+	/** The node will leave soon: see jsl_node_set_draining(). */
+	JSL_NODE_DRAINING = 1 << 10
 };
 
 /**

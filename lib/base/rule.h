@@ -325,6 +325,15 @@ enum jsl_rule {
 	JSL_RULE_W2_ROOM,          /* calls go where answers tell of room */
 	JSL_RULE_W2_QUIET,         /* a quiet version stays on one worker */
 	JSL_RULE_W2_HOT,           /* a hot version spreads */
+	JSL_RULE_W2_SEARCH,        /* a gateway looks for a ready instance */
+	JSL_RULE_W2_LAGGING,       /* and waits for a worker whose catalog lags */
+	JSL_RULE_W2_READY_ONLY,    /* a worker that is no longer ready refuses */
+	JSL_RULE_W2_PREPARE,       /* a further worker starts without a call */
+	JSL_RULE_W2_SPARE,         /* a ready worker without a part gets calls */
+	JSL_RULE_W2_HEALTHY,       /* a healthy worker is preferred */
+	JSL_RULE_W16_WAIT,         /* a draining worker waits for its successors */
+	JSL_RULE_W16_PASS,         /* it passes over a worker that refuses */
+	JSL_RULE_W16_GIVE_UP,      /* it stops if all of them refuse */
 	JSL_RULE_W5_REFUSED,       /* a refused call goes elsewhere */
 	JSL_RULE_W5_UNSENT,        /* so does a call that was not delivered */
 	JSL_RULE_W5_REPEAT,        /* a lost GET runs again */

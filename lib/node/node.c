@@ -359,12 +359,24 @@ int jsl_node_set_fit(struct jsl_node *n, bool fit)
 	return jsl_node__step(n, &ev);
 }
 
-void jsl_node_set_worker_disk(struct jsl_node *n, bool usable)
+static void set_condition(struct jsl_node *n, uint32_t condition, bool holds)
 {
 	struct jsl_cluster_event timer = {.type = JSL_CLUSTER_EV_TIMER};
 
-	n->worker_conditions = usable ? 0 : JSL_NODE_WORKER_DISK;
+	n->worker_conditions &= ~condition;
+	if (holds)
+		n->worker_conditions |= condition;
 	(void)jsl_node__step(n, &timer);
+}
+
+void jsl_node_set_worker_disk(struct jsl_node *n, bool usable)
+{
+	set_condition(n, JSL_NODE_WORKER_DISK, !usable);
+}
+
+void jsl_node_set_draining(struct jsl_node *n, bool draining)
+{
+	set_condition(n, JSL_NODE_DRAINING, draining);
 }
 
 int jsl_node_set_app_meta(struct jsl_node *n, const void *meta, size_t len)

@@ -211,7 +211,7 @@ struct jsl_node {
 	uint32_t conditions; /* as last logged */
 	struct jsl_io_timer *timer;
 	struct jsl_io_busy_poll *poll; /* NULL: no_busy_poll */
-	uint32_t worker_conditions;    /* from jsl_node_set_worker_disk() */
+	uint32_t worker_conditions;    /* those that the program has set */
 	struct jsl_io_udp *udp;
 	struct jsl_node_looks looks;
 	struct jsl_wire_keyring keys; /* until the seal has copied them */
