@@ -9,9 +9,10 @@
  *
  *	new -> on_ready -> call, on_answer, ... -> on_draining -> on_end -> free
  *
- * An instance takes no slot of its runner. After a second without a call it is frozen,
- * and the next call wakes it. Servers and instances with jsl_spec.network are not frozen.
- * Each call gets exactly one on_answer, before on_end.
+ * An instance takes no slot of its runner. After a second without a call it is frozen, as
+ * soon as its handler has returned, and the next call wakes it. Servers and instances
+ * with jsl_spec.network are not frozen. Each call gets exactly one on_answer, before
+ * on_end. on_health and on_degraded are called only while the instance takes calls.
  *
  * An instance belongs to the thread of its runner. Callbacks come from the loop, never
  * from inside a call. They may call any function of the runner and its instances.
@@ -32,6 +33,9 @@ extern "C" {
 #define JSL_INSTANCE_AHEAD_MS	     20	    /**< How long such a call waits, in ms. */
 #define JSL_INSTANCE_START_MS_MAX    600000 /**< Most time for a start, in ms. */
 #define JSL_INSTANCE_LINE_MAX	     8192   /**< Most bytes of a line of output. */
+
+#define JSL_THREAD_DUMP_BYTES_MAX (1u << 20) /**< Most bytes of a thread dump. */
+#define JSL_THREAD_DUMP_MS	  5000	     /**< The timeout of a thread dump, in ms. */
 
 #define JSL_CALL_BYTES_MAX	(64u << 20) /**< Most bytes of all parts of a call. */
 #define JSL_CALL_REQUEST_ID_MAX 128	    /**< Most bytes of a request's id. */
@@ -96,8 +100,8 @@ struct jsl_instance_opts {
 	/** Calls that run at once, at most JSL_INSTANCE_CONCURRENCY_MAX; 0: 1. */
 	uint32_t concurrency;
 	/**
-	 * Time to load the class and run its constructor, in ms; 0: a minute. The runner
-	 * lowers it to JSL_INSTANCE_START_MS_MAX.
+	 * Time until the handler's constructor has returned or the server is ready, in
+	 * ms; 0: a minute. The runner lowers it to JSL_INSTANCE_START_MS_MAX.
 	 */
 	uint32_t start_ms;
 	/**
@@ -131,6 +135,19 @@ struct jsl_instance_opts {
 	 * name the cause, such as a compile error. Not NULL.
 	 */
 	void (*on_end)(void *arg, const struct jsl_result *why);
+	/**
+	 * jsl_spec.health_path has failed three times in a row, or has succeeded again.
+	 * It is checked every two seconds, and an instance is healthy when it becomes
+	 * ready. why (borrowed) is like "GET /health returned 503". May be NULL.
+	 */
+	void (*on_health)(void *arg, bool healthy, const char *why);
+	/**
+	 * The instance should be replaced, but takes calls until it is stopped. why
+	 * (borrowed) is like "its temporary disk is full". This is called at most once.
+	 * A handler's stuck call still counts against the concurrency. May be NULL, and
+	 * then such an instance drains instead.
+	 */
+	void (*on_degraded)(void *arg, const char *why);
 };
 
 /** Default options. Set spec and the callbacks as well. */
@@ -187,8 +204,9 @@ JSL_API int jsl_instance_call(struct jsl_instance *i, const struct jsl_call *cal
 
 /**
  * Lets an instance finish its calls and end. It takes no new calls, and on_end follows.
- * A server first has two seconds for its shutdown hooks. Calling this again, or after
- * on_end, does nothing.
+ * A handler that has responded may still return within wall_ms. Then the shutdown hooks
+ * of a ready instance have jsl_spec.shutdown_ms. Calling this again, or after on_end,
+ * does nothing.
  *
  * @param i the instance
  */
@@ -210,6 +228,44 @@ JSL_API uint64_t jsl_instance_memory(const struct jsl_instance *i);
  * @return bytes
  */
 JSL_API uint64_t jsl_instance_peak_memory(const struct jsl_instance *i);
+
+/**
+ * Returns the CPU time that an instance has used so far, also after the end. This makes
+ * no system call. The number is 50 ms old at most.
+ *
+ * @param i the instance
+ * @return µs; 0 before it has a JVM
+ */
+JSL_API uint64_t jsl_instance_cpu_us(const struct jsl_instance *i);
+
+/**
+ * Returns a warning about the start of an instance, from on_ready on: the server has not
+ * responded to jsl_spec.http_probe. on_log gets the same text as a note.
+ *
+ * @param i the instance
+ * @return one line (borrowed, valid until the instance is freed), or NULL
+ */
+JSL_API const char *jsl_instance_warning(const struct jsl_instance *i);
+
+/**
+ * Requests a thread dump in the format of jstack, which includes deadlocks. The instance
+ * may be starting, frozen, busy or stopping. Requests that overlap share one dump.
+ *
+ * @param i    the instance
+ * @param done called once, before on_end, unless the instance or its runner is freed
+ *             first. err is 0, -ETIMEDOUT after JSL_THREAD_DUMP_MS, or -ESHUTDOWN if the
+ *             JVM has ended. dump (borrowed) is masked as the log is, and has at most
+ *             JSL_THREAD_DUMP_BYTES_MAX bytes, which need not be valid UTF-8
+ * @param arg  passed to done
+ * @return 0, or an error, and then done is not called:
+ *  - -EAGAIN: the instance has no JVM yet;
+ *  - -ESHUTDOWN: its JVM has ended;
+ *  - -EBUSY: too many requests are waiting;
+ *  - -ENOMEM
+ */
+JSL_API int jsl_instance_threads(struct jsl_instance *i,
+				 void (*done)(void *arg, int err, struct jsl_bytes dump),
+				 void *arg);
 
 #ifdef __cplusplus
 }

@@ -35,6 +35,10 @@ extern "C" {
 #define JSL_SPEC_JVM_OPTIONS_MAX 64
 /** Most items of jsl_spec.class_path. */
 #define JSL_SPEC_CLASS_PATH_MAX 512
+/** Most bytes of jsl_spec.health_path. */
+#define JSL_SPEC_HEALTH_PATH_MAX 255
+/** The highest jsl_spec.shutdown_ms. */
+#define JSL_SPEC_SHUTDOWN_MS_MAX 600000
 /** Most isolation layers, and most denied system calls, of a result. */
 #define JSL_RESULT_NAMES_MAX 32
 /** Most tests that a result lists. */
@@ -217,7 +221,7 @@ struct jsl_spec {
 	/**
 	 * Not 0: the program is a server that answers HTTP on the port in $PORT. It
 	 * excludes `handler`, and gets calls as a handler does. With try_start, the job
-	 * ends when the port accepts.
+	 * ends when the server is ready; see http_probe.
 	 */
 	uint64_t server;
 	/** Not 0, with expected_file: upper and lower case count as the same. */
@@ -290,6 +294,20 @@ struct jsl_spec {
 	 * Lambda, even if its manifest has attributes that need a jar.
 	 */
 	uint64_t lambda_layout;
+	/**
+	 * Not 0, with server: the server is ready when it reacts to `OPTIONS *` in any
+	 * way, or when its startup timeout expires with that request unanswered. With 0,
+	 * and on a worker of 0.3, it is ready when its port accepts connections.
+	 */
+	uint64_t http_probe;
+	/**
+	 * With server, in place of http_probe: the server is ready and healthy while a
+	 * GET of this path returns 2xx. It starts with '/' and is printable ASCII without
+	 * spaces. NULL or "": none. Workers of 0.3 refuse this field and the next one.
+	 */
+	const char *health_path;
+	/** The time for the shutdown hooks of an instance, in ms; 0: ten seconds. */
+	uint64_t shutdown_ms;
 };
 
 /** The ways in which a job can end. */
@@ -491,8 +509,9 @@ struct jsl_result {
  *  - #JSL_E_LIMIT: there is neither a source file nor an archive, or there are more
  *    files, arguments, variables, destinations or bytes than a spec may have;
  *  - -EINVAL: there are sources or support beside an archive, input beside input_file,
- *    or expected beside expected_file; compare or event is unknown; port exceeds 65535;
- * or a field lacks the application or the archive that it needs;
+ *    or expected beside expected_file; compare or event is unknown; port, health_path or
+ *    shutdown_ms is invalid; or a field lacks the application, the archive or the server
+ *    that it needs;
  *  - #JSL_E_HEADERS: the spec has a field that this library does not know;
  *  - -ENOMEM
  */

@@ -35,6 +35,21 @@ static inline bool jsl_spec__needs_application(const struct jsl_spec *spec)
 	       jsl_spec__is_directory(spec) || spec->archive_mb != 0;
 }
 
+static inline bool jsl_spec__has_health_path(const struct jsl_spec *spec)
+{
+	return spec->health_path != NULL && spec->health_path[0] != '\0';
+}
+
+/* The path goes into a request line without any encoding. */
+static inline bool jsl_spec__is_health_path(const char *path)
+{
+	size_t len = 0;
+
+	while (path[len] > ' ' && path[len] <= '~')
+		len++;
+	return path[0] == '/' && path[len] == '\0' && len <= JSL_SPEC_HEALTH_PATH_MAX;
+}
+
 /* Returns 0, JSL_E_LIMIT or -EINVAL, as jsl_spec_encode() describes them. */
 static inline int jsl_spec__check(const struct jsl_spec *spec)
 {
@@ -57,7 +72,10 @@ static inline int jsl_spec__check(const struct jsl_spec *spec)
 		return -EINVAL;
 	if ((jsl_spec__needs_application(spec) && spec->application == 0) ||
 	    (jsl_spec__is_directory(spec) && spec->archive == NULL) ||
-	    spec->port > UINT16_MAX)
+	    spec->port > UINT16_MAX || spec->shutdown_ms > JSL_SPEC_SHUTDOWN_MS_MAX)
+		return -EINVAL;
+	if (jsl_spec__has_health_path(spec) &&
+	    (spec->server == 0 || !jsl_spec__is_health_path(spec->health_path)))
 		return -EINVAL;
 	return 0;
 }

@@ -8,7 +8,7 @@
  * guarded_sources. That worker finds no sources, and refuses the spec. Likewise,
  * guarded_sources_0_3 keeps workers of 0.1 and 0.2 from ignoring assertions, handlers
  * and stored files. guarded_sources_0_4 and guarded_archive do the same for the settings
- * of applications, which 0.3 does not know.
+ * of applications, health checks and shutdown hooks, which 0.3 does not know.
  */
 
 #include "job.pb-c.h"

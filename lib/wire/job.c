@@ -234,6 +234,9 @@ static void choices_fill(Jsl__Pb__Spec *pb, const struct jsl_spec *spec)
 	pb->function_version = spec->function_version;
 	pb->concurrency = spec->concurrency;
 	pb->scheduled_ms = spec->scheduled_ms;
+	pb->http_probe = spec->http_probe != 0;
+	pb->health_path = text_fill(spec->health_path);
+	pb->shutdown_ms = (uint32_t)spec->shutdown_ms;
 }
 
 int jsl_spec_encode_sized(struct jsl_blob **ret_payload, const struct jsl_spec *given,
@@ -410,6 +413,9 @@ static void choices_read(const Jsl__Pb__Spec *pb, struct jsl_spec *spec)
 	spec->function_version = pb->function_version;
 	spec->concurrency = pb->concurrency;
 	spec->scheduled_ms = pb->scheduled_ms;
+	spec->http_probe = pb->http_probe;
+	spec->health_path = pb->health_path;
+	spec->shutdown_ms = pb->shutdown_ms;
 }
 
 static int spec_read(struct spec_box *box, Jsl__Pb__Spec *pb)

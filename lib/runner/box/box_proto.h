@@ -210,6 +210,7 @@ struct jsl_box_gauges {
 	/* from jsl-box */
 	uint64_t memory_bytes; /* private pages and files */
 	uint64_t peak_bytes;
+	uint64_t cpu_us;		     /* of the whole box so far; it never falls */
 	char denied_last[JSL_BOX_NAME_SIZE]; /* written before the call fails; "": none */
 };
 

@@ -132,6 +132,8 @@ enum jsl_box_hit box_instance_look(struct box_instance *in, const struct box_opt
 				   pid_t java, const struct box_look *look)
 {
 	gauge_memory(in, o, java);
+	if (look->cpu_us > jsl_box_gauge(&in->gauges->cpu_us))
+		jsl_box_gauge_set(&in->gauges->cpu_us, look->cpu_us);
 	renew_cpu_time(in, look);
 	if (in->frozen_look_ms == 0)
 		return has_cpu_left(in, look) ? JSL_BOX_HIT_NONE : JSL_BOX_HIT_CPU;

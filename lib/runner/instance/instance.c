@@ -54,8 +54,8 @@ struct jsl_instance {
 	uint64_t rest_us;     /* when it got its JVM, started, or last ended a call */
 	uint64_t timer_us;    /* when the timer fires; UINT64_MAX: never */
 	uint64_t hooks_us;    /* when the time of its shutdown hooks ends; 0: none run */
-	uint64_t peak_bytes;  /* of JVMs that have ended */
-	char timeout[48];     /* the message of a call that reached wall_ms */
+	uint64_t peak_bytes, cpu_us; /* of JVMs that have ended */
+	char timeout[48];	     /* the message of a call that reached wall_ms */
 	struct event tell, flush, timer;
 	bool *gone; /* set if a callback frees the instance or its runner */
 };
@@ -465,6 +465,7 @@ static void on_release(void *arg)
 	struct jsl_instance *i = arg;
 
 	i->peak_bytes = jsl_instance_peak_memory(i);
+	i->cpu_us = jsl_instance_cpu_us(i);
 	jsl_runner__gauges_unmap(&i->gauges);
 	jsl_runner__cpu_share_leave(&i->cpu);
 	event_del(&i->flush);
@@ -779,4 +780,25 @@ uint64_t jsl_instance_peak_memory(const struct jsl_instance *i)
 {
 	return jsl_max(i->peak_bytes,
 		       i->gauges != NULL ? jsl_box_gauge(&i->gauges->peak_bytes) : 0);
+}
+
+uint64_t jsl_instance_cpu_us(const struct jsl_instance *i)
+{
+	return i->cpu_us + (i->gauges != NULL ? jsl_box_gauge(&i->gauges->cpu_us) : 0);
+}
+
+const char *jsl_instance_warning(const struct jsl_instance *i)
+{
+	(void)i;
+	return NULL;
+}
+
+int jsl_instance_threads(struct jsl_instance *i,
+			 void (*done)(void *arg, int err, struct jsl_bytes dump),
+			 void *arg)
+{
+	(void)i;
+	(void)done;
+	(void)arg;
+	return -ENOSYS;
 }
