@@ -367,6 +367,28 @@ enum jsl_rule {
 	JSL_RULE_S39_DEPLOY,       /* and the deployment of another client */
 	JSL_RULE_S39_REQUIRED,     /* a version that needs the profile never runs without */
 	JSL_RULE_S39_WORKERS,      /* nor on a worker that cannot honour it */
+	JSL_RULE_S40_READY,        /* a change commits only when its candidates are ready */
+	JSL_RULE_S40_ALIASES,      /* variables are checked with the aliased versions */
+	JSL_RULE_S40_PASS,         /* the part of a worker that drops out goes to others */
+	JSL_RULE_S40_SILENT,       /* a silent worker drops out */
+	JSL_RULE_S40_END,          /* workers are told when a rollout has ended */
+	JSL_RULE_S40_COMMIT,       /* but not while its command is in the outbox */
+	JSL_RULE_S40_PENDING,      /* an RPC does not time out during its rollout */
+	JSL_RULE_S40_FILES,        /* a rollout keeps its files listed */
+	JSL_RULE_S40_QUOTA,        /* a rollout counts against the quotas of its key */
+	JSL_RULE_S40_VIEW,         /* only the future owner sees a rollout */
+	JSL_RULE_S40_TRIALS,       /* a key has one trial in a slot at a time */
+	JSL_RULE_S41_RECEIPT,      /* a repeated change acts once */
+	JSL_RULE_S41_BASIS,        /* a command counts only in the state of its basis */
+	JSL_RULE_S41_RESTART,      /* candidates are replaced when their revision changes */
+	JSL_RULE_S42_QUEUE,        /* the changes of a function keep their order */
+	JSL_RULE_S42_FORCE,        /* force and deletion abort pending rollouts */
+	JSL_RULE_S42_REPEAT,       /* also those that are repeated to a new leader */
+	JSL_RULE_S42_UNDO,         /* a rollout does not undo a later setting */
+	JSL_RULE_S42_RIGHTS,       /* a withdrawn right aborts pending rollouts */
+	JSL_RULE_S43_FORCE,        /* force stops the old instances at once */
+	JSL_RULE_S44_OWNER,        /* only the owner merges with a version */
+	JSL_RULE_S44_SECRETS,      /* a rollback gives a previous owner no variables */
 
 	JSL_RULE_F1_MAJORITY,      /* a majority confirms a file */
 	JSL_RULE_F1_CHECKED,       /* a voter checks before it confirms */
