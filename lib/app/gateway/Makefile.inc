@@ -51,6 +51,7 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/functions/log_merge.c %D%/functions/log_merge.h \
 	%D%/functions/named_function.c %D%/functions/named_function.h \
 	%D%/functions/results.c %D%/functions/results.h \
+	%D%/functions/successors.c %D%/functions/successors.h \
 	%D%/functions/worker_query.c %D%/functions/worker_query.h \
 	%D%/history/history.c %D%/history/history.h \
 	%D%/invoke/access.c %D%/invoke/access.h \

@@ -43,12 +43,21 @@ static void take_reply(void *arg, uint64_t worker, struct jsl_blob *reply)
 		       q->charge.amount + len);
 }
 
+static int by_worker(const void *a, const void *b)
+{
+	const struct jsl_worker_reply *x = a, *y = b;
+
+	return (x->worker > y->worker) - (x->worker < y->worker);
+}
+
 static void take_end(void *arg, size_t missing)
 {
 	struct jsl_worker_query *q = arg;
 
 	q->fanout = NULL;
 	q->missing += missing;
+	if (q->n > 1)
+		qsort(q->replies, q->n, sizeof(*q->replies), by_worker);
 	q->opts.done(q->opts.arg);
 }
 
@@ -74,7 +83,7 @@ struct jsl_worker_query *jsl_worker_query_new(struct jsl_gateway *g,
 		.base = g->base,
 		.cluster = &g->cluster,
 		.request = request,
-		.timeout_ms = TIMEOUT_MS,
+		.timeout_ms = opts->timeout_ms != 0 ? opts->timeout_ms : TIMEOUT_MS,
 		.each = take_reply,
 		.done = take_end,
 		.arg = q,

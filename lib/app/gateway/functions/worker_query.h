@@ -23,11 +23,12 @@ struct jsl_worker_query_opts {
 	const ProtobufCMessageDescriptor *reply_type;
 	void (*done)(void *arg); /* from the loop; it may free the query */
 	void *arg;
-	uint64_t worker; /* the only one to ask; 0: all */
+	uint64_t worker;     /* the only one to ask; 0: all */
+	uint64_t timeout_ms; /* 0: two seconds */
 };
 
 struct jsl_worker_query {
-	struct jsl_worker_reply *replies;
+	struct jsl_worker_reply *replies; /* in the order of the workers' ids */
 	size_t n, missing;
 
 	struct jsl_worker_query_opts opts;
