@@ -314,6 +314,25 @@ enum jsl_rule {
 	JSL_RULE_W8_QUEUE,         /* a key leaves room for others' waiting calls */
 	JSL_RULE_W9_RUNNING,       /* an instance stops after its calls */
 	JSL_RULE_W9_REVISION,      /* a new revision replaces the instances */
+	JSL_RULE_W3_WAITS,         /* calls that wait for I/O get a further instance */
+	JSL_RULE_W8_UNUSED,        /* an instance that nobody calls is evicted first */
+	JSL_RULE_W9_SOFT,          /* old instances serve until successors are ready */
+	JSL_RULE_W9_ONE,           /* a revision is tried with one successor */
+	JSL_RULE_W9_LAG,           /* a predecessor stays for gateways that lag */
+	JSL_RULE_W9_SURPLUS,       /* a surplus instance stays while it gets calls */
+	JSL_RULE_W14_NO_CALLS,     /* a candidate gets no calls */
+	JSL_RULE_W14_BUSY,         /* each busy instance gets a candidate */
+	JSL_RULE_W14_SURVIVE,      /* a server must survive for two seconds */
+	JSL_RULE_W14_RESERVE,      /* the reserve has a limit */
+	JSL_RULE_W14_KEY,          /* so do the candidates of a key */
+	JSL_RULE_W14_TURN,         /* a contested turn in the reserve ends */
+	JSL_RULE_W14_YIELD,        /* calls take back memory outside the reserve */
+	JSL_RULE_W14_HARD,         /* a hard revision prevents an adoption */
+	JSL_RULE_W14_ORPHAN,       /* a new leader's catalog ends other candidates */
+	JSL_RULE_W14_EXPIRE,       /* candidates expire */
+	JSL_RULE_W15_AVOID,        /* a healthy instance gets the calls */
+	JSL_RULE_W15_STAY,         /* an unhealthy instance waits for its successor */
+	JSL_RULE_W15_PAUSE,        /* repeated replacements back off */
 
 	JSL_RULE_W2_PART,          /* a call carries its worker's part of the maximum */
 	JSL_RULE_W2_JDK,           /* only workers with the JDK get a part */

@@ -111,7 +111,8 @@ struct jsl_conf {
 		uint32_t file_mb, files_mb;
 	} jobs;
 	struct {
-		uint32_t memory_mb; /* 0: a quarter of the machine's memory */
+		uint32_t memory_mb;  /* 0: a quarter of the machine's memory */
+		uint32_t reserve_mb; /* 0: as much as memory_mb */
 		bool native;
 		struct jsl_conf_list network; /* see base/destination.h */
 		struct jsl_application_conf applications;

@@ -202,6 +202,7 @@ static const struct jsl_conf__key jobs_keys[] = {
 };
 static const struct jsl_conf__key functions_keys[] = {
 	U32("memory-mb", functions.memory_mb, 0, 16777216, 0),
+	U32("reserve-mb", functions.reserve_mb, 0, 16777216, 0),
 	BOOL("native", functions.native, 0),
 	LIST("network", functions.network, JSL_RUNNER_NETWORK_MAX,
 	     jsl_destination_check_entry),

@@ -12,6 +12,8 @@ struct jsl_version_settings jsl_version_settings_of(const Store__Endpoint *e)
 		.number = e->number,
 		.version = e->version,
 		.revision = e->revision,
+		.hard_revision = e->has_hard_revision ? e->hard_revision : e->revision,
+		.server = e->server,
 		.current = jsl_store_is_current(e),
 		.owner = e->owner,
 		.owner_instances = e->owner_instances,

@@ -13,9 +13,11 @@
 struct jsl_version_settings {
 	uint64_t number;  /* identifies the version, and is never used again */
 	uint64_t version; /* as in NAME@VERSION */
-	uint64_t
-		revision; /* when it grows, new instances replace the running ones (W9) */
-	bool current;	  /* the newest version, or one with an alias */
+	/* W9: when the revision grows, new instances replace the running ones. If the
+	 * hard revision changes too, the running ones stop without waiting for that. */
+	uint64_t revision, hard_revision;
+	bool server;
+	bool current; /* the newest version, or one with an alias */
 
 	uint64_t owner;
 	uint32_t owner_instances; /* the maximum on each worker; 0: no limit */
