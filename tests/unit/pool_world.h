@@ -139,6 +139,7 @@ static void carry_out(const struct jsl_pool_action *a)
 	switch (a->kind) {
 	case JSL_POOL_RUN: run_call(a); break;
 	case JSL_POOL_START: start_jvm(a); break;
+	case JSL_POOL_REPORT: break;
 	case JSL_POOL_FORGET: v->code_at = NEVER; break;
 	case JSL_POOL_FETCH:
 		v->fetches++;

@@ -564,7 +564,7 @@ START_TEST(a_new_revision_replaces_instances_after_their_calls)
 	begin();
 	warm(1);
 	old = call(1, 5000);
-	SETTINGS(1).revision = 2;
+	SETTINGS(1).revision = SETTINGS(1).hard_revision = 2;
 	new = call(1, 1);
 	ck_assert_int_eq(finish(new), ANSWERED);
 	ck_assert_uint_eq(new->revision, 2);

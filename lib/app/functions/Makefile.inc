@@ -9,12 +9,15 @@ noinst_LTLIBRARIES += %D%/libjsl-functions.la
 	%D%/model/placement.c %D%/model/placement.h \
 	%D%/model/settings.c %D%/model/settings.h \
 	%D%/pool/calls.c \
+	%D%/pool/candidates.c \
 	%D%/pool/check.c \
 	%D%/pool/evict.c \
 	%D%/pool/instances.c \
 	%D%/pool/plan.c \
 	%D%/pool/pool.c %D%/pool/pool.h \
 	%D%/pool/pool_int.h \
+	%D%/pool/reserve.c \
+	%D%/pool/successors.c \
 	%D%/router/roster.c %D%/router/roster.h \
 	%D%/router/router.c %D%/router/router.h \
 	%D%/router/seating.c %D%/router/seating.h

@@ -14,12 +14,14 @@ noinst_LTLIBRARIES += %D%/libjsl-peer.la
 	%D%/files/files_log.c %D%/files/files_log.h \
 	%D%/files/transfers.c %D%/files/transfers.h \
 	%D%/host/calls.c \
+	%D%/host/candidates.c \
 	%D%/host/host.c %D%/host/host.h \
 	%D%/host/host_int.h \
 	%D%/host/instances.c \
 	%D%/host/log.c \
 	%D%/host/machine.c %D%/host/machine.h \
 	%D%/host/metrics.c \
+	%D%/host/transcript.c %D%/host/transcript.h \
 	%D%/host/versions.c \
 	%D%/restore/restore.c %D%/restore/restore.h \
 	%D%/restore/restore_files.c %D%/restore/restore_files.h

@@ -95,6 +95,7 @@ static struct jsl_version_settings settings_of(const struct world *w,
 	return (struct jsl_version_settings){
 		.number = v->number,
 		.revision = has_happened(v->revised, edition),
+		.hard_revision = has_happened(v->revised, edition),
 		.owner = f->key,
 		.owner_instances = w->key_instances[f->key],
 		.concurrency = f->settings.concurrency,
@@ -228,6 +229,7 @@ void worker_act(struct world *w, struct node *n)
 			      n->id, a.number, a.stop);
 			instance_stop(w, jsl_pool_arg(a.instance));
 			break;
+		case JSL_POOL_REPORT: break;
 		case JSL_POOL_FORGET: n->failed_us[a.number] = 0; break;
 		}
 	}

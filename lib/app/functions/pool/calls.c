@@ -75,29 +75,53 @@ static bool has_code_for(const struct jsl_pool_version *v, const struct jsl_pool
 	return v->loaded && c->revision <= v->revision;
 }
 
-static uint32_t places_in(const struct jsl_pool_version *v, enum pool_state state)
+bool jsl_pool__takes_calls(const struct jsl_pool_instance *i)
+{
+	const struct jsl_pool_version *v = i->version;
+
+	if (i->state != POOL_SERVING)
+		return false;
+	if (!(i->unhealthy || i->degraded) || !JSL_RULE(W15_AVOID))
+		return true;
+	return pool_healthy(v) == 0 &&
+	       (!i->unhealthy || v->with_flaw[POOL_DEGRADED] == 0);
+}
+
+static uint32_t free_places(const struct jsl_pool_version *v)
 {
 	uint32_t each = v->settings.concurrency, places = 0;
 
 	jsl_list_foreach (it, &v->instances) {
 		const struct jsl_pool_instance *i = pool_instance_of(it);
 
-		if (i->state == state && i->running < each)
+		if (i->running < each && jsl_pool__takes_calls(i))
 			places += each - i->running;
 	}
 	return places;
 }
 
+/* A successor adds no places while the instance that it will replace serves. */
+static uint32_t coming_instances(const struct jsl_pool_version *v)
+{
+	uint32_t flawed = v->in_state[POOL_SERVING] - v->with_flaw[POOL_FLAWLESS];
+	uint32_t starting = v->in_state[POOL_STARTING];
+
+	return starting - (uint32_t)jsl_min(starting, flawed);
+}
+
 struct jsl_pool_room jsl_pool_room(const struct jsl_pool *p, uint64_t number)
 {
 	const struct jsl_pool_version *v = jsl_pool__find(p, number);
-	uint32_t places;
+	struct jsl_pool_room room = {0};
 
 	if (v == NULL)
-		return (struct jsl_pool_room){0};
-	places = places_in(v, POOL_SERVING) + places_in(v, POOL_STARTING);
-	places -= (uint32_t)jsl_min(places, v->waiting.calls);
-	return (struct jsl_pool_room){.instances = pool_live(v), .places = places};
+		return room;
+	room.ready = v->in_state[POOL_SERVING];
+	room.healthy = pool_healthy(v);
+	room.instances = room.ready + coming_instances(v);
+	room.places = free_places(v) + coming_instances(v) * v->settings.concurrency;
+	room.places -= (uint32_t)jsl_min(room.places, v->waiting.calls);
+	return room;
 }
 
 /* Why no instance will come for @c, or 0. */
@@ -132,7 +156,7 @@ static enum jsl_pool_rejection admit(const struct jsl_pool *p, uint64_t now_us,
 	if (v->gone)
 		return JSL_POOL_GONE;
 	if (!may_wait(p, v->owner) &&
-	    (places_in(v, POOL_SERVING) <= v->waiting.calls || !has_code_for(v, c)))
+	    (free_places(v) <= v->waiting.calls || !has_code_for(v, c)))
 		return JSL_POOL_QUEUE_FULL;
 	return hopeless(p, now_us, v, c);
 }
@@ -151,7 +175,7 @@ static void note_part(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_versi
 
 void jsl_pool_call(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *c)
 {
-	struct jsl_pool_version *v = p->stopping ? NULL : jsl_pool__version(p, c->number);
+	struct jsl_pool_version *v;
 	enum jsl_pool_rejection why;
 
 	c->cold = false;
@@ -159,6 +183,11 @@ void jsl_pool_call(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *c)
 	c->version = NULL;
 	c->instance = NULL;
 	c->since_us = now_us;
+	if (jsl_pool_is_candidate(c->number) && JSL_RULE(W14_NO_CALLS)) {
+		reject(p, now_us, c, JSL_POOL_GONE);
+		return;
+	}
+	v = p->stopping ? NULL : jsl_pool__version(p, c->number);
 	if (v == NULL) {
 		reject(p, now_us, c,
 		       p->stopping ? JSL_POOL_STOPPING : JSL_POOL_NO_MEMORY);
@@ -166,6 +195,10 @@ void jsl_pool_call(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *c)
 	}
 	v->used_us = now_us;
 	note_part(p, now_us, v, c->part);
+	if (c->revision > v->called_revision) {
+		v->called_revision = c->revision;
+		pool_plan_at(p, 0);
+	}
 	why = admit(p, now_us, v, c);
 	if (why != 0) {
 		reject(p, now_us, c, why);
@@ -207,7 +240,7 @@ static enum jsl_pool_rejection verdict(uint64_t now_us, const struct jsl_pool_ve
 				       const struct jsl_pool_call *c, uint32_t place)
 {
 	uint32_t instance = place / (uint32_t)jsl_max(v->settings.concurrency, 1);
-	uint32_t starting = v->in_state[POOL_STARTING];
+	uint32_t starting = coming_instances(v);
 	uint64_t waited_us = now_us - c->since_us;
 	bool has_code = has_code_for(v, c);
 
@@ -253,11 +286,11 @@ static struct jsl_pool_instance *choose(const struct jsl_pool *p,
 	jsl_list_foreach (it, &v->instances) {
 		struct jsl_pool_instance *i = pool_instance_of(it);
 
-		if (i->state != POOL_SERVING)
+		if (!jsl_pool__takes_calls(i))
 			continue;
 		if (i->running < places)
 			return i;
-		if (busy == NULL && i->warm && i->running < places + ahead)
+		if (busy == NULL && i->calls > 0 && i->running < places + ahead)
 			busy = i;
 	}
 	return busy;
@@ -267,7 +300,7 @@ static void run(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *c,
 		struct jsl_pool_instance *i)
 {
 	dequeue(p, now_us, c);
-	c->cold = !i->warm && c->since_us <= i->ready_us;
+	c->cold = i->calls == 0 && c->since_us <= i->ready_us;
 	c->start_us = c->cold ? i->ready_us - jsl_max(c->since_us, i->started_us) : 0;
 	c->queue_us -= c->start_us;
 	c->instance = i;
@@ -313,13 +346,13 @@ void jsl_pool_answered(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call
 	struct jsl_pool_version *v = i->version;
 
 	/* The first call of an instance loads classes, and says little about the next. */
-	if (i->warm)
+	if (i->calls > 0)
 		v->run_us = (7 * v->run_us + run_us) / 8;
 	if (run_us > SHORT_US)
 		v->short_calls = 0;
 	else if (v->short_calls < SHORT_CALLS)
 		v->short_calls++;
-	i->warm = true;
+	i->calls++;
 	c->instance = NULL;
 	jsl_pool__release(p, now_us, i);
 }

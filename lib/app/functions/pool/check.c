@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "app/functions/pool/pool_int.h"
+#include "base/util.h"
 
 static void add_stats(struct jsl_pool_stats *s, const struct jsl_pool_version *v)
 {
@@ -41,6 +42,56 @@ struct jsl_pool_stats jsl_pool_stats(const struct jsl_pool *p, uint64_t number)
 	return s;
 }
 
+static enum jsl_pool_instance_state state_of(const struct jsl_pool_instance *i)
+{
+	if (i->state > POOL_SERVING)
+		return JSL_POOL_IS_STOPPING;
+	if (i->role == POOL_CANDIDATE)
+		return JSL_POOL_IS_CANDIDATE;
+	if (i->state == POOL_STARTING)
+		return JSL_POOL_IS_STARTING;
+	if (pool_flaw_of(i) > POOL_OUTDATED)
+		return JSL_POOL_IS_UNHEALTHY;
+	return i->running > 0 ? JSL_POOL_IS_BUSY : JSL_POOL_IS_IDLE;
+}
+
+struct jsl_pool_instance_info jsl_pool_instance_info(const struct jsl_pool_instance *i)
+{
+	const struct jsl_pool_version *v = i->version;
+
+	return (struct jsl_pool_instance_info){
+		.state = state_of(i),
+		.revision = i->revision,
+		.outdated = i->revision < jsl_max(v->revision, v->settings.revision),
+		.running = i->running,
+		.calls = i->calls,
+		.bytes = i->bytes,
+	};
+}
+
+struct jsl_pool_version_info jsl_pool_version_info(const struct jsl_pool *p,
+						   uint64_t number)
+{
+	const struct jsl_pool_version *v = jsl_pool__find(p, number);
+	struct jsl_pool_version_info info = {0};
+	uint64_t needed;
+
+	if (v == NULL)
+		return info;
+	info.minimum = jsl_pool__minimum(p, v);
+	info.ready = v->in_state[POOL_SERVING];
+	info.outdated = v->with_flaw[POOL_OUTDATED];
+	info.unhealthy = info.ready - pool_healthy(v);
+	info.relapses = v->relapses.count;
+	info.unable = v->unable;
+	needed = jsl_max(jsl_max(info.minimum, info.ready), 1);
+	if (v->with_flaw[POOL_FLAWLESS] < needed && v->revision >= v->settings.revision)
+		info.failed_starts = v->failures.count;
+	if (v->obstacle != JSL_POOL_BUSY)
+		info.shortage = v->obstacle;
+	return info;
+}
+
 static const char *check_instance(const struct jsl_pool *p,
 				  const struct jsl_pool_instance *i)
 {
@@ -55,11 +106,20 @@ static const char *check_instance(const struct jsl_pool *p,
 		return "W9: an instance that starts or stops has a call";
 	if (i->running == 0 && i->state == POOL_DRAINING)
 		return "a drained instance has not been stopped";
-	if (i->state < POOL_DRAINING && i->revision != v->revision)
-		return "W9: an instance of an old revision takes calls";
+	if (i->state == POOL_STARTING && i->revision != v->revision)
+		return "W9: an instance of an old revision starts";
+	if (i->state == POOL_SERVING && i->role == POOL_SUCCESSOR)
+		return "W15: a ready successor has not taken over";
+	if ((i->role == POOL_CANDIDATE) != pool_is_candidate(v))
+		return "W14: the role of an instance does not match its version";
+	if (i->role == POOL_CANDIDATE && i->running + i->calls > 0)
+		return "W14: a candidate has got a call";
+	if (i->role == POOL_CANDIDATE && i->state < POOL_DRAINING &&
+	    (v->gone || v->candidacy.failure != 0))
+		return "W14: a candidate outlives its rollout";
 	if (i->state < POOL_DRAINING && p->stopping)
 		return "W9: an instance of a stopping worker takes calls";
-	if (i->state == POOL_SERVING && i->running < v->settings.concurrency &&
+	if (jsl_pool__takes_calls(i) && i->running < v->settings.concurrency &&
 	    head != NULL && head->revision <= v->revision && jsl_list_empty(&v->runnable))
 		return "W3: a call waits beside a free place";
 	return NULL;
@@ -68,7 +128,7 @@ static const char *check_instance(const struct jsl_pool *p,
 static const char *check_version(const struct jsl_pool *p,
 				 const struct jsl_pool_version *v)
 {
-	uint32_t in_state[POOL_STATE_END] = {0};
+	uint32_t in_state[POOL_STATE_END] = {0}, with_flaw[POOL_FLAW_END] = {0};
 	struct pool_queue_size waiting = {0};
 
 	jsl_list_foreach (it, &v->instances) {
@@ -78,8 +138,10 @@ static const char *check_version(const struct jsl_pool *p,
 		if (broken != NULL)
 			return broken;
 		in_state[i->state]++;
+		with_flaw[pool_flaw_of(i)] += i->state == POOL_SERVING;
 	}
-	if (memcmp(in_state, v->in_state, sizeof(in_state)) != 0)
+	if (memcmp(in_state, v->in_state, sizeof(in_state)) != 0 ||
+	    memcmp(with_flaw, v->with_flaw, sizeof(with_flaw)) != 0)
 		return "the states of a version's instances are miscounted";
 	jsl_list_foreach (it, &v->queue) {
 		const struct jsl_pool_call *c = pool_call_of(it);

@@ -5,8 +5,10 @@
  * Any owner may evict an instance that has been idle for 10 s and is no part of a
  * minimum. Other instances go only if their owner is above its share of the memory or at
  * its limit. The owners with instances or waiting calls divide the memory by their
- * shares.
+ * shares. Extra instances play no part in this; see reserve.c.
  */
+
+#include <string.h>
 
 #include "app/functions/pool/pool_int.h"
 #include "base/rule.h"
@@ -15,22 +17,19 @@
 /* Versions that compete for one place keep it for this time, so that both get on. */
 #define TURN_US POOL_SECOND_US
 
-/* The harm of ending an instance, the least first. */
-enum harm { LONG_IDLE, IDLE, ONE_OF_SEVERAL, THE_LAST, A_MINIMUM };
-
 struct search {
 	struct jsl_pool *pool;
 	uint64_t now_us;
 	const struct jsl_pool_version *claimant; /* NULL: a limit is exceeded */
 	uint64_t bytes;				 /* that the claimant reserves */
 	const struct pool_owner *only;		 /* set if that owner is at its limit */
+	enum pool_harm most;
 	struct jsl_list victims;
 };
 
 static void add(struct pool_usage *u, const struct jsl_pool_instance *i)
 {
 	u->instances++;
-	u->starting += i->state == POOL_STARTING;
 	u->bytes += i->bytes;
 	if (i->state >= POOL_DRAINING) {
 		u->leaving++;
@@ -38,19 +37,28 @@ static void add(struct pool_usage *u, const struct jsl_pool_instance *i)
 	}
 }
 
+static void count_instance(struct jsl_pool *p, const struct jsl_pool_instance *i)
+{
+	struct pool_owner *o = i->version->owner;
+
+	add(i->role == POOL_REGULAR ? &p->usage : &p->extra, i);
+	add(i->role == POOL_REGULAR ? &o->usage : &o->extra, i);
+	o->launching[i->role] += pool_is_launching(i);
+}
+
 void jsl_pool__count(struct jsl_pool *p)
 {
-	p->usage = (struct pool_usage){0};
+	p->usage = p->extra = (struct pool_usage){0};
 	p->shares = 0;
-	jsl_list_foreach (it, &p->owners)
-		pool_owner_of(it)->usage = (struct pool_usage){0};
-	jsl_map_foreach (node, &p->versions) {
-		struct jsl_pool_version *v = pool_version_of(node);
+	jsl_list_foreach (it, &p->owners) {
+		struct pool_owner *o = pool_owner_of(it);
 
-		jsl_list_foreach (it, &v->instances) {
-			add(&p->usage, pool_instance_of(it));
-			add(&v->owner->usage, pool_instance_of(it));
-		}
+		o->usage = o->extra = (struct pool_usage){0};
+		memset(o->launching, 0, sizeof(o->launching));
+	}
+	jsl_map_foreach (node, &p->versions) {
+		jsl_list_foreach (it, &pool_version_of(node)->instances)
+			count_instance(p, pool_instance_of(it));
 	}
 	jsl_list_foreach (it, &p->owners) {
 		const struct pool_owner *o = pool_owner_of(it);
@@ -84,8 +92,20 @@ static bool must_yield(const struct search *s, const struct pool_owner *o)
 		!is_above_share(s->pool, v->owner, s->bytes));
 }
 
-static enum harm harm_of(const struct search *s, const struct jsl_pool_instance *i)
+/* A minimum never evicts, not even by way of the reserve, unless it inherits a place. */
+static bool is_intruder(const struct search *s, const struct jsl_pool_instance *i)
 {
+	const struct jsl_pool_version *v = i->version;
+	const struct jsl_pool_version *old = jsl_pool__find(s->pool, v->replaces);
+
+	return s->claimant == NULL && s->now_us - i->used_us < POOL_GRACE_US &&
+	       (old == NULL || (old != v && old->settings.current));
+}
+
+static enum pool_harm harm_of(const struct search *s, const struct jsl_pool_instance *i)
+{
+	bool is_unused = i->calls + i->running == 0 && s->now_us >= i->unused_us &&
+			 JSL_RULE(W8_UNUSED);
 	uint32_t staying = 0;
 
 	jsl_list_foreach (it, &i->version->instances) {
@@ -94,18 +114,24 @@ static enum harm harm_of(const struct search *s, const struct jsl_pool_instance 
 		staying += other->state == POOL_SERVING && jsl_list_empty(&other->victim);
 	}
 	if (staying <= jsl_pool__minimum(s->pool, i->version))
-		return A_MINIMUM;
+		return is_unused && is_intruder(s, i) ? POOL_UNUSED : POOL_A_MINIMUM;
+	if (i->replaced && i->used_us <= i->version->lag_us &&
+	    (is_unused || s->now_us >= i->version->lag_us))
+		return POOL_ABANDONED;
+	if (is_unused)
+		return POOL_UNUSED;
 	if (i->running == 0)
-		return s->now_us - i->used_us >= POOL_GRACE_US ? LONG_IDLE : IDLE;
-	return staying > 1 ? ONE_OF_SEVERAL : THE_LAST;
+		return s->now_us - i->used_us >= POOL_GRACE_US ? POOL_LONG_IDLE
+							       : POOL_IDLE;
+	return staying > 1 ? POOL_ONE_OF_SEVERAL : POOL_THE_LAST;
 }
 
 static bool may_go(const struct search *s, const struct jsl_pool_instance *i,
-		   enum harm harm)
+		   enum pool_harm harm)
 {
 	const struct jsl_pool_call *head;
 
-	if (harm == LONG_IDLE)
+	if (harm <= POOL_LONG_IDLE)
 		return true;
 	if (!must_yield(s, i->version->owner))
 		return false;
@@ -114,7 +140,7 @@ static bool may_go(const struct search *s, const struct jsl_pool_instance *i,
 	if (s->now_us - i->ready_us < TURN_US && !i->replaced)
 		return false;
 	head = pool_head(s->claimant);
-	return harm < THE_LAST || i->replaced ||
+	return harm < POOL_THE_LAST || i->replaced ||
 	       (head != NULL && s->now_us - head->since_us >= TURN_US);
 }
 
@@ -136,7 +162,7 @@ static bool may_abort(const struct search *s, const struct jsl_pool_instance *i)
 static struct jsl_pool_instance *find_victim(const struct search *s)
 {
 	struct jsl_pool_instance *best = NULL;
-	enum harm least = A_MINIMUM;
+	enum pool_harm least = POOL_A_MINIMUM;
 
 	jsl_map_foreach (node, &s->pool->versions) {
 		const struct jsl_pool_version *v = pool_version_of(node);
@@ -145,11 +171,12 @@ static struct jsl_pool_instance *find_victim(const struct search *s)
 			continue;
 		jsl_list_foreach (it, &v->instances) {
 			struct jsl_pool_instance *i = pool_instance_of(it);
-			enum harm harm;
+			enum pool_harm harm;
 
-			if (i->state > POOL_SERVING || !jsl_list_empty(&i->victim))
+			if (i->state > POOL_SERVING || i->role != POOL_REGULAR ||
+			    !jsl_list_empty(&i->victim))
 				continue;
-			harm = i->state == POOL_STARTING ? IDLE : harm_of(s, i);
+			harm = i->state == POOL_STARTING ? POOL_IDLE : harm_of(s, i);
 			if (i->state == POOL_STARTING ? !may_abort(s, i)
 						      : !may_go(s, i, harm))
 				continue;
@@ -160,7 +187,7 @@ static struct jsl_pool_instance *find_victim(const struct search *s)
 			}
 		}
 	}
-	return best;
+	return least <= s->most ? best : NULL;
 }
 
 /* Choose victims until they hold @missing bytes. Returns false if there are too few. */
@@ -195,57 +222,70 @@ static void settle(struct search *s, bool evict)
 }
 
 bool jsl_pool__evict(struct jsl_pool *p, uint64_t now_us,
-		     const struct jsl_pool_version *v, uint64_t bytes, uint64_t missing)
+		     const struct jsl_pool_version *v, uint64_t bytes, uint64_t missing,
+		     enum pool_harm most)
 {
-	struct search s = {.pool = p, .now_us = now_us, .claimant = v, .bytes = bytes};
+	struct search s = {
+		.pool = p, .now_us = now_us, .claimant = v, .bytes = bytes, .most = most};
 	bool enough = choose(&s, missing);
 
 	settle(&s, enough);
 	return enough;
 }
 
-static bool displace(const struct search *s)
+static bool retire_one(const struct search *s, enum jsl_pool_stop why)
 {
 	struct jsl_pool_instance *i = find_victim(s);
 
 	if (i == NULL)
 		return false;
-	jsl_pool__retire(s->pool, i, JSL_POOL_STOP_DISPLACED);
+	jsl_pool__retire(s->pool, i, i->replaced ? JSL_POOL_STOP_REPLACED : why);
 	jsl_pool__count(s->pool);
 	return true;
 }
 
 bool jsl_pool__displace(struct jsl_pool *p, uint64_t now_us,
-			const struct jsl_pool_version *v)
+			const struct jsl_pool_version *v, enum pool_harm most)
 {
-	struct search s = {.pool = p, .now_us = now_us, .claimant = v, .only = v->owner};
+	struct search s = {.pool = p,
+			   .now_us = now_us,
+			   .claimant = v,
+			   .only = v->owner,
+			   .most = most};
 
-	return displace(&s);
+	return retire_one(&s, JSL_POOL_STOP_DISPLACED);
+}
+
+/* A reservation is no reason to evict once its start has begun. */
+static bool exceeds_memory(const struct jsl_pool *p)
+{
+	bool is_alone = p->usage.instances - p->usage.leaving == 1;
+	uint64_t bytes = 0;
+
+	jsl_map_foreach (node, &p->versions) {
+		jsl_list_foreach (it, &pool_version_of(node)->instances) {
+			const struct jsl_pool_instance *i = pool_instance_of(it);
+
+			if (i->state == POOL_SERVING && i->role == POOL_REGULAR)
+				bytes += i->bytes;
+		}
+	}
+	return bytes > jsl_max(p->opts.memory_bytes, is_alone ? p->opts.alone_bytes : 0);
 }
 
 void jsl_pool__enforce(struct jsl_pool *p, uint64_t now_us)
 {
-	struct search s = {.pool = p, .now_us = now_us};
-	uint64_t used_bytes = 0;
+	struct search s = {.pool = p, .now_us = now_us, .most = POOL_A_MINIMUM};
 
 	jsl_list_foreach (it, &p->owners) {
 		const struct pool_owner *o = s.only = pool_owner_of(it);
 
-		while (o->usage.instances - o->usage.leaving > o->limit && displace(&s))
+		while (o->usage.instances - o->usage.leaving > o->limit &&
+		       retire_one(&s, JSL_POOL_STOP_DISPLACED))
 			continue;
 	}
-	/* A reservation is no reason to evict once its start has begun. */
-	jsl_map_foreach (node, &p->versions) {
-		jsl_list_foreach (it, &pool_version_of(node)->instances) {
-			if (pool_instance_of(it)->state == POOL_SERVING)
-				used_bytes += pool_instance_of(it)->bytes;
-		}
-	}
-	if (used_bytes <= p->opts.memory_bytes || !JSL_RULE(W8_GROWTH))
-		return;
-	if (p->usage.instances == 1 && used_bytes <= p->opts.alone_bytes)
-		return;
 	s.only = NULL;
-	(void)choose(&s, used_bytes - p->opts.memory_bytes);
-	settle(&s, true);
+	while (exceeds_memory(p) && JSL_RULE(W8_GROWTH) &&
+	       retire_one(&s, JSL_POOL_STOP_EVICTED))
+		continue;
 }

@@ -7,6 +7,7 @@
 
 #include <assert.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "app/functions/pool/pool_int.h"
 #include "base/rule.h"
@@ -14,12 +15,30 @@
 
 #define FIRST_PAUSE_US	 POOL_SECOND_US
 #define LONGEST_PAUSE_US (60 * POOL_SECOND_US)
+/* W14: a server may respond before its application has loaded, and then exit. */
+#define SURVIVAL_US (2 * POOL_SECOND_US)
+/* W3: calls wait for I/O if they use less than this much of a core for this time. */
+#define IO_PERCENT   10
+#define IO_WINDOW_US (POOL_SECOND_US / 2)
 
-static void set_state(struct jsl_pool_instance *i, enum pool_state state)
+void jsl_pool__recount(struct jsl_pool *p, struct jsl_pool_version *v)
 {
-	i->version->in_state[i->state]--;
-	i->version->in_state[state]++;
+	memset(v->in_state, 0, sizeof(v->in_state));
+	memset(v->with_flaw, 0, sizeof(v->with_flaw));
+	jsl_list_foreach (it, &v->instances) {
+		const struct jsl_pool_instance *i = pool_instance_of(it);
+
+		v->in_state[i->state]++;
+		v->with_flaw[pool_flaw_of(i)] += i->state == POOL_SERVING;
+	}
+	pool_enlist(&p->runnable, &v->runnable);
+}
+
+static void set_state(struct jsl_pool *p, struct jsl_pool_instance *i,
+		      enum pool_state state)
+{
 	i->state = state;
+	jsl_pool__recount(p, i->version);
 }
 
 static void back_off(struct pool_backoff *b, uint64_t now_us)
@@ -32,7 +51,7 @@ static void back_off(struct pool_backoff *b, uint64_t now_us)
 }
 
 bool jsl_pool__start(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_version *v,
-		     uint64_t bytes)
+		     enum pool_role role, uint64_t bytes)
 {
 	struct jsl_pool_instance *i = malloc(sizeof(*i));
 
@@ -40,13 +59,15 @@ bool jsl_pool__start(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_versio
 		return false;
 	*i = (struct jsl_pool_instance){.version = v,
 					.state = POOL_STARTING,
+					.role = role,
 					.revision = v->revision,
 					.started_us = now_us,
+					.unused_us = UINT64_MAX,
 					.bytes = bytes};
 	jsl_list_init(&i->victim);
 	jsl_list_push_back(&v->instances, &i->link);
 	jsl_list_push_back(&p->orders, &i->action);
-	v->in_state[POOL_STARTING]++;
+	jsl_pool__recount(p, v);
 	v->backlog_us = 0;
 	return true;
 }
@@ -55,7 +76,7 @@ static void stop_if_drained(struct jsl_pool *p, struct jsl_pool_instance *i)
 {
 	if (i->state != POOL_DRAINING || (i->running > 0 && JSL_RULE(W9_RUNNING)))
 		return;
-	set_state(i, POOL_STOPPING);
+	set_state(p, i, POOL_STOPPING);
 	pool_enlist(&p->orders, &i->action);
 }
 
@@ -65,7 +86,7 @@ void jsl_pool__retire(struct jsl_pool *p, struct jsl_pool_instance *i,
 	if (i->state >= POOL_DRAINING)
 		return;
 	i->stop = why;
-	set_state(i, POOL_DRAINING);
+	set_state(p, i, POOL_DRAINING);
 	stop_if_drained(p, i);
 }
 
@@ -80,8 +101,15 @@ uint64_t jsl_pool__idle_end(const struct jsl_pool_instance *i)
 {
 	const struct jsl_pool_version *v = i->version;
 	uint64_t idle_us = v->gone ? 0 : v->settings.idle_ms * UINT64_C(1000);
+	bool is_flawed = pool_flaw_of(i) != POOL_FLAWLESS;
 
-	return i->used_us + (i->replaced ? jsl_min(idle_us, POOL_GRACE_US) : idle_us);
+	if (i->replaced || (is_flawed && v->with_flaw[POOL_FLAWLESS] > 0))
+		idle_us = jsl_min(idle_us, POOL_GRACE_US);
+	if (i->replaced && (i->calls == 0 || is_flawed))
+		idle_us = jsl_min(idle_us, POOL_LAG_US);
+	if (i->replaced && !v->gone && JSL_RULE(W9_LAG))
+		return jsl_max(i->used_us + idle_us, v->lag_us);
+	return i->used_us + idle_us;
 }
 
 void jsl_pool__release(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i)
@@ -106,26 +134,66 @@ void *jsl_pool_arg(const struct jsl_pool_instance *i)
 	return i->arg;
 }
 
+/* An instance on which the fate of a working revision depends must prove itself. */
+static bool must_survive(const struct jsl_pool_instance *i)
+{
+	const struct jsl_pool_version *v = i->version;
+
+	return v->settings.server && JSL_RULE(W14_SURVIVE) &&
+	       (i->role == POOL_CANDIDATE ||
+		(v->with_flaw[POOL_OUTDATED] > 0 && v->with_flaw[POOL_FLAWLESS] == 0));
+}
+
+void jsl_pool__promote(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_version *v)
+{
+	jsl_list_foreach (it, &v->instances) {
+		struct jsl_pool_instance *i = pool_instance_of(it);
+
+		if (i->state != POOL_STARTING || !i->launched)
+			continue;
+		if (now_us < i->ready_us) {
+			pool_plan_at(p, i->ready_us);
+			continue;
+		}
+		set_state(p, i, POOL_SERVING);
+		i->used_us = v->progress_us = now_us;
+		v->failures = (struct pool_backoff){0};
+		if (i->role == POOL_SUCCESSOR)
+			jsl_pool__take_over(p, now_us, i);
+	}
+}
+
 void jsl_pool_ready(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i)
 {
-	struct jsl_pool_version *v = i->version;
-
 	if (i->state != POOL_STARTING)
 		return;
-	set_state(i, POOL_SERVING);
-	i->ready_us = i->used_us = v->progress_us = now_us;
-	v->start_us = now_us - i->started_us;
-	v->failures = (struct pool_backoff){0};
-	pool_enlist(&p->runnable, &v->runnable);
+	i->launched = true;
+	i->ready_us = now_us + (must_survive(i) ? SURVIVAL_US : 0);
+	i->version->start_us = now_us - i->started_us;
+	jsl_pool__promote(p, now_us, i->version);
 	pool_plan_at(p, 0);
 }
 
 void jsl_pool_draining(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i)
 {
+	if (i->state == POOL_STARTING)
+		i->ready_us = UINT64_MAX; /* its end will be a failed start */
 	if (i->state != POOL_SERVING)
 		return;
 	jsl_pool__retire(p, i, JSL_POOL_STOP_DRAINED);
 	pool_plan_at(p, now_us);
+}
+
+void jsl_pool_sample_cpu(uint64_t now_us, struct jsl_pool_instance *i, uint64_t cpu_us)
+{
+	bool was_busy = i->running > 0 && i->cpu_sampled_us != 0;
+	uint64_t passed_us = now_us - i->cpu_sampled_us;
+
+	if (was_busy && passed_us < IO_WINDOW_US)
+		return;
+	i->waits_for_io = was_busy && cpu_us - i->cpu_us < passed_us / 100 * IO_PERCENT;
+	i->cpu_us = cpu_us;
+	i->cpu_sampled_us = i->running > 0 ? now_us : 0;
 }
 
 void jsl_pool_measured(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i,
@@ -133,7 +201,7 @@ void jsl_pool_measured(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_inst
 {
 	struct jsl_pool_version *v = i->version;
 
-	if (i->state == POOL_STARTING || bytes == i->bytes)
+	if (pool_is_launching(i) || bytes == i->bytes)
 		return;
 	i->bytes = bytes;
 	i->peak_bytes = jsl_max(i->peak_bytes, bytes);
@@ -143,7 +211,7 @@ void jsl_pool_measured(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_inst
 	pool_plan_at(p, now_us);
 }
 
-/* A minimum must not restart an instance again and again that exits or is evicted. */
+/* Instances that keep failing or being evicted must not restart again and again. */
 static void note_lifetime(struct jsl_pool_instance *i, uint64_t now_us)
 {
 	struct pool_backoff *relapses = &i->version->relapses;
@@ -151,7 +219,8 @@ static void note_lifetime(struct jsl_pool_instance *i, uint64_t now_us)
 	if (now_us - i->started_us > LONGEST_PAUSE_US)
 		*relapses = (struct pool_backoff){0};
 	else if (i->state == POOL_SERVING || i->stop == JSL_POOL_STOP_DRAINED ||
-		 i->stop == JSL_POOL_STOP_EVICTED || i->stop == JSL_POOL_STOP_DISPLACED)
+		 i->stop == JSL_POOL_STOP_EVICTED || i->stop == JSL_POOL_STOP_DISPLACED ||
+		 (i->stop == JSL_POOL_STOP_UNHEALTHY && JSL_RULE(W15_PAUSE)))
 		back_off(relapses, now_us);
 }
 
@@ -160,8 +229,10 @@ static bool has_failed_to_start(const struct jsl_pool_instance *i)
 {
 	bool unasked = i->state == POOL_SERVING || i->stop == JSL_POOL_STOP_DRAINED;
 
-	return i->state == POOL_STARTING ||
-	       (unasked && !i->warm && i->version->waiting.calls > 0);
+	if (i->state == POOL_STARTING)
+		return true;
+	return unasked && i->calls == 0 &&
+	       (i->version->waiting.calls > 0 || i->role == POOL_CANDIDATE);
 }
 
 void jsl_pool_ended(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i,
@@ -172,14 +243,17 @@ void jsl_pool_ended(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instanc
 	assert(i->running == 0);
 	if (!has_failed_to_start(i)) {
 		note_lifetime(i, now_us);
+	} else if (i->role == POOL_CANDIDATE) {
+		v->candidacy.failure = unable ? JSL_POOL_UNABLE : JSL_POOL_START_FAILED;
+		jsl_pool__retire_all(p, v, JSL_POOL_STOP_ABORTED);
 	} else if (JSL_RULE(W3_PAUSE)) {
 		back_off(&v->failures, now_us);
 		v->unable = unable;
 	}
-	v->in_state[i->state]--;
 	v->used_us = now_us;
 	jsl_list_remove(&i->link);
 	jsl_list_remove(&i->action);
 	free(i);
+	jsl_pool__recount(p, v);
 	pool_plan_at(p, 0);
 }

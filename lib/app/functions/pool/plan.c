@@ -3,7 +3,8 @@
  * The plan of a pool: which instances end, and which start (W2, W3).
  *
  * Owners take turns to start an instance, and so do the versions of one owner. An owner
- * first starts for calls that have no instance, then for long queues, then for minimums.
+ * first starts for calls that have no instance, then candidates and successors, then
+ * for long queues, and then for minimums.
  */
 
 #include "app/functions/pool/pool_int.h"
@@ -13,7 +14,14 @@
 /* After this time a start no longer keeps other owners from their only start. */
 #define SLOW_START_US (5 * POOL_SECOND_US)
 
-enum need { NEED_FIRST, NEED_MORE, NEED_MINIMUM, NEED_NONE };
+enum need {
+	NEED_FIRST,
+	NEED_CANDIDATE,
+	NEED_SUCCESSOR,
+	NEED_MORE,
+	NEED_MINIMUM,
+	NEED_NONE
+};
 
 enum attempt {
 	STARTED,
@@ -35,6 +43,31 @@ static enum jsl_pool_stop idle_reason(const struct jsl_pool_instance *i)
 	return i->replaced ? JSL_POOL_STOP_REPLACED : JSL_POOL_STOP_IDLE;
 }
 
+/* The instances of @v in the states up to @last that count against its part. */
+static uint32_t count_regular(const struct jsl_pool_version *v, enum pool_state last)
+{
+	uint32_t n = 0;
+
+	jsl_list_foreach (it, &v->instances) {
+		const struct jsl_pool_instance *i = pool_instance_of(it);
+
+		n += i->state <= last &&
+		     (i->role == POOL_REGULAR || i->state == POOL_SERVING);
+	}
+	return n;
+}
+
+/* W9. The worker that has got the part needs time to start an instance. */
+static uint64_t surplus_end(const struct jsl_pool_instance *i, uint64_t now_us)
+{
+	const struct jsl_pool_version *v = i->version;
+	uint64_t latest_us = v->lowered_us + v->settings.start_ms * UINT64_C(1000);
+	uint64_t used_us = jsl_min(i->running > 0 ? now_us : i->used_us, latest_us);
+
+	return jsl_max(v->lowered_us, JSL_RULE(W9_SURPLUS) ? used_us : 0) +
+	       jsl_max(POOL_GRACE_US, 2 * v->start_us);
+}
+
 /* The youngest instances go first, because the oldest are the hottest. */
 static void shrink(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_version *v)
 {
@@ -44,13 +77,14 @@ static void shrink(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_version 
 		enum jsl_pool_stop why = idle_reason(i);
 		uint64_t end_us = UINT64_MAX;
 
-		if (i->state != POOL_SERVING)
+		if (i->state != POOL_SERVING || i->role == POOL_CANDIDATE)
 			continue;
 		if (i->running == 0 &&
 		    v->in_state[POOL_SERVING] > jsl_pool__minimum(p, v))
 			end_us = jsl_pool__idle_end(i);
-		if (end_us > now_us && pool_live(v) > most_instances(p, v)) {
-			end_us = jsl_min(end_us, v->lowered_us + POOL_GRACE_US);
+		if (end_us > now_us &&
+		    count_regular(v, POOL_SERVING) > most_instances(p, v)) {
+			end_us = jsl_min(end_us, surplus_end(i, now_us));
 			why = JSL_POOL_STOP_SURPLUS;
 		}
 		if (end_us <= now_us)
@@ -60,7 +94,36 @@ static void shrink(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_version 
 	}
 }
 
+/* A predecessor that still serves after the lag counts against the usual limits again. */
+static void end_lag(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_version *v)
+{
+	if (now_us < v->lag_us) {
+		pool_plan_at(p, v->lag_us);
+		return;
+	}
+	jsl_list_foreach (it, &v->instances) {
+		struct jsl_pool_instance *i = pool_instance_of(it);
+
+		if (i->role == POOL_PREDECESSOR && i->state == POOL_SERVING)
+			i->role = POOL_REGULAR;
+	}
+}
+
 /* ---- needs ---- */
+
+/* W3. True if a further instance would only compete with the others for the cores. */
+static bool lacks_cpu(const struct jsl_pool *p, const struct jsl_pool_version *v)
+{
+	if (!p->cores_full)
+		return false;
+	jsl_list_foreach (it, &v->instances) {
+		const struct jsl_pool_instance *i = pool_instance_of(it);
+
+		if (jsl_pool__takes_calls(i) && !i->waits_for_io)
+			return true;
+	}
+	return !JSL_RULE(W3_WAITS);
+}
 
 static void sample_backlog(const struct jsl_pool *p, uint64_t now_us,
 			   struct jsl_pool_version *v)
@@ -69,7 +132,7 @@ static void sample_backlog(const struct jsl_pool *p, uint64_t now_us,
 
 	v->sampled_us = now_us;
 	/* Ticks come only while calls wait, so a long gap was a time without a queue. */
-	if (v->waiting.calls > 0 && passed_us <= 5 * POOL_TICK_US && !p->cores_full &&
+	if (v->waiting.calls > 0 && passed_us <= 5 * POOL_TICK_US && !lacks_cpu(p, v) &&
 	    v->in_state[POOL_STARTING] == 0)
 		v->backlog_us += passed_us;
 	else
@@ -90,27 +153,39 @@ static bool is_worth_more(uint64_t now_us, const struct jsl_pool_version *v)
 	       v->backlog_us > jsl_max(POOL_SECOND_US, 2 * v->start_us);
 }
 
+static enum need demand_of(const struct jsl_pool *p, uint64_t now_us,
+			   const struct jsl_pool_version *v)
+{
+	uint32_t counted =
+		(uint32_t)jsl_max(count_regular(v, POOL_STOPPING), pool_live(v));
+	bool may_grow = counted < most_instances(p, v) || !JSL_RULE(W2_POOL);
+	bool calls_wait = v->waiting.calls > 0;
+
+	if (pool_is_candidate(v))
+		return jsl_pool__needs_candidate(p, v) ? NEED_CANDIDATE : NEED_NONE;
+	if (may_grow && pool_live(v) == 0 && calls_wait)
+		return NEED_FIRST;
+	if (jsl_pool__needs_successor(v) && now_us >= v->relapses.until_us)
+		return NEED_SUCCESSOR;
+	if (may_grow && calls_wait && !(lacks_cpu(p, v) && JSL_RULE(W3_FULL)) &&
+	    is_worth_more(now_us, v))
+		return NEED_MORE;
+	if (may_grow && pool_live(v) < jsl_pool__minimum(p, v) &&
+	    now_us >= v->relapses.until_us)
+		return NEED_MINIMUM;
+	return NEED_NONE;
+}
+
 static enum need need_of(struct jsl_pool *p, uint64_t now_us,
 			 const struct jsl_pool_version *v)
 {
-	uint32_t live = pool_live(v);
-	uint32_t all = live + v->in_state[POOL_DRAINING] + v->in_state[POOL_STOPPING];
-	uint64_t retry_us = jsl_max(v->failures.until_us, v->relapses.until_us);
-
-	if (!jsl_pool__has_code(v) || (all >= most_instances(p, v) && JSL_RULE(W2_POOL)))
+	if (now_us < v->failures.until_us) {
+		pool_plan_at(p, v->failures.until_us);
 		return NEED_NONE;
-	if (v->waiting.calls > 0 && now_us >= v->failures.until_us) {
-		if (live == 0)
-			return NEED_FIRST;
-		if (!(p->cores_full && JSL_RULE(W3_FULL)) && is_worth_more(now_us, v))
-			return NEED_MORE;
 	}
-	if (live >= jsl_pool__minimum(p, v))
-		return NEED_NONE;
-	if (now_us >= retry_us)
-		return NEED_MINIMUM;
-	pool_plan_at(p, retry_us);
-	return NEED_NONE;
+	if (now_us < v->relapses.until_us)
+		pool_plan_at(p, v->relapses.until_us);
+	return jsl_pool__has_code(v) ? demand_of(p, now_us, v) : NEED_NONE;
 }
 
 /* ---- starts ---- */
@@ -118,64 +193,148 @@ static enum need need_of(struct jsl_pool *p, uint64_t now_us,
 struct round {
 	struct jsl_pool *pool;
 	uint64_t now_us;
-	uint32_t fresh;		 /* the starts that are not slow yet */
+	uint32_t launching;	 /* the starts that need a core */
+	uint32_t fresh;		 /* those that are not slow yet */
 	uint64_t promised_bytes; /* to earlier owners that wait for evictions */
+	uint64_t awaited_bytes;	 /* by the first owner that waits for the reserve */
+	const struct pool_owner *awaiting;
 };
+
+static enum pool_role role_for(enum need need)
+{
+	if (need == NEED_CANDIDATE)
+		return POOL_CANDIDATE;
+	return need == NEED_SUCCESSOR ? POOL_SUCCESSOR : POOL_REGULAR;
+}
+
+static enum attempt start(struct round *r, struct jsl_pool_version *v, enum need need,
+			  uint64_t bytes)
+{
+	if (jsl_pool__start(r->pool, r->now_us, v, role_for(need), bytes))
+		return STARTED;
+	pool_plan_at(r->pool, r->now_us + POOL_SECOND_US);
+	return BLOCKED;
+}
 
 static enum attempt find_place(struct round *r, struct jsl_pool_version *v,
 			       enum need need)
 {
+	enum pool_harm most = need == NEED_FIRST ? POOL_A_MINIMUM : POOL_UNUSED;
 	const struct pool_owner *o = v->owner;
 
-	if (need == NEED_FIRST && (o->usage.instances - o->usage.leaving < o->limit ||
-				   jsl_pool__displace(r->pool, r->now_us, v)))
+	if (o->usage.instances - o->usage.leaving < o->limit ||
+	    jsl_pool__displace(r->pool, r->now_us, v, most))
 		return PREPARED;
 	v->obstacle = JSL_POOL_OWNER_LIMIT;
 	return BLOCKED;
 }
 
+/* Returns true if @bytes will be free when the leaving instances have ended. */
+static bool free_memory(const struct round *r, const struct jsl_pool_version *v,
+			enum need need, uint64_t bytes)
+{
+	struct jsl_pool *p = r->pool;
+	uint64_t overflow =
+		jsl_pool__overflow(p, p->extra.bytes - p->extra.leaving_bytes);
+	uint64_t wanted = p->usage.bytes - p->usage.leaving_bytes + overflow +
+			  r->promised_bytes + bytes;
+	enum pool_harm most = overflow > 0 ? POOL_LONG_IDLE : POOL_A_MINIMUM;
+
+	if (need == NEED_MINIMUM && JSL_RULE(W8_MINIMUM))
+		most = POOL_UNUSED;
+	if (wanted <= p->opts.memory_bytes ||
+	    jsl_pool__evict(p, r->now_us, v, bytes, wanted - p->opts.memory_bytes, most))
+		return true;
+	return need == NEED_FIRST && overflow > 0 && jsl_pool__reclaim(p);
+}
+
 static enum attempt find_memory(struct round *r, struct jsl_pool_version *v,
 				enum need need, uint64_t bytes)
 {
-	struct jsl_pool *p = r->pool;
-	uint64_t wanted =
-		p->usage.bytes - p->usage.leaving_bytes + r->promised_bytes + bytes;
-
-	if (need == NEED_MINIMUM && JSL_RULE(W8_MINIMUM))
+	if (!free_memory(r, v, need, bytes)) {
+		v->obstacle = JSL_POOL_NO_MEMORY;
 		return BLOCKED;
-	if (wanted <= p->opts.memory_bytes ||
-	    jsl_pool__evict(p, r->now_us, v, bytes, wanted - p->opts.memory_bytes)) {
-		r->promised_bytes += bytes;
-		jsl_list_remove(&v->owner->link);
-		jsl_list_push_front(&p->owners, &v->owner->link);
-		return PREPARED;
 	}
-	v->obstacle = JSL_POOL_NO_MEMORY;
+	if (need == NEED_MINIMUM) /* it holds no memory back from calls */
+		return PREPARED;
+	r->promised_bytes += bytes;
+	jsl_list_remove(&v->owner->link);
+	jsl_list_push_front(&r->pool->owners, &v->owner->link);
+	return PREPARED;
+}
+
+/* W14. Returns false if the blocked extra instance of @v should not be waited for. */
+static bool await_room(struct round *r, const struct jsl_pool_version *v, uint64_t bytes)
+{
+	/* An instance that has started mostly uses less than it has reserved. */
+	if (jsl_pool__has_extra(v))
+		return v->in_state[POOL_STARTING] > 0;
+	if (jsl_pool__extra_obstacle(r->pool, v, bytes) == 0)
+		return true; /* it is only the turn of another owner */
+	if (!jsl_pool__contest(r->pool, r->now_us, v, bytes))
+		return false;
+	if (v->obstacle == JSL_POOL_NO_MEMORY && r->awaiting == NULL) {
+		r->awaiting = v->owner;
+		r->awaited_bytes = bytes;
+	}
+	return true;
+}
+
+static enum attempt try_extra(struct round *r, struct jsl_pool_version *v, enum need need,
+			      uint64_t bytes)
+{
+	uint64_t held_bytes =
+		r->promised_bytes + (r->awaiting != v->owner ? r->awaited_bytes : 0);
+	struct jsl_pool *p = r->pool;
+
+	v->obstacle = jsl_pool__extra_obstacle(p, v, held_bytes + bytes);
+	if (v->obstacle == 0)
+		return start(r, v, need, bytes);
+	if (await_room(r, v, bytes))
+		return BLOCKED;
+	if (need == NEED_CANDIDATE)
+		jsl_pool__cap_candidate(p, v, v->obstacle);
+	else if (jsl_pool__stop_first(p, v))
+		jsl_pool__count(p);
 	return BLOCKED;
 }
 
 static enum attempt try_start(struct round *r, struct jsl_pool_version *v, enum need need)
 {
-	struct jsl_pool *p = r->pool;
+	const struct jsl_pool *p = r->pool;
+	uint64_t used_bytes = p->usage.bytes + jsl_pool__overflow(p, p->extra.bytes);
 	uint64_t bytes = v->peak_bytes != 0 ? v->peak_bytes : v->settings.memory_bytes;
 
 	/* A version that may use more than all of the memory can still run alone. */
 	bytes = jsl_min(bytes, p->opts.memory_bytes);
+	if (role_for(need) != POOL_REGULAR)
+		return try_extra(r, v, need, bytes);
 	if (v->owner->usage.instances >= v->owner->limit && JSL_RULE(W8_KEY))
 		return find_place(r, v, need);
-	if (p->usage.bytes + r->promised_bytes + bytes > p->opts.memory_bytes &&
+	if (used_bytes + r->promised_bytes + bytes > p->opts.memory_bytes &&
 	    JSL_RULE(W8_RESERVE))
 		return find_memory(r, v, need, bytes);
-	if (jsl_pool__start(p, r->now_us, v, bytes))
-		return STARTED;
-	pool_plan_at(p, r->now_us + POOL_SECOND_US);
-	return BLOCKED;
+	return start(r, v, need, bytes);
+}
+
+/*
+ * W3. Constructors that sleep must not keep the other owners waiting for start_ms. Nor
+ * must a deployment that hangs block its working version, or such a version its repair.
+ */
+static bool has_core(const struct round *r, const struct pool_owner *o, enum need need)
+{
+	uint32_t cores = r->pool->opts.cores;
+
+	return r->launching < cores || !JSL_RULE(W3_CORES) ||
+	       (o->launching[role_for(need)] == 0 && r->fresh < cores);
 }
 
 /* Returns true if @o has started an instance. */
 static bool take_turn(struct round *r, struct pool_owner *o)
 {
 	for (enum need need = NEED_FIRST; need < NEED_NONE; need++) {
+		if (!has_core(r, o, need))
+			continue;
 		jsl_list_foreach (it, &o->versions) {
 			struct jsl_pool_version *v =
 				jsl_container_of(it, struct jsl_pool_version, link);
@@ -197,40 +356,30 @@ static bool take_turn(struct round *r, struct pool_owner *o)
 	return false;
 }
 
-static uint32_t count_fresh_starts(struct jsl_pool *p, uint64_t now_us)
+static void count_starts(struct round *r)
 {
-	uint32_t fresh = 0;
-
-	jsl_map_foreach (node, &p->versions) {
+	jsl_map_foreach (node, &r->pool->versions) {
 		jsl_list_foreach (it, &pool_version_of(node)->instances) {
 			const struct jsl_pool_instance *i = pool_instance_of(it);
 			uint64_t slow_us = i->started_us + SLOW_START_US;
 
-			if (i->state != POOL_STARTING || slow_us <= now_us)
+			r->launching += pool_is_launching(i);
+			if (!pool_is_launching(i) || slow_us <= r->now_us)
 				continue;
-			fresh++;
-			pool_plan_at(p, slow_us);
+			r->fresh++;
+			pool_plan_at(r->pool, slow_us);
 		}
 	}
-	return fresh;
-}
-
-/* W3. Constructors that sleep must not keep the other owners waiting for start_ms. */
-static bool has_core(const struct round *r, const struct pool_owner *o)
-{
-	const struct jsl_pool *p = r->pool;
-
-	return p->usage.starting < p->opts.cores || !JSL_RULE(W3_CORES) ||
-	       (o->usage.starting == 0 && r->fresh < p->opts.cores);
 }
 
 /* Returns true if an instance has started. */
 static bool start_one(struct jsl_pool *p, uint64_t now_us)
 {
-	struct round r = {p, now_us, count_fresh_starts(p, now_us), 0};
+	struct round r = {.pool = p, .now_us = now_us};
 
+	count_starts(&r);
 	jsl_list_foreach_safe (it, &p->owners) {
-		if (!has_core(&r, pool_owner_of(it)) || !take_turn(&r, pool_owner_of(it)))
+		if (!take_turn(&r, pool_owner_of(it)))
 			continue;
 		if (JSL_RULE(W3_TURNS)) {
 			jsl_list_remove(it);
@@ -245,9 +394,13 @@ void jsl_pool__plan(struct jsl_pool *p, uint64_t now_us)
 {
 	p->plan_us = UINT64_MAX;
 	jsl_map_foreach (it, &p->versions) {
-		sample_backlog(p, now_us, pool_version_of(it));
-		shrink(p, now_us, pool_version_of(it));
-		pool_version_of(it)->obstacle = 0;
+		struct jsl_pool_version *v = pool_version_of(it);
+
+		jsl_pool__promote(p, now_us, v);
+		sample_backlog(p, now_us, v);
+		shrink(p, now_us, v);
+		end_lag(p, now_us, v);
+		v->obstacle = 0;
 	}
 	jsl_pool__count(p);
 	jsl_pool__enforce(p, now_us);
@@ -258,6 +411,8 @@ void jsl_pool__plan(struct jsl_pool *p, uint64_t now_us)
 
 		if (need_of(p, now_us, v) == NEED_NONE)
 			v->obstacle = JSL_POOL_BUSY;
+		if (pool_is_candidate(v))
+			jsl_pool__review_candidate(p, now_us, v);
 		jsl_pool__expire(p, now_us, v);
 		jsl_pool__find_chore(p, now_us, v);
 	}

@@ -37,6 +37,7 @@ struct jsl_pool *jsl_pool_new(const struct jsl_pool_opts *opts)
 	jsl_list_init(&p->runnable);
 	jsl_list_init(&p->orders);
 	jsl_list_init(&p->chores);
+	jsl_list_init(&p->reports);
 	return p;
 }
 
@@ -142,6 +143,7 @@ struct jsl_pool_version *jsl_pool__version(struct jsl_pool *p, uint64_t number)
 	v->start_us = ASSUMED_START_US;
 	jsl_list_init(&v->runnable);
 	jsl_list_init(&v->chore);
+	jsl_list_init(&v->candidacy.due);
 	jsl_list_init(&v->instances);
 	jsl_list_init(&v->queue);
 	join_owner(v, o);
@@ -159,7 +161,7 @@ static void forget(struct jsl_pool *p, struct jsl_pool_version *v)
 
 uint32_t jsl_pool__minimum(const struct jsl_pool *p, const struct jsl_pool_version *v)
 {
-	return v->gone || p->stopping ? 0 : v->settings.min_here;
+	return v->gone || p->stopping || pool_is_candidate(v) ? 0 : v->settings.min_here;
 }
 
 bool jsl_pool__has_code(const struct jsl_pool_version *v)
@@ -209,6 +211,8 @@ int jsl_pool_describe(struct jsl_pool *p, uint64_t now_us,
 		v->loaded = false;
 	}
 	if (v->settings.current != s->current) {
+		if (!s->current)
+			v->lag_us = now_us + POOL_LAG_US;
 		jsl_list_foreach (it, &v->instances)
 			pool_instance_of(it)->replaced = !s->current;
 	}
@@ -238,6 +242,26 @@ void jsl_pool_fetch_failed(struct jsl_pool *p, uint64_t now_us, uint64_t number)
 		end_fetch(p, now_us, v);
 }
 
+void jsl_pool__load(struct jsl_pool *p, struct jsl_pool_version *v,
+		    const struct jsl_version_settings *s)
+{
+	bool is_hard = s->hard_revision != v->hard_revision && JSL_RULE(W9_REVISION);
+
+	if (v->loaded && s->revision <= v->revision)
+		return;
+	jsl_list_foreach (it, &v->instances) {
+		struct jsl_pool_instance *i = pool_instance_of(it);
+
+		if (is_hard || i->state == POOL_STARTING || !JSL_RULE(W9_SOFT))
+			jsl_pool__retire(p, i, JSL_POOL_STOP_REPLACED);
+	}
+	v->loaded = true;
+	v->revision = s->revision;
+	v->hard_revision = s->hard_revision;
+	v->failures = v->relapses = (struct pool_backoff){0};
+	jsl_pool__recount(p, v);
+}
+
 int jsl_pool_loaded(struct jsl_pool *p, uint64_t now_us,
 		    const struct jsl_version_settings *s)
 {
@@ -248,13 +272,7 @@ int jsl_pool_loaded(struct jsl_pool *p, uint64_t now_us,
 	end_fetch(p, now_us, v);
 	if (jsl_pool_describe(p, now_us, s) < 0)
 		return -ENOMEM;
-	if (v->loaded && s->revision <= v->revision)
-		return 0;
-	if (JSL_RULE(W9_REVISION))
-		jsl_pool__retire_all(p, v, JSL_POOL_STOP_REPLACED);
-	v->loaded = true;
-	v->revision = s->revision;
-	v->failures = v->relapses = (struct pool_backoff){0};
+	jsl_pool__load(p, v, s);
 	return 0;
 }
 
@@ -296,6 +314,8 @@ static uint64_t chore_time(const struct jsl_pool *p, const struct jsl_pool_versi
 {
 	bool ends = v->gone || p->stopping;
 
+	if (pool_is_candidate(v) && !v->gone)
+		return UINT64_MAX;
 	if (!is_in_use(p, v))
 		return ends || !v->loaded ? 0 : v->used_us + KEEP_US;
 	return ends || v->fetching || jsl_pool__has_code(v) ? UINT64_MAX : v->fetch_us;
@@ -350,6 +370,19 @@ static bool next_order(struct jsl_pool *p, struct jsl_pool_action *ret)
 	return true;
 }
 
+static bool next_report(struct jsl_pool *p, struct jsl_pool_action *ret)
+{
+	struct jsl_list *it = jsl_list_pop_front(&p->reports);
+	const struct jsl_pool_version *v;
+
+	if (it == NULL)
+		return false;
+	v = jsl_container_of(it, struct jsl_pool_version, candidacy.due);
+	*ret = (struct jsl_pool_action){.kind = JSL_POOL_REPORT,
+					.number = v->settings.number};
+	return true;
+}
+
 bool jsl_pool_next(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_action *ret)
 {
 	/* Calls come first, so that a plan finds no idle instance with a queue. */
@@ -362,7 +395,7 @@ bool jsl_pool_next(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_action *
 	}
 	if (p->waiting.calls > 0)
 		pool_plan_at(p, now_us + POOL_TICK_US);
-	return next_chore(p, now_us, ret);
+	return next_report(p, ret) || next_chore(p, now_us, ret);
 }
 
 uint64_t jsl_pool_deadline(const struct jsl_pool *p)

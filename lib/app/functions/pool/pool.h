@@ -3,8 +3,8 @@
 #define JSL_FUNCTIONS_POOL_POOL_H
 
 /*
- * The instances of one worker, and the calls that wait for them (W2, W3, W8, W9). This
- * is a core: it has no I/O and no clock.
+ * The instances of one worker, and the calls that wait for them (W2, W3, W8, W9, W14,
+ * W15). This is a core: it has no I/O and no clock.
  *
  * The caller reports an event, and then takes actions from jsl_pool_next() until there is
  * none. It may report further events between two actions. At jsl_pool_deadline() it calls
@@ -25,7 +25,8 @@ struct jsl_pool_version;
 struct jsl_pool_opts {
 	uint64_t memory_bytes; /* of all instances (W8) */
 	uint64_t alone_bytes;  /* a higher limit while there is only one instance, or 0 */
-	uint32_t cores;	       /* at least 1 (W3) */
+	uint64_t reserve_bytes; /* in addition, while instances replace others (W14) */
+	uint32_t cores;		/* at least 1 (W3) */
 	/* Of all waiting calls. An owner gets half of the room that others leave. */
 	uint32_t waiting_calls;
 	uint64_t waiting_bytes;
@@ -80,9 +81,11 @@ enum jsl_pool_stop {
 	JSL_POOL_STOP_DISPLACED, /* for the limit of its key */
 	JSL_POOL_STOP_REPLACED,	 /* by a new version or revision */
 	JSL_POOL_STOP_DELETED,
-	JSL_POOL_STOP_SURPLUS, /* above the worker's part */
-	JSL_POOL_STOP_DRAINED, /* after jsl_pool_draining() */
-	JSL_POOL_STOP_WORKER,  /* after jsl_pool_stop() */
+	JSL_POOL_STOP_SURPLUS,	 /* above the worker's part */
+	JSL_POOL_STOP_DRAINED,	 /* after jsl_pool_draining() */
+	JSL_POOL_STOP_WORKER,	 /* after jsl_pool_stop() */
+	JSL_POOL_STOP_UNHEALTHY, /* or degraded (W15) */
+	JSL_POOL_STOP_ABORTED,	 /* a candidate whose rollout has ended (W14) */
 	JSL_POOL_STOP_END,
 };
 
@@ -92,8 +95,8 @@ enum jsl_pool_action_kind {
 	JSL_POOL_FETCH,	 /* get the code; then jsl_pool_loaded() or jsl_pool_remove() */
 	JSL_POOL_START,	 /* start .instance; then jsl_pool_ready() or jsl_pool_ended() */
 	JSL_POOL_STOP,	 /* end .instance, which has no calls; then jsl_pool_ended() */
-	JSL_POOL_FORGET, /* the pool has dropped the version: drop its code and its fetch
-			  */
+	JSL_POOL_FORGET, /* the version is dropped: drop its code and its fetch */
+	JSL_POOL_REPORT, /* send jsl_pool_report() of this candidate to the leader */
 };
 
 struct jsl_pool_action {
@@ -109,6 +112,57 @@ struct jsl_pool_action {
 struct jsl_pool_room {
 	uint32_t instances; /* that take calls or are starting */
 	uint32_t places;    /* free in them, less the waiting calls */
+	uint32_t ready;	    /* those instances that have started */
+	uint32_t healthy;   /* ready, and neither unhealthy nor degraded */
+};
+
+enum jsl_pool_instance_state {
+	JSL_POOL_IS_CANDIDATE,
+	JSL_POOL_IS_STARTING,
+	JSL_POOL_IS_IDLE,
+	JSL_POOL_IS_BUSY,
+	JSL_POOL_IS_UNHEALTHY, /* or degraded */
+	JSL_POOL_IS_STOPPING,
+};
+
+struct jsl_pool_instance_info {
+	enum jsl_pool_instance_state state;
+	uint64_t revision;
+	bool outdated; /* its version has a newer revision */
+	uint32_t running;
+	uint64_t calls; /* that have ended */
+	uint64_t bytes;
+};
+
+struct jsl_pool_version_info {
+	/* In a row, of this revision; 0 while the version has all that it needs. */
+	uint32_t failed_starts;
+	bool unable;	   /* the worker was to blame for the last one */
+	uint32_t relapses; /* instances in a row that ended within a minute */
+	uint32_t minimum;  /* on this worker */
+	uint32_t ready;	   /* instances, including those of the next two counts */
+	uint32_t outdated, unhealthy;
+	/* What prevents a start: JSL_POOL_NO_MEMORY, JSL_POOL_OWNER_LIMIT or 0. */
+	enum jsl_pool_rejection shortage;
+};
+
+/** The leader's request for the instances of an uncommitted revision (W14). */
+struct jsl_pool_offer {
+	/* As after the commit, but with a number from jsl_pool_candidate_number(). */
+	struct jsl_version_settings settings;
+	uint64_t target;    /* the number of its version; 0: the version is new */
+	uint64_t replaces;  /* the version that gets its calls now, or 0 */
+	uint32_t instances; /* it gets more if more instances of `replaces` are busy */
+	bool has_code;
+};
+
+struct jsl_pool_report {
+	Store__CandidateReport__State state;
+	uint32_t ready;	  /* instances */
+	uint32_t serving; /* instances of the version that it replaces */
+	/* Of FAILED, NO_ROOM and UNABLE. JSL_POOL_WAITED: its contested turn has ended.
+	 */
+	enum jsl_pool_rejection cause;
 };
 
 struct jsl_pool_stats {
@@ -147,6 +201,43 @@ int jsl_pool_loaded(struct jsl_pool *p, uint64_t now_us,
 void jsl_pool_fetch_failed(struct jsl_pool *p, uint64_t now_us, uint64_t number);
 /** The version is deleted. Its waiting calls still run if its code is here (W9). */
 void jsl_pool_remove(struct jsl_pool *p, uint64_t now_us, uint64_t number);
+/** All members are 0 for a version that the pool lacks. */
+struct jsl_pool_version_info jsl_pool_version_info(const struct jsl_pool *p,
+						   uint64_t number);
+
+/* ---- candidates (W14) ---- */
+
+/** A candidate is a version of its own, with a number that no stored version has. */
+static inline uint64_t jsl_pool_candidate_number(uint64_t rollout)
+{
+	return rollout | UINT64_C(1) << 63;
+}
+
+static inline bool jsl_pool_is_candidate(uint64_t number)
+{
+	return number > INT64_MAX;
+}
+
+/** Add or renew a candidate. A REPORT follows. Returns 0; -ENOMEM. */
+int jsl_pool_offer(struct jsl_pool *p, uint64_t now_us,
+		   const struct jsl_pool_offer *offer);
+/** A REPORT follows, unless no leader waits for @candidate. */
+void jsl_pool_request_report(struct jsl_pool *p, uint64_t candidate);
+/** Call this for a REPORT. */
+struct jsl_pool_report jsl_pool_report(const struct jsl_pool *p, uint64_t candidate);
+/** The rollout has been aborted. Ignores a candidate that the pool lacks. */
+void jsl_pool_abort(struct jsl_pool *p, uint64_t candidate);
+/**
+ * A commit of the version @s has named @candidate, which ends either way.
+ *
+ * Returns true if the version now has all instances of the candidate, and its code.
+ */
+bool jsl_pool_adopt(struct jsl_pool *p, uint64_t now_us, uint64_t candidate,
+		    const struct jsl_version_settings *s);
+/** The leader is gone. Its candidates expire soon, unless they are offered again. */
+void jsl_pool_orphan_candidates(struct jsl_pool *p, uint64_t now_us);
+/** The catalog has all commits of earlier leaders, so their candidates end. */
+void jsl_pool_abort_orphans(struct jsl_pool *p);
 
 /* ---- calls ---- */
 
@@ -168,6 +259,13 @@ void *jsl_pool_arg(const struct jsl_pool_instance *i);
 void jsl_pool_ready(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i);
 /** @i takes no more calls (W6). */
 void jsl_pool_draining(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i);
+/** The health check of @i has begun to fail, or has recovered (W15). */
+void jsl_pool_set_healthy(struct jsl_pool *p, struct jsl_pool_instance *i, bool healthy);
+/** @i still takes calls, but needs a successor (W15). */
+void jsl_pool_degraded(struct jsl_pool *p, struct jsl_pool_instance *i);
+/** @i has used @cpu_us of CPU time since its start (W3). */
+void jsl_pool_sample_cpu(uint64_t now_us, struct jsl_pool_instance *i, uint64_t cpu_us);
+struct jsl_pool_instance_info jsl_pool_instance_info(const struct jsl_pool_instance *i);
 /** @i uses @bytes. Its reservation holds until the first report after it is ready. */
 void jsl_pool_measured(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i,
 		       uint64_t bytes);
@@ -181,7 +279,7 @@ void jsl_pool_ended(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instanc
 
 /* ---- the worker ---- */
 
-/** While the cores are full, a version that has an instance gets no further one (W3). */
+/** While the cores are full, only calls that wait for I/O get further instances (W3). */
 void jsl_pool_set_cores_full(struct jsl_pool *p, bool full);
 /** Refuse new and waiting calls, and stop each instance after its calls (W9). */
 void jsl_pool_stop(struct jsl_pool *p, uint64_t now_us);

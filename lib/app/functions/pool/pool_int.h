@@ -8,6 +8,11 @@
  * A warm call only passes through the queue of its version (calls.c). All decisions
  * about instances are made in a plan, which looks at the whole pool (plan.c and
  * evict.c). A plan follows each rare event, and each tick while calls wait.
+ *
+ * An instance starts before the one that it replaces stops: as a candidate before a
+ * commit (candidates.c), or as a successor (successors.c). While both run, one of them is
+ * an extra instance, which counts against the reserve instead of the usual limits
+ * (reserve.c).
  */
 
 #include "app/functions/pool/pool.h"
@@ -17,10 +22,41 @@
 #define POOL_TICK_US   UINT64_C(20000)
 /* An instance may be evicted after this time without a call (W8). */
 #define POOL_GRACE_US (10 * POOL_SECOND_US)
+/* After a commit, gateways may send calls to the previous version for this time (W9). */
+#define POOL_LAG_US (2 * POOL_SECOND_US)
+
+/** All roles but the first are those of extra instances. */
+enum pool_role {
+	POOL_REGULAR,
+	POOL_CANDIDATE,
+	POOL_SUCCESSOR,	  /* until it is ready */
+	POOL_PREDECESSOR, /* another instance has taken over from it */
+	POOL_ROLE_END,
+};
+
+/** Why an instance needs a successor, the mildest reason first. */
+enum pool_flaw {
+	POOL_FLAWLESS,
+	POOL_OUTDATED,
+	POOL_DEGRADED,
+	POOL_UNHEALTHY,
+	POOL_FLAW_END
+};
+
+/** The harm of evicting an instance, the least first. */
+enum pool_harm {
+	POOL_ABANDONED, /* its calls have moved to another version */
+	POOL_UNUSED, /* it has started as an extra instance, and has never had a call */
+	POOL_LONG_IDLE,
+	POOL_IDLE,
+	POOL_ONE_OF_SEVERAL,
+	POOL_THE_LAST,
+	POOL_A_MINIMUM,
+};
 
 /** Sums over instances. */
 struct pool_usage {
-	uint32_t instances, starting;
+	uint32_t instances;
 	uint32_t leaving; /* those that drain or stop */
 	uint64_t bytes, leaving_bytes;
 };
@@ -36,7 +72,10 @@ struct pool_owner {
 	struct jsl_list versions; /* in the order of their turns to start */
 	uint32_t limit, share;
 	struct pool_queue_size waiting;
-	struct pool_usage usage; /* valid during a plan */
+
+	/* Valid during a plan. */
+	struct pool_usage usage, extra; /* of regular and of extra instances */
+	uint32_t launching[POOL_ROLE_END];
 };
 
 enum pool_state {
@@ -54,20 +93,38 @@ struct jsl_pool_instance {
 	struct jsl_pool_version *version;
 	void *arg;
 	enum pool_state state;
+	enum pool_role role;
 	enum jsl_pool_stop stop;
 	bool begun;    /* the caller has taken its START */
+	bool launched; /* it is ready, but may still have to survive until ready_us */
 	bool replaced; /* its version was current, and is no longer */
-	bool warm;     /* it has answered a call */
+	bool unhealthy, degraded;
 	uint32_t running;
+	uint64_t calls; /* that have ended */
 	uint64_t revision;
 	uint64_t started_us, ready_us, used_us;
+	uint64_t unused_us; /* without any call it is POOL_UNUSED from then on */
 	uint64_t bytes, peak_bytes;
+
+	/* W3: its CPU time at a moment since which it has had calls (0: it has none). */
+	uint64_t cpu_us, cpu_sampled_us;
+	bool waits_for_io;
 };
 
 /** Pauses that double. */
 struct pool_backoff {
 	uint32_t count;
 	uint64_t until_us;
+};
+
+/** The state of a version that is a candidate. */
+struct pool_candidacy {
+	uint64_t target;
+	uint32_t offered, wanted;	 /* instances */
+	enum jsl_pool_rejection failure; /* or 0 */
+	uint64_t expires_us;		 /* UINT64_MAX while its leader is there */
+	struct jsl_pool_report report;
+	struct jsl_list due; /* in the pool's reports */
 };
 
 struct jsl_pool_version {
@@ -80,14 +137,20 @@ struct jsl_pool_version {
 	bool gone;
 
 	bool loaded, fetching;
-	uint64_t revision; /* of the loaded code */
-	uint64_t fetch_us; /* no FETCH before */
+	uint64_t revision, hard_revision; /* of the loaded code */
+	uint64_t called_revision;	  /* the newest that a call has named */
+	uint64_t fetch_us;		  /* no FETCH before */
 
 	struct jsl_list instances; /* the oldest first */
 	uint32_t in_state[POOL_STATE_END];
-	struct jsl_list queue; /* the oldest first */
+	uint32_t with_flaw[POOL_FLAW_END]; /* of those that serve */
+	struct jsl_list queue;		   /* the oldest first */
 	struct pool_queue_size waiting;
 	uint64_t used_us;
+
+	struct pool_candidacy candidacy;
+	uint64_t replaces; /* the version that had its calls before its last rollout */
+	uint64_t lag_us;   /* the end of POOL_LAG_US after it has lost its own calls */
 
 	/* W2: the most instances, and when that was last confirmed and lowered. */
 	uint32_t part;
@@ -115,16 +178,19 @@ struct jsl_pool {
 	struct jsl_map versions, owners_by_id;
 	struct jsl_list owners; /* in the order of their turns to start */
 	struct pool_queue_size waiting;
-	struct pool_usage usage; /* valid during a plan */
-	uint64_t shares;	 /* of the owners with instances or calls; also */
 	bool cores_full, stopping;
 	uint64_t plan_us;
+
+	/* Valid during a plan. */
+	struct pool_usage usage, extra; /* of regular and of extra instances */
+	uint64_t shares;		/* of the owners with instances or calls */
 
 	/* The sources of actions. */
 	struct jsl_list rejected; /* calls */
 	struct jsl_list runnable; /* versions that may have a call and a place for it */
 	struct jsl_list orders;	  /* instances to start or to stop */
 	struct jsl_list chores;	  /* versions that may need a FETCH or a FORGET */
+	struct jsl_list reports;  /* candidates that need a REPORT */
 };
 
 #define pool_owner_of(it)    jsl_container_of(it, struct pool_owner, link)
@@ -151,6 +217,32 @@ static inline uint32_t pool_live(const struct jsl_pool_version *v)
 	return v->in_state[POOL_STARTING] + v->in_state[POOL_SERVING];
 }
 
+static inline bool pool_is_candidate(const struct jsl_pool_version *v)
+{
+	return jsl_pool_is_candidate(v->settings.number);
+}
+
+/** The serving instances that are neither unhealthy nor degraded. */
+static inline uint32_t pool_healthy(const struct jsl_pool_version *v)
+{
+	return v->with_flaw[POOL_FLAWLESS] + v->with_flaw[POOL_OUTDATED];
+}
+
+static inline enum pool_flaw pool_flaw_of(const struct jsl_pool_instance *i)
+{
+	if (i->unhealthy)
+		return POOL_UNHEALTHY;
+	if (i->degraded)
+		return POOL_DEGRADED;
+	return i->revision < i->version->revision ? POOL_OUTDATED : POOL_FLAWLESS;
+}
+
+/** True while the start of @i needs a core. */
+static inline bool pool_is_launching(const struct jsl_pool_instance *i)
+{
+	return i->state == POOL_STARTING && !i->launched;
+}
+
 /** The oldest waiting call, or NULL. */
 static inline struct jsl_pool_call *pool_head(const struct jsl_pool_version *v)
 {
@@ -165,11 +257,16 @@ uint32_t jsl_pool__minimum(const struct jsl_pool *p, const struct jsl_pool_versi
 /** True if the loaded code is as new as the settings and the next call demand. */
 bool jsl_pool__has_code(const struct jsl_pool_version *v);
 void jsl_pool__set_part(struct jsl_pool_version *v, uint64_t now_us, uint32_t part);
+/** @v has got the code of the revision in @s. */
+void jsl_pool__load(struct jsl_pool *p, struct jsl_pool_version *v,
+		    const struct jsl_version_settings *s);
 /** Note a FETCH or a FORGET if one is due, or plan for its time. */
 void jsl_pool__find_chore(struct jsl_pool *p, uint64_t now_us,
 			  struct jsl_pool_version *v);
 
 /* calls.c */
+/** W15: true if @i serves, and no healthier instance of its version does. */
+bool jsl_pool__takes_calls(const struct jsl_pool_instance *i);
 void jsl_pool__reject_all(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_version *v,
 			  enum jsl_pool_rejection why);
 /** Reject the calls of @v that cannot wait any longer. */
@@ -181,7 +278,11 @@ bool jsl_pool__next_call(struct jsl_pool *p, uint64_t now_us,
 /* instances.c */
 /** Add an instance that reserves @bytes. Returns false without memory. */
 bool jsl_pool__start(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_version *v,
-		     uint64_t bytes);
+		     enum pool_role role, uint64_t bytes);
+/** Call this when an instance of @v has come or gone, or has another state or flaw. */
+void jsl_pool__recount(struct jsl_pool *p, struct jsl_pool_version *v);
+/** Let the launched instances of @v serve if they have survived for long enough. */
+void jsl_pool__promote(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_version *v);
 /** @i takes no more calls, and stops after its last one. */
 void jsl_pool__retire(struct jsl_pool *p, struct jsl_pool_instance *i,
 		      enum jsl_pool_stop why);
@@ -192,22 +293,56 @@ void jsl_pool__release(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_inst
 /** When @i ends if it gets no further call. */
 uint64_t jsl_pool__idle_end(const struct jsl_pool_instance *i);
 
+/* successors.c */
+bool jsl_pool__needs_successor(const struct jsl_pool_version *v);
+/** The successor @i has begun to serve. */
+void jsl_pool__take_over(struct jsl_pool *p, uint64_t now_us,
+			 struct jsl_pool_instance *i);
+/** No successor fits beside the instances of @v. Returns true if one stops first. */
+bool jsl_pool__stop_first(struct jsl_pool *p, struct jsl_pool_version *v);
+
+/* candidates.c */
+bool jsl_pool__needs_candidate(const struct jsl_pool *p,
+			       const struct jsl_pool_version *v);
+/** The candidate @v gets no further instance, and fails for @why if it has none. */
+void jsl_pool__cap_candidate(struct jsl_pool *p, struct jsl_pool_version *v,
+			     enum jsl_pool_rejection why);
+/** At the end of a plan: end the candidate @v if it has expired, or note a REPORT. */
+void jsl_pool__review_candidate(struct jsl_pool *p, uint64_t now_us,
+				struct jsl_pool_version *v);
+
+/* reserve.c. All of these work on the usage of a plan. */
+/** True if @v has a candidate or a successor that is not leaving. */
+bool jsl_pool__has_extra(const struct jsl_pool_version *v);
+/** The part of @extra_bytes that does not fit into the reserve. */
+uint64_t jsl_pool__overflow(const struct jsl_pool *p, uint64_t extra_bytes);
+/** What prevents an extra instance of @v with @bytes, or 0. */
+enum jsl_pool_rejection jsl_pool__extra_obstacle(const struct jsl_pool *p,
+						 const struct jsl_pool_version *v,
+						 uint64_t bytes);
+/** End a turn that has lasted too long for @v. Returns false if waiting is useless. */
+bool jsl_pool__contest(struct jsl_pool *p, uint64_t now_us,
+		       const struct jsl_pool_version *v, uint64_t bytes);
+/** Retire the youngest candidate or successor. Returns false if there is none. */
+bool jsl_pool__reclaim(struct jsl_pool *p);
+
 /* plan.c */
 void jsl_pool__plan(struct jsl_pool *p, uint64_t now_us);
 
-/* evict.c. All of these work on the usage of a plan. */
+/* evict.c. All of these work on the usage of a plan, and do no more harm than @most. */
 /** Count the usage of the pool and of its owners. */
 void jsl_pool__count(struct jsl_pool *p);
 /** Retire instances while the pool is above its memory, or an owner above its limit. */
 void jsl_pool__enforce(struct jsl_pool *p, uint64_t now_us);
 /** Retire an instance of @v's owner for the sake of @v. Returns false if none may go. */
 bool jsl_pool__displace(struct jsl_pool *p, uint64_t now_us,
-			const struct jsl_pool_version *v);
+			const struct jsl_pool_version *v, enum pool_harm most);
 /**
  * Retire instances that hold @missing bytes, so that @v can reserve @bytes. Returns
  * false, and retires none, if too few may go.
  */
 bool jsl_pool__evict(struct jsl_pool *p, uint64_t now_us,
-		     const struct jsl_pool_version *v, uint64_t bytes, uint64_t missing);
+		     const struct jsl_pool_version *v, uint64_t bytes, uint64_t missing,
+		     enum pool_harm most);
 
 #endif

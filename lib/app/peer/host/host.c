@@ -59,6 +59,7 @@ void host__act(struct host *h, uint64_t now_us)
 		case JSL_POOL_START: host__start(h, now_us, &a); break;
 		case JSL_POOL_STOP: host__stop(&a); break;
 		case JSL_POOL_FORGET: host__forget(h, a.number); break;
+		case JSL_POOL_REPORT: host__report(h, a.number); break;
 		case JSL_POOL_FETCH:
 			if (jsl_catalog_fetch(h->catalog, a.number) < 0)
 				jsl_pool_fetch_failed(h->pool, now_us, a.number);
@@ -98,6 +99,7 @@ static void sample(struct host *h, uint64_t now_us)
 	struct jsl_pool_stats stats = jsl_pool_stats(h->pool, 0);
 
 	host__measure(h, now_us);
+	host__report_output(h);
 	sample_cores(h, now_us, stats.waiting > 0);
 	if (stats.starting + stats.running + stats.waiting > 0)
 		h->active_us = now_us;
@@ -211,6 +213,7 @@ uint64_t host_instance_bytes_max(const struct jsl_conf *conf)
 static void make_cores(struct host *h)
 {
 	uint64_t memory_mb = h->owner->daemon->conf->functions.memory_mb;
+	uint64_t reserve_mb = h->owner->daemon->conf->functions.reserve_mb;
 	struct jsl_pool_opts pool = {.cores = machine_cores(),
 				     .waiting_calls = WAITING_CALLS,
 				     .waiting_bytes = WAITING_BYTES,
@@ -224,6 +227,7 @@ static void make_cores(struct host *h)
 	h->memory_bytes = memory_mb != 0 ? memory_mb << 20 : machine_memory_bytes("") / 4;
 	h->least_bytes = jsl_max(h->memory_bytes / most_instances(), 1);
 	pool.memory_bytes = h->memory_bytes;
+	pool.reserve_bytes = reserve_mb != 0 ? reserve_mb << 20 : h->memory_bytes;
 	pool.alone_bytes = host_instance_bytes_max(h->owner->daemon->conf);
 	evutil_secure_rng_get_bytes(&pool.seed, sizeof(pool.seed));
 	h->pool = jsl_pool_new(&pool);

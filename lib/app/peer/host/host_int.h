@@ -16,9 +16,12 @@
 #include "app/functions/records.h"
 #include "app/peer/host/host.h"
 #include "app/peer/host/machine.h"
+#include "app/peer/host/transcript.h"
 #include "base/map.h"
 
 struct event;
+
+#define HOST_FLAW_SIZE 200
 
 /* Beyond enum jsl_pool_stop: the ends of instances that the pool has not ordered. */
 enum { HOST_END_START_FAILED = JSL_POOL_STOP_END, HOST_ENDS };
@@ -26,12 +29,16 @@ enum { HOST_END_START_FAILED = JSL_POOL_STOP_END, HOST_ENDS };
 struct host_version {
 	struct jsl_map_node node; /* by its number */
 	struct jsl_record *record;
-	struct jsl_blob *code;		      /* an encoded spec */
+	struct jsl_blob *code;		      /* an encoded spec, or NULL */
 	struct jsl_version_settings settings; /* for new instances */
 
 	/* Why its last instance has failed. The texts may be NULL. */
 	enum jsl_status status;
 	char *message, *detail;
+
+	/* Only a candidate has these (W14). */
+	uint64_t rollout;
+	struct jsl_blob *failure; /* the encoded result of its first failed start */
 };
 
 struct host_instance {
@@ -42,9 +49,13 @@ struct host_instance {
 	struct jsl_instance *jvm;
 	uint64_t id, started_us;
 	bool ready;
+	char flaw[HOST_FLAW_SIZE];    /* why it has last become unhealthy or degraded */
+	struct transcript transcript; /* while it is a candidate */
 	enum jsl_pool_stop
 		stop; /* JSL_POOL_STOP_DRAINED unless the pool has another reason */
 };
+
+#define host_instance_of(it) jsl_container_of(it, struct host_instance, link)
 
 struct host {
 	struct daemon_node *owner;
@@ -93,10 +104,23 @@ void host__reject(struct host *h, const struct jsl_pool_action *a);
 void host__answered(void *instance, void *tag, const struct jsl_call_result *result);
 void host__free_calls(struct host *h);
 
+/* candidates.c */
+/** Carry out the REPORT of the candidate @number. */
+void host__report(struct host *h, uint64_t number);
+/** Request a REPORT for each candidate that has new output. */
+void host__report_output(struct host *h);
+/** Keep @why and the output of the candidate @i for the reports. */
+void host__candidate_failed(const struct host_instance *i, const struct jsl_result *why);
+/** Tell the leader that this worker cannot take part in @rollout. */
+void host__decline(struct host *h, uint64_t rollout, const char *why);
+
 /* instances.c */
 void host__start(struct host *h, uint64_t now_us, const struct jsl_pool_action *a);
 void host__stop(const struct jsl_pool_action *a);
-/** Tell the pool the memory of each instance. */
+/** The pool has moved the instances of the candidate @from to @to. */
+void host__move_instances(struct host *h, const struct host_version *from,
+			  struct host_version *to);
+/** Tell the pool the memory and the CPU time of each instance. */
 void host__measure(struct host *h, uint64_t now_us);
 void host__free_instances(struct host *h);
 

@@ -12,8 +12,6 @@
 #include "base/clock.h"
 #include "base/util.h"
 
-#define instance_of(it) jsl_container_of(it, struct host_instance, link)
-
 static const char *const stop_texts[JSL_POOL_STOP_END] = {
 	[JSL_POOL_STOP_IDLE] = "it had no call for idle_ms",
 	[JSL_POOL_STOP_EVICTED] =
@@ -27,14 +25,78 @@ static const char *const stop_texts[JSL_POOL_STOP_END] = {
 	[JSL_POOL_STOP_SURPLUS] = "the function had more than max_instances",
 	[JSL_POOL_STOP_DRAINED] = "it took no more calls",
 	[JSL_POOL_STOP_WORKER] = "the worker is stopping",
+	[JSL_POOL_STOP_UNHEALTHY] = "it was unhealthy",
+	[JSL_POOL_STOP_ABORTED] = "its rollout was aborted",
 };
 
-/* ---- memory ---- */
+/* ---- candidates (W14) ---- */
+
+static bool is_candidate(const struct host_instance *i)
+{
+	return jsl_pool_is_candidate(i->version->settings.number);
+}
+
+static void on_log(void *arg, enum jsl_instance_stream stream, const char *request_id,
+		   struct jsl_bytes line)
+{
+	struct host_instance *i = arg;
+
+	if (is_candidate(i))
+		transcript_add(&i->transcript, stream, line);
+	host__log_output(i, stream, request_id, line);
+}
+
+void host__move_instances(struct host *h, const struct host_version *from,
+			  struct host_version *to)
+{
+	jsl_list_foreach (it, &h->instances) {
+		struct host_instance *i = host_instance_of(it);
+
+		if (i->version != from)
+			continue;
+		i->version = to;
+		jsl_record_count(to->record)->starts++;
+		transcript_clear(&i->transcript);
+	}
+}
+
+/* ---- health (W15) ---- */
+
+static void note_flaw(struct host_instance *i, const char *prefix, const char *why)
+{
+	snprintf(i->flaw, sizeof(i->flaw), "%s", why);
+	host__log_event(i, FUNCTIONS__STREAM__NOTE, NULL, prefix, why, NULL);
+}
+
+static void on_health(void *arg, bool healthy, const char *why)
+{
+	struct host_instance *i = arg;
+
+	if (healthy)
+		host__log_event(i, FUNCTIONS__STREAM__NOTE, NULL,
+				"the instance is healthy again", NULL, NULL);
+	else
+		note_flaw(i, "the instance is unhealthy: ", why);
+	jsl_pool_set_healthy(i->host->pool, i->pooled, healthy);
+	host__act(i->host, jsl_now_us());
+}
+
+static void on_degraded(void *arg, const char *why)
+{
+	struct host_instance *i = arg;
+
+	note_flaw(i, "the instance will be replaced: ", why);
+	jsl_pool_degraded(i->host->pool, i->pooled);
+	host__act(i->host, jsl_now_us());
+}
+
+/* ---- samples ---- */
 
 static void measure(const struct host_instance *i, uint64_t now_us)
 {
 	uint64_t bytes = jsl_instance_memory(i->jvm);
 
+	jsl_pool_sample_cpu(now_us, i->pooled, jsl_instance_cpu_us(i->jvm));
 	if (bytes != 0)
 		jsl_pool_measured(i->host->pool, now_us, i->pooled,
 				  jsl_max(bytes, i->host->least_bytes));
@@ -43,7 +105,7 @@ static void measure(const struct host_instance *i, uint64_t now_us)
 void host__measure(struct host *h, uint64_t now_us)
 {
 	jsl_list_foreach (it, &h->instances)
-		measure(instance_of(it), now_us);
+		measure(host_instance_of(it), now_us);
 }
 
 /* ---- ends ---- */
@@ -72,6 +134,8 @@ static void end(const struct host_instance *i, uint64_t now_us,
 
 	if (why->status != JSL_STATUS_OK)
 		remember_failure(i->version, why);
+	if (why->status != JSL_STATUS_OK && is_candidate(i))
+		host__candidate_failed(i, why);
 	if (why->status == JSL_STATUS_OK) {
 		h->ends[i->stop]++;
 		count->evictions += i->stop == JSL_POOL_STOP_EVICTED ||
@@ -84,7 +148,7 @@ static void end(const struct host_instance *i, uint64_t now_us,
 				"the instance has failed: ", why->message, why->detail);
 	} else {
 		h->ends[HOST_END_START_FAILED]++;
-		count->failed_starts++;
+		count->failed_starts += !is_candidate(i);
 		host__log_event(i, FUNCTIONS__STREAM__END, NULL,
 				"the instance did not start: ", why->message,
 				why->detail);
@@ -96,6 +160,7 @@ static void free_instance(struct host_instance *i)
 {
 	jsl_list_remove(&i->link);
 	jsl_instance_free(i->jvm);
+	transcript_clear(&i->transcript);
 	free(i);
 }
 
@@ -130,7 +195,7 @@ void host__stop(const struct jsl_pool_action *a)
 void host__free_instances(struct host *h)
 {
 	jsl_list_foreach_safe (it, &h->instances)
-		free_instance(instance_of(it));
+		free_instance(host_instance_of(it));
 }
 
 /* ---- starts ---- */
@@ -170,7 +235,9 @@ static int launch(struct host_instance *i)
 	opts.on_ready = on_ready;
 	opts.on_answer = host__answered;
 	opts.on_draining = on_draining;
-	opts.on_log = host__log_output;
+	opts.on_log = on_log;
+	opts.on_health = on_health;
+	opts.on_degraded = on_degraded;
 	opts.on_end = on_end;
 	r = jsl_instance_new(&i->jvm, i->host->runner, &opts);
 	jsl_spec_free(spec);
@@ -192,9 +259,10 @@ void host__start(struct host *h, uint64_t now_us, const struct jsl_pool_action *
 				    .id = ++h->starts,
 				    .started_us = now_us,
 				    .stop = JSL_POOL_STOP_DRAINED};
+	transcript_init(&i->transcript);
 	jsl_list_push_back(&h->instances, &i->link);
 	jsl_pool_set_arg(a->instance, i);
-	jsl_record_count(i->version->record)->starts++;
+	jsl_record_count(i->version->record)->starts += !is_candidate(i);
 	host__note_activity(h, now_us);
 	r = launch(i);
 	if (r < 0) {

@@ -16,6 +16,8 @@ static void put_counters(const struct host *h, struct evbuffer *out)
 		[JSL_POOL_STOP_SURPLUS] = "surplus",
 		[JSL_POOL_STOP_DRAINED] = "failed",
 		[JSL_POOL_STOP_WORKER] = "stopping",
+		[JSL_POOL_STOP_UNHEALTHY] = "unhealthy",
+		[JSL_POOL_STOP_ABORTED] = "aborted",
 		[HOST_END_START_FAILED] = "start_failed",
 	};
 	static const char *const answers[JSL_ANSWER_LOST] = {

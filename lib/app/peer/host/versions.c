@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * The versions of the host: their settings from the catalog and the members (W2), and
- * the code that the leader has sent (W1). The callbacks of the catalog come from inside
- * the store, so they leave the actions of the pool to the timer.
+ * the code that the leader has sent (W1), also for candidates (W14). The callbacks of the
+ * catalog come from inside the store, so they leave the actions of the pool to the timer.
  */
 
 #include <errno.h>
@@ -84,6 +84,18 @@ settings_of(const struct host *h, const struct view *view, const Store__Endpoint
 	return s;
 }
 
+static int find_settings(const struct host *h, const Store__Endpoint *e,
+			 struct jsl_version_settings *ret)
+{
+	struct view view;
+	int r = view_init(&view, h);
+
+	if (r == 0)
+		*ret = settings_of(h, &view, e);
+	view_deinit(&view);
+	return r;
+}
+
 /* ---- the host's copies ---- */
 
 struct host_version *host__version(const struct host *h, uint64_t number)
@@ -93,29 +105,34 @@ struct host_version *host__version(const struct host *h, uint64_t number)
 	return node != NULL ? version_of(node) : NULL;
 }
 
-static int keep_code(struct host *h, const Store__Endpoint *e,
-		     const struct jsl_version_settings *settings, struct jsl_blob *code)
+/* Finds or adds a version that the pool has. Returns NULL without memory. */
+static struct host_version *keep_version(struct host *h, const Store__Endpoint *e,
+					 const struct jsl_version_settings *settings)
 {
-	struct host_version *v = host__version(h, e->number);
+	struct host_version *v = host__version(h, settings->number);
 	struct jsl_record *record = jsl_record_open(h->records, e->name, e->owner);
 
 	if (record == NULL)
-		return -ENOMEM;
+		return NULL;
 	if (v == NULL) {
 		v = calloc(1, sizeof(*v));
-		if (v == NULL ||
-		    jsl_map_put(&h->versions, jsl_key_u64(e->number), &v->node) < 0) {
+		if (v == NULL || jsl_map_put(&h->versions, jsl_key_u64(settings->number),
+					     &v->node) < 0) {
 			jsl_record_close(h->records, record);
 			free(v);
-			return -ENOMEM;
+			return NULL;
 		}
 	}
 	jsl_record_close(h->records, v->record);
 	v->record = record;
+	v->settings = *settings;
+	return v;
+}
+
+static void keep_code(struct host_version *v, struct jsl_blob *code)
+{
 	jsl_blob_unref(v->code);
 	v->code = jsl_blob_ref(code);
-	v->settings = *settings;
-	return 0;
 }
 
 static void free_version(struct host *h, struct host_version *v)
@@ -123,6 +140,7 @@ static void free_version(struct host *h, struct host_version *v)
 	jsl_map_remove(&h->versions, &v->node);
 	jsl_record_close(h->records, v->record);
 	jsl_blob_unref(v->code);
+	jsl_blob_unref(v->failure);
 	free(v->message);
 	free(v->detail);
 	free(v);
@@ -157,6 +175,83 @@ struct jsl_blob *host__counts(struct host *h, struct jsl_bytes query)
 		count->memory_bytes += s.memory_bytes;
 	}
 	return jsl_records_counts(h->records, query);
+}
+
+/* ---- candidates ---- */
+
+static int take_offer(struct host *h, uint64_t now_us, const Store__Candidate *c)
+{
+	uint64_t number = jsl_pool_candidate_number(c->id);
+	struct host_version *v = host__version(h, number);
+	struct jsl_pool_offer offer = {
+		.target = c->endpoint->number,
+		.replaces = c->replaces,
+		.instances = c->instances,
+		.has_code = c->has_spec || (v != NULL && v->code != NULL),
+	};
+
+	if (find_settings(h, c->endpoint, &offer.settings) < 0)
+		return -ENOMEM;
+	offer.settings.number = number;
+	if (jsl_pool_offer(h->pool, now_us, &offer) < 0)
+		return -ENOMEM;
+	v = keep_version(h, c->endpoint, &offer.settings);
+	if (v == NULL)
+		return -ENOMEM;
+	v->rollout = c->id;
+	if (c->has_spec && v->code == NULL)
+		v->code = jsl_blob_new(c->spec.data, c->spec.len);
+	return c->has_spec && v->code == NULL ? -ENOMEM : 0;
+}
+
+static void on_candidate(void *arg, const Store__Candidate *c)
+{
+	struct host *h = arg;
+	uint64_t now_us = jsl_now_us();
+
+	if (c->endpoint == NULL)
+		jsl_pool_abort(h->pool, jsl_pool_candidate_number(c->id));
+	else if (h->owner->daemon->stopping)
+		host__decline(h, c->id, "the worker is stopping");
+	else if (take_offer(h, now_us, c) < 0)
+		host__decline(h, c->id, "the worker is out of memory");
+	host__wake(h, now_us);
+}
+
+/* Without memory the version starts its own instances, and the leader ends these. */
+static void adopt(struct host *h, uint64_t now_us, const Store__Endpoint *e)
+{
+	uint64_t number = jsl_pool_candidate_number(e->rollout);
+	const struct host_version *candidate = host__version(h, number);
+	struct jsl_version_settings settings;
+	struct host_version *v;
+
+	if (candidate == NULL || candidate->rollout != e->rollout)
+		return;
+	if (find_settings(h, e, &settings) < 0 ||
+	    jsl_pool_describe(h->pool, now_us, &settings) < 0)
+		return;
+	v = keep_version(h, e, &settings);
+	if (v == NULL || !jsl_pool_adopt(h->pool, now_us, number, &settings))
+		return;
+	keep_code(v, candidate->code);
+	host__move_instances(h, candidate, v);
+}
+
+static void on_leader_lost(void *arg)
+{
+	struct host *h = arg;
+
+	jsl_pool_orphan_candidates(h->pool, jsl_now_us());
+	host__wake(h, jsl_pool_deadline(h->pool));
+}
+
+static void on_complete(void *arg)
+{
+	struct host *h = arg;
+
+	jsl_pool_abort_orphans(h->pool);
+	host__wake(h, jsl_pool_deadline(h->pool));
 }
 
 /* ---- from the catalog to the pool ---- */
@@ -224,9 +319,11 @@ static void on_change(void *arg, uint64_t number)
 		jsl_peer_keep_warm(h->peer, true);
 	else if (e == NULL)
 		h->survey_us = jsl_min(h->survey_us, now_us + RETRY_US);
-	if (!is_handler(e))
+	if (is_handler(e))
+		adopt(h, now_us, e);
+	else
 		jsl_pool_remove(h->pool, now_us, number);
-	else if (concerns_pool(h, e))
+	if (concerns_pool(h, e))
 		host__introduce(h, now_us, number);
 	host__wake(h, now_us);
 }
@@ -234,18 +331,17 @@ static void on_change(void *arg, uint64_t number)
 static int load(struct host *h, uint64_t now_us, const Store__Endpoint *e,
 		struct jsl_blob *code)
 {
-	struct view view;
-	int r = view_init(&view, h);
+	struct jsl_version_settings settings;
+	struct host_version *v;
 
-	if (r == 0) {
-		struct jsl_version_settings settings = settings_of(h, &view, e);
-
-		r = keep_code(h, e, &settings, code);
-		if (r == 0)
-			r = jsl_pool_loaded(h->pool, now_us, &settings);
-	}
-	view_deinit(&view);
-	return r;
+	adopt(h, now_us, e);
+	if (find_settings(h, e, &settings) < 0)
+		return -ENOMEM;
+	v = keep_version(h, e, &settings);
+	if (v == NULL)
+		return -ENOMEM;
+	keep_code(v, code);
+	return jsl_pool_loaded(h->pool, now_us, &settings);
 }
 
 static void on_code(void *arg, uint64_t number, const Store__Endpoint *e,
@@ -264,6 +360,12 @@ static void on_code(void *arg, uint64_t number, const Store__Endpoint *e,
 void host__observe(struct host *h)
 {
 	h->observer = (struct jsl_catalog_observer){
-		.on_change = on_change, .on_code = on_code, .arg = h};
+		.on_change = on_change,
+		.on_code = on_code,
+		.on_complete = on_complete,
+		.on_leader_lost = on_leader_lost,
+		.on_candidate = on_candidate,
+		.arg = h,
+	};
 	jsl_catalog_observe(h->catalog, &h->observer);
 }

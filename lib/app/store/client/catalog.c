@@ -14,6 +14,16 @@
 
 #define LEASE_US (JSL_STORE_KEYS_LEASE_MS * UINT64_C(1000))
 
+/* Calls the member @fn of each observer that has it. */
+#define NOTIFY(c, fn, ...)                                                       \
+	jsl_list_foreach (it, &(c)->observers) {                                 \
+		const struct jsl_catalog_observer *o =                           \
+			jsl_container_of(it, struct jsl_catalog_observer, list); \
+                                                                                 \
+		if (o->fn != NULL)                                               \
+			o->fn(o->arg, ##__VA_ARGS__);                            \
+	}
+
 /* The entries whose names have one hash. */
 struct bucket {
 	struct jsl_map_node by_hash;
@@ -151,17 +161,6 @@ static struct entry *add_entry(struct jsl_catalog *c, const Store__Endpoint *e)
 	return entry;
 }
 
-static void notify(struct jsl_catalog *c, uint64_t number)
-{
-	jsl_list_foreach (it, &c->observers) {
-		const struct jsl_catalog_observer *o =
-			jsl_container_of(it, struct jsl_catalog_observer, list);
-
-		if (o->on_change != NULL)
-			o->on_change(o->arg, number);
-	}
-}
-
 /* Only a pass can close the gap. */
 static void note_gap(struct jsl_catalog *c, Store__Endpoint *lost)
 {
@@ -183,7 +182,7 @@ static void put(struct jsl_catalog *c, Store__Endpoint *e)
 	jsl_store_release(entry->endpoint);
 	entry->endpoint = e;
 	entry->pass = c->pass;
-	notify(c, number);
+	NOTIFY(c, on_change, number);
 }
 
 static void drop(struct jsl_catalog *c, uint64_t number)
@@ -197,7 +196,7 @@ static void drop(struct jsl_catalog *c, uint64_t number)
 	collect_bucket(c, entry->bucket);
 	jsl_store_release(entry->endpoint);
 	free(entry);
-	notify(c, number);
+	NOTIFY(c, on_change, number);
 }
 
 /* Drops the endpoints that the present pass has not had. */
@@ -298,13 +297,23 @@ static void take_program(struct jsl_catalog *c, const Store__Program *p)
 	    (payload = jsl_blob_new(p->spec.data, p->spec.len)) == NULL)
 		return;
 	jsl_order_remove(&c->wanted, p->number, c);
-	jsl_list_foreach (it, &c->observers) {
-		const struct jsl_catalog_observer *o =
-			jsl_container_of(it, struct jsl_catalog_observer, list);
+	NOTIFY(c, on_code, p->number, p->endpoint, payload);
+}
 
-		if (o->on_code != NULL)
-			o->on_code(o->arg, p->number, p->endpoint, payload);
-	}
+/* ---- candidates ---- */
+
+static void take_candidate(struct jsl_catalog *c, const Store__Candidate *candidate)
+{
+	NOTIFY(c, on_candidate, candidate);
+}
+
+void jsl_catalog_report(struct jsl_catalog *c, Store__CandidateReport *report)
+{
+	Store__Message m = STORE__MESSAGE__INIT;
+
+	m.candidate_report = report;
+	if (c->subscribed)
+		(void)send(c, &m);
 }
 
 /* ---- the leader ---- */
@@ -318,6 +327,7 @@ static void lose_leader(struct jsl_catalog *c, uint64_t now_us)
 	c->complete_until_us = 0;
 	if (JSL_RULE(W1_FETCH))
 		c->fetching = 0;
+	NOTIFY(c, on_leader_lost);
 }
 
 static void take_welcome(struct jsl_catalog *c, uint64_t now_us,
@@ -346,6 +356,8 @@ static void complete(struct jsl_catalog *c, uint64_t edition)
 		sweep(c);
 	c->in_pass = false;
 	c->edition = c->has_gap ? 0 : edition;
+	if (!c->has_gap)
+		NOTIFY(c, on_complete);
 }
 
 static void take_page(struct jsl_catalog *c, Store__Page *page)
@@ -381,6 +393,8 @@ void jsl_catalog_take(struct jsl_catalog *c, uint64_t now_us, Store__Message *m)
 		take_page(c, m->page);
 	else if (m->program != NULL)
 		take_program(c, m->program);
+	else if (m->candidate != NULL)
+		take_candidate(c, m->candidate);
 	else if (m->has_probe && (!m->behind || !JSL_RULE(W1_BEHIND)))
 		c->complete_until_us = jsl_min(m->probe, now_us) + LEASE_US;
 	fetch_next(c);

@@ -48,7 +48,7 @@ bool jsl_catalog_is_complete(const struct jsl_catalog *c, uint64_t now_us);
 
 /* ---- changes and code ---- */
 
-/** The functions may be NULL. They may read the catalog and call jsl_catalog_fetch(). */
+/** The functions may be NULL. They may read the catalog and send to the leader. */
 struct jsl_catalog_observer {
 	/* The endpoint @number has come or gone, or may have changed. */
 	void (*on_change)(void *arg, uint64_t number);
@@ -57,6 +57,12 @@ struct jsl_catalog_observer {
 	 * if the version is gone, or is no handler. */
 	void (*on_code)(void *arg, uint64_t number, const Store__Endpoint *endpoint,
 			struct jsl_blob *payload);
+	/* The catalog has caught up with the leader. */
+	void (*on_complete)(void *arg);
+	/* The leader is gone, or has forgotten this node's earlier messages. */
+	void (*on_leader_lost)(void *arg);
+	/* At a worker: the leader offers or ends @candidate (borrowed; W14). */
+	void (*on_candidate)(void *arg, const Store__Candidate *candidate);
 	void *arg;
 	struct jsl_list list; /* for the catalog */
 };
@@ -74,6 +80,9 @@ void jsl_catalog_unobserve(struct jsl_catalog_observer *o);
  * Returns 0; -EINVAL: no version can have this number; -ENOMEM.
  */
 int jsl_catalog_fetch(struct jsl_catalog *c, uint64_t number);
+
+/** At a worker: sends @report (borrowed) to the leader. It is lost without a leader. */
+void jsl_catalog_report(struct jsl_catalog *c, Store__CandidateReport *report);
 
 /* ---- for the owner of the catalog ---- */
 

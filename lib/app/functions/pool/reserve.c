@@ -1,0 +1,126 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The limits of extra instances (W14). They fill the reserve first, and then memory that
+ * no regular instance needs. They never cause an eviction.
+ *
+ * Only the first extra instance of a version is essential for a replacement, so only that
+ * one may take the pool beyond its memory, or its owner beyond its limit.
+ */
+
+#include "app/functions/pool/pool_int.h"
+#include "base/rule.h"
+#include "base/util.h"
+
+/* An extra instance that keeps another owner waiting is stopped at this age. */
+#define CONTESTED_US (60 * POOL_SECOND_US)
+
+static bool is_pending(const struct jsl_pool_instance *i)
+{
+	return (i->role == POOL_CANDIDATE || i->role == POOL_SUCCESSOR) &&
+	       i->state <= POOL_SERVING;
+}
+
+bool jsl_pool__has_extra(const struct jsl_pool_version *v)
+{
+	jsl_list_foreach (it, &v->instances) {
+		if (is_pending(pool_instance_of(it)))
+			return true;
+	}
+	return false;
+}
+
+uint64_t jsl_pool__overflow(const struct jsl_pool *p, uint64_t extra_bytes)
+{
+	return extra_bytes - jsl_min(extra_bytes, p->opts.reserve_bytes);
+}
+
+/* An only instance may exceed the memory, which must not prevent its replacement. */
+static uint64_t staying_bytes(const struct jsl_pool *p)
+{
+	return jsl_min(p->usage.bytes - p->usage.leaving_bytes, p->opts.memory_bytes);
+}
+
+enum jsl_pool_rejection jsl_pool__extra_obstacle(const struct jsl_pool *p,
+						 const struct jsl_pool_version *v,
+						 uint64_t bytes)
+{
+	const struct pool_owner *o = v->owner;
+	uint64_t most_instances = o->limit, most_bytes = p->opts.memory_bytes;
+
+	if (!jsl_pool__has_extra(v)) {
+		/* One change may replace each instance of the owner, and add a version.
+		 */
+		most_instances = 2 * most_instances + 1;
+		most_bytes += p->opts.reserve_bytes;
+	}
+	if (o->usage.instances + o->extra.instances >= most_instances &&
+	    JSL_RULE(W14_KEY))
+		return JSL_POOL_OWNER_LIMIT;
+	bytes += staying_bytes(p) + p->usage.leaving_bytes + p->extra.bytes;
+	return bytes > most_bytes && JSL_RULE(W14_RESERVE) ? JSL_POOL_NO_MEMORY : 0;
+}
+
+static void preempt(struct jsl_pool *p, struct jsl_pool_instance *i,
+		    enum jsl_pool_rejection why)
+{
+	jsl_pool__retire(p, i, JSL_POOL_STOP_EVICTED);
+	if (i->role == POOL_CANDIDATE)
+		jsl_pool__cap_candidate(p, i->version, why);
+	jsl_pool__count(p);
+}
+
+/* Returns true if @i will make room for @v. */
+static bool contest_instance(struct jsl_pool *p, uint64_t now_us,
+			     const struct jsl_pool_version *v,
+			     struct jsl_pool_instance *i)
+{
+	bool is_own = i->version->owner == v->owner;
+
+	if (!is_own && v->obstacle == JSL_POOL_OWNER_LIMIT)
+		return false;
+	if (!is_pending(i))
+		return i->state > POOL_SERVING || i->role == POOL_PREDECESSOR;
+	if (now_us < i->started_us + CONTESTED_US) {
+		pool_plan_at(p, i->started_us + CONTESTED_US);
+		return true;
+	}
+	/* A ready candidate of the same owner may be waiting for @v. */
+	if (is_own)
+		return i->state == POOL_STARTING;
+	if (p->extra.leaving == 0 && JSL_RULE(W14_TURN))
+		preempt(p, i, JSL_POOL_WAITED);
+	return true;
+}
+
+bool jsl_pool__contest(struct jsl_pool *p, uint64_t now_us,
+		       const struct jsl_pool_version *v, uint64_t bytes)
+{
+	bool has_hope = false;
+
+	if (staying_bytes(p) + bytes > p->opts.memory_bytes + p->opts.reserve_bytes)
+		return false;
+	jsl_map_foreach (node, &p->versions) {
+		jsl_list_foreach (it, &pool_version_of(node)->instances)
+			has_hope |= contest_instance(p, now_us, v, pool_instance_of(it));
+	}
+	return has_hope;
+}
+
+bool jsl_pool__reclaim(struct jsl_pool *p)
+{
+	struct jsl_pool_instance *youngest = NULL;
+
+	jsl_map_foreach (node, &p->versions) {
+		jsl_list_foreach (it, &pool_version_of(node)->instances) {
+			struct jsl_pool_instance *i = pool_instance_of(it);
+
+			if (is_pending(i) &&
+			    (youngest == NULL || i->started_us > youngest->started_us))
+				youngest = i;
+		}
+	}
+	if (youngest == NULL || !JSL_RULE(W14_YIELD))
+		return false;
+	preempt(p, youngest, JSL_POOL_NO_MEMORY);
+	return true;
+}
