@@ -22,6 +22,7 @@ _jsl_argument() {
 		done
 		_jsl_words "$words"
 		;;
+	FIELD) _jsl_words "$(_jsl_client_list FIELD)" ;;
 	STATUS)
 		_jsl_words waiting running ok failed wrong_answer compile_error compile_limit \
 			exception nonzero_exit signal time_limit memory_limit output_limit \
@@ -32,6 +33,7 @@ _jsl_argument() {
 }
 
 # Prints the options of a command of jsl-client, or all of them, with the forms of their values.
+# With FIELD, prints the values of --reset.
 _jsl_client_list() {
 	command "${COMP_WORDS[0]/#\~\//$HOME/}" __complete "$@" 2>/dev/null
 }
@@ -68,7 +70,7 @@ _jsl_client() {
 	local -A values=([-g]=URL)
 
 	commands+=' mcp status health backup logs attack voters lead undeploy help version'
-	commands+=' env schedule alias results'
+	commands+=' env schedule alias results update rollback'
 	while read -r option form; do
 		values[$option]=$form
 	done < <(_jsl_client_list)
@@ -79,8 +81,8 @@ _jsl_client() {
 	test,args,*) mapfile -t COMPREPLY < <(compgen -d -- "$cur") ;;
 	*,args,*) mapfile -t COMPREPLY < <(compgen -f -- "$cur") ;;
 	*,*,-*) _jsl_client_options ;;
-	deploy,0,*) ;;
-	run,* | submit,* | test,* | deploy,*)
+	deploy,0,* | update,0,*) ;;
+	run,* | submit,* | test,* | deploy,* | update,*)
 		mapfile -t COMPREPLY < <(
 			compgen -f -X '!*.java' -- "$cur"
 			compgen -f -X '!*.jar' -- "$cur"

@@ -42,7 +42,10 @@ static const char *const commands[] = {"show 1",
 				       "functions f",
 				       "env f",
 				       "schedule f",
-				       "alias f"};
+				       "alias f",
+				       "alias f a 1",
+				       "update f /dev/stdin",
+				       "rollback f"};
 static const long statuses[] = {200, 201, 202, 400, 404, 422, 429, 503};
 
 static void check_base64(const uint8_t *data, size_t size)

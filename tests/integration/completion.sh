@@ -42,8 +42,9 @@ commands=$("$client" --help | grep -oE '(^  |\| )[a-z]+' | tr -d ' |' | LC_ALL=C
 same "commands" "$commands" "$(completed jsl-client '')"
 same "jsl-client --verb" --verbose "$(completed "$client" --verb)"
 for command in $commands; do
-	long=$({ "$client" --help && "$client" "$command" --help; } | grep -E '^( +-|[A-Z][a-z]+:  -)' |
-		grep -oE -- '--[a-z-]+' | LC_ALL=C sort -u)
+	# The help of update refers to the options of deploy.
+	long=$(for name in help "$command" "${command/#update/deploy}"; do "$client" help "$name"; done |
+		grep -E '^( +-|[A-Z][a-z]+:  -)' | grep -oE -- '--[a-z-]+' | LC_ALL=C sort -u)
 	same "$command --" "$long" "$(completed jsl-client "$command" --)"
 	for option in $long; do
 		grep -qE -- " ${option#-}( |$)" "$JSL_SRC/man/jsl-client.1" ||
@@ -62,6 +63,8 @@ same "--id" "" "$(completed jsl-peer --id '')"
 same "test" src "$(completed jsl-client test Hello.java -- '')"
 same "deploy" "" "$(completed jsl-client deploy --jdk 21 '')"
 same "deploy NAME" Hello.java "$(completed jsl-client -g http : //host deploy run H)"
+same "update NAME" Hello.java "$(completed jsl-client update f H)"
+same "--reset" memory-mb "$(completed jsl-client update f --reset me)"
 same "a label like a command" "" "$(completed jsl-client --label = run jobs '')"
 same "--status" wrong_answer "$(completed jsl-client jobs --status wr)"
 same "--event" "$(printf '%s\n' http-1.0 http-2.0)" "$(completed jsl-client deploy f --event h)"
@@ -77,7 +80,7 @@ same "run's --jdk" --jdk "$(completed jsl-client run Hello.java --jd)"
 same "arguments" notes.txt "$(completed jsl-client run Hello.java -- n)"
 same "voters" "$(printf '%s\n' add remove)" "$(completed jsl-client voters '')"
 same "attack" src "$(completed jsl-client attack '')"
-same "help" undeploy "$(completed jsl-client help u)"
+same "help" undeploy "$(completed jsl-client help un)"
 same "mcp" mcp "$(completed jsl-client m)"
 same "options of mcp" --queue-wait-ms "$(completed jsl-client mcp --q)"
 [ $rc != 0 ] || echo ok

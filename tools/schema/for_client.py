@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSD-2-Clause
-"""Generates the rows of jsl-client's options that set a field directly."""
+"""Generates jsl-client's tables: the options that set a field, and the settings of functions."""
 
 from c_text import NOTICE, initializer, string
 from table import Field, Option, Tables
@@ -8,6 +8,7 @@ TABLE_GROUPS = {"limits": "LIMITS", "key": "QUOTA"}
 SCOPE_GROUPS = {"run": "PROGRAM", "job": "GRADING"}
 KINDS = {"integer": "WHOLE", "real": "REAL", "list": "TEXTS"}
 VALUES = {"integer": "N", "real": "X", "boolean": ""}
+NOT_SETTINGS = {"source", "sources", "archive", "function", "limits", "force"}
 
 
 def options(fields: list[Field]) -> list[tuple[Field, Option]]:
@@ -43,3 +44,16 @@ def row(field: Field, option: Option) -> str:
 
 def rows(tables: Tables) -> str:
     return NOTICE + "".join(row(*pair) for fields in tables.values() for pair in options(fields))
+
+
+def setting(field: Field) -> str:
+    return initializer(
+        field=string(field.name),
+        option=string(field.option.name.removeprefix("--") if field.option else ""),
+        is_limit=field.table == "limits",
+        is_shared=field.scope == "function")
+
+
+def settings(tables: Tables) -> str:
+    fields = tables["request"] + tables["limits"]
+    return NOTICE + "".join(setting(field) for field in fields if field.name not in NOT_SETTINGS)

@@ -19,6 +19,7 @@ GENERATED = {
     "fields.gen.c": for_store.source,
     "field_tables.gen.c": for_gateway.source,
     "options.gen.h": for_client.rows,
+    "settings.gen.h": for_client.settings,
     "fields.js": for_console.module,
 }
 # These complete a file of the source tree.

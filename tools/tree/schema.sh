@@ -33,8 +33,8 @@ add_setting() {
 }
 
 add_setting ''
-for name in fields.gen.h fields.gen.c field_tables.gen.c options.gen.h fields.js openapi.json \
-	fields.md jsl-client.1; do
+for name in fields.gen.h fields.gen.c field_tables.gen.c options.gen.h settings.gen.h fields.js \
+	openapi.json fields.md jsl-client.1; do
 	generate "$tmp" $name >"$tmp/out"
 	grep -q 'sample[_-]ms' "$tmp/out" || echo "$name lacks a new setting" >>"$tmp/bad"
 done

@@ -9,6 +9,7 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/command.c %D%/command.h \
 	%D%/api/cluster.c %D%/api/cluster.h \
 	%D%/api/events.c %D%/api/events.h \
+	%D%/api/functions.c %D%/api/functions.h \
 	%D%/api/http.c %D%/api/http.h \
 	%D%/api/keys.c %D%/api/keys.h \
 	%D%/api/request.c %D%/api/request.h \
@@ -24,8 +25,10 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/base/print.c %D%/base/print.h \
 	%D%/cli/abbreviations.c %D%/cli/abbreviations.h \
 	%D%/cli/options.c %D%/cli/options.h \
+	%D%/cli/settings.c %D%/cli/settings.h \
 	%D%/commands/backup.c \
 	%D%/commands/commands.h \
+	%D%/commands/deploy.c \
 	%D%/commands/function_logs.c \
 	%D%/commands/functions.c \
 	%D%/commands/health.c %D%/commands/health.h \
@@ -65,11 +68,13 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/mcp/run.c \
 	%D%/mcp/server.c %D%/mcp/server.h \
 	%D%/mcp/tool.c \
+	%D%/output/deployment.c %D%/output/deployment.h \
 	%D%/output/difference.c %D%/output/difference.h \
 	%D%/output/junit_xml.c %D%/output/junit_xml.h \
 	%D%/output/live.c %D%/output/live.h \
 	%D%/output/outputs.c %D%/output/outputs.h \
 	%D%/output/report.c %D%/output/report.h \
 	%D%/output/result.c %D%/output/result.h \
+	%D%/output/rollout.c %D%/output/rollout.h \
 	%D%/output/show.c %D%/output/show.h \
 	%D%/output/table.c %D%/output/table.h

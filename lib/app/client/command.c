@@ -10,6 +10,7 @@
 
 #include "app/client/attack/attack.h"
 #include "app/client/base/print.h"
+#include "app/client/cli/settings.h"
 #include "app/client/command.h"
 #include "app/client/commands/commands.h"
 #include "app/client/grading/results.h"
@@ -26,16 +27,19 @@
 #define JOB                                                                     \
 	(PROGRAM | CLIENT_GRADING | CLIENT_NAMES | CLIENT_QUEUE | CLIENT_WAIT | \
 	 CLIENT_RETRIES | CLIENT_REPORT)
+#define DEPLOYMENT                                                                 \
+	(PROGRAM | CLIENT_GRADING | CLIENT_CASES | CLIENT_FUNCTION | CLIENT_WAIT | \
+	 CLIENT_RETRIES | CLIENT_ENV_FILE | CLIENT_APPLICATION_LIMITS | CLIENT_FORCE)
 
 static const char overview[] =
 	"Usage: jsl-client [OPTION...] COMMAND\n"
 	"Run Java on a jsl cluster. A SOURCE is a .java file, a folder, a jar or a zip.\n"
 	"\n"
-	"  run SOURCE... [-- ARG...]         run a program and print its output\n"
-	"  submit SOURCE... [-- ARG...]      store it as a job and print the job's ID\n"
-	"  test SOURCE... -- DIR             run DIR/*.in and compare with DIR/*.out\n"
+	"  run | submit SOURCE... [-- ARG]   run a program now, or store it as a job\n"
+	"  test SOURCE... -- DIR | results   run the cases in DIR; print a task's "
+	"results\n"
 	"  show ID | jobs | cancel ID...     print a job's output, list or cancel jobs\n"
-	"  deploy NAME ... | results NAME    store a function; print a task's results\n"
+	"  deploy | update | rollback NAME   store, change or restore a function\n"
 	"  call | functions | undeploy NAME  call, list or delete functions\n"
 	"  env | schedule | alias NAME ...   set a function's secrets, times or aliases\n"
 	"  key NAME | keys | revoke NAME     create or change, list, or delete keys\n"
@@ -124,12 +128,20 @@ static const struct command {
 	 " [ID...]", "cancel takes the IDs of jobs",
 	 "Cancel the jobs with these IDs, or all that match --label, --function, --key\n"
 	 "and --status (waiting or running). A job that has ended stays as it is."},
-	{"deploy", client_deploy, 1, ANY, ANY,
-	 PROGRAM | CLIENT_GRADING | CLIENT_CASES | CLIENT_FUNCTION | CLIENT_WAIT |
-	 CLIENT_RETRIES | CLIENT_ENV_FILE | CLIENT_APPLICATION_LIMITS,
+	{"deploy", client_deploy, 1, ANY, ANY, DEPLOYMENT,
 	 " NAME SOURCE... [-- ARG...]",
 	 "deploy needs a name and a file, as in: deploy tax Tax.java",
 	 "Store a program, a handler or a task as a function, and print NAME@VERSION."},
+	{"update", client_update, 1, ANY, ANY, DEPLOYMENT | CLIENT_UPDATE,
+	 " NAME [SOURCE...] [-- ARG...]",
+	 "update needs a function, as in: update shop --memory-mb 512",
+	 "Change the code, settings or variables of a function, and keep everything else.\n"
+	 "The change takes effect when a new instance is ready. update accepts all options\n"
+	 "of deploy (see deploy --help), and these:"},
+	{"rollback", client_rollback, 1, 2, 0, CLIENT_JSON | CLIENT_FORCE,
+	 " NAME [VERSION]", "rollback takes a function and a version at most: rollback shop 3",
+	 "Store a copy of VERSION as the newest version, and print NAME@VERSION. The\n"
+	 "default is the version before the newest. Variables and aliases do not change."},
 	{"undeploy", client_undeploy, 1, 1, 0, 0,
 	 " NAME", "undeploy takes the name of one function",
 	 "Delete a function with all its versions."},
@@ -140,7 +152,7 @@ static const struct command {
 	{"functions", client_functions, 0, 1, 0, READS,
 	 " [NAME]", "functions takes one name at most",
 	 "List the functions, or the versions of one."},
-	{"env", client_env, 1, ANY, 0, READS | CLIENT_ENV_FILE | CLIENT_DELETE,
+	{"env", client_env, 1, ANY, 0, READS | CLIENT_ENV_FILE | CLIENT_DELETE | CLIENT_FORCE,
 	 " NAME [VAR[=VALUE]...]", "env needs a function, as in: env shop DB_PASSWORD",
 	 "Set variables of a function, and print the names of all. A VAR without a VALUE\n"
 	 "gets that of your own environment, so the command line does not show it."},
@@ -149,7 +161,7 @@ static const struct command {
 	 "schedule takes a function and its times in quotes: schedule report '0 3 * * *'",
 	 "Print or set the times at which a function runs as a job. They are five fields\n"
 	 "as in crontab, in UTC: '30 2 * * mon-fri' is at 2:30 on working days."},
-	{"alias", client_alias, 1, 3, 0, READS | CLIENT_DELETE,
+	{"alias", client_alias, 1, 3, 0, READS | CLIENT_DELETE | CLIENT_FORCE,
 	 " NAME [ALIAS [VERSION]]", "alias must be as in: alias tax prod 3",
 	 "Let NAME@ALIAS stand for a version, or print one alias or all."},
 	{"results", client_results, 1, 1, 0, READS | CLIENT_RESULTS,
@@ -210,6 +222,12 @@ static int unknown(const char *name)
 	return CLIENT_EXIT_USAGE;
 }
 
+/* The help of update refers to that of deploy, which fills a screen by itself. */
+static unsigned described_groups(const struct command *command)
+{
+	return command->run == client_update ? CLIENT_UPDATE : command->groups;
+}
+
 int client_help(const struct client_line *line)
 {
 	size_t at = client_command_is(line, "help");
@@ -226,7 +244,7 @@ int client_help(const struct client_line *line)
 	} else {
 		printf("Usage: jsl-client [OPTION...] %s%s\n%s\n", command->name,
 		       command->form, command->help);
-		client_options_help(command->groups);
+		client_options_help(described_groups(command));
 		puts("jsl-client --help lists the options that all commands have.");
 	}
 	return fflush(stdout) != 0 || ferror(stdout);
@@ -237,7 +255,10 @@ int client_complete(const struct client_line *line)
 	const struct command *command = line->n_words > 1 ? find(line->words[1]) : NULL;
 	unsigned groups = CLIENT_COMMON | (command != NULL ? command->groups : 0);
 
-	client_options_list(line->n_words > 1 ? groups : ~0u);
+	if (line->n_words > 1 && strcmp(line->words[1], "FIELD") == 0)
+		client_settings_list();
+	else
+		client_options_list(line->n_words > 1 ? groups : ~0u);
 	return client_flush();
 }
 

@@ -11,8 +11,9 @@
 int client_help(const struct client_line *line);
 
 /**
- * `__complete [COMMAND]` lists the options of a command, or all options. It is meant only
- * for share/completion.bash. Returns the exit code.
+ * `__complete [COMMAND]` lists the options of a command, or all options, and
+ * `__complete FIELD` lists the values of --reset. It is meant only for
+ * share/completion.bash. Returns the exit code.
  */
 int client_complete(const struct client_line *line);
 

@@ -16,5 +16,5 @@ integration_tests += %D%/mcp.sh
 # Its client library comes from npm, so it needs the network.
 long_tests += %D%/mcp_official.sh
 EXTRA_DIST += %D%/mcp.sh %D%/mcp_session.py %D%/mcp_official.sh %D%/mcp_official
-integration_tests += %D%/layouts.py
-EXTRA_DIST += %D%/layouts.py
+integration_tests += %D%/layouts.py %D%/updates.py
+EXTRA_DIST += %D%/layouts.py %D%/updates.py

@@ -911,7 +911,8 @@ class AllCommands(InFolder):
             self.assertEqual((run.out, run.err.count("\n")), (b"", 1), words)
 
     def test_each_help_fits_a_screen(self) -> None:
-        for command in ["", *"run submit test show jobs cancel deploy env key mcp results".split()]:
+        names = "run submit test show jobs cancel deploy update rollback env alias key mcp results"
+        for command in ["", *names.split()]:
             lines = client(f"{command} --help").out.splitlines()
             self.assertLessEqual(len(lines), 24, command)
             self.assertLessEqual(max(map(len, lines)), 80, command)

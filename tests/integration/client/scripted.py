@@ -29,6 +29,9 @@ def problem(status: int, code: str, detail: str, **more: object) -> bytes:
     return answer({"status": status, "code": code, "detail": detail, **more}, status)
 
 
+NO_FUNCTION = problem(404, "not_found", "there is no such function")
+
+
 def stream(*events: tuple[str, object], first_id: int = 1) -> bytes:
     text = "".join(f"id: {n}\nevent: {name}\ndata: {json.dumps(data)}\n\n"
                    for n, (name, data) in enumerate(events, first_id))
@@ -64,34 +67,61 @@ def read_request(connection: socket.socket) -> Request:
         return Request(line, headers, file.read(int(headers.get("Content-Length", 0))))
 
 
-def serve(listener: socket.socket, answers: Sequence[bytes], requests: list[Request]) -> None:
+def accept_request(listener: socket.socket,
+                   stored: bytes | None = None) -> tuple[socket.socket, Request]:
+    """Waits for the next request, and responds to optional queries in the meantime.
+
+    These are the polls of a rollout, which depend on timing, and deploy's query for the stored
+    function, if there is a response for it.
+    """
+    while True:
+        connection = listener.accept()[0]
+        request = read_request(connection)
+        response = answer({"rollout": None}) if "/rollout?" in request.line else stored
+        if response is None or not request.line.startswith("GET /functions/"):
+            return connection, request
+        with connection, contextlib.suppress(ConnectionError):
+            connection.sendall(response)
+
+
+def serve(listener: socket.socket, answers: Sequence[bytes], requests: list[Request],
+          stored: bytes | None) -> None:
     with contextlib.suppress(OSError):  # the listener is shut down
         for data in [*answers, problem(400, "test", "one request too many")]:
-            with listener.accept()[0] as connection:
-                requests.append(read_request(connection))
+            connection, request = accept_request(listener, stored)
+            with connection:
+                requests.append(request)
                 connection.sendall(data)
+
+
+def read_screen(screen: int) -> bytes:
+    """Returns all output of a terminal whose other end is closed, and closes it."""
+    output = b""
+    with contextlib.suppress(OSError):
+        while data := os.read(screen, 4096):
+            output += data
+    os.close(screen)
+    return output
 
 
 def execute(argv: list[str], stdin: bytes, terminal: bool) -> subprocess.CompletedProcess[bytes]:
     if not terminal:
         return subprocess.run(argv, input=stdin, capture_output=True, env=ENV, timeout=WAIT_S)
     screen, tty = pty.openpty()
+    os.write(screen, stdin)
     done = subprocess.run(argv, stdin=tty, stdout=tty, stderr=tty, env=ENV, timeout=WAIT_S)
     os.close(tty)
-    done.stdout = done.stderr = b""
-    with contextlib.suppress(OSError):  # the end of a terminal's output
-        while data := os.read(screen, 4096):
-            done.stdout += data
-    os.close(screen)
+    done.stdout, done.stderr = read_screen(screen), b""
     return done
 
 
 def client(words: str, *answers: bytes, code: int = 0, stdin: bytes = b"",
-           terminal: bool = False) -> Run:
+           terminal: bool = False, stored: bytes = NO_FUNCTION) -> Run:
     """Checks the exit code, and that the client sends one request for each answer."""
     requests: list[Request] = []
     with socket.create_server(("127.0.0.1", 0)) as listener:
-        thread = threading.Thread(target=serve, args=(listener, answers, requests), daemon=True)
+        args = listener, answers, requests, stored if words.startswith("deploy") else None
+        thread = threading.Thread(target=serve, args=args, daemon=True)
         thread.start()
         url = f"http://127.0.0.1:{listener.getsockname()[1]}"
         done = execute([CLIENT, "-g", url, *words.split(" ")], stdin, terminal)
@@ -103,12 +133,13 @@ def client(words: str, *answers: bytes, code: int = 0, stdin: bytes = b"",
 
 
 @contextlib.contextmanager
-def launched(words: str, listener: socket.socket) -> Iterator[subprocess.Popen[bytes]]:
+def launched(words: str, listener: socket.socket,
+             output: int = subprocess.PIPE) -> Iterator[subprocess.Popen[bytes]]:
     """Starts the client, for a test that plays the gateway step by step."""
     url = f"http://127.0.0.1:{listener.getsockname()[1]}"
     listener.settimeout(WAIT_S)
     with subprocess.Popen([CLIENT, "-g", url, *words.split(" ")], env=ENV, stdin=subprocess.DEVNULL,
-                          stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+                          stdout=output, stderr=output,
                           preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL)) as child:
         watchdog = threading.Timer(WAIT_S, child.kill)
         watchdog.start()

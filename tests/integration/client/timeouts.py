@@ -2,12 +2,15 @@
 """How long jsl-client waits. The tests play the gateway and advance the client's clock."""
 
 import os
+import pty
+import re
 import socket
 import subprocess
 import unittest
 
 from commands import NO_LEADER, OK, RUNNING, InFolder, end
-from scripted import ENV, answer, launched, read_request, stream
+from scripted import (ENV, NO_FUNCTION, accept_request, answer, launched, problem, read_request,
+                      read_screen, stream)
 
 ENV["LD_PRELOAD"] = os.environ["FAKE_CLOCK_LIBRARY"]
 DAY_S = 86400
@@ -21,16 +24,14 @@ def skip(seconds: int) -> None:
         os.pwrite(file.fileno(), b"%015d" % (skipped + seconds), 16)
 
 
-class Timeouts(InFolder):
-    def launch(self, words: str) -> socket.socket:
+class Waiting(InFolder):
+    def launch(self, words: str, output: int = subprocess.PIPE) -> socket.socket:
         self.listener = self.enterContext(socket.create_server(("127.0.0.1", 0)))
-        self.child = self.enterContext(launched(words, self.listener))
+        self.child = self.enterContext(launched(words, self.listener, output))
         return self.accept()
 
     def accept(self) -> socket.socket:
-        gateway = self.enterContext(self.listener.accept()[0])
-        read_request(gateway)
-        return gateway
+        return self.enterContext(accept_request(self.listener, NO_FUNCTION)[0])
 
     def expect_waiting(self) -> None:
         self.assertRaises(subprocess.TimeoutExpired, self.child.wait, CHECK_S)
@@ -40,6 +41,8 @@ class Timeouts(InFolder):
         self.assertEqual(self.child.returncode, code, err)
         self.assertIn(text, err)
 
+
+class Timeouts(Waiting):
     def print_through(self, gateway: socket.socket) -> None:
         """Sends output, and waits until the client has printed it."""
         assert self.child.stdout
@@ -54,25 +57,16 @@ class Timeouts(InFolder):
         self.expect_exit(125, "timed out")
 
     def test_user_code_may_run_as_long_as_the_cluster_allows(self) -> None:
-        deployed = answer({"name": "f", "version": 1}, 201)
-        for words, response in [("call f", OK), ("run A.java --json", OK),
-                                ("deploy f A.java --retry 0", deployed)]:
+        for words in "call f", "run A.java --json":
             with self.subTest(words):
                 gateway = self.launch(words)
                 skip(3 * DAY_S)
                 self.expect_waiting()
-                gateway.sendall(response)
+                gateway.sendall(OK)
                 self.expect_exit(0)
         self.launch("call f")
         skip(4 * DAY_S + 1)
         self.expect_exit(125, "timed out")
-
-    def test_a_slow_server_gets_a_hint_about_its_port(self) -> None:
-        gateway = self.launch("deploy f A.java --server")
-        skip(16)
-        self.expect_waiting()
-        gateway.sendall(answer({"name": "f", "version": 1}, 201))
-        self.expect_exit(0, "add --port")
 
     def test_a_stream_times_out_only_when_it_is_silent(self) -> None:
         gateway = self.launch("show j1 --retry 0")
@@ -102,6 +96,70 @@ class Timeouts(InFolder):
             gateway = self.accept()
         gateway.sendall(stream(end(stdout="aaa")))
         self.expect_exit(0)
+
+
+def rollout(output: str = "", end: int = 0, id: str = "a", state: str = "starting") -> bytes:
+    return answer({"rollout": {"id": id, "state": state, "output": output, "next": end}})
+
+
+class Rollouts(Waiting):
+    DEPLOYED = answer({"name": "f", "version": 2}, 201)
+    FAILED = problem(422, "does_not_start", "", job={
+        "status": "exception", "message": "x", "stdout": "out\nlast out\n",
+        "stderr": "\x1b[2J\nagain\nagain\nlast err\n"})
+
+    def play(self, gateway: socket.socket, polls: list[bytes], result: bytes,
+             seconds: int = 3) -> list[int]:
+        """After a pause, responds to the polls and then to the change. Returns their offsets."""
+        offsets = []
+        skip(seconds)
+        for response in polls:
+            # A further byte of the status line wakes the client.
+            gateway.sendall(result[:1])
+            result = result[1:]
+            with self.listener.accept()[0] as connection:
+                line = read_request(connection).line
+                offsets.append(int(line.removeprefix("GET /functions/f/rollout?since=")))
+                connection.sendall(response)
+        self.listener.close()
+        gateway.sendall(result)
+        return offsets
+
+    def test_a_change_may_take_as_long_as_the_cluster_allows(self) -> None:
+        for words in "deploy f A.java", "alias f prod 2", "rollback f":
+            with self.subTest(words):
+                self.play(self.launch(words), [rollout("up\n")], self.DEPLOYED, 3 * DAY_S)
+                self.expect_exit(0, "up\n")
+
+    def test_the_output_continues_after_a_failed_poll_and_restarts_with_a_new_id(self) -> None:
+        polls = [rollout("one\n", 4), NO_LEADER, rollout("three\n", 10, "b"),
+                 rollout("two\nthree\n", 10, "b")]
+        offsets = self.play(self.launch("update f --port 1"), polls, self.DEPLOYED)
+        title = b"jsl-client: f is starting; its output follows\n"
+        self.assertEqual(offsets, [0, 4, 4, 0])
+        self.assertEqual(self.child.communicate(),
+                         (b"f@2\n", title + b"one\n" + title + b"two\nthree\n"))
+
+    def test_a_terminal_shows_each_line_of_a_failure_once_and_safely(self) -> None:
+        screen, tty = pty.openpty()
+        gateway = self.launch("deploy f A.java", tty)
+        os.close(tty)
+        self.play(gateway, [rollout("\x1b[2J\nout\nagain\n")], self.FAILED)
+        self.assertEqual(read_screen(screen).decode().splitlines()[1:-1],
+                         ["^[[2J", "out", "again", "last out", "again", "last err"])
+
+    def test_stdout_of_a_failure_does_not_depend_on_the_polls(self) -> None:
+        self.play(self.launch("deploy f A.java"), [rollout("out\n")], self.FAILED)
+        self.assertEqual((self.child.communicate()[0], self.child.returncode),
+                         (b"out\nlast out\n", 1))
+
+    def test_only_a_silent_start_gets_a_hint(self) -> None:
+        for options, poll, hints in [("", NO_FUNCTION, ["add --port"]), ("", rollout("up\n"), []),
+                                     (" --health-path /up", rollout(), ["--health-path"]),
+                                     ("", rollout(state="waiting"), ["a worker"])]:
+            self.play(self.launch(f"deploy f A.java --server{options}"), [poll], self.DEPLOYED, 16)
+            err = self.child.communicate()[1].decode()
+            self.assertEqual(re.findall("add --port|--health-path|a worker", err), hints)
 
 
 if __name__ == "__main__":

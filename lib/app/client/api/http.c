@@ -29,7 +29,6 @@ struct transfer {
 	struct curl_slist *headers;
 	curl_mime *form;
 	struct client_buffer kept; /* the reply owns its data */
-	const char *hint;	   /* still to be printed */
 	time_t heard_s;		   /* when the last piece of a body was handled */
 	uint64_t sent;		   /* of the request's range */
 	int read_err;		   /* of that range */
@@ -65,6 +64,15 @@ static long limit_s(const struct client_request *req)
 	return req->stream ? CLIENT_SILENCE_S : CLIENT_TIMEOUT_S;
 }
 
+/* 0 before the response. */
+static long status_of(const struct transfer *t)
+{
+	long status = 0;
+
+	curl_easy_getinfo(t->curl, CURLINFO_RESPONSE_CODE, &status);
+	return status;
+}
+
 /* Ends a silent stream. The lowest speed limit of libcurl would also end an idle one. */
 static int on_progress(void *arg, curl_off_t to_get, curl_off_t got, curl_off_t to_send,
 		       curl_off_t sent)
@@ -72,10 +80,8 @@ static int on_progress(void *arg, curl_off_t to_get, curl_off_t got, curl_off_t 
 	struct transfer *t = arg;
 
 	(void)to_get, (void)got, (void)to_send, (void)sent;
-	if (t->hint != NULL && client_now_s() - t->heard_s >= CLIENT_HINT_S) {
-		client_complain("%s", t->hint);
-		t->hint = NULL;
-	}
+	if (t->req->on_wait != NULL && status_of(t) == 0)
+		t->req->on_wait(t->req->arg);
 	if (t->req->stop != NULL && *t->req->stop)
 		return 1;
 	return client_now_s() - t->heard_s > limit_s(t->req);
@@ -85,11 +91,9 @@ static bool is_for_sink(const struct transfer *t)
 {
 	const char *wanted = t->req->sink_type;
 	char *type = NULL;
-	long status = 0;
 
-	curl_easy_getinfo(t->curl, CURLINFO_RESPONSE_CODE, &status);
 	curl_easy_getinfo(t->curl, CURLINFO_CONTENT_TYPE, &type);
-	if (t->req->sink == NULL || status != 200)
+	if (t->req->sink == NULL || status_of(t) != 200)
 		return false;
 	return wanted == NULL ||
 	       (type != NULL && strncasecmp(type, wanted, strlen(wanted)) == 0);
@@ -297,8 +301,7 @@ static void set_options(struct transfer *t, const struct client *c)
 	curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, t->req->method);
 	if (t->req->method != NULL && strcmp(t->req->method, "HEAD") == 0)
 		curl_easy_setopt(curl, CURLOPT_NOBODY, 1L);
-	if (t->req->stream || t->req->hint != NULL) {
-		t->hint = t->req->hint;
+	if (t->req->stream || t->req->on_wait != NULL) {
 		t->heard_s = client_now_s();
 		curl_easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, on_progress);
 		curl_easy_setopt(curl, CURLOPT_XFERINFODATA, t);

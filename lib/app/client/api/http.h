@@ -14,7 +14,6 @@
 #include "app/client/base/file.h"
 
 #define CLIENT_TIMEOUT_S  600 /* for one answer */
-#define CLIENT_HINT_S	  15
 #define CLIENT_SILENCE_S  90  /* after which a stream counts as lost */
 #define CLIENT_HEADER_MAX 255 /* bytes of the value of a header */
 #define CLIENT_ERROR_MAX  256 /* bytes of an error text */
@@ -41,8 +40,9 @@ struct client_request {
 	const struct client_range *range; /* the body, in place of those two; or NULL */
 	/* Follows the sending of @range, with @arg; may be NULL. */
 	void (*progress)(void *arg, uint64_t sent, bool has_ended);
-	/* Printed once if there is no response after CLIENT_HINT_S; may be NULL. */
-	const char *hint;
+	/* Called with @arg at least once a second until the response begins; may be NULL.
+	 * It may send other requests. */
+	void (*on_wait)(void *arg);
 	/* A request of body.h, to POST as a form with limits in headers; NULL: none. */
 	const json_t *form;
 	const struct client_header *headers; /* additional ones */

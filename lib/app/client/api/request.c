@@ -15,13 +15,15 @@
 #include "app/client/api/request.h"
 #include "app/client/base/json.h"
 #include "app/client/base/print.h"
+#include "app/client/cli/options.h"
 #include "base/cleanup.h"
 #include "base/util.h"
 
-#define PAUSE_MS	  125 /* before the first retry */
-#define DOUBLINGS	  4   /* of that pause */
-#define RETRY_AFTER_MAX_S 30
-#define START_PAUSE_MS	  50
+#define PAUSE_MS	   125 /* before the first retry */
+#define DOUBLINGS	   4   /* of that pause */
+#define RETRY_AFTER_MAX_S  30
+#define START_PAUSE_MS	   50
+#define OPTIONAL_TIMEOUT_S 5
 
 json_t *client_reply_json(const struct client_reply *reply)
 {
@@ -156,15 +158,32 @@ int client_reply_complain(const struct client *c, const struct client_reply *rep
 	return CLIENT_EXIT_CLUSTER;
 }
 
+/* The option whose field the gateway has refused as unknown, or NULL. */
+static const char *unknown_option(const json_t *problem)
+{
+	const char *detail = client_string(problem, "detail", "");
+	char field[64];
+
+	if (strstr(detail, "' is unknown") == NULL ||
+	    sscanf(detail, "the field '%63[^']", field) != 1)
+		return NULL;
+	return client_option_of_field(field);
+}
+
 int client_problem(const struct client *c, const struct client_reply *reply,
 		   const char *subject)
 {
 	json_auto_t *problem = client_reply_json(reply);
 	const char *code = client_string(problem, "code", NULL);
 	const char *title = client_string(problem, "title", "refused");
+	const char *option = unknown_option(problem);
 	jsl_autofree char *hint = remedy(c, reply);
 
-	if (code != NULL)
+	if (option != NULL)
+		client_complain("%s: the gateway is too old for --%s; upgrade it, or "
+				"leave out the option",
+				c->gateway, option);
+	else if (code != NULL)
 		client_complain("%s: %s (%s%s)", subject,
 				client_string(problem, "detail", title), code, hint);
 	else if (reply->status == 404)
@@ -176,14 +195,19 @@ int client_problem(const struct client *c, const struct client_reply *reply,
 	return CLIENT_EXIT_CLUSTER;
 }
 
-int client_problem_since(const struct client *c, const struct client_reply *reply,
-			 const char *subject, const char *version)
+bool client_lacks_route(const struct client_reply *reply)
 {
 	static const char no_route[] = "there is no such route";
 	json_auto_t *problem = client_reply_json(reply);
 	const char *detail = client_string(problem, "detail", no_route);
 
-	if (reply->status != 404 || strncmp(detail, no_route, strlen(no_route)) != 0)
+	return reply->status == 404 && strncmp(detail, no_route, strlen(no_route)) == 0;
+}
+
+int client_problem_since(const struct client *c, const struct client_reply *reply,
+			 const char *subject, const char *version)
+{
+	if (!client_lacks_route(reply))
 		return client_problem(c, reply, subject);
 	client_complain("%s: the server answered 404: it is no gateway, or one that is "
 			"older than %s",
@@ -221,6 +245,15 @@ json_t *client_get(const struct client *c, const char *path, const char *subject
 
 	client_send(c, (struct client_request){.path = path}, NULL, &retry, &reply);
 	return client_answer(c, &reply, subject, field);
+}
+
+json_t *client_try_get(const struct client *c, const char *path)
+{
+	client_autoreply struct client_reply reply = {0};
+	struct client_request req = {.path = path, .timeout_s = OPTIONAL_TIMEOUT_S};
+
+	client_send(c, req, NULL, NULL, &reply);
+	return reply.status == 200 ? client_reply_json(&reply) : NULL;
 }
 
 int client_delete(const struct client *c, const char *before, const char *name)

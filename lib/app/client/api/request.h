@@ -22,6 +22,9 @@ struct client_retry {
 /** True if @reply leaves open whether the cluster has carried out the request. */
 bool client_in_doubt(const struct client_reply *reply);
 
+/** True if @reply is a 404 for the route, and not for the object that it names. */
+bool client_lacks_route(const struct client_reply *reply);
+
 /** If the gateway may still be starting, wait a moment and return true. */
 bool client_await_start(struct client_retry *retry, const struct client_reply *reply);
 
@@ -53,6 +56,10 @@ json_t *client_answer(const struct client *c, const struct client_reply *reply,
 /** GET @path with retries. Returns like client_answer(). */
 json_t *client_get(const struct client *c, const char *path, const char *subject,
 		   const char *field);
+
+/** GET optional information (given), once and with a short timeout. Any failure gives
+ * NULL, without a message. */
+json_t *client_try_get(const struct client *c, const char *path);
 
 /** Print why @reply is no result. Returns CLIENT_EXIT_CLUSTER. */
 int client_reply_complain(const struct client *c, const struct client_reply *reply);

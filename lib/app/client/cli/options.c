@@ -72,6 +72,9 @@ static const struct row {
 	 .help = "tests or a driver, compiled with the program"},
 	{CLIENT_ENV_FILE, "env-file", LIST, "FILE",
 	 .help = "set variables from its lines VAR=VALUE; - is stdin"},
+	{CLIENT_UPDATE, "reset", TEXTS, "FIELD",
+	 .help = "restore a default, as in: --reset memory-mb"},
+	{CLIENT_UPDATE, "remove-env", TEXTS, "VAR", .help = "remove an environment variable"},
 	{CLIENT_DELETE, "delete", FLAG, .help = "remove the named variables, the schedule or the alias"},
 	{CLIENT_QUOTA, "new-secret", FLAG, .help = "replace its secret, and keep all else"},
 	{CLIENT_CLASS, "from", BYTES, "FILE",
@@ -293,6 +296,11 @@ bool client_command_is(const struct client_line *line, const char *name)
 	return line->n_words > 0 && strcmp(line->words[0], name) == 0;
 }
 
+bool client_command_deploys(const struct client_line *line)
+{
+	return client_command_is(line, "deploy") || client_command_is(line, "update");
+}
+
 json_t *client_option(const struct client_line *line, const char *name)
 {
 	return json_object_get(line->options, name);
@@ -303,6 +311,14 @@ const char *client_option_outside(const struct client_line *line, unsigned group
 	for (size_t i = 0; i < JSL_COUNT(rows); i++)
 		if ((rows[i].group & groups) == 0 &&
 		    client_option(line, rows[i].name) != NULL)
+			return rows[i].name;
+	return NULL;
+}
+
+const char *client_option_of_field(const char *field)
+{
+	for (size_t i = 0; i < JSL_COUNT(rows); i++)
+		if (rows[i].field != NULL && strcmp(rows[i].field, field) == 0)
 			return rows[i].name;
 	return NULL;
 }

@@ -36,6 +36,8 @@ enum client_group {
 	CLIENT_RESULTS = 1 << 22,
 	CLIENT_REPORT = 1 << 23,
 	CLIENT_APPLICATION_LIMITS = 1 << 24,
+	CLIENT_FORCE = 1 << 29,
+	CLIENT_UPDATE = 1 << 30,
 };
 
 /** The command line. The words are borrowed from main(). */
@@ -45,6 +47,8 @@ struct client_line {
 	char **args; /* after "--" */
 	size_t n_args;
 	json_t *options; /* the values of the given options, by their long names */
+	/* For an update with local files: the stored fields that it does not reset. */
+	const json_t *kept;
 };
 
 /** Returns 0, or CLIENT_EXIT_USAGE after a message. Deinitialise @line in both cases. */
@@ -54,11 +58,17 @@ void client_line_deinit(struct client_line *line);
 /** Whether the command of @line is @name. */
 bool client_command_is(const struct client_line *line, const char *name);
 
+/** Whether the command stores its files as a function. */
+bool client_command_deploys(const struct client_line *line);
+
 /** The value of the option with this long name (borrowed); NULL if it is not given. */
 json_t *client_option(const struct client_line *line, const char *name);
 
 /** The name of a given option that is in none of @groups; NULL if there is none. */
 const char *client_option_outside(const struct client_line *line, unsigned groups);
+
+/** The name of the option that sets @field; NULL if there is none. */
+const char *client_option_of_field(const char *field);
 
 /** The given options that are fields of a request or a key, as an object (given). */
 json_t *client_option_fields(const struct client_line *line);

@@ -16,6 +16,8 @@ int client_test(const struct client *c, const struct client_line *line);
 int client_jobs(const struct client *c, const struct client_line *line);
 int client_cancel(const struct client *c, const struct client_line *line);
 int client_deploy(const struct client *c, const struct client_line *line);
+int client_update(const struct client *c, const struct client_line *line);
+int client_rollback(const struct client *c, const struct client_line *line);
 int client_call(const struct client *c, const struct client_line *line);
 int client_undeploy(const struct client *c, const struct client_line *line);
 int client_functions(const struct client *c, const struct client_line *line);

@@ -6,32 +6,42 @@
 
 #include "config.h"
 
-#include <stdlib.h>
-#include <string.h>
-
+#include "app/client/api/functions.h"
 #include "app/client/api/request.h"
 #include "app/client/base/json.h"
 #include "app/client/base/print.h"
 #include "app/client/cli/options.h"
 #include "app/client/commands/commands.h"
 #include "app/client/input/env.h"
+#include "app/client/output/deployment.h"
 #include "app/client/output/table.h"
 #include "base/cleanup.h"
-
-#define VERSION_DIGITS 18 /* fit into a json_int_t */
 
 static bool deletes(const struct client_line *line)
 {
 	return client_option(line, "delete") != NULL;
 }
 
-/* The path of the function, and then @rest (given). NULL after an error message. */
-static char *function_path(const struct client_line *line, const char *rest)
+static bool forces(const struct client_line *line)
 {
-	if (strchr(line->words[1], '@') == NULL)
-		return client_path("/functions/", line->words[1], rest);
-	client_complain("%s: %s is for the whole function, so name it without a version",
-			line->words[1], line->words[0]);
+	return client_option(line, "force") != NULL;
+}
+
+/* The body (given) that sets @field to @value, or NULL if @value is NULL. */
+static json_t *change_of(const struct client_line *line, const char *field, json_t *value)
+{
+	if (value == NULL)
+		return NULL;
+	return json_pack("{s:O,s:O*}", field, value, "force",
+			 client_option(line, "force"));
+}
+
+static json_t *answer_of(const struct client *c, const struct client_reply *reply,
+			 const char *name, const char *field)
+{
+	if (reply->status != 404)
+		return client_answer(c, reply, name, field);
+	(void)client_problem_since(c, reply, name, "0.3");
 	return NULL;
 }
 
@@ -45,10 +55,7 @@ static json_t *ask(const struct client *c, const char *name, const char *path,
 	struct client_retry retry = {0};
 
 	client_send(c, req, body, &retry, &reply);
-	if (reply.status != 404)
-		return client_answer(c, &reply, name, field);
-	(void)client_problem_since(c, &reply, name, "0.3");
-	return NULL;
+	return answer_of(c, &reply, name, field);
 }
 
 /* Sets @field of the function to @value, unless that is NULL. Then prints the function
@@ -57,8 +64,8 @@ static int change_and_print(const struct client *c, const struct client_line *li
 			    const char *field, json_t *value,
 			    void (*print)(const json_t *function))
 {
-	jsl_autofree char *path = function_path(line, "");
-	json_auto_t *body = value != NULL ? json_pack("{s:O}", field, value) : NULL;
+	jsl_autofree char *path = client_function_path(line, "");
+	json_auto_t *body = change_of(line, field, value);
 	json_auto_t *function = NULL;
 
 	if (path == NULL)
@@ -92,18 +99,10 @@ static void print_names(const json_t *function)
 					    "\n");
 }
 
-static int add_removal(json_t *env, const char *name)
-{
-	if (strchr(name, '=') == NULL && json_object_set_new(env, name, json_null()) == 0)
-		return 0;
-	client_complain("--delete takes the names of variables, without values");
-	return CLIENT_EXIT_USAGE;
-}
-
 int client_env(const struct client *c, const struct client_line *line)
 {
 	int (*add)(json_t *, const char *) =
-		deletes(line) ? add_removal : client_env_add_word;
+		deletes(line) ? client_env_add_removal : client_env_add_word;
 	json_auto_t *env = json_object();
 
 	if (deletes(line) && line->n_words == 2)
@@ -113,6 +112,8 @@ int client_env(const struct client *c, const struct client_line *line)
 	for (size_t i = 2; i < line->n_words; i++)
 		if (add(env, line->words[i]) != 0)
 			return CLIENT_EXIT_USAGE;
+	if (forces(line) && json_object_size(env) == 0)
+		return client_usage("env --force needs variables to set or delete");
 	return change_and_print(c, line, "env", json_object_size(env) > 0 ? env : NULL,
 				print_names);
 }
@@ -184,52 +185,59 @@ static int list_aliases(const struct client *c, const char *name, const char *pa
 	return print_aliases(c, json_object_get(answer, "aliases"), name);
 }
 
-/* Points the alias at @path to @version, unless that is NULL. Prints NAME@VERSION. */
-static int move_alias(const struct client *c, const char *name, const char *path,
-		      const char *version)
+static int print_target(const struct client *c, const char *name, const json_t *alias)
 {
-	json_auto_t *body = NULL, *answer = NULL;
 	char number[CLIENT_ID_MAX];
 
-	if (version != NULL)
-		body = json_pack("{s:I}", "version",
-				 (json_int_t)strtoll(version, NULL, 10));
-	answer = ask(c, name, path, body, "version");
-	if (answer == NULL)
-		return CLIENT_EXIT_CLUSTER;
 	if (c->json) {
-		client_print_json(c, answer);
+		client_print_json(c, alias);
 	} else {
 		client_print_inline(name, "@");
 		client_print_inline(
-			client_id_text(json_object_get(answer, "version"), number), "\n");
+			client_id_text(json_object_get(alias, "version"), number), "\n");
 	}
 	return client_flush();
 }
 
-/* The digits of @word, which is VERSION or, as deploy prints it, NAME@VERSION; or NULL.
- */
-static const char *version_in(const char *word, const char *name)
+static int show_alias(const struct client *c, const char *name, const char *path)
 {
-	size_t len = strlen(name);
+	json_auto_t *alias = ask(c, name, path, NULL, "version");
 
-	if (strncmp(word, name, len) == 0 && word[len] == '@')
-		word += len + 1;
-	len = strspn(word, "0123456789");
-	return len > 0 && len <= VERSION_DIGITS && word[len] == '\0' ? word : NULL;
+	return alias != NULL ? print_target(c, name, alias) : CLIENT_EXIT_CLUSTER;
+}
+
+static int move_alias(const struct client *c, const struct client_line *line,
+		      const char *path)
+{
+	const char *name = line->words[1];
+	client_autorollout struct client_rollout rollout = {.client = c, .name = name};
+	client_autoreply struct client_reply reply = {0};
+	json_auto_t *version = client_function_version(line, line->words[3]);
+	json_auto_t *body = change_of(line, "version", version);
+	json_auto_t *alias = NULL;
+	struct client_retry retry = {0};
+
+	if (version == NULL)
+		return client_usage("a version is a number, as in: alias tax prod 3");
+	client_send(c, client_rollout_request(&rollout, "PUT", path), body, &retry,
+		    &reply);
+	if (reply.status == 422)
+		return client_deployment_print_refusal(&rollout, &reply, NULL);
+	alias = answer_of(c, &reply, name, "version");
+	return alias != NULL ? print_target(c, name, alias) : CLIENT_EXIT_CLUSTER;
 }
 
 int client_alias(const struct client *c, const struct client_line *line)
 {
 	const char *name = line->words[1];
-	const char *version =
-		line->n_words == 4 ? version_in(line->words[3], name) : NULL;
 	jsl_autofree char *list =
-		function_path(line, line->n_words > 2 ? "/aliases/" : "/aliases");
+		client_function_path(line, line->n_words > 2 ? "/aliases/" : "/aliases");
 	jsl_autofree char *path = NULL;
 
 	if (list == NULL)
 		return CLIENT_EXIT_USAGE;
+	if (forces(line) && line->n_words != 4)
+		return client_usage("alias --force needs an alias and a version");
 	if (deletes(line) && line->n_words != 3)
 		return client_usage(
 			"alias --delete takes a function and one of its aliases");
@@ -237,8 +245,8 @@ int client_alias(const struct client *c, const struct client_line *line)
 		return client_delete(c, list, line->words[2]);
 	if (line->n_words == 2)
 		return list_aliases(c, name, list);
-	if (line->n_words == 4 && version == NULL)
-		return client_usage("a version is a number, as in: alias tax prod 3");
 	path = client_path(list, line->words[2], "");
-	return path != NULL ? move_alias(c, name, path, version) : CLIENT_EXIT_USAGE;
+	if (path == NULL)
+		return CLIENT_EXIT_USAGE;
+	return line->n_words == 4 ? move_alias(c, line, path) : show_alias(c, name, path);
 }

@@ -56,7 +56,7 @@ static int normalize_paths(json_t *request)
 	json_auto_t *seen = json_object();
 	int r = 0;
 
-	for (size_t i = 0; r == 0 && i < json_array_size(given); i++)
+	for (size_t i = 0; r == 0 && json_is_string(json_array_get(given, i)); i++)
 		r = add_class_path(list, seen,
 				   json_string_value(json_array_get(given, i)));
 	if (r == 0 && given != NULL)
@@ -65,6 +65,21 @@ static int normalize_paths(json_t *request)
 		r = json_object_set_new(request, "main_jar",
 					inner_path("main-jar", main_jar));
 	return r == 0 ? 0 : CLIENT_EXIT_USAGE;
+}
+
+void client_archive_keep_layout(struct client_line *line, const char *path)
+{
+	json_t *main_jar = json_object_get(line->kept, "main_jar");
+	json_t *class_path = json_object_get(line->kept, "class_path");
+	bool is_directory = client_is_directory(path);
+
+	if (client_names_layout(line) || !(is_directory || client_is_archive(path)))
+		return;
+	/* A jar takes the place of the main jar, and does not contain it. */
+	if (main_jar != NULL && (is_directory || !client_has_suffix(path, ".jar")))
+		json_object_set(line->options, "main-jar", main_jar);
+	if (json_array_size(class_path) > 0)
+		json_object_set(line->options, "class-path", class_path);
 }
 
 /* ---- attaching ---- */
@@ -152,6 +167,17 @@ static int attach_unpacked(struct client_archive *a)
 	return 0;
 }
 
+/* An update sends a thin jar in the same way as the deployment did. */
+static bool is_stored_without_layout(const json_t *kept)
+{
+	if (json_object_get(kept, "main_jar") != NULL)
+		return false;
+	return json_object_get(kept, "main") != NULL ||
+	       json_object_get(kept, "handler") != NULL ||
+	       json_object_get(kept, "cases") != NULL ||
+	       json_object_get(kept, "jars") != NULL;
+}
+
 /*
  * True if the jar is deployed to run as with `java -jar`. main_jar would make a function
  * private, and is not for tasks or Lambda handlers.
@@ -160,8 +186,8 @@ static bool keeps_layout(const struct client_archive *a, const struct client_lin
 {
 	client_automanifest struct client_manifest m = {0};
 
-	if (json_object_size(a->files) <= 1 || !client_command_is(line, "deploy") ||
-	    client_option(line, "main") != NULL ||
+	if (json_object_size(a->files) <= 1 || !client_command_deploys(line) ||
+	    is_stored_without_layout(line->kept) || client_option(line, "main") != NULL ||
 	    client_option(line, "handler") != NULL ||
 	    client_option(line, "cases") != NULL ||
 	    json_is_false(client_option(line, "private")))

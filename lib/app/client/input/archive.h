@@ -26,6 +26,9 @@ struct client_archive {
 	bool is_packed_jar;
 };
 
+/** Add the kept --main-jar or --class-path to @line, if it suits the code in @path. */
+void client_archive_keep_layout(struct client_line *line, const char *path);
+
 /** Attach the archive of @project, if it has one. @project must outlive @a. */
 int client_archive_attach(struct client_archive *a, const struct client_project *project,
 			  const struct client_line *line);

@@ -50,7 +50,7 @@ static int mark_samples(json_t *cases, const struct client_line *line)
 	const json_t *patterns = client_option(line, "sample");
 	json_auto_t *fields = json_pack("{s:b}", "sample", true);
 
-	if (patterns == NULL && client_command_is(line, "deploy"))
+	if (patterns == NULL && client_command_deploys(line))
 		(void)update(cases, "sample/", fields);
 	for (size_t i = 0; i < json_array_size(patterns); i++) {
 		const char *pattern = json_string_value(json_array_get(patterns, i));

@@ -236,7 +236,8 @@ static int read_cases(struct client_body *b, const struct client_line *line,
 	struct cases all = {.body = b,
 			    .dir = package->dir,
 			    .binary = client_option(line, "binary") != NULL,
-			    .has_checker = client_option(line, "checker") != NULL,
+			    .has_checker = client_option(line, "checker") != NULL ||
+					   json_object_get(line->kept, "checker") != NULL,
 			    .package = package,
 			    .list = list};
 	const struct client_walk walk = {enter_folder, add_folder, &all};

@@ -42,6 +42,15 @@ int client_env_add_word(json_t *env, const char *word)
 	return CLIENT_EXIT_USAGE;
 }
 
+int client_env_add_removal(json_t *env, const char *name)
+{
+	if (strchr(name, '=') == NULL && json_object_set_new(env, name, json_null()) == 0)
+		return 0;
+	client_complain(
+		"--delete and --remove-env take the names of variables, without values");
+	return CLIENT_EXIT_USAGE;
+}
+
 static int add_text(json_t *env, const char *path, struct jsl_bytes text)
 {
 	char *converted = client_decode(&text);
@@ -71,11 +80,15 @@ int client_env_add_options(json_t *env, const struct client_line *line)
 {
 	const json_t *files = client_option(line, "env-file");
 	const json_t *words = client_option(line, "env");
+	const json_t *removals = client_option(line, "remove-env");
 	int r = 0;
 
 	for (size_t i = 0; r == 0 && i < json_array_size(files); i++)
 		r = add_file(env, json_string_value(json_array_get(files, i)));
 	for (size_t i = 0; r == 0 && i < json_array_size(words); i++)
 		r = client_env_add_word(env, json_string_value(json_array_get(words, i)));
+	for (size_t i = 0; r == 0 && i < json_array_size(removals); i++)
+		r = client_env_add_removal(
+			env, json_string_value(json_array_get(removals, i)));
 	return r;
 }

@@ -13,7 +13,10 @@
 /** Add VAR=VALUE, or VAR with the value that it has in the client's environment. */
 int client_env_add_word(json_t *env, const char *word);
 
-/** Add the files of --env-file, and then the words of --env. */
+/** Add the removal of the variable @name. */
+int client_env_add_removal(json_t *env, const char *name);
+
+/** Apply --env-file, --env and --remove-env, in this order. */
 int client_env_add_options(json_t *env, const struct client_line *line);
 
 #endif

@@ -122,7 +122,7 @@ void client_package_warn(const struct client_package *p, const struct client_lin
 		return;
 	check_yaml(yaml, PROBLEM_KEYS);
 	if (client_option(line, "checker") != NULL ||
-	    client_option(line, "function") != NULL)
+	    client_option(line, "function") != NULL || line->kept != NULL)
 		return;
 	if (has(p->dir, "../output_validator/") || has(p->dir, "../output_validators/"))
 		client_complain("the output validator of the package is not used; "

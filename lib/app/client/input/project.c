@@ -342,7 +342,7 @@ static int add_word(struct client_project *p, const struct client_line *line, si
 		s.tests = p->support;
 	p->has_directory |= client_is_directory(word);
 	r = add_sources(s, word);
-	if (i == first && client_command_is(line, "deploy") &&
+	if (i == first && client_command_deploys(line) &&
 	    (r == -ENOENT || json_array_size(p->sources) > JSL_SPEC_FILES_MAX))
 		suggest_layout(word);
 	return r == -ENOENT ? refuse_word(line, i, first, NO_SOURCES) : r;

@@ -1,0 +1,157 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* The settings of a function; see settings.h. */
+
+#include "config.h"
+
+#include <string.h>
+
+#include "app/client/base/print.h"
+#include "app/client/cli/settings.h"
+#include "base/cleanup.h"
+#include "base/util.h"
+
+static const struct setting {
+	const char *field;
+	const char *option; /* without the dashes; NULL if there is none */
+	bool is_limit;	    /* the field is in the object "limits" */
+	bool is_shared;
+} settings[] = {
+#include "settings.gen.h"
+};
+
+static const json_t *value_in(const json_t *request, const struct setting *s)
+{
+	return json_object_get(s->is_limit ? json_object_get(request, "limits") : request,
+			       s->field);
+}
+
+static bool has_settings(const json_t *request, bool is_shared)
+{
+	for (const struct setting *s = settings; s < settings + JSL_COUNT(settings); s++)
+		if (s->is_shared == is_shared && value_in(request, s) != NULL)
+			return true;
+	return false;
+}
+
+bool client_has_shared_settings(const json_t *request)
+{
+	return has_settings(request, true);
+}
+
+bool client_has_version_settings(const json_t *request)
+{
+	return has_settings(request, false);
+}
+
+/* ---- update --reset ---- */
+
+/* @name is an option, with or without its dashes, or a field. */
+static const struct setting *find(const char *name)
+{
+	name += strspn(name, "-");
+	for (const struct setting *s = settings; s < settings + JSL_COUNT(settings); s++)
+		if (strcmp(s->field, name) == 0 ||
+		    (s->option != NULL && strcmp(s->option, name) == 0))
+			return s;
+	return NULL;
+}
+
+/* Why @request cannot reset @s, or NULL. */
+static const char *refusal_of_reset(const json_t *request, const struct setting *s)
+{
+	if (s == NULL)
+		return "there is no such setting; name an option of deploy, such as "
+		       "memory-mb, or args";
+	if (strcmp(s->field, "env") == 0)
+		return "remove each variable with --remove-env VAR";
+	if (strcmp(s->field, "owner") == 0)
+		return "a function always has an owner; change it with --owner";
+	if (value_in(request, s) != NULL && !json_is_null(value_in(request, s)))
+		return "this command also gives the setting a value";
+	return NULL;
+}
+
+int client_settings_add_resets(json_t *request, const struct client_line *line)
+{
+	const json_t *names = client_option(line, "reset");
+
+	for (size_t i = 0; i < json_array_size(names); i++) {
+		const char *name = json_string_value(json_array_get(names, i));
+		const struct setting *s = find(name);
+		const char *refusal = refusal_of_reset(request, s);
+
+		if (refusal != NULL) {
+			client_complain("--reset %s: %s", name, refusal);
+			return CLIENT_EXIT_USAGE;
+		}
+		if (s->is_limit && json_object_get(request, "limits") == NULL)
+			json_object_set_new(request, "limits", json_object());
+		json_object_set_new(s->is_limit ? json_object_get(request, "limits")
+						: request,
+				    s->field, json_null());
+	}
+	return 0;
+}
+
+void client_settings_list(void)
+{
+	for (const struct setting *s = settings; s < settings + JSL_COUNT(settings); s++)
+		if (refusal_of_reset(NULL, s) == NULL)
+			puts(s->option != NULL ? s->option : s->field);
+}
+
+/* ---- what deploy resets ---- */
+
+static bool is_in_use(const struct setting *s, const json_t *value)
+{
+	/* The cluster stores the class that it has found, and searches new code again. */
+	if (strcmp(s->field, "handler") == 0 && json_is_string(value))
+		return strstr(json_string_value(value), "::") != NULL;
+	if (json_is_array(value))
+		return json_array_size(value) > 0;
+	return value != NULL && !json_is_false(value);
+}
+
+/* The value as it follows its option (given). It is empty for flags and for files. */
+static char *argument_of(const json_t *value)
+{
+	if (json_is_string(value))
+		return client_format(" %s", json_string_value(value));
+	if (json_is_number(value))
+		return client_format(" %.12g", json_number_value(value));
+	return client_format("%s", "");
+}
+
+static void print_option(const char *option, const json_t *value)
+{
+	jsl_autofree char *argument = argument_of(value);
+
+	client_complain("deploy resets --%s%s", option, argument);
+}
+
+static void print_reset(const struct setting *s, const json_t *value)
+{
+	if (s->option == NULL)
+		client_complain("deploy resets the stored %s", s->field);
+	else if (!json_is_string(json_array_get(value, 0)))
+		print_option(s->option, value);
+	else
+		for (size_t i = 0; i < json_array_size(value); i++)
+			print_option(s->option, json_array_get(value, i));
+}
+
+size_t client_settings_print_resets(const json_t *stored, const json_t *request)
+{
+	size_t n = 0;
+
+	for (const struct setting *s = settings; s < settings + JSL_COUNT(settings);
+	     s++) {
+		const json_t *value = value_in(stored, s);
+
+		if (s->is_shared || !is_in_use(s, value) || value_in(request, s) != NULL)
+			continue;
+		print_reset(s, value);
+		n++;
+	}
+	return n;
+}

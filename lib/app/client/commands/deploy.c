@@ -1,0 +1,320 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * jsl-client deploy, update and rollback, which make a new version of a function. deploy
+ * replaces the settings of the version (PUT), and update changes only what it names
+ * (PATCH). Both may retry, because storing the same version again changes nothing. A
+ * rollback is sent once, because a second one would undo the first.
+ */
+
+#include "config.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "app/client/api/functions.h"
+#include "app/client/api/request.h"
+#include "app/client/base/file.h"
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
+#include "app/client/cli/settings.h"
+#include "app/client/commands/commands.h"
+#include "app/client/input/body.h"
+#include "app/client/input/env.h"
+#include "app/client/output/deployment.h"
+#include "base/cleanup.h"
+
+static bool has(const json_t *request, const char *field)
+{
+	return json_object_get(request, field) != NULL;
+}
+
+/* The archive enters the request only with its upload. */
+static bool has_code(const struct client_body *body)
+{
+	return has(body->json, "sources") || body->project.has_archive;
+}
+
+/* ---- reading the command line ---- */
+
+static int check_name(const struct client_line *line)
+{
+	const char *command = line->words[0], *name = line->words[1];
+
+	if (client_ends_with(name, ".java") ||
+	    (line->n_words == 2 && client_is_archive(name))) {
+		client_complain("%s needs a name before the files, as in: %s tax %s",
+				command, command, name);
+		return CLIENT_EXIT_USAGE;
+	}
+	return 0;
+}
+
+static int add_env(struct client_body *body, const struct client_line *line)
+{
+	json_auto_t *env = json_object();
+	int r = client_env_add_options(env, line);
+
+	if (json_object_size(env) > 0)
+		json_object_set(body->json, "env", env);
+	return r;
+}
+
+static int read_function(struct client_body *body, const struct client_line *line)
+{
+	if (client_body_init(body, line, 2) != 0 || client_body_add_args(body, line) != 0)
+		return CLIENT_EXIT_USAGE;
+	return add_env(body, line);
+}
+
+/* The fields (given) of the request, including the JDK, which travels in a header. */
+static json_t *all_fields(const struct client_body *body, const struct client_line *line)
+{
+	json_t *fields = json_copy(body->json);
+
+	if (client_option(line, "jdk") != NULL)
+		json_object_set(fields, "jdk", client_option(line, "jdk"));
+	return fields;
+}
+
+/* ---- sending ---- */
+
+/* What probably keeps a silent server from becoming ready, or NULL. */
+static const char *hint_for(const json_t *request)
+{
+	if (*client_string(request, "health_path", "") == '/')
+		return "still waiting for a 2xx response from the server; check "
+		       "--health-path, and --port if the server ignores $PORT";
+	if (json_is_true(json_object_get(request, "server")) && !has(request, "port"))
+		return "still waiting for the server to respond on $PORT; if it has a "
+		       "fixed port other than 8080, add --port";
+	return NULL;
+}
+
+static int refuse_old_gateway(const struct client *c, const char *action,
+			      const char *remedy)
+{
+	client_complain("%s: only a gateway of 0.4 or later can %s; upgrade it, or %s",
+			c->gateway, action, remedy);
+	return CLIENT_EXIT_CLUSTER;
+}
+
+static int print_outcome(const struct client_rollout *rollout, const json_t *request,
+			 const struct client_reply *reply,
+			 const struct client_project *project)
+{
+	json_auto_t *function = NULL;
+
+	if (reply->status >= 400)
+		return client_deployment_print_refusal(rollout, reply, project);
+	function = client_answer(rollout->client, reply, rollout->name, "version");
+	if (function == NULL)
+		return CLIENT_EXIT_CLUSTER;
+	return client_deployment_print(rollout->client, request, function,
+				       reply->status == 201);
+}
+
+/* Only the response shows whether the code needs --handler. */
+static void print_lost_handler(const json_t *replaced, const struct client_reply *reply)
+{
+	json_auto_t *function = client_reply_json(reply);
+	const char *handler = client_string(replaced, "handler", NULL);
+
+	if (handler != NULL &&
+	    strcmp(client_string(function, "kind", ""), "program") == 0)
+		client_complain(
+			"%s is now a program; the previous version had --handler %s",
+			client_string(function, "name", ""), handler);
+}
+
+/* @replaced has the fields of the version that a PUT replaces, or is NULL. */
+static int store(const struct client *c, const char *method, const char *name,
+		 struct client_body *body, const json_t *replaced)
+{
+	client_autorollout struct client_rollout rollout = {
+		.client = c, .name = name, .hint = hint_for(body->json)};
+	client_autoreply struct client_reply reply = {0};
+	jsl_autofree char *path = client_path("/functions/", name, "");
+	struct client_retry retry = {0};
+	int r = client_body_upload(body, c);
+
+	if (r != 0)
+		return r;
+	client_body_send(body, c, client_rollout_request(&rollout, method, path), &retry,
+			 &reply);
+	if (reply.status == 405 && strcmp(method, "PATCH") == 0)
+		return refuse_old_gateway(c, "change single settings",
+					  "use deploy with the code and all options");
+	r = print_outcome(&rollout, body->json, &reply, &body->project);
+	print_lost_handler(replaced, &reply);
+	if (reply.status == 422)
+		client_archive_explain(&body->archive);
+	return r;
+}
+
+/* ---- update ---- */
+
+/* The fields (given) of the newest version without @resets; NULL after an error message.
+ */
+static json_t *get_kept_fields(const struct client *c, const char *name, const char *path,
+			       json_t *resets)
+{
+	json_auto_t *function = client_get(c, path, name, "version");
+	json_t *kept = json_object_get(function, "request"), *value;
+	const char *field;
+
+	if (function != NULL && kept == NULL)
+		client_complain("%s: only its owner and administrators can update it",
+				name);
+	json_object_foreach(resets, field, value)
+	{
+		json_object_del(kept, field);
+	}
+	return json_incref(kept);
+}
+
+/* How local files are read and packed depends on the settings that stay. */
+static int read_update(const struct client *c, struct client_line line, const char *path,
+		       struct client_body *body)
+{
+	json_auto_t *options = json_copy(line.options);
+	json_auto_t *resets = json_object();
+	json_auto_t *kept = NULL;
+
+	if (client_settings_add_resets(resets, &line) != 0)
+		return CLIENT_EXIT_USAGE;
+	if (line.n_words > 2 || client_option(&line, "cases") != NULL) {
+		kept = get_kept_fields(c, line.words[1], path, resets);
+		if (kept == NULL)
+			return CLIENT_EXIT_CLUSTER;
+	}
+	line.options = options;
+	line.kept = kept;
+	if (line.n_words > 2)
+		client_archive_keep_layout(&line, line.words[2]);
+	if (read_function(body, &line) != 0)
+		return CLIENT_EXIT_USAGE;
+	return client_settings_add_resets(body->json, &line);
+}
+
+/* New code has the layout with which it was packed, and the two layouts exclude each
+ * other. */
+static int patch(const struct client *c, const struct client_line *line,
+		 struct client_body *body)
+{
+	json_auto_t *no_layout = json_pack("{s:n,s:n}", "main_jar", "class_path");
+
+	if (has_code(body) || client_names_layout(line))
+		json_object_update_missing(body->json, no_layout);
+	return store(c, "PATCH", line->words[1], body, NULL);
+}
+
+int client_update(const struct client *c, const struct client_line *line)
+{
+	client_autobody struct client_body body = {0};
+	jsl_autofree char *path = client_function_path(line, "");
+	json_auto_t *fields = NULL;
+	int r;
+
+	if (path == NULL || check_name(line) != 0)
+		return CLIENT_EXIT_USAGE;
+	r = read_update(c, *line, path, &body);
+	if (r != 0)
+		return r;
+	fields = all_fields(&body, line);
+	if (has_code(&body) || client_has_version_settings(fields) ||
+	    client_has_shared_settings(fields))
+		return patch(c, line, &body);
+	client_complain(
+		"update needs new code or a setting, as in: update %s --memory-mb 512",
+		line->words[1]);
+	return CLIENT_EXIT_USAGE;
+}
+
+/* ---- deploy ---- */
+
+/* A script is never asked. */
+static bool confirm_end_of_server(const char *name)
+{
+	char answer[80];
+
+	if (isatty(STDIN_FILENO) != 1 || isatty(STDERR_FILENO) != 1)
+		return true;
+	client_complain("without --server, %s will no longer run as a server", name);
+	fputs("Deploy anyway? [y/N] ", stderr);
+	if (fgets(answer, sizeof(answer), stdin) == NULL) {
+		fputc('\n', stderr);
+		return false;
+	}
+	return strcasecmp(answer, "y\n") == 0 || strcasecmp(answer, "yes\n") == 0;
+}
+
+static int replace_version(const struct client *c, const char *name, const char *path,
+			   struct client_body *body, const json_t *fields)
+{
+	json_auto_t *function = client_try_get(c, path);
+	const json_t *replaced = json_object_get(function, "request");
+	bool ends_server = json_is_true(json_object_get(replaced, "server")) &&
+			   !has(fields, "server") && !has(fields, "handler");
+
+	if (client_settings_print_resets(replaced, fields) > 0)
+		client_complain(
+			"to keep the settings of %s, use update instead of deploy", name);
+	if (ends_server && !confirm_end_of_server(name)) {
+		client_complain("%s is unchanged", name);
+		return EXIT_FAILURE;
+	}
+	return store(c, "PUT", name, body, replaced);
+}
+
+int client_deploy(const struct client *c, const struct client_line *line)
+{
+	const char *name = line->words[1];
+	client_autobody struct client_body body = {0};
+	jsl_autofree char *path = client_path("/functions/", name, "");
+	json_auto_t *fields = NULL;
+
+	if (path == NULL || check_name(line) != 0 || read_function(&body, line) != 0)
+		return CLIENT_EXIT_USAGE;
+	fields = all_fields(&body, line);
+	/* The tests of a task make a complete version, even without a solution. */
+	if (has_code(&body) || has(fields, "cases") || has(fields, "support"))
+		return replace_version(c, name, path, &body, fields);
+	if (client_has_version_settings(fields))
+		return patch(c, line, &body);
+	if (client_has_shared_settings(fields))
+		return store(c, "PUT", name, &body, NULL);
+	client_complain("deploy needs a file behind the name, as in: deploy %s Tax.java",
+			name);
+	return CLIENT_EXIT_USAGE;
+}
+
+/* ---- rollback ---- */
+
+int client_rollback(const struct client *c, const struct client_line *line)
+{
+	const char *name = line->words[1];
+	client_autorollout struct client_rollout rollout = {.client = c, .name = name};
+	client_autoreply struct client_reply reply = {0};
+	jsl_autofree char *path = client_function_path(line, "/rollback");
+	json_auto_t *body = client_option_fields(line);
+	int r;
+
+	if (path == NULL)
+		return CLIENT_EXIT_USAGE;
+	if (line->n_words == 3 &&
+	    json_object_set_new(body, "version",
+				client_function_version(line, line->words[2])) != 0)
+		return client_usage("a version is a number, as in: rollback tax 3");
+	client_send(c, client_rollout_request(&rollout, "POST", path), body, NULL,
+		    &reply);
+	if (client_lacks_route(&reply))
+		return refuse_old_gateway(c, "roll back", "deploy the older code again");
+	r = print_outcome(&rollout, body, &reply, NULL);
+	if (client_in_doubt(&reply))
+		client_complain(
+			"before you try again, check whether the rollback has added "
+			"a version: jsl-client functions %s",
+			name);
+	return r;
+}

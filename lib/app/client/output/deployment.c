@@ -1,0 +1,149 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* The outcome of a change to a function; see deployment.h. */
+
+#include "config.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "app/client/api/request.h"
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
+#include "app/client/cli/settings.h"
+#include "app/client/output/deployment.h"
+#include "app/client/output/result.h"
+#include "base/cleanup.h"
+
+/* Says where a handler or a server answers. A program is mostly called through `call`. */
+static void print_address(const struct client *c, const json_t *function)
+{
+	const char *path = client_string(function, "path", NULL);
+	size_t len = strlen(c->gateway);
+
+	if (path == NULL ||
+	    strcmp(client_string(function, "kind", "program"), "program") == 0)
+		return;
+	while (len > 0 && c->gateway[len - 1] == '/')
+		len--;
+	client_complain("it answers at %.*s%s", (int)len, c->gateway, path);
+}
+
+/* Says whether students can read the cases. A gateway of 0.2 does not tell. */
+static void print_use_of_cases(const json_t *request, const json_t *function)
+{
+	if (json_is_true(json_object_get(function, "task")))
+		client_complain(
+			"students submit with: jsl-client test --function %s FILE",
+			client_string(function, "name", ""));
+	else if (json_object_get(request, "cases") != NULL &&
+		 json_is_false(json_object_get(function, "private")) &&
+		 strcmp(client_string(function, "access", ""), "owner") != 0)
+		client_complain("every key can read these cases; --private hides them");
+}
+
+/* A new key may have the same name, so the name alone would mislead. */
+void client_print_deleted_owner(const json_t *function)
+{
+	const char *name = client_string(function, "name", "");
+
+	if (json_is_true(json_object_get(function, "key_deleted")))
+		client_complain("%s belongs to the deleted key %s; an administrator can "
+				"transfer it with: deploy %s --owner KEY",
+				name, client_string(function, "key", ""), name);
+}
+
+static void print_effect(const char *name, const json_t *request, const json_t *function,
+			 bool is_new)
+{
+	const json_t *restored = json_object_get(function, "restored");
+	char number[CLIENT_ID_MAX];
+
+	if (restored != NULL)
+		client_complain("%s %s version %s", name,
+				is_new ? "is a copy of" : "already equals",
+				client_id_text(restored, number));
+	else if (!is_new && client_has_shared_settings(request))
+		client_complain("stored the settings; %s stays the newest version", name);
+	else if (!is_new)
+		client_complain("%s is up to date", name);
+}
+
+int client_deployment_print(const struct client *c, const json_t *request,
+			    const json_t *function, bool is_new)
+{
+	char number[CLIENT_ID_MAX];
+	jsl_autofree char *name = client_format(
+		"%s@%s", client_string(function, "name", ""),
+		client_id_text(json_object_get(function, "version"), number));
+
+	if (c->json) {
+		client_print_json(c, function);
+		return client_flush();
+	}
+	print_effect(name, request, function, is_new);
+	client_print_inline(name, "\n");
+	if (client_flush() != 0)
+		return CLIENT_EXIT_CLUSTER;
+	print_address(c, function);
+	print_use_of_cases(request, function);
+	client_print_deleted_owner(function);
+	return 0;
+}
+
+static int print_compile_error(const struct client *c, const json_t *problem,
+			       const char *name, const struct client_project *project)
+{
+	struct client_project checker = {0};
+	json_auto_t *result = json_pack(
+		"{s:s,s:O*,s:O*}", "status", jsl_status_str(JSL_STATUS_COMPILE_ERROR),
+		"message", json_object_get(problem, "detail"), "diagnostics",
+		json_object_get(problem, "diagnostics"));
+	int code;
+
+	if (!json_is_true(json_object_get(problem, "checker")))
+		return client_result_print(c, result, project, 0, 0);
+	if (project != NULL)
+		checker.sources = project->checker;
+	code = client_result_print(c, result, &checker, 0, 0);
+	client_complain("%s: the checker does not compile or has no main(), so nothing "
+			"was stored",
+			name);
+	return code;
+}
+
+static int print_failed_start(const struct client_rollout *rollout, const json_t *job,
+			      const struct client_project *project)
+{
+	const char *name = rollout->name;
+
+	client_rollout_print_failure(rollout, job, project);
+	/* A run reports this status only by its exit code, which is not passed on here.
+	 */
+	if (client_result_status(job) == JSL_STATUS_NONZERO_EXIT)
+		client_complain("%s: %s", name, client_string(job, "message", "exited"));
+	client_complain("%s: the function does not start, so nothing was stored", name);
+	return EXIT_FAILURE;
+}
+
+int client_deployment_print_refusal(const struct client_rollout *rollout,
+				    const struct client_reply *reply,
+				    const struct client_project *project)
+{
+	const struct client *c = rollout->client;
+	const char *name = rollout->name;
+	json_auto_t *problem = client_reply_json(reply);
+	const json_t *job = json_object_get(problem, "job");
+	const char *code = client_string(problem, "code", "");
+	const char *cause = client_string(job, "message", NULL);
+
+	if (strcmp(code, "does_not_compile") == 0)
+		return print_compile_error(c, problem, name, project);
+	if (reply->status == 422 && job != NULL)
+		return print_failed_start(rollout, job, project);
+	if (cause != NULL)
+		client_complain("%s: %s", name, cause);
+	(void)client_problem(c, reply, name);
+	if (strcmp(code, "owner_conflict") == 0)
+		client_complain("nothing was stored; add --owner @admin or --owner KEY");
+	return CLIENT_EXIT_CLUSTER;
+}
