@@ -256,7 +256,7 @@ void leader_init(struct leader *l)
 {
 	static const struct jsl_store_io io = {
 		append, send_to_leader, send_to,  claim,      queue, queue_stats,
-		output, use_format,	lease_ms, has_worker, NULL};
+		output, use_format,	lease_ms, has_worker, NULL,  NULL};
 	struct jsl_store_opts opts = {
 		.io = &io,
 		.arg = l,

@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <time.h>
 
 #include <event2/event.h>
@@ -10,6 +11,8 @@
 
 #include <jsl/err.h>
 
+#include "app/functions/model/placement.h"
+#include "app/functions/model/settings.h"
 #include "app/peer/files/disk_watch.h"
 #include "app/peer/java.h"
 #include "app/peer/ports.h"
@@ -259,6 +262,26 @@ static void approve_change(void *arg, uint64_t session, uint64_t change)
 	(void)jsl_service_approve_change(node_of(arg), session, change);
 }
 
+static int add_hosts(void *arg, const Store__Endpoint *e, struct jsl_rollout *to)
+{
+	size_t n = jsl_node_infos(node_of(arg), NULL, 0);
+	jsl_autofree struct jsl_node_info *infos = calloc(n + 1, sizeof(*infos));
+	uint64_t placement = jsl_version_settings_of(e).placement;
+	uint64_t needs = e->needs | JSL_FEATURE_RELEASES;
+	int r = 0;
+
+	if (infos == NULL)
+		return -ENOMEM;
+	(void)jsl_node_infos(node_of(arg), infos, n);
+	for (size_t i = 0; r == 0 && i < n; i++)
+		if (jsl_placement_can_host(&infos[i], e->jdk) &&
+		    jsl_placement_has_features(infos[i].features, needs))
+			r = jsl_rollout_add_worker(
+				to, infos[i].id,
+				jsl_placement_score(placement, infos[i].id));
+	return r;
+}
+
 static struct jsl_files_bounds file_bounds(const struct jsl_conf *conf)
 {
 	return (struct jsl_files_bounds){.file_bytes = (uint64_t)conf->jobs.file_mb << 20,
@@ -270,8 +293,8 @@ static int make_store(struct peer_store *p, struct daemon_node *owner)
 {
 	const struct jsl_conf *conf = owner->daemon->conf;
 	static const struct jsl_store_io io = {
-		append, ask,	    tell,     claim,	  queue,	 queue_stats,
-		output, use_format, lease_ms, has_worker, approve_change};
+		append, ask,	    tell,     claim,	  queue,	  queue_stats,
+		output, use_format, lease_ms, has_worker, approve_change, add_hosts};
 	struct jsl_store_opts opts = {.io = &io,
 				      .arg = p,
 				      .max_bytes = (uint64_t)conf->jobs.journal_mb << 20,

@@ -22,8 +22,11 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/api/jobs.c %D%/api/jobs.h \
 	%D%/api/keys.c %D%/api/keys.h \
 	%D%/api/lists.c %D%/api/lists.h \
+	%D%/api/merges.c %D%/api/merges.h \
 	%D%/api/owners.c %D%/api/owners.h \
+	%D%/api/releases.c %D%/api/releases.h \
 	%D%/api/replies.c %D%/api/replies.h \
+	%D%/api/rollout_views.c %D%/api/rollout_views.h \
 	%D%/api/rows.c %D%/api/rows.h \
 	%D%/api/ticks.c %D%/api/ticks.h \
 	%D%/api/validation.c %D%/api/validation.h \
@@ -32,6 +35,7 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/client/client.c %D%/client/client.h \
 	%D%/client/file_health.c %D%/client/file_health.h \
 	%D%/leader/accounts.c %D%/leader/accounts.h \
+	%D%/leader/candidates.c %D%/leader/candidates.h \
 	%D%/leader/capacity.c %D%/leader/capacity.h \
 	%D%/leader/file_health.c %D%/leader/file_health.h \
 	%D%/leader/files.c %D%/leader/files.h \
@@ -46,6 +50,7 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/leader/propagation.c %D%/leader/propagation.h \
 	%D%/leader/publisher.c %D%/leader/publisher.h \
 	%D%/leader/redaction.c %D%/leader/redaction.h \
+	%D%/leader/rollouts.c %D%/leader/rollouts.h \
 	%D%/leader/rpc.c %D%/leader/rpc.h \
 	%D%/leader/runs.c %D%/leader/runs.h \
 	%D%/leader/store_int.h \
@@ -58,16 +63,19 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/model/formats.c %D%/model/formats.h \
 	%D%/model/id.h \
 	%D%/model/limits.c %D%/model/limits.h \
+	%D%/model/merge.c %D%/model/merge.h \
 	%D%/model/order.c %D%/model/order.h \
 	%D%/model/plan.c %D%/model/plan.h \
 	%D%/model/references.c %D%/model/references.h \
 	%D%/model/results.c %D%/model/results.h \
 	%D%/model/retries.c %D%/model/retries.h \
+	%D%/model/rollout.c %D%/model/rollout.h \
 	%D%/model/rpc_types.c %D%/model/rpc_types.h \
 	%D%/model/settings.c %D%/model/settings.h \
 	%D%/model/sizes.c %D%/model/sizes.h \
 	%D%/objects/aliases.c %D%/objects/aliases.h \
 	%D%/objects/api_keys.c %D%/objects/api_keys.h \
+	%D%/objects/changes.c %D%/objects/changes.h \
 	%D%/objects/collected.c %D%/objects/collected.h \
 	%D%/objects/holds.c %D%/objects/holds.h \
 	%D%/objects/jobs.c %D%/objects/jobs.h \

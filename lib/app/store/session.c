@@ -84,6 +84,7 @@ static void remove_node(struct jsl_store *s, uint64_t id)
 	jsl_store_release(n->unfit);
 	free(n);
 	read_runs_again(s, id);
+	jsl_store__rollouts_link(s, id, false);
 	jsl_store__wake(s, &s->session.rpcs.for_gateways);
 }
 
@@ -109,10 +110,13 @@ static void from_node(struct jsl_store *s, const struct jsl_service_event *ev)
 	} else if (m->has_subscribe) {
 		n->format = m->format;
 		jsl_store__subscribe(s, n, m->subscribe);
+		jsl_store__rollouts_link(s, n->node.id, true);
 	} else if (m->has_known_seq) {
 		jsl_store__take_known_seq(s, n, m->known_seq);
 	} else if (m->has_fetch) {
 		jsl_store__serve_fetch(s, n, m->fetch);
+	} else if (m->candidate_report != NULL) {
+		jsl_store__rollouts_report(s, n->node.id, m->candidate_report);
 	} else if (m->from_keeper != NULL) {
 		jsl_store__from_keeper(s, n->node.id, m->from_keeper);
 	} else if (m->known_key > n->known_key) {
@@ -215,6 +219,7 @@ void jsl_store__session_applied(struct jsl_store *s, struct jsl_state_effect *e,
 	if (e->revoked != 0 && (e->owner == NULL || JSL_RULE(S14_OLD_SECRET)))
 		revoke_secret(s, e);
 	jsl_store__publish(s, e);
+	jsl_store__rollouts_applied(s, e);
 	jsl_store__ticks_applied(s, e);
 	if (context.account != NULL) { /* the SUBMIT has counted as a task until now */
 		context.account->n_waiting--;
@@ -249,6 +254,7 @@ void jsl_store__session_open(struct jsl_store *s, const struct jsl_service_event
 	jsl_list_init(&x->tasks.all);
 	jsl_map_init(&x->runs.by_id, s->opts.seed);
 	jsl_list_init(&x->runs.orphans);
+	jsl_list_init(&x->rollouts.waiters);
 	jsl_store__files_open(s);
 	jsl_store__update_slack(s);
 	if (ev->epoch > 1)
@@ -263,6 +269,7 @@ void jsl_store__session_close(struct jsl_store *s)
 
 	if (x->number == 0)
 		return;
+	jsl_store__rollouts_close(s);
 	while (x->nodes.by_id.n > 0)
 		remove_node(s, jsl_order_key(&x->nodes.by_id, 0));
 	jsl_store__runs_deinit(s);
@@ -284,6 +291,7 @@ void jsl_store__session_advance(struct jsl_store *s)
 		jsl_store__wake(s, &s->session.rpcs.for_gateways);
 	if (!jsl_store__is_unlisting(&s->state))
 		jsl_store__wake(s, &s->session.files.for_unlist);
+	jsl_store__rollouts_advance(s);
 	do {
 		jsl_store__serve_woken(s);
 		jsl_store__runs_advance(s);
@@ -304,7 +312,7 @@ uint64_t jsl_store__session_due(const struct jsl_store *s)
 	at = jsl_min(jsl_store__runs_due(s), jsl_store__sweep_due(s));
 	at = jsl_min(at, jsl_min(jsl_store__outbox_due(s), jsl_store__held_due(s)));
 	at = jsl_min(at, jsl_min(jsl_store__file_health_due(s), jsl_store__ticks_due(s)));
-	return jsl_min(at, jsl_store__files_due(s));
+	return jsl_min(at, jsl_min(jsl_store__files_due(s), jsl_store__rollouts_due(s)));
 }
 
 void jsl_store__session_check(const struct jsl_store *s)

@@ -388,8 +388,8 @@ static void approve_change(void *arg, uint64_t session, uint64_t change)
 }
 
 static struct jsl_store_io store_io = {
-	append, send_to_leader, send_to,  claim,      queue,	     queue_stats,
-	NULL,	use_format,	lease_ms, has_worker, approve_change};
+	append, send_to_leader, send_to,  claim,      queue,	      queue_stats,
+	NULL,	use_format,	lease_ms, has_worker, approve_change, NULL};
 
 /* ---- events that only the trace shows ---- */
 

@@ -2,8 +2,7 @@
 /* The RPCs about aliases; see aliases.h. */
 
 #include "app/store/api/aliases.h"
-#include "app/store/api/commands.h"
-#include "app/store/api/replies.h"
+#include "app/store/api/releases.h"
 #include "app/store/api/validation.h"
 #include "app/store/leader/store_int.h"
 #include "app/store/objects/aliases.h"
@@ -15,25 +14,30 @@ static void change(struct jsl_store *s, struct jsl_store_waiter *w,
 	const Store__RpcRequest *rpc = w->rpc;
 	bool is_new = jsl_aliases_version(&s->state, rpc->name, rpc->alias) == NULL;
 	Store__Alias alias = STORE__ALIAS__INIT;
-	Store__Command c = STORE__COMMAND__INIT;
-	struct jsl_state_effect effect;
+	const struct jsl_state_version *newest =
+		jsl_state_function(&s->state, rpc->name, 0);
+	struct jsl_store_proposal p = {
+		.command = STORE__COMMAND__INIT,
+		.cost = is_new && kind == JSL_STORE_COMMAND(PUT_ALIAS)
+				? JSL_STATE_ALIAS_COST
+				: 0,
+		.owner = newest != NULL ? newest->owner : w->caller,
+	};
 
 	alias.name = rpc->alias;
 	alias.version = rpc->version;
 	alias.id = rpc->id;
-	c.kind = kind;
-	c.name = rpc->name;
-	c.owner = w->owner;
-	c.alias = &alias;
-	if (jsl_aliases_is_settled(&s->state, &c, &effect))
-		jsl_store__reply_effect(s, w, &effect);
-	else
-		jsl_store__append_for(s, w, &c, is_new ? JSL_STATE_ALIAS_COST : 0);
+	p.command.kind = kind;
+	p.command.name = rpc->name;
+	p.command.owner = w->owner;
+	p.command.alias = &alias;
+	jsl_store__propose(s, w, &p);
 }
 
 void jsl_store__serve_put_alias(struct jsl_store *s, struct jsl_store_waiter *w)
 {
-	if (jsl_store__find_version(s, w, w->rpc->name, w->rpc->version, NULL) != NULL)
+	if (jsl_store__change_is_open(s, w) &&
+	    jsl_store__find_version(s, w, w->rpc->name, w->rpc->version, NULL) != NULL)
 		change(s, w, STORE__COMMAND__KIND__PUT_ALIAS);
 }
 

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "app/store/api/applications.h"
+#include "app/store/api/merges.h"
 #include "app/store/api/owners.h"
 #include "app/store/api/validation.h"
 #include "app/store/leader/grants.h"
@@ -173,7 +174,8 @@ bool jsl_store__profile_deployment(struct jsl_store *s, struct jsl_store_waiter 
 	bool may_store;
 
 	r.limits = &limits;
-	plan->format = s->state.format;
+	if (!jsl_store__keeps_code(w, &r, base))
+		plan->format = s->state.format;
 	if (w->rpc->name != NULL && (owner = jsl_store__future_owner(s, w, &r)) == NULL)
 		return false;
 	*ret_owner = owner;

@@ -13,6 +13,7 @@
 #include "app/store/api/lists.h"
 #include "app/store/api/owners.h"
 #include "app/store/api/replies.h"
+#include "app/store/api/rollout_views.h"
 #include "app/store/api/rows.h"
 #include "app/store/leader/propagation.h"
 #include "app/store/leader/store_int.h"
@@ -35,6 +36,9 @@ static void (*const handlers[])(struct jsl_store *s, struct jsl_store_waiter *w)
 	[JSL_STORE_RPC(FIND)] = jsl_store__serve_find,
 	[JSL_STORE_RPC(PUT_FUNCTION)] = jsl_store__serve_put_function,
 	[JSL_STORE_RPC(DEPLOY)] = jsl_store__serve_put_function,
+	[JSL_STORE_RPC(RELEASE)] = jsl_store__serve_put_function,
+	[JSL_STORE_RPC(ROLLBACK)] = jsl_store__serve_rollback,
+	[JSL_STORE_RPC(ROLLOUT)] = jsl_store__serve_rollout,
 	[JSL_STORE_RPC(FUNCTIONS)] = jsl_store__serve_functions,
 	[JSL_STORE_RPC(DELETE_FUNCTION)] = jsl_store__serve_delete_function,
 	[JSL_STORE_RPC(PUT_ALIAS)] = jsl_store__serve_put_alias,
@@ -106,7 +110,7 @@ static void serve(struct jsl_store *s, struct jsl_store_waiter *w)
 	else if (w->held_until_at != 0)
 		jsl_store__reply_new_key(s, w);
 	else if (callers == JSL_RPC_DEPLOYERS && w->caller->key->submit_only &&
-		 JSL_RULE(S38))
+		 w->rollout == NULL && JSL_RULE(S38))
 		jsl_store__refuse_change(s, w);
 	else if (jsl_store__check_format(s, w, &w->rpc->base))
 		handlers[w->rpc->kind](s, w);
@@ -131,6 +135,7 @@ static void drop(struct jsl_store *s, struct jsl_store_waiter *w, bool will_repe
 			refund(w->call);
 		jsl_store__drop_task(s, w->call, !will_repeat);
 	}
+	jsl_store__rollout_leave(s, w);
 	jsl_store__drop_backup(s, w, will_repeat);
 	jsl_registrar_close(&w->question);
 	jsl_store__stop_awaiting(s, w);

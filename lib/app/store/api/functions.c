@@ -8,8 +8,9 @@
 #include "app/store/api/assignments.h"
 #include "app/store/api/commands.h"
 #include "app/store/api/functions.h"
+#include "app/store/api/merges.h"
 #include "app/store/api/owners.h"
-#include "app/store/api/replies.h"
+#include "app/store/api/releases.h"
 #include "app/store/api/validation.h"
 #include "app/store/api/views.h"
 #include "app/store/leader/grants.h"
@@ -38,25 +39,31 @@ static uint64_t command_cost(const struct jsl_state *st, const Store__Command *c
 	return cost + jsl_ownership_cost(st, c->name, owner);
 }
 
-/* A request that stores nothing needs no room, so it gets its reply at once. */
-static void store(struct jsl_store *s, struct jsl_store_waiter *w, Store__Command *c,
-		  const Store__Request *request, const struct jsl_state_owner *owner)
+/* Completes the command of @p, and passes it on. */
+static void propose(struct jsl_store *s, struct jsl_store_waiter *w,
+		    struct jsl_store_proposal *p)
 {
-	struct jsl_state_effect effect;
+	Store__Command *c = &p->command;
 
 	c->owner = w->owner;
 	c->now_at = jsl_store__now(s);
 	c->ids = &w->rpc->id;
 	c->n_ids = 1;
-	if (jsl_state_is_settled(&s->state, c, &effect)) {
-		jsl_store__reply_effect(s, w, &effect);
-		return;
-	}
+	if (c->has_request && jsl_store__keeps_code(w, p->request, p->base))
+		JSL_STORE_SET(c, version_format, p->base->meta->format);
+	if (w->rpc->kind == JSL_STORE_RPC(ROLLBACK) && p->base != NULL)
+		JSL_STORE_SET(c, restored, p->base->meta->version);
 	/* S37: a key may take the name first, so the voters check again if all of them
 	 * can. */
 	c->has_confidential = c->confidential && JSL_RULE(S37_APPLY) &&
 			      jsl_store__raise_format(s, JSL_STORE_FORMAT_0_4);
-	jsl_store__append_for(s, w, c, command_cost(&s->state, c, request, owner));
+	p->cost = command_cost(&s->state, c, p->request, p->owner);
+	if (c->request.len > JSL_STORE_REQUEST_MAX)
+		jsl_store__refuse(s, w, STORE__CODE__TOO_LARGE,
+				  "a function has at most %u bytes",
+				  JSL_STORE_REQUEST_MAX);
+	else if (jsl_store__may_append(s, w, c->kind))
+		jsl_store__propose(s, w, p);
 }
 
 /* Moves the settings out of @request. Returns @settings, or NULL if there are none. A new
@@ -149,10 +156,9 @@ static const char *private_kind(const Store__Request *code)
 	return jsl_plan_has_jars(code) ? "function with jars" : "function with network";
 }
 
-/* Refuses @w if the fields of @r contradict each other. @code is the request of the
- * version that will be the newest. */
-static bool check_fields(struct jsl_store *s, struct jsl_store_waiter *w,
-			 const Store__Request *r, const Store__Request *code)
+/* Refuses @w if a field of @r does not fit a program, a handler or a server. */
+static bool check_kind(struct jsl_store *s, struct jsl_store_waiter *w,
+		       const Store__Request *r)
 {
 	const char *field = jsl_fields_of_instance(r);
 
@@ -171,7 +177,22 @@ static bool check_fields(struct jsl_store *s, struct jsl_store_waiter *w,
 		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
 				  "event: only a handler has this field, and this "
 				  "function is a server");
-	else if (sets_schedule(r) && !jsl_plan_has_code(code))
+	else if (r->health_path != NULL && !r->server)
+		jsl_store__refuse(
+			s, w, STORE__CODE__BAD_REQUEST,
+			"health_path: only a server has a health path; add server "
+			"(--server), or remove health_path (--health-path)");
+	return !w->replied;
+}
+
+/* Refuses @w if the fields of @r contradict each other. @code is the request of the
+ * version that will be the newest. */
+static bool check_fields(struct jsl_store *s, struct jsl_store_waiter *w,
+			 const Store__Request *r, const Store__Request *code)
+{
+	if (!check_kind(s, w, r))
+		return false;
+	if (sets_schedule(r) && !jsl_plan_has_code(code))
 		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
 				  "schedule: the function has no code that could run; "
 				  "give it source, sources or archive");
@@ -262,6 +283,10 @@ static void store_request(struct jsl_store *s, struct jsl_store_waiter *w,
 	c.name = w->rpc->name;
 	c.has_request = !jsl_plan_is_only_settings(request);
 	c.settings = take_settings(&s->state, w->rpc->name, request, base, &settings);
+	if (own->force || w->rpc->force) {
+		JSL_STORE_SET(&c, force, true);
+		c.settings = &settings; /* they count the revisions */
+	}
 	c.kind = STORE__COMMAND__KIND__PUT_FUNCTION;
 	if (c.settings != NULL || jsl_plan_has_function_fields(request) ||
 	    jsl_references_exist(request))
@@ -271,43 +296,71 @@ static void store_request(struct jsl_store *s, struct jsl_store_waiter *w,
 	else if (jsl_state_is_admin(w->caller))
 		c.confidential = jsl_store__is_confidential(&s->state, &c, request, base);
 	request->owner = NULL;
+	request->has_force = false;
 	c.request = w->rpc->request;
-	if (base != NULL || c.settings != NULL || own->owner != NULL) {
+	if (base != NULL || c.settings != NULL || own->owner != NULL || own->has_force) {
 		packed = jsl_store__need(s, jsl_store_pack(&request->base));
 		c.request = jsl_store_bytes(packed);
 	}
-	if (c.request.len > JSL_STORE_REQUEST_MAX)
-		jsl_store__refuse(s, w, STORE__CODE__TOO_LARGE,
-				  "a function has at most %u bytes",
-				  JSL_STORE_REQUEST_MAX);
-	else if (jsl_store__may_append(s, w, c.kind))
-		store(s, w, &c, request, owner);
+	propose(s, w,
+		&(struct jsl_store_proposal){
+			.command = c, .owner = owner, .request = request, .base = base});
 }
 
 /* A function that names a base function gets a copy of its fields and limits. */
-void jsl_store__serve_put_function(struct jsl_store *s, struct jsl_store_waiter *w)
+static void store_copy(struct jsl_store *s, struct jsl_store_waiter *w,
+		       const struct jsl_plan *plan, const struct jsl_state_version *base,
+		       const struct jsl_state_owner *owner)
 {
-	jsl_autorelease Store__Request *own =
-		jsl_store_unpack(&store__request__descriptor, w->rpc->request);
-	Store__Limits limits;
+	Store__Limits limits = jsl_plan_limits(plan, NULL);
+	Store__Request request = plan->request;
+
+	request.function = request.alias = NULL;
+	request.has_version = false;
+	request.limits = &limits;
+	if (!jsl_state_may_read(w->caller, base->owner))
+		jsl_store__refuse(s, w, STORE__CODE__FORBIDDEN,
+				  "function: only its owner may copy %s",
+				  base->meta->name);
+	else if (may_store(s, w, &request, owner))
+		store_request(s, w, &request, base, owner);
+}
+
+static void deploy(struct jsl_store *s, struct jsl_store_waiter *w,
+		   const Store__Request *own)
+{
 	const struct jsl_state_version *base;
 	const struct jsl_state_owner *owner;
+	const Store__Request *request;
 	struct jsl_plan plan;
 
-	if (!jsl_store__plan(s, w, own, &plan, &base))
+	if (!jsl_store__change_is_open(s, w) || !jsl_store__plan(s, w, own, &plan, &base))
 		return;
 	owner = jsl_store__future_owner(s, w, own);
 	if (owner == NULL)
 		return;
-	plan.request.function = plan.request.alias = NULL;
-	plan.request.has_version = false;
-	limits = jsl_plan_limits(&plan, NULL);
-	plan.request.limits = &limits;
-	if (base != NULL && !jsl_state_may_read(w->caller, base->owner))
-		jsl_store__refuse(s, w, STORE__CODE__FORBIDDEN,
-				  "function: only its owner may copy %s", own->function);
-	else if (may_store(s, w, base != NULL ? &plan.request : own, owner))
-		store_request(s, w, base != NULL ? &plan.request : own, base, owner);
+	request = jsl_store_is_merge(w->rpc) ? &plan.request : own;
+	if (own->function != NULL)
+		store_copy(s, w, &plan, base, owner);
+	else if (may_store(s, w, request, owner))
+		store_request(s, w, request, base, owner);
+}
+
+void jsl_store__serve_put_function(struct jsl_store *s, struct jsl_store_waiter *w)
+{
+	jsl_autorelease Store__Request *own =
+		jsl_store_unpack(&store__request__descriptor, w->rpc->request);
+
+	deploy(s, w, own);
+}
+
+/* A rollback merges an empty request with an older version. */
+void jsl_store__serve_rollback(struct jsl_store *s, struct jsl_store_waiter *w)
+{
+	const Store__Request empty = STORE__REQUEST__INIT;
+
+	if (jsl_store__require_format(s, w, JSL_STORE_FORMAT_0_4))
+		deploy(s, w, &empty);
 }
 
 /* The first copy of a repeated RPC may have deleted the function already. */

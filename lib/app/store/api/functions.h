@@ -8,8 +8,9 @@
 #include "app/store/model/plan.h"
 #include "app/store/model/settings.h"
 
-/** PUT_FUNCTION and DEPLOY. */
+/** PUT_FUNCTION, DEPLOY and RELEASE. */
 void jsl_store__serve_put_function(struct jsl_store *s, struct jsl_store_waiter *w);
+void jsl_store__serve_rollback(struct jsl_store *s, struct jsl_store_waiter *w);
 void jsl_store__serve_delete_function(struct jsl_store *s, struct jsl_store_waiter *w);
 void jsl_store__serve_functions(struct jsl_store *s, struct jsl_store_waiter *w);
 

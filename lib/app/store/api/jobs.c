@@ -16,6 +16,7 @@
 #include "app/store/model/features.h"
 #include "app/store/model/limits.h"
 #include "app/store/model/references.h"
+#include "app/store/model/results.h"
 #include "app/store/objects/jobs.h"
 #include "app/store/state/assignment.h"
 
@@ -190,12 +191,19 @@ static void reply_to_call(struct jsl_store *s, struct jsl_store_waiter *w)
 		jsl_store__reply_call(s, w, w->call->job, w->call->result, NULL);
 }
 
+/* The gateway does not know the stored `main` or `junit`, which rule out a handler. */
+static bool keeps_program(const struct jsl_store_waiter *w, const struct draft *d)
+{
+	return w->rpc->merge && (d->plan.request.main != NULL || d->plan.request.junit);
+}
+
 /* A call without a function is of /compileandrun or Piston, which promise the limit. */
 static enum jsl_plan_mode mode_of(const struct jsl_store *s,
 				  const struct jsl_store_waiter *w, const struct draft *d)
 {
 	if (w->rpc->kind == JSL_STORE_RPC(FIND_HANDLER))
-		return JSL_PLAN_FIND_HANDLER;
+		return keeps_program(w, d) ? JSL_PLAN_COMPILE_ONLY
+					   : JSL_PLAN_FIND_HANDLER;
 	if (w->rpc->kind == JSL_STORE_RPC(TRY_HANDLER))
 		return JSL_PLAN_TRY_HANDLER;
 	if (w->rpc->compile_only)
@@ -265,7 +273,7 @@ static void call(struct jsl_store *s, struct jsl_store_waiter *w, struct draft *
 	w->call->payload = jsl_blob_ref(payload);
 	w->call->needs = jsl_plan_needs(&d->plan, &d->limits, d->mode);
 	w->call->extra_ms = jsl_plan_extra_ms(&d->plan, NULL);
-	jsl_store__pin_files(s, w->call, &d->plan.request, d->function);
+	jsl_store__pin_files(s, &w->call->pins, w->owner, &d->plan.request, d->function);
 	jsl_store__park(w, &w->call->waiters);
 	jsl_store__schedule(s, w->call);
 }
@@ -349,6 +357,29 @@ static bool has_enough_code(const Store__RpcRequest *rpc, const Store__Request *
 	       (only_compiles(rpc) && jsl_plan_has_hidden_code(r));
 }
 
+/* The gateway of a PATCH cannot know that a function has only cases, and nothing to
+ * compile. */
+static void reply_without_code(struct jsl_store *s, struct jsl_store_waiter *w,
+			       struct draft *d)
+{
+	jsl_autounref struct jsl_blob *result = NULL;
+	jsl_autofree struct draft_run *runs = NULL;
+
+	if (!w->rpc->merge || !only_compiles(w->rpc)) {
+		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
+				  "source: neither the request nor its function has one");
+		return;
+	}
+	plan_call(s, w, &d->plan);
+	describe(s, w, d);
+	d->job.status = JSL_STATUS_OK;
+	d->job.ended = d->job.created;
+	result = jsl_store__need(s, jsl_results_encode_status(JSL_STATUS_OK));
+	runs = jsl_store__need(s, add_runs(s, w, d));
+	if (runs != NULL)
+		jsl_store__reply_call(s, w, &d->job, result, NULL);
+}
+
 static void begin(struct jsl_store *s, struct jsl_store_waiter *w, struct draft *d)
 {
 	jsl_autorelease Store__Request *own =
@@ -362,8 +393,7 @@ static void begin(struct jsl_store *s, struct jsl_store_waiter *w, struct draft 
 	if (a == NULL || !jsl_store__plan(s, w, own, &d->plan, &d->function))
 		return;
 	if (!has_enough_code(w->rpc, request)) {
-		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
-				  "source: neither the request nor its function has one");
+		reply_without_code(s, w, d);
 		return;
 	}
 	if (is_call)

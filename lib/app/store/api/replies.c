@@ -5,6 +5,7 @@
 
 #include "app/store/api/owners.h"
 #include "app/store/api/replies.h"
+#include "app/store/api/rollout_views.h"
 #include "app/store/api/views.h"
 #include "app/store/leader/job_views.h"
 #include "app/store/leader/propagation.h"
@@ -111,19 +112,15 @@ static bool concerns_endpoints(const struct jsl_store_waiter *w,
 	       (when == JSL_RPC_IF_REPEATED && w->rpc->repeated);
 }
 
-void jsl_store__reply_effect(struct jsl_store *s, struct jsl_store_waiter *w,
-			     const struct jsl_state_effect *e)
+static void send_effect(struct jsl_store *s, struct jsl_store_waiter *w,
+			const struct jsl_state_effect *e)
 {
 	Store__RpcReply reply = STORE__RPC_REPLY__INIT;
 	struct jsl_store_function_view draft;
+	struct jsl_store_warnings warnings;
 	Store__FunctionView *function = NULL;
 	Store__ApiKeyView key, *keys = &key;
 
-	if (e->owner != NULL && e->created && w->rpc->key != NULL) {
-		w->held_until_at = jsl_store__held_deadline(s);
-		jsl_store__reply_new_key(s, w);
-		return;
-	}
 	if (e->version != NULL)
 		function = jsl_store__function_view(&draft, s, w, e->version);
 	if (e->owner != NULL)
@@ -133,6 +130,10 @@ void jsl_store__reply_effect(struct jsl_store *s, struct jsl_store_waiter *w,
 	reply.keys = &keys;
 	reply.n_keys = e->owner != NULL;
 	JSL_STORE_SET(&reply, created, e->created);
+	if (e->restored != 0)
+		JSL_STORE_SET(&reply, restored, e->restored);
+	if (w->rollout != NULL)
+		jsl_store__add_warnings(&reply, w->rollout, &warnings);
 	if (e->code != STORE__CODE__OK)
 		refuse_command(s, w, e);
 	else if (e->listing != NULL)
@@ -143,4 +144,19 @@ void jsl_store__reply_effect(struct jsl_store *s, struct jsl_store_waiter *w,
 		jsl_store__reply_when_published(s, w, &reply);
 	else
 		jsl_store__reply(s, w, &reply);
+}
+
+void jsl_store__reply_effect(struct jsl_store *s, struct jsl_store_waiter *w,
+			     const struct jsl_state_effect *e)
+{
+	if (e->code == STORE__CODE__SUPERSEDED) {
+		/* S41: the handler derives a new command from the present state. */
+		jsl_store__park(w, &s->session.rpcs.woken);
+	} else if (e->owner != NULL && e->created && w->rpc->key != NULL) {
+		w->held_until_at = jsl_store__held_deadline(s);
+		jsl_store__reply_new_key(s, w);
+	} else {
+		send_effect(s, w, e);
+		jsl_store__rollout_leave(s, w);
+	}
 }

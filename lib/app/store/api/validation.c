@@ -6,6 +6,7 @@
 
 #include "app/store/api/assignments.h"
 #include "app/store/api/commands.h"
+#include "app/store/api/merges.h"
 #include "app/store/api/owners.h"
 #include "app/store/api/validation.h"
 #include "app/store/leader/named_files.h"
@@ -220,18 +221,34 @@ static bool check_checker(struct jsl_store *s, struct jsl_store_waiter *w,
 	return !w->replied;
 }
 
+/* Fills @ret_plan with @own and its function. Returns false if @w is refused. */
+static bool complete(struct jsl_store *s, struct jsl_store_waiter *w,
+		     const Store__Request *own, struct jsl_plan *ret_plan,
+		     const struct jsl_state_version **ret_function)
+{
+	const struct jsl_state_version *v = NULL;
+
+	if (jsl_store_is_merge(w->rpc)) {
+		*ret_function = jsl_store__plan_merge(s, w, own, ret_plan);
+		return *ret_function != NULL;
+	}
+	if (own->function != NULL &&
+	    (v = jsl_store__find_version(s, w, own->function, own->version,
+					 own->alias)) == NULL)
+		return false;
+	jsl_plan_init_in(ret_plan, &s->state, own, v);
+	*ret_function = v;
+	return true;
+}
+
 bool jsl_store__plan(struct jsl_store *s, struct jsl_store_waiter *w,
 		     const Store__Request *own, struct jsl_plan *ret_plan,
 		     const struct jsl_state_version **ret_function)
 {
 	const struct jsl_state_version *v = NULL;
 
-	if (own != NULL && own->function != NULL &&
-	    (v = jsl_store__find_version(s, w, own->function, own->version,
-					 own->alias)) == NULL)
+	if (own != NULL && !complete(s, w, own, ret_plan, &v))
 		return false;
-	if (own != NULL)
-		jsl_plan_init_in(ret_plan, &s->state, own, v);
 	if (own == NULL || !jsl_plan_is_bounded(ret_plan) || !fits_its_rpc(w->rpc, own)) {
 		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
 				  "the leader cannot read the request");
@@ -239,10 +256,11 @@ bool jsl_store__plan(struct jsl_store *s, struct jsl_store_waiter *w,
 	}
 	if (!jsl_store__check_format(s, w, &own->base))
 		return false;
-	if ((v != NULL && !may_use(s, w, own, v)) || !jsl_store__has_files(s, w, own) ||
-	    !check_retries(s, w, ret_plan) || !check_support(s, w, ret_plan) ||
-	    !check_loopback(s, w, ret_plan) || !check_junit(s, w, ret_plan) ||
-	    !check_checker(s, w, own, ret_plan) || !check_grading(s, w, ret_plan))
+	if ((v != NULL && own->function != NULL && !may_use(s, w, own, v)) ||
+	    !jsl_store__has_files(s, w, own) || !check_retries(s, w, ret_plan) ||
+	    !check_support(s, w, ret_plan) || !check_loopback(s, w, ret_plan) ||
+	    !check_junit(s, w, ret_plan) || !check_checker(s, w, own, ret_plan) ||
+	    !check_grading(s, w, ret_plan))
 		return false;
 	if (ret_plan->request.server &&
 	    !jsl_store__require_hosting(

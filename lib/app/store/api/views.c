@@ -56,7 +56,9 @@ Store__FunctionView *jsl_store__function_view(struct jsl_store_function_view *dr
 	Store__FunctionView *view = &draft->view;
 
 	store__function_view__init(view);
-	view->version = v->meta;
+	draft->version = *v->meta;
+	draft->version.changes = NULL;
+	view->version = &draft->version;
 	view->key_name = v->owner->key->name;
 	view->has_key_deleted = view->key_deleted = jsl_state_is_revoked(v->owner);
 	view->endpoint = jsl_endpoint_init(&draft->endpoint, &s->state, v);

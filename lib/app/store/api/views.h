@@ -13,6 +13,7 @@
 /* A view with its parts. It points into itself and into the state. */
 struct jsl_store_function_view {
 	Store__FunctionView view;
+	Store__Version version;
 	struct jsl_endpoint endpoint;
 	Store__Alias *aliases[JSL_STORE_ALIASES_MAX];
 	char *env[JSL_SPEC_VARIABLES_MAX];

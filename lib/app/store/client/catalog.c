@@ -414,6 +414,11 @@ bool jsl_catalog_is_valid(const struct jsl_catalog *c, uint64_t now_us)
 	return now_us < c->valid_until_us;
 }
 
+uint64_t jsl_catalog_edition(const struct jsl_catalog *c)
+{
+	return c->edition;
+}
+
 bool jsl_catalog_is_complete(const struct jsl_catalog *c, uint64_t now_us)
 {
 	return now_us < c->complete_until_us && !c->has_gap;

@@ -45,6 +45,8 @@ bool jsl_catalog_is_valid(const struct jsl_catalog *c, uint64_t now_us);
  * the leader can tell. A leader of 0.2 sends no endpoints, and has only programs.
  */
 bool jsl_catalog_is_complete(const struct jsl_catalog *c, uint64_t now_us);
+/** The edition of the state whose endpoints it has; 0: unknown. */
+uint64_t jsl_catalog_edition(const struct jsl_catalog *c);
 
 /* ---- changes and code ---- */
 

@@ -255,6 +255,17 @@ static void drop(struct jsl_store_client *c, struct jsl_store_rpc *rpc)
 	free(rpc);
 }
 
+/* S42: tells a later leader which changes have come after @request. */
+static void note_edition(const struct jsl_store_client *c, uint64_t now_us,
+			 Store__RpcRequest *request)
+{
+	uint64_t edition = jsl_catalog_edition(c->catalog);
+
+	if (jsl_rpc_type(request)->rolls_out && edition != 0 &&
+	    jsl_catalog_is_complete(c->catalog, now_us))
+		JSL_STORE_SET(request, edition, edition);
+}
+
 struct jsl_store_rpc *jsl_store_client_send(struct jsl_store_client *c, uint64_t now_us,
 					    const Store__RpcRequest *request,
 					    uint64_t wait_us, jsl_store_reply_fn fn,
@@ -280,6 +291,7 @@ struct jsl_store_rpc *jsl_store_client_send(struct jsl_store_client *c, uint64_t
 	}
 	JSL_STORE_SET(rpc->request, number, c->last_number);
 	JSL_STORE_SET(rpc->request, wait, is_call || wait_us > 0);
+	note_edition(c, now_us, rpc->request);
 	rpc->bytes = jsl_blob_len(packed);
 	rpc->sent_us = now_us;
 	rpc->timeout_us = c->timeout_us;
@@ -355,7 +367,10 @@ static void take_reply(struct jsl_store_client *c, uint64_t now_us,
 	struct jsl_store_rpc *rpc = find(c, given->number), was;
 	Store__RpcReply reply = *given;
 
-	if (rpc == NULL || !jsl_rpc_reply_is_complete(rpc->request, &reply))
+	if (rpc != NULL && reply.pending)
+		rpc->due_us = jsl_max(rpc->due_us, now_us);
+	if (rpc == NULL || reply.pending ||
+	    !jsl_rpc_reply_is_complete(rpc->request, &reply))
 		return;
 	if (rpc->request->kind == JSL_STORE_RPC(BACKUP) &&
 	    reply.code == STORE__CODE__OK && !take_piece(c, now_us, rpc, reply.piece))

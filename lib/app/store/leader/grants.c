@@ -17,14 +17,31 @@ static void grant_env(struct jsl_plan *p, const Store__Settings *settings)
 	p->n_env = settings->n_env;
 }
 
-void jsl_grant_instance(struct jsl_plan *p, const struct jsl_state_version *v)
+static void grant_instance(struct jsl_plan *p, const struct jsl_state_version *v,
+			   const Store__Settings *settings)
 {
-	const Store__Settings *settings = jsl_state_settings(p->state, v->meta->name);
-
 	p->application = jsl_endpoint_is_application(v->owner, v->request);
 	grant_network(p, v->owner);
 	if (v->meta->number >= settings->env_since || !JSL_RULE(S28_DELETED))
 		grant_env(p, settings);
+}
+
+/* Each call brings its own input. */
+struct jsl_blob *jsl_grant_instance_spec(const struct jsl_state *st,
+					 const struct jsl_state_version *v,
+					 const Store__Settings *settings,
+					 const Store__Endpoint *e)
+{
+	const Store__Limits *limits = e->application != NULL ? e->application : e->limits;
+	Store__Request own = STORE__REQUEST__INIT;
+	struct jsl_blob *spec = NULL;
+	struct jsl_plan plan;
+
+	own.has_input = true;
+	jsl_plan_init_in(&plan, st, &own, v);
+	grant_instance(&plan, v, settings);
+	(void)jsl_plan_payload(&plan, NULL, limits, JSL_PLAN_CUT_ERRORS, &spec);
+	return spec;
 }
 
 /* The job of another client is open to it if the function was not private at that time.
@@ -45,7 +62,7 @@ void jsl_grant_job(struct jsl_plan *p, const Store__Request *own, const Store__J
 		return;
 	if ((!brings_code || !JSL_RULE(S28_CODE)) &&
 	    (is_shielded(job, v) || !JSL_RULE(S28_EARLIER)))
-		jsl_grant_instance(p, v);
+		grant_instance(p, v, jsl_state_settings(p->state, v->meta->name));
 	/* A checker has a sandbox of its own without secrets, but it shares the spec. */
 	brings_code |= jsl_plan_has_checker(own);
 	p->application = jsl_endpoint_is_application(v->owner, v->request) &&

@@ -18,8 +18,11 @@
 #include "app/store/state/payload.h"
 #include "app/store/model/settings.h"
 
-/** For an instance of @v. */
-void jsl_grant_instance(struct jsl_plan *p, const struct jsl_state_version *v);
+/** Returns the spec (given) for the instances of @v with the endpoint @e, or NULL. */
+struct jsl_blob *jsl_grant_instance_spec(const struct jsl_state *st,
+					 const struct jsl_state_version *v,
+					 const Store__Settings *settings,
+					 const Store__Endpoint *e);
 
 /** For a run of @job, which has the request @own and the function @v; @v may be NULL. */
 void jsl_grant_job(struct jsl_plan *p, const Store__Request *own, const Store__Job *job,

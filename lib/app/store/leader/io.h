@@ -12,6 +12,7 @@
 #include "app/files/bounds.h"
 #include "app/store/model/application_conf.h"
 #include "app/store/model/codec.h"
+#include "app/store/model/rollout.h"
 
 struct jsl_store;
 
@@ -35,6 +36,10 @@ struct jsl_store_io {
 	bool (*has_worker)(void *arg, uint64_t needs); /* like jsl_node_has_worker() */
 	/* Like jsl_service_approve_change(). The files allow that change (F3). */
 	void (*approve_change)(void *arg, uint64_t session, uint64_t change);
+	/* Adds each worker that can start candidates of @e (W2) with
+	 * jsl_rollout_add_worker(). Returns 0 or -ENOMEM. NULL: there are no such
+	 * workers. */
+	int (*add_hosts)(void *arg, const Store__Endpoint *e, struct jsl_rollout *to);
 };
 
 struct jsl_store_opts {

@@ -33,27 +33,26 @@ bool jsl_store__has_files(struct jsl_store *s, struct jsl_store_waiter *w,
 	return !w->replied;
 }
 
-void jsl_store__pin_files(struct jsl_store *s, struct jsl_store_task *t,
+void jsl_store__pin_files(struct jsl_store *s, struct jsl_holds *pins, uint64_t owner,
 			  const Store__Request *r, const struct jsl_state_version *v)
 {
-	if (!JSL_RULE(S26_CALL) || !jsl_store__ok(s, jsl_holds_reserve(&t->pins, r)))
+	if (!JSL_RULE(S26_CALL) || !jsl_store__ok(s, jsl_holds_reserve(pins, r)))
 		return;
 	for (struct jsl_reference ref = {.request = r}; jsl_reference_next(&ref);) {
-		struct jsl_state_listing *l =
-			jsl_store__listing(s, t->job->owner, ref.sha256);
+		struct jsl_state_listing *l = jsl_store__listing(s, owner, ref.sha256);
 
 		if (l == NULL && v != NULL)
 			l = jsl_state_listing(&s->state, v->meta->owner, ref.sha256);
 		if (l == NULL)
 			continue;
 		jsl_store__pin_file(s, l);
-		t->pins.of[t->pins.n++] = l;
+		pins->of[pins->n++] = l;
 	}
 }
 
-void jsl_store__unpin_files(struct jsl_store *s, struct jsl_store_task *t)
+void jsl_store__unpin_files(struct jsl_store *s, struct jsl_holds *pins)
 {
-	for (size_t i = 0; i < t->pins.n; i++)
-		jsl_store__unpin_file(s, t->pins.of[i]);
-	jsl_holds_deinit(&t->pins);
+	for (size_t i = 0; i < pins->n; i++)
+		jsl_store__unpin_file(s, pins->of[i]);
+	jsl_holds_deinit(pins);
 }

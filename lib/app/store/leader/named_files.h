@@ -4,11 +4,11 @@
 
 /*
  * The leader's part of S26: it checks the files that a request names, and pins those of a
- * call. A file of another owner is as a missing one, in the answer and in its text.
+ * call or a rollout. A file of another owner is as a missing one, in the answer and in
+ * its text.
  */
 
 #include "app/store/leader/rpc.h"
-#include "app/store/leader/tasks.h"
 
 /** True if the caller of @w has each file that @own names. Otherwise refuses @w. */
 bool jsl_store__has_files(struct jsl_store *s, struct jsl_store_waiter *w,
@@ -23,9 +23,9 @@ static inline bool jsl_store__knows_files(const struct jsl_store_node *gateway)
 	return gateway->subscriber.active;
 }
 
-/** Pins the files of @r for the call @t. They belong to its owner, or to that of @v. */
-void jsl_store__pin_files(struct jsl_store *s, struct jsl_store_task *t,
+/** Pins the files of @r in @pins. They belong to @owner, or to the owner of @v. */
+void jsl_store__pin_files(struct jsl_store *s, struct jsl_holds *pins, uint64_t owner,
 			  const Store__Request *r, const struct jsl_state_version *v);
-void jsl_store__unpin_files(struct jsl_store *s, struct jsl_store_task *t);
+void jsl_store__unpin_files(struct jsl_store *s, struct jsl_holds *pins);
 
 #endif

@@ -197,23 +197,6 @@ void jsl_store__take_known_seq(struct jsl_store *s, struct jsl_store_node *n,
 		jsl_store__wake(s, &s->session.rpcs.for_gateways);
 }
 
-/* Each call brings its own input. */
-static struct jsl_blob *make_spec(const struct jsl_state *st,
-				  const struct jsl_state_version *v,
-				  const Store__Endpoint *e)
-{
-	const Store__Limits *limits = e->application != NULL ? e->application : e->limits;
-	Store__Request own = STORE__REQUEST__INIT;
-	struct jsl_blob *spec = NULL;
-	struct jsl_plan plan;
-
-	own.has_input = true;
-	jsl_plan_init_in(&plan, st, &own, v);
-	jsl_grant_instance(&plan, v);
-	(void)jsl_plan_payload(&plan, NULL, limits, JSL_PLAN_CUT_ERRORS, &spec);
-	return spec;
-}
-
 void jsl_store__serve_fetch(struct jsl_store *s, const struct jsl_store_node *n,
 			    uint64_t number)
 {
@@ -226,7 +209,9 @@ void jsl_store__serve_fetch(struct jsl_store *s, const struct jsl_store_node *n,
 	program.number = number;
 	if (v != NULL && jsl_endpoint_has_instances(v) &&
 	    (n->worker || !JSL_RULE(W1_CODE)))
-		spec = make_spec(&s->state, v, jsl_endpoint_init(&draft, &s->state, v));
+		spec = jsl_grant_instance_spec(
+			&s->state, v, jsl_state_settings(&s->state, v->meta->name),
+			jsl_endpoint_init(&draft, &s->state, v));
 	if (spec != NULL) {
 		program.endpoint = &draft.endpoint;
 		JSL_STORE_SET(&program, spec, jsl_store_bytes(spec));

@@ -13,6 +13,8 @@
  *
  * The modules of this folder each own a part of the session:
  *
+ *	rollouts.h     queues the changes of functions while their candidates start
+ *	candidates.h   lets workers start a revision that is not committed yet
  *	live_output.h  reads the output of unfinished runs from their workers
  *	runs.h         submits runs to the work queue, and stores their results
  *	job_views.h    replies with jobs
@@ -42,6 +44,7 @@
 #include "app/store/leader/nodes.h"
 #include "app/store/leader/outbox.h"
 #include "app/store/leader/publisher.h"
+#include "app/store/leader/rollouts.h"
 #include "app/store/leader/rpc.h"
 #include "app/store/leader/runs.h"
 #include "app/store/leader/tasks.h"
@@ -70,6 +73,7 @@ struct jsl_store_session {
 	struct jsl_store_runs runs;
 	struct jsl_store_ticks ticks;
 	struct jsl_store_publisher publisher;
+	struct jsl_store_rollouts rollouts;
 	struct jsl_store_files files;
 	struct jsl_store_file_health file_health;
 };

@@ -184,7 +184,7 @@ void jsl_store__task_free(struct jsl_store *s, struct jsl_store_task *t)
 	jsl_map_remove(&s->session.tasks.by_id, &t->by_id);
 	jsl_list_remove(&t->list);
 	s->session.tasks.call_bytes -= jsl_blob_len(t->payload);
-	jsl_store__unpin_files(s, t);
+	jsl_store__unpin_files(s, &t->pins);
 	jsl_blob_unref(t->payload);
 	jsl_blob_unref(t->result);
 	jsl_store_release(t->request);

@@ -144,6 +144,9 @@ static inline uint32_t jsl_store_key_instances(const Store__ApiKey *key)
 	return key->running != 0 ? key->running : JSL_STORE_INSTANCES_DEFAULT;
 }
 
+/* The seed of a hash that is stored, and so must be equal on all nodes. */
+#define JSL_STORE_FIXED_SEED UINT64_C(0xcbf29ce484222325)
+
 /** FNV-1a in 63 bits, because the key of an order must be below UINT64_MAX. */
 uint64_t jsl_store_hash(uint64_t seed, const void *data, size_t len);
 

@@ -147,6 +147,14 @@ bool jsl_limits_equal(const Store__Limits *a, const Store__Limits *b)
 	return equal;
 }
 
+bool jsl_limits_are_tighter(const Store__Limits *after, const Store__Limits *before)
+{
+	Store__Limits both = jsl_limits_merge(before, after);
+
+	lower(&both, after);
+	return !jsl_limits_equal(&both, before);
+}
+
 Store__Limits jsl_limits_of_runner(const struct jsl_limits *limits, uint32_t stack_mb)
 {
 	Store__Limits to = STORE__LIMITS__INIT;

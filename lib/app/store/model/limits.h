@@ -50,6 +50,9 @@ const char *jsl_limits_of_application(const Store__Limits *limits);
 
 bool jsl_limits_equal(const Store__Limits *a, const Store__Limits *b);
 
+/** True if the API key's limits @after forbid something that @before allow. */
+bool jsl_limits_are_tighter(const Store__Limits *after, const Store__Limits *before);
+
 /** Conversions. Only the store's form has stack_mb, archive_mb and queue_wait_ms. */
 Store__Limits jsl_limits_of_runner(const struct jsl_limits *limits, uint32_t stack_mb);
 struct jsl_limits jsl_limits_for_runner(const Store__Limits *limits);

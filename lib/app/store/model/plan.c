@@ -20,9 +20,8 @@ static void imply_words(Store__Request *r)
 		JSL_STORE_SET(r, compare, STORE__COMPARE__WORDS);
 }
 
-/* The groups of fields that do not conflict with the fields of @own. */
-static unsigned inherited_groups(const Store__Request *own,
-				 const Store__Request *function)
+unsigned jsl_plan_inherited_groups(const Store__Request *own,
+				   const Store__Request *function)
 {
 	unsigned groups = JSL_INHERIT_ALWAYS;
 
@@ -49,7 +48,7 @@ void jsl_plan_init(struct jsl_plan *p, const Store__Request *own,
 	p->function_limits = function != NULL ? function->limits : NULL;
 	if (function == NULL)
 		return;
-	jsl_fields_inherit(r, function, inherited_groups(own, function));
+	jsl_fields_inherit(r, function, jsl_plan_inherited_groups(own, function));
 	if (r->handler != NULL)
 		r->main = own->main;
 	if (jsl_plan_takes_calls(r))
@@ -311,7 +310,8 @@ bool jsl_plan_is_only_settings(const Store__Request *r)
 	Store__Request rest = *r;
 
 	rest.owner = NULL;
-	return (jsl_settings_take(&settings, &rest) || r->owner != NULL) &&
+	rest.has_force = false;
+	return (jsl_settings_take(&settings, &rest) || r->owner != NULL || r->force) &&
 	       first_field(&rest) == NULL;
 }
 

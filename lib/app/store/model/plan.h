@@ -15,6 +15,7 @@ struct jsl_state;
 struct jsl_plan {
 	Store__Request request;		      /* with its own limits only */
 	const Store__Limits *function_limits; /* or NULL */
+	Store__Limits merged_limits;	      /* see jsl_merge() */
 	const struct jsl_state *state; /* has the sizes of its files; NULL in a gateway */
 	const char *name; /* of the function, as its handler sees it; or NULL */
 	uint64_t version;
@@ -36,6 +37,10 @@ struct jsl_plan {
  */
 void jsl_plan_init(struct jsl_plan *p, const Store__Request *own,
 		   const Store__Request *function);
+
+/** The groups (enum jsl_inherit) of @function that do not conflict with @own. */
+unsigned jsl_plan_inherited_groups(const Store__Request *own,
+				   const Store__Request *function);
 
 /** Gateways check requests and name the field. This only keeps the store's own bounds. */
 bool jsl_plan_is_bounded(const struct jsl_plan *p);
@@ -107,7 +112,7 @@ const char *jsl_plan_grading_field(const Store__Request *r);
 /** S36: the first field of @r that cannot count beside its `junit`, or NULL. */
 const char *jsl_plan_junit_conflict(const Store__Request *r);
 
-/** True if @r has settings (S24) or an owner, and no other field. */
+/** True if @r has settings (S24), an owner or `force`, and no other field. */
 bool jsl_plan_is_only_settings(const Store__Request *r);
 
 /**

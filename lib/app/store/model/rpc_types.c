@@ -59,11 +59,16 @@ static const struct jsl_rpc_type types[] = {
 	RPC(PUT_FUNCTION, 0_2, DEPLOYERS, ID | NAME, REPLY_NAMED_FUNCTION),
 	RPC(DEPLOY, 0_3, DEPLOYERS, ID | NAME, REPLY_NAMED_FUNCTION,
 	    .takes_function_fields = true, .subject = "the function or its new owner"),
+	RPC(RELEASE, 0_4, DEPLOYERS, ID | NAME, REPLY_NAMED_FUNCTION,
+	    .takes_function_fields = true, .rolls_out = true,
+	    .subject = "the function or its new owner"),
+	RPC(ROLLBACK, 0_4, DEPLOYERS, ID | NAME, REPLY_NAMED_FUNCTION, .rolls_out = true),
+	RPC(ROLLOUT, 0_4, ALL_KEYS, NAME, REPLY_ANY),
 	RPC(FUNCTIONS, 0_2, ALL_KEYS, 0, REPLY_NAMED_FUNCTION),
 	RPC(DELETE_FUNCTION, 0_2, DEPLOYERS, NAME, REPLY_ANY,
 	    .propagation = JSL_RPC_ALWAYS),
 	RPC(PUT_ALIAS, 0_3, DEPLOYERS, ID | NAME | ALIAS | NUMBER, REPLY_ANY,
-	    .propagation = JSL_RPC_ALWAYS, .subject = "the version"),
+	    .rolls_out = true, .propagation = JSL_RPC_ALWAYS, .subject = "the version"),
 	RPC(DELETE_ALIAS, 0_3, DEPLOYERS, NAME | ALIAS, REPLY_ANY,
 	    .propagation = JSL_RPC_ALWAYS),
 	RPC(ROWS, 0_3, ALL_KEYS, NAME, REPLY_ANY),
@@ -95,6 +100,7 @@ static bool is_valid_key(const Store__ApiKey *key)
 	return key != NULL && key->hash.len == JSL_STORE_HASH_LEN && key->share > 0 &&
 	       key->share <= JSL_FIELD_SHARE_MAX && !key->has_missed_seq &&
 	       !key->has_secret_number && !key->has_revision &&
+	       !key->has_soft_revisions &&
 	       store__api_key__get_packed_size(key) <= JSL_STORE_KEY_MAX;
 }
 
@@ -108,6 +114,9 @@ bool jsl_rpc_is_valid(const Store__RpcRequest *rpc)
 	    rpc->idempotency.len > JSL_STORE_HASH_LEN ||
 	    rpc->default_retries > JSL_FIELD_RETRIES_MAX ||
 	    (rpc->name != NULL && strlen(rpc->name) > JSL_STORE_TEXT_MAX))
+		return false;
+	if (rpc->merge ? !type->takes_function_fields || rpc->name == NULL
+		       : rpc->n_resets > 0)
 		return false;
 	has |= has_id ? ID : 0;
 	has |= has_id && jsl_store_is_job_id(rpc->id.data) ? NEW_ID : 0;
@@ -128,6 +137,9 @@ bool jsl_rpc_is_valid(const Store__RpcRequest *rpc)
 
 bool jsl_rpc_reply_is_complete(const Store__RpcRequest *rpc, const Store__RpcReply *reply)
 {
+	if (reply->code == STORE__CODE__DOES_NOT_START &&
+	    (reply->n_jobs != 1 || reply->jobs[0]->job->id.len != JSL_STORE_ID_LEN))
+		return false;
 	if (reply->code != STORE__CODE__OK)
 		return reply->detail != NULL;
 	for (size_t i = 0; i < reply->n_jobs; i++)

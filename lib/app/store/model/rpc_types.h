@@ -35,6 +35,7 @@ struct jsl_rpc_type {
 	unsigned reply;		    /* see jsl_rpc_reply_is_complete() */
 	bool is_call;		    /* see jsl_store_is_call() */
 	bool takes_function_fields; /* its Request may have them */
+	bool rolls_out;		    /* its change may wait for candidates (S40) */
 	enum jsl_rpc_propagation propagation;
 	/* What was deleted if its command fails with NOT_FOUND; NULL: the function. */
 	const char *subject;
@@ -60,9 +61,17 @@ static inline bool jsl_store_is_call(const Store__RpcRequest *rpc)
 	return jsl_rpc_type(rpc)->is_call;
 }
 
-/** The code for @rpc while a node that it needs runs 0.2 (S17, W10). */
+/** True if a stored version of its function completes the request of @rpc (S44). */
+static inline bool jsl_store_is_merge(const Store__RpcRequest *rpc)
+{
+	return rpc->merge || rpc->kind == JSL_STORE_RPC(ROLLBACK);
+}
+
+/** The code for @rpc while a node that it needs is too old (S17, W10). */
 static inline Store__Code jsl_store_too_old(const Store__RpcRequest *rpc)
 {
+	if (rpc->kind == JSL_STORE_RPC(RELEASE))
+		return STORE__CODE__NO_ROLLOUT;
 	return rpc->kind >= JSL_STORE_RPC(DEPLOY) ? STORE__CODE__UPGRADING
 						  : STORE__CODE__TOO_OLD;
 }

@@ -134,7 +134,7 @@ static int move_alias(struct jsl_state *st, Store__Command *c, struct jsl_state_
 
 int jsl_aliases_apply(struct jsl_state *st, Store__Command *c, struct jsl_state_effect *e)
 {
-	if (c->name == NULL || c->alias == NULL || !jsl_alias_is_name(c->alias->name))
+	if (c->alias == NULL || !jsl_alias_is_name(c->alias->name))
 		return JSL_E_CORRUPT;
 	if (c->kind == STORE__COMMAND__KIND__PUT_ALIAS &&
 	    (c->alias->version == 0 || c->alias->id.len != JSL_STORE_ID_LEN))

@@ -86,19 +86,27 @@ static int move_version(struct jsl_state *st, struct jsl_state_version *v,
 	return jsl_holds_move(&v->holds, st, to, st->now_at);
 }
 
-/* The versions have moved already. The endpoints had @revision, of which a part came from
- * the previous owner. It must grow, so that workers replace the instances (W9). */
-static int move_settings(struct jsl_state *st, const struct jsl_state_version *newest,
-			 struct jsl_state_owner *from, uint64_t revision)
+/* A part of the endpoints' revision comes from the previous owner. The sum must grow, so
+ * that workers replace the instances (W9). */
+Store__Settings jsl_ownership_settings(const struct jsl_state *st,
+				       const struct jsl_state_version *newest)
 {
 	Store__Settings settings = *jsl_state_settings(st, newest->meta->name);
 
-	from->function_bytes -= jsl_settings_cost(&settings);
-	newest->owner->function_bytes += jsl_settings_cost(&settings);
 	settings.name = newest->meta->name;
-	JSL_STORE_SET(&settings, revision, revision + 1);
+	JSL_STORE_SET(&settings, revision,
+		      jsl_state_owner_revision(newest->owner) + settings.revision + 1);
 	JSL_STORE_SET(&settings, owned_since, newest->meta->number + 1);
-	return jsl_state_set_settings(st, &settings);
+	return settings;
+}
+
+/* The versions have moved already. */
+static int move_settings(struct jsl_state *st, const Store__Settings *settings,
+			 struct jsl_state_owner *from, struct jsl_state_owner *to)
+{
+	from->function_bytes -= jsl_settings_cost(settings);
+	to->function_bytes += jsl_settings_cost(settings);
+	return jsl_state_set_settings(st, settings);
 }
 
 /* Makes @teacher the teacher of a student's job, and the owner of its outputs. */
@@ -133,7 +141,7 @@ int jsl_ownership_transfer(struct jsl_state *st, const char *name,
 			   struct jsl_state_owner *to, uint64_t wall_ms)
 {
 	struct jsl_state_version *newest = jsl_state_function(st, name, 0);
-	uint64_t revision = jsl_endpoint_revision(st, newest);
+	Store__Settings settings = jsl_ownership_settings(st, newest);
 	struct jsl_state_owner *from = newest->owner;
 	int r = 0;
 
@@ -143,7 +151,7 @@ int jsl_ownership_transfer(struct jsl_state *st, const char *name,
 	     v = jsl_state_older(st, v))
 		r = move_version(st, v, to);
 	if (r == 0)
-		r = move_settings(st, newest, from, revision);
+		r = move_settings(st, &settings, from, to);
 	if (r == 0)
 		r = move_submissions(st, name, to);
 	/* S30: the runs that were missed for lack of `hosting` are not repeated. */

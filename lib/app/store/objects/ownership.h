@@ -18,6 +18,11 @@
 uint64_t jsl_ownership_cost(const struct jsl_state *st, const char *name,
 			    const struct jsl_state_owner *to);
 
+/** The settings that the function of @newest has after a transfer. They borrow from @st.
+ */
+Store__Settings jsl_ownership_settings(const struct jsl_state *st,
+				       const struct jsl_state_version *newest);
+
 /**
  * Transfers the function @name, which must exist, to the different owner @to. @wall_ms is
  * the time of the command. Returns 0, -ENOMEM or JSL_E_CORRUPT.

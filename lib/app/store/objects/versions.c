@@ -11,6 +11,7 @@
 #include "app/store/model/settings.h"
 #include "app/store/objects/aliases.h"
 #include "app/store/objects/api_keys.h"
+#include "app/store/objects/changes.h"
 #include "app/store/objects/holds.h"
 #include "app/store/objects/ownership.h"
 #include "app/store/objects/rows.h"
@@ -172,24 +173,64 @@ void jsl_state_release_version(struct jsl_state *st, struct jsl_state_job *store
 
 /* ---- commands ---- */
 
-static int create_version(struct jsl_state *st, Store__Command *c, uint64_t version,
-			  uint64_t owner)
+/* The version that the new version of @c follows, also of a deleted function (S23). */
+static struct jsl_state_version *find_predecessor(const struct jsl_state *st,
+						  const Store__Command *c)
 {
+	struct jsl_state_version *last = jsl_state_function(st, c->name, 0);
+
+	return last != NULL ? last
+			    : jsl_state_reservation(st, c->name,
+						    jsl_max(st->now_at, c->now_at));
+}
+
+/* W2: a version starts on the workers where its predecessor is busy. */
+static uint64_t placement_after(const Store__Version *last, const char *name)
+{
+	if (last == NULL)
+		return jsl_store_hash(JSL_STORE_FIXED_SEED, name, strlen(name));
+	return last->has_placement ? last->placement : last->number;
+}
+
+Store__Version jsl_state_next_version(const struct jsl_state *st, const Store__Command *c,
+				      uint32_t format)
+{
+	const struct jsl_state_version *predecessor = find_predecessor(st, c);
+	const Store__Version *last = predecessor != NULL ? predecessor->meta : NULL;
+	Store__Version v = STORE__VERSION__INIT;
+
+	v.name = c->name;
+	v.version = 1;
+	if (last != NULL && (last->listed || JSL_RULE(S23_VERSION)))
+		v.version += last->version;
+	v.number = st->last_number + 1;
+	v.owner = jsl_changes_owner_after(st, c);
+	v.created = c->wall;
+	v.id = c->ids[0];
+	v.listed = true;
+	if (format >= JSL_STORE_FORMAT_0_4) {
+		JSL_STORE_SET(&v, format,
+			      c->has_version_format ? c->version_format : format);
+		JSL_STORE_SET(&v, placement, placement_after(last, c->name));
+	}
+	return v;
+}
+
+static int create_version(struct jsl_state *st, Store__Command *c)
+{
+	struct jsl_state_version *last = find_predecessor(st, c);
 	Store__Version *v = malloc(sizeof(*v));
 
 	if (v == NULL)
 		return -ENOMEM;
-	store__version__init(v);
-	v->name = jsl_steal(&c->name);
-	v->version = version;
-	v->number = ++st->last_number;
-	v->owner = owner;
-	v->created = c->wall;
-	v->id = c->ids[0];
-	c->n_ids = 0; /* the version has taken the id */
-	v->listed = true;
-	if (st->format >= JSL_STORE_FORMAT_0_4)
-		JSL_STORE_SET(v, format, st->format);
+	*v = jsl_state_next_version(st, c, st->format);
+	st->last_number = v->number;
+	c->name = NULL; /* the version has taken the name and the id */
+	c->n_ids = 0;
+	if (last != NULL)
+		v->changes = jsl_steal(&last->meta->changes);
+	if (last != NULL && !last->meta->listed)
+		release_name(st, last);
 	return add_version(st, v, c->request);
 }
 
@@ -215,6 +256,7 @@ bool jsl_state_adds_version(const struct jsl_state *st, const Store__Command *c)
 
 	return !has_only_settings(c) &&
 	       (last == NULL ||
+		(c->has_version_format && c->version_format != last->meta->format) ||
 		!jsl_store_same(jsl_store_bytes(last->packed), c->request));
 }
 
@@ -230,27 +272,73 @@ static uint64_t oldest_number(const struct jsl_state *st, const char *name)
 
 /* S37: a previous owner may have left a version that prints the variables. Of its
  * versions, only the one that is still the newest gets a value that is set later. */
-static void shield_values(const struct jsl_state *st, Store__Settings *settings)
+static void shield_values(Store__Settings *settings, uint64_t newest)
 {
-	uint64_t newest = jsl_state_function(st, settings->name, 0)->meta->number;
 	uint64_t since = jsl_min(settings->owned_since, newest);
 
 	if (since > settings->env_since && JSL_RULE(S37_VALUES))
 		JSL_STORE_SET(settings, env_since, since);
 }
 
+/* S43: new variables let the old instances serve meanwhile, and `force` does not. */
+static void count_revision(struct jsl_settings *m, const Store__Settings *now, bool force)
+{
+	if (force && JSL_RULE(S43_FORCE)) {
+		JSL_STORE_SET(&m->settings, revision, now->revision + 1);
+		m->changed = true;
+	} else if (m->settings.revision != now->revision) {
+		JSL_STORE_SET(&m->settings, soft_revisions, now->soft_revisions + 1);
+	}
+}
+
+/* Merges the settings of @c into @now. @newest is the number of the function's newest
+ * version afterwards. */
+static void merge_settings(const struct jsl_state *st, const Store__Command *c,
+			   const Store__Settings *now, uint64_t newest,
+			   struct jsl_settings *ret_merged)
+{
+	Store__Settings *next = &ret_merged->settings;
+
+	jsl_settings_merge(now, c->settings, ret_merged);
+	if (next->n_env > 0 && !now->has_env_since)
+		JSL_STORE_SET(next, env_since, oldest_number(st, next->name));
+	if (next->revision != now->revision && jsl_settings_have_values(c->settings))
+		shield_values(next, newest);
+}
+
+bool jsl_state_is_transfer(const struct jsl_state *st, const Store__Command *c)
+{
+	const struct jsl_state_version *last = jsl_state_function(st, c->name, 0);
+
+	return last != NULL && last->meta->owner != jsl_changes_owner_after(st, c);
+}
+
+void jsl_state_next_settings(const struct jsl_state *st, const Store__Command *c,
+			     struct jsl_settings *ret_next)
+{
+	const struct jsl_state_version *last = jsl_state_function(st, c->name, 0);
+	Store__Settings now = *jsl_state_settings(st, c->name);
+	uint64_t newest = st->last_number + 1;
+
+	if (last != NULL && !jsl_state_adds_version(st, c))
+		newest = last->meta->number;
+	if (jsl_state_is_transfer(st, c))
+		now = jsl_ownership_settings(st, last);
+	merge_settings(st, c, &now, newest, ret_next);
+	count_revision(ret_next, &now, c->force);
+}
+
 static int change_settings(struct jsl_state *st, const Store__Command *c)
 {
 	const Store__Settings *by = c->settings;
 	const Store__Settings *now = jsl_state_settings(st, by->name);
+	uint64_t newest = jsl_state_function(st, by->name, 0)->meta->number;
 	struct jsl_settings merged;
 	int r;
 
-	jsl_settings_merge(now, by, &merged);
-	if (merged.settings.n_env > 0 && !now->has_env_since)
-		JSL_STORE_SET(&merged.settings, env_since, oldest_number(st, by->name));
-	if (merged.settings.revision != now->revision && jsl_settings_have_values(by))
-		shield_values(st, &merged.settings);
+	merge_settings(st, c, now, newest, &merged);
+	if (st->format >= JSL_STORE_FORMAT_0_4)
+		count_revision(&merged, now, c->force);
 	r = merged.changed ? jsl_state_set_settings(st, &merged.settings) : 0;
 	return r == 0 && merged.rescheduled ? jsl_schedule_resume(st, by->name, c->wall)
 					    : r;
@@ -271,32 +359,6 @@ static bool gives_material_away(const Store__Command *c,
 {
 	return c->confidential && last != NULL && last->meta->owner != c->owner &&
 	       !jsl_state_is_revoked(last->owner) && JSL_RULE(S37_CONFLICT);
-}
-
-/* The number of the owner that the function has after @c. A new function belongs to the
- * caller, also if an administrator takes over a reserved name (S23). */
-static uint64_t owner_after(const Store__Command *c, const struct jsl_state_version *last)
-{
-	if (c->has_new_owner)
-		return c->new_owner;
-	return last != NULL ? last->meta->owner : c->owner;
-}
-
-static bool is_transfer(const Store__Command *c, const struct jsl_state_version *last)
-{
-	return last != NULL && last->meta->owner != owner_after(c, last);
-}
-
-/* Notes that the endpoints of all versions of @name may change. */
-static void touch_function(const struct jsl_state *st, const char *name,
-			   struct jsl_state_effect *e)
-{
-	const struct jsl_state_version *v = jsl_state_function(st, name, 0);
-
-	while (v != NULL && e->n_touched < JSL_STORE_LISTED_MAX) {
-		e->touched[e->n_touched++] = v->meta->number;
-		v = jsl_state_older(st, v);
-	}
 }
 
 bool jsl_state_is_settled(const struct jsl_state *st, const Store__Command *c,
@@ -321,25 +383,12 @@ bool jsl_state_is_settled(const struct jsl_state *st, const Store__Command *c,
 		*ret_effect = (struct jsl_state_effect){.code = STORE__CODE__NOT_FOUND};
 	else if (merged.too_large)
 		*ret_effect = (struct jsl_state_effect){.code = STORE__CODE__TOO_LARGE};
-	else if (!jsl_state_adds_version(st, c) && !merged.changed &&
-		 !is_transfer(c, last))
+	else if (!jsl_state_adds_version(st, c) && !merged.changed && !c->force &&
+		 !jsl_state_is_transfer(st, c))
 		*ret_effect = (struct jsl_state_effect){.version = last};
 	else
 		return false;
 	return true;
-}
-
-static int add_first_version(struct jsl_state *st, Store__Command *c)
-{
-	struct jsl_state_version *deleted =
-		jsl_state_reservation(st, c->name, st->now_at);
-	uint64_t version = 1;
-
-	if (deleted != NULL) {
-		version += JSL_RULE(S23_VERSION) ? deleted->meta->version : 0;
-		release_name(st, deleted);
-	}
-	return create_version(st, c, version, owner_after(c, NULL));
 }
 
 /* Unlists the versions that are neither among the newest nor have an alias (S29). */
@@ -356,38 +405,27 @@ static void drop_old_versions(struct jsl_state *st,
 	}
 }
 
-static int add_next_version(struct jsl_state *st, Store__Command *c,
-			    const Store__Version *last)
-{
-	int r = create_version(st, c, last->version + 1, last->owner);
-
-	if (r == 0)
-		drop_old_versions(st, jsl_state_function(st, last->name, 0));
-	return r;
-}
-
 static int put_version(struct jsl_state *st, Store__Command *c,
 		       struct jsl_state_effect *e)
 {
-	const struct jsl_state_version *last = e->version;
-	int r = last != NULL ? add_next_version(st, c, last->meta)
-			     : add_first_version(st, c);
+	int r = create_version(st, c);
 
+	if (r < 0)
+		return r;
 	e->version = jsl_order_get(&st->versions, st->last_number);
 	e->created = true;
 	e->touched[e->n_touched++] = st->last_number;
-	return r;
+	drop_old_versions(st, e->version);
+	return 0;
 }
 
 /* An administrator may store its own files for a key, or copy those of a key. */
 static int check_new_version(struct jsl_state *st, const Store__Command *c,
 			     struct jsl_state_effect *e)
 {
-	const struct jsl_state_version *last = jsl_state_function(st, c->name, 0);
-
 	if (c->kind != STORE__COMMAND__KIND__DEPLOY || !jsl_state_adds_version(st, c))
 		return 0;
-	return jsl_holds_check_command(st, c, owner_after(c, last),
+	return jsl_holds_check_command(st, c, jsl_changes_owner_after(st, c),
 				       c->owner == JSL_STATE_ADMIN, e);
 }
 
@@ -396,7 +434,7 @@ static int put_function(struct jsl_state *st, Store__Command *c,
 {
 	int r;
 
-	if (c->name == NULL || c->n_ids != 1)
+	if (c->n_ids != 1)
 		return JSL_E_CORRUPT;
 	if (c->settings != NULL && (c->kind != STORE__COMMAND__KIND__DEPLOY ||
 				    strcmp(c->settings->name, c->name) != 0))
@@ -412,9 +450,9 @@ static int put_function(struct jsl_state *st, Store__Command *c,
 	r = check_new_version(st, c, e);
 	if (r < 0 || e->code != STORE__CODE__OK)
 		return r;
-	touch_function(st, c->name, e);
+	jsl_changes_touch(st, c->name, e);
 	e->version = jsl_state_function(st, c->name, 0);
-	if (is_transfer(c, e->version))
+	if (jsl_state_is_transfer(st, c))
 		r = jsl_ownership_transfer(
 			st, c->name, jsl_order_get(&st->owners, c->new_owner), c->wall);
 	if (r == 0 && jsl_state_adds_version(st, c))
@@ -428,18 +466,28 @@ static int delete_function(struct jsl_state *st, Store__Command *c,
 	struct jsl_state_version *v;
 	int r = 0;
 
-	if (c->name == NULL)
-		return JSL_E_CORRUPT;
 	v = jsl_state_function(st, c->name, 0);
 	if (jsl_state_is_foreign(v, c->owner) || jsl_state_is_submit_only(st, c->owner))
 		return jsl_command_refuse(e, STORE__CODE__FORBIDDEN);
-	touch_function(st, c->name, e);
+	jsl_changes_touch(st, c->name, e);
 	if (v != NULL && JSL_RULE(S23) &&
 	    (st->format >= JSL_STORE_FORMAT_0_3 || !JSL_RULE(S17_NAMES)))
 		r = reserve_name(st, v, st->now_at + JSL_STATE_RESERVED_MS);
 	while ((v = jsl_state_function(st, c->name, 0)) != NULL)
 		unlist(st, v);
 	return r;
+}
+
+static int apply(struct jsl_state *st, Store__Command *c, struct jsl_state_effect *e)
+{
+	switch (c->kind) {
+	case JSL_STORE_COMMAND(PUT_ALIAS):
+	case JSL_STORE_COMMAND(DELETE_ALIAS):
+		return jsl_changes_apply(st, c, e, jsl_aliases_apply);
+	case JSL_STORE_COMMAND(DELETE_FUNCTION):
+		return jsl_changes_apply(st, c, e, delete_function);
+	default: return jsl_changes_apply(st, c, e, put_function);
+	}
 }
 
 /* ---- snapshots ---- */
@@ -482,9 +530,20 @@ static int load(struct jsl_state *st, const Store__Snapshot *head,
 	return r;
 }
 
+/* A new history has other editions, and no open RPCs. */
+static void forget_changes(const struct jsl_state *st)
+{
+	for (size_t i = 0; i < st->versions.n; i++) {
+		struct jsl_state_version *v = jsl_order_at(&st->versions, i);
+
+		jsl_store_release(jsl_steal(&v->meta->changes));
+	}
+}
+
 /* S30: the ticks since the backup may have had their jobs. */
 static int restore(struct jsl_state *st, uint64_t wall_us)
 {
+	forget_changes(st);
 	return JSL_RULE(S30_RESTORE) ? jsl_schedule_resume_all(st, NULL, wall_us / 1000)
 				     : 0;
 }
@@ -540,11 +599,11 @@ static void check(const struct jsl_state *st)
 }
 
 static const struct jsl_command_type commands[] = {
-	{JSL_STORE_COMMAND(PUT_FUNCTION), JSL_STORE_FORMAT_0_2, put_function},
-	{JSL_STORE_COMMAND(DEPLOY), JSL_STORE_FORMAT_0_3, put_function},
-	{JSL_STORE_COMMAND(DELETE_FUNCTION), JSL_STORE_FORMAT_0_2, delete_function},
-	{JSL_STORE_COMMAND(PUT_ALIAS), JSL_STORE_FORMAT_0_3, jsl_aliases_apply},
-	{JSL_STORE_COMMAND(DELETE_ALIAS), JSL_STORE_FORMAT_0_3, jsl_aliases_apply},
+	{JSL_STORE_COMMAND(PUT_FUNCTION), JSL_STORE_FORMAT_0_2, apply},
+	{JSL_STORE_COMMAND(DEPLOY), JSL_STORE_FORMAT_0_3, apply},
+	{JSL_STORE_COMMAND(DELETE_FUNCTION), JSL_STORE_FORMAT_0_2, apply},
+	{JSL_STORE_COMMAND(PUT_ALIAS), JSL_STORE_FORMAT_0_3, apply},
+	{JSL_STORE_COMMAND(DELETE_ALIAS), JSL_STORE_FORMAT_0_3, apply},
 };
 
 const struct jsl_object_kind jsl_version_kind = {

@@ -72,18 +72,32 @@ static void describe_owner(Store__Endpoint *e, const struct jsl_state_owner *own
 	e->owner_share = owner->key->share;
 }
 
-/* W9: this sum never shrinks. A deleted key has lost its `hosting` for good. */
-uint64_t jsl_endpoint_revision(const struct jsl_state *st,
-			       const struct jsl_state_version *v)
+/* W9, S43: neither sum ever shrinks. */
+static void describe_revision(Store__Endpoint *e, const struct jsl_state_version *v,
+			      const Store__Settings *settings)
 {
-	return v->owner->key->revision + jsl_state_is_revoked(v->owner) +
-	       jsl_state_settings(st, v->meta->name)->revision;
+	e->revision = jsl_state_owner_revision(v->owner) + settings->revision;
+	e->hard_revision = jsl_state_owner_hard_revision(v->owner) + settings->revision -
+			   settings->soft_revisions;
+	e->has_hard_revision = e->hard_revision != e->revision;
+	e->has_placement = v->meta->has_placement;
+	e->placement = v->meta->placement;
+	e->has_rollout = v->meta->has_rollout;
+	e->rollout = v->meta->rollout;
 }
 
 Store__Endpoint *jsl_endpoint_init(struct jsl_endpoint *draft, const struct jsl_state *st,
 				   const struct jsl_state_version *v)
 {
-	const Store__Settings *settings = jsl_state_settings(st, v->meta->name);
+	return jsl_endpoint_predict(draft, st, v, jsl_state_settings(st, v->meta->name));
+}
+
+Store__Endpoint *jsl_endpoint_predict(struct jsl_endpoint *draft,
+				      const struct jsl_state *st,
+				      const struct jsl_state_version *v,
+				      const Store__Settings *settings)
+{
+	const struct jsl_state_version *newest = jsl_state_function(st, v->meta->name, 0);
 	const Store__Request *request = v->request;
 	Store__Endpoint *e = &draft->endpoint;
 
@@ -91,7 +105,7 @@ Store__Endpoint *jsl_endpoint_init(struct jsl_endpoint *draft, const struct jsl_
 	e->name = v->meta->name;
 	e->version = v->meta->version;
 	e->number = v->meta->number;
-	e->newest = jsl_state_function(st, e->name, 0) == v;
+	e->newest = newest == NULL || e->number >= newest->meta->number;
 	e->aliases = v->meta->aliases;
 	e->n_aliases = v->meta->n_aliases;
 	e->kind = jsl_endpoint_has_instances(v) ? STORE__ENDPOINT__KIND__HANDLER
@@ -101,7 +115,7 @@ Store__Endpoint *jsl_endpoint_init(struct jsl_endpoint *draft, const struct jsl_
 	e->is_private = jsl_state_is_private(st, v);
 	e->has_of_assignment = e->of_assignment = jsl_assignment_is_named(st, e->name);
 	describe_owner(e, v->owner);
-	e->revision = jsl_endpoint_revision(st, v);
+	describe_revision(e, v, settings);
 	describe_limits(draft, v);
 	e->jdk = request->jdk;
 	e->needs = jsl_fields_features(request) |

@@ -23,6 +23,15 @@ struct jsl_endpoint {
 Store__Endpoint *jsl_endpoint_init(struct jsl_endpoint *draft, const struct jsl_state *st,
 				   const struct jsl_state_version *v);
 
+/**
+ * Likewise for a version and @settings that need not be stored yet. The fields about
+ * access, which workers do not use, still follow the state.
+ */
+Store__Endpoint *jsl_endpoint_predict(struct jsl_endpoint *draft,
+				      const struct jsl_state *st,
+				      const struct jsl_state_version *v,
+				      const Store__Settings *settings);
+
 /** True if the functions of @owner may be public, keep instances and connect. */
 bool jsl_endpoint_has_hosting(const struct jsl_state_owner *owner);
 
@@ -36,9 +45,5 @@ bool jsl_endpoint_has_instances(const struct jsl_state_version *v);
 /** A function with an assignment is never public (S32). */
 Store__Access jsl_endpoint_access(const struct jsl_state *st,
 				  const struct jsl_state_version *v);
-
-/** When this number grows, new instances of @v replace the running ones (W9). */
-uint64_t jsl_endpoint_revision(const struct jsl_state *st,
-			       const struct jsl_state_version *v);
 
 #endif

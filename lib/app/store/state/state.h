@@ -119,6 +119,7 @@ struct jsl_state {
 struct jsl_state_effect {
 	Store__Code code;
 	bool created;
+	uint64_t restored; /* the version that a rollback has copied, or 0 */
 	struct jsl_state_job *stored;
 	struct jsl_state_version *version;
 	struct jsl_state_listing *listing; /* FILE */
@@ -165,6 +166,18 @@ static inline bool jsl_state_is_admin(const struct jsl_state_owner *owner)
 static inline bool jsl_state_is_revoked(const struct jsl_state_owner *owner)
 {
 	return !jsl_state_is_admin(owner) && !owner->key->has_hash;
+}
+
+/** Grows when the instances of @owner need other limits or rights (W9). */
+static inline uint64_t jsl_state_owner_revision(const struct jsl_state_owner *owner)
+{
+	return owner->key->revision + jsl_state_is_revoked(owner);
+}
+
+/** The part of that number that has withdrawn a right (S43). */
+static inline uint64_t jsl_state_owner_hard_revision(const struct jsl_state_owner *owner)
+{
+	return jsl_state_owner_revision(owner) - owner->key->soft_revisions;
 }
 
 /** True if @caller may see the jobs of @owner and the sources of its functions (S14). */
