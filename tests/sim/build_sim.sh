@@ -47,7 +47,7 @@ sources() {
 		echo "$src"/tests/sim/{functions/*,options}.c
 		return
 		;;
-	pool) echo "$src"/lib/{base/*,app/functions/pool/*}.c "$src"/tests/unit/test_pool.c && return ;;
+	pool*) echo "$src"/lib/{base/*,app/functions/pool/*}.c "$src/tests/unit/test_$1.c" && return ;;
 	operator | linear) world_sources && echo "$src"/tests/sim/{linear,operator_*,options}.c ;;
 	store) store_sources && echo "$src"/tests/sim/{store/{aliaser,intruder,students,test_sim_store},options}.c && return ;;
 	schedule) store_sources && echo "$src"/tests/sim/{store/test_sim_schedule,options}.c && return ;;

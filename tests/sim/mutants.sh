@@ -16,7 +16,7 @@ JOBS=$(nproc)
 # one that is not R13_TRUST, that a refusal is of this leader and newer than its
 # heartbeat, is not missed alone while refusals are true.
 # "files", "disk" and "record" are the suites that tear and damage files; they have no seeds.
-# Neither have "needs", "pool" and the unit suites of the store, whose names begin with "store_".
+# Neither have "needs" and the unit suites whose names begin with "pool" or "store_".
 rows() {
 	cat <<'ROWS'
 none|election|1000|nothing
@@ -42,6 +42,7 @@ none|store_keys|0|nothing
 none|store_owners|0|nothing
 none|store_parts|0|nothing
 none|pool|0|nothing
+none|pool_replace|0|nothing
 none|functions|200|nothing
 none|uploads|100|nothing
 none|store_catalog|0|nothing
@@ -367,6 +368,25 @@ W8_KEY|pool|0|a key's instances have a bound
 W8_QUEUE|pool|0|a key leaves room in the queue
 W9_RUNNING|pool|0|an instance stops after its calls
 W9_REVISION|pool|0|a new revision replaces instances
+W3_WAITS|pool|0|calls that wait for I/O get instances
+W9_SURPLUS|pool|0|a surplus stays while it gets calls
+W8_UNUSED|pool_replace|0|an unused instance is evicted first
+W9_SOFT|pool_replace|0|outdated instances keep serving
+W9_ONE|pool_replace|0|one successor tries a revision
+W9_LAG|pool_replace|0|a predecessor stays for late gateways
+W14_NO_CALLS|pool_replace|0|a candidate gets no calls
+W14_BUSY|pool_replace|0|each busy instance gets a candidate
+W14_SURVIVE|pool_replace|0|a server survives for two seconds
+W14_RESERVE|pool_replace|0|the reserve has a limit
+W14_KEY|pool_replace|0|a key's candidates have a limit
+W14_TURN|pool_replace|0|a contested turn ends
+W14_YIELD|pool_replace|0|calls take back their memory
+W14_HARD|pool_replace|0|a hard revision prevents an adoption
+W14_ORPHAN|pool_replace|0|a new leader ends old candidates
+W14_EXPIRE|pool_replace|0|candidates expire without a leader
+W15_AVOID|pool_replace|0|a healthy instance gets the calls
+W15_STAY|pool_replace|0|an unhealthy instance stays
+W15_PAUSE|pool_replace|0|repeated replacements back off
 W2_PART|functions|200|a call carries its worker's part
 W2_JDK|functions|200|only workers with the JDK get calls
 W2_PASS|functions|1|a worker without room passes its part

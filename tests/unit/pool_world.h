@@ -5,6 +5,7 @@
 /*
  * One pool in virtual time, with a leader and JVMs that take the times that a test sets.
  * The invariants of the pool are checked after each event. Times are in milliseconds.
+ * The candidates of version N have the rollout id N.
  */
 
 #include <stdio.h>
@@ -26,7 +27,8 @@ struct version {
 	bool fails, unable, exits, deleted;
 	uint64_t code_at;
 	unsigned starts, fetches, stops[JSL_POOL_STOP_END];
-	uint64_t started_at; /* the last start */
+	uint64_t started_at;	       /* the last start */
+	struct jsl_pool_report report; /* the last one of its candidate */
 };
 
 struct jvm {
@@ -100,15 +102,20 @@ static void begin_with(struct jsl_pool_opts opts)
 						 .code_at = NEVER};
 }
 
+static struct version *version_of(uint64_t number)
+{
+	return &w.versions[number & INT64_MAX];
+}
+
 static void start_jvm(const struct jsl_pool_action *a)
 {
-	struct version *v = &w.versions[a->number];
+	struct version *v = version_of(a->number);
 	struct jvm *j = w.jvms;
 
 	while (j->instance != NULL)
 		demand(++j < w.jvms + JVMS, "too many JVMs");
 	*j = (struct jvm){.instance = a->instance,
-			  .number = a->number,
+			  .number = v->settings.number,
 			  .revision = v->settings.revision,
 			  .ready_at = v->fails ? NEVER : w.now + v->start_ms,
 			  .end_at = v->fails || v->exits ? w.now + v->start_ms : NEVER};
@@ -132,15 +139,18 @@ static void run_call(const struct jsl_pool_action *a)
 
 static void carry_out(const struct jsl_pool_action *a)
 {
-	struct version *v = &w.versions[a->number];
+	struct version *v = version_of(a->number);
 	struct call *c;
 	struct jvm *j;
 
 	switch (a->kind) {
 	case JSL_POOL_RUN: run_call(a); break;
 	case JSL_POOL_START: start_jvm(a); break;
-	case JSL_POOL_REPORT: break;
-	case JSL_POOL_FORGET: v->code_at = NEVER; break;
+	case JSL_POOL_REPORT: v->report = jsl_pool_report(w.pool, a->number); break;
+	case JSL_POOL_FORGET:
+		if (!jsl_pool_is_candidate(a->number))
+			v->code_at = NEVER;
+		break;
 	case JSL_POOL_FETCH:
 		v->fetches++;
 		v->code_at = w.now + 1;
@@ -315,6 +325,39 @@ static uint32_t instances(uint64_t number)
 	struct jsl_pool_stats s = jsl_pool_stats(w.pool, number);
 
 	return s.starting + s.busy + s.idle + s.ending;
+}
+
+#define SETTINGS(n) w.versions[n].settings
+
+static void begin(void)
+{
+	begin_with(usual_opts());
+}
+
+static void begin_with_memory(uint64_t mb)
+{
+	struct jsl_pool_opts opts = usual_opts();
+
+	opts.memory_bytes = opts.reserve_bytes = mb * MB;
+	begin_with(opts);
+}
+
+static void warm(uint64_t number)
+{
+	ck_assert_int_eq(finish(call(number, 1)), ANSWERED);
+}
+
+/* Keep @n calls of @run_ms open for @ms. */
+static void load(uint64_t number, size_t n, uint64_t run_ms, uint64_t ms)
+{
+	struct call *open[64] = {0};
+
+	for (uint64_t until = w.now + ms; w.now < until; pass(1)) {
+		for (size_t i = 0; i < n; i++) {
+			if (open[i] == NULL || open[i]->outcome == ANSWERED)
+				open[i] = call(number, run_ms);
+		}
+	}
 }
 
 #endif

@@ -11,39 +11,6 @@
 #include "../lib/suite.h"
 #include "pool_world.h"
 
-#define SETTINGS(n) w.versions[n].settings
-
-static void begin(void)
-{
-	begin_with(usual_opts());
-}
-
-static void begin_with_memory(uint64_t mb)
-{
-	struct jsl_pool_opts opts = usual_opts();
-
-	opts.memory_bytes = mb * MB;
-	begin_with(opts);
-}
-
-static void warm(uint64_t number)
-{
-	ck_assert_int_eq(finish(call(number, 1)), ANSWERED);
-}
-
-/* Keep @n calls of @run_ms open for @ms. */
-static void load(uint64_t number, size_t n, uint64_t run_ms, uint64_t ms)
-{
-	struct call *open[64] = {0};
-
-	for (uint64_t until = w.now + ms; w.now < until; pass(1)) {
-		for (size_t i = 0; i < n; i++) {
-			if (open[i] == NULL || open[i]->outcome == ANSWERED)
-				open[i] = call(number, run_ms);
-		}
-	}
-}
-
 /* ---- starts ---- */
 
 START_TEST(the_first_call_is_cold_and_the_next_is_warm)
@@ -117,6 +84,25 @@ START_TEST(full_cores_get_only_first_instances)
 	load(1, 8, 500, 10000);
 	ck_assert_uint_eq(w.versions[1].starts, 1);
 	warm(2);
+}
+END_TEST
+
+START_TEST(full_cores_get_an_instance_for_calls_that_wait_for_io)
+{
+	begin();
+	jsl_pool_set_cores_full(w.pool, true);
+	for (uint64_t n = 1; n <= 2; n++) {
+		warm(n);
+		call(n, 10000);
+		call(n, 10000);
+	}
+	for (int i = 0; i < 8; i++) {
+		jsl_pool_sample_cpu(now_us(), w.jvms[0].instance, now_us() / 50);
+		jsl_pool_sample_cpu(now_us(), w.jvms[1].instance, now_us() / 5);
+		pass(250);
+	}
+	ck_assert_uint_eq(instances(1), 2);
+	ck_assert_uint_eq(instances(2), 1);
 }
 END_TEST
 
@@ -298,6 +284,20 @@ START_TEST(a_smaller_part_ends_the_surplus_after_a_while)
 	pass(1000 + END_MS);
 	ck_assert_uint_eq(instances(1), 1);
 	ck_assert_uint_eq(w.versions[1].stops[JSL_POOL_STOP_SURPLUS], 2);
+}
+END_TEST
+
+START_TEST(a_surplus_that_gets_calls_stays_for_the_time_of_a_start)
+{
+	begin();
+	SETTINGS(1).start_ms = 20000;
+	load(1, 2, 1000, 3000);
+	SETTINGS(1).max_here = 1;
+	describe(1);
+	load(1, 2, 1000, 29000);
+	ck_assert_uint_eq(instances(1), 2);
+	load(1, 2, 1000, 4000);
+	ck_assert_uint_eq(instances(1), 1);
 }
 END_TEST
 
@@ -557,11 +557,12 @@ END_TEST
 
 /* ---- changes ---- */
 
-START_TEST(a_new_revision_replaces_instances_after_their_calls)
+START_TEST(a_hard_revision_replaces_instances_after_their_calls)
 {
 	struct call *old, *new;
 
 	begin();
+	SETTINGS(1).concurrency = 2;
 	warm(1);
 	old = call(1, 5000);
 	SETTINGS(1).revision = SETTINGS(1).hard_revision = 2;
@@ -648,7 +649,10 @@ static void change_at_random(struct jsl_rng *rng, uint64_t number)
 	struct version *v = &w.versions[number];
 
 	switch (jsl_rng_below(rng, 8)) {
-	case 0: v->settings.revision++; break;
+	case 0:
+		v->settings.revision++;
+		v->settings.hard_revision += jsl_rng_below(rng, 2);
+		break;
 	case 1: v->settings.min_here = (uint32_t)jsl_rng_below(rng, 3); break;
 	case 2: v->settings.max_here = (uint32_t)jsl_rng_below(rng, 4); break;
 	case 3: v->used_bytes = (20 + jsl_rng_below(rng, 200)) * MB; break;
@@ -709,6 +713,7 @@ SUITE_MAIN("pool", the_first_call_is_cold_and_the_next_is_warm,
 	   a_burst_of_short_calls_starts_one_instance,
 	   long_calls_get_instances_up_to_the_part,
 	   a_short_queue_that_lasts_gets_an_instance, full_cores_get_only_first_instances,
+	   full_cores_get_an_instance_for_calls_that_wait_for_io,
 	   calls_go_to_the_oldest_instance_and_the_others_end,
 	   owners_take_turns_on_the_cores, a_busy_owner_does_not_keep_its_turn,
 	   starts_that_hang_delay_others_by_seconds_only,
@@ -719,6 +724,7 @@ SUITE_MAIN("pool", the_first_call_is_cold_and_the_next_is_warm,
 	   a_minimum_starts_without_a_call_and_needs_no_timer,
 	   a_minimum_that_exits_restarts_slowly,
 	   a_smaller_part_ends_the_surplus_after_a_while,
+	   a_surplus_that_gets_calls_stays_for_the_time_of_a_start,
 	   a_call_waits_for_its_time_or_its_patience, warm_calls_need_no_leader,
 	   only_a_waiting_call_is_cancelled, an_owner_leaves_room_in_the_queue,
 	   short_calls_go_ahead_and_come_back_in_order,
@@ -730,7 +736,7 @@ SUITE_MAIN("pool", the_first_call_is_cold_and_the_next_is_warm,
 	   growth_evicts_the_owner_above_its_share,
 	   an_only_instance_may_grow_to_a_higher_limit,
 	   the_functions_of_a_key_share_its_instances,
-	   a_new_revision_replaces_instances_after_their_calls,
+	   a_hard_revision_replaces_instances_after_their_calls,
 	   a_replaced_version_ends_early, a_version_that_is_current_again_stays,
 	   a_deleted_version_finishes_its_calls,
 	   a_stopping_worker_finishes_running_calls_and_refuses_others,

@@ -104,8 +104,8 @@ static bool is_intruder(const struct search *s, const struct jsl_pool_instance *
 
 static enum pool_harm harm_of(const struct search *s, const struct jsl_pool_instance *i)
 {
-	bool is_unused = i->calls + i->running == 0 && s->now_us >= i->unused_us &&
-			 JSL_RULE(W8_UNUSED);
+	bool was_called = i->calls + i->running > 0;
+	bool is_unused = !was_called && s->now_us >= i->unused_us && JSL_RULE(W8_UNUSED);
 	uint32_t staying = 0;
 
 	jsl_list_foreach (it, &i->version->instances) {
@@ -116,7 +116,7 @@ static enum pool_harm harm_of(const struct search *s, const struct jsl_pool_inst
 	if (staying <= jsl_pool__minimum(s->pool, i->version))
 		return is_unused && is_intruder(s, i) ? POOL_UNUSED : POOL_A_MINIMUM;
 	if (i->replaced && i->used_us <= i->version->lag_us &&
-	    (is_unused || s->now_us >= i->version->lag_us))
+	    (!was_called || s->now_us >= i->version->lag_us))
 		return POOL_ABANDONED;
 	if (is_unused)
 		return POOL_UNUSED;

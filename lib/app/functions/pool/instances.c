@@ -43,11 +43,10 @@ static void set_state(struct jsl_pool *p, struct jsl_pool_instance *i,
 
 static void back_off(struct pool_backoff *b, uint64_t now_us)
 {
-	uint64_t pause_us = jsl_min(FIRST_PAUSE_US << b->count, LONGEST_PAUSE_US);
+	uint64_t pause_us = FIRST_PAUSE_US << jsl_min(b->count, 32);
 
-	if (pause_us < LONGEST_PAUSE_US)
-		b->count++;
-	b->until_us = now_us + pause_us;
+	b->count++;
+	b->until_us = now_us + jsl_min(pause_us, LONGEST_PAUSE_US);
 }
 
 bool jsl_pool__start(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_version *v,

@@ -77,6 +77,9 @@ static void shrink(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_version 
 		enum jsl_pool_stop why = idle_reason(i);
 		uint64_t end_us = UINT64_MAX;
 
+		if (i->state == POOL_STARTING && why != JSL_POOL_STOP_IDLE &&
+		    v->waiting.calls == 0)
+			jsl_pool__retire(p, i, why);
 		if (i->state != POOL_SERVING || i->role == POOL_CANDIDATE)
 			continue;
 		if (i->running == 0 &&
@@ -273,7 +276,8 @@ static bool await_room(struct round *r, const struct jsl_pool_version *v, uint64
 		return true; /* it is only the turn of another owner */
 	if (!jsl_pool__contest(r->pool, r->now_us, v, bytes))
 		return false;
-	if (v->obstacle == JSL_POOL_NO_MEMORY && r->awaiting == NULL) {
+	if (v->obstacle == JSL_POOL_NO_MEMORY && r->awaiting == NULL &&
+	    v->owner->extra.instances == 0) {
 		r->awaiting = v->owner;
 		r->awaited_bytes = bytes;
 	}

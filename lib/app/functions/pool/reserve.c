@@ -34,6 +34,11 @@ uint64_t jsl_pool__overflow(const struct jsl_pool *p, uint64_t extra_bytes)
 	return extra_bytes - jsl_min(extra_bytes, p->opts.reserve_bytes);
 }
 
+static bool is_launching_extra(const struct pool_owner *o)
+{
+	return o->launching[POOL_CANDIDATE] + o->launching[POOL_SUCCESSOR] > 0;
+}
+
 /* An only instance may exceed the memory, which must not prevent its replacement. */
 static uint64_t staying_bytes(const struct jsl_pool *p)
 {
@@ -51,7 +56,8 @@ enum jsl_pool_rejection jsl_pool__extra_obstacle(const struct jsl_pool *p,
 		/* One change may replace each instance of the owner, and add a version.
 		 */
 		most_instances = 2 * most_instances + 1;
-		most_bytes += p->opts.reserve_bytes;
+		/* Starts that hang must leave room for other owners. */
+		most_bytes += p->opts.reserve_bytes / (is_launching_extra(o) ? 2 : 1);
 	}
 	if (o->usage.instances + o->extra.instances >= most_instances &&
 	    JSL_RULE(W14_KEY))
@@ -87,7 +93,7 @@ static bool contest_instance(struct jsl_pool *p, uint64_t now_us,
 	/* A ready candidate of the same owner may be waiting for @v. */
 	if (is_own)
 		return i->state == POOL_STARTING;
-	if (p->extra.leaving == 0 && JSL_RULE(W14_TURN))
+	if (p->extra.leaving == 0 && !is_launching_extra(v->owner) && JSL_RULE(W14_TURN))
 		preempt(p, i, JSL_POOL_WAITED);
 	return true;
 }
