@@ -26,7 +26,11 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/instance/call_frame.c %D%/instance/call_frame.h \
 	%D%/instance/calls.c %D%/instance/calls.h \
 	%D%/instance/cpu_share.c %D%/instance/cpu_share.h \
+	%D%/instance/dump.c %D%/instance/dump.h \
+	%D%/instance/health.c %D%/instance/health.h \
 	%D%/instance/instance.c %D%/instance/instance.h \
+	%D%/instance/instance_int.h \
+	%D%/instance/life.c \
 	%D%/instance/lines.c %D%/instance/lines.h \
 	%D%/job/application.c %D%/job/application.h \
 	%D%/job/classes.c %D%/job/classes.h \
@@ -69,6 +73,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/pool/pool.c %D%/pool/pool.h \
 	%D%/result/mask.c %D%/result/mask.h \
 	%D%/result/output.c %D%/result/output.h \
+	%D%/result/probe.c %D%/result/probe.h \
 	%D%/result/result.c %D%/result/result.h \
 	%D%/result/tests.c %D%/result/tests.h \
 	%D%/sandbox/access.c %D%/sandbox/access.h \

@@ -10,6 +10,7 @@
 
 #include "fuzz.h"
 #include "runner/instance/call_frame.h"
+#include "runner/instance/dump.h"
 #include "runner/instance/lines.h"
 #include "runner/result/result.h"
 
@@ -49,6 +50,17 @@ static void check_awaits(struct jsl_runner__reader fields)
 	jsl_runner__result_deinit(&res);
 }
 
+static void check_dump(struct jsl_runner__lines *lines, struct jsl_bytes output)
+{
+	struct jsl_runner__dump *d = jsl_runner__dump_new(lines, 0);
+
+	MUST(d != NULL);
+	(void)jsl_runner__dump_add(d, output, 0);
+	jsl_runner__dump_end(d, -1, 0);
+	MUST(d->len <= JSL_THREAD_DUMP_BYTES_MAX && (d->err == 0) == (d->len > 0));
+	free(d);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	struct jsl_runner__report r;
@@ -61,6 +73,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	jsl_runner__lines_init(&lines);
 	jsl_runner__lines_split(&lines, JSL_INSTANCE_STDOUT,
 				(struct jsl_bytes){data, size}, 0);
+	check_dump(&lines, (struct jsl_bytes){data, size});
 	if (jsl_runner__report_read(
 		    data[0], (struct jsl_runner__reader){data + 1, data + size}, &r)) {
 		check_answer(&r);

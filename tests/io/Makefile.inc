@@ -164,6 +164,9 @@ io_tests += %D%/test_runner_instance
 %C%_test_runner_instance_idle_SOURCES = %D%/test_runner_instance_idle.c $(instance_fixture)
 %C%_test_runner_instance_limits_SOURCES = %D%/test_runner_instance_limits.c \
 	$(instance_fixture)
+io_long += %D%/test_runner_instance_life %D%/test_runner_servers
+%C%_test_runner_instance_life_SOURCES = %D%/test_runner_instance_life.c $(instance_fixture)
+%C%_test_runner_servers_SOURCES = %D%/test_runner_servers.c $(instance_fixture)
 io_tests += %D%/test_runner_uptime
 %C%_test_runner_uptime_SOURCES = %D%/test_runner_uptime.c $(instance_fixture) $(fake_clock)
 io_tests += %D%/test_runner_owner

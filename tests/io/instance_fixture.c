@@ -28,6 +28,23 @@ static void on_draining(void *arg)
 	t->draining = true;
 }
 
+static void on_health(void *arg, bool healthy, const char *why)
+{
+	struct instance *t = arg;
+
+	ck_assert(t->ready && !t->draining && healthy == t->unhealthy);
+	t->unhealthy = !healthy;
+	snprintf(t->health, sizeof(t->health), "%s", why);
+}
+
+void keep_degraded(void *arg, const char *why)
+{
+	struct instance *t = arg;
+
+	ck_assert(t->ready && !t->draining && t->degraded[0] == '\0');
+	snprintf(t->degraded, sizeof(t->degraded), "%s", why);
+}
+
 static void copy_bytes(char *to, size_t size, struct jsl_bytes bytes)
 {
 	if (bytes.len > 0)
@@ -104,6 +121,8 @@ void instance_begin_spec(struct instance *t, struct fixture *f,
 	opts.on_ready = on_ready;
 	opts.on_answer = on_answer;
 	opts.on_draining = on_draining;
+	opts.on_health = on_health;
+	opts.on_degraded = t->opts.on_degraded;
 	opts.on_log = on_log;
 	opts.on_end = on_end;
 	jsl_instance_free(t->i);
@@ -134,6 +153,25 @@ void wait_end(struct instance *t)
 {
 	while (!t->ended)
 		turn(t->f);
+}
+
+void expect_part(const char *text, const char *part)
+{
+	ck_assert_msg(strstr(text, part) != NULL, "no \"%s\" in: %.2000s", part, text);
+}
+
+void wait_log(struct instance *t, const char *text)
+{
+	while (strstr(t->log, text) == NULL && !t->ended)
+		turn(t->f);
+	expect_part(t->log, text);
+}
+
+void expect_degraded(struct instance *t, const char *why)
+{
+	while (t->degraded[0] == '\0' && !t->ended)
+		turn(t->f);
+	ck_assert_str_eq(t->degraded, why);
 }
 
 void send_call(struct instance *t, const struct jsl_call *call, struct answer *a)

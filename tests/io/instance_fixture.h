@@ -40,7 +40,8 @@ struct instance {
 	struct fixture *f;
 	struct jsl_instance *i;
 	struct jsl_instance_opts opts; /* of the next start */
-	bool ready, draining, ended;
+	bool ready, draining, ended, unhealthy;
+	char health[128], degraded[128]; /* the last reasons */
 	int n_open;
 	enum jsl_status status; /* of the end */
 	char message[256], detail[1024];
@@ -64,6 +65,14 @@ void turn(struct fixture *f);
 
 void wait_ready(struct instance *t);
 void wait_end(struct instance *t);
+void wait_log(struct instance *t, const char *text);
+
+/** For t->opts.on_degraded, which is NULL by default. */
+void keep_degraded(void *arg, const char *why);
+void expect_degraded(struct instance *t, const char *why);
+
+/** Assert that @text has @part. */
+void expect_part(const char *text, const char *part);
 
 /** Give @call to the instance; its result goes to @a. */
 void send_call(struct instance *t, const struct jsl_call *call, struct answer *a);

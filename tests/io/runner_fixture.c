@@ -269,3 +269,11 @@ void run(struct fixture *f, const char *source)
 {
 	run_bytes(f, source, strlen(source));
 }
+
+void run_spec(struct fixture *f, const struct jsl_spec *spec)
+{
+	struct jsl_runner_job *job;
+
+	ck_assert_int_eq(jsl_runner_run(f->runner, spec, on_done, f, &job), 0);
+	wait_done(f, f->n_done + 1);
+}

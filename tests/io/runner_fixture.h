@@ -72,4 +72,7 @@ void wait_done(struct fixture *f, int n);
 void run(struct fixture *f, const char *source);
 void run_bytes(struct fixture *f, const char *source, size_t len);
 
+/** Run @spec as it is, and wait for its result. */
+void run_spec(struct fixture *f, const struct jsl_spec *spec);
+
 #endif

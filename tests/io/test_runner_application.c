@@ -29,11 +29,6 @@ static bool application_init(struct fixture *f, uint64_t enabled)
 	return true;
 }
 
-static void expect_part(const char *text, const char *part)
-{
-	ck_assert_msg(strstr(text, part) != NULL, "no \"%s\" in: %s", part, text);
-}
-
 static void expect_refusal(struct fixture *f, const char *option, enum jsl_status status,
 			   const char *part)
 {

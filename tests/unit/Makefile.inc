@@ -56,7 +56,8 @@ unit_tests += %D%/test_runner_archive %D%/test_runner_archive_key \
 	%D%/test_runner_calls %D%/test_runner_cgroup %D%/test_runner_classes \
 	%D%/test_runner_frame %D%/test_runner_output %D%/test_runner_result
 unit_tests += %D%/test_box_filter %D%/test_runner_judgement %D%/test_runner_sockets \
-	%D%/test_runner_tests
+	%D%/test_runner_dump %D%/test_runner_health %D%/test_runner_tests
+%C%_test_runner_health_LDADD = lib/app/store/libjsl-store.la $(LDADD)
 %C%_test_box_filter_SOURCES = %D%/test_box_filter.c lib/runner/box/filter.c \
 	lib/runner/box/filter_application.c \
 	lib/runner/box/filter_sockets.c lib/runner/box/filter_table.c

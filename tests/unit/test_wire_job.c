@@ -423,6 +423,43 @@ START_TEST(older_workers_cannot_ignore_the_settings_of_applications)
 }
 END_TEST
 
+START_TEST(older_workers_may_ignore_only_the_default_probe)
+{
+	struct jsl_spec in = {.archive = stored, .server = 1, .http_probe = 1};
+	struct jsl_spec *out;
+	uint8_t first;
+
+	ck_assert(shows_code_to_0_3(in));
+	ck_assert(!shows_code_to_0_3(
+		(struct jsl_spec){.archive = stored, .shutdown_ms = 1}));
+	in.health_path = "/health?deep";
+	ck_assert(!shows_code_to_0_3(in));
+	in.shutdown_ms = JSL_SPEC_SHUTDOWN_MS_MAX;
+	out = through_the_wire(&in, &first);
+	ck_assert(out->http_probe && out->shutdown_ms == in.shutdown_ms);
+	ck_assert_str_eq(out->health_path, in.health_path);
+	jsl_spec_free(out);
+}
+END_TEST
+
+START_TEST(a_health_path_must_fit_into_a_request_line)
+{
+	char too_long[JSL_SPEC_HEALTH_PATH_MAX + 2] = "";
+	const char *const paths[] = {"health", "/a b", "/a\r\nB:c", "/\xc3\xa4",
+				     too_long};
+	struct jsl_spec in = {.archive = stored, .health_path = "/"};
+	struct jsl_blob *payload;
+
+	ck_assert_int_eq(jsl_spec_encode(&payload, &in), -EINVAL);
+	in.server = 1;
+	memset(too_long, '/', sizeof(too_long) - 1);
+	for (size_t i = 0; i < JSL_COUNT(paths); i++) {
+		in.health_path = paths[i];
+		ck_assert_int_eq(jsl_spec_encode(&payload, &in), -EINVAL);
+	}
+}
+END_TEST
+
 START_TEST(older_workers_cannot_ignore_newer_fields)
 {
 	struct jsl_spec specs[] = {{.jars = stored, .n_jars = 1},
@@ -858,6 +895,8 @@ SUITE_MAIN("wire job", spec_comes_out_as_it_went_in,
 	   fields_for_grading_come_out_as_they_went_in,
 	   fields_of_applications_come_out_as_they_went_in,
 	   older_workers_cannot_ignore_the_settings_of_applications,
+	   older_workers_may_ignore_only_the_default_probe,
+	   a_health_path_must_fit_into_a_request_line,
 	   older_workers_cannot_ignore_newer_fields, refuses_wrong_stored_files,
 	   files_of_a_spec_are_limited, spec_limits_hold_when_decoding,
 	   result_comes_out_as_it_went_in, largest_result_within_its_limits_is_decoded,

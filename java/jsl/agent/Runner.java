@@ -354,9 +354,9 @@ final class Runner implements Frame.Visitor, Launch.Watcher, Thread.UncaughtExce
 
 			if (entry == null || entry.kind != Entry.MAIN)
 				throw NoHandler.noServer(mainClass, MainMethods.USUAL);
-			Server server = new Server(host, port);
+			Server server = new Server(host, port, deployment);
 
-			server.setVariables(deployment);
+			server.setVariables();
 			launch(entry, server);
 		} catch (Throwable e) {
 			host.end(e);

@@ -139,6 +139,9 @@ uint64_t box_private_bytes(const struct box_opts *o, pid_t java);
 /** Tell the runner that an application has reached @limit, unless it knows already. */
 void box_report_limit(enum jsl_box_limit limit);
 
+/** Report the limits of /tmp if it has become full since the last check. */
+void box_check_disk(void);
+
 /** Report the limits that an application with @threads has reached at this moment. */
 void box_check_limits(const struct box_opts *o, pid_t java, uint64_t threads);
 

@@ -76,6 +76,7 @@ enum jsl_box_type {
 	JSL_BOX_SERVE,	       /* as GO, for an instance; it has the descriptors below */
 	JSL_BOX_FREEZE,	       /* stop all processes of the instance */
 	JSL_BOX_THAW,	       /* let them go on */
+	JSL_BOX_DUMP_THREADS,  /* java prints its threads to stdout */
 	JSL_BOX_COLLECT,       /* it has a file in memory with names, each with a NUL */
 	JSL_BOX_WATCHER, /* the response to WANTS_WATCHER; err is 0 if it is granted */
 	/* from jsl-box */
@@ -85,8 +86,8 @@ enum jsl_box_type {
 	JSL_BOX_DENIED,	       /* a denied system call, once for each name and job */
 	JSL_BOX_WRITTEN,       /* the classes are in their directory, or err is set */
 	JSL_BOX_WANTS_WATCHER, /* an application needs one more inotify instance */
-	JSL_BOX_REACHED, /* an application has reached a limit, once for each limit */
-	JSL_BOX_EXITED	 /* the last message; it has a descriptor for each FOUND_FILE */
+	JSL_BOX_REACHED,       /* the box has reached a limit; see reached.c */
+	JSL_BOX_EXITED /* the last message; it has a descriptor for each FOUND_FILE */
 };
 
 /* The descriptors that come with SERVE. */

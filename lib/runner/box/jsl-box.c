@@ -174,10 +174,15 @@ static uint64_t java_cpu_us(const struct box *b)
 	return clock_us(clock) + own_cpu_us();
 }
 
-static void kill_java(struct box *b)
+static void signal_java(const struct box *b, int sig)
 {
 	if (!b->java_dead)
-		kill(b->java, SIGKILL);
+		kill(b->java, sig);
+}
+
+static void kill_java(const struct box *b)
+{
+	signal_java(b, SIGKILL);
 }
 
 static void kill_for(struct box *b, enum jsl_box_hit hit)
@@ -254,6 +259,7 @@ static void obey(struct box *b, const struct jsl_box_message *m, const int *fds)
 		box_instance_thaw(&b->instance, &b->opts, b->java);
 		b->looked_us = clock_us(CLOCK_BOOTTIME); /* the call comes first */
 		break;
+	case JSL_BOX_DUMP_THREADS: signal_java(b, SIGQUIT); break;
 	case JSL_BOX_COLLECT: b->names = fds[0]; break;
 	case JSL_BOX_WATCHER: box_watchers_resume(&b->watchers, m->err == 0); break;
 	case JSL_BOX_REST: b->in_job = false; break;
@@ -362,6 +368,8 @@ static void watch(struct box *b)
 	look.cpu_us = u.cpu_us + children_cpu_us() + own_cpu_us();
 	if (b->opts.application && b->opts.sandbox)
 		watch_application(b, u.threads, look.cpu_us);
+	else if (b->instance.gauges != NULL && b->opts.sandbox)
+		box_check_disk();
 	if (b->instance.gauges != NULL)
 		hit = box_instance_look(&b->instance, &b->opts, b->java, &look);
 	else if (b->cpu_limit_us != 0 && look.cpu_us >= b->cpu_base_us + b->cpu_limit_us)

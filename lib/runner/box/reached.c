@@ -2,6 +2,8 @@
 /*
  * Notices the limits that an application has reached. The kernel enforces them by letting
  * a call fail, and many frameworks catch that error, so the owner would not learn of it.
+ * Each limit is reported once, except that /tmp is reported whenever it fills up, and for
+ * all instances, because the runner then has them replaced (W6).
  */
 
 #include "config.h"
@@ -12,10 +14,10 @@
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 
+static bool reported[JSL_BOX_LIMITS];
+
 void box_report_limit(enum jsl_box_limit limit)
 {
-	static bool reported[JSL_BOX_LIMITS];
-
 	if (!reported[limit])
 		box_send(&(struct jsl_box_message){.type = JSL_BOX_REACHED,
 						   .limit = limit});
@@ -33,18 +35,29 @@ static bool has_last_descriptor(const struct box_opts *o, pid_t java)
 	return lstat(path, &st) == 0;
 }
 
-void box_check_limits(const struct box_opts *o, pid_t java, uint64_t threads)
+static void track(enum jsl_box_limit limit, bool is_reached)
+{
+	if (is_reached)
+		box_report_limit(limit);
+	else
+		reported[limit] = false;
+}
+
+void box_check_disk(void)
 {
 	struct statvfs tmp;
 
+	if (statvfs("/tmp", &tmp) < 0)
+		return;
+	track(JSL_BOX_LIMIT_DISK, tmp.f_bfree == 0);
+	track(JSL_BOX_LIMIT_INODES, tmp.f_ffree == 0);
+}
+
+void box_check_limits(const struct box_opts *o, pid_t java, uint64_t threads)
+{
 	if (threads + 1 >= o->processes) /* the limit includes jsl-box */
 		box_report_limit(JSL_BOX_LIMIT_THREADS);
 	if (has_last_descriptor(o, java))
 		box_report_limit(JSL_BOX_LIMIT_FILES);
-	if (statvfs("/tmp", &tmp) < 0)
-		return;
-	if (tmp.f_bfree == 0)
-		box_report_limit(JSL_BOX_LIMIT_DISK);
-	if (tmp.f_ffree == 0)
-		box_report_limit(JSL_BOX_LIMIT_INODES);
+	box_check_disk();
 }

@@ -95,6 +95,23 @@ size_t jsl_runner__call_frame_write(uint8_t *to, const struct jsl_call *call,
 	return (size_t)(at - to);
 }
 
+void jsl_runner__sync_frame_write(uint8_t to[JSL_RUNNER__SYNC_SIZE], uint32_t id)
+{
+	uint8_t value[sizeof(id)];
+
+	jsl_put_be32(to, JSL_RUNNER__SYNC_SIZE - sizeof(uint32_t));
+	to[sizeof(uint32_t)] = JSL_FRAME_SYNC;
+	jsl_put_be32(value, id);
+	(void)put(to + JSL_RUNNER__FRAME_HEAD, JSL_TAG_ID,
+		  (struct jsl_bytes){value, sizeof(value)});
+}
+
+static bool take_number(uint32_t *number, const struct jsl_runner__field *f)
+{
+	*number = f->len == sizeof(*number) ? jsl_get_be32(f->data) : 0;
+	return f->len == sizeof(*number);
+}
+
 /** Returns false if the value does not suit the tag. */
 static bool take_field(struct jsl_runner__report *r, const struct jsl_runner__field *f)
 {
@@ -102,9 +119,8 @@ static bool take_field(struct jsl_runner__report *r, const struct jsl_runner__fi
 	const uint8_t byte = f->len == 1 ? f->data[0] : 0;
 
 	switch (f->tag) {
-	case JSL_TAG_ID:
-		r->id = f->len == sizeof(r->id) ? jsl_get_be32(f->data) : 0;
-		return f->len == sizeof(r->id);
+	case JSL_TAG_ID: return take_number(&r->id, f);
+	case JSL_TAG_PROBE: return take_number(&r->probe, f);
 	case JSL_TAG_CODE: r->code = jsl_runner__http_status(f); return true;
 	case JSL_TAG_HEADERS:
 		r->headers = bytes;
@@ -112,7 +128,8 @@ static bool take_field(struct jsl_runner__report *r, const struct jsl_runner__fi
 	case JSL_TAG_BODY: r->body = bytes; return bytes.len <= JSL_ANSWER_BODY_MAX;
 	case JSL_TAG_OUTCOME:
 		r->outcome = (enum jsl_runner__run_outcome)byte;
-		return byte != JSL_RUN_RETURNED && byte <= JSL_RUN_NO_ANSWER;
+		return byte != JSL_RUN_RETURNED && byte != JSL_RUN_REFUSED &&
+		       byte <= JSL_RUN_TIMED_OUT;
 	case JSL_TAG_STREAM:
 		r->stream = (enum jsl_instance_stream)byte;
 		return byte == JSL_INSTANCE_STDOUT || byte == JSL_INSTANCE_STDERR;

@@ -3,7 +3,7 @@
 #define JSL_RUNNER_INSTANCE_CALL_FRAME_H
 
 /*
- * Writes the CALL frames of an instance, and checks the frames that come back (W4).
+ * Writes the frames for an instance, and checks the frames that come back (W4).
  * vm_frame.h describes them. The handler can forge each frame of its JVM.
  */
 
@@ -25,11 +25,16 @@ int jsl_runner__call_frame_size(const struct jsl_call *call, size_t *ret_size);
 size_t jsl_runner__call_frame_write(uint8_t *to, const struct jsl_call *call,
 				    const struct jsl_runner__call *as);
 
+#define JSL_RUNNER__SYNC_SIZE (JSL_RUNNER__FRAME_HEAD + JSL_RUNNER__FIELD_HEAD + 4)
+
+void jsl_runner__sync_frame_write(uint8_t to[JSL_RUNNER__SYNC_SIZE], uint32_t id);
+
 /** A checked frame of an instance. Its bytes are borrowed from the frame. */
 struct jsl_runner__report {
 	uint8_t type;
-	uint32_t id;   /* ANSWER, FAILED, SKIPPED */
-	uint32_t code; /* ANSWER; 0 if it is no HTTP status */
+	uint32_t id;	/* ANSWER, FAILED, SKIPPED, SYNCED */
+	uint32_t probe; /* PROBED */
+	uint32_t code;	/* ANSWER; 0 if it is no HTTP status */
 	struct jsl_bytes headers, body;
 	enum jsl_runner__run_outcome outcome; /* FAILED; never RETURNED */
 	struct jsl_bytes message, text;

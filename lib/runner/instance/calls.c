@@ -19,11 +19,11 @@ _Static_assert(JSL_INSTANCE_CONCURRENCY_MAX + JSL_INSTANCE_AHEAD_MAX <= 1 << IND
 	       "an id has room for each index");
 
 int jsl_runner__calls_init(struct jsl_runner__calls *c, uint32_t concurrency,
-			   uint32_t wall_ms)
+			   uint64_t wall_ms)
 {
 	assert(concurrency > 0 && concurrency <= JSL_INSTANCE_CONCURRENCY_MAX);
 	*c = (struct jsl_runner__calls){.concurrency = concurrency,
-					.wall_us = (uint64_t)wall_ms * 1000};
+					.wall_us = wall_ms * 1000};
 	jsl_list_init(&c->unused);
 	jsl_list_init(&c->running);
 	jsl_list_init(&c->ahead);
@@ -139,6 +139,11 @@ void jsl_runner__calls_leave(struct jsl_runner__calls *c, struct jsl_runner__cal
 	reuse_if_done(c, call);
 	if (next != NULL && c->n_places < c->concurrency)
 		take_place(c, next, now_us);
+}
+
+bool jsl_runner__calls_are_stuck(const struct jsl_runner__calls *c)
+{
+	return c->n_places == c->concurrency && jsl_list_empty(&c->running);
 }
 
 uint64_t jsl_runner__calls_deadline(const struct jsl_runner__calls *c)

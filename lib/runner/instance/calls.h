@@ -43,7 +43,7 @@ struct jsl_runner__calls {
 	struct jsl_runner__call *all;
 	uint32_t n_all, concurrency;
 	uint32_t n_places; /* taken, also by calls that have timed out */
-	uint32_t serial;
+	uint32_t serial;   /* counts the calls */
 	uint64_t wall_us;
 	bool blind; /* frames were lost, so calls without a place may have started */
 	struct jsl_list unused;
@@ -53,7 +53,7 @@ struct jsl_runner__calls {
 
 /** Returns 0 or -ENOMEM; call _deinit() in both cases. */
 int jsl_runner__calls_init(struct jsl_runner__calls *c, uint32_t concurrency,
-			   uint32_t wall_ms);
+			   uint64_t wall_ms);
 void jsl_runner__calls_deinit(struct jsl_runner__calls *c);
 
 /** Open a call. Returns NULL if there is no room. */
@@ -75,6 +75,9 @@ void jsl_runner__calls_give_back(struct jsl_runner__calls *c,
 /** The JVM has ended the settled @call. The next call gets its place. */
 void jsl_runner__calls_leave(struct jsl_runner__calls *c, struct jsl_runner__call *call,
 			     uint64_t now_us);
+
+/** True if calls that have timed out hold all places. */
+bool jsl_runner__calls_are_stuck(const struct jsl_runner__calls *c);
 
 /** The time at which _expire() has work; UINT64_MAX: never. */
 uint64_t jsl_runner__calls_deadline(const struct jsl_runner__calls *c);

@@ -6,7 +6,7 @@
  *
  * Reports of the JVM are only recorded. The event `tell` passes them to the callbacks, so
  * a callback may free anything. The event `flush` writes the calls of one pass of the
- * loop. One timer serves all deadlines, and a warm call does not move it (W11).
+ * loop.
  */
 
 #include "config.h"
@@ -19,220 +19,24 @@
 
 #include <jsl/err.h>
 
-#include "base/clock.h"
 #include "base/sized.h"
 #include "base/utf8.h"
 #include "base/util.h"
 #include "runner/instance/call_frame.h"
-#include "runner/instance/instance.h"
-#include "runner/instance/lines.h"
-#include "runner/job/diagnosis.h"
+#include "runner/instance/instance_int.h"
 #include "runner/job/run.h"
 #include "runner/job/spec.h"
 #include "runner/jvm/vm_serve.h"
 
-enum { IDLE_AFTER_US = 1000000, HOOKS_US = 2000000, TRACE_MAX = 1 << 16 };
+enum { TRACE_MAX = 1 << 16, USUAL_SHUTDOWN_MS = 10000 };
 
-enum state { STARTING, READY, DRAINING, ENDED };
-
-struct jsl_instance {
-	struct jsl_list link;		   /* in set->all */
-	struct jsl_runner__instances *set; /* NULL: the runner was freed */
-	struct jsl_instance_opts opts;
-	enum state state;
-	struct jsl_runner_job *job; /* NULL: its result was delivered */
-	/* The next three members are set only while the instance owns a JVM. */
-	struct jsl_runner__vm *vm;
-	struct jsl_box_gauges *gauges;
-	struct jsl_runner__cpu_share cpu;
-	bool damaged;	 /* the next failure of a call is the reason of the end */
-	bool runs_hooks; /* at its end */
-	bool ready_due, draining_due; /* callbacks */
-	struct jsl_runner__calls calls;
-	struct jsl_runner__lines lines;
-	uint64_t input_bytes; /* of all calls so far */
-	uint64_t rest_us;     /* when it got its JVM, started, or last ended a call */
-	uint64_t timer_us;    /* when the timer fires; UINT64_MAX: never */
-	uint64_t hooks_us;    /* when the time of its shutdown hooks ends; 0: none run */
-	uint64_t peak_bytes, cpu_us; /* of JVMs that have ended */
-	char timeout[48];	     /* the message of a call that reached wall_ms */
-	struct event tell, flush, timer;
-	bool *gone; /* set if a callback frees the instance or its runner */
-};
-
-/** The agent compares the times of calls with System.nanoTime(), which is this clock. */
-static uint64_t now_us(void)
-{
-	return jsl_clock_us(CLOCK_MONOTONIC);
-}
-
-static void tell_soon(struct jsl_instance *i)
-{
-	event_active(&i->tell, EV_TIMEOUT, 0);
-}
-
-/** W7: an idle instance is frozen, unless its sockets forbid that. */
-static void go_idle(struct jsl_instance *i)
-{
-	bool freezes = jsl_runner__sockets_allow_freezing(&i->job->sockets);
-
-	if (freezes)
-		jsl_runner__vm_tell(i->vm, JSL_BOX_FREEZE, 0);
-	jsl_runner__cpu_share_set(&i->cpu, freezes ? JSL_CPU_FROZEN : JSL_CPU_IDLE);
-}
-
-static void wake_up(struct jsl_instance *i)
-{
-	if (i->cpu.activity == JSL_CPU_ACTIVE)
-		return;
-	if (i->cpu.activity == JSL_CPU_FROZEN)
-		jsl_runner__vm_tell(i->vm, JSL_BOX_THAW, 0);
-	jsl_runner__cpu_share_set(&i->cpu, JSL_CPU_ACTIVE);
-}
-
-/* ---- time ---- */
-
-static uint64_t deadline(const struct jsl_instance *i, uint64_t now)
-{
-	const struct jsl_runner__vm *vm = i->vm;
-
-	if (vm == NULL || vm->state != JSL_VM_ALIVE)
-		return UINT64_MAX;
-	if (i->hooks_us != 0)
-		return i->hooks_us;
-	if (i->cpu.activity != JSL_CPU_ACTIVE)
-		return UINT64_MAX;
-	if (i->state == STARTING)
-		return i->rest_us + (uint64_t)i->opts.start_ms * 1000;
-	if (i->calls.n_places == 0)
-		return i->rest_us + IDLE_AFTER_US;
-	/* The end of the last call then needs no earlier timer. */
-	return jsl_min(jsl_runner__calls_deadline(&i->calls), now + IDLE_AFTER_US);
-}
-
-/** Let the timer fire at the deadline or earlier. */
-static void arm(struct jsl_instance *i, uint64_t now)
-{
-	uint64_t at_us = deadline(i, now);
-	struct timeval tv;
-
-	if (at_us >= i->timer_us)
-		return;
-	i->timer_us = at_us;
-	tv = jsl_runner__timeval((uint32_t)((at_us - jsl_min(at_us, now)) / 1000 + 1));
-	(void)event_add(&i->timer, &tv);
-}
-
-/** W13: a server that is stopped in good order gets time for its shutdown hooks. */
-static void dismiss(struct jsl_instance *i, struct jsl_runner__vm *vm, uint64_t now)
-{
-	if (i->runs_hooks && i->hooks_us == 0) {
-		i->hooks_us = now + HOOKS_US;
-		event_active(&i->flush, EV_TIMEOUT, 0);
-	}
-	if (now >= i->hooks_us)
-		jsl_runner__vm_stop(vm, JSL_STOP_DISMISSED);
-}
-
-/** The calls have changed: update the gauge and the timer, or end a drained instance. */
-static void settle(struct jsl_instance *i, uint64_t now)
-{
-	struct jsl_runner__vm *vm = i->vm;
-
-	if (vm == NULL)
-		return;
-	jsl_box_gauge_set(&i->gauges->calls, i->calls.n_places);
-	if (i->state == DRAINING && jsl_list_empty(&i->calls.running))
-		dismiss(i, vm, now);
-	arm(i, now);
-}
-
-/** Without memory the end has only its status. */
-static void set_reason(struct jsl_instance *i, enum jsl_status status,
-		       const char *message)
-{
-	(void)jsl_runner__result_set(&i->job->result, status, "%s", message);
-	i->job->result.value.status = status;
-}
-
-/** W6: take no new calls, and end after the others. The first reason counts. */
-static void drain(struct jsl_instance *i, enum jsl_status status, const char *message)
-{
-	if (i->state > READY)
-		return;
-	i->draining_due = i->state == READY && status != JSL_STATUS_OK;
-	i->runs_hooks = i->state == READY && status == JSL_STATUS_OK && i->job->is_server;
-	i->state = DRAINING;
-	set_reason(i, status, message);
-	tell_soon(i);
-}
-
-static void check_start(struct jsl_instance *i, uint64_t now)
-{
-	char message[48];
-
-	if (now < deadline(i, now))
-		return;
-	snprintf(message, sizeof(message), "Start time limit exceeded: %u ms",
-		 i->opts.start_ms);
-	drain(i, JSL_STATUS_TIME_LIMIT, message);
-	jsl_runner__diagnose_slow_start(i->job, i->opts.start_ms);
-	(void)jsl_runner__result_not_listening(&i->job->result, &i->job->attempt.facts);
-}
-
-static void check_calls(struct jsl_instance *i, uint64_t now)
-{
-	const struct jsl_call_result timeout = {
-		.status = JSL_STATUS_TIME_LIMIT, .message = i->timeout, .detail = ""};
-
-	if (jsl_runner__calls_expire(&i->calls, &timeout, now)) {
-		drain(i, timeout.status, timeout.message);
-		jsl_runner__diagnose_slow_call(i->job);
-	}
-	if (i->state == READY && i->calls.n_places == 0 && now >= deadline(i, now)) {
-		go_idle(i);
-		jsl_runner__lines_flush(&i->lines);
-	}
-	tell_soon(i);
-}
-
-static void on_timer(evutil_socket_t fd, short what, void *arg)
-{
-	struct jsl_instance *i = arg;
-	uint64_t now = now_us(); /* before the frames are read: see calls.h */
-
-	(void)fd;
-	(void)what;
-	i->timer_us = UINT64_MAX;
-	if (!jsl_runner__vm_catch_up(i->vm))
-		return; /* its end settles all calls */
-	if (i->state == STARTING)
-		check_start(i, now);
-	else
-		check_calls(i, now);
-	settle(i, now);
-}
+/*
+ * The agent times out the calls of a server, which also frees their places. The runner
+ * does so only if the agent is this late.
+ */
+enum { AGENT_GRACE_MS = 1000 };
 
 /* ---- reports of the JVM ---- */
-
-/** jsl-box counts the CPU time anew from here. */
-static void note_rest(struct jsl_instance *i, uint64_t now)
-{
-	struct jsl_box_gauges *gauges = i->gauges;
-
-	i->rest_us = now;
-	jsl_box_gauge_set(&gauges->ends, jsl_box_gauge(&gauges->ends) + 1);
-}
-
-static void on_started(struct jsl_instance *i, uint64_t now)
-{
-	if (i->state != STARTING)
-		return;
-	i->state = READY;
-	i->ready_due = true;
-	jsl_runner__job_unschedule(i->job);
-	note_rest(i, now);
-}
 
 static const struct jsl_call_result no_memory = {.status = JSL_STATUS_INTERNAL,
 						 .message = "The worker is out of memory",
@@ -261,6 +65,7 @@ static void take_answer(struct jsl_instance *i, struct jsl_runner__call *call,
 					 .detail = ""};
 	char *held = NULL;
 
+	jsl_runner__health_answered(&i->health);
 	if (report->code != 0) {
 		held = hold(report->headers, report->body);
 		result = no_memory;
@@ -297,8 +102,12 @@ static void take_failure(struct jsl_instance *i, struct jsl_runner__call *call,
 						  .message = held,
 						  .detail = held + strlen(held) + 1};
 	jsl_runner__result_deinit(&res);
+	if (report->outcome == JSL_RUN_TIMED_OUT)
+		jsl_runner__life_call_timed_out(i);
+	else if (report->outcome == JSL_RUN_DISK_FULL)
+		jsl_runner__health_degrade(&i->health, JSL_RUNNER__DISK_FULL);
 	if (i->damaged)
-		set_reason(i, result.status, result.message);
+		jsl_runner__life_set_reason(i, result.status, result.message);
 	i->damaged = false;
 	jsl_runner__calls_settle(&i->calls, call, &result, held, now);
 }
@@ -322,8 +131,18 @@ static bool end_call(struct jsl_instance *i, const struct jsl_runner__report *re
 	else if (call->state == JSL_CALL_OPEN)
 		take_failure(i, call, report, now);
 	jsl_runner__calls_leave(&i->calls, call, now);
-	note_rest(i, now);
+	jsl_runner__life_rest(i, now);
 	return true;
+}
+
+/** A damaged start ends by itself, and a draining instance has its reason already. */
+static void take_damage(struct jsl_instance *i)
+{
+	if (i->state != READY)
+		return;
+	i->damaged = true;
+	jsl_runner__life_drain(i, JSL_STATUS_EXCEPTION,
+			       "The JVM threw a VirtualMachineError");
 }
 
 /** Returns false if the frame is forged. */
@@ -331,7 +150,7 @@ static bool take_report(struct jsl_instance *i, const struct jsl_runner__report 
 			uint64_t now)
 {
 	switch (report->type) {
-	case JSL_FRAME_STARTED: on_started(i, now); return true;
+	case JSL_FRAME_STARTED: jsl_runner__life_started(i, now); return true;
 	case JSL_FRAME_ANSWER:
 	case JSL_FRAME_FAILED:
 	case JSL_FRAME_SKIPPED: return end_call(i, report, now);
@@ -340,13 +159,14 @@ static bool take_report(struct jsl_instance *i, const struct jsl_runner__report 
 				      report->text, now);
 		jsl_runner__diagnose_text(i->job, report->text);
 		return true;
-	case JSL_FRAME_DAMAGED:
-		if (i->state != READY)
-			return true; /* a start ends by itself, and a first reason counts
-				      */
-		i->damaged = true;
-		drain(i, JSL_STATUS_EXCEPTION, "The JVM threw a VirtualMachineError");
+	case JSL_FRAME_DAMAGED: take_damage(i); return true;
+	case JSL_FRAME_EXHAUSTED:
+		jsl_runner__health_degrade(&i->health, JSL_RUNNER__EXHAUSTED);
 		return true;
+	case JSL_FRAME_PROBED:
+		jsl_runner__health_probed(&i->health, report->probe);
+		return i->job->health_path != NULL;
+	case JSL_FRAME_SYNCED: jsl_runner__life_synced(i, report->id); return true;
 	default: return true;
 	}
 }
@@ -357,7 +177,7 @@ static bool on_frame(void *arg, const struct jsl_runner__frame *frame)
 {
 	struct jsl_instance *i = arg;
 	struct jsl_runner__report report;
-	uint64_t now = now_us();
+	uint64_t now = instance_now_us();
 
 	if (frame->type == JSL_FRAME_ENDED || frame->type == JSL_FRAME_AWAITS) {
 		jsl_runner__run_frame(i->job, frame);
@@ -368,7 +188,7 @@ static bool on_frame(void *arg, const struct jsl_runner__frame *frame)
 				     &report) ||
 	    !take_report(i, &report, now))
 		return false;
-	settle(i, now);
+	jsl_runner__life_settle(i, now);
 	tell_soon(i);
 	return true;
 }
@@ -379,9 +199,18 @@ static void on_malformed(void *arg)
 		"The handler wrote a malformed frame to descriptor 3";
 	struct jsl_instance *i = arg;
 
-	drain(i, JSL_STATUS_SECURITY, message);
-	set_reason(i, JSL_STATUS_SECURITY, message); /* the running calls fail for this */
+	jsl_runner__life_drain(i, JSL_STATUS_SECURITY, message);
+	jsl_runner__life_set_reason(i, JSL_STATUS_SECURITY,
+				    message); /* the running calls fail for this */
 	jsl_runner__vm_stop(i->vm, JSL_STOP_DISMISSED);
+}
+
+static void take_dump(struct jsl_instance *i, struct jsl_bytes bytes, uint64_t now)
+{
+	if (!jsl_runner__dump_add(i->dump, bytes, now))
+		return;
+	jsl_runner__life_end_dump(i, 0, now);
+	jsl_runner__life_settle(i, now);
 }
 
 static int on_output(void *arg, enum jsl_stream stream, struct jsl_bytes bytes)
@@ -391,16 +220,20 @@ static int on_output(void *arg, enum jsl_stream stream, struct jsl_bytes bytes)
 
 	if (err != 0 || bytes.len == 0)
 		return err;
-	jsl_runner__lines_split(&i->lines,
-				stream == JSL_STDOUT ? JSL_INSTANCE_STDOUT
-						     : JSL_INSTANCE_STDERR,
-				bytes, now_us());
-	jsl_runner__diagnose_text(i->job, bytes);
+	if (stream == JSL_STDOUT && i->dump != NULL) {
+		take_dump(i, bytes, instance_now_us());
+	} else {
+		jsl_runner__lines_split(&i->lines,
+					stream == JSL_STDOUT ? JSL_INSTANCE_STDOUT
+							     : JSL_INSTANCE_STDERR,
+					bytes, instance_now_us());
+		jsl_runner__diagnose_text(i->job, bytes);
+	}
 	tell_soon(i);
 	return 0;
 }
 
-/** The end of its input makes a server run its shutdown hooks. */
+/** The end of its input makes the JVM run its shutdown hooks. */
 static void on_drained(void *arg)
 {
 	struct jsl_instance *i = arg;
@@ -411,11 +244,7 @@ static void on_drained(void *arg)
 
 static void on_note(void *arg, const char *text)
 {
-	struct jsl_instance *i = arg;
-
-	jsl_runner__lines_add(&i->lines, JSL_INSTANCE_NOTE, (struct jsl_bytes){0},
-			      (struct jsl_bytes){text, strlen(text)}, now_us());
-	tell_soon(i);
+	jsl_runner__life_note(arg, "%s", text);
 }
 
 static void on_denied(void *arg, const char *name)
@@ -430,15 +259,24 @@ static void on_limit(void *arg, enum jsl_box_limit limit)
 	struct jsl_instance *i = arg;
 
 	jsl_runner__diagnose_limit(i->job, limit);
+	if (limit == JSL_BOX_LIMIT_DISK || limit == JSL_BOX_LIMIT_INODES)
+		jsl_runner__health_degrade(&i->health, JSL_RUNNER__DISK_FULL);
+	tell_soon(i);
 }
 
 /** Set the result of the job. Returns 0; -ENOMEM; 1: the sandbox was lost, try again. */
 static int explain_end(struct jsl_instance *i)
 {
-	const struct jsl_runner__facts facts = jsl_runner__run_facts(i->job);
+	struct jsl_runner__facts facts = jsl_runner__run_facts(i->job);
 	struct jsl_runner__result *res = &i->job->result;
 	int rc = 0;
 
+	facts.start_ms = i->opts.start_ms;
+	if (i->hooks_us != 0 && facts.jvm.used.hit != JSL_BOX_HIT_NONE)
+		jsl_runner__life_note(
+			i, "the shutdown hooks were cut off at the limit of %s",
+			facts.jvm.used.hit == JSL_BOX_HIT_CPU ? "--cpu-ms"
+							      : "--memory-mb");
 	if (facts.jvm.stop != JSL_STOP_DISMISSED && i->hooks_us == 0)
 		rc = jsl_runner__result_instance_ended(res, &facts, &i->job->limits);
 	if (rc > 0 && i->state == STARTING)
@@ -464,6 +302,8 @@ static void on_release(void *arg)
 {
 	struct jsl_instance *i = arg;
 
+	if (i->dump != NULL)
+		jsl_runner__life_end_dump(i, -ESHUTDOWN, instance_now_us());
 	i->peak_bytes = jsl_instance_peak_memory(i);
 	i->cpu_us = jsl_instance_cpu_us(i);
 	jsl_runner__gauges_unmap(&i->gauges);
@@ -500,8 +340,8 @@ static int start(struct jsl_runner_job *job, struct jsl_runner__pooled *jvm)
 		return err;
 	jsl_runner__cpu_share_join(&i->cpu, &i->set->shares, i->vm, i->opts.owner,
 				   i->opts.share);
-	i->rest_us = now_us();
-	arm(i, i->rest_us);
+	i->rest_us = instance_now_us();
+	jsl_runner__life_settle(i, i->rest_us);
 	return 0;
 }
 
@@ -528,11 +368,45 @@ static void tell_change(struct jsl_instance *i, bool *due, void (*fn)(void *arg)
 		fn(i->opts.arg);
 }
 
-/** Make one callback, which may free @i. Returns false if none is due. */
+static void tell_health(struct jsl_instance *i, bool healthy)
+{
+	char why[JSL_RUNNER__PROBE_TEXT_SIZE];
+
+	jsl_runner__probe_text(i->job->health_path, i->health.probe, why);
+	if (i->opts.on_health != NULL)
+		i->opts.on_health(i->opts.arg, healthy, why);
+}
+
+static void tell_degraded(struct jsl_instance *i)
+{
+	if (i->opts.on_degraded != NULL)
+		i->opts.on_degraded(i->opts.arg, i->health.degraded);
+}
+
+/** Returns the oldest dump that has ended (given), or NULL. */
+static struct jsl_runner__dump *pop_dump(struct jsl_instance *i)
+{
+	struct jsl_list *link = jsl_list_pop_front(&i->dumps_due);
+
+	return link != NULL ? jsl_container_of(link, struct jsl_runner__dump, link)
+			    : NULL;
+}
+
+static void tell_dump(struct jsl_runner__dump *d, const bool *gone)
+{
+	for (size_t n = 0; n < d->n_requests && !*gone; n++)
+		d->requests[n].done(d->requests[n].arg, d->err,
+				    (struct jsl_bytes){d->text, d->len});
+	free(d);
+}
+
+/** Pass on one event, whose callback may free @i. Returns false if none is due. */
 static bool tell_next(struct jsl_instance *i)
 {
 	struct jsl_runner__line *line = jsl_runner__lines_pop(&i->lines);
 	struct jsl_runner__call call;
+	struct jsl_runner__dump *dump;
+	bool healthy;
 
 	if (line != NULL) {
 		tell_line(i, line);
@@ -540,9 +414,16 @@ static bool tell_next(struct jsl_instance *i)
 		tell_change(i, &i->ready_due, i->opts.on_ready);
 	} else if (i->draining_due) {
 		tell_change(i, &i->draining_due, i->opts.on_draining);
+	} else if (i->state == READY && jsl_runner__health_pop_degraded(&i->health)) {
+		tell_degraded(i);
+	} else if (i->state == READY &&
+		   jsl_runner__health_pop_change(&i->health, &healthy)) {
+		tell_health(i, healthy);
 	} else if (jsl_runner__calls_pop(&i->calls, &call)) {
 		i->opts.on_answer(i->opts.arg, call.tag, &call.result);
 		free(call.held);
+	} else if ((dump = pop_dump(i)) != NULL) {
+		tell_dump(dump, i->gone);
 	} else {
 		return false;
 	}
@@ -584,7 +465,7 @@ static void on_job_done(void *arg, const struct jsl_result *why)
 	i->job = NULL;
 	i->state = ENDED;
 	jsl_runner__lines_flush(&i->lines);
-	jsl_runner__calls_abort(&i->calls, &failure, i->input_bytes, now_us());
+	jsl_runner__calls_abort(&i->calls, &failure, i->input_bytes, instance_now_us());
 	if (tell_all(i))
 		i->opts.on_end(i->opts.arg, why);
 }
@@ -641,8 +522,16 @@ static int make_job(struct jsl_instance *i, const struct jsl_spec *spec)
 	jsl_runner__job_admit(i->job);
 	snprintf(i->timeout, sizeof(i->timeout), "Wall time limit exceeded: %u ms",
 		 i->job->limits.wall_ms);
+	err = jsl_runner__job_limit_start(i->job, i->opts.start_ms);
+	if (err != 0)
+		return err;
 	return jsl_runner__job_put_number(i->job, JSL_TAG_CONCURRENCY,
 					  i->opts.concurrency);
+}
+
+static uint64_t timeout_ms(const struct jsl_runner_job *job)
+{
+	return (uint64_t)job->limits.wall_ms + (job->is_server ? AGENT_GRACE_MS : 0);
 }
 
 int jsl_runner__instance_new(struct jsl_instance **ret_i,
@@ -661,14 +550,17 @@ int jsl_runner__instance_new(struct jsl_instance **ret_i,
 		return -ENOMEM;
 	*i = (struct jsl_instance){.set = set, .opts = opts, .timer_us = UINT64_MAX};
 	jsl_list_push_back(&set->all, &i->link);
+	i->shutdown_ms =
+		spec.shutdown_ms != 0 ? (uint32_t)spec.shutdown_ms : USUAL_SHUTDOWN_MS;
+	jsl_list_init(&i->dumps_due);
 	jsl_runner__lines_init(&i->lines);
 	evtimer_assign(&i->tell, set->jobs->host->base, on_tell, i);
 	evtimer_assign(&i->flush, set->jobs->host->base, on_flush, i);
-	evtimer_assign(&i->timer, set->jobs->host->base, on_timer, i);
+	evtimer_assign(&i->timer, set->jobs->host->base, jsl_runner__life_on_timer, i);
 	err = make_job(i, &spec);
 	if (err == 0)
 		err = jsl_runner__calls_init(&i->calls, opts.concurrency,
-					     i->job->limits.wall_ms);
+					     timeout_ms(i->job));
 	if (err != 0) {
 		jsl_instance_free(i);
 		return err;
@@ -714,6 +606,8 @@ void jsl_instance_free(struct jsl_instance *i)
 		return;
 	if (i->set != NULL)
 		detach(i);
+	while (!jsl_list_empty(&i->dumps_due))
+		free(pop_dump(i));
 	jsl_runner__calls_deinit(&i->calls);
 	jsl_runner__lines_deinit(&i->lines);
 	free(i);
@@ -725,7 +619,7 @@ static int send_call(struct jsl_instance *i, const struct jsl_call *call, size_t
 	struct jsl_runner__vm *vm = i->vm;
 	struct jsl_runner__call *open;
 	struct evbuffer_iovec room;
-	uint64_t now = now_us();
+	uint64_t now = instance_now_us();
 
 	if (evbuffer_reserve_space(vm->to_vm, (ev_ssize_t)size, &room, 1) != 1)
 		return -ENOMEM;
@@ -736,9 +630,9 @@ static int send_call(struct jsl_instance *i, const struct jsl_call *call, size_t
 	(void)evbuffer_commit_space(vm->to_vm, &room, 1);
 	open->offset = i->input_bytes;
 	i->input_bytes += room.iov_len;
-	wake_up(i);
+	jsl_runner__life_call_sent(i, now);
 	event_active(&i->flush, EV_TIMEOUT, 0);
-	settle(i, now);
+	jsl_runner__life_settle(i, now);
 	return 0;
 }
 
@@ -764,9 +658,9 @@ void jsl_instance_stop(struct jsl_instance *i)
 	i->ready_due = i->draining_due = false;
 	if (i->state > READY || i->job->state == JSL_JOB_DONE)
 		return;
-	drain(i, JSL_STATUS_OK, "");
+	jsl_runner__life_drain(i, JSL_STATUS_OK, "");
 	if (i->vm != NULL)
-		settle(i, now_us());
+		jsl_runner__life_settle(i, instance_now_us());
 	else
 		jsl_runner__job_finish(i->job, JSL_STATUS_OK);
 }
@@ -789,16 +683,25 @@ uint64_t jsl_instance_cpu_us(const struct jsl_instance *i)
 
 const char *jsl_instance_warning(const struct jsl_instance *i)
 {
-	(void)i;
-	return NULL;
+	return i->warning[0] != '\0' ? i->warning : NULL;
 }
 
 int jsl_instance_threads(struct jsl_instance *i,
 			 void (*done)(void *arg, int err, struct jsl_bytes dump),
 			 void *arg)
 {
-	(void)i;
-	(void)done;
-	(void)arg;
-	return -ENOSYS;
+	uint64_t now = instance_now_us();
+	int err;
+
+	if (i->vm == NULL)
+		return i->state == STARTING ? -EAGAIN : -ESHUTDOWN;
+	err = i->dump == NULL ? jsl_runner__life_begin_dump(i, now) : 0;
+	if (err != 0)
+		return err;
+	if (i->dump->n_requests == JSL_RUNNER__DUMP_REQUESTS_MAX)
+		return -EBUSY;
+	i->dump->requests[i->dump->n_requests++] =
+		(struct jsl_runner__dump_request){done, arg};
+	jsl_runner__life_settle(i, now);
+	return 0;
 }

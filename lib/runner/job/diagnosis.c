@@ -11,8 +11,6 @@
 #include "runner/job/diagnosis.h"
 #include "runner/jvm/command.h"
 
-enum { NOTE_MAX = 320 }; /* bytes */
-
 /* The topics of notes continue enum jsl_box_limit. */
 enum {
 	HEAP = JSL_BOX_LIMITS,
@@ -47,7 +45,7 @@ __attribute__((format(printf, 2, 3))) static void note(const struct jsl_runner_j
 						       const char *fmt, ...)
 {
 	const struct jsl_runner__vm_owner *owner = &job->attempt.vm->owner;
-	char text[NOTE_MAX];
+	char text[JSL_RUNNER__NOTE_SIZE];
 	va_list ap;
 
 	if (job->launch == NULL)
@@ -160,11 +158,28 @@ void jsl_runner__diagnose_port(struct jsl_runner_job *job)
 		     f->other_port, f->awaited_port, f->other_port, f->other_port);
 }
 
-void jsl_runner__diagnose_slow_start(struct jsl_runner_job *job, uint32_t start_ms)
+void jsl_runner__diagnose_ignored_probe(struct jsl_runner_job *job,
+					char ret_note[JSL_RUNNER__NOTE_SIZE])
 {
-	/* With another open port, more time is unlikely to be the remedy. */
-	if (job->attempt.facts.other_port == 0)
-		note_limit(job, (struct limit){start_ms, "ms for its start",
+	const struct jsl_runner__vm_owner *owner = &job->attempt.vm->owner;
+
+	snprintf(ret_note, JSL_RUNNER__NOTE_SIZE,
+		 "the server has not responded to OPTIONS * within %u ms, and counts as "
+		 "ready because its port is open; if it was still starting, raise "
+		 "--start-ms, and otherwise set --health-path to a path or to none",
+		 job->start_ms);
+	owner->ops->on_note(owner->arg, ret_note);
+}
+
+/** With another open port, a redirect or a 4xx, more time is unlikely to be the remedy.
+ */
+static void diagnose_slow_start(const struct jsl_runner_job *job)
+{
+	const struct jsl_runner__facts *f = &job->attempt.facts;
+
+	if (f->other_port == 0 && (f->probe < 300 || f->probe >= 500) &&
+	    !jsl_runner__facts_ignores_probe(f))
+		note_limit(job, (struct limit){job->start_ms, "ms for its start",
 					       "raise it with --start-ms"});
 }
 
@@ -182,8 +197,8 @@ void jsl_runner__diagnose_exit(struct jsl_runner_job *job)
 		if (texts[i] != NULL)
 			jsl_runner__diagnose_text(
 				job, (struct jsl_bytes){texts[i], strlen(texts[i])});
-	if (end->stop == JSL_STOP_WALL && job->try_start)
-		jsl_runner__diagnose_slow_start(job, job->limits.wall_ms);
+	if (end->stop == JSL_STOP_WALL && job->start_ms != 0)
+		diagnose_slow_start(job);
 	else if (end->stop == JSL_STOP_WALL && !job->checks)
 		diagnose(job, WALL);
 	else if (end->used.hit == JSL_BOX_HIT_CPU)

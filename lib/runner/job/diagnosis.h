@@ -5,10 +5,13 @@
 /*
  * Tells the owner of an application what its sandbox has refused, and what to do about
  * it. Each note is given once for a JVM, through on_note of the JVM's owner. The job must
- * have its run JVM. For a job in the program profile these functions do nothing.
+ * have its run JVM. For a job in the program profile there are no notes, unless a
+ * function says otherwise.
  */
 
 #include "runner/job/job.h"
+
+#define JSL_RUNNER__NOTE_SIZE 320
 
 void jsl_runner__diagnose_denial(struct jsl_runner_job *job, const char *call);
 void jsl_runner__diagnose_limit(struct jsl_runner_job *job, enum jsl_box_limit limit);
@@ -22,8 +25,9 @@ void jsl_runner__diagnose_text(struct jsl_runner_job *job, struct jsl_bytes text
 /** The agent has reported the ports of a server that is starting. */
 void jsl_runner__diagnose_port(struct jsl_runner_job *job);
 
-/** The start has taken longer than @start_ms. */
-void jsl_runner__diagnose_slow_start(struct jsl_runner_job *job, uint32_t start_ms);
+/** In any profile: the server counts as ready although it has not responded. */
+void jsl_runner__diagnose_ignored_probe(struct jsl_runner_job *job,
+					char ret_note[JSL_RUNNER__NOTE_SIZE]);
 
 /** A call has taken longer than the job's wall time limit. */
 void jsl_runner__diagnose_slow_call(struct jsl_runner_job *job);

@@ -360,6 +360,7 @@ void jsl_runner__job_free(struct jsl_runner_job *job)
 	jsl_runner__sockets_deinit(&job->sockets);
 	jsl_runner__launch_free(job->launch);
 	free(job->refusal);
+	free(job->health_path);
 	jsl_runner__output_deinit(&job->output);
 	jsl_runner__mask_free(job->mask);
 	jsl_runner__live_deinit(&job->live);

@@ -120,6 +120,17 @@ static void diagnose(struct jsl_runner_job *job)
 	jsl_runner__diagnose_exit(job);
 }
 
+/** The agent gives up on the probe only just after the runner's own deadline. */
+static void pass_without_probe(struct jsl_runner_job *job,
+			       struct jsl_runner__facts *facts)
+{
+	char warning[JSL_RUNNER__NOTE_SIZE];
+
+	facts->ended |= facts->jvm.stop == JSL_STOP_WALL;
+	if (facts->ended && facts->outcome == JSL_RUN_RETURNED)
+		jsl_runner__diagnose_ignored_probe(job, warning);
+}
+
 static void on_vm_exit(void *arg)
 {
 	struct jsl_runner_job *job = arg;
@@ -130,6 +141,8 @@ static void on_vm_exit(void *arg)
 	/* The last bytes may arrive too late to stop the JVM. They count too. */
 	if (job->output.exceeded && facts.jvm.stop == JSL_STOP_NONE)
 		facts.jvm.stop = JSL_STOP_OUTPUT;
+	if (job->try_start && jsl_runner__facts_ignores_probe(&facts))
+		pass_without_probe(job, &facts);
 	diagnose(job);
 	rc = jsl_runner__result_ran(res, &facts, &job->limits);
 	if (rc == 0)

@@ -42,6 +42,7 @@ int jsl_runner__run_begin(struct jsl_runner_job *job, struct jsl_runner__pooled 
 	/* Even a handler whose start fails ends as a handler. */
 	facts->entered = job->takes_calls;
 	facts->entry = job->takes_calls ? JSL_ENTRY_RUN_STRING : JSL_ENTRY_NONE;
+	facts->health_path = job->health_path;
 	facts->runs_tests = job->junit;
 	facts->owes_answer = job->takes_calls && !job->try_start;
 	return load(job, jvm->vm, job->type->frame);
@@ -108,7 +109,7 @@ static void on_run_frame(struct jsl_runner_job *job, uint8_t type,
 			facts->entered = true;
 			facts->entry = (enum jsl_entry)f.data[0];
 		} else if (f.tag == JSL_TAG_OUTCOME && f.len == 1 &&
-			   f.data[0] <= JSL_RUN_REFUSED) {
+			   f.data[0] <= JSL_RUN_TIMED_OUT) {
 			facts->outcome = (enum jsl_runner__run_outcome)f.data[0];
 		} else if (f.tag == JSL_TAG_THREW) {
 			facts->threw = true;

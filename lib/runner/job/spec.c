@@ -240,6 +240,31 @@ static uint32_t port_of(const struct jsl_runner__host *host, const struct jsl_sp
 	return host->isolation == JSL_ISOLATION_NONE ? ANY_PORT : USUAL_PORT;
 }
 
+static int copy_server(struct jsl_runner_job *job, const struct jsl_spec *spec)
+{
+	/* The call of a job waits for the server just as OPTIONS * would. */
+	bool has_call = job->type->frame == JSL_FRAME_RUN && !job->try_start;
+	const char *target = spec->http_probe != 0 && !has_call ? "*" : NULL;
+	int err;
+
+	if (jsl_spec__has_health_path(spec)) {
+		target = job->health_path = strdup(spec->health_path);
+		if (target == NULL)
+			return -ENOMEM;
+	}
+	err = jsl_runner__job_put_number(job, JSL_TAG_PORT, port_of(job->host, spec));
+	if (err == 0 && target != NULL)
+		err = jsl_runner__frame_put_text(job->program, JSL_TAG_PROBE_TARGET,
+						 target);
+	return err;
+}
+
+int jsl_runner__job_limit_start(struct jsl_runner_job *job, uint32_t start_ms)
+{
+	job->start_ms = start_ms;
+	return jsl_runner__job_put_number(job, JSL_TAG_START_MS, start_ms);
+}
+
 static int copy_entry(struct jsl_runner_job *job, const struct jsl_spec *spec)
 {
 	int err = copy_class(job, spec);
@@ -250,10 +275,11 @@ static int copy_entry(struct jsl_runner_job *job, const struct jsl_spec *spec)
 	if (err == 0 && job->takes_calls)
 		err = copy_deployment(job, spec);
 	if (err == 0 && job->is_server)
-		err = jsl_runner__job_put_number(job, JSL_TAG_PORT,
-						 port_of(job->host, spec));
+		err = copy_server(job, spec);
 	if (err == 0 && job->try_start)
 		err = jsl_runner__frame_put_text(job->program, JSL_TAG_TRY_START, "");
+	if (err == 0 && job->try_start)
+		err = jsl_runner__job_limit_start(job, job->limits.wall_ms);
 	if (err == 0 && spec->assertions != 0)
 		err = jsl_runner__frame_put_text(job->program, JSL_TAG_ASSERTIONS, "");
 	if (err == 0 && spec->find_handler != 0)

@@ -42,4 +42,7 @@ int jsl_runner__job_make(struct jsl_runner_job **ret_job, struct jsl_runner__job
 /** Add a u32 to the frame that starts the program. Returns 0 or -ENOMEM. */
 int jsl_runner__job_put_number(struct jsl_runner_job *job, uint8_t tag, uint32_t number);
 
+/** Set the startup timeout, and tell it to the agent. Returns 0 or -ENOMEM. */
+int jsl_runner__job_limit_start(struct jsl_runner_job *job, uint32_t start_ms);
+
 #endif

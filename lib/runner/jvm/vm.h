@@ -59,7 +59,7 @@ struct jsl_runner__vm_ops {
 	void (*on_note)(void *arg, const char *text);
 	/** The sandbox has denied the system call @name for the first time. */
 	void (*on_denied)(void *arg, const char *name);
-	/** An application has reached @limit for the first time. */
+	/** An application has reached @limit, or any instance has filled its disk. */
 	void (*on_limit)(void *arg, enum jsl_box_limit limit);
 	/** The isolation @layer could not be set up. on_exit follows. */
 	void (*on_setup_failed)(void *arg, const char *layer, const char *why);

@@ -18,8 +18,12 @@
  * START turns a waiting run JVM into an instance. The agent answers STARTED, or it sends
  * ENDED and exits. CALL frames may follow START at once. Each gets one ANSWER or one
  * FAILED, in any order, unless the handler never ends the call. Calls beyond CONCURRENCY
- * wait in the pipe. The JVM exits at once when its input ends. System.out and System.err
- * become LOG frames; only bytes that bypass them arrive on descriptors 1 and 2.
+ * wait in the pipe. When its input ends, the JVM runs its shutdown hooks and exits.
+ * System.out and System.err become LOG frames; only bytes that bypass them arrive on
+ * descriptors 1 and 2.
+ *
+ * A handler may keep running after its ANSWER. The agent responds to the latest SYNC with
+ * SYNCED as soon as the handlers of all calls that have ended have returned.
  *
  * RUN with HANDLER is a job: one POST / with the rest of the input as its body, or with
  * TRY_START only the start. The output is that of a program. ENDED has the answer in CODE
@@ -36,8 +40,12 @@
  * START and RUN have PORT in place of HANDLER: the port that the server should get, or 0
  * for any. MAIN and ARG are those of a program. Until the server listens, the agent sends
  * AWAITS with the PORT that it has chosen, and with an OTHER_PORT that the server has
- * opened. Then it sends AWAITS with both 0, and the rest is as for a handler. At the end
- * of an instance's input, the JVM runs its shutdown hooks.
+ * opened. With PROBE_TARGET, it then probes the server, and AWAITS has the last result in
+ * PROBE. When the server is ready, the agent sends AWAITS with all three 0, and the rest
+ * is as for a handler. It omits that frame if it gives up on "*" after START_MS.
+ *
+ * The agent of an instance keeps probing a path, and sends each result as PROBED. It
+ * fails a call after WALL_MS, and closes the call's connection.
  *
  * Files
  *
@@ -76,6 +84,7 @@ enum jsl_runner__frame_type {
 	JSL_FRAME_REHEARSE = 3, /* no fields; the answer is READY */
 	JSL_FRAME_START = 4,	/* HANDLER, CONCURRENCY; FILE and ASSERTIONS as in RUN */
 	JSL_FRAME_CALL = 5,	/* ID first; REQUEST_ID, METHOD, TARGET, HEADERS, BODY */
+	JSL_FRAME_SYNC = 6,	/* ID */
 	JSL_FRAME_UNPACK = 8,
 	JSL_FRAME_READY = 16,
 	JSL_FRAME_COMPILED = 17,
@@ -89,7 +98,10 @@ enum jsl_runner__frame_type {
 	JSL_FRAME_LOG = 25,	/* STREAM, REQUEST_ID (empty: unknown), TEXT: one line */
 	JSL_FRAME_DAMAGED = 26, /* the JVM is unfit for calls; precedes the FAILED */
 	JSL_FRAME_SKIPPED = 27, /* ID: the call was not started */
-	JSL_FRAME_AWAITS = 55,	/* PORT, OTHER_PORT */
+	JSL_FRAME_SYNCED = 28,	/* the ID of a SYNC */
+	JSL_FRAME_EXHAUSTED = 29, /* no fields: the JVM has run out of memory */
+	JSL_FRAME_AWAITS = 55,	  /* PORT, OTHER_PORT, PROBE */
+	JSL_FRAME_PROBED = 56,	  /* PROBE */
 	JSL_FRAME_TEST = 63 /* ID, NAME, TEST_CLASS, MESSAGE, TEST_STATE, TEST_TOTALS */
 };
 
@@ -130,6 +142,7 @@ enum jsl_runner__tag {
 	JSL_TAG_MEMORY_MB = 34,	       /* u32 */
 	JSL_TAG_WALL_MS = 35,	       /* u32 */
 	JSL_TAG_SCHEDULED_MS = 36,     /* u64: since 1970 */
+	JSL_TAG_START_MS = 37,	       /* u32 */
 	JSL_TAG_STORED_NAME = 40,      /* its STORED_PATH follows */
 	JSL_TAG_STORED_PATH = 41,
 	JSL_TAG_TASK = 42, /* the directories of a bundle */
@@ -145,8 +158,10 @@ enum jsl_runner__tag {
 	JSL_TAG_JAVA_AGENT = 52, /* PATH or PATH=ARGS of -javaagent; in RUN and START */
 	JSL_TAG_PORT = 55,	 /* u32 */
 	JSL_TAG_OTHER_PORT = 56, /* u32 */
-	JSL_TAG_SUPPORT = 60,	 /* as SOURCE, for a file of jsl_spec.support */
-	JSL_TAG_JUNIT = 63,	 /* empty */
+	JSL_TAG_PROBE_TARGET = 57, /* a path for GET, or "*" for OPTIONS */
+	JSL_TAG_PROBE = 58,	   /* u32: see result/probe.h */
+	JSL_TAG_SUPPORT = 60,	   /* as SOURCE, for a file of jsl_spec.support */
+	JSL_TAG_JUNIT = 63,	   /* empty */
 	JSL_TAG_TEST_CLASS = 64,
 	JSL_TAG_TEST_STATE = 65,  /* u8 enum jsl_test_outcome, u8 sample, u64 µs */
 	JSL_TAG_TEST_TOTALS = 66, /* u32 found, u32 passed, u8 the first failure */
@@ -182,7 +197,8 @@ enum jsl_runner__run_outcome {
 	JSL_RUN_NO_CLASS,
 	JSL_RUN_NO_FILE,
 	JSL_RUN_NO_ANSWER, /* a handler ended its call without a whole answer */
-	JSL_RUN_REFUSED /* an archive or a jar cannot be used; never the end of a call */
+	JSL_RUN_REFUSED, /* an archive or a jar cannot be used; never the end of a call */
+	JSL_RUN_TIMED_OUT /* a server has not responded within WALL_MS */
 };
 
 struct jsl_runner__field {

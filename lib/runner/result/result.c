@@ -251,6 +251,12 @@ static int set_returned(struct jsl_runner__result *res, const struct jsl_runner_
 	return jsl_runner__result_set(res, JSL_STATUS_OK, "%s", "");
 }
 
+static int set_timed_out(struct jsl_runner__result *res, const struct jsl_limits *limits)
+{
+	return jsl_runner__result_set(res, JSL_STATUS_TIME_LIMIT,
+				      "Wall time limit exceeded: %u ms", limits->wall_ms);
+}
+
 /** The agent reported the end of the program, and nothing contradicts it. */
 static int ended_by_itself(struct jsl_runner__result *res,
 			   const struct jsl_runner__facts *f,
@@ -271,6 +277,7 @@ static int ended_by_itself(struct jsl_runner__result *res,
 		return jsl_runner__result_set(res, JSL_STATUS_OUTPUT_LIMIT,
 					      "Output limit exceeded: %u KB",
 					      limits->output_kb);
+	case JSL_RUN_TIMED_OUT: return set_timed_out(res, limits);
 	case JSL_RUN_BAD_TYPE:
 		return jsl_runner__result_set(res, JSL_STATUS_EXCEPTION,
 					      "The return type of the class was %s, not "
@@ -309,10 +316,12 @@ static int exceeded(struct jsl_runner__result *res, const struct jsl_runner__fac
 		err = jsl_runner__result_set(res, JSL_STATUS_OUTPUT_LIMIT,
 					     "Output limit exceeded: %u KB",
 					     limits->output_kb);
-	else if (f->jvm.stop == JSL_STOP_WALL)
+	else if (f->jvm.stop == JSL_STOP_WALL && f->start_ms != 0)
 		err = jsl_runner__result_set(res, JSL_STATUS_TIME_LIMIT,
-					     "Wall time limit exceeded: %u ms",
-					     limits->wall_ms);
+					     "Start time limit exceeded: %u ms",
+					     f->start_ms);
+	else if (f->jvm.stop == JSL_STOP_WALL)
+		err = set_timed_out(res, limits);
 	else if (f->jvm.used.hit == JSL_BOX_HIT_MEMORY)
 		err = jsl_runner__result_set(res, JSL_STATUS_MEMORY_LIMIT,
 					     "Memory limit exceeded: %u MB",
@@ -410,17 +419,38 @@ void jsl_runner__facts_awaits(struct jsl_runner__facts *f,
 			f->awaited_port = jsl_get_be32(field.data);
 		else if (field.tag == JSL_TAG_OTHER_PORT)
 			f->other_port = jsl_get_be32(field.data);
+		else if (field.tag == JSL_TAG_PROBE)
+			f->probe = jsl_get_be32(field.data);
 	}
 }
 
-int jsl_runner__result_not_listening(struct jsl_runner__result *res,
-				     const struct jsl_runner__facts *f)
+bool jsl_runner__facts_ignores_probe(const struct jsl_runner__facts *f)
+{
+	return f->health_path == NULL && f->probe == JSL_PROBE_UNANSWERED;
+}
+
+static int add_probe(struct jsl_runner__result *res, const struct jsl_runner__facts *f)
+{
+	char text[JSL_RUNNER__PROBE_TEXT_SIZE];
+
+	jsl_runner__probe_text(f->health_path, f->probe, text);
+	return jsl_runner__result_set(
+		res, res->value.status, "%s. The server was not ready: %s%s",
+		res->value.message, text,
+		f->health_path != NULL ? ". Its --health-path must return 2xx" : "");
+}
+
+/** If a server has ended or run out of time before it was ready, say how far it got. */
+static int add_not_ready(struct jsl_runner__result *res,
+			 const struct jsl_runner__facts *f)
 {
 	enum jsl_status status = res->value.status;
 
 	if (f->awaited_port == 0 ||
 	    (status != JSL_STATUS_TIME_LIMIT && status != JSL_STATUS_NONZERO_EXIT))
 		return 0;
+	if (f->probe != JSL_PROBE_NONE)
+		return add_probe(res, f);
 	if (f->other_port == f->awaited_port)
 		return jsl_runner__result_set(
 			res, status,
@@ -465,7 +495,7 @@ int jsl_runner__result_ran(struct jsl_runner__result *res,
 	if (err != 0)
 		return err;
 	err = over ? exceeded(res, f, limits) : judge(res, f, limits);
-	return err != 0 ? err : jsl_runner__result_not_listening(res, f);
+	return err != 0 ? err : add_not_ready(res, f);
 }
 
 int jsl_runner__result_instance_ended(struct jsl_runner__result *res,

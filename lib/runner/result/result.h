@@ -13,6 +13,7 @@
 #include "runner/jvm/vm_exit.h"
 #include "runner/jvm/vm_frame.h"
 #include "runner/result/output.h"
+#include "runner/result/probe.h"
 
 #define JSL_RUNNER__BAD_STATUS "The handler answered with a status outside 100 to 999"
 #define JSL_RUNNER__BAD_FILE   "The worker could not read the input or the expected output"
@@ -20,13 +21,16 @@
 /** How a JVM ended, and what its agent reported before. */
 struct jsl_runner__facts {
 	struct jsl_runner__vm_exit jvm;
-	bool entered;	       /* the program was entered, through @entry */
-	bool ended;	       /* … and the agent reported @outcome */
-	bool threw;	       /* … which is RETURNED, although a void run() threw */
-	bool owes_answer;      /* it is a handler that gets a call */
-	bool runs_tests;       /* of JUnit */
-	uint32_t awaited_port; /* it is a server that has not listened there; else 0 */
-	uint32_t other_port;   /* … and listens on this one; 0: none */
+	bool entered;		 /* the program was entered, through @entry */
+	bool ended;		 /* … and the agent reported @outcome */
+	bool threw;		 /* … which is RETURNED, although a void run() threw */
+	bool owes_answer;	 /* it is a handler that gets a call */
+	bool runs_tests;	 /* of JUnit */
+	uint32_t awaited_port;	 /* it is a server that is not ready there; else 0 */
+	uint32_t other_port;	 /* … and listens on this one; 0: none */
+	uint32_t probe;		 /* … and its last probe had this result */
+	const char *health_path; /* borrowed; NULL: none */
+	uint32_t start_ms;	 /* for an instance: the limit that JSL_STOP_WALL means */
 	enum jsl_entry entry;
 	enum jsl_runner__run_outcome outcome;
 };
@@ -109,12 +113,8 @@ void jsl_runner__result_differs(struct jsl_runner__result *res,
 void jsl_runner__facts_awaits(struct jsl_runner__facts *f,
 			      struct jsl_runner__reader fields);
 
-/**
- * If a server has ended or run out of time before it listened, add that to the message.
- * Returns 0 or -ENOMEM.
- */
-int jsl_runner__result_not_listening(struct jsl_runner__result *res,
-				     const struct jsl_runner__facts *f);
+/** W13: true if the server counts as ready when its startup timeout expires. */
+bool jsl_runner__facts_ignores_probe(const struct jsl_runner__facts *f);
 
 /** Returns 0 or -ENOMEM. */
 int jsl_runner__result_set_detail(struct jsl_runner__result *res, const char *text);

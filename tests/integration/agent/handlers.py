@@ -97,7 +97,7 @@ class Instance(f.Agent):
                 same('a second end of a call', None, self.ends.get(frame.number(f.ID)))
                 self.ends[frame.number(f.ID)] = frame
             else:
-                assert frame.kind in (f.READY, f.AWAITS, f.STARTED), frame
+                assert frame.kind in (f.READY, f.AWAITS, f.STARTED, f.EXHAUSTED), frame
         return self.ends[number]
 
     def call(self, target: str, *more: f.Field) -> f.Frame:

@@ -63,7 +63,7 @@ class Server(Instance):
     def __init__(self, classes: str, how: str = '', concurrency: int = 1) -> None:
         super().__init__(classes, concurrency, None, more=(
             (f.PORT, f.u32(0)), (f.MAIN, b'Scripted'), (f.ARG, how.encode()),
-            (f.FUNCTION_NAME, b'shop'), (f.FUNCTION_VERSION, b'7')))
+            (f.WALL_MS, f.u32(600_000)), (f.FUNCTION_NAME, b'shop'), (f.FUNCTION_VERSION, b'7')))
         self.port = self.await_frame(f.AWAITS).number(f.PORT)
 
 

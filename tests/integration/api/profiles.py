@@ -135,6 +135,7 @@ class WithHosting(Case):
             "cases run in the program profile": {"cases": [{"limits": {"disk_mb": 1}}]},
             "tasks run in the program profile": {"native": True, "cases": [{}]},
             "only a server has a port": {"port": 9000},
+            "only a server has a health path": {"health_path": "/health"},
             "paths inside an archive": {"main_jar": "a.jar"},
             "together with class_path": {**jar, "main_jar": "a.jar", "class_path": ["."]},
             "add main (--main)": {**jar, "class_path": ["."], "server": True},

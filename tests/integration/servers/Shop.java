@@ -4,6 +4,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.catalina.Context;
 import org.apache.catalina.startup.Tomcat;
 
@@ -18,11 +19,19 @@ public class Shop extends HttpServlet {
 		tomcat.setBaseDir(Files.createTempDirectory("shop").toString());
 		tomcat.setPort(Integer.parseInt(System.getenv("PORT")));
 		tomcat.getConnector().setProperty("address", "127.0.0.1");
-		tomcat.getConnector().setProperty("bindOnInit", "false");
 		context = tomcat.addContext("", null);
+		context.addServletContainerInitializer((classes, servlets) -> load(), null);
 		Tomcat.addServlet(context, "shop", new Shop()).addMapping("/");
 		tomcat.start();
 		tomcat.getServer().await();
+	}
+
+	/** Tomcat has opened its port by now. */
+	private static void load() {
+		if (System.getenv("BROKEN") == null)
+			return;
+		LockSupport.parkNanos(3_000_000_000L);
+		throw new IllegalStateException("wrong password");
 	}
 
 	@Override

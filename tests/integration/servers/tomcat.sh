@@ -21,6 +21,9 @@ is_at_zero() { [ "$(get "$url/functions/shop" | jq .counts.instances)" = 0 ]; }
 same "the deployment" "server 32" "$(get -T "$dir/shop.jar" -H 'JSL-Server: true' \
 	-H 'JSL-Idle-Ms: 2000' -H 'Content-Type: application/java-archive' "$url/functions/shop" |
 	jq -r 'if .kind then "\(.kind) \(.concurrency)" else . end')"
+! "$JSL_BIN/jsl-client" -g "$url" deploy shop "$dir/shop.jar" --server --env BROKEN=1 2>"$dir/broken" ||
+	fail "a Tomcat whose start throws has been deployed"
+grep -q "wrong password" "$dir/broken" || fail "the failed deployment does not show its cause"
 same "the first call" "hello, world" "$(get "$url/fn/shop/?world")"
 same "a redirect" "hello, moved" "$(get -L "$url/fn/shop/old")"
 same "HEAD" "200" "$(get -I -o /dev/null -w '%{http_code}' "$url/fn/shop/")"
@@ -37,9 +40,10 @@ same "the call after the end" "hello, again true" \
 	"$(get -w '%header{JSL-Cold}' "$url/fn/shop/?again" | paste -sd ' ')"
 
 jq -n --rawfile source "$(dirname "$0")/../agent/Scripted.java" \
-	'{$source, server: true, args: ["stays"]}' | get -f -o /dev/null -X PUT --json @- "$url/functions/stays"
+	'{$source, server: true, shutdown_ms: 3000, args: ["stays"]}' |
+	get -f -o /dev/null -X PUT --json @- "$url/functions/stays"
 same "a server whose shutdown hook never ends" stays "$(get "$url/fn/stays/variable?K_SERVICE")"
 began=$SECONDS
 peers_stop
-[ $((SECONDS - began)) -ge 2 ] || fail "the worker has left no time for the hook"
+[ $((SECONDS - began)) -ge 3 ] || fail "the worker has left no time for the hook"
 node_kill gateway TERM

@@ -107,6 +107,11 @@ public final class Call {
 		return isJob || header("JSL-Invoke") != null;
 	}
 
+	/** The monitor makes this true as soon as the runner can know of the end. */
+	public synchronized boolean hasEnded() {
+		return ended;
+	}
+
 	/** Let @handler serve this call in the current thread. */
 	public void run(Handler handler) throws Throwable {
 		handler.serve(this);

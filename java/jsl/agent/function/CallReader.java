@@ -34,25 +34,29 @@ final class CallReader {
 		return at < end;
 	}
 
-	/** The number of the call that next() has begun to read. */
+	/** The number of the call or the SYNC that next() has begun to read. */
 	int id() {
 		return id;
 	}
 
 	/**
-	 * The next call. After an OutOfMemoryError, that call is lost and id() names it. Throws
-	 * EOFException when the runner has closed the stream.
+	 * The next call, or null for a SYNC. After an OutOfMemoryError, that call is lost and id()
+	 * names it. Throws EOFException when the runner has closed the stream.
 	 */
 	Call next(Call.Host host) throws IOException {
 		Call call;
+		int type;
 
 		do {
 			skipRest();
 			left = readInt();
-		} while (readByte() != Frame.CALL);
+			type = readByte();
+		} while (type != Frame.CALL && type != Frame.SYNC);
 		readByte(); /* the tag and the length of ID */
 		readInt();
 		id = readInt();
+		if (type == Frame.SYNC)
+			return null;
 		call = new Call(host);
 		call.id = id;
 		while (left > 0) {

@@ -3,6 +3,7 @@ package jsl.agent.function;
 
 import java.util.concurrent.locks.LockSupport;
 import jsl.agent.call.Call;
+import jsl.agent.protocol.Frame;
 import jsl.agent.protocol.FrameWriter;
 
 /**
@@ -28,6 +29,7 @@ final class Crew {
 	private final Instance instance;
 	private final FrameWriter out;
 	private final ThreadGroup group = Thread.currentThread().getThreadGroup();
+	private final Member[] members;
 	private int size; /* the most threads */
 	private int started;
 	private Member leader; /* null: all threads run calls, and the first to finish leads */
@@ -38,10 +40,12 @@ final class Crew {
 	private long begun; /* calls */
 	private long begunAtTick;
 	private long debtNs; /* by how much the recent calls were longer than SHORT_NS */
+	private boolean owesSync;
+	private int syncId;
 
 	/** A thread that serves calls. */
 	final class Member extends Thread {
-		Call call; /* the one that it runs, or null; only this thread uses the field */
+		Call call; /* the one that it runs, or null; this thread reads it without the monitor */
 		private Member nextIdle;
 
 		private Member(int number) {
@@ -69,10 +73,12 @@ final class Crew {
 		this.instance = instance;
 		this.out = out;
 		this.size = size;
+		members = new Member[size];
 	}
 
 	synchronized void start() {
-		leader = new Member(++started);
+		leader = new Member(1);
+		members[started++] = leader;
 		leader.start();
 	}
 
@@ -80,22 +86,42 @@ final class Crew {
 		return started;
 	}
 
+	/** W7: tell the runner when no handler is running on after the end of its call. */
+	synchronized void sync(int id) {
+		syncId = id;
+		owesSync = true;
+		respondToSync();
+	}
+
+	private void respondToSync() {
+		for (int i = 0; i < started; i++)
+			if (members[i].call != null && members[i].call.hasEnded())
+				return;
+		owesSync = false;
+		synchronized (out) {
+			out.begin(Frame.SYNCED);
+			out.putInt(Frame.ID, syncId);
+			out.end();
+			out.flush();
+		}
+	}
+
 	/** Read a call and run it. Returns true if @self leads afterwards. */
 	private boolean serveOne(Member self) throws Throwable {
+		Call call = instance.next();
 		long startNs;
 
-		self.call = instance.next();
-		if (!begin())
+		if (!begin(self, call))
 			out.release();
 		startNs = System.nanoTime();
-		instance.run(self.call);
-		self.call = null;
+		instance.run(call);
 		Thread.interrupted(); /* the next call starts afresh */
 		return finish(self, System.nanoTime() - startNs);
 	}
 
 	/** The leader begins a call. Returns true if another thread will send held answers. */
-	private synchronized boolean begin() {
+	private synchronized boolean begin(Member self, Call call) {
+		self.call = call;
 		begun++;
 		if (deputy == null && !appoint()) {
 			leader = null;
@@ -124,7 +150,7 @@ final class Crew {
 
 				member.start();
 				deputy = member;
-				started++;
+				members[started++] = member;
 			} catch (OutOfMemoryError e) {
 				size = started; /* the handler has used up the threads or the heap */
 			}
@@ -141,6 +167,9 @@ final class Crew {
 
 	/** @self has run a call. Returns true if it leads now. */
 	private synchronized boolean finish(Member self, long tookNs) {
+		self.call = null;
+		if (owesSync)
+			respondToSync();
 		debtNs += Math.min(tookNs, TICK_NS) - SHORT_NS;
 		debtNs = Math.max(0, Math.min(debtNs, DEBT_MAX_NS));
 		if (leader == null || leader == self) {

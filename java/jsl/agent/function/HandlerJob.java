@@ -13,6 +13,7 @@ import jsl.agent.jvm.Threads;
 import jsl.agent.protocol.Deployment;
 import jsl.agent.protocol.Frame;
 import jsl.agent.protocol.FrameWriter;
+import jsl.agent.server.Readiness;
 import jsl.agent.server.Server;
 import jsl.agent.server.ServerClient;
 
@@ -64,10 +65,12 @@ public final class HandlerJob implements Call.Host, Server.Host {
 	}
 
 	@Override
-	public void serve(ServerClient client) {
+	public void serve(ServerClient client, Readiness readiness) {
 		if (in != null) {
 			client.pass(call);
 			awaitEnd();
+		} else {
+			readiness.awaitSurvival();
 		}
 		finish();
 	}

@@ -14,6 +14,7 @@ import jsl.agent.jvm.Threads;
 import jsl.agent.protocol.Deployment;
 import jsl.agent.protocol.Frame;
 import jsl.agent.protocol.FrameWriter;
+import jsl.agent.server.Readiness;
 import jsl.agent.server.Server;
 import jsl.agent.server.ServerClient;
 
@@ -34,27 +35,25 @@ public final class Instance implements Call.Host, Server.Host {
 	private final CallReader calls;
 	private final Log log;
 	private final Crew crew;
+	private final MemoryWatch memory;
 	private final int concurrency;
 	private final int threadsBefore = Threads.alive();
 	private Handler handler;
-	private boolean runsHooks; /* at the end of the input */
 	private volatile boolean hasWarned;
 	/* The monitor of @out guards these. */
 	private int open; /* calls that have begun and not ended */
 	private boolean waitsForPlace;
 	private boolean isDamaged;
 
-	/** A shutdown hook: finished answers leave although another call ends the JVM. */
-	static final class Flusher extends Thread {
-		private final FrameWriter out;
-
-		Flusher(FrameWriter out) {
+	/** A shutdown hook: finished answers and the last output leave although the JVM exits. */
+	final class Flusher extends Thread {
+		Flusher() {
 			super("jsl");
-			this.out = out;
 		}
 
 		@Override
 		public void run() {
+			log.settle();
 			out.flush();
 		}
 	}
@@ -65,6 +64,7 @@ public final class Instance implements Call.Host, Server.Host {
 		calls = new CallReader(in, out);
 		log = new Log(out);
 		crew = new Crew(this, out, concurrency);
+		memory = new MemoryWatch(out);
 		Failure.prepare();
 	}
 
@@ -82,8 +82,7 @@ public final class Instance implements Call.Host, Server.Host {
 		System.setIn(NO_INPUT);
 		System.setOut(log.out);
 		System.setErr(log.err);
-		if (concurrency > 1)
-			Runtime.getRuntime().addShutdownHook(new Flusher(out));
+		Runtime.getRuntime().addShutdownHook(new Flusher());
 	}
 
 	/** Start the handler of this name, and serve its calls. It never returns. */
@@ -95,6 +94,7 @@ public final class Instance implements Call.Host, Server.Host {
 		} catch (Throwable e) {
 			end(e);
 		}
+		memory.run();
 		for (;;) { /* this thread counts among threadsBefore */
 			LockSupport.park();
 			Thread.interrupted();
@@ -103,9 +103,10 @@ public final class Instance implements Call.Host, Server.Host {
 
 	/** No call blocks this thread, so a server needs no crew. */
 	@Override
-	public void serve(ServerClient client) throws IOException {
-		runsHooks = true;
+	public void serve(ServerClient client, Readiness readiness) throws IOException {
 		sendStarted();
+		new Thread(memory, "jsl-memory").start(); /* a daemon, as this thread is */
+		readiness.keepChecking();
 		for (;;)
 			client.pass(next());
 	}
@@ -146,7 +147,9 @@ public final class Instance implements Call.Host, Server.Host {
 			try {
 				Call call = calls.next(this);
 
-				if (!admit(call))
+				if (call == null)
+					crew.sync(calls.id());
+				if (call == null || !admit(call))
 					continue;
 				if (calls.hasMore())
 					out.hold();
@@ -155,9 +158,7 @@ public final class Instance implements Call.Host, Server.Host {
 				damaged(e);
 				sendFailed(calls.id(), Failure.NO_MEMORY);
 			} catch (EOFException e) {
-				if (runsHooks)
-					Runtime.getRuntime().exit(0);
-				Runtime.getRuntime().halt(0);
+				Runtime.getRuntime().exit(0);
 			}
 		}
 	}

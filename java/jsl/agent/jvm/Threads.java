@@ -5,6 +5,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Counts threads, mainly to tell why one could not be started. The JVM gives the same error for
@@ -40,6 +41,16 @@ public final class Threads {
 		while (group.getParent() != null)
 			group = group.getParent();
 		return group.activeCount();
+	}
+
+	/** Sleep for @ns, even if the program interrupts this thread. */
+	public static void pause(long ns) {
+		long endNs = System.nanoTime() + ns;
+
+		for (long leftNs = ns; leftNs > 0; leftNs = endNs - System.nanoTime()) {
+			LockSupport.parkNanos(leftNs);
+			Thread.interrupted();
+		}
 	}
 
 	/** The threads of all processes in the box. */

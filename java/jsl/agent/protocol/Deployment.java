@@ -21,6 +21,8 @@ public final class Deployment {
 	public int wallMs; /* of each call */
 	public int concurrency = 1;
 	public long scheduledMs; /* since 1970; 0 unless a schedule created this job */
+	public long startByNs; /* the System.nanoTime() at which the startup timeout expires */
+	public String probeTarget; /* null: a server is ready when its port is open */
 
 	/** Take a field of the frame RUN or START. */
 	public void field(int tag, byte[] value) {
@@ -45,6 +47,12 @@ public final class Deployment {
 			break;
 		case Frame.SCHEDULED_MS:
 			scheduledMs = ByteBuffer.wrap(value).getLong();
+			break;
+		case Frame.START_MS:
+			startByNs = System.nanoTime() + Frame.u32(value) * 1_000_000L;
+			break;
+		case Frame.PROBE_TARGET:
+			probeTarget = new String(value, StandardCharsets.UTF_8);
 			break;
 		default:
 			break;

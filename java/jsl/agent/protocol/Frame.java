@@ -26,6 +26,7 @@ public final class Frame {
 	public static final int REHEARSE = 3; /* no fields; the answer is READY */
 	public static final int START = 4; /* become an instance of HANDLER */
 	public static final int CALL = 5; /* ID first; REQUEST_ID, METHOD, TARGET, HEADERS, BODY */
+	public static final int SYNC = 6; /* ID; the response is SYNCED */
 	public static final int UNPACK = 8; /* open the STORED files, and answer ENDED */
 	/* types, from the agent */
 	public static final int READY = 16;
@@ -40,7 +41,10 @@ public final class Frame {
 	public static final int LOG = 25; /* STREAM, REQUEST_ID (empty: unknown), TEXT: one line */
 	public static final int DAMAGED = 26; /* the JVM is unfit for calls; precedes the FAILED */
 	public static final int SKIPPED = 27; /* ID of a call that will never run */
-	public static final int AWAITS = 55; /* PORT, OTHER_PORT: how far the start of a server is */
+	public static final int SYNCED = 28; /* ID: the handlers of all ended calls have returned */
+	public static final int EXHAUSTED = 29; /* no fields: the JVM has run out of memory */
+	public static final int AWAITS = 55; /* PORT, OTHER_PORT, PROBE: the progress of a start */
+	public static final int PROBED = 56; /* PROBE: the result of a health check */
 	public static final int TEST = 63; /* ID, NAME, TEST_CLASS, MESSAGE, TEST_STATE, TEST_TOTALS */
 
 	/* tags */
@@ -81,6 +85,7 @@ public final class Frame {
 	static final int MEMORY_MB = 34; /* u32 */
 	static final int WALL_MS = 35; /* u32 */
 	static final int SCHEDULED_MS = 36; /* u64: since 1970 */
+	static final int START_MS = 37; /* u32 */
 	public static final int STORED_NAME = 40; /* of a stored file; its STORED_PATH follows */
 	public static final int STORED_PATH = 41;
 	public static final int TASK = 42; /* the directory with the files of the archive */
@@ -96,6 +101,8 @@ public final class Frame {
 	public static final int JAVA_AGENT = 52; /* PATH or PATH=ARGS */
 	public static final int PORT = 55; /* u32 */
 	public static final int OTHER_PORT = 56; /* u32 */
+	static final int PROBE_TARGET = 57; /* a path for GET, or "*" for OPTIONS */
+	public static final int PROBE = 58; /* u32: a result of Probe */
 	public static final int SUPPORT = 60; /* as SOURCE, for a file of the support */
 	public static final int JUNIT = 63; /* empty: run the tests */
 	public static final int TEST_CLASS = 64;
@@ -131,6 +138,7 @@ public final class Frame {
 	public static final int RUN_NO_FILE = 10; /* a FILE could not be created */
 	public static final int RUN_NO_ANSWER = 11; /* a call ended without a complete response */
 	public static final int RUN_REFUSED = 12; /* an archive or a jar cannot be used; see MESSAGE */
+	public static final int RUN_TIMED_OUT = 13; /* a server has not responded within WALL_MS */
 
 	private final ByteArrayOutputStream bytes = new ByteArrayOutputStream(512);
 	private final DataOutputStream out = new DataOutputStream(bytes);

@@ -31,6 +31,8 @@ public final class ServerClient implements Consumer<SelectionKey> {
 	private final ByteBuffer input = ByteBuffer.allocate(READ_MAX); /* of the collector */
 	/** A stack, so that few connections stay warm. Its monitor guards it. */
 	private final ArrayDeque<ServerLink> idle = new ArrayDeque<>();
+	private final long wallNs;
+	private long dueNs = System.nanoTime(); /* no call times out earlier; of the collector */
 
 	private final class Collector extends Thread {
 		private final Server.Host host;
@@ -45,7 +47,7 @@ public final class ServerClient implements Consumer<SelectionKey> {
 		public void run() {
 			try {
 				for (;;) {
-					selector.select(ServerClient.this, expire());
+					selector.select(ServerClient.this, selectMs());
 					out.release();
 					Thread.interrupted(); /* or select() would return at once for ever */
 				}
@@ -55,8 +57,9 @@ public final class ServerClient implements Consumer<SelectionKey> {
 		}
 	}
 
-	ServerClient(InetSocketAddress address, Server.Host host) throws IOException {
+	ServerClient(InetSocketAddress address, Server.Host host, int wallMs) throws IOException {
 		this.address = address;
+		wallNs = Integer.toUnsignedLong(wallMs) * 1_000_000;
 		out = host.frames();
 		new Collector(host).start();
 	}
@@ -77,14 +80,12 @@ public final class ServerClient implements Consumer<SelectionKey> {
 	 * An idle one is closed for it: a server with one thread may be waiting there.
 	 */
 	private void send(ServerRequest request) {
-		long nowNs = System.nanoTime();
-
 		for (ServerLink link; (link = takeIdle()) != null;) {
 			if (!request.isSmall()) {
 				link.close();
 				break;
 			}
-			if (nowNs - link.idleSinceNs > IDLE_MAX_NS)
+			if (request.beganNs - link.idleSinceNs > IDLE_MAX_NS)
 				link.close();
 			else if (link.reuse(request))
 				return;
@@ -98,11 +99,32 @@ public final class ServerClient implements Consumer<SelectionKey> {
 		}
 	}
 
+	/** Serve the timers. Returns the timeout for select(); a new connection ends the wait. */
+	private long selectMs() {
+		long nowNs = System.nanoTime();
+		long leftNs = Math.min(closeIdle(nowNs), timeOutCalls(nowNs));
+
+		return selector.keys().isEmpty() ? 0 : leftNs / 1_000_000 + 1;
+	}
+
+	/** W6: fail the calls that have reached wall_ms. Returns the time until the next check. */
+	private long timeOutCalls(long nowNs) {
+		long leftNs = wallNs;
+
+		if (dueNs - nowNs > 0)
+			return dueNs - nowNs;
+		for (SelectionKey key : selector.keys())
+			leftNs = Math.min(leftNs, ((ServerLink)key.attachment()).timeOut(nowNs, wallNs));
+		out.release();
+		dueNs = nowNs + leftNs;
+		return leftNs;
+	}
+
 	/**
 	 * Close the connections that have been idle for too long, because each may hold a thread of
-	 * the server. Returns the milliseconds until the next is due, or 0 if none is idle.
+	 * the server. Returns the time until the next is due.
 	 */
-	private long expire() {
+	private long closeIdle(long nowNs) {
 		for (;;) {
 			ServerLink oldest;
 			long leftNs;
@@ -110,10 +132,10 @@ public final class ServerClient implements Consumer<SelectionKey> {
 			synchronized (idle) {
 				oldest = idle.peekFirst();
 				if (oldest == null)
-					return 0;
-				leftNs = oldest.idleSinceNs + IDLE_MAX_NS - System.nanoTime();
+					return Long.MAX_VALUE;
+				leftNs = oldest.idleSinceNs + IDLE_MAX_NS - nowNs;
 				if (leftNs > 0)
-					return leftNs / 1_000_000 + 1;
+					return leftNs;
 				idle.removeFirst();
 			}
 			oldest.close();

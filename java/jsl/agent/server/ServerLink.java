@@ -22,6 +22,8 @@ import jsl.agent.protocol.Frame;
  * shows unread bytes too, because the sandbox of a server ignores SO_LINGER.
  */
 final class ServerLink {
+	private static final Failure TIMED_OUT = new Failure(Frame.RUN_TIMED_OUT, "");
+
 	long idleSinceNs; /* the client's list guards it */
 	private final ServerClient client;
 	private final ServerAnswer answer = new ServerAnswer();
@@ -80,6 +82,19 @@ final class ServerLink {
 			/* the next read gets the answer, or the end */
 		}
 		key.interestOps(SelectionKey.OP_READ | (hasMore ? SelectionKey.OP_WRITE : 0));
+	}
+
+	/**
+	 * Fail the call if it has taken @wallNs. Returns the time after which this call or a later one
+	 * can be due.
+	 */
+	synchronized long timeOut(long nowNs, long wallNs) {
+		long leftNs = request == null ? wallNs : request.beganNs + wallNs - nowNs;
+
+		if (leftNs > 0)
+			return leftNs;
+		end().fail(TIMED_OUT);
+		return wallNs;
 	}
 
 	/** The collector has found the socket ready. @input is room for reading. */

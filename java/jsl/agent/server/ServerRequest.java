@@ -14,6 +14,7 @@ final class ServerRequest {
 	private static final int OWN_BYTES = 80; /* room for the text that is added here */
 
 	final Call call;
+	final long beganNs = System.nanoTime();
 	private final byte[] head; /* with the body, if that is small */
 	private final byte[] rest;
 	private int length; /* of the head */

@@ -159,6 +159,14 @@ bool jsl_store__check_application(struct jsl_store *s, struct jsl_store_waiter *
 {
 	const char *field = jsl_plan_application_field(r);
 
+	if (r->health_path != NULL && !r->server) {
+		jsl_store__refuse(
+			s, w, STORE__CODE__BAD_REQUEST,
+			"health_path: only a server has a health path; add server "
+			"(--server), or remove health_path (--health-path %s)",
+			r->health_path);
+		return false;
+	}
 	return field == NULL || (jsl_store__require_hosting(s, w, owner, field) &&
 				 check_fields(s, w, r) && check_cluster(s, w, r, owner));
 }

@@ -203,6 +203,21 @@ static void add_grants(struct draft *d, const struct jsl_plan *p)
 	d->spec.n_network = p->network->n_of;
 }
 
+/* W13: a version of 0.3 keeps the port test. */
+static void add_life_cycle(struct jsl_spec *spec, const struct jsl_plan *p)
+{
+	const Store__Request *r = &p->request;
+
+	if (r->has_shutdown_ms)
+		spec->shutdown_ms = r->shutdown_ms;
+	if (!r->server)
+		return;
+	if (r->health_path == NULL)
+		spec->http_probe = p->format >= JSL_STORE_FORMAT_0_4;
+	else if (strcmp(r->health_path, "none") != 0)
+		spec->health_path = r->health_path;
+}
+
 static void add_application(struct jsl_spec *spec, const struct jsl_plan *p,
 			    const Store__Limits *limits)
 {
@@ -269,8 +284,10 @@ int jsl_plan_payload(const struct jsl_plan *p, const Store__Case *c,
 	add_collect(&d.spec, p);
 	if (uses_checker(r, mode))
 		add_checker(&d, r->checker, c);
-	if (!only_compiles(mode))
+	if (!only_compiles(mode)) {
 		add_grants(&d, p);
+		add_life_cycle(&d.spec, p);
+	}
 	return d.lacks_file ? -ENOENT : jsl_spec_encode(ret_payload, &d.spec);
 }
 

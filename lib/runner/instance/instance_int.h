@@ -1,0 +1,97 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_RUNNER_INSTANCE_INSTANCE_INT_H
+#define JSL_RUNNER_INSTANCE_INSTANCE_INT_H
+
+/*
+ * One instance. instance.c connects it to its JVM and to the application, and life.c
+ * moves it through its states.
+ */
+
+#include "base/clock.h"
+#include "runner/instance/calls.h"
+#include "runner/instance/dump.h"
+#include "runner/instance/health.h"
+#include "runner/instance/instance.h"
+#include "runner/job/diagnosis.h"
+
+enum instance_state { STARTING, READY, DRAINING, ENDED };
+
+struct jsl_instance {
+	struct jsl_list link;		   /* in set->all */
+	struct jsl_runner__instances *set; /* NULL: the runner was freed */
+	struct jsl_instance_opts opts;
+	uint32_t shutdown_ms;
+	enum instance_state state;
+	struct jsl_runner_job *job; /* NULL: its result was delivered */
+	/* The next three members are set only while the instance owns a JVM. */
+	struct jsl_runner__vm *vm;
+	struct jsl_box_gauges *gauges;
+	struct jsl_runner__cpu_share cpu;
+	bool damaged;	 /* the next failure of a call is the reason of the end */
+	bool runs_hooks; /* at its end */
+	bool ready_due, draining_due; /* callbacks */
+	struct jsl_runner__calls calls;
+	struct jsl_runner__lines lines;
+	struct jsl_runner__health health;
+	struct jsl_runner__dump *dump; /* the one that the JVM is printing, or NULL */
+	struct jsl_list dumps_due;
+	uint64_t input_bytes; /* of all frames since the start */
+	uint64_t rest_us;     /* when it got its JVM, started, or last ended a call */
+	uint64_t return_us;   /* when the handler must have returned; 0: it has */
+	uint64_t sync_us;     /* when SYNCED is overdue; 0: none is expected */
+	uint64_t timer_us;    /* when the timer fires; UINT64_MAX: never */
+	uint64_t hooks_us;    /* when the time of its shutdown hooks ends; 0: none run */
+	uint64_t peak_bytes, cpu_us; /* of JVMs that have ended */
+	char timeout[48];	     /* the message of a call that reached wall_ms */
+	char warning[JSL_RUNNER__NOTE_SIZE]; /* "": none */
+	struct event tell, flush, timer;
+	bool *gone; /* set if a callback frees the instance or its runner */
+};
+
+/** The agent compares the times of calls with System.nanoTime(), which is this clock. */
+static inline uint64_t instance_now_us(void)
+{
+	return jsl_clock_us(CLOCK_MONOTONIC);
+}
+
+static inline void tell_soon(struct jsl_instance *i)
+{
+	event_active(&i->tell, EV_TIMEOUT, 0);
+}
+
+/** Add a remark of the runner to the log. */
+__attribute__((format(printf, 2, 3))) void jsl_runner__life_note(struct jsl_instance *i,
+								 const char *fmt, ...);
+
+/** Set the reason of the end. Without memory it has only its status. */
+void jsl_runner__life_set_reason(struct jsl_instance *i, enum jsl_status status,
+				 const char *message);
+
+/** The callback of i->timer. */
+void jsl_runner__life_on_timer(evutil_socket_t fd, short what, void *arg);
+
+/** Update the gauge and the timer, or end a drained instance. Call it after the events
+ * below. */
+void jsl_runner__life_settle(struct jsl_instance *i, uint64_t now);
+
+void jsl_runner__life_started(struct jsl_instance *i, uint64_t now);
+void jsl_runner__life_call_sent(struct jsl_instance *i, uint64_t now);
+void jsl_runner__life_call_timed_out(struct jsl_instance *i);
+
+/** A call or the start has ended. jsl-box counts the CPU time anew from here. */
+void jsl_runner__life_rest(struct jsl_instance *i, uint64_t now);
+
+/** The agent has responded to the SYNC with this @id. */
+void jsl_runner__life_synced(struct jsl_instance *i, uint32_t id);
+
+/** W6: take no new calls, and end after the others. The first reason counts. */
+void jsl_runner__life_drain(struct jsl_instance *i, enum jsl_status status,
+			    const char *message);
+
+/** Set i->dump, and keep the JVM awake while it prints. Returns 0 or -ENOMEM. */
+int jsl_runner__life_begin_dump(struct jsl_instance *i, uint64_t now);
+
+/** Queue i->dump for its callbacks. @err is as for jsl_runner__dump_end(). */
+void jsl_runner__life_end_dump(struct jsl_instance *i, int err, uint64_t now);
+
+#endif

@@ -1,0 +1,314 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The states and deadlines of an instance; see instance_int.h. One timer serves all
+ * deadlines, and a warm call does not move it (W11).
+ *
+ * A handler may keep running after its response. A frame for each return would double the
+ * writes of a call, so the runner asks with SYNC, and only before it freezes or stops the
+ * instance (W7).
+ */
+
+#include "config.h"
+
+#include <errno.h>
+#include <event2/buffer.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/util.h"
+#include "runner/instance/call_frame.h"
+#include "runner/instance/instance_int.h"
+
+enum {
+	IDLE_AFTER_US = 1000000,
+	SYNC_MIN_US = 2000000 /* for the agent to respond, even if wall_ms has passed */
+};
+
+void jsl_runner__life_note(struct jsl_instance *i, const char *fmt, ...)
+{
+	char text[JSL_INSTANCE_LINE_MAX];
+	va_list ap;
+
+	va_start(ap, fmt);
+	vsnprintf(text, sizeof(text), fmt, ap);
+	va_end(ap);
+	jsl_runner__lines_add(&i->lines, JSL_INSTANCE_NOTE, (struct jsl_bytes){0},
+			      (struct jsl_bytes){text, strlen(text)}, instance_now_us());
+	tell_soon(i);
+}
+
+/* ---- activity ---- */
+
+/** W7: an idle instance is frozen, unless its sockets forbid that. */
+static void go_idle(struct jsl_instance *i)
+{
+	bool freezes = jsl_runner__sockets_allow_freezing(&i->job->sockets);
+
+	if (freezes)
+		jsl_runner__vm_tell(i->vm, JSL_BOX_FREEZE, 0);
+	jsl_runner__cpu_share_set(&i->cpu, freezes ? JSL_CPU_FROZEN : JSL_CPU_IDLE);
+	jsl_runner__lines_flush(&i->lines);
+}
+
+static void wake_up(struct jsl_instance *i)
+{
+	if (i->cpu.activity == JSL_CPU_ACTIVE)
+		return;
+	if (i->cpu.activity == JSL_CPU_FROZEN)
+		jsl_runner__vm_tell(i->vm, JSL_BOX_THAW, 0);
+	jsl_runner__cpu_share_set(&i->cpu, JSL_CPU_ACTIVE);
+}
+
+void jsl_runner__life_rest(struct jsl_instance *i, uint64_t now)
+{
+	struct jsl_box_gauges *gauges = i->gauges;
+
+	i->rest_us = now;
+	jsl_box_gauge_set(&gauges->ends, jsl_box_gauge(&gauges->ends) + 1);
+}
+
+void jsl_runner__life_started(struct jsl_instance *i, uint64_t now)
+{
+	struct jsl_runner__facts *facts = &i->job->attempt.facts;
+
+	if (i->state != STARTING)
+		return;
+	if (jsl_runner__facts_ignores_probe(facts))
+		jsl_runner__diagnose_ignored_probe(i->job, i->warning);
+	facts->awaited_port = 0;
+	i->health =
+		(struct jsl_runner__health){0}; /* a successor would start no better */
+	i->state = READY;
+	i->ready_due = true;
+	jsl_runner__job_unschedule(i->job);
+	jsl_runner__life_rest(i, now);
+}
+
+void jsl_runner__life_call_sent(struct jsl_instance *i, uint64_t now)
+{
+	if (!i->job->is_server)
+		i->return_us = now + i->calls.wall_us;
+	i->sync_us = 0;
+	wake_up(i);
+}
+
+/** Returns true if the handler may still run. Without memory to ask, it may not. */
+static bool await_return(struct jsl_instance *i, uint64_t now)
+{
+	uint8_t frame[JSL_RUNNER__SYNC_SIZE];
+
+	if (i->return_us == 0)
+		return false;
+	if (i->sync_us != 0)
+		return true;
+	jsl_runner__sync_frame_write(frame, i->calls.serial);
+	if (evbuffer_add(i->vm->to_vm, frame, sizeof(frame)) < 0)
+		return false;
+	i->input_bytes += sizeof(frame);
+	i->sync_us = jsl_max(i->return_us, now + SYNC_MIN_US);
+	event_active(&i->flush, EV_TIMEOUT, 0);
+	return true;
+}
+
+void jsl_runner__life_synced(struct jsl_instance *i, uint32_t id)
+{
+	if (id == i->calls.serial) /* otherwise a call has followed that SYNC */
+		i->return_us = i->sync_us = 0;
+}
+
+int jsl_runner__life_begin_dump(struct jsl_instance *i, uint64_t now)
+{
+	i->dump = jsl_runner__dump_new(&i->lines, now);
+	if (i->dump == NULL)
+		return -ENOMEM;
+	wake_up(i);
+	jsl_runner__vm_tell(i->vm, JSL_BOX_DUMP_THREADS, 0);
+	return 0;
+}
+
+void jsl_runner__life_end_dump(struct jsl_instance *i, int err, uint64_t now)
+{
+	jsl_runner__dump_end(i->dump, err, now);
+	jsl_list_push_back(&i->dumps_due, &i->dump->link);
+	i->dump = NULL;
+	tell_soon(i);
+}
+
+/* ---- the end ---- */
+
+void jsl_runner__life_set_reason(struct jsl_instance *i, enum jsl_status status,
+				 const char *message)
+{
+	(void)jsl_runner__result_set(&i->job->result, status, "%s", message);
+	i->job->result.value.status = status;
+}
+
+void jsl_runner__life_drain(struct jsl_instance *i, enum jsl_status status,
+			    const char *message)
+{
+	if (i->state > READY)
+		return;
+	i->draining_due = i->state == READY && status != JSL_STATUS_OK;
+	i->runs_hooks = i->state == READY && status == JSL_STATUS_OK;
+	i->state = DRAINING;
+	jsl_runner__life_set_reason(i, status, message);
+	tell_soon(i);
+}
+
+/** The JVM may have no thread left that reads its input, so it cannot run its hooks. */
+static void give_up(struct jsl_instance *i)
+{
+	jsl_runner__life_drain(i, JSL_STATUS_TIME_LIMIT, i->timeout);
+	i->runs_hooks = false;
+}
+
+void jsl_runner__life_call_timed_out(struct jsl_instance *i)
+{
+	bool is_degraded = jsl_runner__health_timed_out(&i->health, i->job->is_server);
+
+	jsl_runner__diagnose_slow_call(i->job);
+	if (jsl_runner__calls_are_stuck(&i->calls))
+		give_up(i);
+	else if (is_degraded && i->opts.on_degraded == NULL)
+		jsl_runner__life_drain(i, JSL_STATUS_TIME_LIMIT, i->timeout);
+}
+
+/** The flush closes the JVM's input, which starts the hooks. */
+static void begin_hooks(struct jsl_instance *i, uint64_t now)
+{
+	i->hooks_us = now + (uint64_t)i->shutdown_ms * 1000;
+	jsl_runner__life_rest(i, now);
+	wake_up(i);
+	event_active(&i->flush, EV_TIMEOUT, 0);
+}
+
+/** The last call of a draining instance has ended. */
+static void dismiss(struct jsl_instance *i, uint64_t now)
+{
+	if (!i->runs_hooks)
+		jsl_runner__vm_stop(i->vm, JSL_STOP_DISMISSED);
+	else if (i->hooks_us == 0 && !await_return(i, now))
+		begin_hooks(i, now);
+}
+
+/* ---- time ---- */
+
+static uint64_t start_deadline(const struct jsl_instance *i)
+{
+	return i->rest_us + (uint64_t)i->opts.start_ms * 1000;
+}
+
+static uint64_t idle_deadline(const struct jsl_instance *i)
+{
+	if (i->state != READY || i->cpu.activity != JSL_CPU_ACTIVE ||
+	    i->calls.n_places > 0 || i->dump != NULL)
+		return UINT64_MAX;
+	return i->rest_us + IDLE_AFTER_US;
+}
+
+static uint64_t deadline(const struct jsl_instance *i, uint64_t now)
+{
+	if (i->state == STARTING)
+		return start_deadline(i);
+	if (i->hooks_us != 0)
+		return i->hooks_us;
+	if (i->sync_us != 0)
+		return i->sync_us;
+	if (i->calls.n_places == 0)
+		return idle_deadline(i);
+	/* The end of the last call then needs no earlier timer. */
+	return jsl_min(jsl_runner__calls_deadline(&i->calls), now + IDLE_AFTER_US);
+}
+
+/** Let the timer fire at the deadline or earlier. */
+static void arm(struct jsl_instance *i, uint64_t now)
+{
+	uint64_t at_us = deadline(i, now);
+	struct timeval tv;
+
+	if (i->dump != NULL)
+		at_us = jsl_min(at_us, i->dump->deadline_us);
+	if (at_us >= i->timer_us || i->vm->state != JSL_VM_ALIVE)
+		return;
+	i->timer_us = at_us;
+	tv = jsl_runner__timeval((uint32_t)((at_us - jsl_min(at_us, now)) / 1000 + 1));
+	(void)event_add(&i->timer, &tv);
+}
+
+void jsl_runner__life_settle(struct jsl_instance *i, uint64_t now)
+{
+	jsl_box_gauge_set(&i->gauges->calls, i->calls.n_places);
+	if (i->state == DRAINING && jsl_list_empty(&i->calls.running))
+		dismiss(i, now);
+	arm(i, now);
+}
+
+static void check_start(struct jsl_instance *i, uint64_t now)
+{
+	if (now < start_deadline(i))
+		return;
+	if (jsl_runner__facts_ignores_probe(&i->job->attempt.facts)) {
+		jsl_runner__life_started(i, now);
+		return;
+	}
+	i->state = DRAINING;
+	jsl_runner__vm_stop(i->vm, JSL_STOP_WALL);
+}
+
+static void check_hooks(struct jsl_instance *i, uint64_t now)
+{
+	if (now < i->hooks_us)
+		return;
+	jsl_runner__life_note(i,
+			      "the shutdown hooks were cut off after %u ms; raise the "
+			      "limit with --shutdown-ms",
+			      i->shutdown_ms);
+	jsl_runner__vm_stop(i->vm, JSL_STOP_DISMISSED);
+}
+
+static void check_return(struct jsl_instance *i, uint64_t now)
+{
+	if (now < i->sync_us)
+		return;
+	jsl_runner__life_note(i,
+			      "the handler was cut off, because it had responded but "
+			      "not returned within %u ms; raise the limit with --wall-ms",
+			      i->job->limits.wall_ms);
+	give_up(i);
+}
+
+static void check_calls(struct jsl_instance *i, uint64_t now)
+{
+	const struct jsl_call_result timeout = {
+		.status = JSL_STATUS_TIME_LIMIT, .message = i->timeout, .detail = ""};
+
+	if (jsl_runner__calls_expire(&i->calls, &timeout, now))
+		jsl_runner__life_call_timed_out(i);
+	if (now >= idle_deadline(i) && !await_return(i, now))
+		go_idle(i);
+}
+
+void jsl_runner__life_on_timer(evutil_socket_t fd, short what, void *arg)
+{
+	struct jsl_instance *i = arg;
+	uint64_t now = instance_now_us(); /* before the frames are read: see calls.h */
+
+	(void)fd;
+	(void)what;
+	i->timer_us = UINT64_MAX;
+	if (!jsl_runner__vm_catch_up(i->vm))
+		return; /* its end settles all calls */
+	if (i->dump != NULL && now >= i->dump->deadline_us)
+		jsl_runner__life_end_dump(i, -ETIMEDOUT, now);
+	if (i->state == STARTING)
+		check_start(i, now);
+	else if (i->hooks_us != 0)
+		check_hooks(i, now);
+	else if (i->sync_us != 0)
+		check_return(i, now);
+	else
+		check_calls(i, now);
+	jsl_runner__life_settle(i, now);
+	tell_soon(i);
+}
