@@ -91,6 +91,34 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The cluster needs an operator: {{ $labels.code }}. Run jsl-client health."
+      - alert: JslFunctionCannotStart
+        expr: max by (code, function) (jsl_function_problems{code="function_cannot_start"}) > 0
+        for: 30s
+        labels: {severity: warning}
+        annotations:
+          summary: "The function {{ $labels.function }} cannot start."
+          description: "Read jsl-client logs {{ $labels.function }}. Correct its variables, or roll back."
+      - alert: JslFunctionBelowMinimum
+        expr: max by (code, function) (jsl_function_problems{code="function_below_minimum"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The function {{ $labels.function }} has fewer instances than its minimum."
+          description: "jsl-client functions {{ $labels.function }} prints the cause and the remedy."
+      - alert: JslFunctionUnhealthy
+        expr: max by (code, function) (jsl_function_problems{code="function_unhealthy"}) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The health path of the function {{ $labels.function }} fails."
+          description: "Check the services that it uses, and read jsl-client logs {{ $labels.function }}."
+      - alert: JslScheduleFails
+        expr: max by (code, function) (jsl_function_problems{code=~"schedule_failing|schedule_refused"}) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The schedule of {{ $labels.function }} does not succeed: {{ $labels.code }}."
+          description: "jsl-client functions {{ $labels.function }} prints the cause and the remedy."
       - alert: JslPeerAway
         expr: up{job="jsl-peer"} == 0
         for: 2m

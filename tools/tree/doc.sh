@@ -83,8 +83,9 @@ grep -oh 'jsl_[a-z_]*' deploy/prometheus-rules.yml | LC_ALL=C sort -u >"$tmp/ale
 differ alerted counted "in deploy/prometheus-rules.yml, but the sources have no such metric"
 
 # Each problem has a remedy and an alert. Three of them have alerts on metrics of their own.
-sed -nE 's/^\t\[JSL_PROBLEM_[A-Z_]+\] = "([a-z_]+)",$/\1/p' lib/app/daemon/problems.c | LC_ALL=C sort >"$tmp/codes"
-sed -nE 's/^[|] .([a-z_]+). [|] (down|degraded) [|].*/\1/p' "$monitoring" | LC_ALL=C sort >"$tmp/remedies"
+sed -nE 's/^\t\[JSL_[A-Z_]*PROBLEM[A-Z_()]+\] = "([a-z_]+)",$/\1/p' \
+	lib/app/daemon/problems.c lib/app/store/model/problems.c | LC_ALL=C sort >"$tmp/codes"
+sed -nE 's/^[|] .([a-z_]+). [|] (down|degraded|warning) [|].*/\1/p' "$monitoring" | LC_ALL=C sort >"$tmp/remedies"
 {
 	sed -nE 's/.*[{]code=~?"([a-z_|]+)".*/\1/p' deploy/prometheus-rules.yml | tr '|' '\n'
 	printf '%s\n' no_leader no_worker worker_unfit

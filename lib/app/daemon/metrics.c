@@ -54,12 +54,18 @@ void jsl_metrics_seconds(struct evbuffer *out, const char *name, const char *hel
 	put_seconds(out, name, help, "counter", value_us);
 }
 
+void jsl_metrics_describe(struct evbuffer *out, const char *name, const char *help,
+			  const char *type)
+{
+	evbuffer_add_printf(out, "# HELP jsl_%s %s\n# TYPE jsl_%s %s\n", name, help, name,
+			    type);
+}
+
 static void put_labelled(struct evbuffer *out, const char *name, const char *help,
 			 const char *type, const char *label, const char *const *values,
 			 const uint64_t *counts, size_t n)
 {
-	evbuffer_add_printf(out, "# HELP jsl_%s %s\n# TYPE jsl_%s %s\n", name, help, name,
-			    type);
+	jsl_metrics_describe(out, name, help, type);
 	for (size_t i = 0; i < n; i++)
 		if (values[i] != NULL)
 			evbuffer_add_printf(out, "jsl_%s{%s=\"%s\"} %llu\n", name, label,

@@ -28,6 +28,10 @@ void jsl_metrics_counter(struct evbuffer *out, const char *name, const char *hel
 void jsl_metrics_gauge(struct evbuffer *out, const char *name, const char *help,
 		       uint64_t value);
 
+/** The HELP and TYPE lines of a metric whose samples the caller writes. */
+void jsl_metrics_describe(struct evbuffer *out, const char *name, const char *help,
+			  const char *type);
+
 /** A counter of seconds from microseconds. */
 void jsl_metrics_seconds(struct evbuffer *out, const char *name, const char *help,
 			 uint64_t value_us);

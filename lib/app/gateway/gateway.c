@@ -206,6 +206,8 @@ static void on_ended(void *arg, const Store__JobView *view)
 
 	jsl_outcome_of_store(&o, view, view->whole);
 	jsl_job_stats_record(&g->ended, &g->log, &o, jsl_outcome_code(o.status));
+	if (view->job->has_scheduled)
+		jsl_counts_add_scheduled(&g->counts, &o);
 	jsl_outcome_deinit(&o);
 }
 

@@ -47,6 +47,7 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/leader/nodes.c %D%/leader/nodes.h \
 	%D%/leader/outbox.c %D%/leader/outbox.h \
 	%D%/leader/outputs.c %D%/leader/outputs.h \
+	%D%/leader/problems.c %D%/leader/problems.h \
 	%D%/leader/propagation.c %D%/leader/propagation.h \
 	%D%/leader/publisher.c %D%/leader/publisher.h \
 	%D%/leader/redaction.c %D%/leader/redaction.h \
@@ -66,6 +67,7 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/model/merge.c %D%/model/merge.h \
 	%D%/model/order.c %D%/model/order.h \
 	%D%/model/plan.c %D%/model/plan.h \
+	%D%/model/problems.c %D%/model/problems.h \
 	%D%/model/references.c %D%/model/references.h \
 	%D%/model/results.c %D%/model/results.h \
 	%D%/model/retries.c %D%/model/retries.h \

@@ -44,6 +44,7 @@ static void send_welcome(struct jsl_store *s, const struct jsl_store_node *n)
 	JSL_STORE_SET(&welcome, format, JSL_STORE_FORMAT);
 	m.welcome = &welcome;
 	m.file_health = jsl_store__file_health_told(s, &draft);
+	m.function_problems = n->worker ? NULL : s->session.problems.told;
 	JSL_STORE_SET(&m, slack_ms, s->session.nodes.slack_ms);
 	jsl_store__send(s, n->node.id, &m);
 }
@@ -80,6 +81,7 @@ static void remove_node(struct jsl_store *s, uint64_t id)
 		jsl_store__expect_stale_keys(s);
 	jsl_store__drop_waiters(s, n);
 	jsl_store__files_link(s, id, false);
+	jsl_store__take_problems(s, n, NULL);
 	jsl_order_remove(&s->session.nodes.by_id, id, n);
 	jsl_store_release(n->unfit);
 	free(n);
@@ -122,6 +124,8 @@ static void from_node(struct jsl_store *s, const struct jsl_service_event *ev)
 	} else if (m->known_key > n->known_key) {
 		n->known_key = m->known_key;
 		jsl_store__wake(s, &s->session.rpcs.for_gateways);
+	} else if (m->function_problems != NULL) {
+		jsl_store__take_problems(s, n, jsl_steal(&m->function_problems));
 	} else if (m->unfit != NULL) {
 		jsl_store_release(n->unfit);
 		n->unfit = jsl_steal(&m->unfit);
@@ -221,6 +225,7 @@ void jsl_store__session_applied(struct jsl_store *s, struct jsl_state_effect *e,
 	jsl_store__publish(s, e);
 	jsl_store__rollouts_applied(s, e);
 	jsl_store__ticks_applied(s, e);
+	jsl_store__problems_applied(s, e);
 	if (context.account != NULL) { /* the SUBMIT has counted as a task until now */
 		context.account->n_waiting--;
 		context.account->n_tasks--;
@@ -256,6 +261,7 @@ void jsl_store__session_open(struct jsl_store *s, const struct jsl_service_event
 	jsl_list_init(&x->runs.orphans);
 	jsl_list_init(&x->rollouts.waiters);
 	jsl_store__files_open(s);
+	jsl_store__problems_open(s);
 	jsl_store__update_slack(s);
 	if (ev->epoch > 1)
 		jsl_store__expect_stale_keys(s);
@@ -275,6 +281,7 @@ void jsl_store__session_close(struct jsl_store *s)
 	jsl_store__runs_deinit(s);
 	jsl_store__files_close(s);
 	jsl_store__ticks_close(s);
+	jsl_store__problems_close(s);
 	for (size_t i = 0; i < x->accounts.by_owner.n; i++)
 		free(jsl_order_at(&x->accounts.by_owner, i));
 	jsl_order_deinit(&x->accounts.by_owner);
@@ -300,6 +307,7 @@ void jsl_store__session_advance(struct jsl_store *s)
 	jsl_store__sweep(s);
 	jsl_store__files_advance(s);
 	jsl_store__file_health_advance(s);
+	jsl_store__problems_advance(s);
 	jsl_store__outbox_advance(s);
 }
 
@@ -310,6 +318,7 @@ uint64_t jsl_store__session_due(const struct jsl_store *s)
 	if (s->session.number == 0 || s->error != 0)
 		return UINT64_MAX;
 	at = jsl_min(jsl_store__runs_due(s), jsl_store__sweep_due(s));
+	at = jsl_min(at, jsl_store__problems_due(s));
 	at = jsl_min(at, jsl_min(jsl_store__outbox_due(s), jsl_store__held_due(s)));
 	at = jsl_min(at, jsl_min(jsl_store__file_health_due(s), jsl_store__ticks_due(s)));
 	return jsl_min(at, jsl_min(jsl_store__files_due(s), jsl_store__rollouts_due(s)));

@@ -193,6 +193,7 @@ void jsl_store_free(struct jsl_store *s)
 	jsl_state_snapshot_deinit(&s->snapshot);
 	jsl_catalog_free(s->catalog);
 	jsl_keeper_free(s->keeper);
+	jsl_store_release(s->own_problems);
 	free(s);
 }
 

@@ -76,6 +76,8 @@ struct jsl_catalog *jsl_store_catalog(const struct jsl_store *s);
 void jsl_store_output_changed(struct jsl_store *s, struct jsl_queue_id run);
 /** At a worker: reports why it cannot run programs (copied); "" means that it can. */
 void jsl_store_set_unfit(struct jsl_store *s, const char *why);
+/** At a worker: reports the problems of its instances (taken) to each leader (W18). */
+void jsl_store_set_problems(struct jsl_store *s, Store__FunctionProblems *problems);
 
 struct jsl_store_stats jsl_store_stats(const struct jsl_store *s);
 

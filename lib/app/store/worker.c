@@ -90,6 +90,24 @@ void jsl_store_set_unfit(struct jsl_store *s, const char *why)
 	send_unfit(s);
 }
 
+static void send_problems(struct jsl_store *s)
+{
+	Store__Message m = STORE__MESSAGE__INIT;
+
+	m.function_problems = s->own_problems;
+	jsl_store__send_to_leader(s, &m);
+}
+
+void jsl_store_set_problems(struct jsl_store *s, Store__FunctionProblems *problems)
+{
+	bool has_changed = !jsl_function_problems_equal(s->own_problems, problems);
+
+	jsl_store_release(s->own_problems);
+	s->own_problems = problems;
+	if (has_changed)
+		send_problems(s);
+}
+
 void jsl_store__from_leader(struct jsl_store *s, const struct jsl_service_event *ev)
 {
 	jsl_autorelease Store__Message *m =
@@ -103,6 +121,8 @@ void jsl_store__from_leader(struct jsl_store *s, const struct jsl_service_event 
 		jsl_keeper_take(s->keeper, s->time.now_us, m->to_keeper);
 	else if (m->welcome != NULL && s->unfit[0] != '\0')
 		send_unfit(s);
+	if (m->welcome != NULL && jsl_function_problems_count(s->own_problems) > 0)
+		send_problems(s);
 	jsl_store_take_file_health(&s->file_health, m);
 	jsl_catalog_take(s->catalog, s->time.now_us, m);
 }

@@ -695,10 +695,21 @@ class Health(unittest.TestCase):
         run = client("health --json", health("down", "a"), code=2)
         self.assertEqual(json.loads(run.out)["problems"][0]["code"], "a")
 
+    def test_warnings_do_not_change_the_exit_code(self) -> None:
+        run = client("health", answer({"status": "ok", "problems": [], "warnings_omitted": 2,
+                                       "warnings": [{"code": "a", "detail": "Why.\x1b"}]}))
+        self.assertRegex(run.out, rb"^ok\nwarning: a: Why.\^\[\nwarning: 2 more; .*\n$")
+
+    def test_an_api_key_gets_no_status_but_its_own_warnings(self) -> None:
+        own = answer({"functions": [{}, {"problems": [{"code": "a", "message": "Why."}]}]})
+        run = client("health", problem(403, "forbidden", "for administrators"), own, code=125)
+        self.assertEqual(run.out, b"")
+        self.assertRegex(run.err, "warning: a: Why.\n.*for administrators")
+        self.assertIn("warning: a: Why.", client("functions", own).err)
+
     def test_other_answers_are_no_status(self) -> None:
         for given, reason in [(LOST, "Empty reply"), (answer(b"", 404), "older than 0.3"),
                               (answer(b"<html>", 503), "503"), (health("new"), "not a jsl"),
-                              (problem(403, "forbidden", "for administrators"), "administrators"),
                               (problem(503, "full", "it stops"), "it stops")]:
             run = client("health", given, code=125)
             self.assertEqual(run.out, b"")

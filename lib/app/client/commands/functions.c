@@ -12,6 +12,7 @@
 #include "app/client/base/print.h"
 #include "app/client/cli/options.h"
 #include "app/client/commands/commands.h"
+#include "app/client/commands/health.h"
 #include "app/client/input/body.h"
 #include "app/client/output/deployment.h"
 #include "app/client/output/result.h"
@@ -140,6 +141,7 @@ static int list_versions(const struct client *c, const char *name)
 	if (client_table_print(c, &table, json_object_get(function, "versions")) != 0)
 		return CLIENT_EXIT_CLUSTER;
 	print_counts(json_object_get(function, "counts"));
+	client_health_warn(function);
 	client_print_deleted_owner(function);
 	return 0;
 }
@@ -158,7 +160,9 @@ int client_functions(const struct client *c, const struct client_line *line)
 		return CLIENT_EXIT_CLUSTER;
 	functions = json_object_get(answer, "functions");
 	code = client_table_print(c, &table, functions);
-	for (size_t i = 0; !c->json && i < json_array_size(functions); i++)
+	for (size_t i = 0; !c->json && i < json_array_size(functions); i++) {
+		client_health_warn(json_array_get(functions, i));
 		client_print_deleted_owner(json_array_get(functions, i));
+	}
 	return code;
 }

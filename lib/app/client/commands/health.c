@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * jsl-client health: the problems of the cluster, and an exit code for monitors.
+ * Warnings about functions do not change that code.
  */
 
 #include "config.h"
@@ -45,17 +46,55 @@ json_t *client_health_fetch(const struct client *c, struct client_reply *ret_rep
 	return json_incref(health);
 }
 
-static void print_health(const json_t *health)
+void client_health_warn(const json_t *function)
 {
-	const json_t *problems = json_object_get(health, "problems");
+	const json_t *problems = json_object_get(function, "problems");
 
-	client_print_inline(client_string(health, "status", ""), "\n");
 	for (size_t i = 0; i < json_array_size(problems); i++) {
 		const json_t *problem = json_array_get(problems, i);
 
+		client_complain("warning: %s: %s", client_string(problem, "code", "?"),
+				client_string(problem, "message", ""));
+	}
+}
+
+static void print_problems(const char *prefix, const json_t *problems)
+{
+	for (size_t i = 0; i < json_array_size(problems); i++) {
+		const json_t *problem = json_array_get(problems, i);
+
+		fputs(prefix, stdout);
 		client_print_inline(client_string(problem, "code", "?"), ": ");
 		client_print_inline(client_string(problem, "detail", ""), "\n");
 	}
+}
+
+static void print_health(const json_t *health)
+{
+	json_int_t omitted =
+		json_integer_value(json_object_get(health, "warnings_omitted"));
+
+	client_print_inline(client_string(health, "status", ""), "\n");
+	print_problems("", json_object_get(health, "problems"));
+	print_problems("warning: ", json_object_get(health, "warnings"));
+	if (omitted > 0)
+		printf("warning: %lld more; jsl-client functions prints all warnings\n",
+		       (long long)omitted);
+}
+
+/* An API key may not read the health of the cluster, but that of its own functions. */
+static void warn_of_own_functions(const struct client *c)
+{
+	const struct client_request req = {.path = "/functions", .timeout_s = PATIENCE_S};
+	client_autoreply struct client_reply reply = {0};
+	json_auto_t *list = NULL;
+	const json_t *functions;
+
+	client_send(c, req, NULL, NULL, &reply);
+	list = client_reply_json(&reply);
+	functions = json_object_get(list, "functions");
+	for (size_t i = 0; i < json_array_size(functions); i++)
+		client_health_warn(json_array_get(functions, i));
 }
 
 static int complain(const struct client *c, const struct client_reply *reply)
@@ -72,6 +111,8 @@ int client_health(const struct client *c, const struct client_line *line)
 	json_auto_t *health = client_health_fetch(c, &reply);
 
 	(void)line;
+	if (reply.status == 403)
+		warn_of_own_functions(c);
 	if (health == NULL)
 		return complain(c, &reply);
 	if (c->json)

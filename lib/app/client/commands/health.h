@@ -9,4 +9,7 @@
 /** The body of /health (given), or NULL without a message. Always free the reply. */
 json_t *client_health_fetch(const struct client *c, struct client_reply *ret_reply);
 
+/** Print the problems of @function on standard error. */
+void client_health_warn(const json_t *function);
+
 #endif

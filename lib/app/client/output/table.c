@@ -63,8 +63,11 @@ static char *remarks(const json_t *job)
 	jsl_autofree char *delay = until == NULL ? NULL
 						 : client_format(" (delayed until %.*sZ)",
 								 CLIENT_DATE_LEN, until);
+	long long http_status = json_integer_value(json_object_get(job, "http_status"));
+	jsl_autofree char *error =
+		http_status >= 500 ? client_format(" (HTTP %lld)", http_status) : NULL;
 	jsl_autofree char *all = client_format(
-		"%s%s%s", delay != NULL ? delay : "",
+		"%s%s%s%s", delay != NULL ? delay : "", error != NULL ? error : "",
 		json_is_true(json_object_get(job, "stored_solution"))
 			? " (stored solution)"
 			: "",

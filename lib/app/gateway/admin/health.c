@@ -1,13 +1,15 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * GET /health: the list of daemon/problems.h as JSON. The gateway needs no leader, so it
- * also answers while the cluster is down.
+ * also answers while the cluster is down. The problems of functions are a separate list
+ * of warnings, which never affects the status (W18).
  */
 
 #include "config.h"
 
 #include "app/gateway/admin/health.h"
 #include "app/gateway/render/json.h"
+#include "app/store/model/problems.h"
 #include "base/util.h"
 
 static json_t *id_or_null(uint64_t id)
@@ -58,6 +60,24 @@ static void add_problem(void *arg, const struct jsl_problem *p)
 				  p->detail));
 }
 
+static void add_warnings(json_t **o, const Store__FunctionProblems *list)
+{
+	json_t *warnings = json_array();
+
+	for (size_t i = 0; i < jsl_function_problems_count(list); i++) {
+		const Store__FunctionProblem *p = list->of[i];
+
+		jsl_json_append(&warnings,
+				json_pack("{s:s,s:o,s:o}", "code",
+					  jsl_function_problem_str(p->code), "function",
+					  jsl_json_text(p->function), "detail",
+					  jsl_json_text(p->message)));
+	}
+	jsl_json_set(o, "warnings", warnings);
+	jsl_json_set(o, "warnings_omitted",
+		     jsl_json_integer(jsl_function_problems_omitted(list)));
+}
+
 void jsl_api_health(struct jsl_exchange *x, struct jsl_reader *r)
 {
 	const struct jsl_health_facts *facts = jsl_health_look(x->gateway->health);
@@ -76,6 +96,7 @@ void jsl_api_health(struct jsl_exchange *x, struct jsl_reader *r)
 	jsl_json_set(&o, "problems", problems);
 	jsl_json_set(&o, "files",
 		     facts->leader != 0 ? files(&facts->files) : json_null());
+	add_warnings(&o, jsl_store_client_problems(x->gateway->store_client));
 	jsl_exchange_respond_as(x, status == JSL_HEALTH_DOWN ? 503 : 200, JSL_HTTP_JSON,
 				o);
 }

@@ -8,6 +8,7 @@
 #include "app/daemon/metrics.h"
 #include "app/gateway/admin/metrics.h"
 #include "app/gateway/core/gateway_int.h"
+#include "app/gateway/stats/problems.h"
 
 static void write_bounds(const struct jsl_http_stats *http, struct evbuffer *out)
 {
@@ -58,6 +59,7 @@ void jsl_gateway_metrics_write(void *arg, struct evbuffer *out)
 	write_bounds(&http, out);
 	jsl_job_stats_metrics(&g->ended, out);
 	jsl_counts_metrics(&g->counts, out);
+	jsl_function_problems_metrics(jsl_store_client_problems(g->store_client), out);
 	jsl_metrics_health(out, g->health);
 	if (g->cluster.metrics != NULL)
 		g->cluster.metrics(g->cluster.arg, out);

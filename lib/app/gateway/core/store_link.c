@@ -9,6 +9,7 @@
 #include <time.h>
 
 #include "app/gateway/core/store_link.h"
+#include "app/gateway/stats/problems.h"
 #include "base/clock.h"
 
 #define RPC_BYTES_MAX (128u << 20) /* of the requests of open RPCs */
@@ -48,6 +49,14 @@ static void send_to_leader(void *arg, struct jsl_blob *data)
 	g->cluster.ask(g->cluster.arg, data);
 }
 
+static void log_problems(void *arg, const Store__FunctionProblems *before,
+			 const Store__FunctionProblems *now)
+{
+	const struct jsl_gateway *g = arg;
+
+	jsl_function_problems_log(&g->log, before, now);
+}
+
 int jsl_store_link_init(struct jsl_gateway *g,
 			void (*on_ended)(void *arg, const Store__JobView *view),
 			void (*on_revoked)(void *arg))
@@ -55,6 +64,7 @@ int jsl_store_link_init(struct jsl_gateway *g,
 	struct jsl_store_client_opts opts = {.send = send_to_leader,
 					     .on_ended = on_ended,
 					     .on_revoked = on_revoked,
+					     .on_problems = log_problems,
 					     .arg = g,
 					     .max_bytes = RPC_BYTES_MAX};
 

@@ -9,6 +9,7 @@
 
 #include "app/gateway/render/fields.h"
 #include "app/gateway/render/store.h"
+#include "app/store/model/problems.h"
 #include "app/store/model/results.h"
 #include "base/output_file.h"
 #include "base/util.h"
@@ -239,6 +240,20 @@ json_t *jsl_render_aliases(const Store__FunctionView *view)
 	return o;
 }
 
+static json_t *problems_json(const Store__FunctionView *view)
+{
+	json_t *array = json_array();
+
+	for (size_t i = 0; i < view->n_problems; i++) {
+		const Store__FunctionProblem *p = view->problems[i];
+
+		jsl_json_append(&array, json_pack("{s:s,s:o}", "code",
+						  jsl_function_problem_str(p->code),
+						  "message", jsl_json_text(p->message)));
+	}
+	return array;
+}
+
 json_t *jsl_render_function(const Store__FunctionView *view)
 {
 	/* A leader of 0.2 sends no endpoint. Its functions have the defaults. */
@@ -270,6 +285,8 @@ json_t *jsl_render_function(const Store__FunctionView *view)
 		set_handler(&o, view);
 	if (is_handler || e->server)
 		jsl_fields_add_json(&o, jsl_fields_endpoint, &e->base);
+	if (view->n_problems > 0)
+		jsl_json_set(&o, "problems", problems_json(view));
 	return o;
 }
 
@@ -281,6 +298,7 @@ json_t *jsl_render_version(const Store__FunctionView *view)
 		if (view->aliases[i]->version == view->version->version)
 			jsl_json_append(&names, jsl_json_text(view->aliases[i]->name));
 	jsl_json_set(&o, "aliases", names);
+	(void)json_object_del(o, "problems"); /* they belong to the whole function */
 	return o;
 }
 

@@ -11,9 +11,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "app/daemon/metrics.h"
 #include "app/gateway/history/history.h"
 #include "app/gateway/render/json.h"
 #include "app/gateway/stats/counts.h"
+#include "app/store/model/results.h"
 #include "base/siphash.h"
 #include "base/util.h"
 
@@ -146,6 +148,17 @@ void jsl_counts_add(struct jsl_counts *c, struct jsl_key id, int status, bool co
 		add(&f->step, status, cold, us);
 	if (f != NULL && f->label == JSL_COUNTS_LABELS)
 		add(&c->others, status, cold, us);
+}
+
+void jsl_counts_add_scheduled(struct jsl_counts *c, const struct jsl_outcome *o)
+{
+	const Store__Job *job = o->view->job;
+	const Store__Endpoint *e = jsl_catalog_get(c->catalog, job->function_number);
+	bool failed = jsl_results_is_failure(o->status, o->result.http_status);
+
+	if (e != NULL && e->owner == job->owner && o->status != JSL_STATUS_CANCELLED)
+		jsl_counts_add(c, jsl_counts_open(c, e), failed ? 500 : 200, false,
+			       o->result.run_us);
 }
 
 static struct jsl_tally total(const struct jsl_function_counts *f)
@@ -298,10 +311,10 @@ static const struct metric {
 	const char *name, *type, *help;
 	void (*put)(struct evbuffer *out, const char *name, const struct series *s);
 } metrics[] = {
-	{"function_calls_total", "counter", "Calls that this gateway has answered",
+	{"function_calls_total", "counter", "Calls at this gateway, and scheduled runs",
 	 put_calls},
-	{"function_errors_total", "counter", "Calls that it has answered with a 5xx",
-	 put_errors},
+	{"function_errors_total", "counter",
+	 "Calls with a 5xx, and failed scheduled runs", put_errors},
 	{"function_cold_starts_total", "counter", "Calls that have waited for a new JVM",
 	 put_cold_starts},
 	{"function_call_seconds", "histogram", "From the end of a request to its answer",
@@ -312,8 +325,7 @@ static const struct metric {
 void jsl_counts_metrics(const struct jsl_counts *c, struct evbuffer *out)
 {
 	for (const struct metric *m = metrics; m < metrics + JSL_COUNT(metrics); m++) {
-		evbuffer_add_printf(out, "# HELP jsl_%s %s\n# TYPE jsl_%s %s\n", m->name,
-				    m->help, m->name, m->type);
+		jsl_metrics_describe(out, m->name, m->help, m->type);
 		for (size_t i = 0; i < JSL_COUNTS_LABELS; i++) {
 			const struct jsl_function_counts *f = c->labelled[i];
 

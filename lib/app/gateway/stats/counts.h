@@ -14,6 +14,7 @@
 #include <jansson.h>
 
 #include "app/gateway/history/history.h"
+#include "app/gateway/render/outcome.h"
 #include "app/store/client/catalog.h"
 #include "base/map.h"
 
@@ -65,6 +66,9 @@ size_t jsl_counts_label(const struct jsl_counts *c, struct jsl_key id);
 /** Count a call that was answered with @status after @us. */
 void jsl_counts_add(struct jsl_counts *c, struct jsl_key id, int status, bool cold,
 		    uint64_t us);
+
+/** Count the ended job of a schedule as a call. Only one gateway hears of it (S21). */
+void jsl_counts_add_scheduled(struct jsl_counts *c, const struct jsl_outcome *o);
 
 /** Pass the calls of the open step to the history. Returns their number. */
 uint64_t jsl_counts_end_step(struct jsl_counts *c);

@@ -36,9 +36,11 @@ static bool submit(struct jsl_store *s, const struct jsl_state_version *v, uint6
 	Store__RpcRequest rpc = STORE__RPC_REQUEST__INIT;
 	Store__Limits ceiling = jsl_limits_of_runner(&s->opts.limits, s->opts.stack_mb);
 	struct jsl_queue_id id = new_id(s, v);
+	char refusal[JSL_STORE_TEXT_MAX] = "";
 	struct jsl_store_waiter w = {.rpc = &rpc,
 				     .caller = v->owner,
 				     .owner = v->meta->owner,
+				     .refusal = refusal,
 				     .scheduled = tick * JSL_SCHEDULE_MINUTE_MS};
 
 	request.function = v->meta->name;
@@ -51,6 +53,8 @@ static bool submit(struct jsl_store *s, const struct jsl_state_version *v, uint6
 	JSL_STORE_SET(&rpc, id, ((ProtobufCBinaryData){sizeof(id), id.bytes}));
 	JSL_STORE_SET(&rpc, request, jsl_store_bytes(packed));
 	jsl_store__serve_new(s, &w);
+	if (w.replied)
+		jsl_store__schedule_refused(s, v, refusal);
 	return !w.replied;
 }
 

@@ -69,6 +69,9 @@ Store__FunctionView *jsl_store__function_view(struct jsl_store_function_view *dr
 		return view;
 	show_code(view, &s->state, v->request);
 	show_schedule(view, s);
+	view->problems = draft->problems;
+	if (w->rpc->kind == JSL_STORE_RPC(FUNCTIONS))
+		view->n_problems = jsl_store__problems_of(s, v, draft->problems);
 	if (w->rpc->name != NULL)
 		show_grants(draft, &s->state, v);
 	return view;

@@ -8,6 +8,7 @@
  */
 
 #include "app/store/leader/rpc.h"
+#include "app/store/model/problems.h"
 #include "app/store/state/endpoint.h"
 
 /* A view with its parts. It points into itself and into the state. */
@@ -17,6 +18,7 @@ struct jsl_store_function_view {
 	struct jsl_endpoint endpoint;
 	Store__Alias *aliases[JSL_STORE_ALIASES_MAX];
 	char *env[JSL_SPEC_VARIABLES_MAX];
+	Store__FunctionProblem *problems[JSL_FUNCTION_PROBLEM_CODES];
 };
 
 /** Fills @draft with @v as the caller of @w may see it, and returns its view. */

@@ -20,6 +20,8 @@
 #define KEYS_LEASE_US (JSL_STORE_KEYS_LEASE_MS * UINT64_C(1000))
 #define PROBE_US      (KEYS_LEASE_US / 4) /* between two probes */
 
+#define PROBLEMS_KEPT_US UINT64_C(10000000) /* under a new leader that sends none */
+
 struct jsl_store_rpc {
 	struct jsl_map_node by_number;
 	struct jsl_list list;
@@ -61,7 +63,35 @@ struct jsl_store_client {
 	struct jsl_order keys; /* by number */
 	struct jsl_catalog *catalog;
 	struct jsl_files_health file_health;
+	Store__FunctionProblems *problems; /* or NULL */
+	uint64_t problems_until_us; /* UINT64_MAX unless they are a former leader's */
 };
+
+/* ---- the problems of functions ---- */
+
+static void set_problems(struct jsl_store_client *c, Store__FunctionProblems *problems)
+{
+	jsl_autorelease Store__FunctionProblems *before = c->problems;
+
+	c->problems = problems;
+	c->problems_until_us = UINT64_MAX;
+	if (c->opts.on_problems != NULL)
+		c->opts.on_problems(c->opts.arg, before, problems);
+}
+
+/* W18. The list stays while a new leader collects the reports of the workers. */
+static void take_problems(struct jsl_store_client *c, uint64_t now_us, Store__Message *m)
+{
+	if (m->function_problems != NULL)
+		set_problems(c, jsl_steal(&m->function_problems));
+	else if (m->welcome != NULL && c->problems != NULL)
+		c->problems_until_us = now_us + PROBLEMS_KEPT_US;
+}
+
+const Store__FunctionProblems *jsl_store_client_problems(const struct jsl_store_client *c)
+{
+	return c->problems;
+}
 
 /* ---- the copy of the API keys ---- */
 
@@ -437,6 +467,7 @@ static void take_message(struct jsl_store_client *c, uint64_t now_us,
 	jsl_catalog_take(c->catalog, now_us,
 			 m); /* it subscribes before the first probe */
 	jsl_store_take_file_health(&c->file_health, m);
+	take_problems(c, now_us, m);
 	if (m->has_slack_ms || m->welcome != NULL)
 		take_slack(c, m->slack_ms);
 	if (m->welcome != NULL)
@@ -505,6 +536,8 @@ void jsl_store_client_timer(struct jsl_store_client *c, uint64_t now_us)
 
 	if (now_us >= c->probe_us)
 		probe(c, now_us);
+	if (now_us >= c->problems_until_us)
+		set_problems(c, NULL);
 	jsl_list_init(&late);
 	c->timer_us = UINT64_MAX;
 	jsl_list_foreach_safe (it, &c->rpcs) {
@@ -528,7 +561,7 @@ void jsl_store_client_timer(struct jsl_store_client *c, uint64_t now_us)
 
 uint64_t jsl_store_client_deadline(const struct jsl_store_client *c)
 {
-	return jsl_min(c->timer_us, c->probe_us);
+	return jsl_min(c->timer_us, jsl_min(c->probe_us, c->problems_until_us));
 }
 
 bool jsl_store_client_has_leader(const struct jsl_store_client *c)
@@ -566,7 +599,7 @@ struct jsl_store_client *jsl_store_client_new(const struct jsl_store_client_opts
 	c->opts = *opts;
 	/* A random start, so that a reply to an earlier process matches no RPC. */
 	c->last_number = opts->seed;
-	c->timer_us = c->probe_us = UINT64_MAX;
+	c->timer_us = c->probe_us = c->problems_until_us = UINT64_MAX;
 	c->timeout_us = JSL_STORE_CLIENT_TIMEOUT_US;
 	jsl_map_init(&c->by_number, opts->seed);
 	jsl_map_init(&c->by_hash, opts->seed);
@@ -587,6 +620,7 @@ void jsl_store_client_free(struct jsl_store_client *c)
 		drop(c, rpc_of(it));
 	drop_keys(c);
 	jsl_catalog_free(c->catalog);
+	jsl_store_release(c->problems);
 	jsl_order_deinit(&c->keys);
 	jsl_map_deinit(&c->by_number);
 	jsl_map_deinit(&c->by_hash);

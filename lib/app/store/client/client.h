@@ -38,6 +38,9 @@ struct jsl_store_client_opts {
 	/* The copy of the API keys may have lost some. This may forget RPCs, or be NULL.
 	 */
 	void (*on_revoked)(void *arg);
+	/* The problems of functions are replaced. This and both lists may be NULL. */
+	void (*on_problems)(void *arg, const Store__FunctionProblems *before,
+			    const Store__FunctionProblems *now);
 };
 
 /**
@@ -99,6 +102,10 @@ struct jsl_catalog *jsl_store_client_catalog(const struct jsl_store_client *c);
  */
 const struct jsl_files_health *
 jsl_store_client_file_health(const struct jsl_store_client *c);
+
+/** The problems of functions (W18), or NULL. Borrowed until the next event or timer. */
+const Store__FunctionProblems *
+jsl_store_client_problems(const struct jsl_store_client *c);
 
 /** True if a secret that the copy lacks is invalid. A leader of 0.2 returns no probes, so
  * its link has to do. */

@@ -36,6 +36,7 @@ struct jsl_store_node {
 	uint64_t unacked_bytes;	   /* of replies that it has not acknowledged */
 	uint64_t known_key;	   /* it has the secrets up to this number (S14) */
 	struct jsl_store_subscriber subscriber;
+	Store__FunctionProblems *problems; /* the last report of a worker, or NULL */
 };
 
 struct jsl_store_nodes {

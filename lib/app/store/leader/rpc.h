@@ -27,6 +27,7 @@ struct jsl_store_waiter {
 	Store__RpcRequest *rpc;	       /* owned */
 	struct jsl_store_node *from;   /* NULL: the leader submits the job of a tick */
 	uint64_t scheduled;	       /* the time of that tick (S30); or 0 */
+	char *refusal; /* JSL_STORE_TEXT_MAX bytes for why it is refused */
 	struct jsl_state_owner *caller; /* set only while the RPC is being served */
 	uint64_t owner; /* the number of the caller, or JSL_STORE_NOBODY */
 	bool replied;

@@ -22,6 +22,7 @@
  *	tasks.h        decides which jobs and calls may start
  *	files.h        lists files that the voters have confirmed, and unlists idle ones
  *	file_health.h  tells the nodes how well the voters keep the files
+ *	problems.h     tells the gateways which functions have problems
  *	capacity.h     bounds the size of the state, and deletes expired jobs
  *	outbox.h       appends commands to the journal, and keeps store time
  *	accounts.h     shares the slots among the owners, and checks their quotas
@@ -43,6 +44,7 @@
 #include "app/store/leader/io.h"
 #include "app/store/leader/nodes.h"
 #include "app/store/leader/outbox.h"
+#include "app/store/leader/problems.h"
 #include "app/store/leader/publisher.h"
 #include "app/store/leader/rollouts.h"
 #include "app/store/leader/rpc.h"
@@ -76,6 +78,7 @@ struct jsl_store_session {
 	struct jsl_store_rollouts rollouts;
 	struct jsl_store_files files;
 	struct jsl_store_file_health file_health;
+	struct jsl_store_problems problems;
 };
 
 struct jsl_store {
@@ -93,6 +96,7 @@ struct jsl_store {
 	struct jsl_files_health file_health; /* as the leader has told it */
 	struct jsl_catalog *catalog;	     /* as a worker */
 	char unfit[256]; /* why this worker can run no programs; "": it can */
+	Store__FunctionProblems *own_problems; /* this worker's last report, or NULL */
 };
 
 /** Store time in ms (S5), valid in a session. Names that end in _at hold store time. */

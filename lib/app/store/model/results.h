@@ -16,6 +16,12 @@ static inline bool jsl_results_is_compile_failure(uint32_t status)
 	return status == JSL_STATUS_COMPILE_ERROR || status == JSL_STATUS_COMPILE_LIMIT;
 }
 
+/** A server turns an exception into a response with 5xx, so that is a failure too. */
+static inline bool jsl_results_is_failure(uint32_t status, uint64_t http_status)
+{
+	return status != JSL_STATUS_OK || http_status >= 500;
+}
+
 /** The result of a run that the leader ends with @status, in place of its worker. */
 struct jsl_result jsl_results_from_status(uint32_t status);
 struct jsl_blob *jsl_results_encode_status(uint32_t status);
