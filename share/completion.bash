@@ -70,7 +70,7 @@ _jsl_client() {
 	local -A values=([-g]=URL)
 
 	commands+=' mcp status health backup logs attack voters lead undeploy help version'
-	commands+=' env schedule alias results update rollback'
+	commands+=' env schedule alias results update rollback instances threads'
 	while read -r option form; do
 		values[$option]=$form
 	done < <(_jsl_client_list)

@@ -11,6 +11,7 @@
 
 #include "../lib/suite.h"
 #include "app/gateway/functions/function_logs.h"
+#include "app/gateway/functions/instances.h"
 #include "app/gateway/parse/fields.h"
 #include "app/gateway/routes.h"
 #include "app/gateway/web/page.h"
@@ -336,6 +337,7 @@ START_TEST(has_the_queries)
 	check_query(jsl_fields_query, operation("get", "/jobs"));
 	check_query(jsl_fields_cancel, operation("post", "/jobs/cancel"));
 	check_query(jsl_fields_logs, operation("get", "/functions/{name}/logs"));
+	check_query(jsl_fields_threads, operation("get", "/functions/{name}/threads"));
 	check_query(jsl_fields_results, operation("get", "/functions/{name}/results"));
 	json_decref(document);
 }

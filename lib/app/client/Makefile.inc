@@ -32,6 +32,7 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/commands/function_logs.c \
 	%D%/commands/functions.c \
 	%D%/commands/health.c %D%/commands/health.h \
+	%D%/commands/instances.c \
 	%D%/commands/jobs.c \
 	%D%/commands/keys.c \
 	%D%/commands/logs.c \

@@ -42,6 +42,7 @@ static const char overview[] =
 	"  deploy | update | rollback NAME   store, change or restore a function\n"
 	"  call | functions | undeploy NAME  call, list or delete functions\n"
 	"  env | schedule | alias NAME ...   set a function's secrets, times or aliases\n"
+	"  instances | threads NAME          list a function's JVMs, or dump threads\n"
 	"  key NAME | keys | revoke NAME     create or change, list, or delete keys\n"
 	"  status | health | logs [NAME]     print the nodes, their problems, or a log\n"
 	"  voters [...] | lead ID            list or change the voters, or the leader\n"
@@ -164,6 +165,13 @@ static const struct command {
 	{"alias", client_alias, 1, 3, 0, READS | CLIENT_DELETE | CLIENT_FORCE,
 	 " NAME [ALIAS [VERSION]]", "alias must be as in: alias tax prod 3",
 	 "Let NAME@ALIAS stand for a version, or print one alias or all."},
+	{"instances", client_instances, 1, 1, 0, READS,
+	 " NAME[@VERSION]", "instances takes the name of one function",
+	 "List the instances of a function, with their state, age, memory and calls."},
+	{"threads", client_threads, 1, 2, 0, READS,
+	 " NAME[@VERSION] [ID]", "threads takes a function and an instance at most: threads shop 2-17",
+	 "Print a thread dump of each instance of a function, or of the instance ID.\n"
+	 "Exit with 1 if there is no dump."},
 	{"results", client_results, 1, 1, 0, READS | CLIENT_RESULTS,
 	 " NAME", "results takes the name of one task",
 	 "Print a row for each student of a task: the attempts, and the earliest job with\n"

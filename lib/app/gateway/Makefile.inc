@@ -48,6 +48,7 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/functions/function_counts.c %D%/functions/function_counts.h \
 	%D%/functions/function_logs.c %D%/functions/function_logs.h \
 	%D%/functions/functions.c %D%/functions/functions.h \
+	%D%/functions/instances.c %D%/functions/instances.h \
 	%D%/functions/log_merge.c %D%/functions/log_merge.h \
 	%D%/functions/named_function.c %D%/functions/named_function.h \
 	%D%/functions/results.c %D%/functions/results.h \

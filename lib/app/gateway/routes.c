@@ -24,6 +24,7 @@
 #include "app/gateway/functions/function_counts.h"
 #include "app/gateway/functions/function_logs.h"
 #include "app/gateway/functions/functions.h"
+#include "app/gateway/functions/instances.h"
 #include "app/gateway/functions/results.h"
 #include "app/gateway/invoke/access.h"
 #include "app/gateway/invoke/http_call.h"
@@ -62,6 +63,10 @@ const struct jsl_route jsl_routes[] = {
 	{JSL_HTTP_GET, "/functions/{name}", JSL_HTTP_KEYS, .api = jsl_api_function},
 	{JSL_HTTP_GET, "/functions/{name}/logs", JSL_HTTP_KEYS,
 	 .api = jsl_api_function_logs},
+	{JSL_HTTP_GET, "/functions/{name}/instances", JSL_HTTP_KEYS,
+	 .api = jsl_api_function_instances},
+	{JSL_HTTP_GET, "/functions/{name}/threads", JSL_HTTP_KEYS,
+	 .api = jsl_api_function_threads},
 	{JSL_HTTP_GET, "/functions/{name}/history", JSL_HTTP_KEYS,
 	 .api = jsl_api_function_history},
 	{JSL_HTTP_GET, "/functions/{name}/results", JSL_HTTP_KEYS,

@@ -680,6 +680,23 @@ class Handlers(InFolder):
         self.assertEqual(run.err.count("not all workers"), 2)
 
 
+class Instances(unittest.TestCase):
+    def test_the_table_has_readable_ages(self) -> None:
+        rows = [{"age_ms": s * 1000} for s in (59, 61, 3660, 90000)]
+        run = client("instances f", answer({"instances": rows, "unreachable": 1}))
+        self.assertEqual(run.column(5), ["AGE", "59s", "1m1s", "1h1m", "1d1h"])
+        self.assertIn("not all workers", run.err)
+        self.assertIn("older than 0.4", client("instances f", answer(b"", 404), code=125).err)
+
+    def test_threads_fails_only_without_any_dump(self) -> None:
+        good, bad = {"instance": "1-2", "text": "a\x1b\n"}, {"instance": "1-3", "error": "why"}
+        run = client("threads f 1-2", answer({"dumps": [good, bad]}), terminal=True)
+        self.assertEqual(run.requests[0].line, "GET /functions/f/threads?instance=1-2")
+        self.assertIn(b"a^[", run.out)
+        self.assertIn("instance 1-3: why", client("threads f", answer({"dumps": [bad]}), code=1).err)
+        self.assertIn("no instance", client("threads f", answer({"dumps": []}), code=1).err)
+
+
 def health(status: str, *codes: str) -> bytes:
     problems = [{"code": code, "detail": "Why."} for code in codes]
     return answer({"status": status, "problems": problems}, 503 if status == "down" else 200)

@@ -46,6 +46,19 @@ static char *seconds(const json_t *timing, const char *field)
 			     json_number_value(json_object_get(timing, field)) / 1000);
 }
 
+static char *age(long long s)
+{
+	long long minutes = s / 60, hours = minutes / 60;
+
+	if (minutes == 0)
+		return client_format("%llds", s);
+	if (hours == 0)
+		return client_format("%lldm%llds", minutes, s % 60);
+	if (hours < 24)
+		return client_format("%lldh%lldm", hours, minutes % 60);
+	return client_format("%lldd%lldh", hours / 24, hours % 24);
+}
+
 static char *message(const char *text)
 {
 	const char *crash = strstr(text, "\nException in thread ");
@@ -86,6 +99,7 @@ static char *plain_cell(const struct client_column *column, const json_t *row)
 	case CLIENT_CELL_DATE:
 		return *text != '\0' ? client_format("%.*sZ", CLIENT_DATE_LEN, text)
 				     : NULL;
+	case CLIENT_CELL_AGE: return age(json_integer_value(value) / 1000);
 	case CLIENT_CELL_REMARKS: return remarks(row);
 	case CLIENT_CELL_CPU_TIME: return seconds(value, "cpu_ms");
 	case CLIENT_CELL_WALL_TIME: return seconds(value, "run_ms");

@@ -14,6 +14,7 @@
 enum client_cell {
 	CLIENT_CELL_PLAIN,
 	CLIENT_CELL_DATE,
+	CLIENT_CELL_AGE,       /* of a number of milliseconds */
 	CLIENT_CELL_REMARKS,   /* about a job */
 	CLIENT_CELL_CPU_TIME,  /* of the object "timing" */
 	CLIENT_CELL_WALL_TIME, /* likewise */

@@ -1,0 +1,120 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* jsl-client instances and threads: the running instances of a function. */
+
+#include "config.h"
+
+#include "app/client/api/request.h"
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
+#include "app/client/commands/commands.h"
+#include "app/client/output/table.h"
+#include "base/cleanup.h"
+
+static const struct client_table instance_table = {
+	.columns = {
+		{"ID", "id", CLIENT_CELL_PLAIN, 0},
+		{"WORKER", "worker", CLIENT_CELL_PLAIN, 0},
+		{"VERSION", "version", CLIENT_CELL_PLAIN, 0},
+		{"STATE", "state", CLIENT_CELL_PLAIN, 0},
+		{"OUTDATED", "outdated", CLIENT_CELL_PLAIN, 0},
+		{"AGE", "age_ms", CLIENT_CELL_AGE, 0},
+		{"MEMORY_MB", "memory_mb", CLIENT_CELL_PLAIN, 0},
+		{"RUNNING", "running", CLIENT_CELL_PLAIN, 0},
+		{"CALLS", "calls", CLIENT_CELL_PLAIN, 0},
+	}};
+
+/* The response with the array @field (given), or NULL after an error message. */
+static json_t *fetch(const struct client *c, const char *path, const char *name,
+		     const char *field)
+{
+	client_autoreply struct client_reply reply = {0};
+	struct client_retry retry = {0};
+	json_t *response;
+
+	client_send(c, (struct client_request){.path = path}, NULL, &retry, &reply);
+	if (reply.status == 404) {
+		(void)client_problem_since(c, &reply, name, "0.4");
+		return NULL;
+	}
+	response = client_answer(c, &reply, name, field);
+	if (json_integer_value(json_object_get(response, "unreachable")) > 0)
+		client_complain(
+			"instances may be missing: not all workers have responded");
+	return response;
+}
+
+int client_instances(const struct client *c, const struct client_line *line)
+{
+	jsl_autofree char *path =
+		client_path("/functions/", line->words[1], "/instances");
+	struct client_table table = instance_table;
+	json_auto_t *response = NULL;
+
+	if (path == NULL)
+		return CLIENT_EXIT_USAGE;
+	response = fetch(c, path, line->words[1], "instances");
+	if (response == NULL)
+		return CLIENT_EXIT_CLUSTER;
+	return client_table_print(c, &table, json_object_get(response, "instances"));
+}
+
+static void print_dump(const struct client *c, const json_t *dump)
+{
+	const json_t *text = json_object_get(dump, "text");
+	const char *id = client_string(dump, "instance", "?");
+	struct client_out out;
+
+	if (!json_is_string(text)) {
+		client_complain("instance %s: %s", id, client_string(dump, "error", ""));
+		return;
+	}
+	fputs("==> instance ", stdout);
+	client_print_inline(id, " <==\n");
+	client_out_init(&out, stdout, c);
+	client_out_write(&out, json_string_value(text), json_string_length(text));
+	client_out_text(&out, "\n");
+	(void)client_out_finish(&out);
+}
+
+/* Returns the exit code. */
+static int print_dumps(const struct client *c, const json_t *response, const char *name)
+{
+	const json_t *dumps = json_object_get(response, "dumps");
+	bool has_text = false;
+
+	for (size_t i = 0; i < json_array_size(dumps); i++) {
+		const json_t *dump = json_array_get(dumps, i);
+
+		has_text |= json_is_string(json_object_get(dump, "text"));
+		if (c->json)
+			client_print_json(c, dump);
+		else
+			print_dump(c, dump);
+	}
+	if (json_array_size(dumps) == 0)
+		client_complain(
+			"%s has no instance; a call of a handler or server starts one",
+			name);
+	if (json_integer_value(json_object_get(response, "omitted")) > 0)
+		client_complain(
+			"there are more instances; select one with: threads %s ID", name);
+	if (client_flush() != 0)
+		return CLIENT_EXIT_CLUSTER;
+	return has_text ? 0 : EXIT_FAILURE;
+}
+
+int client_threads(const struct client *c, const struct client_line *line)
+{
+	jsl_autofree char *id = line->n_words > 2 ? client_escape(line->words[2]) : NULL;
+	jsl_autofree char *route = id != NULL ? client_format("/threads?instance=%s", id)
+					      : client_format("/threads");
+	jsl_autofree char *path = client_path("/functions/", line->words[1], route);
+	json_auto_t *response = NULL;
+
+	if (path == NULL)
+		return CLIENT_EXIT_USAGE;
+	response = fetch(c, path, line->words[1], "dumps");
+	if (response == NULL)
+		return CLIENT_EXIT_CLUSTER;
+	return print_dumps(c, response, line->words[1]);
+}
