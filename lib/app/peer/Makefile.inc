@@ -17,10 +17,12 @@ noinst_LTLIBRARIES += %D%/libjsl-peer.la
 	%D%/host/candidates.c \
 	%D%/host/host.c %D%/host/host.h \
 	%D%/host/host_int.h \
+	%D%/host/inspect.c \
 	%D%/host/instances.c \
 	%D%/host/log.c \
 	%D%/host/machine.c %D%/host/machine.h \
 	%D%/host/metrics.c \
+	%D%/host/problems.c \
 	%D%/host/transcript.c %D%/host/transcript.h \
 	%D%/host/versions.c \
 	%D%/restore/restore.c %D%/restore/restore.h \

@@ -388,7 +388,7 @@ int peer_store_init(struct peer_store *p, struct daemon_node *owner,
 	runner.reserved_arg = owner;
 	peer_transfers_offer(&p->transfers, &runner);
 	if (make_store(p, owner) == 0)
-		p->host = host_new(owner, jsl_store_catalog(p->store));
+		p->host = host_new(owner, p->store);
 	if (p->host != NULL)
 		r = jsl_peer_new(&peer, node, &runner, errmsg, sizeof(errmsg));
 	if (r < 0)

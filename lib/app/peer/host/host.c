@@ -154,6 +154,7 @@ static void on_timer(evutil_socket_t fd, short what, void *arg)
 	if (h->sample_us <= now_us)
 		sample(h, now_us);
 	host__act(h, now_us);
+	host__diagnose(h, now_us);
 	if (h->leave_us != UINT64_MAX)
 		leave_if_drained(h, now_us);
 }
@@ -185,6 +186,12 @@ void host_take(struct host *h, const struct jsl_node_request *request)
 		reply = jsl_records_logs(h->records, query_of(request->data));
 		break;
 	case JSL_MESSAGE_COUNTS: reply = host__counts(h, query_of(request->data)); break;
+	case JSL_MESSAGE_INSTANCES:
+		reply = host__list_instances(h, query_of(request->data));
+		break;
+	case JSL_MESSAGE_THREADS:
+		host__dump_threads(h, request->id, query_of(request->data));
+		return;
 	default: break;
 	}
 	(void)jsl_node_reply(h->node, request->id, reply);
@@ -234,18 +241,21 @@ static void make_cores(struct host *h)
 	h->records = jsl_records_new(&records);
 }
 
-struct host *host_new(struct daemon_node *owner, struct jsl_catalog *catalog)
+struct host *host_new(struct daemon_node *owner, struct jsl_store *store)
 {
 	struct host *h = calloc(1, sizeof(*h));
 
 	if (h == NULL)
 		return NULL;
 	h->owner = owner;
-	h->catalog = catalog;
+	h->store = store;
+	h->catalog = jsl_store_catalog(store);
+	h->diagnosis.worker = owner->self->id;
 	h->timer_us = h->survey_us = h->sample_us = h->leave_us = UINT64_MAX;
 	jsl_map_init(&h->calls, 0);
 	jsl_map_init(&h->versions, 0);
 	jsl_list_init(&h->instances);
+	jsl_list_init(&h->dump_requests);
 	host__observe(h);
 	make_cores(h);
 	h->timer = evtimer_new(owner->daemon->base, on_timer, h);
@@ -272,6 +282,8 @@ void host_free(struct host *h)
 	h->owner->on_change = NULL;
 	jsl_catalog_unobserve(&h->observer);
 	host__free_instances(h);
+	host__free_dump_requests(h);
+	jsl_diagnosis_deinit(&h->diagnosis);
 	jsl_pool_free(h->pool);
 	host__free_calls(h);
 	host__free_versions(h);

@@ -13,7 +13,7 @@
 #include <jsl/request.h>
 
 #include "app/daemon/daemon.h"
-#include "app/store/client/catalog.h"
+#include "app/store/store.h"
 
 struct evbuffer;
 struct host;
@@ -21,11 +21,11 @@ struct host;
 /** The memory for an instance that runs alone on this machine (W8). */
 uint64_t host_instance_bytes_max(const struct jsl_conf *conf);
 
-/** Returns a host (given), or NULL without memory. @owner and @catalog are borrowed. */
-struct host *host_new(struct daemon_node *owner, struct jsl_catalog *catalog);
+/** Returns a host (given), or NULL without memory. @owner and @store are borrowed. */
+struct host *host_new(struct daemon_node *owner, struct jsl_store *store);
 /** Call this with the new peer (borrowed), before the loop runs. */
 void host_start(struct host *h, struct jsl_peer *peer);
-/** Kills the instances. Call it before the peer and the catalog are freed. NULL is fine.
+/** Kills the instances. Call it before the peer and the store are freed. NULL is fine.
  */
 void host_free(struct host *h);
 

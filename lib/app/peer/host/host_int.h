@@ -11,6 +11,7 @@
 #include <jsl/instance.h>
 #include <jsl/request.h>
 
+#include "app/functions/diagnosis.h"
 #include "app/functions/model/message.h"
 #include "app/functions/pool/pool.h"
 #include "app/functions/records.h"
@@ -20,8 +21,6 @@
 #include "base/map.h"
 
 struct event;
-
-#define HOST_FLAW_SIZE 200
 
 /* Beyond enum jsl_pool_stop: the ends of instances that the pool has not ordered. */
 enum { HOST_END_START_FAILED = JSL_POOL_STOP_END, HOST_ENDS };
@@ -48,8 +47,7 @@ struct host_instance {
 	struct jsl_pool_instance *pooled;
 	struct jsl_instance *jvm;
 	uint64_t id, started_us;
-	bool ready;
-	char flaw[HOST_FLAW_SIZE];    /* why it has last become unhealthy or degraded */
+	bool ready, health_path_fails;
 	struct transcript transcript; /* while it is a candidate */
 	enum jsl_pool_stop
 		stop; /* JSL_POOL_STOP_DRAINED unless the pool has another reason */
@@ -62,6 +60,7 @@ struct host {
 	struct jsl_peer *peer;
 	struct jsl_node *node;
 	struct jsl_runner *runner;
+	struct jsl_store *store;
 	struct jsl_catalog *catalog;
 	struct jsl_catalog_observer observer;
 	struct jsl_pool *pool;
@@ -72,6 +71,10 @@ struct host {
 	struct jsl_map calls; /* by the id of their request */
 	struct jsl_map versions;
 	struct jsl_list instances;
+	struct jsl_list dump_requests;
+
+	struct jsl_diagnosis diagnosis;
+	uint64_t diagnose_us; /* the earliest time for its next round */
 
 	/* One timer serves the pool and the deadlines below. UINT64_MAX: never. */
 	struct event *timer;
@@ -114,6 +117,14 @@ void host__candidate_failed(const struct host_instance *i, const struct jsl_resu
 /** Tell the leader that this worker cannot take part in @rollout. */
 void host__decline(struct host *h, uint64_t rollout, const char *why);
 
+/* inspect.c */
+/** The reply to INSTANCES (given), or NULL. */
+struct jsl_blob *host__list_instances(const struct host *h, struct jsl_bytes query);
+/** Reply to THREADS when the dumps are complete. */
+void host__dump_threads(struct host *h, uint64_t request_id, struct jsl_bytes query);
+/** Call this after the instances have been freed. */
+void host__free_dump_requests(struct host *h);
+
 /* instances.c */
 void host__start(struct host *h, uint64_t now_us, const struct jsl_pool_action *a);
 void host__stop(const struct jsl_pool_action *a);
@@ -135,6 +146,10 @@ void host__log_event(const struct host_instance *i, Functions__Stream stream,
 /** Add a failed call with its trace to the log of the function. */
 void host__log_failure(const struct host_instance *i, const char *request_id,
 		       const struct jsl_call_result *result);
+
+/* problems.c */
+/** Report the problems of functions now, or wake the timer for that. */
+void host__diagnose(struct host *h, uint64_t now_us);
 
 /* versions.c */
 /** Begin to follow the catalog. */

@@ -62,12 +62,6 @@ void host__move_instances(struct host *h, const struct host_version *from,
 
 /* ---- health (W15) ---- */
 
-static void note_flaw(struct host_instance *i, const char *prefix, const char *why)
-{
-	snprintf(i->flaw, sizeof(i->flaw), "%s", why);
-	host__log_event(i, FUNCTIONS__STREAM__NOTE, NULL, prefix, why, NULL);
-}
-
 static void on_health(void *arg, bool healthy, const char *why)
 {
 	struct host_instance *i = arg;
@@ -76,16 +70,20 @@ static void on_health(void *arg, bool healthy, const char *why)
 		host__log_event(i, FUNCTIONS__STREAM__NOTE, NULL,
 				"the instance is healthy again", NULL, NULL);
 	else
-		note_flaw(i, "the instance is unhealthy: ", why);
+		host__log_event(i, FUNCTIONS__STREAM__NOTE, NULL,
+				"the instance is unhealthy: ", why, NULL);
+	i->health_path_fails = !healthy;
 	jsl_pool_set_healthy(i->host->pool, i->pooled, healthy);
 	host__act(i->host, jsl_now_us());
+	host__diagnose(i->host, jsl_now_us());
 }
 
 static void on_degraded(void *arg, const char *why)
 {
 	struct host_instance *i = arg;
 
-	note_flaw(i, "the instance will be replaced: ", why);
+	host__log_event(i, FUNCTIONS__STREAM__NOTE, NULL,
+			"the instance will be replaced: ", why, NULL);
 	jsl_pool_degraded(i->host->pool, i->pooled);
 	host__act(i->host, jsl_now_us());
 }
@@ -173,6 +171,7 @@ static void on_end(void *arg, const struct jsl_result *why)
 	end(i, now_us, why);
 	free_instance(i);
 	host__act(h, now_us);
+	host__diagnose(h, now_us);
 }
 
 static void on_draining(void *arg)

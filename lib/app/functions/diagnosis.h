@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_FUNCTIONS_DIAGNOSIS_H
+#define JSL_FUNCTIONS_DIAGNOSIS_H
+
+/*
+ * Turns the state of a worker's versions into problems for their owners (W18). This has
+ * no I/O and no clock. In each round the caller examines the versions, and then takes the
+ * list. Messages reach the logs of gateways, so they contain no text from a function.
+ */
+
+#include "app/functions/pool/pool.h"
+#include "app/store/model/problems.h"
+
+/** The state of one version on this worker. */
+struct jsl_diagnosis_facts {
+	const Store__Endpoint *endpoint;
+	struct jsl_pool_version_info pool;
+	enum jsl_status status; /* of its last instance that has failed */
+	bool health_path_fails; /* in an instance that is not stopping */
+	bool lacks_worker;	/* it has a minimum, and no member can host it */
+};
+
+/** Set `worker`, and leave the rest zero. */
+struct jsl_diagnosis {
+	uint64_t worker;
+	struct jsl_order shortfalls; /* unmet minimums, by the number of their version */
+	struct jsl_order problems;   /* of this round */
+	bool lacks_memory;	     /* in this round */
+};
+
+void jsl_diagnosis_deinit(struct jsl_diagnosis *d);
+
+/** A version that a round does not examine has no problems. */
+void jsl_diagnosis_examine(struct jsl_diagnosis *d, uint64_t now_us,
+			   const struct jsl_diagnosis_facts *facts);
+
+/** Ends the round. Returns its problems (given), or NULL without memory. */
+Store__FunctionProblems *jsl_diagnosis_conclude(struct jsl_diagnosis *d);
+
+/** True if a later round may give another list for the same facts. */
+bool jsl_diagnosis_is_provisional(const struct jsl_diagnosis *d);
+
+#endif
