@@ -79,8 +79,8 @@ spec:
       hostUsers: false
       automountServiceAccountToken: false
       enableServiceLinks: false
-      # Longer than drain-ms.
-      terminationGracePeriodSeconds: 30
+      # Longer than handover-ms, twice drain-ms and the shutdown_ms of functions together.
+      terminationGracePeriodSeconds: 120
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:

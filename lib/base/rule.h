@@ -345,7 +345,7 @@ enum jsl_rule {
 	JSL_RULE_W2_QUIET,         /* a quiet version stays on one worker */
 	JSL_RULE_W2_HOT,           /* a hot version spreads */
 	JSL_RULE_W2_SEARCH,        /* a gateway looks for a ready instance */
-	JSL_RULE_W2_LAGGING,       /* and waits for a worker whose catalog lags */
+	JSL_RULE_W2_LAGGING,       /* a committed candidate counts as ready */
 	JSL_RULE_W2_READY_ONLY,    /* a worker that is no longer ready refuses */
 	JSL_RULE_W2_PREPARE,       /* a further worker starts without a call */
 	JSL_RULE_W2_SPARE,         /* a ready worker without a part gets calls */

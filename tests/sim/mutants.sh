@@ -395,6 +395,15 @@ W2_CLOSE|functions|1|an unable worker passes its part
 W2_PATIENCE|functions|1|a waiting call tries another worker
 W2_BUSY|functions|1|a busy worker is avoided
 W2_ROOM|functions|1|calls go where there is room
+W2_SEARCH|functions|30|a gateway looks for a ready instance
+W2_LAGGING|pool|0|a committed candidate counts as ready
+W2_READY_ONLY|functions|30|a worker that is not ready refuses
+W2_PREPARE|functions|1|a worker starts without a call
+W2_SPARE|functions|1|a ready worker needs no part
+W2_HEALTHY|functions|1|a healthy worker is preferred
+W16_WAIT|functions|1|a stop waits for the successors
+W16_PASS|functions|1|it passes a worker that refuses
+W16_GIVE_UP|functions|1|it ends if all workers refuse
 W2_QUIET|functions|1|a quiet version stays on one worker
 W2_HOT|functions|1|a hot version spreads
 W5_REFUSED|functions|200|a refused call goes elsewhere

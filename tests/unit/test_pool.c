@@ -708,7 +708,85 @@ START_TEST(each_call_ends_once_under_random_changes)
 }
 END_TEST
 
-SUITE_MAIN("pool", the_first_call_is_cold_and_the_next_is_warm,
+/* ---- probes (W2) ---- */
+
+static struct jsl_message_answer probe(uint64_t number, uint32_t wanted)
+{
+	struct jsl_message_probe m = {.number = number, .wanted = wanted, .part = 8};
+	struct jsl_message_answer answer = jsl_pool_probe(w.pool, now_us(), &m);
+
+	act();
+	return answer;
+}
+
+START_TEST(a_probe_starts_the_wanted_instances_once)
+{
+	begin();
+	w.versions[1].settings.idle_ms = 1000;
+	ck_assert_int_eq(probe(1, 0).kind, JSL_ANSWER_ANSWERED);
+	ck_assert(!jsl_pool_has(w.pool, 1));
+	probe(1, 3);
+	pass(100);
+	ck_assert(probe(1, 3).instances == 2 && probe(1, 0).ready == 0);
+	pass(600);
+	ck_assert(probe(1, 0).healthy == 3 && probe(1, 0).startup_ms == 300);
+	pass(5000);
+	ck_assert(instances(1) == 0 && w.versions[1].starts == 3);
+}
+END_TEST
+
+START_TEST(a_probe_is_refused_when_no_start_is_possible)
+{
+	begin_with_memory(150);
+	w.versions[1].fails = true;
+	probe(1, 1);
+	pass(400);
+	ck_assert_int_eq(probe(1, 1).refusal, JSL_REFUSAL_UNABLE);
+	probe(2, 2);
+	pass(400);
+	ck_assert_int_eq(probe(2, 2).refusal, JSL_REFUSAL_NO_ROOM);
+	ck_assert_int_eq(probe(2, 1).kind, JSL_ANSWER_ANSWERED);
+	jsl_pool_stop(w.pool, now_us());
+	ck_assert_int_eq(probe(3, 1).refusal, JSL_REFUSAL_UNABLE);
+	ck_assert(jsl_pool_awaits_end(w.pool));
+	pass(END_MS);
+	ck_assert(!jsl_pool_awaits_end(w.pool));
+}
+END_TEST
+
+/* The gateway has learnt of the commit before the worker. */
+START_TEST(a_committed_candidate_counts_as_ready)
+{
+	struct jsl_pool_offer offered = {.instances = 1, .has_code = true};
+	struct jsl_message_probe m = {.number = 1, .rollout = 7};
+	struct jsl_pool_call c = {
+		.number = 1, .rollout = 8, .wait_ms = 1000, .ready_only = true};
+	struct jsl_pool_action a;
+
+	begin();
+	offered.settings = w.versions[1].settings;
+	offered.settings.number = jsl_pool_candidate_number(m.rollout);
+	ck_assert_int_eq(jsl_pool_offer(w.pool, now_us(), &offered), 0);
+	while (jsl_pool_next(w.pool, now_us(), &a))
+		if (a.kind == JSL_POOL_START)
+			jsl_pool_ready(w.pool, now_us(), a.instance);
+	ck_assert_uint_eq(jsl_pool_probe(w.pool, now_us(), &m).healthy, 1);
+	jsl_pool_call(w.pool, now_us(), &c);
+	ck_assert(jsl_pool_next(w.pool, now_us(), &a) &&
+		  a.rejection == JSL_POOL_NOT_READY);
+	c.rollout = m.rollout;
+	jsl_pool_call(w.pool, now_us(), &c);
+	ck_assert(jsl_pool_next(w.pool, now_us(), &a) && a.kind == JSL_POOL_FETCH);
+	ck_assert(jsl_pool_adopt(w.pool, now_us(), offered.settings.number,
+				 &w.versions[1].settings));
+	ck_assert(jsl_pool_next(w.pool, now_us(), &a) && a.kind == JSL_POOL_RUN);
+}
+END_TEST
+
+SUITE_MAIN("pool", a_probe_starts_the_wanted_instances_once,
+	   a_probe_is_refused_when_no_start_is_possible,
+	   a_committed_candidate_counts_as_ready,
+	   the_first_call_is_cold_and_the_next_is_warm,
 	   a_warm_call_leaves_the_deadline_alone,
 	   a_burst_of_short_calls_starts_one_instance,
 	   long_calls_get_instances_up_to_the_part,

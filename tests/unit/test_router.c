@@ -10,6 +10,7 @@
 #include "../lib/suite.h"
 #include "../lib/wrap_malloc.h"
 #include "app/functions/model/placement.h"
+#include "app/functions/router/handover.h"
 #include "app/functions/router/router.h"
 #include "app/store/model/features.h"
 
@@ -72,6 +73,7 @@ END_TEST
 static const struct jsl_message_call sample = {
 	.number = 7,
 	.revision = 2,
+	.rollout = 9,
 	.call = {.method = "POST",
 		 .target = "/a?b",
 		 .headers = {"Host\0x", 7},
@@ -80,15 +82,16 @@ static const struct jsl_message_call sample = {
 
 START_TEST(a_call_keeps_its_fields_and_takes_new_terms)
 {
-	struct jsl_message_terms terms = {3, 60000, 500};
+	struct jsl_message_terms terms = {3, 60000, 500, true};
 	struct jsl_message_call m;
 	struct jsl_blob *blob;
 
 	ck_assert_int_eq(jsl_message_call_encode(&sample, &blob), 0);
 	jsl_message_call_set_terms(blob, &terms);
 	ck_assert_int_eq(jsl_message_call_decode(blob, &m), 0);
-	ck_assert(m.number == 7 && m.revision == 2);
-	ck_assert(memcmp(&m.terms, &terms, sizeof(terms)) == 0);
+	ck_assert(m.number == 7 && m.revision == 2 && m.rollout == 9);
+	ck_assert(m.terms.part == 3 && m.terms.queue_wait_ms == 60000);
+	ck_assert(m.terms.patience_ms == 500 && m.terms.ready_only);
 	ck_assert_str_eq(m.call.method, "POST");
 	ck_assert_str_eq(m.call.target, "/a?b");
 	ck_assert_str_eq(m.call.request_id, "");
@@ -128,6 +131,9 @@ START_TEST(an_answer_keeps_its_fields)
 		.cold = true,
 		.instances = 2,
 		.room = 3,
+		.ready = 2,
+		.healthy = 1,
+		.startup_ms = 7,
 		.queue_us = 4,
 		.start_us = 5,
 		.result = {.status = JSL_STATUS_EXCEPTION,
@@ -140,6 +146,7 @@ START_TEST(an_answer_keeps_its_fields)
 	ck_assert_int_eq(jsl_message_answer_encode(&in, &blob), 0);
 	ck_assert_int_eq(jsl_message_answer_decode(blob, &m), 0);
 	ck_assert(m.kind == in.kind && m.cold && m.instances == 2 && m.room == 3);
+	ck_assert(m.ready == 2 && m.healthy == 1 && m.startup_ms == 7);
 	ck_assert(m.queue_us == 4 && m.start_us == 5 && m.result.run_us == 6);
 	ck_assert_int_eq(m.result.status, JSL_STATUS_EXCEPTION);
 	ck_assert_str_eq(m.result.message, "threw");
@@ -149,10 +156,61 @@ START_TEST(an_answer_keeps_its_fields)
 }
 END_TEST
 
+/* Takes @message, and returns it with only @head_len bytes of its head. */
+static struct jsl_blob *with_short_head(struct jsl_blob *message, uint8_t head_len)
+{
+	const uint8_t *from = jsl_blob_data(message);
+	size_t rest = jsl_blob_len(message) - from[1];
+	struct jsl_blob *blob = jsl_blob_new(from, head_len + rest);
+	uint8_t *to = jsl_blob_fill(blob);
+
+	memcpy(to + head_len, from + from[1], rest);
+	to[1] = head_len;
+	jsl_blob_unref(message);
+	return blob;
+}
+
+START_TEST(the_messages_of_0_3_are_understood)
+{
+	struct jsl_message_answer answer = {.kind = JSL_ANSWER_ANSWERED, .instances = 2};
+	struct jsl_message_call call;
+	struct jsl_blob *blob;
+
+	ck_assert_int_eq(jsl_message_call_encode(&sample, &blob), 0);
+	blob = with_short_head(blob, 30);
+	ck_assert_int_eq(jsl_message_call_decode(blob, &call), 0);
+	ck_assert(call.revision == 2 && call.rollout == 0 && !call.terms.ready_only);
+	jsl_blob_unref(blob);
+	ck_assert_int_eq(jsl_message_answer_encode(&answer, &blob), 0);
+	blob = with_short_head(blob, 44);
+	ck_assert_int_eq(jsl_message_answer_decode(blob, &answer), 0);
+	ck_assert(answer.ready == 2 && answer.healthy == 2 && answer.startup_ms == 0);
+	jsl_blob_unref(blob);
+}
+END_TEST
+
+START_TEST(a_probe_keeps_its_fields)
+{
+	struct jsl_message_probe m = {.number = 1, .rollout = 2, .wanted = 3, .part = 4};
+	struct jsl_blob *blob = jsl_message_probe_encode(&m);
+
+	memset(&m, 0, sizeof(m));
+	ck_assert_int_eq(jsl_message_probe_decode(blob, &m), 0);
+	ck_assert(m.number == 1 && m.rollout == 2 && m.wanted == 3 && m.part == 4);
+	blob = with_short_head(blob, 25);
+	ck_assert_int_eq(jsl_message_probe_decode(blob, &m), -EBADMSG);
+	jsl_blob_unref(blob);
+}
+END_TEST
+
 /* ---- the router ---- */
 
-static const struct jsl_message_answer answered = {
-	.kind = JSL_ANSWER_ANSWERED, .instances = 1, .room = 1, .result.run_us = 100};
+static const struct jsl_message_answer answered = {.kind = JSL_ANSWER_ANSWERED,
+						   .instances = 1,
+						   .ready = 1,
+						   .healthy = 1,
+						   .room = 1,
+						   .result.run_us = 100};
 
 static int set_members(struct jsl_router *r, size_t n)
 {
@@ -301,7 +359,163 @@ START_TEST(each_allocation_may_fail)
 }
 END_TEST
 
-SUITE_MAIN("router", the_hash_stays_as_it_is, parts_add_up_and_first_places_are_even,
+/* ---- searches and handovers ---- */
+
+static const struct jsl_version_settings single = {.number = 1,
+						   .rollout = 9,
+						   .concurrency = 1,
+						   .max_instances = 1,
+						   .idle_ms = 60000};
+
+static void fill_members(struct jsl_node_info *infos, size_t n)
+{
+	for (size_t i = 0; i < n; i++)
+		infos[i] = (struct jsl_node_info){.id = i + 1,
+						  .slots = 2,
+						  .features = JSL_FEATURE_HANDLERS |
+							      JSL_FEATURE_RELEASES};
+}
+
+/* Returns a router whose call @c has probed 16 workers, the last of them *@ret_last. */
+static struct jsl_router *begin_search(struct jsl_router_call *c, uint64_t *ret_last)
+{
+	struct jsl_router *r = jsl_router_new(1);
+	struct jsl_node_info infos[WORKERS];
+	struct jsl_router_action a;
+	unsigned probes = 0;
+
+	fill_members(infos, WORKERS);
+	ck_assert_int_eq(jsl_router_set_members(r, infos, WORKERS), 0);
+	ck_assert_int_eq(jsl_router_call(r, NOW_US, &single, c), 0);
+	for (; jsl_router_next(r, NOW_US, &a); probes++) {
+		ck_assert(a.kind == JSL_ROUTER_PROBE && a.probe.wanted == 0 &&
+			  a.probe.rollout == 9);
+		*ret_last = a.worker;
+	}
+	ck_assert_uint_eq(probes, 16);
+	return r;
+}
+
+START_TEST(a_search_ends_with_the_first_free_instance)
+{
+	struct jsl_router_call c = {.wait_ms = 1000};
+	uint64_t last = 0;
+	struct jsl_router *r = begin_search(&c, &last);
+	struct jsl_router_action a;
+
+	jsl_router_probed(r, NOW_US, last, single.number, &answered);
+	ck_assert(jsl_router_next(r, NOW_US, &a) && a.kind == JSL_ROUTER_SEND);
+	ck_assert(a.worker == last && a.terms.ready_only && a.terms.part == 0);
+	jsl_router_cancel(r, &c);
+	jsl_router_free(r);
+}
+END_TEST
+
+START_TEST(silent_workers_do_not_use_up_a_short_wait)
+{
+	struct jsl_router_call c = {.wait_ms = 100};
+	uint64_t last = 0, now_us;
+	struct jsl_router *r = begin_search(&c, &last);
+	struct jsl_router_action a;
+
+	do {
+		now_us = jsl_router_deadline(r);
+		jsl_router_timer(r, now_us);
+	} while (!jsl_router_next(r, now_us, &a));
+	ck_assert_uint_eq(now_us - NOW_US, 1000000);
+	ck_assert(a.kind == JSL_ROUTER_SEND && !a.terms.ready_only);
+	ck_assert_uint_eq(a.terms.queue_wait_ms, 100);
+	jsl_router_cancel(r, &c);
+	jsl_router_free(r);
+}
+END_TEST
+
+START_TEST(w1_a_refused_call_ends_only_when_no_leader_is_expected)
+{
+	const struct jsl_message_answer refusal = {.kind = JSL_ANSWER_REFUSED,
+						   .refusal = JSL_REFUSAL_UNKNOWN};
+	struct jsl_router_call c = {.wait_ms = 60000};
+	struct jsl_router *r = jsl_router_new(1);
+	struct jsl_router_action a;
+	uint64_t now_us = NOW_US;
+
+	ck_assert_int_eq(set_members(r, 2), 0);
+	ck_assert_int_eq(jsl_router_call(r, now_us, &single, &c), 0);
+	for (int leaderless = 0; leaderless <= 1; leaderless++) {
+		jsl_router_set_leaderless(r, leaderless);
+		jsl_router_timer(r, now_us);
+		for (int worker = 0; worker < 2; worker++) {
+			ck_assert(jsl_router_next(r, now_us, &a) &&
+				  a.kind == JSL_ROUTER_SEND);
+			ck_assert(!jsl_router_answered(r, now_us, &c, &refusal));
+		}
+		ck_assert_int_eq(jsl_router_next(r, now_us, &a), leaderless);
+		now_us += 1000000;
+	}
+	ck_assert(a.kind == JSL_ROUTER_END && a.end == JSL_ROUTER_NO_LEADER);
+	jsl_router_free(r);
+}
+END_TEST
+
+START_TEST(w1_without_a_leader_a_silent_worker_gets_time_to_recover)
+{
+	struct jsl_router_call c = {.wait_ms = 60000};
+	struct jsl_router *r = jsl_router_new(1);
+	struct jsl_router_action a;
+	uint64_t now_us = NOW_US;
+
+	ck_assert_int_eq(set_members(r, 1), 0);
+	jsl_router_set_leaderless(r, true);
+	jsl_router_pinged(r, 1, false);
+	ck_assert_int_eq(jsl_router_call(r, now_us, &single, &c), 0);
+	while (!jsl_router_next(r, now_us, &a) || a.kind == JSL_ROUTER_PING) {
+		now_us += 1000;
+		jsl_router_timer(r, now_us);
+	}
+	ck_assert(a.kind == JSL_ROUTER_END && a.end == JSL_ROUTER_NO_LEADER);
+	ck_assert_uint_eq((now_us - NOW_US) / 1000000, 5);
+	jsl_router_free(r);
+}
+END_TEST
+
+/* Returns how long a handover to @member takes to fail, if it never replies. */
+static uint64_t futile_handover_ms(struct jsl_node_info member)
+{
+	struct jsl_message_probe probe;
+	struct jsl_handover h;
+
+	jsl_handover_init(&h, NOW_US, 1);
+	for (uint64_t ms = 0; ms < 60000; ms++) {
+		if (jsl_handover_next(&h, NOW_US + ms * 1000, &single, &member, 1,
+				      &probe) != 0)
+			jsl_handover_probed(&h, NULL);
+		if (h.state == JSL_HANDOVER_FAILED)
+			return ms;
+	}
+	return UINT64_MAX;
+}
+
+START_TEST(w16_only_a_possible_successor_is_waited_for)
+{
+	struct jsl_node_info members[4];
+
+	fill_members(members, JSL_COUNT(members));
+	members[1].features = JSL_FEATURE_HANDLERS;
+	members[2].conditions = JSL_NODE_DRAINING;
+	members[3].unfit = true;
+	ck_assert_uint_eq(futile_handover_ms(members[0]) / 1000, 5);
+	for (size_t i = 1; i < JSL_COUNT(members); i++)
+		ck_assert_uint_eq(futile_handover_ms(members[i]), 0);
+}
+END_TEST
+
+SUITE_MAIN("router", a_search_ends_with_the_first_free_instance,
+	   silent_workers_do_not_use_up_a_short_wait,
+	   w1_a_refused_call_ends_only_when_no_leader_is_expected,
+	   w1_without_a_leader_a_silent_worker_gets_time_to_recover,
+	   w16_only_a_possible_successor_is_waited_for,
+	   the_messages_of_0_3_are_understood, a_probe_keeps_its_fields,
+	   the_hash_stays_as_it_is, parts_add_up_and_first_places_are_even,
 	   a_host_is_fit_and_has_the_feature_and_the_jdk,
 	   w10_a_version_goes_to_a_worker_with_its_features,
 	   w10_a_version_moves_when_its_needs_change,

@@ -2,7 +2,8 @@
 /*
  * All keys of the configuration with their types, defaults and ranges. A limit of 0 never
  * means "unlimited", so the ranges start at 1. In runner.slots and functions.memory-mb,
- * 0 leaves the value to the size of the machine.
+ * 0 leaves the value to the size of the machine. In functions.handover-ms, it means no
+ * wait.
  */
 
 #include "config.h"
@@ -217,6 +218,8 @@ static const struct jsl_conf__key functions_keys[] = {
 	U32("archive-mb", functions.applications.defaults.archive_mb, 1, 65536, 250),
 	U32("max-archive-mb", functions.applications.maxima.archive_mb, 1, 65536, 1024),
 	U32("inodes", functions.inodes, 1, 100000000, 65536),
+	U64("handover-ms", functions.handover_ms, 0, DAY_MS, 60000),
+	U64("leaderless-ms", functions.leaderless_ms, 1000, 365 * DAY_MS, DAY_MS),
 	{0},
 };
 static const struct jsl_conf__key cache_keys[] = {

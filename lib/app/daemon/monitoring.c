@@ -7,6 +7,7 @@
 
 #include <event2/buffer.h>
 #include <stdio.h>
+#include <string.h>
 #include <sys/stat.h>
 
 #include "app/daemon/monitoring.h"
@@ -73,14 +74,33 @@ static void on_health(void *arg, struct jsl_http_req *req)
 	jsl_http_reply_text(req, 200, "ok");
 }
 
+/* Other parameters are ignored, because load balancers may add their own. */
+static bool has_parameter(const char *query, const char *parameter)
+{
+	while (*query != '\0') {
+		size_t len = strcspn(query, "&");
+
+		if (len == strlen(parameter) && memcmp(query, parameter, len) == 0)
+			return true;
+		query += len + (query[len] == '&');
+	}
+	return false;
+}
+
 static void on_ready(void *arg, struct jsl_http_req *req)
 {
 	struct jsl_monitoring *monitoring = arg;
+	const char *problem = NULL;
 
-	if (monitoring->ready != NULL && monitoring->ready(monitoring->arg))
-		jsl_http_reply_text(req, 200, "ready");
+	if (monitoring->check_functions != NULL &&
+	    has_parameter(jsl_http_query(req), "for=functions"))
+		problem = monitoring->check_functions(monitoring->arg);
+	else if (monitoring->ready == NULL || !monitoring->ready(monitoring->arg))
+		problem = "no leader that has a worker";
+	if (problem != NULL)
+		jsl_http_reply_text(req, 503, problem);
 	else
-		jsl_http_reply_text(req, 503, "no leader that has a worker");
+		jsl_http_reply_text(req, 200, "ready");
 }
 
 void jsl_monitoring_routes(struct jsl_monitoring *monitoring,

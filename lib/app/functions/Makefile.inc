@@ -17,8 +17,11 @@ noinst_LTLIBRARIES += %D%/libjsl-functions.la
 	%D%/pool/plan.c \
 	%D%/pool/pool.c %D%/pool/pool.h \
 	%D%/pool/pool_int.h \
+	%D%/pool/probe.c \
 	%D%/pool/reserve.c \
 	%D%/pool/successors.c \
+	%D%/router/handover.c %D%/router/handover.h \
+	%D%/router/readiness.c %D%/router/readiness.h \
 	%D%/router/roster.c %D%/router/roster.h \
 	%D%/router/router.c %D%/router/router.h \
 	%D%/router/seating.c %D%/router/seating.h

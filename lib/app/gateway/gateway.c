@@ -19,6 +19,7 @@
 #include "app/gateway/core/store_link.h"
 #include "app/gateway/gateway.h"
 #include "app/gateway/history/history.h"
+#include "app/gateway/invoke/access.h"
 #include "app/gateway/invoke/invoker.h"
 #include "app/gateway/render/json.h"
 #include "app/gateway/routes.h"
@@ -51,6 +52,7 @@ void jsl_gateway_opts_conf(struct jsl_gateway_opts *opts, const struct jsl_conf 
 	opts->body_max = (uint64_t)conf->gateway.body_kb << 10;
 	opts->file_max = (uint64_t)conf->jobs.file_mb << 20;
 	opts->queue_wait_ms = conf->gateway.queue_wait_ms;
+	opts->leaderless_ms = conf->functions.leaderless_ms;
 	opts->request_ms = conf->gateway.request_ms;
 	opts->connections = conf->gateway.connections;
 	opts->cache_bytes = (uint64_t)conf->cache.size_mb << 20;
@@ -64,6 +66,15 @@ static bool ready(void *arg)
 	return g->cluster.ready(g->cluster.arg);
 }
 
+static const char *check_functions(void *arg)
+{
+	struct jsl_gateway *g = arg;
+
+	if (!jsl_access_knows_functions(g, jsl_now_us()))
+		return "the functions cannot be looked up without a leader";
+	return jsl_invoker_has_worker(g->invoker) ? NULL : "no worker can be reached";
+}
+
 static int start_http(struct jsl_gateway *g, const struct jsl_gateway_opts *opts,
 		      char *errmsg, size_t errmsg_size)
 {
@@ -74,6 +85,7 @@ static int start_http(struct jsl_gateway *g, const struct jsl_gateway_opts *opts
 		.logfile = opts->logfile,
 		.arg = g,
 		.ready = ready,
+		.check_functions = check_functions,
 		.metrics = jsl_gateway_metrics_write,
 	};
 	http.base = opts->base;
@@ -147,7 +159,8 @@ static void init_memory(struct jsl_gateway *g, uint64_t cache_bytes)
 
 static int start_invoker(struct jsl_gateway *g)
 {
-	struct jsl_invoker_opts opts = {g->base, g->log, g->cluster, g->ceiling};
+	struct jsl_invoker_opts opts = {g->base, g->log, g->cluster, g->ceiling,
+					g->store_client};
 
 	opts.ceiling.queue_wait_ms = (uint32_t)g->queue_wait_ms;
 	return jsl_invoker_new(&g->invoker, &opts);
@@ -251,6 +264,7 @@ int jsl_gateway_new(struct jsl_gateway **ret_g, const struct jsl_gateway_opts *o
 	g->net = net_of(g);
 	g->jars = file_names(&opts->classpath);
 	g->queue_wait_ms = opts->queue_wait_ms;
+	g->leaderless_ms = opts->leaderless_ms;
 	g->invalidate_on_leader_change = opts->invalidate_on_leader_change;
 	jsl_list_init(&g->exchanges);
 	jsl_map_init(&g->flights, 0);

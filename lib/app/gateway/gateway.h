@@ -39,6 +39,7 @@ struct jsl_gateway_opts {
 	uint64_t body_max;
 	uint64_t file_max; /* bytes of a stored file */
 	uint64_t queue_wait_ms;
+	uint64_t leaderless_ms; /* functions are served for this long without a leader */
 	uint64_t request_ms;
 	uint32_t connections;
 	uint64_t cache_bytes;
@@ -58,6 +59,7 @@ struct jsl_gateway_opts {
 		.body_max = 4u << 20,                \
 		.file_max = 256u << 20,              \
 		.queue_wait_ms = 60000,              \
+		.leaderless_ms = 86400000,           \
 		.request_ms = 30000,                 \
 		.connections = 1000,                 \
 		.stack_mb = 1,                       \

@@ -275,6 +275,7 @@ static int add_hosts(void *arg, const Store__Endpoint *e, struct jsl_rollout *to
 	(void)jsl_node_infos(node_of(arg), infos, n);
 	for (size_t i = 0; r == 0 && i < n; i++)
 		if (jsl_placement_can_host(&infos[i], e->jdk) &&
+		    !jsl_placement_is_draining(&infos[i]) &&
 		    jsl_placement_has_features(infos[i].features, needs))
 			r = jsl_rollout_add_worker(
 				to, infos[i].id,

@@ -125,7 +125,10 @@ size_t node_members(const struct world *w, const struct node *n,
 				.unfit = !n->view[i].fit,
 				.app_meta = jdks,
 				.app_meta_len = strlen(jdks),
-				.features = JSL_FEATURE_HANDLERS,
+				.features =
+					JSL_FEATURE_HANDLERS |
+					(w->nodes[i].of_0_3 ? 0 : JSL_FEATURE_RELEASES),
+				.conditions = n->view[i].draining ? JSL_NODE_DRAINING : 0,
 			};
 	}
 	return count;
@@ -133,7 +136,8 @@ size_t node_members(const struct world *w, const struct node *n,
 
 static struct member truth(const struct node *worker)
 {
-	return (struct member){can_lead(worker), !worker->leaving, worker->boot};
+	return (struct member){can_lead(worker), !worker->leaving, worker->draining,
+			       worker->boot};
 }
 
 /* The requests to a member that has left stay open, unlike those to a failed one. */
@@ -196,7 +200,7 @@ static void boot(struct world *w, struct node *n)
 {
 	n->boot++;
 	n->up = true;
-	n->leaving = n->left = false;
+	n->draining = n->leaving = n->left = false;
 	n->timer_us = NEVER;
 	n->edition = 0;
 	(n->is_worker ? worker_start : gateway_start)(w, n);
@@ -262,6 +266,13 @@ void node_continue(struct world *w, struct node *n)
 	each_link(w, n, link_heal);
 	if (n->is_worker)
 		spread(w, n, 10 * MS, SECONDS);
+}
+
+void worker_announce_drain(struct world *w, struct node *worker)
+{
+	trace(w, "node %" PRIu64 " drains", worker->id);
+	worker->draining = worker->view[worker->index].draining = true;
+	spread(w, worker, MS, SECONDS);
 }
 
 void worker_say_goodbye(struct world *w, struct node *worker)

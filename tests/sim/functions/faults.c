@@ -86,7 +86,11 @@ static void restart_gently(struct world *w)
 {
 	struct node *n = victim(w);
 
-	if (n != NULL && n->is_worker)
+	if (n == NULL || !n->is_worker || n->draining)
+		return;
+	if (chance(w, 75))
+		worker_drain(w, n);
+	else
 		worker_leave(w, n);
 }
 

@@ -71,6 +71,11 @@ void gateway_replied(struct world *w, struct request *q)
 	struct jsl_router *router = q->gateway->router;
 	struct call *c = q->call;
 
+	if (q->is_probe) {
+		jsl_router_probed(router, w->now_us, q->worker->id, q->probe.number,
+				  &q->answer);
+		return;
+	}
 	if (c == NULL) {
 		jsl_router_pinged(router, q->worker->id, true);
 		return;
@@ -89,6 +94,11 @@ void gateway_failed(struct world *w, struct request *q, bool sent)
 	struct jsl_router *router = q->gateway->router;
 	struct call *c = q->call;
 
+	if (q->is_probe) {
+		jsl_router_probed(router, w->now_us, q->worker->id, q->probe.number,
+				  NULL);
+		return;
+	}
 	if (c == NULL) {
 		jsl_router_pinged(router, q->worker->id, false);
 		return;
@@ -114,6 +124,8 @@ static void send_call(struct world *w, struct call *c, const struct jsl_router_a
 	      (void *)c, c->version->number, c->gateway->id, worker->id, a->terms.part,
 	      a->terms.patience_ms);
 	rules_send(w, c, worker);
+	if (!a->terms.ready_only)
+		rules_cold_send(w, c, worker);
 	c->request = request_send(w, c->gateway, worker, c);
 	expect(w, c->request != NULL, "W2: a call goes to a node that is no member");
 	if (c->request == NULL)
@@ -139,12 +151,26 @@ static void act_on_call(struct world *w, const struct jsl_router_action *a)
 	}
 }
 
+static void send_probe(struct world *w, struct node *g, const struct jsl_router_action *a)
+{
+	struct request *q = request_send(w, g, &w->nodes[a->worker - 1], NULL);
+
+	if (q == NULL) {
+		jsl_router_probed(g->router, w->now_us, a->worker, a->probe.number, NULL);
+		return;
+	}
+	q->is_probe = true;
+	q->probe = a->probe;
+}
+
 void gateway_act(struct world *w, struct node *g)
 {
 	struct jsl_router_action a;
 
 	while (jsl_router_next(g->router, w->now_us, &a)) {
-		if (a.kind != JSL_ROUTER_PING)
+		if (a.kind == JSL_ROUTER_PROBE)
+			send_probe(w, g, &a);
+		else if (a.kind != JSL_ROUTER_PING)
 			act_on_call(w, &a);
 		else if (request_send(w, g, &w->nodes[a.worker - 1], NULL) == NULL)
 			jsl_router_pinged(g->router, a.worker, false);

@@ -38,6 +38,7 @@ static void on_started(struct world *w, struct node *n, void *arg)
 		return;
 	}
 	i->ready = true;
+	i->ready_us = w->now_us;
 	n->failed_us[i->version->number] = 0;
 	jsl_pool_ready(n->pool, w->now_us, i->pooled);
 }

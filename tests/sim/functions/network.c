@@ -126,10 +126,11 @@ static void on_request(struct world *w, struct node *worker, void *arg)
 {
 	struct request *q = arg;
 
-	(void)worker;
 	if (q->cancelled)
 		return;
 	q->delivered = true;
+	if (q->is_probe)
+		q->answer = worker_probe(w, worker, &q->probe);
 	if (q->call != NULL)
 		worker_take(w, q);
 	else

@@ -17,6 +17,9 @@
  */
 #define MODEST_US ((KEYS - 1) * SLOW_START_US + WALL_US + 2 * SECONDS)
 
+/* A gateway avoids a worker for at most this time after a fault or a refusal. */
+#define AVOIDED_US (10 * SECONDS)
+
 #define instance_of(it) jsl_container_of(it, struct instance, link)
 
 static bool needs_jdk(const struct version *v)
@@ -59,6 +62,46 @@ void rules_send(struct world *w, const struct call *c, const struct node *worker
 		if (q->worker == worker && q->call != NULL)
 			expect(w, silence_us(w, q) < JSL_ROUTER_DOUBT_US + MARGIN_US,
 			       "W5: a silent worker still gets calls");
+	}
+}
+
+/* True if @n has an instance of @v without calls that was ready by @ready_us. */
+static bool has_idle_instance(const struct node *n, const struct version *v,
+			      uint64_t ready_us)
+{
+	jsl_list_foreach (it, &n->instances) {
+		const struct instance *i = instance_of(it);
+
+		if (i->version == v && i->ready && i->ready_us <= ready_us &&
+		    i->n_running == 0 && !i->draining && !i->stopping)
+			return true;
+	}
+	return false;
+}
+
+static bool has_ready_instance(const struct node *n, const struct version *v)
+{
+	jsl_list_foreach (it, &n->instances)
+		if (instance_of(it)->version == v && instance_of(it)->ready)
+			return true;
+	return false;
+}
+
+/* After a fault or a refusal, a gateway has reasons to avoid a worker for a while. */
+void rules_cold_send(struct world *w, const struct call *c, const struct node *worker)
+{
+	const struct version *v = c->version;
+
+	if (!v->function->modest || has_ready_instance(worker, v))
+		return;
+	each_worker (n, w) {
+		const struct link *l = &c->gateway->links[n->index];
+		uint64_t troubled_us = jsl_max(l->healed_us, v->refused_us[n->index]);
+
+		if (l->faults == 0 && c->gateway->view[n->index].listed &&
+		    w->now_us > jsl_max(troubled_us, c->gateway->resumed_us) + AVOIDED_US)
+			expect(w, !has_idle_instance(n, v, c->began_us - MARGIN_US),
+			       "W2: a call waits for a start while an instance is idle");
 	}
 }
 
@@ -188,7 +231,7 @@ static void watch_worker(struct world *w, struct node *n)
 static bool can_serve(const struct node *g, const struct node *n)
 {
 	return g->links[n->index].faults == 0 && g->view[n->index].listed && !n->broken &&
-	       !n->leaving;
+	       !n->draining && !n->leaving;
 }
 
 static void watch_gateway(struct world *w, struct node *g)

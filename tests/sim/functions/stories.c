@@ -269,6 +269,185 @@ static void warm_calls_need_no_leader(struct world *w)
 	none_slower(w, f, 100 * MS);
 }
 
+/* ---- readiness and draining (W2, W16) ---- */
+
+/* A call that takes longer has waited for the start of a server. */
+#define PROMPT_US (500 * MS)
+
+/* A server that is running, and gets 50 calls a second. */
+static struct function *add_server(struct world *w, uint32_t min, uint32_t max)
+{
+	struct function settings = plain, *f;
+
+	settings.settings.concurrency = 64;
+	settings.settings.min_instances = min;
+	settings.settings.max_instances = max;
+	settings.settings.start_ms = 60000;
+	settings.settings.idle_ms = 100000;
+	settings.start_us = 24 * SECONDS;
+	settings.get_percent = 50;
+	f = add(w, settings);
+	call(w, f, 1, true);
+	world_run(w, 25 * SECONDS);
+	f->slowest_us = 0;
+	f->gap_us = 20 * MS;
+	clients_start(w, f);
+	world_run(w, SECONDS);
+	return f;
+}
+
+static void all_prompt(struct world *w, struct function *f)
+{
+	f->gap_us = 0;
+	world_run(w, 30 * SECONDS);
+	all_answered(w, f);
+	none_slower(w, f, PROMPT_US);
+}
+
+/* Returns as soon as @n is back, before the other nodes know that. */
+static void restart(struct world *w, struct node *n)
+{
+	uint64_t boot = n->boot;
+
+	worker_drain(w, n);
+	while (n->boot == boot && world_run(w, MS))
+		continue;
+}
+
+static void restart_all(struct world *w, struct function *f)
+{
+	for (unsigned i = 0; i < 4 * w->n_workers; i++)
+		restart(w, &w->nodes[i % w->n_workers]);
+	all_prompt(w, f);
+}
+
+static void restarts_keep_a_minimum_ready(struct world *w)
+{
+	restart_all(w, add_server(w, 1, 8));
+}
+
+static void restarts_keep_a_used_instance_ready(struct world *w)
+{
+	restart_all(w, add_server(w, 0, 8));
+}
+
+static void restarts_keep_a_single_instance_ready(struct world *w)
+{
+	restart_all(w, add_server(w, 0, 1));
+}
+
+static void a_returning_worker_takes_over_when_ready(struct world *w)
+{
+	struct function *f = add_server(w, 0, 1);
+	unsigned runs;
+
+	restart(w, worker_at(w, 0, 0));
+	runs = runs_at(w, f, 0);
+	world_run(w, 100 * SECONDS);
+	expect(w, runs_at(w, f, 0) > runs, "the first worker gets no calls");
+	expect(w, f->newest->instances == 1, "the second worker keeps its instance");
+	all_prompt(w, f);
+}
+
+static void a_restarted_gateway_finds_the_instance(struct world *w)
+{
+	struct function *f = add_server(w, 0, 8);
+
+	restart(w, worker_at(w, 0, 0));
+	all_prompt(w, f);
+	node_kill(w, gateway(w));
+	node_start(w, gateway(w));
+	world_run(w, SECONDS);
+	call(w, f, 10, false);
+	all_prompt(w, f);
+	expect(w, f->newest->starts == 2, "%u starts", f->newest->starts);
+}
+
+static void spreading_delays_no_call(struct world *w)
+{
+	struct function *f = add_server(w, 0, 8);
+
+	f->run_us = 300 * MS;
+	world_run(w, 50 * SECONDS);
+	expect_spread(w, f);
+	all_prompt(w, f);
+}
+
+static void a_worker_of_0_3_gets_its_share(struct world *w)
+{
+	worker_at(w, 0, 1)->of_0_3 = true;
+	each_gateway (g, w)
+		gateway_members_changed(w, g);
+	hot_spreads_over_its_workers(w);
+}
+
+/* Sets the health of the instances at @rank, and returns their runs in the next 3 s. */
+static unsigned runs_with_health(struct world *w, const struct function *f, unsigned rank,
+				 bool healthy)
+{
+	struct node *n = worker_at(w, 0, rank);
+	unsigned runs = runs_at(w, f, rank);
+
+	jsl_list_foreach (it, &n->instances) {
+		const struct instance *i = jsl_container_of(it, struct instance, link);
+
+		if (i->ready)
+			jsl_pool_set_healthy(n->pool, i->pooled, healthy);
+	}
+	node_act(w, n);
+	world_run(w, 3 * SECONDS);
+	return runs_at(w, f, rank) - runs;
+}
+
+static void calls_prefer_a_healthy_worker(struct world *w)
+{
+	struct function *f = add_server(w, 2, 8);
+
+	expect(w, runs_with_health(w, f, 0, false) == 0,
+	       "an unhealthy worker gets calls");
+	expect(w, runs_with_health(w, f, 0, true) > 0,
+	       "a recovered worker gets no calls");
+	runs_with_health(w, f, 1, false);
+	expect(w, runs_with_health(w, f, 0, false) > 0, "the last resort gets no calls");
+	expect(w, jsl_list_empty(&worker_at(w, 0, 2)->instances),
+	       "an outage spreads the version");
+	all_prompt(w, f);
+}
+
+static void a_handover_passes_an_unable_worker(struct world *w)
+{
+	struct function *f = add_server(w, 0, 8);
+
+	f->start_us = 4 * SECONDS;
+	worker_at(w, 0, 1)->broken = true;
+	restart(w, worker_at(w, 0, 0));
+	all_prompt(w, f);
+}
+
+static void workers_that_all_stop_do_not_wait(struct world *w)
+{
+	add_server(w, 3, 8);
+	each_worker (n, w)
+		worker_drain(w, n);
+	world_run(w, 200 * MS);
+	each_worker (n, w)
+		expect(w, n->left, "W16: worker %" PRIu64 " waits in vain", n->id);
+}
+
+static void an_unused_instance_gets_no_successor(struct world *w)
+{
+	struct function *f = add_server(w, 0, 8);
+
+	f->gap_us = 0;
+	f->start_us = SECONDS;
+	world_run(w, 59 * SECONDS);
+	restart(w, worker_at(w, 0, 0));
+	expect(w, f->newest->starts == 2, "W16: a used instance gets no successor");
+	world_run(w, 60 * SECONDS);
+	restart(w, worker_at(w, 0, 1));
+	expect(w, f->newest->starts == 2, "W16: an unused instance gets a successor");
+}
+
 /* ---- the pool (W3, W8), on one worker ---- */
 
 static void full_cores_get_no_further_instance(struct world *w)
@@ -384,6 +563,17 @@ static const struct story {
 	STORY(changes_let_a_call_finish, 4, 8192),
 	STORY(a_get_survives_the_cut_of_three_workers, 4, 8192),
 	STORY(warm_calls_need_no_leader, 4, 8192),
+	STORY(restarts_keep_a_minimum_ready, 3, 8192),
+	STORY(restarts_keep_a_used_instance_ready, 3, 8192),
+	STORY(restarts_keep_a_single_instance_ready, 3, 8192),
+	STORY(a_returning_worker_takes_over_when_ready, 3, 8192),
+	STORY(a_restarted_gateway_finds_the_instance, 3, 8192),
+	STORY(spreading_delays_no_call, 3, 8192),
+	STORY(a_worker_of_0_3_gets_its_share, 3, 8192),
+	STORY(calls_prefer_a_healthy_worker, 3, 8192),
+	STORY(a_handover_passes_an_unable_worker, 3, 8192),
+	STORY(workers_that_all_stop_do_not_wait, 3, 8192),
+	STORY(an_unused_instance_gets_no_successor, 3, 8192),
 	STORY(full_cores_get_no_further_instance, 1, 8192),
 	STORY(keys_take_turns_to_start, 1, 8192),
 	STORY(a_flood_leaves_room_in_the_queue, 1, 8192),

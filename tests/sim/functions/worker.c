@@ -28,6 +28,7 @@ static const struct {
 	[JSL_POOL_NO_MEMORY] = {JSL_ANSWER_REFUSED, JSL_REFUSAL_NO_ROOM},
 	[JSL_POOL_OWNER_LIMIT] = {JSL_ANSWER_REFUSED, JSL_REFUSAL_NO_ROOM},
 	[JSL_POOL_QUEUE_FULL] = {JSL_ANSWER_REFUSED, JSL_REFUSAL_BUSY},
+	[JSL_POOL_NOT_READY] = {JSL_ANSWER_REFUSED, JSL_REFUSAL_NOT_READY},
 };
 
 #define instance_of(it) jsl_container_of(it, struct instance, link)
@@ -80,7 +81,8 @@ static uint32_t own_part(const struct world *w, const struct node *n,
 	size_t n_infos = node_members(w, n, infos), n_ids = 0;
 
 	for (size_t i = 0; i < n_infos; i++)
-		if (jsl_placement_can_host(&infos[i], v->function->settings.jdk))
+		if (jsl_placement_can_host(&infos[i], v->function->settings.jdk) &&
+		    (!jsl_placement_is_draining(&infos[i]) || infos[i].id == n->id))
 			ids[n_ids++] = infos[i].id;
 	return jsl_placement_part_of(total, v->number, n->id, ids, n_ids);
 }
@@ -146,6 +148,15 @@ static void on_code(struct world *w, struct node *n, void *arg)
 
 /* ---- calls ---- */
 
+static void note_refusal(const struct world *w, const struct node *n, struct version *v,
+			 enum jsl_refusal refusal)
+{
+	if (refusal == 0 || refusal == JSL_REFUSAL_NOT_READY)
+		return;
+	v->refused |= refusal != JSL_REFUSAL_BUSY;
+	v->refused_us[n->index] = w->now_us;
+}
+
 static void reject(struct world *w, struct request *q, enum jsl_pool_rejection why)
 {
 	trace(w, "call %p: worker %" PRIu64 " rejects it for reason %d", (void *)q->call,
@@ -156,8 +167,7 @@ static void reject(struct world *w, struct request *q, enum jsl_pool_rejection w
 			BACKLOG;
 	q->answer.kind = rejections[why].kind;
 	q->answer.refusal = rejections[why].refusal;
-	if (q->answer.refusal > JSL_REFUSAL_BUSY)
-		q->call->version->refused = true;
+	note_refusal(w, q->worker, q->call->version, q->answer.refusal);
 	worker_answer(w, q);
 }
 
@@ -166,12 +176,14 @@ void worker_take(struct world *w, struct request *q)
 	const struct version *v = q->call->version;
 	struct node *n = q->worker;
 
-	q->pooled = (struct jsl_pool_call){.number = v->number,
-					   .revision = q->call->revision,
-					   .part = q->terms.part,
-					   .wait_ms = q->terms.queue_wait_ms,
-					   .patience_ms = q->terms.patience_ms,
-					   .bytes = 1000};
+	q->pooled =
+		(struct jsl_pool_call){.number = v->number,
+				       .revision = q->call->revision,
+				       .part = q->terms.part,
+				       .wait_ms = q->terms.queue_wait_ms,
+				       .patience_ms = q->terms.patience_ms,
+				       .ready_only = q->terms.ready_only && !n->of_0_3,
+				       .bytes = 1000};
 	if (n->edition == 0) { /* it has had no leader since its start (W1) */
 		reject(w, q, JSL_POOL_NO_CODE);
 		return;
@@ -180,6 +192,30 @@ void worker_take(struct world *w, struct request *q)
 	if (!jsl_pool_has(n->pool, v->number))
 		describe(w, n, v);
 	jsl_pool_call(n->pool, w->now_us, &q->pooled);
+}
+
+struct jsl_message_answer worker_probe(struct world *w, struct node *n,
+				       const struct jsl_message_probe *probe)
+{
+	struct jsl_message_answer answer = {.kind = JSL_ANSWER_REFUSED};
+	struct version *v = &w->versions[probe->number];
+
+	expect(w, !n->of_0_3, "W2: a worker of 0.3 gets a probe");
+	if (probe->wanted > 0 && n->draining) {
+		answer.refusal = JSL_REFUSAL_UNABLE;
+	} else if (probe->wanted > 0 && n->edition == 0) {
+		answer.refusal = JSL_REFUSAL_UNKNOWN;
+	} else {
+		if (probe->wanted > 0 && !jsl_pool_has(n->pool, v->number))
+			describe(w, n, v);
+		answer = jsl_pool_probe(n->pool, w->now_us, probe);
+	}
+	trace(w,
+	      "worker %" PRIu64 " is probed for %u instances of %" PRIu64
+	      ": %u healthy, refusal %d",
+	      n->id, probe->wanted, v->number, answer.healthy, answer.refusal);
+	note_refusal(w, n, v, answer.refusal);
+	return answer;
 }
 
 void worker_abandon(struct world *w, struct request *q)
@@ -191,14 +227,11 @@ void worker_abandon(struct world *w, struct request *q)
 
 void worker_answer(struct world *w, struct request *q)
 {
-	struct jsl_pool_room room = jsl_pool_room(q->worker->pool, q->pooled.number);
-
 	q->pooled_now = false;
 	q->answer.cold = q->pooled.cold;
 	q->answer.queue_us = q->pooled.queue_us;
 	q->answer.start_us = q->pooled.start_us;
-	q->answer.instances = room.instances;
-	q->answer.room = room.places;
+	jsl_pool_fill_answer(q->worker->pool, q->pooled.number, &q->answer);
 	if (!q->cancelled)
 		request_reply(w, q);
 }

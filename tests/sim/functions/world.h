@@ -67,6 +67,8 @@ struct version {
 	uint64_t number;
 	uint64_t created, replaced, revised, deleted;
 	bool refused; /* by a worker that passed its part on */
+	uint64_t
+		refused_us[WORKERS_MAX]; /* when each last refused, except as NOT_READY */
 	unsigned instances, starts, runs[WORKERS_MAX];
 };
 
@@ -88,7 +90,9 @@ struct call {
 struct request {
 	struct node *gateway, *worker;
 	uint64_t worker_boot;
-	struct call *call; /* NULL: a ping */
+	struct call *call; /* NULL: a ping or a probe */
+	bool is_probe;
+	struct jsl_message_probe probe;
 	struct jsl_message_terms terms;
 	uint64_t sent_us;
 	bool delivered;
@@ -108,7 +112,7 @@ struct instance {
 	struct version *version;
 	struct jsl_pool_instance *pooled; /* NULL: it has ended */
 	struct jsl_list link;		  /* in its worker */
-	uint64_t revision, started_us, bytes;
+	uint64_t revision, started_us, ready_us, bytes;
 	uint64_t measured_bytes; /* as the pool was last told */
 	bool ready, draining, stopping;
 	struct jsl_list running, ahead; /* of requests */
@@ -116,7 +120,7 @@ struct instance {
 };
 
 struct member {
-	bool listed, fit;
+	bool listed, fit, draining;
 	uint64_t boot;
 };
 
@@ -157,7 +161,8 @@ struct node {
 	struct jsl_pool *pool;
 	struct jsl_list instances;
 	bool has_jdk, broken; /* broken: its starts fail, and it is to blame */
-	bool leaving, left;
+	bool of_0_3;	      /* it knows neither probes nor ready_only */
+	bool draining, leaving, left;
 	uint64_t revisions[VERSIONS_MAX]; /* of the code that it has */
 	uint64_t failed_us[VERSIONS_MAX]; /* when a start last failed */
 	uint64_t over_us;		  /* since when it uses too much memory; or 0 */
@@ -225,6 +230,8 @@ void node_start(struct world *w, struct node *n);
 void node_kill(struct world *w, struct node *n);
 void node_stop(struct world *w, struct node *n);
 void node_continue(struct world *w, struct node *n);
+/** @worker tells the cluster that it drains. */
+void worker_announce_drain(struct world *w, struct node *worker);
 /** @worker tells the cluster that it has left. */
 void worker_say_goodbye(struct world *w, struct node *worker);
 /** For @us, @gateway wrongly takes @worker for dead. */
@@ -275,11 +282,17 @@ void worker_act(struct world *w, struct node *n);
 /** Tell the pool what the members and the catalog of @n mean for it. */
 void worker_survey(struct world *w, struct node *n);
 void worker_take(struct world *w, struct request *q);
+struct jsl_message_answer worker_probe(struct world *w, struct node *n,
+				       const struct jsl_message_probe *probe);
 void worker_abandon(struct world *w, struct request *q);
 /** @q has left the pool: send q->answer. */
 void worker_answer(struct world *w, struct request *q);
 /** Refuse new calls, finish the others, and exit (W9). */
 void worker_leave(struct world *w, struct node *n);
+
+/* drain.c */
+/** Hand the instances over (W16), and then call worker_leave(). */
+void worker_drain(struct world *w, struct node *n);
 
 /* instance.c */
 void instance_start(struct world *w, struct node *n, const struct jsl_pool_action *a);
@@ -288,6 +301,8 @@ void instance_stop(struct world *w, struct instance *i);
 
 /* rules.c: each function checks the rules that concern one event */
 void rules_send(struct world *w, const struct call *c, const struct node *worker);
+/** @c is sent with the permission to wait for a start. */
+void rules_cold_send(struct world *w, const struct call *c, const struct node *worker);
 void rules_loss(struct world *w, const struct request *q);
 void rules_end(struct world *w, const struct call *c, enum jsl_answer_kind kind);
 void rules_run(struct world *w, const struct instance *i, const struct request *q);

@@ -5,9 +5,14 @@
  * field whose only null byte is its last.
  *
  *	call:   kind 1, head 1, part 4, queue_wait_ms 4, patience_ms 4, number 8,
- *	        revision 8; request id, method, target, headers, body
+ *	        revision 8 | rollout 8, ready_only 1;
+ *	        request id, method, target, headers, body
+ *	probe:  kind 1, head 1, number 8, rollout 8, wanted 4, part 4
  *	answer: kind 1, head 1, refusal 1, cold 1, status 4, code 4, instances 4, room 4,
- *	        queue_us 8, start_us 8, run_us 8; message, detail, headers, body
+ *	        queue_us 8, start_us 8, run_us 8 | ready 4, healthy 4, startup_ms 4;
+ *	        message, detail, headers, body
+ *
+ * The heads that nodes of 0.3 send end at the bar.
  */
 
 #include "config.h"
@@ -20,10 +25,14 @@
 #include "base/big_endian.h"
 #include "base/util.h"
 
-#define TERMS_AT    2
-#define CALL_HEAD   30
-#define ANSWER_HEAD 44
-#define LENGTH	    4 /* bytes before each field */
+#define TERMS_AT	2
+#define READY_ONLY_AT	38
+#define CALL_HEAD_0_3	30
+#define CALL_HEAD	39
+#define PROBE_HEAD	26
+#define ANSWER_HEAD_0_3 44
+#define ANSWER_HEAD	56
+#define LENGTH		4 /* bytes before each field */
 
 unsigned jsl_message_kind(const struct jsl_blob *request)
 {
@@ -105,6 +114,8 @@ int jsl_message_call_encode(const struct jsl_message_call *call,
 	p = put_terms(p, &call->terms);
 	p = put64(p, call->number);
 	p = put64(p, call->revision);
+	p = put64(p, call->rollout);
+	p = put8(p, call->terms.ready_only);
 	return assemble((struct jsl_bytes){head, (size_t)(p - head)}, fields,
 			JSL_COUNT(fields), ret_request);
 }
@@ -112,8 +123,24 @@ int jsl_message_call_encode(const struct jsl_message_call *call,
 void jsl_message_call_set_terms(struct jsl_blob *request,
 				const struct jsl_message_terms *terms)
 {
+	uint8_t *head = jsl_blob_fill(request);
+
 	assert(jsl_blob_len(request) >= CALL_HEAD);
-	put_terms((uint8_t *)jsl_blob_fill(request) + TERMS_AT, terms);
+	put_terms(head + TERMS_AT, terms);
+	put8(head + READY_ONLY_AT, terms->ready_only);
+}
+
+struct jsl_blob *jsl_message_probe_encode(const struct jsl_message_probe *probe)
+{
+	uint8_t head[PROBE_HEAD], *p = head;
+
+	p = put8(p, JSL_MESSAGE_PROBE);
+	p = put8(p, sizeof(head));
+	p = put64(p, probe->number);
+	p = put64(p, probe->rollout);
+	p = put32(p, probe->wanted);
+	p = put32(p, probe->part);
+	return jsl_blob_new(head, (size_t)(p - head));
 }
 
 int jsl_message_answer_encode(const struct jsl_message_answer *answer,
@@ -139,6 +166,9 @@ int jsl_message_answer_encode(const struct jsl_message_answer *answer,
 	p = put64(p, answer->queue_us);
 	p = put64(p, answer->start_us);
 	p = put64(p, result->run_us);
+	p = put32(p, answer->ready);
+	p = put32(p, answer->healthy);
+	p = put32(p, answer->startup_ms);
 	return assemble((struct jsl_bytes){head, (size_t)(p - head)}, fields,
 			JSL_COUNT(fields), ret_reply);
 }
@@ -148,6 +178,7 @@ int jsl_message_answer_encode(const struct jsl_message_answer *answer,
 struct reader {
 	const uint8_t *at;     /* in the head, whose length has been checked */
 	struct jsl_bytes rest; /* the fields that have not been read */
+	size_t head_len;
 	bool bad;
 };
 
@@ -161,7 +192,9 @@ static bool begin(struct reader *r, const struct jsl_blob *blob, size_t head_min
 		return false;
 	if (data[1] < head_min || data[1] > len)
 		return false;
-	*r = (struct reader){.at = data + 2, .rest = {data + data[1], len - data[1]}};
+	*r = (struct reader){.at = data + 2,
+			     .rest = {data + data[1], len - data[1]},
+			     .head_len = data[1]};
 	return true;
 }
 
@@ -225,13 +258,17 @@ int jsl_message_call_decode(const struct jsl_blob *request,
 	struct reader r;
 
 	if (jsl_message_kind(request) != JSL_MESSAGE_CALL ||
-	    !begin(&r, request, CALL_HEAD))
+	    !begin(&r, request, CALL_HEAD_0_3))
 		return -EBADMSG;
 	m.terms.part = get32(&r);
 	m.terms.queue_wait_ms = get32(&r);
 	m.terms.patience_ms = get32(&r);
 	m.number = get64(&r);
 	m.revision = get64(&r);
+	if (r.head_len >= CALL_HEAD) {
+		m.rollout = get64(&r);
+		m.terms.ready_only = get8(&r) != 0;
+	}
 	m.call.request_id = get_text(&r);
 	m.call.method = get_text(&r);
 	m.call.target = get_text(&r);
@@ -243,13 +280,29 @@ int jsl_message_call_decode(const struct jsl_blob *request,
 	return 0;
 }
 
+int jsl_message_probe_decode(const struct jsl_blob *request,
+			     struct jsl_message_probe *ret_probe)
+{
+	struct reader r;
+
+	if (jsl_message_kind(request) != JSL_MESSAGE_PROBE ||
+	    !begin(&r, request, PROBE_HEAD))
+		return -EBADMSG;
+	ret_probe->number = get64(&r);
+	ret_probe->rollout = get64(&r);
+	ret_probe->wanted = get32(&r);
+	ret_probe->part = get32(&r);
+	return 0;
+}
+
 static enum jsl_refusal get_refusal(struct reader *r, enum jsl_answer_kind kind)
 {
 	unsigned n = get8(r);
 
 	if (kind != JSL_ANSWER_REFUSED)
 		return 0;
-	return n >= JSL_REFUSAL_BUSY && n <= JSL_REFUSAL_UNABLE ? n : JSL_REFUSAL_UNABLE;
+	return n >= JSL_REFUSAL_BUSY && n <= JSL_REFUSAL_NOT_READY ? n
+								   : JSL_REFUSAL_UNABLE;
 }
 
 int jsl_message_answer_decode(const struct jsl_blob *reply,
@@ -260,7 +313,7 @@ int jsl_message_answer_decode(const struct jsl_blob *reply,
 	struct reader r;
 
 	if (kind < JSL_ANSWER_ANSWERED || kind > JSL_ANSWER_GONE ||
-	    !begin(&r, reply, ANSWER_HEAD))
+	    !begin(&r, reply, ANSWER_HEAD_0_3))
 		return -EBADMSG;
 	m.kind = kind;
 	m.refusal = get_refusal(&r, m.kind);
@@ -272,6 +325,13 @@ int jsl_message_answer_decode(const struct jsl_blob *reply,
 	m.queue_us = get64(&r);
 	m.start_us = get64(&r);
 	m.result.run_us = get64(&r);
+	if (r.head_len >= ANSWER_HEAD) {
+		m.ready = get32(&r);
+		m.healthy = get32(&r);
+		m.startup_ms = get32(&r);
+	} else {
+		m.ready = m.healthy = m.instances;
+	}
 	m.result.message = get_text(&r);
 	m.result.detail = get_text(&r);
 	m.result.headers = get_headers(&r);

@@ -25,11 +25,15 @@ enum jsl_message_kind {
 	JSL_MESSAGE_COUNTS,   /* likewise; enum jsl_transfer_kind has the next values */
 	JSL_MESSAGE_INSTANCES = 16, /* these two are protobuf too */
 	JSL_MESSAGE_THREADS,
+	JSL_MESSAGE_PROBE, /* the reply is an answer without a result */
 };
 
 /** The fields of a call that the router sets each time that it sends the call. */
 struct jsl_message_terms {
-	/* The most instances of the version on this worker; at least 1 (W2). */
+	/*
+	 * The most instances of the version on this worker (W2). 0: the worker only
+	 * serves until a worker with a part is ready.
+	 */
 	uint32_t part;
 	/* The call may wait this long for a place. Then the answer is FULL. */
 	uint32_t queue_wait_ms;
@@ -39,13 +43,26 @@ struct jsl_message_terms {
 	 * instance that is starting. 0: the call waits for all of queue_wait_ms.
 	 */
 	uint32_t patience_ms;
+	/* Without a healthy instance, the worker refuses the call with NOT_READY. */
+	bool ready_only;
 };
 
 struct jsl_message_call {
 	uint64_t number;   /* of the version in the store (W4) */
 	uint64_t revision; /* of the version in the gateway's catalog */
+	uint64_t rollout;  /* likewise */
 	struct jsl_message_terms terms;
 	struct jsl_call call; /* a request_id of NULL arrives as "" */
+};
+
+/**
+ * Asks a worker with JSL_FEATURE_RELEASES for its instances of a version. The answer is
+ * ANSWERED, or REFUSED if the worker cannot start the wanted instances.
+ */
+struct jsl_message_probe {
+	uint64_t number, rollout;
+	uint32_t wanted; /* the worker starts instances until it has this many */
+	uint32_t part;	 /* as in a call; ignored if wanted is 0 */
 };
 
 enum jsl_answer_kind {
@@ -67,6 +84,8 @@ enum jsl_refusal {
 	JSL_REFUSAL_UNKNOWN,
 	/* The worker is stopping, is unfit, or lacks the JDK or other resources. */
 	JSL_REFUSAL_UNABLE,
+	/* The call is ready_only, and the worker has no healthy instance. */
+	JSL_REFUSAL_NOT_READY,
 };
 
 struct jsl_message_answer {
@@ -75,9 +94,12 @@ struct jsl_message_answer {
 	bool cold;		  /* the call waited for the start of its instance */
 	/* The version's instances on this worker that take calls or are starting. */
 	uint32_t instances;
-	uint32_t room;	   /* their free places that no waiting call will take */
-	uint64_t queue_us; /* the wait for a place, without start_us */
-	uint64_t start_us; /* the wait for the start of the instance */
+	uint32_t room;	     /* their free places that no waiting call will take */
+	uint32_t ready;	     /* the instances that have finished their start */
+	uint32_t healthy;    /* the ready instances whose health check passes */
+	uint32_t startup_ms; /* the duration of the last start; 0: unknown */
+	uint64_t queue_us;   /* the wait for a place, without start_us */
+	uint64_t start_us;   /* the wait for the start of the instance */
 	/*
 	 * Its run_us is set for every call that ran. A message or detail of NULL arrives
 	 * as "", and `started` does not travel. The gateway checks the code and the text
@@ -105,13 +127,21 @@ void jsl_message_call_set_terms(struct jsl_blob *request,
 int jsl_message_call_decode(const struct jsl_blob *request,
 			    struct jsl_message_call *ret_call);
 
+/** Returns the encoded @probe (given), or NULL without memory. */
+struct jsl_blob *jsl_message_probe_encode(const struct jsl_message_probe *probe);
+
+/** Returns 0 or -EBADMSG. */
+int jsl_message_probe_decode(const struct jsl_blob *request,
+			     struct jsl_message_probe *ret_probe);
+
 /** Encode @answer into *@ret_reply (given). Returns 0, -EMSGSIZE or -ENOMEM. */
 int jsl_message_answer_encode(const struct jsl_message_answer *answer,
 			      struct jsl_blob **ret_reply);
 
 /**
  * Decode an answer. *@ret_answer borrows from @reply. Its headers are whole pairs of
- * texts. An unknown reason of a refusal becomes JSL_REFUSAL_UNABLE.
+ * texts. An unknown reason of a refusal becomes JSL_REFUSAL_UNABLE. All instances of a
+ * worker of 0.3 count as ready and healthy.
  *
  * Returns 0 or -EBADMSG.
  */

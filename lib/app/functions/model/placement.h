@@ -40,4 +40,10 @@ static inline bool jsl_placement_has_features(uint64_t features, uint64_t needs)
 /** True if @info is a fit worker that runs handlers and has @jdk. */
 bool jsl_placement_can_host(const struct jsl_node_info *info, const char *jdk);
 
+/** True if @info is stopping. It gets no part, but its instances still serve (W16). */
+static inline bool jsl_placement_is_draining(const struct jsl_node_info *info)
+{
+	return (info->conditions & JSL_NODE_DRAINING) != 0;
+}
+
 #endif

@@ -15,6 +15,7 @@ struct jsl_version_settings jsl_version_settings_of(const Store__Endpoint *e)
 		.hard_revision = e->has_hard_revision ? e->hard_revision : e->revision,
 		.server = e->server,
 		.current = jsl_store_is_current(e),
+		.rollout = e->rollout,
 		.owner = e->owner,
 		.owner_instances = e->owner_instances,
 		.owner_share = e->owner_share,

@@ -17,7 +17,8 @@ struct jsl_version_settings {
 	 * hard revision changes too, the running ones stop without waiting for that. */
 	uint64_t revision, hard_revision;
 	bool server;
-	bool current; /* the newest version, or one with an alias */
+	bool current;	  /* the newest version, or one with an alias */
+	uint64_t rollout; /* the candidate that its last commit has named, or 0 (W14) */
 
 	uint64_t owner;
 	uint32_t owner_instances; /* the maximum on each worker; 0: no limit */

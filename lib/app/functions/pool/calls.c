@@ -118,6 +118,7 @@ struct jsl_pool_room jsl_pool_room(const struct jsl_pool *p, uint64_t number)
 		return room;
 	room.ready = v->in_state[POOL_SERVING];
 	room.healthy = pool_healthy(v);
+	room.startup_ms = (uint32_t)(v->start_us / 1000);
 	room.instances = room.ready + coming_instances(v);
 	room.places = free_places(v) + coming_instances(v) * v->settings.concurrency;
 	room.places -= (uint32_t)jsl_min(room.places, v->waiting.calls);
@@ -129,6 +130,8 @@ static enum jsl_pool_rejection hopeless(const struct jsl_pool *p, uint64_t now_u
 					const struct jsl_pool_version *v,
 					const struct jsl_pool_call *c)
 {
+	if (c->ready_only && pool_healthy(v) == 0 && !v->gone)
+		return jsl_pool__adoptable(p, c->rollout) > 0 ? 0 : JSL_POOL_NOT_READY;
 	if (!has_code_for(v, c))
 		return v->gone ? JSL_POOL_GONE : 0;
 	if (pool_live(v) > 0)

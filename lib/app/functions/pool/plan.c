@@ -166,10 +166,12 @@ static enum need demand_of(const struct jsl_pool *p, uint64_t now_us,
 
 	if (pool_is_candidate(v))
 		return jsl_pool__needs_candidate(p, v) ? NEED_CANDIDATE : NEED_NONE;
-	if (may_grow && pool_live(v) == 0 && calls_wait)
+	if (may_grow && pool_live(v) == 0 && (calls_wait || v->wanted > 0))
 		return NEED_FIRST;
 	if (jsl_pool__needs_successor(v) && now_us >= v->relapses.until_us)
 		return NEED_SUCCESSOR;
+	if (may_grow && pool_live(v) < v->wanted)
+		return NEED_MORE;
 	if (may_grow && calls_wait && !(lacks_cpu(p, v) && JSL_RULE(W3_FULL)) &&
 	    is_worth_more(now_us, v))
 		return NEED_MORE;
@@ -417,6 +419,7 @@ void jsl_pool__plan(struct jsl_pool *p, uint64_t now_us)
 			v->obstacle = JSL_POOL_BUSY;
 		if (pool_is_candidate(v))
 			jsl_pool__review_candidate(p, now_us, v);
+		jsl_pool__review_wanted(p, now_us, v);
 		jsl_pool__expire(p, now_us, v);
 		jsl_pool__find_chore(p, now_us, v);
 	}

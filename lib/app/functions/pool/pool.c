@@ -283,6 +283,7 @@ void jsl_pool_remove(struct jsl_pool *p, uint64_t now_us, uint64_t number)
 	if (v == NULL)
 		return;
 	v->gone = true;
+	v->wanted = 0;
 	end_fetch(p, now_us, v);
 }
 
@@ -295,17 +296,26 @@ void jsl_pool_stop(struct jsl_pool *p, uint64_t now_us)
 {
 	p->stopping = true;
 	jsl_map_foreach (it, &p->versions) {
+		pool_version_of(it)->wanted = 0;
 		jsl_pool__reject_all(p, now_us, pool_version_of(it), JSL_POOL_STOPPING);
 		jsl_pool__retire_all(p, pool_version_of(it), JSL_POOL_STOP_WORKER);
 	}
 	pool_plan_at(p, 0);
 }
 
+bool jsl_pool_awaits_end(const struct jsl_pool *p)
+{
+	jsl_map_foreach (it, &p->versions)
+		if (pool_version_of(it)->in_state[POOL_STOPPING] > 0)
+			return true;
+	return false;
+}
+
 /* ---- actions ---- */
 
 static bool is_in_use(const struct jsl_pool *p, const struct jsl_pool_version *v)
 {
-	return v->waiting.calls > 0 || !jsl_list_empty(&v->instances) ||
+	return v->waiting.calls > 0 || v->wanted > 0 || !jsl_list_empty(&v->instances) ||
 	       jsl_pool__minimum(p, v) > 0;
 }
 

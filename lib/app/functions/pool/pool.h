@@ -15,6 +15,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "app/functions/model/message.h"
 #include "app/functions/model/settings.h"
 #include "base/list.h"
 
@@ -50,16 +51,18 @@ enum jsl_pool_rejection {
 	JSL_POOL_NO_MEMORY,   /* W8 */
 	JSL_POOL_OWNER_LIMIT, /* the key's `instances` */
 	JSL_POOL_QUEUE_FULL,  /* too many calls or bytes wait */
+	JSL_POOL_NOT_READY,   /* the call is ready_only, and no instance is healthy */
 };
 
 /** The caller embeds this in its own object, and keeps it until the call has ended. */
 struct jsl_pool_call {
 	/* Set by the caller. */
-	uint64_t number, revision;
+	uint64_t number, revision, rollout;
 	uint32_t part;	  /* this worker's part of max_instances, by the gateway's view */
 	uint32_t wait_ms; /* the start of the version's only instance may take longer */
 	uint64_t bytes;
 	uint32_t patience_ms; /* then it is refused, unless a place is coming; 0: never */
+	bool ready_only;      /* it waits for no start (W2) */
 
 	/* Set by the pool, for RUN and REJECT. */
 	bool cold;	   /* it has waited for the start of its instance */
@@ -110,10 +113,11 @@ struct jsl_pool_action {
 
 /** Of one version, for the answers. */
 struct jsl_pool_room {
-	uint32_t instances; /* that take calls or are starting */
-	uint32_t places;    /* free in them, less the waiting calls */
-	uint32_t ready;	    /* those instances that have started */
-	uint32_t healthy;   /* ready, and neither unhealthy nor degraded */
+	uint32_t instances;  /* that take calls or are starting */
+	uint32_t places;     /* free in them, less the waiting calls */
+	uint32_t ready;	     /* those instances that have started */
+	uint32_t healthy;    /* ready, and neither unhealthy nor degraded */
+	uint32_t startup_ms; /* the duration of the last start */
 };
 
 enum jsl_pool_instance_state {
@@ -252,6 +256,20 @@ void jsl_pool_answered(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call
 void jsl_pool_put_back(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *c);
 struct jsl_pool_room jsl_pool_room(const struct jsl_pool *p, uint64_t number);
 
+/* ---- readiness (W2, W16) ---- */
+
+/** Set the members of @answer that describe the instances of the version @number. */
+void jsl_pool_fill_answer(const struct jsl_pool *p, uint64_t number,
+			  struct jsl_message_answer *answer);
+/**
+ * Answer @probe, and start the instances that it wants. Describe their version first, as
+ * for a call. Only a later probe shows that a start is impossible.
+ */
+struct jsl_message_answer jsl_pool_probe(struct jsl_pool *p, uint64_t now_us,
+					 const struct jsl_message_probe *probe);
+/** The instances of the version @number that need successors if the worker stops. */
+uint32_t jsl_pool_in_use(const struct jsl_pool *p, uint64_t now_us, uint64_t number);
+
 /* ---- instances ---- */
 
 void jsl_pool_set_arg(struct jsl_pool_instance *i, void *arg);
@@ -283,6 +301,8 @@ void jsl_pool_ended(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instanc
 void jsl_pool_set_cores_full(struct jsl_pool *p, bool full);
 /** Refuse new and waiting calls, and stop each instance after its calls (W9). */
 void jsl_pool_stop(struct jsl_pool *p, uint64_t now_us);
+/** True while an instance has got its STOP and has not ended. */
+bool jsl_pool_awaits_end(const struct jsl_pool *p);
 /** Of all versions if @number is 0. */
 struct jsl_pool_stats jsl_pool_stats(const struct jsl_pool *p, uint64_t number);
 /** Returns NULL, or the text of a broken invariant. */

@@ -156,6 +156,10 @@ struct jsl_pool_version {
 	uint32_t part;
 	uint64_t part_us, lowered_us;
 
+	/* W2: the instances that probes have asked for, until they start or this time. */
+	uint32_t wanted;
+	uint64_t wanted_until_us;
+
 	/* W3: the estimates that decide about a further instance. */
 	uint64_t run_us, start_us;
 	uint64_t progress_us; /* when a call last left the queue for an instance */
@@ -292,6 +296,14 @@ void jsl_pool__retire_all(struct jsl_pool *p, struct jsl_pool_version *v,
 void jsl_pool__release(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i);
 /** When @i ends if it gets no further call. */
 uint64_t jsl_pool__idle_end(const struct jsl_pool_instance *i);
+
+/* probe.c */
+/** The ready candidates of @rollout, which the worker adopts when it learns of the
+ * commit. */
+uint32_t jsl_pool__adoptable(const struct jsl_pool *p, uint64_t rollout);
+/** Drop the request of a probe for @v if it is met or has expired. */
+void jsl_pool__review_wanted(struct jsl_pool *p, uint64_t now_us,
+			     struct jsl_pool_version *v);
 
 /* successors.c */
 bool jsl_pool__needs_successor(const struct jsl_pool_version *v);

@@ -43,6 +43,7 @@ void jsl_roster_init(struct jsl_roster *r, uint64_t seed)
 	jsl_map_init(&r->workers, seed);
 	jsl_list_init(&r->watched);
 	jsl_list_init(&r->pings);
+	jsl_list_init(&r->probes);
 }
 
 void jsl_roster_deinit(struct jsl_roster *r)
@@ -84,14 +85,16 @@ static void describe(struct jsl_roster *r, struct jsl_roster_worker *w,
 {
 	size_t len = jsl_min(info->app_meta_len, sizeof(w->jdks));
 	bool fit = jsl_placement_can_host(info, NULL);
+	bool draining = jsl_placement_is_draining(info);
 
-	if (fit != w->fit || info->features != w->features || len != w->jdks_len ||
-	    (len > 0 && memcmp(w->jdks, info->app_meta, len) != 0))
+	if (fit != w->fit || draining != w->draining || info->features != w->features ||
+	    len != w->jdks_len || (len > 0 && memcmp(w->jdks, info->app_meta, len) != 0))
 		changed(r);
 	if (len > 0)
 		memcpy(w->jdks, info->app_meta, len);
 	w->jdks_len = len;
 	w->fit = fit;
+	w->draining = draining;
 	w->features = info->features;
 	w->cores = (uint32_t)jsl_max(info->slots, 1);
 	w->listed = true;

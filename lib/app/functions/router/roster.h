@@ -11,6 +11,7 @@
 
 #include <jsl/node.h>
 
+#include "app/store/model/features.h"
 #include "base/list.h"
 #include "base/map.h"
 
@@ -29,11 +30,12 @@ struct jsl_roster_worker {
 	uint32_t seats; /* that point to it */
 	uint32_t cores;
 	uint32_t silent_ticks;
-	bool listed;  /* it is a live member */
-	bool fit;     /* it is listed, and can host handlers */
-	bool doubted; /* it gets no new calls until it replies */
-	bool pinging; /* a ping is due or under way */
-	bool awaited; /* a call waits for its next reply */
+	bool listed;   /* it is a live member */
+	bool fit;      /* it is listed, and can host handlers */
+	bool draining; /* it gets no part (W16) */
+	bool doubted;  /* it gets no new calls until it replies */
+	bool pinging;  /* a ping is due or under way */
+	bool awaited;  /* a call waits for its next reply */
 	size_t jdks_len;
 	char jdks[JSL_GOSSIP_META_MAX];
 };
@@ -42,6 +44,7 @@ struct jsl_roster {
 	struct jsl_map workers;
 	struct jsl_list watched; /* workers that have calls, or owe a reply */
 	struct jsl_list pings;	 /* workers whose ping is due */
+	struct jsl_list probes;	 /* of struct jsl_seat: those whose probe is due */
 	uint64_t replies;
 	uint64_t listings;
 	uint64_t edition; /* grows when a worker becomes usable or unusable, or changes */
@@ -52,6 +55,11 @@ struct jsl_roster {
 static inline bool jsl_roster_is_usable(const struct jsl_roster_worker *w)
 {
 	return w->fit && !w->doubted;
+}
+
+static inline bool jsl_roster_takes_probes(const struct jsl_roster_worker *w)
+{
+	return (w->features & JSL_FEATURE_RELEASES) != 0;
 }
 
 void jsl_roster_init(struct jsl_roster *r, uint64_t seed);

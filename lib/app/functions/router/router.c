@@ -10,6 +10,7 @@
 #include <errno.h>
 #include <stdlib.h>
 
+#include "app/functions/router/readiness.h"
 #include "app/functions/router/roster.h"
 #include "app/functions/router/router.h"
 #include "app/functions/router/seating.h"
@@ -31,6 +32,7 @@ struct jsl_router {
 	struct jsl_list idle;	 /* seatings without calls, the longest unused first */
 	struct jsl_list ready, waiting;
 	size_t n_calls, n_seats;
+	bool leaderless;
 	uint64_t tick_at_us; /* UINT64_MAX: nothing is watched, and no call waits */
 };
 
@@ -82,15 +84,20 @@ static struct jsl_seating *seating_for(struct jsl_router *r, uint64_t now_us,
 	return s;
 }
 
-static struct jsl_seat *choose(struct jsl_router *r, uint64_t now_us,
-			       struct jsl_seating *s)
+/* A search is no wait for a place, so the call gets its time back. */
+static struct jsl_choice choose(struct jsl_router *r, uint64_t now_us,
+				struct jsl_router_call *c)
 {
-	struct jsl_seat *seat;
+	uint64_t since_us = c->search_us != 0 ? c->search_us : now_us;
+	struct jsl_choice choice;
 
-	r->n_seats -= s->n_seats;
-	seat = jsl_seating_choose(s, now_us);
-	r->n_seats += s->n_seats;
-	return seat;
+	r->n_seats -= c->seating->n_seats;
+	choice = jsl_readiness_choose(c->seating, now_us, since_us);
+	r->n_seats += c->seating->n_seats;
+	c->search_us = choice.searching ? since_us : 0;
+	if (choice.seat != NULL)
+		c->wait_ms += (uint32_t)((now_us - since_us + US_PER_MS - 1) / US_PER_MS);
+	return choice;
 }
 
 /* ---- the beginning and the end of a call ---- */
@@ -221,13 +228,17 @@ void jsl_router_failed(struct jsl_router *r, uint64_t now_us, struct jsl_router_
 
 /*
  * The patience doubles with each bounce, so that an overloaded version resends a call
- * only a few times. It leaves half of a short wait for another worker.
+ * only a few times, unless a better seat will be ready soon. It leaves half of a short
+ * wait for another worker.
  */
-static uint32_t patience_ms(const struct jsl_router_call *c, const struct jsl_seat *seat,
+static uint32_t patience_ms(const struct jsl_router_call *c, struct jsl_choice choice,
 			    uint32_t left_ms)
 {
-	uint64_t ms = seat->cap == 0 ? CRAMPED_PATIENCE_MS : PATIENCE_MS << c->bounces;
-	bool only_choice = c->seating->n_leaves == 1 && seat->instances > 0;
+	const struct jsl_seat *seat = choice.seat;
+	unsigned doublings = choice.interim ? 0 : c->bounces;
+	uint64_t ms = seat->cap == 0 ? CRAMPED_PATIENCE_MS : PATIENCE_MS << doublings;
+	bool only_choice =
+		c->seating->n_leaves == 1 && seat->part > 0 && seat->instances > 0;
 
 	if (!JSL_RULE(W2_PATIENCE) || (c->bounces > 0 && only_choice))
 		return 0;
@@ -237,32 +248,52 @@ static uint32_t patience_ms(const struct jsl_router_call *c, const struct jsl_se
 }
 
 static void send_to(struct jsl_router *r, struct jsl_router_call *c,
-		    struct jsl_seat *seat, struct jsl_router_action *ret)
+		    struct jsl_choice choice, struct jsl_router_action *ret)
 {
+	struct jsl_seat *seat = choice.seat;
 	uint32_t left_ms = c->wait_ms - (uint32_t)(c->waited_us / US_PER_MS);
 	uint32_t part =
 		JSL_RULE(W2_PART) ? seat->part : c->seating->version.max_instances;
 
 	c->seat = seat;
 	c->worker = seat->worker->id;
-	c->patience_ms = patience_ms(c, seat, left_ms);
+	c->patience_ms = patience_ms(c, choice, left_ms);
 	move(c, &seat->worker->calls);
 	jsl_seating_enter(c->seating, seat);
 	jsl_roster_watch(&r->roster, seat->worker);
 	ret->kind = JSL_ROUTER_SEND;
 	ret->worker = c->worker;
-	ret->terms = (struct jsl_message_terms){part, left_ms, c->patience_ms};
+	ret->terms = (struct jsl_message_terms){
+		.part = part,
+		.queue_wait_ms = left_ms,
+		.patience_ms = c->patience_ms,
+		.ready_only = seat->healthy > 0 && c->seating->n_seats > 1 &&
+			      JSL_RULE(W2_READY_ONLY),
+	};
+}
+
+/* W1. No worker takes @c now, but a silent one may have its code and recover. */
+static bool needs_leader(const struct jsl_router *r, uint64_t now_us,
+			 const struct jsl_router_call *c)
+{
+	return r->leaderless && (jsl_router_stats(r).doubted == 0 ||
+				 now_us - c->since_us >= JSL_ROUTER_LOST_US);
 }
 
 /*
- * Send @c, or let it wait. One fault often takes several workers. So the second run,
- * which is the last, goes only to a worker that has replied since the loss.
+ * Send @c, let it wait, or set its end. One fault often takes several workers. So the
+ * second run, which is the last, goes only to a worker that has replied since the loss.
  */
 static bool place(struct jsl_router *r, uint64_t now_us, struct jsl_router_call *c,
 		  struct jsl_router_action *ret)
 {
-	struct jsl_seat *seat = choose(r, now_us, c->seating);
+	struct jsl_choice choice = choose(r, now_us, c);
+	struct jsl_seat *seat = choice.seat;
 
+	if (seat == NULL && !choice.searching && needs_leader(r, now_us, c)) {
+		c->end = JSL_ROUTER_NO_LEADER;
+		return false;
+	}
 	if (seat != NULL && c->repeated && seat->worker->heard_at <= c->lost_at &&
 	    JSL_RULE(W5_HEARD)) {
 		jsl_roster_await(&r->roster, seat->worker);
@@ -273,11 +304,11 @@ static bool place(struct jsl_router *r, uint64_t now_us, struct jsl_router_call 
 		return false;
 	}
 	c->waited_us = now_us - c->since_us;
-	send_to(r, c, seat, ret);
+	send_to(r, c, choice, ret);
 	return true;
 }
 
-/* Returns false if @c has to wait. */
+/* Returns false if @c has no action yet. */
 static bool step(struct jsl_router *r, uint64_t now_us, struct jsl_router_call *c,
 		 struct jsl_router_action *ret)
 {
@@ -287,7 +318,8 @@ static bool step(struct jsl_router *r, uint64_t now_us, struct jsl_router_call *
 		ret->kind = JSL_ROUTER_RECALL;
 		return true;
 	}
-	if (c->end == 0 && now_us - c->since_us >= c->wait_ms * US_PER_MS)
+	if (c->end == 0 && c->search_us == 0 &&
+	    now_us - c->since_us >= c->wait_ms * US_PER_MS)
 		c->end = c->crowded ? JSL_ROUTER_NO_PLACE : JSL_ROUTER_NO_WORKER;
 	if (c->end == 0)
 		return place(r, now_us, c, ret);
@@ -309,6 +341,25 @@ static void wake(struct jsl_router *r)
 	}
 }
 
+static bool next_probe(struct jsl_router *r, struct jsl_router_action *ret)
+{
+	struct jsl_list *first = jsl_list_pop_front(&r->roster.probes);
+	const struct jsl_seat *seat;
+
+	if (first == NULL)
+		return false;
+	seat = jsl_container_of(first, struct jsl_seat, due);
+	*ret = (struct jsl_router_action){
+		.kind = JSL_ROUTER_PROBE,
+		.worker = seat->worker->id,
+		.probe = {.number = seat->seating->version.number,
+			  .rollout = seat->seating->version.rollout,
+			  .wanted = seat->wanted,
+			  .part = seat->part},
+	};
+	return true;
+}
+
 bool jsl_router_next(struct jsl_router *r, uint64_t now_us, struct jsl_router_action *ret)
 {
 	uint64_t worker;
@@ -319,6 +370,8 @@ bool jsl_router_next(struct jsl_router *r, uint64_t now_us, struct jsl_router_ac
 	while (!jsl_list_empty(&r->ready))
 		if (step(r, now_us, call_of(r->ready.next), ret))
 			return true;
+	if (next_probe(r, ret))
+		return true;
 	if (jsl_roster_next_ping(&r->roster, &worker)) {
 		*ret = (struct jsl_router_action){.kind = JSL_ROUTER_PING,
 						  .worker = worker};
@@ -384,6 +437,21 @@ void jsl_router_pinged(struct jsl_router *r, uint64_t worker, bool replied)
 	jsl_roster_pinged(&r->roster, worker, replied);
 }
 
+void jsl_router_probed(struct jsl_router *r, uint64_t now_us, uint64_t worker,
+		       uint64_t number, const struct jsl_message_answer *answer)
+{
+	struct jsl_map_node *node = jsl_map_get(&r->seatings, jsl_key_u64(number));
+
+	if (node != NULL)
+		jsl_seating_probed(jsl_container_of(node, struct jsl_seating, node),
+				   now_us, worker, answer);
+}
+
+void jsl_router_set_leaderless(struct jsl_router *r, bool leaderless)
+{
+	r->leaderless = leaderless;
+}
+
 /* ---- the router ---- */
 
 struct jsl_router *jsl_router_new(uint64_t seed)
@@ -421,9 +489,13 @@ struct jsl_router_stats jsl_router_stats(const struct jsl_router *r)
 		.workers = r->roster.workers.count,
 	};
 
-	jsl_map_foreach (it, &r->roster.workers)
-		stats.doubted +=
-			jsl_container_of(it, struct jsl_roster_worker, node)->doubted;
+	jsl_map_foreach (it, &r->roster.workers) {
+		const struct jsl_roster_worker *w =
+			jsl_container_of(it, struct jsl_roster_worker, node);
+
+		stats.doubted += w->doubted;
+		stats.usable += jsl_roster_is_usable(w);
+	}
 	return stats;
 }
 

@@ -37,6 +37,7 @@ enum jsl_router_end {
 	JSL_ROUTER_NO_WORKER = 1, /* FULL: no worker took it in time */
 	JSL_ROUTER_NO_PLACE,	  /* FULL: the workers had no place for it */
 	JSL_ROUTER_WORKER_LOST,	  /* LOST: it may have run */
+	JSL_ROUTER_NO_LEADER,	  /* FULL: no worker can run it without a leader */
 };
 
 /** The caller embeds this in its own object, and keeps it until the call has ended. */
@@ -55,7 +56,8 @@ struct jsl_router_call {
 	struct jsl_seating *seating;
 	struct jsl_seat *seat; /* while it is at a worker */
 	uint64_t since_us;
-	uint64_t lost_at; /* the roster's count of replies when its worker was lost */
+	uint64_t search_us; /* since when it waits for probes; 0: it does not */
+	uint64_t lost_at;   /* the roster's count of replies when its worker was lost */
 	uint32_t patience_ms;
 	uint8_t bounces;  /* refusals after it had waited for busy instances */
 	uint8_t repulses; /* refusals by workers that let no more calls wait */
@@ -70,6 +72,7 @@ enum jsl_router_action_kind {
 	JSL_ROUTER_RECALL, /* cancel the request of .call, and report nothing of it */
 	JSL_ROUTER_END,	   /* .call has ended, for .end */
 	JSL_ROUTER_PING,   /* send .worker a ping; then jsl_router_pinged() */
+	JSL_ROUTER_PROBE,  /* send .probe to .worker; then jsl_router_probed() */
 };
 
 struct jsl_router_action {
@@ -77,6 +80,7 @@ struct jsl_router_action {
 	struct jsl_router_call *call;
 	uint64_t worker;
 	struct jsl_message_terms terms; /* SEND */
+	struct jsl_message_probe probe;
 	enum jsl_router_end end;
 };
 
@@ -89,7 +93,7 @@ enum jsl_router_failure {
 
 struct jsl_router_stats {
 	size_t calls, versions, seats;
-	size_t workers, doubted;
+	size_t workers, doubted, usable;
 };
 
 /** @seed is for hash tables. Returns NULL without memory. */
@@ -110,6 +114,12 @@ int jsl_router_set_members(struct jsl_router *r, const struct jsl_node_info *inf
 			   size_t n);
 /** The ping of @worker has ended, with a reply or an error. */
 void jsl_router_pinged(struct jsl_router *r, uint64_t worker, bool replied);
+/** The probe of @worker for the version @number has ended. @answer is NULL after an
+ * error. */
+void jsl_router_probed(struct jsl_router *r, uint64_t now_us, uint64_t worker,
+		       uint64_t number, const struct jsl_message_answer *answer);
+/** While no leader is expected, a call that all workers refuse ends at once (W1). */
+void jsl_router_set_leaderless(struct jsl_router *r, bool leaderless);
 
 /** Begin @c, which is borrowed until it ends. Returns 0 or -ENOMEM. */
 int jsl_router_call(struct jsl_router *r, uint64_t now_us,

@@ -29,6 +29,9 @@
 #define PAUSE_MIN_US (SECOND_US / 4)
 #define PAUSE_MAX_US (8 * SECOND_US)
 
+#define SEARCHED_MAX 16 /* workers that a search probes, from the start of the order */
+#define PROBE_GAP_US (SECOND_US / 10) /* between a reply and the next probe of a seat */
+
 /* ---- ranking ---- */
 
 static uint32_t places(const struct jsl_seating *s, uint32_t instances)
@@ -63,8 +66,10 @@ static uint64_t warm_wait_us(const struct jsl_seating *s, const struct jsl_seat 
 	return wait_us + 1;
 }
 
-static struct jsl_seat *better(struct jsl_seat *a, struct jsl_seat *b)
+struct jsl_seat *jsl_seat_better(struct jsl_seat *a, struct jsl_seat *b)
 {
+	if (a->unhealthy != b->unhealthy)
+		return a->unhealthy ? b : a;
 	if (a->wait_us != b->wait_us)
 		return a->wait_us < b->wait_us ? a : b;
 	if (a->load != b->load)
@@ -74,8 +79,9 @@ static struct jsl_seat *better(struct jsl_seat *a, struct jsl_seat *b)
 
 static void set_keys(const struct jsl_seating *s, struct jsl_seat *seat)
 {
-	bool warm = seat->warm || seat->kept;
+	bool warm = seat->warm || seat->kept || seat->ready > 0;
 
+	seat->unhealthy = seat->ready > 0 && seat->healthy == 0;
 	seat->wait_us = warm ? warm_wait_us(s, seat) : cold_wait_us(s, seat);
 	seat->wait_us += seat->penalty_us;
 	seat->load = (seat->open + seat->foreign) / seat->worker->cores;
@@ -83,19 +89,17 @@ static void set_keys(const struct jsl_seating *s, struct jsl_seat *seat)
 
 static void rank(struct jsl_seating *s, struct jsl_seat *seat)
 {
-	if (seat->leaf == 0)
-		return;
 	set_keys(s, seat);
 	for (size_t i = seat->leaf / 2; i > 0; i /= 2)
-		s->tree[i] = better(s->tree[2 * i], s->tree[2 * i + 1]);
+		s->tree[i] = jsl_seat_better(s->tree[2 * i], s->tree[2 * i + 1]);
 }
 
 static void rank_all(struct jsl_seating *s)
 {
-	for (size_t i = s->n_leaves; i < 2 * s->n_leaves; i++)
-		set_keys(s, s->tree[i]);
+	for (size_t i = 0; i < s->n_seats; i++)
+		set_keys(s, s->seats[i]);
 	for (size_t i = s->n_leaves; i-- > 1;)
-		s->tree[i] = better(s->tree[2 * i], s->tree[2 * i + 1]);
+		s->tree[i] = jsl_seat_better(s->tree[2 * i], s->tree[2 * i + 1]);
 }
 
 /* ---- dealing ---- */
@@ -106,7 +110,7 @@ struct hand {
 	uint64_t score;
 	struct jsl_seat *seat; /* NULL: it has none yet */
 	bool takes;	       /* it may get a part */
-	bool kept;
+	bool usable, searched, kept;
 	uint32_t part;
 };
 
@@ -117,7 +121,7 @@ static int by_order(const void *a, const void *b)
 	return (x < y) - (x > y);
 }
 
-static bool can_take(const struct jsl_seating *s, const struct hand *h)
+static bool can_serve(const struct jsl_seating *s, const struct hand *h)
 {
 	struct jsl_bytes jdks = {h->worker->jdks, h->worker->jdks_len};
 
@@ -130,7 +134,7 @@ static bool can_take(const struct jsl_seating *s, const struct hand *h)
 /* Fill @hands with all workers of the roster, in their order. */
 static void line_up(const struct jsl_seating *s, struct hand *hands)
 {
-	size_t n = 0, seated = 0, takers = 0;
+	size_t n = 0, seated = 0, usable = 0, takers = 0;
 
 	jsl_map_foreach (it, &s->roster->workers) {
 		struct hand *h = &hands[n++];
@@ -142,7 +146,11 @@ static void line_up(const struct jsl_seating *s, struct hand *hands)
 	for (struct hand *h = hands; h < hands + n; h++) {
 		if (seated < s->n_seats && s->seats[seated]->worker == h->worker)
 			h->seat = s->seats[seated++];
-		h->takes = can_take(s, h);
+		h->usable = can_serve(s, h);
+		h->searched = h->usable && usable < SEARCHED_MAX &&
+			      jsl_roster_takes_probes(h->worker);
+		usable += h->usable;
+		h->takes = h->usable && !h->worker->draining;
 		h->kept = h->takes && takers < s->version.min_instances;
 		takers += h->takes;
 	}
@@ -168,35 +176,40 @@ static uint32_t give_out(struct hand *hands, size_t n, uint32_t left, bool withi
 	return left;
 }
 
-/* Without a part, a seat stays for its calls, or to remember a refusal. */
+/* Without a part, a seat stays for searches and its calls, or to remember a refusal. */
 static bool needs_seat(const struct hand *h)
 {
 	const struct jsl_seat *seat = h->seat;
 
-	if (h->part > 0 || seat == NULL)
-		return h->part > 0;
-	return seat->open > 0 ||
+	if (h->part > 0 || h->searched)
+		return true;
+	if (seat == NULL)
+		return false;
+	return seat->open > 0 || (h->usable && seat->ready > 0) ||
 	       (h->worker->listed && (seat->cap != NO_CAP || seat->closed_until_us != 0));
 }
 
-static struct jsl_seat *seat_new(const struct hand *h)
+static struct jsl_seat *seat_new(struct jsl_seating *s, const struct hand *h)
 {
 	struct jsl_seat *seat = malloc(sizeof(*seat));
 
 	if (seat == NULL)
 		return NULL;
 	*seat = (struct jsl_seat){
+		.seating = s,
 		.worker = h->worker,
 		.score = h->score,
 		.window = 1,
 		.cap = NO_CAP,
 	};
+	jsl_list_init(&seat->due);
 	h->worker->seats++;
 	return seat;
 }
 
 static void seat_free(struct jsl_seating *s, struct jsl_seat *seat)
 {
+	jsl_list_remove(&seat->due);
 	jsl_roster_release(s->roster, seat->worker);
 	free(seat);
 }
@@ -213,11 +226,14 @@ static int seat_all(struct jsl_seating *s, struct hand *hands, size_t n)
 				seat_free(s, h->seat);
 			continue;
 		}
-		if (h->seat == NULL && (h->seat = seat_new(h)) == NULL) {
+		if (h->seat == NULL && (h->seat = seat_new(s, h)) == NULL) {
 			err = -ENOMEM;
 			continue;
 		}
 		h->seat->part = h->part;
+		h->seat->usable = h->usable;
+		h->seat->searched = h->searched;
+		h->seat->next_probe_us = 0;
 		h->seat->kept = h->kept && h->seat->cap > 0;
 		s->seats[s->n_seats++] = h->seat;
 		s->n_leaves += h->part > 0;
@@ -305,6 +321,8 @@ static void invite(struct jsl_seating *s)
 	for (size_t i = s->n_seats; i-- > 0;) {
 		struct jsl_seat *seat = s->seats[i];
 
+		if (seat->part > 0 && jsl_seat_is_starting(seat))
+			return;
 		if (seat->warm || seat->kept || seat->part == 0 || seat->cap == 0)
 			continue;
 		if (seat->open > 0)
@@ -321,6 +339,11 @@ static void review_seat(struct jsl_seating *s, struct jsl_seat *seat, uint64_t n
 
 	seat->invited = false;
 	seat->warm = now_us < seat->warm_until_us;
+	if (!seat->warm && !seat->kept && seat->open == 0)
+		seat->instances = seat->ready = seat->healthy = 0;
+	if (seat->part > 0 && seat->instances > 0 && seat->healthy == 0)
+		jsl_seating_probe(s, now_us, seat,
+				  0); /* no call will show its recovery */
 	seat->penalty_us = seconds < 32 ? seat->penalty_us >> seconds : 0;
 	if (seat->penalty_us < START_US / 8)
 		seat->penalty_us = 0;
@@ -372,7 +395,12 @@ static void review(struct jsl_seating *s, uint64_t now_us)
 static void learn_room(struct jsl_seating *s, uint64_t now_us, struct jsl_seat *seat,
 		       const struct jsl_message_answer *a)
 {
+	seat->heard_us = now_us;
 	seat->instances = a->instances;
+	seat->ready = a->ready;
+	seat->healthy = JSL_RULE(W2_HEALTHY) ? a->healthy : a->ready;
+	if (a->ready > 0)
+		s->startup_us = jsl_max(a->startup_ms * UINT64_C(1000), START_US);
 	seat->window = (uint32_t)jsl_min((uint64_t)seat->open + a->room,
 					 places(s, a->instances));
 	seat->warm = a->instances > 0;
@@ -418,6 +446,8 @@ static void close_seat(struct jsl_seating *s, uint64_t now_us, struct jsl_seat *
 static void learn_refusal(struct jsl_seating *s, uint64_t now_us, struct jsl_seat *seat,
 			  const struct jsl_message_answer *a)
 {
+	if (a->refusal == JSL_REFUSAL_NOT_READY)
+		return;
 	if (a->refusal != JSL_REFUSAL_BUSY && a->refusal != JSL_REFUSAL_NO_ROOM) {
 		close_seat(s, now_us, seat);
 		return;
@@ -458,9 +488,50 @@ void jsl_seating_shun(struct jsl_seating *s, struct jsl_seat *seat)
 	rank(s, seat);
 }
 
+/* ---- probes ---- */
+
+void jsl_seating_probe(struct jsl_seating *s, uint64_t now_us, struct jsl_seat *seat,
+		       uint32_t wanted)
+{
+	if (seat->probing || !jsl_roster_takes_probes(seat->worker) ||
+	    (now_us < seat->next_probe_us && wanted <= seat->wanted))
+		return;
+	seat->probing = true;
+	seat->wanted = wanted;
+	seat->probed_us = now_us;
+	jsl_list_push_back(&s->roster->probes, &seat->due);
+}
+
+static struct jsl_seat *seat_of(const struct jsl_seating *s, uint64_t worker)
+{
+	for (size_t i = 0; i < s->n_seats; i++)
+		if (s->seats[i]->worker->id == worker)
+			return s->seats[i];
+	return NULL;
+}
+
+void jsl_seating_probed(struct jsl_seating *s, uint64_t now_us, uint64_t worker,
+			const struct jsl_message_answer *answer)
+{
+	struct jsl_seat *seat = seat_of(s, worker);
+
+	if (seat == NULL)
+		return;
+	jsl_list_remove(&seat->due);
+	seat->probing = false;
+	seat->next_probe_us = now_us + PROBE_GAP_US;
+	s->roster->news = true;
+	if (answer == NULL)
+		return;
+	learn_room(s, now_us, seat, answer);
+	if (answer->kind == JSL_ANSWER_REFUSED)
+		learn_refusal(s, now_us, seat, answer);
+	rank(s, seat);
+}
+
 /* ---- the seating ---- */
 
-struct jsl_seat *jsl_seating_choose(struct jsl_seating *s, uint64_t now_us)
+struct jsl_seat *jsl_seating_best(struct jsl_seating *s, uint64_t now_us)
 {
 	if (now_us >= s->review_at_us)
 		review(s, now_us);
@@ -474,7 +545,7 @@ void jsl_seating_describe(struct jsl_seating *s,
 {
 	if (version->max_instances != s->version.max_instances ||
 	    version->min_instances != s->version.min_instances ||
-	    version->needs != s->version.needs)
+	    version->needs != s->version.needs || version->rollout != s->version.rollout)
 		s->edition = 0;
 	s->version = *version;
 	s->version.jdk = s->jdk;
@@ -491,6 +562,7 @@ struct jsl_seating *jsl_seating_new(struct jsl_roster *roster, uint64_t now_us,
 		return NULL;
 	memcpy(s->jdk, jdk, size);
 	s->roster = roster;
+	s->startup_us = START_US;
 	s->reviewed_us = now_us;
 	s->review_at_us = now_us + SECOND_US;
 	jsl_list_init(&s->idle);
@@ -516,7 +588,7 @@ const char *jsl_seating_check(const struct jsl_seating *s)
 
 		if (i > 0 && s->seats[i - 1]->score <= seat->score)
 			return "the seats are out of order";
-		if (seat->part > 0 && better(seat, s->tree[1]) != s->tree[1])
+		if (seat->part > 0 && jsl_seat_better(seat, s->tree[1]) != s->tree[1])
 			return "the tree hides a better seat";
 		if (seat->part > 0 && current && !jsl_roster_is_usable(seat->worker))
 			return "an unusable worker has a part";

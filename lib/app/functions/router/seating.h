@@ -7,8 +7,10 @@
  * part of max_instances, and with the room from its answers. A call takes the seat where
  * it is likely to start soonest; a tie goes to the lower load, then to the order.
  *
- * The seats are the leaves of a tournament tree. So a warm call costs one step for each
- * level. The parts are dealt again only when the roster changes or a worker refuses.
+ * The seats with a part are the leaves of a tournament tree, so a warm call costs one
+ * step for each level. The parts are dealt again only when the roster changes or a worker
+ * refuses. A spare seat has no part, but may have instances from an earlier deal;
+ * readiness.h uses those while the best seat is not ready.
  */
 
 #include "app/functions/router/roster.h"
@@ -18,14 +20,18 @@
 #define JSL_SEATING_START_US UINT64_C(500000)
 
 struct jsl_seat {
+	struct jsl_seating *seating;
 	struct jsl_roster_worker *worker;
 	uint64_t score; /* jsl_placement_score() */
 	uint32_t part;
 	uint32_t open; /* calls of this gateway */
 	size_t leaf;   /* its index in the tree; 0: it has no part */
+	bool usable;   /* it has a part, or is a spare seat */
+	bool searched; /* it is early enough in the order that a search probes it */
 
 	/* From its answers. */
-	uint32_t instances;
+	uint64_t heard_us;
+	uint32_t instances, ready, healthy;
 	uint32_t window;  /* a call finds a free place while `open` is below this */
 	uint32_t foreign; /* the places that calls of other gateways have */
 	uint64_t warm_until_us;
@@ -39,7 +45,14 @@ struct jsl_seat {
 	uint64_t closed_until_us; /* not 0: it gets no part */
 	uint64_t pause_us;	  /* the length of its last closing */
 
+	/* Its last probe. */
+	struct jsl_list due; /* in the roster's `probes`, or alone */
+	bool probing;	     /* the probe is due or under way */
+	uint32_t wanted;
+	uint64_t probed_us, next_probe_us;
+
 	/* Its keys in the tree. */
+	bool unhealthy;
 	uint64_t wait_us;
 	uint32_t load;
 };
@@ -56,6 +69,7 @@ struct jsl_seating {
 	uint64_t capped_at_us; /* when the last cap was lowered; 0: there is none */
 	bool cramped;	       /* the caps add up to less than max_instances */
 	uint64_t run_us;       /* a moving average of the calls; 0: unknown */
+	uint64_t startup_us;   /* as last reported; at least JSL_SEATING_START_US */
 
 	/* Since the last review. */
 	uint64_t reviewed_us, review_at_us;
@@ -69,6 +83,14 @@ struct jsl_seating {
 	char jdk[];
 };
 
+static inline bool jsl_seat_is_starting(const struct jsl_seat *seat)
+{
+	return seat->instances > 0 && seat->ready == 0;
+}
+
+/** Returns @a or @b, whichever ranks higher. */
+struct jsl_seat *jsl_seat_better(struct jsl_seat *a, struct jsl_seat *b);
+
 /** Returns NULL without memory. @roster is borrowed. */
 struct jsl_seating *jsl_seating_new(struct jsl_roster *roster, uint64_t now_us,
 				    const struct jsl_version_settings *version);
@@ -78,14 +100,20 @@ void jsl_seating_free(struct jsl_seating *s);
 void jsl_seating_describe(struct jsl_seating *s,
 			  const struct jsl_version_settings *version);
 
-/** The seat for the next call. NULL: no worker can take it now. It may change n_seats. */
-struct jsl_seat *jsl_seating_choose(struct jsl_seating *s, uint64_t now_us);
+/** The best seat with a part, ready or not, or NULL. It may change n_seats. */
+struct jsl_seat *jsl_seating_best(struct jsl_seating *s, uint64_t now_us);
 
 /** A call goes to @seat, which stays until jsl_seating_leave(). */
 void jsl_seating_enter(struct jsl_seating *s, struct jsl_seat *seat);
 /** The call has left @seat: with @answer, or without one if that is NULL. */
 void jsl_seating_leave(struct jsl_seating *s, uint64_t now_us, struct jsl_seat *seat,
 		       const struct jsl_message_answer *answer);
+/** Ask @seat for @wanted instances, or with 0 for its state, unless it was just asked. */
+void jsl_seating_probe(struct jsl_seating *s, uint64_t now_us, struct jsl_seat *seat,
+		       uint32_t wanted);
+/** As jsl_router_probed(). */
+void jsl_seating_probed(struct jsl_seating *s, uint64_t now_us, uint64_t worker,
+			const struct jsl_message_answer *answer);
 /** Prefer other seats to @seat for a while. */
 void jsl_seating_shun(struct jsl_seating *s, struct jsl_seat *seat);
 

@@ -260,7 +260,9 @@ void jsl_aws_respond_handler(struct jsl_exchange *x, const struct jsl_invocation
 	if (answered && a->result.code >= 400)
 		invoke->error = "Handled";
 	call->failed = answered && a->result.code >= 500;
-	if (a->kind == JSL_ANSWER_FULL)
+	if (end->no_leader)
+		jsl_exchange_problem(x, 503, "no_leader", a->result.message);
+	else if (a->kind == JSL_ANSWER_FULL)
 		throttle(x, a->result.message);
 	else if (asks)
 		respond_with_log(x, end->worker,

@@ -51,7 +51,7 @@ struct jsl_gateway {
 	struct jsl_page *page; /* NULL: it is not served */
 	Store__Limits ceiling; /* the configured limits */
 	struct jsl_application_conf applications;
-	uint64_t queue_wait_ms;
+	uint64_t queue_wait_ms, leaderless_ms;
 	bool invalidate_on_leader_change;
 	EVP_MD_CTX *hash;
 	struct jsl_cache cache;

@@ -80,6 +80,14 @@ const Store__Endpoint *jsl_access_find(const struct jsl_gateway *g, const char *
 				  jsl_qualifier_alias(qualifier));
 }
 
+bool jsl_access_knows_functions(const struct jsl_gateway *g, uint64_t now_us)
+{
+	const struct jsl_catalog *catalog = jsl_store_client_catalog(g->store_client);
+
+	return !jsl_store_client_has_old_leader(g->store_client) &&
+	       jsl_catalog_age_us(catalog, now_us) / 1000 < g->leaderless_ms;
+}
+
 bool jsl_access_has_handler(const struct jsl_gateway *g, const char *name)
 {
 	const struct jsl_catalog *catalog = jsl_store_client_catalog(g->store_client);
@@ -151,6 +159,26 @@ static struct jsl_http_pass pass_of_stranger(const struct jsl_gateway *g,
 	};
 }
 
+/*
+ * W1. A gateway without a leader does not learn of deleted API keys. When its catalog is
+ * no longer valid, it therefore serves only public functions, and no key is their owner.
+ */
+static void look_up(const struct jsl_gateway *g, struct jsl_access *a)
+{
+	const struct jsl_catalog *catalog = jsl_store_client_catalog(g->store_client);
+	uint64_t now_us = jsl_now_us();
+	bool is_valid = jsl_catalog_is_valid(catalog, now_us);
+	const Store__Endpoint *e =
+		jsl_catalog_select(catalog, a->name, a->qualifier.version,
+				   jsl_qualifier_alias(&a->qualifier));
+
+	if (e == NULL || !jsl_access_knows_functions(g, now_us))
+		return;
+	if (is_valid || jsl_endpoint_is_public(e))
+		a->endpoint = e;
+	a->is_owner = is_valid && a->key != NULL && a->key->number == e->owner;
+}
+
 /* @a has the name and the qualifier. */
 static void judge(const struct jsl_gateway *g, const struct jsl_http_req *req,
 		  struct jsl_access *a)
@@ -158,11 +186,9 @@ static void judge(const struct jsl_gateway *g, const struct jsl_http_req *req,
 	bool stranger = is_stranger(req);
 	const struct jsl_http_pass *refusal;
 
-	a->endpoint = jsl_access_find(g, a->name, &a->qualifier);
+	look_up(g, a);
 	if (jsl_http_key(req) == NULL)
 		a->is_owner = !stranger;
-	else if (a->key != NULL && a->endpoint != NULL)
-		a->is_owner = a->key->number == a->endpoint->owner;
 	refusal = check_caller(g, req, a);
 	if (refusal != NULL)
 		a->pass = *refusal;

@@ -39,6 +39,9 @@ void jsl_access_judge_name(const struct jsl_gateway *g, const struct jsl_http_re
 const Store__Endpoint *jsl_access_find(const struct jsl_gateway *g, const char *name,
 				       const struct jsl_qualifier *qualifier);
 
+/** True if the catalog is recent enough for calls of public functions (W1). */
+bool jsl_access_knows_functions(const struct jsl_gateway *g, uint64_t now_us);
+
 /** True if a version of the function @name, or with NULL of any, is a handler. */
 bool jsl_access_has_handler(const struct jsl_gateway *g, const char *name);
 

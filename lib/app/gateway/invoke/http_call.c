@@ -27,7 +27,8 @@ struct error {
 };
 
 static const struct error failed = {502, "failed"}, lost = {502, "lost"},
-			  full = {503, "full"}, timeout = {504, "timeout"};
+			  full = {503, "full"}, no_leader = {503, "no_leader"},
+			  timeout = {504, "timeout"};
 
 /* The message of a failure may quote the function, so other clients get only its status.
  */
@@ -118,7 +119,9 @@ static void on_end(struct jsl_exchange *x, const struct jsl_invocation_end *end)
 	case JSL_ANSWER_ANSWERED: pass_answer(x, &a->result); break;
 	case JSL_ANSWER_FAILED: fail_by_result(x, failed, &a->result); break;
 	case JSL_ANSWER_TIMEOUT: fail(x, timeout, a->result.message, NULL); break;
-	case JSL_ANSWER_FULL: fail(x, full, a->result.message, NULL); break;
+	case JSL_ANSWER_FULL:
+		fail(x, end->no_leader ? no_leader : full, a->result.message, NULL);
+		break;
 	default: fail(x, lost, a->result.message, NULL); break;
 	}
 }

@@ -20,9 +20,9 @@
 #include "base/clock.h"
 #include "base/log.h"
 
-#define US_PER_S	UINT64_C(1000000)
-#define PING_TIMEOUT_MS 10000 /* the router does not wait for this to doubt a worker */
-#define SLACK_MS	60000 /* a worker enforces the limits of a call much sooner */
+#define US_PER_S	 UINT64_C(1000000)
+#define QUERY_TIMEOUT_MS 10000 /* the router does not wait for this to doubt a worker */
+#define SLACK_MS	 60000 /* a worker enforces the limits of a call much sooner */
 
 struct jsl_invoker {
 	struct jsl_invoker_opts opts;
@@ -33,7 +33,7 @@ struct jsl_invoker {
 	bool stale;	       /* the router lacks a change of the members */
 	struct jsl_list calls; /* those that the router has */
 	struct jsl_list ended; /* calls whose callbacks wait for the loop */
-	struct jsl_list pings;
+	struct jsl_list queries;
 };
 
 struct jsl_invocation {
@@ -46,16 +46,19 @@ struct jsl_invocation {
 	uint64_t limit_ms;	   /* of its start and its run */
 	enum jsl_answer_kind kind; /* not 0: it is in `ended` */
 	const char *message;	   /* likewise */
+	bool no_leader;		   /* likewise */
 	bool shared;		   /* the node has got a reference to `request` */
 	bool delivering;	   /* its callback runs */
 	jsl_invocation_fn done;
 	void *arg;
 };
 
-struct ping {
+/* An open ping or probe. */
+struct query {
 	struct jsl_invoker *invoker;
 	struct jsl_list list;
-	uint64_t worker, request_id;
+	struct jsl_router_action action;
+	uint64_t request_id;
 };
 
 static void pump(struct jsl_invoker *v, uint64_t now_us);
@@ -122,9 +125,13 @@ static void end_by_router(struct jsl_invocation *c, enum jsl_router_end end)
 {
 	struct jsl_message_answer refusal;
 
+	c->no_leader = end == JSL_ROUTER_NO_LEADER;
 	if (end == JSL_ROUTER_WORKER_LOST)
 		end_later(c, JSL_ANSWER_LOST,
 			  "The worker was lost during the call, which may have run");
+	else if (c->no_leader)
+		end_later(c, JSL_ANSWER_FULL,
+			  "The function cannot start while the cluster has no leader");
 	else if (jsl_message_answer_decode(c->refusal, &refusal) == 0)
 		end_later(c, JSL_ANSWER_FULL, refusal.result.message);
 	else
@@ -139,6 +146,7 @@ static void deliver_ended(struct jsl_invoker *v)
 		struct jsl_invocation_end end = {
 			.answer.kind = c->kind,
 			.answer.result = {.message = c->message, .detail = ""},
+			.no_leader = c->no_leader,
 		};
 
 		end.answer.result.status = c->kind == JSL_ANSWER_TIMEOUT
@@ -248,40 +256,61 @@ static void recall(struct jsl_invocation *c)
 	c->request_id = 0;
 }
 
-static void ping_free(struct ping *p)
+/* ---- pings and probes ---- */
+
+static void query_free(struct query *q)
 {
-	jsl_list_remove(&p->list);
-	free(p);
+	jsl_list_remove(&q->list);
+	free(q);
 }
 
-static void on_pong(void *arg, const struct jsl_node_reply *reply)
+static void report_query(struct jsl_invoker *v, uint64_t now_us,
+			 const struct jsl_router_action *a,
+			 const struct jsl_node_reply *reply)
 {
-	struct ping *p = arg;
-	struct jsl_invoker *v = p->invoker;
+	struct jsl_message_answer answer;
 
-	jsl_router_pinged(v->router, p->worker, reply->err == 0);
-	ping_free(p);
-	pump(v, jsl_now_us());
+	if (a->kind == JSL_ROUTER_PING)
+		jsl_router_pinged(v->router, a->worker, reply->err == 0);
+	else if (reply->err == 0 && jsl_message_answer_decode(reply->data, &answer) == 0)
+		jsl_router_probed(v->router, now_us, a->worker, a->probe.number, &answer);
+	else
+		jsl_router_probed(v->router, now_us, a->worker, a->probe.number, NULL);
 }
 
-static void send_ping(struct jsl_invoker *v, uint64_t worker)
+static void on_query_reply(void *arg, const struct jsl_node_reply *reply)
+{
+	struct query *q = arg;
+	struct jsl_invoker *v = q->invoker;
+	uint64_t now_us = jsl_now_us();
+
+	report_query(v, now_us, &q->action, reply);
+	query_free(q);
+	pump(v, now_us);
+}
+
+static void send_query(struct jsl_invoker *v, uint64_t now_us,
+		       const struct jsl_router_action *a)
 {
 	const struct jsl_gateway_cluster *cluster = &v->opts.cluster;
-	const uint8_t kind = JSL_MESSAGE_PING;
-	struct jsl_blob *request = jsl_blob_new(&kind, sizeof(kind));
-	struct ping *p = malloc(sizeof(*p));
+	const uint8_t ping = JSL_MESSAGE_PING;
+	jsl_autounref struct jsl_blob *request =
+		a->kind == JSL_ROUTER_PING ? jsl_blob_new(&ping, sizeof(ping))
+					   : jsl_message_probe_encode(&a->probe);
+	struct query *q = malloc(sizeof(*q));
+	int r = -ENOMEM;
 
-	if (p != NULL && request != NULL &&
-	    cluster->request(cluster->arg, worker, request, PING_TIMEOUT_MS, on_pong, p,
-			     &p->request_id) == 0) {
-		p->invoker = v;
-		p->worker = worker;
-		jsl_list_push_back(&v->pings, &p->list);
-	} else {
-		free(p);
-		jsl_router_pinged(v->router, worker, false);
+	if (q != NULL && request != NULL)
+		r = cluster->request(cluster->arg, a->worker, request, QUERY_TIMEOUT_MS,
+				     on_query_reply, q, &q->request_id);
+	if (r != 0) {
+		free(q);
+		report_query(v, now_us, a, &(struct jsl_node_reply){.err = r});
+		return;
 	}
-	jsl_blob_unref(request);
+	q->invoker = v;
+	q->action = *a;
+	jsl_list_push_back(&v->queries, &q->list);
 }
 
 /* ---- the loop ---- */
@@ -314,8 +343,8 @@ static void act(struct jsl_invoker *v, uint64_t now_us, const struct jsl_router_
 {
 	struct jsl_invocation *c;
 
-	if (a->kind == JSL_ROUTER_PING) {
-		send_ping(v, a->worker);
+	if (a->kind == JSL_ROUTER_PING || a->kind == JSL_ROUTER_PROBE) {
+		send_query(v, now_us, a);
 		return;
 	}
 	c = jsl_container_of(a->call, struct jsl_invocation, routed);
@@ -333,6 +362,9 @@ static void pump(struct jsl_invoker *v, uint64_t now_us)
 
 	if (v->stale)
 		refresh(v);
+	if (v->opts.store != NULL)
+		jsl_router_set_leaderless(
+			v->router, jsl_store_client_is_leaderless(v->opts.store, now_us));
 	while (jsl_router_next(v->router, now_us, &action))
 		act(v, now_us, &action);
 	arm(v, now_us);
@@ -356,8 +388,14 @@ static void on_timer(evutil_socket_t fd, short what, void *arg)
 void jsl_invoker_changed(struct jsl_invoker *v)
 {
 	v->stale = true;
-	if (!jsl_list_empty(&v->calls) || !jsl_list_empty(&v->pings))
+	if (!jsl_list_empty(&v->calls) || !jsl_list_empty(&v->queries))
 		wake(v);
+}
+
+bool jsl_invoker_has_worker(struct jsl_invoker *v)
+{
+	pump(v, jsl_now_us());
+	return jsl_router_stats(v->router).usable > 0;
 }
 
 /* ---- calls ---- */
@@ -387,6 +425,7 @@ int jsl_invoker_call(struct jsl_invoker *v, const Store__Endpoint *endpoint,
 	struct jsl_message_call message = {
 		.number = endpoint->number,
 		.revision = endpoint->revision,
+		.rollout = endpoint->rollout,
 		.call = *call,
 	};
 	struct jsl_invocation *c = malloc(sizeof(*c));
@@ -433,7 +472,7 @@ int jsl_invoker_new(struct jsl_invoker **ret_invoker, const struct jsl_invoker_o
 	v->stale = true;
 	jsl_list_init(&v->calls);
 	jsl_list_init(&v->ended);
-	jsl_list_init(&v->pings);
+	jsl_list_init(&v->queries);
 	v->router = jsl_router_new(0); /* no client chooses the keys of its tables */
 	v->timer = evtimer_new(opts->base, on_timer, v);
 	if (v->router == NULL || v->timer == NULL) {
@@ -452,11 +491,11 @@ void jsl_invoker_free(struct jsl_invoker *v)
 		jsl_invoker_cancel(invocation_of(it));
 	jsl_list_foreach_safe (it, &v->ended)
 		invocation_free(invocation_of(it));
-	jsl_list_foreach_safe (it, &v->pings) {
-		struct ping *p = jsl_container_of(it, struct ping, list);
+	jsl_list_foreach_safe (it, &v->queries) {
+		struct query *q = jsl_container_of(it, struct query, list);
 
-		v->opts.cluster.cancel_request(v->opts.cluster.arg, p->request_id);
-		ping_free(p);
+		v->opts.cluster.cancel_request(v->opts.cluster.arg, q->request_id);
+		query_free(q);
 	}
 	if (v->timer != NULL)
 		event_free(v->timer);

@@ -13,6 +13,7 @@
 #include "app/functions/model/message.h"
 #include "app/gateway/cluster/cluster.h"
 #include "app/store/client/catalog.h"
+#include "app/store/client/client.h"
 
 struct jsl_invoker;
 struct jsl_invocation;
@@ -22,6 +23,8 @@ struct jsl_invoker_opts {
 	struct jsl_log log;
 	struct jsl_gateway_cluster cluster;
 	Store__Limits ceiling; /* the configured limits, with queue_wait_ms */
+	/* Borrowed. NULL: calls always expect a leader. */
+	const struct jsl_store_client *store;
 };
 
 /** The end of a call. All of it is borrowed during the callback. */
@@ -36,6 +39,7 @@ struct jsl_invocation_end {
 		*reply;	 /* holds the answer's bytes; take a reference to keep them */
 	uint64_t worker; /* the last one that got the call; 0: none */
 	bool repeated;	 /* the call was sent again after a worker was lost (W5) */
+	bool no_leader;	 /* FULL: the call needs a leader, and there is none (W1) */
 };
 
 typedef void (*jsl_invocation_fn)(void *arg, const struct jsl_invocation_end *end);
@@ -49,6 +53,9 @@ void jsl_invoker_free(struct jsl_invoker *invoker);
 
 /** A member has changed. */
 void jsl_invoker_changed(struct jsl_invoker *invoker);
+
+/** True if a worker that runs handlers is alive, and is not known to be unreachable. */
+bool jsl_invoker_has_worker(struct jsl_invoker *invoker);
 
 /**
  * Call the handler @endpoint. @endpoint and @call are copied. @done gets exactly one end,

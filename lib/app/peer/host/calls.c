@@ -13,6 +13,9 @@
 #include "app/peer/host/host_int.h"
 #include "base/clock.h"
 
+/* After this time without a leader, no call waits here for its code (W1). */
+#define ELECTION_MS 5000
+
 struct host_call {
 	struct jsl_map_node node; /* by the id of the request */
 	struct jsl_pool_call pooled;
@@ -52,6 +55,8 @@ static const struct {
 		 "the function's key has reached its limit of instances"},
 	[JSL_POOL_QUEUE_FULL] = {JSL_ANSWER_REFUSED, JSL_REFUSAL_BUSY,
 				 "too many calls wait at the worker"},
+	[JSL_POOL_NOT_READY] = {JSL_ANSWER_REFUSED, JSL_REFUSAL_NOT_READY,
+				"the worker has no healthy instance"},
 };
 
 static void free_call(struct host *h, struct host_call *c)
@@ -88,13 +93,10 @@ static void reply(struct host *h, uint64_t id, const struct jsl_message_answer *
 /* Completes @answer, sends it, and frees @c. */
 static void finish(struct host *h, struct host_call *c, struct jsl_message_answer *answer)
 {
-	struct jsl_pool_room room = jsl_pool_room(h->pool, c->pooled.number);
-
 	answer->cold = c->pooled.cold;
 	answer->queue_us = c->pooled.queue_us;
 	answer->start_us = c->pooled.start_us;
-	answer->instances = room.instances;
-	answer->room = room.places;
+	jsl_pool_fill_answer(h->pool, c->pooled.number, answer);
 	if (c->cancelled)
 		h->answers[answer->kind]++;
 	else
@@ -121,9 +123,11 @@ static struct host_call *add_call(struct host *h, const struct jsl_node_request 
 	*c = (struct host_call){.call = m->call,
 				.pooled = {.number = m->number,
 					   .revision = m->revision,
+					   .rollout = m->rollout,
 					   .part = m->terms.part,
 					   .wait_ms = m->terms.queue_wait_ms,
 					   .patience_ms = m->terms.patience_ms,
+					   .ready_only = m->terms.ready_only,
 					   .bytes = jsl_blob_len(request->data)}};
 	if (jsl_map_put(&h->calls, jsl_key_u64(request->id), &c->node) < 0) {
 		free(c);
@@ -131,6 +135,38 @@ static struct host_call *add_call(struct host *h, const struct jsl_node_request 
 	}
 	c->request = jsl_blob_ref(request->data);
 	return c;
+}
+
+/* W1. True if the worker cannot serve the version @number until a leader returns. */
+static bool needs_leader(const struct host *h, uint64_t now_us, uint64_t number)
+{
+	uint64_t age_ms = jsl_catalog_age_us(h->catalog, now_us) / 1000;
+
+	return age_ms >= h->owner->daemon->conf->functions.leaderless_ms ||
+	       (age_ms >= ELECTION_MS && host__version(h, number) == NULL);
+}
+
+struct jsl_blob *host__probe(struct host *h, const struct jsl_blob *request)
+{
+	struct jsl_message_answer answer = {.kind = JSL_ANSWER_REFUSED};
+	uint64_t now_us = jsl_now_us();
+	struct jsl_message_probe probe;
+	struct jsl_blob *data = NULL;
+
+	if (jsl_message_probe_decode(request, &probe) < 0)
+		return NULL;
+	if (probe.wanted > 0 && h->phase != HOST_SERVING) {
+		answer.refusal = JSL_REFUSAL_UNABLE;
+	} else if (probe.wanted > 0 && needs_leader(h, now_us, probe.number)) {
+		answer.refusal = JSL_REFUSAL_UNKNOWN;
+	} else {
+		if (probe.wanted > 0 && !jsl_pool_has(h->pool, probe.number))
+			host__introduce(h, now_us, probe.number);
+		answer = jsl_pool_probe(h->pool, now_us, &probe);
+		host__act(h, now_us);
+	}
+	(void)jsl_message_answer_encode(&answer, &data);
+	return data;
 }
 
 void host__call(struct host *h, const struct jsl_node_request *request)
@@ -144,7 +180,7 @@ void host__call(struct host *h, const struct jsl_node_request *request)
 		       "the worker cannot read the call");
 		return;
 	}
-	if (!jsl_catalog_is_valid(h->catalog, now_us)) {
+	if (needs_leader(h, now_us, m.number)) {
 		refuse(h, request->id, JSL_REFUSAL_UNKNOWN, "the worker has no leader");
 		return;
 	}

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The host on its loop: the requests, the actions of the pool, the timer, and the stop.
+ * The host on its loop: the requests, the actions of the pool, and the timer.
  *
  * The timer is only ever moved to an earlier time, and is set again when it fires too
  * early. So a warm call seldom touches it (W11).
@@ -33,7 +33,6 @@
 #define TICKS_VALID_US	 UINT64_C(1000000)
 
 #define SURVEY_DELAY_US UINT64_C(100000) /* members often change several at a time */
-#define LEAVE_POLL_US	UINT64_C(10000)
 
 void host__wake(struct host *h, uint64_t at_us)
 {
@@ -111,34 +110,6 @@ static void sample(struct host *h, uint64_t now_us)
 		h->sample_us = UINT64_MAX;
 }
 
-/* ---- the stop ---- */
-
-/* The node counts a request until its reply has been written. An instance outlasts its
- * calls while a server runs its shutdown hooks (W13). */
-static void leave_if_drained(struct host *h, uint64_t now_us)
-{
-	struct jsl_node_stats stats;
-
-	jsl_node_stats(h->node, &stats);
-	if ((stats.requests_served > 0 || !jsl_list_empty(&h->instances)) &&
-	    now_us < h->leave_us) {
-		host__wake(h, now_us + LEAVE_POLL_US);
-		return;
-	}
-	h->leave_us = UINT64_MAX;
-	jsl_node_leave(h->node);
-}
-
-void host_leave(struct host *h)
-{
-	uint64_t now_us = jsl_now_us();
-
-	h->leave_us = now_us + h->owner->daemon->conf->queue.drain_ms * 1000;
-	jsl_pool_stop(h->pool, now_us);
-	host__act(h, now_us);
-	leave_if_drained(h, now_us);
-}
-
 /* ---- events ---- */
 
 static void on_timer(evutil_socket_t fd, short what, void *arg)
@@ -155,8 +126,7 @@ static void on_timer(evutil_socket_t fd, short what, void *arg)
 		sample(h, now_us);
 	host__act(h, now_us);
 	host__diagnose(h, now_us);
-	if (h->leave_us != UINT64_MAX)
-		leave_if_drained(h, now_us);
+	host__drain(h, now_us);
 }
 
 void host_members_changed(struct host *h)
@@ -182,6 +152,7 @@ void host_take(struct host *h, const struct jsl_node_request *request)
 
 	switch (jsl_message_kind(request->data)) {
 	case JSL_MESSAGE_CALL: host__call(h, request); return;
+	case JSL_MESSAGE_PROBE: reply = host__probe(h, request->data); break;
 	case JSL_MESSAGE_LOGS:
 		reply = jsl_records_logs(h->records, query_of(request->data));
 		break;
@@ -251,8 +222,9 @@ struct host *host_new(struct daemon_node *owner, struct jsl_store *store)
 	h->store = store;
 	h->catalog = jsl_store_catalog(store);
 	h->diagnosis.worker = owner->self->id;
-	h->timer_us = h->survey_us = h->sample_us = h->leave_us = UINT64_MAX;
+	h->timer_us = h->survey_us = h->sample_us = UINT64_MAX;
 	jsl_map_init(&h->calls, 0);
+	jsl_map_init(&h->handovers, 0);
 	jsl_map_init(&h->versions, 0);
 	jsl_list_init(&h->instances);
 	jsl_list_init(&h->dump_requests);
@@ -286,6 +258,7 @@ void host_free(struct host *h)
 	jsl_diagnosis_deinit(&h->diagnosis);
 	jsl_pool_free(h->pool);
 	host__free_calls(h);
+	host__free_handovers(h);
 	host__free_versions(h);
 	jsl_records_free(h->records);
 	if (h->timer != NULL)

@@ -38,8 +38,8 @@ void host_cancel(struct host *h, uint64_t id);
 void host_members_changed(struct host *h);
 
 /**
- * Refuse new calls, and call jsl_node_leave() when the running ones are answered and the
- * instances have ended, or after drain-ms (W9).
+ * Wait for successors on other workers (W16), let the running calls and the instances end
+ * (W9), and then call jsl_node_leave().
  */
 void host_leave(struct host *h);
 

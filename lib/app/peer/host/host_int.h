@@ -55,6 +55,14 @@ struct host_instance {
 
 #define host_instance_of(it) jsl_container_of(it, struct host_instance, link)
 
+/** The steps of a stop (W16). */
+enum host_phase {
+	HOST_SERVING,
+	HOST_HANDING_OVER, /* it serves until its successors are ready */
+	HOST_FINISHING,	   /* it refuses calls, and waits for its instances to end */
+	HOST_LEFT,
+};
+
 struct host {
 	struct daemon_node *owner;
 	struct jsl_peer *peer;
@@ -82,7 +90,10 @@ struct host {
 	uint64_t survey_us; /* to compare the pool with the catalog and the members */
 	uint64_t
 		sample_us; /* to read the memory of instances and the load of the cores */
-	uint64_t leave_us; /* the end of drain-ms */
+
+	enum host_phase phase;
+	uint64_t phase_end_us;
+	struct jsl_map handovers; /* of drain.c */
 
 	uint64_t active_us; /* the last call or start */
 	struct machine_ticks ticks;
@@ -101,6 +112,8 @@ void host__note_activity(struct host *h, uint64_t now_us);
 
 /* calls.c */
 void host__call(struct host *h, const struct jsl_node_request *request);
+/** The reply to a probe (given), or NULL. */
+struct jsl_blob *host__probe(struct host *h, const struct jsl_blob *request);
 void host__run(struct host *h, uint64_t now_us, const struct jsl_pool_action *a);
 void host__reject(struct host *h, const struct jsl_pool_action *a);
 /** The on_answer of an instance. */
@@ -124,6 +137,11 @@ struct jsl_blob *host__list_instances(const struct host *h, struct jsl_bytes que
 void host__dump_threads(struct host *h, uint64_t request_id, struct jsl_bytes query);
 /** Call this after the instances have been freed. */
 void host__free_dump_requests(struct host *h);
+
+/* drain.c */
+/** Continue the stop, if it has begun. */
+void host__drain(struct host *h, uint64_t now_us);
+void host__free_handovers(struct host *h);
 
 /* instances.c */
 void host__start(struct host *h, uint64_t now_us, const struct jsl_pool_action *a);

@@ -48,6 +48,11 @@ static uint32_t own_part(const struct host *h, const struct view *view,
 	size_t n = 0;
 
 	for (size_t i = 0; i < view->n; i++) {
+		/* A draining worker keeps its own instances until it has successors
+		 * (W16). */
+		if (jsl_placement_is_draining(&view->infos[i]) &&
+		    view->infos[i].id != h->owner->self->id)
+			continue;
 		if (jsl_placement_can_host(&view->infos[i], s->jdk) &&
 		    jsl_placement_has_features(view->infos[i].features, s->needs))
 			view->workers[n++] = view->infos[i].id;

@@ -409,6 +409,13 @@ void jsl_catalog_event(struct jsl_catalog *c, uint64_t now_us,
 		forget_all(c);
 }
 
+uint64_t jsl_catalog_age_us(const struct jsl_catalog *c, uint64_t now_us)
+{
+	if (c->valid_until_us == 0)
+		return UINT64_MAX;
+	return now_us - jsl_min(now_us, c->valid_until_us - JSL_CATALOG_VALID_US);
+}
+
 bool jsl_catalog_is_valid(const struct jsl_catalog *c, uint64_t now_us)
 {
 	return now_us < c->valid_until_us;

@@ -37,7 +37,9 @@ const Store__Endpoint *jsl_catalog_get(const struct jsl_catalog *c, uint64_t num
 /** The endpoint with the lowest number above @number, or NULL. Begin with 0. */
 const Store__Endpoint *jsl_catalog_next(const struct jsl_catalog *c, uint64_t number);
 
-/** True if calls may rely on the endpoints: a leader was there within five minutes. */
+/** For how long no leader has kept the endpoints current; UINT64_MAX: none ever has. */
+uint64_t jsl_catalog_age_us(const struct jsl_catalog *c, uint64_t now_us);
+/** True if access checks may rely on the endpoints: their age is below five minutes. */
 bool jsl_catalog_is_valid(const struct jsl_catalog *c, uint64_t now_us);
 
 /**

@@ -569,6 +569,11 @@ bool jsl_store_client_has_leader(const struct jsl_store_client *c)
 	return c->has_leader;
 }
 
+bool jsl_store_client_is_leaderless(const struct jsl_store_client *c, uint64_t now_us)
+{
+	return !c->has_leader && now_us >= c->lost_us + c->timeout_us;
+}
+
 bool jsl_store_client_has_old_leader(const struct jsl_store_client *c)
 {
 	return c->has_leader && leader_runs_0_2(c);

@@ -92,6 +92,9 @@ void jsl_store_client_timer(struct jsl_store_client *c, uint64_t now_us);
 /** True while a leader takes RPCs. */
 bool jsl_store_client_has_leader(const struct jsl_store_client *c);
 
+/** True if there has been no leader for as long as an RPC would wait for an election. */
+bool jsl_store_client_is_leaderless(const struct jsl_store_client *c, uint64_t now_us);
+
 /** True while the leader runs 0.2. It sends no endpoints, and has only programs. */
 bool jsl_store_client_has_old_leader(const struct jsl_store_client *c);
 

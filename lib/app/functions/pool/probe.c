@@ -1,0 +1,104 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * What other nodes learn about the instances of a version, and the starts that they ask
+ * for without a call (W2, W16). Such a start has the rights of a start for waiting calls,
+ * because calls will follow.
+ */
+
+#include "app/functions/pool/pool_int.h"
+#include "base/rule.h"
+#include "base/util.h"
+
+/* A version is in use for this time after a call. */
+#define IN_USE_US (60 * POOL_SECOND_US)
+
+void jsl_pool_fill_answer(const struct jsl_pool *p, uint64_t number,
+			  struct jsl_message_answer *answer)
+{
+	struct jsl_pool_room room = jsl_pool_room(p, number);
+
+	answer->instances = room.instances;
+	answer->room = room.places;
+	answer->ready = room.ready;
+	answer->healthy = room.healthy;
+	answer->startup_ms = room.startup_ms;
+}
+
+uint32_t jsl_pool__adoptable(const struct jsl_pool *p, uint64_t rollout)
+{
+	if (rollout == 0 || !JSL_RULE(W2_LAGGING))
+		return 0;
+	return jsl_pool_room(p, jsl_pool_candidate_number(rollout)).healthy;
+}
+
+void jsl_pool__review_wanted(struct jsl_pool *p, uint64_t now_us,
+			     struct jsl_pool_version *v)
+{
+	if (pool_live(v) >= v->wanted || now_us >= v->wanted_until_us)
+		v->wanted = 0;
+	else
+		pool_plan_at(p, v->wanted_until_us);
+}
+
+/* Why the last plan has started no further instance of @v, or 0. */
+static enum jsl_refusal obstacle_of(uint64_t now_us, const struct jsl_pool_version *v)
+{
+	if (now_us < v->failures.until_us)
+		return JSL_REFUSAL_UNABLE;
+	if (v->obstacle == JSL_POOL_NO_MEMORY || v->obstacle == JSL_POOL_OWNER_LIMIT)
+		return JSL_REFUSAL_NO_ROOM;
+	return 0;
+}
+
+static enum jsl_refusal want(struct jsl_pool *p, uint64_t now_us,
+			     const struct jsl_message_probe *probe)
+{
+	struct jsl_pool_version *v;
+	enum jsl_refusal refusal;
+
+	if (p->stopping || jsl_pool_is_candidate(probe->number))
+		return JSL_REFUSAL_UNABLE;
+	v = jsl_pool__version(p, probe->number);
+	if (v == NULL || v->gone)
+		return JSL_REFUSAL_UNABLE;
+	v->used_us = now_us;
+	if (probe->part >= v->part)
+		jsl_pool__set_part(v, now_us, probe->part);
+	if (pool_live(v) >= probe->wanted)
+		return 0;
+	refusal = obstacle_of(now_us, v);
+	if (refusal != JSL_REFUSAL_UNABLE) {
+		v->wanted = (uint32_t)jsl_max(v->wanted, probe->wanted);
+		v->wanted_until_us = now_us + POOL_GRACE_US;
+		pool_plan_at(p, 0);
+	}
+	return refusal;
+}
+
+struct jsl_message_answer jsl_pool_probe(struct jsl_pool *p, uint64_t now_us,
+					 const struct jsl_message_probe *probe)
+{
+	struct jsl_message_answer answer = {0};
+
+	jsl_pool_fill_answer(p, probe->number, &answer);
+	if (answer.healthy == 0 && jsl_pool__adoptable(p, probe->rollout) > 0)
+		jsl_pool_fill_answer(p, jsl_pool_candidate_number(probe->rollout),
+				     &answer);
+	else if (probe->wanted > 0)
+		answer.refusal = want(p, now_us, probe);
+	answer.kind = answer.refusal != 0 ? JSL_ANSWER_REFUSED : JSL_ANSWER_ANSWERED;
+	return answer;
+}
+
+/* An unhealthy instance is left out, because its successor would seldom become ready. */
+uint32_t jsl_pool_in_use(const struct jsl_pool *p, uint64_t now_us, uint64_t number)
+{
+	const struct jsl_pool_version *v = jsl_pool__find(p, number);
+
+	if (v == NULL || v->gone || pool_is_candidate(v))
+		return 0;
+	if (jsl_pool__minimum(p, v) == 0 &&
+	    now_us >= v->used_us + (v->settings.current ? IN_USE_US : POOL_LAG_US))
+		return 0;
+	return v->in_state[POOL_SERVING] - v->with_flaw[POOL_UNHEALTHY];
+}

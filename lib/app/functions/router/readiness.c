@@ -1,0 +1,95 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The choice between the best seat and a ready seat; see readiness.h.
+ */
+
+#include "config.h"
+
+#include "app/functions/router/readiness.h"
+#include "base/rule.h"
+#include "base/util.h"
+
+/* Calls stop waiting for the reply to a probe after this time. */
+#define SEARCH_US JSL_ROUTER_DOUBT_US
+
+/* The best seat with a ready instance, or NULL. */
+static struct jsl_seat *find_ready(const struct jsl_seating *s)
+{
+	struct jsl_seat *found = NULL;
+
+	for (size_t i = 0; i < s->n_seats; i++) {
+		struct jsl_seat *seat = s->seats[i];
+
+		if (seat->usable && seat->ready > 0 &&
+		    (seat->part > 0 || JSL_RULE(W2_SPARE)))
+			found = found != NULL ? jsl_seat_better(found, seat) : seat;
+	}
+	return found;
+}
+
+/*
+ * Start instances at @best while @ready takes the calls. Failing health checks alone
+ * start none, because the outage of a database would spread the version to all workers.
+ */
+static void prepare(struct jsl_seating *s, uint64_t now_us, struct jsl_seat *best,
+		    const struct jsl_seat *ready)
+{
+	if (!JSL_RULE(W2_PREPARE))
+		return;
+	if (ready->part == 0)
+		jsl_seating_probe(s, now_us, best,
+				  (uint32_t)jsl_min(ready->ready, best->part));
+	else if (!ready->unhealthy)
+		jsl_seating_probe(s, now_us, best, 1);
+}
+
+/* Returns true while a seat that has been silent since @since_us may still reply. */
+static bool search(struct jsl_seating *s, uint64_t now_us, uint64_t since_us)
+{
+	bool pending = false;
+
+	if (s->n_seats == 1 && s->n_leaves == 1)
+		return false;
+	for (size_t i = 0; i < s->n_seats; i++) {
+		struct jsl_seat *seat = s->seats[i];
+
+		if (!seat->searched || seat->healthy > 0 || seat->heard_us >= since_us)
+			continue;
+		jsl_seating_probe(s, now_us, seat, 0);
+		pending |= seat->probing && now_us < seat->probed_us + SEARCH_US;
+	}
+	return pending && now_us < since_us + SEARCH_US;
+}
+
+/* True if a call should wait for a start at @best although @ready has instances. */
+static bool prefers_start(const struct jsl_seating *s, const struct jsl_seat *best,
+			  const struct jsl_seat *ready)
+{
+	if (best->unhealthy)
+		return false;
+	/* Only a call starts an instance on a worker of 0.3. */
+	if (!jsl_roster_takes_probes(best->worker))
+		return best->invited || ready->wait_us > 0;
+	return ready->wait_us >= s->startup_us;
+}
+
+struct jsl_choice jsl_readiness_choose(struct jsl_seating *s, uint64_t now_us,
+				       uint64_t since_us)
+{
+	struct jsl_seat *best = jsl_seating_best(s, now_us), *ready;
+
+	if (best != NULL && best->healthy > 0)
+		return (struct jsl_choice){.seat = best};
+	if (s->edition != s->roster->edition) /* there was no memory for the deal */
+		return (struct jsl_choice){0};
+	ready = find_ready(s);
+	if (best != NULL && ready != NULL)
+		prepare(s, now_us, best, ready);
+	if ((ready == NULL || ready->unhealthy || ready->wait_us > 0) &&
+	    JSL_RULE(W2_SEARCH) && search(s, now_us, since_us))
+		return (struct jsl_choice){.searching = true};
+	if (ready == NULL || (best != NULL && prefers_start(s, best, ready)))
+		return (struct jsl_choice){.seat = best};
+	return (struct jsl_choice){.seat = ready,
+				   .interim = best != NULL && jsl_seat_is_starting(best)};
+}

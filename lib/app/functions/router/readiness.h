@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_FUNCTIONS_ROUTER_READINESS_H
+#define JSL_FUNCTIONS_ROUTER_READINESS_H
+
+/*
+ * Keeps calls on ready instances (W2). The seating says where a version should run. If
+ * that seat has no healthy instance, a probe starts one there, and the calls go to a seat
+ * that is ready meanwhile. A gateway that knows no such seat first searches for one.
+ *
+ * A search uses probes instead of the call itself, because probes run in parallel, have
+ * no body, and can be lost without failing a POST (W5).
+ */
+
+#include "app/functions/router/seating.h"
+
+struct jsl_choice {
+	struct jsl_seat *seat; /* NULL: the call has to wait */
+	bool searching;	       /* it waits for the replies to probes */
+	bool interim;	       /* a better seat is starting an instance */
+};
+
+/** Choose for a call that has been searching since @since_us. It may change n_seats. */
+struct jsl_choice jsl_readiness_choose(struct jsl_seating *s, uint64_t now_us,
+				       uint64_t since_us);
+
+#endif
