@@ -35,6 +35,7 @@ dist_docreference_DATA = \
 	%D%/reference/fields.md \
 	%D%/reference/files.md \
 	%D%/reference/functions.md \
+	%D%/reference/releases.md \
 	%D%/reference/grading.md \
 	%D%/reference/http.md \
 	%D%/reference/java-runtime.md \

@@ -33,8 +33,8 @@ START_TEST(the_server_refuses_before_the_body)
 	EXPECT(request("POST /compileandrun", BEARER("B") ONE_BYTE, ""), " 401 ",
 	       "\r\nUnauthorized\n");
 	EXPECT(request("PUT /keys/a", BEARER("A") ONE_BYTE, ""), " 403 ", "forbidden");
-	EXPECT(request("PATCH /functions/a", ADMIN, ""), " 405 ",
-	       "Allow: GET, HEAD, POST, PUT, DELETE\r\n", "\"method\"");
+	EXPECT(request("TRACE /functions/a", ADMIN, ""), " 405 ",
+	       "Allow: GET, HEAD, POST, PUT, DELETE, PATCH\r\n", "\"method\"");
 	EXPECT(request("GET /jobs//request", ADMIN, ""), " 404 ", "no such route");
 	EXPECT(request("GET /jobsx", ADMIN, ""), " 404 ", "\r\nNot Found\n");
 	EXPECT(request("POST /jobs", ADMIN "Content-Length: 8388609\r\n", ""), " 413 ",

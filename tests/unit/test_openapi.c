@@ -116,6 +116,7 @@ static size_t check_route(const struct jsl_route *route, const char *method)
 START_TEST(has_each_route_with_its_access)
 {
 	static const char *const methods[] = {[JSL_HTTP_GET] = "get",
+					      [JSL_HTTP_PATCH] = "patch",
 					      [JSL_HTTP_POST] = "post",
 					      [JSL_HTTP_PUT] = "put",
 					      [JSL_HTTP_DELETE] = "delete"};
@@ -315,6 +316,7 @@ START_TEST(has_the_headers_of_jobs_and_functions)
 	load();
 	check_headers(operation("post", "/jobs"), false);
 	check_headers(operation("put", "/functions/{name}"), true);
+	check_headers(operation("patch", "/functions/{name}"), true);
 	json_decref(document);
 }
 END_TEST
@@ -339,6 +341,7 @@ START_TEST(has_the_queries)
 	check_query(jsl_fields_logs, operation("get", "/functions/{name}/logs"));
 	check_query(jsl_fields_threads, operation("get", "/functions/{name}/threads"));
 	check_query(jsl_fields_results, operation("get", "/functions/{name}/results"));
+	check_query(jsl_fields_rollout, operation("get", "/functions/{name}/rollout"));
 	json_decref(document);
 }
 END_TEST

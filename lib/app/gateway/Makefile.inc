@@ -45,12 +45,14 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/files/files.c %D%/files/files.h \
 	%D%/files/upload.c %D%/files/upload.h \
 	%D%/functions/aliases.c %D%/functions/aliases.h \
+	%D%/functions/deploy.c %D%/functions/deploy.h \
 	%D%/functions/function_counts.c %D%/functions/function_counts.h \
 	%D%/functions/function_logs.c %D%/functions/function_logs.h \
 	%D%/functions/functions.c %D%/functions/functions.h \
 	%D%/functions/instances.c %D%/functions/instances.h \
 	%D%/functions/log_merge.c %D%/functions/log_merge.h \
 	%D%/functions/named_function.c %D%/functions/named_function.h \
+	%D%/functions/release.c %D%/functions/release.h \
 	%D%/functions/results.c %D%/functions/results.h \
 	%D%/functions/successors.c %D%/functions/successors.h \
 	%D%/functions/worker_query.c %D%/functions/worker_query.h \

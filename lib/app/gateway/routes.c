@@ -21,10 +21,12 @@
 #include "app/gateway/aws/service.h"
 #include "app/gateway/files/files.h"
 #include "app/gateway/functions/aliases.h"
+#include "app/gateway/functions/deploy.h"
 #include "app/gateway/functions/function_counts.h"
 #include "app/gateway/functions/function_logs.h"
 #include "app/gateway/functions/functions.h"
 #include "app/gateway/functions/instances.h"
+#include "app/gateway/functions/release.h"
 #include "app/gateway/functions/results.h"
 #include "app/gateway/invoke/access.h"
 #include "app/gateway/invoke/http_call.h"
@@ -58,6 +60,12 @@ const struct jsl_route jsl_routes[] = {
 	{JSL_HTTP_GET, "/functions", JSL_HTTP_KEYS, .api = jsl_api_functions},
 	{JSL_HTTP_PUT, "/functions/{name}", JSL_HTTP_KEYS, .api = jsl_api_put_function,
 	 .takes_archive = true},
+	{JSL_HTTP_PATCH, "/functions/{name}", JSL_HTTP_KEYS,
+	 .api = jsl_api_patch_function, .takes_archive = true},
+	{JSL_HTTP_POST, "/functions/{name}/rollback", JSL_HTTP_KEYS,
+	 .api = jsl_api_rollback},
+	{JSL_HTTP_GET, "/functions/{name}/rollout", JSL_HTTP_KEYS,
+	 .api = jsl_api_rollout},
 	{JSL_HTTP_POST, "/functions/{name}", JSL_HTTP_KEYS, .api = jsl_api_post_function,
 	 .gate = jsl_access_gate_post},
 	{JSL_HTTP_GET, "/functions/{name}", JSL_HTTP_KEYS, .api = jsl_api_function},

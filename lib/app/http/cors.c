@@ -61,7 +61,7 @@ const char *jsl_http_check_origin(const char *text)
 static void on_preflight(void *arg, struct jsl_http_req *req)
 {
 	const char *headers = jsl_http_header(req, "Access-Control-Request-Headers");
-	const char *methods = "GET, HEAD, POST, PUT, DELETE";
+	const char *methods = "GET, HEAD, POST, PUT, DELETE, PATCH";
 
 	(void)arg;
 	if (req->match.has_own_host || (req->match.allowed & (1u << JSL_HTTP_ANY)) != 0)

@@ -73,6 +73,7 @@ enum jsl_http_method {
 	JSL_HTTP_POST,
 	JSL_HTTP_PUT,
 	JSL_HTTP_DELETE,
+	JSL_HTTP_PATCH,
 	JSL_HTTP_ANY /* see jsl_http_method_name() */
 };
 

@@ -16,7 +16,7 @@
 #include "base/util.h"
 
 #define SHOWN_MAX 80 /* bytes of a header's value */
-#define ALLOW_MAX 32 /* bytes of the list of all methods */
+#define ALLOW_MAX sizeof("GET, HEAD, POST, PUT, DELETE, PATCH")
 #define BODY_MAX  (JSL_HTTP_DETAIL_MAX + 128)
 
 /* The beginning of a value, in ASCII. */
@@ -112,7 +112,8 @@ static const char *reason(const struct jsl_http_req *req, int status)
 
 static void set_allow(struct jsl_http_req *req)
 {
-	static const char *const names[] = {"GET, HEAD", "POST", "PUT", "DELETE"};
+	static const char *const names[] = {"GET, HEAD", "POST", "PUT", "DELETE",
+					    "PATCH"};
 	char list[ALLOW_MAX] = "", *end = list;
 
 	for (size_t i = 0; i < JSL_COUNT(names); i++)

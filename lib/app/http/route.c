@@ -63,6 +63,7 @@ static bool takes(const struct jsl_http_route *route, const struct jsl_http__hea
 	case JSL_HTTP_POST: return strcmp(head->method, "POST") == 0;
 	case JSL_HTTP_PUT: return strcmp(head->method, "PUT") == 0;
 	case JSL_HTTP_DELETE: return strcmp(head->method, "DELETE") == 0;
+	case JSL_HTTP_PATCH: return strcmp(head->method, "PATCH") == 0;
 	default: return true;
 	}
 }

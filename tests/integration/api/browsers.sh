@@ -159,7 +159,7 @@ preflight=(-X OPTIONS -H 'Access-Control-Request-Method: PUT'
 	-H 'Access-Control-Request-Headers: authorization,jsl-label')
 shared 204 /functions/f "${preflight[@]}"
 has Access-Control-Allow-Headers authorization,jsl-label
-has Access-Control-Allow-Methods 'GET, HEAD, POST, PUT, DELETE'
+has Access-Control-Allow-Methods 'GET, HEAD, POST, PUT, DELETE, PATCH'
 shared 401 /functions/f "${preflight[@]}" -d body
 shared 401 /metrics -H 'Access-Control-Request-Method: GET'
 shared 200 /about -H "$token"

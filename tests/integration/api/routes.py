@@ -64,11 +64,12 @@ class Examples(unittest.TestCase):
                 self.job = answer.body["id"]
 
     def test_every_example_works(self) -> None:
+        methods = "put", "patch", "post", "get", "delete"
         for path, item in api.document["paths"].items():
-            self.assertLessEqual(set(item), {"parameters", "put", "post", "get", "delete"}, path)
+            self.assertLessEqual(set(item), {"parameters", *methods}, path)
         api.expect(201, "PUT", "/functions/homework", {"cases": [{}], "private": True})
         self.addCleanup(api.expect, 204, "DELETE", "/functions/homework")
-        for method in "put", "post", "get", "delete":
+        for method in methods:
             items = list(api.document["paths"].items())
             for path, item in reversed(items) if method == "delete" else items:
                 if method in item:

@@ -66,7 +66,8 @@ class Attempts:
                      for function in functions}
             if pattern.startswith("/2015-"):  # Lambda's way to name a version
                 paths = {path.replace("@", ":") for path in paths}
-            methods = [m.upper() for m in item if m in ("get", "head", "put", "post", "delete")]
+            methods = [m.upper() for m in item
+                       if m in ("get", "head", "put", "patch", "post", "delete")]
             for method, path in itertools.product(methods, sorted(paths)):
                 for body in bodies.get(method, [None]):
                     self.send(f"{method} {pattern}", method, path, body, X_Amz_Log_Type="Tail")

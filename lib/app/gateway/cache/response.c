@@ -133,3 +133,12 @@ void jsl_response_send(const struct jsl_response *resp, struct jsl_http_req *req
 	else
 		jsl_http_reply_blob(req, resp->code, resp->type, resp->body);
 }
+
+struct jsl_response *jsl_response_problem(const struct jsl_outcome *o, int status,
+					  const char *code, const char *detail,
+					  json_t *more)
+{
+	return jsl_response_new(
+		o, status, JSL_HTTP_PROBLEM,
+		jsl_json_body(jsl_json_problem(status, code, detail, more)));
+}

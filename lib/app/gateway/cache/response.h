@@ -10,6 +10,8 @@
 
 #include <jansson.h>
 
+#include <jansson.h>
+
 #include <jsl/blob.h>
 
 #include "app/gateway/render/outcome.h"
@@ -68,5 +70,10 @@ void jsl_response_set_headers(const struct jsl_response *resp, struct jsl_http_r
 struct jsl_result *jsl_response_result(const struct jsl_response *resp);
 json_t *jsl_response_json(const struct jsl_response *resp,
 			  const struct jsl_result *result, bool cached);
+
+/** A problem document, with the further fields @more (taken). NULL without memory. */
+struct jsl_response *jsl_response_problem(const struct jsl_outcome *o, int status,
+					  const char *code, const char *detail,
+					  json_t *more);
 
 #endif

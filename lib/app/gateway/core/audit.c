@@ -25,7 +25,7 @@ struct audit {
 	char client[JSL_GATEWAY__CLIENT_MAX];
 	char *fields; /* of a key, or the settings of a function, as JSON (owned); or NULL
 		       */
-	jsl_exchange_fn on_reply;
+	jsl_exchange_fn on_reply, on_refusal; /* of the caller */
 };
 
 void jsl_audit_client(const struct jsl_gateway *g, const struct jsl_http_req *req,
@@ -106,6 +106,7 @@ static void on_reply(struct jsl_exchange *x, const Store__RpcReply *reply)
 	/* Otherwise that version was there, and nothing has changed. */
 	if (reply->n_functions == 0 || reply->created || a->fields != NULL)
 		write_line(x, a, qualifier, verb);
+	x->on_refusal = a->on_refusal;
 	forget(a);
 	fn(x, reply);
 }
@@ -113,9 +114,10 @@ static void on_reply(struct jsl_exchange *x, const Store__RpcReply *reply)
 /* A repeated RPC may be refused after its first copy was applied: its key may be gone. */
 static void on_refusal(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
+	x->on_refusal = audit_of(x)->on_refusal;
 	if (reply->code != STORE__CODE__NO_LEADER && reply->code != STORE__CODE__NO_KEY)
 		forget(audit_of(x));
-	jsl_exchange_refuse(x, reply);
+	x->on_refusal(x, reply);
 }
 
 /* The settings in the @packed request of a function as JSON (given), or NULL. */
@@ -126,8 +128,8 @@ static char *settings_of(ProtobufCBinaryData packed)
 	Store__Request settings = STORE__REQUEST__INIT;
 	json_auto_t *fields = NULL;
 
-	if (request == NULL ||
-	    (!jsl_settings_are_named(request) && request->owner == NULL))
+	if (request == NULL || (!jsl_settings_are_named(request) &&
+				request->owner == NULL && !request->force))
 		return NULL;
 	settings.has_access = request->has_access;
 	settings.access = request->access;
@@ -135,6 +137,7 @@ static char *settings_of(ProtobufCBinaryData packed)
 	settings.is_private = request->is_private;
 	settings.env = request->env; /* jsl_fields_json() writes only the names */
 	settings.schedule = request->schedule;
+	settings.has_force = settings.force = request->force;
 	settings.owner = request->owner;
 	fields = jsl_fields_json(jsl_fields_request, &settings.base);
 	return json_dumps(fields, JSL_JSON_FLAGS);
@@ -147,7 +150,11 @@ static struct audit describe(const Store__RpcRequest *q)
 	switch (q->kind) {
 	case JSL_STORE_RPC(PUT_FUNCTION):
 		return (struct audit){.subject = "function", .verb = "stored"};
+	case JSL_STORE_RPC(ROLLBACK):
+		return (struct audit){.subject = "function",
+				      .verb = "stored as a rollback"};
 	case JSL_STORE_RPC(DEPLOY):
+	case JSL_STORE_RPC(RELEASE):
 		return (struct audit){.subject = "function",
 				      .verb = "stored",
 				      .fields = settings_of(q->request)};
@@ -183,6 +190,7 @@ void jsl_audit_rpc(struct jsl_exchange *x, const Store__RpcRequest *q, jsl_excha
 	*a = describe(q);
 	jsl_audit_client(x->gateway, x->req, a->client);
 	a->on_reply = fn;
+	a->on_refusal = x->on_refusal;
 	x->on_refusal = on_refusal;
 	jsl_exchange_rpc(x, q, 0, on_reply);
 }

@@ -247,7 +247,7 @@ struct jsl_store_rpc *jsl_exchange_send(struct jsl_exchange *x,
 					jsl_store_reply_fn fn, void *arg)
 {
 	ProtobufCBinaryData key = {JSL_STORE_HASH_LEN, (uint8_t *)jsl_http_key(x->req)};
-	bool is_call = jsl_store_is_call(request);
+	bool is_job = request->kind == JSL_STORE_RPC(SUBMIT);
 	struct jsl_gateway *g = x->gateway;
 	Store__Limits ceiling = g->ceiling;
 	Store__RpcRequest q = *request;
@@ -257,12 +257,13 @@ struct jsl_store_rpc *jsl_exchange_send(struct jsl_exchange *x,
 	/* Without a hash, a caller without a key would be an administrator. */
 	if (jsl_http_is_stranger(x->req))
 		JSL_STORE_SET(&q, api_key_hash, ((ProtobufCBinaryData){0}));
-	if (q.has_request || q.kind == JSL_STORE_RPC(PUT_ALIAS)) {
+	if (q.has_request || q.kind == JSL_STORE_RPC(PUT_ALIAS) ||
+	    q.kind == JSL_STORE_RPC(ROLLBACK)) {
 		if (RAND_bytes(x->id, JSL_STORE_ID_RANDOM_LEN) != 1)
 			return NULL;
 		JSL_STORE_SET(&q, id, ((ProtobufCBinaryData){sizeof(x->id), x->id}));
 		ceiling.queue_wait_ms =
-			is_call ? (uint32_t)g->queue_wait_ms : JSL_STORE_JOB_WAIT_MS;
+			is_job ? JSL_STORE_JOB_WAIT_MS : (uint32_t)g->queue_wait_ms;
 		q.ceiling = &ceiling;
 	}
 	return jsl_store_link_send(g, &q, wait_s, fn, arg);

@@ -11,6 +11,7 @@
 #include "app/gateway/core/audit.h"
 #include "app/gateway/functions/aliases.h"
 #include "app/gateway/functions/named_function.h"
+#include "app/gateway/functions/release.h"
 #include "app/gateway/render/store.h"
 #include "base/cleanup.h"
 
@@ -29,12 +30,10 @@ static bool read_alias(struct jsl_exchange *x, struct jsl_reader *r)
 	return true;
 }
 
-static void answer_alias(struct jsl_exchange *x, int status, uint64_t version)
+static json_t *alias_json(const struct jsl_exchange *x, uint64_t version)
 {
-	jsl_exchange_respond(x, status,
-			     json_pack("{s:s,s:s,s:o}", "name", x->name, "alias",
-				       x->qualifier.alias, "version",
-				       jsl_json_integer(version)));
+	return json_pack("{s:s,s:s,s:o}", "name", x->name, "alias", x->qualifier.alias,
+			 "version", jsl_json_integer(version));
 }
 
 /* ---- reading ---- */
@@ -54,7 +53,9 @@ void jsl_api_aliases(struct jsl_exchange *x, struct jsl_reader *r)
 
 static void show_one(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
-	answer_alias(x, 200, jsl_named_function_view(x, reply)->version->version);
+	const Store__FunctionView *view = jsl_named_function_view(x, reply);
+
+	jsl_exchange_respond(x, 200, alias_json(x, view->version->version));
 }
 
 void jsl_api_alias(struct jsl_exchange *x, struct jsl_reader *r)
@@ -74,7 +75,10 @@ static void change(struct jsl_exchange *x, Store__RpcRequest *q, jsl_exchange_fn
 
 static void on_put(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
-	answer_alias(x, reply->created ? 201 : 200, x->qualifier.version);
+	json_t *o = alias_json(x, x->qualifier.version);
+
+	jsl_release_add_warnings(&o, reply);
+	jsl_exchange_respond(x, reply->created ? 201 : 200, o);
 }
 
 void jsl_api_put_alias(struct jsl_exchange *x, struct jsl_reader *r)
@@ -90,6 +94,8 @@ void jsl_api_put_alias(struct jsl_exchange *x, struct jsl_reader *r)
 	} else if (jsl_reader_json(r, jsl_fields_alias, &q.base, body)) {
 		x->qualifier.version = q.version;
 		q.kind = JSL_STORE_RPC(PUT_ALIAS);
+		q.has_force = q.force; /* false needs no newer leader */
+		x->on_refusal = jsl_release_refuse;
 		change(x, &q, on_put);
 	}
 }

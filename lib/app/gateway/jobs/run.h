@@ -34,6 +34,8 @@ struct jsl_run_kind {
 	Store__RpcRequest__Kind rpc; /* of a call to the store; 0: CALL */
 	bool lenient; /* the result stays as the worker made it: see jsl_results_judge()
 		       */
+	/* Optional. Adds fields to the call to the store, which may borrow from @x. */
+	void (*prepare)(const struct jsl_exchange *x, Store__RpcRequest *q);
 	/* Returns the response (given), or NULL without memory. @context is that of
 	 * jsl_run(). */
 	struct jsl_response *(*render)(struct jsl_gateway *g, const struct jsl_outcome *o,

@@ -22,8 +22,9 @@
 #include "base/utf8.h"
 #include "base/util.h"
 
-#define SHOWN_MAX  64 /* bytes of an unknown name */
-#define SCALAR_MAX 64 /* bytes of a number */
+#define RESETS_MAX 128 /* all rows of two tables */
+#define SHOWN_MAX  64  /* bytes of an unknown name */
+#define SCALAR_MAX 64  /* bytes of a number */
 #define VALUES_MAX 4096
 #define DEPTH_MAX  16
 
@@ -466,6 +467,53 @@ static const struct jsl_field *given(const struct jsl_field *fields,
 	return NULL;
 }
 
+bool jsl_reader_expect_resets(struct jsl_reader *r)
+{
+	r->resets = jsl_reader_message(r, &store__texts__descriptor);
+	if (r->resets != NULL)
+		r->resets->of = jsl_reader_alloc(r, RESETS_MAX * sizeof(char *));
+	return r->status == 0;
+}
+
+static bool add_reset(struct jsl_reader *r, const char *member)
+{
+	if (r->resets->n_of == RESETS_MAX)
+		return must_be(r, "given once");
+	r->resets->of[r->resets->n_of++] =
+		jsl_reader_copy(r, (struct jsl_bytes){member, strlen(member)});
+	return r->status == 0;
+}
+
+static bool has_default(const struct jsl_field *f)
+{
+	static const char *const without[] = {"sources", "function", "owner", "force"};
+
+	for (size_t i = 0; i < JSL_COUNT(without); i++)
+		if (strcmp(role(f), without[i]) == 0)
+			return false;
+	return true;
+}
+
+/* Outside a PATCH, null is the same as a missing field, except that it ends a schedule.
+ */
+static bool read_null(struct jsl_reader *r, const struct jsl_field *f,
+		      ProtobufCMessage *m)
+{
+	if (f->kind == JSL_FIELD_SCHEDULE) {
+		*(const char **)place(f, m) = "";
+		return true;
+	}
+	if (r->resets == NULL)
+		return true;
+	if (m->descriptor != &store__request__descriptor)
+		return strncmp(r->path, "limits.", 7) != 0 || add_reset(r, r->path);
+	if (f->kind == JSL_FIELD_VARIABLES)
+		return must_be(r, "a JSON object; {\"NAME\": null} removes a variable");
+	if (!has_default(f))
+		return complain(r, "cannot be reset:", "give it a value, or omit it");
+	return add_reset(r, jsl_field_member(f, m)->name);
+}
+
 static bool read_field(struct jsl_reader *r, const struct jsl_field *fields,
 		       ProtobufCMessage *m, struct seen *seen)
 {
@@ -484,11 +532,8 @@ static bool read_field(struct jsl_reader *r, const struct jsl_field *fields,
 	if ((seen->rows & (UINT64_C(1) << (f - fields))) != 0)
 		return must_be(r, "given once");
 	seen->rows |= UINT64_C(1) << (f - fields);
-	if (take(r, "null")) {
-		if (f->kind == JSL_FIELD_SCHEDULE)
-			*(const char **)place(f, m) = "";
-		return true;
-	}
+	if (take(r, "null"))
+		return read_null(r, f, m);
 	rival = given(fields, seen, f);
 	if (rival != NULL)
 		return complain(r, "cannot be given together with", rival->name);

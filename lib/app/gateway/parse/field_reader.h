@@ -49,4 +49,7 @@ bool jsl_reader_skip(struct jsl_reader *r);
 /** Replace *@b by the bytes that it encodes. */
 bool jsl_reader_base64(struct jsl_reader *r, struct jsl_bytes *b);
 
+/** From now on, null in a request or in its limits adds that field to r->resets. */
+bool jsl_reader_expect_resets(struct jsl_reader *r);
+
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The parameters of queries, and the body of a request for an alias; see fields.h. */
+/* The parameters of queries, and the bodies for aliases and rollbacks; see fields.h. */
 
 #include "config.h"
 
@@ -69,5 +69,17 @@ const struct jsl_field jsl_fields_results[] = {
 const struct jsl_field jsl_fields_alias[] = {
 	{"version", .kind = JSL_FIELD_NUMBER, .required = true, .min = 1,
 	 .max = INT64_MAX},
+	{"force", .kind = JSL_FIELD_BOOL},
+	{0},
+};
+
+const struct jsl_field jsl_fields_rollback[] = {
+	{"version", .kind = JSL_FIELD_NUMBER, .min = 1, .max = INT64_MAX},
+	{"force", .kind = JSL_FIELD_BOOL},
+	{0},
+};
+
+const struct jsl_field jsl_fields_rollout[] = {
+	{"since", .kind = JSL_FIELD_NUMBER, .max = INT64_MAX},
 	{0},
 };

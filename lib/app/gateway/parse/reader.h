@@ -32,6 +32,7 @@ struct jsl_reader {
 	char why[768];	     /* it names the field and its limit */
 	char path[128];	     /* of the field that is being read, like "cases[3].stdin" */
 	const char *start, *at, *end; /* of the JSON */
+	Store__Texts *resets; /* of a PATCH, as in an RpcRequest; otherwise NULL */
 	struct jsl_attachment *attachments;
 	struct jsl_reader_block *blocks;
 	unsigned int values, depth; /* of JSON without a table */

@@ -129,7 +129,9 @@ static bool read_lenient(struct jsl_reader *r, const char *type, struct jsl_byte
 static bool read_strict(struct jsl_reader *r, const char *type, struct jsl_bytes body,
 			Store__Request *request)
 {
-	bool json = jsl_http_is_type(type, JSL_HTTP_JSON);
+	bool json = jsl_http_is_type(type, JSL_HTTP_JSON) ||
+		    (r->resets != NULL &&
+		     jsl_http_is_type(type, "application/merge-patch+json"));
 	bool untyped = type[0] == '\0' ||
 		       jsl_http_is_type(type, "application/x-www-form-urlencoded");
 
