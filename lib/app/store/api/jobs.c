@@ -274,6 +274,8 @@ static void call(struct jsl_store *s, struct jsl_store_waiter *w, struct draft *
 	w->call->needs = jsl_plan_needs(&d->plan, &d->limits, d->mode);
 	w->call->extra_ms = jsl_plan_extra_ms(&d->plan, NULL);
 	jsl_store__pin_files(s, &w->call->pins, w->owner, &d->plan.request, d->function);
+	if (d->mode == JSL_PLAN_TRY_HANDLER && !jsl_state_is_admin(w->caller))
+		jsl_list_push_back(&a->trials, &w->call->in_trials);
 	jsl_store__park(w, &w->call->waiters);
 	jsl_store__schedule(s, w->call);
 }

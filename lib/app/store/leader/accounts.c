@@ -40,6 +40,7 @@ struct jsl_store_account *jsl_store__account(struct jsl_store *s,
 		}
 		a->owner = key->number;
 		jsl_list_init(&a->list);
+		jsl_list_init(&a->trials);
 	}
 	a->share = key->share;
 	a->max_running = key->running != 0 ? key->running : UINT32_MAX;

@@ -26,6 +26,7 @@ struct jsl_store_account {
 	struct jsl_order ready;	     /* tasks with a run to start, the next one first */
 	struct jsl_order delayed;    /* jobs that may not start yet, by ready_at */
 	struct jsl_list list;	     /* in `busy`, or in no list */
+	struct jsl_list trials;	     /* its TRY_HANDLER tasks; only the first may run */
 	uint64_t n_tasks, n_waiting; /* both count jobs whose SUBMIT is not applied yet */
 	uint64_t n_running;	     /* runs */
 	uint64_t n_open;	     /* RPCs that wait for news */

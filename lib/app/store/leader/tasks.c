@@ -91,6 +91,8 @@ static bool has_started(const struct jsl_store *s, const struct jsl_store_task *
 /* True if the run t->next_index need not wait for an earlier one. */
 static bool may_start_next(const struct jsl_store_task *t)
 {
+	if (!jsl_list_empty(&t->in_trials) && JSL_RULE(S40_TRIALS))
+		return jsl_list_first(&t->account->trials) == &t->in_trials;
 	if (t->next_index == 0)
 		return true;
 	if (t->stored != NULL && jsl_assignment_runs_in_turn(t->stored))
@@ -163,11 +165,25 @@ struct jsl_store_task *jsl_store__task_new(struct jsl_store *s,
 	t->waiting = true;
 	jsl_list_init(&t->runs);
 	jsl_list_init(&t->waiters);
+	jsl_list_init(&t->in_trials);
 	jsl_list_push_back(&tasks->all, &t->list);
 	jsl_store__account_add_task(a);
 	if (JSL_RULE(S31_LEADER) ? job->status != JSL_STORE_WAITING : job->started != 0)
 		jsl_store__task_stop_waiting(t);
 	return t;
+}
+
+static void leave_trials(struct jsl_store *s, struct jsl_store_task *t)
+{
+	struct jsl_list *next;
+
+	if (jsl_list_empty(&t->in_trials))
+		return;
+	jsl_list_remove(&t->in_trials);
+	next = jsl_list_first(&t->account->trials);
+	if (next != NULL)
+		jsl_store__task_update(
+			s, jsl_container_of(next, struct jsl_store_task, in_trials));
 }
 
 void jsl_store__task_free(struct jsl_store *s, struct jsl_store_task *t)
@@ -178,6 +194,7 @@ void jsl_store__task_free(struct jsl_store *s, struct jsl_store_task *t)
 	set_ready(s, t, false);
 	set_delayed(s, t, false);
 	set_timer(s, t, 0);
+	leave_trials(s, t);
 	t->account->call_bytes -= jsl_blob_len(t->payload);
 	t->account->n_tasks--;
 	jsl_store__account_collect(s, t->account);

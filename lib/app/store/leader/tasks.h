@@ -16,6 +16,9 @@
  * `stop`, each case runs alone (S32).
  *
  * S31. After a RETRY the task waits again, and its pause is like a delay.
+ *
+ * S40. A trial may hold its slot for start_ms, which no limit of its API key bounds. So
+ * the trials of a key run one at a time.
  */
 
 #include "app/store/leader/accounts.h"
@@ -47,7 +50,8 @@ struct jsl_store_task {
 	uint64_t output_bytes; /* that its results keep, also those in the outbox (S3) */
 	/* only for a call */
 	struct jsl_blob *payload, *result;
-	struct jsl_holds pins; /* S26 */
+	struct jsl_list in_trials; /* of its account, or in no list */
+	struct jsl_holds pins;	   /* S26 */
 };
 
 struct jsl_store_tasks {
