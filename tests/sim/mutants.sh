@@ -54,6 +54,9 @@ none|store_schedule|0|nothing
 none|store_retries|0|nothing
 none|store_assignments|0|nothing
 none|store_rows|0|nothing
+none|rollouts|100|nothing
+none|store_rollouts|0|nothing
+none|store_updates|0|nothing
 R1|election|10000|an epoch is promised once
 R2|election|10000|a quorum of promises
 R3_SENT|election|10000|the lease counts from the send time
@@ -273,6 +276,28 @@ S39_STEERED|store_applications|0|and a job that another client can steer
 S39_DEPLOY|store_applications|0|and the deployment of another client
 S39_REQUIRED|store|300|a version that needs the profile never runs without
 S39_WORKERS|store_applications|0|nor on a worker that cannot honour it
+S40_READY|rollouts|20|a commit waits for its candidates
+S40_ALIASES|store_rollouts|0|aliased versions are checked too
+S40_PASS|rollouts|20|a lost part goes to other workers
+S40_SILENT|rollouts|20|a silent worker drops out
+S40_END|rollouts|20|workers hear of the end of a rollout
+S40_COMMIT|rollouts|50|but not during its commit
+S40_PENDING|store_rollouts|0|a rollout has no timeout
+S40_FILES|store_named_files|0|a rollout keeps its files
+S40_QUOTA|store_rollouts|0|a rollout counts like a job
+S40_VIEW|store_rollouts|0|only the future owner sees it
+S40_TRIALS|store_rollouts|0|the trials of a key take one slot
+S41_RECEIPT|rollouts|20|a repeated change acts once
+S41_BASIS|rollouts|50|applying checks the basis
+S41_RESTART|rollouts|20|outdated candidates are replaced
+S42_QUEUE|store_rollouts|0|changes keep their order
+S42_FORCE|rollouts|20|force and deletion abort rollouts
+S42_REPEAT|rollouts|100|also at the next leader
+S42_UNDO|store_rollouts|0|a later setting stays
+S42_RIGHTS|store_rollouts|0|a withdrawn right aborts rollouts
+S43_FORCE|store_rollouts|0|force stops the old instances
+S44_OWNER|store_updates|0|only the owner merges
+S44_SECRETS|store_updates|0|a rollback respects S37
 S17_FIELDS|store_owners|0|a field waits for its format
 S17_LEADER|store_owners|0|an older leader gets no newer field
 S29_KEEPS|store|3000|an alias keeps its version

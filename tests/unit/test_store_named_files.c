@@ -290,6 +290,17 @@ START_TEST(s26_a_snapshot_restores_the_holds)
 }
 END_TEST
 
+START_TEST(s40_a_rollout_keeps_its_files)
+{
+	begin_with_files();
+	sim.has_hosts = true;
+	EXPECT(with_file(sim_draft_release("alice", "f", "good 150000"), 'a'), OK);
+	ck_assert(has("alice", 'a') && !has("alice", 'b'));
+	EXPECT(sim_draft_release(NULL, "f", NULL), OK); /* an update need not own them */
+	sim_deinit();
+}
+END_TEST
+
 START_TEST(s26_a_deleted_function_keeps_its_files_for_a_job_and_a_call)
 {
 	struct sim_draft *d;
@@ -536,7 +547,7 @@ END_TEST
 SUITE_MAIN("named files in the store", s26_each_field_names_only_files_of_its_caller,
 	   s26_a_caller_without_a_key_names_no_file, s26_unsound_references_are_refused,
 	   s26_a_command_checks_its_files_again, s26_jobs_and_versions_hold_their_files,
-	   s26_a_snapshot_restores_the_holds,
+	   s26_a_snapshot_restores_the_holds, s40_a_rollout_keeps_its_files,
 	   s26_a_deleted_function_keeps_its_files_for_a_job_and_a_call,
 	   s26_the_owner_of_a_version_gets_its_files,
 	   q13_a_run_has_time_to_fetch_its_files,

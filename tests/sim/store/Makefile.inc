@@ -2,6 +2,7 @@
 store_sim = \
 	%D%/sim.h \
 	%D%/sim_faults.c \
+	%D%/sim_hosts.c \
 	%D%/sim_loop.c \
 	%D%/sim_net.c \
 	%D%/sim_node.c \
@@ -20,6 +21,10 @@ sim_tests += %D%/test_sim_schedule
 %C%_test_sim_schedule_SOURCES = %D%/test_sim_schedule.c tests/sim/options.c $(store_sim)
 %C%_test_sim_schedule_LDADD = $(store_ldadd)
 
+sim_tests += %D%/test_sim_rollouts
+%C%_test_sim_rollouts_SOURCES = %D%/test_sim_rollouts.c tests/sim/options.c $(store_sim)
+%C%_test_sim_rollouts_LDADD = $(store_ldadd)
+
 # The same cluster with files on its disks.
 uploads_sim = $(store_sim) %D%/uploads.h %D%/uploads_clients.c %D%/uploads_disks.c %D%/uploads_rules.c
 
@@ -27,4 +32,4 @@ sim_tests += %D%/test_sim_uploads
 %C%_test_sim_uploads_SOURCES = %D%/test_sim_uploads.c %D%/uploads_stories.c tests/sim/options.c \
 	$(uploads_sim)
 %C%_test_sim_uploads_LDADD = $(store_ldadd)
-EXTRA_DIST += %D%/function_steps.h %D%/steps.h
+EXTRA_DIST += %D%/function_steps.h %D%/release_steps.h %D%/steps.h

@@ -11,6 +11,7 @@
  *	sim_rpc.c       RPCs as a gateway sends them
  *	sim_node.c      stands in for lib/node and daemons; disks; T4, T7, T10, T13, T14
  *	sim_programs.c  stands in for the runner; T3, T14, T21, and the pauses of T17
+ *	sim_hosts.c     stands in for the pools, as far as they start candidates; T22
  *	sim_faults.c    random faults
  *	sim_net.c       datagrams and connections
  *	sim_loop.c      events and time
@@ -51,6 +52,13 @@ enum {
 	CONNS_MAX = 1 << 14
 };
 
+enum sim_host_mode {
+	SIM_HOST_WORKS,
+	SIM_HOST_FULL,	 /* it has no room for a candidate */
+	SIM_HOST_SILENT, /* it sends no reports */
+	SIM_HOST_STUCK	 /* its candidates never get their turn */
+};
+
 struct sim_node {
 	uint64_t id, life;
 	bool accepts_loss;	     /* only its store is told so */
@@ -64,6 +72,13 @@ struct sim_node {
 	uint64_t wake_at, paused_until, cut_until;
 	uint64_t appends, saves;
 	uint64_t reported; /* ends of jobs (S21) */
+	struct sim_host {
+		enum sim_host_mode mode;
+		uint32_t serving,
+			busy; /* its instances of any version that is replaced */
+		uint32_t started, adopted; /* instances so far */
+		struct jsl_catalog_observer observer;
+	} host;
 	struct sim_disk {
 		struct jsl_election_record record; /* boot_count 0: none */
 		struct jsl_journal_flags journal;
@@ -141,6 +156,10 @@ extern struct sim {
 	uint32_t max_deaths;
 	const struct sim_files *files;			 /* or NULL */
 	void (*after_message)(const struct sim_node *n); /* of the service; or NULL */
+	uint64_t changed_index; /* of the last entry that has changed an endpoint */
+	/* The first voter has applied @c, which has changed an endpoint; or NULL. */
+	void (*after_change)(const struct sim_node *n, const Store__Command *c);
+	bool has_hosts;	    /* the workers start candidates */
 	bool silent_faults; /* cuts or pauses: a live worker's job may run again */
 	bool trace;
 	char failure[200];
@@ -165,6 +184,19 @@ void sim_net_io(struct jsl_cluster_io *io);
 /* The connections of @n break; the other ends notice within @us. */
 void sim_disconnect(struct sim_node *n, uint64_t us);
 void sim_programs_io(struct jsl_cluster_io *io, struct jsl_store_io *store_io);
+
+/*
+ * sim_hosts.c. The source of a candidate is "WORD MS": its start prints a line, and takes
+ * that time. It fails if WORD is "broken", if a variable has the value "wrong", or if
+ * WORD is "fussy" and there is any variable. "noisy" prints many lines. The workers come
+ * in the order of their ids.
+ */
+int sim_add_hosts(void *arg, const Store__Endpoint *e, struct jsl_rollout *to);
+void sim_hosts_init(void);
+void sim_host_start(struct sim_node *n);
+void sim_check_adoptions(const struct sim_node *n, const Store__Command *c);
+/* The offers that running workers have neither adopted nor dropped. */
+size_t sim_count_candidates(void);
 
 /* sim_faults.c: one fault, which ends within 4 s. */
 void sim_fault(void);
@@ -218,6 +250,10 @@ ProtobufCBinaryData sim_text(const char *text);
 struct sim_draft *sim_draft(Store__RpcRequest__Kind kind, const char *key);
 struct sim_draft *sim_draft_job(const char *key, const char *source, const char *input);
 struct sim_draft *sim_draft_handler(const char *key, const char *name);
+/* The RELEASE of a handler with @source, or a PATCH if that is NULL. */
+struct sim_draft *sim_draft_release(const char *key, const char *name,
+				    const char *source);
+struct sim_draft *sim_draft_rollback(const char *key, const char *name, uint64_t version);
 /* @version 0 deletes the alias. */
 struct sim_draft *sim_draft_alias(const char *key, const char *name, const char *alias,
 				  uint64_t version);

@@ -149,12 +149,27 @@ static void check_teachers(const struct jsl_state *st)
 	}
 }
 
+static void check_change(const struct sim_node *n, const struct jsl_node_entry *entry)
+{
+	jsl_autorelease Store__Command *c = jsl_store_unpack(
+		&store__command__descriptor, jsl_store_bytes(entry->data));
+
+	sim.changed_index = entry->index;
+	sim_check_adoptions(n, c);
+	if (sim.after_change != NULL)
+		sim.after_change(n, c);
+}
+
 static void apply(struct sim_node *n, const struct sim_event *ev)
 {
 	struct jsl_node_entry entry = {.index = ev->a, .data = ev->blob, .epoch = ev->b};
 	uint64_t last_number = n->store->state.last_number;
+	uint64_t edition = n->store->state.edition;
 
 	jsl_store_apply(n->store, sim_time(n), &entry);
+	if (sim.has_hosts && n->store->state.edition != edition &&
+	    entry.index > sim.changed_index)
+		check_change(n, &entry);
 	if (sim.files != NULL)
 		sim.files->applied(n, entry.index);
 	if (n->store->state.last_number != last_number)
@@ -545,6 +560,8 @@ void sim_start(struct sim_node *n)
 	n->wall_ms = sim_between(100, 110) * DAY_MS;
 	n->store = n->id <= PEERS ? jsl_store_new(&store) : NULL;
 	n->store_client = n->id > PEERS ? jsl_store_client_new(&client) : NULL;
+	if (n->store != NULL)
+		sim_host_start(n);
 	new_cluster(n);
 	(void)sim_step(n, (struct jsl_cluster_event){.type = JSL_CLUSTER_EV_START});
 	if (sim.files != NULL && n->store != NULL)
@@ -658,6 +675,8 @@ void sim_init(uint64_t seed)
 				     .note = note,
 				     .alarm = warns};
 	sim_net_io(&io);
+	store_io.add_hosts = sim_add_hosts;
+	sim_hosts_init();
 	sim_programs_io(&io, &store_io);
 	sim = (struct sim){.conns = calloc(CONNS_MAX, sizeof(*sim.conns)),
 			   .runs = calloc(RUNS_MAX, sizeof(*sim.runs)),

@@ -83,6 +83,29 @@ struct sim_draft *sim_draft_handler(const char *key, const char *name)
 	return d;
 }
 
+struct sim_draft *sim_draft_release(const char *key, const char *name, const char *source)
+{
+	struct sim_draft *d = sim_draft_job(key, source, NULL);
+
+	d->rpc.kind = KIND(RELEASE);
+	d->rpc.name = (char *)name;
+	d->request.limits = NULL;
+	if (source != NULL)
+		d->request.handler = (char *)"Handler";
+	else
+		JSL_STORE_SET(&d->rpc, merge, true);
+	return d;
+}
+
+struct sim_draft *sim_draft_rollback(const char *key, const char *name, uint64_t version)
+{
+	struct sim_draft *d = sim_draft(KIND(ROLLBACK), key);
+
+	d->rpc.name = (char *)name;
+	JSL_STORE_SET(&d->rpc, version, version);
+	return d;
+}
+
 struct sim_draft *sim_draft_alias(const char *key, const char *name, const char *alias,
 				  uint64_t version)
 {
