@@ -111,7 +111,7 @@ static void note_pending(const struct sim_node *n)
 			jsl_order_at(&n->store->session.rollouts.by_name, i);
 		const Store__RpcRequest *rpc = r->waiter != NULL ? r->waiter->rpc : NULL;
 
-		if (rpc != NULL && rpc->has_edition &&
+		if (rpc != NULL && rpc->edition != 0 &&
 		    change_of(rpc->id)->pending_in == 0)
 			change_of(rpc->id)->pending_in = n->store->state.edition;
 	}

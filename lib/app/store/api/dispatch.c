@@ -191,6 +191,7 @@ void jsl_store__take_rpc(struct jsl_store *s, struct jsl_store_node *from,
 		free(w);
 		return;
 	}
+	rpc->has_edition = false; /* its value stays, and needs no store format (S17) */
 	w->rpc = rpc;
 	w->from = from;
 	w->owner = caller != NULL ? caller->key->number : JSL_STORE_NOBODY;

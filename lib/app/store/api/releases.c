@@ -22,7 +22,7 @@ static bool is_superseded(const struct jsl_state *st, const struct jsl_store_wai
 
 	if (w->rollout != NULL)
 		return superseded_in > w->rollout->edition;
-	return w->rpc->repeated && w->rpc->has_edition &&
+	return w->rpc->repeated && w->rpc->edition != 0 &&
 	       superseded_in > w->rpc->edition && JSL_RULE(S42_REPEAT);
 }
 

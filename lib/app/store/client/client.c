@@ -270,6 +270,8 @@ static Store__Code check_age(const struct jsl_store_client *c, struct jsl_store_
 /* Sends @rpc to the present leader for the first time. */
 static void offer(struct jsl_store_client *c, struct jsl_store_rpc *rpc)
 {
+	rpc->request->has_edition =
+		rpc->request->edition != 0 && c->leader_format >= JSL_STORE_FORMAT_0_4;
 	rpc->too_new = check_age(c, rpc);
 	arm(c, rpc);
 	if (rpc->too_new == STORE__CODE__OK)
@@ -283,17 +285,6 @@ static void drop(struct jsl_store_client *c, struct jsl_store_rpc *rpc)
 	c->bytes -= rpc->bytes;
 	jsl_store_release(rpc->request);
 	free(rpc);
-}
-
-/* S42: tells a later leader which changes have come after @request. */
-static void note_edition(const struct jsl_store_client *c, uint64_t now_us,
-			 Store__RpcRequest *request)
-{
-	uint64_t edition = jsl_catalog_edition(c->catalog);
-
-	if (jsl_rpc_type(request)->rolls_out && edition != 0 &&
-	    jsl_catalog_is_complete(c->catalog, now_us))
-		JSL_STORE_SET(request, edition, edition);
 }
 
 struct jsl_store_rpc *jsl_store_client_send(struct jsl_store_client *c, uint64_t now_us,
@@ -321,7 +312,9 @@ struct jsl_store_rpc *jsl_store_client_send(struct jsl_store_client *c, uint64_t
 	}
 	JSL_STORE_SET(rpc->request, number, c->last_number);
 	JSL_STORE_SET(rpc->request, wait, is_call || wait_us > 0);
-	note_edition(c, now_us, rpc->request);
+	if (jsl_rpc_type(request)->rolls_out &&
+	    jsl_catalog_is_complete(c->catalog, now_us))
+		rpc->request->edition = jsl_catalog_edition(c->catalog); /* S42 */
 	rpc->bytes = jsl_blob_len(packed);
 	rpc->sent_us = now_us;
 	rpc->timeout_us = c->timeout_us;
