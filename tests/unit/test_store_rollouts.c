@@ -263,6 +263,21 @@ START_TEST(s40_a_rollout_counts_like_a_job)
 }
 END_TEST
 
+START_TEST(s40_inherited_code_counts_like_a_call)
+{
+	static char source[1 << 20] = "good 50000";
+
+	memset(source + strlen(source), ' ', sizeof(source) - strlen(source) - 1);
+	begin_with_hosts();
+	EXPECT(forced(release(source)), OK);
+	for (size_t i = 0; i < 32; i++)
+		sim_send(GATEWAY, patch(), 0, ignore, NULL);
+	ck_assert_pstr_eq(sim_await(patch(), 0)->quota, "calls");
+	EXPECT(forced(patch()), OK);
+	finish();
+}
+END_TEST
+
 START_TEST(s40_only_the_future_owner_sees_the_output)
 {
 	const Store__RolloutView *view;
@@ -490,7 +505,8 @@ SUITE_MAIN("rollouts", s40_the_candidates_become_the_instances,
 	   s40_a_part_passes_full_silent_and_stuck_workers,
 	   s40_without_room_a_deployment_needs_a_trial, s40_needs_the_new_format,
 	   s40_a_client_that_leaves_aborts, s40_the_next_leader_begins_again,
-	   s40_a_rollout_counts_like_a_job, s40_only_the_future_owner_sees_the_output,
+	   s40_a_rollout_counts_like_a_job, s40_inherited_code_counts_like_a_call,
+	   s40_only_the_future_owner_sees_the_output,
 	   s40_the_trials_of_a_key_take_one_slot, s41_a_repeated_change_acts_once,
 	   s41_only_another_revision_restarts_the_candidates,
 	   s42_changes_keep_their_order, s42_the_queue_is_bounded,

@@ -87,6 +87,12 @@ static void wake_first(struct jsl_store *s, const char *name)
 
 /* ---- lifecycle ---- */
 
+/* A short request may copy the code of a large version. */
+static uint64_t bytes_of(const struct jsl_store_waiter *w, const Store__Command *c)
+{
+	return jsl_max(w->rpc->request.len, c->request.len);
+}
+
 static bool admit(struct jsl_store *s, struct jsl_store_waiter *w,
 		  const Store__Command *c, struct jsl_store_account *a, bool is_charged)
 {
@@ -99,13 +105,11 @@ static bool admit(struct jsl_store *s, struct jsl_store_waiter *w,
 	}
 	if (is_charged && JSL_RULE(S40_QUOTA) && !jsl_store__check_quota(s, w, a))
 		return false;
-	return c->alias != NULL ||
-	       jsl_store__admit_call(s, w, a, w->rpc->request.len, false);
+	return c->alias != NULL || jsl_store__admit_call(s, w, a, bytes_of(w, c), false);
 }
 
 static void charge(struct jsl_store *s, struct jsl_store_rollout *r, bool as_job)
 {
-	r->bytes = r->waiter->rpc->request.len;
 	r->is_waiting = as_job;
 	r->account->n_tasks++;
 	r->account->n_waiting += as_job;
@@ -155,6 +159,7 @@ bool jsl_store__rollout_open(struct jsl_store *s, struct jsl_store_waiter *w,
 	r->waiter = w;
 	r->account = a;
 	r->edition = s->state.edition;
+	r->bytes = bytes_of(w, c);
 	charge(s, r, is_charged);
 	keep_alive(s, r);
 	return true;
