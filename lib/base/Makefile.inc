@@ -49,5 +49,6 @@ noinst_LTLIBRARIES += %D%/libjsl-base.la
 	%D%/map.c \
 	%D%/reach.c \
 	%D%/siphash.c \
+	%D%/timestamp.c %D%/timestamp.h \
 	%D%/turns.c \
 	%D%/utf8.c
