@@ -33,6 +33,7 @@ fuzz_targets = \
 	%D%/fuzz_meta \
 	%D%/fuzz_queue \
 	%D%/fuzz_record \
+	%D%/fuzz_log_file \
 	%D%/fuzz_records \
 	%D%/fuzz_request \
 	%D%/fuzz_result \
@@ -122,6 +123,8 @@ $(fuzz_targets): private AM_LDFLAGS += $(fuzz_ldflags)
 %C%_fuzz_meta_SOURCES = %D%/fuzz_meta.c $(fuzz_replay)
 %C%_fuzz_queue_SOURCES = %D%/fuzz_queue.c $(fuzz_replay)
 %C%_fuzz_record_SOURCES = %D%/fuzz_record.c $(fuzz_replay)
+%C%_fuzz_log_file_SOURCES = %D%/fuzz_log_file.c $(fuzz_replay)
+%C%_fuzz_log_file_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 %C%_fuzz_records_SOURCES = %D%/fuzz_records.c $(fuzz_replay)
 %C%_fuzz_records_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
 %C%_fuzz_request_SOURCES = %D%/fuzz_request.c $(fuzz_replay)

@@ -60,6 +60,9 @@ EXTRA_DIST += %D%/fake_cluster.h %D%/gateway_fixture.h %D%/scripted_leader.h
 %C%_test_backup_route_SOURCES = %D%/test_backup_route.c $(fake_clock)
 %C%_test_backup_route_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 %C%_test_exchange_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
+io_tests += %D%/test_function_logs
+%C%_test_function_logs_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
+%C%_test_function_logs_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=write,--wrap=jsl_disk_measure_dir
 io_tests += %D%/test_disk
 %C%_test_disk_LDADD = lib/app/disk/libjsl-disk.la $(LDADD)
 %C%_test_disk_LDFLAGS = $(AM_LDFLAGS) \

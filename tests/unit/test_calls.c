@@ -157,6 +157,23 @@ START_TEST(passes_all_older_lines_after_the_newest)
 }
 END_TEST
 
+START_TEST(ends_a_page_where_a_worker_has_ended_its_own)
+{
+	static const uint64_t times[2][LINES] = {{1, 2, 3}, {4, 5, 6}};
+	struct jsl_log_merge m = {.from_us = 2};
+	struct jsl_log_line taken[2 * LINES];
+	struct worker workers[2];
+	Functions__Logs cut = *reply(&workers[0], times[0], 0);
+
+	cut.more = true;
+	ck_assert(jsl_log_merge_add(&m, 10, &cut));
+	ck_assert(jsl_log_merge_add(&m, 11, reply(&workers[1], times[1], 0)));
+	ck_assert_uint_eq(jsl_log_merge_take(&m, JSL_COUNT(taken), false, taken), 2);
+	ck_assert_uint_eq(jsl_log_cursor_after(&m.cursor, 11), 0);
+	ck_assert(m.more);
+}
+END_TEST
+
 START_TEST(refuses_what_is_no_cursor)
 {
 	static const char *const rows[] = {"1",	    "1.",   ".1",
@@ -311,7 +328,8 @@ SUITE_MAIN("calls", refuses_headers_that_would_split_an_answer,
 	   has_room_for_the_most_headers, takes_only_a_number_for_a_length,
 	   removes_only_the_domain_of_a_cookie,
 	   gives_each_line_once_in_the_order_of_its_worker,
-	   passes_all_older_lines_after_the_newest, refuses_what_is_no_cursor,
+	   passes_all_older_lines_after_the_newest,
+	   ends_a_page_where_a_worker_has_ended_its_own, refuses_what_is_no_cursor,
 	   bounds_the_labels_of_metrics, counts_calls_for_their_owner,
 	   passes_each_step_to_the_history_and_keeps_the_total,
 	   forgets_the_history_of_a_deleted_function)

@@ -4,7 +4,7 @@ noinst_LTLIBRARIES += %D%/libjsl-daemon.la
 %C%_libjsl_daemon_la_CFLAGS = $(AM_CFLAGS) $(EVENT_CFLAGS)
 %C%_libjsl_daemon_la_LIBADD = lib/base/libjsl-base.la lib/app/store/libjsl-store.la \
 	lib/app/functions/libjsl-functions.la lib/app/http/libjsl-http.la \
-	lib/app/transfer/libjsl-transfer.la
+	lib/app/logs/libjsl-logs.la lib/app/transfer/libjsl-transfer.la
 %C%_libjsl_daemon_la_SOURCES = \
 	%D%/conf.c %D%/conf.h \
 	%D%/conf_apply.c \

@@ -204,6 +204,8 @@ static const struct jsl_conf__key jobs_keys[] = {
 static const struct jsl_conf__key functions_keys[] = {
 	U32("memory-mb", functions.memory_mb, 0, 16777216, 0),
 	U32("reserve-mb", functions.reserve_mb, 0, 16777216, 0),
+	U32("log-mb", functions.log_mb, 0, 1048576, 1024),
+	U32("key-log-mb", functions.key_log_mb, 1, 1048576, 128),
 	BOOL("native", functions.native, 0),
 	LIST("network", functions.network, JSL_RUNNER_NETWORK_MAX,
 	     jsl_destination_check_entry),

@@ -123,15 +123,21 @@ bool jsl_disk__prepare(struct jsl_disk *d, struct jsl_disk__error *e)
 }
 
 /* A file system without a size reports no blocks. */
-uint64_t jsl_disk__measure(struct jsl_disk *d)
+uint64_t jsl_disk_measure_dir(const char *dir)
 {
 	char path[JSL_DISK_PATH_MAX];
-	uint64_t bytes = UINT64_MAX;
 	struct statvfs fs;
 
-	if ((statvfs(d->dir, &fs) == 0 || statvfs(parent_of(d->dir, path), &fs) == 0) &&
+	if ((statvfs(dir, &fs) == 0 || statvfs(parent_of(dir, path), &fs) == 0) &&
 	    fs.f_blocks > 0)
-		bytes = (uint64_t)fs.f_bavail * fs.f_frsize;
+		return (uint64_t)fs.f_bavail * fs.f_frsize;
+	return UINT64_MAX;
+}
+
+uint64_t jsl_disk__measure(struct jsl_disk *d)
+{
+	uint64_t bytes = jsl_disk_measure_dir(d->dir);
+
 	d->free_bytes = bytes;
 	return bytes;
 }

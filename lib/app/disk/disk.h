@@ -163,4 +163,10 @@ uint64_t jsl_disk_free_bytes(const struct jsl_disk *d);
 /** Measure the free bytes now. */
 int jsl_disk_measure(struct jsl_disk *d, jsl_disk_done_fn *done, void *arg);
 
+/**
+ * The free bytes for @dir, which need not exist yet; UINT64_MAX if they are unknown.
+ * Unlike the other functions, this one waits for the disk, and is only for a thread.
+ */
+uint64_t jsl_disk_measure_dir(const char *dir);
+
 #endif

@@ -21,6 +21,7 @@ noinst_LTLIBRARIES += %D%/libjsl-peer.la
 	%D%/host/inspect.c \
 	%D%/host/instances.c \
 	%D%/host/log.c \
+	%D%/host/log_jobs.c \
 	%D%/host/machine.c %D%/host/machine.h \
 	%D%/host/metrics.c \
 	%D%/host/problems.c \

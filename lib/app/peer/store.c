@@ -283,6 +283,11 @@ static int add_hosts(void *arg, const Store__Endpoint *e, struct jsl_rollout *to
 	return r;
 }
 
+static void log_run(void *arg, const struct jsl_store_logged_run *run)
+{
+	host_log_run(((struct peer_store *)arg)->host, run);
+}
+
 static struct jsl_files_bounds file_bounds(const struct jsl_conf *conf)
 {
 	return (struct jsl_files_bounds){.file_bytes = (uint64_t)conf->jobs.file_mb << 20,
@@ -294,8 +299,9 @@ static int make_store(struct peer_store *p, struct daemon_node *owner)
 {
 	const struct jsl_conf *conf = owner->daemon->conf;
 	static const struct jsl_store_io io = {
-		append, ask,	    tell,     claim,	  queue,	  queue_stats,
-		output, use_format, lease_ms, has_worker, approve_change, add_hosts};
+		append,		ask,	   tell,       claim,	 queue,
+		queue_stats,	output,	   use_format, lease_ms, has_worker,
+		approve_change, add_hosts, log_run};
 	struct jsl_store_opts opts = {.io = &io,
 				      .arg = p,
 				      .max_bytes = (uint64_t)conf->jobs.journal_mb << 20,
@@ -345,6 +351,8 @@ static int make_files(struct peer_store *p, const char *data_dir)
 		r = peer_transfers_init(&p->transfers, p->owner, data_dir, p->files);
 	if (r == 0)
 		r = watch_disk(p);
+	if (r == 0)
+		r = host_open_logs(p->host, data_dir);
 	if (r < 0)
 		return daemon_fail_start(p->owner->daemon->program, r,
 					 "cannot keep files in %s: %s", data_dir,

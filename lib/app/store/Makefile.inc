@@ -41,6 +41,7 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/leader/files.c %D%/leader/files.h \
 	%D%/leader/grants.c %D%/leader/grants.h \
 	%D%/leader/io.h \
+	%D%/leader/job_log.c %D%/leader/job_log.h \
 	%D%/leader/job_views.c %D%/leader/job_views.h \
 	%D%/leader/live_output.c %D%/leader/live_output.h \
 	%D%/leader/named_files.c %D%/leader/named_files.h \

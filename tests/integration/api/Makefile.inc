@@ -11,6 +11,10 @@ long_tests += %D%/owners_mixed.sh
 EXTRA_DIST += %D%/owners.py %D%/owners_mixed.sh
 long_tests += %D%/profiles.py %D%/profiles_mixed.py
 EXTRA_DIST += %D%/profiles.py %D%/profiles_mixed.py %D%/Surroundings.java
+integration_tests += %D%/logs.py
+long_tests += %D%/logs_full_disk.py %D%/logs_mixed.py %D%/logs_readers.py
+EXTRA_DIST += %D%/log_client.py %D%/logs.py %D%/logs_full_disk.py %D%/logs_mixed.py \
+	%D%/logs_readers.py
 long_tests += %D%/results.py
 EXTRA_DIST += %D%/results.py
 long_tests += %D%/checker.py

@@ -12,36 +12,28 @@
 #include "app/gateway/functions/worker_query.h"
 #include "app/gateway/render/store.h"
 #include "base/cleanup.h"
+#include "base/clock.h"
+#include "base/timestamp.h"
 #include "base/util.h"
 
+/* The parameter `from`, resolved once because a duration depends on the time. */
+static const struct jsl_context_type from_context = {.size = sizeof(uint64_t)};
+
 /* ---- the answer ---- */
-
-static const char *kind_of(Functions__Stream stream)
-{
-	static const char *const names[] = {
-		[FUNCTIONS__STREAM__STDOUT] = "stdout",
-		[FUNCTIONS__STREAM__STDERR] = "stderr",
-		[FUNCTIONS__STREAM__START] = "start",
-		[FUNCTIONS__STREAM__END] = "end",
-		[FUNCTIONS__STREAM__FAILED] = "failure",
-	};
-
-	return (size_t)stream < JSL_COUNT(names) && names[stream] != NULL ? names[stream]
-									  : "note";
-}
 
 static json_t *line_json(const struct jsl_log_line *l)
 {
 	const Functions__Line *line = l->line;
+	uint64_t worker = line->has_worker ? line->worker : l->worker;
 	bool has_id = line->request_id != NULL && line->request_id[0] != '\0';
 
 	return json_pack(
 		"{s:o,s:o,s:o,s:o,s:o,s:s,s:o}", "time",
 		jsl_render_time(line->time_us / 1000), "version",
-		jsl_json_integer(line->version), "worker", jsl_json_integer(l->worker),
+		jsl_json_integer(line->version), "worker", jsl_json_integer(worker),
 		"instance", jsl_json_integer(line->instance), "request_id",
 		has_id ? jsl_json_text(line->request_id) : json_null(), "kind",
-		kind_of(line->stream), "text",
+		jsl_logs_kind_str(line->stream), "text",
 		jsl_json_bytes((struct jsl_bytes){line->text.data, line->text.len}));
 }
 
@@ -50,7 +42,9 @@ static void show(void *arg)
 	struct jsl_exchange *x = arg;
 	const struct jsl_worker_query *query = jsl_worker_query_of(x);
 	const Functions__LogsParameters *asked = jsl_exchange_parameters(x);
-	struct jsl_log_merge merge = {.version = x->qualifier.version};
+	const uint64_t *from_us = jsl_exchange_context(x, &from_context);
+	struct jsl_log_merge merge = {.version = x->qualifier.version,
+				      .from_us = *from_us};
 	struct jsl_log_line lines[JSL_LOG_LINES_MAX];
 	size_t unreachable = 0, n_expected, n;
 	json_t *array = json_array();
@@ -73,9 +67,10 @@ static void show(void *arg)
 		jsl_json_append(&array, line_json(&lines[i]));
 	jsl_log_cursor_format(&merge.cursor, next);
 	jsl_exchange_respond(x, 200,
-			     json_pack("{s:o,s:s,s:b,s:o}", "lines", array, "next", next,
-				       "missed", missed, "unreachable",
-				       jsl_json_integer(unreachable)));
+			     json_pack("{s:o,s:s,s:b,s:o,s:b}", "lines", array, "next",
+				       next, "missed", missed, "unreachable",
+				       jsl_json_integer(unreachable), "more",
+				       merge.more));
 }
 
 /* ---- the query ---- */
@@ -87,10 +82,19 @@ static bool is_cursor(const char *text)
 	return jsl_log_cursor_parse(text, &cursor);
 }
 
+static bool is_time(const char *text)
+{
+	uint64_t us;
+
+	return jsl_timestamp_parse_past(text, 0, &us);
+}
+
 const struct jsl_field jsl_fields_logs[] = {
 	{"since", .kind = JSL_FIELD_TEXT, .is_ok = is_cursor,
 	 .rule = "the field next of an earlier answer"},
 	{"limit", .kind = JSL_FIELD_NUMBER, .min = 1, .max = JSL_LOG_LINES_MAX},
+	{"from", .kind = JSL_FIELD_TEXT, .is_ok = is_time,
+	 .rule = JSL_TIMESTAMP_PAST_RULE},
 	{0},
 };
 
@@ -117,6 +121,18 @@ static bool add_cursors(struct jsl_gateway *g, struct jsl_reader *r, const char 
 	return true;
 }
 
+static bool add_time(struct jsl_exchange *x, struct jsl_reader *r, const char *from,
+		     Functions__LogsQuery *q)
+{
+	uint64_t *from_us = jsl_exchange_attach(x, &from_context);
+
+	if (from_us == NULL)
+		return jsl_reader_refuse(r, 503, "out of memory");
+	if (from != NULL && jsl_timestamp_parse_past(from, jsl_wall_us(), from_us))
+		JSL_STORE_SET(q, from_us, *from_us);
+	return true;
+}
+
 static void ask(struct jsl_exchange *x, struct jsl_reader *r, const Store__Endpoint *e,
 		const Functions__LogsParameters *asked)
 {
@@ -131,13 +147,18 @@ static void ask(struct jsl_exchange *x, struct jsl_reader *r, const Store__Endpo
 
 	q.name = e->name;
 	q.owner = e->owner;
+	q.has_identity = e->has_identity;
+	q.identity = e->identity;
 	if (!jsl_qualifier_is_newest(&x->qualifier))
 		x->qualifier.version = e->version;
+	JSL_STORE_SET(&q, version, x->qualifier.version);
+	/* A worker of 0.3 sends the lines of all versions. */
 	JSL_STORE_SET(&q, max_lines,
 		      x->qualifier.version == 0 ? asked->limit : JSL_LOG_LINES_MAX);
 	if (asked->since != NULL && !add_cursors(x->gateway, r, asked->since, &q))
 		return;
-	if (jsl_exchange_keep_parameters(x, r, &asked->base) &&
+	if (add_time(x, r, asked->from, &q) &&
+	    jsl_exchange_keep_parameters(x, r, &asked->base) &&
 	    !jsl_worker_query_attach(x, &opts))
 		jsl_reader_refuse(r, 503, "out of memory");
 }

@@ -85,7 +85,7 @@ bool jsl_log_merge_add(struct jsl_log_merge *m, uint64_t worker,
 	size_t i = find(c, worker);
 
 	m->n_known += i < c->n;
-	if (logs->n_lines == 0 && !logs->missed) {
+	if (logs->n_lines == 0 && !logs->missed && !logs->more) {
 		/* With a position, the reader learns if this worker loses later lines. */
 		if (i == c->n && c->n < QUIET_WORKERS_MAX)
 			c->of[c->n++] = (struct jsl_log_position){worker, logs->after};
@@ -103,6 +103,22 @@ bool jsl_log_merge_add(struct jsl_log_merge *m, uint64_t worker,
 static const Functions__Line *peek(const struct jsl_log_source *s, bool newest)
 {
 	return s->logs->lines[newest ? s->end - 1 : s->begin];
+}
+
+/* True if a worker has lines that it has not sent, and that may be the next ones. */
+static bool lacks_lines(const struct jsl_log_merge *m)
+{
+	for (const struct jsl_log_source *s = m->sources; s < m->sources + m->n_sources;
+	     s++)
+		if (s->begin == s->end && s->logs->more)
+			return true;
+	return false;
+}
+
+static bool is_wanted(const struct jsl_log_merge *m, const Functions__Line *line)
+{
+	return (m->version == 0 || line->version == m->version) &&
+	       line->time_us >= m->from_us;
 }
 
 /* The source of the oldest or the newest line that is left, or NULL. */
@@ -134,18 +150,20 @@ size_t jsl_log_merge_take(struct jsl_log_merge *m, size_t limit, bool newest,
 	struct jsl_log_source *s;
 	size_t n = 0;
 
-	while (n < limit && (s = next_source(m, newest)) != NULL) {
+	while (n < limit && !lacks_lines(m) && (s = next_source(m, newest)) != NULL) {
 		const Functions__Line *line = peek(s, newest);
 
-		if (m->version == 0 || line->version == m->version)
+		if (is_wanted(m, line))
 			ret_lines[n++] = (struct jsl_log_line){s->position->worker, line};
 		s->position->after = line->seq;
 		s->end -= newest;
 		s->begin += !newest;
 	}
-	for (s = m->sources; s < m->sources + m->n_sources; s++)
+	for (s = m->sources; s < m->sources + m->n_sources; s++) {
 		if (newest || s->begin == s->end)
 			s->position->after = s->logs->after;
+		m->more |= !newest && (s->begin < s->end || s->logs->more);
+	}
 	if (newest)
 		reverse(ret_lines, n);
 	return n;

@@ -10,7 +10,7 @@
 
 #include <stdbool.h>
 
-#include "app/functions/records.h"
+#include "app/logs/line.h"
 
 #define JSL_LOG_WORKERS_MAX \
 	256 /* with lines, so that a cursor fits into a request's head */
@@ -36,6 +36,8 @@ uint64_t jsl_log_cursor_after(const struct jsl_log_cursor *c, uint64_t worker);
 struct jsl_log_merge {
 	struct jsl_log_cursor cursor; /* the reader's; jsl_log_merge_take() advances it */
 	uint64_t version;	      /* of the wanted lines; 0: all */
+	uint64_t from_us;	      /* the earliest time of the wanted lines */
+	bool more;	/* jsl_log_merge_take() has left lines after the cursor */
 	size_t n_known; /* replies of workers that the reader's cursor had */
 	size_t n_sources;
 	struct jsl_log_source {

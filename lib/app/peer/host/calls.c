@@ -209,8 +209,10 @@ void host_cancel(struct host *h, uint64_t id)
 	struct jsl_map_node *node = jsl_map_get(&h->calls, jsl_key_u64(id));
 	uint64_t now_us = jsl_now_us();
 
-	if (node == NULL)
+	if (node == NULL) {
+		jsl_logs_cancel(h->logs, id);
 		return;
+	}
 	abandon(h, now_us, jsl_container_of(node, struct host_call, node));
 	host__act(h, now_us);
 }
@@ -238,7 +240,7 @@ static void put_back(struct host *h, uint64_t now_us, struct host_call *c)
 		abandon(h, now_us, c);
 }
 
-static void conclude(const struct host_instance *i, uint64_t now_us, struct host_call *c,
+static void conclude(struct host_instance *i, uint64_t now_us, struct host_call *c,
 		     const struct jsl_call_result *result)
 {
 	struct jsl_message_answer answer = {.kind = JSL_ANSWER_ANSWERED,
@@ -255,7 +257,7 @@ static void conclude(const struct host_instance *i, uint64_t now_us, struct host
 
 void host__run(struct host *h, uint64_t now_us, const struct jsl_pool_action *a)
 {
-	const struct host_instance *i = jsl_pool_arg(a->instance);
+	struct host_instance *i = jsl_pool_arg(a->instance);
 	struct host_call *c = call_of(a->call);
 	int r = jsl_instance_call(i->jvm, &c->call, c);
 
@@ -280,7 +282,7 @@ void host__run(struct host *h, uint64_t now_us, const struct jsl_pool_action *a)
 
 void host__answered(void *instance, void *tag, const struct jsl_call_result *result)
 {
-	const struct host_instance *i = instance;
+	struct host_instance *i = instance;
 	uint64_t now_us = jsl_now_us();
 
 	if (result->started)

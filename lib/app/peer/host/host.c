@@ -20,8 +20,6 @@
 #define WAITING_BYTES (128u << 20)
 #define CALLS_AHEAD   16
 
-#define TAIL_BYTES     (256u << 10)
-#define TAILS_BYTES    (32u << 20)
 #define CLOSED_RECORDS 1024
 
 #define INSTANCE_DESCRIPTORS 12 /* of the peer, for each instance */
@@ -154,8 +152,8 @@ void host_take(struct host *h, const struct jsl_node_request *request)
 	case JSL_MESSAGE_CALL: host__call(h, request); return;
 	case JSL_MESSAGE_PROBE: reply = host__probe(h, request->data); break;
 	case JSL_MESSAGE_LOGS:
-		reply = jsl_records_logs(h->records, query_of(request->data));
-		break;
+		jsl_logs_query(h->logs, request->id, query_of(request->data));
+		return;
 	case JSL_MESSAGE_COUNTS: reply = host__counts(h, query_of(request->data)); break;
 	case JSL_MESSAGE_INSTANCES:
 		reply = host__list_instances(h, query_of(request->data));
@@ -196,11 +194,6 @@ static void make_cores(struct host *h)
 				     .waiting_calls = WAITING_CALLS,
 				     .waiting_bytes = WAITING_BYTES,
 				     .ahead = CALLS_AHEAD};
-	struct jsl_records_opts records = {.worker = h->owner->self->id,
-					   .first_seq = jsl_wall_us(),
-					   .tail_bytes = TAIL_BYTES,
-					   .total_bytes = TAILS_BYTES,
-					   .closed = CLOSED_RECORDS};
 
 	h->memory_bytes = memory_mb != 0 ? memory_mb << 20 : machine_memory_bytes("") / 4;
 	h->least_bytes = jsl_max(h->memory_bytes / most_instances(), 1);
@@ -209,7 +202,7 @@ static void make_cores(struct host *h)
 	pool.alone_bytes = host_instance_bytes_max(h->owner->daemon->conf);
 	evutil_secure_rng_get_bytes(&pool.seed, sizeof(pool.seed));
 	h->pool = jsl_pool_new(&pool);
-	h->records = jsl_records_new(&records);
+	h->records = jsl_records_new(CLOSED_RECORDS);
 }
 
 struct host *host_new(struct daemon_node *owner, struct jsl_store *store)
@@ -260,6 +253,7 @@ void host_free(struct host *h)
 	host__free_calls(h);
 	host__free_handovers(h);
 	host__free_versions(h);
+	host__free_logs(h);
 	jsl_records_free(h->records);
 	if (h->timer != NULL)
 		event_free(h->timer);

@@ -23,6 +23,9 @@ uint64_t host_instance_bytes_max(const struct jsl_conf *conf);
 
 /** Returns a host (given), or NULL without memory. @owner and @store are borrowed. */
 struct host *host_new(struct daemon_node *owner, struct jsl_store *store);
+/** Call this before host_start(), when the node has locked @data_dir. Returns 0 or
+ * -errno. */
+int host_open_logs(struct host *h, const char *data_dir);
 /** Call this with the new peer (borrowed), before the loop runs. */
 void host_start(struct host *h, struct jsl_peer *peer);
 /** Kills the instances. Call it before the peer and the store are freed. NULL is fine.
@@ -33,6 +36,9 @@ void host_free(struct host *h);
 void host_take(struct host *h, const struct jsl_node_request *request);
 /** The request @id was cancelled. It may be one that the host never got. */
 void host_cancel(struct host *h, uint64_t id);
+
+/** The log_run of the store. */
+void host_log_run(struct host *h, const struct jsl_store_logged_run *run);
 
 /** The members or their fitness have changed, and with them this worker's parts (W2). */
 void host_members_changed(struct host *h);

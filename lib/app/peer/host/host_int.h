@@ -15,6 +15,7 @@
 #include "app/functions/model/message.h"
 #include "app/functions/pool/pool.h"
 #include "app/functions/records.h"
+#include "app/logs/logs.h"
 #include "app/peer/host/host.h"
 #include "app/peer/host/machine.h"
 #include "app/peer/host/transcript.h"
@@ -28,6 +29,8 @@ enum { HOST_END_START_FAILED = JSL_POOL_STOP_END, HOST_ENDS };
 struct host_version {
 	struct jsl_map_node node; /* by its number */
 	struct jsl_record *record;
+	struct jsl_logs_key log_key;
+	bool has_log_key;
 	struct jsl_blob *code;		      /* an encoded spec, or NULL */
 	struct jsl_version_settings settings; /* for new instances */
 
@@ -46,6 +49,8 @@ struct host_instance {
 	struct host_version *version;
 	struct jsl_pool_instance *pooled;
 	struct jsl_instance *jvm;
+	struct jsl_function_log *log; /* NULL: its lines go to `held` */
+	struct jsl_logs_tail held;
 	uint64_t id, started_us;
 	bool ready, health_path_fails;
 	struct transcript transcript; /* while it is a candidate */
@@ -73,6 +78,8 @@ struct host {
 	struct jsl_catalog_observer observer;
 	struct jsl_pool *pool;
 	struct jsl_records *records;
+	struct jsl_logs *logs;
+	struct jsl_catalog_observer log_observer;
 	uint64_t memory_bytes;
 	uint64_t least_bytes; /* that an instance counts for */
 
@@ -154,15 +161,27 @@ void host__measure(struct host *h, uint64_t now_us);
 void host__free_instances(struct host *h);
 
 /* log.c */
+/** Like jsl_logs_key_init(). For a function without an identity, the history stands in.
+ */
+bool host__log_key(const struct host *h, const char *name, uint64_t owner,
+		   uint64_t identity, struct jsl_logs_key *ret_key);
+void host__free_logs(struct host *h);
+void host__log_init(struct host_instance *i);
+void host__log_deinit(struct host_instance *i);
+/** Send the held and all further lines of @i to the log of its committed version. */
+void host__log_attach(struct host_instance *i);
+/** The text that host__log_event() logs. */
+struct jsl_bytes host__log_text(const char *prefix, const char *message,
+				const char *detail, char ret_text[JSL_LOGS_TEXT_MAX]);
 /** The on_log of an instance. */
 void host__log_output(void *instance, enum jsl_instance_stream stream,
 		      const char *request_id, struct jsl_bytes line);
 /** Log @prefix and @message, with @detail below them. Only @prefix must not be NULL. */
-void host__log_event(const struct host_instance *i, Functions__Stream stream,
+void host__log_event(struct host_instance *i, Functions__Stream stream,
 		     const char *request_id, const char *prefix, const char *message,
 		     const char *detail);
 /** Add a failed call with its trace to the log of the function. */
-void host__log_failure(const struct host_instance *i, const char *request_id,
+void host__log_failure(struct host_instance *i, const char *request_id,
 		       const struct jsl_call_result *result);
 
 /* problems.c */

@@ -55,6 +55,7 @@ void host__move_instances(struct host *h, const struct host_version *from,
 		if (i->version != from)
 			continue;
 		i->version = to;
+		host__log_attach(i);
 		jsl_record_count(to->record)->starts++;
 		transcript_clear(&i->transcript);
 	}
@@ -114,8 +115,7 @@ static void remember_failure(struct host_version *v, const struct jsl_result *wh
 	free(v->detail);
 	v->status = why->status;
 	v->message = why->message != NULL ? strdup(why->message) : NULL;
-	v->detail =
-		why->detail != NULL ? strndup(why->detail, JSL_RECORDS_TEXT_MAX) : NULL;
+	v->detail = why->detail != NULL ? strndup(why->detail, JSL_LOGS_TEXT_MAX) : NULL;
 }
 
 static bool is_fault_of_worker(enum jsl_status status)
@@ -124,8 +124,7 @@ static bool is_fault_of_worker(enum jsl_status status)
 	       status == JSL_STATUS_CANCELLED;
 }
 
-static void end(const struct host_instance *i, uint64_t now_us,
-		const struct jsl_result *why)
+static void end(struct host_instance *i, uint64_t now_us, const struct jsl_result *why)
 {
 	Functions__Count *count = jsl_record_count(i->version->record);
 	struct host *h = i->host;
@@ -158,6 +157,7 @@ static void free_instance(struct host_instance *i)
 {
 	jsl_list_remove(&i->link);
 	jsl_instance_free(i->jvm);
+	host__log_deinit(i);
 	transcript_clear(&i->transcript);
 	free(i);
 }
@@ -261,6 +261,9 @@ void host__start(struct host *h, uint64_t now_us, const struct jsl_pool_action *
 	transcript_init(&i->transcript);
 	jsl_list_push_back(&h->instances, &i->link);
 	jsl_pool_set_arg(a->instance, i);
+	host__log_init(i);
+	if (!is_candidate(i))
+		host__log_attach(i);
 	jsl_record_count(i->version->record)->starts += !is_candidate(i);
 	host__note_activity(h, now_us);
 	r = launch(i);

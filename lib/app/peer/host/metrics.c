@@ -35,6 +35,20 @@ static void put_counters(const struct host *h, struct evbuffer *out)
 			     answers, h->answers, JSL_COUNT(answers));
 }
 
+static void put_logs(const struct host *h, struct evbuffer *out)
+{
+	struct jsl_logs_stats s = jsl_logs_stats(h->logs);
+
+	jsl_metrics_gauge(out, "instance_log_bytes", "Memory of the logs of functions",
+			  s.memory_bytes);
+	jsl_metrics_gauge(out, "instance_log_file_bytes",
+			  "Disk space of the logs of functions", s.file_bytes);
+	jsl_metrics_counter(
+		out, "instance_log_dropped_lines_total",
+		"Lines of functions that were dropped before they were written",
+		s.dropped_lines);
+}
+
 void host_metrics(const struct host *h, struct evbuffer *out)
 {
 	static const char *const states[] = {[0] = "starting", "busy", "idle", "ending"};
@@ -52,7 +66,6 @@ void host_metrics(const struct host *h, struct evbuffer *out)
 			  s.memory_bytes);
 	jsl_metrics_gauge(out, "instance_memory_limit_bytes",
 			  "Memory that all instances may use", h->memory_bytes);
-	jsl_metrics_gauge(out, "instance_log_bytes", "Memory of the logs of functions",
-			  jsl_records_bytes(h->records));
+	put_logs(h, out);
 	put_counters(h, out);
 }

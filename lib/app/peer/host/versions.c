@@ -130,6 +130,7 @@ static struct host_version *keep_version(struct host *h, const Store__Endpoint *
 	}
 	jsl_record_close(h->records, v->record);
 	v->record = record;
+	v->has_log_key = host__log_key(h, e->name, e->owner, e->identity, &v->log_key);
 	v->settings = *settings;
 	return v;
 }

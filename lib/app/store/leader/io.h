@@ -16,6 +16,15 @@
 
 struct jsl_store;
 
+/** An ended run for the log of its function (W17). The pointers are borrowed. */
+struct jsl_store_logged_run {
+	const Store__Version *version;
+	const Store__Job *job;
+	uint64_t worker; /* 0: it has not started */
+	const struct jsl_result *result;
+	bool with_stdout; /* false: its stdout must not be logged */
+};
+
 /** The actions of the store. They must not call back into it. */
 struct jsl_store_io {
 	/* These are like jsl_node_append(), jsl_service_ask(), jsl_service_tell(),
@@ -40,6 +49,8 @@ struct jsl_store_io {
 	 * jsl_rollout_add_worker(). Returns 0 or -ENOMEM. NULL: there are no such
 	 * workers. */
 	int (*add_hosts)(void *arg, const Store__Endpoint *e, struct jsl_rollout *to);
+	/* Appends @run to the log of its function on this node. May be NULL. */
+	void (*log_run)(void *arg, const struct jsl_store_logged_run *run);
 };
 
 struct jsl_store_opts {

@@ -6,6 +6,7 @@
 
 #include "app/store/leader/capacity.h"
 #include "app/store/leader/grants.h"
+#include "app/store/leader/job_log.h"
 #include "app/store/leader/job_views.h"
 #include "app/store/leader/store_int.h"
 #include "app/store/model/results.h"
@@ -416,6 +417,7 @@ void jsl_store__end_run(struct jsl_store *s, struct jsl_store_run *run,
 			struct jsl_result result)
 {
 	struct jsl_store_task *t = run->task;
+	const struct jsl_result whole = result;
 	struct jsl_plan plan;
 
 	free_slot(s, run);
@@ -423,10 +425,12 @@ void jsl_store__end_run(struct jsl_store *s, struct jsl_store_run *run,
 		return; /* an earlier END covers this run */
 	if (t->job->answer_only && JSL_RULE(S25_RESULT))
 		result = jsl_results_answer_only(&result);
-	if (jsl_store__is_call(t))
+	if (jsl_store__is_call(t)) {
 		end_call(s, t, result);
-	else if (plan_of(s, t, &plan))
+	} else if (plan_of(s, t, &plan)) {
+		jsl_store__log_run(s, run, &whole);
 		append_end(s, run, &plan, result);
+	}
 }
 
 /* ---- starts ---- */

@@ -192,6 +192,14 @@ static uint64_t placement_after(const Store__Version *last, const char *name)
 	return last->has_placement ? last->placement : last->number;
 }
 
+/* W17: the id of an RPC is random, so another history has other identities. */
+static uint64_t identity_after(const Store__Version *last, const Store__Version *v)
+{
+	if (last != NULL && last->listed)
+		return last->identity;
+	return jsl_store_hash(v->number, v->id.data, v->id.len);
+}
+
 Store__Version jsl_state_next_version(const struct jsl_state *st, const Store__Command *c,
 				      uint32_t format)
 {
@@ -212,6 +220,8 @@ Store__Version jsl_state_next_version(const struct jsl_state *st, const Store__C
 		JSL_STORE_SET(&v, format,
 			      c->has_version_format ? c->version_format : format);
 		JSL_STORE_SET(&v, placement, placement_after(last, c->name));
+		v.identity = identity_after(last, &v);
+		v.has_identity = v.identity != 0;
 	}
 	return v;
 }
@@ -530,20 +540,23 @@ static int load(struct jsl_state *st, const Store__Snapshot *head,
 	return r;
 }
 
-/* A new history has other editions, and no open RPCs. */
-static void forget_changes(const struct jsl_state *st)
+/* A new history has other editions, and no open RPCs. It also starts new logs, because it
+ * may give the number of an owner to another API key (W17). */
+static void forget_history(const struct jsl_state *st, uint64_t wall_us)
 {
 	for (size_t i = 0; i < st->versions.n; i++) {
 		struct jsl_state_version *v = jsl_order_at(&st->versions, i);
 
 		jsl_store_release(jsl_steal(&v->meta->changes));
+		if (v->meta->has_identity)
+			v->meta->identity += wall_us;
 	}
 }
 
 /* S30: the ticks since the backup may have had their jobs. */
 static int restore(struct jsl_state *st, uint64_t wall_us)
 {
-	forget_changes(st);
+	forget_history(st, wall_us);
 	return JSL_RULE(S30_RESTORE) ? jsl_schedule_resume_all(st, NULL, wall_us / 1000)
 				     : 0;
 }

@@ -105,6 +105,8 @@ Store__Endpoint *jsl_endpoint_predict(struct jsl_endpoint *draft,
 	e->name = v->meta->name;
 	e->version = v->meta->version;
 	e->number = v->meta->number;
+	e->has_identity = v->meta->has_identity;
+	e->identity = v->meta->identity;
 	e->newest = newest == NULL || e->number >= newest->meta->number;
 	e->aliases = v->meta->aliases;
 	e->n_aliases = v->meta->n_aliases;
