@@ -67,7 +67,7 @@ _jsl_client_command() {
 _jsl_client() {
 	local commands='run submit test show jobs cancel deploy call functions key keys revoke'
 	local command='' words=0 option form
-	local -A values=([-g]=URL)
+	local -A values=([-g]=URL [-n]=N)
 
 	commands+=' mcp status health backup logs attack voters lead undeploy help version'
 	commands+=' env schedule alias results update rollback instances threads'

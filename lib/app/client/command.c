@@ -62,8 +62,8 @@ static int logs(const struct client *c, const struct client_line *line)
 {
 	bool is_function = line->n_words == 2;
 	const char *option = client_option_outside(
-		line,
-		CLIENT_COMMON | CLIENT_FOLLOW | (is_function ? READS : CLIENT_VERBOSE));
+		line, CLIENT_COMMON | CLIENT_FOLLOW |
+			      (is_function ? READS | CLIENT_LOG : CLIENT_VERBOSE));
 
 	if (option != NULL) {
 		client_complain("--%s is only for the log of %s (see logs --help)",
@@ -203,7 +203,7 @@ static const struct command {
 	 " FILE", "backup takes one file, or - for standard output",
 	 "Save all jobs, functions, keys and files in FILE, for jsl-peer --restore. A\n"
 	 "failure leaves FILE as it is. With - for FILE, write to standard output."},
-	{"logs", logs, 0, 1, 0, READS | CLIENT_VERBOSE | CLIENT_FOLLOW,
+	{"logs", logs, 0, 1, 0, READS | CLIENT_VERBOSE | CLIENT_FOLLOW | CLIENT_LOG,
 	 " [NAME[@VERSION]]", "logs takes the name of one function at most",
 	 "Print the log of the gateway, or the recent output of the function NAME."},
 	{"attack", attack, 0, 1, 0, CLIENT_JDK,

@@ -672,7 +672,22 @@ class Handlers(InFolder):
                      problem(404, "not_found", "no such function"), code=125)
         self.assertEqual([r.line.partition("&")[2] for r in run.requests], [""] + ["since=1.a"] * 3)
         self.assertEqual(re.findall(b": (.)", run.out), [b"a", b"b"])
-        self.assertIn("lines are missing", run.err)
+        self.assertIn("lines may be missing", run.err)
+
+    def test_a_log_since_a_time_is_read_page_by_page(self) -> None:
+        run = client("logs f --since 2026-01-02T04:00+01:00", log_page("a", more=True),
+                     log_page(more=True), log_page("b", more=False))
+        self.assertEqual([r.line.partition("&")[2] for r in run.requests],
+                         [f"since={cursor}&from=2026-01-02T03:00:00.000000Z"
+                          for cursor in ("", "1.a", "1.a")])
+        self.assertIn("--since 'soon': must be", client("logs f --since soon", code=2).err)
+        self.assertIn("log of a function", client("logs --since 1h", code=2).err)
+
+    def test_the_tail_of_a_log_has_a_length(self) -> None:
+        run = client("logs f -n 1", log_page("a"))
+        self.assertEqual(run.requests[0].line, "GET /functions/f/logs?limit=1")
+        self.assertEqual(client("logs f -n 0", log_page("a")).out, b"")
+        self.assertIn("-n 1001: must be at most 1000", client("logs f -n 1001", code=2).err)
 
     def test_following_a_log_warns_once_of_each_outage(self) -> None:
         pages = [log_page("a", unreachable=n) for n in (1, 1, 0, 1)]

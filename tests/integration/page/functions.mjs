@@ -265,7 +265,7 @@ await test("a program gets its input, and shows its failure", async () => {
 	await api("PUT", "functions/twice", { source: program("System.out.print(2 * new java.util.Scanner(System.in).nextInt());") });
 	const page = await open(`${OPEN_URL}/#functions/twice`, { expected: /status of 502/ });
 	await page.getByRole("textbox", { name: "Standard input" }).fill("21");
-	assert.deepEqual(await shownNames(page, "#fn-tabs a"), ["Call", "Metrics", "Versions", "Settings"]);
+	assert.deepEqual(await shownNames(page, "#fn-tabs a"), ["Call", "Log", "Metrics", "Versions", "Settings"]);
 	await press(page, "Send");
 	await sees(page, "#fn-answer-body", "42");
 	await page.fill("#fn-body", "x");
@@ -303,9 +303,14 @@ await test("the log follows, pauses, filters and stays bounded", async () => {
 	assert.equal((await shownNames(page, "#fn-log div")).length, 1);
 	await page.fill("#fn-log-filter", "");
 	await press(page, "Pause");
-	await noise(`${"e".repeat(4000)} `);
+	for (const word of ["e", "f", "g"]) await noise(word);
 	await press(page, "Resume");
 	await sees(page, "#fn-log", "Lines may be missing");
+	await sees(page, "#fn-log div", / g899$/);
+	await page.selectOption("#fn-log-tail", "100");
+	await Promise.all([page.waitForResponse("**/logs?limit=100&from=1h"), page.selectOption("#fn-log-from", "1h")]);
+	await sees(page, "#fn-log div", / g899$/);
+	assert.equal(await page.locator("#fn-log div").count(), 100);
 	await page.route("**/logs?*", route => route.fulfill({ json: { lines: [], next: "", missed: false, unreachable: 2 } }));
 	await sees(page, "#fn-log-problem", "2 workers do not answer");
 	assert(await page.locator("#fn-log").evaluate(box => box.scrollHeight - box.scrollTop < box.clientHeight + 2));

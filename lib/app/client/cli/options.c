@@ -55,6 +55,9 @@ static const struct row {
 	{CLIENT_COMMON, "help", FLAG, .help = "behind a command: its own options", .letter = 'h'},
 	{CLIENT_COMMON, "version", FLAG, .help = "print the version"},
 	{CLIENT_FOLLOW, "follow", FLAG, .help = "keep printing as more comes", .letter = 'f'},
+	{CLIENT_LOG, "since", TEXT, "TIME",
+	 .help = "only lines since 10m, 2h, 1d or 2026-12-18T14:30Z"},
+	{CLIENT_LOG, "tail", WHOLE, "N", .help = "only the newest N lines, up to 1000", .letter = 'n'},
 	{CLIENT_VERBOSE, "verbose", FLAG, .help = "print the detailed log"},
 	{CLIENT_FILTER, "status", TEXT, "STATUS",
 	 .help = "waiting, running, ok, failed, time_limit, ..."},
@@ -270,7 +273,7 @@ int client_line_parse(struct client_line *line, int argc, char **argv)
 	int opt, n = split_args(argc, argv);
 
 	line->options = json_object();
-	while ((opt = getopt_long(n, argv, ":g:fh", options, NULL)) != -1) {
+	while ((opt = getopt_long(n, argv, ":g:n:fh", options, NULL)) != -1) {
 		bool answered = client_option(line, "help") != NULL ||
 				client_option(line, "version") != NULL;
 

@@ -36,6 +36,7 @@ enum client_group {
 	CLIENT_RESULTS = 1 << 22,
 	CLIENT_REPORT = 1 << 23,
 	CLIENT_APPLICATION_LIMITS = 1 << 24,
+	CLIENT_LOG = 1 << 27,
 	CLIENT_FORCE = 1 << 29,
 	CLIENT_UPDATE = 1 << 30,
 };

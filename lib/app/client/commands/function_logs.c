@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * jsl-client logs NAME: prints the recent output of a function's instances. To follow it,
+ * jsl-client logs NAME: prints the log of a function. To follow it,
  * the client asks again with the cursor of the last answer, so each line appears once.
  */
 
@@ -15,9 +15,17 @@
 #include "app/client/cli/options.h"
 #include "app/client/commands/commands.h"
 #include "base/cleanup.h"
+#include "base/clock.h"
+#include "base/timestamp.h"
 
 #define PAGE_LINES 1000 /* the most that a gateway sends */
 #define POLL_MS	   500
+
+struct selection {
+	const char *name;
+	char from[JSL_TIMESTAMP_MAX]; /* "": any time */
+	json_int_t tail; /* the number of the newest lines to begin with; -1: all */
+};
 
 /* Each line of the text gets the prefix, so that no text can pose as another entry. */
 static void print_entry(struct client_out *out, const json_t *entry)
@@ -50,8 +58,8 @@ static int print_page(const struct client *c, const json_t *page)
 	struct client_out out;
 
 	if (json_is_true(json_object_get(page, "missed")))
-		client_complain("lines are missing: a worker keeps only the newest ones, "
-				"and loses them when it restarts");
+		client_complain("lines may be missing: a worker has crashed, or has "
+				"dropped them for lack of space");
 	client_out_init(&out, stdout, c);
 	for (size_t i = 0; i < json_array_size(lines); i++)
 		if (c->json)
@@ -72,23 +80,69 @@ static void warn_of_unreachable(const json_t *page, json_int_t *known)
 	*known = now;
 }
 
-/* The page after @last (given), or the newest lines for NULL. NULL after a message. */
-static json_t *fetch_page(const struct client *c, const char *name, const json_t *last,
-			  struct client_retry *retry)
+/* Returns false after a message. A duration becomes a time, which all pages share. */
+static bool select_lines(const struct client_line *line, struct selection *ret_s)
 {
+	const char *since = json_string_value(client_option(line, "since"));
+	const json_t *tail = client_option(line, "tail");
+	uint64_t from_us;
+
+	*ret_s = (struct selection){.name = line->words[1],
+				    .tail = since != NULL ? -1 : PAGE_LINES};
+	if (tail != NULL)
+		ret_s->tail = json_integer_value(tail);
+	if (ret_s->tail > PAGE_LINES) {
+		client_complain("-n %lld: must be at most %d; to print more lines, use "
+				"only --since",
+				(long long)ret_s->tail, PAGE_LINES);
+		return false;
+	}
+	if (since == NULL)
+		return true;
+	if (!jsl_timestamp_parse_past(since, jsl_wall_us(), &from_us)) {
+		client_complain("--since '%s': must be " JSL_TIMESTAMP_PAST_RULE, since);
+		return false;
+	}
+	(void)jsl_timestamp_format(from_us, ret_s->from);
+	return true;
+}
+
+static char *query_of(const struct selection *s, const json_t *last)
+{
+	bool is_tail = last == NULL && s->tail >= 0;
 	jsl_autofree char *cursor = client_escape(client_string(last, "next", ""));
-	jsl_autofree char *query = client_format("/logs?limit=%d%s%s", PAGE_LINES,
-						 last != NULL ? "&since=" : "", cursor);
-	jsl_autofree char *path = client_path("/functions/", name, query);
+	int limit = is_tail ? (int)s->tail : PAGE_LINES;
+
+	return client_format("/logs?limit=%d%s%s%s%s", limit > 0 ? limit : 1,
+			     is_tail ? "" : "&since=", cursor,
+			     s->from[0] != '\0' ? "&from=" : "", s->from);
+}
+
+/* The page after @last (given), or the first one for NULL. NULL after a message. */
+static json_t *fetch_page(const struct client *c, const struct selection *s,
+			  const json_t *last, struct client_retry *retry)
+{
+	jsl_autofree char *query = query_of(s, last);
+	jsl_autofree char *path = client_path("/functions/", s->name, query);
 	client_autoreply struct client_reply reply = {0};
 
 	if (path == NULL)
 		return NULL;
 	client_send(c, (struct client_request){.path = path}, NULL, retry, &reply);
 	if (reply.status != 404)
-		return client_answer(c, &reply, name, "lines");
-	(void)client_problem_since(c, &reply, name, "0.3");
+		return client_answer(c, &reply, s->name, "lines");
+	(void)client_problem_since(c, &reply, s->name, "0.3");
 	return NULL;
+}
+
+/* A gateway of 0.3 does not say so, but fills its pages. */
+static bool has_more(const json_t *page)
+{
+	const json_t *more = json_object_get(page, "more");
+
+	return more != NULL
+		       ? json_is_true(more)
+		       : json_array_size(json_object_get(page, "lines")) == PAGE_LINES;
 }
 
 int client_function_logs(const struct client *c, const struct client_line *line)
@@ -96,18 +150,24 @@ int client_function_logs(const struct client *c, const struct client_line *line)
 	bool follow = client_option(line, "follow") != NULL;
 	struct client_retry retry = {.forever = follow &&
 						client_option(line, "retry") == NULL};
-	json_auto_t *page = fetch_page(c, line->words[1], NULL, &retry);
+	json_auto_t *page = NULL;
 	json_int_t unreachable = 0;
+	struct selection s;
 
+	if (!select_lines(line, &s))
+		return CLIENT_EXIT_USAGE;
+	page = fetch_page(c, &s, NULL, &retry);
+	if (s.tail == 0) /* only its cursor is needed */
+		(void)json_array_clear(json_object_get(page, "lines"));
 	while (page != NULL && print_page(c, page) == 0) {
 		json_t *last = page;
 
 		warn_of_unreachable(page, &unreachable);
-		if (!follow)
+		if (!follow && (s.tail >= 0 || !has_more(last)))
 			return 0;
-		if (json_array_size(json_object_get(last, "lines")) < PAGE_LINES)
+		if (!has_more(last))
 			(void)poll(NULL, 0, POLL_MS);
-		page = fetch_page(c, line->words[1], last, &retry);
+		page = fetch_page(c, &s, last, &retry);
 		json_decref(last);
 	}
 	return CLIENT_EXIT_CLUSTER;

@@ -23,9 +23,7 @@ let opened = null;
 
 /** @param {OpenFunction} fn */
 function tabsOf(fn) {
-	if (!owns(fn)) return [callTab];
-	const hasLog = fn.versions.some(version => version.kind !== "program");
-	return TABS.filter(tab => tab !== logTab || hasLog);
+	return owns(fn) ? TABS : [callTab];
 }
 
 function place(label, url) {

@@ -12,8 +12,8 @@ const PAGE_LINES = 1000;
 const LINES_MAX = 2000;
 const CHARS_MAX = 512 * 1024;
 const NEAR_END_PX = 30;
-const TONES = { stderr: "bad", failure: "bad", start: "comment", end: "comment" };
-const MISSED = "Lines may be missing here, because a worker has restarted or dropped them.";
+const TONES = { stderr: "bad", failure: "bad", start: "comment", end: "comment", note: "busy" };
+const MISSED = "Lines may be missing here, because they came too fast or a worker has crashed.";
 
 const clock = new Intl.DateTimeFormat([], {
 	hour: "2-digit",
@@ -36,7 +36,8 @@ const filter = () => $("fn-log-filter").value.trim().toLowerCase();
  * @returns {LogEntry}
  */
 function entryOf({ time, version, worker, instance, request_id, kind, text }) {
-	const origin = `worker ${worker}, instance ${instance}, request ${request_id ?? "unknown"}`;
+	const source = instance === 0 ? "job" : `instance ${instance}, request`;
+	const origin = `worker ${worker}, ${source} ${request_id ?? "unknown"}`;
 	const node = el(
 		"div",
 		{ title: origin },
@@ -64,7 +65,7 @@ function newestOf(all) {
 function emptyText() {
 	if (entries.some(entry => !entry.node.hidden)) return "";
 	if (since === null) return "Loading…";
-	return filter() ? "No line matches the filter." : "No lines. They appear while a call runs.";
+	return filter() ? "No line matches the filter." : "No lines. They appear when the code prints.";
 }
 
 function showState() {
@@ -95,10 +96,24 @@ function append(added) {
 }
 
 /** @returns {Promise<FunctionLog>} */
-function load() {
-	const query = new URLSearchParams({ limit: `${PAGE_LINES}` });
-	if (since !== null) query.set("since", since);
+function loadPage(parameters) {
+	const query = new URLSearchParams({ limit: `${PAGE_LINES}`, ...parameters });
 	return json(`${pathOf(current().name)}/logs?${query}`);
+}
+
+/** The lines after the cursor. If they exceed two pages, this skips to the newest ones. */
+async function loadFollowing() {
+	const first = await loadPage({ since });
+	if (!first.more) return first;
+	const rest = await loadPage({ since: first.next });
+	if (rest.more) return { ...(await loadPage({})), missed: true };
+	return { ...rest, lines: [...first.lines, ...rest.lines], missed: first.missed || rest.missed };
+}
+
+function load() {
+	if (since !== null) return loadFollowing();
+	const from = $("fn-log-from").value;
+	return loadPage({ limit: $("fn-log-tail").value, ...(from ? { from } : {}) });
 }
 
 /** @param {FunctionLog} page */
@@ -145,6 +160,11 @@ export const logTab = {
 };
 
 $("fn-log-filter").oninput = refilter;
+$("fn-log-from").onchange = $("fn-log-tail").onchange = () => {
+	isPaused = false;
+	logTab.reset();
+	refresh();
+};
 $("fn-log-clear").onclick = clear;
 $("fn-log-pause").onclick = () => {
 	isPaused = !isPaused;

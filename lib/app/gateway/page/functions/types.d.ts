@@ -10,6 +10,8 @@ interface Controls {
 	"fn-headers": HTMLTextAreaElement;
 	"fn-body": HTMLTextAreaElement;
 	"fn-log-filter": HTMLInputElement;
+	"fn-log-from": HTMLSelectElement;
+	"fn-log-tail": HTMLSelectElement;
 }
 
 type Access = "owner" | "keys" | "public";
@@ -107,6 +109,7 @@ interface FunctionLog {
 	lines: FunctionLogLine[];
 	next: string;
 	missed: boolean;
+	more: boolean;
 	unreachable: number;
 }
 
