@@ -179,6 +179,11 @@ START_TEST(w6_a_full_disk_or_memory_degrades_it_although_the_error_is_caught)
 		ck_assert_str_eq(t.degraded, "");
 		call_until_degraded(&t, "/hoard", JSL_RUNNER__EXHAUSTED);
 	}
+	/* Here the first collection is already the one that fails. */
+	start(&t, (struct jsl_spec){.limits.memory_mb = 64});
+	while (strcmp(get(&t, "/hoard").body, "caught") != 0)
+		continue;
+	expect_degraded(&t, JSL_RUNNER__EXHAUSTED);
 	start(&t, (struct jsl_spec){0});
 	expect_body(&t, "/", "fine");
 	call_until_degraded(&t, "/classes", JSL_RUNNER__EXHAUSTED);

@@ -22,25 +22,35 @@ final class MemoryWatch implements Runnable {
 	private final ReferenceQueue<Object> cleared = new ReferenceQueue<>();
 	/** Setting the alarm loads many classes, so it waits for the first garbage collection. */
 	private final Reference<Object> firstCollection = new WeakReference<>(new Object(), cleared);
+	/** An ordinary soft reference covers the time until then. */
+	private final Reference<Object> earlyAlarm = new SoftReference<>(new Object());
 
 	MemoryWatch(FrameWriter out) {
 		this.out = out;
 	}
 
-	/** Returns after the report, or at once if the JDK does not permit the alarm. */
+	/** Returns after the report, or without it if the JDK does not permit the alarm. */
 	@Override
 	public void run() {
 		try {
-			await(firstCollection);
-			do {
-				await(newAlarm());
-			} while (hasRecovered());
+			awaitExhaustion();
 			report();
 		} catch (OutOfMemoryError e) {
 			report();
 		} catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
 			/* only uncaught errors are noticed */
 		}
+	}
+
+	private void awaitExhaustion() throws ReflectiveOperationException {
+		Reference<Object> alarm;
+
+		await(firstCollection);
+		alarm = newAlarm();
+		if (earlyAlarm.get() != null)
+			await(alarm);
+		while (hasRecovered())
+			await(newAlarm());
 	}
 
 	/** The JVM also clears soft references by age, so this one is dated to the far future. */
