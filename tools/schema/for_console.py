@@ -10,7 +10,7 @@ EXPORTS = {"REQUEST_FIELDS": "request", "LIMIT_FIELDS": "limits", "KEY_FIELDS": 
 
 
 def row(field: Field) -> str:
-    names = ["name", "type", "scope", "redeploy"]
+    names = ["name", "type", "scope"]
     if field.title:
         names += ["title", "help", "min", "max", "default", "zero", "words", "hosting"]
     values = {name: getattr(field, name) for name in names if getattr(field, name)}

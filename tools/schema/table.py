@@ -92,9 +92,6 @@ class Field:
     header: str = ""
     option: Option | None = None
     title: str = ""  # gives the field a control in the web console
-    # Whether the console copies it from the previous version when it deploys new code: always,
-    # never, for a jar, while the kind of function stays, or while the class names stay.
-    redeploy: Literal["keep", "drop", "jar", "kind", "class"] = "keep"
 
     def __post_init__(self) -> None:
         self.member = self.member or self.name
@@ -107,7 +104,6 @@ class Field:
             self.inherit = "instance"
         if self.scope == "function":
             self.inherit = "never"
-            self.redeploy = "drop"
 
     def error(self, text: str) -> SchemaError:
         return SchemaError(f"{self.table}.{self.name}: {text}")

@@ -287,7 +287,7 @@ await test("the log follows, pauses, filters and stays bounded", async () => {
 	await api("PUT", "functions/noisy", { source: handler("one") });
 	const noise = body => fetch(`${OPEN_URL}/fn/noisy/noise`, { method: "POST", body });
 	const page = await open(`${OPEN_URL}/#functions/noisy/log`);
-	await sees(page, "#fn-log-empty", "No lines");
+	await sees(page, "#fn-log", "the instance has started");
 	for (const word of ["<i>a", "b", "c"]) {
 		await noise(word);
 		await sees(page, "#fn-log div", `${word}899`);
@@ -344,6 +344,25 @@ await test("the editor asks before it adds a version, and keeps the settings", a
 	await sees(page, "#fn-marks", "version 2");
 	const { access, request: { concurrency, limits } } = await api("GET", "functions/kept");
 	assert.deepEqual({ access, concurrency, limits }, { access: "owner", ...settings });
+});
+
+await test("the editor can rename a handler, clear its arguments and drop its settings", async () => {
+	await api("PUT", "functions/edited", { source: handler("one"), args: ["x"] });
+	const page = await open(`${OPEN_URL}/#edit/edited`);
+	await sees(page, "#view-run", "Function edited");
+	await api("PATCH", "functions/edited", { concurrency: 7 });
+	await page.fill("#args", "");
+	await setSource(page, handler("two").replace("Shop", "Store"));
+	for (const [version, keeps, concurrency] of [[3, true, 7], [4, false, 1]]) {
+		await page.click("nav a[href='#run']");
+		await page.click("#deploy");
+		await submit(page);
+		await control(page, "Keep these").setChecked(keeps);
+		await press(page, `Deploy version ${version}`);
+		await sees(page, "#fn-marks", `version ${version}`);
+		const fn = await api("GET", "functions/edited");
+		assert.deepEqual([fn.handler, fn.request.args, fn.concurrency], ["Store", undefined, concurrency]);
+	}
 });
 
 await test("a new function is private if the user chooses that", async () => {
@@ -454,17 +473,88 @@ await test("a bad jar gets an error, and the dialog keeps its fields", async () 
 	assert.equal(await control(page, "Name").inputValue(), "bad");
 });
 
+// ---- Rollouts, instances and problems ----
+
+/** A handler whose start fails in the city Troy, and never ends in Atlantis. */
+const FICKLE = handler("one").replace("    public void handle", `    public Shop() throws Exception {
+        System.out.println("<b>connecting</b>\\u001b");
+        if ("Troy".equals(System.getenv("CITY"))) throw new IllegalStateException("no database");
+        if ("Atlantis".equals(System.getenv("CITY"))) Thread.sleep(Long.MAX_VALUE);
+    }
+$&`);
+
+async function replaceCity(page, city) {
+	await press(page, "Replace CITY");
+	await control(page, "New value").fill(city);
+	assert(await control(page, "Force").isHidden());
+	await submit(page);
+}
+
+await test("a rollout shows the output of the instance while it starts", async () => {
+	await api("PUT", "functions/slow", { source: FICKLE, env: { CITY: "Rome" }, start_ms: 600_000 });
+	const page = await open(`${OPEN_URL}/#functions/slow/settings`, { expected: /status of 409/ });
+	await replaceCity(page, "Atlantis");
+	await sees(page, "dialog pre", "<b>connecting</b>␛");
+	await sees(page, "dialog [role=status]", "Starting a new instance");
+	for (let i = 0; i < 2; i++) await page.waitForResponse("**/rollout?*");
+	assert.equal((await page.textContent("dialog pre")).match(/connecting/g).length, 1);
+	await audit(page);
+	await api("PATCH", "functions/slow", { env: { CITY: "Oslo" }, force: true });
+	await refusal(page, /\w/);
+	assert(await control(page, "Force").isHidden());
+});
+
+await test("a failed rollout changes nothing unless it is forced, and then is a problem", async () => {
+	await api("PUT", "functions/fickle", { source: FICKLE, env: { CITY: "Rome" }, min_instances: 1 });
+	const page = await open(`${OPEN_URL}/#functions/fickle/settings`, { expected: /status of 422/ });
+	await replaceCity(page, "Troy");
+	await control(page, "Force").check();
+	await sees(page, "dialog pre", /connecting.*no database/s);
+	await audit(page);
+	assert.match(await (await fetch(`${OPEN_URL}/fn/fickle/`)).text(), /Rome$/);
+	await accept(page);
+	await sees(page, "#fn-problems", "start");
+	await audit(page);
+	await link(page, "Functions").click();
+	await sees(page, "#function-rows tr", /^fickle.*cannot start/);
+	await audit(page);
+	await page.click("nav a[href='#cluster']");
+	await sees(page, "#cluster-warnings", "fickle");
+	await audit(page);
+	await api("DELETE", "functions/fickle");
+	await link(page, "fickle").first().waitFor({ state: "hidden" });
+});
+
+await test("the instances are listed, each with a thread dump", async () => {
+	await api("PUT", "functions/stuck", { source: handler("one"), concurrency: 2, max_instances: 1 });
+	const page = await open(`${OPEN_URL}/#functions/stuck/instances`, { width: 390 });
+	const waiting = fetch(`${OPEN_URL}/fn/stuck/wait`);
+	await sees(page, "#fn-instances", /busy.*\d+ MB/);
+	await page.getByRole("button", { name: "Threads of instance" }).click();
+	await sees(page, "#fn-dump-text", "RUNNABLE");
+	await audit(page);
+	const [saved] = await Promise.all([page.waitForEvent("download"), press(page, "Download")]);
+	assert.equal(readFileSync(await saved.path(), "utf8"), await page.textContent("#fn-dump-text"));
+	await Promise.all([waiting, fetch(`${OPEN_URL}/fn/stuck/`)]);
+	await sees(page, "#fn-instances", "idle");
+	await page.route("**/instances", route => route.fulfill({ json: { instances: [], unreachable: 2 } }));
+	await sees(page, "#fn-tab-instances", /No response from 2 workers.*No instance is running/s);
+});
+
 // ---- Settings, and who sees them ----
 
 await test("an application shows its settings and warnings, and keeps them", async () => {
 	const settings = { server: true, port: 9000, limits: { memory_mb: 512, disk_mb: 64 } };
-	await api("PUT", "functions/profiled", { source: SERVER, ...settings, env: { JAVA_OPTS: "-Da=b" } });
+	await api("PUT", "functions/profiled", { source: SERVER, ...settings, idle_ms: 5000, env: { JAVA_OPTS: "-Da=b" } });
 	const page = await open(`${OPEN_URL}/#functions/profiled/settings`);
 	await sees(page, "#fn-problem", "ignores the environment variable JAVA_OPTS");
 	await sees(page, "#fn-resources", /Temporary disk\s*64 MB[^]*Threads\s*512[^]*Port\s*9000/);
 	await audit(page);
 	await press(page, "Change the resources…");
 	await control(page, "JVM options").fill("-Dlist=a, b\n-ea\n");
+	await control(page, "Health path").fill("/up");
+	await control(page, "Shutdown timeout").fill("3");
+	await control(page, "Life without calls").fill("");
 	await audit(page);
 	await accept(page);
 	await chooseJar(page, build({ Site: SERVER })("site.jar", "--main-class", "Site", "Site.class"), "server");
@@ -473,7 +563,7 @@ await test("an application shows its settings and warnings, and keeps them", asy
 	await sees(page, "#fn-marks", "version 3");
 	const { archive, ...kept } = (await api("GET", "functions/profiled")).request;
 	assert(archive);
-	assert.deepEqual(kept, { ...settings, jvm_options: ["-Dlist=a, b", "-ea"] });
+	assert.deepEqual(kept, { ...settings, jvm_options: ["-Dlist=a, b", "-ea"], health_path: "/up", shutdown_ms: 3000 });
 });
 
 await test("the editor runs the source of an application within the limits of a job", async () => {

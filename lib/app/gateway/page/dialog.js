@@ -36,6 +36,7 @@ export function showForm({ title, content = [], verb, danger = false, submit }) 
 			dialog.close("done");
 		} catch (error) {
 			fillText(problem, error.message);
+			buttons.scrollIntoView({ block: "nearest" });
 		}
 		accept.ariaDisabled = null;
 	};

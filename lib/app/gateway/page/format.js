@@ -18,6 +18,13 @@ export function duration(ms) {
 	return ms < 1000 ? `${Math.round(ms)} ms` : `${Math.round(ms / 100) / 10} s`;
 }
 
+/** A time span in the largest unit that gives at least 2. */
+export function age(ms) {
+	const units = Object.entries({ d: 86_400_000, h: 3_600_000, min: 60_000 });
+	const [unit, length] = units.find(([, length]) => ms >= 2 * length) ?? ["s", 1000];
+	return `${Math.floor(ms / length)} ${unit}`;
+}
+
 export function megabytes(bytes) {
 	return `${Math.round(bytes / 2 ** 20)} MB`;
 }

@@ -96,7 +96,6 @@ interface Field {
 	name: string;
 	type: string;
 	scope: "run" | "job" | "version" | "instance" | "function";
-	redeploy: "keep" | "drop" | "jar" | "kind" | "class";
 	title?: string;
 	help?: string;
 	min?: number;

@@ -10,6 +10,8 @@ interface ClusterProblem {
 interface Health {
 	voters: { id: NodeId; journal: string | null }[];
 	problems: ClusterProblem[];
+	warnings?: Record<"code" | "function" | "detail", string>[];
+	warnings_omitted?: number;
 	files: Record<"incomplete" | "endangered" | "lost", number> | null;
 }
 

@@ -5,8 +5,8 @@ import { field } from "../dialog.js";
 import { $, el, fillRows, row, small, wide } from "../dom.js";
 import { date } from "../format.js";
 import { actions, rowButton, select, textInput } from "./controls.js";
-import { change, current } from "./current.js";
-import { pathOf, urlOf } from "./routes.js";
+import { change, current, release } from "./current.js";
+import { pathOf, sendChange, urlOf } from "./routes.js";
 
 const ALIAS = /^[A-Za-z][\w.-]{0,63}$/;
 const ALIAS_RULE = "1 to 64 letters, digits, dots, hyphens or underscores, and a letter first";
@@ -15,10 +15,8 @@ const NO_ALIASES =
 
 const aliasPath = (name, alias) => `${pathOf(name)}/aliases/${alias}`;
 
-function putAlias(name, alias, version) {
-	const body = JSON.stringify({ version: Number(version) });
-	return request(aliasPath(name, alias), { method: "PUT", body });
-}
+const putAlias = (name, { alias = "", ...fields }, signal) =>
+	sendChange("PUT", aliasPath(name, alias), fields, signal);
 
 function versionSelect(chosen) {
 	const { versions } = current();
@@ -33,25 +31,32 @@ function create() {
 	const { name, version: newest } = current();
 	const input = textInput({ required: true, placeholder: "prod" });
 	const version = versionSelect(newest);
-	const submit = () => {
+	const read = () => {
 		const alias = input.value.trim();
 		if (!ALIAS.test(alias)) throw Error(`An alias has ${ALIAS_RULE}.`);
 		if (Object.hasOwn(current().aliases, alias))
 			throw Error(`${alias} exists. Move it instead.`);
-		return putAlias(name, alias, version.value);
+		return { alias, version: Number(version.value) };
 	};
 	const content = [field("Alias", input), field("Version", version)];
-	return change({ title: `Create an alias of ${name}`, content, verb: "Create", submit });
+	return release({
+		title: `Create an alias of ${name}`,
+		content,
+		verb: "Create",
+		read,
+		send: putAlias,
+	});
 }
 
 function move(alias) {
 	const { name, aliases } = current();
 	const version = versionSelect(aliases[alias]);
-	return change({
+	return release({
 		title: `Move ${name}@${alias}`,
 		content: [field("Version", version, "Calls that have begun finish in the former version.")],
 		verb: "Move",
-		submit: () => putAlias(name, alias, version.value),
+		send: putAlias,
+		read: () => ({ alias, version: Number(version.value) }),
 	});
 }
 

@@ -2,8 +2,9 @@
 // Keeps the open function up to date for all tabs.
 import { json } from "../api.js";
 import { showForm } from "../dialog.js";
-import { $ } from "../dom.js";
+import { $, notice } from "../dom.js";
 import { isAdmin, mayHost } from "../session.js";
+import { Rollout, warningsOf } from "./rollout.js";
 import { pathOf } from "./routes.js";
 import { watch } from "./watch.js";
 
@@ -54,4 +55,22 @@ export async function change(options, heir) {
 	if (!(await showForm(options))) return;
 	heir?.focus();
 	refresh();
+}
+
+/**
+ * Like change(), for a change that takes effect only when a new instance is ready.
+ * @param {ReleaseOptions} options
+ * @param {HTMLElement} [heir]
+ */
+export async function release({ read, send, describe, content = [], ...form }, heir) {
+	const { name } = current();
+	const rollout = new Rollout();
+	const submit = async () => {
+		const fields = read();
+		if (!fields) return;
+		const response = await rollout.run(send, name, fields);
+		notice([describe?.(response), ...warningsOf(response)].filter(Boolean).join(" "));
+	};
+	await change({ ...form, content: [...content, ...rollout.content], submit }, heir);
+	rollout.close();
 }

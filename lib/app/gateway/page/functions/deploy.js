@@ -2,18 +2,18 @@
 // The dialog that stores code as a new function, or as a new version of one.
 import { json } from "../api.js";
 import { field, showForm } from "../dialog.js";
-import { el, fillText, small } from "../dom.js";
-import { visible } from "../format.js";
+import { el, small } from "../dom.js";
 import { mayHost, owns, signedIn } from "../session.js";
 import { accessSelect, checkboxLabel, textInput } from "./controls.js";
 import { entryControls } from "./entry.js";
-import { compose, inheritedFields } from "./inherit.js";
-import { goTo, listFunctions, pageOf, pathOf, putFunction } from "./routes.js";
+import { Rollout, warningsOf } from "./rollout.js";
+import { goTo, listFunctions, pageOf, patchFunction, pathOf, putFunction } from "./routes.js";
 
 const NAME = /^[A-Za-z0-9][\w.-]{0,63}$/;
 const NAME_RULE = "1 to 64 letters, digits, dots, hyphens or underscores";
 const PRIVATE = "Private. Other keys get no traces, files or tests. Handlers are always private.";
-const CAUSE_CHARS = 4000;
+const CODE = ["source", "sources", "archive"];
+const EMPTY_EDITOR = { args: null, stdin: null, cases: null, jdk: null };
 
 /**
  * @param {ListedFunction[]} list
@@ -26,17 +26,20 @@ async function findOwn(list, name) {
 }
 
 /**
- * Asks before a version is added. Returns the inherited fields that the user wants.
+ * Asks before a version is added. Returns true if it is to keep settings of the previous version.
  * @param {StoredFunction} previous
- * @param {FunctionRequest} inherited
+ * @param {FunctionRequest} fields
  */
-async function confirmVersion({ name, version, task }, inherited) {
-	const names = Object.keys(inherited).join(", ");
-	const keep = el("input", { type: "checkbox", checked: true });
-	const replaced = inherited.cases ? "its solution" : "its solution and its tests";
+async function confirmVersion({ name, version, task, request = {} }, fields) {
+	const kept = Object.keys(request).filter(
+		key => !CODE.includes(key) && fields[key] === undefined,
+	);
+	const names = kept.join(", ");
+	const keep = el("input", { type: "checkbox", checked: kept.length > 0 });
+	const replaced = fields.cases === undefined ? "its solution" : "its solution and its tests";
 	const effect = task
 		? `${name} is a task. The new version replaces ${replaced}.`
-		: `The new version takes the calls at once. You can roll back to version ${version}.`;
+		: `The new version takes the calls when it is ready. You can roll back to version ${version}.`;
 	const agreed = await showForm({
 		title: `Add a version to ${name}?`,
 		content: [
@@ -47,7 +50,7 @@ async function confirmVersion({ name, version, task }, inherited) {
 		verb: `Deploy version ${version + 1}`,
 	});
 	if (!agreed) throw Error(`${name} is unchanged.`);
-	return keep.checked ? inherited : {};
+	return keep.checked;
 }
 
 /** The name of the function. Only a new function gets its access and its privacy here. */
@@ -77,13 +80,6 @@ function nameControls(name, isFixed) {
 	return { input, nameField, accessFields, access, isPrivate, read };
 }
 
-/** The output of a handler or server that did not start. */
-function causeOf({ problem }) {
-	const { message, stderr, stdout } = problem?.job ?? {};
-	const parts = [message, stderr, stdout].filter(Boolean);
-	return visible(parts.map(text => text.slice(0, CAUSE_CHARS)).join("\n"));
-}
-
 function openTarget(origin, name) {
 	const remedy = `Make ${name} private in its Settings, or choose another name.`;
 	return Error(`${origin} is private, and ${name} is not. ${remedy}`);
@@ -96,9 +92,7 @@ class Deployment {
 	/** @type {Error | null} An error of the compiler, for the editor. */
 	rejection = null;
 	unchanged = false;
-	stopper = new AbortController();
-	progress = el("p", { className: "fn-progress", role: "status" });
-	cause = el("pre", { className: "fn-text", tabIndex: 0, hidden: true });
+	rollout = new Rollout();
 
 	/** @param {Code} code */
 	constructor(code, name, isFixed) {
@@ -109,14 +103,22 @@ class Deployment {
 	}
 
 	get content() {
-		const { name, code, entry, progress, cause } = this;
+		const { name, code, entry, rollout } = this;
 		const controls = [...code.controls, name.nameField, ...entry.controls];
-		return [...controls, ...name.accessFields, progress, cause];
+		return [...controls, ...name.accessFields, ...rollout.content];
+	}
+
+	/** @returns {FunctionRequest} The fields that need no upload. */
+	knownFields(name) {
+		const { code, entry } = this;
+		// If the editor has loaded this function, an empty control means that it was cleared.
+		const cleared = !code.isJar && name === this.origin ? EMPTY_EDITOR : {};
+		return { ...cleared, ...code.request, ...entry.fields() };
 	}
 
 	async store() {
-		const { code, entry } = this;
-		const { signal } = this.stopper;
+		const { code, rollout } = this;
+		const { signal } = rollout;
 		const name = this.name.read();
 		if (!NAME.test(name)) throw Error(`A name has ${NAME_RULE}, and a letter or digit first.`);
 		const list = await listFunctions();
@@ -126,25 +128,19 @@ class Deployment {
 		const secret = list.find(fn => fn.name === this.origin && fn.private);
 		if (secret?.kind === "program" && previous?.private === false)
 			throw openTarget(this.origin, name);
-		const offered = inheritedFields(previous?.request ?? {}, code, entry.kind());
-		const inherited = previous ? await confirmVersion(previous, offered) : {};
+		const fields = this.knownFields(name);
+		const send =
+			previous && (await confirmVersion(previous, fields)) ? patchFunction : putFunction;
 		const access = this.name.access.value;
-		const isPrivate = secret || this.name.isPrivate.checked;
-		const report = text => fillText(this.progress, text);
-		const own = {
-			...code.request,
-			...entry.fields(),
-			...(await code.upload?.(signal, report)),
-		};
-		if (!previous && access !== "keys") Object.assign(own, { access });
-		if (!previous && isPrivate) Object.assign(own, { private: true });
-		report(code.isJar ? "Checking the jar…" : "Compiling…");
-		this.stored = await putFunction(name, compose(inherited, own, entry.kind()), signal);
-		this.unchanged = this.stored.version === previous?.version;
+		if (!previous && access !== "keys") fields.access = access;
+		if (!previous && (secret || this.name.isPrivate.checked)) fields.private = true;
+		const uploaded = await code.upload?.(signal, text => rollout.report(text));
+		rollout.report(code.isJar ? "Checking the jar…" : "Compiling…");
+		this.stored = await rollout.run(send, name, { ...fields, ...uploaded });
+		this.unchanged = this.stored?.version === previous?.version;
 	}
 
 	async submit() {
-		this.cause.hidden = true;
 		try {
 			await this.store();
 		} catch (error) {
@@ -153,11 +149,9 @@ class Deployment {
 				this.rejection = error;
 				return;
 			}
-			this.cause.textContent = causeOf(error);
-			this.cause.hidden = !this.cause.textContent;
 			throw error;
 		} finally {
-			fillText(this.progress, "");
+			this.rollout.report("");
 		}
 	}
 }
@@ -178,12 +172,13 @@ export async function deployCode(code, { name, isFixed = false, onOpen }) {
 		verb: "Deploy",
 		submit: () => deployment.submit(),
 	});
-	deployment.stopper.abort();
+	deployment.rollout.close();
 	const { stored, rejection, unchanged } = deployment;
 	if (rejection) throw rejection;
 	if (!stored) return null;
 	const outcome = unchanged ? "is unchanged, and stays at" : "is deployed as";
-	goTo(pageOf(stored), `${stored.name} ${outcome} version ${stored.version}.`);
+	const message = `${stored.name} ${outcome} version ${stored.version}.`;
+	goTo(pageOf(stored), [message, ...warningsOf(stored)].join(" "));
 	return stored;
 }
 

@@ -21,7 +21,8 @@ function kindOf({ server, handler, event, main }) {
 }
 
 /**
- * Returns the controls, and functions that read the chosen kind and its fields.
+ * Returns the controls, and a function that reads their fields. Without a chosen kind these are
+ * undefined, so an existing function keeps its kind.
  * @param {FunctionRequest} request has the first values
  */
 export function entryControls(request) {
@@ -45,14 +46,14 @@ export function entryControls(request) {
 	};
 	kind.onchange = showFields;
 	showFields();
-	return {
-		controls: [field("Kind", kind), mainField, handlerField, eventField],
-		kind: () => kind.value,
-		fields: () => ({
-			main: (!mainField.hidden && main.value.trim()) || null,
-			handler: (!handlerField.hidden && handler.value.trim()) || null,
-			event: eventField.hidden ? null : event.value,
-			server: kind.value === "server" || null,
-		}),
+	const fields = () => {
+		const unset = kind.value ? null : undefined;
+		return {
+			main: (!mainField.hidden && main.value.trim()) || unset,
+			handler: (!handlerField.hidden && handler.value.trim()) || unset,
+			event: eventField.hidden ? unset : event.value,
+			server: kind.value === "server" || unset,
+		};
 	};
+	return { controls: [field("Kind", kind), mainField, handlerField, eventField], fields };
 }

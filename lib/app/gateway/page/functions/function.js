@@ -6,14 +6,17 @@ import { copy } from "../transfer.js";
 import { callTab } from "./call.js";
 import { facts } from "./controls.js";
 import { current, follow } from "./current.js";
+import { instancesTab } from "./instances.js";
 import { deployJar } from "./jar.js";
 import { logTab } from "./log.js";
 import { metricsTab } from "./metrics.js";
+import { problemItems } from "./problems.js";
+import { warningsOf } from "./rollout.js";
 import { mayUse, pageOf, urlOf } from "./routes.js";
 import { settingsTab } from "./settings.js";
 import { versionsTab } from "./versions.js";
 
-const TABS = [callTab, logTab, metricsTab, versionsTab, settingsTab];
+const TABS = [callTab, logTab, instancesTab, metricsTab, versionsTab, settingsTab];
 
 let name = "";
 let isLoaded = false;
@@ -23,7 +26,9 @@ let opened = null;
 
 /** @param {OpenFunction} fn */
 function tabsOf(fn) {
-	return owns(fn) ? TABS : [callTab];
+	if (!owns(fn)) return [callTab];
+	const hasInstances = fn.versions.some(version => version.kind !== "program");
+	return TABS.filter(tab => hasInstances || tab !== instancesTab);
 }
 
 function place(label, url) {
@@ -74,7 +79,7 @@ function showProblem(text, tone = "bad") {
 function showOnly(text, tone) {
 	isLoaded = false;
 	opened = null;
-	for (const id of ["fn-marks", "fn-places"]) $(id).replaceChildren();
+	for (const id of ["fn-marks", "fn-problems", "fn-places"]) $(id).replaceChildren();
 	for (const id of ["fn-actions", "fn-tabs"]) $(id).hidden = true;
 	for (const tab of TABS) {
 		$(`fn-tab-${tab.id}`).hidden = true;
@@ -88,7 +93,8 @@ function show(fn) {
 	if (!mayUse(fn)) return showOnly(`Only its owner may use ${name}.`);
 	if (fn.task) return location.replace(pageOf(fn));
 	isLoaded = true;
-	showProblem((fn.warnings ?? []).map(text => `Warning: ${text}.`).join(" "), "busy");
+	showProblem(warningsOf(fn).join(" "), "busy");
+	fill($("fn-problems"), problemItems(fn));
 	showHeading(fn);
 	showTab(fn);
 }

@@ -68,7 +68,9 @@ function fileControls() {
 		await uploadAll(files, bar, signal, report).finally(() => (bar.hidden = true));
 		return {
 			archive: hashes.get(files[0]),
-			jars: jars.map(jar => ({ name: jar.name, file: hashes.get(jar) })),
+			jars: jars.length
+				? jars.map(jar => ({ name: jar.name, file: hashes.get(jar) }))
+				: undefined,
 		};
 	};
 	return { archive, controls, upload: uploadChosen };

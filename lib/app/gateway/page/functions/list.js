@@ -6,6 +6,7 @@ import { owns } from "../session.js";
 import { CALLERS, aliasMarks } from "./controls.js";
 import { deployJar } from "./jar.js";
 import { ownerName } from "./owner.js";
+import { problemMarks } from "./problems.js";
 import { listFunctions, mayUse, pageOf } from "./routes.js";
 import { watch } from "./watch.js";
 
@@ -16,7 +17,7 @@ let functions = null;
 function functionRow(fn) {
 	const aliases = Object.entries(fn.aliases).map(([alias, version]) => `${alias} → ${version}`);
 	return row(
-		el("a", { href: pageOf(fn) }, fn.name),
+		[el("a", { href: pageOf(fn) }, fn.name), ...problemMarks(fn)],
 		fn.task ? "task" : fn.kind,
 		[`${fn.version}`, ...aliasMarks(aliases)],
 		wide(CALLERS[fn.access]),

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The limits of a function, and the settings of its instances. A change makes a new version.
 import { field } from "../dialog.js";
-import { $, el, fill, notice, small } from "../dom.js";
+import { $, el, fill, small } from "../dom.js";
 import { REQUEST_FIELDS } from "../fields.js";
 import { onAbout } from "../session.js";
 import { EVENTS, facts, select, textInput } from "./controls.js";
-import { change, current } from "./current.js";
-import { putFunction } from "./routes.js";
+import { current, release } from "./current.js";
+import { patchFunction } from "./routes.js";
 
 const SECOND = { unit: "s", scale: 1000 };
 
@@ -27,6 +27,7 @@ const DETAILS = {
 	event: { choices: EVENTS, applies: fn => fn.kind === "handler" },
 	network: { example: "db.example:5432" },
 	port: { usual: 8080, applies: fn => isApplication(fn) && fn.kind === "server" },
+	health_path: { example: "/health", applies: fn => fn.kind === "server" },
 	main_jar: { applies: fn => Boolean(fn.request?.main_jar) },
 	class_path: { type: "lines", applies: fn => fn.request?.class_path?.length > 0 },
 	jvm_options: { type: "lines", example: "-Dstage=live", applies: mayBeApplication },
@@ -118,19 +119,26 @@ function controlOf({ type, example = "", choices, scale = 1 }, value) {
 	if (type === "lines")
 		return el("textarea", { value, placeholder: example, rows: 3, autocapitalize: "off" });
 	if (type === "list" || type === "text") return textInput({ value, placeholder: example });
-	return el("input", { type: "number", min: "0", step: `${1 / scale}`, required: true, value });
+	return el("input", {
+		type: "number",
+		min: "0",
+		step: `${1 / scale}`,
+		placeholder: "Default",
+		value,
+	});
 }
 
-/** The request copies the newest version, so it names only the changes. */
-async function save(name, rows) {
+/** The fields that the user has changed, or null. An empty control resets its field. */
+function changesOf(rows) {
 	/** @type {FunctionRequest} */
-	const fields = { function: name, limits: {} };
+	const fields = {};
 	const changed = rows.filter(({ control, before }) => control.value !== before);
-	for (const { resource, control } of changed)
-		(resource.isLimit ? fields.limits : fields)[resource.name] = parse(resource, control.value);
-	if (!changed.length) return;
-	const { version } = await putFunction(name, fields);
-	notice(`Version ${version} has the new settings.`);
+	for (const { resource, control } of changed) {
+		const text = control.value.trim();
+		const parent = resource.isLimit ? (fields.limits ??= {}) : fields;
+		parent[resource.name] = text ? parse(resource, text) : null;
+	}
+	return changed.length ? fields : null;
 }
 
 function set() {
@@ -146,11 +154,16 @@ function set() {
 			type === "lines" ? "One on each line." : "",
 		),
 	);
-	return change({
+	return release({
 		title: `Resources of ${fn.name}`,
-		content: [el("div", "fields", ...fields), small("A change makes a new version.")],
+		content: [
+			el("div", "fields", ...fields),
+			small("A change makes a new version. Clear a field to restore its default."),
+		],
 		verb: "Save",
-		submit: () => save(fn.name, rows),
+		send: patchFunction,
+		read: () => changesOf(rows),
+		describe: ({ version }) => `Version ${version} has the new settings.`,
 	});
 }
 

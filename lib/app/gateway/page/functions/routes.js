@@ -16,20 +16,29 @@ export const mayUse = fn => fn.access !== "owner" || owns(fn);
 /** @returns {Promise<ListedFunction[]>} */
 export const listFunctions = async () => (await json("functions")).functions;
 
+/** Has no timeout, because the start of a server may take ten minutes. */
+export const sendChange = (method, path, fields, signal = new AbortController().signal) =>
+	json(path, { method, body: JSON.stringify(fields), signal });
+
 /**
- * Has no timeout, because the trial of a server may take ten minutes.
  * @param {FunctionRequest} fields
  * @returns {Promise<DeployedFunction>}
  */
-export async function putFunction(name, fields, signal = new AbortController().signal) {
-	const put = body => json(pathOf(name), { method: "PUT", body: JSON.stringify(body), signal });
+async function storeFunction(method, name, fields, signal) {
+	const send = body => sendChange(method, pathOf(name), body, signal);
 	try {
-		return await put(fields);
+		return await send(fields);
 	} catch (error) {
 		if (error.problem?.code !== "owner_conflict") throw error;
-		return put({ ...fields, owner: await confirmOwner(await json(pathOf(name))) });
+		return send({ ...fields, owner: await confirmOwner(await json(pathOf(name))) });
 	}
 }
+
+/** With code, this resets the settings of a version that the fields leave out. */
+export const putFunction = (name, fields, signal) => storeFunction("PUT", name, fields, signal);
+
+/** Changes only the given fields, and resets those that are null. */
+export const patchFunction = (name, fields, signal) => storeFunction("PATCH", name, fields, signal);
 
 /** @param {FunctionVersion} fn */
 export function pageOf(fn) {

@@ -16,7 +16,7 @@ interface Controls {
 
 type Access = "owner" | "keys" | "public";
 
-/** A body of PUT /functions/NAME. The gateway takes null for a missing field. */
+/** A body of PUT or PATCH /functions/NAME. A field that is null gets its default. */
 type FunctionRequest = Record<string, any>;
 
 /** The optional fields are for the owner, or of handlers and servers. */
@@ -43,6 +43,7 @@ interface KeptVersion extends FunctionVersion {
 
 interface ListedFunction extends FunctionVersion {
 	aliases: Record<string, number>;
+	problems?: Record<"code" | "message", string>[];
 }
 
 interface DeployedFunction extends ListedFunction {
@@ -68,6 +69,31 @@ interface OpenFunction extends StoredFunction {
 	/** The owner has hosting. */
 	hosting: boolean;
 }
+
+type Sender = (name: string, fields: FunctionRequest, signal: AbortSignal) => Promise<any>;
+
+interface ReleaseOptions extends Omit<FormOptions, "submit"> {
+	/** Returns the fields for send, or null if nothing has changed. */
+	read: () => FunctionRequest | null;
+	send: Sender;
+	/** The notice after a success. */
+	describe?: (response: DeployedFunction) => string;
+}
+
+interface PendingRollout extends Record<"id" | "state" | "output", string> {
+	next: number;
+}
+
+interface FunctionInstance extends Record<"age_ms" | "memory_mb" | "running" | "calls", number> {
+	id: string;
+	worker: NodeId;
+	/** null for the candidate of a new version. */
+	version: number | null;
+	state: string;
+	outdated: boolean;
+}
+
+type ThreadDump = Partial<Record<"text" | "error", string>>;
 
 interface Follower {
 	name: string;

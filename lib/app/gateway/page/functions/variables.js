@@ -4,49 +4,49 @@ import { field } from "../dialog.js";
 import { $, el, fillRows, fillText, row } from "../dom.js";
 import { keyName } from "../session.js";
 import { actions, rowButton, textInput } from "./controls.js";
-import { change, current } from "./current.js";
-import { putFunction } from "./routes.js";
+import { current, release } from "./current.js";
+import { patchFunction } from "./routes.js";
 
 const HINT = "The code reads them with System.getenv(). Their values are never shown.";
-const EFFECT = "All versions get it. New instances replace the running ones.";
+const EFFECT =
+	"All versions get it. The running instances serve until new ones have started with it.";
 
 const valueInput = () => el("textarea", { rows: 3, autocomplete: "off", autocapitalize: "off" });
 
 function add() {
-	const { name } = current();
 	const input = textInput({ required: true, placeholder: "DB_PASSWORD" });
 	const value = valueInput();
-	const submit = () => {
+	const read = () => {
 		const variable = input.value.trim();
 		if (current().env?.includes(variable))
 			throw Error(`${variable} exists. Replace it instead.`);
-		return putFunction(name, { env: { [variable]: value.value } });
+		return { env: { [variable]: value.value } };
 	};
 	const content = [field("Name", input), field("Value", value, EFFECT)];
-	return change({ title: "Add a variable", content, verb: "Add", submit });
+	return release({ title: "Add a variable", content, verb: "Add", read, send: patchFunction });
 }
 
 function replace(variable) {
-	const { name } = current();
 	const value = valueInput();
-	return change({
+	return release({
 		title: `Replace ${variable}`,
 		content: [field("New value", value, EFFECT)],
 		verb: "Replace",
-		submit: () => putFunction(name, { env: { [variable]: value.value } }),
+		send: patchFunction,
+		read: () => ({ env: { [variable]: value.value } }),
 	});
 }
 
 function remove(variable) {
-	const { name } = current();
 	const options = {
 		title: `Remove ${variable}?`,
 		content: [el("p", "", "Its value is lost, and new instances replace the running ones.")],
 		verb: "Remove",
 		danger: true,
-		submit: () => putFunction(name, { env: { [variable]: null } }),
+		send: patchFunction,
+		read: () => ({ env: { [variable]: null } }),
 	};
-	return change(options, $("fn-add-variable"));
+	return release(options, $("fn-add-variable"));
 }
 
 /** @param {OpenFunction} fn */

@@ -1,31 +1,32 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The Versions tab, and rolling back.
-import { $, el, fillRows, notice, row, small, wide } from "../dom.js";
+import { $, el, fillRows, row, small, wide } from "../dom.js";
 import { date } from "../format.js";
 import { showAliases } from "./aliases.js";
 import { aliasMarks, actions, rowButton } from "./controls.js";
-import { change, current } from "./current.js";
-import { pageOf, putFunction } from "./routes.js";
+import { current, release } from "./current.js";
+import { pageOf, pathOf, sendChange } from "./routes.js";
 
 const HASH_CHARS = 12;
 
 /** A number never means other code, so a rollback stores a copy of the old version. */
 function rollBack(version) {
-	const { name, version: newest } = current();
-	const submit = async () => {
-		const copy = await putFunction(name, { function: `${name}@${version}` });
-		if (copy.version === newest) notice(`Version ${newest} already equals version ${version}.`);
-		else
-			notice(`Version ${copy.version} is a copy of version ${version}, and takes the calls.`);
-	};
-	return change({
+	const { version: newest } = current();
+	const describe = copy =>
+		copy.version === newest
+			? `Version ${newest} already equals version ${version}.`
+			: `Version ${copy.version} is a copy of version ${version}, and takes the calls.`;
+	return release({
 		title: `Roll back to version ${version}?`,
 		content: [
 			el("p", "", `A copy of version ${version} becomes the newest, and takes the calls.`),
 			small("Variables and aliases stay as they are. To roll an alias back, move it."),
 		],
 		verb: "Roll back",
-		submit,
+		send: (name, fields, signal) =>
+			sendChange("POST", `${pathOf(name)}/rollback`, fields, signal),
+		read: () => ({ version }),
+		describe,
 	});
 }
 
