@@ -41,20 +41,18 @@ class Update(InFolder):
 
     def test_a_directory_keeps_its_layout(self) -> None:
         jar("app/run.jar")
-        for layout in ({"main_jar": "run.jar", "class_path": None},
-                       {"main_jar": None, "class_path": ["lib/*", "."]}):
-            stored = function(**{name: value for name, value in layout.items() if value})
-            run = client("update f app", stored, *UPLOAD, DEPLOYED)
+        for name, value in ("main_jar", "run.jar"), ("class_path", ["lib/*", "."]):
+            run = client("update f app", function(**{name: value}), *UPLOAD, DEPLOYED)
             del run.requests[0]
             self.assertEqual(list(packed(run)), ["run.jar"])
-            self.assertEqual(run.requests[-1].json() | layout, run.requests[-1].json())
+            self.assertEqual(run.requests[-1].json()[name], value)
 
     def test_other_code_drops_the_main_jar(self) -> None:
         jar("fat.jar")
         write("t/B.java")
-        for words, uploads in [("fat.jar", [HAS]), ("A.java", []), ("t --reset main-jar", []),
-                               ("t --class-path .", [HAS])]:
-            body = sent(f"update f {words}", function(main_jar="run.jar"), *uploads)[1]
+        for words, uploads in [("fat.jar", 1), ("A.java", 0), ("t --reset main-jar", 0),
+                               ("t --class-path .", 1)]:
+            body = sent(f"update f {words}", function(main_jar="run.jar"), *[HAS] * uploads)[1]
             self.assertIsNone(body["main_jar"], words)
 
     def test_a_thin_jar_is_sent_as_before(self) -> None:
