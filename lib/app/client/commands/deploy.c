@@ -194,23 +194,15 @@ static int read_update(const struct client *c, struct client_line line, const ch
 		client_archive_keep_layout(&line, line.words[2]);
 	if (read_function(body, &line) != 0)
 		return CLIENT_EXIT_USAGE;
+	/* The cluster cannot tell a self-contained jar from a zip with the main jar. */
+	if (has_code(body) && has(kept, "main_jar") && !has(body->json, "main_jar"))
+		json_object_set_new(body->json, "main_jar", json_null());
 	return client_settings_add_resets(body->json, &line);
-}
-
-/* New code has the layout with which it was packed, and the two layouts exclude each
- * other. */
-static int patch(const struct client *c, const struct client_line *line,
-		 struct client_body *body)
-{
-	json_auto_t *no_layout = json_pack("{s:n,s:n}", "main_jar", "class_path");
-
-	if (has_code(body) || client_names_layout(line))
-		json_object_update_missing(body->json, no_layout);
-	return store(c, "PATCH", line->words[1], body, NULL);
 }
 
 int client_update(const struct client *c, const struct client_line *line)
 {
+	const char *name = line->words[1];
 	client_autobody struct client_body body = {0};
 	jsl_autofree char *path = client_function_path(line, "");
 	json_auto_t *fields = NULL;
@@ -224,10 +216,10 @@ int client_update(const struct client *c, const struct client_line *line)
 	fields = all_fields(&body, line);
 	if (has_code(&body) || client_has_version_settings(fields) ||
 	    client_has_shared_settings(fields))
-		return patch(c, line, &body);
+		return store(c, "PATCH", name, &body, NULL);
 	client_complain(
 		"update needs new code or a setting, as in: update %s --memory-mb 512",
-		line->words[1]);
+		name);
 	return CLIENT_EXIT_USAGE;
 }
 
@@ -281,7 +273,7 @@ int client_deploy(const struct client *c, const struct client_line *line)
 	if (has_code(&body) || has(fields, "cases") || has(fields, "support"))
 		return replace_version(c, name, path, &body, fields);
 	if (client_has_version_settings(fields))
-		return patch(c, line, &body);
+		return store(c, "PATCH", name, &body, NULL);
 	if (client_has_shared_settings(fields))
 		return store(c, "PUT", name, &body, NULL);
 	client_complain("deploy needs a file behind the name, as in: deploy %s Tax.java",
