@@ -109,7 +109,7 @@ class Rollouts(Waiting):
         "stderr": "\x1b[2J\nagain\nagain\nlast err\n"})
 
     def play(self, gateway: socket.socket, polls: list[bytes], result: bytes,
-             seconds: int = 3) -> list[int]:
+             seconds: int = 5) -> list[int]:
         """After a pause, responds to the polls and then to the change. Returns their offsets."""
         offsets = []
         skip(seconds)

@@ -123,6 +123,11 @@ class Changes(InFolder):
         for words in self.CHECKED:
             self.assertIn("no database", client(words, FAILED, code=1).err, words)
 
+    def test_the_failure_of_a_stored_version_names_it(self) -> None:
+        detail = "version 1 for the alias prod has failed; force (--force) skips this check"
+        failed = problem(422, "does_not_start", detail, job={"status": "exception"})
+        self.assertIn(detail, client("update f --env A=1", failed, code=1).err)
+
     def test_an_old_gateway_gets_a_remedy(self) -> None:
         unknown = problem(400, "invalid", "the field 'force' is unknown; there are: source")
         for words, response, text in [

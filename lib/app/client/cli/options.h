@@ -36,9 +36,9 @@ enum client_group {
 	CLIENT_RESULTS = 1 << 22,
 	CLIENT_REPORT = 1 << 23,
 	CLIENT_APPLICATION_LIMITS = 1 << 24,
-	CLIENT_LOG = 1 << 27,
-	CLIENT_FORCE = 1 << 29,
-	CLIENT_UPDATE = 1 << 30,
+	CLIENT_LOG = 1 << 25,
+	CLIENT_FORCE = 1 << 26,
+	CLIENT_UPDATE = 1 << 27,
 };
 
 /** The command line. The words are borrowed from main(). */

@@ -111,17 +111,22 @@ static int print_compile_error(const struct client *c, const json_t *problem,
 	return code;
 }
 
-static int print_failed_start(const struct client_rollout *rollout, const json_t *job,
+static int print_failed_start(const struct client_rollout *rollout, const json_t *problem,
 			      const struct client_project *project)
 {
 	const char *name = rollout->name;
+	const char *detail = client_string(problem, "detail", "");
+	const json_t *job = json_object_get(problem, "job");
 
 	client_rollout_print_failure(rollout, job, project);
 	/* A run reports this status only by its exit code, which is not passed on here.
 	 */
 	if (client_result_status(job) == JSL_STATUS_NONZERO_EXIT)
 		client_complain("%s: %s", name, client_string(job, "message", "exited"));
-	client_complain("%s: the function does not start, so nothing was stored", name);
+	/* If a stored version has failed, the detail names it and offers a remedy. */
+	if (strstr(detail, "--force") == NULL)
+		detail = "the function does not start, so nothing was stored";
+	client_complain("%s: %s", name, detail);
 	return EXIT_FAILURE;
 }
 
@@ -139,7 +144,7 @@ int client_deployment_print_refusal(const struct client_rollout *rollout,
 	if (strcmp(code, "does_not_compile") == 0)
 		return print_compile_error(c, problem, name, project);
 	if (reply->status == 422 && job != NULL)
-		return print_failed_start(rollout, job, project);
+		return print_failed_start(rollout, problem, project);
 	if (cause != NULL)
 		client_complain("%s: %s", name, cause);
 	(void)client_problem(c, reply, name);

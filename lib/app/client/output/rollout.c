@@ -14,7 +14,7 @@
 #include "app/client/output/rollout.h"
 #include "base/cleanup.h"
 
-#define FIRST_POLL_S 3
+#define FIRST_POLL_S 5 /* even a small server needs over 2 s */
 #define POLL_S	     1
 #define HINT_S	     15
 #define PRINTED_MAX  (256u << 10) /* more than the output of a failed start */
