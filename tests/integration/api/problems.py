@@ -84,17 +84,19 @@ class Problems(unittest.TestCase):
 
     def test_a_minimum_without_memory_or_worker(self) -> None:
         self.deploy("native", native=True, min_instances=1)
-        self.deploy("pair", min_instances=2)
-        restart_worker("memory-mb = 64")
+        restart_worker("memory-mb = 64")  # a first start reserves all of it
+        self.deploy("idle", idle_ms=3600000)
+        admin.ok("POST", "/functions/idle")
+        self.deploy("needy", min_instances=1, force=True)
         self.assertIn("no running worker", await_warning("native", "function_below_minimum"))
-        self.assertIn("functions.memory-mb", await_warning("pair", "function_below_minimum"))
+        self.assertIn("functions.memory-mb", await_warning("needy", "function_below_minimum"))
         restart_worker(SETTINGS)
         await_no_warning("native")
-        await_no_warning("pair")
+        await_no_warning("needy")
 
     def test_rollouts_and_slow_starts_are_no_problems(self) -> None:
         self.deploy("quiet", min_instances=1)
-        admin.expect(200, "PATCH", "/functions/quiet", {"idle_ms": 50000})
+        admin.expect(201, "PATCH", "/functions/quiet", {"idle_ms": 50000})
         admin.expect(422, "PATCH", "/functions/quiet", {"env": {"MOOD": "bad"}})
         late = admin.expect(200, "PUT", "/functions/quiet", {"env": {"MOOD": "slow"}})
         self.assertIn("successors are not ready yet", late["warnings"][0])
