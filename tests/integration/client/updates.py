@@ -61,7 +61,7 @@ class Update(InFolder):
         body = sent("update f app/run-2.jar", function(main_jar="run-1.jar"), HAS)[1]
         self.assertEqual(body["main_jar"], "run-2.jar")
         body = sent("update f app/run-2.jar", function(handler="A::b"), HAS, HAS)[1]
-        self.assertEqual((body["main_jar"], body["jars"][0]["name"]), (None, "a.jar"))
+        self.assertEqual((body.get("main_jar"), body["jars"][0]["name"]), (None, "a.jar"))
 
     def test_code_is_not_uploaded_for_a_missing_or_foreign_function(self) -> None:
         self.assertIn("no such function", client("update f A.java", NO_FUNCTION, code=125).err)
