@@ -9,3 +9,6 @@ EXTRA_DIST += %D%/Probe.java %D%/ProbeAgent.java %D%/applications.py %D%/hostile
 # Calls during restarts, and without a quorum.
 long_tests += %D%/no_quorum.py %D%/rolling_restart.py
 EXTRA_DIST += %D%/SlowStart.java %D%/no_quorum.py %D%/rolling_restart.py
+
+long_tests += %D%/replacement.py
+EXTRA_DIST += %D%/replacement.py %D%/Moody.java
