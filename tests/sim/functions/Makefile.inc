@@ -8,6 +8,7 @@ sim_tests += %D%/test_sim_functions
 	%D%/gateway.c \
 	%D%/instance.c \
 	%D%/network.c \
+	%D%/rollout.c \
 	%D%/rules.c \
 	%D%/stories.c \
 	%D%/test_sim_functions.c \

@@ -17,11 +17,16 @@
 static void on_catalog(struct world *w, struct node *n, void *arg)
 {
 	(void)arg;
-	if (w->leader == NULL || n->edition == w->edition)
+	if (w->leader == NULL)
 		return;
 	n->edition = w->edition;
-	if (n->is_worker)
-		worker_survey(w, n);
+	if (!n->is_worker)
+		return;
+	for (struct version *v = w->versions; v < w->versions + w->n_versions; v++)
+		if (v->deleted == 0)
+			rollout_adopt(w, n, v, n->edition);
+	worker_survey(w, n);
+	jsl_pool_abort_orphans(n->pool);
 }
 
 static void publish(struct world *w)
@@ -37,20 +42,35 @@ static uint64_t next_edition(struct world *w)
 	return ++w->edition;
 }
 
-void function_deploy(struct world *w, struct function *f)
+struct version *version_add(struct world *w, struct function *f)
 {
 	struct version *v = &w->versions[w->n_versions];
 
 	if (w->n_versions == VERSIONS_MAX)
-		return;
-	*v = (struct version){.function = f,
-			      .older = f->newest,
-			      .number = w->n_versions++,
-			      .created = next_edition(w)};
+		return NULL;
+	*v = (struct version){.function = f, .number = w->n_versions++};
+	v->placement = v->number;
+	return v;
+}
+
+void version_publish(struct world *w, struct version *v)
+{
+	struct function *f = v->function;
+
+	v->older = f->newest;
+	v->created = next_edition(w);
 	if (v->older != NULL)
 		v->older->replaced = v->created;
 	f->newest = v;
 	trace(w, "function %td has version %" PRIu64, f - w->functions, v->number);
+}
+
+void function_deploy(struct world *w, struct function *f)
+{
+	struct version *v = version_add(w, f);
+
+	if (v != NULL)
+		version_publish(w, v);
 }
 
 struct function *function_add(struct world *w, const struct function *settings)
@@ -70,6 +90,12 @@ void function_revise(struct world *w, struct function *f)
 	trace(w, "version %" PRIu64 " is revised", f->newest->number);
 	if (f->newest->revised == 0)
 		f->newest->revised = next_edition(w);
+}
+
+void function_revise_softly(struct world *w, struct function *f)
+{
+	f->newest->revised_softly |= f->newest->revised == 0;
+	function_revise(w, f);
 }
 
 void version_delete(struct world *w, struct version *v)
@@ -95,8 +121,15 @@ static void on_election(struct world *w, struct node *none, void *arg)
 		return;
 	}
 	w->leader = candidate;
+	w->elected_us = w->now_us;
 	trace(w, "node %" PRIu64 " leads", candidate->id);
 	publish(w);
+}
+
+static void on_leader_lost(struct world *w, struct node *n, void *arg)
+{
+	(void)arg;
+	jsl_pool_orphan_candidates(n->pool, w->now_us);
 }
 
 static void depose(struct world *w, const struct node *n)
@@ -104,6 +137,9 @@ static void depose(struct world *w, const struct node *n)
 	if (w->leader != n)
 		return;
 	w->leader = NULL;
+	w->term++;
+	each_worker (worker, w)
+		after(w, 0, worker, on_leader_lost, NULL);
 	after(w, between(w, 500 * MS, chance(w, 20) ? 20 * SECONDS : 2 * SECONDS), NULL,
 	      on_election, NULL);
 }

@@ -69,7 +69,9 @@ static bool hand_over(struct world *w, struct node *n, const struct version *v,
 	if (!h->begun)
 		jsl_handover_init(&h->core, w->now_us, instances);
 	h->begun = true;
-	settings.number = settings.placement = v->number;
+	settings.number = v->number;
+	settings.placement = v->placement;
+	settings.rollout = rollout_id(v, n->edition);
 	worker = jsl_handover_next(&h->core, w->now_us, &settings, members,
 				   node_members(w, n, members), &probe.probe);
 	if (worker != 0)

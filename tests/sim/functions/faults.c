@@ -124,11 +124,27 @@ static void break_worker(struct world *w)
 	after(w, duration(w), NULL, on_repaired, n);
 }
 
+static void sicken_instances(struct world *w)
+{
+	struct node *n = any_worker(w);
+
+	if (!n->up || n->stopped)
+		return;
+	w->struck_us = w->now_us;
+	jsl_list_foreach (it, &n->instances) {
+		struct instance *i = jsl_container_of(it, struct instance, link);
+
+		if (instance_serves(i) && !i->unhealthy && chance(w, 50))
+			instance_sicken(w, i, duration(w));
+	}
+	node_act(w, n);
+}
+
 static void on_fault(struct world *w, struct node *none, void *arg)
 {
 	static void (*const faults[])(struct world *) = {
 		kill_node,   kill_node,	  stop_node,	   stop_node,	 restart_gently,
-		cut_gateway, cut_gateway, suspect_wrongly, break_worker,
+		cut_gateway, cut_gateway, suspect_wrongly, break_worker, sicken_instances,
 	};
 
 	if (!w->striking)
@@ -152,6 +168,19 @@ static void on_change(struct world *w, struct node *none, void *arg)
 		version_delete(w,
 			       f->newest->older != NULL ? f->newest->older : f->newest);
 	after(w, between(w, 0, 10 * SECONDS), none, on_change, arg);
+}
+
+static void on_release(struct world *w, struct node *none, void *arg)
+{
+	struct function *f = &w->functions[between(w, 0, w->n_functions - 1)];
+
+	if (!w->calling)
+		return;
+	if (w->leader != NULL && chance(w, 75))
+		function_release(w, f);
+	else if (w->leader != NULL)
+		function_revise_softly(w, f);
+	after(w, between(w, 0, 8 * SECONDS), none, on_release, arg);
 }
 
 /* ---- the world ---- */
@@ -196,6 +225,7 @@ struct world *world_draw(uint64_t seed)
 	struct function f = draw_modest(w);
 
 	w->pool_opts.memory_bytes = PICK(w, 400 * MB, 800 * MB, 8192 * MB);
+	w->pool_opts.reserve_bytes = PICK(w, MB, LIMIT_BYTES, w->pool_opts.memory_bytes);
 	w->pool_opts.cores = (uint32_t)PICK(w, 1, 2, 4);
 	w->pool_opts.waiting_calls = (uint32_t)PICK(w, 256, 8192);
 	for (unsigned key = 0; key < KEYS; key++)
@@ -212,5 +242,7 @@ struct world *world_draw(uint64_t seed)
 	after(w, between(w, 0, 5 * SECONDS), NULL, on_fault, NULL);
 	if (chance(w, 60))
 		after(w, between(w, 0, 5 * SECONDS), NULL, on_change, NULL);
+	if (chance(w, 60))
+		after(w, between(w, 0, 5 * SECONDS), NULL, on_release, NULL);
 	return w;
 }

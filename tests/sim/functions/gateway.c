@@ -217,7 +217,9 @@ struct call *gateway_call(struct world *w, struct node *g, struct function *f, b
 	c->routed.wait_ms = f->wait_ms;
 	jsl_list_push_back(&g->calls, &c->link);
 	f->calls++;
-	settings.number = settings.placement = v->number;
+	settings.number = v->number;
+	settings.placement = v->placement;
+	settings.rollout = c->rollout = rollout_id(v, g->edition);
 	expect(w, jsl_router_call(g->router, w->now_us, &settings, &c->routed) == 0,
 	       "out of memory");
 	node_act(w, g);

@@ -16,6 +16,48 @@ static const struct function *function_of(const struct instance *i)
 	return i->version->function;
 }
 
+bool instance_serves(const struct instance *i)
+{
+	return i->ready && !i->draining && !i->stopping && i->candidate == NULL;
+}
+
+bool instance_is_flawed(const struct instance *i)
+{
+	return i->unhealthy || i->revision < i->worker->revisions[i->version->number];
+}
+
+static void on_recovered(struct world *w, struct node *n, void *arg)
+{
+	struct instance *i = arg;
+
+	if (i->pooled == NULL)
+		return;
+	i->unhealthy = false;
+	i->ready_us = i->relieved_us = w->now_us;
+	jsl_pool_set_healthy(n->pool, i->pooled, true);
+}
+
+void instance_sicken(struct world *w, struct instance *i, uint64_t us)
+{
+	trace(w, "worker %" PRIu64 " has an unhealthy instance of %" PRIu64,
+	      i->worker->id, i->version->number);
+	i->unhealthy = true;
+	jsl_pool_set_healthy(i->worker->pool, i->pooled, false);
+	after(w, us, i->worker, on_recovered, i);
+}
+
+static bool has_flawed_instance(const struct node *n, const struct version *v)
+{
+	jsl_list_foreach (it, &n->instances) {
+		const struct instance *i = jsl_container_of(it, struct instance, link);
+
+		if (i->version == v && instance_serves(i) && instance_is_flawed(i) &&
+		    (i->unhealthy || v->revised_softly))
+			return true;
+	}
+	return false;
+}
+
 static void end(struct world *w, struct instance *i, bool unable)
 {
 	if (i->pooled == NULL)
@@ -32,8 +74,10 @@ static void on_started(struct world *w, struct node *n, void *arg)
 
 	if (i->stopping)
 		return;
-	if (n->broken || function_of(i)->handler == FAILS) {
-		n->failed_us[i->version->number] = w->now_us;
+	if (n->broken || function_of(i)->handler == FAILS ||
+	    (i->candidate != NULL && i->candidate->broken)) {
+		if (i->candidate == NULL)
+			n->failed_us[i->version->number] = w->now_us;
 		end(w, i, n->broken);
 		return;
 	}
@@ -46,12 +90,17 @@ static void on_started(struct world *w, struct node *n, void *arg)
 void instance_start(struct world *w, struct node *n, const struct jsl_pool_action *a)
 {
 	struct instance *i = world_alloc(w, sizeof(*i));
+	const struct rollout *r = rollout_of(w, a->number);
+	struct version *v = r != NULL ? r->version : &w->versions[a->number];
 
 	trace(w, "worker %" PRIu64 " starts an instance of %" PRIu64, n->id, a->number);
 	*i = (struct instance){.worker = n,
-			       .version = &w->versions[a->number],
+			       .version = v,
+			       .candidate = r,
+			       .replaces = r != NULL || has_flawed_instance(n, v),
 			       .pooled = a->instance,
-			       .revision = n->revisions[a->number],
+			       .revision = r != NULL ? v == r->replaces
+						     : n->revisions[v->number],
 			       .started_us = w->now_us,
 			       .bytes = BASE_BYTES,
 			       .measured_bytes = BASE_BYTES};

@@ -20,6 +20,9 @@
 /* A gateway avoids a worker for at most this time after a fault or a refusal. */
 #define AVOIDED_US (10 * SECONDS)
 
+/* A replaced instance stays for gateways that lag (W9). */
+#define LAG_US (2 * SECONDS)
+
 #define instance_of(it) jsl_container_of(it, struct instance, link)
 
 static bool needs_jdk(const struct version *v)
@@ -72,8 +75,8 @@ static bool has_idle_instance(const struct node *n, const struct version *v,
 	jsl_list_foreach (it, &n->instances) {
 		const struct instance *i = instance_of(it);
 
-		if (i->version == v && i->ready && i->ready_us <= ready_us &&
-		    i->n_running == 0 && !i->draining && !i->stopping)
+		if (i->version == v && instance_serves(i) && i->ready_us <= ready_us &&
+		    i->n_running == 0 && !i->unhealthy)
 			return true;
 	}
 	return false;
@@ -157,18 +160,53 @@ void rules_end(struct world *w, const struct call *c, enum jsl_answer_kind kind)
 		       "W8: other keys hold up a modest function");
 }
 
+void rules_dispatch(struct world *w, const struct instance *chosen)
+{
+	expect(w, chosen->candidate == NULL, "W14: a candidate gets a call");
+	if (!chosen->unhealthy)
+		return;
+	/* Only the pool knows of an eviction before the last call has ended. */
+	jsl_list_foreach (it, &chosen->worker->instances) {
+		const struct instance *i = instance_of(it);
+
+		if (i->version == chosen->version && instance_serves(i) && !i->unhealthy)
+			expect(w,
+			       jsl_pool_instance_info(i->pooled).state ==
+				       JSL_POOL_IS_STOPPING,
+			       "W15: an unhealthy instance gets a call beside a healthy "
+			       "one");
+	}
+}
+
 void rules_run(struct world *w, const struct instance *i, const struct request *q)
 {
 	const struct call *c = q->call;
 
 	expect(w, c->runs <= (c->repeatable ? 2 : 1), "W5: a call runs too often");
 	expect(w, i->version == c->version, "W4: a call runs in another version");
-	expect(w, i->revision >= c->revision, "W9: a call runs in an old revision");
+	expect(w, i->revision >= c->revision || c->version->revised_softly,
+	       "W9: a call runs in an old revision");
 	expect(w, i->ready && !i->draining && !i->stopping,
 	       "W6: a call runs in an instance that takes none");
 }
 
 /* ---- instances ---- */
+
+/* True if @i may be in the reserve, because it replaces another instance or is replaced.
+ */
+static bool may_be_extra(const struct world *w, const struct instance *i)
+{
+	return i->candidate != NULL || (i->replaces && !i->ready) || i->unhealthy ||
+	       (instance_is_flawed(i) && i->version->revised_softly) ||
+	       w->now_us - i->relieved_us <= LAG_US + WALL_US + MARGIN_US;
+}
+
+/* A start beside a flawed instance may be a successor, or a further instance. */
+static bool is_same_kind(const struct instance *a, const struct instance *b)
+{
+	return (a->candidate != NULL && b->candidate != NULL) ||
+	       (!a->replaces && !b->replaces);
+}
 
 static void check_starts_at_once(struct world *w, const struct instance *started)
 {
@@ -181,35 +219,74 @@ static void check_starts_at_once(struct world *w, const struct instance *started
 			continue;
 		all++;
 		fresh += w->now_us - i->started_us < SLOW_START_US;
-		own += i->version->function->key == started->version->function->key;
+		own += i->version->function->key == started->version->function->key &&
+		       (i == started || is_same_kind(i, started));
 	}
 	expect(w, all <= w->pool_opts.cores || (own == 1 && fresh <= w->pool_opts.cores),
 	       "W3: more starts at once than cores");
 }
 
+static void check_limits(struct world *w, const struct instance *started)
+{
+	unsigned key = started->version->function->key;
+	uint64_t most_bytes = w->pool_opts.memory_bytes, most = w->key_instances[key];
+	uint64_t bytes = 0, of_key = 0;
+
+	jsl_list_foreach (it, &started->worker->instances) {
+		const struct instance *i = instance_of(it);
+
+		if (!started->replaces && may_be_extra(w, i))
+			continue;
+		bytes += i->measured_bytes;
+		of_key += i->version->function->key == key;
+	}
+	if (started->replaces) {
+		most_bytes += w->pool_opts.reserve_bytes;
+		most = 2 * most + 1;
+	}
+	expect(w, bytes <= most_bytes, "W8: a start exceeds the memory");
+	expect(w, w->key_instances[key] == 0 || of_key <= most,
+	       "W8: a key has too many instances");
+}
+
+static unsigned count_regular(struct world *w, const struct version *v)
+{
+	unsigned count = 0;
+
+	each_worker (n, w) {
+		jsl_list_foreach (it, &n->instances)
+			count += instance_of(it)->version == v &&
+				 !may_be_extra(w, instance_of(it));
+	}
+	return count;
+}
+
 void rules_start(struct world *w, const struct instance *started)
 {
 	const struct version *v = started->version;
-	const struct function *f = v->function;
-	const struct node *n = started->worker;
-	uint64_t bytes = 0, of_key = 0;
 
-	jsl_list_foreach (it, &n->instances) {
-		bytes += instance_of(it)->measured_bytes;
-		of_key += instance_of(it)->version->function->key == f->key;
-	}
 	check_starts_at_once(w, started);
-	expect(w, bytes <= w->pool_opts.memory_bytes, "W8: a start exceeds the memory");
-	expect(w, w->key_instances[f->key] == 0 || of_key <= w->key_instances[f->key],
-	       "W8: a key has too many instances");
-	expect(w, w->now_us - n->failed_us[v->number] >= SECONDS,
+	check_limits(w, started);
+	if (started->candidate != NULL)
+		return;
+	expect(w, w->now_us - started->worker->failed_us[v->number] >= SECONDS,
 	       "W3: no pause after a failed start");
 	if (w->struck_us == 0 && !v->refused)
-		expect(w, v->instances <= f->settings.max_instances,
+		expect(w, count_regular(w, v) <= v->function->settings.max_instances,
 		       "W2: more instances than max_instances");
 }
 
 /* ---- the state ---- */
+
+static void watch_ended_candidate(struct world *w, const struct instance *i)
+{
+	uint64_t since_us = jsl_max(i->candidate->ended_us,
+				    jsl_max(w->elected_us, i->worker->resumed_us));
+
+	if (w->leader != NULL && !i->worker->stopped)
+		expect(w, w->now_us - since_us <= LAG_US + MARGIN_US,
+		       "W14: a candidate is left behind");
+}
 
 static void watch_worker(struct world *w, struct node *n)
 {
@@ -217,8 +294,13 @@ static void watch_worker(struct world *w, struct node *n)
 	uint64_t bytes = 0;
 
 	expect(w, broken == NULL, "pool: %s", broken != NULL ? broken : "");
-	jsl_list_foreach (it, &n->instances)
-		bytes += instance_of(it)->ready ? instance_of(it)->bytes : 0;
+	jsl_list_foreach (it, &n->instances) {
+		const struct instance *i = instance_of(it);
+
+		bytes += i->ready && !may_be_extra(w, i) ? i->bytes : 0;
+		if (i->candidate != NULL && i->candidate->ended_us != 0)
+			watch_ended_candidate(w, i);
+	}
 	if (bytes <= w->pool_opts.memory_bytes || n->stopped)
 		n->over_us = 0;
 	else if (n->over_us == 0)
@@ -269,7 +351,7 @@ void rules_watch(struct world *w, struct node *none, void *arg)
 static void check_at_rest(struct world *w, const struct version *v)
 {
 	const struct function *f = v->function;
-	bool listed = v->replaced == 0 && v->deleted == 0;
+	bool listed = v->created != 0 && v->replaced == 0 && v->deleted == 0;
 	bool roomy =
 		w->pool_opts.memory_bytes >= 4096 * MB && w->key_instances[f->key] == 0;
 	unsigned minimum = listed ? f->settings.min_instances : 0;

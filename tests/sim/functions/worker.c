@@ -73,8 +73,8 @@ void worker_end(struct world *w, struct node *n)
 
 /* ---- versions ---- */
 
-static uint32_t own_part(const struct world *w, const struct node *n,
-			 const struct version *v, uint32_t total)
+uint32_t worker_part(const struct world *w, const struct node *n, const struct version *v,
+		     uint32_t total)
 {
 	struct jsl_node_info infos[WORKERS_MAX];
 	uint64_t ids[WORKERS_MAX];
@@ -84,12 +84,11 @@ static uint32_t own_part(const struct world *w, const struct node *n,
 		if (jsl_placement_can_host(&infos[i], v->function->settings.jdk) &&
 		    (!jsl_placement_is_draining(&infos[i]) || infos[i].id == n->id))
 			ids[n_ids++] = infos[i].id;
-	return jsl_placement_part_of(total, v->number, n->id, ids, n_ids);
+	return jsl_placement_part_of(total, v->placement, n->id, ids, n_ids);
 }
 
-static struct jsl_version_settings settings_of(const struct world *w,
-					       const struct node *n,
-					       const struct version *v, uint64_t edition)
+struct jsl_version_settings worker_settings(const struct world *w, const struct node *n,
+					    const struct version *v, uint64_t edition)
 {
 	const struct function *f = v->function;
 	bool newest = !has_happened(v->replaced, edition);
@@ -97,12 +96,12 @@ static struct jsl_version_settings settings_of(const struct world *w,
 	return (struct jsl_version_settings){
 		.number = v->number,
 		.revision = has_happened(v->revised, edition),
-		.hard_revision = has_happened(v->revised, edition),
+		.hard_revision = !v->revised_softly && has_happened(v->revised, edition),
 		.owner = f->key,
 		.owner_instances = w->key_instances[f->key],
 		.concurrency = f->settings.concurrency,
-		.min_here = own_part(w, n, v, newest ? f->settings.min_instances : 0),
-		.max_here = own_part(w, n, v, f->settings.max_instances),
+		.min_here = worker_part(w, n, v, newest ? f->settings.min_instances : 0),
+		.max_here = worker_part(w, n, v, f->settings.max_instances),
 		.idle_ms = f->settings.idle_ms,
 		.memory_bytes = LIMIT_BYTES,
 		.current = newest,
@@ -111,7 +110,7 @@ static struct jsl_version_settings settings_of(const struct world *w,
 
 static void describe(struct world *w, struct node *n, const struct version *v)
 {
-	struct jsl_version_settings s = settings_of(w, n, v, n->edition);
+	struct jsl_version_settings s = worker_settings(w, n, v, n->edition);
 
 	if (has_happened(v->deleted, n->edition))
 		jsl_pool_remove(n->pool, w->now_us, v->number);
@@ -132,14 +131,15 @@ void worker_survey(struct world *w, struct node *n)
 /* A fetch waits for a leader, and brings the leader's settings. */
 static void on_code(struct world *w, struct node *n, void *arg)
 {
-	const struct version *v = arg;
-	struct jsl_version_settings s = settings_of(w, n, v, w->edition);
+	struct version *v = arg;
+	struct jsl_version_settings s = worker_settings(w, n, v, w->edition);
 
 	if (w->leader == NULL) {
 		after(w, 100 * MS, n, on_code, arg);
 	} else if (v->deleted != 0) {
 		jsl_pool_remove(n->pool, w->now_us, v->number);
 	} else {
+		rollout_adopt(w, n, v, w->edition);
 		n->revisions[v->number] = s.revision;
 		n->failed_us[v->number] = 0;
 		expect(w, jsl_pool_loaded(n->pool, w->now_us, &s) == 0, "out of memory");
@@ -179,6 +179,7 @@ void worker_take(struct world *w, struct request *q)
 	q->pooled =
 		(struct jsl_pool_call){.number = v->number,
 				       .revision = q->call->revision,
+				       .rollout = q->call->rollout,
 				       .part = q->terms.part,
 				       .wait_ms = q->terms.queue_wait_ms,
 				       .patience_ms = q->terms.patience_ms,
@@ -243,6 +244,7 @@ void worker_act(struct world *w, struct node *n)
 	while (w->failure[0] == '\0' && jsl_pool_next(n->pool, w->now_us, &a)) {
 		switch (a.kind) {
 		case JSL_POOL_RUN:
+			rules_dispatch(w, jsl_pool_arg(a.instance));
 			instance_run(w, jsl_pool_arg(a.instance),
 				     jsl_container_of(a.call, struct request, pooled));
 			break;
@@ -262,8 +264,14 @@ void worker_act(struct world *w, struct node *n)
 			      n->id, a.number, a.stop);
 			instance_stop(w, jsl_pool_arg(a.instance));
 			break;
-		case JSL_POOL_REPORT: break;
-		case JSL_POOL_FORGET: n->failed_us[a.number] = 0; break;
+		case JSL_POOL_REPORT:
+			rollout_of(w, a.number)->states[n->index] =
+				jsl_pool_report(n->pool, a.number).state;
+			break;
+		case JSL_POOL_FORGET:
+			if (!jsl_pool_is_candidate(a.number))
+				n->failed_us[a.number] = 0;
+			break;
 		}
 	}
 }

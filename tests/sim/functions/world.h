@@ -64,19 +64,31 @@ struct function {
 struct version {
 	struct function *function;
 	struct version *older;
-	uint64_t number;
+	uint64_t number, placement;
 	uint64_t created, replaced, revised, deleted;
-	bool refused; /* by a worker that passed its part on */
+	bool revised_softly;
+	const struct rollout *rollout; /* that its last commit has named, or NULL */
+	bool refused;		       /* by a worker that passed its part on */
 	uint64_t
 		refused_us[WORKERS_MAX]; /* when each last refused, except as NOT_READY */
 	unsigned instances, starts, runs[WORKERS_MAX];
+};
+
+struct rollout {
+	uint64_t id;
+	struct version *version, *replaces; /* the same for a new revision */
+	unsigned term;			    /* of its leader */
+	bool broken;			    /* its candidates fail */
+	uint64_t committed;		    /* an edition */
+	uint64_t ended_us;
+	Store__CandidateReport__State states[WORKERS_MAX];
 };
 
 struct call {
 	struct jsl_router_call routed;
 	struct node *gateway;
 	struct version *version;
-	uint64_t revision;
+	uint64_t revision, rollout;
 	struct request *request; /* the open one */
 	bool repeatable, ended;
 	unsigned runs, losses;
@@ -114,7 +126,10 @@ struct instance {
 	struct jsl_list link;		  /* in its worker */
 	uint64_t revision, started_us, ready_us, bytes;
 	uint64_t measured_bytes; /* as the pool was last told */
-	bool ready, draining, stopping;
+	bool ready, draining, stopping, unhealthy;
+	const struct rollout *candidate; /* until its adoption, or NULL */
+	bool replaces; /* it has started as a candidate, or beside a flawed instance */
+	uint64_t relieved_us; /* when another may last have taken over from it, or 0 */
 	struct jsl_list running, ahead; /* of requests */
 	unsigned n_running;
 };
@@ -183,10 +198,13 @@ struct world {
 	struct jsl_pool_opts pool_opts;
 	uint32_t key_instances[KEYS];
 	struct node *leader; /* NULL: none */
+	uint64_t elected_us;
+	unsigned term; /* counts the lost leaders */
 	uint64_t edition;
 	struct function functions[FUNCTIONS_MAX];
 	struct version versions[VERSIONS_MAX];
-	unsigned n_functions, n_versions;
+	struct rollout rollouts[VERSIONS_MAX];
+	unsigned n_functions, n_versions, n_rollouts, adoptions;
 
 	bool calling, striking; /* clients call, and faults begin */
 	uint64_t struck_us; /* when a fault or a change last ended; 0: there was none */
@@ -243,6 +261,11 @@ size_t node_members(const struct world *w, const struct node *n,
 struct function *function_add(struct world *w, const struct function *f);
 void function_deploy(struct world *w, struct function *f);
 void function_revise(struct world *w, struct function *f);
+/** Likewise, but the old instances serve until their successors are ready. */
+void function_revise_softly(struct world *w, struct function *f);
+/** A version that is in no catalog before version_publish(), or NULL. */
+struct version *version_add(struct world *w, struct function *f);
+void version_publish(struct world *w, struct version *v);
 void version_delete(struct world *w, struct version *v);
 static inline bool has_happened(uint64_t at, uint64_t edition)
 {
@@ -279,6 +302,10 @@ void clients_start(struct world *w, struct function *f);
 void worker_start(struct world *w, struct node *n);
 void worker_end(struct world *w, struct node *n);
 void worker_act(struct world *w, struct node *n);
+uint32_t worker_part(const struct world *w, const struct node *n, const struct version *v,
+		     uint32_t total);
+struct jsl_version_settings worker_settings(const struct world *w, const struct node *n,
+					    const struct version *v, uint64_t edition);
 /** Tell the pool what the members and the catalog of @n mean for it. */
 void worker_survey(struct world *w, struct node *n);
 void worker_take(struct world *w, struct request *q);
@@ -294,7 +321,22 @@ void worker_leave(struct world *w, struct node *n);
 /** Hand the instances over (W16), and then call worker_leave(). */
 void worker_drain(struct world *w, struct node *n);
 
+/* rollout.c */
+/** Begin a rollout, which may be broken. */
+void function_release(struct world *w, struct function *f);
+/** NULL unless @number is that of a candidate. */
+struct rollout *rollout_of(struct world *w, uint64_t number);
+/** The rollout that the endpoint of @v names in @edition, or 0. */
+uint64_t rollout_id(const struct version *v, uint64_t edition);
+/** Adopt the candidates that the endpoint of @v names in @edition. */
+void rollout_adopt(struct world *w, struct node *n, struct version *v, uint64_t edition);
+
 /* instance.c */
+bool instance_serves(const struct instance *i);
+/** True if it is unhealthy or outdated. */
+bool instance_is_flawed(const struct instance *i);
+/** Its health check fails for @us. */
+void instance_sicken(struct world *w, struct instance *i, uint64_t us);
 void instance_start(struct world *w, struct node *n, const struct jsl_pool_action *a);
 void instance_run(struct world *w, struct instance *i, struct request *q);
 void instance_stop(struct world *w, struct instance *i);
@@ -305,6 +347,7 @@ void rules_send(struct world *w, const struct call *c, const struct node *worker
 void rules_cold_send(struct world *w, const struct call *c, const struct node *worker);
 void rules_loss(struct world *w, const struct request *q);
 void rules_end(struct world *w, const struct call *c, enum jsl_answer_kind kind);
+void rules_dispatch(struct world *w, const struct instance *i);
 void rules_run(struct world *w, const struct instance *i, const struct request *q);
 void rules_start(struct world *w, const struct instance *i);
 /** Check the state ten times a second, from now on. */
