@@ -55,10 +55,10 @@ START_TEST(each_line_is_new_once_and_stays_for_the_result)
 	expect_new("a\n");
 	add(JSL_INSTANCE_STDOUT, "bb");
 	add(JSL_INSTANCE_NOTE, "c");
-	expect_new("bb\nc\n");
+	expect_new("bb\njsl: c\n");
 	result = take_result();
 	expect_text(result->output, "bb\n");
-	expect_text(result->error_output, "a\nc\n");
+	expect_text(result->error_output, "a\njsl: c\n");
 	ck_assert_uint_eq(result->n_turns, 3);
 	ck_assert_mem_eq(result->turns, ((uint32_t[]){0, 2, 3}), 3 * sizeof(uint32_t));
 	ck_assert(!result->truncated);

@@ -48,17 +48,21 @@ static void trim(struct transcript *t)
 void transcript_add(struct transcript *t, enum jsl_instance_stream stream,
 		    struct jsl_bytes text)
 {
-	struct line *line = malloc(sizeof(*line) + text.len + 1);
+	const char *prefix = stream == JSL_INSTANCE_NOTE ? "jsl: " : "";
+	size_t len = strlen(prefix) + text.len + 1;
+	struct line *line = malloc(sizeof(*line) + len);
+	char *rest;
 
 	if (line == NULL) {
 		t->truncated = true;
 		return;
 	}
 	line->is_error = stream != JSL_INSTANCE_STDOUT;
-	line->len = text.len + 1;
+	line->len = len;
+	rest = stpcpy(line->text, prefix);
 	if (text.len > 0)
-		memcpy(line->text, text.data, text.len);
-	line->text[text.len] = '\n';
+		memcpy(rest, text.data, text.len);
+	rest[text.len] = '\n';
 	jsl_list_push_back(&t->lines, &line->link);
 	t->n_lines++;
 	t->n_new++;
