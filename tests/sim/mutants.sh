@@ -449,15 +449,18 @@ W3_CORES|functions|200|one start for each core
 W3_FULL|functions|1|full cores get no further instance
 W3_TURNS|functions|1|owners take turns to start
 W3_PAUSE|functions|200|a pause follows a failed start
-W8_RESERVE|functions|200|a start reserves its memory
+W8_RESERVE|functions|2000|a start reserves its memory
 W8_SHARE|functions|1|a key within its share is safe
 W8_MINIMUM|functions|1|a minimum never evicts
-W8_GROWTH|functions|200|instances that grow are evicted
+W8_GROWTH|functions|2000|instances that grow are evicted
 W8_STARTING|functions|1|slow starts above a share give way
 W8_KEY|functions|200|a key's instances have a bound
 W8_QUEUE|functions|1|a key leaves room in the queue
 W9_RUNNING|functions|200|an instance stops after its calls
 W9_REVISION|functions|200|a new revision replaces instances
+W14_RESERVE|functions|2000|the reserve has a limit
+W14_ORPHAN|functions|200|a new leader ends old candidates
+W15_AVOID|functions|2000|a healthy instance gets the calls
 F1_MAJORITY|uploads|100|a majority confirms a file
 F1_CHECKED|uploads|1|a voter checks before it confirms
 F1_RECENT|uploads|1|an old question does not count

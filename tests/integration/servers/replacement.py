@@ -86,7 +86,8 @@ class Candidates(Case):
             wait_for("live output", lambda: self.api.ok("GET", f"{self.path}/rollout").text,
                      lambda text: "loading" in text)
             source = "class A { public static void main(String[] args) { } }"
-            self.assertEqual(admin.ok("POST", "/run", {"source": source}).json["status"], "ok")
+            job = admin.ok("POST", "/jobs", {"source": source}, Prefer="wait=100").json
+            self.assertEqual(job["status"], "ok")
             admin.ok("PUT", "/functions/other", HANDLER)
             admin.ok("DELETE", "/functions/other")
         wait_for_instances(0)

@@ -115,6 +115,8 @@ static void commit(struct world *w, struct rollout *r)
 		function_revise_softly(w, r->version->function);
 	else
 		version_publish(w, r->version);
+	/* Candidates start where refusals have sent the calls of the old version. */
+	r->version->refused |= r->replaces->refused;
 	r->version->rollout = r;
 	r->committed = w->edition;
 	end(w, r);
