@@ -77,7 +77,8 @@ counts warm/ 1
 wait_for "the end in the log" has_logged warm end "has failed"
 
 echo "a start that needs all of the memory evicts the other instance"
-deploy large Count '{"limits": {"memory_mb": 1024}}'
+# With force, the first call starts the instance.
+deploy large Count '{"force": true, "limits": {"memory_mb": 1024}}'
 counts large/ 1
 has_ended 1 evicted 1 || fail "no eviction"
 has_logged warm end "functions.memory-mb" || fail "the log lacks the eviction: $(logs warm)"
@@ -85,7 +86,7 @@ delete large
 wait_for "the end of a deleted function" has_ended 1 deleted 1
 
 echo "a function scales to zero"
-deploy brief Count '{"idle_ms": 200}'
+deploy brief Count '{"force": true, "idle_ms": 200}'
 counts brief/ 1
 wait_for "the end of the idle instance" has_ended 1 idle 1
 has_none 1 || fail "memory is used without an instance"
@@ -93,17 +94,9 @@ counts brief/ 1
 wait_for "the end of the next one" has_ended 1 idle 2
 
 echo "a failed start names its cause, and is followed by a pause"
-# A PUT tries the start, so this constructor throws only after a time. A slow machine gets longer.
-grace=1
-deploys_in_time() {
-	breaks_at=$(($(date +%s) + (grace *= 2)))
-	sed "s/private int calls;/& { if (System.currentTimeMillis() >= ${breaks_at}000L) \\
-		throw new Error(\"no start today\"); }/" "$dir/Count.java" >"$dir/Broken.java"
-	put broken Broken
-}
-is_broken() { [ "$(date +%s)" -ge "$breaks_at" ]; }
-wait_for "a trial that passes" deploys_in_time
-wait_for "the constructor to break" is_broken
+sed 's/private int calls;/& { if (calls == 0) throw new Error("no start today"); }/' \
+	"$dir/Count.java" >"$dir/Broken.java"
+deploy broken Broken '{"force": true}'
 failed_starts() { metric "$(peer_http 1)" 'jsl_instance_ends_total{reason="start_failed"}'; }
 fails_without_a_start() {
 	local before
