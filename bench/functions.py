@@ -20,8 +20,9 @@ median of the rounds. The parts:
            the times of one key's calls and stored jobs, one after another. First it is alone.
            Then another key keeps 16 calls open at a handler that spins, and 4 at one that
            fills its heap
-    builds warm calls and new sources with this build and with the build directory that
-           JSL_BEFORE names. Each has one peer that has built its class archives
+    builds warm calls, new sources, and deployments up to their first response, with this build
+           and with the build directory that JSL_BEFORE names. Each has one peer that has built
+           its class archives
 """
 
 import argparse
@@ -184,12 +185,16 @@ def new_source_ms(cluster: Cluster) -> float:
                                        Content_Type="text/x-java-source"))
 
 
+def deployment_ms(cluster: Cluster) -> float:
+    return timed_ms(lambda: cluster.ok("GET", cluster.deploy("hello", fresh(HANDLER))))
+
+
 def cold(_args: argparse.Namespace) -> None:
     cluster = Cluster(3)
     wait_for_archives(cluster)
     calls, sources = [], []
     for i in range(COLD_CALLS):
-        path = cluster.deploy(f"cold{i}", fresh(HANDLER))
+        path = cluster.deploy(f"cold{i}", fresh(HANDLER), force=True)  # without an instance
         calls.append(timed_ms(lambda: cluster.ok("GET", path)))
         sources.append(new_source_ms(cluster))
     cluster.close()
@@ -270,15 +275,16 @@ def builds(args: argparse.Namespace) -> None:
     both = {"before": Cluster(1, programs=Path(before, "bin")), "this build": Cluster(1)}
     for cluster in both.values():
         wait_for_archives(cluster)
-    sources = [{name: new_source_ms(cluster) for name, cluster in both.items()}
-               for _ in range(3 * args.n)]
+    for title, measure in ("a new source", new_source_ms), ("deploy and call", deployment_ms):
+        times = [{name: measure(both[name]) for name in both} for _ in range(3 * args.n)]
+        lab.row(title, "p50 ms", "p90 ms")
+        for name in both:
+            lab.row(name, *(f"{lab.percentile([t[name] for t in times], p):.1f}" for p in (50, 90)))
     runs = {name: (cluster, cluster.deploy("warm")) for name, cluster in both.items()}
     for cluster, path in runs.values():
         wrk.run(WARM_UP_S, 64, cluster.url(path))
     print_loads([{name: load(*run, args.i) for name, run in runs.items()} for _ in range(args.n)])
-    lab.row("a new source", "p50 ms", "p90 ms")
-    for name, cluster in both.items():
-        lab.row(name, *(f"{lab.percentile([s[name] for s in sources], p):.1f}" for p in (50, 90)))
+    for cluster in both.values():
         cluster.close()
 
 

@@ -123,3 +123,9 @@ class Cluster(Server):
         """Returns the path of a call."""
         self.ok("PUT", f"/functions/{name}", {"source": source} | fields)
         return f"/fn/{name}/?world"
+
+    def stop_instances(self, name: str) -> None:
+        """The next call is a cold start. A deployment would leave its instance running."""
+        self.ok("PATCH", f"/functions/{name}", {"force": True})
+        wait_for("the instances to stop",
+                 lambda: not self.ok("GET", f"/functions/{name}/instances").json["instances"])

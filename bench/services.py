@@ -13,7 +13,8 @@ the median of the rounds. The parts:
     server    wrk with 64 connections and with one calls a jar with Tomcat: as a function with
               "server": true, and as `java -jar`
     startup   examples/spring-boot, which Maven builds: the time until its first response, and its
-              resident memory then. As a function without an instance, and as `java -jar`
+              resident memory then. As a function without an instance, and as `java -jar`. Also the
+              time from `jsl-client deploy`, with the upload of a new jar, to the first response
     spring    the same load as for `server` on that application, and its memory afterwards
 """
 
@@ -25,11 +26,12 @@ import signal
 import subprocess
 import sys
 import time
+import zipfile
 from pathlib import Path
 
 import lab
 import wrk
-from fixture import exit_on_signals, wait_for
+from fixture import BIN, exit_on_signals, wait_for
 from functions import load, parse_arguments, print_loads, timed_ms, verdict, wait_for_archives
 from functions_systems import Bare, Cluster, Server
 
@@ -150,9 +152,12 @@ def start_spring(alone: Server) -> None:
 
 def deploy_spring(cluster: Cluster) -> str:
     """Returns the path of a call."""
-    cluster.ok("PUT", "/functions/notes", {
-        "archive": upload(cluster, spring_jar()), "server": True, "max_instances": 1,
-        "limits": {"memory_mb": SPRING_HEAP_MB}})
+    jar = shutil.copy(spring_jar(), cluster.dir)
+    with zipfile.ZipFile(jar, "a") as archive:
+        archive.comment = str(time.time_ns()).encode()  # so that the cluster lacks this file
+    subprocess.run([BIN / "jsl-client", "-g", cluster.url(), "deploy", "notes", jar, "--server",
+                    "--max-instances=1", f"--memory-mb={SPRING_HEAP_MB}"],
+                   check=True, capture_output=True)
     return "/fn/notes" + SPRING_PATH
 
 
@@ -161,13 +166,15 @@ def spring_startup(args: argparse.Namespace) -> None:
     wait_for_archives(cluster)
     times: dict[str, list[float]] = {ALONE: [], INSIDE: []}
     memory: dict[str, list[float]] = {ALONE: [], INSIDE: []}
+    deployments = []
     for _ in range(args.n):
         alone = Server(29601)
         times[ALONE].append(timed_ms(lambda: start_spring(alone)))
         memory[ALONE].append(alone.memory_mb("Rss"))
         alone.close()
-        path = deploy_spring(cluster)
-        times[INSIDE].append(timed_ms(lambda: cluster.ok("GET", path)))
+        deployments.append(timed_ms(lambda: cluster.ok("GET", deploy_spring(cluster))))
+        cluster.stop_instances("notes")
+        times[INSIDE].append(timed_ms(lambda: cluster.ok("GET", "/fn/notes" + SPRING_PATH)))
         memory[INSIDE].append(cluster.largest_sandbox_mb())
         cluster.ok("DELETE", "/functions/notes")
         time.sleep(3)  # for its shutdown hooks
@@ -177,6 +184,9 @@ def spring_startup(args: argparse.Namespace) -> None:
     lab.row("Spring Boot's first response", "ms", "resident MB")
     for name in times:
         lab.row(name, f"{ms[name]:.0f}", f"{mb[name]:.0f}")
+    deployment_ms = lab.percentile(deployments, 50)
+    lab.row("jsl, from the deployment", f"{deployment_ms:.0f}")
+    verdict("deployment - java -jar, in s", (deployment_ms - ms[ALONE]) / 1000, 4, None, most=True)
     verdict("startup / java -jar", ms[INSIDE] / ms[ALONE], 1.15, None, most=True)
     verdict("memory / java -jar", mb[INSIDE] / mb[ALONE], 1.1, None, most=True)
 
