@@ -15,6 +15,8 @@ integration_tests += %D%/logs.py
 long_tests += %D%/logs_full_disk.py %D%/logs_mixed.py %D%/logs_readers.py
 EXTRA_DIST += %D%/log_client.py %D%/logs.py %D%/logs_full_disk.py %D%/logs_mixed.py \
 	%D%/logs_readers.py
+long_tests += %D%/releases.py %D%/releases_failover.py
+EXTRA_DIST += %D%/gated.py %D%/releases.py %D%/releases_failover.py
 long_tests += %D%/results.py
 EXTRA_DIST += %D%/results.py
 long_tests += %D%/checker.py

@@ -20,6 +20,7 @@ FEATURES: dict[str, tuple[dict[str, Any], str, str]] = {
     "jvm_options": ({"jvm_options": ["-Dstage=live"]}, "", "stage=live"),
     "memory_mb": ({"limits": {"memory_mb": 512}}, "", "heap=512"),
     "disk_mb": ({"limits": {"disk_mb": 64}}, "", "disk=64"),
+    "shutdown_ms": ({"shutdown_ms": 1000}, "", "heap="),
     "TZ": ({"env": {"TZ": "Asia/Tokyo"}}, "zone", "Asia/Tokyo"),
 }
 LAYOUT = """public class Layout {
