@@ -59,6 +59,7 @@ system_tests = \
 	tests/integration/upgrade.sh \
 	tests/integration/api/owners_mixed.sh \
 	tests/integration/api/profiles_mixed.py \
+	tests/integration/api/releases.py \
 	tests/integration/api/same_answers.py \
 	tests/integration/page/functions.sh \
 	tests/integration/page/student.sh
@@ -66,7 +67,8 @@ system_tests = \
 # One at a time, after the others: these compare times that they measure, or run a slow kernel.
 # Hostile handlers have a low priority, and must reach their CPU limit before their time limit.
 # Spring Boot has that priority too, and must start within the default time limit.
-alone_tests = tests/io/test_failover tests/io/test_runner_hostile_handlers \
+alone_tests = tests/apps/releases.py \
+	tests/io/test_failover tests/io/test_runner_hostile_handlers \
 	tests/integration/servers/hostile.sh \
 	tests/integration/cgroup_v2.sh tests/apps/quick.sh tests/apps/quiet.sh tests/apps/smoke.sh
 
