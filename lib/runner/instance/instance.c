@@ -6,7 +6,7 @@
  *
  * Reports of the JVM are only recorded. The event `tell` passes them to the callbacks, so
  * a callback may free anything. The event `flush` writes the calls of one pass of the
- * loop.
+ * loop. The states and deadlines are in life.c.
  */
 
 #include "config.h"

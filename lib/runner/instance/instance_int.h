@@ -70,8 +70,7 @@ void jsl_runner__life_set_reason(struct jsl_instance *i, enum jsl_status status,
 /** The callback of i->timer. */
 void jsl_runner__life_on_timer(evutil_socket_t fd, short what, void *arg);
 
-/** Update the gauge and the timer, or end a drained instance. Call it after the events
- * below. */
+/** After any change: update the gauge and the timer, or end a drained instance. */
 void jsl_runner__life_settle(struct jsl_instance *i, uint64_t now);
 
 void jsl_runner__life_started(struct jsl_instance *i, uint64_t now);

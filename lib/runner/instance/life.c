@@ -93,7 +93,7 @@ void jsl_runner__life_call_sent(struct jsl_instance *i, uint64_t now)
 	wake_up(i);
 }
 
-/** Returns true if the handler may still run. Without memory to ask, it may not. */
+/** Returns true if the handler may still run. Without memory, nobody waits for it. */
 static bool await_return(struct jsl_instance *i, uint64_t now)
 {
 	uint8_t frame[JSL_RUNNER__SYNC_SIZE];

@@ -171,8 +171,7 @@ void jsl_runner__diagnose_ignored_probe(struct jsl_runner_job *job,
 	owner->ops->on_note(owner->arg, ret_note);
 }
 
-/** With another open port, a redirect or a 4xx, more time is unlikely to be the remedy.
- */
+/** With another open port, a redirect or a 4xx, more time is unlikely to help. */
 static void diagnose_slow_start(const struct jsl_runner_job *job)
 {
 	const struct jsl_runner__facts *f = &job->attempt.facts;

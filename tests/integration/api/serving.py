@@ -83,17 +83,20 @@ class Servers(unittest.TestCase):
         self.assertEqual(int(call("policy/")[1].rpartition(")")[2].split()[38]), os.SCHED_BATCH)
 
     def test_an_instance_ends(self) -> None:
-        api.expect(201, "PUT", "/functions/stays", {**SERVER, "args": ["stays"], "idle_ms": 1})
+        api.expect(201, "PUT", "/functions/stays",
+                   {**SERVER, "args": ["stays"], "idle_ms": 1, "shutdown_ms": 2000})
         for ends in range(1, 6):  # on a slow machine, a hook may not begin within its time
             self.assertEqual(call("stays/variable?K_REVISION"), (200, "stays-1"))
             if "hook" in (log := log_after_ends("stays", ends)):
                 break
         self.assertIn("hook", log)
+        self.assertIn("the shutdown hooks were cut off after 2000 ms", "\n".join(log))
         status, problem = call("stays/exit")
         self.assertEqual((status, json.loads(problem)["detail"]), (502, "Exited with code 3"))
 
     def test_a_call_that_the_server_aborts_runs_once(self) -> None:
-        api.expect(201, "PUT", "/functions/aborts", {**SERVER, "max_instances": 1})
+        api.expect(201, "PUT", "/functions/aborts",
+                   {**SERVER, "max_instances": 1, "health_path": "none"})
         self.assertEqual(call("aborts/requests"), (200, "1"))
         self.assertEqual(call("aborts/abort", "pay")[0], 502)
         self.assertEqual(call("aborts/requests"), (200, "3"))
@@ -118,7 +121,7 @@ class Servers(unittest.TestCase):
                 message = self.failure(args=[how], start_ms=start_ms)
                 if text[:11] in message:
                     break
-            self.assertRegex(message, f"^Wall time limit exceeded: .* The server {text}")
+            self.assertRegex(message, f"^Start time limit exceeded: .* The server {text}")
         api.expect(404, "GET", "/functions/broken")
 
     def test_fields_that_contradict_it_are_refused(self) -> None:
