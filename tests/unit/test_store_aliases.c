@@ -170,12 +170,14 @@ START_TEST(s29_a_malformed_rpc_becomes_no_command)
 }
 END_TEST
 
-START_TEST(s29_a_repeated_rpc_has_the_same_reply)
+static void repeat_in_format(uint32_t format)
 {
 	struct sim_draft *d;
 	uint8_t id[JSL_STORE_ID_LEN];
 
-	begin();
+	sim_init(1);
+	sim.format = format;
+	start();
 	deploy(NULL, "f", 2);
 	d = set(NULL, "prod", 1);
 	memcpy(id, d->id, sizeof(id));
@@ -188,6 +190,12 @@ START_TEST(s29_a_repeated_rpc_has_the_same_reply)
 	JSL_STORE_SET(&d->rpc, repeated, true);
 	EXPECT(d, OK);
 	sim_deinit();
+}
+
+START_TEST(s29_a_repeated_rpc_has_the_same_reply)
+{
+	repeat_in_format(JSL_STORE_FORMAT_0_3); /* it has no receipts (S41) */
+	repeat_in_format(JSL_STORE_FORMAT);
 }
 END_TEST
 
