@@ -90,6 +90,14 @@ static void remove_node(struct jsl_store *s, uint64_t id)
 	jsl_store__wake(s, &s->session.rpcs.for_gateways);
 }
 
+static void take_subscription(struct jsl_store *s, struct jsl_store_node *n,
+			      const Store__Message *m)
+{
+	n->format = m->format;
+	jsl_store__subscribe(s, n, m->subscribe);
+	jsl_store__rollouts_link(s, n->node.id, true);
+}
+
 static void from_node(struct jsl_store *s, const struct jsl_service_event *ev)
 {
 	jsl_autorelease Store__Message *m =
@@ -110,9 +118,7 @@ static void from_node(struct jsl_store *s, const struct jsl_service_event *ev)
 		JSL_STORE_SET(m, behind, jsl_store__is_behind(s, n));
 		jsl_store__send(s, n->node.id, m);
 	} else if (m->has_subscribe) {
-		n->format = m->format;
-		jsl_store__subscribe(s, n, m->subscribe);
-		jsl_store__rollouts_link(s, n->node.id, true);
+		take_subscription(s, n, m);
 	} else if (m->has_known_seq) {
 		jsl_store__take_known_seq(s, n, m->known_seq);
 	} else if (m->has_fetch) {
