@@ -12,7 +12,6 @@
 #include "app/functions/router/handover.h"
 #include "app/peer/host/host_int.h"
 #include "base/cleanup.h"
-#include "base/clock.h"
 #include "base/log.h"
 
 #define POLL_US UINT64_C(10000)
@@ -157,28 +156,25 @@ static bool has_finished(const struct host *h, uint64_t now_us)
 	return stats.requests_served == 0 && jsl_list_empty(&h->instances);
 }
 
-void host__drain(struct host *h, uint64_t now_us)
+uint64_t host__drain(struct host *h, uint64_t now_us)
 {
 	if (h->phase == HOST_HANDING_OVER && !hand_over_all(h, now_us)) {
 		h->phase = HOST_FINISHING;
 		h->phase_end_us = now_us + h->owner->daemon->conf->queue.drain_ms * 1000;
 		jsl_pool_stop(h->pool, now_us);
-		host__act(h, now_us);
 	}
 	if (h->phase == HOST_FINISHING && has_finished(h, now_us)) {
 		h->phase = HOST_LEFT;
 		jsl_node_leave(h->node);
 	}
 	if (h->phase == HOST_HANDING_OVER || h->phase == HOST_FINISHING)
-		host__wake(h, now_us + POLL_US);
+		return now_us + POLL_US;
+	return UINT64_MAX;
 }
 
-void host_leave(struct host *h)
+void host__begin_drain(struct host *h, uint64_t now_us)
 {
-	uint64_t now_us = jsl_now_us();
-
 	h->phase = HOST_HANDING_OVER;
 	h->phase_end_us = now_us + h->owner->daemon->conf->functions.handover_ms * 1000;
 	jsl_node_set_draining(h->node, true);
-	host__drain(h, now_us);
 }

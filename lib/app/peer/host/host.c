@@ -122,9 +122,17 @@ static void on_timer(evutil_socket_t fd, short what, void *arg)
 		host__survey(h, now_us);
 	if (h->sample_us <= now_us)
 		sample(h, now_us);
+	host__wake(h, host__drain(h, now_us));
 	host__act(h, now_us);
 	host__diagnose(h, now_us);
-	host__drain(h, now_us);
+}
+
+void host_leave(struct host *h)
+{
+	uint64_t now_us = jsl_now_us();
+
+	host__begin_drain(h, now_us);
+	host__wake(h, now_us);
 }
 
 void host_members_changed(struct host *h)

@@ -146,8 +146,9 @@ void host__dump_threads(struct host *h, uint64_t request_id, struct jsl_bytes qu
 void host__free_dump_requests(struct host *h);
 
 /* drain.c */
-/** Continue the stop, if it has begun. */
-void host__drain(struct host *h, uint64_t now_us);
+void host__begin_drain(struct host *h, uint64_t now_us);
+/** Continue the stop, if it has begun. Returns when to call it again, or UINT64_MAX. */
+uint64_t host__drain(struct host *h, uint64_t now_us);
 void host__free_handovers(struct host *h);
 
 /* instances.c */
