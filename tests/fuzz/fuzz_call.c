@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Decodes the input as a call of a handler and as its answer. A message that decodes must
- * encode, and then stay the same.
+ * Decodes the input as a call of a handler, as a probe and as an answer. A message that
+ * decodes must encode, and then stay the same.
  */
 
 #include <string.h>
@@ -50,6 +50,21 @@ static struct jsl_blob *recode_answer(const struct jsl_blob *in)
 	return out;
 }
 
+static struct jsl_blob *recode_probe(const struct jsl_blob *in)
+{
+	struct jsl_message_probe probe;
+
+	return jsl_message_probe_decode(in, &probe) == 0
+		       ? jsl_message_probe_encode(&probe)
+		       : NULL;
+}
+
+/* The bytes after the head, whose length depends on the release of the sender. */
+static size_t fields_len(const struct jsl_blob *message)
+{
+	return jsl_blob_len(message) - ((const uint8_t *)jsl_blob_data(message))[1];
+}
+
 static void check(const struct jsl_blob *in,
 		  struct jsl_blob *(*recode)(const struct jsl_blob *))
 {
@@ -59,7 +74,7 @@ static void check(const struct jsl_blob *in,
 	if (first == NULL)
 		return;
 	second = recode(first);
-	MUST(len <= jsl_blob_len(in) && len == jsl_blob_len(second));
+	MUST(fields_len(first) <= fields_len(in) && len == jsl_blob_len(second));
 	MUST(memcmp(jsl_blob_data(first), jsl_blob_data(second), len) == 0);
 	jsl_blob_unref(first);
 	jsl_blob_unref(second);
@@ -71,6 +86,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
 	MUST(in != NULL);
 	check(in, recode_call);
+	check(in, recode_probe);
 	check(in, recode_answer);
 	jsl_blob_unref(in);
 	return 0;
