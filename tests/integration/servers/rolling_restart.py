@@ -99,6 +99,17 @@ class RollingRestart(unittest.TestCase):
             self.assertIn("slow@1 without a successor, because functions.handover-ms has passed",
                           hasty.logs())
 
+    def test_a_shutdown_hook_may_outlast_the_drain_time(self) -> None:
+        with Cluster(settings="queue { drain-ms = 1 }").start() as alone:
+            client = alone.gateway.client
+            client.ok("PUT", "/functions/hook",
+                      {"source": SOURCE, "server": True, "env": {"START_MS": "0"}})
+            client.ok("GET", "/fn/hook/")
+            restart(alone.peers[0])
+            wait_for("the output of the hook",
+                     lambda: client.retry("GET", "/functions/hook/logs").text,
+                     lambda log: "the hook has finished" in log)
+
 
 with cluster:
     unittest.main()
