@@ -54,11 +54,10 @@ static void explain_contest(const struct host_instance *i)
 	host__candidate_failed(i, &why);
 }
 
-void host__report(struct host *h, uint64_t number)
+void host__report(struct host *h, const struct host_version *v)
 {
-	struct jsl_pool_report state = jsl_pool_report(h->pool, number);
+	struct jsl_pool_report state = jsl_pool_report(h->pool, v->settings.number);
 	Store__CandidateReport r = STORE__CANDIDATE_REPORT__INIT;
-	const struct host_version *v = host__version(h, number);
 	struct host_instance *first = first_instance(h, v);
 	jsl_autofree char *output = NULL;
 

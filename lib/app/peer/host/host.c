@@ -56,7 +56,7 @@ void host__act(struct host *h, uint64_t now_us)
 		case JSL_POOL_START: host__start(h, now_us, &a); break;
 		case JSL_POOL_STOP: host__stop(&a); break;
 		case JSL_POOL_FORGET: host__forget(h, a.number); break;
-		case JSL_POOL_REPORT: host__report(h, a.number); break;
+		case JSL_POOL_REPORT: host__report(h, host__version(h, a.number)); break;
 		case JSL_POOL_FETCH:
 			if (jsl_catalog_fetch(h->catalog, a.number) < 0)
 				jsl_pool_fetch_failed(h->pool, now_us, a.number);

@@ -128,8 +128,8 @@ void host__answered(void *instance, void *tag, const struct jsl_call_result *res
 void host__free_calls(struct host *h);
 
 /* candidates.c */
-/** Carry out the REPORT of the candidate @number. */
-void host__report(struct host *h, uint64_t number);
+/** Carry out the REPORT of the candidate @v. */
+void host__report(struct host *h, const struct host_version *v);
 /** Request a REPORT for each candidate that has new output. */
 void host__report_output(struct host *h);
 /** Keep @why and the output of the candidate @i for the reports. */
