@@ -543,6 +543,20 @@ static void a_used_instance_stays(struct world *w)
 	       "W8: a key within its share loses an instance");
 }
 
+static void instances_that_grow_are_evicted(struct world *w)
+{
+	struct function settings = plain;
+
+	settings.handler = LEAKS;
+	for (settings.key = 0; settings.key < KEYS; settings.key++) {
+		call(w, add(w, settings), 1, true);
+		world_run(w, SECONDS);
+	}
+	for (unsigned i = 0; i < KEYS; i++)
+		call(w, &w->functions[i], 20, true);
+	world_run(w, 20 * SECONDS);
+}
+
 #define STORY(name, ...) {#name, name, __VA_ARGS__}
 
 static const struct story {
@@ -580,6 +594,7 @@ static const struct story {
 	STORY(slow_starts_give_way, 1, 300),
 	STORY(a_minimum_evicts_nothing, 1, 300),
 	STORY(a_used_instance_stays, 1, 300),
+	STORY(instances_that_grow_are_evicted, 1, 300),
 };
 
 static bool tell(const struct story *story, bool trace)
