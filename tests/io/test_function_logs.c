@@ -508,6 +508,20 @@ START_TEST(a_flood_leaves_as_much_space_as_it_takes)
 }
 END_TEST
 
+START_TEST(a_log_that_has_lost_its_only_file_says_so)
+{
+	begin(100, 100);
+	print(B, 100, LONG_LINE);
+	print(C, 50, LONG_LINE);
+	opts.files.owner_bytes = MB;
+	restart();
+	restart();
+	ck_assert(ask(B, 0, 0)->missed && reply->n_lines == 0);
+	expect_whole(C);
+	end();
+}
+END_TEST
+
 START_TEST(a_disk_at_its_reserve_drops_lines_and_says_so)
 {
 	free_bytes = 100 * MB;
@@ -587,6 +601,7 @@ SUITE_MAIN("function_logs", files_have_the_documented_format_and_modes,
 	   an_open_log_may_be_ahead_of_the_catalog,
 	   a_flood_stays_within_the_quota_of_its_owner, a_flood_stays_within_the_total,
 	   a_flood_leaves_as_much_space_as_it_takes,
+	   a_log_that_has_lost_its_only_file_says_so,
 	   a_disk_at_its_reserve_drops_lines_and_says_so,
 	   a_partial_write_loses_and_repeats_nothing,
 	   a_stalled_disk_holds_up_only_the_readers_of_files,

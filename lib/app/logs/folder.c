@@ -92,9 +92,10 @@ static int open_file(const struct jsl_logs_folder *f, uint64_t after, int flags)
 
 /* ---- the list of files ---- */
 
+/* @f must have a file. */
 static struct file *newest_file(const struct jsl_logs_folder *f)
 {
-	return jsl_list_empty(&f->files) ? NULL : file_of(f->files.prev);
+	return file_of(f->files.prev);
 }
 
 static uint64_t whole_blocks(uint64_t bytes)
@@ -111,16 +112,15 @@ static void set_size(struct jsl_logs_folder *f, struct file *file, uint64_t byte
 /* Adds the file @after as the newest one, unless it is that already. */
 static int note_file(struct jsl_logs_folder *f, uint64_t after, uint64_t bytes)
 {
-	struct file *file = newest_file(f);
+	if (jsl_list_empty(&f->files) || newest_file(f)->after != after) {
+		struct file *file = calloc(1, sizeof(*file));
 
-	if (file == NULL || file->after != after) {
-		file = calloc(1, sizeof(*file));
 		if (file == NULL)
 			return -ENOMEM;
 		file->after = after;
 		jsl_list_push_back(&f->files, &file->link);
 	}
-	set_size(f, file, bytes);
+	set_size(f, newest_file(f), bytes);
 	return 0;
 }
 
@@ -241,9 +241,9 @@ int jsl_logs_folder_init(struct jsl_logs_folder *f, const char *root,
 	if (strlen(f->path) + FILE_DIGITS + sizeof("/" FILE_SUFFIX) > PATH_MAX)
 		return -ENAMETOOLONG;
 	r = list_files(f);
-	newest = newest_file(f);
-	if (r < 0 || newest == NULL)
+	if (r < 0 || jsl_list_empty(&f->files))
 		return r;
+	newest = newest_file(f);
 	r = find_last_line(f, newest, BLOCK_BYTES);
 	if (r == 0 && f->last_seq == newest->after && newest->bytes > BLOCK_BYTES)
 		r = find_last_line(f, newest, JSL_LOGS_FILE_BYTES_MAX);
@@ -290,12 +290,14 @@ static int begin_file(struct jsl_logs_folder *f)
 /* Returns a descriptor or -errno. A file that somebody has truncated is not continued. */
 static int open_for_append(struct jsl_logs_folder *f, size_t len, uint64_t file_bytes)
 {
-	const struct file *file = newest_file(f);
 	jsl_autoclose int fd = -1;
+	const struct file *file;
 
-	if (file == NULL || f->is_torn || file->bytes + len > file_bytes)
+	if (jsl_list_empty(&f->files) || f->is_torn)
 		return begin_file(f);
-	fd = open_file(f, file->after, O_WRONLY);
+	file = newest_file(f);
+	if (file->bytes + len <= file_bytes)
+		fd = open_file(f, file->after, O_WRONLY);
 	if (fd < 0 || lseek(fd, 0, SEEK_END) != (off_t)file->bytes)
 		return begin_file(f);
 	return jsl_steal_fd(&fd);
@@ -311,7 +313,7 @@ int jsl_logs_folder_append(struct jsl_logs_folder *f, struct jsl_bytes lines,
 	if (fd < 0)
 		return fd;
 	while (at < end) {
-		struct file *file = file_of(f->files.prev);
+		struct file *file = newest_file(f);
 		ssize_t len = write(fd, at, (size_t)(end - at));
 
 		if (len <= 0)
@@ -335,12 +337,12 @@ static int unlink_file(const struct jsl_logs_folder *f, const struct file *file)
 
 void jsl_logs_folder_shrink(struct jsl_logs_folder *f)
 {
-	struct file *oldest = file_of(f->files.next);
-	bool is_last = oldest == newest_file(f);
+	struct file *oldest = file_of(jsl_list_pop_front(&f->files));
 
 	(void)unlink_file(f, oldest);
 	forget_file(f, oldest);
-	if (is_last) { /* an empty file keeps last_seq across a restart */
+	/* An empty file keeps last_seq across a restart. */
+	if (jsl_list_empty(&f->files)) {
 		int fd = begin_file(f);
 
 		if (fd >= 0)

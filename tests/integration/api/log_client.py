@@ -42,8 +42,10 @@ def output(lines: list[Any]) -> list[str]:
 
 
 def wait_for_line(api: Client, name: str, text: str, query: str = "") -> Any:
-    return wait_for(f"{text!r} in the log", lambda: read(api, name, query),
-                    lambda page: text in output(page["lines"]))
+    def probe() -> Any:
+        return read(api, name, query)
+
+    return wait_for(f"{text!r} in the log", probe, lambda page: text in output(page["lines"]))
 
 
 def directory(peer: Node) -> Path:
