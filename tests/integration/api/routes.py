@@ -43,7 +43,7 @@ class Examples(unittest.TestCase):
             if parameter["in"] == "path":
                 path = path.replace("{%s}" % name, self.job if name == "id" else example)
             elif parameter["in"] == "query":
-                path += f"?{name}={example}"
+                path += ("&" if "?" in path else "?") + f"{name}={example}"
             else:
                 headers[name] = example
         for media, content in operation.get("requestBody", {}).get("content", {"": {}}).items():

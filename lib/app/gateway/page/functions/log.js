@@ -142,6 +142,12 @@ function clear() {
 	showState();
 }
 
+function reset() {
+	since = null;
+	warn("");
+	clear();
+}
+
 /** @type {Tab} */
 export const logTab = {
 	id: "log",
@@ -152,17 +158,13 @@ export const logTab = {
 		refilter();
 		refresh();
 	},
-	reset() {
-		since = null;
-		warn("");
-		clear();
-	},
+	reset,
 };
 
 $("fn-log-filter").oninput = refilter;
 $("fn-log-from").onchange = $("fn-log-tail").onchange = () => {
 	isPaused = false;
-	logTab.reset();
+	reset();
 	refresh();
 };
 $("fn-log-clear").onclick = clear;
