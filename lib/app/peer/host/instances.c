@@ -15,11 +15,11 @@
 static const char *const stop_texts[JSL_POOL_STOP_END] = {
 	[JSL_POOL_STOP_IDLE] = "it had no call for idle_ms",
 	[JSL_POOL_STOP_EVICTED] =
-		"it was evicted, because the worker's instances had reached "
-		"functions.memory-mb",
+		("it was evicted, because the worker's instances had reached "
+		 "functions.memory-mb"),
 	[JSL_POOL_STOP_DISPLACED] =
-		"it was evicted, because its key had reached its limit of "
-		"instances",
+		("it was evicted, because its key had reached its limit of "
+		 "instances"),
 	[JSL_POOL_STOP_REPLACED] = "the function has changed",
 	[JSL_POOL_STOP_DELETED] = "its version has been deleted",
 	[JSL_POOL_STOP_SURPLUS] = "the function had more than max_instances",
