@@ -36,7 +36,7 @@ START_TEST(route_and_metrics_agree)
 	       "\"journal\":null}],\"problems\":[{\"code\":\"voter_down\",\"node\":"
 	       "\"" LARGE "\",\"status\":\"degraded\",\"detail\":\"Voter " LARGE
 	       " is down.\"}],\"files\":{\"incomplete\":0,\"endangered\":0,\"lost\":0,"
-	       "\"lost_names\":[]}}\n");
+	       "\"lost_names\":[]},\"warnings\":[],\"warnings_omitted\":0}\n");
 	ck_assert(fixture_metric(&f, "health_status") == 1);
 	ck_assert(fixture_metric(&f, "health_problems{code=\"voter_down\"}") == 1);
 	ck_assert(fixture_metric(&f, "voters") == 2);

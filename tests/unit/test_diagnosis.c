@@ -5,13 +5,13 @@
 #include <string.h>
 
 #include "../lib/suite.h"
-#include "app/functions/diagnosis.h"
+#include "app/peer/host/diagnosis.h"
 
 #define EXPECT_NOTHING(second) ck_assert_str_eq(round_at(second), "")
 #define EXPECT(second, part)   ck_assert_ptr_nonnull(strstr(round_at(second), part))
 
-static struct jsl_diagnosis diagnosis;
-static struct jsl_diagnosis_facts facts;
+static struct diagnosis diagnosis;
+static struct diagnosis_facts facts;
 
 /* A version whose minimum of one instance is not ready yet. */
 static void begin(void)
@@ -22,9 +22,9 @@ static void begin(void)
 	e.version = 3;
 	e.number = 17;
 	e.min_instances = 1;
-	jsl_diagnosis_deinit(&diagnosis);
+	diagnosis_deinit(&diagnosis);
 	diagnosis.worker = 2;
-	facts = (struct jsl_diagnosis_facts){.endpoint = &e, .pool.minimum = 1};
+	facts = (struct diagnosis_facts){.endpoint = &e, .pool.minimum = 1};
 }
 
 /* The only problem, with its code; or "". */
@@ -33,8 +33,8 @@ static const char *round_at(uint64_t second)
 	static char text[2 * JSL_FUNCTION_PROBLEM_TEXT_MAX];
 	jsl_autorelease Store__FunctionProblems *list = NULL;
 
-	jsl_diagnosis_examine(&diagnosis, second * 1000000, &facts);
-	list = jsl_diagnosis_conclude(&diagnosis);
+	diagnosis_examine(&diagnosis, second * 1000000, &facts);
+	list = diagnosis_conclude(&diagnosis);
 	ck_assert_uint_le(list->n_of, 1);
 	if (list->n_of == 0)
 		return "";
@@ -49,7 +49,7 @@ START_TEST(a_slow_start_or_a_single_crash_is_no_problem)
 	facts.pool.relapses = 1;
 	EXPECT_NOTHING(0);
 	EXPECT_NOTHING(500);
-	ck_assert(!jsl_diagnosis_is_provisional(&diagnosis));
+	ck_assert(!diagnosis_is_provisional(&diagnosis));
 }
 END_TEST
 
@@ -74,14 +74,14 @@ START_TEST(a_shortage_must_last_and_then_stays_until_the_minimum_is_met)
 	begin();
 	facts.pool.shortage = JSL_POOL_NO_MEMORY;
 	EXPECT_NOTHING(0);
-	ck_assert(jsl_diagnosis_is_provisional(&diagnosis));
+	ck_assert(diagnosis_is_provisional(&diagnosis));
 	facts.pool.shortage = 0;
 	EXPECT_NOTHING(4);
 	facts.pool.shortage = JSL_POOL_NO_MEMORY;
 	EXPECT_NOTHING(5);
 	EXPECT_NOTHING(9);
 	EXPECT(10, "functions.memory-mb");
-	ck_assert(!jsl_diagnosis_is_provisional(&diagnosis));
+	ck_assert(!diagnosis_is_provisional(&diagnosis));
 	facts.pool.shortage = 0;
 	EXPECT(11, "functions.memory-mb");
 	facts.pool.shortage = JSL_POOL_OWNER_LIMIT;
@@ -112,7 +112,7 @@ START_TEST(a_crash_loop_ends_when_the_minimum_holds_for_a_minute)
 	EXPECT(10, "keep stopping");
 	facts.pool.ready = 1;
 	EXPECT(69, "keep stopping");
-	ck_assert(jsl_diagnosis_is_provisional(&diagnosis));
+	ck_assert(diagnosis_is_provisional(&diagnosis));
 	EXPECT_NOTHING(70);
 }
 END_TEST

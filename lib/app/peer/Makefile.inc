@@ -15,6 +15,7 @@ noinst_LTLIBRARIES += %D%/libjsl-peer.la
 	%D%/files/transfers.c %D%/files/transfers.h \
 	%D%/host/calls.c \
 	%D%/host/candidates.c \
+	%D%/host/diagnosis.c %D%/host/diagnosis.h \
 	%D%/host/drain.c \
 	%D%/host/host.c %D%/host/host.h \
 	%D%/host/host_int.h \

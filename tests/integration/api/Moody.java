@@ -10,43 +10,43 @@ import java.util.Timer;
 
 /** A handler or server that behaves as $MOOD says, and responds with that variable. */
 public class Moody implements HttpHandler {
-    private final String mood = System.getenv().getOrDefault("MOOD", "fine");
-    private final Timer namedThread = new Timer("timer of " + mood, true);
+	private final String mood = System.getenv().getOrDefault("MOOD", "fine");
+	private final Timer namedThread = new Timer("timer of " + mood, true);
 
-    public Moody() throws InterruptedException {
-        if (mood.equals("bad")) {
-            System.out.println("own words");
-            throw new IllegalStateException("own words");
-        }
-        if (mood.equals("slow")) {
-            Thread.sleep(Long.MAX_VALUE);
-        }
-    }
+	public Moody() throws InterruptedException {
+		if (mood.equals("bad")) {
+			System.out.println("own words");
+			throw new IllegalStateException("own words");
+		}
+		if (mood.equals("slow")) {
+			Thread.sleep(Long.MAX_VALUE);
+		}
+	}
 
-    public static void main(String[] args) throws Exception {
-        int port = Integer.parseInt(System.getenv("PORT"));
-        HttpServer server = HttpServer.create(new InetSocketAddress(port), 0);
-        server.createContext("/", new Moody());
-        server.start();
-    }
+	public static void main(String[] args) throws Exception {
+		int port = Integer.parseInt(System.getenv("PORT"));
+		HttpServer server = HttpServer.create(new InetSocketAddress(port), 0);
+		server.createContext("/", new Moody());
+		server.start();
+	}
 
-    /** With $DB, it needs a greeting from that port. */
-    private boolean isWell() {
-        if (System.getenv("DB") == null) {
-            return !mood.equals("sick");
-        }
-        try (var database = new Socket("localhost", Integer.parseInt(System.getenv("DB")))) {
-            return database.getInputStream().read() >= 0;
-        } catch (IOException e) {
-            return false;
-        }
-    }
+	/** With $DB, it needs a greeting from that port. */
+	private boolean isWell() {
+		if (System.getenv("DB") == null) {
+			return !mood.equals("sick");
+		}
+		try (var database = new Socket("localhost", Integer.parseInt(System.getenv("DB")))) {
+			return database.getInputStream().read() >= 0;
+		} catch (IOException e) {
+			return false;
+		}
+	}
 
-    @Override
-    public void handle(HttpExchange exchange) throws IOException {
-        exchange.sendResponseHeaders(isWell() ? 200 : 500, mood.length());
-        try (var body = exchange.getResponseBody()) {
-            body.write(mood.getBytes());
-        }
-    }
+	@Override
+	public void handle(HttpExchange exchange) throws IOException {
+		exchange.sendResponseHeaders(isWell() ? 200 : 500, mood.length());
+		try (var body = exchange.getResponseBody()) {
+			body.write(mood.getBytes());
+		}
+	}
 }

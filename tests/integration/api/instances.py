@@ -70,7 +70,7 @@ class Instances(unittest.TestCase):
 
     def test_5_a_failing_successor_causes_warnings(self) -> None:
         warning, = set_mood("bad")
-        self.assertRegex(warning, "f@1 does not start .*IllegalStateException.*logs f|not ready yet")
+        self.assertRegex(warning, "f@1 does not start .*IllegalState.*logs f|not ready yet")
         self.assertEqual(owner.ok("POST", PATH).text, "new")
         self.assertIn(("idle", True), [(i["state"], i["outdated"]) for i in instances()])
         wait_for("the log", lambda: "function_cannot_start: f@1" in cluster.logs())

@@ -708,7 +708,7 @@ class Instances(unittest.TestCase):
         run = client("threads f 1-2", answer({"dumps": [good, bad]}), terminal=True)
         self.assertEqual(run.requests[0].line, "GET /functions/f/threads?instance=1-2")
         self.assertIn(b"a^[", run.out)
-        self.assertIn("instance 1-3: why", client("threads f", answer({"dumps": [bad]}), code=1).err)
+        self.assertIn("1-3: why", client("threads f", answer({"dumps": [bad]}), code=1).err)
         self.assertIn("no instance", client("threads f", answer({"dumps": []}), code=1).err)
 
 

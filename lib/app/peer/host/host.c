@@ -124,7 +124,7 @@ static void on_timer(evutil_socket_t fd, short what, void *arg)
 		sample(h, now_us);
 	host__wake(h, host__drain(h, now_us));
 	host__act(h, now_us);
-	host__diagnose(h, now_us);
+	host__wake(h, host__diagnose(h, now_us));
 }
 
 void host_leave(struct host *h)
@@ -256,7 +256,7 @@ void host_free(struct host *h)
 	jsl_catalog_unobserve(&h->observer);
 	host__free_instances(h);
 	host__free_dump_requests(h);
-	jsl_diagnosis_deinit(&h->diagnosis);
+	diagnosis_deinit(&h->diagnosis);
 	jsl_pool_free(h->pool);
 	host__free_calls(h);
 	host__free_handovers(h);

@@ -11,15 +11,16 @@
 #include <jsl/instance.h>
 #include <jsl/request.h>
 
-#include "app/functions/diagnosis.h"
 #include "app/functions/model/message.h"
 #include "app/functions/pool/pool.h"
 #include "app/functions/records.h"
 #include "app/logs/logs.h"
+#include "app/peer/host/diagnosis.h"
 #include "app/peer/host/host.h"
 #include "app/peer/host/machine.h"
 #include "app/peer/host/transcript.h"
 #include "base/map.h"
+#include "base/util.h"
 
 struct event;
 
@@ -88,7 +89,7 @@ struct host {
 	struct jsl_list instances;
 	struct jsl_list dump_requests;
 
-	struct jsl_diagnosis diagnosis;
+	struct diagnosis diagnosis;
 	uint64_t diagnose_us; /* the earliest time for its next round */
 
 	/* One timer serves the pool and the deadlines below. UINT64_MAX: never. */
@@ -108,6 +109,14 @@ struct host {
 
 	uint64_t starts, ends[HOST_ENDS], answers[JSL_ANSWER_LOST];
 };
+
+/** NULL if the code of the version is not here. */
+static inline struct host_version *host__version(const struct host *h, uint64_t number)
+{
+	struct jsl_map_node *node = jsl_map_get(&h->versions, jsl_key_u64(number));
+
+	return node != NULL ? jsl_container_of(node, struct host_version, node) : NULL;
+}
 
 /* host.c */
 /** Carry out the actions of the pool, and set the timer. */
@@ -186,14 +195,12 @@ void host__log_failure(struct host_instance *i, const char *request_id,
 		       const struct jsl_call_result *result);
 
 /* problems.c */
-/** Report the problems of functions now, or wake the timer for that. */
-void host__diagnose(struct host *h, uint64_t now_us);
+/** Report the problems of functions if that is due. Returns when to call this again. */
+uint64_t host__diagnose(struct host *h, uint64_t now_us);
 
 /* versions.c */
 /** Begin to follow the catalog. */
 void host__observe(struct host *h);
-/** NULL if the code of the version is not here. */
-struct host_version *host__version(const struct host *h, uint64_t number);
 /** Describe the version @number to the pool, if the catalog has it. */
 void host__introduce(struct host *h, uint64_t now_us, uint64_t number);
 /** Describe all versions that the pool has or that have a minimum. */

@@ -76,7 +76,7 @@ static void on_health(void *arg, bool healthy, const char *why)
 	i->health_path_fails = !healthy;
 	jsl_pool_set_healthy(i->host->pool, i->pooled, healthy);
 	host__act(i->host, jsl_now_us());
-	host__diagnose(i->host, jsl_now_us());
+	host__wake(i->host, i->host->diagnose_us);
 }
 
 static void on_degraded(void *arg, const char *why)
@@ -171,7 +171,7 @@ static void on_end(void *arg, const struct jsl_result *why)
 	end(i, now_us, why);
 	free_instance(i);
 	host__act(h, now_us);
-	host__diagnose(h, now_us);
+	host__wake(h, h->diagnose_us);
 }
 
 static void on_draining(void *arg)

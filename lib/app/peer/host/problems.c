@@ -39,7 +39,7 @@ static void examine(struct host *h, uint64_t now_us, const Store__Endpoint *e,
 		    bool lacks_worker)
 {
 	const struct host_version *v = host__version(h, e->number);
-	struct jsl_diagnosis_facts facts = {.endpoint = e, .lacks_worker = lacks_worker};
+	struct diagnosis_facts facts = {.endpoint = e, .lacks_worker = lacks_worker};
 
 	if (v != NULL) {
 		facts.pool = jsl_pool_version_info(h->pool, e->number);
@@ -47,7 +47,7 @@ static void examine(struct host *h, uint64_t now_us, const Store__Endpoint *e,
 		facts.health_path_fails =
 			facts.pool.unhealthy > 0 && health_path_fails(h, v);
 	}
-	jsl_diagnosis_examine(&h->diagnosis, now_us, &facts);
+	diagnosis_examine(&h->diagnosis, now_us, &facts);
 }
 
 /* Returns the problems (given), or NULL without memory. */
@@ -64,21 +64,19 @@ static Store__FunctionProblems *find_problems(struct host *h, uint64_t now_us)
 		if (e->kind == STORE__ENDPOINT__KIND__HANDLER && jsl_store_is_current(e))
 			examine(h, now_us, e,
 				e->min_instances > 0 && !has_worker(members, n, e));
-	return jsl_diagnosis_conclude(&h->diagnosis);
+	return diagnosis_conclude(&h->diagnosis);
 }
 
-void host__diagnose(struct host *h, uint64_t now_us)
+uint64_t host__diagnose(struct host *h, uint64_t now_us)
 {
 	Store__FunctionProblems *problems;
 
-	if (now_us < h->diagnose_us) {
-		host__wake(h, h->diagnose_us);
-		return;
-	}
+	if (now_us < h->diagnose_us)
+		return h->diagnose_us;
 	h->diagnose_us = now_us + PAUSE_US;
 	problems = find_problems(h, now_us);
-	if (problems == NULL || jsl_diagnosis_is_provisional(&h->diagnosis))
-		host__wake(h, h->diagnose_us);
-	if (problems != NULL)
-		jsl_store_set_problems(h->store, problems);
+	if (problems == NULL)
+		return h->diagnose_us;
+	jsl_store_set_problems(h->store, problems);
+	return diagnosis_is_provisional(&h->diagnosis) ? h->diagnose_us : UINT64_MAX;
 }

@@ -103,13 +103,6 @@ static int find_settings(const struct host *h, const Store__Endpoint *e,
 
 /* ---- the host's copies ---- */
 
-struct host_version *host__version(const struct host *h, uint64_t number)
-{
-	struct jsl_map_node *node = jsl_map_get(&h->versions, jsl_key_u64(number));
-
-	return node != NULL ? version_of(node) : NULL;
-}
-
 /* Finds or adds a version that the pool has. Returns NULL without memory. */
 static struct host_version *keep_version(struct host *h, const Store__Endpoint *e,
 					 const struct jsl_version_settings *settings)

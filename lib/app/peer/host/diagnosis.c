@@ -12,7 +12,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "app/functions/diagnosis.h"
+#include "app/peer/host/diagnosis.h"
 
 #define LASTING_US UINT64_C(5000000)
 #define RECOVERY_US \
@@ -30,8 +30,8 @@ struct shortfall {
 
 /* Adds a problem whose message continues "NAME@VERSION ". */
 __attribute__((format(printf, 4, 5))) static void
-report(struct jsl_diagnosis *d, const Store__Endpoint *e,
-       Store__FunctionProblem__Code code, const char *fmt, ...)
+report(struct diagnosis *d, const Store__Endpoint *e, Store__FunctionProblem__Code code,
+       const char *fmt, ...)
 {
 	Store__FunctionProblem p = STORE__FUNCTION_PROBLEM__INIT;
 	char message[JSL_FUNCTION_PROBLEM_TEXT_MAX];
@@ -52,8 +52,7 @@ report(struct jsl_diagnosis *d, const Store__Endpoint *e,
 
 /* ---- starts and health ---- */
 
-static void report_failed_start(struct jsl_diagnosis *d,
-				const struct jsl_diagnosis_facts *f)
+static void report_failed_start(struct diagnosis *d, const struct diagnosis_facts *f)
 {
 	const char *effect = f->pool.outdated > 0 ? " Old instances still serve with the "
 						    "previous environment variables."
@@ -70,7 +69,7 @@ static void report_failed_start(struct jsl_diagnosis *d,
 	       remedy);
 }
 
-static void report_unhealthy(struct jsl_diagnosis *d, const Store__Endpoint *e)
+static void report_unhealthy(struct diagnosis *d, const Store__Endpoint *e)
 {
 	report(d, e, JSL_FUNCTION_PROBLEM(UNHEALTHY),
 	       "has an instance on worker %" PRIu64 " whose health path fails. Read "
@@ -80,7 +79,7 @@ static void report_unhealthy(struct jsl_diagnosis *d, const Store__Endpoint *e)
 
 /* ---- minimums ---- */
 
-static void report_shortfall(struct jsl_diagnosis *d, const Store__Endpoint *e,
+static void report_shortfall(struct diagnosis *d, const Store__Endpoint *e,
 			     enum cause cause)
 {
 	static const char *const texts[] = {
@@ -105,12 +104,12 @@ static void report_shortfall(struct jsl_diagnosis *d, const Store__Endpoint *e,
 	       e->min_instances, place, texts[cause]);
 }
 
-static bool is_unmet(const struct jsl_diagnosis_facts *f)
+static bool is_unmet(const struct diagnosis_facts *f)
 {
 	return f->lacks_worker || f->pool.ready < f->pool.minimum;
 }
 
-static enum cause cause_of(const struct jsl_diagnosis_facts *f)
+static enum cause cause_of(const struct diagnosis_facts *f)
 {
 	if (!is_unmet(f))
 		return NO_CAUSE;
@@ -121,7 +120,7 @@ static enum cause cause_of(const struct jsl_diagnosis_facts *f)
 	return f->pool.relapses >= RELAPSES_MIN ? CRASH_LOOP : NO_CAUSE;
 }
 
-static struct shortfall *add_shortfall(struct jsl_diagnosis *d, uint64_t now_us,
+static struct shortfall *add_shortfall(struct diagnosis *d, uint64_t now_us,
 				       uint64_t number)
 {
 	struct shortfall *s = malloc(sizeof(*s));
@@ -137,7 +136,7 @@ static struct shortfall *add_shortfall(struct jsl_diagnosis *d, uint64_t now_us,
 
 /* True if @s goes on although the facts show no cause now. */
 static bool persists(const struct shortfall *s, uint64_t now_us,
-		     const struct jsl_diagnosis_facts *f)
+		     const struct diagnosis_facts *f)
 {
 	if (s->cause == CRASH_LOOP)
 		return f->pool.relapses >= RELAPSES_MIN &&
@@ -145,8 +144,8 @@ static bool persists(const struct shortfall *s, uint64_t now_us,
 	return s->is_problem && s->cause != NO_WORKER && is_unmet(f);
 }
 
-static void examine_minimum(struct jsl_diagnosis *d, uint64_t now_us,
-			    const struct jsl_diagnosis_facts *f)
+static void examine_minimum(struct diagnosis *d, uint64_t now_us,
+			    const struct diagnosis_facts *f)
 {
 	struct shortfall *s = jsl_order_get(&d->shortfalls, f->endpoint->number);
 	enum cause cause = cause_of(f);
@@ -168,8 +167,8 @@ static void examine_minimum(struct jsl_diagnosis *d, uint64_t now_us,
 
 /* ---- rounds ---- */
 
-void jsl_diagnosis_examine(struct jsl_diagnosis *d, uint64_t now_us,
-			   const struct jsl_diagnosis_facts *facts)
+void diagnosis_examine(struct diagnosis *d, uint64_t now_us,
+		       const struct diagnosis_facts *facts)
 {
 	if (facts->pool.failed_starts > 0)
 		report_failed_start(d, facts);
@@ -179,7 +178,7 @@ void jsl_diagnosis_examine(struct jsl_diagnosis *d, uint64_t now_us,
 		report_unhealthy(d, facts->endpoint);
 }
 
-Store__FunctionProblems *jsl_diagnosis_conclude(struct jsl_diagnosis *d)
+Store__FunctionProblems *diagnosis_conclude(struct diagnosis *d)
 {
 	Store__FunctionProblems *list = NULL;
 
@@ -201,7 +200,7 @@ Store__FunctionProblems *jsl_diagnosis_conclude(struct jsl_diagnosis *d)
 	return list;
 }
 
-bool jsl_diagnosis_is_provisional(const struct jsl_diagnosis *d)
+bool diagnosis_is_provisional(const struct diagnosis *d)
 {
 	for (size_t i = 0; i < d->shortfalls.n; i++) {
 		const struct shortfall *s = jsl_order_at(&d->shortfalls, i);
@@ -212,7 +211,7 @@ bool jsl_diagnosis_is_provisional(const struct jsl_diagnosis *d)
 	return false;
 }
 
-void jsl_diagnosis_deinit(struct jsl_diagnosis *d)
+void diagnosis_deinit(struct diagnosis *d)
 {
 	for (size_t i = 0; i < d->shortfalls.n; i++)
 		free(jsl_order_at(&d->shortfalls, i));

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_FUNCTIONS_DIAGNOSIS_H
-#define JSL_FUNCTIONS_DIAGNOSIS_H
+#ifndef JSL_PEER_HOST_DIAGNOSIS_H
+#define JSL_PEER_HOST_DIAGNOSIS_H
 
 /*
  * Turns the state of a worker's versions into problems for their owners (W18). This has
@@ -12,7 +12,7 @@
 #include "app/store/model/problems.h"
 
 /** The state of one version on this worker. */
-struct jsl_diagnosis_facts {
+struct diagnosis_facts {
 	const Store__Endpoint *endpoint;
 	struct jsl_pool_version_info pool;
 	enum jsl_status status; /* of its last instance that has failed */
@@ -21,23 +21,23 @@ struct jsl_diagnosis_facts {
 };
 
 /** Set `worker`, and leave the rest zero. */
-struct jsl_diagnosis {
+struct diagnosis {
 	uint64_t worker;
 	struct jsl_order shortfalls; /* unmet minimums, by the number of their version */
 	struct jsl_order problems;   /* of this round */
 	bool lacks_memory;	     /* in this round */
 };
 
-void jsl_diagnosis_deinit(struct jsl_diagnosis *d);
+void diagnosis_deinit(struct diagnosis *d);
 
 /** A version that a round does not examine has no problems. */
-void jsl_diagnosis_examine(struct jsl_diagnosis *d, uint64_t now_us,
-			   const struct jsl_diagnosis_facts *facts);
+void diagnosis_examine(struct diagnosis *d, uint64_t now_us,
+		       const struct diagnosis_facts *facts);
 
 /** Ends the round. Returns its problems (given), or NULL without memory. */
-Store__FunctionProblems *jsl_diagnosis_conclude(struct jsl_diagnosis *d);
+Store__FunctionProblems *diagnosis_conclude(struct diagnosis *d);
 
 /** True if a later round may give another list for the same facts. */
-bool jsl_diagnosis_is_provisional(const struct jsl_diagnosis *d);
+bool diagnosis_is_provisional(const struct diagnosis *d);
 
 #endif
