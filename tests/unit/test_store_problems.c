@@ -93,8 +93,9 @@ END_TEST
 START_TEST(a_problem_is_listed_once_while_any_worker_reports_it)
 {
 	begin_with_broken_function();
-	EXPECT(sim_draft_handler("owner", "f"), OK);
 	report(sim_leader(), "f");
+	EXPECT(sim_draft_handler("owner", "f"), OK);
+	report(WORKER, "f");
 	EXPECT_LIST("f:function_cannot_start");
 	ck_assert_uint_eq(known()->of[0]->number, endpoint("f")->number);
 	report(sim_leader(), "none");
