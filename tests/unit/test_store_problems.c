@@ -92,9 +92,14 @@ END_TEST
 
 START_TEST(a_problem_is_listed_once_while_any_worker_reports_it)
 {
+	struct sim_draft *d;
+
 	begin_with_broken_function();
 	report(sim_leader(), "f");
-	EXPECT(sim_draft_handler("owner", "f"), OK);
+	d = sim_draft_handler("owner", "f");
+	JSL_STORE_SET(&d->request, concurrency, 7);
+	EXPECT(d, OK);
+	ck_assert_uint_eq(endpoint("f")->version, 2);
 	report(WORKER, "f");
 	EXPECT_LIST("f:function_cannot_start");
 	ck_assert_uint_eq(known()->of[0]->number, endpoint("f")->number);
