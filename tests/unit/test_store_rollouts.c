@@ -453,9 +453,15 @@ END_TEST
 START_TEST(s42_a_withdrawn_right_aborts)
 {
 	struct sim_draft *d;
-	int hosting, restricted, deleted;
+	int lowered, raised, hosting, restricted, deleted;
 
 	begin_with_hosts();
+	launch(release("good 1000"), &lowered);
+	limit_key(1000);
+	launch(sim_draft_release("owner", "g", "good 1000"), &raised);
+	limit_key(2000);
+	PASS(2000);
+	ck_assert(lowered == CODE(SUPERSEDED) && raised == CODE(OK));
 	launch(release("good 1000"), &hosting);
 	set_hosting("owner", false);
 	launch(release("good 1000"), &restricted);
@@ -472,26 +478,25 @@ START_TEST(s42_a_withdrawn_right_aborts)
 }
 END_TEST
 
-START_TEST(s43_only_force_and_lost_rights_are_hard)
+START_TEST(s43_only_variables_let_old_instances_serve)
 {
 	uint64_t revision;
 
 	begin_with_hosts();
 	EXPECT(release("good 1"), OK);
 	limit_key(1000);
-	ck_assert_uint_eq(hard_revision(), 1);
+	ck_assert_uint_eq(hard_revision(), 2);
 	revision = endpoint("f")->revision;
-	limit_key(2000);
 	EXPECT(set_value("1"), OK);
 	EXPECT(with_value("2", patch()), OK);
-	ck_assert(endpoint("f")->revision == revision + 3 && hard_revision() == 1);
+	ck_assert(endpoint("f")->revision == revision + 2 && hard_revision() == 2);
 	EXPECT(forced(patch()), OK);
-	ck_assert(endpoint("f")->revision == revision + 4 && hard_revision() == 2);
+	ck_assert(endpoint("f")->revision == revision + 3 && hard_revision() == 3);
 	EXPECT(forced(set_value("3")), OK);
 	set_hosting("owner", false);
-	ck_assert_uint_eq(hard_revision(), 4);
+	ck_assert_uint_eq(hard_revision(), 5);
 	EXPECT(sim_draft_transfer("f", "other"), OK);
-	ck_assert_uint_gt(hard_revision(), 4);
+	ck_assert_uint_gt(hard_revision(), 5);
 	ck_assert_uint_eq(endpoint("f")->version, 1);
 	finish();
 }
@@ -512,4 +517,4 @@ SUITE_MAIN("rollouts", s40_the_candidates_become_the_instances,
 	   s42_changes_keep_their_order, s42_the_queue_is_bounded,
 	   s42_a_rollout_reserves_no_name, s42_force_and_deletion_abort,
 	   s42_a_rollout_does_not_undo_a_later_change, s42_a_withdrawn_right_aborts,
-	   s43_only_force_and_lost_rights_are_hard)
+	   s43_only_variables_let_old_instances_serve)

@@ -109,8 +109,8 @@ class Values(unittest.TestCase):
                              stdin="PASSWORD")["stdout"], "null")
         self.assertEqual(put("copy", function="program").json["env"], [])
         self.assertEqual(job("other", function="program", source=PROGRAM)["status"], 403)
-        for name in "handler", "thief":
-            self.assertIn("cannot log in with null", put(name, "other", source=HANDLER).text)
+        self.assertEqual(put("handler", "other", source=HANDLER).status, 403)
+        self.assertIn("cannot log in with null", put("thief", "other", source=HANDLER).text)
 
     def test_the_trial_gets_the_next_ones(self) -> None:
         refused = put("handler", source=HANDLER + " ", env={"BROKEN": ""})

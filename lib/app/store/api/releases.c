@@ -9,9 +9,11 @@
 #include "app/store/api/rollout_views.h"
 #include "app/store/leader/named_files.h"
 #include "app/store/leader/store_int.h"
+#include "app/store/model/limits.h"
 #include "app/store/objects/aliases.h"
 #include "app/store/objects/changes.h"
 #include "app/store/objects/versions.h"
+#include "app/store/state/endpoint.h"
 
 /* ---- aborts (S42) ---- */
 
@@ -28,11 +30,12 @@ static bool is_superseded(const struct jsl_state *st, const struct jsl_store_wai
 
 static bool has_lost_right(const struct jsl_state *st, const struct jsl_store_waiter *w)
 {
-	const struct jsl_state_owner *owner =
-		jsl_order_get(&st->owners, w->rollout->owner);
+	const struct jsl_store_rollout *r = w->rollout;
+	const struct jsl_state_owner *owner = jsl_order_get(&st->owners, r->owner);
 
 	return w->caller->key->submit_only || owner == NULL ||
-	       jsl_state_owner_hard_revision(owner) != w->rollout->owner_hard_revision;
+	       (r->owner_has_hosting && !jsl_endpoint_has_hosting(owner)) ||
+	       jsl_limits_are_tighter(owner->key->limits, &r->owner_limits);
 }
 
 bool jsl_store__change_is_open(struct jsl_store *s, struct jsl_store_waiter *w)
@@ -276,7 +279,8 @@ static void roll_out(struct jsl_store *s, struct jsl_store_waiter *w,
 	r = w->rollout;
 	r->changed_in = jsl_changes_of(&s->state, p->command.name)->changed_in;
 	r->owner = p->owner->key->number;
-	r->owner_hard_revision = jsl_state_owner_hard_revision(p->owner);
+	r->owner_limits = jsl_limits_merge(p->owner->key->limits, NULL);
+	r->owner_has_hosting = jsl_endpoint_has_hosting(p->owner);
 	jsl_store__rollout_start(s, r, revisions->of, has_turn ? revisions->n : 0);
 	if (has_turn && jsl_store__rollout_is_decided(r))
 		decide(s, w, p);

@@ -26,7 +26,9 @@ struct jsl_store_rollout {
 	uint64_t ticket; /* of its command while that is in the outbox, or 0 */
 	/* The state when its RPC was last served: */
 	uint64_t changed_in;
-	uint64_t owner, owner_hard_revision; /* of the function after the change */
+	uint64_t owner; /* of the function after the change */
+	Store__Limits owner_limits;
+	bool owner_has_hosting;
 	struct jsl_store_candidate *candidates[JSL_STORE_CANDIDATES_MAX];
 	size_t n_candidates;
 	struct jsl_holds pins; /* S26 */

@@ -100,7 +100,7 @@ static bool is_valid_key(const Store__ApiKey *key)
 	return key != NULL && key->hash.len == JSL_STORE_HASH_LEN && key->share > 0 &&
 	       key->share <= JSL_FIELD_SHARE_MAX && !key->has_missed_seq &&
 	       !key->has_secret_number && !key->has_revision &&
-	       !key->has_soft_revisions &&
+
 	       store__api_key__get_packed_size(key) <= JSL_STORE_KEY_MAX;
 }
 

@@ -115,25 +115,14 @@ static void change_key(Store__ApiKey *key, Store__ApiKey *by)
 	}
 }
 
-static bool withdraws_right(const Store__ApiKey *key, const Store__ApiKey *by)
-{
-	return (by->has_hosting && !by->hosting && key->hosting) ||
-	       (by->limits != NULL && jsl_limits_are_tighter(by->limits, key->limits));
-}
-
-/* The running instances of @key must get the limits and the hosting of @by (W9, S43). */
+/* The running instances of @key must get the limits and the hosting of @by (W9). */
 static void revise_key(const struct jsl_state *st, Store__ApiKey *key,
 		       const Store__ApiKey *by)
 {
-	bool differs =
-		(by->limits != NULL && !jsl_limits_equal(key->limits, by->limits)) ||
-		(by->has_hosting && by->hosting != key->hosting);
-
-	if (st->format < JSL_STORE_FORMAT_0_3 || !differs)
-		return;
-	JSL_STORE_SET(key, revision, key->revision + 1);
-	if (st->format >= JSL_STORE_FORMAT_0_4 && !withdraws_right(key, by))
-		JSL_STORE_SET(key, soft_revisions, key->soft_revisions + 1);
+	if (st->format >= JSL_STORE_FORMAT_0_3 &&
+	    ((by->limits != NULL && !jsl_limits_equal(key->limits, by->limits)) ||
+	     (by->has_hosting && by->hosting != key->hosting)))
+		JSL_STORE_SET(key, revision, key->revision + 1);
 }
 
 static int put_key(struct jsl_state *st, Store__Command *c, struct jsl_state_effect *e)
@@ -141,8 +130,7 @@ static int put_key(struct jsl_state *st, Store__Command *c, struct jsl_state_eff
 	int r;
 
 	if (c->key == NULL || c->key->share == 0 || !c->key->has_hash ||
-	    c->key->has_missed_seq || c->key->has_secret_number || c->key->has_revision ||
-	    c->key->has_soft_revisions)
+	    c->key->has_missed_seq || c->key->has_secret_number || c->key->has_revision)
 		return JSL_E_CORRUPT;
 	e->owner = jsl_state_key_named(st, c->key->name);
 	if (e->owner != NULL) {

@@ -77,8 +77,7 @@ static void describe_revision(Store__Endpoint *e, const struct jsl_state_version
 			      const Store__Settings *settings)
 {
 	e->revision = jsl_state_owner_revision(v->owner) + settings->revision;
-	e->hard_revision = jsl_state_owner_hard_revision(v->owner) + settings->revision -
-			   settings->soft_revisions;
+	e->hard_revision = e->revision - settings->soft_revisions;
 	e->has_hard_revision = e->hard_revision != e->revision;
 	e->has_placement = v->meta->has_placement;
 	e->placement = v->meta->placement;

@@ -174,12 +174,6 @@ static inline uint64_t jsl_state_owner_revision(const struct jsl_state_owner *ow
 	return owner->key->revision + jsl_state_is_revoked(owner);
 }
 
-/** The part of that number that has withdrawn a right (S43). */
-static inline uint64_t jsl_state_owner_hard_revision(const struct jsl_state_owner *owner)
-{
-	return jsl_state_owner_revision(owner) - owner->key->soft_revisions;
-}
-
 /** True if @caller may see the jobs of @owner and the sources of its functions (S14). */
 static inline bool jsl_state_may_read(const struct jsl_state_owner *caller,
 				      const struct jsl_state_owner *owner)
