@@ -37,7 +37,7 @@ read_log
 same "gaps while the worker is down" "false 1" "$gaps"
 
 echo "an unpacked archive"
-deploy_shop cafe || fail "no deployment"
+deploy_shop cafe --force || fail "no deployment" # it leaves no running instance
 overwrite "$(grep -lx cafe "$dir"/data/unpacked/*/task/name)" fake
 serves cafe
 wait_for "a line about the damage" logs 1 'unpacking them again'

@@ -42,6 +42,6 @@ deploy_shop() {
 	[ -d "$dir/shop" ] || javac -d "$dir/shop" "$dir/Shop.java"
 	printf %s "$1" >"$dir/shop/name"
 	python3 -m zipfile -c "$dir/$1.zip" "$dir"/shop/*
-	client deploy "$1" "$dir/$1.zip" >"$dir/deploy.out" 2>&1
+	client deploy "$1" "$dir/$1.zip" "${@:2}" >"$dir/deploy.out" 2>&1
 }
 serves() { same "the response of $1" "$1" "$(curl -s -m 120 "$url/fn/$1")"; }
