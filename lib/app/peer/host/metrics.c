@@ -43,10 +43,9 @@ static void put_logs(const struct host *h, struct evbuffer *out)
 			  s.memory_bytes);
 	jsl_metrics_gauge(out, "instance_log_file_bytes",
 			  "Disk space of the logs of functions", s.file_bytes);
-	jsl_metrics_counter(
-		out, "instance_log_dropped_lines_total",
-		"Lines of functions that were dropped before they were written",
-		s.dropped_lines);
+	jsl_metrics_counter(out, "instance_log_dropped_lines_total",
+			    "Log lines that were dropped before a write",
+			    s.dropped_lines);
 }
 
 void host_metrics(const struct host *h, struct evbuffer *out)
