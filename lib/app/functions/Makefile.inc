@@ -19,6 +19,7 @@ noinst_LTLIBRARIES += %D%/libjsl-functions.la
 	%D%/pool/probe.c \
 	%D%/pool/reserve.c \
 	%D%/pool/successors.c \
+	%D%/pool/versions.c \
 	%D%/router/handover.c %D%/router/handover.h \
 	%D%/router/readiness.c %D%/router/readiness.h \
 	%D%/router/roster.c %D%/router/roster.h \

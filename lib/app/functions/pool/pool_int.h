@@ -253,7 +253,7 @@ static inline struct jsl_pool_call *pool_head(const struct jsl_pool_version *v)
 	return jsl_list_empty(&v->queue) ? NULL : pool_call_of(v->queue.next);
 }
 
-/* pool.c */
+/* versions.c */
 struct jsl_pool_version *jsl_pool__find(const struct jsl_pool *p, uint64_t number);
 /** Finds or adds a version. Returns NULL without memory. */
 struct jsl_pool_version *jsl_pool__version(struct jsl_pool *p, uint64_t number);
@@ -267,6 +267,9 @@ void jsl_pool__load(struct jsl_pool *p, struct jsl_pool_version *v,
 /** Note a FETCH or a FORGET if one is due, or plan for its time. */
 void jsl_pool__find_chore(struct jsl_pool *p, uint64_t now_us,
 			  struct jsl_pool_version *v);
+/** Take the next FETCH or FORGET. Returns false if there is none. */
+bool jsl_pool__next_chore(struct jsl_pool *p, uint64_t now_us,
+			  struct jsl_pool_action *ret);
 
 /* calls.c */
 /** W15: true if @i serves, and no healthier instance of its version does. */
