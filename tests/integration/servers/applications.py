@@ -116,18 +116,20 @@ class Applications(unittest.TestCase):
         self.assertEqual("true", self.get("native"))
 
     def test_the_log_names_each_caught_failure_once(self) -> None:
-        self.deploy("probe.jar --handler Probe --disk-mb 2 --processes 20 --memory-mb 64")
+        """Once for each instance, because some of these failures replace the instance."""
         notes = {"urgent": "denied the system call sendto",
                  "fill": "2 MB of temporary disk; raise it with --disk-mb",
                  "heap": "64 MB of heap; raise it with --memory-mb",
                  "threads?1000": "20 threads; raise it with --processes",
                  "files?5000": "open files; it grows with --processes"}
         for action, note in notes.items():
+            self.deploy("probe.jar --handler Probe --disk-mb 2 --processes 20 --memory-mb 64")
             self.get(action)
             self.get(action)
-            log = self.log_with(note)
-        for note in notes.values():
-            self.assertEqual(1, log.count(note), log)
+            self.log_with(note)
+            lines = api.expect(200, "GET", f"/functions/{self.name}/logs?limit=1000")["lines"]
+            instances = [line["instance"] for line in lines if note in line["text"]]
+            self.assertCountEqual(instances, set(instances), lines)
 
     def test_a_crash_leaves_its_summary(self) -> None:
         self.deploy(SERVER)
