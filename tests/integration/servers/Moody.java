@@ -18,6 +18,9 @@ public class Moody implements HttpHandler {
 
 	public Moody() {
 		System.out.println("loading " + System.getenv("SECRET"));
+		if (MOOD.equals("slow")) {
+			pause(1500);
+		}
 		if (MOOD.equals("hang")) {
 			pause(600_000);
 		}
