@@ -5,9 +5,11 @@
 Afterwards the old or the new revision serves, and its instance is the only JVM of the function.
 """
 
+import glob
 from contextlib import ExitStack
+from pathlib import Path
 
-from fixture import Cluster, expect, paused, read_proc, same, wait_for, with_descendants
+from fixture import Cluster, expect, paused, read_proc, same, wait_for
 from gated import Gate, wait_for_rollout
 
 PATH = "/functions/shop"
@@ -17,9 +19,11 @@ cluster = Cluster(peers=3, settings=gate.settings)
 api = cluster.gateway.client
 
 
-def journal_writers() -> list[int]:
-    return [pid for pid in with_descendants(peer.process.pid for peer in cluster.peers)
-            if "jsl-writer" in read_proc(f"/proc/{pid}/comm")]
+def journal_writers() -> set[int]:
+    """They are no children of their peers, but have the files of this cluster open."""
+    return {int(Path(fd).parts[2]) for process in glob.glob("/proc/[0-9]*")
+            if read_proc(f"{process}/comm") == "jsl-writer\n" for fd in glob.glob(f"{process}/fd/*")
+            if Path(fd).resolve().is_relative_to(cluster.data.resolve())}
 
 
 def version() -> int:

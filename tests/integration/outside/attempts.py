@@ -26,7 +26,8 @@ def code_fields(thief: str, own_file: str, destination: str) -> dict[str, Any]:
         "env": {"SECRET": None}, "server": True, "private": False, "access": "public",
         "schedule": "@daily", "event": "json", "repeat": True, "concurrency": 2, "min_instances": 1,
         "max_instances": 1, "start_ms": 1, "idle_ms": 1, "owner": "@admin", "native": True,
-        "jvm_options": ["-javaagent:f"], "port": 9000, "main_jar": "f", "class_path": ["."]}
+        "jvm_options": ["-javaagent:f"], "port": 9000, "main_jar": "f", "class_path": ["."],
+        "health_path": "/", "shutdown_ms": 1, "force": True}
 
 
 class Key(Client):
@@ -69,7 +70,7 @@ class Attempts:
             methods = [m.upper() for m in item
                        if m in ("get", "head", "put", "patch", "post", "delete")]
             for method, path in itertools.product(methods, sorted(paths)):
-                for body in bodies.get(method, [None]):
+                for body in bodies.get("PUT" if method == "PATCH" else method, [None]):
                     self.send(f"{method} {pattern}", method, path, body, X_Amz_Log_Type="Tail")
 
     def job_fields(self) -> set[str]:
