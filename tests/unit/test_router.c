@@ -411,6 +411,48 @@ START_TEST(a_search_ends_with_the_first_free_instance)
 }
 END_TEST
 
+/* Makes two calls at once. Returns true if a probe has asked for an instance. */
+static bool call_spreads(struct jsl_router *r, uint64_t now_us,
+			 const struct jsl_message_answer *answer)
+{
+	const struct jsl_message_answer cold = {.kind = JSL_ANSWER_ANSWERED};
+	struct jsl_version_settings version = single;
+	struct jsl_router_call c[2] = {{.wait_ms = 1000}, {.wait_ms = 1000}};
+	struct jsl_router_action a;
+	bool spreads = false;
+
+	version.max_instances = 2;
+	for (size_t i = 0; i < JSL_COUNT(c); i++)
+		ck_assert_int_eq(jsl_router_call(r, now_us, &version, &c[i]), 0);
+	while (jsl_router_next(r, now_us, &a)) {
+		if (a.kind != JSL_ROUTER_PROBE)
+			continue;
+		spreads |= a.probe.wanted > 0;
+		jsl_router_probed(r, now_us, a.worker, version.number, &cold);
+	}
+	for (size_t i = 0; i < JSL_COUNT(c); i++)
+		ck_assert(jsl_router_answered(r, now_us, &c[i], answer));
+	return spreads;
+}
+
+START_TEST(w2_only_a_load_that_outlasts_a_start_spreads)
+{
+	struct jsl_message_answer delayed = answered;
+	struct jsl_router *r = jsl_router_new(1);
+	struct jsl_node_info infos[2];
+	uint64_t seconds = 0;
+
+	delayed.startup_ms = 8000;
+	delayed.queue_us = delayed.result.run_us = 600000;
+	fill_members(infos, 2);
+	ck_assert_int_eq(jsl_router_set_members(r, infos, 2), 0);
+	while (seconds < 20 && !call_spreads(r, NOW_US + seconds * 1000000, &delayed))
+		seconds++;
+	ck_assert_uint_eq(seconds, 8);
+	jsl_router_free(r);
+}
+END_TEST
+
 START_TEST(silent_workers_do_not_use_up_a_short_wait)
 {
 	struct jsl_router_call c = {.wait_ms = 100};
@@ -509,7 +551,8 @@ START_TEST(w16_only_a_possible_successor_is_waited_for)
 }
 END_TEST
 
-SUITE_MAIN("router", a_search_ends_with_the_first_free_instance,
+SUITE_MAIN("router", w2_only_a_load_that_outlasts_a_start_spreads,
+	   a_search_ends_with_the_first_free_instance,
 	   silent_workers_do_not_use_up_a_short_wait,
 	   w1_a_refused_call_ends_only_when_no_leader_is_expected,
 	   w1_without_a_leader_a_silent_worker_gets_time_to_recover,

@@ -49,8 +49,8 @@ static uint64_t run_us(const struct jsl_seating *s)
 static uint64_t cold_wait_us(const struct jsl_seating *s, const struct jsl_seat *seat)
 {
 	if (seat->open == 0)
-		return seat->invited || !JSL_RULE(W2_QUIET) ? 0 : START_US;
-	return START_US / 2 + seat->open / places(s, seat->part) * run_us(s);
+		return seat->invited || !JSL_RULE(W2_QUIET) ? 0 : s->startup_us;
+	return s->startup_us / 2 + seat->open / places(s, seat->part) * run_us(s);
 }
 
 static uint64_t warm_wait_us(const struct jsl_seating *s, const struct jsl_seat *seat)
@@ -62,7 +62,7 @@ static uint64_t warm_wait_us(const struct jsl_seating *s, const struct jsl_seat 
 	wait_us =
 		(seat->open - seat->window + 1) * run_us(s) / places(s, seat->instances);
 	if (seat->instances < seat->part && seat->open < places(s, seat->part))
-		wait_us = jsl_min(wait_us, START_US); /* the worker can add an instance */
+		wait_us = jsl_min(wait_us, s->startup_us); /* it can add an instance */
 	return wait_us + 1;
 }
 
@@ -382,7 +382,10 @@ static void review(struct jsl_seating *s, uint64_t now_us)
 	    JSL_RULE(W2_AGAIN))
 		lift_caps(s);
 	if (whole) {
-		if (is_hot(s, elapsed_us) && JSL_RULE(W2_HOT))
+		/* A burst that is shorter than a start would only get a useless instance.
+		 */
+		s->hot_us = is_hot(s, elapsed_us) ? s->hot_us + elapsed_us : 0;
+		if (s->hot_us >= s->startup_us && JSL_RULE(W2_HOT))
 			invite(s);
 		s->reviewed_us = now_us;
 		s->queued_us = s->ran_us = 0;

@@ -73,6 +73,7 @@ struct jsl_seating {
 
 	/* Since the last review. */
 	uint64_t reviewed_us, review_at_us;
+	uint64_t hot_us; /* for how long the version has been hot without a break */
 	uint64_t queued_us, ran_us; /* the sums of the answers */
 
 	/* For the router. */
