@@ -742,6 +742,12 @@ START_TEST(a_probe_is_refused_when_no_start_is_possible)
 	probe(1, 1);
 	pass(400);
 	ck_assert_int_eq(probe(1, 1).refusal, JSL_REFUSAL_UNABLE);
+	ck_assert_uint_eq(jsl_pool_version_info(w.pool, 1).failed_starts, 0);
+	pass(1000);
+	call(1, 1);
+	pass(400);
+	ck_assert_uint_eq(jsl_pool_version_info(w.pool, 1).failed_starts, 2);
+	pass(20000);
 	probe(2, 2);
 	pass(400);
 	ck_assert_int_eq(probe(2, 2).refusal, JSL_REFUSAL_NO_ROOM);

@@ -84,7 +84,8 @@ struct jsl_pool_version_info jsl_pool_version_info(const struct jsl_pool *p,
 	info.unhealthy = info.ready - pool_healthy(v);
 	info.relapses = v->relapses.count;
 	info.unable = v->unable;
-	needed = jsl_max(jsl_max(info.minimum, info.ready), 1);
+	/* A start that only a probe wanted may never be tried again. */
+	needed = jsl_max(jsl_max(info.minimum, info.ready), v->fails_calls);
 	if (v->with_flaw[POOL_FLAWLESS] < needed && v->revision >= v->settings.revision)
 		info.failed_starts = v->failures.count;
 	if (v->obstacle != JSL_POOL_BUSY)

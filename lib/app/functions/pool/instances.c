@@ -246,6 +246,8 @@ void jsl_pool_ended(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instanc
 		v->candidacy.failure = unable ? JSL_POOL_UNABLE : JSL_POOL_START_FAILED;
 		jsl_pool__retire_all(p, v, JSL_POOL_STOP_ABORTED);
 	} else if (JSL_RULE(W3_PAUSE)) {
+		v->fails_calls =
+			v->waiting.calls > 0 || (v->fails_calls && v->failures.count > 0);
 		back_off(&v->failures, now_us);
 		v->unable = unable;
 	}

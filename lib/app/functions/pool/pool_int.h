@@ -172,6 +172,7 @@ struct jsl_pool_version {
 	enum jsl_pool_rejection obstacle;
 
 	struct pool_backoff failures; /* of starts */
+	bool fails_calls;	      /* calls have waited for one of those starts */
 	bool unable;		      /* the worker was to blame for the last one */
 	struct pool_backoff relapses; /* early ends of instances; it delays the minimum */
 	uint64_t peak_bytes;
