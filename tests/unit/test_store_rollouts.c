@@ -502,7 +502,23 @@ START_TEST(s43_only_variables_let_old_instances_serve)
 }
 END_TEST
 
-SUITE_MAIN("rollouts", s40_the_candidates_become_the_instances,
+START_TEST(s43_a_forced_version_restarts_no_other_version)
+{
+	uint64_t before;
+
+	begin_with_hosts();
+	EXPECT(release("good 1"), OK);
+	before = hard_revision();
+	EXPECT(forced(release("good 2")), OK);
+	ck_assert_uint_eq(hard_revision(), before);
+	EXPECT(forced(with_value("1", release("good 3"))), OK);
+	ck_assert_uint_gt(hard_revision(), before);
+	finish();
+}
+END_TEST
+
+SUITE_MAIN("rollouts", s43_a_forced_version_restarts_no_other_version,
+	   s40_the_candidates_become_the_instances,
 	   s40_the_first_command_of_a_store_may_be_a_rollout,
 	   s40_a_failed_start_changes_nothing,
 	   s40_variables_are_checked_with_the_aliased_versions,

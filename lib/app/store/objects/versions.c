@@ -290,7 +290,14 @@ static void shield_values(Store__Settings *settings, uint64_t newest)
 		JSL_STORE_SET(settings, env_since, since);
 }
 
-/* S43: new variables let the old instances serve meanwhile, and `force` does not. */
+/* S43: a forced new version alone gives no reason to stop the versions with aliases. */
+static bool forces_restart(const struct jsl_state *st, const Store__Command *c)
+{
+	return c->force && (!jsl_state_adds_version(st, c) ||
+			    (c->settings != NULL && c->settings->n_env > 0));
+}
+
+/* S43: new variables let the old instances serve meanwhile, and @force does not. */
 static void count_revision(struct jsl_settings *m, const Store__Settings *now, bool force)
 {
 	if (force && JSL_RULE(S43_FORCE)) {
@@ -335,10 +342,10 @@ void jsl_state_next_settings(const struct jsl_state *st, const Store__Command *c
 	if (jsl_state_is_transfer(st, c))
 		now = jsl_ownership_settings(st, last);
 	merge_settings(st, c, &now, newest, ret_next);
-	count_revision(ret_next, &now, c->force);
+	count_revision(ret_next, &now, forces_restart(st, c));
 }
 
-static int change_settings(struct jsl_state *st, const Store__Command *c)
+static int change_settings(struct jsl_state *st, const Store__Command *c, bool restarts)
 {
 	const Store__Settings *by = c->settings;
 	const Store__Settings *now = jsl_state_settings(st, by->name);
@@ -348,7 +355,7 @@ static int change_settings(struct jsl_state *st, const Store__Command *c)
 
 	merge_settings(st, c, now, newest, &merged);
 	if (st->format >= JSL_STORE_FORMAT_0_4)
-		count_revision(&merged, now, c->force);
+		count_revision(&merged, now, restarts);
 	r = merged.changed ? jsl_state_set_settings(st, &merged.settings) : 0;
 	return r == 0 && merged.rescheduled ? jsl_schedule_resume(st, by->name, c->wall)
 					    : r;
@@ -442,6 +449,7 @@ static int check_new_version(struct jsl_state *st, const Store__Command *c,
 static int put_function(struct jsl_state *st, Store__Command *c,
 			struct jsl_state_effect *e)
 {
+	bool restarts;
 	int r;
 
 	if (c->n_ids != 1)
@@ -460,6 +468,7 @@ static int put_function(struct jsl_state *st, Store__Command *c,
 	r = check_new_version(st, c, e);
 	if (r < 0 || e->code != STORE__CODE__OK)
 		return r;
+	restarts = forces_restart(st, c);
 	jsl_changes_touch(st, c->name, e);
 	e->version = jsl_state_function(st, c->name, 0);
 	if (jsl_state_is_transfer(st, c))
@@ -467,7 +476,7 @@ static int put_function(struct jsl_state *st, Store__Command *c,
 			st, c->name, jsl_order_get(&st->owners, c->new_owner), c->wall);
 	if (r == 0 && jsl_state_adds_version(st, c))
 		r = put_version(st, c, e);
-	return r == 0 && c->settings != NULL ? change_settings(st, c) : r;
+	return r == 0 && c->settings != NULL ? change_settings(st, c, restarts) : r;
 }
 
 static int delete_function(struct jsl_state *st, Store__Command *c,
