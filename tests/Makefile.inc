@@ -47,6 +47,7 @@ check_tests = $(integration_tests) $(io_tests) $(sim_tests) $(fuzz_tests) $(unit
 # The long tests that CI runs: these with sanitizers, beside those of make check,
 isolation_tests = \
 	tests/integration/api/profiles.py \
+	tests/integration/api/releases.py \
 	tests/integration/jars/hostile.sh \
 	tests/integration/outside/stranger.py \
 	tests/integration/servers/applications.py \
@@ -59,7 +60,7 @@ system_tests = \
 	tests/integration/upgrade.sh \
 	tests/integration/api/owners_mixed.sh \
 	tests/integration/api/profiles_mixed.py \
-	tests/integration/api/releases.py \
+	tests/integration/servers/rolling_restart.py \
 	tests/integration/api/same_answers.py \
 	tests/integration/page/functions.sh \
 	tests/integration/page/student.sh

@@ -116,7 +116,7 @@ struct jsl_conf {
 		bool native;
 		struct jsl_conf_list network; /* see base/destination.h */
 		struct jsl_application_conf applications;
-		uint32_t inodes; /* of an application */
+		uint32_t inodes;	     /* of an application */
 		uint32_t log_mb, key_log_mb; /* of files: in total, and for one owner */
 		uint64_t handover_ms, leaderless_ms;
 	} functions;
