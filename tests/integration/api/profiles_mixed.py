@@ -80,6 +80,10 @@ def check_refusals() -> None:
                             lambda response: response.json.get("code") != "no_leader")
         same(f"the refusal of {name}", "upgrading", response.json.get("code"))
         expect(name in response.json["detail"], f"{name} is not named: {response.text}")
+    for method, path, body in ("PATCH", "", {"idle_ms": 1000}), ("POST", "/rollback", None):
+        response = wait_for("a leader", lambda: new.send(method, f"/functions/stored{path}", body),
+                            lambda response: response.json.get("code") != "no_leader")
+        same(f"the refusal of {method} {path}", "upgrading", response.json.get("code"))
 
 
 def deploy_features() -> None:
