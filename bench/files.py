@@ -154,6 +154,7 @@ def first(rounds: int) -> None:
     for i in range(3 * rounds):
         fields = {"archive": upload_file(cluster, fresh_zip(cluster.dir)), "handler": "Echo::echo"}
         cluster.ok("PUT", f"/functions/echo{i}", fields)
+        cluster.stop_instances(f"echo{i}")
         calls.append(timed_ms(lambda: cluster.ok("POST", f"/fn/echo{i}/", PAYLOAD)))
         runs.append(timed_ms(lambda: subprocess.check_output(
             ["java", "-cp", class_path, "Echo"], input=PAYLOAD.encode())))
