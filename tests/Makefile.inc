@@ -68,7 +68,7 @@ system_tests = \
 # One at a time, after the others: these compare times that they measure, or run a slow kernel.
 # Hostile handlers have a low priority, and must reach their CPU limit before their time limit.
 # Spring Boot has that priority too, and must start within the default time limit.
-alone_tests = tests/apps/releases.py \
+alone_tests = tests/apps/zero_downtime.py \
 	tests/io/test_failover tests/io/test_runner_hostile_handlers \
 	tests/integration/servers/hostile.sh \
 	tests/integration/cgroup_v2.sh tests/apps/quick.sh tests/apps/quiet.sh tests/apps/smoke.sh

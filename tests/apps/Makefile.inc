@@ -1,9 +1,9 @@
 # Real applications, which Maven builds with libraries from Maven Central.
-long_tests += %D%/quick.sh %D%/quiet.sh %D%/releases.py %D%/smoke.sh
+long_tests += %D%/quick.sh %D%/quiet.sh %D%/smoke.sh %D%/zero_downtime.py
 EXTRA_DIST += %D%/comparison.py %D%/compatibility.py %D%/harness.py %D%/library_rows.py \
 	%D%/maven.py %D%/mock_server.py %D%/quick.sh %D%/server_rows.py
 EXTRA_DIST += %D%/ktor %D%/libraries %D%/micronaut %D%/quarkus %D%/tomcat %D%/vertx %D%/webflux \
 	%D%/wiremock
 
-EXTRA_DIST += %D%/lambda-zip %D%/quiet.py %D%/quiet.sh %D%/releases.py %D%/smoke.sh
+EXTRA_DIST += %D%/lambda-zip %D%/quiet.py %D%/quiet.sh %D%/smoke.sh %D%/zero_downtime.py
 EXTRA_DIST += %D%/lambda_http.py %D%/lambda_rows.py %D%/lambda_runtime.py %D%/lambdas

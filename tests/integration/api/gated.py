@@ -74,4 +74,4 @@ def wait_for_rollout(api: Client, name: str, field: str, text: str) -> Any:
     """Waits until this field of the pending rollout contains the text."""
     return wait_for(f"'{text}' in the {field} of a rollout",
                     lambda: api.retry("GET", f"/functions/{name}/rollout").json["rollout"],
-                    lambda rollout: rollout and text in rollout[field])
+                    lambda rollout: rollout is not None and text in rollout[field])

@@ -76,7 +76,8 @@ class Rollouts(unittest.TestCase):
         api.expect(201, "PUT", alias, {"version": 1})
         api.expect(201, "PATCH", self.path, {"args": ["bad"], "force": True})
         api.ok("GET", f"/fn/{self.name}@prod/")
-        self.assertIn("starting bad", api.expect(422, "PUT", alias, {"version": 2})["job"]["stdout"])
+        problem = api.expect(422, "PUT", alias, {"version": 2})
+        self.assertIn("starting bad", problem["job"]["stdout"])
         self.assertEqual(api.expect(200, "GET", alias)["version"], 1)
         self.assertEqual(api.expect(200, "PUT", alias, {"version": 2, "force": True})["version"], 2)
 

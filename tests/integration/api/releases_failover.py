@@ -22,7 +22,8 @@ api = cluster.gateway.client
 def journal_writers() -> set[int]:
     """They are no children of their peers, but have the files of this cluster open."""
     return {int(Path(fd).parts[2]) for process in glob.glob("/proc/[0-9]*")
-            if read_proc(f"{process}/comm") == "jsl-writer\n" for fd in glob.glob(f"{process}/fd/*")
+            if read_proc(f"{process}/comm") == "jsl-writer\n"
+            for fd in glob.glob(f"{process}/fd/*")
             if Path(fd).resolve().is_relative_to(cluster.data.resolve())}
 
 
