@@ -72,6 +72,8 @@ class Gate(socketserver.ThreadingTCPServer):
 
 def wait_for_rollout(api: Client, name: str, field: str, text: str) -> Any:
     """Waits until this field of the pending rollout contains the text."""
-    return wait_for(f"'{text}' in the {field} of a rollout",
-                    lambda: api.retry("GET", f"/functions/{name}/rollout").json["rollout"],
-                    lambda rollout: rollout is not None and text in rollout[field])
+    def read() -> Any:
+        return api.retry("GET", f"/functions/{name}/rollout").json["rollout"]
+
+    return wait_for(f"'{text}' in the {field} of a rollout", read,
+                    lambda rollout: bool(rollout and text in rollout[field]))
