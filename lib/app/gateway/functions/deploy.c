@@ -383,11 +383,7 @@ void jsl_api_put_function(struct jsl_exchange *x, struct jsl_reader *r)
 
 static bool keep_resets(struct deployment *d, struct jsl_reader *r)
 {
-	jsl_autounref struct jsl_blob *packed = jsl_store_pack(&r->resets->base);
-
-	if (packed != NULL)
-		d->resets = jsl_store_unpack(&store__texts__descriptor,
-					     jsl_store_bytes(packed));
+	d->resets = jsl_store_copy(&r->resets->base);
 	return d->resets != NULL || jsl_reader_refuse(r, 503, "out of memory");
 }
 
