@@ -26,7 +26,7 @@ from fixture import (BIN, SOURCE, Client, Cluster, Process, Response, enter_netw
                      expect, same, skip, wait_for)
 from server_rows import PASSWORD, query
 
-RATE, POST_EVERY, STEP_MAX_S, SETTLE_S = 50, 5, 900, 3
+RATE, POST_EVERY, STEP_MAX_S, MARGIN_REQUESTS = 50, 5, 900, 150
 SESSIONS = """<dependencies><dependency><groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-session-jdbc</artifactId></dependency>"""
 FORM = "application/x-www-form-urlencoded"
@@ -99,6 +99,10 @@ class Traffic:
                     return
                 pool.submit(self._request, number, due)
 
+    def _await_responses(self) -> None:
+        wanted = len(self.seconds) + MARGIN_REQUESTS
+        wait_for("further responses", lambda: len(self.seconds) >= wanted)
+
     @contextmanager
     def during(self, step: str) -> Iterator[None]:
         done = threading.Event()
@@ -106,9 +110,9 @@ class Traffic:
         self.seconds = []
         sender.start()
         try:
-            time.sleep(SETTLE_S)
+            self._await_responses()
             yield
-            time.sleep(SETTLE_S)
+            self._await_responses()
         finally:
             done.set()
             sender.join()
@@ -213,7 +217,9 @@ def kill_the_worker(service: Service) -> None:
     worker = service.api.expect(200, "GET", "/functions/notes/instances")["instances"][0]["worker"]
     before = [line for line in service.log() if line["worker"] == worker]
     expect(any("Started NotesApplication" in line["text"] for line in before), "no startup line")
-    time.sleep(SETTLE_S)  # lines reach the disk in the background
+    files = f"function-logs-{worker}/*/*.jsonl"
+    wait_for("the lines to be written", lambda: len(before) <= sum(
+        path.read_bytes().count(b"\n") for path in service.cluster.data.glob(files)))
     service.cluster.peers[worker - 1].kill()
     service.cluster.peers[worker - 1].start()
     wait_for("the earlier lines", lambda: [x for x in service.log() if x["worker"] == worker],
