@@ -96,7 +96,7 @@ struct jsl_conf {
 		size_t n_jdks;
 	} runner;
 	struct {
-		uint32_t body_kb, connections;
+		uint32_t body_kb, connections, streams;
 		uint64_t queue_wait_ms, request_ms;
 	} gateway;
 	struct {

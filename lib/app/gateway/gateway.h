@@ -41,7 +41,7 @@ struct jsl_gateway_opts {
 	uint64_t queue_wait_ms;
 	uint64_t leaderless_ms; /* functions are served for this long without a leader */
 	uint64_t request_ms;
-	uint32_t connections;
+	uint32_t connections, streams;
 	uint64_t cache_bytes;
 	bool invalidate_on_leader_change;
 	bool samples; /* fill the history; tests that script the leader do not */
@@ -62,6 +62,7 @@ struct jsl_gateway_opts {
 		.leaderless_ms = 86400000,           \
 		.request_ms = 30000,                 \
 		.connections = 1000,                 \
+		.streams = 4096,                     \
 		.stack_mb = 1,                       \
 		.cache_bytes = 64u << 20,            \
 		.invalidate_on_leader_change = true, \

@@ -35,6 +35,8 @@ static const struct {
 				       "wait for their answers, or send fewer at once"},
 	[JSL_RESOURCE_CALL_ANSWERS] = {"call_answers", "bytes of unread answers to calls",
 				       "read them, or close their connections"},
+	[JSL_RESOURCE_STREAMS] = {"streams", "open streams",
+				  "close some, or raise streams in gateway-limits"},
 	[JSL_RESOURCE_DOWNLOADS] = {"downloads", "downloads of files",
 				    "finish them, or start fewer at once"},
 };

@@ -10,9 +10,14 @@
  * With a domain, the host NAME.DOMAIN has no route but the one that has_hosts. NAME is
  * the segment, and the whole path is the suffix. On every other host, a browser must not
  * take the answer to a call for the server's own page. So that answer is in a sandbox.
+ *
+ * Both bodies of a call may be streams (jsl/stream.h), which the server pumps. After a
+ * 101 to a WebSocket handshake, the two streams are the directions of a tunnel.
  */
 
 #include "app/http/http.h"
+
+struct jsl_stream;
 
 #define JSL_HTTP_DOMAIN_MAX 189 /* bytes, so that a label of 63 fits before it */
 
@@ -25,6 +30,19 @@ enum jsl_http_credential {
 	JSL_HTTP_UNCHECKED_KEY /* the keys are unknown */
 };
 
+/** How a call may use streams. All zero: its body is buffered, and it is no handshake. */
+struct jsl_http_streaming {
+	/* Bytes. If it exceeds the server's limit, the bodies between the two are
+	 * streams. */
+	uint64_t body_max;
+	const char *body_setting; /* a constant that follows "raise" in a 413, or NULL */
+	bool is_eager;	/* every body is a stream, unless it has arrived with the head */
+	bool websocket; /* a handshake may become a tunnel */
+	/* An open stream counts as one of STREAMS, instead of CALLS and CONNECTIONS. */
+	bool detaches;
+	uint32_t streams_max; /* the most STREAMS of the charged key; 0: no such limit */
+};
+
 /** The decision of a gate. */
 struct jsl_http_pass {
 	int status;	    /* of the refusal; 0 admits the call */
@@ -34,6 +52,7 @@ struct jsl_http_pass {
 	/* The hash of the key that is charged for a stranger (borrowed), or NULL. */
 	const uint8_t *sponsor;
 	uint32_t calls_max; /* the most open calls of the charged key; 0: no such bound */
+	struct jsl_http_streaming streaming;
 };
 
 #define JSL_HTTP_REFUSAL(status_, code_, detail_) \
@@ -91,5 +110,51 @@ void jsl_http_set_lines(struct jsl_http_req *req, struct jsl_bytes lines);
  */
 void jsl_http_reply_call(struct jsl_http_req *req, int code, struct jsl_bytes body,
 			 uint64_t head_len);
+
+/* ---- streams ---- */
+
+/** True for a valid WebSocket handshake (RFC 6455, 4.2.1) that its pass allows. */
+bool jsl_http_is_websocket(const struct jsl_http_req *req);
+
+/**
+ * The bytes of the client (borrowed until @req ends), or NULL if jsl_http_body() has the
+ * whole body. jsl_http_body_len() is their length. The stream of a handshake is empty
+ * until the 101. A client with Expect is invited when the reader first asks for bytes.
+ *
+ * If the body is late, cut, malformed or too large, the stream fails and the request is
+ * gone. The stream also fails if the response ends before the body does.
+ */
+struct jsl_stream *jsl_http_call_stream(const struct jsl_http_req *req);
+
+/** The reason why a streamed response has ended. */
+enum jsl_http_end {
+	JSL_HTTP_END_COMPLETE, /* the server has let go of both streams in good order */
+	JSL_HTTP_END_FAILED,   /* the stream has failed */
+	JSL_HTTP_END_LENGTH,   /* it was longer or shorter than announced */
+	JSL_HTTP_END_GONE      /* the client has left, or the server has closed it */
+};
+
+struct jsl_http_call_response {
+	int code;		   /* from 200; or 101, if jsl_http_is_websocket() */
+	uint64_t len;		   /* of the body, or JSL_HTTP_UNKNOWN_LEN */
+	struct jsl_stream *stream; /* borrowed: the server takes its own reference */
+	bool is_events; /* like a tunnel, it is not expected to end by itself */
+	/* Replaces the gone callback, and gets its argument. The request ends after it.
+	 */
+	void (*on_end)(void *arg, enum jsl_http_end end);
+};
+
+/**
+ * Respond with a stream of foreign code. The server adds the headers of the framing, or
+ * Upgrade and Connection for a 101. It cancels the stream if the method or the status
+ * allows no body. Every end but COMPLETE aborts the connection.
+ *
+ * on_end is called exactly once, unless the handler calls jsl_http_abort() before.
+ * Returns false if the server has refused an event stream for a lack of STREAMS instead:
+ * then
+ * @req has ended as after any whole response, and no callback follows.
+ */
+bool jsl_http_reply_call_stream(struct jsl_http_req *req,
+				const struct jsl_http_call_response *response);
 
 #endif

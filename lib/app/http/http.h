@@ -51,6 +51,9 @@ struct jsl_http_req;
 #define JSL_HTTP_DOWNLOADS_MAX 128	   /* of stored files at once; likewise */
 #define JSL_HTTP_SMALL_BYTES   (16u << 10) /* of an answer that counts for no bound */
 
+#define JSL_HTTP_PROGRESS_BYTES (16u << 10) /* of a body, which restart its timeout */
+#define JSL_HTTP_WINDOWS_MAX	(64u << 20) /* the capacity of JSL_RESOURCE_WINDOWS */
+
 /**
  * @req: borrowed until it is answered or gone, whichever comes first
  */
@@ -152,10 +155,13 @@ struct jsl_http_opts {
 	const char *tls_cert; /* copied: file with the chain, PEM; NULL: no TLS */
 	const char *tls_key;  /* copied: file with its key, PEM */
 	uint64_t body_max;    /* bytes */
-	/* For a connection to be idle, for a request to arrive in full from its start,
-	 * and for an answer to make progress. */
+	/* For a connection to be idle, for a head to arrive, for each further
+	 * JSL_HTTP_PROGRESS_BYTES of a body, and for a response to make progress. */
 	uint64_t request_ms;
-	uint32_t connections;	   /* at once */
+	uint32_t connections; /* at once */
+	uint32_t streams;  /* further connections, which have an open stream of a call */
+	uint64_t drain_ms; /* after which a drain closes tunnels and event streams of
+			      calls */
 	jsl_http_key_fn judge_key; /* NULL: there are no keys */
 	jsl_http_has_key_fn
 		has_key;	    /* spares judge_key for a repeated key; may be NULL */
@@ -173,6 +179,8 @@ struct jsl_http_opts {
 		.body_max = 4u << 20,                 \
 		.request_ms = 30000,                  \
 		.connections = 1000,                  \
+		.streams = 4096,                      \
+		.drain_ms = 5000,                     \
 	}
 
 /** Returns NULL if @text is an origin as browsers send it, or else the remedy. */
@@ -218,7 +226,8 @@ struct jsl_http_stats {
 	uint64_t displaced;	/* connections that were closed for a new one */
 	uint64_t over_bound[JSL_RESOURCES_BOUNDED]; /* a key was at its bound */
 	uint64_t crowded_out; /* others had left no room for a key */
-	uint32_t connections; /* now */
+	uint32_t connections; /* now, without streams */
+	uint32_t streams;     /* now */
 };
 
 void jsl_http_stats(const struct jsl_http *h, struct jsl_http_stats *ret_stats);
@@ -251,10 +260,10 @@ uint64_t jsl_http_body_len(const struct jsl_http_req *req);
  * the argument of the gone callback, which must be set. The server reads no further until
  * the next call, so the client has to wait.
  *
- * A piece has JSL_HTTP_PIECE_BYTES, or less at the end, and must arrive within
- * request_ms. If the body is late, cut, malformed or too large, the request is gone. The
- * handler may answer before the end of the body; the connection is then closed. Until
- * that end, a client that has closed may be noticed only when the handler reads on.
+ * A piece has JSL_HTTP_PIECE_BYTES, or less at the end. If the body is late, cut,
+ * malformed or too large, the request is gone. The handler may answer before the end of
+ * the body; the connection is then closed. Until that end, a client that has closed may
+ * be noticed only when the handler reads on.
  */
 void jsl_http_read_body(struct jsl_http_req *req, jsl_http_piece_fn fn);
 
@@ -355,7 +364,8 @@ const char *jsl_http_bound_str(enum jsl_resource resource);
 
 /**
  * Close the connections of a key that is no longer valid. An upload gets 401. A handler
- * may still answer before the loop goes on, but nothing waits for a slow client.
+ * may still answer before the loop goes on, but nothing waits for a slow client. Of the
+ * strangers that the key sponsors, only those with a stream are closed.
  */
 void jsl_http_dismiss(struct jsl_http *h, const struct jsl_account *account);
 
@@ -428,7 +438,7 @@ void jsl_http_stream_await(struct jsl_http_req *req);
  */
 void jsl_http_stream_send(struct jsl_http_req *req, struct evbuffer *buf);
 
-/** Close the connection after the last byte. This ends @req. */
+/** Complete the response. This ends @req. */
 void jsl_http_stream_end(struct jsl_http_req *req);
 
 /** Close the connection so that the client sees an incomplete answer. This ends @req. */

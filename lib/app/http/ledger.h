@@ -13,6 +13,7 @@
  *
  * Calls of functions may use half of the connections, uploads and answers. Each of these
  * halves is a further resource, whose bounds also hold for strangers and administrators.
+ * The same holds for the streams of calls and their windows.
  *
  * The ledger does no I/O, and allocates only accounts.
  */
@@ -34,13 +35,17 @@ enum jsl_resource {
 	JSL_RESOURCE_CALLS,    /* the part of CONNECTIONS that calls have */
 	JSL_RESOURCE_CALL_UPLOADS, /* that of UPLOADS, until the call ends */
 	JSL_RESOURCE_CALL_ANSWERS, /* that of ANSWERS */
-	JSL_RESOURCE_DOWNLOADS,	   /* stored files that are being sent */
+	JSL_RESOURCE_STREAMS,	/* connections with an open stream, beside CONNECTIONS */
+	JSL_RESOURCE_DOWNLOADS, /* stored files that are being sent */
 	JSL_RESOURCES_BOUNDED,
 	/* These are taken back. */
 	JSL_RESOURCE_SPARE = JSL_RESOURCES_BOUNDED, /* all other open connections */
 	JSL_RESOURCE_LINGERING,			    /* half-closed connections */
 	JSL_RESOURCE_CACHE,			    /* bytes */
 	JSL_RESOURCE_IDEMPOTENCY,		    /* bytes */
+	/* This has a bound too, but a client at the bound is slowed and never refused. */
+	JSL_RESOURCE_WINDOWS, /* bytes that streams may buffer beyond the smallest window
+			       */
 	JSL_RESOURCES
 };
 
