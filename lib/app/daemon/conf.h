@@ -118,6 +118,7 @@ struct jsl_conf {
 		struct jsl_application_conf applications;
 		uint32_t inodes;	     /* of an application */
 		uint32_t log_mb, key_log_mb; /* of files: in total, and for one owner */
+		uint32_t max_body_mb;	     /* of a request */
 		uint64_t handover_ms, leaderless_ms;
 	} functions;
 };

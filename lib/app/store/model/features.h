@@ -28,6 +28,8 @@
 #define JSL_FEATURE_VARIABLES UINT64_C(128)
 /* The worker starts candidates (W14), and honours health_path and shutdown_ms. */
 #define JSL_FEATURE_RELEASES UINT64_C(256)
+/* The worker takes and returns the streams of calls (W21). */
+#define JSL_FEATURE_STREAMS UINT64_C(512)
 /* One bit for each size of an application that fits into the worker; see sizes.h. */
 #define JSL_FEATURE_SIZES (UINT64_MAX << 32)
 

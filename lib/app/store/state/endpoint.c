@@ -70,6 +70,8 @@ static void describe_owner(Store__Endpoint *e, const struct jsl_state_owner *own
 	e->owner_instances = admin ? UINT32_MAX : jsl_store_key_instances(owner->key);
 	e->owner_calls = admin ? UINT32_MAX : owner->key->calls;
 	e->owner_share = owner->key->share;
+	JSL_STORE_SET(e, owner_streams, admin ? UINT32_MAX : owner->key->streams);
+	JSL_STORE_SET(e, owner_hosting, jsl_endpoint_has_hosting(owner));
 }
 
 /* W9, S43: neither sum ever shrinks. */
