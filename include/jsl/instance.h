@@ -14,6 +14,13 @@
  * with jsl_spec.network are not frozen. Each call gets exactly one on_answer, before
  * on_end. on_health and on_degraded are called only while the instance takes calls.
  *
+ * The body of a request or a response can be a stream (jsl/stream.h). A call with a
+ * streamed response gets on_head first, and on_answer after both of its streams:
+ *
+ *	call -> on_detach (only for a server) -> on_head -> on_answer
+ *
+ * To cancel such a call, release the response's stream or fail the request's.
+ *
  * An instance belongs to the thread of its runner. Callbacks come from the loop, never
  * from inside a call. They may call any function of the runner and its instances.
  */
@@ -42,6 +49,21 @@ extern "C" {
 #define JSL_ANSWER_BODY_MAX	(6u << 20)  /**< Most bytes of an answer's body. */
 #define JSL_ANSWER_HEADERS_MAX	(64u << 10) /**< Most bytes of an answer's headers. */
 
+#define JSL_INSTANCE_STREAMS	 2048  /**< The default of max_streams. */
+#define JSL_INSTANCE_STREAMS_MAX 65536 /**< The highest max_streams. */
+
+/** Stream an open text/event-stream, and a response beyond JSL_ANSWER_BODY_MAX. */
+#define JSL_CALL_MAY_STREAM 1u
+/** Also stream any response that is flushed before it is complete. */
+#define JSL_CALL_FLUSH 2u
+/**
+ * The call is a checked WebSocket handshake, and has a stream. A server gets it with the
+ * headers Upgrade and Connection, and may respond with 101.
+ */
+#define JSL_CALL_WEBSOCKET 4u
+
+struct jsl_stream;
+
 /** One HTTP request for a handler. All pointers are borrowed. */
 struct jsl_call {
 	const char *method; /**< Such as "GET". */
@@ -50,6 +72,21 @@ struct jsl_call {
 	struct jsl_bytes headers;
 	struct jsl_bytes body;	/**< The whole body. */
 	const char *request_id; /**< Marks the output of this call; may be NULL. */
+	/**
+	 * Replaces body, or has the client's bytes after a 101; may be NULL. A known
+	 * length is in the header Content-Length. The instance takes a reference until
+	 * on_answer, and reads nothing unless the call starts.
+	 */
+	struct jsl_stream *stream;
+	uint32_t flags; /**< JSL_CALL_MAY_STREAM and the others. They require on_head. */
+	/**
+	 * After on_head, the call fails if no byte moves in either direction for this
+	 * long, in ms. Before that, wall_ms counts from the last progress of the
+	 * request's stream. cpu_ms does not apply to the instance meanwhile. With 0,
+	 * wall_ms, cpu_ms and JSL_ANSWER_BODY_MAX bound the whole call, and it is never
+	 * detached.
+	 */
+	uint32_t stream_idle_ms;
 };
 
 /**
@@ -77,6 +114,8 @@ struct jsl_call_result {
 	const char *message;   /**< The cause of a failure in one line, or "". */
 	const char *detail;    /**< The stack trace, or "". Only for the owner's eyes. */
 	uint64_t run_us;       /**< Time from the start of the call to its end, in µs. */
+	/** The body in on_head, and otherwise NULL. Take a reference to keep it. */
+	struct jsl_stream *stream;
 };
 
 /** The sources of an instance's log. */
@@ -148,6 +187,25 @@ struct jsl_instance_opts {
 	 * then timeouts drain the instance, while a full disk or heap has no effect.
 	 */
 	void (*on_degraded)(void *arg, const char *why);
+	/**
+	 * A streamed response begins. head has the code, the headers (with Content-Length
+	 * if that is known) and the stream. The later on_answer has no headers and no
+	 * body. Its status is JSL_STATUS_CANCELLED if the caller has ended a stream
+	 * early. May be NULL.
+	 */
+	void (*on_head)(void *arg, void *tag, const struct jsl_call_result *head);
+	/**
+	 * A server's call counts against max_streams from now on, and no longer against
+	 * the concurrency. This happens at its head, or after a second of its upload. May
+	 * be NULL.
+	 */
+	void (*on_detach)(void *arg, void *tag);
+	/**
+	 * The most detached calls and handshakes, up to JSL_INSTANCE_STREAMS_MAX; 0:
+	 * JSL_INSTANCE_STREAMS. Beyond it a handshake is refused, an event stream fails,
+	 * and any other response keeps its place and its wall_ms.
+	 */
+	uint64_t max_streams;
 };
 
 /** Default options. Set spec and the callbacks as well. */
@@ -192,9 +250,11 @@ JSL_API void jsl_instance_free(struct jsl_instance *i);
  * @param call the call (copied)
  * @param tag  passed to on_answer
  * @return 0, or an error, and then on_answer is not called:
- *  - -EAGAIN: the instance is not ready yet, or has no room for another call;
+ *  - -EAGAIN: the instance is not ready yet, or has no room for another call or
+ * handshake;
  *  - -ESHUTDOWN: it drains or has ended; the callback that says so may still be due;
- *  - -EINVAL: method or target is missing, or the headers are not pairs;
+ *  - -EINVAL: method or target is missing, the headers are not pairs, or the stream and
+ *    the flags do not suit the call;
  *  - #JSL_E_LIMIT: the call or the request's id is too large;
  *  - #JSL_E_HEADERS: the call has a field that this library does not know;
  *  - -ENOMEM
@@ -211,6 +271,15 @@ JSL_API int jsl_instance_call(struct jsl_instance *i, const struct jsl_call *cal
  * @param i the instance
  */
 JSL_API void jsl_instance_stop(struct jsl_instance *i);
+
+/**
+ * Ends all streamed calls of an instance with JSL_STATUS_CANCELLED, and also those that
+ * begin to stream later. Use it after jsl_instance_stop(), which waits for open streams.
+ *
+ * @param i   the instance
+ * @param why the message of their results (copied, and cut to 127 bytes)
+ */
+JSL_API void jsl_instance_abort_streams(struct jsl_instance *i, const char *why);
 
 /**
  * Returns the memory that an instance really uses: the private pages of its processes,

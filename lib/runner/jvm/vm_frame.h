@@ -47,6 +47,22 @@
  * The agent of an instance keeps probing a path, and sends each result as PROBED. It
  * fails a call after WALL_MS, and closes the call's connection.
  *
+ * Streams
+ *
+ * A call is streamed from its CALL if that has the flag FOLLOWS, and otherwise from its
+ * HEAD. The runner alone then decides about its time and its place. HEAD replaces ANSWER
+ * if the FLAGS of the call allow that, and FINISHED or FAILED then ends the call. A 101
+ * is always a HEAD. The end of a call ends both of its streams, and both sides ignore
+ * later frames for them.
+ *
+ * DATA, END, ABORT, WINDOW and STOP are the frames of request/flow.h. The runner sends
+ * the request's stream and receives the response's, so the ID and the direction identify
+ * a stream. The agent grants credit only after it has started the call, and for a
+ * handshake only after the 101. It keeps reading its input while a streamed call is open.
+ *
+ * DETACH frees the place of a server's call, which continues. CANCEL fails both streams
+ * of a call, and the agent ends it as soon as no thread is running its handler.
+ *
  * Files
  *
  * RUN and START have STORED_NAME and STORED_PATH for each stored file. With a bundle they
@@ -86,6 +102,8 @@ enum jsl_runner__frame_type {
 	JSL_FRAME_CALL = 5,	/* ID first; REQUEST_ID, METHOD, TARGET, HEADERS, BODY */
 	JSL_FRAME_SYNC = 6,	/* ID */
 	JSL_FRAME_UNPACK = 8,
+	JSL_FRAME_DETACH = 9,  /* ID */
+	JSL_FRAME_CANCEL = 10, /* ID */
 	JSL_FRAME_READY = 16,
 	JSL_FRAME_COMPILED = 17,
 	JSL_FRAME_ENTERED = 18,
@@ -100,6 +118,13 @@ enum jsl_runner__frame_type {
 	JSL_FRAME_SKIPPED = 27, /* ID: the call was not started */
 	JSL_FRAME_SYNCED = 28,	/* the ID of a SYNC */
 	JSL_FRAME_EXHAUSTED = 29, /* no fields: the JVM has run out of memory */
+	JSL_FRAME_HEAD = 30,	  /* ID, CODE, HEADERS; ENDLESS for an event stream */
+	JSL_FRAME_FINISHED = 31,  /* ID */
+	JSL_FRAME_DATA = 33,	  /* ID, BODY; these five go in both directions */
+	JSL_FRAME_END = 34,	  /* ID */
+	JSL_FRAME_ABORT = 35,	  /* ID */
+	JSL_FRAME_WINDOW = 36,	  /* ID, CREDIT */
+	JSL_FRAME_STOP = 37,	  /* ID */
 	JSL_FRAME_AWAITS = 55,	  /* PORT, OTHER_PORT, PROBE */
 	JSL_FRAME_PROBED = 56,	  /* PROBE */
 	JSL_FRAME_TEST = 63 /* ID, NAME, TEST_CLASS, MESSAGE, TEST_STATE, TEST_TOTALS */
@@ -174,6 +199,14 @@ enum jsl_runner__tag {
 	JSL_TAG_NATIVE_ACCESS = 86, /* from the manifest, as the next one */
 	JSL_TAG_LAUNCHER_AGENT = 87,
 	JSL_TAG_DIRECTORY = 88, /* empty; replaces TASK in the directory layout */
+	JSL_TAG_FLAGS = 90,   /* u32: jsl_call.flags and those below; in CALL, unless 0 */
+	JSL_TAG_CREDIT = 91,  /* u32: further bytes */
+	JSL_TAG_ENDLESS = 92, /* empty */
+};
+
+enum jsl_runner__call_flag {
+	JSL_FLAG_FOLLOWS = 1 << 8, /* the request has a stream, and BODY is empty */
+	JSL_FLAG_BOUNDED = 1 << 9  /* a streamed response also has at most _BODY_MAX */
 };
 
 enum jsl_runner__compile_outcome {
