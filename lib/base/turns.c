@@ -22,13 +22,13 @@ static size_t boundary(struct jsl_bytes all, uint64_t at)
 	return at < all.len ? (size_t)at : all.len;
 }
 
-bool jsl_turns_next(struct jsl_turns *t, enum jsl_stream *ret_stream,
+bool jsl_turns_next(struct jsl_turns *t, enum jsl_stdio *ret_stream,
 		    struct jsl_bytes *ret_bytes)
 {
 	while (t->next < t->n_turns + JSL_STREAMS) {
 		size_t i = t->next++, end;
 		bool is_rest = i >= t->n_turns;
-		enum jsl_stream s = (is_rest ? i - t->n_turns : i) % JSL_STREAMS;
+		enum jsl_stdio s = (is_rest ? i - t->n_turns : i) % JSL_STREAMS;
 
 		t->end[s] = is_rest ? t->outputs[s].len : t->end[s] + t->turns[i];
 		end = boundary(t->outputs[s], t->end[s]);
@@ -47,7 +47,7 @@ struct jsl_blob *jsl_turns_join(const struct jsl_result *r)
 {
 	struct jsl_blob *blob = jsl_blob_new(NULL, r->output.len + r->error_output.len);
 	struct jsl_turns t = jsl_turns_of(r);
-	enum jsl_stream stream;
+	enum jsl_stdio stream;
 	struct jsl_bytes turn;
 	char *at;
 

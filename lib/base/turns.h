@@ -10,7 +10,7 @@
 
 #include <jsl/job.h>
 
-enum jsl_stream { JSL_STDOUT, JSL_STDERR, JSL_STREAMS };
+enum jsl_stdio { JSL_STDOUT, JSL_STDERR, JSL_STREAMS };
 
 /** A reader. Set the first four fields; all pointers are borrowed. */
 struct jsl_turns {
@@ -29,7 +29,7 @@ struct jsl_turns jsl_turns_of(const struct jsl_result *r);
  * Read the next turn, which is never empty. A turn that ends inside a character gets the
  * rest of it. Returns false at the end.
  */
-bool jsl_turns_next(struct jsl_turns *t, enum jsl_stream *ret_stream,
+bool jsl_turns_next(struct jsl_turns *t, enum jsl_stdio *ret_stream,
 		    struct jsl_bytes *ret_bytes);
 
 /** Both outputs of @r as one (given), or NULL without memory. */

@@ -10,7 +10,7 @@
 #include "runner/result/output.h"
 #include "../lib/suite.h"
 
-static size_t add(struct jsl_runner__output *o, enum jsl_stream stream, const char *text)
+static size_t add(struct jsl_runner__output *o, enum jsl_stdio stream, const char *text)
 {
 	return jsl_runner__output_add(o, stream, (struct jsl_bytes){text, strlen(text)});
 }

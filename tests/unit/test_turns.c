@@ -54,7 +54,7 @@ START_TEST(skips_the_bytes_that_a_reader_has)
 {
 	struct jsl_result r = result("abcd", "XY", (uint32_t[]){1, 1, 2, 1}, 4);
 	struct jsl_turns t = jsl_turns_of(&r);
-	enum jsl_stream stream;
+	enum jsl_stdio stream;
 	struct jsl_bytes turn;
 
 	t.read[JSL_STDOUT] = 2;

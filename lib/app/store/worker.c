@@ -21,7 +21,7 @@ static void select_bytes(Store__Output *o, const Store__Read *read,
 	ProtobufCBinaryData *selected[] = {&o->output, &o->error_output};
 	struct jsl_turns all = jsl_store_turns(o);
 	uint64_t room = read->max;
-	enum jsl_stream stream;
+	enum jsl_stdio stream;
 	struct jsl_bytes turn;
 	size_t last = 0;
 

@@ -213,7 +213,7 @@ static void take_dump(struct jsl_instance *i, struct jsl_bytes bytes, uint64_t n
 	jsl_runner__life_settle(i, now);
 }
 
-static int on_output(void *arg, enum jsl_stream stream, struct jsl_bytes bytes)
+static int on_output(void *arg, enum jsl_stdio stream, struct jsl_bytes bytes)
 {
 	struct jsl_instance *i = arg;
 	int err = jsl_runner__run_mask(i->job, stream, &bytes);

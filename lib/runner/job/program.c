@@ -46,7 +46,7 @@ static bool on_frame(void *arg, const struct jsl_runner__frame *frame)
 }
 
 /** Keep the output up to its limit. Returns 0, or -1 without memory. */
-static int keep_output(struct jsl_runner_job *job, enum jsl_stream stream,
+static int keep_output(struct jsl_runner_job *job, enum jsl_stdio stream,
 		       struct jsl_bytes bytes)
 {
 	size_t kept = jsl_runner__output_add(&job->output, stream, bytes);
@@ -60,7 +60,7 @@ static int keep_output(struct jsl_runner_job *job, enum jsl_stream stream,
 	return evbuffer_add(job->attempt.printed[stream], bytes.data, kept);
 }
 
-static int on_output(void *arg, enum jsl_stream stream, struct jsl_bytes bytes)
+static int on_output(void *arg, enum jsl_stdio stream, struct jsl_bytes bytes)
 {
 	int err = jsl_runner__run_mask(arg, stream, &bytes);
 

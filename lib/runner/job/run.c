@@ -141,7 +141,7 @@ void jsl_runner__run_frame(struct jsl_runner_job *job,
 		on_run_frame(job, frame->type, fields);
 }
 
-int jsl_runner__run_mask(struct jsl_runner_job *job, enum jsl_stream stream,
+int jsl_runner__run_mask(struct jsl_runner_job *job, enum jsl_stdio stream,
 			 struct jsl_bytes *bytes)
 {
 	struct jsl_runner__mask_cursor *cursor = &job->attempt.cursors[stream];

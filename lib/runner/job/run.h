@@ -24,7 +24,7 @@ void jsl_runner__run_frame(struct jsl_runner_job *job,
  * Replace the *@bytes of on_output by masked bytes, which may be empty and are valid
  * until the next call. Returns 0 or -ENOMEM.
  */
-int jsl_runner__run_mask(struct jsl_runner_job *job, enum jsl_stream stream,
+int jsl_runner__run_mask(struct jsl_runner_job *job, enum jsl_stdio stream,
 			 struct jsl_bytes *bytes);
 
 /** The JVM has ended. Returns the complete facts about the run. */

@@ -311,7 +311,7 @@ bool jsl_runner__vm_first_line(struct jsl_runner__stream *s, char *line, size_t 
 static int take_output(struct jsl_runner__stream *s, struct jsl_bytes bytes)
 {
 	const struct jsl_runner__vm_owner *owner = &s->vm->owner;
-	enum jsl_stream stream = s == &s->vm->out ? JSL_STDOUT : JSL_STDERR;
+	enum jsl_stdio stream = s == &s->vm->out ? JSL_STDOUT : JSL_STDERR;
 
 	if (owner->ops->on_output == NULL)
 		return keep_output(s, bytes);

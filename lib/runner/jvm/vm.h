@@ -52,7 +52,7 @@ struct jsl_runner__vm_ops {
 	 * result closes the stream. Without this callback the JVM keeps the start of its
 	 * output for jsl_runner__vm_first_line().
 	 */
-	int (*on_output)(void *arg, enum jsl_stream stream, struct jsl_bytes bytes);
+	int (*on_output)(void *arg, enum jsl_stdio stream, struct jsl_bytes bytes);
 	/** All of to_vm has been written. This may be called inside _vm_write(). */
 	void (*on_drained)(void *arg);
 	/** A line for the user, such as why an outbound connection has failed. */

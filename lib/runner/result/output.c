@@ -40,7 +40,7 @@ static bool list_turn(struct jsl_runner__output *o)
 	return true;
 }
 
-static size_t keep(struct jsl_runner__output *o, enum jsl_stream stream, size_t len)
+static size_t keep(struct jsl_runner__output *o, enum jsl_stdio stream, size_t len)
 {
 	if (len > 0 && !o->turns_ended && o->n_turns % JSL_STREAMS != stream)
 		o->turns_ended = !list_turn(o);
@@ -68,7 +68,7 @@ static size_t add_or_cut(struct jsl_runner__output *o, struct jsl_bytes errors)
 	return keep(o, JSL_STDERR, len);
 }
 
-size_t jsl_runner__output_add(struct jsl_runner__output *o, enum jsl_stream stream,
+size_t jsl_runner__output_add(struct jsl_runner__output *o, enum jsl_stdio stream,
 			      struct jsl_bytes bytes)
 {
 	size_t room = o->max - o->kept[JSL_STDOUT];

@@ -41,7 +41,7 @@ void jsl_runner__output_begin(struct jsl_runner__output *o, size_t max,
 void jsl_runner__output_deinit(struct jsl_runner__output *o);
 
 /** The program has written @bytes to @stream. Returns how many of them are kept. */
-size_t jsl_runner__output_add(struct jsl_runner__output *o, enum jsl_stream stream,
+size_t jsl_runner__output_add(struct jsl_runner__output *o, enum jsl_stdio stream,
 			      struct jsl_bytes bytes);
 
 /** The end of the stderr that was cut off, from the start of a line if it has one. */

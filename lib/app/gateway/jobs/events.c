@@ -100,7 +100,7 @@ static json_t *piece_json(const struct jsl_events *e, struct jsl_bytes piece)
 	return json_pack("{s:o}", "base64", jsl_json_base64(piece));
 }
 
-static void add_pieces(struct jsl_batch *b, enum jsl_stream stream, const uint8_t *data,
+static void add_pieces(struct jsl_batch *b, enum jsl_stdio stream, const uint8_t *data,
 		       size_t len)
 {
 	while (len > 0) {
@@ -116,7 +116,7 @@ static void add_pieces(struct jsl_batch *b, enum jsl_stream stream, const uint8_
 	}
 }
 
-static void add_live(struct jsl_batch *b, enum jsl_stream stream, struct jsl_bytes news)
+static void add_live(struct jsl_batch *b, enum jsl_stdio stream, struct jsl_bytes news)
 {
 	struct jsl_events_output *o = &b->events->outputs[stream];
 	size_t len = o->n_held + news.len, whole;
@@ -136,7 +136,7 @@ static void add_live(struct jsl_batch *b, enum jsl_stream stream, struct jsl_byt
 void jsl_batch_add_news(struct jsl_batch *b, const Store__Output *news)
 {
 	struct jsl_turns turns = jsl_store_turns(news);
-	enum jsl_stream stream;
+	enum jsl_stdio stream;
 	struct jsl_bytes turn;
 
 	while (jsl_turns_next(&turns, &stream, &turn))
@@ -146,7 +146,7 @@ void jsl_batch_add_news(struct jsl_batch *b, const Store__Output *news)
 void jsl_batch_add_rest(struct jsl_batch *b, const struct jsl_result *result)
 {
 	struct jsl_turns turns = jsl_turns_of(result);
-	enum jsl_stream stream;
+	enum jsl_stdio stream;
 	struct jsl_bytes turn;
 
 	turns.read[JSL_STDOUT] = b->events->outputs[JSL_STDOUT].sent;

@@ -55,7 +55,7 @@ static size_t start_of_end(struct jsl_bytes output)
 /* Logs the lines of @stream from the offset @at that have begun in the turns so far.
  * Returns the offset after them. */
 static size_t put_lines(struct writer *w, const struct jsl_turns *turns,
-			enum jsl_stream stream, size_t at)
+			enum jsl_stdio stream, size_t at)
 {
 	struct jsl_bytes output = turns->outputs[stream];
 
@@ -80,7 +80,7 @@ static void put_output(struct writer *w, const struct jsl_store_logged_run *run)
 {
 	struct jsl_turns turns = jsl_turns_of(run->result);
 	size_t logged[JSL_STREAMS];
-	enum jsl_stream stream;
+	enum jsl_stdio stream;
 	struct jsl_bytes turn;
 
 	if (!run->with_stdout && turns.outputs[JSL_STDOUT].len > 0) {
