@@ -14,6 +14,7 @@ jslinclude_HEADERS = \
 	%D%/jsl/peer.h \
 	%D%/jsl/queue.h \
 	%D%/jsl/request.h \
+	%D%/jsl/stream.h \
 	%D%/jsl/runner.h \
 	%D%/jsl/service.h \
 	%D%/jsl/voters.h

@@ -20,6 +20,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/resolve.c %D%/resolve.h \
 	%D%/route.c %D%/route.h \
 	%D%/sock.c %D%/sock.h \
+	%D%/stream.c \
 	%D%/timer.c %D%/timer.h \
 	%D%/tls.c %D%/tls.h %D%/tls_int.h \
 	%D%/udp.c %D%/udp.h \

@@ -22,6 +22,7 @@ io_tests += \
 	%D%/test_node_work \
 	%D%/test_node_write \
 	%D%/test_record \
+	%D%/test_stream \
 	%D%/test_tcp \
 	%D%/test_tcp_life \
 	%D%/test_tcp_strange \
