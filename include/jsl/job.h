@@ -29,6 +29,10 @@ extern "C" {
 #define JSL_SPEC_VARIABLES_BYTES_MAX (64u << 10)
 /** Most destinations in jsl_spec.network. */
 #define JSL_SPEC_DESTINATIONS_MAX 16
+/** Most items of jsl_spec.services. */
+#define JSL_SPEC_SERVICES_MAX 16
+/** Most bytes of jsl_spec_service.ticket. */
+#define JSL_SPEC_TICKET_MAX 256
 /** Most names in jsl_spec.collect. */
 #define JSL_SPEC_COLLECT_MAX 16
 /** Most items of jsl_spec.jvm_options. */
@@ -126,6 +130,13 @@ enum jsl_event {
 struct jsl_variable {
 	const char *name;  /**< Its name, like "DB_PASSWORD". */
 	const char *value; /**< Its value; NULL counts as "". */
+};
+
+/** A destination that jsl_runner_opts.open_service serves. Both fields are borrowed. */
+struct jsl_spec_service {
+	const char *destination; /**< As the run sees it, like "stock.internal:80". */
+	/** Any bytes for open_service. The run never sees them. */
+	struct jsl_bytes ticket;
 };
 
 /** One Java program. All pointers are borrowed. */
@@ -308,6 +319,9 @@ struct jsl_spec {
 	const char *health_path;
 	/** The time for the shutdown hooks of an instance, in ms; 0: ten seconds. */
 	uint64_t shutdown_ms;
+	/** Destinations that need no network. Workers of 0.3 refuse them. */
+	const struct jsl_spec_service *services;
+	size_t n_services; /**< At most JSL_SPEC_SERVICES_MAX. */
 };
 
 /** The ways in which a job can end. */

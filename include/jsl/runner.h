@@ -28,6 +28,7 @@ extern "C" {
 #endif
 
 struct event_base;
+struct jsl_stream;
 
 /**
  * @defgroup jsl_runner_opts Options
@@ -119,6 +120,17 @@ typedef void (*jsl_runner_put_fn)(void *tag, const uint8_t *sha256, const char *
  */
 typedef bool (*jsl_runner_reserved_fn)(void *arg, const char *host,
 				       const struct jsl_addr *addr, bool own);
+
+/**
+ * Receives the result of jsl_runner_opts.open_service. Call it from the loop.
+ *
+ * @param tag   from open_service
+ * @param input the bytes for the program (borrowed: the runner takes its own reference);
+ *              NULL: the connection has failed
+ * @param why   without input, the cause in one line for the program's log; borrowed
+ */
+typedef void (*jsl_runner_service_fn)(void *tag, struct jsl_stream *input,
+				      const char *why);
 
 /** The options of a runner. Start from JSL_RUNNER_OPTS_INIT and set base. */
 struct jsl_runner_opts {
@@ -266,6 +278,22 @@ struct jsl_runner_opts {
 	uint64_t archive_mb_max; /**< The highest jsl_spec.archive_mb; 0: the default. */
 	/** Not 0: accept jsl_spec.native. With native, all programs have it anyway. */
 	uint64_t application_native;
+	/**
+	 * Serves a connection of a program to one of jsl_spec.services; NULL: such a job
+	 * ends as JSL_STATUS_SECURITY. It returns 0, sets *ret_handle, and calls done
+	 * with tag once, unless the handle is cancelled before. Or it returns a negative
+	 * error, and then nothing follows.
+	 *
+	 * arg is service_arg. The ticket and output, which has the bytes that the program
+	 * writes (jsl/stream.h), are borrowed for the call. The connection lasts until
+	 * both streams have ended, and a failed stream stands for a reset. Neither this
+	 * nor cancel_service may call the runner.
+	 */
+	int (*open_service)(void *arg, struct jsl_bytes ticket, struct jsl_stream *output,
+			    jsl_runner_service_fn done, void *tag, void **ret_handle);
+	/** Ends an open_service that has no result yet. Required with open_service. */
+	void (*cancel_service)(void *arg, void *handle);
+	void *service_arg; /**< Passed to both; borrowed, must outlive the runner. */
 };
 
 /**

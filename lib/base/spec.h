@@ -59,12 +59,16 @@ static inline int jsl_spec__check(const struct jsl_spec *spec)
 	    spec->n_stored_files > JSL_SPEC_FILES_MAX ||
 	    spec->n_env > JSL_SPEC_VARIABLES_MAX ||
 	    spec->n_network > JSL_SPEC_DESTINATIONS_MAX ||
+	    spec->n_services > JSL_SPEC_SERVICES_MAX ||
 	    spec->n_support > JSL_SPEC_FILES_MAX ||
 	    spec->n_checker > JSL_SPEC_FILES_MAX ||
 	    spec->n_collect > JSL_SPEC_COLLECT_MAX ||
 	    spec->n_jvm_options > JSL_SPEC_JVM_OPTIONS_MAX ||
 	    spec->n_class_path > JSL_SPEC_CLASS_PATH_MAX)
 		return JSL_E_LIMIT;
+	for (size_t i = 0; i < spec->n_services; i++)
+		if (spec->services[i].ticket.len > JSL_SPEC_TICKET_MAX)
+			return JSL_E_LIMIT;
 	if ((spec->n_sources + spec->n_support > 0 && spec->archive != NULL) ||
 	    (spec->input.len > 0 && spec->input_file != NULL) ||
 	    (spec->expected.len > 0 && spec->expected_file != NULL) ||

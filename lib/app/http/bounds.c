@@ -31,6 +31,12 @@ static const struct {
 	[JSL_RESOURCE_CALLS] =
 		{"calls", "open calls",
 		 "send fewer at once, or raise connections in gateway-limits"},
+	[JSL_RESOURCE_NESTED_CALLS] =
+		{"nested_calls", "open calls between functions",
+		 "look for a loop of calls, or raise connections in gateway-limits"},
+	[JSL_RESOURCE_SERVICE_CONNECTIONS] =
+		{"service_connections", "connections between functions",
+		 "close some, or raise streams in gateway-limits"},
 	[JSL_RESOURCE_CALL_UPLOADS] = {"call_uploads", "bytes in open calls",
 				       "wait for their answers, or send fewer at once"},
 	[JSL_RESOURCE_CALL_ANSWERS] = {"call_answers", "bytes of unread answers to calls",

@@ -33,8 +33,10 @@ enum jsl_resource {
 	JSL_RESOURCE_REQUESTS, /* bytes that wait for a reply of the leader */
 	JSL_RESOURCE_ANSWERS,  /* bytes that clients have yet to read */
 	JSL_RESOURCE_CALLS,    /* the part of CONNECTIONS that calls have */
-	JSL_RESOURCE_CALL_UPLOADS, /* that of UPLOADS, until the call ends */
-	JSL_RESOURCE_CALL_ANSWERS, /* that of ANSWERS */
+	JSL_RESOURCE_NESTED_CALLS, /* calls by functions, beside CALLS and CONNECTIONS */
+	JSL_RESOURCE_SERVICE_CONNECTIONS, /* which carry them, busy or idle */
+	JSL_RESOURCE_CALL_UPLOADS,	  /* that of UPLOADS, until the call ends */
+	JSL_RESOURCE_CALL_ANSWERS,	  /* that of ANSWERS */
 	JSL_RESOURCE_STREAMS,	/* connections with an open stream, beside CONNECTIONS */
 	JSL_RESOURCE_DOWNLOADS, /* stored files that are being sent */
 	JSL_RESOURCES_BOUNDED,

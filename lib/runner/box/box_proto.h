@@ -53,9 +53,9 @@ enum {
 #define JSL_BOX_OPEN_FILES  "files="	  /* with application; and then its limit */
 
 #define JSL_BOX_VARIABLES_MAX 64
-#define JSL_BOX_LISTENERS_MAX 16
+#define JSL_BOX_LISTENERS_MAX 32
 #define JSL_BOX_COLLECT_MAX   16
-#define JSL_BOX_FDS_MAX	      16 /* that come with one message */
+#define JSL_BOX_FDS_MAX	      32 /* that come with one message */
 
 /* The places of a bundle (runner/files/bundle.h) in a sandbox, and of the stored file
  * %zu. */

@@ -13,7 +13,7 @@
 #include "runner/jvm/vm_int.h"
 #include "runner/network/sockets.h"
 
-_Static_assert(JSL_BOX_LISTENERS_MAX == JSL_SPEC_DESTINATIONS_MAX,
+_Static_assert(JSL_BOX_LISTENERS_MAX == JSL_SPEC_DESTINATIONS_MAX + JSL_SPEC_SERVICES_MAX,
 	       "each destination needs a listener");
 
 int jsl_runner__outbound_init(struct jsl_runner__vm *vm)

@@ -25,8 +25,9 @@ enum jsl_message_kind {
 	JSL_MESSAGE_COUNTS,   /* likewise; enum jsl_transfer_kind has the next values */
 	JSL_MESSAGE_INSTANCES = 16, /* these two are protobuf too */
 	JSL_MESSAGE_THREADS,
-	JSL_MESSAGE_PROBE, /* the reply is an answer without a result */
-	JSL_MESSAGE_NOTE,  /* protobuf follows, and the reply is empty */
+	JSL_MESSAGE_PROBE,   /* the reply is an answer without a result */
+	JSL_MESSAGE_NOTE,    /* protobuf follows, and the reply is empty */
+	JSL_MESSAGE_SERVICE, /* to a gateway: a ServiceRequest of functions.proto */
 };
 
 /** The fields of a call that the router sets each time that it sends the call. */

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "app/gateway/parse/rules.h"
+#include "app/http/call.h"
 #include "app/store/model/codec.h"
 #include "base/utf8.h"
 
@@ -151,4 +152,20 @@ bool jsl_fields_place(const char *text, struct jsl_place *ret_place)
 	ret_place->name[len] = '\0';
 	return jsl_fields_is_name(ret_place->name) &&
 	       jsl_fields_number(text + len + 1, &ret_place->number);
+}
+
+const char *jsl_fields_service_refusal(const char *text)
+{
+	size_t len = strcspn(text, "@");
+	struct jsl_qualifier qualifier = {0};
+
+	if (strpbrk(text, ":/") != NULL || strstr(text, JSL_STORE_SERVICE_SUFFIX) != NULL)
+		return "write only the name of the function, as in stock or stock@prod";
+	if (!jsl_http_is_label((struct jsl_bytes){text, len}))
+		return "the name becomes part of a host name, so deploy the target under "
+		       "a name of 1 to 63 lower-case letters, digits and inner hyphens";
+	if (text[len] == '@' && (!jsl_fields_qualifier(text + len + 1, &qualifier) ||
+				 qualifier.alias[0] == '\0'))
+		return "only an alias may follow the @, as in stock@prod";
+	return NULL;
 }

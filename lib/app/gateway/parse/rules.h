@@ -26,6 +26,9 @@ bool jsl_fields_is_class_path(const char *text); /* one entry */
 bool jsl_fields_is_health_path(const char *text);
 bool jsl_fields_is_handler(const char *text);
 
+/** Returns NULL if @text can be an item of `services`, or else the reason. */
+const char *jsl_fields_service_refusal(const char *text);
+
 /** True for a relative path that stays inside its directory, as a string or as bytes. */
 bool jsl_fields_is_path(const char *text);
 bool jsl_fields_is_file_name(struct jsl_bytes name);

@@ -42,6 +42,9 @@
 	"env: a function has at most 64 variables, with 64 KiB of names and values; " \
 	"remove some with null"
 
+/* Follows the name of a service in its host name (S47). */
+#define JSL_STORE_SERVICE_SUFFIX ".jsl.internal"
+
 /* The `owner` that stands for the administrators. No API key can have this name. */
 #define JSL_STORE_ADMIN_NAME "@admin"
 

@@ -30,6 +30,8 @@
 #define JSL_FEATURE_RELEASES UINT64_C(256)
 /* The worker takes and returns the streams of calls (W21). */
 #define JSL_FEATURE_STREAMS UINT64_C(512)
+/* The worker knows jsl_spec.services, or the gateway serves their connections (W22). */
+#define JSL_FEATURE_SERVICES UINT64_C(1024)
 /* One bit for each size of an application that fits into the worker; see sizes.h. */
 #define JSL_FEATURE_SIZES (UINT64_MAX << 32)
 

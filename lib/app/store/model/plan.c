@@ -138,6 +138,11 @@ bool jsl_plan_has_network(const Store__Request *r)
 	return r->network != NULL && r->network->n_of > 0;
 }
 
+bool jsl_plan_has_services(const Store__Request *r)
+{
+	return r->services != NULL && r->services->n_of > 0;
+}
+
 bool jsl_plan_collects(const Store__Request *r)
 {
 	return r->collect != NULL && r->collect->n_of > 0;

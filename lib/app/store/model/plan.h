@@ -23,6 +23,8 @@ struct jsl_plan {
 	Store__Variable *const *env;
 	size_t n_env;
 	const Store__Texts *network;
+	const Store__Services *services;
+	uint64_t services_caller; /* the owner on whose behalf they are called */
 	bool application;
 	uint32_t format; /* of the version that runs, or that a deployment will create */
 	const Store__Texts *collect; /* see jsl_plan_collect() */
@@ -69,6 +71,8 @@ bool jsl_plan_has_checker(const Store__Request *r);
 const char *jsl_plan_comparison_field(const Store__Request *r);
 
 bool jsl_plan_has_network(const Store__Request *r);
+
+bool jsl_plan_has_services(const Store__Request *r);
 
 bool jsl_plan_collects(const Store__Request *r);
 
