@@ -364,6 +364,27 @@ enum jsl_rule {
 	JSL_RULE_W5_DOUBT,         /* a silent worker gets no new calls */
 	JSL_RULE_W5_SILENT,        /* the calls of a silent worker are lost */
 	JSL_RULE_W5_TICKS,         /* a stopped gateway blames no worker */
+	JSL_RULE_W5_READ,          /* a call whose stream was read is not sent again */
+	JSL_RULE_W5_HEAD,          /* nor is a call whose response has begun */
+	JSL_RULE_W5_STREAMS,       /* a worker with only open streams is watched */
+	JSL_RULE_W20_FEATURE,      /* a stream goes only to a worker that knows streams */
+	JSL_RULE_W20_ELSEWHERE,    /* a refused handshake tries another worker */
+	JSL_RULE_W20_ESTIMATE,     /* streams do not count as long calls */
+	JSL_RULE_W20_DETACH,       /* a server's stream frees its place */
+	JSL_RULE_W20_ROOM,         /* a handshake keeps to max_streams */
+	JSL_RULE_W20_GROW,         /* max_streams starts a further instance */
+	JSL_RULE_W20_AHEAD,        /* a call with a stream is not sent ahead */
+	JSL_RULE_W20_BUSY,         /* an instance with streams is not idle */
+	JSL_RULE_W20_DEADLINE,     /* the streams of a draining instance have a deadline */
+	JSL_RULE_W20_REPLACED,     /* so do those of a replaced version */
+	JSL_RULE_W20_GRACE,        /* they are not closed before it */
+	JSL_RULE_W20_DELETED,      /* a deletion closes streams */
+	JSL_RULE_W20_HOSTING,      /* so does the loss of hosting */
+	JSL_RULE_W3_NESTED,        /* starting callers leave a core to their target */
+	JSL_RULE_W8_CALLERS,       /* a nested call evicts no busy caller */
+	JSL_RULE_W8_HELD,          /* nor does it wait for one that drains */
+	JSL_RULE_W8_GUEST,         /* its instance may start in the reserve */
+	JSL_RULE_W8_GUESTS,        /* within limits */
 	JSL_RULE_W9_LEFT,          /* a worker that has left finishes its calls */
 
 	JSL_RULE_S34_CONFIRMED,    /* a majority confirms an output */

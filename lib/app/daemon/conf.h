@@ -119,7 +119,7 @@ struct jsl_conf {
 		uint32_t inodes;	     /* of an application */
 		uint32_t log_mb, key_log_mb; /* of files: in total, and for one owner */
 		uint32_t max_body_mb;	     /* of a request */
-		uint64_t handover_ms, leaderless_ms;
+		uint64_t handover_ms, stream_drain_ms, leaderless_ms;
 	} functions;
 };
 

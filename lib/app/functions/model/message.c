@@ -5,7 +5,7 @@
  * field whose only null byte is its last.
  *
  *	call:   kind 1, head 1, part 4, queue_wait_ms 4, patience_ms 4, number 8,
- *	        revision 8 | rollout 8, ready_only 1;
+ *	        revision 8 | rollout 8, ready_only 1, nested 1, flags 1;
  *	        request id, method, target, headers, body
  *	probe:  kind 1, head 1, number 8, rollout 8, wanted 4, part 4
  *	answer: kind 1, head 1, refusal 1, cold 1, status 4, code 4, instances 4, room 4,
@@ -26,9 +26,9 @@
 #include "base/util.h"
 
 #define TERMS_AT	2
-#define READY_ONLY_AT	38
+#define MORE_TERMS_AT	38
 #define CALL_HEAD_0_3	30
-#define CALL_HEAD	39
+#define CALL_HEAD	41
 #define PROBE_HEAD	26
 #define ANSWER_HEAD_0_3 44
 #define ANSWER_HEAD	56
@@ -64,6 +64,12 @@ static uint8_t *put_terms(uint8_t *p, const struct jsl_message_terms *terms)
 	p = put32(p, terms->part);
 	p = put32(p, terms->queue_wait_ms);
 	return put32(p, terms->patience_ms);
+}
+
+static uint8_t *put_more_terms(uint8_t *p, const struct jsl_message_terms *terms)
+{
+	p = put8(p, terms->ready_only);
+	return put8(p, terms->nested);
 }
 
 static struct jsl_bytes text_field(const char *text)
@@ -115,7 +121,8 @@ int jsl_message_call_encode(const struct jsl_message_call *call,
 	p = put64(p, call->number);
 	p = put64(p, call->revision);
 	p = put64(p, call->rollout);
-	p = put8(p, call->terms.ready_only);
+	p = put_more_terms(p, &call->terms);
+	p = put8(p, call->call.flags);
 	return assemble((struct jsl_bytes){head, (size_t)(p - head)}, fields,
 			JSL_COUNT(fields), ret_request);
 }
@@ -127,7 +134,7 @@ void jsl_message_call_set_terms(struct jsl_blob *request,
 
 	assert(jsl_blob_len(request) >= CALL_HEAD);
 	put_terms(head + TERMS_AT, terms);
-	put8(head + READY_ONLY_AT, terms->ready_only);
+	put_more_terms(head + MORE_TERMS_AT, terms);
 }
 
 struct jsl_blob *jsl_message_probe_encode(const struct jsl_message_probe *probe)
@@ -268,6 +275,8 @@ int jsl_message_call_decode(const struct jsl_blob *request,
 	if (r.head_len >= CALL_HEAD) {
 		m.rollout = get64(&r);
 		m.terms.ready_only = get8(&r) != 0;
+		m.terms.nested = get8(&r) != 0;
+		m.call.flags = get8(&r);
 	}
 	m.call.request_id = get_text(&r);
 	m.call.method = get_text(&r);
@@ -301,8 +310,9 @@ static enum jsl_refusal get_refusal(struct reader *r, enum jsl_answer_kind kind)
 
 	if (kind != JSL_ANSWER_REFUSED)
 		return 0;
-	return n >= JSL_REFUSAL_BUSY && n <= JSL_REFUSAL_NOT_READY ? n
-								   : JSL_REFUSAL_UNABLE;
+	return n >= JSL_REFUSAL_BUSY && n <= JSL_REFUSAL_STREAMS_SOON
+		       ? n
+		       : JSL_REFUSAL_UNABLE;
 }
 
 int jsl_message_answer_decode(const struct jsl_blob *reply,

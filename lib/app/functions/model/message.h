@@ -47,6 +47,8 @@ struct jsl_message_terms {
 	uint32_t patience_ms;
 	/* Without a healthy instance, the worker refuses the call with NOT_READY. */
 	bool ready_only;
+	/* A function makes the call, and its instance waits for the answer (W8). */
+	bool nested;
 };
 
 struct jsl_message_call {
@@ -54,7 +56,11 @@ struct jsl_message_call {
 	uint64_t revision; /* of the version in the gateway's catalog */
 	uint64_t rollout;  /* likewise */
 	struct jsl_message_terms terms;
-	struct jsl_call call; /* a request_id of NULL arrives as "" */
+	/*
+	 * A request_id of NULL arrives as "". The stream follows the request instead of
+	 * being encoded, and the worker chooses stream_idle_ms.
+	 */
+	struct jsl_call call;
 };
 
 /**
@@ -88,6 +94,10 @@ enum jsl_refusal {
 	JSL_REFUSAL_UNABLE,
 	/* The call is ready_only, and the worker has no healthy instance. */
 	JSL_REFUSAL_NOT_READY,
+	/* The call is a handshake, and all instances have reached max_streams (W20). */
+	JSL_REFUSAL_NO_STREAMS,
+	/* Likewise, but the worker expects to take the handshake soon. */
+	JSL_REFUSAL_STREAMS_SOON,
 };
 
 struct jsl_message_answer {
@@ -105,7 +115,7 @@ struct jsl_message_answer {
 	/*
 	 * Its run_us is set for every call that ran. A message or detail of NULL arrives
 	 * as "", and `started` does not travel. The gateway checks the code and the text
-	 * of the headers (W4).
+	 * of the headers (W4). The stream follows the reply instead of being encoded.
 	 */
 	struct jsl_call_result result;
 };

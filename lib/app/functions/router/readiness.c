@@ -93,3 +93,44 @@ struct jsl_choice jsl_readiness_choose(struct jsl_seating *s, uint64_t now_us,
 	return (struct jsl_choice){.seat = ready,
 				   .interim = best != NULL && jsl_seat_is_starting(best)};
 }
+
+/* ---- calls with a stream ---- */
+
+/* The best prospect comes first. */
+enum prospect { HAS_ROOM, GROWS, COLD, FULL, UNABLE };
+
+static enum prospect prospect_of(const struct jsl_seat *seat, bool handshake)
+{
+	if (!seat->usable || (seat->part == 0 && seat->ready == 0))
+		return UNABLE;
+	if ((seat->worker->features & JSL_FEATURE_STREAMS) == 0 && JSL_RULE(W20_FEATURE))
+		return UNABLE;
+	if (handshake && seat->stream_refusal != 0 && JSL_RULE(W20_ELSEWHERE))
+		return seat->stream_refusal == JSL_REFUSAL_NO_STREAMS ? FULL : GROWS;
+	return seat->ready > 0 ? HAS_ROOM : COLD;
+}
+
+/* Among full seats the oldest refusal wins, so a handshake asks each of them once. */
+static bool is_likelier(struct jsl_seat *a, struct jsl_seat *b, bool handshake)
+{
+	enum prospect of_a = prospect_of(a, handshake), of_b = prospect_of(b, handshake);
+
+	if (of_a != of_b)
+		return of_a < of_b;
+	if (of_a == FULL)
+		return a->stream_refusal_us < b->stream_refusal_us;
+	return jsl_seat_better(a, b) == a;
+}
+
+struct jsl_seat *jsl_readiness_for_stream(struct jsl_seat *chosen, bool handshake)
+{
+	const struct jsl_seating *s = chosen->seating;
+	enum prospect prospect = prospect_of(chosen, handshake);
+
+	if (prospect == HAS_ROOM || prospect == COLD)
+		return chosen;
+	for (size_t i = 0; i < s->n_seats; i++)
+		if (is_likelier(s->seats[i], chosen, handshake))
+			chosen = s->seats[i];
+	return prospect_of(chosen, handshake) != UNABLE ? chosen : NULL;
+}

@@ -23,4 +23,10 @@ struct jsl_choice {
 struct jsl_choice jsl_readiness_choose(struct jsl_seating *s, uint64_t now_us,
 				       uint64_t since_us);
 
+/**
+ * The seat for a call with a stream (W20): @chosen, unless another one is more likely to
+ * take it. Returns NULL if no worker of the version supports streams.
+ */
+struct jsl_seat *jsl_readiness_for_stream(struct jsl_seat *chosen, bool handshake);
+
 #endif

@@ -67,6 +67,7 @@ static struct jsl_roster_worker *add(struct jsl_roster *r, uint64_t id)
 	jsl_list_init(&w->watch);
 	jsl_list_init(&w->due);
 	jsl_list_init(&w->calls);
+	jsl_list_init(&w->streams);
 	return w;
 }
 
@@ -74,7 +75,7 @@ static void drop_if_unused(struct jsl_roster *r, struct jsl_roster_worker *w)
 {
 	if (w->listed || w->seats > 0)
 		return;
-	assert(jsl_list_empty(&w->calls));
+	assert(!jsl_roster_has_calls(w));
 	jsl_list_remove(&w->watch);
 	jsl_map_remove(&r->workers, &w->node);
 	free(w);
@@ -97,6 +98,8 @@ static void describe(struct jsl_roster *r, struct jsl_roster_worker *w,
 	w->draining = draining;
 	w->features = info->features;
 	w->cores = (uint32_t)jsl_max(info->slots, 1);
+	if (!w->listed) /* it has had no pings */
+		w->silent_ticks = 0;
 	w->listed = true;
 	w->listing = r->listings;
 }
@@ -109,8 +112,9 @@ static void unlist(struct jsl_roster *r, struct jsl_roster_worker *w)
 	if (!jsl_list_empty(&w->due))
 		w->pinging = false;
 	jsl_list_remove(&w->due);
+	if (w->listed)
+		w->silent_ticks = 0;
 	w->listed = w->fit = w->doubted = w->awaited = false;
-	w->silent_ticks = 0;
 	drop_if_unused(r, w);
 }
 
@@ -147,6 +151,12 @@ void jsl_roster_release(struct jsl_roster *r, struct jsl_roster_worker *w)
 }
 
 /* ---- silence ---- */
+
+bool jsl_roster_has_calls(const struct jsl_roster_worker *w)
+{
+	return !jsl_list_empty(&w->calls) ||
+	       (!jsl_list_empty(&w->streams) && JSL_RULE(W5_STREAMS));
+}
 
 void jsl_roster_watch(struct jsl_roster *r, struct jsl_roster_worker *w)
 {
@@ -225,12 +235,10 @@ bool jsl_roster_tick(struct jsl_roster *r, struct jsl_roster_worker *w)
 {
 	bool owes_reply = w->doubted || w->pinging || w->awaited;
 
-	if (!owes_reply && jsl_list_empty(&w->calls)) {
+	if (!owes_reply && !jsl_roster_has_calls(w)) {
 		jsl_list_remove(&w->watch);
 		return false;
 	}
-	if (!w->listed && JSL_RULE(W9_LEFT))
-		return false;
 	if (w->silent_ticks < LOST_TICKS)
 		w->silent_ticks++;
 	if ((w->silent_ticks >= PING_TICKS && JSL_RULE(W5_PING)) || w->doubted)

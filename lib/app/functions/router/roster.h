@@ -23,6 +23,7 @@ struct jsl_roster_worker {
 	struct jsl_list due;   /* in the roster's `pings`, or alone */
 	struct jsl_list
 		calls; /* of struct jsl_router_call: those that it has been sent */
+	struct jsl_list streams; /* likewise: those that it has answered with a stream */
 	uint64_t id;
 	uint64_t heard_at; /* the roster's count of replies after its last one */
 	uint64_t listing;  /* the number of the last list of members that had it */
@@ -62,6 +63,9 @@ static inline bool jsl_roster_takes_probes(const struct jsl_roster_worker *w)
 	return (w->features & JSL_FEATURE_RELEASES) != 0;
 }
 
+/** True if @w has calls or open streams of this router. */
+bool jsl_roster_has_calls(const struct jsl_roster_worker *w);
+
 void jsl_roster_init(struct jsl_roster *r, uint64_t seed);
 void jsl_roster_deinit(struct jsl_roster *r);
 
@@ -85,7 +89,7 @@ bool jsl_roster_next_ping(struct jsl_roster *r, uint64_t *ret_id);
 /** As jsl_router_pinged(). */
 void jsl_roster_pinged(struct jsl_roster *r, uint64_t id, bool replied);
 
-/** Count a tick for @w, which may leave `watched`. Returns true if its calls are lost. */
+/** Count a tick for @w, which may leave `watched`. Returns true if it stays silent. */
 bool jsl_roster_tick(struct jsl_roster *r, struct jsl_roster_worker *w);
 
 #endif

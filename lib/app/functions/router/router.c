@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * The calls of a router; see router.h. An open call is in exactly one list: `ready` for
- * its next action, `waiting` for a tick or for news of the roster, or that of its worker.
+ * its next action, `waiting` for a tick or for news of the roster, or a list of its
+ * worker.
  */
 
 #include "config.h"
@@ -9,6 +10,8 @@
 #include <assert.h>
 #include <errno.h>
 #include <stdlib.h>
+
+#include <jsl/stream.h>
 
 #include "app/functions/router/readiness.h"
 #include "app/functions/router/roster.h"
@@ -112,6 +115,9 @@ int jsl_router_call(struct jsl_router *r, uint64_t now_us,
 	*c = (struct jsl_router_call){
 		.wait_ms = (uint32_t)jsl_max(c->wait_ms, 1),
 		.repeatable = c->repeatable,
+		.handshake = c->handshake,
+		.nested = c->nested,
+		.stream = c->stream,
 		.seating = s,
 		.since_us = now_us,
 	};
@@ -125,7 +131,10 @@ int jsl_router_call(struct jsl_router *r, uint64_t now_us,
 static void unseat(struct jsl_router_call *c, uint64_t now_us,
 		   const struct jsl_message_answer *answer)
 {
-	jsl_seating_leave(c->seating, now_us, c->seat, answer);
+	if (c->streaming)
+		jsl_seating_close_stream(c->seating, c->seat);
+	else
+		jsl_seating_leave(c->seating, now_us, c, answer);
 	c->seat = NULL;
 }
 
@@ -155,6 +164,8 @@ static void lose(struct jsl_router *r, uint64_t now_us, struct jsl_router_call *
 {
 	bool may_repeat = (c->repeatable || !JSL_RULE(W5_METHOD)) && JSL_RULE(W5_REPEAT);
 
+	if (c->streaming && JSL_RULE(W5_HEAD))
+		may_repeat = false;
 	if (may_repeat && (!c->repeated || !JSL_RULE(W5_ONCE))) {
 		c->repeated = true;
 		c->lost_at = r->roster.replies;
@@ -173,7 +184,9 @@ static void refused(struct jsl_router *r, uint64_t now_us, struct jsl_router_cal
 	bool early = c->patience_ms == 0 || stayed_us < c->patience_ms * US_PER_MS / 2;
 	bool queued = a->refusal == JSL_REFUSAL_BUSY || a->instances > 0;
 
-	move(c, &r->ready);
+	move(c, a->refusal == JSL_REFUSAL_STREAMS_SOON ? &r->waiting : &r->ready);
+	c->crowded |= a->refusal == JSL_REFUSAL_NO_STREAMS ||
+		      a->refusal == JSL_REFUSAL_STREAMS_SOON;
 	if (a->refusal != JSL_REFUSAL_BUSY && a->refusal != JSL_REFUSAL_NO_ROOM)
 		return;
 	c->crowded = true;
@@ -190,6 +203,12 @@ bool jsl_router_answered(struct jsl_router *r, uint64_t now_us, struct jsl_route
 {
 	assert(c->seat != NULL);
 	jsl_roster_heard(&r->roster, c->seat->worker);
+	if (answer->kind == JSL_ANSWER_ANSWERED && answer->result.stream != NULL) {
+		jsl_seating_open_stream(c->seating, now_us, c, answer);
+		c->streaming = true;
+		move(c, &c->seat->worker->streams);
+		return true;
+	}
 	unseat(c, now_us, answer);
 	if (answer->kind == JSL_ANSWER_REFUSED && JSL_RULE(W5_REFUSED)) {
 		refused(r, now_us, c, answer);
@@ -269,6 +288,7 @@ static void send_to(struct jsl_router *r, struct jsl_router_call *c,
 		.patience_ms = c->patience_ms,
 		.ready_only = seat->healthy > 0 && c->seating->n_seats > 1 &&
 			      JSL_RULE(W2_READY_ONLY),
+		.nested = c->nested,
 	};
 }
 
@@ -278,6 +298,20 @@ static bool needs_leader(const struct jsl_router *r, uint64_t now_us,
 {
 	return r->leaderless && (jsl_router_stats(r).doubted == 0 ||
 				 now_us - c->since_us >= JSL_ROUTER_LOST_US);
+}
+
+/* W20. Replace @seat if it cannot take the stream of @c. Returns NULL if @c has to end.
+ */
+static struct jsl_seat *seat_for_stream(struct jsl_router_call *c, struct jsl_seat *seat)
+{
+	seat = jsl_readiness_for_stream(seat, c->handshake);
+	if (seat == NULL)
+		c->end = JSL_ROUTER_OLD_WORKERS;
+	else if (c->handshake && c->crowded &&
+		 seat->stream_refusal == JSL_REFUSAL_NO_STREAMS &&
+		 seat->stream_refusal_us >= c->since_us)
+		c->end = JSL_ROUTER_NO_PLACE;
+	return c->end == 0 ? seat : NULL;
 }
 
 /*
@@ -293,6 +327,11 @@ static bool place(struct jsl_router *r, uint64_t now_us, struct jsl_router_call 
 	if (seat == NULL && !choice.searching && needs_leader(r, now_us, c)) {
 		c->end = JSL_ROUTER_NO_LEADER;
 		return false;
+	}
+	if (seat != NULL && c->stream != NULL) {
+		seat = choice.seat = seat_for_stream(c, seat);
+		if (seat == NULL)
+			return false;
 	}
 	if (seat != NULL && c->repeated && seat->worker->heard_at <= c->lost_at &&
 	    JSL_RULE(W5_HEARD)) {
@@ -318,6 +357,8 @@ static bool step(struct jsl_router *r, uint64_t now_us, struct jsl_router_call *
 		ret->kind = JSL_ROUTER_RECALL;
 		return true;
 	}
+	if (c->stream != NULL && jsl_stream_position(c->stream) > 0 && JSL_RULE(W5_READ))
+		c->end = JSL_ROUTER_WORKER_LOST;
 	if (c->end == 0 && c->search_us == 0 &&
 	    now_us - c->since_us >= c->wait_ms * US_PER_MS)
 		c->end = c->crowded ? JSL_ROUTER_NO_PLACE : JSL_ROUTER_NO_WORKER;
@@ -390,9 +431,9 @@ uint64_t jsl_router_deadline(const struct jsl_router *r)
 	return r->tick_at_us;
 }
 
-static void recall_all(struct jsl_router *r, uint64_t now_us, struct jsl_roster_worker *w)
+static void recall_all(struct jsl_router *r, uint64_t now_us, struct jsl_list *calls)
 {
-	jsl_list_foreach_safe (it, &w->calls) {
+	jsl_list_foreach_safe (it, calls) {
 		struct jsl_router_call *c = call_of(it);
 
 		unseat(c, now_us, NULL);
@@ -401,14 +442,18 @@ static void recall_all(struct jsl_router *r, uint64_t now_us, struct jsl_roster_
 	}
 }
 
+/* A worker that has left may still answer its calls (W9), but has closed its streams. */
 static void tick(struct jsl_router *r, uint64_t now_us)
 {
 	jsl_list_foreach_safe (it, &r->roster.watched) {
 		struct jsl_roster_worker *w =
 			jsl_container_of(it, struct jsl_roster_worker, watch);
 
-		if (jsl_roster_tick(&r->roster, w))
-			recall_all(r, now_us, w);
+		if (!jsl_roster_tick(&r->roster, w))
+			continue;
+		recall_all(r, now_us, &w->streams);
+		if (w->listed || !JSL_RULE(W9_LEFT))
+			recall_all(r, now_us, &w->calls);
 	}
 }
 
@@ -516,10 +561,9 @@ const char *jsl_router_check(const struct jsl_router *r)
 		const struct jsl_roster_worker *w =
 			jsl_container_of(it, struct jsl_roster_worker, node);
 
-		if ((w->doubted || !jsl_list_empty(&w->calls)) &&
-		    jsl_list_empty(&w->watch))
+		if ((w->doubted || jsl_roster_has_calls(w)) && jsl_list_empty(&w->watch))
 			return "a worker that owes a reply is not watched";
-		listed += length(&w->calls);
+		listed += length(&w->calls) + length(&w->streams);
 	}
 	jsl_map_foreach (it, &r->seatings) {
 		const struct jsl_seating *s =

@@ -9,6 +9,10 @@
  * The caller reports an event, and then takes actions from jsl_router_next() until there
  * is none. It may report further events between two actions. A call ends exactly once:
  * by an END, by jsl_router_answered() returning true, or by jsl_router_cancel().
+ *
+ * An answer with a stream does not end its call, because the router still watches the
+ * worker. Call jsl_router_cancel() when the streams have ended. If the worker is lost
+ * before that, a RECALL and an END follow.
  */
 
 #include <stdbool.h>
@@ -38,6 +42,8 @@ enum jsl_router_end {
 	JSL_ROUTER_NO_PLACE,	  /* FULL: the workers had no place for it */
 	JSL_ROUTER_WORKER_LOST,	  /* LOST: it may have run */
 	JSL_ROUTER_NO_LEADER,	  /* FULL: no worker can run it without a leader */
+	JSL_ROUTER_OLD_WORKERS, /* FULL: it has a stream, which its workers do not support
+				 */
 };
 
 /** The caller embeds this in its own object, and keeps it until the call has ended. */
@@ -45,6 +51,10 @@ struct jsl_router_call {
 	/* Set by the caller. */
 	uint32_t wait_ms; /* for a place; a second run gets this time again */
 	bool repeatable;  /* it may run twice (W5) */
+	bool handshake;	  /* of a WebSocket (W20) */
+	bool nested;	  /* as in its terms */
+	/* Of the request (borrowed), or NULL. Once it has been read, no SEND follows. */
+	const struct jsl_stream *stream;
 
 	/* Set by the router. */
 	uint64_t worker;    /* of the last SEND; 0: none */
@@ -63,6 +73,7 @@ struct jsl_router_call {
 	uint8_t repulses; /* refusals by workers that let no more calls wait */
 	bool crowded;	  /* a worker has refused it for lack of a place */
 	bool recall;	  /* a RECALL is due */
+	bool streaming;	  /* it has got an answer with a stream */
 	enum jsl_router_end end;
 };
 
@@ -125,7 +136,10 @@ void jsl_router_set_leaderless(struct jsl_router *r, bool leaderless);
 int jsl_router_call(struct jsl_router *r, uint64_t now_us,
 		    const struct jsl_version_settings *version,
 		    struct jsl_router_call *c);
-/** Returns true if @answer is the end of @c. Otherwise an action for @c follows. */
+/**
+ * Returns true if @answer is final. Otherwise an action for @c follows. Set
+ * answer->result.stream to the stream of the reply first.
+ */
 bool jsl_router_answered(struct jsl_router *r, uint64_t now_us, struct jsl_router_call *c,
 			 const struct jsl_message_answer *answer);
 void jsl_router_failed(struct jsl_router *r, uint64_t now_us, struct jsl_router_call *c,

@@ -29,6 +29,9 @@
 #define PAUSE_MIN_US (SECOND_US / 4)
 #define PAUSE_MAX_US (8 * SECOND_US)
 
+/* Handshakes avoid a worker for this time after it has reached max_streams. */
+#define STREAM_REFUSAL_US (10 * SECOND_US)
+
 #define SEARCHED_MAX 16 /* workers that a search probes, from the start of the order */
 #define PROBE_GAP_US (SECOND_US / 10) /* between a reply and the next probe of a seat */
 
@@ -185,7 +188,7 @@ static bool needs_seat(const struct hand *h)
 		return true;
 	if (seat == NULL)
 		return false;
-	return seat->open > 0 || (h->usable && seat->ready > 0) ||
+	return seat->open + seat->detached > 0 || (h->usable && seat->ready > 0) ||
 	       (h->worker->listed && (seat->cap != NO_CAP || seat->closed_until_us != 0));
 }
 
@@ -338,7 +341,9 @@ static void review_seat(struct jsl_seating *s, struct jsl_seat *seat, uint64_t n
 	uint64_t seconds = (now_us - s->reviewed_us) / SECOND_US;
 
 	seat->invited = false;
-	seat->warm = now_us < seat->warm_until_us;
+	if (now_us >= seat->stream_refusal_us + STREAM_REFUSAL_US)
+		seat->stream_refusal = 0;
+	seat->warm = now_us < seat->warm_until_us || (seat->warm && seat->detached > 0);
 	if (!seat->warm && !seat->kept && seat->open == 0)
 		seat->instances = seat->ready = seat->healthy = 0;
 	if (seat->part > 0 && seat->instances > 0 && seat->healthy == 0)
@@ -417,7 +422,7 @@ static void learn_room(struct jsl_seating *s, uint64_t now_us, struct jsl_seat *
 }
 
 /* The calls of other gateways keep the cores busy too, in proportion to their number. */
-static void learn_run(struct jsl_seating *s, struct jsl_seat *seat,
+static void learn_run(struct jsl_seating *s, const struct jsl_seat *seat,
 		      const struct jsl_message_answer *a)
 {
 	uint64_t us = jsl_max(jsl_min(a->result.run_us, TIME_MAX_US), 1);
@@ -425,8 +430,18 @@ static void learn_run(struct jsl_seating *s, struct jsl_seat *seat,
 	s->run_us = s->run_us == 0 ? us : (7 * s->run_us + us + 7) / 8;
 	s->ran_us += us + us / (seat->open + 1) * jsl_min(seat->foreign, FOREIGN_MAX);
 	s->queued_us += jsl_min(a->queue_us, TIME_MAX_US);
-	seat->penalty_us = 0;
-	seat->pause_us = 0;
+}
+
+/* The duration of a call with a stream depends on its client, so it predicts nothing. */
+static void learn_success(struct jsl_seating *s, const struct jsl_router_call *c,
+			  const struct jsl_message_answer *a)
+{
+	if ((c->stream == NULL && a->result.stream == NULL) || !JSL_RULE(W20_ESTIMATE))
+		learn_run(s, c->seat, a);
+	if (c->handshake)
+		c->seat->stream_refusal = 0;
+	c->seat->penalty_us = 0;
+	c->seat->pause_us = 0;
 }
 
 static void penalize(struct jsl_seat *seat, uint64_t waited_us)
@@ -451,6 +466,12 @@ static void learn_refusal(struct jsl_seating *s, uint64_t now_us, struct jsl_sea
 {
 	if (a->refusal == JSL_REFUSAL_NOT_READY)
 		return;
+	if (a->refusal == JSL_REFUSAL_NO_STREAMS ||
+	    a->refusal == JSL_REFUSAL_STREAMS_SOON) {
+		seat->stream_refusal = a->refusal;
+		seat->stream_refusal_us = now_us;
+		return;
+	}
 	if (a->refusal != JSL_REFUSAL_BUSY && a->refusal != JSL_REFUSAL_NO_ROOM) {
 		close_seat(s, now_us, seat);
 		return;
@@ -471,9 +492,12 @@ void jsl_seating_enter(struct jsl_seating *s, struct jsl_seat *seat)
 	rank(s, seat);
 }
 
-void jsl_seating_leave(struct jsl_seating *s, uint64_t now_us, struct jsl_seat *seat,
+void jsl_seating_leave(struct jsl_seating *s, uint64_t now_us,
+		       const struct jsl_router_call *c,
 		       const struct jsl_message_answer *answer)
 {
+	struct jsl_seat *seat = c->seat;
+
 	seat->open--;
 	if (answer != NULL)
 		learn_room(s, now_us, seat, answer);
@@ -481,7 +505,29 @@ void jsl_seating_leave(struct jsl_seating *s, uint64_t now_us, struct jsl_seat *
 		learn_refusal(s, now_us, seat, answer);
 	else if (answer != NULL &&
 		 (answer->kind == JSL_ANSWER_ANSWERED || answer->result.run_us > 0))
-		learn_run(s, seat, answer);
+		learn_success(s, c, answer);
+	rank(s, seat);
+}
+
+void jsl_seating_open_stream(struct jsl_seating *s, uint64_t now_us,
+			     const struct jsl_router_call *c,
+			     const struct jsl_message_answer *head)
+{
+	if (s->version.server) {
+		c->seat->open--;
+		c->seat->detached++;
+	}
+	learn_room(s, now_us, c->seat, head);
+	learn_success(s, c, head);
+	rank(s, c->seat);
+}
+
+void jsl_seating_close_stream(struct jsl_seating *s, struct jsl_seat *seat)
+{
+	if (seat->detached > 0)
+		seat->detached--;
+	else
+		seat->open--;
 	rank(s, seat);
 }
 
@@ -596,7 +642,7 @@ const char *jsl_seating_check(const struct jsl_seating *s)
 		if (seat->part > 0 && current && !jsl_roster_is_usable(seat->worker))
 			return "an unusable worker has a part";
 		parts += seat->part;
-		open += seat->open;
+		open += seat->open + seat->detached;
 	}
 	if (current && parts != 0 && parts != s->version.max_instances)
 		return "the parts do not add up to max_instances";

@@ -24,10 +24,11 @@ struct jsl_seat {
 	struct jsl_roster_worker *worker;
 	uint64_t score; /* jsl_placement_score() */
 	uint32_t part;
-	uint32_t open; /* calls of this gateway */
-	size_t leaf;   /* its index in the tree; 0: it has no part */
-	bool usable;   /* it has a part, or is a spare seat */
-	bool searched; /* it is early enough in the order that a search probes it */
+	uint32_t open;	   /* calls of this gateway that have or need a place */
+	uint32_t detached; /* its open streams, if the version is a server (W20) */
+	size_t leaf;	   /* its index in the tree; 0: it has no part */
+	bool usable;	   /* it has a part, or is a spare seat */
+	bool searched;	   /* it is early enough in the order that a search probes it */
 
 	/* From its answers. */
 	uint64_t heard_us;
@@ -44,6 +45,8 @@ struct jsl_seat {
 	uint64_t penalty_us;	  /* is added to its wait, and halves each second */
 	uint64_t closed_until_us; /* not 0: it gets no part */
 	uint64_t pause_us;	  /* the length of its last closing */
+	enum jsl_refusal stream_refusal; /* of a recent handshake, or 0 */
+	uint64_t stream_refusal_us;
 
 	/* Its last probe. */
 	struct jsl_list due; /* in the roster's `probes`, or alone */
@@ -106,9 +109,15 @@ struct jsl_seat *jsl_seating_best(struct jsl_seating *s, uint64_t now_us);
 
 /** A call goes to @seat, which stays until jsl_seating_leave(). */
 void jsl_seating_enter(struct jsl_seating *s, struct jsl_seat *seat);
-/** The call has left @seat: with @answer, or without one if that is NULL. */
-void jsl_seating_leave(struct jsl_seating *s, uint64_t now_us, struct jsl_seat *seat,
+/** @c leaves its seat: with @answer, or without one if that is NULL. */
+void jsl_seating_leave(struct jsl_seating *s, uint64_t now_us,
+		       const struct jsl_router_call *c,
 		       const struct jsl_message_answer *answer);
+/** Instead of leaving, @c has got @head, and stays until jsl_seating_close_stream(). */
+void jsl_seating_open_stream(struct jsl_seating *s, uint64_t now_us,
+			     const struct jsl_router_call *c,
+			     const struct jsl_message_answer *head);
+void jsl_seating_close_stream(struct jsl_seating *s, struct jsl_seat *seat);
 /** Ask @seat for @wanted instances, or with 0 for its state, unless it was just asked. */
 void jsl_seating_probe(struct jsl_seating *s, uint64_t now_us, struct jsl_seat *seat,
 		       uint32_t wanted);
