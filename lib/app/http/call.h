@@ -117,9 +117,10 @@ void jsl_http_reply_call(struct jsl_http_req *req, int code, struct jsl_bytes bo
 bool jsl_http_is_websocket(const struct jsl_http_req *req);
 
 /**
- * The bytes of the client (borrowed until @req ends), or NULL if jsl_http_body() has the
- * whole body. jsl_http_body_len() is their length. The stream of a handshake is empty
- * until the 101. A client with Expect is invited when the reader first asks for bytes.
+ * The bytes of the client (borrowed until the response begins), or NULL if
+ * jsl_http_body() has the whole body. jsl_http_body_len() is their length. The stream of
+ * a handshake is empty until the 101. A client with Expect is invited when the reader
+ * first asks for bytes.
  *
  * If the body is late, cut, malformed or too large, the stream fails and the request is
  * gone. The stream also fails if the response ends before the body does.

@@ -51,8 +51,8 @@ struct jsl_http_req;
 #define JSL_HTTP_DOWNLOADS_MAX 128	   /* of stored files at once; likewise */
 #define JSL_HTTP_SMALL_BYTES   (16u << 10) /* of an answer that counts for no bound */
 
-#define JSL_HTTP_PROGRESS_BYTES (16u << 10) /* of a body, which restart its timeout */
-#define JSL_HTTP_WINDOWS_MAX	(64u << 20) /* the capacity of JSL_RESOURCE_WINDOWS */
+#define JSL_HTTP_RATE_MIN    500	 /* bytes per second, of a request's body */
+#define JSL_HTTP_WINDOWS_MAX (64u << 20) /* the capacity of JSL_RESOURCE_WINDOWS */
 
 /**
  * @req: borrowed until it is answered or gone, whichever comes first
@@ -155,13 +155,12 @@ struct jsl_http_opts {
 	const char *tls_cert; /* copied: file with the chain, PEM; NULL: no TLS */
 	const char *tls_key;  /* copied: file with its key, PEM */
 	uint64_t body_max;    /* bytes */
-	/* For a connection to be idle, for a head to arrive, for each further
-	 * JSL_HTTP_PROGRESS_BYTES of a body, and for a response to make progress. */
+	/* For a connection to be idle, for a head to arrive, for a body to fall behind
+	 * JSL_HTTP_RATE_MIN, and for a response to make progress. */
 	uint64_t request_ms;
 	uint32_t connections; /* at once */
-	uint32_t streams;  /* further connections, which have an open stream of a call */
-	uint64_t drain_ms; /* after which a drain closes tunnels and event streams of
-			      calls */
+	uint32_t streams;     /* further connections, for the open streams of calls */
+	uint64_t drain_ms;    /* that a drain leaves to their tunnels and event streams */
 	jsl_http_key_fn judge_key; /* NULL: there are no keys */
 	jsl_http_has_key_fn
 		has_key;	    /* spares judge_key for a repeated key; may be NULL */
