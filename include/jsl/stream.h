@@ -18,6 +18,7 @@
  */
 
 #include <jsl/api.h>
+#include <jsl/blob.h>
 #include <jsl/job.h>
 
 #ifdef __cplusplus
@@ -83,6 +84,16 @@ JSL_API void jsl_stream_on_readable(struct jsl_stream *s, void (*fn)(void *arg),
  * the bytes before a failure, the error of jsl_stream_close()
  */
 JSL_API int jsl_stream_peek(struct jsl_stream *s, struct jsl_bytes *ret_bytes);
+
+/**
+ * Returns the blob that contains the bytes of jsl_stream_peek(). A reference keeps those
+ * bytes valid after jsl_stream_consume(), which saves a copy. Do not read the rest of the
+ * blob.
+ *
+ * @param s the stream
+ * @return the blob (borrowed until jsl_stream_consume()), or NULL if there are no bytes
+ */
+JSL_API struct jsl_blob *jsl_stream_blob(const struct jsl_stream *s);
 
 /**
  * Consumes bytes, which makes room for the writer.
@@ -152,6 +163,19 @@ JSL_API size_t jsl_stream_buffered(const struct jsl_stream_writer *w);
  * @return 0; -EAGAIN: @p len exceeds jsl_stream_room(); -EPIPE; -ENOMEM
  */
 JSL_API int jsl_stream_write(struct jsl_stream_writer *w, const void *data, size_t len);
+
+/**
+ * Like jsl_stream_write(), for bytes inside a blob. The stream avoids the copy if they
+ * are several kilobytes long and fill at least half of the blob.
+ *
+ * @param w    the writer
+ * @param blob contains the bytes, or NULL. Borrowed: the stream may take a reference
+ * @param data the bytes (borrowed), which must not change while the blob exists
+ * @param len  their number
+ * @return as jsl_stream_write()
+ */
+JSL_API int jsl_stream_write_blob(struct jsl_stream_writer *w, struct jsl_blob *blob,
+				  const void *data, size_t len);
 
 /**
  * Ends a stream, and releases its writing end. No callback of the writer follows.

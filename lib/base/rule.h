@@ -123,11 +123,28 @@ enum jsl_rule {
 	JSL_RULE_D3_LANES,         /* small payloads pass large ones */
 	JSL_RULE_D3_WINDOW,        /* a lane has a window */
 	JSL_RULE_D3_TURNS,         /* large payloads take turns */
+	JSL_RULE_D3_SHORT,         /* short frames pass bulk data */
+	JSL_RULE_D3_ROUND,         /* streams take turns */
+	JSL_RULE_D3_ARRIVAL,       /* dropped frames return lane credit */
 	JSL_RULE_D4_EACH,          /* each link has bounds */
 	JSL_RULE_D4_ALL,           /* all links together have bounds */
+	JSL_RULE_D4_APART,         /* streams leave room for requests */
 	JSL_RULE_D5,               /* the server hears that a request has ended */
 	JSL_RULE_D6,               /* the links of a failed member end */
 	JSL_RULE_D6_BOOT,          /* those of its next life stay */
+	JSL_RULE_D7_LAZY,          /* an unread stream stays untouched */
+	JSL_RULE_D7_CREDIT,        /* a sender keeps to its credit */
+	JSL_RULE_D7_CHECK,         /* a receiver checks the credit */
+	JSL_RULE_D7_CONSUMED,      /* only consumed bytes return credit */
+	JSL_RULE_D7_BUDGET,        /* windows grow within a budget */
+	JSL_RULE_D7_SHRINK,        /* large windows yield to small ones */
+	JSL_RULE_D8_CUT,           /* a cut stream never looks complete */
+	JSL_RULE_D8_FAILURE,       /* a failure needs no credit */
+	JSL_RULE_D8_ORDER,         /* a stream waits for its payload */
+	JSL_RULE_D8_CONFIRM,       /* a sender waits for its end to arrive */
+	JSL_RULE_D8_TIMEOUT,       /* the timeout ends with the reply */
+	JSL_RULE_D8_ABORT,         /* the asker hears of an abort */
+	JSL_RULE_D9,               /* an old node gets no stream */
 
 	JSL_RULE_G1,               /* a failed (id, boot, incarnation) is final */
 	JSL_RULE_G2,               /* failed members are probed again */

@@ -3,11 +3,9 @@
 
 #include <errno.h>
 
+#include "base/rule.h"
 #include "base/util.h"
 #include "request/flow.h"
-
-/* Smaller frames do not grow a window, so that chats leave the budget to downloads. */
-#define BULK_BYTES 2048
 
 static bool emit_last(enum jsl_flow_kind kind, bool *done, jsl_flow_emit_fn emit,
 		      void *arg)
@@ -45,29 +43,50 @@ void jsl_flow_sender_deliver(struct jsl_flow_sender *f,
 	}
 }
 
+/* Like jsl_stream_peek(), but returns only the bytes that the next frame may carry. */
+static int peek_frame(const struct jsl_flow_sender *f, struct jsl_bytes *ret_data)
+{
+	int r = -EAGAIN;
+
+	if (f->stream == NULL || f->done)
+		return -EAGAIN;
+	if (f->started || !JSL_RULE(D7_LAZY))
+		r = jsl_stream_peek(f->stream, ret_data);
+	if (r == 0)
+		return 0;
+	if (r == 1 && f->credit > 0) {
+		ret_data->len = jsl_min(ret_data->len, JSL_FLOW_DATA_MAX);
+		if (JSL_RULE(D7_CREDIT))
+			ret_data->len = jsl_min(ret_data->len, f->credit);
+		return 1;
+	}
+	/* A failure needs no credit, because a stalled reader would never grant any. */
+	r = jsl_stream_error(f->stream);
+	return r < 0 && (f->credit > 0 || JSL_RULE(D8_FAILURE)) ? r : -EAGAIN;
+}
+
+size_t jsl_flow_sender_pending(const struct jsl_flow_sender *f)
+{
+	struct jsl_bytes data;
+
+	return peek_frame(f, &data) == 1 ? data.len : 0;
+}
+
 bool jsl_flow_sender_next(struct jsl_flow_sender *f, jsl_flow_emit_fn emit, void *arg)
 {
 	struct jsl_flow_frame frame = {.kind = JSL_FLOW_DATA};
-	int r;
+	int r = peek_frame(f, &frame.data);
 
-	if (f->stream == NULL || f->done)
+	if (r == -EAGAIN)
 		return false;
-	r = f->started ? jsl_stream_peek(f->stream, &frame.data) : -EAGAIN;
-	if (r == 0)
-		return emit_last(JSL_FLOW_END, &f->done, emit, arg);
-	if (r == 1 && f->credit > 0) {
-		frame.data.len =
-			jsl_min(frame.data.len, jsl_min(f->credit, JSL_FLOW_DATA_MAX));
-		f->credit -= frame.data.len;
-		emit(arg, &frame);
-		jsl_stream_consume(f->stream, frame.data.len);
-		return true;
-	}
-	/* A failure does not wait for credit, which a stalled reader would never grant.
-	 */
-	if (jsl_stream_error(f->stream) < 0)
-		return emit_last(JSL_FLOW_ABORT, &f->done, emit, arg);
-	return false;
+	if (r <= 0)
+		return emit_last(r == 0 ? JSL_FLOW_END : JSL_FLOW_ABORT, &f->done, emit,
+				 arg);
+	frame.blob = jsl_stream_blob(f->stream);
+	f->credit -= frame.data.len;
+	emit(arg, &frame);
+	jsl_stream_consume(f->stream, frame.data.len);
+	return true;
 }
 
 /* ---- the receiver ---- */
@@ -86,19 +105,24 @@ void jsl_flow_receiver_deinit(struct jsl_flow_receiver *f, int err)
 		return;
 	if (f->err < 0)
 		err = f->err;
-	jsl_stream_close(f->writer, f->ended ? 0 : err < 0 ? err : -ECONNABORTED);
+	else if (err >= 0)
+		err = -ECONNABORTED;
+	jsl_stream_close(f->writer, f->ended || !JSL_RULE(D8_CUT) ? 0 : err);
 	*f->budget += f->window - JSL_STREAM_WINDOW_MIN;
 	*f = (struct jsl_flow_receiver){.done = true};
 }
 
-static int take_data(struct jsl_flow_receiver *f, struct jsl_bytes data)
+static int take_data(struct jsl_flow_receiver *f, const struct jsl_flow_frame *frame)
 {
-	if (data.len == 0 || data.len > f->credit)
+	size_t len = frame->data.len;
+
+	if (len == 0 || (len > f->credit && JSL_RULE(D7_CHECK)))
 		return -EPROTO;
-	f->credit -= data.len;
-	if (data.len >= BULK_BYTES)
-		f->received += data.len;
-	return jsl_stream_write(f->writer, data.data, data.len);
+	f->credit -= len;
+	/* Short frames do not grow a window, so chats leave the budget to downloads. */
+	if (len > JSL_FLOW_SHORT_MAX)
+		f->received += len;
+	return jsl_stream_write_blob(f->writer, frame->blob, frame->data.data, len);
 }
 
 void jsl_flow_receiver_deliver(struct jsl_flow_receiver *f,
@@ -107,7 +131,7 @@ void jsl_flow_receiver_deliver(struct jsl_flow_receiver *f,
 	if (f->writer == NULL || f->done || f->ended || f->err < 0)
 		return;
 	if (frame->kind == JSL_FLOW_DATA) {
-		f->err = take_data(f, frame->data);
+		f->err = take_data(f, frame);
 	} else if (frame->kind == JSL_FLOW_END) {
 		f->ended = true;
 	} else if (frame->kind == JSL_FLOW_ABORT) {
@@ -116,14 +140,24 @@ void jsl_flow_receiver_deliver(struct jsl_flow_receiver *f,
 	}
 }
 
-/* The buffer is empty, so @room is the window that the reader allows. */
-static void grow_window(struct jsl_flow_receiver *f, size_t room)
+/*
+ * No window stays above twice the rest of the budget, and a window of up to half of that
+ * rest may grow. So the windows of busy streams differ by a factor of two at most.
+ */
+static void adapt_window(struct jsl_flow_receiver *f, size_t room, size_t buffered)
 {
-	if (f->received < f->window || f->window >= room || *f->budget < f->window)
-		return;
-	*f->budget -= f->window;
-	f->window *= 2;
-	f->received = 0;
+	bool keeps_up = buffered == 0 && f->received >= f->window && f->window < room;
+	size_t half = f->window / 2;
+
+	if (keeps_up && (*f->budget >= 2 * f->window || !JSL_RULE(D7_BUDGET))) {
+		*f->budget -= f->window;
+		f->window *= 2;
+		f->received = 0;
+	} else if (*f->budget < half && half >= JSL_STREAM_WINDOW_MIN &&
+		   f->credit + buffered <= half && JSL_RULE(D7_SHRINK)) {
+		*f->budget += half;
+		f->window = half;
+	}
 }
 
 bool jsl_flow_receiver_next(struct jsl_flow_receiver *f, jsl_flow_emit_fn emit, void *arg)
@@ -141,8 +175,9 @@ bool jsl_flow_receiver_next(struct jsl_flow_receiver *f, jsl_flow_emit_fn emit, 
 	}
 	if (f->err < 0 || room < 0)
 		return emit_last(JSL_FLOW_STOP, &f->done, emit, arg);
-	if (buffered == 0)
-		grow_window(f, (size_t)room);
+	if (!JSL_RULE(D7_CONSUMED))
+		buffered = 0;
+	adapt_window(f, (size_t)room, buffered);
 	/* Credit returns when half of the window is free, so a WINDOW is never tiny. */
 	grant = jsl_min((size_t)room, f->window - buffered) - f->credit;
 	if (grant == 0 || grant < f->credit + buffered)

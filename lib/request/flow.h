@@ -18,7 +18,8 @@
 
 #include <jsl/stream.h>
 
-#define JSL_FLOW_DATA_MAX (64u << 10) /* bytes in one frame */
+#define JSL_FLOW_DATA_MAX  (64u << 10) /* bytes in one frame */
+#define JSL_FLOW_SHORT_MAX 2048	       /* a longer frame is bulk data */
 
 /** These values are on the wire. */
 enum jsl_flow_kind {
@@ -33,6 +34,8 @@ struct jsl_flow_frame {
 	enum jsl_flow_kind kind;
 	uint32_t credit;
 	struct jsl_bytes data;
+	struct jsl_blob
+		*blob; /* contains data, so that a reference saves a copy; or NULL */
 };
 
 /** Encodes @frame (borrowed). It must not call the flow. */
@@ -54,13 +57,17 @@ void jsl_flow_sender_deinit(struct jsl_flow_sender *f);
 void jsl_flow_sender_deliver(struct jsl_flow_sender *f,
 			     const struct jsl_flow_frame *frame);
 
+/** The length of the next frame if that is a DATA, and otherwise 0. */
+size_t jsl_flow_sender_pending(const struct jsl_flow_sender *f);
+
 /** Pass the next frame to @emit. Returns false if there is none. */
 bool jsl_flow_sender_next(struct jsl_flow_sender *f, jsl_flow_emit_fn emit, void *arg);
 
 /*
  * A receiver's window starts at JSL_STREAM_WINDOW_MIN, and doubles while the reader keeps
- * up. That growth comes out of a budget, which receivers share. After the END a receiver
- * is done only when its bytes are consumed or dropped, so the budget covers them.
+ * up. That growth comes out of a budget, which receivers share, and large windows shrink
+ * when it runs low. After the END, a receiver is done only when its bytes are consumed or
+ * dropped, so the budget covers them.
  */
 struct jsl_flow_receiver {
 	struct jsl_stream_writer *writer;

@@ -11,13 +11,20 @@
 #include "base/util.h"
 #include "request/stream.h"
 
-/* Small writes share a chunk, so memory stays proportional to the buffered bytes. */
+/*
+ * Small writes share a chunk. Chunks grow with the backlog, so memory stays proportional
+ * to the buffered bytes, and a reader that lags gets them in few pieces.
+ */
 #define CHUNK_MIN 960
+#define CHUNK_MAX (64u << 10)
+#define SHARE_MIN 4096 /* bytes; copying fewer is cheaper than a chunk of their own */
 
 struct chunk {
 	struct chunk *next;
-	size_t start, end, size;
-	uint8_t data[];
+	struct jsl_blob *blob;
+	const uint8_t *data; /* the unread bytes, inside the blob */
+	size_t len;
+	size_t spare; /* bytes after them; 0 in a blob of the writer */
 };
 
 struct callback {
@@ -130,6 +137,7 @@ static void drop_chunk(struct jsl_stream *s)
 	s->first = c->next;
 	if (s->first == NULL)
 		s->last = NULL;
+	jsl_blob_unref(c->blob);
 	free(c);
 }
 
@@ -166,8 +174,13 @@ int jsl_stream_peek(struct jsl_stream *s, struct jsl_bytes *ret_bytes)
 		make_room(s);
 	if (c == NULL)
 		return s->writer.closed ? s->writer.err : -EAGAIN;
-	*ret_bytes = (struct jsl_bytes){c->data + c->start, c->end - c->start};
+	*ret_bytes = (struct jsl_bytes){c->data, c->len};
 	return 1;
+}
+
+struct jsl_blob *jsl_stream_blob(const struct jsl_stream *s)
+{
+	return s->first != NULL ? s->first->blob : NULL;
 }
 
 void jsl_stream_consume(struct jsl_stream *s, size_t len)
@@ -176,10 +189,11 @@ void jsl_stream_consume(struct jsl_stream *s, size_t len)
 
 	if (len == 0)
 		return;
-	assert(c != NULL && len <= c->end - c->start);
-	c->start += len;
+	assert(c != NULL && len <= c->len);
+	c->data += len;
+	c->len -= len;
 	s->consumed += len;
-	if (c->start == c->end)
+	if (c->len == 0)
 		drop_chunk(s);
 	make_room(s);
 }
@@ -217,31 +231,61 @@ size_t jsl_stream_buffered(const struct jsl_stream_writer *w)
 	return (size_t)(s->written - s->consumed);
 }
 
-/* Returns the last chunk with @len free bytes, or NULL without memory. */
-static struct chunk *reserve(struct jsl_stream *s, size_t len)
+/* Takes a reference to the blob of @chunk. */
+static int add_chunk(struct jsl_stream *s, struct chunk chunk)
 {
-	size_t size = jsl_max(len, CHUNK_MIN);
-	struct chunk *c;
+	struct chunk *c = malloc(sizeof(*c));
 
-	if (s->last != NULL && s->last->size - s->last->end >= len)
-		return s->last;
-	c = malloc(sizeof(*c) + size);
 	if (c == NULL)
-		return NULL;
-	*c = (struct chunk){.size = size};
+		return -ENOMEM;
+	*c = chunk;
+	jsl_blob_ref(c->blob);
 	if (s->last != NULL)
 		s->last->next = c;
 	else
 		s->first = c;
 	s->last = c;
-	return c;
+	return 0;
 }
 
-int jsl_stream_write(struct jsl_stream_writer *w, const void *data, size_t len)
+static int add_copy(struct jsl_stream *s, const void *data, size_t len)
+{
+	size_t backlog = jsl_min(s->written - s->consumed, CHUNK_MAX);
+	size_t size = jsl_max(jsl_max(len, CHUNK_MIN), backlog);
+	struct chunk c = {
+		.blob = jsl_blob_new(NULL, size), .len = len, .spare = size - len};
+	int r;
+
+	if (c.blob == NULL)
+		return -ENOMEM;
+	c.data = memcpy(jsl_blob_fill(c.blob), data, len);
+	r = add_chunk(s, c);
+	jsl_blob_unref(c.blob);
+	return r;
+}
+
+static int append(struct jsl_stream *s, struct jsl_blob *blob, const void *data,
+		  size_t len)
+{
+	struct chunk *last = s->last;
+
+	if (last != NULL && last->spare >= len) {
+		memcpy((uint8_t *)last->data + last->len, data, len);
+		last->len += len;
+		last->spare -= len;
+		return 0;
+	}
+	if (blob == NULL || len < SHARE_MIN || len < jsl_blob_len(blob) / 2)
+		return add_copy(s, data, len);
+	return add_chunk(s, (struct chunk){.blob = blob, .data = data, .len = len});
+}
+
+int jsl_stream_write_blob(struct jsl_stream_writer *w, struct jsl_blob *blob,
+			  const void *data, size_t len)
 {
 	struct jsl_stream *s = stream_of(w);
 	int room = jsl_stream_room(w);
-	struct chunk *c;
+	int r;
 
 	if (room < 0)
 		return room;
@@ -249,14 +293,17 @@ int jsl_stream_write(struct jsl_stream_writer *w, const void *data, size_t len)
 		return -EAGAIN;
 	if (len == 0)
 		return 0;
-	c = reserve(s, len);
-	if (c == NULL)
-		return -ENOMEM;
-	memcpy(c->data + c->end, data, len);
-	c->end += len;
+	r = append(s, blob, data, len);
+	if (r < 0)
+		return r;
 	s->written += len;
 	notify(s, &s->callback);
 	return 0;
+}
+
+int jsl_stream_write(struct jsl_stream_writer *w, const void *data, size_t len)
+{
+	return jsl_stream_write_blob(w, NULL, data, len);
 }
 
 void jsl_stream_close(struct jsl_stream_writer *w, int err)

@@ -163,11 +163,28 @@ D2_IDLE|request|100|a link with requests is not idle
 D3_LANES|request|100|small payloads pass large ones
 D3_WINDOW|request|100|a lane has a window
 D3_TURNS|request|100|large payloads take turns
+D3_SHORT|request|100|short frames pass bulk data
+D3_ROUND|request|100|streams take turns
+D3_ARRIVAL|request|100|dropped frames return lane credit
 D4_EACH|request|100|each link has bounds
 D4_ALL|request|100|all links have bounds
+D4_APART|request|100|streams leave room for requests
 D5|request|100|the server hears of an end
 D6|request|100|a failed member's links end
 D6_BOOT|request|100|those of its next life stay
+D7_LAZY|request|100|an unread stream stays untouched
+D7_CREDIT|request|100|a sender keeps to its credit
+D7_CHECK|request|100|a receiver checks the credit
+D7_CONSUMED|request|100|only consumed bytes return credit
+D7_BUDGET|request|100|windows grow within a budget
+D7_SHRINK|request|100|large windows yield to small ones
+D8_CUT|request|100|a cut stream never looks complete
+D8_FAILURE|request|100|a failure needs no credit
+D8_ORDER|request|100|a stream waits for its payload
+D8_CONFIRM|request|100|a sender waits for its end to arrive
+D8_TIMEOUT|request|100|the timeout ends with the reply
+D8_ABORT|request|100|the asker hears of an abort
+D9|request|100|an old node gets no stream
 G1|gossip|100|a failed incarnation is final
 G2|gossip|100|the dead are looked for
 S1_COMMIT|store|3000|the reply follows the commit
